@@ -51,18 +51,33 @@ def write(path, n=1000):
     return n
 
 
-def stat(path, n=20000):
+def stat_one(path, n=100000):
     for _ in range(n):
         os.stat(f"{path}/file1")
     return n
 
 
-WORK = {"create and write 4 KiB": create, "write 4 KiB, fsync": sync, "write 128 MiB": write, "stat": stat}
+def stat_all(path, n=1000):
+    for i in range(n):
+        os.stat(f"{path}/file{i % 1000}")
+    return n
+
+
+def stat_all_often(path):
+    return stat_all(path, 300000)
+
+
+# name: (work, runs before the measurement to fill the caches)
+WORK = {"create and write 4 KiB": (create, None), "write 4 KiB, fsync": (sync, None), "write 125 MiB in pieces of 128 KiB": (write, None),
+        "stat of 1000 new files": (stat_all, None), "stat of one cached file": (stat_one, stat_one),
+        "stat of 1000 cached files": (stat_all_often, stat_all_often)}
 
 
 def measure(path):
     speed = {}
-    for name, work in WORK.items():
+    for name, (work, warm_up) in WORK.items():
+        if warm_up:
+            warm_up(path)
         began = time.monotonic()
         speed[name] = work(path) / (time.monotonic() - began)
     sh(f"rm -rf {path}/file* {path}/big {path}/log")

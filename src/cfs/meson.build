@@ -1,5 +1,5 @@
 # The cores: no disk, no network, no clock.
-cfs_core = static_library('cfs_core', 'answers.c', 'callers.c', 'commits.c', 'inflight.c', 'locks.c', 'map.c', 'message.c', 'server.c', 'settle.c', 'stream.c',
+cfs_core = static_library('cfs_core', 'answers.c', 'callers.c', 'commits.c', 'inflight.c', 'loans.c', 'locks.c', 'map.c', 'message.c', 'server.c', 'settle.c', 'stream.c',
   include_directories: inc, dependencies: [base_dep])
 cfs_core_dep = declare_dependency(link_with: cfs_core, dependencies: [base_dep])
 
@@ -12,5 +12,5 @@ cfs_link = static_library('cfs_link', 'control.c', 'fileop.c', 'link.c', 'names.
 cfs_link_dep = declare_dependency(link_with: cfs_link, dependencies: [cfs_core_dep, line_stream_dep, pmf_wire_dep, uv, nettle])
 cfs_serve = executable('cfs_serve', 'cfs_serve.c', 'disk.c', 'pool.c', include_directories: inc,
   dependencies: [cfs_link_dep, cfs_ask_dep, dependency('threads')], install: true, install_dir: sc_dir)
-cfsd = executable('cfsd', 'cfsd.c', 'hub.c', 'native.c', 'mount.c', include_directories: inc,
+cfsd = executable('cfsd', 'cfsd.c', 'copies.c', 'hub.c', 'native.c', 'mount.c', include_directories: inc,
   dependencies: [cfs_link_dep, cfs_ask_dep, mount_dep, dependency('fuse3'), dependency('threads')], install: true, install_dir: sc_dir)

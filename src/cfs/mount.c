@@ -2,18 +2,13 @@
  * to the server.  A cached write would lock its page until the answer, and the answer may need another node to drop its copies; that node could be
  * locked in the same way.
  *
- * Names and attributes are kept here, not in the kernel: to drop a name, the kernel locks its directory, and a program that creates a file there
- * holds that lock until the answer.
- *
- * Dropping copies blocks while the kernel reads one of the pages.  So each drop has its own thread: in a queue, one would wait for another that waits
- * for another node. */
+ * Names and attributes are kept here.  The kernel may keep those that it asks for again and again; see copies.h. */
 #define FUSE_USE_VERSION 314
 #include "cfs/mount.h"
 
 #include <errno.h>
 #include <fcntl.h>
 #include <fuse3/fuse_lowlevel.h>
-#include <pthread.h>
 #include <stdio.h>
 #include <sys/file.h>
 #include <sys/mount.h>
@@ -22,6 +17,7 @@
 
 #include "base/buf.h"
 #include "base/log.h"
+#include "cfs/copies.h"
 #include "cfs/fileop.h"
 #include "cfs/inflight.h"
 #include "cfs/map.h"
@@ -29,6 +25,7 @@
 
 #define KEEP_BYTES     (64u << 20)      /* writes that are kept until they are on the disk */
 #define TRANSFER_BYTES (1u << 20)       /* of one read or write */
+#define ATTRIBUTES_S   1.0              /* the kernel keeps them until a drop, but asks again after this time, and so notices a dead cfsd */
 #define COMMIT_MS      1000
 #define RETRY_MS       100
 #define REQUESTS_MAX   64               /* handled before the loop looks at other events */
@@ -38,7 +35,7 @@ struct inode {
 	struct map_entry map;           /* by node id of the kernel: the inode number; 1: the root */
 	struct file_handle_wire handle;
 	struct file_attributes attributes;      /* file 0: not known */
-	bool     has_pages;             /* the kernel may keep data */
+	bool     has_pages, has_attributes;     /* the kernel may keep them */
 	uint64_t lookups;               /* that the kernel has not forgotten */
 	unsigned opened;                /* open files of the kernel */
 	bool     has_locks;             /* fcntl locks were asked for */
@@ -55,7 +52,6 @@ struct mount {
 	struct inflight *inflight;
 	struct fuse_session *session;   /* NULL: not mounted */
 	uv_poll_t *poll;
-	unsigned   drops;               /* threads that use the session */
 	bool       mounting;            /* waits for the first answer of a server */
 	bool       ended;               /* it was unmounted; the session is freed after the last drop */
 	uv_timer_t commit, retry;
@@ -63,9 +59,7 @@ struct mount {
 	struct map inodes;
 	struct names *names;
 	uint64_t   root;                /* inode number */
-	uv_async_t dropped;
-	pthread_mutex_t lock;
-	struct dropping *done;          /* by their threads */
+	struct copies *copies;
 };
 
 struct call {                   /* a request of the kernel; its address is the tag */
@@ -77,6 +71,7 @@ struct call {                   /* a request of the kernel; its address is the t
 	size_t size;
 	off_t  position;
 	struct cfs_message then;        /* a second request, after the first */
+	double loan_s;                  /* how long the kernel may keep the name */
 	bool existed;                   /* the file that was to be created */
 };
 
@@ -94,69 +89,33 @@ static void ask(struct call *call, const struct cfs_message *message)
 	carry_out(m, &out);
 }
 
-struct dropping {               /* the kernel drops its copies of files */
-	struct dropping *next;
-	struct mount *mount;
-	uint64_t tag, node[CFS_FILES_MAX];
-};
-
-static void *drop_copies(void *arg)
-{
-	struct dropping *d = arg;
-	struct mount *m = d->mount;
-
-	for (size_t i = 0; m->session && i < CFS_FILES_MAX && d->node[i]; i++)
-		(void)fuse_lowlevel_notify_inval_inode(m->session, d->node[i], 0, 0);   /* -ENOENT: the kernel does not know the file */
-	pthread_mutex_lock(&m->lock);
-	d->next = m->done;
-	m->done = d;
-	pthread_mutex_unlock(&m->lock);
-	(void)uv_async_send(&m->dropped);
-	return NULL;
-}
-
 /* After the unmount: a new session can begin. */
 static void check_ended(struct mount *m)
 {
-	if (!m->ended || m->drops)
+	if (!m->ended || copies_is_dropping(m->copies))
 		return;
 	m->ended = false;
 	fuse_session_destroy(TAKE_PTR(m->session));
 	m->events->unmounted(m->end.self.name);
 }
 
-static void on_dropped(uv_async_t *async)
+static void on_dropped(void *owner, uint64_t tag)
 {
-	struct mount *m = async->data;
+	struct mount *m = owner;
 	struct cfs_output out = { 0 };
-	struct dropping *done;
 
-	pthread_mutex_lock(&m->lock);
-	done = TAKE_PTR(m->done);
-	pthread_mutex_unlock(&m->lock);
-	for (struct dropping *next; done; done = next) {
-		next = done->next;
-		m->drops--;
-		inflight_dropped(m->inflight, done->tag, &out);
-		free(done);
-	}
+	inflight_dropped(m->inflight, tag, &out);
 	carry_out(m, &out);
 	check_ended(m);
 }
 
 static struct inode *inode_find(const struct mount *m, fuse_ino_t node) { return MAP_OWNER(map_find(&m->inodes, node), struct inode, map); }
 
-/* What is kept here is gone at once; the kernel has a thread, if it has data. */
+/* What is kept here is gone at once; the kernel may need longer. */
 static void start_drop(struct mount *m, const struct cfs_item *item)
 {
-	struct dropping *d = xcalloc(1, sizeof *d);
-	pthread_t thread;
-	size_t n = 0;
-	int r;
+	struct copy copy[CFS_FILES_MAX] = { 0 };
 
-	m->drops++;
-	d->mount = m;
-	d->tag = item->tag;
 	for (size_t i = 0; i < CFS_FILES_MAX && item->message.file[i]; i++) {
 		uint64_t file = item->message.file[i], node = file == m->root ? FUSE_ROOT_ID : file;
 		struct inode *inode = inode_find(m, node);
@@ -165,17 +124,10 @@ static void start_drop(struct mount *m, const struct cfs_item *item)
 		if (!inode)
 			continue;
 		inode->attributes.file = 0;
-		if (inode->has_pages)
-			d->node[n++] = node;
-		inode->has_pages = false;
+		copy[i] = (struct copy){ .file = node, .attributes = inode->has_attributes, .pages = inode->has_pages };
+		inode->has_attributes = inode->has_pages = false;
 	}
-	if (!n) {
-		drop_copies(d);
-		return;
-	}
-	r = pthread_create(&thread, NULL, drop_copies, d);
-	assert(r == 0);
-	(void)pthread_detach(thread);
+	copies_drop(m->copies, m->session, item->tag, copy);
 }
 
 static void carry_out(struct mount *m, struct cfs_output *out)
@@ -216,6 +168,7 @@ static void inode_free(struct mount *m, struct inode *i)
 	for (; i->opened; i->opened--)          /* only after an unmount, which may lose releases */
 		notice(m, CFS_CLOSE, i->handle.file);
 	names_forget(m->names, i->handle.file);
+	copies_forget(m->copies, i->map.key);
 	notice(m, CFS_FORGET, i->handle.file);
 	map_remove(&m->inodes, &i->map);
 	free(i);
@@ -360,6 +313,7 @@ static void reply_entry(struct call *call, const struct file_handle_wire *handle
 {
 	struct fuse_entry_param e = entry_param(call->mount, handle, attributes);
 
+	e.entry_timeout = call->loan_s;
 	if (call->file.flags) {         /* create */
 		inode_find(call->mount, e.ino)->opened++;
 		if (fuse_reply_create(call->req, &e, &call->file) < 0) {
@@ -434,6 +388,7 @@ static void do_lookup(fuse_req_t req, fuse_ino_t parent, const char *name)
 		if (child && child->attributes.file) {
 			struct file_attributes attributes = child->attributes;
 
+			call->loan_s = copies_lend_name(mount->copies, parent, fuse_req_ctx(req)->pid);
 			reply_entry(call, &call->handle, &attributes);
 			return;
 		}
@@ -472,15 +427,19 @@ static void got_attributes(struct call *call, const struct cfs_message *m)
 	finish(call);
 }
 
+/* The kernel may keep only the attributes in this answer.  If a drop overtakes it, the kernel notices that; with other answers it does not. */
 static void do_getattr(fuse_req_t req, fuse_ino_t node, struct fuse_file_info *fi)
 {
-	const struct inode *i = inode_find(fuse_req_userdata(req), node);
+	struct mount *mount = fuse_req_userdata(req);
+	struct inode *i = inode_find(mount, node);
 	struct cfs_message m;
 	struct stat st;
 
+	copies_note_request(mount->copies, fuse_req_ctx(req)->pid);
 	if (i->attributes.file) {
+		i->has_attributes = true;
 		set_stat(&st, &i->attributes);
-		(void)fuse_reply_attr(req, &st, 0);
+		(void)fuse_reply_attr(req, &st, ATTRIBUTES_S);
 		return;
 	}
 	m = get_message(&i->handle);
@@ -993,10 +952,10 @@ static int mount_session(struct mount *m)
 	_cleanup_free_ char *options = xasprintf("-oallow_other,default_permissions,subtype=cfs,max_read=%u,fsname=%s", TRANSFER_BYTES,
 	                                         m->end.self.name);
 	struct fuse_args args = FUSE_ARGS_INIT(0, NULL);
-	struct stat st;
+	struct statvfs st;
 	int r;
 
-	if (stat(m->path, &st) < 0 && errno == ENOTCONN)
+	if (statvfs(m->path, &st) < 0 && errno == ENOTCONN)
 		(void)umount2(m->path, MNT_DETACH);             /* its cfsd has died */
 	if (fuse_opt_add_arg(&args, "cfsd") < 0 || fuse_opt_add_arg(&args, options) < 0)
 		return -ENOMEM;
@@ -1139,12 +1098,10 @@ struct mount *mount_new(uv_loop_t *loop, const struct pmf_key *key, const struct
 	/* Microseconds: higher than the ids of an earlier cfsd. */
 	m->inflight = inflight_new((uint64_t)now.tv_sec * 1000000 + (uint64_t)now.tv_nsec / 1000, KEEP_BYTES);
 	m->names = names_new();
-	pthread_mutex_init(&m->lock, NULL);
-	r = uv_async_init(loop, &m->dropped, on_dropped);
-	assert(r == 0);
+	m->copies = copies_new(loop, on_dropped, m);
 	(void)uv_timer_init(loop, &m->commit);          /* always succeed */
 	(void)uv_timer_init(loop, &m->retry);
-	m->dropped.data = m->commit.data = m->retry.data = m;
+	m->commit.data = m->retry.data = m;
 	(void)uv_timer_start(&m->commit, on_commit, COMMIT_MS, COMMIT_MS);
 	r = mount_again(m, path);
 	assert(r == 0);

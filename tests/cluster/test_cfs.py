@@ -4,7 +4,6 @@ cfs_tools.py plays clusterd.  The simulator (tests/sim-cfs) tests the decisions;
 """
 import fcntl
 import os
-import shutil
 import signal
 import socket
 import struct
@@ -57,6 +56,53 @@ def test_both_nodes_see_the_same(fs):
     os.unlink(a / 'directory/new')
     with pytest.raises(FileNotFoundError):
         (b / 'link').read_text()
+
+
+def is_answered_by_the_kernel(fs, path):
+    """Whether node 1 can stat the file several times without a request to its cfsd."""
+    def answers():
+        with open(f'/proc/{fs.node[1].process.pid}/io') as f:
+            return [line for line in f if line.startswith('syscw')]
+    before = answers()
+    for _ in range(10):
+        os.stat(path)
+    return answers() == before
+
+
+CHANGES = {
+    'chmod': lambda d: os.chmod(d / 'sub/file', 0o600),
+    'write': lambda d: (d / 'sub/file').write_text('longer than before'),
+    'link': lambda d: os.link(d / 'sub/file', d / 'second'),
+    'rename': lambda d: os.rename(d / 'sub/file', d / 'sub/new'),
+    'replace': lambda d: os.rename(d / 'other', d / 'sub/file'),
+    'rename the directory': lambda d: os.rename(d / 'sub', d / 'new'),
+}
+
+
+def test_the_kernel_keeps_nothing_that_has_changed(fs):
+    def look(directory):
+        try:
+            st = os.stat(directory / 'sub/file')
+            return st.st_ino, st.st_mode, st.st_nlink, st.st_size
+        except FileNotFoundError:
+            return None
+    for name, change in CHANGES.items():
+        a, b = fs.path(1) / name, fs.path(2) / name
+        (b / 'sub').mkdir(parents=True)
+        (b / 'sub/file').write_text('old')
+        (b / 'other').write_text('other')
+        assert any(is_answered_by_the_kernel(fs, a / 'sub/file') for _ in range(2000)), name
+        before = look(a)
+        change(b)
+        assert before != look(a) == look(b), name
+
+
+def test_two_nodes_change_a_directory_whose_names_both_keep(fs):
+    """Each node holds the lock of the directory while it waits for the drop of the other one."""
+    code = 'import os, sys\nfor i in range(5):\n for _ in range(3000): os.stat("file")\n os.mkdir(f"{sys.argv[1]}.{i}")'
+    (fs.path(1) / 'file').write_text('x')
+    programs = [subprocess.Popen([sys.executable, '-c', code, str(node)], cwd=fs.path(node)) for node in (1, 2)]
+    assert [p.wait(120) for p in programs] == [0, 0]
 
 
 def test_unlinked_open_file(fs):
@@ -236,18 +282,22 @@ def test_random_operations(fs, seed):
     cfs_model.run(fs, seed)
 
 
-def run(command, fs):
-    subprocess.run(command, cwd=fs.path(1), check=True, capture_output=True, timeout=120)
-
-
-@pytest.mark.skipif(not shutil.which('stress-ng'), reason='stress-ng is not installed')
-@pytest.mark.parametrize('seconds', [pytest.param(n, marks=pytest.mark.long) for n in (3, 30)])
-def test_stress_ng(fs, seconds):
-    stressors = ['lockf', 'fcntl', 'flock', 'rename', 'hdd', 'chmod', 'utime', 'seek', 'symlink', 'dir']
-    run(['stress-ng', '--temp-path', '.', '--verify', '--timeout', str(seconds), *[a for s in stressors for a in (f'--{s}', '1')]], fs)
+STRESSORS = ['lockf', 'fcntl', 'flock', 'rename', 'hdd', 'chmod', 'utime', 'seek', 'link', 'symlink', 'dir']
+VERIFIERS = {
+    'stress-ng': '--temp-path . --verify --timeout 20 --hdd-bytes 32m --seek-size 16m --mmap 1 --mmap-file --mmap-bytes 8m ' +
+                 ' '.join(f'--{s} 1' for s in STRESSORS),
+    'fio': '--name=v --rw=randwrite --bs=4k --size=64m --verify=crc32c --fsync=32 --rate_iops=,1000',
+}
 
 
 @pytest.mark.long
-@pytest.mark.skipif(not shutil.which('fio'), reason='fio is not installed')
-def test_fio(fs):
-    run(['fio', '--name=v', '--rw=randwrite', '--bs=4k', '--size=32m', '--verify=crc32c', '--fsync=32'], fs)
+@pytest.mark.parametrize('program', VERIFIERS)
+def test_programs_that_verify_while_the_server_dies(fs, program):
+    p = subprocess.Popen([program, *VERIFIERS[program].split()], cwd=fs.path(1), stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+    for _ in range(3):
+        with pytest.raises(subprocess.TimeoutExpired):
+            p.communicate(timeout=3)
+        fs.crash()
+        fs.server.wait_for('state', state='open')
+    said = p.communicate(timeout=240)[0]
+    assert p.returncode == 0 and 'fail:' not in said, said

@@ -120,7 +120,7 @@ MAY_INCLUDE = {
 
 CORES = ['src/lease/', 'src/cmm/', 'src/ccr/', 'src/rgm/', 'src/dev/', 'src/ops/', 'src/clusterd/engine', 'src/clusterd/joining.', 'src/failfastd/core.', 'src/pmfd/retry.',
          'src/quorum/block.', 'src/quorum/paxos.'] + ['src/cfs/' + f + '.' for f in (
-             'answers', 'callers', 'commits', 'inflight', 'locks', 'map', 'message', 'names', 'server', 'settle', 'stream')]
+             'answers', 'callers', 'commits', 'inflight', 'loans', 'locks', 'map', 'message', 'names', 'server', 'settle', 'stream')]
 # Headers and calls that a core must not use, because it has no access to the outside world.
 CORE_INCLUDES = re.compile(r'^\s*#\s*include\s*[<"](bus/|uv\.h|sys/socket|netinet/|arpa/|netdb|poll\.h|sys/epoll|sys/stat|'
                            r'fcntl|pthread|signal\.h|syslog|time\.h|sys/time|base/varlink|base/log|base/paths|base/program|base/fence_agent)')

@@ -1,0 +1,39 @@
+/* How long the kernel may use a name without asking cfsd.  Pure.
+ *
+ * cfsd cannot take a name back from the kernel.  That needs the lock of the directory, and a program may hold this lock while it waits for another
+ * node.  So cfsd lends names for a short time, and a change of the directory waits until all loans have ended.
+ *
+ * 1. A loan is about as long as the time that programs have spent on lookups since the directory last changed.  So a directory that changes often
+ *    has no loans, and its changes do not wait.
+ * 2. The kernel starts the time of a loan when the thread that has asked runs again.  On a busy machine that can be much later than the answer.  So
+ *    a loan counts from the moment at which that thread is known to have run.
+ *
+ * Directories are inode numbers; threads are ids of the kernel.  Times are milliseconds of the clock that the kernel uses for names. */
+#pragma once
+#include "base/macros.h"
+
+#define LOAN_LOOKUPS_PER_MS 25          /* that cfsd can answer */
+#define LOAN_MIN_MS         20
+#define LOAN_MAX_MS         200
+#define LOAN_ROUNDING_MS    21          /* the kernel adds up to two ticks of its clock */
+#define LOAN_RUN_NS         5000000     /* a thread that has run for so long has taken its answer */
+#define LOAN_THREADS_MAX    64          /* that are not known to have run; further threads get no loan */
+
+enum loan_thread { LOAN_THREAD_UNKNOWN, LOAN_THREAD_RUNNABLE, LOAN_THREAD_ASLEEP_OR_GONE };
+
+struct loans;
+
+struct loans *loans_new(void);
+struct loans *loans_free(struct loans *loans);
+
+/* A thread has looked up a name that cfsd knows.  Returns how long the kernel may keep it, in ms; often 0. */
+unsigned loans_lend(struct loans *loans, uint64_t directory, uint32_t thread, uint64_t now_ms);
+/* The thread has sent a new request, so it has taken its last answer. */
+void loans_confirm(struct loans *loans, uint32_t thread, uint64_t now_ms);
+/* Asks `inspect` about each thread that has not confirmed.  ret_run_ns: the processor time of a runnable thread.  `clock_ms` is read after each
+ * inspection.  Returns true if such threads are left; then call it again soon. */
+bool loans_inspect(struct loans *loans, enum loan_thread (*inspect)(uint32_t thread, uint64_t *ret_run_ns), uint64_t (*clock_ms)(void));
+/* The directory is going to change.  True: the kernel uses none of its names any more.  Otherwise call it again soon, and lend nothing meanwhile. */
+bool loans_recall(struct loans *loans, uint64_t directory, uint64_t now_ms);
+/* The kernel has forgotten the directory, and so its names. */
+void loans_forget(struct loans *loans, uint64_t directory);
