@@ -420,7 +420,7 @@ static struct cfs_message write_journal(const struct disk *d)
 
 static struct cfs_message read_data(int fd, const struct cfs_message *m)
 {
-	struct cfs_bytes *bytes = cfs_bytes_new(NULL, m->length);
+	struct cfs_bytes *bytes = cfs_bytes_allocate(m->length);
 	struct stat st;
 	ssize_t n = pread(fd, bytes->data, m->length, (off_t)m->offset);
 

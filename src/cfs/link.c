@@ -10,6 +10,7 @@
 #define HELLO_MS      3000      /* from the connection to the other side's hello */
 #define ALIVE_MS      1000      /* each side says how much it has received, also when there is nothing else to send */
 #define SILENT_MAX    4         /* such times without a byte from the other side: the path is broken, so make a new connection */
+#define INPUT_BYTES   8192      /* one read() brings several small parts; larger parts are read to their place */
 #define NOTHING       UINT32_MAX
 
 /* Little-endian; all fields are aligned, so there is no padding. */
@@ -43,6 +44,7 @@ struct link {
 	size_t     want, have;
 	struct link_frame frame;
 	struct cfs_bytes *bytes, *detail;
+	char       input[INPUT_BYTES];
 };
 
 struct sending {
@@ -248,10 +250,10 @@ static void advance(struct link *l)
 	                                          (f->detail != NOTHING && f->detail > LINK_DETAIL_MAX))) {
 		link_close(l, "a message is too long");
 	} else if (f->bytes != NOTHING && !l->bytes) {
-		l->bytes = cfs_bytes_new(NULL, f->bytes);
+		l->bytes = cfs_bytes_allocate(f->bytes);
 		expect(l, l->bytes->data, f->bytes);
 	} else if (f->detail != NOTHING && !l->detail) {
-		l->detail = cfs_bytes_new(NULL, f->detail);
+		l->detail = cfs_bytes_allocate(f->detail);
 		expect(l, l->detail->data, f->detail);
 	} else {
 		handle_frame(l);
@@ -261,8 +263,9 @@ static void advance(struct link *l)
 static void give_room(uv_handle_t *handle, size_t suggested, uv_buf_t *ret)
 {
 	struct link *l = handle->data;
+	size_t missing = l->want - l->have;
 
-	*ret = uv_buf_init(l->to + l->have, (unsigned)(l->want - l->have));
+	*ret = missing < sizeof l->input ? uv_buf_init(l->input, sizeof l->input) : uv_buf_init(l->to + l->have, (unsigned)missing);
 }
 
 static void on_read(uv_stream_t *stream, ssize_t n, const uv_buf_t *buf)
@@ -274,9 +277,14 @@ static void on_read(uv_stream_t *stream, ssize_t n, const uv_buf_t *buf)
 		return;
 	}
 	l->silent = 0;
-	l->have += (size_t)n;
-	while (l->state != CLOSED && l->have == l->want)
-		advance(l);
+	for (size_t used = 0, part; used < (size_t)n && l->state != CLOSED; used += part) {
+		part = MIN((size_t)n - used, l->want - l->have);
+		if (buf->base == l->input)
+			memcpy(l->to + l->have, l->input + used, part);
+		l->have += part;
+		while (l->state != CLOSED && l->have == l->want)
+			advance(l);
+	}
 }
 
 static struct link *link_new(uv_loop_t *loop, const struct pmf_key *key, const struct link_events *events, void *owner)

@@ -23,13 +23,20 @@ void cfs_bytes_reuse_memory(void)
 	(void)mallopt(M_TRIM_THRESHOLD, REUSED_MAX);
 }
 
-struct cfs_bytes *cfs_bytes_new(const void *data, size_t length)
+struct cfs_bytes *cfs_bytes_allocate(size_t length)
 {
 	struct cfs_bytes *bytes = xrealloc(NULL, sizeof *bytes + length);
 
 	assert(length <= UINT32_MAX);
 	bytes->references = 1;
 	bytes->length = (uint32_t)length;
+	return bytes;
+}
+
+struct cfs_bytes *cfs_bytes_new(const void *data, size_t length)
+{
+	struct cfs_bytes *bytes = cfs_bytes_allocate(length);
+
 	if (data)
 		memcpy(bytes->data, data, length);
 	else

@@ -86,6 +86,7 @@ struct cfs_output {
  * all the rest of a request. */
 void cfs_bytes_reuse_memory(void);
 struct cfs_bytes *cfs_bytes_new(const void *data /* NULL: zeros */, size_t length);
+struct cfs_bytes *cfs_bytes_allocate(size_t length);            /* the caller fills them */
 struct cfs_bytes *cfs_bytes_ref(struct cfs_bytes *bytes);       /* NULL is fine */
 void cfs_bytes_unref(struct cfs_bytes *bytes);
 /* Both parts of a message. */

@@ -2,13 +2,18 @@
 
 #include <pthread.h>
 
-enum queue { CHANGES, READS, SYNCS, QUEUE_COUNT };
-static const unsigned threads[QUEUE_COUNT] = { [CHANGES] = 1, [READS] = 4, [SYNCS] = 2 };
+#define QUICK_NS   1000000      /* a job that takes less is quick */
+#define QUICK_JOBS 8            /* in a row, before the loop does such jobs itself */
+
+enum queue { CHANGES, READS, SYNCS, FULL_SYNCS, QUEUE_COUNT };
+static const unsigned threads[QUEUE_COUNT] = { [CHANGES] = 1, [READS] = 4, [SYNCS] = 2, [FULL_SYNCS] = 1 };
 
 struct job {
 	struct job *next;
 	struct cfs_item item;
+	enum queue queue;
 	struct cfs_message result;
+	bool was_quick;
 };
 
 struct jobs { struct job *first, **last; };
@@ -19,7 +24,11 @@ struct pool {
 	struct disk *disk;
 	void (*done)(uint64_t tag, const struct cfs_message *result);
 	uv_async_t finished;
-	pthread_mutex_t lock;
+	uv_prepare_t before_poll;
+	struct jobs added;              /* since the loop last waited */
+	unsigned busy[QUEUE_COUNT];     /* jobs that the threads have */
+	unsigned quick[QUEUE_COUNT];    /* quick jobs in a row */
+	pthread_mutex_t lock;           /* for `jobs` and `ended` */
 	pthread_cond_t work[QUEUE_COUNT];
 	struct jobs jobs[QUEUE_COUNT], ended;
 	struct worker worker[QUEUE_COUNT];
@@ -41,6 +50,24 @@ static struct job *take(struct jobs *jobs)
 	return job;
 }
 
+static void execute(struct pool *p, struct job *job)
+{
+	uint64_t began_ns = uv_hrtime();
+
+	job->result = disk_execute(p->disk, job->item.node, &job->item.message);
+	job->result.kind = job->item.message.kind;
+	job->was_quick = job->queue != FULL_SYNCS && uv_hrtime() - began_ns < QUICK_NS;
+}
+
+static void finish(struct pool *p, struct job *job)
+{
+	p->quick[job->queue] = job->was_quick ? p->quick[job->queue] + 1 : 0;
+	p->done(job->item.tag, &job->result);
+	cfs_message_unref(&job->result);
+	cfs_message_unref(&job->item.message);
+	free(job);
+}
+
 static void *run(void *arg)
 {
 	struct worker *w = arg;
@@ -55,8 +82,7 @@ static void *run(void *arg)
 			continue;
 		}
 		pthread_mutex_unlock(&p->lock);
-		job->result = disk_execute(p->disk, job->item.node, &job->item.message);
-		job->result.kind = job->item.message.kind;
+		execute(p, job);
 		pthread_mutex_lock(&p->lock);
 		put(&p->ended, job);
 		(void)uv_async_send(&p->finished);      /* fails only for a handle of another type */
@@ -75,10 +101,28 @@ static void on_finished(uv_async_t *async)
 	pthread_mutex_unlock(&p->lock);
 	for (struct job *job = jobs.first, *next; job; job = next) {
 		next = job->next;
-		p->done(job->item.tag, &job->result);
-		cfs_message_unref(&job->result);
-		cfs_message_unref(&job->item.message);
-		free(job);
+		p->busy[job->queue]--;
+		finish(p, job);
+	}
+}
+
+static void start_jobs(uv_prepare_t *prepare)
+{
+	struct pool *p = prepare->data;
+
+	for (struct job *job; (job = take(&p->added)); ) {
+		enum queue q = job->queue;
+
+		if (!p->added.first && !p->busy[q] && p->quick[q] >= QUICK_JOBS) {
+			execute(p, job);
+			finish(p, job);
+			continue;
+		}
+		p->busy[q]++;
+		pthread_mutex_lock(&p->lock);
+		put(&p->jobs[q], job);
+		pthread_mutex_unlock(&p->lock);
+		pthread_cond_signal(&p->work[q]);
 	}
 }
 
@@ -88,7 +132,10 @@ struct pool *pool_new(uv_loop_t *loop, struct disk *disk, void (*done)(uint64_t 
 	int r = uv_async_init(loop, &p->finished, on_finished);
 
 	assert(r == 0);
-	p->finished.data = p;
+	(void)uv_prepare_init(loop, &p->before_poll);   /* always succeed */
+	(void)uv_prepare_start(&p->before_poll, start_jobs);
+	p->finished.data = p->before_poll.data = p;
+	p->added.last = &p->added.first;
 	p->disk = disk;
 	p->done = done;
 	p->ended.last = &p->ended.first;
@@ -108,16 +155,21 @@ struct pool *pool_new(uv_loop_t *loop, struct disk *disk, void (*done)(uint64_t 
 	return p;
 }
 
+static enum queue queue_for(const struct cfs_message *m)
+{
+	if (m->kind == CFS_READ || m->kind == CFS_LOOK)
+		return READS;
+	if (m->kind == CFS_SYNC)
+		return m->file[0] ? SYNCS : FULL_SYNCS;
+	return m->kind == CFS_LOG ? SYNCS : CHANGES;
+}
+
 void pool_add(struct pool *p, const struct cfs_item *item)
 {
-	enum cfs_kind kind = item->message.kind;
-	enum queue q = kind == CFS_READ || kind == CFS_LOOK ? READS : kind == CFS_SYNC || kind == CFS_LOG ? SYNCS : CHANGES;
 	struct job *job = xcalloc(1, sizeof *job);
 
 	job->item = *item;
+	job->queue = queue_for(&item->message);
 	cfs_message_ref(&item->message);
-	pthread_mutex_lock(&p->lock);
-	put(&p->jobs[q], job);
-	pthread_cond_signal(&p->work[q]);
-	pthread_mutex_unlock(&p->lock);
+	put(&p->added, job);
 }
