@@ -199,11 +199,12 @@ int verb_exec(int argc, char **argv)
 
 	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, talk) < 0)
 		die_errno("socketpair");
+	/* Before the command starts: the caller may send a signal as soon as it sees output.  Each process reads its own signals. */
+	signals = signal_descriptor(relayed, ARRAY_SIZE(relayed), &before);
 	if (fork_adopted(&self)) {
 		pid_t command;
 		close(talk[0]);
 		target_enter(&target);
-		signals = signal_descriptor(relayed, ARRAY_SIZE(relayed), &before);
 		command = fork();
 		if (command < 0)
 			die_errno("fork");
@@ -215,7 +216,6 @@ int verb_exec(int argc, char **argv)
 		mind(command, signals, talk[1]);
 	}
 	close(talk[1]);
-	signals = signal_descriptor(relayed + 1, ARRAY_SIZE(relayed) - 1, &before);
 	return follow(signals, talk[0]);
 }
 
