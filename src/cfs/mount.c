@@ -569,10 +569,21 @@ static void open_new(struct call *call)
 		                         .detail = file_request_new(&(struct file_request){ .handle = call->handle }, NULL, NULL, 0) });
 }
 
+/* The kernel has checked that the program may create the file, not that it may open the file of somebody else. */
+static bool may_open(const struct call *call, const struct file_attributes *a)
+{
+	return S_ISREG(a->mode) && a->uid == fuse_req_ctx(call->req)->uid && (a->mode & 0600) == 0600;
+}
+
 static void found_existing(struct call *call, const struct cfs_message *m)
 {
 	if (m->error || !m->bytes || m->bytes->length != sizeof(struct file_entry)) {
 		reply_error(call, m->error ? m : &(struct cfs_message){ .error = -EIO });
+		return;
+	}
+	if (!may_open(call, &((const struct file_entry *)m->bytes->data)->attributes)) {
+		(void)fuse_reply_err(call->req, ESTALE);        /* the kernel looks the name up again, and checks the permissions */
+		finish(call);
 		return;
 	}
 	call->handle = ((const struct file_entry *)m->bytes->data)->handle;

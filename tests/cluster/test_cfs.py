@@ -3,6 +3,7 @@
 cfs_tools.py plays clusterd.  The simulator (tests/sim-cfs) tests the decisions; this proves the rest: FUSE, the network, the disk.
 """
 import fcntl
+import mmap
 import os
 import signal
 import socket
@@ -103,6 +104,34 @@ def test_two_nodes_change_a_directory_whose_names_both_keep(fs):
     (fs.path(1) / 'file').write_text('x')
     programs = [subprocess.Popen([sys.executable, '-c', code, str(node)], cwd=fs.path(node)) for node in (1, 2)]
     assert [p.wait(120) for p in programs] == [0, 0]
+
+
+def test_a_mapping_follows_the_writes_of_another_node(fs):
+    (fs.path(1) / 'file').write_bytes(b'x')
+    with open(fs.path(1) / 'file', 'r+b') as writer, open(fs.path(2) / 'file') as f, mmap.mmap(f.fileno(), 1, prot=mmap.PROT_READ) as mapping:
+        for value in range(200):
+            os.pwrite(writer.fileno(), bytes([value]), 0)
+            assert mapping[0] == value
+
+
+THIEF = """
+import os, sys
+os.setuid(65534)
+for name in sys.stdin:
+    try:
+        print(os.fstat(os.open(name.strip(), os.O_RDWR | os.O_CREAT)).st_uid, flush=True)
+    except PermissionError:
+        print('refused', flush=True)
+"""
+
+
+def test_a_create_does_not_open_the_new_file_of_another_user(fs):
+    os.chmod(fs.path(1), 0o777)
+    with subprocess.Popen([sys.executable, '-c', THIEF], cwd=fs.path(2), stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as thief:
+        for i in range(200):
+            print(i, file=thief.stdin, flush=True)
+            os.close(os.open(fs.path(1) / str(i), os.O_RDWR | os.O_CREAT, 0o600))
+            assert thief.stdout.readline() in ('65534\n', 'refused\n')
 
 
 def test_unlinked_open_file(fs):
