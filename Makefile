@@ -85,9 +85,11 @@ bench-scale-lab: stage
 bench-dispatch: stage
 	@$(PYTHON) bench/dispatch.py $(STAGE) $(ROUNDS)
 
-# The speed of the cluster file system, relative to its disk, and to GlusterFS if it is installed: bench-cfs [ROUNDS=3].
-bench-cfs: build
+# The speed of the cluster file system, relative to its disk, and to GlusterFS if it is installed; then the pause when its primary crashes.
+# bench-cfs [ROUNDS=3] [CRASHES=10]
+bench-cfs: stage
 	@$(PYTHON) bench/cfs.py $(BUILD) $(ROUNDS)
+	@$(PYTHON) bench/cfs_failover.py $(STAGE) $(CRASHES)
 
 # The cost of monitoring a process with pmfd, relative to runit and to a simple fork and wait: bench-pmf [TAGS=2000].
 bench-pmf: build

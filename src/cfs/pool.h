@@ -1,7 +1,7 @@
 /* The threads that wait for the disk.  One carries out the changes, in their order; some read, some sync.
  *
- * Waking a thread takes longer than most requests.  So the loop carries out a request itself if no other one waits, and the last ones of its kind were
- * quick.  If it is slow after all, other requests wait for it once; then the threads take over again. */
+ * Waking a thread takes longer than most requests.  So the loop carries out a request itself if no other one waits, and the last ones of its kind
+ * were quick.  If it is slow after all, other requests wait for it once; then the threads take over again. */
 #pragma once
 #include <uv.h>
 
