@@ -17,9 +17,10 @@
 static struct {
 	uv_loop_t *loop;
 	struct pmf_key key;
-	uint64_t life;
+	uint64_t life;                  /* of the last mount; always odd */
 	struct mount *mount[MOUNTS_MAX];
 	size_t mounts;
+	json_t *config;                 /* the last "configure" */
 } d;
 
 static struct mount *find(const char *name)
@@ -57,7 +58,7 @@ static const struct mount_events events = { .mounted = on_mounted, .unmounted = 
 
 static void add_mount(const char *name, const json_t *request)
 {
-	struct link_hello self = { .node = (uint32_t)ju_int(request, "self", 0), .life = d.life };
+	struct link_hello self = { .node = (uint32_t)ju_int(request, "self", 0), .life = d.life += 2 };
 	const char *path = ju_str(request, "path", "");
 	struct mount *old = find(name);
 
@@ -105,6 +106,31 @@ static const json_t *entry_of(const json_t *list, const char *name)
 	return NULL;
 }
 
+/* Each server of a file system has a higher epoch than the one before.  If not, somebody has made a new file system on the device. */
+static bool is_same(const json_t *old, const json_t *now)
+{
+	static const char *const keys[] = { "path", "device", "fstype", "options" };
+
+	if (!old || !now)
+		return false;
+	for (size_t i = 0; i < ARRAY_SIZE(keys); i++)
+		if (!streq(ju_str(old, keys[i], ""), ju_str(now, keys[i], "")))
+			return false;
+	return ju_int(now, "epoch", 0) > ju_int(old, "epoch", 0) || streq(ju_str(now, "found", ""), ju_str(old, "found", ""));
+}
+
+static void retire_others(const json_t *list)
+{
+	for (size_t i = d.mounts; i-- > 0; ) {
+		const char *name = mount_name(d.mount[i]);
+
+		if (is_same(entry_of(ju_arr(d.config, "filesystems"), name), entry_of(list, name)))
+			continue;
+		mount_retire(d.mount[i]);
+		d.mount[i] = d.mount[--d.mounts];
+	}
+}
+
 /* All file systems of the cluster.  Each is mounted here from its first server on, until it is no longer in the list. */
 static void configure(const json_t *request)
 {
@@ -112,13 +138,10 @@ static void configure(const json_t *request)
 	size_t i;
 
 	hub_configure(d.loop, request);
+	retire_others(list);
 	native_configure(d.loop, list);
-	for (size_t k = 0; k < d.mounts; k++) {
-		if (entry_of(list, mount_name(d.mount[k])) || mount_end(d.mount[k]) == 0)
-			continue;
-		log_warn("%s: programs still use it, and get errors from now on", mount_name(d.mount[k]));
-		mount_abort(d.mount[k]);
-	}
+	json_decref(d.config);
+	d.config = json_deep_copy(request);
 	json_array_foreach(list, i, fs) {
 		const char *name = ju_str(fs, "name", ""), *path = ju_str(fs, "path", "");
 		struct mount *mount = find(name);

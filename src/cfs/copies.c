@@ -188,3 +188,20 @@ struct copies *copies_new(uv_loop_t *loop, void (*dropped)(void *owner, uint64_t
 	c->can_inspect = inspect_thread((uint32_t)getpid(), &run_ns) == LOAN_THREAD_RUNNABLE;
 	return c;
 }
+
+static void on_wake_closed(uv_handle_t *wake)
+{
+	struct copies *c = wake->data;
+
+	loans_free(c->loans);
+	free(c);
+}
+
+static void on_timer_closed(uv_handle_t *timer)
+{
+	struct copies *c = timer->data;
+
+	uv_close((uv_handle_t *)&c->wake, on_wake_closed);
+}
+
+void copies_free(struct copies *c) { uv_close((uv_handle_t *)&c->timer, on_timer_closed); }

@@ -20,6 +20,8 @@ struct copy {
 
 /* `dropped` is called from the loop, once for each copies_drop(). */
 struct copies *copies_new(uv_loop_t *loop, void (*dropped)(void *owner, uint64_t tag), void *owner);
+/* Only when copies_is_dropping() is false.  The loop frees the memory later. */
+void copies_free(struct copies *copies);
 /* The session must exist as long as copies_is_dropping() is true.  It may be NULL if the kernel has nothing. */
 void copies_drop(struct copies *copies, struct fuse_session *session, uint64_t tag, const struct copy copy[CFS_FILES_MAX]);
 bool copies_is_dropping(const struct copies *copies);

@@ -21,7 +21,7 @@ struct link_hello {
 	unsigned char nonce[PMF_PROOF_BYTES];   /* the challenge for the other side */
 	char     name[64];                      /* of the file system */
 	uint32_t version, node, epoch, zero;
-	uint64_t life;                          /* a new number for each start of cfsd */
+	uint64_t life;                          /* a new number each time cfsd mounts the file system anew */
 	uint64_t received;                      /* the last message of the other side */
 };
 

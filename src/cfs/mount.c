@@ -45,6 +45,8 @@ struct mount {
 	uv_loop_t *loop;
 	const struct mount_events *events;
 	char      *path;
+	bool       retired;             /* see mount_retire() */
+	unsigned   closing;             /* handles that libuv has not closed yet */
 	struct link_end end;
 	struct link *connecting, *link; /* the connection; the same when it is ready */
 	struct sockaddr_storage address[ADDRESSES_MAX];
@@ -146,6 +148,8 @@ static void carry_out(struct mount *m, struct cfs_output *out)
 				link_send(m->link, message);
 		} else if (item->message.kind == CFS_DROP) {
 			start_drop(m, item);
+		} else if (m->retired && !m->poll) {
+			free(call);             /* the kernel has ended the request */
 		} else {
 			call->done(call, &item->message);
 		}
@@ -1036,7 +1040,8 @@ static void on_link_closed(void *owner, struct link *link, const char *why)
 	if (was_ready)
 		log_notice("%s: the connection to the server has ended: %s", m->end.self.name, why);
 	m->connecting = m->link = NULL;
-	(void)uv_timer_start(&m->retry, on_retry, was_ready ? 0 : RETRY_MS, 0);
+	if (!m->retired)
+		(void)uv_timer_start(&m->retry, on_retry, was_ready ? 0 : RETRY_MS, 0);
 }
 
 static const struct link_events link_events = { .hello = on_hello, .ready = on_ready, .message = on_message, .closed = on_link_closed };
@@ -1126,8 +1131,43 @@ int mount_end(struct mount *m)
 	return m->session && umount2(m->path, 0) < 0 ? -errno : 0;
 }
 
-void mount_abort(struct mount *m)
+static void on_handle_closed(uv_handle_t *handle)
 {
-	if (m->session)
+	struct mount *m = handle->data;
+
+	if (--m->closing)
+		return;
+	for (struct map_entry *e; (e = map_any(&m->inodes)); )  /* the root, if the mount has failed */
+		inode_free(m, MAP_OWNER(e, struct inode, map));
+	map_done(&m->inodes);
+	copies_free(m->copies);
+	inflight_free(m->inflight);
+	names_free(m->names);
+	stream_done(&m->end.stream);
+	free(m->buffer.mem);
+	free(m->path);
+	free(m);
+}
+
+static void free_if_unused(uv_timer_t *timer)
+{
+	struct mount *m = timer->data;
+	void *handles[] = { &m->commit, &m->retry };
+
+	if (m->session || m->connecting || copies_is_dropping(m->copies))
+		return;
+	m->closing = ARRAY_SIZE(handles);
+	for (size_t i = 0; i < ARRAY_SIZE(handles); i++)
+		uv_close(handles[i], on_handle_closed);
+}
+
+/* A connection stays until the server ends it: the server may need this node to finish what it has begun. */
+void mount_retire(struct mount *m)
+{
+	m->retired = true;
+	if (m->poll)
 		(void)umount2(m->path, MNT_FORCE | MNT_DETACH);         /* MNT_FORCE ends all requests, also later ones */
+	if (m->connecting && !m->link)
+		link_close(m->connecting, "the file system is unmounted");
+	(void)uv_timer_start(&m->retry, free_if_unused, 0, COMMIT_MS);
 }

@@ -22,5 +22,5 @@ void mount_set_server(struct mount *mount, uint32_t epoch, const struct sockaddr
 const char *mount_name(const struct mount *mount);
 /* -EBUSY: a program uses it. */
 int mount_end(struct mount *mount);
-/* Also if programs use it: they get errors. */
-void mount_abort(struct mount *mount);
+/* Unmounts it for good, also if programs use it: they get errors.  No later server hears of its requests and kept writes.  Frees `mount`. */
+void mount_retire(struct mount *mount);

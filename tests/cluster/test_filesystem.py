@@ -214,3 +214,30 @@ def test_native(cluster):
         cluster.wait_for(lambda _, n=node: lab.exec(n, "cat", "/export/file", check=False).stdout == "two\n", why=f"the other mount on {node}")
     do(cluster, "cluster umount /export")
     cluster.wait_for(lambda _: not any(lab.sh(n, "ls /export") for n in cluster.nodes()), why="the end of the mounts")
+
+
+def read_everywhere(cluster, path, text):
+    for node in cluster.nodes():
+        cluster.wait_for(lambda _, n=node: cluster.cmd(n, "timeout", "5", "cat", path).stdout == text, why=f"{path} on {node}")
+
+
+def mount_new(cluster, path, options=""):
+    cluster.lab.exec("node1", "mkfs.ext4", "-qF", "-b", "4096", "/dev/did/dsk/d1")
+    do(cluster, f"cluster mount {options} d1 {path}")
+    for node in cluster.nodes():
+        cluster.wait_for(lambda _, n=node: f" {path} " in cluster.lab.sh(n, "cat /proc/mounts"), why=f"the mount on {node}")
+
+
+@pytest.fixture
+def free_disk(cluster):
+    """For tests that are run alone, too."""
+    cluster.cmd("node1", "cluster", "umount", "/global/web")
+
+
+def test_a_new_file_system_under_an_old_name(cluster, free_disk):
+    """Both are served in epoch 1.  The nodes must not continue with the second one where they stopped with the first."""
+    for name in "first", "second":
+        mount_new(cluster, "/again")
+        assert cluster.lab.sh("node2", f"echo {name} >/again/{name}; ls /again").split() == sorted([name, "lost+found"])
+        read_everywhere(cluster, f"/again/{name}", f"{name}\n")
+        do(cluster, "cluster umount /again")
