@@ -1,5 +1,6 @@
 /* cfsd: the cluster file systems of one node.  clusterd starts it and talks to it over descriptor 0; README.md has the protocol. */
 #include <errno.h>
+#include <sched.h>
 #include <signal.h>
 #include <stdio.h>
 #include <sys/random.h>
@@ -192,6 +193,8 @@ int main(int argc, char **argv)
 		fprintf(stderr, "usage: cfsd; clusterd starts it, with a socket as descriptor 0\n");
 		return 2;
 	}
+	/* Any user can keep cfsd busy, so it must not have the real-time priority of clusterd.  Lowering it always works. */
+	(void)sched_setscheduler(0, SCHED_OTHER, &(struct sched_param){ 0 });
 	(void)signal(SIGPIPE, SIG_IGN);
 	cfs_bytes_reuse_memory();
 	if (pmf_key_read(&d.key, &err) < 0 || getrandom(&d.life, sizeof d.life, 0) != sizeof d.life) {

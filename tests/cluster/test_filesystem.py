@@ -241,3 +241,7 @@ def test_a_new_file_system_under_an_old_name(cluster, free_disk):
         assert cluster.lab.sh("node2", f"echo {name} >/again/{name}; ls /again").split() == sorted([name, "lost+found"])
         read_everywhere(cluster, f"/again/{name}", f"{name}\n")
         do(cluster, "cluster umount /again")
+
+
+def test_cfsd_has_no_real_time_priority(cluster):
+    assert set(cluster.lab.sh("node2", "ps -L -o cls= -C cfsd").split()) == {"TS"}
