@@ -73,7 +73,7 @@ static void add_mount(const char *name, const json_t *request)
 		return;
 	}
 	text_printf(self.name, sizeof self.name, "%s", name);
-	d.mount[d.mounts++] = mount_new(d.loop, &d.key, &self, path, &events);
+	d.mount[d.mounts++] = mount_new(d.loop, &d.key, &self, path, cfs_options_read(ju_str(request, "options", ""), NULL), &events);
 }
 
 static void set_server(struct mount *mount, const json_t *request)

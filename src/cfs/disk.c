@@ -24,6 +24,7 @@
 #include "base/buf.h"
 #include "cfs/fileop.h"
 #include "cfs/map.h"
+#include "cfs/options.h"
 
 #define OWN_DIRECTORY ".parhelion"
 #define INTENT_XATTR  "trusted.parhelion.intent"
@@ -96,12 +97,6 @@ static uint64_t get_file(int directory, const char *name, struct stat *ret)
 
 /* ---- mounting ---- */
 
-static const struct { const char *name; unsigned long flag; } mount_flags[] = {
-	{ "nosuid", MS_NOSUID }, { "nodev", MS_NODEV }, { "noexec", MS_NOEXEC }, { "sync", MS_SYNCHRONOUS },
-	/* Options of the cluster file system that are always in force here. */
-	{ "rw", 0 }, { "defaults", 0 }, { "noatime", 0 }, { "global", 0 }, { "logging", 0 }, { "syncdir", 0 },
-};
-
 /* The copies of the node's mounts would keep them in use, although the node has unmounted them. */
 static void leave_mounts(const struct disk_setting *s)
 {
@@ -123,23 +118,10 @@ static void leave_mounts(const struct disk_setting *s)
 
 static int mount_device(const struct disk_setting *s, struct err *err)
 {
-	_cleanup_(strlist_done) struct strlist options = { 0 }, rest = { 0 };
+	_cleanup_(strlist_done) struct strlist rest = { 0 };
 	_cleanup_free_ char *data = NULL;
-	unsigned long flags = MS_NOATIME;
+	unsigned long flags = MS_NOATIME | cfs_options_read(s->options, &rest).flags;
 
-	strlist_split(&options, s->options, ",");
-	for (size_t i = 0; i < options.n; i++) {
-		size_t k = 0;
-
-		if (streq(options.v[i], "ro"))
-			return err_set(err, -EINVAL, "a cluster file system cannot be mounted read-only: remove the option ro");
-		while (k < ARRAY_SIZE(mount_flags) && !streq(mount_flags[k].name, options.v[i]))
-			k++;
-		if (k < ARRAY_SIZE(mount_flags))
-			flags |= mount_flags[k].flag;
-		else if (*options.v[i])
-			strlist_add(&rest, options.v[i]);
-	}
 	/* The tree log of btrfs writes the changes of one file before older ones of others. */
 	if (streq(s->fstype, "btrfs"))
 		strlist_add(&rest, "notreelog");

@@ -45,6 +45,7 @@ struct mount {
 	uv_loop_t *loop;
 	const struct mount_events *events;
 	char      *path;
+	struct cfs_options options;
 	bool       retired;             /* see mount_retire() */
 	unsigned   closing;             /* handles that libuv has not closed yet */
 	struct link_end end;
@@ -634,13 +635,13 @@ static void do_symlink(fuse_req_t req, const char *target, fuse_ino_t parent, co
 	simple_request(req, parent, CFS_CHANGE, &r, name, target, strlen(target), created);
 }
 
-static void set_open_flags(struct fuse_file_info *fi)
+static void set_open_flags(const struct mount *m, struct fuse_file_info *fi)
 {
-	bool writes = (fi->flags & O_ACCMODE) != O_RDONLY;
+	bool direct = m->options.direct || (fi->flags & O_ACCMODE) != O_RDONLY;
 
-	fi->direct_io = writes;
-	fi->keep_cache = !writes;
-	fi->fh = !writes;               /* may the kernel keep what it reads? */
+	fi->direct_io = direct;
+	fi->keep_cache = !direct;
+	fi->fh = !direct;               /* may the kernel keep what it reads? */
 }
 
 static void do_create(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode, struct fuse_file_info *fi)
@@ -649,7 +650,7 @@ static void do_create(fuse_req_t req, fuse_ino_t parent, const char *name, mode_
 	struct cfs_message m = message_for(req, parent, CFS_CHANGE, &r, name, NULL, 0);
 	struct call *call = call_new(req, created);
 
-	set_open_flags(fi);
+	set_open_flags(fuse_req_userdata(req), fi);
 	call->file = *fi;
 	call->file.flags |= O_CREAT;    /* not 0: reply_entry() replies to a create */
 	if (!(fi->flags & O_EXCL))
@@ -763,7 +764,7 @@ static void do_open(fuse_req_t req, fuse_ino_t node, struct fuse_file_info *fi)
 	struct call *call = call_new(req, opened);
 	struct cfs_message m = message_for(req, node, CFS_OPEN, NULL, NULL, NULL, 0);
 
-	set_open_flags(fi);
+	set_open_flags(fuse_req_userdata(req), fi);
 	call->file = *fi;
 	call->handle.file = m.file[0];
 	ask(call, &m);
@@ -962,6 +963,16 @@ static int watch_session(struct mount *m)
 	return uv_poll_start(m->poll, UV_READABLE, on_kernel);
 }
 
+/* The kernel of each member enforces them.  The default of FUSE is nosuid,nodev. */
+static int add_flags(const struct mount *m, struct fuse_args *args)
+{
+	unsigned long flags = m->options.flags;
+	_cleanup_free_ char *text = xasprintf("-o%s,%s,%s", flags & MS_NOSUID ? "nosuid" : "suid", flags & MS_NODEV ? "nodev" : "dev",
+	                                      flags & MS_NOEXEC ? "noexec" : "exec");
+
+	return fuse_opt_add_arg(args, text);
+}
+
 static int mount_session(struct mount *m)
 {
 	_cleanup_free_ char *options = xasprintf("-oallow_other,default_permissions,subtype=cfs,max_read=%u,fsname=%s", TRANSFER_BYTES,
@@ -972,7 +983,7 @@ static int mount_session(struct mount *m)
 
 	if (statvfs(m->path, &st) < 0 && errno == ENOTCONN)
 		(void)umount2(m->path, MNT_DETACH);             /* its cfsd has died */
-	if (fuse_opt_add_arg(&args, "cfsd") < 0 || fuse_opt_add_arg(&args, options) < 0)
+	if (fuse_opt_add_arg(&args, "cfsd") < 0 || fuse_opt_add_arg(&args, options) < 0 || add_flags(m, &args) < 0)
 		return -ENOMEM;
 	m->session = fuse_session_new(&args, &operations, sizeof operations, m);
 	fuse_opt_free_args(&args);
@@ -1100,7 +1111,7 @@ int mount_again(struct mount *m, const char *path)
 }
 
 struct mount *mount_new(uv_loop_t *loop, const struct pmf_key *key, const struct link_hello *self, const char *path,
-	const struct mount_events *events)
+	struct cfs_options options, const struct mount_events *events)
 {
 	struct mount *m = xcalloc(1, sizeof *m);
 	struct timespec now;
@@ -1108,6 +1119,7 @@ struct mount *mount_new(uv_loop_t *loop, const struct pmf_key *key, const struct
 
 	m->loop = loop;
 	m->events = events;
+	m->options = options;
 	m->end.key = key;
 	m->end.self = *self;
 	(void)clock_gettime(CLOCK_REALTIME, &now);

@@ -3,6 +3,7 @@
 #include <uv.h>
 
 #include "cfs/link.h"
+#include "cfs/options.h"
 
 struct mount;
 
@@ -14,7 +15,7 @@ struct mount_events {
 
 /* Waits for a server, then mounts the file system on `path`. */
 struct mount *mount_new(uv_loop_t *loop, const struct pmf_key *key, const struct link_hello *self, const char *path,
-	const struct mount_events *events);
+	struct cfs_options options, const struct mount_events *events);
 /* After it was unmounted.  -EBUSY: it is mounted. */
 int mount_again(struct mount *mount, const char *path);
 /* Who serves the file system from now on.  addresses: tried one after the other, until one works. */

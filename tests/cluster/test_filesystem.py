@@ -245,3 +245,29 @@ def test_a_new_file_system_under_an_old_name(cluster, free_disk):
 
 def test_cfsd_has_no_real_time_priority(cluster):
     assert set(cluster.lab.sh("node2", "ps -L -o cls= -C cfsd").split()) == {"TS"}
+
+
+@pytest.mark.parametrize("words, why", [
+    ("-t xfs d1", "/dev/did/dsk/d1 contains ext4, not xfs"), ("-t ext3 /dev/did/dsk/d1", 'cannot have the type "ext3"'),
+    ("-o nodev,data=fast d1", "ext4 does not accept the option data=fast"), ("-o ro d1", "remove the option ro"), ("d2", "d2 has no file system")])
+def test_what_cannot_be_mounted(cluster, free_disk, words, why):
+    done = cluster.cmd("node2", "cluster", "mount", *words.split(), "/wrong")
+    assert done.returncode != 0 and why in done.stderr, done.stderr
+    assert "wrong" not in do(cluster, "clrg list")
+
+
+ABILITIES = """cd /options; cp /usr/bin/id .; chmod 4755 id; mknod null c 1 3; echo data >file
+./id >/dev/null && echo exec
+[ "$(setpriv --reuid=nobody ./id -u)" = 0 ] && echo suid
+cat null && echo dev
+cat file >/dev/null; [ $(fincore -n -o PAGES file) = 1 ] && echo cache
+true"""
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("options, works", [("rw", "exec suid dev cache"), ("nosuid,nodev", "exec cache"), ("noexec,forcedirectio", "dev")])
+def test_options_are_in_force_on_the_members(cluster, free_disk, options, works):
+    mount_new(cluster, "/options", f"-o {options}")
+    found = cluster.lab.sh("node3", ABILITIES)
+    do(cluster, "cluster umount /options")
+    assert found.split() == works.split()

@@ -9,6 +9,8 @@
 #include "base/json.h"
 #include "base/paths.h"
 #include "cfs/ask.h"
+#include "cfs/options.h"
+#include "filesystem/check.h"
 #include "lib/ask.h"
 #include "lib/method.h"
 #include "mount/filesystem.h"
@@ -76,6 +78,11 @@ static int check_device_group(const char *device, const struct strlist *given, s
 		     : err_set(err, -EINVAL, "no device group has %s; cldevicegroup create makes one", device);
 }
 
+static int check_device(const struct method *m, struct err *err)
+{
+	return check_mountable(method_str(m, "Device", ""), method_str(m, "FilesystemType", ""), method_str(m, "MountOptions", ""), err);
+}
+
 static int validate(struct method *m, struct err *err)
 {
 	_cleanup_(strlist_done) struct strlist disks = { 0 };
@@ -90,6 +97,8 @@ static int validate(struct method *m, struct err *err)
 	point = xstrdup(method_str(m, "MountPoint", ""));
 	device = method_str(m, "Device", "");
 	r = mount_point_check(point, err);
+	if (r == 0)
+		r = cfs_check_type(method_str(m, "FilesystemType", ""), err);
 	method_list(m, "GlobalDevicePaths", &disks);
 	if (r == 0 && is_native(m))
 		r = !*device ? err_set(err, -EINVAL, "Device must say what to mount, such as filer:/export/web") :
@@ -100,7 +109,9 @@ static int validate(struct method *m, struct err *err)
 		r = check_device_group(device, &disks, err);
 	if (r == 0 && m->create)
 		r = check_directory(point, err);
-	return r < 0 ? r : check_others(m, point, device, err);
+	if (r == 0)
+		r = check_others(m, point, device, err);
+	return r == 0 && m->create && !is_native(m) ? check_device(m, err) : r;
 }
 
 /* ---- methods that use the process monitor ---- */
@@ -121,6 +132,8 @@ static int run_server(scds_handle_t h, const struct method *m, struct err *err)
 	    scds_pmf_start(h, SCDS_PMF_TYPE_SVC, SCDS_PMF_SINGLE_INSTANCE, command, 0) != SCHA_ERR_NOERR)
 		r = err_set(err, -EIO, "the server does not start");
 	r = r < 0 ? r : cfs_answer(fd, &found, err);
+	if (r < 0 && strstr(err->text, strerror(EINVAL)))
+		(void)check_device(m, err);     /* a better reason, if it finds one: Validate cannot read a volume that is offline */
 	if (r < 0)
 		return r;
 	method_online(m, "Waiting for what the members hold.", found);  /* tells them where the server is */

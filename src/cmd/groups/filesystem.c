@@ -3,6 +3,7 @@
 
 #include "base/json.h"
 #include "cfs/ask.h"
+#include "cfs/options.h"
 #include "cmd/cluster/cluster.h"
 #include "cmd/cluster/device_groups.h"
 #include "cmd/cluster/disks.h"
@@ -194,11 +195,14 @@ int cluster_mount(const struct cmdline *line)
 	_cleanup_free_ char *path = path_without_slash(line->operands.v[1]), *what = xasprintf("mount %s", path);
 	_cleanup_(filesystem_done) struct filesystem fs = { .path = path, .name = name_of(path) };
 	_cleanup_(objects_done) struct objects objects = { 0 };
+	struct err err = { 0 };
 	const json_t *group;
 	int r;
 
 	if (path[0] != '/' || !path[1])
 		return command_usage(line, "the second operand is the full path of a directory, such as /global/web");
+	if (cmdline_has(line, 't') && cfs_check_type(cmdline_get(line, 't'), &err) < 0)
+		return command_usage(line, "%s", err.text);
 	fs.group = xasprintf("%s-rg", fs.name);
 	r = objects_read(line, &objects);
 	if (r == EXIT_OK && find_mounted(&objects, path, &group))
