@@ -271,3 +271,25 @@ def test_options_are_in_force_on_the_members(cluster, free_disk, options, works)
     found = cluster.lab.sh("node3", ABILITIES)
     do(cluster, "cluster umount /options")
     assert found.split() == works.split()
+
+
+@pytest.mark.long
+def test_the_disk_hangs(cluster, free_disk):
+    """As long as it hangs on all nodes, a reboot gains nothing."""
+    lab = cluster.lab
+    mount_new(cluster, "/global/web")
+    do(cluster, "clrg switch -n node1 global-web-rg")
+    for words in "unmonitor", "set -p IOTimeout=3 -p Thorough_probe_interval=1", "monitor":
+        do(cluster, f"clrs {words} global-web")
+    writer = Writer(cluster, "node3")
+    try:
+        for node in "node3", "node2", "node1":
+            lab.disk_cable(node, "shared", "hung")
+        cluster.wait_for(lambda _: "does not answer within 3 s; no other node" in do(cluster, "clrs status global-web"), timeout=60, why="the status")
+        lab.disk_cable("node2", "shared", "ok")
+        cluster.wait_online("global-web-rg", on="node2", node="node2", timeout=60)
+        writer.wait_for_more()
+    finally:
+        for node in "node3", "node2", "node1":
+            lab.disk_cable(node, "shared", "ok")
+    writer.check()

@@ -11,6 +11,7 @@
 #include "cfs/ask.h"
 #include "cfs/options.h"
 #include "filesystem/check.h"
+#include "filesystem/monitor.h"
 #include "lib/ask.h"
 #include "lib/method.h"
 #include "mount/filesystem.h"
@@ -185,17 +186,9 @@ static int monitor_stop(scds_handle_t h, struct method *m)
 	return scds_pmf_stop(h, SCDS_PMF_TYPE_MON, SCDS_PMF_SINGLE_INSTANCE, SIGKILL, scds_get_rs_monitor_stop_timeout(h));
 }
 
-/* The server ends by itself when the disk fails.  scds_fm_sleep() notices that, and starts it again here or on another node. */
-static int __attribute__((noreturn)) probe(scds_handle_t h, struct method *m)
-{
-	(void)m;
-	for (;;)
-		(void)scds_fm_sleep(h, scds_get_rs_thorough_probe_interval(h));
-}
-
 static const struct { const char *name; int (*fn)(scds_handle_t h, struct method *m); } rows[] = {
 	{ "filesystem_start", start }, { "filesystem_stop", stop }, { "filesystem_monitor_start", monitor_start },
-	{ "filesystem_monitor_stop", monitor_stop }, { "filesystem_probe", probe },
+	{ "filesystem_monitor_stop", monitor_stop }, { "filesystem_probe", monitor_run },
 };
 
 static int with_handle(int argc, char **argv, struct method *m)
@@ -214,13 +207,14 @@ static int with_handle(int argc, char **argv, struct method *m)
 
 int main(int argc, char **argv)
 {
-	static const struct method_row plain[] = { { "filesystem_validate", validate } };
+	static const struct method_row plain[] = { { "filesystem_validate", validate }, { "filesystem_monitor_check", monitor_check } };
 	const char *slash = strrchr(argv[0], '/');
 	_cleanup_(method_done) struct method m = { 0 };
 	struct err err = { 0 };
 
-	if (streq(slash ? slash + 1 : argv[0], plain[0].name))
-		return method_main(argc, argv, plain, 1);
+	for (size_t i = 0; i < ARRAY_SIZE(plain); i++)
+		if (streq(slash ? slash + 1 : argv[0], plain[i].name))
+			return method_main(argc, argv, &plain[i], 1);
 	if (method_init(&m, argc, argv, &err) < 0) {
 		fprintf(stderr, "%s\n", err.text);
 		return 1;
