@@ -37,6 +37,7 @@ check-loaded: stage
 
 # Also runs the tests that take long (two minutes of chaos, thousands of tags, all kinds of quorum devices), and 20,000 seeds of the simulator.
 check-long: stage
+	@packaging/install-deps long-packages
 	@LONG=1 $(PYTHON) tests/run.py $(BUILD)
 	@$(BUILD)/tests/sim/sim -n 20000 -j $(JOBS)
 

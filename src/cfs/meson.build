@@ -14,3 +14,5 @@ cfs_serve = executable('cfs_serve', 'cfs_serve.c', 'disk.c', 'pool.c', include_d
   dependencies: [cfs_link_dep, cfs_ask_dep, dependency('threads')], install: true, install_dir: sc_dir)
 cfsd = executable('cfsd', 'cfsd.c', 'copies.c', 'hub.c', 'native.c', 'mount.c', include_directories: inc,
   dependencies: [cfs_link_dep, cfs_ask_dep, mount_dep, dependency('fuse3'), dependency('threads')], install: true, install_dir: sc_dir)
+configure_file(input: 'cfs_native', output: 'cfs_native', configuration: {'BIN_DIR': prefix / 'bin'}, install: true, install_dir: sc_dir,
+  install_mode: 'rwxr-xr-x')

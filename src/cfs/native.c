@@ -1,5 +1,6 @@
 #include "cfs/native.h"
 
+#include <fcntl.h>
 #include <stdio.h>
 
 #include "base/log.h"
@@ -15,6 +16,7 @@ struct native {
 	uv_timer_t retry;
 	uv_process_t process;
 	bool wanted, runs;      /* runs: mount or umount */
+	bool reported;          /* the cluster knows that it is mounted */
 	bool told;              /* the failure is in the log */
 };
 
@@ -33,8 +35,8 @@ static void on_reaped(uv_handle_t *process)
 	struct native *n = process->data;
 
 	n->runs = false;
-	if (fs_is_mounted(ju_str(n->fs, "path", "")) == n->wanted)
-		step_all();             /* another file system may be waiting for this path */
+	if (n->wanted ? n->reported : !n->told || !fs_is_mounted(ju_str(n->fs, "path", "")))
+		step_all();
 	else
 		(void)uv_timer_start(&n->retry, on_retry, RETRY_MS, 0);
 }
@@ -49,6 +51,7 @@ static void on_exit_of(uv_process_t *process, int64_t status, int sig)
 	else if (!n->told)
 		log_err("%s: cannot %s %s; trying again every %d s", ju_str(n->fs, "name", ""), verb, path, RETRY_MS / 1000);
 	n->told = status || sig;
+	n->reported = !n->told;
 	uv_close((uv_handle_t *)process, on_reaped);
 }
 
@@ -62,7 +65,9 @@ static void run(struct native *n, const char *const *argv)
 
 	n->process.data = n;
 	n->runs = true;
+	n->reported = false;
 	if (r < 0) {
+		n->told = true;
 		log_err("cannot run %s: %s", argv[0], uv_strerror(r));
 		uv_close((uv_handle_t *)&n->process, on_reaped);
 	}
@@ -74,6 +79,7 @@ static void on_forgotten(uv_handle_t *timer)
 
 	json_decref(n->fs);
 	free(n);
+	step_all();             /* another file system may be waiting for this path */
 }
 
 static void forget(struct native *n)
@@ -86,6 +92,15 @@ static void forget(struct native *n)
 	uv_close((uv_handle_t *)&n->retry, on_forgotten);
 }
 
+/* An earlier file system at the same path is not gone yet. */
+static bool is_taken(const char *path)
+{
+	for (const struct native *n = first; n; n = n->next)
+		if (!n->wanted && streq(ju_str(n->fs, "path", ""), path))
+			return true;
+	return false;
+}
+
 /* Mounts or unmounts, if that is due. */
 static void step(struct native *n)
 {
@@ -94,12 +109,13 @@ static void step(struct native *n)
 
 	if (n->runs)
 		return;
-	if (n->wanted && !mounted) {
-		(void)path_mkdirs(path, 0755);          /* if it fails, so does mount, with the reason */
-		run(n, (const char *const[]) { "mount", "-t", ju_str(n->fs, "fstype", ""), "-o", *options ? options : "rw",
+	if (n->wanted && !(mounted && n->reported) && !is_taken(path)) {
+		const char *program = PREFIX_SC "/cfs_native";
+
+		run(n, (const char *const[]) { program, ju_str(n->fs, "name", ""), ju_str(n->fs, "group", ""), ju_str(n->fs, "fstype", ""), options,
 					       ju_str(n->fs, "device", ""), path, NULL });
 	} else if (!n->wanted && mounted) {
-		run(n, (const char *const[]) { "umount", path, NULL });
+		run(n, (const char *const[]) { "umount", "--lazy", "--no-canonicalize", path, NULL });
 	} else if (!n->wanted) {
 		forget(n);
 	}
@@ -133,13 +149,33 @@ static struct native *add(uv_loop_t *loop, const json_t *fs)
 	return first = n;
 }
 
+/* Somebody may have unmounted one. */
+static void on_mounts_changed(uv_poll_t *poll, int status, int events)
+{
+	for (struct native *n = first; n; n = n->next)
+		if (!uv_is_active((uv_handle_t *)&n->retry))
+			(void)uv_timer_start(&n->retry, on_retry, RETRY_MS, 0);
+}
+
+static void watch_mounts(uv_loop_t *loop)
+{
+	static uv_poll_t poll;
+	int fd = poll.loop ? -1 : open("/proc/self/mountinfo", O_RDONLY | O_CLOEXEC);
+
+	if (fd >= 0 && uv_poll_init(loop, &poll, fd) == 0)
+		(void)uv_poll_start(&poll, UV_PRIORITIZED, on_mounts_changed);  /* fails only for a descriptor that is watched already */
+}
+
 void native_configure(uv_loop_t *loop, const json_t *filesystems)
 {
 	const json_t *fs;
 	size_t i;
 
-	for (struct native *n = first; n; n = n->next)
+	watch_mounts(loop);
+	for (struct native *n = first; n; n = n->next) {
+		n->reported &= n->wanted;
 		n->wanted = false;
+	}
 	json_array_foreach((json_t *)(uintptr_t)filesystems, i, fs)
 		if (!cfs_needs_server(ju_str(fs, "fstype", ""))) {
 			struct native *n = find(fs);

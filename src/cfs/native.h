@@ -1,5 +1,5 @@
 /* File systems that every node can mount by itself, because they have their own servers or locks: NFS, CephFS, GlusterFS, GFS2, OCFS2.  cfsd mounts
- * them with mount(8), and tries again until it works. */
+ * them with mount(8), and tries again until it works.  The script cfs_native makes one attempt, and reports the result. */
 #pragma once
 #include <uv.h>
 

@@ -86,7 +86,7 @@ bool fs_is_mounted(const char *point)
 
 int fs_wait(const char *point, void (*told)(void *ctx, const char *text), void *ctx, struct err *err)
 {
-	_cleanup_free_ char *text = xasprintf("Waiting until %s is mounted here; the system log has the reason if that fails.", point);
+	_cleanup_free_ char *text = xasprintf("Waiting until %s is mounted here; clrs status or the log has the reason if that fails.", point);
 	_cleanup_close_ int mounts = open("/proc/self/mountinfo", O_RDONLY | O_CLOEXEC);
 	struct pollfd change = { .fd = mounts, .events = POLLPRI };
 

@@ -17,6 +17,7 @@ static json_t *filesystem(const struct rgm_rs *rs)
 	};
 	json_t *o = ju_pack("{ss,si,ss}", "name", rs->name, "node", (int)rs->all.found_on, "found", rs->all.found ? rs->all.found : "");
 
+	ju_set_str(o, "group", rs->rg->name);
 	for (size_t i = 0; i < ARRAY_SIZE(texts); i++) {
 		const char *value = rs_prop(rs, texts[i].prop);
 

@@ -273,6 +273,45 @@ def test_options_are_in_force_on_the_members(cluster, free_disk, options, works)
     assert found.split() == works.split()
 
 
+def test_one_member_cannot_mount_it(cluster):
+    for node in "node1", "node2":
+        cluster.lab.sh(node, "mkdir /tmp/source")
+    done = cluster.cmd("node1", *"cluster mount -t none -o bind /tmp/source /partly".split())
+    assert done.returncode != 0 and "on node3" in done.stderr and "/tmp/source does not exist" in done.stderr, done.stderr
+    cluster.wait_for(lambda _: " /partly " not in cluster.lab.sh("node2", "cat /proc/mounts"), why="the end of the mount")
+
+
+@pytest.mark.long
+def test_glusterfs(cluster):
+    """A node joins while the volume is stopped.  It says so, and starts the service when it has the files."""
+    lab, gluster = cluster.lab, "gluster --mode=script volume"
+    lab.sh("node1", "for d in /var/lib/glusterd /var/log/glusterfs /brick; do mkdir -p $d; mount -t tmpfs x $d; done; glusterd")
+    cluster.wait_for(lambda _: cluster.cmd("node1", *gluster.split(), "list").returncode == 0, timeout=60, why="glusterd")
+    lab.sh("node1", f"{gluster} create v 10.88.1.1:/brick/v force && {gluster} start v")
+    do(cluster, "cluster mount -t glusterfs 10.88.1.1:/v /gluster")
+    lab.sh("node2", "echo one >/gluster/file")
+    assert lab.sh("node3", "cat /gluster/file") == "one\n"
+    cluster.cmd("node1", "clrt", "register", "SUNW.HAStoragePlus")
+    do(cluster, "clrt register SUNW.HAStorage")
+    for group, words in ("new", "SUNW.HAStoragePlus -p FilesystemMountPoints"), ("old", "SUNW.HAStorage -p ServicePaths"):
+        do(cluster, f"clrg create -n node3 {group}")
+        do(cluster, f"clrs create -g {group} -t {words}=/gluster {group}-files")
+        do(cluster, f"clrg online -M {group}")
+    lab.crash("node3")
+    lab.sh("node1", f"{gluster} stop v")
+    lab.boot("node3")
+    cluster.wait_for(lambda _: "Faulted - Not mounted: Mount" in do(cluster, "clrs status -n node3 gluster"), timeout=60, why="the words of mount")
+    cluster.wait_for(lambda s: {cluster.group_state(s, g, "node3") for g in ("new", "old")} == {"PENDING_ONLINE"}, why="groups that wait")
+    lab.sh("node1", f"{gluster} start v")
+    lab.sh("node2", "umount -l /gluster")
+    for group in "new", "old":
+        cluster.wait_online(group, on="node3", timeout=60)
+    read_everywhere(cluster, "/gluster/file", "one\n")
+    cluster.wait_for(lambda _: "Faulted" not in do(cluster, "clrs status gluster"), why="the new status")
+    do(cluster, "clrg delete -F new old")
+    do(cluster, "cluster umount /gluster")
+
+
 @pytest.mark.long
 def test_the_disk_hangs(cluster, free_disk):
     """As long as it hangs on all nodes, a reboot gains nothing."""

@@ -88,6 +88,13 @@ static bool is_shared(const json_t *cluster, const char *point)
 	return false;
 }
 
+bool storage_is_shared(const char *point)
+{
+	_cleanup_json_ json_t *cluster = NULL;
+
+	return ask_cluster(ASK_CLUSTER("GetCluster"), NULL, ASK_TIMEOUT_MS, &cluster, NULL) == SCHA_ERR_NOERR && is_shared(cluster, point);
+}
+
 static int add_point(struct storage *storage, const json_t *cluster, char *point, struct err *err)
 {
 	struct mount_line *line = &storage->files.v[storage->files.n];

@@ -12,6 +12,8 @@ struct storage {
 };
 int  storage_read(const struct method *m, struct storage *ret, struct err *err);       /* *ret is valid after a failure, too */
 void storage_done(struct storage *storage);
+/* Is it the mount point of a cluster file system?  Asks the cluster. */
+bool storage_is_shared(const char *point);
 /* The line of a mount point in /etc/fstab or /etc/vfstab.  *ret_file: one of these names. */
 int  storage_line(const char *point, struct mount_line *ret, const char **ret_file, struct err *err);
 /* Can the cluster mount this line of a file, and nobody else?  Pure. */

@@ -1,4 +1,5 @@
 /* cluster mount, cluster umount: a file system that all members see at the same path. */
+#include <poll.h>
 #include <stdio.h>
 
 #include "base/json.h"
@@ -12,6 +13,8 @@
 #include "cmd/groups/steps.h"
 
 #define TYPE "DCS.filesystem"
+#define MEMBERS_WAIT_MS 170000          /* longer than one attempt of cfs_native */
+#define MEMBERS_LOOK_MS 100
 
 struct filesystem {
 	const char *path;
@@ -139,10 +142,46 @@ static int make_resource(const struct cmdline *line, const struct filesystem *fs
 	return step_run(line, &words);
 }
 
+/* The first member on which the resource has this status (`is`), or another one; NULL: none. */
+static const json_t *find_member(const struct objects *objects, const char *resource, const char *status, bool is)
+{
+	const json_t *on;
+	size_t i;
+
+	json_array_foreach(ju_arr(resource_status(objects, resource), "nodes"), i, on)
+		if (ju_bool(object_find(ju_arr(objects->status, "nodes"), ju_str(on, "node", "")), "member", false) &&
+		    streq(ju_str(on, "status", ""), status) == is)
+			return on;
+	return NULL;
+}
+
+/* The members mount a file system without a server as soon as its group is managed.  Each reports the result as the status of the resource. */
+static int wait_for_members(const struct cmdline *line, const struct filesystem *fs)
+{
+	for (int waited_ms = 0; ; waited_ms += MEMBERS_LOOK_MS) {
+		_cleanup_(objects_done) struct objects now = { 0 };
+		const json_t *failed, *late;
+		int r = objects_read(line, &now);
+
+		if (r != EXIT_OK)
+			return r;
+		failed = find_member(&now, fs->name, "FAULTED", true);
+		late = find_member(&now, fs->name, "OK", false);
+		if (!late)
+			return EXIT_OK;
+		if (failed || waited_ms >= MEMBERS_WAIT_MS) {
+			_cleanup_free_ char *what = xasprintf("mount %s on %s", fs->path, ju_str(failed ? failed : late, "node", ""));
+
+			return command_failed(line, EXIT_STATE, what, failed ? ju_str(failed, "message", "") : "mount does not end");
+		}
+		(void)poll(NULL, 0, MEMBERS_LOOK_MS);
+	}
+}
+
 /* When a step fails, the earlier ones are undone.  The device group stays: it is useful alone. */
 static int add(const struct cmdline *line, const struct objects *objects, const struct filesystem *fs)
 {
-	int code = 0;
+	int code = 0, r = EXIT_OK;
 
 	client_finish_steps();
 	if (fs->disk)
@@ -154,13 +193,17 @@ static int add(const struct cmdline *line, const struct objects *objects, const 
 	if (code)
 		return EXIT_NUMBER + code;
 	code = make_resource(line, fs);
-	if (code == 0)
+	if (code == 0 && !fs->disks)
+		code = step_on(line, "clresourcegroup manage", fs->group);
+	if (code == 0 && !fs->disks && !cmdline_has(line, '5'))
+		r = wait_for_members(line, fs);
+	if (code == 0 && r == EXIT_OK)
 		code = step_on(line, "clresourcegroup online -eM", fs->group);
-	if (code) {
+	if (code || r != EXIT_OK) {
 		(void)printf("This step failed, so the earlier ones are undone:\n");
 		(void)step_on(line, "clresourcegroup delete -F", fs->group);
 	}
-	return EXIT_NUMBER + code;
+	return r != EXIT_OK ? r : EXIT_NUMBER + code;
 }
 
 /* The resource of a cluster file system; NULL: none is mounted there. */
