@@ -85,6 +85,7 @@ done
 /usr/lib/firewalld/services/parhelion.xml
 %{units}/parhelion*
 /usr/lib/udev/rules.d/60-parhelion.rules
+/usr/sbin/mount.cfs
 %exclude %{units}/parhelion-quorum-server.service
 %{_prefix}
 %exclude %{_prefix}/include

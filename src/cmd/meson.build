@@ -26,3 +26,7 @@ endforeach
 foreach name : ['ccradm', 'scds_syslog']
   install_symlink(name, install_dir: sc_dir, pointing_to: '../../bin/parhelion')
 endforeach
+configure_file(input: 'mount', output: 'mount', configuration: {'BIN_DIR': prefix / 'bin'}, install: true, install_dir: prefix / 'bin',
+  install_mode: 'rwxr-xr-x')
+# mount(8) looks for its helpers only here.
+install_symlink('mount.cfs', install_dir: '/usr/sbin', pointing_to: '../..' + prefix / 'bin/mount')

@@ -312,6 +312,25 @@ def test_glusterfs(cluster):
     do(cluster, "cluster umount /gluster")
 
 
+FSTAB = """/dev/did/dsk/d1 /typed cfs noauto,fstype=ext4,nosuid 0 0
+/dev/did/dsk/d1 /marked xfs global,noauto 0 0
+/dev/did/dsk/d1 /early cfs defaults 0 0
+"""
+
+
+def test_the_command_mount(cluster, free_disk):
+    cluster.lab.exec("node2", "sh", "-c", "cat >/etc/fstab", input=FSTAB)
+    for words, code, said in [
+            ("-gfv /dev/did/dsk/d1 /x", 0, "MountPoint=/x -p Device=/dev/did/dsk/d1 "), ("-fv -o global,logging d1 /x", 0, "MountOptions=logging x"),
+            ("-fv /marked", 0, "FilesystemType=xfs marked"), ("/early", 1, "add the option noauto"), ("-g /x", 1, "has no line for /x"),
+            ("-g --move /a /b", 1, "usage"), ("-o remount /typed", 1, "cannot be remounted"), ("-g d9 /x", 32, "d9 is no disk"),
+            ("--version", 0, "util-linux"), ("-t proc", 0, "on /proc type proc")]:
+        assert said in do(cluster, f"/usr/cluster/bin/mount {words}", code, "node2")
+    assert "nosuid" in cluster.lab.sh("node2", "/bin/mount /typed && echo one >/typed/file && findmnt /typed")
+    read_everywhere(cluster, "/typed/file", "one\n")
+    do(cluster, "cluster umount /typed")
+
+
 @pytest.mark.long
 def test_the_disk_hangs(cluster, free_disk):
     """As long as it hangs on all nodes, a reboot gains nothing."""

@@ -68,7 +68,7 @@ REFUSED = [
     ("FilesystemMountPoints=/data,/data/", "/data is in the list twice"),
     ("FilesystemMountPoints=/data:/data", "there are no zones here"),
     ("FilesystemMountPoints=/boot2", "add the option noauto to its line in /etc/fstab"),
-    ("FilesystemMountPoints=/shared2", "needs cluster mount"),
+    ("FilesystemMountPoints=/shared2", "the cluster has not mounted it"),
     ("FilesystemMountPoints=/data AffinityOn=FALSE", "AffinityOn must be TRUE"),
     ("GlobalDevicePaths=/dev/nix", "/dev/nix does not exist on this node"),
     ("GlobalDevicePaths=/dev/null", "/dev/null is not a block device"),

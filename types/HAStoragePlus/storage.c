@@ -19,8 +19,8 @@ void storage_done(struct storage *storage)
 
 int storage_check_line(const struct mount_line *line, const char *file, struct err *err)
 {
-	if (mount_line_has(line, "global"))
-		return err_set(err, -ENOSYS, "%s has the option global in %s, but that needs cluster mount", line->point, file);
+	if (mount_line_has(line, "global") || streq(line->type, "cfs"))
+		return err_set(err, -ENOENT, "%s is global in %s, but the cluster has not mounted it: see mount.cfs(1m)", line->point, file);
 	if (streq(line->type, "swap") || streq(line->type, "zfs"))
 		return err_set(err, -EINVAL, "%s has the type %s in %s, which cannot be mounted here", line->point, line->type, file);
 	if (line->at_boot)

@@ -11,9 +11,11 @@
 #include "cmd/common/client.h"
 #include "cmd/common/objects.h"
 #include "cmd/groups/steps.h"
+#include "mount/filesystem.h"
 
 #define TYPE "DCS.filesystem"
 #define MEMBERS_WAIT_MS 170000          /* longer than one attempt of cfs_native */
+#define HERE_WAIT_MS    30000
 #define MEMBERS_LOOK_MS 100
 
 struct filesystem {
@@ -178,6 +180,19 @@ static int wait_for_members(const struct cmdline *line, const struct filesystem 
 	}
 }
 
+/* The members mount a file system a moment after its server has opened.  The next command of a script must not write below the mount. */
+static int wait_for_this_node(const struct cmdline *line, const struct filesystem *fs)
+{
+	for (int waited_ms = 0; waited_ms < HERE_WAIT_MS; waited_ms += MEMBERS_LOOK_MS) {
+		_cleanup_free_ char *real = realpath(fs->path, NULL);
+
+		if (real && fs_is_mounted(real))
+			return EXIT_OK;
+		(void)poll(NULL, 0, MEMBERS_LOOK_MS);
+	}
+	return command_failed(line, EXIT_STATE, "mount it on this node", "cfsd has written the reason to the system log");
+}
+
 /* When a step fails, the earlier ones are undone.  The device group stays: it is useful alone. */
 static int add(const struct cmdline *line, const struct objects *objects, const struct filesystem *fs)
 {
@@ -199,6 +214,8 @@ static int add(const struct cmdline *line, const struct objects *objects, const 
 		r = wait_for_members(line, fs);
 	if (code == 0 && r == EXIT_OK)
 		code = step_on(line, "clresourcegroup online -eM", fs->group);
+	if (code == 0 && r == EXIT_OK && !cmdline_has(line, '5'))
+		r = wait_for_this_node(line, fs);
 	if (code || r != EXIT_OK) {
 		(void)printf("This step failed, so the earlier ones are undone:\n");
 		(void)step_on(line, "clresourcegroup delete -F", fs->group);

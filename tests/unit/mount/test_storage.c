@@ -18,7 +18,8 @@ static const struct { const char *file, *line, *why; } lines[] = {
 	{ F, "/data/www /srv none bind,noauto 0 0", NULL },
 	{ F, "/dev/sdb1 /data ext4 defaults 0 0", "/data must not be mounted when a node boots: add the option noauto to its line in /etc/fstab" },
 	{ V, "/dev/sdb1 - /data ext4 2 yes -", "/data must not be mounted when a node boots: set the sixth column of its line to no in /etc/vfstab" },
-	{ V, "/dev/md/d1 - /data ufs 2 yes global", "/data has the option global in /etc/vfstab, but that needs cluster mount" },
+	{ V, "/dev/md/d1 - /data ufs 2 yes global", "/data is global in /etc/vfstab, but the cluster has not mounted it: see mount.cfs(1m)" },
+	{ F, "d4 /data cfs noauto 0 0", "/data is global in /etc/fstab, but the cluster has not mounted it: see mount.cfs(1m)" },
 	{ F, "tank /data zfs noauto 0 0", "/data has the type zfs in /etc/fstab, which cannot be mounted here" },
 };
 
