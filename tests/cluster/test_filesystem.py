@@ -273,6 +273,11 @@ def test_options_are_in_force_on_the_members(cluster, free_disk, options, works)
     assert found.split() == works.split()
 
 
+def test_names_of_devices(cluster):
+    for words, device in ("/dev/did/rdsk/d2s3", "d2s3"), ("-t gfs2 d2", "d2"):
+        assert f" Device=/dev/did/dsk/{device} " in do(cluster, f"cluster mount --dry-run {words} /x")
+
+
 def test_one_member_cannot_mount_it(cluster):
     for node in "node1", "node2":
         cluster.lab.sh(node, "mkdir /tmp/source")

@@ -79,6 +79,16 @@ static char *nodes_with(const json_t *disk)
 	return strlist_join(&nodes, ",");
 }
 
+/* "d4" -> "/dev/did/dsk/d4", "/dev/did/rdsk/d4s2" -> "/dev/did/dsk/d4s2"; what is no disk stays as it is.  Caller frees. */
+static char *device_path(const struct objects *objects, const char *given)
+{
+	const json_t *disk = disk_find(ju_arr(objects->status, "disks"), given);
+
+	if (!disk)
+		return xstrdup(given);
+	return xasprintf("/dev/did/dsk/%s", path_is_in(given, "/dev/did") ? strrchr(given, '/') + 1 : ju_str(disk, "name", ""));
+}
+
 /* Fills device, disks, nodes and disk. */
 static int find_device(const struct cmdline *line, const struct objects *objects, const char *given, const char *what, struct filesystem *fs)
 {
@@ -93,7 +103,7 @@ static int find_device(const struct cmdline *line, const struct objects *objects
 
 		return command_failed(line, EXIT_NO_OBJECT, what, why);
 	}
-	fs->device = disk ? xasprintf("/dev/did/dsk/%s", ju_str(disk, "name", "")) : xstrdup(given);
+	fs->device = device_path(objects, given);
 	fs->disk = group ? NULL : ju_str(disk, "name", "");
 	fs->disks = group ? xstrdup(ju_str(group, "name", "")) : xasprintf("disk-%s", fs->disk);
 	fs->nodes = group ? xstrdup(device_group_property(group, "Nodelist")) : nodes_with(disk);
@@ -270,7 +280,7 @@ int cluster_mount(const struct cmdline *line)
 	else if (r == EXIT_OK && object_find(objects_groups(&objects), fs.group))
 		r = command_failed(line, EXIT_EXISTS, what, "there is a resource group with the name that it would get; choose another path");
 	if (r == EXIT_OK && cmdline_has(line, 't') && !cfs_needs_server(cmdline_get(line, 't')))
-		fs.device = xstrdup(line->operands.v[0]);
+		fs.device = device_path(&objects, line->operands.v[0]);
 	else if (r == EXIT_OK)
 		r = find_device(line, &objects, line->operands.v[0], what, &fs);
 	return r == EXIT_OK ? add(line, &objects, &fs) : r;
