@@ -14,10 +14,10 @@ The resource holds up the start of the services that depend on it, until disks a
 After each property, the parentheses show its default and when you can change it.
 
 *ServicePaths* (none; when disabled)
-	Full paths of block devices, and mount points that the system mounts when it boots, such as those of a filer. Required.
+	Device groups, full paths of block devices, and mount points: of cluster file systems, or those that the system mounts when it boots. Required.
 
 *AffinityOn* (TRUE; when disabled)
-	Device groups move to the node of the resource group. Device groups are not built yet.
+	Device groups move to the node of the resource group.
 
 *Prenet_start_timeout* (1800; anytime)
 	How long it waits, in seconds. The status of the resource shows what it waits for.

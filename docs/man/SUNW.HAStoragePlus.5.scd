@@ -15,6 +15,9 @@ systems, and refuses the resource if they differ. If a node has _/etc/vfstab_, t
 
 A disk can belong to one resource only.
 
+A mount point may also be that of a cluster file system (*mount.cfs*(1m)), with or without a line in _/etc/fstab_. Mount it before you create the resource. The
+resource waits until its node has the file system, and never unmounts it.
+
 Before a file system is mounted, *fsck*(8) repairs it, if its type needs that after a crash (ext4 and others, but not xfs and btrfs). Bind mounts are mounted
 after their source.
 
@@ -42,7 +45,7 @@ After each property, the parentheses show its default and when you can change it
 	remove one, stop everything that uses it: remaining processes are ended.
 
 *GlobalDevicePaths* (empty; when disabled)
-	Full paths of block devices that a service uses without a file system. They must exist on all nodes.
+	Device groups, also those of the mount points, and full paths of block devices that a service uses without a file system. They must exist on all nodes.
 
 *FilesystemCheckCommand* (empty; when disabled)
 	Command that runs instead of fsck before a file system is mounted. Its argument is the mount point. An exit status other than 0 means errors, and the start
@@ -66,8 +69,6 @@ After each property, the parentheses show its default and when you can change it
 
 *Zpools*, *ZpoolsSearchDir*, *GlobalZpools*, *ZpoolsExportOnStop*, *ZpoolsImportOnly* (empty)
 	ZFS storage pools are not built yet. A value is refused.
-
-Device groups and cluster file systems (option _global_) are not built yet, either.
 
 ## Standard properties
 

@@ -112,7 +112,7 @@ After each property, the parentheses show its default and when you can change it
 
 *Scalable* (FALSE; at creation), *Load_balancing_policy* (LB\_WEIGHTED; at creation),
 *Load_balancing_weights* (empty; anytime)
-	For scalable services. The shared addresses that these need are not built yet.
+	For scalable services; see *SUNW.SharedAddress*(5).
 
 # FILES
 

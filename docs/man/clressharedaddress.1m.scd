@@ -9,8 +9,8 @@ clressharedaddress, clrssa - shared addresses
 @synopsis clressharedaddress@
 # DESCRIPTION
 
-A shared address is a resource of the type *SUNW.SharedAddress*(5): an address of a scalable service. Distribution of its packets over the
-nodes is not built yet. The subcommands work like those of *clresource*(1m), but only on resources of this type. _+_ means all shared addresses.
+A shared address is a resource of the type *SUNW.SharedAddress*(5): an address of a scalable service. Its node distributes the connections over the
+nodes of the service. The subcommands work like those of *clresource*(1m), but only on resources of this type. _+_ means all shared addresses.
 
 @more delete@
 *-F* removes them from the dependencies of other resources, and disables them first.

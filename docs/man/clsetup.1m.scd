@@ -22,9 +22,9 @@ a node where the cluster software runs. To change the cluster, you must be root 
 :  Create, change and remove groups, logical hosts, resource types and data services; bring groups online and offline, switch, suspend and
    resume them; enable and disable resources; clear STOP\_FAILED.
 |  Cluster interconnect
-:  Show the paths. Cables, adapters and switches: not built yet.
+:  Show the paths and cables; change, enable and disable the private networks.
 |  Device groups and volumes
-:  Manage the fencing of data disks. Device groups and volumes: not built yet.
+:  Manage the fencing of data disks. The menus for device groups are not built yet; use *cldevicegroup*(1m).
 |  Private hostnames
 :  Change the names of nodes on the interconnect.
 |  New nodes

@@ -15,7 +15,7 @@ a node that is not a member, it shows what the node knows, and prints to standar
 # OPTIONS
 
 @more -D@
-Device groups are not built yet.
+See *cldevicegroup*(1m).
 @more -h@
 Give a name or an id.
 @more -n@

@@ -5,9 +5,6 @@
  *     {"op":"serve","name":"web-fs"}                     cfs_serve; from now on both talk as in README.md, and cfsd plays the part of clusterd
  *     {"op":"wait","name":"web-fs","for":"listening"}    the server here listens; the answer has its epoch and port
  *     {"op":"wait","name":"web-fs","for":"open"}         the server here carries out requests
- *     {"op":"wait","path":"/global/web","for":"mounted"} the file system is mounted here
- *
- *     {"op":"wait","path":"/global/web","for":"nothing"} answered at once: is there such a file system?
  *
  * The answer to "wait" is {"result":"ok","text":...} or {"result":"error","text":...}. */
 #pragma once

@@ -49,7 +49,7 @@ struct form {
 	enum privilege privilege;       /* CHANGE: needs root or cluster-admin, which clusterd checks */
 	const char    *help;
 	int          (*run)(const struct cmdline *line);        /* NULL: refused, with */
-	const char    *later;           /* "device groups are not built yet" */
+	const char    *later;           /* "zone clusters are not built yet" */
 	struct operands operands;
 };
 

@@ -183,8 +183,8 @@ static const struct setup_entry device_entries[] = {
 	RUN("Remove a fenced disk", "Its keys are removed.", "cldevice remove", { SETUP_DISK, NULL, "Which disk" }),
 	RUN("Change how a disk is fenced", "See cldevice(1m).", "cldevice set", { SETUP_DISK, NULL, "Which disk" }, FENCING),
 	SHOW("Show the fenced disks", "And the paths from the nodes.", "cldevice status"),
-	LATER("Register, change or remove a device group", "Disks that move with a primary node.", "device groups and global devices"),
-	LATER("Add or remove a volume", "Of a device group.", "device groups and global devices"),
+	LATER("Register, change or remove a device group", "Disks that move with a primary node.", "this menu; use cldevicegroup"),
+	LATER("Add or remove a volume", "Of a device group.", "this menu; use lvcreate or lvremove on the primary"),
 };
 static const struct setup_menu devices = MENU("Device Groups and Volumes Menu", device_entries);
 
