@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
+#include <sys/statfs.h>
 #include <sys/wait.h>
 
 #include "base/log.h"
@@ -10,6 +11,7 @@
 #include "base/program.h"
 #include "mount/namespaces.h"
 
+#define LOOK_AGAIN_MS 1000      /* a new mount is reported at once, a server that answers again is not */
 #define FSCK_REPAIRED 1         /* exit codes of fsck up to this one mean that the file system is good */
 
 const char *fs_check_option(const char *type)
@@ -84,6 +86,16 @@ bool fs_is_mounted(const char *point)
 	return mountinfo_load(0, &info) == 0 && mountinfo_at(&info, point);
 }
 
+bool fs_is_ready(const char *point)
+{
+	_cleanup_(mountinfo_done) struct mountinfo info = { 0 };
+	const struct mount_entry *entry = mountinfo_load(0, &info) == 0 ? mountinfo_at(&info, point) : NULL;
+	struct statfs st;
+
+	/* cfsd mounts only after an answer of the server.  The next server may start after the caller, in the same group. */
+	return entry && (streq(entry->type, "fuse.cfs") || (statfs(point, &st) == 0 && fs_is_mounted(point)));
+}
+
 int fs_wait(const char *point, void (*told)(void *ctx, const char *text), void *ctx, struct err *err)
 {
 	_cleanup_free_ char *text = xasprintf("Waiting until %s is mounted here; clrs status or the log has the reason if that fails.", point);
@@ -92,10 +104,10 @@ int fs_wait(const char *point, void (*told)(void *ctx, const char *text), void *
 
 	if (mounts < 0)
 		return err_set(err, -errno, "cannot read /proc/self/mountinfo: %s", strerror(errno));
-	for (bool first = true; !fs_is_mounted(point); first = false) {
+	for (bool first = true; !fs_is_ready(point); first = false) {
 		if (first)
 			told(ctx, text);
-		(void)poll(&change, 1, -1);
+		(void)poll(&change, 1, LOOK_AGAIN_MS);
 	}
 	return 0;
 }

@@ -9,5 +9,7 @@ int fs_mount(const struct mount_line *line, const char *check, struct err *err);
  * check. */
 const char *fs_check_option(const char *type);
 bool fs_is_mounted(const char *point);
-/* Waits, without a time limit, until somebody has mounted a file system there.  told: runs once, before it waits. */
+/* It is mounted and answers; may block.  GlusterFS, for example, is mounted for a moment even if the mount fails. */
+bool fs_is_ready(const char *point);
+/* Waits, without a time limit, until fs_is_ready().  told: runs once, before it waits. */
 int fs_wait(const char *point, void (*told)(void *ctx, const char *text), void *ctx, struct err *err);

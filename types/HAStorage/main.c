@@ -27,7 +27,7 @@ static int check_path(char *path, struct err *err)
 	const char *file;
 
 	if (mount_point_check(path, NULL) == 0 && storage_is_shared(path))
-		return fs_is_mounted(path) ? 0 : err_set(err, -EAGAIN, "%s is not mounted yet", path);
+		return fs_is_ready(path) ? 0 : err_set(err, -EAGAIN, "%s is not mounted yet", path);
 	if (path[0] == '/' && (is_directory(path) || storage_line(path, &line, &file, NULL) == 0)) {
 		if (mount_point_check(path, err) < 0)
 			return -EINVAL;
