@@ -412,15 +412,25 @@ static char *why_given_over(const struct rgm *rgm, const struct op *op)
 	return xasprintf("resource %s gave over from %s%s%s", op->args.rs, rgm_node_name(rgm, op->from), text && *text ? ": " : "", text ? text : "");
 }
 
+/* The resources to check on a candidate; NULL after the last.  A device group moves only for the sake of the group that asks, so both count. */
+static struct rgm_rs *resource_to_check(const struct rgm_rg *moves, const struct rgm_rg *asks, uint32_t candidate, size_t i)
+{
+	if (i < moves->rs_count)
+		return moves->rs[i];
+	if (asks == moves || !rg_is_device_group(moves) || !nodeset_has(rg_nodelist(asks), candidate))
+		return NULL;
+	return i - moves->rs_count < asks->rs_count ? asks->rs[i - moves->rs_count] : NULL;
+}
+
 /* Monitor_check of every enabled resource on the candidate, one after the other; a refusal leads to the next candidate. */
 void check_candidates(struct rgm *rgm, struct op *op, struct core_update *u)
 {
-	struct rgm_rg *rg = need_rg(rgm, op);
+	struct rgm_rg *asks = need_rg(rgm, op), *rg;
 	nodeset up = rgm_up_nodes(rgm);
 
-	if (!rg || op->waiting)
+	if (!asks || op->waiting)
 		return;
-	rg = who_moves(rg, op->from);
+	rg = who_moves(asks, op->from);
 	if (op->target && !nodeset_has(up, op->target)) {
 		op->target = 0;
 		op->check_at = 0;
@@ -436,12 +446,10 @@ void check_candidates(struct rgm *rgm, struct op *op, struct core_update *u)
 			return;
 		}
 	}
-	for (; op->check_at < rg->rs_count; op->check_at++) {
-		struct rgm_rs *rs = rg->rs[op->check_at];
-
+	for (struct rgm_rs *rs; (rs = resource_to_check(rg, asks, op->target, op->check_at)); op->check_at++) {
 		if (!rs_enabled(rs, op->target) || !rs->rt->methods[METHOD_MONITOR_CHECK])
 			continue;
-		op_run(rgm, op, &(struct run) { .method = METHOD_MONITOR_CHECK, .rs = rs->name, .type = rs->rt->name, .rg = rg->name,
+		op_run(rgm, op, &(struct run) { .method = METHOD_MONITOR_CHECK, .rs = rs->name, .type = rs->rt->name, .rg = rs->rg->name,
 						.timeout = rs_method_timeout(rs, METHOD_MONITOR_CHECK), .nodes = node_bit(op->target) }, u);
 		op->check_at++;
 		return;

@@ -1,9 +1,11 @@
 """A cluster file system on three real nodes: all see it at the same path, and programs go on when its server dies."""
+import contextlib
+
 import pytest
 
 from conftest import BUILD, do
 
-from clusterlab_lib import Lab
+from clusterlab_lib import Lab, LabError
 from cluster_lab import Cluster
 
 
@@ -354,5 +356,6 @@ def test_the_disk_hangs(cluster, free_disk):
         writer.wait_for_more()
     finally:
         for node in "node3", "node2", "node1":
-            lab.disk_cable(node, "shared", "ok")
+            with contextlib.suppress(LabError):         # node1 is down if all went well
+                lab.disk_cable(node, "shared", "ok")
     writer.check()

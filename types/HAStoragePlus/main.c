@@ -5,6 +5,7 @@
 #include "HAStoragePlus/devices.h"
 #include "HAStoragePlus/probe.h"
 #include "HAStoragePlus/storage.h"
+#include "base/paths.h"
 #include "mount/filesystem.h"
 #include "mount/unmount.h"
 
@@ -113,6 +114,19 @@ static int update(struct method *m, struct err *err)
 	return r == 0 ? change_mounts(m, &storage, &record.files, err) : r;
 }
 
+/* Only the primary of a device group can open its volumes of LVM or DRBD. */
+static void leave_out_volumes(struct mount_table *files)
+{
+	for (size_t i = files->n; i-- > 0; ) {
+		_cleanup_free_ char *group = path_is_in(files->v[i].device, PATH_DID) ? NULL : devices_group_of(files->v[i].device);
+
+		if (!group)
+			continue;
+		mount_line_done(&files->v[i]);
+		files->v[i] = files->v[--files->n];
+	}
+}
+
 /* Another node wants to give the group to this one. */
 static int monitor_check(struct method *m, struct err *err)
 {
@@ -123,6 +137,7 @@ static int monitor_check(struct method *m, struct err *err)
 		r = storage_read(m, &storage, err);
 	if (r == 0)
 		r = devices_check(&storage.devices, err);
+	leave_out_volumes(&storage.files);
 	for (size_t i = 0; i < storage.files.n && r == 0; i++)
 		r = devices_check_file_system(&storage.files.v[i], err);
 	return r == 0 ? probe_disks(&storage, method_int(m, "Monitor_check_timeout", 300) * 1000 / 2, err) : r;
