@@ -30,6 +30,7 @@ bool mount_line_has(const struct mount_line *line, const char *option)
 }
 
 bool mount_line_is_bind(const struct mount_line *line) { return mount_line_has(line, "bind") || mount_line_has(line, "rbind"); }
+bool mount_line_is_global(const struct mount_line *line) { return mount_line_has(line, "global") || streq(line->type, "cfs"); }
 
 bool mount_device_is_tag(const char *device)
 {

@@ -17,6 +17,7 @@ struct mount_table { struct mount_line v[MOUNTS_MAX]; size_t n; };
 void mount_line_done(struct mount_line *line);
 bool mount_line_has(const struct mount_line *line, const char *option);
 bool mount_line_is_bind(const struct mount_line *line);
+bool mount_line_is_global(const struct mount_line *line);       /* of a cluster file system */
 /* Does the file system need a disk of this node?  Not a bind mount, and not one from the network or in memory. */
 bool mount_line_has_disk(const struct mount_line *line);
 bool mount_device_is_tag(const char *device);           /* "UUID=...", "LABEL=..." */

@@ -339,6 +339,22 @@ def test_the_command_mount(cluster, free_disk):
 
 
 @pytest.mark.long
+def test_what_belongs_to_others(cluster, free_disk):
+    create = "clrs create -g local -t SUNW.HAStoragePlus -p FilesystemMountPoints=/local -p GlobalDevicePaths=disk-d1 local"
+    for node in cluster.nodes():
+        cluster.lab.sh(node, "echo /dev/did/dsk/d1 /local ext4 noauto 0 0 >/etc/fstab")
+    cluster.cmd("node1", "clrt", "register", "SUNW.HAStoragePlus")
+    do(cluster, "clrg create local")
+    do(cluster, "cluster mount d1 /twice")
+    assert "belongs to the cluster file system /twice" in do(cluster, create, 10)
+    do(cluster, "cluster umount /twice")
+    do(cluster, create)
+    assert "belongs to resource local" in do(cluster, "cluster mount d1 /twice", 10)
+    do(cluster, "clrg delete -F local")
+    assert "another file system is mounted on /run" in do(cluster, "cluster mount -t none -o bind /shared /run", 10)
+
+
+@pytest.mark.long
 def test_the_disk_hangs(cluster, free_disk):
     """As long as it hangs on all nodes, a reboot gains nothing."""
     lab = cluster.lab

@@ -64,12 +64,21 @@ static void add_storage(struct claims *claims, const char *group, const json_t *
 
 		if (mount_point_check(points.v[i], NULL) < 0 || storage_line(points.v[i], &line, &file, NULL) < 0)
 			continue;
+		if (mount_line_is_global(&line))
+			continue;
 		claim = add_line(claims, owner, &line);
 		claim->rs = xstrdup(ju_str(rs, "name", ""));
 		for (size_t k = 0; k < ARRAY_SIZE(claims_orders); k++)
 			dependency_names(hads_property(rs, claims_orders[k]), &claim->after);
 	}
 	add_devices(claims, owner, hads_property(rs, "GlobalDevicePaths"));
+}
+
+static void add_cluster_file_system(struct claims *claims, const json_t *rs)
+{
+	_cleanup_free_ char *owner = xasprintf("the cluster file system %s", hads_property(rs, "MountPoint"));
+
+	add(claims, owner)->device = xstrdup(hads_property(rs, "Device"));
 }
 
 int claims_read(const char *but, struct claims *ret, struct err *err)
@@ -90,6 +99,8 @@ int claims_read(const char *but, struct claims *ret, struct err *err)
 				continue;
 			if (streq(type, HADS_LOGHOST))
 				add_logical_host(ret, ju_str(group, "name", ""), rs);
+			else if (streq(type, "DCS.filesystem"))
+				add_cluster_file_system(ret, rs);
 			else if (n == strlen("SUNW.HAStoragePlus") && strncmp(type, "SUNW.HAStoragePlus", n) == 0)
 				add_storage(ret, ju_str(group, "name", ""), rs);
 		}

@@ -19,7 +19,7 @@ void storage_done(struct storage *storage)
 
 int storage_check_line(const struct mount_line *line, const char *file, struct err *err)
 {
-	if (mount_line_has(line, "global") || streq(line->type, "cfs"))
+	if (mount_line_is_global(line))
 		return err_set(err, -ENOENT, "%s is global in %s, but the cluster has not mounted it: see mount.cfs(1m)", line->point, file);
 	if (streq(line->type, "swap") || streq(line->type, "zfs"))
 		return err_set(err, -EINVAL, "%s has the type %s in %s, which cannot be mounted here", line->point, line->type, file);

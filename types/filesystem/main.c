@@ -1,10 +1,12 @@
 /* DCS.filesystem: starts and watches the server of a cluster file system (src/cfs), on the node that has the disks. */
 #include <dirent.h>
 #include <errno.h>
+#include <poll.h>
 #include <rgm/libdsdev.h>
 #include <signal.h>
 #include <stdio.h>
 
+#include "HAStoragePlus/claims.h"
 #include "HAStoragePlus/devices.h"
 #include "base/json.h"
 #include "base/paths.h"
@@ -17,6 +19,8 @@
 #include "mount/filesystem.h"
 
 #define NAME_BYTES 63           /* of a file system between its nodes: struct link_hello */
+#define UNMOUNT_WAIT_MS 10000   /* cfsd may still be unmounting the last file system at this path */
+#define UNMOUNT_LOOK_MS 50
 
 /* ---- methods with the data of the resource ---- */
 
@@ -50,6 +54,15 @@ static int check_others(const struct method *m, const char *point, const char *d
 	return 0;
 }
 
+/* Resources of other types, and disabled ones, may mount the device, too. */
+static int check_claims(const struct method *m, const char *device, struct err *err)
+{
+	_cleanup_(claims_done) struct claims claims = { 0 };
+	int r = claims_read(m->rs, &claims, err);
+
+	return r < 0 ? r : claims_check(&claims, device, err);
+}
+
 /* Files that are there already would be hidden. */
 static int check_directory(const char *point, struct err *err)
 {
@@ -57,8 +70,11 @@ static int check_directory(const char *point, struct err *err)
 	int r = 0;
 	DIR *dir;
 
-	if (fs_is_mounted(point))
-		return 0;
+	for (int waited_ms = 0; fs_is_mounted(point); waited_ms += UNMOUNT_LOOK_MS) {
+		if (waited_ms >= UNMOUNT_WAIT_MS)
+			return err_set(err, -EBUSY, "another file system is mounted on %s on this node: unmount it first", point);
+		(void)poll(NULL, 0, UNMOUNT_LOOK_MS);
+	}
 	dir = opendir(point);
 	if (!dir)
 		return errno == ENOENT ? 0 : err_set(err, -errno, "%s cannot be a mount point: %s", point, strerror(errno));
@@ -108,10 +124,12 @@ static int validate(struct method *m, struct err *err)
 		r = err_set(err, -EINVAL, "Device must be the path of a block device, such as /dev/did/dsk/d4, not \"%s\"", device);
 	else if (r == 0)
 		r = check_device_group(device, &disks, err);
-	if (r == 0 && m->create)
-		r = check_directory(point, err);
 	if (r == 0)
 		r = check_others(m, point, device, err);
+	if (r == 0 && m->create)
+		r = check_claims(m, device, err);
+	if (r == 0 && m->create)
+		r = check_directory(point, err);
 	return r == 0 && m->create && !is_native(m) ? check_device(m, err) : r;
 }
 
