@@ -14,6 +14,7 @@
 #include "cfs/native.h"
 
 #define MOUNTS_MAX 256
+#define AGAIN_MS   5000
 
 static struct {
 	uv_loop_t *loop;
@@ -22,6 +23,7 @@ static struct {
 	struct mount *mount[MOUNTS_MAX];
 	size_t mounts;
 	json_t *config;                 /* the last "configure" */
+	uv_timer_t again;
 } d;
 
 static struct mount *find(const char *name)
@@ -37,6 +39,19 @@ static void say(const char *event, const char *name, const char *text)
 	control_say(ju_pack("{s:s, s:s, s:s*}", "event", event, "name", name, "text", text));
 }
 
+static void configure(const json_t *request);
+
+static void on_again(uv_timer_t *timer)
+{
+	_cleanup_json_ json_t *config = json_incref(d.config);
+
+	if (config)
+		configure(config);
+}
+
+/* After a failed mount, or an umount by hand: programs would write to the directory below it. */
+static void mount_later(void) { (void)uv_timer_start(&d.again, on_again, AGAIN_MS, 0); }
+
 static void on_mounted(const char *name)
 {
 	log_notice("%s: mounted", name);
@@ -47,12 +62,14 @@ static void on_unmounted(const char *name)
 {
 	log_notice("%s: unmounted", name);
 	say("unmounted", name, NULL);
+	mount_later();
 }
 
 static void on_failed(const char *name, const char *text)
 {
 	log_err("%s: cannot mount it: %s", name, text);
 	say("failed", name, text);
+	mount_later();
 }
 
 static const struct mount_events events = { .mounted = on_mounted, .unmounted = on_unmounted, .failed = on_failed };
@@ -203,6 +220,7 @@ int main(int argc, char **argv)
 	}
 	d.life |= 1;                    /* 0: none */
 	d.loop = uv_default_loop();
+	(void)uv_timer_init(d.loop, &d.again);          /* always succeeds */
 	control_start(d.loop, on_request);
 	return uv_run(d.loop, UV_RUN_DEFAULT);
 }

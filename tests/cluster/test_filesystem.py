@@ -355,6 +355,18 @@ def test_what_belongs_to_others(cluster, free_disk):
 
 
 @pytest.mark.long
+def test_changes_by_hand(cluster, free_disk):
+    """mkfs while the group is offline, and umount on one node."""
+    mount_new(cluster, "/hand")
+    cluster.lab.sh("node2", "touch /hand/old")
+    cluster.lab.sh("node1", "clrg offline hand-rg && mkfs.ext4 -qF -b 4096 /dev/did/dsk/d1 && clrg online hand-rg")
+    for step in "true", "umount /hand":
+        cluster.lab.sh("node2", step)
+        cluster.wait_for(lambda _: cluster.cmd("node2", "ls", "/hand").stdout == "lost+found\n", why="the new file system")
+    do(cluster, "cluster umount /hand")
+
+
+@pytest.mark.long
 def test_the_disk_hangs(cluster, free_disk):
     """As long as it hangs on all nodes, a reboot gains nothing."""
     lab = cluster.lab
