@@ -93,5 +93,5 @@ def test_disks_in_use_must_stay(cluster):
     do(cluster, "cldg switch -n node2 data")
     rows = [("node2", 1, "must stay: device group data uses it here; first: cldevicegroup switch -n node1 data"), ("node1", 0, "can be removed")]
     for node, code, text in rows:
-        done = cluster.cmd(node, "cluster", "check-removal", "/dev/did/dsk/d1")
+        done = cluster.cmd(node, "cluster", "check-removal", "d1" if node == "node1" else "/dev/did/dsk/d1")
         assert (done.returncode != 0, text in done.stdout) == (bool(code), True), done.stdout + done.stderr

@@ -8,6 +8,7 @@
 
 #include "base/infrastructure.h"
 #include "base/json.h"
+#include "base/paths.h"
 #include "cmd/cluster/cable.h"
 #include "cmd/cluster/cluster.h"
 #include "cmd/cluster/device_groups.h"
@@ -265,11 +266,12 @@ static const struct { const char *place; check_fn *check; bool numbered; } kinds
 
 static char *check_device(const struct view *view, const char *device, bool *ret_known)
 {
+	_cleanup_free_ char *disk = xasprintf("%s%s", *device == '/' ? "" : PATH_DID "/dsk/", device);
 	struct stat st;
 
 	*ret_known = true;
-	if (*device == '/' && stat(device, &st) == 0 && S_ISBLK(st.st_mode))
-		return check_disk(view, device);
+	if (stat(disk, &st) == 0 && S_ISBLK(st.st_mode))
+		return check_disk(view, disk);
 	for (size_t i = 0; i < ARRAY_SIZE(kinds) && *device && !strchr(device, '/') && *device != '.'; i++) {
 		_cleanup_free_ char *path = xasprintf("%s%s", kinds[i].place, device);
 
