@@ -8,7 +8,7 @@ JOBS     = $(shell nproc)
 MINUTES ?= 2
 export BUILD
 
-.PHONY: all build deps stage demo check check-loaded check-long conformance install asan asan-check deb deb-check sim sim-long sim-cfs model mutants bench-failover bench-peers bench-idle bench-calm bench-scale bench-scale-lab bench-pmf bench-dispatch bench-cfs chaos live vm clean
+.PHONY: all build deps stage demo check check-loaded check-long conformance install asan asan-check deb deb-check sim sim-long sim-cfs model mutants bench-failover bench-peers bench-idle bench-calm bench-scale bench-scale-lab bench-pmf bench-dispatch bench-cfs bench-storage chaos live vm clean
 
 all: build
 
@@ -91,6 +91,10 @@ bench-dispatch: stage
 bench-cfs: stage
 	@$(PYTHON) bench/cfs.py $(BUILD) $(ROUNDS)
 	@$(PYTHON) bench/cfs_failover.py $(STAGE) $(CRASHES)
+
+# PostgreSQL on a file system of SUNW.HAStoragePlus, relative to the same one without a cluster: bench-storage [ROUNDS=7].
+bench-storage: stage
+	@$(PYTHON) bench/storage.py $(STAGE) $(ROUNDS)
 
 # The cost of monitoring a process with pmfd, relative to runit and to a simple fork and wait: bench-pmf [TAGS=2000].
 bench-pmf: build
