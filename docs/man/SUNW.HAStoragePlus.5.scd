@@ -46,6 +46,8 @@ After each property, the parentheses show its default and when you can change it
 
 *GlobalDevicePaths* (empty; when disabled)
 	Device groups, also those of the mount points, and full paths of block devices that a service uses without a file system. They must exist on all nodes.
+	A global device such as _/dev/global/rdsk/d4s1_ also works on nodes without a path after *cldevice share*; the start waits for it. A path does not move the
+	disk with the group: for that, give the name of the device group. In _/etc/fstab_, a name in _/dev/global_ means the direct path of the node.
 
 *FilesystemCheckCommand* (empty; when disabled)
 	Command that runs instead of fsck before a file system is mounted. Its argument is the mount point. An exit status other than 0 means errors, and the start

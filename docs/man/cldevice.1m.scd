@@ -26,12 +26,16 @@ A device is given by its name (_d4_, _/dev/did/rdsk/d4_) or by a path (_/dev/sdb
 For a disk that has no device id because the operating system does not see it, such as a target that the cluster reaches by iSCSI itself. Give the path of
 the disk, or any name and *-p* path=. The data on the disk is not changed. The command returns when all connected members have their keys on the disk. This
 is an extension of the documented command.
+@more attach@
+Works on this node only, and lasts until it reboots. The operand may be a partition, such as _d4s1_. If there is a loop device already, it is printed.
 @more check@
 Compares the device ids with the disks that the nodes have now, and prints what is wrong and the cure. Exits with 9 if there is something.
 @more clear@
 Use it after disks were removed for good. A node that is down keeps its paths.
 @more combine@
 Both must have the same serial number and size. The device _-d_ remains.
+@more detach@
+Refused while the loop device is mounted.
 @more monitor@
 Each node reads a sector from its monitored disks every 10 s. All paths are monitored unless you end that.
 @more populate@
@@ -44,11 +48,30 @@ error and fails. *populate* adds a disk again that is still there.
 A replaced disk does not get the name of the old one before you accept it. It must not be smaller.
 @more set@
 The property is _default\_fencing_, see below.
+@more share@
+Creates the resource group _global-d4-rg_ with the server, and the device group _disk-d4_ if the disk is in none. See GLOBAL DEVICES.
+@more unshare@
+Refused while a resource names the global device. Unmount and *detach* it on all nodes first: programs and loop devices that still use it get errors. The
+device group stays.
 @more status@
 *Ok*: the path works, and on a fenced disk the key of the node is there. *Fail*: it does not; *-v* shows why. *Unmonitored*: the path is not monitored, and the
 disk is not fenced. *Unknown*: the node is not a member.
 With *-v* also shows the type, the identity, the fencing method in use, and the nodes whose keys this node found at its last check.
 @subcommands cldevice@
+# GLOBAL DEVICES
+
+Each name in _/dev/did_ is also in _/dev/global_, and leads to the same device. After *share*, the names in _/dev/global_ exist on all members, and lead to
+regular files that only root can open. The primary of the device group carries out their reads and writes, which need no alignment. When it dies, is switched
+or loses its path, programs wait until another node has taken over. *share*, *unshare*, *attach* and *detach* are extensions of the documented command.
+
+Nothing is cached, and a write is on the disk when it returns. So programs can use _/dev/did_ at the same time, if they use O_DIRECT. They must not write to a
+sector while a write to it over _/dev/global_ has not returned. A loop device has a cache of its own, like any block device.
+
+If no node has a working path, programs wait. Repair a path, then run *clresourcegroup online* _global-d4-rg_.
+
+After a change of the size or the partitions, run *partx -u* on all nodes with a path, then *unshare* and *share*. The files cannot be mapped with MAP_SHARED.
+Do not swap to them. Volumes of LVM and DRBD cannot be shared.
+
 # FENCING
 
 _default\_fencing_ of a disk is one of these; all but _global_ override _global\_fencing_ of the cluster (*cluster* *set*):

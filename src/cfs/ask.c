@@ -5,13 +5,14 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include "base/disk_names.h"
 #include "base/json.h"
 #include "base/lines.h"
 #include "base/paths.h"
 
 bool cfs_needs_server(const char *fstype)
 {
-	static const char *const types[] = { "", "ext4", "xfs", "btrfs" };
+	static const char *const types[] = { "", "ext4", "xfs", "btrfs", GLOBAL_DEVICE_TYPE };
 
 	for (size_t i = 0; i < ARRAY_SIZE(types); i++)
 		if (streq(types[i], fstype))

@@ -8,9 +8,11 @@
 #include <stdio.h>
 
 #include "base/buf.h"
+#include "base/disk_names.h"
 #include "base/log.h"
 #include "cfs/ask.h"
 #include "cfs/control.h"
+#include "cfs/device.h"
 #include "cfs/link.h"
 #include "cfs/pool.h"
 #include "cfs/server.h"
@@ -30,6 +32,7 @@ static struct {                 /* one file system in a process */
 	struct link_hello self;
 	uv_tcp_t listener;
 	struct disk *disk;
+	bool     is_device;     /* a global device */
 	struct pool *pool;
 	struct server *server;
 	unsigned strangers;
@@ -109,7 +112,8 @@ static void on_disk(uint64_t tag, const struct cfs_message *result)
 	struct cfs_output out = { 0 };
 
 	if (result->error == -ESHUTDOWN)
-		die("the file system refuses all requests after an error; the kernel log has the reason");
+		die(s.is_device ? "this node has lost the disk; the kernel log has the reason"
+		                : "the file system refuses all requests after an error; the kernel log has the reason");
 	if (result->error && (result->kind == CFS_SYNC || result->kind == CFS_LOG)) {
 		_cleanup_free_ char *text = xasprintf("cannot write to the disk: %s", strerror(-result->error));
 
@@ -165,10 +169,11 @@ static struct link_end *on_hello(void *owner, const struct link_hello *other)
 
 static void on_message(void *owner, const struct link_hello *other, const struct cfs_message *message)
 {
+	struct cfs_message m = s.is_device ? device_message(message) : *message;
 	struct cfs_output out = { 0 };
 
 	(void)owner;
-	server_receive(s.server, other->node, message, &out);
+	server_receive(s.server, other->node, &m, &out);
 	carry_out(&out);
 }
 
@@ -265,6 +270,7 @@ static void serve(const json_t *request)
 		die("\"serve\" needs name, directory and members");
 	if (pmf_key_read(&s.key, &err) < 0 || disk_open(&setting, &s.disk, &err) < 0)
 		die(err.text);
+	s.is_device = streq(setting.fstype, GLOBAL_DEVICE_TYPE);
 	s.self.epoch = disk_epoch(s.disk);
 	s.server = server_new(s.self.epoch, s.members, disk_answers(s.disk));
 	disk_orphans(s.disk, add_orphan, s.server);

@@ -22,6 +22,8 @@
 #include <sys/xattr.h>
 
 #include "base/buf.h"
+#include "base/disk_names.h"
+#include "cfs/device.h"
 #include "cfs/fileop.h"
 #include "cfs/map.h"
 #include "cfs/options.h"
@@ -45,6 +47,7 @@ struct stored_intent {
 };
 
 struct disk {
+	struct device *device;          /* a global device instead of a file system; or NULL */
 	char *directory;                /* mounted by us; NULL: it was mounted already */
 	int   root, own, open, nodes;   /* directories */
 	int   node[NODE_ID_MAX + 1];    /* files with the answers */
@@ -245,6 +248,19 @@ static int begin_epoch(struct disk *d, uint32_t wanted, struct err *err)
 
 uint32_t disk_epoch(const struct disk *d) { return d->epoch; }
 
+static int open_device(struct disk *d, const struct disk_setting *setting, struct disk **ret, struct err *err)
+{
+	int r = device_open(setting->device, setting->epoch, &d->device, err);
+
+	if (r < 0) {
+		(void)disk_close(d);
+		return r;
+	}
+	d->epoch = setting->epoch;
+	*ret = d;
+	return 0;
+}
+
 int disk_open(const struct disk_setting *setting, struct disk **ret, struct err *err)
 {
 	struct disk *d = xcalloc(1, sizeof *d);
@@ -254,6 +270,8 @@ int disk_open(const struct disk_setting *setting, struct disk **ret, struct err 
 	memset(d->node, 0xff, sizeof d->node);
 	d->answers = answers_new();
 	pthread_mutex_init(&d->lock, NULL);
+	if (streq(setting->fstype, GLOBAL_DEVICE_TYPE))
+		return open_device(d, setting, ret, err);
 	(void)umask(0);
 	/* Files are created as their user, but with the rights of root: the kernel of the node has checked everything. */
 	if (prctl(PR_SET_SECUREBITS, SECBIT_NO_SETUID_FIXUP) < 0)
@@ -290,6 +308,7 @@ int disk_close(struct disk *d)
 		free(MAP_OWNER(e, struct written, map));
 	}
 	map_done(&d->written);
+	device_close(d->device);
 	answers_free(d->answers);
 	free(d->directory);
 	free(d);
@@ -841,8 +860,11 @@ static struct cfs_message execute(struct disk *d, uint32_t node, const struct cf
 
 struct cfs_message disk_execute(struct disk *d, uint32_t node, const struct cfs_message *m)
 {
-	struct cfs_message answer = execute(d, node, m);
+	struct cfs_message answer;
 
+	if (d->device)
+		return device_execute(d->device, m);
+	answer = execute(d, node, m);
 	/* One bad sector is an error for one program.  But after a serious error the file system refuses everything. */
 	if (answer.error == -EIO && check_alive(d) < 0)
 		answer.error = -ESHUTDOWN;

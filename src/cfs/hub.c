@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/disk_names.h"
 #include "base/line_stream.h"
 #include "base/lines.h"
 #include "base/log.h"
@@ -103,6 +104,9 @@ static void tell_failure(const char *name, const char *text)
 
 static json_t *members(void) { return json_incref(json_object_get(hub.config, "members")); }
 
+/* 0: a file system remembers its last epoch.  A global device has no room for that, so it follows the last epoch that the members were told. */
+static int next_epoch(const json_t *fs) { return streq(ju_str(fs, "fstype", ""), GLOBAL_DEVICE_TYPE) ? (int)ju_int(fs, "epoch", 0) + 1 : 0; }
+
 static void begin_server(struct caller *c)
 {
 	_cleanup_free_ char *directory = xasprintf("%s/%s", path_state(PATH_CFS), c->name);
@@ -117,7 +121,7 @@ static void begin_server(struct caller *c)
 	}
 	say(c, ju_pack("{ss,ss,sO,so,ss,ss,ss,ss,si}", "op", "serve", "name", c->name, "self", json_object_get(hub.config, "self"), "members",
 	               members(), "device", ju_str(fs, "device", ""), "fstype", ju_str(fs, "fstype", ""), "options", ju_str(fs, "options", ""),
-	               "directory", directory, "epoch", 0));
+	               "directory", directory, "epoch", next_epoch(fs)));
 }
 
 static void on_event(struct caller *c, const json_t *event)

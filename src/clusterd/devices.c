@@ -4,6 +4,7 @@
 
 #include <stdio.h>
 
+#include "base/disk_names.h"
 #include "base/infrastructure.h"
 #include "base/json.h"
 #include "base/paths.h"
@@ -17,6 +18,7 @@
 struct devices {
 	uint32_t self;
 	struct child *quorumd, *devd, *cfsd;
+	json_t *shared;         /* the last result of shared_names() */
 };
 
 /* ---- the configuration of quorumd ---- */
@@ -66,6 +68,28 @@ static json_t *quorumd_config(const struct devices *d, const json_t *table, cons
 
 /* ---- the configuration of devd ---- */
 
+/* ["d4","d4s1"]: the global devices that have a server.  Its start method has told "epoch 7, port 33817, partitions d4s1 d4s3". */
+static json_t *shared_names(const json_t *filesystems)
+{
+	static const char word[] = "partitions ";
+	json_t *list = json_array(), *fs;
+	size_t i;
+
+	json_array_foreach(filesystems, i, fs) {
+		const char *disk = disk_name_in(ju_str(fs, "device", "")), *partitions = strstr(ju_str(fs, "found", ""), word);
+		_cleanup_(strlist_done) struct strlist names = { 0 };
+
+		if (!disk || !streq(ju_str(fs, "fstype", ""), GLOBAL_DEVICE_TYPE))
+			continue;
+		strlist_add(&names, disk);
+		strlist_split(&names, partitions ? partitions + strlen(word) : "", " ");
+		for (size_t k = 0; k < names.n; k++)
+			if (!strchr(names.v[k], '/'))
+				ju_push(list, ju_string(names.v[k]));
+	}
+	return list;
+}
+
 static json_t *devd_config(const struct devices *d, const json_t *table, const json_t *disks)
 {
 	const char *node = infra_node(table, d->self, NODE_NAME);
@@ -76,7 +100,7 @@ static json_t *devd_config(const struct devices *d, const json_t *table, const j
 			ju_push(list, ju_pack("{ss,ss,ss,sb}", "name", disktable_get(disks, id, DISK_NAME), "id",
 					      disktable_get(disks, id, DISK_IDENTITY), "path", disktable_path(disks, id, node), "monitored",
 					      disktable_is_monitored(disks, id, node)));
-	return ju_pack("{si,ss,so}", "id", 0, "op", "configure", "disks", list);
+	return ju_pack("{si,ss,so,sO}", "id", 0, "op", "configure", "disks", list, "shared", d->shared);
 }
 
 /* ---- the configuration of cfsd ---- */
@@ -123,7 +147,11 @@ static json_t *cfsd_config(const struct devices *d, const json_t *table, const s
 void devices_filesystems(struct devices *d, const struct ccr *ccr, const struct rgm *rgm)
 {
 	json_t *list = rgm_filesystems(rgm);
+	_cleanup_json_ json_t *before = d->shared;
 
+	d->shared = shared_names(list);
+	if (!json_equal(before, d->shared))
+		devices_configure(d, ccr);
 	if (json_array_size(list) || child_is_needed(d->cfsd))
 		child_configure(d->cfsd, cfsd_config(d, ccr_table(ccr, "infrastructure"), rgm, list));
 	else
@@ -157,6 +185,7 @@ struct devices *devices_new(uv_loop_t *loop, uint32_t self, void (*ended)(void *
 	struct devices *d = xcalloc(1, sizeof *d);
 
 	d->self = self;
+	d->shared = json_array();
 	d->quorumd = child_new(loop, PREFIX_SC "/quorumd", ended, ctx);
 	d->devd = child_new(loop, PREFIX_SC "/devd", ended, ctx);
 	d->cfsd = child_new(loop, PREFIX_SC "/cfsd", ended, ctx);

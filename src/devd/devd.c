@@ -27,6 +27,7 @@ struct devd {
 	struct scan scan;
 	struct monitor *monitor;
 	json_t  *disks;                 /* of the last "configure"; see names_find() */
+	json_t  *shared;                /* names of the global devices that cfsd has */
 	json_t  *reported;              /* the last answer to a "watch"; NULL: none yet */
 	int64_t  watch;                 /* id of the open "watch"; 0: none */
 	uint64_t scan_ms;               /* when to look for disks again; 0: no event since the last time */
@@ -87,7 +88,7 @@ static void answer_watch(struct devd *d)
 
 static void apply(struct devd *d)
 {
-	names_apply(d->disks, &d->scan);
+	names_apply(d->disks, d->shared, &d->scan);
 	for (size_t i = 0; i < d->scan.n; i++) {
 		const json_t *disk = names_find(d->disks, &d->scan.v[i]);
 
@@ -126,6 +127,8 @@ static void on_request(struct devd *d, const json_t *m)
 	if (streq(op, "configure") && json_is_array(ju_arr(m, "disks"))) {
 		json_decref(d->disks);
 		d->disks = json_incref(ju_arr(m, "disks"));
+		json_decref(d->shared);
+		d->shared = json_incref(ju_arr(m, "shared"));
 		apply(d);
 		send_line(ju_pack("{sI,ss}", "id", (json_int_t)id, "result", "ok"));
 	} else if (streq(op, "watch")) {

@@ -6,6 +6,7 @@
 #include <stdio.h>
 
 #include "base/buf.h"
+#include "base/disk_names.h"
 #include "base/json.h"
 #include "base/log.h"
 #include "base/paths.h"
@@ -33,13 +34,22 @@ const json_t *names_find(const json_t *disks, const struct scanned_disk *s)
 
 /* ---- links ---- */
 
-struct link { char *name; const char *target; };
+struct link { char *name, *target; };
 struct links { struct link *v; size_t n; };
 
 static void add_link(struct links *links, char *name /* taken */, const char *target)
 {
 	links->v = xrealloc(links->v, (links->n + 1) * sizeof *links->v);
-	links->v[links->n++] = (struct link) { name, target };
+	links->v[links->n++] = (struct link) { name, xstrdup(target) };
+}
+
+static void links_done(struct links *links)
+{
+	for (size_t i = 0; i < links->n; i++) {
+		free(links->v[i].name);
+		free(links->v[i].target);
+	}
+	free(links->v);
 }
 
 static void make_link(const char *dir, const struct link *link)
@@ -85,6 +95,28 @@ static void make_links(const char *dir, const struct links *links)
 	(void)closedir(d);
 }
 
+static void make_global_links(const struct links *direct, const json_t *shared)
+{
+	_cleanup_(links_done) struct links links = { 0 };
+	_cleanup_(strlist_done) struct strlist served = { 0 };
+
+	for (size_t i = 0; json_is_string(json_array_get(shared, i)); i++) {
+		const char *name = json_string_value(json_array_get(shared, i));
+		_cleanup_free_ char *point = disk_name_mount_point(name), *file = xasprintf("%s/%s", point, name);
+
+		add_link(&links, xstrdup(name), file);
+		strlist_add(&served, name);
+	}
+	for (size_t i = 0; i < direct->n; i++) {
+		_cleanup_free_ char *disk = disk_name_whole(direct->v[i].name);
+
+		if (!strlist_has(&served, disk))
+			add_link(&links, xstrdup(direct->v[i].name), direct->v[i].target);
+	}
+	make_links(PATH_GLOBAL "/dsk", &links);
+	make_links(PATH_GLOBAL "/rdsk", &links);
+}
+
 /* ---- udevd ---- */
 
 static json_t *read_list(void)
@@ -115,7 +147,7 @@ static void trigger(const struct scan *scan)
 	}
 }
 
-void names_apply(const json_t *disks, const struct scan *scan)
+void names_apply(const json_t *disks, const json_t *shared, const struct scan *scan)
 {
 	_cleanup_json_ json_t *list = read_list();
 	struct links links = { 0 };
@@ -134,9 +166,8 @@ void names_apply(const json_t *disks, const struct scan *scan)
 	}
 	make_links(PATH_DID "/dsk", &links);
 	make_links(PATH_DID "/rdsk", &links);
-	for (size_t i = 0; i < links.n; i++)
-		free(links.v[i].name);
-	free(links.v);
+	make_global_links(&links, shared);
+	links_done(&links);
 	if (json_equal(list, disks))
 		return;
 	write_list(disks);

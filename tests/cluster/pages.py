@@ -3,8 +3,8 @@
     ```sh [each | client | nodeN]     runs there (default: the first node that is up); every command must succeed
     ```output                         the output of the last block must contain these lines
     ```conf PATH, ```json PATH        this file is written on all nodes
-    <!-- test: ... -->                a manual action of the text: start, crash N, boot N, disk NAME SIZE, copy FROM TO,
-                                       wait GROUP
+    <!-- test: ... -->                a manual action of the text: start, crash N, boot N, disk NAME SIZE [NODES], copy FROM TO,
+                                       wait GROUP, file NODE PATH (wait until it is there)
 Blocks of other kinds (text) are ignored.
 """
 import re
@@ -37,8 +37,11 @@ class Reader:
             lab.boot(words[0])
             self.cluster.wait_members(node=next(n for n in self.up() if n != words[0]))
         elif verb == "disk":
-            lab.disk_add(words[0], words[1], kind="scsi", wwid="naa.6001405aaaaaaaaa")
-            self.cluster.wait_for(lambda _: "has no device id" in self.cluster.cmd("node1", "cldevice", "check").stderr, why="the disk")
+            lab.disk_add(*words, kind="scsi", wwid=f"naa.6001405{words[0].encode().hex():0<9.9}")
+            for node in words[2].split(",") if words[2:] else self.up():
+                self.cluster.wait_for(lambda _, n=node: "has no device id" in self.cluster.cmd(n, "cldevice", "check", "-n", n).stderr, why="the disk")
+        elif verb == "file":
+            self.cluster.wait_for(lambda _: lab.exec(words[0], "test", "-e", words[1], check=False).returncode == 0, words[0], why=words[1])
         elif verb == "copy":
             text = lab.exec("node1", "cat", words[0]).stdout
             for node in self.up():

@@ -4,6 +4,7 @@ import contextlib
 import pytest
 
 from conftest import BUILD, do
+from writer import Writer
 
 from clusterlab_lib import Lab, LabError
 from cluster_lab import Cluster
@@ -39,47 +40,6 @@ def test_all_members_see_it(cluster):
 def test_switch(cluster):
     do(cluster, "clrg switch -n node2 global-web-rg")
     assert cluster.lab.sh("node1", "cat /global/web/file") == "one\n"
-
-
-WRITER = """
-import os, sys
-fd = os.open("/global/web/lines", os.O_WRONLY | os.O_CREAT | os.O_APPEND)
-for i in range(1000000):
-    os.write(fd, b"%d\\n" % i)
-    if i % 8 == 0:
-        os.fsync(fd)
-    print(i, flush=True)
-    if os.path.exists("/global/web/stop"):
-        break
-open("/tmp/done", "w").close()
-"""
-
-
-class Writer:
-    """Appends numbers, one write() each.  None may be lost or doubled, whatever happens to the server."""
-
-    def __init__(self, cluster, node):
-        self.cluster, self.node = cluster, node
-        cluster.lab.sh(node, "rm -f /global/web/stop /global/web/lines /tmp/done")
-        cluster.lab.exec(node, "sh", "-c", "cat >/tmp/writer.py", input=WRITER)
-        cluster.lab.sh(node, "setsid python3 /tmp/writer.py >/tmp/written 2>/tmp/error </dev/null &")
-        self.wait_for_more()
-
-    def last(self):
-        lines = self.cluster.lab.sh(self.node, "tail -n 1 /tmp/written").split()
-        return int(lines[0]) if lines else -1
-
-    def wait_for_more(self):
-        before = self.last()
-        self.cluster.wait_for(lambda _: self.last() > before + 20, node=self.node, why="more lines")
-
-    def check(self):
-        self.cluster.lab.sh(self.node, "touch /global/web/stop")
-        self.cluster.wait_for(lambda _: self.cluster.lab.exec(self.node, "test", "-e", "/tmp/done", check=False).returncode == 0, node=self.node,
-                              why="its end")
-        assert self.cluster.lab.sh(self.node, "cat /tmp/error") == ""
-        lines = self.cluster.lab.sh(self.node, "cat /global/web/lines").split()
-        assert lines == [str(i) for i in range(self.last() + 1)]
 
 
 def server(cluster, node="node1"):

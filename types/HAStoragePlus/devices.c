@@ -6,6 +6,7 @@
 #include <sys/ioctl.h>
 #include <sys/stat.h>
 
+#include "base/disk_names.h"
 #include "base/json.h"
 #include "base/paths.h"
 #include "lib/ask.h"
@@ -19,8 +20,12 @@ static int check_block_device(const char *path, struct err *err)
 	uint64_t size = 0;
 	struct stat st;
 
+	if (disk_name_is_global(path) && stat(path, &st) < 0)
+		return err_set(err, -errno, "%s does not exist on this node; a node without a path needs cldevice share", path);
 	if (stat(path, &st) < 0)
 		return err_set(err, -errno, errno == ENOENT ? "%s does not exist on this node" : "%s: %m", path);
+	if (disk_name_is_global(path) && S_ISREG(st.st_mode))   /* a shared disk */
+		return 0;
 	if (!S_ISBLK(st.st_mode))
 		return err_set(err, -ENOTBLK, "%s is not a block device", path);
 	fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);

@@ -43,13 +43,13 @@ static int prenet_start(struct method *m, struct err *err)
 	if (r == 0)
 		r = storage_read(m, &storage, err);
 	if (r == 0)
+		r = wait_for_shared(m, &storage.shared, err);
+	if (r == 0)
 		r = devices_check(&storage.devices, err);
 	if (r == 0)                             /* fsck and mount would wait for a disk that hangs until the method is aborted */
 		r = probe_disks(&storage, MIN(method_int(m, "IOTimeout", 300), method_int(m, "Prenet_start_timeout", 1800) / 2) * 1000, err);
 	if (r == 0)                             /* before the mounts: Postnet_stop needs it, even if one fails */
 		r = record_write(m->rs, &(struct record) { .files = storage.files, .timeout_ms = stop_timeout_ms(m) }, err);
-	if (r == 0)
-		r = wait_for_shared(m, &storage.shared, err);
 	return r == 0 ? mount_all(&storage, err) : r;
 }
 

@@ -3,7 +3,9 @@
 #include <errno.h>
 #include <stdio.h>
 
+#include "base/disk_names.h"
 #include "base/json.h"
+#include "base/paths.h"
 #include "lib/ask.h"
 
 static const char *const tables[] = { "/etc/fstab", "/etc/vfstab" };
@@ -54,6 +56,15 @@ static char *read_file(const char *path)
 	return text ? text : xstrdup("");
 }
 
+/* A file system that one node mounts is on the node that has the disk, so it needs no server in between. */
+static void use_direct_path(struct mount_line *line)
+{
+	_cleanup_free_ char *global = disk_name_is_global(line->device) ? line->device : NULL;
+
+	if (global)
+		line->device = xasprintf(PATH_DID "/dsk/%s", disk_name_in(global));
+}
+
 int storage_line(const char *point, struct mount_line *ret, const char **ret_file, struct err *err)
 {
 	int found = -ENOENT;
@@ -71,6 +82,7 @@ int storage_line(const char *point, struct mount_line *ret, const char **ret_fil
 			return err_set(err, -EEXIST, "%s and %s both have a line for %s: remove one of them", tables[0], tables[1], point);
 		found = 0;
 		*ret_file = tables[i];
+		use_direct_path(&line);
 		*ret = line;
 		line = (struct mount_line) { 0 };
 	}
@@ -121,6 +133,15 @@ static int add_point(struct storage *storage, const json_t *cluster, char *point
 	return storage_check_line(line, file, err);
 }
 
+/* A shared disk is there when cfsd has mounted its files. */
+static void add_global_device(struct storage *storage, const json_t *cluster, const char *path)
+{
+	_cleanup_free_ char *point = disk_name_is_global(path) ? disk_name_mount_point(disk_name_in(path)) : NULL;
+
+	if (point && is_shared(cluster, point))
+		strlist_add(&storage->shared, point);
+}
+
 int storage_read(const struct method *m, struct storage *ret, struct err *err)
 {
 	_cleanup_(strlist_done) struct strlist points = { 0 };
@@ -131,8 +152,10 @@ int storage_read(const struct method *m, struct storage *ret, struct err *err)
 	*ret = (struct storage) { .check = *check ? xstrdup(check) : NULL };
 	method_list(m, "GlobalDevicePaths", &ret->devices);
 	method_list(m, "FilesystemMountPoints", &points);
-	if (points.n && ask_cluster(ASK_CLUSTER("GetCluster"), NULL, ASK_TIMEOUT_MS, &cluster, err) != SCHA_ERR_NOERR)
+	if ((points.n || ret->devices.n) && ask_cluster(ASK_CLUSTER("GetCluster"), NULL, ASK_TIMEOUT_MS, &cluster, err) != SCHA_ERR_NOERR)
 		r = -EIO;
+	for (size_t i = 0; i < ret->devices.n; i++)
+		add_global_device(ret, cluster, ret->devices.v[i]);
 	for (size_t i = 0; i < points.n && r == 0; i++)
 		r = add_point(ret, cluster, points.v[i], err);
 	if (r == 0)

@@ -8,6 +8,7 @@
 
 #include "HAStoragePlus/claims.h"
 #include "HAStoragePlus/devices.h"
+#include "base/disk_names.h"
 #include "base/json.h"
 #include "base/paths.h"
 #include "cfs/ask.h"
@@ -27,6 +28,8 @@
 /* Each member mounts it by itself. */
 static bool is_native(const struct method *m) { return !cfs_needs_server(method_str(m, "FilesystemType", "")); }
 
+static bool is_device(const struct method *m) { return streq(method_str(m, "FilesystemType", ""), GLOBAL_DEVICE_TYPE); }
+
 static bool is_below(const char *path, const char *other) { return strncmp(path, other, strlen(other)) == 0 && path[strlen(other)] == '/'; }
 
 /* Two servers of one file system would destroy it. */
@@ -43,7 +46,7 @@ static int check_others(const struct method *m, const char *point, const char *d
 
 		if (streq(name, m->rs))
 			continue;
-		if (streq(ju_str(fs, "device", ""), device))
+		if (streq(ju_str(fs, "device", ""), device) && is_device(m) == streq(ju_str(fs, "fstype", ""), GLOBAL_DEVICE_TYPE))
 			return err_set(err, -EEXIST, "%s is mounted on %s already, by resource %s", device, ju_str(fs, "path", ""), name);
 		if (streq(ju_str(fs, "path", ""), point))
 			return err_set(err, -EEXIST, "resource %s mounts %s there", name, ju_str(fs, "device", ""));
@@ -97,7 +100,20 @@ static int check_device_group(const char *device, const struct strlist *given, s
 
 static int check_device(const struct method *m, struct err *err)
 {
+	if (is_device(m))               /* it may contain anything */
+		return 0;
 	return check_mountable(method_str(m, "Device", ""), method_str(m, "FilesystemType", ""), method_str(m, "MountOptions", ""), err);
+}
+
+/* The names in /dev/global lead to a fixed place, and no node may cache the data. */
+static int check_global_device(const struct method *m, const char *point, const char *device, struct err *err)
+{
+	_cleanup_free_ char *disk = disk_name_whole(disk_name_in(device) ? disk_name_in(device) : "");
+	_cleanup_free_ char *direct = xasprintf(PATH_DID "/dsk/%s", disk), *place = disk_name_mount_point(disk);
+
+	if (streq(device, direct) && streq(point, place) && streq(method_str(m, "MountOptions", ""), "forcedirectio"))
+		return 0;
+	return err_set(err, -EINVAL, "the type " GLOBAL_DEVICE_TYPE " is for global devices: use cldevice share");
 }
 
 static int validate(struct method *m, struct err *err)
@@ -124,9 +140,11 @@ static int validate(struct method *m, struct err *err)
 		r = err_set(err, -EINVAL, "Device must be the path of a block device, such as /dev/did/dsk/d4, not \"%s\"", device);
 	else if (r == 0)
 		r = check_device_group(device, &disks, err);
+	if (r == 0 && is_device(m))
+		r = check_global_device(m, point, device, err);
 	if (r == 0)
 		r = check_others(m, point, device, err);
-	if (r == 0 && m->create)
+	if (r == 0 && m->create && !is_device(m))       /* a shared disk is not mounted */
 		r = check_claims(m, device, err);
 	if (r == 0 && m->create)
 		r = check_directory(point, err);
@@ -142,6 +160,20 @@ static bool runs(scds_handle_t h, scds_pmf_type_t type)
 	return scds_pmf_get_status(h, type, SCDS_PMF_SINGLE_INSTANCE, &status) == SCHA_ERR_NOERR && status == SCDS_PMF_MONITORED;
 }
 
+/* Nodes without a path need the partitions for the names in /dev/global.  Takes found; caller frees. */
+static char *with_partitions(char *found, const char *device)
+{
+	_cleanup_(strlist_done) struct strlist paths = { 0 };
+	struct buf text = { 0 };
+
+	disk_name_partitions(device, &paths);
+	buf_printf(&text, "%s, partitions", found);
+	for (size_t i = 0; i < paths.n; i++)
+		buf_printf(&text, " %s", disk_name_in(paths.v[i]));
+	free(found);
+	return buf_take(&text);
+}
+
 static int run_server(scds_handle_t h, const struct method *m, struct err *err)
 {
 	_cleanup_free_ char *command = xasprintf("exec " PREFIX_SC "/cfs_serve %s", m->rs), *found = NULL;
@@ -155,6 +187,8 @@ static int run_server(scds_handle_t h, const struct method *m, struct err *err)
 		(void)check_device(m, err);     /* a better reason, if it finds one: Validate cannot read a volume that is offline */
 	if (r < 0)
 		return r;
+	if (is_device(m))
+		found = with_partitions(found, method_str(m, "Device", ""));
 	method_online(m, "Waiting for what the members hold.", found);  /* tells them where the server is */
 	fd = cfs_ask(m->rs, "open", err);
 	return fd < 0 ? fd : cfs_answer(fd, NULL, err);

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <sys/stat.h>
 
+#include "base/disk_names.h"
 #include "base/infrastructure.h"
 #include "base/json.h"
 #include "base/paths.h"
@@ -269,6 +270,12 @@ static char *check_device(const struct view *view, const char *device, bool *ret
 	_cleanup_free_ char *disk = xasprintf("%s%s", *device == '/' ? "" : PATH_DID "/dsk/", device);
 	struct stat st;
 
+	if (disk_name_is_global(device)) {      /* what can be removed is the path of this machine */
+		_cleanup_free_ char *direct = xasprintf(PATH_DID "/dsk/%s", disk_name_in(device));
+
+		*ret_known = access(direct, F_OK) == 0;
+		return *ret_known ? check_disk(view, direct) : xstrdup("this machine has no path to it; cldevice list -v shows the paths");
+	}
 	*ret_known = true;
 	if (stat(disk, &st) == 0 && S_ISBLK(st.st_mode))
 		return check_disk(view, disk);

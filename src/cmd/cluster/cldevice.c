@@ -4,6 +4,7 @@
 
 #include "base/json.h"
 #include "cmd/cluster/cl_blocks.h"
+#include "cmd/cluster/global_devices.h"
 #include "cmd/common/cl_print.h"
 #include "cmd/common/client.h"
 #include "cmd/cmd.h"
@@ -383,12 +384,28 @@ static const struct form combine_forms[] = {
 	{ "tgd", "v", NULL, PRIVILEGE_CHANGE, "combine replicated disks", NULL, "replicated disks are not built yet", ONE },
 };
 
+static const struct option_info share_options[] = { { '5', "dry-run", NULL, "only print the commands" } };
+static const struct form share_forms[] = {
+	{ "", "5", NULL, PRIVILEGE_CHANGE, "let all members use a disk; prints the commands it runs", global_device_share, .operands = ONE },
+};
+static const struct form unshare_forms[] = {
+	{ "", "5", NULL, PRIVILEGE_CHANGE, "end the sharing of a disk", global_device_unshare, .operands = ONE },
+};
+static const struct form attach_forms[] = {
+	{ "", "", NULL, PRIVILEGE_CHANGE, "make a loop device for a shared disk or partition, and print it", global_device_attach, .operands = ONE },
+};
+static const struct form detach_forms[] = {
+	{ "", "", NULL, PRIVILEGE_CHANGE, "remove the loop device of a shared disk or partition", global_device_detach, .operands = ONE },
+};
+
 #define ROWS(o, f) o, ARRAY_SIZE(o), f, ARRAY_SIZE(f)
 static const struct command_info subcommands[] = {
 	{ "cldevice add",       "add disks",                                            ROWS(add_options, add_forms) },
+	{ "cldevice attach",    "make a loop device for a shared disk",                 NULL, 0, attach_forms, ARRAY_SIZE(attach_forms) },
 	{ "cldevice check",     "compare the device ids with the disks",                ROWS(path_options, check_forms) },
 	{ "cldevice clear",     "remove paths that do not exist any more",              ROWS(path_options, clear_forms) },
 	{ "cldevice combine",   "declare that two device ids are one disk",             ROWS(combine_options, combine_forms) },
+	{ "cldevice detach",    "remove the loop device of a shared disk",              NULL, 0, detach_forms, ARRAY_SIZE(detach_forms) },
 	{ "cldevice list",      "list the disks",                                       ROWS(list_options, list_forms) },
 	{ "cldevice monitor",   "monitor paths",                                        ROWS(path_options, monitor_forms) },
 	{ "cldevice populate",  "give device ids to new disks",                         ROWS(path_options, populate_forms) },
@@ -397,9 +414,11 @@ static const struct command_info subcommands[] = {
 	{ "cldevice rename",    "change the name of a disk",                            ROWS(rename_options, rename_forms) },
 	{ "cldevice repair",    "accept disks that have been replaced",                 ROWS(repair_options, repair_forms) },
 	{ "cldevice set",       "change how disks are fenced",                          ROWS(set_options, set_forms) },
+	{ "cldevice share",     "let all members use a disk, also without a path",      ROWS(share_options, share_forms) },
 	{ "cldevice show",      "show the configuration of the disks",                  ROWS(list_options, show_forms) },
 	{ "cldevice status",    "show the state of the disks and the keys on them",     ROWS(status_options, status_forms) },
 	{ "cldevice unmonitor", "end the monitoring of paths",                          ROWS(path_options, unmonitor_forms) },
+	{ "cldevice unshare",   "end the sharing of a disk",                            ROWS(share_options, unshare_forms) },
 };
 
 static const struct unbuilt unbuilt[] = {

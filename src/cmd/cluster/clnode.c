@@ -431,7 +431,7 @@ static const struct form add_forms[] = {
 	{ "n", "e4civG", NULL, PRIVILEGE_CHANGE, "add this machine with the help of a member", NULL,
 	  "joining with -n is not built yet: run the command without -n on a member", .operands = { "node", 0, 1 } },
 	{ "i", "e4cvG", NULL, PRIVILEGE_CHANGE, "add a node from a file", xml_input, .operands = { "node", 0, 1 } },
-	{ "G", "e4cv", NULL, PRIVILEGE_CHANGE, "add a node with global devices", NULL, "global devices are not built yet",
+	{ "G", "e4cv", NULL, PRIVILEGE_CHANGE, "add a node with global devices", NULL, "/dev/global needs no file system here",
 	  .operands = { "node", 0, 1 } },
 };
 static const struct option_info remove_options[] = {
@@ -444,7 +444,7 @@ static const struct form remove_forms[] = {
 	  .operands = { "node", 1, OPERANDS_MANY } },
 	{ "n", "GFv", NULL, PRIVILEGE_CHANGE, "remove this machine through a member", NULL,
 	  "leaving with -n is not built yet: run the command without -n on another member", .operands = { "node", 0, 1 } },
-	{ "G", "Fv", NULL, PRIVILEGE_CHANGE, "remove a node with global devices", NULL, "global devices are not built yet", SOME },
+	{ "G", "Fv", NULL, PRIVILEGE_CHANGE, "remove a node with global devices", NULL, "/dev/global needs no file system here", SOME },
 	{ "F", "v", NULL, PRIVILEGE_CHANGE, "remove nodes by force", NULL, "removing by force (-F) is not built yet", SOME },
 };
 static const struct option_info clear_options[] = { FORCE, VERBOSE };

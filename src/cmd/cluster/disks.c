@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "base/disk_names.h"
 #include "base/json.h"
 #include "base/paths.h"
 #include "cmd/common/client.h"
@@ -37,16 +38,8 @@ static const json_t *find_by_path(const json_t *disks, const char *given)
 /* "/dev/did/rdsk/d4s2" and "4" -> "d4" */
 static char *read_name(const char *given)
 {
-	static const char *const dirs[] = { PATH_DID "/dsk/", PATH_DID "/rdsk/" };
-
-	for (size_t i = 0; i < ARRAY_SIZE(dirs); i++)
-		if (strncmp(given, dirs[i], strlen(dirs[i])) == 0) {
-			char *name = xstrdup(given + strlen(dirs[i])), *part = name + strspn(name, "d0123456789");
-
-			if (*part == 's' && part[1] && strspn(part + 1, "0123456789") == strlen(part + 1))
-				*part = '\0';
-			return name;
-		}
+	if (disk_name_in(given))
+		return disk_name_whole(disk_name_in(given));
 	return xasprintf("%s%s", *given && strspn(given, "0123456789") == strlen(given) ? "d" : "", given);
 }
 
@@ -56,6 +49,16 @@ const json_t *disk_find(const json_t *disks, const char *given)
 	const json_t *disk = view_find(disks, name);
 
 	return disk ? disk : find_by_path(disks, given);
+}
+
+const json_t *disk_find_part(const json_t *disks, const char *given, const char **ret_name)
+{
+	const char *name = disk_name_in(given) ? disk_name_in(given) : given;
+	_cleanup_free_ char *whole = disk_name_whole(name);
+	const json_t *named = view_find(disks, whole), *disk = named ? named : disk_find(disks, given);
+
+	*ret_name = named ? name : ju_str(disk, "name", "");
+	return disk;
 }
 
 json_t *disks_pick(const struct cmdline *line, const struct view *view, int *ret_code)

@@ -5,6 +5,8 @@
 /* A disk by its name ("d4", "4", "/dev/did/rdsk/d4s2") or by its path ("/dev/sdb", "alpha:/dev/sdb").  NULL: there is none, or the path belongs to
  * different disks on different nodes. */
 const json_t *disk_find(const json_t *disks, const char *given);
+/* The same, also by "d4s1".  *ret_name: "d4s1" if a partition was given, else "d4"; borrowed. */
+const json_t *disk_find_part(const json_t *disks, const char *given, const char **ret_name);
 /* The disks that the operands name (none or "+": all) as an array; caller decrefs.  Prints an error for each missing one; *ret_code is then
  * EXIT_NO_OBJECT, else EXIT_OK. */
 json_t *disks_pick(const struct cmdline *line, const struct view *view, int *ret_code);

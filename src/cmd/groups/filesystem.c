@@ -2,6 +2,7 @@
 #include <poll.h>
 #include <stdio.h>
 
+#include "base/disk_names.h"
 #include "base/json.h"
 #include "cfs/ask.h"
 #include "cfs/options.h"
@@ -10,6 +11,7 @@
 #include "cmd/cluster/disks.h"
 #include "cmd/common/client.h"
 #include "cmd/common/objects.h"
+#include "cmd/groups/filesystem.h"
 #include "cmd/groups/steps.h"
 #include "mount/filesystem.h"
 
@@ -25,6 +27,7 @@ struct filesystem {
 	char *disks;                    /* the device group; NULL: the members mount it without one */
 	char *nodes;                    /* "n1,n2": those of the device group; NULL: all */
 	const char *disk;               /* "d4": it needs a new device group; NULL: there is one */
+	bool is_device;                 /* the disk itself is shared */
 };
 
 static void filesystem_done(struct filesystem *fs)
@@ -82,11 +85,9 @@ static char *nodes_with(const json_t *disk)
 /* "d4" -> "/dev/did/dsk/d4", "/dev/did/rdsk/d4s2" -> "/dev/did/dsk/d4s2"; what is no disk stays as it is.  Caller frees. */
 static char *device_path(const struct objects *objects, const char *given)
 {
-	const json_t *disk = disk_find(ju_arr(objects->status, "disks"), given);
+	const char *name;
 
-	if (!disk)
-		return xstrdup(given);
-	return xasprintf("/dev/did/dsk/%s", path_is_in(given, "/dev/did") ? strrchr(given, '/') + 1 : ju_str(disk, "name", ""));
+	return disk_find_part(ju_arr(objects->status, "disks"), given, &name) ? xasprintf("/dev/did/dsk/%s", name) : xstrdup(given);
 }
 
 /* Fills device, disks, nodes and disk. */
@@ -150,6 +151,8 @@ static int make_resource(const struct cmdline *line, const struct filesystem *fs
 		step_property(&words, "FilesystemType", cmdline_get(line, 't'));
 	if (cmdline_has(line, 'o'))
 		step_property(&words, "MountOptions", cmdline_get(line, 'o'));
+	if (fs->is_device)
+		step_words(&words, "-p FilesystemType=" GLOBAL_DEVICE_TYPE " -p MountOptions=forcedirectio");
 	strlist_add(&words, fs->name);
 	return step_run(line, &words);
 }
@@ -233,8 +236,7 @@ static int add(const struct cmdline *line, const struct objects *objects, const 
 	return r != EXIT_OK ? r : EXIT_NUMBER + code;
 }
 
-/* The resource of a cluster file system; NULL: none is mounted there. */
-static const json_t *find_mounted(const struct objects *objects, const char *path, const json_t **ret_group)
+const json_t *filesystem_find(const struct objects *objects, const char *path, const json_t **ret_group)
 {
 	const json_t *group, *rs;
 	size_t i, k;
@@ -275,7 +277,7 @@ int cluster_mount(const struct cmdline *line)
 		return command_usage(line, "%s", err.text);
 	fs.group = xasprintf("%s-rg", fs.name);
 	r = objects_read(line, &objects);
-	if (r == EXIT_OK && find_mounted(&objects, path, &group))
+	if (r == EXIT_OK && filesystem_find(&objects, path, &group))
 		r = command_failed(line, EXIT_EXISTS, what, "the cluster mounts a file system there already");
 	else if (r == EXIT_OK && object_find(objects_groups(&objects), fs.group))
 		r = command_failed(line, EXIT_EXISTS, what, "there is a resource group with the name that it would get; choose another path");
@@ -284,6 +286,28 @@ int cluster_mount(const struct cmdline *line)
 	else if (r == EXIT_OK)
 		r = find_device(line, &objects, line->operands.v[0], what, &fs);
 	return r == EXIT_OK ? add(line, &objects, &fs) : r;
+}
+
+int filesystem_add_disk(const struct cmdline *line, const struct objects *objects, const char *disk, const char *what)
+{
+	_cleanup_free_ char *path = disk_name_mount_point(disk);
+	_cleanup_(filesystem_done) struct filesystem fs = { .path = path, .name = xasprintf("global-%s", disk), .is_device = true };
+	int r = find_device(line, objects, disk, what, &fs);
+
+	fs.group = xasprintf("%s-rg", fs.name);
+	return r == EXIT_OK ? add(line, objects, &fs) : r;
+}
+
+/* Appends the mount points of the global devices that the resource names. */
+static void add_global_devices(const json_t *rs, struct strlist *points)
+{
+	_cleanup_(strlist_done) struct strlist devices = { 0 };
+
+	strlist_split(&devices, ju_str(resource_prop(rs, "GlobalDevicePaths"), "value", ""), ",");
+	strlist_split(&devices, ju_str(resource_prop(rs, "ServicePaths"), "value", ""), ",");
+	for (size_t i = 0; i < devices.n; i++)
+		if (disk_name_is_global(devices.v[i]))
+			strlist_take(points, disk_name_mount_point(disk_name_in(devices.v[i])));
 }
 
 /* A resource that needs the file system, such as one of SUNW.HAStoragePlus; NULL: none. */
@@ -297,16 +321,17 @@ static const char *user_of(const struct objects *objects, const char *path)
 		_cleanup_(strlist_done) struct strlist points = { 0 };
 
 		strlist_split(&points, ju_str(resource_prop(rs, "FilesystemMountPoints"), "value", ""), ",");
+		add_global_devices(rs, &points);
 		if (strlist_has(&points, path))
 			return ju_str(rs, "name", "");
 	}
 	return NULL;
 }
 
-static int unmount(const struct cmdline *line, const struct objects *objects, const char *path)
+int filesystem_remove(const struct cmdline *line, const struct objects *objects, const char *path, const char *what)
 {
-	_cleanup_free_ char *what = xasprintf("unmount %s", path), *why = NULL;
-	const json_t *group, *rs = find_mounted(objects, path, &group);
+	_cleanup_free_ char *why = NULL;
+	const json_t *group, *rs = filesystem_find(objects, path, &group);
 	const char *user = user_of(objects, path);
 
 	if (!rs)
@@ -323,9 +348,9 @@ static int unmount(const struct cmdline *line, const struct objects *objects, co
 
 int cluster_umount(const struct cmdline *line)
 {
-	_cleanup_free_ char *path = path_without_slash(line->operands.v[0]);
+	_cleanup_free_ char *path = path_without_slash(line->operands.v[0]), *what = xasprintf("unmount %s", path);
 	_cleanup_(objects_done) struct objects objects = { 0 };
 	int r = objects_read(line, &objects);
 
-	return r == EXIT_OK ? unmount(line, &objects, path) : r;
+	return r == EXIT_OK ? filesystem_remove(line, &objects, path, what) : r;
 }

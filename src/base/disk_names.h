@@ -1,0 +1,17 @@
+/* The names of a disk that are the same on all nodes: /dev/did/dsk/d4, /dev/global/rdsk/d4s1 and the like. */
+#pragma once
+#include "base/buf.h"
+
+#define PATH_GLOBAL         "/dev/global"
+#define PATH_GLOBAL_DEVICES PATH_GLOBAL "/.devices"     /* d4 in it: cfsd mounts the files of this shared disk there */
+#define GLOBAL_DEVICE_TYPE  "device"                    /* FilesystemType of the resource that shares a disk */
+
+/* "/dev/global/rdsk/d4s1" -> "d4s1", a part of path.  NULL: it is another kind of path. */
+const char *disk_name_in(const char *path);
+bool disk_name_is_global(const char *path);
+/* "d4s1" and "d4" -> "d4"; caller frees. */
+char *disk_name_whole(const char *name);
+/* "d4s1" and "d4" -> "/dev/global/.devices/d4"; caller frees. */
+char *disk_name_mount_point(const char *name);
+/* Appends the paths of the partitions of "/dev/did/dsk/d4" that this node has. */
+void disk_name_partitions(const char *path, struct strlist *paths);

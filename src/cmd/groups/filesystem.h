@@ -1,0 +1,10 @@
+/* Resources of the type DCS.filesystem, for the commands that make and remove them.  The int results are exit codes, after an error message. */
+#pragma once
+#include "cmd/common/objects.h"
+
+/* The resource that mounts something on `path`; NULL: none. */
+const json_t *filesystem_find(const struct objects *objects, const char *path, const json_t **ret_group);
+/* Makes the resource that shares the disk "d4", and brings it online.  what: for messages, such as "share d4". */
+int filesystem_add_disk(const struct cmdline *line, const struct objects *objects, const char *disk, const char *what);
+/* Removes the resource with its group, unless another resource needs it. */
+int filesystem_remove(const struct cmdline *line, const struct objects *objects, const char *path, const char *what);
