@@ -481,6 +481,10 @@ static void note_failed_start(struct rgm *rgm, struct rgm_rg *rg, uint32_t from,
 	rg->all.ver++;
 }
 
+/* The server of a cluster file system fails to start where the path to its disk is broken.  Once it runs again, these failures say nothing about
+ * the next fault, and programs on all nodes would wait if they ruled out the last node with a path. */
+static bool forgets_failures(const struct rgm_rg *rg) { return rg->rs_count == 1 && rg->rs[0]->rt->is_filesystem; }
+
 static void on_report(struct rgm *rgm, const struct message *message, struct core_update *u)
 {
 	const struct rgm_report *report = message_body(message);
@@ -506,6 +510,8 @@ static void on_report(struct rgm *rgm, const struct message *message, struct cor
 		note_failed_start(rgm, rg, from, report);
 	if (report->state != rg->all.on[from].state) {
 		rg->all.on[from].state = report->state;
+		if (report->state == RG_ONLINE && forgets_failures(rg))
+			clear_failures(rg);
 		rg_states_changed(rg);
 		rg->all.ver++;
 		core_note(u, "notice", "resource group %s state on node %s change to RG_%s", rg->name, rgm_node_name(rgm, from),

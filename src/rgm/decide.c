@@ -141,12 +141,24 @@ static bool is_stuck_here(const struct rgm *rgm, const struct rgm_rg *rg, const 
 	       !rg_nodes_in(rg, ~IN(RG_OFFLINE)) && rg_recent_failures(rgm, rg, here) >= FAILURES_PER_NODE;
 }
 
+/* Disks also go back to a node that they were given over from: their user is down, and its failed starts limit the number of moves. */
+static uint32_t next_node(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t here, nodeset refused)
+{
+	uint32_t id = rg_giveover_target(rgm, rg, here, refused);
+	char reason[WHY_NOT_SIZE];
+
+	for (size_t i = 0; i < rg->node_count && !id && rg_is_device_group(rg); i++)
+		if (nodeset_has(rg_nodes_in(rg, IN(RG_OFFLINE)) & ~refused, rg->nodelist[i]) && !rg_why_not(rgm, rg, rg->nodelist[i], reason))
+			id = rg->nodelist[i];
+	return id;
+}
+
 static uint32_t node_for_both(const struct rgm *rgm, const struct rgm_rg *rg, const struct rgm_rg *source, uint32_t here)
 {
 	nodeset refused = 0;
 	uint32_t id;
 
-	while ((id = rg_giveover_target(rgm, rg, here, refused))) {
+	while ((id = next_node(rgm, rg, here, refused))) {
 		for (size_t i = 0; i < source->node_count; i++)
 			if (source->nodelist[i] == id && rg_recent_failures(rgm, source, id) < FAILURES_PER_NODE)
 				return id;

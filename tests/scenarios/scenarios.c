@@ -37,13 +37,14 @@ static const struct { const char *name, *rtr; } types[] = {
 		     "{ PROPERTY = GlobalDevicePaths; EXTENSION; STRINGARRAY; DEFAULT = \"\"; TUNABLE = ANYTIME; }"
 		     "{ PROPERTY = AffinityOn; EXTENSION; BOOLEAN; DEFAULT = TRUE; TUNABLE = ANYTIME; }" },
 	{ "devicegroup", "PRENET_START = take; POSTNET_STOP = give_up;" },
+	{ "filesystem", "START = serve; STOP = drain;" },
 	{ "LogicalHostname", "FAILOVER = TRUE; PRENET_START = plumb; START = up; STOP = down; POSTNET_STOP = unplumb;" },
 };
 
 /* The RGM knows these types by their names. */
 static const char *vendor_of(const char *type)
 {
-	return streq(type, "LogicalHostname") ? "SUNW" : streq(type, "devicegroup") ? "DCS" : "T";
+	return streq(type, "LogicalHostname") ? "SUNW" : streq(type, "devicegroup") || streq(type, "filesystem") ? "DCS" : "T";
 }
 
 struct outcome { char *method, *node; int exit; bool timed_out; int times; int64_t ms; };       /* times -1: always */
