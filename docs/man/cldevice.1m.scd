@@ -67,7 +67,8 @@ or loses its path, programs wait until another node has taken over. *share*, *un
 Nothing is cached, and a write is on the disk when it returns. So programs can use _/dev/did_ at the same time, if they use O_DIRECT. They must not write to a
 sector while a write to it over _/dev/global_ has not returned. A loop device has a cache of its own, like any block device.
 
-If no node has a working path, programs wait. Repair a path, then run *clresourcegroup online* _global-d4-rg_.
+If no node has a working path, programs wait. Repair a path. When *status* shows it as Ok, run *clresourcegroup online -n* _node_ _global-d4-rg_.
+Unmount file systems on global devices before you shut the cluster down.
 
 After a change of the size or the partitions, run *partx -u* on all nodes with a path, then *unshare* and *share*. The files cannot be mapped with MAP_SHARED.
 Do not swap to them. Volumes of LVM and DRBD cannot be shared.

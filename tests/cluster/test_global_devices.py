@@ -126,6 +126,23 @@ def test_the_primary_loses_its_path_again_and_again(cluster):
 
 
 @pytest.mark.long
+def test_programs_wait_while_no_path_works(cluster):
+    writer = Writer(cluster, "node3", f"{DISK}s1", append=False)
+    for node in reversed(primary_and_other(cluster)):
+        cluster.lab.disk_cable(node, "data", "pulled")
+    cluster.wait_for(lambda _: do(cluster, "cldevice status").count("Fail") == 2, why="the failed paths")
+    cluster.wait_for(lambda s: all(cluster.group_state(s, GROUP, n) == "OFFLINE" for n in ("node1", "node2")), why="the end of the tries")
+    assert "no node serves the disk" in refused(cluster, "cldevice attach d1")
+    cluster.lab.disk_cable("node2", "data", "ok")
+    cluster.wait_for(lambda _: do(cluster, "cldevice status").count("Fail") == 1, why="the path")
+    do(cluster, f"clresourcegroup online -n node2 {GROUP}")
+    cluster.lab.disk_cable("node1", "data", "ok")
+    writer.wait_for_more()
+    writer.check()
+    cluster.wait_for(lambda _: "Fail" not in do(cluster, "cldevice status"), why="the other path")
+
+
+@pytest.mark.long
 def test_a_file_system_on_a_loop_device_survives_crashes(cluster):
     lab = cluster.lab
     loop = do(cluster, "cldevice attach d1s1", node="node3").strip()
@@ -169,6 +186,17 @@ def test_resources_know_the_names(cluster):
     assert cluster.lab.sh(cluster.wait_online("files-rg"), "findmnt -no SOURCE /data").startswith("/dev/sd")
     assert "resource raw needs it" in refused(cluster, "cldevice unshare d1")
     do(cluster, "clrg delete -F raw-rg files-rg")
+
+
+@pytest.mark.long
+def test_it_is_there_after_a_power_cut_of_all_nodes(cluster):
+    cluster.lab.sh("node3", f"printf kept >{DISK}s1")
+    for act in (cluster.lab.crash, cluster.lab.boot):
+        for node in cluster.nodes():
+            act(node)
+    cluster.wait_members()
+    wait_until(cluster, "node3", f"test -f {DISK}s1")
+    assert read(cluster, f"{DISK}s1", 0, 4) == "kept"
 
 
 @pytest.mark.long

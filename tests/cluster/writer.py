@@ -21,6 +21,8 @@ class Writer:
     def __init__(self, cluster, node, path="/global/web/lines", append=True):
         self.cluster, self.node, self.path, self.append = cluster, node, path, append
         cluster.lab.sh(node, "rm -f /tmp/stop /tmp/done; : >/tmp/written; : >/tmp/error")
+        if not append:          # the numbers of an earlier writer would hide lost writes
+            cluster.lab.sh(node, f"dd if=/dev/zero of={path} bs=1M count=4")
         cluster.lab.exec(node, "sh", "-c", "cat >/tmp/writer.py", input=PROGRAM)
         cluster.lab.sh(node, f"setsid python3 /tmp/writer.py {path} {append} >/tmp/written 2>/tmp/error </dev/null &")
         self.wait_for_more()
