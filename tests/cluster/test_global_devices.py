@@ -185,6 +185,10 @@ def test_resources_know_the_names(cluster):
     assert cluster.wait_online("raw-rg") == "node3"
     assert cluster.lab.sh(cluster.wait_online("files-rg"), "findmnt -no SOURCE /data").startswith("/dev/sd")
     assert "resource raw needs it" in refused(cluster, "cldevice unshare d1")
+    create = "clrs create -g files-rg -t SUNW.HAStoragePlus -p GlobalDevicePaths="
+    assert "belongs to resource raw" in refused(cluster, f"{create}{DIRECT}s2 twice")
+    do(cluster, "clrs delete -F raw files")
+    do(cluster, f"{create}{DISK} whole")                # the server of the disk does not own it
     do(cluster, "clrg delete -F raw-rg files-rg")
 
 

@@ -5,6 +5,7 @@
 
 #include "HAStoragePlus/storage.h"
 #include "base/dependency.h"
+#include "base/disk_names.h"
 #include "base/json.h"
 #include "hads/hads.h"
 #include "lib/ask.h"
@@ -99,7 +100,7 @@ int claims_read(const char *but, struct claims *ret, struct err *err)
 				continue;
 			if (streq(type, HADS_LOGHOST))
 				add_logical_host(ret, ju_str(group, "name", ""), rs);
-			else if (streq(type, "DCS.filesystem"))
+			else if (streq(type, "DCS.filesystem") && !streq(hads_property(rs, "FilesystemType"), GLOBAL_DEVICE_TYPE))
 				add_cluster_file_system(ret, rs);
 			else if (n == strlen("SUNW.HAStoragePlus") && strncmp(type, "SUNW.HAStoragePlus", n) == 0)
 				add_storage(ret, ju_str(group, "name", ""), rs);
@@ -125,7 +126,7 @@ static bool is_same_disk(const char *a, const char *b)
 	_cleanup_free_ char *path_a = disk_path(a), *path_b = disk_path(b);
 	struct stat x, y;
 
-	if (streq(a, b))
+	if (streq(a, b) || (disk_name_in(a) && disk_name_in(b) && streq(disk_name_in(a), disk_name_in(b))))
 		return true;
 	if (!path_a || !path_b || stat(path_a, &x) < 0 || stat(path_b, &y) < 0)
 		return false;
