@@ -9,8 +9,8 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 
+#include "base/file.h"
 #include "base/paths.h"
-#include "cmd/common/file.h"
 #include "cmd/agents/template.h"
 
 #define CONFIG_FILE   "rtconfig"

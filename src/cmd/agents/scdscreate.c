@@ -3,9 +3,9 @@
 #include <libgen.h>
 #include <stdio.h>
 
+#include "base/file.h"
 #include "cmd/agents/builder.h"
 #include "cmd/cmd.h"
-#include "cmd/common/file.h"
 #include "cmd/common/options.h"
 
 #define OPT_UNIT      '3'

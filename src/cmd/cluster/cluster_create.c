@@ -3,11 +3,11 @@
 #include <stdio.h>
 #include <sys/random.h>
 
+#include "base/file.h"
 #include "base/json.h"
 #include "base/paths.h"
 #include "ccr/ccr.h"
 #include "cmd/cluster/cluster.h"
-#include "cmd/common/file.h"
 #include "cmd/cluster/machine.h"
 #include "cmd/cluster/quorum_type.h"
 #include "cmd/common/release.h"

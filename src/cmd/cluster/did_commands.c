@@ -2,12 +2,12 @@
 #include <errno.h>
 #include <stdio.h>
 
+#include "base/file.h"
 #include "base/json.h"
 #include "base/paths.h"
 #include "cmd/cluster/disks.h"
 #include "cmd/cmd.h"
 #include "cmd/common/client.h"
-#include "cmd/common/file.h"
 
 #define FILE_MAX 65536
 

@@ -7,12 +7,12 @@
 #include <stdio.h>
 
 #include "base/buf.h"
+#include "base/file.h"
 #include "base/infrastructure.h"
 #include "base/json.h"
 #include "base/paths.h"
-#include "cmd/common/client.h"
-#include "cmd/common/file.h"
 #include "cmd/cluster/infrastructure.h"
+#include "cmd/common/client.h"
 
 #define DESCRIPTION_MAX (1u << 20)
 #define JOIN_DIR        "/var/cluster"

@@ -13,10 +13,10 @@
 #include <unistd.h>
 
 #include "base/buf.h"
+#include "base/file.h"
 #include "base/infrastructure.h"
 #include "base/json.h"
 #include "base/paths.h"
-#include "cmd/common/file.h"
 #include "cmd/cluster/firewall.h"
 #include "cmm/corosync_conf.h"
 

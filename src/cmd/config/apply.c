@@ -7,15 +7,15 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "base/file.h"
 #include "base/json.h"
 #include "base/secret.h"
 #include "ccr/schema.h"
-#include "cmd/config/change.h"
 #include "cmd/common/client.h"
+#include "cmd/config/change.h"
 #include "cmd/config/config_text.h"
-#include "cmd/common/file.h"
-#include "cmd/groups/removal.h"
 #include "cmd/config/stages.h"
+#include "cmd/groups/removal.h"
 
 #define OPT_ONLY_SHOW '5'
 #define OPT_PRUNE   '6'

@@ -13,16 +13,16 @@
 #include <stdio.h>
 #include <time.h>
 
+#include "base/file.h"
 #include "base/json.h"
 #include "base/paths.h"
 #include "base/varlink.h"
 #include "ccr/ccr.h"
 #include "ccr/history.h"
 #include "ccr/schema.h"
-#include "cmd/config/change.h"
-#include "cmd/common/client.h"
 #include "cmd/cmd.h"
-#include "cmd/common/file.h"
+#include "cmd/common/client.h"
+#include "cmd/config/change.h"
 
 #define HISTORY_DIR  "/var/cluster/ccr"
 #define HISTORY_FILE "/var/cluster/ccr/history"

@@ -5,11 +5,11 @@
 #include <stdio.h>
 #include <strings.h>
 
+#include "base/file.h"
 #include "base/infrastructure.h"
 #include "base/json.h"
-#include "cmd/groups/clrs.h"
-#include "cmd/common/file.h"
 #include "cmd/common/view.h"
+#include "cmd/groups/clrs.h"
 
 const struct option_info xml_export_options[2] = {
 	{ 'o', "output", "FILE", "output file (default and \"-\": standard output)" },

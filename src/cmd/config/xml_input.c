@@ -7,14 +7,14 @@
 #include <strings.h>
 
 #include "base/dependency.h"
+#include "base/file.h"
 #include "base/json.h"
+#include "cluster_dtd.h"
 #include "cmd/common/client.h"
+#include "cmd/common/props.h"
 #include "cmd/groups/clrg.h"
 #include "cmd/groups/clrs.h"
 #include "cmd/groups/clrt.h"
-#include "cmd/common/file.h"
-#include "cmd/common/props.h"
-#include "cluster_dtd.h"
 
 #define FILE_MAX ((size_t)16 << 20)
 

@@ -3,10 +3,10 @@
 #include <dirent.h>
 #include <errno.h>
 
+#include "base/file.h"
 #include "base/json.h"
 #include "base/paths.h"
 #include "cmd/common/client.h"
-#include "cmd/common/file.h"
 #include "rgm/rt.h"
 
 #define RTR_BYTES_MAX (8 << 20)                 /* limit of the parser */

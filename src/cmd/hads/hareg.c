@@ -4,10 +4,10 @@
  * earlier ones are undone. */
 #include <stdio.h>
 
+#include "base/file.h"
 #include "base/json.h"
 #include "base/paths.h"
 #include "cmd/cmd.h"
-#include "cmd/common/file.h"
 #include "cmd/hads/actions.h"
 #include "cmd/hads/hads_client.h"
 #include "rgm/rt.h"

@@ -6,12 +6,12 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "base/infrastructure.h"
 #include "base/json.h"
 #include "base/paths.h"
 #include "ccr/ccr.h"
 #include "cmd/cmd.h"
-#include "cmd/common/file.h"
 #include "cmd/hads/actions.h"
 #include "cmd/hads/hads_client.h"
 

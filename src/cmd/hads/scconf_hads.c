@@ -7,10 +7,10 @@
 #include <stdio.h>
 #include <sys/stat.h>
 
+#include "base/file.h"
 #include "base/json.h"
 #include "cmd/cluster/machine.h"
 #include "cmd/cmd.h"
-#include "cmd/common/file.h"
 #include "cmd/common/objects.h"
 #include "cmd/groups/removal.h"
 #include "cmd/groups/rtr_file.h"

@@ -6,12 +6,12 @@
 #include <stdio.h>
 #include <time.h>
 
+#include "base/file.h"
 #include "base/json.h"
 #include "base/paths.h"
 #include "cmd/cmd.h"
 #include "cmd/common/client.h"
 #include "cmd/common/dialogue.h"
-#include "cmd/common/file.h"
 #include "pnm/config.h"
 
 #define INTERFACE "org.parhelion.Cluster."
