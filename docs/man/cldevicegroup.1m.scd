@@ -18,9 +18,10 @@ The cluster gives the disks to another node only when the last primary has given
 The new nodes come at the end of the list.
 @more create@
 The command returns when the group is online. If the configuration is refused, nothing is left behind. If no node can take the disks, the group stays offline:
-remove the cause, then run *online*.
+remove the cause, then run *online*. *-n* is required, except for a pair; see *PAIRS*.
 @more delete@
-Refused while a resource uses the group.
+Refused while a resource uses the group. For a pair, the members remove its configuration, its line in /etc/fstab, and the metadata of DRBD. Each disk
+keeps its copy of the data.
 @more disable@
 The group stays offline until *enable* or *online -e*, also after a boot of the whole cluster.
 @more offline@
@@ -41,7 +42,9 @@ With *-v* also the reason for the last move.
 	on all nodes. Without that the group moves as well, but commands such as *lvextend* refuse it on its own node, too.
 
 *drbd*
-	A DRBD resource: two nodes, each with its own disk, and every write goes to both. So you need no shared disk. The names after _on_ in its file must be
+	A DRBD resource: two nodes, each with its own disk, and every write goes to both. So you need no shared disk. The cluster can set it up; see *PAIRS*.
+
+	You can also set it up yourself. Then the names after _on_ in its file must be
 	those of the nodes, and the file must contain these lines, so that DRBD asks the cluster before it goes on without the other node:
 
 	disk { fencing resource-and-stonith; } ++
@@ -49,6 +52,31 @@ handlers { fence-peer "/usr/cluster/lib/sc/drbd_fence"; }
 
 	When DRBD loses its connection, the primary holds back all writes until the other node is dead or the connection is back. DRBD uses one address of each
 	node, so give it a redundant path, such as a bond.
+
+	A node that has booted may have old data. Unless it was the last one to run alone, it does not take the disks before it has met the other node. If
+	that node is lost for good, run *drbdadm primary --force* _name_, then *online*.
+
+	*status* does not show whether the disks are equal; *drbdadm dstate* _name_ does.
+
+# PAIRS
+
+*create -t drbd -d* _node_:_disk_,_node_:_disk_ _name_ sets up DRBD on two disks. Both nodes must be members, and have the package drbd-utils and
+DRBD 8.4, which is part of Linux. Leave drbd.service disabled. The first node is the preferred one. A disk is refused if it is in use or shared, has a
+signature that *wipefs*(8) knows, or has anything but zeros in its first MiB. The empty disks are not copied, so *drbdadm verify* may find differences in
+blocks that were never written. The new device is /dev/drbd/by-res/_name_/0, with the size of the smaller disk.
+
+*--mount* adds an ext4 file system, its line in /etc/fstab, and the resource group _name_-rg with the resource _name_-fs of the type *SUNW.HAStoragePlus*.
+
+If a step fails, the command undoes the others; only a file system that was made already stays on the disks. If the command is killed or reaches its
+deadline, delete the groups yourself.
+
+DRBD connects the private addresses of the nodes, so it survives the loss of one link. The first pair has /dev/drbd100 and TCP port 7800, the next one
+101 and 7801. Run *disable* before you change _private_netaddr_ of the cluster.
+
+The nodes prove a secret to each other; the data are not encrypted. The secret is in /etc/drbd.d/_name_.res, which the cluster writes at each boot.
+*drbdadm up*, *adjust* and *connect* would show it in the list of processes, so restart DRBD with *disable* and *enable*.
+
+To replace a disk, run *disable*, let the link /etc/drbd.d/_name_.disk on its node lead to the new, empty disk, and run *enable*. DRBD then copies the data.
 
 # PROPERTIES
 
@@ -73,7 +101,14 @@ vgcreate data /dev/did/dsk/d4
 cldevicegroup create -t lvm -n node1,node2 data
 ```
 
-A new DRBD resource r0. Run the first two commands on both nodes, the others on one. *new-current-uuid* declares the two disks to be equal, which is true only while
+A file system that fails over, from an empty disk in each node:
+
+```
+cldevicegroup create -t drbd -d node1:/dev/vdb,node2:/dev/vdb \\
+    --mount /data data
+```
+
+A DRBD resource r0 with a file of your own. Run the first two commands on both nodes, the others on one. *new-current-uuid* declares the two disks to be equal, which is true only while
 they are empty:
 
 ```

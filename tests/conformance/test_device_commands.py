@@ -289,6 +289,55 @@ def test_wrong_device_group(line, code, text, root, run):
     assert got.returncode == code and text in got.stderr and clusterd.requests == []
 
 
+PAIR = "cldg create -t drbd -d beta:/dev/sdb,alpha:/dev/sdc"
+
+
+def pair_answers(beta="UP"):
+    old = group("old", {"alpha": "ONLINE", "beta": "OFFLINE"}, Kind="drbd", Devices="alpha:/dev/sda,beta:/dev/sda", Minor="100")
+    nodes = [{**node, "state": beta if node["name"] == "beta" else "UP"} for node in SAMPLE["nodes"]]
+    return {**answers({**SAMPLE, "nodes": nodes, "device_groups": [old]}), "GetType": TYPE,
+            "Config": {"types": [], "groups": [{"name": "db-rg", "resources": []}]}}
+
+
+def in_order(clusterd):
+    return [params["request"] for method, params in clusterd.calls if method == "Request"]
+
+
+def test_create_a_pair(root, run):
+    with ClusterdDouble(root, pair_answers()) as clusterd:
+        got = run(*words(f"{PAIR} --mount /data/ new"))
+    assert (got.returncode, got.stderr) == (OK, "") and "Resource new-fs of group new-rg has mounted /data." in got.stdout
+    assert in_order(clusterd) == [
+        {"op": "group_add", "rg": "new", "props": {"Nodelist": "beta,alpha"}},
+        {"op": "resource_add", "rs": "new-devices", "rg": "new", "type": "DCS.devicegroup", "enabled": True,
+         "ext": {"Kind": "drbd", "Devices": "beta:/dev/sdb,alpha:/dev/sdc", "Minor": "101", "MountPoint": "/data", "Format": "TRUE"}},
+        {"op": "group_manage", "rg": "new"}, {"op": "group_add", "rg": "new-rg", "props": {"Nodelist": "beta,alpha"}},
+        {"op": "resource_add", "rs": "new-fs", "rg": "new-rg", "type": "SUNW.HAStoragePlus", "enabled": True,
+         "ext": {"FilesystemMountPoints": "/data", "GlobalDevicePaths": "new"}},
+        bring("new"), {"op": "resource_change", "rs": "new-devices", "ext": {"Format": "FALSE"}}, bring("new-rg")]
+
+
+@pytest.mark.parametrize("line, code, text", [
+    *((f"cldg create -t drbd -d {disks} x", 3, "two disks in two nodes") for disks in ("alpha:/a", "alpha:/a,alpha:/b", "alpha:/a,beta:b")),
+    ("cldg create -t drbd -d alpha:/a,none:/a x", 36, "there is no node none"), (f"{PAIR} -n alpha x", 3, "-n must name the two nodes"),
+    (f"{PAIR} --mount data x", 3, "the full path"), (f"{PAIR} --mount /data db", 39, "a resource group db-rg already"),
+    ("cldg create -t lvm -n alpha --mount /data x", 3, "--mount needs two empty disks"),
+])
+def test_wrong_pair(line, code, text, root, run):
+    with ClusterdDouble(root, pair_answers()) as clusterd:
+        got = run(*words(line))
+    assert got.returncode == code and text in got.stderr and clusterd.requests == []
+
+
+@pytest.mark.parametrize("line, code, ops", [
+    (f"{PAIR} x", 9, []), ("cldg delete old", OK, ["group_offline", "resource_disable", "resource_remove", "group_remove"]),
+])
+def test_pair_while_a_node_is_down(line, code, ops, root, run):
+    with ClusterdDouble(root, pair_answers(beta="DOWN")) as clusterd:
+        got = run(*words(line))
+    assert got.returncode == code and "beta is down" in got.stderr and [request["op"] for request in in_order(clusterd)] == ops
+
+
 def test_a_device_group_in_use_is_not_deleted(root, run):
     rs = {"name": "db-disk", "type": "SUNW.HAStoragePlus:6", "properties": [{"name": "GlobalDevicePaths", "value": "x,nfs-dg"}]}
     with ClusterdDouble(root, {**answers(GROUPS), "Config": {"types": [], "groups": [{"name": "db-rg", "resources": [rs]}]}}) as clusterd:

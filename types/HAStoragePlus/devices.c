@@ -93,7 +93,7 @@ static bool is_on_group(const char *device, const json_t *group)
 	_cleanup_(strlist_done) struct strlist devices = { 0 };
 	bool found = false;
 
-	strlist_split(&devices, *list ? list : ju_str(group, "name", ""), ",");
+	strlist_split(&devices, *list && !strchr(list, ':') ? list : ju_str(group, "name", ""), ",");   /* NODE:DISK is below the device */
 	for (size_t i = 0; i < devices.n; i++)
 		found |= (streq(kind, "lvm") ? is_on_volume_group : streq(kind, "drbd") ? is_on_drbd : is_on_disk)(device, devices.v[i]);
 	return found;
@@ -171,5 +171,7 @@ int devices_check_file_system(const struct mount_line *line, struct err *err)
 	if (!*path || (stat(path, &st) == 0 && S_ISREG(st.st_mode)))    /* a disk image */
 		return 0;
 	r = check_block_device(path, err);
+	if (r == -EMEDIUMTYPE && is_elsewhere(line->device))            /* DRBD on a node that is not its primary */
+		return 0;
 	return r < 0 ? err_prefix(err, r, "the disk of %s", line->point) : 0;
 }

@@ -5,11 +5,16 @@
 #pragma once
 #include "base/buf.h"
 #include "base/err.h"
+#include "base/paths.h"
 
 struct devices {
 	const char    *name;            /* of the volume group or DRBD resource */
-	struct strlist disks;           /* of rawdisk: device ids */
+	struct strlist disks;           /* of rawdisk: device ids; of a pair: NODE:DISK */
 	bool           is_new;          /* the device group does not exist yet, so nothing may use the disks */
+	/* Only a pair has these; DCS.devicegroup.in explains them. */
+	int            minor;
+	const char    *mount_point;     /* "": none */
+	bool           format;
 };
 
 struct device_kind {
@@ -18,5 +23,15 @@ struct device_kind {
 	int (*take)(const struct devices *d, struct err *err);          /* also if this node has them already */
 	int (*give_up)(const struct devices *d, struct err *err);       /* also if this node does not have them */
 	int (*prepare)(const struct devices *d, struct err *err);       /* after a boot: this node does not use them; NULL: as give_up */
+	int (*install)(const struct devices *d, struct err *err);       /* after the creation and after maintenance; NULL: as prepare */
+	int (*uninstall)(const struct devices *d, struct err *err);     /* before maintenance and after the deletion; NULL: nothing */
 };
-extern const struct device_kind rawdisk_kind, lvm_kind, drbd_kind;
+extern const struct device_kind rawdisk_kind, lvm_kind, drbd_kind, pair_kind;
+
+/* ---- drbd.c, for pair.c ---- */
+
+#define DRBD_HANDLER PREFIX_SC "/drbd_fence"
+#define DRBD_NO_DATA "Inconsistent/Inconsistent"        /* the disks of a new resource */
+
+bool drbd_disks_are(const struct devices *d, const char *states);       /* does "OWN/PEER" of drbdadm dstate begin with this text? */
+bool drbd_wait_connected(const struct devices *d);                      /* false: not within 30 s */

@@ -4,11 +4,9 @@
  * program drbd_fence, which asks the cluster (`fencing resource-and-stonith`). */
 #include <errno.h>
 
-#include "base/paths.h"
 #include "base/program.h"
 #include "devicegroup/devicegroup.h"
 
-#define HANDLER   PREFIX_SC "/drbd_fence"
 #define CONNECT_S "30"                  /* time for the connection to a node that is not dead */
 
 /* Without the handler both sides could go on alone, and then one of them would lose its writes. */
@@ -22,23 +20,32 @@ static int check(const struct devices *d, struct err *err)
 	if (!strstr(text, "resource-and-stonith"))
 		return err_set(err, -EINVAL, "DRBD resource %s does not wait for the cluster when it loses the other node: add to its file "
 			       "disk { fencing resource-and-stonith; }", d->name);
-	if (!strstr(text, HANDLER))
+	if (!strstr(text, DRBD_HANDLER))
 		return err_set(err, -EINVAL, "DRBD resource %s does not ask the cluster whether the other node is dead: add to its file "
-			       "handlers { fence-peer \"" HANDLER "\"; }", d->name);
+			       "handlers { fence-peer \"" DRBD_HANDLER "\"; }", d->name);
 	return 0;
 }
 
-static int promote(const struct devices *d, struct err *err)
+bool drbd_disks_are(const struct devices *d, const char *states)
 {
-	return program_do((const char *[]) { "drbdadm", "primary", d->name, NULL }, NULL, err);
+	_cleanup_free_ char *now = NULL;
+
+	return program_do((const char *[]) { "drbdadm", "dstate", d->name, NULL }, &now, NULL) == 0 && strncmp(now, states, strlen(states)) == 0;
 }
 
-/* A new resource has no valid data on any node, until the administrator says which. */
-static bool is_new(const struct devices *d)
+bool drbd_wait_connected(const struct devices *d)
 {
-	_cleanup_free_ char *states = NULL;
+	return program_do((const char *[]) { "timeout", CONNECT_S, "drbdadm", "wait-connect", d->name, NULL }, NULL, NULL) == 0;
+}
 
-	return program_do((const char *[]) { "drbdadm", "dstate", d->name, NULL }, &states, NULL) == 0 && strstr(states, "Inconsistent/Inconsistent");
+/* "Consistent": this node was away, and has not met the other one since.  DRBD would accept the death of the other node as a reason to go on, and
+ * so lose everything that was written meanwhile. */
+static int promote(const struct devices *d, struct err *err)
+{
+	if (drbd_disks_are(d, "Consistent/"))
+		return err_set(err, -ESTALE, "the other node may have newer data: boot it.  If it is lost for good: drbdadm primary --force %s",
+			       d->name);
+	return program_do((const char *[]) { "drbdadm", "primary", d->name, NULL }, NULL, err);
 }
 
 /* If the other node is dead, this node needs no connection.  Otherwise it does, and shortly after a boot there is none yet. */
@@ -46,11 +53,11 @@ static int take(const struct devices *d, struct err *err)
 {
 	int r = promote(d, err);
 
-	if (r < 0 && program_do((const char *[]) { "timeout", CONNECT_S, "drbdadm", "wait-connect", d->name, NULL }, NULL, NULL) == 0)
+	if (r < 0 && drbd_wait_connected(d))
 		r = promote(d, err);
-	if (r < 0 && is_new(d))
+	if (r < 0 && drbd_disks_are(d, DRBD_NO_DATA))
 		return err_set(err, r, "DRBD resource %s has no valid data on any node.  If it is new and empty, run: "
-			       "drbdadm new-current-uuid --clear-bitmap %s", d->name, d->name);
+			       "drbdadm new-current-uuid --clear-bitmap %s/0", d->name, d->name);
 	return r < 0 ? err_prefix(err, r, "DRBD resource %s does not become primary", d->name) : 0;
 }
 

@@ -8,6 +8,17 @@ static const struct device_kind *const kinds[] = { &rawdisk_kind, &lvm_kind, &dr
 
 /* ---- reading the properties ---- */
 
+static int read_pair(const struct method *m, struct devices *ret, struct err *err)
+{
+	ret->name = m->rg;
+	ret->minor = (int)method_int(m, "Minor", 0);
+	ret->mount_point = method_str(m, "MountPoint", "");
+	ret->format = method_bool(m, "Format", false);
+	if (m->update && !streq(method_old(m, "Devices"), method_str(m, "Devices", "")))
+		return err_set(err, -EINVAL, "the disks of device group %s cannot be changed; cldevicegroup(1m) explains how to replace one", m->rg);
+	return 0;
+}
+
 static int read_devices(struct method *m, struct devices *ret, const struct device_kind **ret_kind, struct err *err)
 {
 	int r = method_load(m, err);
@@ -22,6 +33,10 @@ static int read_devices(struct method *m, struct devices *ret, const struct devi
 	ret->name = ret->disks.n ? ret->disks.v[0] : m->rg;
 	if (!*ret_kind)
 		return err_set(err, -EINVAL, "Kind is missing");
+	if (*ret_kind == &drbd_kind && (strchr(ret->name, ':') || strchr(method_old(m, "Devices"), ':'))) {
+		*ret_kind = &pair_kind;
+		return read_pair(m, ret, err);
+	}
 	if (*ret_kind != &rawdisk_kind && ret->disks.n > 1)
 		return err_set(err, -EINVAL, "a device group of the kind %s has one device, not %zu", (*ret_kind)->name, ret->disks.n);
 	return *ret_kind == &rawdisk_kind && !ret->disks.n ? err_set(err, -EINVAL, "the device group has no disks: give their device ids, such "
@@ -31,7 +46,7 @@ static int read_devices(struct method *m, struct devices *ret, const struct devi
 /* ---- methods ---- */
 
 typedef int step_fn(const struct devices *d, struct err *err);
-enum step { CHECK, TAKE, GIVE_UP, PREPARE };
+enum step { CHECK, TAKE, GIVE_UP, PREPARE, INSTALL, UNINSTALL };
 
 static int carry_out(struct method *m, enum step step, struct err *err)
 {
@@ -40,9 +55,10 @@ static int carry_out(struct method *m, enum step step, struct err *err)
 	int r = read_devices(m, &d, &kind, err);
 
 	if (r == 0) {
-		step_fn *const steps[] = { kind->check, kind->take, kind->give_up, kind->prepare ? kind->prepare : kind->give_up };
+		step_fn *prepare = kind->prepare ? kind->prepare : kind->give_up, *install = kind->install ? kind->install : prepare;
+		step_fn *const steps[] = { kind->check, kind->take, kind->give_up, prepare, install, kind->uninstall };
 
-		r = steps[step](&d, err);
+		r = steps[step] ? steps[step](&d, err) : 0;
 	}
 	strlist_done(&d.disks);
 	return r;
@@ -50,12 +66,15 @@ static int carry_out(struct method *m, enum step step, struct err *err)
 
 static int prenet_start(struct method *m, struct err *err)  { return carry_out(m, TAKE, err); }
 static int postnet_stop(struct method *m, struct err *err)  { return carry_out(m, GIVE_UP, err); }
-static int init(struct method *m, struct err *err)          { return carry_out(m, PREPARE, err); }
+static int init(struct method *m, struct err *err)          { return carry_out(m, INSTALL, err); }
+static int fini(struct method *m, struct err *err)          { return carry_out(m, UNINSTALL, err); }
+static int boot(struct method *m, struct err *err)          { return carry_out(m, PREPARE, err); }
 static int check(struct method *m, struct err *err)         { return carry_out(m, CHECK, err); }
 
 static const struct method_row methods[] = {
 	{ "devicegroup_prenet_start", prenet_start }, { "devicegroup_postnet_stop",  postnet_stop }, { "devicegroup_init", init },
-	{ "devicegroup_validate",     check },        { "devicegroup_monitor_check", check },
+	{ "devicegroup_validate",     check },        { "devicegroup_monitor_check", check },        { "devicegroup_fini", fini },
+	{ "devicegroup_boot",         boot },
 };
 
 int main(int argc, char **argv) { return method_main(argc, argv, methods, ARRAY_SIZE(methods)); }

@@ -10,6 +10,8 @@
 #include "cmd/common/print.h"
 #include "cmd/common/props.h"
 
+#define OPT_MOUNT '3'
+
 /* ---- listings ---- */
 
 static json_t *pick(const struct cmdline *line, const struct view *view, int *ret_code)
@@ -140,6 +142,8 @@ static int create_group(const struct cmdline *line)
 	json_t *change = read_change(line, "create", &r);
 
 	ju_set_str(change, "name", line->operands.v[0]);
+	if (cmdline_has(line, OPT_MOUNT))
+		ju_set_str(change, "MountPoint", cmdline_get(line, OPT_MOUNT));
 	if (r == EXIT_OK)
 		r = device_group_change(line, change);
 	json_decref(change);
@@ -206,7 +210,7 @@ static int delete_groups(const struct cmdline *line) { return change_named(line,
 #define JSON    { OPT_JSON, "json", NULL, "print as JSON" }
 #define NODES   { 'n', "node", "NODE[,..]", "nodes, in the order of preference" }
 #define NODE    { 'n', "node", "NODE", "the node that gets the group" }
-#define DEVICES { 'd', "device", "DEVICE[,..]", "device ids of rawdisk; the name of the volume group or DRBD resource, if it differs" }
+#define DEVICES { 'd', "device", "DEVICE[,..]", "device ids of rawdisk; two empty NODE:DISK for drbd; or the volume group or DRBD resource" }
 #define PROPS   { 'p', "property", "NAME=VALUE", "failback, numsecondaries, preferenced", true }
 #define GROUP   { "devicegroup", 1, 1 }
 #define GROUPS  { "devicegroup", 1, OPERANDS_MANY, .all = true }
@@ -227,9 +231,10 @@ static const struct form status_forms[] = {
 };
 static const struct option_info create_options[] = {
 	{ 't', "type", "TYPE", "rawdisk, lvm or drbd" }, NODES, DEVICES, PROPS, VERBOSE,
+	{ OPT_MOUNT, "mount", "DIRECTORY", "with -t drbd -d NODE:DISK,NODE:DISK: make a file system, and a resource group that mounts it there" },
 };
 static const struct form create_forms[] = {
-	{ "tn", "dpv", NULL, PRIVILEGE_CHANGE, "create a device group, and bring it online", create_group, .operands = GROUP },
+	{ "t", "ndpv3", NULL, PRIVILEGE_CHANGE, "create a device group, and bring it online", create_group, .operands = GROUP },
 };
 static const struct option_info set_options[] = { NODES, DEVICES, PROPS, VERBOSE };
 static const struct form set_forms[] = {

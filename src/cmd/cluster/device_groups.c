@@ -4,6 +4,7 @@
 
 #include "base/buf.h"
 #include "base/json.h"
+#include "cmd/cluster/disk_pair.h"
 #include "cmd/common/client.h"
 #include "cmd/groups/rtr_file.h"
 
@@ -135,19 +136,37 @@ static json_t *properties(const json_t *change, const char *const *names)
 }
 
 static const char *const of_group[] = { "Nodelist", "Failback", NULL };
-static const char *const of_resource[] = { "Kind", "Devices", "Numsecondaries", NULL };
+static const char *const of_resource[] = { "Kind", "Devices", "Numsecondaries", "Minor", "MountPoint", "Format", NULL };
 
-static int create(const struct cmdline *line, const json_t *change, const char *name, const char *what)
+static int start_pair(const struct cmdline *line, const json_t *change, const char *what)
 {
+	_cleanup_json_ json_t *undo = ju_pack("{ss,ss}", "do", "delete", "name", ju_str(change, "name", ""));
+	int r = disk_pair_start(line, change, what);
+
+	if (r != EXIT_OK && device_group_change(line, undo) == EXIT_OK)
+		command_note(line, "The creation was undone");
+	return r;
+}
+
+static int create(const struct cmdline *line, struct view *view, const json_t *given, const char *name, const char *what)
+{
+	_cleanup_json_ json_t *change = json_deep_copy(given);
 	_cleanup_free_ char *rs = xasprintf("%s-devices", name);
 	const char *kind = ju_str(change, "Kind", "");
+	bool pair = disk_pair_is(kind, ju_str(change, "Devices", ""));
 	int r;
 
 	if (streq(kind, "svm") || streq(kind, "vxvm") || streq(kind, "sds"))
 		return command_failed(line, EXIT_TYPE, what, "there is no Solaris Volume Manager or VxVM on Linux; use the type lvm");
 	if (!streq(kind, "rawdisk") && !streq(kind, "lvm") && !streq(kind, "drbd"))
 		return command_failed(line, EXIT_TYPE, what, "the types of device groups are rawdisk, lvm and drbd");
-	r = rtr_register_once(line, TYPE);
+	if (!pair && json_object_get(change, "MountPoint"))
+		return command_usage(line, "--mount needs two empty disks: -t drbd -d NODE:DISK,NODE:DISK");
+	if (!pair && !json_object_get(change, "Nodelist"))
+		return command_usage(line, "give the nodes of the device group with -n");
+	r = pair ? disk_pair_plan(line, view, change, what) : EXIT_OK;
+	if (r == EXIT_OK)
+		r = rtr_register_once(line, TYPE);
 	if (r != EXIT_OK)
 		return r;
 	client_finish_steps();
@@ -160,7 +179,7 @@ static int create(const struct cmdline *line, const json_t *change, const char *
 		(void)ask(line, "group_remove", "rg", name, NULL, "undo the creation");
 		return r;
 	}
-	return device_group_do(line, DG_ENABLE, name, NULL);
+	return pair ? start_pair(line, change, what) : device_group_do(line, DG_ENABLE, name, NULL);
 }
 
 static int set(const struct cmdline *line, const json_t *change, const json_t *group, const char *what)
@@ -177,12 +196,31 @@ static int set(const struct cmdline *line, const json_t *change, const json_t *g
 	return r;
 }
 
+/* Fini cleans up the nodes of a pair.  It runs only if the group is managed when its resource is removed. */
+static int stop_pair(const struct cmdline *line, const struct view *view, const json_t *group, const char *what)
+{
+	const char *name = ju_str(group, "name", "");
+	int r = ju_bool(group, "managed", false) ? device_group_do(line, DG_OFFLINE, name, NULL) : ask(line, "group_manage", "rg", name, NULL, what);
+	const json_t *node;
+	size_t i;
+
+	if (r != EXIT_OK)
+		return r;
+	json_array_foreach(ju_arr(group, "nodes"), i, node)
+		if (!is_up(view, ju_str(node, "node", "")))
+			command_note(line, "%s is down.  When it is back, remove there /etc/drbd.d/%s.* and any line of %s in /etc/fstab",
+				     ju_str(node, "node", ""), name, name);
+	return request_run(line, ju_pack("{ss,s[s]}", "op", "resource_disable", "names", ju_str(resource_of(group), "name", "")), "%s", what);
+}
+
 static int delete(const struct cmdline *line, struct view *view, const json_t *group, const char *what)
 {
 	const char *name = ju_str(group, "name", ""), *rs = ju_str(resource_of(group), "name", "");
 	int r = check_unused(line, view, name, what);
 
-	if (r == EXIT_OK && ju_bool(group, "managed", false))
+	if (r == EXIT_OK && disk_pair_is(device_group_property(group, "Kind"), device_group_property(group, "Devices")))
+		r = stop_pair(line, view, group, what);
+	else if (r == EXIT_OK && ju_bool(group, "managed", false))
 		r = device_group_do(line, DG_DISABLE, name, NULL);
 	if (r == EXIT_OK)
 		r = ask(line, "resource_remove", "rs", rs, NULL, what);
@@ -235,7 +273,7 @@ int device_group_change(const struct cmdline *line, const json_t *change)
 	group = r == EXIT_OK ? view_find(view_device_groups(&view), name) : NULL;
 	if (r == EXIT_OK && streq(verb, "create"))
 		r = group ? command_failed(line, EXIT_EXISTS, what, "there is a device group of this name already") :
-		    create(line, change, name, what);
+		    create(line, &view, change, name, what);
 	else if (r == EXIT_OK && !group)
 		r = command_failed(line, EXIT_NO_OBJECT, what, "there is no object of this name");
 	else if (r == EXIT_OK && (extends || reduces))
