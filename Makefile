@@ -110,7 +110,7 @@ live: stage
 	@packaging/install-deps live-packages
 	@$(PYTHON) tests/systemd/live.py $(BUILD)
 
-# Virtual machines with Debian's kernel: disks, SCSI reservations, a watchdog, LVM and DRBD.  Needs the packages of packaging/vm-packages.
+# Virtual machines with Debian's kernel: disks, SCSI reservations, a watchdog, LVM, DRBD, the cluster file system.  Needs packaging/vm-packages.
 vm: stage
 	@lacking=$$($(PYTHON) -B tests/vm/vm.py); if [ "$$lacking" ]; then echo "skipped: $$lacking"; else \
 		$(PYTHON) -B -m pytest -q -p no:cacheprovider tests/vm; fi

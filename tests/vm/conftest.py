@@ -1,9 +1,8 @@
-"""Two virtual machines for all tests of this directory.  The build tree is $BUILD, else build/ in the source tree."""
+"""One cluster of virtual machines for all tests of this directory.  The build tree is $BUILD, else build/ in the source tree."""
 
 import os
 import pathlib
 import sys
-import time
 
 import pytest
 
@@ -14,19 +13,13 @@ LOGS = BUILD / "vm"                                     # the kernel messages of
 sys.path[:0] = [str(BUILD / "lab"), str(pathlib.Path(__file__).parent)]
 sys.dont_write_bytecode = True
 
-from vm import Machines, missing  # noqa: E402
+from vm import Machines, each, missing  # noqa: E402
+from vm_cluster import Cluster  # noqa: E402
 
-NODES = ("node1", "node2")
-SIZE = 64 << 20
-# DEVICE of qemu -> whether both machines have the same disk
-DISKS = {
-    "scsi-hd,wwn=0x5000c50015ea71aa": False,
-    "scsi-hd": False,
-    "nvme,serial=one": False,
-    "virtio-blk-pci,serial=own": False,
-    "virtio-blk-pci,serial=shared": True,
-    "virtio-blk-pci,serial=quorum": True,
-}
+LVM_CONF = """global { system_id_source = "uname" }
+activation { udev_sync = 0 udev_rules = 0 monitoring = 0 retry_deactivation = 0 }
+devices { obtain_device_list_from_udev = 0 use_devicesfile = 0 }
+"""
 
 
 def pytest_collection_modifyitems(items):
@@ -35,42 +28,46 @@ def pytest_collection_modifyitems(items):
             item.add_marker(pytest.mark.skip(reason=lacking))
 
 
-def _disks(node):
-    found = []
-    for number, (device, shared) in enumerate(DISKS.items()):
-        file = LOGS / f"{'shared' if shared else node}.disk{number}"
-        with open(file, "ab") as disk:
-            disk.truncate(SIZE)
-        found.append(f"{device}:{file}")
-    return found
+def _remove_files():
+    for pattern in ("*.disk*", "*.agent", "vmlinux", "initrd"):
+        for file in LOGS.glob(pattern):
+            file.unlink()
 
 
 @pytest.fixture(scope="session")
-def machines():
-    with Machines(LOGS) as all_machines:
-        yield all_machines
-    for file in (*LOGS.glob("*.disk*"), *LOGS.glob("*.agent"), LOGS / "vmlinux", LOGS / "initrd"):
-        file.unlink()
+def cluster():
+    _remove_files()
+    with Machines(LOGS) as machines:
+        new = Cluster(machines, BUILD)
+        try:
+            new.create()
+            yield new
+        finally:
+            new.save_logs()
+    _remove_files()
 
 
-@pytest.fixture(scope="module")
-def pair(machines):
-    """Both machines.  Those that an earlier module has crashed boot again, with the same disks."""
-    machines.heal()
-    machines.boot([name for name in NODES if name not in machines.all or not machines.all[name].is_up()], {name: _disks(name) for name in NODES})
-    for name in NODES:
-        wait(lambda node=machines.all[name]: len(node.sh("ls /sys/class/block").split()) >= len(DISKS), 20, "all disks appear")
-    return [machines.all[name] for name in NODES]
+@pytest.fixture(scope="session")
+def volumes(cluster):
+    """The device group vg1, with a file system on /dev/vg1/data.  The cluster refuses it while it is in use."""
+    one, two = cluster.nodes
+    each(lambda node: node.sh("cat >/etc/lvm/lvm.conf; sync /etc/lvm/lvm.conf", input=LVM_CONF), cluster.nodes)
+    two.sh(f"vgcreate vg1 {two.virtio_disk('shared')}; lvcreate -y -L 32M -n data vg1; mkfs.ext4 -q -b 4096 /dev/vg1/data; "
+           "mount /dev/vg1/data /mnt; echo acknowledged >/mnt/file")
+    create = "cldevicegroup create -t lvm -n node1,node2 vg1"
+    assert "volume group vg1 is in use on this node" in one.sh(f"! {create} 2>&1")
+    two.sh("umount /mnt")
+    one.sh(create)
 
 
-def wait(what, timeout, why):
-    """Polls until what() is true, and returns its value."""
-    deadline = time.monotonic() + timeout
-    while not (value := what()):
-        assert time.monotonic() < deadline, f"not in {timeout} s: {why}"
-        time.sleep(0.1)
-    return value
+@pytest.fixture(scope="session")
+def global_fs(cluster, volumes):
+    """The cluster file system /global/x, on vg1."""
+    cluster.nodes[0].sh("cluster mount /dev/vg1/data /global/x")
+    cluster.wait_for("test -e /global/x/file", cluster.nodes)
 
 
-def virtio_disk(machine, serial):
-    return "/dev/" + machine.sh(f"cd /sys/class/block; grep -lx {serial} */serial").split("/")[0]
+@pytest.fixture(scope="session")
+def pair(cluster):
+    """The device group data, from one disk of each node.  The group data-rg mounts it at /data."""
+    cluster.nodes[1].sh(f"cldevicegroup create -t drbd -d {cluster.disks('own')} --mount /data data")

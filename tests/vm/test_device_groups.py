@@ -1,19 +1,13 @@
-"""Device groups of the kinds lvm and drbd in a real cluster: a volume group on a disk that both nodes have, and a DRBD resource with a disk
-in each node."""
+"""Device groups of the kinds lvm and drbd, while both nodes live."""
+
+import re
 
 import pytest
 
-from conftest import virtio_disk, wait
-from vm_cluster import create, status
-
-LVM_CONF = """activation { udev_sync = 0 udev_rules = 0 monitoring = 0 }
-devices { obtain_device_list_from_udev = 0 use_devicesfile = 0 }
-"""
-DRBD_CONF = """global { usage-count no; }
-resource r0 {
+BY_HAND = """resource r0 {
 	disk { fencing resource-and-stonith; }
 	handlers { fence-peer "/usr/cluster/lib/sc/drbd_fence"; }
-	net { ping-int 1; ping-timeout 20; }
+	net { connect-int 3; ping-int 1; ping-timeout 20; }
 	device /dev/drbd0;
 	disk DISK;
 	meta-disk internal;
@@ -21,96 +15,91 @@ resource r0 {
 	on node2 { address 10.88.1.2:7789; }
 }
 """
-QUORUM = "/dev/quorum"
-GROUPS = {"vg1": ("lvm", "/dev/vg1/data"), "r0": ("drbd", "/dev/drbd0")}       # device group: kind, a device of it
-
-
-@pytest.fixture(scope="module")
-def nodes(pair):
-    one, two = pair
-    create(pair)
-    for node in pair:
-        node.sh(f"ln -s {virtio_disk(node, 'quorum')} {QUORUM}; modprobe dm_mod")
-        node.write("/etc/lvm/lvm.conf", LVM_CONF)
-        node.write("/etc/drbd.conf", DRBD_CONF.replace("DISK", virtio_disk(node, "own")))
-        node.sh("drbdadm create-md --force r0; drbdadm up r0")
-    one.exec("clquorum", "add", "-t", "shared_disk", "-p", f"path={QUORUM}", "d1")
-    two.sh(f"vgcreate vg1 {virtio_disk(two, 'shared')}; lvcreate -y -L 16M -n data vg1")    # now it is active on node2
-    one.sh("drbdadm wait-connect r0; drbdadm new-current-uuid --clear-bitmap r0")
-    yield pair
-    one.sh(f"dd if=/dev/zero of={virtio_disk(one, 'shared')} bs=1M count=1 conv=fsync")     # for the next module
-    for node in pair:
-        node.crash()
-
-
-def primary(group, node):
-    """The nodes that have the disks, as `node` sees it."""
-    found = next(g for g in status(node)["device_groups"] if g["name"] == group)
-    return [n["node"] for n in found["nodes"] if n["state"] == "ONLINE"]
+# Stands before drbdsetup, and notes what ps would show.
+SPY = """cp /lib/drbd/drbdsetup-84 /run/drbdsetup-84
+printf '#!/bin/sh\\necho "$*" >>/run/arguments\\nexec /run/drbdsetup-84 "$@"\\n' >/run/spy
+chmod +x /run/spy
+mount --bind /run/spy /lib/drbd/drbdsetup-84
+"""
+TRACES = "ls /etc/drbd.d /sys/block; cat /etc/fstab; cldevicegroup list; clresourcegroup list"
 
 
 def can_read(node, device):
-    return node.exec("dd", f"if={device}", "of=/dev/null", "count=1", check=False).returncode == 0
+    return node.succeeds(f"dd if={device} of=/dev/null count=1")
 
 
-def read(node, device):
-    return node.sh(f"mount {device} /mnt; cat /mnt/file; umount /mnt")
-
-
-def test_a_new_device_group_must_be_unused(nodes):
-    one, two = nodes
-    two.sh("sleep 1000 </dev/vg1/data >/dev/null 2>&1 & echo $! >/run/user")
-    done = one.exec("cldevicegroup", "create", "-t", "lvm", "-n", "node1,node2", "vg1", check=False)
-    assert "volume group vg1 is in use on this node" in done.stderr and not status(one)["device_groups"]
-    two.sh("kill $(cat /run/user)")
-
-
-@pytest.mark.parametrize("group", GROUPS)
-def test_switch(nodes, group):
-    """One node at a time can use the disks, and the data follow."""
-    one, two = nodes
-    kind, device = GROUPS[group]
-    one.exec("cldevicegroup", "create", "-t", kind, "-n", "node1,node2", group)
-    one.sh(f"mkfs.ext4 -q {device}; mount {device} /mnt; echo acknowledged >/mnt/file; umount /mnt")
-    for source, target in ((one, two), (two, one)):
-        assert primary(group, one) == [source.name]
-        assert can_read(source, device) and not can_read(target, device)
-        one.exec("cldevicegroup", "switch", "-n", target.name, group)
-        assert read(target, device) == "acknowledged\n"
-    assert primary(group, one) == ["node1"]
-
-
-def test_writes_wait_while_drbd_has_no_connection(nodes, machines):
-    """Both nodes are alive, because the cluster has a second link.  So DRBD must not go on alone."""
-    one = nodes[0]
-    one.sh("mount /dev/drbd0 /mnt")
-    machines.cut("priv0")
-    wait(lambda: "DUnknown" in one.sh("drbdadm dstate r0"), 30, "DRBD notices the loss of the connection")
-    one.sh("(echo late >/mnt/late; sync /mnt/late; touch /run/written) >/dev/null 2>&1 &")
-    assert one.exec("/bin/sh", "-c", "sleep 3; test -e /run/written", check=False).returncode == 1
-    machines.heal()
-    wait(lambda: one.exec("test", "-e", "/run/written", check=False).returncode == 0, 60, "the write goes on")
-    wait(lambda: one.exec("pidof", "drbd_fence", check=False).returncode == 1, 30, "the fence-peer handler ends")
-    one.sh("umount /mnt")
-
-
-@pytest.mark.parametrize("group", GROUPS)
-def test_disks_in_use_stay(nodes, group):
-    """The switch fails.  It works after the end of the use."""
-    one, two = nodes
-    device = GROUPS[group][1]
-    one.sh(f"mount {device} /mnt")
-    assert one.exec("cldevicegroup", "switch", "-n", "node2", group, check=False).returncode
+def check_switch(cluster, group, device):
+    """From node1 to node2.  It fails while the disks are in use."""
+    one, two = cluster.nodes
+    switch = f"cldevicegroup switch -n node2 {group}"
+    one.sh(f"mount {device} /mnt; echo moved >/mnt/moved")
+    assert not one.succeeds(switch)
     assert can_read(one, device) and not can_read(two, device)
-    one.sh(f"umount /mnt; cldevicegroup switch -n node2 {group}")
-    assert can_read(two, device) and not can_read(one, device)
+    one.sh(f"umount /mnt; {switch}")
+    assert two.sh(f"mount {device} /mnt; cat /mnt/moved; umount /mnt") == "moved\n" and not can_read(one, device)
 
 
-def test_takeover(nodes):
-    """DRBD allows it only because the cluster knows that the primary is dead."""
-    one, two = nodes
-    two.crash()
-    for group, (_, device) in GROUPS.items():
-        wait(lambda group=group: primary(group, one) == ["node1"], 90, f"node1 takes {group} over")
-        assert read(one, device) == "acknowledged\n"
-    assert "fence-peer helper returned 7 (peer was stonithed)" in one.sh("dmesg")
+def test_one_node_has_a_volume_group(cluster, volumes):
+    check_switch(cluster, "vg1", "/dev/vg1/data")
+    assert "Cannot access VG vg1 with system ID node2" in cluster.nodes[0].sh("! vgchange -ay vg1 2>&1")
+
+
+def test_pair_from_two_disks(cluster, pair):
+    one, two = cluster.nodes
+    assert one.sh("findmnt -no SOURCE /data; drbdadm dstate data; echo first >/data/file") == "/dev/drbd100\nUpToDate/UpToDate\n"
+    assert "Began resync" not in one.sh("dmesg")
+    assert "Multiple primaries not allowed" in two.sh("! drbdadm primary data 2>&1")
+    assert two.sh("clresourcegroup switch -n node2 data-rg; cat /data/file") == "first\n"
+    assert "cannot be changed" in one.sh(f"! cldevicegroup set -d {cluster.disks('spare')} data 2>&1")
+
+
+def test_pair_refuses_to_destroy_data(cluster, pair):
+    one, two = cluster.nodes
+    spare = two.virtio_disk("spare")
+
+    def refusal(disk, point="/more"):
+        return one.sh(f"! cldevicegroup create -t drbd -d node1:{spare},node2:{disk} --mount {point} more 2>&1")
+
+    assert "is in use" in refusal(two.virtio_disk("own"))
+    assert "/etc is not an empty directory" in refusal(spare, "/etc")
+    two.sh(f"mkswap {spare}")
+    assert "holds data (swap)" in refusal(spare)
+    two.sh(f"wipefs -a {spare}")
+    assert "holds data (of an unknown kind)" in refusal(spare)
+    two.sh(f"dd if=/dev/zero of={spare} bs=1M count=1")
+
+
+def test_failed_pair_leaves_nothing_and_shows_no_secret(cluster, pair):
+    """SUNW.HAStoragePlus refuses the mount point when DRBD runs already."""
+    one = cluster.nodes[0]
+    traces = f"{TRACES}; wipefs {one.virtio_disk('spare')}"
+    before = [node.sh(traces) for node in cluster.nodes]
+    one.sh(SPY)
+    said = one.sh(f"! cldevicegroup create -t drbd -d {cluster.disks('spare')} --mount /data/more more 2>&1")
+    arguments = one.sh("umount /lib/drbd/drbdsetup-84; cat /run/arguments")
+    assert "/data/more is inside /data" in said and "undone" in said
+    assert [node.sh(traces) for node in cluster.nodes] == before
+    assert "attach 101" in arguments and "secret" not in arguments
+    secret = re.search(r'shared-secret\s+"(\w{48})"', one.sh("drbdsetup show data"))[1]
+    assert one.sh(f"stat -c '%a %n' $(grep -rl {secret} /etc/drbd.d /etc/cluster /var/cluster /var/log/cluster)") == "600 /etc/drbd.d/data.res\n"
+
+
+@pytest.mark.long
+def test_loss_of_one_link(cluster, pair):
+    """A pair goes on over the other link.  A resource with the addresses of this link must hold back its writes, because both nodes live."""
+    one, two = cluster.nodes
+    for node in cluster.nodes:
+        node.sh("cat >/etc/drbd.d/r0.res; drbdadm create-md --force r0; drbdadm up r0", input=BY_HAND.replace("DISK", node.virtio_disk("spare")))
+    one.sh("drbdadm wait-connect r0; drbdadm new-current-uuid --clear-bitmap r0; cldevicegroup create -t drbd -n node1,node2 r0; "
+           "mkfs.ext4 -q -E nodiscard /dev/drbd0")
+    check_switch(cluster, "r0", "/dev/drbd0")
+    cluster.machines.cut("priv0")
+    two.sh("(dd if=/dev/zero of=/dev/drbd0 bs=4k count=1 oflag=direct && touch /run/written) >/dev/null 2>&1 &")
+    cluster.wait_for("drbdadm dstate r0 | grep DUnknown", cluster.nodes)
+    two.sh("echo late >/data/late; sync /data/late")
+    assert not one.succeeds("drbdadm primary r0") and not two.succeeds("test -e /run/written")
+    cluster.machines.heal()
+    cluster.wait_for("test -e /run/written; ! pidof drbd_fence", [two])
+    one.sh("cldevicegroup delete r0")
+    for node in cluster.nodes:
+        node.sh("drbdadm down r0; rm /etc/drbd.d/r0.res")

@@ -6,7 +6,7 @@ import pytest
 
 from clusterlab_disks import Block, Disk, sys_tree
 
-from conftest import SIZE
+from vm_cluster import SIZE
 
 # kind, pattern of the name, file with the identity, identity
 REAL = [
@@ -25,23 +25,23 @@ def identities(node, pattern, where):
 
 
 @pytest.mark.parametrize("kind, pattern, where, identity", REAL)
-def test_identity(pair, kind, pattern, where, identity):
-    assert identity in identities(pair[0], pattern, where).values()
+def test_identity(cluster, kind, pattern, where, identity):
+    assert identity in identities(cluster.nodes[0], pattern, where).values()
 
 
-def test_scsi_disk_without_identity(pair):
+def test_scsi_disk_without_identity(cluster):
     """The file exists, but cannot be read."""
-    assert any("Invalid argument" in text for text in identities(pair[0], "sd[a-z]", "device/wwid").values())
+    assert any("Invalid argument" in text for text in identities(cluster.nodes[0], "sd[a-z]", "device/wwid").values())
 
 
 @pytest.mark.parametrize("kind, pattern, where, identity", REAL)
-def test_lab_has_the_same_files(pair, kind, pattern, where, identity):
-    name = next(name for name, text in identities(pair[0], pattern, where).items() if text == identity)
+def test_lab_has_the_same_files(cluster, kind, pattern, where, identity):
+    name = next(name for name, text in identities(cluster.nodes[0], pattern, where).items() if text == identity)
     files, links = sys_tree(Disk(kind, 1, identity, "", ()), Block(name, "7:1", SIZE // 512))
     directory = os.path.normpath(f"class/{links[f'class/{name}']}").removeprefix("../devices/")
     wanted = {os.path.relpath(path, directory): str(text) for path, text in files.items() if text is not None}
     read = "".join(f"echo '{path}='$(cat $disk/{path})\n" for path in wanted if os.path.basename(path) not in HARDWARE)
-    real = dict(line.split("=", 1) for line in pair[0].sh(f"disk=$(readlink -f /sys/class/block/{name})\n{read}").splitlines())
+    real = dict(line.split("=", 1) for line in cluster.nodes[0].sh(f"disk=$(readlink -f /sys/class/block/{name})\n{read}").splitlines())
     assert real == {path: wanted[path] for path in real}
     exist = " && ".join(f"test -e $disk/{path}" for path in [*wanted, "holders", "slaves", "subsystem", "device"])
-    pair[0].sh(f"disk=$(readlink -f /sys/class/block/{name}); {exist}")
+    cluster.nodes[0].sh(f"disk=$(readlink -f /sys/class/block/{name}); {exist}")

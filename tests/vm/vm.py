@@ -6,11 +6,12 @@
         one.exec("cat", input="text").stdout    # CompletedProcess
         one.crash()                             # power cut
 
-A machine sees the files of the host, which it cannot change: its root file system is an overlay in its memory.  So all packages of the host
+A machine sees the files of the host, which it cannot change: its root file system is an overlay on its first disk.  So all packages of the host
 are installed there, too.  The interfaces pub0, priv0 and priv1 connect the machines with each other and with `machines.netns`, a network
 namespace of the host.  They have the addresses 10.88.0.N, 10.88.1.N and 10.88.2.N; the host is 10.88.0.254.
 """
 
+import concurrent.futures
 import contextlib
 import json
 import lzma
@@ -29,11 +30,30 @@ HOST = "10.88.0.254"
 BOOT_TIMEOUT_S = 120           # 8 s on a machine that has nothing else to do
 EXEC_TIMEOUT_S = 120
 MEMORY_MB = 512
-INITRD_MODULES = ("virtio_pci", "virtio_console", "9pnet_virtio", "9p", "overlay")
+INITRD_MODULES = ("virtio_pci", "virtio_console", "9pnet_virtio", "9p", "overlay", "virtio_blk", "ext4")
+ROOT_SIZE = "256M"
+# No protection and no self-test that costs time.  Without norandmaps, qemu translates a program again each time that it starts.
+KERNEL_OPTIONS = ("console=ttyS0 loglevel=4 panic=-1 net.ifnames=0 nokaslr mitigations=off init_on_alloc=0 cryptomgr.notests audit=0 lsm=capability "
+                  "no_timer_check tsc=reliable norandmaps")
 
 
 class VmError(Exception):
     pass
+
+
+def wait(what, timeout, why):
+    """Polls until what() is true, and returns its value."""
+    deadline = time.monotonic() + timeout
+    while not (value := what()):
+        assert time.monotonic() < deadline, f"not in {timeout} s: {why}"
+        time.sleep(0.5)         # each look costs the machines much time
+    return value
+
+
+def each(function, machines):
+    """Calls the function for all machines at the same time."""
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        return list(pool.map(function, machines))
 
 
 def missing():
@@ -73,7 +93,7 @@ def _initrd(version):
     for name in INITRD_MODULES:
         lines = subprocess.run(["modprobe", "-S", version, "--show-depends", name], text=True, capture_output=True, check=True).stdout
         modules += [path for path in re.findall(r"^insmod (\S+)", lines, re.M) if path not in modules]
-    files = {directory: (0o40755, b"") for directory in ("bin", "modules", "proc", "sys", "dev", "host", "memory", "root")}
+    files = {directory: (0o40755, b"") for directory in ("bin", "modules", "proc", "sys", "dev", "host", "changes", "root")}
     files["init"] = (0o100755, (HERE / "init").read_bytes())
     files["agent"] = (0o100755, (HERE / "agent").read_bytes())
     files["bin/busybox"] = (0o100755, pathlib.Path(shutil.which("busybox")).read_bytes())
@@ -140,8 +160,11 @@ class Machines:
             self.in_netns("ip", "link", "set", tap, "master", link, "up")
             mac = f"52:54:00:88:{LINKS.index(link):02x}:{number:02x}"
             taps += ["-netdev", f"tap,id={link},ifname={tap},script=no,downscript=no", "-device", f"virtio-net-pci,netdev={link},mac={mac},romfile="]
+        root = self.directory / f"{name}.disk"
+        if name not in self.all:
+            _run("mkfs.ext4", "-qF", root, ROOT_SIZE)
         self.boots += 1
-        machine = self.all[name] = Machine(self, name, number, taps, disks)
+        machine = self.all[name] = Machine(self, name, number, taps, [f"virtio-blk-pci,serial=root:{root}", *disks])
         return machine
 
     def boot(self, names, disks=None):
@@ -164,9 +187,9 @@ class Machine:
                         "-device", f"{device},drive=disk{index}"]
         self.process = subprocess.Popen(
             ["ip", "netns", "exec", machines.netns, "qemu-system-x86_64", "-name", name, "-nodefaults", "-no-user-config", "-display", "none",
-             "-M", "q35", "-accel", "tcg,thread=multi", "-cpu", "max", "-smp", "2", "-m", str(MEMORY_MB), "-no-reboot",
+             "-M", "q35", "-accel", "tcg,thread=multi", "-cpu", "Nehalem,+rdrand", "-smp", "2", "-m", str(MEMORY_MB), "-no-reboot",
              "-kernel", machines.directory / "vmlinux", "-initrd", machines.directory / "initrd",
-             "-append", f"console=ttyS0 loglevel=4 panic=-1 nokaslr mitigations=off net.ifnames=0 vm.name={name} vm.number={number}",
+             "-append", f"{KERNEL_OPTIONS} vm.name={name} vm.number={number}",
              "-serial", f"file:{self.console}", "-device", "virtio-serial-pci", "-device", "virtio-scsi-pci,id=scsi",
              "-chardev", f"socket,id=agent,path={socket},server=on,wait=off", "-device", "virtserialport,chardev=agent,name=agent",
              "-virtfs", "local,path=/,mount_tag=host,security_model=none,readonly=on,multidevs=remap", *network, *storage],
@@ -226,6 +249,12 @@ class Machine:
 
     def sh(self, script, **options):
         return self.exec("/bin/sh", "-ec", script, **options).stdout
+
+    def succeeds(self, script):
+        return self.exec("/bin/sh", "-ec", script, check=False).returncode == 0
+
+    def virtio_disk(self, serial):
+        return "/dev/" + self.sh(f"cd /sys/class/block; grep -lx {serial} */serial").split("/")[0]
 
     def write(self, path, text, mode=0o644):
         self.exec("/bin/sh", "-ec", 'mkdir -p "$(dirname "$1")"; cat >"$1"; chmod "$2" "$1"', "write", path, f"{mode:o}", input=text)

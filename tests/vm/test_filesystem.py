@@ -1,0 +1,28 @@
+"""The cluster file system with the FUSE of Debian's kernel: no cache of a node hides the change of another one."""
+
+import pytest
+
+# stat comes first and alone, because reading a file or a directory could refresh the cache.
+LOOK = "stat -c '%n %a %s %h' a b c 2>/dev/null || :; echo *; cat a b c 2>/dev/null || :"
+# change, what LOOK shows after it
+STEPS = [
+    ("echo one >a", "a 644 4 1\na\none\n"),
+    ("chmod 600 a", "a 600 4 1\na\none\n"),
+    ("echo two >>a", "a 600 8 1\na\none\ntwo\n"),
+    ("mv a b", "b 600 8 1\nb\none\ntwo\n"),
+    ("echo new >c; mv c b", "b 644 4 1\nb\nnew\n"),
+    ("ln b c", "b 644 4 2\nc 644 4 2\nb c\nnew\nnew\n"),
+    ("rm b", "c 644 4 1\nc\nnew\n"),
+]
+
+
+@pytest.mark.parametrize("number", [0, 1])
+def test_changes_are_seen_at_once(cluster, global_fs, number):
+    writer, reader = cluster.nodes[number], cluster.nodes[1 - number]
+    there = f"umask 022; cd /global/x/{number}"
+    fill_cache = "ls -l >/dev/null; stat a b c >/dev/null 2>&1 || :"
+    writer.sh(f"mkdir /global/x/{number}")
+    reader.sh(f"{there}; {fill_cache}")
+    for change, seen in STEPS:
+        writer.sh(f"{there}; {change}")
+        assert reader.sh(f"{there}; {LOOK}; {fill_cache}") == seen, change

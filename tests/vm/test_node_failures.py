@@ -1,0 +1,90 @@
+"""Nodes die and come back.  Boots are expensive, so each test goes on where the one before has ended, and this module runs last."""
+
+import pytest
+
+from vm import wait
+from vm_cluster import LIMIT_S, keys, members, status
+
+pytestmark = pytest.mark.usefixtures("pair", "global_fs")
+
+# Appends numbers through one open file, without fsync.  /run/count appears only if no write has failed.
+WRITER = """(
+	exec 3>>/global/x/numbers
+	n=0
+	while [ ! -e /run/stop ]; do n=$((n + 1)); echo $n >&3; sleep 0.05; done
+	echo end >&3
+	echo $n >/run/count
+) >/var/log/cluster/writer.log 2>&1 &
+"""
+IN_SYNC = "grep -q '100: cs:Connected .* ds:UpToDate/UpToDate' /proc/drbd"
+
+
+def test_death_of_the_primary(cluster):
+    """node2 has the volume group, the cluster file system and the pair."""
+    one, two = cluster.nodes
+    cluster.wait_for(IN_SYNC, [one])
+    two.sh("clresourcegroup switch -n node2 data-rg global-x-rg; echo acknowledged >/data/file; sync /data/file")
+    one.sh(WRITER)
+    cluster.wait_for("grep -qx 10 /global/x/numbers", [two])
+    two.crash()
+    cluster.wait_for("grep -qx acknowledged /data/file; test -e /dev/vg1/data", [one])
+    assert "fence-peer helper returned 7" in one.sh("dmesg; touch /run/stop")
+    cluster.wait_for("test -s /run/count", [one])
+    count = int(one.sh("cat /run/count"))
+    assert one.sh("cat /global/x/numbers").split() == [*map(str, range(1, count + 1)), "end"]
+
+
+def test_node_comes_back(cluster):
+    cluster.nodes[0].sh("echo alone >/data/file; sync /data/file")
+    one, two = cluster.boot()
+    cluster.wait_for(f"{IN_SYNC}; test -e /global/x/numbers", [two])
+    assert two.sh("cat /global/x/numbers") == one.sh("cat /global/x/numbers")
+    assert two.sh("clresourcegroup switch -n node2 data-rg; cat /data/file; clresourcegroup switch -n node1 data-rg") == "alone\n"
+
+
+def test_one_side_wins_the_reservation(cluster):
+    """Both interconnects are cut.  The loser panics, and its key is no longer on the disk.  The winner can write to the pair."""
+    nodes = cluster.nodes
+    wait(lambda: keys(nodes[0]) == {"node1", "node2"}, LIMIT_S, "both keys are on the disk")
+    cluster.machines.cut("priv0", "priv1")
+    wait(lambda: not all(node.is_up() for node in nodes), LIMIT_S, "one node panics")
+    cluster.machines.heal()
+    winner, loser = sorted(nodes, key=lambda node: not node.is_up())
+    wait(lambda: members(winner) == {winner.name} == keys(winner), LIMIT_S, "the other node goes on alone")
+    assert "Failfast: Aborting because" in loser.console.read_text()
+    assert status(winner)["quorum"]["present"] == 2
+    cluster.wait_for("test -e /data/file", [winner])
+    winner.sh("echo winner >/data/file; sync /data/file")
+
+
+def test_watchdog_resets_a_node_without_failfastd(cluster):
+    """clusterd and pmfd would panic the node, so they are stopped first."""
+    node = next(node for node in cluster.nodes if node.is_up())
+    node.sh("pkill -STOP -x 'clusterd|pmfd'; pkill -KILL -x failfastd")
+    node.wait_end(LIMIT_S)
+    assert "softdog: Initiating system reboot" in node.console.read_text()
+
+
+@pytest.mark.long
+def test_both_nodes_come_back(cluster):
+    nodes = cluster.boot()
+    wait(lambda: any(node.succeeds("grep -qx winner /data/file") for node in nodes), LIMIT_S, "the newest data are mounted")
+    cluster.wait_for(f"{IN_SYNC}; grep -qx end /global/x/numbers", nodes)
+
+
+@pytest.mark.long
+def test_pair_gets_a_new_disk(cluster):
+    one, two = cluster.nodes
+    one.sh("cldevicegroup disable data")
+    two.sh(f"blkdiscard -fz {two.virtio_disk('own')}; cldevicegroup enable data")
+    cluster.wait_for(IN_SYNC, [two])
+    cluster.wait_for("grep -qx winner /data/file", [one])
+
+
+@pytest.mark.long
+def test_deletion_of_a_pair_leaves_only_the_data(cluster):
+    cluster.nodes[0].sh("clresourcegroup delete -F data-rg; cldevicegroup delete data")
+    for node in cluster.nodes:
+        left = node.sh("ls /etc/drbd.d /dev/drbd/by-res /sys/block; grep drbd /etc/fstab || :")
+        assert "data" not in left and "drbd100" not in left
+        assert node.sh(f"mount {node.virtio_disk('own')} /mnt; cat /mnt/file") == "winner\n"
