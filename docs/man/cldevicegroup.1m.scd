@@ -76,7 +76,8 @@ DRBD connects the private addresses of the nodes, so it survives the loss of one
 The nodes prove a secret to each other; the data are not encrypted. The secret is in /etc/drbd.d/_name_.res, which the cluster writes at each boot.
 *drbdadm up*, *adjust* and *connect* would show it in the list of processes, so restart DRBD with *disable* and *enable*.
 
-To replace a disk, run *disable*, let the link /etc/drbd.d/_name_.disk on its node lead to the new, empty disk, and run *enable*. DRBD then copies the data.
+To replace a disk, take the resource groups that use the pair offline, run *disable*,
+let the link /etc/drbd.d/_name_.disk on its node lead to the new, empty disk, and run *enable*. DRBD then copies the data.
 
 # PROPERTIES
 

@@ -75,8 +75,8 @@ def test_both_nodes_come_back(cluster):
 @pytest.mark.long
 def test_pair_gets_a_new_disk(cluster):
     one, two = cluster.nodes
-    one.sh("cldevicegroup disable data")
-    two.sh(f"blkdiscard -fz {two.virtio_disk('own')}; cldevicegroup enable data")
+    one.sh("clresourcegroup offline data-rg; cldevicegroup disable data")
+    two.sh(f"blkdiscard -fz {two.virtio_disk('own')}; cldevicegroup enable data; clresourcegroup online data-rg")
     cluster.wait_for(IN_SYNC, [two])
     cluster.wait_for("grep -qx winner /data/file", [one])
 
