@@ -40,7 +40,7 @@ def test_lab_has_the_same_files(cluster, kind, pattern, where, identity):
     files, links = sys_tree(Disk(kind, 1, identity, "", ()), Block(name, "7:1", SIZE // 512))
     directory = os.path.normpath(f"class/{links[f'class/{name}']}").removeprefix("../devices/")
     wanted = {os.path.relpath(path, directory): str(text) for path, text in files.items() if text is not None}
-    read = "".join(f"echo '{path}='$(cat $disk/{path})\n" for path in wanted if os.path.basename(path) not in HARDWARE)
+    read = "".join(f"read -r v <$disk/{path} || :; echo {path}=$v\n" for path in wanted if os.path.basename(path) not in HARDWARE)
     real = dict(line.split("=", 1) for line in cluster.nodes[0].sh(f"disk=$(readlink -f /sys/class/block/{name})\n{read}").splitlines())
     assert real == {path: wanted[path] for path in real}
     exist = " && ".join(f"test -e $disk/{path}" for path in [*wanted, "holders", "slaves", "subsystem", "device"])
