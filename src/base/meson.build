@@ -13,7 +13,7 @@ if fs.exists('varlink.c')
 endif
 
 # The same for lines of JSON over its streams.
-line_stream = static_library('line_stream', 'line_stream.c', include_directories: inc, dependencies: [base_dep, uv])
+line_stream = static_library('line_stream', 'control.c', 'line_stream.c', include_directories: inc, dependencies: [base_dep, uv])
 line_stream_dep = declare_dependency(link_with: line_stream, dependencies: [base_dep, uv])
 
 # A separate library, because it needs nettle, and the libraries for agents do not.

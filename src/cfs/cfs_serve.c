@@ -9,9 +9,9 @@
 
 #include "base/buf.h"
 #include "base/disk_names.h"
+#include "base/control.h"
 #include "base/log.h"
 #include "cfs/ask.h"
-#include "cfs/control.h"
 #include "cfs/device.h"
 #include "cfs/link.h"
 #include "cfs/pool.h"

@@ -6,9 +6,9 @@
 #include <sys/random.h>
 
 #include "base/buf.h"
+#include "base/control.h"
 #include "base/log.h"
 #include "base/paths.h"
-#include "cfs/control.h"
 #include "cfs/hub.h"
 #include "cfs/mount.h"
 #include "cfs/native.h"

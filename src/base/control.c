@@ -1,4 +1,4 @@
-#include "cfs/control.h"
+#include "base/control.h"
 
 #include <linux/prctl.h>
 #include <sys/prctl.h>
