@@ -19,7 +19,7 @@ scha_err_t scha_cluster_get(scha_cluster_t handle, const char *tag, ...);
 scha_err_t scha_cluster_close(scha_cluster_t handle);
 scha_err_t scha_cluster_getlogfacility(int *logfacility);
 scha_err_t scha_cluster_getnodename(char **nodename);           /* free(3) it */
-scha_err_t scha_cluster_getzone(char **zonename);               /* the name of the node, because there are no zones; free(3) it */
+scha_err_t scha_cluster_getzone(char **zonename);               /* "node1", in a container "node1:web"; free(3) it */
 
 /* rgname may be NULL. */
 scha_err_t scha_resource_open(const char *rname, const char *rgname, scha_resource_t *handle);
@@ -41,7 +41,8 @@ scha_err_t scha_resourcetype_close(scha_resourcetype_t handle);
 scha_err_t scha_control(const char *tag, const char *rgname, const char *rname);
 scha_err_t scha_control_zone(const char *tag, const char *rgname, const char *rname, const char *zonename);
 
-/* The same for a zone cluster.  There are none, so cluster must be NULL, "global" or the name of this cluster.  Else they return
+/* The same for a container of this machine: the handle answers as in that container.
+ * There are no zone clusters, so cluster must be such a container, NULL, "global" or the name of this cluster.  Else they return
  * SCHA_ERR_CLUSTER. */
 scha_err_t scha_cluster_open_zone(const char *cluster, scha_cluster_t *handle);
 scha_err_t scha_cluster_get_zone(const char *cluster, scha_cluster_t handle, const char *tag, ...);

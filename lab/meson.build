@@ -8,3 +8,4 @@ fs.copyfile('clusterlab', install: true, install_dir: prefix / 'bin', install_mo
 foreach module : ['demo.py', 'cluster_lab.py', 'clusterlab_disks.py', 'clusterlab_lib.py', 'clusterlab_switch.py']
   fs.copyfile(module, install: true, install_dir: sc_dir)
 endforeach
+install_data('lab-container', install_dir: sc_dir, install_mode: 'rwxr-xr-x')

@@ -15,6 +15,11 @@ Give a node by its name or its id. _+_ means all nodes.
 Run this command on a member of the running cluster. All other nodes must be members, too. The new node gets its vote at once, or at the end of install
 mode. The command writes the infrastructure table and the key of the interconnect to _/var/cluster/join-NODE.json_. It prints the steps for the new
 machine: copy that file there and run *cluster create -i*.
+@more add-container@
+_node1:web_ is the container _web_ on node1. Naming it in a Nodelist adds it, too. Methods of its groups run inside it, except those of types with
+Global\_zone. The cluster does not start the container. Mount _/var/cluster/containers/web_ of the machine read-only at _/run/cluster-machine_ in the
+container, and run _/usr/cluster/lib/sc/sc\_ng\_zones_ there as root, for example by the unit _parhelion-container_. The container is a node as long as
+this program runs. On SIGTERM its groups move away in order. If the program or its pmfd dies or hangs, the machine kills the container.
 @more clear@
 The same as *remove*.
 @more create-loadlimit@
@@ -48,7 +53,7 @@ Use it for maintenance, or to keep a machine in reserve. Standby continues after
 a group, the group still comes to the standby node, and leaves it when another node can run it. With *--strict* the group stays offline instead. You cannot
 switch a group to a standby node by hand.
 @more status@
-Members are Online, other nodes Offline. With *-v* a second line shows the id, the state, the incarnation, and whether the node
+Members are Online, other nodes Offline. Containers follow as _NODE:NAME_. With *-v* a second line shows the id, the state, the incarnation, and whether the node
 is fenced or quarantined.
 @more unquarantine@
 Run this command on the quarantined node itself, because that node waits outside the cluster. A node is quarantined when it has crashed and come back five

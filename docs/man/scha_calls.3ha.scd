@@ -49,8 +49,9 @@ change of a resource. States, statuses and counters are always current, and do n
 Every function except the control functions answers within 60 seconds, or fails with SCHA\_ERR\_TIMEOUT. *scha_control* waits for the
 methods, at most an hour. Several threads can call all functions at the same time, even with the same handle.
 
-*scha_control_zone* and *scha_resource_setstatus_zone* have a zone as an additional argument; the only zone is global. For each open, get and
+*scha_control_zone* and *scha_resource_setstatus_zone* have a zone as an additional argument: global, or a container of this machine. For each open, get and
 close function there is another one whose name ends in \_zone. Its first argument is a cluster: NULL, global or the name of this cluster.
+With the name of a container of this machine, the handle answers as in that container.
 
 # EXAMPLES
 

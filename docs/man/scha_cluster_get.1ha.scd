@@ -15,7 +15,8 @@ cluster is busy. Every user can run the command. Tags can be in upper or lower c
 # OPTIONS
 
 @more -Z@
-There are no zone clusters. With any other name than that of this cluster, the command fails with error 64.
+There are no zone clusters. With the name of a running container of this machine, the answer is the same as in that container. With any other name
+than that of this cluster, the command fails with error 64.
 @options scha_cluster_get@
 # TAGS
 
@@ -23,7 +24,7 @@ There are no zone clusters. With any other name than that of this cluster, the c
 
 The argument is a node name, a node id or the name of a load limit. For a load limit the command prints a value for each node, as _node=value_ or
 _node=soft/hard_. 0 means no soft limit, and -1 no hard limit. If no node has the limit, the error is SCHA\_ERR\_PROP. The tags that show
-SCHA\_ERR\_TAG are documented, but always fail, because there are no private strings. Each node has one zone, called global.
+SCHA\_ERR\_TAG are documented, but always fail, because there are no private strings. Each node has a zone called global, and one for each of its containers.
 
 # EXAMPLES
 

@@ -19,7 +19,8 @@ Without this option the command finds the group itself.
 @more -Q@
 For example db{LOCAL\_NODE}.
 @more -Z@
-There are no zone clusters. With any other name than that of this cluster, the command fails with error 64.
+There are no zone clusters. With the name of a running container of this machine, the answer is the same as in that container. With any other name
+than that of this cluster, the command fails with error 64.
 @options scha_resource_get@
 # TAGS
 

@@ -17,7 +17,8 @@ cluster is busy. Every user can run the command. Tags can be in upper or lower c
 @more -T@
 You can omit vendor and version if the rest of the name is unique.
 @more -Z@
-There are no zone clusters. With any other name than that of this cluster, the command fails with error 64.
+There are no zone clusters. With the name of a running container of this machine, the answer is the same as in that container. With any other name
+than that of this cluster, the command fails with error 64.
 @options scha_resourcetype_get@
 # TAGS
 

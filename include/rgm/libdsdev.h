@@ -141,7 +141,7 @@ const char *scds_get_resource_name(scds_handle_t handle);
 const char *scds_get_resource_group_name(scds_handle_t handle);
 const char *scds_get_resource_type_name(scds_handle_t handle);          /* as in argv: it may end in ":version" */
 const char *scds_get_current_method_name(scds_handle_t handle);         /* last part of argv[0] */
-/* There are no zones on Linux: NULL, B_FALSE. */
+/* The container that a method with Global_zone runs for, else NULL; belongs to the handle.  There are no zone clusters: B_FALSE. */
 const char *scds_get_zone_name(scds_handle_t handle);
 boolean_t   scds_is_zone_cluster(scds_handle_t handle);
 /* "node:zone", or for the global zone and a zone cluster only the node.  The node is given by its name, or by its id (_nodeid).
@@ -219,7 +219,7 @@ void scds_free_ext_property(scha_extprop_value_t *property_value);              
 
 scha_err_t scds_get_rs_hostnames(scds_handle_t handle, scds_net_resource_list_t **list);
 scha_err_t scds_get_rg_hostnames(char *resourcegroup_name, scds_net_resource_list_t **list);   /* of all address resources in the group */
-/* CLUSTER: zone is not this cluster. */
+/* CLUSTER: zone is neither this cluster nor a container of this machine. */
 scha_err_t scds_get_rg_hostnames_zone(char *zone, char *resourcegroup_name, scds_net_resource_list_t **list);
 /* The entries of Port_list; the default protocol is tcp.  INVAL: an entry is not port/protocol with tcp, udp, tcp6 or udp6.  If it is
  * empty, the list is NULL. */

@@ -236,7 +236,31 @@ unsigned infra_find_device(const json_t *table, const char *name)
 	return id;
 }
 
+static struct key container_key(unsigned id, const char *rest) { return make_key("cluster.containers.%u.%s", id, rest); }
+
+const char *infra_container_name(const json_t *table, unsigned id) { return ju_str(table, container_key(id, "name").text, ""); }
+
+unsigned infra_container_node(const json_t *table, unsigned id)
+{
+	int node;
+
+	return number_parse(ju_str(table, container_key(id, "node").text, ""), 1, NODE_ID_MAX, &node) < 0 ? 0 : (unsigned)node;
+}
+
+bool infra_is_global_zone(const char *name, const char *node)
+{
+	return !strchr(node, ':') && strncmp(name, node, strlen(node)) == 0 && streq(name + strlen(node), ":global");
+}
+
 /* ---- writing ---- */
+
+void infra_set_container(json_t *table, unsigned id, unsigned node, const char *name)
+{
+	_cleanup_free_ char *number = xasprintf("%u", node);
+
+	put_text(table, container_key(id, "name").text, name);
+	put_text(table, container_key(id, "node").text, *name ? number : "");
+}
 
 void infra_set_cluster(json_t *table, enum infra_cluster_field f, const char *value)
 {

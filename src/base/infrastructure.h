@@ -56,6 +56,13 @@ json_t *infra_below_device(const json_t *table, unsigned device, const char *par
 /* Is the device connected to the node? */
 bool infra_has_port(const json_t *table, unsigned device, unsigned node);
 
+/* Containers have ids from the same range as nodes.  The name is "" and the node 0 if no container has this id. */
+const char *infra_container_name(const json_t *table, unsigned id);
+unsigned infra_container_node(const json_t *table, unsigned id);
+void infra_set_container(json_t *table, unsigned id, unsigned node, const char *name);  /* name "": removes it */
+/* Is `name` "NODE:global"?  That means the machine itself. */
+bool infra_is_global_zone(const char *name, const char *node);
+
 /* An empty value removes the field. */
 void infra_set_cluster(json_t *table, enum infra_cluster_field field, const char *value);
 void infra_set_node(json_t *table, unsigned node, enum infra_node_field field, const char *value);

@@ -25,6 +25,9 @@ void daemon_ready(void);
 #define PATH_CFSD_SOCK      "/run/cluster/cfsd.sock"
 #define PATH_CFS            "/run/cluster/cfs"       /* NAME in it: where the server mounts that file system */
 #define PATH_DID            "/dev/did"          /* names of the disks, the same on all nodes */
+#define PATH_CONTAINERS     "/var/cluster/containers"   /* NAME in it has the socket for that container */
+#define PATH_CONTAINER_MACHINE "/run/cluster-machine"   /* the same directory, inside the container */
+#define PATH_CONTAINERS_RUN "/run/cluster/containers"   /* NAME/pmfd.sock runs methods in it; NAME/net is its network namespace */
 #define PORT_PMFD           6487        /* TCP, for pmfadm -h */
 #define PATH_FAILFAST_SOCK  "/run/cluster/failfastd.sock"
 #define PATH_JOURNAL_STDOUT "/run/systemd/journal/stdout"        /* of systemd-journald */

@@ -364,6 +364,11 @@ const struct vl_peer *vl_call_peer(const struct vl_call *call)
 	return &call->peer;
 }
 
+const char *vl_call_method(const struct vl_call *call)
+{
+	return ju_str(call->request, "method", "");
+}
+
 bool vl_call_more(const struct vl_call *call)
 {
 	return call->more;

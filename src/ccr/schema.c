@@ -53,6 +53,8 @@ static const struct schema_row rows[] = {
 	{ INFRA, "cluster.blackboxes.<n>.properties.<property>", SCHEMA_TEXT, 0, 0, NULL, "properties of the switch" },
 	{ INFRA, "cluster.blackboxes.<n>.ports.<n>.name",  SCHEMA_NAME, 0, 0, NULL, "a port of the switch" },
 	{ INFRA, "cluster.blackboxes.<n>.ports.<n>.state", SCHEMA_WORD, 0, 0, STATE, "state of the port" },
+	{ INFRA, "cluster.containers.<id>.name",       SCHEMA_NAME, 0, 0, NULL, "the name of a container that can run resource groups" },
+	{ INFRA, "cluster.containers.<id>.node",       SCHEMA_NUMBER, 1, 64, NULL, "the id of the node that has the container" },
 	{ INFRA, "cluster.cables.<n>.state",           SCHEMA_WORD, 0, 0, STATE, "state of the cable" },
 	{ INFRA, "cluster.cables.<n>.properties.<property>", SCHEMA_TEXT, 0, 0, NULL, "end1, end2: the ports that it connects" },
 	{ INFRA, DEVICE "name",                        SCHEMA_NAME, 0, 0, NULL, "a quorum device" },

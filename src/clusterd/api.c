@@ -157,22 +157,39 @@ static void found(struct vl_call *call, json_t *object, int code, const char *ki
 		vl_error(call, NOT_FOUND, ju_pack("{si,ss}", "code", code, "message", text));
 }
 
+static void refuse_call(struct vl_call *call, int code, const char *text)
+{
+	vl_error(call, REFUSED, ju_pack("{si,ss}", "code", code, "message", text));
+}
+
+/* The rgm of this machine, or of the container that the call is for.  NULL: the call has been answered with an error. */
+static const struct rgm *rgm_of_call(const struct node *node, struct vl_call *call, const json_t *params, const char *resource)
+{
+	const struct rgm *rgm = rgm_for_caller(engine_rgm(node->engine), ju_str(params, "zone", NULL), resource);
+
+	if (!rgm)
+		refuse_call(call, SCHA_ERR_NODE, "no container of this name has joined the cluster on this machine");
+	return rgm;
+}
+
 static void method_get_resource(struct vl_call *call, json_t *params, void *ctx)
 {
 	struct node *node = ctx;
 	const char *name = ju_str(params, "resource", "");
+	const struct rgm *rgm = rgm_of_call(node, call, params, name);
 
-	found(call, rgm_resource_json(engine_rgm(node->engine), name, ju_str(params, "group", NULL),
-				      engine_clock(node->engine, node_now())),
-	      SCHA_ERR_RSRC, "resource", name);
+	if (rgm)
+		found(call, rgm_resource_json(rgm, name, ju_str(params, "group", NULL), engine_clock(node->engine, node_now())), SCHA_ERR_RSRC,
+		      "resource", name);
 }
 
 static void method_get_group(struct vl_call *call, json_t *params, void *ctx)
 {
-	struct node *node = ctx;
 	const char *name = ju_str(params, "group", "");
+	const struct rgm *rgm = rgm_of_call(ctx, call, params, NULL);
 
-	found(call, rgm_group_json(engine_rgm(node->engine), name), SCHA_ERR_RG, "resource group", name);
+	if (rgm)
+		found(call, rgm_group_json(rgm, name), SCHA_ERR_RG, "resource group", name);
 }
 
 static void method_get_type(struct vl_call *call, json_t *params, void *ctx)
@@ -186,9 +203,12 @@ static void method_get_type(struct vl_call *call, json_t *params, void *ctx)
 static void method_get_cluster(struct vl_call *call, json_t *params, void *ctx)
 {
 	struct node *node = ctx;
-	json_t *o = rgm_cluster_json(engine_rgm(node->engine));
+	const struct rgm *rgm = rgm_of_call(node, call, params, NULL);
+	json_t *o;
 
-	(void)params;
+	if (!rgm)
+		return;
+	o = rgm_cluster_json(rgm);
 	ju_set_int(o, "seq", (int64_t)ccr_last_commit(engine_ccr(node->engine)));
 	vl_reply(call, o);
 }
@@ -199,11 +219,6 @@ static void method_explain(struct vl_call *call, json_t *params, void *ctx)
 	const char *name = ju_str(params, "group", "");
 
 	found(call, rgm_explain(engine_rgm(node->engine), name), SCHA_ERR_RG, "resource group", name);
-}
-
-static void refuse_call(struct vl_call *call, int code, const char *text)
-{
-	vl_error(call, REFUSED, ju_pack("{si,ss}", "code", code, "message", text));
 }
 
 /* Only a member knows the state of the groups. */
@@ -409,12 +424,15 @@ static bool is_about_cluster(const json_t *request)
 static void handle_request(struct node *node, struct vl_call *call, json_t *params, const char *user)
 {
 	json_t *request = ju_obj(params, "request"), *copy;
-	_cleanup_free_ char *by = xasprintf("%s@%s", user, rgm_node_name(engine_rgm(node->engine), node->self));
-	_cleanup_free_ char *waiting = NULL;
+	bool of_agent = streq(ju_str(request, "op", ""), "control") || streq(ju_str(request, "op", ""), "status");
+	const struct rgm *rgm = rgm_of_call(node, call, params, of_agent ? ju_str(request, "rs", "") : NULL);
+	_cleanup_free_ char *by = NULL, *waiting = NULL;
 	struct err err = { 0 };
 	struct client *c;
 	struct engine_update u;
 
+	if (!rgm)
+		return;
 	if (is_about_cluster(request) && secret_refuse(request, &err) < 0) {
 		refuse_call(call, SCHA_ERR_PROP, err.text);
 		return;
@@ -438,6 +456,9 @@ static void handle_request(struct node *node, struct vl_call *call, json_t *para
 	if (ju_str(params, "cmd", NULL))
 		ju_set_str(copy, "cmd", ju_str(params, "cmd", ""));
 	ju_set_int(copy, "run", ju_int(params, "run", 0));
+	if (rgm_self(rgm) != node->self)
+		ju_set_int(copy, "as", rgm_self(rgm));
+	by = xasprintf("%s@%s", user, rgm_node_name(rgm, rgm_self(rgm)));
 	engine_request(node->engine, node_time(node), c->token, copy, by, &u);
 	json_decref(copy);
 	node_take(node, &u);

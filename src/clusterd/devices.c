@@ -1,5 +1,6 @@
 /* Passes the engine's requests for quorum devices and disks to two child processes: quorumd (src/quorum) works on the keys, devd (src/devd) finds
- * and watches disks.  A third one, cfsd (src/cfs), mounts the cluster file systems.  Makes no decisions. */
+ * and watches disks.  A third one, cfsd (src/cfs), mounts the cluster file systems.  Each container has an sc_zonesd (src/container).
+ * Makes no decisions. */
 #include "clusterd/devices.h"
 
 #include <stdio.h>
@@ -19,6 +20,10 @@ struct devices {
 	uint32_t self;
 	struct child *quorumd, *devd, *cfsd;
 	json_t *shared;         /* the last result of shared_names() */
+	struct child *zonesd[NODE_ID_MAX + 1];  /* by the id of the container; NULL: this node has never had it */
+	uv_loop_t *loop;
+	void (*ended)(void *ctx, const json_t *request, const json_t *result);
+	void *ctx;
 };
 
 /* ---- the configuration of quorumd ---- */
@@ -142,6 +147,21 @@ static json_t *cfsd_config(const struct devices *d, const json_t *table, const s
 	return ju_pack("{si,ss,sI,so,so}", "id", 0, "op", "configure", "self", (json_int_t)d->self, "members", members, "filesystems", list);
 }
 
+/* ---- containers ---- */
+
+static void configure_containers(struct devices *d, const json_t *table)
+{
+	for (unsigned id = 1; id <= NODE_ID_MAX; id++) {
+		bool here = infra_container_node(table, id) == d->self;
+		_cleanup_free_ char *node = here ? xasprintf("%s:%s", infra_node(table, d->self, NODE_NAME), infra_container_name(table, id)) : NULL;
+
+		if (here && !d->zonesd[id])
+			d->zonesd[id] = child_new(d->loop, PREFIX_SC "/sc_zonesd", d->ended, d->ctx);
+		if (d->zonesd[id])
+			child_configure(d->zonesd[id], ju_pack("{si,ss,ss*}", "id", 0, "op", "configure", "node", node));
+	}
+}
+
 /* ---- for the shell ---- */
 
 void devices_filesystems(struct devices *d, const struct ccr *ccr, const struct rgm *rgm)
@@ -168,12 +188,15 @@ void devices_configure(struct devices *d, const struct ccr *ccr)
 		child_configure(d->quorumd, json_incref(config));
 	json_decref(config);
 	child_configure(d->devd, devd_config(d, table, disks));
+	configure_containers(d, table);
 }
 
 void devices_request(struct devices *d, const struct ccr *ccr, const json_t *request)
 {
 	devices_configure(d, ccr);
-	if (streq(ju_str(request, "core", ""), inventory_core.name))
+	if (streq(ju_str(request, "core", ""), rgm_core.name))
+		child_request(d->zonesd[ju_int(request, "container", 0)], request, json_deep_copy(request));
+	else if (streq(ju_str(request, "core", ""), inventory_core.name))
 		child_request(d->devd, request, ju_pack("{ss}", "op", ju_str(request, "op", "")));
 	else
 		child_request(d->quorumd, request, ju_pack("{ss,ss,sO*,sO*}", "op", ju_str(request, "op", ""), "device", ju_str(request, "name", ""),
@@ -184,8 +207,7 @@ struct devices *devices_new(uv_loop_t *loop, uint32_t self, void (*ended)(void *
 {
 	struct devices *d = xcalloc(1, sizeof *d);
 
-	d->self = self;
-	d->shared = json_array();
+	*d = (struct devices) { .self = self, .shared = json_array(), .loop = loop, .ended = ended, .ctx = ctx };
 	d->quorumd = child_new(loop, PREFIX_SC "/quorumd", ended, ctx);
 	d->devd = child_new(loop, PREFIX_SC "/devd", ended, ctx);
 	d->cfsd = child_new(loop, PREFIX_SC "/cfsd", ended, ctx);

@@ -928,7 +928,7 @@ void engine_device(struct engine *e, struct engine_time now, const json_t *reque
 			CORE_TELL(&e->core[i], worked, &e->context, &worked, &c);
 			engine_take(e, now, &e->core[i], &c, u);
 		}
-	if (event.result != DEVICE_OK || !(event.op == DEVICE_CHECK || (core && streq(core, inventory_core.name))))
+	if (event.result != DEVICE_OK || !(event.op == DEVICE_CHECK || (core && (streq(core, inventory_core.name) || streq(core, rgm_core.name)))))
 		journal(u, now, ju_pack("{ss,sO,sO}", "e", "quorum", "request", (json_t *)request, "result", (json_t *)result));
 	if (!core)
 		engine_cmm_event(e, now, &event, u);

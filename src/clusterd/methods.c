@@ -199,11 +199,20 @@ static json_t *run_parameters(const struct method *m)
 		       (json_int_t)(ju_int(m->run, "timeout", 3600) * 1000), "name", name, "id", id, "of", ju_str(m->run, "of", NULL));
 }
 
+/* The pmfd of a container is reached through its sc_zonesd. */
+static int connect_pmfd(const struct method *m, struct vl_client **ret, struct err *err)
+{
+	const char *container = ju_str(m->run, "container", NULL);
+	_cleanup_free_ char *path = container ? xasprintf("%s/%s/pmfd.sock", path_state(PATH_CONTAINERS_RUN), container) : NULL;
+
+	return vl_client_new(m->methods->node->loop, path ? path : path_state(PATH_PMFD_SOCK), ret, err);
+}
+
 static void give_order(struct method *m)
 {
 	struct err err = { 0 };
 
-	if (vl_client_new(m->methods->node->loop, path_state(PATH_PMFD_SOCK), &m->client, &err) < 0)
+	if (connect_pmfd(m, &m->client, &err) < 0)
 		refused(m, err.text);
 	else
 		vl_client_call(m->client, "org.parhelion.Pmf.Run", run_parameters(m), false, on_reply, m);
@@ -226,7 +235,7 @@ static void give_order_to_kill(struct method *m)
 {
 	_cleanup_free_ char *id = run_id(m);
 
-	if (vl_client_new(m->methods->node->loop, path_state(PATH_PMFD_SOCK), &m->killer, NULL) < 0)
+	if (connect_pmfd(m, &m->killer, NULL) < 0)
 		step_soon(m->methods, RETRY_MS);
 	else
 		vl_client_call(m->killer, "org.parhelion.Pmf.KillRun", ju_pack("{ss}", "id", id), false, on_killed, m);

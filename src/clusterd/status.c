@@ -76,14 +76,32 @@ json_t *status_quorum(const struct cmm *cmm, const json_t *infrastructure, const
 
 struct snapshot_tables { json_t *list; const struct ccr *ccr; };
 
-/* Copies only the cluster and node names from the infrastructure table.  Ordinary users may not read the rest. */
-static json_t *node_names(const json_t *infrastructure)
+static void copy_load_limits(json_t *to, const json_t *from, unsigned node)
+{
+	_cleanup_json_ json_t *limits = infra_below_node(from, node, "loadlimits");
+	const char *key;
+	json_t *value;
+
+	json_object_foreach(limits, key, value) {
+		_cleanup_free_ char *rest = xasprintf("loadlimits.%s", key);
+
+		infra_set_node_at(to, node, rest, json_string_value(value));
+	}
+}
+
+/* Copies the part of the infrastructure table that decides where groups run.  Ordinary users may not read the rest. */
+static json_t *placement_facts(const json_t *infrastructure)
 {
 	json_t *ret = json_object();
 
 	infra_set_cluster(ret, CLUSTER_NAME, infra_cluster(infrastructure, CLUSTER_NAME));
-	for (unsigned id = infra_next_node(infrastructure, 0); id; id = infra_next_node(infrastructure, id))
+	for (unsigned id = infra_next_node(infrastructure, 0); id; id = infra_next_node(infrastructure, id)) {
 		infra_set_node(ret, id, NODE_NAME, infra_node(infrastructure, id, NODE_NAME));
+		infra_set_node(ret, id, NODE_STANDBY, infra_node(infrastructure, id, NODE_STANDBY));
+		copy_load_limits(ret, infrastructure, id);
+	}
+	for (unsigned id = 1; id <= NODE_ID_MAX; id++)
+		infra_set_container(ret, id, infra_container_node(infrastructure, id), infra_container_name(infrastructure, id));
 	return ret;
 }
 
@@ -94,7 +112,7 @@ static void add_table(const char *table, const json_t *data, void *ctx)
 
 	if (infrastructure || strncmp(table, "rgm_rt_", strlen("rgm_rt_")) == 0 || strncmp(table, "rgm_rg_", strlen("rgm_rg_")) == 0)
 		ju_push(t->list, ju_pack("{ss,sI,so}", "table", table, "generation", (json_int_t)ccr_table_gen(t->ccr, table), "data",
-					 infrastructure ? node_names(data) : json_incref((json_t *)(uintptr_t)data)));
+					 infrastructure ? placement_facts(data) : json_incref((json_t *)(uintptr_t)data)));
 }
 
 json_t *status_snapshot(const struct cmm *cmm, const struct ccr *ccr, const struct rgm *rgm, uint32_t self, int64_t wall_ms)

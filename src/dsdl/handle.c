@@ -237,7 +237,9 @@ const char *scds_get_current_method_name(scds_handle_t handle)
 
 const char *scds_get_zone_name(scds_handle_t handle)
 {
-	return NULL;
+	const struct scds *s = scds_of(handle);
+
+	return s ? s->m.zone : NULL;
 }
 
 boolean_t scds_is_zone_cluster(scds_handle_t handle)

@@ -61,6 +61,10 @@ static json_t *monitor_argv(const struct scds *s, const char *command)
 	ju_push(argv, ju_string(s->m.rg));
 	ju_push(argv, ju_string("-T"));
 	ju_push(argv, ju_string(s->m.rt));
+	if (s->m.zone) {
+		ju_push(argv, ju_string("-Z"));
+		ju_push(argv, ju_string(s->m.zone));
+	}
 	return argv;
 }
 

@@ -105,9 +105,7 @@ static json_t *state_of(const json_t *entry)
 static json_t *all_nodenames(struct optag_query *q)     { return members_map(q, name_of); }
 static json_t *all_nodeids(struct optag_query *q)       { return members_map(q, id_of); }
 static json_t *all_private_names(struct optag_query *q) { return members_map(q, private_name_of); }
-static json_t *all_zones(struct optag_query *q)         { return members_map(q, zone_of); }
-static json_t *no_zones(struct optag_query *q)          { return json_array(); }
-static json_t *zone_local(struct optag_query *q)        { return ju_string("global"); }
+static json_t *zone_local(struct optag_query *q)        { return ju_string(ju_str(q->reply, "zone", "global")); }
 static json_t *syslog_facility(struct optag_query *q)   { return json_integer(LOG_DAEMON); }
 
 static json_t *nodename_of_id(struct optag_query *q)
@@ -117,16 +115,31 @@ static json_t *nodename_of_id(struct optag_query *q)
 	return entry ? name_of(entry) : NULL;
 }
 
+/* Appends the names of the containers of one node; 0: of all. */
+static json_t *add_containers(struct optag_query *q, json_t *list, int64_t node_id)
+{
+	json_t *entry;
+	size_t i;
+
+	json_array_foreach(ju_arr(q->reply, "containers"), i, entry)
+		if (!node_id || ju_int(entry, "node_id", 0) == node_id)
+			ju_push(list, name_of(entry));
+	return list;
+}
+
+static json_t *all_zones(struct optag_query *q)      { return add_containers(q, members_map(q, zone_of), 0); }
+static json_t *all_containers(struct optag_query *q) { return add_containers(q, json_array(), 0); }
+
 static json_t *zones_of_id(struct optag_query *q)
 {
 	json_t *entry = member_by_id(q);
 
-	return entry ? ju_pack("[o]", zone_of(entry)) : NULL;
+	return entry ? add_containers(q, ju_pack("[o]", zone_of(entry)), q->nodeid) : NULL;
 }
 
-static json_t *no_zones_of_id(struct optag_query *q)
+static json_t *containers_of_id(struct optag_query *q)
 {
-	return member_by_id(q) ? json_array() : NULL;
+	return member_by_id(q) ? add_containers(q, json_array(), q->nodeid) : NULL;
 }
 
 static json_t *nodeid_of_name(struct optag_query *q)
@@ -138,7 +151,8 @@ static json_t *nodeid_of_name(struct optag_query *q)
 
 static json_t *nodestate_node(struct optag_query *q)
 {
-	json_t *entry = take_member(q, q->name);
+	json_t *container = list_item(ju_arr(q->reply, "containers"), "name", q->name, false);
+	json_t *entry = container ? container : take_member(q, q->name);
 
 	return entry ? state_of(entry) : NULL;
 }
@@ -351,7 +365,14 @@ static json_t *restarts(struct optag_query *q)
 
 static json_t *restarts_zone(struct optag_query *q)
 {
-	return streq(q->name, "global") ? restarts(q) : fail(q, SCHA_ERR_NODE);
+	const char *self = ju_str(q->reply, "self", "");
+	bool global = streq(q->name, "global");
+	_cleanup_free_ char *node = xasprintf("%.*s%s%s", (int)strcspn(self, ":"), self, global ? "" : ":", global ? "" : q->name);
+	json_t *entry = list_item(ju_arr(q->reply, "nodes"), "node", node, false);
+
+	if (!entry && !global)
+		return fail(q, SCHA_ERR_NODE);
+	return property_of(q, "Retry_interval") ? json_integer(ju_int(entry, q->key, 0)) : fail(q, SCHA_ERR_PROP);
 }
 
 /* ---- group ---- */
@@ -426,8 +447,8 @@ static const struct optag table[] = {
 	{ "ALL_RESOURCETYPES",         CLUSTER, .out = OPTAG_STRARRAY, .value = field, .key = "types" },
 	{ "ALL_ZONES",                 CLUSTER, .out = OPTAG_STRARRAY, .value = all_zones },
 	{ "ALL_ZONES_NODEID",          CLUSTER, BY_ID, OPTAG_STRARRAY, zones_of_id },
-	{ "ALL_NONGLOBAL_ZONES",       CLUSTER, .out = OPTAG_STRARRAY, .value = no_zones },
-	{ "ALL_NONGLOBAL_ZONES_NODEID", CLUSTER, BY_ID, OPTAG_STRARRAY, no_zones_of_id },
+	{ "ALL_NONGLOBAL_ZONES",       CLUSTER, .out = OPTAG_STRARRAY, .value = all_containers },
+	{ "ALL_NONGLOBAL_ZONES_NODEID", CLUSTER, BY_ID, OPTAG_STRARRAY, containers_of_id },
 	{ "ZONE_LOCAL",                CLUSTER, .out = OPTAG_STRING, .value = zone_local },
 	{ "ALL_LOADLIMITS",            CLUSTER, .out = OPTAG_STRARRAY, .value = all_limits },
 	{ "HARD_LOADLIMIT",            CLUSTER, NAMED, OPTAG_STRARRAY, hard_limits },

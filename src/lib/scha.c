@@ -234,9 +234,22 @@ static scha_err_t get(const void *handle, enum optag_object object, const char *
 	return e;
 }
 
-/* ---- zone clusters: this cluster is the only one ---- */
+/* ---- zones: the argument `cluster` names this cluster, or a container of this machine ---- */
 
-static scha_err_t check_cluster(const char *cluster)
+static bool is_own_container(const json_t *reply, const char *name)
+{
+	_cleanup_free_ char *node = xasprintf("%s:%s", ju_str(reply, "self", ""), name);
+	const json_t *container;
+	size_t i;
+
+	json_array_foreach(ju_arr(reply, "containers"), i, container)
+		if (streq(ju_str(container, "name", ""), node))
+			return streq(ju_str(reply, "zone", name), name);        /* a container can name only itself */
+	return false;
+}
+
+/* params: NULL, or gets the member "zone" for a container. */
+static scha_err_t check_cluster(const char *cluster, json_t *params)
 {
 	json_t *reply;
 	scha_err_t e;
@@ -246,72 +259,71 @@ static scha_err_t check_cluster(const char *cluster)
 	e = ask_cluster(questions[OPTAG_CLUSTER], NULL, ASK_TIMEOUT_MS, &reply, NULL);
 	if (e != SCHA_ERR_NOERR)
 		return e;
-	e = streq(ju_str(reply, "name", ""), cluster) ? SCHA_ERR_NOERR : SCHA_ERR_CLUSTER;
+	if (!is_own_container(reply, cluster))
+		e = streq(ju_str(reply, "name", ""), cluster) ? SCHA_ERR_NOERR : SCHA_ERR_CLUSTER;
+	else if (params)
+		ju_set_str(params, "zone", cluster);
 	json_decref(reply);
 	return e;
 }
 
 /* ---- the four objects ---- */
 
+/* key: the parameter for the name of the object; NULL: the cluster.  group: of a resource, or NULL. */
+static scha_err_t open_object(const char *cluster, enum optag_object object, const char *key, const char *name, const char *group, void **ret)
+{
+	_cleanup_json_ json_t *params = json_object();
+	scha_err_t e = check_cluster(cluster, params);
+
+	if (e != SCHA_ERR_NOERR)
+		return e;
+	if (!ret || (key && !name))
+		return SCHA_ERR_INVAL;
+	if (key)
+		ju_set_new(params, key, ju_string(name));
+	if (group)
+		ju_set_new(params, "group", ju_string(group));
+	return handle_open(object, TAKE_PTR(params), ret);
+}
+
 scha_err_t scha_cluster_open(scha_cluster_t *handle)
 {
-	if (!handle)
-		return SCHA_ERR_INVAL;
-	return handle_open(OPTAG_CLUSTER, json_object(), handle);
+	return open_object(NULL, OPTAG_CLUSTER, NULL, NULL, NULL, handle);
 }
 
 scha_err_t scha_resource_open(const char *rname, const char *rgname, scha_resource_t *handle)
 {
-	json_t *params;
-
-	if (!rname || !handle)
-		return SCHA_ERR_INVAL;
-	params = ju_pack("{s:o}", "resource", ju_string(rname));
-	if (rgname)
-		ju_set_new(params, "group", ju_string(rgname));
-	return handle_open(OPTAG_RESOURCE, params, handle);
+	return open_object(NULL, OPTAG_RESOURCE, "resource", rname, rgname, handle);
 }
 
 scha_err_t scha_resourcegroup_open(const char *rgname, scha_resourcegroup_t *handle)
 {
-	if (!rgname || !handle)
-		return SCHA_ERR_INVAL;
-	return handle_open(OPTAG_GROUP, ju_pack("{s:o}", "group", ju_string(rgname)), handle);
+	return open_object(NULL, OPTAG_GROUP, "group", rgname, NULL, handle);
 }
 
 scha_err_t scha_resourcetype_open(const char *rtname, scha_resourcetype_t *handle)
 {
-	if (!rtname || !handle)
-		return SCHA_ERR_INVAL;
-	return handle_open(OPTAG_TYPE, ju_pack("{s:o}", "type", ju_string(rtname)), handle);
+	return open_object(NULL, OPTAG_TYPE, "type", rtname, NULL, handle);
 }
 
 scha_err_t scha_cluster_open_zone(const char *cluster, scha_cluster_t *handle)
 {
-	scha_err_t e = check_cluster(cluster);
-
-	return e == SCHA_ERR_NOERR ? scha_cluster_open(handle) : e;
+	return open_object(cluster, OPTAG_CLUSTER, NULL, NULL, NULL, handle);
 }
 
 scha_err_t scha_resource_open_zone(const char *cluster, const char *rname, const char *rgname, scha_resource_t *handle)
 {
-	scha_err_t e = check_cluster(cluster);
-
-	return e == SCHA_ERR_NOERR ? scha_resource_open(rname, rgname, handle) : e;
+	return open_object(cluster, OPTAG_RESOURCE, "resource", rname, rgname, handle);
 }
 
 scha_err_t scha_resourcegroup_open_zone(const char *cluster, const char *rgname, scha_resourcegroup_t *handle)
 {
-	scha_err_t e = check_cluster(cluster);
-
-	return e == SCHA_ERR_NOERR ? scha_resourcegroup_open(rgname, handle) : e;
+	return open_object(cluster, OPTAG_GROUP, "group", rgname, NULL, handle);
 }
 
 scha_err_t scha_resourcetype_open_zone(const char *cluster, const char *rtname, scha_resourcetype_t *handle)
 {
-	scha_err_t e = check_cluster(cluster);
-
-	return e == SCHA_ERR_NOERR ? scha_resourcetype_open(rtname, handle) : e;
+	return open_object(cluster, OPTAG_TYPE, "type", rtname, NULL, handle);
 }
 
 #define GET_AND_CLOSE(what, kind) \
@@ -328,7 +340,7 @@ scha_err_t scha_resourcetype_open_zone(const char *cluster, const char *rtname, 
 	\
 	scha_err_t scha_##what##_get_zone(const char *cluster, scha_##what##_t handle, const char *tag, ...) \
 	{ \
-		scha_err_t e = check_cluster(cluster); \
+		scha_err_t e = check_cluster(cluster, NULL); \
 		va_list ap; \
 	\
 		va_start(ap, tag); \
@@ -342,7 +354,7 @@ scha_err_t scha_resourcetype_open_zone(const char *cluster, const char *rtname, 
 	\
 	scha_err_t scha_##what##_close_zone(const char *cluster, scha_##what##_t handle) \
 	{ \
-		scha_err_t e = check_cluster(cluster); \
+		scha_err_t e = check_cluster(cluster, NULL); \
 	\
 		return e == SCHA_ERR_NOERR ? handle_close(handle, kind) : e; \
 	}
@@ -352,7 +364,7 @@ GET_AND_CLOSE(resource, OPTAG_RESOURCE)
 GET_AND_CLOSE(resourcegroup, OPTAG_GROUP)
 GET_AND_CLOSE(resourcetype, OPTAG_TYPE)
 
-static scha_err_t own_name(char **ret)
+static scha_err_t own_name(bool with_zone, char **ret)
 {
 	json_t *reply;
 	scha_err_t e;
@@ -360,21 +372,22 @@ static scha_err_t own_name(char **ret)
 	e = ask_cluster(questions[OPTAG_CLUSTER], NULL, ASK_TIMEOUT_MS, &reply, NULL);
 	if (e != SCHA_ERR_NOERR)
 		return e;
-	*ret = xstrdup(ju_str(reply, "self", ""));
+	with_zone &= ju_str(reply, "zone", NULL) != NULL;
+	*ret = with_zone ? xasprintf("%s:%s", ju_str(reply, "self", ""), ju_str(reply, "zone", "")) : xstrdup(ju_str(reply, "self", ""));
 	json_decref(reply);
 	return SCHA_ERR_NOERR;
 }
 
 scha_err_t scha_cluster_getnodename(char **nodename)
 {
-	return nodename ? own_name(nodename) : SCHA_ERR_INVAL;
+	return nodename ? own_name(false, nodename) : SCHA_ERR_INVAL;
 }
 
-/* There is only the global zone, so this returns the name of the node.  *zonename is documented to be NULL after an error. */
+/* "node1:web" in a container, else the name of the node.  *zonename is documented to be NULL after an error. */
 scha_err_t scha_cluster_getzone(char **zonename)
 {
 	if (!zonename)
 		return SCHA_ERR_INVAL;
 	*zonename = NULL;
-	return own_name(zonename);
+	return own_name(true, zonename);
 }

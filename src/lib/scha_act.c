@@ -14,15 +14,13 @@ static const char *const control_tags[] = {
 	SCHA_CHANGE_STATE_OFFLINE, NULL
 };
 
-static scha_err_t request(json_t *object, int timeout_ms, struct err *err)
+static scha_err_t request(const char *zone, json_t *object, int timeout_ms, struct err *err)
 {
-	return ask_cluster(ASK_CLUSTER("Request"), ju_pack("{s:o}", "request", object), timeout_ms, NULL, err);
-}
+	json_t *params = ju_pack("{s:o}", "request", object);
 
-/* There are no zones but the global one. */
-static bool zone_ok(const char *zone)
-{
-	return !zone || !*zone || streq(zone, "global");
+	if (zone && *zone && !streq(zone, "global"))
+		ju_set_new(params, "zone", ju_string(zone));
+	return ask_cluster(ASK_CLUSTER("Request"), params, timeout_ms, NULL, err);
 }
 
 scha_err_t act_control(const char *tag, const char *rgname, const char *rname, const char *zone, struct err *err)
@@ -31,12 +29,10 @@ scha_err_t act_control(const char *tag, const char *rgname, const char *rname, c
 
 	if (!tag || !rgname || !rname)
 		return SCHA_ERR_INVAL;
-	if (!zone_ok(zone))
-		return SCHA_ERR_NODE;
 	i = keyword_find(control_tags, tag);
 	if (i < 0)
 		return SCHA_ERR_TAG;
-	return request(ju_pack("{s:s, s:s, s:o, s:o}", "op", "control", "tag", control_tags[i], "rg", ju_string(rgname),
+	return request(zone, ju_pack("{s:s, s:s, s:o, s:o}", "op", "control", "tag", control_tags[i], "rg", ju_string(rgname),
 			       "rs", ju_string(rname)), ASK_CONTROL_MS, err);
 }
 
@@ -45,11 +41,9 @@ scha_err_t act_setstatus(const char *rname, const char *rgname, const char *zone
 {
 	if (!rname || !rgname)
 		return SCHA_ERR_INVAL;
-	if (!zone_ok(zone))
-		return SCHA_ERR_NODE;
 	if ((int)status < SCHA_RSSTATUS_OK || status > SCHA_RSSTATUS_UNKNOWN)
 		return SCHA_ERR_RSTATUS;
-	return request(ju_pack("{s:s, s:o, s:o, s:s, s:o}", "op", "status", "rg", ju_string(rgname),
+	return request(zone, ju_pack("{s:s, s:o, s:o, s:s, s:o}", "op", "status", "rg", ju_string(rgname),
 			       "rs", ju_string(rname), "status", scha_rsstatus_names[status],
 			       "msg", ju_string(status_msg ? status_msg : "")), ASK_TIMEOUT_MS, err);
 }

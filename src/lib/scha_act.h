@@ -4,7 +4,8 @@
 
 #include "base/err.h"
 
-/* err (may be NULL) is set if the cluster gave a reason.  zone must be NULL, "" or "global", else SCHA_ERR_NODE. */
+/* err (may be NULL) is set if the cluster gave a reason.  zone: a running container of this machine, else SCHA_ERR_NODE; NULL, "" or
+ * "global": the node of the caller. */
 scha_err_t act_control(const char *tag, const char *rgname, const char *rname, const char *zone, struct err *err);
 scha_err_t act_setstatus(const char *rname, const char *rgname, const char *zone, scha_rsstatus_t status,
 			 const char *status_msg, struct err *err);

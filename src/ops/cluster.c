@@ -294,6 +294,34 @@ void aim_node_remove(struct change *r, context *c, json_t *goal)
 	adjust_devices(goal);
 }
 
+void aim_container_add(struct change *r, context *c, json_t *goal)
+{
+	const struct rgm *rgm = r->op->ops->rgm;
+	struct err err = { 0 };
+
+	if (!nodeset_has(rgm->containers, rgm_node_id(rgm, r->op->args.name)) && nodetable_add_container(goal, r->op->args.name, &err) < 0)
+		change_refuse(r, err.code == -ENOENT ? SCHA_ERR_NODE : SCHA_ERR_INVAL, "%s", err.text);
+}
+
+void aim_container_remove(struct change *r, context *c, json_t *goal)
+{
+	const struct rgm *rgm = r->op->ops->rgm;
+	struct need need = { .name = r->op->args.name, .id = rgm_node_id(rgm, r->op->args.name) };
+
+	if (!nodeset_has(rgm->containers, need.id)) {
+		if (r->progress == CHANGE_NEW)
+			change_refuse(r, SCHA_ERR_NODE, "container %s is not in the configuration", need.name);
+		return;
+	}
+	ccr_each(c->ccr, look_for_need, &need);
+	for (const struct op *op = r->op->ops->first; op; op = op->next)
+		if (op->phase == OP_COMMITTING && op->table)
+			look_for_need(op->table, op->data, &need);
+	if (need.err.text[0])
+		change_refuse(r, SCHA_ERR_STATE, "%s", need.err.text);
+	infra_set_container(goal, need.id, 0, "");
+}
+
 void aim_installmode(struct change *r, context *c, json_t *goal)
 {
 	bool enabled = r->op->args.enabled;

@@ -181,7 +181,8 @@ int set_group_prop(struct rgm *rgm, struct op *op, json_t *data, const char *nam
 			uint32_t id = rgm_node_id(rgm, nodes.v[i]);
 
 			if (!id)
-				return op_fail(op, SCHA_ERR_NODE, "node %s is not in the configuration", nodes.v[i]);
+				return op_fail(op, SCHA_ERR_NODE, "node %s is not in the configuration%s", nodes.v[i],
+					       strchr(nodes.v[i], ':') ? "; clnode add-container adds a container" : "");
 			if (nodeset_has(seen, id))
 				return op_fail(op, SCHA_ERR_INVAL, "Nodelist has node %s twice", nodes.v[i]);
 			seen |= node_bit(id);

@@ -145,3 +145,12 @@ void members_ran(struct members *m, uint32_t node, uint64_t run, const json_t *r
 {
 	TELL(m, node, ran, run, result);
 }
+
+void members_worked(struct members *m, uint32_t node, const struct core_worked *worked)
+{
+	const struct core_context context = context_of(m, node);
+	struct core_update u = { 0 };
+
+	rgm_core.worked(m->rgm[node], &context, worked, &u);
+	m->take(m->ctx, node, &u);
+}

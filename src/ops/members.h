@@ -37,5 +37,6 @@ void members_preside(struct members *m);
 /* Events for one member. */
 void members_message(struct members *m, uint32_t node, const struct message *message);
 void members_ran(struct members *m, uint32_t node, uint64_t run, const json_t *result);
+void members_worked(struct members *m, uint32_t node, const struct core_worked *worked);        /* a request of the rgm */
 /* As message_read(), for the messages of all cores: -EBADMSG, 0 or 1. */
 int  members_read(uint32_t from, const json_t *json, struct message *ret, struct err *err);

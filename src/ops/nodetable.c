@@ -14,6 +14,7 @@
 #include "cmm/corosync_conf.h"
 
 #define NAME_MAX_LEN 63
+#define CONTAINER_NAME_MAX 48   /* it is a part of the paths of sockets */
 
 static const char *node_name(const json_t *table, uint32_t id) { return infra_node(table, id, NODE_NAME); }
 
@@ -55,7 +56,28 @@ static int choose_id(const json_t *table, uint32_t wanted, uint32_t *ret, struct
 		return err_set(err, -ENOSPC, "there are %d nodes already", CMM_NODE_ID_MAX);
 	if (*node_name(table, id))
 		return err_set(err, -EEXIST, "id %u is already used by node %s", id, node_name(table, id));
+	if (infra_container_node(table, id))
+		return err_set(err, -EEXIST, "id %u is already used by the container %s", id, infra_container_name(table, id));
 	*ret = id;
+	return 0;
+}
+
+int nodetable_add_container(json_t *table, const char *full_name, struct err *err)
+{
+	_cleanup_free_ char *machine = xstrndup(full_name, strcspn(full_name, ":"));
+	const char *name = strchr(full_name, ':') ? strchr(full_name, ':') + 1 : "";
+	uint32_t node = infra_find_node(table, machine), id = CMM_NODE_ID_MAX;
+
+	if (!node)
+		return err_set(err, -ENOENT, "node %s is not in the configuration", machine);
+	if (!name_ok(name) || strlen(name) > CONTAINER_NAME_MAX || streq(name, "global"))
+		return err_set(err, -EINVAL, "\"%s\" is not a valid container name: use letters, digits, -, _ and dots, at most %d, and not "
+			       "\"global\"", name, CONTAINER_NAME_MAX);
+	while (id && (*node_name(table, id) || infra_container_node(table, id)))
+		id--;
+	if (!id)
+		return err_set(err, -ENOSPC, "there are %d nodes and containers already", CMM_NODE_ID_MAX);
+	infra_set_container(table, id, node, name);
 	return 0;
 }
 
@@ -184,7 +206,7 @@ static bool list_names(const char *list, const char *name, uint32_t id)
 
 	strlist_split(&names, list, ",");
 	for (size_t i = 0; i < names.n; i++)
-		if (streq(names.v[i], name) || streq(names.v[i], number))
+		if (streq(names.v[i], name) || streq(names.v[i], number) || infra_is_global_zone(names.v[i], name))
 			return true;
 	return false;
 }
@@ -219,6 +241,10 @@ static int check_disks(const json_t *disks, const char *name, struct err *err)
 
 int nodetable_needed(const char *table, const json_t *data, const char *name, uint32_t id, struct err *err)
 {
+	for (uint32_t c = 1; c <= NODE_ID_MAX && streq(table, "infrastructure"); c++)
+		if (infra_container_node(data, c) == id)
+			return err_set(err, -EBUSY, "node %s has a container; remove that first: clnode remove-container %s:%s", name, name,
+				       infra_container_name(data, c));
 	if (streq(table, "infrastructure"))
 		return check_devices(data, name, id, err);
 	if (streq(table, DISKTABLE))

@@ -30,7 +30,7 @@ struct op {
 	char      *id, *by;
 	json_t    *request;
 	struct op_args args;            /* read from request; after a change of request call op_read_args() */
-	uint32_t   from;
+	uint32_t   from, machine;       /* the node that asks, which may be a container; the machine that gets the answer */
 	const struct op_kind *kind;
 	enum op_phase phase;
 	scha_err_t code;                /* result */
@@ -195,7 +195,7 @@ op_outcome_fn outcome_none, outcome_enable, outcome_online, outcome_offline, out
 change_aim_fn aim_quorum_add, aim_quorum_remove, aim_quorum_enable, aim_quorum_disable, aim_quorum_reset, aim_node_add, aim_node_remove,
 	aim_node_maintain, aim_node_reset, aim_node_set, aim_limit_create, aim_limit_set, aim_limit_delete, aim_installmode, aim_cluster_set,
 	aim_disk_add, aim_disk_clear, aim_disk_combine, aim_disk_monitor, aim_disk_populate, aim_disk_remove, aim_disk_rename, aim_disk_repair,
-	aim_disk_set, aim_link_add, aim_link_remove, aim_link_set;
+	aim_disk_set, aim_link_add, aim_link_remove, aim_link_set, aim_container_add, aim_container_remove;
 change_scrub_fn scrub_cleared, scrub_followers, scrub_removed, scrub_set;
 
 /* Returns the decision to quiesce the group, with the argument `kill` of the request. */

@@ -14,6 +14,7 @@
 #include "ccr/ccr.h"
 #include "cmm/cmm.h"
 #include "rgm/boot.h"
+#include "rgm/containers.h"
 #include "rgm/decide.h"
 #include "rgm/deps.h"
 #include "rgm/placement.h"
@@ -197,7 +198,8 @@ static void on_request(struct ops *ops, const struct core_context *c, const stru
 	op->id = xstrdup(request->id);
 	op->by = xstrdup(request->by);
 	op->request = json_deep_copy(message->json);
-	op->from = message->from;
+	op->from = message_sender(ops->rgm, message);
+	op->machine = message->from;
 	op->kind = op_kind_find(request->op);
 	*tail = op;
 	if (!op->kind || (!op->kind->start && !op->kind->aim))
@@ -289,7 +291,7 @@ static void on_ran(struct ops *ops, const struct message *message)
 	const struct rgm *rgm = ops->rgm;
 	const char *said = !ran->timed_out ? ran->output : ran->stuck ? ran->stuck : "";
 	_cleanup_free_ char *output = NULL;
-	uint32_t from = message->from;
+	uint32_t from = message_sender(rgm, message);
 
 	if (!op || !nodeset_has(op->waiting, from))
 		return;
@@ -374,8 +376,8 @@ static nodeset run_nodes(const struct rgm *rgm, const struct run *run)
 	const struct rgm_rs *rs = rs_find(rgm, run->rs);
 
 	if (run->method != METHOD_UPDATE)
-		return run->nodes & rgm_up_nodes(rgm);
-	return rs ? rg_nodes_in(rs->rg, RG_MASK_ONLINE) & switch_nodes(rs, &rs->enabled) & rgm_up_nodes(rgm) : 0;
+		return run->nodes & rgm_running_nodes(rgm);
+	return rs ? rg_nodes_in(rs->rg, RG_MASK_ONLINE) & switch_nodes(rs, &rs->enabled) & rgm_running_nodes(rgm) : 0;
 }
 
 void op_run(struct rgm *rgm, struct op *op, const struct run *run, struct core_update *u)
@@ -403,12 +405,22 @@ static bool run_next(struct rgm *rgm, struct op *op, struct run **list, struct c
 	return op->waiting != 0;
 }
 
+/* A resource has failed to stop in a container that is being killed for it.  So the group will go on. */
+static bool awaits_end_of_container(const struct rgm *rgm, const struct rgm_rg *rg)
+{
+	FOR_EACH_NODE(id, rgm->containers)
+		for (size_t i = 0; rgm_is_ending(rgm, id) && i < rg->rs_count; i++)
+			if (rg->rs[i]->all.on[id].state == RS_STOP_FAILED && !runs_on_machine(rg->rs[i]->rt, rg->rs[i]))
+				return true;
+	return false;
+}
+
 /* True: every node where the group is not offline has carried out the committed configuration, and nothing is left to decide. */
 static bool is_settled(struct rgm *rgm, const struct op *op, const struct rgm_rg *rg)
 {
 	struct rg_action a;
 
-	if (rg->president.decided_ver == rg->all.ver)
+	if (rg->president.decided_ver == rg->all.ver || awaits_end_of_container(rgm, rg))
 		return false;
 	rg_next_action(rgm, rg, &a);
 	if (a.what != ACTION_NONE)
@@ -570,7 +582,7 @@ static void advance(struct ops *ops, const struct core_context *c, struct core_u
 		};
 		struct op *op = *at;
 
-		op->waiting &= rgm_up_nodes(ops->rgm);
+		op->waiting &= rgm_running_nodes(ops->rgm);
 		if (op->phase != OP_DONE && op->kind->aim && is_its_turn(op))
 			change_step(op, &cluster, u);
 		else if (op->phase != OP_DONE && !op->kind->aim)
@@ -580,7 +592,7 @@ static void advance(struct ops *ops, const struct core_context *c, struct core_u
 			continue;
 		}
 		core_send(u, &ops_messages[OPS_RESPONSE], &(struct ops_response) {
-			  .id = op->id, .op = op->kind ? op->kind->about.name : NULL, .to = op->from, .code = op->code,
+			  .id = op->id, .op = op->kind ? op->kind->about.name : NULL, .to = op->machine, .code = op->code,
 			  .text = op->text ? op->text : "" });
 		*at = op->next;
 		op_free(op);
@@ -733,10 +745,14 @@ json_t *ops_request_message(const json_t *request, const char *id, const char *b
 	const char *op = ju_str(request, "op", "");
 	json_t *m;
 
-	if (streq(op, "status"))
-		return message_write(&rgm_messages[RGM_STATUS], &(struct rgm_status) {
+	if (streq(op, "status")) {
+		m = message_write(&rgm_messages[RGM_STATUS], &(struct rgm_status) {
 			.id = id, .rg = ju_str(request, "rg", ""), .rs = ju_str(request, "rs", ""), .status = ju_str(request, "status", ""),
 			.msg = ju_str(request, "msg", ""), .found = ju_str(request, "found", NULL) });
+		if (ju_int(request, "as", 0))
+			ju_set_int(m, "as", ju_int(request, "as", 0));
+		return m;
+	}
 	m = message_write(&ops_messages[OPS_REQUEST], &(struct ops_request) { .id = id, .op = op, .by = by, .to = to });
 	json_object_update_missing(m, (json_t *)request);
 	return m;

@@ -5,6 +5,7 @@
  * of a node to its detection the log stands still, as the real ring does. */
 #include "ops/simulation.h"
 
+#include "base/infrastructure.h"
 #include "ccr/ccr.h"
 #include "ops/members.h"
 #include "ops/message.h"
@@ -41,6 +42,8 @@ struct simulation {
 	nodeset  aborting;              /* nodes that panic after the present event */
 	nodeset  departing;             /* nodes that leave after the present event, because their request was granted */
 	int64_t  leave_request[CMM_NODE_ID_MAX + 1];
+	nodeset  containers;            /* those that run */
+	json_t  *awaits[CMM_NODE_ID_MAX + 1];   /* for a container: the request of its machine that has no answer yet */
 	bool     pumping;
 };
 
@@ -76,6 +79,8 @@ struct simulation *simulation_free(struct simulation *r)
 		r->due = due->next;
 		due_free(due);
 	}
+	for (size_t i = 0; i < ARRAY_SIZE(r->awaits); i++)
+		json_decref(r->awaits[i]);
 	json_decref(r->log);
 	json_decref(r->commits);
 	json_decref(r->facts);
@@ -215,7 +220,9 @@ static void due_forget(struct simulation *r, uint32_t node)
 
 static void launch_method(struct simulation *r, uint32_t id, const json_t *run)
 {
-	struct simulation_run what = { .node = id, .node_name = name_of(r, id), .rg = ju_str(run, "rg", ""), .rs = ju_str(run, "rs", ""),
+	const struct rgm *place = rgm_for_caller(r->members.rgm[id], ju_str(run, "container", NULL), NULL);
+	struct simulation_run what = { .node = place->self, .node_name = name_of(r, place->self),
+				      .rg = ju_str(run, "rg", ""), .rs = ju_str(run, "rs", ""),
 				      .method = ju_str(run, "method", ""), .timeout_s = ju_int(run, "timeout", 0) };
 	struct simulation_end end = { 0 };
 	struct due *due;
@@ -240,6 +247,49 @@ static void launch_method(struct simulation *r, uint32_t id, const json_t *run)
 	ju_set_bool(due->fact, "ok", !end.exit && !end.timed_out);
 }
 
+/* ---- containers ---- */
+
+/* 0: the node is no container. */
+static uint32_t machine_of(const struct simulation *r, uint32_t id) { return infra_container_node(ccr_table(r->members.ccr, "infrastructure"), id); }
+
+static void take_container_request(struct simulation *r, json_t *request)
+{
+	uint32_t id = (uint32_t)ju_int(request, "container", 0);
+
+	if (streq(ju_str(request, "op", ""), "kill")) {
+		node_fact(r, id, "panics", NULL);
+		r->aborting |= node_bit(id);
+	} else if (id) {
+		json_decref(r->awaits[id]);
+		r->awaits[id] = json_incref(request);
+	}
+}
+
+/* Tells one machine that a container has started or ended; false: all machines know the truth. */
+static bool answer_machine(struct simulation *r)
+{
+	for (uint32_t id = CMM_NODE_ID_MAX; id; id--)
+		if (r->awaits[id] && nodeset_has(r->containers, id) == streq(ju_str(r->awaits[id], "op", ""), "await_start")) {
+			_cleanup_json_ json_t *request = TAKE_PTR(r->awaits[id]);
+
+			if (nodeset_has(r->members.live, machine_of(r, id)))
+				members_worked(&r->members, machine_of(r, id), &(struct core_worked) { .request = request });
+			return true;
+		}
+	return false;
+}
+
+/* Ends the containers among the nodes, and those of the machines among them. */
+static void end_containers(struct simulation *r, nodeset nodes, const char *state)
+{
+	FOR_EACH_NODE(id, r->containers) {
+		if (nodeset_has(nodes, id))
+			node_fact(r, id, state, NULL);
+		if (nodeset_has(nodes, id) || nodeset_has(nodes, machine_of(r, id)))
+			r->containers &= ~node_bit(id);
+	}
+}
+
 /* ---- updates ---- */
 
 static void on_answer(struct simulation *r, uint32_t id, const json_t *answer);
@@ -256,6 +306,8 @@ static void take_update(void *ctx, uint32_t id, struct core_update *u)
 		launch_method(r, id, v);
 	json_array_foreach(u->answer, i, v)
 		on_answer(r, id, v);
+	json_array_foreach(u->device, i, v)
+		take_container_request(r, v);
 	json_array_extend(r->commits, u->commit);
 	if (u->panic[0]) {
 		node_fact(r, id, "panics", u->panic);
@@ -307,6 +359,7 @@ static void die(struct simulation *r, nodeset nodes)
 {
 	nodeset members = r->members.membership.members;
 
+	end_containers(r, nodes, "dead");
 	nodes &= r->members.live;
 	if (!nodes)
 		return;
@@ -347,8 +400,10 @@ static void pump(struct simulation *r)
 		if (r->departing) {
 			nodeset nodes = r->departing & r->members.live;
 
+			end_containers(r, r->departing, "left");
 			r->departing = 0;
-			depart(r, nodes);
+			if (nodes)
+				depart(r, nodes);
 			continue;
 		}
 		if (r->frozen)
@@ -364,7 +419,7 @@ static void pump(struct simulation *r)
 			json_t *e = json_array_get(r->log, r->log_at++);
 
 			deliver(r, (uint32_t)json_integer_value(json_array_get(e, 0)), json_array_get(e, 1));
-		} else {
+		} else if (!answer_machine(r)) {
 			break;
 		}
 	}
@@ -379,8 +434,12 @@ static void pump(struct simulation *r)
 
 int simulation_form(struct simulation *r, nodeset members, struct err *err)
 {
-	int ret = members_add(&r->members, members, NULL, err);
+	int ret;
 
+	FOR_EACH_NODE(id, members)
+		r->containers |= machine_of(r, id) ? node_bit(id) : 0;
+	members &= ~r->containers;
+	ret = members_add(&r->members, members, NULL, err);
 	if (ret < 0)
 		return ret;
 	FOR_EACH_NODE(id, members)
@@ -405,6 +464,10 @@ int simulation_continue(struct simulation *r, const json_t *snapshot, struct err
 	if (ju_bool(snapshot, "forming", false))
 		return err_set(err, -EAGAIN, "the cluster is forming; ask again when its members have joined");
 	for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++) {
+		if (machine_of(r, id)) {
+			r->containers |= nodes[id].state == NODE_UP && !nodes[id].stopped ? node_bit(id) : 0;
+			continue;
+		}
 		ready |= nodes[id].state == NODE_UP ? node_bit(id) : 0;
 		lost |= nodes[id].state == NODE_LOST ? node_bit(id) : 0;
 		membership->member[id].incarnation = nodes[id].incarnation;
@@ -464,6 +527,11 @@ void simulation_join(struct simulation *r, uint32_t node)
 	if (!r->members.live || nodeset_has(r->members.live, node))
 		return;
 	node_fact(r, node, "joins", NULL);
+	if (machine_of(r, node)) {
+		r->containers |= node_bit(node);
+		pump(r);
+		return;
+	}
 	r->members.membership.members |= node_bit(node);
 	r->members.membership.lost &= ~node_bit(node);
 	r->members.membership.member[node] = (struct cmm_member) { .incarnation = ++r->members.incarnation };
@@ -479,12 +547,17 @@ void simulation_join(struct simulation *r, uint32_t node)
 
 int64_t simulation_request(struct simulation *r, uint32_t from, const json_t *request, const char *by)
 {
+	uint32_t machine = machine_of(r, from) ? machine_of(r, from) : from;
+	json_t *message;
 	char id[32];
 
-	if (!nodeset_has(r->members.live, from))
+	if (!nodeset_has(r->members.live, machine))
 		return 0;
 	(void)snprintf(id, sizeof id, "%" PRId64, ++r->requests);
-	ju_push(r->log, ju_pack("[I,o]", (json_int_t)from, ops_request_message(request, id, by, 0)));
+	message = ops_request_message(request, id, by, 0);
+	if (from != machine)
+		ju_set_int(message, "as", from);
+	ju_push(r->log, ju_pack("[I,o]", (json_int_t)machine, message));
 	pump(r);
 	return r->requests;
 }
@@ -497,6 +570,8 @@ static void on_answer(struct simulation *r, uint32_t id, const json_t *answer)
 	ju_set_int(f, "request", request);
 	ju_set_int(f, "code", ju_int(answer, "code", 0));
 	ju_set_str(f, "text", ju_str(answer, "text", ""));
+	FOR_EACH_NODE(container, r->containers)
+		id = request == r->leave_request[container] ? container : id;
 	if (!request || request != r->leave_request[id])
 		return;
 	if (ju_int(answer, "code", 0) == 0)

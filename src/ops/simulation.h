@@ -40,7 +40,7 @@ void simulation_table(struct simulation *r, const char *table, uint64_t gen, con
 int  simulation_form(struct simulation *r, nodeset members, struct err *err);
 int  simulation_continue(struct simulation *r, const json_t *snapshot, struct err *err);
 
-/* ---- events ---- */
+/* ---- events; a node may be a container ---- */
 void simulation_lose(struct simulation *r, nodeset nodes);        /* the nodes crash at the same moment */
 void simulation_leave(struct simulation *r, uint32_t node);       /* the node leaves cleanly, as when clusterd is stopped */
 void simulation_join(struct simulation *r, uint32_t node);

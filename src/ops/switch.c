@@ -106,6 +106,9 @@ int bring_device_groups(struct rgm *rgm, struct op *op, const struct rgm_rg *rg,
 {
 	int result = 0;
 
+	FOR_EACH_NODE(id, rgm->containers)
+		if (nodeset_has(nodes, id))
+			nodes = (nodes & ~node_bit(id)) | node_bit(rgm_machine_of(rgm, id));
 	for (size_t i = 0; i < rg->link_count && result >= 0; i++) {
 		struct rgm_rg *disks = rg->links[i].target;
 
@@ -135,6 +138,10 @@ int start_group_switch(struct rgm *rgm, struct op *op, struct core_update *u)
 			       rg->name);
 	if (!nodes && preferred)
 		nodes = preferred_nodes(rgm, rg);
+	down = nodes & rgm->containers & ~rgm_running_nodes(rgm);
+	if (down && !preferred)
+		return op_fail(op, SCHA_ERR_NODE, "container %s does not run, or sc_ng_zones does not run in it",
+			       rgm_node_name(rgm, nodeset_next(down, 0)));
 	if (nodes && (r = bring_device_groups(rgm, op, rg, nodes, u)))
 		return r;
 	if (nodes ? check_nodes(rgm, op, rg, nodes) < 0 : (!preferred && check_off(op, rg) < 0))
@@ -211,7 +218,7 @@ void outcome_evacuate(struct rgm *rgm, struct op *op, struct core_update *u)
 	uint32_t node = rgm_node_id(rgm, op->args.node);
 
 	for (size_t g = 0; g < rgm->rg_count && op->code == SCHA_ERR_NOERR; g++)
-		if (rgm->rgs[g]->all.on[node].state == RG_ERROR_STOP_FAILED)
+		if (node && (rg_nodes_in(rgm->rgs[g], IN(RG_ERROR_STOP_FAILED)) & rgm_with_containers(rgm, node_bit(node))))
 			(void)stop_failed(rgm, op, rgm->rgs[g]);
 }
 
@@ -233,7 +240,7 @@ static void drain(struct op *op, nodeset nodes, struct core_update *u)
 static void check_drained(struct rgm *rgm, struct op *op, nodeset nodes, struct core_update *u)
 {
 	for (size_t g = 0; g < rgm->rg_count; g++) {
-		nodeset left = rg_nodes_in(rgm->rgs[g], ~IN(RG_OFFLINE) & ~IN(RG_UNMANAGED)) & nodes & rgm_up_nodes(rgm);
+		nodeset left = rg_nodes_in(rgm->rgs[g], ~IN(RG_OFFLINE) & ~IN(RG_UNMANAGED)) & rgm_with_containers(rgm, nodes) & rgm_up_nodes(rgm);
 
 		if (!left)
 			continue;
@@ -387,7 +394,8 @@ int start_control(struct rgm *rgm, struct op *op, struct core_update *u)
 static struct rgm_rg *delegate_of(const struct rgm_rg *rg, uint32_t node)
 {
 	for (size_t i = 0; i < rg->link_count; i++)
-		if (rg->links[i].kind == LINK_DELEGATED && rg->links[i].target && (RG_MASK_ONLINE & IN(rg->links[i].target->all.on[node].state)))
+		if (rg->links[i].kind == LINK_DELEGATED && rg->links[i].target &&
+		    (RG_MASK_ONLINE & IN(rg->links[i].target->all.on[link_node(rg->links[i].target, node)].state)))
 			return rg->links[i].target;
 	return NULL;
 }
@@ -426,21 +434,23 @@ static struct rgm_rs *resource_to_check(const struct rgm_rg *moves, const struct
 void check_candidates(struct rgm *rgm, struct op *op, struct core_update *u)
 {
 	struct rgm_rg *asks = need_rg(rgm, op), *rg;
-	nodeset up = rgm_up_nodes(rgm);
+	nodeset up = rgm_running_nodes(rgm);
+	uint32_t from;
 
 	if (!asks || op->waiting)
 		return;
 	rg = who_moves(asks, op->from);
+	from = link_node(rg, op->from);
 	if (op->target && !nodeset_has(up, op->target)) {
 		op->target = 0;
 		op->check_at = 0;
 	}
 	if (!op->target) {
-		op->target = rg_giveover_target(rgm, rg, op->from, op->refused);
+		op->target = rg_giveover_target(rgm, rg, from, op->refused);
 		if (!op->target) {
 			_cleanup_(buf_done) struct buf others = { 0 };
 
-			rg_tell_others(rgm, rg, node_bit(op->from), &op->refused, &others);
+			rg_tell_others(rgm, rg, node_bit(from), &op->refused, &others);
 			op_fail(op, SCHA_ERR_CHECKS, "no other node can take resource group %s%s%s", rg->name, others.len ? ": " : "",
 				others.len ? others.s : "");
 			return;
@@ -460,9 +470,9 @@ void check_candidates(struct rgm *rgm, struct op *op, struct core_update *u)
 	_cleanup_free_ char *why = why_given_over(rgm, op);
 	struct rgm_decision d = decision(rg, DECIDE_GIVEOVER, why);
 
-	d.node = op->from;
+	d.node = from;
 	d.rs = op->args.rs;
-	d.nodes = (rg_nodes_in(rg, RG_MASK_ONLINE) & ~node_bit(op->from)) | node_bit(op->target);
+	d.nodes = (rg_nodes_in(rg, RG_MASK_ONLINE) & ~node_bit(from)) | node_bit(op->target);
 	op_decide(op, &d, u);
 }
 

@@ -105,6 +105,8 @@ static const struct op_kind kinds[] = {
 	{ { "node_add", "name links node_id?", "adds a node; all others have to be members", CONFIG }, .aim = aim_node_add },
 	{ { "node_remove", "node", "removes a node that is down", CONFIG }, .aim = aim_node_remove },
 	{ { "node_set", "node props", "sets privatehostname, reboot_on_path_failure, standby, fence.LEVEL.NAME", CONFIG }, .aim = aim_node_set },
+	{ { "container_add", "name", "adds a container, such as \"node1:web\", that can be in node lists", CONFIG }, .aim = aim_container_add },
+	{ { "container_remove", "name", "removes a container that is in no node list", CONFIG }, .aim = aim_container_remove },
 	{ { "link_add", "node name address link enabled", "adds an adapter of a node to a private network of the interconnect", CONFIG },
 	  .aim = aim_link_add },
 	{ { "link_remove", "node name", "removes an adapter of a node from the interconnect", CONFIG }, .aim = aim_link_remove },

@@ -54,6 +54,8 @@ static void put_rs(json_t *data, const char *value, const char *rs, const char *
 static const struct guard { const char *pattern, *why; } guards[] = {
 	{ "cluster.nodes.<id>.name",                   "nodes are added and removed with clnode" },
 	{ "cluster.nodes.<id>.properties.quorum_vote", "votes change one at a time and only while the quorum holds: use clquorum" },
+	{ "cluster.containers.<id>.name",              "containers are added and removed with clnode" },
+	{ "cluster.containers.<id>.node",              "containers are added and removed with clnode" },
 	{ "cluster.quorum_devices.<n>.name",           "quorum devices are added and removed with clquorum" },
 	{ "cluster.quorum_devices.<n>.state",          "quorum devices are changed with clquorum" },
 	{ "cluster.quorum_devices.<n>.properties.<property>", "quorum devices are changed with clquorum" },
@@ -223,7 +225,7 @@ static nodeset nodes_of(const struct change *c)
 			set |= node_bit(id);
 	}
 	if (!names.n)
-		set = rgm_up_nodes(c->rgm);
+		set = c->rgm->configured;
 	strlist_done(&names);
 	return set;
 }

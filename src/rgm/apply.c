@@ -2,6 +2,7 @@
  * carry the time and all else that is needed (message.h). */
 #include "base/plain.h"
 #include "rgm/boot.h"
+#include "rgm/containers.h"
 #include "rgm/decide.h"
 #include "rgm/deps.h"
 #include "rgm/last_wishes.h"
@@ -39,6 +40,30 @@ static void clear_node(struct rgm *rgm, uint32_t id)
 	}
 }
 
+void container_clear(struct rgm *rgm, uint32_t id)
+{
+	clear_node(rgm, id);
+	rgm->node[id].state = NODE_DOWN;
+	rgm->node[id].draining = rgm->node[id].stopped = false;
+	set_text(&rgm->node[id].end_why, NULL);
+	hosted_done(&rgm->hosted[id]);
+}
+
+/* All containers of a lost machine are lost, also those that were down: the machine may have read more of the log. */
+void containers_follow_machines(struct rgm *rgm)
+{
+	FOR_EACH_NODE(id, rgm->containers) {
+		struct rgm_node *container = &rgm->node[id];
+		const struct rgm_node *machine = &rgm->node[container->machine];
+
+		container->cut_off = machine->cut_off;
+		if (machine->state == NODE_LOST)
+			container->state = NODE_LOST;
+		else if (container->state == NODE_LOST || (container->state == NODE_UP && machine->state != NODE_UP))
+			container_clear(rgm, id);
+	}
+}
+
 /* A new cluster starts its groups when all members have joined and loaded the configuration. */
 static void maybe_formed(struct rgm *rgm, struct core_update *u)
 {
@@ -70,6 +95,8 @@ static void rgm_membership(struct rgm *rgm, const struct cmm_membership *m, stru
 	for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++) {
 		enum node_state old = rgm->node[id].state, state;
 
+		if (nodeset_has(rgm->containers, id))
+			continue;
 		state = nodeset_has(m->ready, id)   ? NODE_UP
 			: nodeset_has(m->members, id) ? NODE_JOINING
 			: nodeset_has(m->lost, id)    ? NODE_LOST
@@ -86,6 +113,7 @@ static void rgm_membership(struct rgm *rgm, const struct cmm_membership *m, stru
 		if (state != NODE_LOST && (state != NODE_UP || old != NODE_UP))
 			set_text(&rgm->node[id].end_why, NULL);
 	}
+	containers_follow_machines(rgm);
 	raise_all_versions(rgm);
 	maybe_formed(rgm, u);
 	rgm->all_states_changed = true;
@@ -99,6 +127,8 @@ static void rgm_node_ready(struct rgm *rgm, uint32_t id, struct core_update *u)
 		struct rgm_rg *rg = rgm->rgs[g];
 
 		rg->all.ver++;
+		if (nodeset_has(rgm->containers & ~rg_nodelist(rg), id))
+			continue;
 		if (rg->managed && !rgm->forming && rg_prop_bool(rg, "Failback"))
 			rg->all.failback_due = true;
 	}
@@ -115,7 +145,7 @@ static void rgm_node_dead(struct rgm *rgm, uint32_t id, const char *how, struct 
 	for (size_t g = 0; g < rgm->rg_count; g++) {
 		struct rgm_rg *rg = rgm->rgs[g];
 
-		if (rg->all.on[id].state == RG_OFFLINE)
+		if (!(rg_nodes_in(rg, ~IN(RG_OFFLINE)) & rgm_with_containers(rgm, node_bit(id))))
 			continue;
 		_cleanup_free_ char *why = rgm->node[id].end_why ? xasprintf("%s had to end: %s", rgm_node_name(rgm, id), rgm->node[id].end_why) :
 								   xasprintf("%s died (%s)", rgm_node_name(rgm, id), how);
@@ -126,8 +156,59 @@ static void rgm_node_dead(struct rgm *rgm, uint32_t id, const char *how, struct 
 	set_text(&rgm->node[id].end_why, NULL);
 	rgm->node[id].state = NODE_DOWN;
 	rgm->node[id].incarnation = 0;
+	containers_follow_machines(rgm);
 	raise_all_versions(rgm);
 	exec_wake_waiting(rgm, u);
+}
+
+static void container_up(struct rgm *rgm, uint32_t id, struct core_update *u)
+{
+	uint32_t machine = rgm->node[id].machine;
+
+	if (machine == rgm->self)
+		(void)guest_new(rgm, id);       /* it gets this message next */
+	rgm->node[id].draining = rgm->node[machine].draining;
+	for (size_t g = 0; g < rgm->rg_count; g++) {
+		struct rg_node *on = rgm->rgs[g]->all.on;
+
+		on[id].held_until = on[machine].held_until;
+		on[id].held_strictly = on[machine].held_strictly;
+	}
+	core_note(u, "notice", "container %s has joined the cluster", rgm_node_name(rgm, id));
+	rgm_node_ready(rgm, id, u);
+}
+
+static void container_stopped(struct rgm *rgm, uint32_t id, struct core_update *u)
+{
+	struct rgm_node *node = &rgm->node[id];
+	_cleanup_free_ char *why = node->end_why ? xasprintf("container %s had to end: %s", node->name, node->end_why) :
+						   xasprintf("container %s stopped", node->name);
+
+	node->stopped = node->draining = true;
+	core_note(u, "notice", "%s", why);
+	for (size_t g = 0; g < rgm->rg_count; g++)
+		if (rgm->rgs[g]->all.on[id].state != RG_OFFLINE)
+			set_text(&rgm->rgs[g]->all.why, why);
+}
+
+static void on_container(struct rgm *rgm, const struct message *message, struct core_update *u)
+{
+	const struct rgm_container *c = message_body(message);
+	const struct rgm_node *node = &rgm->node[c->node];
+
+	if (!nodeset_has(rgm->containers, c->node) || !streq(node->name, c->name) || rgm->node[node->machine].state != NODE_UP ||
+	    node->state != (c->event == CONTAINER_UP ? NODE_DOWN : NODE_UP))
+		return;
+	if (c->event == CONTAINER_UP)
+		container_up(rgm, c->node, u);
+	else if (c->event == CONTAINER_STOPPED)
+		container_stopped(rgm, c->node, u);
+	else
+		container_clear(rgm, c->node);
+	for (size_t g = 0; g < rgm->rg_count; g++)
+		if (nodeset_has(rg_nodelist(rgm->rgs[g]), c->node))
+			rgm->rgs[g]->all.quiesced = rgm->rgs[g]->all.fewer = false;
+	raise_all_versions(rgm);
 }
 
 /* ---- decisions ---- */
@@ -434,24 +515,39 @@ static void intent_progress(struct rgm_rg *rg, uint32_t from, bool failed)
 }
 
 /* Why the node does not panic although a stop failed; NULL: it panics. */
-static const char *is_spared(const struct rgm *rgm, const struct rgm_rg *rg, const struct rgm_report *report)
+static const char *is_spared(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t node, const struct rgm_report *report)
 {
 	FOR_EACH_NODE(id, rgm->configured)
 		if (rgm_is_ending(rgm, id))
 			return "another node is already about to panic";
 	if (rg->all.ended_ms && report->at - rg->all.ended_ms < rg_prop_int(rg, "Pingpong_interval") * 1000)
 		return "a node already panicked for this group within Pingpong_interval: its agent may be at fault";
-	if (!report->spare)
+	if (!report->spare && !nodeset_has(rgm->containers, node))
 		return "the other nodes would have no quorum without it";
 	return NULL;
+}
+
+/* The node whose end stops the resources that failed to stop on `from`.  For a resource with Global_zone that is the machine of a container. */
+static uint32_t node_to_end(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t from)
+{
+	for (size_t i = 0; i < rg->rs_count; i++) {
+		const struct rgm_rs *rs = rg->rs[i];
+		const char *mode = rs_prop(rs, "Failover_mode");
+
+		if (rs->all.on[from].state == RS_STOP_FAILED && runs_on_machine(rs->rt, rs) && mode && strieq(mode, "HARD"))
+			return rgm_machine_of(rgm, from);
+	}
+	return from;
 }
 
 /* Failover_mode HARD.  Decided when the report has come back through the log: then all members know of it, and one bad agent cannot make a
  * second node panic. */
 static void on_hard(struct rgm *rgm, struct rgm_rg *rg, uint32_t from, const struct rgm_report *report, struct core_update *u)
 {
-	const char *spared = is_spared(rgm, rg, report), *what = report->hard;
+	const char *spared = is_spared(rgm, rg, from, report), *what = report->hard;
 
+	if (rgm->node[from].stopped)
+		return;
 	if (!spared) {
 		_cleanup_free_ char *end = xasprintf("%s failed, and Failover_mode is HARD", what);
 
@@ -503,7 +599,7 @@ static void on_report(struct rgm *rgm, const struct message *message, struct cor
 			apply_resource(rgm, rs, from, &of_rs, u);
 	}
 	if (report->hard)
-		on_hard(rgm, rg, from, report, u);
+		on_hard(rgm, rg, node_to_end(rgm, rg, from), report, u);
 	if (report->settled)
 		rg->all.on[from].settled = report->settled;
 	if (report->failed)
@@ -559,7 +655,12 @@ static void on_status(struct rgm *rgm, const struct message *m, struct core_upda
 	struct rgm_rg *rg = rg_find(rgm, said->rg);
 	struct rgm_rs *rs = rg ? rg_rs_find(rg, said->rs) : NULL;
 	int status = name_index(rs_status_names, STATUS_COUNT, said->status), code = status_code(rg, rs, status);
+	const char *refusal = "the group, the resource in it or the status does not exist";
 
+	if (code == SCHA_ERR_NOERR && nodeset_has(rgm->containers & ~rg_nodelist(rg), m->from)) {
+		code = SCHA_ERR_NODE;
+		refusal = "this container is not in the Nodelist of the group";
+	}
 	if (code == SCHA_ERR_NOERR) {
 		_cleanup_free_ char *found = plain_text(said->found ? said->found : ""), *warning = other_than_before(rgm, rs, m->from, found);
 		_cleanup_free_ char *message = plain_text(said->msg);   /* terminals show this text */
@@ -573,9 +674,8 @@ static void on_status(struct rgm *rgm, const struct message *m, struct core_upda
 		if (m->from == rgm->self)
 			rs->here.status_set = true;
 	}
-	if (m->from == rgm->self)
-		core_push(&u->answer, ju_pack("{ss,si,ss}", "id", said->id, "code", code, "text",
-					   code ? "the group, the resource in it or the status does not exist" : ""));
+	if (rgm_machine_of(rgm, m->from) == rgm->self)
+		core_push(&u->answer, ju_pack("{ss,si,ss}", "id", said->id, "code", code, "text", code ? refusal : ""));
 }
 
 int64_t next_hold_end(const struct rgm *rgm, int64_t after_ms)
@@ -602,17 +702,32 @@ static void hold_ended(struct rgm *rgm, uint32_t node, int64_t ended_ms)
 }
 
 /* Is there another node for the group?  If an administrator evacuates the last one, the group goes down.  On standby it stays ("yields"). */
-static bool has_other_node(const struct rgm_rg *rg, uint32_t node)
+static bool has_other_node(const struct rgm_rg *rg, nodeset nodes)
 {
 	for (size_t i = 0; i < rg->node_count; i++) {
 		uint32_t id = rg->nodelist[i];
 
-		if (id != node && rg->rgm->node[id].state == NODE_UP && !rg->rgm->node[id].draining &&
+		if (!nodeset_has(nodes, id) && rg->rgm->node[id].state == NODE_UP && !rg->rgm->node[id].draining &&
 		    !(rg->all.on[id].held_until && rg->all.on[id].held_strictly) && rg->rgm->node[id].standby != STANDBY_STRICT &&
 		    rg->all.on[id].state != RG_ERROR_STOP_FAILED)
 			return true;
 	}
 	return false;
+}
+
+static void hold_group(struct rgm_rg *rg, nodeset nodes, const struct rgm_hold *hold)
+{
+	FOR_EACH_NODE(id, nodes) {
+		struct rg_node *on = &rg->all.on[id];
+
+		on->held_until = hold->until;
+		on->held_strictly = hold->strict || (!hold->yields && !has_other_node(rg, nodes));
+		if (RG_MASK_HERE & IN(on->state))
+			set_text(&rg->all.why, hold->why ? hold->why : "");
+	}
+	rg->all.intent_nodes &= ~nodes;
+	if (!rg->all.intent_nodes)
+		rg->all.intent = INTENT_NONE;
 }
 
 /* The node is evacuated: for a while no group comes to it by itself. */
@@ -629,18 +744,8 @@ static void on_hold(struct rgm *rgm, const struct message *message, struct core_
 	}
 	if (!rgm->hold_ends_ms || hold->until < rgm->hold_ends_ms)
 		rgm->hold_ends_ms = hold->until;
-	for (size_t g = 0; g < rgm->rg_count; g++) {
-		struct rgm_rg *rg = rgm->rgs[g];
-		struct rg_node *on = &rg->all.on[hold->node];
-
-		on->held_until = hold->until;
-		on->held_strictly = hold->strict || (!hold->yields && !has_other_node(rg, hold->node));
-		rg->all.intent_nodes &= ~node_bit(hold->node);
-		if (!rg->all.intent_nodes)
-			rg->all.intent = INTENT_NONE;
-		if (RG_MASK_HERE & IN(on->state))
-			set_text(&rg->all.why, hold->why ? hold->why : "");
-	}
+	for (size_t g = 0; g < rgm->rg_count; g++)
+		hold_group(rgm->rgs[g], rgm_with_containers(rgm, node_bit(hold->node)) & rgm_up_nodes(rgm), hold);
 	raise_all_versions(rgm);
 }
 
@@ -650,8 +755,8 @@ static void on_drain(struct rgm *rgm, const struct message *message, struct core
 	const struct rgm_drain *drain = message_body(message);
 
 	(void)u;
-	FOR_EACH_NODE(id, drain->nodes)
-		rgm->node[id].draining = drain->on && rgm->node[id].state == NODE_UP;
+	FOR_EACH_NODE(id, rgm_with_containers(rgm, drain->nodes))
+		rgm->node[id].draining = (drain->on || rgm->node[id].stopped) && rgm->node[id].state == NODE_UP;
 	raise_all_versions(rgm);
 }
 
@@ -675,6 +780,7 @@ static void on_cut_off(struct rgm *rgm, const struct message *message, struct co
 	(void)u;
 	for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++)
 		rgm->node[id].cut_off = nodeset_has(cut_off->nodes, id);
+	containers_follow_machines(rgm);
 	raise_all_versions(rgm);
 }
 
@@ -692,7 +798,7 @@ static void rgm_apply(struct rgm *rgm, const struct message *message, struct cor
 		[RGM_DECISION] = on_decision, [RGM_DRAIN] = on_drain,       [RGM_HOLD] = on_hold,         [RGM_REPORT] = on_report,
 		[RGM_PREPARED] = on_prepared, [RGM_STATUS] = on_status,     [RGM_RUN] = exec_run_for_request, [RGM_RAN] = NULL,   /* is for src/ops */
 		[RGM_END] = on_end,           [RGM_RECONFIGURE] = on_reconfigure,
-		[RGM_CUT_OFF] = on_cut_off,
+		[RGM_CUT_OFF] = on_cut_off,   [RGM_CONTAINER] = on_container,
 	};
 
 	if (handlers[message->kind - rgm_messages])
@@ -713,41 +819,74 @@ static struct rgm *at(void *core, const struct core_context *c)
 	return rgm;
 }
 
+/* Gives the event that the machine has just handled to the guests of its containers. */
+#define TELL_GUESTS(core, u, event, ...) \
+	FOR_EACH_GUEST(guest, (struct rgm *)(core)) { \
+		struct core_update of_guest = { 0 }; \
+		event(guest, __VA_ARGS__, &of_guest); \
+		guest_take(core, guest, &of_guest, u); \
+	}
+
+/* A machine has sent the message for a container.  If that is down by now, only a caller that waits gets an answer. */
+static void apply_of_container(struct rgm *rgm, const struct message *message, struct core_update *u)
+{
+	struct message own = *message;
+
+	own.from = message_sender(rgm, message);
+	if (rgm->node[own.from].state == NODE_UP)
+		rgm_apply(rgm, &own, u);
+	else if (message->kind == &rgm_messages[RGM_STATUS] && message->from == rgm->self)
+		core_push(&u->answer, ju_pack("{ss,si,ss}", "id", ju_str(message->json, "id", ""), "code", SCHA_ERR_NODE, "text",
+					      "the container has stopped"));
+}
+
 static void on_message(void *core, const struct core_context *c, const struct message *message, struct core_update *u)
 {
-	if (message_is_of(message, rgm_messages))
+	if (!message_is_of(message, rgm_messages))
+		return;
+	if (message_sender(core, message) == message->from)
 		rgm_apply(at(core, c), message, u);
+	else
+		apply_of_container(at(core, c), message, u);
+	TELL_GUESTS(core, u, on_message, c, message);
 }
 
 static void on_members(void *core, const struct core_context *c, const struct cmm_membership *members, struct core_update *u)
 {
 	rgm_membership(at(core, c), members, u);
+	TELL_GUESTS(core, u, on_members, c, members);
 }
 
 static void on_ready(void *core, const struct core_context *c, uint32_t node, nodeset members, nodeset ready, struct core_update *u)
 {
-	(void)members;
-	(void)ready;
 	rgm_node_ready(at(core, c), node, u);
+	TELL_GUESTS(core, u, on_ready, c, node, members, ready);
 }
 
 static void on_dead(void *core, const struct core_context *c, uint32_t node, const char *how, struct core_update *u)
 {
 	rgm_node_dead(at(core, c), node, how, u);
+	TELL_GUESTS(core, u, on_dead, c, node, how);
 }
 
 static void on_table(void *core, const struct core_context *c, const char *table, const char *tx, struct core_update *u)
 {
 	struct err err = { 0 };
 
-	(void)tx;
 	if (rgm_load_table(at(core, c), table, ccr_table_gen(c->ccr, table), ccr_table(c->ccr, table), u, &err) < 0)
 		core_note(u, "error", "%s", err.text);
+	TELL_GUESTS(core, u, on_table, c, table, tx);
 }
 
 static void on_ran(void *core, const struct core_context *c, uint64_t run, const json_t *result, struct core_update *u)
 {
 	rgm_ran(at(core, c), run, result, u);
+	TELL_GUESTS(core, u, on_ran, c, run, result);
+}
+
+static void on_worked(void *core, const struct core_context *c, const struct core_worked *worked, struct core_update *u)
+{
+	containers_worked(at(core, c), c, worked, u);
 }
 
 /* All members must place groups by the same knowledge, so the president tells them which nodes have no public network. */
@@ -781,7 +920,10 @@ static void on_work(void *core, const struct core_context *c, struct core_update
 	uint64_t left_ms;
 
 	deps_index(rgm);
-	services_tell(rgm, u);
+	if (rgm->self == c->self)
+		services_tell(rgm, u);
+	TELL_GUESTS(rgm, u, on_work, c);
+	containers_work(rgm, c, u);
 	left_ms = wishes_left_ms(rgm, u);
 	core_wake(u, left_ms ? c->now_ms + left_ms : 0);
 }
@@ -818,7 +960,7 @@ static void check(const void *core, bool all) { rgm_check(core, all); }
 
 const struct core_ops rgm_core = {
 	.check = check, .name = "rgm", .tag = "Cluster.RGM.rgmd", .messages = rgm_messages, .message = on_message, .members = on_members,
-	.ready = on_ready,
+	.ready = on_ready, .worked = on_worked,
 	.dead = on_dead, .table = on_table, .ran = on_ran, .work = on_work, .preside = on_preside,
 	.snapshot = snapshot_of, .restore = restore, .digest = digest_of,
 };

@@ -9,6 +9,7 @@
  * node (placement.c), and the request that caused the methods is not answered.  A failure is only logged.  When Fini runs, the resource
  * has left the table already.  So a job has a copy of its arguments, and of the resource's properties, which Fini may ask for. */
 #include "rgm/boot.h"
+#include "rgm/containers.h"
 #include "rgm/deps.h"
 #include "rgm/method_exec.h"
 
@@ -22,9 +23,10 @@ struct rg_job {
 	int64_t        timeout, started_ms;
 	uint64_t       run;             /* 0: waits */
 	unsigned       batch;
+	bool           on_machine;
 };
 
-struct managed { char *name; const struct rt *rt; nodeset nodes; int64_t fini_timeout; struct rgm_rg *rg; json_t *answer; };
+struct managed { char *name; const struct rt *rt; nodeset nodes; int64_t fini_timeout; struct rgm_rg *rg; json_t *answer; bool on_machine; };
 struct managed_list { struct managed *v; size_t n; };
 
 /* ---- which resources are managed, and on which nodes ---- */
@@ -37,7 +39,7 @@ nodeset rs_init_nodes(const struct rgm_rg *rg, const struct rt *rt)
 	if (rt->init_nodes == INIT_RG_PRIMARIES)
 		set = rg_nodelist(rg);
 	else if (!rt->installed_nodes.n)
-		return rgm->configured;
+		return rgm->configured | rg_nodelist(rg);
 	for (size_t i = 0; rt->init_nodes != INIT_RG_PRIMARIES && i < rt->installed_nodes.n; i++) {
 		uint32_t id = rgm_node_id(rgm, rt->installed_nodes.v[i]);
 
@@ -57,6 +59,7 @@ static void add_managed(struct managed_list *list, struct rgm_rg *rg)
 		list->v = xrealloc(list->v, (list->n + 1) * sizeof *list->v);
 		list->v[list->n++] = (struct managed) { .name = xstrdup(rs->name), .rt = rs->rt, .nodes = rs_init_nodes(rg, rs->rt),
 							.fini_timeout = rs_method_timeout(rs, METHOD_FINI), .rg = rg,
+							.on_machine = runs_on_machine(rs->rt, rs),
 							.answer = asked ? rgm_resource_json(rg->rgm, rs->name, NULL, rg->rgm->now_ms) : NULL };
 	}
 }
@@ -97,24 +100,28 @@ void boot_forget(struct rgm_rg *rg)
 	rg->here.jobs = NULL;
 }
 
-static void add_job(struct rgm_rg *rg, const struct rt *rt, const char *rs, enum rt_method method, int64_t timeout, json_t *answer)
+static void add_job(struct rgm_rg *rg, const struct rt *rt, const char *rs, enum rt_method method, int64_t timeout,
+		    const struct managed *was)
 {
+	bool on_machine = was ? was->on_machine : runs_on_machine(rt, rg_rs_find(rg, rs));
+
 	rg->here.jobs = xrealloc(rg->here.jobs, (rg->here.job_count + 1) * sizeof *rg->here.jobs);
 	rg->here.jobs[rg->here.job_count++] = (struct rg_job) { .method = method, .rs = xstrdup(rs),
 						      .argv = method_argv(rg->rgm, rt, method, rs, rg->name), .timeout = timeout,
-						      .answer = json_incref(answer), .batch = rg->here.job_batch };
+						      .answer = was ? json_incref(was->answer) : NULL, .batch = rg->here.job_batch,
+						      .on_machine = on_machine };
 }
 
-/* Notes that the method must run on these nodes, and adds a job if this node is one of them. */
+/* Notes that the method must run on these nodes, and adds a job if this node is one of them.  was: for Fini; else NULL. */
 static void owe(struct rgm_rg *rg, const struct rt *rt, const char *rs, enum rt_method method, nodeset nodes, int64_t timeout,
-		json_t *answer, nodeset *owing)
+		const struct managed *was, nodeset *owing)
 {
-	nodes &= rgm_up_nodes(rg->rgm);
+	nodes &= rgm_running_nodes(rg->rgm);
 	if (!rt->methods[method] || !nodes)
 		return;
 	*owing |= nodes;
 	if (nodeset_has(nodes, rg->rgm->self))
-		add_job(rg, rt, rs, method, timeout, answer);
+		add_job(rg, rt, rs, method, timeout, was);
 }
 
 static void count(struct rgm_rg *rg, nodeset owing)
@@ -135,7 +142,7 @@ static void compare_group(struct rgm_rg *rg, const struct managed_list *before, 
 		nodeset gone = m->nodes & ~nodes_in(after, rg, m->name);
 
 		if (m->rg == rg)
-			owe(rg, m->rt, m->name, METHOD_FINI, gone, m->fini_timeout, m->answer, &owing);
+			owe(rg, m->rt, m->name, METHOD_FINI, gone, m->fini_timeout, m, &owing);
 	}
 	if (owing)
 		rg->here.job_batch++;        /* all Fini methods end before the first Init */
@@ -215,8 +222,8 @@ static void launch_job(struct rgm *rgm, struct rgm_rg *rg, struct rg_job *job, s
 	job->started_ms = rgm->now_ms;
 	core_note(u, "notice", "launching method <%s> for resource <%s>, resource group <%s>, timeout <%lld> seconds",
 	       rt_method_names[job->method], job->rs, rg->name, (long long)job->timeout);
-	core_push(&u->run, ju_pack("{sI,ss,ss,ss,sO,sI}", "run", (json_int_t)job->run, "rg", rg->name, "rs", job->rs, "method",
-				rt_method_names[job->method], "argv", job->argv, "timeout", (json_int_t)job->timeout));
+	exec_launch(rgm, job->on_machine, ju_pack("{sI,ss,ss,ss,sO,sI}", "run", (json_int_t)job->run, "rg", rg->name, "rs", job->rs, "method",
+						  rt_method_names[job->method], "argv", job->argv, "timeout", (json_int_t)job->timeout), u);
 }
 
 /* Runs one batch after the other, each in parallel.  After the last one the node reports how far it is. */

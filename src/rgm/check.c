@@ -1,5 +1,6 @@
 /* What must be true after every event.  The numbers are those of README.md, "Invariants".  The simulator (tests/sim/checks.c) checks what
  * one node cannot see by itself. */
+#include "rgm/containers.h"
 #include "rgm/model.h"
 
 static void check_resource(const struct rgm_rs *rs)
@@ -22,6 +23,8 @@ static void check_group(const struct rgm_rg *rg)
 void rgm_check(const struct rgm *rgm, bool all)
 {
 	assert(rgm->indexed <= rgm->layout);
+	FOR_EACH_GUEST(guest, rgm)
+		rgm_check(guest, all);
 	for (size_t i = 0; all && i < rgm->rg_count; i++) {
 		assert(i == 0 || strcmp(rgm->rgs[i - 1]->name, rgm->rgs[i]->name) < 0);
 		check_group(rgm->rgs[i]);

@@ -33,11 +33,12 @@ static const struct rgm_rg *in_the_way(const struct rgm *rgm, const struct rgm_r
 {
 	for (size_t i = 0; i < rg->linked_by_count; i++) {
 		const struct rgm_rg *other = rg->linked_by[i];
+		nodeset there = rg_nodes_in(other, RG_MASK_ONLINE | RG_MASK_PENDING) & link_sources(rg, id);
 
-		if (!((RG_MASK_ONLINE | RG_MASK_PENDING) & IN(other->all.on[id].state)))
+		if (!there)
 			continue;
 		if (start ? rg_has_link(other, rg, IN(LINK_NEGATIVE)) : rg_has_link(other, rg, IN(LINK_POSITIVE) | IN(LINK_DELEGATED)) ||
-		    (rg_has_link(other, rg, IN(LINK_DEPENDENCY)) && !nodeset_has(rg_goal(rgm, other), id)))
+		    (rg_has_link(other, rg, IN(LINK_DEPENDENCY)) && (there & ~rg_goal(rgm, other))))
 			return other;
 	}
 	return NULL;
@@ -49,10 +50,11 @@ static const struct rgm_rg *not_yet_there(const struct rgm *rgm, const struct rg
 	for (size_t i = 0; i < rg->link_count; i++) {
 		const struct rg_link *link = &rg->links[i];
 		bool needed = IN(link->kind) & (IN(LINK_POSITIVE) | IN(LINK_DELEGATED));
+		uint32_t there = link_node(link->target, id);
 
-		if (!link->target || ((RG_MASK_ONLINE | IN(RG_PENDING_ONLINE)) & IN(link->target->all.on[id].state)))
+		if (!link->target || ((RG_MASK_ONLINE | IN(RG_PENDING_ONLINE)) & IN(link->target->all.on[there].state)))
 			continue;
-		if (needed || (link->kind == LINK_DEPENDENCY && nodeset_has(rg_goal(rgm, link->target), id)))
+		if (needed || (link->kind == LINK_DEPENDENCY && nodeset_has(rg_goal(rgm, link->target), there)))
 			return link->target;
 	}
 	return NULL;
@@ -134,11 +136,21 @@ static bool awaits_network(const struct rgm *rgm, const struct rgm_rg *rg, nodes
 	return false;
 }
 
-/* Did `rg`, with the affinity +++target, fail to start beside the target?  It may not fail over alone, so the target has to move. */
+/* Is one of these nodes left for the group?  A node is not if starts have failed there, or if it is a container that does not run. */
+static bool has_chance(const struct rgm *rgm, const struct rgm_rg *rg, nodeset nodes)
+{
+	FOR_EACH_NODE(id, nodes & rg_nodelist(rg) & rgm_running_nodes(rgm) & ~(rgm->containers & rgm_draining_nodes(rgm)))
+		if (rg_recent_failures(rgm, rg, id) < FAILURES_PER_NODE)
+			return true;
+	return false;
+}
+
+/* Is `rg`, with the affinity +++target, unable to start beside the target?  It may not fail over alone, so the target has to move. */
 static bool is_stuck_here(const struct rgm *rgm, const struct rgm_rg *rg, const struct rgm_rg *target, uint32_t here)
 {
 	return rg_has_link(rg, target, IN(LINK_DELEGATED)) && rg->managed && !rg->all.admin_offline && rg_recovers(rg) &&
-	       !rg_nodes_in(rg, ~IN(RG_OFFLINE)) && rg_recent_failures(rgm, rg, here) >= FAILURES_PER_NODE;
+	       !rg_nodes_in(rg, ~IN(RG_OFFLINE)) && (rg_nodelist(rg) & link_sources(target, here)) &&
+	       !has_chance(rgm, rg, link_sources(target, here));
 }
 
 /* Disks also go back to a node that they were given over from: their user is down, and its failed starts limit the number of moves. */
@@ -159,9 +171,8 @@ static uint32_t node_for_both(const struct rgm *rgm, const struct rgm_rg *rg, co
 	uint32_t id;
 
 	while ((id = next_node(rgm, rg, here, refused))) {
-		for (size_t i = 0; i < source->node_count; i++)
-			if (source->nodelist[i] == id && rg_recent_failures(rgm, source, id) < FAILURES_PER_NODE)
-				return id;
+		if (has_chance(rgm, source, link_sources(rg, id)))
+			return id;
 		refused |= node_bit(id);
 	}
 	return 0;
@@ -177,8 +188,8 @@ static bool delegated_failover(const struct rgm *rgm, const struct rgm_rg *rg, n
 		id = node_for_both(rgm, rg, rg->linked_by[i], here);
 		act(a, ACTION_FAILBACK, 0);
 		a->nodes = node_bit(id ? id : here);
-		why(a, "resource group %s (+++%s) failed to start on %s, so both move", rg->linked_by[i]->name, rg->name,
-		    rgm_node_name(rgm, here));
+		why(a, "resource group %s (+++%s) %s on %s, so both move", rg->linked_by[i]->name, rg->name,
+		    nodeset_has(rg_nodelist(rg->linked_by[i]), here) ? "failed to start" : "has no container left", rgm_node_name(rgm, here));
 	}
 	if (!id)
 		act(a, ACTION_NONE, 0);
@@ -197,7 +208,7 @@ static void stop(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, co
 	act(a, ACTION_OFFLINE, id);
 	if (rg_excluded(rgm, rg, id, because))
 		why(a, "%s", because);
-	else if (rgm->node[id].draining)
+	else if (rgm->node[id].draining && !rgm->node[id].stopped)
 		why(a, "%s is leaving the cluster", rgm_node_name(rgm, id));
 	else
 		why(a, "%s", rg->all.why ? rg->all.why : reason);

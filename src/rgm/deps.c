@@ -219,8 +219,8 @@ nodeset dep_scope(const struct rgm_rs *rs, const struct rs_dep *dep, uint32_t no
 		return 0;
 	if (dep->scope == SCOPE_LOCAL_NODE || (dep->target && dep->target->rg == rs->rg) ||
 	    (dep->scope == SCOPE_FROM_RG_AFFINITIES && dep->target && rg_has_link(rs->rg, dep->target->rg, LINK_POSITIVES)))
-		return node_bit(node);
-	return rgm->configured;
+		return node_bit(link_node(dep->target ? dep->target->rg : NULL, node));
+	return rgm->configured | rgm->containers;
 }
 
 /* The nodes where the target may be online to satisfy the dependent's instance on `node`. */

@@ -4,6 +4,7 @@
  *
  * There are two reasons: a stop method failed with Failover_mode HARD, or the node has lost all public networks.  Other panics come at once,
  * because the lease is over or the node cannot run methods.  Meanwhile the node renews its lease, starts nothing, and the others wait for its end. */
+#include "rgm/containers.h"
 #include "rgm/decide.h"
 #include "rgm/last_wishes.h"
 #include "rgm/method_exec.h"
@@ -43,9 +44,9 @@ static void launch(struct rgm *rgm, struct rgm_rs *rs, enum rt_method method, st
 	rgm->end.runs[rgm->end.run_count++] = run;
 	core_note(u, "notice", "launching method <%s> for resource <%s>, resource group <%s>: this node is about to end", rt_method_names[method],
 		  rs->name, rs->rg->name);
-	core_push(&u->run, ju_pack("{sI,ss,ss,ss,so,sI,sb}", "run", (json_int_t)run, "rg", rs->rg->name, "rs", rs->name, "method",
-				   rt_method_names[method], "argv", method_argv(rgm, rs->rt, method, rs->name, rs->rg->name), "timeout",
-				   (json_int_t)timeout, "last", true));
+	exec_launch(rgm, runs_on_machine(rs->rt, rs),
+		    ju_pack("{sI,ss,ss,ss,so,sI,sb}", "run", (json_int_t)run, "rg", rs->rg->name, "rs", rs->name, "method", rt_method_names[method],
+			    "argv", method_argv(rgm, rs->rt, method, rs->name, rs->rg->name), "timeout", (json_int_t)timeout, "last", true), u);
 }
 
 static void next_step(struct rgm *rgm, struct core_update *u)
@@ -77,7 +78,7 @@ static bool has_wishes(const struct rgm *rgm, nodeset node)
 
 void wishes_begin(struct rgm *rgm, const char *why, struct core_update *u)
 {
-	if (rgm->end.why)
+	if (rgm->end.why || rgm->container_ended)
 		return;
 	if (!has_wishes(rgm, node_bit(rgm->self))) {
 		(void)snprintf(u->panic, sizeof u->panic, "%s", why);

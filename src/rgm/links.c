@@ -186,6 +186,16 @@ bool rg_has_link(const struct rgm_rg *rg, const struct rgm_rg *target, unsigned 
 	return false;
 }
 
+uint32_t link_node(const struct rgm_rg *target, uint32_t id)
+{
+	return target && target->rgm->containers && !nodeset_has(rg_nodelist(target), id) ? rgm_machine_of(target->rgm, id) : id;
+}
+
+nodeset link_sources(const struct rgm_rg *target, uint32_t id)
+{
+	return node_bit(id) | (rgm_with_containers(target->rgm, node_bit(id)) & ~rg_nodelist(target));
+}
+
 /* Must the start wait for a group in RG_dependencies that is starting on this node? */
 bool rg_start_held(const struct rgm_rg *rg)
 {
@@ -193,7 +203,7 @@ bool rg_start_held(const struct rgm_rg *rg)
 
 	for (size_t i = 0; i < rg->link_count && rg->all.on[self].state == RG_PENDING_ONLINE; i++)
 		if (rg->links[i].kind == LINK_DEPENDENCY && rg->links[i].target &&
-		    rg->links[i].target->all.on[self].state == RG_PENDING_ONLINE)
+		    rg->links[i].target->all.on[link_node(rg->links[i].target, self)].state == RG_PENDING_ONLINE)
 			return true;
 	return false;
 }
@@ -204,7 +214,8 @@ bool rg_stop_held(const struct rgm_rg *rg)
 	uint32_t self = rg->rgm->self;
 
 	for (size_t i = 0; i < rg->linked_by_count && rg->here.directive == DIRECTIVE_OFFLINE; i++)
-		if (rg->linked_by[i]->all.on[self].state == RG_PENDING_OFFLINE && rg_has_link(rg->linked_by[i], rg, IN(LINK_DEPENDENCY)))
+		if (rg_has_link(rg->linked_by[i], rg, IN(LINK_DEPENDENCY)) &&
+		    (rg_nodes_in(rg->linked_by[i], IN(RG_PENDING_OFFLINE)) & link_sources(rg, self)))
 			return true;
 	return false;
 }

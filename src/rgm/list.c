@@ -111,6 +111,19 @@ static int64_t held_until(const struct rgm *rgm, uint32_t id, bool *ret_strictly
 	return until;
 }
 
+static json_t *containers_json(const struct rgm *rgm)
+{
+	json_t *list = json_array();
+
+	for (uint32_t id = CMM_NODE_ID_MAX; id; id--)   /* the first container has the highest id */
+		if (nodeset_has(rgm->containers, id))
+			ju_push(list, ju_pack("{ss,sI,sI,ss,sb}", "name", rgm_node_name(rgm, id), "id", (json_int_t)id, "node_id",
+					      (json_int_t)rgm->node[id].machine, "state",
+					      node_state_names[rgm->node[id].stopped ? NODE_DOWN : rgm->node[id].state], "member",
+					      nodeset_has(rgm_running_nodes(rgm), id)));
+	return list;
+}
+
 json_t *rgm_status_head(const struct rgm *rgm)
 {
 	static const char *const standby_names[] = { [STANDBY_NO] = "", [STANDBY_YES] = "yes", [STANDBY_STRICT] = "strict" };
@@ -124,8 +137,8 @@ json_t *rgm_status_head(const struct rgm *rgm)
 				       node_state_names[rgm->node[id].state], "held_until", (json_int_t)until, "held_strictly", strictly, "standby",
 				       standby_names[rgm->node[id].standby]));
 	}
-	return ju_pack("{ss,sI,so,so}", "cluster", rgm->cluster_name ? rgm->cluster_name : "", "moves", (json_int_t)rgm->moves, "nodes", nodes,
-		       "device_groups", device_groups(rgm));
+	return ju_pack("{ss,sI,so,so,so}", "cluster", rgm->cluster_name ? rgm->cluster_name : "", "moves", (json_int_t)rgm->moves, "nodes", nodes,
+		       "device_groups", device_groups(rgm), "containers", containers_json(rgm));
 }
 
 json_t *rgm_group_status(const struct rgm *rgm, const char *name)
@@ -415,6 +428,7 @@ static json_t *limits_json(const struct rgm *rgm, uint32_t id)
 json_t *rgm_cluster_json(const struct rgm *rgm)
 {
 	json_t *nodes = json_array(), *groups = json_array(), *unmanaged = json_array(), *types = json_array();
+	uint32_t machine = rgm_machine_of(rgm, rgm->self);
 
 	for (uint32_t id = nodeset_next(rgm->configured, 0); id; id = nodeset_next(rgm->configured, id))
 		ju_push(nodes, ju_pack("{ss,sI,ss,ss,so}", "name", rgm_node_name(rgm, id), "id", (json_int_t)id, "state",
@@ -425,7 +439,8 @@ json_t *rgm_cluster_json(const struct rgm *rgm)
 			ju_push(rgm->rgs[i]->managed ? groups : unmanaged, ju_string(rgm->rgs[i]->name));
 	for (size_t i = 0; i < rgm->type_count; i++)
 		ju_push(types, ju_string(rgm->types[i].rt->name));
-	return ju_pack("{ss,ss,sI,so,so,so,so,so}", "name", rgm->cluster_name ? rgm->cluster_name : "", "self",
-		       rgm_node_name(rgm, rgm->self), "self_id", (json_int_t)rgm->self, "nodes", nodes, "groups", groups,
-		       "unmanaged", unmanaged, "types", types, "filesystems", rgm_filesystems(rgm));
+	return ju_pack("{ss,ss,sI,so,so,so,so,so,so,ss*}", "name", rgm->cluster_name ? rgm->cluster_name : "", "self",
+		       rgm_node_name(rgm, machine), "self_id", (json_int_t)machine, "nodes", nodes, "groups", groups,
+		       "unmanaged", unmanaged, "types", types, "filesystems", rgm_filesystems(rgm), "containers", containers_json(rgm), "zone",
+		       rgm_container_name(rgm, rgm->self));
 }

@@ -79,6 +79,12 @@ static const struct record_field ran[] = {
 static const struct record_field end[] = { NODE_FIELD(struct rgm_end, node), FIELD(struct rgm_end, why), { 0 } };
 static const struct record_field cut_off[] = { NODES_FIELD(struct rgm_cut_off, nodes), { 0 } };
 static const struct record_field reconfigure[] = { FIELD(struct rgm_reconfigure, op), { 0 } };
+static const char *const container_events[CONTAINER_EVENT_COUNT] = {
+	[CONTAINER_UP] = "up", [CONTAINER_STOPPED] = "stopped", [CONTAINER_DOWN] = "down",
+};
+static const struct record_field container[] = {
+	NODE_FIELD(struct rgm_container, node), FIELD(struct rgm_container, name), NAME_FIELD(struct rgm_container, event, container_events), { 0 }
+};
 
 const struct message_kind rgm_messages[RGM_MESSAGE_COUNT + 1] = {
 	[RGM_DECISION] = MESSAGE_KIND("rgm.dec", struct rgm_decision, decision),
@@ -92,4 +98,5 @@ const struct message_kind rgm_messages[RGM_MESSAGE_COUNT + 1] = {
 	[RGM_END]      = MESSAGE_KIND("rgm.end", struct rgm_end, end),
 	[RGM_RECONFIGURE] = MESSAGE_KIND("rgm.reconfigure", struct rgm_reconfigure, reconfigure),
 	[RGM_CUT_OFF]  = MESSAGE_KIND("rgm.cut_off", struct rgm_cut_off, cut_off),
+	[RGM_CONTAINER] = MESSAGE_KIND("rgm.container", struct rgm_container, container),
 };

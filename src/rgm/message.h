@@ -6,7 +6,7 @@
 
 enum rgm_message_type {
 	RGM_DECISION, RGM_DRAIN, RGM_HOLD, RGM_REPORT, RGM_PREPARED, RGM_STATUS, RGM_RUN, RGM_RAN, RGM_END, RGM_RECONFIGURE, RGM_CUT_OFF,
-	RGM_MESSAGE_COUNT
+	RGM_CONTAINER, RGM_MESSAGE_COUNT
 };
 extern const struct message_kind rgm_messages[RGM_MESSAGE_COUNT + 1];
 
@@ -64,6 +64,10 @@ struct rgm_status { const char *id, *rg, *rs, *status, *msg, *found; };
 /* From the president: these nodes run a method that is not part of a start or stop.  args: further arguments.  mode: -c or -u of Validate. */
 struct rgm_run { const char *id, *method, *rs, *type, *rg, *mode; int64_t timeout; const json_t *args; nodeset nodes; };
 struct rgm_ran { const char *id; int64_t exit; bool timed_out; const char *output, *stuck; };
+
+/* From the machine of a container; containers.c. */
+enum container_event { CONTAINER_UP, CONTAINER_STOPPED, CONTAINER_DOWN, CONTAINER_EVENT_COUNT };
+struct rgm_container { uint32_t node; const char *name; enum container_event event; };
 
 struct rgm_end { uint32_t node; const char *why; };     /* from the president: this node must end itself */
 struct rgm_cut_off { nodeset nodes; };                  /* from the president: these nodes have no public network, and others have one */

@@ -14,6 +14,7 @@
  * so do the resources that must stop after it. */
 #include "base/plain.h"
 #include "rgm/boot.h"
+#include "rgm/containers.h"
 #include "rgm/deps.h"
 #include "rgm/last_wishes.h"
 #include "rgm/links.h"
@@ -229,6 +230,19 @@ static const char *leftovers(const struct rgm_rs *rs, enum rt_method method)
 	return value && strieq(value, "FAIL") ? "fail" : "kill";
 }
 
+void exec_launch(const struct rgm *rgm, bool on_machine, json_t *run, struct core_update *u)
+{
+	const char *container = rgm_container_name(rgm, rgm->self);
+
+	if (container && on_machine) {
+		ju_push(ju_arr(run, "argv"), ju_string("-Z"));
+		ju_push(ju_arr(run, "argv"), ju_string(container));
+	} else if (container) {
+		ju_set_str(run, "container", container);
+	}
+	core_push(&u->run, run);
+}
+
 static void launch_method(struct rgm *rgm, struct rgm_rs *rs, enum rt_method method, struct core_update *u)
 {
 	_cleanup_free_ char *of = xasprintf("%s,%s", rs->rg->name, rs->name);
@@ -244,10 +258,10 @@ static void launch_method(struct rgm *rgm, struct rgm_rs *rs, enum rt_method met
 	l->run_started_ms = rgm->now_ms;
 	core_note(u, "notice", "launching method <%s> for resource <%s>, resource group <%s>, timeout <%lld> seconds",
 	       rs->rt->methods[method], rs->name, rs->rg->name, (long long)rs_method_timeout(rs, method));
-	core_push(&u->run, ju_pack("{sI,ss,ss,ss,so,sI,ss,ss*}", "run", (json_int_t)l->run, "rg", rs->rg->name, "rs", rs->name,
-				"method", rt_method_names[method], "argv",
-				method_argv(rgm, rs->rt, method, rs->name, rs->rg->name), "timeout",
-				(json_int_t)rs_method_timeout(rs, method), "of", of, "leftovers", leftovers(rs, method)));
+	exec_launch(rgm, runs_on_machine(rs->rt, rs),
+		    ju_pack("{sI,ss,ss,ss,so,sI,ss,ss*}", "run", (json_int_t)l->run, "rg", rs->rg->name, "rs", rs->name, "method",
+			    rt_method_names[method], "argv", method_argv(rgm, rs->rt, method, rs->name, rs->rg->name), "timeout",
+			    (json_int_t)rs_method_timeout(rs, method), "of", of, "leftovers", leftovers(rs, method)), u);
 }
 
 static const enum rt_method up_method[]   = { METHOD_PRENET_START, METHOD_START, METHOD_MONITOR_START };
@@ -288,6 +302,11 @@ static bool advance(struct rgm *rgm, struct rgm_rs *rs, struct core_update *u)
 
 	if (l->running != METHOD_COUNT)
 		return false;
+	if (rgm->container_ended && l->phase != PHASE_OFF && !runs_on_machine(rs->rt, rs)) {
+		l->phase = PHASE_OFF;   /* it has ended with the container */
+		l->start_failed = l->stop_failed = l->monitor_failed = l->ran = l->proxy_online = false;
+		return true;
+	}
 	if (l->restart && l->phase <= goal) {
 		l->restart = false;     /* stopped; now start it again */
 		l->start_failed = l->monitor_failed = false;
@@ -373,11 +392,23 @@ void exec_wake_waiting(struct rgm *rgm, struct core_update *u)
 
 void exec_direct(struct rgm *rgm, struct rgm_rg *rg, enum directive directive, struct core_update *u)
 {
-	rg->here.directive = directive;
+	rg->here.directive = rgm->container_ended ? DIRECTIVE_OFFLINE : directive;
 	rg->here.abandoned = false;
 	rg->here.told_state = directive == DIRECTIVE_ONLINE ? RG_PENDING_ONLINE : RG_PENDING_OFFLINE;
 	rg->here.told_settled = 0;
 	exec_run_next(rgm, rg, u);
+}
+
+void exec_container_ended(struct rgm *guest, struct core_update *u)
+{
+	guest->container_ended = true;
+	set_text(&guest->end.why, NULL);
+	guest->end.run_count = 0;
+	for (size_t g = 0; g < guest->rg_count; g++)
+		if (guest->rgs[g]->here.directive != DIRECTIVE_NONE) {
+			guest->rgs[g]->here.directive = DIRECTIVE_OFFLINE;
+			exec_run_next(guest, guest->rgs[g], u);
+		}
 }
 
 void exec_restart(struct rgm *rgm, struct rgm_rs *rs, struct core_update *u)
@@ -668,6 +699,15 @@ void exec_free(struct rgm *rgm)
 	}
 }
 
+/* A resource that is being created has its properties only in the arguments of Validate. */
+static bool has_argument(const json_t *argv, const char *text)
+{
+	for (size_t i = 0; i < json_array_size(argv); i++)
+		if (json_is_string(json_array_get(argv, i)) && strieq(json_string_value(json_array_get(argv, i)), text))
+			return true;
+	return false;
+}
+
 void exec_run_for_request(struct rgm *rgm, const struct message *message, struct core_update *u)
 {
 	const struct rgm_run *run = message_body(message);
@@ -677,7 +717,7 @@ void exec_run_for_request(struct rgm *rgm, const struct message *message, struct
 	json_t *argv, *extra;
 	size_t i;
 
-	if (!nodeset_has(run->nodes, rgm->self))
+	if (!nodeset_has(run->nodes, rgm->self) || rgm->node[rgm->self].stopped)
 		return;
 	if (method < 0 || !rt || !rt->methods[method]) {
 		u_send(u, RGM_RAN, &(struct rgm_ran) { .id = run->id, .exit = 1, .output = "this node does not know the method" });
@@ -692,8 +732,9 @@ void exec_run_for_request(struct rgm *rgm, const struct message *message, struct
 	*what = (struct ad_hoc) { .next = rgm->ad_hoc, .run = ++rgm->run_counter, .id = xstrdup(run->id), .method = xstrdup(run->method),
 				  .rs = xstrdup(run->rs) };
 	rgm->ad_hoc = what;
-	core_push(&u->run, ju_pack("{sI,ss,ss,ss,so,sI}", "run", (json_int_t)what->run, "rg", run->rg, "rs", run->rs, "method", run->method,
-				"argv", argv, "timeout", (json_int_t)run->timeout));
+	exec_launch(rgm, runs_on_machine(rt, rs_find(rgm, run->rs)) && !has_argument(argv, "Global_zone_override=FALSE"),
+		    ju_pack("{sI,ss,ss,ss,so,sI}", "run", (json_int_t)what->run, "rg", run->rg, "rs", run->rs, "method", run->method, "argv", argv,
+			    "timeout", (json_int_t)run->timeout), u);
 }
 
 static bool ad_hoc_ran(struct rgm *rgm, uint64_t run, const json_t *result, struct core_update *u)

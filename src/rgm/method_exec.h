@@ -14,6 +14,10 @@ void exec_set_proxy_state(struct rgm *rgm, struct rgm_rs *rs, bool online, struc
 void exec_clear_failed_stop(struct rgm *rgm, struct rgm_rs *rs, struct core_update *u);
 void exec_run_next(struct rgm *rgm, struct rgm_rg *rg, struct core_update *u);
 void exec_run_for_request(struct rgm *rgm, const struct message *message, struct core_update *u);
+/* Requests a method run; takes it.  In a guest the method runs in the container, or with the argument -Z on its machine. */
+void exec_launch(const struct rgm *rgm, bool on_machine, json_t *run, struct core_update *u);
+/* In a guest: no process of the container runs any more.  Takes all groups offline. */
+void exec_container_ended(struct rgm *guest, struct core_update *u);
 void exec_free(struct rgm *rgm);
 /* What the method waited for when it timed out; NULL: no timeout, or unknown. */
 const char *result_stuck(const json_t *result);

@@ -1,6 +1,7 @@
 /* The model: loads the CCR tables, and finds objects.  An invalid table changes nothing. */
 #include "base/infrastructure.h"
 #include "rgm/boot.h"
+#include "rgm/containers.h"
 #include "rgm/deps.h"
 #include "rgm/links.h"
 #include "rgm/load.h"
@@ -110,8 +111,8 @@ uint32_t rgm_node_id(const struct rgm *rgm, const char *name_or_id)
 	char *end;
 	unsigned long id;
 
-	for (uint32_t n = nodeset_next(rgm->configured, 0); n; n = nodeset_next(rgm->configured, n))
-		if (streq(rgm->node[n].name, name_or_id))
+	FOR_EACH_NODE(n, rgm->configured | rgm->containers)
+		if (streq(rgm->node[n].name, name_or_id) || infra_is_global_zone(name_or_id, rgm->node[n].name))
 			return n;
 	id = strtoul(name_or_id, &end, 10);
 	return *name_or_id && !*end && id <= CMM_NODE_ID_MAX && nodeset_has(rgm->configured, (uint32_t)id) ? (uint32_t)id : 0;
@@ -302,9 +303,19 @@ nodeset rgm_up_nodes(const struct rgm *rgm)
 {
 	nodeset set = 0;
 
-	for (uint32_t id = nodeset_next(rgm->configured, 0); id; id = nodeset_next(rgm->configured, id))
+	FOR_EACH_NODE(id, rgm->configured | rgm->containers)
 		if (rgm->node[id].state == NODE_UP)
 			set |= node_bit(id);
+	return set;
+}
+
+nodeset rgm_running_nodes(const struct rgm *rgm)
+{
+	nodeset set = rgm_up_nodes(rgm);
+
+	FOR_EACH_NODE(id, rgm->containers)
+		if (rgm->node[id].stopped)
+			set &= ~node_bit(id);
 	return set;
 }
 
@@ -334,7 +345,9 @@ nodeset rgm_serving(const struct rgm *rgm)
 
 	for (size_t g = 0; g < rgm->rg_count; g++)
 		set |= rg_nodes_in(rgm->rgs[g], RG_MASK_ONLINE | RG_MASK_PENDING);
-	return set;
+	FOR_EACH_NODE(id, set & rgm->containers)
+		set |= node_bit(rgm->node[id].machine);
+	return set & ~rgm->containers;
 }
 
 /* ---- infrastructure ---- */
@@ -344,6 +357,27 @@ static enum standby standby_of(const json_t *data, uint32_t id)
 	const char *text = infra_node(data, id, NODE_STANDBY);
 
 	return streq(text, "strict") ? STANDBY_STRICT : streq(text, "yes") ? STANDBY_YES : STANDBY_NO;
+}
+
+static void load_containers(struct rgm *rgm, const json_t *data)
+{
+	nodeset before = rgm->containers;
+
+	rgm->containers = 0;
+	FOR_EACH_NODE(id, ~rgm->configured) {
+		uint32_t machine = infra_container_node(data, id);
+
+		if (!nodeset_has(rgm->configured, machine))
+			continue;
+		rgm->containers |= node_bit(id);
+		free(rgm->node[id].name);
+		rgm->node[id].name = xasprintf("%s:%s", rgm->node[machine].name, infra_container_name(data, id));
+		rgm->node[id].machine = machine;
+		rgm->node[id].standby = rgm->node[machine].standby;
+	}
+	FOR_EACH_NODE(id, before & ~rgm->containers)
+		container_clear(rgm, id);
+	containers_follow_machines(rgm);
 }
 
 static void load_infrastructure(struct rgm *rgm, const json_t *data)
@@ -357,6 +391,7 @@ static void load_infrastructure(struct rgm *rgm, const json_t *data)
 		rgm->node[id].standby = standby_of(data, id);
 	}
 	rgm->configured = configured;
+	load_containers(rgm, data);
 	limits_read(rgm, data);
 }
 
@@ -736,6 +771,7 @@ static void rgm_clear(struct rgm *rgm)
 	for (size_t i = 0; i < ARRAY_SIZE(rgm->node); i++) {
 		free(rgm->node[i].name);
 		free(rgm->node[i].end_why);
+		hosted_done(&rgm->hosted[i]);
 	}
 	limits_done(rgm);
 	exec_free(rgm);

@@ -188,6 +188,18 @@ struct rgm_node {
 	bool     cut_off;               /* it has no public network, and another node has one */
 	bool     draining;              /* leaving the cluster: no group starts there, and its groups move away */
 	enum standby standby;           /* clnode standby; kept over boots */
+	uint32_t machine;               /* of a container */
+	bool     stopped;               /* a container has ended, and its machine is cleaning up; then it is draining, too */
+};
+
+/* A container of this machine; containers.c. */
+enum hosted_phase { HOSTED_ABSENT, HOSTED_ANNOUNCED, HOSTED_RUNNING, HOSTED_STOPPED, HOSTED_LEAVING };
+struct hosted {
+	enum hosted_phase phase;
+	struct rgm *guest;              /* from HOSTED_RUNNING on */
+	char    *identity;              /* of this life of the container, from the answer to "await_start" */
+	bool     asks, killed;          /* asks: "await_start" or "await_end" has no answer yet */
+	uint64_t retry_ms;              /* CLOCK_MONOTONIC */
 };
 
 struct ccr;
@@ -196,7 +208,10 @@ struct rgm {
 	const struct ccr *ccr;          /* the repository; NULL: not set */
 	char    *cluster_name;
 	struct rgm_node node[CMM_NODE_ID_MAX + 1];
-	nodeset  configured;
+	nodeset  configured, containers;        /* machines; containers of all machines */
+	struct hosted hosted[CMM_NODE_ID_MAX + 1];
+	uint64_t guest_counter;
+	bool     container_ended;       /* in a guest: no process of `self` runs any more */
 	uint64_t epoch;
 	bool     node_drain_orphaned;   /* new president: must cancel the draining that the previous one began */
 	int64_t  hold_ends_ms;          /* when the next hold ends; 0: there is none */
@@ -259,6 +274,7 @@ void switch_to_table(json_t *table, const char *rs, const char *what, const stru
 bool switch_in_table(const json_t *table, const char *rs, const char *what, uint32_t node);
 bool node_suffix(const char *text, uint32_t *ret_id);   /* is the text just "{2}"? */
 nodeset rgm_up_nodes(const struct rgm *rgm);
+nodeset rgm_running_nodes(const struct rgm *rgm);       /* the same without containers that have stopped */
 bool rgm_is_ending(const struct rgm *rgm, uint32_t id);        /* the node is about to panic, because the cluster has decided so */
 nodeset rgm_draining_nodes(const struct rgm *rgm);
 static inline int64_t nodeset_count(nodeset set) { return __builtin_popcountll(set); }
@@ -272,6 +288,10 @@ struct rgm_rg *rg_from_table(struct rgm *rgm, const char *name, const json_t *da
 /* Replaces the group of that name by rg, or removes it if rg is NULL.  Returns the old one. */
 struct rgm_rg *rg_swap(struct rgm *rgm, const char *name, struct rgm_rg *rg);
 struct rgm_rg *rg_free(struct rgm_rg *rg);
+
+/* apply.c */
+void container_clear(struct rgm *rgm, uint32_t id);     /* the container is down */
+void containers_follow_machines(struct rgm *rgm);       /* call it when the state of a machine has changed */
 
 /* updates */
 static inline void u_send(struct core_update *u, enum rgm_message_type type, const void *body) { core_send(u, &rgm_messages[type], body); }

@@ -1,7 +1,9 @@
 /* On how many nodes may a group run?  RG_mode, Maximum_primaries, Desired_primaries, and what its resources allow. */
 #include <errno.h>
 
+#include "rgm/containers.h"
 #include "rgm/links.h"
+#include "rgm/services.h"
 
 /* Without RG_mode, Maximum_primaries decides. */
 bool rg_is_scalable(const struct rgm_rg *rg)
@@ -25,13 +27,22 @@ static int check_resource(const struct rgm_rs *rs, struct err *err)
 {
 	const char *scalable = rs_prop(rs, "Scalable");
 	bool balanced = scalable && strieq(scalable, "TRUE");
+	uint32_t container = nodeset_next(rg_nodelist(rs->rg) & rs->rg->rgm->containers, 0);
 
+	if (container && (balanced || rs->rt->is_shared_address || rs->rt->is_device_group || rs->rt->is_filesystem || rt_is_service(rs->rt)))
+		return err_set(err, -EINVAL, "resource %s: %s%s works only on machines, but the Nodelist of %s has the container %s", rs->name,
+			       balanced ? "Scalable=TRUE" : "type ", balanced ? "" : rs->rt->name, rs->rg->name,
+			       rgm_node_name(rs->rg->rgm, container));
 	if (balanced && rs->rt->failover)
 		return err_set(err, -EINVAL, "resource %s: type %s has FAILOVER = TRUE, so Scalable cannot be TRUE", rs->name, rs->rt->name);
 	if (balanced && !rg_is_scalable(rs->rg))
 		return err_set(err, -EINVAL, "resource %s: Scalable is TRUE, so its group needs RG_mode Scalable", rs->name);
 	if (!rg_is_scalable(rs->rg))
 		return 0;
+	FOR_EACH_NODE(id, runs_on_machine(rs->rt, rs) ? rs->rg->rgm->configured : 0)
+		if (nodeset_count(rg_nodelist(rs->rg) & rgm_with_containers(rs->rg->rgm, node_bit(id))) > 1)
+			return err_set(err, -EINVAL, "resource %s would run twice on %s, because its type has Global_zone: give the scalable group "
+				       "%s one node on each machine", rs->name, rgm_node_name(rs->rg->rgm, id), rs->rg->name);
 	if (rs->rt->failover || rs_is_address(rs))
 		return err_set(err, -EINVAL, "resource %s: type %s runs on one node at a time, but resource group %s is scalable", rs->name,
 			       rs->rt->name, rs->rg->name);

@@ -45,7 +45,7 @@ static const struct rt *missing_type(const struct rgm *rgm, const struct rgm_rg 
 	for (size_t i = 0; i < rg->rs_count; i++) {
 		const struct strlist *nodes = &rg->rs[i]->rt->installed_nodes;
 
-		if (nodes->n && !strlist_has(nodes, rgm_node_name(rgm, id)))
+		if (nodes->n && !strlist_has(nodes, rgm_node_name(rgm, id)) && !strlist_has(nodes, rgm_node_name(rgm, rgm_machine_of(rgm, id))))
 			return rg->rs[i]->rt;
 	}
 	return NULL;
@@ -58,6 +58,8 @@ static bool is_unable(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t i
 
 	if (rgm->node[id].state != NODE_UP)
 		set_reason(why, "node is %s", rgm->node[id].state == NODE_JOINING ? "joining" : rgm->node[id].state == NODE_LOST ? "lost" : "down");
+	else if (rgm->node[id].stopped)
+		set_reason(why, "the container has stopped");
 	else if (rgm->node[id].draining)
 		set_reason(why, "node is leaving the cluster");
 	else if (rg->all.on[id].state == RG_ERROR_STOP_FAILED)
@@ -116,12 +118,13 @@ static bool is_excluded(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t
 	for (size_t i = 0; i < rg->link_count && depth; i++) {
 		const struct rg_link *link = &rg->links[i];
 		nodeset goal = link->target && IN(link->kind) & LINK_STRONG ? goal_at(rgm, link->target, depth - 1) : 0;
+		uint32_t there = link_node(link->target, id);
 
-		if (IN(link->kind) & (IN(LINK_POSITIVE) | IN(LINK_DELEGATED)) && !nodeset_has(goal, id)) {
+		if (IN(link->kind) & (IN(LINK_POSITIVE) | IN(LINK_DELEGATED)) && !nodeset_has(goal, there)) {
 			set_reason(why, "%s%s: %s must run on the same node", link_prefixes[link->kind], link->name, link->name);
 			return true;
 		}
-		if (link->kind == LINK_NEGATIVE && link->target && (nodeset_has(goal, id) || link->target->all.on[id].state != RG_OFFLINE)) {
+		if (link->kind == LINK_NEGATIVE && link->target && (nodeset_has(goal, there) || link->target->all.on[there].state != RG_OFFLINE)) {
 			set_reason(why, "--%s: %s must not run on the same node", link->name, link->name);
 			return true;
 		}
@@ -130,7 +133,7 @@ static bool is_excluded(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t
 	for (size_t i = 0; i < rg->linked_by_count && !(RG_MASK_HERE & IN(rg->all.on[id].state)); i++) {
 		const struct rgm_rg *other = rg->linked_by[i];
 
-		if (other->all.on[id].state == RG_ERROR_STOP_FAILED && rg_has_link(other, rg, IN(LINK_NEGATIVE))) {
+		if (rg_has_link(other, rg, IN(LINK_NEGATIVE)) && (rg_nodes_in(other, IN(RG_ERROR_STOP_FAILED)) & link_sources(rg, id))) {
 			set_reason(why, "%s (--%s) failed to stop there (ERROR_STOP_FAILED)", other->name, rg->name);
 			return true;
 		}
@@ -176,7 +179,7 @@ static int liking(const struct rgm_rg *rg, uint32_t id)
 	for (size_t i = 0; i < rg->link_count; i++) {
 		const struct rg_link *link = &rg->links[i];
 
-		if (link->target && (RG_MASK_HERE & IN(link->target->all.on[id].state)))
+		if (link->target && (RG_MASK_HERE & IN(link->target->all.on[link_node(link->target, id)].state)))
 			n += link->kind == LINK_WEAK_POSITIVE ? 1 : link->kind == LINK_WEAK_NEGATIVE ? -1 : 0;
 	}
 	return n;

@@ -65,7 +65,7 @@ static const struct prop_info type_props[] = {
 	{ .name = "Failover", .type = PROP_BOOLEAN, .dflt = "FALSE", RTR(failover), .help = "Online on one node at a time only" },
 	{ .name = "RT_system", .type = PROP_BOOLEAN, .dflt = "FALSE", .setter = SET_BY_RTR_OR_ADMIN,
 	  .member = offsetof(struct rt, rt_system), ANY, .help = "The type cannot be unregistered" },
-	{ .name = "Global_zone", .type = PROP_BOOLEAN, .dflt = "FALSE", RTR(global_zone), .help = "Methods run outside of zones; stored only" },
+	{ .name = "Global_zone", .type = PROP_BOOLEAN, .dflt = "FALSE", RTR(global_zone), .help = "Methods run on the machine, not in containers" },
 	{ .name = "Proxy", .type = PROP_BOOLEAN, .dflt = "FALSE", RTR(proxy),
 	  .help = "The resource represents a service that is managed elsewhere, and reports its state itself" },
 	{ .name = "Sysdefined_type", .type = PROP_BOOLEAN, .dflt = "FALSE", RTR(sysdefined), .help = "Delivered with the cluster" },

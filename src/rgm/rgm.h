@@ -34,7 +34,17 @@ int rgm_load_table(struct rgm *rgm, const char *table, uint64_t gen, const json_
 const char *rgm_node_name(const struct rgm *rgm, uint32_t id);          /* "?" when unknown */
 uint32_t rgm_node_id(const struct rgm *rgm, const char *name_or_id);    /* 0: unknown */
 
-nodeset rgm_serving(const struct rgm *rgm);      /* nodes where some group is not offline */
+nodeset rgm_serving(const struct rgm *rgm);      /* machines where some group is not offline, also in a container */
+
+/* ---- containers: nodes with names like "node1:web" ---- */
+uint32_t rgm_machine_of(const struct rgm *rgm, uint32_t id);            /* for a machine: itself */
+const char *rgm_container_name(const struct rgm *rgm, uint32_t id);     /* "web"; NULL: the node is no container */
+nodeset rgm_with_containers(const struct rgm *rgm, nodeset nodes);      /* adds the containers of these machines */
+/* The rgm that answers an agent on this machine: `rgm` itself, or that of a container.  Borrowed until the next event.  zone: the container that the
+ * agent runs in or names.  If that is NULL, "" or "global", the agent of a `resource` with Global_zone acts for the container that has its group.
+ * Returns NULL if no container of this name runs. */
+const struct rgm *rgm_for_caller(const struct rgm *rgm, const char *zone, const char *resource /* may be NULL */);
+uint32_t rgm_self(const struct rgm *rgm);
 
 /* The repository, from which listings read the tables.  Borrowed. */
 struct ccr;

@@ -159,7 +159,7 @@ static uint64_t present_state(const struct rgm *rgm, const struct rt *rt)
 	_cleanup_(buf_done) struct buf b = { 0 };
 
 	buf_printf(&b, "%llu", (unsigned long long)rgm->reconfigured);
-	FOR_EACH_NODE(id, rgm_up_nodes(rgm))
+	FOR_EACH_NODE(id, rgm_up_nodes(rgm) & rgm->configured)
 		buf_printf(&b, " %u:%llu", id, (unsigned long long)rgm->node[id].incarnation);
 	for (size_t g = 0; g < rgm->rg_count; g++) {
 		const struct rgm_rg *rg = rgm->rgs[g];

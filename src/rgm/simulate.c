@@ -3,6 +3,7 @@
  * Two things are not in the snapshot.  A method that was running starts again; Init, Fini and Boot count as ended.  For simulations
  * only: a real member never guesses its own state. */
 #include "rgm/boot.h"
+#include "rgm/containers.h"
 #include "rgm/deps.h"
 #include "rgm/method_order.h"
 #include "rgm/method_exec.h"
@@ -78,10 +79,19 @@ void rgm_simulate(struct rgm *rgm)
 	for (size_t g = 0; g < rgm->rg_count; g++)
 		continue_group(rgm->rgs[g], rgm->self);
 	services_simulate(rgm);
+	FOR_EACH_NODE(id, rgm->containers & rgm_up_nodes(rgm))
+		if (rgm->node[id].machine == rgm->self)
+			rgm_simulate(guest_new(rgm, id));
 }
 
 void rgm_go_on(struct rgm *rgm, struct core_update *u)
 {
 	for (size_t g = 0; g < rgm->rg_count; g++)
 		exec_run_next(rgm, rgm->rgs[g], u);
+	FOR_EACH_GUEST(guest, rgm) {
+		struct core_update of_guest = { 0 };
+
+		rgm_go_on(guest, &of_guest);
+		guest_take(rgm, guest, &of_guest, u);
+	}
 }

@@ -81,6 +81,21 @@ def test_dry_run_changes_nothing(cluster):
     assert online(cluster, "web-rg") == ["node2"]
 
 
+def test_predictions_know_standby_and_load_limits(cluster):
+    def after_crash():
+        return [g["after"] for g in ask(cluster, "cluster simulate --crash node2")["groups"]]
+
+    do(cluster, "clnode standby --strict node3")
+    assert after_crash() == [[], []]
+    do(cluster, "clnode unstandby node3")
+    cluster.wait_for(lambda _: after_crash() == [["node3"], ["node3"]], why="the end of the evacuation")
+    do(cluster, "clrg set -p Load_factors=mem@2 db-rg")
+    do(cluster, "clnode create-loadlimit -p limitname=mem -p hardlimit=1 node3")
+    assert after_crash() == [[], []]
+    do(cluster, "clnode delete-loadlimit -p limitname=mem node3")
+    assert after_crash() == [["node3"], ["node3"]]
+
+
 def test_a_switch_matches_its_prediction(cluster):
     do(cluster, "clrg switch -n node3 db-rg")
     assert (online(cluster, "db-rg"), online(cluster, "web-rg")) == (["node3"], ["node3"])

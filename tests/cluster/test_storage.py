@@ -66,7 +66,7 @@ REFUSED = [
     ("FilesystemMountPoints=/nix", "/etc/fstab has no line for /nix on this node"),
     ("FilesystemMountPoints=data", '"data" is not a full path'),
     ("FilesystemMountPoints=/data,/data/", "/data is in the list twice"),
-    ("FilesystemMountPoints=/data:/data", "there are no zones here"),
+    ("FilesystemMountPoints=/data:/data", "share its parent with containers"),
     ("FilesystemMountPoints=/boot2", "add the option noauto to its line in /etc/fstab"),
     ("FilesystemMountPoints=/shared2", "the cluster has not mounted it"),
     ("FilesystemMountPoints=/data AffinityOn=FALSE", "AffinityOn must be TRUE"),

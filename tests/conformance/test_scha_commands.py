@@ -304,13 +304,19 @@ def test_control_refused(code, tmp_path, run):
 
 @pytest.mark.parametrize("line, code", [
     ("scha_control -O JUMP -G web-rg -R web", "TAG"), ("scha_control -O RESTART -G web-rg", "INVAL"),
-    ("scha_control -O RESTART -G web-rg -R web web2", "INVAL"), ("scha_control -O RESTART -G web-rg -R web -Z z1", "NODE"),
-    ("scha_resource_setstatus -R web -G web-rg -s GREEN", "RSTATUS"), ("scha_resource_setstatus -R web -s OK", "INVAL"),
-    ("scha_resource_setstatus -R web -G web-rg -s OK -Z z1", "NODE")])
+    ("scha_control -O RESTART -G web-rg -R web web2", "INVAL"),
+    ("scha_resource_setstatus -R web -G web-rg -s GREEN", "RSTATUS"), ("scha_resource_setstatus -R web -s OK", "INVAL")])
 def test_setter_failure(line, code, tmp_path, run):
     with ClusterdDouble(tmp_path) as clusterd:
         got = run(*line.split())
     assert (got.returncode, got.stdout, clusterd.calls) == (ERRORS[code], b"", [])
+
+
+@pytest.mark.parametrize("line", ["scha_control -O RESTART", "scha_resource_setstatus -s OK"])
+def test_setter_passes_the_container_on(line, tmp_path, run):
+    with ClusterdDouble(tmp_path) as clusterd:
+        run(*f"{line} -G web-rg -R web -Z z1".split())
+    assert [call[1]["zone"] for call in clusterd.calls] == ["z1"]
 
 
 @pytest.mark.parametrize("word, sent", [(w, w) for w in ("OK", "DEGRADED", "FAULTED", "UNKNOWN", "OFFLINE")] + [("ONLINE", "OK"),

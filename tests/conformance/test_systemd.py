@@ -15,12 +15,12 @@ SOURCE = pathlib.Path(__file__).resolve().parents[2]
 BUILD = SOURCE / os.environ.get("BUILD", "build")
 STAGE = BUILD / "stage"
 UNITS = sorted((STAGE / "usr/lib/systemd/system").glob("parhelion*"))
-SERVICES = [u for u in UNITS if u.suffix == ".service" and "quorum-server" not in u.name]       # the quorum server does not run on a node
+SERVICES = [u for u in UNITS if u.suffix == ".service" and u.stem not in ("parhelion-quorum-server", "parhelion-container")]     # those of a machine
 
 
 def test_all_units_exist():
-    assert [u.name for u in UNITS] == ["parhelion-clusterd.service", "parhelion-corosync.service", "parhelion-failfastd.service",
-                                       "parhelion-pmfd.service", "parhelion-quorum-server.service", "parhelion.target"]
+    assert [u.name for u in UNITS] == ["parhelion-clusterd.service", "parhelion-container.service", "parhelion-corosync.service",
+                                       "parhelion-failfastd.service", "parhelion-pmfd.service", "parhelion-quorum-server.service", "parhelion.target"]
 
 
 @pytest.mark.skipif(not shutil.which("systemd-analyze"), reason="needs systemd-analyze")

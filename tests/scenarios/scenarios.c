@@ -8,6 +8,7 @@
 #include <glob.h>
 #include <stdio.h>
 
+#include "base/infrastructure.h"
 #include "base/json.h"
 #include "base/buf.h"
 #include "ops/simulation.h"
@@ -33,7 +34,7 @@ static const struct { const char *name, *rtr; } types[] = {
 	{ "boot",  "START = start; STOP = stop; INIT = init; FINI = fini; BOOT = boot;" },
 	{ "single", "FAILOVER = TRUE; START = start; STOP = stop;" },
 	{ "proxy", "PROXY = TRUE; PRENET_START = pre; POSTNET_STOP = post;" },
-	{ "storage", "PRENET_START = mount; POSTNET_STOP = unmount;"
+	{ "storage", "GLOBAL_ZONE = TRUE; PRENET_START = mount; POSTNET_STOP = unmount;"
 		     "{ PROPERTY = GlobalDevicePaths; EXTENSION; STRINGARRAY; DEFAULT = \"\"; TUNABLE = ANYTIME; }"
 		     "{ PROPERTY = AffinityOn; EXTENSION; BOOLEAN; DEFAULT = TRUE; TUNABLE = ANYTIME; }" },
 	{ "devicegroup", "PRENET_START = take; POSTNET_STOP = give_up;" },
@@ -439,7 +440,7 @@ static int read_nodes(struct scenario *s, const char *text)
 
 	words_of(text, &w);
 	for (size_t i = 0; i < w.n; i++) {
-		char *paren = strchr(w.v[i], '(');
+		char *paren = strchr(w.v[i], '('), *colon = strchr(w.v[i], ':');
 
 		if (s->node_count == NODES_MAX)
 			return bad(s, "more than %d nodes", NODES_MAX);
@@ -450,7 +451,12 @@ static int read_nodes(struct scenario *s, const char *text)
 		else
 			return bad(s, "\"%s\" is no state of a node", paren);
 		s->node[++s->node_count] = xstrdup(w.v[i]);
-		ju_set_strf(s->infra, w.v[i], "cluster.nodes.%u.name", s->node_count);
+		if (colon) {
+			*colon = '\0';
+			infra_set_container(s->infra, s->node_count, node_of(s, w.v[i]), colon + 1);
+		} else {
+			infra_set_node(s->infra, s->node_count, NODE_NAME, w.v[i]);
+		}
 	}
 	return 0;
 }

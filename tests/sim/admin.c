@@ -141,6 +141,11 @@ void admin(bool again)
 	say_net(id);
 	if (!w.node[id].up)
 		return;
+	body = container_request(id);
+	if (body) {
+		request(id, body, NULL);
+		return;
+	}
 	if (chance(12) && !w.rot) {
 		administer_cluster(id);
 		return;

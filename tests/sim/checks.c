@@ -285,6 +285,7 @@ void check_same_state(uint32_t id, const struct ring *r, struct entry *e)
 
 	if (!engine_is_ready(engine) || w.node[id].agreed_in != r->formed || (e->epoch && e->epoch != epoch))
 		return;
+	check_guests(id);
 	digest = engine_digest(engine);
 	if (e->epoch && e->digest != digest)
 		fail("node%u differs from another member after the same %s", id, ju_str(e->message, "t", ""));
@@ -540,7 +541,10 @@ static void check_converged(void)
 		missing("%s", wrong);
 	status = engine_status(w.node[1].engine);
 	json_array_foreach(ju_arr(status, "groups"), i, rg)
-		check_group(ju_arr(status, "groups"), rg);
+		if (i == GROUPS)
+			check_containers_converged();
+		else
+			check_group(ju_arr(status, "groups"), rg);
 	json_decref(status);
 }
 

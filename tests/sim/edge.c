@@ -194,7 +194,7 @@ static const char address_rtr[] =
 	"PRENET_START = plumb; START = up; STOP = down; POSTNET_STOP = unplumb;\n"
 	"{ PROPERTY = Failover_mode; DEFAULT = SOFT; TUNABLE = ANYTIME; }\n";
 
-static void put_table(json_t *disk, const char *name, json_t *data)
+void put_table(json_t *disk, const char *name, json_t *data)
 {
 	_cleanup_free_ char *text = ccr_format(1, data);
 
@@ -264,6 +264,7 @@ void initial_disk(json_t *disk)
 	}
 	for (uint32_t q = 1; q <= w.devices; q++)
 		put_device(infra, q);
+	put_containers(disk, infra);
 	put_table(disk, "infrastructure", infra);
 	if (w.disk)
 		put_shared_disk(disk);

@@ -100,11 +100,13 @@ static void carry_out(uint32_t id, const struct engine_update *u)
 		multicast(id, v);
 	}
 	json_array_foreach(u->device, i, v)
-		start_device_op(id, v);
+		if (!start_container_request(id, v))
+			start_device_op(id, v);
 	json_array_foreach(u->fence, i, v)
 		start_fence(id, v);
 	json_array_foreach(u->run, i, v)
-		run_method(id, v);
+		if (!start_container_method(id, v))
+			run_method(id, v);
 	json_array_foreach(u->kill, i, v)
 		kill_method(id, (uint64_t)ju_int(v, "run", 0));
 	json_array_foreach(u->answer, i, v)
@@ -198,6 +200,7 @@ void node_off(struct sim_node *n)
 {
 	n->up = n->frozen = n->hung = n->stalled = n->acts = false;
 	n->life++;
+	containers_off((uint32_t)(n - w.node));
 	n->engine = engine_free(n->engine);
 	ring_forget(n);
 	for (uint32_t q = 0; q <= DEVICES_MAX; q++) {

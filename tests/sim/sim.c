@@ -45,9 +45,9 @@ static void drop(struct ev *e)
 	/* The report of failfastd stays in the socket of clusterd. */
 	if (e->type == EV_REPORT && !is_stale(e))
 		schedule(w.now + 5, EV_REPORT, e->node, 0, NULL);
-	/* A fence agent is a separate process: clusterd sees its exit later, when it runs again. */
-	if (e->type == EV_FENCED && !is_stale(e))
-		schedule(w.now + 5, EV_FENCED, e->node, 0, json_incref(e->json));
+	/* Fence agents and containers are separate processes: clusterd sees their ends later, when it runs again. */
+	if ((e->type == EV_FENCED || e->type == EV_CONTAINER) && !is_stale(e))
+		schedule(w.now + 5, e->type, e->node, 0, json_incref(e->json));
 	json_decref(e->json);
 	free(e->data);
 }
@@ -81,6 +81,7 @@ static void handle(struct ev *e)
 		break;
 	case EV_DEVICE:     device_op_ended(e->node, e->life, (uint32_t)e->arg, TAKE_PTR(e->json)); break;
 	case EV_FENCED:     fence_ended(e->node, e->json); break;
+	case EV_CONTAINER:  container_event(e->node, e->json); break;
 	case EV_TIMER:      timer(e->node, e->arg); break;
 	case EV_RAN:        ran(e->node, e->arg); break;
 	case EV_FAILFAST:   failfast(e->node); break;

@@ -14,7 +14,7 @@ enum { HANG_MS = 5000 };        /* failfastd ends a node whose clusterd has hung
 
 enum ev_type { EV_DELIVER, EV_REFORM, EV_SWITCH, EV_STORED, EV_DEVICE, EV_FENCED, EV_TIMER, EV_RAN, EV_FAILFAST, EV_FAULT, EV_TOKEN_LOST,
 	       EV_BOOT, EV_THAW, EV_RESUME, EV_ADMIN, EV_LEAVE, EV_HEAL, EV_FLAP, EV_DEVICE_BACK, EV_WIRE, EV_DATAGRAM, EV_REPORT, EV_WATCH,
-	       EV_UNSTALL };
+	       EV_UNSTALL, EV_CONTAINER };
 struct ev {
 	uint64_t at, seq;
 	enum ev_type type;
@@ -120,7 +120,17 @@ struct sim_device {
 	nodeset  late;          /* nodes whose key was written after they had died */
 };
 
+/* A container or a machine that can run the group "z"; containers.c. */
+enum { PLACES = 4 };
+struct sim_place {
+	bool     runs, booted;  /* booted: the Boot method has ended */
+	bool     app, disk;     /* these resources are up */
+	bool     stuck;         /* a stop method has failed */
+	unsigned methods;       /* that run */
+};
+
 struct world {
+	struct sim_place place[PLACES];
 	uint32_t nodes, devices;
 	bool     disk;          /* the cluster has a shared disk with fencing */
 	struct sim_node node[NODES_MAX + 1];
@@ -226,6 +236,17 @@ void device_op_ended(uint32_t id, uint64_t life, uint32_t device, json_t *reques
 void start_fence(uint32_t id, const json_t *request);
 void fence_ended(uint32_t id, json_t *request);
 void initial_disk(json_t *disk);
+void put_table(json_t *disk, const char *name, json_t *data /* taken */);
+
+/* containers.c */
+void put_containers(json_t *disk, json_t *infra);
+void containers_off(uint32_t id);
+bool start_container_request(uint32_t id, const json_t *request);       /* false: it is about something else */
+bool start_container_method(uint32_t id, const json_t *run);            /* the same */
+void container_event(uint32_t id, json_t *what);
+json_t *container_request(uint32_t id);                                 /* of an administrator or an agent; usually NULL */
+void check_guests(uint32_t id);
+void check_containers_converged(void);
 
 /* faults.c */
 void fault(void);

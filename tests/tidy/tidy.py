@@ -107,6 +107,7 @@ MAY_INCLUDE = {
     'devd': ['base', 'dev'],
     'pnm': ['base', 'net'],
     'cfs': ['base', 'mount'],
+    'container': ['base'],
     'hads': ['base'],
     'mount': ['base'],
     'lib': ['base', 'hads'],

@@ -114,7 +114,7 @@ static int add_point(struct storage *storage, const json_t *cluster, char *point
 	int r;
 
 	if (strchr(point, ':'))
-		return err_set(err, -EINVAL, "\"%s\" names a zone, and there are no zones here: give one path", point);
+		return err_set(err, -EINVAL, "\"%s\" names two paths: give the one on the machine, and share its parent with containers", point);
 	r = mount_point_check(point, err);
 	for (size_t i = 0; i < storage->files.n && r == 0; i++)
 		if (streq(storage->files.v[i].point, point))

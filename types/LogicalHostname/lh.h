@@ -54,3 +54,5 @@ int  lh_record_read(const char *rs, struct lh_record *ret, struct err *err);    
 int  lh_record_write(const char *rs, const struct lh_record *record, struct err *err);
 void lh_record_remove(const char *rs);
 bool lh_record_has(const struct lh_record *record, const struct net_ip *ip);
+/* If the method runs for a container, moves this process into its network namespace.  -ENOENT: that namespace is gone. */
+int lh_enter_container(const struct method *m, struct err *err);

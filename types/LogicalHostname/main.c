@@ -35,6 +35,8 @@ static int survey(struct method *m, struct net **ret_net, struct lh_addresses *r
 	int r = method_load(m, err);
 
 	if (r == 0)
+		r = lh_enter_container(m, err);
+	if (r == 0)
 		r = net_new(ret_net, err);
 	if (r == 0)
 		r = lh_resolve(m, *ret_net, ret, ret_found, err);
@@ -143,7 +145,9 @@ static int give_up(const struct method *m, struct err *err)
 
 	if (r < 0 || record.n == 0)
 		return r;
-	r = net_new(&net, err);
+	r = lh_enter_container(m, err);
+	if (r == 0 || r == -ENOENT)             /* the container may have shared the network of the machine */
+		r = net_new(&net, err);
 	return r < 0 ? r : remove_all(net, &record, err);
 }
 
@@ -185,7 +189,9 @@ static int validate(struct method *m, struct err *err)
 
 static int monitor(struct method *m, struct err *err)
 {
-	return lh_monitor(m, is_shared(m) ? "SharedAddress" : "LogicalHostname", err);
+	int r = lh_enter_container(m, err);
+
+	return r < 0 ? r : lh_monitor(m, is_shared(m) ? "SharedAddress" : "LogicalHostname", err);
 }
 
 static const struct method_row methods[] = {

@@ -1,9 +1,24 @@
+#include <errno.h>
+#include <fcntl.h>
+#include <sched.h>
+
 #include "LogicalHostname/lh.h"
 #include "base/json.h"
+#include "base/paths.h"
 #include "lib/ask.h"
 
 #define NAFO "nafo"
 #define IPMP "sc_ipmp"                  /* the same groups, by the name of later versions */
+
+int lh_enter_container(const struct method *m, struct err *err)
+{
+	_cleanup_free_ char *path = m->zone ? xasprintf("%s/%s/net", path_state(PATH_CONTAINERS_RUN), m->zone) : NULL;
+	_cleanup_close_ int fd = path ? open(path, O_RDONLY | O_CLOEXEC) : -1;
+
+	if (path && (fd < 0 || setns(fd, CLONE_NEWNET) < 0))
+		return err_set(err, -errno, "cannot enter the network of container %s: %s", m->zone, strerror(errno));
+	return 0;
+}
 
 json_t *lh_networks(void)
 {

@@ -253,8 +253,8 @@ static int run_control(const struct cmdline *line)
 #define OPTAG    { 'O', NULL, "OPTAG",    "tag of the information; see scha_cmds(1ha) for its output" }
 #define RESOURCE { 'R', NULL, "RESOURCE", "the resource" }
 #define GROUP    { 'G', NULL, "GROUP",    "the resource group" }
-#define ZONE     { 'Z', NULL, "ZONE",     "only \"global\" exists" }
-#define CLUSTER  { 'Z', NULL, "CLUSTER",  "name of this cluster; no other name is valid" }
+#define ZONE     { 'Z', NULL, "ZONE",     "act for this container of the machine" }
+#define CLUSTER  { 'Z', NULL, "CLUSTER",  "name of this cluster, or of a container of this machine" }
 static const struct option_info cluster_options[] = { OPTAG, CLUSTER };
 static const struct option_info resource_options[] = {
 	OPTAG, { 'Q', NULL, NULL, "dependencies with their qualifiers" }, RESOURCE, GROUP, CLUSTER

@@ -87,13 +87,15 @@ static int show_nodes(const struct cmdline *line)
 
 static int status_of_nodes(const struct cmdline *line)
 {
+	_cleanup_json_ json_t *all = NULL;
 	struct view view = { 0 };
 	json_t *picked;
 	int code, r = view_read(line, false, &view);
 
 	if (r != EXIT_OK)
 		return r;
-	picked = view_pick(line, view_nodes(&view), "node", &code);
+	all = status_all_nodes(view.status);
+	picked = view_pick(line, all, "node", &code);
 	if (cmdline_has(line, OPT_JSON)) {
 		print_json(picked);
 	} else if (json_array_size(picked)) {
@@ -119,12 +121,14 @@ static int show_release(const struct cmdline *line)
 static int each_node(const struct cmdline *line, const char *op, const json_t *extra, const char *what)
 {
 	_cleanup_(strlist_done) struct strlist names = { 0 };
+	_cleanup_json_ json_t *all = NULL;
 	struct view view = { 0 };
 	int missing, r = view_read(line, false, &view);
 
 	if (r != EXIT_OK)
 		return r;
-	missing = view_pick_names(line, view_nodes(&view), "node", &names);
+	all = status_all_nodes(view.status);
+	missing = view_pick_names(line, streq(op, "evacuate") && !strlist_has(&line->operands, "+") ? all : view_nodes(&view), "node", &names);
 	r = requests_each(line, &names, op, "node", extra, what);
 	view_done(&view);
 	return missing ? missing : r;
@@ -274,6 +278,19 @@ static int add_node(const struct cmdline *line)
 	view_done(&view);
 	return r;
 }
+
+/* ---- containers ---- */
+
+static int each_container(const struct cmdline *line, const char *op, const char *what)
+{
+	for (size_t i = 0; i < line->operands.n; i++)
+		if (!strchr(line->operands.v[i], ':'))
+			return command_usage(line, "\"%s\" names no container: write NODE:NAME, such as node1:web", line->operands.v[i]);
+	return requests_each(line, &line->operands, op, "name", NULL, what);
+}
+
+static int add_containers(const struct cmdline *line)    { return each_container(line, "container_add", "add container"); }
+static int remove_containers(const struct cmdline *line) { return each_container(line, "container_remove", "remove container"); }
 
 /* ---- load limits ---- */
 
@@ -473,10 +490,18 @@ static const struct form unstandby_forms[] = {
 static const struct form unquarantine_forms[] = {
 	{ "", "v", NULL, PRIVILEGE_CHANGE, "let quarantined nodes join again", unquarantine_nodes, SOME },
 };
+static const struct form add_container_forms[] = {
+	{ "", "v", NULL, PRIVILEGE_CHANGE, "let containers be nodes", add_containers, .operands = { "node:name", 1, OPERANDS_MANY } },
+};
+static const struct form remove_container_forms[] = {
+	{ "", "v", NULL, PRIVILEGE_CHANGE, "remove containers that are in no Nodelist", remove_containers,
+	  .operands = { "node:name", 1, OPERANDS_MANY } },
+};
 
 #define ROWS(o, f) o, ARRAY_SIZE(o), f, ARRAY_SIZE(f)
 static const struct command_info subcommands[] = {
 	{ "clnode add",          "add a node to the configuration",               ROWS(add_options, add_forms) },
+	{ "clnode add-container", "let containers be nodes",                     ROWS(verbose_options, add_container_forms) },
 	{ "clnode clear",        "remove all traces of a node that is gone",    ROWS(clear_options, clear_forms) },
 	{ "clnode create-loadlimit", "create a load limit of nodes",               ROWS(limit_options, create_limit_forms) },
 	{ "clnode delete-loadlimit", "delete a load limit of nodes",     ROWS(delete_limit_options, delete_limit_forms) },
@@ -485,6 +510,7 @@ static const struct command_info subcommands[] = {
 	{ "clnode fence-test",   "test the fence agents of nodes",          ROWS(verbose_options, fence_test_forms) },
 	{ "clnode list",         "list the nodes",                        ROWS(list_options, list_forms) },
 	{ "clnode remove",       "remove nodes from the configuration",           ROWS(remove_options, remove_forms) },
+	{ "clnode remove-container", "remove containers from the configuration",  ROWS(verbose_options, remove_container_forms) },
 	{ "clnode set",          "set properties of nodes",                       ROWS(set_options, set_forms) },
 	{ "clnode set-loadlimit", "change a load limit of nodes",             ROWS(limit_options, set_limit_forms) },
 	{ "clnode show",         "show the configuration of the nodes",                ROWS(list_options, show_forms) },

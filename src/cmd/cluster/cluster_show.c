@@ -26,7 +26,14 @@ struct kind {
 	bool only_named;        /* without -t, another type includes it */
 };
 
-static void status_node(const struct view *view, bool verbose)  { block_node_status(view_nodes(view), verbose); }
+
+static void status_node(const struct view *view, bool verbose)
+{
+	_cleanup_json_ json_t *nodes = status_all_nodes(view->status);
+
+	block_node_status(nodes, verbose);
+}
+
 static void show_node(const struct view *view, bool verbose)    { block_nodes(view, view_nodes(view), verbose); }
 static void show_global(const struct view *view, bool verbose)  { (void)verbose; block_cluster(view); }
 static void status_paths(const struct view *view, bool verbose) { (void)verbose; block_path_status(view, &(struct strlist) { 0 }); }

@@ -41,6 +41,8 @@ static int read_nodes(const struct cmdline *line, const struct simulate *f, char
 
 		if (!id)
 			return command_failed(line, EXIT_NO_OBJECT, "simulate", reason);
+		if (letter == '4' && !nodeset_has(simulate_members(f), id))
+			return command_failed(line, EXIT_INVALID, "simulate", "a container has no interconnect: name its machine, or use --crash");
 		*ret |= node_bit(id);
 	}
 	return EXIT_OK;

@@ -32,11 +32,12 @@ static void print_nodes(const struct showing *view)
 {
 	json_t *node;
 	size_t i;
+	_cleanup_json_ json_t *nodes = status_all_nodes(view->status);
 
 	(void)printf("-- Cluster Nodes --\n\n"
 		     "                    Node name           Status\n"
 		     "                    ---------           ------\n");
-	json_array_foreach(ju_arr(view->status, "nodes"), i, node) {
+	json_array_foreach(nodes, i, node) {
 		if (!shown(view, ju_str(node, "name", "")))
 			continue;
 		(void)printf("  Cluster node:     ");
@@ -370,7 +371,7 @@ static int run_scstat(const struct cmdline *line)
 		return r;
 	view = (struct showing) { .status = status, .verbose = cmdline_has(line, 'v') };
 	if (given)
-		view.node = ju_str(view_find(ju_arr(status, "nodes"), given), "name", NULL);
+		view.node = ju_str(status_find_node(status, given), "name", NULL);
 	if (given && !view.node) {
 		_cleanup_free_ char *what = xasprintf("show node %s", given);
 

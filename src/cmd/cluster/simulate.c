@@ -19,6 +19,7 @@ struct simulate {
 	json_t *before;                 /* Status of the groups at the beginning */
 	struct simulation *r;
 	nodeset members;
+	nodeset containers;            /* that run */
 	int64_t *requests;              /* request numbers since the last simulate_settle() */
 	size_t  request_count;
 	bool    settled;
@@ -134,6 +135,13 @@ static int begin_simulation(const struct cmdline *line, struct simulate *f)
 	f->members = simulation_members(f->r);
 	status = rgm_status(simulation_rgm(f->r));
 	f->before = json_incref(ju_arr(status, "groups"));
+	for (size_t i = 0; i < json_array_size(ju_arr(status, "containers")); i++) {
+		const json_t *container = json_array_get(ju_arr(status, "containers"), i);
+		uint32_t id = (uint32_t)ju_int(container, "id", 0);
+
+		ju_set_strf(f->names, ju_str(container, "name", ""), "%u", id);
+		f->containers |= ju_bool(container, "member", false) ? node_bit(id) : 0;
+	}
 	json_decref(status);
 	return EXIT_OK;
 }
@@ -176,7 +184,7 @@ const char *simulate_node_name(const struct simulate *f, uint32_t id)
 
 uint32_t simulate_node(const struct simulate *f, const char *name)
 {
-	for (uint32_t id = nodeset_next(f->members, 0); id; id = nodeset_next(f->members, id))
+	FOR_EACH_NODE(id, f->members | f->containers)
 		if (streq(simulate_node_name(f, id), name))
 			return id;
 	return 0;

@@ -7,6 +7,7 @@
 
 #include "base/buf.h"
 #include "base/json.h"
+#include "cmd/common/view.h"
 
 #define GAP_MS 2000
 #define CLOCK_SLACK_MS 2000     /* a time stamp of another node is accepted if it differs by no more than this */
@@ -382,10 +383,20 @@ static void tell_end(struct story *s, int64_t from, const json_t *m)
 	fact_add(s, "end", TONE_BAD, WEIGHT_PROBLEM, "", node, "%s must end: %s", node, ju_str(m, "why", ""));
 }
 
+static void tell_container(struct story *s, int64_t from, const json_t *m)
+{
+	const char *node = ju_str(m, "name", ""), *event = ju_str(m, "event", "");
+
+	if (streq(event, "up"))
+		fact_add(s, "container", TONE_GOOD, WEIGHT_STATE, "", node, "container %s has joined", node);
+	else if (streq(event, "stopped"))
+		fact_add(s, "container", TONE_BAD, WEIGHT_PROBLEM, "", node, "container %s has stopped", node);
+}
+
 static const struct { const char *type; void (*tell)(struct story *s, int64_t from, const json_t *m); } messages[] = {
 	{ "dead", tell_dead }, { "ready", tell_ready }, { "leave", tell_leave }, { "rgm.dec", tell_decision },
 	{ "rgm.rep", tell_report }, { "rgm.status", tell_status }, { "rgm.ran", tell_ran }, { "rgm.req", tell_request },
-	{ "rgm.rsp", tell_response }, { "ccr.prep", tell_commit }, { "rgm.end", tell_end },
+	{ "rgm.rsp", tell_response }, { "ccr.prep", tell_commit }, { "rgm.end", tell_end }, { "rgm.container", tell_container },
 };
 
 static void tell_message(struct story *s, const json_t *entry)
@@ -394,7 +405,7 @@ static void tell_message(struct story *s, const json_t *entry)
 
 	for (size_t i = 0; i < ARRAY_SIZE(messages); i++)
 		if (streq(messages[i].type, ju_str(m, "t", "")))
-			messages[i].tell(s, ju_int(entry, "from", 0), m);
+			messages[i].tell(s, ju_int(m, "as", ju_int(entry, "from", 0)), m);
 }
 
 static const struct { const char *event; void (*tell)(struct story *s, const json_t *entry); } events[] = {
@@ -406,10 +417,11 @@ static const struct { const char *event; void (*tell)(struct story *s, const jso
 
 static void learn_names(struct story *s, const json_t *status)
 {
+	_cleanup_json_ json_t *nodes = status_all_nodes(status);
 	json_t *v, *rs;
 	size_t i, k;
 
-	json_array_foreach(ju_arr(status, "nodes"), i, v) {
+	json_array_foreach(nodes, i, v) {
 		_cleanup_free_ char *id = xasprintf("%lld", (long long)ju_int(v, "id", 0));
 
 		ju_set_str(s->names, id, ju_str(v, "name", id));

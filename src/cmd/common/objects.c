@@ -155,7 +155,7 @@ bool type_fits_any(const char *type, const struct strlist *asked)
 	return false;
 }
 
-int nodes_given(const struct cmdline *line, const struct objects *objects, char letter, struct strlist *ret)
+static int read_nodes(const struct cmdline *line, const struct objects *objects, char letter, bool new_containers, struct strlist *ret)
 {
 	_cleanup_(strlist_done) struct strlist given = { 0 };
 
@@ -164,15 +164,25 @@ int nodes_given(const struct cmdline *line, const struct objects *objects, char 
 	if (cmdline_has(line, letter) && !given.n)
 		return command_usage(line, "-%c is empty", letter);
 	for (size_t i = 0; i < given.n; i++) {
-		const json_t *node = view_find(ju_arr(objects->status, "nodes"), given.v[i]);
+		const json_t *node = status_find_node(objects->status, given.v[i]);
 		_cleanup_free_ char *what = xasprintf("find node %s", given.v[i]);
 
-		if (!node)
+		if (!node && !(new_containers && strchr(given.v[i], ':')))
 			return command_failed(line, EXIT_NO_OBJECT, what, "there is no object of this name");
-		if (!strlist_has(ret, ju_str(node, "name", "")))
-			strlist_add(ret, ju_str(node, "name", ""));
+		if (!strlist_has(ret, ju_str(node, "name", given.v[i])))
+			strlist_add(ret, ju_str(node, "name", given.v[i]));
 	}
 	return EXIT_OK;
+}
+
+int nodes_given(const struct cmdline *line, const struct objects *objects, char letter, struct strlist *ret)
+{
+	return read_nodes(line, objects, letter, false, ret);
+}
+
+int node_list_given(const struct cmdline *line, const struct objects *objects, struct strlist *ret)
+{
+	return read_nodes(line, objects, 'n', true, ret);
 }
 
 /* ---- filters ---- */

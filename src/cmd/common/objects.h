@@ -34,6 +34,8 @@ bool type_fits_any(const char *type, const struct strlist *asked);
 
 /* The nodes given with -letter, by name.  Returns EXIT_OK, or the exit code after an error message. */
 int nodes_given(const struct cmdline *line, const struct objects *objects, char letter, struct strlist *ret);
+/* The same for a Nodelist in -n: it may name containers that the cluster does not know yet. */
+int node_list_given(const struct cmdline *line, const struct objects *objects, struct strlist *ret);
 /* Options common to all listings: they select among the objects that the operands name. */
 struct filter {
 	struct strlist nodes, states, types, groups, resources;

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <time.h>
 
+#include "base/infrastructure.h"
 #include "base/json.h"
 #include "cmd/common/client.h"
 #include "cmd/cluster/quorum_type.h"
@@ -112,6 +113,26 @@ void view_notes(const struct cmdline *line, const struct view *view)
 	view_notices(view, &notices);
 	for (i = 0; i < notices.n; i++)
 		command_note(line, "%s", notices.v[i]);
+}
+
+json_t *status_all_nodes(const json_t *status)
+{
+	json_t *all = json_array();
+
+	(void)json_array_extend(all, ju_arr(status, "nodes"));          /* fails if there are none */
+	(void)json_array_extend(all, ju_arr(status, "containers"));
+	return all;
+}
+
+const json_t *status_find_node(const json_t *status, const char *name)
+{
+	json_t *node;
+	size_t i;
+
+	json_array_foreach(ju_arr(status, "nodes"), i, node)
+		if (infra_is_global_zone(name, ju_str(node, "name", "")))
+			return node;
+	return view_find(ju_arr(status, strchr(name, ':') ? "containers" : "nodes"), name);
 }
 
 json_t *view_nodes(const struct view *view)

@@ -20,6 +20,10 @@ void view_notes(const struct cmdline *line, const struct view *view);
 /* Appends reminders of states that an administrator has set, such as standby. */
 void view_notices(const struct view *view, struct strlist *ret);
 
+/* Machines, then containers.  status: the reply of Status.  Caller decrefs. */
+json_t *status_all_nodes(const json_t *status);
+/* One of these by its name, or a machine by its id; borrowed; NULL: none. */
+const json_t *status_find_node(const json_t *status, const char *name);
 json_t *view_nodes(const struct view *view);            /* borrowed; NULL: none */
 json_t *view_devices(const struct view *view);          /* quorum devices */
 json_t *view_disks(const struct view *view);            /* shared disks */

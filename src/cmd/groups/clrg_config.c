@@ -5,6 +5,7 @@
 #include "cmd/common/edits.h"
 #include "cmd/groups/removal.h"
 #include "cmd/common/view.h"
+#include "cmd/groups/node_list.h"
 
 /* Sets a property that -p has not set. */
 static void set_default(json_t *props, const char *name, const char *value)
@@ -35,7 +36,7 @@ static int create_one(const struct cmdline *line, const struct objects *objects,
 
 	if (object_find(objects_groups(objects), name))
 		return command_failed(line, EXIT_EXISTS, what, "there is a resource group of this name already");
-	return request_run(line, ju_pack("{ss, ss, sO}", "op", "group_add", "rg", name, "props", (json_t *)props), "%s", what);
+	return group_request_run(line, ju_pack("{ss, ss, sO}", "op", "group_add", "rg", name, "props", (json_t *)props), "create");
 }
 
 int clrg_create(const struct cmdline *line)
@@ -46,7 +47,7 @@ int clrg_create(const struct cmdline *line)
 	int first = EXIT_OK, r = objects_read(line, &objects);
 
 	if (r == EXIT_OK)
-		r = nodes_given(line, &objects, 'n', &nodes);
+		r = node_list_given(line, &objects, &nodes);
 	if (r == EXIT_OK)
 		r = edits_read(line, 'p', NULL, NULL, props);
 	_cleanup_free_ char *joined = strlist_join(&nodes, ",");
@@ -78,11 +79,12 @@ static int change_one(const struct cmdline *line, const json_t *group, const str
 	int r = change(line, group, nodes, props);
 
 	if (r == EXIT_OK && json_object_size(props))
-		r = request_run(line, ju_pack("{ss, ss, sO}", "op", "group_change", "rg", ju_str(group, "name", ""), "props", props),
-				"change resource group %s", ju_str(group, "name", ""));
+		r = group_request_run(line, ju_pack("{ss, ss, sO}", "op", "group_change", "rg", ju_str(group, "name", ""), "props", props), "change");
 	json_decref(props);
 	return r;
 }
+
+static change_fn fewer_nodes;
 
 static int each_group(const struct cmdline *line, change_fn *change)
 {
@@ -93,7 +95,7 @@ static int each_group(const struct cmdline *line, change_fn *change)
 	size_t i;
 
 	if (r == EXIT_OK)
-		r = nodes_given(line, &objects, 'n', &nodes);
+		r = change == fewer_nodes ? nodes_given(line, &objects, 'n', &nodes) : node_list_given(line, &objects, &nodes);
 	if (r == EXIT_OK)
 		groups = groups_picked(line, &objects, &missing);
 	json_array_foreach(groups, i, group) {

@@ -72,7 +72,7 @@ static void add_preferred(const struct plan *plan, const json_t *group, size_t w
 
 	strlist_split(&nodes, group_prop(group, "Nodelist"), ",");
 	for (size_t i = 0; i < nodes.n && json_array_size(ret) < wanted; i++) {
-		const json_t *node = view_find(ju_arr(plan->objects->status, "nodes"), nodes.v[i]);
+		const json_t *node = status_find_node(plan->objects->status, nodes.v[i]);
 
 		if (ju_bool(node, "member", false) && !is_master(plan, nodes.v[i]))
 			ju_push(ret, ju_string(nodes.v[i]));

@@ -8,6 +8,7 @@
 #include "cmd/common/props.h"
 #include "cmd/cmd.h"
 #include "cmd/groups/rtr_file.h"
+#include "cmd/groups/node_list.h"
 
 #define LOGICAL_HOSTNAME "SUNW.LogicalHostname"
 #define SHARED_ADDRESS   "SUNW.SharedAddress"
@@ -118,8 +119,7 @@ static int edit_group(const struct cmdline *line, const char *op, const char *ve
 	if (r == 0)
 		r = add_list(line, 'h', "Nodelist", props);
 	if (r == 0)
-		r = request_run(line, ju_pack("{ss, ss, sO}", "op", op, "rg", cmdline_get(line, 'g'), "props", props),
-				"%s resource group %s", verb, cmdline_get(line, 'g'));
+		r = group_request_run(line, ju_pack("{ss, ss, sO}", "op", op, "rg", cmdline_get(line, 'g'), "props", props), verb);
 	json_decref(props);
 	return r;
 }

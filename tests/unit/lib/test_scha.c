@@ -347,9 +347,12 @@ static void test_zone_clusters(void **state)
 	assert_int_equal(scha_resourcegroup_open_zone("other", "rg", &h), SCHA_ERR_CLUSTER);
 	assert_int_equal(scha_resourcetype_open_zone("other", "gds", &h), SCHA_ERR_CLUSTER);
 	OK(scha_control_zone(SCHA_RESTART, "rg", "web", "global"));
-	assert_int_equal(scha_control_zone(SCHA_RESTART, "rg", "web", "z1"), SCHA_ERR_NODE);
+	assert_null(strstr(server.last, "zone"));
+	OK(scha_control_zone(SCHA_RESTART, "rg", "web", "z1"));         /* only clusterd knows the containers */
+	assert_non_null(strstr(server.last, "\"zone\":\"z1\""));
 	OK(scha_resource_setstatus_zone("web", "rg", NULL, SCHA_RSSTATUS_OK, NULL));
-	assert_int_equal(scha_resource_setstatus_zone("web", "rg", "z1", SCHA_RSSTATUS_OK, NULL), SCHA_ERR_NODE);
+	OK(scha_resource_setstatus_zone("web", "rg", "z1", SCHA_RSSTATUS_OK, NULL));
+	assert_non_null(strstr(server.last, "\"zone\":\"z1\""));
 }
 
 /* Several threads read one handle while others open and close theirs.  Also run this with the thread sanitizer. */
