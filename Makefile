@@ -8,7 +8,7 @@ JOBS     = $(shell nproc)
 MINUTES ?= 2
 export BUILD
 
-.PHONY: all build deps stage demo check check-loaded check-long conformance install asan asan-check deb deb-check sim sim-long sim-cfs model mutants bench-failover bench-peers bench-idle bench-calm bench-scale bench-scale-lab bench-pmf bench-dispatch bench-cfs bench-storage chaos live vm clean
+.PHONY: all build deps stage demo check check-loaded check-long conformance install asan asan-check deb deb-check sim sim-long sim-cfs model mutants bench-failover bench-peers bench-agents bench-idle bench-calm bench-scale bench-scale-lab bench-pmf bench-dispatch bench-cfs bench-storage chaos live vm clean
 
 all: build
 
@@ -64,6 +64,10 @@ bench-failover: stage
 # The same for Pacemaker and keepalived, relative to Parhelion.  Prints the packages that it needs.  Takes about ten minutes.
 bench-peers: stage
 	@$(PYTHON) bench/peers.py $(STAGE) $(RUNS)
+
+# The switch-over of PostgreSQL and nginx by the same OCF agents, under Pacemaker and under Parhelion: bench-agents [RUNS=7].
+bench-agents: stage
+	@$(PYTHON) bench/agents.py $(STAGE) $(RUNS)
 
 # The resource usage of an idle node, relative to corosync alone with the same token and consensus timeouts.
 bench-idle: stage

@@ -60,14 +60,9 @@ monitor) alive || exit 7 ;;
 esac
 """
 
-CIB = f"""<configuration><crm_config><cluster_property_set id="options">
+CIB = """<configuration><crm_config><cluster_property_set id="options">
 <nvpair id="o1" name="stonith-enabled" value="false"/></cluster_property_set></crm_config><nodes/>
-<resources><group id="g">
-<primitive id="vip" class="ocf" provider="heartbeat" type="IPaddr2"><instance_attributes id="vip-p">
-<nvpair id="vip-ip" name="ip" value="{ADDRESS}"/><nvpair id="vip-m" name="cidr_netmask" value="24"/><nvpair id="vip-n" name="nic" value="eth0"/>
-</instance_attributes><operations><op id="vip-mon" name="monitor" interval="1s" timeout="20s"/></operations></primitive>
-<primitive id="web" class="ocf" provider="bench" type="web"><operations><op id="web-mon" name="monitor" interval="1s" timeout="20s"/></operations></primitive>
-</group></resources><constraints/><rsc_defaults><meta_attributes id="defaults">
+<resources><group id="g">%s</group></resources><constraints/><rsc_defaults><meta_attributes id="defaults">
 <nvpair id="d1" name="resource-stickiness" value="100"/><nvpair id="d2" name="migration-threshold" value="0"/></meta_attributes></rsc_defaults>
 </configuration>"""
 
@@ -107,6 +102,17 @@ def wait_until(what, why, timeout=90):
         time.sleep(0.2)
 
 
+def primitive(provider, agent, parameters, monitor_s=1):
+    """A resource of Pacemaker, as XML."""
+    pairs = "".join(f'<nvpair id="{agent}-{name}" name="{name}" value="{value}"/>' for name, value in parameters.items())
+    return (f'<primitive id="{agent}" class="ocf" provider="{provider}" type="{agent}">'
+            f'<instance_attributes id="{agent}-parameters">{pairs}</instance_attributes>'
+            f'<operations><op id="{agent}-monitor" name="monitor" interval="{monitor_s}s" timeout="20s"/></operations></primitive>')
+
+
+WEB = primitive("heartbeat", "IPaddr2", {"ip": ADDRESS, "cidr_netmask": 24, "nic": "eth0"}) + primitive("bench", "web", {})
+
+
 class Pacemaker:
     NODES = 3
 
@@ -129,9 +135,9 @@ class Pacemaker:
         leader = self.lab.exec(node, "timeout", "5", "crmadmin", "-D", check=False).stdout.split()
         return bool(leader) and "S_IDLE" in self.lab.exec(node, "timeout", "5", "crmadmin", "-S", leader[-1], check=False).stdout
 
-    def begin(self):
+    def begin(self, primitives=WEB):
         wait_until(lambda: self.online() == self.NODES, "the start of Pacemaker")
-        self.lab.exec("node1", "cibadmin", "--replace", "--scope", "configuration", "--xml-text", CIB)
+        self.lab.exec("node1", "cibadmin", "--replace", "--scope", "configuration", "--xml-text", CIB % primitives)
 
     def ready(self):
         wait_until(lambda: self.online() == self.NODES and self.settled(), "an idle Pacemaker")
