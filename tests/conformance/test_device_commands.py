@@ -101,11 +101,12 @@ def test_list_of_paths(root, run, tmp_path):
 def test_new_disks_are_printed(root, run):
     """The documented lines of scdidadm -r."""
     new = {**SAMPLE, "disks": SAMPLE["disks"] + [disk(21, "naa.5", ("alpha", "/dev/rdsk/c6t9d0", ""))]}
-    for line, head in (("scdidadm -r", ""), ("scgdevs", "Configuring DID devices\n"), ("cldevice populate", "")):
+    scgdevs = "Configuring DID devices\n%sConfiguring the /dev/global directory (global devices)\nobtaining access to all attached disks\n"
+    for line, frame in (("scdidadm -r", "%s"), ("scgdevs", scgdevs), ("cldevice populate", "%s")):
         replies = iter([SAMPLE, new])
         with ClusterdDouble(root, {**answers(), "Status": lambda _: next(replies)}):
             got = run(*words(line))
-        assert got.stdout == head + "did instance 21 created.\ndid subpath alpha:/dev/rdsk/c6t9d0 created for instance 21.\n"
+        assert got.stdout == frame % "did instance 21 created.\ndid subpath alpha:/dev/rdsk/c6t9d0 created for instance 21.\n"
 
 
 def test_check(root, run):

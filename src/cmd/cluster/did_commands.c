@@ -218,9 +218,14 @@ const struct command_info scdidadm_command = {
 
 static int configure_devices(const struct cmdline *line)
 {
+	int r;
+
 	(void)printf("Configuring DID devices\n");
 	(void)fflush(stdout);
-	return disks_populate(line);
+	r = disks_populate(line);
+	if (r == EXIT_OK)       /* each node does both as soon as it learns the new ids */
+		(void)printf("Configuring the /dev/global directory (global devices)\nobtaining access to all attached disks\n");
+	return r;
 }
 
 static const struct form scgdevs_forms[] = {
