@@ -82,7 +82,7 @@ If both clusterd and failfastd hang, the watchdog resets the node, if there is o
 	How to panic the node:
 
 	*reboot*
-		Call *reboot*(2). The default.
+		Stop all other processes with SIGSTOP, then call *reboot*(2). The default.
 
 	*sysrq*
 		Write to /proc/sysrq-trigger, which must be possible when failfastd starts. With PARHELION\_ROOT failfastd writes to a

@@ -36,6 +36,8 @@ static struct {
 
 static void fire_reboot(void)
 {
+	/* The kernel shuts the devices down first.  That can take seconds, and processes would go on serving meanwhile. */
+	(void)kill(-1, SIGSTOP);
 	/* No sync() before: another node may have taken over the disks, so no more data must be written to them. */
 	(void)reboot(RB_AUTOBOOT);
 }
