@@ -38,6 +38,18 @@ bool secret_is_name(const char *key)
 	return is_secret(name, strlen(name));
 }
 
+bool secret_is_ocf_parameter(const char *name)
+{
+	static const char *const ends[] = {
+		"password", "passwd", "passphrase", "_pass", "_secret", "token", "apikey", "api_key", "access_key", "secret_key", "erlang_cookie",
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(ends); i++)
+		if (strlen(name) >= strlen(ends[i]) && strieq(name + strlen(name) - strlen(ends[i]), ends[i]))
+			return true;
+	return false;
+}
+
 /* ---- hide secrets that an old configuration contains ---- */
 
 /* Truncates the text of a command at its first secret; NULL: the text has no secret. */
@@ -105,8 +117,7 @@ int secret_refuse(const json_t *props, struct err *err)
 		if (r == 0 && !value)
 			r = secret_refuse(v, err);
 		else if (r == 0 && *value && !streq(value, SECRET_HIDDEN) && secret_is_name(key))
-			r = err_set(err, -EPERM, "%s is a secret, and every user can read the configuration: write it into a file that only "
-				    "root can read, the same on every node, and set %s%s=FILE", key, fence ? key : "secret", "_file");
+			r = err_set(err, -EPERM, SECRET_ADVICE, key, fence ? key : "secret");
 	}
 	return r;
 }

@@ -6,9 +6,14 @@
 #define SECRET_HIDDEN "(hidden)"        /* shown instead of a secret that an old configuration contains */
 #define SECRET_LINE_MAX 4096            /* bytes of the first line of a file; a longer one is refused */
 #define SECRET_FILE_MAX (256 * 1024)    /* bytes of a file; a larger one is refused */
+/* A format for the name of the refused property, and that of the right one without "_file". */
+#define SECRET_ADVICE "%s is a secret, and every user can read the configuration: write it into a file that only root can read, " \
+		      "the same on every node, and set %s_file=FILE"
 
 /* Is the value of this property a secret?  True for "fence.1.passwd"; false for "fence.1.passwd_file", which is a path. */
 bool secret_is_name(const char *key);
+/* The same for a parameter of an OCF agent.  Only the end of the name counts: "check_passwd_use_empty" is a switch. */
+bool secret_is_ocf_parameter(const char *name);
 /* Replaces all secrets in an object, at any depth, also NAME=SECRET in the text of a command. */
 void secret_hide(json_t *o);
 /* -EPERM: these properties contain a secret, and err says where to put it instead.  An empty value (which removes the property) and

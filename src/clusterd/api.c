@@ -1,5 +1,6 @@
 /* The socket of clusterd: docs/api/org.parhelion.Cluster.varlink.  Queries are answered at once from the state of the engine.
  * Requests that change something go into the log, and are answered when they are done. */
+#include "base/type_name.h"
 #include "clusterd/node.h"
 #include "clusterd/quarantine_file.h"
 #include "clusterd/status.h"
@@ -196,8 +197,11 @@ static void method_get_type(struct vl_call *call, json_t *params, void *ctx)
 {
 	struct node *node = ctx;
 	const char *name = ju_str(params, "type", "");
+	json_t *type = rgm_type_json(engine_rgm(node->engine), name);
 
-	found(call, rgm_type_json(engine_rgm(node->engine), name), SCHA_ERR_RT, "resource type", name);
+	if (type && ju_bool(params, "params", false))
+		ju_set_new(type, "params", rgm_type_params(engine_rgm(node->engine), name));
+	found(call, type, SCHA_ERR_RT, "resource type", name);
 }
 
 static void method_get_cluster(struct vl_call *call, json_t *params, void *ctx)
@@ -414,11 +418,31 @@ static void unquarantine(struct node *node, struct vl_call *call, const char *na
 	vl_reply(call, NULL);
 }
 
-/* Does the request change the configuration of the cluster itself?  Then its secrets must not get into the log.  Properties of resources are
- * not checked. */
+/* Does the request change the configuration of the cluster itself?  Then its secrets must not get into the log. */
 static bool is_about_cluster(const json_t *request)
 {
 	return ops_changes_cluster(ju_str(request, "op", "")) || streq(ju_str(request, "table", ""), "infrastructure");
+}
+
+/* The type of an OCF agent has no property for a password.  But a request is in the journal before the RGM refuses it. */
+static int refuse_ocf_secrets(struct node *node, const json_t *request, struct err *err)
+{
+	const char *name;
+	json_t *props, *value;
+
+	for (const char *const *kind = (const char *const[]) { "props", "ext", "any", NULL }; *kind; kind++) {
+		props = ju_obj(request, *kind);
+		json_object_foreach(props, name, value) {
+			if (!secret_is_ocf_parameter(name))
+				continue;
+			_cleanup_json_ json_t *rs = rgm_resource_json(engine_rgm(node->engine), ju_str(request, "rs", ""), NULL, 0);
+			_cleanup_free_ char *type = type_name_canonical(ju_str(request, "type", ju_str(rs, "type", "")));
+
+			if (type_name_after(type, VENDOR_OCF))
+				return err_set(err, -EPERM, SECRET_ADVICE, name, name);
+		}
+	}
+	return 0;
 }
 
 static void handle_request(struct node *node, struct vl_call *call, json_t *params, const char *user)
@@ -433,7 +457,7 @@ static void handle_request(struct node *node, struct vl_call *call, json_t *para
 
 	if (!rgm)
 		return;
-	if (is_about_cluster(request) && secret_refuse(request, &err) < 0) {
+	if ((is_about_cluster(request) ? secret_refuse(request, &err) : refuse_ocf_secrets(node, request, &err)) < 0) {
 		refuse_call(call, SCHA_ERR_PROP, err.text);
 		return;
 	}

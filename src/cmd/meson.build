@@ -6,7 +6,7 @@ signame = static_library('signame', 'agents/signame.c', 'agents/pmfadm_options.c
 signame_dep = declare_dependency(link_with: signame, dependencies: [base_dep])
 cluster_dtd = custom_target('cluster_dtd.h', input: meson.project_source_root() / 'packaging/xml/cluster.dtd', output: 'cluster_dtd.h',
   command: [files('../pmfd/embed-text'), 'cluster_dtd', '@INPUT@'], capture: true)
-commands_deps = [cfs_ask_dep, signame_dep, pmf_wire_dep, scha_static_dep, varlink_dep, cmm_dep, ccr_dep, rgm_dep, ops_dep, hads_dep, mount_dep, pnm_dep, net_ip_dep, dependency('libxml-2.0')]
+commands_deps = [cfs_ask_dep, foreign_dep, signame_dep, pmf_wire_dep, scha_static_dep, varlink_dep, cmm_dep, ccr_dep, rgm_dep, ops_dep, hads_dep, mount_dep, pnm_dep, net_ip_dep, dependency('libxml-2.0')]
 commands = static_library('commands', cluster_dtd, 'commands.c', 'agents/halockrun.c', 'agents/hatimerun.c', 'agents/pmfadm.c', 'agents/pmfadm_remote.c',
   'common/options.c', 'common/client.c', 'common/print.c',
   'cluster/cluster.c', 'cluster/cluster_change.c', 'cluster/cluster_create.c', 'cluster/cluster_show.c', 'groups/service.c', 'groups/steps.c', 'groups/filesystem.c', 'config/stages.c', 'cluster/cluster_simulate.c', 'cluster/simulate.c', 'cluster/cluster_timers.c', 'cluster/firewall.c', 'cluster/infrastructure.c', 'cluster/join.c', 'cluster/machine.c', 'cluster/timeline.c', 'cluster/timeline_story.c',

@@ -30,7 +30,7 @@ void status_send(struct status_sender *sender, const struct method *m, scha_rsst
 	json_t *request;
 	int r;
 
-	if (sender->known && status == sender->status)
+	if (sender->off || (sender->known && status == sender->status))
 		return;
 	status_sender_done(sender);
 	request = ju_pack("{s:{s:s, s:o, s:o, s:s, s:s}}", "request", "op", "status", "rg", ju_string(m->rg),

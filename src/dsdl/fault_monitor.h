@@ -5,6 +5,7 @@
 
 struct vl_conn;
 struct status_sender {
+	bool            off;            /* the monitor sets the status itself */
 	bool            known;          /* a status was set */
 	scha_rsstatus_t status;
 	struct vl_conn *conn;           /* connection of the last request; its answer is not read */

@@ -274,6 +274,13 @@ json_t *rgm_rt_json(const struct rt *rt, const char *path)
 	return o;
 }
 
+json_t *rgm_type_params(const struct rgm *rgm, const char *name)
+{
+	_cleanup_json_ json_t *type = rgm_rt_json(type_find(rgm, name), "");
+
+	return json_incref(ju_arr(type, "params"));
+}
+
 json_t *rgm_config_head(const struct rgm *rgm)
 {
 	json_t *types = json_array();

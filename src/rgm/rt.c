@@ -1,6 +1,7 @@
 /* A resource type: freeing, lookups, and writing it as RTR text again. */
 #include <strings.h>
 
+#include "base/type_name.h"
 #include "rgm/rt_impl.h"
 
 const char *const rt_method_names[METHOD_COUNT] = {
@@ -92,7 +93,8 @@ static struct name_parts name_split(const char *name)
 
 bool rt_name_matches(const char *full, const char *given)
 {
-	struct name_parts f = name_split(full), g = name_split(given);
+	_cleanup_free_ char *canonical = type_name_canonical(given);
+	struct name_parts f = name_split(full), g = name_split(canonical);
 	bool vendor_given = g.base != g.vendor;
 
 	if (f.base_len != g.base_len || memcmp(f.base, g.base, f.base_len) != 0)

@@ -8,6 +8,7 @@
  * table.  So no other code has to know which properties exist. */
 #include <errno.h>
 
+#include "base/type_name.h"
 #include "rgm/rtr_parse.h"
 
 enum {
@@ -170,21 +171,36 @@ static int store_string(struct rtr_parser *p, const struct rtr_statement *s, con
 	return r;
 }
 
-/* Stores a part of the name of the type. */
-static int store_name(struct rtr_parser *p, const struct rtr_statement *s, const struct rtr_values *list, struct rtr_pos pos)
+static int check_name(struct rtr_parser *p, const char *keyword, const char *value, struct rtr_pos pos)
 {
 	char shown[SHOWN_SIZE];
-	const char *value;
-	int r = rtr_single_value(p, s->name, list, &value);
 
-	if (r < 0)
+	if (!*value || object_name_valid(value))
+		return 0;
+	return rtr_fail(p, pos, "%s %s: use a letter, then letters, digits, '-' and '_', at most %d in all%s", keyword,
+			value_shown(shown, value, strlen(value)), OBJECT_NAME_MAX,
+			strchr(value, '.') ? "; the part before '.' belongs in VENDOR_ID" : "");
+}
+
+/* The names of OCF agents and systemd units may also contain '.' and '@'. */
+static bool foreign_name_valid(const char *value)
+{
+	_cleanup_free_ char *plain = xstrdup(value);
+
+	for (char *s = plain; (s = strpbrk(s, ".@"));)
+		*s = '_';
+	return object_name_valid(plain);
+}
+
+/* Stores a part of the name of the type.  check_type() checks the name again when the vendor is known. */
+static int store_name(struct rtr_parser *p, const struct rtr_statement *s, const struct rtr_values *list, struct rtr_pos pos)
+{
+	char **value = member(p, s);
+	int r = store_string(p, s, list, pos);
+
+	if (r < 0 || (value == &p->rt->base && foreign_name_valid(*value)))
 		return r;
-	if (*value && !object_name_valid(value))
-		return rtr_fail(p, pos, "%s %s: use a letter, then letters, digits, '-' and '_', at most %d in all%s", s->name,
-				value_shown(shown, value, strlen(value)), OBJECT_NAME_MAX,
-				strchr(value, '.') ? "; the part before '.' belongs in VENDOR_ID" : "");
-	string_set(member(p, s), value);
-	return 0;
+	return check_name(p, s->name, *value, pos);
 }
 
 static int store_basedir(struct rtr_parser *p, const struct rtr_statement *s, const struct rtr_values *list, struct rtr_pos pos)
@@ -500,8 +516,11 @@ static void set_name(struct rt *rt)
 
 static int check_type(struct rtr_parser *p)
 {
-	int r = check_method_set(p);
+	bool foreign = streq(p->rt->vendor, VENDOR_OCF) || streq(p->rt->vendor, VENDOR_SYSTEMD);
+	int r = foreign ? 0 : check_name(p, "RESOURCE_TYPE", p->rt->base, p->type_pos);
 
+	if (r >= 0)
+		r = check_method_set(p);
 	if (r >= 0)
 		r = check_method_paths(p);
 	if (r >= 0)

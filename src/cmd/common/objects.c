@@ -2,6 +2,7 @@
 
 #include "base/dependency.h"
 #include "base/json.h"
+#include "base/type_name.h"
 #include "cmd/common/client.h"
 #include "cmd/common/view.h"
 
@@ -136,8 +137,9 @@ bool resource_is_on_everywhere(const json_t *resource, const char *what)
 	return ju_bool(resource, what, false) && !json_array_size(resource_off_nodes(resource, what));
 }
 
-bool type_fits(const char *type, const char *asked)
+bool type_fits(const char *type, const char *given)
 {
+	_cleanup_free_ char *asked = type_name_canonical(given);
 	const char *dot = strchr(type, '.');
 	size_t n = strlen(asked);
 

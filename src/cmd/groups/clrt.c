@@ -2,6 +2,7 @@
 #include <stdio.h>
 
 #include "base/json.h"
+#include "base/type_name.h"
 #include "cmd/common/client.h"
 #include "cmd/groups/clrt.h"
 #include "cmd/cmd.h"
@@ -258,10 +259,10 @@ static void names_to_register(const struct cmdline *line, const struct objects *
 static int register_one(const struct cmdline *line, const struct objects *objects, const char *type, const char *nodes,
 			const json_t *props)
 {
-	_cleanup_free_ char *what = xasprintf("register resource type %s", type);
+	_cleanup_free_ char *what = xasprintf("register resource type %s", type), *name = type_name_canonical(type);
 	int r;
 
-	if (object_find(objects_types(objects), type))
+	if (object_find(objects_types(objects), name))
 		return command_failed(line, EXIT_EXISTS, what, "it is already registered");
 	r = rtr_register(line, type, cmdline_get(line, 'f'), nodes);
 	return r == EXIT_OK && json_object_size(props) ? change_type(line, type, NULL, props) : r;

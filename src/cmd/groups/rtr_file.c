@@ -2,11 +2,14 @@
 
 #include <dirent.h>
 #include <errno.h>
+#include <stdio.h>
 
 #include "base/file.h"
 #include "base/json.h"
 #include "base/paths.h"
+#include "base/type_name.h"
 #include "cmd/common/client.h"
+#include "foreign/foreign.h"
 #include "rgm/rt.h"
 
 #define RTR_BYTES_MAX (8 << 20)                 /* limit of the parser */
@@ -46,13 +49,28 @@ static bool is_to_come(const char *type)
 	return false;
 }
 
+/* An OCF agent or a systemd unit has no RTR file, so its path is empty. */
+static int make_rtr(const char *type, char **ret_path, char **ret_text, struct err *err)
+{
+	_cleanup_free_ char *note = NULL;
+	int r = foreign_rtr(type, ret_text, &note, err);
+
+	if (r == 0)
+		*ret_path = xstrdup("");
+	if (note)
+		(void)fprintf(stderr, "Note: %s.\n", note);
+	return r;
+}
+
 /* Searches each directory of types for NAME, then for NAME without its version. */
 static int find_rtr(const char *type, char **ret_path, char **ret_text, struct err *err)
 {
 	const char *const dirs[] = { PREFIX_RTREG, path_state(OPT_RTREG) };
-	_cleanup_free_ char *plain = xstrndup(type, strcspn(type, ":"));
+	_cleanup_free_ char *plain = xstrndup(type, strcspn(type, ":")), *canonical = type_name_canonical(type);
 	const char *const names[] = { type, plain };
 
+	if (foreign_is_type(canonical))
+		return make_rtr(canonical, ret_path, ret_text, err);
 	if (!*type || strchr(type, '/') || *type == '.')
 		return err_set(err, -EINVAL, "\"%s\" is not the name of a resource type; give the path of an RTR file with -f", type);
 	for (size_t d = 0; d < ARRAY_SIZE(dirs); d++)

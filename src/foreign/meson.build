@@ -1,0 +1,15 @@
+foreign_methods = static_library('foreign_methods', 'methods.c', 'ocf_agent.c', include_directories: inc, dependencies: [dsdl_static_dep])
+
+# For commands.  The methods do not load libxml2, because that takes longer than they run.
+foreign_deps = [rgm_dep, dependency('libxml-2.0')]
+foreign = static_library('foreign', 'ocf_rtr.c', 'rtr_text.c', include_directories: inc, link_with: foreign_methods, dependencies: foreign_deps)
+foreign_dep = declare_dependency(link_with: foreign, dependencies: foreign_deps)
+
+dir = types_dir / 'foreign'
+executable('ocf', 'ocf_main.c', 'ocf_probe.c', 'ocf_resource.c', include_directories: inc, link_with: foreign_methods,
+  dependencies: [dsdl_static_dep], install: true, install_dir: dir)
+foreach program, own : {'ocf': ['installed', 'launch']}
+  foreach name : own + ['start', 'stop', 'validate', 'update', 'monitor_start', 'monitor_stop', 'probe']
+    install_symlink(program + '_' + name, install_dir: dir, pointing_to: program)
+  endforeach
+endforeach
