@@ -8,7 +8,9 @@ foreign_dep = declare_dependency(link_with: foreign, dependencies: foreign_deps)
 dir = types_dir / 'foreign'
 executable('ocf', 'ocf_main.c', 'ocf_probe.c', 'ocf_resource.c', include_directories: inc, link_with: foreign_methods,
   dependencies: [dsdl_static_dep], install: true, install_dir: dir)
-foreach program, own : {'ocf': ['installed', 'launch']}
+executable('unit', 'unit.c', 'unit_main.c', include_directories: inc, link_with: foreign_methods,
+  dependencies: [dsdl_static_dep, dependency('libsystemd')], install: true, install_dir: dir)
+foreach program, own : {'ocf': ['installed', 'launch'], 'unit': ['fini']}
   foreach name : own + ['start', 'stop', 'validate', 'update', 'monitor_start', 'monitor_stop', 'probe']
     install_symlink(program + '_' + name, install_dir: dir, pointing_to: program)
   endforeach

@@ -33,8 +33,8 @@ void rtr_text_head(struct buf *out, const struct rtr_head *head)
 	};
 	_cleanup_free_ char *description = rtr_text_escape(head->description), *version = rtr_text_escape(head->version);
 
-	buf_printf(out, "RESOURCE_TYPE = \"%s\";\nVENDOR_ID = %s;\nRT_DESCRIPTION = \"%s\";\nRT_VERSION = \"%s\";\nSINGLE_INSTANCE = %s;\n",
-		   head->base, head->vendor, description, version, head->single_instance ? "TRUE" : "FALSE");
+	buf_printf(out, "RESOURCE_TYPE = \"%s\";\nVENDOR_ID = %s;\nRT_DESCRIPTION = \"%s\";\nRT_VERSION = \"%s\";\n%s",
+		   head->base, head->vendor, description, version, head->more ? head->more : "");
 	buf_puts(out, "API_VERSION = 7;\nFAILOVER = FALSE;\nRT_BASEDIR = \"" PREFIX_LIB "/rgm/types/foreign\";\n");
 	for (size_t i = 0; i < ARRAY_SIZE(methods); i++)
 		buf_printf(out, "%s = %s_%s;\n", methods[i], head->program, methods[i]);
@@ -60,7 +60,7 @@ static int unit_rtr(const char *unit, struct buf *out, struct err *err)
 		return err_set(err, -EINVAL, "%s is a template; write the name of an instance after the \"@\"", unit);
 	rtr_text_head(out, &(struct rtr_head) {
 		.vendor = VENDOR_SYSTEMD, .base = unit, .description = description, .version = "1", .program = "unit", .validate = "unit_validate",
-		.single_instance = true, .start_s = 300, .stop_s = 300, .validate_s = 60, .retry_interval_s = 370 });
+		.more = "SINGLE_INSTANCE = TRUE;\nfini = unit_fini;\n", .start_s = 300, .stop_s = 300, .validate_s = 60, .retry_interval_s = 370 });
 	return 0;
 }
 

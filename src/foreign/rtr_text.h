@@ -7,7 +7,7 @@ struct rtr_head {
 	const char *vendor, *base, *description, *version;
 	const char *program;            /* the methods are PROGRAM_start and so on */
 	const char *validate;           /* the method for Validate and Monitor_check */
-	bool        single_instance;
+	const char *more;               /* further statements; may be NULL */
 	int         start_s, stop_s, validate_s, retry_interval_s;
 };
 

@@ -1,6 +1,7 @@
 #!/usr/bin/python3
 """Tests three machines that boot with systemd, as containers (systemd-nspawn).  "cluster create" configures them and the units start them.
-One is shut down by systemd, one loses power, and both boot again.  Prints one line per step.
+One is shut down by systemd, one loses power, and both boot again.  A systemd unit runs as a resource.
+Prints one line per step.
 
     live.py BUILD           (needs root and systemd-nspawn; the containers use the packages of the host through an overlay)
 """
@@ -21,7 +22,15 @@ NODES = (1, 2, 3)
 LIMIT_S = 90
 # Services of the host that must not run in these machines.
 MASKED = ("corosync", "nginx", "postgresql", "tgt", "keepalived", "pacemaker", "bind9", "named", "ssh", "apt-daily.timer",
-          "apt-daily-upgrade.timer", "systemd-networkd-wait-online")
+          "apt-daily-upgrade.timer", "systemd-networkd-wait-online", "apache2", "mariadb", "redis-server", "tomcat10")
+# A unit for the cluster.  Files in /run make it fail.
+UNIT = """[Service]
+ExecStartPre=sh -c 'if [ -e /run/broken ]; then echo the licence has expired; exit 1; fi'
+ExecStart=sh -c '[ ! -e /run/deaf ] || trap "" TERM; echo ready for work; exec sleep infinity'
+Restart=always
+[Install]
+WantedBy=multi-user.target
+"""
 passed = failed = 0
 
 
@@ -52,6 +61,7 @@ class Machine:
             link = self.root / "etc/systemd/system" / name
             link.unlink(missing_ok=True)
             link.symlink_to("/dev/null")
+        (self.root / "etc/systemd/system/app@.service").write_text(UNIT)
         wants = self.root / "etc/systemd/system/multi-user.target.wants"
         wants.mkdir(parents=True, exist_ok=True)
         (wants / "parhelion.target").symlink_to("/usr/lib/systemd/system/parhelion.target")
@@ -131,6 +141,67 @@ def members(machine):
     return {n["name"] for n in json.loads(done.stdout) if n["member"]}
 
 
+def says(machine, line):
+    done = machine.inside(*line.split())
+    return done.stdout + done.stderr
+
+
+def step_says(text, machine, line, expected):
+    got = says(machine, line)
+    if not step(text, 0.0 if expected in got else None):
+        print(got)
+
+
+def unit_pid(machine):
+    return int(machine.inside("systemctl", "show", "-P", "MainPID", "app@a").stdout or 0)
+
+
+def unit_runs(machine, but=0):
+    return unit_pid(machine) not in (0, but) and "Service is online" in says(machine, f"clrs status -n {machine.name} app")
+
+
+def kill_unit(machine):
+    pid = unit_pid(machine)
+    says(machine, "systemctl kill -s KILL app@a")
+    return pid
+
+
+def unit_as_resource(one, two, three):
+    """Leaves the unit on the third machine."""
+    create = "clrs create -g app-rg -t systemd.app@a -p Retry_count=1 -p Stop_timeout=8 app"
+    says(one, "clrt register systemd:app@a systemd:none systemd:systemd-sysctl")
+    says(one, "clrg create app-rg")
+    step_says("a missing unit is refused", one, "clrs create -g app-rg -t systemd.none x", "there is no unit none.service")
+    step_says("a unit that the boot needs is refused", one, "clrs create -g app-rg -t systemd.systemd-sysctl x", "sysinit.target starts")
+    says(two, "systemctl enable app@a")
+    step_says("a unit that is enabled on one node is refused", one, create, "systemctl disable --now app@a.service")
+    says(two, "systemctl disable app@a")
+    print(says(one, create) + says(one, "clrg online -M app-rg"), end="")
+    if not step("the unit starts as a resource", wait(lambda: unit_runs(one))):
+        return
+    says(one, "systemctl restart app@a")
+    says(one, "systemctl daemon-reexec")
+    wait(lambda: unit_runs(one))
+    restarts = "scha_resource_get -O NUM_RESOURCE_RESTARTS -R app"
+    step_says("systemctl restart and daemon-reexec are no failures", one, restarts, "0\n")
+    old = kill_unit(one)
+    step("it is killed and runs again", wait(lambda: unit_runs(one, but=old)))
+    step_says("the cluster has restarted it, not systemd", one, restarts, "1\n")
+    step_says("its last output is reported", one, "journalctl -b -p err", "is failed (signal); it logged: ready for work")
+    says(two, "touch /run/deaf")
+    kill_unit(one)
+    step("it is killed again and fails over", wait(lambda: unit_runs(two) and not unit_pid(one)))
+    says(one, "clrg offline app-rg")
+    step("it ignores SIGTERM, and Stop kills it", 0.0 if not unit_pid(two) and "Offline" in says(one, "clrg status -n node2 app-rg") else None)
+    says(two, "rm /run/deaf")
+    says(three, "touch /run/broken")
+    step_says("a failed start shows what the unit logged", one, "clrg online -n node3 app-rg", "the licence has expired")
+    says(three, "rm /run/broken")
+    wait(lambda: unit_runs(one) or unit_runs(two))
+    says(one, "clrg switch -n node3 app-rg")
+    step("it is switched over", wait(lambda: unit_runs(three) and not unit_pid(one) and not unit_pid(two)))
+
+
 def scenario(machines):
     key = os.urandom(128).hex()
     description = {"name": "live", "cluster_id": f"0x{os.getpid() & 0xffffffff:08X}", "authkey": key,
@@ -150,6 +221,7 @@ def scenario(machines):
     ready = one.inside("systemctl", "is-active", "parhelion.target").stdout.strip()
     step(f"parhelion.target is {ready}", 0.0 if ready == "active" else None)
 
+    unit_as_resource(one, two, three)
     three.inside("systemctl", "poweroff")
     left = wait(lambda: three.process.poll() is not None)
     step("systemctl poweroff: the machine powers off", left)
@@ -158,9 +230,16 @@ def scenario(machines):
     step("it left in order, so the others did not wait for its lease", 0.0 if "node3" in told and "left" in told else None)
     three.boot()
     step("it boots again and is a member", wait(lambda: members(one) == everybody))
+    log = says(three, "journalctl -b -1")
+    step("the cluster had stopped the unit in order", 0.0 if "unit_stop" in log and "killing its processes" not in log and "Probe status" not in log else None)
 
+    says(one, "clrg switch -n node2 app-rg")
+    step("the unit runs on the second machine", wait(lambda: unit_runs(two)))
     two.power_cut()
     step("power cut: it is no longer a member", wait(lambda: members(one) == {one.name, three.name}))
+    step("the unit fails over", wait(lambda: unit_runs(one)))
+    says(one, "clrg delete -F app-rg")
+    step("without the resource, the unit is as before", wait(lambda: says(one, "systemctl show -P Restart app@a") == "always\n"))
     two.boot()
     step("it boots again and is a member", wait(lambda: members(one) == everybody))
 
