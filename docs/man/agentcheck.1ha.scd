@@ -18,15 +18,17 @@ agentcheck reads the registration (RTR) file of a resource type as the cluster d
 methods like the cluster: with the same arguments and timeouts, and with the real process monitor. A simulated cluster
 answers the agent from the RTR file and records its requests. The methods run in separate namespaces (processes, network,
 /run, /etc/hosts), so you need no cluster, and a running cluster is not affected. All other files are those of the machine. The address resource of the
-group is the host _check-host_. You must be root.
+group is the host _check-host_. The disks of /dev/did/dsk are in the device group _check-dg_. You must be root.
 
-_TYPE_ is an RTR file, or the name of an installed type.
+_TYPE_ is an RTR file, the name of an installed type, or ocf:_PROVIDER_:_AGENT_.
+
+Methods and OCF agents that are scripts must have no CR LF at the end of a line, and their interpreter must exist. Shell scripts must pass *sh -n*, with their own shell.
 
 # OPTIONS
 
 *-p* _NAME=VALUE_
 	A property of the tested resource. The other properties have the defaults of the RTR file. Properties without a default are required.
-	To save time, Thorough\_probe\_interval is 1 second and Probe\_timeout 2 seconds.
+	To save time, Thorough\_probe\_interval is 1 second. Probe\_timeout is 2 seconds, unless you set it.
 
 *-b* _DIRECTORY_
 	Directory of the methods, instead of RT\_basedir. Use it for an agent that is not installed yet.
@@ -38,7 +40,7 @@ _TYPE_ is an RTR file, or the name of an installed type.
 	Also write the results as JUnit XML. A warning is a passed test with the warning as its output.
 
 *-n*
-	Only check the RTR file, and whether the methods exist. This runs no methods and does not need root.
+	Only check the RTR file, and the files of the methods. This runs no methods and does not need root.
 
 *-l*
 	List the checks.
@@ -54,7 +56,8 @@ At the start of each check the application is not running. After each Stop no pr
 	Validate accepts the values, also when it runs twice, and also for an update without changes. It starts no process.
 
 *wrong-values*
-	Validate refuses a path that does not exist, for each extension property with a path. It also refuses an empty Port\_list.
+	Validate refuses a path that does not exist, or at least one that cannot be created, for each extension property with a path. It also refuses an empty Port\_list.
+	For an OCF agent this is only a warning, because the standard does not require it.
 
 *monitor-check*
 	Monitor\_check succeeds twice, and starts no process.
@@ -80,6 +83,14 @@ At the start of each check the application is not running. After each Stop no pr
 
 *port-taken*
 	The same program was started by hand and uses the port. Start must fail, although this program answers.
+
+*output-held*
+	A process in the background keeps the output of a start method open. That is a warning.
+
+*stale-pid-file*
+	The PID file is left from another start, and names an unrelated process. Start must start the application, and Stop must not kill that process.
+	If the file is in /run, which is empty after a boot, this is only a warning. The check looks for files with "pid" in their name in /run, /tmp, /var/tmp, and beside
+	the paths in the properties.
 
 *monitor-calm*
 	The application is healthy, and the monitor requests nothing.

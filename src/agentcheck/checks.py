@@ -1,16 +1,18 @@
 """The checks, in the order of the table CHECKS.  A check returns None (good) or a text (a warning).  It raises Failed with the error, or
 Skip with the reason why it does not apply.  Before each check nothing runs, and after it leftover processes are cleaned up."""
+import contextlib
 import os
 import signal
 import socket
+import subprocess
 import threading
+import time
 
-SHELLS = ("sh", "dash", "bash", "ksh", "ksh93", "mksh", "busybox", "perl", "env")
+SHELLS = ("sh", "dash", "bash", "ksh", "ksh93", "mksh", "busybox", "perl", "env", "su", "runuser")
 PROBE_S = 1                             # Thorough_probe_interval in the checks
 PROBE_TIMEOUT_S = 2
 STOP_S = 5                              # Stop_timeout, for applications that do not stop at once
 QUIET_S = 3.5                           # three probes without a fault
-NOTICE_S = 2 * (PROBE_S + PROBE_TIMEOUT_S) + 4          # two probes that time out, and some reserve
 HELPER_S = 4                            # time for helper processes of a method to end
 HANG_S = 3                              # timeout for a Start that must not succeed
 ENDED = "processes that it had started still run: "
@@ -27,7 +29,10 @@ class Skip(Exception):
 class Checker:
     def __init__(self, box):
         self.box = box
-        box.set(Thorough_probe_interval=str(PROBE_S), Probe_timeout=str(PROBE_TIMEOUT_S), Retry_interval="300", Retry_count="2")
+        given = box.given.get("probe_timeout", "")
+        probe_timeout = int(given) if given.isdigit() else PROBE_TIMEOUT_S
+        self.notice_s = 2 * (PROBE_S + probe_timeout) + 4               # two probes that time out, and some reserve
+        box.set(Thorough_probe_interval=str(PROBE_S), Probe_timeout=str(probe_timeout), Retry_interval="300", Retry_count="2")
 
     # ---- steps ----
 
@@ -95,7 +100,7 @@ class Checker:
         """Waits until the monitor requests a restart or a failover, or the process monitor has restarted the application."""
         def seen():
             return self.box.controls() or (set(self.box.processes().values()) & fault and not app & set(self.box.processes()))
-        return self.box.wait(seen, NOTICE_S)
+        return self.box.wait(seen, self.notice_s)
 
 
 # ---- configuration ----
@@ -117,15 +122,18 @@ def wrong_values(c):
         wrong["Port_list"] = ""
     if not wrong:
         raise Skip("no property contains a path or ports")
-    taken = []
-    for name, value in wrong.items():
+
+    def accepts(name, value):
         before = c.box.value(name)
         c.box.set(**{name: value})
-        if c.box.call("Validate").code == 0:
-            taken.append(f"{name}={value}")
+        code = c.box.call("Validate").code
         c.box.set(**{name: before})
-    if taken:
+        return code == 0
+    # An agent that creates a missing directory must still refuse one that cannot be created.
+    taken = [f"{name}={value}" for name, value in wrong.items() if accepts(name, value) and (not value or accepts(name, "/dev/null/agentcheck"))]
+    if taken and not c.box.rtr.ocf_agent:               # the OCF standard does not require this of validate-all
         raise Failed("Validate accepts " + ", ".join(taken))
+    return "validate-all accepts " + ", ".join(taken) if taken else None
 
 
 def monitor_check(c):
@@ -146,7 +154,6 @@ def once_more(method):
 
 
 def start_and_stop(c):
-    c.need("Start", "Stop")
     c.up()
     c.down()
 
@@ -165,14 +172,12 @@ def start_twice(c):
 
 
 def stop_twice(c):
-    c.need("Start", "Stop")
     c.up()
     c.down()
     c.down()
 
 
 def stop_first(c):
-    c.need("Stop")
     c.down()
 
 
@@ -305,6 +310,67 @@ def stop_frozen(c):
     c.nothing_left()
 
 
+# ---- what a start leaves behind ----
+
+def output_held(c):
+    """A process in the background must not keep the output of a method open."""
+    ran = [done for method in ("Prenet_start", "Start", "Monitor_start") if (done := c.must(method))]
+
+    def held():
+        return [f"{program} ({pid}) keeps the output of {done.method} open" for done in ran
+                for pid, program in c.box.processes().items() if pid in done.holders and program not in c.box.methods()]
+    c.box.wait(lambda: not held(), HELPER_S)
+    found = held()
+    c.must("Monitor_stop")
+    c.down()
+    return "; ".join(found) + (": what it writes is lost, and a caller that reads the output to its end, such as $(...), hangs; start it "
+                               "with pmfadm, or with >FILE 2>&1") if found else None
+
+
+@contextlib.contextmanager
+def stranger_in(files):
+    """Writes the id of an unrelated process into the PID files.  files: path -> (the other lines, result of stat)."""
+    with subprocess.Popen(["sleep", "1000"], start_new_session=True) as stranger:
+        try:
+            for path, (rest, stat) in files.items():
+                with contextlib.suppress(FileNotFoundError):
+                    os.unlink(path)
+                with contextlib.suppress(FileNotFoundError), open(path, "x", encoding="utf-8") as file:        # Stop may have removed the directory
+                    os.fchown(file.fileno(), stat.st_uid, stat.st_gid)
+                    file.write(f"{stranger.pid}\n{rest}")
+            yield stranger
+        finally:
+            stranger.kill()
+
+
+def stale_pid_file(c):
+    """After a crash, the PID file of the last start names another process.  Start must not believe it, and Stop must not kill that process."""
+    c.need("Start", "Stop")
+    began = time.time() - 1                             # the times of files are coarse
+    files = {path: (rest, os.stat(path)) for path, rest in c.box.pid_files(c.up(), began).items()}
+    c.down()
+    if not files:
+        raise Skip("no PID file was found")
+    faults = []
+    for method in ("Start", "Stop"):
+        c.must("Prenet_start")
+        with stranger_in(files) as stranger:
+            done = c.box.call(method)
+            if c.box.wait(lambda p=stranger: p.poll() is not None, 0.2):
+                faults.append(f"{method} kills that process")
+            elif done.code != 0:
+                faults.append(str(done))
+            elif method == "Start" and set(c.box.processes()) == {stranger.pid}:
+                faults.append("Start succeeds and starts nothing")
+        c.box.call_off()
+        for path in filter(os.path.exists, files):
+            os.unlink(path)
+    text = f"{', '.join(files)} is left from another start and names an unrelated process: " + "; ".join(faults)
+    if faults and not all(path.startswith("/run/") for path in files):
+        raise Failed(text + "\ncheck the program of that process, use pmfadm, or keep the file in /run, which is empty after a boot")
+    return text if faults else None
+
+
 # ---- fault monitor ----
 
 def monitor_calm(c):
@@ -321,7 +387,7 @@ def monitor_killed(c):
     programs = {c.box.processes()[pid] for pid in app if pid in c.box.processes()}
     c.box.signal(app, signal.SIGKILL)
     if not c.noticed(app, programs):
-        raise Failed(f"the application was killed, and the monitor did not restart it or request a restart within {NOTICE_S} s")
+        raise Failed(f"the application was killed, and the monitor did not restart it or request a restart within {c.notice_s} s")
     c.must("Monitor_stop")
     c.down()
 
@@ -369,7 +435,7 @@ def monitor_garbage(c):
         port, _, protocol = c.box.value("Port_list").split(",")[0].rpartition("/")
         c.box.set(Port_list=f"{server.port}/{protocol}" if port else str(server.port))
         c.must("Monitor_start")
-        noticed = c.box.wait(c.box.controls, NOTICE_S)
+        noticed = c.box.wait(c.box.controls, c.notice_s)
         c.must("Monitor_stop")
     c.down()
     return None if noticed else ("the monitor accepts a server that sends random bytes: the probe does not check the answer, or does not "
@@ -381,6 +447,7 @@ CHECKS = [
     ("boot-twice", once_more("Boot")), ("stop-first", stop_first), ("start-stop", start_and_stop), ("start-twice", start_twice),
     ("stop-twice", stop_twice), ("monitor-twice", monitor_twice), ("update-twice", update_twice), ("start-killed", start_killed),
     ("stop-killed", stop_killed), ("stop-frozen", stop_frozen), ("program-missing", program_missing), ("start-fails", start_fails),
-    ("start-hangs", start_hangs), ("port-taken", port_taken), ("monitor-calm", monitor_calm), ("monitor-killed", monitor_killed), ("monitor-frozen", monitor_frozen),
+    ("start-hangs", start_hangs), ("port-taken", port_taken), ("output-held", output_held), ("stale-pid-file", stale_pid_file),
+    ("monitor-calm", monitor_calm), ("monitor-killed", monitor_killed), ("monitor-frozen", monitor_frozen),
     ("monitor-garbage", monitor_garbage), ("fini-twice", once_more("Fini")),
 ]

@@ -2,8 +2,12 @@
 here check the declarations."""
 import json
 import os
+import pathlib
 import re
+import shutil
 import subprocess
+
+SHELLS = ("sh", "dash", "bash", "ksh", "ksh93", "mksh")
 
 
 class Finding:
@@ -18,18 +22,22 @@ class Rtr:
 
     def __init__(self, path, rtrdump):
         self.path = path
-        with open(path, encoding="utf-8", errors="replace") as file:
-            self.lines = file.read().splitlines()
         done = subprocess.run([rtrdump, path], capture_output=True, text=True, check=False)
         if done.returncode not in (0, 1) or not done.stdout:
             raise OSError(done.stderr.strip() or f"rtrdump ended with {done.returncode}")
         dump = json.loads(done.stdout)
+        self.lines = (dump.get("text") or pathlib.Path(path).read_text(encoding="utf-8", errors="replace")).splitlines()
         self.error, self.warnings, self.type = dump.get("error"), dump.get("warnings", []), dump.get("type")
         self.params = {p["name"].lower(): p for p in self.type["params"]} if self.type else {}
 
     @property
     def name(self):
         return self.type["name"] if self.type else os.path.basename(self.path)
+
+    @property
+    def ocf_agent(self):
+        """The path of the OCF agent that the type is made from, or None."""
+        return os.path.join("/usr/lib/ocf/resource.d", *self.name.split(".", 2)[1:]) if self.name.startswith("OCF.") else None
 
     def has(self, name):
         return name.lower() in self.params
@@ -134,6 +142,36 @@ def check_files(rtr, basedir):
             yield Finding("fail", "not-executable", rtr.line_of_method(method), f"{method}: {path} cannot be executed", f"chmod 755 {path}")
 
 
+def check_script(path, line):
+    with open(path, "rb") as file:
+        if file.read(2) != b"#!":
+            return
+        text = file.read()
+    if b"\r\n" in text:
+        number = text[:text.index(b"\r\n")].count(b"\n") + 1
+        yield Finding("fail", "cr-lf", line, f"line {number} of {path} ends with CR LF: the CR becomes part of the last word", f"sed -i 's/\\r$//' {path}")
+        return
+    words = text.partition(b"\n")[0].decode(errors="replace").split()
+    program = next((word for word in words if os.path.basename(word) != "env" and not word.startswith("-") and "=" not in word), "")
+    if not shutil.which(program):
+        yield Finding("fail", "no-interpreter", line, f'{path} needs "{program}", which is not installed', "install it, or correct the line with #!")
+    elif os.path.basename(program) in SHELLS:
+        options = ["-O", "extglob"] if program.endswith("bash") else []         # -n does not run the script's own shopt
+        done = subprocess.run([program, *options, "-n", path], capture_output=True, text=True, errors="replace", check=False)
+        if done.returncode:
+            yield Finding("fail", "shell-syntax", line, done.stderr.strip(), f"correct the script until {program} -n accepts it")
+
+
+def check_scripts(rtr, basedir):
+    """Checks each script once, also if several methods are links to it."""
+    lines = {os.path.realpath(rtr.method_path(method, basedir)): rtr.line_of_method(method) for method in rtr.type["methods"]}
+    if rtr.ocf_agent:
+        lines[rtr.ocf_agent] = 1
+    for path, line in lines.items():
+        if os.path.isfile(path) and os.access(path, os.R_OK):
+            yield from check_script(path, line)
+
+
 RULES = [check_methods, check_update, check_numbers, check_descriptions, check_upgrade, check_scalable]
 
 
@@ -152,4 +190,5 @@ def lint(rtr, basedir=None):
     for rule in RULES:
         found += rule(rtr, rtr.type["methods"])
     found += check_files(rtr, basedir)
+    found += check_scripts(rtr, basedir)
     return sorted(found, key=lambda f: f.line)

@@ -1,8 +1,10 @@
 """Simulates a cluster node: namespaces with their own network, process table, /run and /etc/hosts; the real process monitor; and a
 simulated clusterd, which answers from the registration file and records the requests of the agent."""
 import contextlib
+import glob
 import json
 import os
+import re
 import signal
 import socket
 import subprocess
@@ -15,6 +17,7 @@ from clusterd_double import ClusterdDouble, Error
 INSIDE = "AGENTCHECK_INSIDE"
 NODE, OTHER = "agentcheck", "agentcheck2"
 GROUP, RESOURCE, ADDRESS, HOST = "check-rg", "check-rs", "check-lh", "check-host"
+DISKS = "check-dg"
 HOST_IP, NODE_IP = "192.0.2.10", "192.0.2.1"
 ROOT = "/run/agentcheck"                # on a file system that disappears with the namespace
 BY_HAND_S = 5                           # time for a manually started server to accept connections
@@ -35,9 +38,11 @@ def enter():
 
 
 class Done:
-    """The result of a method: its exit code (None: it was killed), its run time and its output."""
+    """The result of a method: its exit code (None: it was killed), its run time and its output.  holders: the processes that
+    had its output open when it ended."""
 
-    def __init__(self, method, code, seconds, output, timed_out):
+    def __init__(self, method, code, seconds, output, timed_out, holders=()):
+        self.holders = set(holders)
         self.method, self.code, self.seconds, self.output, self.timed_out = method, code, seconds, output, timed_out
 
     def __str__(self):
@@ -53,6 +58,7 @@ class Sandbox:
         self.seq = 1
         self.root = ROOT
         self.hidden = []
+        self.cfsd = self.to_cfsd = None
         self.env = {"PATH": f"{prefix}/bin:{prefix}/lib/sc:/usr/sbin:/usr/bin:/sbin:/bin", "PARHELION_ROOT": self.root, "LC_ALL": "C",
                     "PARHELION_NO_FAILFAST": "1"}
 
@@ -63,12 +69,34 @@ class Sandbox:
         if not self.is_address():
             subprocess.run(["ip", "addr", "add", f"{HOST_IP}/24", "dev", "eth0"], check=True)
         self.double = ClusterdDouble(self.root, {"GetResource": self._resource, "GetGroup": self._group, "GetType": self._type,
-                                                 "GetCluster": self._cluster, "Config": self._config})
+                                                 "GetCluster": self._cluster, "Config": self._config, "Status": self._status})
         self.double.__enter__()
         self.log = open(os.path.join(self.root, "pmfd.log"), "w", encoding="utf-8")       # pylint: disable=consider-using-with
         self.pmfd = subprocess.Popen([f"{self.prefix}/lib/sc/pmfd"], env=self.env, stdout=self.log, stderr=self.log)
         self.wait(lambda: os.path.exists(f"{self.root}/run/cluster/pmfd.sock"), 10, "pmfd does not start")
+        if self.rtr.name == "DCS.filesystem":
+            self._start_cfsd()
         return self
+
+    def _start_cfsd(self):
+        """The server of a cluster file system gets its orders from cfsd, which also mounts it.  cfsd ends with the namespace."""
+        os.makedirs(f"{self.root}/etc/corosync", 0o700)
+        with open(f"{self.root}/etc/corosync/authkey", "wb") as file:
+            file.write(os.urandom(128))
+        self.to_cfsd, its_end = socket.socketpair()
+        with its_end:
+            self.cfsd = subprocess.Popen([f"{self.prefix}/lib/sc/cfsd"], env=self.env, stdin=its_end, stdout=self.log, stderr=self.log).pid
+        self._configure_cfsd("")
+        self.double.answers["Request"] = lambda p: self._configure_cfsd(p["request"]["found"]) if "found" in p["request"] else {}
+        self.wait(lambda: os.path.exists(f"{self.root}/run/cluster/cfsd.sock"), 10, "cfsd does not start")
+
+    def _configure_cfsd(self, found):
+        """found: what Start has reported about the server, such as "epoch 7, port 33817"."""
+        server = {key: int(number) for key, number in re.findall(r"(epoch|port) (\d+)", found)}
+        filesystem = {"name": RESOURCE, "path": self.value("MountPoint"), "device": self.value("Device"), "fstype": self.value("FilesystemType"),
+                      "options": self.value("MountOptions"), "found": found, "addresses": ["127.0.0.1"], **server}
+        self.to_cfsd.sendall(json.dumps({"op": "configure", "self": 1, "members": [1], "filesystems": [filesystem]}).encode() + b"\n")
+        return {}
 
     def __exit__(self, *_):
         self.show_all()
@@ -82,6 +110,7 @@ class Sandbox:
             subprocess.run(argv, check=True, stdout=subprocess.DEVNULL)
         run("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", "/run")
         os.mkdir(self.root)
+        os.mkdir("/run/lock")                           # /var/lock is a link to it
         if os.path.isdir("/sys/fs/cgroup"):             # hide the cgroups of the process monitor of this machine
             run("mount", "-t", "tmpfs", "tmpfs", "/sys/fs/cgroup")
         hosts = os.path.join(self.root, "hosts")
@@ -152,6 +181,13 @@ class Sandbox:
         group = self._group({"group": GROUP})
         return {"cluster": "agentcheck", "types": [], "groups": [{**group, "resources": [self._resource({"resource": r}) for r in group["resources"]]}]}
 
+    def _status(self, _):
+        """The disks of this machine that have a device id are in one device group, if a property names it."""
+        disks = [os.path.basename(path) for path in glob.glob("/dev/did/dsk/*")]
+        return {"self": NODE, "disks": [{"name": disk, "paths": [{"node": NODE, "status": "Ok"}]} for disk in disks],
+                "device_groups": [{"name": DISKS, "properties": {"Kind": "rawdisk", "Devices": ",".join(disks)},
+                                   "nodes": [{"node": NODE, "state": "ONLINE"}]}] if DISKS in self.given.values() else []}
+
     def controls(self):
         """The restarts and failovers that the agent has requested."""
         with self.double.lock:
@@ -203,8 +239,9 @@ class Sandbox:
                 process.wait()
             out.seek(0)
             text = out.read().decode(errors="replace")
+            holders = self.holders(out)
         code = process.returncode if process.returncode >= 0 else None
-        return Done(method, code, time.monotonic() - began, text, timed_out)
+        return Done(method, code, time.monotonic() - began, text, timed_out, holders)
 
     # ---- processes ----
 
@@ -212,7 +249,7 @@ class Sandbox:
         """All processes but ours: the application, the fault monitor, and leftover ones.  pid -> program."""
         own, found = os.readlink(f"/proc/{self.pmfd.pid}/exe"), {}
         for name in os.listdir("/proc"):
-            if not name.isdigit() or int(name) == os.getpid():
+            if not name.isdigit() or int(name) in (os.getpid(), self.cfsd):
                 continue
             try:
                 program = os.readlink(f"/proc/{name}/exe")
@@ -222,6 +259,31 @@ class Sandbox:
                 continue                # it has ended
             if program != own and state != "Z":
                 found[int(name)] = program
+        return found
+
+    def holders(self, file):
+        """The other processes that have this file open."""
+        found, ours = set(), os.fstat(file.fileno())
+        for pid in self.processes():
+            for link in glob.glob(f"/proc/{pid}/fd/*"):
+                with contextlib.suppress(OSError):      # it was closed
+                    if os.path.samestat(os.stat(link), ours):
+                        found.add(pid)
+        return found
+
+    def pid_files(self, pids, since):
+        """The files that were written since that time and begin with one of the process ids: path -> the other lines.  Looks in the usual
+        places, and beside the paths in the properties."""
+        named = [p["value"] for p in self._properties() if p["value"].startswith("/")]
+        folders = {os.path.realpath(path if os.path.isdir(path) else os.path.dirname(path)) for path in named} - {"/"}
+        patterns = ["/run/**/*", "/tmp/*", "/var/tmp/*", *(glob.escape(folder) + below for folder in folders for below in ("/*", "/*/*"))]
+        found = {}
+        for path in {path for pattern in patterns for path in glob.glob(pattern, recursive=True) if "pid" in os.path.basename(path).lower()}:
+            with contextlib.suppress(OSError, ValueError):
+                if os.path.isfile(path) and not os.path.islink(path) and os.path.getmtime(path) >= since:
+                    with open(path, encoding="utf-8") as file:
+                        if int(file.readline()) in pids:
+                            found[path] = file.read()
         return found
 
     def methods(self):
@@ -249,6 +311,10 @@ class Sandbox:
             subprocess.run(["pmfadm", "-s", tag, "KILL"], env=self.env, check=False, capture_output=True)
         self.signal(self.processes(), signal.SIGKILL)
         self.wait(lambda: not self.processes() and not self.tags(), 10, "there are processes that cannot be killed")
+        for folder, _, names in os.walk("/run"):        # our own /run; only stale-pid-file is about such files
+            for name in names if os.stat(folder).st_dev == os.stat("/run").st_dev else ():
+                if name.endswith(".pid"):
+                    os.unlink(os.path.join(folder, name))
         self.forget()
 
     def tags(self):

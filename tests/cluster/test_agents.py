@@ -72,6 +72,8 @@ WRONG = [        # faulty methods, and the check that must find the fault
     ("exit 0", "exit 0", "wrong-values", "Validate accepts Confdir=/nonexistent/agentcheck"),
     ("[ -e /run/up ] || { touch /run/up; sleep 2; touch /run/done; }", "if [ -e /run/up ]; then rm /run/done && rm /run/up; fi", "start-killed",
      "Stop exited with 1"),
+    ("kill -0 $(cat /etc/b.pid) || { sleep 1000 & echo $! >/etc/b.pid; }", "kill $(cat /etc/b.pid); rm /etc/b.pid", "stale-pid-file",
+     "Start succeeds and starts nothing; Stop kills that process"),
 ]
 RTR = """RESOURCE_TYPE = "broken"; RT_VERSION = "1"; RT_DESCRIPTION = "d"; RT_BASEDIR = /opt/broken;
 START = start; STOP = stop; VALIDATE = validate;
@@ -80,13 +82,24 @@ START = start; STOP = stop; VALIDATE = validate;
 """
 
 
-@pytest.mark.parametrize("start, stop, check, text", WRONG, ids=[f"{row[2]} {i}" for i, row in enumerate(WRONG)])
-def test_agentcheck_sees_what_is_wrong(cluster, start, stop, check, text):
+def check_broken(cluster, start, stop, check):
     cluster.lab.exec("node2", "mkdir", "-p", "/opt/broken")
     cluster.lab.exec("node2", "sh", "-c", "cat >/opt/broken/agent; chmod 755 /opt/broken/agent; cd /opt/broken; ln -sf agent start; "
                      "ln -sf agent stop; ln -sf agent validate", input=BROKEN % {"start": start, "stop": stop})
     cluster.lab.exec("node2", "sh", "-c", "cat >/opt/broken/rtr", input=RTR)
-    done = cluster.cmd("node2", "agentcheck", "/opt/broken/rtr", "-t", check)
+    return cluster.cmd("node2", "agentcheck", "/opt/broken/rtr", "-t", check)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("redirect, warns", [("", True), (">/dev/null 2>&1", False)])
+def test_agentcheck_sees_a_child_that_holds_the_output(cluster, redirect, warns):
+    done = check_broken(cluster, f"sleep 1000 {redirect} & echo $! >/run/pid", "kill $(cat /run/pid)", "output-held")
+    assert done.returncode == 0 and ("keeps the output of Start open" in done.stdout) == warns, done.stdout + done.stderr
+
+
+@pytest.mark.parametrize("start, stop, check, text", WRONG, ids=[f"{row[2]} {i}" for i, row in enumerate(WRONG)])
+def test_agentcheck_sees_what_is_wrong(cluster, start, stop, check, text):
+    done = check_broken(cluster, start, stop, check)
     assert done.returncode == 1 and text in done.stdout, done.stdout + done.stderr
     assert f"  {check}\n" in done.stdout and "1 failures" in done.stdout
 
@@ -101,3 +114,31 @@ def test_every_type_that_is_shipped_behaves(cluster, i):
     assert set(re.findall(r"^warn +\d+ ms +(\S+)", out, re.M)) == expected, out
     suite = ET.parse(cluster.lab.disk_path("node1", f"/var/tmp/{i}.xml")).getroot().find("testsuite")
     assert int(suite.get("failures")) == 0 and len(suite) == int(suite.get("tests")) > 20
+
+
+# The other shipped types.  DISK is a shared disk with a file system; /etc/fstab has it for /srv/data.
+SYSTEM_TYPES = {
+    "SUNW.SharedAddress": "HostnameList=check-host",
+    "SUNW.HAStorage": "ServicePaths=DISK",
+    "SUNW.HAStoragePlus": "FilesystemMountPoints=/srv/data",
+    "HADS.loghost": "Disk_groups=DISK",
+    "DCS.devicegroup": "Kind=rawdisk Devices=d1",
+    "DCS.filesystem": "MountPoint=/global/data Device=DISK GlobalDevicePaths=check-dg",
+}
+
+
+@pytest.fixture(scope="module")
+def disk_lab(make_lab):
+    lab = make_lab("-d", nodes=1, clients=0, stage=str(BUILD / "stage"))
+    lab.disk_add("data", "32M", kind="scsi")
+    lab.sh("node1", "mkdir -p /srv/data /dev/did/dsk; ln -s $(realpath /dev/disk/by-path/*) /dev/did/dsk/d1; mkfs.ext4 -q -b 4096 /dev/did/dsk/d1; "
+                    "echo /dev/did/dsk/d1 /srv/data ext4 noauto 0 2 >/etc/fstab")
+    return lab
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("name", SYSTEM_TYPES)
+def test_the_types_for_addresses_and_disks_behave(disk_lab, name):
+    options = [f"-p{text}" for text in SYSTEM_TYPES[name].replace("DISK", "/dev/did/dsk/d1").split()]
+    done = disk_lab.exec("node1", "/usr/cluster/bin/agentcheck", name, *options, check=False, timeout=280)
+    assert done.returncode == 0 and re.search(r"^ok .* start-stop$", done.stdout, re.M), done.stdout + done.stderr

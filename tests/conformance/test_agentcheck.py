@@ -33,9 +33,13 @@ RULES = [
      'DESCRIPTION = "d"; }\n', "probe-timeout", 12, "failures never add up"),
     (HEAD + START.replace("STOP = m", "STOP = missing") + MONITOR, "missing-method", 5, "there is no "),
     (HEAD + START.replace("STOP = m", "STOP = plain") + MONITOR, "not-executable", 5, "chmod 755"),
+    (HEAD + START.replace("STOP = m", "STOP = cr-lf") + MONITOR, "cr-lf", 5, "line 2 of"),
+    (HEAD + START.replace("STOP = m", "STOP = shell-syntax") + MONITOR, "shell-syntax", 5, "/bin/sh -n"),
+    (HEAD + START.replace("STOP = m", "STOP = no-interpreter") + MONITOR, "no-interpreter", 5, "nosh"),
     (HEAD + START + MONITOR + "#$strange\n", "directive", 11, "remove the line"),
 ]
-FAIL = {"syntax", "missing-method", "not-executable"}
+SCRIPTS = {"cr-lf": "#!/bin/sh\nexit 0\r\n", "shell-syntax": "#!/bin/sh\nif true; then\n", "no-interpreter": "#!/usr/bin/env nosh\n"}
+FAIL = {"syntax", "missing-method", "not-executable", *SCRIPTS}
 
 
 def check(*argv, **more):
@@ -45,8 +49,8 @@ def check(*argv, **more):
 @pytest.fixture
 def methods(tmp_path):
     (tmp_path / "bin").mkdir()
-    for name, mode in (("m", 0o755), ("plain", 0o644)):
-        (tmp_path / "bin" / name).write_text("#!/bin/sh\n")
+    for name, mode in (("m", 0o755), ("plain", 0o644), *((name, 0o755) for name in SCRIPTS)):
+        (tmp_path / "bin" / name).write_text(SCRIPTS.get(name, "#!/bin/sh\n"))
         (tmp_path / "bin" / name).chmod(mode)
     return tmp_path / "bin"
 
@@ -70,7 +74,7 @@ def test_rules(text, rule, line, say, methods, tmp_path):
 WRONG = [
     ([], "name a registration file or a type"), (["/nowhere"], "there is no file /nowhere"), (["ACME.none"], "no type of that name"),
     (["{rtr}", "-p", "P"], "write NAME=VALUE"), (["{rtr}", "-p", "Q=1"], "has no property Q"), (["{rtr}", "-t", "dance"], "there is no check dance"),
-    (["{rtr}", "-q"], "-q"),
+    (["{rtr}", "-q"], "-q"), (["ocf:none:x"], "there is no program"), (["systemd:cron"], "have no systemd"),
 ]
 
 
