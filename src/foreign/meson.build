@@ -10,7 +10,7 @@ executable('ocf', 'ocf_main.c', 'ocf_probe.c', 'ocf_resource.c', include_directo
   dependencies: [dsdl_static_dep], install: true, install_dir: dir)
 executable('unit', 'unit.c', 'unit_main.c', include_directories: inc, link_with: foreign_methods,
   dependencies: [dsdl_static_dep, dependency('libsystemd')], install: true, install_dir: dir)
-foreach program, own : {'ocf': ['installed', 'launch'], 'unit': ['fini']}
+foreach program, own : {'ocf': ['launch'], 'unit': ['fini']}
   foreach name : own + ['start', 'stop', 'validate', 'update', 'monitor_start', 'monitor_stop', 'probe']
     install_symlink(program + '_' + name, install_dir: dir, pointing_to: program)
   endforeach

@@ -15,15 +15,21 @@ int64_t foreign_deadline(const struct scds *s, const char *property, int percent
 
 void verdict_report(struct verdict *verdict, struct scds *s, scha_rsstatus_t status, int failure, const char *text)
 {
-	bool is_new = !streq(verdict->text, text), refused;
+	bool is_new = !streq(verdict->text, text);
+	scha_err_t e = SCHA_ERR_NOERR;
 
 	if (is_new && status != SCHA_RSSTATUS_OK)
 		log_tagged(NULL, failure ? LOG_ERR : LOG_WARNING, "%s", text);
 	if (is_new)
 		method_status(&s->m, status, text);
 	text_printf(verdict->text, sizeof verdict->text, "%s", text);
-	refused = failure && scds_fm_action((scds_handle_t)s, failure, 0) != SCHA_ERR_NOERR;
-	verdict->retry_ms = refused ? MAX(2 * verdict->retry_ms, RETRY_MIN_MS) : 0;
+	if (failure)
+		e = scds_fm_action((scds_handle_t)s, failure, 0);
+	if (e == SCHA_ERR_FAIL && verdict->retry_ms) {
+		log_notice("No other node can run the service: restarting it here.");
+		e = scds_restart_resource((scds_handle_t)s);
+	}
+	verdict->retry_ms = e != SCHA_ERR_NOERR ? MAX(2 * verdict->retry_ms, RETRY_MIN_MS) : 0;
 	verdict->retry_ms = MIN(verdict->retry_ms, RETRY_MAX_MS);
 }
 

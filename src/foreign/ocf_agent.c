@@ -178,7 +178,8 @@ static int wait_for_agent(pid_t pid, const struct ocf_call *call, struct stream 
 
 	for (int64_t left = call->timeout_ms; left > 0; left = end - clock_ms()) {
 		struct pollfd fds[] = {
-			{ call->cancel_fd ? call->cancel_fd : -1 }, { pidfd, POLLIN }, { streams[OUT].fds[0], POLLIN }, { streams[ERR].fds[0], POLLIN },
+			{ call->cancel_fd ? call->cancel_fd : -1 }, { pidfd, POLLIN },
+			{ streams[OUT].fds[0], POLLIN }, { streams[ERR].fds[0], POLLIN },
 		};
 
 		if (poll(fds, ARRAY_SIZE(fds), (int)MIN(left, (int64_t)INT32_MAX)) > 0 && fds[0].revents)
@@ -242,7 +243,8 @@ static struct ocf_result result_of(const struct ocf_agent *agent, const struct o
 		}
 	plain_copy(reason, sizeof reason, find_reason(&lines));
 	if (code == OCF_TIMED_OUT)
-		text_printf(result.text, sizeof result.text, "%s %s did not end within %.1f s", agent->name, call->action, (double)call->timeout_ms / 1000);
+		text_printf(result.text, sizeof result.text, "%s %s did not end within %.1f s", agent->name, call->action,
+			    (double)call->timeout_ms / 1000);
 	else
 		text_printf(result.text, sizeof result.text, "%s %s: %s (exit code %d, %s)", agent->name, call->action, reason, code, meaning);
 	return result;

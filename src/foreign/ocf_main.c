@@ -1,4 +1,4 @@
-/* The methods for OCF agents.  README.md describes their steps. */
+/* The methods for OCF agents.  OCF(5) describes their steps. */
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
@@ -12,6 +12,7 @@
 
 #define ACTION_PCT    95                /* share of a method's timeout for the agent; the rest is needed to report why it failed */
 #define ORDERLY_PCT   75                /* share of Stop_timeout before the processes are killed */
+#define GRACE_MS      5000              /* between SIGTERM and SIGKILL for processes that the action stop has left */
 #define LOOK_AGAIN_MS 100               /* between two probes of a daemon that is still starting */
 
 static int left_ms(int64_t end)
@@ -44,14 +45,6 @@ static int init_checked(struct ocf_resource *rs, const struct scds *s, struct er
 	return r;
 }
 
-/* For an agent without the action validate-all. */
-static int ocf_installed(struct scds *s, struct err *err)
-{
-	_cleanup_(ocf_resource_done) struct ocf_resource rs;
-
-	return init_checked(&rs, s, err);
-}
-
 /* A resource that this one depends on, that may provide its files, and that is not online on this node.  NULL: none.  Caller frees. */
 static char *find_absent_dependency(const struct method *m)
 {
@@ -79,24 +72,27 @@ static int ocf_validate(struct scds *s, struct err *err)
 	struct ocf_result result;
 	int r = init_checked(&rs, s, err);
 
-	if (r < 0)
+	if (r < 0 || !method_bool(&s->m, "Validate_all", true))
 		return r;
 	result = run_until(&rs, "validate-all", end);
 	if (result.code == OCF_SUCCESS || result.code == OCF_ERR_UNIMPLEMENTED)
 		return 0;
 	absent = find_absent_dependency(&s->m);
 	if (!absent)
-		return err_set(err, -EINVAL, "%s", result.text);
+		return err_set(err, -EINVAL, "%s; if the agent is wrong, set Validate_all=FALSE", result.text);
 	log_notice("%s; this is accepted, because resource %s is not online on this node", result.text, absent);
 	return 0;
 }
 
 /* ---- Stop ---- */
 
-static int kill_processes(const struct ocf_resource *rs, int64_t end, struct err *err)
+/* gently: some agents only send a signal, and do not wait for the end of their daemon. */
+static int kill_processes(const struct ocf_resource *rs, bool gently, int64_t end, struct err *err)
 {
-	int r = pmf_stop(rs->tag, SIGKILL, left_ms(end), NULL);
+	int r = gently ? pmf_stop(rs->tag, SIGTERM, MIN(left_ms(end) / 2, GRACE_MS), NULL) : -ETIMEDOUT;
 
+	if (r < 0)
+		r = pmf_stop(rs->tag, SIGKILL, left_ms(end), NULL);
 	return r < 0 ? err_set(err, r, "cannot end the processes of the resource; \"pmfadm -l %s\" lists them", rs->tag) : 0;
 }
 
@@ -112,7 +108,7 @@ static int stop_service(const struct ocf_resource *rs, int64_t end, struct err *
 {
 	bool can_kill = has_processes(rs);
 	struct ocf_result result = run_until(rs, "stop", can_kill ? clock_ms() + (int64_t)left_ms(end) * ORDERLY_PCT / ACTION_PCT : end);
-	int r = kill_processes(rs, end, err);
+	int r = kill_processes(rs, has_stopped(rs, &result), end, err);
 
 	if (r < 0)
 		return r;
@@ -229,8 +225,7 @@ static int ocf_start(struct scds *s, struct err *err)
 int main(int argc, char **argv)
 {
 	static const struct foreign_method methods[] = {
-		{ "start", ocf_start }, { "launch", ocf_launch }, { "stop", ocf_stop }, { "validate", ocf_validate }, { "installed", ocf_installed },
-		{ "probe", ocf_probe },
+		{ "start", ocf_start }, { "launch", ocf_launch }, { "stop", ocf_stop }, { "validate", ocf_validate }, { "probe", ocf_probe },
 	};
 
 	return foreign_main(argc, argv, methods, ARRAY_SIZE(methods));

@@ -78,9 +78,7 @@ int ocf_probe(struct scds *s, struct err *err)
 
 		daemons_watch(&daemons, rs.tag);        /* before the probe, so that no death falls between the two */
 		result = ocf_agent_run(&rs.agent, &call);
-		/* If no other node can take the group, try a restart here. */
-		verdict_report(&verdict, s, verdicts[result.state].status,
-			       verdict.retry_ms ? MIN(verdicts[result.state].failure, SCDS_PROBE_COMPLETE_FAILURE) : verdicts[result.state].failure,
+		verdict_report(&verdict, s, verdicts[result.state].status, verdicts[result.state].failure,
 			       result.state == OCF_IS_RUNNING ? "Service is online." : result.text);
 		pause_ms = MIN(call.interval_ms, verdict.retry_ms ? verdict.retry_ms : INT32_MAX);
 		(void)poll(daemons.fds, daemons.n, (int)pause_ms);

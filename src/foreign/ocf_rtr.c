@@ -25,7 +25,7 @@ char *ocf_property_name(const char *parameter)
 {
 	/* Extension properties that the methods, the DSDL or the RGM read. */
 	static const char *const ours[] = { "Probe_timeout", "Check_level", "Failover_enabled", "Monitor_retry_count", "Monitor_retry_interval",
-					    "Confdir_list", "HostnameList", "Stop_leftovers" };
+					    "Confdir_list", "HostnameList", "Stop_leftovers", "Validate_all" };
 	const struct prop_info *of_type = type_prop_find(parameter);
 	bool rename = !isalpha((unsigned char)*parameter) || resource_prop_find(parameter) || (of_type && of_type->why_not);
 	_cleanup_free_ char *name = xstrdup(parameter);
@@ -72,7 +72,8 @@ static int action_seconds(xmlXPathContext *xml, const char *action, const char *
 	static const struct { const char *unit; long long ms; } units[] = {
 		{ "", 1000 }, { "s", 1000 }, { "sec", 1000 }, { "ms", 1 }, { "msec", 1 }, { "m", 60000 }, { "min", 60000 }, { "h", 3600000 },
 	};
-	_cleanup_free_ char *text = query(xml, "actions/action[@name='%s' and not(@depth>0 or @role='Master' or @role='Promoted')]/@%s", action, attribute);
+	_cleanup_free_ char *text = query(xml, "actions/action[@name='%s' and not(@depth>0 or @role='Master' or @role='Promoted')]/@%s",
+					  action, attribute);
 	char *unit;
 	long long n = strtoll(text, &unit, 10);
 
@@ -174,6 +175,12 @@ static void print_parameters(struct buf *out, xmlXPathContext *xml)
 
 /* ---- the type ---- */
 
+/* Pacemaker does not run validate-all, so its errors go unnoticed: two agents refuse their own defaults. */
+static bool can_validate(const char *type, xmlXPathContext *xml)
+{
+	return has_action(xml, "validate-all") && !streq(type, "OCF.heartbeat.nginx") && !streq(type, "OCF.heartbeat.rsyncd");
+}
+
 static void print_rtr(struct buf *out, const char *type, xmlXPathContext *xml)
 {
 	_cleanup_free_ char *description = query(xml, "shortdesc"), *version = query(xml, "@version");
@@ -181,7 +188,7 @@ static void print_rtr(struct buf *out, const char *type, xmlXPathContext *xml)
 
 	rtr_text_head(out, &(struct rtr_head) {
 		.vendor = VENDOR_OCF, .base = type_name_after(type, VENDOR_OCF), .description = description, .version = *version ? version : "1",
-		.program = "ocf", .validate = has_action(xml, "validate-all") ? "ocf_validate" : "ocf_installed",
+		.program = "ocf",
 		.start_s = action_seconds(xml, "start", "timeout", TIMEOUT_S), .stop_s = action_seconds(xml, "stop", "timeout", TIMEOUT_S),
 		.validate_s = MAX(action_seconds(xml, "validate-all", "timeout", TIMEOUT_S), TIMEOUT_S),
 		.retry_interval_s = MAX(370, 4 * (interval_s + probe_s) + 10) });       /* long enough for all retries of a service that hangs */
@@ -190,6 +197,9 @@ static void print_rtr(struct buf *out, const char *type, xmlXPathContext *xml)
 			"DESCRIPTION = \"Timeout of the action monitor, in seconds\"; }\n"
 			"{ PROPERTY = Check_level; EXTENSION; INT; MIN = 0; DEFAULT = 0; TUNABLE = ANYTIME; "
 			"DESCRIPTION = \"Depth of the action monitor (OCF_CHECK_LEVEL), usually 0, 10 or 20\"; }\n", interval_s, probe_s);
+	buf_printf(out, "{ PROPERTY = Validate_all; EXTENSION; BOOLEAN; DEFAULT = %s; TUNABLE = ANYTIME; "
+			"DESCRIPTION = \"Run the action validate-all before a change and before a failover\"; }\n",
+		   can_validate(type, xml) ? "TRUE" : "FALSE");
 	print_parameters(out, xml);
 }
 

@@ -25,7 +25,7 @@ char *rtr_text_escape(const char *text)
 
 void rtr_text_head(struct buf *out, const struct rtr_head *head)
 {
-	static const char *const methods[] = { "start", "stop", "update", "monitor_start", "monitor_stop" };
+	static const char *const methods[] = { "start", "stop", "validate", "update", "monitor_start", "monitor_stop" };
 	const struct { const char *name; int seconds; } times[] = {
 		{ "Start_timeout", head->start_s }, { "Stop_timeout", head->stop_s }, { "Validate_timeout", head->validate_s },
 		{ "Monitor_check_timeout", head->validate_s }, { "Update_timeout", 60 }, { "Monitor_start_timeout", 60 },
@@ -38,7 +38,7 @@ void rtr_text_head(struct buf *out, const struct rtr_head *head)
 	buf_puts(out, "API_VERSION = 7;\nFAILOVER = FALSE;\nRT_BASEDIR = \"" PREFIX_LIB "/rgm/types/foreign\";\n");
 	for (size_t i = 0; i < ARRAY_SIZE(methods); i++)
 		buf_printf(out, "%s = %s_%s;\n", methods[i], head->program, methods[i]);
-	buf_printf(out, "validate = %s;\nmonitor_check = %s;\n", head->validate, head->validate);
+	buf_printf(out, "monitor_check = %s_validate;\n", head->program);
 	for (size_t i = 0; i < ARRAY_SIZE(times); i++)
 		buf_printf(out, "{ PROPERTY = %s; DEFAULT = %d; TUNABLE = ANYTIME; }\n", times[i].name, times[i].seconds);
 	buf_puts(out, "{ PROPERTY = Failover_mode; DEFAULT = SOFT; TUNABLE = ANYTIME; }\n"
@@ -55,11 +55,12 @@ static int unit_rtr(const char *unit, struct buf *out, struct err *err)
 	for (const char *s = unit; *s; s++)
 		valid &= isalnum((unsigned char)*s) || strchr("-_.@", *s);
 	if (!valid)
-		return err_set(err, -EINVAL, "write the name of a unit as systemd:UNIT, with a letter, then letters, digits and \"-_.@\", for example systemd:nginx");
+		return err_set(err, -EINVAL, "write the name of a unit as systemd:UNIT, with a letter, then letters, "
+			       "digits and \"-_.@\", for example systemd:nginx");
 	if (at && (!at[1] || at[1] == '.'))
 		return err_set(err, -EINVAL, "%s is a template; write the name of an instance after the \"@\"", unit);
 	rtr_text_head(out, &(struct rtr_head) {
-		.vendor = VENDOR_SYSTEMD, .base = unit, .description = description, .version = "1", .program = "unit", .validate = "unit_validate",
+		.vendor = VENDOR_SYSTEMD, .base = unit, .description = description, .version = "1", .program = "unit",
 		.more = "SINGLE_INSTANCE = TRUE;\nfini = unit_fini;\n", .start_s = 300, .stop_s = 300, .validate_s = 60, .retry_interval_s = 370 });
 	return 0;
 }

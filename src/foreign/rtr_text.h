@@ -6,7 +6,6 @@
 struct rtr_head {
 	const char *vendor, *base, *description, *version;
 	const char *program;            /* the methods are PROGRAM_start and so on */
-	const char *validate;           /* the method for Validate and Monitor_check */
 	const char *more;               /* further statements; may be NULL */
 	int         start_s, stop_s, validate_s, retry_interval_s;
 };

@@ -122,7 +122,8 @@ static char *read_log(struct unit *unit)
 	(void)sd_bus_get_property_trivial(unit->bus, SYSTEMD, unit->path, SYSTEMD ".Unit", "InactiveExitTimestamp", NULL, 't', &us);
 	since = xasprintf("--since=@%llu", (unsigned long long)us / 1000000);
 	(void)program_do((const char *const[]) { "timeout", "0.5", "journalctl", "--sync", NULL }, NULL, NULL);
-	if (program_do((const char *const[]) { "timeout", "2", "journalctl", "-q", "-b", "-r", "-n3", "-ocat", since, match, NULL }, &output, NULL) == 0)
+	if (program_do((const char *const[]) { "timeout", "2", "journalctl", "-q", "-b", "-r", "-n3", "-ocat", since, match, NULL },
+		       &output, NULL) == 0)
 		strlist_split(&lines, output, "\n");
 	for (size_t i = lines.n; i-- > 0;)
 		buf_printf(&text, "%s%s", lines.v[i], i ? " | " : "");
@@ -233,7 +234,8 @@ int unit_init(struct unit *unit, const char *name, struct err *err)
 	*unit = (struct unit) { 0 };
 	set_name(unit, full_name(name));
 	if (!sd_booted())
-		return err_set(err, -ENOENT, "systemd does not run on this node, so it cannot have unit %s; use SUNW.gds or an OCF agent", unit->name);
+		return err_set(err, -ENOENT, "systemd does not run on this node, so it cannot have unit %s; use SUNW.gds or an OCF agent",
+			       unit->name);
 	r = sd_bus_new(&unit->bus);
 	if (r >= 0)
 		r = sd_bus_set_address(unit->bus, ADDRESS);

@@ -1,4 +1,4 @@
-/* The methods for systemd units.  README.md describes their steps. */
+/* The methods for systemd units.  systemd_types(5) describes their steps. */
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>

@@ -79,6 +79,7 @@ def test_wrong_names_and_agents(cluster):
     assert "cldg create -t drbd" in refused(cluster, "clrs create -g wrong-rg -t OCF.test.drbd -p text=a wrong")
     write(cluster, "/run/wrong.validate-all", "fail 6 'no such thing'", ["node2"])
     assert "no such thing (exit code 6, not configured)" in refused(cluster, "clrs create -g wrong-rg -t OCF.test.scripted -p text=a wrong")
+    do(cluster, "clrs create -g wrong-rg -t OCF.test.scripted -p text=a -p Validate_all=false wrong")
 
 
 def test_death_is_noticed_without_a_probe(cluster):
@@ -165,3 +166,23 @@ def test_export_and_import(cluster):
     do(cluster, "clrt unregister systemd:getty@tty9.service")
     do(cluster, "clrt register -i /tmp/type.xml +")
     assert "systemd.getty@tty9.service" in [t["name"] for t in json.loads(do(cluster, "clrt list --json"))]
+
+
+@pytest.mark.long
+def test_saved_configuration(cluster):
+    create(cluster, "saved", "-p fast=true -p ocf_type=x")
+    cluster.lab.sh("node1", "/usr/cluster/bin/cluster export --text >/tmp/all")
+    do(cluster, "cluster apply /tmp/all")
+    do(cluster, "clrs export -o /tmp/rs.xml saved")
+    do(cluster, "clrs delete -F saved")
+    do(cluster, "clrs create -i /tmp/rs.xml saved")
+    assert "ocf_type: x" in " ".join(do(cluster, "clrs show -v saved").split())
+
+
+@pytest.mark.long
+def test_restart_here_if_no_other_node_can(cluster):
+    online(cluster, "alone", "-p Retry_count=0", group="-n node1")
+    wait_status(cluster, "alone", "Service is online")
+    old = do(cluster, "cat /run/alone.pid")
+    do(cluster, f"kill -9 {old}")
+    cluster.wait_for(lambda _: cluster.cmd("node1", "cat", "/run/alone.pid").stdout not in ("", old), why="a restart")
