@@ -11,7 +11,7 @@ Source0:        %{name}-%{version}.tar.gz
 
 BuildRequires:  clang, gcc, meson >= 1.0, ninja-build, pkgconf-pkg-config, python3, scdoc
 BuildRequires:  corosynclib-devel, fuse3-devel, gnutls-devel, jansson-devel, libbpf-devel, libcmocka-devel, libiscsi-devel, libnl3-devel, libuv-devel
-BuildRequires:  libxml2-devel, nettle-devel, systemd-rpm-macros
+BuildRequires:  libxml2-devel, nettle-devel, systemd-devel, systemd-rpm-macros
 Requires:       corosync >= 3.1, iproute
 Requires(pre):  shadow-utils
 

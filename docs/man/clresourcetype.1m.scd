@@ -20,6 +20,7 @@ With *-v* also the nodes where they are installed.
 @more register@
 Without *-f* the command reads the file with the name of the type in /usr/cluster/lib/rgm/rtreg
 or /opt/cluster/lib/rgm/rtreg.
+The types ocf:_PROVIDER_:_AGENT_ and systemd:_UNIT_ need no file; see *OCF*(5) and *systemd_types*(5).
 @more remove-node@
 If the type was installed on all nodes, it is then installed on all other nodes.
 @subcommands clresourcetype@

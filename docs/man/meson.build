@@ -7,6 +7,8 @@ pages = {
   '5': ['HADS.loghost', 'SUNW.HAStorage', 'SUNW.HAStoragePlus', 'SUNW.LogicalHostname', 'SUNW.SharedAddress', 'SUNW.gds'],
   '5cl': ['clconfiguration'],
 }
+# Types that have no registration file.
+pages += {'5': pages['5'] + ['OCF', 'systemd_types']}
 # These take tables from the software (manual.c): tags, properties, what a command line may be.
 filled = {
   '1m': ['ccradm', 'cldevice', 'cldevicegroup', 'clinfo', 'clinterconnect', 'clnode', 'clquorum', 'clreslogicalhostname', 'clresource', 'clresourcegroup', 'clresourcetype',

@@ -1,0 +1,95 @@
+OCF(5)
+
+# NAME
+
+OCF - resource types that are made from OCF agents
+
+# DESCRIPTION
+
+*clresourcetype register ocf:*_PROVIDER_*:*_AGENT_ reads the metadata of /usr/lib/ocf/resource.d/_PROVIDER_/_AGENT_ on this node, and registers
+the type *OCF.*_PROVIDER_*.*_AGENT_. The agent must be installed on each node of the group. The type works in failover groups and in scalable groups.
+
+*Validate*, *Monitor_check*
+	Run the action validate-all, if Validate_all is TRUE. Its verdict does not count on a node where a resource is offline that this one depends on,
+	because that resource may have the files.
+
+*Start*
+	Runs monitor as a probe. A running service is taken over, and a failed one is stopped first. Then runs start, and monitor until that succeeds.
+
+*Stop*
+	Runs stop, then ends the processes that are left from start: by SIGTERM, and 5 seconds later by SIGKILL. If stop has failed, or has used 75 % of
+	Stop_timeout, they are killed at once, and stop runs again.
+
+*Fault monitor*
+	Runs monitor at intervals, and at once when a daemon that start has left ends.
+
+# EXIT CODES OF MONITOR
+
+*0*, *8*
+	The status is Online.
+
+*190*, *191*
+	The status is Degraded. Nothing is restarted.
+
+*2* to *6*
+	The service cannot work on this node. The group fails over at once.
+
+*1*, *7*, other codes, a timeout
+	The resource is restarted. After Retry_count restarts within Retry_interval, the group fails over.
+
+If no other node can take the group, the resource is restarted on this one.
+
+Messages contain the text after "ocf-exit-reason:", or else the last error message of the agent.
+
+# PROPERTIES
+
+Each parameter is an extension property of the same name. You can change it while the resource is disabled. It is an integer, a boolean or an enumeration if the metadata
+says so and has a default of that type; otherwise it is a string. The agent does not get an optional parameter that has its default value, because agents compute
+their defaults themselves.
+
+A name that is taken or not valid gets the prefix ocf\_: type is *ocf_type*, and stop_timeout is *ocf_stop_timeout*.
+
+The name of a secret gets the suffix \_file: password is *password_file*. The value is the full path of a file that only root can read, on each node. The agent
+gets its first line. A secret is a parameter whose name ends with password, passwd, passphrase, \_pass, \_secret, token, apikey, api_key, access_key, secret_key or erlang_cookie.
+
+You can change these properties at any time:
+
+*Start_timeout*, *Stop_timeout*, *Thorough_probe_interval*, *Probe_timeout*
+	In seconds. The defaults are the timeouts of start and stop, and the interval and timeout of monitor, in the metadata.
+
+*Check_level* (0)
+	The depth of monitor, OCF_CHECK_LEVEL.
+
+*Validate_all* (TRUE)
+	If FALSE, Validate only checks that the agent and the files with secrets exist. FALSE is the default for agents without validate-all, and for
+	nginx and rsyncd, which refuse their own defaults.
+
+*Retry_count* (2), *Retry_interval* (370 or more), *Failover_mode* (SOFT)
+	See *r_properties*(5).
+
+# ENVIRONMENT
+
+The agent gets OCF_ROOT, OCF_RA_VERSION_MAJOR, OCF_RA_VERSION_MINOR, OCF_RESOURCE_INSTANCE, OCF_RESOURCE_PROVIDER, OCF_RESOURCE_TYPE,
+OCF_EXIT_REASON_PREFIX, and its parameters.
+
+With the prefix OCF_RESKEY_CRM_meta\_ it gets name, timeout, interval, on_node and globally_unique. In a scalable group it also gets clone (the node id minus 1),
+clone_max, clone_node_max and notify.
+
+# LIMITS
+
+The actions promote, demote, notify, reload, migrate_to and migrate_from are never run. Agents that need the tools of Pacemaker, such as crm_attribute, do not work.
+
+The cluster does not probe nodes where the resource is offline. Make sure that the system does not start the service at boot.
+
+The type keeps the parameters that the agent had at the registration. To use new ones, delete its resources, unregister it, and register it again.
+
+# EXAMPLES
+
+```
+clresourcetype register ocf:heartbeat:nginx
+clresource create -g web-rg -t OCF.heartbeat.nginx -p configfile=/etc/nginx/nginx.conf www
+```
+
+# SEE ALSO
+
+*clresourcetype*(1m), *agentcheck*(1ha), *systemd_types*(5), *SUNW.gds*(5)
