@@ -72,8 +72,6 @@ WRONG = [        # faulty methods, and the check that must find the fault
     ("exit 0", "exit 0", "wrong-values", "Validate accepts Confdir=/nonexistent/agentcheck"),
     ("[ -e /run/up ] || { touch /run/up; sleep 2; touch /run/done; }", "if [ -e /run/up ]; then rm /run/done && rm /run/up; fi", "start-killed",
      "Stop exited with 1"),
-    ("kill -0 $(cat /etc/b.pid) || { sleep 1000 & echo $! >/etc/b.pid; }", "kill $(cat /etc/b.pid); rm /etc/b.pid", "stale-pid-file",
-     "Start succeeds and starts nothing; Stop kills that process"),
 ]
 RTR = """RESOURCE_TYPE = "broken"; RT_VERSION = "1"; RT_DESCRIPTION = "d"; RT_BASEDIR = /opt/broken;
 START = start; STOP = stop; VALIDATE = validate;
@@ -88,6 +86,13 @@ def check_broken(cluster, start, stop, check):
                      "ln -sf agent stop; ln -sf agent validate", input=BROKEN % {"start": start, "stop": stop})
     cluster.lab.exec("node2", "sh", "-c", "cat >/opt/broken/rtr", input=RTR)
     return cluster.cmd("node2", "agentcheck", "/opt/broken/rtr", "-t", check)
+
+
+@pytest.mark.long
+def test_agentcheck_sees_trust_in_an_old_pid_file(cluster):
+    done = check_broken(cluster, "kill -0 $(cat /etc/b.pid) || { sleep 1000 & echo $! >/etc/b.pid; }", "kill $(cat /etc/b.pid); rm /etc/b.pid",
+                        "stale-pid-file")
+    assert done.returncode == 1 and "Start succeeds and starts nothing; Stop kills that process" in done.stdout, done.stdout + done.stderr
 
 
 @pytest.mark.long

@@ -86,6 +86,7 @@ def test_death_is_noticed_without_a_probe(cluster):
     online(cluster, "dies")
     wait_status(cluster, "dies", "Service is online")
     old = do(cluster, "cat /run/dies.pid")
+    cluster.wait_for(lambda _: cluster.cmd("node1", "pgrep", "-P", old.strip()).stdout, why="the worker")
     worker = do(cluster, f"pgrep -P {old}")
     do(cluster, f"kill -9 {old}")
     cluster.wait_for(lambda _: cluster.cmd("node1", "cat", "/run/dies.pid").stdout not in ("", old), why="a restart")
@@ -104,7 +105,7 @@ def test_secrets(cluster):
     assert "mode 0600" in refused(cluster, f"{other} -p password_file=/etc/passwd other")
     for line in ("cluster timeline", "cluster history", "clrs show -v", "ps axww", "pmfadm -l pw-rg,pw,0.svc"):
         assert "hunter2" not in do(cluster, line)
-    do(cluster, "grep -r hunter2 /var/cluster /etc/cluster", 1)
+    assert cluster.cmd("node1", "grep", "-rl", "hunter2", "/var/cluster", "/etc/cluster", "/var/log/cluster").stdout == ""
 
 
 def test_scalable_group(cluster):

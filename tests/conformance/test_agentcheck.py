@@ -74,7 +74,7 @@ def test_rules(text, rule, line, say, methods, tmp_path):
 WRONG = [
     ([], "name a registration file or a type"), (["/nowhere"], "there is no file /nowhere"), (["ACME.none"], "no type of that name"),
     (["{rtr}", "-p", "P"], "write NAME=VALUE"), (["{rtr}", "-p", "Q=1"], "has no property Q"), (["{rtr}", "-t", "dance"], "there is no check dance"),
-    (["{rtr}", "-q"], "-q"), (["ocf:none:x"], "there is no program"), (["systemd:cron"], "have no systemd"),
+    (["{rtr}", "-q"], "-q"), (["ocf:none:x"], "there is no program"), (["systemd:getty@"], "is a template"),
 ]
 
 
