@@ -339,12 +339,17 @@ class Sandbox:
 
         def serves():
             return all(socket.socket().connect_ex((HOST_IP, int(port))) == 0 for port in ports)
+        serving = bool(self.wait(serves, BY_HAND_S))
+        pids = {*self.processes(), *(process.pid for process in started)}
         try:
-            yield bool(self.wait(serves, BY_HAND_S))
+            yield serving
         finally:
+            self.signal([*(-pid for pid in pids), *pids], signal.SIGKILL)       # a server may have made process groups of its own
             for process in started:
-                os.killpg(process.pid, signal.SIGKILL)
                 process.wait()
+            for pid in sorted(pids):                    # we inherit the orphans, and a zombie keeps its lock files valid
+                with contextlib.suppress(ChildProcessError):
+                    os.waitpid(pid, 0)
 
     # ---- programs ----
 
