@@ -6,7 +6,7 @@ agentcheck - test whether a resource type behaves as the cluster expects
 
 # SYNOPSIS
 
-*agentcheck* [*-p* _NAME=VALUE_ ...] [*-b* _DIRECTORY_] [*-t* _CHECK_,...] [*-j* _FILE_] _TYPE_
+*agentcheck* [*-p* _NAME=VALUE_ ...] [*-g* _NAME=VALUE_ ...] [*-b* _DIRECTORY_] [*-t* _CHECK_,...] [*-j* _FILE_] _TYPE_
 
 *agentcheck* *-n* [*-b* _DIRECTORY_] [*-j* _FILE_] _TYPE_
 
@@ -29,6 +29,9 @@ Methods and OCF agents that are scripts must have no CR LF at the end of a line,
 *-p* _NAME=VALUE_
 	A property of the tested resource. The other properties have the defaults of the RTR file. Properties without a default are required.
 	To save time, Thorough\_probe\_interval is 1 second. Probe\_timeout is 2 seconds, unless you set it.
+
+*-g* _NAME=VALUE_
+	A property of the group of the resource, for example Pathprefix.
 
 *-b* _DIRECTORY_
 	Directory of the methods, instead of RT\_basedir. Use it for an agent that is not installed yet.

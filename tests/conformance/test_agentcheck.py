@@ -101,7 +101,7 @@ def test_names_of_types():
 def test_help_and_manual_and_list():
     page = (SOURCE / "docs/man/agentcheck.1ha.scd").read_text().replace("\\", "")
     options = re.findall(r"^  (--?[\w-]+)", check("--help").stdout, re.M)
-    assert len(options) == 7
+    assert len(options) == 8
     for option in options:
         assert f"\n*{option}*" in page, option
     names = [line.split()[0] for line in check("-l").stdout.splitlines()]
