@@ -9,3 +9,4 @@ foreach type, vendor : {'HAStoragePlus': 'SUNW', 'HAStorage': 'SUNW', 'LogicalHo
 endforeach
 subdir('hads')
 subdir('sample')
+subdir('servers')

@@ -4,7 +4,8 @@ pages = {
   '1ha': ['agentcheck'],
   '1m': ['clusterd', 'failfastd', 'halockrun', 'hatimerun', 'mount.cfs', 'pmfadm', 'pmfd', 'quorumd', 'scqsd'],
   '3ha': ['hads', 'scds_calls'],
-  '5': ['HADS.loghost', 'SUNW.HAStorage', 'SUNW.HAStoragePlus', 'SUNW.LogicalHostname', 'SUNW.SharedAddress', 'SUNW.gds'],
+  '5': ['HADS.loghost', 'SUNW.HAStorage', 'SUNW.HAStoragePlus', 'SUNW.LogicalHostname', 'SUNW.SharedAddress', 'SUNW.gds',
+        'SUNW.apache', 'SUNW.dns', 'SUNW.nfs', 'PARHELION.mariadb', 'PARHELION.nginx', 'PARHELION.postgresql', 'PARHELION.samba', 'data_services'],
   '5cl': ['clconfiguration'],
 }
 # Types that have no registration file.

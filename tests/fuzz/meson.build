@@ -10,6 +10,9 @@ test('fuzz-quorum-corpus', executable('corpus_quorum', 'fuzz_quorum.c', 'corpus_
 test('fuzz-config-corpus', executable('corpus_config', 'fuzz_config.c', 'corpus_main.c', '../../src/cmd/config/config_text.c',
   include_directories: inc, dependencies: [base_dep]),
   args: meson.current_source_dir() / 'config-corpus')
+test('fuzz-servers-corpus', executable('corpus_servers', 'fuzz_servers.c', 'corpus_main.c', server_parsers,
+  include_directories: [inc, types_inc], dependencies: [base_dep]),
+  args: meson.current_source_dir() / 'servers-corpus')
 
 if get_option('fuzz')
   # Compiled from the sources, because the parser itself must be instrumented.
@@ -24,4 +27,6 @@ if get_option('fuzz')
     c_args: fuzz_args, link_args: fuzz_args, include_directories: inc, dependencies: [quorum_devices_dep])
   executable('fuzz_config', 'fuzz_config.c', files('../../src/cmd/config/config_text.c'),
     c_args: fuzz_args, link_args: fuzz_args, include_directories: inc, dependencies: [base_dep])
+  executable('fuzz_servers', 'fuzz_servers.c', server_parsers,
+    c_args: fuzz_args, link_args: fuzz_args, include_directories: [inc, types_inc], dependencies: [base_dep])
 endif

@@ -38,7 +38,7 @@ static int read_text(const char *path, char **ret, struct err *err)
 static bool is_to_come(const char *type)
 {
 	static const char *const types[] = {
-		"apache", "dns", "nfs", "oracle_listener", "oracle_server", "sybase", "informix", "iws",
+		"oracle_listener", "oracle_server", "sybase", "informix", "iws",
 		"rac_framework", "scalable_rac_server", "ScalDeviceGroup", "ScalMountPoint",
 	};
 	const char *name = strncmp(type, "SUNW.", 5) == 0 ? type + 5 : type;

@@ -1,0 +1,43 @@
+PARHELION.nginx(5)
+
+# NAME
+
+PARHELION.nginx - resource type: nginx, as a reverse proxy or web server
+
+# DESCRIPTION
+
+Runs nginx 1.19.5 or later. Validate runs nginx -t. The configuration must not have the directive daemon.
+
+The probe is an HTTP request without a host name, which the server itself answers with the status 400. So it does not depend on
+applications or back ends. Keep the file with the process id in /run, not on a shared disk.
+
+# PROPERTIES
+
+*Bin_dir*
+	Directory of nginx. Default: /usr/sbin.
+
+*Confdir_list*
+	One directory, which has nginx.conf. Required.
+
+*Port_list*
+	Must agree with the configuration of the server. Default: 80/tcp.
+
+*Monitor_Uri_List*
+	Pages that the fault monitor requests, too: http://HOST[:PORT]/PATH, with a host name of the resource. The status 500 is a failure.
+	With 501 to 599 the resource is only degraded.
+
+*Scalable*
+	TRUE: the server runs on several nodes behind a shared address.
+
+# EXAMPLES
+
+```
+clrt register PARHELION.nginx
+clrs create -g proxy-rg -t PARHELION.nginx -p Scalable=true -p Resource_dependencies=app2 -p Confdir_list=/etc/proxy nginx
+```
+
+# SEE ALSO
+
+*data_services*(5), *clresource*(1m)
+
+Examples: /usr/share/doc/parhelion/applications.md

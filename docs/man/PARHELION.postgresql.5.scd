@@ -1,0 +1,49 @@
+PARHELION.postgresql(5)
+
+# NAME
+
+PARHELION.postgresql - resource type: a PostgreSQL database on a shared disk
+
+# DESCRIPTION
+
+Runs postgres on the addresses and the port of the resource. Stop is a fast shutdown. If several resources can run on one node, give each its own port.
+
+After the crash of a node, the database must recover on another one. So:
+
+- Validate refuses a configuration that turns off fsync or full_page_writes.
+- Validate and Start refuse a damaged pg_control, a standby, and a log or tablespace that this node does not have.
+- Start removes the old postmaster.pid, unless a server on this node still uses the directory.
+- Start waits for the end of the recovery. Make Start_timeout long enough.
+- When a running server recovers from the crash of a session, the fault monitor waits for up to Start_timeout.
+
+The probe begins a login as postgres. A request for a password or a refusal is a good answer. It runs no query.
+
+# PROPERTIES
+
+*Bin_dir*
+	Directory of postgres, pg_ctl and pg_controldata. Required.
+
+*Data_dir*
+	Directory of the database. Required.
+
+*Confdir_list*
+	One directory, which has postgresql.conf. Default: Data_dir.
+
+*User*
+	The server runs as this user. Default: postgres.
+
+*Port_list*
+	One port. Default: 5432/tcp.
+
+# EXAMPLES
+
+```
+clrt register PARHELION.postgresql
+clrs create -g app-rg -t PARHELION.postgresql -p Resource_dependencies_offline_restart=disk -p Bin_dir=/usr/lib/postgresql/15/bin -p Data_dir=/ha/pg postgresql
+```
+
+# SEE ALSO
+
+*data_services*(5), *clresource*(1m)
+
+Examples: /usr/share/doc/parhelion/applications.md

@@ -1,0 +1,43 @@
+SUNW.apache(5)
+
+# NAME
+
+SUNW.apache - resource type: the Apache HTTP server
+
+# DESCRIPTION
+
+Runs Apache by its script apachectl. Validate runs apachectl -t.
+
+The probe is an HTTP request without a host name, which the server itself answers with the status 400. So it does not depend on
+applications or back ends. Keep the file with the process id in /run, not on a shared disk.
+
+# PROPERTIES
+
+*Bin_dir*
+	Directory of apachectl. Default: /usr/sbin.
+
+*Confdir_list*
+	One directory, which has httpd.conf or is a copy of Debian's /etc/apache2. Default: the configuration that apachectl uses.
+
+*Port_list*
+	Must agree with the configuration of the server. Default: 80/tcp.
+
+*Monitor_Uri_List*
+	Pages that the fault monitor requests, too: http://HOST[:PORT]/PATH, with a host name of the resource. The status 500 is a failure.
+	With 501 to 599 the resource is only degraded.
+
+*Scalable*
+	TRUE: the server runs on several nodes behind a shared address.
+
+# EXAMPLES
+
+```
+clrt register SUNW.apache
+clrs create -g app-rg -t SUNW.apache -p Resource_dependencies_offline_restart=disk -p Confdir_list=/ha/apache -p Monitor_Uri_List=http://app1/index.html apache
+```
+
+# SEE ALSO
+
+*data_services*(5), *clresource*(1m)
+
+Examples: /usr/share/doc/parhelion/applications.md

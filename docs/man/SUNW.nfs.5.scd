@@ -1,0 +1,47 @@
+SUNW.nfs(5)
+
+# NAME
+
+SUNW.nfs - resource type: an NFS server
+
+# DESCRIPTION
+
+Serves NFS version 4. Clients keep their mounts, open files and locks when the server restarts or moves. Version 3 and Kerberos are not built yet.
+
+The property Pathprefix of the group names a directory on its shared disk. PATHPREFIX/SUNW.nfs has the list of clients, and the file dfstab.RESOURCE, which must
+belong to root. Do not share that directory. The file is read at each start; after a change, disable and enable the resource. Each line is a comment or
+
+	share [-F nfs] [-o OPTIONS] [-d TEXT] PATH
+
+The options are rw (the default), ro, rw=CLIENTS, ro=CLIENTS, root=CLIENTS, anon=UID and sec=sys. CLIENTS are host names, IPv4 addresses and networks (@192.0.2.0/24), joined
+by colons; netgroups are not supported. Only the most specific entry applies to a client: host, then network, then everyone. Clients must use a port below 1024.
+
+A node runs one NFS server. Keep several NFS groups apart with RG_affinities. /etc/exports is not used. Mask the services nfs-server, nfsdcld and nfs-ganesha.
+
+The probe is the null procedure of NFS. Probe_timeout replaces the properties of Sun Cluster for single daemons, such as Nfsd_nullrpc_timeout.
+
+# PROPERTIES
+
+*Server*
+	KERNEL, GANESHA or AUTO, the default: the server that the resource has used before; else that of the kernel if there is one; else NFS-Ganesha.
+	After a change, clients must mount again.
+
+*Grace_period*
+	After a start, clients have this many seconds to reclaim their locks. Opening files may wait that long. It is also the length of a lease.
+	10 to 120; default: 90.
+
+*Port_list*
+	One port. Default: 2049/tcp.
+
+# EXAMPLES
+
+```
+clrt register SUNW.nfs
+clrs create -g app-rg -t SUNW.nfs -p Resource_dependencies_offline_restart=disk -p Grace_period=10 nfs
+```
+
+# SEE ALSO
+
+*data_services*(5), *clresource*(1m)
+
+Examples: /usr/share/doc/parhelion/applications.md

@@ -1,0 +1,57 @@
+/* PARHELION.mariadb.  The server accepts connections only after its crash recovery, so Start waits for that. */
+#include <errno.h>
+
+#include "base/paths.h"
+#include "servers/server.h"
+
+/* This directory exists until the server has answered for the first time. */
+static const char *starting_mark(struct agent *a)
+{
+	return agent_text(a, "%s/%s", path_state("/run/cluster/mariadb-starting"), scds_get_resource_name(a->h));
+}
+
+static int check_node(struct agent *a, struct err *err)
+{
+	return agent_need_program(a, "mariadbd", err);
+}
+
+static int check_files(struct agent *a, struct err *err)
+{
+	int r = agent_need_file(a, "Confdir_list", "my.cnf", err);
+
+	return r < 0 ? r : agent_need_file(a, "Data_dir", "mysql", err);
+}
+
+static int prepare(struct agent *a, const char **ret_command, struct err *err)
+{
+	int r = check_files(a, err);            /* the server would create files in an empty mount point */
+
+	if (r < 0)
+		return r;
+	r = path_mkdirs(starting_mark(a), 0755);
+	if (r < 0)
+		return err_set(err, r, "cannot create %s: %s", starting_mark(a), strerror(-r));
+	*ret_command = agent_text(a, "%s --defaults-file=%s --datadir=%s --bind-address=%s --port=%d", agent_as_user(a, "mariadbd"),
+				  agent_quote(a, agent_path(a, "Confdir_list", "my.cnf")), agent_quote(a, agent_property(a, "Data_dir")),
+				  agent_quote(a, agent_hosts(a)), agent_port(a));
+	return agent_make_user_dir(a, "/run/mysqld", err);
+}
+
+static int remove_mark(struct agent *a, struct err *err)
+{
+	const char *mark = starting_mark(a);
+
+	return rmdir(mark) == 0 || errno == ENOENT ? 0 : err_set(err, -errno, "cannot remove %s: %s", mark, strerror(errno));
+}
+
+/* A server that gets SIGTERM during its start may never end.  It recovers from SIGKILL as from the crash of a node. */
+static int begin_stop(struct agent *a, int timeout_s)
+{
+	return access(starting_mark(a), F_OK) == 0 ? SIGKILL : SIGTERM;
+}
+
+const struct server mariadb_server = {
+	.name = "mariadb", .tcp = PROTOCOL_MARIADB, .one_port = true, .error_marks = { "[ERROR]", "error:" },
+	.check_node = check_node, .check_files = check_files, .prepare = prepare, .finish_start = remove_mark,
+	.begin_stop = begin_stop, .clean_up = remove_mark,
+};

@@ -1,0 +1,27 @@
+dir = types_dir / 'servers'
+server_parsers = files('dfstab.c', 'protocol.c')
+sources = ['agent.c', 'main.c', 'monitor.c', 'output.c', 'probe.c', 'service.c', 'validate.c']
+
+foreach name, row : {
+  #              vendor       version  Port_list   web    description
+  'apache':     ['SUNW',      '4.1',   '80/tcp',   true,  'Apache HTTP server'],
+  'dns':        ['SUNW',      '3.2',   '53/udp',   false, 'Domain name server (BIND)'],
+  'mariadb':    ['PARHELION', '1',     '3306/tcp', false, 'MariaDB database server'],
+  'nfs':        ['SUNW',      '3.2',   '2049/tcp', false, 'NFS server'],
+  'nginx':      ['PARHELION', '1',     '80/tcp',   true,  'Reverse proxy and web server (nginx)'],
+  'postgresql': ['PARHELION', '1',     '5432/tcp', false, 'PostgreSQL database server'],
+  'samba':      ['PARHELION', '1',     '445/tcp',  false, 'SMB file server (Samba)'],
+}
+  sources += name + '.c'
+  configure_file(input: 'rtr/common.in', output: row[0] + '.' + name, install: true, install_dir: rtreg_dir, configuration: {
+    'NAME': name, 'VENDOR': row[0], 'VERSION': row[1], 'PORTS': row[2], 'FAILOVER': row[3] ? 'FALSE' : 'TRUE', 'DESCRIPTION': row[4], 'DIR': dir,
+    'PROPERTIES': fs.read('rtr' / name) + (row[3] ? fs.read('rtr/web') : ''),
+  })
+  foreach method : ['svc_start', 'svc_stop', 'validate', 'update', 'monitor_start', 'monitor_stop', 'monitor_check', 'probe']
+    install_symlink(name + '_' + method, install_dir: dir, pointing_to: 'server_agent')
+  endforeach
+endforeach
+
+executable('server_agent', sources, server_parsers, include_directories: [inc, types_inc, public_inc], dependencies: [dsdl_static_dep],
+  install: true, install_dir: dir)
+install_data('nfs_kernel', install_dir: dir, install_mode: 'rwxr-xr-x')

@@ -1,0 +1,180 @@
+/* SUNW.nfs: NFS version 4, by the server of the kernel or by NFS-Ganesha.  Clients keep their files and locks on another node because
+ *   1. the file handles are the same there (dfstab.c);
+ *   2. the list of clients that may reclaim their locks is on the shared disk;
+ *   3. the server has the same identity.  Both servers take it from the host name, so they run with the logical one. */
+#include <errno.h>
+#include <sys/stat.h>
+
+#include "base/paths.h"
+#include "servers/dfstab.h"
+#include "servers/server.h"
+
+#define GANESHA "/usr/bin/ganesha.nfsd"
+#define RUN_DIR "/run/cluster/nfs"
+
+/* PATHPREFIX/SUNW.nfs/KIND.RESOURCE */
+static const char *admin_path(struct agent *a, const char *kind)
+{
+	return agent_text(a, "%s/SUNW.nfs/%s.%s", scds_get_rg_pathprefix(a->h), kind, scds_get_resource_name(a->h));
+}
+
+static const char *run_path(struct agent *a, const char *kind)
+{
+	return agent_text(a, "%s/%s.%s", path_state(RUN_DIR), kind, scds_get_resource_name(a->h));
+}
+
+static const char *kernel_script(struct agent *a, const char *verb)
+{
+	return agent_text(a, "%s/nfs_kernel %s %s", agent_quote(a, scds_get_rt_rt_basedir(a->h)), verb, scds_get_resource_name(a->h));
+}
+
+static bool prefers_kernel(struct agent *a)
+{
+	const char *wanted = agent_property(a, "Server");
+
+	return strieq(wanted, "AUTO") ? agent_run(a, kernel_script(a, "check"), NULL, NULL) == 0 : strieq(wanted, "KERNEL");
+}
+
+/* The two servers have different file handles.  So AUTO stays with the one that has run before, whatever was installed since. */
+static bool uses_kernel(struct agent *a)
+{
+	bool kernel_ran = access(admin_path(a, "kernel"), F_OK) == 0, ganesha_ran = access(admin_path(a, "ganesha"), F_OK) == 0;
+
+	return strieq(agent_property(a, "Server"), "AUTO") && kernel_ran != ganesha_ran ? kernel_ran : prefers_kernel(a);
+}
+
+static int check_node(struct agent *a, struct err *err)
+{
+	const char *prefix = scds_get_rg_pathprefix(a->h);
+	bool kernel = prefers_kernel(a);
+
+	if (!prefix || *prefix != '/' || strpbrk(prefix, "\"\\"))
+		return err_set(err, -EINVAL, "the group needs a directory on its shared disk: clresourcegroup set -p Pathprefix=DIRECTORY %s",
+			       scds_get_resource_group_name(a->h));
+	if (a->validating)
+		printf("same: the NFS server is %s\n", kernel ? "that of the kernel" : "NFS-Ganesha");
+	if (kernel)
+		return agent_run(a, kernel_script(a, "check"), NULL, err);
+	return access(GANESHA, X_OK) == 0 ? 0 : err_set(err, -ENOENT, "cannot run " GANESHA "; install nfs-ganesha-vfs, or use nfs-kernel-server");
+}
+
+/* The kernel would export the target of a symbolic link, and clients would not find the path. */
+static int check_share(const char *path, struct err *err)
+{
+	_cleanup_free_ char *real = realpath(path, NULL);
+	struct stat st;
+
+	if (!real || stat(real, &st) < 0 || !S_ISDIR(st.st_mode))
+		return err_set(err, -ENOENT, "there is no directory %s", path);
+	return streq(real, path) ? 0 : err_set(err, -EINVAL, "write the real path %s instead of %s", real, path);
+}
+
+static int read_dfstab(struct agent *a, struct exports *exports, struct err *err)
+{
+	const char *path = admin_path(a, "dfstab");
+	_cleanup_free_ char *text = NULL;
+	FILE *file = fopen(path, "re");
+	struct stat st;
+	size_t size = 0;
+	int r;
+
+	if (!file)
+		return err_set(err, -errno, "cannot read %s: %s; create it, or make the resource depend on its storage", path, strerror(errno));
+	if (fstat(fileno(file), &st) < 0 || st.st_uid != 0 || (st.st_mode & S_IWOTH))
+		r = err_set(err, -EPERM, "it must belong to root, and other users must not be able to write it");
+	else
+		r = dfstab_translate(getdelim(&text, &size, '\0', file) > 0 ? text : "", exports, err);
+	fclose(file);
+	for (size_t i = 0; i < exports->paths.n && r == 0; i++)
+		r = check_share(exports->paths.v[i], err);
+	return r < 0 ? err_prefix(err, r, "%s", path) : 0;
+}
+
+static int check_files(struct agent *a, struct err *err)
+{
+	_cleanup_(exports_done) struct exports exports = { 0 };
+
+	return read_dfstab(a, &exports, err);
+}
+
+static int write_config(const char *path, const char *text, struct err *err)
+{
+	FILE *file = path_mkdirs(path_state(RUN_DIR), 0755) < 0 ? NULL : fopen(path, "we");
+	bool written = file && fputs(text, file) >= 0;
+
+	if (!file || fclose(file) != 0 || !written)
+		return err_set(err, -EIO, "cannot write %s: %s", path, strerror(errno));
+	return 0;
+}
+
+static const char *ganesha_config(struct agent *a, const char *state, const struct exports *exports)
+{
+	const char *grace = agent_property(a, "Grace_period");
+
+	return agent_text(a, "NFS_CORE_PARAM { Protocols = 4; NFS_Port = %d; Enable_UDP = false; Enable_NLM = false; Enable_RQUOTA = false; }\n"
+			  "NFS_KRB5 { Active_krb5 = false; }\n"
+			  "NFSv4 { Grace_Period = %s; Lease_Lifetime = %s; RecoveryBackend = fs; RecoveryRoot = \"%s\"; "
+			  "Only_Numeric_Owners = true; }\n"
+			  "EXPORT_DEFAULTS { Protocols = 4; }\n%s", agent_port(a), grace, grace, state, exports->ganesha.s);
+}
+
+/* Ganesha records each client as a directory, and does not sync it.  A client whose record is lost in a crash loses its locks. */
+static void make_synchronous(struct agent *a, const char *state)
+{
+	struct err why = { 0 };
+
+	if (agent_run(a, agent_text(a, "chattr +D %s", agent_quote(a, state)), NULL, &why) < 0)
+		scds_syslog(LOG_NOTICE, "New clients may lose their locks in a crash, unless %s is mounted with dirsync: %s.", state, why.text);
+}
+
+static int prepare(struct agent *a, const char **ret_command, struct err *err)
+{
+	_cleanup_(exports_done) struct exports exports = { 0 };
+	bool kernel = uses_kernel(a);
+	const char *state = admin_path(a, kernel ? "kernel" : "ganesha"), *config = run_path(a, "config"), *command;
+	int r = read_dfstab(a, &exports, err);
+
+	if (r < 0)
+		return r;
+	if (mkdir(state, 0700) < 0 && errno != EEXIST)
+		return err_set(err, -errno, "cannot create %s: %s", state, strerror(errno));
+	if (kernel) {
+		command = agent_text(a, "%s %s %s %d %s", kernel_script(a, "run"), agent_quote(a, config), agent_quote(a, state), agent_port(a),
+				     agent_property(a, "Grace_period"));
+	} else {
+		make_synchronous(a, state);
+		command = agent_text(a, GANESHA " -F -L STDERR -f %s -p %s", agent_quote(a, config), agent_quote(a, run_path(a, "pid")));
+	}
+	*ret_command = agent_text(a, "unshare --uts sh -c 'hostname \"$0\" && exec \"$@\"' %s %s", agent_quote(a, a->addresses->netaddrs[0].hostname),
+				  command);
+	return write_config(config, kernel ? exports.kernel.s : ganesha_config(a, state, &exports), err);
+}
+
+/* Ganesha runs without the shares that it cannot export. */
+static int check_output(struct agent *a, struct err *err)
+{
+	bool marked;
+	const char *reason = output_reason(a, &marked);
+
+	return marked ? err_set(err, -EINVAL, "the server reports %s", reason) : 0;
+}
+
+/* The threads of the kernel must end before their helpers.  The script does nothing if the resource does not own them. */
+static int begin_stop(struct agent *a, int timeout_s)
+{
+	int code;
+
+	(void)scds_timerun(a->h, kernel_script(a, "halt"), timeout_s, SIGKILL, &code);  /* clean_up() repeats it and reports errors */
+	return SIGTERM;
+}
+
+static int clean_up(struct agent *a, struct err *err)
+{
+	return agent_run(a, kernel_script(a, "release"), NULL, err);
+}
+
+const struct server nfs_server = {
+	.name = "nfs", .tcp = PROTOCOL_NFS, .one_port = true, .error_marks = { "CONFIG :CRIT", "FATAL :" },
+	.check_node = check_node, .check_files = check_files, .prepare = prepare, .finish_start = check_output,
+	.begin_stop = begin_stop, .clean_up = clean_up,
+};

@@ -1,0 +1,139 @@
+/* PARHELION.postgresql.  After the crash of a node every start is a crash recovery, so the checks ask whether one can succeed.  All
+ * programs run as the owner of the database. */
+#include <errno.h>
+#include <glob.h>
+#include <sys/stat.h>
+
+#include "servers/server.h"
+
+static const char *data_dir(struct agent *a)
+{
+	return agent_quote(a, agent_property(a, "Data_dir"));
+}
+
+static const char *postgres(struct agent *a, const char *options)
+{
+	const char *config = agent_path(a, *agent_property(a, "Confdir_list") ? "Confdir_list" : "Data_dir", "postgresql.conf");
+
+	return agent_text(a, "%s %s -D %s -c data_directory=%s -c config_file=%s", agent_as_user(a, "postgres"), options, data_dir(a), data_dir(a),
+			  agent_quote(a, config));
+}
+
+static int check_node(struct agent *a, struct err *err)
+{
+	static const char *const programs[] = { "postgres", "pg_ctl", "pg_controldata" };
+	int r = 0;
+
+	for (size_t i = 0; i < ARRAY_SIZE(programs) && r == 0; i++)
+		r = agent_need_program(a, programs[i], err);
+	return r;
+}
+
+/* The log and the tablespaces may be links to disks that did not move with the group. */
+static int check_links(struct agent *a, struct err *err)
+{
+	const char *broken;
+	int r = agent_run(a, agent_text(a, "find %s/pg_wal %s/pg_tblspc -maxdepth 1 -xtype l -printf '%%p points to %%l' -quit", data_dir(a),
+					data_dir(a)), &broken, err);
+
+	if (r == 0 && *broken)
+		return err_set(err, -ENOENT, "%s, which this node does not have; add it to the storage of the group", broken);
+	return r;
+}
+
+/* 1: the database was not shut down. */
+static int check_data(struct agent *a, struct err *err)
+{
+	const char *control;
+	int r = agent_need_file(a, "Data_dir", "PG_VERSION", err);
+
+	if (r == 0 && access(agent_path(a, "Data_dir", "standby.signal"), F_OK) == 0)
+		r = err_set(err, -EROFS, "%s is a standby (standby.signal) and would refuse all writes; promote it first", data_dir(a));
+	if (r == 0)
+		r = check_links(a, err);
+	if (r < 0)
+		return r;
+	r = agent_run(a, agent_text(a, "%s -D %s", agent_as_user(a, "pg_controldata"), data_dir(a)), &control, err);
+	if (r < 0)
+		return r;
+	if (strstr(control, "CRC checksum does not match"))
+		return err_set(err, -EIO, "pg_control in %s is damaged or of another version; correct Bin_dir, or restore a backup", data_dir(a));
+	return !strstr(control, " shut down\n");
+}
+
+static int check_files(struct agent *a, struct err *err)
+{
+	static const char *const needed[] = { "fsync", "full_page_writes" };
+	int r = check_data(a, err);
+
+	for (size_t i = 0; i < ARRAY_SIZE(needed) && r >= 0; i++) {
+		const char *value;
+
+		r = agent_run(a, postgres(a, agent_text(a, "-C %s", needed[i])), &value, err);
+		if (r == 0 && streq(value, "off"))
+			r = err_set(err, -EINVAL, "%s is off, so the crash of a node can destroy the database; turn it on", needed[i]);
+	}
+	return r;
+}
+
+static bool is_same_file(const char *one, const char *other)
+{
+	struct stat x, y;
+
+	return stat(one, &x) == 0 && stat(other, &y) == 0 && x.st_dev == y.st_dev && x.st_ino == y.st_ino;
+}
+
+/* All processes of a server work in its data directory. */
+static bool uses_data(const char *process, const char *data)
+{
+	_cleanup_free_ char *cwd = xasprintf("%s/cwd", process), *exe = xasprintf("%s/exe", process);
+	char program[PATH_MAX] = "";
+
+	return readlink(exe, program, sizeof program - 1) > 0 && strstr(program, "/postgres") && is_same_file(cwd, data);
+}
+
+/* After a crash, postmaster.pid names a process of another node.  The server would not start if its user has a process with that id here. */
+static int remove_stale_lock(struct agent *a, struct err *err)
+{
+	const char *lock = agent_path(a, "Data_dir", "postmaster.pid"), *data = agent_property(a, "Data_dir");
+	_cleanup_(globfree) glob_t processes = { 0 };
+
+	if (access(lock, F_OK) < 0)
+		return 0;
+	if (glob("/proc/[0-9]*", GLOB_NOSORT, NULL, &processes) != 0)
+		return err_set(err, -EIO, "cannot list the processes in /proc");
+	for (size_t i = 0; i < processes.gl_pathc; i++)
+		if (uses_data(processes.gl_pathv[i], data))
+			return err_set(err, -EBUSY, "a server that this resource has not started uses %s (process %s); stop it first", data,
+				       processes.gl_pathv[i] + strlen("/proc/"));
+	return unlink(lock) == 0 ? 0 : err_set(err, -errno, "cannot remove %s: %s", lock, strerror(errno));
+}
+
+static int prepare(struct agent *a, const char **ret_command, struct err *err)
+{
+	int crashed = check_data(a, err), r = crashed < 0 ? crashed : remove_stale_lock(a, err);
+
+	if (r < 0)
+		return r;
+	if (crashed) {
+		scds_syslog(LOG_NOTICE, "The database was not shut down. Waiting for its crash recovery.");
+		agent_set_status(a, SCHA_RSSTATUS_UNKNOWN, "Starting: crash recovery");
+	}
+	*ret_command = postgres(a, agent_text(a, "-h %s -p %d", agent_quote(a, agent_hosts(a)), agent_port(a)));
+	return agent_make_user_dir(a, "/run/postgresql", err);
+}
+
+/* Only the main process may get the signal for a fast shutdown; it stops the others in order.  pg_ctl fails if the server has not yet
+ * written its process id. */
+static int begin_stop(struct agent *a, int timeout_s)
+{
+	const char *command = agent_text(a, "%s stop -s -W -m fast -D %s", agent_as_user(a, "pg_ctl"), data_dir(a));
+	int code;
+
+	return scds_timerun(a->h, command, timeout_s, SIGKILL, &code) == SCHA_ERR_NOERR && code == 0 ? SIGCONT : SIGTERM;
+}
+
+const struct server postgresql_server = {
+	.name = "postgresql", .tcp = PROTOCOL_POSTGRESQL, .one_port = true, .error_marks = { "FATAL:", "PANIC:" },
+	.check_node = check_node, .check_files = check_files, .prepare = prepare, .begin_stop = begin_stop,
+};

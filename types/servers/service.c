@@ -1,0 +1,102 @@
+/* Start and Stop.  The first error that Start logs becomes the status message of the resource, so it logs only the cause. */
+#include <errno.h>
+#include <poll.h>
+
+#include "base/paths.h"
+#include "servers/server.h"
+
+#define PAUSE_MIN_MS   2                /* between probes: a tenth of the time since the start, within these limits */
+#define PAUSE_MAX_MS   1000
+#define STRANGER_MS    1000             /* time for another server on our port to answer */
+#define START_PCT      90               /* share of Start_timeout; the rest is for reporting the reason */
+#define BEGIN_STOP_PCT 20               /* share of Stop_timeout */
+
+static int check_ports_free(struct agent *a, struct err *err)
+{
+	if (scds_svc_check_ports(a->h) != SCHA_ERR_NOERR)       /* logs the name of the program */
+		return err_set(err, -EADDRINUSE, "the server was not started");
+	/* The DSDL leaves out UDP and scalable services. */
+	for (int i = 0; i < a->addresses->num_netaddrs; i++) {
+		const scds_netaddr_t *at = &a->addresses->netaddrs[i];
+		struct err why = { 0 };
+
+		if (probe_address(a, at, agent_now_ms() + STRANGER_MS, &why) < HEALTH_SILENT)
+			return err_set(err, -EADDRINUSE, "a server that this resource has not started answers on port %d of %s; stop it first",
+				       at->port_proto.port, at->hostname);
+	}
+	return 0;
+}
+
+static int launch(struct agent *a, struct err *err)
+{
+	const char *command, *output = "/dev/null";
+	struct err why = { 0 };
+	int r = check_ports_free(a, err);
+
+	if (r == 0)
+		r = a->server->prepare(a, &command, err);
+	if (r < 0)
+		return r;
+	if (output_begin(a, &output, &why) < 0)
+		scds_syslog(LOG_WARNING, "The output of the server is lost: %s.", why.text);
+	/* Workers that outlive the main process would hide its death, so the shell kills them.  The SIGTERM of Stop ends the shell first. */
+	command = agent_text(a, "exec >>%s 2>&1; %s; exec " PREFIX_BIN "/pmfadm -k %s,%s,0.svc KILL", agent_quote(a, output), command,
+			     scds_get_resource_group_name(a->h), scds_get_resource_name(a->h));
+	if (scds_pmf_start(a->h, SCDS_PMF_TYPE_SVC, 0, command, -1) != SCHA_ERR_NOERR)
+		return err_set(err, -EIO, "the process monitor did not start the server");
+	return 0;
+}
+
+static int explain_end(struct agent *a, struct err *err)
+{
+	bool marked;
+	const char *reason = output_reason(a, &marked);
+	int r = a->server->check_files(a, err);
+
+	return r < 0 ? r : err_set(err, -ESRCH, "the server has ended: %s", *reason ? reason : "see its own log or the system log");
+}
+
+static int wait_serving(struct agent *a, int64_t began_ms, struct err *err)
+{
+	int64_t end_ms = began_ms + (int64_t)scds_get_rs_start_timeout(a->h) * 10 * START_PCT;
+
+	for (;;) {
+		enum health health = probe_server(a, MIN(end_ms, agent_now_ms() + scds_get_ext_probe_timeout(a->h) * INT64_C(1000)), err);
+		int64_t pause_ms = MAX((agent_now_ms() - began_ms) / 10, (int64_t)PAUSE_MIN_MS);
+
+		if (scds_svc_check_trees(a->h) == SCHA_ERR_STATE)
+			return explain_end(a, err);
+		if (health == HEALTH_GOOD || health == HEALTH_BUSY)
+			return a->server->finish_start ? a->server->finish_start(a, err) : 0;
+		pause_ms = MIN(pause_ms, (int64_t)PAUSE_MAX_MS);
+		if (agent_now_ms() + 2 * pause_ms >= end_ms)
+			return err_prefix(err, -ETIMEDOUT, "the server runs, but did not serve within Start_timeout");
+		(void)poll(NULL, 0, (int)pause_ms);
+	}
+}
+
+int service_start(struct agent *a, struct err *err)
+{
+	int64_t began_ms = agent_now_ms();
+	int r = validate_node(a, err);
+
+	if (r == 0 && !agent_server_runs(a))
+		r = launch(a, err);
+	return r < 0 ? r : wait_serving(a, began_ms, err);
+}
+
+int service_stop(struct agent *a, struct err *err)
+{
+	int timeout_s = scds_get_rs_stop_timeout(a->h), signal = SIGTERM;
+
+	if (a->server->begin_stop && agent_server_runs(a)) {
+		int share_s = MAX(timeout_s / (100 / BEGIN_STOP_PCT), 1);
+
+		(void)scds_pmf_stop_monitoring(a->h, SCDS_PMF_TYPE_SVC, 0);     /* after an error, scds_pmf_stop() fails, too */
+		signal = a->server->begin_stop(a, share_s);
+		timeout_s -= share_s;
+	}
+	if (scds_pmf_stop(a->h, SCDS_PMF_TYPE_SVC, 0, signal, timeout_s) != SCHA_ERR_NOERR)
+		return err_set(err, -EBUSY, "processes of the server are still running");
+	return a->server->clean_up ? a->server->clean_up(a, err) : 0;
+}
