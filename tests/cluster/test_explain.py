@@ -96,6 +96,19 @@ def test_predictions_know_standby_and_load_limits(cluster):
     assert after_crash() == [["node3"], ["node3"]]
 
 
+def test_one_command_starts_groups_that_depend_on_each_other(cluster):
+    for line in ("a", "-p RG_dependencies=a b", "-p RG_affinities=++b c"):
+        do(cluster, f"clrg create {line}")
+    do(cluster, "clrg manage a b c")
+    assert "c goes online" in do(cluster, "clrg online --dry-run c b a")
+    assert "depends on a, which is offline" in cluster.cmd("node1", "clrg", "online", "c", "b").stderr
+    do(cluster, "clrg online c b a")
+    assert all(online(cluster, group) for group in "abc")
+    do(cluster, "clrg offline a b c")
+    for group in "cba":
+        do(cluster, f"clrg delete {group}")
+
+
 def test_a_switch_matches_its_prediction(cluster):
     do(cluster, "clrg switch -n node3 db-rg")
     assert (online(cluster, "db-rg"), online(cluster, "web-rg")) == (["node3"], ["node3"])

@@ -207,6 +207,7 @@ static void request_end(const struct cmdline *line, struct request *q, int r, co
 		const struct failure *f = failure_find(r, error);
 
 		q->code = failure_code(f, params);
+		q->refusal = ju_int(params, "code", 0);
 		q->reason = f->reason(line, err);
 	} else if (*ju_str(params, "warning", "")) {
 		q->reason = xstrdup(ju_str(params, "warning", ""));
@@ -305,14 +306,14 @@ static int simulate_event(const struct cmdline *line, struct requests *requests)
 	simulate_settle(*line->simulate);
 	for (size_t i = 0; i < requests->n; i++) {
 		struct request *q = &requests->v[i];
-		int64_t scha = simulate_answer(*line->simulate, i, &q->reason);
 
-		q->code = scha ? refusal_code(scha) : EXIT_OK;
+		q->refusal = simulate_answer(*line->simulate, i, &q->reason);
+		q->code = q->refusal ? refusal_code(q->refusal) : EXIT_OK;
 	}
-	return report_requests(line, requests);
+	return EXIT_OK;
 }
 
-int requests_run(const struct cmdline *line, struct requests *requests)
+static int run_together(const struct cmdline *line, struct requests *requests)
 {
 	_cleanup_free_ struct pollfd *fds = xcalloc(PARALLEL_MAX, sizeof *fds);
 	_cleanup_free_ struct request **owner = xcalloc(PARALLEL_MAX, sizeof *owner);
@@ -340,7 +341,44 @@ int requests_run(const struct cmdline *line, struct requests *requests)
 			if (fds[i].revents)
 				request_receive(line, owner[i]);
 	}
-	return report_requests(line, requests);
+	return EXIT_OK;
+}
+
+static bool came_too_early(const struct request *q)
+{
+	const char *op = ju_str(q->body, "op", "");
+
+	return (streq(op, "group_switch") || streq(op, "group_offline")) &&
+	       (q->refusal == SCHA_ERR_DEPEND || (q->refusal == SCHA_ERR_STATE && strstr(q->reason, "(RG_affinities +")));
+}
+
+/* A group may have to wait for another one that the same command starts or stops.  So its request is repeated when the others are done. */
+static int run_in_order(const struct cmdline *line, struct requests *requests)
+{
+	_cleanup_(requests_done) struct requests later = { 0 };
+	int r = run_together(line, requests);
+
+	for (size_t i = 0; i < requests->n; i++)
+		if (came_too_early(&requests->v[i]))
+			requests_take(&later, json_incref(requests->v[i].body), xstrdup(requests->v[i].what));
+	if (r != EXIT_OK || later.n == 0 || later.n == requests->n)
+		return r;
+	r = run_in_order(line, &later);
+	for (size_t i = 0, k = 0; i < requests->n; i++)
+		if (came_too_early(&requests->v[i])) {
+			struct request refused = requests->v[i];
+
+			requests->v[i] = later.v[k];
+			later.v[k++] = refused;
+		}
+	return r;
+}
+
+int requests_run(const struct cmdline *line, struct requests *requests)
+{
+	int r = run_in_order(line, requests);
+
+	return r == EXIT_OK ? report_requests(line, requests) : r;
 }
 
 int request_run(const struct cmdline *line, json_t *body, const char *what_fmt, ...)
