@@ -106,7 +106,8 @@ static void add_step(json_t *steps, const struct parts *parts, const char *table
 	json_object_del(so_far, "rg.prop.RG_dependencies");
 	json_object_del(so_far, "rg.prop.RG_affinities");
 	ju_set_str(so_far, "rg.managed", "FALSE");
-	if (!json_equal(so_far, data))
+	/* Even the full table is a stage if there are resources: those of other groups may depend on them. */
+	if (parts->n || !json_equal(so_far, data))
 		ju_push(steps, ju_pack("{ss,sO}", "table", table, "data", so_far));
 	json_decref(so_far);
 }
