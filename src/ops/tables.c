@@ -26,7 +26,7 @@ struct change {
 	struct op  *op;
 	const char *table, *name;       /* name: table without its prefix */
 	const json_t *before, *after;   /* NULL: no such table */
-	struct rt  *made[8];            /* types that the same change registers; freed at the end */
+	struct rt **made;               /* types that the same change registers; freed at the end */
 	size_t      made_count;
 };
 
@@ -159,8 +159,9 @@ static const struct rt *find_type(struct change *c, const char *name)
 	for (size_t i = 0; i < c->made_count; i++)
 		if (streq(c->made[i]->name, name))
 			return c->made[i];
-	if (c->made_count == ARRAY_SIZE(c->made) || rtr_parse(text, strlen(text), name, &c->made[c->made_count], NULL, NULL) < 0)
-		return NULL;            /* too many new types in one group: the others are checked when they are registered */
+	c->made = xrealloc(c->made, (c->made_count + 1) * sizeof(struct rt *));
+	if (rtr_parse(text, strlen(text), name, &c->made[c->made_count], NULL, NULL) < 0)
+		return NULL;
 	return c->made[c->made_count++];
 }
 
@@ -521,5 +522,6 @@ int start_table_change(struct rgm *rgm, struct op *op, struct core_update *u)
 	}
 	while (c.made_count)
 		rt_free(c.made[--c.made_count]);
+	free(c.made);
 	return r;
 }
