@@ -52,6 +52,12 @@ under version control. It contains no secrets.
 @more history@
 Shows the number, the time, the user and the table of each commit. Below the commits of one command it shows the command line, and the message
 if there is one. The cluster keeps the newest 512 commits, at most 1 MiB.
+@more import@
+Translates the file as described under IMPORT FROM PACEMAKER, and prints two lists with line numbers and reasons. "Different here" has what works in
+another way or is not needed. "Left out" has what is lost. If anything is left out, the command changes nothing and exits with 37, unless you give *--partial*.
+
+The command only adds: it refuses a group or a resource that exists already. If a step is refused, it undoes the steps before. It starts nothing: the groups
+are unmanaged, and it prints the commands that bring them online. *--dry-run* does not run Validate methods, and also works without a cluster.
 @more report@
 The archive has the state, the configuration, the history, the journal and the logs of this node. It includes another node if root can log in there by
 *ssh* without a password. The command reports which nodes are missing. Passwords and keys are left out, but check the archive before you send it to
@@ -128,6 +134,44 @@ rtr |
 
 The value begins after " = " and ends at the end of the line. Write \\n, \\t, \\r and \\\\ for these characters, and \\s for a
 blank at the end. For a value with several lines, begin each line with "|". To create a table, write *new* instead of the generation.
+
+# IMPORT FROM PACEMAKER
+
+*primitive*, *template*
+	A resource of a type of *OCF*(5) or *systemd_types*(5), which is registered if necessary. Outside of a group it gets the group _ID_-rg.
+
+*group*, *clone*
+	A group in which each resource depends on the one before. A clone is a scalable group with clone-max primaries.
+
+*op*, *op_defaults*
+	Start\_timeout and Stop\_timeout; from the first monitor Thorough\_probe\_interval, Probe\_timeout and Check\_level. A resource without a monitor is
+	not monitored. A timeout that the file does not have is the default of the type, not 20 seconds.
+
+*migration-threshold*, *failure-timeout*, *priority*
+	Retry\_count is one less than the threshold; without one it is 2, not unlimited. Retry\_interval. Priority is 500 more.
+
+*target-role*, *is-managed*, *maintenance*
+	A resource that is stopped or not managed is created disabled, and so are the resources that need it.
+
+*rsc_order*
+	Resource\_dependencies\_offline\_restart; if it is not symmetrical, Resource\_dependencies; if it is optional, Resource\_dependencies\_weak.
+
+*rsc_colocation*
+	RG\_affinities: strong for an infinite score, otherwise weak. It holds for whole groups.
+
+*rsc_location*, *resource-stickiness*, *symmetric-cluster*
+	Nodelist, by falling score and without nodes of a negative score. The scores of groups that must run with this one count for the order. Rules may
+	only compare #uname. Failback is TRUE if the best node leads by more than the stickiness.
+
+*stonith*, *fencing-topology*
+	The fence levels (*clnode*(1m)) of the nodes in pcmk\_host\_list, pcmk\_host\_map or the topology. Unless stonith-enabled is false, Failover\_mode is HARD.
+
+A password is neither copied nor printed. Its property names the file /etc/cluster/secrets/_ID_._PARAMETER_, which you create on each node before the import.
+The command knows a secret by the name of the parameter, or by a text such as "password=" in the value. Check the dry run for others.
+
+Left out are promotable and unique clones, bundles, remote nodes, node attributes, other rules, tickets, utilization, alerts, access lists, constraints on tags
+and templates, fence levels with several devices, the classes lsb and service, and agents that are not installed or need Pacemaker. A resource that loses a
+parameter, a mandatory constraint or a resource that it needs is created disabled.
 
 # THE DESCRIPTION OF A CLUSTER
 

@@ -113,7 +113,8 @@ MAY_INCLUDE = {
     'lib': ['base', 'hads'],
     'dsdl': ['base', 'lib'],
     'foreign': ['base', 'dsdl', 'lib', 'rgm'],
-    'cmd': ['base', 'cfs', 'foreign', 'hads', 'lib', 'mount', 'net', 'pnm'],
+    'pacemaker': ['base', 'foreign', 'rgm'],
+    'cmd': ['base', 'cfs', 'foreign', 'hads', 'lib', 'mount', 'net', 'pacemaker', 'pnm'],
     'agentcheck': ['base', 'foreign', 'rgm'],
     'web': ['base', 'lib'],
     'types': ['base', 'cfs', 'failfastd', 'hads', 'lib', 'mount', 'net'],
@@ -263,7 +264,7 @@ def check_headers():
     """Each header must compile alone; public headers also as C99 and C++."""
     cc = shutil.which('cc') or shutil.which('gcc') or shutil.which('clang')
     flags = subprocess.run(['pkg-config', '--cflags', 'libuv', 'jansson', 'libcpg', 'libnl-route-3.0',
-                            'gnutls'], capture_output=True,
+                            'gnutls', 'libxml-2.0'], capture_output=True,
                            text=True).stdout.split()
     base = ['-I' + str(ROOT / 'src'), '-I' + str(ROOT / 'include'), '-I' + str(ROOT), '-D_GNU_SOURCE',
             '-DPARHELION_PREFIX="/usr/cluster"', '-DPARHELION_VERSION="0"'] + flags

@@ -163,6 +163,16 @@ static const struct form apply_forms[] = {
 	  { "FILE", 1, 1 } },
 };
 
+static const struct option_info import_options[] = {
+	{ '3', "from-pacemaker", "FILE", "the output of \"cibadmin --query\" (-: standard input)" },
+	{ 'n', "node", "OLD=NEW[,..]", "the node OLD of the file is the node NEW of this cluster" },
+	{ '5', "dry-run", NULL, "only show and check what would change" },
+	{ '6', "partial", NULL, "import the rest if parts cannot be translated" },
+};
+static const struct form import_forms[] = {
+	{ "3", "n56", NULL, PRIVILEGE_CHANGE, "create types, groups, resources and fence settings from the CIB of Pacemaker", cluster_import },
+};
+
 static const struct option_info mount_options[] = {
 	{ 't', "type", "TYPE", "ext4, xfs or btrfs (default: ext4); or nfs, ceph, glusterfs, gfs2, ocfs2" },
 	{ 'o', "options", "OPTION[,..]", "options of mount(8) for the device" },
@@ -195,6 +205,7 @@ static const struct command_info subcommands[] = {
 	{ "cluster diff",          "show the changes between two commits",               NULL, 0, diff_forms, ARRAY_SIZE(diff_forms) },
 	{ "cluster export",        "export the configuration as XML or text",     TABLE(export_options, export_forms) },
 	{ "cluster history",       "list the changes of the configuration",               TABLE(history_options, history_forms) },
+	{ "cluster import",        "import a configuration of Pacemaker",                 TABLE(import_options, import_forms) },
 	{ "cluster list",          "print the name of the cluster",                        TABLE(list_options, list_forms) },
 	{ "cluster list-cmds",     "list the commands of this family",                    TABLE(cmds_options, cmds_forms) },
 	{ "cluster mount",         "mount a file system on all members",       TABLE(mount_options, mount_forms) },

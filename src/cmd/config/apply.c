@@ -86,6 +86,7 @@ struct apply {
 	json_t *wanted;         /* array of {"table","base","data","line","now":{..}|null,"generation","set"} */
 	json_t *history;
 	const char *why;        /* reason for the history when the user gives none; NULL: none */
+	bool all_or_nothing;
 };
 
 static int check_schema(const json_t *wanted, struct err *err)
@@ -333,20 +334,57 @@ static int send_step(const struct apply *a, json_t *v, json_t *step)
 static bool is_new_group(const json_t *v) { return rank(v) == 2 && !ju_bool(v, "there", false); }
 static const char *group_of(const json_t *v) { return ju_str(v, "table", "") + strlen("rgm_rg_"); }
 
-/* Removes what earlier stages have created. */
-static void take_away_new(const struct apply *a, size_t from)
+/* Reads the objects anew, because the removal of another group may have changed their dependencies. */
+static int remove_new_group(const struct apply *a, const json_t *v)
 {
 	struct objects objects = { 0 };
 	int r = objects_read(a->line, &objects);
+	const json_t *group = r == EXIT_OK ? object_find(objects_groups(&objects), group_of(v)) : NULL;
 
-	for (size_t i = from; r == EXIT_OK && i < json_array_size(a->wanted); i++) {
-		const json_t *v = json_array_get(a->wanted, i);
-		const json_t *group = ju_bool(v, "begun", false) ? object_find(objects_groups(&objects), group_of(v)) : NULL;
-
-		if (group)
-			(void)group_remove_forced(a->line, &objects, group);
-	}
+	if (group)
+		r = group_remove_forced(a->line, &objects, group);
 	objects_done(&objects);
+	return r;
+}
+
+/* Removes what earlier stages have created.  False: something is left. */
+static bool take_away_new(const struct apply *a, size_t from)
+{
+	bool gone = true;
+
+	for (size_t i = json_array_size(a->wanted); i-- > from;)
+		if (ju_bool(json_array_get(a->wanted, i), "begun", false))
+			gone &= remove_new_group(a, json_array_get(a->wanted, i)) == EXIT_OK;
+	return gone;
+}
+
+/* Removes a new table, or gives the changed keys their old values.  Other keys may have been changed by others meanwhile. */
+static int revert_table(const struct apply *a, const json_t *v)
+{
+	const char *table = ju_str(v, "table", ""), *key;
+	_cleanup_json_ json_t *now = NULL;
+	int r = change_table(a->line, table, &now);
+	json_t *data = ju_bool(v, "there", false) ? ju_obj(now, "data") : NULL, *pair;
+
+	if (r != EXIT_OK)
+		return r;
+	json_object_foreach(data ? ju_obj(v, "set") : NULL, key, pair)
+		if (json_is_string(json_array_get(pair, 0)))
+			json_object_set(data, key, json_array_get(pair, 0));
+		else
+			json_object_del(data, key);
+	return request_run(a->line, change_request(table, ju_int(now, "generation", 0), data, false, NULL), "revert table %s", table);
+}
+
+static void revert_all(const struct apply *a, size_t failed)
+{
+	bool reverted = take_away_new(a, 0);
+
+	while (failed-- > 0)
+		if (!is_new_group(json_array_get(a->wanted, failed)))
+			reverted &= revert_table(a, json_array_get(a->wanted, failed)) == EXIT_OK;
+	(void)fputs(reverted ? "The earlier steps were undone.\n"
+			     : "Not all earlier steps could be undone: see \"cluster history\" and \"cluster undo\".\n", stderr);
 }
 
 /* The groups come online as in a cluster that starts with this configuration. */
@@ -387,6 +425,8 @@ static int commit_all(const struct apply *a)
 	json_t *v;
 	size_t i;
 
+	if (a->all_or_nothing)
+		client_finish_steps();
 	json_array_foreach(a->wanted, i, v) {
 		int r = EXIT_OK;
 
@@ -396,11 +436,15 @@ static int commit_all(const struct apply *a)
 		}
 		if (r == EXIT_OK)
 			r = is_new_group(v) ? send_step(a, v, v) : send(a, v, false);
-		if (r != EXIT_OK) {
-			take_away_new(a, i);
+		if (r == EXIT_OK)
+			continue;
+		if (a->all_or_nothing) {
+			revert_all(a, i);
+		} else {
+			(void)take_away_new(a, i);      /* it reports its failures */
 			tell_rest(a, i);
-			return r;
 		}
+		return r;
 	}
 	return start_new(a);
 }
@@ -456,12 +500,21 @@ int cluster_apply(const struct cmdline *line)
 	return r;
 }
 
-int apply_tables(const struct cmdline *line, json_t *wanted, const char *why)
+static int carry_out_and_free(struct apply a)
 {
-	struct apply a = { .line = line, .wanted = wanted, .why = why };
 	int r = carry_out(&a);
 
 	json_decref(a.wanted);
 	json_decref(a.history);
 	return r;
+}
+
+int apply_tables(const struct cmdline *line, json_t *wanted, const char *why)
+{
+	return carry_out_and_free((struct apply) { .line = line, .wanted = wanted, .why = why });
+}
+
+int apply_tables_or_nothing(const struct cmdline *line, json_t *wanted)
+{
+	return carry_out_and_free((struct apply) { .line = line, .wanted = wanted, .all_or_nothing = true });
 }
