@@ -8,7 +8,7 @@ JOBS     = $(shell nproc)
 MINUTES ?= 2
 export BUILD
 
-.PHONY: all build deps stage demo check check-loaded check-long conformance install asan asan-check deb deb-check sim sim-long sim-cfs model mutants bench-failover bench-peers bench-agents bench-idle bench-calm bench-scale bench-scale-lab bench-pmf bench-dispatch bench-cfs bench-storage chaos live vm clean
+.PHONY: all build deps stage demo check check-loaded check-long check-import conformance install asan asan-check deb deb-check sim sim-long sim-cfs model mutants bench-failover bench-peers bench-agents bench-idle bench-calm bench-scale bench-scale-lab bench-pmf bench-dispatch bench-cfs bench-storage chaos live vm clean
 
 all: build
 
@@ -40,6 +40,13 @@ check-long: stage
 	@packaging/install-deps long-packages
 	@LONG=1 $(PYTHON) tests/run.py $(BUILD)
 	@$(BUILD)/tests/sim/sim -n 20000 -j $(JOBS)
+
+# Compares "cluster import" with Pacemaker on the examples of "Clusters from Scratch", and on the files or directories in CIBS.  After
+# "apt-get source pacemaker", its directory cts/scheduler/xml has 800 of them.
+check-import: stage
+	@packaging/install-deps import-packages
+	@tests/pacemaker/from-scratch $(BUILD)/from-scratch
+	@$(PYTHON) tests/pacemaker/compare.py $(STAGE) $(BUILD)/from-scratch $(CIBS)
 
 # For each item that the documentation names: whether it exists, and which test covers it.  The last line is "N checked, M missing".
 conformance: stage
