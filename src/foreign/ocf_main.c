@@ -6,6 +6,7 @@
 
 #include "base/json.h"
 #include "base/log.h"
+#include "base/paths.h"
 #include "dsdl/command.h"
 #include "dsdl/pmf_client.h"
 #include "foreign/ocf_resource.h"
@@ -32,10 +33,24 @@ static bool has_processes(const struct ocf_resource *rs) { return pmf_query(rs->
 
 /* ---- Validate and Monitor_check ---- */
 
+/* The network of a container can outlive it, and then nobody could run the agent to remove the address. */
+static int refuse_address_in_container(const struct ocf_agent *agent, struct err *err)
+{
+	static const char *const agents[] = { "IPaddr", "IPaddr2", "IPv6addr" };
+
+	for (size_t i = 0; i < ARRAY_SIZE(agents); i++)
+		if (streq(agent->name, agents[i]) && access(path_state(PATH_CONTAINER_MACHINE), F_OK) == 0)
+			return err_set(err, -ENOTSUP, "%s cannot remove its address when the container is killed; use clreslogicalhostname",
+				       agent->name);
+	return 0;
+}
+
 static int init_checked(struct ocf_resource *rs, const struct scds *s, struct err *err)
 {
 	int r = ocf_resource_init(rs, s, err);
 
+	if (r == 0)
+		r = refuse_address_in_container(&rs->agent, err);
 	if (r == 0)
 		r = ocf_agent_check_roles(&rs->agent, err);
 	if (r == 0)

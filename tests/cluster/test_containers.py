@@ -94,7 +94,7 @@ def test_a_killed_container(cluster):
     wait_on(cluster, "node1:two")
     assert methods(cluster) == ["stop out node1 global -Z one", "start out node1 global -Z two", "start in two two"]
     assert server(cluster) == "two"
-    assert "container node1:one stopped" in do(cluster, "clrg explain web-rg")
+    assert "online on node1:two: container node1:one stopped" in do(cluster, "clrg explain web-rg")
     assert "container node1:one has stopped" in do(cluster, "cluster timeline")
     assert "container node1:one does not run" in cluster.cmd("node1", "clrg", "switch", "-n", "node1:one", "web-rg").stderr
     do(cluster, "clrg set -p Failback=TRUE web-rg")
@@ -186,6 +186,16 @@ def test_a_file_system_follows(cluster):
     do(cluster, "clrg switch -n node2:three web-rg")
     inside(cluster, "three", "ls /data/file")
     assert inside(cluster, "one", "ls /data").stdout == ""
+
+
+@pytest.mark.long
+def test_ocf_agents(cluster):
+    do(cluster, "clrt register ocf:heartbeat:IPaddr2 ocf:heartbeat:Dummy")
+    line = "clrs create -g web-rg -t OCF.heartbeat.IPaddr2 -p ip=10.88.0.203 ip"
+    assert "use clreslogicalhostname" in cluster.cmd("node1", *line.split()).stderr
+    do(cluster, "clrs create -g web-rg -t OCF.heartbeat.Dummy -p state=/run/dummy dummy")
+    inside(cluster, "one", "test -e /run/dummy")
+    do(cluster, "clrs delete -F dummy")
 
 
 NSPAWN = "systemd-nspawn -q --register=no --keep-unit --pipe -D /srv/root --bind-ro=$D:/run/cluster-machine -M real"

@@ -66,10 +66,11 @@ static json_t *moves_of(const json_t *entries, const char *group)
 
 static const char *name_of_node(const struct objects *objects, int64_t id)
 {
+	_cleanup_json_ json_t *nodes = status_all_nodes(objects->status);
 	json_t *v;
 	size_t i;
 
-	json_array_foreach(ju_arr(objects->status, "nodes"), i, v)
+	json_array_foreach(nodes, i, v)
 		if (ju_int(v, "id", 0) == id)
 			return ju_str(v, "name", "?");
 	return "a node that is gone";
