@@ -2,7 +2,7 @@
 import shutil
 
 import pytest
-from conftest import do
+from conftest import BUILD, do
 
 SC = "/usr/cluster/lib/sc"
 CONTAINERS = {"one": ("node1", "10.88.0.51/24"), "two": ("node1", "10.88.0.52/24"), "three": ("node2", "")}
@@ -202,6 +202,8 @@ NSPAWN = "systemd-nspawn -q --register=no --keep-unit --pipe -D /srv/root --bind
 MANAGERS = {
     "nspawn": f"{NSPAWN} {SC}/sc_ng_zones",
     "nspawn with private users": f"{NSPAWN} --private-users=1000000 --private-users-ownership=off --private-network {SC}/sc_ng_zones",
+    "nspawn with systemd": f"SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1 {NSPAWN} --private-network --boot -- systemd.hostname=real "
+                           "systemd.unit=parhelion-container.service",
     "podman": "podman --storage-driver=vfs --cgroup-manager=cgroupfs run --rm --cgroups=disabled --network=host --ulimit=host --tmpfs /run "
               f"--hostname=real -v $D:/run/cluster-machine:ro --rootfs /srv/root {SC}/sc_ng_zones",
 }
@@ -210,10 +212,12 @@ MANAGERS = {
 @pytest.mark.long
 @pytest.mark.parametrize("manager", MANAGERS)
 def test_real_container_managers(cluster, manager):
-    assert shutil.which(MANAGERS[manager].split()[0]), "install packaging/long-packages"
+    assert shutil.which("podman" if manager == "podman" else "systemd-nspawn"), "install packaging/long-packages"
     do(cluster, "clrg create -n node1:real,node1 real-rg")
     do(cluster, "clrs create -g real-rg -t TEST.inside real")
     root = "mount --mkdir --bind / /srv/root && mount --bind /usr/cluster /srv/root/usr/cluster"
+    unit = (BUILD / "stage/usr/lib/systemd/system/parhelion-container.service").read_text()
+    cluster.lab.exec("node1", "tee", "/etc/systemd/system/parhelion-container.service", input=unit)
     root += " && mount -t sysfs sysfs /mnt"     # a user namespace may mount sysfs only if one is fully visible
     cluster.lab.spawn("node1", "unshare", "-m", "sh", "-c", f"D=/var/cluster/containers/real; exec >/tmp/real.log 2>&1; {root} && {MANAGERS[manager]}")
     try:
