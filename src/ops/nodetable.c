@@ -250,8 +250,8 @@ int nodetable_needed(const char *table, const json_t *data, const char *name, ui
 	if (streq(table, DISKTABLE))
 		return check_disks(data, name, err);
 	if (strncmp(table, "rgm_rg_", 7) == 0 && list_names(ju_str(data, "rg.prop.Nodelist", ""), name, id))
-		return err_set(err, -EBUSY, "node %s is in the Nodelist of resource group %s; remove it there first: scrgadm -c -g %s "
-			       "-y Nodelist=...", name, table + 7, table + 7);
+		return err_set(err, -EBUSY, "node %s is in the Nodelist of resource group %s; remove it there first: clrg remove-node -n %s %s",
+			       name, table + 7, name, table + 7);
 	if (strncmp(table, "rgm_rt_", 7) == 0 && list_names(ju_str(data, "installed_nodes", ""), name, id))
 		return err_set(err, -EBUSY, "node %s is in the Installed_nodes of resource type %s; change them first: "
 			       "scrgadm -c -t %s -h ...", name, table + 7, table + 7);

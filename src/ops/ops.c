@@ -267,7 +267,7 @@ static void compare_same(const struct rgm *rgm, struct op *op, uint32_t from, co
 	}
 }
 
-/* The output of a method without the prefixes of the system log and without a newline at the end.  Caller frees. */
+/* The output of a method without the prefixes of the system log, the lines "same: ...", and a newline at the end.  Caller frees. */
 static char *without_heads(const char *output)
 {
 	struct buf b = { 0 };
@@ -277,7 +277,7 @@ static char *without_heads(const char *output)
 		const char *id = memmem(line, n, "[ID ", 4), *end = id ? memmem(id, (size_t)(line + n - id), "] ", 2) : NULL;
 		const char *text = end ? end + 2 : line;
 
-		if (line + n > text)
+		if (line + n > text && strncmp(text, SAME_ON_ALL, strlen(SAME_ON_ALL)) != 0)
 			buf_printf(&b, "%s%.*s", b.len ? "\n" : "", (int)(line + n - text), text);
 		line += n + (line[n] == '\n');
 	}

@@ -556,7 +556,7 @@ static void test_validate_refuses(void **state)
 	world_new(2, "g: a full");
 	world_settle();
 	world_outcome("2:a.Validate", 1);
-	world_output("no such directory: /srv");
+	world_output("no such directory: /srv\nsame: not for people");
 	a = world_ask_text(1, "{'op':'resource_change','rs':'a','ext':{'Port':'81'}}");
 	assert_int_equal(a.code, SCHA_ERR_METHOD);
 	assert_string_equal(a.text, "Validate refused the change on node2: no such directory: /srv");
