@@ -3,10 +3,12 @@
 #include <errno.h>
 #include <sys/stat.h>
 
+#include "HAStoragePlus/devices.h"
 #include "HAStoragePlus/storage.h"
 #include "base/dependency.h"
 #include "base/disk_names.h"
 #include "base/json.h"
+#include "base/paths.h"
 #include "hads/hads.h"
 #include "lib/ask.h"
 #include "mount/disk.h"
@@ -69,6 +71,7 @@ static void add_storage(struct claims *claims, const char *group, const json_t *
 			continue;
 		claim = add_line(claims, owner, &line);
 		claim->rs = xstrdup(ju_str(rs, "name", ""));
+		strlist_split(&claim->groups, hads_property(rs, "GlobalDevicePaths"), ",");
 		for (size_t k = 0; k < ARRAY_SIZE(claims_orders); k++)
 			dependency_names(hads_property(rs, claims_orders[k]), &claim->after);
 	}
@@ -116,6 +119,7 @@ void claims_done(struct claims *claims)
 		free(claims->v[i].device);
 		free(claims->v[i].point);
 		strlist_done(&claims->v[i].after);
+		strlist_done(&claims->v[i].groups);
 	}
 	free(claims->v);
 	*claims = (struct claims) { 0 };
@@ -138,6 +142,34 @@ int claims_check(const struct claims *claims, const char *device, struct err *er
 	for (size_t i = 0; i < claims->n; i++)
 		if (claims->v[i].device && is_same_disk(claims->v[i].device, device))
 			return err_set(err, -EBUSY, "%s belongs to %s already; a disk can be mounted on one node only", device, claims->v[i].owner);
+	return 0;
+}
+
+/* A mount table may have any name for a disk or its partitions, such as UUID=. */
+static bool is_on_member(const char *device, const char *kind, const char *member)
+{
+	_cleanup_(strlist_done) struct strlist paths = { 0 };
+	bool found = devices_is_on(device, kind, member);
+
+	if (streq(kind, "rawdisk")) {
+		strlist_take(&paths, xasprintf(PATH_DID "/dsk/%s", member));
+		disk_name_partitions(paths.v[0], &paths);
+	}
+	for (size_t i = 0; i < paths.n && !found; i++)
+		found = is_same_disk(device, paths.v[i]);
+	return found;
+}
+
+int claims_check_member(const struct claims *claims, const char *group, const char *kind, const char *member, struct err *err)
+{
+	for (size_t i = 0; i < claims->n; i++) {
+		const struct claim *c = &claims->v[i];
+
+		if (c->rs && c->device && !strlist_has(&c->groups, group) && is_on_member(c->device, kind, member))
+			return err_set(err, -EBUSY, "%s belongs to %s already, which mounts %s without this device group: delete that resource (the "
+				       "files stay), create the device group, then create the resource with GlobalDevicePaths=%s",
+				       member, c->owner, c->point, group);
+	}
 	return 0;
 }
 

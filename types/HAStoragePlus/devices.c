@@ -86,6 +86,11 @@ static bool is_on_disk(const char *device, const char *disk)
 	return false;
 }
 
+bool devices_is_on(const char *device, const char *kind, const char *member)
+{
+	return (streq(kind, "lvm") ? is_on_volume_group : streq(kind, "drbd") ? is_on_drbd : is_on_disk)(device, member);
+}
+
 static bool is_on_group(const char *device, const json_t *group)
 {
 	const json_t *props = ju_obj(group, "properties");
@@ -95,7 +100,7 @@ static bool is_on_group(const char *device, const json_t *group)
 
 	strlist_split(&devices, *list && !strchr(list, ':') ? list : ju_str(group, "name", ""), ",");   /* NODE:DISK is below the device */
 	for (size_t i = 0; i < devices.n; i++)
-		found |= (streq(kind, "lvm") ? is_on_volume_group : streq(kind, "drbd") ? is_on_drbd : is_on_disk)(device, devices.v[i]);
+		found |= devices_is_on(device, kind, devices.v[i]);
 	return found;
 }
 

@@ -16,3 +16,5 @@ int devices_check_file_system(const struct mount_line *line, struct err *err);
 int devices_check_group(const struct mount_line *line, const struct strlist *entries, struct err *err);
 /* The name of the device group that the device is on; caller frees.  NULL: none. */
 char *devices_group_of(const char *device);
+/* member: a disk ("d4"), a volume group or a DRBD resource, depending on the kind of its device group. */
+bool devices_is_on(const char *device, const char *kind, const char *member);

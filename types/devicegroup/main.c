@@ -1,6 +1,7 @@
 /* The methods of DCS.devicegroup. */
 #include <errno.h>
 
+#include "HAStoragePlus/claims.h"
 #include "devicegroup/devicegroup.h"
 #include "lib/method.h"
 
@@ -71,9 +72,31 @@ static int fini(struct method *m, struct err *err)          { return carry_out(m
 static int boot(struct method *m, struct err *err)          { return carry_out(m, PREPARE, err); }
 static int check(struct method *m, struct err *err)         { return carry_out(m, CHECK, err); }
 
+/* The primary must be the node that has the disks mounted. */
+static int check_claims(const struct method *m, struct err *err)
+{
+	_cleanup_(strlist_done) struct strlist members = { 0 };
+	_cleanup_(claims_done) struct claims claims = { 0 };
+	int r = claims_read(m->rs, &claims, err);
+
+	method_list(m, "Devices", &members);
+	if (!members.n)
+		strlist_add(&members, m->rg);
+	for (size_t i = 0; i < members.n && r == 0; i++)
+		r = claims_check_member(&claims, m->rg, method_str(m, "Kind", ""), members.v[i], err);
+	return r;
+}
+
+static int validate(struct method *m, struct err *err)
+{
+	int r = check(m, err);
+
+	return r == 0 && (m->create || !streq(method_old(m, "Devices"), method_str(m, "Devices", ""))) ? check_claims(m, err) : r;
+}
+
 static const struct method_row methods[] = {
 	{ "devicegroup_prenet_start", prenet_start }, { "devicegroup_postnet_stop",  postnet_stop }, { "devicegroup_init", init },
-	{ "devicegroup_validate",     check },        { "devicegroup_monitor_check", check },        { "devicegroup_fini", fini },
+	{ "devicegroup_validate",     validate },     { "devicegroup_monitor_check", check },        { "devicegroup_fini", fini },
 	{ "devicegroup_boot",         boot },
 };
 

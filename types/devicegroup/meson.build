@@ -1,6 +1,7 @@
 dir = types_dir / 'devicegroup'
 executable('devicegroup', 'main.c', 'rawdisk.c', 'lvm.c', 'drbd.c', 'drbd_connect.c', 'pair.c', 'pair_config.c', 'blank.c', 'fstab.c',
-  include_directories: [inc, types_inc, public_inc], dependencies: [method_dep, mount_dep, net_dep, pmf_wire_dep], install: true, install_dir: dir)
+  include_directories: [inc, types_inc, public_inc], dependencies: [method_dep, mount_dep, net_dep, pmf_wire_dep, storage_dep],
+  install: true, install_dir: dir)
 foreach name : ['devicegroup_prenet_start', 'devicegroup_postnet_stop', 'devicegroup_validate', 'devicegroup_init', 'devicegroup_fini',
                 'devicegroup_boot', 'devicegroup_monitor_check']
   install_symlink(name, install_dir: dir, pointing_to: 'devicegroup')

@@ -1,0 +1,43 @@
+"""Changes of storage that take several steps: each one works, or leaves nothing behind."""
+import pytest
+
+from conftest import do
+
+pytestmark = pytest.mark.long
+
+DISK = "/dev/did/dsk/d1"
+FILES = "clrs create -g web-rg -t SUNW.HAStoragePlus -p FilesystemMountPoints=/data"
+
+
+@pytest.fixture(scope="module")
+def cluster(make_cluster):
+    cluster = make_cluster(nodes=3)
+    cluster.lab.disk_add("data", "32M", kind="scsi", wwid="naa.6001405aaaaaaaaa")
+    cluster.wait_for(lambda _: all("has no device id" in cluster.cmd(n, "cldevice", "check", "-n", n).stderr for n in cluster.nodes()), why="the disk")
+    do(cluster, "cldevice populate")
+    cluster.wait_for(lambda _: all(cluster.cmd(n, "test", "-b", DISK).returncode == 0 for n in cluster.nodes()), why="the device id")
+    cluster.lab.sh("node1", f"mkfs.ext4 -q -b 1024 {DISK}")
+    do(cluster, "clrt register SUNW.HAStoragePlus SUNW.gds")
+    return cluster
+
+
+def mount_files(cluster, by_id=True):
+    for node in cluster.nodes():
+        cluster.lab.sh(node, f"ln -sf {DISK} /etc/mydisk; echo {DISK if by_id else '/etc/mydisk'} /data ext4 noauto 0 0 >/etc/fstab")
+    for line in "clrg create -n node2,node1 web-rg", f"{FILES} files", "clrg online -eM web-rg":
+        do(cluster, line)
+
+
+@pytest.mark.parametrize("by_id", [True, False])
+def test_a_mounted_disk_gets_no_device_group(cluster, by_id):
+    mount_files(cluster, by_id)
+    for line in "cldevice share d1", "cldg create -t rawdisk -n node1,node2 -d d1 disk-d1":
+        said = do(cluster, line, 10)
+        assert "d1 belongs to resource files" in said and "with GlobalDevicePaths=disk-d1" in said
+        assert do(cluster, "cldg list") == ""
+    for line in ("clrs delete -F files", "cldg create -t rawdisk -n node1,node2 -d d1 disk-d1", f"{FILES} -p GlobalDevicePaths=disk-d1 files",
+                 "cldevice share d1"):
+        do(cluster, line)
+    assert cluster.wait_online("web-rg") == cluster.wait_online("global-d1-rg")
+    for line in "cldevice unshare d1", "clrg delete -F web-rg", "cldg delete disk-d1":
+        do(cluster, line)
