@@ -69,7 +69,7 @@ block of memory (_memory8_). The exit status is 0 if all of them can be removed.
 Creates the group _NAME_-rg with a resource of the type _DCS.filesystem_, and brings it online. _NAME_ is PATH with dashes. DEVICE is a disk (_d4_), a volume of
 a device group (_/dev/vg1/web_), or with *-t nfs* and the like what *mount*(8) needs. If the disk has no device group yet, it gets one. PATH is created on
 each node. ext4, xfs and btrfs are mounted on one node, which serves the others; when it dies, another one takes over, and programs go on.
-*mount.cfs*(1m) lists the types and options.
+*mount.cfs*(1m) lists the types and options. If a step fails, the command deletes the resource group and the device group that it has created.
 @more service add@
 Registers *SUNW.gds*(5) if necessary, creates the group _SERVICE_-rg with the address and the program, and brings it online.
 If a step is refused, the command undoes the steps before. If the service is created but does not start, it stays in the configuration, so that you can

@@ -41,3 +41,16 @@ def test_a_mounted_disk_gets_no_device_group(cluster, by_id):
     assert cluster.wait_online("web-rg") == cluster.wait_online("global-d1-rg")
     for line in "cldevice unshare d1", "clrg delete -F web-rg", "cldg delete disk-d1":
         do(cluster, line)
+
+
+def test_a_failed_mount_leaves_nothing(cluster):
+    said = do(cluster, "cluster mount d1 /global/web", 10)
+    assert "mkfs.ext4 -b 4096" in said and "online -eM" not in said
+    assert do(cluster, "cldg list") == do(cluster, "clrg list") == ""
+    do(cluster, "clrg create global-d1-rg")
+    assert cluster.cmd("node1", "cldevice", "share", "d1").returncode != 0
+    assert do(cluster, "cldg list") == ""
+    do(cluster, "cldg create -t rawdisk -n node1,node2 -d d1 disk-d1")
+    do(cluster, "cluster mount d1 /global/web", 10)
+    for line in "clrg delete global-d1-rg", "cldg delete disk-d1":      # what was there before stays
+        do(cluster, line)

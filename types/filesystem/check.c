@@ -10,6 +10,18 @@
 
 #define BLKID_NOTHING 2         /* exit status */
 
+/* The server needs an extended attribute that does not fit into a smaller block.  mkfs.ext4 chooses small blocks for small disks. */
+static int check_ext4_blocks(const char *device, struct err *err)
+{
+	_cleanup_free_ char *size = NULL;
+
+	if (program_do((const char *[]) { "blkid", "-p", "-o", "value", "-s", "BLOCK_SIZE", device, NULL }, &size, NULL) < 0 ||
+	    !(streq(size, "1024") || streq(size, "2048")))
+		return 0;
+	return err_set(err, -EINVAL, "%s has blocks of %s bytes, but a cluster file system needs 4096: save its files, then run mkfs.ext4 -b 4096",
+		       device, size);
+}
+
 static int check_contents(const char *device, const char *fstype, struct err *err)
 {
 	_cleanup_close_ int fd = open(device, O_RDONLY | O_CLOEXEC);
@@ -24,7 +36,7 @@ static int check_contents(const char *device, const char *fstype, struct err *er
 	if (WIFEXITED(status) && WEXITSTATUS(status) == BLKID_NOTHING)
 		return err_set(err, -EINVAL, "%s has no file system; mkfs.%s makes one", device, fstype);
 	if (status || streq(found, fstype) || (streq(found, "ext3") && streq(fstype, "ext4")))
-		return 0;
+		return streq(fstype, "ext4") ? check_ext4_blocks(device, err) : 0;
 	if (!*found)
 		return err_set(err, -EINVAL, "%s has partitions: name the one with the file system", device);
 	return err_set(err, -EINVAL, "%s contains %s, not %s: correct the type (-t) or the device", device, found, fstype);

@@ -206,7 +206,28 @@ static int wait_for_this_node(const struct cmdline *line, const struct filesyste
 	return command_failed(line, EXIT_STATE, "mount it on this node", "cfsd has written the reason to the system log");
 }
 
-/* When a step fails, the earlier ones are undone.  The device group stays: it is useful alone. */
+static bool has_device_group(const struct objects *objects, const char *name) { return object_find(ju_arr(objects->status, "device_groups"), name); }
+
+/* A failed "cldevicegroup create" leaves its group if no node could take the disk, so this looks at what exists now. */
+static void undo(const struct cmdline *line, const struct objects *before, const struct filesystem *fs, bool made_group)
+{
+	_cleanup_(objects_done) struct objects now = { 0 };
+	bool made_disks = fs->disk && !has_device_group(before, fs->disks) && objects_read(line, &now) == EXIT_OK &&
+			  has_device_group(&now, fs->disks);
+	int code = 0;
+
+	if (!made_group && !made_disks)
+		return;
+	(void)printf("This step failed, so the earlier ones are undone:\n");
+	if (made_group)
+		code = step_on(line, "clresourcegroup delete -F", fs->group);
+	if (made_disks)
+		code |= step_on(line, "cldevicegroup delete", fs->disks);
+	(void)puts(code ? "Not all steps could be undone.  Remove the cause, then repeat the delete commands that failed."
+			: "No new group is left to bring online.  Remove the cause, then repeat the command that you typed.");
+}
+
+/* When a step fails, the earlier ones are undone.  Types stay registered. */
 static int add(const struct cmdline *line, const struct objects *objects, const struct filesystem *fs)
 {
 	int code = 0, r = EXIT_OK;
@@ -218,8 +239,10 @@ static int add(const struct cmdline *line, const struct objects *objects, const 
 		code = step_on(line, "clresourcetype register", TYPE);
 	if (code == 0)
 		code = make_group(line, fs);
-	if (code)
+	if (code) {
+		undo(line, objects, fs, false);
 		return EXIT_NUMBER + code;
+	}
 	code = make_resource(line, fs);
 	if (code == 0 && !fs->disks)
 		code = step_on(line, "clresourcegroup manage", fs->group);
@@ -229,10 +252,8 @@ static int add(const struct cmdline *line, const struct objects *objects, const 
 		code = step_on(line, "clresourcegroup online -eM", fs->group);
 	if (code == 0 && r == EXIT_OK && !cmdline_has(line, '5'))
 		r = wait_for_this_node(line, fs);
-	if (code || r != EXIT_OK) {
-		(void)printf("This step failed, so the earlier ones are undone:\n");
-		(void)step_on(line, "clresourcegroup delete -F", fs->group);
-	}
+	if (code || r != EXIT_OK)
+		undo(line, objects, fs, true);
 	return r != EXIT_OK ? r : EXIT_NUMBER + code;
 }
 
