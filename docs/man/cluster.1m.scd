@@ -25,7 +25,12 @@ and repeat your change in the new file.
 
 A group that was removed after the export is created again: first the empty group, then its resources in the order of their
 dependencies, with their Validate methods. If a method refuses, the new groups are removed again. At the end the group is brought online, if
-it is managed in the file and Auto\_start\_on\_new\_cluster does not forbid it.
+it is managed in the file and Auto\_start\_on\_new\_cluster does not forbid it. In such a group, resources that depend on *SUNW.HAStoragePlus*(5) are added
+after the start, because their Validate methods may need the files. RG\_dependencies of other groups do not wait for these resources.
+
+If the storage is disabled, the group is not started, or a group that exists already depends on such a resource, its Validate method may refuse. Then use two
+steps. Apply a copy of the file without the lines that name the resource, and run *clresourcegroup online -eM*. Then export again, add those lines, and apply
+that file.
 
 The tables are committed one after the other. If one fails, the command reports which tables are changed and which are not. Votes, quorum devices,
 shared disks, global\_fencing, node names and takeover\_time cannot be changed this way. The message names the right command.

@@ -54,3 +54,25 @@ def test_a_failed_mount_leaves_nothing(cluster):
     do(cluster, "cluster mount d1 /global/web", 10)
     for line in "clrg delete global-d1-rg", "cldg delete disk-d1":      # what was there before stays
         do(cluster, line)
+
+
+def test_apply_restores_services_on_storage(cluster):
+    def tables():
+        return [line for line in do(cluster, "cluster export --text").splitlines() if line.startswith(("rs.", "rg."))]
+    mount_files(cluster)
+    cluster.lab.sh("node2", "printf '#!/bin/sh\\nexec sleep 1000\\n' >/data/run; chmod +x /data/run")
+    for node in cluster.nodes():
+        cluster.lab.sh(node, "echo /data/lost+found /srv/www none bind,noauto 0 0 >>/etc/fstab")
+    do(cluster, "clrs create -g web-rg -t SUNW.HAStoragePlus -p FilesystemMountPoints=/srv/www -p Resource_dependencies=files pages")
+    for name, needs in ("web", "pages"), ("cache", "web,files"):
+        do(cluster, f"clrs create -g web-rg -t SUNW.gds -p Network_aware=FALSE -p Start_command=/data/run -p Resource_dependencies={needs} {name}")
+    before = tables()
+    cluster.lab.sh("node1", "cluster export --text >/etc/good; sed /^rs.cache/s,/data/run,/data/nix, /etc/good >/etc/bad")
+    do(cluster, "clrg delete -F web-rg")
+    said = do(cluster, "cluster apply /etc/bad", 10)
+    assert "/data/nix" in said.split("Validate refused")[1] and "Applied: nothing.  Not applied: rgm_rg_web-rg.\n" in said
+    assert do(cluster, "clrg list") == ""
+    do(cluster, "cluster apply /etc/good")
+    assert tables() == before
+    cluster.wait_for(lambda _: "Online" in do(cluster, "clrs status cache"), why="the last resource")
+    do(cluster, "clrg delete -F web-rg")

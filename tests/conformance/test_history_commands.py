@@ -185,7 +185,7 @@ def test_commit_that_fails_in_the_middle(root, run):    # noqa: F811
                 "\n[rgm_rt_N] new\nrtr = x\n")
         got = apply(run, root, text)
     assert got.returncode != OK
-    assert "Applied before it: rgm_rt_N.  Not applied: rgm_rg_z, and the table that failed.\n" in got.stderr
+    assert "Applied: rgm_rt_N.  Not applied: rgm_rg_web rgm_rg_z.\n" in got.stderr
 
 
 @pytest.mark.parametrize("text, says", [

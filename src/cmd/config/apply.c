@@ -302,17 +302,15 @@ static int check_all(const struct apply *a)
 	return first;
 }
 
-static void tell_rest(const struct apply *a, size_t failed)
+static void tell_rest(const struct apply *a)
 {
 	struct buf done = { 0 }, left = { 0 };
 	json_t *v;
 	size_t i;
 
 	json_array_foreach(a->wanted, i, v)
-		if (i != failed)
-			buf_printf(i < failed ? &done : &left, " %s", ju_str(v, "table", ""));
-	(void)fprintf(stderr, "Applied before it:%s.  Not applied:%s, and the table that failed.\n", done.s ? done.s : " nothing",
-		      left.s ? left.s : " nothing");
+		buf_printf(ju_bool(v, "applied", false) ? &done : &left, " %s", ju_str(v, "table", ""));
+	(void)fprintf(stderr, "Applied:%s.  Not applied:%s.\n", done.s ? done.s : " nothing", left.s ? left.s : " nothing");
 	buf_done(&done);
 	buf_done(&left);
 }
@@ -398,8 +396,7 @@ static int start_new(const struct apply *a)
 		const json_t *data = ju_obj(v, "data");
 		int r = EXIT_OK;
 
-		if (is_new_group(v) && strieq(ju_str(data, "rg.managed", ""), "TRUE") &&
-		    strieq(ju_str(data, "rg.prop.Auto_start_on_new_cluster", "TRUE"), "TRUE"))
+		if (is_new_group(v) && stages_group_starts(data))
 			r = request_run(a->line, ju_pack("{ss,ss,sb}", "op", "group_switch", "rg", group_of(v), "preferred", true),
 					"bring online resource group %s", group_of(v));
 		first = first == EXIT_OK ? r : first;
@@ -407,9 +404,9 @@ static int start_new(const struct apply *a)
 	return first;
 }
 
-static int make_new_groups(const struct apply *a)
+static int send_steps(const struct apply *a, json_t *steps /* taken */)
 {
-	json_t *steps = stages_of(a->wanted), *step;
+	json_t *step;
 	int r = EXIT_OK;
 	size_t i;
 
@@ -419,8 +416,41 @@ static int make_new_groups(const struct apply *a)
 	return r;
 }
 
+/* The first `committed` tables were committed.  New groups from the index `incomplete` on are removed. */
+static void give_up(const struct apply *a, size_t committed, size_t incomplete)
+{
+	bool gone, removed = false;
+	json_t *v;
+	size_t i;
+
+	if (a->all_or_nothing) {
+		revert_all(a, committed);
+		return;
+	}
+	gone = take_away_new(a, incomplete);    /* it reports its failures */
+	json_array_foreach(a->wanted, i, v) {
+		bool leaves = i >= incomplete && ju_bool(v, "begun", false);
+
+		ju_set_bool(v, "applied", i < committed && !leaves);
+		removed |= leaves;
+	}
+	tell_rest(a);
+	if (removed && gone)
+		(void)fputs("The new groups that are not applied were removed again.  To create a group in two steps, see cluster(1m).\n", stderr);
+}
+
+static int start_and_complete(const struct apply *a, json_t *deferred)
+{
+	int started = start_new(a), r = send_steps(a, json_incref(deferred));
+
+	if (r != EXIT_OK)
+		give_up(a, json_array_size(a->wanted), 0);
+	return r != EXIT_OK ? r : started;
+}
+
 static int commit_all(const struct apply *a)
 {
+	_cleanup_json_ json_t *deferred = stages_defer(a->wanted);
 	bool staged = false;
 	json_t *v;
 	size_t i;
@@ -431,22 +461,17 @@ static int commit_all(const struct apply *a)
 		int r = EXIT_OK;
 
 		if (rank(v) == 2 && !staged) {
-			r = make_new_groups(a);
+			r = send_steps(a, stages_of(a->wanted));
 			staged = true;
 		}
 		if (r == EXIT_OK)
 			r = is_new_group(v) ? send_step(a, v, v) : send(a, v, false);
 		if (r == EXIT_OK)
 			continue;
-		if (a->all_or_nothing) {
-			revert_all(a, i);
-		} else {
-			(void)take_away_new(a, i);      /* it reports its failures */
-			tell_rest(a, i);
-		}
+		give_up(a, i, json_array_size(deferred) ? 0 : i);
 		return r;
 	}
-	return start_new(a);
+	return start_and_complete(a, deferred);
 }
 
 static void show(const struct apply *a)

@@ -6,7 +6,7 @@
 
 #define GROUP "rgm_rg_"
 
-struct part { const char *table; const json_t *data; char *name; bool placed; };        /* a resource */
+struct part { const char *table; const json_t *data; char *name; bool placed, is_new; };        /* a resource */
 struct parts { struct part *v; size_t n; };
 
 static bool is_new_group(const json_t *v)
@@ -33,8 +33,15 @@ static void parts_add(struct parts *parts, const json_t *v)
 		if (!name)
 			continue;
 		parts->v = xrealloc(parts->v, (parts->n + 1) * sizeof *parts->v);
-		parts->v[parts->n++] = (struct part) { ju_str(v, "table", ""), ju_obj(v, "data"), name, false };
+		parts->v[parts->n++] = (struct part) { ju_str(v, "table", ""), ju_obj(v, "data"), name, false, is_new_group(v) };
 	}
+}
+
+static void parts_done(struct parts *parts)
+{
+	for (size_t i = 0; i < parts->n; i++)
+		free(parts->v[i].name);
+	free(parts->v);
 }
 
 static bool is_address(const struct part *p)
@@ -85,8 +92,8 @@ static struct part *next_part(const struct parts *parts)
 	return any;
 }
 
-/* The table with the resources placed so far, unmanaged and without references to other groups; the full table at the end. */
-static void add_step(json_t *steps, const struct parts *parts, const char *table, const json_t *data)
+/* The table with the resources placed so far; caller decrefs. */
+static json_t *placed_table(const struct parts *parts, const char *table, const json_t *data)
 {
 	json_t *so_far = json_deep_copy(data), *v;
 	const char *key;
@@ -103,6 +110,14 @@ static void add_step(json_t *steps, const struct parts *parts, const char *table
 				break;
 			}
 		}
+	return so_far;
+}
+
+/* A stage is unmanaged and has no references to other groups. */
+static void add_step(json_t *steps, const struct parts *parts, const char *table, const json_t *data)
+{
+	json_t *so_far = placed_table(parts, table, data);
+
 	json_object_del(so_far, "rg.prop.RG_dependencies");
 	json_object_del(so_far, "rg.prop.RG_affinities");
 	ju_set_str(so_far, "rg.managed", "FALSE");
@@ -129,8 +144,69 @@ json_t *stages_of(const json_t *wanted)
 		next->placed = true;
 		add_step(steps, &parts, next->table, next->data);
 	}
-	for (i = 0; i < parts.n; i++)
-		free(parts.v[i].name);
-	free(parts.v);
+	parts_done(&parts);
+	return steps;
+}
+
+/* ---- resources that wait for their storage ---- */
+
+bool stages_group_starts(const json_t *data)
+{
+	return strieq(ju_str(data, "rg.managed", ""), "TRUE") && strieq(ju_str(data, "rg.prop.Auto_start_on_new_cluster", "TRUE"), "TRUE");
+}
+
+static bool is_storage(const json_t *data, const char *rs) { return type_fits(ju_strf(data, "", "rs.%s.type", rs), "SUNW.HAStoragePlus"); }
+
+static bool needs_storage(const struct parts *parts, const struct part *p)
+{
+	if (!p->is_new || !stages_group_starts(p->data) || is_storage(p->data, p->name))
+		return false;
+	for (size_t i = 0; i < parts->n; i++)
+		if (is_storage(p->data, parts->v[i].name) && needs(p, parts->v[i].name))
+			return true;
+	return false;
+}
+
+/* Places all resources that need not wait.  False: none waits for storage, or a group that exists already refers to one that waits. */
+static bool place_early(struct parts *parts)
+{
+	bool waits = false;
+
+	for (size_t i = 0; i < parts->n; i++)
+		waits |= needs_storage(parts, &parts->v[i]);
+	for (bool more = waits; more;) {
+		more = false;
+		for (size_t i = 0; i < parts->n; i++) {
+			struct part *p = &parts->v[i];
+
+			if (!p->placed && !must_wait(parts, p, p->is_new) && !needs_storage(parts, p))
+				p->placed = more = true;
+		}
+	}
+	for (size_t i = 0; i < parts->n; i++)
+		if (!parts->v[i].placed && !parts->v[i].is_new)
+			return false;
+	return waits;
+}
+
+json_t *stages_defer(json_t *wanted)
+{
+	_cleanup_json_ json_t *full = json_deep_copy(wanted);
+	_cleanup_(parts_done) struct parts parts = { 0 };
+	json_t *steps = json_array(), *v;
+	struct part *next;
+	size_t i;
+
+	json_array_foreach(full, i, v)
+		parts_add(&parts, v);
+	if (!place_early(&parts))
+		return steps;
+	json_array_foreach(wanted, i, v)
+		if (is_new_group(v))
+			ju_set_new(v, "data", placed_table(&parts, ju_str(v, "table", ""), ju_obj(v, "data")));
+	while ((next = next_part(&parts))) {
+		next->placed = true;
+		ju_push(steps, ju_pack("{ss,so}", "table", next->table, "data", placed_table(&parts, next->table, next->data)));
+	}
 	return steps;
 }
