@@ -1,5 +1,10 @@
 /* SUNW.apache: the Apache HTTP server, run by its script apachectl. */
+#include <errno.h>
+
+#include "base/file.h"
 #include "servers/server.h"
+
+#define PID_FILE_IS "\nPidFile: \""
 
 static bool has_debian_layout(struct agent *a)
 {
@@ -29,11 +34,29 @@ static int check_files(struct agent *a, struct err *err)
 	return r < 0 ? r : agent_run(a, apachectl(a, "-t"), NULL, err);
 }
 
+/* Apache does not start if its old PID file names any process that runs. */
+static int remove_stale_pid_file(struct agent *a, struct err *err)
+{
+	_cleanup_free_ char *pid = NULL, *program = NULL;
+	const char *settings, *path;
+	size_t len;
+
+	if (agent_run(a, apachectl(a, "-t -DDUMP_RUN_CFG"), &settings, &(struct err) { 0 }) < 0 || !(path = strstr(settings, PID_FILE_IS)))
+		return 0;       /* the server will say what is wrong */
+	path += strlen(PID_FILE_IS);
+	path = agent_text(a, "%.*s", (int)strcspn(path, "\""), path);
+	if (file_read(path, 64, &pid, &len, NULL) < 0 ||
+	    file_read(agent_text(a, "/proc/%ld/comm", strtol(pid, NULL, 10)), 64, &program, &len, NULL) < 0 ||
+	    strstr(program, "apach") || strstr(program, "httpd"))       /* the kernel shortens "/usr/sbin/apache2" */
+		return 0;
+	return unlink(path) == 0 ? 0 : err_set(err, -errno, "cannot remove %s: %s", path, strerror(errno));
+}
+
 /* "apachectl start" would hand the server to systemd.  With FOREGROUND, the signals of Apache to its process group would hit our shell. */
 static int prepare(struct agent *a, const char **ret_command, struct err *err)
 {
 	*ret_command = apachectl(a, "-DNO_DETACH");
-	return 0;
+	return remove_stale_pid_file(a, err);
 }
 
 const struct server apache_server = {
