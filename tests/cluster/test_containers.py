@@ -126,6 +126,7 @@ def test_agents_know_where_they_are(cluster):
     assert inside(cluster, "one", "scha_resource_get -O STATUS -R in").stdout == "DEGRADED\ntired\n"
     inside(cluster, "one", "pkill -9 nginx")
     cluster.wait_for(lambda _: do(cluster, "scha_resource_get -O NUM_RESOURCE_RESTARTS_ZONE -R web one") == "1\n", why="the restart")
+    cluster.wait_for(lambda _: inside(cluster, "one", "scha_resource_get -O RESOURCE_STATE -R web").stdout == "ONLINE\n", why="its end")
 
 
 def test_a_container_cannot_do_harm(cluster):
