@@ -133,7 +133,10 @@ server = socket.create_server(("", int(sys.argv[1])))
 while True:
     c, _ = server.accept()
     c.setsockopt(socket.SOL_SOCKET, socket.SO_SNDBUF, 1 << 20)
-    c.sendall(b"x" * 500000)
+    try:
+        c.sendall(b"x" * 500000)
+    except ConnectionError:     # the probe of the fault monitor does not read
+        pass
     c.close()
 """
 # HOST PORT COUNT: reads what SENDER sends, but only when its input ends.  Prints how many clients got everything.

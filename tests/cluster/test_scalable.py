@@ -103,7 +103,7 @@ def test_what_a_stopped_instance_has_written_arrives(cluster):
     for node in cluster.nodes():
         cluster.lab.exec(node, "sh", "-c", "cat >/opt/sender.py", input=SENDER)
     result = cluster.cmd("node1", "clrs", "create", "-g", "web-rg", "-t", "SUNW.gds", "-p", "Scalable=TRUE", "-p", "Network_resources_used=app1",
-                         "-p", "Port_list=7600/tcp", "-p", "Start_command=python3 /opt/sender.py 7600", "-p", "Probe_command=/bin/true", "sender")
+                         "-p", "Port_list=7600/tcp", "-p", "Start_command=python3 /opt/sender.py 7600", "sender")
     assert result.returncode == 0, result.stderr
     client = cluster.lab.popen("client1", "python3", "-c", SLOW_READER, "10.88.0.201", "7600", "12", stdin=subprocess.PIPE, stdout=subprocess.PIPE,
                                text=True)
