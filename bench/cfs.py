@@ -3,8 +3,9 @@
 
     cfs.py BUILD [ROUNDS]
 
-Everything runs on this machine, in namespaces of its own, on ext4 in memory.  Prints medians of ROUNDS (default 3), all in one run.
+Everything runs on this machine, in namespaces of its own, on ext4 in memory.  Prints the median ratios of ROUNDS (default 3).
 """
+import collections
 import os
 import shutil
 import statistics
@@ -18,6 +19,7 @@ sys.path.insert(0, os.path.join(HERE, "..", "tests", "cluster"))
 from cfs_tools import FileSystem
 
 FOLDER = f"/dev/shm/bench-cfs.{os.getpid()}"
+OURS = "cluster file system"
 PAGE = b"x" * 4096
 BRICKS = ("10.77.0.1", "10.77.0.2")
 
@@ -67,21 +69,27 @@ def stat_all_often(path):
     return stat_all(path, 300000)
 
 
-# name: (work, runs before the measurement to fill the caches)
-WORK = {"create and write 4 KiB": (create, None), "write 4 KiB, fsync": (sync, None), "write 125 MiB in pieces of 128 KiB": (write, None),
-        "stat of 1000 new files": (stat_all, None), "stat of one cached file": (stat_one, stat_one),
-        "stat of 1000 cached files": (stat_all_often, stat_all_often)}
+# name: (work, runs before the measurement to fill the caches, measurements in a round)
+WORK = {"create and write 4 KiB": (create, None, 1), "write 4 KiB, fsync": (sync, None, 9), "write 125 MiB in pieces of 128 KiB": (write, None, 3),
+        "stat of 1000 new files": (stat_all, None, 1), "stat of one cached file": (stat_one, stat_one, 3),
+        "stat of 1000 cached files": (stat_all_often, stat_all_often, 1)}
 
 
-def measure(path):
-    speed = {}
-    for name, (work, warm_up) in WORK.items():
-        if warm_up:
-            warm_up(path)
-        began = time.monotonic()
-        speed[name] = work(path) / (time.monotonic() - began)
-    sh(f"rm -rf {path}/file* {path}/big {path}/log")
-    return speed
+def measure(places, ratios):
+    """One round.  The speed of a machine drifts, so all places do the same work directly after each other."""
+    for name, (work, warm_up, repeats) in WORK.items():
+        for _ in range(repeats):
+            speed = {}
+            for place, path in places.items():
+                if warm_up:
+                    warm_up(path)
+                began = time.monotonic()
+                speed[place] = work(path) / (time.monotonic() - began)
+                sh(f"rm -f {path}/big {path}/log")
+            for place in places:
+                ratios[name, place].append(speed[OURS] / speed[place])
+    for path in places.values():
+        sh(f"rm -f {path}/file*")
 
 
 # ---- the file systems ----
@@ -107,23 +115,21 @@ def main():
     ours = FileSystem(build)
     try:
         ours.start()
-        places = {"disk": ext4("disk"), "cluster file system": str(ours.path(2))}
+        places = {"disk": ext4("disk"), OURS: str(ours.path(2))}
         if shutil.which("glusterd"):
             places["GlusterFS"] = gluster()
         else:
             print("Install the package glusterfs-server to compare with it.")
-        found = {place: [] for place in places}
+        ratios = collections.defaultdict(list)
         for _ in range(rounds):
-            for place, path in places.items():
-                found[place].append(measure(path))
+            measure(places, ratios)
     finally:
         ours.stop()
         subprocess.run(["sh", "-c", f"umount {FOLDER}/gluster; umount {FOLDER}/*; rm -rf --one-file-system {FOLDER}"], check=False, capture_output=True)
-    median = {place: {work: statistics.median(r[work] for r in runs) for work in WORK} for place, runs in found.items()}
-    print(f"{'the cluster file system is ... times as fast as':48}" + "".join(f"{p:>14}" for p in places if p != "cluster file system"))
+    others = [place for place in places if place != OURS]
+    print(f"{'the cluster file system is ... times as fast as':48}" + "".join(f"{place:>14}" for place in others))
     for work in WORK:
-        ratios = [median["cluster file system"][work] / median[p][work] for p in places if p != "cluster file system"]
-        print(f"  {work:46}" + "".join(f"{r:14.2f}" for r in ratios))
+        print(f"  {work:46}" + "".join(f"{statistics.median(ratios[work, place]):14.2f}" for place in others))
 
 
 if __name__ == "__main__":

@@ -7,6 +7,7 @@ system mounted by hand.
 For the runs by hand the machines boot without the cluster.  In the other runs, the daemons of both nodes share the processors with the database.
 Each run starts from the same data.  The two kinds of runs alternate, and take turns in going first.
 """
+import math
 import os
 import re
 import statistics
@@ -82,12 +83,16 @@ def measure(cluster, rounds, seconds):
     print(f"{'transactions/s':<20} {'min':>7} {'median':>7} {'max':>7}")
     for name, values in (("mounted by hand", tps[by_hand]), ("SUNW.HAStoragePlus", tps[by_cluster])):
         print(f"{name:<20} {min(values):7.0f} {statistics.median(values):7.0f} {max(values):7.0f}")
-    print(f"ratio of the medians: {statistics.median(tps[by_cluster]) / statistics.median(tps[by_hand]):.3f}")
+    logs = [math.log(ours / plain) for ours, plain in zip(tps[by_cluster], tps[by_hand])]
+    mean, error = statistics.mean(logs), 2 * statistics.stdev(logs) / math.sqrt(rounds)
+    print(f"mean ratio of the pairs: {math.exp(mean):.3f}; with two standard errors: {math.exp(mean - error):.3f} to {math.exp(mean + error):.3f}")
 
 
 def main(stage, rounds=7, seconds=4):
     if not os.path.exists(f"{BIN}/pgbench"):
         sys.exit("storage.py needs PostgreSQL: apt-get install postgresql-15")
+    if int(rounds) < 2:
+        sys.exit("storage.py needs at least 2 rounds")
     cluster = Cluster(Lab(f"bench-storage-{os.getpid()}"), stage)
     try:
         cluster.up(nodes=2)

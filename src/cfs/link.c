@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <sys/random.h>
 
-#define VERSION       1u
+#define VERSION       2u
 #define HELLO_MS      3000      /* from the connection to the other side's hello */
 #define ALIVE_MS      1000      /* each side says how much it has received, also when there is nothing else to send */
 #define SILENT_MAX    4         /* such times without a byte from the other side: the path is broken, so make a new connection */
@@ -20,7 +20,7 @@ struct link_frame {
 	uint64_t lock_owner, lock_start, lock_end;
 	int32_t  error;
 	uint32_t kind, lock_pid, bytes, detail;         /* NOTHING: none */
-	uint8_t  keep, lock_type, lock_flock, lock_wait;
+	uint8_t  keep, lock_type, lock_flock, lock_wait, sync_follows, unused[7];
 };
 
 enum state { CHALLENGE, HELLO, READY, CLOSED };
@@ -125,7 +125,7 @@ static void write_frame(struct link *l, uint64_t number, const struct cfs_messag
 		.change = m->number, .offset = m->offset, .length = m->length, .orphan = m->orphan, .lock_owner = m->lock.owner,
 		.lock_start = m->lock.start, .lock_end = m->lock.end, .error = m->error, .kind = m->kind, .lock_pid = m->lock.pid,
 		.bytes = m->bytes ? m->bytes->length : NOTHING, .detail = m->detail ? m->detail->length : NOTHING, .keep = m->keep,
-		.lock_type = m->lock.type, .lock_flock = m->lock.flock, .lock_wait = m->lock.wait };
+		.lock_type = m->lock.type, .lock_flock = m->lock.flock, .lock_wait = m->lock.wait, .sync_follows = m->sync_follows };
 	memcpy(s->frame.file, m->file, sizeof s->frame.file);
 	parts[n++] = uv_buf_init((char *)&s->frame, sizeof s->frame);
 	if (m->bytes && m->bytes->length)
@@ -221,6 +221,7 @@ static void handle_frame(struct link *l)
 	const struct link_frame *f = &l->frame;
 	struct cfs_message m = { .kind = f->kind, .error = f->error, .id = f->id, .oldest = f->oldest, .number = f->change, .offset = f->offset,
 		.length = f->length, .keep = f->keep, .orphan = f->orphan, .bytes = TAKE_PTR(l->bytes), .detail = TAKE_PTR(l->detail),
+		.sync_follows = f->sync_follows,
 		.lock = { .owner = f->lock_owner, .start = f->lock_start, .end = f->lock_end, .pid = f->lock_pid, .type = f->lock_type,
 		          .flock = f->lock_flock, .wait = f->lock_wait } };
 	int r = f->number ? stream_receive(&l->end->stream, f->number) : 0;

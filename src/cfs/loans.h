@@ -16,7 +16,7 @@
 #define LOAN_MIN_MS         20
 #define LOAN_MAX_MS         200
 #define LOAN_ROUNDING_MS    21          /* the kernel adds up to two ticks of its clock */
-#define LOAN_RUN_NS         5000000     /* a thread that has run for so long has taken its answer */
+#define LOAN_RUN_NS         5000000     /* processor time after which a thread has certainly returned from its lookup */
 #define LOAN_THREADS_MAX    64          /* that are not known to have run; further threads get no loan */
 
 enum loan_thread { LOAN_THREAD_UNKNOWN, LOAN_THREAD_RUNNABLE, LOAN_THREAD_ASLEEP_OR_GONE };
@@ -35,5 +35,5 @@ void loans_confirm(struct loans *loans, uint32_t thread, uint64_t now_ms);
 bool loans_inspect(struct loans *loans, enum loan_thread (*inspect)(uint32_t thread, uint64_t *ret_run_ns), uint64_t (*clock_ms)(void));
 /* The directory is going to change.  True: the kernel uses none of its names any more.  Otherwise call it again soon, and lend nothing meanwhile. */
 bool loans_recall(struct loans *loans, uint64_t directory, uint64_t now_ms);
-/* The kernel has forgotten the directory, and so its names. */
+/* Ends all loans of a directory.  Call it when the kernel has removed the directory from its cache. */
 void loans_forget(struct loans *loans, uint64_t directory);

@@ -62,6 +62,7 @@ struct cfs_message {
 	uint64_t number;                /* the place of a change in the order of all changes */
 	uint64_t offset, length;
 	bool     keep;                  /* CFS_READ, CFS_LOOK: the node will keep a copy */
+	bool     sync_follows;          /* a write: CFS_SYNC will probably follow, so the server starts the commit at once */
 	uint64_t orphan;                /* answer to a change: this file has no name any more; 0: none */
 	struct cfs_lock lock;
 	struct cfs_bytes *bytes;        /* or NULL */

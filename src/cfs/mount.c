@@ -39,6 +39,7 @@ struct inode {
 	uint64_t lookups;               /* that the kernel has not forgotten */
 	unsigned opened;                /* open files of the kernel */
 	bool     has_locks;             /* fcntl locks were asked for */
+	uint64_t writes, writes_per_sync;       /* since the last fsync; between the last two */
 };
 
 struct mount {
@@ -801,11 +802,26 @@ static void written(struct call *call, const struct cfs_message *m)
 	finish(call);
 }
 
+/* The kernel leaves O_SYNC and O_DSYNC to us, because these writes bypass its cache. */
+static void sync_written(struct call *call, const struct cfs_message *m)
+{
+	if (m->error) {
+		reply_error(call, m);
+		return;
+	}
+	call->done = written;
+	ask(call, &(struct cfs_message){ .kind = CFS_SYNC, .file = { call->handle.file } });
+}
+
 static void do_write(fuse_req_t req, fuse_ino_t node, const char *data, size_t size, off_t offset, struct fuse_file_info *fi)
 {
 	struct cfs_message m = message_for(req, node, fi->flags & O_APPEND ? CFS_APPEND : CFS_WRITE, NULL, NULL, NULL, 0);
-	struct call *call = call_new(req, written);
+	struct call *call = call_new(req, fi->flags & O_DSYNC ? sync_written : written);
+	struct inode *i = inode_find(call->mount, node);
 
+	/* A program that writes a log syncs after the same number of writes each time.  The disk can then work while the fsync is on its way. */
+	m.sync_follows = ++i->writes == i->writes_per_sync || fi->flags & O_DSYNC;
+	call->handle = i->handle;
 	m.offset = (uint64_t)offset;
 	m.bytes = cfs_bytes_new(data, size);
 	call->size = size;
@@ -814,6 +830,10 @@ static void do_write(fuse_req_t req, fuse_ino_t node, const char *data, size_t s
 
 static void do_fsync(fuse_req_t req, fuse_ino_t node, int datasync, struct fuse_file_info *fi)
 {
+	struct inode *i = inode_find(fuse_req_userdata(req), node);
+
+	i->writes_per_sync = i->writes;
+	i->writes = 0;
 	simple_request(req, node, CFS_SYNC, NULL, NULL, NULL, 0, reply_error);
 }
 

@@ -307,6 +307,8 @@ static void change_done(struct server *s, struct op *op, struct cfs_output *out)
 	}
 	if (cfs_is_write(m->kind)) {
 		commits_add(s->commits, m->file[0], op->node, m->number);
+		if (m->sync_follows)
+			(void)commits_need(s->commits, m->file[0], op->node, true);     /* the answer does not wait for it */
 		return;
 	}
 	op->log = m->number;

@@ -2,6 +2,7 @@
 
 cfs_tools.py plays clusterd.  The simulator (tests/sim-cfs) tests the decisions; this proves the rest: FUSE, the network, the disk.
 """
+import contextlib
 import fcntl
 import mmap
 import os
@@ -234,6 +235,18 @@ def test_locks_of_a_dead_node(fs):
     for p in (holder, waiting):
         p.kill()
         p.wait()
+
+
+@pytest.mark.parametrize('flags', [os.O_SYNC, os.O_DSYNC | os.O_APPEND])
+def test_a_synchronous_write_survives_its_node_and_the_server(fs, flags):
+    fd = os.open(fs.path(2) / 'log', os.O_WRONLY | os.O_CREAT | flags)
+    os.write(fd, b'committed')
+    fs.power_cut()
+    fs.node_dies(2)
+    with contextlib.suppress(OSError):          # its cfsd is dead
+        os.close(fd)
+    fs.serve()
+    assert (fs.path(1) / 'log').read_bytes() == b'committed'
 
 
 def test_primary_dies(fs):

@@ -177,6 +177,7 @@ static void choose_data(const struct process *p, struct event *e, struct cfs_mes
 		e->what = WRITE_CELL;
 		e->value = next_value++;
 		m->kind = CFS_WRITE;
+		m->sync_follows = chance(10);
 		m->bytes = cfs_bytes_new(&e->value, 8);
 	} else if (dice < 94) {
 		e->what = TRUNCATE_ALL;
@@ -196,6 +197,7 @@ static void choose_log(const struct node *n, struct event *e, struct cfs_message
 		e->what = APPEND_LOG;
 		e->value = next_value++;
 		m->kind = CFS_APPEND;
+		m->sync_follows = chance(10);
 		m->offset = n->log_valid ? n->n_log * 8 : below(5) * 8;
 		m->bytes = cfs_bytes_new(&e->value, 8);
 	} else {
