@@ -484,7 +484,7 @@ void outcome_none(struct rgm *rgm, struct op *op, struct core_update *u)
 	(void)op;
 }
 
-/* Does a resource not run because it depends on a disabled one?  That does not change by itself, so the request fails. */
+/* Does a resource not run because it depends on one that cannot run?  That does not change by itself, so the request fails. */
 static bool left_out(const struct rgm *rgm, struct op *op, const struct rgm_rg *rg)
 {
 	nodeset blocked = rg_nodes_in(rg, IN(RG_PENDING_ONLINE_BLOCKED));
@@ -498,9 +498,26 @@ static bool left_out(const struct rgm *rgm, struct op *op, const struct rgm_rg *
 			if (!dep || !dep->target || (switch_nodes(dep->target, &dep->target->enabled) & dep_scope(rs, dep, id)))
 				continue;
 			op_fail(op, SCHA_ERR_DEPEND, "resource group %s is online on %s, but resource %s does not run: it depends on %s, "
-				"which is disabled", rg->name, rgm_node_name(rgm, id), rs->name, dep->name);
+				"%s", rg->name, rgm_node_name(rgm, id), rs->name, dep->name,
+				rg_nodelist(dep->target->rg) & dep_scope(rs, dep, id) ? "which is disabled" : "whose Nodelist lacks this node");
 			return true;
 		}
+	return false;
+}
+
+/* If the group needs another one that is not online, the request fails with this reason. */
+static bool lacks_group(struct op *op, const struct rgm_rg *rg)
+{
+	for (size_t i = 0; i < rg->link_count; i++) {
+		const struct rg_link *link = &rg->links[i];
+
+		if (!(IN(link->kind) & (IN(LINK_DEPENDENCY) | IN(LINK_POSITIVE) | IN(LINK_DELEGATED))) || link->implicit || !link->target ||
+		    rg_nodes_in(link->target, RG_MASK_ONLINE))
+			continue;
+		op_fail(op, SCHA_ERR_DEPEND, "resource group %s did not come online: it needs %s, so bring that group online, too", rg->name,
+			link->name);
+		return true;
+	}
 	return false;
 }
 
@@ -551,7 +568,7 @@ void outcome_online(struct rgm *rgm, struct op *op, struct core_update *u)
 	online = rg_nodes_in(rg, IN(RG_ONLINE) | IN(RG_PENDING_ONLINE_BLOCKED));        /* PENDING_ONLINE_BLOCKED: it waits for other groups, */
 	if (streq(op->kind->about.name, "group_switch") && !wanted && !op->args.preferred)
 		return;         /* switched off */
-	if (stop_failed(rgm, op, rg))
+	if (stop_failed(rgm, op, rg) || (!online && lacks_group(op, rg)))
 		return;
 	if (rg_nodes_in(rg, IN(RG_ONLINE_FAULTED)))
 		op_fail(op, SCHA_ERR_FAIL, "resource group %s is online on %s, but faulted: %s", rg->name,

@@ -105,6 +105,10 @@ def test_one_command_starts_groups_that_depend_on_each_other(cluster):
     do(cluster, "clrg online c b a")
     assert all(online(cluster, group) for group in "abc")
     do(cluster, "clrg offline a b c")
+    assert "c did not come online: it needs b" in cluster.cmd("node1", "scswitch", "-Z", "-g", "c").stderr
+    do(cluster, "scswitch -Z -g c,b,a")
+    assert all(online(cluster, group) for group in "abc")
+    do(cluster, "clrg offline a b c")
     for group in "cba":
         do(cluster, f"clrg delete {group}")
 

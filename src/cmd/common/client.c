@@ -344,12 +344,13 @@ static int run_together(const struct cmdline *line, struct requests *requests)
 	return EXIT_OK;
 }
 
+/* Was a group refused because of the state of the cluster?  Other requests of the same command may have changed that state since. */
 static bool came_too_early(const struct request *q)
 {
 	const char *op = ju_str(q->body, "op", "");
 
-	return (streq(op, "group_switch") || streq(op, "group_offline")) &&
-	       (q->refusal == SCHA_ERR_DEPEND || (q->refusal == SCHA_ERR_STATE && strstr(q->reason, "(RG_affinities +")));
+	return (streq(op, "group_switch") || streq(op, "group_offline") || streq(op, "group_bring")) &&
+	       (q->refusal == SCHA_ERR_DEPEND || q->refusal == SCHA_ERR_STATE);
 }
 
 /* A group may have to wait for another one that the same command starts or stops.  So its request is repeated when the others are done. */
