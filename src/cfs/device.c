@@ -102,7 +102,7 @@ static int transfer(const struct device *d, bool writes, void *data, struct exte
 	return r;
 }
 
-/* The bytes of a request that are inside the file, as a place on the disk. */
+/* Converts a range of the file to a range of the disk, and cuts it off at the end of the file. */
 static struct extent clip(struct extent file, uint64_t offset, uint64_t length)
 {
 	return (struct extent){ file.start + offset, offset < file.size ? MIN(length, file.size - offset) : 0 };

@@ -249,7 +249,7 @@ static void launch_method(struct simulation *r, uint32_t id, const json_t *run)
 
 /* ---- containers ---- */
 
-/* 0: the node is no container. */
+/* Returns the machine that runs this container, or 0 if `id` is a machine. */
 static uint32_t machine_of(const struct simulation *r, uint32_t id) { return infra_container_node(ccr_table(r->members.ccr, "infrastructure"), id); }
 
 static void take_container_request(struct simulation *r, json_t *request)

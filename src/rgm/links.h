@@ -12,8 +12,8 @@ bool rg_has_link(const struct rgm_rg *rg, const struct rgm_rg *target, unsigned 
 #define LINK_STRONG    (IN(LINK_POSITIVE) | IN(LINK_DELEGATED) | IN(LINK_NEGATIVE))
 bool rg_start_held(const struct rgm_rg *rg);            /* must its start on this node wait for other groups? */
 bool rg_stop_held(const struct rgm_rg *rg);
-/* The node that "the same node" means for the target of a link from node `id`.  For a container that is not in the Nodelist of the target, it is the
- * machine.  So a group in a container can follow a device group. */
+/* A group on node `id` has an affinity for `target`.  Returns the node where `target` must be: normally `id`.  If `id` is a container that is not in
+ * the Nodelist of `target`, it is the machine of that container.  So a group in a container can follow a device group. */
 uint32_t link_node(const struct rgm_rg *target, uint32_t id);
 /* The other way: all nodes for which link_node() is `id`. */
 nodeset link_sources(const struct rgm_rg *target, uint32_t id);

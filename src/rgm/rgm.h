@@ -38,7 +38,7 @@ nodeset rgm_serving(const struct rgm *rgm);      /* machines where some group is
 
 /* ---- containers: nodes with names like "node1:web" ---- */
 uint32_t rgm_machine_of(const struct rgm *rgm, uint32_t id);            /* for a machine: itself */
-const char *rgm_container_name(const struct rgm *rgm, uint32_t id);     /* "web"; NULL: the node is no container */
+const char *rgm_container_name(const struct rgm *rgm, uint32_t id);     /* "web"; NULL for a machine */
 nodeset rgm_with_containers(const struct rgm *rgm, nodeset nodes);      /* adds the containers of these machines */
 /* The rgm that answers an agent on this machine: `rgm` itself, or that of a container.  Borrowed until the next event.  zone: the container that the
  * agent runs in or names.  If that is NULL, "" or "global", the agent of a `resource` with Global_zone acts for the container that has its group.
