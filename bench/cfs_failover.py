@@ -23,7 +23,6 @@ PATH, GROUP = "/global/bench", "global-bench-rg"
 def set_up(cluster):
     cluster.up(nodes=3, clients=0)
     cluster.lab.disk_add("shared", "64M", kind="scsi")
-    cluster.wait_new_disks()
     cluster.lab.sh("node1", f"cldevice populate && mkfs.ext4 -q -b 4096 /dev/did/dsk/d1 && cluster mount d1 {PATH}")
 
 

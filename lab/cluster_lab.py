@@ -162,12 +162,6 @@ class Cluster:
             return [n for n in self.nodes() if self.group_state(status, group, n) == "ONLINE" and on in (None, n)]
         return online(self.wait_for(online, node, timeout, f"{group} online"))[0]
 
-    def wait_new_disks(self, count=1, nodes=None):
-        """Waits until each of the nodes (default: all) has reported this many disks that have no device id."""
-        for node in nodes or self.nodes():
-            self.wait_for(lambda _, n=node: self.cmd(n, "cldevice", "check", "-n", n).stderr.count("has no device id") >= count,
-                          why=f"the new disks of {node}")
-
     def president(self, node="node1"):
         return self.status(node)["president"]
 

@@ -15,6 +15,7 @@ _/dev/did/dsk/d4s2_.
 
 *populate* gives device ids to all disks that have none. If two nodes report the same identity, such as _naa.6001405b2c3d4e5f_, it is one disk with two
 paths. Serial numbers of virtual disks do not count, because cloned virtual machines have the same one on different disks; use *combine* then.
+All members look for disks first. When the command ends, they have the new names in _/dev/did_.
 
 A disk with paths to several nodes is fenced by SCSI-3 persistent reservations, if it has them. Every member of the cluster has a key on the disk, and only
 nodes with a key can write. When a node is lost, the cluster removes its key from all its disks. It does so after the lease of the node is over, and before

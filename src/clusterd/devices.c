@@ -196,7 +196,7 @@ void devices_request(struct devices *d, const struct ccr *ccr, const json_t *req
 	devices_configure(d, ccr);
 	if (streq(ju_str(request, "core", ""), rgm_core.name))
 		child_request(d->zonesd[ju_int(request, "container", 0)], request, json_deep_copy(request));
-	else if (streq(ju_str(request, "core", ""), inventory_core.name))
+	else if (streq(ju_str(request, "core", ""), inventory_core.name) || streq(ju_str(request, "op", ""), "scan"))
 		child_request(d->devd, request, ju_pack("{ss}", "op", ju_str(request, "op", "")));
 	else
 		child_request(d->quorumd, request, ju_pack("{ss,ss,sO*,sO*}", "op", ju_str(request, "op", ""), "device", ju_str(request, "name", ""),

@@ -84,6 +84,19 @@ static void on_worked(void *core, const struct core_context *c, const struct cor
 	inventory->mine = json_deep_copy(ju_arr(worked->result, "disks"));
 }
 
+static void send_report(struct inventory *inventory, struct core_update *u)
+{
+	inventory->saying = true;
+	core_send(u, &inventory_messages[DISK_REPORT], &(struct disk_report) { .disks = inventory->mine });
+}
+
+void inventory_scanned(struct inventory *inventory, const json_t *report, struct core_update *u)
+{
+	json_decref(inventory->mine);
+	inventory->mine = json_deep_copy(report);
+	send_report(inventory, u);
+}
+
 /* ---- reboot_on_path_failure ---- */
 
 static bool reboots(const struct core_context *c, uint32_t node)
@@ -161,10 +174,8 @@ static void on_work(void *core, const struct core_context *c, struct core_update
 		inventory->watching = true;
 		core_push(&u->device, ju_pack("{ss,ss,ss}", "core", inventory_core.name, "name", "", "op", "watch"));
 	}
-	if (inventory->mine && !inventory->saying && cmm_in_force(c->cmm) && !json_equal(inventory->mine, inventory->report[c->self])) {
-		inventory->saying = true;
-		core_send(u, &inventory_messages[DISK_REPORT], &(struct disk_report) { .disks = inventory->mine });
-	}
+	if (inventory->mine && !inventory->saying && cmm_in_force(c->cmm) && !json_equal(inventory->mine, inventory->report[c->self]))
+		send_report(inventory, u);
 	look_after_paths(inventory, c, u);
 }
 

@@ -16,6 +16,9 @@ struct inventory *inventory_new(void);
 struct inventory *inventory_free(struct inventory *inventory);
 extern const struct core_ops inventory_core;
 
+/* devd has answered a "scan" of another core with this report.  Sends it at once, so it is in the log before the next message of that core. */
+void inventory_scanned(struct inventory *inventory, const json_t *report, struct core_update *u);
+
 /* Borrowed; NULL: the node is no member, or has not reported yet. */
 const json_t *inventory_report(const struct inventory *inventory, uint32_t node);
 /* The disk that has this path on the node; NULL: there is none. */

@@ -2,6 +2,7 @@
  *
  *   clusterd ──"configure": which disks have device ids──> names in /dev/did, disks to read
  *   clusterd ──"watch"──> answered when the disks have changed since the last answer ──> clusterd
+ *   clusterd ──"scan"──> looks for disks and makes their names now, then answers in the same way ──> clusterd
  *
  * The kernel reports each new, removed or changed disk (uevents).  A burst of them is handled at once, after GATHER_MS. */
 #include <errno.h>
@@ -28,7 +29,7 @@ struct devd {
 	struct monitor *monitor;
 	json_t  *disks;                 /* of the last "configure"; see names_find() */
 	json_t  *shared;                /* names of the global devices that cfsd has */
-	json_t  *reported;              /* the last answer to a "watch"; NULL: none yet */
+	json_t  *reported;              /* the last answer to a "watch" or "scan"; NULL: none yet */
 	int64_t  watch;                 /* id of the open "watch"; 0: none */
 	uint64_t scan_ms;               /* when to look for disks again; 0: no event since the last time */
 	struct buf in;
@@ -70,6 +71,13 @@ static json_t *report_of(const struct devd *d)
 	return disks;
 }
 
+static void send_report(struct devd *d, int64_t id, json_t *report /* taken */)
+{
+	json_decref(d->reported);
+	d->reported = report;
+	send_line(ju_pack("{sI,ss,sO}", "id", (json_int_t)id, "result", "ok", "disks", report));
+}
+
 static void answer_watch(struct devd *d)
 {
 	json_t *report = d->watch ? report_of(d) : NULL;
@@ -78,9 +86,7 @@ static void answer_watch(struct devd *d)
 		json_decref(report);
 		return;
 	}
-	json_decref(d->reported);
-	d->reported = report;
-	send_line(ju_pack("{sI,ss,sO}", "id", (json_int_t)d->watch, "result", "ok", "disks", report));
+	send_report(d, d->watch, report);
 	d->watch = 0;
 }
 
@@ -133,6 +139,9 @@ static void on_request(struct devd *d, const json_t *m)
 		send_line(ju_pack("{sI,ss}", "id", (json_int_t)id, "result", "ok"));
 	} else if (streq(op, "watch")) {
 		d->watch = id;
+	} else if (streq(op, "scan")) {
+		look_for_disks(d);
+		send_report(d, id, report_of(d));
 	} else {
 		send_line(ju_pack("{sI,ss,ss}", "id", (json_int_t)id, "result", "error", "text", "devd does not know this request"));
 	}

@@ -5,7 +5,7 @@
  *   NEW ──> STEPPING: a commit, and again until the goal is reached ──> end
  *             │   ^
  *             v   │
- *             WORKING: a connected node prepares a device before its use, or removes its keys afterwards
+ *             WORKING: a connected node prepares a device before its use, or removes its keys afterwards; or a member looks for disks
  *
  * It waits between two steps if the next one needs keys on a new device, or a device that must be taken first.  The votes of all steps are
  * checked before the first one: a change that would cost the cluster its quorum is refused as a whole.  If the president dies, the next
@@ -23,6 +23,7 @@
 #include "ops/votesteps.h"
 
 #define PATIENCE_MS 60000u              /* time to wait for keys and devices; then the request fails, and its error says what is missing */
+#define SCAN_MS     10000u              /* time to wait for the disks of a member; then the request uses its last report */
 
 void change_refuse(struct change *r, int code, const char *fmt, ...)
 {
@@ -282,6 +283,19 @@ static bool scrub(struct change *r, context *c, const struct target *t, struct c
 	return true;
 }
 
+/* Asks the next member to look for disks.  False: all have done so. */
+static bool scan_next(struct change *r, context *c, struct core_update *u)
+{
+	uint32_t node = r->op->kind->scans ? nodeset_next(cmm_membership(c->cmm)->ready & ~r->scanned, 0) : 0;
+
+	if (!node)
+		return false;
+	r->after_scan = r->progress;
+	ask_device(r, c, &(struct target) { .what = "node", .name = infra_node(c->table, node, NODE_NAME) }, node, "scan", u);
+	r->asked.until_ms = c->now_ms + SCAN_MS;
+	return true;
+}
+
 /* The lease alone protects the disk then. */
 static void leave_unfenced(struct change *r, const char *error)
 {
@@ -294,7 +308,12 @@ static void leave_unfenced(struct change *r, const char *error)
 static void device_worked(struct change *r, const char *error)
 {
 	r->progress = CHANGE_STEPPING;
-	if (streq(r->asked.op, "prepare")) {
+	if (streq(r->asked.op, "scan")) {
+		r->progress = r->after_scan;
+		r->scanned |= node_bit(r->asked.node);
+		if (error && !r->note[0])
+			text_printf(r->note, sizeof r->note, "%s could not look for its disks: %s", r->asked.name, error);
+	} else if (streq(r->asked.op, "prepare")) {
 		if (error && r->op->kind->may_stay_unfenced)
 			leave_unfenced(r, error);
 		else if (error)
@@ -352,6 +371,7 @@ static void commit_step(struct change *r, context *c, json_t *step, struct core_
 	op_commit(r->op, of_disks ? DISKTABLE : "infrastructure", step, of_disks ? c->disks_generation : c->generation,
 		  of_disks ? 0 : cmm_membership(c->cmm)->ready, u);
 	r->progress = CHANGE_COMMITTING;
+	r->scanned = 0;
 }
 
 /* Removes a device whose addition failed.  Requests whose disks may stay without keys need no undo. */
@@ -475,7 +495,7 @@ void change_step(struct op *op, context *c, struct core_update *u)
 	if (r->progress == CHANGE_WORKING)
 		give_up_work(r, c, u);
 	if (r->progress == CHANGE_NEW || r->progress == CHANGE_STEPPING)
-		while (next_step(r, c, u))
+		while (!scan_next(r, c, u) && next_step(r, c, u))
 			;
 	if (r->progress == CHANGE_DONE && r->error[0])
 		op_fail(op, r->code, "%s", r->error);

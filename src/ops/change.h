@@ -12,6 +12,8 @@ struct change {
 	enum progress progress;
 	uint64_t   until_ms;
 	struct { char name[64]; const char *what, *op; uint32_t node; uint64_t until_ms; } asked;       /* WORKING: the device */
+	nodeset    scanned;             /* members that have looked for disks since the last commit */
+	enum progress after_scan;
 	nodeset    scrubbers;           /* nodes that must still remove the keys from the device */
 	char       scrub_error[300];    /* error of the last node that tried; "": success */
 	struct strlist prepared, scrubbed;      /* names of devices */

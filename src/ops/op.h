@@ -61,7 +61,7 @@ struct op {
 struct ops {
 	struct rgm *rgm;
 	const struct fencing *fencing;
-	const struct inventory *inventory;
+	struct inventory *inventory;
 	struct op  *first;              /* president: open requests, oldest first */
 	bool        presiding;
 	struct { char tx[128]; uint64_t n; bool durable; } commits[COMMITS_KEPT];       /* ring */
@@ -109,6 +109,7 @@ struct op_kind {
 	change_aim_fn   *aim;
 	change_scrub_fn *scrub;
 	bool             of_disks;      /* aim changes the table of disks, not the infrastructure table */
+	bool             scans;         /* all members look for disks before the change, and update /dev/did before the answer */
 	bool             may_stay_unfenced;     /* if keys cannot be put on a disk, it becomes "nofencing", and the request succeeds */
 };
 

@@ -13,6 +13,7 @@
 
 #include "ccr/ccr.h"
 #include "cmm/cmm.h"
+#include "dev/inventory.h"
 #include "rgm/boot.h"
 #include "rgm/containers.h"
 #include "rgm/decide.h"
@@ -636,7 +637,10 @@ static void on_prepare(const struct core_context *c, const struct message *messa
 
 static void on_worked(void *core, const struct core_context *c, const struct core_worked *worked, struct core_update *u)
 {
-	(void)core;
+	struct ops *ops = core;
+
+	if (ju_arr(worked->result, "disks"))
+		inventory_scanned(ops->inventory, ju_arr(worked->result, "disks"), u);
 	core_send(u, &ops_messages[OPS_PREPARED], &(struct ops_prepared) {
 		  .id = ju_str(worked->request, "id", ""), .op = ju_str(worked->request, "op", ""), .node = c->self,
 		  .name = ju_str(worked->request, "name", ""), .error = worked->error });
@@ -722,7 +726,7 @@ const struct core_ops ops_core = {
 	.worked = on_worked, .preside = on_preside,
 };
 
-struct ops *ops_new(struct rgm *rgm, const struct fencing *fencing, const struct inventory *inventory)
+struct ops *ops_new(struct rgm *rgm, const struct fencing *fencing, struct inventory *inventory)
 {
 	struct ops *ops = xcalloc(1, sizeof *ops);
 

@@ -9,7 +9,7 @@ struct rgm;
 struct fencing;
 struct inventory;
 /* All are borrowed.  fencing and inventory NULL: requests about the cluster itself are refused. */
-struct ops *ops_new(struct rgm *rgm, const struct fencing *fencing, const struct inventory *inventory);
+struct ops *ops_new(struct rgm *rgm, const struct fencing *fencing, struct inventory *inventory);
 struct ops *ops_free(struct ops *ops);
 extern const struct core_ops ops_core;
 

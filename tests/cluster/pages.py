@@ -38,8 +38,6 @@ class Reader:
             self.cluster.wait_members(node=next(n for n in self.up() if n != words[0]))
         elif verb == "disk":
             lab.disk_add(*words, kind="scsi", wwid=f"naa.6001405{words[0].encode().hex():0<9.9}")
-            for node in words[2].split(",") if words[2:] else self.up():
-                self.cluster.wait_for(lambda _, n=node: "has no device id" in self.cluster.cmd(n, "cldevice", "check", "-n", n).stderr, why="the disk")
         elif verb == "file":
             self.cluster.wait_for(lambda _: lab.exec(words[0], "test", "-e", words[1], check=False).returncode == 0, words[0], why=words[1])
         elif verb == "copy":

@@ -17,7 +17,6 @@ def cluster(lab_name):
     try:
         cluster.up(nodes=3)
         lab.disk_add("shared", "32M", kind="scsi", wwid="naa.6001405aaaaaaaaa")
-        cluster.wait_new_disks()
         do(cluster, "cldevice populate")
         lab.exec("node1", "mkfs.ext4", "-q", lab.disk_device("node1", "shared"))
         for node in cluster.nodes():

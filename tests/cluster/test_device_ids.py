@@ -17,8 +17,6 @@ def cluster(lab_name):
         cluster.up(nodes=3)
         cluster.lab.disk_add("shared", "16M", kind="scsi", wwid=A)
         cluster.lab.disk_add("twin", "16M", kind="virtio", wwid="twin", nodes="1,2")
-        cluster.wait_new_disks(2, ["node1", "node2"])
-        cluster.wait_new_disks(1, ["node3"])
         yield cluster
     finally:
         cluster.lab.down()

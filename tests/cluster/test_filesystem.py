@@ -18,7 +18,6 @@ def cluster(lab_name):
         cluster.up(nodes=3)
         lab.disk_add("shared", "64M", kind="scsi", wwid="naa.6001405aaaaaaaaa")
         lab.disk_add("second", "16M", kind="scsi", wwid="naa.6001405bbbbbbbbb")
-        cluster.wait_new_disks(2)
         do(cluster, "cldevice populate")
         lab.exec("node1", "mkfs.ext4", "-q", "-b", "4096", lab.disk_device("node1", "shared"))
         print(do(cluster, "cluster mount d1 /global/web"))

@@ -30,11 +30,7 @@ def cluster(make_cluster):
     device = cluster.lab.disk_device("node1", "data")
     cluster.lab.exec("node1", "sh", "-c", f"basenc -d --base16 | dd of={device} conv=fsync", input=sector.hex().upper())
     cluster.lab.disk_rescan("data")
-    for node in ("node1", "node2"):
-        wait_until(cluster, node, f"/usr/cluster/bin/cldevice check -n {node} 2>&1 | grep -q 'has no device id'")
     do(cluster, "cldevice populate")
-    for node in ("node1", "node2"):
-        wait_until(cluster, node, f"test -b {DISK}s2")
     share(cluster)
     return cluster
 

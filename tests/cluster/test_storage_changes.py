@@ -13,9 +13,7 @@ FILES = "clrs create -g web-rg -t SUNW.HAStoragePlus -p FilesystemMountPoints=/d
 def cluster(make_cluster):
     cluster = make_cluster(nodes=3)
     cluster.lab.disk_add("data", "32M", kind="scsi", wwid="naa.6001405aaaaaaaaa")
-    cluster.wait_new_disks()
     do(cluster, "cldevice populate")
-    cluster.wait_for(lambda _: all(cluster.cmd(n, "test", "-b", DISK).returncode == 0 for n in cluster.nodes()), why="the device id")
     cluster.lab.sh("node1", f"mkfs.ext4 -q -b 1024 {DISK}")
     do(cluster, "clrt register SUNW.HAStoragePlus SUNW.gds")
     return cluster

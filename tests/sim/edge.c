@@ -23,13 +23,13 @@ static json_t *found_disks(uint32_t id)
 	return disks;
 }
 
-static bool is_watch(const json_t *request) { return streq(ju_str(request, "op", ""), "watch"); }
-
-/* "d3" is device 3.  0: devd. */
+/* "d3" is device 3. */
 static uint32_t device_of(const json_t *request)
 {
-	if (is_watch(request))
-		return 0;
+	if (streq(ju_str(request, "op", ""), "watch"))
+		return DEVD_WATCH;
+	if (streq(ju_str(request, "op", ""), "scan"))
+		return DEVD_SCAN;
 
 	uint32_t q = (uint32_t)strtoul(ju_str(request, "name", "-") + 1, NULL, 10);
 
@@ -44,7 +44,7 @@ static json_t *device_act(uint32_t id, const json_t *request)
 	const char *op = ju_str(request, "op", "");
 	bool lie = d->lie_once;
 
-	if (is_watch(request))
+	if (streq(op, "watch") || streq(op, "scan"))
 		return chance(5) ? device_result("error", "devd ended", 0) :
 		       ju_pack("{ss,so}", "result", "ok", "disks", found_disks(id));
 	d->lie_once = false;
@@ -71,8 +71,8 @@ static json_t *device_act(uint32_t id, const json_t *request)
 
 static void begin_device_op(uint32_t id, uint32_t q)
 {
-	uint64_t takes = !q ? rnd_range(1, 8000) : !chance(w.device[q].slow) ? rnd_range(1, 8) : chance(10) ? rnd_range(900, 5000) :
-			 rnd_range(50, 900);
+	uint64_t takes = q == DEVD_WATCH ? rnd_range(1, 8000) : !chance(w.device[q].slow) ? rnd_range(1, 8) :
+			 chance(10) ? rnd_range(900, 5000) : rnd_range(50, 900);
 
 	schedule(w.now + takes, EV_DEVICE, id, q, json_deep_copy(json_array_get(w.node[id].device_ops[q], 0)));
 }

@@ -203,7 +203,7 @@ void node_off(struct sim_node *n)
 	containers_off((uint32_t)(n - w.node));
 	n->engine = engine_free(n->engine);
 	ring_forget(n);
-	for (uint32_t q = 0; q <= DEVICES_MAX; q++) {
+	for (uint32_t q = 0; q < QUEUES; q++) {
 		json_decref(n->device_ops[q]);
 		n->device_ops[q] = NULL;
 	}

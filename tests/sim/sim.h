@@ -9,6 +9,7 @@
 #include "failfastd/core.h"
 
 enum { NODES_MAX = 5, GROUPS = 3, DISK = 3, DEVICES_MAX = 3 };    /* DISK: the shared disk; below: quorum devices */
+enum { DEVD_WATCH = 0, DEVD_SCAN = DEVICES_MAX + 1, QUEUES };     /* requests to devd have queues beside those of the devices */
 enum { CALM_MS = 40000 };       /* the cluster must recover within this time once the faults stop */
 enum { HANG_MS = 5000 };        /* failfastd ends a node whose clusterd has hung for this long */
 
@@ -54,7 +55,7 @@ struct sim_node {
 	int64_t  epoch_forgotten;       /* newest epoch that the disk reported as durable and then lost */
 	json_t  *queue;         /* storage requests in progress */
 	uint64_t queue_due;
-	json_t  *device_ops[DEVICES_MAX + 1];   /* requests in order; the first one is in progress; [0]: requests to devd */
+	json_t  *device_ops[QUEUES];            /* requests in order; the first one is in progress */
 	struct ring *ring;      /* NULL: none yet */
 	struct ring *next;      /* has formed, but this node has not seen its view yet */
 	nodeset  along;         /* nodes that move to the next ring together with this one */
@@ -134,7 +135,7 @@ struct world {
 	uint32_t nodes, devices;
 	bool     disk;          /* the cluster has a shared disk with fencing */
 	struct sim_node node[NODES_MAX + 1];
-	struct sim_device device[DEVICES_MAX + 1];
+	struct sim_device device[QUEUES];
 	uint32_t takeover_ms;
 	bool     lossy;         /* a quarter of the lease's datagrams are lost, and many are late */
 	bool     fencing, fence_required, mixed_levels, rot, lies;

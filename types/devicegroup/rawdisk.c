@@ -3,7 +3,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/fs.h>
-#include <poll.h>
 #include <sys/ioctl.h>
 #include <sys/stat.h>
 
@@ -12,9 +11,6 @@
 #include "base/log.h"
 #include "devicegroup/devicegroup.h"
 #include "lib/ask.h"
-
-#define NAME_WAIT_MS  2000      /* devd makes the name of a new disk just after "cldevice populate" has ended */
-#define LOOK_AGAIN_MS 20
 
 static int open_disk(const char *disk, int *ret, struct err *err)
 {
@@ -27,14 +23,6 @@ static int open_disk(const char *disk, int *ret, struct err *err)
 	return *ret < 0 ? err_set(err, -errno, "%s cannot be opened: %s", path, strerror(errno)) : 0;
 }
 
-static void await_name(const char *disk)
-{
-	_cleanup_free_ char *path = xasprintf(PATH_DID "/dsk/%s", disk);
-
-	for (int waited = 0; waited < NAME_WAIT_MS && access(path, F_OK) < 0; waited += LOOK_AGAIN_MS)
-		(void)poll(NULL, 0, LOOK_AGAIN_MS);
-}
-
 static int check(const struct devices *d, struct err *err)
 {
 	int r = 0;
@@ -42,7 +30,6 @@ static int check(const struct devices *d, struct err *err)
 	for (size_t i = 0; i < d->disks.n && r == 0; i++) {
 		_cleanup_close_ int fd = -1;
 
-		await_name(d->disks.v[i]);
 		r = open_disk(d->disks.v[i], &fd, err);
 	}
 	return r;

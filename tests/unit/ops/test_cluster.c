@@ -441,7 +441,7 @@ static struct core_update apply(struct ops *ops, uint32_t node, const json_t *js
 static void answer_work(const json_t *m)
 {
 	uint32_t node = (uint32_t)ju_int(m, "node", 0);
-	const char *error = nodeset_has(w.broken, node) ? "Input/output error" : NULL;
+	const char *error = nodeset_has(w.broken, node) && !streq(ju_str(m, "op", ""), "scan") ? "Input/output error" : NULL;
 	const struct core_context c = context(node);
 	struct ops *there = ops_new(w.rgm, NULL, NULL);
 	struct core_update work = apply(there, node, m), done = { 0 }, none;
@@ -1083,6 +1083,18 @@ static void test_node_with_a_pending_request_crashes(void **state)
 	assert_true(w.now < 10000 + 60000);
 }
 
+static void test_populate_goes_on_without_a_silent_node(void **state)
+{
+	(void)state;
+	world(3);
+	report_disks(1, "sda=naa.5000c50000000001");
+	w.silent = node_bit(2);
+	ask("{\"op\":\"disk_populate\"}");
+	assert_int_equal(ju_int(w.answer, "code", 1), 0);
+	assert_string_equal(ju_str(w.answer, "text", ""), "n2 could not look for its disks: no answer in time");
+	assert_true(disktable_find(ccr_table(w.ccr, DISKTABLE), "d1"));
+}
+
 /* The documented vote topologies: sets of remaining nodes that continue, and sets that end. */
 static const struct { const char *what; unsigned nodes; const char *devices; unsigned possible, needed; const char *live, *die; }
 topologies[] = {
@@ -1172,6 +1184,7 @@ int main(void)
 		cmocka_unit_test_teardown(test_node_with_a_pending_request_crashes, world_done),
 		cmocka_unit_test_teardown(test_status_of_a_disk, world_done),
 		cmocka_unit_test_teardown(test_device_ids, world_done),
+		cmocka_unit_test_teardown(test_populate_goes_on_without_a_silent_node, world_done),
 		cmocka_unit_test_teardown(test_topologies, world_done),
 	};
 
