@@ -29,3 +29,11 @@ const struct file_request *file_request_check(const struct cfs_bytes *bytes, con
 	*ret_text = r->text + r->name_length + 1;
 	return r;
 }
+
+void file_fill_stat(struct stat *st, const struct file_attributes *a)
+{
+	*st = (struct stat){ .st_ino = a->file, .st_mode = a->mode, .st_nlink = a->links, .st_uid = a->uid, .st_gid = a->gid, .st_rdev = a->device,
+		.st_size = (off_t)a->size, .st_blocks = (blkcnt_t)a->blocks, .st_blksize = (blksize_t)a->block_size,
+		.st_atim = { a->accessed.seconds, a->accessed.nanoseconds }, .st_mtim = { a->modified.seconds, a->modified.nanoseconds },
+		.st_ctim = { a->changed.seconds, a->changed.nanoseconds } };
+}

@@ -4,6 +4,8 @@
  * A file is named by its handle (name_to_handle_at).  A handle stays valid when the file system is mounted on another node.  So a new server needs no
  * table of open files.  All numbers are little-endian, and both sides are built from this header. */
 #pragma once
+#include <sys/stat.h>
+
 #include "base/macros.h"
 #include "cfs/answers.h"
 
@@ -61,3 +63,4 @@ struct file_listed { uint64_t file, next; uint32_t type, length; char name[]; };
 struct cfs_bytes *file_request_new(const struct file_request *request, const char *name, const void *text, size_t length);
 /* NULL: the bytes are not a valid request.  Then name is the first text, text the second; both are terminated by 0. */
 const struct file_request *file_request_check(const struct cfs_bytes *bytes, const char **ret_name, const char **ret_text);
+void file_fill_stat(struct stat *st, const struct file_attributes *attributes);

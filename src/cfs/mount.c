@@ -204,14 +204,6 @@ static void inode_add(struct mount *m, const struct file_handle_wire *handle)
 	i->lookups++;
 }
 
-static void set_stat(struct stat *st, const struct file_attributes *a)
-{
-	*st = (struct stat){ .st_ino = a->file, .st_mode = a->mode, .st_nlink = a->links, .st_uid = a->uid, .st_gid = a->gid, .st_rdev = a->device,
-		.st_size = (off_t)a->size, .st_blocks = (blkcnt_t)a->blocks, .st_blksize = (blksize_t)a->block_size,
-		.st_atim = { a->accessed.seconds, a->accessed.nanoseconds }, .st_mtim = { a->modified.seconds, a->modified.nanoseconds },
-		.st_ctim = { a->changed.seconds, a->changed.nanoseconds } };
-}
-
 static struct fuse_entry_param entry_param(struct mount *m, const struct file_handle_wire *handle, const struct file_attributes *a)
 {
 	struct fuse_entry_param e = { .ino = handle->file == m->root ? FUSE_ROOT_ID : handle->file };
@@ -220,7 +212,7 @@ static struct fuse_entry_param entry_param(struct mount *m, const struct file_ha
 	e.generation = HASH_START;
 	for (uint32_t i = 0; i < handle->length; i++)
 		e.generation = (e.generation ^ handle->bytes[i]) * 1099511628211ULL;
-	set_stat(&e.attr, a);
+	file_fill_stat(&e.attr, a);
 	inode_add(m, handle);
 	return e;
 }
@@ -428,7 +420,7 @@ static void got_attributes(struct call *call, const struct cfs_message *m)
 
 	if (!a)
 		return;
-	set_stat(&st, a);
+	file_fill_stat(&st, a);
 	(void)fuse_reply_attr(call->req, &st, 0);
 	finish(call);
 }
@@ -444,7 +436,7 @@ static void do_getattr(fuse_req_t req, fuse_ino_t node, struct fuse_file_info *f
 	copies_note_request(mount->copies, fuse_req_ctx(req)->pid);
 	if (i->attributes.file) {
 		i->has_attributes = true;
-		set_stat(&st, &i->attributes);
+		file_fill_stat(&st, &i->attributes);
 		(void)fuse_reply_attr(req, &st, ATTRIBUTES_S);
 		return;
 	}
