@@ -95,7 +95,8 @@ def measure(places, ratios):
 # ---- the file systems ----
 
 def ext4(name):
-    sh(f"mkdir -p {FOLDER}/{name}; truncate -s 400M {FOLDER}/{name}.img; mkfs.ext4 -q {FOLDER}/{name}.img; mount -o loop {FOLDER}/{name}.img {FOLDER}/{name}")
+    sh(f"mkdir -p {FOLDER}/{name}; truncate -s 400M {FOLDER}/{name}.img; mkfs.ext4 -q -b 4096 {FOLDER}/{name}.img")
+    sh(f"mount -o loop {FOLDER}/{name}.img {FOLDER}/{name}")
     return f"{FOLDER}/{name}"
 
 
