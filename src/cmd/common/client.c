@@ -349,8 +349,9 @@ static bool came_too_early(const struct request *q)
 {
 	const char *op = ju_str(q->body, "op", "");
 
-	return (streq(op, "group_switch") || streq(op, "group_offline") || streq(op, "group_bring")) &&
-	       (q->refusal == SCHA_ERR_DEPEND || q->refusal == SCHA_ERR_STATE);
+	if (q->refusal == SCHA_ERR_STATE)       /* affinities, load limits */
+		return streq(op, "group_switch");
+	return q->refusal == SCHA_ERR_DEPEND && (streq(op, "group_switch") || streq(op, "group_offline") || streq(op, "group_bring"));
 }
 
 /* A group may have to wait for another one that the same command starts or stops.  So its request is repeated when the others are done. */
