@@ -130,6 +130,7 @@ def test_live_change(cluster):
 def test_busy(cluster):
     """A process that ignores SIGTERM is killed.  A loop device cannot be killed: the group stays, and its status says why."""
     cluster.lab.spawn("node1", "sh", "-c", "cd /data; trap '' TERM; exec sleep 1000")
+    cluster.lab.sh("node1", "until pgrep -fx 'sleep 1000'; do sleep 0.01; done", timeout=30)
     do(cluster, "clrs set -p Postnet_stop_timeout=3 data")
     do(cluster, "clrg switch -n node2 files")
     assert "(sleep) still uses /data: killing it" in cluster.log("node1")

@@ -61,6 +61,7 @@ def test_port_used_by_another_process(cluster):
     cluster.cmd("node1", "clrs", "create", "-g", "font-rg", "-t", "gds", "-p", "Port_list=7100/tcp", "-p", f"Start_command={FONT}", "font",
                 check=True)
     by_hand = [cluster.lab.spawn(node, *FONT.split()) for node in cluster.nodes()]
+    until(lambda: all(":7100" in cluster.lab.sh(node, "ss -ltn") for node in cluster.nodes()))
     said = do(cluster, "clrg online -M font-rg", code=37)
     assert "is used by a program that this resource has not started: glyphd (process " in said
     assert "glyphd (process " in do(cluster, "clrg explain font-rg")
