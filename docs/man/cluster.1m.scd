@@ -106,6 +106,10 @@ resource groups, resources, shared disks. The environment variable NO\_COLOR tur
 @more timeline@
 Shows lost and returned nodes, decisions with their reasons, states, and each method with its node, duration and result. Events that follow each
 other within two seconds form one incident. The time after the plus sign counts from the first line of the incident.
+
+*--short* and *--at* also show the interruptions. An interruption begins with the last sign of life of the only node of a group, or with the decision to
+stop the group or to restart one of its resources. It ends with the last start method. Its phases are *detection*, *lease*, *stop*, *failed* (starts that
+failed), *wait* and *start*. With *--at* and *--json*, the output has the states before the incident, and the changes by each event.
 @more timers@
 Then draws the steps after the crash of a node to scale. Last comes the inequality that prevents a service from running twice, with the actual
 numbers. *--takeover-time* needs no running cluster. A value that leaves no safe lease is refused.

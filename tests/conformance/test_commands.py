@@ -527,7 +527,29 @@ def test_timeline_json(root, run):
     assert title[2] == "gamma lost: last heard 431 ms before"
     facts = story["incidents"][2]["facts"]
     assert facts[0]["delta_ms"] == 0 and facts == sorted(facts, key=lambda f: f["at"])
-    assert {"group", "node", "kind", "text", "tone", "at", "delta_ms"} == set(facts[0])
+    assert {"group", "node", "kind", "text", "tone", "at", "delta_ms", "state", "silent_ms"} == set(facts[0])
+
+
+def test_timeline_of_interruptions(root, run):
+    """The journal does not say that nfs-rg ran on gamma; the reason of the decision does.  The first start fails."""
+    def started(at, ok, state):
+        return msg(at + 100, 2, t="rgm.rep", rg="nfs-rg", state=state, runs=[{"rs": "nfs-res", "method": "Start", "at": T0 + at, "ms": 90, "ok": ok}])
+
+    journal = [e for e in JOURNAL if e["w"] < T0 + 210] + [
+        msg(210, 1, t="rgm.dec", rg="nfs-rg", do="online", node=2, why="gamma died (lease)"),
+        started(219, False, "OFFLINE"), started(5309, True, "ONLINE"),
+        msg(9000, 1, t="rgm.dec", rg="nfs-rg", do="rs_restart", rs="nfs-res", node=2, why="it asked"), started(9010, True, "ONLINE"),
+        msg(15000, 1, t="rgm.dec", rg="nfs-rg", do="offline", node=2, why="by root")]
+    with ClusterdDouble(root, {"Status": {**TIMELINE_STATUS, "groups": []}, "Journal": {"entries": journal}}):
+        assert [line for line in run("cluster", "timeline", "--short").stdout.splitlines() if line.startswith(" ")] == [
+            "  nfs-rg was interrupted for 5.830 s (gamma died): detection 0.431, lease 0.209, failed 0.100, wait 5.000, start 0.090",
+            "  nfs-rg was interrupted for 0.100 s (it asked): start 0.100",
+            "  nfs-rg stopped (by root); the journal has no later start"]
+        story = json.loads(run("cluster", "timeline", "--json", "--at", f"@{T0 - 300}").stdout)
+        assert story["before"]["gamma"] == {"node": "UP", "group nfs-rg": "ONLINE"}
+        assert [incident["at"] - T0 for incident in story["incidents"]] == [0, 5309]
+        assert "has none at that time" in run("cluster", "timeline", "--at", "@5").stderr
+        assert "--at takes seconds" in run("cluster", "timeline", "--at", "@x").stderr
 
 
 def test_timeline_of_a_timeout(root, run):

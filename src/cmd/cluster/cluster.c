@@ -27,10 +27,14 @@ static const struct form conf_forms[] = {
 static const struct option_info timeline_options[] = {
 	{ 'g', NULL, "RG",                  "only events of this group" },
 	{ '3', "since", "SECONDS|HH:MM:SS", "seconds ago, or a time of the last 24 hours" },
+	{ '4', "at", "TIME",                "a time as for --since, or @MILLISECONDS since 1970" },
+	{ '5', "short", NULL,               "leave out the single events" },
 	{ OPT_JSON, "json", NULL,           "print as JSON" },
 };
 static const struct form timeline_forms[] = {
 	{ "", "g32", NULL, PRIVILEGE_NONE, "show past events from the journal of this node", cluster_timeline },
+	{ "5", "2", NULL, PRIVILEGE_NONE, "list the incidents, and how long each group was interrupted", cluster_timeline },
+	{ "4", "2", NULL, PRIVILEGE_NONE, "show one incident with its interruptions", cluster_timeline },
 };
 
 #define VERBOSE { 'v', "verbose", NULL, "print more details" }

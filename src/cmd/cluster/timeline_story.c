@@ -1,5 +1,5 @@
 /* An entry of the journal gives zero, one or several events.  For example, the report of a node has all methods since its last
- * report, with their start times.  Events are sorted by time; a gap of GAP_MS ends an incident. */
+ * report, with their start times.  Events are sorted by time; a gap of TIMELINE_GAP_MS ends an incident. */
 #include "cmd/cluster/timeline.h"
 
 #include <stdarg.h>
@@ -9,7 +9,6 @@
 #include "base/json.h"
 #include "cmd/common/view.h"
 
-#define GAP_MS 2000
 #define CLOCK_SLACK_MS 2000     /* a time stamp of another node is accepted if it differs by no more than this */
 
 enum tone { TONE_PLAIN, TONE_GOOD, TONE_BAD, TONE_DIM, TONE_COUNT };
@@ -25,6 +24,7 @@ struct fact {
 	enum tone   tone;
 	enum weight weight;
 	char       *group, *node, *text;        /* group, node: "" if the event has none */
+	json_t     *details;            /* the parts of the text, for programs; may be NULL */
 };
 
 struct story {
@@ -58,6 +58,10 @@ static struct fact *fact_add(struct story *s, const char *kind, enum tone tone, 
 					 .group = xstrdup(group), .node = xstrdup(node), .text = text };
 	return &s->facts[s->n++];
 }
+
+/* These two describe the event that was added last. */
+static void fact_details(struct story *s, json_t *details /* taken */) { s->facts[s->n - 1].details = details; }
+static void fact_state(struct story *s, const char *state) { fact_details(s, ju_pack("{ss}", "state", state)); }
 
 /* ---- names ---- */
 
@@ -111,6 +115,7 @@ static void tell_lost(struct story *s, int64_t id, const json_t *silent)
 			 node_name(s, id), (long long)ju_int(silent, key, 0));
 	else
 		fact_add(s, "lost", TONE_BAD, WEIGHT_LOSS, "", node_name(s, id), "%s lost", node_name(s, id));
+	fact_details(s, ju_pack("{ss,sI}", "state", "LOST", "silent_ms", (json_int_t)ju_int(silent, key, 0)));
 }
 
 static void tell_view(struct story *s, const json_t *entry)
@@ -139,11 +144,16 @@ static void tell_epoch(struct story *s, const json_t *entry)
 {
 	_cleanup_free_ char *members = node_names(s, ju_arr(entry, "members")), *lost = node_names(s, ju_arr(entry, "lost"));
 	int64_t president = ju_int(entry, "president", 0);
+	json_t *names = json_object(), *id;
+	size_t i;
 
 	fact_add(s, "epoch", TONE_PLAIN, WEIGHT_STATE, "", "", "epoch %lld in force%s: members %s, president %s%s%s",
 		 (long long)ju_int(entry, "epoch", 0), ju_bool(entry, "formed", false) ? " (new cluster)" : "", members,
 		 president ? node_name(s, president) : "none", json_array_size(ju_arr(entry, "lost")) ? ", not yet known dead: " : "",
 		 json_array_size(ju_arr(entry, "lost")) ? lost : "");
+	json_array_foreach(ju_arr(entry, "members"), i, id)
+		ju_set_bool(names, node_name(s, json_integer_value(id)), true);
+	fact_details(s, ju_pack("{so}", "members", names));
 }
 
 /* Messages of the CMM that are left out, because the timeline has its own text for these events. */
@@ -173,6 +183,8 @@ static void tell_net(struct story *s, const json_t *entry)
 		fact_add(s, "path", up ? TONE_GOOD : TONE_BAD, up ? WEIGHT_STATE : WEIGHT_PROBLEM, "", node,
 			 "%s: interconnect %s to %s %s", node, ju_str(v, "adapter", "?"), node_name(s, ju_int(v, "to", 0)),
 			 up ? "restored" : "lost");
+		fact_details(s, ju_pack("{ss,ss,ss}", "state", up ? "UP" : "LOST", "adapter", ju_str(v, "adapter", "?"), "peer",
+					node_name(s, ju_int(v, "to", 0))));
 	}
 	json_array_foreach(ju_arr(entry, "adapters"), i, v) {
 		bool up = ju_bool(v, "up", false);
@@ -194,6 +206,7 @@ static void tell_dead(struct story *s, int64_t from, const json_t *m)
 	else
 		fact_add(s, "dead", TONE_BAD, WEIGHT_PROBLEM, "", node, "%s is dead: %s%s", node,
 			 streq(how, "lease") ? "its lease has ended" : how, silent);
+	fact_state(s, "DOWN");
 }
 
 static void tell_ready(struct story *s, int64_t from, const json_t *m)
@@ -238,6 +251,7 @@ static void tell_decision(struct story *s, int64_t from, const json_t *m)
 			text = decision_texts[i].text;
 	fact_add(s, "decision", TONE_PLAIN, WEIGHT_DECISION, group, where, "decision: group %s %s%s%s%s%s", group, text,
 		 *where ? " " : "", where, *why ? " - " : "", why);
+	fact_details(s, ju_pack("{ss,ss,ss*}", "do", what, "why", why, "resource", ju_str(m, "rs", NULL)));
 }
 
 static void tell_method(struct story *s, const char *node, const char *group, const json_t *run)
@@ -256,6 +270,9 @@ static void tell_method(struct story *s, const char *node, const char *group, co
 		     streq(outcome, "ok") ? WEIGHT_DETAIL : WEIGHT_PROBLEM, group, node, "%s: %s of %s, %lld ms, %s%s%s", node,
 		     ju_str(run, "method", "?"), ju_str(run, "rs", "?"), (long long)ms, outcome, *stuck ? ": " : "", stuck);
 	f->at_ms = at;
+	fact_details(s, ju_pack("{ss,ss,sI,sb,sb,sI}", "resource", ju_str(run, "rs", "?"), "method", ju_str(run, "method", "?"), "ms", (json_int_t)ms,
+				"ok", streq(outcome, "ok"), "address", ju_bool(s->addresses, ju_str(run, "rs", ""), false), "reported_at",
+				(json_int_t)s->now_ms));
 }
 
 static bool is_bad_state(const char *state)
@@ -268,13 +285,13 @@ static void tell_resource(struct story *s, const char *node, const char *group, 
 	const char *state = ju_str(v, "s", ""), *status = ju_str(v, "st", ""), *message = ju_str(v, "m", "");
 	bool up = streq(state, "ONLINE"), bad = is_bad_state(state) || is_bad_state(status);
 
-	if (json_object_get(s->addresses, rs) && (up || streq(state, "OFFLINE")) && !bad) {
+	if (json_object_get(s->addresses, rs) && (up || streq(state, "OFFLINE")) && !bad)
 		fact_add(s, "address", up ? TONE_GOOD : TONE_PLAIN, WEIGHT_STATE, group, node, "address %s %s on %s", rs,
 			 up ? "up" : "down", node);
-		return;
-	}
-	fact_add(s, "resource", bad ? TONE_BAD : up ? TONE_GOOD : TONE_DIM, bad ? WEIGHT_PROBLEM : WEIGHT_DETAIL, group, node,
-		 "resource %s %s on %s%s%s", rs, *state ? state : status, node, *message ? " - " : "", message);
+	else
+		fact_add(s, "resource", bad ? TONE_BAD : up ? TONE_GOOD : TONE_DIM, bad ? WEIGHT_PROBLEM : WEIGHT_DETAIL, group, node,
+			 "resource %s %s on %s%s%s", rs, *state ? state : status, node, *message ? " - " : "", message);
+	fact_details(s, ju_pack("{ss,ss}", "resource", rs, "state", state));
 }
 
 static void tell_group_state(struct story *s, const char *node, const char *group, const json_t *m)
@@ -288,6 +305,7 @@ static void tell_group_state(struct story *s, const char *node, const char *grou
 	fact_add(s, "group", streq(state, "ONLINE") ? TONE_GOOD : is_bad_state(state) ? TONE_BAD : TONE_PLAIN,
 		 is_bad_state(state) || *failed ? WEIGHT_PROBLEM : WEIGHT_STATE, group, node, "group %s %s on %s%s%s", group, state,
 		 node, *failed ? " - failed: " : "", failed);
+	fact_state(s, state);
 }
 
 static void tell_report(struct story *s, int64_t from, const json_t *m)
@@ -391,6 +409,9 @@ static void tell_container(struct story *s, int64_t from, const json_t *m)
 		fact_add(s, "container", TONE_GOOD, WEIGHT_STATE, "", node, "container %s has joined", node);
 	else if (streq(event, "stopped"))
 		fact_add(s, "container", TONE_BAD, WEIGHT_PROBLEM, "", node, "container %s has stopped", node);
+	else
+		return;
+	fact_state(s, streq(event, "up") ? "UP" : "DOWN");
 }
 
 static const struct { const char *type; void (*tell)(struct story *s, int64_t from, const json_t *m); } messages[] = {
@@ -470,6 +491,8 @@ static json_t *incident(const struct fact *facts, size_t n, const char *group)
 		ju_push(list, ju_pack("{sI,sI,ss,ss,ss,ss,ss}", "at", (json_int_t)f->at_ms, "delta_ms",
 				      (json_int_t)(f->at_ms - facts[0].at_ms), "kind", f->kind, "group", f->group, "node", f->node,
 				      "tone", tone_names[f->tone], "text", f->text));
+		if (f->details)
+			(void)json_object_update(json_array_get(list, json_array_size(list) - 1), f->details);
 	}
 	return ju_pack("{sI,sI,ss,so}", "at", (json_int_t)facts[0].at_ms, "ms",
 		       (json_int_t)(facts[n - 1].at_ms - facts[0].at_ms), "title", title->text, "facts", list);
@@ -482,7 +505,7 @@ static json_t *split(const struct story *s, const char *group)
 	for (size_t begin = 0, end; begin < s->n; begin = end) {
 		json_t *one;
 
-		for (end = begin + 1; end < s->n && s->facts[end].at_ms - s->facts[end - 1].at_ms <= GAP_MS;)
+		for (end = begin + 1; end < s->n && s->facts[end].at_ms - s->facts[end - 1].at_ms <= TIMELINE_GAP_MS;)
 			end++;
 		one = incident(s->facts + begin, end - begin, group);
 		if (one)
@@ -497,6 +520,7 @@ static void story_done(struct story *s)
 		free(s->facts[i].group);
 		free(s->facts[i].node);
 		free(s->facts[i].text);
+		json_decref(s->facts[i].details);
 	}
 	free(s->facts);
 	json_decref(s->names);
