@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "base/json.h"
+#include "cmd/cluster/timeline.h"
 #include "cmd/common/client.h"
 #include "cmd/common/print.h"
 #include "cmd/common/view.h"
@@ -135,6 +136,7 @@ static int begin_simulation(const struct cmdline *line, struct simulate *f)
 	f->members = simulation_members(f->r);
 	status = rgm_status(simulation_rgm(f->r));
 	f->before = json_incref(ju_arr(status, "groups"));
+	(void)json_array_extend(f->before, ju_arr(status, "device_groups"));
 	for (size_t i = 0; i < json_array_size(ju_arr(status, "containers")); i++) {
 		const json_t *container = json_array_get(ju_arr(status, "containers"), i);
 		uint32_t id = (uint32_t)ju_int(container, "id", 0);
@@ -242,11 +244,14 @@ static json_t *online_nodes(const json_t *group)
 	return nodes;
 }
 
-static void drop_name(json_t *names, const char *name)
+static void drop_name(json_t *names, const char *name, bool with_containers)
 {
-	for (size_t i = json_array_size(names); i-- > 0;)
-		if (streq(json_string_value(json_array_get(names, i)), name))
+	for (size_t i = json_array_size(names); i-- > 0;) {
+		const char *other = json_string_value(json_array_get(names, i));
+
+		if (with_containers ? timeline_is_on(other, name) : streq(other, name))
 			json_array_remove(names, i);
+	}
 }
 
 /* The nodes where the group is online after this event. */
@@ -254,10 +259,10 @@ static void follow(json_t *online, const char *group, const json_t *fact)
 {
 	const char *e = ju_str(fact, "e", ""), *state = ju_str(fact, "state", ""), *node = ju_str(fact, "node", "");
 
-	if (streq(e, "node") && (streq(state, "dies") || streq(state, "left"))) {
-		drop_name(online, node);
+	if (streq(e, "node") && (streq(state, "dies") || streq(state, "dead") || streq(state, "left"))) {
+		drop_name(online, node, true);
 	} else if (streq(e, "group") && streq(ju_str(fact, "rg", ""), group)) {
-		drop_name(online, node);
+		drop_name(online, node, false);
 		if (streq(state, "ONLINE") || streq(state, "ONLINE_FAULTED") || streq(state, "PENDING_ONLINE_BLOCKED"))
 			ju_push(online, ju_string(node));
 	}
