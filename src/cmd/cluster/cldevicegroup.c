@@ -208,6 +208,7 @@ static int delete_groups(const struct cmdline *line) { return change_named(line,
 
 #define VERBOSE { 'v', "verbose", NULL, "print more details" }
 #define JSON    { OPT_JSON, "json", NULL, "print as JSON" }
+#define DRY_RUN { OPT_DRY_RUN, "dry-run", NULL, "change nothing; show what would happen" }
 #define NODES   { 'n', "node", "NODE[,..]", "nodes, in the order of preference" }
 #define NODE    { 'n', "node", "NODE", "the node that gets the group" }
 #define DEVICES { 'd', "device", "DEVICE[,..]", "device ids of rawdisk; two empty NODE:DISK for drbd; or the volume group or DRBD resource" }
@@ -240,17 +241,19 @@ static const struct option_info set_options[] = { NODES, DEVICES, PROPS, VERBOSE
 static const struct form set_forms[] = {
 	{ "", "ndpv", "ndp", PRIVILEGE_CHANGE, "change a device group", set_groups, .operands = { "devicegroup", 1, OPERANDS_MANY } },
 };
-static const struct option_info online_options[] = { { 'e', "enable", NULL, "also end the maintenance" }, NODE, VERBOSE };
+static const struct option_info online_options[] = { { 'e', "enable", NULL, "also end the maintenance" }, NODE, VERBOSE, DRY_RUN };
 static const struct form online_forms[] = {
-	{ "", "env", NULL, PRIVILEGE_CHANGE, "bring device groups online", online_groups, .operands = GROUPS },
+	{ "", "nv7", NULL, PRIVILEGE_CHANGE, "bring device groups online", online_groups, .operands = GROUPS },
+	{ "e", "nv", NULL, PRIVILEGE_CHANGE, "end their maintenance, and bring them online", online_groups, .operands = GROUPS },
 };
-static const struct option_info switch_options[] = { NODE, VERBOSE };
+static const struct option_info switch_options[] = { NODE, VERBOSE, DRY_RUN };
 static const struct form switch_forms[] = {
-	{ "n", "v", NULL, PRIVILEGE_CHANGE, "switch device groups to another node", switch_groups, .operands = GROUPS },
+	{ "n", "v7", NULL, PRIVILEGE_CHANGE, "switch device groups to another node", switch_groups, .operands = GROUPS },
 };
 static const struct option_info plain_options[] = { VERBOSE };
+static const struct option_info offline_options[] = { VERBOSE, DRY_RUN };
 static const struct form offline_forms[] = {
-	{ "", "v", NULL, PRIVILEGE_CHANGE, "take device groups offline", offline_groups, .operands = GROUPS },
+	{ "", "v7", NULL, PRIVILEGE_CHANGE, "take device groups offline", offline_groups, .operands = GROUPS },
 };
 static const struct form enable_forms[] = {
 	{ "", "v", NULL, PRIVILEGE_CHANGE, "end the maintenance of device groups, and bring them online", enable_groups, .operands = GROUPS },
@@ -286,7 +289,7 @@ static const struct command_info subcommands[] = {
 	{ "cldevicegroup disable",       "take device groups into maintenance",   ROWS(plain_options, disable_forms) },
 	{ "cldevicegroup enable",        "end the maintenance of device groups",  ROWS(plain_options, enable_forms) },
 	{ "cldevicegroup list",          "list the device groups",                ROWS(list_options, list_forms) },
-	{ "cldevicegroup offline",       "take device groups offline",            ROWS(plain_options, offline_forms) },
+	{ "cldevicegroup offline",       "take device groups offline",            ROWS(offline_options, offline_forms) },
 	{ "cldevicegroup online",        "bring device groups online",            ROWS(online_options, online_forms) },
 	{ "cldevicegroup remove-device", "remove disks from device groups",       ROWS(device_options, remove_device_forms) },
 	{ "cldevicegroup remove-node",   "remove nodes from device groups",       ROWS(node_options, remove_node_forms) },

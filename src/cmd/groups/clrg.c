@@ -177,8 +177,9 @@ static const struct form show_forms[] = {
 	{ "", "nrstpv2", NULL, PRIVILEGE_NONE, "show the configuration of groups", show_groups, ANY },
 };
 static const struct option_info verbose_options[] = { VERBOSE };
+static const struct option_info dry_run_options[] = { VERBOSE, DRY_RUN };
 static const struct form manage_forms[] = {
-	{ "", "v", NULL, PRIVILEGE_CHANGE, "manage groups", clrg_manage, SOME },
+	{ "", "v7", NULL, PRIVILEGE_CHANGE, "manage groups", clrg_manage, SOME },
 };
 static const struct form unmanage_forms[] = {
 	{ "", "v", NULL, PRIVILEGE_CHANGE, "unmanage groups that are offline, with all resources disabled", clrg_unmanage, SOME },
@@ -206,12 +207,13 @@ static const struct form quiesce_forms[] = {
 	{ "", "v", NULL, PRIVILEGE_CHANGE, "wait for running methods and start no new ones", clrg_quiesce, SOME },
 	{ "k", "v", NULL, PRIVILEGE_CHANGE, "quiesce groups, and kill their methods", clrg_quiesce, SOME },
 };
+static const struct option_info suspend_options[] = { KILL, VERBOSE, DRY_RUN };
 static const struct form suspend_forms[] = {
-	{ "", "v", NULL, PRIVILEGE_CHANGE, "suspend automatic recovery", clrg_suspend, SOME },
+	{ "", "v7", NULL, PRIVILEGE_CHANGE, "suspend automatic recovery", clrg_suspend, SOME },
 	{ "k", "v", NULL, PRIVILEGE_CHANGE, "suspend automatic recovery, and kill the methods", clrg_suspend, SOME },
 };
 static const struct form resume_forms[] = {
-	{ "", "v", NULL, PRIVILEGE_CHANGE, "resume automatic recovery", clrg_resume, SOME },
+	{ "", "v7", NULL, PRIVILEGE_CHANGE, "resume automatic recovery", clrg_resume, SOME },
 };
 static const struct option_info set_options[] = { { 'n', "node", "NODE[,..]", "the Nodelist" }, PROPERTY, VERBOSE };
 static const struct form set_forms[] = {
@@ -227,18 +229,18 @@ static const struct command_info subcommands[] = {
 	XML_EXPORT("clresourcegroup", "group"),
 	{ "clresourcegroup explain",     "explain the place of groups",       ROWS(explain_options, explain_forms) },
 	{ "clresourcegroup list",        "the names of groups",                 ROWS(list_options, list_forms) },
-	{ "clresourcegroup manage",      "manage groups",                       ROWS(verbose_options, manage_forms) },
+	{ "clresourcegroup manage",      "manage groups",                       ROWS(dry_run_options, manage_forms) },
 	{ "clresourcegroup offline",     "take groups offline",                 ROWS(offline_options, offline_forms) },
 	{ "clresourcegroup online",      "bring groups online",                 ROWS(online_options, online_forms) },
 	{ "clresourcegroup quiesce",     "wait for running methods and start no new ones",                ROWS(kill_options, quiesce_forms) },
 	{ "clresourcegroup remaster",    "move groups to their preferred nodes",    ROWS(remaster_options, remaster_forms) },
 	{ "clresourcegroup remove-node", "remove nodes from the Nodelist of groups",         ROWS(nodes_options, remove_node_forms) },
 	{ "clresourcegroup restart",     "stop and start groups",               ROWS(offline_options, restart_forms) },
-	{ "clresourcegroup resume",      "resume automatic recovery",           ROWS(verbose_options, resume_forms) },
+	{ "clresourcegroup resume",      "resume automatic recovery",           ROWS(dry_run_options, resume_forms) },
 	{ "clresourcegroup set",         "change the properties of groups",     ROWS(set_options, set_forms) },
 	{ "clresourcegroup show",        "show the configuration of groups",         ROWS(show_options, show_forms) },
 	{ "clresourcegroup status",      "show the state of groups",             ROWS(list_options, status_forms) },
-	{ "clresourcegroup suspend",     "suspend automatic recovery",          ROWS(kill_options, suspend_forms) },
+	{ "clresourcegroup suspend",     "suspend automatic recovery",          ROWS(suspend_options, suspend_forms) },
 	{ "clresourcegroup switch",      "switch groups to nodes",              ROWS(online_options, switch_forms) },
 	{ "clresourcegroup unmanage",    "unmanage groups",                     ROWS(verbose_options, unmanage_forms) },
 };

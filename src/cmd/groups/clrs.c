@@ -5,6 +5,7 @@
 #include "cmd/cmd.h"
 #include "cmd/config/xml.h"
 
+#define DRY_RUN   { OPT_DRY_RUN, "dry-run", NULL, "change nothing; show what would happen" }
 #define VERBOSE  { 'v', "verbose", NULL, "print more details" }
 #define JSON     { OPT_JSON, "json", NULL, "print as JSON" }
 #define GROUP    { 'g', "resourcegroup", "RG[,..]", "only resources of these groups" }
@@ -52,10 +53,10 @@ static const struct form delete_forms[] = {
 };
 static const struct option_info clear_options[] = {
 	{ 'f', "flag", "FLAG", "STOP_FAILED (the default)" },
-	{ 'n', "node", "NODE[,..]", "on these nodes (default: all where it is set)" }, VERBOSE,
+	{ 'n', "node", "NODE[,..]", "on these nodes (default: all where it is set)" }, VERBOSE, DRY_RUN,
 };
 static const struct form clear_forms[] = {
-	{ "", "fnv", NULL, PRIVILEGE_CHANGE, "clear STOP_FAILED after you have killed the leftover processes", clrs_clear, SOME },
+	{ "", "fnv7", NULL, PRIVILEGE_CHANGE, "clear STOP_FAILED after you have killed the leftover processes", clrs_clear, SOME },
 };
 static const struct option_info monitor_options[] = { GROUP, TYPE, SINGLE, VERBOSE };
 static const struct form monitor_forms[] = {
@@ -100,7 +101,6 @@ static const struct option_info set_options[] = { SET_OPTIONS, VERBOSE };
 static const struct form set_forms[] = {
 	{ "", "pxyv", "pxy", PRIVILEGE_CHANGE, "change the properties of resources", clrs_set, SOME },
 };
-#define DRY_RUN   { OPT_DRY_RUN, "dry-run", NULL, "change nothing; show what would happen" }
 #define SUSPENDED { 'u', "suspended", NULL, "with +: also resources of groups whose recovery is suspended" }
 static const struct option_info enable_options[] = {
 	{ 'r', "recursive", NULL, "also what they need" }, GROUP, TYPE, SUSPENDED, SINGLE, VERBOSE, DRY_RUN,
