@@ -76,7 +76,7 @@ a device group (_/dev/vg1/web_), or with *-t nfs* and the like what *mount*(8) n
 each node. ext4, xfs and btrfs are mounted on one node, which serves the others; when it dies, another one takes over, and programs go on.
 *mount.cfs*(1m) lists the types and options. If a step fails, the command deletes the resource group and the device group that it has created.
 @more service add@
-Registers *SUNW.gds*(5) if necessary, creates the group _SERVICE_-rg with the address and the program, and brings it online.
+Registers _TYPE_ or *SUNW.gds*(5) if necessary, creates the group _SERVICE_-rg with the address and the program, and brings it online.
 If a step is refused, the command undoes the steps before. If the service is created but does not start, it stays in the configuration, so that you can
 fix the cause.
 @more service remove@

@@ -100,14 +100,16 @@ static const struct option_info service_options[] = {
 	{ '3', "address", "HOST[,..]", "host name for the clients; its address moves with the service" },
 	{ '4', "port", "PORT[,..]", "port of the service: PORT or PORT/PROTOCOL" },
 	{ '6', "run", "COMMAND", "shell command that starts the service" },
+	{ 't', "type", "TYPE", "resource type that runs the service, such as PARHELION.nginx" },
 	{ 'S', "scalable", NULL, "run on all nodes at once; the cluster distributes the clients" },
 	{ 'n', "node", "NODE[,..]", "nodes in order of preference (default: all nodes)" },
-	{ 'p', "property", "NAME=VALUE", "another property of SUNW.gds(5), such as Probe_command or Stop_command", true },
+	{ 'p', "property", "NAME=VALUE", "another property of the type or of SUNW.gds(5), such as Probe_command", true },
 	{ '5', "dry-run", NULL, "only print the commands" },
 };
 static const struct form service_add_forms[] = {
 	{ "6", "34Snp5", NULL, PRIVILEGE_CHANGE, "make a program highly available; prints the commands it runs", cluster_service_add, NULL,
 	  { "SERVICE", 1, 1 } },
+	{ "t", "34Snp5", NULL, PRIVILEGE_CHANGE, "the same for a program that has a resource type", cluster_service_add, NULL, { "SERVICE", 1, 1 } },
 };
 static const struct form service_remove_forms[] = {
 	{ "", "5", NULL, PRIVILEGE_CHANGE, "stop a service and remove it from the configuration", cluster_service_remove, NULL, { "SERVICE", 1, 1 } },

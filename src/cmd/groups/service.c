@@ -8,7 +8,7 @@
 #include "cmd/common/objects.h"
 #include "cmd/groups/steps.h"
 
-#define TYPE "SUNW.gds"
+#define GENERIC_TYPE "SUNW.gds"
 
 /* "80, 443/tcp" -> "80/tcp,443/tcp" */
 static char *port_list(const char *text)
@@ -23,7 +23,7 @@ static char *port_list(const char *text)
 }
 
 struct service {
-	const char *name, *address;
+	const char *name, *address, *type;
 	bool        scalable;
 	char       *group, *ip;         /* names of the group and the address resource */
 	char       *address_group;      /* that of the address, if the service is scalable */
@@ -82,16 +82,18 @@ static int make_application(const struct cmdline *line, const struct service *s)
 
 	step_words(&words, "clresource create -g");
 	strlist_add(&words, s->group);
-	step_words(&words, "-t " TYPE);
+	strlist_add(&words, "-t");
+	strlist_add(&words, s->type);
 	if (s->scalable)
 		step_property(&words, "Scalable", "TRUE");
 	if (s->address) {
 		step_property(&words, s->scalable ? "Network_resources_used" : "Resource_dependencies", s->ip);
 		step_property(&words, "Port_list", ports);
-	} else {
+	} else if (cmdline_has(line, '6')) {
 		step_property(&words, "Network_aware", "FALSE");
 	}
-	step_property(&words, "Start_command", cmdline_get(line, '6'));
+	if (cmdline_has(line, '6'))
+		step_property(&words, "Start_command", cmdline_get(line, '6'));
 	for (size_t i = 0; i < more->n; i++) {
 		strlist_add(&words, "-p");
 		strlist_add(&words, more->v[i]);
@@ -107,14 +109,11 @@ static int make(const struct cmdline *line, const struct service *s, bool regist
 	static step *const failover[] = { make_group, make_address, make_application, NULL };
 	static step *const scalable[] = { make_address_group, make_address, start_address, make_group, make_application, NULL };
 	step *const *steps = s->scalable ? scalable : failover;
-	struct strlist words = { 0 };
 	int code = 0;
 
 	client_finish_steps();
-	if (!registered) {
-		step_words(&words, "clresourcetype register " TYPE);
-		code = step_run(line, &words);
-	}
+	if (!registered)
+		code = step_on(line, "clresourcetype register", s->type);
 	if (code == 0)
 		code = steps[0](line, s);
 	if (code)
@@ -150,7 +149,7 @@ static int check_service(const struct cmdline *line, const struct objects *objec
 
 static int add(const struct cmdline *line, const struct objects *objects, const struct service *s)
 {
-	const struct strlist type = { .v = (char *[]) { (char *)TYPE }, .n = 1 };
+	const struct strlist type = { .v = (char *[]) { (char *)s->type }, .n = 1 };
 	bool registered = false;
 	json_t *v;
 	size_t i;
@@ -184,7 +183,7 @@ static int run_steps(const struct cmdline *line, bool adding)
 	const char *name = line->operands.v[0];
 	_cleanup_free_ char *group = xasprintf("%s-rg", name), *ip = xasprintf("%s-ip", name), *address_group = xasprintf("%s-sa-rg", name);
 	struct service s = { .name = name, .address = cmdline_get(line, '3'), .scalable = cmdline_has(line, 'S'), .group = group, .ip = ip,
-			     .address_group = address_group };
+			     .address_group = address_group, .type = cmdline_has(line, 't') ? cmdline_get(line, 't') : GENERIC_TYPE };
 	struct objects objects = { 0 };
 	int r;
 
