@@ -246,6 +246,25 @@ static json_t *names_of(const struct rgm *rgm, nodeset set)
 	return names;
 }
 
+/* Resource -> the resources that it depends on -> the kind of the dependency. */
+static json_t *dependencies(const struct rgm_rg *rg)
+{
+	json_t *all = json_object();
+
+	for (size_t i = 0; i < rg->rs_count; i++) {
+		const struct rgm_rs *rs = rg->rs[i];
+		json_t *targets = json_object();
+
+		for (size_t k = 0; k < rg->rs_count; k++)
+			if (rs_depends_on_address(rs, rg->rs[k]))
+				ju_set_str(targets, rg->rs[k]->name, "implicit");
+		for (size_t k = 0; k < rs->dep_count; k++)
+			ju_set_str(targets, rs->deps[k].name, dep_kind_names[rs->deps[k].kind]);
+		ju_set_new(all, rs->name, targets);
+	}
+	return all;
+}
+
 json_t *rgm_explain(const struct rgm *rgm, const char *name)
 {
 	const struct rgm_rg *rg = rg_find(rgm, name);
@@ -263,7 +282,7 @@ json_t *rgm_explain(const struct rgm *rgm, const char *name)
 		listed |= node_bit(rg->nodelist[i]);
 	}
 	group_waits(rgm, rg, list);
-	return ju_pack("{ss,sb,so,ss,so,so,so}", "group", rg->name, "managed", rg->managed, "online",
+	return ju_pack("{ss,sb,so,ss,so,so,so,so}", "group", rg->name, "managed", rg->managed, "online",
 		       names_of(rgm, rg_nodes_in(rg, RG_MASK_ONLINE)), "why", rg->all.why ? rg->all.why : "", "nodes", nodes, "outside",
-		       names_of(rgm, rgm->configured & ~listed), "waits", list);
+		       names_of(rgm, rgm->configured & ~listed), "waits", list, "dependencies", dependencies(rg));
 }
