@@ -325,6 +325,7 @@ struct conn {
 	struct vl_call   *call;         /* open, or NULL */
 	const struct vl_list *list;     /* list that is being sent as the answer; else NULL */
 	void             *list_ctx;
+	bool              streams;      /* each item of the list is a reply, and the list has no end */
 	bool              list_begun;   /* at least one item was written */
 	struct quota_user *user;
 	size_t            held;         /* unread bytes that are charged to the user */
@@ -634,6 +635,50 @@ static void conn_send_piece(struct conn *conn)
 		link_soon(link);
 }
 
+void vl_reply_stream(struct vl_call *call, const struct vl_list *list, void *ctx)
+{
+	struct conn *conn = call->conn;
+
+	assert(call->more);
+	if (call->oneway || !conn) {
+		list->done(ctx);
+		call_end(call);
+		return;
+	}
+	conn->list = list;
+	conn->list_ctx = ctx;
+	conn->streams = true;
+	link_soon(&conn->link);
+}
+
+void vl_stream_wake(struct vl_call *call)
+{
+	if (!call->conn->rests && !link_unsent(&call->conn->link))      /* else the timer or the socket wakes it */
+		link_soon(&call->conn->link);
+}
+
+static void conn_send_replies(struct conn *conn)
+{
+	struct link *link = &conn->link;
+	bool more = true;
+
+	link_make_room(link);
+	while (more && link_unsent(link) < LIST_PIECE_BYTES) {
+		size_t before = link->out.len;
+
+		buf_puts(&link->out, "{\"continues\":true,\"parameters\":");
+		more = conn->list->next(conn->list_ctx, &link->out);
+		if (more)
+			buf_add(&link->out, "}", 2);    /* with its NUL */
+		else
+			link->out.len = before;
+	}
+	if (link_flush(link) < 0)
+		link_doom(link);
+	else if (more && !link_unsent(link))
+		link_soon(link);
+}
+
 static void call_get_info(struct vl_call *call, struct vl_server *server)
 {
 	vl_reply(call, ju_pack("{s:s, s:s, s:s, s:s, s:[s, s]}", "vendor", "Parhelion", "product",
@@ -760,6 +805,8 @@ static void conn_process(struct link *link)
 	if ((!conn->call || conn->list) && !conn_must_rest(conn)) {
 		if (!conn->list)
 			waits_for_input = !conn_take_request(conn);
+		else if (conn->streams)
+			conn_send_replies(conn);
 		else if (link_unsent(link) < LIST_PIECE_BYTES)
 			conn_send_piece(conn);
 	}
@@ -790,6 +837,9 @@ static void server_close_entrances(struct vl_server *server)
 void vl_server_drain(struct vl_server *server, void (*fn)(void *ctx), void *ctx)
 {
 	server_close_entrances(server);
+	for (struct conn *conn = server->conns; conn; conn = conn->next)
+		if (conn->streams)
+			link_doom(&conn->link);
 	server->drained = fn;
 	server->drained_ctx = ctx;
 	check_drained(server);

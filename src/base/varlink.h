@@ -57,7 +57,8 @@ void vl_server_free(struct vl_server *server);          /* closes all connection
 int  vl_server_leave(struct vl_server *server, int ret_fds[VL_ENTRANCES]);
 size_t vl_server_idle(const struct vl_server *server);  /* connections without an open call; a request may still be on its way */
 
-/* Accepts no more clients, and calls fn once when the last one has disconnected, or at once if there is none.  Does not disconnect clients. */
+/* Accepts no more clients, and calls fn once when the last one has disconnected, or at once if there is none.  Disconnects only the
+ * readers of streams. */
 void vl_server_drain(struct vl_server *server, void (*fn)(void *ctx), void *ctx);
 
 /* The final reply; the call is invalid afterwards.  Takes over params, which may be NULL (empty). */
@@ -76,6 +77,11 @@ struct vl_list {
 	void (*done)(void *ctx);        /* runs once, after the last item or when the client has gone */
 };
 void vl_reply_list(struct vl_call *call, json_t *params, const char *key, const struct vl_list *list, void *ctx);
+/* Replies without end to a call with "more".  They are made only as fast as the client reads, and within the quota of its user.  list.next
+ * appends the JSON text of the parameters of one reply.  False: it has appended nothing, and is called again after vl_stream_wake().
+ * list.done runs when the client has gone; the call is invalid then. */
+void vl_reply_stream(struct vl_call *call, const struct vl_list *list, void *ctx);
+void vl_stream_wake(struct vl_call *call);
 const struct vl_peer *vl_call_peer(const struct vl_call *call);
 const char *vl_call_method(const struct vl_call *call);         /* the name in the table of methods */
 bool vl_call_more(const struct vl_call *call);
