@@ -82,6 +82,8 @@ static json_t *about_node(const struct rgm *rgm, const struct rgm_rg *rg, uint32
 		o = verdict("next", rg->all.intent == INTENT_SWITCH ? "the group was switched here" : "best node that can run the group");
 	else
 		o = could(rgm, rg, id, want);
+	if (rg->managed && streq(ju_str(o, "verdict", ""), "not") && rg_cannot_take_over(rgm, rg, id, why))
+		ju_set_str(o, "no_takeover", why);
 	ju_set_str(o, "node", rgm_node_name(rgm, id));
 	ju_set_str(o, "state", rg_state_names[rg->managed ? rg->all.on[id].state : RG_UNMANAGED]);
 	ju_set_int(o, "failed_starts", rg_recent_failures(rgm, rg, id));

@@ -146,21 +146,56 @@ bool rg_excluded(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, ch
 	return is_excluded(rgm, rg, id, LINK_DEPTH, why);
 }
 
-bool rg_why_not(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why)
+static bool failed_too_often(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why)
 {
 	unsigned failures = rg_recent_failures(rgm, rg, id);
 
+	if (failures < FAILURES_PER_NODE)
+		return false;
+	set_reason(why, "%u failed starts within Pingpong_interval (%lld s)", failures, (long long)rg_prop_int(rg, "Pingpong_interval"));
+	return true;
+}
+
+bool rg_why_not(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why)
+{
 	if (is_unfit(rgm, rg, id, why) || rg_excluded(rgm, rg, id, why) || load_exceeds(rgm, rg, id, true, why))
 		return true;
 	if (rg_unprepared(rg, id)) {
 		set_reason(why, "Init or Boot methods of the group are still running there");
 		return true;
 	}
-	if (failures < FAILURES_PER_NODE)
-		return false;
-	set_reason(why, "%u failed starts within Pingpong_interval (%lld s)", failures,
-	    (long long)rg_prop_int(rg, "Pingpong_interval"));
-	return true;
+	return failed_too_often(rgm, rg, id, why);
+}
+
+static bool cannot_take_over(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, unsigned depth, char *why)
+{
+	struct room room;
+	bool strictly;
+
+	(void)kept_free(rgm, rg, id, &strictly);
+	if ((strictly ? is_unfit(rgm, rg, id, why) : is_unable(rgm, rg, id, why)) || failed_too_often(rgm, rg, id, why))
+		return true;
+	for (size_t i = 0; i < rg->link_count && depth; i++) {
+		const struct rg_link *link = &rg->links[i];
+		uint32_t there = link_node(link->target, id);
+		bool is_there = link->target && (RG_MASK_HERE & IN(link->target->all.on[there].state));
+
+		if (link->kind == LINK_NEGATIVE && is_there) {
+			set_reason(why, "%s runs there, and the two must not share a node", link->name);
+			return true;
+		}
+		if (IN(link->kind) & (IN(LINK_POSITIVE) | IN(LINK_DELEGATED)) && !is_there &&
+		    (!link->target || !nodeset_has(rg_nodelist(link->target), there) || cannot_take_over(rgm, link->target, there, depth - 1, why))) {
+			set_reason(why, "it needs %s, which cannot run there", link->name);
+			return true;
+		}
+	}
+	return load_exceeds(rgm, rg, id, true, why) && !load_make_room(rgm, rg, id, &room);
+}
+
+bool rg_cannot_take_over(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why)
+{
+	return cannot_take_over(rgm, rg, id, LINK_DEPTH, why);
 }
 
 bool rg_only_lacks_room(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id)
