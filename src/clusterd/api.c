@@ -119,15 +119,13 @@ static void reply_groups(struct node *node, struct vl_call *call, json_t *head,
 	vl_reply_list(call, head, "groups", &list, r);
 }
 
-static void method_status(struct vl_call *call, json_t *params, void *ctx)
+json_t *api_status_head(struct node *node)
 {
-	struct node *node = ctx;
 	json_t *status = engine_status_head(node->engine), *v;
 	_cleanup_free_ char *waiting = quarantine_file_waiting_for(node);
 	struct engine_time now = node_now();
 	size_t i;
 
-	(void)params;
 	json_array_foreach(ju_arr(status, "nodes"), i, v)       /* convert from the cluster clock to the wall clock */
 		if (ju_int(v, "held_until", 0))
 			ju_set_int(v, "held_until", ju_int(v, "held_until", 0) - engine_clock(node->engine, now) + now.wall_ms);
@@ -137,7 +135,13 @@ static void method_status(struct vl_call *call, json_t *params, void *ctx)
 			if (ju_int(v, "id", 0) == node->self)
 				ju_set_bool(v, "quarantined", true);
 	}
-	reply_groups(node, call, status, rgm_group_status);
+	return status;
+}
+
+static void method_status(struct vl_call *call, json_t *params, void *ctx)
+{
+	(void)params;
+	reply_groups(ctx, call, api_status_head(ctx), rgm_group_status);
 }
 
 static void method_config(struct vl_call *call, json_t *params, void *ctx)
@@ -348,6 +352,30 @@ static void method_journal(struct vl_call *call, json_t *params, void *ctx)
 	struct node *node = ctx;
 
 	vl_reply_list(call, NULL, "entries", &list, journal_read(node->journal, ju_int(params, "since_ms", 0)));
+}
+
+/* ---- events ---- */
+
+static void method_watch(struct vl_call *call, json_t *params, void *ctx)
+{
+	struct node *node = ctx;
+
+	watch_call(node->watch, call, params);
+}
+
+static void method_confirm_alert(struct vl_call *call, json_t *params, void *ctx)
+{
+	const char *program = ju_str(params, "program", ""), *key = ju_str(params, "key", "");
+	struct node *node = ctx;
+	struct engine_update u;
+
+	if (!*program || !*key || strlen(program) > NAME_MAX || strlen(key) > NAME_MAX) {
+		refuse_call(call, SCHA_ERR_INVAL, "a receipt needs a program and a key of 1 to 255 bytes each");
+		return;
+	}
+	engine_receipt(node->engine, node_time(node), program, key, &u);
+	node_take(node, &u);
+	vl_reply(call, NULL);
 }
 
 /* ---- requests ---- */
@@ -628,6 +656,8 @@ int api_start(struct node *node, struct err *err)
 		{ "org.parhelion.Cluster.GetTable",    VL_READ,  method_get_table },
 		{ "org.parhelion.Cluster.History",     VL_READ,  method_history },
 		{ "org.parhelion.Cluster.Journal",     VL_READ,  method_journal },
+		{ "org.parhelion.Cluster.Watch",       VL_READ,  method_watch },
+		{ "org.parhelion.Cluster.ConfirmAlert", VL_ADMIN, method_confirm_alert },
 		{ "org.parhelion.Cluster.PublicNetworks", VL_READ, method_public_networks },
 		{ "org.parhelion.Cluster.ChangeNetworks", VL_ADMIN, method_change_networks },
 		{ "org.parhelion.Cluster.Request",     VL_OPERATE, method_request },

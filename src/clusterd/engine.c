@@ -411,7 +411,7 @@ void engine_apply_log(struct engine *e, struct engine_time now, uint32_t from, c
 		on_mark(e, now, &message, u);
 	else if (message.kind == &engine_messages[ENGINE_DIGEST])
 		on_digest(e, &message, u);
-	else
+	else if (message.kind != &engine_messages[ENGINE_RECEIPT])
 		TELL_CORES(e, now, u, message, &message);
 }
 
@@ -475,6 +475,7 @@ static void send_net(struct engine *e, struct engine_update *u)
 	if (own && cmm_view(e->cmm))
 		core_push(&u->send, message_write(&engine_messages[ENGINE_NET], &(struct engine_net) { .links = ju_obj(own, "links"),
 												  .adapters = ju_arr(own, "adapters"),
+												  .measured = ju_obj(own, "measured"),
 												  .clock = e->wall_ahead_ms }));
 }
 
@@ -993,6 +994,14 @@ void engine_net(struct engine *e, struct engine_time now, const json_t *report, 
 	begin_event(e, now, u);
 	netview_set(e->net, e->self, report);
 	send_net(e, u);
+	finish_event(e, now, u);
+}
+
+void engine_receipt(struct engine *e, struct engine_time now, const char *program, const char *key, struct engine_update *u)
+{
+	begin_event(e, now, u);
+	if (engine_is_ready(e))
+		say_in_order(e, message_write(&engine_messages[ENGINE_RECEIPT], &(struct engine_receipt) { program, key }));
 	finish_event(e, now, u);
 }
 

@@ -300,6 +300,7 @@ void node_take(struct node *node, struct engine_update *u)
 	json_array_foreach(update.kill, i, v)
 		methods_kill(node, v);
 	set_timer(node, update.timer_ms);
+	watch_look(node->watch, update.journal);
 	json_array_foreach(update.answer, i, v) {
 		if (ju_int(v, "client", 0) == STOP_CLIENT)
 			stop_answered(node, v);
@@ -669,6 +670,7 @@ int main(int argc, char **argv)
 	uv_signal_init(node.loop, &interrupt);
 	uv_signal_start(&term, on_signal, SIGTERM);
 	uv_signal_start(&interrupt, on_signal, SIGINT);
+	node.watch = watch_new(&node);
 	if (api_start(&node, &err) < 0) {
 		log_err("cannot open the socket: %s", err.text);
 		end_process(&node, 1);

@@ -20,7 +20,8 @@
 
 enum look { LOOK_LINKS = 1, LOOK_ADAPTERS = 2 };
 
-struct address { int family; size_t len; unsigned char raw[16]; };
+struct address { int family; size_t len, link; unsigned char raw[16]; };
+struct port { bool unplugged; unsigned mtu; };  /* the adapter of this node on a link of the interconnect */
 struct adapter { char name[IFNAMSIZ], address[INET6_ADDRSTRLEN]; };
 
 struct job {
@@ -29,10 +30,13 @@ struct job {
 	nodeset  peers;
 	size_t   link_count;
 	bool     up[CMM_NODE_ID_MAX + 1][NET_LINKS_MAX];
+	uint32_t rtt_us[CMM_NODE_ID_MAX + 1][NET_LINKS_MAX];    /* 0: unknown */
+	bool     measure;                       /* read also the round trips that are known */
 	cmap_handle_t cmap;                     /* 0: not open */
 	/* adapters */
 	struct address private[NET_LINKS_MAX];  /* of this node, on the interconnect */
 	size_t   private_count;
+	struct port ports[NET_LINKS_MAX];
 	struct adapter adapters[NET_ADAPTERS_MAX];
 	size_t   adapter_count;
 	unsigned failed;                        /* bits of enum look: what could not be read; its last result stays valid */
@@ -50,7 +54,8 @@ struct netstate {
 	struct publicnet *public;
 	struct adapter adapters[NET_ADAPTERS_MAX];      /* the last result */
 	size_t   adapter_count;
-	json_t  *links;                         /* the last result; NULL: none yet */
+	json_t  *links, *measured;              /* the last result; NULL: none yet */
+	uint64_t measure_due_ms;
 	json_t  *report;                        /* the last one reported */
 	struct private_net private, wanted_private, applied;    /* in force; wanted now; given to the worker */
 	uv_work_t private_work;
@@ -80,6 +85,11 @@ static cs_error_t read_link(struct job *job, uint32_t node, size_t link)
 	(void)snprintf(key, sizeof key, "stats.knet.node%u.link%zu.connected", node, link);
 	r = cmap_get_uint8(job->cmap, key, &up);
 	job->up[node][link] = r == CS_OK && up;
+	(void)snprintf(key, sizeof key, "stats.knet.node%u.link%zu.latency_ave", node, link);
+	if (!job->up[node][link])
+		job->rtt_us[node][link] = 0;
+	else if (job->measure || !job->rtt_us[node][link])
+		(void)cmap_get_uint32(job->cmap, key, &job->rtt_us[node][link]);        /* if it fails, the last value stays */
 	return r == CS_ERR_NOT_EXIST ? CS_OK : r;
 }
 
@@ -100,13 +110,14 @@ static int read_links(struct job *job)
 
 /* ---- on the worker: adapters ---- */
 
-static bool is_private(const struct job *job, const struct nl_addr *addr)
+/* NULL: it is not an address of the interconnect. */
+static const struct address *find_private(const struct job *job, const struct nl_addr *addr)
 {
 	for (size_t i = 0; i < job->private_count; i++)
 		if (job->private[i].family == nl_addr_get_family(addr) && job->private[i].len == nl_addr_get_len(addr) &&
 		    memcmp(job->private[i].raw, nl_addr_get_binary_addr(addr), job->private[i].len) == 0)
-			return true;
-	return false;
+			return &job->private[i];
+	return NULL;
 }
 
 /* A public adapter has a global address, and no address of the interconnect. */
@@ -119,7 +130,7 @@ static bool is_public(const struct job *job, struct nl_cache *addrs, int index)
 
 		if (rtnl_addr_get_ifindex(a) != index || !rtnl_addr_get_local(a))
 			continue;
-		if (is_private(job, rtnl_addr_get_local(a)))
+		if (find_private(job, rtnl_addr_get_local(a)))
 			return false;
 		global |= rtnl_addr_get_scope(a) == RT_SCOPE_UNIVERSE;
 	}
@@ -194,6 +205,21 @@ static void collect_adapters(struct job *job, struct nl_cache *links, struct nl_
 	}
 }
 
+static void collect_ports(struct job *job, struct nl_cache *links, struct nl_cache *addrs)
+{
+	memset(job->ports, 0, sizeof job->ports);
+	for (struct nl_object *o = nl_cache_get_first(addrs); o; o = nl_cache_get_next(o)) {
+		struct rtnl_addr *a = (struct rtnl_addr *)o;
+		const struct address *private = rtnl_addr_get_local(a) ? find_private(job, rtnl_addr_get_local(a)) : NULL;
+		struct rtnl_link *adapter = private ? rtnl_link_get(links, rtnl_addr_get_ifindex(a)) : NULL;
+
+		if (!adapter)
+			continue;
+		job->ports[private->link] = (struct port) { !(rtnl_link_get_flags(adapter) & IFF_RUNNING), rtnl_link_get_mtu(adapter) };
+		rtnl_link_put(adapter);
+	}
+}
+
 static int read_adapters(struct job *job)
 {
 	_cleanup_(nl_socket_freep) struct nl_sock *socket = nl_socket_alloc();
@@ -205,6 +231,7 @@ static int read_adapters(struct job *job)
 	    rtnl_addr_alloc_cache(socket, &addrs) < 0)
 		return -EAGAIN;
 	collect_adapters(job, links, addrs);
+	collect_ports(job, links, addrs);
 	return 0;
 }
 
@@ -221,7 +248,10 @@ static void look_at_networks(uv_work_t *w)
 
 /* ---- in the loop: results ---- */
 
-static json_t *links_json(const struct job *job)
+static json_t *link_is_up(const struct job *job, uint32_t id, size_t link) { return json_boolean(job->up[id][link] && !job->ports[link].unplugged); }
+static json_t *link_rtt_us(const struct job *job, uint32_t id, size_t link) { return json_integer(job->rtt_us[id][link]); }
+
+static json_t *links_json(const struct job *job, json_t *(*value)(const struct job *job, uint32_t id, size_t link))
 {
 	json_t *links = json_object();
 
@@ -230,11 +260,23 @@ static json_t *links_json(const struct job *job)
 		char key[12];
 
 		for (size_t link = 0; link < job->link_count; link++)
-			ju_push(list, json_boolean(job->up[id][link]));
+			ju_push(list, value(job, id, link));
 		(void)snprintf(key, sizeof key, "%u", id);
 		ju_set_new(links, key, list);
 	}
 	return links;
+}
+
+static void keep_links(struct netstate *s)
+{
+	json_t *mtu = json_array();
+
+	for (size_t link = 0; link < s->job.link_count; link++)
+		ju_push(mtu, json_integer(s->job.ports[link].mtu));
+	json_decref(s->links);
+	json_decref(s->measured);
+	s->links = links_json(&s->job, link_is_up);
+	s->measured = ju_pack("{so,so}", "mtu", mtu, "rtt_us", links_json(&s->job, link_rtt_us));
 }
 
 static json_t *adapters_json(const struct netstate *s)
@@ -257,7 +299,8 @@ static void tell(struct netstate *s)
 
 	if ((s->known & all) != all)
 		return;
-	report = ju_pack("{so,so}", "links", s->links ? json_incref(s->links) : json_object(), "adapters", adapters_json(s));
+	report = ju_pack("{so,so,sO*}", "links", s->links ? json_incref(s->links) : json_object(), "adapters", adapters_json(s), "measured",
+			 s->measured);
 	if (json_equal(report, s->report)) {
 		json_decref(report);
 		return;
@@ -380,9 +423,9 @@ static void worked(uv_work_t *w, int status)
 	struct netstate *s = w->data;
 	unsigned good = status < 0 ? 0 : s->job.look & ~s->job.failed;
 
+	if (good & LOOK_LINKS || (s->links && !s->job.failed))
+		keep_links(s);
 	if (good & LOOK_LINKS) {
-		json_decref(s->links);
-		s->links = links_json(&s->job);
 		want_private(s);
 		begin_private(s);
 	}
@@ -420,6 +463,7 @@ static void learn_infrastructure(struct netstate *s)
 
 		if (!text)
 			continue;
+		a->link = link;
 		a->family = strchr(text, ':') ? AF_INET6 : AF_INET;
 		a->len = a->family == AF_INET6 ? 16 : 4;
 		job->private_count += inet_pton(a->family, text, a->raw) == 1;
@@ -434,6 +478,9 @@ static void begin_look(struct netstate *s)
 	s->busy = true;
 	learn_infrastructure(s);
 	s->job.look = s->wanted;
+	s->job.measure = (s->wanted & LOOK_LINKS) && uv_now(s->config.loop) >= s->measure_due_ms;
+	if (s->job.measure)
+		s->measure_due_ms = uv_now(s->config.loop) + NETSTATE_MEASURE_MS;
 	s->wanted = 0;
 	uv_queue_work(s->config.loop, &s->work, look_at_networks, worked);
 }

@@ -1,6 +1,7 @@
 /* The network state of this node: interconnect links as corosync reports them, and the adapters of the public network.
  * Corosync has no event for its links, so they are read once a second.  Adapters are read again when the kernel reports a
- * change.  Both may block, so a worker thread reads them.  src/pnm decides which adapters work. */
+ * change, so a link whose adapter loses its carrier is down at once.  Both may block, so a
+ * worker thread reads them.  src/pnm decides which adapters work. */
 #pragma once
 #include <jansson.h>
 #include <uv.h>
@@ -10,6 +11,7 @@
 #include "pnm/publicnet.h"
 
 #define NETSTATE_INTERVAL_MS 1000       /* between two readings of the links */
+#define NETSTATE_MEASURE_MS  30000      /* new round trips alone cause a report only this often */
 #define NETSTATE_GATHER_MS   50         /* wait this long after an event of the kernel, because more events usually follow */
 
 struct netstate;

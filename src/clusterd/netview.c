@@ -183,6 +183,25 @@ static const char *path_status(const struct netview *view, unsigned used, uint32
 	return !(used >> link & 1) ? "Path waiting" : path_online(view, a, b, link) ? "Path online" : "Path faulted";
 }
 
+static int64_t mtu_of(const json_t *report, size_t link)
+{
+	return json_integer_value(json_array_get(ju_arr(ju_obj(report, "measured"), "mtu"), link));
+}
+
+static int64_t round_trip_us(const json_t *report, uint32_t to, size_t link)
+{
+	char key[12];
+
+	return json_integer_value(json_array_get(ju_arr(ju_obj(ju_obj(report, "measured"), "rtt_us"), id_key(key, to)), link));
+}
+
+/* Sets the lower one of the values that the two ends know; 0: unknown. */
+static void set_measurement(json_t *path, const char *key, int64_t a, int64_t b)
+{
+	if (a || b)
+		ju_set_int(path, key, a && b ? MIN(a, b) : a + b);
+}
+
 static void add_paths(const struct netview *view, const json_t *table, unsigned used, uint32_t a, uint32_t b, json_t *paths)
 {
 	for (size_t link = 0; link < NET_LINKS_MAX; link++) {
@@ -192,8 +211,12 @@ static void add_paths(const struct netview *view, const json_t *table, unsigned 
 			continue;
 		_cleanup_free_ char *end_a = xasprintf("%s:%s", net_node_name(table, a), adapter_a);
 		_cleanup_free_ char *end_b = xasprintf("%s:%s", net_node_name(table, b), adapter_b);
+		json_t *path = ju_pack("{ss,ss,si,ss}", "a", end_a, "b", end_b, "link", (int)link + 1, "status", path_status(view, used, a, b, link));
 
-		ju_push(paths, ju_pack("{ss,ss,ss}", "a", end_a, "b", end_b, "status", path_status(view, used, a, b, link)));
+		set_measurement(path, "mtu", mtu_of(view->report[a], link), mtu_of(view->report[b], link));
+		if (path_online(view, a, b, link))
+			set_measurement(path, "rtt_us", round_trip_us(view->report[a], b, link), round_trip_us(view->report[b], a, link));
+		ju_push(paths, path);
 	}
 }
 

@@ -3,10 +3,12 @@
  * Each node sends its newest report to all nodes in its view (engine.c).  Reports are not part of the replicated state.  Only the
  * president uses them: a node that has lost all public networks may have to end (rgm/last_wishes.c).  A report:
  *
- *   {"links":{"2":[true,false],...},"adapters":[{"name":"eth0","up":true,"address":"10.0.0.1",...},...]}
+ *   {"links":{"2":[true,false],...},"adapters":[{"name":"eth0","up":true,"address":"10.0.0.1",...},...],
+ *    "measured":{"mtu":[1500,9000],"rtt_us":{"2":[120,0],...}}}
  *
  * links: by node id, in the order of the adapters in the infrastructure table.  true: packets arrive.
- * adapters: see publicnet_state(), with the first address of each. */
+ * adapters: see publicnet_state(), with the first address of each.
+ * measured: the MTU of the adapter on each link, and the round trips to the other nodes; 0: unknown. */
 #pragma once
 #include <jansson.h>
 

@@ -14,6 +14,7 @@
 #include "clusterd/quarantine.h"
 #include "clusterd/scaler.h"
 #include "clusterd/store.h"
+#include "clusterd/watch.h"
 
 struct node {
 	uv_loop_t *loop;
@@ -24,6 +25,7 @@ struct node {
 	struct leaselink *lease;
 	struct store_queue *store;
 	struct journal *journal;
+	struct watch *watch;
 	struct netstate *net;
 	struct scaler *scaler;
 	struct devices *devices;
@@ -58,6 +60,7 @@ void node_join(struct node *node);
 
 /* api.c */
 int  api_start(struct node *node, struct err *err);
+json_t *api_status_head(struct node *node);     /* the reply of Status without "groups"; caller decrefs */
 void api_answer(struct node *node, const json_t *answer);
 void api_networks_changed(struct node *node);
 /* methods.c: each method given to methods_run() ends with engine_ran(), also if it fails or is killed. */

@@ -16,6 +16,7 @@ struct mirror_config {
 	void (*on_event)(void *ctx, const json_t *event);       /* each event, in order (docs/events.md) */
 	void (*on_state)(void *ctx, const json_t *state);       /* soon after the start, after changes, and every few seconds for measurements */
 	void (*on_reset)(void *ctx);                            /* events were missed, or their numbers begin anew; on_state follows */
+	void (*on_receipt)(void *ctx, const json_t *receipt);   /* for alertd */
 	void *ctx;
 };
 

@@ -819,6 +819,13 @@ static struct rgm *at(void *core, const struct core_context *c)
 	return rgm;
 }
 
+/* only: NULL if the event may change any group. */
+static void count_change(struct rgm *rgm, const struct rgm_rg *only)
+{
+	rgm->changes++;
+	rgm->changed_group = only;
+}
+
 /* Gives the event that the machine has just handled to the guests of its containers. */
 #define TELL_GUESTS(core, u, event, ...) \
 	FOR_EACH_GUEST(guest, (struct rgm *)(core)) { \
@@ -844,6 +851,7 @@ static void on_message(void *core, const struct core_context *c, const struct me
 {
 	if (!message_is_of(message, rgm_messages))
 		return;
+	count_change(core, rg_find(core, ju_str(message->json, "rg", "")));
 	if (message_sender(core, message) == message->from)
 		rgm_apply(at(core, c), message, u);
 	else
@@ -853,18 +861,21 @@ static void on_message(void *core, const struct core_context *c, const struct me
 
 static void on_members(void *core, const struct core_context *c, const struct cmm_membership *members, struct core_update *u)
 {
+	count_change(core, NULL);
 	rgm_membership(at(core, c), members, u);
 	TELL_GUESTS(core, u, on_members, c, members);
 }
 
 static void on_ready(void *core, const struct core_context *c, uint32_t node, nodeset members, nodeset ready, struct core_update *u)
 {
+	count_change(core, NULL);
 	rgm_node_ready(at(core, c), node, u);
 	TELL_GUESTS(core, u, on_ready, c, node, members, ready);
 }
 
 static void on_dead(void *core, const struct core_context *c, uint32_t node, const char *how, struct core_update *u)
 {
+	count_change(core, NULL);
 	rgm_node_dead(at(core, c), node, how, u);
 	TELL_GUESTS(core, u, on_dead, c, node, how);
 }
@@ -873,6 +884,7 @@ static void on_table(void *core, const struct core_context *c, const char *table
 {
 	struct err err = { 0 };
 
+	count_change(core, NULL);
 	if (rgm_load_table(at(core, c), table, ccr_table_gen(c->ccr, table), ccr_table(c->ccr, table), u, &err) < 0)
 		core_note(u, "error", "%s", err.text);
 	TELL_GUESTS(core, u, on_table, c, table, tx);

@@ -148,6 +148,56 @@ json_t *rgm_group_status(const struct rgm *rgm, const char *name)
 	return rg ? rg_status_json(rgm, rg) : NULL;
 }
 
+static uint64_t hash_number(uint64_t hash, uint64_t number) { return hash_text(hash ^ number, ","); }
+
+/* Must cover all that rg_status_json() reads; the simulator checks that. */
+static uint64_t rg_fingerprint(const struct rgm_rg *rg)
+{
+	uint64_t hash = hash_text(HASH_START, rg->all.why ? rg->all.why : "");
+
+	hash = hash_number(hash_number(hash_number(hash, rg->gen), rg->all.moved), rg->all.admin_offline);
+	for (size_t n = 0; n < rg->node_count; n++) {
+		uint32_t id = rg->nodelist[n];
+
+		hash = hash_number(hash_text(hash, rgm_node_name(rg->rgm, id)), rg->all.on[id].state);
+		for (size_t i = 0; i < rg->rs_count; i++) {
+			const struct rs_node *on = &rg->rs[i]->all.on[id];
+
+			hash = hash_text(hash_number(hash_number(hash, on->state), on->status), on->message ? on->message : "");
+		}
+	}
+	return hash;
+}
+
+uint64_t rgm_changes(const struct rgm *rgm) { return rgm->changes; }
+
+bool rgm_changed_groups(const struct rgm *rgm, uint64_t since, void (*fn)(void *ctx, const char *name, uint64_t fingerprint), void *ctx)
+{
+	if (rgm->changes == since + 1 && rgm->changed_group) {
+		fn(ctx, rgm->changed_group->name, rg_fingerprint(rgm->changed_group));
+		return false;
+	}
+	for (size_t i = 0; i < rgm->rg_count; i++)
+		fn(ctx, rgm->rgs[i]->name, rg_fingerprint(rgm->rgs[i]));
+	return true;
+}
+
+uint64_t rgm_nodes_fingerprint(const struct rgm *rgm)
+{
+	uint64_t hash = HASH_START;
+
+	FOR_EACH_NODE(id, rgm->configured | rgm->containers)
+		hash = hash_number(hash_number(hash, rgm->node[id].state), rgm->node[id].stopped);
+	return hash;
+}
+
+bool rgm_is_device_group(const struct rgm *rgm, const char *name)
+{
+	const struct rgm_rg *rg = rg_find(rgm, name);
+
+	return rg && rg_is_device_group(rg);
+}
+
 json_t *rgm_status(const struct rgm *rgm)
 {
 	json_t *status = rgm_status_head(rgm), *groups = json_array();

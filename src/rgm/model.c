@@ -793,5 +793,6 @@ void rgm_reset(struct rgm *rgm)
 	const struct rgm old = *rgm;
 
 	rgm_clear(rgm);
-	*rgm = (struct rgm) { .self = old.self, .ccr = old.ccr, .now_ms = old.now_ms, .spare = old.spare, .layout = 1 };
+	*rgm = (struct rgm) { .self = old.self, .ccr = old.ccr, .now_ms = old.now_ms, .spare = old.spare, .layout = 1,
+			      .changes = old.changes + 1 };
 }

@@ -223,6 +223,8 @@ struct rgm {
 	struct rgm_rg **by_priority;    /* the same, higher Priority first, then by name; by deps_index() */
 	uint64_t layout, indexed;       /* layout rises when a group's table changes; indexed: the layout at the last index */
 	bool     states_changed, all_states_changed;  /* states of some group, of all groups have changed */
+	uint64_t changes;               /* number of events that may have changed a listing */
+	const struct rgm_rg *changed_group;     /* the last of them has changed only this group; NULL: any */
 	uint64_t run_counter;
 	struct ad_hoc *ad_hoc;          /* methods that are not part of a start or stop (Validate ...); method_exec.c */
 	bool     presiding;

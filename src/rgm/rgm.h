@@ -94,6 +94,14 @@ json_t *rgm_config_head(const struct rgm *rgm);
 void rgm_group_names(const struct rgm *rgm, struct strlist *names);      /* without device groups */
 json_t *rgm_group_status(const struct rgm *rgm, const char *name);
 json_t *rgm_group_config(const struct rgm *rgm, const char *name);
+/* To find changes without making listings.  A fingerprint is a hash that changes when the listing does.
+ * rgm_changes(): a number that rises when a listing may have changed.
+ * rgm_changed_groups(): calls fn for each group or device group whose status may have changed since that number was `since`.  True: those were
+ * all that exist. */
+uint64_t rgm_changes(const struct rgm *rgm);
+bool rgm_changed_groups(const struct rgm *rgm, uint64_t since, void (*fn)(void *ctx, const char *name, uint64_t fingerprint), void *ctx);
+uint64_t rgm_nodes_fingerprint(const struct rgm *rgm);  /* of the states of machines and containers */
+bool rgm_is_device_group(const struct rgm *rgm, const char *name);
 /* One object, with all data that libscha needs.  NULL: it does not exist.  group: NULL, or the group that must contain the resource. */
 json_t *rgm_resource_json(const struct rgm *rgm, const char *name, const char *group, int64_t now_ms);
 json_t *rgm_group_json(const struct rgm *rgm, const char *name);

@@ -57,7 +57,7 @@ BLOCKING = """getpwuid getpwnam getgrnam getgrgid getgrouplist initgroups getadd
 open openat fopen opendir fgets getline read write fsync fdatasync sync rename renameat unlink unlinkat mkdir mkdirat stat access
 path_mkdirs program_run program_do json_load_file json_loadfd json_dump_file uv_spawn posix_spawn execl execv execvp execve fork vfork waitpid wait poll
 flock lockf vl_conn_open vl_conn_send vl_conn_recv vl_call_sync pthread_join pthread_cond_wait log_flush
-cpg_model_initialize cpg_local_get cpg_join cpg_leave cmap_initialize_map cmap_get_uint8 corosync_cfg_initialize
+cpg_model_initialize cpg_local_get cpg_join cpg_leave cmap_initialize_map cmap_get_uint8 cmap_get_uint32 corosync_cfg_initialize
 corosync_cfg_reload_config""".split()
 LOOPS = ['src/clusterd/', 'src/pmfd/', 'src/bus/', 'src/failfastd/failfast_client.', 'src/base/varlink.', 'src/base/door.',
          'src/base/names.', 'src/base/quota.']
@@ -70,7 +70,7 @@ MAY_BLOCK = {
     'src/clusterd/launch.c': ('uv_spawn execv', 'uv_spawn() of a program that is in memory; execv() in the child'),
     'src/clusterd/leaselink.c': ('open read poll', 'before the loop; at most 12 ms, after the end of the lease, when this node must not act'),
     'src/clusterd/main.c': ('open fopen access path_mkdirs unlink poll execl log_flush', 'before the loop, on /run, or before a panic'),
-    'src/clusterd/netstate.c': ('cmap_initialize_map cmap_get_uint8', 'work() runs on a worker'),
+    'src/clusterd/netstate.c': ('cmap_initialize_map cmap_get_uint8 cmap_get_uint32', 'work() runs on a worker'),
     'src/clusterd/nodelist.c': ('open read write fsync rename corosync_cfg_initialize corosync_cfg_reload_config',
                                 'work() runs on a worker; reading is before the loop'),
     'src/clusterd/quarantine_file.c': ('open read write fsync rename unlink path_mkdirs', 'this node is not a member then'),
@@ -100,7 +100,8 @@ MAY_INCLUDE = {
     'ops': ['base', 'cmm', 'ccr', 'dev', 'rgm'],
     'failfastd': ['base', 'lease'],
     'pmfd': ['base', 'failfastd'],
-    'clusterd': ['base', 'lease', 'bus', 'cmm', 'ccr', 'dev', 'rgm', 'ops', 'failfastd', 'pmfd', 'net', 'pnm'],
+    'clusterd': ['base', 'lease', 'bus', 'cmm', 'ccr', 'dev', 'rgm', 'ops', 'failfastd', 'pmfd', 'net', 'pnm', 'events'],
+    'events': ['base'],
     'quorum': ['base', 'cmm'],          # nodesets
     'net': ['base'],
     'dev': ['base', 'cmm', 'ccr'],
@@ -114,7 +115,7 @@ MAY_INCLUDE = {
     'dsdl': ['base', 'lib'],
     'foreign': ['base', 'dsdl', 'lib', 'rgm'],
     'pacemaker': ['base', 'foreign', 'rgm'],
-    'cmd': ['base', 'cfs', 'foreign', 'hads', 'lib', 'mount', 'net', 'pacemaker', 'pnm'],
+    'cmd': ['base', 'cfs', 'events', 'foreign', 'hads', 'lib', 'mount', 'net', 'pacemaker', 'pnm'],
     'agentcheck': ['base', 'foreign', 'rgm'],
     'web': ['base', 'lib'],
     'types': ['base', 'cfs', 'failfastd', 'hads', 'lib', 'mount', 'net'],
@@ -124,6 +125,7 @@ MAY_INCLUDE = {
 CORES = ['src/lease/', 'src/cmm/', 'src/ccr/', 'src/rgm/', 'src/dev/', 'src/ops/', 'src/clusterd/engine', 'src/clusterd/joining.', 'src/failfastd/core.', 'src/pmfd/retry.',
          'src/quorum/block.', 'src/quorum/paxos.'] + ['src/cfs/' + f + '.' for f in (
              'answers', 'callers', 'commits', 'inflight', 'loans', 'locks', 'map', 'message', 'names', 'server', 'settle', 'stream')]
+CORES += ['src/clusterd/tracker.'] + ['src/events/' + f + '.' for f in ('alert_queue', 'changes', 'feed', 'metrics', 'problems', 'replica', 'status')]
 # Headers and calls that a core must not use, because it has no access to the outside world.
 CORE_INCLUDES = re.compile(r'^\s*#\s*include\s*[<"](bus/|uv\.h|sys/socket|netinet/|arpa/|netdb|poll\.h|sys/epoll|sys/stat|'
                            r'fcntl|pthread|signal\.h|syslog|time\.h|sys/time|base/varlink|base/log|base/paths|base/program|base/fence_agent)')
