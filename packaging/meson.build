@@ -5,7 +5,7 @@ foreach script : ['node-boot', 'node-halt', 'node-service', 'lab-setup', 'report
 endforeach
 
 # systemd looks for units only here, so this does not depend on the prefix.
-foreach unit : ['failfastd', 'pmfd', 'corosync', 'clusterd', 'container', 'quorum-server']
+foreach unit : ['failfastd', 'pmfd', 'corosync', 'clusterd', 'webd', 'container', 'quorum-server']
   configure_file(input: 'systemd/parhelion-' + unit + '.service.in', output: 'parhelion-' + unit + '.service',
     configuration: paths, install: true, install_dir: get_option('systemd_dir'))
 endforeach

@@ -11,8 +11,8 @@ Source0:        %{name}-%{version}.tar.gz
 
 BuildRequires:  clang, gcc, meson >= 1.0, ninja-build, pkgconf-pkg-config, python3, scdoc
 BuildRequires:  corosynclib-devel, fuse3-devel, gnutls-devel, jansson-devel, libbpf-devel, libcmocka-devel, libiscsi-devel, libnl3-devel, libuv-devel
-BuildRequires:  libxml2-devel, nettle-devel, systemd-devel, systemd-rpm-macros
-Requires:       corosync >= 3.1, iproute
+BuildRequires:  gmp-devel, libmicrohttpd-devel, libxml2-devel, nettle-devel, pam, systemd-devel, systemd-rpm-macros, zlib-devel
+Requires:       corosync >= 3.1, iproute, pam
 Requires(pre):  shadow-utils
 
 # Agents and scripts for Sun Cluster expect this path.
@@ -56,6 +56,8 @@ mv %{buildroot}%{_prefix}/share/bash-completion/completions %{buildroot}/usr/sha
 rm -r %{buildroot}%{_prefix}/share
 install -D -m 644 debian/parhelion.sh %{buildroot}/etc/profile.d/parhelion.sh
 install -D -m 644 -t %{buildroot}/usr/lib/firewalld/services packaging/firewall/*.xml
+install -d %{buildroot}/etc/pam.d
+printf 'auth include password-auth\naccount include password-auth\n' >%{buildroot}/etc/pam.d/parhelion
 # Move the manual pages to the directories where man looks for them: man1, man3, man5.
 for section in 1 3 5; do
 	for dir in %{buildroot}%{_mandir}/man$section?*; do
@@ -67,9 +69,10 @@ done
 meson test -C out --suite unit --print-errorlogs
 
 %pre
-for group in cluster-admin cluster-operate; do
+for group in cluster-admin cluster-operate cluster-read cluster-web; do
 	getent group $group >/dev/null || groupadd --system $group
 done
+getent passwd cluster-web >/dev/null || useradd --system --gid cluster-web --home-dir /nonexistent --shell /usr/sbin/nologin cluster-web
 
 # "cluster create" or the administrator starts a node.  An upgrade must not restart the daemons, because that would panic the node.
 %preun
@@ -82,7 +85,9 @@ done
 %license LICENSE
 %doc README.md CHANGELOG.md docs
 %config(noreplace) /etc/profile.d/parhelion.sh
+%config(noreplace) /etc/pam.d/parhelion
 /usr/lib/firewalld/services/parhelion.xml
+/usr/lib/firewalld/services/parhelion-manager.xml
 %{units}/parhelion*
 /usr/lib/udev/rules.d/60-parhelion.rules
 /usr/sbin/mount.cfs

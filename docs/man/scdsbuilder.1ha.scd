@@ -19,6 +19,8 @@ An empty line accepts the answer in brackets, and _-_ means an empty answer. The
 repeated. If the given directory already contains an agent, the brackets show its settings. You can continue with this agent, or create another
 one with the same settings under another name.
 
+With *-p* the command asks nothing. RT\_VENDOR, RT\_NAME and START\_CMD are required. The form in the manager (*webd*(1m)) works this way.
+
 # OPTIONS
 
 @options scdsbuilder@
@@ -26,11 +28,12 @@ one with the same settings under another name.
 
 ```
 scdsbuilder
+scdsbuilder -p RT_VENDOR=ACME -p RT_NAME=web -p START_CMD=/usr/sbin/nginx
 ```
 
 # EXIT STATUS
 
-0: the agent was built. 1: the dialogue was cancelled. 2: the command line is wrong.
+0: the agent was built. 1: the dialogue was cancelled, or the build has failed. 2: the command line is wrong.
 
 # SEE ALSO
 

@@ -20,9 +20,13 @@ const char *path_hostname(void);
 /* Reports that this daemon is ready to serve: writes a line to the descriptor in PARHELION_READY_FD, and sends READY=1 to systemd. */
 void daemon_ready(void);
 
+/* With this variable a command refuses arguments that name files.  The manager sets it, because its users need not have a shell on the node. */
+#define ENV_NO_FILES "PARHELION_NO_FILES"
+
 #define PATH_CLUSTERD_SOCK  "/run/cluster/clusterd.sock"
 #define PATH_PMFD_SOCK      "/run/cluster/pmfd.sock"
 #define PATH_CFSD_SOCK      "/run/cluster/cfsd.sock"
+#define PATH_WEBD_SOCK      "/run/cluster/webd.sock"
 #define PATH_CFS            "/run/cluster/cfs"       /* NAME in it: where the server mounts that file system */
 #define PATH_DID            "/dev/did"          /* names of the disks, the same on all nodes */
 #define PATH_CONTAINERS     "/var/cluster/containers"   /* NAME in it has the socket for that container */

@@ -58,6 +58,20 @@ def make_cluster(lab_name):
     cluster.lab.down()
 
 
+@pytest.fixture(scope="module")
+def manager(lab_name):
+    """Three nodes that run the manager, with a user for each role (lab/manager_lab.py)."""
+    from cluster_lab import Cluster
+    from clusterlab_lib import Lab
+    from manager_lab import Manager
+    made = Manager(Cluster(Lab(lab_name), str(BUILD / "stage")))
+    try:
+        made.up()
+        yield made
+    finally:
+        made.lab.down()
+
+
 def do(cluster, line, code=0, node="node1"):
     """Run a command line on a node, check its exit code, and return its output."""
     got = cluster.cmd(node, *line.split())

@@ -20,7 +20,8 @@ SERVICES = [u for u in UNITS if u.suffix == ".service" and u.stem not in ("parhe
 
 def test_all_units_exist():
     assert [u.name for u in UNITS] == ["parhelion-clusterd.service", "parhelion-container.service", "parhelion-corosync.service",
-                                       "parhelion-failfastd.service", "parhelion-pmfd.service", "parhelion-quorum-server.service", "parhelion.target"]
+                                       "parhelion-failfastd.service", "parhelion-pmfd.service", "parhelion-quorum-server.service",
+                                       "parhelion-webd.service", "parhelion.target"]
 
 
 @pytest.mark.skipif(not shutil.which("systemd-analyze"), reason="needs systemd-analyze")
@@ -38,7 +39,8 @@ def test_verify(tmp_path):
 def test_rules(unit):
     text = unit.read_text()
     restart = re.findall("^Restart=(.*)", text, re.M)
-    assert restart == (["on-abnormal"] if "clusterd" in unit.name else []), "a death is a panic, but for a clusterd that is not guarded yet"
+    restarted = {"parhelion-clusterd": ["on-abnormal"], "parhelion-webd": ["always"]}
+    assert restart == restarted.get(unit.stem, []), "a death is a panic, except for the manager and a clusterd that is not guarded yet"
     assert "Type=notify" in text and "PartOf=parhelion.target" in text
     for condition in ("ConditionKernelCommandLine=!cluster=off", "ConditionPathExists=!/etc/cluster/off",
                       "ConditionPathExists=/etc/cluster/nodeid"):

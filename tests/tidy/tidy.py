@@ -117,7 +117,7 @@ MAY_INCLUDE = {
     'pacemaker': ['base', 'foreign', 'rgm'],
     'cmd': ['base', 'cfs', 'events', 'foreign', 'hads', 'lib', 'mount', 'net', 'pacemaker', 'pnm'],
     'agentcheck': ['base', 'foreign', 'rgm'],
-    'web': ['base', 'lib'],
+    'web': ['base', 'ccr', 'events', 'ops'],    # the table format, the mirror, the table of requests
     'types': ['base', 'cfs', 'failfastd', 'hads', 'lib', 'mount', 'net'],
     'lab': ['base'],
 }
@@ -148,7 +148,7 @@ README_ABOVE = 4                        # files in a folder of src/
 UNFINISHED = re.compile(r'\b(TO' r'DO|FIX' r'ME|XX' r'X)\b')
 ELSEWHERE = re.compile(r'(?<![\w.])/wor' r'k\b|\bshared/refer' r'ence\b|\bDESI' r'GN(\.md| section)|\bSTY' r'LE\.md'
                        r'|\b(this|our|the last|another|coding) sess' r'ion\b', re.I)
-DATA = ['tests/fuzz/rtr-corpus/', 'tests/fuzz/config-corpus/', 'tests/fuzz/quorum-corpus/', 'tests/fuzz/servers-corpus/', 'tests/conformance/golden', 'LICENSE']       # not checked
+DATA = ['tests/fuzz/rtr-corpus/', 'tests/fuzz/config-corpus/', 'tests/fuzz/http-corpus/', 'tests/fuzz/quorum-corpus/', 'tests/fuzz/servers-corpus/', 'tests/conformance/golden', 'LICENSE']       # not checked
 SKIP = {'.git', '__pycache__', '.pytest_cache', 'subprojects', 'node_modules'}
 
 findings = []

@@ -143,6 +143,8 @@ int agent_set(struct agent *agent, enum setting setting, const char *value, stru
 	return 0;
 }
 
+const char *agent_key(enum setting setting) { return settings[setting].key; }
+
 bool agent_is(const struct agent *agent, enum setting setting, const char *value)
 {
 	return streq(agent->values[setting], value);

@@ -19,6 +19,7 @@ void agent_init(struct agent *agent);           /* default values */
 void agent_done(struct agent *agent);
 /* -EINVAL: not a valid value; err says why. */
 int agent_set(struct agent *agent, enum setting setting, const char *value, struct err *err);
+const char *agent_key(enum setting setting);    /* its name in rtconfig */
 bool agent_is(const struct agent *agent, enum setting setting, const char *value);
 
 /* Checks the name, and sets agent->dir below the working directory. */

@@ -3,10 +3,12 @@
 #include <errno.h>
 #include <stdio.h>
 
+#include "base/json.h"
 #include "cmd/agents/builder.h"
 #include "cmd/cmd.h"
 #include "cmd/common/dialogue.h"
 #include "cmd/common/options.h"
+#include "cmd/common/print.h"
 
 /* ---- questions ---- */
 
@@ -205,9 +207,80 @@ static int run_builder(const struct cmdline *line)
 	}
 }
 
+/* ---- all answers at once, for scripts and for the form of the manager ---- */
+
+static const struct form_field { enum setting setting; const char *label, *help; bool required; const char *choices[4]; } form_fields[] = {
+	{ SET_VENDOR,   "Vendor name",      "Prefix of the type and of the package, such as ACME.", true },
+	{ SET_NAME,     "Application name", "Vendor and name together have at most 9 characters.", true },
+	{ SET_VERSION,  "RT version",       "Version of the resource type." },
+	{ SET_SCALABLE, "Scalable",         "The application can run on several nodes at the same time.", .choices = { "FALSE", "TRUE" } },
+	{ SET_NETAWARE, "Network aware",    "Clients reach the application by an address of the cluster.", .choices = { "TRUE", "FALSE" } },
+	{ SET_LANG,     "Language",         "C needs a compiler. ksh makes shell scripts. gds uses SUNW.gds.", .choices = { "C", "ksh", "gds" } },
+	{ SET_START,            "Start command",     "Starts the application.", true },
+	{ SET_START_TIMEOUT,    "Start time-out",    "In seconds." },
+	{ SET_STOP,             "Stop command",      "Returns when the application has stopped. Empty: signals stop it." },
+	{ SET_STOP_TIMEOUT,     "Stop time-out",     "In seconds." },
+	{ SET_VALIDATE,         "Validate command",  "Checks the configuration, and exits with 0 if it is correct. A full path." },
+	{ SET_VALIDATE_TIMEOUT, "Validate time-out", "In seconds." },
+	{ SET_PROBE,            "Probe command",     "Exit code 0: healthy, 100: dead, 201: fail over. Empty: the probe connects to the ports." },
+	{ SET_PROBE_TIMEOUT,    "Probe time-out",    "In seconds." },
+};
+
+static int print_fields(const struct cmdline *line)
+{
+	_cleanup_json_ json_t *form = ju_pack("{s[]}", "fields");
+	_cleanup_(agent_done) struct agent agent;
+
+	agent_init(&agent);
+	for (const struct form_field *f = form_fields; f < form_fields + ARRAY_SIZE(form_fields); f++) {
+		json_t *choices = f->choices[0] ? json_array() : NULL;
+
+		for (const char *const *choice = f->choices; *choice; choice++)
+			ju_push(choices, ju_string(*choice));
+		ju_push(ju_arr(form, "fields"), ju_pack("{ss,ss,ss,ss,sb,so*}", "name", agent_key(f->setting), "label", f->label, "help", f->help,
+							"default", agent.values[f->setting], "required", f->required, "choices", choices));
+	}
+	print_json(form);
+	return EXIT_OK;
+}
+
+static int take_answer(struct agent *agent, const char *pair, struct err *err)
+{
+	for (const struct form_field *f = form_fields; f < form_fields + ARRAY_SIZE(form_fields); f++) {
+		size_t length = strlen(agent_key(f->setting));
+
+		if (strncmp(pair, agent_key(f->setting), length) == 0 && pair[length] == '=')
+			return agent_set(agent, f->setting, pair + length + 1, err) < 0 ? err_prefix(err, -EINVAL, "%s", f->label) : 0;
+	}
+	return err_set(err, -EINVAL, "\"%s\" is not NAME=VALUE with a name that scdsbuilder --json lists", pair);
+}
+
+static int run_with_answers(const struct cmdline *line)
+{
+	_cleanup_(agent_done) struct agent agent;
+	struct err err = { 0 };
+	int r = 0;
+
+	agent_init(&agent);
+	for (size_t i = 0; r == 0 && i < line->values['p'].n; i++)
+		r = take_answer(&agent, line->values['p'].v[i], &err);
+	for (const struct form_field *f = form_fields; r == 0 && f < form_fields + ARRAY_SIZE(form_fields); f++)
+		if (f->required && agent_is(&agent, f->setting, ""))
+			r = err_set(&err, -EINVAL, "%s (%s) is missing", f->label, agent_key(f->setting));
+	if (r < 0 || agent_place(&agent, ".", &err) < 0)
+		return command_failed(line, EXIT_USAGE, "create an agent", err.text);
+	return run_scdscreate(&agent, ".") == 0 && run_scdsconfig(&agent) == 0 ? EXIT_OK : EXIT_REFUSED;
+}
+
+static const struct option_info options[] = {
+	{ 'p', NULL, "NAME=VALUE", "the answer to a question", true },
+	{ OPT_JSON, "json", NULL,  "list the questions with their names" },
+};
 static const struct form forms[] = {
 	{ "", "", .help = "create, configure and build an agent interactively", .run = run_builder },
+	{ "p", "", .help = "the same without questions, in the current directory", .run = run_with_answers },
+	{ "2", "", .help = "list the questions as JSON", .run = print_fields },
 };
 const struct command_info scdsbuilder_command = {
-	"scdsbuilder", "create an agent interactively", NULL, 0, forms, ARRAY_SIZE(forms), .local = true
+	"scdsbuilder", "create an agent interactively", options, ARRAY_SIZE(options), forms, ARRAY_SIZE(forms), .local = true
 };

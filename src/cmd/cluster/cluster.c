@@ -179,6 +179,19 @@ static const struct form import_forms[] = {
 	{ "3", "n56", NULL, PRIVILEGE_CHANGE, "create types, groups, resources and fence settings from the CIB of Pacemaker", cluster_import },
 };
 
+static const struct option_info manager_options[] = {
+	{ 'l', "listen", "ADDRESS", "loopback (the default), all, or an IP address of this node" },
+	{ 'p', "port", "PORT", "TCP port (default 3000)" },
+	{ 'u', "url", "NODE=URL", "how browsers reach a node (default and empty: https://NODE:PORT)", true },
+	{ 'c', "certificate", "FILE", "your own certificate with its chain (empty: the cluster makes one)" },
+	{ 'k', "key", "FILE", "its key (default: in the file of the certificate)" },
+	JSON,
+};
+static const struct form manager_forms[] = {
+	{ "", "2", NULL, PRIVILEGE_NONE, "show the address and the fingerprints of the manager on this node", cluster_manager_show },
+	{ "", "lpuck2", "lpuck", PRIVILEGE_NONE, "change its settings, as root", cluster_manager_set },
+};
+
 static const struct option_info mount_options[] = {
 	{ 't', "type", "TYPE", "ext4, xfs or btrfs (default: ext4); or nfs, ceph, glusterfs, gfs2, ocfs2" },
 	{ 'o', "options", "OPTION[,..]", "options of mount(8) for the device" },
@@ -214,6 +227,7 @@ static const struct command_info subcommands[] = {
 	{ "cluster import",        "import a configuration of Pacemaker",                 TABLE(import_options, import_forms) },
 	{ "cluster list",          "print the name of the cluster",                        TABLE(list_options, list_forms) },
 	{ "cluster list-cmds",     "list the commands of this family",                    TABLE(cmds_options, cmds_forms) },
+	{ "cluster manager",       "show or change the address of the web page", TABLE(manager_options, manager_forms) },
 	{ "cluster mount",         "mount a file system on all members",       TABLE(mount_options, mount_forms) },
 	{ "cluster rename",        "change the name of the cluster",                 TABLE(rename_options, rename_forms) },
 	{ "cluster report",        "collect data for a bug report",                   NULL, 0, report_forms, ARRAY_SIZE(report_forms) },

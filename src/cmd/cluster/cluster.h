@@ -21,6 +21,8 @@ int cluster_report(const struct cmdline *line);
 int cluster_check_removal(const struct cmdline *line);
 int cluster_service_add(const struct cmdline *line);
 int cluster_service_remove(const struct cmdline *line);
+int cluster_manager_show(const struct cmdline *line);
+int cluster_manager_set(const struct cmdline *line);
 int cluster_mount(const struct cmdline *line);
 int cluster_umount(const struct cmdline *line);
 

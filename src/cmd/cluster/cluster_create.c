@@ -319,6 +319,8 @@ static void print_steps(const struct creation *c)
 	for (size_t i = 0; i < ARRAY_SIZE(steps); i++)
 		if (is_needed(&steps[i], c))
 			(void)printf("would %s\n", steps[i].what);
+	if (c->real)
+		(void)printf("would make the certificate of the manager\n");
 }
 
 /* ---- the command ---- */
@@ -355,6 +357,13 @@ static int prepare_node(struct creation *c, const struct cmdline *line, struct e
 	return r;
 }
 
+/* It needs the table, so it follows the steps.  A failure does no harm to the node. */
+static void make_certificate(const struct cmdline *line)
+{
+	if (machine_run((const char *const[]) { PREFIX_SC "/webd", "--certificate", NULL }, NULL) != 0)
+		command_note(line, "The manager has no certificate yet. It tries again when it starts; then see: cluster manager");
+}
+
 static void say_what_next(const struct creation *c)
 {
 	struct cmm_votes votes;
@@ -385,6 +394,8 @@ int cluster_create(const struct cmdline *line)
 		print_steps(&c);
 	} else if (r == 0) {
 		r = run_steps(&c, &err);
+		if (r == 0 && c.real)
+			make_certificate(line);
 		if (r == 0)
 			say_what_next(&c);
 	}

@@ -11,6 +11,7 @@
 #include <stdio.h>
 #include <time.h>
 
+#include "base/paths.h"
 #include "cmd/agents/template.h"
 
 #define LONG_ONLY(letter) isdigit((unsigned char)(letter))
@@ -341,6 +342,17 @@ static int find_form(struct cmdline *line)
 	return complain(line);
 }
 
+/* The tables call each such argument FILE or DIRECTORY. */
+static bool is_file_argument(const char *name) { return name && (strcasestr(name, "FILE") || strcasestr(name, "DIR")); }
+
+static bool names_file(const struct cmdline *line)
+{
+	for (size_t i = 0; i < line->order.len; i++)
+		if (is_file_argument(option_find(line->command, line->order.s[i])->arg))
+			return true;
+	return line->operands.n && is_file_argument(line->form->operands.what);
+}
+
 /* ---- parsing ---- */
 
 struct getopt_tables { char letters[3 * OPTIONS_MAX + 4]; struct option longs[OPTIONS_MAX + 1]; };
@@ -466,6 +478,8 @@ static int line_run(struct cmdline *line, int argc, char **argv, int text_argc, 
 		return r;
 	if (!line->form->run)
 		return command_failed(line, EXIT_REFUSED, line->form->help, line->form->later);
+	if (getenv(ENV_NO_FILES) && names_file(line))
+		return command_failed(line, EXIT_PERMISSION, "use a file", "the manager does not allow that; run the command in a shell on a node");
 	clock_gettime(CLOCK_MONOTONIC, &now);
 	line->deadline_ms = (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000 + (uint64_t)line->deadline_s * 1000;
 	line->text = line_text(text_argc, text_argv);

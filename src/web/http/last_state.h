@@ -1,0 +1,17 @@
+/* Keeps the last live state on the disk.  A node that loses quorum reboots, and afterwards the page should still show what the node knew. */
+#pragma once
+#include <uv.h>
+
+#include "base/json.h"
+
+struct last_state {
+	uv_loop_t *loop;
+	json_t    *state;       /* NULL: none is known */
+	char      *writing;     /* the text that a worker is writing; NULL: none */
+	bool       changed;     /* since that text was made */
+	uv_work_t  work;
+};
+
+void last_state_init(struct last_state *last, uv_loop_t *loop);
+/* Takes note of a state of the mirror.  Returns the state to show; caller decrefs. */
+json_t *last_state_merge(struct last_state *last, const json_t *state);
