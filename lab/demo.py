@@ -5,21 +5,26 @@ The server is moved, then killed, then its machine loses power, and the next one
     demo.py STAGE [--keep] [--log]       STAGE: staged installation (DESTDIR); --keep: the lab stays up; --log: shows how long each step
                                          took, and what the cluster logged
 
-On a terminal, an animation shows the machines, the node that runs the service, and whether the client gets answers.
+On a terminal, an animation shows the machines, the node that runs the service, and whether the client gets answers.  At the end the lab
+stays up for a look at the manager, until you press Enter.
 """
 import argparse
+import contextlib
 import os
+import select
 import sys
 import threading
 import time
 
 from clusterlab_lib import Lab, LabError
 from cluster_lab import Client, Cluster
+from manager_lab import USERS, Manager
 
 GROUP, ADDRESS, NODES = "web-rg", "app1", 3
 RUN = f"/usr/sbin/nginx -c /etc/nginx-{GROUP}.conf -g 'daemon off;'"
 CELLS, CELL_S = 64, 0.05        # width of the client's line, and time per cell
 GAP_SHOWN_S = 0.05
+VISIT_S = 120                   # the demo ends by itself when no browser has been connected for this time
 
 TTY = sys.stdout.isatty()
 
@@ -88,7 +93,10 @@ class Picture(threading.Thread):
 
     def end(self):
         with self.lock:
-            self.over = True
+            self.over, self.lines = True, 0
+            if self.client:
+                self.client.stop()
+            self.client = None
 
 
 class Demo(Cluster):
@@ -96,7 +104,7 @@ class Demo(Cluster):
 
     def __init__(self, lab, stage, picture, log):
         super().__init__(lab, stage)
-        self.say, self.log_wanted = picture.say, log
+        self.say, self.log_wanted, self.manager = picture.say, log, Manager(self)
 
     def head(self, text):
         self.say("\n" + colour("1;36", text))
@@ -203,7 +211,7 @@ def pull_cable(demo, client):
 
 def play(demo, picture, lab):
     demo.say("Three simulated machines on this host run nginx. A client sends a request every 5 ms.")
-    demo.up(nodes=NODES)
+    demo.manager.up(nodes=NODES)
     demo.web_files(GROUP)
     demo.head("Make an ordinary nginx highly available")
     demo.detail(demo.run("node1", "cluster", "service", "add", "web", "--address", ADDRESS, "--port", "80", "--run", RUN))
@@ -250,6 +258,36 @@ def farewell(demo, args):
    clusterlab is {os.path.join(os.path.dirname(os.path.abspath(__file__)), 'clusterlab')}""")
 
 
+def wait_for_visit(demo):
+    """Returns after Enter or Ctrl-C, or when nobody looks at the page."""
+    deadline = time.monotonic() + VISIT_S
+    with contextlib.suppress(KeyboardInterrupt):
+        while time.monotonic() < deadline:
+            if select.select([sys.stdin], [], [], 1)[0]:
+                sys.stdin.readline()
+                return
+            if demo.manager.has_visitors():
+                deadline = time.monotonic() + VISIT_S
+
+
+def show_manager(demo, keep):
+    manager = demo.manager
+    manager.wait_alive("node1")
+    status = manager.login("read").get("status")
+    waits = not keep and TTY and sys.stdin.isatty() and os.tcgetpgrp(0) == os.getpgrp()
+    demo.head("See the cluster in your browser")
+    demo.say(f"   The manager shows {len(status['nodes'])} nodes and {status['groups'][0]['name']}. "
+             "Your browser will warn, because the lab has made its own certificate.")
+    demo.say(f"   Users, only inside the lab: {', '.join(f'{user} ({role})' for role, user in reversed(USERS.items()))}. Password: {manager.password}")
+    if waits:
+        demo.say("   Press Enter to remove the lab. Without a browser it is removed after two minutes.")
+    elif not keep:
+        demo.say("   There is no terminal, so the lab is removed now, and this address with it. To keep both: make demo KEEP=1")
+    demo.say(f"\n   {colour('1;4', manager.urls['node1'] + '/')}")
+    if waits:
+        wait_for_visit(demo)
+
+
 def main():
     parser = argparse.ArgumentParser(description="The demo of Parhelion.")
     parser.add_argument("stage")
@@ -263,7 +301,9 @@ def main():
     picture.start()
     try:
         client = play(demo, picture, lab)
+        picture.end()
         farewell(demo, args)
+        show_manager(demo, args.keep)
     except LabError as error:
         demo.say(colour("31", f"\ndemo: {error}"))
         for node in demo.nodes() if lab.names() else []:
@@ -271,8 +311,6 @@ def main():
         return 1
     finally:
         picture.end()
-        if picture.client:
-            picture.client.stop()
         if not args.keep:
             lab.down()
     return 0
