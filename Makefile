@@ -8,7 +8,7 @@ JOBS     = $(shell nproc)
 MINUTES ?= 2
 export BUILD
 
-.PHONY: all build deps stage demo check check-loaded check-long check-import conformance install asan asan-check deb deb-check sim sim-long sim-cfs model mutants bench-failover bench-peers bench-agents bench-idle bench-calm bench-scale bench-scale-lab bench-pmf bench-dispatch bench-cfs bench-storage chaos live vm clean
+.PHONY: all build deps stage demo check check-loaded check-long check-import conformance install asan asan-check deb deb-check sim sim-long sim-cfs model mutants bench-failover bench-peers bench-agents bench-idle bench-manager bench-calm bench-scale bench-scale-lab bench-pmf bench-dispatch bench-cfs bench-storage chaos live vm clean
 
 all: build
 
@@ -79,6 +79,10 @@ bench-agents: stage
 # The resource usage of an idle node, relative to corosync alone with the same token and consensus timeouts.
 bench-idle: stage
 	@$(PYTHON) bench/idle.py $(STAGE) $(SECONDS)
+
+# What 200 browsers that watch the manager cost clusterd: bench-manager [SECONDS=20].
+bench-manager: stage
+	@$(PYTHON) bench/manager.py $(STAGE) $(SECONDS)
 
 # CPU, memory, disk and fork load, packet loss and flapping links: no healthy node may panic, and no service may move.
 # bench-calm [SECONDS=60]

@@ -36,13 +36,13 @@ def bare_conf(ours):
     return "totem {\n" + "\n".join(lines) + "\n}\n\n" + ours[ours.index("nodelist {"):]
 
 
-def cpu_ns(lab, node):
+def cpu_ns(lab, node, daemons=DAEMONS):
     """CPU time of each daemon on the node so far: name -> ns."""
     script = "for p in /proc/[0-9]*; do for t in $p/task/*/schedstat; do echo $(cat $p/comm) $(cut -d' ' -f1 $t); done; done 2>/dev/null"
     times = {}
     for line in lab.sh(node, script, check=False).splitlines():
         name, _, ns = line.partition(" ")
-        if name in DAEMONS and ns.isdigit():
+        if name in daemons and ns.isdigit():
             times[name] = times.get(name, 0) + int(ns)
     return times
 

@@ -13,6 +13,8 @@ test('fuzz-config-corpus', executable('corpus_config', 'fuzz_config.c', 'corpus_
 test('fuzz-servers-corpus', executable('corpus_servers', 'fuzz_servers.c', 'corpus_main.c', server_parsers,
   include_directories: [inc, types_inc], dependencies: [base_dep]),
   args: meson.current_source_dir() / 'servers-corpus')
+test('fuzz-http-corpus', executable('corpus_http', 'fuzz_http.c', 'corpus_main.c', web_sessions, dependencies: [web_http_dep, nettle]),
+  args: meson.current_source_dir() / 'http-corpus')
 
 if get_option('fuzz')
   # Compiled from the sources, because the parser itself must be instrumented.
@@ -29,4 +31,6 @@ if get_option('fuzz')
     c_args: fuzz_args, link_args: fuzz_args, include_directories: inc, dependencies: [base_dep])
   executable('fuzz_servers', 'fuzz_servers.c', server_parsers,
     c_args: fuzz_args, link_args: fuzz_args, include_directories: [inc, types_inc], dependencies: [base_dep])
+  executable('fuzz_http', 'fuzz_http.c', web_sources, web_http_sources, web_sessions,
+    c_args: fuzz_args, link_args: fuzz_args, dependencies: [web_http_deps, nettle])
 endif

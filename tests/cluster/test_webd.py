@@ -1,0 +1,346 @@
+"""The server of the manager on three nodes: what it does, and the attacks that it must withstand."""
+
+import base64
+import concurrent.futures
+import contextlib
+import gzip
+import io
+import json
+import re
+import socket
+import ssl
+import tarfile
+
+import pytest
+
+from conftest import SOURCE, do
+from manager_lab import USERS, Session
+
+AGENT = {"RT_VENDOR": "T", "RT_NAME": "web", "RT_LANG": "ksh", "START_CMD": "/usr/bin/touch /tmp/started"}
+
+
+@pytest.fixture(scope="module")
+def users(manager):
+    """A session on node1 for each role.  PAM uses the file of the package, without its delay after a wrong password."""
+    manager.lab.sh("node1", "cat >/etc/pam.d/parhelion; sed -i 's/pam_unix.so/& nodelay/' /etc/pam.d/common-auth",
+                   input=(SOURCE / "debian/parhelion.pam").read_text())
+    for node in manager.urls:
+        manager.cluster.wait_for(lambda status: status["ready"], node)
+    do(manager.cluster, "clrg create rg")
+    do(manager.cluster, "clrg online -M rg")
+    return {role: manager.login(role) for role in USERS}
+
+
+@pytest.fixture
+def stranger(manager, users):
+    return Session(manager, "node1")
+
+
+def until(manager, condition):
+    manager.cluster.wait_for(lambda _: condition())
+
+
+def events(response):
+    """Yields the Server-Sent Events as (kind, id, data)."""
+    fields = {}
+    for line in response:
+        name, _, value = line.decode().rstrip("\n").partition(": ")
+        fields[name] = value
+        if not name and "data" in fields:
+            yield fields["event"], fields.get("id"), json.loads(fields.pop("data"))
+
+
+def connect(manager, node="node1", name="127.0.0.1"):
+    return manager.tls.wrap_socket(socket.create_connection(("127.0.0.1", manager.ports[node]), timeout=60), server_hostname=name)
+
+
+def send_raw(manager, request):
+    """The status of the answer.  0: the server has closed the connection."""
+    with connect(manager) as peer, contextlib.suppress(ConnectionError, ssl.SSLError):
+        peer.sendall(request)
+        return int(peer.recv(12)[9:] or 0)
+    return 0
+
+
+def add_user(manager, name, group):
+    manager.lab.sh("node1", f"useradd --system -g {group} {name} && echo {name}:secret | chpasswd -c SHA512")
+    return {"user": name, "password": "secret"}
+
+
+def run(session, line):
+    return session.call("POST", "commands", {"argv": line.split()})
+
+
+# ---- what it does ----
+
+def test_queries(manager, users):
+    reader = users["read"]
+    assert reader.get("session")["peers"] == [{"node": node, "url": manager.urls[node]} for node in ("node2", "node3")]
+    assert [users[role].get("session")["role"] for role in USERS] == list(USERS)
+    assert len(reader.get("status")["nodes"]) == 3 and reader.get("groups/rg")["name"] == reader.get("config")["groups"][0]["name"]
+    assert reader.get("groups/rg/explain") and reader.get("journal?since_ms=0")["entries"] and reader.get("types/SUNW.LogicalHostname")["params"]
+    assert len(reader.get("history?limit=1")["entries"]) == 1
+    for path, status in ("groups/none", 404), ("resources/none", 404), ("history?limit=x", 400), ("status?zone=z", 400), ("commands", 405):
+        assert reader.call("GET", path)[0] == status, path
+
+
+def test_files_are_compressed_and_cached(stranger):
+    page = stranger.open("GET", "/", headers={"Accept-Encoding": "gzip"})
+    assert gzip.decompress(page.read()) == stranger.open("GET", "/index.html").read() != b""
+    assert stranger.open("GET", "/", headers={"If-None-Match": page.getheader("ETag")}).status == 304
+
+
+def test_the_history_names_the_user(users):
+    admin = users["admin"]
+    admin.post("requests/group_add", rg="by-request")
+    assert run(admin, "clrg create by-command")[1]["exit"] == 0
+    assert [entry["by"] for entry in admin.get("history?limit=2")["entries"]] == ["anna@node1"] * 2
+    assert admin.call("POST", "requests/group_add", {"rg": "rg"})[0] in (400, 409)
+    assert admin.call("POST", "requests/group_add", {"rg": 1})[0] == 400
+
+
+def test_events_can_be_resumed(users):
+    reader = users["read"]
+    with reader.open("GET", "events") as response:
+        stream = events(response)
+        start = next(id for kind, id, data in stream if kind == "state" and data["live"])
+        users["operate"].post("requests/group_switch", rg="rg", nodes=["node2"])
+        first = next(event for event in stream if event[0] == "change")
+    with reader.open("GET", "events", headers={"Last-Event-ID": start}) as response:
+        stream = events(response)
+        assert next(stream)[0] == "state" and next(stream) == first
+    with reader.open("GET", "events", headers={"Last-Event-ID": "1-1"}) as response:
+        assert next(events(response))[0] == "reset"
+
+
+def test_a_ticket_logs_in_once_on_another_node(manager, users):
+    ticket, other = users["operate"].post("ticket")["ticket"], Session(manager, "node2")
+    assert other.call("GET", "status", headers=users["operate"].headers)[0] == 401
+    assert other.call("POST", "session", {"ticket": ticket.replace(b"otto".hex(), b"anna".hex())})[0] == 401
+    assert other.post("session", ticket=ticket)["user"] == "otto" and other.get("status")["self"] == "node2"
+    assert other.call("POST", "session", {"ticket": ticket})[0] == 401
+
+
+def test_one_token_reads_the_metrics_of_all_nodes_and_nothing_else(manager, stranger):
+    token = {"Authorization": "Bearer " + manager.lab.sh("node2", "cat /etc/cluster/web/metrics-token").strip()}
+    assert b"\nparhelion_" in stranger.open("GET", "/metrics", headers=token).read()
+    assert stranger.call("GET", "state", headers=token)[0] == 401
+    assert stranger.call("GET", "/metrics", headers={"Authorization": token["Authorization"][:-1]})[0] == 401
+
+
+def test_all_nodes_have_the_same_authority(manager):
+    shown = [json.loads(do(manager.cluster, "cluster manager --json", node=node)) for node in manager.urls]
+    assert len({one["authority_fingerprint"] for one in shown}) == 1 and len({one["fingerprint"] for one in shown}) == 3
+    assert shown[0]["fingerprint"] in do(manager.cluster, "cluster manager")
+
+
+def test_wrong_settings_change_nothing(manager):
+    before = do(manager.cluster, "cluster manager", node="node3")
+    for options, code, text in [("--port 6487", 37, "already in use"), ("--port 0", 3, "from 1 to"), ("--listen here", 37, "give loopback"),
+                                ("--listen 192.0.2.1", 37, "cannot listen"), ("--url node9=https://a", 37, "no node node9"),
+                                ("--url node1=https://a;b", 37, "not a valid URL"), ("--key /a", 3, "needs --certificate"),
+                                ("--certificate /etc/passwd", 37, "/etc/passwd"), ("--certificate /etc/cluster/web/metrics-token", 37, "PEM")]:
+        assert text in do(manager.cluster, f"cluster manager {options}", code, "node3")
+    assert "only root" in do(manager.cluster, "setpriv --reuid anna cluster manager --port 1", 6, "node3")
+    assert do(manager.cluster, "cluster manager", node="node3") == before
+    manager.wait_alive("node3")
+
+
+def test_it_listens_on_loopback_without_settings(manager):
+    def listens_on(address):
+        return address in manager.lab.sh("node3", "ss -Hltn sport = 3000")
+    manager.lab.sh("node3", "mv /etc/cluster/web/settings.json /tmp; pkill -HUP -x webd")
+    until(manager, lambda: listens_on("127.0.0.1:3000"))
+    assert "https://node3:3000/" in do(manager.cluster, "cluster manager --listen all", node="node3") and listens_on("*:3000")
+    with pytest.raises(ssl.SSLError, match="permitted subtree"):        # the authority that we trust was not made for this name
+        connect(manager, "node3", "node3")
+    do(manager.cluster, "cluster manager" + "".join(f" --url {node}={url}" for node, url in manager.urls.items()), node="node3")
+    manager.wait_alive("node3")
+
+
+@pytest.mark.long
+def test_a_certificate_of_the_administrator(manager):
+    pem = manager.lab.sh("node1", "cat /etc/cluster/web/node.pem")
+    manager.lab.sh("node3", "umask 077; cat >/etc/own.pem", input=pem)
+    assert "do not match" in do(manager.cluster, "cluster manager -c /etc/cluster/web/authority.crt -k /etc/own.pem", 37, "node3")
+    for path, used in ("/etc/own.pem", True), ("", False):
+        do(manager.cluster, f"cluster manager --certificate={path}", node="node3")
+        with connect(manager, "node3") as peer:
+            assert (ssl.DER_cert_to_PEM_cert(peer.getpeercert(True)) in pem) == used
+
+
+@pytest.mark.parametrize("language", ["ksh", *(pytest.param(name, marks=pytest.mark.long) for name in ("C", "gds"))])
+def test_agent_builder(manager, users, language):
+    assert set(AGENT) < {field["name"] for field in users["read"].get("builder")["fields"]}
+    built = users["admin"].post("builder", values={**AGENT, "RT_LANG": language})
+    assert "Tweb/rtconfig" in tarfile.open(fileobj=io.BytesIO(base64.b64decode(built["archive"]))).getnames()
+    assert [line.split()[0] for line in built["commands"]] == ["scdscreate", "scdsconfig"] and built["check"]["exit"] == 0, built["check"]
+    for wrong in {"RT_NAME": "../x"}, {"START_CMD": ""}, {"OTHER": "1"}, {"RT_VERSION": 1}:
+        assert users["admin"].call("POST", "builder", {"values": {**AGENT, **wrong}})[0] == 400, wrong
+    assert not re.search("started|builder", manager.lab.sh("node1", "ls /tmp"))
+
+
+@pytest.mark.long
+def test_the_output_of_an_application(manager, users):
+    added = users["admin"].post("commands", argv=["cluster", "service", "add", "talk", "-n", "node1,node2", "--run", "echo hello; exec sleep 999"])
+    assert added["exit"] == 0, added
+    name = next(group for group in users["admin"].get("status")["groups"] if group["name"].startswith("talk"))["resources"][0]["name"]
+    until(manager, lambda: "hello" in users["admin"].get(f"resources/{name}/output")["lines"])
+    assert manager.login("admin", "node2").get(f"resources/{name}/output") == {"node": "node2", "lines": [], "elsewhere": ["node1"]}
+
+
+# ---- attacks ----
+
+def test_each_operation_checks_session_csrf_token_and_role(users, stranger):
+    paths = users["read"].get("openapi.json")["paths"]
+    assert paths["/api/v1/requests/group_switch"]["post"]["requestBody"]["content"]["application/json"]["schema"]["required"] == ["rg"]
+    public = []
+    for path, methods in paths.items():
+        for method, operation in ((name.upper(), value) for name, value in methods.items()):
+            if not operation["security"]:
+                public.append((method, path))
+            elif "/requests/" not in path or path.endswith(("/group_offline", "/group_remove")):
+                assert stranger.call(method, path)[0] == 401, path
+                if method != "GET":
+                    assert users["admin"].call(method, path, headers={"X-CSRF-Token": users["read"].headers["X-CSRF-Token"]})[0] == 403, path
+                for role in list(USERS)[:list(USERS).index(operation["x-role"])]:
+                    assert users[role].call(method, path, {"rg": "rg"})[0] == 403, (role, path)
+    assert public == [("GET", "/api/v1/alive"), ("POST", "/api/v1/session")]
+
+
+def test_commands_give_no_access_to_programs_and_files(manager, users):
+    reader = users["read"]
+    for line in "sh -c id", "/bin/sh status", "hatimerun -t 1 id", "cluster report", "cluster apply /etc/passwd", "clrt register x", "clrg -o":
+        assert run(reader, line)[0] == 403, line
+    for line in "cluster export -o /tmp/x", "cluster export --out=/tmp/x", "cluster export --text /tmp/x", "clrg export + -vo/tmp/x":
+        assert "does not allow" in run(reader, line)[1]["stderr"], line
+    assert "does not allow" in run(users["admin"], "clrg create -i /etc/passwd")[1]["stderr"]
+    assert manager.cluster.cmd("node1", "test", "-e", "/tmp/x").returncode == 1
+    for line, code in ("cluster export --text", 0), ("cluster timeline --json", 0), ("clrg offline --dry-run rg", 0), ("clrg offline rg", 6):
+        assert run(reader, line)[1]["exit"] == code, line
+    for argv in [], "clrg list", ["clrg", "list", 1], ["clrg", "list\0"]:
+        assert reader.call("POST", "commands", {"argv": argv})[0] == 400, argv
+
+
+def test_headers(manager, stranger):
+    for path in "/", "/none", "status", "alive":
+        headers = stranger.open("GET", path).headers
+        policy = headers["Content-Security-Policy"]
+        assert "default-src 'none'" in policy and "frame-ancestors 'none'" in policy and "unsafe" not in policy and manager.urls["node2"] in policy
+        assert "max-age" in headers["Strict-Transport-Security"] and headers["X-Content-Type-Options"] == "nosniff"
+        assert not [name for name in headers if name.startswith(("Access-Control", "Server"))]
+    login = stranger.open("POST", "session", {"user": "rita", "password": manager.password})
+    assert re.fullmatch("__Host-.*=[0-9a-f]{64}; Path=/; Secure; HttpOnly; SameSite=Strict", login.getheader("Set-Cookie"))
+    assert login.getheader("Cache-Control") == "no-store"
+
+
+def test_other_sites_are_refused(manager, users):
+    for header, value, status in [("Origin", manager.urls["node1"], 200), ("Origin", manager.urls["node2"], 403), ("Origin", "null", 403),
+                                  ("Host", "evil.example", 421), ("Host", "127.0.0.1.evil.example", 421), ("Host", "localhost:1", 200)]:
+        assert users["admin"].call("POST", "ticket", headers={header: value})[0] == status, value
+
+
+def test_paths_do_not_leave_the_page(stranger):
+    for path in "/../../../../etc/passwd", "/%2e%2e/web/index.html", "//etc/passwd", "/..%2fweb%2findex.html", "/index.html%00.js", "/%ff":
+        assert stranger.call("GET", path)[0] == 404, path
+
+
+def test_oversized_and_broken_requests(manager, stranger):
+    post = b"POST /api/v1/session HTTP/1.1\r\nHost: localhost\r\n"
+    for request, statuses in [(post + b"Content-Length: 65537\r\n\r\n", [413]), (post + b"Transfer-Encoding: chunked\r\n\r\n", [411]),
+                              (post + b"Content-Length: -1\r\n\r\n", [400, 0]), (post + b"X: " + b"x" * 40000 + b"\r\n\r\n", [431, 0]),
+                              (b"GET /" + b"x" * 40000 + b" HTTP/1.1\r\n\r\n", [414, 0]), (b"GET / HTTP/1.1\r\n\r\n", [400]),
+                              (b"\xff\xfe\r\n\r\n", [400, 0])]:
+        assert send_raw(manager, request) in statuses, request[:80]
+    for body in b"[" * 60000, b"\xff", b"[]", {"user": "a\nb", "password": "x"}, {"user": "a" * 999, "password": "x"}, {"user": "anna"}:
+        assert stranger.call("POST", "session", body)[0] == 400
+    assert "has ended" not in manager.cluster.log("node1", "webd")
+
+
+def test_only_users_with_a_role_log_in(manager, stranger):
+    manager.lab.sh("node1", "echo root:secret | chpasswd -c SHA512; usermod -aG cluster-read root")
+    logins = [add_user(manager, "no-role", "nogroup"), *({"user": name, "password": "secret"} for name in ("root", "unknown", "anna"))]
+    answers = [stranger.call("POST", "session", login) for login in logins]
+    assert answers == [(401, answers[0][1])] * 4 and "secret" not in manager.cluster.log("node1", "webd")
+
+
+def test_guessing_passwords_is_limited(manager, stranger):
+    login = add_user(manager, "victim", "cluster-read")
+    with concurrent.futures.ThreadPoolExecutor(8) as pool:
+        statuses = pool.map(lambda guess: stranger.call("POST", "session", {**login, "password": str(guess)})[0], range(8))
+    assert sorted(statuses) == [401] * 5 + [429] * 3
+    assert int(stranger.open("POST", "session", login).getheader("Retry-After")) > 0
+    manager.login("read")
+
+
+@pytest.mark.parametrize("name, change", [("leaves", None), ("demoted", "-g cluster-read"), ("expired", "-e 1")])
+def test_the_end_of_a_login_ends_its_events(manager, stranger, name, change):
+    stranger.post("session", **add_user(manager, name, "cluster-admin"))
+    with stranger.open("GET", "events") as response:
+        if change:
+            manager.lab.sh("node1", f"usermod {change} {name}")
+        else:
+            stranger.call("DELETE", "session")
+        assert stranger.call("GET", "status")[0] == stranger.call("GET", "state")[0] == 401
+        while response.fp.read1():
+            pass
+
+
+def test_the_http_process_has_no_privileges(manager):
+    status = dict(line.split(":", 1) for line in manager.lab.sh("node1", "cat /proc/$(pgrep -x webd-http)/status").splitlines())
+    assert set(status["Uid"].split()) == {manager.lab.sh("node1", "id -u cluster-web").strip()}
+    assert (status["Groups"].strip(), int(status["CapPrm"], 16), int(status["NoNewPrivs"])) == ("", 0, 1)
+    assert manager.lab.sh("node1", "cd /etc/cluster/web; stat -c %U:%a node.pem metrics-token").split() == ["root:600"] * 2
+
+
+@pytest.mark.long
+def test_a_flood_of_requests_is_limited(manager):
+    with connect(manager, "node2") as peer, peer.makefile("rb") as answers:
+        for _ in range(100000):
+            peer.sendall(b"HEAD /none HTTP/1.1\r\nHost: localhost\r\n\r\n")
+            if b" 429 " in answers.readline():
+                return
+            while answers.readline().strip():
+                pass
+    pytest.fail("no request was refused")
+
+
+@pytest.mark.long
+def test_slow_clients_keep_nobody_out_and_are_closed(manager, users):
+    hog = "import socket; held = [socket.create_connection(('node1', 3000)) for _ in range(1000)]; print(flush=True); [s.recv(1) for s in held]"
+    with users["read"].open("GET", "events") as response, manager.lab.popen("client1", "/usr/bin/python3", "-c", hog, stdout=-1) as idle:
+        idle.stdout.readline()
+        assert users["read"].get("status") and idle.poll() is None
+        beats = (event for event in events(response) if event[0] == "beat")
+        with connect(manager) as slow, pytest.raises(OSError):
+            for byte in b"GET /" + b"x" * 30:
+                slow.sendall(bytes([byte]))
+                next(beats)
+        assert idle.wait(60) == 0
+
+
+# ---- failures ----
+
+@pytest.mark.parametrize("process, status", [("webd-http", 200), pytest.param("webd", 401, marks=pytest.mark.long)])
+def test_it_returns_after_a_crash(manager, users, process, status):
+    session, before = manager.login("read", "node3"), manager.lab.sh("node3", "pgrep -x webd-http")
+    manager.lab.sh("node3", f"pkill -9 -x {process}")
+    until(manager, lambda: manager.lab.sh("node3", "pgrep -x webd-http || :") not in ("", before))
+    manager.wait_alive("node3")
+    assert session.call("GET", "status")[0] == status and manager.cluster.status("node3")["ready"]
+
+
+@pytest.mark.long
+def test_without_quorum_and_without_clusterd_it_shows_the_last_state(manager, users):
+    until(manager, lambda: manager.lab.disk_path("node3", "/var/cluster/web/state.json").exists())
+    manager.lab.partition("1,2|3")
+    manager.lab.wait_end("node3")
+    manager.lab.boot("node3")
+    manager.wait_alive("node3")
+    session = manager.login("operate", "node3")
+    until(manager, lambda: session.get("state")["since"] and session.call("GET", "status")[0] == 200)
+    manager.lab.sh("node3", "pkill -o -x clusterd")
+    until(manager, lambda: session.call("GET", "status")[0] == 503)
+    state = session.get("state")
+    assert not state["live"] and state["why_not_live"] and state["status"]["ready"] and "rg" in state["explain"]
+    assert session.call("POST", "requests/group_offline", {"rg": "rg"})[0] == 503
