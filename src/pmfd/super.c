@@ -22,6 +22,7 @@
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
+#include <sys/timerfd.h>
 #include <sys/un.h>
 #include <sys/wait.h>
 
@@ -32,6 +33,7 @@
 #define GROUPS_MAX  1024
 #define WATCHED_MAX 256                 /* pidfds */
 #define ALONE_MAX_MS (600 * 1000)       /* time that a supervisor without processes waits for a new pmfd */
+#define OUTPUT_S    1                   /* new output is reported after this time, so a talkative program costs pmfd little */
 #define PIECES_MAX  4                   /* pieces of output that are read after the last process has died */
 
 enum { FD_CTL = 3, FD_GROUP, FD_OUT, FD_LISTEN, FD_FREE };
@@ -47,7 +49,7 @@ struct known {
 
 struct super {
 	struct super_spec spec;
-	struct pollfd     fds[4 + WATCHED_MAX];         /* orders, SIGCHLD, connection of the next pmfd, output, watched processes */
+	struct pollfd     fds[5 + WATCHED_MAX];         /* orders, SIGCHLD, connection of the next pmfd, output, its timer, watched processes */
 	enum { WITH_PMFD, ALONE, DISMISSED } mode;      /* DISMISSED: the tag is gone */
 	pid_t             command, action;              /* 0: not running */
 	int               status, action_status;        /* of the command; of the last action */
@@ -105,6 +107,22 @@ static void report_with_output(struct super *s, struct super_event *event)
 		;
 	memcpy(event->said, s->said, s->said_n);
 	report_event(s, event);
+}
+
+/* The timer exists only while there is output to report.  If it cannot be made, the next output tries again. */
+static void plan_output_report(struct super *s)
+{
+	if (s->fds[4].fd >= 0)
+		return;
+	s->fds[4].fd = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC);
+	(void)timerfd_settime(s->fds[4].fd, 0, &(struct itimerspec) { .it_value.tv_sec = OUTPUT_S }, NULL);
+}
+
+static void report_output(struct super *s)
+{
+	close(TAKE_FD(s->fds[4].fd));
+	if (s->mode == WITH_PMFD && s->running && s->said_n)
+		report_with_output(s, &(struct super_event) { .type = SUPER_OUTPUT });
 }
 
 /* ---- the processes of the tag ---- */
@@ -406,7 +424,7 @@ static int next_look_ms(struct super *s, bool children)
 
 static nfds_t fill_fds(struct super *s)
 {
-	nfds_t n = 4;
+	nfds_t n = 5;
 
 	for (size_t i = 0; i < s->known_n && n < ARRAY_SIZE(s->fds); i++)
 		if (s->known[i].pidfd >= 0)
@@ -475,6 +493,7 @@ static _Noreturn void super_main(const struct super_spec *spec, int ctl)
 	s.fds[1] = (struct pollfd) { .fd = signalfd(-1, &chld, SFD_CLOEXEC | SFD_NONBLOCK), .events = POLLIN };
 	s.fds[2] = (struct pollfd) { .fd = FD_LISTEN, .events = POLLIN };
 	s.fds[3] = (struct pollfd) { .fd = open_output(&s), .events = POLLIN };
+	s.fds[4] = (struct pollfd) { .fd = -1, .events = POLLIN };
 	while (s.mode != DISMISSED || children) {
 		struct signalfd_siginfo info;
 		nfds_t n = fill_fds(&s);
@@ -488,8 +507,10 @@ static _Noreturn void super_main(const struct super_spec *spec, int ctl)
 			obey(&s);
 		if (r > 0 && s.fds[2].revents)
 			welcome(&s);
-		if (r > 0 && s.fds[3].revents)
-			(void)read_output(&s);
+		if (r > 0 && s.fds[3].revents && read_output(&s))
+			plan_output_report(&s);
+		if (r > 0 && s.fds[4].revents)
+			report_output(&s);
 		while (read(s.fds[1].fd, &info, sizeof info) == sizeof info)
 			;
 		children = reap(&s);

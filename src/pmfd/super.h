@@ -35,6 +35,7 @@ enum super_event_type {
 	SUPER_DIED,             /* status: of the command; the last monitored process is gone */
 	SUPER_ACTION_DONE,      /* status: of the action */
 	SUPER_STATE,            /* first event to a new pmfd; sets all fields but step and error */
+	SUPER_OUTPUT,           /* said: the running processes have written something */
 	SUPER_EVENT_COUNT
 };
 #define SUPER_SAID_MAX 512              /* bytes of the last output that are kept */
@@ -44,7 +45,7 @@ struct super_event {
 	int   status, step, error;
 	int   action_status;            /* SUPER_STATE: status of the last action that ended */
 	bool  running, acting;          /* SUPER_STATE */
-	char  said[SUPER_SAID_MAX];     /* SUPER_DIED and SUPER_STATE: the last output, which may show the cause; padded with NUL */
+	char  said[SUPER_SAID_MAX];     /* SUPER_DIED, SUPER_STATE and SUPER_OUTPUT: the last output; padded with NUL */
 };
 
 /* Returns the supervisor's pid or negative errno. */

@@ -72,7 +72,7 @@ struct tag {
 	struct waiter *waiters;
 	char           id[KEEP_ID_LEN + 1];     /* names the state file and the socket, see keep.h */
 	char          *of;              /* resource whose method has started the tag (stale_owner.h); NULL: none */
-	char           said[SUPER_SAID_MAX];    /* last output of its processes before they died; "": none, or they run */
+	char           said[SUPER_SAID_MAX];    /* last output of its processes; "": none */
 };
 
 uint64_t pmf_now_ms(void)
@@ -415,6 +415,9 @@ static void tag_event(struct tag *tag, const struct super_event *event)
 	case SUPER_STATE:
 		memcpy(tag->said, event->said, sizeof tag->said - 1);
 		tag_adopted(tag, event);
+		break;
+	case SUPER_OUTPUT:
+		memcpy(tag->said, event->said, sizeof tag->said - 1);
 		break;
 	case SUPER_EVENT_COUNT:
 		break;
