@@ -202,6 +202,17 @@ def unit_as_resource(one, two, three):
     step("it is switched over", wait(lambda: unit_runs(three) and not unit_pid(one) and not unit_pid(two)))
 
 
+def manager(machine):
+    def logs_in():
+        return '"role":"read"' in machine.inside("curl", "-s", "--cacert", "/etc/cluster/web/authority.crt", "https://localhost:3000/api/v1/session",
+                                                 "-d", '{"user": "rita", "password": "secret"}').stdout
+    machine.inside("sh", "-c", "groupadd cluster-read; useradd -G cluster-read rita; echo rita:secret | chpasswd; useradd --system cluster-web")
+    says(machine, "systemctl reload parhelion-webd")
+    step("a user logs in to the manager", wait(logs_in))
+    says(machine, "pkill -KILL -x webd")
+    step("webd is killed: systemd starts it again", wait(logs_in))
+
+
 def scenario(machines):
     key = os.urandom(128).hex()
     description = {"name": "live", "cluster_id": f"0x{os.getpid() & 0xffffffff:08X}", "authkey": key,
@@ -221,6 +232,7 @@ def scenario(machines):
     ready = one.inside("systemctl", "is-active", "parhelion.target").stdout.strip()
     step(f"parhelion.target is {ready}", 0.0 if ready == "active" else None)
 
+    manager(one)
     unit_as_resource(one, two, three)
     three.inside("systemctl", "poweroff")
     left = wait(lambda: three.process.poll() is not None)
