@@ -70,6 +70,9 @@ others.
 @more check-removal@
 Run it on the machine that will lose the device. DEVICE is a network adapter (_eth0_), a disk (_/dev/sdb_), a PCI card (_0000:03:00.0_), a processor (_cpu1_) or a
 block of memory (_memory8_). The exit status is 0 if all of them can be removed.
+@more manager@
+The manager is the web page of the cluster; see *webd*(1m). The command changes only this node, at once, and needs no quorum. Give the same *--port* and
+*--url* options on all nodes. Wrong settings change nothing.
 @more mount@
 Creates the group _NAME_-rg with a resource of the type _DCS.filesystem_, and brings it online. _NAME_ is PATH with dashes. DEVICE is a disk (_d4_), a volume of
 a device group (_/dev/vg1/web_), or with *-t nfs* and the like what *mount*(8) needs. If the disk has no device group yet, it gets one. PATH is created on
