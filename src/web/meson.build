@@ -16,3 +16,5 @@ executable('webd-http', 'http/last_state.c', 'http/main.c', dependencies: [web_h
 # job/pam.h says why the library is named by its file.
 executable('webd-job', 'job/account.c', 'job/builder.c', 'job/calls.c', 'job/commands.c', 'job/main.c', 'job/output.c',
   dependencies: [web_dep, varlink_dep, nettle], link_args: '-l:libpam.so.0', install: true, install_dir: sc_dir)
+
+subdir('page')

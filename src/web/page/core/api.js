@@ -1,0 +1,63 @@
+// Calls to the server, and a cache of their answers.
+import { redraw, store, update } from './store.js';
+
+const ANSWERS_MAX = 200;
+const answers = new Map();
+let queue = Promise.resolve();
+
+// Throws an Error with the sentence of the server, and with the HTTP status if there was an answer.
+export async function call(method, path, body) {
+  const headers = { 'Content-Type': 'application/json', 'X-CSRF-Token': store.session?.csrf ?? '' };
+  const response = await fetch(`/api/v1/${path}`, { method, headers, body: JSON.stringify(body) }).catch(() => {
+    throw new Error(`${store.session?.node ?? 'The node'} does not answer.`);
+  });
+  if (response.ok) return response.status === 204 ? null : response.json();
+  if (response.status === 401 && store.session) update(store, { session: null, notice: 'Your login has ended. Log in again.' });
+  const reply = await response.json().catch(() => ({}));
+  throw Object.assign(new Error(reply.error ?? response.statusText), { status: response.status });
+}
+
+export const get = (path) => call('GET', path);
+
+// Runs a cluster command. Never throws. text has all that the command or the server said.
+export async function run(argv) {
+  try {
+    const { exit, stdout, stderr } = await call('POST', 'commands', { argv });
+    return { ok: exit === 0, stdout, text: (stdout + stderr).trimEnd() };
+  } catch (error) {
+    return { ok: false, text: error.message };
+  }
+}
+
+// Runs a command that only reads. These run one at a time, to keep the load on the node low.
+export async function runJson(...argv) {
+  queue = queue.then(() => run([...argv, '--json']));
+  const { ok, stdout, text } = await queue;
+  if (!ok) throw new Error(text);
+  return JSON.parse(stdout);
+}
+
+// Gives a view the cached {value, error, loading} of load(). A new version loads it again; meanwhile the old value stays.
+export function cached(key, version, load) {
+  const answer = answers.get(key) ?? {};
+  answers.delete(key);
+  answers.set(key, answer);
+  if (answers.size > ANSWERS_MAX) answers.delete(answers.keys().next().value);
+  if (answer.version !== version && !answer.loading && !store.silentSince) {
+    Object.assign(answer, { version, loading: true });
+    load().then(
+      (value) => update(answer, { value, error: '', loading: false }),
+      (error) => update(answer, { value: undefined, error: error.message, loading: false }),
+    );
+  }
+  return answer;
+}
+
+export function forgetAnswers() {
+  answers.clear();
+  redraw();
+}
+
+export const incidents = () => cached('incidents', store.version, async () => (await runJson('cluster', 'timeline', '--short')).incidents.reverse());
+export const incidentAt = (at) => cached(`incident ${at}`, store.version, () => runJson('cluster', 'timeline', '--at', `@${at}`));
+export const simulation = (event, nodes) => cached(`${event} ${nodes}`, store.version, () => runJson('cluster', 'simulate', `--${event}`, nodes));

@@ -1,0 +1,109 @@
+// The login, the stream of events, and the move to another node when this one dies.
+import { call, forgetAnswers, get } from './api.js';
+import { redraw, store, update } from './store.js';
+
+const SILENCE_MS = 2500; // the server sends a beat each second
+const PROBE_MS = 1500;
+const TICKET_MS = 15000; // short, because a node refuses tickets from before its own start
+const QUIET_MS = 500; // this time without an event ends a burst
+const BURST_MAX_MS = 5000;
+
+let stream, silenceTimer, quietTimer;
+let heardAt = Date.now();
+let burstBegan = 0;
+let ticket = '';
+
+// A dead node cannot give a ticket, so the page always holds a fresh one.
+async function renewTicket() {
+  if (!store.session || store.silentSince || !peers().length) return;
+  ticket = await call('POST', 'ticket', {}).then((reply) => reply.ticket, () => ticket);
+}
+
+export const peers = () => store.session.peers.filter((peer) => peer.node !== store.session.node);
+
+// The present view on another node, with the login.
+function peerLink(peer) {
+  const params = new URLSearchParams({ ticket, view: location.hash.slice(1), theme: localStorage.theme ?? '' });
+  return new URL(`/#${params}`, peer.url).href;
+}
+
+export const goTo = (peer) => location.assign(peerLink(peer));
+
+function answers(url) {
+  const options = { mode: 'no-cors', cache: 'no-store', signal: AbortSignal.timeout(PROBE_MS) };
+  return fetch(new URL('/api/v1/alive', url), options).then(() => true, () => false);
+}
+
+async function onSilence() {
+  stream.close();
+  if (!store.session) return;
+  update(store, { silentSince: heardAt });
+  const others = peers();
+  const [here, ...there] = await Promise.all([location.origin, ...others.map((peer) => peer.url)].map(answers));
+  if (!here && there.includes(true)) location.replace(peerLink(others[there.indexOf(true)]));
+  if (here) get('session').catch(() => {}); // shows the login form if the server has forgotten the login
+  listen();
+}
+
+function expectBeat() {
+  clearTimeout(silenceTimer);
+  silenceTimer = setTimeout(onSilence, SILENCE_MS);
+}
+
+function onBeat() {
+  heardAt = Date.now();
+  expectBeat();
+}
+
+function endBurst() {
+  burstBegan = 0;
+  update(store, { version: store.version + 1 });
+}
+
+function onState({ data }) {
+  const state = JSON.parse(data);
+  if (store.state && (state.n !== store.state.n || state.live !== store.state.live || store.silentSince)) {
+    burstBegan ||= Date.now();
+    clearTimeout(quietTimer);
+    quietTimer = setTimeout(endBurst, Date.now() - burstBegan > BURST_MAX_MS ? 0 : QUIET_MS);
+  }
+  update(store, { state, silentSince: 0 });
+  onBeat();
+}
+
+export const inBurst = () => burstBegan > 0;
+
+// A browser opens only six connections to a server, for all its tabs. So a hidden tab gives up its stream.
+function listen() {
+  stream?.close();
+  clearTimeout(silenceTimer);
+  redraw();
+  if (document.hidden || !store.session) return;
+  stream = new EventSource('/api/v1/events');
+  stream.addEventListener('state', onState);
+  stream.addEventListener('beat', onBeat);
+  expectBeat();
+}
+
+function begin(session) {
+  forgetAnswers();
+  update(store, { session, state: null, silentSince: 0, notice: '' });
+  listen();
+  renewTicket();
+}
+
+export const logIn = (credentials) => call('POST', 'session', credentials).then(begin);
+
+// The reload removes all data of the user from the page.
+export const logOut = () => call('DELETE', 'session').finally(() => location.reload());
+
+export function connect() {
+  const arrival = new URLSearchParams(location.hash.slice(1));
+  const resume = () => get('session').then(begin, () => update(store, { session: null }));
+  document.addEventListener('visibilitychange', listen);
+  setInterval(renewTicket, TICKET_MS);
+  if (!arrival.has('ticket')) return resume();
+  history.replaceState(null, '', `#${arrival.get('view') ?? ''}`);
+  if (arrival.get('theme')) localStorage.theme = arrival.get('theme');
+  return logIn({ ticket: arrival.get('ticket') }).catch(resume);
+}

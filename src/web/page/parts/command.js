@@ -1,0 +1,66 @@
+// An action is a command. A dialog shows the command and its dry run, and runs it only after a second click.
+import { html } from '../vendor/lit-html.js';
+import { run } from '../core/api.js';
+import { hasRole, store, update } from '../core/store.js';
+import { commandLine } from '../core/words.js';
+import { badge, copyButton, output } from './widgets.js';
+
+const STEPS = {
+  trying: ['motion', 'Dry run …'],
+  tried: ['rest', 'Dry run. Nothing has been done yet.'],
+  untried: ['rest', 'This command has no dry run.'],
+  refused: ['down', 'The dry run failed. Nothing has been done.'],
+  forbidden: ['down', 'You may not do this.'],
+  running: ['motion', 'Running. It goes on if you close this window.'],
+  done: ['run', 'Done.'],
+  failed: ['down', 'The command failed.'],
+};
+
+let action = { title: '', argv: [], step: 'trying' };
+
+export const commandBox = (argv) => html`<div class="command"><code>${commandLine(argv)}</code>${copyButton(commandLine(argv))}</div>`;
+export const roleNote = (role) => `This needs the role ${role}. ${store.session.user} has the role ${store.session.role}.`;
+
+// role: the least role that may run the command; the server checks it, too. onDone is called after a success.
+export async function propose({ title, argv, role = 'operate', onDone }) {
+  const proposed = { title, argv, onDone };
+  action = proposed;
+  update(proposed, hasRole(role) ? { step: 'trying' } : { step: 'forbidden', text: roleNote(role) });
+  queueMicrotask(() => document.querySelector('dialog').showModal());
+  if (!hasRole(role)) return;
+  const { ok, text } = await run([...argv, '--dry-run']);
+  const hasNoDryRun = !ok && /option.*--dry-run/i.test(text.split('\n')[0]);
+  update(proposed, hasNoDryRun ? { step: 'untried' } : { step: ok ? 'tried' : 'refused', text });
+}
+
+async function carryOut(confirmed) {
+  document.querySelector('dialog [autofocus]').focus();
+  update(confirmed, { step: 'running' });
+  const { ok, text } = await run(confirmed.argv);
+  update(confirmed, { step: ok ? 'done' : 'failed', text });
+  if (ok) confirmed.onDone?.();
+}
+
+export function actionButton(label, proposal) {
+  return html`
+    <button type="button" class=${proposal.primary ? 'primary' : ''} title=${proposal.title} aria-haspopup="dialog" ?disabled=${store.silentSince}
+            @click=${() => propose(proposal)}>${label}</button>`;
+}
+
+export function commandDialog() {
+  const { title, argv, step, text } = action;
+  const isReady = step === 'tried' || step === 'untried';
+  return html`
+    <dialog aria-labelledby="action-title">
+      <form method="dialog" class="stack">
+        <h2 id="action-title">${title}</h2>
+        ${commandBox(argv)}
+        <p role="status">${badge(STEPS[step])}</p>
+        ${text ? output(text, STEPS[step][0] !== 'down') : ''}
+        <div class="row end">
+          <button autofocus>${isReady || step === 'trying' ? 'Cancel' : 'Close'}</button>
+          ${isReady ? html`<button type="button" class="primary" @click=${() => carryOut(action)}>Run it</button>` : ''}
+        </div>
+      </form>
+    </dialog>`;
+}

@@ -1,0 +1,110 @@
+// The picture of the cluster: a lane for each machine, arcs for the links, and a card for each group where it runs.
+import { html } from '../vendor/lit-html.js';
+import { adapterOf, allGroups, groupLook, inStartOrder, machineOf, nodeLook, placesOf, resourceLook } from '../core/states.js';
+import { link, store } from '../core/store.js';
+import { count, list } from '../core/words.js';
+import { arcs } from './arcs.js';
+import { badge } from './widgets.js';
+
+const LANES_IN_A_ROW = 6; // more lanes are wrapped into rows, without arcs
+const FULL_CARDS_MAX = 6; // a node with more groups shows one line for each
+const TRAVEL = { duration: 450, easing: 'cubic-bezier(.3, 0, .2, 1)' };
+
+let lastCards = new Map();
+
+export const roundTrip = (us) => `${(us / 1000).toFixed(2)}\u00a0ms`;
+
+// A link to a node that is down is "idle": it is not a fault of its own.
+export function linksOf({ nodes, paths }) {
+  return paths.map((path) => {
+    const [from, to] = [path.a, path.b].map((end) => nodes.findIndex((node) => node.name === machineOf(end)));
+    const inUse = nodes[from]?.state === 'UP' && nodes[to]?.state === 'UP';
+    const health = path.status === 'Path online' ? 'up' : 'lost';
+    return { ...path, from, to, kind: inUse ? health : 'idle', label: inUse && health === 'lost' ? `${adapterOf(path.a)} lost` : '' };
+  });
+}
+
+function linkSummary(links, column) {
+  const own = links.filter(({ from, to, kind }) => kind !== 'idle' && (from === column || to === column));
+  const lost = own.filter(({ kind }) => kind === 'lost').map(({ a, b, from }) => (from === column ? [a, b] : [b, a]));
+  const peersOf = (adapter) => lost.filter(([here]) => adapterOf(here) === adapter).map(([, there]) => machineOf(there));
+  const adapters = [...new Set(lost.map(([here]) => adapterOf(here)))];
+  if (lost.length) return adapters.map((adapter) => badge(['risk', `${adapter} to ${list(peersOf(adapter))} lost`]));
+  const [times, sizes] = ['rtt_us', 'mtu'].map((key) => own.map((path) => path[key]).filter(Boolean));
+  return [
+    own.length && `${count(own.length, 'link')} up`,
+    times.length && roundTrip(Math.max(...times)),
+    sizes.length && `MTU\u00a0${Math.min(...sizes)}`,
+  ].filter(Boolean).join(' · ');
+}
+
+function resourceBars(group, node) {
+  const bars = inStartOrder(group.resources, store.state.explain[group.name]?.dependencies).map((resource) => {
+    const [tone, word] = resourceLook(resource, node);
+    return html`<li class=${tone} title="${resource.name}: ${word}">${resource.name}<span class="spoken"> ${word}</span></li>`;
+  });
+  return html`<ul class="bars">${bars}</ul>`;
+}
+
+function card(group, node, { problems = [], cardNote, status }) {
+  const isSilent = status.nodes.some(({ name, state }) => name === machineOf(node) && state === 'LOST');
+  const look = isSilent ? ['motion', 'no answer'] : groupLook(group, problems, node);
+  const places = placesOf(group).length;
+  const tags = [group.isDeviceGroup && 'device group', places > 1 && `on ${places} nodes`, group.suspended && 'suspended'].filter(Boolean);
+  return html`
+    <a class="card ${look[0]}" href=${link('groups', group.name)} data-group=${group.name} data-node=${node} ?data-travels=${places <= 1}>
+      <div class="row"><strong>${group.name}</strong> ${tags.map((tag) => html`<small class="tag">${tag}</small>`)} ${badge(look)}</div>
+      ${group.isDeviceGroup ? html`<small>${group.properties.Kind}: ${group.properties.Devices}</small>` : node && resourceBars(group, node)}
+      ${node && cardNote ? html`<small class="note">${cardNote(group, node)}</small>` : ''}
+    </a>`;
+}
+
+function cardsOn(node, options) {
+  const groups = allGroups(options.status).filter((group) => placesOf(group).includes(node));
+  return html`<div class="cards ${groups.length > FULL_CARDS_MAX ? 'brief' : ''}">${groups.map((group) => card(group, node, options))}</div>`;
+}
+
+function lane(node, summary, options) {
+  const look = nodeLook(node);
+  return html`
+    <li class="lane column ${look[0]}">
+      <h3>${options.nodeName?.(node) ?? node.name} ${badge(look)} ${node.standby ? html`<small class="tag">standby</small>` : ''}</h3>
+      <small class="links">${summary}</small>
+      ${cardsOn(node.name, options)}
+      ${options.status.containers.filter(({ name }) => machineOf(name) === node.name).map((container) => html`
+        <div class="container">
+          <h4 class="row apart">Container ${container.name} ${badge(nodeLook(container))}</h4>
+          ${cardsOn(container.name, options)}
+        </div>`)}
+      ${options.laneEnd?.(node)}
+    </li>`;
+}
+
+// options: status, and if wanted: problems, cardNote(group, nodeName), nodeName(node), laneEnd(node).
+export function clusterMap(options) {
+  const { nodes } = options.status;
+  const links = linksOf(options.status);
+  const wraps = nodes.length > LANES_IN_A_ROW;
+  const nowhere = allGroups(options.status).filter((group) => !placesOf(group).length);
+  return html`
+    <section class="map ${wraps ? 'wraps' : ''}">
+      <h2 class="spoken">Nodes and their groups</h2>
+      ${wraps ? '' : arcs(nodes.length, links.filter(({ kind }) => nodes.length < LANES_IN_A_ROW || kind === 'lost'))}
+      <ul class="columns">${nodes.map((node, column) => lane(node, linkSummary(links, column), options))}</ul>
+      ${nowhere.length ? html`<div class="nowhere row"><h3>Running nowhere</h3>${nowhere.map((group) => card(group, '', options))}</div>` : ''}
+    </section>`;
+}
+
+// Call it after each drawing. A card that is on another node now travels there.
+export function moveCards() {
+  const cards = new Map();
+  for (const element of document.querySelectorAll('.card[data-travels]')) {
+    const { x, y } = element.getBoundingClientRect();
+    const now = { node: element.dataset.node, x: x + scrollX, y: y + scrollY };
+    const last = lastCards.get(element.dataset.group);
+    const travels = last && last.node !== now.node && !matchMedia('(prefers-reduced-motion)').matches;
+    if (travels) element.animate({ translate: [`${last.x - now.x}px ${last.y - now.y}px`, '0 0'] }, TRAVEL).onfinish = moveCards;
+    cards.set(element.dataset.group, travels ? { ...last, node: now.node } : now);
+  }
+  lastCards = cards;
+}

@@ -1,0 +1,53 @@
+// Small pieces that several views use.
+import { html } from '../vendor/lit-html.js';
+import { update } from '../core/store.js';
+import { durationParts } from '../core/words.js';
+
+const COPIED_MS = 1500;
+const copied = { text: '', result: '' };
+
+export const badge = ([tone, word]) => html`<span class="badge ${tone}">${word}</span>`;
+
+// Only the shape of a badge. A screen reader gets the word.
+export const mark = ([tone, word]) => html`<span class="badge ${tone}" role="img" aria-label=${word}></span>`;
+
+export function bigTime(ms, caption) {
+  const [number, unit] = durationParts(ms);
+  return html`<h1 class="big"><span class="number">${number}</span> <span class="unit">${unit}</span> <span>${caption}</span></h1>`;
+}
+
+// Draws an answer of cached(), or says why there is none.
+export function loaded({ value, error }, draw) {
+  if (error) return html`<p class="refusal" role="alert">${error}</p>`;
+  return value === undefined ? html`<p class="dim" aria-busy="true">Asking the cluster …</p>` : draw(value);
+}
+
+export const output = (text, ok = true) => html`<pre class="output ${ok ? '' : 'failed'}" tabindex="0">${text}</pre>`;
+
+export function table(headings, rows) {
+  return html`
+    <table>
+      <thead><tr>${headings.map((heading) => html`<th scope="col">${heading}</th>`)}</tr></thead>
+      <tbody>${rows.map((cells) => html`<tr>${cells.map((cell) => html`<td>${cell}</td>`)}</tr>`)}</tbody>
+    </table>`;
+}
+
+export function copyButton(text, label = 'Copy') {
+  async function copy() {
+    update(copied, { text, result: await navigator.clipboard.writeText(text).then(() => 'Copied', () => 'Not allowed') });
+    setTimeout(() => update(copied, { text: '' }), COPIED_MS);
+  }
+  return html`<button type="button" aria-live="polite" @click=${copy}>${copied.text === text ? copied.result : label}</button>`;
+}
+
+export function download(file, data) {
+  const href = URL.createObjectURL(new Blob([data], { type: 'application/octet-stream' }));
+  Object.assign(document.createElement('a'), { href, download: file }).click();
+  URL.revokeObjectURL(href);
+}
+
+// A handler for "submit" that keeps the browser on the page.
+export const onSubmit = (action) => (event) => {
+  event.preventDefault();
+  action(event.target);
+};

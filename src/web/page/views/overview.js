@@ -1,0 +1,124 @@
+// Overview: must I do something, and what? Problems come first, then the picture of the cluster.
+import { html } from '../vendor/lit-html.js';
+import { incidents, simulation } from '../core/api.js';
+import { inBurst } from '../core/connection.js';
+import { allGroups, machineOf, placesOf } from '../core/states.js';
+import { isLive, link } from '../core/store.js';
+import { clock, count, duration, list } from '../core/words.js';
+import { balance } from '../parts/balance.js';
+import { actionButton, commandBox } from '../parts/command.js';
+import { clusterMap, linksOf, roundTrip } from '../parts/map.js';
+import { badge, table } from '../parts/widgets.js';
+
+const LEVELS = { down: 'Down', risk: 'At risk', motion: 'In motion' };
+const LINKS = { up: ['run', 'up'], lost: ['risk', 'lost'], idle: ['rest', 'node is down'] };
+const RECENT = 5;
+
+const runningGroups = (status) => status.groups.filter((group) => placesOf(group).length);
+const interruptions = () => (incidents().value ?? []).flatMap((incident) => incident.interruptions);
+
+export function headline({ problems, status }) {
+  const running = runningGroups(status).length;
+  if (!isLive()) return 'The present state is not known';
+  if (problems.length) return problems[0].title;
+  if (!status.groups.length) return 'Ready for the first service';
+  return running === status.groups.length ? 'Everything runs' : `${running} of ${count(status.groups.length, 'group')} running`;
+}
+
+function cure({ title, cure: advice, command, group }) {
+  return html`
+    <div class="cure">
+      <p>${advice} ${group ? html`<a href=${link('groups', group)}>Open ${group}</a>` : ''}</p>
+      ${command ? html`<div class="row">${commandBox(command)} ${actionButton('Dry run', { title, argv: command, primary: true })}</div>` : ''}
+    </div>`;
+}
+
+const ownWords = (problem) => (problem.output ? html`<pre class="refusal">${problem.output}</pre>` : '');
+
+function problemRow(problem) {
+  return html`
+    <li class="problem">
+      ${badge([problem.level, LEVELS[problem.level]])}
+      <div><strong>${problem.title}</strong><p class="dim">${problem.detail}</p>${ownWords(problem)}</div>
+      ${cure(problem)}
+    </li>`;
+}
+
+function calmSummary(status) {
+  const nodes = count(status.nodes.filter((node) => node.member).length, 'node');
+  if (status.groups.length) return html`<p class="lead">${count(runningGroups(status).length, 'group')} on ${nodes}. Nothing needs you.</p>`;
+  return html`
+    <p class="lead">The cluster has ${nodes}. Give it a program and an address, and it keeps them available.</p>
+    <p><a class="button primary" href=${link('new')}>Add a service</a></p>`;
+}
+
+function summary(state) {
+  const [first, ...others] = state.problems;
+  if (!isLive()) return html`<h1>${headline(state)}</h1><ul>${state.problems.map(problemRow)}</ul>`;
+  if (!first) return html`<h1>${headline(state)}</h1>${calmSummary(state.status)}`;
+  return html`
+    <h1 class=${first.level}>${first.title}</h1>
+    <p class="lead">${first.detail}</p>
+    ${ownWords(first)}
+    ${cure(first)}
+    ${others.length ? html`<ul aria-label="Other problems">${others.map(problemRow)}</ul>` : ''}`;
+}
+
+// What the death of its machine would mean for a group. Nothing is said while the simulation is older than the state.
+function forecast(group, node) {
+  if (!isLive() || inBurst()) return '';
+  const { value, loading } = simulation('crash', machineOf(node));
+  const fate = !loading && value?.groups.find((story) => story.group === group.name);
+  if (!fate) return '';
+  const opening = `If ${machineOf(node)} dies:`;
+  if (!fate.back) return badge(['risk', `${opening} ${value.sides[0]?.survives === false ? 'no quorum' : 'no node takes it'}`]);
+  if (!fate.interrupted) return html`${opening} goes on without a pause`;
+  return html`${opening} <b>${list(fate.after)}</b> in ${value.no_history.length ? 'at least ' : ''}${duration(fate.interrupted_ms)}`;
+}
+
+const timelineLink = ({ decided_at: at, group }) => link('timeline', at, { group });
+
+// The groups whose last interruption took them away from this node.
+function departures(node) {
+  const last = new Map(interruptions().reverse().map((gap) => [gap.group, gap]));
+  return [...last.values()].filter((gap) => gap.from === node.name && gap.to && gap.to !== gap.from).slice(0, RECENT).map((gap) => html`
+    <a class="departure row apart" href=${timelineLink(gap)}><span><b>${gap.group}</b> went to ${gap.to}</span> ${duration(gap.ms)}</a>`);
+}
+
+function nodeActions({ name }, status) {
+  const hasGroups = allGroups(status).some((group) => placesOf(group).some((place) => machineOf(place) === name));
+  return html`
+    <div class="row node-actions">
+      <a class="button" href=${link('whatif', name)} title="What if ${name} dies?">What if it dies?</a>
+      ${hasGroups ? actionButton('Evacuate', { title: `Move all groups away from ${name}`, argv: ['clnode', 'evacuate', name] }) : ''}
+    </div>`;
+}
+
+function recent() {
+  const gaps = interruptions().slice(0, RECENT);
+  return !gaps.length ? '' : html`
+    <section>
+      <h2>Latest interruptions</h2>
+      <div class="recent">
+        ${gaps.map((gap) => html`
+          <a href=${timelineLink(gap)}>
+            <span class="time">${gap.to ? duration(gap.ms) : 'stopped'}</span> <b>${gap.group}</b> <small>${clock(gap.at)} · ${gap.cause}</small>
+          </a>`)}
+      </div>
+    </section>`;
+}
+
+function linkTable(status) {
+  const rows = linksOf(status).map(({ a, b, kind, rtt_us: us, mtu }) => [a, b, badge(LINKS[kind]), us ? roundTrip(us) : '–', mtu || '–']);
+  return !rows.length ? '' : html`
+    <details><summary>${count(rows.length, 'link')} of the interconnect</summary>${table(['From', 'To', 'State', 'Round trip', 'MTU'], rows)}</details>`;
+}
+
+export default function overview(state) {
+  const { status, problems } = state;
+  return html`
+    <div class="opening"><div class="stack">${summary(state)}</div>${balance(status)}</div>
+    ${clusterMap({ status, problems, cardNote: forecast, laneEnd: (node) => (node.member ? nodeActions(node, status) : departures(node)) })}
+    ${recent()}
+    ${linkTable(status)}`;
+}

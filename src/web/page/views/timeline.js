@@ -1,0 +1,88 @@
+// Timeline: how long was a group interrupted, and what took the time? All numbers come from "cluster timeline".
+import { html } from '../vendor/lit-html.js';
+import { incidentAt, incidents } from '../core/api.js';
+import { link, store, update } from '../core/store.js';
+import { clock, count, duration } from '../core/words.js';
+import '../parts/chart.js';
+import { bigTime, loaded, table } from '../parts/widgets.js';
+
+const PAGE_LENGTH = 30;
+const menu = { length: PAGE_LENGTH };
+
+const nearest = (items, timeOf, at) => [...items].sort((a, b) => Math.abs(timeOf(a) - at) - Math.abs(timeOf(b) - at))[0];
+const countedFrom = (begin, items) => items.map((item) => ({ ...item, at: item.at - begin }));
+
+// One entry for each interruption, and one for each incident without any.
+function entriesOf(incident) {
+  if (!incident.interruptions.length) return [{ time: incident.at, text: incident.title }];
+  return incident.interruptions
+    .map((gap) => ({ time: gap.decided_at, group: gap.group, text: gap.cause, length: gap.to ? duration(gap.ms) : 'stopped' }))
+    .reverse();
+}
+
+function incidentMenu(entries, current) {
+  return html`
+    <nav class="menu" aria-labelledby="incidents">
+      <h2 id="incidents">In the journal of ${store.session.node}</h2>
+      ${entries.slice(0, menu.length).map((entry) => html`
+        <a href=${link('timeline', entry.time, entry.group && { group: entry.group })} aria-current=${entry === current}>
+          <small>${clock(entry.time)}</small>
+          ${entry.group && html`<span class="row apart"><b>${entry.group}</b> ${entry.length}</span>`}
+          <small class="two-lines">${entry.text}</small>
+        </a>`)}
+      ${entries.length > menu.length ? html`<button @click=${() => update(menu, { length: menu.length + PAGE_LENGTH })}>Show older ones</button>` : ''}
+    </nav>`;
+}
+
+function interruption(gap) {
+  const methods = countedFrom(gap.at, gap.methods);
+  const address = methods.findLast((run) => run.address && run.method === 'Start' && run.ok);
+  const slowest = methods.filter((run) => !run.method.startsWith('Monitor')).sort((a, b) => b.ms - a.ms)[0];
+  const marks = [address && { label: 'address up', at: address.at + address.ms, kind: 'step' }, { label: 'first answer', at: gap.ms, kind: 'end' }];
+  const outcome = gap.to === gap.from ? `It started again on ${gap.to}.` : `${gap.to} took over.`;
+  const title = `${gap.group}, ${clock(gap.at)}: ${gap.cause} (${duration(gap.ms)})`;
+  return html`
+    ${gap.to ? bigTime(gap.ms, `without ${gap.resource ?? gap.group}`) : html`<h1>${gap.group} stopped</h1>`}
+    <p class="lead">${clock(gap.at)}: ${gap.cause}. ${gap.to ? outcome : 'The journal has no later start.'}</p>
+    <time-chart .chart=${{ title, ms: gap.ms, phases: countedFrom(gap.at, gap.phases), methods, marks: gap.to ? marks.filter(Boolean) : [] }}></time-chart>
+    <ul class="dim">
+      ${slowest && html`<li><b>Slowest method:</b> ${slowest.method} of ${slowest.resource}, ${duration(slowest.ms)}.</li>`}
+      ${gap.noticed_at && html`<li><b>To notice it sooner,</b> lower takeover_time. <code>cluster timers</code> shows its parts.</li>`}
+      ${gap.to && html`<li><b>First answer</b> is the end of the last start method. An agent such as SUNW.gds ends it when its probe is answered.</li>`}
+    </ul>`;
+}
+
+function otherIncident({ at, title }, facts) {
+  const methods = countedFrom(facts[0].at, facts.filter((fact) => fact.kind === 'method'));
+  const ms = methods.reduce((end, run) => Math.max(end, run.at + run.ms), 0);
+  return html`
+    <h1 class="long">${title}</h1>
+    <p class="lead">At ${clock(at)}.</p>
+    ${methods.length ? html`<time-chart .chart=${{ title, ms, methods, phases: [], marks: [] }}></time-chart>` : ''}`;
+}
+
+function story(reply, at, group) {
+  const facts = reply.incidents.flatMap((incident) => incident.facts);
+  const gaps = reply.incidents.flatMap((incident) => incident.interruptions).filter((gap) => gap.group === group);
+  const gap = nearest(gaps, (candidate) => candidate.decided_at, at);
+  const rows = facts.map((fact) => [((fact.at - (gap ?? facts[0]).at) / 1000).toFixed(3), html`<span class=${fact.tone}>${fact.text}</span>`]);
+  return html`
+    ${gap ? interruption(gap) : otherIncident(reply.incidents[0], facts)}
+    <p><a class="button primary" href=${link('replay', at)}>Replay on the overview</a></p>
+    <details class="facts" ?open=${!gap}><summary>${count(facts.length, 'event')}</summary>${table(['Second', 'Event'], rows)}</details>`;
+}
+
+export default function timeline(state, { name, params }) {
+  return loaded(incidents(), (all) => {
+    const entries = all.flatMap(entriesOf);
+    if (!entries.length) return html`<h1>Nothing has happened yet</h1>`;
+    const { time, group } = name ? { time: Number(name), group: params.group } : entries.find((entry) => entry.group) ?? entries[0];
+    // The address names the incident, so that a copied link still shows it after newer ones.
+    if (!name) history.replaceState(null, '', link('timeline', time, group && { group }));
+    return html`
+      <div class="with-menu">
+        <div class="stack">${loaded(incidentAt(time), (reply) => story(reply, time, group))}</div>
+        ${incidentMenu(entries, nearest(entries.filter((entry) => entry.group === group), (entry) => entry.time, time))}
+      </div>`;
+  });
+}

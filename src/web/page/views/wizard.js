@@ -1,0 +1,82 @@
+// New service: a form for "cluster service add". Its dry run prints the commands that create the service.
+import { html } from '../vendor/lit-html.js';
+import { isLive, link, update } from '../core/store.js';
+import { commandBox, propose } from '../parts/command.js';
+import { field } from '../parts/field.js';
+import { onSubmit } from '../parts/widgets.js';
+
+const BY_COMMAND = 'A command';
+const BY_TYPE = 'A resource type';
+const FAILOVER = 'On one node at a time';
+const SCALABLE = 'On all its nodes at once';
+const SERVER_TYPES = ['PARHELION.mariadb', 'PARHELION.nginx', 'PARHELION.postgresql', 'PARHELION.samba', 'SUNW.apache', 'SUNW.dns', 'SUNW.nfs'];
+const EMPTY = { name: '', starter: BY_COMMAND, command: '', type: '', properties: '', address: '', port: '', mode: FAILOVER, nodes: [] };
+
+const form = { ...EMPTY };
+
+function command() {
+  const option = (name, value) => (value.trim() ? [name, value.trim()] : []);
+  return [
+    'cluster', 'service', 'add', form.name.trim() || 'NAME',
+    ...option('--address', form.address),
+    ...option('--port', form.port),
+    ...(form.starter === BY_TYPE ? option('--type', form.type) : option('--run', form.command)),
+    ...form.properties.split('\n').flatMap((line) => option('-p', line)),
+    ...option('-n', form.nodes.join(',')),
+    ...(form.mode === SCALABLE ? ['--scalable'] : []),
+  ];
+}
+
+function submit() {
+  const name = form.name.trim();
+  const onDone = () => {
+    update(form, EMPTY);
+    location.hash = link('groups', `${name}-rg`);
+  };
+  propose({ title: `Add the service ${name}`, argv: command(), role: 'admin', onDone });
+}
+
+function nodeChip({ name }) {
+  const rank = form.nodes.indexOf(name) + 1;
+  const toggle = () => update(form, { nodes: rank ? form.nodes.filter((node) => node !== name) : [...form.nodes, name] });
+  return html`<button type="button" class="chip" aria-pressed=${rank > 0} @click=${toggle}>${rank ? `${rank}. ${name}` : name}</button>`;
+}
+
+export default function wizard({ status }) {
+  const needsAddress = Boolean(form.address || form.port) || form.mode === SCALABLE;
+  return html`
+    <h1>A new service</h1>
+    <form class="with-result" @submit=${onSubmit(submit)}>
+      <div class="stack">
+        <fieldset class="fields">
+          <legend>1. What runs?</legend>
+          ${field(form, { name: 'name', label: 'Name', required: true, help: 'Letters, digits, "-" and "_". The group is called NAME-rg.' })}
+          ${field(form, { name: 'starter', label: 'Started by', choices: [BY_COMMAND, BY_TYPE], help: 'A resource type also checks its server.' })}
+          ${field(form, form.starter === BY_TYPE
+            ? { name: 'type', label: 'Resource type', required: true, suggestions: SERVER_TYPES, help: 'It is registered if necessary.' }
+            : { name: 'command', label: 'Command', required: true, help: 'With its full path. It must exist on all nodes.' })}
+          ${field(form, { name: 'properties', label: 'Properties', lines: 2, help: 'One NAME=VALUE on each line.' })}
+        </fieldset>
+        <fieldset class="fields">
+          <legend>2. How do clients reach it?</legend>
+          ${field(form, { name: 'address', label: 'Address', required: needsAddress, help: 'A host name. Its address moves with the service.' })}
+          ${field(form, { name: 'port', label: 'Port', required: needsAddress, help: 'Such as 80, or 53/udp.' })}
+        </fieldset>
+        <fieldset class="fields">
+          <legend>3. Where does it run?</legend>
+          <div class="field" role="group" aria-labelledby="nodes">
+            <span id="nodes">Nodes</span>
+            <div class="row">${[...status.nodes, ...status.containers].map(nodeChip)}</div>
+            <small>Choose them in order of preference. None: all nodes.</small>
+          </div>
+          ${field(form, { name: 'mode', label: 'It runs', choices: [FAILOVER, SCALABLE], help: 'Several nodes share the clients.' })}
+        </fieldset>
+      </div>
+      <div class="stack result">
+        <h2>The same in a terminal</h2>
+        ${commandBox(command())}
+        <p class="dim">You see each step before anything is done. If the cluster refuses a step, the earlier ones are undone.</p>
+        <p><button class="primary" ?disabled=${!isLive()}>Show the steps</button></p>
+      </div>
+    </form>`;
+}
