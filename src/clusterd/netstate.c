@@ -56,6 +56,7 @@ struct netstate {
 	size_t   adapter_count;
 	json_t  *links, *measured;              /* the last result; NULL: none yet */
 	uint64_t measure_due_ms;
+	uint64_t down_until_ms[NET_LINKS_MAX];  /* because of the carrier; UINT64_MAX: there is none now */
 	json_t  *report;                        /* the last one reported */
 	struct private_net private, wanted_private, applied;    /* in force; wanted now; given to the worker */
 	uv_work_t private_work;
@@ -248,11 +249,16 @@ static void look_at_networks(uv_work_t *w)
 
 /* ---- in the loop: results ---- */
 
-static json_t *link_is_up(const struct job *job, uint32_t id, size_t link) { return json_boolean(job->up[id][link] && !job->ports[link].unplugged); }
-static json_t *link_rtt_us(const struct job *job, uint32_t id, size_t link) { return json_integer(job->rtt_us[id][link]); }
-
-static json_t *links_json(const struct job *job, json_t *(*value)(const struct job *job, uint32_t id, size_t link))
+static json_t *link_is_up(const struct netstate *s, uint32_t id, size_t link)
 {
+	return json_boolean(s->job.up[id][link] && uv_now(s->config.loop) >= s->down_until_ms[link]);
+}
+
+static json_t *link_rtt_us(const struct netstate *s, uint32_t id, size_t link) { return json_integer(s->job.rtt_us[id][link]); }
+
+static json_t *links_json(const struct netstate *s, json_t *(*value)(const struct netstate *s, uint32_t id, size_t link))
+{
+	const struct job *job = &s->job;
 	json_t *links = json_object();
 
 	for (uint32_t id = nodeset_next(job->peers, 0); id; id = nodeset_next(job->peers, id)) {
@@ -260,7 +266,7 @@ static json_t *links_json(const struct job *job, json_t *(*value)(const struct j
 		char key[12];
 
 		for (size_t link = 0; link < job->link_count; link++)
-			ju_push(list, value(job, id, link));
+			ju_push(list, value(s, id, link));
 		(void)snprintf(key, sizeof key, "%u", id);
 		ju_set_new(links, key, list);
 	}
@@ -271,12 +277,16 @@ static void keep_links(struct netstate *s)
 {
 	json_t *mtu = json_array();
 
-	for (size_t link = 0; link < s->job.link_count; link++)
+	for (size_t link = 0; link < s->job.link_count; link++) {
+		uint64_t settled_ms = MIN(s->down_until_ms[link], uv_now(s->config.loop) + NETSTATE_SETTLE_MS);
+
+		s->down_until_ms[link] = s->job.ports[link].unplugged ? UINT64_MAX : settled_ms;
 		ju_push(mtu, json_integer(s->job.ports[link].mtu));
+	}
 	json_decref(s->links);
 	json_decref(s->measured);
-	s->links = links_json(&s->job, link_is_up);
-	s->measured = ju_pack("{so,so}", "mtu", mtu, "rtt_us", links_json(&s->job, link_rtt_us));
+	s->links = links_json(s, link_is_up);
+	s->measured = ju_pack("{so,so}", "mtu", mtu, "rtt_us", links_json(s, link_rtt_us));
 }
 
 static json_t *adapters_json(const struct netstate *s)

@@ -12,6 +12,7 @@
 
 #define NETSTATE_INTERVAL_MS 1000       /* between two readings of the links */
 #define NETSTATE_MEASURE_MS  30000      /* new round trips alone cause a report only this often */
+#define NETSTATE_SETTLE_MS   2000       /* a link stays down this long after its carrier is back: corosync may report the failure only now */
 #define NETSTATE_GATHER_MS   50         /* wait this long after an event of the kernel, because more events usually follow */
 
 struct netstate;

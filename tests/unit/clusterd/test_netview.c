@@ -109,7 +109,7 @@ static void test_listings(void **state)
 		"\"moved\":0,\"nafo\":\"nafo3\",\"nafo_status\":\"OK\",\"node\":\"n2\",\"status\":\"Online\"}]");
 	list = netview_paths(view, table);
 	first = ju_dump(json_array_get(list, 5));
-	assert_string_equal(first, "{\"a\":\"n2:p1\",\"b\":\"n3:p1\",\"status\":\"Path faulted\"}");
+	assert_string_equal(first, "{\"a\":\"n2:p1\",\"b\":\"n3:p1\",\"link\":2,\"status\":\"Path faulted\"}");
 	json_decref(list);
 	json_decref(ipmp);
 	list = netview_paths(view, NULL);
