@@ -370,10 +370,7 @@ const char *vl_call_method(const struct vl_call *call)
 	return ju_str(call->request, "method", "");
 }
 
-bool vl_call_more(const struct vl_call *call)
-{
-	return call->more;
-}
+bool vl_call_more(const struct vl_call *call) { return call->more; }
 
 void vl_call_on_close(struct vl_call *call, void (*fn)(struct vl_call *call, void *ctx), void *ctx)
 {
@@ -568,6 +565,23 @@ void vl_error_text(struct vl_call *call, const char *error, const char *fmt, ...
 
 /* ---- long replies ---- */
 
+/* False: no client will read the list, and the call has ended. */
+static bool call_begin_list(struct vl_call *call, const struct vl_list *list, void *ctx)
+{
+	struct conn *conn = call->conn;
+
+	if (call->oneway || !conn || conn->link.closed || conn->link.doomed) {
+		list->done(ctx);
+		call_end(call);
+		return false;
+	}
+	conn->list = list;
+	conn->list_ctx = ctx;
+	conn->list_begun = false;
+	link_soon(&conn->link);
+	return true;
+}
+
 void vl_reply_list(struct vl_call *call, json_t *params, const char *key, const struct vl_list *list, void *ctx)
 {
 	_cleanup_free_ char *others = params ? json_dumps(params, JSON_COMPACT) : xstrdup("{}");
@@ -575,18 +589,11 @@ void vl_reply_list(struct vl_call *call, json_t *params, const char *key, const 
 
 	assert(others);
 	json_decref(params);
-	if (call->oneway || !conn || conn->link.closed || conn->link.doomed) {
-		list->done(ctx);
-		call_end(call);
+	if (!call_begin_list(call, list, ctx))
 		return;
-	}
 	others[strlen(others) - 1] = '\0';      /* remove the last brace: the list comes before it */
 	link_make_room(&conn->link);
 	buf_printf(&conn->link.out, "{\"parameters\":%s%s\"%s\":[", others, others[1] ? "," : "", key);
-	conn->list = list;
-	conn->list_ctx = ctx;
-	conn->list_begun = false;
-	link_soon(&conn->link);
 }
 
 static void conn_end_list(struct conn *conn)
@@ -637,18 +644,9 @@ static void conn_send_piece(struct conn *conn)
 
 void vl_reply_stream(struct vl_call *call, const struct vl_list *list, void *ctx)
 {
-	struct conn *conn = call->conn;
-
 	assert(call->more);
-	if (call->oneway || !conn) {
-		list->done(ctx);
-		call_end(call);
-		return;
-	}
-	conn->list = list;
-	conn->list_ctx = ctx;
-	conn->streams = true;
-	link_soon(&conn->link);
+	if (call_begin_list(call, list, ctx))
+		call->conn->streams = true;
 }
 
 void vl_stream_wake(struct vl_call *call)

@@ -22,6 +22,7 @@
 #define DIGEST_INTERVAL_MS 10000        /* the members compare their states this often */
 #define WALL_SLACK_MS      300
 #define CLOCK_SLACK_MS     1000          /* a larger difference of the clocks is corrected; a smaller one may be the delay of the message */
+#define OVERDUE_MS         60000         /* a node that is still lost this long after takeover_time needs a person */
 #define PENDING_MAX 1024                /* open requests of this node's clients; further ones are refused */
 #define PRESIDENTS_MAX 2                /* a request is given to at most this many presidents, then refused: it may be the reason why they crash */
 #define GIVEN_UP "two presidents of the cluster failed while they worked on this request, so it is not given to a third one; read their " \
@@ -447,6 +448,8 @@ static void activated(struct engine *e, struct engine_time now, struct engine_up
 				nodeset_to_json(ms->members), "ready", nodeset_to_json(ms->ready), "lost",
 				nodeset_to_json(ms->lost), "president", (json_int_t)ms->president, "formed", ms->formed,
 				"held", (json_int_t)ms->held));
+	for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++)
+		e->lost_ms[id] = !nodeset_has(ms->lost, id) ? 0 : e->lost_ms[id] ? e->lost_ms[id] : now.mono_ms;
 	readlog_reset(&e->read);
 	json_decref(e->held);
 	e->held = NULL;
@@ -1043,6 +1046,8 @@ static json_t *add_cluster(const struct engine *e, json_t *status)
 
 		status_add_votes(v, e->cmm, infrastructure, id);
 		ju_set_str(v, "fenced", id <= CMM_NODE_ID_MAX ? e->fenced[id] : "");
+		if (nodeset_has(ms->lost, id) && e->lost_ms[id] && e->context.now_ms > e->lost_ms[id] + cmm_timers(e->cmm)->takeover_ms + OVERDUE_MS)
+			ju_set_bool(v, "overdue", true);
 		ju_set_int(v, "clock_ms", wall_ahead(e, id) - wall_ahead(e, e->self));
 	}
 	ju_set_new(status, "quorum", status_quorum(e->cmm, infrastructure, e->rgm));

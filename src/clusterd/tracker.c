@@ -166,8 +166,11 @@ static void add_copy(struct tracker *t, void (*work)(struct tracker *t, const st
 
 void tracker_look_at_head(struct tracker *t, struct engine_time now)
 {
+	json_t *head = t->read_head(t->ctx);
+
 	t->now = now;
-	add_copy(t, work_on_head, t->read_head(t->ctx));
+	ju_set_int(head, "last_commit", (int64_t)t->last_commit);
+	add_copy(t, work_on_head, head);
 }
 
 static void look_at_group(void *ctx, const char *name, uint64_t fingerprint)
@@ -200,15 +203,17 @@ static void look_at_groups(struct tracker *t, const struct rgm *rgm)
 	}
 }
 
-static void look_at_commits(struct tracker *t, const struct ccr *ccr)
+/* Goes by the history, because ccr_last_commit() rises before the change takes effect. */
+static void look_at_commits(struct tracker *t)
 {
-	const json_t *history = ccr_history(ccr);
+	const json_t *history = ccr_history(engine_ccr(t->engine));
 	size_t i = json_array_size(history);
 
 	while (i > 0 && (uint64_t)ju_int(json_array_get(history, i - 1), "n", 0) > t->last_commit)
 		i--;
-	for (; i < json_array_size(history); i++)
+	for (; t->member && i < json_array_size(history); i++)
 		add_copy(t, work_on_commit, json_incref(json_array_get(history, i)));
+	t->last_commit = (uint64_t)ju_int(json_array_get(history, json_array_size(history) - 1), "n", 0);
 }
 
 static void look_at_entry(struct tracker *t, const struct rgm *rgm, const json_t *entry)
@@ -231,16 +236,13 @@ static void look_at_entry(struct tracker *t, const struct rgm *rgm, const json_t
 void tracker_look(struct tracker *t, struct engine_time now, const json_t *journal)
 {
 	const struct rgm *rgm = engine_rgm(t->engine);
-	const struct ccr *ccr = engine_ccr(t->engine);
 	nodeset view = cmm_view(engine_cmm(t->engine));
 	uint64_t nodes_fingerprint = rgm_nodes_fingerprint(rgm);
 
 	t->now = now;
-	if (t->member) {
-		for (size_t i = 0; i < json_array_size(journal); i++)
-			look_at_entry(t, rgm, json_array_get(journal, i));
-		look_at_commits(t, ccr);
-	}
+	for (size_t i = 0; t->member && i < json_array_size(journal); i++)
+		look_at_entry(t, rgm, json_array_get(journal, i));
+	look_at_commits(t);
 	if (view != t->view || nodes_fingerprint != t->nodes_fingerprint || engine_is_ready(t->engine) != t->member)
 		tracker_look_at_head(t, now);
 	if (rgm_changes(rgm) != t->rgm_changes)
@@ -248,7 +250,6 @@ void tracker_look(struct tracker *t, struct engine_time now, const json_t *journ
 	t->view = view;
 	t->nodes_fingerprint = nodes_fingerprint;
 	t->rgm_changes = rgm_changes(rgm);
-	t->last_commit = ccr_last_commit(ccr);
 	t->member = engine_is_ready(t->engine);
 }
 

@@ -96,7 +96,6 @@ static json_t *read_head(void *ctx)
 	struct node *node = ctx;
 	json_t *head = api_status_head(node);
 
-	ju_set_int(head, "last_commit", (int64_t)ccr_last_commit(engine_ccr(node->engine)));
 	if (engine_is_ready(node->engine)) {
 		struct engine_time now = node_time(node);
 

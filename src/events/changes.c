@@ -18,6 +18,7 @@ static const struct wording node_words[] = {
 	{ "JOINING", "info",    "is joining the cluster" },
 	{ "SILENT",  "info",    "does not answer" },
 	{ "LOST",    "info",    "is lost, and may still run services" },
+	{ "OVERDUE", "error",   "cannot be fenced, so no other node takes its services" },
 	{ NULL,      "warning", "is down" },
 }, group_words[] = {
 	{ "ONLINE",                 "info",    "is online" },
@@ -85,7 +86,8 @@ static _printf_(3, 4) json_t *add_event(json_t *events, struct event e, const ch
 static void add_node_facts(json_t *facts, const json_t *node)
 {
 	bool silent = field_is(node, "state", "UP") && !ju_bool(node, "reachable", true), held = ju_int(node, "held_until", 0);
-	const char *name = name_of(node), *state = silent ? "SILENT" : ju_str(node, "state", ""), *fenced = ju_str(node, "fenced", "");
+	const char *name = name_of(node), *fenced = ju_str(node, "fenced", "");
+	const char *state = silent ? "SILENT" : ju_bool(node, "overdue", false) ? "OVERDUE" : ju_str(node, "state", "");
 	const struct wording *w = wording(node_words, state);
 
 	add_event(facts, (struct event) { "node", w->severity, name, .to = state }, "%s %s", name, w->words);

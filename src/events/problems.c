@@ -17,11 +17,12 @@ struct search {
 	json_t *found[LEVEL_COUNT];
 	/* Consequences of absent machines, which the problem of the machine names: {machine: [group]}. */
 	json_t *waiting, *stranded, *exposed;   /* the group ran there; is down without it; has no other node left */
+	json_t *alike;                  /* {of_many: [problem]} */
 	struct strlist texts;           /* of text() */
 };
 
-/* command: words with blanks between them. */
-struct problem { const char *title, *detail, *cure, *output, *command, *node, *group; };
+/* command: words with blanks between them.  of_many: the title after the names, if many groups have this problem; NULL: each is listed. */
+struct problem { const char *title, *detail, *cure, *output, *command, *node, *group, *of_many; };
 
 /* ---- words ---- */
 
@@ -60,31 +61,59 @@ static const char *listing(struct search *s, const json_t *names)
 	return n > NAMES_SHOWN ? text(s, "%s and %zu more", result, n - NAMES_SHOWN) : result;
 }
 
+/* ---- adding problems ---- */
+
+static void add_to_list(json_t *lists, const char *key, json_t *item /* taken */)
+{
+	if (!ju_arr(lists, key))
+		ju_set_new(lists, key, json_array());
+	ju_push(ju_arr(lists, key), item);
+}
+
 static void add(struct search *s, enum level level, struct problem p)
 {
 	_cleanup_(strlist_done) struct strlist words = { 0 };
-	json_t *argv = p.command ? json_array() : NULL;
+	json_t *argv = p.command ? json_array() : NULL, *problem;
 
 	strlist_split(&words, p.command ? p.command : "", " ");
 	for (size_t i = 0; i < words.n; i++)
 		ju_push(argv, ju_string(words.v[i]));
-	ju_push(s->found[level], ju_pack("{ss,ss,ss,ss,ss*,so*,ss*,ss*}", "level", level_names[level], "title", p.title, "detail", p.detail,
-					 "cure", p.cure, "output", p.output && *p.output ? p.output : NULL, "command", argv, "node", p.node,
-					 "group", p.group));
+	problem = ju_pack("{ss,ss,ss,ss,ss*,so*,ss*,ss*}", "level", level_names[level], "title", p.title, "detail", p.detail,
+			  "cure", p.cure, "output", p.output && *p.output ? p.output : NULL, "command", argv, "node", p.node,
+			  "group", p.group);
+	ju_push(s->found[level], problem);
+	if (p.of_many)
+		add_to_list(s->alike, p.of_many, json_incref(problem));
 }
 
-static void add_to_list(json_t *lists, const char *key, const char *name)
+/* A dead node or a command for all groups would fill the list.  The first problem then stands for all that are alike. */
+static void fold_alike(struct search *s)
 {
-	if (!ju_arr(lists, key))
-		ju_set_new(lists, key, json_array());
-	ju_push(ju_arr(lists, key), ju_string(name));
+	json_t *problems, *problem;
+	const char *of_many;
+	size_t i;
+
+	json_object_foreach(s->alike, of_many, problems) {
+		_cleanup_json_ json_t *names = json_array();
+		json_t *first = json_array_get(problems, 0);
+
+		if (json_array_size(problems) <= NAMES_SHOWN)
+			continue;
+		json_array_foreach(problems, i, problem) {
+			ju_push(names, ju_string(ju_str(problem, "group", "")));
+			if (problem != first)
+				json_object_clear(problem);
+		}
+		ju_set_str(first, "title", join(s, listing(s, names), of_many));
+		ju_set_str(first, "detail", text(s, "For example %s: %s", ju_str(first, "group", ""), ju_str(first, "detail", "")));
+	}
 }
 
 /* ---- groups ---- */
 
 static void blame_machine(struct search *s, json_t *consequences, const json_t *on, const json_t *group)
 {
-	add_to_list(consequences, name_of(status_machine(s->status, node_of(on))), name_of(group));
+	add_to_list(consequences, name_of(status_machine(s->status, node_of(on))), ju_string(name_of(group)));
 }
 
 static const char *group_command(struct search *s, const json_t *group, const char *subcommand)
@@ -172,7 +201,8 @@ static bool check_motion(struct search *s, const json_t *group)
 	on = starts ? starts : stops;
 	if (on)
 		add(s, MOTION, (struct problem) { text(s, "%s is %s on %s", name, starts ? "starting" : "stopping", node_of(on)),
-						  sentence(s, ju_str(group, "why", "")), NO_ACTION, .node = node_of(on), .group = name });
+						  sentence(s, ju_str(group, "why", "")), NO_ACTION, .node = node_of(on), .group = name,
+						  .of_many = starts ? "are starting" : "are stopping" });
 	else if (blocked)
 		add(s, RISK, (struct problem) { text(s, "%s runs only in part", name),
 						sentence(s, ju_str(wait, "what", "a resource waits for a resource of another group")),
@@ -217,17 +247,19 @@ static void check_offline(struct search *s, const json_t *group)
 	}
 	if (!rest) {
 		add(s, MOTION, (struct problem) { text(s, "%s waits to start", name), sentence(s, ju_str(first_wait(s, group), "what", why)),
-						  NO_ACTION, .group = name });
+						  NO_ACTION, .group = name, .of_many = "wait to start" });
 		return;
 	}
 	cause = text(s, "%.*s", (int)(rest - why), why);
 	reasons = rest + strlen(STAYS_OFFLINE);
 	advice = strstr(reasons, "; remove the cause");
-	if (strstr(cause, " failed to start on ")) {
+	if (advice && strstr(cause, " failed to start on ")) {
 		add_failed_start(s, group, cause, p);
 		return;
 	}
-	p.detail = join(s, sentence(s, cause), text(s, "It stays offline: %.*s.", (int)(advice ? (size_t)(advice - reasons) : strlen(reasons)), reasons));
+	if (advice)
+		reasons = text(s, "%.*s", (int)(advice - reasons), reasons);
+	p.detail = join(s, sentence(s, cause), text(s, "It stays offline: %s.", reasons));
 	if (ju_bool(group, "suspended", false)) {
 		p.cure = "Resume its automatic recovery.";
 		p.command = group_command(s, group, "resume");
@@ -250,7 +282,8 @@ static void check_takeover(struct search *s, const json_t *group)
 
 	if (ju_bool(group, "suspended", false)) {
 		add(s, RISK, (struct problem) { text(s, "%s would not fail over", name), "Its automatic recovery is suspended.",
-						"Resume it when the maintenance is done.", .command = group_command(s, group, "resume"), .group = name });
+						"Resume it when the maintenance is done.",
+						.command = group_command(s, group, "resume"), .group = name, .of_many = "would not fail over" });
 		return;
 	}
 	FOR_EACH_IN(on, group, "nodes") {
@@ -267,7 +300,8 @@ static void check_takeover(struct search *s, const json_t *group)
 		blame_machine(s, s->exposed, absent, group);
 	else if (*reasons)
 		add(s, RISK, (struct problem) { text(s, "No other node can take %s", name), text(s, "If %s fails, it is down. %s", here, reasons),
-						"Remove one of these reasons, or add a node to its Nodelist.", .node = here, .group = name });
+						"Remove one of these reasons, or add a node to its Nodelist.", .node = here, .group = name,
+						.of_many = "have no other node that can take them" });
 }
 
 static void check_group(struct search *s, const json_t *group)
@@ -320,7 +354,7 @@ static void add_down_node(struct search *s, const json_t *node)
 static void check_node(struct search *s, const json_t *node)
 {
 	const char *name = name_of(node);
-	const json_t *waiting = ju_arr(s->waiting, name);
+	const char *services = ju_arr(s->waiting, name) ? listing(s, ju_arr(s->waiting, name)) : "services";
 	int64_t ahead_ms = ju_int(node, "clock_ms", 0);
 
 	if (ju_bool(node, "member", false)) {
@@ -330,14 +364,19 @@ static void check_node(struct search *s, const json_t *node)
 							"An application that moves sees the time jump.",
 							"Run chronyc makestep on the node with the wrong clock.", .node = name });
 	} else if (field_is(node, "state", "JOINING")) {
-		add(s, MOTION, (struct problem) { text(s, "%s is joining", name), "It gets the configuration from a member.", NO_ACTION, .node = name });
+		add(s, MOTION, (struct problem) { text(s, "%s is joining", name), "It gets the configuration from a member.",
+						  NO_ACTION, .node = name });
 	} else if (field_is(node, "state", "DOWN")) {
 		add_down_node(s, node);
+	} else if (ju_bool(node, "overdue", false)) {
+		add(s, DOWN, (struct problem) { text(s, "%s cannot be fenced", name),
+						text(s, "It does not answer, and may still run %s. So no other node takes over.", services),
+						text(s, "Repair the fencing; cluster timeline says why it fails. Or reboot %s.", name),
+						.node = name });
 	} else {
 		add(s, MOTION, (struct problem) { text(s, "%s does not answer", name),
 						  text(s, "It may still run %s. Other nodes take over when it is fenced or its lease has ended.",
-						       waiting ? listing(s, waiting) : "services"),
-						  "If this lasts longer than a minute, fencing fails: cluster timeline says why.", .node = name });
+						       services), NO_ACTION, .node = name });
 	}
 }
 
@@ -358,7 +397,7 @@ static void check_quorum(struct search *s)
 		if (ju_bool(device, "enabled", true) && !field_is(device, "status", "Online"))
 			add(s, RISK, (struct problem) { text(s, "Quorum device %s is offline", name_of(device)),
 							"If a node fails now, the votes of the device may be missing, and the cluster may stop.",
-							"Repair the device or the way to it. The cluster then uses it again by itself.",
+							"Repair the device or its connection. The cluster then uses it again by itself.",
 							ju_str(device, "message", "") });
 	if (status_needs_quorum_device(s->status))
 		add(s, RISK, (struct problem) { "The cluster has two nodes and no quorum device", "When one node fails, the other one stops, too.",
@@ -367,8 +406,15 @@ static void check_quorum(struct search *s)
 
 /* ---- networks and disks ---- */
 
-static bool is_broken(const struct search *s, const json_t *path) { return field_is(path, "status", "Path faulted") && path_joins_members(s->status, path); }
-static const char *machine_at(const struct search *s, const json_t *path, const char *end) { return name_of(status_machine(s->status, ju_str(path, end, ""))); }
+static bool is_broken(const struct search *s, const json_t *path)
+{
+	return field_is(path, "status", "Path faulted") && path_joins_members(s->status, path);
+}
+
+static const char *machine_at(const struct search *s, const json_t *path, const char *end)
+{
+	return name_of(status_machine(s->status, ju_str(path, end, "")));
+}
 
 static unsigned links_left(const struct search *s, const json_t *broken)
 {
@@ -387,7 +433,8 @@ static void add_broken_link(struct search *s, const json_t *first)
 	const char *a = ju_str(first, "a", ""), *b = ju_str(first, "b", "");
 	int link = (int)ju_int(first, "link", 0);
 	unsigned broken = 0, at_a = 0, at_b = 0;
-	struct problem p = { .detail = links_left(s, first) > 1 ? "Other links carry the traffic." : "If the last link fails, too, a node must leave the cluster." };
+	struct problem p = { .detail = links_left(s, first) > 1 ? "Other links carry the traffic."
+								: "If the last link fails, too, a node must leave the cluster." };
 	const json_t *path;
 
 	FOR_EACH_IN(path, s->status, "paths")
@@ -450,30 +497,37 @@ static void check_disks(struct search *s, const char *node)
 		ju_push(lost, ju_string(name_of(disk)));
 		fault = ju_str(path, "fault", "");
 	}
-	if (fault)
+	if (fault && status_is_member(s->status, node))
 		add(s, RISK, (struct problem) { text(s, "%s cannot use disk%s %s", node, json_array_size(lost) > 1 ? "s" : "", listing(s, lost)),
 						"Services that need this storage cannot run there.",
-						"Check the way from this node to the storage. cldevice status lists all paths.", fault, .node = node });
+						"Check the connection of this node to the storage. cldevice status lists all paths.",
+						fault, .node = node });
 }
 
 /* ---- the list ---- */
 
 static struct search search_begin(const json_t *status, const json_t *explain)
 {
-	return (struct search) { status, explain, { json_array(), json_array(), json_array() }, json_object(), json_object(), json_object() };
+	return (struct search) { status, explain, { json_array(), json_array(), json_array() },
+				 json_object(), json_object(), json_object(), json_object() };
 }
 
 static json_t *search_end(struct search *s)
 {
-	json_t *all = json_array();
+	json_t *all = json_array(), *problem;
+	size_t i;
 
+	fold_alike(s);
 	for (enum level level = 0; level < LEVEL_COUNT; level++) {
-		json_array_extend(all, s->found[level]);
+		json_array_foreach(s->found[level], i, problem)
+			if (json_object_size(problem))
+				ju_push(all, json_incref(problem));
 		json_decref(s->found[level]);
 	}
 	json_decref(s->waiting);
 	json_decref(s->stranded);
 	json_decref(s->exposed);
+	json_decref(s->alike);
 	strlist_done(&s->texts);
 	return all;
 }
@@ -483,7 +537,8 @@ json_t *problems_of_outsider(const json_t *status, const char *why)
 	struct search s = search_begin(status, NULL);
 	const char *self = ju_str(status, "self", "");
 	struct problem p = { "This node is not a member", join(&s, sentence(&s, why), "It does not know what the other nodes run."),
-			     "Look at another node. If the others are down, start them; if not, check the interconnect.", .node = status ? self : NULL };
+			     "Look at another node. If the others are down, start them; if not, check the interconnect.",
+			     .node = status ? self : NULL };
 
 	if (!status) {
 		p.title = "The state of the cluster is unknown";

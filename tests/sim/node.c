@@ -159,8 +159,10 @@ void take(uint32_t id, struct engine_update *update)
 	size_t i;
 
 	*update = (struct engine_update) { 0 };
-	if (!u.panic[0] && !u.stop[0])
+	if (!u.panic[0] && !u.stop[0]) {
 		engine_check(n->engine, true);
+		check_watcher(id, u.journal);
+	}
 	if (w.verbose)
 		json_array_foreach(u.notes, i, v)
 			trace("node%u: %s", id, ju_str(v, "text", ""));
@@ -201,6 +203,7 @@ void node_off(struct sim_node *n)
 	n->up = n->frozen = n->hung = n->stalled = n->acts = false;
 	n->life++;
 	containers_off((uint32_t)(n - w.node));
+	n->watcher = watcher_free(n->watcher);
 	n->engine = engine_free(n->engine);
 	ring_forget(n);
 	for (uint32_t q = 0; q < QUEUES; q++) {
@@ -312,6 +315,10 @@ void say_net(uint32_t id)
 	engine_net(n->engine, clock_of(n), report, &u);
 	json_decref(report);
 	take(id, &u);
+	if (n->up && is_watched(id)) {  /* an alert program reports the change */
+		engine_receipt(n->engine, clock_of(n), "mail", name, &u);
+		take(id, &u);
+	}
 }
 
 void boot(uint32_t id)

@@ -50,6 +50,7 @@ struct sim_node {
 	uint64_t life;          /* rises with every boot and crash */
 	uint64_t incarnation;
 	struct engine *engine;
+	struct watcher *watcher;        /* NULL: none */
 	json_t  *disk;          /* data reported as durable: file name -> text; "epoch", "keys" -> number */
 	json_t  *platter;       /* data that is really durable; NULL: the same as disk */
 	int64_t  epoch_forgotten;       /* newest epoch that the disk reported as durable and then lost */
@@ -193,6 +194,11 @@ void switch_ring(uint32_t id, uint64_t which);
 void deliver_next(uint32_t id);
 void ring_forget(struct sim_node *n);
 void connect_all(void);
+
+/* watcher.c: a client of Watch */
+bool is_watched(uint32_t id);
+void check_watcher(uint32_t id, const json_t *journal);         /* after each event of the engine */
+struct watcher *watcher_free(struct watcher *watcher);
 
 /* node.c: carries out the requests of an engine; boot and crash of a node */
 uint64_t node_clock(const struct sim_node *n, uint64_t at);
