@@ -103,9 +103,16 @@ time, and 0 is used. A method that is running now starts again from the beginnin
 
 *--json* prints everything: sides, steps, groups, resources\_restarted, seconds, no\_history.
 @more status@
-On a terminal the output fits one screen. It shows problems in red, each with its reason and its cure. It shows deviations that an administrator has
+On a terminal the output fits one screen. It shows problems first, each with its reason, the words of the application (>), its cure and the command for that (#).
+A red ! means that a service is down, a yellow one marks a risk, and ~ something that the cluster is handling. It shows deviations that an administrator has
 requested in yellow. Then follow nodes and groups. In a pipe, or with *-t* or *-v*, the output has tables: nodes, transport paths, quorum, device groups,
 resource groups, resources, shared disks. The environment variable NO\_COLOR turns the colours off.
+@more watch@
+On a terminal it keeps the overview of *cluster status* up to date, and shows the latest events below it. In a pipe it prints the overview, and then
+one line for each event, also for the steps of single resources. If clusterd stops, it says that its data are old, and waits.
+
+*--json* prints one object a line. The first has the kind *state*; the others are events, see *alertd*(1m). Another *state* follows when this node joins or
+leaves the cluster, and, with *missed* true, when the reader was too slow and has missed events.
 @more timeline@
 Shows lost and returned nodes, decisions with their reasons, states, and each method with its node, duration and result. Events that follow each
 other within two seconds form one incident. The time after the plus sign counts from the first line of the incident.

@@ -204,3 +204,17 @@ def test_required_and_impossible(cluster):
     assert cluster.group_state(cluster.status(), GROUP, "node2") != "ONLINE"
     cluster.cmd("node1", "cluster", "set", "-p", "fencing_policy=lease", check=True)        # the administrator changes the policy
     moved(cluster)
+
+
+@pytest.mark.long
+def test_a_node_that_cannot_be_fenced_needs_a_person(cluster):
+    fence_by(cluster, "fence_broken")
+    cluster.cmd("node1", "cluster", "set", "-p", "fencing_policy=required", check=True)
+    put_on(cluster, "node3")
+    cluster.lab.crash("node3")
+    cluster.wait_members({"node1", "node2"})
+    assert "~ node3 does not answer" in cluster.cmd("node2", "cluster", "status", "--short").stdout
+    cluster.wait_for(lambda s: s["nodes"][2].get("overdue"), node="node2", timeout=120, why="node3 overdue")
+    assert "! node3 cannot be fenced" in cluster.cmd("node2", "cluster", "status", "--short").stdout
+    cluster.lab.boot("node3")           # the cure that it names
+    moved(cluster)

@@ -454,7 +454,7 @@ def test_not_a_member(root, run):
         assert NOT_MEMBER["waiting_for"] in got.stderr
         got = run("scswitch", "-F", "-g", "A")
         assert got.returncode == REFUSED and "waiting for quorum" in got.stderr
-        assert "This node is not a member: " in run("cluster", "status", "--short").stdout
+        assert "! This node is not a member\n" in run("cluster", "status", "--short").stdout
 
 
 def test_status_of_another_version(root, run):

@@ -37,6 +37,11 @@ static const struct form timeline_forms[] = {
 	{ "4", "2", NULL, PRIVILEGE_NONE, "show one incident with its interruptions", cluster_timeline },
 };
 
+static const struct option_info watch_options[] = { { OPT_JSON, "json", NULL, "print the state, then each event, as lines of JSON" } };
+static const struct form watch_forms[] = {
+	{ "", "2", NULL, PRIVILEGE_NONE, "show the state and the latest events, until Ctrl-C", cluster_watch },
+};
+
 #define VERBOSE { 'v', "verbose", NULL, "print more details" }
 #define JSON    { OPT_JSON, "json", NULL, "print as JSON" }
 #define CLUSTER .operands = { "cluster", 0, 1, .all = true }
@@ -248,6 +253,7 @@ static const struct command_info subcommands[] = {
 	{ "cluster umount",        "unmount a file system on all members",      &mount_options[3], 1, umount_forms, ARRAY_SIZE(umount_forms) },
 	{ "cluster undo",          "revert the changes of a command",                             apply_options, 1, undo_forms,
 	  ARRAY_SIZE(undo_forms) },
+	{ "cluster watch",         "show the state of the cluster as it changes",         TABLE(watch_options, watch_forms) },
 };
 
 /* Documented, but not built yet. */

@@ -237,7 +237,7 @@ int cluster_status(const struct cmdline *line)
 	}
 	/* On a terminal the overview, else the documented tables. */
 	if (cmdline_has(line, '5') || (isatty(STDOUT_FILENO) && !cmdline_has(line, 't') && !cmdline_has(line, 'v') && !cmdline_has(line, OPT_JSON)))
-		overview_print(&view, isatty(STDOUT_FILENO) && !getenv("NO_COLOR"));
+		overview_print(line, &view);
 	else if (cmdline_has(line, OPT_JSON) && cmdline_has(line, 't')) {
 		json_t *out = chosen_members(&view, chosen);
 

@@ -2,5 +2,10 @@
 #pragma once
 #include "cmd/common/view.h"
 
-/* colour: the terminal supports colours. */
-void overview_print(const struct view *view, bool colour);
+struct screen { unsigned rows, columns; bool colour; };         /* 0: unknown, or no terminal */
+struct screen screen_of_stdout(void);
+
+/* problems: see events/problems.h. */
+void overview_write(struct buf *out, const struct screen *screen, const struct view *view, const json_t *problems);
+/* Finds the problems, for which it asks clusterd, and prints the overview. */
+void overview_print(const struct cmdline *line, const struct view *view);

@@ -9,6 +9,7 @@
 #include "base/json.h"
 #include "cmd/common/client.h"
 #include "cmd/cluster/quorum_type.h"
+#include "events/status.h"
 
 #define INTERFACE "org.parhelion.Cluster."
 
@@ -61,15 +62,6 @@ static void add_time(struct buf *b, int64_t wall_ms)
 	buf_puts(b, text);
 }
 
-/* One of two nodes has no majority. */
-static bool needs_device(const struct view *view)
-{
-	const json_t *quorum = ju_obj(view->status, "quorum");
-
-	return json_array_size(view_nodes(view)) == 2 && !json_array_size(view_devices(view)) &&
-	       ju_int(quorum, "possible", 0) == ju_int(quorum, "needed", 0) && !ju_bool(quorum, "installmode", false);
-}
-
 void view_notices(const struct view *view, struct strlist *ret)
 {
 	json_t *node;
@@ -91,10 +83,6 @@ void view_notices(const struct view *view, struct strlist *ret)
 						    ju_bool(node, "held_strictly", false) ? "" : "while another node is left ", until.s));
 		}
 	}
-	if (needs_device(view))
-		strlist_add(ret,
-			    "The cluster has two nodes and no quorum device: when one node fails, the other one stops, too. "
-			    "Add a device: " QUORUM_ADD_EXAMPLE);
 }
 
 void view_notes(const struct cmdline *line, const struct view *view)
@@ -111,6 +99,10 @@ void view_notes(const struct cmdline *line, const struct view *view)
 		if (ju_bool(node, "quarantined", false))
 			command_note(line, "Node %s is quarantined: it may not join until clnode unquarantine", ju_str(node, "name", ""));
 	view_notices(view, &notices);
+	if (status_needs_quorum_device(view->status))
+		strlist_add(&notices,
+			    "The cluster has two nodes and no quorum device: when one node fails, the other one stops, too. "
+			    "Add a device: " QUORUM_ADD_EXAMPLE);
 	for (i = 0; i < notices.n; i++)
 		command_note(line, "%s", notices.v[i]);
 }
