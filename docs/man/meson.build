@@ -2,7 +2,7 @@ scdoc = find_program('scdoc', required: false)
 pages = {
   '1': ['clusterlab'],
   '1ha': ['agentcheck'],
-  '1m': ['clusterd', 'failfastd', 'halockrun', 'hatimerun', 'mount.cfs', 'pmfadm', 'pmfd', 'quorumd', 'scqsd', 'webd'],
+  '1m': ['alertd', 'clusterd', 'failfastd', 'halockrun', 'hatimerun', 'mount.cfs', 'pmfadm', 'pmfd', 'quorumd', 'scqsd', 'webd'],
   '3ha': ['hads', 'scds_calls'],
   '5': ['HADS.loghost', 'SUNW.HAStorage', 'SUNW.HAStoragePlus', 'SUNW.LogicalHostname', 'SUNW.SharedAddress', 'SUNW.gds',
         'SUNW.apache', 'SUNW.dns', 'SUNW.nfs', 'PARHELION.mariadb', 'PARHELION.nginx', 'PARHELION.postgresql', 'PARHELION.samba', 'data_services'],

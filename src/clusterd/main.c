@@ -18,6 +18,7 @@
 #include "base/json.h"
 #include "base/log.h"
 #include "base/paths.h"
+#include "clusterd/child.h"
 #include "clusterd/launch.h"
 #include "clusterd/node.h"
 #include "clusterd/quarantine_file.h"
@@ -676,6 +677,7 @@ int main(int argc, char **argv)
 		end_process(&node, 1);
 	}
 	watch_networks(&node);
+	child_configure(child_new(node.loop, PREFIX_SC "/alertd", NULL, NULL), json_object());  /* it gets no requests */
 	uv_timer_init(node.loop, &node.connect);
 	if (!node.starts.on)
 		node_join(&node);

@@ -30,7 +30,7 @@ static const struct { const char *names; bool lost; const char *why; } reasons[]
 	{ "utilization placement-strategy", true, "capacities are not translated; see Load_factors and \"clnode create-loadlimit\"" },
 	{ "remote-node", true, "there are no remote or guest nodes" },
 	{ "acls enable-acl", true, "there are no access lists; root and the group cluster-admin can change everything" },
-	{ "alerts", true, "there are no alert agents" },
+	{ "alerts", true, "put alert agents into /etc/cluster/alerts.d by hand; see alertd(1M)" },
 	{ "tags", false, "there are no tags" },
 	{ "template", false, "no imported resource uses this template" },
 };

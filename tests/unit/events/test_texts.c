@@ -1,0 +1,182 @@
+/* What a change of a healthy cluster gives: events, problems and metrics. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "base/buf.h"
+#include "events/changes.h"
+#include "events/metrics.h"
+#include "events/problems.h"
+#include "events/status.h"
+
+#define NODE(n)          "{'name':'" n "','state':'UP','member':true,'votes':1}"
+#define PATH(a, b, link) "{'a':'" a ":p" link "','b':'" b ":p" link "','link':" link ",'status':'Path online'}"
+#define LINK(link)       PATH("n1", "n2", link) "," PATH("n1", "n3", link) "," PATH("n2", "n3", link)
+#define ON_N1            "'nodes':[{'node':'n1','state':'ONLINE','status':'OK'},{'node':'n2','state':'OFFLINE','status':'OFFLINE'}]"
+static const char healthy[] =
+	"{'ready':true,'self':'n3','president':'n3','nodes':[" NODE("n1") "," NODE("n2") "," NODE("n3") "],'paths':[" LINK("1") "," LINK("2") "],"
+	"'quorum':{'present':3,'needed':2,'possible':3,'devices':[{'name':'q','status':'Online'}]},"
+	"'ipmp':[{'node':'n1','adapter':'eth0','adapter_status':'Online'}],'disks':[{'name':'d1','paths':[{'node':'n2','status':'Ok'}]}],"
+	"'groups':[{'name':'web','managed':true," ON_N1 ",'resources':[{'name':'app'," ON_N1 "}]}],'explain':{'web':{" ON_N1 "}}}";
+
+#define WEB     "groups.0."
+#define APP     WEB "resources.0.nodes.0."
+#define OFFLINE WEB "nodes.0.state=OFFLINE|"
+#define DOWN(i) "nodes." i ".member=false|nodes." i ".state=DOWN|"
+#define N1_LOST "nodes.0.member=false|nodes.0.state=LOST|"
+#define CUT(i)  "paths." i ".status=Path faulted|"
+
+/* edits: PATH=VALUE|...  says: a part of the problems.  metric: a part of the metrics. */
+static const struct row { const char *edits, *events, *problems, *says, *metric; } rows[] = {
+	{ "paths.0.rtt_us=250", "", "", "", "parhelion_link_round_trip_seconds{a=\"n1:p1\",b=\"n2:p1\",link=\"1\"} 0.00025\n" },
+	{ DOWN("1") CUT("0") CUT("2") "quorum.present=2", "warning: n2 is down|info: 2 of 3 votes are present, 2 are needed", "risk: n2 is down",
+	  "no other node can take web. If another node fails", "parhelion_node_up{node=\"n2\"} 0\n" },
+	{ N1_LOST, "info: n1 is lost, and may still run services", "motion: n1 does not answer", "may still run web",
+	  "parhelion_group_primaries{group=\"web\"} 0\n" },
+	{ N1_LOST "nodes.0.overdue=true", "error: n1 cannot be fenced, so no other node takes its services", "down: n1 cannot be fenced", "reboot n1",
+	  "ha_cluster_pacemaker_nodes{node=\"n1\",status=\"unclean\",type=\"member\"} 1\n" },
+	{ DOWN("0") DOWN("1") OFFLINE "nodes.0.fenced=by ipmi",
+	  "warning: n1 is down|warning: n1 was fenced by ipmi|warning: n2 is down|info: web is offline on n1", "down: web is down|risk: n2 is down",
+	  "n1 is down, and no other node can take the group. It was fenced by ipmi.", "parhelion_problems{level=\"down\"} 1\n" },
+	{ OFFLINE WEB "why=resource app failed to start on n2: bad port: 0; stays offline: 2 failed starts; remove the cause, then x",
+	  "info: web is offline on n1|error: web is down", "down: web is down", "\"output\":\"bad port: 0\"", "_wanted{group=\"web\"} 1\n" },
+	{ OFFLINE WEB "suspended=true|" WEB "why=n1 died; stays offline: suspended", "info: web is offline on n1|error: web is down",
+	  "down: web is down", "[\"clresourcegroup\",\"resume\",\"web\"]", "managed=\"false\"" },
+	{ OFFLINE WEB "admin_offline=true", "info: web is offline on n1|info: web was switched off", "", "", "_wanted{group=\"web\"} 0\n" },
+	{ OFFLINE WEB "nodes.1.state=PENDING_ONLINE", "info: web is offline on n1|info: web is starting on n2", "motion: web is starting on n2",
+	  "No action", "parhelion_group_state{group=\"web\",node=\"n2\",state=\"PENDING_ONLINE\"} 1\n" },
+	{ WEB "nodes.0.state=ERROR_STOP_FAILED|" APP "state=STOP_FAILED", "info: resource app failed to stop on n1|error: web failed to stop on n1",
+	  "down: web failed to stop on n1", "[\"clresource\",\"clear\",\"-n\",\"n1\",\"app\"]", "status=\"blocked\"} 1\n" },
+	{ APP "status=DEGRADED|" APP "message=slow", "warning: resource app is degraded on n1", "risk: app of web is degraded", "slow", "DEGRADED" },
+	{ "explain.web.nodes.1.no_takeover=node is on standby", "", "risk: No other node can take web",
+	  "If n1 fails, it is down. Not n2: node is on standby.", "parhelion_group_spare_nodes{group=\"web\"} 0\n" },
+	{ CUT("3") CUT("5"), "warning: the link n1:p2 - n2:p2 has failed|warning: the link n2:p2 - n3:p2 has failed",
+	  "risk: n2 has lost link 2 of the interconnect", "port of n2:p2", "\nha_cluster_corosync_ring_errors 1\n" },
+	{ CUT("0"), "warning: the link n1:p1 - n2:p1 has failed", "risk: The link between n1:p1 and n2:p1 is broken", "If the last link fails",
+	  "\nha_cluster_corosync_ring_errors 0\n" },
+	{ "quorum.devices.0.status=Offline|quorum.devices.0.name=q\"\\", "warning: quorum device q\"\\ has failed",
+	  "risk: Quorum device q\"\\ is offline", "may stop", "parhelion_quorum_device_up{device=\"q\\\"\\\\\"} 0\n" },
+	{ "ipmp.0.adapter_status=Offline", "warning: public adapter eth0 of n1 has failed", "risk: Public adapter eth0 of n1 has failed",
+	  "cannot reach n1", "parhelion_public_adapter_up{adapter=\"eth0\",node=\"n1\"} 0\n" },
+	{ "disks.0.paths.0.status=Fail", "warning: disk d1 of n2 has failed", "risk: n2 cannot use disk d1", "cldevice status",
+	  "parhelion_disk_path_up{disk=\"d1\",node=\"n2\"} 0\n" },
+	{ "nodes.0.clock_ms=-2500", "", "risk: The clock of n1 is 2.5 s behind that of n3", "chronyc", "_offset_seconds{node=\"n1\"} -2.5\n" },
+};
+
+static json_t *status_with(const char *edits)
+{
+	_cleanup_free_ char *text = xstrdup(healthy), *copy = xstrdup(edits);
+	json_t *status;
+
+	for (char *c = text; (c = strchr(c, '\''));)
+		*c = '"';
+	status = json_loads(text, 0, NULL);
+	for (char *rest = copy, *value; (value = strsep(&rest, "|")) && *value;) {
+		char *path = strsep(&value, "="), *key;
+		json_t *at = status, *parsed = json_loads(value, JSON_DECODE_ANY, NULL);
+
+		while ((key = strsep(&path, ".")) && path)
+			at = json_is_array(at) ? json_array_get(at, strtoul(key, NULL, 10)) : json_object_get(at, key);
+		ju_set_new(at, key, parsed ? parsed : ju_string(value));
+	}
+	return status;
+}
+
+static json_t *events_of(struct changes *changes, const char *edits, uint64_t now_ms)
+{
+	_cleanup_json_ json_t *status = status_with(edits), *of_group = NULL;
+	json_t *events = changes_of_head(changes, status);
+
+	of_group = changes_of_group(changes, json_array_get(ju_arr(status, "groups"), 0), now_ms, true);
+	json_array_extend(events, of_group);
+	return events;
+}
+
+static void expect_list(const json_t *list, const char *grade, const char *words, const char *want)
+{
+	_cleanup_(buf_done) struct buf got = { 0 };
+	const json_t *v;
+	size_t i;
+
+	json_array_foreach(list, i, v)
+		buf_printf(&got, "%s%s: %s", i ? "|" : "", ju_str(v, grade, ""), ju_str(v, words, ""));
+	assert_string_equal(got.len ? got.s : "", want);
+}
+
+static void expect_part(char *text /* taken */, const char *part)
+{
+	if (!strstr(text, part))
+		fail_msg("%s is not in %s", part, text);
+	free(text);
+}
+
+static void test_rows(void **unused)
+{
+	for (const struct row *row = rows; row < rows + ARRAY_SIZE(rows); row++) {
+		struct changes *changes = changes_new();
+		struct metrics *metrics = metrics_new();
+		json_t *status = status_with(row->edits), *explain = ju_obj(status, "explain"), *problems = problems_find(status, explain);
+		_cleanup_json_ json_t *first = events_of(changes, "", 0), *events = events_of(changes, row->edits, 0);
+		_cleanup_json_ json_t *state = ju_pack("{sb,so,sO,so}", "live", true, "status", status, "explain", explain, "problems", problems);
+
+		expect_list(first, "severity", "text", "notice: n3 is a member of the cluster");
+		expect_list(events, "severity", "text", row->events);
+		expect_list(problems, "level", "title", row->problems);
+		expect_part(ju_dump(problems), row->says);
+		expect_part(metrics_text(metrics, state), row->metric);
+		metrics_free(metrics);
+		changes_free(changes);
+	}
+}
+
+static void test_many_groups_give_one_problem(void **unused)
+{
+	_cleanup_json_ json_t *status = status_with(WEB "suspended=true"), *problems = NULL;
+	json_t *groups = ju_arr(status, "groups");
+
+	while (json_array_size(groups) < 10)
+		json_array_append(groups, json_array_get(groups, 0));
+	problems = problems_find(status, NULL);
+	expect_list(problems, "level", "title", "risk: web, web, web and 7 more would not fail over");
+}
+
+/* n1 was last heard at 0.8 s.  The group is offline from 1 s to 2 s. */
+static void test_gaps(void **unused)
+{
+	static const struct { const char *during, *after, *metric; } gaps[] = {
+		{ DOWN("0") OFFLINE, DOWN("0") OFFLINE WEB "nodes.1.state=ONLINE", "_gap_seconds_sum{cause=\"node_failure\"} 1.2\n" },
+		{ OFFLINE, OFFLINE WEB "nodes.1.state=ONLINE", "le=\"0.5\"} 0\nparhelion_failover_gap_seconds_bucket{cause=\"move\",le=\"1\"} 1\n" },
+		{ OFFLINE, "", "_gap_seconds_count{cause=\"restart\"} 1\n" },
+		{ OFFLINE WEB "admin_offline=true", "", "_gap_seconds_count{cause=\"restart\"} 0\n" },
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(gaps); i++) {
+		struct changes *changes = changes_new();
+		struct metrics *metrics = metrics_new();
+		_cleanup_json_ json_t *events = NULL;
+
+		json_decref(events_of(changes, "", 0));
+		changes_node_fell_silent(changes, "n1", 800);
+		json_decref(events_of(changes, gaps[i].during, 1000));
+		events = events_of(changes, gaps[i].after, 2000);
+		for (size_t k = 0; k < json_array_size(events); k++)
+			metrics_event(metrics, json_array_get(events, k));
+		expect_part(metrics_text(metrics, NULL), gaps[i].metric);
+		metrics_free(metrics);
+		changes_free(changes);
+	}
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_rows),
+		cmocka_unit_test(test_many_groups_give_one_problem),
+		cmocka_unit_test(test_gaps),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
