@@ -13,7 +13,7 @@ struct http_config {
 	const char   *pem;              /* key and certificates; NULL: no TLS and no listening socket, for the fuzzer */
 	const json_t *names;            /* {node, url, peers: [{node, url}]} */
 	const struct files *files;
-	const struct sse  *sse;
+	const struct sse   *sse;
 	void  (*ask)(void *ctx, json_t *request /* taken */);   /* the answer comes later, by http_receive() */
 	char *(*state_text)(void *ctx);                         /* the server frees these two texts */
 	char *(*metrics_text)(void *ctx);

@@ -24,7 +24,7 @@ struct app {
 	json_t         *state;          /* as it is shown */
 	struct last_state last;
 	struct files    files;
-	struct sse     sse;
+	struct sse      sse;
 };
 
 /* ---- the cluster ---- */
@@ -48,7 +48,12 @@ static void on_state(void *ctx, const json_t *state)
 	http_wake_streams(app->http);
 }
 
-static void on_reset(void *ctx) { sse_reset(&((struct app *)ctx)->sse); }
+static void on_reset(void *ctx)
+{
+	struct app *app = ctx;
+
+	sse_reset(&app->sse);
+}
 
 static void on_beat(uv_timer_t *timer)
 {
@@ -75,7 +80,12 @@ static char *make_metrics_text(void *ctx)
 
 /* ---- webd ---- */
 
-static void send_request(void *ctx, json_t *request) { channel_send(((struct app *)ctx)->channel, request); }
+static void send_request(void *ctx, json_t *request)
+{
+	struct app *app = ctx;
+
+	channel_send(app->channel, request);
+}
 
 static void start_serving(struct app *app)
 {

@@ -9,7 +9,7 @@ static struct answer (*const actions[DO_COUNT])(const struct job *job) = {
 	[DO_QUERY] = job_query, [DO_REQUEST] = job_request, [DO_COMMAND] = job_command, [DO_FIELDS] = job_fields, [DO_BUILD] = job_build,
 };
 
-/* All failures look the same, so the manager cannot be used to guess the password of a user without a role.  PAM only adds its usual delay then. */
+/* All failures look the same, so nobody can guess the password of a user without a role.  For such a user PAM is called only for its delay. */
 static struct answer log_in(const json_t *order, const struct account *account)
 {
 	const char *password = ju_str(order, "password", NULL), *address = ju_str(order, "address", "");

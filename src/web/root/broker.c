@@ -126,7 +126,7 @@ static void on_job_done(void *ctx, unsigned status, const char *body)
 		finish_login(task, body);
 		return;
 	}
-	if (task->ends)         /* without the name, which may be a password in the wrong field */
+	if (task->ends)         /* the name is not logged, because it may be a password in the wrong field */
 		log_warn("a login from %s has failed", task->address);
 	if (session && status == 401)
 		session_end(&task->broker->sessions, session);

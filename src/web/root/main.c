@@ -26,6 +26,13 @@ struct webd {
 	uv_signal_t   hangup;
 };
 
+static int save_site(const struct site *site, bool with_settings, struct err *err)
+{
+	int r = site_save_secrets(site, err);
+
+	return r == 0 && with_settings ? site_save_settings(site, err) : r;
+}
+
 /* Puts the files in force, with these changes of the settings.  After an error webd->site is unchanged, but webd-http may be stopped. */
 static int apply(struct webd *webd, const json_t *changes, struct err *err)
 {
@@ -35,9 +42,9 @@ static int apply(struct webd *webd, const json_t *changes, struct err *err)
 	if (r < 0)
 		return r;
 	if (webd->server.process && site_equal(&site, &webd->site))
-		return site_save_secrets(&site, err);
+		return save_site(&site, changes, err);
 	server_stop(&webd->server);
-	r = server_start(&webd->server, &site, err) ?: site_save_secrets(&site, err) ?: changes ? site_save_settings(&site, err) : 0;
+	r = server_start(&webd->server, &site, err) ?: save_site(&site, changes, err);
 	if (r < 0) {
 		server_stop(&webd->server);
 		return r;

@@ -191,14 +191,17 @@ static int read_given_certificate(struct site *site, struct err *err)
 int site_load(const json_t *changes, struct site *ret, struct err *err)
 {
 	struct sockaddr_storage address;
+	int r;
 
 	*ret = (struct site) { 0 };
-	return read_settings(ret, err) ?:
-	       merge_settings(ret->settings, changes, err) ?:
-	       listen_address(ret->settings, &address, err) ?:
-	       name_nodes(ret, ju_obj(changes, "urls"), err) ?:
-	       pmf_key_read(&ret->key, err) ?:
-	       *ju_str(ret->settings, "certificate", "") ? read_given_certificate(ret, err) : make_certificate(ret, err);
+	r = read_settings(ret, err) ?:
+	    merge_settings(ret->settings, changes, err) ?:
+	    listen_address(ret->settings, &address, err) ?:
+	    name_nodes(ret, ju_obj(changes, "urls"), err) ?:
+	    pmf_key_read(&ret->key, err);
+	if (r < 0)
+		return r;
+	return *ju_str(ret->settings, "certificate", "") ? read_given_certificate(ret, err) : make_certificate(ret, err);
 }
 
 static int update_file(const char *path, const char *text, mode_t mode, struct err *err)
