@@ -95,7 +95,7 @@ def test_the_history_names_the_user(users):
     admin.post("requests/group_add", rg="by-request")
     assert run(admin, "clrg create by-command")[1]["exit"] == 0
     assert [entry["by"] for entry in admin.get("history?limit=2")["entries"]] == ["anna@node1"] * 2
-    assert admin.call("POST", "requests/group_add", {"rg": "rg"})[0] in (400, 409)
+    assert admin.call("POST", "requests/group_add", {"rg": "rg"})[0] == 409
     assert admin.call("POST", "requests/group_add", {"rg": 1})[0] == 400
 
 
@@ -156,6 +156,15 @@ def test_it_listens_on_loopback_without_settings(manager):
         connect(manager, "node3", "node3")
     do(manager.cluster, "cluster manager" + "".join(f" --url {node}={url}" for node, url in manager.urls.items()), node="node3")
     manager.wait_alive("node3")
+
+
+@pytest.mark.long
+def test_it_follows_the_infrastructure_table(manager, users):
+    def shown_name():
+        with contextlib.suppress(OSError):      # webd-http restarts
+            return users["read"].get("session")["cluster"]
+    do(manager.cluster, "cluster rename -c renamed")
+    until(manager, lambda: shown_name() == "renamed")
 
 
 @pytest.mark.long

@@ -1,6 +1,7 @@
 # Each target also runs over its corpus as an ordinary test.  To search for new inputs (clang only):
 #   CC=clang meson setup build-fuzz -Dfuzz=true && ninja -C build-fuzz
 #   build-fuzz/tests/fuzz/fuzz_rtr -dict=tests/fuzz/rtr.dict NEW_FOLDER tests/fuzz/rtr-corpus
+# To guide fuzz_http through libmicrohttpd, too, build that with -fsanitize=fuzzer-no-link,address, and set LD_LIBRARY_PATH.
 test('fuzz-rtr-corpus', executable('corpus_rtr', 'fuzz_rtr.c', 'corpus_main.c',
   include_directories: inc, dependencies: [rgm_dep, base_dep]),
   args: meson.current_source_dir() / 'rtr-corpus')
