@@ -247,6 +247,8 @@ void tracker_look(struct tracker *t, struct engine_time now, const json_t *journ
 		tracker_look_at_head(t, now);
 	if (rgm_changes(rgm) != t->rgm_changes)
 		look_at_groups(t, rgm);
+	if (nodes_fingerprint != t->nodes_fingerprint)
+		(void)tracker_explain_all(t);
 	t->view = view;
 	t->nodes_fingerprint = nodes_fingerprint;
 	t->rgm_changes = rgm_changes(rgm);

@@ -11,8 +11,8 @@
 #define PAUSE_MS         3              /* after a pause */
 #define GATHER_MS        20             /* between an event of the engine and the next look at the head or at all explanations */
 #define HEAD_SHARE       100            /* reading the head takes at most 1/100 of the time, but it is read at each beat */
-#define EXPLAIN_GROUP_MS 5              /* all groups are explained again at most once in this time for each group, */
-#define EXPLAIN_IDLE_MS  60000          /* and this often when nothing happens, because failed starts expire */
+#define EXPLAIN_GROUP_MS 20             /* pause between two rounds of all explanations, for each group */
+#define EXPLAIN_IDLE_MS  60000          /* the same pause when nothing happens: failed starts expire without an event */
 
 struct watcher { struct watcher *next; struct watch *watch; struct vl_call *call; struct feed_reader *reader; };
 

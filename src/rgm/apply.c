@@ -884,9 +884,9 @@ static void on_table(void *core, const struct core_context *c, const char *table
 {
 	struct err err = { 0 };
 
-	count_change(core, NULL);
 	if (rgm_load_table(at(core, c), table, ccr_table_gen(c->ccr, table), ccr_table(c->ccr, table), u, &err) < 0)
 		core_note(u, "error", "%s", err.text);
+	count_change(core, strncmp(table, "rgm_rg_", strlen("rgm_rg_")) == 0 ? rg_find(core, table + strlen("rgm_rg_")) : NULL);
 	TELL_GUESTS(core, u, on_table, c, table, tx);
 }
 
