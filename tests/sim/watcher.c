@@ -5,7 +5,7 @@
 #include "clusterd/tracker.h"
 #include "events/status.h"
 
-#define WATCHED_SEEDS 25                /* one seed of so many, because this check is slow */
+#define WATCHED_SEEDS 100               /* one seed of so many, because this check is slow */
 
 struct watcher {
 	struct feed *feed;
