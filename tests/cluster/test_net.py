@@ -84,6 +84,8 @@ def test_cut_interconnect(cluster):
     for node in ("node1", "node3"):
         wait_paths(cluster, node, cut, timeout=3)
     wait_paths(cluster, "node2", cut)
+    for node in ("node1", "node3"):     # node2 has seen its carrier go; these two learn it later from corosync
+        cluster.wait_for(lambda s: f"Path {node}:priv0 to node2 is faulted" in cluster.log(node), why=f"{node} to notice")
     cluster.lab.heal("node2", "priv0")
     for node in NODES:
         wait_paths(cluster, node, set())
