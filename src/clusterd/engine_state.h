@@ -23,7 +23,7 @@ struct engine {
 	size_t   core_count;
 	struct core_context context;    /* of the current event */
 	char     fenced[CMM_NODE_ID_MAX + 1][80];       /* how the node was fenced last; "": it is back */
-	uint64_t lost_ms[CMM_NODE_ID_MAX + 1];          /* since when this node knows that one as lost; 0: it is not lost */
+	uint64_t lost_ms[CMM_NODE_ID_MAX + 1];          /* when this node learned that it is lost; 0: it is not lost */
 
 	struct readlog read;
 	json_t  *outbox;                /* own messages for ccr and rgm that wait until an epoch is in force */

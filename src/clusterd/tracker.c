@@ -62,7 +62,7 @@ static void work_on_head(struct tracker *t, const struct copy *copy)
 	publish(t, copy, events);
 }
 
-/* The explanation is that of now, which may be newer than the copy. */
+/* The explanation is made now, so it may be newer than the copy. */
 static void work_on_group(struct tracker *t, const struct copy *copy)
 {
 	const char *name = ju_str(copy->data, "name", "");
@@ -132,7 +132,7 @@ bool tracker_work(struct tracker *t)
 	return true;
 }
 
-/* Groups that still wait keep their turn, so the last ones get it also if this is called often. */
+/* Groups that are still waiting come first, so frequent calls cannot starve them. */
 size_t tracker_explain_all(struct tracker *t)
 {
 	struct strlist names = { 0 };
@@ -203,7 +203,7 @@ static void look_at_groups(struct tracker *t, const struct rgm *rgm)
 	}
 }
 
-/* Goes by the history, because ccr_last_commit() rises before the change takes effect. */
+/* Reads the history, because ccr_last_commit() rises before the change takes effect. */
 static void look_at_commits(struct tracker *t)
 {
 	const json_t *history = ccr_history(engine_ccr(t->engine));

@@ -17,7 +17,7 @@ struct tracker *tracker_free(struct tracker *tracker);
 void tracker_look(struct tracker *tracker, struct engine_time now, const json_t *journal);
 /* Reads the head, for changes of links, disks, votes and measurements.  The cost grows with the number of nodes and disks. */
 void tracker_look_at_head(struct tracker *tracker, struct engine_time now);
-/* Has tracker_work() explain all groups again: an explanation also depends on other groups and on time.  Returns their number. */
+/* Queues all groups for a new explanation, because that also depends on other groups and on time.  Returns their number. */
 size_t tracker_explain_all(struct tracker *tracker);
 /* Handles one group, one head or one other entry.  False: there was nothing to do. */
 bool tracker_work(struct tracker *tracker);

@@ -5,7 +5,7 @@
 struct entry {
 	json_t  *event;                 /* NULL in a list of receipts */
 	uint64_t key;
-	uint64_t since_ms;              /* waits for its receipt since then, or will after a pause */
+	uint64_t since_ms;              /* start of the wait for its receipt; in the future after a failed try */
 	unsigned tries;
 };
 struct entries { struct entry *v; size_t n; };

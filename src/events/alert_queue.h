@@ -29,7 +29,7 @@ void alert_queue_add(struct alert_queue *queue, const json_t *event /* kept by r
 void alert_queue_receipt(struct alert_queue *queue, uint64_t key, uint64_t now_ms);     /* from another node */
 void alert_queue_missed(struct alert_queue *queue);     /* this node has not seen some events */
 
-/* The event to deliver now; borrowed until alert_queue_done().  Missed events give one event of the kind "missed", without "at" and "node".
+/* The event to deliver now; borrowed until alert_queue_done().  Missed events give one event of the kind "missed", without "n" and "at".
  * NULL: one is being delivered, or none is due before *ret_due_ms (0: never). */
 const json_t *alert_queue_next(struct alert_queue *queue, unsigned rank, uint64_t now_ms, uint64_t *ret_due_ms);
 void alert_queue_done(struct alert_queue *queue, bool delivered, uint64_t now_ms);

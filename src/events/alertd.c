@@ -1,5 +1,5 @@
-/* alertd: gives the events of the cluster to the programs in /etc/cluster/alerts.d.  A child of clusterd, so that neither the programs nor the disk
- * that they are on can hold that up.  alert_queue.h says which node delivers an event.  Without programs it does not watch the cluster. */
+/* alertd: gives the events of the cluster to the programs in /etc/cluster/alerts.d.  It is a separate process, so that a slow program or disk
+ * cannot block clusterd.  alert_queue.h says which node delivers an event.  Without programs it does not watch the cluster. */
 #include <dirent.h>
 #include <errno.h>
 #include <fnmatch.h>

@@ -1,6 +1,7 @@
 /* The replies of Watch (docs/api/org.parhelion.Cluster.varlink): the present state, and a log of the latest changes.  Pure.
+ * The state is the groups and the head: the rest of the reply of Status.
  *
- * Each reply is turned into text once.  A reader is only a position in the log, so the writer never waits for one and keeps nothing for one.
+ * Each reply is turned into text once.  A reader is only a position in the log, so the writer never waits for a reader.
  * A reader whose position was dropped from the log is told so, and gets the state again. */
 #pragma once
 #include <jansson.h>

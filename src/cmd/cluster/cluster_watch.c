@@ -13,7 +13,7 @@
 #include "events/status.h"
 
 #define EVENTS_KEPT 100
-#define EVENT_ROWS  5                   /* of the screen stay free for events */
+#define EVENT_ROWS  5                   /* rows of the screen that are reserved for events */
 
 struct watch {
 	const struct cmdline *line;
