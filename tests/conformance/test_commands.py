@@ -552,6 +552,15 @@ def test_timeline_of_interruptions(root, run):
         assert "--at takes seconds" in run("cluster", "timeline", "--at", "@x").stderr
 
 
+@pytest.mark.parametrize("on_alpha, interrupted", [("ONLINE", False), ("OFFLINE", True)])
+def test_timeline_knows_the_other_nodes_of_a_group(on_alpha, interrupted, root, run):
+    """Only the status tells that the group also ran on alpha."""
+    group = {"name": "g", "moved_at": T0, "nodes": [{"node": "alpha", "state": on_alpha}]}
+    journal = [JOURNAL[0], msg(0, 1, t="rgm.dec", rg="g", do="offline", node=2), msg(1, 2, t="rgm.rep", rg="g", state="PENDING_OFFLINE")]
+    with ClusterdDouble(root, {"Status": {**TIMELINE_STATUS, "groups": [group]}, "Journal": {"entries": journal}}):
+        assert ("g stopped" in run("cluster", "timeline", "--short").stdout) == interrupted
+
+
 def test_timeline_of_a_timeout(root, run):
     waits = "pid 7 (mount.nfs) waits in rpc_wait, uninterruptible; 2 other processes"
     journal = JOURNAL + [

@@ -52,48 +52,53 @@ static void clear_machine(const json_t *states, json_t *fact, const char *machin
 				ju_set_str(changes_on(fact, node), key, streq(key, "node") ? "DOWN" : "");
 }
 
-/* Where a group was before this event.  "": nowhere; NULL: the event does not tell.  Caller frees. */
-static char *place_before(const json_t *fact)
+/* The first evidence about a group on a node counts.  seen: the pairs that have one. */
+static void place_group(json_t *fact, json_t *seen, const char *group, const char *node, bool online)
 {
-	const char *state = ju_str(fact, "state", ""), *why = ju_str(fact, "why", "");
-	size_t word = strcspn(why, " ");
-
-	if (is_kind(fact, "group") && (strncmp(state, "ONLINE", 6) == 0 || streq(state, "PENDING_OFFLINE")))
-		return xstrdup(ju_str(fact, "node", ""));
-	if (streq(ju_str(fact, "do", ""), "online"))
-		return xasprintf("%.*s", strncmp(why + word, " died ", 6) == 0 ? (int)word : 0, why);
-	return NULL;
+	if (online && !ju_bool(child(seen, node), group, false))
+		ju_set_strf(changes_on(fact, node), "ONLINE", "group %s", group);
+	ju_set_bool(child(seen, node), group, true);
 }
 
-/* Groups that have not moved since the event were where they are now. */
-static void place_unmoved(json_t *fact, const json_t *groups)
+static void place_by_event(json_t *fact, json_t *seen, const json_t *later)
+{
+	const char *group = ju_str(later, "group", ""), *node = ju_str(later, "node", "");
+	const char *state = ju_str(later, "state", ""), *why = ju_str(later, "why", "");
+
+	if (is_kind(later, "group")) {
+		place_group(fact, seen, group, node, strncmp(state, "ONLINE", 6) == 0 || streq(state, "PENDING_OFFLINE"));
+	} else if (streq(ju_str(later, "do", ""), "online")) {
+		_cleanup_free_ char *first_word = xasprintf("%.*s", (int)strcspn(why, " "), why);
+
+		if (strncmp(why + strlen(first_word), " died ", 6) == 0)
+			place_group(fact, seen, group, first_word, true);
+		place_group(fact, seen, group, node, false);
+	}
+}
+
+/* Without other evidence, groups were where they are now.  complete: no event is missing between the fact and now. */
+static void place_by_status(json_t *fact, json_t *seen, const json_t *groups, bool complete)
 {
 	json_t *group, *on;
 	size_t i, k;
 
 	json_array_foreach(groups, i, group)
 		json_array_foreach(ju_arr(group, "nodes"), k, on)
-			if (ju_int(group, "moved_at", 0) < ju_int(fact, "at", 0) && strncmp(ju_str(on, "state", ""), "ONLINE", 6) == 0)
-				ju_set_strf(changes_on(fact, ju_str(on, "node", "")), "ONLINE", "group %s", ju_str(group, "name", ""));
+			if (complete || ju_int(group, "moved_at", 0) < ju_int(fact, "at", 0))
+				place_group(fact, seen, ju_str(group, "name", ""), ju_str(on, "node", ""),
+					    strncmp(ju_str(on, "state", ""), "ONLINE", 6) == 0);
 }
 
 /* Adds the places of all groups to the changes of facts[first]. */
 static void place_groups(const json_t *facts, size_t first, const json_t *status)
 {
-	_cleanup_json_ json_t *placed = json_object();
+	_cleanup_json_ json_t *seen = json_object();
 	json_t *fact = json_array_get(facts, first), *later;
 
-	place_unmoved(fact, ju_arr(status, "groups"));
-	place_unmoved(fact, ju_arr(status, "device_groups"));
-	for (size_t i = first; (later = json_array_get(facts, i)) && (i == first || !is_own_join(later, status)); i++) {
-		const char *group = ju_str(later, "group", "");
-		_cleanup_free_ char *node = ju_bool(placed, group, false) ? NULL : place_before(later);
-
-		if (node)
-			ju_set_bool(placed, group, true);
-		if (node && *node)
-			ju_set_strf(changes_on(fact, node), "ONLINE", "group %s", group);
-	}
+	for (size_t i = first; (later = json_array_get(facts, i)) && (i == first || !is_own_join(later, status)); i++)
+		place_by_event(fact, seen, later);
+	place_by_status(fact, seen, ju_arr(status, "groups"), !later);
+	place_by_status(fact, seen, ju_arr(status, "device_groups"), !later);
 }
 
 /* An epoch names all members.  A lost node stays lost until it is known to be dead. */
