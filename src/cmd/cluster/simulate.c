@@ -1,5 +1,6 @@
 #include "cmd/cluster/simulate.h"
 
+#include <pwd.h>
 #include <stdio.h>
 
 #include "base/json.h"
@@ -197,7 +198,8 @@ uint32_t simulate_node(const struct simulate *f, const char *name)
 void simulate_ask(struct simulate *f, const json_t *request)
 {
 	uint32_t self = simulate_node(f, ju_str(f->snapshot, "self", ""));
-	_cleanup_free_ char *by = xasprintf("%s@%s", geteuid() == 0 ? "root" : "somebody", ju_str(f->snapshot, "self", ""));
+	const struct passwd *user = getpwuid(geteuid());
+	_cleanup_free_ char *by = xasprintf("%s@%s", user ? user->pw_name : "somebody", ju_str(f->snapshot, "self", ""));
 
 	if (f->settled)
 		f->request_count = 0;
