@@ -532,18 +532,20 @@ def test_timeline_json(root, run):
 
 def test_timeline_of_interruptions(root, run):
     """The journal does not say that nfs-rg ran on gamma; the reason of the decision does.  The first start fails."""
-    def started(at, ok, state):
-        return msg(at + 100, 2, t="rgm.rep", rg="nfs-rg", state=state, runs=[{"rs": "nfs-res", "method": "Start", "at": T0 + at, "ms": 90, "ok": ok}])
+    def started(at, ok, state, rs="nfs-res"):
+        return msg(at + 100, 2, t="rgm.rep", rg="nfs-rg", state=state, runs=[{"rs": rs, "method": "Start", "at": T0 + at, "ms": 90, "ok": ok}])
 
     journal = [e for e in JOURNAL if e["w"] < T0 + 210] + [
         msg(210, 1, t="rgm.dec", rg="nfs-rg", do="online", node=2, why="gamma died (lease)"),
         started(219, False, "OFFLINE"), started(5309, True, "ONLINE"),
-        msg(9000, 1, t="rgm.dec", rg="nfs-rg", do="rs_restart", rs="nfs-res", node=2, why="it asked"), started(9010, True, "ONLINE"),
+        msg(9000, 1, t="rgm.dec", rg="nfs-rg", do="rs_restart", rs="nfs-res", node=2, why="it asked"),
+        msg(9001, 1, t="rgm.dec", rg="nfs-rg", do="rs_restart", rs="other", node=2),
+        started(9010, True, "ONLINE"), started(9110, True, "ONLINE", "other"),
         msg(15000, 1, t="rgm.dec", rg="nfs-rg", do="offline", node=2, why="by root")]
     with ClusterdDouble(root, {"Status": {**TIMELINE_STATUS, "groups": []}, "Journal": {"entries": journal}}):
         assert [line for line in run("cluster", "timeline", "--short").stdout.splitlines() if line.startswith(" ")] == [
             "  nfs-rg was interrupted for 5.830 s (gamma died): detection 0.431, lease 0.209, failed 0.100, wait 5.000, start 0.090",
-            "  nfs-rg was interrupted for 0.100 s (it asked): start 0.100",
+            "  nfs-rg was interrupted for 0.200 s (it asked): start 0.200",
             "  nfs-rg stopped (by root); the journal has no later start"]
         story = json.loads(run("cluster", "timeline", "--json", "--at", f"@{T0 - 300}").stdout)
         assert story["before"]["gamma"] == {"node": "UP", "group nfs-rg": "ONLINE"}

@@ -118,23 +118,22 @@ static void add_phases(json_t *gap)
 	add_phase(gap, "start", started);
 }
 
-/* A group stays ONLINE while one of its resources restarts, so then the start of that resource counts. */
-static bool is_end(const json_t *gap, const json_t *fact)
-{
-	const char *resource = ju_str(gap, "resource", NULL);
-
-	if (resource)
-		return has(fact, "resource", resource) && has(fact, "method", "Start") && ju_bool(fact, "ok", false);
-	return has(fact, "kind", "group") && has(fact, "state", "ONLINE");
-}
-
+/* A group stays ONLINE while its resources restart.  Then "restarting" has those that have not started yet. */
 static void follow_open(struct search *s, json_t *gap, json_t *fact)
 {
+	json_t *restarting = ju_obj(gap, "restarting");
+	bool ends;
+
 	if (has(fact, "kind", "method"))
 		ju_push(ju_arr(gap, "methods"), json_incref(fact));
-	if (has(fact, "do", "online"))
-		(void)json_object_del(gap, "resource");
-	if (is_end(gap, fact)) {
+	if (restarting && has(fact, "do", "rs_restart"))
+		ju_set_bool(restarting, ju_str(fact, "resource", ""), true);
+	if (restarting && has(fact, "method", "Start") && ju_bool(fact, "ok", false))
+		(void)json_object_del(restarting, ju_str(fact, "resource", ""));
+	ends = restarting ? json_object_size(restarting) == 0 : has(fact, "kind", "group") && has(fact, "state", "ONLINE");
+	if (ends || has(fact, "do", "online"))
+		(void)json_object_del(gap, "restarting");
+	if (ends) {
 		ju_set_str(gap, "to", ju_str(fact, "node", ""));
 		(void)json_object_del(s->open, ju_str(fact, "group", ""));
 	}
@@ -145,7 +144,7 @@ static void begin_by_decision(struct search *s, const json_t *fact)
 	json_t *gap = begin(s, fact, ju_str(fact, "group", ""), ju_str(fact, "why", ""));
 
 	if (gap && has(fact, "do", "rs_restart"))
-		ju_set_str(gap, "resource", ju_str(fact, "resource", ""));
+		ju_set_new(gap, "restarting", ju_pack("{sb}", ju_str(fact, "resource", ""), true));
 }
 
 json_t *timeline_interruptions(const json_t *facts)
@@ -156,8 +155,10 @@ json_t *timeline_interruptions(const json_t *facts)
 	size_t i;
 
 	json_array_foreach(facts, s.index, fact) {
-		if (ju_bool(fact, "after_gap", false))
+		if (ju_bool(fact, "after_gap", false)) {
 			(void)json_object_clear(open);
+			(void)json_object_clear(losses);
+		}
 		gap = ju_obj(open, ju_str(fact, "group", ""));
 		if (gap)
 			follow_open(&s, gap, fact);
