@@ -495,7 +495,7 @@ static void view_changed(struct engine *e, struct engine_time now, struct engine
 		if (id != e->self)
 			netview_set(e->net, id, NULL);
 	}
-	journal(u, now, ju_pack("{ss,so,so}", "e", "view", "nodes", nodeset_to_json(view), "silent", silent));
+	journal(u, now, ju_pack("{ss,so,so,sb}", "e", "view", "nodes", nodeset_to_json(view), "silent", silent, "first", !e->view));
 	e->view = view;
 }
 

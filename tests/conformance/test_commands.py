@@ -563,6 +563,13 @@ def test_timeline_knows_the_other_nodes_of_a_group(on_alpha, interrupted, root, 
         assert ("g stopped" in run("cluster", "timeline", "--short").stdout) == interrupted
 
 
+def test_timeline_after_a_reboot(root, run):
+    journal = [JOURNAL[0], {"w": T0, "e": "view", "nodes": [1], "silent": {}, "first": True}]
+    with ClusterdDouble(root, {"Status": TIMELINE_STATUS, "Journal": {"entries": journal}}):
+        got = run("cluster", "timeline").stdout
+    assert "new view: alpha\n" in got and "lost" not in got
+
+
 def test_timeline_of_a_timeout(root, run):
     waits = "pid 7 (mount.nfs) waits in rpc_wait, uninterruptible; 2 other processes"
     journal = JOURNAL + [

@@ -125,6 +125,8 @@ static void tell_view(struct story *s, const json_t *entry)
 	const char *key;
 	size_t i;
 
+	if (ju_bool(entry, "first", false))     /* this node has started again; the others were not lost */
+		json_decref(TAKE_PTR(s->view));
 	json_array_foreach(s->view, i, id)
 		if (!has_id(nodes, json_integer_value(id)))
 			tell_lost(s, json_integer_value(id), silent);
