@@ -22,7 +22,7 @@ struct search {
 };
 
 /* command: words with blanks between them.  of_many: the title after the names, if many groups have this problem; NULL: each is listed. */
-struct problem { const char *title, *detail, *cure, *output, *command, *node, *group, *of_many; };
+struct problem { const char *title, *detail, *cure, *output, *command, *node, *group, *of_many; const json_t *groups; };
 
 /* ---- words ---- */
 
@@ -78,9 +78,9 @@ static void add(struct search *s, enum level level, struct problem p)
 	strlist_split(&words, p.command ? p.command : "", " ");
 	for (size_t i = 0; i < words.n; i++)
 		ju_push(argv, ju_string(words.v[i]));
-	problem = ju_pack("{ss,ss,ss,ss,ss*,so*,ss*,ss*}", "level", level_names[level], "title", p.title, "detail", p.detail,
+	problem = ju_pack("{ss,ss,ss,ss,ss*,so*,ss*,ss*,sO*}", "level", level_names[level], "title", p.title, "detail", p.detail,
 			  "cure", p.cure, "output", p.output && *p.output ? p.output : NULL, "command", argv, "node", p.node,
-			  "group", p.group);
+			  "group", p.group, "groups", (json_t *)p.groups);
 	ju_push(s->found[level], problem);
 	if (p.of_many)
 		add_to_list(s->alike, p.of_many, json_incref(problem));
@@ -104,6 +104,7 @@ static void fold_alike(struct search *s)
 			if (problem != first)
 				json_object_clear(problem);
 		}
+		ju_set_new(first, "groups", json_incref(names));
 		ju_set_str(first, "title", join(s, listing(s, names), of_many));
 		ju_set_str(first, "detail", text(s, "For example %s: %s", ju_str(first, "group", ""), ju_str(first, "detail", "")));
 	}
@@ -342,6 +343,7 @@ static void add_down_node(struct search *s, const json_t *node)
 		p.detail = join(s, text(s, "%s, and no other node can take %s.", p.title, one ? "the group" : "these groups"), p.detail);
 		p.title = text(s, "%s %s down", listing(s, stranded), one ? "is" : "are");
 		p.group = one ? listing(s, stranded) : NULL;
+		p.groups = one ? NULL : stranded;
 	}
 	if (exposed)
 		p.detail = join(s, p.detail, text(s, "Until it is back, no other node can take %s.", listing(s, exposed)));
