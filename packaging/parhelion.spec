@@ -6,7 +6,7 @@ Name:           parhelion
 Version:        0.1.0
 Release:        1%{?dist}
 Summary:        High-availability cluster framework
-License:        Apache-2.0
+License:        Apache-2.0 AND BSD-3-Clause
 Source0:        %{name}-%{version}.tar.gz
 
 BuildRequires:  clang, gcc, meson >= 1.0, ninja-build, pkgconf-pkg-config, python3, scdoc

@@ -28,7 +28,6 @@ const isDark = () => (localStorage.theme ? localStorage.theme === 'dark' : prefe
 const currentView = () => VIEWS.find((view) => view.id === route().view) ?? VIEWS[0];
 const clusterName = () => store.state?.status?.cluster || store.session.cluster;
 const focusContent = () => document.querySelector('main')?.focus({ preventScroll: true });
-let shownView = currentView();
 
 function toggleTheme() {
   localStorage.theme = isDark() ? 'light' : 'dark';
@@ -60,7 +59,7 @@ function oldDataWarning() {
   const since = state?.live ? silentSince : state?.since;
   return html`
     <div class="old-data row" role="alert">
-      <strong>${since ? `Old data: ${session.node} last knew this at ${clock(since)}.` : `${session.node} does not know the state of the cluster.`}</strong>
+      <strong>${since ? `Old data: ${session.node} last knew this at ${clock(since)}.` : `${session.node} has no data.`}</strong>
       <span>${silentSince ? `${session.node} does not answer. Looking for another node.` : state.why_not_live}</span>
       ${peers().map((peer) => html`<button @click=${() => goTo(peer)}>Go to ${peer.node}</button>`)}
     </div>`;
@@ -69,7 +68,7 @@ function oldDataWarning() {
 function content(view) {
   if (!store.state?.status?.nodes) return html`<p class="lead">Waiting for the state of the cluster.</p>`;
   if (view.draw) return view.draw(store.state, route());
-  return loaded(cached(`view ${view.id}`, 0, view.load), (module) => module.default(store.state, route()));
+  return loaded(cached(`view ${view.id}`, store.version, view.load), (module) => module.default(store.state, route()));
 }
 
 function draw() {
@@ -87,12 +86,12 @@ function draw() {
   moveCards();
 }
 
-function onNavigation() {
+function onNavigation({ oldURL }) {
+  const shown = route(new URL(oldURL).hash);
   draw();
-  if (shownView === currentView()) return;
-  shownView = currentView();
-  scrollTo(0, 0);
-  focusContent();
+  const { view, name } = route();
+  if (view !== shown.view || name !== shown.name) scrollTo(0, 0);
+  if (view !== shown.view) focusContent();
 }
 
 function onKey(event) {

@@ -2,13 +2,14 @@
 import { redraw, store, update } from './store.js';
 
 const ANSWERS_MAX = 200;
+const QUERY_MS = 30000; // time limit of a call that only reads
 const answers = new Map();
 let queue = Promise.resolve();
 
 // Throws an Error with the sentence of the server, and with the HTTP status if there was an answer.
-export async function call(method, path, body) {
+export async function call(method, path, body, signal) {
   const headers = { 'Content-Type': 'application/json', 'X-CSRF-Token': store.session?.csrf ?? '' };
-  const response = await fetch(`/api/v1/${path}`, { method, headers, body: JSON.stringify(body) }).catch(() => {
+  const response = await fetch(`/api/v1/${path}`, { method, headers, signal, body: JSON.stringify(body) }).catch(() => {
     throw new Error(`${store.session?.node ?? 'The node'} does not answer.`);
   });
   if (response.ok) return response.status === 204 ? null : response.json();
@@ -17,21 +18,23 @@ export async function call(method, path, body) {
   throw Object.assign(new Error(reply.error ?? response.statusText), { status: response.status });
 }
 
-export const get = (path) => call('GET', path);
+export const get = (path) => call('GET', path, undefined, AbortSignal.timeout(QUERY_MS));
 
 // Runs a cluster command. Never throws. text has all that the command or the server said.
-export async function run(argv) {
+export async function run(argv, signal) {
   try {
-    const { exit, stdout, stderr } = await call('POST', 'commands', { argv });
+    const { exit, stdout, stderr } = await call('POST', 'commands', { argv }, signal);
     return { ok: exit === 0, stdout, text: (stdout + stderr).trimEnd() };
   } catch (error) {
-    return { ok: false, text: error.message };
+    return { ok: false, unanswered: !error.status, text: error.message };
   }
 }
 
-// Runs a command that only reads. These run one at a time, to keep the load on the node low.
+const painted = () => new Promise((done) => requestAnimationFrame(() => setTimeout(done)));
+
+// Runs a command that only reads. These run one at a time, to keep the load on the node low, and never delay a picture.
 export async function runJson(...argv) {
-  queue = queue.then(() => run([...argv, '--json']));
+  queue = queue.then(painted).then(() => run([...argv, '--json'], AbortSignal.timeout(QUERY_MS)));
   const { ok, stdout, text } = await queue;
   if (!ok) throw new Error(text);
   return JSON.parse(stdout);

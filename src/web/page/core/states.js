@@ -37,17 +37,11 @@ export function resourceLook(resource, node) {
   return worst(looks) ?? ['rest', resource.enabled ? 'offline' : 'disabled'];
 }
 
-// When the loss of a machine takes several groups down, the problem names only the machine.
-function concerns(problem, group) {
-  if (problem.group) return problem.group === group.name;
-  return problem.level === 'down' && group.managed && !group.admin_offline && group.nodes.some((on) => machineOf(on.node) === problem.node);
-}
-
 export function groupLook(group, problems, node) {
   const look = worst(entriesOn(group, node).map((on) => GROUP[on.state]));
   if (look?.[0] === 'run') return worst([look, ...group.resources.map((resource) => resourceLook(resource, node))]);
   if (look) return look;
-  const level = problems.find((problem) => concerns(problem, group))?.level;
+  const level = problems.find((problem) => (problem.groups ?? [problem.group]).includes(group.name))?.level;
   if (level) return level === 'motion' ? [level, 'waiting'] : ['down', 'down'];
   return ['rest', group.managed ? 'offline' : 'unmanaged'];
 }

@@ -35,8 +35,8 @@ export function link(view, name = '', params = {}) {
   return `#/${view}${name && `/${name}`}${search && `?${search}`}`;
 }
 
-export function route() {
-  const [path, search] = location.hash.slice(2).split('?');
+export function route(hash = location.hash) {
+  const [path, search] = hash.slice(2).split('?');
   const [view, name] = path.split('/');
   return { view, name, params: Object.fromEntries(new URLSearchParams(search)) };
 }

@@ -19,5 +19,8 @@ export function clock(ms) {
 export const count = (n, noun) => `${n} ${noun}${n === 1 ? '' : 's'}`;
 export const list = (names) => (names.length > 1 ? `${names.slice(0, -1).join(', ')} and ${names.at(-1)}` : names.join(''));
 
+// Many names are only counted.
+export const fewNames = (names, noun) => (names.length > 3 ? count(names.length, noun) : list(names));
+
 // A command as one would type it into a shell.
 export const commandLine = (argv) => argv.map((word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`)).join(' ');

@@ -9,10 +9,10 @@ import { copyButton, download } from './widgets.js';
 
 const PHASES = {
   detection: ['to notice', 'No sign of life on any link.'],
-  lease: ['to be certain', 'The lease of the node runs out.'],
+  lease: ['for the lease', 'Then the node runs nothing.'],
   stop: ['to stop'],
-  failed: ['for attempts that failed'],
-  wait: ['without an attempt'],
+  failed: ['failed starts'],
+  wait: ['waiting'],
   start: ['to start'],
 };
 const EXPORTED_STYLES = ['fill', 'stroke', 'stroke-width', 'stroke-dasharray', 'font-family', 'font-size', 'font-weight', 'text-anchor'];
@@ -22,6 +22,7 @@ const SPAN_MIN_MS = 4;
 const ROWS_TOP = 108;
 const ROW = 42;
 const LABELS = 260;
+const PHASE_LABEL = 108;
 const NARROW = 640; // a narrower chart has its labels above the bars
 const LETTER = 7;
 const DRAG_MIN = 6;
@@ -57,15 +58,22 @@ function ticks({ from, to, left, right, x }) {
 }
 
 function phaseBar({ name, at, ms }, { x, left }, bottom) {
-  const [caption, note] = PHASES[name];
   const width = x(at + ms) - x(at);
   return svg`
-    <rect class="phase ${name}" x=${x(at)} width=${Math.max(1, width - 2)} height="12" rx="2"><title>${duration(ms)} ${caption}</title></rect>
-    <text class=${left ? 'total' : 'name'} x=${x(at)} y="40">${ifFits(duration(ms), width / (left ? 1.8 : 1.3))}</text>
-    <text class="lesser" x=${x(at)} y="60">${ifFits(caption, width)}</text>
+    <rect class="phase ${name}" x=${x(at)} width=${Math.max(1, width - 2)} height="12" rx="2"/>
     ${left ? svg`
       <path class="rule" d="M${x(at)} ${ROWS_TOP}V${bottom}"/>
-      <text class="lesser" x=${x(at) + 12} y=${ROWS_TOP + 25}>${ifFits(note, width - 12)}</text>` : ''}`;
+      <text class="lesser" x=${x(at) + 12} y=${ROWS_TOP + 25}>${ifFits(PHASES[name][1], width - 12)}</text>` : ''}`;
+}
+
+// The label of a short phase moves aside, and a line leads to its bar.
+function phaseLabels(phases, { x, left, right }) {
+  const width = Math.min(PHASE_LABEL, (right - left) / phases.length);
+  const placeOf = (i) => (i < phases.length ? Math.max(left + i * width, Math.min(x(phases[i].at), placeOf(i + 1) - width)) : right);
+  return phases.map(({ name, at, ms }, i) => svg`
+    ${placeOf(i) === x(at) ? '' : svg`<path class="leader" d="M${x(at) + 1} 12v7H${placeOf(i) + 1}v6"/>`}
+    <text class=${left ? 'total' : 'name'} x=${placeOf(i)} y="44">${duration(ms)}</text>
+    <text class="lesser" x=${placeOf(i)} y="63">${shortened(PHASES[name][0], width)}</text>`);
 }
 
 function methodRow(method, row, { x, left, right, shows }) {
@@ -80,7 +88,8 @@ function methodRow(method, row, { x, left, right, shows }) {
         <text class="lesser" y="17">${shortened(`${method.resource}: ${methodText(method)}`, right - 70)}</text>`}
       <text class="right" x=${(left || right) - 14} y="17">${methodTime(method)}</text>
       ${shows(method) ? svg`
-        <rect class="method ${method.ok === false ? 'failed' : kind}" x=${x(method.at)} y=${left ? 9 : 24} width=${width} height=${left ? 22 : 14} rx="3"/>` : ''}
+        <rect class="method ${method.ok === false ? 'failed' : kind}" x=${x(method.at)} y=${left ? 9 : 24}
+              width=${width} height=${left ? 22 : 14} rx="3"/>` : ''}
     </g>`;
 }
 
@@ -150,7 +159,8 @@ class TimeChart extends HTMLElement {
 
   #tools({ from, to, isZoomed }) {
     const quarter = (to - from) / 4;
-    const button = (label, begin, end, works = isZoomed) => html`<button aria-disabled=${!works} @click=${() => this.#zoom(begin, end)}>${label}</button>`;
+    const button = (label, begin, end, works = isZoomed) => html`
+      <button aria-disabled=${!works} @click=${() => this.#zoom(begin, end)}>${label}</button>`;
     const toggleMonitors = (event) => {
       this.#showsMonitors = event.target.checked;
       this.#draw();
@@ -184,6 +194,7 @@ class TimeChart extends HTMLElement {
         <rect class="paper" x="-24" y="-64" width=${width + 48} height=${height + 88}/>
         <text class="total" y="-26">${title}</text>
         ${phases.filter(scale.shows).map((phase) => phaseBar(phase, scale, bottom))}
+        ${phaseLabels(phases.filter(scale.shows), scale)}
         ${ticks(scale)}
         ${marks.filter(scale.shows).map((mark, line) => markLine(mark, line, scale, bottom))}
         ${methods.map((method, row) => methodRow(method, row, scale))}

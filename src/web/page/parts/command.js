@@ -14,6 +14,7 @@ const STEPS = {
   running: ['motion', 'Running. It goes on if you close this window.'],
   done: ['run', 'Done.'],
   failed: ['down', 'The command failed.'],
+  unanswered: ['risk', 'No answer. The timeline shows whether the command has run.'],
 };
 
 let action = { title: '', argv: [], step: 'trying' };
@@ -36,8 +37,9 @@ export async function propose({ title, argv, role = 'operate', onDone }) {
 async function carryOut(confirmed) {
   document.querySelector('dialog [autofocus]').focus();
   update(confirmed, { step: 'running' });
-  const { ok, text } = await run(confirmed.argv);
-  update(confirmed, { step: ok ? 'done' : 'failed', text });
+  const { ok, unanswered, text } = await run(confirmed.argv);
+  const failure = unanswered ? 'unanswered' : 'failed';
+  update(confirmed, { step: ok ? 'done' : failure, text });
   if (ok) confirmed.onDone?.();
 }
 

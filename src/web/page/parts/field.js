@@ -6,7 +6,8 @@ function control(values, { name, choices, suggestions = [], required, readOnly, 
   const value = values[name] ?? initial ?? '';
   const edit = (event) => update(values, { [name]: event.target.value });
   if (lines) {
-    return html`<textarea id="field-${name}" aria-describedby="help-${name}" rows=${lines} spellcheck="false" .value=${value} @input=${edit}></textarea>`;
+    return html`
+      <textarea id="field-${name}" aria-describedby="help-${name}" rows=${lines} spellcheck="false" .value=${value} @input=${edit}></textarea>`;
   }
   if (choices?.length && !readOnly) {
     return html`

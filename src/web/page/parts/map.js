@@ -2,7 +2,7 @@
 import { html } from '../vendor/lit-html.js';
 import { adapterOf, allGroups, groupLook, inStartOrder, machineOf, nodeLook, placesOf, resourceLook } from '../core/states.js';
 import { link, store } from '../core/store.js';
-import { count, list } from '../core/words.js';
+import { count, fewNames } from '../core/words.js';
 import { arcs } from './arcs.js';
 import { badge } from './widgets.js';
 
@@ -24,12 +24,21 @@ export function linksOf({ nodes, paths }) {
   });
 }
 
-function linkSummary(links, column) {
-  const own = links.filter(({ from, to, kind }) => kind !== 'idle' && (from === column || to === column));
-  const lost = own.filter(({ kind }) => kind === 'lost').map(({ a, b, from }) => (from === column ? [a, b] : [b, a]));
-  const peersOf = (adapter) => lost.filter(([here]) => adapterOf(here) === adapter).map(([, there]) => machineOf(there));
-  const adapters = [...new Set(lost.map(([here]) => adapterOf(here)))];
-  if (lost.length) return adapters.map((adapter) => badge(['risk', `${adapter} to ${list(peersOf(adapter))} lost`]));
+// A lost link is an alarm only at the end that has lost more links, because the cause is probably there.
+function lossesOf(machine, links) {
+  const ends = links.filter(({ kind }) => kind === 'lost').flatMap(({ a, b }) => [[a, b], [b, a]]);
+  const peersOf = (end) => ends.filter(([here]) => here === end).map(([, there]) => there);
+  return [...new Set(ends.flat())].filter((end) => machineOf(end) === machine).map((end) => {
+    const peers = peersOf(end);
+    const tone = peers.every((peer) => peersOf(peer).length > peers.length) ? 'rest' : 'risk';
+    return html`<p>${badge([tone, `${adapterOf(end)} to ${fewNames(peers.map(machineOf), 'node')} lost`])}</p>`;
+  });
+}
+
+function linkSummary(machine, links) {
+  const losses = lossesOf(machine, links);
+  if (losses.length) return losses;
+  const own = links.filter(({ a, b, kind }) => kind === 'up' && [a, b].map(machineOf).includes(machine));
   const [times, sizes] = ['rtt_us', 'mtu'].map((key) => own.map((path) => path[key]).filter(Boolean));
   return [
     own.length && `${count(own.length, 'link')} up`,
@@ -69,7 +78,7 @@ function lane(node, summary, options) {
   return html`
     <li class="lane column ${look[0]}">
       <h3>${options.nodeName?.(node) ?? node.name} ${badge(look)} ${node.standby ? html`<small class="tag">standby</small>` : ''}</h3>
-      <small class="links">${summary}</small>
+      <div class="links">${summary}</div>
       ${cardsOn(node.name, options)}
       ${options.status.containers.filter(({ name }) => machineOf(name) === node.name).map((container) => html`
         <div class="container">
@@ -90,7 +99,7 @@ export function clusterMap(options) {
     <section class="map ${wraps ? 'wraps' : ''}">
       <h2 class="spoken">Nodes and their groups</h2>
       ${wraps ? '' : arcs(nodes.length, links.filter(({ kind }) => nodes.length < LANES_IN_A_ROW || kind === 'lost'))}
-      <ul class="columns">${nodes.map((node, column) => lane(node, linkSummary(links, column), options))}</ul>
+      <ul class="columns">${nodes.map((node) => lane(node, linkSummary(node.name, links), options))}</ul>
       ${nowhere.length ? html`<div class="nowhere row"><h3>Running nowhere</h3>${nowhere.map((group) => card(group, '', options))}</div>` : ''}
     </section>`;
 }
@@ -106,5 +115,5 @@ export function moveCards() {
     if (travels) element.animate({ translate: [`${last.x - now.x}px ${last.y - now.y}px`, '0 0'] }, TRAVEL).onfinish = moveCards;
     cards.set(element.dataset.group, travels ? { ...last, node: now.node } : now);
   }
-  lastCards = cards;
+  if (!document.querySelector('[aria-busy]')) lastCards = cards; // cards also travel to the result of a query
 }

@@ -1,6 +1,6 @@
 // Small pieces that several views use.
 import { html } from '../vendor/lit-html.js';
-import { update } from '../core/store.js';
+import { store, update } from '../core/store.js';
 import { durationParts } from '../core/words.js';
 
 const COPIED_MS = 1500;
@@ -18,6 +18,7 @@ export function bigTime(ms, caption) {
 
 // Draws an answer of cached(), or says why there is none.
 export function loaded({ value, error }, draw) {
+  if (value === undefined && store.silentSince) return html`<p class="dim">This is shown when a node answers again.</p>`;
   if (error) return html`<p class="refusal" role="alert">${error}</p>`;
   return value === undefined ? html`<p class="dim" aria-busy="true">Asking the cluster …</p>` : draw(value);
 }

@@ -51,7 +51,9 @@ function details({ n, at, by, cmd, message, commits }, compares) {
     ${message ? html`<p>${message}</p>` : ''}
     <div class="row">
       ${actionButton('Undo', { title: `Undo commit ${n}`, argv: ['cluster', 'undo', String(n)], role: 'admin' })}
-      <a class="button" href=${link('configuration', n, compares ? {} : { compare: 'now' })}>${compares ? 'Show this change' : 'Show all changes since'}</a>
+      <a class="button" href=${link('configuration', n, compares ? {} : { compare: 'now' })}>
+        ${compares ? 'Show this change' : 'Show all changes since'}
+      </a>
     </div>
     ${compares ? changesSince(n) : commits.map(difference)}`;
 }

@@ -57,14 +57,15 @@ function graph(group, dependencies, groups) {
     </section>`;
 }
 
-function nodeAction(group, { node, verdict }, severalPrimaries) {
+function nodeAction(group, { node, verdict }, config) {
+  const severalPrimaries = config.properties.Maximum_primaries > 1;
   const button = (label, verb) => actionButton(label, { title: `${label}: ${group.name}`, argv: [commandOf(group), verb, '-n', node, group.name] });
   if (verdict === 'could') return severalPrimaries ? button(`Start on ${node}`, 'online') : button(`Move to ${node}`, 'switch');
   return verdict === 'here' && severalPrimaries ? button(`Stop on ${node}`, 'offline') : '';
 }
 
-function reasons(group, { nodes, outside }, severalPrimaries) {
-  const rows = nodes.map((on) => [html`<b>${on.node}</b>`, badge(VERDICTS[on.verdict]), on.why, nodeAction(group, on, severalPrimaries)]);
+function reasons(group, { nodes, outside }, config) {
+  const rows = nodes.map((on) => [html`<b>${on.node}</b>`, badge(VERDICTS[on.verdict]), on.why, config && nodeAction(group, on, config)]);
   return html`
     <section class="reasons">
       <h2>${placesOf(group).length ? 'Why here, and why not there' : 'Why no node runs it'}</h2>
@@ -128,7 +129,7 @@ function title(group, [tone, word]) {
 }
 
 function details(group, groups, { explain, problems }, resourceName) {
-  const explained = explain[group.name] ?? query(`groups/${group.name}/explain`, store.version).value;
+  const explained = explain[group.name];
   const { dependencies = {}, waits = [] } = explained ?? {};
   const config = query(`groups/${group.name}`, store.version);
   const chosen = group.resources.find(({ name }) => name === resourceName);
@@ -143,7 +144,7 @@ function details(group, groups, { explain, problems }, resourceName) {
     </div>
     ${group.isDeviceGroup ? '' : graph(group, dependencies, groups)}
     <div class="halves">
-      ${explained && config.value ? reasons(group, explained, config.value.properties.Maximum_primaries > 1) : loaded(config, () => '')}
+      ${explained && reasons(group, explained, config.value)}
       ${group.isDeviceGroup
         ? html`<section><h2>Device group</h2>${table(['Property', 'Value'], Object.entries(group.properties))}</section>`
         : application && lastOutput(application)}

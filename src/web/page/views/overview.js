@@ -4,7 +4,7 @@ import { incidents, simulation } from '../core/api.js';
 import { inBurst } from '../core/connection.js';
 import { allGroups, machineOf, placesOf } from '../core/states.js';
 import { isLive, link } from '../core/store.js';
-import { clock, count, duration, list } from '../core/words.js';
+import { clock, count, duration, fewNames, list } from '../core/words.js';
 import { balance } from '../parts/balance.js';
 import { actionButton, commandBox } from '../parts/command.js';
 import { clusterMap, linksOf, roundTrip } from '../parts/map.js';
@@ -12,10 +12,11 @@ import { badge, table } from '../parts/widgets.js';
 
 const LEVELS = { down: 'Down', risk: 'At risk', motion: 'In motion' };
 const LINKS = { up: ['run', 'up'], lost: ['risk', 'lost'], idle: ['rest', 'node is down'] };
-const RECENT = 5;
+const RECENT = 5; // interruptions
+const PROBLEMS_OPEN = 4; // more are folded, so that the picture stays in sight
 
 const runningGroups = (status) => status.groups.filter((group) => placesOf(group).length);
-const interruptions = () => (incidents().value ?? []).flatMap((incident) => incident.interruptions);
+const interruptions = () => (incidents().value ?? []).flatMap((incident) => incident.interruptions.toReversed());
 
 export function headline({ problems, status }) {
   const running = runningGroups(status).length;
@@ -54,6 +55,7 @@ function calmSummary(status) {
 
 function summary(state) {
   const [first, ...others] = state.problems;
+  const folded = others.slice(PROBLEMS_OPEN);
   if (!isLive()) return html`<h1>${headline(state)}</h1><ul>${state.problems.map(problemRow)}</ul>`;
   if (!first) return html`<h1>${headline(state)}</h1>${calmSummary(state.status)}`;
   return html`
@@ -61,7 +63,8 @@ function summary(state) {
     <p class="lead">${first.detail}</p>
     ${ownWords(first)}
     ${cure(first)}
-    ${others.length ? html`<ul aria-label="Other problems">${others.map(problemRow)}</ul>` : ''}`;
+    ${others.length ? html`<ul aria-label="Other problems">${others.slice(0, PROBLEMS_OPEN).map(problemRow)}</ul>` : ''}
+    ${folded.length ? html`<details><summary>${count(folded.length, 'more problem')}</summary><ul>${folded.map(problemRow)}</ul></details>` : ''}`;
 }
 
 // What the death of its machine would mean for a group. Nothing is said while the simulation is older than the state.
@@ -72,7 +75,7 @@ function forecast(group, node) {
   if (!fate) return '';
   const opening = `If ${machineOf(node)} dies:`;
   if (!fate.back) return badge(['risk', `${opening} ${value.sides[0]?.survives === false ? 'no quorum' : 'no node takes it'}`]);
-  if (!fate.interrupted) return html`${opening} goes on without a pause`;
+  if (!fate.interrupted) return html`${opening} still runs on <b>${fewNames(fate.after, 'node')}</b>`;
   return html`${opening} <b>${list(fate.after)}</b> in ${value.no_history.length ? 'at least ' : ''}${duration(fate.interrupted_ms)}`;
 }
 
@@ -111,13 +114,17 @@ function recent() {
 function linkTable(status) {
   const rows = linksOf(status).map(({ a, b, kind, rtt_us: us, mtu }) => [a, b, badge(LINKS[kind]), us ? roundTrip(us) : '–', mtu || '–']);
   return !rows.length ? '' : html`
-    <details><summary>${count(rows.length, 'link')} of the interconnect</summary>${table(['From', 'To', 'State', 'Round trip', 'MTU'], rows)}</details>`;
+    <details>
+      <summary>${count(rows.length, 'link')} of the interconnect</summary>
+      ${table(['From', 'To', 'State', 'Round trip', 'MTU'], rows)}
+    </details>`;
 }
 
 export default function overview(state) {
   const { status, problems } = state;
   return html`
-    <div class="opening"><div class="stack">${summary(state)}</div>${balance(status)}</div>
+    <div class="opening"><div class="stack">${summary(state)}</div>${isLive() ? balance(status) : ''}</div>
+    ${isLive() ? '' : html`<p><strong class="stamp">The last known state</strong></p>`}
     ${clusterMap({ status, problems, cardNote: forecast, laneEnd: (node) => (node.member ? nodeActions(node, status) : departures(node)) })}
     ${recent()}
     ${linkTable(status)}`;

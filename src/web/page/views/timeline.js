@@ -7,7 +7,7 @@ import '../parts/chart.js';
 import { bigTime, loaded, table } from '../parts/widgets.js';
 
 const PAGE_LENGTH = 30;
-const menu = { length: PAGE_LENGTH };
+const menu = { length: PAGE_LENGTH, showsAll: false };
 
 const nearest = (items, timeOf, at) => [...items].sort((a, b) => Math.abs(timeOf(a) - at) - Math.abs(timeOf(b) - at))[0];
 const countedFrom = (begin, items) => items.map((item) => ({ ...item, at: item.at - begin }));
@@ -20,35 +20,42 @@ function entriesOf(incident) {
     .reverse();
 }
 
-function incidentMenu(entries, current) {
+function incidentMenu(all, current) {
+  const entries = all.filter((entry) => menu.showsAll || entry.group || entry === current);
   return html`
     <nav class="menu" aria-labelledby="incidents">
       <h2 id="incidents">In the journal of ${store.session.node}</h2>
+      <label>
+        <input type="checkbox" .checked=${menu.showsAll} @change=${(event) => update(menu, { showsAll: event.target.checked })}>
+        <small>Also incidents without interruption</small>
+      </label>
       ${entries.slice(0, menu.length).map((entry) => html`
         <a href=${link('timeline', entry.time, entry.group && { group: entry.group })} aria-current=${entry === current}>
           <small>${clock(entry.time)}</small>
           ${entry.group && html`<span class="row apart"><b>${entry.group}</b> ${entry.length}</span>`}
           <small class="two-lines">${entry.text}</small>
         </a>`)}
-      ${entries.length > menu.length ? html`<button @click=${() => update(menu, { length: menu.length + PAGE_LENGTH })}>Show older ones</button>` : ''}
+      ${entries.length > menu.length ? html`
+        <button @click=${() => update(menu, { length: menu.length + PAGE_LENGTH })}>Show older ones</button>` : ''}
     </nav>`;
 }
 
 function interruption(gap) {
   const methods = countedFrom(gap.at, gap.methods);
+  const phases = countedFrom(gap.at, gap.phases);
   const address = methods.findLast((run) => run.address && run.method === 'Start' && run.ok);
   const slowest = methods.filter((run) => !run.method.startsWith('Monitor')).sort((a, b) => b.ms - a.ms)[0];
   const marks = [address && { label: 'address up', at: address.at + address.ms, kind: 'step' }, { label: 'first answer', at: gap.ms, kind: 'end' }];
   const outcome = gap.to === gap.from ? `It started again on ${gap.to}.` : `${gap.to} took over.`;
   const title = `${gap.group}, ${clock(gap.at)}: ${gap.cause} (${duration(gap.ms)})`;
   return html`
-    ${gap.to ? bigTime(gap.ms, `without ${gap.resource ?? gap.group}`) : html`<h1>${gap.group} stopped</h1>`}
+    ${gap.to ? bigTime(gap.ms, `without ${gap.group}`) : html`<h1>${gap.group} stopped</h1>`}
     <p class="lead">${clock(gap.at)}: ${gap.cause}. ${gap.to ? outcome : 'The journal has no later start.'}</p>
-    <time-chart .chart=${{ title, ms: gap.ms, phases: countedFrom(gap.at, gap.phases), methods, marks: gap.to ? marks.filter(Boolean) : [] }}></time-chart>
+    <time-chart .chart=${{ title, ms: gap.ms, phases, methods, marks: gap.to ? marks.filter(Boolean) : [] }}></time-chart>
     <ul class="dim">
       ${slowest && html`<li><b>Slowest method:</b> ${slowest.method} of ${slowest.resource}, ${duration(slowest.ms)}.</li>`}
       ${gap.noticed_at && html`<li><b>To notice it sooner,</b> lower takeover_time. <code>cluster timers</code> shows its parts.</li>`}
-      ${gap.to && html`<li><b>First answer</b> is the end of the last start method. An agent such as SUNW.gds ends it when its probe is answered.</li>`}
+      ${gap.to && html`<li><b>First answer</b> is the end of the last start method. That of SUNW.gds waits for an answer to its probe.</li>`}
     </ul>`;
 }
 

@@ -3,7 +3,7 @@ import { html } from '../vendor/lit-html.js';
 import { simulation } from '../core/api.js';
 import { allGroups, machineOf, nodeLook, placesOf, withStates } from '../core/states.js';
 import { link } from '../core/store.js';
-import { count, duration, list } from '../core/words.js';
+import { duration, fewNames, list } from '../core/words.js';
 import { balance } from '../parts/balance.js';
 import '../parts/chart.js';
 import { commandBox } from '../parts/command.js';
@@ -11,7 +11,7 @@ import { clusterMap } from '../parts/map.js';
 import { bigTime, loaded, mark } from '../parts/widgets.js';
 
 const EVENTS = new Map([['crash', 'dies'], ['cut', 'is cut off'], ['leave', 'is shut down']]);
-const NAMED_MAX = 4; // more groups are only counted
+const NAMED_MAX = 4; // more moves are only counted
 
 const fateOf = (result, group) => result.groups.find((fate) => fate.group === group.name);
 
@@ -49,7 +49,7 @@ function verdict({ groups, sides, no_history: unknown }) {
   }
   if (lost.length) {
     return html`
-      <h1 class="down">${lost.length > NAMED_MAX ? count(lost.length, 'group') : list(lost)} would stay down</h1>
+      <h1 class="down">${fewNames(lost, 'group')} would stay down</h1>
       <p class="lead">No other node takes over. ${moves}</p>`;
   }
   if (!moved.length) return html`<h1>No group would be interrupted</h1>`;
@@ -95,7 +95,8 @@ export default function whatIf({ status, problems }, { name = '', params }) {
   const event = EVENTS.has(params.event) ? params.event : 'crash';
   const members = [...status.nodes, ...status.containers].filter((node) => node.member);
   const chosen = members.map((node) => node.name).filter((node) => name.split(',').includes(node));
-  const toggled = (node) => link('whatif', (chosen.includes(node) ? chosen.filter((other) => other !== node) : [...chosen, node]).join(','), { event });
+  const choiceWith = (node) => (chosen.includes(node) ? chosen.filter((other) => other !== node) : [...chosen, node]);
+  const toggled = (node) => link('whatif', choiceWith(node).join(','), { event });
   const nodeName = (node) => (node.member ? html`<a href=${toggled(node.name)}>${node.name}</a>` : node.name);
   const chip = (isOn, href, label) => html`<button class="chip" aria-pressed=${isOn} @click=${() => location.assign(href)}>${label}</button>`;
   const nodeChip = (node) => {
