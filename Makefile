@@ -8,7 +8,7 @@ JOBS     = $(shell nproc)
 MINUTES ?= 2
 export BUILD
 
-.PHONY: all build deps stage demo check check-loaded check-long check-import conformance install asan asan-check deb deb-check sim sim-long sim-cfs model mutants bench-failover bench-peers bench-agents bench-idle bench-manager bench-calm bench-scale bench-scale-lab bench-pmf bench-dispatch bench-cfs bench-storage chaos live vm clean
+.PHONY: all build deps stage demo check check-loaded check-long check-web screenshots check-import conformance install asan asan-check deb deb-check sim sim-long sim-cfs model mutants bench-failover bench-peers bench-agents bench-idle bench-manager bench-calm bench-scale bench-scale-lab bench-pmf bench-dispatch bench-cfs bench-storage bench-page chaos live vm clean
 
 all: build
 
@@ -40,6 +40,18 @@ check-long: stage
 	@packaging/install-deps long-packages
 	@LONG=1 $(PYTHON) tests/run.py $(BUILD)
 	@$(BUILD)/tests/sim/sim -n 20000 -j $(JOBS)
+
+# Chromium uses the page of the manager on simulated machines.  The screenshots are in $(BUILD)/screenshots.
+check-web: stage $(BUILD)/axe-core/axe.min.js
+	@packaging/install-deps web-packages
+	@LONG=1 $(PYTHON) -B -m pytest -q -p no:cacheprovider --timeout=300 tests/web
+
+$(BUILD)/axe-core/axe.min.js: packaging/npm-files
+	@packaging/npm-files axe-core $(@D)
+
+# Renews the pictures of the README.
+screenshots: check-web
+	@cp $(patsubst %,$(BUILD)/screenshots/%.png,overview timeline whatif) docs/screenshots
 
 # Compares "cluster import" with Pacemaker on the examples of "Clusters from Scratch", and on the files or directories in CIBS.  After
 # "apt-get source pacemaker", its directory cts/scheduler/xml has 800 of them.
@@ -110,6 +122,11 @@ bench-cfs: stage
 # PostgreSQL on a file system of SUNW.HAStoragePlus, relative to the same one without a cluster: bench-storage [ROUNDS=7].
 bench-storage: stage
 	@$(PYTHON) bench/storage.py $(STAGE) $(ROUNDS)
+
+# The size and the delays of the page of the manager, relative to their budgets: bench-page [ROUNDS=9].
+bench-page: stage
+	@packaging/install-deps web-packages
+	@$(PYTHON) -B bench/page.py $(STAGE) $(ROUNDS)
 
 # The cost of monitoring a process with pmfd, relative to runit and to a simple fork and wait: bench-pmf [TAGS=2000].
 bench-pmf: build
