@@ -93,10 +93,15 @@ def test_more_tabs_than_connections(page):
         page.driver.switch_to.new_window("tab")
         page.driver.get(page.manager.urls["node1"])
         page.see("Live from node1")
+    page.visit("operate")
     for tab in set(page.driver.window_handles) - {first}:
         page.driver.switch_to.window(tab)
         page.driver.close()
     page.driver.switch_to.window(first)
+    page.see("otto (operate)")
+    page.go("groups/web-rg")
+    page.click("Move to node2")
+    page.confirm("web-rg goes offline")
 
 
 def test_a_pulled_cable(cluster, page):

@@ -1,5 +1,5 @@
 // Calls to the server, and a cache of their answers.
-import { redraw, store, update } from './store.js';
+import { store, update } from './store.js';
 
 const ANSWERS_MAX = 200;
 const QUERY_MS = 30000; // time limit of a call that only reads
@@ -56,10 +56,7 @@ export function cached(key, version, load) {
   return answer;
 }
 
-export function forgetAnswers() {
-  answers.clear();
-  redraw();
-}
+export const forgetAnswers = () => answers.clear();
 
 export const incidents = () => cached('incidents', store.version, async () => (await runJson('cluster', 'timeline', '--short')).incidents.reverse());
 export const incidentAt = (at) => cached(`incident ${at}`, store.version, () => runJson('cluster', 'timeline', '--at', `@${at}`));

@@ -3,6 +3,7 @@ import { call, forgetAnswers, get } from './api.js';
 import { redraw, store, update } from './store.js';
 
 const SILENCE_MS = 2500; // the server sends a beat each second
+const SLOW_STATE_MS = 15000; // a large state on a slow network
 const PROBE_MS = 1500;
 const TICKET_MS = 15000; // short, because a node refuses tickets from before its own start
 const QUIET_MS = 500; // this time without an event ends a burst
@@ -18,6 +19,9 @@ async function renewTicket() {
   if (!store.session || store.silentSince || !peers().length) return;
   ticket = await call('POST', 'ticket', {}).then((reply) => reply.ticket, () => ticket);
 }
+
+// The server may have forgotten the login, or another tab may have replaced it. call() handles the first case.
+const checkLogin = () => get('session').then((session) => update(store, { session })).then(renewTicket, () => {});
 
 export const peers = () => store.session.peers.filter((peer) => peer.node !== store.session.node);
 
@@ -41,13 +45,13 @@ async function onSilence() {
   const others = peers();
   const [here, ...there] = await Promise.all([location.origin, ...others.map((peer) => peer.url)].map(answers));
   if (!here && there.includes(true)) location.replace(peerLink(others[there.indexOf(true)]));
-  if (here) get('session').catch(() => {}); // shows the login form if the server has forgotten the login
-  listen();
+  if (here) checkLogin();
+  listen(here ? SLOW_STATE_MS : SILENCE_MS);
 }
 
-function expectBeat() {
+function expectBeat(ms = SILENCE_MS) {
   clearTimeout(silenceTimer);
-  silenceTimer = setTimeout(onSilence, SILENCE_MS);
+  silenceTimer = setTimeout(onSilence, ms);
 }
 
 function onBeat() {
@@ -74,7 +78,7 @@ function onState({ data }) {
 export const inBurst = () => burstBegan > 0;
 
 // A browser opens only six connections to a server, for all its tabs. So a hidden tab gives up its stream.
-function listen() {
+function listen(patienceMs) {
   stream?.close();
   clearTimeout(silenceTimer);
   redraw();
@@ -82,7 +86,12 @@ function listen() {
   stream = new EventSource('/api/v1/events');
   stream.addEventListener('state', onState);
   stream.addEventListener('beat', onBeat);
-  expectBeat();
+  expectBeat(patienceMs);
+}
+
+function onVisibility() {
+  if (!document.hidden && store.session) checkLogin();
+  listen();
 }
 
 function begin(session) {
@@ -100,7 +109,7 @@ export const logOut = () => call('DELETE', 'session').finally(() => location.rel
 export function connect() {
   const arrival = new URLSearchParams(location.hash.slice(1));
   const resume = () => get('session').then(begin, () => update(store, { session: null }));
-  document.addEventListener('visibilitychange', listen);
+  document.addEventListener('visibilitychange', onVisibility);
   setInterval(renewTicket, TICKET_MS);
   if (!arrival.has('ticket')) return resume();
   history.replaceState(null, '', `#${arrival.get('view') ?? ''}`);
