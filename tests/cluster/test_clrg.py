@@ -143,6 +143,8 @@ def test_a_failed_stop_is_cleared(cluster):
     for node in cluster.nodes():
         cluster.lab.sh(node, "rm /etc/life-stop-fails")
     do(cluster, "clrg suspend life-rg", code=9)
+    assert "What would happen" in do(cluster, "clrs clear --dry-run top")
+    assert "top" in do(cluster, "clrs list -s stop_failed")
     do(cluster, "clrs clear +")
     do(cluster, "clrs clear top", code=9)
     do(cluster, "clrg offline life-rg")

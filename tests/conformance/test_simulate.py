@@ -108,7 +108,10 @@ TEXTS = [
     ("clnode evacuate --dry-run alpha", "clrg-evacuate-dry-run"), ("clrs disable --dry-run web", "clrs-disable-dry-run"),
     ("clrs enable --dry-run web", "clrg-online-dry-run"), ("clrslh enable --dry-run +", "nothing-dry-run"),
     ("clrslh disable --dry-run +", "nothing-dry-run"), ("clrssa enable --dry-run +", "nothing-dry-run"),
-    ("clrssa disable --dry-run +", "nothing-dry-run"),
+    ("clrssa disable --dry-run +", "nothing-dry-run"), ("clrs clear --dry-run +", "nothing-dry-run"),
+    ("clrslh reset --dry-run +", "nothing-dry-run"), ("clrssa reset --dry-run +", "nothing-dry-run"),
+    ("clrg manage --dry-run db-rg", "clrg-online-dry-run"), ("clrg suspend --dry-run db-rg", "clrg-online-dry-run"),
+    ("clrg resume --dry-run db-rg", "clrg-online-dry-run"),
 ]
 
 
