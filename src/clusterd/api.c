@@ -192,9 +192,12 @@ static void method_get_group(struct vl_call *call, json_t *params, void *ctx)
 {
 	const char *name = ju_str(params, "group", "");
 	const struct rgm *rgm = rgm_of_call(ctx, call, params, NULL);
+	json_t *group = rgm ? rgm_group_json(rgm, name) : NULL;
 
+	if (group && ju_bool(params, "params", false))
+		ju_set_new(group, "params", rgm_group_params());
 	if (rgm)
-		found(call, rgm_group_json(rgm, name), SCHA_ERR_RG, "resource group", name);
+		found(call, group, SCHA_ERR_RG, "resource group", name);
 }
 
 static void method_get_type(struct vl_call *call, json_t *params, void *ctx)

@@ -422,8 +422,7 @@ json_t *rgm_resource_json(const struct rgm *rgm, const char *name, const char *g
 	return o;
 }
 
-/* The properties of a group that an administrator can set. */
-static json_t *group_params(void)
+json_t *rgm_group_params(void)
 {
 	json_t *params = json_array();
 
@@ -451,7 +450,6 @@ json_t *rgm_group_json(const struct rgm *rgm, const char *name)
 	for (size_t i = 0; i < rg->rs_count; i++)
 		ju_push(names, ju_string(rg->rs[i]->name));
 	ju_set_new(o, "resources", names);
-	ju_set_new(o, "params", group_params());
 	ju_set_new(o, "nodes", json_incref(json_object_get(status, "nodes")));
 	ju_set_int(o, "seq", (int64_t)rg->gen);
 	ju_set_str(o, "self", rgm_node_name(rgm, rgm->self));

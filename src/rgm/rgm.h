@@ -105,6 +105,7 @@ bool rgm_is_device_group(const struct rgm *rgm, const char *name);
 /* One object, with all data that libscha needs.  NULL: it does not exist.  group: NULL, or the group that must contain the resource. */
 json_t *rgm_resource_json(const struct rgm *rgm, const char *name, const char *group, int64_t now_ms);
 json_t *rgm_group_json(const struct rgm *rgm, const char *name);
+json_t *rgm_group_params(void);         /* declarations of the properties of a group that an administrator can set */
 json_t *rgm_type_json(const struct rgm *rgm, const char *name);
 json_t *rgm_type_params(const struct rgm *rgm, const char *name);       /* "params" of rgm_rt_json(); the type must exist */
 json_t *rgm_cluster_json(const struct rgm *rgm);

@@ -51,7 +51,7 @@ struct answer job_query(const struct job *job)
 			return answer_error(400, "The parameter \"%s\" must be a whole number.", name);
 		json_object_set(params, name, streq(type, "int") ? number : value);
 	}
-	if (json_object_get(params, "type"))            /* with the declarations of its properties */
+	if (json_object_get(params, "type") || json_object_get(params, "group"))        /* with the declarations of its properties */
 		ju_set_bool(params, "params", true);
 	return job_call(job->route->call, TAKE_PTR(params));
 }
