@@ -4,8 +4,10 @@
     manager.py STAGE [SECONDS]
 
 The browsers watch node2.  node3 runs no manager, so the difference includes the cost of webd itself.  Both nodes are measured at the same
-time, and neither is president or runs a group.  First the cluster is idle, then one of 20 groups stops or starts every second.
+time, and neither is president or runs a group.  First the cluster is idle, then one of 20 groups stops or starts every three seconds.  After each
+change, all browsers ask what the overview asks.  The journal is full, as on a node that has run for long.
 """
+import concurrent.futures
 import os
 import sys
 import threading
@@ -19,6 +21,8 @@ from idle import cpu_ns
 from manager_lab import Manager
 
 BROWSERS, GROUPS, BUDGET_PERCENT = 200, 20, 2
+PAUSE_S, QUIET_S = 3, 0.5       # between two changes; from a change to the questions of a page
+QUESTIONS = ["cluster timeline --short --json", "cluster simulate --crash node1 --json"]
 COLUMNS = (("node2", "clusterd"), ("node3", "clusterd"), ("node2", "webd-http"))
 
 
@@ -33,15 +37,25 @@ class Browser(threading.Thread):
             self.changes += line == b"event: change\n"
 
 
-def measure(cluster, seconds, busy):
+def ask_like_a_page(session):
+    for line in QUESTIONS:
+        status, answer = session.call("POST", "commands", {"argv": line.split()}, {"X-Shared": "yes"})
+        assert status == 200 and answer["exit"] == 0, answer
+
+
+def measure(cluster, session, seconds, busy):
     """Percent of a core for each column."""
     def sample():
         return [(cpu_ns(cluster.lab, node, [name])[name], time.monotonic()) for node, name in COLUMNS]
     before = sample()
-    for second in range(seconds):
+    for turn in range(seconds // PAUSE_S):
+        end = time.monotonic() + PAUSE_S
         if busy:
-            cluster.cmd("node1", "clrg", "online" if second % 2 else "offline", "rg0", check=True)
-        time.sleep(1)
+            cluster.cmd("node1", "clrg", "online" if turn % 2 else "offline", "rg0", check=True)
+            time.sleep(QUIET_S)
+            with concurrent.futures.ThreadPoolExecutor(BROWSERS) as pool:
+                list(pool.map(ask_like_a_page, [session] * BROWSERS))
+        time.sleep(max(0, end - time.monotonic()))
     return [(ns - old_ns) / (now - then) / 1e7 for (ns, now), (old_ns, then) in zip(sample(), before)]
 
 
@@ -54,18 +68,19 @@ def main():
         cluster.cmd("node3", "pkill", "-x", "webd", check=True)
         cluster.cmd("node1", "clrg", "create", "-n", "node1", *(f"rg{i}" for i in range(GROUPS)), check=True)
         cluster.cmd("node1", "clrg", "online", "-M", "+", check=True)
+        cluster.lab.sh("node2", "while [ $(stat -c %s /var/cluster/journal/journal) -lt 4200000 ]; do clrg restart + || exit; done", timeout=600)
         session = manager.login("read", "node2")
         browsers = [Browser(session) for _ in range(BROWSERS)]
         print(f"{'% of a core':<12}{'clusterd, watched':>20}{'not watched':>14}{'difference':>14}{'webd-http':>14}")
         for name in "idle", "busy":
-            watched, alone, server = measure(cluster, seconds, name == "busy")
+            watched, alone, server = measure(cluster, session, seconds, name == "busy")
             costs.append(watched - alone)
             print(f"{name:<12}{watched:20.2f}{alone:14.2f}{costs[-1]:14.2f}{server:14.2f}")
         changes = min(browser.changes for browser in browsers)
         print(f"Each of {BROWSERS} browsers got at least {changes} changes.")
     finally:
         cluster.lab.down()
-    return 0 if max(costs) <= BUDGET_PERCENT and changes >= seconds else 1
+    return 0 if max(costs) <= BUDGET_PERCENT and changes >= seconds // PAUSE_S else 1
 
 
 if __name__ == "__main__":

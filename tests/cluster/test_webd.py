@@ -73,6 +73,16 @@ def run(session, line):
 
 # ---- what it does ----
 
+def test_shared_answers(manager, users):
+    def ask(role, line):
+        return users[role].call("POST", "commands", {"argv": line.split()}, {"X-Shared": "yes"})
+    with concurrent.futures.ThreadPoolExecutor(24) as pool:         # more than the jobs of one user
+        answers = list(pool.map(lambda _: ask("read", "clrg list"), range(24)))
+    assert all(status == 200 and "rg" in answer["stdout"].split() for status, answer in answers), answers
+    assert ask("admin", "clrg offline rg")[1]["exit"] == 6 and ask("admin", "clrg create other")[0] == 403
+    assert Session(manager, "node1").call("POST", "commands", {"argv": ["clrg", "list"]}, {"X-Shared": "yes"})[0] == 401
+
+
 def test_queries(manager, users):
     reader = users["read"]
     assert reader.get("session")["peers"] == [{"node": node, "url": manager.urls[node]} for node in ("node2", "node3")]

@@ -1,4 +1,5 @@
 /* Checks a request, reads its body, and passes it on to webd. */
+#include <inttypes.h>
 #include <strings.h>
 
 #include "web/host.h"
@@ -88,6 +89,8 @@ static enum MHD_Result ask_webd(struct client *client, const char *path)
 
 		ju_set_str(request, "body", body);
 	}
+	if (client_header(client, "X-Shared"))
+		ju_set_new(request, "shared", json_sprintf("%" PRIu64 "-%" PRIu64, http->config.sse->changes, http->config.sse->states));
 	client_enter(client, ASKING);
 	client_suspend(client);
 	http->config.ask(http->config.ctx, request);

@@ -4,6 +4,7 @@
 
 #include "web/job/account.h"
 #include "web/job/job.h"
+#include "web/web.h"
 
 static struct answer (*const actions[DO_COUNT])(const struct job *job) = {
 	[DO_QUERY] = job_query, [DO_REQUEST] = job_request, [DO_COMMAND] = job_command, [DO_FIELDS] = job_fields, [DO_BUILD] = job_build,
@@ -22,15 +23,11 @@ static struct answer log_in(const json_t *order, const struct account *account)
 			    roles[ROLE_READ].group, roles[ROLE_OPERATE].group, roles[ROLE_ADMIN].group);
 }
 
-static struct answer act_for_user(const json_t *order, const struct account *account, struct job *job)
+static struct answer act_as(const json_t *order, const struct account *account, struct job *job)
 {
 	_cleanup_json_ json_t *arguments = NULL;
 	int r;
 
-	if (account->role == ROLE_NONE || account->role != job->role || !account_verify(account->name, NULL, ju_str(order, "address", "")))
-		return answer_error(401, "Your account or your role has changed. Log in again.");
-	if (job->route->action == DO_OUTPUT)
-		return job_output(job);
 	r = account_become(account);
 	if (r < 0)
 		return answer_error(500, "The node cannot act as %s: %s.", account->name, strerror(-r));
@@ -39,10 +36,26 @@ static struct answer act_for_user(const json_t *order, const struct account *acc
 	return json_is_object(arguments) ? actions[job->route->action](job) : answer_error(400, "The body must be a JSON object.");
 }
 
+static struct answer act_for_user(const json_t *order, const struct account *account, struct job *job)
+{
+	if (account->role == ROLE_NONE || account->role != job->role || !account_verify(account->name, NULL, ju_str(order, "address", "")))
+		return answer_error(401, "Your account or your role has changed. Log in again.");
+	return job->route->action == DO_OUTPUT ? job_output(job) : act_as(order, account, job);
+}
+
+/* Other users get this answer, too.  So it is not made by a process of the asking user, who could manipulate it. */
+static struct answer act_for_all(const json_t *order, const struct account *account, struct job *job)
+{
+	if (!account->uid || account->role > ROLE_READ)
+		return answer_error(500, "The user " WEB_USER " must exist, and must not have the role operate or admin.");
+	return act_as(order, account, job);
+}
+
 int main(int argc, char **argv)
 {
 	_cleanup_json_ json_t *order = argc > 1 || isatty(STDIN_FILENO) ? NULL : json_loadf(stdin, 0, NULL), *variables = json_object();
 	struct job job = { route_find(ju_str(order, "method", ""), ju_str(order, "path", ""), variables), ju_int(order, "role", 0), variables };
+	bool shared = ju_bool(order, "shared", false);
 	struct account account;
 	struct answer answer;
 
@@ -51,8 +64,11 @@ int main(int argc, char **argv)
 		return 2;
 	}
 	(void)setrlimit(RLIMIT_CORE, &(struct rlimit) { 0, 0 });        /* a core file would contain the password */
-	account_look_up(ju_str(order, "user", ""), &account);
-	answer = job.route->action == DO_LOGIN ? log_in(order, &account) : act_for_user(order, &account, &job);
+	account_look_up(shared ? WEB_USER : ju_str(order, "user", ""), &account);
+	if (job.route->action == DO_LOGIN)
+		answer = log_in(order, &account);
+	else
+		answer = shared ? act_for_all(order, &account, &job) : act_for_user(order, &account, &job);
 	(void)printf("%u ", answer.status);
 	(void)json_dumpf(answer.body, stdout, JSON_COMPACT);
 	json_decref(answer.body);

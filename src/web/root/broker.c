@@ -13,6 +13,7 @@
 #define LOGIN_LIMIT_S  30
 #define JOB_LIMIT_S    (WEB_WAIT_S + 10)
 #define EXPIRE_MS      10000    /* between two searches for expired sessions */
+#define SHARED_BYTES   (16u << 20)      /* of the kept answers; above that they are all forgotten */
 #define TOKEN_MIN      16       /* bytes; a shorter token for metrics is never accepted */
 
 /* Limits of wrong passwords.  The strict one is for a user at one address, so that a single attacker cannot lock the user out everywhere. */
@@ -28,6 +29,8 @@ struct broker {
 	struct sessions sessions;
 	struct rate logins[BY_COUNT];
 	struct task *tasks[JOBS_MAX];   /* those with a running job */
+	json_t *shared;                 /* key -> {status, body}: answers for all users, kept for EXPIRE_MS at most */
+	size_t  shared_bytes;
 };
 
 /* One request. */
@@ -39,6 +42,8 @@ struct task {
 	struct token cookie;
 	bool     by_password;           /* a login whose user is not proven yet */
 	int64_t  ends;                  /* of the session that a login begins; 0: this is not a login */
+	char    *key;                   /* of a shared answer; NULL: the answer is for this user only */
+	json_t  *followers;             /* ids of later requests with the same key */
 };
 
 /* ---- answers ---- */
@@ -102,6 +107,51 @@ static void count_login(const struct task *task, int uses)
 	}
 }
 
+/* ---- shared answers: after a change, all pages ask the same questions ---- */
+
+static void forget_shared(struct broker *broker)
+{
+	json_object_clear(broker->shared);
+	broker->shared_bytes = 0;
+}
+
+/* True: the request has got a kept answer, or will get that of a running job. */
+static bool use_shared(const struct task *task)
+{
+	json_t *kept = ju_obj(task->broker->shared, task->key);
+
+	if (kept) {
+		send_message(task, json_copy(kept));
+		return true;
+	}
+	for (size_t i = 0; i < JOBS_MAX; i++) {
+		struct task *running = task->broker->tasks[i];
+
+		if (running && running->key && streq(running->key, task->key)) {
+			ju_push(running->followers, json_integer(task->id));
+			return true;
+		}
+	}
+	return false;
+}
+
+static void share_answer(const struct task *task, json_t *answer)
+{
+	struct broker *broker = task->broker;
+	struct task follower = *task;
+
+	for (size_t i = 0; i < json_array_size(task->followers); i++) {
+		follower.id = json_integer_value(json_array_get(task->followers, i));
+		send_message(&follower, json_copy(answer));
+	}
+	if (ju_int(answer, "status", 0) != 200)
+		return;
+	if (broker->shared_bytes > SHARED_BYTES)
+		forget_shared(broker);
+	json_object_set(broker->shared, task->key, answer);
+	broker->shared_bytes += strlen(task->key) + strlen(ju_str(answer, "body", ""));
+}
+
 /* ---- jobs ---- */
 
 /* The job of a login stays root, so its answer can be trusted. */
@@ -121,6 +171,7 @@ static void on_job_done(void *ctx, unsigned status, const char *body)
 {
 	_cleanup_free_ struct task *task = TAKE_PTR(*(struct task **)ctx);
 	struct session *session = session_find(&task->broker->sessions, task->cookie.text, time(NULL));
+	_cleanup_json_ json_t *answer = NULL;
 
 	if (task->ends && status == 200) {
 		finish_login(task, body);
@@ -130,10 +181,14 @@ static void on_job_done(void *ctx, unsigned status, const char *body)
 		log_warn("a login from %s has failed", task->address);
 	if (session && status == 401)
 		session_end(&task->broker->sessions, session);
-	if (status)
-		send_message(task, ju_pack("{si,ss}", "status", (int)status, "body", body));
-	else
-		reply(task, answer_error(502, "The request took too long, its answer is too large, or it has crashed. See the log of the node."));
+	if (!status)
+		body = "{\"error\":\"The request took too long, its answer is too large, or it has crashed. See the log of the node.\"}";
+	answer = ju_pack("{si,ss}", "status", (int)status ?: 502, "body", body);
+	send_message(task, json_copy(answer));
+	if (task->key)
+		share_answer(task, answer);
+	free(task->key);
+	json_decref(task->followers);
 }
 
 /* NULL: too many jobs run. */
@@ -163,6 +218,7 @@ static void start_job(const struct task *task, const json_t *request, enum role 
 		reply(task, answer_error(429, "Too many requests are running. Try again in a moment."));
 		return;
 	}
+	ju_set_bool(order, "shared", task->key);
 	r = job_start(task->broker->loop, order, task->ends ? LOGIN_LIMIT_S : JOB_LIMIT_S, on_job_done, place);
 	if (r < 0) {
 		reply(task, answer_error(503, "The node cannot start webd-job: %s.", strerror(-r)));
@@ -170,6 +226,10 @@ static void start_job(const struct task *task, const json_t *request, enum role 
 	}
 	*place = xcalloc(1, sizeof *task);
 	**place = *task;
+	if (task->key) {
+		(*place)->key = xstrdup(task->key);
+		(*place)->followers = json_array();
+	}
 	count_login(task, 1);
 }
 
@@ -218,6 +278,18 @@ static void check_metrics_token(const struct task *task, const char *given)
 		reply(task, answer_error(401, "Send the content of " WEB_TOKEN " as a bearer token."));
 }
 
+/* "shared" is a text that changes with each change of the cluster. */
+static void serve_shared(struct task *task, const json_t *request)
+{
+	_cleanup_free_ char *key = xasprintf("%u %s %zu %s %s", task->generation, ju_str(request, "shared", ""), strlen(ju_str(request, "path", "")),
+					     ju_str(request, "path", ""), ju_str(request, "body", ""));
+
+	task->key = key;
+	if (!use_shared(task))
+		start_job(task, request, ROLE_READ, NULL);
+	task->key = NULL;
+}
+
 static void serve_user(struct task *task, const struct route *route, struct session *session, const json_t *request)
 {
 	_cleanup_free_ char *ticket = NULL;
@@ -243,7 +315,10 @@ static void serve_user(struct task *task, const struct route *route, struct sess
 		reply(task, answer_ok(ju_pack("{ss,si}", "ticket", ticket, "seconds", TICKET_S)));
 		break;
 	default:
-		start_job(task, request, session->role, NULL);
+		if (ju_str(request, "shared", NULL) && route->role == ROLE_READ)
+			serve_shared(task, request);
+		else
+			start_job(task, request, session->role, NULL);
 	}
 }
 
@@ -283,7 +358,13 @@ static void on_session_end(void *ctx, const struct session *session)
 	channel_send(broker->channel, ju_pack("{ss}", "ended", session->cookie.text));
 }
 
-static void on_expiry(uv_timer_t *timer) { sessions_expire(timer->data, time(NULL)); }
+static void on_expiry(uv_timer_t *timer)
+{
+	struct broker *broker = timer->data;
+
+	sessions_expire(&broker->sessions, time(NULL));
+	forget_shared(broker);
+}
 
 struct broker *broker_new(uv_loop_t *loop, const struct site *site)
 {
@@ -291,12 +372,13 @@ struct broker *broker_new(uv_loop_t *loop, const struct site *site)
 
 	broker->loop = loop;
 	broker->site = site;
+	broker->shared = json_object();
 	broker->sessions.started = time(NULL);
 	broker->sessions.on_end = on_session_end;
 	broker->sessions.ctx = broker;
 	memcpy(broker->logins, login_limits, sizeof login_limits);
 	uv_timer_init(loop, &broker->expiry);
-	broker->expiry.data = &broker->sessions;
+	broker->expiry.data = broker;
 	uv_timer_start(&broker->expiry, on_expiry, EXPIRE_MS, EXPIRE_MS);
 	return broker;
 }

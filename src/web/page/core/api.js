@@ -7,8 +7,10 @@ const answers = new Map();
 let queue = Promise.resolve();
 
 // Throws an Error with the sentence of the server, and with the HTTP status if there was an answer.
-export async function call(method, path, body, signal) {
+// shared: the call only reads, so the server may give the same answer to all pages.
+export async function call(method, path, body, { signal, shared } = {}) {
   const headers = { 'Content-Type': 'application/json', 'X-CSRF-Token': store.session?.csrf ?? '' };
+  if (shared) headers['X-Shared'] = 'yes';
   const response = await fetch(`/api/v1/${path}`, { method, headers, signal, body: JSON.stringify(body) }).catch(() => {
     throw new Error(`${store.session?.node ?? 'The node'} does not answer.`);
   });
@@ -18,12 +20,14 @@ export async function call(method, path, body, signal) {
   throw Object.assign(new Error(reply.error ?? response.statusText), { status: response.status });
 }
 
-export const get = (path) => call('GET', path, undefined, AbortSignal.timeout(QUERY_MS));
+const reading = () => ({ signal: AbortSignal.timeout(QUERY_MS), shared: true });
+
+export const get = (path) => call('GET', path, undefined, reading());
 
 // Runs a cluster command. Never throws. text has all that the command or the server said.
-export async function run(argv, signal) {
+export async function run(argv, options) {
   try {
-    const { exit, stdout, stderr } = await call('POST', 'commands', { argv }, signal);
+    const { exit, stdout, stderr } = await call('POST', 'commands', { argv }, options);
     return { ok: exit === 0, stdout, text: (stdout + stderr).trimEnd() };
   } catch (error) {
     return { ok: false, unanswered: !error.status, text: error.message };
@@ -34,7 +38,7 @@ const painted = () => new Promise((done) => requestAnimationFrame(() => setTimeo
 
 // Runs a command that only reads. These run one at a time, to keep the load on the node low, and never delay a picture.
 export async function runJson(...argv) {
-  queue = queue.then(painted).then(() => run([...argv, '--json'], AbortSignal.timeout(QUERY_MS)));
+  queue = queue.then(painted).then(() => run([...argv, '--json'], reading()));
   const { ok, stdout, text } = await queue;
   if (!ok) throw new Error(text);
   return JSON.parse(stdout);
