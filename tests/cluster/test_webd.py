@@ -118,7 +118,7 @@ def test_events_can_be_resumed(users):
         first = next(event for event in stream if event[0] == "change")
     with reader.open("GET", "events", headers={"Last-Event-ID": start}) as response:
         stream = events(response)
-        assert next(stream)[0] == "state" and next(stream) == first
+        assert next(stream)[0] == "state" and next(event for event in stream if event[0] == "change") == first
     with reader.open("GET", "events", headers={"Last-Event-ID": "1-1"}) as response:
         assert next(events(response))[0] == "reset"
 
