@@ -20,6 +20,7 @@
 
 #define REFUSED   "org.parhelion.Cluster.Refused"
 #define NOT_FOUND "org.parhelion.Cluster.NotFound"
+#define MESSAGE_MAX 2000        /* bytes */
 
 struct client { struct client *next; int64_t token; struct vl_call *call; };
 
@@ -476,6 +477,15 @@ static int refuse_ocf_secrets(struct node *node, const json_t *request, struct e
 	return 0;
 }
 
+/* The history shows these texts on the terminals of other users.  text NULL: sets nothing. */
+static void set_plain_text(json_t *request, const char *key, const char *text)
+{
+	_cleanup_free_ char *plain = text ? plain_text(text) : NULL;
+
+	if (plain)
+		ju_set_str(request, key, plain);
+}
+
 static void handle_request(struct node *node, struct vl_call *call, json_t *params, const char *user)
 {
 	json_t *request = ju_obj(params, "request"), *copy;
@@ -508,8 +518,8 @@ static void handle_request(struct node *node, struct vl_call *call, json_t *para
 	node->clients = c;
 	vl_call_on_close(call, on_gone, node);
 	copy = json_deep_copy(request);
-	if (ju_str(params, "cmd", NULL))
-		ju_set_str(copy, "cmd", ju_str(params, "cmd", ""));
+	set_plain_text(copy, "cmd", ju_str(params, "cmd", ju_str(request, "cmd", NULL)));
+	set_plain_text(copy, "message", ju_str(request, "message", NULL));
 	ju_set_int(copy, "run", ju_int(params, "run", 0));
 	if (rgm_self(rgm) != node->self)
 		ju_set_int(copy, "as", rgm_self(rgm));
@@ -554,6 +564,8 @@ static bool may_ask(struct vl_call *call, const json_t *request)
 
 	if (ops_check(request, &right, &err) < 0)
 		refuse_call(call, SCHA_ERR_INVAL, err.text);
+	else if (strlen(ju_str(request, "message", "")) > MESSAGE_MAX)
+		refuse_call(call, SCHA_ERR_INVAL, "the message for the history is too long: use 2000 bytes at most");
 	else if (right == OP_CONFIGURES && vl_call_peer(call)->role < VL_ADMIN)
 		vl_error_text(call, "org.varlink.service.PermissionDenied", "this needs root or a member of the group cluster-admin");
 	else

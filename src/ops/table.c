@@ -86,7 +86,7 @@ static const struct op_kind kinds[] = {
 	  start_group_quiesce, outcome_none },
 	{ { "group_remaster", "rg", "moves the group to its best nodes, as Failback would", OPERATES }, start_group_remaster, outcome_none },
 	{ { "evacuate", "node seconds? strict? yields?", "moves all groups away from a node", OPERATES }, start_evacuate, outcome_evacuate },
-	{ { "node_leave", "node", "moves all groups away from the node and starts none there, because clusterd will stop on it", OPERATES },
+	{ { "node_leave", "node", "moves all groups away from the node and starts none there, because clusterd will stop on it", CONFIG },
 	  start_node_leave, outcome_node_leave },
 	{ { "resource_add", "rs type rg props? ext? any? enabled?", "creates a resource", CONFIG }, start_resource_add, outcome_enable },
 	{ { "resource_change", "rs props? ext? any?", "sets properties of a resource; Type_version: moves it to that version of its type", CONFIG },
@@ -147,8 +147,8 @@ static const struct op_kind kinds[] = {
 	  .aim = aim_cluster_set, .scrub = scrub_followers },
 	{ { "reconfigure", "", "calls the services of the 2.x API again on all nodes, with the present logical hosts", OPERATES }, start_reconfigure,
 	  outcome_none },
-	{ { "cluster_notice", "text", "shows a text to all users who are logged in on a node", OPERATES }, start_cluster_notice, outcome_none },
-	{ { "cluster_shutdown", "", "takes all groups offline, then all nodes leave", OPERATES }, start_cluster_shutdown, outcome_shutdown },
+	{ { "cluster_notice", "text", "shows a text to all users who are logged in on a node", CONFIG }, start_cluster_notice, outcome_none },
+	{ { "cluster_shutdown", "", "takes all groups offline, then all nodes leave", CONFIG }, start_cluster_shutdown, outcome_shutdown },
 };
 
 const struct op_description *ops_describe(size_t i) { return i < ARRAY_SIZE(kinds) ? &kinds[i].about : NULL; }

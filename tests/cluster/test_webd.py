@@ -241,6 +241,16 @@ def test_commands_give_no_access_to_programs_and_files(manager, users):
         assert reader.call("POST", "commands", {"argv": argv})[0] == 400, argv
 
 
+def test_an_operator_cannot_stop_machines_or_forge_the_history(manager, users):
+    operator = users["operate"]
+    for op, body in ("cluster_shutdown", {}), ("node_leave", {"node": "node3"}), ("cluster_notice", {"text": "x"}):
+        assert operator.call("POST", f"requests/{op}", body)[0] == 403, op
+    assert operator.call("POST", "requests/group_suspend", {"rg": "rg", "message": "x" * 2001})[0] == 400
+    operator.post("requests/group_suspend", rg="rg", message="\x1b]0;x\n99 root")
+    operator.post("requests/group_resume", rg="rg")
+    assert r"\x1b]0;x\n99 root" in do(manager.cluster, "cluster history")
+
+
 def test_headers(manager, stranger):
     for path in "/", "/none", "status", "alive":
         headers = stranger.open("GET", path).headers

@@ -104,8 +104,8 @@ static void test_rights(void **state)
 {
 	static const char *const operates[] = {
 		"group_manage", "group_unmanage", "group_bring", "group_switch", "group_offline", "group_restart", "group_suspend", "group_resume",
-		"group_quiesce", "group_remaster", "evacuate", "node_leave", "resource_enable", "resource_disable", "resource_clear", "control",
-		"status", "node_unquarantine", "cluster_notice", "cluster_shutdown", "reconfigure",
+		"group_quiesce", "group_remaster", "evacuate", "resource_enable", "resource_disable", "resource_clear", "control",
+		"status", "node_unquarantine", "reconfigure",
 	};
 	const struct op_description *d;
 	size_t found = 0;
