@@ -315,6 +315,16 @@ def test_the_end_of_a_login_ends_its_events(manager, stranger, name, change):
             pass
 
 
+@pytest.mark.long
+def test_a_revoked_user_cannot_keep_watching(manager, users, stranger):
+    stranger.post("session", **add_user(manager, "silent", "cluster-read"))
+    with stranger.open("GET", "events") as response:
+        manager.lab.sh("node1", "usermod -e 1 silent")
+        while response.fp.read1():
+            pass
+    assert stranger.call("GET", "state")[0] == 401 and users["read"].get("state")
+
+
 def test_the_http_process_has_no_privileges(manager):
     status = dict(line.split(":", 1) for line in manager.lab.sh("node1", "cat /proc/$(pgrep -x webd-http)/status").splitlines())
     assert set(status["Uid"].split()) == {manager.lab.sh("node1", "id -u cluster-web").strip()}

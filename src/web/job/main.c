@@ -40,6 +40,8 @@ static struct answer act_for_user(const json_t *order, const struct account *acc
 {
 	if (account->role == ROLE_NONE || account->role != job->role || !account_verify(account->name, NULL, ju_str(order, "address", "")))
 		return answer_error(401, "Your account or your role has changed. Log in again.");
+	if (job->route->action == DO_SESSION)
+		return answer_ok(json_object());
 	return job->route->action == DO_OUTPUT ? job_output(job) : act_as(order, account, job);
 }
 

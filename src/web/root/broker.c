@@ -13,6 +13,8 @@
 #define LOGIN_LIMIT_S  30
 #define JOB_LIMIT_S    (WEB_WAIT_S + 10)
 #define EXPIRE_MS      10000    /* between two searches for expired sessions */
+#define CHECK_MS       50000    /* between two checks of the account of a session */
+#define CHECKS_MAX     8        /* such checks in EXPIRE_MS; the others come later */
 #define SHARED_BYTES   (16u << 20)      /* of the kept answers; above that they are all forgotten */
 #define TOKEN_MIN      16       /* bytes; a shorter token for metrics is never accepted */
 
@@ -41,6 +43,7 @@ struct task {
 	char     user[USER_MAX + 1], address[INET6_ADDRSTRLEN];
 	struct token cookie;
 	bool     by_password;           /* a login whose user is not proven yet */
+	bool     is_check;              /* of an account; the user cannot prevent it by running many jobs */
 	int64_t  ends;                  /* of the session that a login begins; 0: this is not a login */
 	char    *key;                   /* of a shared answer; NULL: the answer is for this user only */
 	json_t  *followers;             /* ids of later requests with the same key */
@@ -161,6 +164,8 @@ static void finish_login(const struct task *task, const char *body)
 	struct session *session = session_begin(&task->broker->sessions, ju_str(account, "user", ""), (enum role)ju_int(account, "role", ROLE_READ),
 						task->ends);
 
+	memcpy(session->address, task->address, sizeof session->address);
+	session->checked_ms = uv_now(task->broker->loop);
 	count_login(task, -1);
 	log_notice("%s has logged in from %s with a %s, role %s", session->user, task->address, task->by_password ? "password" : "ticket",
 		   roles[session->role].name);
@@ -202,7 +207,7 @@ static struct task **find_place(const struct task *task)
 			place = &tasks[i];
 		else if (tasks[i]->by_password == task->by_password && (task->by_password || streq(tasks[i]->user, task->user)))
 			own++;
-	return own < JOBS_USER_MAX ? place : NULL;
+	return own < JOBS_USER_MAX || task->is_check ? place : NULL;
 }
 
 /* role: that of the session.  password NULL: the user is proven. */
@@ -358,12 +363,33 @@ static void on_session_end(void *ctx, const struct session *session)
 	channel_send(broker->channel, ju_pack("{ss}", "ended", session->cookie.text));
 }
 
+/* A page that only watches runs no job as its user.  This job ends its session if the account was revoked.  No client waits for the answer. */
+static void check_next_account(struct broker *broker)
+{
+	_cleanup_json_ json_t *request = ju_pack("{ss,ss}", "method", "GET", "path", WEB_API "session");
+	struct task task = { .broker = broker, .is_check = true };
+	struct session *oldest = NULL;
+
+	for (struct session *s = broker->sessions.all; s < broker->sessions.all + SESSIONS_MAX; s++)
+		if (*s->user && (!oldest || s->checked_ms < oldest->checked_ms))
+			oldest = s;
+	if (!oldest || uv_now(broker->loop) < oldest->checked_ms + CHECK_MS)
+		return;
+	oldest->checked_ms = uv_now(broker->loop);
+	task.cookie = oldest->cookie;
+	memcpy(task.user, oldest->user, sizeof task.user);
+	memcpy(task.address, oldest->address, sizeof task.address);
+	start_job(&task, request, oldest->role, NULL);
+}
+
 static void on_expiry(uv_timer_t *timer)
 {
 	struct broker *broker = timer->data;
 
 	sessions_expire(&broker->sessions, time(NULL));
 	forget_shared(broker);
+	for (int i = 0; i < CHECKS_MAX; i++)
+		check_next_account(broker);
 }
 
 struct broker *broker_new(uv_loop_t *loop, const struct site *site)

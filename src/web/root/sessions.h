@@ -1,5 +1,7 @@
 /* The sessions of this node, and the tickets that carry a login to another node.  Times are seconds of the wall clock. */
 #pragma once
+#include <netinet/in.h>
+
 #include "web/root/token.h"
 #include "web/routes.h"
 
@@ -15,6 +17,8 @@ struct session {
 	char      user[USER_MAX + 1];   /* "": this place is free */
 	enum role role;
 	int64_t   ends;
+	char      address[INET6_ADDRSTRLEN];    /* of the login */
+	uint64_t  checked_ms;                   /* when the account was last checked, by the clock of the loop */
 };
 
 struct sessions {
