@@ -120,6 +120,12 @@ other within two seconds form one incident. The time after the plus sign counts 
 *--short* and *--at* also show the interruptions. An interruption begins with the last sign of life of the only node of a group, or with the decision to
 stop the group or to restart one of its resources. It ends with the last start method. Its phases are *detection*, *lease*, *stop*, *failed* (starts that
 failed), *wait* and *start*. With *--at* and *--json*, the output has the states before the incident, and the changes by each event.
+
+The length is "at least" if the time to notice the fault is not known, as when a fault monitor has found it.
+
+A node that took part in forming the cluster anew shows that the whole cluster was down, from the loss of the quorum until the first node has joined.
+If it did not see that loss, or other nodes may have gone on, the length is "at most" the time since its last event. A node that joined later does not
+show the outage.
 @more timers@
 Then draws the steps after the crash of a node to scale. Last comes the inequality that prevents a service from running twice, with the actual
 numbers. *--takeover-time* needs no running cluster. A value that leaves no safe lease is refused.

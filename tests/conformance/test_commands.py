@@ -538,14 +538,14 @@ def test_timeline_of_interruptions(root, run):
     journal = [e for e in JOURNAL if e["w"] < T0 + 210] + [
         msg(210, 1, t="rgm.dec", rg="nfs-rg", do="online", node=2, why="gamma died (lease)"),
         started(219, False, "OFFLINE"), started(5309, True, "ONLINE"),
-        msg(9000, 1, t="rgm.dec", rg="nfs-rg", do="rs_restart", rs="nfs-res", node=2, why="it asked"),
+        msg(9000, 1, t="rgm.dec", rg="nfs-rg", do="rs_restart", rs="nfs-res", node=2, why="resource nfs-res asked."),
         msg(9001, 1, t="rgm.dec", rg="nfs-rg", do="rs_restart", rs="other", node=2),
         started(9010, True, "ONLINE"), started(9110, True, "ONLINE", "other"),
         msg(15000, 1, t="rgm.dec", rg="nfs-rg", do="offline", node=2, why="by root")]
     with ClusterdDouble(root, {"Status": {**TIMELINE_STATUS, "groups": []}, "Journal": {"entries": journal}}):
         assert [line for line in run("cluster", "timeline", "--short").stdout.splitlines() if line.startswith(" ")] == [
             "  nfs-rg was interrupted for 5.830 s (gamma died): detection 0.431, lease 0.209, failed 0.100, wait 5.000, start 0.090",
-            "  nfs-rg was interrupted for 0.200 s (it asked): start 0.200",
+            "  nfs-rg was interrupted for at least 0.200 s (resource nfs-res asked): start 0.200",
             "  nfs-rg stopped (by root); the journal has no later start"]
         story = json.loads(run("cluster", "timeline", "--json", "--at", f"@{T0 - 300}").stdout)
         assert story["before"]["gamma"] == {"node": "UP", "group nfs-rg": "ONLINE"}
@@ -561,6 +561,19 @@ def test_timeline_knows_the_other_nodes_of_a_group(on_alpha, interrupted, root, 
     journal = [JOURNAL[0], msg(0, 1, t="rgm.dec", rg="g", do="offline", node=2), msg(1, 2, t="rgm.rep", rg="g", state="PENDING_OFFLINE")]
     with ClusterdDouble(root, {"Status": {**TIMELINE_STATUS, "groups": [group]}, "Journal": {"entries": journal}}):
         assert ("g stopped" in run("cluster", "timeline", "--short").stdout) == interrupted
+
+
+@pytest.mark.parametrize("lost_quorum, epoch, formed, lengths", [
+    (True, 5, True, ["40.000"]),
+    (True, 6, True, ["at most 40.000"]),        # the others had an epoch without this node
+    (False, 5, True, ["at most 69.000"]),       # a power cut leaves no entry
+    (True, 6, False, []), (False, 6, False, [])])
+def test_timeline_of_a_total_outage(lost_quorum, epoch, formed, lengths, root, run):
+    journal = [e for e in JOURNAL if e["w"] < T0] + lost_quorum * [{"w": T0, "e": "cmm", "text": "CMM: Cluster lost operational quorum; ..."}] + [
+        {"w": T0 + 20000, "e": "view", "nodes": [1], "first": True},
+        {"w": T0 + 39990, "e": "epoch", "epoch": epoch, "members": [1, 2], "formed": formed}, msg(40000, 2, t="ready"), msg(40010, 1, t="ready")]
+    with ClusterdDouble(root, {"Status": TIMELINE_STATUS, "Journal": {"entries": journal}}):
+        assert re.findall("the whole cluster was down for (.*) s, from .* to ", run("cluster", "timeline", "--short").stdout) == lengths
 
 
 def test_timeline_after_a_reboot(root, run):

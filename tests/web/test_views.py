@@ -286,6 +286,13 @@ def test_old_data_are_marked(cluster, page, inspect):
     page.see("Live from node")
 
 
+def test_a_fault_that_a_monitor_finds(cluster, page, inspect):
+    cluster.lab.sh("node1", "pkill -KILL -x nginx")
+    page.click("asked for a restart", ".recent")
+    page.see("at least", "h1")
+    inspect("timeline-at-least")
+
+
 def test_a_node_without_quorum(cluster, page, inspect):
     for node in cluster.nodes():
         cluster.lab.crash(node)
@@ -297,3 +304,9 @@ def test_a_node_without_quorum(cluster, page, inspect):
     inspect("no-quorum")
     page.click("Groups")
     page.see("is here", ".reasons")
+    cluster.mend(timeout=60)
+    page.see("Live from node1")
+    page.go("timeline")
+    page.click("All groups", ".menu")
+    page.see("The whole cluster was down from some time after")
+    inspect("timeline-outage")

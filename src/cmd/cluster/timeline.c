@@ -15,17 +15,41 @@ static const struct { const char *tone, *on; } colours[] = {
 	{ "good", "\033[32m" }, { "bad", "\033[31m" }, { "dim", "\033[2m" },
 };
 
+static void print_length(const json_t *gap)
+{
+	const char *bound = ju_str(gap, "bound", "");
+
+	(void)printf(" for %s%s%.3f s", bound, *bound ? " " : "", (double)ju_int(gap, "ms", 0) / 1000);
+}
+
+static void print_outage(const json_t *gap)
+{
+	(void)printf("  %s", ju_str(gap, "cause", ""));
+	print_length(gap);
+	(void)printf(", from %s", ju_str(gap, "bound", NULL) ? "some time after " : "");
+	print_time(ju_int(gap, "at", 0), true);
+	(void)printf(" to ");
+	print_time(ju_int(gap, "decided_at", 0), true);
+	(void)printf("\n");
+}
+
 static void print_interruption(const json_t *gap)
 {
 	_cleanup_free_ char *cause = plain_text(ju_str(gap, "cause", ""));
 	json_t *phase;
 	size_t i;
 
+	if (!*ju_str(gap, "group", "")) {
+		print_outage(gap);
+		return;
+	}
 	if (!ju_str(gap, "to", NULL)) {
 		(void)printf("  %s stopped (%s); the journal has no later start\n", ju_str(gap, "group", ""), cause);
 		return;
 	}
-	(void)printf("  %s was interrupted for %.3f s (%s)", ju_str(gap, "group", ""), (double)ju_int(gap, "ms", 0) / 1000, cause);
+	(void)printf("  %s was interrupted", ju_str(gap, "group", ""));
+	print_length(gap);
+	(void)printf(" (%s)", cause);
 	json_array_foreach(ju_arr(gap, "phases"), i, phase)
 		(void)printf("%s %s %.3f", i ? "," : ":", ju_str(phase, "name", ""), (double)ju_int(phase, "ms", 0) / 1000);
 	(void)printf("\n");

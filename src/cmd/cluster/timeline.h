@@ -20,5 +20,7 @@ void timeline_apply(json_t *states, const json_t *fact);
 bool timeline_is_on(const char *node, const char *machine);
 
 /* [{"group","cause","from","to","at","ms","decided_at","phases":[{"name","at","ms"}],"methods":[fact]}]; the caller decrefs.  "to" is missing if
- * the journal has no end.  The phases add up to ms: detection, lease, stop, failed, wait, start.  facts: with their changes. */
+ * the journal has no end.  The phases add up to ms: detection, lease, stop, failed, wait, start.  facts: with their changes.
+ * "bound" is "at least" or "at most" if the beginning is not known.  The group "" is the whole cluster: it has no phases and no "from", and "to" is
+ * its first new member. */
 json_t *timeline_interruptions(const json_t *facts);

@@ -74,6 +74,8 @@ static void begin_by_death(struct search *s, const json_t *fact)
 		json_object_foreach(objects, key, state) {
 			json_t *gap = strncmp(key, "group ", 6) == 0 ? begin(s, fact, key + 6, cause) : NULL;
 
+			if (gap && !ju_int(lost, "silent_ms", 0))
+				ju_set_str(gap, "bound", "at least");
 			if (gap && lost) {
 				ju_set_int(gap, "at", at(lost) - ju_int(lost, "silent_ms", 0));
 				ju_set_int(gap, "noticed_at", at(lost));
@@ -141,10 +143,24 @@ static void follow_open(struct search *s, json_t *gap, json_t *fact)
 
 static void begin_by_decision(struct search *s, const json_t *fact)
 {
-	json_t *gap = begin(s, fact, ju_str(fact, "group", ""), ju_str(fact, "why", ""));
+	const char *why = ju_str(fact, "why", "");
+	size_t n = strlen(why);
+	_cleanup_free_ char *cause = xstrndup(why, n - (n && why[n - 1] == '.'));       /* it may end with a sentence of an agent */
+	json_t *gap = begin(s, fact, ju_str(fact, "group", ""), cause);
 
+	if (gap && strncmp(why, "resource ", 9) == 0)           /* its monitor has noticed a fault, which began at an unknown time */
+		ju_set_str(gap, "bound", "at least");
 	if (gap && has(fact, "do", "rs_restart"))
 		ju_set_new(gap, "restarting", ju_pack("{sb}", ju_str(fact, "resource", ""), true));
+}
+
+static void add_outage(struct search *s, const json_t *fact)
+{
+	json_int_t since = ju_int(fact, "since", 0), until = at(fact);
+
+	ju_push(s->found, ju_pack("{ss,ss,ss,sI,sI,sI,ss*,s[],s[]}", "group", "", "cause", "the whole cluster was down", "to",
+				  ju_str(fact, "node", ""), "at", since, "ms", until - since, "decided_at", until, "bound",
+				  ju_bool(fact, "exact", false) ? NULL : "at most", "methods", "phases"));
 }
 
 json_t *timeline_interruptions(const json_t *facts)
@@ -162,6 +178,8 @@ json_t *timeline_interruptions(const json_t *facts)
 		gap = ju_obj(open, ju_str(fact, "group", ""));
 		if (gap)
 			follow_open(&s, gap, fact);
+		else if (has(fact, "kind", "outage"))
+			add_outage(&s, fact);
 		else if (has(fact, "kind", "lost"))
 			ju_set_new(losses, ju_str(fact, "node", ""), json_incref(fact));
 		else if (has(fact, "kind", "ready"))
@@ -173,6 +191,8 @@ json_t *timeline_interruptions(const json_t *facts)
 		timeline_apply(states, fact);
 	}
 	json_array_foreach(s.found, i, gap) {
+		if (has(gap, "group", ""))
+			continue;
 		ju_set_int(gap, "ms", 0);
 		add_phases(gap);
 	}

@@ -15,7 +15,7 @@ enum tone { TONE_PLAIN, TONE_GOOD, TONE_BAD, TONE_DIM, TONE_COUNT };
 static const char *const tone_names[TONE_COUNT] = { "plain", "good", "bad", "dim" };
 
 /* The event with the highest weight gives the incident its title. */
-enum weight { WEIGHT_NONE, WEIGHT_DETAIL, WEIGHT_STATE, WEIGHT_DECISION, WEIGHT_REQUEST, WEIGHT_PROBLEM, WEIGHT_LOSS };
+enum weight { WEIGHT_NONE, WEIGHT_DETAIL, WEIGHT_STATE, WEIGHT_DECISION, WEIGHT_REQUEST, WEIGHT_PROBLEM, WEIGHT_LOSS, WEIGHT_OUTAGE };
 
 struct fact {
 	int64_t     at_ms;
@@ -37,6 +37,10 @@ struct story {
 	json_t *states;                 /* "group node" -> last reported state */
 	json_t *view;                   /* node ids of the last view; NULL: none yet */
 	int64_t now_ms;                 /* time of the current entry */
+	int64_t alive_ms;               /* the last sign that the cluster ran; 0: none */
+	int64_t epoch;                  /* the last one */
+	bool    saw_end;                /* this node lost the quorum at alive_ms, and no other nodes went on */
+	bool    forming;                /* a new cluster has no member yet */
 };
 
 static struct fact *fact_add(struct story *s, const char *kind, enum tone tone, enum weight weight, const char *group,
@@ -105,6 +109,21 @@ static bool has_id(const json_t *ids, int64_t id)
 
 /* ---- membership ---- */
 
+static void note_life(struct story *s)
+{
+	if (s->forming)
+		return;
+	s->alive_ms = s->now_ms;
+	s->saw_end = false;
+}
+
+/* A cluster forms only if none runs.  A node that did not see the end of the old one knows only that it came after the last event. */
+static void tell_outage(struct story *s, const char *first_member)
+{
+	fact_add(s, "outage", TONE_BAD, WEIGHT_OUTAGE, "", first_member, "the cluster has formed anew");
+	fact_details(s, ju_pack("{sI,sb}", "since", (json_int_t)MIN(s->alive_ms, s->now_ms), "exact", s->saw_end));
+}
+
 static void tell_lost(struct story *s, int64_t id, const json_t *silent)
 {
 	char key[24];
@@ -156,6 +175,11 @@ static void tell_epoch(struct story *s, const json_t *entry)
 	json_array_foreach(ju_arr(entry, "members"), i, id)
 		ju_set_bool(names, node_name(s, json_integer_value(id)), true);
 	fact_details(s, ju_pack("{so}", "members", names));
+	if (ju_int(entry, "epoch", 0) != s->epoch + 1)          /* other nodes may have had an epoch without this one */
+		s->saw_end = false;
+	s->epoch = ju_int(entry, "epoch", 0);
+	s->forming = ju_bool(entry, "formed", false);
+	note_life(s);
 }
 
 /* Messages of the CMM that are left out, because the timeline has its own text for these events. */
@@ -166,6 +190,10 @@ static void tell_note(struct story *s, const json_t *entry)
 {
 	const char *text = ju_str(entry, "text", "");
 
+	if (strstr(text, "lost operational quorum")) {
+		note_life(s);
+		s->saw_end = true;
+	}
 	for (size_t i = 0; i < ARRAY_SIZE(told_otherwise); i++)
 		if (strstr(text, told_otherwise[i]))
 			return;
@@ -214,6 +242,9 @@ static void tell_dead(struct story *s, int64_t from, const json_t *m)
 static void tell_ready(struct story *s, int64_t from, const json_t *m)
 {
 	(void)m;
+	if (s->forming && s->alive_ms)
+		tell_outage(s, node_name(s, from));
+	s->forming = false;
 	fact_add(s, "ready", TONE_GOOD, WEIGHT_STATE, "", node_name(s, from), "%s has joined the cluster", node_name(s, from));
 }
 
@@ -427,8 +458,10 @@ static void tell_message(struct story *s, const json_t *entry)
 	const json_t *m = ju_obj(entry, "msg");
 
 	for (size_t i = 0; i < ARRAY_SIZE(messages); i++)
-		if (streq(messages[i].type, ju_str(m, "t", "")))
+		if (streq(messages[i].type, ju_str(m, "t", ""))) {
 			messages[i].tell(s, ju_int(m, "as", ju_int(entry, "from", 0)), m);
+			note_life(s);
+		}
 }
 
 static const struct { const char *event; void (*tell)(struct story *s, const json_t *entry); } events[] = {

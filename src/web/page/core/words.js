@@ -9,6 +9,9 @@ export function durationParts(ms) {
 
 export const duration = (ms) => durationParts(ms).join('\u00a0');
 
+// The length of an interruption, with "at least" or "at most" if its beginning is not known.
+export const lengthOf = ({ bound, ms }) => (bound ? `${bound} ${duration(ms)}` : duration(ms));
+
 // Local time, with the date if that is not today.
 export function clock(ms) {
   const date = new Date(ms);

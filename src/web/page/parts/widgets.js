@@ -11,9 +11,13 @@ export const badge = ([tone, word]) => html`<span class="badge ${tone}">${word}<
 // Only the shape of a badge. A screen reader gets the word.
 export const mark = ([tone, word]) => html`<span class="badge ${tone}" role="img" aria-label=${word}></span>`;
 
-export function bigTime(ms, caption) {
+export function bigTime(ms, caption, bound) {
   const [number, unit] = durationParts(ms);
-  return html`<h1 class="big"><span class="number">${number}</span> <span class="unit">${unit}</span> <span>${caption}</span></h1>`;
+  return html`
+    <h1 class="big">
+      ${bound && html`<span>${bound}</span>`}
+      <span class="number">${number}</span> <span class="unit">${unit}</span> <span>${caption}</span>
+    </h1>`;
 }
 
 // Draws an answer of cached(), or says why there is none.

@@ -2,7 +2,7 @@
 import { html } from '../vendor/lit-html.js';
 import { incidentAt, incidents } from '../core/api.js';
 import { link, store, update } from '../core/store.js';
-import { clock, count, duration } from '../core/words.js';
+import { clock, count, duration, lengthOf } from '../core/words.js';
 import '../parts/chart.js';
 import { bigTime, loaded, table } from '../parts/widgets.js';
 
@@ -12,16 +12,16 @@ const menu = { length: PAGE_LENGTH, showsAll: false };
 const nearest = (items, timeOf, at) => [...items].sort((a, b) => Math.abs(timeOf(a) - at) - Math.abs(timeOf(b) - at))[0];
 const countedFrom = (begin, items) => items.map((item) => ({ ...item, at: item.at - begin }));
 
-// One entry for each interruption, and one for each incident without any.
+// One entry for each interruption, and one for each incident without any. The group '' is the whole cluster.
 function entriesOf(incident) {
-  if (!incident.interruptions.length) return [{ time: incident.at, text: incident.title }];
+  if (!incident.interruptions.length) return [{ time: incident.at, group: '', text: incident.title }];
   return incident.interruptions
-    .map((gap) => ({ time: gap.decided_at, group: gap.group, text: gap.cause, length: gap.to ? duration(gap.ms) : 'stopped' }))
+    .map((gap) => ({ time: gap.decided_at, group: gap.group, text: gap.cause, length: gap.to ? lengthOf(gap) : 'stopped' }))
     .reverse();
 }
 
 function incidentMenu(all, current) {
-  const entries = all.filter((entry) => menu.showsAll || entry.group || entry === current);
+  const entries = all.filter((entry) => menu.showsAll || entry.length || entry === current);
   return html`
     <nav class="menu" aria-labelledby="incidents">
       <h2 id="incidents">In the journal of ${store.session.node}</h2>
@@ -30,9 +30,9 @@ function incidentMenu(all, current) {
         <small>Also incidents without interruption</small>
       </label>
       ${entries.slice(0, menu.length).map((entry) => html`
-        <a href=${link('timeline', entry.time, entry.group && { group: entry.group })} aria-current=${entry === current}>
+        <a href=${link('timeline', entry.time, entry.group ? { group: entry.group } : {})} aria-current=${entry === current}>
           <small>${clock(entry.time)}</small>
-          ${entry.group && html`<span class="row apart"><b>${entry.group}</b> ${entry.length}</span>`}
+          ${entry.length && html`<span class="row apart"><b>${entry.group || 'All groups'}</b> ${entry.length}</span>`}
           <small class="two-lines">${entry.text}</small>
         </a>`)}
       ${entries.length > menu.length ? html`
@@ -40,19 +40,28 @@ function incidentMenu(all, current) {
     </nav>`;
 }
 
+function outage({ at, ms, bound }) {
+  return html`
+    ${bigTime(ms, 'without the cluster', bound)}
+    <p class="lead">The whole cluster was down from ${bound && 'some time after '}${clock(at)} to ${clock(at + ms)}. Then it formed anew.</p>
+    ${bound && html`<p class="dim">${store.session.node} cannot tell when the cluster stopped. The node that ran longest may know more.</p>`}`;
+}
+
 function interruption(gap) {
+  if (!gap.group) return outage(gap);
   const methods = countedFrom(gap.at, gap.methods);
   const phases = countedFrom(gap.at, gap.phases);
   const address = methods.findLast((run) => run.address && run.method === 'Start' && run.ok);
   const slowest = methods.filter((run) => !run.method.startsWith('Monitor')).sort((a, b) => b.ms - a.ms)[0];
   const marks = [address && { label: 'address up', at: address.at + address.ms, kind: 'step' }, { label: 'first answer', at: gap.ms, kind: 'end' }];
   const outcome = gap.to === gap.from ? `It started again on ${gap.to}.` : `${gap.to} took over.`;
-  const title = `${gap.group}, ${clock(gap.at)}: ${gap.cause} (${duration(gap.ms)})`;
+  const title = `${gap.group}, ${clock(gap.at)}: ${gap.cause} (${lengthOf(gap)})`;
   return html`
-    ${gap.to ? bigTime(gap.ms, `without ${gap.group}`) : html`<h1>${gap.group} stopped</h1>`}
+    ${gap.to ? bigTime(gap.ms, `without ${gap.group}`, gap.bound) : html`<h1>${gap.group} stopped</h1>`}
     <p class="lead">${clock(gap.at)}: ${gap.cause}. ${gap.to ? outcome : 'The journal has no later start.'}</p>
     <time-chart .chart=${{ title, ms: gap.ms, phases, methods, marks: gap.to ? marks.filter(Boolean) : [] }}></time-chart>
     <ul class="dim">
+      ${gap.bound && html`<li><b>The time to notice the fault is not known,</b> so clients may have waited longer.</li>`}
       ${slowest && html`<li><b>Slowest method:</b> ${slowest.method} of ${slowest.resource}, ${duration(slowest.ms)}.</li>`}
       ${gap.noticed_at && html`<li><b>To notice it sooner,</b> lower takeover_time. <code>cluster timers</code> shows its parts.</li>`}
       ${gap.to && html`<li><b>First answer</b> is the end of the last start method. That of SUNW.gds waits for an answer to its probe.</li>`}
@@ -83,9 +92,9 @@ export default function timeline(state, { name, params }) {
   return loaded(incidents(), (all) => {
     const entries = all.flatMap(entriesOf);
     if (!entries.length) return html`<h1>Nothing has happened yet</h1>`;
-    const { time, group } = name ? { time: Number(name), group: params.group } : entries.find((entry) => entry.group) ?? entries[0];
+    const { time, group } = name ? { time: Number(name), group: params.group ?? '' } : entries.find((entry) => entry.length) ?? entries[0];
     // The address names the incident, so that a copied link still shows it after newer ones.
-    if (!name) history.replaceState(null, '', link('timeline', time, group && { group }));
+    if (!name) history.replaceState(null, '', link('timeline', time, group ? { group } : {}));
     return html`
       <div class="with-menu">
         <div class="stack">${loaded(incidentAt(time), (reply) => story(reply, time, group))}</div>
