@@ -277,6 +277,14 @@ def test_the_page_goes_on_at_another_node(cluster, page):
     page.confirm()
 
 
+def test_a_refused_ticket_is_explained(page):
+    page.open_login()
+    page.driver.get(page.manager.urls["node2"] + "/#ticket=old&view=/groups/web-rg")
+    page.see("Your login could not follow", "[role=alert]")
+    page.log_in("read")
+    page.see("web-rg runs on", "h1")
+
+
 def test_old_data_are_marked(cluster, page, inspect):
     cluster.lab.cut("client1", "pub0", silent=True)
     page.see("Old data: node1 last knew this at", "[role=alert]")

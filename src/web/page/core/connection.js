@@ -8,6 +8,7 @@ const PROBE_MS = 1500;
 const TICKET_MS = 15000; // short, because a node refuses tickets from before its own start
 const QUIET_MS = 500; // this time without an event ends a burst
 const BURST_MAX_MS = 5000;
+const TICKET_REFUSED = 'Your login could not follow: this node has just started, or the other one was silent for too long. Log in again.';
 
 let stream, silenceTimer, quietTimer;
 let heardAt = Date.now();
@@ -108,11 +109,12 @@ export const logOut = () => call('DELETE', 'session').finally(() => location.rel
 
 export function connect() {
   const arrival = new URLSearchParams(location.hash.slice(1));
-  const resume = () => get('session').then(begin, () => update(store, { session: null }));
+  const resume = (notice = '') => get('session').then(begin, () => update(store, { session: null, notice }));
   document.addEventListener('visibilitychange', onVisibility);
   setInterval(renewTicket, TICKET_MS);
   if (!arrival.has('ticket')) return resume();
   history.replaceState(null, '', `#${arrival.get('view') ?? ''}`);
   if (arrival.get('theme')) localStorage.theme = arrival.get('theme');
-  return logIn({ ticket: arrival.get('ticket') }).catch(resume);
+  return logIn({ ticket: arrival.get('ticket') })
+    .catch((error) => resume(`The page has moved here from another node. ${error.status === 401 ? TICKET_REFUSED : error.message}`));
 }
