@@ -94,6 +94,8 @@ static void work_on_methods(struct tracker *t, const struct copy *copy)
 	publish(t, copy, changes_of_methods(ju_str(copy->data, "node", ""), ju_obj(copy->data, "report")));
 }
 
+static void work_on_formation(struct tracker *t, const struct copy *copy) { publish(t, copy, changes_of_formation()); }
+
 static void work_on_commit(struct tracker *t, const struct copy *copy)  { publish(t, copy, changes_of_commit(copy->data)); }
 static void work_on_receipt(struct tracker *t, const struct copy *copy) { feed_add_receipt(t->feed, copy->data); }
 
@@ -232,6 +234,15 @@ static void look_at_entry(struct tracker *t, const struct rgm *rgm, const json_t
 		add_copy(t, work_on_receipt, ju_pack("{ss,ss}", "program", ju_str(message, "program", ""), "key", ju_str(message, "key", "")));
 }
 
+/* Only the first member reports it: the others could miss the receipt of its alert, and would send it again.  Epoch 1 had no cluster before it. */
+static void look_at_formation(struct tracker *t, uint32_t self)
+{
+	const struct cmm_membership *ms = cmm_membership(engine_cmm(t->engine));
+
+	if (!t->member && engine_is_ready(t->engine) && ms->formed && ms->epoch > 1 && ms->ready == node_bit(self))
+		add_copy(t, work_on_formation, NULL);
+}
+
 /* Causes come before their effects: methods, commits and nodes before groups. */
 void tracker_look(struct tracker *t, struct engine_time now, const json_t *journal)
 {
@@ -245,6 +256,7 @@ void tracker_look(struct tracker *t, struct engine_time now, const json_t *journ
 	look_at_commits(t);
 	if (view != t->view || nodes_fingerprint != t->nodes_fingerprint || engine_is_ready(t->engine) != t->member)
 		tracker_look_at_head(t, now);
+	look_at_formation(t, rgm_self(rgm));
 	if (rgm_changes(rgm) != t->rgm_changes)
 		look_at_groups(t, rgm);
 	if (nodes_fingerprint != t->nodes_fingerprint)

@@ -7,7 +7,8 @@ struct changes {
 	json_t *head, *facts;           /* see facts_of() */
 	json_t *groups;                 /* by name */
 	json_t *heard;                  /* machine -> when it fell silent last */
-	json_t *interruptions;          /* group -> {"since","node","failed"}, while it is online nowhere */
+	json_t *interruptions;          /* group -> {"since","node","cause"}, while it is online nowhere; see also follow_restart() */
+	json_t *warned;                 /* group -> {"RESOURCE NODE": true}: a bad status that has had no all-clear */
 };
 
 /* The words for a state.  The last row has no state, and stands for all others. */
@@ -194,9 +195,32 @@ json_t *changes_of_head(struct changes *c, json_t *head)
 	return events;
 }
 
+json_t *changes_of_formation(void)
+{
+	json_t *events = json_array();
+
+	add_event(events, (struct event) { "cluster", "warning", .to = "FORMED" }, "the whole cluster was down, and has formed anew");
+	return events;
+}
+
 /* ---- groups ---- */
 
-static void compare_resource(json_t *events, const json_t *group, const json_t *old, const json_t *resource)
+/* Remembers a warning.  True: this is the first good status after one; other states may have come between them.
+ * The stop of a monitor also sets the status OK, but that is no good news. */
+static bool follow_warning(struct changes *c, const struct event *e, const json_t *on)
+{
+	_cleanup_free_ char *key = xasprintf("%s %s", e->resource, e->node);
+
+	if (!streq(e->severity, "warning"))
+		return field_is(on, "status", "OK") && (streq(e->kind, "status") || streq(e->to, "ONLINE")) &&
+		       json_object_del(ju_obj(c->warned, e->group), key) == 0;
+	if (!ju_obj(c->warned, e->group))
+		ju_set_new(c->warned, e->group, json_object());
+	ju_set_bool(ju_obj(c->warned, e->group), key, true);
+	return false;
+}
+
+static void compare_resource(struct changes *c, json_t *events, const json_t *group, const json_t *old, const json_t *resource)
 {
 	const json_t *on;
 
@@ -218,6 +242,8 @@ static void compare_resource(json_t *events, const json_t *group, const json_t *
 			e.why = ju_str(on, "message", "");
 		}
 		e.severity = streq(e.from, e.to) ? "info" : w->severity;
+		if (follow_warning(c, &e, on))
+			e.severity = "notice";
 		add_event(events, e, "resource %s %s on %s", e.resource, w->words, e.node);
 	}
 }
@@ -258,35 +284,98 @@ static void compare_decisions(json_t *events, const json_t *old, const json_t *g
 	}
 }
 
-static void begin_interruption(struct changes *c, const char *group, const char *node, uint64_t now_ms)
+/* An interruption that began as the restart of a resource keeps its time. */
+static json_t *begin_interruption(struct changes *c, const char *group, const char *node, uint64_t now_ms)
 {
 	bool failed = !status_is_member(c->head, node);
 	int64_t since_ms = failed ? ju_int(c->heard, name_of(status_machine(c->head, node)), (int64_t)now_ms) : (int64_t)now_ms;
 
-	ju_set_new(c->interruptions, group, ju_pack("{sI,ss,sb}", "since", (json_int_t)since_ms, "node", node, "failed", failed));
+	since_ms = ju_int(ju_obj(c->interruptions, group), "since", since_ms);
+	ju_set_new(c->interruptions, group, ju_pack("{sI,ss,ss*}", "since", (json_int_t)since_ms, "node", node, "cause",
+						    failed ? "node_failure" : NULL));
+	return ju_obj(c->interruptions, group);
 }
 
 static void end_interruption(json_t *events, const json_t *interruption, const json_t *group, const char *node, uint64_t now_ms)
 {
 	int64_t ms = (int64_t)now_ms - ju_int(interruption, "since", 0);
-	const char *cause = ju_bool(interruption, "failed", false) ? "node_failure" : field_is(interruption, "node", node) ? "restart" : "move";
+	const char *cause = ju_str(interruption, "cause", field_is(interruption, "node", node) ? "restart" : "move");
 	struct event e = { "recovery", "notice", node, name_of(group), .name = cause, .from = node_of(interruption), .to = node,
 			   .why = ju_str(group, "why", "") };
 
 	ju_set_int(add_event(events, e, "%s runs again on %s, after %.2f s", e.group, node, (double)ms / 1000), "ms", ms);
 }
 
+static const json_t *resource_on(const json_t *group, const char *resource, const char *node)
+{
+	return find_in(find_in(group, "resources", "name", resource), "nodes", "node", node);
+}
+
+static bool is_disabled_on(const json_t *resource, const char *node)
+{
+	const json_t *name;
+
+	FOR_EACH_IN(name, resource, "disabled_on")
+		if (streq(json_string_value(name), node))
+			return true;
+	return false;
+}
+
+/* A group stays ONLINE while its resources restart.  Its interruption then has "stopped", the resources that do not run yet, and "started" once one
+ * of them starts: a resource that is disabled, or only loses its monitor, is STOPPING, too.  True: the restart goes on. */
+static bool follow_restart(struct changes *c, const json_t *old, const json_t *group, const char *node, uint64_t now_ms)
+{
+	json_t *interruption = ju_obj(c->interruptions, name_of(group));
+	_cleanup_json_ json_t *stopped = json_object();
+	bool started = ju_bool(interruption, "started", false);
+	const json_t *resource;
+
+	FOR_EACH_IN(resource, group, "resources") {
+		const json_t *on = find_in(resource, "nodes", "node", node);
+		const char *name = name_of(resource);
+
+		if (resource_runs_on(on) || is_disabled_on(resource, node))
+			continue;
+		if (ju_bool(ju_obj(interruption, "stopped"), name, false) || resource_runs_on(resource_on(old, name, node))) {
+			ju_set_bool(stopped, name, true);
+			started |= field_is(on, "state", "STARTING");
+		}
+	}
+	if (!json_object_size(stopped)) {
+		if (!started)
+			json_object_del(c->interruptions, name_of(group));
+		return false;
+	}
+	interruption = begin_interruption(c, name_of(group), node, now_ms);
+	ju_set_new(interruption, "stopped", TAKE_PTR(stopped));
+	ju_set_bool(interruption, "started", started);
+	return true;
+}
+
+/* The reason at the end does not tell: it may be the command of the person who has mended the fault. */
+static void note_resource_failure(json_t *interruption, const char *why)
+{
+	if (interruption && !ju_str(interruption, "cause", NULL) && (strstr(why, " gave over from ") || strstr(why, " failed to start on ")))
+		ju_set_str(interruption, "cause", "resource_failure");
+}
+
 static void follow_interruption(struct changes *c, json_t *events, const json_t *old, const json_t *group, uint64_t now_ms)
 {
 	const json_t *was = find_in(old, "nodes", "state", "ONLINE"), *is = find_in(group, "nodes", "state", "ONLINE");
-	const json_t *interruption = ju_obj(c->interruptions, name_of(group));
+	const json_t *interruption;
 
-	if (is && interruption)
+	if (was && is && group_primaries(c->head, group) <= 1 && follow_restart(c, old, group, node_of(is), now_ms))
+		return;
+	interruption = ju_obj(c->interruptions, name_of(group));
+	if (is && interruption) {
 		end_interruption(events, interruption, group, node_of(is), now_ms);
+		json_object_del(c->warned, name_of(group));     /* that event is the all-clear */
+	}
 	if (is || !group_is_wanted(group))
 		json_object_del(c->interruptions, name_of(group));
 	else if (was)
 		begin_interruption(c, name_of(group), node_of(was), now_ms);
+	note_resource_failure(ju_obj(c->interruptions, name_of(group)), ju_str(group, "why", ""));
 }
 
 json_t *changes_of_group(struct changes *c, json_t *group, uint64_t now_ms, bool report)
@@ -296,7 +385,7 @@ json_t *changes_of_group(struct changes *c, json_t *group, uint64_t now_ms, bool
 
 	if (report && old) {            /* the commit reports a new group */
 		FOR_EACH_IN(resource, group, "resources")
-			compare_resource(events, group, find_in(old, "resources", "name", name_of(resource)), resource);
+			compare_resource(c, events, group, find_in(old, "resources", "name", name_of(resource)), resource);
 		compare_decisions(events, old, group, compare_states(events, old, group));
 		follow_interruption(c, events, old, group, now_ms);
 	}
@@ -307,6 +396,7 @@ json_t *changes_of_group(struct changes *c, json_t *group, uint64_t now_ms, bool
 void changes_forget_group(struct changes *c, const char *name)
 {
 	json_object_del(c->groups, name);
+	json_object_del(c->warned, name);
 	json_object_del(c->interruptions, name);
 }
 
@@ -355,7 +445,7 @@ struct changes *changes_new(void)
 {
 	struct changes *c = xcalloc(1, sizeof *c);
 
-	*c = (struct changes) { .groups = json_object(), .heard = json_object(), .interruptions = json_object() };
+	*c = (struct changes) { .groups = json_object(), .heard = json_object(), .interruptions = json_object(), .warned = json_object() };
 	return c;
 }
 
@@ -367,6 +457,7 @@ struct changes *changes_free(struct changes *c)
 	json_decref(c->facts);
 	json_decref(c->groups);
 	json_decref(c->heard);
+	json_decref(c->warned);
 	json_decref(c->interruptions);
 	free(c);
 	return NULL;

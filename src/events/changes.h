@@ -17,5 +17,6 @@ void changes_forget_group(struct changes *changes, const char *name);
 /* If this machine turns out to be dead, the interruption of its groups has begun at heard_ms (monotonic). */
 void changes_node_fell_silent(struct changes *changes, const char *node, uint64_t heard_ms);
 
+json_t *changes_of_formation(void);
 json_t *changes_of_methods(const char *node, const json_t *report);     /* report: struct rgm_report as JSON */
 json_t *changes_of_commit(const json_t *commit);                        /* an entry of History */

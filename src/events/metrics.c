@@ -6,7 +6,7 @@
 static const double bounds_s[] = { 0.01, 0.05, 0.1, 0.25, 0.5, 1, 1.5, 2, 3, 5, 10, 30, 60, 120, 300, 900 };
 
 /* These exist from the start, because Prometheus does not see the first increase of a new series. */
-static const char *const causes[] = { "node_failure", "move", "restart" };
+static const char *const causes[] = { "node_failure", "resource_failure", "move", "restart" };
 static const char *const methods[] = { "Prenet_start", "Start", "Monitor_start", "Monitor_stop", "Stop", "Postnet_stop" };
 
 struct histogram { unsigned at_most[ARRAY_SIZE(bounds_s)], count; double sum_s; };
@@ -76,7 +76,7 @@ static const struct { const char *name, *help, *type; } families[FAMILY_COUNT] =
 	[GROUP_STATE]     = { "parhelion_group_state", "1 for the state of the group on each node where it is not offline." },
 	[GROUP_GAP]       = { "parhelion_group_last_gap_seconds", "Length of the last interruption of the group." },
 	[RESOURCE_STATE]  = { "parhelion_resource_state", "1 for the state and status of the resource on each node where it is not offline." },
-	[GAPS]            = { "parhelion_failover_gap_seconds", "Time for which a group was online nowhere.", "histogram" },
+	[GAPS]            = { "parhelion_failover_gap_seconds", "Time for which a group was online nowhere, or restarted a resource.", "histogram" },
 	[DURATIONS]       = { "parhelion_method_duration_seconds", "Run time of start and stop methods on all nodes.", "histogram" },
 	[FAILURES]        = { "parhelion_method_failures_total", "Start and stop methods that failed or timed out, on all nodes.", "counter" },
 	[HA_QUORATE]      = { "ha_cluster_corosync_quorate", "1 if this node is in a cluster with quorum." },

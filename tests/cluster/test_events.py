@@ -184,6 +184,19 @@ def test_another_node_steps_in_when_a_program_hangs(cluster):
     until(lambda: events(cluster, third, "/var/alerts", kind="missed"))
 
 
+@pytest.mark.long
+def test_a_total_outage(cluster):
+    install(cluster, "outage", RECORDER)
+    for node in "node1", "node3", "node2":
+        cluster.lab.crash(node)
+    for node in "node2", "node3":
+        cluster.lab.boot(node)
+    until(lambda: any(events(cluster, node, "/var/alerts", kind="cluster", severity="warning") for node in ("node2", "node3")))
+    cluster.mend()
+    told = {node: do(cluster, "cluster timeline --short", node=node) for node in cluster.nodes()}
+    assert "cluster was down for" in told["node2"] and "cluster was down for" in told["node3"] and "cluster was down" not in told["node1"]
+
+
 RECEIVERS = r"""
 import http.server, socketserver, threading
 class Hook(http.server.BaseHTTPRequestHandler):

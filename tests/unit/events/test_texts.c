@@ -149,6 +149,9 @@ static void test_gaps(void **unused)
 	static const struct { const char *during, *after, *metric; } gaps[] = {
 		{ DOWN("0") OFFLINE, DOWN("0") OFFLINE WEB "nodes.1.state=ONLINE", "_gap_seconds_sum{cause=\"node_failure\"} 1.2\n" },
 		{ OFFLINE, OFFLINE WEB "nodes.1.state=ONLINE", "le=\"0.5\"} 0\nparhelion_failover_gap_seconds_bucket{cause=\"move\",le=\"1\"} 1\n" },
+		{ APP "state=STARTING", "", "_gap_seconds_sum{cause=\"restart\"} 1\n" },
+		{ OFFLINE WEB "why=resource app failed to start on n1", OFFLINE WEB "nodes.1.state=ONLINE",
+		  "_count{cause=\"resource_failure\"} 1\n" },
 		{ OFFLINE, "", "_gap_seconds_count{cause=\"restart\"} 1\n" },
 		{ OFFLINE WEB "admin_offline=true", "", "_gap_seconds_count{cause=\"restart\"} 0\n" },
 	};
@@ -170,12 +173,42 @@ static void test_gaps(void **unused)
 	}
 }
 
+/* The steps are a second apart, and a healthy cluster follows them. */
+static void test_all_clear(void **unused)
+{
+	static const struct { const char *steps[4], *last_events; } cases[] = {
+		{ { APP "status=DEGRADED" }, "notice: resource app works on n1" },
+		{ { APP "status=FAULTED", APP "status=UNKNOWN" }, "notice: resource app works on n1" },
+		{ { APP "status=FAULTED", APP "state=ONLINE_NOT_MONITORED" }, "notice: resource app is online on n1" },
+		{ { APP "status=UNKNOWN" }, "info: resource app works on n1" },
+		{ { APP "state=STOPPING", APP "state=OFFLINE", APP "state=STARTING" },
+		  "info: resource app is online on n1|notice: web runs again on n1, after 3.00 s" },
+		{ { APP "state=STOPPING" }, "info: resource app is online on n1" },
+		{ { APP "state=STOPPING", APP "state=OFFLINE|" WEB "resources.0.disabled_on=[\"n1\"]", APP "state=STARTING" },
+		  "info: resource app is online on n1" },
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		struct changes *changes = changes_new();
+		_cleanup_json_ json_t *events = NULL;
+		size_t k;
+
+		json_decref(events_of(changes, "", 0));
+		for (k = 0; cases[i].steps[k]; k++)
+			json_decref(events_of(changes, cases[i].steps[k], k * 1000));
+		events = events_of(changes, "", k * 1000);
+		expect_list(events, "severity", "text", cases[i].last_events);
+		changes_free(changes);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_rows),
 		cmocka_unit_test(test_many_groups_give_one_problem),
 		cmocka_unit_test(test_gaps),
+		cmocka_unit_test(test_all_clear),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
