@@ -98,7 +98,8 @@ the methods and the states, step by step, with the time since the event. The end
 The command takes a copy of the cluster state from this node, and runs the decision code of the cluster on it. The simulation makes these assumptions:
 
 The cluster notices a crash after the token and the consensus time. It knows that the node is dead after takeover\_time, or earlier if the node is fenced.
-All methods succeed. Each takes the median time that the journal has for it on that node, or else on any node. "no history" means that there is no such
+All methods succeed, except that an address does not start on a node that has lost all public networks while another node has one.
+Each method takes the median time that the journal has for it on that node, or else on any node. "no history" means that there is no such
 time, and 0 is used. A method that is running now starts again from the beginning. Messages take no time. Open requests of other users are ignored.
 
 *--json* prints everything: sides, steps, groups, resources\_restarted, seconds, no\_history.

@@ -218,6 +218,14 @@ static void due_forget(struct simulation *r, uint32_t node)
 	}
 }
 
+/* The one failure that is known in advance: an address does not start without a public network. */
+static bool lacks_network(const struct rgm *rgm, const struct simulation_run *run)
+{
+	const struct rgm_rs *rs = rgm->node[run->node].cut_off ? rs_find(rgm, run->rs) : NULL;
+
+	return rs && rs_is_address(rs) && streq(run->method, rt_method_names[METHOD_PRENET_START]);
+}
+
 static void launch_method(struct simulation *r, uint32_t id, const json_t *run)
 {
 	const struct rgm *place = rgm_for_caller(r->members.rgm[id], ju_str(run, "container", NULL), NULL);
@@ -236,6 +244,10 @@ static void launch_method(struct simulation *r, uint32_t id, const json_t *run)
 	ju_set_str(f, "method", what.method);
 	ju_set_int(f, "ms", end.ms);
 	ju_set_bool(f, "measured", end.measured);
+	if (lacks_network(place, &what)) {
+		end.exit = 1;
+		ju_set_str(f, "fails", "the node has no public network");
+	}
 	due = due_add(r, DUE_METHOD, end.ms);
 	due->node = id;
 	due->run = (uint64_t)ju_int(run, "run", 0);

@@ -53,6 +53,8 @@ static json_t *could(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id
 
 	if (rg->all.admin_offline)
 		return verdict("could", "but the group was switched off");
+	if (rgm->node[id].cut_off && rg_needs_network(rg))
+		return verdict("could", "but it has no public network, so clients would not reach the group");
 	if (rg->all.intent == INTENT_SWITCH)
 		text = xasprintf("but the group was switched to %s", rgm_node_name(rgm, chosen));
 	else if (!rg_recovers(rg))
@@ -82,7 +84,7 @@ static json_t *about_node(const struct rgm *rgm, const struct rgm_rg *rg, uint32
 		o = verdict("next", rg->all.intent == INTENT_SWITCH ? "the group was switched here" : "best node that can run the group");
 	else
 		o = could(rgm, rg, id, want);
-	if (rg->managed && streq(ju_str(o, "verdict", ""), "not") && rg_cannot_take_over(rgm, rg, id, why))
+	if (rg->managed && !streq(ju_str(o, "verdict", ""), "here") && rg_cannot_take_over(rgm, rg, id, why))
 		ju_set_str(o, "no_takeover", why);
 	ju_set_str(o, "node", rgm_node_name(rgm, id));
 	ju_set_str(o, "state", rg_state_names[rg->managed ? rg->all.on[id].state : RG_UNMANAGED]);

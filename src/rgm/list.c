@@ -187,7 +187,7 @@ uint64_t rgm_nodes_fingerprint(const struct rgm *rgm)
 	uint64_t hash = HASH_START;
 
 	FOR_EACH_NODE(id, rgm->configured | rgm->containers)
-		hash = hash_number(hash_number(hash, rgm->node[id].state), rgm->node[id].stopped);
+		hash = hash_number(hash_number(hash_number(hash, rgm->node[id].state), rgm->node[id].stopped), rgm->node[id].cut_off);
 	return hash;
 }
 

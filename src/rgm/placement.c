@@ -172,6 +172,11 @@ static bool cannot_take_over(const struct rgm *rgm, const struct rgm_rg *rg, uin
 	struct room room;
 	bool strictly;
 
+	/* by_network() still tries such a node last, but no client would reach the group there. */
+	if (rgm->node[id].state == NODE_UP && rgm->node[id].cut_off && rg_needs_network(rg)) {
+		set_reason(why, "it has no public network");
+		return true;
+	}
 	(void)kept_free(rgm, rg, id, &strictly);
 	if ((strictly ? is_unfit(rgm, rg, id, why) : is_unable(rgm, rg, id, why)) || failed_too_often(rgm, rg, id, why))
 		return true;

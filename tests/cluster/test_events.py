@@ -233,3 +233,20 @@ def test_samples(cluster):
     until(lambda: re.search(r"Subject: \[.*\] web-rg runs again(?s:.*)3 of 3 nodes", read(cluster, node, "/var/letters")))
     until(lambda: 'STRING: "web-rg runs again' in read(cluster, node, "/var/traps"))
     assert not events(cluster, node, "/var/webhook", severity="info")
+
+
+def shown(cluster, text, node="node1"):
+    """Waits until the overview has this text, and returns it."""
+    return until(lambda: text in (overview := cluster.cmd(node, "cluster", "status", "--short").stdout) and overview)
+
+
+@pytest.mark.long
+def test_a_node_without_public_network_is_no_spare(cluster):
+    do(cluster, "clrg switch -n node1 web-rg")
+    for node in "node2", "node3":
+        cluster.lab.cut(node, "pub0")
+    shown(cluster, "Not node2: it has no public network. Not node3: it has no public network.")
+    forecast = do(cluster, "cluster simulate --crash node1")
+    assert "web-rg: online on no node" in forecast and "fails: the node has no public network" in forecast
+    cluster.lab.heal()
+    until(lambda: "web-rg: online on node2" in do(cluster, "cluster simulate --crash node1"))

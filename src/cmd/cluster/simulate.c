@@ -364,6 +364,8 @@ static char *step_text(const json_t *step)
 		return xasprintf("%s goes %s on %s: %s", ju_str(step, "rg", ""), what, node, ju_str(step, "why", ""));
 	if (streq(e, "decision") && streq(what, "rest"))
 		return xasprintf("%s: %s", ju_str(step, "rg", ""), ju_str(step, "why", ""));
+	if (streq(e, "run") && ju_str(step, "fails", NULL))
+		return xasprintf("%s: %s of %s fails: %s", node, ju_str(step, "method", ""), ju_str(step, "rs", ""), ju_str(step, "fails", ""));
 	if (streq(e, "run") && ju_bool(step, "measured", false))
 		return xasprintf("%s: %s of %s, %.3f s", node, ju_str(step, "method", ""), ju_str(step, "rs", ""),
 				 (double)ju_int(step, "ms", 0) / 1000);

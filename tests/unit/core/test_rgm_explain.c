@@ -166,11 +166,33 @@ static void test_nobody_may(void **state)
 	assert_null(rgm_explain(world_rgm(1), "none"));
 }
 
+static void expect_part(const char *group, const char *part, bool present)
+{
+	_cleanup_json_ json_t *explain = rgm_explain(world_rgm(1), group);
+	_cleanup_free_ char *text = ju_dump(explain);
+
+	if ((strstr(text, part) != NULL) != present)
+		fail_msg("%s is %s %s", part, present ? "not in" : "in", text);
+}
+
+static void test_no_public_network(void **state)
+{
+	world_new(2, "g: a lh\nwith RG_affinities=++g: b svc\nfree: c svc");
+	world_settle();
+	expect_part("g", "no_takeover", false);
+	world_cut_off(node_bit(2));
+	world_settle();
+	expect_part("g", "\"no_takeover\":\"it has no public network", true);
+	expect_part("with", "\"no_takeover\":\"it needs g", true);
+	expect_part("free", "no_takeover", false);
+}
+
 int main(void)
 {
 #define T(fn) cmocka_unit_test_teardown(fn, world_done)
 	static const struct CMUnitTest tests[] = {
 		T(test_preferred), T(test_next), T(test_waits), T(test_blocked), T(test_stop_that_waits), T(test_nobody_may),
+		T(test_no_public_network),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -65,9 +65,13 @@ function endBurst() {
   update(store, { version: store.version + 1 });
 }
 
+// A node may become unable to take a group without an event. Simulations are then out of date, too.
+const obstacles = ({ explain }) => Object.values(explain).flatMap(({ nodes }) => nodes.map((on) => on.no_takeover)).join();
+const differ = (a, b) => a.n !== b.n || a.live !== b.live || obstacles(a) !== obstacles(b);
+
 function onState({ data }) {
   const state = JSON.parse(data);
-  if (store.state && (state.n !== store.state.n || state.live !== store.state.live || store.silentSince)) {
+  if (store.state && (differ(state, store.state) || store.silentSince)) {
     burstBegan ||= Date.now();
     clearTimeout(quietTimer);
     quietTimer = setTimeout(endBurst, Date.now() - burstBegan > BURST_MAX_MS ? 0 : QUIET_MS);
