@@ -8,6 +8,7 @@
 #define CLOCK_SHOWN_MS 2000             /* a smaller difference between two nodes does no harm */
 #define NAMES_SHOWN    3                /* in a list; the others are counted */
 #define NO_ACTION      "No action is needed."
+#define RESUME         "Resume it when the maintenance is done."
 
 enum level { DOWN, RISK, MOTION, LEVEL_COUNT };
 static const char *const level_names[LEVEL_COUNT] = { [DOWN] = "down", [RISK] = "risk", [MOTION] = "motion" };
@@ -167,6 +168,11 @@ static bool check_resource(struct search *s, const json_t *group, const json_t *
 		p.title = text(s, "%s of %s is %s", r, g, field_is(on, "status", "FAULTED") ? "faulted" : "degraded");
 		p.detail = text(s, "Its monitor on %s reports this.", node);
 		p.cure = text(s, "If it does not recover by itself, look at the log of the application on %s.", node);
+		if (ju_bool(group, "suspended", false)) {
+			p.detail = join(s, p.detail, text(s, "Automatic recovery of %s is suspended, so the cluster does not restart or move it.", g));
+			p.cure = RESUME;
+			p.command = group_command(s, group, "resume");
+		}
 	} else {
 		return false;
 	}
@@ -273,6 +279,19 @@ static void check_offline(struct search *s, const json_t *group)
 	add(s, DOWN, p);
 }
 
+static void add_no_takeover(struct search *s, const json_t *group, const char *here, const char *reasons)
+{
+	struct problem p = { text(s, "No other node can take %s", name_of(group)), text(s, "If %s fails, it is down. %s", here, reasons),
+			     "Remove one of these reasons, or add a node to its Nodelist.", .node = here, .group = name_of(group),
+			     .of_many = "have no other node that can take them" };
+
+	if (strstr(reasons, " failed starts ")) {
+		p.cure = "Remove the cause of the failed starts. Then clear their count: switch the group to the node where it is. It keeps running.";
+		p.command = group_command(s, group, text(s, "switch -n %s", here));
+	}
+	add(s, RISK, p);
+}
+
 /* The group runs on one node.  What if that one fails?  A Nodelist of one node is a choice, not a problem. */
 static void check_takeover(struct search *s, const json_t *group)
 {
@@ -282,8 +301,7 @@ static void check_takeover(struct search *s, const json_t *group)
 	const json_t *absent = absent_node(s, group, &absent_count);
 
 	if (ju_bool(group, "suspended", false)) {
-		add(s, RISK, (struct problem) { text(s, "%s would not fail over", name), "Its automatic recovery is suspended.",
-						"Resume it when the maintenance is done.",
+		add(s, RISK, (struct problem) { text(s, "%s would not fail over", name), "Its automatic recovery is suspended.", RESUME,
 						.command = group_command(s, group, "resume"), .group = name, .of_many = "would not fail over" });
 		return;
 	}
@@ -300,9 +318,28 @@ static void check_takeover(struct search *s, const json_t *group)
 	if (absent)
 		blame_machine(s, s->exposed, absent, group);
 	else if (*reasons)
-		add(s, RISK, (struct problem) { text(s, "No other node can take %s", name), text(s, "If %s fails, it is down. %s", here, reasons),
-						"Remove one of these reasons, or add a node to its Nodelist.", .node = here, .group = name,
-						.of_many = "have no other node that can take them" });
+		add_no_takeover(s, group, here, reasons);
+}
+
+/* list: a member of "switched_off" in the reply of Explain. */
+static const struct resource_switch { const char *list, *state, *detail, *cure, *command, *of_many; } switches[] = {
+	{ "resources", "disabled", "A disabled resource does not run, although its group is online.",
+	  "Enable it when the maintenance is done, or delete it.", "clresource enable", "have disabled resources" },
+	{ "monitors", "not monitored", "Monitoring was switched off. If the application fails, the cluster will not notice.",
+	  "Switch it on when the maintenance is done.", "clresource monitor", "have resources that are not monitored" },
+};
+
+static void check_switch(struct search *s, const json_t *group, const struct resource_switch *sw)
+{
+	const json_t *names = ju_arr(ju_obj(ju_obj(s->explain, name_of(group)), "switched_off"), sw->list);
+	const char *command = sw->command;
+	size_t n = json_array_size(names);
+
+	for (size_t i = 0; i < n; i++)
+		command = join(s, command, json_string_value(json_array_get(names, i)));
+	if (n)
+		add(s, RISK, (struct problem) { text(s, "%s of %s %s %s", listing(s, names), name_of(group), n == 1 ? "is" : "are", sw->state),
+						sw->detail, sw->cure, .command = command, .group = name_of(group), .of_many = sw->of_many });
 }
 
 static void check_group(struct search *s, const json_t *group)
@@ -311,6 +348,8 @@ static void check_group(struct search *s, const json_t *group)
 
 	if (!ju_bool(group, "managed", false) || check_resources(s, group) || check_motion(s, group) || !group_is_wanted(group))
 		return;
+	for (size_t i = 0; i < ARRAY_SIZE(switches) && primaries; i++)
+		check_switch(s, group, &switches[i]);
 	if (primaries == 0)
 		check_offline(s, group);
 	else if (primaries == 1)
@@ -337,7 +376,8 @@ static void add_down_node(struct search *s, const json_t *node)
 	bool quarantined = ju_bool(node, "quarantined", false), one = json_array_size(stranded) == 1;
 	struct problem p = { text(s, "%s is %s", name, quarantined ? "quarantined" : "down"), *fenced ? text(s, "It was fenced %s.", fenced) : "",
 			     quarantined ? text(s, "Find out why it crashes. Then run clnode unquarantine %s on it.", name)
-					 : text(s, "Start %s. It joins the cluster by itself.", name), .node = name };
+					 : text(s, "Start %s. It joins the cluster by itself. If it runs already, check its interconnect.", name),
+			     .node = name };
 
 	if (stranded) {
 		p.detail = join(s, text(s, "%s, and no other node can take %s.", p.title, one ? "the group" : "these groups"), p.detail);

@@ -2,7 +2,9 @@
  * the answers, so the explanation always matches what the cluster does. */
 #include "rgm/decide.h"
 #include "rgm/deps.h"
+#include "rgm/method_order.h"
 #include "rgm/placement.h"
+#include "rgm/services.h"
 
 #include <stdio.h>
 
@@ -269,6 +271,32 @@ static json_t *dependencies(const struct rgm_rg *rg)
 	return all;
 }
 
+/* The cluster or hareg sets the switches of these resources, not clresource. */
+static bool is_switched_by_system(const struct rgm_rs *rs)
+{
+	return rs->rt->is_device_group || rs->rt->is_filesystem || rt_is_service(rs->rt) || rg_prop_bool(rs->rg, "RG_system");
+}
+
+/* The resources and monitors that run nowhere because of their switches, although the group is online. */
+static json_t *switched_off(const struct rgm_rg *rg)
+{
+	json_t *disabled = json_array(), *unmonitored = json_array();
+	nodeset online = rg_nodes_in(rg, RG_MASK_ONLINE);
+
+	for (size_t i = 0; i < rg->rs_count && online; i++) {
+		const struct rgm_rs *rs = rg->rs[i];
+		nodeset enabled = online & switch_nodes(rs, &rs->enabled);
+
+		if (is_switched_by_system(rs))
+			continue;
+		if (!enabled)
+			ju_push(disabled, ju_string(rs->name));
+		else if (rs_declares(rs, METHOD_MONITOR_START) && !(enabled & switch_nodes(rs, &rs->monitored)))
+			ju_push(unmonitored, ju_string(rs->name));
+	}
+	return ju_pack("{so,so}", "resources", disabled, "monitors", unmonitored);
+}
+
 json_t *rgm_explain(const struct rgm *rgm, const char *name)
 {
 	const struct rgm_rg *rg = rg_find(rgm, name);
@@ -286,7 +314,7 @@ json_t *rgm_explain(const struct rgm *rgm, const char *name)
 		listed |= node_bit(rg->nodelist[i]);
 	}
 	group_waits(rgm, rg, list);
-	return ju_pack("{ss,sb,so,ss,so,so,so,so}", "group", rg->name, "managed", rg->managed, "online",
+	return ju_pack("{ss,sb,so,ss,so,so,so,so,so}", "group", rg->name, "managed", rg->managed, "online",
 		       names_of(rgm, rg_nodes_in(rg, RG_MASK_ONLINE)), "why", rg->all.why ? rg->all.why : "", "nodes", nodes, "outside",
-		       names_of(rgm, rgm->configured & ~listed), "waits", list, "dependencies", dependencies(rg));
+		       names_of(rgm, rgm->configured & ~listed), "waits", list, "dependencies", dependencies(rg), "switched_off", switched_off(rg));
 }

@@ -250,3 +250,35 @@ def test_a_node_without_public_network_is_no_spare(cluster):
     assert "web-rg: online on no node" in forecast and "fails: the node has no public network" in forecast
     cluster.lab.heal()
     until(lambda: "web-rg: online on node2" in do(cluster, "cluster simulate --crash node1"))
+
+
+def follow_advice(cluster, problem):
+    do(cluster, re.search("  # (.*)", shown(cluster, problem))[1])
+    until(lambda: "  ! " not in do(cluster, "cluster status --short"))
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("cause, problem", [
+    ("clrs disable web", "web of web-rg is disabled"),
+    ("clrs unmonitor web", "web of web-rg is not monitored"),
+    ("clrg suspend web-rg; pkill -KILL nginx", "recovery of web-rg is suspended"),
+])
+def test_the_command_of_a_problem_cures_it(cluster, cause, problem):
+    do(cluster, "clrg switch -n node1 web-rg")
+    cluster.lab.sh("node1", cause)
+    follow_advice(cluster, problem)
+
+
+@pytest.mark.long
+def test_failed_starts_are_cleared_without_a_restart(cluster):
+    do(cluster, "clrg switch -n node1 web-rg")
+    for node in "node2", "node3":
+        cluster.lab.cut(node, "pub0")
+    cluster.lab.crash("node1")
+    shown(cluster, "has given up", "node2")
+    cluster.lab.heal()
+    cluster.lab.boot("node1")
+    shown(cluster, "online on node1")
+    before = do(cluster, "pgrep -o nginx")
+    follow_advice(cluster, "2 failed starts")
+    assert do(cluster, "pgrep -o nginx") == before

@@ -187,12 +187,21 @@ static void test_no_public_network(void **state)
 	expect_part("free", "no_takeover", false);
 }
 
+static void test_switched_off(void **state)
+{
+	world_new(2, "g: a full - SOFT d; b full - SOFT u; c svc - SOFT u; d full\nsystem RG_system=TRUE: e full - SOFT d");
+	world_settle();
+	expect_part("g", "\"resources\":[\"a\"]", true);
+	expect_part("g", "\"monitors\":[\"b\"]", true);
+	expect_part("system", "\"resources\":[]", true);
+}
+
 int main(void)
 {
 #define T(fn) cmocka_unit_test_teardown(fn, world_done)
 	static const struct CMUnitTest tests[] = {
 		T(test_preferred), T(test_next), T(test_waits), T(test_blocked), T(test_stop_that_waits), T(test_nobody_may),
-		T(test_no_public_network),
+		T(test_no_public_network), T(test_switched_off),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
