@@ -111,6 +111,7 @@ resource groups, resources, shared disks. The environment variable NO\_COLOR tur
 @more watch@
 On a terminal it keeps the overview of *cluster status* up to date, and shows the latest events below it. In a pipe it prints the overview, and then
 one line for each event, also for the steps of single resources. If clusterd stops, it says that its data are old, and waits.
+With *--deadline* it ends after that time, with exit code 0. Without it, there is no limit.
 
 *--json* prints one object a line. The first has the kind *state*; the others are events, see *alertd*(1m). Another *state* follows when this node joins or
 leaves the cluster, and, with *missed* true, when the reader was too slow and has missed events.

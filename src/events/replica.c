@@ -67,14 +67,46 @@ static void assemble(struct replica *r)
 	}
 }
 
+/* objects: nodes, groups or resources. */
+static void forget_states(json_t *objects)
+{
+	json_t *o;
+	size_t i;
+
+	json_array_foreach(objects, i, o) {
+		if (ju_str(o, "state", NULL))
+			ju_set_str(o, "state", "UNKNOWN");
+		if (ju_str(o, "status", NULL))
+			ju_set_str(o, "status", "UNKNOWN");
+		json_object_del(o, "member");
+		json_object_del(o, "admin_offline");
+		forget_states(ju_arr(o, "nodes"));
+		forget_states(ju_arr(o, "resources"));
+	}
+}
+
+/* A node that has never been a member knows what is configured, but not what runs. */
+static void assemble_unknown(struct replica *r)
+{
+	static const char *const lists[] = { "nodes", "containers", "groups", "device_groups" };
+
+	assemble(r);
+	replace(&r->status, json_deep_copy(r->status));
+	json_object_clear(r->explain);
+	for (size_t i = 0; i < ARRAY_SIZE(lists); i++)
+		forget_states(ju_arr(r->status, lists[i]));
+}
+
 json_t *replica_state(struct replica *r)
 {
 	const char *waiting = ju_str(r->head, "waiting_for", "");
 	const char *why = is_live(r) ? "" : r->incomplete ? r->incomplete : *waiting ? waiting : "this node is leaving the cluster";
 
 	/* A node that is not a member shows all groups as offline.  What it knew as a member says more. */
-	if (is_live(r) || (!r->incomplete && r->head && !r->live_ms))
+	if (is_live(r))
 		assemble(r);
+	else if (!r->incomplete && r->head && !r->live_ms)
+		assemble_unknown(r);
 	return ju_pack("{sb,sI,ss,ss,ss,sI,sI,sO,sO,so}", "live", is_live(r), "since", (json_int_t)r->live_ms, "why_not_live", why,
 		       "node", ju_str(r->head, "self", ""), "stream", ju_str(r->begin, "stream", ""), "n", (json_int_t)r->n,
 		       "last_commit", (json_int_t)ju_int(r->status, "last_commit", 0), "status", r->status, "explain", r->explain,

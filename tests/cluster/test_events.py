@@ -282,3 +282,15 @@ def test_failed_starts_are_cleared_without_a_restart(cluster):
     before = do(cluster, "pgrep -o nginx")
     follow_advice(cluster, "2 failed starts")
     assert do(cluster, "pgrep -o nginx") == before
+
+
+@pytest.mark.long
+def test_a_node_outside_does_not_guess(cluster):
+    cluster.lab.crash("node3")
+    cluster.lab.cut("node3", "all")
+    cluster.lab.boot("node3")
+    for text in shown(cluster, "state unknown", "node3"), do(cluster, "cluster watch --deadline 2", node="node3"):
+        assert re.search("node1 +unknown.*node3 +not a member.*web-rg +unknown", text, re.S) and "offline" not in text
+    state = do(cluster, "cluster watch --json --deadline 2", node="node3")
+    assert set(re.findall(r'"state": ?"(\w+)"', state)) == {"UNKNOWN"} and "admin_offline" not in state
+    cluster.lab.heal()

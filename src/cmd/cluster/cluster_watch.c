@@ -164,11 +164,13 @@ static void on_reset(void *ctx)
 }
 
 static void on_resize(uv_signal_t *handle, int signum) { draw(handle->data); }
+static void on_deadline(uv_timer_t *timer) { uv_stop(timer->loop); }
 
 int cluster_watch(const struct cmdline *line)
 {
 	static char picture[1 << 16];   /* one write for each picture, so that it does not flicker */
 	static uv_signal_t resize;
+	static uv_timer_t deadline;
 	_cleanup_json_ json_t *cluster = NULL, *events = json_array();
 	struct watch w = { line, .mode = cmdline_has(line, OPT_JSON) ? AS_JSON : isatty(STDOUT_FILENO) ? IN_PLACE : AS_TEXT, .events = events };
 	/* Without a daemon it fails as other commands do.  Later it waits for the daemon to come back. */
@@ -182,6 +184,10 @@ int cluster_watch(const struct cmdline *line)
 		resize.data = &w;
 		uv_signal_init(uv_default_loop(), &resize);
 		uv_signal_start(&resize, on_resize, SIGWINCH);
+	}
+	if (cmdline_has(line, OPT_DEADLINE)) {
+		uv_timer_init(uv_default_loop(), &deadline);
+		uv_timer_start(&deadline, on_deadline, (uint64_t)client_time_left(line), 0);
 	}
 	uv_run(uv_default_loop(), UV_RUN_DEFAULT);
 	mirror_free(w.mirror);

@@ -154,6 +154,17 @@ static void add_groups(struct buf *out, const struct view *view, bool colour)
 	}
 }
 
+static void add_unknown(struct buf *out, const char *heading, const json_t *objects, const char *self, bool colour)
+{
+	json_t *v;
+	size_t i;
+
+	if (json_array_size(objects))
+		buf_puts(out, heading);
+	json_array_foreach(objects, i, v)
+		add_row(out, name_of(v), colour, YELLOW, streq(name_of(v), self) ? "not a member" : "unknown", "");
+}
+
 struct screen screen_of_stdout(void)
 {
 	struct winsize size = { 0 };
@@ -166,13 +177,19 @@ void overview_write(struct buf *out, const struct screen *screen, const struct v
 {
 	_cleanup_(strlist_done) struct strlist notes = { 0 };
 	const json_t *quorum = ju_obj(view->status, "quorum");
+	const char *self = ju_str(view->status, "self", "");
+	bool outside = *ju_str(view->status, "waiting_for", "");
 	size_t i, online = 0;
 	json_t *v;
 
 	json_array_foreach(view_nodes(view), i, v)
 		online += streq(node_status(v), "Online");
-	buf_printf(out, "Cluster %s, seen from %s: %zu of %zu nodes online, %lld of %lld votes present (%lld needed)\n\n",
-		   ju_str(view->status, "cluster", ""), ju_str(view->status, "self", ""), online, json_array_size(view_nodes(view)),
+	buf_printf(out, "Cluster %s, seen from %s: ", ju_str(view->status, "cluster", ""), self);
+	if (outside)
+		buf_puts(out, "state unknown");
+	else
+		buf_printf(out, "%zu of %zu nodes online", online, json_array_size(view_nodes(view)));
+	buf_printf(out, ", %lld of %lld votes present (%lld needed)\n\n",
 		   (long long)ju_int(quorum, "present", 0), (long long)ju_int(quorum, "possible", 0), (long long)ju_int(quorum, "needed", 0));
 	json_array_foreach(problems, i, v)
 		add_problem(out, screen, v);
@@ -181,6 +198,11 @@ void overview_write(struct buf *out, const struct screen *screen, const struct v
 		add_marked(out, screen, YELLOW, "-", notes.v[i]);
 	if (notes.n)
 		buf_puts(out, "\n");
+	if (outside) {
+		add_unknown(out, "Nodes\n", view_nodes(view), self, screen->colour);
+		add_unknown(out, "\nResource groups\n", ju_arr(view->status, "groups"), "", screen->colour);
+		return;
+	}
 	add_nodes(out, view, screen->colour);
 	add_groups(out, view, screen->colour);
 }

@@ -6,6 +6,7 @@ const NODE = {
   LOST: ['motion', 'no answer'],
   DOWN: ['down', 'down'],
 };
+const UNKNOWN = ['rest', 'not known'];
 const GROUP = {
   ONLINE: ['run', 'running'],
   PENDING_ONLINE: ['motion', 'starting'],
@@ -15,6 +16,7 @@ const GROUP = {
   ERROR_STOP_FAILED: ['down', 'stop failed'],
 };
 const RESOURCE = {
+  UNKNOWN,
   ONLINE: ['run', 'online'],
   ONLINE_NOT_MONITORED: ['run', 'not monitored'],
   STARTING: ['motion', 'starting'],
@@ -29,7 +31,7 @@ const WORST_FIRST = ['down', 'risk', 'motion', 'run', 'rest'];
 const worst = (looks) => looks.filter(Boolean).sort((a, b) => WORST_FIRST.indexOf(a[0]) - WORST_FIRST.indexOf(b[0]))[0];
 const entriesOn = (object, node) => object.nodes.filter((on) => !node || on.node === node);
 
-export const nodeLook = (node) => (node.quarantined ? ['down', 'quarantined'] : NODE[node.state] ?? ['rest', 'not known']);
+export const nodeLook = (node) => (node.quarantined ? ['down', 'quarantined'] : NODE[node.state] ?? UNKNOWN);
 
 // Without a node, this and groupLook() give the worst look of all nodes.
 export function resourceLook(resource, node) {
@@ -41,6 +43,7 @@ export function groupLook(group, problems, node) {
   const look = worst(entriesOn(group, node).map((on) => GROUP[on.state]));
   if (look?.[0] === 'run') return worst([look, ...group.resources.map((resource) => resourceLook(resource, node))]);
   if (look) return look;
+  if (group.nodes.some((on) => on.state === 'UNKNOWN')) return UNKNOWN;
   const level = problems.find((problem) => (problem.groups ?? [problem.group]).includes(group.name))?.level;
   if (level) return level === 'motion' ? [level, 'waiting'] : ['down', 'down'];
   return ['rest', group.managed ? 'offline' : 'unmanaged'];
