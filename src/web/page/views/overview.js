@@ -19,11 +19,12 @@ const runningGroups = (status) => status.groups.filter((group) => placesOf(group
 const interruptions = () => (incidents().value ?? []).flatMap((incident) => incident.interruptions.toReversed());
 
 export function headline({ problems, status }) {
-  const running = runningGroups(status).length;
+  const off = status.groups.filter((group) => !placesOf(group).length);
   if (!isLive()) return 'The present state is not known';
   if (problems.length) return problems[0].title;
   if (!status.groups.length) return 'Ready for the first service';
-  return running === status.groups.length ? 'Everything runs' : `${running} of ${count(status.groups.length, 'group')} running`;
+  if (!off.length) return 'Everything runs';
+  return off.length === 1 ? `${off[0].name} is switched off` : `${off.length} groups are switched off`;
 }
 
 function cure({ title, cure: advice, command, group }) {
@@ -47,7 +48,9 @@ function problemRow(problem) {
 
 function calmSummary(status) {
   const nodes = count(status.nodes.filter((node) => node.member).length, 'node');
-  if (status.groups.length) return html`<p class="lead">${count(runningGroups(status).length, 'group')} on ${nodes}. Nothing needs you.</p>`;
+  const running = runningGroups(status).length;
+  if (running) return html`<p class="lead">${count(running, 'group')} on ${nodes}. Nothing needs you.</p>`;
+  if (status.groups.length) return html`<p class="lead">Nothing has failed. No service runs until you bring a group online.</p>`;
   return html`
     <p class="lead">The cluster has ${nodes}. Give it a program and an address, and it keeps them available.</p>
     <p><a class="button primary" href=${link('new')}>Add a service</a></p>`;
