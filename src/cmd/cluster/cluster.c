@@ -37,7 +37,10 @@ static const struct form timeline_forms[] = {
 	{ "4", "2", NULL, PRIVILEGE_NONE, "show one incident with its interruptions", cluster_timeline },
 };
 
-static const struct option_info watch_options[] = { { OPT_JSON, "json", NULL, "print the state, then each event, as lines of JSON" } };
+static const struct option_info watch_options[] = {
+	{ OPT_JSON, "json", NULL, "print the state, then each event, as lines of JSON" },
+	{ OPT_DEADLINE, "deadline", "SECONDS", "end after this time (default: never)" },
+};
 static const struct form watch_forms[] = {
 	{ "", "2", NULL, PRIVILEGE_NONE, "show the state and the latest events, until Ctrl-C", cluster_watch },
 };

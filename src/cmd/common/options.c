@@ -93,7 +93,7 @@ size_t command_options(const struct command_info *command, const struct option_i
 	for (size_t i = 0; i < command->option_count; i++)
 		ret[n++] = &command->options[i];
 	for (size_t i = 0; i < ARRAY_SIZE(common_options); i++)
-		if (has_common(command, common_options[i].letter))
+		if (has_common(command, common_options[i].letter) && option_find(command, common_options[i].letter) == &common_options[i])
 			ret[n++] = &common_options[i];
 	return n;
 }
