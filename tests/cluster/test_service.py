@@ -104,3 +104,11 @@ def test_a_report_has_what_one_asks_for(cluster):
         assert f"./node1/{name}" in names
     assert json.loads(ok(cluster, "tar", "-xOzf", "/root/report.tar.gz", "./node1/status.json"))["cluster"]
     assert ok(cluster, "stat", "-c", "%a", "/root/report.tar.gz") == "600\n"
+
+
+@pytest.mark.long
+def test_undo_points_to_service_remove(cluster):
+    ok(cluster, "cluster", "service", "add", "nap", "--run", "sleep 999")
+    last = re.search(r'"n": ?(\d+)', ok(cluster, "cluster", "history", "--json"))[1]
+    assert "cluster service remove nap" in refused(cluster, "cluster", "undo", last)
+    ok(cluster, "cluster", "service", "remove", "nap")

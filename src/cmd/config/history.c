@@ -285,6 +285,30 @@ static int tables_without(const struct cmdline *line, const json_t *entries, con
 	return r;
 }
 
+/* "cluster service add NAME" runs several commands.  They create the resource NAME in the group NAME-rg, and make the group managed. */
+static void suggest_service_remove(const json_t *entries, const json_t *undone)
+{
+	static const char prefix[] = "rgm_rg_", suffix[] = "-rg";
+	const char *table = ju_str(undone, "table", "");
+	_cleanup_free_ char *name = NULL, *key = NULL;
+	bool is_service = false, is_step = false;
+	json_t *e;
+	size_t i;
+
+	if (strncmp(table, prefix, strlen(prefix)) != 0 || !streq(table + strlen(table) - strlen(suffix), suffix))
+		return;
+	name = xstrndup(table + strlen(prefix), strlen(table) - strlen(prefix) - strlen(suffix));
+	key = xasprintf("rs.%s.type", name);
+	json_array_foreach(entries, i, e) {
+		const json_t *set = streq(ju_str(e, "table", ""), table) ? ju_obj(e, "set") : NULL;
+
+		is_service |= json_object_get(set, key) != NULL;
+		is_step |= is_same_command(e, undone) && (json_object_get(set, key) || json_object_get(set, "rg.managed"));
+	}
+	if (is_service && is_step)
+		(void)fprintf(stderr, "To stop and remove the whole service: cluster service remove %s\n", name);
+}
+
 static int undo(const struct cmdline *line, const json_t *entries, int64_t n)
 {
 	const json_t *undone = commit_find(entries, n);
@@ -318,8 +342,8 @@ int cluster_undo(const struct cmdline *line)
 
 	if (r == EXIT_OK)
 		r = change_history(line, NULL, 0, 0, &reply);
-	if (r == EXIT_OK)
-		r = undo(line, ju_arr(reply, "entries"), n);
+	if (r == EXIT_OK && (r = undo(line, ju_arr(reply, "entries"), n)) != EXIT_OK)
+		suggest_service_remove(ju_arr(reply, "entries"), commit_find(ju_arr(reply, "entries"), n));
 	json_decref(reply);
 	return r;
 }
