@@ -169,7 +169,7 @@ static bool check_resource(struct search *s, const json_t *group, const json_t *
 		p.detail = text(s, "Its monitor on %s reports this.", node);
 		p.cure = text(s, "If it does not recover by itself, look at the log of the application on %s.", node);
 		if (ju_bool(group, "suspended", false)) {
-			p.detail = join(s, p.detail, text(s, "Automatic recovery of %s is suspended, so the cluster does not restart or move it.", g));
+			p.detail = join(s, p.detail, text(s, "Automatic recovery of %s is suspended, so it is not restarted or moved.", g));
 			p.cure = RESUME;
 			p.command = group_command(s, group, "resume");
 		}

@@ -108,6 +108,7 @@ def test_no_other_node_can_take_a_group(cluster):
     do(cluster, "clrg online -M with-rg apart-rg")
     overview = do(cluster, "cluster status --short")
     assert re.findall("No other node can take (.*)", overview) == ["apart-rg"] and "web-rg runs there" in overview
+    do(cluster, "clrg delete -F with-rg apart-rg")
 
 
 def test_the_president_dies_with_alerts_in_its_queue(cluster):
