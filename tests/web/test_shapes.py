@@ -61,7 +61,6 @@ def test_wizard_with_a_type_on_all_nodes(page):
 
 def test_device_group(cluster, page, inspect):
     cluster.lab.disk_add("shared", "32M", kind="scsi")
-    cluster.wait_new_disks()
     for line in ("cldevice populate", "cldevicegroup create -t rawdisk -n node1,node2 -d d1 data", "cldevicegroup online data"):
         do(cluster, line)
     page.see("If node1 dies: node2", "[data-group=data]")
