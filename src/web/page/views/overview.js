@@ -4,7 +4,7 @@ import { incidents, simulation } from '../core/api.js';
 import { inBurst } from '../core/connection.js';
 import { allGroups, machineOf, placesOf } from '../core/states.js';
 import { isLive, link } from '../core/store.js';
-import { clock, count, duration, fewNames, list } from '../core/words.js';
+import { clock, count, duration, fewNames, lengthOf, list } from '../core/words.js';
 import { balance } from '../parts/balance.js';
 import { actionButton, commandBox } from '../parts/command.js';
 import { clusterMap, linksOf, roundTrip } from '../parts/map.js';
@@ -88,7 +88,7 @@ const timelineLink = ({ decided_at: at, group }) => link('timeline', at, { group
 function departures(node) {
   const last = new Map(interruptions().reverse().map((gap) => [gap.group, gap]));
   return [...last.values()].filter((gap) => gap.from === node.name && gap.to && gap.to !== gap.from).slice(0, RECENT).map((gap) => html`
-    <a class="departure row apart" href=${timelineLink(gap)}><span><b>${gap.group}</b> went to ${gap.to}</span> ${duration(gap.ms)}</a>`);
+    <a class="departure row apart" href=${timelineLink(gap)}><span><b>${gap.group}</b> went to ${gap.to}</span> ${lengthOf(gap)}</a>`);
 }
 
 function nodeActions({ name }, status) {
@@ -108,7 +108,8 @@ function recent() {
       <div class="recent">
         ${gaps.map((gap) => html`
           <a href=${timelineLink(gap)}>
-            <span class="time">${gap.to ? duration(gap.ms) : 'stopped'}</span> <b>${gap.group}</b> <small>${clock(gap.at)} · ${gap.cause}</small>
+            <span class="time">${gap.to ? lengthOf(gap) : 'stopped'}</span> <b>${gap.group || 'All groups'}</b>
+            <small>${clock(gap.at)} · ${gap.cause}</small>
           </a>`)}
       </div>
     </section>`;
