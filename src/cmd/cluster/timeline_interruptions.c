@@ -5,7 +5,7 @@
 #include "cmd/cluster/timeline.h"
 
 #include "base/buf.h"
-#include "base/json.h"
+#include "events/status.h"
 
 struct search {
 	const json_t *facts;
@@ -18,9 +18,8 @@ struct search {
 
 static int64_t at(const json_t *o)      { return ju_int(o, "at", 0); }
 static int64_t end_of(const json_t *o)  { return at(o) + ju_int(o, "ms", 0); }
-static bool has(const json_t *o, const char *key, const char *value) { return streq(ju_str(o, key, ""), value); }
-static bool is_start(const json_t *run) { return has(run, "method", "Start") || has(run, "method", "Prenet_start"); }
-static bool is_stop(const json_t *run)  { return has(run, "method", "Stop") || has(run, "method", "Postnet_stop"); }
+static bool is_start(const json_t *run) { return field_is(run, "method", "Start") || field_is(run, "method", "Prenet_start"); }
+static bool is_stop(const json_t *run)  { return field_is(run, "method", "Stop") || field_is(run, "method", "Postnet_stop"); }
 
 /* Whether the group is online on this machine or container, and nowhere else. */
 static bool runs_only_on(const struct search *s, const char *group, const char *machine)
@@ -55,7 +54,7 @@ static json_t *begin(struct search *s, const json_t *fact, const char *group, co
 
 		if (at(fact) - at(run) > TIMELINE_GAP_MS)
 			break;
-		if (has(run, "group", group) && ju_int(run, "reported_at", 0) > at(fact))
+		if (field_is(run, "group", group) && ju_int(run, "reported_at", 0) > at(fact))
 			(void)json_array_insert(ju_arr(gap, "methods"), 0, run);
 	}
 	ju_set_new(s->open, group, json_incref(gap));
@@ -126,14 +125,14 @@ static void follow_open(struct search *s, json_t *gap, json_t *fact)
 	json_t *restarting = ju_obj(gap, "restarting");
 	bool ends;
 
-	if (has(fact, "kind", "method"))
+	if (field_is(fact, "kind", "method"))
 		ju_push(ju_arr(gap, "methods"), json_incref(fact));
-	if (restarting && has(fact, "do", "rs_restart"))
+	if (restarting && field_is(fact, "do", "rs_restart"))
 		ju_set_bool(restarting, ju_str(fact, "resource", ""), true);
-	if (restarting && has(fact, "method", "Start") && ju_bool(fact, "ok", false))
+	if (restarting && field_is(fact, "method", "Start") && ju_bool(fact, "ok", false))
 		(void)json_object_del(restarting, ju_str(fact, "resource", ""));
-	ends = restarting ? json_object_size(restarting) == 0 : has(fact, "kind", "group") && has(fact, "state", "ONLINE");
-	if (ends || has(fact, "do", "online"))
+	ends = restarting ? json_object_size(restarting) == 0 : field_is(fact, "kind", "group") && field_is(fact, "state", "ONLINE");
+	if (ends || field_is(fact, "do", "online"))
 		(void)json_object_del(gap, "restarting");
 	if (ends) {
 		ju_set_str(gap, "to", ju_str(fact, "node", ""));
@@ -150,7 +149,7 @@ static void begin_by_decision(struct search *s, const json_t *fact)
 
 	if (gap && strncmp(why, "resource ", 9) == 0)           /* its monitor has noticed a fault, which began at an unknown time */
 		ju_set_str(gap, "bound", "at least");
-	if (gap && has(fact, "do", "rs_restart"))
+	if (gap && field_is(fact, "do", "rs_restart"))
 		ju_set_new(gap, "restarting", ju_pack("{sb}", ju_str(fact, "resource", ""), true));
 }
 
@@ -178,20 +177,20 @@ json_t *timeline_interruptions(const json_t *facts)
 		gap = ju_obj(open, ju_str(fact, "group", ""));
 		if (gap)
 			follow_open(&s, gap, fact);
-		else if (has(fact, "kind", "outage"))
+		else if (field_is(fact, "kind", "outage"))
 			add_outage(&s, fact);
-		else if (has(fact, "kind", "lost"))
+		else if (field_is(fact, "kind", "lost"))
 			ju_set_new(losses, ju_str(fact, "node", ""), json_incref(fact));
-		else if (has(fact, "kind", "ready"))
+		else if (field_is(fact, "kind", "ready"))
 			(void)json_object_del(losses, ju_str(fact, "node", ""));
-		else if (has(fact, "state", "DOWN"))
+		else if (field_is(fact, "state", "DOWN"))
 			begin_by_death(&s, fact);
-		else if (has(fact, "do", "offline") || has(fact, "do", "restart") || has(fact, "do", "rs_restart"))
+		else if (field_is(fact, "do", "offline") || field_is(fact, "do", "restart") || field_is(fact, "do", "rs_restart"))
 			begin_by_decision(&s, fact);
 		timeline_apply(states, fact);
 	}
 	json_array_foreach(s.found, i, gap) {
-		if (has(gap, "group", ""))
+		if (field_is(gap, "group", ""))
 			continue;
 		ju_set_int(gap, "ms", 0);
 		add_phases(gap);
