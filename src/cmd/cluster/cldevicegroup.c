@@ -208,7 +208,6 @@ static int delete_groups(const struct cmdline *line) { return change_named(line,
 
 #define VERBOSE { 'v', "verbose", NULL, "print more details" }
 #define JSON    { OPT_JSON, "json", NULL, "print as JSON" }
-#define DRY_RUN { OPT_DRY_RUN, "dry-run", NULL, "change nothing; show what would happen" }
 #define NODES   { 'n', "node", "NODE[,..]", "nodes, in the order of preference" }
 #define NODE    { 'n', "node", "NODE", "the node that gets the group" }
 #define DEVICES { 'd', "device", "DEVICE[,..]", "device ids of rawdisk; two empty NODE:DISK for drbd; or the volume group or DRBD resource" }

@@ -472,7 +472,7 @@ static const struct form clear_forms[] = {
 static const struct option_info evacuate_options[] = { { 'T', "time", "SECONDS", "seconds during which no group returns automatically (default 60)" },
 						       VERBOSE,
 	{ OPT_STRICT, "strict", NULL, "no group returns in this time, even if no other node is left" },
-	{ OPT_DRY_RUN, "dry-run", NULL, "change nothing; show what would happen" } };
+	DRY_RUN };
 static const struct form evacuate_forms[] = {
 	{ "", "T8v7", NULL, PRIVILEGE_CHANGE, "move all groups away from nodes", evacuate_nodes, SOME },
 };

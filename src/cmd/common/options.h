@@ -29,6 +29,7 @@ struct option_info {
 	const char *help;
 	bool        repeat;     /* may be given several times */
 };
+#define DRY_RUN { OPT_DRY_RUN, "dry-run", NULL, "change nothing; show what would happen" }
 
 struct cmdline;
 struct simulate;

@@ -115,7 +115,6 @@ static int status_of_groups(const struct cmdline *line) { return listing(line, p
 
 #define VERBOSE   { 'v', "verbose", NULL, "print more details" }
 #define JSON      { OPT_JSON, "json", NULL, "print as JSON" }
-#define DRY_RUN   { OPT_DRY_RUN, "dry-run", NULL, "change nothing; show what would happen" }
 #define NODES     { 'n', "node", "NODE[,..]", "nodes" }
 #define PROPERTY  { 'p', "property", "NAME=VALUE", "a property; += and -= change a list", true }
 #define SCALABLE  { 'S', "scalable", NULL, "online on all its nodes (sets Maximum_primaries and Desired_primaries to their number)" }

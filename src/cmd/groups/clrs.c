@@ -5,7 +5,6 @@
 #include "cmd/cmd.h"
 #include "cmd/config/xml.h"
 
-#define DRY_RUN   { OPT_DRY_RUN, "dry-run", NULL, "change nothing; show what would happen" }
 #define VERBOSE  { 'v', "verbose", NULL, "print more details" }
 #define JSON     { OPT_JSON, "json", NULL, "print as JSON" }
 #define GROUP    { 'g', "resourcegroup", "RG[,..]", "only resources of these groups" }
