@@ -651,7 +651,7 @@ void vl_reply_stream(struct vl_call *call, const struct vl_list *list, void *ctx
 
 void vl_stream_wake(struct vl_call *call)
 {
-	if (!call->conn->rests && !link_unsent(&call->conn->link))      /* else the timer or the socket wakes it */
+	if (!call->conn->rests && !link_unsent(&call->conn->link))      /* else a timer or the socket resumes the stream */
 		link_soon(&call->conn->link);
 }
 

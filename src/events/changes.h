@@ -14,7 +14,7 @@ json_t *changes_of_head(struct changes *changes, json_t *head);
 /* group: as in Status.  now_ms: monotonic.  report false: only remembers the group. */
 json_t *changes_of_group(struct changes *changes, json_t *group, uint64_t now_ms, bool report);
 void changes_forget_group(struct changes *changes, const char *name);
-/* If this machine turns out to be dead, the interruption of its groups has begun at heard_ms (monotonic). */
+/* Notes the last beat of a node (heard_ms, monotonic).  If the node is declared dead, its groups count as interrupted since then. */
 void changes_node_fell_silent(struct changes *changes, const char *node, uint64_t heard_ms);
 
 json_t *changes_of_formation(void);

@@ -21,7 +21,7 @@ struct feed_reader {
 	json_t  *opening;               /* texts that come before the log; NULL: all are sent */
 	size_t   opening_at;
 	uint64_t at;                    /* position in the log */
-	json_t  *head;                  /* the newest head that it is known to have */
+	json_t  *head;                  /* the newest head that this reader has been given */
 };
 
 static json_t *text_of(json_t *reply /* taken */)
@@ -137,7 +137,8 @@ static void begin_with_state(struct feed_reader *r, const char *how)
 	ju_push(r->opening, ju_string("{\"complete\":true}"));
 }
 
-/* The position after event n.  0: the log does not have it, or not for sure: the oldest reply may be a later one with the same n. */
+/* Returns the position after event n, or 0 if that event may have been dropped.  The replies that follow an event have its number, too, so the
+ * oldest reply does not prove that its event is still there. */
 static uint64_t position_after(const struct feed *f, int64_t n)
 {
 	uint64_t low = f->first, high = f->end;

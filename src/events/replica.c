@@ -102,7 +102,7 @@ json_t *replica_state(struct replica *r)
 	const char *waiting = ju_str(r->head, "waiting_for", "");
 	const char *why = is_live(r) ? "" : r->incomplete ? r->incomplete : *waiting ? waiting : "this node is leaving the cluster";
 
-	/* A node that is not a member shows all groups as offline.  What it knew as a member says more. */
+	/* A node that is not a member shows all groups as offline.  So the last state from its time as a member is kept. */
 	if (is_live(r))
 		assemble(r);
 	else if (!r->incomplete && r->head && !r->live_ms)

@@ -21,7 +21,7 @@ bool status_is_member(const json_t *status, const char *name);          /* that 
 bool path_joins_members(const json_t *status, const json_t *path);
 bool status_needs_quorum_device(const json_t *status);                  /* one of two nodes has no majority */
 
-/* on: an entry of the "nodes" of a group, or of a resource. */
+/* The argument `on` is the state of a group or resource on one node: an item of its array "nodes". */
 bool group_runs_on(const json_t *status, const json_t *on);     /* online there, perhaps in part, and the machine answers */
 bool resource_runs_on(const json_t *on);
 unsigned group_primaries(const json_t *status, const json_t *group);    /* number of nodes where it runs */
