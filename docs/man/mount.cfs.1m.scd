@@ -34,9 +34,18 @@ the system mounts its file systems before the node is a member.
 	In force on all members.
 
 *-o forcedirectio*
-	With ext4, xfs and btrfs: the members do not cache what programs read.
+	With ext4, xfs and btrfs: the members do not cache what programs read. Includes _syncdir_.
 
-*-o logging*, *syncdir*, *noatime*
+*-o syncdir*, *nosyncdir*
+	With ext4, xfs and btrfs. _syncdir_: each *write*(2) waits until the primary has the data, and reports its own errors.
+
+	The default is _nosyncdir_, which is faster: while only one node uses a file, *write*(2) returns as soon as the data is on its way. All nodes still
+	read the newest data, and it survives the death of the primary. But an error may be reported only by the next *write*(2), *fsync*(2) or *close*(2). And if
+	the writing node dies, about 4 MiB of its last writes to files that were still open can be lost.
+
+	Writes always wait with O_APPEND, O_DIRECT or O_SYNC, and when less than 64 MiB are free.
+
+*-o logging*, *noatime*
 	Always in force with ext4, xfs and btrfs. _ro_ is refused for these types. Other options go to the file system on the device.
 
 *-f*, *-n*, *-r*, *-v*, *-w*

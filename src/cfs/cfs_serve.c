@@ -77,7 +77,6 @@ static void report_state(void)
 	}
 	if (!server_is_drained(s.server))
 		return;
-	/* Descriptors of files are closed after each request, so nothing can be busy. */
 	int r = disk_close(s.disk);
 
 	if (r < 0)

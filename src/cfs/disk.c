@@ -32,8 +32,12 @@
 #define INTENT_XATTR  "trusted.parhelion.intent"
 #define ANSWERS_XATTR "trusted.parhelion.answers"
 #define EPOCH_XATTR   "trusted.parhelion.epoch"
-#define ALIVE_FILE    "alive"
+#define PROBE_FILE    "probe"
 #define LIST_BYTES    (32 * 1024)
+#define ROOM_BYTES    (64u << 20)       /* with less free space nobody gets a delegation, so that write() itself reports a full disk */
+#define STREAM_BYTES  (1u << 20)        /* after so much sequential data, the disk starts to write it */
+#define BLOCK_BYTES   4096
+#define DIRECT_BYTES  (64 * 1024)       /* the largest write that bypasses the cache */
 
 struct written {                        /* a file with data that is not on the disk */
 	struct map_entry map;
@@ -46,6 +50,13 @@ struct stored_intent {
 	struct file_handle_wire directory;
 };
 
+/* The file that was written last stays open: at each close, ext4 and xfs give up the blocks that they have set aside for it. */
+struct current {
+	struct file_handle_wire handle;
+	int      fd;                    /* negative: none */
+	uint64_t start, end;            /* sequential data that the disk has not begun to write */
+};
+
 struct disk {
 	struct device *device;          /* a global device instead of a file system; or NULL */
 	char *directory;                /* mounted by us; NULL: it was mounted already */
@@ -55,6 +66,7 @@ struct disk {
 	uint64_t root_file;
 	uint32_t epoch;
 	struct answers *answers;
+	struct current current;         /* for the thread of changes, and for others while that is idle */
 	pthread_mutex_t lock;           /* for `written` and `number` */
 	struct map written;
 	uint64_t number;                /* counts the writes */
@@ -164,9 +176,9 @@ static int open_directories(struct disk *d, const char *path, struct err *err)
 	if (d->nodes < 0)
 		return err_set(err, d->nodes, "cannot make %s/%s: %s", path, OWN_DIRECTORY, strerror(-d->nodes));
 	d->last = d->own;
-	fd = openat(d->own, ALIVE_FILE, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
+	fd = openat(d->own, PROBE_FILE, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
 	if (fd < 0)
-		return err_set(err, -errno, "cannot make %s/%s/%s: %s", path, OWN_DIRECTORY, ALIVE_FILE, strerror(errno));
+		return err_set(err, -errno, "cannot make %s/%s/%s: %s", path, OWN_DIRECTORY, PROBE_FILE, strerror(errno));
 	r = fsetxattr(fd, ANSWERS_XATTR, largest, sizeof largest, 0) < 0 ? -errno : 0;
 	(void)fremovexattr(fd, ANSWERS_XATTR);          /* harmless if it stays */
 	close(fd);
@@ -266,7 +278,7 @@ int disk_open(const struct disk_setting *setting, struct disk **ret, struct err 
 	struct disk *d = xcalloc(1, sizeof *d);
 	int r = 0;
 
-	d->root = d->own = d->open = d->nodes = -1;
+	d->root = d->own = d->open = d->nodes = d->current.fd = -1;
 	memset(d->node, 0xff, sizeof d->node);
 	d->answers = answers_new();
 	pthread_mutex_init(&d->lock, NULL);
@@ -298,6 +310,7 @@ int disk_close(struct disk *d)
 
 	for (uint32_t node = 0; node <= NODE_ID_MAX; node++)
 		closep(&d->node[node]);
+	closep(&d->current.fd);
 	closep(&d->root);
 	closep(&d->own);
 	closep(&d->open);
@@ -376,24 +389,18 @@ static void forget_writes(struct disk *d, uint64_t number)
 	pthread_mutex_unlock(&d->lock);
 }
 
-/* A file system that has stopped after an error may report a sync as successful, although it has written nothing.  But it opens no files any more. */
-static int check_alive(const struct disk *d)
-{
-	int fd = openat(d->own, ALIVE_FILE, O_RDONLY | O_CLOEXEC);
+/* A file system that has stopped after an error may report a sync as successful, although it has written nothing.  But it refuses this call. */
+static int check_alive(const struct disk *d) { return fgetxattr(d->own, EPOCH_XATTR, NULL, 0) < 0 ? -errno : 0; }
 
-	if (fd < 0)
-		return -errno;
-	close(fd);
-	return 0;
-}
-
-static struct cfs_message sync_file(struct disk *d, uint64_t file)
+static struct cfs_message sync_file(struct disk *d, uint64_t file, bool is_idle)
 {
 	struct file_handle_wire handle = { 0 };
 	const struct written *w;
 	uint64_t number;
 	int fd, r;
 
+	if (is_idle && d->current.fd >= 0 && d->current.handle.file == file)
+		return failed(fdatasync(d->current.fd) < 0 ? -errno : check_alive(d));
 	pthread_mutex_lock(&d->lock);
 	w = file ? MAP_OWNER(map_find(&d->written, file), struct written, map) : NULL;
 	if (w)
@@ -457,19 +464,68 @@ static int write_bytes(int fd, const struct cfs_bytes *bytes, uint64_t offset)
 	return 0;
 }
 
-/* Like the kernel: if others than root can write to a program, it must not keep the rights of its owner. */
-static int write_all(int fd, const struct cfs_bytes *bytes, uint64_t offset)
+/* Writes whole blocks directly to the disk.  For a log that is synced at once, this is faster than the way through the cache.  False: not done. */
+static bool write_direct(int fd, const struct cfs_bytes *bytes, uint64_t offset)
 {
-	struct stat st;
-	bool has_bits = fstat(fd, &st) == 0 && (st.st_mode & (S_ISUID | S_ISGID));
+	_Alignas(BLOCK_BYTES) char aligned[DIRECT_BYTES];
+	ssize_t n;
 	int r;
 
+	if (bytes->length > sizeof aligned || bytes->length % BLOCK_BYTES || offset % BLOCK_BYTES || fcntl(fd, F_SETFL, O_DIRECT) < 0)
+		return false;
+	memcpy(aligned, bytes->data, bytes->length);
+	n = pwrite(fd, aligned, bytes->length, (off_t)offset);
+	r = fcntl(fd, F_SETFL, 0);
+	assert(r == 0);
+	return n == bytes->length;
+}
+
+static int write_file(int fd, const struct cfs_message *m, bool is_idle)
+{
+	struct stat st;
+	bool has_bits, is_log;
+	int r;
+
+	if (fstat(fd, &st) < 0)
+		return -errno;
+	/* Like the kernel: if others than root can write to a program, it must not keep the rights of its owner. */
+	has_bits = st.st_mode & (S_ISUID | S_ISGID);
+	is_log = m->early && m->sync_follows && m->offset == (uint64_t)st.st_size;
 	if (has_bits)
 		set_fsetid(false);
-	r = write_bytes(fd, bytes, offset);
+	r = is_idle && is_log && write_direct(fd, m->bytes, m->offset) ? 0 : write_bytes(fd, m->bytes, m->offset);
 	if (has_bits)
 		set_fsetid(true);
 	return r;
+}
+
+/* Returns a borrowed descriptor, or a negative errno. */
+static int open_current(struct disk *d, const struct file_handle_wire *handle)
+{
+	if (d->current.fd < 0 || memcmp(&d->current.handle, handle, sizeof *handle) != 0) {
+		closep(&d->current.fd);
+		d->current = (struct current){ .handle = *handle, .fd = open_handle(d, handle, O_RDWR) };
+	}
+	return d->current.fd;
+}
+
+/* The disk writes a large file while more of it arrives, so the commit has little left to do. */
+static void start_writeback(struct current *c, const struct cfs_message *m)
+{
+	if (m->offset != c->end)
+		c->start = m->offset;
+	c->end = m->offset + m->bytes->length;
+	if (c->end - c->start < STREAM_BYTES)
+		return;
+	(void)sync_file_range(c->fd, (off_t)c->start, (off_t)(c->end - c->start), SYNC_FILE_RANGE_WRITE);       /* the commit reports errors */
+	c->start = c->end;
+}
+
+static bool has_room(const struct disk *d)
+{
+	struct statvfs fs;
+
+	return fstatvfs(d->root, &fs) == 0 && fs.f_bavail * fs.f_frsize >= ROOM_BYTES;
 }
 
 static int store_answer(struct disk *d, uint32_t node, const struct cfs_message *m, struct cfs_message *answer)
@@ -482,11 +538,14 @@ static int store_answer(struct disk *d, uint32_t node, const struct cfs_message 
 	return store_answers(d, node);
 }
 
-static struct cfs_message write_data(struct disk *d, uint32_t node, const struct cfs_message *m, int fd, const struct file_handle_wire *handle)
+static struct cfs_message write_data(struct disk *d, uint32_t node, const struct cfs_message *m, const struct file_handle_wire *handle, bool is_idle)
 {
 	struct cfs_message answer = { .offset = m->offset };
+	int fd = open_current(d, handle);
 	struct stat st;
 
+	if (fd < 0)
+		return failed(fd);
 	if (m->kind == CFS_APPEND) {
 		if (fstat(fd, &st) < 0)
 			return failed(-errno);
@@ -495,8 +554,11 @@ static struct cfs_message write_data(struct disk *d, uint32_t node, const struct
 		answer.error = store_answer(d, node, m, &answer);
 	}
 	if (answer.error == 0)
-		answer.error = m->kind == CFS_TRUNCATE ? (ftruncate(fd, (off_t)m->offset) < 0 ? -errno : 0) : write_all(fd, m->bytes, m->offset);
+		answer.error = m->kind == CFS_TRUNCATE ? (ftruncate(fd, (off_t)m->offset) < 0 ? -errno : 0) : write_file(fd, m, is_idle);
 	remember_write(d, handle);
+	if (answer.error == 0 && m->bytes)
+		start_writeback(&d->current, m);
+	answer.delegate = answer.error == 0 && m->delegate && has_room(d);
 	return answer;
 }
 
@@ -813,14 +875,7 @@ static struct cfs_message change(struct disk *d, uint32_t node, const struct cfs
 
 /* ---- all requests ---- */
 
-static int flags_for(enum cfs_kind kind, uint32_t action)
-{
-	if (kind == CFS_READ || kind == CFS_CHECK || action == FILE_LIST)
-		return O_RDONLY;
-	return cfs_is_write(kind) ? O_RDWR : O_PATH;
-}
-
-static struct cfs_message execute(struct disk *d, uint32_t node, const struct cfs_message *m)
+static struct cfs_message execute(struct disk *d, uint32_t node, const struct cfs_message *m, bool is_idle)
 {
 	const struct file_request *r;
 	const char *name, *text;
@@ -829,25 +884,29 @@ static struct cfs_message execute(struct disk *d, uint32_t node, const struct cf
 	int fd;
 
 	if (m->kind == CFS_SYNC)
-		return sync_file(d, m->file[0]);
+		return sync_file(d, m->file[0], is_idle);
 	if (m->kind == CFS_LOG)
 		return write_journal(d);
 	if (m->kind == CFS_PURGE) {
+		if (d->current.handle.file == m->file[0]) {
+			closep(&d->current.fd);
+			d->current.fd = -1;
+		}
 		snprintf(own_name, sizeof own_name, "%lu", m->file[0]);
 		return failed(unlinkat(d->open, own_name, 0) < 0 ? -errno : 0);
 	}
 	r = file_request_check(m->detail, &name, &text);
 	if (!r || ((m->kind == CFS_WRITE || m->kind == CFS_APPEND || m->kind == CFS_CHECK) && !m->bytes))
 		return failed(-EINVAL);
-	fd = open_handle(d, &r->handle, flags_for(m->kind, r->action));
+	if (cfs_is_write(m->kind))
+		return write_data(d, node, m, &r->handle, is_idle);
+	fd = open_handle(d, &r->handle, m->kind == CFS_READ || m->kind == CFS_CHECK || r->action == FILE_LIST ? O_RDONLY : O_PATH);
 	if (fd < 0)
 		return failed(fd);
 	if (m->kind == CFS_READ)
 		answer = read_data(fd, m);
 	else if (m->kind == CFS_CHECK || m->kind == CFS_CHECK_SIZE)
 		answer = check_data(m, fd);
-	else if (cfs_is_write(m->kind))
-		answer = write_data(d, node, m, fd, &r->handle);
 	else if (m->kind == CFS_LOOK)
 		answer = look(d, r, name, fd);
 	else if (m->kind == CFS_CHANGE)
@@ -858,13 +917,13 @@ static struct cfs_message execute(struct disk *d, uint32_t node, const struct cf
 	return answer;
 }
 
-struct cfs_message disk_execute(struct disk *d, uint32_t node, const struct cfs_message *m)
+struct cfs_message disk_execute(struct disk *d, uint32_t node, const struct cfs_message *m, bool is_idle)
 {
 	struct cfs_message answer;
 
 	if (d->device)
 		return device_execute(d->device, m);
-	answer = execute(d, node, m);
+	answer = execute(d, node, m, is_idle);
 	/* One bad sector is an error for one program.  But after a serious error the file system refuses everything. */
 	if (answer.error == -EIO && check_alive(d) < 0)
 		answer.error = -ESHUTDOWN;

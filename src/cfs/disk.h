@@ -5,7 +5,7 @@
  *     .parhelion/              xattr trusted.parhelion.intent: the change that is being made (struct cfs_intent)
  *                              xattr trusted.parhelion.epoch: the last epoch in which it was served
  *     .parhelion/nodes/N       xattr trusted.parhelion.answers: the answers of node N that may have to be repeated (answers.h)
- *     .parhelion/alive         an empty file; opening it shows that the file system still works
+ *     .parhelion/probe         an empty file, to try at the start whether the largest xattr fits
  *     .parhelion/open/INO      an unlinked file that is still open somewhere */
 #pragma once
 #include "base/err.h"
@@ -32,5 +32,6 @@ struct answers *disk_answers(const struct disk *disk);
 void disk_orphans(const struct disk *disk, void (*found)(void *arg, uint64_t file), void *arg);
 
 /* Carries out one item of the server.  Blocks.  Those that the server wants in order (server.h) must come from one thread; the others from any.
- * The result has its own bytes.  -ESHUTDOWN: the file system does not work any more, so another server must start from the disk. */
-struct cfs_message disk_execute(struct disk *disk, uint32_t node, const struct cfs_message *request);
+ * The result has its own bytes.  -ESHUTDOWN: the file system does not work any more, so another server must start from the disk.
+ * is_idle: no other change and no sync of a file runs or waits, and the disk is quick.  So a write may wait for the disk. */
+struct cfs_message disk_execute(struct disk *disk, uint32_t node, const struct cfs_message *request, bool is_idle);

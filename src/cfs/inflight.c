@@ -8,7 +8,8 @@
  * 3. The copies stay valid when the server dies.  It had started no change before all nodes had dropped their copies, and it had shown no data
  *    that could be lost.
  * 4. Kept writes are in the order of their numbers.  That is the order in which their answers come, because a server answers a write as soon as
- *    it was carried out.  Writes that a new server has repeated keep their numbers, and its own numbers are higher. */
+ *    it was carried out.  Writes that a new server has repeated keep their numbers, and its own numbers are higher.
+ * 5. While early writes to a file have no answer of the server, this node has the delegation, and no other request for that file is on its way. */
 #include "cfs/inflight.h"
 
 #include <errno.h>
@@ -16,13 +17,15 @@
 #include "cfs/map.h"
 
 #define SELF 1          /* this node in its own table of locks */
+#define EARLY_MAX 64    /* early writes without an answer, however small: both sides search their lists of requests */
 
 enum state { QUEUED, DROPPING, SENT, KEPT };
+enum delegation { NO_DELEGATION, DELEGATED, RETURNING };        /* RETURNING: as soon as all early writes are answered */
 
 struct flight {
 	struct flight *next;            /* requests without an answer, by id; or kept writes of a file */
 	enum state state;
-	uint64_t tag;                   /* 0: a request of our own */
+	uint64_t tag;                   /* 0: the kernel does not wait for it */
 	struct cfs_message request;
 	bool     was_sent;              /* to this server or an earlier one */
 	bool     overtaken;             /* a read: it may bring old data */
@@ -36,6 +39,9 @@ struct file {
 	unsigned opened;                /* including requests without an answer */
 	bool     cached;                /* the kernel may have a copy */
 	uint64_t committed;             /* all writes of all nodes up to this number are on the disk; only if it is above that of all files */
+	enum delegation delegation;
+	unsigned early;                 /* early writes without an answer */
+	bool     commit_follows;        /* the server commits the last kept write without being asked */
 };
 
 struct drop {                           /* the kernel is dropping copies */
@@ -50,6 +56,8 @@ struct inflight {
 	bool     told, ready;           /* told: the server knows what this node holds.  ready: the server accepts requests */
 	uint64_t next_id;
 	size_t   limit, bytes;          /* of writes that were sent or are kept */
+	size_t   window, early_bytes;
+	unsigned early;
 	size_t   waiting;
 	bool     committing;
 	uint64_t committed;             /* for all files */
@@ -62,12 +70,13 @@ struct inflight {
 	struct locks *locks;            /* that this node certainly holds */
 };
 
-struct inflight *inflight_new(uint64_t first_id, size_t limit)
+struct inflight *inflight_new(uint64_t first_id, size_t limit, size_t window)
 {
 	struct inflight *c = xcalloc(1, sizeof *c);
 
 	c->next_id = first_id;
 	c->limit = limit;
+	c->window = window;
 	c->last = &c->first;
 	c->locks = locks_new();
 	return c;
@@ -95,7 +104,7 @@ static struct file *file_get(struct inflight *c, uint64_t id)
 
 static void file_check(struct inflight *c, struct file *f)
 {
-	if (f->first || f->opened || f->cached || f->committed)
+	if (f->first || f->opened || f->cached || f->committed || f->delegation)
 		return;
 	map_remove(&c->files, &f->map);
 	free(f);
@@ -130,6 +139,7 @@ struct inflight *inflight_free(struct inflight *c)
 			flight_free(c, w);
 		}
 		f->opened = 0;
+		f->delegation = NO_DELEGATION;
 		f->committed = f->cached = false;
 		file_check(c, f);
 	}
@@ -155,7 +165,7 @@ static void end(struct inflight *c, struct flight *r, const struct cfs_message *
 
 	if (r->tag)
 		cfs_output_add(out, CFS_TO_KERNEL, 0, r->tag, answer);
-	else
+	else if (r->request.kind == CFS_SYNC)
 		c->committing = false;
 	while (*at != r)
 		at = &(*at)->next;
@@ -170,6 +180,7 @@ static void end(struct inflight *c, struct flight *r, const struct cfs_message *
 		r->next = NULL;
 		*f->last = r;
 		f->last = &r->next;
+		f->commit_follows = r->request.sync_follows;
 	} else {
 		flight_free(c, r);
 	}
@@ -230,9 +241,96 @@ static bool is_cached(const struct inflight *c, const struct cfs_message *m)
 	return false;
 }
 
-/* ---- sending ---- */
+/* ---- write-behind ---- */
 
 static void to_server(const struct cfs_message *m, struct cfs_output *out) { cfs_output_add(out, CFS_TO_SERVER, 0, 0, m); }
+
+static bool has_early_writes(const struct inflight *c, const struct cfs_message *m)
+{
+	for (size_t i = 0; i < CFS_FILES_MAX && m->file[i]; i++) {
+		const struct file *f = file_find(c, m->file[i]);
+
+		if (f && f->early)
+			return true;
+	}
+	return false;
+}
+
+/* Does this node have the delegation, and is this the only request for the file, apart from early writes? */
+static bool is_exclusive(const struct inflight *c, const struct flight *r)
+{
+	const struct file *f = file_find(c, r->request.file[0]);
+
+	if (!f || f->delegation != DELEGATED)
+		return false;
+	for (const struct flight *other = c->first; other; other = other->next)
+		if (other != r && !other->request.early && cfs_touches(&other->request, f->map.key))
+			return false;
+	return true;
+}
+
+static bool may_answer_early(const struct inflight *c, const struct flight *r)
+{
+	return r->request.kind == CFS_WRITE && r->request.delegate && !r->request.early && c->early < EARLY_MAX && c->early_bytes < c->window &&
+	       is_exclusive(c, r);
+}
+
+static void answer_early(struct inflight *c, struct flight *w, struct cfs_output *out)
+{
+	file_find(c, w->request.file[0])->early++;
+	c->early++;
+	c->early_bytes += size_of(w);
+	cfs_output_add(out, CFS_TO_KERNEL, 0, w->tag, &(struct cfs_message){ .kind = CFS_ANSWER, .early = true });
+	w->tag = 0;
+}
+
+/* Now, or after the last early write.  Frees `f` if nothing else is known of it. */
+static void return_delegation(struct inflight *c, struct file *f, struct cfs_output *out)
+{
+	if (f->early) {
+		f->delegation = RETURNING;
+	} else if (f->delegation) {
+		f->delegation = NO_DELEGATION;
+		to_server(&(struct cfs_message){ .kind = CFS_RETURN, .file = { f->map.key } }, out);
+	}
+	file_check(c, f);
+}
+
+static void end_early_write(struct inflight *c, const struct flight *w, const struct cfs_message *answer, struct cfs_output *out)
+{
+	struct file *f = file_find(c, w->request.file[0]);
+
+	f->early--;
+	c->early--;
+	c->early_bytes -= size_of(w);
+	if (answer->error)
+		cfs_output_add(out, CFS_TO_KERNEL, 0, 0, &(struct cfs_message){ .kind = CFS_FAILED, .file = { f->map.key }, .error = answer->error });
+	if (f->delegation == RETURNING || !answer->delegate)
+		return_delegation(c, f, out);
+}
+
+/* A delegated file has no unsynced data of other nodes.  So fsync is complete when this node keeps no writes.  False: ask the server. */
+static bool sync_here(struct inflight *c, struct flight *r, struct cfs_output *out)
+{
+	const struct file *f = file_find(c, r->request.file[0]);
+
+	if (!is_exclusive(c, r))
+		return false;
+	if (f->first)
+		return f->commit_follows;
+	end(c, r, &(struct cfs_message){ .kind = CFS_ANSWER }, out);
+	return true;
+}
+
+/* Nobody waits for the confirmation of a commit now.  Whoever needs it later makes this node send something: a request, or the delegation. */
+static bool ack_can_wait(const struct inflight *c, uint64_t file)
+{
+	const struct file *f = file_find(c, file);
+
+	return f && f->delegation == DELEGATED && !f->first && !c->first;
+}
+
+/* ---- sending ---- */
 
 static uint64_t oldest_recorded(const struct inflight *c)
 {
@@ -272,13 +370,21 @@ static bool may_keep(struct inflight *c, struct flight *w)
 
 static void send(struct inflight *c, struct flight *r, struct cfs_output *out)
 {
+	bool early = may_answer_early(c, r);
+
+	r->request.early |= early;
 	r->state = SENT;
 	r->was_sent = true;
 	r->overtaken = false;
 	r->request.oldest = oldest_recorded(c);
 	if (r->request.keep)
 		file_get(c, r->request.file[0])->cached = true;
+	/* What takes longest starts first: usually the next write of the program, but before an fsync the disk. */
+	if (early && !r->request.sync_follows)
+		answer_early(c, r, out);
 	to_server(&r->request, out);
+	if (early && r->request.sync_follows)
+		answer_early(c, r, out);
 	if (r->cancelled)
 		to_server(&(struct cfs_message){ .kind = CFS_CANCEL, .id = r->request.id }, out);
 }
@@ -290,12 +396,17 @@ static void pump(struct inflight *c, struct cfs_output *out)
 
 	if (!c->ready)
 		return;
-	for (struct flight *r = c->first; r; r = r->next) {
+	for (struct flight *r = c->first, *next; r; r = next) {
 		const struct cfs_message *m = &r->request;
 
-		if (r->state != QUEUED || (answers_needed(m->kind) && !may_record(c, m->id)))
+		next = r->next;
+		if (r->state != QUEUED || (!m->early && has_early_writes(c, m) && !may_answer_early(c, r)))
 			continue;
-		if (cfs_is_write(m->kind) && !may_keep(c, r)) {
+		if ((answers_needed(m->kind) && !may_record(c, m->id)) || (m->kind == CFS_SYNC && sync_here(c, r, out)))
+			continue;
+		if (m->kind == CFS_FLUSH) {
+			end(c, r, &(struct cfs_message){ .kind = CFS_ANSWER }, out);
+		} else if (cfs_is_write(m->kind) && !may_keep(c, r)) {
 			full = true;
 		} else if ((cfs_is_write(m->kind) || m->kind == CFS_CHANGE) && is_cached(c, m)) {
 			r->state = DROPPING;
@@ -320,9 +431,13 @@ void inflight_request(struct inflight *c, uint64_t tag, const struct cfs_message
 		if (f && request->kind == CFS_FORGET)
 			f->cached = false;
 		if (f)
-			file_check(c, f);
+			return_delegation(c, f, out);
 		if (c->told)
 			to_server(request, out);
+		return;
+	}
+	if (request->kind == CFS_FLUSH && !has_early_writes(c, request)) {      /* also while there is no server */
+		cfs_output_add(out, CFS_TO_KERNEL, 0, tag, &(struct cfs_message){ .kind = CFS_ANSWER });
 		return;
 	}
 	r = xcalloc(1, sizeof *r);
@@ -387,6 +502,10 @@ static void answer(struct inflight *c, struct flight *r, const struct cfs_messag
 		r->request.number = m->number;
 	if (r->request.kind == CFS_APPEND)
 		r->request.offset = m->offset;
+	if (r->request.early)
+		end_early_write(c, r, m, out);
+	else if (m->delegate)
+		file_get(c, r->request.file[0])->delegation = DELEGATED;
 	if (r->request.kind == CFS_LOCK && !m->error) {
 		lock.wait = false;
 		assert(locks_request(c->locks, SELF, 0, r->request.file[0], &lock) == 0);
@@ -449,6 +568,8 @@ static void tell(struct inflight *c, struct cfs_output *out)
 			to_server(&(struct cfs_message){ .kind = CFS_OPEN, .file = { f->map.key } }, out);
 		if (f->cached)
 			to_server(&(struct cfs_message){ .kind = CFS_READ, .file = { f->map.key } }, out);
+		if (f->early)
+			to_server(&(struct cfs_message){ .kind = CFS_RECLAIM, .file = { f->map.key } }, out);
 		if (f->committed)
 			to_server(&(struct cfs_message){ .kind = CFS_COMMITTED, .file = { f->map.key }, .number = f->committed }, out);
 		for (const struct flight *w = f->first; w; w = w->next)
@@ -456,7 +577,7 @@ static void tell(struct inflight *c, struct cfs_output *out)
 	}
 	to_server(&(struct cfs_message){ .kind = CFS_COMMITTED, .number = c->committed }, out);
 	for (struct flight *r = c->first; r; r = r->next)
-		if (cfs_is_write(r->request.kind) && r->was_sent) {
+		if (cfs_is_write(r->request.kind) && r->was_sent && !r->request.early) {
 			to_server(&r->request, out);
 			if (r->request.kind != CFS_APPEND)      /* the server takes it as a request; an append must be sent again */
 				r->state = SENT;
@@ -472,12 +593,18 @@ void inflight_server(struct inflight *c, uint32_t epoch, struct cfs_output *out)
 	for (struct flight *r = c->first; r; r = r->next)
 		if (r->state == SENT)
 			r->state = QUEUED;
+	for (struct file *f = file_next(c, NULL), *next; f; f = next) {
+		next = file_next(c, f);
+		f->delegation = f->early ? RETURNING : NO_DELEGATION;
+		file_check(c, f);
+	}
 	tell(c, out);
 }
 
 void inflight_receive(struct inflight *c, const struct cfs_message *m, struct cfs_output *out)
 {
 	struct flight *r;
+	struct file *f;
 
 	switch (m->kind) {
 	case CFS_READY:
@@ -494,8 +621,13 @@ void inflight_receive(struct inflight *c, const struct cfs_message *m, struct cf
 		break;
 	case CFS_COMMITTED:
 		committed(c, m->file[0], m->number);
-		to_server(&(struct cfs_message){ .kind = CFS_ACK, .id = m->id }, out);
-		pump(c, out);
+		pump(c, out);                   /* first, because a program may wait in fsync */
+		to_server(&(struct cfs_message){ .kind = CFS_ACK, .id = m->id, .can_wait = ack_can_wait(c, m->file[0]) }, out);
+		break;
+	case CFS_RECALL:
+		f = file_find(c, m->file[0]);
+		if (f)
+			return_delegation(c, f, out);
 		break;
 	default:
 		break;

@@ -6,14 +6,15 @@
  *
  * Items of the output with CFS_TO_KERNEL: CFS_ANSWER ends the request with this tag.  CFS_DROP: remove all copies of the files,
  * after the answers before it have reached the kernel; then call inflight_dropped().  This may wait for reads of this node, but for nothing
- * else. */
+ * else.  CFS_FAILED: the programs that have the file open for writing must get this error. */
 #pragma once
 #include "cfs/answers.h"
 
 struct inflight;
 
-/* first_id: higher than all ids that this node has used before a restart.  limit: bytes of writes that are kept; more have to wait. */
-struct inflight *inflight_new(uint64_t first_id, size_t limit);
+/* first_id: higher than all ids that this node has used before a restart.  limit: bytes of writes that are kept; more have to wait.
+ * window: bytes of early writes that the server has not answered yet; more have to wait. */
+struct inflight *inflight_new(uint64_t first_id, size_t limit, size_t window);
 struct inflight *inflight_free(struct inflight *inflight);
 
 /* There is a connection to a new server.  From now on only its messages may come. */
@@ -21,7 +22,7 @@ void inflight_server(struct inflight *inflight, uint32_t epoch, struct cfs_outpu
 void inflight_receive(struct inflight *inflight, const struct cfs_message *message, struct cfs_output *out);
 
 /* A request or CFS_CLOSE, CFS_FORGET.  tag: any number except 0, not used by another request without an answer.  The kernel must not keep a copy
- * of what it writes. */
+ * of what it writes.  A write with `delegate` may be answered before the server has it; then its answer has `early`. */
 void inflight_request(struct inflight *inflight, uint64_t tag, const struct cfs_message *request, struct cfs_output *out);
 /* The process that waits for a lock got a signal.  Other requests go on. */
 void inflight_cancel(struct inflight *inflight, uint64_t tag, struct cfs_output *out);

@@ -6,11 +6,12 @@
 #include <stdio.h>
 #include <sys/random.h>
 
-#define VERSION       2u
+#define VERSION       3u
 #define HELLO_MS      3000      /* from the connection to the other side's hello */
 #define ALIVE_MS      1000      /* each side says how much it has received, also when there is nothing else to send */
 #define SILENT_MAX    4         /* such times without a byte from the other side: the path is broken, so make a new connection */
 #define INPUT_BYTES   8192      /* one read() brings several small parts; larger parts are read to their place */
+#define HELD_MAX      7         /* frames that wait for the next one */
 #define NOTHING       UINT32_MAX
 
 /* Little-endian; all fields are aligned, so there is no padding. */
@@ -20,7 +21,7 @@ struct link_frame {
 	uint64_t lock_owner, lock_start, lock_end;
 	int32_t  error;
 	uint32_t kind, lock_pid, bytes, detail;         /* NOTHING: none */
-	uint8_t  keep, lock_type, lock_flock, lock_wait, sync_follows, unused[7];
+	uint8_t  keep, lock_type, lock_flock, lock_wait, sync_follows, delegate, early, unused[5];
 };
 
 enum state { CHALLENGE, HELLO, READY, CLOSED };
@@ -39,6 +40,8 @@ struct link {
 	unsigned   silent;
 	unsigned char challenge[PMF_PROOF_BYTES];       /* ours, or the one to answer */
 	struct link_hello other;
+	struct link_frame held[HELD_MAX];
+	size_t     n_held;
 	/* What is being read: the place, and how much of it is there. */
 	char      *to;
 	size_t     want, have;
@@ -49,8 +52,8 @@ struct link {
 
 struct sending {
 	uv_write_t write;
-	struct link_frame frame;
 	struct cfs_message message;
+	struct link_frame frame[];      /* the held ones, then that of the message */
 };
 
 /* ---- proofs ---- */
@@ -112,33 +115,60 @@ static void on_sent(uv_write_t *write, int status)
 	(void)status;           /* an error also ends the reading */
 }
 
+/* Takes `s`.  uv_write() is only for what the socket does not accept at once: it costs another turn of the loop. */
+static void send_parts(struct link *l, struct sending *s, uv_buf_t *parts, unsigned n)
+{
+	int r = uv_try_write((uv_stream_t *)&l->tcp, parts, n);
+	size_t sent = r > 0 ? (size_t)r : 0;
+
+	for (; n && sent >= parts->len; parts++, n--)
+		sent -= parts->len;
+	if (n)
+		*parts = uv_buf_init(parts->base + sent, (unsigned)(parts->len - sent));
+	if (!n || uv_write(&s->write, (uv_stream_t *)&l->tcp, parts, n, on_sent) < 0)
+		on_sent(&s->write, 0);
+}
+
+static struct link_frame frame_of(const struct link *l, uint64_t number, const struct cfs_message *m)
+{
+	struct link_frame frame = { .number = number, .received = l->end->stream.received, .id = m->id, .oldest = m->oldest,
+		.change = m->number, .offset = m->offset, .length = m->length, .orphan = m->orphan, .lock_owner = m->lock.owner,
+		.lock_start = m->lock.start, .lock_end = m->lock.end, .error = m->error, .kind = m->kind, .lock_pid = m->lock.pid,
+		.bytes = m->bytes ? m->bytes->length : NOTHING, .detail = m->detail ? m->detail->length : NOTHING, .keep = m->keep,
+		.lock_type = m->lock.type, .lock_flock = m->lock.flock, .lock_wait = m->lock.wait, .sync_follows = m->sync_follows,
+		.delegate = m->delegate, .early = m->early };
+
+	memcpy(frame.file, m->file, sizeof frame.file);
+	return frame;
+}
+
 static void write_frame(struct link *l, uint64_t number, const struct cfs_message *m)
 {
-	struct sending *s = xcalloc(1, sizeof *s);
+	size_t size = (l->n_held + 1) * sizeof(struct link_frame);
+	struct sending *s = xcalloc(1, sizeof *s + size);
 	uv_buf_t parts[3];
 	unsigned n = 0;
 
 	s->write.data = s;
 	s->message = *m;
 	cfs_message_ref(m);
-	s->frame = (struct link_frame){ .number = number, .received = l->end->stream.received, .id = m->id, .oldest = m->oldest,
-		.change = m->number, .offset = m->offset, .length = m->length, .orphan = m->orphan, .lock_owner = m->lock.owner,
-		.lock_start = m->lock.start, .lock_end = m->lock.end, .error = m->error, .kind = m->kind, .lock_pid = m->lock.pid,
-		.bytes = m->bytes ? m->bytes->length : NOTHING, .detail = m->detail ? m->detail->length : NOTHING, .keep = m->keep,
-		.lock_type = m->lock.type, .lock_flock = m->lock.flock, .lock_wait = m->lock.wait, .sync_follows = m->sync_follows };
-	memcpy(s->frame.file, m->file, sizeof s->frame.file);
-	parts[n++] = uv_buf_init((char *)&s->frame, sizeof s->frame);
+	memcpy(s->frame, l->held, l->n_held * sizeof *l->held);
+	s->frame[l->n_held] = frame_of(l, number, m);
+	l->n_held = 0;
+	parts[n++] = uv_buf_init((char *)s->frame, (unsigned)size);
 	if (m->bytes && m->bytes->length)
 		parts[n++] = uv_buf_init((char *)m->bytes->data, m->bytes->length);
 	if (m->detail && m->detail->length)
 		parts[n++] = uv_buf_init((char *)m->detail->data, m->detail->length);
-	if (uv_write(&s->write, (uv_stream_t *)&l->tcp, parts, n, on_sent) < 0)
-		on_sent(&s->write, 0);
+	send_parts(l, s, parts, n);
 }
 
 void link_send(struct link *l, const struct stream_message *m)
 {
-	write_frame(l, m->number, &m->message);
+	if (m->message.can_wait && !m->message.bytes && !m->message.detail && l->n_held < HELD_MAX)
+		l->held[l->n_held++] = frame_of(l, m->number, &m->message);
+	else
+		write_frame(l, m->number, &m->message);
 }
 
 static void on_time(uv_timer_t *timer)
@@ -172,8 +202,7 @@ static void send_hello(struct link *l)
 		prove(l, h, l->challenge, false, h->proof);
 		memcpy(l->challenge, h->nonce, sizeof h->nonce);        /* the server must answer this one */
 	}
-	if (uv_write(&s->write, (uv_stream_t *)&l->tcp, &part, 1, on_sent) < 0)
-		on_sent(&s->write, 0);
+	send_parts(l, s, &part, 1);
 }
 
 /* ---- receiving ---- */
@@ -221,7 +250,7 @@ static void handle_frame(struct link *l)
 	const struct link_frame *f = &l->frame;
 	struct cfs_message m = { .kind = f->kind, .error = f->error, .id = f->id, .oldest = f->oldest, .number = f->change, .offset = f->offset,
 		.length = f->length, .keep = f->keep, .orphan = f->orphan, .bytes = TAKE_PTR(l->bytes), .detail = TAKE_PTR(l->detail),
-		.sync_follows = f->sync_follows,
+		.sync_follows = f->sync_follows, .delegate = f->delegate, .early = f->early,
 		.lock = { .owner = f->lock_owner, .start = f->lock_start, .end = f->lock_end, .pid = f->lock_pid, .type = f->lock_type,
 		          .flock = f->lock_flock, .wait = f->lock_wait } };
 	int r = f->number ? stream_receive(&l->end->stream, f->number) : 0;

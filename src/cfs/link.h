@@ -49,5 +49,5 @@ struct link *link_accept(uv_stream_t *listener, const struct pmf_key *key, const
 /* The node's side. */
 struct link *link_connect(uv_loop_t *loop, const struct sockaddr *address, struct link_end *end, const struct link_events *events, void *owner);
 void link_close(struct link *link, const char *why);
-/* Sends a message of the stream of its end. */
+/* Sends a message of the stream of its end.  One with `can_wait` may be held until the next one, at most for a second. */
 void link_send(struct link *link, const struct stream_message *message);

@@ -13,6 +13,8 @@ const char *const cfs_kind_names[CFS_KIND_COUNT] = {
 	[CFS_DROP] = "drop",           [CFS_COMMITTED] = "committed",
 	[CFS_LOG] = "log",             [CFS_PURGE] = "purge",        [CFS_CHECK] = "check",
 	[CFS_CHECK_SIZE] = "check_size",
+	[CFS_FLUSH] = "flush",         [CFS_RETURN] = "return",      [CFS_RECLAIM] = "reclaim",
+	[CFS_RECALL] = "recall",       [CFS_FAILED] = "failed",
 };
 
 void cfs_bytes_reuse_memory(void)

@@ -20,12 +20,15 @@ enum cfs_kind {
 	CFS_SYNC,               /* everything that was written to the file is on the disk; file 0: to all files */
 	CFS_LOCK,               /* set or remove `lock` */
 	CFS_LOCK_TEST,          /* returns a lock that is in the way, or CFS_UNLOCK */
+	CFS_FLUSH,              /* the server has answered all early writes to the file.  The node answers this itself */
 
 	/* Notices of a node, without an answer. */
 	CFS_CLOSE,
 	CFS_FORGET,             /* the node has no copy of the file any more */
 	CFS_CANCEL,             /* the request `id`, which waits for a lock, ends with -EINTR */
 	CFS_ACK,                /* of CFS_DROP or CFS_COMMITTED, with its `id` */
+	CFS_RETURN,             /* the node gives its delegation of the file back */
+	CFS_RECLAIM,            /* to a new server: the node has a delegation of the file, and will send early writes again */
 	CFS_TOLD,               /* to a new server: this is all that the node holds */
 
 	/* From the server. */
@@ -33,6 +36,10 @@ enum cfs_kind {
 	CFS_ANSWER,
 	CFS_DROP,               /* the file is going to change: drop all copies of it, then confirm */
 	CFS_COMMITTED,          /* the changes of the file up to `number` are on the disk; file 0: of all files */
+	CFS_RECALL,             /* another node needs the file: return the delegation */
+
+	/* Only for the kernel. */
+	CFS_FAILED,             /* an early write to the file has failed with `error` */
 
 	/* Only for the disk. */
 	CFS_LOG,                /* write the journal: all changes of names and attributes so far are on the disk */
@@ -63,6 +70,9 @@ struct cfs_message {
 	uint64_t offset, length;
 	bool     keep;                  /* CFS_READ, CFS_LOOK: the node will keep a copy */
 	bool     sync_follows;          /* a write: CFS_SYNC will probably follow, so the server starts the commit at once */
+	bool     delegate;              /* CFS_WRITE: it may be answered early.  Its answer: the node gets or keeps the delegation */
+	bool     early;                 /* CFS_WRITE: the program has its answer already; see "Write-behind" in README.md */
+	bool     can_wait;              /* it may travel together with the next message; that saves the other side a wakeup */
 	uint64_t orphan;                /* answer to a change: this file has no name any more; 0: none */
 	struct cfs_lock lock;
 	struct cfs_bytes *bytes;        /* or NULL */

@@ -11,6 +11,7 @@
 #include "cfs/operations.h"
 
 #define KEEP_BYTES   (64u << 20)        /* writes that are kept until they are on the disk */
+#define EARLY_BYTES  (4u << 20)         /* writes that only this node has.  Other requests wait behind them in the connection */
 #define COMMIT_MS    1000
 #define RETRY_MS     100
 #define REQUESTS_MAX 64                 /* handled before the loop looks at other events */
@@ -221,7 +222,7 @@ struct mount *mount_new(uv_loop_t *loop, const struct pmf_key *key, const struct
 	m->end.self = *self;
 	(void)clock_gettime(CLOCK_REALTIME, &now);
 	/* Microseconds: higher than the ids of an earlier cfsd. */
-	m->inflight = inflight_new((uint64_t)now.tv_sec * 1000000 + (uint64_t)now.tv_nsec / 1000, KEEP_BYTES);
+	m->inflight = inflight_new((uint64_t)now.tv_sec * 1000000 + (uint64_t)now.tv_nsec / 1000, KEEP_BYTES, EARLY_BYTES);
 	m->names = names_new();
 	m->copies = copies_new(loop, on_dropped, m);
 	(void)uv_timer_init(loop, &m->commit);          /* always succeed */

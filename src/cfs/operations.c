@@ -17,13 +17,20 @@
 
 #define ATTRIBUTES_S 1.0        /* the kernel keeps them until a drop, but asks again after this time, and so notices a dead cfsd */
 
+struct opening {                /* an open file of the kernel; its address is the `fh` */
+	struct opening *next;
+	bool cached;                    /* the kernel may keep what it reads */
+	bool has_written;
+	int  write_error, sync_error;   /* of an early write: for the next write; for the next fsync, and each close before it */
+};
+
 struct inode {
 	struct map_entry map;           /* by node id of the kernel: the inode number; 1: the root */
 	struct file_handle_wire handle;
 	struct file_attributes attributes;      /* file 0: not known */
 	bool     has_pages, has_attributes;     /* the kernel may keep them */
 	uint64_t lookups;               /* that the kernel has not forgotten */
-	unsigned opened;                /* open files of the kernel */
+	struct opening *openings;
 	bool     has_locks;             /* fcntl locks were asked for */
 	uint64_t writes, writes_per_sync;       /* since the last fsync; between the last two */
 };
@@ -74,6 +81,14 @@ static void start_drop(struct mount *m, const struct cfs_item *item)
 	copies_drop(m->copies, m->session, item->tag, copy);
 }
 
+static void note_failure(struct mount *m, const struct cfs_message *failed)
+{
+	const struct inode *i = inode_find(m, failed->file[0]);
+
+	for (struct opening *o = i ? i->openings : NULL; o; o = o->next)
+		o->write_error = o->sync_error = failed->error;
+}
+
 void operations_carry_out(struct mount *m, struct cfs_output *out)
 {
 	struct cfs_output items = *out;
@@ -90,7 +105,9 @@ void operations_carry_out(struct mount *m, struct cfs_output *out)
 				link_send(m->link, message);
 		} else if (item->message.kind == CFS_DROP) {
 			start_drop(m, item);
-		} else if (m->retired && !m->poll) {
+		} else if (item->message.kind == CFS_FAILED) {
+			note_failure(m, &item->message);
+		} else if (!m->poll && (m->retired || call->req)) {
 			free(call);             /* the kernel has ended the request */
 		} else {
 			call->done(call, &item->message);
@@ -109,10 +126,35 @@ static void notice(struct mount *m, enum cfs_kind kind, uint64_t file)
 	operations_carry_out(m, &out);
 }
 
+static struct opening *opening_of(const struct fuse_file_info *fi) { return (struct opening *)(uintptr_t)fi->fh; }
+
+static void file_opened(const struct mount *m, struct inode *i, struct fuse_file_info *fi)
+{
+	struct opening *o = xcalloc(1, sizeof *o);
+
+	o->cached = !m->options.direct && (fi->flags & O_ACCMODE) == O_RDONLY;
+	o->next = i->openings;
+	i->openings = o;
+	fi->direct_io = !o->cached;
+	fi->keep_cache = o->cached;
+	fi->fh = (uint64_t)(uintptr_t)o;
+}
+
+static void file_closed(struct mount *m, struct inode *i, struct opening *o)
+{
+	struct opening **at = &i->openings;
+
+	while (*at != o)
+		at = &(*at)->next;
+	*at = o->next;
+	free(o);
+	notice(m, CFS_CLOSE, i->handle.file);
+}
+
 static void inode_free(struct mount *m, struct inode *i)
 {
-	for (; i->opened; i->opened--)          /* only after an unmount, which may lose releases */
-		notice(m, CFS_CLOSE, i->handle.file);
+	while (i->openings)                     /* only after an unmount, which may lose releases */
+		file_closed(m, i, i->openings);
 	names_forget(m->names, i->handle.file);
 	copies_forget(m->copies, i->map.key);
 	notice(m, CFS_FORGET, i->handle.file);
@@ -245,23 +287,17 @@ static void simple_request(fuse_req_t req, fuse_ino_t node, enum cfs_kind kind, 
 
 /* ---- names and attributes ---- */
 
-static void file_closed(struct mount *m, fuse_ino_t node)
-{
-	struct inode *i = inode_find(m, node);
-
-	i->opened--;
-	notice(m, CFS_CLOSE, i->handle.file);
-}
-
 static void reply_entry(struct call *call, const struct file_handle_wire *handle, const struct file_attributes *attributes)
 {
 	struct fuse_entry_param e = entry_param(call->mount, handle, attributes);
 
 	e.entry_timeout = call->loan_s;
 	if (call->file.flags) {         /* create */
-		inode_find(call->mount, e.ino)->opened++;
+		struct inode *i = inode_find(call->mount, e.ino);
+
+		file_opened(call->mount, i, &call->file);
 		if (fuse_reply_create(call->req, &e, &call->file) < 0) {
-			file_closed(call->mount, e.ino);
+			file_closed(call->mount, i, opening_of(&call->file));
 			inode_forget(call->mount, e.ino, 1);
 		}
 	} else if (fuse_reply_entry(call->req, &e) < 0) {
@@ -574,22 +610,12 @@ static void do_symlink(fuse_req_t req, const char *target, fuse_ino_t parent, co
 	simple_request(req, parent, CFS_CHANGE, &r, name, target, strlen(target), created);
 }
 
-static void set_open_flags(const struct mount *m, struct fuse_file_info *fi)
-{
-	bool direct = m->options.direct || (fi->flags & O_ACCMODE) != O_RDONLY;
-
-	fi->direct_io = direct;
-	fi->keep_cache = !direct;
-	fi->fh = !direct;               /* may the kernel keep what it reads? */
-}
-
 static void do_create(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode, struct fuse_file_info *fi)
 {
 	struct file_request r = { .action = FILE_CREATE, .mode = S_IFREG | mode };
 	struct cfs_message m = message_for(req, parent, CFS_CHANGE, &r, name, NULL, 0);
 	struct call *call = call_new(req, created);
 
-	set_open_flags(fuse_req_userdata(req), fi);
 	call->file = *fi;
 	call->file.flags |= O_CREAT;    /* not 0: reply_entry() replies to a create */
 	if (!(fi->flags & O_EXCL))
@@ -686,15 +712,15 @@ static void do_statfs(fuse_req_t req, fuse_ino_t node)
 
 static void opened(struct call *call, const struct cfs_message *m)
 {
-	fuse_ino_t node = call->handle.file == call->mount->root ? FUSE_ROOT_ID : call->handle.file;
+	struct inode *i = inode_find(call->mount, call->handle.file);
 
 	if (m->error) {
 		reply_error(call, m);
 		return;
 	}
-	inode_find(call->mount, node)->opened++;
+	file_opened(call->mount, i, &call->file);
 	if (fuse_reply_open(call->req, &call->file) < 0)        /* the program has been interrupted: there will be no release */
-		file_closed(call->mount, node);
+		file_closed(call->mount, i, opening_of(&call->file));
 	finish(call);
 }
 
@@ -703,7 +729,6 @@ static void do_open(fuse_req_t req, fuse_ino_t node, struct fuse_file_info *fi)
 	struct call *call = call_new(req, opened);
 	struct cfs_message m = message_for(req, node, CFS_OPEN, NULL, NULL, NULL, 0);
 
-	set_open_flags(fuse_req_userdata(req), fi);
 	call->file = *fi;
 	call->handle.file = m.file[0];
 	ask(call, &m);
@@ -725,7 +750,7 @@ static void do_read(fuse_req_t req, fuse_ino_t node, size_t size, off_t offset, 
 
 	m.offset = (uint64_t)offset;
 	m.length = size;
-	m.keep = fi->fh;
+	m.keep = opening_of(fi)->cached;
 	inode_find(fuse_req_userdata(req), node)->has_pages |= m.keep;
 	ask(call_new(req, has_read), &m);
 }
@@ -740,6 +765,19 @@ static void written(struct call *call, const struct cfs_message *m)
 	finish(call);
 }
 
+/* Ends fsync, or a write with O_SYNC. */
+static void synced(struct call *call, const struct cfs_message *m)
+{
+	struct opening *o = opening_of(&call->file);
+	struct cfs_message result = { .error = o->sync_error ? o->sync_error : m->error };
+
+	o->write_error = o->sync_error = 0;
+	if (call->size)
+		written(call, &result);
+	else
+		reply_error(call, &result);
+}
+
 /* The kernel leaves O_SYNC and O_DSYNC to us, because these writes bypass its cache. */
 static void sync_written(struct call *call, const struct cfs_message *m)
 {
@@ -747,19 +785,30 @@ static void sync_written(struct call *call, const struct cfs_message *m)
 		reply_error(call, m);
 		return;
 	}
-	call->done = written;
+	call->done = synced;
 	ask(call, &(struct cfs_message){ .kind = CFS_SYNC, .file = { call->handle.file } });
 }
 
 static void do_write(fuse_req_t req, fuse_ino_t node, const char *data, size_t size, off_t offset, struct fuse_file_info *fi)
 {
-	struct cfs_message m = message_for(req, node, fi->flags & O_APPEND ? CFS_APPEND : CFS_WRITE, NULL, NULL, NULL, 0);
 	struct call *call = call_new(req, fi->flags & O_DSYNC ? sync_written : written);
 	struct inode *i = inode_find(call->mount, node);
+	struct opening *o = opening_of(fi);
+	struct cfs_message m = { .error = o->write_error };
 
+	if (m.error) {
+		o->write_error = 0;
+		reply_error(call, &m);
+		return;
+	}
+	m = message_for(req, node, fi->flags & O_APPEND ? CFS_APPEND : CFS_WRITE, NULL, NULL, NULL, 0);
+	/* Not with the first write: most small files get only one. */
+	m.delegate = o->has_written && !call->mount->options.write_through && !(fi->flags & (O_APPEND | O_DIRECT));
+	o->has_written = true;
 	/* A program that writes a log syncs after the same number of writes each time.  The disk can then work while the fsync is on its way. */
 	m.sync_follows = ++i->writes == i->writes_per_sync || fi->flags & O_DSYNC;
 	call->handle = i->handle;
+	call->file = *fi;
 	m.offset = (uint64_t)offset;
 	m.bytes = cfs_bytes_new(data, size);
 	call->size = size;
@@ -768,11 +817,13 @@ static void do_write(fuse_req_t req, fuse_ino_t node, const char *data, size_t s
 
 static void do_fsync(fuse_req_t req, fuse_ino_t node, int datasync, struct fuse_file_info *fi)
 {
-	struct inode *i = inode_find(fuse_req_userdata(req), node);
+	struct call *call = call_new(req, synced);
+	struct inode *i = inode_find(call->mount, node);
 
 	i->writes_per_sync = i->writes;
 	i->writes = 0;
-	simple_request(req, node, CFS_SYNC, NULL, NULL, NULL, 0, reply_error);
+	call->file = *fi;
+	ask(call, &(struct cfs_message){ .kind = CFS_SYNC, .file = { i->handle.file } });
 }
 
 /* ---- locks ---- */
@@ -844,18 +895,29 @@ static void do_flock(fuse_req_t req, fuse_ino_t node, struct fuse_file_info *fi,
 	ask_lock(req, node, &lock);
 }
 
-/* A process closes the file, and so gives up its fcntl locks. */
+static void flushed(struct call *call, const struct cfs_message *m)
+{
+	const struct opening *o = opening_of(&call->file);
+
+	reply_error(call, o->has_written && o->sync_error ? &(struct cfs_message){ .error = o->sync_error } : m);
+}
+
+/* A process closes the file, and so gives up its fcntl locks.  Both kinds of request wait for the early writes. */
 static void do_flush(fuse_req_t req, fuse_ino_t node, struct fuse_file_info *fi)
 {
-	if (inode_find(fuse_req_userdata(req), node)->has_locks)
-		ask_lock(req, node, &(struct cfs_lock){ .owner = fi->lock_owner, .end = UINT64_MAX });
-	else
-		(void)fuse_reply_err(req, 0);
+	struct call *call = call_new(req, flushed);
+	const struct inode *i = inode_find(call->mount, node);
+
+	call->file = *fi;
+	ask(call, &(struct cfs_message){ .kind = i->has_locks ? CFS_LOCK : CFS_FLUSH, .file = { i->handle.file },
+		                         .lock = { .owner = fi->lock_owner, .end = UINT64_MAX } });
 }
 
 static void do_release(fuse_req_t req, fuse_ino_t node, struct fuse_file_info *fi)
 {
-	file_closed(fuse_req_userdata(req), node);
+	struct mount *m = fuse_req_userdata(req);
+
+	file_closed(m, inode_find(m, node), opening_of(fi));
 	if (fi->flock_release)
 		ask_lock(req, node, &(struct cfs_lock){ .owner = fi->lock_owner, .end = UINT64_MAX, .flock = true });
 	else

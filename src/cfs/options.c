@@ -6,7 +6,9 @@
 
 #include "cfs/ask.h"
 
-#define DIRECT (1ul << 31)      /* not passed to the kernel */
+/* Not passed to the kernel. */
+#define DIRECT  (1ul << 31)
+#define SYNCDIR (1ul << 30)
 
 static const struct { const char *name; unsigned long set, clear; } known[] = {
 	{ "nosuid", MS_NOSUID },     { "suid", 0, MS_NOSUID },
@@ -15,8 +17,9 @@ static const struct { const char *name; unsigned long set, clear; } known[] = {
 	{ "sync", MS_SYNCHRONOUS },  { "async", 0, MS_SYNCHRONOUS },
 	{ "ro", MS_RDONLY },         { "rw", 0, MS_RDONLY },
 	{ "forcedirectio", DIRECT }, { "noforcedirectio", 0, DIRECT },
+	{ "syncdir", SYNCDIR },      { "nosyncdir", 0, SYNCDIR },
 	/* Always in force. */
-	{ "" }, { "defaults" }, { "noatime" }, { "nodiratime" }, { "global" }, { "logging" }, { "syncdir" },
+	{ "" }, { "defaults" }, { "noatime" }, { "nodiratime" }, { "global" }, { "logging" },
 };
 
 struct cfs_options cfs_options_read(const char *text, struct strlist *rest)
@@ -35,7 +38,8 @@ struct cfs_options cfs_options_read(const char *text, struct strlist *rest)
 		else if (rest)
 			strlist_add(rest, given.v[i]);
 	}
-	return (struct cfs_options){ .flags = flags & ~DIRECT, .direct = flags & DIRECT };
+	return (struct cfs_options){ .flags = flags & ~(DIRECT | SYNCDIR), .direct = flags & DIRECT,
+		                     .write_through = flags & (DIRECT | SYNCDIR | MS_SYNCHRONOUS) };
 }
 
 /* A list of the safe types, because a file system for one node is destroyed when all members mount it.  "none": a bind mount. */

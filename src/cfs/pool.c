@@ -50,11 +50,11 @@ static struct job *take(struct jobs *jobs)
 	return job;
 }
 
-static void execute(struct pool *p, struct job *job)
+static void execute(struct pool *p, struct job *job, bool is_idle)
 {
 	uint64_t began_ns = uv_hrtime();
 
-	job->result = disk_execute(p->disk, job->item.node, &job->item.message);
+	job->result = disk_execute(p->disk, job->item.node, &job->item.message, is_idle);
 	job->result.kind = job->item.message.kind;
 	job->was_quick = job->queue != FULL_SYNCS && uv_hrtime() - began_ns < QUICK_NS;
 }
@@ -82,7 +82,7 @@ static void *run(void *arg)
 			continue;
 		}
 		pthread_mutex_unlock(&p->lock);
-		execute(p, job);
+		execute(p, job, false);
 		pthread_mutex_lock(&p->lock);
 		put(&p->ended, job);
 		(void)uv_async_send(&p->finished);      /* fails only for a handle of another type */
@@ -106,6 +106,8 @@ static void on_finished(uv_async_t *async)
 	}
 }
 
+static bool is_quick_and_free(const struct pool *p, enum queue q) { return !p->busy[q] && p->quick[q] >= QUICK_JOBS; }
+
 static void start_jobs(uv_prepare_t *prepare)
 {
 	struct pool *p = prepare->data;
@@ -113,8 +115,8 @@ static void start_jobs(uv_prepare_t *prepare)
 	for (struct job *job; (job = take(&p->added)); ) {
 		enum queue q = job->queue;
 
-		if (!p->added.first && !p->busy[q] && p->quick[q] >= QUICK_JOBS) {
-			execute(p, job);
+		if (!p->added.first && is_quick_and_free(p, q)) {
+			execute(p, job, !p->busy[CHANGES] && is_quick_and_free(p, SYNCS));
 			finish(p, job);
 			continue;
 		}

@@ -11,7 +11,9 @@
  *    with its node, and the append would stand behind a hole.  Or its node would repeat it after a failover, and undo a part of the truncate.
  * 5. What was answered by an earlier server is never done again: its answer is in `answers`.
  * 6. A node that drops its copies may have to finish a read first, because the kernel has locked the page.  So a read of such a node never waits
- *    for another node. */
+ *    for another node, except for the return of a delegation.
+ * 7. While a node has the delegation of a file, no request of another node for it starts, and no other node has a copy or unsynced data.  Early
+ *    writes wait for nothing but the disk, so a delegation always comes back. */
 #include "cfs/server.h"
 
 #include <errno.h>
@@ -44,6 +46,8 @@ struct open_file {
 	struct map_entry map;
 	nodeset nodes;                  /* have it open */
 	bool    orphan;                 /* it has no name any more */
+	uint32_t holder;                /* the node with the delegation; 0: none */
+	bool    recalled;
 };
 
 struct changed { uint64_t file, number; };
@@ -116,9 +120,11 @@ struct server *server_free(struct server *s)
 
 /* ---- open files ---- */
 
+static struct open_file *open_file_find(const struct server *s, uint64_t file) { return MAP_OWNER(map_find(&s->open, file), struct open_file, map); }
+
 static struct open_file *open_file(struct server *s, uint64_t file)
 {
-	struct open_file *f = MAP_OWNER(map_find(&s->open, file), struct open_file, map);
+	struct open_file *f = open_file_find(s, file);
 
 	if (!f) {
 		f = xcalloc(1, sizeof *f);
@@ -132,7 +138,7 @@ static void open_file_check(struct server *s, struct open_file *f, struct cfs_ou
 {
 	struct cfs_message purge = { .kind = CFS_PURGE, .file = { f->map.key } };
 
-	if (f->nodes || (f->orphan && s->state != SERVER_OPEN))
+	if (f->nodes || f->holder || (f->orphan && s->state != SERVER_OPEN))
 		return;
 	if (f->orphan)
 		cfs_output_add(out, CFS_TO_DISK, 0, 0, &purge);
@@ -145,6 +151,17 @@ static void close_file(struct server *s, uint32_t node, uint64_t file, struct cf
 	struct open_file *f = open_file(s, file);
 
 	f->nodes &= ~node_bit(node);
+	open_file_check(s, f, out);
+}
+
+static void end_delegation(struct server *s, uint32_t node, uint64_t file, struct cfs_output *out)
+{
+	struct open_file *f = open_file_find(s, file);
+
+	if (!f || f->holder != node)
+		return;
+	f->holder = 0;
+	f->recalled = false;
 	open_file_check(s, f, out);
 }
 
@@ -231,6 +248,40 @@ static bool is_behind(const struct server *s, const struct op *op)
 	return false;
 }
 
+/* Asks other nodes to return their delegations of the files of this request.  False: there are none. */
+static bool recall(struct server *s, const struct op *op, struct cfs_output *out)
+{
+	bool any = false;
+
+	for (size_t i = 0; i < CFS_FILES_MAX && op->request.file[i]; i++) {
+		struct open_file *f = open_file_find(s, op->request.file[i]);
+
+		if (!f || !f->holder || f->holder == op->node)
+			continue;
+		if (!f->recalled)
+			cfs_output_add(out, CFS_TO_NODE, f->holder, 0, &(struct cfs_message){ .kind = CFS_RECALL, .file = { f->map.key } });
+		any = f->recalled = true;
+	}
+	return any;
+}
+
+/* After a write: gives its node the delegation, if no other node uses the file. */
+static bool delegate(struct server *s, const struct op *op)
+{
+	uint64_t file = op->request.file[0];
+	const struct open_file *f = open_file_find(s, file);
+
+	if (!op->node || (f && (f->holder || f->nodes & ~node_bit(op->node))))
+		return false;
+	for (const struct op *other = s->first; other; other = other->next)
+		if (other->node != op->node && cfs_touches(&other->request, file))
+			return false;
+	if (commits_need(s->commits, file, op->node, false))
+		return false;
+	open_file(s, file)->holder = op->node;
+	return true;
+}
+
 static bool must_wait(struct server *s, struct op *op)
 {
 	const struct cfs_message *m = &op->request;
@@ -309,6 +360,8 @@ static void change_done(struct server *s, struct op *op, struct cfs_output *out)
 		commits_add(s->commits, m->file[0], op->node, m->number);
 		if (m->sync_follows)
 			(void)commits_need(s->commits, m->file[0], op->node, true);     /* the answer does not wait for it */
+		if (answer->delegate && !m->early)
+			op->answer.delegate = delegate(s, op);
 		return;
 	}
 	op->log = m->number;
@@ -363,6 +416,7 @@ static void answer(struct op *op, struct cfs_output *out)
 	m.kind = CFS_ANSWER;
 	m.id = op->request.id;
 	m.number = op->request.number;
+	m.can_wait = op->request.early && op->request.sync_follows && m.delegate;       /* CFS_COMMITTED follows */
 	if (op->node && !op->repeated)
 		cfs_output_add(out, CFS_TO_NODE, op->node, 0, &m);
 }
@@ -396,6 +450,8 @@ static void settle_work(struct server *s, struct cfs_output *out)
 				continue;
 			}
 			op = op_new(s, node, &write);
+			if (!write.number && recall(s, op, out))        /* no server has begun it, and the early writes come first */
+				continue;
 			op->repeated = write.number;
 			op->uncertain = !write.number;
 			op->state = RUNNING;
@@ -425,7 +481,9 @@ static bool start_requests(struct server *s, struct cfs_output *out)
 	bool any = false;
 
 	for (struct op *op = s->state == SERVER_OPEN ? s->first : NULL; op; op = op->next) {
-		if (op->state == HELD && !must_wait(s, op)) {
+		if (op->state == HELD && op->request.early)
+			run_change(s, op, out);
+		if (op->state == HELD && !recall(s, op, out) && !must_wait(s, op)) {
 			start(s, op, out);
 			any = true;
 		}
@@ -521,6 +579,9 @@ static void hear(struct server *s, uint32_t node, const struct cfs_message *m, s
 	case CFS_READ:
 		callers_cache(s->callers, m->file[0], node);
 		break;
+	case CFS_RECLAIM:
+		open_file(s, m->file[0])->holder = node;
+		break;
 	case CFS_LOCK:
 		lock.wait = false;
 		s->lost_locks += locks_request(s->locks, node, 0, m->file[0], &lock) < 0;
@@ -583,6 +644,8 @@ void server_receive(struct server *s, uint32_t node, const struct cfs_message *m
 		hear(s, node, m, out);
 	else if (m->kind == CFS_CLOSE)
 		close_file(s, node, m->file[0], out);
+	else if (m->kind == CFS_RETURN)
+		end_delegation(s, node, m->file[0], out);
 	else if (m->kind == CFS_FORGET)
 		callers_forget(s->callers, m->file[0], node);
 	else if (s->state == SERVER_OPEN)
@@ -641,8 +704,11 @@ static void remove_node(struct server *s, uint32_t node, struct cfs_output *out)
 		at = &op->next;
 	}
 	for (struct map_entry *e = map_next(&s->open, NULL), *next; e; e = next) {
+		uint64_t file = e->key;
+
 		next = map_next(&s->open, e);
-		close_file(s, node, e->key, out);
+		close_file(s, node, file, out);
+		end_delegation(s, node, file, out);
 	}
 }
 

@@ -8,7 +8,9 @@
  * - All others one after the other, in the order in which they come.
  *
  * Each result goes to server_disk() with the tag of its item, the results of the second group in order.  An error of CFS_SYNC or CFS_LOG is not a
- * result: then nobody knows what is on the disk, and the server must end, so that another one starts from the disk. */
+ * result: then nobody knows what is on the disk, and the server must end, so that another one starts from the disk.
+ *
+ * The result of a successful write with `delegate` has that flag, too, if further writes will probably succeed. */
 #pragma once
 #include "cfs/answers.h"
 

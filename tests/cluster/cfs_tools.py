@@ -102,7 +102,7 @@ class Proxy:
 
 
 class FileSystem:
-    def __init__(self, build, nodes=(1, 2), fstype='ext4', megabytes=400, block=4096, folder='/dev/shm', name='fs', daemons=None):
+    def __init__(self, build, nodes=(1, 2), fstype='ext4', megabytes=400, block=4096, folder='/dev/shm', name='fs', daemons=None, options=''):
         """daemons: the cfsd of another FileSystem, which then have both."""
         self.name, self.daemons, self.build, self.fstype, self.members, self.epoch = name, daemons, Path(build), fstype, list(nodes), 0
         self.folder = Path(tempfile.mkdtemp(prefix='cfs.', dir=folder))
@@ -117,6 +117,7 @@ class FileSystem:
         subprocess.run([f'mkfs.{fstype}', '-q', *(['-b', str(block)] if fstype == 'ext4' else []), image], check=True, capture_output=True)
         self.device = subprocess.run(['losetup', '--find', '--show', image], check=True, capture_output=True, text=True).stdout.strip()
         self.server = None
+        self.options = options
         self.proxied = False                    # connections of later servers go through self.proxy
         self.node = {}
         for node in nodes:
@@ -128,7 +129,7 @@ class FileSystem:
     def add_node(self, node):
         self.path(node).mkdir(exist_ok=True)
         self.node[node] = self.daemons[node] if self.daemons else Daemon(self.build / 'src/cfs/cfsd', self.folder / 'root', self.log)
-        self.node[node].say(op='mount', name=self.name, self=node, path=str(self.path(node)))
+        self.node[node].say(op='mount', name=self.name, self=node, path=str(self.path(node)), options=self.options)
 
     def tell_server(self, node):
         self.node[node].say(op='server', name=self.name, epoch=self.epoch, addresses=['127.0.0.1'], port=self.port)
@@ -136,7 +137,7 @@ class FileSystem:
     def serve(self):
         self.epoch += 1
         self.server = Daemon(self.build / 'src/cfs/cfs_serve', self.folder / 'root', self.log)
-        self.server.say(op='serve', name=self.name, epoch=self.epoch, self=1, device=self.device, fstype=self.fstype, options='',
+        self.server.say(op='serve', name=self.name, epoch=self.epoch, self=1, device=self.device, fstype=self.fstype, options=self.options,
                         directory=str(self.folder / 'disk'), members=self.members, address='127.0.0.1', port=0)
         self.port = self.server.wait_for('listening')['port']
         if self.proxied:

@@ -3,6 +3,7 @@
 cfs_tools.py plays clusterd.  The simulator (tests/sim-cfs) tests the decisions; this proves the rest: FUSE, the network, the disk.
 """
 import contextlib
+import errno
 import fcntl
 import mmap
 import os
@@ -22,8 +23,8 @@ WRITER = os.path.join(os.path.dirname(__file__), 'cfs_writer.py')
 
 
 @pytest.fixture
-def fs(tmp_path):
-    fs = FileSystem(BUILD, folder=tmp_path)
+def fs(tmp_path, request):
+    fs = FileSystem(BUILD, folder=tmp_path, **getattr(request, 'param', {}))
     try:
         fs.start()
         yield fs
@@ -247,6 +248,98 @@ def test_a_synchronous_write_survives_its_node_and_the_server(fs, flags):
         os.close(fd)
     fs.serve()
     assert (fs.path(1) / 'log').read_bytes() == b'committed'
+
+
+@pytest.mark.parametrize('flags', [0, os.O_DSYNC])
+def test_a_synced_log_survives_its_node_and_the_server(fs, flags):
+    """After a few records the node ends fsync itself, and the server bypasses its cache."""
+    records = [bytes([i]) * size for i, size in enumerate([4096] * 40 + [96, 4000] + [8192] * 20)]
+    fd = os.open(fs.path(2) / 'log', os.O_WRONLY | os.O_CREAT | flags)
+    for record in records:
+        os.write(fd, record)
+        if not flags:
+            os.fsync(fd)
+    fs.power_cut()
+    fs.node_dies(2)
+    with contextlib.suppress(OSError):          # its cfsd is dead
+        os.close(fd)
+    fs.serve()
+    assert (fs.path(1) / 'log').read_bytes() == b''.join(records)
+
+
+TOO_FAR = 1 << 50                               # ext4 has no files of this size, but only the server knows that
+
+
+def open_delegated(path, flags=0):
+    """The second write brings the delegation."""
+    fd = os.open(path, os.O_RDWR | os.O_CREAT | flags)
+    os.write(fd, b'a')
+    os.write(fd, b'b')
+    return fd
+
+
+def error_of(call, *args):
+    try:
+        call(*args)
+    except OSError as e:
+        return e.errno
+    return 0
+
+
+def test_early_writes_reach_the_next_server_before_a_reader(fs):
+    """The writer is a process of its own: a child of this one would close the file, and so wait for the server."""
+    code = ('import os\nfd = os.open("file", os.O_RDWR | os.O_CREAT)\n'
+            'while text := input(): print(os.pwrite(fd, text.encode(), 0), flush=True)')
+    writer = subprocess.Popen([sys.executable, '-c', code], cwd=fs.path(1), stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+
+    def write(*texts):
+        for text in texts:
+            print(text, file=writer.stdin, flush=True)
+            assert int(writer.stdout.readline()) == len(text)
+    write('a', 'b')
+    fs.power_cut()
+    write('xxx', 'yy', 'z')                     # there is no server
+    fs.serve()
+    assert os.stat(fs.path(2) / 'file').st_size == 3
+    assert (fs.path(2) / 'file').read_text() == 'zyx'
+    writer.communicate('\n')
+
+
+def test_the_delegation_of_a_dead_node_ends(fs):
+    fd = open_delegated(fs.path(1) / 'file')
+    os.write(fd, b'c')
+    os.close(os.dup(fd))                        # now the server has it
+    fs.node_dies(1)
+    assert (fs.path(2) / 'file').read_bytes() == b'abc'
+    assert error_of(os.close, fd)
+
+
+def test_each_writer_hears_of_a_failed_early_write(fs):
+    first, second = (open_delegated(fs.path(1) / 'file') for _ in range(2))
+    reader = os.open(fs.path(1) / 'file', os.O_RDONLY)
+    os.pwrite(first, b'x', TOO_FAR)
+    os.close(reader)
+    assert error_of(os.close, os.dup(first)) == errno.EFBIG             # as in a child process; the parent must still hear of it
+    assert [error_of(os.write, first, b'c') for _ in range(2)] == [errno.EFBIG, 0]
+    assert [error_of(os.fsync, first) for _ in range(2)] == [errno.EFBIG, 0]
+    assert [error_of(os.close, fd) for fd in (first, second)] == [0, errno.EFBIG]
+
+
+@pytest.mark.parametrize('fs, flags', [({'options': 'syncdir'}, 0), ({'options': 'sync'}, 0), ({}, os.O_DIRECT), ({}, os.O_SYNC)], indirect=['fs'])
+def test_writes_that_wait_for_the_server(fs, flags):
+    fd = open_delegated(fs.path(1) / 'file', flags)
+    assert error_of(os.pwrite, fd, b'x', TOO_FAR) == errno.EFBIG
+    os.close(fd)
+
+
+@pytest.mark.parametrize('fs', [{'megabytes': 100}], indirect=True)
+def test_write_itself_reports_a_full_disk(fs):
+    fd = open_delegated(fs.path(1) / 'file')
+    while not (error := error_of(os.write, fd, b'x' * (1 << 20))):
+        pass
+    assert error == errno.ENOSPC
+    assert os.stat(fs.path(2) / 'file').st_size >= os.lseek(fd, 0, os.SEEK_CUR)
+    os.close(fd)
 
 
 def test_primary_dies(fs):

@@ -117,7 +117,7 @@ static struct cfs_message data_write(uint32_t node, const struct cfs_message *m)
 {
 	uint64_t file = m->file[0];
 	struct write w = { .kind = m->kind, .file = file, .cell = m->offset / 8 };
-	struct cfs_message answer = { .offset = m->offset };
+	struct cfs_message answer = { .offset = m->offset, .delegate = m->delegate && chance(95) };
 
 	if (!meta()->exists[file])
 		return (struct cfs_message){ .error = -ESTALE };

@@ -4,10 +4,11 @@
  * The search is that of Wing and Gong (1993), with the table of seen states by Lowe (2017), for each file alone: a history is linearizable if
  * that of each object is.  The state of an object is small, and an operation is one bit.
  *
- * Three kinds of operations need not be in the order:
+ * Four kinds of operations need not be in the order:
  * - without an answer, because their node has died;
  * - writes whose node has died before the server, and that nobody has synced.  But if a living node has seen one, only an order with it fits;
- * - reads of such a node, because they may have seen such writes. */
+ * - reads of such a node, because they may have seen such writes;
+ * - the last early writes of a node that has died. */
 #include "sim.h"
 
 enum { EVENTS_MAX = 2048, PART_MAX = 256, SEEN_MIN = 1 << 10, SEEN_MAX = 1 << 22 };
@@ -49,6 +50,21 @@ void history_crash(uint32_t node, uint32_t life)
 			    events[k].end > w->begin)
 				events[k].ignored = true;
 	}
+}
+
+static bool is_followed(const struct event *write)
+{
+	for (size_t i = 0; i < n_events; i++)
+		if (events[i].file == write->file && events[i].begin > write->end && events[i].end && !events[i].early)
+			return true;
+	return false;
+}
+
+void history_node_died(uint32_t node, uint32_t life)
+{
+	for (size_t i = 0; i < n_events; i++)
+		if (events[i].node == node && events[i].life == life && events[i].early && !is_followed(&events[i]))
+			events[i].optional = true;
 }
 
 /* ---- the objects ---- */
@@ -95,6 +111,7 @@ static bool step(struct object *o, const struct event *e)
 		}
 		return true;
 	case SYNC_FILE:
+	case FLUSH_FILE:
 		break;
 	}
 	return false;
@@ -184,7 +201,7 @@ static bool is_seen(const struct event *write)
 
 static const char *const what_names[] = {
 	[READ_CELL] = "read", [WRITE_CELL] = "write", [TRUNCATE_ALL] = "truncate", [READ_LOG] = "read log", [APPEND_LOG] = "append",
-	[LOOK_NAMES] = "look", [CHANGE_NAMES] = "change", [SYNC_FILE] = "sync",
+	[LOOK_NAMES] = "look", [CHANGE_NAMES] = "change", [SYNC_FILE] = "sync", [FLUSH_FILE] = "flush",
 };
 
 static void print_part(void)
@@ -215,7 +232,8 @@ static void check_file(uint64_t file)
 		const struct event *e = &events[i];
 		bool must = e->end && !e->optional;
 
-		if (e->file != file || e->ignored || e->what == SYNC_FILE || (!must && (is_read(e) || e->what == LOOK_NAMES)) ||
+		if (e->file != file || e->ignored || e->what == SYNC_FILE || e->what == FLUSH_FILE ||
+		    (!must && (is_read(e) || e->what == LOOK_NAMES)) ||
 		    (!must && (e->what == WRITE_CELL || e->what == APPEND_LOG) && !is_seen(e)) || (e->what == CHANGE_NAMES && !must && e->error))
 			continue;
 		if (part.n == PART_MAX)

@@ -3,7 +3,8 @@
 
 #include "sim.h"
 
-enum { APPENDS_MAX = 40, KEEP_LIMIT = 700 };    /* bytes: about eight writes, so that nodes often have to wait for a commit */
+enum { APPENDS_MAX = 40 };
+enum { KEEP_LIMIT = 700, WINDOW = 600 };        /* bytes: a few writes, so that nodes often have to wait */
 
 struct process {
 	bool     busy;
@@ -28,10 +29,12 @@ static struct node nodes[NODES_MAX + 1];
 static uint64_t next_value;
 static uint32_t appends, next_file;
 static enum focus focus;
+static bool write_behind;               /* false: the mount option syncdir */
 
 void nodes_new(enum focus new_focus)
 {
 	focus = new_focus;
+	write_behind = focus == FOCUS_WRITER || chance(50);
 	for (uint32_t node = 1; node <= NODES_MAX; node++) {
 		inflight_free(nodes[node].inflight);
 		nodes[node] = (struct node){ 0 };
@@ -45,13 +48,15 @@ void node_boot(uint32_t node)
 {
 	struct node *n = &nodes[node];
 
-	*n = (struct node){ .up = true, .life = n->life + 1, .inflight = inflight_new((uint64_t)(n->life + 1) << 20, KEEP_LIMIT) };
+	*n = (struct node){ .up = true, .life = n->life + 1 };
+	n->inflight = inflight_new((uint64_t)n->life << 20, focus == FOCUS_WRITER ? 4 * KEEP_LIMIT : KEEP_LIMIT, WINDOW);
 	for (uint32_t p = 0; p < PROCESSES; p++)
 		sim_run_later(node, p, below(300));
 }
 
 void node_crash(uint32_t node)
 {
+	history_node_died(node, nodes[node].life);
 	nodes[node].up = false;
 	nodes[node].inflight = inflight_free(nodes[node].inflight);
 }
@@ -165,6 +170,10 @@ static void choose_data(const struct process *p, struct event *e, struct cfs_mes
 	uint32_t dice = below(100);
 
 	e->file = p->open && chance(60) ? p->open : FILE_A + (focus == FOCUS_CELL ? 0 : below(2));
+	if (focus == FOCUS_WRITER && chance(90))        /* two nodes mostly write to a file of their own, and so get delegations */
+		e->file = p->open ? p->open : FILE_A + e->node % 2;
+	if (focus == FOCUS_WRITER && chance(70))
+		dice = 50 + below(50);
 	e->cell = focus == FOCUS_CELL ? 0 : below(CELLS);
 	m->file[0] = e->file;
 	m->offset = e->cell * 8;
@@ -173,12 +182,16 @@ static void choose_data(const struct process *p, struct event *e, struct cfs_mes
 		e->what = READ_CELL;
 		m->kind = CFS_READ;
 		m->keep = chance(70);
-	} else if (dice < 90) {
+	} else if (dice < 88) {
 		e->what = WRITE_CELL;
 		e->value = next_value++;
 		m->kind = CFS_WRITE;
 		m->sync_follows = chance(10);
+		m->delegate = write_behind && chance(90);
 		m->bytes = cfs_bytes_new(&e->value, 8);
+	} else if (dice < 90) {
+		e->what = FLUSH_FILE;
+		m->kind = CFS_FLUSH;
 	} else if (dice < 94) {
 		e->what = TRUNCATE_ALL;
 		m->kind = CFS_TRUNCATE;
@@ -217,7 +230,7 @@ static void operate(uint32_t node, uint32_t process)
 	uint32_t dice = below(100);
 
 	if (focus != FOCUS_NOTHING && chance(80))
-		dice = (uint32_t[]){ [FOCUS_CELL] = 0, [FOCUS_LOG] = 50, [FOCUS_NAMES] = 75 }[focus];
+		dice = (uint32_t[]){ [FOCUS_CELL] = 0, [FOCUS_LOG] = 50, [FOCUS_NAMES] = 75, [FOCUS_WRITER] = node <= 2 ? 0 : 75 }[focus];
 	if (dice < 50) {
 		choose_data(p, &e, &m);
 	} else if (dice < 75) {
@@ -305,6 +318,9 @@ static void finish_event(struct node *n, const struct process *p, const struct c
 	struct event *e = p->event;
 	bool keep = p->request.keep;
 
+	if (answer->early && !p->request.delegate)
+		sim_fail("a write that must wait for the server is answered early");
+	e->early = answer->early;
 	e->error = answer->error;
 	e->end = sim_stamp();
 	if (answer->error && e->what != CHANGE_NAMES)

@@ -36,6 +36,7 @@ struct link {
 	uint32_t epoch;                 /* the server at the other end; 0: none */
 	struct stream node, server;     /* the two ends */
 	uint64_t arrives[2];            /* the last frame in each direction: a connection keeps the order */
+	uint64_t transmitted[2];        /* the number of that frame */
 };
 
 static struct {
@@ -150,15 +151,22 @@ static void transmit(uint32_t node, bool to_server, const struct stream_message 
 	if (l->broken)
 		return;
 	l->arrives[to_server] = at;
+	l->transmitted[to_server] = m->number;
 	schedule(at - w.now, (struct sim_event){ .type = EV_FRAME, .node = node, .life = l->connection, .to_server = to_server, .number = m->number,
 		                              .confirms = to_server ? l->node.received : l->server.received, .message = m->message });
 }
 
+/* A message that can wait is held without a time limit.  So a program hangs if no other message follows. */
 static void send(uint32_t node, bool to_server, const struct cfs_message *message)
 {
 	struct link *l = &w.link[node];
+	struct stream *stream = to_server ? &l->node : &l->server;
 
-	transmit(node, to_server, stream_send(to_server ? &l->node : &l->server, message));
+	if (stream_send(stream, message)->message.can_wait)
+		return;
+	for (const struct stream_message *m = stream->first; m; m = m->next)
+		if (m->number > l->transmitted[to_server])
+			transmit(node, to_server, m);
 }
 
 /* The two ends find each other again, and repeat what was lost. */
@@ -353,6 +361,8 @@ void sim_carry_out(uint32_t node, struct cfs_output *out)
 		else if (item->message.kind == CFS_DROP)
 			schedule(below(chance(5) ? 3000 : 100), (struct sim_event){ .type = EV_DROP, .node = node, .life = node_life(node),
 				                              .tag = item->tag, .arg = chance(70), .message = item->message });
+		else if (item->message.kind == CFS_FAILED)
+			sim_fail("an early write of node %u fails: %s", node, strerror(-item->message.error));
 		else
 			node_answer(node, item->tag, &item->message);
 	}

@@ -47,7 +47,7 @@ void disk_names(uint64_t ret_names[NAMES]);
 
 /* ---- what the programs have seen (history.c) ---- */
 
-enum what { READ_CELL, WRITE_CELL, TRUNCATE_ALL, READ_LOG, APPEND_LOG, LOOK_NAMES, CHANGE_NAMES, SYNC_FILE };
+enum what { READ_CELL, WRITE_CELL, TRUNCATE_ALL, READ_LOG, APPEND_LOG, LOOK_NAMES, CHANGE_NAMES, SYNC_FILE, FLUSH_FILE };
 struct event {
 	enum what what;
 	uint32_t node, life;
@@ -58,6 +58,7 @@ struct event {
 	int      error;
 	uint64_t seen[LOG_MAX];
 	size_t   n_seen;
+	bool     early;                 /* a write that its node has answered itself */
 	bool     optional;              /* it may be lost */
 	bool     ignored;
 };
@@ -65,11 +66,13 @@ void history_new(void);
 struct event *history_add(const struct event *event);
 /* This life of a node has ended, and after that the server, too: its writes that nobody has synced may be lost. */
 void history_crash(uint32_t node, uint32_t life);
+/* This life of a node has ended: its early writes may be lost, unless another operation on the file has followed them. */
+void history_node_died(uint32_t node, uint32_t life);
 void history_check(void);
 
 /* ---- nodes: programs, the caches of the kernel, the core (node.c) ---- */
 
-enum focus { FOCUS_NOTHING, FOCUS_CELL, FOCUS_LOG, FOCUS_NAMES, FOCUS_COUNT };        /* what most operations are about */
+enum focus { FOCUS_NOTHING, FOCUS_CELL, FOCUS_LOG, FOCUS_NAMES, FOCUS_WRITER, FOCUS_COUNT };  /* what most operations are about */
 void nodes_new(enum focus focus);
 void node_boot(uint32_t node);
 void node_crash(uint32_t node);

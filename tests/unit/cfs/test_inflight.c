@@ -5,7 +5,7 @@
 
 #include "cfs/inflight.h"
 
-enum { LIMIT = 100000 };
+enum { LIMIT = 100000, WINDOW = 10000 };
 
 static struct inflight *node;
 static struct cfs_output out;
@@ -40,7 +40,7 @@ static const char *new_server(uint32_t epoch)
 static int setup(void **state)
 {
 	(void)state;
-	node = inflight_new(100, LIMIT);
+	node = inflight_new(100, LIMIT, WINDOW);
 	assert_string_equal(request(1, MESSAGE(READ, FILE_5, .keep = true)), "");       /* waits for a server */
 	assert_string_equal(new_server(1), "server committed; server told");
 	assert_string_equal(receive(MESSAGE(READY)), "server read 5");
@@ -142,7 +142,7 @@ static void test_memory(void **state)
 	assert_string_equal(request(2, MESSAGE(WRITE, .file = { 6 }, .bytes = big)), "server write 6; server sync");
 	assert_string_equal(request(3, MESSAGE(WRITE, .file = { 6 }, .bytes = big)), "");
 	assert_string_equal(receive(MESSAGE(ANSWER, .id = 101, .number = 11)), "kernel answer");
-	assert_string_equal(receive(MESSAGE(COMMITTED, .number = 11)), "server ack; server write 6");
+	assert_string_equal(receive(MESSAGE(COMMITTED, .number = 11)), "server write 6; server ack");
 	cfs_bytes_unref(big);
 }
 
@@ -158,6 +158,36 @@ static void test_cancel(void **state)
 	assert_string_equal(receive(MESSAGE(READY)), "server lock 5; server cancel");
 }
 
+static struct cfs_message write_6(struct cfs_bytes *bytes) { return MESSAGE(WRITE, .file = { 6 }, .delegate = true, .bytes = bytes); }
+
+static void get_delegation(void)
+{
+	assert_string_equal(request(2, write_6(NULL)), "server write 6");
+	assert_string_equal(receive(MESSAGE(ANSWER, .id = 101, .number = 1, .delegate = true)), "kernel answer");
+}
+
+static void test_window(void **state)
+{
+	struct cfs_bytes *bytes = cfs_bytes_new(NULL, WINDOW);
+
+	get_delegation();
+	assert_string_equal(request(2, write_6(bytes)), "kernel answer; server write 6");
+	assert_string_equal(request(2, write_6(NULL)), "");
+	assert_string_equal(receive(MESSAGE(ANSWER, .id = 102, .number = 2, .delegate = true)), "kernel answer; server write 6");
+	assert_string_equal(receive(MESSAGE(RECALL, .file = { 6 })), "");
+	assert_string_equal(receive(MESSAGE(ANSWER, .id = 103, .number = 3, .delegate = true)), "server return 6");
+	cfs_bytes_unref(bytes);
+}
+
+static void test_failed_early_write(void **state)
+{
+	get_delegation();
+	assert_string_equal(request(2, write_6(NULL)), "kernel answer; server write 6");
+	assert_string_equal(request(2, MESSAGE(FLUSH, .file = { 6 })), "");
+	assert_string_equal(receive(MESSAGE(ANSWER, .id = 102, .error = -EIO)), "kernel failed -5; server return 6; kernel answer");
+	assert_string_equal(request(2, write_6(NULL)), "server write 6");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -170,6 +200,8 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_many_appends, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_memory, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_cancel, setup, teardown),
+		cmocka_unit_test_setup_teardown(test_window, setup, teardown),
+		cmocka_unit_test_setup_teardown(test_failed_early_write, setup, teardown),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
