@@ -181,6 +181,27 @@ static void test_drain(void **state)
 	assert_true(server_is_drained(server));
 }
 
+/* The holder ends fsync itself, so no other node may have unsynced data in the file. */
+static void test_delegation_needs_a_commit(void **state)
+{
+	(void)receive(2, MESSAGE(WRITE, FILE_5));
+	assert_string_equal(disk(last_tag, MESSAGE(WRITE)), "node2 answer");
+	(void)receive(1, MESSAGE(WRITE, FILE_5, .delegate = true));
+	assert_string_equal(disk(last_tag, MESSAGE(WRITE, .delegate = true)), "disk sync 5; node1 answer");
+	assert_string_equal(receive(2, MESSAGE(READ, FILE_5)), "disk read 5");          /* there is nothing to recall */
+}
+
+static void test_reclaimed_delegation(void **state)
+{
+	(void)receive(1, MESSAGE(RECLAIM, FILE_5));
+	(void)receive(2, MESSAGE(TRUNCATE, FILE_5));
+	(void)receive(1, MESSAGE(TOLD));
+	assert_string_equal(receive(2, MESSAGE(TOLD)), "node1 recall 5; node1 ready; node2 ready");
+	assert_string_equal(receive(1, MESSAGE(WRITE, FILE_5, .early = true)), "disk write 5");
+	assert_string_equal(disk(last_tag, MESSAGE(WRITE)), "node1 answer");
+	assert_string_equal(receive(1, MESSAGE(RETURN, FILE_5)), "disk sync 5");        /* the truncate begins only now */
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -194,6 +215,8 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_unlinked_open_file, setup_open, teardown),
 		cmocka_unit_test_setup_teardown(test_locks_of_a_dead_node, setup_open, teardown),
 		cmocka_unit_test_setup_teardown(test_drain, setup_open, teardown),
+		cmocka_unit_test_setup_teardown(test_delegation_needs_a_commit, setup_open, teardown),
+		cmocka_unit_test_setup_teardown(test_reclaimed_delegation, setup, teardown),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
