@@ -119,7 +119,7 @@ bench-cfs: stage
 	@$(PYTHON) bench/cfs.py $(BUILD) $(ROUNDS)
 	@$(PYTHON) bench/cfs_failover.py $(STAGE) $(CRASHES)
 
-# PostgreSQL on a file system of SUNW.HAStoragePlus, relative to the same one without a cluster: bench-storage [ROUNDS=7].
+# PostgreSQL on a file system of SUNW.HAStoragePlus, relative to the same one without a cluster: bench-storage [ROUNDS=20].
 bench-storage: stage
 	@$(PYTHON) bench/storage.py $(STAGE) $(ROUNDS)
 
