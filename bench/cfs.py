@@ -70,9 +70,9 @@ def stat_all_often(path):
 
 
 # name: (work, runs before the measurement to fill the caches, measurements in a round)
-WORK = {"create and write 4 KiB": (create, None, 1), "write 4 KiB, fsync": (sync, None, 9), "write 125 MiB in pieces of 128 KiB": (write, None, 3),
+WORK = {"create and write 4 KiB": (create, None, 1), "write 4 KiB, fsync": (sync, None, 9), "write 125 MiB in pieces of 128 KiB": (write, None, 5),
         "stat of 1000 new files": (stat_all, None, 1), "stat of one cached file": (stat_one, stat_one, 3),
-        "stat of 1000 cached files": (stat_all_often, stat_all_often, 1)}
+        "stat of 1000 cached files": (stat_all_often, stat_all_often, 3)}
 
 
 def measure(places, ratios):

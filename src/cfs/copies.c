@@ -94,7 +94,7 @@ static void look_soon(struct copies *c)
 static bool is_finished(struct copies *c, const struct drop *d)
 {
 	for (size_t i = 0; i < CFS_FILES_MAX; i++)
-		if (!loans_recall(c->loans, d->copy[i].file, clock_ms())) {
+		if (!loans_recall(c->loans, d->copy[i].file, clock_ms()) || loans_is_pending(c->loans, d->copy[i].file)) {
 			look_soon(c);
 			return false;
 		}
@@ -111,6 +111,9 @@ static void finish_drops(struct copies *c)
 		*at = d->next;
 		if (d->has_thread)
 			(void)pthread_join(d->thread, NULL);
+		for (size_t i = 0; i < CFS_FILES_MAX; i++)
+			if (d->copy[i].attributes)      /* -1: no pages, so it does not block */
+				(void)fuse_lowlevel_notify_inval_inode(d->session, d->copy[i].file, -1, 0);
 		c->dropped(c->owner, d->tag);
 		free(d);
 	}
@@ -127,13 +130,16 @@ static void on_timer(uv_timer_t *timer)
 	finish_drops(c);
 }
 
-static bool is_dropping_pages(const struct copies *c, uint64_t file)
+/* The kernel may still have what earlier drops have not finished. */
+static struct copy add_unfinished(const struct copies *c, struct copy copy)
 {
 	for (const struct drop *d = c->drops; d; d = d->next)
 		for (size_t i = 0; i < CFS_FILES_MAX; i++)
-			if (d->copy[i].file == file && d->copy[i].pages)
-				return true;
-	return false;
+			if (d->copy[i].file == copy.file) {
+				copy.attributes |= d->copy[i].attributes;
+				copy.pages |= d->copy[i].pages;
+			}
+	return copy;
 }
 
 void copies_drop(struct copies *c, struct fuse_session *session, uint64_t tag, const struct copy copy[CFS_FILES_MAX])
@@ -143,11 +149,8 @@ void copies_drop(struct copies *c, struct fuse_session *session, uint64_t tag, c
 
 	*d = (struct drop){ .next = c->drops, .copies = c, .session = session, .tag = tag };
 	for (size_t i = 0; i < CFS_FILES_MAX; i++) {
-		d->copy[i] = copy[i];
-		d->copy[i].pages |= is_dropping_pages(c, copy[i].file);         /* they may still be there */
+		d->copy[i] = add_unfinished(c, copy[i]);
 		d->has_thread |= d->copy[i].pages;
-		if (copy[i].attributes)
-			(void)fuse_lowlevel_notify_inval_inode(session, copy[i].file, -1, 0);           /* -1: no pages, so it does not block */
 	}
 	c->drops = d;
 	r = d->has_thread ? pthread_create(&d->thread, NULL, drop_pages, d) : uv_async_send(&c->wake);
@@ -158,13 +161,13 @@ bool copies_is_dropping(const struct copies *c) { return c->drops; }
 
 /* ---- names ---- */
 
-double copies_lend_name(struct copies *c, uint64_t directory, pid_t thread)
+double copies_lend_name(struct copies *c, uint64_t directory, uint64_t file, pid_t thread)
 {
 	unsigned length_ms;
 
 	if (c->drops || !c->can_inspect || !thread)     /* 0: the thread is outside our pid namespace */
 		return 0;
-	length_ms = loans_lend(c->loans, directory, (uint32_t)thread, clock_ms());
+	length_ms = loans_lend(c->loans, directory, file, (uint32_t)thread, clock_ms());
 	if (length_ms)
 		look_soon(c);
 	return length_ms / 1000.0;

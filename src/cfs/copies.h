@@ -1,6 +1,6 @@
 /* What the kernel keeps of a cluster file system, and how cfsd makes it drop that before a change.
  *
- *     attributes   dropped at once
+ *     attributes   dropped last, when no answer to a lookup can bring them back
  *     pages        dropped by a thread, because the kernel first finishes the reads of these pages
  *     names        lent for a short time (loans.h); the drop waits for the end of the loans
  *
@@ -26,8 +26,8 @@ void copies_free(struct copies *copies);
 void copies_drop(struct copies *copies, struct fuse_session *session, uint64_t tag, const struct copy copy[CFS_FILES_MAX]);
 bool copies_is_dropping(const struct copies *copies);
 
-/* For the answer to a lookup of this thread: seconds for which the kernel may keep the name. */
-double copies_lend_name(struct copies *copies, uint64_t directory, pid_t thread);
+/* For the answer to a lookup of this thread: seconds for which the kernel may keep the name.  If not 0, it may keep the attributes, too. */
+double copies_lend_name(struct copies *copies, uint64_t directory, uint64_t file, pid_t thread);
 /* The thread has sent a request. */
 void copies_note_request(struct copies *copies, pid_t thread);
 /* The kernel has forgotten the file. */

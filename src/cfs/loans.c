@@ -11,6 +11,7 @@ struct directory {
 
 struct borrower {                       /* a thread that may not have taken its answer yet */
 	struct directory *directory;
+	uint64_t file;
 	uint32_t thread;
 	unsigned length_ms;
 	uint64_t enough_ns;             /* with this processor time it has taken the answer; 0: not inspected yet */
@@ -55,7 +56,7 @@ void loans_confirm(struct loans *l, uint32_t thread, uint64_t now_ms)
 			start_loan(l, &l->borrower[i], now_ms);
 }
 
-unsigned loans_lend(struct loans *l, uint64_t directory, uint32_t thread, uint64_t now_ms)
+unsigned loans_lend(struct loans *l, uint64_t directory, uint64_t file, uint32_t thread, uint64_t now_ms)
 {
 	struct directory *d = directory_find(l, directory);
 	unsigned length_ms;
@@ -71,8 +72,16 @@ unsigned loans_lend(struct loans *l, uint64_t directory, uint32_t thread, uint64
 	if (length_ms < LOAN_MIN_MS || l->borrowers == LOAN_THREADS_MAX)
 		return 0;
 	d->borrowers++;
-	l->borrower[l->borrowers++] = (struct borrower){ .directory = d, .thread = thread, .length_ms = length_ms };
+	l->borrower[l->borrowers++] = (struct borrower){ .directory = d, .file = file, .thread = thread, .length_ms = length_ms };
 	return length_ms;
+}
+
+bool loans_is_pending(const struct loans *l, uint64_t file)
+{
+	for (size_t i = 0; i < l->borrowers; i++)
+		if (l->borrower[i].file == file)
+			return true;
+	return false;
 }
 
 /* The answer has made the thread runnable, and it does not sleep again before it has taken the answer. */

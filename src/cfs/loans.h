@@ -26,8 +26,10 @@ struct loans;
 struct loans *loans_new(void);
 struct loans *loans_free(struct loans *loans);
 
-/* A thread has looked up a name that cfsd knows.  Returns how long the kernel may keep it, in ms; often 0. */
-unsigned loans_lend(struct loans *loans, uint64_t directory, uint32_t thread, uint64_t now_ms);
+/* A thread has looked up a name of `file` that cfsd knows.  Returns how long the kernel may keep it, in ms; often 0. */
+unsigned loans_lend(struct loans *loans, uint64_t directory, uint64_t file, uint32_t thread, uint64_t now_ms);
+/* True: a thread may not have taken its answer with a name of this file yet.  That answer also brings the attributes into the kernel. */
+bool loans_is_pending(const struct loans *loans, uint64_t file);
 /* The thread has sent a new request, so it has taken its last answer. */
 void loans_confirm(struct loans *loans, uint32_t thread, uint64_t now_ms);
 /* Asks `inspect` about each thread that has not confirmed.  ret_run_ns: the processor time of a runnable thread.  `clock_ms` is read after each

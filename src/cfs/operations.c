@@ -260,6 +260,8 @@ static struct cfs_message message_for(fuse_req_t req, fuse_ino_t node, enum cfs_
 	struct cfs_message m = { .kind = kind };
 	struct file_request none = { 0 };
 
+	if (kind != CFS_READ)           /* a read ahead can be older than the last lookup of its thread */
+		copies_note_request(mount->copies, context->pid);
 	r = r ? r : &none;
 	if (i)
 		r->handle = i->handle;
@@ -292,6 +294,7 @@ static void reply_entry(struct call *call, const struct file_handle_wire *handle
 	struct fuse_entry_param e = entry_param(call->mount, handle, attributes);
 
 	e.entry_timeout = call->loan_s;
+	e.attr_timeout = call->loan_s > 0 ? ATTRIBUTES_S : 0;
 	if (call->file.flags) {         /* create */
 		struct inode *i = inode_find(call->mount, e.ino);
 
@@ -355,7 +358,7 @@ static void do_lookup(fuse_req_t req, fuse_ino_t parent, const char *name)
 {
 	struct call *call = call_new(req, looked_up);
 	struct mount *mount = call->mount;
-	const struct inode *directory = inode_find(mount, parent), *child;
+	struct inode *directory = inode_find(mount, parent), *child;
 	enum names_result known = names_find(mount->names, directory->handle.file, name, &call->handle);
 	struct cfs_message m;
 
@@ -368,7 +371,8 @@ static void do_lookup(fuse_req_t req, fuse_ino_t parent, const char *name)
 		if (child && child->attributes.file) {
 			struct file_attributes attributes = child->attributes;
 
-			call->loan_s = copies_lend_name(mount->copies, parent, fuse_req_ctx(req)->pid);
+			call->loan_s = copies_lend_name(mount->copies, parent, child->map.key, fuse_req_ctx(req)->pid);
+			child->has_attributes |= call->loan_s > 0;
 			reply_entry(call, &call->handle, &attributes);
 			return;
 		}
@@ -407,7 +411,7 @@ static void got_attributes(struct call *call, const struct cfs_message *m)
 	finish(call);
 }
 
-/* The kernel may keep only the attributes in this answer.  If a drop overtakes it, the kernel notices that; with other answers it does not. */
+/* The kernel may keep the attributes in this answer: it notices if a drop overtakes it.  With the answer to a lookup it does not; see loans.h. */
 static void do_getattr(fuse_req_t req, fuse_ino_t node, struct fuse_file_info *fi)
 {
 	struct mount *mount = fuse_req_userdata(req);

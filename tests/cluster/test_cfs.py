@@ -100,6 +100,19 @@ def test_the_kernel_keeps_nothing_that_has_changed(fs):
         assert before != look(a) == look(b), name
 
 
+def test_attributes_that_came_with_a_name_are_dropped(fs):
+    """The directory does not change, so node 1 borrows each name, and gets the attributes with it."""
+    names = [str(i) for i in range(30)]
+    for name in names:
+        (fs.path(2) / name).touch()
+    assert any(is_answered_by_the_kernel(fs, fs.path(1) / 'lost+found') for _ in range(2000))
+    for name in names:
+        for _ in range(3):
+            os.close(os.open(fs.path(1) / name, os.O_PATH))     # only a lookup
+        os.truncate(fs.path(2) / name, 2)
+        assert os.stat(fs.path(1) / name).st_size == 2
+
+
 def test_two_nodes_change_a_directory_whose_names_both_keep(fs):
     """Each node holds the lock of the directory while it waits for the drop of the other one."""
     code = 'import os, sys\nfor i in range(5):\n for _ in range(3000): os.stat("file")\n os.mkdir(f"{sys.argv[1]}.{i}")'

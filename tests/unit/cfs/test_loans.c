@@ -5,6 +5,7 @@
 
 #define THREADS     (LOAN_THREADS_MAX + 8)
 #define DIRECTORIES 3
+#define FILE_OF(thread) (100 + (thread))
 
 static void test_lengths(void **state)
 {
@@ -15,11 +16,13 @@ static void test_lengths(void **state)
 		unsigned length_ms = 0;
 
 		for (unsigned n = 0; n < rows[i].lookups; n++)
-			length_ms = loans_lend(loans, 1, 7, 1000);
+			length_ms = loans_lend(loans, 1, 9, 7, 1000);
 		assert_int_equal(length_ms, rows[i].length_ms);
 		assert_true(loans_recall(loans, 2, 1000));
 		assert_int_equal(loans_recall(loans, 1, 5000), !length_ms);
+		assert_int_equal(loans_is_pending(loans, 9), length_ms > 0);
 		loans_confirm(loans, 7, 5000);
+		assert_false(loans_is_pending(loans, 9));
 		assert_int_equal(loans_recall(loans, 1, 5000 + length_ms), !length_ms);
 		assert_true(loans_recall(loans, 1, 5000 + length_ms + LOAN_ROUNDING_MS));
 	}
@@ -51,11 +54,12 @@ static void run_thread(struct loans *loans, uint32_t id)
 		return;
 	t->run_ns += t->sleeps ? 0 : 1000000;
 	if (t->length_ms) {
+		assert_true(loans_is_pending(loans, FILE_OF(id)));
 		kernel.valid_ms[t->directory] = MAX(kernel.valid_ms[t->directory], kernel.now_ms + t->length_ms + pick(21));
 		t->length_ms = 0;
 		t->sleeps = pick(2);
 	} else if (!kernel.recalled_ms[t->directory = id % DIRECTORIES]) {
-		t->length_ms = loans_lend(loans, t->directory, id, kernel.now_ms);
+		t->length_ms = loans_lend(loans, t->directory, FILE_OF(id), id, kernel.now_ms);
 		t->runs_ms = kernel.now_ms + (pick(50) ? 0 : pick(500));
 		t->sleeps = false;
 	}
