@@ -39,17 +39,19 @@ the system mounts its file systems before the node is a member.
 *-o syncdir*, *nosyncdir*
 	With ext4, xfs and btrfs. _syncdir_: each *write*(2) waits until the primary has the data, and reports its own errors.
 
-	The default is _nosyncdir_, which is faster: while only one node uses a file, *write*(2) returns as soon as the data is on its way. All nodes still
-	read the newest data, and it survives the death of the primary. But an error may be reported only by the next *write*(2), *fsync*(2) or *close*(2). And if
-	the writing node dies, about 4 MiB of its last writes to files that were still open can be lost.
+	The default is _nosyncdir_, which is faster: while no other node has the file open or looks at it, *write*(2) returns as soon as the data is on its way.
+	All nodes still read the newest data, and it survives the death of the primary. But an error may not be reported until the next *write*(2), *fsync*(2)
+	or *close*(2). And if the writing node dies, the data on its way is lost: about 4 MiB at most. *close*(2) waits until the primary has it.
 
-	Writes always wait with O_APPEND, O_DIRECT or O_SYNC, and when less than 64 MiB are free.
+	Writes always wait with O_APPEND, O_DIRECT, O_SYNC and *-o sync*. They also wait once a write has found less than 64 MiB free.
 
 *-o logging*, *noatime*
 	Always in force with ext4, xfs and btrfs. _ro_ is refused for these types. Other options go to the file system on the device.
 
 *-f*, *-n*, *-r*, *-v*, *-w*
 	As in *mount*(8). *-fv* prints the commands, and changes nothing.
+
+*clresource show -v* shows the options. To change them, run *cluster umount* and mount again.
 
 All users can read the options in the configuration of the cluster. So keep passwords in a file (_credentials=_, _secretfile=_).
 

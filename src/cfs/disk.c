@@ -392,6 +392,7 @@ static void forget_writes(struct disk *d, uint64_t number)
 /* A file system that has stopped after an error may report a sync as successful, although it has written nothing.  But it refuses this call. */
 static int check_alive(const struct disk *d) { return fgetxattr(d->own, EPOCH_XATTR, NULL, 0) < 0 ? -errno : 0; }
 
+/* Not fdatasync(): nobody repeats the writes after this, so their modification time would be lost. */
 static struct cfs_message sync_file(struct disk *d, uint64_t file, bool is_idle)
 {
 	struct file_handle_wire handle = { 0 };
@@ -400,7 +401,7 @@ static struct cfs_message sync_file(struct disk *d, uint64_t file, bool is_idle)
 	int fd, r;
 
 	if (is_idle && d->current.fd >= 0 && d->current.handle.file == file)
-		return failed(fdatasync(d->current.fd) < 0 ? -errno : check_alive(d));
+		return failed(fsync(d->current.fd) < 0 ? -errno : check_alive(d));
 	pthread_mutex_lock(&d->lock);
 	w = file ? MAP_OWNER(map_find(&d->written, file), struct written, map) : NULL;
 	if (w)
@@ -416,7 +417,7 @@ static struct cfs_message sync_file(struct disk *d, uint64_t file, bool is_idle)
 	fd = open_handle(d, &handle, O_RDWR);
 	if (fd < 0)                             /* it was removed, and nobody has it open */
 		return failed(fd == -ESTALE ? 0 : fd);
-	r = fdatasync(fd) < 0 ? -errno : check_alive(d);
+	r = fsync(fd) < 0 ? -errno : check_alive(d);
 	close(fd);
 	return failed(r);
 }

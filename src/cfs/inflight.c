@@ -165,7 +165,7 @@ static void end(struct inflight *c, struct flight *r, const struct cfs_message *
 
 	if (r->tag)
 		cfs_output_add(out, CFS_TO_KERNEL, 0, r->tag, answer);
-	else if (r->request.kind == CFS_SYNC)
+	else if (r->request.kind == CFS_SYNC && !r->request.file[0])
 		c->committing = false;
 	while (*at != r)
 		at = &(*at)->next;
@@ -271,7 +271,7 @@ static bool is_exclusive(const struct inflight *c, const struct flight *r)
 
 static bool may_answer_early(const struct inflight *c, const struct flight *r)
 {
-	return r->request.kind == CFS_WRITE && r->request.delegate && !r->request.early && c->early < EARLY_MAX && c->early_bytes < c->window &&
+	return r->request.kind == CFS_WRITE && r->request.delegate && r->tag && c->early < EARLY_MAX && c->early_bytes < c->window &&
 	       is_exclusive(c, r);
 }
 
@@ -476,6 +476,35 @@ void inflight_cancel(struct inflight *c, uint64_t tag, struct cfs_output *out)
 		to_server(&(struct cfs_message){ .kind = CFS_CANCEL, .id = r->request.id }, out);
 }
 
+static void add_lock(void *out, uint32_t node, uint64_t file, const struct cfs_lock *lock)
+{
+	to_server(&(struct cfs_message){ .kind = CFS_LOCK, .file = { file }, .lock = *lock }, out);
+}
+
+static void unlock(struct inflight *c, struct cfs_message held, struct cfs_output *out)
+{
+	held.lock.type = CFS_UNLOCK;
+	held.lock.wait = false;
+	inflight_request(c, 0, &held, out);
+}
+
+void inflight_abort(struct inflight *c, struct cfs_output *out)
+{
+	struct cfs_output held = { 0 };
+
+	for (struct flight *r = c->first; r; r = r->next) {
+		if (!r->tag)
+			continue;
+		inflight_cancel(c, r->tag, out);
+		cfs_output_add(out, CFS_TO_KERNEL, 0, r->tag, &(struct cfs_message){ .kind = CFS_ANSWER, .error = -ENOTCONN });
+		r->tag = 0;
+	}
+	locks_each(c->locks, add_lock, &held);
+	for (size_t i = 0; i < held.n; i++)
+		unlock(c, held.item[i].message, out);
+	cfs_output_done(&held);
+}
+
 /* ---- answers ---- */
 
 static void again(struct inflight *c, struct flight *r, struct cfs_output *out)
@@ -511,8 +540,10 @@ static void answer(struct inflight *c, struct flight *r, const struct cfs_messag
 		assert(locks_request(c->locks, SELF, 0, r->request.file[0], &lock) == 0);
 		while (locks_next(c->locks, &none))
 			;
+		if (!r->tag && lock.type != CFS_UNLOCK)         /* granted after inflight_abort() */
+			unlock(c, r->request, out);
 	}
-	if (r->request.kind == CFS_OPEN && m->error)
+	if (r->request.kind == CFS_OPEN && (m->error || !r->tag))
 		inflight_request(c, 0, &(struct cfs_message){ .kind = CFS_CLOSE, .file = { r->request.file[0] } }, out);
 	end(c, r, m, out);
 	pump(c, out);
@@ -554,15 +585,10 @@ static void committed(struct inflight *c, uint64_t file, uint64_t number)
 
 /* ---- a new server ---- */
 
-static void tell_lock(void *arg, uint32_t node, uint64_t file, const struct cfs_lock *lock)
-{
-	to_server(&(struct cfs_message){ .kind = CFS_LOCK, .file = { file }, .lock = *lock }, arg);
-}
-
 /* Tells the server what this node holds. */
 static void tell(struct inflight *c, struct cfs_output *out)
 {
-	locks_each(c->locks, tell_lock, out);
+	locks_each(c->locks, add_lock, out);
 	for (const struct file *f = file_next(c, NULL); f; f = file_next(c, f)) {
 		if (f->opened)
 			to_server(&(struct cfs_message){ .kind = CFS_OPEN, .file = { f->map.key } }, out);
@@ -623,6 +649,9 @@ void inflight_receive(struct inflight *c, const struct cfs_message *m, struct cf
 		committed(c, m->file[0], m->number);
 		pump(c, out);                   /* first, because a program may wait in fsync */
 		to_server(&(struct cfs_message){ .kind = CFS_ACK, .id = m->id, .can_wait = ack_can_wait(c, m->file[0]) }, out);
+		break;
+	case CFS_FAILED:
+		cfs_output_add(out, CFS_TO_KERNEL, 0, 0, m);
 		break;
 	case CFS_RECALL:
 		f = file_find(c, m->file[0]);

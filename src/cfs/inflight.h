@@ -26,6 +26,8 @@ void inflight_receive(struct inflight *inflight, const struct cfs_message *messa
 void inflight_request(struct inflight *inflight, uint64_t tag, const struct cfs_message *request, struct cfs_output *out);
 /* The process that waits for a lock got a signal.  Other requests go on. */
 void inflight_cancel(struct inflight *inflight, uint64_t tag, struct cfs_output *out);
+/* The file system was unmounted, perhaps by force.  Answers all requests with -ENOTCONN, and gives up all locks.  Changes are still carried out. */
+void inflight_abort(struct inflight *inflight, struct cfs_output *out);
 void inflight_dropped(struct inflight *inflight, uint64_t tag, struct cfs_output *out);
 /* Asks the server to write everything to the disk, if writes are kept here.  Call it once a second, so that a crash costs little time. */
 void inflight_commit(struct inflight *inflight, struct cfs_output *out);

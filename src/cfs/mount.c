@@ -43,6 +43,7 @@ static void on_poll_closed(uv_handle_t *handle) { free(handle); }
 static void on_kernel(uv_poll_t *poll, int status, int events)
 {
 	struct mount *m = poll->data;
+	struct cfs_output out = { 0 };
 
 	for (int i = 0; i < REQUESTS_MAX && !fuse_session_exited(m->session); i++) {
 		int n = fuse_session_receive_buf(m->session, &m->buffer);
@@ -58,6 +59,8 @@ static void on_kernel(uv_poll_t *poll, int status, int events)
 	if (!fuse_session_exited(m->session))
 		return;
 	uv_close((uv_handle_t *)TAKE_PTR(m->poll), on_poll_closed);
+	inflight_abort(m->inflight, &out);
+	operations_carry_out(m, &out);
 	operations_forget_inodes(m);
 	m->ended = true;
 	check_ended(m);

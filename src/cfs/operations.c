@@ -13,6 +13,7 @@
 #include <sys/statvfs.h>
 
 #include "base/buf.h"
+#include "base/log.h"
 #include "cfs/fileop.h"
 
 #define ATTRIBUTES_S 1.0        /* the kernel keeps them until a drop, but asks again after this time, and so notices a dead cfsd */
@@ -50,6 +51,8 @@ struct call {                   /* a request of the kernel; its address is the t
 
 /* ---- to and from the core ---- */
 
+static void reply_error(struct call *call, const struct cfs_message *answer);
+
 static void ask(struct call *call, const struct cfs_message *message)
 {
 	struct mount *m = call->mount;
@@ -85,6 +88,9 @@ static void note_failure(struct mount *m, const struct cfs_message *failed)
 {
 	const struct inode *i = inode_find(m, failed->file[0]);
 
+	if (!i || !i->openings)
+		log_err("%s: data that was written to the file with inode number %lu is lost: %s", m->path, failed->file[0],
+		        strerror(-failed->error));
 	for (struct opening *o = i ? i->openings : NULL; o; o = o->next)
 		o->write_error = o->sync_error = failed->error;
 }
@@ -107,8 +113,10 @@ void operations_carry_out(struct mount *m, struct cfs_output *out)
 			start_drop(m, item);
 		} else if (item->message.kind == CFS_FAILED) {
 			note_failure(m, &item->message);
-		} else if (!m->poll && (m->retired || call->req)) {
-			free(call);             /* the kernel has ended the request */
+		} else if (!m->poll && call->req) {
+			reply_error(call, &item->message);      /* only frees it: the kernel has ended the request */
+		} else if (!m->poll && m->retired) {
+			free(call);
 		} else {
 			call->done(call, &item->message);
 		}

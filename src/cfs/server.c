@@ -7,8 +7,9 @@
  * 1. Changes get their numbers in the order in which they go to the disk, and the disk carries them out in that order.
  * 2. While a change of a file is RUNNING, no node has a copy of the file, and none gets one.
  * 3. A node sees data of other nodes only when it is on the disk (commits.h), and names and attributes of any node, too.
- * 4. An append or a truncate starts only when the data of all other nodes in that file is on the disk.  Otherwise that data could be lost together
- *    with its node, and the append would stand behind a hole.  Or its node would repeat it after a failover, and undo a part of the truncate.
+ * 4. An append starts only when the data of all other nodes in that file is on the disk.  Otherwise that data could be lost together with its node,
+ *    and the append would stand behind a hole.  A truncate or a change of attributes waits for the data of its own node, too.  Otherwise a new server
+ *    would repeat the older writes: they would need space that is used by now, set the time of the file, and clear its setuid bit.
  * 5. What was answered by an earlier server is never done again: its answer is in `answers`.
  * 6. A node that drops its copies may have to finish a read first, because the kernel has locked the page.  So a read of such a node never waits
  *    for another node, except for the return of a delegation.
@@ -58,6 +59,7 @@ struct server {
 	uint64_t number, executed;      /* the last number given; the last change that was carried out */
 	uint64_t logged, logging;       /* changes in the journal on the disk, also after the running CFS_LOG; 0: none runs */
 	uint64_t tag;
+	bool     must_drain;            /* as soon as all delegations are back */
 	uint64_t drain;                 /* ticket of the last commit */
 	size_t   repeating;             /* writes of earlier servers that run */
 	struct op *first, **last;
@@ -154,6 +156,29 @@ static void close_file(struct server *s, uint32_t node, uint64_t file, struct cf
 	open_file_check(s, f, out);
 }
 
+static void recall_file(struct open_file *f, struct cfs_output *out)
+{
+	if (!f->recalled)
+		cfs_output_add(out, CFS_TO_NODE, f->holder, 0, &(struct cfs_message){ .kind = CFS_RECALL, .file = { f->map.key } });
+	f->recalled = true;
+}
+
+/* False: there is no delegation. */
+static bool recall_all(struct server *s, struct cfs_output *out)
+{
+	bool any = false;
+
+	for (struct map_entry *e = map_next(&s->open, NULL); e; e = map_next(&s->open, e)) {
+		struct open_file *f = MAP_OWNER(e, struct open_file, map);
+
+		if (!f->holder)
+			continue;
+		recall_file(f, out);
+		any = true;
+	}
+	return any;
+}
+
 static void end_delegation(struct server *s, uint32_t node, uint64_t file, struct cfs_output *out)
 {
 	struct open_file *f = open_file_find(s, file);
@@ -229,11 +254,11 @@ static bool shares_file(const struct cfs_message *a, const struct cfs_message *b
 	return false;
 }
 
-/* Does another request change a file of this one now?  except: changes of this node do not count; 0: all do. */
-static bool is_changing(const struct server *s, const struct op *op, uint32_t except)
+/* Does another request change a file of this one now?  counts: which kinds of request.  except: a node that does not count, or 0. */
+static bool is_changing(const struct server *s, const struct op *op, bool (*counts)(enum cfs_kind), uint32_t except)
 {
 	for (const struct op *other = s->first; other; other = other->next)
-		if (other != op && (other->state == DROPPING || other->state == RUNNING) && is_change(other->request.kind) &&
+		if (other != op && (other->state == DROPPING || other->state == RUNNING) && counts(other->request.kind) &&
 		    (!except || other->node != except) && shares_file(&other->request, &op->request))
 			return true;
 	return false;
@@ -258,9 +283,8 @@ static bool recall(struct server *s, const struct op *op, struct cfs_output *out
 
 		if (!f || !f->holder || f->holder == op->node)
 			continue;
-		if (!f->recalled)
-			cfs_output_add(out, CFS_TO_NODE, f->holder, 0, &(struct cfs_message){ .kind = CFS_RECALL, .file = { f->map.key } });
-		any = f->recalled = true;
+		recall_file(f, out);
+		any = true;
 	}
 	return any;
 }
@@ -271,7 +295,7 @@ static bool delegate(struct server *s, const struct op *op)
 	uint64_t file = op->request.file[0];
 	const struct open_file *f = open_file_find(s, file);
 
-	if (!op->node || (f && (f->holder || f->nodes & ~node_bit(op->node))))
+	if (!op->node || s->must_drain || (f && (f->holder || f->nodes & ~node_bit(op->node))))
 		return false;
 	for (const struct op *other = s->first; other; other = other->next)
 		if (other->node != op->node && cfs_touches(&other->request, file))
@@ -285,18 +309,19 @@ static bool delegate(struct server *s, const struct op *op)
 static bool must_wait(struct server *s, struct op *op)
 {
 	const struct cfs_message *m = &op->request;
+	uint32_t except = m->kind == CFS_APPEND ? op->node : 0;
 
 	if (m->kind == CFS_READ || m->kind == CFS_LOOK)
-		return m->keep && !callers_is_dropping(s->callers, m->file[0], op->node) && (is_behind(s, op) || is_changing(s, op, 0));
+		return m->keep && !callers_is_dropping(s->callers, m->file[0], op->node) && (is_behind(s, op) || is_changing(s, op, is_change, 0));
 	if (!is_change(m->kind))
 		return false;
 	if (is_behind(s, op))
 		return true;
-	if (m->kind != CFS_APPEND && m->kind != CFS_TRUNCATE)
+	if (m->kind == CFS_WRITE)
 		return false;
-	if (is_changing(s, op, op->node) || !commits_done(s->commits, s->callers, m->file[0], op->commit, op->node))
+	if (is_changing(s, op, cfs_is_write, except) || !commits_done(s->commits, s->callers, m->file[0], op->commit, except))
 		return true;
-	op->commit = commits_need(s->commits, m->file[0], op->node, false);
+	op->commit = commits_need(s->commits, m->file[0], op->node, !except);
 	return op->commit;
 }
 
@@ -389,10 +414,21 @@ static void write_checked(struct server *s, struct op *op)
 	commits_add(s->commits, op->request.file[0], op->node, op->request.number);
 }
 
+static void write_repeated(struct server *s, const struct op *op, struct cfs_output *out)
+{
+	struct cfs_message failed = { .kind = CFS_FAILED, .file = { op->request.file[0] }, .error = op->answer.error };
+
+	s->repeating--;
+	if (!failed.error)
+		commits_add(s->commits, op->request.file[0], op->node, op->request.number);
+	else if (op->node && failed.error != -ESTALE)           /* -ESTALE: the file was removed since */
+		cfs_output_add(out, CFS_TO_NODE, op->node, 0, &failed);
+}
+
 /* The disk has carried out a read. */
 static void read_done(struct server *s, struct op *op)
 {
-	op->after = is_changing(s, op, 0) ? s->number : s->executed;
+	op->after = is_changing(s, op, is_change, 0) ? s->number : s->executed;
 }
 
 static bool is_ready(struct server *s, struct op *op)
@@ -536,6 +572,8 @@ static void work(struct server *s, struct cfs_output *out)
 	struct locks_waiter waiter;
 	bool any;
 
+	if (s->must_drain && (s->state != SERVER_OPEN || !recall_all(s, out)))
+		s->state = SERVER_DRAIN;
 	settle_work(s, out);
 	if (s->state == SERVER_DRAIN)
 		forget_requests(s);
@@ -671,9 +709,7 @@ void server_disk(struct server *s, uint64_t tag, const struct cfs_message *resul
 		op->answer = *result;
 		cfs_message_ref(result);
 		if (op->repeated) {
-			s->repeating--;
-			if (!result->error)
-				commits_add(s->commits, op->request.file[0], op->node, op->request.number);
+			write_repeated(s, op, out);
 		} else if (op->uncertain) {
 			write_checked(s, op);
 		} else if (is_change(op->request.kind)) {
@@ -724,7 +760,7 @@ void server_members(struct server *s, nodeset members, struct cfs_output *out)
 
 void server_drain(struct server *s, struct cfs_output *out)
 {
-	s->state = SERVER_DRAIN;
+	s->must_drain = true;
 	work(s, out);
 }
 

@@ -30,8 +30,8 @@ void server_members(struct server *server, nodeset members, struct cfs_output *o
 void server_receive(struct server *server, uint32_t node, const struct cfs_message *message, struct cfs_output *out);
 void server_disk(struct server *server, uint64_t tag, const struct cfs_message *result, struct cfs_output *out);
 
-/* Before a switch to another node: finish what has begun, and write everything to the disk.  New requests are ignored; the nodes send them to
- * the next server. */
+/* Before a switch or an unmount: get the early writes of all nodes, finish what has begun, and write everything to the disk.  New requests are then
+ * ignored; the nodes send them to the next server. */
 void server_drain(struct server *server, struct cfs_output *out);
 bool server_is_drained(const struct server *server);
 

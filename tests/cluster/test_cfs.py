@@ -355,6 +355,31 @@ def test_write_itself_reports_a_full_disk(fs):
     os.close(fd)
 
 
+def test_a_failover_keeps_mode_and_times(fs):
+    copy, edited = fs.path(1) / 'copy', fs.path(1) / 'edited'
+    for path in (copy, edited):
+        path.write_text('old')
+        os.chmod(path, 0o4755 if path == copy else 0o644)
+        os.utime(path, (1000, 1000))
+    with open(edited, 'r+b', buffering=0) as f:
+        f.write(b'new')
+        os.fsync(f.fileno())
+    fs.crash()
+    st = os.stat(fs.path(2) / 'copy')
+    assert (st.st_mode & 0o7777, st.st_mtime) == (0o4755, 1000)
+    assert os.stat(fs.path(2) / 'edited').st_mtime > 1000
+
+
+def test_a_forced_unmount_frees_the_locks(fs):
+    (fs.path(1) / 'file').write_text('x')
+    holder = lock(fs.path(1) / 'file')
+    subprocess.run(['umount', '--force', '--lazy', fs.path(1)], check=True)
+    fs.node[1].wait_for('unmounted')
+    waiting = lock(fs.path(2) / 'file', fcntl.LOCK_EX)
+    assert waiting.communicate('', timeout=30)[0] == 'locked\n'
+    holder.communicate('')
+
+
 def test_primary_dies(fs):
     """The machine with the server dies, with its programs.  Those of the other node go on; what was synced is there."""
     for node in (1, 2):

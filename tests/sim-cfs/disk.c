@@ -31,6 +31,7 @@ static struct {
 	struct data now[FILES_MAX], disk[FILES_MAX];
 	struct write write[WRITES_MAX];
 	size_t n_writes;
+	uint64_t barrier[FILES_MAX];    /* the number of the last truncate or chmod */
 	struct answers *answers;        /* as the server process has them */
 } d;
 
@@ -68,6 +69,7 @@ void disk_new(void)
 		d.step[0].exists[file] = true;
 	memset(d.now, 0, sizeof d.now);
 	memset(d.disk, 0, sizeof d.disk);
+	memset(d.barrier, 0, sizeof d.barrier);
 	d.n_writes = d.durable = 0;
 }
 
@@ -121,6 +123,10 @@ static struct cfs_message data_write(uint32_t node, const struct cfs_message *m)
 
 	if (!meta()->exists[file])
 		return (struct cfs_message){ .error = -ESTALE };
+	if (m->number < d.barrier[file])
+		sim_fail("a write to file %lu is repeated after a later truncate or chmod", file);
+	if (m->kind == CFS_TRUNCATE)
+		d.barrier[file] = m->number;
 	if (m->kind == CFS_APPEND && d.now[file].n != w.cell)
 		return (struct cfs_message){ .error = -EAGAIN, .offset = d.now[file].n * 8 };
 	if (m->kind == CFS_APPEND)
@@ -155,6 +161,12 @@ static struct cfs_message change(uint32_t node, const struct cfs_message *m)
 	struct change_request c;
 	struct meta *step;
 
+	if (m->file[0] != DIRECTORY) {          /* chmod */
+		d.barrier[m->file[0]] = m->number;
+		journal()->intent = intent;
+		store_answer(node, m, &answer);
+		return answer;
+	}
 	memcpy(&c, m->bytes->data, sizeof c);
 	answer.error = plan(&c, &intent);
 	if (answer.error)

@@ -16,7 +16,7 @@ struct process {
 
 struct node {
 	bool     up;
-	uint32_t life;
+	uint32_t life, unmounts;
 	struct inflight *inflight;
 	struct process process[PROCESSES];
 	struct { bool valid; uint64_t value; } cell[FILES_MAX][CELLS];
@@ -100,7 +100,8 @@ static void choose_lock(uint32_t node, uint32_t process, struct cfs_message *m)
 		*lock = *held;
 		lock->type = sim_is_calm() ? CFS_UNLOCK : (uint8_t)below(3);
 	} else {
-		*lock = (struct cfs_lock){ .owner = process + 1, .flock = chance(30), .type = (uint8_t)(1 + below(2)) };
+		*lock = (struct cfs_lock){ .owner = nodes[node].unmounts * PROCESSES + process + 1, .flock = chance(30),
+			                   .type = (uint8_t)(1 + below(2)) };
 		lock->start = lock->flock ? 0 : below(2) * 5;
 		lock->end = lock->flock ? UINT64_MAX : lock->start + 9;
 	}
@@ -191,7 +192,7 @@ static void choose_data(const struct process *p, struct event *e, struct cfs_mes
 		m->bytes = cfs_bytes_new(&e->value, 8);
 	} else if (dice < 90) {
 		e->what = FLUSH_FILE;
-		m->kind = CFS_FLUSH;
+		m->kind = chance(70) ? CFS_FLUSH : CFS_CHANGE;          /* close or chmod: neither changes the data */
 	} else if (dice < 94) {
 		e->what = TRUNCATE_ALL;
 		m->kind = CFS_TRUNCATE;
@@ -260,6 +261,22 @@ static void close_file(uint32_t node, struct process *p)
 	inflight_request(nodes[node].inflight, 0, &(struct cfs_message){ .kind = CFS_CLOSE, .file = { p->open } }, &out);
 	p->open = 0;
 	sim_carry_out(node, &out);
+}
+
+void node_unmount(uint32_t node)
+{
+	struct node *n = &nodes[node];
+	struct cfs_output out = { 0 };
+
+	sim_trace("node %u: umount -f", node);
+	n->unmounts++;
+	inflight_abort(n->inflight, &out);
+	sim_carry_out(node, &out);
+	for (struct process *p = n->process; p < n->process + PROCESSES; p++) {
+		p->lock.type = CFS_UNLOCK;
+		if (p->open)
+			close_file(node, p);
+	}
 }
 
 /* The kernel needs memory. */
@@ -361,7 +378,9 @@ void node_answer(uint32_t node, uint64_t tag, const struct cfs_message *answer)
 
 	assert(p->busy);
 	p->busy = false;
-	if (p->event) {
+	if (answer->error == -ENOTCONN) {
+		p->event = NULL;        /* it may still happen */
+	} else if (p->event) {
 		finish_event(n, p, answer);
 		p->event = NULL;
 	} else if (p->request.kind == CFS_OPEN) {

@@ -310,7 +310,7 @@ static void fault(void)
 
 	for (uint32_t id = 1; id <= w.nodes; id++)
 		up += node_is_up(id);
-	switch (below(5)) {
+	switch (below(6)) {
 	case 0:
 	case 1:
 		break_link(node);
@@ -324,6 +324,10 @@ static void fault(void)
 			break;
 		crash_server(false);
 		server_later(20 + below(300));
+		break;
+	case 5:
+		if (node_is_up(node))
+			node_unmount(node);
 		break;
 	case 4:
 		if (w.server && server_state(w.server) == SERVER_OPEN) {
@@ -362,7 +366,7 @@ void sim_carry_out(uint32_t node, struct cfs_output *out)
 			schedule(below(chance(5) ? 3000 : 100), (struct sim_event){ .type = EV_DROP, .node = node, .life = node_life(node),
 				                              .tag = item->tag, .arg = chance(70), .message = item->message });
 		else if (item->message.kind == CFS_FAILED)
-			sim_fail("an early write of node %u fails: %s", node, strerror(-item->message.error));
+			sim_fail("an answered write of node %u fails: %s", node, strerror(-item->message.error));
 		else
 			node_answer(node, item->tag, &item->message);
 	}
@@ -386,6 +390,8 @@ static void frame(const struct sim_event *e)
 		          e->message.lock.flock ? "flock" : "fcntl", e->message.lock.owner, e->message.lock.start, e->message.lock.end,
 		          e->message.lock.wait ? ", waits" : "");
 	if (e->to_server) {
+		if (e->message.early && server_state(w.server) == SERVER_DRAIN)
+			sim_fail("the server ends without an early write of node %u", e->node);
 		server_receive(w.server, e->node, &e->message, &out);
 		if (server_lost_locks(w.server))
 			sim_fail("two nodes say that they hold the same lock");

@@ -202,6 +202,14 @@ static void test_reclaimed_delegation(void **state)
 	assert_string_equal(receive(1, MESSAGE(RETURN, FILE_5)), "disk sync 5");        /* the truncate begins only now */
 }
 
+static void test_repeated_write_fails(void **state)
+{
+	(void)receive(1, MESSAGE(WRITE, FILE_5, .number = 9));
+	(void)receive(1, MESSAGE(TOLD));
+	(void)members(0x1);
+	assert_string_equal(disk(last_tag, MESSAGE(WRITE, .error = -EIO)), "node1 failed -5; node1 ready");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -215,6 +223,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_unlinked_open_file, setup_open, teardown),
 		cmocka_unit_test_setup_teardown(test_locks_of_a_dead_node, setup_open, teardown),
 		cmocka_unit_test_setup_teardown(test_drain, setup_open, teardown),
+		cmocka_unit_test_setup_teardown(test_repeated_write_fails, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_delegation_needs_a_commit, setup_open, teardown),
 		cmocka_unit_test_setup_teardown(test_reclaimed_delegation, setup, teardown),
 	};
