@@ -82,13 +82,14 @@ let the link /etc/drbd.d/_name_.disk on its node lead to the new, empty disk, an
 # PROPERTIES
 
 _failback_
-	true: the group returns to its preferred node as soon as that is a member again. Default: false.
+	true: the group returns to its preferred node as soon as that is a member again. Needs _preferenced_. Default: false.
 
 _numsecondaries_
 	How many secondary nodes there should be. Default: 1.
 
 _preferenced_
-	Always true: the node list is in the order of preference.
+	true: the node list is in the order of preference. false: the device group prefers no node. When it comes online or loses its primary, it goes to the
+	node that the resource groups that use it prefer; without such groups, to the first one that can take it. Default: true.
 
 # OPTIONS
 

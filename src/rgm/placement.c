@@ -2,7 +2,7 @@
  *
  * The first check that fails rules a node out, and is the reason that people read: is the node up and open for groups, are the
  * resource types installed, do the strong affinities allow it, is there room (load.c), did starts fail there?  The other nodes are
- * ranked: where the group runs already, fewest failed starts, weak affinities, soft load limits, order of the Nodelist.
+ * ranked: where the group runs already, fewest failed starts, weak affinities, soft load limits, the users of a device group, order of the Nodelist.
  *
  * rg_goal() is where a group will be when all pending moves are done.  An affinity looks at the goal of its target.  So a group
  * leaves before its target does, and does not wait for a target that will not come.  graph.c refuses circles of strong affinities;
@@ -279,6 +279,30 @@ static int by_soft_limits(const struct rgm *rgm, const struct rgm_rg *rg, uint32
 	return rg->factor_count ? (int)load_soft_exceeded(rgm, rg, b) - (int)load_soft_exceeded(rgm, rg, a) : 0;
 }
 
+/* The position of the node in the Nodelist of a group that uses the disks; the length of that list if it is not there. */
+static int user_rank(const struct rgm_rg *user, const struct rgm_rg *disks, uint32_t id)
+{
+	size_t i = 0;
+
+	while (i < user->node_count && link_node(disks, user->nodelist[i]) != id)
+		i++;
+	return (int)i;
+}
+
+/* A device group without a preference of its own goes where its users would start. */
+static int by_user_order(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, nodeset here)
+{
+	const char *preferenced = rg_is_device_group(rg) ? rs_prop(rg->rs[0], "Preferenced") : NULL;
+	int n = 0;
+
+	(void)rgm;
+	(void)here;
+	for (size_t i = 0; i < rg->linked_by_count && preferenced && strieq(preferenced, "FALSE"); i++)
+		if (rg_has_link(rg->linked_by[i], rg, IN(LINK_DELEGATED)))
+			n += user_rank(rg->linked_by[i], rg, b) - user_rank(rg->linked_by[i], rg, a);
+	return n;
+}
+
 static const struct {
 	int (*compare)(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, nodeset here);
 	const char *text;
@@ -289,6 +313,7 @@ static const struct {
 	{ by_last_failure, "the last failed start was on the other node" },
 	{ by_liking,       "it fits the weak affinities of the group better" },
 	{ by_soft_limits,  "fewer soft load limits are exceeded there" },
+	{ by_user_order,   "the resource groups that use the disks prefer it" },
 };
 
 static int compare_nodes(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, nodeset here, const char **ret_text)

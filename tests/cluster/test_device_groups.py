@@ -94,3 +94,10 @@ def test_disks_in_use_must_stay(cluster):
     for node, code, text in rows:
         done = cluster.cmd(node, "cluster", "check-removal", "d1" if node == "node1" else "/dev/did/dsk/d1")
         assert (done.returncode != 0, text in done.stdout) == (bool(code), True), done.stdout + done.stderr
+
+
+def test_without_preference_the_service_chooses(cluster):
+    for line in ("clrg offline db-rg", "cldg offline data", "clrg set -n node3,node2,node1 db-rg", "scconf -c -D name=data,preferenced=false",
+                 "clrg online db-rg"):
+        do(cluster, line)
+    assert primary(cluster, "node1") == mounted(cluster) == ["node3"]

@@ -146,7 +146,8 @@ def group(name, states, managed=True, **properties):
 
 
 GROUPS = {**SAMPLE, "device_groups": [group("nfs-dg", {"alpha": "ONLINE", "beta": "OFFLINE"}),
-                                      group("old-dg", {"beta": "UNMANAGED", "alpha": "UNMANAGED"}, managed=False, Kind="rawdisk", Devices="d4"),
+                                      group("old-dg", {"beta": "UNMANAGED", "alpha": "UNMANAGED"}, managed=False, Kind="rawdisk", Devices="d4",
+                                            Preferenced="FALSE"),
                                       group("bad-dg", {"alpha": "ERROR_STOP_FAILED"})]}
 
 
@@ -184,7 +185,7 @@ Device Group Name:                              old-dg
   Type:                                           rawdisk
   failback:                                       false
   Node List:                                      beta,alpha
-  preferenced:                                    true
+  preferenced:                                    false
   numsecondaries:                                 1
   device names:                                   d4
 """),
@@ -216,6 +217,19 @@ def test_device_groups(line, want, root, run):
     assert (got.returncode, got.stdout.rstrip("\n"), got.stderr) == (OK, want.rstrip("\n"), "")
 
 
+def test_scconf_prints_device_groups(root, run):
+    with ClusterdDouble(root, answers(GROUPS)):
+        assert """
+Device group name:                                 old-dg
+  Device group type:                               rawdisk
+  Device group failback enabled:                   no
+  Device group node list:                          beta, alpha
+  Device group ordered node list:                  no
+  Device group desired number of secondaries:      1
+  Device group device names:                       d4
+""" in run("scconf", "-p").stdout
+
+
 def bring(name):
     return {"op": "group_bring", "rg": name}
 
@@ -242,7 +256,9 @@ TYPE = {"name": "DCS.devicegroup", "version": "1"}
       {"op": "resource_change", "rs": "nfs-dg-devices", "ext": {"Devices": "vg", "Numsecondaries": "2"}}]),
     ("cldg set --node=beta,alpha --device=vg --property=preferenced=true nfs-dg",
      [{"op": "group_change", "rg": "nfs-dg", "props": {"Nodelist": "beta,alpha"}},
-      {"op": "resource_change", "rs": "nfs-dg-devices", "ext": {"Devices": "vg"}}]),
+      {"op": "resource_change", "rs": "nfs-dg-devices", "ext": {"Devices": "vg", "Preferenced": "TRUE"}}]),
+    *((line, [{"op": "resource_change", "rs": "nfs-dg-devices", "ext": {"Preferenced": "FALSE"}}])
+      for line in ("cldg set -p preferenced=false nfs-dg", "scconf -c -D name=nfs-dg,preferenced=false")),
     ("cldg add-node -n beta,gamma nfs-dg", [{"op": "group_change", "rg": "nfs-dg", "props": {"Nodelist": "alpha,beta,gamma"}}]),
     ("cldg remove-node --node=alpha nfs-dg", [{"op": "group_change", "rg": "nfs-dg", "props": {"Nodelist": "beta"}}]),
     ("cldg add-device -d d5 old-dg", [{"op": "resource_change", "rs": "old-dg-devices", "ext": {"Devices": "d4,d5"}}]),
@@ -278,7 +294,8 @@ def test_create_a_device_group(line, root, run):
     ("cldg create -t zfs -n alpha x", 41, "the types of device groups are rawdisk, lvm and drbd"), ("cldg create -t lvm x", 3, "-n"),
     ("cldg create -t lvm -n alpha nfs-dg", 39, "there is a device group of this name already"), ("cldg set nfs-dg", 3, "must be given"),
     ("cldg switch -n beta old-dg", 9, "it is in maintenance; cldevicegroup enable ends that"), ("cldg online old-dg", 9, "it is in maintenance"),
-    ("cldg status none", 36, "Failed to find device group none"), ("cldg set -p preferenced=false nfs-dg", 3, "always in the order of preference"),
+    ("cldg status none", 36, "Failed to find device group none"), ("cldg set -p failback=true old-dg", 3, "failback needs a preferred node"),
+    ("scconf -a -D type=lvm,name=x,nodelist=alpha,preferenced=false,failback=enabled", USAGE, "failback needs a preferred node"),
     ("cldg set -p failback=maybe nfs-dg", 3, 'failback takes true or false, not "maybe"'), ("cldg set -p x=1 nfs-dg", 15, "no such property"),
     ("cldg sync nfs-dg", 37, "nothing to synchronise"), ("cldg export", 37, "the export as XML is not built yet"),
     ("scconf -c -D name=nfs-dg,failback=maybe", REFUSED, 'failback takes enabled or disabled, not "maybe"'),

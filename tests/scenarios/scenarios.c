@@ -37,7 +37,7 @@ static const struct { const char *name, *rtr; } types[] = {
 	{ "storage", "GLOBAL_ZONE = TRUE; PRENET_START = mount; POSTNET_STOP = unmount;"
 		     "{ PROPERTY = GlobalDevicePaths; EXTENSION; STRINGARRAY; DEFAULT = \"\"; TUNABLE = ANYTIME; }"
 		     "{ PROPERTY = AffinityOn; EXTENSION; BOOLEAN; DEFAULT = TRUE; TUNABLE = ANYTIME; }" },
-	{ "devicegroup", "PRENET_START = take; POSTNET_STOP = give_up;" },
+	{ "devicegroup", "PRENET_START = take; POSTNET_STOP = give_up; { PROPERTY = Preferenced; EXTENSION; BOOLEAN; DEFAULT = TRUE; }" },
 	{ "filesystem", "START = serve; STOP = drain;" },
 	{ "LogicalHostname", "FAILOVER = TRUE; PRENET_START = plumb; START = up; STOP = down; POSTNET_STOP = unplumb;" },
 };

@@ -178,7 +178,7 @@ void block_devicegroups(const json_t *groups, bool verbose)
 		cl_row(2, "Type", device_group_property(group, "Kind"));
 		cl_row(2, "failback", streq(device_group_property(group, "Failback"), "TRUE") ? "true" : "false");
 		cl_row(2, "Node List", device_group_property(group, "Nodelist"));
-		cl_row(2, "preferenced", "true");
+		cl_row(2, "preferenced", device_group_is_preferenced(group) ? "true" : "false");
 		cl_row(2, "numsecondaries", device_group_property(group, "Numsecondaries"));
 		cl_row(2, "device names", *devices ? devices : ju_str(group, "name", ""));
 		if (verbose)

@@ -105,9 +105,10 @@ static int read_props(const struct cmdline *line, json_t *change)
 			r = command_usage(line, "%s takes true or false, not \"%s\"", key, value);
 		else if (streq(key, "failback"))
 			ju_set_str(change, "Failback", on ? "TRUE" : "FALSE");
-		else if (streq(key, "preferenced") ? off : on)
-			r = command_usage(line, "%s=%s is not built yet; %s", key, value, streq(key, "preferenced") ?
-					  "the node list is always in the order of preference" : "it is for device groups that Solaris makes itself");
+		else if (streq(key, "preferenced"))
+			ju_set_str(change, "Preferenced", on ? "TRUE" : "FALSE");
+		else if (on)
+			r = command_usage(line, "%s=%s is not built yet; it is for device groups that Solaris makes itself", key, value);
 	}
 	json_decref(props);
 	return r;

@@ -16,6 +16,8 @@ json_t *view_device_groups(const struct view *view) { return ju_arr(view->status
 
 const char *device_group_property(const json_t *group, const char *name) { return ju_str(ju_obj(group, "properties"), name, ""); }
 
+bool device_group_is_preferenced(const json_t *group) { return !streq(device_group_property(group, "Preferenced"), "FALSE"); }
+
 bool device_group_has(const json_t *group, const char *disk)
 {
 	_cleanup_(strlist_done) struct strlist disks = { 0 };
@@ -136,7 +138,7 @@ static json_t *properties(const json_t *change, const char *const *names)
 }
 
 static const char *const of_group[] = { "Nodelist", "Failback", NULL };
-static const char *const of_resource[] = { "Kind", "Devices", "Numsecondaries", "Minor", "MountPoint", "Format", NULL };
+static const char *const of_resource[] = { "Kind", "Devices", "Preferenced", "Numsecondaries", "Minor", "MountPoint", "Format", NULL };
 
 static int start_pair(const struct cmdline *line, const json_t *change, const char *what)
 {
@@ -261,6 +263,13 @@ static int set_lists(const struct cmdline *line, const json_t *change, const jso
 	return r;
 }
 
+/* Would the group fail back after this change, although it prefers no node?  group: NULL for a new one. */
+static bool lacks_preference(const json_t *change, const json_t *group)
+{
+	return streq(ju_str(change, "Failback", device_group_property(group, "Failback")), "TRUE") &&
+	       streq(ju_str(change, "Preferenced", device_group_property(group, "Preferenced")), "FALSE");
+}
+
 int device_group_change(const struct cmdline *line, const json_t *change)
 {
 	const char *name = ju_str(change, "name", ""), *verb = ju_str(change, "do", "");
@@ -271,7 +280,9 @@ int device_group_change(const struct cmdline *line, const json_t *change)
 	int r = view_read(line, false, &view);
 
 	group = r == EXIT_OK ? view_find(view_device_groups(&view), name) : NULL;
-	if (r == EXIT_OK && streq(verb, "create"))
+	if (r == EXIT_OK && !deletes && lacks_preference(change, group))
+		r = command_usage(line, "failback needs a preferred node: give preferenced=true or failback=false for device group %s", name);
+	else if (r == EXIT_OK && streq(verb, "create"))
 		r = group ? command_failed(line, EXIT_EXISTS, what, "there is a device group of this name already") :
 		    create(line, &view, change, name, what);
 	else if (r == EXIT_OK && !group)

@@ -6,6 +6,7 @@
 
 json_t *view_device_groups(const struct view *view);            /* borrowed; NULL: none */
 const char *device_group_property(const json_t *group, const char *name);       /* Kind, Devices, Nodelist, Failback, Numsecondaries, Minor */
+bool device_group_is_preferenced(const json_t *group);
 bool device_group_has(const json_t *group, const char *disk);   /* "d4" is one of its Devices */
 
 /* The nodes of a device group by their roles, each as "n1, n2"; "--": none. */
@@ -17,7 +18,7 @@ struct device_group_roles device_group_roles(const struct view *view, const json
 void device_group_roles_done(struct device_group_roles *roles);
 
 /* A change of the configuration.  Members that are missing stay as they are, or have their default values:
- *   {"do":"create"|"set"|"extend"|"reduce"|"delete","name","Kind","Devices","Nodelist","Failback","Numsecondaries","MountPoint"}
+ *   {"do":"create"|"set"|"extend"|"reduce"|"delete","name","Kind","Devices","Nodelist","Failback","Preferenced","Numsecondaries","MountPoint"}
  * "extend" adds the devices and nodes to those of the group, "reduce" removes them.  Returns the exit code.  A device group that could not be
  * created leaves nothing behind. */
 int device_group_change(const struct cmdline *line, const json_t *change);

@@ -240,10 +240,9 @@ static int set_flag(const struct suboptions *sub, const char *key, const char *p
 
 	if (value && !on && !streq(value, "disabled") && !streq(value, "false"))
 		return err_set(err, -EINVAL, "%s takes enabled or disabled, not \"%s\"", key, value);
-	if (value && property)
+	if (value)
 		ju_set_str(change, property, on ? "TRUE" : "FALSE");
-	return value && !property && !on ? err_set(err, -EINVAL, "%s=%s is not built yet; the node list is always in the order of preference", key,
-						   value) : 0;
+	return 0;
 }
 
 static int ask_device_group(const char *verb, const struct suboptions *sub, struct asked *ret, struct err *err)
@@ -252,7 +251,7 @@ static int ask_device_group(const char *verb, const struct suboptions *sub, stru
 	int r = set_flag(sub, "failback", "Failback", change, err);
 
 	if (r == 0)
-		r = set_flag(sub, "preferenced", NULL, change, err);
+		r = set_flag(sub, "preferenced", "Preferenced", change, err);
 	if (sub_get(sub, "type"))
 		ju_set_str(change, "Kind", sub_get(sub, "type"));
 	if (sub_get(sub, "nodelist"))

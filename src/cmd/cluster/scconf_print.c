@@ -1,9 +1,10 @@
-/* scconf -p: prints the infrastructure table with the documented labels, which scripts read. */
+/* scconf -p: prints the infrastructure table and the device groups with the documented labels, which scripts read. */
 #include <stdio.h>
 
 #include "base/infrastructure.h"
 #include "base/json.h"
 #include "cmd/common/print.h"
+#include "cmd/cluster/device_groups.h"
 #include "cmd/cluster/scconf.h"
 #include "cmd/common/view.h"
 
@@ -226,11 +227,41 @@ static void print_devices(const struct printing *p)
 		print_device(p, i);
 }
 
+/* ---- device groups ---- */
+
+static void print_list(const struct printing *p, const char *scope, const char *label, const char *list)
+{
+	_cleanup_(strlist_done) struct strlist names = { 0 };
+	_cleanup_free_ char *text = NULL;
+
+	strlist_split(&names, list, ",");
+	text = strlist_join(&names, ", ");
+	print_row(p, 2, scope, label, text);
+}
+
+static void print_device_groups(const struct printing *p)
+{
+	const json_t *group;
+	size_t i;
+
+	json_array_foreach(view_device_groups(p->view), i, group) {
+		const char *name = ju_str(group, "name", ""), *devices = device_group_property(group, "Devices");
+
+		print_row(p, 0, "", "Device group name", name);
+		print_row(p, 2, name, "Device group type", device_group_property(group, "Kind"));
+		print_row(p, 2, name, "Device group failback enabled", streq(device_group_property(group, "Failback"), "TRUE") ? "yes" : "no");
+		print_list(p, name, "Device group node list", device_group_property(group, "Nodelist"));
+		print_row(p, 2, name, "Device group ordered node list", device_group_is_preferenced(group) ? "yes" : "no");
+		print_row(p, 2, name, "Device group desired number of secondaries", device_group_property(group, "Numsecondaries"));
+		print_list(p, name, "Device group device names", *devices ? devices : name);
+	}
+}
+
 int scconf_print(const struct cmdline *line)
 {
 	struct view view = { 0 };
 	struct printing p = { .view = &view, .verbose = cmdline_has(line, 'v') };
-	int r = view_read_table(line, &view);
+	int r = view_read(line, true, &view);
 
 	if (r != EXIT_OK)
 		return r;
@@ -242,6 +273,7 @@ int scconf_print(const struct cmdline *line)
 			print_node(&p, id);
 		print_transport(&p);
 		print_devices(&p);
+		print_device_groups(&p);
 	}
 	view_done(&view);
 	return r;
