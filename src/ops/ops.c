@@ -500,6 +500,8 @@ static void rebuild(struct rgm *rgm, struct op *op, struct core_update *u)
 	op_runs_free(&op->validate);
 	if (op->data)
 		commit_change(rgm, op, u);
+	else if (op->phase == OP_WAITING_TO_COMMIT)     /* another request has made the same change */
+		op->phase = OP_UPDATING;
 }
 
 /* After the commit, scswitch -Z brings the group online, and a suspended group is quiesced. */
