@@ -14,6 +14,8 @@ database on these disks moves with them: see *SUNW.HAStoragePlus*(5).
 
 The cluster gives the disks to another node only when the last primary has given them up, or is dead and fenced. _+_ means all device groups.
 
+The disks stay on their node while a resource group that uses them has failed to stop. They avoid and leave a node where such a group cannot run.
+
 @more add-node@
 The new nodes come at the end of the list.
 @more create@

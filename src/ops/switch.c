@@ -13,7 +13,7 @@
 
 #define HOLD_LEAST_S      1     /* even if 0 was requested, because groups leave the node only during a hold */
 
-/* If the group failed to stop, the request fails with this reason. */
+/* If the group or a user of its disks failed to stop, the request fails with this reason. */
 static bool stop_failed(const struct rgm *rgm, struct op *op, const struct rgm_rg *rg)
 {
 	nodeset bad = rg_nodes_in(rg, IN(RG_ERROR_STOP_FAILED));
@@ -21,7 +21,7 @@ static bool stop_failed(const struct rgm *rgm, struct op *op, const struct rgm_r
 	if (bad)
 		op_fail(op, SCHA_ERR_FAIL, "resource group %s failed to stop on %s (ERROR_STOP_FAILED)", rg->name,
 			rgm_node_name(rgm, nodeset_next(bad, 0)));
-	return bad;
+	return bad || (rg_stuck_user(rg) && stop_failed(rgm, op, rg_stuck_user(rg)));
 }
 
 /* ---- switching groups ---- */
@@ -91,7 +91,7 @@ static int send_device_group(struct rgm *rgm, struct op *op, const struct rgm_rg
 	uint32_t stranger = nodeset_next(nodes & ~rg_nodelist(disks), 0);
 	struct rgm_decision d = by_hand(disks, op, nodes ? DECIDE_SWITCH : DECIDE_AUTO, text);
 
-	if (!disks->managed)
+	if (!disks->managed || !switch_nodes(disks->rs[0], &disks->rs[0]->enabled))
 		return op_fail(op, SCHA_ERR_STATE, "device group %s, which resource group %s uses, is in maintenance: cldevicegroup enable %s first",
 			       disks->name, rg->name, disks->name);
 	if (stranger)
@@ -116,8 +116,12 @@ int bring_device_groups(struct rgm *rgm, struct op *op, const struct rgm_rg *rg,
 			continue;
 		if (!op->moves_disks)
 			result = send_device_group(rgm, op, rg, disks, nodes, u);
-		else if (op->in_flight || rg_goal(rgm, disks))
-			result = OP_LATER;      /* else they cannot come, and the caller finds out why */
+		else if (op->in_flight || (nodes ? rg_goal(rgm, disks) == nodes : rg_goal(rgm, disks) != 0))
+			result = OP_LATER;
+		else if (rg_goal(rgm, disks))   /* else they cannot come at all, and the caller finds out why */
+			result = op_fail(op, SCHA_ERR_STATE, "device group %s, which resource group %s uses, does not come to %s: see "
+					 "clresourcegroup explain %s", disks->name, rg->name, rgm_node_name(rgm, nodeset_next(nodes, 0)),
+					 disks->name);
 	}
 	op->moves_disks |= result == OP_LATER;
 	return result;

@@ -44,15 +44,17 @@ static const struct rgm_rg *in_the_way(const struct rgm *rgm, const struct rgm_r
 	return NULL;
 }
 
-/* A group that must be online on this node before `rg` starts, and is not yet. */
+/* A group that must be online on this node before `rg` starts, and is not yet.  It is enough that its start has begun, except for a device
+ * group: if that start fails, nothing may use the disks. */
 static const struct rgm_rg *not_yet_there(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id)
 {
 	for (size_t i = 0; i < rg->link_count; i++) {
 		const struct rg_link *link = &rg->links[i];
 		bool needed = IN(link->kind) & (IN(LINK_POSITIVE) | IN(LINK_DELEGATED));
 		uint32_t there = link_node(link->target, id);
+		unsigned ready = RG_MASK_ONLINE | (link->implicit ? 0 : IN(RG_PENDING_ONLINE));
 
-		if (!link->target || ((RG_MASK_ONLINE | IN(RG_PENDING_ONLINE)) & IN(link->target->all.on[there].state)))
+		if (!link->target || (ready & IN(link->target->all.on[there].state)))
 			continue;
 		if (needed || (link->kind == LINK_DEPENDENCY && nodeset_has(rg_goal(rgm, link->target), there)))
 			return link->target;
@@ -136,21 +138,12 @@ static bool awaits_network(const struct rgm *rgm, const struct rgm_rg *rg, nodes
 	return false;
 }
 
-/* Is one of these nodes left for the group?  A node is not if starts have failed there, or if it is a container that does not run. */
-static bool has_chance(const struct rgm *rgm, const struct rgm_rg *rg, nodeset nodes)
-{
-	FOR_EACH_NODE(id, nodes & rg_nodelist(rg) & rgm_running_nodes(rgm) & ~(rgm->containers & rgm_draining_nodes(rgm)))
-		if (rg_recent_failures(rgm, rg, id) < FAILURES_PER_NODE)
-			return true;
-	return false;
-}
-
 /* Is `rg`, with the affinity +++target, unable to start beside the target?  It may not fail over alone, so the target has to move. */
 static bool is_stuck_here(const struct rgm *rgm, const struct rgm_rg *rg, const struct rgm_rg *target, uint32_t here)
 {
 	return rg_has_link(rg, target, IN(LINK_DELEGATED)) && rg->managed && !rg->all.admin_offline && rg_recovers(rg) &&
-	       !rg_nodes_in(rg, ~IN(RG_OFFLINE)) && (rg_nodelist(rg) & link_sources(target, here)) &&
-	       !has_chance(rgm, rg, link_sources(target, here));
+	       !rg_nodes_in(rg, ~IN(RG_OFFLINE)) && (rg_is_device_group(target) || (rg_nodelist(rg) & link_sources(target, here))) &&
+	       !rg_has_chance(rgm, rg, link_sources(target, here));
 }
 
 /* Disks also go back to a node that they were given over from: their user is down, and its failed starts limit the number of moves. */
@@ -165,13 +158,15 @@ static uint32_t next_node(const struct rgm *rgm, const struct rgm_rg *rg, uint32
 	return id;
 }
 
+/* Disks move only if more of their users can run afterwards.  Otherwise two users could pull them back and forth for ever. */
 static uint32_t node_for_both(const struct rgm *rgm, const struct rgm_rg *rg, const struct rgm_rg *source, uint32_t here)
 {
 	nodeset refused = 0;
 	uint32_t id;
 
 	while ((id = next_node(rgm, rg, here, refused))) {
-		if (has_chance(rgm, source, link_sources(rg, id)))
+		if (rg_has_chance(rgm, source, link_sources(rg, id)) &&
+		    (!rg_is_device_group(rg) || rg_possible_users(rgm, rg, id) > rg_possible_users(rgm, rg, here)))
 			return id;
 		refused |= node_bit(id);
 	}
@@ -189,7 +184,8 @@ static bool delegated_failover(const struct rgm *rgm, const struct rgm_rg *rg, n
 		act(a, ACTION_FAILBACK, 0);
 		a->nodes = node_bit(id ? id : here);
 		why(a, "resource group %s (+++%s) %s on %s, so both move", rg->linked_by[i]->name, rg->name,
-		    nodeset_has(rg_nodelist(rg->linked_by[i]), here) ? "failed to start" : "has no container left", rgm_node_name(rgm, here));
+		    nodeset_has(rg_nodelist(rg->linked_by[i]), here) ? "failed to start" :
+		    rg_nodelist(rg->linked_by[i]) & link_sources(rg, here) ? "has no container left" : "cannot run", rgm_node_name(rgm, here));
 	}
 	if (!id)
 		act(a, ACTION_NONE, 0);
@@ -258,7 +254,7 @@ void rg_next_action(const struct rgm *rgm, const struct rgm_rg *rg, struct rg_ac
 	uint32_t id;
 
 	*ret = (struct rg_action) { .what = ACTION_NONE };
-	if (!rg->managed || rg_nodes_in(rg, IN(RG_ERROR_STOP_FAILED)))
+	if (!rg->managed || rg_nodes_in(rg, IN(RG_ERROR_STOP_FAILED)) || rg_stuck_user(rg))
 		return;
 	if (rgm->forming || (rg_nodes_in(rg, RG_MASK_PENDING) & up)) {
 		act(ret, ACTION_WAIT, 0);

@@ -3,6 +3,7 @@
 #include "rgm/decide.h"
 #include "rgm/deps.h"
 #include "rgm/method_order.h"
+#include "rgm/links.h"
 #include "rgm/placement.h"
 #include "rgm/services.h"
 
@@ -231,6 +232,8 @@ static void group_waits(const struct rgm *rgm, const struct rgm_rg *rg, json_t *
 	rg_next_action(rgm, rg, &a);
 	if (a.what == ACTION_WAIT && !(busy & rg_nodes_in(rg, RG_MASK_PENDING)))
 		waits(list, NO_ACTION, "%s", a.why);
+	if (rg_stuck_user(rg))
+		waits(list, "clear the error of that group", "resource group %s failed to stop, so its disks do not move", rg_stuck_user(rg)->name);
 	for (uint32_t id = nodeset_next(busy, 0); id; id = nodeset_next(busy, id))
 		for (size_t i = 0; i < rg->rs_count; i++)
 			resource_waits(rgm, rg->rs[i], id, list);

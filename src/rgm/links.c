@@ -186,6 +186,14 @@ bool rg_has_link(const struct rgm_rg *rg, const struct rgm_rg *target, unsigned 
 	return false;
 }
 
+const struct rgm_rg *rg_stuck_user(const struct rgm_rg *disks)
+{
+	for (size_t i = 0; i < disks->linked_by_count && rg_is_device_group(disks); i++)
+		if (rg_has_link(disks->linked_by[i], disks, IN(LINK_DELEGATED)) && rg_nodes_in(disks->linked_by[i], IN(RG_ERROR_STOP_FAILED)))
+			return disks->linked_by[i];
+	return NULL;
+}
+
 uint32_t link_node(const struct rgm_rg *target, uint32_t id)
 {
 	return target && target->rgm->containers && !nodeset_has(rg_nodelist(target), id) ? rgm_machine_of(target->rgm, id) : id;

@@ -4,6 +4,8 @@
 
 void links_read(struct rgm_rg *rg);                     /* after its resources */
 bool rg_is_device_group(const struct rgm_rg *rg);
+/* A group that uses this device group and has failed to stop.  It may still have the disks mounted, so they stay.  NULL: there is none. */
+const struct rgm_rg *rg_stuck_user(const struct rgm_rg *disks);
 void links_done(struct rgm_rg *rg);
 void links_index(struct rgm *rgm);                      /* by deps_index() */
 struct rgm_rg *rg_root(struct rgm_rg *rg);              /* of its component */

@@ -51,7 +51,8 @@ static enum phase goal_at(const struct rgm_rs *rs, size_t depth)
 
 	if (l->stop_failed)
 		return l->phase;
-	if (rs->rg->here.directive != DIRECTIVE_ONLINE || !rs_enabled(rs, rs->rg->rgm->self))
+	/* Disabled disks stay until the president takes their group offline, after its users. */
+	if (rs->rg->here.directive != DIRECTIVE_ONLINE || (!rs_enabled(rs, rs->rg->rgm->self) && !rs->rt->is_device_group))
 		return PHASE_OFF;
 	if (l->phase > PHASE_OFF && pulled_down(rs, depth))
 		return PHASE_OFF;

@@ -51,6 +51,9 @@ static const struct rt *missing_type(const struct rgm *rgm, const struct rgm_rg 
 	return NULL;
 }
 
+/* Other groups can be online with disabled resources.  The users of a device group would then run without their disks. */
+static bool has_disabled_disks(const struct rgm_rg *rg, uint32_t id) { return rg_is_device_group(rg) && !rs_enabled(rg->rs[0], id); }
+
 /* True: the node cannot run the group, and `why` says the reason. */
 static bool is_unable(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why)
 {
@@ -64,6 +67,8 @@ static bool is_unable(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t i
 		set_reason(why, "node is leaving the cluster");
 	else if (rg->all.on[id].state == RG_ERROR_STOP_FAILED)
 		set_reason(why, "the group failed to stop there (ERROR_STOP_FAILED)");
+	else if (has_disabled_disks(rg, id))
+		set_reason(why, "the device group is disabled");
 	else if (missing)
 		set_reason(why, "resource type %s is not installed there", missing->name);
 	else
@@ -211,6 +216,27 @@ bool rg_only_lacks_room(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t
 	       rg_recent_failures(rgm, rg, id) < FAILURES_PER_NODE && load_exceeds(rgm, rg, id, true, why);
 }
 
+bool rg_has_chance(const struct rgm *rgm, const struct rgm_rg *rg, nodeset nodes)
+{
+	FOR_EACH_NODE(id, nodes & rg_nodelist(rg) & rgm_running_nodes(rgm) & ~(rgm->containers & rgm_draining_nodes(rgm)))
+		if (rg_recent_failures(rgm, rg, id) < FAILURES_PER_NODE)
+			return true;
+	return false;
+}
+
+int rg_possible_users(const struct rgm *rgm, const struct rgm_rg *disks, uint32_t id)
+{
+	int n = 0;
+
+	for (size_t i = 0; i < disks->linked_by_count; i++) {
+		const struct rgm_rg *user = disks->linked_by[i];
+
+		n += rg_has_link(user, disks, IN(LINK_DELEGATED)) && user->managed && !user->all.admin_offline &&
+		     rg_has_chance(rgm, user, link_sources(disks, id));
+	}
+	return n;
+}
+
 /* How well the node meets the weak affinities, by where their targets are now. */
 static int liking(const struct rgm_rg *rg, uint32_t id)
 {
@@ -279,6 +305,12 @@ static int by_soft_limits(const struct rgm *rgm, const struct rgm_rg *rg, uint32
 	return rg->factor_count ? (int)load_soft_exceeded(rgm, rg, b) - (int)load_soft_exceeded(rgm, rg, a) : 0;
 }
 
+static int by_users(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, nodeset here)
+{
+	(void)here;
+	return rg_is_device_group(rg) ? rg_possible_users(rgm, rg, a) - rg_possible_users(rgm, rg, b) : 0;
+}
+
 /* The position of the node in the Nodelist of a group that uses the disks; the length of that list if it is not there. */
 static int user_rank(const struct rgm_rg *user, const struct rgm_rg *disks, uint32_t id)
 {
@@ -313,6 +345,7 @@ static const struct {
 	{ by_last_failure, "the last failed start was on the other node" },
 	{ by_liking,       "it fits the weak affinities of the group better" },
 	{ by_soft_limits,  "fewer soft load limits are exceeded there" },
+	{ by_users,        "more of the resource groups that use the disks can run there" },
 	{ by_user_order,   "the resource groups that use the disks prefer it" },
 };
 
@@ -392,7 +425,8 @@ static nodeset switched_nodes(const struct rgm *rgm, const struct rgm_rg *rg, un
 	char why[WHY_NOT_SIZE];
 
 	for (uint32_t id = nodeset_next(nodes, 0); id; id = nodeset_next(nodes, id))
-		if (is_excluded(rgm, rg, id, depth, why) || (rg->all.on[id].state == RG_OFFLINE && load_exceeds(rgm, rg, id, true, why)))
+		if (is_excluded(rgm, rg, id, depth, why) || has_disabled_disks(rg, id) ||
+		    (rg->all.on[id].state == RG_OFFLINE && load_exceeds(rgm, rg, id, true, why)))
 			left &= ~node_bit(id);
 	return left;
 }
@@ -434,7 +468,7 @@ static nodeset goal_at(const struct rgm *rgm, const struct rgm_rg *rg, unsigned 
 {
 	if (!rg->managed)
 		return 0;
-	if (rg_nodes_in(rg, IN(RG_ERROR_STOP_FAILED)))
+	if (rg_nodes_in(rg, IN(RG_ERROR_STOP_FAILED)) || rg_stuck_user(rg))
 		return rg_nodes_in(rg, RG_MASK_HERE);
 	return want_at(rgm, rg, depth) & ~rg->all.restart;
 }

@@ -17,3 +17,7 @@ nodeset rg_goal(const struct rgm *rgm, const struct rgm_rg *rg);        /* rg_wa
 /* Appends why the group does not go to the nodes that were not chosen: "not on node1, node3: node is down; not on node4: ...".
  * refused: NULL, except for a giveover; then the nodes whose Monitor_check has refused. */
 void rg_tell_others(const struct rgm *rgm, const struct rgm_rg *rg, nodeset chosen, const nodeset *refused, struct buf *text);
+/* Is one of these nodes left for the group?  A node is not if starts have failed there, or if it is a container that does not run. */
+bool rg_has_chance(const struct rgm *rgm, const struct rgm_rg *rg, nodeset nodes);
+/* The number of groups that use the device group, should be online, and have a chance on this node. */
+int rg_possible_users(const struct rgm *rgm, const struct rgm_rg *disks, uint32_t id);
