@@ -121,6 +121,16 @@ static void administer_extra(uint32_t id, const char *rg, const char *extra)
 	}
 }
 
+/* A failed stop needs an administrator, also after the faults have stopped. */
+static void repair(uint32_t id)
+{
+	json_t *body = id ? storage_repair(id) : NULL;
+
+	schedule(w.now + 200, EV_ADMIN, 0, 0, NULL);
+	if (body)
+		request(id, body, NULL);
+}
+
 void admin(bool again)
 {
 	static const char *const policies[] = { "group_suspend", "group_resume", "group_resume", "group_quiesce", "group_remaster" };
@@ -129,6 +139,8 @@ void admin(bool again)
 	char rg[16], node[16], other[16], rs[16];
 	json_t *body;
 
+	if (w.calm && again && has_device_group())
+		repair(id);
 	if (w.calm)
 		return;
 	if (again)
@@ -141,7 +153,7 @@ void admin(bool again)
 	say_net(id);
 	if (!w.node[id].up)
 		return;
-	body = container_request(id);
+	body = has_device_group() ? storage_request(id, node) : container_request(id);
 	if (body) {
 		request(id, body, NULL);
 		return;

@@ -203,7 +203,7 @@ void check_start(uint32_t id, const char *rs, const char *method)
 	if (strstr(method, "tart") && (!n->acts || lease_is_over(n)))
 		fail("node%u starts %s without a lease", id, rs);
 	json_object_foreach(n->running, key, v)
-		running += streq(ju_str(v, "rs", ""), rs);
+		running += streq(ju_str(v, "rs", ""), rs) && !streq(ju_str(v, "method", ""), "Monitor_check");  /* it changes nothing */
 	if (running > 1)
 		fail("node%u runs %s of %s while another method of this resource runs", id, method, rs);
 	if (w.boots && streq(method, "Start") && !strstr(rs, "-ip") && !ju_bool(n->prepared, rs, false))
@@ -256,6 +256,8 @@ void check_dead(uint32_t id, const json_t *message)
 		fail("node%u declares node%u dead, but the key of that node is still on the shared disk", id, target);
 	if (w.fence_required && streq(how, "lease"))
 		fail("node%u declares node%u dead by lease, but fencing is required", id, target);
+	if (!incarnation || incarnation == w.primary.incarnation)
+		release_disks(target);
 }
 
 /* After the same log entry all members have the same state, once they have agreed on an epoch in this ring. */
@@ -541,10 +543,11 @@ static void check_converged(void)
 		missing("%s", wrong);
 	status = engine_status(w.node[1].engine);
 	json_array_foreach(ju_arr(status, "groups"), i, rg)
-		if (i == GROUPS)
+		if (streq(ju_str(rg, "name", ""), "z"))
 			check_containers_converged();
-		else
+		else if (i < GROUPS)
 			check_group(ju_arr(status, "groups"), rg);
+	check_storage_converged();
 	json_decref(status);
 }
 

@@ -43,6 +43,7 @@ static void run_method(uint32_t id, const json_t *run)
 		return;
 	}
 	check_start(id, rs, method);
+	check_storage_method(id, rs, method);
 	if (streq(method, "Start") || streq(method, "Prenet_start")) {
 		ju_set_bool(n->truth, rs, true);
 		check_running(rs);
@@ -57,7 +58,7 @@ static void run_method(uint32_t id, const json_t *run)
 	schedule(w.now + (chance(5) ? rnd_range(100, 900) : rnd_range(1, 20)), EV_RAN, id, (uint64_t)ju_int(run, "run", 0), NULL);
 }
 
-/* A killed Start fails.  A killed Stop still succeeds, because failing stops are not simulated. */
+/* A killed Start fails.  A killed Stop still succeeds, because only the stops of storage can fail. */
 static void kill_method(uint32_t id, uint64_t run)
 {
 	char key[24];
@@ -368,7 +369,9 @@ void ran(uint32_t id, uint64_t run)
 	method = ju_str(r, "method", "");
 	rs = ju_bool(r, "round", false) || ju_bool(r, "last", false) ? "" : ju_str(r, "rs", "");
 	code = !w.calm && streq(method, "Start") && (chance(3) || ju_bool(r, "killed", false)) ? 1 : 0;
-	if (streq(method, "Postnet_stop") || streq(method, "Stop"))
+	if (!end_storage_method(id, rs, method))
+		code = 1;
+	else if (streq(method, "Postnet_stop") || streq(method, "Stop"))
 		json_object_del(n->truth, rs);
 	if (streq(method, "Start") && code == 0)
 		ju_set_bool(n->serving, rs, true);

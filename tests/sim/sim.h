@@ -133,6 +133,8 @@ struct sim_place {
 
 struct world {
 	struct sim_place place[PLACES];
+	struct { uint32_t node; uint64_t incarnation; } primary;        /* of the device group; node 0: it has given up the disks, or is dead */
+	bool     unmount_failed;
 	uint32_t nodes, devices;
 	bool     disk;          /* the cluster has a shared disk with fencing */
 	struct sim_node node[NODES_MAX + 1];
@@ -254,6 +256,16 @@ void container_event(uint32_t id, json_t *what);
 json_t *container_request(uint32_t id);                                 /* of an administrator or an agent; usually NULL */
 void check_guests(uint32_t id);
 void check_containers_converged(void);
+
+/* device_groups.c */
+bool has_device_group(void);
+void put_device_group(json_t *disk);
+void check_storage_method(uint32_t id, const char *rs, const char *method);     /* any method is about to run */
+bool end_storage_method(uint32_t id, const char *rs, const char *method);       /* any method ends; false: it fails */
+void release_disks(uint32_t id);                                /* the node has given them up, or is declared dead */
+json_t *storage_request(uint32_t id, const char *node);         /* of an administrator or an agent; may be NULL */
+json_t *storage_repair(uint32_t id);                            /* the request that clears a failed stop on this node; NULL: there is none */
+void check_storage_converged(void);
 
 /* faults.c */
 void fault(void);
