@@ -29,7 +29,8 @@ The group stays offline until *enable* or *online -e*, also after a boot of the 
 @more offline@
 If the disks are still in use, they stay on their node, and the state of the group is Error. End the use, and repeat the command.
 @more status@
-_Secondary_ nodes can take the disks at once, _spare_ nodes are further ones. *Online*; *Degraded*: there are fewer secondary nodes than _numsecondaries_;
+_Secondary_ nodes can take the disks at once, _spare_ nodes are further ones. *Online*; *Degraded*: there are fewer secondary nodes than _numsecondaries_,
+or a copy of the data is not up to date (*--json* has the details);
 *Offline*; *Wait*: the group is on its way; *Maintenance*; *Error*: a node could not give up the disks, because they are in use.
 With *-v* also the reason for the last move.
 @subcommands cldevicegroup@
@@ -58,7 +59,7 @@ handlers { fence-peer "/usr/cluster/lib/sc/drbd_fence"; }
 	A node that has booted may have old data. Unless it was the last one to run alone, it does not take the disks before it has met the other node. If
 	that node is lost for good, run *drbdadm primary --force* _name_, then *online*.
 
-	*status* does not show whether the disks are equal; *drbdadm dstate* _name_ does.
+	The group is Degraded unless *drbdadm dstate* _name_ shows UpToDate for both disks.
 
 # PAIRS
 

@@ -24,9 +24,8 @@ static char *read_all(int fd)
 	return buf_take(&b);
 }
 
-int program_run(const char *const argv[], char **ret_output, int *ret_status, struct err *err)
+pid_t program_start(const char *const argv[], int *ret_output, struct err *err)
 {
-	_cleanup_free_ char *output = NULL;
 	posix_spawn_file_actions_t actions;
 	int pipe_fds[2] = { -1, -1 }, r;
 	pid_t pid;
@@ -40,10 +39,23 @@ int program_run(const char *const argv[], char **ret_output, int *ret_status, st
 	posix_spawn_file_actions_destroy(&actions);
 	closep(&pipe_fds[1]);
 	if (r == 0 && ret_output)
-		output = read_all(pipe_fds[0]);
-	closep(&pipe_fds[0]);
-	if (r)
-		return err_set(err, -r, "cannot run %s: %s", argv[0], strerror(r));
+		*ret_output = pipe_fds[0];
+	else
+		closep(&pipe_fds[0]);
+	return r ? err_set(err, -r, "cannot run %s: %s", argv[0], strerror(r)) : pid;
+}
+
+int program_run(const char *const argv[], char **ret_output, int *ret_status, struct err *err)
+{
+	_cleanup_free_ char *output = NULL;
+	int fd = -1;
+	pid_t pid = program_start(argv, ret_output ? &fd : NULL, err);
+
+	if (pid < 0)
+		return pid;
+	if (ret_output)
+		output = read_all(fd);
+	closep(&fd);
 	while (waitpid(pid, ret_status, 0) < 0)
 		if (errno != EINTR)
 			return err_set(err, -errno, "cannot wait for %s: %s", argv[0], strerror(errno));

@@ -1,5 +1,7 @@
 /* Runs a program and waits until it ends.  Not for daemons, which must not wait. */
 #pragma once
+#include <sys/types.h>
+
 #include "base/err.h"
 
 #define PROGRAM_OUTPUT_MAX 65536        /* bytes; further output is dropped */
@@ -9,3 +11,5 @@
 int program_run(const char *const argv[], char **ret_output, int *ret_status, struct err *err);
 /* The same, but another exit status than 0 is an error, too: -EIO. */
 int program_do(const char *const argv[], char **ret_output, struct err *err);
+/* Only starts it, and returns its process id or a negative errno.  ret_output: a pipe with its standard output; caller closes; may be NULL. */
+pid_t program_start(const char *const argv[], int *ret_output, struct err *err);

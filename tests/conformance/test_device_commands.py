@@ -217,6 +217,15 @@ def test_device_groups(line, want, root, run):
     assert (got.returncode, got.stdout.rstrip("\n"), got.stderr) == (OK, want.rstrip("\n"), "")
 
 
+@pytest.mark.parametrize("line", ["cldg status", "scstat -D"])
+@pytest.mark.parametrize("node, degraded", [("alpha", True), ("beta", False)])
+def test_only_the_primary_reports_a_missing_copy(line, node, degraded, root, run):
+    pair = group("r0", {"alpha": "ONLINE", "beta": "OFFLINE"}, Kind="drbd")
+    pair["resources"][0]["nodes"] = [{"node": node, "status": "DEGRADED"}]
+    with ClusterdDouble(root, answers({**SAMPLE, "device_groups": [pair]})):
+        assert (" Degraded\n" if degraded else " Online\n") in run(*words(line)).stdout
+
+
 def test_scconf_prints_device_groups(root, run):
     with ClusterdDouble(root, answers(GROUPS)):
         assert """

@@ -55,7 +55,7 @@ allowed = {
 # does not renew its lease.  MAY_BLOCK: file -> (calls that are allowed there, reason).
 BLOCKING = """getpwuid getpwnam getgrnam getgrgid getgrouplist initgroups getaddrinfo getnameinfo gethostbyname connect
 open openat fopen opendir fgets getline read write fsync fdatasync sync rename renameat unlink unlinkat mkdir mkdirat stat access
-path_mkdirs program_run program_do json_load_file json_loadfd json_dump_file uv_spawn posix_spawn execl execv execvp execve fork vfork waitpid wait poll
+path_mkdirs program_start program_run program_do json_load_file json_loadfd json_dump_file uv_spawn posix_spawn execl execv execvp execve fork vfork waitpid wait poll
 flock lockf vl_conn_open vl_conn_send vl_conn_recv vl_call_sync pthread_join pthread_cond_wait log_flush
 cpg_model_initialize cpg_local_get cpg_join cpg_leave cmap_initialize_map cmap_get_uint8 cmap_get_uint32 corosync_cfg_initialize
 corosync_cfg_reload_config""".split()

@@ -53,6 +53,14 @@ def test_pair_from_two_disks(cluster, pair):
     assert "cannot be changed" in one.sh(f"! cldevicegroup set -d {cluster.disks('spare')} data 2>&1")
 
 
+def test_pair_is_degraded_without_its_second_disk(cluster, pair):
+    one = cluster.nodes[0]
+    one.sh("clresourcegroup switch -n node2 data-rg; drbdadm detach data")
+    cluster.wait_for("cldevicegroup status data | grep Degraded; cldevicegroup status --json | grep UpToDate/Diskless", [one])
+    one.sh("drbdadm attach data")
+    cluster.wait_for("cldevicegroup status data | grep Online", [one])
+
+
 def test_pair_refuses_to_destroy_data(cluster, pair):
     one, two = cluster.nodes
     spare = two.virtio_disk("spare")

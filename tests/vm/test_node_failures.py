@@ -29,7 +29,7 @@ def test_death_of_the_primary(cluster):
     two.crash()
     cluster.wait_for("grep -qx acknowledged /data/file; test -e /dev/vg1/data", [one])
     assert "fence-peer helper returned 7" in one.sh("dmesg; touch /run/stop")
-    cluster.wait_for("test -s /run/count", [one])
+    cluster.wait_for("test -s /run/count; scstat --json | grep 'is not up to date'", [one])
     count = int(one.sh("cat /run/count"))
     assert one.sh("cat /global/x/numbers").split() == [*map(str, range(1, count + 1)), "end"]
 

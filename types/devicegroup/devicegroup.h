@@ -17,6 +17,9 @@ struct devices {
 	bool           format;
 };
 
+/* trouble: why the data have fewer copies than they should; "": they have all. */
+typedef void report_fn(void *ctx, const char *trouble);
+
 struct device_kind {
 	const char *name;
 	int (*check)(const struct devices *d, struct err *err);         /* could this node take them?  Changes nothing */
@@ -25,6 +28,8 @@ struct device_kind {
 	int (*prepare)(const struct devices *d, struct err *err);       /* after a boot: this node does not use them; NULL: as give_up */
 	int (*install)(const struct devices *d, struct err *err);       /* after the creation and after maintenance; NULL: as prepare */
 	int (*uninstall)(const struct devices *d, struct err *err);     /* before maintenance and after the deletion; NULL: nothing */
+	/* On the primary: reports at once, and after each change.  Returns only after an error.  NULL: the kind keeps no copies. */
+	int (*watch)(const struct devices *d, report_fn *report, void *ctx, struct err *err);
 };
 extern const struct device_kind rawdisk_kind, lvm_kind, drbd_kind, pair_kind;
 
@@ -35,3 +40,4 @@ extern const struct device_kind rawdisk_kind, lvm_kind, drbd_kind, pair_kind;
 
 bool drbd_disks_are(const struct devices *d, const char *states);       /* does "OWN/PEER" of drbdadm dstate begin with this text? */
 bool drbd_wait_connected(const struct devices *d);                      /* false: not within 30 s */
+int drbd_watch(const struct devices *d, report_fn *report, void *ctx, struct err *err);

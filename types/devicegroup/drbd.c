@@ -3,6 +3,7 @@
  * When the connection is lost, the primary must not go on before the other node is dead, and a secondary must not become primary.  DRBD asks the
  * program drbd_fence, which asks the cluster (`fencing resource-and-stonith`). */
 #include <errno.h>
+#include <limits.h>
 
 #include "base/program.h"
 #include "devicegroup/devicegroup.h"
@@ -76,4 +77,37 @@ static int prepare(const struct devices *d, struct err *err)
 	return r < 0 ? err_prefix(err, r, "DRBD resource %s does not start", d->name) : 0;
 }
 
-const struct device_kind drbd_kind = { .name = "drbd", .check = check, .take = take, .give_up = give_up, .prepare = prepare };
+/* drbdadm prints a line for each volume.  Caller frees. */
+static char *find_trouble(const struct devices *d)
+{
+	_cleanup_(strlist_done) struct strlist volumes = { 0 };
+	_cleanup_free_ char *states = NULL;
+	struct err err = { 0 };
+
+	if (program_do((const char *[]) { "drbdadm", "dstate", d->name, NULL }, &states, &err) < 0)
+		return xasprintf("The state of DRBD resource %s is not known: %s", d->name, err.text);
+	strlist_split(&volumes, states, "\n");
+	for (size_t i = 0; i < volumes.n; i++)
+		if (!streq(volumes.v[i], "UpToDate/UpToDate"))
+			return xasprintf("A disk of DRBD resource %s is not up to date (this node/other node: %s)", d->name, volumes.v[i]);
+	return xstrdup("");
+}
+
+/* drbdsetup prints the present state, and then each change. */
+int drbd_watch(const struct devices *d, report_fn *report, void *ctx, struct err *err)
+{
+	_cleanup_close_ int events = -1;
+	pid_t pid = program_start((const char *[]) { "drbdsetup", "events2", d->name, NULL }, &events, err);
+	char ignored[PIPE_BUF];
+
+	if (pid < 0)
+		return pid;
+	while (read(events, ignored, sizeof ignored) > 0) {
+		_cleanup_free_ char *trouble = find_trouble(d);
+
+		report(ctx, trouble);
+	}
+	return err_set(err, -EIO, "drbdsetup no longer reports the changes of DRBD resource %s", d->name);
+}
+
+const struct device_kind drbd_kind = { .name = "drbd", .check = check, .take = take, .give_up = give_up, .prepare = prepare, .watch = drbd_watch };

@@ -1,5 +1,7 @@
 /* The methods of DCS.devicegroup. */
 #include <errno.h>
+#include <rgm/libdsdev.h>
+#include <signal.h>
 
 #include "HAStoragePlus/claims.h"
 #include "devicegroup/devicegroup.h"
@@ -8,6 +10,14 @@
 static const struct device_kind *const kinds[] = { &rawdisk_kind, &lvm_kind, &drbd_kind };
 
 /* ---- reading the properties ---- */
+
+static const struct device_kind *find_kind(const char *name)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++)
+		if (streq(kinds[i]->name, name))
+			return kinds[i];
+	return NULL;
+}
 
 static int read_pair(const struct method *m, struct devices *ret, struct err *err)
 {
@@ -26,9 +36,7 @@ static int read_devices(struct method *m, struct devices *ret, const struct devi
 
 	if (r < 0)
 		return r;
-	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++)
-		if (streq(kinds[i]->name, method_str(m, "Kind", "")))
-			*ret_kind = kinds[i];
+	*ret_kind = find_kind(method_str(m, "Kind", ""));
 	ret->is_new = m->create;
 	method_list(m, "Devices", &ret->disks);
 	ret->name = ret->disks.n ? ret->disks.v[0] : m->rg;
@@ -94,10 +102,69 @@ static int validate(struct method *m, struct err *err)
 	return r == 0 && (m->create || !streq(method_old(m, "Devices"), method_str(m, "Devices", ""))) ? check_claims(m, err) : r;
 }
 
+/* ---- the monitor: it only sets the status, because the loss of a copy is no reason to move ---- */
+
+struct monitor { const struct method *m; char *told; };
+
+static void report(void *ctx, const char *trouble)
+{
+	struct monitor *monitor = ctx;
+
+	if (monitor->told && streq(monitor->told, trouble))
+		return;
+	method_status(monitor->m, *trouble ? SCHA_RSSTATUS_DEGRADED : SCHA_RSSTATUS_OK, trouble);
+	free(monitor->told);
+	monitor->told = xstrdup(trouble);
+}
+
+static int probe(struct method *m, struct err *err)
+{
+	const struct device_kind *kind = NULL;
+	struct monitor monitor = { .m = m };
+	struct devices d = { 0 };
+	int r = read_devices(m, &d, &kind, err);
+
+	if (r == 0 && kind->watch)
+		r = kind->watch(&d, report, &monitor, err);
+	free(monitor.told);
+	strlist_done(&d.disks);
+	return r;                       /* the process monitor starts this program again */
+}
+
+static scha_err_t start_probe(scds_handle_t h)
+{
+	const struct device_kind *kind;
+	scha_extprop_value_t *name;
+	scds_pmf_status_t status;
+	scha_err_t e = scds_get_ext_property(h, "Kind", SCHA_PTYPE_ENUM, &name);
+
+	if (e != SCHA_ERR_NOERR)
+		return e;
+	kind = find_kind(name->val.val_enum);
+	scds_free_ext_property(name);
+	if (!kind || !kind->watch)
+		return SCHA_ERR_NOERR;
+	e = scds_pmf_get_status(h, SCDS_PMF_TYPE_MON, SCDS_PMF_SINGLE_INSTANCE, &status);
+	return e || status == SCDS_PMF_MONITORED ? e : scds_pmf_start(h, SCDS_PMF_TYPE_MON, SCDS_PMF_SINGLE_INSTANCE, "devicegroup_probe", -1);
+}
+
 static const struct method_row methods[] = {
 	{ "devicegroup_prenet_start", prenet_start }, { "devicegroup_postnet_stop",  postnet_stop }, { "devicegroup_init", init },
 	{ "devicegroup_validate",     validate },     { "devicegroup_monitor_check", check },        { "devicegroup_fini", fini },
-	{ "devicegroup_boot",         boot },
+	{ "devicegroup_boot",         boot },         { "devicegroup_probe",         probe },
 };
 
-int main(int argc, char **argv) { return method_main(argc, argv, methods, ARRAY_SIZE(methods)); }
+int main(int argc, char **argv)
+{
+	bool starts = streq(basename(argv[0]), "devicegroup_monitor_start");
+	scds_handle_t h;
+	scha_err_t e;
+
+	if (!starts && !streq(basename(argv[0]), "devicegroup_monitor_stop"))
+		return method_main(argc, argv, methods, ARRAY_SIZE(methods));
+	if (scds_initialize(&h, argc, argv) != SCHA_ERR_NOERR)
+		return 1;
+	e = starts ? start_probe(h) : scds_pmf_stop(h, SCDS_PMF_TYPE_MON, SCDS_PMF_SINGLE_INSTANCE, SIGKILL, scds_get_rs_monitor_stop_timeout(h));
+	scds_close(&h);
+	return e != SCHA_ERR_NOERR;
+}

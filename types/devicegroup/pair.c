@@ -218,4 +218,5 @@ static int uninstall(const struct devices *d, struct err *err)
 
 const struct device_kind pair_kind = {
 	.name = "drbd", .check = check, .take = take, .give_up = give_up, .prepare = prepare, .install = install, .uninstall = uninstall,
+	.watch = drbd_watch,
 };

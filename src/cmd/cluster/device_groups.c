@@ -64,6 +64,8 @@ struct device_group_roles device_group_roles(const struct view *view, const json
 			strlist_add(secondary.n < wanted ? &secondary : &spare, name);
 	}
 	lacks = secondary.n < MIN(wanted, json_array_size(ju_arr(group, "nodes")) - 1);
+	json_array_foreach(ju_arr(resource_of(group), "nodes"), i, node)        /* the monitor misses a copy of the data */
+		lacks |= strlist_has(&primary, ju_str(node, "node", "")) && streq(ju_str(node, "status", ""), "DEGRADED");
 	status = !managed ? "Maintenance" : failed ? "Error" : moving.n ? "Wait" : !primary.n ? "Offline" :
 		 lacks ? "Degraded" : "Online";
 	return (struct device_group_roles) { role_text(&primary), role_text(&secondary), role_text(&spare), role_text(&inactive),
