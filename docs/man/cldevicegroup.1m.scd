@@ -44,6 +44,21 @@ With *-v* also the reason for the last move.
 	on the disks which node owns the group, and refuses it on the others. Set _system_id_source = "uname"_ in the section _global_ of /etc/lvm/lvm.conf
 	on all nodes. Without that the group moves as well, but commands such as *lvextend* refuse it on its own node, too.
 
+*md*
+	A software RAID on shared disks, such as a mirror over two storage systems. *-d* gives the device ids of its disks. The primary has the array as
+	/dev/md/_name_, with the name of the device group; use that path in /etc/fstab. md has no lock of its own, so each disk must be fenced by SCSI-3
+	reservations.
+
+	Create the array from whole disks on one node, with *mdadm --create --bitmap=internal*, and stop it. No node may assemble it when it boots: add
+	_ARRAY <ignore> UUID=..._ to /etc/mdadm/mdadm.conf on each node, and run *update-initramfs -u*. *create* prints the line if it is missing.
+
+	An array that has lost a disk is Degraded, and still moves. Return the disk with *mdadm --re-add* on the primary. A new disk needs *add-device* and
+	*mdadm --add*.
+
+	A node does not take the array if it lacks a disk that, as far as the other disks know, still worked: that disk may have newer data. This also
+	happens when the primary and a disk fail together. If the disk is lost for good, run *mdadm --assemble --run --config=none* /dev/md/_name_ _disks_ on
+	one node while the group is offline, then *online -n* with that node.
+
 *drbd*
 	A DRBD resource: two nodes, each with its own disk, and every write goes to both. So you need no shared disk. The cluster can set it up; see *PAIRS*.
 

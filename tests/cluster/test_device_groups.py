@@ -101,3 +101,8 @@ def test_without_preference_the_service_chooses(cluster):
                  "clrg online db-rg"):
         do(cluster, line)
     assert primary(cluster, "node1") == mounted(cluster) == ["node3"]
+
+
+def test_md_needs_reservations(cluster):
+    done = cluster.cmd("node1", *"cldg create -t md -n node1,node2 -d d1 mirror".split())
+    assert done.returncode != 0 and "disk d1 is not fenced" in done.stderr

@@ -300,7 +300,7 @@ def test_create_a_device_group(line, root, run):
 
 @pytest.mark.parametrize("line, code, text", [
     ("cldg create -t svm -n alpha x", 41, "there is no Solaris Volume Manager or VxVM on Linux; use the type lvm"),
-    ("cldg create -t zfs -n alpha x", 41, "the types of device groups are rawdisk, lvm and drbd"), ("cldg create -t lvm x", 3, "-n"),
+    ("cldg create -t zfs -n alpha x", 41, "the types of device groups are rawdisk, lvm, md and drbd"), ("cldg create -t lvm x", 3, "-n"),
     ("cldg create -t lvm -n alpha nfs-dg", 39, "there is a device group of this name already"), ("cldg set nfs-dg", 3, "must be given"),
     ("cldg switch -n beta old-dg", 9, "it is in maintenance; cldevicegroup enable ends that"), ("cldg online old-dg", 9, "it is in maintenance"),
     ("cldg status none", 36, "Failed to find device group none"), ("cldg set -p failback=true old-dg", 3, "failback needs a preferred node"),

@@ -2,6 +2,7 @@
 
 import os
 import pathlib
+import re
 import sys
 
 import pytest
@@ -15,6 +16,7 @@ sys.dont_write_bytecode = True
 
 from vm import Machines, each, missing  # noqa: E402
 from vm_cluster import Cluster  # noqa: E402
+from vm_iscsi import HALVES  # noqa: E402
 
 LVM_CONF = """global { system_id_source = "uname" }
 activation { udev_sync = 0 udev_rules = 0 monitoring = 0 retry_deactivation = 0 }
@@ -71,3 +73,20 @@ def global_fs(cluster, volumes):
 def pair(cluster):
     """The device group data, from one disk of each node.  The group data-rg mounts it at /data."""
     cluster.nodes[1].sh(f"cldevicegroup create -t drbd -d {cluster.disks('own')} --mount /data data")
+
+
+@pytest.fixture(scope="session")
+def mirror(cluster):
+    """The device group mirror, with a file system on /dev/md/mirror.  The cluster refuses it as long as it is not safe."""
+    one = cluster.nodes[0]
+    listing = one.sh("cldevice populate; cldevice list -v")
+    disks = [re.search(rf"(d\d+) +node1:{path}\b", listing)[1] for path in one.exec("realpath", *HALVES).stdout.split()]
+    create = f"cldevicegroup create -t md -n node1,node2 -d {','.join(disks)} mirror"
+    cluster.wait_for(f"test $(cldevice status {' '.join(disks)} | grep -c Ok) = 4", [one])
+    assert "is not part of an array" in one.sh(f"! {create} 2>&1")
+    one.sh(f"mdadm --create /dev/md/mirror --run -l 1 -n 2 --bitmap=internal --bitmap-chunk=1M --assume-clean {' '.join(HALVES)}; "
+           "mkfs.ext4 -q /dev/md/mirror")
+    line = re.search(r"ARRAY <ignore> UUID=[\w:]+", one.sh(f"! {create} 2>&1"))[0]
+    each(lambda node: node.sh(f"echo '{line}' >>/etc/mdadm/mdadm.conf; sync /etc/mdadm/mdadm.conf"), cluster.nodes)
+    assert "is in use on this node" in one.sh(f"! {create} 2>&1")
+    one.sh(f"mdadm --stop /dev/md/mirror; {create}")

@@ -1,8 +1,10 @@
-"""Device groups of the kinds lvm and drbd, while both nodes live."""
+"""Device groups of the kinds lvm, md and drbd, while both nodes live."""
 
 import re
 
 import pytest
+
+from vm_iscsi import HALVES
 
 BY_HAND = """resource r0 {
 	disk { fencing resource-and-stonith; }
@@ -42,6 +44,27 @@ def check_switch(cluster, group, device):
 def test_one_node_has_a_volume_group(cluster, volumes):
     check_switch(cluster, "vg1", "/dev/vg1/data")
     assert "Cannot access VG vg1 with system ID node2" in cluster.nodes[0].sh("! vgchange -ay vg1 2>&1")
+
+
+def test_one_node_has_an_array(cluster, mirror):
+    """udev would run mdadm --incremental."""
+    check_switch(cluster, "mirror", "/dev/md/mirror")
+    assert "active" not in cluster.nodes[0].sh(f"mdadm --incremental $(realpath {HALVES[0]}) || :; cat /proc/mdstat")
+
+
+@pytest.mark.long
+def test_array_never_starts_with_old_data(cluster, mirror):
+    """node2 goes on with one half.  node1 can take the array only when it can read that half."""
+    one, two = cluster.nodes
+    good, old = HALVES
+    state = f"/sys/block/$(readlink {good})/device/state"
+    two.sh(f"cldevicegroup switch -n node2 mirror; mdadm /dev/md/mirror --fail {old}; mount /dev/md/mirror /mnt; echo new >/mnt/moved; umount /mnt")
+    cluster.wait_for("cldevicegroup status mirror | grep Degraded", [one])
+    assert "may have newer data" in one.sh(f"echo offline >{state}; ! cldevicegroup switch -n node1 mirror 2>&1")
+    assert "active" not in one.sh(f"cat /proc/mdstat; echo running >{state}")
+    cluster.wait_for("cldevicegroup switch -n node1 mirror", [one])
+    assert one.sh(f"mount /dev/md/mirror /mnt; cat /mnt/moved; umount /mnt; mdadm /dev/md/mirror --re-add {old}") == "new\n"
+    cluster.wait_for("cldevicegroup status mirror | grep Online; grep UU /proc/mdstat", [one])
 
 
 def test_pair_from_two_disks(cluster, pair):

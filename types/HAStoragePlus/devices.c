@@ -71,6 +71,13 @@ static bool is_on_drbd(const char *device, const char *resource)
 	return strncmp(device, dir, strlen(dir)) == 0 || (real && streq(real, device));
 }
 
+static bool is_on_array(const char *device, const char *name)
+{
+	_cleanup_free_ char *link = xasprintf("/dev/md/%s", name), *real = realpath(link, NULL);
+
+	return streq(link, device) || (real && streq(real, device));
+}
+
 /* "/dev/did/dsk/d4", or a partition of it. */
 static bool is_on_disk(const char *device, const char *disk)
 {
@@ -96,7 +103,7 @@ static bool is_on_group(const char *device, const json_t *group)
 	const json_t *props = ju_obj(group, "properties");
 	const char *kind = ju_str(props, "Kind", ""), *list = ju_str(props, "Devices", "");
 	_cleanup_(strlist_done) struct strlist devices = { 0 };
-	bool found = false;
+	bool found = streq(kind, "md") && is_on_array(device, ju_str(group, "name", ""));
 
 	strlist_split(&devices, *list && !strchr(list, ':') ? list : ju_str(group, "name", ""), ",");   /* NODE:DISK is below the device */
 	for (size_t i = 0; i < devices.n; i++)

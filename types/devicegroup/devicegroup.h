@@ -3,13 +3,15 @@
  * The cluster calls take() only when no other node can use the disks any more: the last one has given them up, or it is dead and fenced.  LVM and
  * DRBD have a lock of their own as well. */
 #pragma once
+#include <jansson.h>
+
 #include "base/buf.h"
 #include "base/err.h"
 #include "base/paths.h"
 
 struct devices {
-	const char    *name;            /* of the volume group or DRBD resource */
-	struct strlist disks;           /* of rawdisk: device ids; of a pair: NODE:DISK */
+	const char    *name;            /* of the volume group, array or DRBD resource */
+	struct strlist disks;           /* of rawdisk and md: device ids; of a pair: NODE:DISK */
 	bool           is_new;          /* the device group does not exist yet, so nothing may use the disks */
 	/* Only a pair has these; DCS.devicegroup.in explains them. */
 	int            minor;
@@ -22,6 +24,7 @@ typedef void report_fn(void *ctx, const char *trouble);
 
 struct device_kind {
 	const char *name;
+	bool        has_ids;            /* the property Devices lists device ids */
 	int (*check)(const struct devices *d, struct err *err);         /* could this node take them?  Changes nothing */
 	int (*take)(const struct devices *d, struct err *err);          /* also if this node has them already */
 	int (*give_up)(const struct devices *d, struct err *err);       /* also if this node does not have them */
@@ -31,7 +34,12 @@ struct device_kind {
 	/* On the primary: reports at once, and after each change.  Returns only after an error.  NULL: the kind keeps no copies. */
 	int (*watch)(const struct devices *d, report_fn *report, void *ctx, struct err *err);
 };
-extern const struct device_kind rawdisk_kind, lvm_kind, drbd_kind, pair_kind;
+extern const struct device_kind rawdisk_kind, lvm_kind, md_kind, drbd_kind, pair_kind;
+
+/* ---- rawdisk.c, for md.c ---- */
+
+/* status: the answer of Status.  -ENOENT: this node has no path to the disk; -EIO: the path has failed. */
+int rawdisk_check_path(const json_t *status, const char *disk, struct err *err);
 
 /* ---- drbd.c, for pair.c ---- */
 

@@ -7,7 +7,7 @@
 #include "devicegroup/devicegroup.h"
 #include "lib/method.h"
 
-static const struct device_kind *const kinds[] = { &rawdisk_kind, &lvm_kind, &drbd_kind };
+static const struct device_kind *const kinds[] = { &rawdisk_kind, &lvm_kind, &md_kind, &drbd_kind };
 
 /* ---- reading the properties ---- */
 
@@ -39,17 +39,17 @@ static int read_devices(struct method *m, struct devices *ret, const struct devi
 	*ret_kind = find_kind(method_str(m, "Kind", ""));
 	ret->is_new = m->create;
 	method_list(m, "Devices", &ret->disks);
-	ret->name = ret->disks.n ? ret->disks.v[0] : m->rg;
 	if (!*ret_kind)
 		return err_set(err, -EINVAL, "Kind is missing");
+	ret->name = ret->disks.n && !(*ret_kind)->has_ids ? ret->disks.v[0] : m->rg;
 	if (*ret_kind == &drbd_kind && (strchr(ret->name, ':') || strchr(method_old(m, "Devices"), ':'))) {
 		*ret_kind = &pair_kind;
 		return read_pair(m, ret, err);
 	}
-	if (*ret_kind != &rawdisk_kind && ret->disks.n > 1)
+	if (!(*ret_kind)->has_ids && ret->disks.n > 1)
 		return err_set(err, -EINVAL, "a device group of the kind %s has one device, not %zu", (*ret_kind)->name, ret->disks.n);
-	return *ret_kind == &rawdisk_kind && !ret->disks.n ? err_set(err, -EINVAL, "the device group has no disks: give their device ids, such "
-								      "as d4") : 0;
+	return (*ret_kind)->has_ids && !ret->disks.n ? err_set(err, -EINVAL, "the device group has no disks: give their device ids, such "
+							       "as d4") : 0;
 }
 
 /* ---- methods ---- */

@@ -36,7 +36,7 @@ static int check(const struct devices *d, struct err *err)
 }
 
 /* A fenced disk refuses the writes of a node without a key. */
-static int check_path(const json_t *status, const char *disk, struct err *err)
+int rawdisk_check_path(const json_t *status, const char *disk, struct err *err)
 {
 	const json_t *found, *path;
 	size_t i, k;
@@ -57,7 +57,7 @@ static int take(const struct devices *d, struct err *err)
 	if (r == 0 && ask_cluster(ASK_CLUSTER("Status"), NULL, ASK_TIMEOUT_MS, &status, err) != SCHA_ERR_NOERR)
 		return -EIO;
 	for (size_t i = 0; i < d->disks.n && r == 0; i++)
-		r = check_path(status, d->disks.v[i], err);
+		r = rawdisk_check_path(status, d->disks.v[i], err);
 	return r;
 }
 
@@ -77,4 +77,4 @@ static int give_up(const struct devices *d, struct err *err)
 	return 0;
 }
 
-const struct device_kind rawdisk_kind = { .name = "rawdisk", .check = check, .take = take, .give_up = give_up };
+const struct device_kind rawdisk_kind = { .name = "rawdisk", .has_ids = true, .check = check, .take = take, .give_up = give_up };

@@ -211,14 +211,14 @@ static int delete_groups(const struct cmdline *line) { return change_named(line,
 #define JSON    { OPT_JSON, "json", NULL, "print as JSON" }
 #define NODES   { 'n', "node", "NODE[,..]", "nodes, in the order of preference" }
 #define NODE    { 'n', "node", "NODE", "the node that gets the group" }
-#define DEVICES { 'd', "device", "DEVICE[,..]", "device ids of rawdisk; two empty NODE:DISK for drbd; or the volume group or DRBD resource" }
+#define DEVICES { 'd', "device", "DEVICE[,..]", "device ids (rawdisk, md); two empty NODE:DISK (drbd); or the volume group or DRBD resource" }
 #define PROPS   { 'p', "property", "NAME=VALUE", "failback, numsecondaries, preferenced", true }
 #define GROUP   { "devicegroup", 1, 1 }
 #define GROUPS  { "devicegroup", 1, OPERANDS_MANY, .all = true }
 #define ANY     { "devicegroup", 0, OPERANDS_MANY, .all = true }
 
 static const struct option_info list_options[] = {
-	{ 'n', "node", "NODE[,..]", "only groups of these nodes" }, { 't', "type", "TYPE[,..]", "only groups of these types: rawdisk, lvm, drbd" },
+	{ 'n', "node", "NODE[,..]", "only groups of these nodes" }, { 't', "type", "TYPE[,..]", "only these types: rawdisk, lvm, md, drbd" },
 	VERBOSE, JSON,
 };
 static const struct form list_forms[] = {
@@ -231,7 +231,7 @@ static const struct form status_forms[] = {
 	{ "", "ntv2", NULL, PRIVILEGE_NONE, "show which node has the device groups", status_of_groups, .operands = ANY },
 };
 static const struct option_info create_options[] = {
-	{ 't', "type", "TYPE", "rawdisk, lvm or drbd" }, NODES, DEVICES, PROPS, VERBOSE,
+	{ 't', "type", "TYPE", "rawdisk, lvm, md or drbd" }, NODES, DEVICES, PROPS, VERBOSE,
 	{ OPT_MOUNT, "mount", "DIRECTORY", "with -t drbd -d NODE:DISK,NODE:DISK: make a file system, and a resource group that mounts it there" },
 };
 static const struct form create_forms[] = {
@@ -274,10 +274,10 @@ static const struct form remove_node_forms[] = {
 };
 static const struct option_info device_options[] = { { 'd', "device", "DEVICE[,..]", "device ids" }, VERBOSE };
 static const struct form add_device_forms[] = {
-	{ "d", "v", NULL, PRIVILEGE_CHANGE, "add disks to a device group of the type rawdisk", extend_groups, .operands = GROUP },
+	{ "d", "v", NULL, PRIVILEGE_CHANGE, "add disks to a device group of the type rawdisk or md", extend_groups, .operands = GROUP },
 };
 static const struct form remove_device_forms[] = {
-	{ "d", "v", NULL, PRIVILEGE_CHANGE, "remove disks from a device group of the type rawdisk", reduce_groups, .operands = GROUPS },
+	{ "d", "v", NULL, PRIVILEGE_CHANGE, "remove disks from a device group of the type rawdisk or md", reduce_groups, .operands = GROUPS },
 };
 
 #define ROWS(o, f) o, ARRAY_SIZE(o), f, ARRAY_SIZE(f)

@@ -162,8 +162,8 @@ static int create(const struct cmdline *line, struct view *view, const json_t *g
 
 	if (streq(kind, "svm") || streq(kind, "vxvm") || streq(kind, "sds"))
 		return command_failed(line, EXIT_TYPE, what, "there is no Solaris Volume Manager or VxVM on Linux; use the type lvm");
-	if (!streq(kind, "rawdisk") && !streq(kind, "lvm") && !streq(kind, "drbd"))
-		return command_failed(line, EXIT_TYPE, what, "the types of device groups are rawdisk, lvm and drbd");
+	if (!streq(kind, "rawdisk") && !streq(kind, "lvm") && !streq(kind, "md") && !streq(kind, "drbd"))
+		return command_failed(line, EXIT_TYPE, what, "the types of device groups are rawdisk, lvm, md and drbd");
 	if (!pair && json_object_get(change, "MountPoint"))
 		return command_usage(line, "--mount needs two empty disks: -t drbd -d NODE:DISK,NODE:DISK");
 	if (!pair && !json_object_get(change, "Nodelist"))

@@ -63,11 +63,15 @@ static const json_t *group_with_disk(const json_t *groups, const char *disk)
 	return NULL;
 }
 
-/* /dev/GROUP/VOLUME -> GROUP */
+/* /dev/GROUP/VOLUME, /dev/md/GROUP, /dev/drbd/by-res/GROUP/0 -> GROUP */
 static char *volume_group(const char *device)
 {
+	static const char *const dirs[] = { "/dev/md/", "/dev/drbd/by-res/" };
 	const char *slash = strncmp(device, "/dev/", 5) == 0 ? strchr(device + 5, '/') : NULL;
 
+	for (size_t i = 0; i < ARRAY_SIZE(dirs); i++)
+		if (strncmp(device, dirs[i], strlen(dirs[i])) == 0)
+			return xstrndup(device + strlen(dirs[i]), strcspn(device + strlen(dirs[i]), "/"));
 	return slash ? xstrndup(device + 5, (size_t)(slash - device - 5)) : NULL;
 }
 
