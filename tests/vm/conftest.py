@@ -90,3 +90,10 @@ def mirror(cluster):
     each(lambda node: node.sh(f"echo '{line}' >>/etc/mdadm/mdadm.conf; sync /etc/mdadm/mdadm.conf"), cluster.nodes)
     assert "is in use on this node" in one.sh(f"! {create} 2>&1")
     one.sh(f"mdadm --stop /dev/md/mirror; {create}")
+
+
+@pytest.fixture(scope="session")
+def global_btrfs(cluster, mirror):
+    """The cluster file system /global/b, on the mirror."""
+    cluster.nodes[0].sh("cldevicegroup switch -n node1 mirror; mkfs.btrfs -qfK /dev/md/mirror; cluster mount -t btrfs /dev/md/mirror /global/b")
+    cluster.wait_for("grep ' /global/b ' /proc/mounts", cluster.nodes)

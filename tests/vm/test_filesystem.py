@@ -17,11 +17,13 @@ STEPS = [
 
 
 @pytest.mark.parametrize("number", [0, 1])
-def test_changes_are_seen_at_once(cluster, global_fs, number):
+@pytest.mark.parametrize("fixture, point", [("global_fs", "/global/x"), ("global_btrfs", "/global/b")])
+def test_changes_are_seen_at_once(cluster, request, fixture, point, number):
+    request.getfixturevalue(fixture)
     writer, reader = cluster.nodes[number], cluster.nodes[1 - number]
-    there = f"umask 022; cd /global/x/{number}"
+    there = f"umask 022; cd {point}/{number}"
     fill_cache = "ls -l >/dev/null; stat a b c >/dev/null 2>&1 || :"
-    writer.sh(f"mkdir /global/x/{number}")
+    writer.sh(f"mkdir {point}/{number}")
     reader.sh(f"{there}; {fill_cache}")
     for change, seen in STEPS:
         writer.sh(f"{there}; {change}")

@@ -5,14 +5,19 @@ import pytest
 from vm import wait
 from vm_cluster import LIMIT_S, keys, members, status
 
-pytestmark = pytest.mark.usefixtures("pair", "global_fs")
+pytestmark = pytest.mark.usefixtures("pair", "global_fs", "global_btrfs")
 
-# Appends numbers through one open file, without fsync.  /run/count appears only if no write has failed.
+# Appends numbers through an open file on ext4 and one on btrfs, without fsync.  On btrfs it also makes and renames files, and keeps a removed file
+# open.  /run/count appears only if no write has failed.
 WRITER = """(
-	exec 3>>/global/x/numbers
+	exec 3>>/global/x/numbers 4>>/global/b/numbers
+	mkdir /global/b/names
+	cd /global/b/names
+	echo end >removed; exec 5<removed; rm removed
 	n=0
-	while [ ! -e /run/stop ]; do n=$((n + 1)); echo $n >&3; sleep 0.05; done
+	while [ ! -e /run/stop ]; do n=$((n + 1)); echo $n >&3; echo $n >&4; echo $n >new; mv new $n; sleep 0.05; done
 	echo end >&3
+	cat <&5 >&4
 	echo $n >/run/count
 ) >/var/log/cluster/writer.log 2>&1 &
 """
@@ -20,10 +25,10 @@ IN_SYNC = "grep -q '100: cs:Connected .* ds:UpToDate/UpToDate' /proc/drbd"
 
 
 def test_death_of_the_primary(cluster):
-    """node2 has the volume group, the cluster file system and the pair."""
+    """node2 has the volume group, the mirror, the cluster file systems and the pair."""
     one, two = cluster.nodes
     cluster.wait_for(IN_SYNC, [one])
-    two.sh("clresourcegroup switch -n node2 data-rg global-x-rg; echo acknowledged >/data/file; sync /data/file")
+    two.sh("clresourcegroup switch -n node2 data-rg global-x-rg global-b-rg; echo acknowledged >/data/file; sync /data/file")
     one.sh(WRITER)
     cluster.wait_for("grep -qx 10 /global/x/numbers", [two])
     two.crash()
@@ -32,6 +37,7 @@ def test_death_of_the_primary(cluster):
     cluster.wait_for("test -s /run/count; scstat --json | grep 'is not up to date'", [one])
     count = int(one.sh("cat /run/count"))
     assert one.sh("cat /global/x/numbers").split() == [*map(str, range(1, count + 1)), "end"]
+    assert one.sh("cat /global/b/numbers") == one.sh("cat /global/x/numbers") == one.sh("cd /global/b/names; cat $(ls -v); echo end")
 
 
 def test_node_comes_back(cluster):
