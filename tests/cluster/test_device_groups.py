@@ -106,3 +106,9 @@ def test_without_preference_the_service_chooses(cluster):
 def test_md_needs_reservations(cluster):
     done = cluster.cmd("node1", *"cldg create -t md -n node1,node2 -d d1 mirror".split())
     assert done.returncode != 0 and "disk d1 is not fenced" in done.stderr
+
+
+def test_a_disk_has_one_device_group(cluster):
+    do(cluster, "clrg delete -F db-rg")
+    done = cluster.cmd("node1", *"cldg create -t rawdisk -n node2,node1 -d d1 twin".split())
+    assert done.returncode != 0 and "disk d1 belongs to device group data already" in done.stderr

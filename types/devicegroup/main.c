@@ -4,6 +4,7 @@
 #include <signal.h>
 
 #include "HAStoragePlus/claims.h"
+#include "HAStoragePlus/devices.h"
 #include "devicegroup/devicegroup.h"
 #include "lib/method.h"
 
@@ -80,6 +81,16 @@ static int fini(struct method *m, struct err *err)          { return carry_out(m
 static int boot(struct method *m, struct err *err)          { return carry_out(m, PREPARE, err); }
 static int check(struct method *m, struct err *err)         { return carry_out(m, CHECK, err); }
 
+/* Two device groups can be on different nodes. */
+static int check_unique(const char *group, const char *disk, struct err *err)
+{
+	_cleanup_free_ char *path = xasprintf(PATH_DID "/dsk/%s", disk), *other = devices_group_of(path);
+
+	if (other && !streq(other, group))
+		return err_set(err, -EBUSY, "disk %s belongs to device group %s already: use that group, or remove the disk from it", disk, other);
+	return 0;
+}
+
 /* The primary must be the node that has the disks mounted. */
 static int check_claims(const struct method *m, struct err *err)
 {
@@ -92,6 +103,8 @@ static int check_claims(const struct method *m, struct err *err)
 		strlist_add(&members, m->rg);
 	for (size_t i = 0; i < members.n && r == 0; i++)
 		r = claims_check_member(&claims, m->rg, method_str(m, "Kind", ""), members.v[i], err);
+	for (size_t i = 0; i < members.n && r == 0 && find_kind(method_str(m, "Kind", ""))->has_ids; i++)
+		r = check_unique(m->rg, members.v[i], err);
 	return r;
 }
 
