@@ -195,7 +195,7 @@ static const struct prop_info group_props[] = {
 	{ .name = "Implicit_network_dependencies", .type = PROP_BOOLEAN, .dflt = "TRUE", .always = true, ANY,
 	  .help = "Resources depend on the address resources of the group" },
 	{ .name = "Global_resources_used", .type = PROP_STRINGARRAY, .dflt = "*", .enums = "*", .always = true, ANY,
-	  .help = "If set to *, the group is frozen while a global device fails over" },
+	  .help = "Only for agents to read; freezing a group while a global device fails over is not built yet" },
 	{ .name = "Pathprefix", .type = PROP_STRING, .dflt = "", .always = true, ANY,
 	  .help = "Directory for administrative files in a cluster file system" },
 	{ .name = "Pingpong_interval", .type = PROP_INT, .dflt = "3600", FROM(0), .always = true, ANY,
@@ -225,7 +225,7 @@ static const struct prop_info group_props[] = {
 	{ .name = "RG_state", .type = PROP_ENUM, .dflt = "UNMANAGED", .enums = RG_STATE_VALUES, .always = true, QUERY,
 	  .help = "State, per node" },
 	{ .name = "RG_is_frozen", .type = PROP_BOOLEAN, .dflt = "FALSE", .always = true, QUERY,
-	  .help = "A global device of the group is being switched" },
+	  .help = "Always FALSE, because groups are never frozen" },
 	{ .name = "Suspend_automatic_recovery", .type = PROP_BOOLEAN, .dflt = "FALSE", .always = true, QUERY,
 	  .help = "Set by the suspend and resume commands" },
 };
