@@ -112,3 +112,15 @@ def test_a_disk_has_one_device_group(cluster):
     do(cluster, "clrg delete -F db-rg")
     done = cluster.cmd("node1", *"cldg create -t rawdisk -n node2,node1 -d d1 twin".split())
     assert done.returncode != 0 and "disk d1 belongs to device group data already" in done.stderr
+
+
+def test_a_disk_with_a_mounted_partition_must_stay(cluster):
+    lab = cluster.lab
+    lab.disk_add("parted", "16M", kind="scsi", wwid="naa.6001405bbbbbbbbb")
+    disk = lab.disk_device("node1", "parted")
+    lab.sh("node1", f"echo , | sfdisk -q --no-reread --no-tell-kernel {disk}")
+    lab.disk_rescan("parted")
+    do(cluster, f"cluster check-removal {disk}")
+    lab.sh("node1", f"mkdir /part; mkfs.ext4 -q $(realpath {disk})1; mount $(realpath {disk})1 /part")
+    done = cluster.cmd("node1", "cluster", "check-removal", disk)
+    assert done.returncode != 0 and "1: it is mounted on /part" in done.stdout

@@ -2,6 +2,7 @@
 #include <ctype.h>
 #include <dirent.h>
 #include <errno.h>
+#include <glob.h>
 #include <mntent.h>
 #include <stdio.h>
 #include <sys/stat.h>
@@ -185,10 +186,31 @@ static char *check_device_groups(const struct view *view, const char *device)
 	return why;
 }
 
+static check_fn check_disk;
+
+static char *check_partitions(const struct view *view, const char *device)
+{
+	_cleanup_free_ char *real = realpath(device, NULL), *pattern = xasprintf("/sys/class/block/%s/*/partition", real ? basename(real) : "");
+	char *why = NULL;
+	glob_t found;
+
+	if (!real || glob(pattern, 0, NULL, &found) != 0)
+		return NULL;
+	for (size_t i = 0; i < found.gl_pathc && !why; i++) {
+		_cleanup_free_ char *dir = xstrndup(found.gl_pathv[i], strlen(found.gl_pathv[i]) - strlen("/partition"));
+		_cleanup_free_ char *part = xasprintf("/dev/%s", basename(dir)), *reason = check_disk(view, part);
+
+		why = reason ? xasprintf("partition %s: %s", part, reason) : NULL;
+	}
+	globfree(&found);
+	return why;
+}
+
 static char *check_disk(const struct view *view, const char *device)
 {
 	_cleanup_free_ char *holder = holder_of(device);
 	_cleanup_free_ char *at = mounted_on(device);
+	char *why;
 	json_t *v;
 	size_t i;
 
@@ -201,7 +223,8 @@ static char *check_disk(const struct view *view, const char *device)
 			return xasprintf("the cluster fences it as disk %s; first: cldevice remove %s", ju_str(v, "name", ""), ju_str(v, "name", ""));
 	if (at)
 		return xasprintf("it is mounted on %s", at);
-	return holder ? xasprintf("%s is on it", holder) : check_device_groups(view, device);
+	why = check_device_groups(view, device);
+	return why ? why : holder ? xasprintf("%s is on it", holder) : check_partitions(view, device);
 }
 
 /* ---- processors and memory: the kernel moves the work elsewhere ---- */
