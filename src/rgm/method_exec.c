@@ -43,6 +43,8 @@ static bool busy(const struct rgm_rg *rg)
 
 		if ((boot_holds(rg->rs[i]) && rs_goal_here(rg->rs[i]) > l->phase) || service_waits(rg->rs[i]))
 			return true;
+		if (exec_is_checking(rg->rgm, rg->rs[i]->name) && (l->restart || rs_goal_here(rg->rs[i]) != l->phase))
+			return true;
 		if (l->running != METHOD_COUNT || (l->announced != RS_OFFLINE && rg->rs[i]->all.on[rg->rgm->self].state != l->announced))
 			return true;
 	}
@@ -300,7 +302,7 @@ static bool advance(struct rgm *rgm, struct rgm_rs *rs, struct core_update *u)
 	enum phase goal = rs_goal_here(rs);
 	enum rt_method method;
 
-	if (l->running != METHOD_COUNT)
+	if (l->running != METHOD_COUNT || exec_is_checking(rgm, rs->name))
 		return false;
 	if (rgm->container_ended && l->phase != PHASE_OFF && !runs_on_machine(rs->rt, rs)) {
 		l->phase = PHASE_OFF;   /* it has ended with the container */
@@ -636,7 +638,7 @@ static bool gives_up_anyway(struct rgm_rs *rs, enum rt_method method, struct cor
 	return true;
 }
 
-void rgm_ran(struct rgm *rgm, uint64_t run, const json_t *result, struct core_update *u)
+static void take_result(struct rgm *rgm, uint64_t run, const json_t *result, struct core_update *u)
 {
 	deps_index(rgm);
 	if (ad_hoc_ran(rgm, run, result, u) || boot_ran(rgm, run, result, u) || services_ran(rgm, run, result, u) || wishes_ran(rgm, run, u))
@@ -679,12 +681,20 @@ void rgm_ran(struct rgm *rgm, uint64_t run, const json_t *result, struct core_up
 
 /* ---- methods that are no step of a start or stop, such as Validate, on request of the president ---- */
 
-struct ad_hoc { struct ad_hoc *next; uint64_t run; char *id, *method, *rs; };
+struct ad_hoc {
+	struct ad_hoc *next;            /* a later request */
+	uint64_t run;
+	char    *id, *rs, *rg;
+	enum rt_method method;
+	json_t  *waiting;               /* for exec_launch(); NULL: the method runs */
+	bool     on_machine;
+};
 
 static void ad_hoc_free(struct ad_hoc *what)
 {
 	free(what->id);
-	free(what->method);
+	json_decref(what->waiting);
+	free(what->rg);
 	free(what->rs);
 	free(what);
 }
@@ -708,12 +718,35 @@ static bool has_argument(const json_t *argv, const char *text)
 	return false;
 }
 
+bool exec_is_checking(const struct rgm *rgm, const char *rs)
+{
+	for (const struct ad_hoc *what = rgm->ad_hoc; what; what = what->next)
+		if (what->method == METHOD_MONITOR_CHECK && !what->waiting && streq(what->rs, rs))
+			return true;
+	return false;
+}
+
+static bool runs_method(const struct rgm *rgm, const char *name)
+{
+	const struct rgm_rs *rs = rs_find(rgm, name);
+
+	return exec_is_checking(rgm, name) || (rs && (rs->here.running != METHOD_COUNT || boot_holds(rs)));
+}
+
+/* Monitor_check waits for its turn on the node, because the president does not know which methods run here. */
+static void launch_ad_hoc(struct rgm *rgm, struct core_update *u)
+{
+	for (struct ad_hoc *what = rgm->ad_hoc; what; what = what->next)
+		if (what->waiting && (what->method != METHOD_MONITOR_CHECK || !runs_method(rgm, what->rs)))
+			exec_launch(rgm, what->on_machine, TAKE_PTR(what->waiting), u);
+}
+
 void exec_run_for_request(struct rgm *rgm, const struct message *message, struct core_update *u)
 {
 	const struct rgm_run *run = message_body(message);
 	int method = name_index(rt_method_names, METHOD_COUNT, run->method);
 	const struct rt *rt = type_find(rgm, run->type);
-	struct ad_hoc *what;
+	struct ad_hoc *what, **tail = &rgm->ad_hoc;
 	json_t *argv, *extra;
 	size_t i;
 
@@ -729,27 +762,42 @@ void exec_run_for_request(struct rgm *rgm, const struct message *message, struct
 	json_array_foreach(run->args, i, extra)
 		json_array_append(argv, extra);
 	what = xcalloc(1, sizeof *what);
-	*what = (struct ad_hoc) { .next = rgm->ad_hoc, .run = ++rgm->run_counter, .id = xstrdup(run->id), .method = xstrdup(run->method),
-				  .rs = xstrdup(run->rs) };
-	rgm->ad_hoc = what;
-	exec_launch(rgm, runs_on_machine(rt, rs_find(rgm, run->rs)) && !has_argument(argv, "Global_zone_override=FALSE"),
-		    ju_pack("{sI,ss,ss,ss,so,sI}", "run", (json_int_t)what->run, "rg", run->rg, "rs", run->rs, "method", run->method, "argv", argv,
-			    "timeout", (json_int_t)run->timeout), u);
+	*what = (struct ad_hoc) { .run = ++rgm->run_counter, .id = xstrdup(run->id), .method = (enum rt_method)method, .rs = xstrdup(run->rs),
+				  .rg = xstrdup(run->rg) };
+	what->on_machine = runs_on_machine(rt, rs_find(rgm, run->rs)) && !has_argument(argv, "Global_zone_override=FALSE");
+	what->waiting = ju_pack("{sI,ss,ss,ss,so,sI}", "run", (json_int_t)what->run, "rg", run->rg, "rs", run->rs, "method", run->method,
+				"argv", argv, "timeout", (json_int_t)run->timeout);
+	while (*tail)
+		tail = &(*tail)->next;
+	*tail = what;
+	launch_ad_hoc(rgm, u);
 }
 
 static bool ad_hoc_ran(struct rgm *rgm, uint64_t run, const json_t *result, struct core_update *u)
 {
 	struct ad_hoc **at = &rgm->ad_hoc, *what;
+	struct rgm_rg *rg;
 
 	while (*at && (*at)->run != run)
 		at = &(*at)->next;
 	what = *at;
 	if (!what)
 		return false;
-	note_stuck(what->method, what->rs, result, u);
+	note_stuck(rt_method_names[what->method], what->rs, result, u);
 	u_send(u, RGM_RAN, &(struct rgm_ran) { .id = what->id, .exit = ju_int(result, "exit", -1), .timed_out = ju_bool(result, "timed_out", false),
 					       .output = ju_str(result, "output", ""), .stuck = result_stuck(result) });
 	*at = what->next;
+	rg = what->method == METHOD_MONITOR_CHECK ? rg_find(rgm, what->rg) : NULL;
+	if (rg) {
+		boot_advance(rgm, rg, u);
+		exec_run_next(rgm, rg, u);
+	}
 	ad_hoc_free(what);
 	return true;
+}
+
+void rgm_ran(struct rgm *rgm, uint64_t run, const json_t *result, struct core_update *u)
+{
+	take_result(rgm, run, result, u);
+	launch_ad_hoc(rgm, u);
 }

@@ -203,7 +203,7 @@ void check_start(uint32_t id, const char *rs, const char *method)
 	if (strstr(method, "tart") && (!n->acts || lease_is_over(n)))
 		fail("node%u starts %s without a lease", id, rs);
 	json_object_foreach(n->running, key, v)
-		running += streq(ju_str(v, "rs", ""), rs) && !streq(ju_str(v, "method", ""), "Monitor_check");  /* it changes nothing */
+		running += streq(ju_str(v, "rs", ""), rs);
 	if (running > 1)
 		fail("node%u runs %s of %s while another method of this resource runs", id, method, rs);
 	if (w.boots && streq(method, "Start") && !strstr(rs, "-ip") && !ju_bool(n->prepared, rs, false))
