@@ -30,7 +30,7 @@ Each device has its own thread, so a device that hangs does not block the others
 		other data there is refused.
 
 *scsi3*
-	A disk of this machine that all nodes share and that supports SCSI-3 persistent reservations.
+	A disk of this machine that all nodes share and that supports SCSI-3 persistent reservations. It may be a dm-multipath device.
 
 	*path*
 		The device.

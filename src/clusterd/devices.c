@@ -43,7 +43,7 @@ static json_t *read_device(const json_t *table, uint32_t id)
 /* Disks with a device id are used by the link that devd has made, because the name of a disk in /dev may change at each boot. */
 static json_t *read_disk(const json_t *table, unsigned id, const char *node)
 {
-	const char *name = disktable_get(table, id, DISK_NAME);
+	const char *name = disktable_get(table, id, DISK_NAME), *type = disktable_get(table, id, DISK_TYPE);
 	json_t *places = disktable_places(table, id);
 
 	if (*disktable_path(table, id, node)) {
@@ -51,7 +51,7 @@ static json_t *read_disk(const json_t *table, unsigned id, const char *node)
 
 		ju_set_str(places, "path", link);
 	}
-	return ju_pack("{ss,ss,so}", "name", name, "type", disktable_get(table, id, DISK_TYPE), "properties", places);
+	return ju_pack("{ss,ss,so}", "name", name, "type", streq(type, "multipath") ? "scsi3" : type, "properties", places);
 }
 
 static json_t *quorumd_config(const struct devices *d, const json_t *table, const json_t *disks)

@@ -105,7 +105,7 @@ bool disktable_can_have_keys(const json_t *table, unsigned id)
 {
 	const char *type = disktable_get(table, id, DISK_TYPE);
 
-	return streq(type, "scsi3") || streq(type, "iscsi");
+	return streq(type, "scsi3") || streq(type, "iscsi") || streq(type, "multipath");
 }
 
 bool disktable_is_fenced(const json_t *table, const json_t *infrastructure, unsigned id)

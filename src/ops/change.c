@@ -296,13 +296,12 @@ static bool scan_next(struct change *r, context *c, struct core_update *u)
 	return true;
 }
 
-/* The lease alone protects the disk then. */
-static void leave_unfenced(struct change *r, const char *error)
+void change_leave_unfenced(struct change *r, const char *disk, const char *why)
 {
 	size_t used = strlen(r->note);
 
-	strlist_add(&r->unfenced, r->asked.name);
-	text_printf(r->note + used, sizeof r->note - used, "%s%s is not fenced: %s", used ? "; " : "", r->asked.name, error);
+	strlist_add(&r->unfenced, disk);
+	text_printf(r->note + used, sizeof r->note - used, "%s%s is not fenced: %s", used ? "; " : "", disk, why);
 }
 
 static void device_worked(struct change *r, const char *error)
@@ -315,7 +314,7 @@ static void device_worked(struct change *r, const char *error)
 			text_printf(r->note, sizeof r->note, "%s could not look for its disks: %s", r->asked.name, error);
 	} else if (streq(r->asked.op, "prepare")) {
 		if (error && r->op->kind->may_stay_unfenced)
-			leave_unfenced(r, error);
+			change_leave_unfenced(r, r->asked.name, error);
 		else if (error)
 			change_refuse(r, SCHA_ERR_FAIL, "%s %s cannot be used: %s", r->asked.what, r->asked.name, error);
 		strlist_add(&r->prepared, r->asked.name);

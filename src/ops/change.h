@@ -42,3 +42,5 @@ void change_check_name(struct change *r, context *c, const char *what, const cha
 /* Refuses the change if another device already uses the same place (path, target or server).  A disk and a quorum device in the same place would
  * remove each other's keys.  disk: the new device is a disk. */
 void change_check_place(struct change *r, context *c, bool disk);
+/* The disk becomes "nofencing", and the answer says why.  The lease alone protects it then. */
+void change_leave_unfenced(struct change *r, const char *disk, const char *why);

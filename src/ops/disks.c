@@ -150,12 +150,18 @@ static struct numbering compared(struct change *r, context *c)
 }
 
 /* A disk that this request has added is prepared (to_prepare() in change.c) before it is enabled. */
-static void enable_prepared(const struct change *r, context *c, json_t *goal)
+static void enable_prepared(struct change *r, context *c, json_t *goal)
 {
 	for (unsigned id = disktable_next(c->disks, 0); id; id = disktable_next(c->disks, id)) {
-		if (streq(disktable_get(goal, id, DISK_ADDED_BY), r->op->id))
+		const char *name = disktable_get(goal, id, DISK_NAME);
+		bool mine = streq(disktable_get(goal, id, DISK_ADDED_BY), r->op->id);
+		bool shared = __builtin_popcountll(disktable_nodes(goal, c->table, id)) > 1;
+
+		if (mine)
 			disktable_set(goal, id, DISK_STATE, "enabled");
-		if (strlist_has(&r->unfenced, disktable_get(goal, id, DISK_NAME)))
+		if (mine && shared && !disktable_can_have_keys(goal, id) && !strlist_has(&r->unfenced, name))
+			change_leave_unfenced(r, name, "it is not a SCSI disk, so give the nodes fence agents (clnode set)");
+		if (strlist_has(&r->unfenced, name))
 			disktable_set(goal, id, DISK_FENCING, "nofencing");
 	}
 }

@@ -259,8 +259,22 @@ static int exchange(const struct pr_device *d, uint64_t own, uint64_t claim, str
 	return r == 0 ? register_by(d, OUT_REGISTER, claim, own, err) : r;
 }
 
+/* Changes the claim into the key, if another path still has the key.  The winner of a take has seen neither of them.  If that was before the claim,
+ * the key is missing here.  If it was later, the claim is gone, and the device refuses the change. */
+static int duplicate(const struct pr_device *d, uint64_t own, uint64_t claim, struct err *err)
+{
+	struct keys keys;
+	int r = read_keys(d, &keys, err);
+
+	if (r < 0)
+		return r;
+	return has_key(&keys, own) ? register_by(d, OUT_REGISTER, claim, own, err) : CONFLICT;
+}
+
+typedef int redeem_fn(const struct pr_device *d, uint64_t own, uint64_t claim, struct err *err);
+
 /* Makes an existing key of this node usable over this path.  CONFLICT: the key is not there any more. */
-static int adopt(const struct pr_device *d, struct err *err)
+static int adopt(const struct pr_device *d, redeem_fn *redeem, struct err *err)
 {
 	uint64_t own = own_key(d), claim = own | CLAIM;
 	struct keys keys;
@@ -273,10 +287,17 @@ static int adopt(const struct pr_device *d, struct err *err)
 		return r < 0 ? r : CONFLICT;
 	r = register_ignoring(d, claim, err);
 	if (r == 0)
-		r = exchange(d, own, claim, err);
+		r = redeem(d, own, claim, err);
 	if (r != 0)
 		(void)pr_out(d, OUT_REGISTER, claim, 0, 0, NULL);
 	return r;
+}
+
+int pr_add_path(const struct pr_device *device, struct err *err)
+{
+	int r = adopt(device, duplicate, err);
+
+	return r == CONFLICT ? err_set(err, -EACCES, "the key of this node is not on %s", device->name) : r;
 }
 
 /* A key that has to be removed; 0: none. */
@@ -306,7 +327,7 @@ static int do_take(const struct pr_device *d, const struct quorum_request *reque
 		r = preempt(d, out, &ret->err);
 		/* A conflict: our key is gone, another node has removed that key already, or our key is not registered over this path. */
 		if (r == CONFLICT)
-			r = MIN(adopt(d, &ret->err), 0);
+			r = MIN(adopt(d, exchange, &ret->err), 0);
 		if (r < 0)
 			return r;
 	}
@@ -330,7 +351,7 @@ static int do_unregister(const struct pr_device *d, const struct quorum_request 
 	int r = read_keys(d, keys, &ret->err);
 
 	if (r == 0 && has_key(keys, own_key(d)))
-		r = MIN(adopt(d, &ret->err), 0);
+		r = MIN(adopt(d, exchange, &ret->err), 0);
 	if (r == 0 && has_key(keys, own_key(d)))
 		r = MIN(pr_out(d, OUT_REGISTER, own_key(d), 0, 0, &ret->err), 0);
 	if (r == 0)

@@ -29,3 +29,6 @@ struct pr_device {
 
 /* Fails when the transport fails.  It may be repeated, with the same result. */
 void pr_run(const struct pr_device *device, const struct quorum_request *request, struct quorum_answer *ret);
+/* If the key of this node is on the device, makes it valid for this path, too.  Other paths keep it, and a key that was removed never comes back.
+ * -EACCES: the key is not there, or another node takes the device at this moment. */
+int pr_add_path(const struct pr_device *device, struct err *err);

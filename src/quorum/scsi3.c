@@ -1,15 +1,26 @@
 /* The kind "scsi3": persistent reservations on a disk of this machine, by SG_IO.  Property: "path".
- * If a command takes longer than COMMAND_MS, the kernel aborts it before the call returns. */
+ * If a command takes longer than COMMAND_MS, the kernel aborts it before the call returns.
+ *
+ * A disk knows paths, not nodes.  So a node registers its key over each path of a multipath device.  Other operations need only one path, because the
+ * removal of a key removes it from all.  A check gives the key to paths that have come since, also by a boot.  The reservation ioctls of the
+ * multipath device cannot do this: they read no keys, and one path that is down fails the registration. */
 #include <errno.h>
 #include <fcntl.h>
 #include <scsi/sg.h>
 #include <sys/ioctl.h>
 
+#include "base/log.h"
 #include "quorum/pr.h"
+#include "quorum/scsi_paths.h"
 
 #define COMMAND_MS 60000
 
-struct scsi_disk { struct quorum_cluster cluster; char *path; int fd; };
+struct scsi_disk {
+	struct quorum_cluster cluster;
+	char    *path;
+	uint64_t keyed[SCSI_PATHS_MAX];         /* ids of the paths that had the key after the last check */
+	size_t   keyed_count;
+};
 
 static const char *const property_names[] = { "path", NULL };
 
@@ -31,7 +42,8 @@ static void read_sense(const uint8_t *sense, size_t len, struct pr_command *c)
 
 static int sg_command(void *ctx, struct pr_command *c, struct err *err)
 {
-	struct scsi_disk *d = ctx;
+	const struct scsi_path *path = ctx;
+	_cleanup_close_ int fd = open(path->device, O_RDONLY | O_NONBLOCK | O_CLOEXEC | O_NOCTTY);     /* O_RDWR would wake udev */
 	uint8_t sense[64] = { 0 };
 	struct sg_io_hdr io = {
 		.interface_id = 'S', .dxfer_direction = c->out ? SG_DXFER_TO_DEV : SG_DXFER_FROM_DEV, .cmd_len = sizeof c->cdb,
@@ -39,7 +51,9 @@ static int sg_command(void *ctx, struct pr_command *c, struct err *err)
 		.timeout = COMMAND_MS,
 	};
 
-	if (ioctl(d->fd, SG_IO, &io) < 0)
+	if (fd < 0)
+		return err_set(err, -errno, "cannot open it: %s", strerror(errno));
+	if (ioctl(fd, SG_IO, &io) < 0)
 		return err_set(err, -errno, "the device does not accept SCSI commands: %s", strerror(errno));
 	c->status = io.status;
 	/* If there is a status, it counts: some kernels report a reservation conflict as a host error, too. */
@@ -77,19 +91,68 @@ static int scsi3_open(const struct quorum_setup *setup, void **ret, struct err *
 	return 0;
 }
 
+static struct pr_device over(const struct scsi_disk *d, struct scsi_path *path)
+{
+	return (struct pr_device) { .cluster = &d->cluster, .name = path->device, .command = sg_command, .ctx = path };
+}
+
+static bool is_keyed(const struct scsi_disk *d, const struct scsi_path *path)
+{
+	for (size_t i = 0; i < d->keyed_count; i++)
+		if (d->keyed[i] == path->id)
+			return true;
+	return false;
+}
+
+/* The next check repeats this for a path that has failed. */
+static void key_new_paths(struct scsi_disk *d, struct scsi_paths *paths)
+{
+	uint64_t keyed[SCSI_PATHS_MAX];
+	size_t n = 0;
+
+	for (size_t i = 0; i < paths->n; i++) {
+		const struct pr_device pr = over(d, &paths->v[i]);
+		struct err err = { 0 };
+
+		if (is_keyed(d, &paths->v[i]) || pr_add_path(&pr, &err) == 0)
+			keyed[n++] = paths->v[i].id;
+		else
+			log_warn("this node cannot write over a path of %s: %s", d->path, err.text);
+	}
+	memcpy(d->keyed, keyed, n * sizeof *keyed);
+	d->keyed_count = n;
+}
+
+/* Fails only if all paths fail. */
+static void run_on_paths(struct scsi_disk *d, struct scsi_paths *paths, const struct quorum_request *request, struct quorum_answer *ret)
+{
+	*ret = (struct quorum_answer) { .result = QUORUM_ERROR };
+	(void)err_set(&ret->err, -ENXIO, "%s has no SCSI path that works", d->path);
+	for (size_t i = 0; i < paths->n && (ret->result == QUORUM_ERROR || request->op == QOP_REGISTER); i++) {
+		const struct pr_device pr = over(d, &paths->v[i]);
+		struct quorum_answer answer;
+
+		if (request->op == QOP_TAKE && paths->n > 1 && !is_keyed(d, &paths->v[i])) {
+			(void)pr_add_path(&pr, NULL);   /* else the take moves the key away from the other paths; it reports errors itself */
+			d->keyed_count = 0;
+		}
+		pr_run(&pr, request, &answer);
+		if (ret->result == QUORUM_ERROR)
+			*ret = answer;
+	}
+}
+
 static void scsi3_run(void *device, const struct quorum_request *request, struct quorum_answer *ret)
 {
+	_cleanup_(scsi_paths_done) struct scsi_paths paths = { 0 };
 	struct scsi_disk *d = device;
-	struct pr_device pr = { .cluster = &d->cluster, .name = d->path, .command = sg_command, .ctx = d };
 
-	*ret = (struct quorum_answer) { .result = QUORUM_ERROR };
-	d->fd = open(d->path, O_RDWR | O_NONBLOCK | O_CLOEXEC | O_NOCTTY);
-	if (d->fd < 0) {
-		(void)err_set(&ret->err, -errno, "cannot open %s: %s", d->path, strerror(errno));
-		return;
-	}
-	pr_run(&pr, request, ret);
-	close(d->fd);
+	scsi_paths_find(d->path, &paths);
+	run_on_paths(d, &paths, request, ret);
+	if (!nodeset_has(ret->keys, d->cluster.self) || request->op == QOP_REGISTER)
+		d->keyed_count = 0;
+	else if (request->op == QOP_CHECK)
+		key_new_paths(d, &paths);
 }
 
 const struct quorum_device_ops scsi3_ops = {

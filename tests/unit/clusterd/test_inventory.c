@@ -37,7 +37,8 @@ static void world_with_paths(unsigned nodes)
 		report(id, "");
 		assert_string_equal(ask(ju_pack("{ss,ss,s{ss}}", "op", "node_set", "node", name, "props", "reboot_on_path_failure", "enabled")), "");
 	}
-	assert_string_equal(ask(ju_pack("{ss}", "op", "disk_populate")), "");
+	assert_string_equal(ask(ju_pack("{ss}", "op", "disk_populate")),
+			    "d2 is not fenced: it is not a SCSI disk, so give the nodes fence agents (clnode set)");
 	assert_int_equal(disktable_nodes(ccr_table(engine_ccr(w.engine[1]), DISKTABLE), ccr_table(engine_ccr(w.engine[1]), "infrastructure"), 2),
 			 ((nodeset)1 << nodes) - 1);
 }

@@ -363,11 +363,48 @@ static void test_alone(void **state)
 	}
 }
 
+/* Node 1 gives its key to its second path.  Before command number `take_at`, node 2 takes the device. */
+struct second_path { struct world *world; unsigned commands, take_at; };
+enum { SECOND_PATH = NODES_MAX + 1 };
+
+static int second_path_command(void *ctx, struct pr_command *c, struct err *err)
+{
+	struct second_path *path = ctx;
+
+	if (path->commands++ == path->take_at)
+		run_node(&path->world->nodes[2], simple_command);
+	target_run(&path->world->target, SECOND_PATH, c);
+	return 0;
+}
+
+static void test_a_new_path_brings_no_key_back(void **state)
+{
+	static struct world w;
+
+	for (unsigned take_at = 0, taken = true; taken; take_at++) {
+		struct second_path path = { &w, .take_at = take_at };
+		int r;
+
+		w = (struct world) { 0 };
+		for (unsigned id = 1; id <= 2; id++) {
+			make_node(&w, id, 2);
+			w.target.key[id] = w.nodes[id].cluster.keys[id];
+		}
+		w.nodes[2].request = (struct quorum_request) { .op = QOP_TAKE, .keep = node_bit(2) };
+		r = pr_add_path(&(struct pr_device) { &w.nodes[1].cluster, "sim", second_path_command, &path }, NULL);
+		taken = path.commands > take_at;
+		assert_int_equal(r, taken ? -EACCES : 0);
+		assert_int_equal(w.target.key[1], taken ? 0 : w.nodes[1].cluster.keys[1]);
+		assert_int_equal(w.target.key[SECOND_PATH], w.target.key[1]);
+	}
+}
+
 int main(int argc, char **argv)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_alone),
 		cmocka_unit_test(test_races),
+		cmocka_unit_test(test_a_new_path_brings_no_key_back),
 	};
 
 	if (argc > 1)
