@@ -13,9 +13,10 @@ A cluster has quorum while more than half of all votes are present. A node has o
 connected to it. _+_ means all devices; for *list*, *show* and *status* also all nodes.
 
 @more add@
-Give a disk by its path, or by a DID name such as d4. The data on the disk is not changed.
+Give a disk by its path, or by a DID name such as d4. The data on the disk is not changed. A fenced disk that you give by its DID name gets the type
+_scsi3_ and stays fenced, so it can hold data. All nodes must be members for that.
 @more disable@
-They stay in the configuration.
+They stay in the configuration. A fenced disk that was added by its DID name cannot be disabled; remove it instead.
 @more export@
 *add -i* reads this file. See *clconfiguration*(5cl).
 @more list@

@@ -40,8 +40,19 @@ static json_t *read_device(const json_t *table, uint32_t id)
 	return ju_pack("{ss,ss,so}", "name", infra_device(table, id, DEVICE_NAME), "type", *type ? type : "shared_disk", "properties", props);
 }
 
+/* A quorum device that was added by its path may be one of the disks.  Only quorumd can find that out. */
+static json_t *quorum_paths(const json_t *infrastructure, unsigned node)
+{
+	json_t *paths = json_array();
+
+	for (uint32_t id = infra_next_device(infrastructure, 0); id; id = infra_next_device(infrastructure, id))
+		if (streq(infra_device(infrastructure, id, DEVICE_TYPE), "scsi3") && infra_has_port(infrastructure, id, node))
+			ju_push(paths, ju_string(infra_device_property(infrastructure, id, "path", "")));
+	return paths;
+}
+
 /* Disks with a device id are used by the link that devd has made, because the name of a disk in /dev may change at each boot. */
-static json_t *read_disk(const json_t *table, unsigned id, const char *node)
+static json_t *read_disk(const json_t *table, const json_t *infrastructure, unsigned id, const char *node)
 {
 	const char *name = disktable_get(table, id, DISK_NAME), *type = disktable_get(table, id, DISK_TYPE);
 	json_t *places = disktable_places(table, id);
@@ -51,6 +62,8 @@ static json_t *read_disk(const json_t *table, unsigned id, const char *node)
 
 		ju_set_str(places, "path", link);
 	}
+	if (!streq(type, "iscsi"))
+		ju_set_new(places, "quorum_paths", quorum_paths(infrastructure, infra_find_node(infrastructure, node)));
 	return ju_pack("{ss,ss,so}", "name", name, "type", streq(type, "multipath") ? "scsi3" : type, "properties", places);
 }
 
@@ -66,7 +79,7 @@ static json_t *quorumd_config(const struct devices *d, const json_t *table, cons
 	for (unsigned id = disktable_next(disks, 0); id; id = disktable_next(disks, id))
 		if (disktable_can_have_keys(disks, id) && nodeset_has(disktable_nodes(disks, table, id), d->self) &&
 		    !infra_find_device(table, disktable_get(disks, id, DISK_NAME)))     /* a quorum device has its keys itself */
-			ju_push(list, read_disk(disks, id, node));
+			ju_push(list, read_disk(disks, table, id, node));
 	return ju_pack("{si,ss,ss,ss,sI,so,so}", "id", 0, "op", "configure", "cluster", infra_cluster(table, CLUSTER_NAME), "cluster_id",
 		       infra_cluster(table, CLUSTER_ID), "self", (json_int_t)d->self, "keys", keys, "devices", list);
 }

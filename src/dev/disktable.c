@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/disk_names.h"
 #include "base/infrastructure.h"
 
 static const struct field { const char *key, *dflt; } fields[DISK_FIELD_COUNT] = {
@@ -108,8 +109,20 @@ bool disktable_can_have_keys(const json_t *table, unsigned id)
 	return streq(type, "scsi3") || streq(type, "iscsi") || streq(type, "multipath");
 }
 
+unsigned disktable_quorum_device(const json_t *infrastructure, const char *name)
+{
+	unsigned device = infra_find_device(infrastructure, name);
+	const char *disk = device ? disk_name_in(infra_device_property(infrastructure, device, "path", "")) : NULL;
+
+	return disk && streq(disk, name) && streq(infra_device(infrastructure, device, DEVICE_TYPE), "scsi3") ? device : 0;
+}
+
 bool disktable_is_fenced(const json_t *table, const json_t *infrastructure, unsigned id)
 {
+	const char *name = disktable_get(table, id, DISK_NAME);
+
+	if (infra_find_device(infrastructure, name) && !disktable_quorum_device(infrastructure, name))
+		return false;
 	return disktable_can_have_keys(table, id) && streq(disktable_get(table, id, DISK_STATE), "enabled") &&
 	       strncmp(disktable_fencing(table, infrastructure, id), "nofencing", strlen("nofencing")) != 0 &&
 	       __builtin_popcountll(disktable_nodes(table, infrastructure, id)) >= 2;

@@ -36,7 +36,9 @@ nodeset     disktable_nodes(const json_t *table, const json_t *infrastructure, u
 const char *disktable_fencing(const json_t *table, const json_t *infrastructure, unsigned id);
 /* Its type has reservations. */
 bool        disktable_can_have_keys(const json_t *table, unsigned id);
-/* Members have their keys on it.  Disks of one node are never fenced, nor are types without reservations. */
+/* The id of the quorum device that is this disk, by its name and path, and uses reservations.  The two share their keys.  0: there is none. */
+unsigned    disktable_quorum_device(const json_t *infrastructure, const char *name);
+/* Members have their keys on it.  Disks of one node are never fenced, nor are types or quorum devices without reservations. */
 bool        disktable_is_fenced(const json_t *table, const json_t *infrastructure, unsigned id);
 
 /* For loops over all disks: the next higher id in the table; 0: none.  Begin with after = 0. */

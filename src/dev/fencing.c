@@ -8,7 +8,10 @@
  * the disk does not answer for one takeover_time, the takeover goes on: the lease alone is enough.
  *
  * A member may find that its key is missing, because an old request to remove it was carried out late.  Then it puts the key on again.  But
- * if its view has no epoch, a missing key means that other nodes have gone on without this one, and it panics. */
+ * if its view has no epoch, a missing key means that other nodes have gone on without this one, and it panics.
+ *
+ * On a disk that is also a quorum device, a key is the right to win a split.  So only the cmm puts it on (src/cmm/quorum.c), and decides what a
+ * missing key means.  This core waits for the key, and removes those of lost nodes as on other disks. */
 #include "dev/fencing.h"
 
 #include <errno.h>
@@ -32,9 +35,11 @@ struct disk {
 	char    *name;
 	nodeset  nodes;
 	bool     fenced;
+	unsigned quorum_device;         /* its id; 0: the disk is none */
 	nodeset  good;                  /* the same on all members; the fields below differ from node to node */
 
 	bool     has_key;
+	int64_t  cmm_saw_key_ms;        /* wall clock of the last operation of the cmm on the disk, if that has shown the key; else 0 */
 	bool     saying;                /* disk.key was sent, but is not delivered yet */
 	enum work busy;                 /* the operation in progress; a disk does one at a time */
 	uint64_t take, taking;          /* number of the disk.take to answer, and of the one in progress; 0: none */
@@ -108,6 +113,7 @@ static void read_tables(struct fencing *f, const struct ccr *ccr)
 		d->next = NULL;
 		d->nodes = disktable_nodes(table, infrastructure, id);
 		d->fenced = disktable_is_fenced(table, infrastructure, id);
+		d->quorum_device = disktable_quorum_device(infrastructure, name);
 		if (!d->fenced) {
 			d->good = d->keys = d->take = d->asked_for = 0;
 			d->has_key = false;
@@ -259,8 +265,26 @@ static void note_health(struct disk *d, const struct core_worked *worked, struct
 	}
 }
 
+static bool cmm_owns_key(const struct disk *d, const struct core_context *c)
+{
+	return d->quorum_device && nodeset_has(cmm_config_votes(c->cmm)->device[d->quorum_device].ports, c->self);
+}
+
+/* Checks the disk at once when the cmm has put the key on. */
+static void follow_cmm(struct disk *d, const struct core_context *c)
+{
+	struct cmm_device_view device = cmm_device(c->cmm, d->quorum_device);
+	int64_t saw_ms = nodeset_has(device.seen, c->self) ? device.proved_ms : 0;
+
+	if (!d->has_key && saw_ms != d->cmm_saw_key_ms)
+		d->check_due_ms = 0;
+	d->cmm_saw_key_ms = saw_ms;
+}
+
 static void look_for_key(struct disk *d, const struct core_context *c, nodeset keys, struct core_update *u)
 {
+	if (cmm_owns_key(d, c))
+		d->has_key = nodeset_has(keys, c->self);
 	if (d->has_key && !nodeset_has(keys, c->self) && keys && cmm_is_ready(c->cmm) && !cmm_in_force(c->cmm))
 		(void)snprintf(u->panic, sizeof u->panic, "Reservation Conflict on shared disk %.100s: other nodes have fenced this node; aborting.",
 			       d->name);
@@ -298,7 +322,7 @@ static void begin_work(struct disk *d, const struct core_context *c, enum work w
 /* Without an epoch in force this node only checks the disk: a missing key may mean that other nodes have gone on without it. */
 static void work_on(struct disk *d, const struct core_context *c, struct core_update *u)
 {
-	bool good = d->has_key && !d->why[0], member = cmm_in_force(c->cmm);
+	bool good = d->has_key && !d->why[0], member = cmm_in_force(c->cmm), registers = member && !d->has_key && !cmm_owns_key(d, c);
 
 	if (member && !d->saying && good != nodeset_has(d->good, c->self)) {
 		d->saying = true;
@@ -306,7 +330,9 @@ static void work_on(struct disk *d, const struct core_context *c, struct core_up
 	}
 	if (d->busy != WORK_NONE)
 		return;
-	if (member && !d->has_key && (d->take || c->now_ms >= d->retry_ms)) {
+	if (cmm_owns_key(d, c))
+		follow_cmm(d, c);
+	if (registers && (d->take || c->now_ms >= d->retry_ms)) {
 		begin_work(d, c, WORK_REGISTER, u);
 	} else if (member && d->has_key && d->take) {
 		d->taking = d->take;
@@ -315,7 +341,7 @@ static void work_on(struct disk *d, const struct core_context *c, struct core_up
 		d->check_due_ms = c->now_ms + CHECK_MS;
 		begin_work(d, c, WORK_CHECK, u);
 	} else {
-		core_wake(u, member && !d->has_key ? MIN(d->retry_ms, d->check_due_ms) : d->check_due_ms);
+		core_wake(u, registers ? MIN(d->retry_ms, d->check_due_ms) : d->check_due_ms);
 	}
 }
 

@@ -75,8 +75,7 @@ nodeset change_nodes(struct change *r, context *c, int least)
 void change_check_name(struct change *r, context *c, const char *what, const char *name)
 {
 	unsigned disk = disktable_find(c->disks, name);
-	/* A disk that is not fenced can be a quorum device, because then only quorumd puts keys on it. */
-	bool is_free = !disk || (streq(what, "quorum device") && !disktable_is_fenced(c->disks, c->table, disk));
+	bool is_free = !disk || streq(what, "quorum device");   /* a disk can be a quorum device; see check_fenced_disk() in cluster.c */
 	const char *owner = infra_find_device(c->table, name) ? "quorum device" : is_free ? NULL : "disk";
 
 	if (!devicetable_name_fits(name))
@@ -96,7 +95,8 @@ void change_check_place(struct change *r, context *c, bool disk)
 		json_t *places = disktable_places(c->disks, id);
 
 		if (devicetable_is_same_place(places, props))
-			change_refuse(r, SCHA_ERR_INVAL, "the configuration already has it as disk %s", disktable_get(c->disks, id, DISK_NAME));
+			change_refuse(r, SCHA_ERR_INVAL, "the configuration already has it as disk %s; see cldevice",
+				      disktable_get(c->disks, id, DISK_NAME));
 		json_decref(places);
 	}
 	for (unsigned id = infra_next_device(c->table, 0); id && disk; id = infra_next_device(c->table, id)) {
@@ -267,6 +267,10 @@ static bool to_scrub(const struct change *r, context *c, struct target *ret)
  * after its own scrub it no longer does.  The result of the last member counts. */
 static bool scrub(struct change *r, context *c, const struct target *t, struct core_update *u)
 {
+	if (infra_find_device(c->table, t->name)) {     /* the quorum needs these keys */
+		strlist_add(&r->scrubbed, t->name);
+		return true;
+	}
 	if (!streq(r->asked.name, t->name) || !streq(r->asked.op, "scrub")) {
 		r->scrubbers = t->nodes;
 		text_printf(r->scrub_error, sizeof r->scrub_error, "no member is connected to it");

@@ -91,6 +91,17 @@ static void check_new_device(struct change *r, context *c, const char *name, con
 		change_check_place(r, c, false);
 }
 
+/* A fenced disk keeps its keys when it becomes a quorum device.  An absent node could mistake its key for one that the members have counted. */
+static void check_fenced_disk(struct change *r, context *c, const json_t *goal, const char *name)
+{
+	unsigned disk = disktable_find(c->disks, name);
+
+	if (disk && disktable_quorum_device(goal, name))
+		change_need_all_nodes(r, c, "a node can make a disk with reservations a quorum device only");
+	else if (disk && disktable_is_fenced(c->disks, c->table, disk))
+		change_refuse(r, SCHA_ERR_INVAL, "the name %s is already used by a disk; see cldevice", name);
+}
+
 static void put_new_device(struct change *r, context *c, json_t *goal)
 {
 	const char *name = r->op->args.name, *type = r->op->args.type ? r->op->args.type : "shared_disk";
@@ -107,6 +118,7 @@ static void put_new_device(struct change *r, context *c, json_t *goal)
 	FOR_EACH_NODE(node, change_nodes(r, c, 2))
 		infra_set_port(goal, id, node);
 	votesteps_put_device(goal, id, 0);
+	check_fenced_disk(r, c, goal, name);
 }
 
 static void enable_device(json_t *goal, uint32_t id)
@@ -169,6 +181,9 @@ void aim_quorum_disable(struct change *r, context *c, json_t *goal)
 {
 	uint32_t id = need_device(r, c);
 
+	if (disktable_quorum_device(c->table, r->op->args.name))
+		change_refuse(r, SCHA_ERR_STATE, "a node that joins could not write to disk %s while it is a disabled quorum device; use clquorum "
+			      "remove, which keeps the disk fenced", r->op->args.name);
 	if (!id || !may_go(r, c, id))
 		return;
 	votesteps_put_device(goal, id, 0);

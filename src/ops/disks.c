@@ -20,8 +20,12 @@ static unsigned need_disk(struct change *r, context *c)
 
 static void put_fencing(struct change *r, context *c, json_t *goal, unsigned id, const char *value)
 {
-	if (id && infra_find_device(c->table, disktable_get(c->disks, id, DISK_NAME)) && strncmp(value, "nofencing", strlen("nofencing")) != 0)
-		change_refuse(r, SCHA_ERR_STATE, "%s is a quorum device, so it cannot be fenced", disktable_get(c->disks, id, DISK_NAME));
+	const char *name = disktable_get(c->disks, id, DISK_NAME);
+
+	if (id && infra_find_device(c->table, name) && !disktable_quorum_device(c->table, name) &&
+	    strncmp(value, "nofencing", strlen("nofencing")) != 0)
+		change_refuse(r, SCHA_ERR_STATE, "%s is a quorum device without reservations, so it cannot be fenced; first: "
+			      "clquorum remove %s", name, name);
 	if (!devicetable_fencing_fits(value))
 		change_refuse(r, SCHA_ERR_PROP, "default_fencing is global, prefer3, scsi3, pathcount, nofencing or nofencing-noscrub, not \"%s\"",
 			      value);
@@ -235,6 +239,8 @@ void aim_disk_rename(struct change *r, context *c, json_t *goal)
 		return;
 	id = need_disk(r, c);
 	change_check_name(r, c, "disk", r->op->args.other);
+	if (infra_find_device(c->table, r->op->args.name))
+		change_refuse(r, SCHA_ERR_STATE, "%s is a quorum device; first: clquorum remove %s", r->op->args.name, r->op->args.name);
 	if (id) {
 		disktable_set(goal, id, DISK_NAME, r->op->args.other);
 		disktable_set(goal, id, DISK_ADDED_BY, r->op->id);

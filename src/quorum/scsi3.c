@@ -1,4 +1,4 @@
-/* The kind "scsi3": persistent reservations on a disk of this machine, by SG_IO.  Property: "path".
+/* The kind "scsi3": persistent reservations on a disk of this machine, by SG_IO.  Properties: "path", and for a data disk "quorum_paths".
  * If a command takes longer than COMMAND_MS, the kernel aborts it before the call returns.
  *
  * A disk knows paths, not nodes.  So a node registers its key over each path of a multipath device.  Other operations need only one path, because the
@@ -18,11 +18,12 @@
 struct scsi_disk {
 	struct quorum_cluster cluster;
 	char    *path;
+	json_t  *quorum_paths;                  /* of the quorum devices of this kind; may be NULL */
 	uint64_t keyed[SCSI_PATHS_MAX];         /* ids of the paths that had the key after the last check */
 	size_t   keyed_count;
 };
 
-static const char *const property_names[] = { "path", NULL };
+static const char *const property_names[] = { "path", "quorum_paths", NULL };
 
 /* Sense data has the fixed format (0x70, 0x71) or the descriptor format (0x72, 0x73). */
 static void read_sense(const uint8_t *sense, size_t len, struct pr_command *c)
@@ -68,6 +69,7 @@ static void scsi3_close(void *device)
 {
 	struct scsi_disk *d = device;
 
+	json_decref(d->quorum_paths);
 	free(d->path);
 	free(d);
 }
@@ -87,6 +89,7 @@ static int scsi3_open(const struct quorum_setup *setup, void **ret, struct err *
 	d = xcalloc(1, sizeof *d);
 	d->cluster = *setup->cluster;
 	d->path = xstrdup(path);
+	d->quorum_paths = json_deep_copy(json_object_get(setup->properties, "quorum_paths"));
 	*ret = d;
 	return 0;
 }
@@ -142,12 +145,37 @@ static void run_on_paths(struct scsi_disk *d, struct scsi_paths *paths, const st
 	}
 }
 
+static bool is_quorum_device_too(const struct scsi_disk *d)
+{
+	const json_t *path;
+	size_t i;
+
+	json_array_foreach(d->quorum_paths, i, path)
+		if (json_is_string(path) && scsi_is_same_disk(d->path, json_string_value(path)))
+			return true;
+	return false;
+}
+
+/* The data disk is a quorum device under another name.  Only that device may put a key on: otherwise the loser of a split could still win. */
+static void run_beside_quorum(struct scsi_disk *d, struct scsi_paths *paths, const struct quorum_request *request, struct quorum_answer *ret)
+{
+	run_on_paths(d, paths, request->op == QOP_TAKE ? request : &(struct quorum_request) { .op = QOP_CHECK }, ret);
+	if (request->op == QOP_REGISTER && ret->result == QUORUM_OK && !nodeset_has(ret->keys, d->cluster.self)) {
+		ret->result = QUORUM_ERROR;
+		(void)err_set(&ret->err, -EAGAIN, "%s is a quorum device that has no key of this node yet; see clquorum status", d->path);
+	}
+}
+
 static void scsi3_run(void *device, const struct quorum_request *request, struct quorum_answer *ret)
 {
 	_cleanup_(scsi_paths_done) struct scsi_paths paths = { 0 };
 	struct scsi_disk *d = device;
 
 	scsi_paths_find(d->path, &paths);
+	if (is_quorum_device_too(d)) {
+		run_beside_quorum(d, &paths, request, ret);
+		return;
+	}
 	run_on_paths(d, &paths, request, ret);
 	if (!nodeset_has(ret->keys, d->cluster.self) || request->op == QOP_REGISTER)
 		d->keyed_count = 0;

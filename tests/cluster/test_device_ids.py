@@ -56,7 +56,7 @@ def test_populate(cluster):
 
 def test_one_disk_behind_two_ids(cluster):
     assert "d2 and d3 have the same serial number" in notes(cluster)
-    cluster.cmd("node1", "cldevice", "combine", "-d", "d2", "d3", check=True)
+    assert "d2 is not fenced: it is not a SCSI disk" in cluster.cmd("node1", "cldevice", "combine", "-d", "d2", "d3", check=True).stderr
     wait(cluster, lambda: links(cluster, "node2") == {"d1": "/dev/sdb", "d2": "/dev/vdb"})
     assert notes(cluster) == ""
 
@@ -93,7 +93,8 @@ def test_as_a_quorum_device(cluster):
         assert "/dev/did/rdsk/d1s2" in cluster.cmd("node1", "clquorum", "show", "d1", check=True).stdout
         assert "Online" in cluster.cmd("node1", "clquorum", "status", "d1", check=True).stdout
         done = cluster.cmd("node1", "cldevice", "set", "-p", "default_fencing=scsi3", "d1")
-        assert done.returncode != 0 and "d1 is a quorum device, so it cannot be fenced" in done.stderr
+        assert done.returncode != 0 and "d1 is a quorum device without reservations, so it cannot be fenced" in done.stderr
+        assert "first: clquorum remove d1" in cluster.cmd("node1", "cldevice", "rename", "-d", "d9", "d1").stderr
         cluster.cmd("node1", *remove.split(), check=True)
 
 

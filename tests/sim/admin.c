@@ -51,7 +51,7 @@ static void administer_disk(uint32_t id)
 {
 	static const char *const values[] = { "nofencing", "nofencing-noscrub", "global", "scsi3" };
 
-	request(id, ju_pack("{ss,ss,s{ss}}", "op", "disk_set", "name", "d3", "props", "default_fencing",
+	request(id, ju_pack("{ss,ss,s{ss}}", "op", "disk_set", "name", w.disk == DISK ? "d3" : "d1", "props", "default_fencing",
 			    values[rnd_upto(ARRAY_SIZE(values))]), NULL);
 }
 
@@ -68,7 +68,10 @@ static void administer_cluster(uint32_t id)
 	case 0: request(id, named("quorum_disable", "name", "d1"), NULL); break;
 	case 1: request(id, named("quorum_enable", "name", "d1"), NULL); break;
 	case 2: request(id, named("quorum_remove", "name", "d1"), NULL); break;
-	case 3: case 4: request(id, ju_pack("{ss,ss,ss}", "op", "quorum_add", "name", "d1", "type", "shared_disk"), NULL); break;
+	case 3: case 4:
+		request(id, ju_pack("{ss,ss,ss,s{ss}}", "op", "quorum_add", "name", "d1", "type", w.disk == 1 ? "scsi3" : "shared_disk", "props",
+				    "path", "/dev/did/rdsk/d1"), NULL);
+		break;
 	case 5: request(id, named("node_maintain", "node", node), NULL); break;
 	case 6: request(id, named("node_reset", "node", node), NULL); break;
 	case 7: request(id, ju_pack("{ss}", "op", "quorum_reset"), NULL); break;

@@ -234,7 +234,7 @@ static uint64_t since_epoch(uint32_t id) { return cmm_membership(engine_cmm(w.no
 
 static struct disk_state shared_disk(uint32_t id)
 {
-	_cleanup_free_ char *name = xasprintf("d%d", DISK);
+	_cleanup_free_ char *name = xasprintf("d%u", w.disk);
 
 	return fencing_disk(engine_fencing(w.node[id].engine), name);
 }
@@ -250,9 +250,9 @@ void check_dead(uint32_t id, const json_t *message)
 	/* Incarnation 0 means unknown: the message then means a life of the node that became a member before the current epoch. */
 	if (can_act(target) && engine_is_ready(n->engine) && (incarnation ? incarnation == n->incarnation : since(target) < since_epoch(id)))
 		fail("node%u declares node%u dead (%s), which can still act", id, target, how);
-	if (w.disk && shared_disk(id).fenced && !w.device[DISK].worsened &&
+	if (w.disk && shared_disk(id).fenced && !w.device[w.disk].worsened &&
 	    streq(how, "lease") && (!incarnation || incarnation == n->incarnation) &&
-	    nodeset_has(w.device[DISK].keys & ~w.device[DISK].late, target))
+	    nodeset_has(w.device[w.disk].keys & ~w.device[w.disk].late, target))
 		fail("node%u declares node%u dead, but the key of that node is still on the shared disk", id, target);
 	if (w.fence_required && streq(how, "lease"))
 		fail("node%u declares node%u dead by lease, but fencing is required", id, target);

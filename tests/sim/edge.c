@@ -1,6 +1,7 @@
 /* Quorum devices, fence agents, and the first configuration on the disks. */
 #include <stdarg.h>
 
+#include "base/infrastructure.h"
 #include "dev/disktable.h"
 #include "sim.h"
 
@@ -57,7 +58,7 @@ static json_t *device_act(uint32_t id, const json_t *request)
 	if (streq(op, "scrub")) {
 		d->keys = 0;
 	} else if (streq(op, "prepare")) {
-		d->keys = d == &w.device[DISK] ? d->keys : 0;   /* the shared disk keeps its keys; a quorum device is new and starts without keys */
+		d->keys = d == &w.device[w.disk] ? d->keys : 0;   /* the shared disk keeps its keys; a quorum device is new and starts without keys */
 	} else if (streq(op, "register")) {
 		d->keys |= node_bit(id);
 	} else if (streq(op, "take")) {
@@ -77,14 +78,14 @@ static void begin_device_op(uint32_t id, uint32_t q)
 	schedule(w.now + takes, EV_DEVICE, id, q, json_deep_copy(json_array_get(w.node[id].device_ops[q], 0)));
 }
 
-/* Is an operation of the membership in the queue?  Only operations of an administrator's command have an id; they wait as in quorumd. */
-static bool has_op_of_cmm(const json_t *ops)
+/* Is an operation of this core in the queue?  Only operations of an administrator's command have an id; they wait as in quorumd. */
+static bool has_op_of(const json_t *ops, const char *core)
 {
 	json_t *v;
 	size_t i;
 
 	json_array_foreach((json_t *)ops, i, v)
-		if (!ju_str(v, "id", NULL))
+		if (!ju_str(v, "id", NULL) && streq(ju_str(v, "core", "cmm"), core))
 			return true;
 	return false;
 }
@@ -96,7 +97,7 @@ void start_device_op(uint32_t id, const json_t *request)
 
 	if (!n->device_ops[q])
 		n->device_ops[q] = json_array();
-	if (!ju_str(request, "id", NULL) && has_op_of_cmm(n->device_ops[q])) {
+	if (!ju_str(request, "id", NULL) && has_op_of(n->device_ops[q], ju_str(request, "core", "cmm"))) {
 		fail("node%u wants two operations on device %u at once", id, q);
 		return;
 	}
@@ -228,20 +229,24 @@ static void put_device(json_t *infra, uint32_t q)
 
 		ju_set_str(infra, port, "enabled");
 	}
+	if (q == w.disk) {
+		infra_set_device(infra, q, DEVICE_TYPE, "scsi3");
+		infra_set_device_property(infra, q, "path", "/dev/did/rdsk/d1");
+	}
 	w.device[q].keys = ports;
 }
 
 /* All nodes share it. */
 static void put_shared_disk(json_t *disk)
 {
-	_cleanup_free_ char *name = xasprintf("d%d", DISK);
+	_cleanup_free_ char *name = xasprintf("d%u", w.disk);
 	json_t *table = json_object();
 
 	disktable_set(table, 1, DISK_NAME, name);
 	disktable_set(table, 1, DISK_TYPE, "scsi3");
 	disktable_set(table, 1, DISK_NODES, "node1,node2,node3,node4,node5");
 	put_table(disk, DISKTABLE, table);
-	w.device[DISK].keys = ((nodeset)1 << w.nodes) - 1;
+	w.device[w.disk].keys = ((nodeset)1 << w.nodes) - 1;
 }
 
 void initial_disk(json_t *disk)

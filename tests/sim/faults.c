@@ -205,7 +205,7 @@ static void step_clock(uint32_t id)
 
 static struct sim_device *some_device(void)
 {
-	uint64_t q = rnd_range(1, w.devices + w.disk);
+	uint64_t q = rnd_range(1, w.devices + (w.disk == DISK));
 
 	return w.devices + w.disk ? &w.device[q > w.devices ? DISK : q] : NULL;
 }

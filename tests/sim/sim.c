@@ -189,7 +189,7 @@ static void choose_cluster(void)
 	w.fencing = chance(20);
 	w.fence_required = w.fencing && chance(50);
 	w.mixed_levels = chance(20);
-	w.disk = chance(25);
+	w.disk = !chance(25) ? 0 : w.devices && w.seed / 8 % 2 ? 1 : DISK;
 	w.rot = w.nodes >= 3 && w.devices == 0 && chance(30);
 	w.lies = w.nodes >= 3 && w.devices == 0 && !w.rot && w.seed % 2 == 0;
 }

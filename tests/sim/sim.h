@@ -136,7 +136,7 @@ struct world {
 	struct { uint32_t node; uint64_t incarnation; } primary;        /* of the device group; node 0: it has given up the disks, or is dead */
 	bool     unmount_failed;
 	uint32_t nodes, devices;
-	bool     disk;          /* the cluster has a shared disk with fencing */
+	uint32_t disk;          /* the device that is a shared disk with fencing: DISK, or quorum device 1; 0: none */
 	struct sim_node node[NODES_MAX + 1];
 	struct sim_device device[QUEUES];
 	uint32_t takeover_ms;

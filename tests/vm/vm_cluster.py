@@ -49,7 +49,6 @@ class Cluster:
                 input=json.dumps(description))
 
     def _start(self, node):
-        vm_iscsi.connect(node)
         node.sh("PARHELION_WATCHDOG=/dev/watchdog node-boot")
 
     def create(self):
@@ -59,16 +58,17 @@ class Cluster:
                        "nodes": [{"name": n.name, "id": n.number, "links": [f"10.88.1.{n.number}", f"10.88.2.{n.number}"]} for n in nodes]}
         storage.wait_boot()
         each(lambda machine: vm_iscsi.serve(machine, nodes) if machine is storage else self._install(machine, description), [storage, *nodes])
+        each(vm_iscsi.connect, nodes)
         each(self._start, nodes)
         wait(lambda: members(nodes[0]) == set(NODES), LIMIT_S, "all nodes are members")
         nodes[0].exec("clquorum", "add", "-t", "scsi3", "-p", f"path={vm_iscsi.QUORUM}", "quorum")
 
-    def boot(self):
-        """Boots the nodes that are off."""
+    def boot(self, before_start=lambda node: None):
+        """Boots the nodes that are off.  before_start(node) runs when a node has its disks, but no cluster software yet."""
         nodes = [self.machines.start(node.name, self._drives(node.name)) for node in self.nodes if not node.is_up()]
-        each(self._prepare, nodes)
-        each(self._start, nodes)
-        wait(lambda: members(nodes[0]) == set(NODES), LIMIT_S, "all nodes are members")
+        for step in (self._prepare, vm_iscsi.connect, before_start, self._start) if nodes else ():
+            each(step, nodes)
+        wait(lambda: members(self.nodes[0]) == set(NODES), LIMIT_S, "all nodes are members")
         return self.nodes
 
     def disks(self, serial):

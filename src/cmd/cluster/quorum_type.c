@@ -65,30 +65,23 @@ void quorum_device_props(const char *given, const char *type, json_t *props)
 		ju_set_str(props, "path", did);
 }
 
-static int set_fencing(const struct cmdline *line, const char *disk, const char *value)
-{
-	json_t *request = ju_pack("{ss,ss,s{ss}}", "op", "disk_set", "name", disk, "props", "default_fencing", value);
-
-	return request_run(line, request, "set default_fencing of disk %s", disk);
-}
-
 int quorum_device_add(const struct cmdline *line, json_t *request, const char *what)
 {
-	_cleanup_free_ char *name = xstrdup(ju_str(request, "name", ""));
+	const char *name = ju_str(request, "name", ""), *path = ju_str(ju_obj(request, "props"), "path", "");
+	_cleanup_free_ char *whole = xasprintf("/dev/did/rdsk/%s", name), *slice = xasprintf("%ss2", whole);
 	struct view view = { 0 };
 	int r = view_read(line, false, &view);
 	const json_t *disk = r == EXIT_OK ? view_find(view_disks(&view), name) : NULL;
 	bool fenced = disk && *ju_str(disk, "identity", "") && !streq(ju_str(disk, "fencing", ""), "nofencing");
 
-	if (r == EXIT_OK && fenced)
-		r = set_fencing(line, name, "nofencing");
-	if (r == EXIT_OK) {
-		r = request_run(line, request, "%s", what);
-		if (r != EXIT_OK && fenced)
-			(void)set_fencing(line, name, ju_str(disk, "default_fencing", "global"));
-	} else {
-		json_decref(request);
+	if (fenced && (streq(path, whole) || streq(path, slice))) {
+		ju_set_str(request, "type", "scsi3");
+		ju_set_str(ju_obj(request, "props"), "path", whole);
 	}
+	if (r == EXIT_OK)
+		r = request_run(line, request, "%s", what);
+	else
+		json_decref(request);
 	view_done(&view);
 	return r;
 }

@@ -15,6 +15,5 @@ const char *quorum_type_documented(const char *type);
 char *quorum_device_name(const char *given);
 /* Converts the properties: qshost becomes host, and a disk without a path gets one: the given path, or the DID device for a name like "d4". */
 void quorum_device_props(const char *given, const char *type, json_t *props);
-/* Runs the request "quorum_add" (taken).  A disk of the cluster is no longer fenced then, because a quorum device has its own keys.  Returns the exit
- * code. */
+/* Runs the request "quorum_add" (taken).  A fenced disk gets the type scsi3, so it keeps its data and its fencing.  Returns the exit code. */
 int quorum_device_add(const struct cmdline *line, json_t *request, const char *what);
