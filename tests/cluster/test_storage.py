@@ -1,5 +1,6 @@
 """SUNW.HAStoragePlus and SUNW.HAStorage with real daemons.  Each node mounts a disk image through its own loop device.  The tests of SUNW.HAStoragePlus leave
 the group `files` online on node1.  docs/storage.md is tested by test_pages.py."""
+import contextlib
 import os
 import shutil
 import subprocess
@@ -10,6 +11,7 @@ import pytest
 from conftest import do
 
 BIN = "/usr/lib/postgresql/15/bin"
+POSTGRES = f"setpriv --reuid=postgres --regid=postgres --init-groups {BIN}/postgres -D /pgdata/data"
 # Shuts down ext4 without writing its log: all data that was not synced is lost, as after a power cut (EXT4_IOC_SHUTDOWN).
 POWER_CUT = "import fcntl, os, struct, sys; fcntl.ioctl(os.open(sys.argv[1], os.O_RDONLY), 0x8004587d, struct.pack('I', 2))"
 WRITER = f"""
@@ -199,19 +201,14 @@ def test_database(cluster):
     for line in ("clrt register SUNW.gds", "clrg create -n node1,node2,node3 db", "clrslh create -g db app1",
                  "clrs create -g db -t SUNW.HAStoragePlus -p FilesystemMountPoints=/pgdata pgdisk"):
         do(cluster, line)
-    server = ["clrs", "create", "-g", "db", "-t", "SUNW.gds", "-p", "Port_list=5432/tcp", "-p", "Stop_signal=2", "-p",
-              "Resource_dependencies_offline_restart=pgdisk", "-p", "Resource_dependencies=app1", "-p",
-              f"Probe_command={BIN}/pg_isready -q -h app1 || exit 50", "-p", "Start_command=/pgdata/run", "pg"]
+    server = server_command("/pgdata/run")
     assert "is not online on any node" in cluster.cmd("node1", *server).stderr          # scds_hasp_check()
     do(cluster, "clrg online -eM db")
     cluster.lab.sh("node1", DATABASE, timeout=60)
     assert "/pgdata/run" in cluster.cmd("node1", *server).stderr        # the program is missing on the node that has the disk
-    cluster.lab.exec("node1", "sh", "-c", "cat >/pgdata/run; chmod +x /pgdata/run", input="#!/bin/sh\nexec setpriv --reuid=postgres "
-                     f"--regid=postgres --init-groups {BIN}/postgres -D /pgdata/data\n")
+    cluster.lab.exec("node1", "sh", "-c", "cat >/pgdata/run; chmod +x /pgdata/run", input=f"#!/bin/sh\nexec {POSTGRES}\n")
     cluster.cmd("node1", *server, check=True)           # other nodes do not have the disk, and do not look for the program
-    sql(cluster, "create table t(x int)")
-    writer = cluster.lab.popen("client1", "sh", "-c", WRITER, stdout=subprocess.PIPE, text=True)
-    try:
+    with checked_writer(cluster):
         wait_rows(cluster, 5)
         do(cluster, "clrg switch -n node2 db")
         wait_rows(cluster, 10)
@@ -219,6 +216,49 @@ def test_database(cluster):
         cluster.lab.crash("node2")
         cluster.wait_for(lambda s: any(cluster.group_state(s, "db", n) == "ONLINE" for n in ("node1", "node3")), "node1", 30, "the database")
         wait_rows(cluster, 10)
+
+
+@pytest.mark.long
+def test_database_survives_a_hung_disk(cluster):
+    """The path of node1 stops answering under a writer, and never comes back.  PostgreSQL cannot be stopped then, so the node reboots."""
+    if not os.path.exists(f"{BIN}/postgres"):
+        pytest.skip("not installed: postgresql")
+    lab = cluster.lab
+    cluster.mend()
+    cluster.cmd("node1", "clrg", "delete", "-F", "db")          # of test_database, if that has run
+    cluster.cmd("node1", "clrt", "register", "SUNW.gds")
+    lab.disk_add("lun", "160M", kind="scsi", wwid="naa.6001405b2c3d4e5f")
+    do(cluster, "cldevice populate")
+    lab.exec("node1", "mkfs.ext4", "-q", "/dev/did/dsk/d1")
+    fstab(cluster, *lab.sh("node1", "cat /etc/fstab").replace("/shared/pg", "/dev/did/dsk/d1").splitlines())
+    for line in ("clrg create -n node1,node2 db", "clrslh create -g db app1",
+                 "clrs create -g db -t SUNW.HAStoragePlus -p FilesystemMountPoints=/pgdata -p RebootOnFailure=TRUE -p IOTimeout=5 "
+                 "-p Thorough_probe_interval=1 pgdisk", "clrg online -eM db"):
+        do(cluster, line)
+    lab.sh("node1", f"{DATABASE} sync -f /pgdata", timeout=60)
+    cluster.cmd("node1", *server_command(POSTGRES), check=True)
+    with checked_writer(cluster):
+        wait_rows(cluster, 15)
+        lab.disk_cable("node1", "lun", "hung")
+        cluster.wait_online("db", on="node2", node="node2", timeout=60)
+        assert lab.wait_end("node1").state == "panicked"
+        wait_rows(cluster, 15)
+    cluster.mend()
+
+
+def server_command(start):
+    return ["clrs", "create", "-g", "db", "-t", "SUNW.gds", "-p", "Port_list=5432/tcp", "-p", "Stop_signal=2", "-p",
+            "Resource_dependencies_offline_restart=pgdisk", "-p", "Resource_dependencies=app1", "-p",
+            f"Probe_command={BIN}/pg_isready -q -h app1 || exit 50", "-p", f"Start_command={start}", "pg"]
+
+
+@contextlib.contextmanager
+def checked_writer(cluster):
+    """A client inserts rows.  Afterwards each row that was acknowledged must be there."""
+    sql(cluster, "create table t(x int)")
+    writer = cluster.lab.popen("client1", "sh", "-c", WRITER, stdout=subprocess.PIPE, text=True)
+    try:
+        yield
     finally:
         writer.terminate()
     acknowledged = set(writer.communicate()[0].split())
