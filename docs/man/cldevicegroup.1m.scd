@@ -29,7 +29,9 @@ The group stays offline until *enable* or *online -e*, also after a boot of the 
 @more offline@
 If the disks are still in use, they stay on their node, and the state of the group is Error. End the use, and repeat the command.
 @more status@
-_Secondary_ nodes can take the disks at once, _spare_ nodes are further ones. *Online*; *Degraded*: there are fewer secondary nodes than _numsecondaries_,
+_Secondary_ nodes can take the disks at once, _spare_ nodes are further ones. A node is neither if its path to one of the disks has failed (not yet
+for _lvm_), or if its DRBD copy is not up to date.
+*Online*; *Degraded*: there are fewer secondary nodes than _numsecondaries_,
 or a copy of the data is not up to date (*--json* has the details);
 *Offline*; *Wait*: the group is on its way; *Maintenance*; *Error*: a node could not give up the disks, because they are in use.
 With *-v* also the reason for the last move.

@@ -79,7 +79,7 @@ def test_pair_from_two_disks(cluster, pair):
 def test_pair_is_degraded_without_its_second_disk(cluster, pair):
     one = cluster.nodes[0]
     one.sh("clresourcegroup switch -n node2 data-rg; drbdadm detach data")
-    cluster.wait_for("cldevicegroup status data | grep Degraded; cldevicegroup status --json | grep UpToDate/Diskless", [one])
+    cluster.wait_for("cldevicegroup status data | grep -E 'node2 +-+ +Degraded'; cldevicegroup status --json | grep UpToDate/Diskless", [one])
     one.sh("drbdadm attach data")
     cluster.wait_for("cldevicegroup status data | grep Online", [one])
 

@@ -77,20 +77,21 @@ static int prepare(const struct devices *d, struct err *err)
 	return r < 0 ? err_prefix(err, r, "DRBD resource %s does not start", d->name) : 0;
 }
 
-/* drbdadm prints a line for each volume.  Caller frees. */
+/* drbdadm prints a line for each volume.  A stale disk of the other node comes first: cldevicegroup reads it from this text.  Caller frees. */
 static char *find_trouble(const struct devices *d)
 {
 	_cleanup_(strlist_done) struct strlist volumes = { 0 };
 	_cleanup_free_ char *states = NULL;
+	const char *worst = NULL;
 	struct err err = { 0 };
 
 	if (program_do((const char *[]) { "drbdadm", "dstate", d->name, NULL }, &states, &err) < 0)
 		return xasprintf("The state of DRBD resource %s is not known: %s", d->name, err.text);
 	strlist_split(&volumes, states, "\n");
 	for (size_t i = 0; i < volumes.n; i++)
-		if (!streq(volumes.v[i], "UpToDate/UpToDate"))
-			return xasprintf("A disk of DRBD resource %s is not up to date (this node/other node: %s)", d->name, volumes.v[i]);
-	return xstrdup("");
+		if (!strstr(volumes.v[i], worst ? "/UpToDate" : "UpToDate/UpToDate"))
+			worst = volumes.v[i];
+	return worst ? xasprintf("A disk of DRBD resource %s is not up to date (this node/other node: %s)", d->name, worst) : xstrdup("");
 }
 
 /* drbdsetup prints the present state, and then each change. */

@@ -33,6 +33,34 @@ static bool is_up(const struct view *view, const char *node)
 	return streq(ju_str(view_find(view_nodes(view), node), "state", ""), "UP");
 }
 
+static bool has_failed_path(const struct view *view, const json_t *group, const char *node)
+{
+	const json_t *disk, *path;
+	size_t i, k;
+
+	json_array_foreach(view_disks(view), i, disk)
+		json_array_foreach(ju_arr(disk, "paths"), k, path)
+			if (streq(ju_str(path, "node", ""), node) && streq(ju_str(path, "status", ""), "Fail") &&
+			    device_group_has(group, ju_str(disk, "name", "")))
+				return true;
+	return false;
+}
+
+/* The monitor of a DRBD primary says "... (this node/other node: UpToDate/Outdated)"; see types/devicegroup/drbd.c. */
+static bool has_stale_peer(const json_t *group)
+{
+	const json_t *node;
+	size_t i;
+
+	json_array_foreach(ju_arr(resource_of(group), "nodes"), i, node) {
+		const char *states = strstr(ju_str(node, "message", ""), "this node/other node: ");
+
+		if (states && !strstr(states, "/UpToDate"))
+			return true;
+	}
+	return false;
+}
+
 static char *role_text(struct strlist *nodes)
 {
 	char *text = nodes->n ? strlist_join(nodes, ", ") : xstrdup("--");
@@ -58,7 +86,7 @@ struct device_group_roles device_group_roles(const struct view *view, const json
 			strlist_add(&primary, name);
 		else if (strncmp(state, "PENDING", 7) == 0)
 			strlist_add(&moving, name);
-		else if (!is_up(view, name) || !managed)
+		else if (!is_up(view, name) || !managed || has_failed_path(view, group, name) || has_stale_peer(group))
 			strlist_add(&inactive, name);
 		else
 			strlist_add(secondary.n < wanted ? &secondary : &spare, name);
