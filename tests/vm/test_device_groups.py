@@ -46,6 +46,13 @@ def test_one_node_has_a_volume_group(cluster, volumes):
     assert "Cannot access VG vg1 with system ID node2" in cluster.nodes[0].sh("! vgchange -ay vg1 2>&1")
 
 
+def test_last_path_of_an_inactive_volume_group(cluster, volumes):
+    """The disk has a weak identity, so the cluster knows only one path to it."""
+    one = cluster.nodes[0]
+    one.sh(f"cldevice populate; cldevicegroup switch -n node2 vg1; cluster check-removal {one.virtio_disk('spare')}")
+    assert "which device group vg1 needs" in one.sh(f"! cluster check-removal {one.virtio_disk('shared')}")
+
+
 def test_one_node_has_an_array(cluster, mirror):
     """udev would run mdadm --incremental."""
     check_switch(cluster, "mirror", "/dev/md/mirror")

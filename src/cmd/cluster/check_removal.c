@@ -11,6 +11,7 @@
 #include "base/infrastructure.h"
 #include "base/json.h"
 #include "base/paths.h"
+#include "base/program.h"
 #include "cmd/cluster/cable.h"
 #include "cmd/cluster/cluster.h"
 #include "cmd/cluster/device_groups.h"
@@ -164,11 +165,43 @@ static char *check_group(const struct view *view, const json_t *group, const cha
 			other = other ? other : ju_str(node, "node", "");
 		else
 			active = !streq(ju_str(node, "state", ""), "OFFLINE");
-	if (!device_group_has(group, disk))
-		return NULL;
 	if (last)
 		return xasprintf("it is the last path to %s, which device group %s needs; first: cldevicegroup delete %s", disk, name, name);
 	return active ? xasprintf("device group %s uses it here; first: cldevicegroup switch -n %s %s", name, other ? other : "NODE", name) : NULL;
+}
+
+/* Asks LVM, because the kernel knows nothing of a volume group that is not active here.  Negative: LVM has failed. */
+static int volume_group_has(const json_t *group, const char *disk, struct err *err)
+{
+	const char *given = device_group_property(group, "Devices"), *vg = *given ? given : ju_str(group, "name", "");
+	_cleanup_(strlist_done) struct strlist volumes = { 0 }, parts = { 0 };
+	_cleanup_free_ char *text = NULL, *whole = xasprintf(PATH_DID "/dsk/%s", disk), *selection = xasprintf("vg_name=\"%s\"", vg);
+	int r = program_do((const char *[]) { "pvs", "--foreign", "--noheadings", "-o", "pv_name", "--select", selection, NULL }, &text, err);
+
+	if (r < 0)
+		return r;
+	strlist_split(&volumes, text, " \n");
+	strlist_add(&parts, whole);
+	disk_name_partitions(whole, &parts);
+	for (size_t i = 0; i < volumes.n; i++)
+		for (size_t k = 0; k < parts.n; k++)
+			if (is_same_device(volumes.v[i], parts.v[k]))
+				return 1;
+	return 0;
+}
+
+static char *check_member(const struct view *view, const json_t *group, const char *disk, bool last)
+{
+	_cleanup_(strlist_done) struct strlist nodes = { 0 };
+	struct err err = { 0 };
+	int r = device_group_has(group, disk);
+
+	strlist_split(&nodes, device_group_property(group, "Nodelist"), ",");
+	if (streq(device_group_property(group, "Kind"), "lvm") && (!nodes.n || strlist_has(&nodes, self(view))))
+		r = volume_group_has(group, disk, &err);
+	if (r < 0)
+		return xasprintf("it may belong to device group %s: %s; try pvs as root", ju_str(group, "name", ""), err.text);
+	return r ? check_group(view, group, disk, last) : NULL;
 }
 
 static char *check_device_groups(const struct view *view, const char *device)
@@ -182,7 +215,7 @@ static char *check_device_groups(const struct view *view, const char *device)
 		if (path_here(view, disk, device, &last))
 			json_array_foreach(view_device_groups(view), k, group)
 				if (!why)
-					why = check_group(view, group, ju_str(disk, "name", ""), last);
+					why = check_member(view, group, ju_str(disk, "name", ""), last);
 	return why;
 }
 
