@@ -114,9 +114,11 @@ static void start_jobs(uv_prepare_t *prepare)
 
 	for (struct job *job; (job = take(&p->added)); ) {
 		enum queue q = job->queue;
+		bool is_last = !p->added.first;
 
-		if (!p->added.first && is_quick_and_free(p, q)) {
-			execute(p, job, !p->busy[CHANGES] && is_quick_and_free(p, SYNCS));
+		/* Early writes come several at a time, and their data is still in the cache of this processor. */
+		if ((is_last || job->item.message.early) && is_quick_and_free(p, q)) {
+			execute(p, job, is_last && !p->busy[CHANGES] && is_quick_and_free(p, SYNCS));
 			finish(p, job);
 			continue;
 		}
