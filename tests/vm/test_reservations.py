@@ -6,6 +6,8 @@ import pytest
 
 from vm_iscsi import MULTIPATH, PATHS, QUORUM
 
+pytestmark = pytest.mark.long
+
 WRITE = "dd if=/dev/zero of={} bs=4k seek=1 count=1 oflag=direct conv=nocreat"
 WRITE_ALL = "; ".join(map(WRITE.format, [*PATHS, MULTIPATH]))
 
@@ -57,7 +59,6 @@ def test_dead_node_loses_its_keys_on_the_quorum_disk(cluster, disk):
     one.sh(WRITE_ALL)
 
 
-@pytest.mark.long
 def test_fenced_node_cannot_write_until_it_joins(cluster, disk):
     def cannot_write(node):
         for path in [*PATHS, MULTIPATH]:
@@ -68,7 +69,6 @@ def test_fenced_node_cannot_write_until_it_joins(cluster, disk):
     assert two.sh(f"head -c 4 {MULTIPATH}") == "data"
 
 
-@pytest.mark.long
 def test_quorum_disk_after_a_power_cut(cluster, disk):
     for node in cluster.nodes:
         node.crash()
