@@ -37,7 +37,7 @@ enum cfs_kind {
 	CFS_DROP,               /* the file is going to change: drop all copies of it, then confirm */
 	CFS_COMMITTED,          /* the changes of the file up to `number` are on the disk; file 0: of all files */
 	CFS_RECALL,             /* another node needs the file: return the delegation */
-	CFS_FAILED,             /* a write that its program has finished has failed with `error`: a repeated or an early one */
+	CFS_FAILED,             /* a repeated or early write has failed with `error`, after its program got the answer */
 
 	/* Only for the disk. */
 	CFS_LOG,                /* write the journal: all changes of names and attributes so far are on the disk */

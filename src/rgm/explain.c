@@ -2,8 +2,8 @@
  * the answers, so the explanation always matches what the cluster does. */
 #include "rgm/decide.h"
 #include "rgm/deps.h"
-#include "rgm/method_order.h"
 #include "rgm/links.h"
+#include "rgm/method_order.h"
 #include "rgm/placement.h"
 #include "rgm/services.h"
 
