@@ -22,7 +22,7 @@ PATH, GROUP = "/global/bench", "global-bench-rg"
 
 def set_up(cluster):
     cluster.up(nodes=3, clients=0)
-    cluster.lab.disk_add("shared", "64M", kind="scsi")
+    cluster.lab.disk_add("shared", "200M", kind="scsi")       # a nearly full disk has no write-behind
     cluster.lab.sh("node1", f"cldevice populate && mkfs.ext4 -q -b 4096 /dev/did/dsk/d1 && cluster mount d1 {PATH}")
 
 
