@@ -52,10 +52,12 @@ void history_crash(uint32_t node, uint32_t life)
 	}
 }
 
+/* A close counts only on the node of the write: elsewhere it neither reads nor syncs. */
 static bool is_followed(const struct event *write)
 {
 	for (size_t i = 0; i < n_events; i++)
-		if (events[i].file == write->file && events[i].begin > write->end && events[i].end && !events[i].early)
+		if (events[i].file == write->file && events[i].begin > write->end && events[i].end && !events[i].early &&
+		    (events[i].what != FLUSH_FILE || events[i].node == write->node))
 			return true;
 	return false;
 }
@@ -112,6 +114,7 @@ static bool step(struct object *o, const struct event *e)
 		return true;
 	case SYNC_FILE:
 	case FLUSH_FILE:
+	case CHMOD_FILE:
 		break;
 	}
 	return false;
@@ -201,7 +204,7 @@ static bool is_seen(const struct event *write)
 
 static const char *const what_names[] = {
 	[READ_CELL] = "read", [WRITE_CELL] = "write", [TRUNCATE_ALL] = "truncate", [READ_LOG] = "read log", [APPEND_LOG] = "append",
-	[LOOK_NAMES] = "look", [CHANGE_NAMES] = "change", [SYNC_FILE] = "sync", [FLUSH_FILE] = "flush",
+	[LOOK_NAMES] = "look", [CHANGE_NAMES] = "change", [SYNC_FILE] = "sync", [FLUSH_FILE] = "flush", [CHMOD_FILE] = "chmod",
 };
 
 static void print_part(void)
@@ -232,7 +235,7 @@ static void check_file(uint64_t file)
 		const struct event *e = &events[i];
 		bool must = e->end && !e->optional;
 
-		if (e->file != file || e->ignored || e->what == SYNC_FILE || e->what == FLUSH_FILE ||
+		if (e->file != file || e->ignored || e->what == SYNC_FILE || e->what == FLUSH_FILE || e->what == CHMOD_FILE ||
 		    (!must && (is_read(e) || e->what == LOOK_NAMES)) ||
 		    (!must && (e->what == WRITE_CELL || e->what == APPEND_LOG) && !is_seen(e)) || (e->what == CHANGE_NAMES && !must && e->error))
 			continue;

@@ -191,8 +191,8 @@ static void choose_data(const struct process *p, struct event *e, struct cfs_mes
 		m->delegate = write_behind && chance(90);
 		m->bytes = cfs_bytes_new(&e->value, 8);
 	} else if (dice < 90) {
-		e->what = FLUSH_FILE;
-		m->kind = chance(70) ? CFS_FLUSH : CFS_CHANGE;          /* close or chmod: neither changes the data */
+		e->what = chance(70) ? FLUSH_FILE : CHMOD_FILE;
+		m->kind = e->what == FLUSH_FILE ? CFS_FLUSH : CFS_CHANGE;
 	} else if (dice < 94) {
 		e->what = TRUNCATE_ALL;
 		m->kind = CFS_TRUNCATE;

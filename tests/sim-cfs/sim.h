@@ -47,7 +47,7 @@ void disk_names(uint64_t ret_names[NAMES]);
 
 /* ---- what the programs have seen (history.c) ---- */
 
-enum what { READ_CELL, WRITE_CELL, TRUNCATE_ALL, READ_LOG, APPEND_LOG, LOOK_NAMES, CHANGE_NAMES, SYNC_FILE, FLUSH_FILE };
+enum what { READ_CELL, WRITE_CELL, TRUNCATE_ALL, READ_LOG, APPEND_LOG, LOOK_NAMES, CHANGE_NAMES, SYNC_FILE, FLUSH_FILE, CHMOD_FILE };
 struct event {
 	enum what what;
 	uint32_t node, life;
