@@ -296,6 +296,15 @@ static void return_delegation(struct inflight *c, struct file *f, struct cfs_out
 	file_check(c, f);
 }
 
+static void take_delegation(struct inflight *c, const struct flight *w, struct cfs_output *out)
+{
+	struct file *f = file_get(c, w->request.file[0]);
+
+	f->delegation = DELEGATED;
+	if (!w->tag)            /* after inflight_abort(), no close will follow */
+		return_delegation(c, f, out);
+}
+
 static void end_early_write(struct inflight *c, const struct flight *w, const struct cfs_message *answer, struct cfs_output *out)
 {
 	struct file *f = file_find(c, w->request.file[0]);
@@ -534,7 +543,7 @@ static void answer(struct inflight *c, struct flight *r, const struct cfs_messag
 	if (r->request.early)
 		end_early_write(c, r, m, out);
 	else if (m->delegate)
-		file_get(c, r->request.file[0])->delegation = DELEGATED;
+		take_delegation(c, r, out);
 	if (r->request.kind == CFS_LOCK && !m->error) {
 		lock.wait = false;
 		assert(locks_request(c->locks, SELF, 0, r->request.file[0], &lock) == 0);

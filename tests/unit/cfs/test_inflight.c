@@ -188,6 +188,14 @@ static void test_failed_early_write(void **state)
 	assert_string_equal(request(2, write_6(NULL)), "server write 6");
 }
 
+static void test_delegation_after_an_unmount(void **state)
+{
+	assert_string_equal(request(2, write_6(NULL)), "server write 6");
+	inflight_abort(node, &out);
+	cfs_output_done(&out);
+	assert_string_equal(receive(MESSAGE(ANSWER, .id = 101, .number = 1, .delegate = true)), "server return 6");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -201,6 +209,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_memory, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_cancel, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_window, setup, teardown),
+		cmocka_unit_test_setup_teardown(test_delegation_after_an_unmount, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_failed_early_write, setup, teardown),
 	};
 
