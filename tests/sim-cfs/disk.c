@@ -31,6 +31,7 @@ static struct {
 	struct data now[FILES_MAX], disk[FILES_MAX];
 	struct write write[WRITES_MAX];
 	size_t n_writes;
+	uint32_t epoch;
 	uint64_t barrier[FILES_MAX];    /* the number of the last truncate or chmod */
 	struct answers *answers;        /* as the server process has them */
 } d;
@@ -125,7 +126,8 @@ static struct cfs_message data_write(uint32_t node, const struct cfs_message *m)
 		return (struct cfs_message){ .error = -ESTALE };
 	if (m->number < d.barrier[file])
 		sim_fail("a write to file %lu is repeated after a later truncate or chmod", file);
-	if (m->kind == CFS_TRUNCATE)
+	/* A repeated truncate has set the barrier before.  Or a server has answered it after CFS_CHECK_SIZE: then it changes nothing. */
+	if (m->kind == CFS_TRUNCATE && m->number >> CFS_NUMBER_BITS == d.epoch)
 		d.barrier[file] = m->number;
 	if (m->kind == CFS_APPEND && d.now[file].n != w.cell)
 		return (struct cfs_message){ .error = -EAGAIN, .offset = d.now[file].n * 8 };
@@ -305,6 +307,7 @@ struct server *disk_mount(uint32_t epoch, nodeset members)
 	struct answers *answers = answers_new();
 	struct server *server;
 
+	d.epoch = epoch;
 	answers_free(d.answers);
 	d.answers = answers_new();
 	load(d.answers);
