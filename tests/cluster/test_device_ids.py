@@ -80,6 +80,8 @@ def test_replaced_disk(cluster):
     cluster.lab.disk_replace("shared", B)
     wait(cluster, lambda: "the disk was replaced" in notes(cluster))
     wait(cluster, lambda: set(states(cluster, "d1").values()) == {"Fail"})
+    # A path fails when the old disk is gone.  It has a device name again when its node has found the new one.
+    wait(cluster, lambda: cluster.cmd("node1", "scdidadm", "-L", check=True).stdout.count(":/dev/sd") == 3)
     assert "d1" not in links(cluster, "node1")
     assert cluster.cmd("node1", "cldevice", "populate", check=True).stdout == ""
     cluster.cmd("node1", "cldevice", "repair", "d1", check=True)
