@@ -331,7 +331,7 @@ static bool sync_here(struct inflight *c, struct flight *r, struct cfs_output *o
 	return true;
 }
 
-/* Nobody waits for the confirmation of a commit now.  Whoever needs it later makes this node send something: a request, or the delegation. */
+/* The server needs this CFS_ACK only for the next request of this node, or after CFS_RETURN.  So it can travel with that message. */
 static bool ack_can_wait(const struct inflight *c, uint64_t file)
 {
 	const struct file *f = file_find(c, file);
@@ -388,7 +388,7 @@ static void send(struct inflight *c, struct flight *r, struct cfs_output *out)
 	r->request.oldest = oldest_recorded(c);
 	if (r->request.keep)
 		file_get(c, r->request.file[0])->cached = true;
-	/* What takes longest starts first: usually the next write of the program, but before an fsync the disk. */
+	/* Answer first, so that the program can make its next write.  Before an fsync send first, so that the disk can start. */
 	if (early && !r->request.sync_follows)
 		answer_early(c, r, out);
 	to_server(&r->request, out);

@@ -33,7 +33,8 @@ struct inode {
 	uint64_t lookups;               /* that the kernel has not forgotten */
 	struct opening *openings;
 	bool     has_locks;             /* fcntl locks were asked for */
-	uint64_t writes, writes_per_sync;       /* since the last fsync; between the last two */
+	uint64_t writes;                /* since the last fsync */
+	uint64_t writes_per_sync;       /* writes between the last two calls of fsync */
 };
 
 struct call {                   /* a request of the kernel; its address is the tag */

@@ -27,7 +27,7 @@ struct mount {
 	struct fuse_session *session;   /* NULL: not mounted */
 	uv_poll_t *poll;
 	bool       mounting;            /* waits for the first answer of a server */
-	bool       ended;               /* it was unmounted; the session is freed after the last drop */
+	bool       ended;               /* the file system was unmounted; the session is freed after the last drop */
 	uv_timer_t commit, retry;
 	struct fuse_buf buffer;
 	struct map inodes;

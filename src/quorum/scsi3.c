@@ -156,7 +156,7 @@ static bool is_quorum_device_too(const struct scsi_disk *d)
 	return false;
 }
 
-/* The data disk is a quorum device under another name.  Only that device may put a key on: otherwise the loser of a split could still win. */
+/* The data disk is a quorum device under another name.  Register no key here: with a new key, the loser of a split could still win. */
 static void run_beside_quorum(struct scsi_disk *d, struct scsi_paths *paths, const struct quorum_request *request, struct quorum_answer *ret)
 {
 	run_on_paths(d, paths, request->op == QOP_TAKE ? request : &(struct quorum_request) { .op = QOP_CHECK }, ret);

@@ -76,7 +76,7 @@ enum focus { FOCUS_NOTHING, FOCUS_CELL, FOCUS_LOG, FOCUS_NAMES, FOCUS_WRITER, FO
 void nodes_new(enum focus focus);
 void node_boot(uint32_t node);
 void node_crash(uint32_t node);
-void node_unmount(uint32_t node);       /* by force: its programs end, and new ones start */
+void node_unmount(uint32_t node);       /* umount -f: the programs of the node end, and new ones start */
 bool node_is_up(uint32_t node);
 uint32_t node_life(uint32_t node);      /* counts the starts */
 struct inflight *node_inflight(uint32_t node);

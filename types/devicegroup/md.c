@@ -73,7 +73,7 @@ static char *read_uuid(const char *path)
 	return uuid ? xstrndup(uuid, strcspn(uuid, " \n")) : NULL;
 }
 
-/* Without this line, udev assembles the array on each node that boots. */
+/* Without "ARRAY <ignore>" in mdadm.conf, udev assembles the array on each node that boots. */
 static int check_ignored(const char *uuid, struct err *err)
 {
 	_cleanup_(strlist_done) struct strlist lines = { 0 };
