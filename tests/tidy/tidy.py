@@ -34,7 +34,7 @@ allowed = {
     ('dependency', 'src/cmd/cluster/simulate.c', 'rgm/rgm.h'): 'forecasts with the code of the RGM, on a copy of the state',
     ('dependency', 'src/cmd/cluster/cl_blocks.c', 'cmm/timers.h'): 'the heartbeats that follow from takeover_time',
     ('dependency', 'src/cmd/cluster/cluster_timers.c', 'cmm/timers.h'): 'calculates the timers without a daemon',
-    ('dependency', 'src/cmd/cluster/cluster_create.c', 'ccr/ccr.h'): 'cluster create writes the first tables before a daemon runs',
+    ('dependency', 'src/cmd/install/cluster_create.c', 'ccr/ccr.h'): 'cluster create writes the first tables before a daemon runs',
     ('dependency', 'src/cmd/groups/rtr_file.c', 'rgm/rt.h'): 'cluster create registers types before a daemon runs',
     ('dependency', 'src/cmd/hads/scadmin.c', 'ccr/ccr.h'): 'reads the name of the cluster, also on a node that is down',
     ('dependency', 'src/cmd/hads/hareg.c', 'rgm/rt.h'): 'reads the declaration of a service, as the cluster does',
@@ -45,10 +45,10 @@ allowed = {
     ('dependency', 'src/cmd/config/apply.c', 'ccr/schema.h'): 'a wrong key is reported with its line before a request is sent',
     ('dependency', 'src/cmd/cluster/infrastructure.c', 'cmm/cmm.h'): 'the limit of node ids',
     ('dependency', 'src/cmd/cluster/infrastructure.c', 'cmm/corosync_conf.h'): 'the limit of links',
-    ('dependency', 'src/cmd/cluster/cluster_create.c', 'cmm/corosync_conf.h'): 'writes corosync.conf before a daemon runs',
-    ('dependency', 'src/cmd/cluster/cluster_create.c', 'cmm/cmm.h'): 'sets of nodes',
-    ('dependency', 'src/cmd/cluster/cluster_create.c', 'cmm/config.h'): 'finds the first node',
-    ('dependency', 'src/cmd/cluster/machine.c', 'cmm/corosync_conf.h'): 'the limit of links',
+    ('dependency', 'src/cmd/install/cluster_create.c', 'cmm/corosync_conf.h'): 'writes corosync.conf before a daemon runs',
+    ('dependency', 'src/cmd/install/cluster_create.c', 'cmm/cmm.h'): 'sets of nodes',
+    ('dependency', 'src/cmd/install/cluster_create.c', 'cmm/config.h'): 'finds the first node',
+    ('dependency', 'src/cmd/install/machine.c', 'cmm/corosync_conf.h'): 'the limit of links',
 }
 
 # Calls that may wait for a disk, a directory service, another process or the network.  While the loop of a daemon waits for one of them, it

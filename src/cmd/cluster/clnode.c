@@ -10,7 +10,7 @@
 #include "cmd/common/client.h"
 #include "cmd/cmd.h"
 #include "cmd/cluster/fence_test.h"
-#include "cmd/cluster/join.h"
+#include "cmd/install/join.h"
 #include "cmd/common/print.h"
 #include "cmd/common/props.h"
 #include "cmd/config/xml.h"

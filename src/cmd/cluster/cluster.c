@@ -5,17 +5,9 @@
 #include "cmd/cmd.h"
 #include "cmd/config/history.h"
 #include "cmd/config/xml.h"
+#include "cmd/install/create_forms.h"
 
 /* ---- the tables ---- */
-
-static const struct option_info create_options[] = {
-	{ 'i', NULL, "FILE", "description of the cluster (JSON), the same for all nodes" },
-	{ 'n', NULL, "NODE", "name of this machine in the description (default: the host name)" },
-	{ '5', "dry-run", NULL, "only check this machine and show the steps" },
-};
-static const struct form create_forms[] = {
-	{ "i", "n5", NULL, PRIVILEGE_CHANGE, "set this machine up as a node of the cluster", cluster_create },
-};
 
 static const struct option_info conf_options[] = {
 	{ 'w', NULL, NULL, "install the file instead of printing it" },

@@ -7,7 +7,7 @@
 #include "base/paths.h"
 #include "base/plain.h"
 #include "base/secret.h"
-#include "cmd/cluster/machine.h"
+#include "cmd/install/machine.h"
 
 #define TIMED_OUT 124           /* exit code of timeout(1) */
 

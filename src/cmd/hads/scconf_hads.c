@@ -9,7 +9,7 @@
 
 #include "base/file.h"
 #include "base/json.h"
-#include "cmd/cluster/machine.h"
+#include "cmd/install/machine.h"
 #include "cmd/cmd.h"
 #include "cmd/common/objects.h"
 #include "cmd/groups/removal.h"

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "cmd/cluster/firewall.h"
+#include "cmd/install/firewall.h"
 
 #define CHAIN(policy, rules) "table inet filter {\n\tchain input {\n\t\ttype filter hook input priority filter; policy " policy \
 	";\n" rules "\t}\n\n\tchain forward {\n\t\ttype filter hook forward priority filter; policy drop;\n\t}\n}\n"

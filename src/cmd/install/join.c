@@ -1,5 +1,5 @@
 /* Only "clnode add" writes a join description: {"join":"node4","generation":12,"table":{"cluster.name":"demo",...},"authkey":"00ff..."} */
-#include "cmd/cluster/join.h"
+#include "cmd/install/join.h"
 
 #include <ctype.h>
 #include <errno.h>

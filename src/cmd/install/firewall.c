@@ -1,4 +1,4 @@
-#include "cmd/cluster/firewall.h"
+#include "cmd/install/firewall.h"
 
 #include <stdio.h>
 

@@ -1,6 +1,6 @@
 /* Checks this machine before it becomes a node.  Changes nothing. */
 #pragma once
-#include "cmd/cluster/join.h"
+#include "cmd/install/join.h"
 
 /* Negative errno: the machine cannot be this node; err says why.  Doubtful findings are added to notes, one sentence each. */
 int  machine_check(const struct share *share, struct strlist *notes, struct err *err);

@@ -8,7 +8,7 @@
 #include "base/paths.h"
 #include "ccr/ccr.h"
 #include "cmd/cluster/cluster.h"
-#include "cmd/cluster/machine.h"
+#include "cmd/install/machine.h"
 #include "cmd/cluster/quorum_type.h"
 #include "cmd/common/release.h"
 #include "cmd/groups/rtr_file.h"

@@ -1,4 +1,4 @@
-#include "cmd/cluster/machine.h"
+#include "cmd/install/machine.h"
 
 #include <arpa/inet.h>
 #include <errno.h>
@@ -17,7 +17,7 @@
 #include "base/infrastructure.h"
 #include "base/json.h"
 #include "base/paths.h"
-#include "cmd/cluster/firewall.h"
+#include "cmd/install/firewall.h"
 #include "cmm/corosync_conf.h"
 
 #define COROSYNC       "/usr/sbin/corosync"
