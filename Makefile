@@ -8,7 +8,7 @@ JOBS     = $(shell nproc)
 MINUTES ?= 2
 export BUILD
 
-.PHONY: all build deps stage demo check check-loaded check-long check-web screenshots check-import conformance install asan asan-check deb deb-check sim sim-long sim-cfs model mutants bench-failover bench-peers bench-agents bench-idle bench-manager bench-calm bench-scale bench-scale-lab bench-pmf bench-dispatch bench-cfs bench-storage bench-page chaos live vm clean
+.PHONY: all build deps stage demo lint check check-upgrade check-loaded check-long check-web screenshots check-import conformance install asan asan-check deb deb-check sim sim-long sim-cfs model mutants bench-failover bench-peers bench-agents bench-idle bench-manager bench-calm bench-scale bench-scale-lab bench-pmf bench-dispatch bench-cfs bench-storage bench-page chaos live vm clean
 
 all: build
 
@@ -27,6 +27,11 @@ stage: build
 demo: stage
 	@$(PYTHON) $(BUILD)/lab/demo.py $(STAGE) $(if $(KEEP),--keep) $(if $(LOG),--log)
 
+# Formatters and linters, for the files that are newer than release 0.1.0.
+lint: build
+	@packaging/install-deps lint-packages
+	@$(PYTHON) tests/lint/lint.py $(BUILD)
+
 # Unit tests, simulator, checks of the source tree, and the cluster tests with real daemons.
 check: stage
 	@$(PYTHON) tests/run.py $(BUILD)
@@ -40,6 +45,10 @@ check-long: stage
 	@packaging/install-deps long-packages
 	@LONG=1 $(PYTHON) tests/run.py $(BUILD)
 	@$(BUILD)/tests/sim/sim -n 20000 -j $(JOBS)
+
+# Builds the last release from the git history, and upgrades a cluster of it node by node and back.
+check-upgrade: stage
+	@LONG=1 $(PYTHON) -B -m pytest -q -p no:cacheprovider --timeout=1200 tests/upgrade
 
 # Chromium uses the page of the manager on simulated machines.  The screenshots are in $(BUILD)/screenshots.
 check-web: stage $(BUILD)/axe-core/axe.min.js
