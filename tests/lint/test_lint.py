@@ -1,0 +1,96 @@
+"""lint.py on a small repository: which files it checks, and that each linter finds a fault."""
+import json
+import subprocess
+from pathlib import Path
+
+import pytest
+
+LINT = Path(__file__).with_name("lint.py")
+OLD = "import os,sys\n" + "".join(f"def old_{n}(x): return x+{n}\n" for n in range(20))
+
+
+def git(root, *args):
+    subprocess.run(["git", "-c", "user.name=test", "-c", "user.email=test@example.org", *args], cwd=root,
+                   check=True, capture_output=True)
+
+
+def commit(root):
+    git(root, "add", "--all")
+    git(root, "commit", "-m", "step")
+
+
+def write(root, files):
+    for name, text in files.items():
+        (root / name).parent.mkdir(exist_ok=True)
+        (root / name).write_text(text)
+
+
+def lint(root, *args):
+    """Returns the failed checks and the whole output."""
+    done = subprocess.run([LINT, root / "build", "--root", root, "--base", "base", *args], text=True,
+                          capture_output=True, check=False)
+    failed = {line[7:] for line in done.stdout.splitlines() if line.startswith("FAILED ")}
+    assert done.stdout.endswith(" failed\n"), done.stderr
+    assert (done.returncode == 0) == done.stdout.endswith(" 0 failed\n")
+    return failed, done.stdout
+
+
+@pytest.fixture
+def root(tmp_path):
+    commands = [{"directory": str(tmp_path), "file": "a.c", "command": "cc -c a.c"}]
+    write(tmp_path, {"old.py": OLD, ".gitignore": "/build/\n", "build/ignored.py": OLD,
+                     "build/compile_commands.json": json.dumps(commands)})
+    git(tmp_path, "init")
+    commit(tmp_path)
+    git(tmp_path, "tag", "base")
+    return tmp_path
+
+
+def test_each_linter_finds_a_fault(root):
+    untyped = "def f(x):\n    return x\n"
+    write(root, {"layout.c": "int  x;\n", "null.h": "int f(void)\n{\n\tint *p = 0;\n\treturn *p;\n}\n",
+                 "tests/unused.py": "import os\n", "tests/untyped.py": untyped,
+                 "tool": "#!/usr/bin/env python3\n" + untyped})
+    commit(root)
+    write(root, {"a script": "#!/bin/sh\nrm $1\n", "page.js": "missing();\n"})
+    assert lint(root)[0] == {"clang-format layout.c", "clang-tidy null.h", "flake8 tests/unused.py",
+                             "mypy tool", "shellcheck a script", "eslint page.js"}
+
+
+def test_good_files_pass(root):
+    write(root, {"a.c": "int x;\n", "new.py": "import old\n\nprint(old.old_1(2))\n", "notes": "rm $1\n",
+                 "run": '#!/bin/sh\nrm "$1"\n',
+                 "page.js": "export const f = (a) => a?.b ?? import('./c.js');\n"})
+    assert lint(root)[1] == "6 passed, 0 failed\n"
+
+
+def test_an_old_file_stays_exempt_after_moves_and_edits(root):
+    (root / "old.py").rename(root / "moved.py")
+    assert lint(root)[1] == "0 passed, 0 failed\n"
+    commit(root)
+    write(root, {"moved.py": "import re,os\n"})
+    commit(root)
+    git(root, "checkout", "-b", "side")
+    git(root, "mv", "moved.py", "again.py")
+    commit(root)
+    write(root, {"again.py": "import io,abc\n"})
+    commit(root)
+    git(root, "checkout", "-")
+    git(root, "merge", "--no-ff", "side")
+    write(root, {"old.py": "import os\n"})          # a new file in the place of the old one
+    assert lint(root)[0] == {"flake8 old.py"}
+
+
+def test_fix_formats_only_new_files(root):
+    write(root, {"old.c": "long  y;\n"})
+    commit(root)
+    git(root, "tag", "--force", "base")
+    write(root, {"a.c": "int  x;\n"})
+    assert lint(root, "--fix")[0] == set()
+    assert [(root / name).read_text() for name in ("a.c", "old.c")] == ["int x;\n", "long  y;\n"]
+
+
+def test_missing_history_is_explained(root):
+    git(root, "tag", "--delete", "base")
+    assert "git fetch --unshallow" in lint(root)[1]
+    assert "is not a git clone" in lint(root / "build")[1]
