@@ -15,9 +15,9 @@
 #include "cfs/device.h"
 #include "cfs/link.h"
 #include "cfs/pool.h"
+#include "cfs/port.h"
 #include "cfs/server.h"
 
-#define BACKLOG 64
 #define STRANGERS_MAX 128       /* connections that have not proved the key; more are closed at once.  link.c closes each after 3 s */
 
 struct peer {                   /* a node */
@@ -229,28 +229,26 @@ static void add_orphan(void *arg, uint64_t file) { server_add_orphan(arg, file);
 
 static void listen_on(const char *address, int port)
 {
-	struct sockaddr_storage a, actual;
-	int length = sizeof actual, r;
+	struct sockaddr_storage a;
+	int fd = -1, r;
 
 	r = uv_ip4_addr(address, port, (struct sockaddr_in *)&a);
 	if (r < 0)
 		r = uv_ip6_addr(address, port, (struct sockaddr_in6 *)&a);
 	if (r == 0)
+		r = fd = port_listen(&a, &port);
+	if (r >= 0)
 		r = uv_tcp_init(s.loop, &s.listener);
 	if (r == 0)
-		r = uv_tcp_bind(&s.listener, (struct sockaddr *)&a, 0);
+		r = uv_tcp_open(&s.listener, fd);
 	if (r == 0)
-		r = uv_listen((uv_stream_t *)&s.listener, BACKLOG, on_connection);
-	if (r == 0)
-		r = uv_tcp_getsockname(&s.listener, (struct sockaddr *)&actual, &length);
+		r = uv_listen((uv_stream_t *)&s.listener, PORT_BACKLOG, on_connection);
 	if (r < 0) {
 		_cleanup_free_ char *text = xasprintf("cannot listen on %s, TCP port %d: %s", address, port, uv_strerror(r));
 
 		die(text);
 	}
-	/* The port is at the same place for IPv4 and IPv6. */
-	control_say(ju_pack("{s:s, s:i, s:i}", "event", "listening", "epoch", (int)s.self.epoch, "port",
-	                    (int)ntohs(((struct sockaddr_in *)&actual)->sin_port)));
+	control_say(ju_pack("{s:s, s:i, s:i}", "event", "listening", "epoch", (int)s.self.epoch, "port", port));
 }
 
 static void serve(const json_t *request)

@@ -210,6 +210,10 @@ def test_a_hanging_server(fs, tmp_path):
         other.stop()
 
 
+def test_the_port_is_in_the_range_for_firewalls(fs):
+    assert 7500 <= fs.port <= 7699
+
+
 def test_strangers(fs):
     """Connections without the key of the cluster do no harm."""
     strangers = [socket.create_connection(('127.0.0.1', fs.port)) for _ in range(300)]
