@@ -151,6 +151,10 @@ def test_create_hints_at_the_firewall(empty):
              input='{"name": "x", "nodes": [{"name": "node4", "id": 4, "links": ["10.88.1.4", "10.88.2.4"]}]}')
     done = empty.cmd("node4", "cluster", "create", "-i", "/root/d.json", "--dry-run", check=True)
     assert "nft insert rule inet filter input udp dport 5404-5406 accept" in done.stderr
+    command = done.stderr.split("Let the other nodes in with: ")[1].splitlines()[0]
+    assert "iifname priv0" in command and "iifname priv1" in command and "eth0" not in command
+    lab.sh("node4", command)
+    assert "firewall" not in empty.cmd("node4", "cluster", "create", "-i", "/root/d.json", "--dry-run", check=True).stderr
     lab.sh("node4", "nft flush ruleset")
     done = empty.cmd("node4", "cluster", "create", "-i", "/root/d.json", "--dry-run", check=True)
     assert "firewall" not in done.stderr

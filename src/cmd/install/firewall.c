@@ -1,12 +1,15 @@
 #include "cmd/install/firewall.h"
 
+#include <assert.h>
 #include <stdio.h>
 
-#include "base/buf.h"
+#include "base/paths.h"
 
 static bool names_ports(const char *rules)
 {
-	return strstr(rules, "5404") != NULL;
+	_cleanup_free_ char *lease = xasprintf("%u", INTERCONNECT_PORT), *cfs = xasprintf("%d", PORT_CFS_FIRST);
+
+	return strstr(rules, lease) && strstr(rules, cfs);
 }
 
 /* An "input" chain with policy drop, or whose last rule drops or rejects everything. */
@@ -39,6 +42,11 @@ static bool iptables_blocks(const char *rules)
 	       strstr(rules, "-A INPUT -j REJECT");
 }
 
+bool firewall_is_active(enum firewall kind, const char *rules)
+{
+	return kind == FIREWALL_UFW ? strstr(rules, "Status: active") != NULL : *rules != '\0';
+}
+
 bool firewall_blocks(enum firewall kind, const char *rules)
 {
 	if (names_ports(rules))
@@ -46,26 +54,50 @@ bool firewall_blocks(enum firewall kind, const char *rules)
 	switch (kind) {
 	case FIREWALL_NFTABLES:  return nftables_blocks(rules);
 	case FIREWALL_IPTABLES:  return iptables_blocks(rules);
-	case FIREWALL_FIREWALLD: return !strstr(rules, "target: ACCEPT") && !strstr(rules, "high-availability");
+	case FIREWALL_FIREWALLD: return !strstr(rules, "target: ACCEPT") && !strstr(rules, " parhelion ") && !strstr(rules, " parhelion\n");
+	case FIREWALL_UFW:       return !strstr(rules, "allow (incoming)");
 	case FIREWALL_NONE:
 	case FIREWALL_COUNT:     break;
 	}
 	return false;
 }
 
-char *firewall_command(enum firewall kind, unsigned links)
+static void allow_ports(struct buf *b, enum firewall kind, const char *protocol, unsigned first, unsigned last)
 {
-	unsigned last = INTERCONNECT_PORT + MAX(links, 1u);
+	char range = kind == FIREWALL_IPTABLES || kind == FIREWALL_UFW ? ':' : '-';
+	_cleanup_free_ char *ports = first == last ? xasprintf("%u", first) : xasprintf("%u%c%u", first, range, last);
 
-	switch (kind) {
-	case FIREWALL_IPTABLES:
-		return xasprintf("iptables -I INPUT -p udp --dport %u:%u -j ACCEPT", INTERCONNECT_PORT, last);
-	case FIREWALL_FIREWALLD:
-		return xasprintf("firewall-cmd --permanent --add-port=%u-%u/udp && firewall-cmd --reload", INTERCONNECT_PORT, last);
-	case FIREWALL_NONE:
-	case FIREWALL_NFTABLES:
-	case FIREWALL_COUNT:
-		break;
-	}
-	return xasprintf("nft insert rule inet filter input udp dport %u-%u accept", INTERCONNECT_PORT, last);
+	buf_puts(b, b->len ? " && " : "");
+	if (kind == FIREWALL_IPTABLES)
+		buf_printf(b, "iptables -I INPUT -p %s --dport %s -j ACCEPT", protocol, ports);
+	else if (kind == FIREWALL_FIREWALLD)
+		buf_printf(b, "firewall-cmd --permanent --add-port=%s/%s", ports, protocol);
+	else if (kind == FIREWALL_UFW)
+		buf_printf(b, "ufw allow %s/%s", ports, protocol);
+	else
+		buf_printf(b, "nft insert rule inet filter input %s dport %s accept", protocol, ports);
+}
+
+char *firewall_command(enum firewall kind, const struct firewall_needs *needs)
+{
+	/* The words before and after a network or an adapter. */
+	static const struct { const char *source[2], *adapter[2], *end; } words[FIREWALL_COUNT] = {
+		[FIREWALL_NFTABLES]  = { { "nft insert rule inet filter input ip saddr ", " accept" },
+					 { "nft insert rule inet filter input iifname ", " accept" }, "" },
+		[FIREWALL_IPTABLES]  = { { "iptables -I INPUT -s ", " -j ACCEPT" }, { "iptables -I INPUT -i ", " -j ACCEPT" }, "" },
+		[FIREWALL_FIREWALLD] = { { "firewall-cmd --permanent --zone=trusted --add-source=", "" },
+					 { "firewall-cmd --permanent --zone=trusted --change-interface=", "" }, " && firewall-cmd --reload" },
+		[FIREWALL_UFW]       = { { "ufw allow from ", "" }, { "ufw allow in on ", "" }, "" },
+	};
+	struct buf b = { 0 };
+
+	assert(kind > FIREWALL_NONE && kind < FIREWALL_COUNT);
+	allow_ports(&b, kind, "udp", INTERCONNECT_PORT, INTERCONNECT_PORT + MAX(needs->links, 1u));
+	allow_ports(&b, kind, "tcp", PORT_PMFD, PORT_PMFD);
+	allow_ports(&b, kind, "tcp", PORT_CFS_FIRST, PORT_CFS_LAST);
+	buf_printf(&b, " && %s%s/16%s", words[kind].source[0], needs->private_net, words[kind].source[1]);
+	for (size_t i = 0; i < needs->adapters->n; i++)
+		buf_printf(&b, " && %s%s%s", words[kind].adapter[0], needs->adapters->v[i], words[kind].adapter[1]);
+	buf_puts(&b, words[kind].end);
+	return buf_take(&b);
 }

@@ -17,7 +17,7 @@
 #include "base/infrastructure.h"
 #include "base/json.h"
 #include "base/paths.h"
-#include "cmd/install/firewall.h"
+#include "cmd/install/firewall_check.h"
 #include "cmm/corosync_conf.h"
 
 #define COROSYNC       "/usr/sbin/corosync"
@@ -211,29 +211,8 @@ static int check_clock(const struct share *s, struct strlist *notes, struct err 
 
 static int check_firewall(const struct share *s, struct strlist *notes, struct err *err)
 {
-	static const struct { enum firewall kind; const char *argv[4]; } firewalls[] = {
-		{ FIREWALL_FIREWALLD, { "firewall-cmd", "--list-all" } },
-		{ FIREWALL_NFTABLES,  { "nft", "list", "ruleset" } },
-		{ FIREWALL_IPTABLES,  { "iptables", "-S", "INPUT" } },
-	};
-	unsigned links = 0;
-
 	(void)err;
-	for (unsigned k = 1; k <= LINKS_MAX; k++)
-		links = link_address(s, k) ? k : links;
-	for (size_t i = 0; i < ARRAY_SIZE(firewalls); i++) {
-		_cleanup_free_ char *rules = NULL, *command = NULL;
-
-		if (machine_run(firewalls[i].argv, &rules) != 0 || !rules || !*rules)
-			continue;
-		if (!firewall_blocks(firewalls[i].kind, rules))
-			return 0;
-		command = firewall_command(firewalls[i].kind, links);
-		strlist_take(notes, xasprintf("The firewall of this machine seems to drop incoming packets. The nodes need UDP ports %u to %u "
-					      "of each other: %s. A quorum server needs TCP port %u where it runs", INTERCONNECT_PORT,
-					      INTERCONNECT_PORT + links, command, QUORUM_SERVER_PORT));
-		return 0;
-	}
+	firewall_check(s, notes);
 	return 0;
 }
 

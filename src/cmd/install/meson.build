@@ -1,6 +1,7 @@
 install_sources = files(
   'cluster_create.c',
   'firewall.c',
+  'firewall_check.c',
   'join.c',
   'machine.c',
 )

@@ -18,13 +18,20 @@ static const struct { enum firewall kind; const char *rules; bool blocks; } rows
 	{ FIREWALL_NFTABLES,  CHAIN("accept", "\t\ttcp dport 25 drop\n"), false },
 	{ FIREWALL_NFTABLES,  CHAIN("accept", "\t\ttcp dport 22 accept\n\t\treject with icmp port-unreachable\n"), true },
 	{ FIREWALL_NFTABLES,  CHAIN("drop", "\t\ttcp dport 22 accept\n"), true },
-	{ FIREWALL_NFTABLES,  CHAIN("drop", "\t\tudp dport 5404-5412 accept\n"), false },
+	{ FIREWALL_NFTABLES,  CHAIN("drop", "\t\tudp dport 5404-5412 accept\n"), true },
+	{ FIREWALL_NFTABLES,  CHAIN("drop", "\t\tudp dport 5404-5412 accept\n\t\ttcp dport { 6487, 7500-7699 } accept\n"), false },
 	{ FIREWALL_IPTABLES,  "-P INPUT ACCEPT\n-A INPUT -p tcp -m tcp --dport 25 -j DROP\n", false },
 	{ FIREWALL_IPTABLES,  "-P INPUT DROP\n-A INPUT -i lo -j ACCEPT\n", true },
 	{ FIREWALL_IPTABLES,  "-P INPUT ACCEPT\n-A INPUT -j REJECT --reject-with icmp-port-unreachable\n", true },
-	{ FIREWALL_IPTABLES,  "-P INPUT DROP\n-A INPUT -p udp -m udp --dport 5404:5406 -j ACCEPT\n", false },
+	{ FIREWALL_IPTABLES,  "-P INPUT DROP\n-A INPUT -p udp -m udp --dport 5404:5406 -j ACCEPT\n", true },
+	{ FIREWALL_IPTABLES,  "-P INPUT DROP\n-A INPUT -p udp --dport 5404:5406 -j ACCEPT\n-A INPUT -p tcp --dport 7500:7699 -j ACCEPT\n", false },
+	{ FIREWALL_UFW,       "Status: active\nDefault: deny (incoming), allow (outgoing)\n", true },
+	{ FIREWALL_UFW,       "Status: active\nDefault: allow (incoming), allow (outgoing)\n", false },
+	{ FIREWALL_UFW,       "Status: active\nDefault: deny (incoming)\n5404:5412/udp ALLOW IN\n6487,7500:7699/tcp ALLOW IN\n", false },
 	{ FIREWALL_FIREWALLD, "public (active)\n  target: default\n  services: ssh\n", true },
-	{ FIREWALL_FIREWALLD, "public (active)\n  target: default\n  services: high-availability ssh\n", false },
+	{ FIREWALL_FIREWALLD, "public (active)\n  target: default\n  services: high-availability ssh\n", true },
+	{ FIREWALL_FIREWALLD, "public (active)\n  target: default\n  services: parhelion-manager ssh\n", true },
+	{ FIREWALL_FIREWALLD, "public (active)\n  target: default\n  services: parhelion ssh\n", false },
 	{ FIREWALL_FIREWALLD, "trusted (active)\n  target: ACCEPT\n", false },
 };
 
@@ -38,16 +45,29 @@ static void test_blocks(void **state)
 
 static void test_commands(void **state)
 {
-	static const struct { enum firewall kind; unsigned links; const char *command; } commands[] = {
-		{ FIREWALL_NFTABLES,  1, "nft insert rule inet filter input udp dport 5404-5405 accept" },
-		{ FIREWALL_IPTABLES,  2, "iptables -I INPUT -p udp --dport 5404:5406 -j ACCEPT" },
-		{ FIREWALL_FIREWALLD, 8, "firewall-cmd --permanent --add-port=5404-5412/udp && firewall-cmd --reload" },
+	static const struct { enum firewall kind; unsigned links; const char *adapters, *command; } commands[] = {
+		{ FIREWALL_NFTABLES,  1, "", "nft insert rule inet filter input udp dport 5404-5405 accept && "
+		  "nft insert rule inet filter input tcp dport 6487 accept && nft insert rule inet filter input tcp dport 7500-7699 accept && "
+		  "nft insert rule inet filter input ip saddr 10.77.0.0/16 accept" },
+		{ FIREWALL_IPTABLES,  2, "eth1",
+		  "iptables -I INPUT -p udp --dport 5404:5406 -j ACCEPT && iptables -I INPUT -p tcp --dport 6487 -j ACCEPT && "
+		  "iptables -I INPUT -p tcp --dport 7500:7699 -j ACCEPT && iptables -I INPUT -s 10.77.0.0/16 -j ACCEPT && "
+		  "iptables -I INPUT -i eth1 -j ACCEPT" },
+		{ FIREWALL_FIREWALLD, 8, "eth1",
+		  "firewall-cmd --permanent --add-port=5404-5412/udp && firewall-cmd --permanent --add-port=6487/tcp && "
+		  "firewall-cmd --permanent --add-port=7500-7699/tcp && firewall-cmd --permanent --zone=trusted --add-source=10.77.0.0/16 && "
+		  "firewall-cmd --permanent --zone=trusted --change-interface=eth1 && firewall-cmd --reload" },
+		{ FIREWALL_UFW,       2, "eth1 eth2", "ufw allow 5404:5406/udp && ufw allow 6487/tcp && ufw allow 7500:7699/tcp && "
+		  "ufw allow from 10.77.0.0/16 && ufw allow in on eth1 && ufw allow in on eth2" },
 	};
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(commands); i++) {
-		char *command = firewall_command(commands[i].kind, commands[i].links);
+		_cleanup_(strlist_done) struct strlist adapters = { 0 };
+		char *command;
 
+		strlist_split(&adapters, commands[i].adapters, " ");
+		command = firewall_command(commands[i].kind, &(struct firewall_needs) { commands[i].links, "10.77.0.0", &adapters });
 		assert_string_equal(command, commands[i].command);
 		free(command);
 	}
