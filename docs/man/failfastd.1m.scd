@@ -22,7 +22,8 @@ other cluster software.
 
 # WHY A NODE ENDS
 
-The last line of _failfast.log_ has the reason. If clusterd requested the panic, the line begins with _Failfast: Aborting because "clusterd" asked
+The last line of _failfast.log_ has the reason; for seven days *cluster status* on that node shows it.
+If clusterd requested the panic, the line begins with _Failfast: Aborting because "clusterd" asked
 for it:_
 
 [[ *Cause*

@@ -100,7 +100,7 @@ def test_a_report_has_what_one_asks_for(cluster):
     done = cluster.cmd("node1", "cluster", "report", "/root/report.tar.gz")
     assert done.returncode == 0 and done.stdout == "/root/report.tar.gz\n" and "Node node2 is missing in the archive" in done.stderr
     names = ok(cluster, "tar", "-tzf", "/root/report.tar.gz").split()
-    for name in ("status.json", "configuration.txt", "history.txt", "timeline.txt", "journal", "clusterd.log", "corosync.conf"):
+    for name in ("status.json", "configuration.txt", "history.txt", "timeline.txt", "journal", "clusterd.log", "failfast.log", "corosync.conf"):
         assert f"./node1/{name}" in names
     assert json.loads(ok(cluster, "tar", "-xOzf", "/root/report.tar.gz", "./node1/status.json"))["cluster"]
     assert ok(cluster, "stat", "-c", "%a", "/root/report.tar.gz") == "600\n"

@@ -13,6 +13,7 @@
 #include "cmd/cluster/overview.h"
 #include "cmd/common/print.h"
 #include "cmd/groups/rgm_blocks.h"
+#include "events/last_panic.h"
 
 /* ---- -t ---- */
 
@@ -215,10 +216,14 @@ int cluster_check_name(const struct cmdline *line, const struct view *view)
 
 static void print_status(const struct cmdline *line, const struct view *view, const bool chosen[ARRAY_SIZE(kinds)])
 {
+	_cleanup_free_ char *panic = last_panic_notice();
+
 	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++)
 		if (chosen[i])
 			kinds[i].status(view, cmdline_has(line, 'v'));
 	view_notes(line, view);
+	if (panic)
+		command_note(line, "%s", panic);
 }
 
 int cluster_status(const struct cmdline *line)

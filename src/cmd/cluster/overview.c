@@ -9,6 +9,7 @@
 #include "base/varlink.h"
 #include "cmd/common/cl_print.h"
 #include "cmd/common/client.h"
+#include "events/last_panic.h"
 #include "events/problems.h"
 #include "events/status.h"
 
@@ -176,6 +177,7 @@ struct screen screen_of_stdout(void)
 void overview_write(struct buf *out, const struct screen *screen, const struct view *view, const json_t *problems)
 {
 	_cleanup_(strlist_done) struct strlist notes = { 0 };
+	_cleanup_free_ char *panic = last_panic_notice();
 	const json_t *quorum = ju_obj(view->status, "quorum");
 	const char *self = ju_str(view->status, "self", "");
 	bool outside = *ju_str(view->status, "waiting_for", "");
@@ -194,6 +196,8 @@ void overview_write(struct buf *out, const struct screen *screen, const struct v
 	json_array_foreach(problems, i, v)
 		add_problem(out, screen, v);
 	view_notices(view, &notes);
+	if (panic)
+		strlist_add(&notes, panic);
 	for (i = 0; i < notes.n; i++)
 		add_marked(out, screen, YELLOW, "-", notes.v[i]);
 	if (notes.n)

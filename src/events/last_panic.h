@@ -1,0 +1,11 @@
+/* The last panic of this node, from the log that failfastd writes before it resets the machine. */
+#pragma once
+#include <time.h>
+
+#define LAST_PANIC_DAYS 7 /* an older panic is not mentioned */
+
+/* A sentence about the last panic in the text of failfast.log.  NULL: there is no recent one.  Caller frees.
+ * Pure. */
+char *last_panic_sentence(const char *log, time_t now);
+/* The same for the log of this node. */
+char *last_panic_notice(void);
