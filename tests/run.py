@@ -20,7 +20,7 @@ ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 def meson_tests(build):
     """Unit tests, simulator, tidy, fuzz corpus.  Returns (passed, failed)."""
     log = os.path.join(build, "meson-logs", "testlog.json")
-    done = subprocess.run(["meson", "test", "-C", build, "--no-rebuild", "--print-errorlogs"], cwd=ROOT, check=False)
+    done = subprocess.run(["meson", "test", "-C", build, "--no-rebuild", "--print-errorlogs", "--timeout-multiplier", "10"], cwd=ROOT, check=False)
     passed = failed = 0
     with open(log) as lines:
         for line in lines:

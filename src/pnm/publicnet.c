@@ -268,7 +268,7 @@ static char *read_file(const char *path)
 	char *text = f ? xcalloc(1, FILE_MAX) : NULL;
 
 	if (f) {
-		(void)fread(text, 1, FILE_MAX - 1, f);
+		(void)!fread(text, 1, FILE_MAX - 1, f);
 		(void)fclose(f);
 	}
 	return text;

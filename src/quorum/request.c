@@ -9,8 +9,10 @@ static int parse_name(const json_t *value, const char *what, const char **ret, s
 	const char *text = json_string_value(value);
 	size_t len = json_string_length(value);
 
-	if (!text || len == 0 || len > QUORUM_NAME_MAX)
-		return err_set(err, -EINVAL, "%s must be a text of 1 to %d bytes", what, QUORUM_NAME_MAX);
+	if (!text || len == 0 || len > QUORUM_NAME_MAX) {
+		(void)err_set(err, -EINVAL, "%s must be a text of 1 to %d bytes", what, QUORUM_NAME_MAX);
+		return -EINVAL;         /* so gcc 14 sees that *ret is set on success */
+	}
 	*ret = text;
 	return 0;
 }

@@ -154,10 +154,18 @@ static int raw_connect_as(uid_t uid)
 	return fd;
 }
 
+/* One turn of the loop.  On a busy machine the server uses up its quota of time and rests; its only timer ends the rest. */
+static void turn(void)
+{
+	uv_run(&fx.loop, UV_RUN_NOWAIT);
+	while (uv_backend_timeout(&fx.loop) > 0)
+		uv_run(&fx.loop, UV_RUN_ONCE);
+}
+
 static void spin(void)
 {
 	for (int i = 0; i < 10; i++)
-		uv_run(&fx.loop, UV_RUN_NOWAIT);
+		turn();
 }
 
 /* Returns all output of the server so far, with '|' for NUL, and "EOF" at the end if it closed the connection. */
@@ -247,7 +255,7 @@ static void test_wire_split(void **state)
 
 		for (size_t k = 0; k < wire[i].len; k++) {
 			(void)send(fd, wire[i].send + k, 1, MSG_NOSIGNAL);      /* the server may have closed it already */
-			uv_run(&fx.loop, UV_RUN_NOWAIT);
+			turn();
 		}
 		assert_string_equal(raw_read(fd), wire[i].want);
 		close(fd);

@@ -53,7 +53,7 @@ static void start_target(void)
 	tgtd = fork();
 	if (tgtd == 0) {
 		(void)prctl(PR_SET_PDEATHSIG, SIGKILL);         /* the target ends together with the test */
-		(void)freopen("/dev/null", "w", stderr);
+		(void)!freopen("/dev/null", "w", stderr);
 		(void)execlp("tgtd", "tgtd", "-f", "-C", "77", "--iscsi", "portal=" PORTAL, (char *)NULL);
 		_exit(127);
 	}
