@@ -1,9 +1,9 @@
 # For systems with rpm.  Built and inspected with the rpm of Debian 12 (--nodeps); not yet tested on an rpm-based system.
 #
-#     tar -czf ~/rpmbuild/SOURCES/parhelion-0.1.0.tar.gz --transform 's,^\.,parhelion-0.1.0,' --exclude=./build --exclude=./.git .
+#     tar -czf ~/rpmbuild/SOURCES/parhelion-0.2.0.tar.gz --transform 's,^\.,parhelion-0.2.0,' --exclude=./build --exclude=./.git .
 #     rpmbuild -bb packaging/parhelion.spec
 Name:           parhelion
-Version:        0.1.0
+Version:        0.2.0
 Release:        1%{?dist}
 Summary:        High-availability cluster framework
 License:        Apache-2.0 AND BSD-3-Clause
@@ -12,7 +12,7 @@ Source0:        %{name}-%{version}.tar.gz
 BuildRequires:  clang, gcc, meson >= 1.0, ninja-build, pkgconf-pkg-config, python3, scdoc
 BuildRequires:  corosynclib-devel, fuse3-devel, gnutls-devel, jansson-devel, libbpf-devel, libcmocka-devel, libiscsi-devel, libnl3-devel, libuv-devel
 BuildRequires:  gmp-devel, libmicrohttpd-devel, libxml2-devel, nettle-devel, pam, systemd-devel, systemd-rpm-macros, zlib-devel
-Requires:       corosync >= 3.1, iproute, pam
+Requires:       corosync >= 3.1, iproute, openssh-clients, pam
 Requires(pre):  shadow-utils
 
 # Agents and scripts for Sun Cluster expect this path.
@@ -66,7 +66,7 @@ for section in 1 3 5; do
 done
 
 %check
-meson test -C out --suite unit --print-errorlogs
+meson test -C out --suite unit --print-errorlogs --timeout-multiplier 20
 
 %pre
 for group in cluster-admin cluster-operate cluster-read cluster-web; do
@@ -74,8 +74,15 @@ for group in cluster-admin cluster-operate cluster-read cluster-web; do
 done
 getent passwd cluster-web >/dev/null || useradd --system --gid cluster-web --home-dir /nonexistent --shell /usr/sbin/nologin cluster-web
 
-# "cluster create" or the administrator starts a node.  An upgrade must not restart the daemons, because that would panic the node.
+%posttrans
+%{sc}/command-links update
+
+# "cluster create" or the administrator starts a node.  An upgrade does not restart it, because on several nodes at once that would cost the quorum.
 %preun
+if [ "$1" = 0 ]; then
+	%{sc}/node-leave || exit 1
+	%{sc}/command-links remove
+fi
 %systemd_preun parhelion.target
 
 %preun quorum-server
