@@ -4,11 +4,15 @@ DESTDIR ?=
 STAGE    = $(abspath $(BUILD))/stage
 PYTHON   = /usr/bin/python3
 SEEDS   ?= 20000
+SUITE   ?= $(shell sed -n s/^VERSION_CODENAME=//p /etc/os-release)
+SUITES  ?= deb live upgrade web vm long
+RELEASE  = 4e63efa
+PARHELION_CACHE ?= /var/cache/parhelion-tests
 JOBS     = $(shell nproc)
 MINUTES ?= 2
-export BUILD
+export BUILD SUITE PARHELION_CACHE
 
-.PHONY: all build deps stage demo lint check check-upgrade check-loaded check-long check-web screenshots check-import conformance install asan asan-check deb deb-check sim sim-long sim-cfs model mutants bench-failover bench-peers bench-agents bench-idle bench-manager bench-calm bench-scale bench-scale-lab bench-pmf bench-dispatch bench-cfs bench-storage bench-page chaos live vm clean
+.PHONY: all build deps stage demo lint check check-release check-upgrade check-loaded check-long check-web screenshots check-import conformance install asan asan-check deb deb-check sim sim-long sim-cfs model mutants bench-failover bench-peers bench-agents bench-idle bench-manager bench-calm bench-scale bench-scale-lab bench-pmf bench-dispatch bench-cfs bench-storage bench-page chaos live vm clean
 
 all: build
 
@@ -30,7 +34,8 @@ demo: stage
 # Formatters and linters, for the files that are newer than release 0.1.0.
 lint: build
 	@packaging/install-deps lint-packages
-	@$(PYTHON) tests/lint/lint.py $(BUILD)
+	@$(PYTHON) -B -m pytest -q -p no:cacheprovider tests/lint
+	@$(PYTHON) -B tests/lint/lint.py $(BUILD)
 
 # Unit tests, simulator, checks of the source tree, and the cluster tests with real daemons.
 check: stage
@@ -43,8 +48,13 @@ check-loaded: stage
 # Also runs the tests that take long (two minutes of chaos, thousands of tags, all kinds of quorum devices), and 20,000 seeds of the simulator.
 check-long: stage
 	@packaging/install-deps long-packages
-	@LONG=1 $(PYTHON) tests/run.py $(BUILD)
 	@$(BUILD)/tests/sim/sim -n 20000 -j $(JOBS)
+	@LONG=1 $(PYTHON) tests/run.py $(BUILD)
+
+# All long suites, one after the other, and a table of their results: check-release [SUITES="deb live"].  The logs are in $(BUILD)/suites.
+check-release: export LONG ?= 1
+check-release:
+	@$(PYTHON) -B tests/suites.py $(patsubst deb,deb-check,$(foreach s,$(SUITES),$(if $(filter long web upgrade,$s),check-$s,$s)))
 
 # Builds the last release from the git history, and upgrades a cluster of it node by node and back.
 check-upgrade: stage
@@ -76,10 +86,10 @@ conformance: stage
 install: build
 	@DESTDIR=$(if $(DESTDIR),$(abspath $(DESTDIR))) meson install -C $(BUILD) --quiet
 
-# Builds Debian packages in $(BUILD)/deb, and checks them with lintian.
+# Builds Debian packages in $(BUILD)/deb, and checks them with lintian.  They are for the Debian of this host, or for SUITE=trixie.
 deb:
 	@packaging/install-deps deb-packages
-	@packaging/make-deb $(BUILD)
+	@packaging/make-deb $(BUILD)/deb
 
 # Installs the packages in a fresh Debian in a directory, tries the commands, upgrades and purges the packages.
 deb-check: deb
@@ -146,19 +156,21 @@ chaos: stage
 	@$(PYTHON) tests/chaos/chaos.py $(BUILD) --minutes $(MINUTES) $(if $(SEED),--seed $(SEED)) $(if $(NODES),--nodes $(NODES)) \
 		$(if $(RESOURCES),--resources $(RESOURCES))
 
-# Three containers that boot with systemd: tests the units, poweroff and a power failure.  Needs the packages of packaging/live-packages.
-live: stage
+# Installs the packages on fresh systems that boot with systemd, types the manual, and upgrades the last release: live [SUITE=trixie] [STORIES=upgrade].
+live: deb
 	@packaging/install-deps live-packages
-	@$(PYTHON) tests/systemd/live.py $(BUILD)
+	@packaging/make-deb $(PARHELION_CACHE)/deb-$(SUITE)-$(RELEASE) $(RELEASE) >/dev/null
+	@$(PYTHON) -B tests/systemd/live.py $(BUILD) $(PARHELION_CACHE)/deb-$(SUITE)-$(RELEASE) $(STORIES)
 
-# Virtual machines with Debian's kernel: disks, SCSI reservations, a watchdog, LVM, DRBD, the cluster file system.  Needs packaging/vm-packages.
+# Virtual machines with Debian's kernel: disks, SCSI reservations, a watchdog, LVM, DRBD, the cluster file system.
 vm: stage
+	@packaging/install-deps vm-packages
 	@lacking=$$($(PYTHON) -B tests/vm/vm.py); if [ "$$lacking" ]; then echo "skipped: $$lacking"; else \
 		$(PYTHON) -B -m pytest -q -p no:cacheprovider tests/vm; fi
 
 # A separate build with address and undefined-behaviour sanitizers.
 asan:
-	@$(MAKE) --no-print-directory build BUILD=build-asan MESON_ARGS="-Db_sanitize=address,undefined -Db_lundef=false"
+	@$(MAKE) --no-print-directory build BUILD=build-asan MESON_ARGS="$(MESON_ARGS) -Db_sanitize=address,undefined -Db_lundef=false"
 
 asan-check: asan
 	@$(PYTHON) tests/run.py build-asan --no-cluster
