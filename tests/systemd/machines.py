@@ -103,10 +103,10 @@ class Machine:
         file.chmod(mode)
 
     def make(self):
-        for part in ("upper", "work", "root"):
+        for part in ("upper", "scratch", "root"):
             (self.folder / part).mkdir(parents=True)
         run("mount", "-t", "overlay", "overlay", self.root, "-o",
-            f"lowerdir={self.site.system},upperdir={self.folder}/upper,workdir={self.folder}/work")
+            f"lowerdir={self.site.system},upperdir={self.folder}/upper,workdir={self.folder}/scratch")
         self.write("/etc/hostname", f"{self.name}\n")
         self.write("/etc/machine-id", f"{self.number:032x}\n")
         self.write("/etc/resolv.conf", "")

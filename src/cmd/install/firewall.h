@@ -10,7 +10,7 @@ enum firewall { FIREWALL_NONE, FIREWALL_NFTABLES, FIREWALL_IPTABLES, FIREWALL_FI
 struct firewall_needs {
 	unsigned links;
 	const char *private_net;                /* of the private host names, such as "172.16.0.0" */
-	const struct strlist *adapters;         /* only the interconnect uses them.  They must accept everything, because scalable services use any port */
+	const struct strlist *adapters;         /* only the interconnect uses them; scalable services need all their ports */
 };
 
 /* rules: output of "nft list ruleset", "iptables -S INPUT", "firewall-cmd --list-all" or "ufw status verbose". */
