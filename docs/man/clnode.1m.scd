@@ -13,8 +13,15 @@ Give a node by its name or its id. _+_ means all nodes.
 
 @more add@
 Run this command on a member of the running cluster. All other nodes must be members, too. The new node gets its vote at once, or at the end of install
-mode. The command writes the infrastructure table and the key of the interconnect to _/var/cluster/join-NODE.json_. It prints the steps for the new
-machine: copy that file there and run *cluster create -i*.
+mode.
+
+Without *-e* the command does everything, as *cluster create --nodes* does, and needs root. It logs in to the machine by *ssh*(1), and takes its IPv4 address
+in each network of the interconnect. It checks the machine, and its links to this node. Then it adds the node, copies the key, starts the cluster software,
+and waits until the node is a member. After a failure or Ctrl-C before the start, the machine and the configuration are as they were. A cluster of one
+node must be restarted once before the second node can join.
+
+With *-e* it needs no ssh, and also works for IPv6 and routed networks. It only changes the configuration, and writes the infrastructure table and the
+key of the interconnect to _/var/cluster/join-NODE.json_. It prints the steps for the new machine: copy that file there and run *cluster create -i*.
 @more add-container@
 _node1:web_ is the container _web_ on node1. Naming it in a Nodelist adds it, too. Methods of its groups run inside it, except those of types with
 Global\_zone. The cluster does not start the container. Mount _/var/cluster/containers/web_ of the machine read-only at _/run/cluster-machine_ in the
@@ -69,7 +76,7 @@ The number of addresses must be the same as for the other nodes.
 *-* is standard input. The operands select objects from the file; without operands or with *+* all objects are used. Options on the command line
 override the file. See *clconfiguration*(5cl).
 @more --dry-run@
-See the same option in *clresourcegroup*(1m).
+With *add*: run all checks, and print the links of the new node. Otherwise see the same option in *clresourcegroup*(1m).
 @more --id@
 1 to 64.
 @options clnode@

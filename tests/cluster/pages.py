@@ -3,7 +3,7 @@
     ```sh [each | client | nodeN]     runs there (default: the first node that is up); every command must succeed
     ```output                         the output of the last block must contain these lines
     ```conf PATH, ```json PATH        this file is written on all nodes
-    <!-- test: ... -->                a manual action of the text: start, crash N, boot N, disk NAME SIZE [NODES], copy FROM TO,
+    <!-- test: ... -->                a manual action of the text: crash N, boot N, disk NAME SIZE [NODES],
                                        wait GROUP, file NODE PATH (wait until it is there)
 Blocks of other kinds (text) are ignored.
 """
@@ -27,11 +27,7 @@ class Reader:
 
     def act(self, verb, *words):
         lab = self.cluster.lab
-        if verb == "start":
-            for node in self.up():
-                lab.exec(node, "/usr/cluster/lib/sc/node-boot")
-            self.cluster.wait_members()
-        elif verb == "crash":
+        if verb == "crash":
             lab.crash(words[0])
         elif verb == "boot":
             lab.boot(words[0])
@@ -40,10 +36,6 @@ class Reader:
             lab.disk_add(*words, kind="scsi", wwid=f"naa.6001405{words[0].encode().hex():0<9.9}")
         elif verb == "file":
             self.cluster.wait_for(lambda _: lab.exec(words[0], "test", "-e", words[1], check=False).returncode == 0, words[0], why=words[1])
-        elif verb == "copy":
-            text = lab.exec("node1", "cat", words[0]).stdout
-            for node in self.up():
-                lab.exec(node, "sh", "-c", f"umask 077; cat >{words[1]}", input=text)
         elif verb == "wait":
             up = self.up()      # after a crash, the others may still believe for a moment that the group is online there
             self.cluster.wait_for(lambda s: any(self.cluster.group_state(s, words[0], n) == "ONLINE" for n in up), up[0], 60, f"{words[0]} online")

@@ -3,6 +3,7 @@ import pytest
 
 from conftest import BUILD, SOURCE
 from pages import Reader
+from ssh_lab import set_up_ssh
 
 from clusterlab_lib import Lab
 from cluster_lab import Cluster
@@ -18,6 +19,7 @@ def lab(lab_name):
 def test_quickstart(lab):
     cluster = Cluster(lab, str(BUILD / "stage"))
     lab.up(nodes=3, clients=1, stage=cluster.stage)         # machines without a cluster, because the page creates it
+    set_up_ssh(lab, "dropbear")
     assert Reader(cluster).read(SOURCE / "docs/quickstart.md") > 12
 
 

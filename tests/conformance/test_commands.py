@@ -229,7 +229,7 @@ WRONG = [
     ("cluster check", REFUSED, "(C100037) Failed to run cluster check - configuration checks are not built yet"),
     ("cluster frob", USAGE, 'cluster:  (C100003) There is no subcommand "frob"'),
     ("cluster timeline --since yesterday", USAGE, "--since takes seconds or HH:MM:SS"),
-    ("cluster create", USAGE, "-i is missing"),
+    ("cluster create", USAGE, "--nodes is missing"),
 ]
 
 

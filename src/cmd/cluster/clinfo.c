@@ -4,6 +4,7 @@
 #include "base/json.h"
 #include "cmd/common/options.h"
 #include "cmd/common/release.h"
+#include "cmd/install/commands.h"
 #include "lib/ask.h"
 
 #define NODE_NUMBER_MAX 64
@@ -53,9 +54,9 @@ static const struct option_info scinstall_options[] = {
 };
 static const struct form scinstall_forms[] = {
 	{ "p", "v", .help = "print the release", .run = print_release },
-	{ "", "", .help = "create a cluster with menus", .later = "there are no installation menus: use cluster create and clnode add" },
+	{ "", "", .help = "create a cluster in a dialogue; on a node: add a machine", .run = scinstall_dialogue },
 };
 const struct command_info scinstall_command = {
-	"scinstall", "print the release of the cluster software", scinstall_options, ARRAY_SIZE(scinstall_options), scinstall_forms,
+	"scinstall", "create a cluster in a dialogue, or print the release", scinstall_options, ARRAY_SIZE(scinstall_options), scinstall_forms,
 	ARRAY_SIZE(scinstall_forms), .local = true
 };

@@ -10,6 +10,7 @@
 #include "cmd/common/client.h"
 #include "cmd/cmd.h"
 #include "cmd/cluster/fence_test.h"
+#include "cmd/install/commands.h"
 #include "cmd/install/join.h"
 #include "cmd/common/print.h"
 #include "cmd/common/props.h"
@@ -441,9 +442,13 @@ static const struct option_info add_options[] = {
 	{ 'n', "sponsornode", "NODE", "member through which a new node joins" },
 	{ 'i', "input", "FILE", "configuration as XML" },
 	{ 'G', "globaldevfs", "FS", "file system of the global devices" },
+	DISABLE_OPTION,
+	{ OPT_PLAN, "dry-run", NULL, "only check, and show the plan" },
 	VERBOSE,
 };
 static const struct form add_forms[] = {
+	{ "", "4c65v", NULL, PRIVILEGE_CHANGE, "check a machine over ssh, make it a node, and start it", clnode_add_machine,
+	  .operands = { "node", 1, 1 } },
 	{ "e", "4cv", NULL, PRIVILEGE_CHANGE, "add a node to the configuration", add_node, .operands = { "node", 1, 1 } },
 	{ "n", "e4civG", NULL, PRIVILEGE_CHANGE, "add this machine with the help of a member", NULL,
 	  "joining with -n is not built yet: run the command without -n on a member", .operands = { "node", 0, 1 } },
@@ -500,7 +505,7 @@ static const struct form remove_container_forms[] = {
 
 #define ROWS(o, f) o, ARRAY_SIZE(o), f, ARRAY_SIZE(f)
 static const struct command_info subcommands[] = {
-	{ "clnode add",          "add a node to the configuration",               ROWS(add_options, add_forms) },
+	{ "clnode add",          "add a node to the cluster",                     ROWS(add_options, add_forms) },
 	{ "clnode add-container", "let containers be nodes",                     ROWS(verbose_options, add_container_forms) },
 	{ "clnode clear",        "remove all traces of a node that is gone",    ROWS(clear_options, clear_forms) },
 	{ "clnode create-loadlimit", "create a load limit of nodes",               ROWS(limit_options, create_limit_forms) },

@@ -34,6 +34,13 @@ static bool name_ok(const char *name)
 	       strspn(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.") == n;
 }
 
+int infrastructure_check_name(const char *kind, const char *name, struct err *err)
+{
+	if (name_ok(name))
+		return 0;
+	return err_set(err, -EINVAL, "\"%s\" is not a valid %s name: use letters, digits, -, _ and dots, at most %d", name, kind, NAME_MAX_LEN);
+}
+
 /* Unknown members are refused, because a misspelt one would have no effect. */
 static int check_members(const json_t *object, const char *const *known, size_t n, const char *where, struct err *err)
 {
@@ -139,8 +146,8 @@ static int put_node(struct making *m, const json_t *node, struct err *err)
 
 	if (r < 0)
 		return r;
-	if (!name_ok(name))
-		return err_set(err, -EINVAL, "\"%s\" is not a valid node name: use letters, digits, -, _ and dots, at most %d", name, NAME_MAX_LEN);
+	if (infrastructure_check_name("node", name, err) < 0)
+		return -EINVAL;
 	if (id < 1 || id > CMM_NODE_ID_MAX)
 		return err_set(err, -EINVAL, "node %s: \"id\" must be a number from 1 to %d", name, CMM_NODE_ID_MAX);
 	if (nodeset_has(m->ids, (uint32_t)id))
@@ -192,9 +199,8 @@ static int put_cluster(struct making *m, const json_t *description, struct err *
 	struct cmm_timers timers;
 	int r;
 
-	if (!name_ok(name))
-		return err_set(err, -EINVAL, "\"%s\" is not a valid cluster name: use letters, digits, -, _ and dots, at most %d", name,
-			       NAME_MAX_LEN);
+	if (infrastructure_check_name("cluster", name, err) < 0)
+		return -EINVAL;
 	if (json_object_get(description, "takeover_time_ms") && !json_is_integer(json_object_get(description, "takeover_time_ms")))
 		return err_set(err, -EINVAL, "\"takeover_time_ms\" is not a whole number");
 	if (takeover_ms < 0 || takeover_ms > TAKEOVER_TIME_MAX_MS)

@@ -4,5 +4,7 @@
 
 #include "base/err.h"
 
+/* kind: "node" or "cluster".  -EINVAL: err says which names are valid. */
+int infrastructure_check_name(const char *kind, const char *name, struct err *err);
 /* -EINVAL: the description is wrong, err says why.  *ret: caller decrefs. */
 int infrastructure_from_description(const json_t *description, json_t **ret, struct err *err);

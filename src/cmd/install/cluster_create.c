@@ -8,8 +8,13 @@
 #include "base/paths.h"
 #include "ccr/ccr.h"
 #include "cmd/cluster/cluster.h"
+#include "cmd/install/commands.h"
+#include "cmd/install/creation.h"
+#include "cmd/install/difference.h"
 #include "cmd/install/machine.h"
 #include "cmd/cluster/quorum_type.h"
+#include "cmd/common/client.h"
+#include "cmd/common/print.h"
 #include "cmd/common/release.h"
 #include "cmd/groups/rtr_file.h"
 #include "cmm/cmm.h"
@@ -17,6 +22,7 @@
 #include "cmm/corosync_conf.h"
 
 #define INFRASTRUCTURE  PATH_CCR "/infrastructure"
+#define INITIAL_TABLE   "/etc/cluster/ccr/initial"      /* a copy of the first table, to recognise a repeated cluster create */
 #define NODEID_FILE     "/etc/cluster/nodeid"
 #define COROSYNC_CONF   "/etc/corosync/corosync.conf"
 #define NSSWITCH        "/etc/nsswitch.conf"
@@ -27,34 +33,32 @@
 #define TARGET          "parhelion.target"
 #define STOCK_SERVICE   "corosync.service"
 
-struct creation {
-	struct share share;
-	const char  *file;              /* the given description */
-	bool first;                     /* this is the first node of the table */
-	bool real;                      /* false: root is a directory for tests, not this machine */
-	bool systemd;
-	bool made_key, put_key, put_id; /* created by this run, so undo may remove it */
-};
-
 /* ---- steps ---- */
 
-/* Writes the file.  Refuses to replace a file with other content.  Returns 1 if the file did not exist before. */
-static int put_same(const char *path, const void *data, size_t len, mode_t mode, struct err *err)
+/* Refuses a file with other content.  Returns 1 if the file does not exist. */
+static int check_same(const char *path, const void *data, size_t len, struct err *err)
 {
 	_cleanup_free_ char *old = NULL;
 	size_t old_len;
 	int r = file_read(path, 4096, &old, &old_len, err);
 
-	if (r == -ENOENT) {
-		r = file_write(path, data, len, mode, false, err);
-		return r < 0 ? r : 1;
-	}
 	if (r < 0)
-		return r;
+		return r == -ENOENT ? 1 : r;
 	if (old_len != len || memcmp(old, data, len) != 0)
 		return err_set(err, -EEXIST, "%s exists with other content: remove it if this machine belongs to no other cluster",
 			       path);
 	return 0;
+}
+
+/* Writes the file.  Refuses to replace a file with other content.  Returns 1 if the file did not exist before. */
+static int put_same(const char *path, const void *data, size_t len, mode_t mode, struct err *err)
+{
+	int r = check_same(path, data, len, err);
+
+	if (r <= 0)
+		return r;
+	r = file_write(path, data, len, mode, false, err);
+	return r < 0 ? r : 1;
 }
 
 static bool no_key(const struct creation *c) { return !c->share.has_key; }
@@ -99,14 +103,9 @@ static void take_id(struct creation *c)
 /* The given description plus the new key, for the other nodes. */
 static int put_description(struct creation *c, struct err *err)
 {
-	_cleanup_free_ char *given = NULL, *hex = key_to_hex(c->share.key), *text = NULL;
-	json_t *o;
-	size_t len;
-	int r = file_read(c->file, 1u << 20, &given, &len, err);
+	_cleanup_free_ char *hex = key_to_hex(c->share.key), *text = NULL;
+	json_t *o = json_copy(c->share.description);
 
-	if (r < 0)
-		return r;
-	o = json_loadb(given, len, 0, NULL);
 	ju_set_str(o, "authkey", hex);
 	text = json_dumps(o, JSON_INDENT(2));
 	json_decref(o);
@@ -149,7 +148,19 @@ static int put_table(struct creation *c, struct err *err)
 	_cleanup_free_ char *text = ccr_format(c->share.generation, c->share.table);
 	int r = make_directory(err);
 
-	return r < 0 ? r : file_write(path_state(INFRASTRUCTURE), text, strlen(text), 0600, false, err);
+	if (r == 0)
+		r = file_write(path_state(INITIAL_TABLE), text, strlen(text), 0600, true, err);
+	if (r == 0)
+		r = file_write(path_state(INFRASTRUCTURE), text, strlen(text), 0600, false, err);
+	if (r < 0)
+		(void)unlink(path_state(INITIAL_TABLE));
+	return r;
+}
+
+static void take_table(struct creation *c)
+{
+	(void)unlink(path_state(INFRASTRUCTURE));
+	(void)unlink(path_state(INITIAL_TABLE));
 }
 
 /* The types of address resources are registered from the start.  Only the first node has these tables; the others get them when the cluster forms, as
@@ -292,26 +303,34 @@ static const struct step {
 	{ "add the source cluster to the hosts in " NSSWITCH,   lacks_source,     put_source,      take_source },
 	{ "write the nodes as time sources to " CHRONY_CONF,  has_chrony,       put_time,        take_time },
 	{ "register the types of address resources",          is_first,         put_types,       take_types },
-	{ "write the infrastructure table",                   NULL,             put_table,       NULL },
+	{ "write the infrastructure table",                   NULL,             put_table,       take_table },
 };
 
 static bool is_needed(const struct step *step, const struct creation *c) { return !step->needed || step->needed(c); }
 
-static int run_steps(struct creation *c, struct err *err)
+void creation_undo(struct creation *c)
 {
-	bool done[ARRAY_SIZE(steps)] = { 0 };
-	int r = 0;
+	for (size_t i = ARRAY_SIZE(steps); i-- > 0;)
+		if (c->done & 1u << i && steps[i].undo)
+			steps[i].undo(c);
+	c->done = 0;
+}
 
-	for (size_t i = 0; r >= 0 && i < ARRAY_SIZE(steps); i++) {
+int creation_run(struct creation *c, struct err *err)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(steps); i++) {
+		int r;
+
 		if (!is_needed(&steps[i], c))
 			continue;
 		r = steps[i].run(c, err);
-		done[i] = r >= 0;
+		if (r < 0) {
+			creation_undo(c);
+			return r;
+		}
+		c->done |= 1u << i;
 	}
-	for (size_t i = ARRAY_SIZE(steps); r < 0 && i-- > 0;)
-		if (done[i] && steps[i].undo)
-			steps[i].undo(c);
-	return MIN(r, 0);
+	return 0;
 }
 
 static void print_steps(const struct creation *c)
@@ -333,35 +352,82 @@ static unsigned first_node(const json_t *table)
 	return nodeset_next(votes.configured, 0);
 }
 
-static int prepare_node(struct creation *c, const struct cmdline *line, struct err *err)
+static int read_table(const char *path, json_t **ret, struct err *err)
 {
-	struct strlist notes = { 0 };
-	int r = share_read(c->file, cmdline_get(line, 'n'), &c->share, err);
+	_cleanup_free_ char *text = NULL;
+	uint64_t gen;
+	size_t len;
+	int r = file_read(path, CCR_TABLE_BYTES_MAX, &text, &len, err);
 
+	*ret = NULL;
 	if (r < 0)
-		return r;
+		return r == -ENOENT || r == -ENOTDIR ? 0 : r;
+	r = ccr_parse(text, len, &gen, ret, err);
+	if (r == 0 && !*ret)
+		r = err_set(err, -EBADMSG, "the table was removed");
+	return r < 0 ? err_prefix(err, r, "this machine already is a node of a cluster, but %s is damaged", path) : 0;
+}
+
+int creation_read_tables(json_t **ret_table, json_t **ret_initial, struct err *err)
+{
+	int r = read_table(path_state(INFRASTRUCTURE), ret_table, err);
+
+	*ret_initial = NULL;
+	return r < 0 || !*ret_table ? r : read_table(path_state(INITIAL_TABLE), ret_initial, err);
+}
+
+/* Finds the key or the id of another cluster or node. */
+static int check_key_and_id(const struct share *s, struct err *err)
+{
+	_cleanup_free_ char *id = xasprintf("%u\n", s->id);
+	int r = s->has_key ? check_same(path_state(AUTHKEY_FILE), s->key, AUTHKEY_BYTES, err) : 0;
+
+	if (r >= 0)
+		r = check_same(path_state(NODEID_FILE), id, strlen(id), err);
+	return MIN(r, 0);
+}
+
+int creation_check(struct creation *c, struct strlist *notes, struct err *err)
+{
+	int r = 0;
+
 	if (access(path_state(INFRASTRUCTURE), F_OK) == 0)
-		return err_set(err, -EEXIST, "this machine already is a node of a cluster: %s exists; if it was removed there (clnode remove), "
-			       "delete /etc/cluster, /etc/corosync and /var/cluster, and try again", path_state(INFRASTRUCTURE));
-	c->first = c->share.id == first_node(c->share.table);
+		return err_set(err, -EEXIST, "this machine already is a node of a cluster: %s exists", path_state(INFRASTRUCTURE));
+	/* A node that joins later may have the lowest id, too. */
+	c->first = c->share.generation == 1 && c->share.id == first_node(c->share.table);
 	if (!c->share.has_key && !c->first)
-		return err_set(err, -EINVAL, "%s: the key of the interconnect is missing. Create the cluster on its first node, "
-			       "and use the description that this writes", c->file);
+		return err_set(err, -EINVAL, "the key of the interconnect is missing. Create the cluster on its first node, "
+			       "and use the description that this writes");
 	c->real = !getenv("PARHELION_ROOT");
 	c->systemd = c->real && machine_has_systemd();
 	if (c->real)
-		r = machine_check(&c->share, &notes, err);
-	for (size_t i = 0; r == 0 && i < notes.n; i++)
-		command_note(line, "%s", notes.v[i]);
-	strlist_done(&notes);
-	return r;
+		r = machine_check(&c->share, notes, err);
+	return r < 0 ? r : check_key_and_id(&c->share, err);
 }
 
-/* It needs the table, so it follows the steps.  A failure does no harm to the node. */
-static void make_certificate(const struct cmdline *line)
+void creation_finish(const struct creation *c, struct strlist *notes)
 {
-	if (machine_run((const char *const[]) { PREFIX_SC "/webd", "--certificate", NULL }, NULL) != 0)
-		command_note(line, "The manager has no certificate yet. It tries again when it starts; then see: cluster manager");
+	if (c->real && machine_run((const char *const[]) { PREFIX_SC "/webd", "--certificate", NULL }, NULL) != 0)
+		strlist_add(notes, "The manager has no certificate yet. It tries again when it starts; then see: cluster manager");
+}
+
+/* The description may fit the cluster as it is, or as it was when this machine became a node. */
+static int check_repetition(const struct share *s, const json_t *table, const json_t *initial, struct err *err)
+{
+	_cleanup_(strlist_done) struct strlist now = { 0 }, then = { 0 };
+	bool with_id = json_object_get(s->description, "cluster_id") || json_object_get(s->description, "join");
+	_cleanup_free_ char *list = NULL;
+	int r;
+
+	difference_of_tables(s->table, table, with_id, &now);
+	difference_of_tables(s->table, initial ? initial : table, with_id, &then);
+	if (!now.n || !then.n) {
+		r = check_key_and_id(s, err);
+		return r < 0 ? err_prefix(err, r, "this machine already is a node of a cluster, with another key or as another node") : 0;
+	}
+	list = strlist_join(&now, "; ");
+	return err_set(err, -EEXIST, "this machine already is a node of a cluster, which differs: %s. If the node was removed there "
+		       "(clnode remove), " CREATION_CLEAN_UP ", and try again", list);
 }
 
 static void say_what_next(const struct creation *c)
@@ -370,9 +436,7 @@ static void say_what_next(const struct creation *c)
 
 	cmm_votes_read(c->share.table, 1, &votes);
 	if (c->first && __builtin_popcountll(votes.configured) == 2 && !cmm_has_race(&votes))
-		(void)printf("With two nodes and no quorum device, a failure of one node stops the other one, too. "
-			     "When the cluster runs, add a device:\n"
-			     "    " QUORUM_ADD_EXAMPLE "\n");
+		(void)fputs(CREATION_PAIR_ADVICE, stdout);
 	if (c->made_key)
 		(void)printf("A key was created. On each of the other nodes, with Parhelion installed:\n"
 			     "    scp root@%s:%s /root/\n"
@@ -384,20 +448,45 @@ static void say_what_next(const struct creation *c)
 		(void)printf("This machine does not use systemd: run " PREFIX_SC "/node-boot at each boot.\n");
 }
 
+static int create_node(struct creation *c, const struct cmdline *line, struct err *err)
+{
+	_cleanup_(strlist_done) struct strlist notes = { 0 };
+	bool plan = cmdline_has(line, OPT_PLAN);
+	int r = creation_check(c, &notes, err);
+
+	if (r == 0 && !plan) {
+		client_finish_steps();
+		r = creation_run(c, err);
+	}
+	if (r < 0)
+		return r;
+	if (!plan)
+		creation_finish(c, &notes);
+	for (size_t i = 0; i < notes.n; i++)
+		command_note(line, "%s", notes.v[i]);
+	if (!cmdline_has(line, OPT_JSON))
+		(plan ? print_steps : say_what_next)(c);
+	return 0;
+}
+
 int cluster_create(const struct cmdline *line)
 {
-	struct creation c = { .file = cmdline_get(line, 'i') };
+	_cleanup_json_ json_t *table = NULL, *initial = NULL, *result = NULL;
+	struct creation c = { 0 };
 	struct err err = { 0 };
-	int r = prepare_node(&c, line, &err);
+	int r = share_read(cmdline_get(line, 'i'), cmdline_get(line, 'n'), &c.share, &err);
 
-	if (r == 0 && cmdline_has(line, '5')) {
-		print_steps(&c);
-	} else if (r == 0) {
-		r = run_steps(&c, &err);
-		if (r == 0 && c.real)
-			make_certificate(line);
-		if (r == 0)
-			say_what_next(&c);
+	if (r == 0)
+		r = creation_read_tables(&table, &initial, &err);
+	if (r == 0)
+		r = table ? check_repetition(&c.share, table, initial, &err) : create_node(&c, line, &err);
+	if (r == 0 && cmdline_has(line, OPT_JSON)) {
+		result = ju_pack("{sb, ss, ss}", "changed", !table, "cluster", infra_cluster(table ? table : c.share.table, CLUSTER_NAME),
+				 "node", c.share.name);
+		print_json(result);
+	} else if (r == 0 && table) {
+		(void)printf("This machine already is node %s of cluster %s. Nothing was changed.\n", c.share.name,
+			     infra_cluster(table, CLUSTER_NAME));
 	}
 	share_done(&c.share);
 	return r < 0 ? command_failed(line, EXIT_REFUSED, "create the cluster", err.text) : EXIT_OK;

@@ -15,6 +15,7 @@
 #include "cmd/common/client.h"
 
 #define DESCRIPTION_MAX (1u << 20)
+#define BYTE_ORDER_MARK "\xEF\xBB\xBF"
 #define JOIN_DIR        "/var/cluster"
 
 /* ---- the key ---- */
@@ -111,34 +112,62 @@ static int take_description(const json_t *description, const char *node, struct 
 	return infrastructure_from_description(description, &s->table, err);
 }
 
+static int find_own_id(struct share *s, struct err *err)
+{
+	s->id = infra_find_node(s->table, s->name);
+	return s->id ? 0 : err_set(err, -EINVAL, "the description has no node %s; -n names this node", s->name);
+}
+
+int share_from_json(const json_t *description, struct share *ret, struct err *err)
+{
+	int r;
+
+	*ret = (struct share) { .has_key = true };
+	r = read_join(description, ret, err);
+	if (r == 0)
+		r = parse_key(ju_str(description, "authkey", ""), ret->key, err);
+	return r < 0 ? r : find_own_id(ret, err);
+}
+
+json_t *share_to_json(const struct share *s, const char *node)
+{
+	_cleanup_free_ char *hex = key_to_hex(s->key);
+
+	return ju_pack("{ss, sI, sO, ss}", "join", node, "generation", (json_int_t)s->generation, "table", s->table, "authkey", hex);
+}
+
+int share_read_key(struct share *s, struct err *err)
+{
+	return read_key(path_state(AUTHKEY_FILE), s->key, err);
+}
+
 int share_read(const char *file, const char *node, struct share *ret, struct err *err)
 {
 	_cleanup_free_ char *text = NULL;
 	json_t *description;
 	json_error_t where;
-	size_t len;
+	size_t len, skip;
 	int r;
 
 	*ret = (struct share) { 0 };
-	r = file_read(file, DESCRIPTION_MAX, &text, &len, err);
+	r = file_read_given(file, DESCRIPTION_MAX, &text, &len, err);
 	if (r < 0)
 		return r;
-	description = json_loadb(text, len, JSON_REJECT_DUPLICATES, &where);
+	skip = strncmp(text, BYTE_ORDER_MARK, strlen(BYTE_ORDER_MARK)) == 0 ? strlen(BYTE_ORDER_MARK) : 0;
+	description = json_loadb(text + skip, len - skip, JSON_REJECT_DUPLICATES, &where);
 	if (!description)
 		return err_set(err, -EINVAL, "%s:%d:%d: %s", file, where.line, where.column, where.text);
 	r = take_description(description, node, ret, err);
 	if (r == 0)
 		r = find_key(description, file, ret, err);
-	json_decref(description);
-	if (r < 0)
-		return err_prefix(err, r, "%s", file);
-	ret->id = infra_find_node(ret->table, ret->name);
-	return ret->id ? 0 : err_set(err, -EINVAL, "the description has no node %s; -n names this node", ret->name);
+	ret->description = description;
+	return r < 0 ? err_prefix(err, r, "%s", file) : find_own_id(ret, err);
 }
 
 void share_done(struct share *s)
 {
 	json_decref(s->table);
+	json_decref(s->description);
 	free(s->name);
 	explicit_bzero(s, sizeof *s);
 }
@@ -147,16 +176,14 @@ void share_done(struct share *s)
 
 static int write_join(const char *path, const char *name, const json_t *reply, struct err *err)
 {
-	unsigned char key[AUTHKEY_BYTES];
-	_cleanup_free_ char *hex = NULL, *text = NULL;
+	struct share share = { .table = ju_obj(reply, "data"), .generation = (uint64_t)ju_int(reply, "generation", 0) };
+	_cleanup_free_ char *text = NULL;
 	json_t *o;
-	int r = read_key(path_state(AUTHKEY_FILE), key, err);
+	int r = share_read_key(&share, err);
 
 	if (r < 0)
 		return r;
-	hex = key_to_hex(key);
-	o = ju_pack("{ss, sI, sO, ss}", "join", name, "generation", (json_int_t)ju_int(reply, "generation", 0), "table",
-		    json_object_get(reply, "data"), "authkey", hex);
+	o = share_to_json(&share, name);
 	text = ju_dump(o);
 	json_decref(o);
 	return file_write(path, text, strlen(text), 0600, true, err);

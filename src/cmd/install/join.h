@@ -13,12 +13,18 @@ struct share {
 	uint64_t generation;
 	char    *name;                  /* of this node */
 	unsigned id;
+	json_t  *description;           /* as it was read from a file */
 	bool     has_key;               /* false: no key exists yet */
 	unsigned char key[AUTHKEY_BYTES];
 };
 
 /* node NULL: the node with the name of this host.  A negative errno comes with a message.  Call share_done() in any case. */
 int  share_read(const char *file, const char *node, struct share *ret, struct err *err);
+/* The join description of this node, with the key; caller decrefs.  share_from_json() reads it, as share_read() does. */
+json_t *share_to_json(const struct share *share, const char *node);
+int  share_from_json(const json_t *description, struct share *ret, struct err *err);
+/* Reads the key of this machine into the share. */
+int  share_read_key(struct share *share, struct err *err);
 void share_done(struct share *share);
 char *key_to_hex(const unsigned char key[AUTHKEY_BYTES]);       /* caller frees */
 

@@ -86,6 +86,17 @@ int machine_run_with(const char *const argv[], const char *input, char **ret_out
 	return r;
 }
 
+const char *machine_last_line(char *output)
+{
+	size_t n = strlen(output);
+
+	while (n && strchr("\r\n .", output[n - 1]))
+		output[--n] = '\0';
+	while (n && output[n - 1] != '\n')
+		n--;
+	return output + n;
+}
+
 bool machine_has_systemd(void)
 {
 	_cleanup_free_ char *comm = NULL;

@@ -9,3 +9,5 @@ bool machine_has_systemd(void);
 int  machine_run(const char *const argv[], char **ret_output);
 /* Like machine_run(), but the program reads `input` from its standard input, and ret_output includes its standard error. */
 int  machine_run_with(const char *const argv[], const char *input, char **ret_output);
+/* The last line of such an output, for a message.  Cuts the newline and a period off the text. */
+const char *machine_last_line(char *output);

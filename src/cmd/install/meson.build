@@ -1,7 +1,16 @@
 install_sources = files(
+  'add_machine.c',
   'cluster_create.c',
+  'create_nodes.c',
+  'difference.c',
   'firewall.c',
   'firewall_check.c',
   'join.c',
   'machine.c',
+  'networks.c',
+  'probe.c',
+  'remote.c',
+  'rollout.c',
+  'scinstall.c',
+  'serve.c',
 )

@@ -1,0 +1,237 @@
+/* clnode add NODE: makes a bare machine a member of the running cluster, over ssh. */
+#include <stdio.h>
+
+#include "base/infrastructure.h"
+#include "base/paths.h"
+#include "cmd/cluster/infrastructure.h"
+#include "cmd/cluster/quorum_type.h"
+#include "cmd/common/client.h"
+#include "cmd/common/view.h"
+#include "cmd/install/commands.h"
+#include "cmd/install/creation.h"
+#include "cmd/install/networks.h"
+#include "cmd/install/rollout.h"
+
+#define NODE_ID_MAX 64
+#define OPT_ID	    '4'
+#define UNDO_MS	    30000
+
+struct addition {
+	struct rollout rollout; /* this node, then the new one */
+	struct view view;
+	const char *name;
+	int id;
+};
+
+static bool id_is_free(const json_t *table, int id)
+{
+	return !*infra_node(table, (unsigned)id, NODE_NAME) && !*infra_container_name(table, (unsigned)id);
+}
+
+static int check_cluster(struct addition *a)
+{
+	const struct cmdline *line = a->rollout.line;
+	const char *cluster = cmdline_get(line, 'c'), *what = a->rollout.what;
+	const json_t *node;
+	size_t i;
+
+	if (cluster && !streq(cluster, ju_str(a->view.status, "cluster", "")))
+		return command_failed(line, EXIT_INVALID, what, "-c is not the name of this cluster");
+	if (view_find(view_nodes(&a->view), a->name))
+		return command_failed(line, EXIT_EXISTS, what, "there is a node of this name already");
+	json_array_foreach(view_nodes(&a->view), i, node)
+		if (!ju_bool(node, "member", false))
+			return rollout_fail(&a->rollout,
+					    "node %s is not a member now: start it first, or remove it",
+					    ju_str(node, "name", ""));
+	if (a->id && !id_is_free(a->view.table, a->id))
+		return rollout_fail(&a->rollout, "id %d is in use: choose another one", a->id);
+	for (int id = 1; !a->id && id <= NODE_ID_MAX; id++)
+		if (id_is_free(a->view.table, id))
+			a->id = id;
+	return a->id ? EXIT_OK : rollout_fail(&a->rollout, "all %d node ids are in use", NODE_ID_MAX);
+}
+
+static const char *network_of(const struct target *t, const char *address)
+{
+	const json_t *own;
+	size_t i;
+
+	json_array_foreach(ju_arr(t->facts, "addresses"), i, own)
+		if (streq(ju_str(own, "address", ""), address))
+			return ju_str(own, "network", NULL);
+	return NULL;
+}
+
+/* The new machine needs an address in the network of each link of this node. */
+static int choose_links(struct addition *a)
+{
+	struct target *sponsor = &a->rollout.targets[0], *machine = &a->rollout.targets[1];
+	_cleanup_json_ json_t *machines = rollout_addresses(&a->rollout);
+	unsigned self = infra_find_node(a->view.table, sponsor->name);
+	struct err err = { 0 };
+
+	sponsor->links = json_array();
+	machine->links = json_array();
+	for (size_t k = 0; k < LINKS_MAX; k++) {
+		const char *address = infra_link(a->view.table, self, k, LINK_ADDRESS);
+		const char *network = network_of(sponsor, address);
+
+		if (!*address)
+			continue;
+		if (!network)
+			return rollout_fail(
+				&a->rollout,
+				"link %zu of this node, %s, is not an IPv4 address on an adapter that is up: "
+				"name the addresses of the new node with -e",
+				k, address);
+		if (network_check(machines, network, &err) < 0)
+			return rollout_fail(&a->rollout, "%s; for a routed interconnect use -e", err.text);
+		ju_push(sponsor->links,
+			ju_pack("{ss, ss}", "adapter", infra_link(a->view.table, self, k, LINK_ADAPTER),
+				"address", address));
+		ju_push(machine->links, network_link(ju_arr(machine->facts, "addresses"), network));
+	}
+	return EXIT_OK;
+}
+
+/* The machine is checked against the table as it will be. */
+static int check_machine(struct addition *a, struct share *share)
+{
+	const struct target *machine = &a->rollout.targets[1];
+	const json_t *present = ju_obj(machine->facts, "table"), *link;
+	struct err err = { 0 };
+	size_t k;
+	int code;
+
+	if (present)
+		return rollout_fail(&a->rollout,
+				    "%s already is a node of cluster %s; if it was removed there, stop its "
+				    "cluster software, " CREATION_CLEAN_UP " on it, and try again",
+				    a->name, infra_cluster(present, CLUSTER_NAME));
+	if (share_read_key(share, &err) < 0)
+		return rollout_fail(&a->rollout, "%s; only root can add a machine", err.text);
+	code = choose_links(a);
+	if (code != EXIT_OK)
+		return code;
+	rollout_say(&a->rollout, "Node %d of cluster %s, with this interconnect:\n", a->id,
+		    infra_cluster(a->view.table, CLUSTER_NAME));
+	rollout_print_plan(&a->rollout);
+	share->table = json_copy(a->view.table);
+	share->generation = 1;
+	infra_set_node(share->table, (unsigned)a->id, NODE_NAME, a->name);
+	json_array_foreach(machine->links, k, link)
+		infra_set_link(share->table, (unsigned)a->id, k, LINK_ADDRESS, ju_str(link, "address", ""));
+	code = rollout_check(&a->rollout, share);
+	return code == EXIT_OK ? rollout_test_links(&a->rollout) : code;
+}
+
+static void take_back(const struct addition *a)
+{
+	struct cmdline line = *a->rollout.line;
+
+	line.deadline_ms += (uint64_t)line.deadline_s * 1000 + UNDO_MS; /* the failure may be the deadline */
+	if (request_run(&line, ju_pack("{ss, ss}", "op", "node_remove", "node", a->name),
+			"remove node %s again", a->name) == EXIT_OK)
+		command_note(&line, "Node %s is removed from the configuration again", a->name);
+}
+
+static int install(struct addition *a, struct share *share)
+{
+	const struct cmdline *line = a->rollout.line;
+	_cleanup_json_ json_t *reply = NULL;
+	int code = rollout_check_interrupt(&a->rollout);
+
+	if (code == EXIT_OK)
+		code = request_run(line,
+				   ju_pack("{ss, ss, sO, si}", "op", "node_add", "name", a->name, "links",
+					   a->rollout.targets[1].links, "node_id", a->id),
+				   "%s", a->rollout.what);
+	if (code != EXIT_OK)
+		return code;
+	code = client_call(line, "read the infrastructure table", "org.parhelion.Cluster.GetTable",
+			   ju_pack("{ss}", "table", "infrastructure"), &reply);
+	if (code == EXIT_OK) {
+		json_decref(share->table);
+		share->table = json_incref(ju_obj(reply, "data"));
+		share->generation = (uint64_t)ju_int(reply, "generation", 0);
+		code = rollout_install(&a->rollout, share);
+	}
+	if (code != EXIT_OK)
+		take_back(a);
+	return code;
+}
+
+static int start(struct addition *a)
+{
+	size_t before = json_array_size(view_nodes(&a->view));
+	int code = rollout_start(&a->rollout);
+
+	if (code == EXIT_OK && before > 1)
+		code = rollout_wait(&a->rollout);
+	if (code != EXIT_OK) {
+		command_note(
+			a->rollout.line,
+			"%s is set up as a node. If cluster status does not show it online, run " PREFIX_SC
+			"/node-service start there",
+			a->name);
+		return code;
+	}
+	if (before > 1)
+		rollout_say(&a->rollout,
+			    "Node %s is a member. To let an existing group run there: clrg add-node -n %s "
+			    "GROUP\n",
+			    a->name, a->name);
+	else
+		rollout_say(&a->rollout,
+			    "Node %s has started. This cluster had one node and used no interconnect: "
+			    "restart the cluster software on this node once.\n" CREATION_PAIR_ADVICE,
+			    a->name);
+	return EXIT_OK;
+}
+
+static int add(struct addition *a)
+{
+	_cleanup_(share_done) struct share share = { 0 };
+	bool plan = cmdline_has(a->rollout.line, OPT_PLAN);
+	int code = check_cluster(a);
+
+	if (code != EXIT_OK)
+		return code;
+	rollout_add(&a->rollout, ju_str(a->view.status, "self", ""), true);
+	rollout_add(&a->rollout, a->name, false);
+	code = rollout_open(&a->rollout);
+	if (code == EXIT_OK)
+		code = check_machine(a, &share);
+	if (code != EXIT_OK)
+		return code;
+	rollout_say(&a->rollout, "The machine and its links are checked. %s\n",
+		    plan ? "Without --dry-run it gets the key and the configuration, and starts."
+			 : "Starting the node.");
+	if (plan)
+		return EXIT_OK;
+	code = install(a, &share);
+	return code == EXIT_OK ? start(a) : code;
+}
+
+int clnode_add_machine(const struct cmdline *line)
+{
+	struct addition a = { .name = line->operands.v[0] };
+	_cleanup_free_ char *what = xasprintf("add node %s", a.name);
+	const char *id = cmdline_get(line, OPT_ID);
+	struct err err = { 0 };
+	int code;
+
+	if (id && number_parse(id, 1, NODE_ID_MAX, &a.id) < 0)
+		return command_usage(line, "--id takes a number from 1 to %d, not \"%s\"", NODE_ID_MAX, id);
+	if (infrastructure_check_name("node", a.name, &err) < 0)
+		return command_usage(line, "%s", err.text);
+	code = view_read(line, true, &a.view);
+	if (code != EXIT_OK)
+		return code;
+	rollout_init(&a.rollout, line, what);
+	code = add(&a);
+	rollout_close(&a.rollout);
+	view_done(&a.view);
+	return code;
+}

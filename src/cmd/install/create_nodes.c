@@ -1,0 +1,301 @@
+/* cluster create --nodes: makes bare machines a running cluster, from one of them or from another machine. */
+#include <errno.h>
+#include <stdio.h>
+#include <sys/random.h>
+
+#include "base/infrastructure.h"
+#include "base/paths.h"
+#include "cmd/cluster/infrastructure.h"
+#include "cmd/cluster/quorum_type.h"
+#include "cmd/common/print.h"
+#include "cmd/install/commands.h"
+#include "cmd/install/creation.h"
+#include "cmd/install/difference.h"
+#include "cmd/install/networks.h"
+#include "cmd/install/rollout.h"
+
+#define NODES_MAX 64
+
+struct order {
+	const char *name; /* NULL: not given */
+	struct strlist nodes, networks;
+};
+
+static void order_done(struct order *order)
+{
+	strlist_done(&order->nodes);
+	strlist_done(&order->networks);
+}
+
+/* ---- the command line ---- */
+
+static int read_nodes(const struct cmdline *line, struct strlist *nodes)
+{
+	struct err err = { 0 };
+
+	if (cmdline_list(line, OPT_NODES, nodes) < 0)
+		return EXIT_USAGE;
+	if (nodes->n < 1 || nodes->n > NODES_MAX)
+		return command_usage(line, "--nodes takes 1 to %d names", NODES_MAX);
+	for (size_t i = 0; i < nodes->n; i++) {
+		if (infrastructure_check_name("node", nodes->v[i], &err) < 0)
+			return command_usage(line, "%s%s", err.text,
+					     strchr(nodes->v[i], '@') ? "; name the user in ~/.ssh/config"
+								      : "");
+		if (strlist_has(&(struct strlist){ nodes->v, i }, nodes->v[i]))
+			return command_usage(line, "--nodes names %s twice", nodes->v[i]);
+	}
+	return EXIT_OK;
+}
+
+static int read_networks(const struct cmdline *line, struct strlist *networks)
+{
+	_cleanup_(strlist_done) struct strlist given = { 0 };
+
+	if (cmdline_list(line, OPT_NETWORKS, &given) < 0)
+		return EXIT_USAGE;
+	if (cmdline_has(line, OPT_NETWORKS) && (given.n < 1 || given.n > LINKS_MAX))
+		return command_usage(line, "--networks takes 1 to %d networks", LINKS_MAX);
+	for (size_t k = 0; k < given.n; k++) {
+		_cleanup_free_ char *network = network_parse(given.v[k]);
+
+		if (!network)
+			return command_usage(line, "\"%s\" is not an IPv4 network like 10.1.0.0/24",
+					     given.v[k]);
+		if (strlist_has(networks, network))
+			return command_usage(line, "--networks names %s twice", network);
+		strlist_add(networks, network);
+	}
+	return EXIT_OK;
+}
+
+static int read_order(const struct cmdline *line, struct order *order)
+{
+	struct err err = { 0 };
+	int code = read_nodes(line, &order->nodes);
+
+	order->name = line->operands.n ? line->operands.v[0] : NULL;
+	if (code == EXIT_OK && order->name && infrastructure_check_name("cluster", order->name, &err) < 0)
+		return command_usage(line, "%s", err.text);
+	return code == EXIT_OK ? read_networks(line, &order->networks) : code;
+}
+
+/* ---- the end of both cases ---- */
+
+static void print_result(const struct rollout *rollout, const json_t *table, bool changed)
+{
+	_cleanup_json_ json_t *result = ju_pack("{sb, ss, s[]}", "changed", changed, "cluster",
+						infra_cluster(table, CLUSTER_NAME), "nodes");
+
+	for (unsigned id = infra_next_node(table, 0); id; id = infra_next_node(table, id)) {
+		json_t *links = json_array();
+
+		for (size_t k = 0; k < LINKS_MAX; k++)
+			if (*infra_link(table, id, k, LINK_ADDRESS))
+				ju_push(links,
+					ju_pack("{ss, ss}", "adapter", infra_link(table, id, k, LINK_ADAPTER),
+						"address", infra_link(table, id, k, LINK_ADDRESS)));
+		ju_push(ju_arr(result, "nodes"),
+			ju_pack("{ss, si, so}", "name", infra_node(table, id, NODE_NAME), "id", (int)id,
+				"links", links));
+	}
+	if (cmdline_has(rollout->line, OPT_JSON))
+		print_json(result);
+}
+
+static int start_and_wait(struct rollout *rollout)
+{
+	int code = rollout_start(rollout);
+
+	if (code == EXIT_OK)
+		code = rollout_wait(rollout);
+	if (code != EXIT_OK)
+		command_note(rollout->line, "All machines are set up as nodes. The same command starts those "
+					    "that do not run yet, and waits for them");
+	return code;
+}
+
+/* ---- machines that are nodes already ---- */
+
+static bool fits(const struct order *order, const json_t *table)
+{
+	_cleanup_(strlist_done) struct strlist differences = { 0 };
+
+	if (table)
+		difference_of_names(order->name, &order->nodes, &order->networks, table, &differences);
+	return table && !differences.n;
+}
+
+/* The order may describe the cluster as it is, or as it was created. */
+static int check_repetition(const struct rollout *rollout, const struct order *order,
+			    const struct target *node)
+{
+	_cleanup_(strlist_done) struct strlist differences = { 0 };
+	const json_t *table = ju_obj(node->facts, "table");
+	const char *name = infra_cluster(table, CLUSTER_NAME);
+	_cleanup_free_ char *list = NULL;
+	bool same = false;
+
+	FOR_EACH_TARGET(t, rollout)
+		same |= fits(order, ju_obj(t->facts, "table")) || fits(order, ju_obj(t->facts, "initial"));
+	if (!same) {
+		difference_of_names(order->name, &order->nodes, &order->networks, table, &differences);
+		list = strlist_join(&differences, "; ");
+		return rollout_fail(rollout, "%s already is a node of cluster %s, which differs: %s%s",
+				    node->name, name, list,
+				    ju_bool(node->facts, "running", false)
+					    ? ""
+					    : ". If that cluster does not exist any more, " CREATION_CLEAN_UP
+					      " on that machine");
+	}
+	FOR_EACH_TARGET(t, rollout) {
+		const json_t *own = ju_obj(t->facts, "table");
+
+		if (!own)
+			return rollout_fail(rollout,
+					    "%s is a node of cluster %s, but %s is not set up. If the "
+					    "cluster runs, use clnode remove "
+					    "and clnode add for %s; if not, " CREATION_CLEAN_UP
+					    " on the other machines",
+					    node->name, name, t->name, t->name);
+		if (!streq(infra_cluster(own, CLUSTER_ID), infra_cluster(table, CLUSTER_ID)))
+			return rollout_fail(rollout,
+					    "%s is a node of cluster %s, but %s is a node of another "
+					    "cluster, %s: check the names",
+					    node->name, name, t->name, infra_cluster(own, CLUSTER_NAME));
+	}
+	return EXIT_OK;
+}
+
+/* Changes something only if an earlier run could not finish, or if a unit of --disable is enabled. */
+static int repeat(struct rollout *rollout, const struct order *order, const struct target *node)
+{
+	const json_t *table = ju_obj(node->facts, "table");
+	bool work = rollout_has_work(rollout), plan = cmdline_has(rollout->line, OPT_PLAN);
+	int code = check_repetition(rollout, order, node);
+
+	if (code == EXIT_OK && !plan)
+		code = start_and_wait(rollout);
+	if (code != EXIT_OK)
+		return code;
+	FOR_EACH_TARGET(t, rollout)
+		if (ju_bool(t->facts, "was_member", false) && !ju_bool(t->facts, "running", false))
+			command_note(rollout->line,
+				     "The cluster software of %s is stopped, and stays so; " PREFIX_SC
+				     "/node-service start starts it",
+				     t->name);
+	rollout_say(rollout, "Cluster %s exists already. %s\n", infra_cluster(table, CLUSTER_NAME),
+		    !work  ? "Nothing was changed."
+		    : plan ? "Some of its nodes are still to be started, or have units to disable."
+			   : "Its new nodes run, and the given units are disabled.");
+	print_result(rollout, table, work);
+	return EXIT_OK;
+}
+
+/* ---- bare machines ---- */
+
+static int choose_links(struct rollout *rollout, struct strlist *networks)
+{
+	_cleanup_json_ json_t *machines = rollout_addresses(rollout);
+	struct err err = { 0 };
+	int r = networks->n ? 0 : networks_propose(machines, networks, &err);
+
+	for (size_t k = 0; r == 0 && k < networks->n; k++)
+		r = network_check(machines, networks->v[k], &err);
+	if (r < 0)
+		return rollout_fail(rollout, "%s", err.text);
+	FOR_EACH_TARGET(t, rollout) {
+		t->links = json_array();
+		for (size_t k = 0; k < networks->n; k++)
+			ju_push(t->links, network_link(ju_arr(t->facts, "addresses"), networks->v[k]));
+	}
+	if (networks->n == 1 && rollout->n > 1)
+		command_note(
+			rollout->line,
+			"Warning: the interconnect has only one network, %s%s. A node that loses it panics. "
+			"Two private networks are safer (--networks; later: clinterconnect add)",
+			networks->v[0],
+			network_is_public(machines, networks->v[0]) ? ", and shares it with the clients"
+								    : "");
+	return EXIT_OK;
+}
+
+static int make_share(const struct rollout *rollout, const struct order *order, struct share *share)
+{
+	_cleanup_json_ json_t *description =
+		ju_pack("{ss, s[]}", "name", order->name ? order->name : CLUSTER_NAME_DEFAULT, "nodes");
+	struct err err = { 0 };
+
+	FOR_EACH_TARGET(t, rollout)
+		ju_push(ju_arr(description, "nodes"),
+			ju_pack("{ss, sO}", "name", t->name, "links", t->links));
+	if (infrastructure_from_description(description, &share->table, &err) < 0)
+		return rollout_fail(rollout, "%s", err.text);
+	if (getrandom(share->key, AUTHKEY_BYTES, 0) != AUTHKEY_BYTES)
+		return rollout_fail(rollout, "cannot get random numbers for a key: %s", strerror(errno));
+	share->generation = 1;
+	return EXIT_OK;
+}
+
+static int create(struct rollout *rollout, struct order *order)
+{
+	_cleanup_(share_done) struct share share = { 0 };
+	bool plan = cmdline_has(rollout->line, OPT_PLAN);
+	int code = choose_links(rollout, &order->networks);
+
+	if (code == EXIT_OK)
+		code = make_share(rollout, order, &share);
+	if (code != EXIT_OK)
+		return code;
+	rollout_say(rollout, "Cluster %s, with this interconnect:\n",
+		    infra_cluster(share.table, CLUSTER_NAME));
+	rollout_print_plan(rollout);
+	code = rollout_check(rollout, &share);
+	if (code == EXIT_OK)
+		code = rollout_test_links(rollout);
+	if (code != EXIT_OK)
+		return code;
+	rollout_say(rollout, "All machines and links are checked. %s\n",
+		    plan ? "Without --dry-run they get a key and the configuration, and start."
+			 : "Starting the nodes.");
+	if (!plan)
+		code = rollout_install(rollout, &share);
+	if (!plan && code == EXIT_OK)
+		code = start_and_wait(rollout);
+	if (code != EXIT_OK)
+		return code;
+	if (!plan)
+		rollout_say(rollout, "The cluster has its quorum, and all nodes are members.\n");
+	if (rollout->n == 2)
+		(void)fputs(CREATION_PAIR_ADVICE, cmdline_has(rollout->line, OPT_JSON) ? stderr : stdout);
+	print_result(rollout, share.table, true);
+	return EXIT_OK;
+}
+
+static const struct target *find_node(const struct rollout *rollout)
+{
+	FOR_EACH_TARGET(t, rollout)
+		if (ju_obj(t->facts, "table"))
+			return t;
+	return NULL;
+}
+
+int cluster_create_nodes(const struct cmdline *line)
+{
+	_cleanup_(order_done) struct order order = { 0 };
+	const struct target *node;
+	struct rollout rollout;
+	int code = read_order(line, &order);
+
+	if (code != EXIT_OK)
+		return code;
+	rollout_init(&rollout, line, "create the cluster");
+	for (size_t i = 0; i < order.nodes.n; i++)
+		rollout_add(&rollout, order.nodes.v[i], false);
+	code = rollout_open(&rollout);
+	node = find_node(&rollout);
+	if (code == EXIT_OK)
+		code = node ? repeat(&rollout, &order, node) : create(&rollout, &order);
+	rollout_close(&rollout);
+	return code;
+}

@@ -1,0 +1,22 @@
+/* Looks at the networks of this machine: its addresses, and whose datagrams arrive at them. */
+#pragma once
+#include "base/err.h"
+#include "base/infrastructure.h"
+
+/* The addresses as networks.h describes them; *ret: caller decrefs.  name: the name of this node. */
+int probe_addresses(const char *name, json_t **ret, struct err *err);
+
+struct probe {
+	int sockets[LINKS_MAX];
+	size_t links;
+};
+
+/* Opens the socket of the next link.  port 0: any free one.  Returns the port. */
+int probe_listen(struct probe *probe, const char *address, uint16_t port, struct err *err);
+/* A datagram that cannot be sent counts as lost. */
+void probe_send(const struct probe *probe, size_t link, const char *address, uint16_t port,
+		const char *token);
+/* Sets a key in `heard` for each address from which the token arrives.  Returns when it has `expected` keys,
+ * or when the links are quiet. */
+void probe_hear(const struct probe *probe, const char *token, size_t expected, json_t *heard);
+void probe_done(struct probe *probe);

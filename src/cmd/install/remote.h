@@ -1,0 +1,29 @@
+/* A conversation with "cluster create --serve" on one machine, over one connection of the system's ssh.
+ * Only the name of the machine is on a command line; all data goes through standard input. */
+#pragma once
+#include <sys/types.h>
+
+#include "base/buf.h"
+#include "base/err.h"
+#include "base/json.h"
+
+struct remote {
+	pid_t pid;  /* 0: closed */
+	int socket; /* its standard input and output */
+	int errors; /* a file with its standard error */
+	struct buf input;
+};
+
+/* How long to wait.  The wait also ends when the descriptor `interrupt` is readable; -1: none. */
+struct patience {
+	int ms, interrupt;
+};
+
+/* Connects, and checks the release there.  host NULL: this machine, without ssh.  Errors as below. */
+int remote_open(struct remote *remote, const char *host, struct patience patience, struct err *err);
+/* A failure shows when the reply is read. */
+void remote_send(struct remote *remote, const json_t *request);
+/* *ret: caller decrefs.  -EINTR: interrupted; -ETIMEDOUT; -EIO: the conversation has ended, and is closed. */
+int remote_receive(struct remote *remote, struct patience patience, json_t **ret, struct err *err);
+/* True if the other side has carried out all requests, and has ended in order. */
+bool remote_close(struct remote *remote);

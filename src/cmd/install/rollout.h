@@ -1,0 +1,61 @@
+/* Makes several machines nodes: the steps that "cluster create --nodes" and "clnode add" have in common.
+ *
+ *   open -> check -> test_links -> install -> start -> close
+ *
+ * The first three steps change nothing.  If the rollout is closed before the start, all machines are as they
+ * were. From the start on nothing is undone, because a node panics when the others leave it without a quorum.
+ *
+ * Each step prints its errors, for all machines, and returns an enum command_exit. */
+#pragma once
+#include "cmd/install/join.h"
+#include "cmd/install/remote.h"
+
+struct target {
+	const char *name; /* borrowed */
+	bool sponsor;	  /* a member on this machine, which only takes part in the test of the links */
+	json_t *links;	  /* [{"adapter","address"}], set by the caller; owned */
+	json_t *facts;	  /* "addresses", "table", "initial", "units", "running", "was_member"; see serve.c */
+	struct remote remote;
+	json_t *request, *reply;
+	bool installed;
+};
+
+struct rollout {
+	const struct cmdline *line;
+	const char *what; /* for "Failed to ..." */
+	struct target *targets;
+	size_t n;
+	int interrupt; /* readable after Ctrl-C */
+	bool started;
+};
+
+#define FOR_EACH_TARGET(t, rollout) \
+	for (struct target * (t) = (rollout)->targets; (t) < (rollout)->targets + (rollout)->n; (t)++)
+
+/* From here on Ctrl-C ends the present step, and not the program. */
+void rollout_init(struct rollout *rollout, const struct cmdline *line, const char *what);
+void rollout_add(struct rollout *rollout, const char *name, bool sponsor);
+/* Connects to the machines, and gets their facts. */
+int rollout_open(struct rollout *rollout);
+/* share: the table and the key; its node does not matter. */
+int rollout_check(struct rollout *rollout, const struct share *share);
+int rollout_test_links(struct rollout *rollout);
+int rollout_install(struct rollout *rollout, const struct share *share);
+/* Disables the units of --disable, and starts the nodes that have never been members. */
+int rollout_start(struct rollout *rollout);
+/* Waits until these nodes are members. */
+int rollout_wait(struct rollout *rollout);
+void rollout_close(struct rollout *rollout);
+
+/* Fails if Ctrl-C was pressed.  Each step does this, too. */
+int rollout_check_interrupt(const struct rollout *rollout);
+/* Would rollout_start() change anything? */
+bool rollout_has_work(const struct rollout *rollout);
+/* The addresses of the machines, as networks.h wants them; caller decrefs. */
+json_t *rollout_addresses(const struct rollout *rollout);
+/* Prints each node with its links, and the units that will be disabled. */
+void rollout_print_plan(const struct rollout *rollout);
+/* Prints to standard output, but not with --json. */
+void rollout_say(const struct rollout *rollout, const char *format, ...) _printf_(2, 3);
+/* Prints the error, and returns EXIT_REFUSED. */
+int rollout_fail(const struct rollout *rollout, const char *format, ...) _printf_(2, 3);

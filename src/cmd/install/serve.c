@@ -1,0 +1,321 @@
+/* cluster create --serve: carries out the requests of rollout.c on this machine.  Each request and each reply
+ * is one line of JSON.  If the input ends between "install" and "keep", the installation is undone: the
+ * machine that gave the orders has died, or cannot be reached. */
+#include <errno.h>
+#include <fcntl.h>
+#include <signal.h>
+#include <stdio.h>
+#include <sys/file.h>
+
+#include "base/paths.h"
+#include "cmd/install/commands.h"
+#include "cmd/install/creation.h"
+#include "cmd/install/machine.h"
+#include "cmd/install/probe.h"
+#include "lib/ask.h"
+
+#define LOCK_FILE	  "/run/cluster-create.lock"
+#define EPOCH_FILE	  "/var/cluster/cmm/epoch" /* exists from the first membership on */
+#define STATUS_TIMEOUT_MS 2000
+
+struct server {
+	struct creation creation;
+	struct probe probe;
+	json_t *heard;
+	struct strlist notes; /* for the next reply */
+	int lock;
+	bool kept;
+};
+
+/* ---- looking ---- */
+
+static int take_lock(struct server *s, struct err *err)
+{
+	if (geteuid() != 0)
+		return err_set(err, -EPERM, "it takes root, and sudo is not installed: log in as root");
+	s->lock = open(path_state(LOCK_FILE), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+	if (s->lock < 0)
+		return err_set(err, -errno, "cannot open %s: %s", LOCK_FILE, strerror(errno));
+	if (flock(s->lock, LOCK_EX | LOCK_NB) < 0)
+		return err_set(
+			err, -EBUSY,
+			"another cluster create or clnode add works on this machine, or two of the names "
+			"lead to it: wait for that command, or correct the names");
+	return 0;
+}
+
+static bool unit_is(const char *question, const char *unit)
+{
+	return machine_run((const char *const[]){ "systemctl", question, "--", unit, NULL }, NULL) == 0;
+}
+
+/* "is-enabled" also succeeds for a static unit, which cannot be disabled. */
+static bool unit_is_enabled(const char *unit)
+{
+	_cleanup_free_ char *state = NULL;
+
+	return machine_run((const char *const[]){ "systemctl", "is-enabled", "--", unit, NULL }, &state) ==
+		       0 &&
+	       strncmp(state, "enabled", 7) == 0;
+}
+
+/* Adds those units to ret that run or start at boot. */
+static int find_units(struct server *s, const json_t *units, json_t *ret, struct err *err)
+{
+	json_t *item;
+	size_t i;
+
+	json_array_foreach(units, i, item) {
+		const char *unit = json_string_value(item);
+		_cleanup_free_ char *state = NULL;
+
+		if (!machine_has_systemd()) {
+			strlist_take(&s->notes, xasprintf("The machine does not use systemd: make sure that "
+							  "nothing starts %s at boot",
+							  unit));
+			continue;
+		}
+		if (machine_run((const char *const[]){ "systemctl", "show", "--value", "-p", "LoadState",
+						       "--", unit, NULL },
+				&state) != 0 ||
+		    streq(state, "not-found\n"))
+			return err_set(err, -ENOENT,
+				       "systemd has no unit %s to disable: install its package first", unit);
+		if (unit_is("is-active", unit) || unit_is_enabled(unit))
+			ju_push(ret, json_incref(item));
+	}
+	return 0;
+}
+
+static json_t *read_status(void)
+{
+	json_t *status = NULL;
+
+	(void)ask_cluster(ASK_CLUSTER("Status"), NULL, STATUS_TIMEOUT_MS, &status,
+			  NULL); /* NULL says it all */
+	return status;
+}
+
+static int inspect(struct server *s, const json_t *request, json_t *reply, struct err *err)
+{
+	_cleanup_json_ json_t *addresses = NULL, *table = NULL, *initial = NULL, *units = json_array();
+	_cleanup_json_ json_t *status = read_status();
+	int r = take_lock(s, err);
+
+	if (r == 0)
+		r = probe_addresses(ju_str(request, "name", ""), &addresses, err);
+	if (r == 0)
+		r = creation_read_tables(&table, &initial, err);
+	if (r == 0)
+		r = find_units(s, ju_arr(request, "units"), units, err);
+	if (r < 0)
+		return r;
+	ju_set_new(reply, "facts",
+		   ju_pack("{sO, sO*, sO*, sO, sb, sb}", "addresses", addresses, "table", table, "initial",
+			   initial, "units", units, "running", status != NULL, "was_member",
+			   access(path_state(EPOCH_FILE), F_OK) == 0));
+	return 0;
+}
+
+static int check(struct server *s, const json_t *request, json_t *reply, struct err *err)
+{
+	int r;
+
+	share_done(&s->creation.share);
+	r = share_from_json(ju_obj(request, "share"), &s->creation.share, err);
+	return r < 0 ? r : creation_check(&s->creation, &s->notes, err);
+}
+
+static int tell_status(struct server *s, const json_t *request, json_t *reply, struct err *err)
+{
+	_cleanup_json_ json_t *status = read_status();
+
+	ju_set_bool(reply, "ready", ju_bool(status, "ready", false));
+	ju_set_str(reply, "waiting_for", ju_str(status, "waiting_for", "clusterd does not answer"));
+	return 0;
+}
+
+/* ---- testing the links ---- */
+
+static int open_links(struct server *s, const json_t *request, json_t *reply, struct err *err)
+{
+	_cleanup_json_ json_t *ports = json_array();
+	json_t *link;
+	size_t k;
+
+	json_array_foreach(ju_arr(request, "links"), k, link) {
+		int port = probe_listen(&s->probe, ju_str(link, "address", ""),
+					(uint16_t)ju_int(request, "port", 0), err);
+
+		if (port < 0)
+			return port;
+		ju_push(ports, json_integer(port));
+	}
+	ju_set_new(reply, "ports", TAKE_PTR(ports));
+	return 0;
+}
+
+static int send_tokens(struct server *s, const json_t *request, json_t *reply, struct err *err)
+{
+	json_t *to;
+	size_t i;
+
+	json_array_foreach(ju_arr(request, "to"), i, to)
+		probe_send(&s->probe, (size_t)ju_int(to, "link", 0), ju_str(to, "address", ""),
+			   (uint16_t)ju_int(to, "port", 0), ju_str(request, "token", ""));
+	return 0;
+}
+
+static int hear_tokens(struct server *s, const json_t *request, json_t *reply, struct err *err)
+{
+	probe_hear(&s->probe, ju_str(request, "token", ""), (size_t)ju_int(request, "expected", 0), s->heard);
+	ju_set_new(reply, "heard", json_incref(s->heard));
+	return 0;
+}
+
+/* ---- changing ---- */
+
+static int install(struct server *s, const json_t *request, json_t *reply, struct err *err)
+{
+	int r = check(s, request, reply, err);
+
+	strlist_done(&s->notes); /* the request "check" has brought them */
+	probe_done(&s->probe);
+	return r < 0 ? r : creation_run(&s->creation, err);
+}
+
+static int keep(struct server *s, const json_t *request, json_t *reply, struct err *err)
+{
+	s->kept = true;
+	return 0;
+}
+
+static int undo(struct server *s, const json_t *request, json_t *reply, struct err *err)
+{
+	creation_undo(&s->creation);
+	return 0;
+}
+
+static int run_or_explain(const char *const argv[], const char *what, struct err *err)
+{
+	_cleanup_free_ char *output = NULL;
+	int r = machine_run_with(argv, "", &output);
+
+	if (r == 0)
+		return 0;
+	return err_set(err, -EIO, "cannot %s: %s", what, r < 0 ? strerror(-r) : machine_last_line(output));
+}
+
+static int disable(struct server *s, const json_t *request, json_t *reply, struct err *err)
+{
+	json_t *unit;
+	size_t i;
+
+	json_array_foreach(ju_arr(request, "units"), i, unit) {
+		const char *const argv[] = { "systemctl", "disable", "--now", "--", json_string_value(unit),
+					     NULL };
+		_cleanup_free_ char *what = xasprintf("disable %s", json_string_value(unit));
+		int r = run_or_explain(argv, what, err);
+
+		if (r < 0)
+			return r;
+	}
+	return 0;
+}
+
+static int start(struct server *s, const json_t *request, json_t *reply, struct err *err)
+{
+	if (s->creation.done)
+		creation_finish(&s->creation, &s->notes);
+	if (!machine_has_systemd())
+		strlist_add(&s->notes,
+			    "The machine does not use systemd: run " PREFIX_SC "/node-boot at each boot");
+	return run_or_explain((const char *const[]){ PREFIX_SC "/node-service", "start", NULL },
+			      "start the cluster software", err);
+}
+
+/* ---- the conversation ---- */
+
+static int carry_out(struct server *s, const json_t *request, json_t *reply, struct err *err)
+{
+	static const struct {
+		const char *op;
+		int (*run)(struct server *s, const json_t *request, json_t *reply, struct err *err);
+	} ops[] = {
+		{ "inspect", inspect },	 { "check", check },	    { "listen", open_links },
+		{ "send", send_tokens }, { "hear", hear_tokens },   { "install", install },
+		{ "keep", keep },	 { "undo", undo },	    { "disable", disable },
+		{ "start", start },	 { "status", tell_status },
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(ops); i++)
+		if (streq(ops[i].op, ju_str(request, "op", "")))
+			return ops[i].run(s, request, reply, err);
+	return err_set(err, -EINVAL, "the request is unknown: install the same release on all machines");
+}
+
+static void say(json_t *message)
+{
+	_cleanup_free_ char *text = ju_dump(message);
+
+	json_decref(message);
+	(void)printf("%s\n", text);
+	(void)fflush(stdout); /* if nobody listens, the input ends, too */
+}
+
+static void answer(struct server *s, const char *line)
+{
+	_cleanup_json_ json_t *request = json_loads(line, 0, NULL);
+	json_t *reply = ju_pack("{s[]}", "notes");
+	struct err err = { 0 };
+
+	if (carry_out(s, request, reply, &err) < 0)
+		ju_set_str(reply, "error", err.text);
+	for (size_t i = 0; i < s->notes.n; i++)
+		ju_push(ju_arr(reply, "notes"), ju_string(s->notes.v[i]));
+	strlist_done(&s->notes);
+	say(reply);
+}
+
+static volatile sig_atomic_t told_to_end;
+
+static void on_signal(int number)
+{
+	told_to_end = 1;
+}
+
+/* A signal ends the conversation, but never a step.  The daemons that start from here inherit no blocked or
+ * ignored signal. */
+static void catch_signals(void)
+{
+	static const int signals[] = { SIGHUP, SIGINT, SIGPIPE, SIGTERM };
+	sigset_t none;
+
+	for (size_t i = 0; i < ARRAY_SIZE(signals); i++)
+		(void)sigaction(signals[i], &(struct sigaction){ .sa_handler = on_signal }, NULL);
+	(void)sigemptyset(&none);
+	(void)sigprocmask(SIG_SETMASK, &none, NULL);
+}
+
+int cluster_create_serve(const struct cmdline *line)
+{
+	struct server s = { .lock = -1 };
+	_cleanup_free_ char *request = NULL;
+	size_t room = 0;
+
+	if (geteuid() != 0) /* without sudo, "inspect" reports the lack */
+		(void)execlp("sudo", "sudo", "-n", PREFIX_BIN "/cluster", "create", "--serve", NULL);
+	catch_signals();
+	s.heard = json_object();
+	(void)printf("\n"); /* a login script may have left a line open */
+	say(ju_pack("{ss}", "parhelion", PARHELION_VERSION));
+	while (!told_to_end && getline(&request, &room, stdin) > 0)
+		answer(&s, request);
+	if (!s.kept)
+		creation_undo(&s.creation);
+	probe_done(&s.probe);
+	share_done(&s.creation.share);
+	json_decref(s.heard);
+	closep(&s.lock);
+	return EXIT_OK;
+}
