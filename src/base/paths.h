@@ -28,6 +28,7 @@ void daemon_ready(void);
 #define PATH_CFSD_SOCK      "/run/cluster/cfsd.sock"
 #define PATH_WEBD_SOCK      "/run/cluster/webd.sock"
 #define PATH_CFS            "/run/cluster/cfs"       /* NAME in it: where the server mounts that file system */
+#define PATH_MOUNT_POINTS   "/var/cluster/cfs/mount_points"
 #define PATH_DID            "/dev/did"          /* names of the disks, the same on all nodes */
 #define PATH_CONTAINERS     "/var/cluster/containers"   /* NAME in it has the socket for that container */
 #define PATH_CONTAINER_MACHINE "/run/cluster-machine"   /* the same directory, inside the container */

@@ -12,6 +12,7 @@
 #include "cfs/hub.h"
 #include "cfs/mount.h"
 #include "cfs/native.h"
+#include "cfs/points.h"
 
 #define MOUNTS_MAX 256
 #define AGAIN_MS   5000
@@ -49,7 +50,7 @@ static void on_again(uv_timer_t *timer)
 		configure(config);
 }
 
-/* After a failed mount, or an umount by hand: programs would write to the directory below it. */
+/* After a failed mount, or an umount by hand. */
 static void mount_later(void) { (void)uv_timer_start(&d.again, on_again, AGAIN_MS, 0); }
 
 static void on_mounted(const char *name)
@@ -156,6 +157,8 @@ static void configure(const json_t *request)
 	size_t i;
 
 	hub_configure(d.loop, request);
+	if (ju_arr(request, "mount_points"))    /* the clusterd of 0.1.0 does not send them */
+		points_configure(ju_arr(request, "mount_points"));
 	retire_others(list);
 	native_configure(d.loop, list);
 	json_decref(d.config);

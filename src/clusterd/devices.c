@@ -19,6 +19,7 @@
 struct devices {
 	uint32_t self;
 	struct child *quorumd, *devd, *cfsd;
+	bool had_mount_points;  /* when this node was up last; cfsd may have to end their guards */
 	json_t *shared;         /* the last result of shared_names() */
 	struct child *zonesd[NODE_ID_MAX + 1];  /* by the id of the container; NULL: this node has never had it */
 	uv_loop_t *loop;
@@ -147,8 +148,7 @@ static void add_server(json_t *filesystem, const json_t *table, uint32_t self)
 	json_object_set_new(filesystem, "addresses", node == self ? ju_pack("[s]", "127.0.0.1") : addresses_of(table, node));
 }
 
-/* list: taken. */
-static json_t *cfsd_config(const struct devices *d, const json_t *table, const struct rgm *rgm, json_t *list)
+static json_t *cfsd_config(const struct devices *d, const json_t *table, const struct rgm *rgm, json_t *list, json_t *points)
 {
 	json_t *members = json_array(), *filesystem;
 	size_t i;
@@ -157,7 +157,8 @@ static json_t *cfsd_config(const struct devices *d, const json_t *table, const s
 		add_server(filesystem, table, d->self);
 	FOR_EACH_NODE(node, rgm_not_dead(rgm))
 		ju_push(members, json_integer(node));
-	return ju_pack("{si,ss,sI,so,so}", "id", 0, "op", "configure", "self", (json_int_t)d->self, "members", members, "filesystems", list);
+	return ju_pack("{si,ss,sI,so,sO,sO}", "id", 0, "op", "configure", "self", (json_int_t)d->self, "members", members, "filesystems", list,
+		       "mount_points", points);
 }
 
 /* ---- containers ---- */
@@ -179,16 +180,14 @@ static void configure_containers(struct devices *d, const json_t *table)
 
 void devices_filesystems(struct devices *d, const struct ccr *ccr, const struct rgm *rgm)
 {
-	json_t *list = rgm_filesystems(rgm);
+	_cleanup_json_ json_t *list = rgm_filesystems(rgm), *points = rgm_mount_points(rgm);
 	_cleanup_json_ json_t *before = d->shared;
 
 	d->shared = shared_names(list);
 	if (!json_equal(before, d->shared))
 		devices_configure(d, ccr);
-	if (json_array_size(list) || child_is_needed(d->cfsd))
-		child_configure(d->cfsd, cfsd_config(d, ccr_table(ccr, "infrastructure"), rgm, list));
-	else
-		json_decref(list);
+	if (json_array_size(points) || d->had_mount_points || child_is_needed(d->cfsd))
+		child_configure(d->cfsd, cfsd_config(d, ccr_table(ccr, "infrastructure"), rgm, list, points));
 }
 
 
@@ -223,6 +222,7 @@ struct devices *devices_new(uv_loop_t *loop, uint32_t self, void (*ended)(void *
 	*d = (struct devices) { .self = self, .shared = json_array(), .loop = loop, .ended = ended, .ctx = ctx };
 	d->quorumd = child_new(loop, PREFIX_SC "/quorumd", ended, ctx);
 	d->devd = child_new(loop, PREFIX_SC "/devd", ended, ctx);
+	d->had_mount_points = access(path_state(PATH_MOUNT_POINTS), F_OK) == 0;
 	d->cfsd = child_new(loop, PREFIX_SC "/cfsd", ended, ctx);
 	return d;
 }

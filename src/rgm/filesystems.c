@@ -47,6 +47,23 @@ json_t *rgm_filesystems(const struct rgm *rgm)
 	return list;
 }
 
+json_t *rgm_mount_points(const struct rgm *rgm)
+{
+	json_t *list = json_array();
+
+	if (!has_type(rgm))
+		return list;
+	for (size_t g = 0; g < rgm->rg_count; g++)
+		for (size_t i = 0; i < rgm->rgs[g]->rs_count; i++) {
+			const struct rgm_rs *rs = rgm->rgs[g]->rs[i];
+			const char *point = rs->rt->is_filesystem ? rs_prop(rs, "MountPoint") : NULL;
+
+			if (point && *point == '/')
+				ju_push(list, ju_string(point));
+		}
+	return list;
+}
+
 nodeset rgm_not_dead(const struct rgm *rgm)
 {
 	nodeset nodes = 0;

@@ -80,6 +80,7 @@ json_t *rgm_scalable(const struct rgm *rgm);
  *   {"name":"web-fs","path":"/global/web","device":"/dev/did/dsk/d4","fstype":"ext4","options":"","node":2,"found":"epoch 7, port 33817"}
  * node, found: the node of the last server, and what that has told; 0 and "" before the first one. */
 json_t *rgm_filesystems(const struct rgm *rgm);
+json_t *rgm_mount_points(const struct rgm *rgm);        /* their paths, also those of disabled ones; caller decrefs */
 /* The members, and lost nodes that are not known to be dead. */
 nodeset rgm_not_dead(const struct rgm *rgm);
 

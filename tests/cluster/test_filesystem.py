@@ -30,6 +30,10 @@ def mounted(cluster):
     return [n for n in cluster.nodes() if " /global/web " in cluster.cmd(n, "cat", "/proc/mounts").stdout]
 
 
+def may_write(cluster, node):
+    return cluster.cmd(node, "sh", "-c", "touch /global/web/astray && rm /global/web/astray").returncode == 0
+
+
 def test_all_members_see_it(cluster):
     cluster.wait_for(lambda _: mounted(cluster) == cluster.nodes(), why="the mounts")
     cluster.lab.sh("node3", "echo one >/global/web/file")
@@ -93,6 +97,7 @@ def test_services_wait_for_it(cluster):
 def test_disable(cluster):
     do(cluster, "clrs disable global-web")
     cluster.wait_for(lambda _: not mounted(cluster), why="the end of the mounts")
+    assert not any(may_write(cluster, node) for node in cluster.nodes())
     do(cluster, "clrs enable global-web")
     cluster.wait_for(lambda _: mounted(cluster) == cluster.nodes(), why="the mounts")
     assert cluster.lab.sh("node2", "cat /global/web/file") == "one\n"
@@ -136,6 +141,26 @@ def test_wrong_places(cluster):
         assert done.returncode != 0 and why in done.stderr, done.stderr
     done = cluster.cmd("node1", "cldevice", "remove", "d1")
     assert done.returncode != 0 and "device group disk-d1 has it" in done.stderr
+
+
+def test_the_mount_point_refuses_writes_without_the_cluster(cluster):
+    """Also below a directory that was written there by mistake.  A node that missed the umount ends the protection later."""
+    lab = cluster.lab
+    lab.sh("node3", "touch /etc/cluster/off")
+    cluster.boot_again("node3")
+    assert not may_write(cluster, "node3")
+    lab.sh("node3", "chattr -i /global/web; mkdir /global/web/old; /usr/cluster/lib/sc/node-service start")
+    cluster.wait_for(lambda _: mounted(cluster) == cluster.nodes(), why="the mounts")
+    lab.sh("node3", "touch /etc/cluster/off")
+    cluster.boot_again("node3")
+    assert cluster.cmd("node3", "touch", "/global/web/old/astray").returncode != 0
+    cluster.wait_online("global-web-rg")
+    do(cluster, "cluster umount /global/web")
+    lab.sh("node3", "/usr/cluster/lib/sc/node-service start")
+    cluster.wait_members()
+    cluster.wait_for(lambda _: all(may_write(cluster, node) for node in cluster.nodes()), why="the end of the protection")
+    lab.sh("node3", "rmdir /global/web/old")
+    do(cluster, "cluster mount d1 /global/web")
 
 
 def test_umount(cluster):
