@@ -32,6 +32,7 @@
 #define INTENT_XATTR  "trusted.parhelion.intent"
 #define ANSWERS_XATTR "trusted.parhelion.answers"
 #define EPOCH_XATTR   "trusted.parhelion.epoch"
+#define VERSION_XATTR "trusted.parhelion.version"       /* of these attributes, as text; missing: 1 */
 #define PROBE_FILE    "probe"
 #define LIST_BYTES    (32 * 1024)
 #define ROOM_BYTES    (64u << 20)       /* with less free space nobody gets a delegation, so that write() itself reports a full disk */
@@ -188,6 +189,28 @@ static int open_directories(struct disk *d, const char *path, struct err *err)
 	return 0;
 }
 
+/* 0: the attribute is missing; 1: it is in *ret. */
+static int read_own(const struct disk *d, const char *name, void *ret, size_t size, struct err *err)
+{
+	ssize_t n = fgetxattr(d->own, name, ret, size);
+
+	if (n == (ssize_t)size || (n < 0 && errno == ENODATA))
+		return n >= 0;
+	if (n < 0 && errno != ERANGE)
+		return err_set(err, -errno, "cannot read the attribute %s of %s: %s", name, OWN_DIRECTORY, strerror(errno));
+	return err_set(err, -EBADMSG, "the attribute %s of %s is damaged; mount the file system by hand, and remove it with setfattr -x", name,
+		       OWN_DIRECTORY);
+}
+
+static int check_version(const struct disk *d, struct err *err)
+{
+	char version[16] = "";
+
+	if (fgetxattr(d->own, VERSION_XATTR, version, sizeof version - 1) < 0 ? errno != ERANGE : streq(version, "1"))
+		return 0;
+	return err_set(err, -EPROTO, "a newer release has served this file system; install that release");
+}
+
 static int store_answers(struct disk *d, uint32_t node)
 {
 	struct cfs_bytes *bytes = answers_encode(d->answers, node);
@@ -228,10 +251,11 @@ static int complete_change(struct disk *d, struct err *err)
 	struct stored_intent s;
 	struct file_handle_wire now = { 0 };
 	struct cfs_bytes *bytes = NULL;
-	int fd, r = 0;
+	int fd, r = read_own(d, INTENT_XATTR, &s, sizeof s, err);
 
-	if (fgetxattr(d->own, INTENT_XATTR, &s, sizeof s) != sizeof s)
-		return 0;                               /* the file system is new */
+	if (r <= 0)
+		return r;                               /* 0: the file system is new */
+	r = 0;
 	fd = open_handle(d, &s.directory, O_RDONLY | O_DIRECTORY);
 	if (fd >= 0 && get_handle(fd, s.intent.name, &now) == 0)
 		bytes = cfs_bytes_new(&now, sizeof now);
@@ -246,10 +270,12 @@ static int complete_change(struct disk *d, struct err *err)
 /* On the disk before anybody hears of it, so that no two servers have the same. */
 static int begin_epoch(struct disk *d, uint32_t wanted, struct err *err)
 {
-	uint32_t last = (uint32_t)(answers_last(d->answers) >> CFS_NUMBER_BITS), stored;
+	uint32_t last = (uint32_t)(answers_last(d->answers) >> CFS_NUMBER_BITS), stored = 0;
+	int r = read_own(d, EPOCH_XATTR, &stored, sizeof stored, err);
 
-	if (fgetxattr(d->own, EPOCH_XATTR, &stored, sizeof stored) == sizeof stored)
-		last = MAX(last, stored);
+	if (r < 0)
+		return r;
+	last = MAX(last, stored);
 	if (wanted && wanted <= last)
 		return err_set(err, -EINVAL, "the file system was served in epoch %u, so epoch %u is too low", last, wanted);
 	d->epoch = wanted ? wanted : last + 1;
@@ -293,6 +319,7 @@ int disk_open(const struct disk_setting *setting, struct disk **ret, struct err 
 		d->directory = r < 0 ? NULL : xstrdup(setting->directory);
 	}
 	r = r < 0 ? r : open_directories(d, setting->directory, err);
+	r = r < 0 ? r : check_version(d, err);
 	r = r < 0 ? r : load_answers(d, d->answers, err);
 	r = r < 0 ? r : complete_change(d, err);
 	r = r < 0 ? r : begin_epoch(d, setting->epoch, err);

@@ -6,6 +6,9 @@
 #include <stdio.h>
 #include <sys/random.h>
 
+#include "base/log.h"
+#include "base/nodeset.h"
+
 #define VERSION       3u
 #define HELLO_MS      3000      /* from the connection to the other side's hello */
 #define ALIVE_MS      1000      /* each side says how much it has received, also when there is nothing else to send */
@@ -76,7 +79,7 @@ static bool is_genuine(const struct link *l, const struct link_hello *h)
 	unsigned char proof[PMF_PROOF_BYTES];
 
 	prove(l, h, l->challenge, !l->is_server, proof);
-	return memeql_sec(proof, h->proof, sizeof proof) && h->version == VERSION && memchr(h->name, 0, sizeof h->name);
+	return memeql_sec(proof, h->proof, sizeof proof) && memchr(h->name, 0, sizeof h->name);
 }
 
 /* ---- the end of a link ---- */
@@ -225,10 +228,28 @@ static void begin(struct link *l)
 	l->events->ready(l->owner, l, &l->other);
 }
 
+/* The other side tries again ten times a second, so the log has each node once. */
+static void refuse_version(struct link *l)
+{
+	static nodeset told;
+	uint32_t node = l->other.node;
+
+	if (node >= 1 && node <= NODE_ID_MAX && !nodeset_has(told, node)) {
+		told |= node_bit(node);
+		log_err("%s: node %u speaks version %u of the file system protocol, and this node version %u; install the same release",
+			l->other.name, node, l->other.version, VERSION);
+	}
+	link_close(l, "the other side has another version of the protocol");
+}
+
 static void handle_hello(struct link *l)
 {
 	if (!is_genuine(l, &l->other)) {
 		link_close(l, "the other side does not have the key of this cluster");
+		return;
+	}
+	if (l->other.version != VERSION) {
+		refuse_version(l);
 		return;
 	}
 	struct link_end *end = l->events->hello(l->owner, &l->other);

@@ -7,6 +7,7 @@
 
 #include "base/buf.h"
 #include "base/json.h"
+#include "base/log.h"
 #include "base/paths.h"
 
 #define LOOK_MAX 1000                   /* old entries that one call of journal_next() skips at most */
@@ -152,23 +153,29 @@ static void load_tail(struct journal *j)
 	_cleanup_free_ char *name = file_name(0);
 	FILE *f = fopen(name, "re");
 	char *line = NULL;
-	size_t cap = 0;
+	size_t cap = 0, damaged = 0;
+	bool cut = false;
 	ssize_t n;
 
 	if (!f)
 		return;
 	(void)fseek(f, 0, SEEK_END);
-	if (ftell(f) > (long)JOURNAL_MEMORY)
+	cut = ftell(f) > (long)JOURNAL_MEMORY;
+	if (cut)
 		(void)fseek(f, -(long)JOURNAL_MEMORY, SEEK_END);
 	else
 		rewind(f);
 	while ((n = getline(&line, &cap, f)) > 0) {
-		json_t *entry = json_loadb(line, (size_t)n, 0, NULL);   /* the first one may be half a line */
+		json_t *entry = json_loadb(line, (size_t)n, 0, NULL);
 
 		if (entry)
 			remember(j, line, (size_t)(line[n - 1] == '\n' ? n - 1 : n), ju_int(entry, "w", 0));
+		damaged += !entry && !cut && line[n - 1] == '\n';       /* the first and the last one may be half a line */
+		cut = false;
 		json_decref(entry);
 	}
+	if (damaged)
+		log_warn("%zu damaged lines of the journal in %s are left out of cluster timeline", damaged, path_state(PATH_JOURNAL));
 	free(line);
 	fclose(f);
 }

@@ -35,13 +35,14 @@ static void add(struct quarantine *q, struct quarantine_start start)
 	q->start[q->count++] = start;
 }
 
-void quarantine_read(struct quarantine *q, const char *text)
+bool quarantine_read(struct quarantine *q, const char *text)
 {
 	struct strlist lines = { 0 };
+	bool whole = true;
 
 	*q = (struct quarantine) { 0 };
 	if (!text)
-		return;
+		return true;
 	strlist_split(&lines, text, "\n");
 	for (size_t i = 0; i < lines.n; i++) {
 		int64_t wall_ms;
@@ -51,8 +52,11 @@ void quarantine_read(struct quarantine *q, const char *text)
 			q->on = true;
 		else if (sscanf(lines.v[i], "%" SCNd64 " %u", &wall_ms, &kind) == 2 && kind < START_KIND_COUNT)
 			add(q, (struct quarantine_start) { wall_ms, (enum quarantine_kind)kind });
+		else
+			whole = false;
 	}
 	strlist_done(&lines);
+	return whole && *text;
 }
 
 char *quarantine_text(const struct quarantine *q)

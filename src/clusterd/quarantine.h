@@ -21,8 +21,8 @@ struct quarantine {
 
 /* From the infrastructure table; NULL: the defaults. */
 struct quarantine_rule quarantine_rule_of(const json_t *table);
-/* text NULL: clusterd stopped cleanly, or never ran.  Invalid lines are ignored. */
-void  quarantine_read(struct quarantine *q, const char *text);
+/* text NULL: clusterd stopped cleanly, or never ran.  False: it has invalid lines, which are left out. */
+bool  quarantine_read(struct quarantine *q, const char *text);
 char *quarantine_text(const struct quarantine *q);              /* caller frees */
 /* Adds a start of clusterd.  Returns q->on. */
 bool  quarantine_started(struct quarantine *q, struct quarantine_rule rule, int64_t wall_ms);

@@ -4,22 +4,27 @@
 #include <fcntl.h>
 #include <stdio.h>
 
+#include "base/file.h"
 #include "base/log.h"
 #include "base/paths.h"
 #include "clusterd/node.h"
 
 #define STARTS_DIR  "/var/cluster/cmm"
 #define STARTS_FILE "/var/cluster/cmm/starts"
-#define TEXT_MAX    8192                /* more than the longest list needs; the rest of a longer file is not read */
+#define TEXT_MAX    8192                /* more than the longest list needs */
 
+/* The list only protects the other nodes from disturbances, so a damaged one does not keep this node out. */
 static void read_starts(struct quarantine *q)
 {
-	_cleanup_close_ int fd = open(path_state(STARTS_FILE), O_RDONLY | O_CLOEXEC);
-	char text[TEXT_MAX + 1];
-	ssize_t n = fd < 0 ? -1 : read(fd, text, TEXT_MAX);
+	_cleanup_free_ char *text = NULL, *copy = xasprintf("%s.damaged", path_state(STARTS_FILE));
+	size_t len = 0;
+	int r = file_read(path_state(STARTS_FILE), TEXT_MAX, &text, &len, NULL);
 
-	text[MAX(n, 0)] = '\0';
-	quarantine_read(q, n < 0 ? NULL : text);
+	if (quarantine_read(q, r == -ENOENT ? NULL : r < 0 ? "" : text))
+		return;
+	(void)rename(path_state(STARTS_FILE), copy);    /* only for analysis */
+	log_err("%s is damaged, and was renamed to %s; earlier crashes of this node may not count towards its quarantine",
+		path_state(STARTS_FILE), copy);
 }
 
 static int sync_dir(void)

@@ -103,6 +103,8 @@ int qs_state_from_json(const json_t *o, struct qs_state *ret, struct err *err)
 	uint64_t number;
 	int r;
 
+	if (json_object_get(o, "version") && ju_int(o, "version", 0) != 1)
+		return err_set(err, -EPROTO, "a newer release has written it; install that release again");
 	if (!*cluster || strlen(cluster) > QUORUM_NAME_MAX || quorum_hex(id, &number) < 0 || number > UINT32_MAX)
 		return err_set(err, -EINVAL, "the name or the id of the cluster is missing or not valid");
 	memcpy(s.cluster, cluster, strlen(cluster) + 1);
