@@ -426,11 +426,17 @@ class Lab:
 
     # ---- life of a node ----
 
-    def boot(self, name):
-        """Starts a node that crashed, panicked or was shut down.  Its disk and cables stay the same."""
-        with self._changing():
+    def boot(self, name, stage=None):
+        """Starts a node that crashed, panicked or was shut down.  Its disk and cables stay the same.
+
+        stage: another installation for this node, from now on."""
+        with self._changing() as config:
             if self.status(name).pid:
                 raise LabError(f"{name} is already up; clusterlab crash {name}, or reboot")
+            if stage:
+                _check_stage(stage)
+                config.setdefault("stages", {})[name] = str(pathlib.Path(stage).resolve())
+                _write_json(self.run / "lab.json", config)
             self._boot(name)
 
     def reboot(self, name):
@@ -486,8 +492,9 @@ class Lab:
             options += ["port", switch.port_index(name, link)]
         for mount in config["mounts"]:
             options += ["overlay", f"{mount}:{self._disk(name, mount)}"]
-        if config["stage"]:
-            options += ["bind-ro", f"{config['stage']}{PREFIX}:{PREFIX}"]
+        stage = config.get("stages", {}).get(name, config["stage"])
+        if stage:
+            options += ["bind-ro", f"{stage}{PREFIX}:{PREFIX}"]
         options += ["bind-ro", f"{pathlib.Path(self.helper).parent}:{TOOLS}"]
         for source, target in clusterlab_disks.COVERED.items():
             options += ["bind-ro", f"{clusterlab_disks.sys_root(self.disks, name) / source}:{target}"]
@@ -812,6 +819,11 @@ def _names(nodes, clients):
     return [f"node{i + 1}" for i in range(nodes)] + [f"client{i + 1}" for i in range(clients)]
 
 
+def _check_stage(stage):
+    if not pathlib.Path(f"{stage}{PREFIX}").is_dir():
+        raise LabError(f"{stage}{PREFIX}: no such directory; DESTDIR={stage} meson install")
+
+
 def _check_request(nodes, clients, stage, setup):
     if os.geteuid() != 0:
         raise LabError("needs root, for namespaces and mounts; try sudo")
@@ -821,8 +833,8 @@ def _check_request(nodes, clients, stage, setup):
     for tool in ("ip", "nft"):
         if not shutil.which(tool):
             raise LabError(f"{tool}: not found; apt-get install iproute2 nftables")
-    if stage and not pathlib.Path(f"{stage}{PREFIX}").is_dir():
-        raise LabError(f"{stage}{PREFIX}: no such directory; DESTDIR={stage} meson install")
+    if stage:
+        _check_stage(stage)
     if setup and not os.access(setup, os.X_OK):
         raise LabError(f"{setup}: not an executable file")
 
