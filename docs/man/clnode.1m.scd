@@ -34,6 +34,9 @@ It limits the sum of the Load\_factors of the resource groups on the node (*rg\_
 exceed the hard limit. A group avoids the node if the sum would exceed the soft limit. The default is a soft limit of 0 and no hard limit. The soft limit cannot be
 higher than the hard limit. A name begins with a letter, followed by letters, digits, \_ and -; upper and lower case are the same. Groups that already
 run on the node stay there when you create a limit.
+@more check-stop@
+The exit status is 0 if the other members keep the quorum and can take all groups of these nodes, else 9. Nodes that are being stopped count as
+absent. A node that is no member may always be stopped. Nothing is changed.
 @more evacuate@
 For 60 seconds, or for the time of *-T*, no group returns automatically. To end this time early, run the command again with *-T 0*.
 To keep a node free without a time limit, use *standby*.

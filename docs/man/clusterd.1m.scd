@@ -52,6 +52,9 @@ and keeps running. If this node is not a member yet, clusterd exits at once.
 *PARHELION_DEBUG*
 	If set, log more.
 
+*PARHELION_STOP_WAIT*
+	If an orderly stop would cost the other nodes the quorum, clusterd first waits so many seconds for absent nodes: 0 to 1200, default 60.
+
 *PARHELION_READY_FD*
 	Number of a file descriptor, 3 or higher. The daemon writes a line to it when it is ready. For systemd it uses NOTIFY\_SOCKET
 	instead.

@@ -13,7 +13,7 @@ pages += {'5': pages['5'] + ['OCF', 'systemd_types']}
 # These take tables from the software (manual.c): tags, properties, what a command line may be.
 filled = {
   '1m': ['ccradm', 'cldevice', 'cldevicegroup', 'clinfo', 'clinterconnect', 'clnode', 'clquorum', 'clreslogicalhostname', 'clresource', 'clresourcegroup', 'clresourcetype',
-         'clressharedaddress', 'clsetup', 'cluster', 'hactl', 'haget', 'hareg', 'hastat', 'haswitch', 'pnmptor', 'pnmrtop', 'pnmset', 'pnmstat', 'scadmin', 'scconf', 'scdidadm', 'scdpm', 'scgdevs', 'scinstall', 'scrgadm', 'scshutdown', 'scstat', 'scswitch'],
+         'clressharedaddress', 'clsetup', 'cluster', 'hactl', 'haget', 'hareg', 'hastat', 'haswitch', 'pnmptor', 'pnmrtop', 'pnmset', 'pnmstat', 'scadmin', 'scconf', 'scdidadm', 'scdpm', 'scgdevs', 'scinstall', 'scrgadm', 'scshutdown', 'scstat', 'scswitch', 'scversions'],
   '1ha': ['scdsbuilder', 'scdsconfig', 'scdscreate', 'scha_cluster_get', 'scha_cmds', 'scha_control', 'scha_resource_get',
           'scha_resource_setstatus', 'scha_resourcegroup_get', 'scha_resourcetype_get', 'scds_syslog'],
   '3ha': ['scha_calls'],

@@ -21,6 +21,7 @@ static const struct field cluster_fields[INFRA_CLUSTER_COUNT] = {
 	[CLUSTER_TRANSITION_TIMEOUT]  = { "properties.transition_timeout", "720" },
 	[CLUSTER_MIN_PROBE_TIMEOUT]   = { "properties.min_probe_timeout", "60" },
 	[CLUSTER_PRIVATE_NET]         = { "properties.private_net_number", "172.16.0.0" },
+	[CLUSTER_LEVEL]               = { "properties.level", "1" },
 };
 static const struct field node_fields[INFRA_NODE_COUNT] = {
 	[NODE_NAME]            = { "name", "" },

@@ -19,8 +19,11 @@ struct bus_callbacks {
 	void (*down)(void *ctx, const char *why);
 };
 
+#define BUS_GROUP         "parhelion"           /* the log of the cluster, in all releases */
+#define BUS_GROUP_OUTSIDE "parhelion.outside"   /* for a node that only wants to know of new rings */
+
 /* -errno; err has the reason, for example that corosync does not answer. */
-int bus_cpg_new(uv_loop_t *loop, uint32_t self, const struct bus_callbacks *callbacks, void *ctx, struct bus **ret,
+int bus_cpg_new(uv_loop_t *loop, uint32_t self, const char *group_name, const struct bus_callbacks *callbacks, void *ctx, struct bus **ret,
 		struct err *err);
 int bus_local_new(uv_loop_t *loop, uint32_t self, const struct bus_callbacks *callbacks, void *ctx, struct bus **ret,
 		  struct err *err);

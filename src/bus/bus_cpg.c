@@ -15,7 +15,6 @@
 
 #define RETRY_MS 1
 #define STANDS_S 5      /* seconds */
-#define GROUP_NAME "parhelion"
 
 struct frame { struct frame *next; size_t len; unsigned char data[]; };
 
@@ -24,6 +23,7 @@ struct cpg {
 	struct bus_callbacks callbacks;
 	void *ctx;
 	cpg_handle_t handle;
+	struct cpg_name group;
 	uv_poll_t poll;
 	uv_timer_t retry;
 	unsigned users;                                 /* open handles, and the worker that tests corosync */
@@ -279,11 +279,10 @@ static void on_closed(uv_handle_t *handle) { release_group(handle->data); }
 static void cpg_free(struct bus *bus, bool leave)
 {
 	struct cpg *c = (struct cpg *)bus;
-	struct cpg_name group = { .length = strlen(GROUP_NAME), .value = GROUP_NAME };
 
 	if (leave && !c->down) {
 		flush(c);
-		(void)cpg_leave(c->handle, &group);
+		(void)cpg_leave(c->handle, &c->group);
 	}
 	c->down = true;
 	(void)cpg_finalize(c->handle);
@@ -292,13 +291,12 @@ static void cpg_free(struct bus *bus, bool leave)
 	uv_close((uv_handle_t *)&c->watch, on_closed);
 }
 
-int bus_cpg_new(uv_loop_t *loop, uint32_t self, const struct bus_callbacks *callbacks, void *ctx, struct bus **ret,
+int bus_cpg_new(uv_loop_t *loop, uint32_t self, const char *group_name, const struct bus_callbacks *callbacks, void *ctx, struct bus **ret,
 		struct err *err)
 {
 	static const struct bus_ops ops = { cpg_send, cpg_free };
 	cpg_model_v1_data_t model = { .model = CPG_MODEL_V1, .cpg_deliver_fn = on_deliver, .cpg_confchg_fn = on_change,
 				      .cpg_totem_confchg_fn = on_ring, .flags = CPG_MODEL_V1_DELIVER_INITIAL_TOTEM_CONF };
-	struct cpg_name group = { .length = strlen(GROUP_NAME), .value = GROUP_NAME };
 	struct cpg *c = xcalloc(1, sizeof *c);
 	unsigned local_id = 0;
 	cs_error_t r;
@@ -316,7 +314,9 @@ int bus_cpg_new(uv_loop_t *loop, uint32_t self, const struct bus_callbacks *call
 		return err_set(err, -EINVAL, "corosync has node id %u, this node is %u: regenerate corosync.conf (cluster "
 			       "corosync-conf -w) and restart corosync", local_id, self);
 	}
-	r = cpg_join(c->handle, &group);
+	text_printf(c->group.value, sizeof c->group.value, "%s", group_name);
+	c->group.length = (uint32_t)strlen(c->group.value);
+	r = cpg_join(c->handle, &c->group);
 	if (r != CS_OK || cpg_fd_get(c->handle, &fd) != CS_OK) {
 		(void)cpg_finalize(c->handle);
 		free(c);

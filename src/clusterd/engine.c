@@ -67,6 +67,8 @@ static bool read_message(struct engine *e, uint32_t from, const json_t *json, st
 		r = message_read(tables[i], from, json, ret, &err);
 	for (size_t i = 0; i < e->core_count && r == 0; i++)
 		r = message_read(e->core[i].ops->messages, from, json, ret, &err);
+	if (r < 0 && cmm_read_stranger(from, json, ret))
+		return true;
 	e->refused += r < 0;
 	if (r < 0 && (e->refused & (e->refused - 1)) == 0) {            /* report only the 1st, 2nd, 4th, 8th ... */
 		_cleanup_free_ char *text = xasprintf("%s; message ignored (%u so far)", err.text, e->refused);
@@ -195,7 +197,7 @@ int engine_start(struct engine *e, struct err *err)
 {
 	struct cmm_config config = { .self = e->self, .incarnation = e->config.incarnation, .epoch = e->config.epoch,
 				     .keys = e->config.keys, .synced = e->config.synced, .seen = e->config.seen, .seen_stamp = e->config.seen_stamp,
-				     .amnesia = e->amnesia,
+				     .amnesia = e->amnesia, .commit = e->config.commit,
 				     .level_min = e->config.level_min, .level_max = e->config.level_max };
 	struct engine_update u = { 0 };
 	int r = cmm_config_read(ccr_table(e->ccr, "infrastructure"), ccr_table_gen(e->ccr, "infrastructure"), e->self,
@@ -531,6 +533,7 @@ static void take_cmm(struct engine *e, struct engine_time now, struct cmm_update
 	core_move(&u->send, &c->send);
 	if (c->view_changed)    /* a node may be new, or may have missed the last report */
 		send_net(e, u);
+	u->withdraw |= c->withdraw;
 	u->tell_setting |= c->tell_setting;
 	u->tell_members |= c->tell_members;
 	u->tell_count |= c->tell_count;
@@ -844,6 +847,10 @@ void engine_deliver(struct engine *e, struct engine_time now, uint32_t from, con
 	bool known;
 
 	begin_event(e, now, u);
+	if (cmm_ignores(e->cmm, from)) {
+		finish_event(e, now, u);
+		return;
+	}
 	known = read_message(e, from, m, &message, u);
 	if (known && is_for_journal(&message))
 		journal(u, now, ju_pack("{ss,sI,sO}", "e", "msg", "from", (json_int_t)from, "msg", (json_t *)m));
@@ -960,6 +967,7 @@ void engine_ran(struct engine *e, struct engine_time now, uint64_t run, const js
 void engine_request(struct engine *e, struct engine_time now, int64_t client, const json_t *request, const char *by,
 		    struct engine_update *u)
 {
+	struct err err = { 0 };
 	char id[64];
 
 	begin_event(e, now, u);
@@ -970,6 +978,10 @@ void engine_request(struct engine *e, struct engine_time now, int64_t client, co
 							: xstrdup("too many requests at once; try again");
 
 		core_push(&u->answer, ju_pack("{sI,si,ss}", "client", (json_int_t)client, "code", SCHA_ERR_RECONF, "text", text));
+		return;
+	}
+	if (ops_need_level(ju_str(request, "op", ""), cmm_level(e->cmm), &err) < 0) {   /* an older president could not say why */
+		core_push(&u->answer, ju_pack("{sI,si,ss}", "client", (json_int_t)client, "code", SCHA_ERR_STATE, "text", err.text));
 		return;
 	}
 	(void)snprintf(id, sizeof id, "%u-%" PRIu64 "-%" PRIu64, e->self, e->config.incarnation, ++e->request_counter);
@@ -1045,6 +1057,7 @@ static json_t *add_cluster(const struct engine *e, json_t *status)
 		uint32_t id = (uint32_t)ju_int(v, "id", 0);
 
 		status_add_votes(v, e->cmm, infrastructure, id);
+		status_add_release(v, e->cmm, id);
 		ju_set_str(v, "fenced", id <= CMM_NODE_ID_MAX ? e->fenced[id] : "");
 		if (nodeset_has(ms->lost, id) && e->lost_ms[id] && e->context.now_ms > e->lost_ms[id] + cmm_timers(e->cmm)->takeover_ms + OVERDUE_MS)
 			ju_set_bool(v, "overdue", true);
@@ -1058,6 +1071,7 @@ static json_t *add_cluster(const struct engine *e, json_t *status)
 	/* Between a new view and its epoch there is no president. */
 	ju_set_str(status, "president", nodeset_has(cmm_view(e->cmm), ms->president) ? rgm_node_name(e->rgm, ms->president) : "");
 	ju_set_int(status, "epoch", (int64_t)ms->epoch);
+	ju_set_int(status, "level", cmm_level(e->cmm));
 	ju_set_bool(status, "ready", engine_is_ready(e));
 	ju_set_str(status, "waiting_for", waiting ? waiting : "");
 	ju_set_int(status, "takeover_time_ms", cmm_timers(e->cmm)->takeover_ms);

@@ -30,6 +30,7 @@ struct engine_update {
 	json_t *notes;                  /* {"tag","level","text"} for the system log */
 	json_t *journal;                /* entries */
 	uint64_t timer_ms;              /* when to call engine_timer(); 0: never */
+	bool    withdraw;               /* leave the log until the ring changes: see struct cmm_update */
 	bool    returned;               /* this node has joined a cluster that kept running while this node was down */
 	bool    left;                   /* this node has left the cluster in order, and runs no services */
 	bool    off;                    /* also switch the machine off */
@@ -42,6 +43,7 @@ struct engine_config {
 	uint64_t incarnation;
 	uint64_t epoch, keys, synced, seen, seen_stamp;         /* values of the last "epoch" request that was stored */
 	uint32_t level_min, level_max;          /* see cmm_config; 0: the levels of this software */
+	const char *commit;                     /* see cmm_config */
 	struct core more;                       /* one more core, for tests; the caller owns its state */
 };
 

@@ -19,17 +19,22 @@
 #include "base/log.h"
 #include "base/paths.h"
 #include "clusterd/child.h"
+#include "clusterd/epoch_file.h"
 #include "clusterd/launch.h"
+#include "clusterd/migration.h"
 #include "clusterd/node.h"
 #include "clusterd/quarantine_file.h"
 #include "dev/disktable.h"
 #include "failfastd/failfast.h"
 #include "failfastd/panic.h"
+#include "ops/ops.h"
 
 #define NODEID_FILE      "/etc/cluster/nodeid"
 #define INCARNATION_FILE "/run/cluster/incarnation"
 #define BUS_RETRY_MS     20             /* while corosync starts */
 #define BUS_RETRIES      3000
+#define RETURN_MS        2000           /* a withdrawn node tries again when a new ring has lasted so long */
+#define STOP_WAIT_S      60             /* default of PARHELION_STOP_WAIT */
 #define HALT_HOOK        PREFIX_SC "/node-halt"
 #define LAST_ANSWERS_MS  1000           /* for clients to read their answers before the machine is switched off */
 #define FAILFASTD_PANIC_MS 200          /* time for failfastd to panic this node; after that, clusterd does it */
@@ -182,8 +187,27 @@ static void stop_answered(struct node *node, const json_t *answer)
 		node->stopping = false;
 		return;
 	}
+	if (*ju_str(answer, "text", ""))
+		log_warn("%s", ju_str(answer, "text", ""));
 	engine_leave(node->engine, node_time(node), &u);
 	node_take(node, &u);
+}
+
+static void refresh_types(struct node *node)
+{
+	_cleanup_json_ json_t *request = shipped_types_request(node->shipped, node->engine);
+	struct engine_update u;
+
+	if (!request)
+		return;
+	engine_request(node->engine, node_time(node), REFRESH_CLIENT, request, "clusterd", &u);
+	node_take(node, &u);
+}
+
+static void refresh_answered(const json_t *answer)
+{
+	if (ju_int(answer, "code", 1) != 0)
+		log_warn("a resource type keeps its old declaration: %s", ju_str(answer, "text", ""));
 }
 
 /* ---- quorum devices and fence agents ---- */
@@ -293,6 +317,10 @@ void node_take(struct node *node, struct engine_update *u)
 	json_array_foreach(update.store, i, v)
 		store_queue_add(node->store, json_incref(v));
 	send_all(node, update.send);
+	if (update.withdraw) {
+		node->withdrawn = node->leaves_log = true;
+		node_join(node);
+	}
 	touch_devices(node, update.device, update.fence);
 	scaler_look(node->scaler, engine_rgm(node->engine));
 	devices_filesystems(node->devices, engine_ccr(node->engine), engine_rgm(node->engine));
@@ -305,6 +333,8 @@ void node_take(struct node *node, struct engine_update *u)
 	json_array_foreach(update.answer, i, v) {
 		if (ju_int(v, "client", 0) == STOP_CLIENT)
 			stop_answered(node, v);
+		else if (ju_int(v, "client", 0) == REFRESH_CLIENT)
+			refresh_answered(v);
 		else
 			api_answer(node, v);
 	}
@@ -315,6 +345,7 @@ void node_take(struct node *node, struct engine_update *u)
 		switch_off(node);
 	}
 	engine_update_done(&update);
+	refresh_types(node);
 }
 
 /* ---- networks ---- */
@@ -353,12 +384,30 @@ static void watch_networks(struct node *node)
 
 /* ---- bus ---- */
 
+static void on_return(uv_timer_t *timer)
+{
+	struct node *node = timer->data;
+
+	node->withdrawn = false;
+	bus_free(TAKE_PTR(node->bus), true);
+	node_join(node);
+}
+
 static void on_view(void *ctx, const uint32_t *nodes, size_t n, uint64_t ring)
 {
 	struct node *node = ctx;
 	struct engine_update u;
 	nodeset view = 0;
+	bool new_ring = ring != node->ring;
 
+	if (node->withdrawn) {          /* other software can come only with a new corosync, so with a new ring */
+		if (new_ring && ring && !node->leaves_log) {
+			node->ring = ring;
+			uv_timer_start(&node->connect, on_return, RETURN_MS, 0);
+		}
+		return;
+	}
+	node->ring = ring;
 	for (size_t i = 0; i < n; i++)
 		if (nodes[i] >= 1 && nodes[i] <= CMM_NODE_ID_MAX)
 			view |= node_bit(nodes[i]);
@@ -373,8 +422,11 @@ static void on_deliver(void *ctx, uint32_t from, const char *data, size_t len)
 	struct node *node = ctx;
 	struct engine_update u;
 	json_error_t error;
-	json_t *m = json_loadb(data, len, 0, &error);
+	json_t *m;
 
+	if (node->withdrawn)
+		return;
+	m = json_loadb(data, len, 0, &error);
 	if (!json_is_object(m)) {
 		log_err("a message from node %u is not a JSON object: %s", from, error.text);
 		json_decref(m);
@@ -402,10 +454,15 @@ static void on_connect(uv_timer_t *timer)
 {
 	struct node *node = timer->data;
 	struct err err = { 0 };
-	int r = node->local ? bus_local_new(node->loop, node->self, &bus_callbacks, node, &node->bus, &err)
-			    : bus_cpg_new(node->loop, node->self, &bus_callbacks, node, &node->bus, &err);
+	int r;
 
+	bus_free(TAKE_PTR(node->bus), true);    /* the log, if this node has withdrawn from it */
+	node->leaves_log = false;
+	r = node->local ? bus_local_new(node->loop, node->self, &bus_callbacks, node, &node->bus, &err)
+			: bus_cpg_new(node->loop, node->self, node->withdrawn ? BUS_GROUP_OUTSIDE : BUS_GROUP, &bus_callbacks, node,
+				      &node->bus, &err);
 	if (r == 0) {
+		node->bus_tries = 0;
 		uv_timer_stop(timer);
 		return;
 	}
@@ -537,6 +594,18 @@ static bool only_one_node(const struct node *node)
 	return first && !infra_next_node(data, first);
 }
 
+static int64_t stop_wait_s(void)
+{
+	const char *text = getenv("PARHELION_STOP_WAIT");
+	char *end = NULL;
+	long seconds = text ? strtol(text, &end, 10) : STOP_WAIT_S;
+
+	if (!text || (*text && !*end && seconds >= 0 && seconds <= LEAVE_WAIT_MAX_S))
+		return seconds;
+	log_warn("PARHELION_STOP_WAIT must be a number of seconds from 0 to %d; using %d", LEAVE_WAIT_MAX_S, STOP_WAIT_S);
+	return STOP_WAIT_S;
+}
+
 static void on_signal(uv_signal_t *handle, int signum)
 {
 	struct node *node = handle->data;
@@ -550,7 +619,11 @@ static void on_signal(uv_signal_t *handle, int signum)
 		return;
 	node->stopping = true;
 	log_notice("asked to stop: moving resource groups to other nodes");
-	request = ju_pack("{ss,ss}", "op", "node_leave", "node", rgm_node_name(engine_rgm(node->engine), node->self));
+	if (cmm_leaving_ends_quorum(engine_cmm(node->engine), node_bit(node->self)))
+		log_warn("without this node the others lose the quorum and stop; it first waits up to %lld s for absent nodes",
+			 (long long)stop_wait_s());
+	request = ju_pack("{ss,ss,sI}", "op", "node_leave", "node", rgm_node_name(engine_rgm(node->engine), node->self), "seconds",
+			  (json_int_t)stop_wait_s());
 	engine_request(node->engine, node_time(node), STOP_CLIENT, request, "clusterd", &u);
 	json_decref(request);
 	node_take(node, &u);
@@ -575,16 +648,32 @@ static void load_stand_in(struct node *node)
 	json_decref(table);
 }
 
+/* The tables keep their generation, so that the newest copy still wins when the cluster forms. */
+static void convert_tables(struct node *node)
+{
+	uint64_t gen = ccr_table_gen(engine_ccr(node->engine), "infrastructure");
+	_cleanup_json_ json_t *table = json_deep_copy(infrastructure(node)), *disks = migrate_tables_1(table);
+
+	if (disks) {                    /* first: after a power cut between the two, the conversion is repeated */
+		engine_load(node->engine, DISKTABLE, gen, disks);
+		store_converted(DISKTABLE, gen, disks);
+	}
+	engine_load(node->engine, "infrastructure", gen, table);
+	store_converted("infrastructure", gen, table);
+	log_notice("the configuration has format version 1; it is converted when this node joins");
+}
+
 static void load(struct node *node)
 {
-	struct engine_config config = { .self = node->self, .incarnation = node->incarnation };
-	struct store_record record;
+	struct engine_config config = { .self = node->self, .incarnation = node->incarnation, .commit = source_commit };
 	struct err err = { 0 };
+	int state = epoch_file_open(&err);
+	struct epoch_record record = epoch_file_record();
 
-	if (store_epoch_open(&record, &err) < 0) {
+	if (state < 0 || state == EPOCH_FILE_DAMAGED)
 		log_err("%s", err.text);
+	if (state < 0)
 		exit(1);
-	}
 	config.epoch = record.epoch;
 	config.keys = record.keys;
 	config.synced = record.synced;
@@ -598,7 +687,10 @@ static void load(struct node *node)
 	}
 	if (!infrastructure(node))
 		load_stand_in(node);
-	if (store_amnesia())
+	else if (state == EPOCH_FILE_VERSION_1)
+		convert_tables(node);
+	node->shipped = shipped_types_new(PREFIX_RTREG);
+	if (epoch_file_record().amnesia)
 		engine_has_amnesia(node->engine);
 	if (engine_start(node->engine, &err) < 0) {
 		log_err("cannot start: %s", err.text);
@@ -681,7 +773,7 @@ int main(int argc, char **argv)
 	uv_timer_init(node.loop, &node.connect);
 	if (!node.starts.on)
 		node_join(&node);
-	log_notice("node %u starts, version " PARHELION_VERSION, node.self);
+	log_notice("node %u starts, version " PARHELION_VERSION ", commit %s", node.self, source_commit);
 	daemon_ready();
 	uv_run(node.loop, UV_RUN_DEFAULT);
 	return 0;

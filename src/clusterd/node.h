@@ -13,6 +13,7 @@
 #include "clusterd/nodelist.h"
 #include "clusterd/quarantine.h"
 #include "clusterd/scaler.h"
+#include "clusterd/shipped_types.h"
 #include "clusterd/store.h"
 #include "clusterd/watch.h"
 
@@ -22,6 +23,10 @@ struct node {
 	uint64_t incarnation;
 	struct engine *engine;
 	struct bus *bus;
+	bool withdrawn;                 /* see struct cmm_update; bus only reports new rings */
+	bool leaves_log;                /* withdrawn, but bus is still the log until the next round of the loop */
+	uint64_t ring;                  /* of the last view */
+	struct shipped_types *shipped;
 	struct leaselink *lease;
 	struct store_queue *store;
 	struct journal *journal;
@@ -68,4 +73,7 @@ void methods_run(struct node *node, const json_t *run);
 void methods_kill(struct node *node, const json_t *kill);
 void methods_go_on(void *ctx);          /* ctx: the node.  Starts those that scaler_holds() held */
 
+extern const char source_commit[];      /* commit.c.in */
+
+#define REFRESH_CLIENT (-2)             /* client token of the requests of shipped_types.h */
 #define STOP_CLIENT (-1)                /* client token of clusterd's own request to evacuate this node before it stops */

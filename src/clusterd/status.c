@@ -22,6 +22,18 @@ void status_add_votes(json_t *node, const struct cmm *cmm, const json_t *infrast
 	ju_set_bool(node, "quarantined", false);
 }
 
+void status_add_release(json_t *node, const struct cmm *cmm, uint32_t id)
+{
+	_cleanup_free_ char *why = nodeset_has(cmm_excluded(cmm), id) ? cmm_why_excluded(cmm, id) : NULL;
+	struct cmm_greeting g = { 0 };
+
+	(void)cmm_greeting(cmm, id, &g);        /* empty for a node that has not been heard */
+	ju_set_str(node, "release", g.release);
+	ju_set_str(node, "commit", g.commit);
+	ju_set_int(node, "highest_level", g.level_max);
+	ju_set_str(node, "excluded", why ? why : "");
+}
+
 static json_t *names_of(const struct rgm *rgm, nodeset set)
 {
 	json_t *list = json_array();

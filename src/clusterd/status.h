@@ -9,6 +9,7 @@
 #include "rgm/rgm.h"
 
 void status_add_votes(json_t *node, const struct cmm *cmm, const json_t *infrastructure, uint32_t id);
+void status_add_release(json_t *node, const struct cmm *cmm, uint32_t id);
 json_t *status_quorum(const struct cmm *cmm, const json_t *infrastructure, const struct rgm *rgm);
 /* The start state of a simulation: the state of the groups and their tables, and the node names of the infrastructure table.
  * The result shares the tables with the repository, so they must not be changed. */

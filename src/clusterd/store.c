@@ -11,14 +11,10 @@
 #include "base/json.h"
 #include "base/paths.h"
 #include "ccr/ccr.h"
+#include "clusterd/epoch_file.h"
 
-#define EPOCH_DIR  "/var/cluster/cmm"
-#define EPOCH_FILE "/var/cluster/cmm/epoch"
-#define EPOCH_SLOT 512
 #define HISTORY_DIR  "/var/cluster/ccr"
 #define HISTORY_FILE "/var/cluster/ccr/history"
-
-static int epoch_fd = -1;
 
 /* ---- files ---- */
 
@@ -108,70 +104,29 @@ static int remove_file(const char *table, const char *suffix)
 
 /* ---- epoch ---- */
 
-struct epoch_slot { uint64_t magic, seq, epoch, keys, synced, amnesia, seen, seen_stamp, sum; };
-#define EPOCH_MAGIC 0x45504f4348323032ULL       /* "EPOCH202" */
-static struct epoch_slot last_record;           /* stored in slot seq % 2 */
+/* Tables of version 1 are converted on the disk only together with the record, so a node that could not join can still go back. */
+static json_t *converted;       /* [name, text] */
 
-static uint64_t slot_sum(const struct epoch_slot *s)
+void store_converted(const char *table, uint64_t gen, const json_t *data)
 {
-	static const uint64_t prime = 0x9e3779b97f4a7c15ULL;
+	_cleanup_free_ char *text = ccr_format(gen, data);
 
-	const uint64_t values[] = { s->magic, s->seq, s->epoch, s->keys, s->synced, s->amnesia, s->seen, s->seen_stamp };
-	uint64_t sum = 0;
-
-	for (size_t i = 0; i < ARRAY_SIZE(values); i++)
-		sum = (sum ^ values[i]) * prime;
-	return sum;
+	core_push(&converted, ju_pack("[s,s]", table, text));
 }
 
-static bool read_slot(unsigned slot, struct epoch_slot *ret)
+static int write_record(const struct epoch_record *record)
 {
-	struct epoch_slot s = { 0 };
+	json_t *v;
+	size_t i;
 
-	if (pread(epoch_fd, &s, sizeof s, (off_t)slot * EPOCH_SLOT) != sizeof s || s.magic != EPOCH_MAGIC || s.sum != slot_sum(&s))
-		return false;
-	*ret = s;
-	return true;
-}
+	json_array_foreach(converted, i, v) {
+		int r = put_table(json_string_value(json_array_get(v, 0)), json_string_value(json_array_get(v, 1)));
 
-/* Fills in magic, seq and sum. */
-static int write_record(struct epoch_slot s)
-{
-	s.magic = EPOCH_MAGIC;
-	s.seq = last_record.seq + 1;
-	s.sum = slot_sum(&s);
-	errno = 0;
-	if (pwrite(epoch_fd, &s, sizeof s, (off_t)(s.seq % 2) * EPOCH_SLOT) != sizeof s)
-		return errno ? -errno : -EIO;
-	if (fdatasync(epoch_fd) < 0)
-		return -errno;
-	last_record = s;
-	return 0;
-}
-
-int store_epoch_open(struct store_record *ret, struct err *err)
-{
-	const char *path = path_state(EPOCH_FILE);
-	char zero[2 * EPOCH_SLOT] = { 0 };
-	struct stat st;
-
-	(void)path_mkdirs(path_state(EPOCH_DIR), 0755);
-	epoch_fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
-	if (epoch_fd < 0 || fstat(epoch_fd, &st) < 0)
-		return err_set(err, -errno, "cannot open %s: %s", path, strerror(errno));
-	if (st.st_size < (off_t)sizeof zero &&
-	    (pwrite(epoch_fd, zero, sizeof zero, 0) != sizeof zero || fsync(epoch_fd) < 0))
-		return err_set(err, -EIO, "cannot make room in %s: %s", path, strerror(errno));
-	(void)sync_dir(path_state(EPOCH_DIR));
-	for (unsigned slot = 0; slot < 2; slot++) {
-		struct epoch_slot s;
-
-		if (read_slot(slot, &s) && s.seq > last_record.seq)
-			last_record = s;
+		if (r < 0)
+			return r;
 	}
-	*ret = (struct store_record) { .epoch = last_record.epoch, .keys = last_record.keys, .synced = last_record.synced,
-				       .amnesia = last_record.amnesia, .seen = last_record.seen, .seen_stamp = last_record.seen_stamp };
-	return 0;
+	json_decref(TAKE_PTR(converted));
+	return epoch_file_write(record);
 }
 
 /* ---- loading ---- */
@@ -205,10 +160,10 @@ static bool ends_with(const char *name, const char *suffix)
 
 int store_forget(void)
 {
-	struct epoch_slot forgot = last_record;
+	struct epoch_record forgot = epoch_file_record();
 
-	forgot.amnesia = 1;
-	return epoch_fd < 0 ? -EBADF : write_record(forgot);
+	forgot.amnesia = true;
+	return write_record(&forgot);
 }
 
 static void set_aside(const char *name, const char *why, void (*note)(const char *text, void *ctx), void *ctx)
@@ -329,8 +284,6 @@ void store_history_load(void (*entry)(const json_t *entry, size_t bytes, void *c
 	fclose(f);
 }
 
-bool store_amnesia(void) { return last_record.amnesia; }
-
 /* ---- queue ---- */
 
 struct store_queue {
@@ -342,7 +295,7 @@ struct store_queue {
 	uv_work_t work;
 	char *op, *table, *text;        /* of the current request, copied because the worker uses no JSON */
 	bool whole;
-	struct epoch_slot record;
+	struct epoch_record record;
 	int result;
 };
 
@@ -351,7 +304,7 @@ static void write_requests(uv_work_t *w)
 	struct store_queue *q = w->data;
 
 	if (streq(q->op, "epoch"))
-		q->result = write_record(q->record);
+		q->result = write_record(&q->record);
 	else if (streq(q->op, "intent"))
 		q->result = put_intent(q->table, q->text);
 	else if (streq(q->op, "commit"))
@@ -397,7 +350,7 @@ static void start_writing(struct store_queue *q)
 	q->table = xstrdup(ju_str(request, "table", ""));
 	q->text = xstrdup(ju_str(request, "text", ""));
 	q->whole = ju_bool(request, "whole", false);
-	q->record = (struct epoch_slot) {
+	q->record = (struct epoch_record) {
 		.epoch = (uint64_t)ju_int(request, "epoch", 0), .keys = (uint64_t)ju_int(request, "keys", 0),
 		.synced = (uint64_t)ju_int(request, "synced", 0), .amnesia = ju_bool(request, "amnesia", false),
 		.seen = (uint64_t)ju_int(request, "seen", 0), .seen_stamp = (uint64_t)ju_int(request, "seen_stamp", 0),

@@ -7,26 +7,14 @@
 #include "base/err.h"
 
 /* Reads every table of PATH_CCR.  A damaged one is renamed to NAME.damaged and reported by note (a sentence for the
- * operator); leftovers of an interrupted write are removed.  -errno: the directory cannot be read. */
+ * operator); leftovers of an interrupted write are removed.  -errno: the directory cannot be read.  Call epoch_file_open() first. */
 int store_load(void (*table)(const char *name, uint64_t gen, const json_t *data, void *ctx),
 	       void (*note)(const char *text, void *ctx), void *ctx, struct err *err);
 /* Reads /var/cluster/ccr/history line by line; entry NULL: a damaged line.  Read errors are reported by note and are never fatal. */
 void store_history_load(void (*entry)(const json_t *entry, size_t bytes, void *ctx), void (*note)(const char *text, void *ctx),
 			void *ctx);
-/* The data that a node needs before it reads its tables. */
-struct store_record {
-	uint64_t epoch;         /* the newest one; 0: none yet */
-	uint64_t keys;          /* quorum devices (bit id) where this node's key may be used */
-	uint64_t synced;        /* the newest epoch whose configuration is on this disk; 0: none */
-	uint64_t seen;          /* the newest epoch that was in force here; 0: none */
-	uint64_t seen_stamp;    /* and its stamp, see struct cmm_membership */
-	bool     amnesia;       /* a table was damaged since then, see store_load() */
-};
-/* The newest record of /var/cluster/cmm/epoch.  The file has two slots of 512 bytes, each with a checksum, written alternately and in place.
- * So after a torn write the other slot is still valid, and a full disk does not matter.  Call it before store_load(). */
-int store_epoch_open(struct store_record *ret, struct err *err);
-/* Is a table missing or damaged?  Valid after store_load(). */
-bool store_amnesia(void);
+/* A table that was converted from version 1.  These are written in order, before the next epoch record. */
+void store_converted(const char *table, uint64_t gen, const json_t *data);
 /* Records on disk that a table is missing.  This is reset when this node has the tables of a member.  -errno. */
 int  store_forget(void);
 

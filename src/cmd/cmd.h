@@ -30,7 +30,7 @@ extern const struct command_info clinfo_command, scinstall_command, clsetup_comm
 	pnmstat_command, scdidadm_command, scdpm_command, scgdevs_command, scds_syslog_command, scdsbuilder_command, scdsconfig_command,
 	scdscreate_command, scha_cluster_get_command, scha_control_command, scha_resource_get_command,
 	scha_resource_setstatus_command, scha_resourcegroup_get_command, scha_resourcetype_get_command, scrgadm_command,
-	scsetup_command, scshutdown_command, scstat_command, scswitch_command;
+	scsetup_command, scshutdown_command, scstat_command, scswitch_command, scversions_command;
 
 int cmd_halockrun(int argc, char **argv);
 int cmd_hatimerun(int argc, char **argv);

@@ -66,6 +66,7 @@ const struct command_entry command_entries[] = {
 	COMMAND(scshutdown),
 	COMMAND(scstat),
 	COMMAND(scswitch),
+	COMMAND(scversions),
 };
 const size_t command_entry_count = ARRAY_SIZE(command_entries);
 

@@ -1,7 +1,7 @@
 command_names = ['cldev', 'cldevice', 'cldevicegroup', 'cldg', 'clinfo', 'clinterconnect', 'clintr', 'cln', 'clnode', 'clq', 'clquorum', 'clreslogicalhostname', 'clresource', 'clresourcegroup', 'clresourcetype',
   'clressharedaddress', 'clrg', 'clrs', 'clrslh', 'clrssa', 'clrt', 'clsetup', 'cluster', 'hactl', 'haget', 'halockrun', 'hareg', 'hastat', 'haswitch', 'hatimerun', 'pmfadm', 'pnmptor', 'pnmrtop', 'pnmset', 'pnmstat', 'scadmin', 'scconf', 'scdidadm', 'scdpm', 'scdsbuilder', 'scdsconfig', 'scdscreate', 'scgdevs', 'scha_cluster_get',
   'scha_control', 'scha_resource_get', 'scha_resource_setstatus', 'scha_resourcegroup_get', 'scha_resourcetype_get', 'scinstall', 'scrgadm',
-  'scsetup', 'scshutdown', 'scstat', 'scswitch']
+  'scsetup', 'scshutdown', 'scstat', 'scswitch', 'scversions']
 signame = static_library('signame', 'agents/signame.c', 'agents/pmfadm_options.c', include_directories: inc, dependencies: [base_dep])
 signame_dep = declare_dependency(link_with: signame, dependencies: [base_dep])
 cluster_dtd = custom_target('cluster_dtd.h', input: meson.project_source_root() / 'packaging/xml/cluster.dtd', output: 'cluster_dtd.h',
@@ -12,9 +12,9 @@ subdir('install')
 commands = static_library('commands', cluster_dtd, config_sources, install_sources, 'commands.c', 'agents/halockrun.c', 'agents/hatimerun.c', 'agents/pmfadm.c', 'agents/pmfadm_remote.c',
   'common/options.c', 'common/client.c', 'common/print.c',
   'cluster/cluster.c', 'cluster/cluster_change.c', 'cluster/cluster_show.c', 'groups/service.c', 'groups/steps.c', 'groups/filesystem.c', 'cluster/cluster_simulate.c', 'cluster/simulate.c', 'cluster/cluster_timers.c', 'cluster/cluster_watch.c', 'cluster/infrastructure.c', 'cluster/timeline.c', 'cluster/timeline_interruptions.c', 'cluster/timeline_states.c', 'cluster/timeline_story.c',
-  'cluster/cl_blocks.c', 'common/cl_print.c', 'cluster/cable.c', 'cluster/check_removal.c', 'cluster/cldevice.c', 'cluster/cldevicegroup.c', 'cluster/device_groups.c', 'cluster/disk_pair.c', 'cluster/clinterconnect.c', 'cluster/clinfo.c', 'cluster/clnode.c', 'cluster/clquorum.c', 'cluster/device_add.c', 'cluster/did_commands.c', 'cluster/disks.c', 'cluster/global_devices.c', 'common/props.c', 'cluster/quorum_type.c', 'common/view.c',
+  'cluster/cl_blocks.c', 'common/cl_print.c', 'cluster/cable.c', 'cluster/check_removal.c', 'cluster/check_stop.c', 'cluster/cldevice.c', 'cluster/cldevicegroup.c', 'cluster/device_groups.c', 'cluster/disk_pair.c', 'cluster/clinterconnect.c', 'cluster/clinfo.c', 'cluster/clnode.c', 'cluster/clquorum.c', 'cluster/device_add.c', 'cluster/did_commands.c', 'cluster/disks.c', 'cluster/global_devices.c', 'common/props.c', 'cluster/quorum_type.c', 'common/view.c',
   'groups/clrg.c', 'groups/clrg_explain.c', 'groups/clrg_config.c', 'groups/clrg_switch.c', 'groups/clrs.c', 'groups/clrs_change.c', 'groups/clrs_list.c', 'groups/clrt.c', 'common/edits.c', 'cluster/fence_test.c', 'common/objects.c', 'cluster/overview.c', 'groups/removal.c',
-  'groups/node_list.c', 'groups/rgm_blocks.c', 'groups/rtr_file.c', 'cluster/scconf.c', 'cluster/scconf_print.c', 'agents/scds_syslog.c', 'agents/scha.c', 'groups/scrgadm.c', 'groups/scrgadm_print.c', 'cluster/scstat.c', 'groups/scswitch.c',
+  'groups/node_list.c', 'groups/rgm_blocks.c', 'groups/rtr_file.c', 'cluster/scconf.c', 'cluster/scconf_print.c', 'agents/scds_syslog.c', 'agents/scha.c', 'groups/scrgadm.c', 'groups/scrgadm_print.c', 'cluster/scstat.c', 'cluster/scversions.c', 'groups/scswitch.c',
   'agents/builder.c', 'agents/builder_import.c', 'agents/scdsbuilder.c', 'agents/scdsconfig.c', 'agents/scdscreate.c', 'agents/template.c',
   'hads/hactl.c', 'hads/hads_client.c', 'hads/haget.c', 'hads/hareg.c', 'hads/hastat.c', 'hads/haswitch.c', 'hads/scadmin.c', 'hads/scconf_hads.c', 'network/pnm.c', 'cluster/cluster_manager.c',
   'common/dialogue.c', 'setup/setup.c', 'setup/setup_menus.c', 'setup/setup_values.c',

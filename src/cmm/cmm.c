@@ -114,6 +114,13 @@ bool cmm_may_be_quorate(const struct cmm *cmm, nodeset set)
 	return is_majority(cmm, cmm_node_votes(cmm, set) + quorum_votes_reachable(cmm, set));
 }
 
+bool cmm_leaving_ends_quorum(const struct cmm *cmm, nodeset leaving)
+{
+	nodeset rest = cmm->view & cmm->membership.ready & ~leaving;
+
+	return rest && !cmm_may_be_quorate(cmm, rest);
+}
+
 bool cmm_can_spare(const struct cmm *cmm, uint32_t id)
 {
 	return cmm_may_be_quorate(cmm, cmm->view & ~node_bit(id));
@@ -180,18 +187,19 @@ static void keep_offer(struct cmm *cmm)
 	cmm->offered[cmm->offered_count++] = TAKE_PTR(cmm->proposal);
 }
 
-static void send_hello(struct cmm *cmm, struct cmm_update *u)
+static void send_hello(struct cmm *cmm, nodeset view, struct cmm_update *u)
 {
 	const struct cmm_membership *m = &cmm->membership;
 	struct cmm_hello hello = {
-		.view = cmm->view, .ring = cmm->ring, .incarnation = cmm->config.incarnation, .level_min = cmm->config.level_min,
-		.level_max = cmm->config.level_max, .generation = cmm->config.votes.generation, .epoch = cmm->storing_epoch,
+		.greeting = greeting_of_self(cmm), .incarnation = cmm->config.incarnation,
+		.generation = cmm->config.votes.generation, .epoch = cmm->storing_epoch,
 		.synced = cmm->synced_epoch, .amnesia = cmm->amnesia, .seen = cmm->seen_epoch, .stamp = cmm->seen_stamp,
-		.ready = cmm_is_ready(cmm), .longest_ms = cmm->longest_ms, .place = cmm->place.count, .tables = cmm->tables,
+		.longest_ms = cmm->longest_ms, .place = cmm->place.count, .tables = cmm->tables,
 		.offers_count = cmm->offered_count,
 	};
 
-	if (hello.ready) {
+	hello.greeting.view = view;
+	if (hello.greeting.ready) {
 		hello.active = m->epoch;
 		hello.since = m->member[cmm->config.self].since;
 	}
@@ -234,9 +242,9 @@ static bool goes_before(const struct cmm_hello *a, const struct cmm_hello *b)
 {
 	int64_t synced_a = synced_of(a), synced_b = synced_of(b);
 
-	if (a->ready != b->ready)
-		return a->ready;
-	if (a->ready)
+	if (a->greeting.ready != b->greeting.ready)
+		return a->greeting.ready;
+	if (a->greeting.ready)
 		return a->since < b->since;
 	if (synced_a != synced_b)
 		return synced_a > synced_b;
@@ -256,7 +264,7 @@ static uint32_t proposer(const struct cmm *cmm)
 static bool anybody_ready(const struct cmm *cmm)
 {
 	FOR_EACH_NODE(id, counted_view(cmm))
-		if (cmm->hello[id] && cmm->hello[id]->ready)
+		if (cmm->hello[id] && cmm->hello[id]->greeting.ready)
 			return true;
 	return false;
 }
@@ -267,9 +275,9 @@ static bool common_level(const struct cmm *cmm, uint32_t *ret)
 	uint32_t level = UINT32_MAX;
 
 	FOR_EACH_NODE(id, counted_view(cmm))
-		level = MIN(level, cmm->hello[id]->level_max);
+		level = MIN(level, cmm->hello[id]->greeting.level_max);
 	FOR_EACH_NODE(id, counted_view(cmm))
-		if (cmm->hello[id]->level_min > level)
+		if (cmm->hello[id]->greeting.level_min > level)
 			return false;
 	*ret = level;
 	return true;
@@ -378,7 +386,7 @@ static void maybe_propose(struct cmm *cmm, struct cmm_update *u)
 
 		next.epoch = MAX(next.epoch, hello->epoch);
 		next.members[next.members_count++] = (struct cmm_epoch_member) { .node = id, .incarnation = hello->incarnation,
-										   .since = hello->since, .ready = hello->ready };
+										   .since = hello->since, .ready = hello->greeting.ready };
 	}
 	next.epoch++;
 	next.stamp = new_stamp(cmm);
@@ -398,21 +406,6 @@ static void withdraw_proposal(struct cmm *cmm, uint64_t used)
 		return;
 	free(TAKE_PTR(cmm->proposal));
 	cmm->proposed = false;
-}
-
-/* True: this node has to stop, because it has no protocol level in common with the sender of the hello.  A member goes on, and a joining
- * node stops.  Of two joining nodes, the one that would be the proposer goes on. */
-static bool must_step_back(const struct cmm *cmm, const struct cmm_hello *theirs, char reason[256])
-{
-	const struct cmm_hello *mine = cmm->hello[cmm->config.self];
-
-	if (cmm_is_ready(cmm) || (!theirs->ready && !(mine && goes_before(theirs, mine))))
-		return false;
-	if (theirs->level_max >= cmm->config.level_min && theirs->level_min <= cmm->config.level_max)
-		return false;
-	(void)snprintf(reason, 256, "CMM: This node cannot join: its software supports level %u to %u, that of the cluster level %u to %u.",
-		       cmm->config.level_min, cmm->config.level_max, theirs->level_min, theirs->level_max);
-	return true;
 }
 
 static void end_when_left_behind(struct cmm *cmm, struct cmm_update *u)
@@ -463,9 +456,8 @@ static void on_hello(struct cmm *cmm, const struct cmm_event *event, struct cmm_
 {
 	const struct cmm_hello *hello = message_body(event->message);
 	uint32_t from = event->message->from;
-	char reason[256];
 
-	if (!nodeset_has(cmm->view, from) || hello->view != cmm->view || hello->ring != cmm->ring)
+	if (!nodeset_has(cmm->view, from) || hello->greeting.view != cmm->view || hello->greeting.ring != cmm->ring)
 		return;         /* a hello of an earlier view; the sender sends another one for this view */
 	if (!nodeset_has(cmm->config.votes.configured, from)) {
 		cmm_note(u, "CMM: Node %u is not in the configuration; it cannot join.", from);
@@ -474,10 +466,8 @@ static void on_hello(struct cmm *cmm, const struct cmm_event *event, struct cmm_
 	if (cmm->hello[from])
 		withdraw_proposal(cmm, hello->epoch);
 	keep_hello(cmm, from, hello);
-	if (from != cmm->config.self && must_step_back(cmm, hello, reason)) {
-		cmm_fail_fast(cmm, u, reason);
+	if (!greeting_take(cmm, from, &hello->greeting, u))
 		return;
-	}
 	cmm->longest_ms = MAX(cmm->longest_ms, hello->longest_ms);
 	if (cmm->in_force || !all_hellos_in(cmm))
 		return;
@@ -515,7 +505,7 @@ static void on_epoch(struct cmm *cmm, const struct cmm_event *event, struct cmm_
 		return;
 	if (!proposal_fits(cmm, epoch)) {
 		if (epoch->view == cmm->view && epoch->epoch <= cmm->storing_epoch)
-			send_hello(cmm, u);     /* this node has used the number for another epoch, see withdraw_proposal() */
+			send_hello(cmm, cmm->view, u);  /* this node has used the number for another epoch, see withdraw_proposal() */
 		return;
 	}
 	free(cmm->proposal);
@@ -661,6 +651,9 @@ static void on_ready(struct cmm *cmm, const struct cmm_event *event, struct cmm_
 	m->president = president_of(m);
 	u->became_ready = from;
 	cmm_note(u, "CMM: Node %u: joined cluster.", from);
+	/* An excluded node of release 0.1.0 gives up, and says why, only when a member greets it. */
+	if (from == cmm->config.self && cmm->heard != cmm->view)
+		send_hello(cmm, cmm->heard, u);
 }
 
 /* ---- views ---- */
@@ -670,7 +663,7 @@ static void note_view_change(const struct cmm *cmm, nodeset old, struct cmm_upda
 	FOR_EACH_NODE(id, cmm->view & ~old)
 		if (id != cmm->config.self)
 			cmm_note(u, "CMM: Node %u has become reachable.", id);
-	FOR_EACH_NODE(id, old & ~cmm->view)
+	FOR_EACH_NODE(id, old & ~cmm->heard)
 		cmm_note(u, "CMM: Node %u is down.", id);
 }
 
@@ -692,14 +685,14 @@ static bool is_favoured(const struct cmm *cmm)
 	return cmm_favours(cmm, cmm->membership.ready & cmm->view, cmm->membership.ready & ~cmm->view & ~cmm->left);
 }
 
-static void on_view(struct cmm *cmm, const struct cmm_event *event, struct cmm_update *u)
+void cmm_begin_view(struct cmm *cmm, nodeset view, struct cmm_update *u)
 {
-	uint64_t now_ms = event->now_ms;
+	uint64_t now_ms = cmm->now_ms;
 	nodeset old = cmm->view;
 
 	u->view_changed = true;
-	cmm->view = event->view;
-	cmm->ring = event->ring;
+	cmm->view = view;
+	cmm->greeted = 0;
 	cmm->views++;
 	cmm->view_ms = now_ms;
 	if (cmm->in_force)
@@ -716,7 +709,15 @@ static void on_view(struct cmm *cmm, const struct cmm_event *event, struct cmm_u
 		cmm->possible_since_ms = 0;
 	else if (cmm->possible_since_ms == 0)
 		cmm->possible_since_ms = now_ms;
-	send_hello(cmm, u);
+	if (view)
+		send_hello(cmm, view, u);
+}
+
+static void on_view(struct cmm *cmm, const struct cmm_event *event, struct cmm_update *u)
+{
+	cmm->heard = event->view;
+	cmm->ring = event->ring;
+	cmm_begin_view(cmm, event->view, u);
 }
 
 static void on_leave(struct cmm *cmm, const struct cmm_event *event, struct cmm_update *u)
@@ -743,6 +744,7 @@ static void on_message(struct cmm *cmm, const struct cmm_event *event, struct cm
 		[CMM_STOPPED] = lease_on_stopped, [CMM_READY] = on_ready,       [CMM_DEAD] = lost_on_dead,
 		[CMM_LEAVE] = on_leave,         [CMM_TAKE] = quorum_on_take,    [CMM_TAKEN] = quorum_on_taken,
 		[CMM_KEY] = quorum_on_key,      [CMM_RACE] = race_on_race,      [CMM_WON] = race_on_won,
+		[CMM_STRANGER] = greeting_on_stranger,
 	};
 
 	if (nodeset_has(cmm->view, event->message->from) || event->missed)
@@ -840,8 +842,10 @@ struct cmm *cmm_new(const struct cmm_config *config)
 	(void)cmm_timers_derive(config->votes.takeover_ms, cmm_has_race(&config->votes), &cmm->config.timers, NULL);
 	cmm->longest_ms = cmm_longest_promise_ms(config->votes.takeover_ms, config->votes.takeover_highest_ms);
 	cmm->votes_since = config->votes.generation;
-	if (!cmm->config.level_max)
-		cmm->config.level_min = cmm->config.level_max = CMM_LEVEL;
+	if (!cmm->config.level_max) {
+		cmm->config.level_min = CMM_LEVEL_MIN;
+		cmm->config.level_max = CMM_LEVEL;
+	}
 	cmm->storing_epoch = config->epoch;
 	cmm->synced_epoch = config->synced;
 	cmm->seen_epoch = cmm->seen_stored = config->seen;
@@ -943,6 +947,11 @@ static char *waiting_for_quorum(const struct cmm *cmm)
 	FOR_EACH_DEVICE(cmm, id)
 		if (!cmm->device[id].held && cmm->device[id].why[0])
 			buf_printf(&b, "; quorum device %s: %s", cmm->config.votes.device[id].name, cmm->device[id].why);
+	if (cmm->excluded) {
+		_cleanup_free_ char *why = cmm_why_excluded(cmm, nodeset_next(cmm->excluded, 0));
+
+		buf_printf(&b, "; %s", why);
+	}
 	return buf_take(&b);
 }
 
@@ -962,10 +971,10 @@ static char *waiting_for_knowledge(const struct cmm *cmm)
 
 char *cmm_waiting_for(const struct cmm *cmm)
 {
-	uint32_t level;
-
 	if (cmm_is_ready(cmm))
 		return NULL;
+	if (nodeset_has(cmm->excluded, cmm->config.self))
+		return cmm_why_excluded(cmm, cmm->config.self);
 	if (!cmm->view)
 		return xstrdup("waiting for the interconnect");
 	if (!all_hellos_in(cmm))
@@ -974,8 +983,6 @@ char *cmm_waiting_for(const struct cmm *cmm)
 		return waiting_for_quorum(cmm);
 	if (!knows_enough(cmm))
 		return waiting_for_knowledge(cmm);
-	if (!common_level(cmm, &level))
-		return xstrdup("waiting: the software versions of the nodes cannot work together; upgrade the oldest one first");
 	if (cmm->membership.epoch == 0 || !nodeset_has(cmm->membership.members, cmm->config.self))
 		return xstrdup("waiting for the membership to be agreed");
 	if (cmm->synced)

@@ -13,7 +13,9 @@
 #define CMM_NODE_ID_MAX NODE_ID_MAX
 
 #define CMM_DEVICE_ID_MAX DEVICE_ID_MAX
-#define CMM_LEVEL 1                     /* protocol level of this software; see README.md, rolling upgrade */
+#define CMM_LEVEL_MIN 1                 /* the levels that this software can speak and write: docs/formats.md */
+#define CMM_LEVEL     2
+#define CMM_LEVEL_TEXT "2"
 
 struct cmm_device_config {
 	char     name[64];                              /* "": no device has this id */
@@ -29,6 +31,7 @@ struct cmm_votes {
 	uint32_t node[CMM_NODE_ID_MAX + 1];             /* votes; index 0 unused */
 	struct cmm_device_config device[CMM_DEVICE_ID_MAX + 1];
 	nodeset  fence;                                 /* nodes that can be fenced by an agent */
+	uint32_t level;                                 /* committed by the administrator; 0 counts as 1 */
 	uint32_t takeover_ms;
 	uint32_t takeover_highest_ms;                   /* the longest takeover_time ever configured; 0: the current one */
 	bool     fence_required;                        /* a lost node of `fence` is dead only when it has been fenced */
@@ -43,7 +46,8 @@ struct cmm_config {
 	uint64_t seen, seen_stamp;                      /* the newest epoch that was in force here */
 	uint64_t synced;                                /* the newest epoch whose configuration is on this disk; 0: none */
 	bool     amnesia;                               /* a part of the configuration was lost since then */
-	uint32_t level_min, level_max;                  /* 0, 0: CMM_LEVEL */
+	uint32_t level_min, level_max;                  /* 0, 0: CMM_LEVEL_MIN, CMM_LEVEL */
+	const char *commit;                             /* of the source of this software; must outlive the monitor.  NULL: unknown */
 	struct cmm_votes votes;
 	struct cmm_timers timers;                       /* derived from votes by cmm_new() */
 };
@@ -131,6 +135,7 @@ struct cmm_update {
 	struct cmm_device_request device[CMM_DEVICE_ID_MAX];    /* device_count of them, one at a time for each device */
 	size_t   device_count;
 	nodeset  fence;                 /* power these nodes off or reset them, see cmm_lost_incarnation(); then CMM_EV_FENCED */
+	bool     withdraw;              /* leave the log: the others run software that does not fit.  The next view is a new try */
 	bool     view_changed;          /* see cmm_view() */
 	bool     activated;             /* a new epoch is in force, see cmm_membership() */
 	uint32_t became_ready;          /* this node is ready from this position of the log on */
@@ -186,9 +191,20 @@ uint32_t cmm_votes_present(const struct cmm *cmm);       /* of the current view 
 uint32_t cmm_votes(const struct cmm *cmm, uint32_t id);  /* of one node; 0 when it is not configured */
 const struct cmm_votes *cmm_config_votes(const struct cmm *cmm);
 const struct cmm_timers *cmm_timers(const struct cmm *cmm);
+/* Would members be left without a majority if these nodes left? */
+bool cmm_leaving_ends_quorum(const struct cmm *cmm, nodeset leaving);
 /* Would the other nodes of this view still have a majority without node id, with the devices that they can reach? */
 bool cmm_can_spare(const struct cmm *cmm, uint32_t id);
 bool cmm_has_race(const struct cmm_votes *votes);       /* a quorum device has votes, so partitions may have to race for it */
+
+/* Releases and levels (greeting.c).  The level in force is the committed one, unless a member supports less. */
+uint32_t cmm_level(const struct cmm *cmm);
+bool     cmm_greeting(const struct cmm *cmm, uint32_t id, struct cmm_greeting *ret);   /* the last one of that node; false: none yet */
+nodeset  cmm_excluded(const struct cmm *cmm);           /* nodes whose software did not fit when they were last heard; may be this one */
+char    *cmm_why_excluded(const struct cmm *cmm, uint32_t id);  /* cause and cure for a node of cmm_excluded(); caller frees */
+bool     cmm_ignores(const struct cmm *cmm, uint32_t id);       /* the log still has messages of this node, but they do not count */
+/* The nodes that go on together.  greetings: by node id. */
+nodeset  cmm_compatible(const struct cmm_greeting *greetings, nodeset nodes);
 
 /* Forecasts a split, by the rules that members follow (split.c): what happens to `side` if its nodes get messages only from each other?
  * `others` are the nodes outside it that still run; all remaining nodes count as dead. */

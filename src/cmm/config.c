@@ -38,6 +38,7 @@ void cmm_votes_read(const json_t *table, uint64_t generation, struct cmm_votes *
 {
 	*ret = (struct cmm_votes) { .generation = generation,
 				    .fence_required = streq(infra_cluster(table, CLUSTER_FENCING_POLICY), "required"),
+				    .level = number_of(infra_cluster(table, CLUSTER_LEVEL), 1),
 				    .takeover_ms = number_of(infra_cluster(table, CLUSTER_TAKEOVER_MS), TAKEOVER_TIME_DEFAULT_MS),
 				    .takeover_highest_ms = number_of(infra_cluster(table, CLUSTER_TAKEOVER_HIGHEST_MS), 0) };
 	for (uint32_t id = infra_next_node(table, 0); id; id = infra_next_node(table, id))
@@ -78,6 +79,9 @@ int cmm_config_read(const json_t *table, uint64_t generation, uint32_t self, str
 	cmm_votes_read(table, generation, ret_votes);
 	if (!nodeset_has(ret_votes->configured, self))
 		return err_set(err, -EINVAL, "this node, number %u, is not in the infrastructure table", self);
+	if (ret_votes->level > CMM_LEVEL)
+		return err_set(err, -EPROTO, "the configuration has level %u, and this release supports levels up to %d; install the release of the "
+			       "other nodes", ret_votes->level, CMM_LEVEL);
 	return cmm_timers_derive(ret_votes->takeover_ms, cmm_has_race(ret_votes), &timers, err);
 }
 

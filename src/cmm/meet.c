@@ -122,7 +122,7 @@ struct cmm_meeting meet(const struct cmm *cmm)
 	FOR_EACH_NODE(id, cmm->view & cmm->config.votes.configured) {
 		const struct cmm_hello *hello = cmm->hello[id];
 
-		if (!hello->ready)
+		if (!hello->greeting.ready)
 			continue;
 		m.ready |= node_bit(id);
 		read[id] = (struct progress) { hello->active, hello->place, hello->hashes, hello->hashes_count };

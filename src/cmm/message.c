@@ -6,19 +6,28 @@ static const char *const taking_names[TAKING_COUNT] = { "ok", "preempted", "erro
 static const struct record_field offer[] = {
 	FIELD(struct cmm_offer, epoch), FIELD(struct cmm_offer, stamp), FIELD(struct cmm_offer, place), { 0 }
 };
+/* Also the first rows of a hello, which begins with this struct.  lenient: the release 3fc49cf has neither levels nor a ring. */
+#define GREETING_FIELDS(lenient) \
+	CHARS_FIELD(struct cmm_greeting, release, .optional = true), \
+	CHARS_FIELD(struct cmm_greeting, commit, .optional = true), \
+	FIELD(struct cmm_greeting, level_min, .optional = (lenient)), \
+	FIELD(struct cmm_greeting, level_max, .optional = (lenient)), \
+	FIELD(struct cmm_greeting, level, .optional = true), \
+	FIELD(struct cmm_greeting, ready), \
+	NODES_FIELD(struct cmm_greeting, view), \
+	FIELD(struct cmm_greeting, ring, .optional = (lenient))
+_Static_assert(offsetof(struct cmm_hello, greeting) == 0, "a hello begins with the greeting");
+
+static const struct record_field stranger[] = { GREETING_FIELDS(true), { 0 } };
 static const struct record_field hello[] = {
-	NODES_FIELD(struct cmm_hello, view),
-	FIELD(struct cmm_hello, ring),
+	GREETING_FIELDS(false),
 	FIELD(struct cmm_hello, incarnation),
-	FIELD(struct cmm_hello, level_min),
-	FIELD(struct cmm_hello, level_max),
 	FIELD(struct cmm_hello, generation),
 	FIELD(struct cmm_hello, epoch),
 	FIELD(struct cmm_hello, synced),
 	FIELD(struct cmm_hello, amnesia, .optional = true),
 	FIELD(struct cmm_hello, seen),
 	FIELD(struct cmm_hello, stamp),
-	FIELD(struct cmm_hello, ready),
 	FIELD(struct cmm_hello, active, .optional = true),
 	FIELD(struct cmm_hello, since, .optional = true),
 	FIELD(struct cmm_hello, longest_ms),
@@ -103,4 +112,11 @@ const struct message_kind cmm_messages[CMM_MESSAGE_COUNT + 1] = {
 	[CMM_KEY]     = MESSAGE_KIND("device.key", struct cmm_key, key),
 	[CMM_RACE]    = MESSAGE_KIND("device.race", struct cmm_race, race),
 	[CMM_WON]     = MESSAGE_KIND("device.won", struct cmm_won, won),
+	[CMM_STRANGER] = MESSAGE_KIND("stranger", struct cmm_greeting, stranger),
 };
+
+bool cmm_read_stranger(uint32_t from, const json_t *json, struct message *ret)
+{
+	*ret = (struct message) { .from = from, .kind = &cmm_messages[CMM_STRANGER], .json = json };
+	return message_kind_of(cmm_messages, json) == &cmm_messages[CMM_HELLO] && record_read(stranger, MESSAGE_VERSION, json, ret->bytes, NULL) >= 0;
+}

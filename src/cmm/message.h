@@ -8,23 +8,35 @@
 
 enum cmm_message_type {
 	CMM_HELLO, CMM_EPOCH, CMM_STORED, CMM_STOPPED, CMM_READY, CMM_DEAD, CMM_LEAVE,
-	CMM_TAKE, CMM_TAKEN, CMM_KEY, CMM_RACE, CMM_WON, CMM_MESSAGE_COUNT
+	CMM_TAKE, CMM_TAKEN, CMM_KEY, CMM_RACE, CMM_WON,
+	CMM_STRANGER,                   /* never sent: cmm_read_stranger() */
+	CMM_MESSAGE_COUNT
 };
 extern const struct message_kind cmm_messages[CMM_MESSAGE_COUNT + 1];
+
+/* The first members of each hello.  Their names and meanings never change, so that any two releases can tell whether they fit together. */
+struct cmm_greeting {
+	char     release[32], commit[48];
+	uint32_t level_min, level_max;  /* supported by its software; a member does not go below the level in force */
+	uint32_t level;                 /* in its infrastructure table */
+	bool     ready;
+	nodeset  view;
+	uint64_t ring;
+};
+
+/* For a message that message_read() has refused.  True: it is a hello with a greeting, and *ret is that greeting. */
+bool cmm_read_stranger(uint32_t from, const json_t *json, struct message *ret);
 
 /* Sent by each node when a view comes: its state, so that all nodes can decide which of them go on together. */
 struct cmm_offer { uint64_t epoch, stamp, place; };     /* an epoch that was proposed before a ring broke; place: in the log, when it broke */
 struct cmm_hello {
-	nodeset  view;
-	uint64_t ring;
+	struct cmm_greeting greeting;
 	uint64_t incarnation;
-	uint32_t level_min, level_max;  /* supported by its software */
 	uint64_t generation;            /* of the infrastructure table with its votes */
 	uint64_t epoch;                 /* the newest epoch on its disk */
 	uint64_t synced;                /* the newest epoch whose configuration is on its disk */
 	bool     amnesia;               /* a part of that configuration was lost */
 	uint64_t seen, stamp;           /* the newest epoch that was in force on the sender */
-	bool     ready;
 	uint64_t active, since;         /* ready: the epoch it is a member of, and the first one */
 	uint32_t longest_ms;            /* the longest lease + margin that any node may still use */
 	uint64_t place;                 /* how far it has read the log in that epoch */

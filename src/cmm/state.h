@@ -79,7 +79,13 @@ struct cmm {
 	json_t  *tables;                /* the part of the hello about the tables */
 	uint64_t now_ms;                /* of the last event */
 
-	nodeset  view;
+	nodeset  heard;                 /* the nodes of the log */
+	nodeset  greeted, known;        /* nodes whose greeting has come: in this view; ever */
+	struct cmm_greeting greeting[CMM_NODE_ID_MAX + 1];
+	nodeset  excluded;              /* see cmm_excluded() */
+	uint32_t kept;                  /* a node that went on when they were excluded */
+
+	nodeset  view;                  /* `heard` without excluded nodes */
 	uint64_t ring;                  /* of this view; the same on all its members */
 	uint64_t views;                 /* number of views so far */
 	uint64_t view_ms;               /* when this view came */
@@ -139,6 +145,7 @@ struct cmm {
 void cmm_note(struct cmm_update *u, const char *fmt, ...) _printf_(2, 3);
 void cmm_send(struct cmm_update *u, enum cmm_message_type type, const void *body);
 void cmm_store(struct cmm *cmm, uint64_t epoch, struct cmm_update *u);
+void cmm_begin_view(struct cmm *cmm, nodeset view, struct cmm_update *u);        /* 0: this node hears no log */
 uint32_t cmm_node_votes(const struct cmm *cmm, nodeset set);
 bool cmm_is_quorate(const struct cmm *cmm, nodeset set);        /* with the devices that this view holds */
 bool cmm_may_be_quorate(const struct cmm *cmm, nodeset set);    /* with every device that can be reached */
@@ -151,6 +158,12 @@ static inline void sooner(uint64_t *due, uint64_t other)        /* 0: never */
 static inline uint64_t device_bit(uint32_t id) { return (uint64_t)1 << id; }
 /* The configured devices of a set (bit id). */
 #define FOR_EACH_DEVICE_IN(cmm, id, set) FOR_EACH_DEVICE(cmm, id) if ((set) & device_bit(id))
+
+/* greeting.c */
+struct cmm_greeting greeting_of_self(const struct cmm *cmm);
+/* A greeting for this view.  False: it was the last one, and not all nodes fit together, so the view is over. */
+bool greeting_take(struct cmm *cmm, uint32_t from, const struct cmm_greeting *greeting, struct cmm_update *u);
+void greeting_on_stranger(struct cmm *cmm, const struct cmm_event *event, struct cmm_update *u);
 
 /* lease.c */
 bool lease_is_fresh(const struct cmm *cmm, uint64_t now_ms);      /* at least half of it is left */

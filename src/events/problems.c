@@ -379,6 +379,10 @@ static void add_down_node(struct search *s, const json_t *node)
 					 : text(s, "Start %s. It joins the cluster by itself. If it runs already, check its interconnect.", name),
 			     .node = name };
 
+	if (*ju_str(node, "excluded", "")) {
+		p.title = text(s, "%s is excluded", name);
+		p.cure = sentence(s, ju_str(node, "excluded", ""));
+	}
 	if (stranded) {
 		p.detail = join(s, text(s, "%s, and no other node can take %s.", p.title, one ? "the group" : "these groups"), p.detail);
 		p.title = text(s, "%s %s down", listing(s, stranded), one ? "is" : "are");
@@ -586,6 +590,10 @@ json_t *problems_of_outsider(const json_t *status, const char *why)
 		p.title = "The state of the cluster is unknown";
 		p.detail = sentence(&s, why);
 		p.cure = "Look at another node. On this one, see systemctl status parhelion-clusterd.";
+	} else if (*ju_str(status_machine(status, self), "excluded", "")) {
+		p.title = "This node is excluded";
+		p.detail = "Its release does not fit that of the other nodes.";
+		p.cure = sentence(&s, why);
 	} else if (ju_bool(status_machine(status, self), "quarantined", false)) {
 		p.cure = "Find out why it crashes. Then let it join again.";
 		p.command = text(&s, "clnode unquarantine %s", self);

@@ -58,3 +58,18 @@ bool status_needs_quorum_device(const json_t *status)
 	return json_array_size(ju_arr(status, "nodes")) == 2 && !json_array_size(ju_arr(quorum, "devices")) &&
 	       ju_int(quorum, "possible", 0) == ju_int(quorum, "needed", 0) && !ju_bool(quorum, "installmode", false);
 }
+
+struct upgrade status_upgrade(const json_t *status)
+{
+	struct upgrade upgrade = { .level = ju_int(status, "level", 0) };
+	const json_t *node;
+
+	FOR_EACH_IN(node, status, "nodes") {
+		int64_t highest = ju_bool(node, "member", false) ? ju_int(node, "highest_level", 0) : 0;
+
+		upgrade.highest = MAX(upgrade.highest, highest);
+		if (highest <= upgrade.level && !upgrade.waits_for)
+			upgrade.waits_for = node;
+	}
+	return upgrade;
+}

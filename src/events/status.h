@@ -21,6 +21,12 @@ bool status_is_member(const json_t *status, const char *name);          /* that 
 bool path_joins_members(const json_t *status, const json_t *path);
 bool status_needs_quorum_device(const json_t *status);                  /* one of two nodes has no majority */
 
+struct upgrade {
+	int64_t level, highest;         /* of the cluster; the highest that a member supports */
+	const json_t *waits_for;        /* a node that prevents the commit, because it is absent or old; NULL: none */
+};
+struct upgrade status_upgrade(const json_t *status);
+
 /* The argument `on` is the state of a group or resource on one node: an item of its array "nodes". */
 bool group_runs_on(const json_t *status, const json_t *on);     /* online there, perhaps in part, and the machine answers */
 bool resource_runs_on(const json_t *on);

@@ -48,6 +48,7 @@ struct op {
 	char       rg[256];             /* the answer waits until this group has settled; "": none */
 	bool       was_online;          /* the group, before the change; false after a change of president */
 
+	uint64_t   patient_until_ms;    /* node_leave: end of the wait for absent nodes; 0: it has not waited */
 	bool       moves_disks;         /* device groups of the group were sent to its new nodes */
 
 	/* giveover */
@@ -64,6 +65,7 @@ struct ops {
 	struct inventory *inventory;
 	struct op  *first;              /* president: open requests, oldest first */
 	bool        presiding;
+	const struct core_context *context;     /* president: of the present event */
 	struct { char tx[128]; uint64_t n; bool durable; } commits[COMMITS_KEPT];       /* ring */
 	size_t      commit_at;
 };
@@ -108,6 +110,7 @@ struct op_kind {
 	op_outcome_fn   *outcome;
 	change_aim_fn   *aim;
 	change_scrub_fn *scrub;
+	uint32_t         level;         /* the lowest level of the cluster that has this request; 0: all */
 	bool             of_disks;      /* aim changes the table of disks, not the infrastructure table */
 	bool             scans;         /* all members look for disks before the change, and update /dev/did before the answer */
 	bool             may_stay_unfenced;     /* if keys cannot be put on a disk, it becomes "nofencing", and the request succeeds */
@@ -190,13 +193,13 @@ op_start_fn start_type_add, start_type_remove, start_type_change, start_group_ad
 	start_group_unmanage, start_group_bring, start_group_switch, start_group_offline, start_group_restart, start_group_suspend,
 	start_group_resume, start_group_quiesce, start_group_remaster, start_evacuate, start_node_leave, start_reconfigure, start_cluster_shutdown,
 	start_cluster_notice, start_resource_add, start_resource_change, start_resource_remove, start_resource_enable, start_resource_disable,
-	start_resource_clear, start_table_change, start_control;
+	start_resource_clear, start_table_change, start_control, start_type_refresh;
 op_outcome_fn outcome_none, outcome_enable, outcome_online, outcome_offline, outcome_evacuate, outcome_node_leave, outcome_shutdown,
 	outcome_control;
 change_aim_fn aim_quorum_add, aim_quorum_remove, aim_quorum_enable, aim_quorum_disable, aim_quorum_reset, aim_node_add, aim_node_remove,
 	aim_node_maintain, aim_node_reset, aim_node_set, aim_limit_create, aim_limit_set, aim_limit_delete, aim_installmode, aim_cluster_set,
 	aim_disk_add, aim_disk_clear, aim_disk_combine, aim_disk_monitor, aim_disk_populate, aim_disk_remove, aim_disk_rename, aim_disk_repair,
-	aim_disk_set, aim_link_add, aim_link_remove, aim_link_set, aim_container_add, aim_container_remove;
+	aim_disk_set, aim_link_add, aim_link_remove, aim_link_set, aim_container_add, aim_container_remove, aim_level_commit;
 change_scrub_fn scrub_cleared, scrub_followers, scrub_removed, scrub_set;
 
 /* Returns the decision to quiesce the group, with the argument `kill` of the request. */

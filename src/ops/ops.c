@@ -207,6 +207,8 @@ static void on_request(struct ops *ops, const struct core_context *c, const stru
 		op_fail(op, SCHA_ERR_INVAL, "the president does not know the request \"%s\"", request->op);
 	else if (op_check_args(op->kind, op->request, false, &err) < 0)
 		op_fail(op, SCHA_ERR_INVAL, "%s", err.text);
+	else if (c->cmm && ops_need_level(request->op, cmm_level(c->cmm), &err) < 0)
+		op_fail(op, SCHA_ERR_STATE, "%s", err.text);
 	else if (n >= OPS_MAX)
 		op_fail(op, SCHA_ERR_RECONF, "too many requests at once; try again");
 	else
@@ -611,6 +613,7 @@ static void on_preside(void *core, const struct core_context *c, bool president,
 	ops->presiding = president;
 	if (!president)
 		return;
+	ops->context = c;
 	deps_index(ops->rgm);
 	advance(ops, c, u);
 	for (const struct op *op = ops->first; op; op = op->next)

@@ -13,11 +13,15 @@ struct ops *ops_new(struct rgm *rgm, const struct fencing *fencing, struct inven
 struct ops *ops_free(struct ops *ops);
 extern const struct core_ops ops_core;
 
+#define LEAVE_WAIT_MAX_S 1200   /* for absent nodes, see the request node_leave; systemd waits 30 minutes for the whole stop */
+
 /* The right that a request needs: to operate (switch groups and resources), or to configure.  clusterd derives it from the user's groups. */
 enum op_right { OP_OPERATES, OP_CONFIGURES };
 
 /* Checks a request of a client.  -EINVAL: the request is unknown, or an argument is missing, unknown or wrong; err says which. */
 int ops_check(const json_t *request, enum op_right *ret_right, struct err *err);
+/* -EPROTO: the request needs a higher level of the cluster; err has the cure. */
+int ops_need_level(const char *op, uint32_t level, struct err *err);
 /* Does the request change the cluster itself, not the groups that run on it? */
 bool ops_changes_cluster(const char *op);
 /* The message for the president.  to: its node; 0: any.  by: the user who asks.  The caller owns the result. */

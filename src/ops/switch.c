@@ -1,5 +1,6 @@
 /* Requests that move groups and resources, including scha_control; and the results of requests. */
 #include "ops/op.h"
+#include "cmm/cmm.h"
 #include "rgm/decide.h"
 #include "rgm/deps.h"
 #include "rgm/links.h"
@@ -255,12 +256,61 @@ static void check_drained(struct rgm *rgm, struct op *op, nodeset nodes, struct 
 	}
 }
 
+static nodeset nodes_asking_to_leave(const struct rgm *rgm, const struct ops *ops)
+{
+	nodeset set = 0;
+
+	for (const struct op *op = ops->first; op; op = op->next)
+		if (op->kind && op->kind->start == start_node_leave && op->args.node && rgm_node_id(rgm, op->args.node))
+			set |= node_bit(rgm_node_id(rgm, op->args.node));
+	return set;
+}
+
+/* Nodes that have begun to leave.  Their mark may still be on its way through the log. */
+static nodeset nodes_leaving(const struct rgm *rgm, const struct ops *ops)
+{
+	nodeset set = rgm_draining_nodes(rgm);
+
+	for (const struct op *op = ops->first; op; op = op->next)
+		if (op->kind && op->kind->start == start_node_leave && op->phase == OP_SETTLING)
+			set |= node_bit(rgm_node_id(rgm, op->args.node));
+	return set;
+}
+
+/* Without this node the others would lose the quorum and panic.  A node that is only rebooting may prevent that, so this one stays for a while.
+ * It does not if all members are being stopped. */
+static bool waits_for_absent_nodes(const struct rgm *rgm, struct op *op, uint32_t node, struct core_update *u)
+{
+	const struct core_context *c = op->ops->context;
+	nodeset leaving = nodes_leaving(rgm, op->ops), members;
+
+	if (!c->cmm || !cmm_leaving_ends_quorum(c->cmm, leaving | node_bit(node)))
+		return false;
+	members = cmm_membership(c->cmm)->ready & ~leaving;
+	if (!(members & ~nodes_asking_to_leave(rgm, op->ops)))
+		return false;
+	if (!op->patient_until_ms) {
+		op->patient_until_ms = c->now_ms + (uint64_t)op->args.seconds * 1000;
+		core_note(u, "warning", "node %s is being stopped, and the cluster would lose its quorum without it", rgm_node_name(rgm, node));
+	}
+	if (c->now_ms < op->patient_until_ms && cmm_config_votes(c->cmm)->configured != members) {
+		core_wake(u, op->patient_until_ms);
+		return true;
+	}
+	set_text(&op->text, "the other nodes lose the quorum without this one, and stop");
+	return false;
+}
+
 int start_node_leave(struct rgm *rgm, struct op *op, struct core_update *u)
 {
 	uint32_t node = rgm_node_id(rgm, op->args.node);
 
 	if (!node)
 		return op_fail(op, SCHA_ERR_NODE, "node %s is not in the configuration", op->args.node);
+	if (op->args.seconds < 0 || op->args.seconds > LEAVE_WAIT_MAX_S)
+		return op_fail(op, SCHA_ERR_INVAL, "a node can wait for 0 to %d seconds", LEAVE_WAIT_MAX_S);
+	if (waits_for_absent_nodes(rgm, op, node, u))
+		return OP_LATER;
 	drain(op, node_bit(node), u);
 	return 0;
 }

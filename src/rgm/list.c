@@ -134,9 +134,9 @@ json_t *rgm_status_head(const struct rgm *rgm)
 		bool strictly;
 		int64_t until = held_until(rgm, id, &strictly);
 
-		ju_push(nodes, ju_pack("{ss,sI,ss,sI,sb,ss}", "name", rgm_node_name(rgm, id), "id", (json_int_t)id, "state",
+		ju_push(nodes, ju_pack("{ss,sI,ss,sI,sb,ss,sb}", "name", rgm_node_name(rgm, id), "id", (json_int_t)id, "state",
 				       node_state_names[rgm->node[id].state], "held_until", (json_int_t)until, "held_strictly", strictly, "standby",
-				       standby_names[rgm->node[id].standby]));
+				       standby_names[rgm->node[id].standby], "leaving", rgm->node[id].draining));
 	}
 	return ju_pack("{ss,sI,so,so,so}", "cluster", rgm->cluster_name ? rgm->cluster_name : "", "moves", (json_int_t)rgm->moves, "nodes", nodes,
 		       "device_groups", device_groups(rgm), "containers", containers_json(rgm));

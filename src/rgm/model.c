@@ -397,6 +397,21 @@ static void load_infrastructure(struct rgm *rgm, const json_t *data)
 
 /* ---- types ---- */
 
+/* Resources point to the type, so it keeps its address.  A new declaration may have a monitor, which starts at once. */
+static void replace_type(struct rgm *rgm, struct rt *type, struct rt *new /* taken */, struct core_update *u)
+{
+	struct managed_list *before = boot_before(rgm, NULL);
+	bool redeclared = !rt_same_declaration(type, new);
+	struct rt old = *type;
+
+	*type = *new;
+	*new = old;
+	rt_free(new);
+	boot_after(rgm, NULL, before, u);
+	for (size_t g = 0; redeclared && u && g < rgm->rg_count; g++)
+		exec_run_next(rgm, rgm->rgs[g], u);
+}
+
 static int load_type(struct rgm *rgm, const char *name, const json_t *data, struct core_update *u, struct err *err)
 {
 	const char *text = ju_str(data, "rtr", NULL);
@@ -421,15 +436,8 @@ static int load_type(struct rgm *rgm, const char *name, const json_t *data, stru
 	if (r < 0)
 		return r;
 	strlist_split(&rt->installed_nodes, ju_str(data, "installed_nodes", ""), ",");
-	if (at < rgm->type_count) {             /* resources point into the old type: only take over what an administrator can change */
-		struct managed_list *before = boot_before(rgm, NULL);
-
-		rgm->types[at].rt->rt_system = rt->rt_system;
-		strlist_done(&rgm->types[at].rt->installed_nodes);
-		rgm->types[at].rt->installed_nodes = rt->installed_nodes;
-		rt->installed_nodes = (struct strlist) { 0 };
-		rt_free(rt);
-		boot_after(rgm, NULL, before, u);
+	if (at < rgm->type_count) {
+		replace_type(rgm, rgm->types[at].rt, rt, u);
 		return 0;
 	}
 	rgm->types = xrealloc(rgm->types, (rgm->type_count + 1) * sizeof *rgm->types);

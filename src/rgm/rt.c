@@ -261,3 +261,13 @@ char *rt_to_rtr(const struct rt *rt)
 		print_param(&out, rt, &rt->params[i]);
 	return buf_take(&out);
 }
+
+bool rt_same_declaration(const struct rt *a, const struct rt *b)
+{
+	struct rt alike = *b;
+
+	alike.rt_system = a->rt_system;
+	_cleanup_free_ char *text_a = rt_to_rtr(a), *text_b = rt_to_rtr(&alike);
+
+	return streq(text_a, text_b);
+}

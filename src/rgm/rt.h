@@ -82,6 +82,9 @@ static inline void rt_freep(struct rt **rt) { rt_free(*rt); }
  * stores them elsewhere. */
 char *rt_to_rtr(const struct rt *rt);           /* caller frees */
 
+/* Are they equal, but for what an administrator can change: RT_system and Installed_nodes? */
+bool rt_same_declaration(const struct rt *a, const struct rt *b);
+
 /* Finds a property without regard to case; NULL: there is none.  A property that is declared PER_NODE is also found by "Name{node}". */
 const struct rt_param *rt_param_find(const struct rt *rt, const char *name);
 /* Full path of a method: absolute as declared, or basedir/method.  NULL when not declared.  Caller frees. */

@@ -1,11 +1,12 @@
 """Orderly shutdown of the cluster and of one node.  No node may panic."""
 
+import json
 import signal
 import time
 
 import pytest
 
-from conftest import BUILD
+from conftest import BUILD, do
 
 from clusterlab_lib import Lab
 from cluster_lab import Cluster
@@ -66,3 +67,35 @@ def test_stop_of_one_node(cluster):
         assert cluster.lab.status(node).state == "up"
         cluster.lab.reboot(node)
         cluster.wait_members(node="node2")
+
+
+def test_a_new_cluster_needs_no_commit(cluster):
+    assert do(cluster, "scversions") == do(cluster, "scversions -c") == "Upgrade commit is NOT needed. All versions match.\n"
+    assert [n["highest_level"] for n in json.loads(do(cluster, "scversions --json", node="node2"))["nodes"]] == [2, 2, 2]
+
+
+def test_check_stop_knows_of_stranded_groups(cluster):
+    assert do(cluster, "clnode check-stop") == "node1 may be stopped now.\n"
+    assert "would lose its quorum" in do(cluster, "clnode check-stop node1 node2", 9)
+    assert "node9" in do(cluster, "clnode check-stop node9", 36)
+    do(cluster, f"clrg switch -n node2 {GROUP}")
+    do(cluster, f"clrg set -p Nodelist=node2 {GROUP}")
+    assert json.loads(do(cluster, "clnode check-stop --json node2", 9)) == {
+        "nodes": ["node2"], "may_stop": False, "keeps_quorum": True, "absent": [], "stranded": [GROUP]}
+    do(cluster, f"clrg set -p Nodelist=node1,node2,node3 {GROUP}")
+
+
+def test_a_stop_that_would_cost_the_quorum_waits(cluster):
+    cluster.cmd("node3", "pkill", "-TERM", "-x", "clusterd", check=True)
+    cluster.wait_members(["node1", "node2"])
+    assert do(cluster, "clnode check-stop node3") == "node3 may be stopped now.\n"
+    assert "Wait for node3" in do(cluster, "clnode check-stop", 9, "node2")
+    cluster.cmd("node2", "pkill", "-TERM", "-x", "clusterd", check=True)
+    cluster.wait_for(lambda _: "node node2 is being stopped" in cluster.log(cluster.president()), why="the wait")
+    assert "without this node the others lose the quorum" in cluster.log("node2")
+    assert cluster.wait_online(GROUP) == "node2"
+    cluster.lab.reboot("node3")
+    cluster.wait_members(["node1", "node3"])
+    assert cluster.wait_online(GROUP) != "node2"
+    cluster.lab.reboot("node2")
+    cluster.wait_members()

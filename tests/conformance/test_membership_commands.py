@@ -819,7 +819,7 @@ COMMON = {"--help", "--deadline", "--json", "-v", "--verbose", "--message"}
 # ---- completion ----
 
 @pytest.mark.parametrize("line, want", [
-    ("clnode ", {"add", "clear", "create-loadlimit", "delete-loadlimit", "evacuate", "export", "fence-test", "list", "remove", "set", "set-loadlimit",
+    ("clnode ", {"add", "check-stop", "clear", "create-loadlimit", "delete-loadlimit", "evacuate", "export", "fence-test", "list", "remove", "set", "set-loadlimit",
                  "show", "show-rev", "standby", "status", "unquarantine", "unstandby", "add-container", "remove-container"}),
     ("clnode sh", {"show", "show-rev"}), ("cluster shut", {"shutdown"}), ("cluster frob", set()),
     ("clnode evacuate ", {"alpha", "beta"}), ("clq disable d", {"d4"}), ("cldev remove d", {"d6"}), ("cldevice show lun", {"lun1"}),

@@ -44,7 +44,8 @@ void admin_leave(uint32_t id)
 	_cleanup_free_ char *self = xasprintf("node%u", id);
 
 	if (w.node[id].up && !w.node[id].frozen)
-		request(id, named("node_leave", "node", self), ju_pack("{ss}", "then", "leave"));
+		request(id, ju_pack("{ss,ss,sI}", "op", "node_leave", "node", self, "seconds", (json_int_t)rnd_upto(4)),
+			ju_pack("{ss}", "then", "leave"));
 }
 
 static void administer_disk(uint32_t id)
@@ -87,6 +88,17 @@ static void administer_cluster(uint32_t id)
 			request(id, ju_pack("{ss,s{ss}}", "op", "cluster_set", "props", "takeover_time", chance(50) ? "700" : "1400"), NULL);
 		break;
 	}
+}
+
+/* Commits the level, or gives the type of the applications a new property. */
+static void administer_upgrade(uint32_t id)
+{
+	const json_t *type = ccr_table(engine_ccr(w.node[id].engine), "rgm_rt_SIM.app");
+	_cleanup_free_ char *rtr = xasprintf("%s\n{ PROPERTY = New_%" PRIu64 "; EXTENSION; INT; DEFAULT = 1; TUNABLE = ANYTIME; "
+					     "DESCRIPTION = \"new\"; }\n",
+					     ju_str(type, "rtr", ""), w.counter);
+
+	request(id, chance(50) ? ju_pack("{ss}", "op", "level_commit") : named("type_refresh", "rtr", rtr), NULL);
 }
 
 static bool has_group(uint32_t id, const char *rg)
@@ -159,6 +171,10 @@ void admin(bool again)
 	body = has_device_group() ? storage_request(id, node) : container_request(id);
 	if (body) {
 		request(id, body, NULL);
+		return;
+	}
+	if (w.mixed_levels && !w.rot && w.node[id].level <= CMM_LEVEL && chance(6)) {
+		administer_upgrade(id);
 		return;
 	}
 	if (chance(12) && !w.rot) {

@@ -558,3 +558,16 @@ bool converged(bool say_what)
 	check_converged();
 	return all_well;
 }
+
+/* A member supports the level in force, and that level does not fall: no old release gets in after a commit. */
+void check_level(uint32_t id)
+{
+	struct sim_node *n = &w.node[id];
+	uint32_t level = cmm_level(engine_cmm(n->engine));
+
+	if (!engine_is_ready(n->engine))
+		return;
+	if (level > n->level || level < n->level_in_force)
+		fail("node%u supports level %u; the level in force was %u and is %u", id, n->level, n->level_in_force, level);
+	n->level_in_force = level;
+}

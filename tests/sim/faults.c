@@ -289,6 +289,8 @@ void calm_down(void)
 		unstall(id);
 		thaw(id);
 		resume(id);
+		if (w.node[id].up && w.node[id].level > CMM_LEVEL)
+			crash(id, "its software fits no other");
 		schedule(w.now + rnd_range(800, 6000), EV_BOOT, id, 0, NULL);
 	}
 	lose_one();

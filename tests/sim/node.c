@@ -163,6 +163,7 @@ void take(uint32_t id, struct engine_update *update)
 	if (!u.panic[0] && !u.stop[0]) {
 		engine_check(n->engine, true);
 		check_watcher(id, u.journal);
+		check_level(id);
 	}
 	if (w.verbose)
 		json_array_foreach(u.notes, i, v)
@@ -186,6 +187,11 @@ void take(uint32_t id, struct engine_update *update)
 		go_away(id);
 	} else if (u.stop[0]) {
 		trace("node%u stops: %s", id, u.stop);
+		go_away(id);
+	} else if (u.withdraw) {
+		if (!w.mixed_levels || engine_is_ready(n->engine))
+			fail("node%u withdraws, but it is a member or all nodes have the same software", id);
+		trace("node%u withdraws; it gets other software", id);
 		go_away(id);
 	} else if (u.panic[0]) {
 		if (strstr(u.panic, "state of this node differs"))
@@ -275,7 +281,7 @@ static void load_disk(struct sim_node *n, uint32_t id)
 					.keys = (uint64_t)ju_int(n->disk, "keys", 0), .synced = (uint64_t)ju_int(n->disk, "synced", 0),
 					.seen = (uint64_t)ju_int(n->disk, "seen", 0),
 					.seen_stamp = (uint64_t)ju_int(n->disk, "seen_stamp", 0),
-					.level_min = 1, .level_max = n->level, .more = tally_core(id) };
+					.level_min = n->level > CMM_LEVEL ? n->level : 1, .level_max = n->level, .more = tally_core(id) };
 	const char *name;
 	json_t *text, *data;
 	struct err err = { 0 };
@@ -334,6 +340,8 @@ void boot(uint32_t id)
 	}
 	n->up = true;
 	n->life++;
+	n->level = !w.mixed_levels || w.calm || chance(65) ? CMM_LEVEL : chance(75) ? 1 : CMM_LEVEL + 1;
+	n->level_in_force = 0;
 	n->incarnation = w.now + 1;
 	/* Up to 0.5 % fast or slow, in half of the cases exactly 0.5 %. */
 	n->drift_ppm = chance(50) ? (int64_t)rnd_range(0, 10000) - 5000 : chance(50) ? 5000 : -5000;
@@ -344,7 +352,7 @@ void boot(uint32_t id)
 	n->failfast_slot = ff_core_register(&n->failfastd, 0, "clusterd", 0);
 	n->skew = (int64_t)rnd_range(1000, 100000);
 	lease_init(&n->lease, node_clock(n, w.now) * NS_PER_MS);
-	trace("node%u boots", id);
+	trace("node%u boots with software of level %u", id, n->level);
 	let_a_table_rot(id);
 	load_disk(n, id);
 	if (w.failure[0])

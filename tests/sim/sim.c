@@ -205,7 +205,6 @@ static void make_node(uint32_t id)
 	n->truth = json_object();
 	n->serving = json_object();
 	n->prepared = json_object();
-	n->level = w.mixed_levels ? (uint32_t)rnd_range(1, 2) : CMM_LEVEL;
 	initial_disk(n->disk);
 	schedule(rnd_upto(1500), EV_BOOT, id, 0, NULL);
 }

@@ -89,7 +89,8 @@ struct sim_node {
 	bool     disk_full, litter;     /* litter: a file could not be removed */
 	unsigned disk_errors;   /* per mille of the writes */
 	unsigned net;           /* number of its network reports */
-	uint32_t level;         /* software level */
+	uint32_t level;         /* highest level of its software; above CMM_LEVEL: a release that supports only this level */
+	uint32_t level_in_force;        /* while it was ready in this life; 0: it has not been */
 	uint64_t slow_disk_until;
 	bool     well;          /* the node works and is in a majority whose nodes all hear each other */
 	uint64_t well_since;
@@ -318,6 +319,7 @@ void check_same_state(uint32_t id, const struct ring *r, struct entry *e);
 void check_acknowledged(uint32_t id, int64_t group, int64_t value);
 void check_ready(uint32_t id, const json_t *message);
 void check_disabled(uint32_t id, int64_t group, uint64_t key);
+void check_level(uint32_t id);
 void check_epoch(uint32_t id, const json_t *journal_entry);
 void check_no_lost_update(uint32_t id);
 void check_disks(uint32_t id);

@@ -5,6 +5,7 @@
 #include "base/infrastructure.h"
 #include "base/json.h"
 #include "base/secret.h"
+#include "cmd/cluster/check_stop.h"
 #include "cmd/cluster/cl_blocks.h"
 #include "cmd/common/cl_print.h"
 #include "cmd/common/client.h"
@@ -489,6 +490,11 @@ static const struct option_info verbose_options[] = { VERBOSE };
 static const struct form fence_test_forms[] = {
 	{ "", "v", NULL, PRIVILEGE_CHANGE, "test the fence agents of nodes; no node is switched off", fence_test_nodes, SOME },
 };
+static const struct option_info check_stop_options[] = { { OPT_JSON, "json", NULL, "print as JSON" } };
+static const struct form check_stop_forms[] = {
+	{ "", "2", NULL, PRIVILEGE_NONE, "say whether nodes may be stopped now (default: this node)", check_stop_nodes,
+	  .operands = { "node", 0, OPERANDS_MANY } },
+};
 static const struct form unstandby_forms[] = {
 	{ "", "v", NULL, PRIVILEGE_CHANGE, "allow groups on nodes again", unstandby_nodes, SOME },
 };
@@ -507,6 +513,7 @@ static const struct form remove_container_forms[] = {
 static const struct command_info subcommands[] = {
 	{ "clnode add",          "add a node to the cluster",                     ROWS(add_options, add_forms) },
 	{ "clnode add-container", "let containers be nodes",                     ROWS(verbose_options, add_container_forms) },
+	{ "clnode check-stop",   "say whether nodes may be stopped now",          ROWS(check_stop_options, check_stop_forms) },
 	{ "clnode clear",        "remove all traces of a node that is gone",    ROWS(clear_options, clear_forms) },
 	{ "clnode create-loadlimit", "create a load limit of nodes",               ROWS(limit_options, create_limit_forms) },
 	{ "clnode delete-loadlimit", "delete a load limit of nodes",     ROWS(delete_limit_options, delete_limit_forms) },

@@ -38,6 +38,8 @@ static void paint(struct buf *b, bool colour, const char *code, const char *text
 
 static const char *node_trouble(const json_t *node)
 {
+	if (*ju_str(node, "excluded", "") && !streq(ju_str(node, "state", ""), "LOST"))
+		return "excluded";
 	return streq(ju_str(node, "state", ""), "LOST") ? "lost, and may still run services" : ju_bool(node, "quarantined", false) ? "quarantined" :
 	       *ju_str(node, "fenced", "") ? "offline, and fenced" : "offline";
 }

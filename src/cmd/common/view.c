@@ -62,6 +62,27 @@ static void add_time(struct buf *b, int64_t wall_ms)
 	buf_puts(b, text);
 }
 
+/* Lists the release of each node while the members differ; then reminds of the commit. */
+static void add_upgrade_notice(const struct view *view, struct strlist *ret)
+{
+	struct upgrade upgrade = status_upgrade(view->status);
+	_cleanup_(buf_done) struct buf list = { 0 };
+	const json_t *node, *first = NULL;
+	bool differ = false;
+
+	FOR_EACH_IN(node, view->status, "nodes") {
+		if (!ju_bool(node, "member", false))
+			continue;
+		first = first ? first : node;
+		differ |= !field_is(node, "commit", ju_str(first, "commit", "")) || !field_is(node, "release", ju_str(first, "release", ""));
+		buf_printf(&list, "%s%s %s (%s)", list.len ? ", " : "", name_of(node), ju_str(node, "release", ""), ju_str(node, "commit", ""));
+	}
+	if (differ)
+		strlist_take(ret, xasprintf("The nodes run different releases: %s", list.s));
+	else if (upgrade.highest > upgrade.level && !upgrade.waits_for)
+		strlist_add(ret, "All nodes are upgraded, but the cluster keeps the old level until scversions -c");
+}
+
 void view_notices(const struct view *view, struct strlist *ret)
 {
 	json_t *node;
@@ -69,6 +90,7 @@ void view_notices(const struct view *view, struct strlist *ret)
 
 	if (ju_bool(ju_obj(view->status, "quorum"), "installmode", false))
 		strlist_add(ret, "The cluster is in install mode, without default votes, until cluster set -p installmode=disabled");
+	add_upgrade_notice(view, ret);
 	json_array_foreach(view_nodes(view), i, node) {
 		const char *name = ju_str(node, "name", ""), *standby = ju_str(node, "standby", "");
 
@@ -98,6 +120,8 @@ void view_notes(const struct cmdline *line, const struct view *view)
 	json_array_foreach(view_nodes(view), i, node)
 		if (ju_bool(node, "quarantined", false))
 			command_note(line, "Node %s is quarantined: it may not join until clnode unquarantine", ju_str(node, "name", ""));
+		else if (*ju_str(node, "excluded", "") && !*waiting)
+			command_note(line, "Node %s is excluded: %s", name_of(node), ju_str(node, "excluded", ""));
 	view_notices(view, &notices);
 	if (status_needs_quorum_device(view->status))
 		strlist_add(&notices,

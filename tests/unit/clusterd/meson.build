@@ -12,3 +12,7 @@ test('methodqueue', executable('test_methodqueue', 'test_methodqueue.c', include
   suite: ['unit', 'clusterd'])
 test('journal', executable('test_journal', 'test_journal.c', '../../../src/clusterd/journal.c', include_directories: inc,
   dependencies: [base_dep, uv, cmocka]), suite: ['unit', 'clusterd'])
+test('epoch-file', executable('test_epoch_file', 'test_epoch_file.c', '../../../src/clusterd/epoch_file.c', include_directories: inc,
+  dependencies: [base_dep, cmocka]), suite: ['unit', 'clusterd'])
+test('upgrade', executable('test_upgrade', ['test_upgrade.c', 'engine_world.c', '../core/unit_wire.c'], include_directories: [inc, include_directories('../core')], dependencies: [engine_dep, cmocka]),
+  suite: ['unit', 'clusterd'])

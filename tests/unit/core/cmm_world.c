@@ -63,6 +63,7 @@ static void take(uint32_t id, struct cmm_update *u)
 	}
 	wire_tell(id, w.now, n->cmm, u);
 	n->timer_ms = u->timer_ms;
+	n->withdrawn |= u->withdraw;
 	n->became_ready = u->became_ready;
 	if (u->tail)
 		w.tail_from = u->tail_from;
@@ -113,7 +114,7 @@ void deliver(uint32_t to, uint32_t from, const json_t *message)
 {
 	struct message m;
 
-	if (message_read(cmm_messages, from, message, &m, NULL) == 1)
+	if (message_read(cmm_messages, from, message, &m, NULL) == 1 || cmm_read_stranger(from, message, &m))
 		step(to, (struct cmm_event) { .type = CMM_EV_MESSAGE, .message = &m });
 }
 
@@ -192,7 +193,8 @@ void boot(uint32_t id)
 	struct cmm_node *n = &w.node[id];
 	struct cmm_config config = { .self = id, .incarnation = id * 100 + ++n->boots, .epoch = n->epoch,
 				     .synced = n->synced, .seen = n->seen, .seen_stamp = n->stamp, .amnesia = n->amnesia,
-				     .votes = { .configured = w.configured, .generation = n->generation,
+				     .level_min = n->level_min, .level_max = n->level_max,
+				     .votes = { .configured = w.configured, .generation = n->generation, .level = n->level,
 						.takeover_ms = n->takeover_ms ? n->takeover_ms : 640,
 						.takeover_highest_ms = w.takeover_highest_ms, .fence = w.fence,
 						.fence_required = w.fence_required } };

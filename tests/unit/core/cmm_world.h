@@ -20,6 +20,9 @@ struct cmm_node {
 	uint64_t generation;            /* generation of its configuration */
 	uint32_t takeover_ms;           /* takeover_time of its configuration; 0: 640 */
 	uint64_t synced;                /* newest epoch whose configuration it has */
+	uint32_t level_min, level_max;  /* of its software; 0, 0: this release */
+	uint32_t level;                 /* in its configuration */
+	bool     withdrawn;
 	bool     amnesia;               /* a part of the configuration is damaged */
 	uint64_t seen, stamp;           /* newest epoch in force, as stored on its disk */
 	uint64_t writing, writing_seen, writing_stamp; /* epoch that is being written to the disk; 0: none */

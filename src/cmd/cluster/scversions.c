@@ -1,0 +1,139 @@
+/* scversions: whether an upgrade can be committed, and the commit. */
+#include <stdio.h>
+
+#include "base/json.h"
+#include "cmd/cmd.h"
+#include "cmd/common/client.h"
+#include "cmd/common/print.h"
+#include "cmd/common/view.h"
+#include "events/status.h"
+
+static int read_status(const struct cmdline *line, const char *what, struct view *view)
+{
+	_cleanup_free_ char *why = NULL;
+	int r = view_read(line, false, view);
+
+	if (r != EXIT_OK)
+		return r;
+	if (!json_object_get(view->status, "level"))
+		return command_failed(
+			line, EXIT_STATE, what,
+			"this node still runs release 0.1.0; reboot it, or use a node that runs the "
+			"new release");
+	if (!*ju_str(view->status, "waiting_for", ""))
+		return EXIT_OK;
+	why = xasprintf("this node is not a member of the cluster: %s",
+			ju_str(view->status, "waiting_for", ""));
+	return command_failed(line, EXIT_NOT_MEMBER, what, why);
+}
+
+static void print_as_json(const json_t *status)
+{
+	_cleanup_json_ json_t *all = json_object();
+	json_t *nodes = json_array();
+	struct upgrade upgrade = status_upgrade(status);
+	const json_t *node;
+
+	FOR_EACH_IN(node, status, "nodes")
+		ju_push(nodes, ju_pack("{ss,sb,ss,ss,sI}", "name", name_of(node), "member",
+				       ju_bool(node, "member", false), "release", ju_str(node, "release", ""),
+				       "commit", ju_str(node, "commit", ""), "highest_level",
+				       (json_int_t)ju_int(node, "highest_level", 0)));
+	ju_set_int(all, "level", upgrade.level);
+	ju_set_bool(all, "commit_needed", upgrade.highest > upgrade.level);
+	ju_set_bool(all, "commit_possible", upgrade.highest > upgrade.level && !upgrade.waits_for);
+	ju_set_new(all, "nodes", nodes);
+	print_json(all);
+}
+
+static void print_nodes(const json_t *status)
+{
+	const json_t *node;
+
+	(void)printf("\nThe cluster is at level %lld.\n\n", (long long)ju_int(status, "level", 0));
+	(void)printf("%-19s %-9s %-11s %-13s %s\n", "Node Name", "Status", "Release", "Commit",
+		     "Highest Level");
+	FOR_EACH_IN(node, status, "nodes")
+		if (*ju_str(node, "release", ""))
+			(void)printf("%-19s %-9s %-11s %-13s %lld\n", name_of(node), node_status(node),
+				     ju_str(node, "release", ""), ju_str(node, "commit", ""),
+				     (long long)ju_int(node, "highest_level", 0));
+		else
+			(void)printf("%-19s %-9s unknown\n", name_of(node), node_status(node));
+}
+
+/* Caller frees. */
+static char *obstacle(const json_t *node)
+{
+	if (!ju_bool(node, "member", false))
+		return xasprintf("node %s is not a member; start it, or remove it from the cluster",
+				 name_of(node));
+	return xasprintf("node %s runs release %s; upgrade it", name_of(node), ju_str(node, "release", ""));
+}
+
+static void print_verdict(const json_t *status)
+{
+	struct upgrade upgrade = status_upgrade(status);
+	_cleanup_free_ char *why = upgrade.waits_for ? obstacle(upgrade.waits_for) : NULL;
+
+	if (upgrade.highest <= upgrade.level)
+		(void)printf("Upgrade commit is NOT needed. All versions match.\n");
+	else if (why)
+		(void)printf("Upgrade commit cannot be performed until all cluster nodes are upgraded: %s.\n",
+			     why);
+	else
+		(void)printf("Upgrade commit is needed.\n");
+}
+
+static int show_versions(const struct cmdline *line)
+{
+	_cleanup_(view_done) struct view view = { 0 };
+	int r = read_status(line, "read the versions", &view);
+
+	if (r != EXIT_OK)
+		return r;
+	if (cmdline_has(line, OPT_JSON)) {
+		print_as_json(view.status);
+		return EXIT_OK;
+	}
+	print_verdict(view.status);
+	if (cmdline_has(line, 'v'))
+		print_nodes(view.status);
+	return EXIT_OK;
+}
+
+static int commit_versions(const struct cmdline *line)
+{
+	static const char what[] = "commit the upgrade";
+	_cleanup_(view_done) struct view view = { 0 };
+	struct upgrade upgrade;
+	int r = read_status(line, what, &view);
+
+	if (r != EXIT_OK)
+		return r;
+	upgrade = status_upgrade(view.status);
+	if (upgrade.highest <= upgrade.level) {
+		print_verdict(view.status);
+		return EXIT_OK;
+	}
+	if (upgrade.waits_for) {
+		_cleanup_free_ char *why = obstacle(upgrade.waits_for);
+
+		return command_failed(line, EXIT_STATE, what, why);
+	}
+	return request_run(line, ju_pack("{ss}", "op", "level_commit"), "%s", what);
+}
+
+static const struct option_info options[] = {
+	{ 'c', "commit", NULL, "commit the upgrade; after that no node can go back" },
+	{ 'v', "verbose", NULL, "also list the release of each node" },
+	{ OPT_JSON, "json", NULL, "print as JSON" },
+};
+static const struct form forms[] = {
+	{ "", "v2", NULL, PRIVILEGE_NONE, "say whether an upgrade has to be committed", show_versions },
+	{ "c", "", NULL, PRIVILEGE_CHANGE, "let the cluster use the level of its new release",
+	  commit_versions },
+};
+const struct command_info scversions_command = {
+	"scversions", "show or commit an upgrade", options, ARRAY_SIZE(options), forms, ARRAY_SIZE(forms),
+};

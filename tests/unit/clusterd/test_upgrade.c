@@ -1,0 +1,168 @@
+/* The level of the cluster, refreshed types, the stop that would cost the quorum, and tables of version 1. */
+#include "engine_world.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+
+#include <cmocka.h>
+
+#include "clusterd/migration.h"
+#include "dev/disktable.h"
+
+#define TYPE		     "RESOURCE_TYPE = app; VENDOR_ID = T; RT_BASEDIR = /opt/t; FAILOVER = TRUE; API_VERSION = 2;"
+#define METHODS		     "START = start; STOP = stop;"
+#define MONITOR		     "MONITOR_START = on; MONITOR_STOP = off;"
+#define PROPERTY(attributes) "{ PROPERTY = Size; EXTENSION; INT; DESCRIPTION = \"x\"; " attributes " }"
+
+static void expect_text(const char *text, const char *part)
+{
+	if (*part ? !strstr(text, part) : *text != '\0')
+		fail_msg("\"%s\" instead of \"%s\"", text, part);
+}
+
+static const char *commit_level(void)
+{
+	return ask(ju_pack("{ss}", "op", "level_commit"));
+}
+
+static const char *refresh(const char *rtr)
+{
+	return ask(ju_pack("{ss,ss}", "op", "type_refresh", "rtr", rtr));
+}
+
+static void third_joins(void)
+{
+	boot(3);
+	view(ALL);
+	run_for(2000);
+	assert_true(engine_is_ready(w.engine[3]));
+}
+
+static void test_the_commit_needs_all_nodes(void **state)
+{
+	uint64_t last;
+
+	(void)state;
+	expect_text(commit_level(), "node n3 is not a member now");
+	assert_int_equal(cmm_level(engine_cmm(w.engine[2])), 1);
+	third_joins();
+	expect_text(commit_level(), "");
+	FOR_EACH_UP(id)
+		assert_int_equal(cmm_level(engine_cmm(w.engine[id])), CMM_LEVEL);
+	last = ccr_last_commit(engine_ccr(w.engine[1]));
+	expect_text(commit_level(), "");
+	assert_int_equal(ccr_last_commit(engine_ccr(w.engine[1])), last);
+}
+
+static void test_a_type_is_refreshed_only_at_level_2(void **state)
+{
+	unsigned runs;
+
+	(void)state;
+	third_joins();
+	expect_text(refresh(TYPE METHODS MONITOR), "this needs level 2, and the cluster is at level 1");
+	expect_text(commit_level(), "");
+	expect_text(refresh(TYPE METHODS PROPERTY("TUNABLE = AT_CREATION;")), "has no default");
+	runs = w.runs;
+	expect_text(refresh(TYPE METHODS MONITOR PROPERTY("DEFAULT = 4; TUNABLE = ANYTIME;")), "");
+	assert_int_equal(w.runs, runs + 1); /* the monitor; the resource is not restarted */
+	expect_text(ask(ju_pack("{ss,ss,s{ss}}", "op", "resource_change", "rs", "a", "ext", "Size", "5")),
+		    "");
+	expect_text(refresh(TYPE METHODS), "would lose its method Monitor_start");
+	expect_text(refresh(TYPE METHODS MONITOR), "would lose its property Size");
+	FOR_EACH_UP(id)
+		assert_true(engine_digest(w.engine[id]) == engine_digest(w.engine[1]));
+}
+
+static void leave(uint32_t id, const char *node)
+{
+	request(id, ju_pack("{ss,ss,si}", "op", "node_leave", "node", node, "seconds", 30));
+	run_for(1000);
+}
+
+static void test_a_stop_waits_for_the_absent_node(void **state)
+{
+	(void)state;
+	leave(2, "n2");
+	run_for(20000);
+	assert_null(w.answer);
+	third_joins();
+	expect_text(ju_str(w.answer, "text", "no answer"), "");
+}
+
+static void test_the_wait_of_a_stop_ends(void **state)
+{
+	(void)state;
+	leave(2, "n2");
+	run_for(28000);
+	assert_null(w.answer);
+	run_for(2000);
+	assert_int_equal(ju_int(w.answer, "code", -1), 0);
+	expect_text(ju_str(w.answer, "text", ""), "lose the quorum");
+}
+
+static void test_two_stops_at_once(void **state)
+{
+	(void)state;
+	third_joins();
+	leave(3, "n3");
+	assert_non_null(w.answer);
+	leave(2, "n2");
+	assert_null(w.answer);
+	leave(1, "n1"); /* all are being stopped, so nothing is left to save */
+	assert_non_null(w.answer);
+}
+
+static void test_fenced_disks_of_version_1(void **state)
+{
+	static const char *const keys[][2] = {
+		{ "cluster.nodes.1.name", "n1" },
+		{ "cluster.nodes.2.name", "n2" },
+		{ "cluster.nodes.3.name", "n3" },
+		{ "cluster.quorum_devices.1.name", "q" },
+		{ "cluster.quorum_devices.1.properties.votecount", "1" },
+		{ "cluster.quorum_devices.2.name", "data" },
+		{ "cluster.quorum_devices.2.state", "enabled" },
+		{ "cluster.quorum_devices.2.properties.role", "data" },
+		{ "cluster.quorum_devices.2.properties.type", "iscsi" },
+		{ "cluster.quorum_devices.2.properties.votecount", "0" },
+		{ "cluster.quorum_devices.2.properties.default_fencing", "scsi3" },
+		{ "cluster.quorum_devices.2.properties.portal", "10.0.0.9" },
+		{ "cluster.quorum_devices.2.properties.target", "iqn.x" },
+	};
+	_cleanup_json_ json_t *table = json_object(), *disks = NULL, *again = NULL;
+	_cleanup_json_ json_t *want =
+		ju_pack("{ss,ss,ss,ss,ss,ss,ss}", "1.name", "data", "1.state", "enabled", "1.type", "iscsi",
+			"1.default_fencing", "scsi3", "1.nodes", "n1,n3", "1.place.portal", "10.0.0.9",
+			"1.place.target", "iqn.x");
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(keys); i++)
+		ju_set_str(table, keys[i][0], keys[i][1]);
+	infra_set_port(table, 2, 1);
+	infra_set_port(table, 2, 3);
+	disks = migrate_tables_1(table);
+	assert_true(json_equal(disks, want));
+	assert_true(disktable_is_fenced(disks, table, 1));
+	assert_int_equal(infra_find_device(table, "q"), 1);
+	assert_int_equal(infra_next_device(table, 1), 0);
+	again = json_deep_copy(table);
+	assert_null(migrate_tables_1(again));
+	assert_true(json_equal(again, table));
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test_setup_teardown(test_the_commit_needs_all_nodes, world_of_three, world_done),
+		cmocka_unit_test_setup_teardown(test_a_type_is_refreshed_only_at_level_2, world_of_three,
+						world_done),
+		cmocka_unit_test_setup_teardown(test_a_stop_waits_for_the_absent_node, world_of_three,
+						world_done),
+		cmocka_unit_test_setup_teardown(test_the_wait_of_a_stop_ends, world_of_three, world_done),
+		cmocka_unit_test_setup_teardown(test_two_stops_at_once, world_of_three, world_done),
+		cmocka_unit_test(test_fenced_disks_of_version_1),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
