@@ -1,0 +1,36 @@
+"""A lab cluster that can change the release of a node."""
+import shlex
+
+from cluster_lab import Cluster
+
+
+class MixedCluster(Cluster):
+    def __init__(self, lab, stages, commit):
+        super().__init__(lab, stages(commit))
+        self.stages = stages
+
+    def do(self, node, line, code=0):
+        """Runs a command, checks its exit code, and returns all its output."""
+        done = self.cmd(node, *shlex.split(line), timeout=120)
+        assert done.returncode == code, f"{node}: {line}: {done.returncode} {done.stdout}{done.stderr}"
+        return done.stdout + done.stderr
+
+    def others(self, node):
+        return [n for n in self.nodes() if n != node and self.lab.status(n).state == "up"]
+
+    def power_off(self, node):
+        """Stops the node in order, as a reboot does."""
+        self.lab.sh(node, """for daemon in clusterd corosync; do
+                                 pid=$(pgrep -o -x $daemon) && kill $pid &&
+                                     tail --pid=$pid -s 0.02 -f /dev/null
+                             done; true""", timeout=120)
+        self.lab.crash(node)
+
+    def boot(self, node, commit):
+        self.lab.boot(node, self.stages(commit))
+
+    def node_of(self, status, name):
+        return next(n for n in status["nodes"] if n["name"] == name)
+
+    def incarnations(self, node):
+        return {n["name"]: n["incarnation"] for n in self.status(node)["nodes"] if n["member"]}

@@ -1,0 +1,119 @@
+"""From 4e63efa to this tree and back, node by node, while clients write."""
+import json
+
+from workload import Workload
+
+OLD = "4e63efa"
+# A gap is compared with the longest one of the same kind on the old release.  Single gaps scatter, and the
+# clients see them in steps of their timeout.
+SCATTER, CLIENT_STEP_S = 1.5, 0.3
+
+
+def wait_whole(cluster):
+    for node in cluster.nodes():
+        cluster.wait_members(node=node)
+        cluster.wait_for(lambda s: cluster.group_state(s, "web-rg", node) == "ONLINE", node, why="web")
+        cluster.wait_for(lambda _: " /global/web " in cluster.lab.sh(node, "cat /proc/mounts"), node,
+                         why="the mount")
+
+
+def gather(cluster, node):
+    """The node that goes next has everything."""
+    for group in Workload.GROUPS:
+        cluster.do(node, f"clrg switch -n {node} {group}")
+
+
+def replace(cluster, node, commit):
+    before = cluster.incarnations(node)
+    cluster.power_off(node)
+    cluster.boot(node, commit)
+    wait_whole(cluster)
+    after = cluster.incarnations(node)
+    assert {n for n in after if after[n] != before[n]} == {node}
+
+
+def crash(cluster, node):
+    cluster.boot_again(node)
+    wait_whole(cluster)
+
+
+def test_there_and_back_and_there_again(start, capsys):
+    cluster = start(OLD, 3)
+    load = Workload(cluster)
+    gaps = {"switch": [], "crash": [], "upgrade": [], "mixed crash": []}
+
+    def step(kind, node, action, *args):
+        gaps["switch" if kind in ("switch", "crash") else "upgrade"].append(
+            load.gaps_of(lambda: gather(cluster, node)))
+        gaps[kind].append(load.gaps_of(lambda: action(cluster, node, *args)))
+
+    for node in ("node2", "node3", "node1"):
+        step("switch", node, replace, OLD)
+    for node in ("node2", "node3"):
+        step("crash", node, crash)
+
+    step("upgrade", "node1", replace, "new")
+    assert "node1 0.2.0 (" in cluster.do("node1", "cluster status --short")
+    assert "node2 0.1.0 (4e63efa)" in cluster.do("node1", "cluster status")
+    assert "node node2 runs release 0.1.0; upgrade it" in cluster.do("node1", "scversions -c", 1)
+    step("mixed crash", "node2", crash)
+    step("upgrade", "node2", replace, "new")
+    step("mixed crash", "node1", crash)
+    cluster.do("node3", "clrs set -p Retry_count=7 web")
+    cluster.do("node1", "clrg set -p RG_description=mixed db-rg")
+    step("upgrade", "node3", replace, "new")
+    assert cluster.do("node2", "scversions") == "Upgrade commit is needed.\n"
+
+    for node in ("node2", "node1", "node3"):
+        step("upgrade", node, replace, OLD)
+    assert "mixed" in cluster.do("node1", "clrg show -p RG_description db-rg")
+    assert "Retry_count: 7" in " ".join(cluster.do("node2", "clrs show -p Retry_count web").split())
+
+    for node in ("node3", "node2", "node1"):
+        step("upgrade", node, replace, "new")
+    gaps["upgrade"].append(load.gaps_of(lambda: cluster.do("node3", "scversions -c")))
+    assert json.loads(cluster.do("node1", "scversions --json"))["level"] == 2
+    step("mixed crash", "node3", crash)
+    written = load.check_nothing_lost()
+
+    longest = {kind: {name: max(g[name] for g in all) for name in load.writers} for kind, all in gaps.items()}
+    with capsys.disabled():
+        print(f"\n{written} acknowledged writes, none lost; longest gaps in seconds:")
+        for kind, of in longest.items():
+            print(f"  {kind:12}", *(f"{name} {gap:.2f}" for name, gap in of.items()))
+    for kind, usual in (("upgrade", "switch"), ("mixed crash", "crash")):
+        for name in load.writers:
+            assert longest[kind][name] <= SCATTER * longest[usual][name] + CLIENT_STEP_S, (kind, name, gaps)
+
+
+def test_the_old_release_stays_out_after_the_commit(start):
+    cluster = start(OLD, 3)
+    for node in cluster.nodes():
+        cluster.power_off(node)
+        cluster.boot(node, "new")
+        cluster.wait_members(node=node)
+    cluster.do("node1", "scversions -c")
+    cluster.web()
+
+    def check_excluded():
+        status = cluster.wait_for(lambda s: cluster.node_of(s, "node3")["excluded"] and s["ready"])
+        assert "install the release of node 1 on node 3" in cluster.node_of(status, "node3")["excluded"]
+        assert "node3 is excluded" in cluster.do("node1", "cluster status --short")
+        cluster.wait_for(lambda _: "This node cannot join" in cluster.log("node3"), why="the reason on node3")
+        cluster.wait_online("web-rg")
+        cluster.do("node1", "clrg switch -n node2 web-rg")
+
+    cluster.power_off("node3")
+    cluster.boot("node3", OLD)
+    check_excluded()
+
+    for node in cluster.nodes():        # and when all boot together
+        cluster.lab.crash(node)
+    cluster.lab.disk_path("node3", "/var/log/cluster/clusterd.log").write_text("")
+    for node in ("node3", "node2", "node1"):
+        cluster.lab.boot(node)
+    check_excluded()
+
+    cluster.power_off("node3")
+    cluster.boot("node3", "new")
+    assert cluster.node_of(cluster.wait_members(), "node3")["excluded"] == ""
