@@ -18,7 +18,7 @@ mode.
 Without *-e* the command does everything, as *cluster create --nodes* does, and needs root. It logs in to the machine by *ssh*(1), and takes its IPv4 address
 in each network of the interconnect. It checks the machine, and its links to this node. Then it adds the node, copies the key, starts the cluster software,
 and waits until the node is a member. After a failure or Ctrl-C before the start, the machine and the configuration are as they were. A cluster of one
-node must be restarted once before the second node can join.
+node needs install mode for this, and one restart; the command prints the steps.
 
 With *-e* it needs no ssh, and also works for IPv6 and routed networks. It only changes the configuration, and writes the infrastructure table and the
 key of the interconnect to _/var/cluster/join-NODE.json_. It prints the steps for the new machine: copy that file there and run *cluster create -i*.

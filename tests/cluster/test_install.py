@@ -103,6 +103,7 @@ def test_all_problems_are_reported_before_any_change(machines):
     ("--nodes=-oProxyCommand=x", "is not a valid node name"),
     ("--nodes root@node1", "name the user in ~/.ssh/config"),
     ("--nodes node1 node2 node3", "is not expected here"),
+    ("--nodes node2 node1", "separate the nodes by commas"),
     ("--nodes node1 'my cluster'", "is not a valid cluster name"),
     ("--nodes node1 --networks eth0", "is not an IPv4 network"),
     ("--nodes node1 --networks 10.88.1.0/33", "is not an IPv4 network"),
@@ -133,6 +134,7 @@ def test_repeat_with_a_description(one_machine):
         (create(text.replace("{", '{"takeover_time_ms": 5000,', 1)), ", not 5000"),
         (create(text.replace("{", '{"cluster_id": "0x1",', 1)), ", not 0x00000001"),
         (create(text.replace("{", '{"authkey": "%s",' % ("0" * 256), 1)), "authkey exists with other"),
+        (create(text.replace("{", '{"cluster_id": 7,', 1)), '"cluster_id" must be a text'),
         (create(text, "-n", "node2"), "nodeid exists with other content"),
     ]:
         assert done.returncode == REFUSED and difference in done.stderr
@@ -267,9 +269,14 @@ def test_replace_the_first_machine(machines):
 @long
 def test_one_node_gets_a_second(machines):
     machines.run("cluster create --nodes node1")
+    assert "cluster set -p installmode=enabled" in machines.run("clnode add node2", 9).stderr
+    machines.run("cluster set -p installmode=enabled")
     assert "restart the cluster software" in machines.run("clnode add node2").stdout
     machines.run("/usr/cluster/lib/sc/node-service stop && /usr/cluster/lib/sc/node-service start")
     machines.wait_members(["node1", "node2"])
+    machines.wait_for(lambda status: status["ready"], "node2")
+    machines.run("cluster set -p installmode=disabled")
+    assert machines.status()["quorum"]["present"] == 2
 
 
 @long

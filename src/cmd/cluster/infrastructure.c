@@ -41,7 +41,12 @@ int infrastructure_check_name(const char *kind, const char *name, struct err *er
 	return err_set(err, -EINVAL, "\"%s\" is not a valid %s name: use letters, digits, -, _ and dots, at most %d", name, kind, NAME_MAX_LEN);
 }
 
-/* Unknown members are refused, because a misspelt one would have no effect. */
+static bool is_optional_text(const char *key)
+{
+	return streq(key, "cluster_id") || streq(key, "authkey") || streq(key, "authkey_file") || streq(key, "adapter");
+}
+
+/* Unknown members are refused, because a misspelt one would have no effect.  The same holds for an optional text of another type. */
 static int check_members(const json_t *object, const char *const *known, size_t n, const char *where, struct err *err)
 {
 	const char *key;
@@ -56,6 +61,8 @@ static int check_members(const json_t *object, const char *const *known, size_t 
 			i++;
 		if (i == n)
 			return err_set(err, -EINVAL, "%s has an unknown member \"%s\"", where, key);
+		if (is_optional_text(key) && !json_is_string(v) && !json_is_null(v))
+			return err_set(err, -EINVAL, "%s: \"%s\" must be a text in quotes", where, key);
 	}
 	return 0;
 }

@@ -44,6 +44,11 @@ static int check_cluster(struct addition *a)
 			return rollout_fail(&a->rollout,
 					    "node %s is not a member now: start it first, or remove it",
 					    ju_str(node, "name", ""));
+	if (json_array_size(view_nodes(&a->view)) == 1 &&
+	    !streq(infra_cluster(a->view.table, CLUSTER_INSTALL_MODE), "enabled"))
+		return command_failed(line, EXIT_STATE, what,
+				      "the vote of a second node would cost this one its quorum: "
+				      "first run cluster set -p installmode=enabled");
 	if (a->id && !id_is_free(a->view.table, a->id))
 		return rollout_fail(&a->rollout, "id %d is in use: choose another one", a->id);
 	for (int id = 1; !a->id && id <= NODE_ID_MAX; id++)
@@ -183,10 +188,13 @@ static int start(struct addition *a)
 			    "GROUP\n",
 			    a->name, a->name);
 	else
-		rollout_say(&a->rollout,
-			    "Node %s has started. This cluster had one node and used no interconnect: "
-			    "restart the cluster software on this node once.\n" CREATION_PAIR_ADVICE,
-			    a->name);
+		rollout_say(
+			&a->rollout,
+			"Node %s has started. This cluster had one node and used no interconnect, so restart "
+			"the cluster software on this node once. When both are members, end install mode:\n"
+			"    " PREFIX_SC "/node-service stop\n    " PREFIX_SC "/node-service start\n"
+			"    cluster set -p installmode=disabled\n" CREATION_PAIR_ADVICE,
+			a->name);
 	return EXIT_OK;
 }
 

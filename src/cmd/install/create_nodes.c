@@ -1,5 +1,6 @@
 /* cluster create --nodes: makes bare machines a running cluster, from one of them or from another machine. */
 #include <errno.h>
+#include <netdb.h>
 #include <stdio.h>
 #include <sys/random.h>
 
@@ -69,6 +70,16 @@ static int read_networks(const struct cmdline *line, struct strlist *networks)
 	return EXIT_OK;
 }
 
+static bool is_host(const char *name)
+{
+	struct addrinfo *found;
+
+	if (getaddrinfo(name, NULL, NULL, &found) != 0)
+		return false;
+	freeaddrinfo(found);
+	return true;
+}
+
 static int read_order(const struct cmdline *line, struct order *order)
 {
 	struct err err = { 0 };
@@ -77,6 +88,13 @@ static int read_order(const struct cmdline *line, struct order *order)
 	order->name = line->operands.n ? line->operands.v[0] : NULL;
 	if (code == EXIT_OK && order->name && infrastructure_check_name("cluster", order->name, &err) < 0)
 		return command_usage(line, "%s", err.text);
+	if (code == EXIT_OK && order->name && order->nodes.n == 1 && !streq(order->name, order->nodes.v[0]) &&
+	    is_host(order->name))
+		return command_usage(line,
+				     "%s is a machine, but stands where the name of the cluster belongs: "
+				     "separate the nodes by commas, "
+				     "or choose another name",
+				     order->name);
 	return code == EXIT_OK ? read_networks(line, &order->networks) : code;
 }
 
