@@ -53,16 +53,14 @@ def wait_online(site, group):
 
 
 def act(site, verb, *words):
-    if verb == "start":
-        wait_members(site)
-    elif verb == "crash":
+    if verb == "crash":
         site[words[0]].cut_power()
     elif verb == "boot":
         site[words[0]].boot()
         wait_members(site)
     elif verb == "wait":
         wait_online(site, words[0])
-    elif verb not in ("copy", "disk", "ssh"):   # these give a lab what real machines have, or what text does
+    else:
         raise Failure(f"unknown test comment: {verb}")
 
 

@@ -15,7 +15,7 @@ tee -a /shared/ipmi | grep -qx ip=10.0.0.21
 
 
 def downloads():
-    more = ("needrestart", "firewalld", "ufw", "corosync", "./parhelion_*.deb ./parhelion-dev_*.deb")
+    more = ("postgresql-client", "needrestart", "firewalld", "ufw", "corosync", "./parhelion_*.deb ./parhelion-dev_*.deb")
     return [*installs("docs/quickstart.md"), *installs("docs/operate.md"), *(words.split() for words in more)]
 
 
@@ -33,6 +33,7 @@ def delete_groups(site):
 
 def quickstart(site):
     """the quickstart, word for word"""
+    site["client"].sh("apt install postgresql-client")
     for blocks in sections("docs/quickstart.md").values():
         type_blocks(site, blocks)
     for node in site.nodes():
