@@ -905,8 +905,8 @@ static void test_svc_wait(void **state)
 static scds_handle_t open_with_port(int port)
 {
 	_cleanup_free_ char *list = xasprintf("Port_list=9/udp,127.0.0.1/%d/tcp", port);
-	char *argv[] = { (char[]) { "v" }, (char[]) { "-u" }, (char[]) { "-R" }, (char[]) { "web" }, (char[]) { "-T" }, (char[]) { "ACME.web" },
-			 (char[]) { "-G" }, (char[]) { "rg" }, (char[]) { "-r" }, list, NULL };
+	static char w[][16] = { "v", "-u", "-R", "web", "-T", "ACME.web", "-G", "rg", "-r" };   /* the handle points to the names */
+	char *argv[] = { w[0], w[1], w[2], w[3], w[4], w[5], w[6], w[7], w[8], list, NULL };
 	scds_handle_t h;
 
 	OK(scds_initialize(&h, ARRAY_SIZE(argv) - 1, argv));
