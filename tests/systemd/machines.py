@@ -155,7 +155,8 @@ class Machine:
         run("ip", "-n", self.name, "link", "set", "lo", "up")
         for k, adapter in enumerate(self.adapters):
             run("ip", "link", "add", f"{self.name}-{k}", "up", "master", f"switch{k}", "type", "veth",
-                "peer", "name", adapter, "netns", self.name)
+                "peer", "name", adapter, "address", f"02:00:0a:58:{k:02x}:{self.number:02x}",
+                "netns", self.name)
             run("ip", "-n", self.name, "address", "add", f"10.88.{k}.{self.number}/24", "dev", adapter)
             run("ip", "-n", self.name, "link", "set", adapter, "up")
 
@@ -204,9 +205,11 @@ class Machine:
         """Types the lines as root.  Returns (exit status, output); it stops at the first failure."""
         if not (pid := self.is_up() and self.init()):
             return 255, f"{self.name} is off"
+        # A panic first stops all processes.  nsenter would stop with its child, and never see its end.
         done = subprocess.run(
             ["nsenter", f"--target={pid}", "--mount", "--uts", "--ipc", "--net", "--pid", "--root", "--wd",
-             "bash", "-ec", f"cd\n{script}"], env={"PATH": self.path, "HOME": "/root", **APT}, text=True,
+             "--no-fork", "sh", "-c", 'cd; bash -ec "$0"; exit', script],
+            env={"PATH": self.path, "HOME": "/root", **APT}, text=True,
             stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=900,
             errors="replace", check=False)
         return done.returncode, done.stdout

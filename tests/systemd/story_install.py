@@ -39,6 +39,11 @@ def quickstart(site):
     for node in site.nodes():
         node.sh("for unit in parhelion.target " + " ".join(f"parhelion-{unit}" for unit in UNITS) +
                 "; do systemctl is-active $unit; done")
+        expect("disabled\ninactive", node.says("systemctl is-enabled nginx || systemctl is-active nginx"))
+    create = next(text for blocks in sections("docs/quickstart.md").values() for _, _, text in blocks
+                  if text.startswith("cluster create"))
+    if json.loads(site["node1"].sh(create.replace("create", "create --json 2>/dev/null", 1)))["changed"]:
+        raise Failure("the same cluster create has changed something")
 
 
 def commands(site):
@@ -156,8 +161,7 @@ def operate(site):
         site["node3"].wait_end()
         wait_members(site)
         four = site.add("node4")
-        four.sh(f"apt install {PACKAGES} nginx; systemctl disable --now nginx")
-        two.sh("scp /etc/nginx/web.conf node4:/etc/nginx/")
+        four.sh(f"apt install {PACKAGES} nginx")
 
     before = {"Fence lost machines": mock_power_switch, "Replace or add a machine": new_machine}
     after = {"Two machines need a quorum device":
