@@ -66,6 +66,13 @@ def each(machines, action):
         return list(pool.map(action, machines))
 
 
+def describe(operands):
+    """One line that changes when these operands of "apt install" need other downloads."""
+    words = (run("dpkg-deb", "--field", word, "Depends", "Recommends") if word.endswith(".deb") else word
+             for word in operands)
+    return " ".join(" ".join(words).split())
+
+
 def fresh_system(suite, downloads):
     """The directory of a fresh system.  The machines reach no mirror, so its cache of apt gets all that they
     install: downloads has the operands of each "apt install"."""
@@ -75,15 +82,22 @@ def fresh_system(suite, downloads):
     env = {**os.environ, **APT, "APT_CONFIG": f"{root}.apt.conf"}
     pathlib.Path(env["APT_CONFIG"]).write_text(f'Dir "{root}";\n')
 
-    def download():
-        for operands in downloads:
-            run(*apt, "install", "--download-only", "--reinstall", *operands, env=env)
+    done = root / "var/cache/apt/downloaded"        # apt needs seconds even if nothing is missing
+
+    def download(known):
+        wanted = {describe(operands): operands for operands in downloads}
+        if not set(wanted) - known:
+            return
+        for key in set(wanted) - known:
+            run(*apt, "install", "--download-only", "--reinstall", *wanted[key], env=env)
         run(*apt, "upgrade", "--download-only", env=env)
+        run("chroot", root, "apt-cache", "gencaches")
+        done.write_text("\n".join(known | set(wanted)))
     try:
-        download()
+        download(set(done.read_text().splitlines()) if done.exists() else set())
     except Failure:             # the mirror has newer versions by now
         run(*apt, "update", env=env)
-        download()
+        download(set())
     return root
 
 

@@ -15,8 +15,9 @@ tee -a /shared/ipmi | grep -qx ip=10.0.0.21
 
 
 def downloads():
-    more = ("postgresql-client", "needrestart", "firewalld", "ufw", "corosync", "./parhelion_*.deb ./parhelion-dev_*.deb")
-    return [*installs("docs/quickstart.md"), *installs("docs/operate.md"), *(words.split() for words in more)]
+    more = ("postgresql-client", "needrestart", "firewalld", "ufw", "corosync",
+            "./parhelion_*.deb ./parhelion-dev_*.deb")
+    return [*installs("docs/quickstart.md"), *installs("docs/operate.md"), *map(str.split, more)]
 
 
 def ask_web(site, node):

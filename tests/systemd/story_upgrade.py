@@ -1,4 +1,4 @@
-"""A cluster of the last release is upgraded node by node, as docs/operate.md says, while nginx serves a client."""
+"""The last release is upgraded node by node, as docs/operate.md says, while nginx serves a client."""
 import json
 import re
 
