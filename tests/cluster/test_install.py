@@ -226,6 +226,20 @@ def test_an_interruption_leaves_nothing(machines, number):
 
 
 @long
+@pytest.mark.parametrize("machines", ["openssh"], indirect=True)
+def test_a_machine_that_is_cut_off_undoes_its_changes(machines):
+    bare, table = machines.files(), "/etc/cluster/ccr/global/infrastructure"
+    command = start_and_hold(machines, CREATE, "node3")
+    wait_until(lambda: machines.exists("node2", table), "the table")
+    machines.lab.cut("node2", "pub0", silent=True)
+    machines.run(": >/run/go", node="node3")
+    said = command.communicate(timeout=90)[1]
+    assert "node2: the connection was lost" in said and "undone on the other machines" in said
+    machines.run("flock -w 90 /run/cluster-create.lock true", node="node2")
+    assert machines.files() == bare
+
+
+@long
 def test_an_interrupted_addition_is_taken_back(machines):
     machines.run(CREATE)
     bare = machines.files()["node4"]

@@ -176,9 +176,8 @@ void rollout_close(struct rollout *rollout)
 	FOR_EACH_TARGET(t, rollout) {
 		if (!remote_close(&t->remote) && t->installed && !rollout->started) {
 			command_note(rollout->line,
-				     "%s does not answer. It undoes its changes when it notices that the "
-				     "connection is lost; "
-				     "the next try tells you if something is left",
+				     "%s does not answer. It undoes its changes within a minute, unless it "
+				     "has crashed; the next try tells you if something is left",
 				     t->name);
 			undone = false;
 		}

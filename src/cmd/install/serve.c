@@ -18,6 +18,10 @@
 #define EPOCH_FILE	  "/var/cluster/cmm/epoch" /* exists from the first membership on */
 #define STATUS_TIMEOUT_MS 2000
 
+/* An ssh server may need hours to notice a dead connection.  So silence ends the conversation, too. */
+#define UNKEPT_SILENCE_S 60  /* after "install" */
+#define LOCKED_SILENCE_S 600 /* after "inspect" */
+
 struct server {
 	struct creation creation;
 	struct probe probe;
@@ -288,13 +292,23 @@ static void on_signal(int number)
  * ignored signal. */
 static void catch_signals(void)
 {
-	static const int signals[] = { SIGHUP, SIGINT, SIGPIPE, SIGTERM };
+	static const int signals[] = { SIGALRM, SIGHUP, SIGINT, SIGPIPE, SIGTERM };
 	sigset_t none;
 
 	for (size_t i = 0; i < ARRAY_SIZE(signals); i++)
 		(void)sigaction(signals[i], &(struct sigaction){ .sa_handler = on_signal }, NULL);
 	(void)sigemptyset(&none);
 	(void)sigprocmask(SIG_SETMASK, &none, NULL);
+}
+
+static bool read_request(const struct server *s, char **line, size_t *room)
+{
+	bool got;
+
+	(void)alarm(s->creation.done && !s->kept ? UNKEPT_SILENCE_S : s->lock >= 0 ? LOCKED_SILENCE_S : 0);
+	got = !told_to_end && getline(line, room, stdin) > 0;
+	(void)alarm(0);
+	return got;
 }
 
 int cluster_create_serve(const struct cmdline *line)
@@ -309,7 +323,7 @@ int cluster_create_serve(const struct cmdline *line)
 	s.heard = json_object();
 	(void)printf("\n"); /* a login script may have left a line open */
 	say(ju_pack("{ss}", "parhelion", PARHELION_VERSION));
-	while (!told_to_end && getline(&request, &room, stdin) > 0)
+	while (read_request(&s, &request, &room))
 		answer(&s, request);
 	if (!s.kept)
 		creation_undo(&s.creation);
