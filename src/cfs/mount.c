@@ -14,6 +14,7 @@
 #define EARLY_BYTES  (4u << 20)         /* writes that only this node has.  Other requests wait behind them in the connection */
 #define COMMIT_MS    1000
 #define RETRY_MS     100
+#define FAILURES_TOLD 50                /* connections in a row; a failover takes fewer */
 #define REQUESTS_MAX 64                 /* handled before the loop looks at other events */
 
 /* ---- the session ---- */
@@ -157,6 +158,10 @@ static void on_link_closed(void *owner, struct link *link, const char *why)
 
 	if (was_ready)
 		log_notice("%s: the connection to the server has ended: %s", m->end.self.name, why);
+	m->failures = was_ready ? 0 : m->failures + 1;
+	if (m->failures == FAILURES_TOLD)
+		log_err("%s: no connection to the server after %d tries (%s); programs on this node cannot use the file system.  Look at the "
+			"firewall, and at the log and the release of the primary", m->end.self.name, FAILURES_TOLD, why);
 	m->connecting = m->link = NULL;
 	if (!m->retired)
 		(void)uv_timer_start(&m->retry, on_retry, was_ready ? 0 : RETRY_MS, 0);

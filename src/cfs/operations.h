@@ -29,6 +29,7 @@ struct mount {
 	bool       mounting;            /* waits for the first answer of a server */
 	bool       ended;               /* the file system was unmounted; the session is freed after the last drop */
 	uv_timer_t commit, retry;
+	unsigned failures;                      /* connections in a row that did not get ready */
 	struct fuse_buf buffer;
 	struct map inodes;
 	struct names *names;
