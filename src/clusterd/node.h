@@ -63,6 +63,9 @@ void node_panic_now(struct node *node, const char *reason) __attribute__((noretu
 /* Begins to join the cluster; after a quarantine, once it is lifted. */
 void node_join(struct node *node);
 
+/* load.c.  Exits if this node cannot start. */
+void node_load(struct node *node);
+
 /* api.c */
 int  api_start(struct node *node, struct err *err);
 json_t *api_status_head(struct node *node);     /* the reply of Status without "groups"; caller decrefs */

@@ -947,8 +947,8 @@ static char *waiting_for_quorum(const struct cmm *cmm)
 	FOR_EACH_DEVICE(cmm, id)
 		if (!cmm->device[id].held && cmm->device[id].why[0])
 			buf_printf(&b, "; quorum device %s: %s", cmm->config.votes.device[id].name, cmm->device[id].why);
-	if (cmm->excluded) {
-		_cleanup_free_ char *why = cmm_why_excluded(cmm, nodeset_next(cmm->excluded, 0));
+	if (cmm_excluded(cmm)) {
+		_cleanup_free_ char *why = cmm_why_excluded(cmm, nodeset_next(cmm_excluded(cmm), 0));
 
 		buf_printf(&b, "; %s", why);
 	}

@@ -88,7 +88,7 @@ bool cmm_greeting(const struct cmm *cmm, uint32_t id, struct cmm_greeting *ret)
 
 nodeset cmm_excluded(const struct cmm *cmm)
 {
-	return cmm->excluded;
+	return cmm->excluded & cmm->config.votes.configured;
 }
 
 bool cmm_ignores(const struct cmm *cmm, uint32_t id)
@@ -158,10 +158,10 @@ bool greeting_take(struct cmm *cmm, uint32_t from, const struct cmm_greeting *gr
 	nodeset nodes = cmm->view & cmm->config.votes.configured, kept;
 	uint32_t self = cmm->config.self;
 
-	if (cmm->greeted == nodes)
+	if (!(nodes & ~cmm->greeted))
 		return true;
 	keep_greeting(cmm, from, greeting);
-	if (cmm->greeted != nodes)
+	if (nodes & ~cmm->greeted)
 		return true;
 	kept = cmm_compatible(cmm->greeting, nodes);
 	cmm->excluded = (cmm->excluded & ~cmm->heard) | (cmm->heard & ~cmm->view) | (nodes & ~kept);
