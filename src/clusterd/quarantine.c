@@ -52,7 +52,7 @@ bool quarantine_read(struct quarantine *q, const char *text)
 			q->on = true;
 		else if (sscanf(lines.v[i], "%" SCNd64 " %u", &wall_ms, &kind) == 2 && kind < START_KIND_COUNT)
 			add(q, (struct quarantine_start) { wall_ms, (enum quarantine_kind)kind });
-		else
+		else if (*lines.v[i])
 			whole = false;
 	}
 	strlist_done(&lines);

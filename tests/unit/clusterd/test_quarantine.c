@@ -84,7 +84,9 @@ static void test_damaged_file(void **state)
 	struct quarantine q;
 
 	(void)state;
-	quarantine_read(&q, "x\n5 1\n\n7\n-3 0\n9 2\n9 3");
+	assert_true(quarantine_read(&q, "5 1\nquarantined\n"));
+	assert_false(quarantine_read(&q, ""));
+	assert_false(quarantine_read(&q, "x\n5 1\n\n7\n-3 0\n9 2\n9 3"));
 	assert_int_equal(q.count, 3);
 	assert_false(q.on);
 	quarantine_read(&q, "quarantined");
