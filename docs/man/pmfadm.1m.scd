@@ -31,7 +31,8 @@ The command runs as the calling user, also after a restart. It gets the director
 caller. Only this user and root can change a tag or see its environment. Every user can see the rest.
 
 Each user has separate tags, so two users can each have a tag of the same name. _tag_ means your own tag or, if you have none of that name,
-the tag of root. So no user can block a name that a method of the cluster needs. To use the tags of other users, give *--owner*.
+the tag of root. For root it may also mean the tag of another user, if only one user has that name. This does not hold in methods and
+monitored processes, nor for names of the form _group_,_resource_,0.svc. So no user can block a name that an agent needs. *--owner* always selects the user.
 
 If a command ran for less than 5 seconds, pmfd waits before the restart: 1, 2, 4 ... 60 seconds. After a run of a minute the wait begins at 1 second again.
 

@@ -61,7 +61,10 @@ _/etc/corosync/authkey_
 	The key of the cluster, which pmfd reads at the start. Without a key no port is opened.
 
 _/run/cluster/pmf_
-	The state of each tag, for the next pmfd.
+	The state of each tag, for the next pmfd. If the file of a tag that still runs is damaged or has an unknown version, pmfd names it and does not start.
+
+_/etc/cluster/secrets_
+	Fence passwords. pmfd gives them, encrypted, to other nodes that have the key of the cluster.
 
 Messages go to standard error and to syslog.
 

@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <nettle/chacha.h>
 #include <nettle/hmac.h>
 #include <nettle/memops.h>
 #include <stddef.h>
@@ -73,4 +74,17 @@ bool pmf_answer_is_genuine(const struct pmf_question *question, const struct pmf
 
 	pmf_answer_prove(question, key, text, len, wanted);
 	return memeql_sec(wanted, proof, sizeof wanted);
+}
+
+/* The question has random bytes of both sides, so no key is used twice, and the nonce of ChaCha20 may be zero. */
+void pmf_answer_crypt(const struct pmf_question *question, const struct pmf_key *key, void *data, size_t len)
+{
+	static const uint8_t nonce[CHACHA_NONCE_SIZE];
+	unsigned char once[CHACHA_KEY_SIZE];
+	struct chacha_ctx chacha;
+
+	prove(key, "parhelion pmfd cipher", question, sizeof *question, "", 0, once);
+	chacha_set_key(&chacha, once);
+	chacha_set_nonce(&chacha, nonce);
+	chacha_crypt(&chacha, len, data, data);
 }

@@ -6,8 +6,11 @@
  *     pmfd     proof          32 bytes, for the question and the text
  *              text           {"tags": [...]}, as the method Status returns; then the connection ends
  *
- * Nothing is encrypted: the answer contains only data that every user of the node can see with ps(1), and no environment. */
+ * Such an answer is not encrypted: it contains only data that every user of the node can see with ps(1), and no environment.  Nodes also
+ * ask each other for fence passwords this way (secret_store.h); those are encrypted. */
 #pragma once
+#include <jansson.h>
+
 #include "base/err.h"
 #include "base/macros.h"
 
@@ -36,3 +39,8 @@ void pmf_answer_prove(const struct pmf_question *question, const struct pmf_key 
 		      unsigned char ret_proof[PMF_PROOF_BYTES]);
 bool pmf_answer_is_genuine(const struct pmf_question *question, const struct pmf_key *key, const char *text, size_t len,
 			   const unsigned char proof[PMF_PROOF_BYTES]);
+/* Encrypts or decrypts in place, by ChaCha20 with a key that is valid for this question only. */
+void pmf_answer_crypt(const struct pmf_question *question, const struct pmf_key *key, void *data, size_t len);
+
+/* Sends a question with its owner and tag set, and waits for the answer; caller decrefs.  silence_s: time limit of each step. */
+int  pmf_ask(const char *host, struct pmf_question *question, const struct pmf_key *key, int silence_s, json_t **ret, struct err *err);

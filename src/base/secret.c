@@ -13,21 +13,27 @@ static bool ends_in(const char *s, size_t n, const char *end)
 }
 
 /* Knows the names that the package fence-agents uses for secrets, and other common ones. */
-static bool is_secret(const char *name, size_t n)
+bool secret_has_word(const char *name)
 {
 	static const char *const words[] = {
 		"passw", "secret", "token", "authkey", "apikey", "api_key", "access_key", "private_key", "community",
 	};
-	static const char *const paths[] = { "_file", "_script", "_path" };
-	_cleanup_free_ char *copy = xstrndup(name, n);
 
-	for (size_t i = 0; i < ARRAY_SIZE(paths); i++)
-		if (ends_in(name, n, paths[i]))
-			return false;
 	for (size_t i = 0; i < ARRAY_SIZE(words); i++)
-		if (strcasestr(copy, words[i]))
+		if (strcasestr(name, words[i]))
 			return true;
 	return false;
+}
+
+static bool is_secret(const char *name, size_t n)
+{
+	static const char *const others[] = { "_file", "_script", "_path", "_lifetime", "_timeout", "_ttl", "_prompt" };
+	_cleanup_free_ char *copy = xstrndup(name, n);
+
+	for (size_t i = 0; i < ARRAY_SIZE(others); i++)
+		if (ends_in(name, n, others[i]))
+			return false;
+	return secret_has_word(copy);
 }
 
 bool secret_is_name(const char *key)
@@ -36,6 +42,11 @@ bool secret_is_name(const char *key)
 	const char *name = dot ? dot + 1 : key;
 
 	return is_secret(name, strlen(name));
+}
+
+bool secret_is_of_fence(const char *key)
+{
+	return (strncmp(key, "fence.", 6) == 0 || strstr(key, ".fence.")) && secret_is_name(key);
 }
 
 bool secret_is_ocf_parameter(const char *name)
@@ -52,21 +63,26 @@ bool secret_is_ocf_parameter(const char *name)
 
 /* ---- hide secrets that an old configuration contains ---- */
 
-/* Truncates the text of a command at its first secret; NULL: the text has no secret. */
-static json_t *hide_in_command(const char *cmd)
+const char *secret_in_command(const char *cmd)
 {
 	for (const char *equals = strchr(cmd, '='); equals; equals = strchr(equals + 1, '=')) {
 		const char *name = equals;
 
 		while (name > cmd && !strchr(" ,.'\"", name[-1]))
 			name--;
-		if (!is_secret(name, (size_t)(equals - name)))
-			continue;
-		_cleanup_free_ char *text = xasprintf("%.*s=" SECRET_HIDDEN, (int)(equals - cmd), cmd);
-
-		return ju_string(text);
+		if (is_secret(name, (size_t)(equals - name)))
+			return equals + 1;
 	}
 	return NULL;
+}
+
+/* Truncates the text of a command at its first secret; NULL: the text has no secret. */
+static json_t *hide_in_command(const char *cmd)
+{
+	const char *secret = secret_in_command(cmd);
+	_cleanup_free_ char *text = secret ? xasprintf("%.*s" SECRET_HIDDEN, (int)(secret - cmd), cmd) : NULL;
+
+	return text ? ju_string(text) : NULL;
 }
 
 static void hide_values(json_t *array)
@@ -137,10 +153,9 @@ int secret_file_check(int fd, const char *path, struct err *err)
 	return 0;
 }
 
-int secret_file_read(const char *path, char **ret_line, struct err *err)
+int secret_file_line(const char *path, char ret_line[static SECRET_LINE_MAX + 2], struct err *err)
 {
 	_cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK);
-	char line[SECRET_LINE_MAX + 2];
 	ssize_t n;
 	int r;
 
@@ -149,14 +164,22 @@ int secret_file_read(const char *path, char **ret_line, struct err *err)
 	r = secret_file_check(fd, path, err);
 	if (r < 0)
 		return r;
-	n = read(fd, line, sizeof line - 1);
+	n = read(fd, ret_line, SECRET_LINE_MAX + 1);
 	if (n < 0)
 		return err_set(err, -errno, "cannot read %s: %s", path, strerror(errno));
-	line[n] = '\0';
-	line[strcspn(line, "\r\n")] = '\0';
-	if (!*line || strlen(line) > SECRET_LINE_MAX)
-		r = err_set(err, -EINVAL, "%s must begin with a line of 1 to %d bytes", path, SECRET_LINE_MAX);
-	else
+	ret_line[n] = '\0';
+	ret_line[strcspn(ret_line, "\r\n")] = '\0';
+	if (!*ret_line || strlen(ret_line) > SECRET_LINE_MAX)
+		return err_set(err, -EINVAL, "%s must begin with a line of 1 to %d bytes", path, SECRET_LINE_MAX);
+	return 0;
+}
+
+int secret_file_read(const char *path, char **ret_line, struct err *err)
+{
+	char line[SECRET_LINE_MAX + 2];
+	int r = secret_file_line(path, line, err);
+
+	if (r == 0)
 		*ret_line = xstrdup(line);
 	explicit_bzero(line, sizeof line);
 	return r;
@@ -173,13 +196,14 @@ json_t *secret_fill(const json_t *properties, struct err *err)
 		_cleanup_free_ char *secret = xstrndup(name, n > 5 && streq(name + n - 5, "_file") ? n - 5 : 0), *value = NULL;
 
 		if (!secret_is_name(secret)) {
-			json_object_set(filled, name, v);
+			if (!json_object_get(filled, name))             /* a file wins over the password of an old table */
+				json_object_set(filled, name, v);
 			continue;
 		}
 		if (r == 0)
 			r = secret_file_read(json_string_value(v), &value, err);
 		if (value)
-			ju_set_str(filled, secret, value);
+			ju_set_new(filled, secret, json_string_nocheck(value));         /* any bytes */
 	}
 	return filled;
 }

@@ -10,8 +10,15 @@
 #define SECRET_ADVICE "%s is a secret, and every user can read the configuration: write it into a file that only root can read, " \
 		      "the same on every node, and set %s_file=FILE"
 
-/* Is the value of this property a secret?  True for "fence.1.passwd"; false for "fence.1.passwd_file", which is a path. */
+/* Is this parameter of a fence agent or a device a secret?  Never ask this for properties of resources: a type declares a secret by a
+ * property for its file.  True for "fence.1.passwd"; false for "fence.1.passwd_file", which is a path. */
 bool secret_is_name(const char *key);
+/* Does the name contain a word such as "passw" or "token", whatever it ends with? */
+bool secret_has_word(const char *name);
+/* secret_is_name(), but only for a parameter of a fence agent: "fence.1.passwd", "cluster.nodes.2.fence.1.passwd". */
+bool secret_is_of_fence(const char *key);
+/* Where the first secret of a command line begins, behind its "="; NULL: it has none. */
+const char *secret_in_command(const char *cmd);
 /* The same for a parameter of an OCF agent.  Only the end of the name counts: "check_passwd_use_empty" is a switch. */
 bool secret_is_ocf_parameter(const char *name);
 /* Replaces all secrets in an object, at any depth, also NAME=SECRET in the text of a command. */
@@ -23,6 +30,8 @@ int  secret_refuse(const json_t *props, struct err *err);
 int  secret_file_check(int fd, const char *path, struct err *err);
 /* The first line of such a file; caller frees.  Never blocks: a pipe or a device is refused. */
 int  secret_file_read(const char *path, char **ret_line, struct err *err);
+/* The same without allocating memory. */
+int  secret_file_line(const char *path, char ret_line[static SECRET_LINE_MAX + 2], struct err *err);
 /* Copies the properties and reads the files with secrets: "passwd_file" becomes "passwd" with the first line of that file.
  * "identity_file" stays, because the agent needs the path.  Caller decrefs the result.  err: the first file that cannot be read; the result
  * still contains all other properties. */

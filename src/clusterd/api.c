@@ -347,7 +347,21 @@ static void method_history(struct vl_call *call, json_t *params, void *ctx)
 	reply_array(call, ju_pack("{sI}", "last_commit", (json_int_t)ccr_last_commit(engine_ccr(node->engine))), "entries", found);
 }
 
-static bool next_event(void *ctx, struct buf *out) { return journal_next(ctx, out); }
+/* An old journal may hold fence passwords. */
+static bool next_event(void *ctx, struct buf *out)
+{
+	_cleanup_(buf_done) struct buf line = { 0 };
+	bool more = journal_next(ctx, &line);
+	_cleanup_json_ json_t *event = line.s && strstr(line.s, "fence.") ? json_loadb(line.s, line.len, 0, NULL) : NULL;
+	_cleanup_free_ char *hidden = NULL;
+
+	secret_hide(event);
+	hidden = event ? ju_dump(event) : NULL;
+	if (line.s)
+		buf_puts(out, hidden ? hidden : line.s);
+	return more;
+}
+
 static void journal_is_read(void *ctx) { journal_read_done(ctx); }
 
 static void method_journal(struct vl_call *call, json_t *params, void *ctx)
@@ -486,7 +500,7 @@ static void set_plain_text(json_t *request, const char *key, const char *text)
 		ju_set_str(request, key, plain);
 }
 
-static void handle_request(struct node *node, struct vl_call *call, json_t *params, const char *user)
+static void submit_request(struct node *node, struct vl_call *call, json_t *params, const char *user)
 {
 	json_t *request = ju_obj(params, "request"), *copy;
 	bool of_agent = streq(ju_str(request, "op", ""), "control") || streq(ju_str(request, "op", ""), "status");
@@ -527,6 +541,49 @@ static void handle_request(struct node *node, struct vl_call *call, json_t *para
 	engine_request(node->engine, node_time(node), c->token, copy, by, &u);
 	json_decref(copy);
 	node_take(node, &u);
+}
+
+/* A request that waits until its fence passwords are in the store for secrets. */
+struct storing { struct node *node; struct vl_call *call; json_t *params; char *user; };
+
+static void on_storing_gone(struct vl_call *call, void *ctx)
+{
+	(void)call;
+	((struct storing *)ctx)->call = NULL;
+}
+
+static void on_stored(void *ctx, json_t *request, const char *error)
+{
+	struct storing *s = ctx;
+
+	if (s->call)
+		vl_call_on_close(s->call, NULL, NULL);
+	if (s->call && !request)
+		refuse_call(s->call, SCHA_ERR_PROP, error);
+	if (s->call && request) {
+		json_object_set(s->params, "request", request);
+		submit_request(s->node, s->call, s->params, s->user);
+	}
+	json_decref(s->params);
+	free(s->user);
+	free(s);
+}
+
+static void handle_request(struct node *node, struct vl_call *call, json_t *params, const char *user)
+{
+	const json_t *request = ju_obj(params, "request");
+	struct storing *s;
+
+	if (!secrets_are_in(request)) {
+		submit_request(node, call, params, user);
+		return;
+	}
+	s = xcalloc(1, sizeof *s);
+	*s = (struct storing) { .node = node, .call = call, .params = without_secrets(params), .user = xstrdup(user) };
+	if (!ju_str(params, "cmd", NULL))
+		ju_set_str(s->params, "cmd", ju_str(ju_obj(s->params, "request"), "cmd", ""));
+	vl_call_on_close(call, on_storing_gone, s);
+	secrets_take_out(node->loop, ccr_table(engine_ccr(node->engine), "infrastructure"), request, on_stored, s);
 }
 
 /* A request that waits until the name of its user is looked up.  The history of the configuration records that name. */

@@ -488,6 +488,8 @@ static void on_stored(const json_t *request, const char *error, void *ctx)
 	node_take(node, &u);
 	if (node->nodelist && !error && streq(ju_str(request, "table", ""), "infrastructure"))
 		nodelist_update(node->nodelist, on_infrastructure(node));
+	if (!error && streq(ju_str(request, "table", ""), "infrastructure"))
+		secrets_update(node->secrets, on_infrastructure(node));
 	if (node->net && !error && streq(ju_str(request, "table", ""), "infrastructure"))
 		netstate_configured(node->net);
 }
@@ -663,6 +665,8 @@ int main(int argc, char **argv)
 	node.journal = journal_new(node.loop);
 	node.devices = devices_new(node.loop, node.self, on_device, &node);
 	node.fence = fence_new(node.loop, on_fenced, &node);
+	node.secrets = secrets_new(node.loop, node.self);
+	secrets_update(node.secrets, on_infrastructure(&node));
 	node.scaler = scaler_new(node.loop, node.self, methods_go_on, &node);
 	if (!node.local)
 		node.nodelist = nodelist_new(node.loop, on_infrastructure(&node));

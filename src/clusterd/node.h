@@ -13,6 +13,7 @@
 #include "clusterd/nodelist.h"
 #include "clusterd/quarantine.h"
 #include "clusterd/scaler.h"
+#include "clusterd/secrets.h"
 #include "clusterd/shipped_types.h"
 #include "clusterd/store.h"
 #include "clusterd/watch.h"
@@ -35,6 +36,7 @@ struct node {
 	struct scaler *scaler;
 	struct devices *devices;
 	struct fence *fence;
+	struct secrets *secrets;
 	uint64_t devices_gen;           /* generation of the tables that devices got last */
 	struct nodelist *nodelist;      /* NULL: there is no corosync */
 	struct vl_server *server;

@@ -9,7 +9,7 @@ cluster_dtd = custom_target('cluster_dtd.h', input: meson.project_source_root() 
 commands_deps = [cfs_ask_dep, mirror_dep, foreign_dep, pacemaker_dep, signame_dep, pmf_wire_dep, scha_static_dep, varlink_dep, cmm_dep, ccr_dep, rgm_dep, ops_dep, hads_dep, mount_dep, pnm_dep, net_ip_dep, dependency('libxml-2.0')]
 subdir('config')
 subdir('install')
-commands = static_library('commands', cluster_dtd, config_sources, install_sources, 'commands.c', 'agents/halockrun.c', 'agents/hatimerun.c', 'agents/pmfadm.c', 'agents/pmfadm_remote.c',
+commands = static_library('commands', cluster_dtd, config_sources, install_sources, 'commands.c', 'agents/halockrun.c', 'agents/hatimerun.c', 'agents/pmfadm.c',
   'common/options.c', 'common/client.c', 'common/print.c',
   'cluster/cluster.c', 'cluster/cluster_change.c', 'cluster/cluster_show.c', 'groups/service.c', 'groups/steps.c', 'groups/filesystem.c', 'cluster/cluster_simulate.c', 'cluster/simulate.c', 'cluster/cluster_timers.c', 'cluster/cluster_watch.c', 'cluster/infrastructure.c', 'cluster/timeline.c', 'cluster/timeline_interruptions.c', 'cluster/timeline_states.c', 'cluster/timeline_story.c',
   'cluster/cl_blocks.c', 'common/cl_print.c', 'cluster/cable.c', 'cluster/check_removal.c', 'cluster/check_stop.c', 'cluster/cldevice.c', 'cluster/cldevicegroup.c', 'cluster/device_groups.c', 'cluster/disk_pair.c', 'cluster/clinterconnect.c', 'cluster/clinfo.c', 'cluster/clnode.c', 'cluster/clquorum.c', 'cluster/device_add.c', 'cluster/did_commands.c', 'cluster/disks.c', 'cluster/global_devices.c', 'common/props.c', 'cluster/quorum_type.c', 'common/view.c',

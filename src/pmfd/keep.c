@@ -14,8 +14,6 @@
 #include "base/log.h"
 #include "base/paths.h"
 
-#define KEEP_DIR "/run/cluster/pmf"
-
 /* File scope: there is one directory for the whole process, opened at start. */
 static int dir_fd = -1;
 
@@ -79,9 +77,12 @@ static int write_all(const char *name, const char *text)
 
 void keep_write(const char *id, json_t *state)
 {
-	_cleanup_free_ char *name = xasprintf("%s.json", id), *fresh = xasprintf("%s.new", id), *text = ju_dump(state);
-	int r = write_all(fresh, text);
+	_cleanup_free_ char *name = xasprintf("%s.json", id), *fresh = xasprintf("%s.new", id), *text = NULL;
+	int r;
 
+	ju_set_int(state, "version", KEEP_VERSION);
+	text = ju_dump(state);
+	r = write_all(fresh, text);
 	json_decref(state);
 	if (r == 0 && renameat(dir_fd, fresh, dir_fd, name) < 0)
 		r = -errno;
@@ -89,15 +90,22 @@ void keep_write(const char *id, json_t *state)
 		log_err("cannot write %s in " KEEP_DIR ": %s", name, strerror(-r));
 }
 
-json_t *keep_read(const char *id)
+int keep_read(const char *id, json_t **ret, struct err *err)
 {
 	_cleanup_free_ char *name = xasprintf("%s.json", id);
-	int fd = openat(dir_fd, name, O_RDONLY | O_CLOEXEC);
-	json_t *state = fd >= 0 ? json_loadfd(fd, 0, NULL) : NULL;
+	_cleanup_close_ int fd = openat(dir_fd, name, O_RDONLY | O_CLOEXEC);
+	_cleanup_json_ json_t *state = NULL;
 
-	if (fd >= 0)
-		close(fd);
-	return state;
+	if (fd < 0)
+		return err_set(err, -errno, "cannot open " KEEP_DIR "/%s: %s", name, strerror(errno));
+	state = json_loadfd(fd, 0, NULL);
+	if (!json_is_object(state))
+		return err_set(err, -EBADMSG, KEEP_DIR "/%s is damaged", name);
+	if (json_object_get(state, "version") && ju_int(state, "version", 0) != KEEP_VERSION)
+		return err_set(err, -EPROTONOSUPPORT, KEEP_DIR "/%s has version %lld, and this pmfd reads version %d", name,
+			       (long long)ju_int(state, "version", 0), KEEP_VERSION);
+	*ret = TAKE_PTR(state);
+	return 0;
 }
 
 void keep_remove(const char *id)

@@ -126,8 +126,11 @@ static int open_output(void)
 
 static void place_setup(void)
 {
-	json_t *before = keep_read(KEPT_PLACE);
+	struct err err = { 0 };
+	json_t *before = NULL;
 
+	if (keep_read(KEPT_PLACE, &before, &err) < 0 && err.code != -ENOENT)
+		log_err("%s; pmfd chooses its cgroup again", err.text);
 	if (tree_setup(ju_str(before, "cgroup", NULL)))
 		keep_write(KEPT_PLACE, ju_pack("{s:s}", "cgroup", tree_place()));
 	else
@@ -229,7 +232,12 @@ int main(int argc, char **argv)
 	place_setup();
 	pmf.out_fd = open_output();
 	pmf.journal = output_is_journal();
-	if (pmf_adopt(&pmf) > 0)
+	r = pmf_adopt(&pmf, &err);
+	if (r < 0) {
+		log_err("%s", err.text);
+		return 1;
+	}
+	if (r > 0)
 		log_notice("took over %zu tags of the previous pmfd", pmf.tag_count);
 	r = vl_server_new(pmf.loop,
 			  &(struct vl_server_config) {

@@ -10,6 +10,8 @@
 #include "base/json.h"
 #include "base/paths.h"
 #include "base/pmf_wire.h"
+#include "base/secret.h"
+#include "base/secret_store.h"
 
 #define VISITORS_MAX 16                 /* at a time; further ones wait in the backlog */
 #define BACKLOG      16
@@ -34,22 +36,29 @@ struct visitor {
 	size_t              len;        /* received bytes of the question */
 	char               *text;       /* the answer */
 	uv_write_t          write;
+	uv_work_t           reading;    /* of a secret; counts as a handle */
+	char                secret[SECRET_LINE_MAX + 2];
 };
 
 static void visitor_accept(struct remote *remote);
 
-static void visitor_closed(uv_handle_t *handle)
+static void visitor_release(struct visitor *v)
 {
-	struct visitor *v = handle->data;
 	struct remote *remote = v->remote;
 
 	if (--v->handles > 0)
 		return;
+	explicit_bzero(v->secret, sizeof v->secret);
 	free(v->text);
 	free(v);
 	remote->visitors--;
 	if (remote->one_waits && !uv_is_closing((uv_handle_t *)&remote->listener))
 		visitor_accept(remote);
+}
+
+static void visitor_closed(uv_handle_t *handle)
+{
+	visitor_release(handle->data);
 }
 
 static void visitor_close(struct visitor *v)
@@ -70,15 +79,10 @@ static void on_written(uv_write_t *write, int status)
 	visitor_close(write->data);
 }
 
-static void answer_visitor(struct visitor *v)
+static void send_text(struct visitor *v)
 {
-	const char *owner = v->question.owner;
-	json_t *tags = pmf_look(v->remote->pmf, v->question.tag, *owner ? strtoll(owner, NULL, 10) : -1);
-	json_t *o = ju_pack("{s:o}", "tags", tags);
 	uv_buf_t parts[2];
 
-	v->text = ju_dump(o);
-	json_decref(o);
 	pmf_answer_prove(&v->question, &v->remote->key, v->text, strlen(v->text), v->proof);
 	parts[0] = uv_buf_init((char *)v->proof, sizeof v->proof);
 	parts[1] = uv_buf_init(v->text, (unsigned)strlen(v->text));
@@ -86,6 +90,42 @@ static void answer_visitor(struct visitor *v)
 	(void)uv_timer_start(&v->limit, time_is_over, ANSWER_MS, 0);    /* cannot fail */
 	if (uv_write(&v->write, (uv_stream_t *)&v->tcp, parts, ARRAY_SIZE(parts), on_written) < 0)
 		visitor_close(v);
+}
+
+/* On a worker, because the disk may be slow.  It must not allocate memory: pmfd may fork at any time. */
+static void read_secret(uv_work_t *work)
+{
+	struct visitor *v = work->data;
+
+	if (!secret_store_has_path(v->question.tag) || secret_file_line(v->question.tag, v->secret, NULL) < 0)
+		v->secret[0] = '\0';
+}
+
+static void on_secret_read(uv_work_t *work, int status)
+{
+	struct visitor *v = work->data;
+	_cleanup_json_ json_t *o = secret_store_answer(&v->question, &v->remote->key, *v->secret ? v->secret : NULL);
+
+	v->text = ju_dump(o);
+	if (!uv_is_closing((uv_handle_t *)&v->tcp))
+		send_text(v);
+	visitor_release(v);
+}
+
+static void answer_visitor(struct visitor *v)
+{
+	const char *owner = v->question.owner;
+	_cleanup_json_ json_t *o = NULL;
+
+	if (streq(owner, SECRET_QUESTION)) {
+		v->handles++;
+		v->reading.data = v;
+		(void)uv_queue_work(v->remote->pmf->loop, &v->reading, read_secret, on_secret_read);    /* fails only without a callback */
+		return;
+	}
+	o = ju_pack("{s:o}", "tags", pmf_look(v->remote->pmf, v->question.tag, *owner ? strtoll(owner, NULL, 10) : -1));
+	v->text = ju_dump(o);
+	send_text(v);
 }
 
 static void give_room(uv_handle_t *handle, size_t suggested, uv_buf_t *ret)

@@ -17,6 +17,7 @@
  *  3. A supervisor runs either the command or the action, so its events need no numbers. */
 #include <errno.h>
 #include <fcntl.h>
+#include <fnmatch.h>
 #include <signal.h>
 #include <stdio.h>
 #include <sys/socket.h>
@@ -579,21 +580,41 @@ static void tag_adopt(struct pmf *pmf, const char *id, json_t *state)
 	tag_lost(tag, id);
 }
 
-size_t pmf_adopt(struct pmf *pmf)
+/* A state that cannot be read matters only while its supervisor lives: then processes run that pmfd would not know. */
+static int check_state(const char *id, struct err *err)
+{
+	_cleanup_json_ json_t *state = NULL;
+	_cleanup_close_ int fd = -1;
+	int r = keep_read(id, &state, err);
+
+	if (r == 0 && (!ju_str(state, "tag", NULL) || ju_int(state, "super", 0) <= 0 || ju_int(state, "owner", -1) < 0))
+		r = err_set(err, -EBADMSG, KEEP_DIR "/%s.json is damaged: it names no tag, owner or supervisor", id);
+	if (r == 0)
+		return 0;
+	fd = keep_connect(id);
+	if (fd != -ENOENT && fd != -ECONNREFUSED)
+		return err_prefix(err, r, "pmfd does not start, because it would not know a tag that still runs; start the pmfd that "
+				  "wrote the file, or reboot");
+	log_err("%s; the supervisor of that tag has ended, so the file is removed", err->text);
+	keep_remove(id);
+	return 0;
+}
+
+int pmf_adopt(struct pmf *pmf, struct err *err)
 {
 	_cleanup_(strlist_done) struct strlist ids = { 0 };
+	int r = 0;
 
 	keep_list(&ids);
-	for (size_t i = 0; i < ids.n; i++) {
-		json_t *state = keep_read(ids.v[i]);
+	for (size_t i = 0; r == 0 && i < ids.n; i++)
+		r = check_state(ids.v[i], err);
+	for (size_t i = 0; r == 0 && i < ids.n; i++) {
+		_cleanup_json_ json_t *state = NULL;
 
-		if (state)
+		if (keep_read(ids.v[i], &state, NULL) == 0)
 			tag_adopt(pmf, ids.v[i], state);
-		else
-			keep_remove(ids.v[i]);
-		json_decref(state);
 	}
-	return pmf->tag_count;
+	return r < 0 ? r : (int)pmf->tag_count;
 }
 
 /* ---- calls ---- */
@@ -608,17 +629,49 @@ static struct tag *tag_find(struct pmf *pmf, const char *name, int64_t owner)
 	return NULL;
 }
 
-/* Tags of different users may have the same name.  A call without "owner" means the caller's own tag, or else the tag of root.  It never means
- * the tag of another user: a user could give a tag the name that a method of root asks for. */
+/* Is this a method, a monitored process or an action, or a descendant of one? */
+static bool runs_under_pmfd(const struct pmf *pmf, pid_t pid)
+{
+	char tree[TREE_NAME_MAX], state;
+	unsigned long long start;
+
+	tree_name_of(pid, tree);
+	while (!*tree && pid > 1 && tree_stat(pid, &pid, &state, &start)) {
+		if (pid == getpid())
+			return true;
+		for (const struct tag *tag = pmf->tags; tag; tag = tag->next)
+			if (tag->super_pid == pid)
+				return true;
+	}
+	return *tree;
+}
+
+/* The tag with this name, if only one user has such a tag.  Never a name as libdsdev makes it for a resource: "GROUP,RESOURCE,0.svc". */
+static struct tag *tag_of_any_user(struct pmf *pmf, const char *name)
+{
+	struct tag *first = fnmatch("*,*,[0-9]*.*", name, 0) == 0 ? NULL : tag_find(pmf, name, ANY_OWNER);
+
+	for (const struct tag *tag = first ? first->next : NULL; tag; tag = tag->next)
+		if (streq(tag->name, name))
+			return NULL;
+	return first;
+}
+
+/* Tags of different users may have the same name.  A call without "owner" means the caller's own tag, or else the tag of root.  For root it
+ * may also mean the tag of another user, but not in an agent: a user could give a tag the name that the agent asks for. */
 static struct tag *tag_named(struct pmf *pmf, struct vl_call *call, json_t *params, const char *name)
 {
+	const struct vl_peer *peer = vl_call_peer(call);
 	int64_t owner = ju_int(params, "owner", ANY_OWNER);
-	struct tag *own;
+	struct tag *tag;
 
 	if (owner != ANY_OWNER)
 		return tag_find(pmf, name, owner);
-	own = tag_find(pmf, name, (int64_t)vl_call_peer(call)->uid);
-	return own ? own : tag_find(pmf, name, 0);
+	tag = tag_find(pmf, name, (int64_t)peer->uid) ?: tag_find(pmf, name, 0);
+	if (tag || peer->uid != 0)
+		return tag;
+	tag = tag_of_any_user(pmf, name);
+	return tag && !runs_under_pmfd(pmf, peer->pid) ? tag : NULL;
 }
 
 static void reply_no_tag(struct pmf *pmf, struct vl_call *call, json_t *params, const char *name)
@@ -1027,8 +1080,10 @@ void pmf_call_status(struct vl_call *call, json_t *params, void *ctx)
 
 json_t *pmf_look(struct pmf *pmf, const char *name, int64_t owner)
 {
+	const struct tag *theirs = owner == ANY_OWNER ? tag_of_any_user(pmf, name) : NULL;
 	json_t *tags = json_array();
 
+	owner = theirs ? (int64_t)theirs->owner : owner;
 	for (struct tag *tag = pmf->tags; tag; tag = tag->next)
 		if (*name ? streq(tag->name, name) && (int64_t)tag->owner == MAX(owner, (int64_t)0)
 			  : owner == ANY_OWNER || owner == (int64_t)tag->owner)

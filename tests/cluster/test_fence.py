@@ -141,7 +141,7 @@ def test_frozen_node_is_fenced(cluster):
         assert "secret" not in cluster.log("node1", log).replace("fence.secret", "")
 
 
-# Uses the socket directly, because the command would refuse the request.
+# A program that uses the socket directly.
 ASK = """import json, socket
 s = socket.socket(socket.AF_UNIX)
 s.connect("/run/cluster/clusterd.sock")
@@ -151,17 +151,48 @@ print(s.recv(9999).decode())
 """
 
 
+def files_with(cluster, node, text):
+    return cluster.lab.exec(node, "grep", "-rl", text, "/var/cluster", "/etc/cluster", "/var/log/cluster", check=False).stdout.split()
+
+
 def test_secrets_stay_in_files(cluster):
-    """A password in a property is refused before anything is written.  A password file must be readable only by root."""
-    done = cluster.cmd("node1", "clnode", "set", "-p", "fence.1.passwd=hunter2", "node2")
-    assert done.returncode != 0 and "set fence.1.passwd_file=FILE" in done.stderr, done
-    assert "set fence.1.passwd_file=FILE" in cluster.lab.exec("node1", "python3", "-c", ASK).stdout
+    """A password goes to the store for secrets, on every node and nowhere else.  A password file must be readable only by root."""
+    fence_by(cluster, "fence_lab")
+    cluster.cmd("node1", "clnode", "set", "-p", "fence.1.passwd=hunter1", "node1", check=True)
+    assert "error" not in cluster.lab.exec("node1", "python3", "-c", ASK).stdout
+    cluster.cmd("node3", "clnode", "fence-test", "node2", check=True)
     cluster.lab.sh("node1", "echo x >/tmp/open; chmod 644 /tmp/open")
     done = cluster.cmd("node1", "clnode", "set", "-p", "fence.1.passwd_file=/tmp/open", "node2")
     assert done.returncode != 0 and "readable by nobody else" in done.stderr, done
     for node in cluster.nodes():
-        found = cluster.lab.exec(node, "grep", "-rl", "hunter2", "/var/cluster", "/etc/cluster", "/var/log/cluster", check=False)
-        assert found.returncode == 1 and not found.stdout, found
+        for password in ("hunter1", "hunter2"):
+            file, = files_with(cluster, node, password)
+            assert cluster.lab.sh(node, f"stat -c %a /etc/cluster/secrets {file}").split() == ["700", "600"]
+    history = cluster.cmd("node1", "cluster", "history", "-n", "1", "--json", check=True).stdout
+    cluster.cmd("node2", "clnode", "set", "-p", "fence.1.passwd=hunter2", "node2", check=True)
+    assert cluster.cmd("node1", "cluster", "history", "-n", "1", "--json").stdout == history, "the same password changes nothing"
+    cluster.cmd("node2", "clnode", "set", "-p", "fence.1.passwd=", "node2", check=True)
+    assert "passwd" not in cluster.cmd("node1", "clnode", "show", "node2", check=True).stdout
+    for wrong, reason in ((["fence.1.passwd=a\nb"], "one line"), (["fence.1.passwd=a", "-p", "fence.1.passwd_file=/etc/cluster/fence.secret"], "not both")):
+        done = cluster.cmd("node1", "clnode", "set", "-p", *wrong, "node2")
+        assert done.returncode != 0 and reason in done.stderr, done
+
+
+def test_a_node_that_was_away_gets_the_password(cluster):
+    """node1 misses the new password, and later fences with it while the node that took the command is the lost one."""
+    fence_by(cluster, "fence_lab")
+    cluster.cmd("node1", "cluster", "set", "-p", "fencing_policy=required", check=True)
+    cluster.lab.crash("node1")
+    cluster.wait_members({"node2", "node3"}, node="node2")
+    done = cluster.cmd("node3", "clnode", "set", "-p", "fence.1.passwd=secret", "node3", check=True)
+    assert "Node node1 is not a member now.  It fetches the password" in done.stdout and not done.stderr
+    cluster.mend()
+    cluster.switch.clear()
+    cluster.cmd("node1", "clnode", "fence-test", "node3", check=True)
+    put_on(cluster, "node3")
+    cluster.lab.freeze("node3")
+    moved(cluster)
+    assert dead(cluster)[-1]["how"] == "fenced"
 
 
 def test_a_level_without_its_secret_fails(cluster):

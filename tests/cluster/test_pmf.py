@@ -701,9 +701,19 @@ def test_other_users(node):
     assert long.returncode != 0 and "the request is longer than 65536 bytes" in long.stderr
     pid, = pids(node, "theirs", 65534)
     assert os.stat(f"/proc/{pid}").st_uid == 65534
-    r = node.adm("-s", "theirs", "KILL")
-    assert r.returncode == 1 and "user id 65534 has a tag theirs" in r.stderr and "--owner" in r.stderr
-    assert node.adm("-s", "theirs", "--owner", "nobody", "-w", "5", "KILL").returncode == 0
+    assert node.adm("-q", "theirs").returncode == 0 and "owner: nobody" in node.adm("-l", "theirs").stdout
+    asks = f"{PARHELION} pmfadm -q theirs; echo $? >$0.new; {PARHELION} pmfadm -s theirs KILL 2>>$0.new; mv $0.new $0"
+    said = node.root / "said"
+    for start in (lambda: node.adm("-c", "monitor", "-E", "sh", "-c", asks, str(said)),
+                  lambda: Client(node.root).call("Run", argv=["/bin/sh", "-c", asks, str(said)], timeout_ms=20000,
+                                                 env=[*ENV, f"PARHELION_ROOT={node.root}"])):
+        start()
+        until(said.exists)
+        assert said.read_text().startswith("1\n"), "an agent never means the tag of another user"
+        assert "user id 65534 has a tag theirs" in said.read_text() and "--owner" in said.read_text()
+        said.unlink()
+    assert node.adm("-s", "theirs", "-w", "5", "KILL").returncode == 0
+    assert as_nobody(node, "-q", "theirs").returncode == 1
 
 
 def test_tags_of_one_name_belong_to_their_users(node):
@@ -806,3 +816,39 @@ def test_one_user_leaves_room_for_tags(node):
                           cwd="/", capture_output=True, text=True, timeout=60, check=True).stdout
     assert said.startswith("256 ") and "has 256 tags already" in said
     Client(node.root).call("Start", tag="root", argv=["/bin/sleep", "1000"])
+
+
+# ---- the state that outlives pmfd ----
+
+@pytest.mark.parametrize("release", sorted(TOP.glob("tests/releases/*/pmfd")), ids=lambda folder: folder.parent.name)
+def test_state_of_a_release(bare, release):
+    """The recorded state of the tag "keeper" takes the place of that of a running tag."""
+    old, = [state for state in (json.loads(f.read_text()) for f in release.glob("*.json")) if state.get("tag") == "keeper"]
+    file, state = stop_pmfd_with_a_tag(bare)
+    file.write_text(json.dumps({**old, "super": state["super"], "tree": state["tree"]}))
+    bare.pmfd = bare.daemon("pmfd", "pmfd.sock")
+    tag = json.loads(bare.adm("-l", "keeper", "--json").stdout)
+    assert (tag["retries"], tag["period"], tag["env"], tag["owner"], len(tag["pids"])) == (3, 5, ["COLOUR=blue"], 0, 1)
+
+
+def stop_pmfd_with_a_tag(node):
+    pmfd = node.daemon("pmfd", "pmfd.sock")
+    assert node.adm("-c", "kept", "sleep", "1000").returncode == 0
+    pmfd.terminate()
+    pmfd.wait(5)
+    file, = [f for f in node.root.glob("run/cluster/pmf/*.json") if f.stem != "place"]
+    return file, json.loads(file.read_text())
+
+
+def test_state_that_cannot_be_read(bare):
+    file, state = stop_pmfd_with_a_tag(bare)
+    assert state["version"] == 1
+    for text, reason in (("", "is damaged"), ("{}", "is damaged"), (json.dumps(state)[:40], "is damaged"),
+                         (json.dumps({**state, "version": 2}), "has version 2")):
+        file.write_text(text)
+        done = subprocess.run([BUILD / "src/pmfd/pmfd"], env=bare.env, capture_output=True, text=True, timeout=20)
+        assert done.returncode == 1 and reason in done.stderr and file.name in done.stderr and file.read_text() == text
+    file.write_text(json.dumps(state))
+    file.with_name("0" * 16 + ".json").write_text("damaged, and no supervisor")
+    bare.pmfd = bare.daemon("pmfd", "pmfd.sock")
+    assert bare.adm("-L").stdout == "tags: kept\n" and "the file is removed" in (bare.root / "pmfd.log").read_text()

@@ -12,6 +12,7 @@
 
 #include "base/json.h"
 #include "base/paths.h"
+#include "base/pmf_wire.h"
 #include "base/plain.h"
 #include "base/varlink.h"
 #include "cmd/cmd.h"
@@ -55,13 +56,31 @@ static bool host_is_local(const char *host)
 	return !host || streq(host, "localhost") || streq(host, path_hostname());
 }
 
+#define SILENCE_S 10                    /* seconds to wait for data from a host */
+
+static int ask_host(const struct pmfadm_options *o, json_t **ret, struct err *err)
+{
+	struct pmf_question question = { 0 };
+	struct pmf_key key;
+	int r = pmf_key_read(&key, err);
+
+	if (r < 0)
+		return err_prefix(err, r, "only root on a node of the cluster can ask another host");
+	if (o->tag && strlen(o->tag) >= sizeof question.tag)
+		return err_set(err, -EINVAL, "a tag has %zu characters at most", sizeof question.tag - 1);
+	(void)snprintf(question.tag, sizeof question.tag, "%s", o->tag ? o->tag : "");
+	if (o->owner >= 0)
+		(void)snprintf(question.owner, sizeof question.owner, "%lld", (long long)o->owner);
+	return pmf_ask(o->host, &question, &key, SILENCE_S, ret, err);
+}
+
 /* Like call(), but to another host, which answers only which tags exist. */
 static int call_host(const struct pmfadm_options *o, const char *method, json_t **ret)
 {
 	struct err err = { 0 };
 	json_t *reply = NULL;
 	bool found;
-	int r = pmfadm_ask_host(o, &reply, &err);
+	int r = ask_host(o, &reply, &err);
 
 	if (r < 0) {
 		(void)fprintf(stderr, "pmfadm: %s\n", err.text);

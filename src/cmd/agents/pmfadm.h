@@ -23,7 +23,3 @@ struct pmfadm_options {
 /* -EINVAL: err says why.  Call pmfadm_options_done() in any case. */
 int  pmfadm_options_parse(int argc, char **argv, struct pmfadm_options *o, struct err *err);
 void pmfadm_options_done(struct pmfadm_options *o);
-
-/* Asks pmfd on o->host for one tag or all tags: {"tags": [...]}, which the caller decrefs.  -EACCES: this user or machine does not have the key of
- * the cluster. */
-int  pmfadm_ask_host(const struct pmfadm_options *o, json_t **ret, struct err *err);

@@ -1,15 +1,24 @@
 #include "cmd/cluster/fence_test.h"
 
+#include <errno.h>
+#include <poll.h>
 #include <stdio.h>
 #include <unistd.h>
 
 #include "base/fence_agent.h"
+#include "base/file.h"
+#include "base/infrastructure.h"
 #include "base/paths.h"
 #include "base/plain.h"
 #include "base/secret.h"
+#include "base/secret_store.h"
+#include "ccr/ccr.h"
 #include "cmd/install/machine.h"
 
 #define TIMED_OUT 124           /* exit code of timeout(1) */
+#define TABLE_MAX ((size_t)16 << 20)
+#define FETCH_MS  10000         /* time that a member gets to fetch a new password */
+#define ASK_AGAIN_MS 50
 
 /* Returns the exit code of the agent; ret_output: its output. */
 static int run_agent(const char *path, const struct fence_level *level, const char *action, const json_t *params, char **ret_output)
@@ -60,6 +69,83 @@ static int ask_agent(const struct cmdline *line, const char *node, const struct 
 	return EXIT_OK;
 }
 
+/* ---- passwords ---- */
+
+/* clusterd hides a password that an old table contains.  Root finds it in the file of that table. */
+static int reveal(const struct cmdline *line, const char *what, unsigned id, unsigned number, struct fence_level *level)
+{
+	_cleanup_free_ char *dumped = ju_dump(level->params), *text = NULL;
+	_cleanup_json_ json_t *table = NULL;
+	struct fence_level stored;
+	struct err err = { 0 };
+	uint64_t generation;
+	size_t len;
+
+	if (!strstr(dumped, "\"" SECRET_HIDDEN "\""))
+		return EXIT_OK;
+	if (file_read(path_state(PATH_CCR "/infrastructure"), TABLE_MAX, &text, &len, &err) < 0 ||
+	    ccr_parse(text, len, &generation, &table, &err) < 0)
+		return command_failed(line, err.code == -EACCES ? EXIT_PERMISSION : EXIT_IO, what, err.text);
+	if (!fence_level_read(table, id, number, &stored))
+		return command_failed(line, EXIT_STATE, what, "its settings have just changed; try again");
+	fence_level_done(level);
+	*level = stored;
+	return EXIT_OK;
+}
+
+static int ask_for_password(const struct view *view, const json_t *node, const char *path, struct err *err)
+{
+	_cleanup_free_ char *secret = NULL;
+	int r = err_set(err, -EHOSTUNREACH, "it has no address on the interconnect");
+
+	if (streq(ju_str(node, "name", ""), ju_str(view->status, "self", "")))
+		return secret_store_read(path, &secret, err) == -ENOENT ? -ENODATA : secret ? 0 : err->code;
+	for (size_t link = 0; link < LINKS_MAX && r < 0 && r != -ENODATA; link++) {
+		const char *address = infra_link(view->table, (unsigned)ju_int(node, "id", 0), link, LINK_ADDRESS);
+
+		r = *address ? secret_store_ask(address, path, &secret, err) : r;
+	}
+	return r;
+}
+
+/* Each member may have to fence the node, so each needs the password.  A member fetches a new one at once. */
+static int check_password(const struct cmdline *line, const struct view *view, const json_t *other, const char *path, const char *what)
+{
+	const char *name = ju_str(other, "name", "");
+	_cleanup_free_ char *why = NULL;
+	struct err err = { 0 };
+	int r = -ENODATA;
+
+	if (!ju_bool(other, "member", false)) {
+		(void)printf("Node %s is not a member now.  It fetches the password from the other nodes when it joins.\n", name);
+		return EXIT_OK;
+	}
+	for (int waited_ms = 0; r == -ENODATA && waited_ms < FETCH_MS; waited_ms += ASK_AGAIN_MS) {
+		(void)poll(NULL, 0, waited_ms ? ASK_AGAIN_MS : 0);
+		r = ask_for_password(view, other, path, &err);
+	}
+	if (r == 0)
+		return EXIT_OK;
+	why = xasprintf("node %s may lack the password (%s): set the password again, or copy %s to that node", name, err.text, path);
+	return command_failed(line, EXIT_REFUSED, what, why);
+}
+
+static int check_passwords(const struct cmdline *line, const struct view *view, const struct fence_level *level, const char *what)
+{
+	_cleanup_(strlist_done) struct strlist paths = { 0 };
+	int r = EXIT_OK;
+	json_t *other;
+	size_t i;
+
+	secret_store_paths(level->params, &paths);
+	if (paths.n && geteuid() != 0)
+		return command_failed(line, EXIT_PERMISSION, what, "only root can read the password; run clnode fence-test as root");
+	for (size_t k = 0; k < paths.n; k++)
+		json_array_foreach(view_nodes(view), i, other)
+			r = r == EXIT_OK ? check_password(line, view, other, paths.v[k], what) : r;
+	return r;
+}
+
 int fence_test(const struct cmdline *line, const struct view *view, const char *node)
 {
 	unsigned id = (unsigned)ju_int(view_find(view_nodes(view), node), "id", 0), found = 0;
@@ -72,7 +158,9 @@ int fence_test(const struct cmdline *line, const struct view *view, const char *
 
 		if (!fence_level_read(view->table, id, i, &level))
 			continue;
-		r = ask_agent(line, node, &level);
+		r = reveal(line, what, id, i, &level);
+		r = r == EXIT_OK ? check_passwords(line, view, &level, what) : r;
+		r = r == EXIT_OK ? ask_agent(line, node, &level) : r;
 		fence_level_done(&level);
 		first = first ? first : r;
 		found++;

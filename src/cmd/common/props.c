@@ -75,6 +75,19 @@ static const char *next_pair(const char *text)
 	return text + strlen(text);
 }
 
+/* Fence passwords may pass: clusterd puts them into the store for secrets. */
+static int refuse_secrets(const json_t *props, struct err *err)
+{
+	_cleanup_json_ json_t *others = json_object();
+	const char *key;
+	json_t *v;
+
+	json_object_foreach((json_t *)props, key, v)
+		if (!secret_is_of_fence(key))
+			json_object_set(others, key, v);
+	return secret_refuse(others, err);
+}
+
 int props_read(const struct cmdline *line, char letter, const char *const *known, json_t *ret)
 {
 	const struct strlist *given = &line->values[(unsigned char)letter];
@@ -88,7 +101,7 @@ int props_read(const struct cmdline *line, char letter, const char *const *known
 
 			r = read_one(line, letter, one, known, ret);
 		}
-	if (r == EXIT_OK && secret_refuse(ret, &err) < 0)
+	if (r == EXIT_OK && refuse_secrets(ret, &err) < 0)
 		return command_failed(line, EXIT_PROPERTY, "set properties", err.text);
 	return r;
 }

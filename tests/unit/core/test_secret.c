@@ -17,6 +17,7 @@ static const struct { const char *key; bool secret; } names[] = {
 	{ "fence.1.passwd", true }, { "cluster.nodes.2.fence.3.password", true }, { "fence.1.snmp_priv_passwd", true },
 	{ "fence.1.secret_key", true }, { "fence.1.Token", true }, { "fence.1.community", true }, { "passwd", true },
 	{ "fence.1.passwd_file", false }, { "fence.1.passwd_script", false }, { "fence.1.identity_file", false },
+	{ "fence.1.token_lifetime", false },
 	{ "fence.1.ip", false }, { "fence.1.port", false }, { "privatehostname", false }, { "secret.1.port", false },
 	{ "cluster.quorum_devices.1.properties.secret_file", false }, { "", false },
 };

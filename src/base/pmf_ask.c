@@ -1,4 +1,5 @@
-#include "cmd/agents/pmfadm.h"
+/* The client side of pmf_wire.h. */
+#include "base/pmf_wire.h"
 
 #include <errno.h>
 #include <netdb.h>
@@ -7,17 +8,15 @@
 #include <sys/socket.h>
 #include <sys/time.h>
 
+#include "base/buf.h"
 #include "base/json.h"
 #include "base/paths.h"
-#include "base/pmf_wire.h"
 
-#define SILENCE_S 10                    /* seconds to wait for data from a host */
-
-/* Returns a connected socket with a time limit of SILENCE_S for each call, or a negative errno. */
-static int connect_to(const struct addrinfo *a)
+/* Returns a connected socket with a time limit of silence_s for each call, or a negative errno. */
+static int connect_to(const struct addrinfo *a, int silence_s)
 {
 	_cleanup_close_ int fd = socket(a->ai_family, a->ai_socktype | SOCK_CLOEXEC, 0);
-	struct timeval limit = { .tv_sec = SILENCE_S };
+	struct timeval limit = { .tv_sec = silence_s };
 
 	if (fd < 0 || setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof limit) < 0 ||
 	    setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit) < 0)
@@ -27,7 +26,7 @@ static int connect_to(const struct addrinfo *a)
 	return TAKE_FD(fd);
 }
 
-static int connect_host(const char *host, struct err *err)
+static int connect_host(const char *host, int silence_s, struct err *err)
 {
 	struct addrinfo hints = { .ai_family = AF_UNSPEC, .ai_socktype = SOCK_STREAM }, *list;
 	_cleanup_free_ char *port = xasprintf("%d", PORT_PMFD);
@@ -36,7 +35,7 @@ static int connect_host(const char *host, struct err *err)
 	if (r != 0)
 		return err_set(err, -ENOENT, "host name %s has no address: %s", host, gai_strerror(r));
 	for (const struct addrinfo *a = list; a && fd < 0; a = a->ai_next)
-		fd = connect_to(a);
+		fd = connect_to(a, silence_s);
 	freeaddrinfo(list);
 	return fd < 0 ? err_set(err, fd, "cannot connect to %s, TCP port %d: %s", host, PORT_PMFD, strerror(-fd)) : fd;
 }
@@ -75,30 +74,20 @@ static int take_answer(int fd, const char *host, const struct pmf_question *ques
 	return *ret ? 0 : err_set(err, -EPROTO, "the answer of %s is not JSON", host);
 }
 
-int pmfadm_ask_host(const struct pmfadm_options *o, json_t **ret, struct err *err)
+int pmf_ask(const char *host, struct pmf_question *question, const struct pmf_key *key, int silence_s, json_t **ret, struct err *err)
 {
 	unsigned char challenge[PMF_PROOF_BYTES];
-	struct pmf_question question = { 0 };
 	_cleanup_close_ int fd = -1;
-	struct pmf_key key;
-	int r = pmf_key_read(&key, err);
 
-	if (r < 0)
-		return err_prefix(err, r, "only root on a node of the cluster can ask another host");
-	if (o->tag && strlen(o->tag) >= sizeof question.tag)
-		return err_set(err, -EINVAL, "a tag has %zu characters at most", sizeof question.tag - 1);
-	(void)snprintf(question.tag, sizeof question.tag, "%s", o->tag ? o->tag : "");
-	if (o->owner >= 0)
-		(void)snprintf(question.owner, sizeof question.owner, "%lld", (long long)o->owner);
-	if (getrandom(question.nonce, sizeof question.nonce, 0) != sizeof question.nonce)
+	if (getrandom(question->nonce, sizeof question->nonce, 0) != sizeof question->nonce)
 		return err_set(err, -EIO, "cannot get random numbers from the kernel");
-	fd = connect_host(o->host, err);
+	fd = connect_host(host, silence_s, err);
 	if (fd < 0)
 		return fd;
 	if (recv(fd, challenge, sizeof challenge, MSG_WAITALL) != sizeof challenge)
-		return err_set(err, -ETIMEDOUT, "%s, TCP port %d, does not answer as a process monitor", o->host, PORT_PMFD);
-	pmf_question_sign(&question, &key, challenge);
-	if (send(fd, &question, sizeof question, MSG_NOSIGNAL) != sizeof question)
-		return err_set(err, -EPIPE, "cannot ask %s: %s", o->host, strerror(errno));
-	return take_answer(fd, o->host, &question, &key, ret, err);
+		return err_set(err, -ETIMEDOUT, "%s, TCP port %d, does not answer as a process monitor", host, PORT_PMFD);
+	pmf_question_sign(question, key, challenge);
+	if (send(fd, question, sizeof *question, MSG_NOSIGNAL) != sizeof *question)
+		return err_set(err, -EPIPE, "cannot ask %s: %s", host, strerror(errno));
+	return take_answer(fd, host, question, key, ret, err);
 }
