@@ -7,7 +7,7 @@ clconfiguration - the configuration of a cluster as XML
 # DESCRIPTION
 
 The subcommand *export* of the cluster commands writes this format, and their option *-i* reads it. Use it to save a configuration, or to copy it
-to another cluster. The text format of *cluster export --text* and *cluster apply* is complete and easier to edit.
+to another cluster. *cluster apply* and *cluster restore* read it, too. The text of *cluster export --text* is easier to edit.
 
 /usr/cluster/lib/xml/cluster.dtd defines the elements. A command checks the whole file against it before it changes anything, and reports the first
 error with its line. It reads no other files that the XML refers to.
@@ -33,6 +33,9 @@ A file may contain all elements or only some. Each command reads only its own el
 :  clresource, clreslogicalhostname, clressharedaddress
 :  *resourcegroupRef*, *resourcetypeRef*, *state* and *monitoredState* on each node, properties. They decide where a new resource is enabled and
    monitored
+
+*cluster export* also writes properties of the element *cluster*: export\_version, the generation of each table, and the keys that no element has
+("table/TABLE/KEY"): settings of the cluster and the nodes, disks, device groups, and the texts of the types. Only *cluster apply* and *cluster restore* read them.
 
 A *property* has a *name* and a *value*. The name "NAME{NODE}" sets the value for one node. A property with *readonly* "true" is ignored when read.
 

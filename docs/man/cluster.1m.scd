@@ -14,8 +14,9 @@ This command creates, changes and shows the cluster as a whole. It also shows pa
 If you name a _CLUSTER_ as operand, it must be the cluster of this node. _+_ has the same effect as no operand.
 
 @more apply@
-_FILE_ is the output of *cluster export --text*; you can edit it first. The command shows the changes of each table. With *--dry-run* it only
-shows and checks them. A table that is missing in the file stays as it is; *--prune* removes it.
+_FILE_ is an export of this release or of an earlier one, as text or as XML; you can edit it first. The command shows the changes of each table.
+With *--dry-run* it only shows and checks them. A table that is missing in the file stays as it is; *--prune* removes it. With *--json* it prints an
+object: _changed_ says whether it changed anything, or with *--dry-run* whether it would; _tables_ has the old and the new value of each key.
 
 The rules are the same as for the other commands. Types must be registered, nodes must exist, values must be valid, and Validate methods must
 succeed. A running resource cannot be removed. Everything is checked before anything is changed.
@@ -34,8 +35,32 @@ that file.
 
 The tables are committed one after the other. If one fails, the command reports which tables are changed and which are not. Votes, quorum devices,
 shared disks, global\_fencing, node names and takeover\_time cannot be changed this way. The message names the right command.
+
+With *--exact* the cluster becomes equal to the file, whatever has changed since the export. The command takes the steps that this needs, and lists
+them first (_steps_ with *--json*). It stops and deletes what the file does not have: resources, groups, types, containers, quorum devices and disks. It
+disables a resource while it changes a property that needs this. It deletes a resource and creates it again if its type or a property that is set only at
+creation differs. It moves a group off a node that the group loses. If a step fails, it undoes the steps before.
+
+*--exact* does not change nodes, addresses of the interconnect, votes, the level, or where groups run. It refuses a file with other nodes or addresses.
+Passwords stay as they are. A file without the table infrastructure changes only types, groups and resources.
 @more create@
-Run this command once on every node, each time with the same _FILE_. It writes the infrastructure table of the configuration
+With *--nodes*, run the command once, on one of the machines or on another one with the same release. It logs in to each other machine by *ssh*(1), with
+your keys and your configuration; a user other than root needs *sudo*(8) without a password there. The names become the node names. The cluster is
+named _cluster_ unless you give a name.
+
+The interconnect is up to two private IPv4 networks in which all machines have an address. A network is not private if it has the default route, the
+address of a host name, or the ssh connection. Without a private network the command takes a public one; one network gets a warning. *--networks*
+chooses instead; a wide one, such as 10.0.0.0/8, also covers a routed interconnect. For IPv6 use *-i*.
+
+The command checks the release and the state of all machines, and sends datagrams over each link to UDP port 5404. Only then it writes the key and the
+configuration. After a failure or Ctrl-C up to here, all machines are as they were. Then it disables the units of *--disable*, starts the nodes, and waits
+until all are members. If that fails, the machines stay nodes, and the same command continues.
+
+Both forms can be repeated. If the input fits the cluster as it is, or as it was created, the command changes nothing and exits with 0; it does not start a
+node that was stopped. Other input is refused, with the differences. With *--json* the command prints an object whose member _changed_ says
+whether it changed anything, or with *--dry-run* whether it would.
+
+With *-i*, run the command once on every node, each time with the same _FILE_; *-* is standard input. It writes the infrastructure table of the configuration
 repository, the id of the node (_/etc/cluster/nodeid_) and the key of the interconnect (_/etc/corosync/authkey_).
 
 First it checks the machine: programs, addresses of the interconnect, other clusters, host name, clock and firewall. A problem that
@@ -51,9 +76,15 @@ infrastructure table is damaged, the file stays as it is, and the node uses it t
 @more diff@
 Shows the old and the new value of each changed key. A change that was reverted in between is not shown. _A_ may be later than _B_.
 @more export@
-The option *-i* of the other commands reads the XML (*clconfiguration*(5cl)); *cluster apply* reads the text. The text has a section for each
-table, with its generation and with sorted keys. The same configuration gives the same text on any node, so you can compare it and keep it
-under version control. It contains no secrets.
+*cluster apply* and *cluster restore* read both forms. The option *-i* of the other commands reads the XML (*clconfiguration*(5cl)). Without
+options, an operand that is neither *+* nor the name of the cluster is a file for the text; write _./NAME_ for a file with the name of the cluster.
+
+The text has a section for each table, with its generation and with sorted keys. The same configuration gives the same text on any node, so you can
+compare it and keep it under version control. Keep its lines "# export version" and "# end of export": *--exact* and *restore* refuse a file that has
+lost its end.
+
+An export has the paths of files with secrets, and no fence password. It has the value of every property of a resource, as *clresource show* has. So a
+resource type must take a password from a file, by a property such as Password\_file.
 @more history@
 Shows the number, the time, the user and the table of each commit. Below the commits of one command it shows the command line, and the message
 if there is one. The cluster keeps the newest 512 commits, at most 1 MiB.
@@ -79,6 +110,18 @@ Creates the group _NAME_-rg with a resource of the type _DCS.filesystem_, and br
 a device group (_/dev/vg1/web_), or with *-t nfs* and the like what *mount*(8) needs. If the disk has no device group yet, it gets one. PATH is created on
 each node. ext4, xfs and btrfs are mounted on one node, which serves the others; when it dies, another one takes over, and programs go on.
 *mount.cfs*(1m) lists the types and options. If a step fails, the command deletes the resource group and the device group that it has created.
+@more restore@
+_FILE_ is an export, as text or as XML. First create the cluster, and install the applications and their resource types on its nodes. The command then puts back
+the name and the properties of the cluster, the properties, load limits and fence settings of the nodes, containers, disks, quorum devices, types, device
+groups, file systems, groups and resources. Managed groups come online. Groups and types that the file does not have stay.
+
+Nodes are found by their names, and disks by their identities. A disk gets its old name again. The interconnect stays as it is. A node that is
+missing is left out of the node lists.
+
+The command goes on after a failure, lists what it could not do, and exits with the code of the first failure. Mend the cause, and run it again. It also
+lists the secrets whose files are missing on this node. With *--json* these lists are _failed_ and _secrets_.
+
+A quorum device or a disk may still have the keys of the old cluster. *--force* removes them. Use it only if the old cluster is gone.
 @more service add@
 Registers _TYPE_ or *SUNW.gds*(5) if necessary, creates the group _SERVICE_-rg with the address and the program, and brings it online.
 If a step is refused, the command undoes the steps before. If the service is created but does not start, it stays in the configuration, so that you can
@@ -263,7 +306,10 @@ cluster timeline --since 600
 Save the whole configuration to a file; revert a wrong change:
 
 ```
+cluster create --nodes node1,node2,node3 --disable nginx demo
 cluster export --text /root/cluster.txt
+cluster apply --exact --dry-run /root/cluster.txt
+cluster restore /root/cluster.txt
 cluster history -n 5
 cluster undo 41
 ```

@@ -1,4 +1,5 @@
 """Lists what a program can rely on in a build: one fact a line, so that a later build can be checked."""
+import functools
 import json
 import os
 import re
@@ -93,7 +94,8 @@ def headers(_tree, prefix):
 
 # ---- commands ----
 
-def help_of(prefix, words):
+@functools.cache
+def help_of(prefix, *words):
     with tempfile.TemporaryDirectory() as root:
         done = subprocess.run([prefix / "bin" / words[0], *words[1:], "--help"], capture_output=True,
                               text=True, stdin=subprocess.DEVNULL, env={**os.environ, "PARHELION_ROOT": root})
@@ -102,13 +104,13 @@ def help_of(prefix, words):
 
 def command_facts(prefix, words):
     """The command, its subcommands, and each option that --help shows."""
-    name, text = " ".join(words), help_of(prefix, words)
+    name, text = " ".join(words), help_of(prefix, *words)
     yield name
     if "SUBCOMMAND --help" in text:
         for line in re.findall(r"^  [a-z].*", text, re.M):
             first, second = line.split()[:2]
             if "not built yet" not in line:
-                has_two_words = help_of(prefix, [*words, first]).startswith("usage:")      # "service add"
+                has_two_words = help_of(prefix, *words, first).startswith("usage:")      # "service add"
                 yield from command_facts(prefix, [*words, first] + [second] * has_two_words)
         return
     rows = re.findall(r"^  (-[^\s,]+(?:, --\S+)?)( [^ a-z]| \S+ (?= )|)", text, re.M)

@@ -3,6 +3,7 @@
 
 #include "cmd/config/apply.h"
 #include "cmd/cmd.h"
+#include "cmd/config/converge.h"
 #include "cmd/config/history.h"
 #include "cmd/config/xml.h"
 #include "cmd/install/create_forms.h"
@@ -39,7 +40,7 @@ static const struct form watch_forms[] = {
 
 #define VERBOSE { 'v', "verbose", NULL, "print more details" }
 #define JSON    { OPT_JSON, "json", NULL, "print as JSON" }
-#define CLUSTER .operands = { "cluster", 0, 1, .all = true }
+#define CLUSTER .operands = { OPERAND_CLUSTER, 0, 1, .all = true }
 
 static const struct option_info list_options[] = { JSON };
 static const struct form list_forms[] = {
@@ -149,6 +150,8 @@ static const struct form diff_forms[] = {
 static const struct option_info apply_options[] = {
 	{ '5', "dry-run", NULL, "only show and check what would change" },
 	{ '6', "prune", NULL,   "remove tables that the file does not have" },
+	{ '8', "exact", NULL,   "make the cluster equal to the file, whatever has changed since" },
+	{ OPT_JSON, "json", NULL, "print the changes as JSON; \"changed\" says whether there are any" },
 };
 static const struct form undo_forms[] = {
 	{ "", "5", NULL, PRIVILEGE_CHANGE, "revert the changes of a command, given the number of one of its commits", cluster_undo, NULL,
@@ -157,16 +160,28 @@ static const struct form undo_forms[] = {
 static const struct option_info export_options[] = {
 	{ 'o', "output", "FILE", "output file (default and \"-\": standard output)" },
 	{ 't', "type", "TYPE[,..]", "only these: node, quorum, rt, rg, rs" },
-	{ '5', "text", NULL, "as text for cluster apply" },
+	{ '5', "text", NULL, "as text, which is easier to read and edit" },
 };
 static const struct form export_forms[] = {
-	{ "", "ot", NULL, PRIVILEGE_NONE, "write the configuration as XML", xml_export_cluster, CLUSTER },
+	{ "", "ot", "ot", PRIVILEGE_NONE, "write the configuration as XML", xml_export_cluster, CLUSTER },
+	{ "", "", NULL, PRIVILEGE_NONE, "print the configuration as XML; with a path: write it there as text", cluster_export, NULL,
+	  { "cluster | path", 0, 1, .all = true } },
 	{ "5", "", NULL, PRIVILEGE_NONE, "print the whole configuration as text, or write it to a file", cluster_export, NULL,
 	  { "FILE", 0, 1 } },
 };
 static const struct form apply_forms[] = {
-	{ "", "56", NULL, PRIVILEGE_CHANGE, "apply a configuration file (-: standard input)", cluster_apply, NULL,
+	{ "", "562", NULL, PRIVILEGE_CHANGE, "apply a configuration file (-: standard input)", cluster_apply, NULL,
 	  { "FILE", 1, 1 } },
+	{ "8", "52", NULL, PRIVILEGE_CHANGE, "make the cluster equal to the file; stops and removes what it does not have", cluster_apply_exact, NULL,
+	  { "FILE", 1, 1 } },
+};
+static const struct option_info restore_options[] = {
+	{ '5', "dry-run", NULL, "only show what would change" },
+	{ 'F', "force", NULL,   "take quorum devices and disks that have the keys of another cluster" },
+	JSON,
+};
+static const struct form restore_forms[] = {
+	{ "", "5F2", NULL, PRIVILEGE_CHANGE, "put an export back, also on a cluster that was built anew", cluster_restore, NULL, { "FILE", 1, 1 } },
 };
 
 static const struct option_info import_options[] = {
@@ -219,7 +234,7 @@ static const struct form schema_forms[] = {
 static const struct command_info subcommands[] = {
 	{ "cluster apply",         "apply a configuration file",          TABLE(apply_options, apply_forms) },
 	{ "cluster check-removal", "check whether a device can be removed",     NULL, 0, removal_forms, ARRAY_SIZE(removal_forms) },
-	{ "cluster create",        "set this machine up as a node of a new cluster",      TABLE(create_options, create_forms) },
+	{ "cluster create",        "make machines a cluster, or this machine a node",      TABLE(create_options, create_forms) },
 	{ "cluster corosync-conf", "print the configuration of corosync",             TABLE(conf_options, conf_forms) },
 	{ "cluster diff",          "show the changes between two commits",               NULL, 0, diff_forms, ARRAY_SIZE(diff_forms) },
 	{ "cluster export",        "export the configuration as XML or text",     TABLE(export_options, export_forms) },
@@ -231,6 +246,7 @@ static const struct command_info subcommands[] = {
 	{ "cluster mount",         "mount a file system on all members",       TABLE(mount_options, mount_forms) },
 	{ "cluster rename",        "change the name of the cluster",                 TABLE(rename_options, rename_forms) },
 	{ "cluster report",        "collect data for a bug report",                   NULL, 0, report_forms, ARRAY_SIZE(report_forms) },
+	{ "cluster restore",       "put an exported configuration back",               TABLE(restore_options, restore_forms) },
 	{ "cluster restore-netprops", "use the default private network again", NULL, 0, restore_net_forms, ARRAY_SIZE(restore_net_forms) },
 	{ "cluster service add",    "make a program highly available",            TABLE(service_options, service_add_forms) },
 	{ "cluster service remove", "stop a service and remove it from the configuration",

@@ -26,6 +26,3 @@ int cluster_manager_show(const struct cmdline *line);
 int cluster_manager_set(const struct cmdline *line);
 int cluster_mount(const struct cmdline *line);
 int cluster_umount(const struct cmdline *line);
-
-/* If there is an operand, it must be the name of this cluster or "+".  Returns EXIT_OK, or EXIT_NO_OBJECT after an error message. */
-int cluster_check_name(const struct cmdline *line, const struct view *view);

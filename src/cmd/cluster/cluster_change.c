@@ -17,18 +17,6 @@
 #define GRACE_DEFAULT_S 60
 #define GRACE_MAX_S     86400
 
-/* Before a change: checks the name of the cluster. */
-static int check_operand(const struct cmdline *line)
-{
-	struct view view = { 0 };
-	int r = line->operands.n ? view_read(line, false, &view) : EXIT_OK;
-
-	if (r == EXIT_OK && line->operands.n)
-		r = cluster_check_name(line, &view);
-	view_done(&view);
-	return r;
-}
-
 /* ---- set, rename ---- */
 
 /* Runs a script, because it collects the output of other programs. */
@@ -71,8 +59,6 @@ int cluster_set(const struct cmdline *line)
 	int r = props_read(line, 'p', properties, props);
 
 	if (r == EXIT_OK)
-		r = check_operand(line);
-	if (r == EXIT_OK)
 		r = take_installmode(line, props, &mode);
 	if (r == EXIT_OK && mode)
 		r = request_run(line, json_incref(mode), "set installmode");
@@ -114,9 +100,8 @@ int cluster_restore_netprops(const struct cmdline *line)
 int cluster_rename(const struct cmdline *line)
 {
 	const char *name = cmdline_get(line, 'c');
-	int r = check_operand(line);
 
-	return r ? r : request_run(line, ju_pack("{ss, s{ss}}", "op", "cluster_set", "props", "name", name),
+	return request_run(line, ju_pack("{ss, s{ss}}", "op", "cluster_set", "props", "name", name),
 			   "change the name of the cluster to %s", name);
 }
 
@@ -168,9 +153,7 @@ static int shut_down(const struct cmdline *line, const char *message)
 
 int cluster_shutdown(const struct cmdline *line)
 {
-	int r = check_operand(line);
-
-	return r ? r : shut_down(line, cmdline_get(line, 'm'));
+	return shut_down(line, cmdline_get(line, 'm'));
 }
 
 static int run_scshutdown(const struct cmdline *line)

@@ -202,16 +202,6 @@ static void add_config(const struct view *view, const bool chosen[ARRAY_SIZE(kin
 	json_decref(config);
 }
 
-int cluster_check_name(const struct cmdline *line, const struct view *view)
-{
-	const char *given = line->operands.n ? line->operands.v[0] : OPERAND_ALL;
-	_cleanup_free_ char *what = xasprintf("find cluster %s", given);
-
-	if (streq(given, OPERAND_ALL) || streq(given, ju_str(view->status, "cluster", "")))
-		return EXIT_OK;
-	return command_failed(line, EXIT_NO_OBJECT, what, "this node belongs to another cluster");
-}
-
 /* ---- status ---- */
 
 static void print_status(const struct cmdline *line, const struct view *view, const bool chosen[ARRAY_SIZE(kinds)])
@@ -234,8 +224,6 @@ int cluster_status(const struct cmdline *line)
 
 	if (r == EXIT_OK)
 		r = view_read(line, false, &view);
-	if (r == EXIT_OK)
-		r = cluster_check_name(line, &view);
 	if (r != EXIT_OK) {
 		view_done(&view);
 		return r;
@@ -266,8 +254,6 @@ int cluster_show(const struct cmdline *line)
 
 	if (r == EXIT_OK)
 		r = view_read(line, true, &view);
-	if (r == EXIT_OK)
-		r = cluster_check_name(line, &view);
 	for (size_t i = 0; r == EXIT_OK && !view.config && i < ARRAY_SIZE(kinds); i++)
 		if (chosen[i] && kinds[i].config)
 			r = view_read_config(line, &view);
@@ -308,8 +294,6 @@ int cluster_list(const struct cmdline *line)
 	struct view view = { 0 };
 	int r = view_read(line, false, &view);
 
-	if (r == EXIT_OK)
-		r = cluster_check_name(line, &view);
 	if (r == EXIT_OK && cmdline_has(line, OPT_JSON)) {
 		json_t *out = ju_pack("[s]", ju_str(view.status, "cluster", ""));
 

@@ -2,6 +2,7 @@
 
 #include "cmd/common/cl_print.h"
 #include "cmd/cluster/simulate.h"
+#include "cmd/common/view.h"
 
 #include <ctype.h>
 #include <errno.h>
@@ -11,7 +12,9 @@
 #include <stdio.h>
 #include <time.h>
 
+#include "base/json.h"
 #include "base/paths.h"
+#include "base/secret.h"
 #include "cmd/agents/template.h"
 
 #define LONG_ONLY(letter) isdigit((unsigned char)(letter))
@@ -450,6 +453,17 @@ static int parse_line(struct cmdline *line, int argc, char **argv)
 	return r;
 }
 
+/* Every user can see the arguments of a process.  The command line has copies of them. */
+static void wipe_fence_passwords(int argc, char **argv)
+{
+	for (int i = 0; i < argc; i++) {
+		char *secret = strstr(argv[i], "fence.") ? (char *)secret_in_command(argv[i]) : NULL;
+
+		if (secret)
+			explicit_bzero(secret, strlen(secret));
+	}
+}
+
 static void cmdline_done(struct cmdline *line)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(line->values); i++)
@@ -457,6 +471,23 @@ static void cmdline_done(struct cmdline *line)
 	strlist_done(&line->operands);
 	buf_done(&line->order);
 	free(line->text);
+}
+
+/* No handler needs the name of the cluster, so none would notice a wrong one. */
+static int check_cluster_name(const struct cmdline *line)
+{
+	struct view view = { 0 };
+	int r;
+
+	if (cmdline_all(line) || !streq(line->form->operands.what, OPERAND_CLUSTER))
+		return EXIT_OK;
+	_cleanup_free_ char *what = xasprintf("find cluster %s", line->operands.v[0]);
+
+	r = view_read(line, false, &view);
+	if (r == EXIT_OK && !streq(line->operands.v[0], ju_str(view.status, "cluster", "")))
+		r = command_failed(line, EXIT_NO_OBJECT, what, "this node belongs to another cluster");
+	view_done(&view);
+	return r;
 }
 
 /* text_argc, text_argv: the whole line for the history, with the subcommand as its second word. */
@@ -483,10 +514,13 @@ static int line_run(struct cmdline *line, int argc, char **argv, int text_argc, 
 	clock_gettime(CLOCK_MONOTONIC, &now);
 	line->deadline_ms = (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000 + (uint64_t)line->deadline_s * 1000;
 	line->text = line_text(text_argc, text_argv);
+	wipe_fence_passwords(argc, argv);
 	clock_gettime(CLOCK_REALTIME, &now);
 	line->run = (int64_t)now.tv_sec * 1000000000 + now.tv_nsec;
 	line->simulate = &simulate;
-	r = line->form->run(line);
+	r = check_cluster_name(line);
+	if (r == EXIT_OK)
+		r = line->form->run(line);
 	if (cmdline_has(line, OPT_DRY_RUN) && (simulate || r == EXIT_OK))
 		simulate_print(simulate);
 	simulate_free(simulate);
@@ -620,7 +654,9 @@ int cmdline_list(const struct cmdline *line, char letter, struct strlist *ret)
 	strlist_split(ret, text ? text : "", ", \t");
 	for (size_t i = 0; i < ret->n; i++)
 		if (!*ret->v[i]) {
-			(void)command_usage(line, "-%c \"%s\": a name is empty", letter, text);
+			_cleanup_free_ char *name = option_name(option_find(line->command, letter) ?: &(struct option_info) { .letter = letter });
+
+			(void)command_usage(line, "%s \"%s\": a name is empty", name, text);
 			return -EINVAL;
 		}
 	return 0;

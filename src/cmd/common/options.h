@@ -36,6 +36,7 @@ struct simulate;
 enum privilege { PRIVILEGE_NONE, PRIVILEGE_CHANGE };
 
 #define OPERANDS_MANY 1000u
+#define OPERAND_CLUSTER "cluster"       /* operands.what: the name must be that of this cluster, which options.c checks */
 #define OPERAND_ALL   "+"       /* instead of names: all objects */
 
 struct operands {

@@ -3,81 +3,19 @@
  * reports which tables were applied and which were not. */
 #include "cmd/config/apply.h"
 
-#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "base/file.h"
 #include "base/json.h"
 #include "base/secret.h"
-#include "ccr/schema.h"
 #include "cmd/common/client.h"
+#include "cmd/common/print.h"
 #include "cmd/config/change.h"
-#include "cmd/config/config_text.h"
+#include "cmd/config/converge.h"
 #include "cmd/config/stages.h"
 #include "cmd/groups/removal.h"
 
-#define OPT_ONLY_SHOW '5'
-#define OPT_PRUNE   '6'
-
-/* ---- export ---- */
-
-/* Secrets are left out of the exported file, because such files are passed around.  Apply keeps the present secrets. */
-static json_t *without_secrets(const json_t *data)
-{
-	json_t *copy = json_deep_copy(data), *v;
-	const char *key;
-	void *tmp;
-
-	json_object_foreach_safe(copy, tmp, key, v)
-		if (secret_is_name(key))
-			json_object_del(copy, key);
-	return copy;
-}
-
-static int list_tables(const struct cmdline *line, json_t **ret)
-{
-	return client_call(line, "list the tables", "org.parhelion.Cluster.ListTables", NULL, ret);
-}
-
-static int add_table(const struct cmdline *line, struct buf *b, const char *name)
-{
-	json_t *table = NULL, *data;
-	int r = change_table(line, name, &table);
-
-	if (r == EXIT_OK && ju_obj(table, "data")) {
-		data = without_secrets(ju_obj(table, "data"));
-		buf_puts(b, "\n");
-		config_text_add(b, name, ju_int(table, "generation", 0), data);
-		json_decref(data);
-	}
-	json_decref(table);
-	return r;
-}
-
-/* The text has no time and no node name, so equal configurations give equal texts. */
-int cluster_export(const struct cmdline *line)
-{
-	_cleanup_(buf_done) struct buf b = { 0 };
-	json_t *list = NULL, *v;
-	struct err err = { 0 };
-	size_t i;
-	int r = list_tables(line, &list);
-
-	buf_puts(&b, "# The configuration of a cluster: \"cluster apply FILE\" makes it so again.  A table that was changed since its\n"
-		     "# generation is not overwritten.\n");
-	json_array_foreach(ju_arr(list, "tables"), i, v)
-		if (r == EXIT_OK)
-			r = add_table(line, &b, ju_str(v, "table", ""));
-	json_decref(list);
-	if (r != EXIT_OK)
-		return r;
-	if (!line->operands.n || streq(line->operands.v[0], "-"))
-		return fwrite(b.s, 1, b.len, stdout) == b.len ? EXIT_OK : EXIT_REFUSED;
-	if (file_write(line->operands.v[0], b.s, b.len, 0600, true, &err) < 0)
-		return command_failed(line, EXIT_REFUSED, "write the configuration", err.text);
-	return EXIT_OK;
-}
+#define BASE_ANY (-1)           /* the generation that the table has now */
 
 /* ---- apply: what the file wants ---- */
 
@@ -87,38 +25,10 @@ struct apply {
 	json_t *history;
 	const char *why;        /* reason for the history when the user gives none; NULL: none */
 	bool all_or_nothing;
+	bool only_check;
+	bool silent;            /* the caller shows the changes */
+	json_t *changes;        /* gets {TABLE: set|null} instead of the output; NULL: none */
 };
-
-static int check_schema(const json_t *wanted, struct err *err)
-{
-	json_t *v;
-	size_t i;
-
-	json_array_foreach(wanted, i, v)
-		if (schema_check_table(ju_str(v, "table", ""), ju_obj(v, "data"), err) < 0)
-			return err_prefix(err, -EINVAL, "line %" PRId64, ju_int(v, "line", 0));
-	return 0;
-}
-
-static int read_wanted(struct apply *a)
-{
-	const char *path = a->line->operands.v[0];
-	_cleanup_free_ char *text = NULL;
-	struct err err = { 0 };
-	size_t len = 0;
-	int r = file_read_given(path, CONFIG_TEXT_MAX, &text, &len, &err);
-
-	if (r == 0)
-		r = config_text_parse(text, len, &a->wanted, &err);
-	if (r == 0)
-		r = check_schema(a->wanted, &err);
-	if (r == 0 && !json_array_size(a->wanted))
-		r = err_set(&err, -EINVAL, "the file has no table");
-	if (r == 0)
-		return EXIT_OK;
-	(void)err_prefix(&err, r, "%s", streq(path, "-") ? "standard input" : path);
-	return command_failed(a->line, EXIT_REFUSED, "read the configuration", err.text);
-}
 
 static json_t *wanted_find(const struct apply *a, const char *table)
 {
@@ -131,34 +41,62 @@ static json_t *wanted_find(const struct apply *a, const char *table)
 	return NULL;
 }
 
-/* --prune: removes tables that the file does not have. */
-static int add_absent(struct apply *a)
+/* Adds a table to the wanted ones.  data NULL: it is to be removed. */
+static void want(json_t *wanted, const char *table, int64_t base, json_t *data)
 {
-	json_t *list = NULL, *v;
-	size_t i;
-	int r = list_tables(a->line, &list);
-
-	json_array_foreach(ju_arr(list, "tables"), i, v) {
-		const char *table = ju_str(v, "table", "");
-
-		if (!wanted_find(a, table) && !streq(table, "infrastructure"))
-			ju_push(a->wanted, ju_pack("{ss,sI,sn}", "table", table, "base", (json_int_t)ju_int(v, "generation", 0), "data"));
-	}
-	json_decref(list);
-	return r;
+	ju_push(wanted, ju_pack("{ss,sI,sO?}", "table", table, "base", (json_int_t)base, "data", data));
 }
 
-/* ---- and what is there ---- */
-
-static void keep_secrets(json_t *data, const json_t *now)
+/* A file has no passwords, and text of version 1 lacks more.  The cluster keeps what it has. */
+static void keep_secrets(const struct export_file *file, const char *table, json_t *data, const json_t *now)
 {
+	bool has_secrets = streq(table, INFRASTRUCTURE) || streq(table, DISKTABLE);
 	const char *key;
 	json_t *v;
 
-	json_object_foreach((json_t *)now, key, v)
-		if (secret_is_name(key) && data && !json_object_get(data, key))
+	json_object_foreach((json_t *)now, key, v) {
+		const char *said = ju_str(data, key, NULL);
+		bool secret = has_secrets && secret_is_name(key);
+
+		if (said ? secret && streq(said, SECRET_HIDDEN)
+			 : secret || (export_lacked(key) && file->version == 1 && !file->is_xml && (file->is_old_text || !strstr(key, "_file"))))
 			json_object_set(data, key, v);
+	}
 }
+
+/* The first release wrote the disks among the quorum devices.  They have a table of their own, which apply never changes. */
+static void drop_old_disks(json_t *tables, const json_t *present)
+{
+	if (ju_obj(tables, DISKTABLE) || !ju_obj(present, DISKTABLE))
+		return;
+	export_move_disks(tables);
+	if (ju_obj(tables, DISKTABLE))
+		ju_set_new(tables, DISKTABLE, json_deep_copy(ju_obj(present, DISKTABLE)));
+}
+
+static int read_wanted(struct apply *a)
+{
+	_cleanup_(export_file_done) struct export_file file = { 0 };
+	_cleanup_json_ json_t *present = NULL;
+	int r = export_file_read(a->line, &file, &present);
+	const char *table;
+	json_t *data;
+
+	if (r != EXIT_OK)
+		return r;
+	a->wanted = json_array();
+	drop_old_disks(file.tables, present);
+	json_object_foreach(file.tables, table, data) {
+		keep_secrets(&file, table, data, ju_obj(present, table));
+		want(a->wanted, table, ju_int(file.generations, table, 0), data);
+	}
+	json_object_foreach(cmdline_has(a->line, OPT_PRUNE) ? present : NULL, table, data)
+		if (!wanted_find(a, table) && !streq(table, INFRASTRUCTURE))
+			want(a->wanted, table, BASE_ANY, NULL);
+	return EXIT_OK;
+}
+
+/* ---- and what is there ---- */
 
 static int look_up(struct apply *a)
 {
@@ -171,13 +109,14 @@ static int look_up(struct apply *a)
 		r = change_table(a->line, ju_str(v, "table", ""), &now);
 		if (r != EXIT_OK)
 			return r;
-		keep_secrets(ju_obj(v, "data"), ju_obj(now, "data"));
+		if (ju_int(v, "base", 0) == BASE_ANY)
+			ju_set_int(v, "base", ju_int(now, "generation", 0));
 		ju_set_int(v, "generation", ju_int(now, "generation", 0));
 		ju_set_new(v, "set", change_between(ju_obj(now, "data"), ju_obj(v, "data")));
 		ju_set_bool(v, "there", ju_obj(now, "data") != NULL);
 		json_decref(now);
 	}
-	return change_history(a->line, NULL, 0, 0, &a->history);
+	return a->silent ? EXIT_OK : change_history(a->line, NULL, 0, 0, &a->history);
 }
 
 /* True if this table has to change. */
@@ -434,6 +373,8 @@ static void give_up(const struct apply *a, size_t committed, size_t incomplete)
 		ju_set_bool(v, "applied", i < committed && !leaves);
 		removed |= leaves;
 	}
+	if (a->silent)
+		return;
 	tell_rest(a);
 	if (removed && gone)
 		(void)fputs("The new groups that are not applied were removed again.  To create a group in two steps, see cluster(1m).\n", stderr);
@@ -482,13 +423,18 @@ static void show(const struct apply *a)
 	json_array_foreach(a->wanted, i, v) {
 		const char *table = ju_str(v, "table", "");
 		bool leaves = !json_is_object(json_object_get(v, "data"));
+		_cleanup_json_ json_t *set = json_deep_copy(ju_obj(v, "set"));
 
-		if (leaves)
+		if (streq(table, INFRASTRUCTURE))
+			secret_hide(set);
+		if (a->changes)
+			json_object_set(a->changes, table, leaves ? json_null() : set);
+		else if (leaves)
 			(void)printf("table %s is removed\n", table);
 		else
-			change_print(table, ju_obj(v, "set"));
+			change_print(table, set);
 	}
-	if (!json_array_size(a->wanted))
+	if (!json_array_size(a->wanted) && !a->changes)
 		(void)printf("Nothing to change: the cluster is as the file says.\n");
 	(void)fflush(stdout);
 }
@@ -502,24 +448,29 @@ static int carry_out(struct apply *a)
 	if (r != EXIT_OK)
 		return r;
 	sort_wanted(a);
-	show(a);
+	if (!a->silent)
+		show(a);
 	r = check_all(a);
-	if (r != EXIT_OK)
+	if (r != EXIT_OK && !a->silent)
 		(void)fprintf(stderr, "Nothing was changed.\n");
-	if (r == EXIT_OK && !cmdline_has(a->line, OPT_ONLY_SHOW))
+	if (r == EXIT_OK && !a->only_check && !cmdline_has(a->line, OPT_SHOW_ONLY))
 		r = commit_all(a);
 	return r;
 }
 
 int cluster_apply(const struct cmdline *line)
 {
-	struct apply a = { .line = line };
+	_cleanup_json_ json_t *changes = cmdline_has(line, OPT_JSON) ? json_object() : NULL;
+	struct apply a = { .line = line, .changes = changes };
 	int r = read_wanted(&a);
 
-	if (r == EXIT_OK && cmdline_has(line, OPT_PRUNE))
-		r = add_absent(&a);
 	if (r == EXIT_OK)
 		r = carry_out(&a);
+	if (r == EXIT_OK && changes) {
+		_cleanup_json_ json_t *out = ju_pack("{sb,sO}", "changed", json_object_size(changes) > 0, "tables", changes);
+
+		print_json(out);
+	}
 	json_decref(a.wanted);
 	json_decref(a.history);
 	return r;
@@ -542,4 +493,14 @@ int apply_tables(const struct cmdline *line, json_t *wanted, const char *why)
 int apply_tables_or_nothing(const struct cmdline *line, json_t *wanted)
 {
 	return carry_out_and_free((struct apply) { .line = line, .wanted = wanted, .all_or_nothing = true });
+}
+
+int apply_tables_silently(const struct cmdline *line, const json_t *tables, bool only_check)
+{
+	json_t *wanted = json_array(), *data;
+	const char *table;
+
+	json_object_foreach((json_t *)tables, table, data)
+		want(wanted, table, BASE_ANY, data);
+	return carry_out_and_free((struct apply) { .line = line, .wanted = wanted, .only_check = only_check, .silent = true });
 }

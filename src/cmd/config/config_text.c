@@ -162,6 +162,19 @@ static int take_section(struct parser *p, const char *s, size_t len, struct err 
 	return 0;
 }
 
+/* The names of properties of groups and resources are the same in any case. */
+static bool has_key(const json_t *data, const char *key)
+{
+	const char *dot = strrchr(key, '.'), *other;
+	json_t *v;
+
+	if (dot && (strstr(key, ".prop.") || strstr(key, ".ext.")))
+		json_object_foreach((json_t *)data, other, v)
+			if (strncmp(other, key, (size_t)(dot - key)) == 0 && strieq(other, key))
+				return true;
+	return json_object_get(data, key);
+}
+
 static int take_pair(struct parser *p, const char *s, size_t len, struct err *err)
 {
 	size_t n = 0;
@@ -178,7 +191,7 @@ static int take_pair(struct parser *p, const char *s, size_t len, struct err *er
 		return wrong(p, err, "this is neither \"key = value\" nor \"key |\"");
 	if (unescape(s, n, &key) < 0)
 		return wrong(p, err, "the key has a broken escape");
-	if (json_object_get(ju_obj(p->now, "data"), key.s))
+	if (has_key(ju_obj(p->now, "data"), key.s))
 		return wrong(p, err, "the key appears twice");
 	p->key = buf_take(&key);
 	p->any_line = op[1] == '=';
@@ -219,8 +232,10 @@ int config_text_parse(const char *text, size_t len, json_t **ret, struct err *er
 		const char *eol = memchr(text, '\n', (size_t)(end - text));
 		size_t n = (size_t)((eol ? eol : end) - text);
 
-		if (n && text[n - 1] == '\r')
+		while (n && strchr(" \t\r", text[n - 1]))
 			n--;
+		for (; n && strchr(" \t", *text); n--)
+			text++;
 		r = take_line(&p, text, n, err);
 		text = eol ? eol + 1 : end;
 	}

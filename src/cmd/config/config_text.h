@@ -8,7 +8,8 @@
  *   | RESOURCE_TYPE = gds;
  *   |
  *
- * The value is everything from " = " to the end of the line.  \n \t \r \\ are escaped, and \s is a blank at the end of the value.
+ * Blanks around a line do not count.  The value is the rest of the line after " = ".
+ * \n \t \r \\ are escaped, and \s is a blank at the end of the value.
  * "[name] new" begins a table that does not exist yet. */
 #pragma once
 #include <jansson.h>

@@ -9,6 +9,8 @@
 #include "base/infrastructure.h"
 #include "base/json.h"
 #include "cmd/common/view.h"
+#include "cmd/config/export_file.h"
+#include "cmd/config/xml_read.h"
 #include "cmd/groups/clrs.h"
 
 const struct option_info xml_export_options[2] = {
@@ -23,9 +25,15 @@ static xmlNode *add(xmlNode *parent, const char *name)
 	return xmlNewChild(parent, NULL, BAD_CAST name, NULL);
 }
 
+/* XML has no way to write most control characters. */
 static void set(xmlNode *node, const char *name, const char *value)
 {
-	xmlSetProp(node, BAD_CAST name, BAD_CAST value);
+	_cleanup_free_ char *text = xstrdup(value);
+
+	for (char *s = text; *s; s++)
+		if ((unsigned char)*s < ' ' && !strchr("\n\r\t", *s))
+			*s = ' ';
+	xmlSetProp(node, BAD_CAST name, BAD_CAST text);
 }
 
 static xmlNode *add_with(xmlNode *parent, const char *name, const char *attribute, const char *value)
@@ -384,6 +392,34 @@ static int fill_family(const struct cmdline *line, xmlNode *root)
 	return fill(line, &kinds[i], root);
 }
 
+/* What the documented elements cannot say, as properties of the cluster.  Older releases ignore them.  whole: no kind is left out. */
+static int add_cluster_properties(const struct cmdline *line, xmlNode *root, bool whole)
+{
+	_cleanup_json_ json_t *tables = NULL, *generations = NULL;
+	_cleanup_free_ char *version = xasprintf("%d", EXPORT_VERSION);
+	xmlNode *list = add_with(root, "propertyList", "readonly", "true");
+	int r = whole ? tables_read(line, &tables, &generations) : EXIT_OK;
+	const char *table, *key;
+	json_t *data, *v;
+
+	add_property(list, XML_VERSION, version);
+	json_object_foreach(tables, table, data) {
+		_cleanup_free_ char *name = xasprintf(XML_GENERATION "%s", table);
+		_cleanup_free_ char *number = xasprintf("%lld", (long long)ju_int(generations, table, 0));
+		bool has_element = text_after(table, GROUP_TABLE) && !group_has_type(data, DEVICE_GROUP_TYPE);
+		_cleanup_json_ json_t *shown = has_element ? NULL : export_data(table, data);
+
+		add_property(list, name, number);
+		json_object_foreach(shown, key, v) {
+			_cleanup_free_ char *full = xasprintf(XML_KEY "%s/%s", table, key);
+
+			if (!text_after(table, TYPE_TABLE) || streq(key, "rtr"))
+				add_property(list, full, json_string_value(v));
+		}
+	}
+	return r;
+}
+
 static int fill_cluster(const struct cmdline *line, xmlNode *root)
 {
 	_cleanup_(strlist_done) struct strlist types = { 0 };
@@ -394,6 +430,7 @@ static int fill_cluster(const struct cmdline *line, xmlNode *root)
 	all.operands = (struct strlist) { 0 };
 	if (cmdline_list(line, 't', &types) < 0)
 		return EXIT_USAGE;
+	r = add_cluster_properties(line, root, !types.n);
 	for (size_t i = 0; r == EXIT_OK && i < ARRAY_SIZE(kinds); i++) {
 		bool chosen = kinds[i].type && (strlist_has(&types, kinds[i].type) || (kinds[i].alias && strlist_has(&types, kinds[i].alias)));
 

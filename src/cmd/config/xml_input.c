@@ -12,6 +12,7 @@
 #include "cluster_dtd.h"
 #include "cmd/common/client.h"
 #include "cmd/common/props.h"
+#include "cmd/config/xml_read.h"
 #include "cmd/groups/clrg.h"
 #include "cmd/groups/clrs.h"
 #include "cmd/groups/clrt.h"
@@ -45,7 +46,24 @@ static bool is_valid(xmlDoc *doc)
 	return valid;
 }
 
-/* NULL after an error message.  Reads only the file itself: no DTD of its own, no entities, no network. */
+/* Reads only the text itself: no DTD of its own, no entities, no network. */
+xmlDoc *xml_parse(const char *text, size_t len, struct err *err)
+{
+	xmlDoc *doc;
+
+	xmlSetStructuredErrorFunc(err, note_complaint);
+	doc = xmlReadMemory(text, (int)len, NULL, NULL, XML_PARSE_NONET | XML_PARSE_NOWARNING);
+	if (doc && !is_valid(doc)) {
+		xmlFreeDoc(doc);
+		doc = NULL;
+	}
+	xmlSetStructuredErrorFunc(NULL, NULL);
+	if (!doc && !err->text[0])
+		(void)err_set(err, -EINVAL, "it is not an XML file");
+	return doc;
+}
+
+/* NULL after an error message. */
 static xmlDoc *read_file(const struct cmdline *line, const char *path, int *ret_code)
 {
 	_cleanup_free_ char *what = xasprintf("read %s", path), *text = NULL;
@@ -58,24 +76,18 @@ static xmlDoc *read_file(const struct cmdline *line, const char *path, int *ret_
 		*ret_code = command_failed(line, r == -ENOENT ? EXIT_NO_OBJECT : EXIT_IO, what, err.text);
 		return NULL;
 	}
-	xmlSetStructuredErrorFunc(&err, note_complaint);
-	doc = xmlReadMemory(text, (int)len, path, NULL, XML_PARSE_NONET | XML_PARSE_NOWARNING);
-	if (doc && !is_valid(doc)) {
-		xmlFreeDoc(doc);
-		doc = NULL;
-	}
-	xmlSetStructuredErrorFunc(NULL, NULL);
+	doc = xml_parse(text, len, &err);
 	if (!doc)
-		*ret_code = command_failed(line, EXIT_INVALID, what, err.text[0] ? err.text : "it is not an XML file");
+		*ret_code = command_failed(line, EXIT_INVALID, what, err.text);
 	return doc;
 }
 
-static bool is_element(const xmlNode *node, const char *name)
+bool is_element(const xmlNode *node, const char *name)
 {
 	return node->type == XML_ELEMENT_NODE && streq((const char *)node->name, name);
 }
 
-static const xmlNode *child(const xmlNode *node, const char *name)
+const xmlNode *child(const xmlNode *node, const char *name)
 {
 	for (const xmlNode *c = node ? node->children : NULL; c; c = c->next)
 		if (is_element(c, name))
@@ -83,11 +95,7 @@ static const xmlNode *child(const xmlNode *node, const char *name)
 	return NULL;
 }
 
-#define FOR_EACH_CHILD(c, node, element) \
-	for (const xmlNode *c = (node) ? (node)->children : NULL; c; c = c->next) if (is_element(c, element))
-
-/* Caller frees; "" when there is none. */
-static char *attribute(const xmlNode *node, const char *name)
+char *attribute(const xmlNode *node, const char *name)
 {
 	xmlChar *value = node ? xmlGetNoNsProp(node, BAD_CAST name) : NULL;
 	char *ret = xstrdup(value ? (const char *)value : "");

@@ -1,0 +1,313 @@
+#include "cmd/config/converge.h"
+
+#include <stdio.h>
+#include <unistd.h>
+
+#include "base/infrastructure.h"
+#include "base/secret.h"
+#include "base/secret_store.h"
+#include "cmd/common/client.h"
+#include "cmd/common/print.h"
+#include "cmd/config/change.h"
+
+/* What is in the way goes first, and what others stand on goes last. */
+static void (*const stages[])(struct converge *c) = {
+	converge_nodes,	 converge_wanted, converge_clear,	 converge_settings,
+	converge_disks,	 converge_quorum, converge_wanted,	 converge_types,
+	converge_groups, converge_finish, converge_remove_disks, converge_remove_containers,
+};
+
+/* ---- steps ---- */
+
+bool converge_stopped(const struct converge *c)
+{
+	return c->code != EXIT_OK && (c->exact || exit_is_hopeless(c->code));
+}
+
+void converge_failed(struct converge *c, int code, const char *what)
+{
+	if (c->code == EXIT_OK || exit_is_hopeless(code))
+		c->code = code;
+	if (!strlist_has(&c->failures, what))
+		strlist_add(&c->failures, what);
+}
+
+static char *_printf_(1, 0) format(const char *fmt, va_list ap)
+{
+	char *text = NULL;
+	int n = vasprintf(&text, fmt, ap);
+
+	assert(n >= 0);
+	return text;
+}
+
+void converge_refuse(struct converge *c, int code, const char *what, const char *reason_fmt, ...)
+{
+	_cleanup_free_ char *reason = NULL;
+	va_list ap;
+
+	va_start(ap, reason_fmt);
+	reason = format(reason_fmt, ap);
+	va_end(ap);
+	if (!strlist_has(&c->failures, what))
+		converge_failed(c, command_failed(c->line, (enum command_exit)code, what, reason), what);
+}
+
+void converge_refresh(struct converge *c)
+{
+	json_t *now = NULL, *generations = NULL;
+	int r = exit_is_hopeless(c->code) ? c->code : tables_read(c->line, &now, &generations);
+
+	if (r != EXIT_OK) {
+		c->code = r;
+		return;
+	}
+	json_decref(c->now);
+	json_decref(c->generations);
+	c->now = now;
+	c->generations = generations;
+}
+
+bool converge_step(struct converge *c, json_t *request, const char *what_fmt, ...)
+{
+	_cleanup_json_ json_t *body = request;
+	_cleanup_free_ char *what = NULL;
+	va_list ap;
+	int r;
+
+	va_start(ap, what_fmt);
+	what = format(what_fmt, ap);
+	va_end(ap);
+	if (converge_stopped(c))
+		return false;
+	if (c->planning) {
+		strlist_add(&c->steps, what);
+		return true;
+	}
+	r = request_run(c->line, TAKE_PTR(body), "%s", what);
+	if (r != EXIT_OK)
+		converge_failed(c, r, what);
+	return r == EXIT_OK;
+}
+
+static void run_stages(struct converge *c, bool planning)
+{
+	c->planning = planning;
+	strlist_done(&c->late);
+	for (size_t i = 0; i < ARRAY_SIZE(stages) && !converge_stopped(c); i++) {
+		stages[i](c);
+		if (!planning)
+			converge_refresh(c);
+	}
+}
+
+/* ---- secrets ---- */
+
+static void list_secret(const json_t *now, const char *table, const char *key, const char *value,
+			struct strlist *ret)
+{
+	const char *rest = text_after(key, "cluster.nodes."), *name = rest ? strchr(rest, '.') : NULL;
+	const char *node = name ? infra_node(now, (unsigned)strtoul(rest, NULL, 10), NODE_NAME) : "";
+	size_t n = strlen(key) - (strlen(key) > 5 && streq(key + strlen(key) - 5, "_file") ? 5 : 0);
+	_cleanup_free_ char *secret = xstrndup(key, n);
+
+	if (!key[n] || *value != '/' || !(secret_is_name(secret) || secret_is_ocf_parameter(secret)) ||
+	    access(value, F_OK) == 0)
+		return;
+	if (name && secret_store_has_path(value))
+		strlist_take(ret, xasprintf("clnode set -p %s=PASSWORD %s", secret + (name + 1 - key), node));
+	else
+		strlist_take(ret, xasprintf("write %s on each node, for root only (%s of table %s)", value,
+					    key, table));
+}
+
+/* A password that an old table had is "(hidden)" in the file. */
+static void list_hidden(const struct converge *c, struct strlist *ret)
+{
+	const json_t *table = ju_obj(c->file->tables, INFRASTRUCTURE), *now = ju_obj(c->now, INFRASTRUCTURE);
+
+	for (unsigned id = infra_next_node(table, 0); id; id = infra_next_node(table, id)) {
+		const char *node = infra_node(table, id, NODE_NAME), *key;
+		_cleanup_json_ json_t *was = infra_below_node(table, id, "");
+		_cleanup_json_ json_t *is = infra_below_node(now, infra_find_node(now, node), "");
+		json_t *v;
+
+		json_object_foreach(was, key, v)
+			if (streq(json_string_value(v), SECRET_HIDDEN) && !json_object_get(is, key) &&
+			    !ju_strf(is, NULL, "%s_file", key))
+				strlist_take(ret, xasprintf("clnode set -p %s=PASSWORD %s", key, node));
+	}
+}
+
+/* Looks at the file, not at the cluster: a missing secret may be the reason why an object was not restored.
+ */
+static void list_secrets(const struct converge *c, struct strlist *ret)
+{
+	const char *table, *key;
+	json_t *data, *v;
+
+	json_object_foreach(c->file->tables, table, data)
+		json_object_foreach(data, key, v) {
+			const char *is = ju_str(ju_obj(c->now, table), key, NULL);
+
+			if (!secret_store_has_path(is) || access(is, F_OK) != 0)
+				list_secret(data, table, key, json_string_value(v), ret);
+		}
+	list_hidden(c, ret);
+}
+
+/* ---- reports ---- */
+
+static json_t *texts(const struct strlist *list)
+{
+	json_t *array = json_array();
+
+	for (size_t i = 0; i < list->n; i++)
+		ju_push(array, ju_string(list->v[i]));
+	return array;
+}
+
+static bool has_plan(const struct converge *c)
+{
+	return json_object_size(c->changes) || c->steps.n;
+}
+
+static void print_list(FILE *to, const char *title, const struct strlist *list)
+{
+	(void)fflush(stdout);
+	if (list->n)
+		(void)fprintf(to, "%s\n", title);
+	for (size_t i = 0; i < list->n; i++)
+		(void)fprintf(to, "  %s\n", list->v[i]);
+}
+
+static void print_plan(const struct converge *c)
+{
+	const char *table;
+	json_t *set;
+
+	json_object_foreach(c->changes, table, set)
+		if (json_is_null(set))
+			(void)printf("table %s is removed\n", table);
+		else
+			change_print(table, set);
+	print_list(stdout, "steps", &c->steps);
+	if (!has_plan(c) && !c->failures.n)
+		(void)printf("Nothing to change: the cluster is as the file says.\n");
+	(void)fflush(stdout);
+}
+
+static void note_gaps(const struct converge *c)
+{
+	if (c->file->is_old_text)
+		command_note(c->line,
+			     "This export has version 1, which may lack fence passwords and properties with "
+			     "\"token\", \"secret\" or \"passw\" in their names. Check those, and run clnode "
+			     "fence-test");
+	else if (c->file->is_xml && c->file->version == 1)
+		command_note(c->line, "This XML has version 1, which has no disks, no fence settings and no "
+				      "properties of the cluster and the nodes. Set those again");
+}
+
+static void report(const struct converge *c, bool changed)
+{
+	_cleanup_(strlist_done) struct strlist secrets = { 0 };
+
+	if (!c->exact && !exit_is_hopeless(c->code)) {
+		list_secrets(c, &secrets);
+		note_gaps(c);
+	}
+	if (cmdline_has(c->line, OPT_JSON)) {
+		_cleanup_json_ json_t *out =
+			ju_pack("{sb,sO,so,so,so*}", "changed", changed, "tables", c->changes, "steps",
+				texts(&c->steps), "failed", texts(&c->failures), "secrets",
+				c->exact ? NULL : texts(&secrets));
+
+		print_json(out);
+		return;
+	}
+	print_list(stdout, "Enter these secrets again:", &secrets);
+	if (!c->exact)
+		print_list(stderr,
+			   "Not done; mend the causes above, and run the command again:", &c->failures);
+}
+
+/* ---- the commands ---- */
+
+static void converge_done(struct converge *c)
+{
+	json_decref(c->now);
+	json_decref(c->generations);
+	json_decref(c->wanted);
+	json_decref(c->changes);
+	strlist_done(&c->steps);
+	strlist_done(&c->failures);
+	strlist_done(&c->late);
+	strlist_done(&c->unchecked);
+}
+
+/* Goes back the same way: to the tables before the first step.  False: that has failed, too. */
+static bool go_back(const struct cmdline *line, json_t *tables)
+{
+	struct export_file before = { .tables = tables, .version = EXPORT_VERSION };
+	_cleanup_(converge_done) struct converge c = { .line = line, .file = &before, .exact = true };
+
+	converge_refresh(&c);
+	run_stages(&c, false);
+	return c.code == EXIT_OK;
+}
+
+static int converge(const struct cmdline *line, bool exact)
+{
+	_cleanup_(export_file_done) struct export_file file = { 0 };
+	_cleanup_(converge_done) struct converge c = { .line = line, .file = &file, .exact = exact };
+	_cleanup_json_ json_t *before = NULL, *tables = NULL;
+	int r = export_file_read(line, &file, &c.now);
+	bool changed;
+
+	if (r != EXIT_OK)
+		return r;
+	if (file.is_cut)
+		return command_failed(
+			line, EXIT_REFUSED, "read the configuration",
+			"the line \"# end of export\" is missing, so the file may be cut off; use a "
+			"whole copy, or add that line");
+	export_move_disks(file.tables);
+	c.changes = json_object();
+	converge_refresh(&c);
+	before = json_incref(c.generations);
+	tables = json_deep_copy(c.now);
+	run_stages(&c, true);
+	secret_hide(ju_obj(c.changes, INFRASTRUCTURE));
+	if (!cmdline_has(line, OPT_JSON) && !converge_stopped(&c))
+		print_plan(&c);
+	if (cmdline_has(line, OPT_SHOW_ONLY)) {
+		report(&c, has_plan(&c));
+		return c.code;
+	}
+	if (has_plan(&c) && !converge_stopped(&c))
+		run_stages(&c, false);
+	changed = !json_equal(before, c.generations);
+	report(&c, changed);
+	if (!exact || c.code == EXIT_OK)
+		return c.code;
+	if (!changed && !exit_is_hopeless(c.code))
+		(void)fputs("Nothing was changed.\n", stderr);
+	else if (!exit_is_hopeless(c.code) && go_back(line, tables))
+		(void)fputs("The earlier steps were undone.\n", stderr);
+	else if (!c.planning)
+		(void)fputs("A part may be changed: see \"cluster history\". Run the command again for the "
+			    "rest.\n",
+			    stderr);
+	return c.code;
+}
+
+int cluster_apply_exact(const struct cmdline *line)
+{
+	return converge(line, true);
+}
+
+int cluster_restore(const struct cmdline *line)
+{
+	return converge(line, false);
+}

@@ -1,0 +1,61 @@
+/* Makes the cluster equal to an export, for "cluster apply --exact" and "cluster restore".
+ *
+ * The work is a list of stages (converge.c).  Each compares the wanted tables with the present ones, and
+ * takes the steps that an administrator would take.  The list runs twice: first it only plans and checks,
+ * then it acts. A run that was interrupted can be repeated. */
+#pragma once
+#include "cmd/config/export_file.h"
+
+#define OPT_SHOW_ONLY '5'
+#define OPT_PRUNE     '6'
+#define OPT_FORCE     'F'
+
+int cluster_apply_exact(const struct cmdline *line);
+int cluster_restore(const struct cmdline *line);
+
+/* ---- between the stages ---- */
+
+struct converge {
+	const struct cmdline *line;
+	const struct export_file *file;
+	bool exact; /* removes what the file lacks, and goes back after the first failure; else it goes on */
+	bool planning;		   /* no step is taken */
+	json_t *now, *generations; /* the present tables */
+	json_t *wanted;	      /* the types and groups of the file, written as the cluster would write them */
+	json_t *changes;      /* the plan: {TABLE: {key: [old, new]}, or null for a removal} */
+	struct strlist steps; /* the plan: what more than a table is changed, in words */
+	struct strlist failures;  /* what could not be done, in words */
+	struct strlist late;	  /* resources that are enabled after all tables are in place */
+	struct strlist unchecked; /* tables that the cluster cannot check before the first steps */
+	bool devices_change;	  /* so no Validate method can run before the first steps */
+	int code;		  /* of the first failure */
+};
+
+bool converge_stopped(const struct converge *c);
+/* Reads the present tables again. */
+void converge_refresh(struct converge *c);
+/* Plans or sends a request, which is taken.  False: it has failed. */
+bool converge_step(struct converge *c, json_t *request, const char *what_fmt, ...) _printf_(3, 4);
+/* Notes a failure whose reason was printed. */
+void converge_failed(struct converge *c, int code, const char *what);
+/* Prints "Failed to WHAT - REASON", and notes it. */
+void converge_refuse(struct converge *c, int code, const char *what, const char *reason_fmt, ...)
+	_printf_(4, 5);
+
+/* converge_cluster.c */
+void converge_nodes(struct converge *c);
+void converge_settings(struct converge *c);
+void converge_remove_containers(struct converge *c);
+/* converge_devices.c */
+void converge_disks(struct converge *c);
+void converge_quorum(struct converge *c);
+void converge_remove_disks(struct converge *c);
+/* Moves the disks out of the quorum devices, where the text of the first release has them. */
+void export_move_disks(json_t *tables);
+/* converge_wanted.c: sets c->wanted */
+void converge_wanted(struct converge *c);
+/* converge_groups.c */
+void converge_clear(struct converge *c);
+void converge_types(struct converge *c);
+void converge_groups(struct converge *c);
+void converge_finish(struct converge *c);

@@ -1,0 +1,207 @@
+#include "cmd/config/export_file.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "base/file.h"
+#include "base/paths.h"
+#include "base/secret.h"
+#include "ccr/schema.h"
+#include "cmd/common/view.h"
+#include "cmd/config/config_text.h"
+#include "cmd/config/xml.h"
+
+#define HEAD		"# The configuration of a cluster: \"cluster apply FILE\" makes it so again."
+#define VERSION_LINE	"# export version "
+#define END_LINE	"# end of export"
+#define BYTE_ORDER_MARK "\xEF\xBB\xBF"
+#define OPT_TEXT	'5'
+
+/* ---- writing ---- */
+
+json_t *export_data(const char *table, const json_t *data)
+{
+	json_t *copy = json_deep_copy(data);
+
+	if (streq(table, INFRASTRUCTURE) || streq(table, DISKTABLE))
+		secret_hide(copy);
+	return copy;
+}
+
+/* The text has no time and no node name, so equal configurations give equal texts. */
+static int export_text(const struct cmdline *line, const char *path)
+{
+	_cleanup_json_ json_t *tables = NULL, *generations = NULL;
+	_cleanup_(buf_done) struct buf b = { 0 };
+	struct err err = { 0 };
+	int r = tables_read(line, &tables, &generations);
+	const char *table;
+	json_t *data;
+
+	if (r != EXIT_OK)
+		return r;
+	buf_printf(&b, HEAD "  A table that was changed since its\n# generation is not overwritten.\n");
+	buf_printf(&b, VERSION_LINE "%d\n", EXPORT_VERSION);
+	json_object_foreach(tables, table, data) {
+		_cleanup_json_ json_t *shown = export_data(table, data);
+
+		buf_puts(&b, "\n");
+		config_text_add(&b, table, ju_int(generations, table, 0), shown);
+	}
+	buf_puts(&b, "\n" END_LINE "\n");
+	if (streq(path, "-"))
+		return fwrite(b.s, 1, b.len, stdout) == b.len ? EXIT_OK : EXIT_REFUSED;
+	if (getenv(ENV_NO_FILES))
+		return command_failed(
+			line, EXIT_PERMISSION, "use a file",
+			"the manager does not allow that; run the command in a shell on a node");
+	if (file_write(path, b.s, b.len, 0600, true, &err) < 0)
+		return command_failed(line, EXIT_REFUSED, "write the configuration", err.text);
+	return EXIT_OK;
+}
+
+/* Without options the operand is either this cluster, for XML, or a file, for text. */
+int cluster_export(const struct cmdline *line)
+{
+	const char *operand = line->operands.n ? line->operands.v[0] : NULL;
+	struct view view = { 0 };
+	int r;
+
+	if (cmdline_has(line, OPT_TEXT))
+		return export_text(line, operand ? operand : "-");
+	if (!operand || cmdline_all(line))
+		return xml_export_cluster(line);
+	r = view_read(line, false, &view);
+	if (r == EXIT_OK && streq(operand, ju_str(view.status, "cluster", "")))
+		r = xml_export_cluster(line);
+	else if (r == EXIT_OK)
+		r = export_text(line, operand);
+	view_done(&view);
+	return r;
+}
+
+/* ---- reading ---- */
+
+bool export_lacked(const char *key)
+{
+	const char *dot = strrchr(key, '.'), *name = dot ? dot + 1 : key;
+
+	return secret_has_word(name);
+}
+
+/* What follows these words at the beginning of a line; NULL: no line begins so. */
+static const char *line_after(const char *text, const char *words)
+{
+	for (const char *at = strstr(text, words); at; at = strstr(at + 1, words))
+		if (at == text || at[-1] == '\n')
+			return at + strlen(words);
+	return NULL;
+}
+
+static int read_version(const char *text, size_t len, struct export_file *file, struct err *err)
+{
+	const char *number = line_after(text, VERSION_LINE);
+	_cleanup_free_ char *word = number ? xstrndup(number, strcspn(number, " \t\r\n")) : xstrdup("1");
+
+	if (number_parse(word, 1, EXPORT_VERSION, &file->version) < 0)
+		return err_set(err, -EPROTONOSUPPORT,
+			       "the export has version %.20s, and this release reads versions 1 to %d; "
+			       "use the release that wrote it",
+			       word, EXPORT_VERSION);
+	file->is_old_text = !number && line_after(text, HEAD);
+	file->is_cut = number && !line_after(text, END_LINE);
+	if (file->is_cut && text[len - 1] != '\n')
+		return err_set(err, -EBADMSG,
+			       "the export is cut off in the middle of a line; use a whole copy");
+	return 0;
+}
+
+static int read_text(const char *text, size_t len, struct export_file *file, struct err *err)
+{
+	_cleanup_json_ json_t *sections = NULL;
+	int r = read_version(text, len, file, err);
+	json_t *v;
+	size_t i;
+
+	if (r == 0)
+		r = config_text_parse(text, len, &sections, err);
+	json_array_foreach(sections, i, v) {
+		const char *table = ju_str(v, "table", "");
+
+		if (schema_check_table(table, ju_obj(v, "data"), err) < 0)
+			return err_prefix(err, -EINVAL, "line %" PRId64, ju_int(v, "line", 0));
+		json_object_set(file->tables, table, ju_obj(v, "data"));
+		ju_set_int(file->generations, table, ju_int(v, "base", 0));
+	}
+	return r;
+}
+
+/* A value that the cluster has already may stay. */
+static int check_characters(const char *table, const json_t *data, const json_t *present, struct err *err)
+{
+	const char *key;
+	json_t *v;
+
+	json_object_foreach((json_t *)data, key, v)
+		for (const char *s = json_string_value(v); *s && !streq(key, "rtr"); s++)
+			if ((unsigned char)*s < ' ' && !strchr("\n\r\t", *s) &&
+			    !json_equal(v, json_object_get(present, key)))
+				return err_set(err, -EINVAL,
+					       "table %s: %s has the control character 0x%02X; remove it",
+					       table, key, (unsigned)*s);
+	return 0;
+}
+
+/* Some things follow from the release that runs, and not from the file. */
+static void take_from_release(const char *table, json_t *data, const json_t *present)
+{
+	if (text_after(table, TYPE_TABLE))
+		type_take_shipped(table, data, present);
+	if (streq(table, INFRASTRUCTURE))
+		keys_replace(data, present, "cluster.properties.level");
+}
+
+int export_file_read(const struct cmdline *line, struct export_file *ret, json_t **ret_present)
+{
+	_cleanup_json_ json_t *present = NULL, *generations = NULL;
+	const char *path = line->operands.v[0], *table, *text;
+	_cleanup_free_ char *whole = NULL;
+	struct err err = { 0 };
+	size_t len = 0;
+	json_t *data;
+	int code, r = file_read_given(path, CONFIG_TEXT_MAX, &whole, &len, &err);
+
+	*ret = (struct export_file){ .name = streq(path, "-") ? "standard input" : path,
+				     .tables = json_object(),
+				     .generations = json_object(),
+				     .version = 1 };
+	text = r < 0 ? "" : text_after(whole, BYTE_ORDER_MARK) ?: whole;
+	len -= r < 0 ? 0 : (size_t)(text - whole);
+	ret->is_xml = text[strspn(text, " \t\r\n")] == '<';
+	if (r == 0 && !ret->is_xml)
+		r = read_text(text, len, ret, &err);
+	code = r == 0 ? tables_read(line, &present, &generations) : EXIT_OK;
+	if (code != EXIT_OK)
+		return code;
+	if (r == 0 && ret->is_xml)
+		r = xml_tables(text, len, present, generations, ret, &err);
+	if (r == 0 && !json_object_size(ret->tables))
+		r = err_set(&err, -EINVAL, "the file has no table");
+	json_object_foreach(ret->tables, table, data) {
+		r = r == 0 ? check_characters(table, data, ju_obj(present, table), &err) : r;
+		take_from_release(table, data, ju_obj(present, table));
+	}
+	if (r < 0) {
+		(void)err_prefix(&err, r, "%s", ret->name);
+		return command_failed(line, EXIT_REFUSED, "read the configuration", err.text);
+	}
+	*ret_present = TAKE_PTR(present);
+	return EXIT_OK;
+}
+
+void export_file_done(struct export_file *file)
+{
+	json_decref(file->tables);
+	json_decref(file->generations);
+}

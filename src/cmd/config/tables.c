@@ -1,0 +1,240 @@
+#include "cmd/config/tables.h"
+
+#include <stdio.h>
+
+#include "base/dependency.h"
+#include "base/infrastructure.h"
+#include "base/paths.h"
+#include "cmd/common/client.h"
+#include "cmd/common/objects.h"
+#include "cmd/config/change.h"
+#include "cmd/groups/rtr_file.h"
+
+int tables_read(const struct cmdline *line, json_t **ret_tables, json_t **ret_generations)
+{
+	_cleanup_json_ json_t *list = NULL, *tables = json_object(), *generations = json_object();
+	int r = client_call(line, "list the tables", "org.parhelion.Cluster.ListTables", NULL, &list);
+	json_t *v;
+	size_t i;
+
+	json_array_foreach(ju_arr(list, "tables"), i, v) {
+		const char *name = ju_str(v, "table", "");
+		_cleanup_json_ json_t *table = NULL;
+
+		r = r == EXIT_OK ? change_table(line, name, &table) : r;
+		if (!ju_obj(table, "data"))
+			continue;
+		json_object_set(tables, name, ju_obj(table, "data"));
+		ju_set_int(generations, name, ju_int(table, "generation", 0));
+	}
+	if (r != EXIT_OK)
+		return r;
+	*ret_tables = TAKE_PTR(tables);
+	*ret_generations = TAKE_PTR(generations);
+	return EXIT_OK;
+}
+
+const char *text_after(const char *text, const char *prefix)
+{
+	return strncmp(text, prefix, strlen(prefix)) == 0 ? text + strlen(prefix) : NULL;
+}
+
+void keys_replace(json_t *data, const json_t *from, const char *prefix_fmt, ...)
+{
+	_cleanup_free_ char *prefix = NULL;
+	const char *key;
+	va_list ap;
+	json_t *v;
+	void *tmp;
+	int n;
+
+	va_start(ap, prefix_fmt);
+	n = vasprintf(&prefix, prefix_fmt, ap);
+	va_end(ap);
+	assert(n >= 0);
+	json_object_foreach_safe(data, tmp, key, v)
+		if (text_after(key, prefix))
+			json_object_del(data, key);
+	json_object_foreach((json_t *)from, key, v)
+		if (text_after(key, prefix))
+			json_object_set(data, key, v);
+}
+
+/* ---- types ---- */
+
+static struct rt *type_of_table(const json_t *data)
+{
+	const char *text = ju_str(data, "rtr", "");
+	struct rt *rt = NULL;
+
+	return rtr_parse(text, strlen(text), "RTR text", &rt, NULL, NULL) == 0 ? rt : NULL;
+}
+
+struct rt *tables_type(const json_t *tables, const char *name)
+{
+	_cleanup_free_ char *exact = xasprintf(TYPE_TABLE "%s", name);
+	const json_t *found = NULL;
+	unsigned count = 0;
+	const char *table;
+	json_t *data;
+
+	if (ju_obj(tables, exact))
+		return type_of_table(ju_obj(tables, exact));
+	json_object_foreach((json_t *)tables, table, data)
+		if (text_after(table, TYPE_TABLE) && rt_name_matches(text_after(table, TYPE_TABLE), name)) {
+			found = data;
+			count++;
+		}
+	return count == 1 ? type_of_table(found) : NULL;
+}
+
+void type_set_system(json_t *data, bool system)
+{
+	_cleanup_(rt_freep) struct rt *rt = type_of_table(data);
+	_cleanup_free_ char *text = NULL;
+
+	if (!rt || rt->rt_system == system)
+		return;
+	rt->rt_system = system;
+	text = rt_to_rtr(rt);
+	ju_set_str(data, "rtr", text);
+}
+
+void type_take_shipped(const char *table, json_t *data, const json_t *present)
+{
+	const char *file = text_after(ju_str(data, "path", ""), PREFIX_RTREG "/");
+	_cleanup_(rt_freep) struct rt *rt = file ? type_of_table(data) : NULL;
+	_cleanup_free_ char *installed_table = NULL;
+	_cleanup_json_ json_t *installed = NULL;
+
+	if (!rt)
+		return;
+	if (streq(ju_str(present, "path", ""), ju_str(data, "path", "")))
+		ju_set_str(data, "rtr", ju_str(present, "rtr", ""));
+	else if (rtr_table(file, &installed_table, &installed, NULL) == 0 && streq(installed_table, table))
+		ju_set_str(data, "rtr", ju_str(installed, "rtr", ""));
+	type_set_system(data, rt->rt_system);
+}
+
+bool type_is_same(const json_t *a, const json_t *b)
+{
+	_cleanup_(rt_freep) struct rt *x = type_of_table(a), *y = type_of_table(b);
+
+	if (!x || !y)
+		return false;
+	x->rt_system = y->rt_system;
+	_cleanup_free_ char *x_text = rt_to_rtr(x), *y_text = rt_to_rtr(y);
+
+	return streq(x_text, y_text);
+}
+
+/* ---- groups ---- */
+
+void group_resources(const json_t *group, struct strlist *ret)
+{
+	const char *key;
+	json_t *v;
+
+	json_object_foreach((json_t *)group, key, v) {
+		const char *name = text_after(key, "rs."), *dot = name ? strchr(name, '.') : NULL;
+
+		if (dot && streq(dot, ".type"))
+			strlist_take(ret, xstrndup(name, (size_t)(dot - name)));
+	}
+}
+
+bool group_has_type(const json_t *group, const char *type)
+{
+	_cleanup_(strlist_done) struct strlist resources = { 0 };
+
+	group_resources(group, &resources);
+	for (size_t i = 0; i < resources.n; i++)
+		if (type_fits(ju_strf(group, "", "rs.%s.type", resources.v[i]), type))
+			return true;
+	return false;
+}
+
+const char *group_setting(const json_t *group, const char *property)
+{
+	const struct prop_info *info = group_prop_find(property);
+	const char *dflt = info && info->dflt ? info->dflt : "";
+
+	if (streq(property, "RG_mode"))
+		dflt = streq(ju_str(group, "rg.prop.Maximum_primaries", "1"), "1") ? "FAILOVER" : "SCALABLE";
+	return ju_strf(group, dflt, "rg.prop.%s", property);
+}
+
+char *resource_key(const char *rs, const struct rt_param *param)
+{
+	return xasprintf("rs.%s.%s.%s", rs, param->extension ? "ext" : "prop", param->name);
+}
+
+const char *resource_setting(const json_t *group, const char *rs, const struct rt_param *param)
+{
+	_cleanup_free_ char *key = resource_key(rs, param);
+
+	return ju_str(group, key, param->has_default ? param->dflt : "");
+}
+
+bool resource_is_enabled(const json_t *group, const char *rs)
+{
+	_cleanup_free_ char *prefix = xasprintf("rs.%s.enabled", rs);
+	const char *key;
+	json_t *v;
+
+	json_object_foreach((json_t *)group, key, v)
+		if (text_after(key, prefix) && streq(json_string_value(v), "TRUE"))
+			return true;
+	return false;
+}
+
+void resource_set_disabled(json_t *group, const char *rs)
+{
+	keys_replace(group, NULL, "rs.%s.enabled", rs);
+	ju_set_strf(group, "FALSE", "rs.%s.enabled", rs);
+}
+
+void resource_needs(const json_t *group, const char *rs, bool with_weak, struct strlist *ret)
+{
+	for (size_t i = 0; dependency_lists[i]; i++)
+		if (with_weak || !strstr(dependency_lists[i], "_weak"))
+			dependency_names(ju_strf(group, "", "rs.%s.prop.%s", rs, dependency_lists[i]), ret);
+}
+
+const char *tables_find_resource(const json_t *tables, const char *rs)
+{
+	_cleanup_free_ char *key = xasprintf("rs.%s.type", rs);
+	const char *table;
+	json_t *data;
+
+	json_object_foreach((json_t *)tables, table, data)
+		if (json_object_get(data, key))
+			return table;
+	return NULL;
+}
+
+/* ---- nodes and containers ---- */
+
+char *node_name_of(const json_t *infrastructure, unsigned id)
+{
+	unsigned host = infra_container_node(infrastructure, id);
+
+	if (!host)
+		return xstrdup(infra_node(infrastructure, id, NODE_NAME));
+	return xasprintf("%s:%s", infra_node(infrastructure, host, NODE_NAME),
+			 infra_container_name(infrastructure, id));
+}
+
+unsigned node_id_of(const json_t *infrastructure, const char *name)
+{
+	int number = 0;
+
+	(void)number_parse(name, 1, NODE_ID_MAX, &number); /* most names are no numbers */
+	for (unsigned id = 1; id <= NODE_ID_MAX; id++) {
+		_cleanup_free_ char *is = node_name_of(infrastructure, id);
+
+		if (*is && (streq(is, name) || infra_is_global_zone(name, is) || (unsigned)number == id))
+			return id;
+	}
+	return 0;
+}
