@@ -1,0 +1,170 @@
+"""The present build boots from what each release has stored, and restores what it has exported."""
+
+import gzip
+import json
+import re
+import sys
+
+import pytest
+
+from conftest import BUILD, SOURCE
+
+from cluster_lab import Cluster
+from clusterlab_lib import Lab
+
+sys.path.insert(0, str(SOURCE / "tests/releases"))
+import interface  # noqa: E402
+import rich  # noqa: E402
+
+RELEASES = sorted(said.parent for said in SOURCE.glob("tests/releases/*/said.json*"))
+# What lab-setup does besides "cluster create".  The key is not recorded.
+PREPARE = """set -e
+ln -sfn /usr/cluster/lib/libnss_cluster.so.2 /usr/lib/
+mkdir -p /etc/corosync
+umask 077
+printf %0256d 7 >/etc/corosync/authkey
+"""
+
+
+def content(path):
+    return gzip.decompress(path.read_bytes()) if path.suffix == ".gz" else path.read_bytes()
+
+
+def has_storage(said):
+    return "rgm_rg_files" in said["tables"]
+
+
+def put_disks(lab, release):
+    for file in filter(lambda path: path.is_file(), (release / "disks").rglob("*")):
+        machine, _, path = str(file.relative_to(release / "disks")).removesuffix(".gz").partition("/")
+        with lab.popen("client1" if machine == "shared" else machine, "sh", "-c",
+                       'mkdir -p "${0%/*}"; umask 077; cat >"$0"',
+                       f"/shared/{path}" if machine == "shared" else f"/{path}", stdin=-1) as writer:
+            writer.stdin.write(content(file))
+
+
+@pytest.fixture(scope="module", params=RELEASES, ids=lambda release: release.name)
+def booted(request, lab_name):
+    """node1 was the last member, so it must form the cluster alone.  Then node2 joins."""
+    cluster = Cluster(Lab(lab_name), str(BUILD / "stage"))
+    cluster.release, cluster.said = request.param, json.loads(content(request.param / "said.json.gz"))
+    lab = cluster.lab
+    try:
+        lab.up(nodes=2, stage=cluster.stage, boot_hook="")
+        put_disks(lab, cluster.release)
+        rich.put_files(lab)
+        rich.start_servers(lab)
+        if has_storage(cluster.said):
+            rich.add_disk(lab)
+        for count, node in enumerate(cluster.nodes(), 1):
+            lab.sh(node, PREPARE)
+            lab.spawn(node, "/usr/cluster/lib/sc/node-boot")
+            cluster.wait_members(cluster.nodes()[:count], timeout=30)
+        cluster.wait_online("web-rg")
+        cluster.wait_online("app-rg")
+        yield cluster
+    finally:
+        lab.down()
+
+
+def disks_apart(tables):
+    """The first release has its disks among the quorum devices.  Returns the other keys, and the disks."""
+    table = tables["infrastructure"]
+    old = [key.removesuffix("properties.role") for key in table if key.endswith(".properties.role")]
+    names = [table[prefix + "name"] for prefix in old]
+    names += [name for key, name in tables.get("did_instances", {}).items() if key.endswith(".name")]
+    others = (*old, "cluster.properties.level")
+    return {key: value for key, value in table.items() if not key.startswith(others)}, sorted(names)
+
+
+def test_the_tables_are_the_same(booted):
+    was, now = booted.said["tables"], rich.tables(booted.lab)
+    hidden = {key: "(hidden)" for key in was["infrastructure"] if key.endswith(".passwd")}
+    settings, disks = disks_apart(was)
+    assert disks_apart(now)[1] == disks
+    assert disks_apart(now)[0] == {**settings, **hidden}
+    assert [d["name"] for d in booted.status()["quorum"]["devices"]] == ["qd", "qs"]
+    assert [d["name"] for d in booted.status()["disks"]] == disks
+    for name, data in was.items():
+        if not data.get("path", "").startswith("/usr/cluster/") and name != "infrastructure":
+            assert now[name] == data, name
+    assert set(was) <= set(now)
+
+
+def test_the_resources_have_the_same_values(booted):
+    def values(config):
+        return {(rs["name"], p["name"]): (p["value"], p.get("values")) for group in config["groups"]
+                for rs in group["resources"] for p in rs["properties"] if p["name"] in stored}
+    stored = {key.split(".")[-1] for table in booted.said["tables"].values() for key in table}
+    was = values(booted.said["Config"])
+    assert was["app", "Token_lifetime"][0] == "3600"
+    assert was.items() <= values(rich.call(booted.lab, [("Config", {})])[0]).items()
+
+
+def test_history_and_journal_are_whole(booted):
+    history, journal = rich.call(booted.lab, [("History", {}), ("Journal", {"since_ms": 0})])
+    now = {entry["n"]: entry for entry in history["entries"]}
+    for entry in booted.said["History"]["entries"]:
+        assert now[entry["n"]] == entry or "passwd=" in entry["cmd"] and now[entry["n"]]["by"] == entry["by"]
+    stored = content(next(booted.release.glob("disks/node1/var/cluster/journal/journal*"))).splitlines()
+    events = [(event["m"], event["e"]) for event in map(json.loads, stored) if "e" in event]
+    assert events and set(events) <= {(event["m"], event.get("e")) for event in journal["entries"]}
+    public = [history, journal, *rich.call(booted.lab, [("Snapshot", {})]), *rich.tables(booted.lab).values()]
+    assert [i for i, answer in enumerate(public) if rich.FENCE_PASSWORD in json.dumps(answer)] == []
+
+
+def test_the_fence_agent_gets_its_password(booted):
+    for node in booted.nodes():
+        done = booted.cmd(node, "clnode", "fence-test", "+")
+        assert done.returncode == 0 and done.stdout.count(" is on.") == 2, done
+
+
+def test_no_json_field_is_lost(booted):
+    booted.cmd("node1", "clrg", "switch", "-n", "node1", "web-rg", check=True)
+    rich.start_tag(booted.lab)
+    now = rich.answers(booted.lab)
+    lost = [field for name, value in booted.said.items() if name != "tables"
+            for field in sorted(set(interface.fields(value, name)) - set(interface.fields(now[name], name)))]
+    keys_of_tables = r"\.(set|configuration)\.cluster\."
+    lost = [field for field in lost if not re.search(keys_of_tables, field)]
+    assert not lost, "\n".join(lost)
+
+
+def test_each_export_is_read(booted):
+    """The cluster has not changed since the exports, so there is nothing to do."""
+    for file in sorted((booted.release / "exports").iterdir()):
+        for options in ([], ["--exact"]):
+            done = booted.lab.exec("node2", "cluster", "apply", "--dry-run", "--json", *options, "-",
+                                   input=file.read_text(), check=False)
+            assert done.returncode == 0 and not json.loads(done.stdout)["changed"], (file.name, done)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("export", [f for release in RELEASES for f in release.glob("exports/export*")],
+                         ids=lambda file: f"{file.parents[1].name}-{file.name}")
+def test_restore(export, lab_name):
+    said = json.loads(content(export.parents[1] / "said.json.gz"))
+    cluster = Cluster(Lab(lab_name[:29] + "-r"), str(BUILD / "stage"))
+    lab = cluster.lab
+    try:
+        cluster.up(nodes=2)
+        rich.put_files(lab)
+        rich.start_servers(lab)
+        rich.add_disk(lab)
+        lab.sh("node1", "truncate -s 1M /shared/quorum")
+        if export.suffix == ".xml":
+            lab.sh("node1", "cluster rename -c release && cldevice populate && cldevice rename -d d2 d1")
+            lab.sh("node1", "cldevicegroup create -t rawdisk -n node1,node2 -d d2 files")
+        done = lab.exec("node1", "cluster", "restore", "--json", "-", input=export.read_text(), check=False)
+        lacks_secret = "secret_file" not in export.read_text()
+        assert json.loads(done.stdout)["failed"] == ["add quorum device qs"] * lacks_secret, done
+        assert "version 1" in done.stderr
+        cluster.wait_online("web-rg")
+        # The text of 4e63efa lacks Token_lifetime.
+        now = rich.tables(lab)
+        for name, data in said["tables"].items():
+            if name.startswith("rgm_rg_"):
+                exported = {k: v for k, v in data.items() if v != "3600" or export.name != "export-text.txt"}
+                assert exported.items() <= now[name].items(), name
+    finally:
+        lab.down()

@@ -1,0 +1,29 @@
+"""The present build offers everything that a release has offered (tests/releases)."""
+
+import functools
+import pathlib
+import sys
+
+import pytest
+from abi import PREFIX
+
+SOURCE = pathlib.Path(__file__).resolve().parents[2]
+sys.path.insert(0, str(SOURCE / "tests/releases"))
+import interface  # noqa: E402
+
+LISTS = sorted(SOURCE.glob("tests/releases/*/*.list"))
+
+
+@functools.cache
+def present(name):
+    return set(interface.facts(name, SOURCE, PREFIX))
+
+
+def test_each_release_has_all_lists():
+    releases = {file.parent for file in LISTS}
+    assert releases and set(LISTS) == {r / f"{name}.list" for r in releases for name in interface.LISTS}
+
+
+@pytest.mark.parametrize("file", LISTS, ids=lambda file: f"{file.parent.name}-{file.stem}")
+def test_nothing_is_lost(file):
+    assert [fact for fact in file.read_text().splitlines() if fact not in present(file.stem)] == []
