@@ -403,9 +403,15 @@ static int run_form(const struct cmdline *line, const struct form *form, const s
 	return r;
 }
 
+/* A file has the addresses of a node, so the form with -e runs, and not the one that finds them over ssh. */
 static int run_one(const struct cmdline *line, const struct kind *kind, const xmlNode *node)
 {
-	return run_form(line, &line->command->forms[0], kind, node, true);
+	const struct form *form = line->command->forms;
+
+	for (size_t i = 0; kind->options == node_options && i < line->command->form_count; i++)
+		if (streq(line->command->forms[i].need, "e"))
+			form = &line->command->forms[i];
+	return run_form(line, form, kind, node, true);
 }
 
 /* NULL: there is none. */
