@@ -202,3 +202,14 @@ def test_restore_on_a_new_cluster(whole, lab_name, form, has_disk):
         assert [line for line in was if line not in now] == []
     finally:
         new.lab.down()
+
+
+def test_an_operator_stops_nothing(whole):
+    """Members of cluster-operate may disable a resource, which is the first step of its removal."""
+    before = run(whole, "cluster export --text")
+    whole.lab.sh("node2", "groupadd -f cluster-operate && useradd -G cluster-operate operator1")
+    done = whole.lab.exec("node2", "setpriv", "--reuid", "operator1", "--regid", "cluster-operate",
+                          "--init-groups", "/usr/cluster/bin/cluster", "apply", "--exact", "-", check=False,
+                          input=re.sub(r"rs\.user\..*\n", "", before))
+    assert done.returncode == 6 and done.stderr.endswith("Nothing was changed.\n"), done.stderr
+    assert run(whole, "cluster export --text") == before

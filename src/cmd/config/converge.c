@@ -209,6 +209,17 @@ static void note_gaps(const struct converge *c)
 				      "properties of the cluster and the nodes. Set those again");
 }
 
+static void note_force(const struct converge *c)
+{
+	for (size_t i = 0; i < c->failures.n && !cmdline_has(c->line, OPT_FORCE); i++)
+		if (text_after(c->failures.v[i], "add quorum device") ||
+		    text_after(c->failures.v[i], "add disk")) {
+			command_note(c->line, "If a device belongs to the old cluster, and that cluster is "
+					      "gone, use --force");
+			return;
+		}
+}
+
 static void report(const struct converge *c, bool changed)
 {
 	_cleanup_(strlist_done) struct strlist secrets = { 0 };
@@ -216,6 +227,7 @@ static void report(const struct converge *c, bool changed)
 	if (!c->exact && !exit_is_hopeless(c->code)) {
 		list_secrets(c, &secrets);
 		note_gaps(c);
+		note_force(c);
 	}
 	if (cmdline_has(c->line, OPT_JSON)) {
 		_cleanup_json_ json_t *out =
@@ -257,6 +269,18 @@ static bool go_back(const struct cmdline *line, json_t *tables)
 	return c.code == EXIT_OK;
 }
 
+/* An operator may stop services, but could not finish the work.  So this asks before the first step. */
+static void check_right(struct converge *c)
+{
+	static const char what[] = "change the configuration";
+	int64_t base = ju_int(c->generations, INFRASTRUCTURE, 0);
+	json_t *request = change_request(INFRASTRUCTURE, base, ju_obj(c->now, INFRASTRUCTURE), true, NULL);
+	int r = request_run(c->line, request, "%s", what);
+
+	if (r != EXIT_OK)
+		converge_failed(c, r, what);
+}
+
 static int converge(const struct cmdline *line, bool exact)
 {
 	_cleanup_(export_file_done) struct export_file file = { 0 };
@@ -286,16 +310,18 @@ static int converge(const struct cmdline *line, bool exact)
 		return c.code;
 	}
 	if (has_plan(&c) && !converge_stopped(&c))
+		check_right(&c);
+	if (has_plan(&c) && !converge_stopped(&c))
 		run_stages(&c, false);
 	changed = !json_equal(before, c.generations);
 	report(&c, changed);
 	if (!exact || c.code == EXIT_OK)
 		return c.code;
-	if (!changed && !exit_is_hopeless(c.code))
+	if (c.planning || (!changed && !exit_is_hopeless(c.code)))
 		(void)fputs("Nothing was changed.\n", stderr);
 	else if (!exit_is_hopeless(c.code) && go_back(line, tables))
 		(void)fputs("The earlier steps were undone.\n", stderr);
-	else if (!c.planning)
+	else
 		(void)fputs("A part may be changed: see \"cluster history\". Run the command again for the "
 			    "rest.\n",
 			    stderr);
