@@ -48,6 +48,7 @@ def carry_everything(site):
         for node in nodes:
             node.sh(f"timeout -s KILL 20 sh -c 'echo {primary.name} >>/global/web/log; sync /global/web/log'")
     expect("9", one.sh("wc -l </global/web/log; cluster umount /global/web"))
+    one.sh("cldevicegroup delete disk-d1")
     one.sh("clrg offline web-rg; cluster service add many --scalable --address app3 --port 80 "
            "--run \"/usr/sbin/nginx -c /etc/nginx/many.conf -g 'daemon off;'\"")
     ask = "for n in $(seq 60); do curl -sSm5 http://app3/; done"

@@ -193,7 +193,8 @@ class Machine:
                  "--link-journal=no", f"--network-namespace-path=/run/netns/{self.name}", "--capability=all",
                  "--system-call-filter=bpf open_by_handle_at", f"--bind={self.site.top}/shared:/shared",
                  "--", *kernel_options],
-                stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+                stdin=subprocess.DEVNULL, stdout=log, stderr=log,
+                env={**os.environ, "SYSTEMD_NSPAWN_API_VFS_WRITABLE": "network"})
         self.watcher = threading.Thread(target=self.unplug_at_end, daemon=True)
         self.watcher.start()
         wait(lambda: self.works("systemctl is-active multi-user.target"), f"{self.name} has booted")
