@@ -8,6 +8,7 @@
 #include <poll.h>
 #include <pthread.h>
 #include <sched.h>
+#include <signal.h>
 #include <stdio.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
@@ -640,6 +641,7 @@ int main(int argc, char **argv)
 	}
 	log_open("Cluster.clusterd");
 	umask(022);
+	(void)signal(SIGPIPE, SIG_IGN);         /* a fence agent or a helper may end before it has read its input */
 	if (names_new(node.loop, &node.names, &err) < 0) {
 		log_err("cannot start: %s", err.text);
 		return 1;

@@ -1,5 +1,6 @@
 """Fence agents on three real nodes: a lost node counts as dead once an agent has switched it off, before its lease ends."""
 
+import signal
 import threading
 import time
 
@@ -208,6 +209,12 @@ def test_a_level_without_its_secret_fails(cluster):
     cluster.lab.crash("node3")
     moved(cluster)
     assert dead(cluster)[-1]["how"] == "fenced"
+
+
+def test_a_closed_pipe_does_not_end_clusterd(cluster):
+    """On a busy machine an agent can end before clusterd has written its input."""
+    ignored = cluster.lab.sh("node1", "awk '$1 == \"SigIgn:\" { print $2 }' /proc/$(pgrep -o -x clusterd)/status")
+    assert int(ignored, 16) >> (signal.SIGPIPE - 1) & 1
 
 
 def test_next_level_when_one_fails(cluster):
