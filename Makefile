@@ -168,9 +168,9 @@ vm: stage
 	@lacking=$$($(PYTHON) -B tests/vm/vm.py); if [ "$$lacking" ]; then echo "skipped: $$lacking"; else \
 		$(PYTHON) -B -m pytest -q -p no:cacheprovider tests/vm; fi
 
-# A separate build with address and undefined-behaviour sanitizers. With -O2 it would compile more than twice as long.
+# A separate build with address and undefined-behaviour sanitizers.  Optimized, it would compile four times as long, and gcc would warn about its own temporaries.
 asan:
-	@$(MAKE) --no-print-directory build BUILD=build-asan MESON_ARGS="$(MESON_ARGS) -Db_sanitize=address,undefined -Db_lundef=false -Doptimization=g"
+	@$(MAKE) --no-print-directory build BUILD=build-asan MESON_ARGS="$(MESON_ARGS) -Db_sanitize=address,undefined -Db_lundef=false -Doptimization=0"
 
 asan-check: asan
 	@$(PYTHON) tests/run.py build-asan --no-cluster
