@@ -39,10 +39,12 @@ shared disks, global\_fencing, node names and takeover\_time cannot be changed t
 With *--exact* the cluster becomes equal to the file, whatever has changed since the export. The command takes the steps that this needs, and lists
 them first (_steps_ with *--json*). It stops and deletes what the file does not have: resources, groups, types, containers, quorum devices and disks. It
 disables a resource while it changes a property that needs this. It deletes a resource and creates it again if its type or a property that is set only at
-creation differs. It moves a group off a node that the group loses. If a step fails, it undoes the steps before.
+creation differs. It moves a group off a node that the group loses. If a step fails, it undoes the steps before, and brings the groups online that were
+online. It names those that do not start.
 
 *--exact* does not change nodes, addresses of the interconnect, votes, the level, or where groups run. It refuses a file with other nodes or addresses.
-Passwords stay as they are. A file without the table infrastructure changes only types, groups and resources.
+Passwords stay as they are. A file without the table infrastructure changes only types, groups and resources. XML must be an export of the whole
+cluster; that of *clresourcegroup export* or *cluster export -t* is refused.
 @more create@
 With *--nodes*, run the command once, on one of the machines or on another one with the same release. It logs in to each other machine by *ssh*(1), with
 your keys and your configuration; a user other than root needs *sudo*(8) without a password there. The names become the node names. The cluster is
@@ -78,6 +80,7 @@ Shows the old and the new value of each changed key. A change that was reverted 
 @more export@
 *cluster apply* and *cluster restore* read both forms. The option *-i* of the other commands reads the XML (*clconfiguration*(5cl)). Without
 options, an operand that is neither *+* nor the name of the cluster is a file for the text; write _./NAME_ for a file with the name of the cluster.
+An export follows symbolic links, and creates missing directories. It replaces a regular file in one step, and writes into a pipe or a device.
 
 The text has a section for each table, with its generation and with sorted keys. The same configuration gives the same text on any node, so you can
 compare it and keep it under version control. Keep its lines "# export version" and "# end of export": *--exact* and *restore* refuse a file that has

@@ -60,7 +60,7 @@ static int write_all(int fd, const char *data, size_t len)
 		data += n;
 		len -= (size_t)n;
 	}
-	return fsync(fd) < 0 ? -errno : 0;
+	return fsync(fd) < 0 && errno != EINVAL ? -errno : 0;   /* EINVAL: a pipe or a device has nothing to sync */
 }
 
 static int put_file(const char *dir, const char *path, const char *temporary, int fd, const void *data, size_t len, mode_t mode,
@@ -97,4 +97,37 @@ int file_write(const char *path, const void *data, size_t len, mode_t mode, bool
 		return err_set(err, r, "cannot write %s: %s", path, strerror(-r));
 	}
 	return 0;
+}
+
+/* The descriptor of standard output or standard error if it is this file; -1: neither is. */
+static int own_output(const struct stat *file)
+{
+	struct stat st;
+
+	for (int fd = STDOUT_FILENO; fd <= STDERR_FILENO; fd++)
+		if (fstat(fd, &st) == 0 && st.st_dev == file->st_dev && st.st_ino == file->st_ino &&
+		    (fcntl(fd, F_GETFL) & O_ACCMODE) != O_RDONLY)
+			return fd;
+	return -1;
+}
+
+int file_write_given(const char *path, const void *data, size_t len, mode_t mode, struct err *err)
+{
+	_cleanup_free_ char *target = NULL;
+	_cleanup_close_ int opened = -1;
+	struct stat st;
+	int fd = -1, r;
+
+	if (lstat(path, &st) < 0 || S_ISREG(st.st_mode))
+		return file_write(path, data, len, mode, true, err);
+	if (stat(path, &st) == 0) {
+		fd = own_output(&st);
+		target = fd < 0 && S_ISREG(st.st_mode) ? realpath(path, NULL) : NULL;
+	}
+	if (target)
+		return file_write(target, data, len, mode, true, err);
+	if (fd < 0)
+		fd = opened = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_NOCTTY | O_CLOEXEC, mode);
+	r = fd < 0 ? -errno : write_all(fd, data, len);
+	return r < 0 ? err_set(err, r, "cannot write %s: %s", path, strerror(-r)) : 0;
 }

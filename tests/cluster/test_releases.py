@@ -136,7 +136,10 @@ def test_each_export_is_read(booted):
         for options in ([], ["--exact"]):
             done = booted.lab.exec("node2", "cluster", "apply", "--dry-run", "--json", *options, "-",
                                    input=file.read_text(), check=False)
-            assert done.returncode == 0 and not json.loads(done.stdout)["changed"], (file.name, done)
+            if options and not file.name.startswith("export"):      # the XML of one family
+                assert done.returncode == 37 and "the whole cluster" in done.stderr, (file.name, done)
+            else:
+                assert done.returncode == 0 and not json.loads(done.stdout)["changed"], (file.name, done)
 
 
 @pytest.mark.long

@@ -174,6 +174,33 @@ def test_a_wrong_file_changes_nothing(whole, case):
         assert run(whole, "cluster export --text") == before
 
 
+def test_exact_refuses_a_part_of_the_cluster(whole):
+    for export in ("clrg export web-rg", "clrs export", "cluster export -t rg"):
+        done = send(whole, "apply --exact --dry-run", run(whole, export))
+        assert (done.returncode, done.stdout) == (37, "") and "the whole cluster" in done.stderr, done
+
+
+def test_xml_keeps_a_group_without_nodelist(whole):
+    before = run(whole, "cluster export --text")
+    xml = run(whole, "cluster export")
+    run(whole, "clrg delete paused-rg")
+    assert changed(whole, "restore", xml) is True
+    assert comparable(run(whole, "cluster export --text")) == comparable(before)
+
+
+@pytest.mark.long
+def test_going_back_starts_the_groups_again(whole):
+    """The failed starts keep the group from starting by itself."""
+    run(whole, "cluster service add job --run 'exec sleep 99999'")
+    try:
+        text = run(whole, "cluster export --text")
+        done = send(whole, "apply --exact", text.replace("exec sleep 99999", "exit 1"))
+        assert done.returncode != 0 and done.stderr.endswith("The earlier steps were undone.\n"), done
+        assert "Online" in run(whole, "clrs status job")
+    finally:
+        run(whole, "cluster service remove job")
+
+
 @pytest.mark.parametrize("form,has_disk", [("text", True), pytest.param("xml", True, marks=pytest.mark.long),
                                            pytest.param("text", False, marks=pytest.mark.long)])
 def test_restore_on_a_new_cluster(whole, lab_name, form, has_disk):
@@ -198,7 +225,7 @@ def test_restore_on_a_new_cluster(whole, lab_name, form, has_disk):
             "changed": False, "tables": {}, "steps": [], "failed": [], "secrets": []}
         was, now = (comparable(text[text.index("[infrastructure]"):])
                     for text in (whole.exports["text"], run(new, "cluster export --text")))
-        assert [line for line in now if line not in was and not (form == "xml" and "Nodelist" in line)] == []
+        assert [line for line in now if line not in was] == []
         assert [line for line in was if line not in now] == []
     finally:
         new.lab.down()

@@ -269,6 +269,17 @@ static bool go_back(const struct cmdline *line, json_t *tables)
 	return c.code == EXIT_OK;
 }
 
+/* Ends the report of a failure after which the tables are as before.  was: the state before any step. */
+static void restart_and_tell(const struct cmdline *line, const struct objects *was, const char *outcome)
+{
+	_cleanup_(converge_done) struct converge c = { .line = line };
+
+	converge_refresh(&c);
+	converge_restart(&c, was);
+	(void)fprintf(stderr, "%s\n", outcome);
+	print_list(stderr, "These groups were online before; mend the causes above, and run:", &c.failures);
+}
+
 /* An operator may stop services, but could not finish the work.  So this asks before the first step. */
 static void check_right(struct converge *c)
 {
@@ -285,6 +296,7 @@ static int converge(const struct cmdline *line, bool exact)
 {
 	_cleanup_(export_file_done) struct export_file file = { 0 };
 	_cleanup_(converge_done) struct converge c = { .line = line, .file = &file, .exact = exact };
+	_cleanup_(objects_done) struct objects was = { 0 };
 	_cleanup_json_ json_t *before = NULL, *tables = NULL;
 	int r = export_file_read(line, &file, &c.now);
 	bool changed;
@@ -296,6 +308,11 @@ static int converge(const struct cmdline *line, bool exact)
 			line, EXIT_REFUSED, "read the configuration",
 			"the line \"# end of export\" is missing, so the file may be cut off; use a "
 			"whole copy, or add that line");
+	if (exact && file.is_part)
+		return command_failed(line, EXIT_REFUSED, "read the configuration",
+				      "the XML is not an export of the whole cluster, and --exact would "
+				      "delete what it lacks; use a file of \"cluster export\", or leave out "
+				      "--exact");
 	export_move_disks(file.tables);
 	c.changes = json_object();
 	converge_refresh(&c);
@@ -311,16 +328,20 @@ static int converge(const struct cmdline *line, bool exact)
 	}
 	if (has_plan(&c) && !converge_stopped(&c))
 		check_right(&c);
+	if (exact && has_plan(&c) && !converge_stopped(&c))
+		c.code = objects_read(line, &was);
 	if (has_plan(&c) && !converge_stopped(&c))
 		run_stages(&c, false);
 	changed = !json_equal(before, c.generations);
 	report(&c, changed);
 	if (!exact || c.code == EXIT_OK)
 		return c.code;
-	if (c.planning || (!changed && !exit_is_hopeless(c.code)))
+	if (c.planning)
 		(void)fputs("Nothing was changed.\n", stderr);
+	else if (!changed && !exit_is_hopeless(c.code))
+		restart_and_tell(line, &was, "Nothing was changed.");
 	else if (!exit_is_hopeless(c.code) && go_back(line, tables))
-		(void)fputs("The earlier steps were undone.\n", stderr);
+		restart_and_tell(line, &was, "The earlier steps were undone.");
 	else
 		(void)fputs("A part may be changed: see \"cluster history\". Run the command again for the "
 			    "rest.\n",

@@ -4,6 +4,7 @@
  * takes the steps that an administrator would take.  The list runs twice: first it only plans and checks,
  * then it acts. A run that was interrupted can be repeated. */
 #pragma once
+#include "cmd/common/objects.h"
 #include "cmd/config/export_file.h"
 
 #define OPT_SHOW_ONLY '5'
@@ -59,3 +60,5 @@ void converge_clear(struct converge *c);
 void converge_types(struct converge *c);
 void converge_groups(struct converge *c);
 void converge_finish(struct converge *c);
+/* Starts the groups that ran in `was` and run nowhere now.  c->failures gets a command for each failure. */
+void converge_restart(struct converge *c, const struct objects *was);

@@ -552,3 +552,37 @@ void converge_finish(struct converge *c)
 		send_tables(c, batch, false);
 	}
 }
+
+/* ---- after going back ---- */
+
+/* The objects are read anew, as one group may bring others online. */
+static int restart_group(const struct converge *c, const struct objects *was, const char *name)
+{
+	_cleanup_(objects_done) struct objects objects = { 0 };
+	_cleanup_json_ json_t *before = group_masters(was, name), *now = NULL;
+	int r = json_array_size(before) ? objects_read(c->line, &objects) : EXIT_OK;
+
+	now = group_masters(&objects, name);
+	if (r != EXIT_OK || !json_array_size(before) || json_array_size(now))
+		return r;
+	return request_run(c->line, ju_pack("{ss,ss,sO}", "op", "group_switch", "rg", name, "nodes", before),
+			   "bring online resource group %s", name);
+}
+
+void converge_restart(struct converge *c, const struct objects *was)
+{
+	_cleanup_json_ json_t *left = json_object();
+	const char *table;
+	json_t *data;
+
+	json_object_foreach(c->now, table, data)
+		if (group_name(table))
+			json_object_set(left, table, data);
+	while (json_object_size(left)) {
+		_cleanup_json_ json_t *batch = take_next(left);
+
+		json_object_foreach(batch, table, data)
+			if (restart_group(c, was, group_name(table)) != EXIT_OK)
+				strlist_take(&c->failures, xasprintf("clrg online %s", group_name(table)));
+	}
+}

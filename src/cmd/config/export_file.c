@@ -29,6 +29,13 @@ json_t *export_data(const char *table, const json_t *data)
 	return copy;
 }
 
+int export_print(const struct cmdline *line, const void *text, size_t len)
+{
+	if (fwrite(text, 1, len, stdout) == len && fflush(stdout) == 0)
+		return EXIT_OK;
+	return command_failed(line, EXIT_IO, "write the output", strerror(errno));
+}
+
 /* The text has no time and no node name, so equal configurations give equal texts. */
 static int export_text(const struct cmdline *line, const char *path)
 {
@@ -51,12 +58,12 @@ static int export_text(const struct cmdline *line, const char *path)
 	}
 	buf_puts(&b, "\n" END_LINE "\n");
 	if (streq(path, "-"))
-		return fwrite(b.s, 1, b.len, stdout) == b.len ? EXIT_OK : EXIT_REFUSED;
+		return export_print(line, b.s, b.len);
 	if (getenv(ENV_NO_FILES))
 		return command_failed(
 			line, EXIT_PERMISSION, "use a file",
 			"the manager does not allow that; run the command in a shell on a node");
-	if (file_write(path, b.s, b.len, 0600, true, &err) < 0)
+	if (file_write_given(path, b.s, b.len, 0600, &err) < 0)
 		return command_failed(line, EXIT_REFUSED, "write the configuration", err.text);
 	return EXIT_OK;
 }
@@ -162,6 +169,16 @@ static void take_from_release(const char *table, json_t *data, const json_t *pre
 		keys_replace(data, present, "cluster.properties.level");
 }
 
+/* Some editors end lines with CR alone. */
+static void mend_line_ends(char *text, size_t len)
+{
+	if (memchr(text, '\n', len))
+		return;
+	for (size_t i = 0; i < len; i++)
+		if (text[i] == '\r')
+			text[i] = '\n';
+}
+
 int export_file_read(const struct cmdline *line, struct export_file *ret, json_t **ret_present)
 {
 	_cleanup_json_ json_t *present = NULL, *generations = NULL;
@@ -176,6 +193,8 @@ int export_file_read(const struct cmdline *line, struct export_file *ret, json_t
 				     .tables = json_object(),
 				     .generations = json_object(),
 				     .version = 1 };
+	if (r == 0)
+		mend_line_ends(whole, len);
 	text = r < 0 ? "" : text_after(whole, BYTE_ORDER_MARK) ?: whole;
 	len -= r < 0 ? 0 : (size_t)(text - whole);
 	ret->is_xml = text[strspn(text, " \t\r\n")] == '<';

@@ -15,11 +15,14 @@ struct export_file {
 	json_t *generations; /* {TABLE: the generation that the data was made from}; 0: a new table */
 	int version;	     /* 1 also for a file that was written by hand */
 	bool is_xml;
+	bool is_part;	  /* XML that has only some kinds of objects, or some objects */
 	bool is_old_text; /* a release has written it as version 1 */
 	bool is_cut;	  /* its last line is missing */
 };
 
 int cluster_export(const struct cmdline *line);
+/* Writes an export to standard output.  Returns the exit code. */
+int export_print(const struct cmdline *line, const void *text, size_t len);
 /* The data of a table as exports have it, without passwords; caller decrefs. */
 json_t *export_data(const char *table, const json_t *data);
 /* Did text of version 1 lack this key?  Then its absence does not ask for its removal. */

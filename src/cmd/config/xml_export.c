@@ -355,13 +355,13 @@ static int write_out(const struct cmdline *line, xmlDoc *doc)
 
 	xmlDocDumpFormatMemoryEnc(doc, &text, &len, "UTF-8", 1);
 	if (!path || streq(path, "-")) {
-		(void)fwrite(text, 1, (size_t)len, stdout);
+		r = export_print(line, text, (size_t)len);
 		xmlFree(text);
-		return EXIT_OK;
+		return r;
 	}
 	_cleanup_free_ char *what = xasprintf("write %s", path);
 
-	r = file_write(path, text, (size_t)len, 0644, true, &err);
+	r = file_write_given(path, text, (size_t)len, 0644, &err);
 	xmlFree(text);
 	return r < 0 ? command_failed(line, EXIT_IO, what, err.text) : EXIT_OK;
 }
@@ -410,6 +410,11 @@ static int add_cluster_properties(const struct cmdline *line, xmlNode *root, boo
 		_cleanup_json_ json_t *shown = has_element ? NULL : export_data(table, data);
 
 		add_property(list, name, number);
+		if (has_element && !*group_setting(data, "Nodelist")) {
+			_cleanup_free_ char *mark = xasprintf(XML_ALL_NODES "%s", text_after(table, GROUP_TABLE));
+
+			add_property(list, mark, "true");
+		}
 		json_object_foreach(shown, key, v) {
 			_cleanup_free_ char *full = xasprintf(XML_KEY "%s/%s", table, key);
 

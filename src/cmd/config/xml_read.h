@@ -20,4 +20,5 @@ char *attribute(const xmlNode *node, const char *name);	     /* "": there is non
 /* Names of properties of the element "cluster".  They have what the documented elements cannot say. */
 #define XML_VERSION    "export_version"
 #define XML_GENERATION "generation/" /* + TABLE */
+#define XML_ALL_NODES  "all_nodes/"  /* + GROUP: it has no Nodelist */
 #define XML_KEY	       "table/"	     /* + TABLE/KEY */

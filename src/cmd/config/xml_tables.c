@@ -76,6 +76,16 @@ static int need_node(struct reading *r, const char *name, unsigned *ret_id)
 
 /* ---- the cluster ---- */
 
+/* Version 1 does not say that it is whole, but only a whole export has every kind of object. */
+static bool is_whole(const struct reading *r, int version)
+{
+	if (version > 1)
+		return ju_obj(r->said, INFRASTRUCTURE);
+	return child(r->root, "nodeList") && child(r->root, "clusterQuorum") &&
+	       child(r->root, "resourcetypeList") && child(r->root, "resourcegroupList") &&
+	       child(r->root, "resourceList");
+}
+
 static int read_cluster(struct reading *r, struct export_file *file)
 {
 	_cleanup_json_ json_t *props = properties_of(r->root, true);
@@ -102,6 +112,7 @@ static int read_cluster(struct reading *r, struct export_file *file)
 			ju_set_new(r->said, table, json_object());
 		json_object_set(ju_obj(r->said, table), slash + 1, v);
 	}
+	file->is_part = !is_whole(r, file->version);
 	/* Disks and device groups have no elements.  Only an export of the whole cluster says that there are
 	 * none. */
 	json_object_foreach(ju_obj(r->said, INFRASTRUCTURE) ? r->said : (json_t *)r->present, name, v)
@@ -213,6 +224,19 @@ static int read_type(struct reading *r, const xmlNode *type)
 
 /* ---- groups and resources ---- */
 
+/* True if the export says that the group had no Nodelist, and nobody has edited its nodes since. */
+static bool had_no_node_list(const struct reading *r, const xmlNode *group, const char *nodes)
+{
+	_cleanup_json_ json_t *props = properties_of(r->root, true);
+	_cleanup_free_ char *name = attribute(group, "name"), *all = NULL;
+	_cleanup_(strlist_done) struct strlist names = { 0 };
+
+	FOR_EACH_CHILD(node, child(r->root, "nodeList"), "node")
+		strlist_take(&names, attribute(node, "name"));
+	all = strlist_join(&names, ",");
+	return ju_strf(props, NULL, XML_ALL_NODES "%s", name) && streq(all, nodes);
+}
+
 /* A group without Nodelist has all nodes. */
 static void read_node_list(struct reading *r, const xmlNode *group, json_t *data, bool is_new)
 {
@@ -222,8 +246,12 @@ static void read_node_list(struct reading *r, const xmlNode *group, json_t *data
 
 	for (unsigned id = infra_next_node(table, 0); id; id = infra_next_node(table, id))
 		buf_printf(&all, "%s%s", all.len ? "," : "", infra_node(table, id, NODE_NAME));
-	if (*nodes && (is_new || *group_setting(data, "Nodelist") || !all.s || !streq(all.s, nodes)))
+	if (had_no_node_list(r, group, nodes)) {
+		if (*group_setting(data, "Nodelist"))
+			json_object_del(data, "rg.prop.Nodelist");
+	} else if (*nodes && (is_new || *group_setting(data, "Nodelist") || !all.s || !streq(all.s, nodes))) {
 		ju_set_str(data, "rg.prop.Nodelist", nodes);
+	}
 }
 
 /* A resource stays if the file lists it in its group. */
