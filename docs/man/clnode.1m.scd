@@ -54,8 +54,13 @@ connections of the removed node to quorum devices are removed, too.
 _/opt/cluster/lib/fence_, the directory for your own agents. Each *fence.*_LEVEL_*.*_NAME_ is an option of the agent. *fence.*_LEVEL_*.timeout* is in
 seconds (default 60). The cluster tries levels 1 to 9 in this order until an agent reports that the node is off. An empty value removes a property.
 
-Every user can read these properties, so the command refuses a password. Write the password into the first line of a file that only root can read, the
-same on every node. Set *fence.*_LEVEL_*.passwd\_file* to the path of the file; the agent then gets the option *passwd*. The same holds for tokens and other secrets.
+Every user can read these properties, so they hold no password. *fence.*_LEVEL_*.passwd=*_PASSWORD_ writes the password to a file in
+_/etc/cluster/secrets_ that only root can read, and sets *fence.*_LEVEL_*.passwd\_file* to its path. The other nodes fetch the file; copy it yourself to a
+node that runs release 0.1.0. You can also write the password into the first line of such a file on every node, and set *passwd\_file* yourself. In both
+cases the agent gets the option *passwd*. The same holds for tokens and other secrets.
+
+The file of a password that you replace or remove stays on every node, because *cluster undo* and older exports refer to it. To destroy an old password,
+delete its file on each node. *cluster export --text* has the paths of the files that are in use.
 @more show@
 This includes transport adapters and load limits; with *-v* also the state.
 @more standby@

@@ -59,7 +59,7 @@ static const struct guard { const char *pattern, *why; } guards[] = {
 	{ "cluster.quorum_devices.<n>.name",           "quorum devices are added and removed with clquorum" },
 	{ "cluster.quorum_devices.<n>.state",          "quorum devices are changed with clquorum" },
 	{ "cluster.quorum_devices.<n>.properties.<property>", "quorum devices are changed with clquorum" },
-	{ "cluster.properties.level",                  "all nodes must support the level: use scversions -c" },
+	{ "cluster.properties.level",                  "only scversions -c commits a level, and that cannot be undone" },
 	{ "cluster.properties.global_fencing",         "the change adds or removes keys on the disks: use cluster set" },
 	{ "cluster.properties.takeover_time",          "all nodes must have the same timers at any moment: use cluster set" },
 };

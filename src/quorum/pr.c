@@ -419,7 +419,7 @@ static int do_prepare(const struct pr_device *d, const struct quorum_request *re
 	was_there = has_key(keys, own_key(d));
 	for (size_t i = 0; i < keys->n; i++)
 		if (!is_ours(d, keys->v[i]) && !request->force)
-			return err_set(&ret->err, -EEXIST, "%s has the key of another cluster, 0x%016llX; \"force\":true removes it",
+			return err_set(&ret->err, -EEXIST, "%s has the key of another cluster, 0x%016llX; --force removes it",
 				       d->name, (unsigned long long)keys->v[i]);
 	r = remove_keys(d, false, keys, ret);           /* also tests whether the device supports the commands */
 	if (r == 0 && !was_there)

@@ -330,7 +330,7 @@ static int run_prepare(struct shared_disk *d, const struct quorum_request *reque
 	if (r < 0 && !request->force) {
 		_cleanup_free_ char *why = xstrdup(ret->err.text);
 
-		return err_set(&ret->err, r, "%.900s; \"force\":true overwrites it", why);
+		return err_set(&ret->err, r, "%.900s; --force overwrites it", why);
 	}
 	if (r <= 0 || request->force)
 		r = format_area(d, &ret->err);

@@ -126,7 +126,8 @@ static int check_password(const struct cmdline *line, const struct view *view, c
 	}
 	if (r == 0)
 		return EXIT_OK;
-	why = xasprintf("node %s may lack the password (%s): set the password again, or copy %s to that node", name, err.text, path);
+	why = xasprintf("node %s may lack the password (%s): %s, or copy %s to that node", name, err.text,
+			r == -EPROTONOSUPPORT ? "upgrade that node" : "set the password again", path);
 	return command_failed(line, EXIT_REFUSED, what, why);
 }
 

@@ -244,7 +244,7 @@ static void test_rot(void **state)
 	expect(p, 1, QOP_TAKE, 1, QUORUM_ERROR, 0);
 	a = ask(p, 1, QOP_PREPARE, 0, false);
 	assert_int_equal(a.result, QUORUM_ERROR);
-	assert_non_null(strstr(a.err.text, "\"force\":true"));
+	assert_non_null(strstr(a.err.text, "--force overwrites it"));
 	assert_int_equal(ask(p, 1, QOP_PREPARE, 0, true).result, QUORUM_OK);
 	expect(p, 2, QOP_TAKE, 2, QUORUM_PREEMPTED, 0);
 }
