@@ -1,4 +1,6 @@
+# gcc warns about paths that only its sanitizers add.  They check the same bounds when the program runs.
+bounds = get_option('b_sanitize') == 'none' ? [] : cc.get_supported_arguments('-Wno-array-bounds', '-Wno-stringop-overflow')
 # Without optimization a search takes five times as long.
 lease_model = executable('lease-model', 'main.c', 'rules.c', 'lease.c', 'epochs.c', 'counts.c', 'check.c', 'state.c', 'search.c',
-  include_directories: inc, dependencies: base_dep, override_options: ['optimization=3'])
+  include_directories: inc, dependencies: base_dep, c_args: bounds, override_options: ['optimization=3'])
 test('lease-model', lease_model, timeout: 300)

@@ -34,7 +34,7 @@ static struct {
 	bool    gone;                   /* tags are listed, but are gone when they are watched */
 } world = { .lock = PTHREAD_MUTEX_INITIALIZER };
 
-static const char *const resource_text =
+static const char resource_text[] =
 	"{'name':'web','type':'ACME.web:2','group':'rg','self':'n1','enabled':true,'monitored':true,'properties':["
 	"{'name':'Retry_count','value':'2','type':'INT'},{'name':'Retry_interval','value':'300','type':'INT'},"
 	"{'name':'Start_timeout','value':'60','type':'INT'},{'name':'Thorough_probe_interval','value':'60','type':'INT'},"
@@ -51,7 +51,7 @@ static const char *const resource_text =
 	"'nodes':[{'node':'n1','state':'ONLINE','num_resource_restarts':%d}]}";
 static const char *const ip_text = "{'name':'ip','type':'SUNW.LogicalHostname:3','group':'rg','self':'n1','properties':["
 	"{'name':'HostnameList','value':'app1,app2','extension':true,'type':'STRINGARRAY'}],'nodes':[]}";
-static const char *const stor_text = "{'name':'stor','type':'SUNW.HAStoragePlus:9','group':'%s','self':'n1','properties':[],"
+static const char stor_text[] = "{'name':'stor','type':'SUNW.HAStoragePlus:9','group':'%s','self':'n1','properties':[],"
 	"'nodes':[{'node':'n1','state':'%s'},{'node':'n2','state':'%s'}]}";
 static const char *stor_group = "rg", *stor_here = "ONLINE", *stor_there = "OFFLINE";
 
