@@ -481,7 +481,8 @@ static void send_net(struct engine *e, struct engine_update *u)
 		core_push(&u->send, message_write(&engine_messages[ENGINE_NET], &(struct engine_net) { .links = ju_obj(own, "links"),
 												  .adapters = ju_arr(own, "adapters"),
 												  .measured = ju_obj(own, "measured"),
-												  .clock = e->wall_ahead_ms }));
+												  .clock = e->wall_ahead_ms,
+												  .failing = e->failing }));
 }
 
 static void view_changed(struct engine *e, struct engine_time now, struct engine_update *u)
@@ -712,6 +713,10 @@ static void finish_event(struct engine *e, struct engine_time now, struct engine
 		e->configured = false;
 		engine_cmm_event(e, now, &(struct cmm_event) { .type = CMM_EV_TIMER }, u);
 	}
+	if (e->failing != cmm_failing_devices(e->cmm)) {
+		e->failing = cmm_failing_devices(e->cmm);
+		send_net(e, u);
+	}
 	resend_requests(e, u);
 	isolate(e, now, u);
 	if (e->synced && !e->leaves)
@@ -765,6 +770,7 @@ static void on_net(struct engine *e, struct engine_time now, const struct messag
 
 	if (!nodeset_has(cmm_view(e->cmm), from))
 		return;
+	cmm_set_failing_devices(e->cmm, from, ((const struct engine_net *)message_body(message))->failing);
 	if (from != e->self)            /* our own copy is newer than the one that comes back from the log */
 		netview_set(e->net, from, message->json);
 	news = netview_news(e->net, from, cmm_view(e->cmm), message->json, ccr_table(e->ccr, "infrastructure"));

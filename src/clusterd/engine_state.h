@@ -46,6 +46,7 @@ struct engine {
 	nodeset  view;                  /* the last view that cmm reported */
 	uint64_t timer_ms;              /* of cmm's last update */
 	bool     acts;
+	uint64_t failing;               /* cmm_failing_devices(), as the other nodes know it */
 	int64_t  wall_ahead_ms;         /* our wall clock minus the clock of the president, as the other nodes know it */
 	int64_t  ahead_ms;              /* cluster clock minus our monotonic clock; 0: not set yet */
 	uint64_t digest_due_ms, digest_mark, own_digest;

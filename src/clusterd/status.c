@@ -63,12 +63,12 @@ static json_t *device_json(const struct cmm *cmm, const json_t *table, const str
 	const char *mode = infra_device(table, id, DEVICE_ACCESS_MODE);
 	bool online = config->enabled && d.held && !*d.why;
 
-	return ju_pack("{ss,ss,ss,ss,sI,sI,sI,ss,sb,so,so,sb,sI,ss}", "name", config->name, "type", *type ? type : "shared_disk",
+	return ju_pack("{ss,ss,ss,ss,sI,sI,sI,ss,sb,so,so,sb,sI,ss,so}", "name", config->name, "type", *type ? type : "shared_disk",
 		       "access_mode", *mode ? mode : streq(type, "scsi3") ? "scsi3" : "sq_disk", "path", place(table, id), "votes",
 		       (json_int_t)config->votes, "default_votes", (json_int_t)cmm_device_default_votes(votes, id), "votes_present",
 		       (json_int_t)(d.held ? config->votes : 0), "status", online ? "Online" : "Offline", "enabled", config->enabled,
 		       "nodes", names_of(rgm, config->ports), "keys", names_of(rgm, d.good), "held", d.held, "proved_ms",
-		       (json_int_t)d.proved_ms, "message", d.why);
+		       (json_int_t)d.proved_ms, "message", d.why, "failing", names_of(rgm, d.failing));
 }
 
 json_t *status_quorum(const struct cmm *cmm, const json_t *infrastructure, const struct rgm *rgm)

@@ -118,7 +118,7 @@ bool cmm_leaving_ends_quorum(const struct cmm *cmm, nodeset leaving)
 {
 	nodeset rest = cmm->view & cmm->membership.ready & ~leaving;
 
-	return rest && !cmm_may_be_quorate(cmm, rest);
+	return rest && cmm_side(cmm, rest, 0).fate == FATE_ENDS;
 }
 
 bool cmm_can_spare(const struct cmm *cmm, uint32_t id)

@@ -225,9 +225,13 @@ struct cmm_device_view {
 	nodeset  good;                  /* nodes that have said that their keys are on it and may be used */
 	nodeset  seen;                  /* nodes whose keys this node found on it at its last check */
 	int64_t  proved_ms;             /* wall clock of the last operation that worked here; 0: none since this node booted */
+	nodeset  failing;               /* nodes of the view whose last operation on it has failed */
 	const char *why;                /* the error that this node has with it; "": none */
 };
 struct cmm_device_view cmm_device(const struct cmm *cmm, uint32_t id);
+/* The devices (bit id) with which this node has an error; and the same as another node reports it.  Only forecasts use the reports. */
+uint64_t cmm_failing_devices(const struct cmm *cmm);
+void     cmm_set_failing_devices(struct cmm *cmm, uint32_t node, uint64_t devices);
 /* On the president: lost nodes whose leases are over.  CMM_EV_ISOLATED then declares each of them dead. */
 nodeset cmm_expired(const struct cmm *cmm);
 uint64_t cmm_lost_incarnation(const struct cmm *cmm, uint32_t id);      /* 0: any */

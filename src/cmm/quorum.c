@@ -88,6 +88,29 @@ uint32_t quorum_votes_reachable(const struct cmm *cmm, nodeset set)
 	return votes;
 }
 
+static nodeset failing_nodes(const struct cmm *cmm, const struct device *d)
+{
+	nodeset self = node_bit(cmm->config.self);
+
+	return (d->failing & cmm->view & ~self) | (d->why[0] ? self : 0);
+}
+
+uint64_t cmm_failing_devices(const struct cmm *cmm)
+{
+	uint64_t devices = 0;
+
+	FOR_EACH_DEVICE(cmm, id)
+		if (cmm->device[id].why[0])
+			devices |= device_bit(id);
+	return devices;
+}
+
+void cmm_set_failing_devices(struct cmm *cmm, uint32_t node, uint64_t devices)
+{
+	for (uint32_t id = 1; id <= CMM_DEVICE_ID_MAX; id++)
+		cmm->device[id].failing = (cmm->device[id].failing & ~node_bit(node)) | (devices & device_bit(id) ? node_bit(node) : 0);
+}
+
 uint64_t quorum_winnable(const struct cmm *cmm, nodeset set)
 {
 	uint64_t devices = 0;
@@ -95,7 +118,7 @@ uint64_t quorum_winnable(const struct cmm *cmm, nodeset set)
 	FOR_EACH_DEVICE(cmm, id) {
 		const struct device *d = &cmm->device[id];
 
-		if (!counts_for(d, set) && config_of(cmm, id)->enabled && config_of(cmm, id)->votes && (d->good & set))
+		if (!counts_for(d, set) && config_of(cmm, id)->enabled && config_of(cmm, id)->votes && (d->good & set & ~failing_nodes(cmm, d)))
 			devices |= device_bit(id);
 	}
 	return devices;
@@ -120,7 +143,7 @@ struct cmm_device_view cmm_device(const struct cmm *cmm, uint32_t id)
 
 	assert(id >= 1 && id <= CMM_DEVICE_ID_MAX);
 	return (struct cmm_device_view) { .held = counts_for(d, cmm->view), .keyed = d->keyed, .good = d->good, .seen = d->seen,
-					  .proved_ms = d->proved_ms, .why = d->why };
+					  .proved_ms = d->proved_ms, .failing = failing_nodes(cmm, d), .why = d->why };
 }
 
 /* ---- configuration, views, joining ---- */

@@ -38,6 +38,7 @@ struct device {
 	/* Only of this node. */
 	enum key_state key;
 	uint64_t said_good_view;        /* the view in which this node announced that its key may be used */
+	nodeset  failing;       /* other nodes that have reported an error with it; for people and forecasts */
 	nodeset  counted;       /* members whose lease is counted with this node's key */
 	enum cmm_device_op busy;/* the operation in progress; a device does one at a time */
 	uint64_t busy_view;     /* the view for which it began */

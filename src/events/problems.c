@@ -445,6 +445,10 @@ static void check_quorum(struct search *s)
 							"If a node fails now, the votes of the device may be missing, and the cluster may stop.",
 							"Repair the device or its connection. The cluster then uses it again by itself.",
 							ju_str(device, "message", "") });
+		else if (ju_bool(device, "enabled", true) && json_array_size(ju_arr(device, "failing")))
+			add(s, RISK, (struct problem) { text(s, "%s cannot use quorum device %s", listing(s, ju_arr(device, "failing")),
+							     name_of(device)), "If another node fails or is stopped now, the cluster may stop.",
+							"Repair the connection to the device. clquorum status on that node has the error." });
 	if (status_needs_quorum_device(s->status))
 		add(s, RISK, (struct problem) { "The cluster has two nodes and no quorum device", "When one node fails, the other one stops, too.",
 						"Add a quorum server or a shared disk with clquorum add." });

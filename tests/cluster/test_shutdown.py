@@ -85,6 +85,27 @@ def test_check_stop_knows_of_stranded_groups(cluster):
     do(cluster, f"clrg set -p Nodelist=node1,node2,node3 {GROUP}")
 
 
+@pytest.mark.long
+def test_check_stop_knows_of_a_lost_quorum_disk(lab_name):
+    pair = Cluster(Lab(lab_name[:28] + "-q"), str(BUILD / "stage"))
+    try:
+        pair.up(nodes=2, clients=0)
+        pair.lab.disk_add("q", "16M", kind="virtio", wwid="quorum")
+        do(pair, "cldevice populate")
+        do(pair, "clquorum add d1")
+        pair.wait_for(lambda _: pair.cmd("node2", "clnode", "check-stop").returncode == 0, why="the keys")
+        pair.lab.disk_cable("node1", "q", "pulled")
+        pair.wait_for(lambda s: s["quorum"]["devices"][0]["failing"] == ["node1"], "node2", why="the report of node1")
+        assert "Repair the connection from node1 to quorum device d1" in do(pair, "clnode check-stop", 9, "node2")
+        assert "no quorum" in do(pair, "cluster simulate --crash node2", node="node2")
+        assert "node1 cannot use quorum device d1" in do(pair, "cluster status --short", node="node2")
+        do(pair, "clnode check-stop node1 node1", node="node2")
+        pair.lab.disk_cable("node1", "q", "ok")
+        pair.wait_for(lambda _: pair.cmd("node2", "clnode", "check-stop").returncode == 0, why="the repair")
+    finally:
+        pair.lab.down()
+
+
 def test_a_stop_that_would_cost_the_quorum_waits(cluster):
     cluster.cmd("node3", "pkill", "-TERM", "-x", "clusterd", check=True)
     cluster.wait_members(["node1", "node2"])

@@ -37,7 +37,8 @@ static int read_nodes(const struct cmdline *line, const struct view *view, json_
 	else
 		strlist_add(&names, ju_str(view->status, "self", ""));
 	for (size_t i = 0; i < names.n; i++)
-		ju_push(ret, ju_string(names.v[i]));
+		if (!names_have(ret, names.v[i]))
+			ju_push(ret, ju_string(names.v[i]));
 	return r;
 }
 
@@ -115,18 +116,38 @@ static int judge(const struct cmdline *line, const json_t *status, struct verdic
 	return r == EXIT_OK ? check_groups(line, status, v) : r;
 }
 
-static void print_verdict(const struct verdict *v, bool may_stop)
+static void print_quorum_causes(const json_t *status, const struct verdict *v)
 {
-	_cleanup_free_ char *nodes = names_joined(v->nodes, ", "), *absent = names_joined(v->absent, ", ");
+	const json_t *node, *device;
+	bool told = false;
+
+	(void)printf("  The cluster would lose its quorum.\n");
+	FOR_EACH_IN(node, status, "nodes") {
+		if (!names_have(v->absent, name_of(node)))
+			continue;
+		(void)printf("  %s %s.\n", *ju_str(node, "excluded", "") ? "First upgrade" : "Wait for", name_of(node));
+		told = true;
+	}
+	FOR_EACH_IN(device, ju_obj(status, "quorum"), "devices") {
+		_cleanup_free_ char *failing = names_joined(ju_arr(device, "failing"), ", ");
+
+		if (*failing)
+			(void)printf("  Repair the connection from %s to quorum device %s.\n", failing, name_of(device));
+		told |= *failing != '\0';
+	}
+	if (!told)
+		(void)printf("  To stop all of it, run cluster shutdown.\n");
+}
+
+static void print_verdict(const json_t *status, const struct verdict *v, bool may_stop)
+{
+	_cleanup_free_ char *nodes = names_joined(v->nodes, ", ");
 	json_t *group;
 	size_t i;
 
 	(void)printf("%s %s be stopped now%s\n", nodes, may_stop ? "may" : "must not", may_stop ? "." : ":");
-	if (!v->keeps_quorum && *absent)
-		(void)printf("  The cluster would lose its quorum. Wait for %s.\n", absent);
-	else if (!v->keeps_quorum)
-		(void)printf(
-			"  The cluster would lose its quorum. To stop all of it, run cluster shutdown.\n");
+	if (!v->keeps_quorum)
+		print_quorum_causes(status, v);
 	json_array_foreach(v->stranded, i, group)
 		(void)printf("  No other node can take %s. For the reasons, run clrg explain %s.\n",
 			     json_string_value(group), json_string_value(group));
@@ -153,7 +174,7 @@ int check_stop_nodes(const struct cmdline *line)
 
 		print_json(all);
 	} else {
-		print_verdict(&v, may_stop);
+		print_verdict(view.status, &v, may_stop);
 	}
 	return may_stop ? EXIT_OK : EXIT_STATE;
 }
