@@ -44,6 +44,12 @@ Environment variables such as PARHELION_WATCHDOG can be set in _/etc/default/par
 TERM, INT: move the resource groups to other nodes, leave the cluster and exit. When a group cannot be moved, clusterd reports it
 and keeps running. If this node is not a member yet, clusterd exits at once.
 
+# DAMAGED FILES
+
+A node with a damaged table or epoch file can join a running cluster, but does not help to form one. If too many nodes are damaged, no cluster
+forms. Then start *all* nodes. On each damaged one, remove _/var/cluster/cmm/epoch_ and reboot. The cluster forms with the tables of the
+undamaged nodes, and may lack changes that only the damaged ones had.
+
 # ENVIRONMENT
 
 *PARHELION_ROOT*

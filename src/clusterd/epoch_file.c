@@ -37,6 +37,19 @@ static uint64_t sum_of(const uint64_t *words, size_t n)
 	return sum;
 }
 
+/* Only the magic is wrong: with a known one the checksum fits. */
+static bool has_damaged_magic(const uint64_t words[static WORD_COUNT])
+{
+	uint64_t copy[WORD_COUNT];
+
+	memcpy(copy, words, sizeof copy);
+	copy[MAGIC] = MAGIC_2;
+	if (copy[SUM] == sum_of(copy, SUM))
+		return true;
+	copy[MAGIC] = MAGIC_1;
+	return copy[SEEN] == sum_of(copy, SEEN);
+}
+
 static enum slot_state read_slot(const char *bytes, uint64_t words[static WORD_COUNT])
 {
 	static const char zero[SLOT_BYTES];
@@ -52,7 +65,7 @@ static enum slot_state read_slot(const char *bytes, uint64_t words[static WORD_C
 		return SLOT_VALID;
 	}
 	if (words[MAGIC] >> LETTERS_SHIFT == MAGIC_2 >> LETTERS_SHIFT && words[MAGIC] > MAGIC_2)
-		return SLOT_NEWER;
+		return has_damaged_magic(words) ? SLOT_DAMAGED : SLOT_NEWER;
 	return SLOT_DAMAGED;
 }
 
@@ -141,9 +154,7 @@ int epoch_file_open(struct err *err)
 	if (state == EPOCH_FILE_DAMAGED)
 		(void)err_set(
 			err, -EBADMSG,
-			"%s is damaged, so this node can join a cluster but not help to form one; if no "
-			"other node is left, remove the file and start the node again",
-			path);
+			"%s is damaged, so this node can join a cluster but not help to form one; " "clusterd(1m) has the cure if no cluster forms", path);
 	return state;
 }
 

@@ -963,7 +963,8 @@ static char *waiting_for_knowledge(const struct cmm *cmm)
 	buf_puts(&b, "waiting for a node that knows the configuration: node");
 	FOR_EACH_NODE(id, not)
 		buf_printf(&b, " %u", id);
-	buf_puts(&b, " lost a part of it or was never a member; boot one of the other nodes: node");
+	buf_puts(&b, " lost a part of it or was never a member; ");
+	buf_puts(&b, absent ? "boot one of the other nodes: node" : "all nodes are up, so see DAMAGED FILES in clusterd(1m)");
 	FOR_EACH_NODE(id, absent)
 		buf_printf(&b, " %u", id);
 	return buf_take(&b);

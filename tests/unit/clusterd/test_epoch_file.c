@@ -59,6 +59,18 @@ static void fill(uint64_t *words, const struct slot *slot)
 		words[slot->summed] = (words[slot->summed] ^ words[i]) * 0x9e3779b97f4a7c15ULL;
 }
 
+static void expect_flipped_magic_is_damage(void)
+{
+	uint64_t words[2 * WORDS] = { 0 };
+
+	fill(words, &(struct slot){ { MAGIC(2), 8, 7 }, 8 });
+	fill(words + WORDS, &(struct slot){ { MAGIC(2), 7, 6 }, 8 });
+	words[WORDS] |= 1;
+	assert_int_equal(file_write(FILE_NAME, words, sizeof words, 0600, true, NULL), 0);
+	assert_int_equal(epoch_file_open(NULL), EPOCH_FILE_GOOD);
+	expect_record("a flipped bit in the magic", (struct epoch_record){ .epoch = 7 });
+}
+
 static void test_rows(void **state)
 {
 	const struct epoch_record next = {
@@ -89,6 +101,7 @@ static void test_rows(void **state)
 		assert_int_equal(epoch_file_open(&err), EPOCH_FILE_GOOD);
 		expect_record(rows[i].name, next);
 	}
+	expect_flipped_magic_is_damage();
 	assert_int_equal(unlink(FILE_NAME), 0);
 	assert_int_equal(epoch_file_open(NULL), EPOCH_FILE_GOOD);
 	expect_record("a new node", (struct epoch_record){ 0 });
