@@ -100,7 +100,7 @@ static void note_heard(struct wire *w, size_t link, uint32_t from, bool is_long,
 {
 	uint64_t *any_ns = &w->heard[link][from].any_ns, *long_ns = &w->heard[link][from].long_ns;
 
-	if (is_long || now_ns > *any_ns + LONG_LOST_NS)        /* after a silence the time for long datagrams starts again */
+	if (is_long || now_ns > *any_ns + LONG_LOST_NS / 2)    /* after a silence the time for long datagrams starts again */
 		*long_ns = now_ns;
 	*any_ns = now_ns;
 }
@@ -110,7 +110,8 @@ nodeset wire_loses_long(const struct wire *w, size_t link, uint64_t now_ns)
 	nodeset set = 0;
 
 	for (uint32_t id = 1; id <= NODE_ID_MAX; id++)
-		if (w->heard[link][id].any_ns + LONG_LOST_NS > now_ns && w->heard[link][id].long_ns + LONG_LOST_NS < now_ns)
+		if (w->heard[link][id].any_ns + LONG_LOST_NS > now_ns &&
+		    w->heard[link][id].long_ns + LONG_LOST_NS < w->heard[link][id].any_ns)
 			set |= node_bit(id);
 	return set;
 }
