@@ -160,8 +160,8 @@ static void on_link_closed(void *owner, struct link *link, const char *why)
 		log_notice("%s: the connection to the server has ended: %s", m->end.self.name, why);
 	m->failures = was_ready ? 0 : m->failures + 1;
 	if (m->failures == FAILURES_TOLD)
-		log_err("%s: no connection to the server after %d tries (%s); programs on this node cannot use the file system.  Look at the "
-			"firewall, and at the log and the release of the primary", m->end.self.name, FAILURES_TOLD, why);
+		log_err("%s: no connection to the server after %d tries (%s); programs on this node cannot use the file system.  If its group "
+			"is online, look at the firewall, and at the log and the release of the primary", m->end.self.name, FAILURES_TOLD, why);
 	m->connecting = m->link = NULL;
 	if (!m->retired)
 		(void)uv_timer_start(&m->retry, on_retry, was_ready ? 0 : RETRY_MS, 0);

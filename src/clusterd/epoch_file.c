@@ -152,9 +152,10 @@ int epoch_file_open(struct err *err)
 	if (epoch_fd < 0)
 		return err_set(err, -errno, "cannot open %s: %s", path, strerror(errno));
 	if (state == EPOCH_FILE_DAMAGED)
-		(void)err_set(
-			err, -EBADMSG,
-			"%s is damaged, so this node can join a cluster but not help to form one; " "clusterd(1m) has the cure if no cluster forms", path);
+		(void)err_set(err, -EBADMSG,
+			      "%s is damaged, so this node can join a cluster but not help to form one; "
+			      "clusterd(1m) has the cure if no cluster forms",
+			      path);
 	return state;
 }
 

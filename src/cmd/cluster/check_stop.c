@@ -125,14 +125,16 @@ static void print_quorum_causes(const json_t *status, const struct verdict *v)
 	FOR_EACH_IN(node, status, "nodes") {
 		if (!names_have(v->absent, name_of(node)))
 			continue;
-		(void)printf("  %s %s.\n", *ju_str(node, "excluded", "") ? "First upgrade" : "Wait for", name_of(node));
+		(void)printf("  %s %s.\n", *ju_str(node, "excluded", "") ? "First upgrade" : "Wait for",
+			     name_of(node));
 		told = true;
 	}
 	FOR_EACH_IN(device, ju_obj(status, "quorum"), "devices") {
 		_cleanup_free_ char *failing = names_joined(ju_arr(device, "failing"), ", ");
 
 		if (*failing)
-			(void)printf("  Repair the connection from %s to quorum device %s.\n", failing, name_of(device));
+			(void)printf("  Repair the connection from %s to quorum device %s.\n", failing,
+				     name_of(device));
 		told |= *failing != '\0';
 	}
 	if (!told)

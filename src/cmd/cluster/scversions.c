@@ -75,9 +75,15 @@ static void print_verdict(const json_t *status)
 {
 	struct upgrade upgrade = status_upgrade(status);
 	_cleanup_free_ char *why = upgrade.waits_for ? obstacle(upgrade.waits_for) : NULL;
+	bool all_fit = true;
+	const json_t *node;
 
+	FOR_EACH_IN(node, status, "nodes")
+		all_fit &= !*ju_str(node, "excluded", "");
 	if (upgrade.highest <= upgrade.level)
-		(void)printf("Upgrade commit is NOT needed. All versions match.\n");
+		(void)printf("Upgrade commit is NOT needed. %s\n",
+			     all_fit ? "All versions match."
+				     : "A node is excluded; cluster status says why.");
 	else if (why)
 		(void)printf("Upgrade commit cannot be performed until all cluster nodes are upgraded: %s.\n",
 			     why);
@@ -121,7 +127,10 @@ static int commit_versions(const struct cmdline *line)
 
 		return command_failed(line, EXIT_STATE, what, why);
 	}
-	return request_run(line, ju_pack("{ss}", "op", "level_commit"), "%s", what);
+	r = request_run(line, ju_pack("{ss}", "op", "level_commit"), "%s", what);
+	if (r == EXIT_OK)
+		(void)printf("The upgrade is committed. No node can go back.\n");
+	return r;
 }
 
 static const struct option_info options[] = {
