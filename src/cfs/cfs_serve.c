@@ -248,7 +248,8 @@ static void listen_on(const char *address, int port)
 
 		die(text);
 	}
-	control_say(ju_pack("{s:s, s:i, s:i}", "event", "listening", "epoch", (int)s.self.epoch, "port", port));
+	control_say(ju_pack("{s:s, s:i, s:i, s:I}", "event", "listening", "epoch", (int)s.self.epoch, "port", port, "life",
+			    (json_int_t)(uv_hrtime() / 1000)));
 }
 
 static void serve(const json_t *request)

@@ -130,7 +130,9 @@ static void on_event(struct caller *c, const json_t *event)
 
 	if (streq(kind, "listening")) {
 		free(c->found);
-		c->found = xasprintf("epoch %d, port %d", (int)ju_int(event, "epoch", 0), (int)ju_int(event, "port", 0));
+		/* After mkfs a server can have the epoch and the port of the last one.  Its life tells the two apart. */
+		c->found = xasprintf("epoch %d, port %d, life %lld", (int)ju_int(event, "epoch", 0), (int)ju_int(event, "port", 0),
+				     (long long)ju_int(event, "life", 0));
 	} else if (streq(kind, "state")) {
 		c->open = streq(ju_str(event, "state", ""), "open");
 	} else if (streq(kind, "failed")) {
