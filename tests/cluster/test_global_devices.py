@@ -1,10 +1,13 @@
 """Global devices: node1 and node2 have a path to the disk, node3 has none."""
+import contextlib
 import struct
 
 import pytest
 
 from conftest import do
 from writer import Writer
+
+from clusterlab_lib import LabError
 
 DISK, DIRECT, GROUP = "/dev/global/dsk/d1", "/dev/did/dsk/d1", "global-d1-rg"
 MIB = 1 << 20
@@ -191,9 +194,12 @@ def test_resources_know_the_names(cluster):
 @pytest.mark.long
 def test_it_is_there_after_a_power_cut_of_all_nodes(cluster):
     cluster.lab.sh("node3", f"printf kept >{DISK}s1")
-    for act in (cluster.lab.crash, cluster.lab.boot):
-        for node in cluster.nodes():
-            act(node)
+    for node in cluster.nodes():
+        with contextlib.suppress(LabError):     # the last one may have panicked meanwhile
+            cluster.lab.crash(node)
+    for node in cluster.nodes():
+        cluster.lab.wait_end(node)
+        cluster.lab.boot(node)
     cluster.wait_members()
     wait_until(cluster, "node3", f"test -f {DISK}s1")
     assert read(cluster, f"{DISK}s1", 0, 4) == "kept"

@@ -90,7 +90,7 @@ def test_check_stop_knows_of_a_lost_quorum_disk(lab_name):
     pair = Cluster(Lab(lab_name[:28] + "-q"), str(BUILD / "stage"))
     try:
         pair.up(nodes=2, clients=0)
-        pair.lab.disk_add("q", "16M", kind="virtio", wwid="quorum")
+        pair.lab.disk_add("q", "16M", kind="scsi", wwid="naa.6001405aaaaaaaaa")
         do(pair, "cldevice populate")
         do(pair, "clquorum add d1")
         pair.wait_for(lambda _: pair.cmd("node2", "clnode", "check-stop").returncode == 0, why="the keys")

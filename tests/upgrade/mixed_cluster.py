@@ -1,7 +1,9 @@
 """A lab cluster that can change the release of a node."""
+import contextlib
 import shlex
 
 from cluster_lab import Cluster
+from clusterlab_lib import LabError
 
 
 class MixedCluster(Cluster):
@@ -15,9 +17,6 @@ class MixedCluster(Cluster):
         assert done.returncode == code, f"{node}: {line}: {done.returncode} {done.stdout}{done.stderr}"
         return done.stdout + done.stderr
 
-    def others(self, node):
-        return [n for n in self.nodes() if n != node and self.lab.status(n).state == "up"]
-
     def power_off(self, node):
         """Stops the node in order, as a reboot does."""
         self.lab.sh(node, """for daemon in clusterd corosync; do
@@ -25,6 +24,12 @@ class MixedCluster(Cluster):
                                      tail --pid=$pid -s 0.02 -f /dev/null
                              done; true""", timeout=120)
         self.lab.crash(node)
+
+    def cut_all_power(self):
+        for node in self.nodes():
+            with contextlib.suppress(LabError):     # the last one may have panicked meanwhile
+                self.lab.crash(node)
+            self.lab.wait_end(node)
 
     def boot(self, node, commit):
         self.lab.boot(node, self.stages(commit))

@@ -1,5 +1,8 @@
 """3fc49cf cannot run beside later releases.  All nodes are upgraded together, and keep what they stored."""
+import contextlib
 import json
+
+from clusterlab_lib import LabError
 
 OLD = "3fc49cf"
 
@@ -29,9 +32,11 @@ def test_the_newcomer_joins_when_the_others_follow(start):
     cluster.power_off("node3")
     cluster.boot("node3", "new")
     cluster.wait_for(lambda s: cluster.node_of(s, "node3")["excluded"], "node3", why="the reason")
-    cluster.do("node1", "cluster shutdown -y -g 0")
+    cluster.cmd("node1", "cluster", "shutdown", "-y", "-g", "0")       # its machine may end before it does
     for node in ("node1", "node2"):
-        cluster.lab.crash(node)
+        with contextlib.suppress(LabError):
+            cluster.lab.crash(node)
+        cluster.lab.wait_end(node)
     cluster.wait_for(lambda s: s["quorum"]["present"] == 1, "node3", why="its next try")
     for node in ("node1", "node2"):
         cluster.boot(node, "new")
@@ -42,8 +47,7 @@ def test_the_newcomer_joins_when_the_others_follow(start):
 def test_an_old_node_is_not_waited_for(start):
     cluster = start(OLD, 3)
     cluster.web()
-    for node in cluster.nodes():
-        cluster.lab.crash(node)
+    cluster.cut_all_power()
     cluster.lab.boot("node1")
     for node in ("node2", "node3"):
         cluster.boot(node, "new")

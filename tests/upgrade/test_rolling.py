@@ -107,8 +107,7 @@ def test_the_old_release_stays_out_after_the_commit(start):
     cluster.boot("node3", OLD)
     check_excluded()
 
-    for node in cluster.nodes():        # and when all boot together
-        cluster.lab.crash(node)
+    cluster.cut_all_power()             # and when all boot together
     cluster.lab.disk_path("node3", "/var/log/cluster/clusterd.log").write_text("")
     for node in ("node3", "node2", "node1"):
         cluster.lab.boot(node)
