@@ -13,6 +13,7 @@
 #define FULL        (JOURNAL_MEMORY / ENTRY_BYTES)      /* approximate number of entries kept */
 
 static uv_loop_t loop;
+static struct journal *kept;                            /* a journal lives as long as its process */
 static char dir[] = "/tmp/test-journal.XXXXXX";
 
 static void add(struct journal *journal, int from, int to)
@@ -45,7 +46,7 @@ static int next(struct journal_reader *reader)
 
 static void test_readers(void **state)
 {
-	struct journal *journal = journal_new(&loop);
+	struct journal *journal = kept = journal_new(&loop);
 	struct journal_reader *first, *second, *empty = journal_read(journal, 0);
 	int n, last = 0;
 

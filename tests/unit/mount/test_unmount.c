@@ -283,8 +283,12 @@ int main(void)
 	const struct CMUnitTest real[] = { cmocka_unit_test(test_users), cmocka_unit_test(test_bind), cmocka_unit_test(test_zombie),
 					   cmocka_unit_test(test_check_command), cmocka_unit_test(test_no_disk), cmocka_unit_test(test_hidden) };
 	int r = cmocka_run_group_tests(pure, NULL, NULL);
+	pid_t pid;
 
 	if (r || !can_mount())
 		return r;
-	return run_inside(real, ARRAY_SIZE(real));
+	pid = fork();           /* after the end of its pid namespace a process cannot fork, but the leak sanitizer must */
+	if (pid == 0)
+		_exit(run_inside(real, ARRAY_SIZE(real)));
+	return pid < 0 || waitpid(pid, &r, 0) != pid || r != 0;
 }
