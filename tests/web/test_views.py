@@ -206,7 +206,10 @@ def test_timeline_and_replay_of_a_crash(cluster, page, inspect):
     assert "node2 died" in "".join(picture.itertext()) and picture.find(".//*[@class='method start']").get("fill").startswith("rgb")
 
     chart = page.find("time-chart svg")
-    ActionChains(page.driver).move_to_element_with_offset(chart, 250, 0).click_and_hold().move_by_offset(200, 0).release().perform()
+    whole, detection = chart.rect, page.find(".phase.detection").rect
+    begin = int(detection["x"] + detection["width"] + 10 - whole["x"] - whole["width"] / 2)     # from the middle of the chart
+    width = int(whole["width"] / 2 - begin - 10)
+    ActionChains(page.driver).move_to_element_with_offset(chart, begin, 0).click_and_hold().move_by_offset(width, 0).release().perform()
     page.see("s to ", ".tools small")
     zoom, address = page.text(".tools small"), page.driver.current_url
     assert not page.texts(".phase.detection")
