@@ -199,3 +199,11 @@ void commits_synced(struct commits *c, uint64_t id)
 	assert(f && f->state == SYNCING);
 	f->state = SYNCED;
 }
+
+bool commits_syncing(const struct commits *c)
+{
+	for (const struct file *f = c->active; f; f = f->next_active)
+		if (f->state == SYNCING)
+			return true;
+	return false;
+}

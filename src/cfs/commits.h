@@ -31,3 +31,5 @@ bool commits_done(const struct commits *commits, const struct callers *callers, 
 void commits_work(struct commits *commits, struct callers *callers, uint64_t executed, nodeset members, struct cfs_output *out);
 /* The disk has finished the CFS_SYNC for this file. */
 void commits_synced(struct commits *commits, uint64_t file);
+/* The disk has a CFS_SYNC that it has not finished. */
+bool commits_syncing(const struct commits *commits);

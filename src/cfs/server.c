@@ -61,6 +61,7 @@ struct server {
 	uint64_t tag;
 	bool     must_drain;            /* as soon as all delegations are back */
 	uint64_t drain;                 /* ticket of the last commit */
+	size_t   purging;               /* CFS_PURGE that run */
 	size_t   repeating;             /* writes of earlier servers that run */
 	struct op *first, **last;
 	struct changed *changed;        /* names and attributes whose last change is not in the journal yet */
@@ -142,8 +143,10 @@ static void open_file_check(struct server *s, struct open_file *f, struct cfs_ou
 
 	if (f->nodes || f->holder || (f->orphan && s->state != SERVER_OPEN))
 		return;
-	if (f->orphan)
+	if (f->orphan) {
+		s->purging++;
 		cfs_output_add(out, CFS_TO_DISK, 0, 0, &purge);
+	}
 	map_remove(&s->open, &f->map);
 	free(f);
 }
@@ -701,7 +704,9 @@ void server_disk(struct server *s, uint64_t tag, const struct cfs_message *resul
 		s->logged = s->logging;
 		s->logging = 0;
 		changed_logged(s);
-	} else if (result->kind != CFS_PURGE) {
+	} else if (result->kind == CFS_PURGE) {
+		s->purging--;
+	} else {
 		while (op->tag != tag)
 			op = op->next;
 		op->state = DONE;
@@ -764,9 +769,15 @@ void server_drain(struct server *s, struct cfs_output *out)
 	work(s, out);
 }
 
+/* Also with jobs that no request waits for. */
+static bool disk_is_busy(const struct server *s)
+{
+	return s->first || s->logging || s->purging || commits_syncing(s->commits);
+}
+
 bool server_is_drained(const struct server *s)
 {
-	return s->state == SERVER_DRAIN && !s->first && s->drain && commits_done(s->commits, s->callers, 0, s->drain, 0);
+	return s->state == SERVER_DRAIN && !disk_is_busy(s) && s->drain && commits_done(s->commits, s->callers, 0, s->drain, 0);
 }
 
 enum server_state server_state(const struct server *s) { return s->state; }

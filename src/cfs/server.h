@@ -33,7 +33,7 @@ void server_disk(struct server *server, uint64_t tag, const struct cfs_message *
 /* Before a switch or an unmount: get the early writes of all nodes, finish what has begun, and write everything to the disk.  New requests are then
  * ignored; the nodes send them to the next server. */
 void server_drain(struct server *server, struct cfs_output *out);
-bool server_is_drained(const struct server *server);
+bool server_is_drained(const struct server *server);    /* the disk has no job left, and may be unmounted */
 
 enum server_state server_state(const struct server *server);
 nodeset server_missing(const struct server *server);    /* in SERVER_GATHER: the nodes that have not told everything */

@@ -50,6 +50,7 @@ static struct {
 	struct server *server;          /* NULL: there is none */
 	uint32_t host;                  /* its node */
 	uint64_t disk_done, disk_told;  /* when the last ordered operation of the disk ends, and its result arrives */
+	unsigned disk_jobs;             /* of this server, without a result so far */
 	struct link link[NODES_MAX + 1];
 } w;
 
@@ -224,6 +225,7 @@ static void server_carry_out(struct cfs_output *out)
 		}
 		if (is_ordered(m->kind))
 			at = w.disk_done = MAX(at, w.disk_done + 1);
+		w.disk_jobs++;
 		schedule(at - w.now, (struct sim_event){ .type = EV_DISK, .node = item->node, .life = w.epoch, .tag = item->tag, .message = *m });
 	}
 	cfs_output_done(out);
@@ -239,6 +241,7 @@ static void start_server(void)
 	} while (!node_is_up(w.host) || !nodeset_has(w.members, w.host));
 	w.epoch++;
 	w.disk_done = w.disk_told = w.now;
+	w.disk_jobs = 0;
 	w.server = disk_mount(w.epoch, w.members);
 	sim_trace("server %u starts on node %u, members %lx", w.epoch, w.host, w.members);
 	server_members(w.server, w.members, &out);
@@ -345,6 +348,8 @@ static void check_drained(void)
 	if (!w.server || !server_is_drained(w.server))
 		return;
 	sim_trace("server %u has finished", w.epoch);
+	if (w.disk_jobs)
+		sim_fail("the server unmounts the disk while %u of its jobs use it", w.disk_jobs);
 	disk_check_drained();
 	w.server = server_free(w.server);
 	server_later(20 + below(200));
@@ -488,8 +493,10 @@ static void handle(const struct sim_event *e)
 			disk(e);
 		break;
 	case EV_RESULT:
-		if (w.server && e->life == w.epoch)
+		if (w.server && e->life == w.epoch) {
+			w.disk_jobs--;
 			server_disk(w.server, e->tag, &e->message, &out);
+		}
 		server_carry_out(&out);
 		break;
 	case EV_BREAK:

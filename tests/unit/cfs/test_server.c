@@ -181,6 +181,22 @@ static void test_drain(void **state)
 	assert_true(server_is_drained(server));
 }
 
+/* The thread that syncs a file has it open, so the unmount would fail. */
+static void test_drain_waits_for_the_sync_of_a_file(void **state)
+{
+	(void)state;
+	(void)receive(1, MESSAGE(WRITE, FILE_5, .sync_follows = true));
+	assert_string_equal(disk(last_tag, MESSAGE(WRITE)), "disk sync 5; node1 answer");
+	server_drain(server, &out);
+	assert_string_equal(output_text(&out), "disk sync");
+	assert_string_equal(disk(0, MESSAGE(SYNC)), "node1 committed; node2 committed");
+	(void)receive(1, MESSAGE(ACK, .id = last_id - 1));
+	(void)receive(2, MESSAGE(ACK, .id = last_id));
+	assert_false(server_is_drained(server));
+	(void)disk(5, MESSAGE(SYNC));
+	assert_true(server_is_drained(server));
+}
+
 /* The holder ends fsync itself, so no other node may have unsynced data in the file. */
 static void test_delegation_needs_a_commit(void **state)
 {
@@ -223,6 +239,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_unlinked_open_file, setup_open, teardown),
 		cmocka_unit_test_setup_teardown(test_locks_of_a_dead_node, setup_open, teardown),
 		cmocka_unit_test_setup_teardown(test_drain, setup_open, teardown),
+		cmocka_unit_test_setup_teardown(test_drain_waits_for_the_sync_of_a_file, setup_open, teardown),
 		cmocka_unit_test_setup_teardown(test_repeated_write_fails, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_delegation_needs_a_commit, setup_open, teardown),
 		cmocka_unit_test_setup_teardown(test_reclaimed_delegation, setup, teardown),
