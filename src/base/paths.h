@@ -39,6 +39,7 @@ void daemon_ready(void);
 #define PATH_FAILFAST_SOCK  "/run/cluster/failfastd.sock"
 #define PATH_JOURNAL_STDOUT "/run/systemd/journal/stdout"        /* of systemd-journald */
 #define PATH_CCR            "/etc/cluster/ccr/global"
+#define PATH_EPOCH          "/var/cluster/cmm/epoch"    /* clusterd creates it at its first start */
 #define PATH_ALERTS         "/etc/cluster/alerts.d"
 #define PATH_JOURNAL        "/var/cluster/journal"
 #define PATH_LOGS           "/var/cluster/logs"

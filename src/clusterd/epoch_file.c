@@ -13,7 +13,6 @@
 #include "base/file.h"
 #include "base/paths.h"
 
-#define EPOCH_FILE    "/var/cluster/cmm/epoch"
 #define SLOT_BYTES    ((size_t)512)
 #define FILE_BYTES    (2 * SLOT_BYTES)
 #define READ_MAX      65536
@@ -129,7 +128,7 @@ static int replace_file(const char *path, bool amnesia, struct err *err)
 
 int epoch_file_open(struct err *err)
 {
-	_cleanup_free_ char *path = xstrdup(path_state(EPOCH_FILE)), *copy = xasprintf("%s.damaged", path);
+	_cleanup_free_ char *path = xstrdup(path_state(PATH_EPOCH)), *copy = xasprintf("%s.damaged", path);
 	_cleanup_free_ char *bytes = NULL;
 	size_t len = 0;
 	int r = file_read(path, READ_MAX, &bytes, &len, err), state;

@@ -197,7 +197,7 @@ static int repeat(struct rollout *rollout, const struct order *order, const stru
 	if (code != EXIT_OK)
 		return code;
 	FOR_EACH_TARGET(t, rollout)
-		if (ju_bool(t->facts, "was_member", false) && !ju_bool(t->facts, "running", false))
+		if (ju_bool(t->facts, "has_run", false) && !ju_bool(t->facts, "running", false))
 			command_note(rollout->line,
 				     "The cluster software of %s is stopped, and stays so; " PREFIX_SC
 				     "/node-service start starts it",

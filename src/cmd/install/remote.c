@@ -20,8 +20,7 @@
 
 static int spawn(struct remote *remote, const char *host, int socket)
 {
-	/* The options only bound the waiting.  Keys, users and host keys are a matter of the user's
-	 * configuration. */
+	/* We set time-outs only.  The login name and all keys come from the user's ssh configuration. */
 	static const char command[] = PREFIX_BIN "/cluster create --serve";
 	const char *const ssh[] = {
 		"ssh", "-T", "-oConnectTimeout=10", "-oServerAliveInterval=5", "--", host, command, NULL

@@ -343,10 +343,10 @@ int rollout_install(struct rollout *rollout, const struct share *share)
 	return exchange(rollout);
 }
 
-/* A node that has been a member is left alone: it may be down for maintenance. */
+/* A node whose software has run before is left alone: it may be down for maintenance. */
 static bool is_new(const struct target *t)
 {
-	return t->installed || !(t->sponsor || ju_bool(t->facts, "was_member", false));
+	return t->installed || !(t->sponsor || ju_bool(t->facts, "has_run", false));
 }
 
 static bool needs_start(const struct target *t)

@@ -15,7 +15,6 @@
 #include "lib/ask.h"
 
 #define LOCK_FILE	  "/run/cluster-create.lock"
-#define EPOCH_FILE	  "/var/cluster/cmm/epoch" /* exists from the first membership on */
 #define STATUS_TIMEOUT_MS 2000
 
 /* An ssh server may need hours to notice a dead connection.  So silence ends the conversation, too. */
@@ -116,8 +115,8 @@ static int inspect(struct server *s, const json_t *request, json_t *reply, struc
 		return r;
 	ju_set_new(reply, "facts",
 		   ju_pack("{sO, sO*, sO*, sO, sb, sb}", "addresses", addresses, "table", table, "initial",
-			   initial, "units", units, "running", status != NULL, "was_member",
-			   access(path_state(EPOCH_FILE), F_OK) == 0));
+			   initial, "units", units, "running", status != NULL, "has_run",
+			   access(path_state(PATH_EPOCH), F_OK) == 0));
 	return 0;
 }
 
