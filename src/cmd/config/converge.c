@@ -32,22 +32,13 @@ void converge_failed(struct converge *c, int code, const char *what)
 		strlist_add(&c->failures, what);
 }
 
-static char *_printf_(1, 0) format(const char *fmt, va_list ap)
-{
-	char *text = NULL;
-	int n = vasprintf(&text, fmt, ap);
-
-	assert(n >= 0);
-	return text;
-}
-
 void converge_refuse(struct converge *c, int code, const char *what, const char *reason_fmt, ...)
 {
 	_cleanup_free_ char *reason = NULL;
 	va_list ap;
 
 	va_start(ap, reason_fmt);
-	reason = format(reason_fmt, ap);
+	reason = xvasprintf(reason_fmt, ap);
 	va_end(ap);
 	if (!strlist_has(&c->failures, what))
 		converge_failed(c, command_failed(c->line, (enum command_exit)code, what, reason), what);
@@ -76,7 +67,7 @@ bool converge_step(struct converge *c, json_t *request, const char *what_fmt, ..
 	int r;
 
 	va_start(ap, what_fmt);
-	what = format(what_fmt, ap);
+	what = xvasprintf(what_fmt, ap);
 	va_end(ap);
 	if (converge_stopped(c))
 		return false;

@@ -46,12 +46,10 @@ void keys_replace(json_t *data, const json_t *from, const char *prefix_fmt, ...)
 	va_list ap;
 	json_t *v;
 	void *tmp;
-	int n;
 
 	va_start(ap, prefix_fmt);
-	n = vasprintf(&prefix, prefix_fmt, ap);
+	prefix = xvasprintf(prefix_fmt, ap);
 	va_end(ap);
-	assert(n >= 0);
 	json_object_foreach_safe(data, tmp, key, v)
 		if (text_after(key, prefix))
 			json_object_del(data, key);
