@@ -15,7 +15,6 @@
 #define CMM_DEVICE_ID_MAX DEVICE_ID_MAX
 #define CMM_LEVEL_MIN 1                 /* the levels that this software can speak and write: docs/formats.md */
 #define CMM_LEVEL     2
-#define CMM_LEVEL_TEXT "2"
 
 struct cmm_device_config {
 	char     name[64];                              /* "": no device has this id */
@@ -46,7 +45,7 @@ struct cmm_config {
 	uint64_t seen, seen_stamp;                      /* the newest epoch that was in force here */
 	uint64_t synced;                                /* the newest epoch whose configuration is on this disk; 0: none */
 	bool     amnesia;                               /* a part of the configuration was lost since then */
-	uint32_t level_min, level_max;                  /* 0, 0: CMM_LEVEL_MIN, CMM_LEVEL */
+	uint32_t level_min, level_max;                  /* for tests; 0 stands for CMM_LEVEL_MIN and CMM_LEVEL */
 	const char *commit;                             /* of the source of this software; must outlive the monitor.  NULL: unknown */
 	struct cmm_votes votes;
 	struct cmm_timers timers;                       /* derived from votes by cmm_new() */

@@ -202,7 +202,7 @@ static int put_cluster(struct making *m, const json_t *description, struct err *
 	const char *name = ju_str(description, "name", "");
 	int64_t takeover_ms = ju_int(description, "takeover_time_ms",
 				     json_array_size(ju_arr(description, "nodes")) == 2 ? TAKEOVER_TIME_PAIR_MS : TAKEOVER_TIME_DEFAULT_MS);
-	_cleanup_free_ char *id_text = NULL, *takeover_text = NULL;
+	_cleanup_free_ char *id_text = NULL, *takeover_text = NULL, *level_text = xasprintf("%d", CMM_LEVEL);
 	struct cmm_timers timers;
 	int r;
 
@@ -224,7 +224,7 @@ static int put_cluster(struct making *m, const json_t *description, struct err *
 		return r;
 	infra_set_cluster(m->table, CLUSTER_NAME, name);
 	infra_set_cluster(m->table, CLUSTER_STATE, "enabled");
-	infra_set_cluster(m->table, CLUSTER_LEVEL, CMM_LEVEL_TEXT);
+	infra_set_cluster(m->table, CLUSTER_LEVEL, level_text);
 	infra_set_cluster(m->table, CLUSTER_ID, id_text);
 	infra_set_cluster(m->table, CLUSTER_TAKEOVER_MS, takeover_text);
 	infra_set_cluster(m->table, CLUSTER_INSTALL_MODE, "disabled");
