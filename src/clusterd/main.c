@@ -317,7 +317,7 @@ void node_take(struct node *node, struct engine_update *u)
 		store_queue_add(node->store, json_incref(v));
 	send_all(node, update.send);
 	if (update.withdraw) {
-		node->withdrawn = node->leaves_log = true;
+		node->log_state = LOG_LEAVING;
 		node_join(node);
 	}
 	touch_devices(node, update.device, update.fence);
@@ -387,7 +387,7 @@ static void on_return(uv_timer_t *timer)
 {
 	struct node *node = timer->data;
 
-	node->withdrawn = false;
+	node->log_state = LOG_JOINED;
 	bus_free(TAKE_PTR(node->bus), true);
 	node_join(node);
 }
@@ -399,8 +399,8 @@ static void on_view(void *ctx, const uint32_t *nodes, size_t n, uint64_t ring)
 	nodeset view = 0;
 	bool new_ring = ring != node->ring;
 
-	if (node->withdrawn) {          /* other software can come only with a new corosync, so with a new ring */
-		if (new_ring && ring && !node->leaves_log) {
+	if (node->log_state != LOG_JOINED) {    /* other software can come only with a new corosync, so with a new ring */
+		if (new_ring && ring && node->log_state == LOG_LEFT) {
 			node->ring = ring;
 			uv_timer_start(&node->connect, on_return, RETURN_MS, 0);
 		}
@@ -423,7 +423,7 @@ static void on_deliver(void *ctx, uint32_t from, const char *data, size_t len)
 	json_error_t error;
 	json_t *m;
 
-	if (node->withdrawn)
+	if (node->log_state != LOG_JOINED)
 		return;
 	m = json_loadb(data, len, 0, &error);
 	if (!json_is_object(m)) {
@@ -456,10 +456,11 @@ static void on_connect(uv_timer_t *timer)
 	int r;
 
 	bus_free(TAKE_PTR(node->bus), true);    /* the log, if this node has withdrawn from it */
-	node->leaves_log = false;
+	if (node->log_state == LOG_LEAVING)
+		node->log_state = LOG_LEFT;
 	r = node->local ? bus_local_new(node->loop, node->self, &bus_callbacks, node, &node->bus, &err)
-			: bus_cpg_new(node->loop, node->self, node->withdrawn ? BUS_GROUP_OUTSIDE : BUS_GROUP, &bus_callbacks, node,
-				      &node->bus, &err);
+			: bus_cpg_new(node->loop, node->self, node->log_state == LOG_LEFT ? BUS_GROUP_OUTSIDE : BUS_GROUP, &bus_callbacks,
+				      node, &node->bus, &err);
 	if (r == 0) {
 		node->bus_tries = 0;
 		uv_timer_stop(timer);

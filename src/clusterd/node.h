@@ -18,14 +18,20 @@
 #include "clusterd/store.h"
 #include "clusterd/watch.h"
 
+/* A node withdraws from the log of the cluster if it has no level in common with the others; see struct cmm_update. */
+enum log_state {
+	LOG_JOINED,
+	LOG_LEAVING,                    /* withdrawn, but the bus is still the log until the next round of the loop */
+	LOG_LEFT,                       /* the bus only reports new rings */
+};
+
 struct node {
 	uv_loop_t *loop;
 	uint32_t self;
 	uint64_t incarnation;
 	struct engine *engine;
 	struct bus *bus;
-	bool withdrawn;                 /* see struct cmm_update; bus only reports new rings */
-	bool leaves_log;                /* withdrawn, but bus is still the log until the next round of the loop */
+	enum log_state log_state;
 	uint64_t ring;                  /* of the last view */
 	struct shipped_types *shipped;
 	struct leaselink *lease;
