@@ -180,7 +180,7 @@ static void configure_containers(struct devices *d, const json_t *table)
 
 void devices_filesystems(struct devices *d, const struct ccr *ccr, const struct rgm *rgm)
 {
-	_cleanup_json_ json_t *list = rgm_filesystems(rgm), *points = rgm_mount_points(rgm);
+	_cleanup_json_ json_t *points = json_array(), *list = rgm_filesystems(rgm, points);
 	_cleanup_json_ json_t *before = d->shared;
 
 	d->shared = shared_names(list);

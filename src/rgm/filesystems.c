@@ -34,32 +34,24 @@ static bool has_type(const struct rgm *rgm)
 	return false;
 }
 
-json_t *rgm_filesystems(const struct rgm *rgm)
+json_t *rgm_filesystems(const struct rgm *rgm, json_t *mount_points)
 {
 	json_t *list = json_array();
 
 	if (!has_type(rgm))
 		return list;                    /* clusterd asks after each event, so this must be cheap */
 	for (size_t g = 0; g < rgm->rg_count; g++)
-		for (size_t i = 0; i < rgm->rgs[g]->rs_count; i++)
-			if (rgm->rgs[g]->rs[i]->rt->is_filesystem && is_wanted(rgm->rgs[g]->rs[i]))
-				ju_push(list, filesystem(rgm->rgs[g]->rs[i]));
-	return list;
-}
-
-json_t *rgm_mount_points(const struct rgm *rgm)
-{
-	json_t *list = json_array();
-
-	if (!has_type(rgm))
-		return list;
-	for (size_t g = 0; g < rgm->rg_count; g++)
 		for (size_t i = 0; i < rgm->rgs[g]->rs_count; i++) {
 			const struct rgm_rs *rs = rgm->rgs[g]->rs[i];
-			const char *point = rs->rt->is_filesystem ? rs_prop(rs, "MountPoint") : NULL;
+			const char *point;
 
-			if (point && *point == '/')
-				ju_push(list, ju_string(point));
+			if (!rs->rt->is_filesystem)
+				continue;
+			point = rs_prop(rs, "MountPoint");
+			if (mount_points && point && *point == '/')
+				ju_push(mount_points, ju_string(point));
+			if (is_wanted(rs))
+				ju_push(list, filesystem(rs));
 		}
 	return list;
 }

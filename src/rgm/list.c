@@ -513,6 +513,6 @@ json_t *rgm_cluster_json(const struct rgm *rgm)
 		ju_push(types, ju_string(rgm->types[i].rt->name));
 	return ju_pack("{ss,ss,sI,so,so,so,so,so,so,ss*}", "name", rgm->cluster_name ? rgm->cluster_name : "", "self",
 		       rgm_node_name(rgm, machine), "self_id", (json_int_t)machine, "nodes", nodes, "groups", groups,
-		       "unmanaged", unmanaged, "types", types, "filesystems", rgm_filesystems(rgm), "containers", containers_json(rgm), "zone",
+		       "unmanaged", unmanaged, "types", types, "filesystems", rgm_filesystems(rgm, NULL), "containers", containers_json(rgm), "zone",
 		       rgm_container_name(rgm, rgm->self));
 }

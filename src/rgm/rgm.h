@@ -79,8 +79,7 @@ json_t *rgm_scalable(const struct rgm *rgm);
 /* The cluster file systems, the same on all members; caller decrefs.
  *   {"name":"web-fs","path":"/global/web","device":"/dev/did/dsk/d4","fstype":"ext4","options":"","node":2,"found":"epoch 7, port 33817"}
  * node, found: the node of the last server, and what that has told; 0 and "" before the first one. */
-json_t *rgm_filesystems(const struct rgm *rgm);
-json_t *rgm_mount_points(const struct rgm *rgm);        /* their paths, also those of disabled ones; caller decrefs */
+json_t *rgm_filesystems(const struct rgm *rgm, json_t *mount_points);   /* mount_points: NULL, or an array for the paths, also of disabled ones */
 /* The members, and lost nodes that are not known to be dead. */
 nodeset rgm_not_dead(const struct rgm *rgm);
 
