@@ -123,6 +123,7 @@ class Workload:
             clrs create -g db-rg -t PARHELION.postgresql -p Resource_dependencies_offline_restart=disk \
                 -p Bin_dir={PG_BIN} -p Data_dir=/ha/pg postgresql""", timeout=300)
         self.sql("create table t (n int)")
+        self.steps = []         # when each one began
         self.writers = {"files": Writer(lab, FILE_CLIENT), "database": Writer(lab, DATABASE_CLIENT)}
         self.settle()
 
@@ -137,9 +138,22 @@ class Workload:
     def gaps_of(self, action):
         """The longest time without an answer, for each client."""
         since = time.monotonic()
+        self.steps.append(since)
         action()
         self.settle()
         return {name: writer.longest_gap(since) for name, writer in self.writers.items()}
+
+    def describe(self, writer, numbers):
+        """Each number with the step in which it was acknowledged, and the seconds since that step began."""
+        def when(at):
+            before = [since for since in self.steps if since <= at]
+            return len(before), round(at - before[-1], 3) if before else None
+        return [(number, *when(at)) for number, at in self.writers[writer].told if number in numbers]
+
+    def beside_the_mount(self):
+        """What the service has written into the bare mount point of each node."""
+        paths = {node: self.cluster.lab.disk_path(node, "/global/web/lines") for node in self.cluster.nodes()}
+        return {node: path.read_text().split() for node, path in paths.items() if path.exists()}
 
     def check_nothing_lost(self):
         """Returns the number of acknowledged writes."""
@@ -148,6 +162,8 @@ class Workload:
                   "database": self.sql("select n from t")}
         for name, text in stored.items():
             numbers = [int(n) for n in text.split()]
-            assert sorted(set(told[name]) - set(numbers)) == [], f"{name}: lost"
+            lost = set(told[name]) - set(numbers)
+            assert not lost, (f"{name}: lost {self.describe(name, lost)}; "
+                              f"on root disks: {self.beside_the_mount()}")
             assert len(numbers) == len(set(numbers)), f"{name}: doubled"
         return sum(len(numbers) for numbers in told.values())
