@@ -83,10 +83,11 @@ If both clusterd and failfastd hang, the watchdog resets the node, if there is o
 	How to panic the node:
 
 	*reboot*
-		Stop all other processes with SIGSTOP, then call *reboot*(2). The default.
+		Stop all other processes with SIGSTOP, then call *reboot*(2). The kernel may go on writing to disks until its drivers have shut
+		down. The default in a container, and where there is no /proc/sysrq-trigger.
 
 	*sysrq*
-		Write to /proc/sysrq-trigger, which must be possible when failfastd starts. With PARHELION\_ROOT failfastd writes to a
+		The default. An emergency restart: write to /proc/sysrq-trigger, which must be possible when failfastd starts. With PARHELION\_ROOT failfastd writes to a
 		plain file below that directory instead, and then only exits with status 3.
 
 	*log*

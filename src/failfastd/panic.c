@@ -2,12 +2,15 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/magic.h>
 #include <poll.h>
 #include <pthread.h>
 #include <signal.h>
 #include <stdio.h>
 #include <sys/eventfd.h>
 #include <sys/reboot.h>
+#include <sys/stat.h>
+#include <sys/vfs.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -17,6 +20,7 @@
 #include "base/paths.h"
 
 #define SYSRQ_FILE "/proc/sysrq-trigger"
+#define FIRST_PID_NAMESPACE 0xeffffffcu         /* its inode number: PROC_PID_INIT_INO of the kernel */
 
 struct back_end {
 	const char *name;
@@ -149,10 +153,22 @@ static int start_writer(struct err *err)
 	return 0;
 }
 
+/* reboot(2) first runs the notifiers of the drivers, and the kernel goes on writing to shared disks meanwhile.  But in a container it ends only
+ * the container, while sysrq would reset its host. */
+static const char *default_back_end(void)
+{
+	const char *path = path_state(SYSRQ_FILE);
+	struct statfs fs;
+	struct stat st;
+	bool is_machine = stat("/proc/self/ns/pid", &st) == 0 && st.st_ino == FIRST_PID_NAMESPACE;
+
+	return is_machine && access(path, W_OK) == 0 && statfs(path, &fs) == 0 && fs.f_type == PROC_SUPER_MAGIC ? "sysrq" : "reboot";
+}
+
 int node_panic_init(const char *name, struct err *err)
 {
 	if (!name || !*name)
-		name = "reboot";
+		name = default_back_end();
 	for (size_t i = 0; i < ARRAY_SIZE(back_ends); i++)
 		if (streq(back_ends[i].name, name))
 			panic_state.chosen = &back_ends[i];
