@@ -70,6 +70,8 @@ With *-v* also the reason for the last move.
 	disk { fencing resource-and-stonith; } ++
 handlers { fence-peer "/usr/cluster/lib/sc/drbd_fence"; }
 
+	With DRBD 9 the first line is *net { fencing resource-and-stonith; }*. That version is tested only with its drbdadm, not with its kernel module.
+
 	When DRBD loses its connection, the primary holds back all writes until the other node is dead or the connection is back. DRBD uses one address of each
 	node, so give it a redundant path, such as a bond.
 

@@ -47,5 +47,6 @@ int rawdisk_check_path(const json_t *status, const char *disk, struct err *err);
 #define DRBD_NO_DATA "Inconsistent/Inconsistent"        /* the disks of a new resource */
 
 bool drbd_disks_are(const struct devices *d, const char *states);       /* does "OWN/PEER" of drbdadm dstate begin with this text? */
+bool drbd_is_version_9(void);            /* of the loaded module */
 bool drbd_wait_connected(const struct devices *d);                      /* false: not within 30 s */
 int drbd_watch(const struct devices *d, report_fn *report, void *ctx, struct err *err);

@@ -10,6 +10,13 @@
 
 #define CONNECT_S "30"                  /* time for the connection to a node that is not dead */
 
+bool drbd_is_version_9(void)
+{
+	_cleanup_free_ char *text = NULL;
+
+	return program_do((const char *[]) { "drbdadm", "--version", NULL }, &text, NULL) == 0 && strstr(text, "DRBD_KERNEL_VERSION_CODE=0x09");
+}
+
 /* Without the handler both sides could go on alone, and then one of them would lose its writes. */
 static int check(const struct devices *d, struct err *err)
 {
@@ -20,7 +27,7 @@ static int check(const struct devices *d, struct err *err)
 		return err_prefix(err, r, "this node has no DRBD resource %s", d->name);
 	if (!strstr(text, "resource-and-stonith"))
 		return err_set(err, -EINVAL, "DRBD resource %s does not wait for the cluster when it loses the other node: add to its file "
-			       "disk { fencing resource-and-stonith; }", d->name);
+			       "%s { fencing resource-and-stonith; }", d->name, drbd_is_version_9() ? "net" : "disk");
 	if (!strstr(text, DRBD_HANDLER))
 		return err_set(err, -EINVAL, "DRBD resource %s does not ask the cluster whether the other node is dead: add to its file "
 			       "handlers { fence-peer \"" DRBD_HANDLER "\"; }", d->name);

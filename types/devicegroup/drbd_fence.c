@@ -47,18 +47,13 @@ static int look(const char *peers)
 	return -ENOENT;
 }
 
-/* Does drbdadm report this text about the resource? */
-static bool reports(const char *resource, const char *command, const char *text)
-{
-	_cleanup_free_ char *output = NULL;
-
-	return program_do((const char *[]) { "drbdadm", command, resource, NULL }, &output, NULL) == 0 && strstr(output, text);
-}
-
-/* This node is primary, and still has no connection. */
+/* This node is primary, and still has no connection.  DRBD 8.4 prints "Primary/Unknown", DRBD 9 only "Primary". */
 static bool holds_back_writes(const char *resource)
 {
-	return reports(resource, "role", "Primary/") && reports(resource, "dstate", "/DUnknown");
+	_cleanup_free_ char *role = NULL, *disks = NULL;
+
+	return program_do((const char *[]) { "drbdadm", "role", resource, NULL }, &role, NULL) == 0 && strncmp(role, "Primary", 7) == 0 &&
+	       program_do((const char *[]) { "drbdadm", "dstate", resource, NULL }, &disks, NULL) == 0 && strstr(disks, "/DUnknown");
 }
 
 /* As look(), but 0 means that nobody waits for the answer any more. */
@@ -75,14 +70,23 @@ static int wait_for_death(const char *peers, const char *resource)
 	return dead;
 }
 
+/* DRBD 9 gives the number of the other node, and a variable with the name for each number. */
+static const char *find_peers(void)
+{
+	const char *id = getenv("DRBD_PEER_NODE_ID");
+	_cleanup_free_ char *variable = id ? xasprintf("DRBD_NODE_ID_%s", id) : xstrdup("DRBD_PEERS");
+
+	return getenv(variable);
+}
+
 int main(void)
 {
-	const char *peers = getenv("DRBD_PEERS"), *resource = getenv("DRBD_RESOURCE");
+	const char *peers = find_peers(), *resource = getenv("DRBD_RESOURCE");
 	int dead;
 
 	log_open("Cluster.drbd");
 	if (!peers || !*peers || !resource) {
-		log_err("drbd_fence is started by DRBD, with the resource in DRBD_RESOURCE and the other node in DRBD_PEERS");
+		log_err("drbd_fence is started by DRBD, with the resource and the other node in its environment");
 		return 1;
 	}
 	dead = wait_for_death(peers, resource);

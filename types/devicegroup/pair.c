@@ -66,6 +66,9 @@ static int check_resource_free(const struct devices *d, const struct pair *pair,
 		return err_set(err, -ENOENT, "this node does not have the tools of DRBD: install the package drbd-utils");
 	if (!exists("/proc/drbd") && RUN(NULL, "modprobe", "drbd") < 0)
 		return err_set(err, -ENOENT, "the kernel of this node has no module drbd: install a kernel that has it");
+	if (drbd_is_version_9())
+		return err_set(err, -ENOTSUP, "this node has DRBD 9, and the cluster sets up only DRBD 8.4: write the resource yourself, "
+			       "as cldevicegroup(1m) says");
 	if (program_run((const char *[]) { "sh", "-c", "drbdadm dump all 2>&1", NULL }, &all, &status, err) < 0)
 		return -EIO;
 	if (status && !strstr(all, "no resources defined"))
