@@ -25,6 +25,7 @@ struct quorum_request {
 	enum quorum_op op;
 	nodeset        keep;                    /* take: nodes whose keys stay; must contain self */
 	bool           force;                   /* prepare: overwrite other data */
+	bool           protect;                 /* take, check: the device has data, so the keys are not enough without the reservation */
 };
 
 struct quorum_answer {

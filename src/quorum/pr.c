@@ -195,8 +195,8 @@ static int preempt(const struct pr_device *d, uint64_t victim, struct err *err)
 	return r == -EOPNOTSUPP ? pr_out(d, OUT_PREEMPT, own_key(d), victim, 0, err) : r;
 }
 
-/* Makes the reservation, if there is none yet.  This node's key must be registered. */
-static int reserve(const struct pr_device *d, struct err *err)
+/* 1: it has our kind of reservation; 0: none. */
+static int is_reserved(const struct pr_device *d, struct err *err)
 {
 	uint8_t data[PR_DATA_MAX];
 	size_t len;
@@ -206,10 +206,22 @@ static int reserve(const struct pr_device *d, struct err *err)
 		return r;
 	if (len >= 16 && (data[8 + 13] & 0x0f) != TYPE_WERO)
 		return err_set(err, -EBUSY, "%s is reserved in another way (type %u)", d->name, data[8 + 13] & 0x0fu);
-	if (len >= 16)
-		return 0;
-	r = pr_out(d, OUT_RESERVE, own_key(d), 0, 0, err);
-	return MIN(r, 0);       /* a conflict: another node was faster, or has removed our key; the caller reads the keys next */
+	return len >= 16;
+}
+
+/* Makes the reservation, if there is none yet, and reads it back.  Without it every node can write, whatever the keys are.
+ * CONFLICT: there is none, because the key of this node is gone, or not registered over this path. */
+static int reserve(const struct pr_device *d, struct err *err)
+{
+	int answer, r = is_reserved(d, err);
+
+	if (r != 0)
+		return MIN(r, 0);
+	answer = pr_out(d, OUT_RESERVE, own_key(d), 0, 0, err);
+	r = answer < 0 ? answer : is_reserved(d, err);          /* after a conflict, another node may have been faster */
+	if (r != 0)
+		return MIN(r, 0);
+	return answer == CONFLICT ? CONFLICT : err_set(err, -EIO, "%s accepts the reservation, but does not keep it", d->name);
 }
 
 /* ---- operations ---- */
@@ -231,6 +243,11 @@ static int finish_read(const struct pr_device *d, struct keys *keys, struct quor
 	return r < 0 ? r : set_result(d, QUORUM_OK, keys, ret);
 }
 
+static int refuses_reservation(const struct pr_device *d, struct err *err)
+{
+	return err_set(err, -EBUSY, "%s refuses the reservation, although the key of this node is registered", d->name);
+}
+
 static int do_register(const struct pr_device *d, const struct quorum_request *request, struct keys *keys, struct quorum_answer *ret)
 {
 	int r = register_ignoring(d, own_key(d), &ret->err);
@@ -239,7 +256,11 @@ static int do_register(const struct pr_device *d, const struct quorum_request *r
 		return err_set(&ret->err, -EBUSY, "%s does not let this node register", d->name);
 	if (r == 0)
 		r = reserve(d, &ret->err);
-	return r < 0 ? r : finish_read(d, keys, ret);
+	if (r >= 0 && read_keys(d, keys, &ret->err) < 0)
+		return ret->err.code;
+	if (r == CONFLICT && has_key(keys, own_key(d)))
+		return refuses_reservation(d, &ret->err);
+	return r < 0 ? r : set_result(d, QUORUM_OK, keys, ret);
 }
 
 #define CLAIM  ((uint64_t)1 << 31)      /* these bits are not part of any node id */
@@ -300,6 +321,20 @@ int pr_add_path(const struct pr_device *device, struct err *err)
 	return r == CONFLICT ? err_set(err, -EACCES, "the key of this node is not on %s", device->name) : r;
 }
 
+/* For a node whose key was on the device a moment ago.  CONFLICT: the key is gone. */
+static int protect(const struct pr_device *d, struct err *err)
+{
+	int r = reserve(d, err);
+
+	if (r != CONFLICT)
+		return r;
+	r = adopt(d, exchange, err);
+	if (r != 0)
+		return r;
+	r = reserve(d, err);
+	return r == CONFLICT ? refuses_reservation(d, err) : r;
+}
+
 /* A key that has to be removed; 0: none. */
 static uint64_t victim(const struct pr_device *d, const struct keys *keys, nodeset keep)
 {
@@ -320,9 +355,15 @@ static int do_take(const struct pr_device *d, const struct quorum_request *reque
 		if (!has_key(keys, own_key(d)))
 			return set_result(d, QUORUM_PREEMPTED, keys, ret);
 		out = victim(d, keys, request->keep);
-		if (!out) {
-			(void)reserve(d, NULL);         /* may fail: the keys decide, the reservation only protects the data */
+		if (!out && !request->protect) {
+			(void)reserve(d, NULL);         /* may fail: for the quorum the keys decide */
 			return set_result(d, QUORUM_OK, keys, ret);
+		}
+		if (!out) {
+			r = protect(d, &ret->err);
+			if (r == CONFLICT)
+				continue;
+			return r < 0 ? r : set_result(d, QUORUM_OK, keys, ret);
 		}
 		r = preempt(d, out, &ret->err);
 		/* A conflict: our key is gone, another node has removed that key already, or our key is not registered over this path. */
@@ -336,8 +377,12 @@ static int do_take(const struct pr_device *d, const struct quorum_request *reque
 
 static int do_check(const struct pr_device *d, const struct quorum_request *request, struct keys *keys, struct quorum_answer *ret)
 {
-	int r = finish_read(d, keys, ret);
+	int r = read_keys(d, keys, &ret->err);
 
+	if (r == 0 && request->protect && has_key(keys, own_key(d)))
+		r = MIN(protect(d, &ret->err), 0);      /* the reservation ends when its holder unregisters; the next check shows a missing key */
+	if (r == 0)
+		(void)set_result(d, QUORUM_OK, keys, ret);
 	for (size_t i = 0; r == 0 && i < keys->n; i++)
 		if (!node_of(d, keys->v[i]))
 			(void)snprintf(ret->err.text, sizeof ret->err.text, "%s has an unknown key: 0x%016llX", d->name,

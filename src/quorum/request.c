@@ -111,6 +111,7 @@ static int parse_operation(const json_t *o, const char *op, struct quorum_messag
 		return r;
 	m->device = xstrdup(device);
 	m->request.force = ju_bool(o, "force", false);
+	m->request.protect = ju_bool(o, "protect", false);
 	return m->request.op == QOP_TAKE ? quorum_parse_keep(json_object_get(o, "keep"), &m->request.keep, err) : 0;
 }
 

@@ -24,6 +24,7 @@ struct target {
 	uint64_t key[2 * NODES_MAX + 2];        /* by path: keys of the nodes, then their keys from before the boot; 0: not registered */
 	bool     attention[2 * NODES_MAX + 2];
 	bool     no_aptpl, no_abort, no_pr, lenient;    /* lenient: removing a missing key succeeds */
+	bool     forgets, refuses;      /* RESERVE has no effect, and succeeds; or is a conflict */
 };
 
 static void put(uint8_t *p, uint64_t v, unsigned bytes)
@@ -114,9 +115,9 @@ static void target_out(struct target *t, unsigned who, struct pr_command *c)
 		if (!any_key(t))
 			t->type = 0;
 	} else if (action == 1) {
-		if (t->type && t->type != c->cdb[2])
+		if (t->refuses || (t->type && t->type != c->cdb[2]))
 			c->status = 0x18;
-		else
+		else if (!t->forgets)
 			t->type = c->cdb[2];
 	} else if (action == 3) {
 		memset(t->key, 0, sizeof t->key);
@@ -325,6 +326,14 @@ static void test_alone(void **state)
 		{ "register without APTPL", { 0 }, { .no_aptpl = true }, { QOP_REGISTER }, QUORUM_OK, { 0, 1 }, 5 },
 		{ "reserved by others", { 0 }, { .type = 1 }, { QOP_REGISTER }, QUORUM_ERROR, { 0, 1 }, 1 },
 		{ "no reservations", { 0 }, { .no_pr = true }, { QOP_REGISTER }, QUORUM_ERROR, { 0 }, 0 },
+		{ "reservation is not kept", { 0 }, { .forgets = true }, { QOP_REGISTER }, QUORUM_ERROR, { 0, 1 }, 0 },
+		{ "reservation is refused", { 0 }, { .refuses = true }, { QOP_REGISTER }, QUORUM_ERROR, { 0, 1 }, 0 },
+		{ "take data, not kept", { 0, 1, 2 }, { .forgets = true }, { QOP_TAKE, 1, .protect = true }, QUORUM_ERROR, { 0, 1 }, 0 },
+		{ "take data, refused", { 0, 1, 2 }, { .refuses = true }, { QOP_TAKE, 1, .protect = true }, QUORUM_ERROR, { 0, 1 }, 0 },
+		{ "take data with an old key", { 0, 0, 0, 1 }, { 0 }, { QOP_TAKE, 1, .protect = true }, QUORUM_OK, { 0, 1 }, 5 },
+		{ "take only votes, refused", { 0, 1, 2 }, { .refuses = true }, { QOP_TAKE, 1 }, QUORUM_OK, { 0, 1 }, 0 },
+		{ "check reserves again", { 0, 1, 2 }, { 0 }, { QOP_CHECK, .protect = true }, QUORUM_OK, { 0, 1, 2 }, 5 },
+		{ "check without a key", { 0, 0, 2 }, { 0 }, { QOP_CHECK, .protect = true }, QUORUM_OK, { 0, 0, 2 }, 0 },
 		{ "take", { 0, 1, 2 }, { .type = 5 }, { QOP_TAKE, 1 }, QUORUM_OK, { 0, 1 }, 5 },
 		{ "take without abort", { 0, 1, 2 }, { .no_abort = true }, { QOP_TAKE, 1 }, QUORUM_OK, { 0, 1 }, 5 },
 		{ "take from strangers", { 0, 1, FOREIGN, OLD }, { 0 }, { QOP_TAKE, 1 }, QUORUM_OK, { 0, 1 }, 5 },
