@@ -29,6 +29,8 @@ container, and run _/usr/cluster/lib/sc/sc\_ng\_zones_ there as root, for exampl
 this program runs. On SIGTERM its groups move away in order. If the program or its pmfd dies or hangs, the machine kills the container.
 @more clear@
 The same as *remove*.
+@more confirm-off@
+Use it when a node cannot be fenced, and you have made sure that it is off. Its groups then start elsewhere, and its agents are not tried any more.
 @more create-loadlimit@
 It limits the sum of the Load\_factors of the resource groups on the node (*rg\_properties*(5)). A group cannot start on the node if the sum would
 exceed the hard limit. A group avoids the node if the sum would exceed the soft limit. The default is a soft limit of 0 and no hard limit. The soft limit cannot be
@@ -43,21 +45,35 @@ To keep a node free without a time limit, use *standby*.
 @more export@
 *add -i* reads this file. See *clconfiguration*(5cl).
 @more fence-test@
-This machine asks the agent of each level for the power status. *set* runs the same test for the levels that it changes.
+This machine checks the options of each device against the metadata of its agent, and asks for the power status. *set* runs the same test. Each member also does so
+for the other nodes, after a change and once a day; after a failure it tries again in a minute, then less and less often.
 @more list@
 With *-v* also the types.
 @more remove@
 The cluster must know that the node is dead, and no group may have it in its Nodelist. At least two nodes must stay connected to each quorum device. The
 connections of the removed node to quorum devices are removed, too.
+
+*-F* does all that first: it declares the node off, as *confirm-off* does, and takes it out of groups, device groups and types. It removes its containers, and
+quorum devices that would keep only one node. It is refused if a group or a type has no other node, or a DRBD pair or a disk that was added by hand needs this one.
 @more set@
 *fence.*_LEVEL_*.agent* is the name of a fence agent, such as fence\_ipmilan. It can come from the package fence-agents, or from
 _/opt/cluster/lib/fence_, the directory for your own agents. Each *fence.*_LEVEL_*.*_NAME_ is an option of the agent. *fence.*_LEVEL_*.timeout* is in
-seconds (default 60). The cluster tries levels 1 to 9 in this order until an agent reports that the node is off. An empty value removes a property.
+seconds (default 60). An option that the agent does not declare is refused. The agent also gets *nodename*, and the name of the node as *plug* if it
+needs one and none is set. An empty value removes a property.
+
+The cluster tries levels 1 to 9 in this order, and again, until one has worked or the node is back. The property *fencing\_action* of the cluster says whether
+the node is rebooted or stays off; *fence.*_LEVEL_*.action* overrides it for one level. An agent that cannot reboot switches off, and on again if it can.
+
+A level can have up to four devices, for a machine with several power supplies: *fence.1.agent*, *fence.1.2.agent*, *fence.1.2.plug* and so on. All are switched
+off before one is switched on.
+
+An agent that cuts a node off its storage, and whose action *on* is marked _automatic_, runs that action on the node when it joins. Until that has worked, the
+node gets no groups.
 
 Every user can read these properties, so they hold no password. *fence.*_LEVEL_*.passwd=*_PASSWORD_ writes the password to a file in
 _/etc/cluster/secrets_ that only root can read, and sets *fence.*_LEVEL_*.passwd\_file* to its path. The other nodes fetch the file; copy it yourself to a
 node that runs release 0.1.0. You can also write the password into the first line of such a file on every node, and set *passwd\_file* yourself. In both
-cases the agent gets the option *passwd*. The same holds for tokens and other secrets.
+cases the agent gets the option *passwd*. The same holds for tokens and other secrets, unless the agent has an option such as *token\_file* itself.
 
 The file of a password that you replace or remove stays on every node, because *cluster undo* and older exports refer to it. To destroy an old password,
 delete its file on each node. *cluster export --text* has the paths of the files that are in use.
@@ -69,7 +85,7 @@ a group, the group still comes to the standby node, and leaves it when another n
 switch a group to a standby node by hand.
 @more status@
 Members are Online, other nodes Offline. Containers follow as _NODE:NAME_. With *-v* a second line shows the id, the state, the incarnation, and whether the node
-is fenced or quarantined.
+is fenced or quarantined, and when each of its fence devices last answered.
 @more unquarantine@
 Run this command on the quarantined node itself, because that node waits outside the cluster. A node is quarantined when it has crashed and come back five
 times within ten minutes, and then crashes again. Only crashes while the other nodes kept running count, so a power cut of all nodes does not count. To change the limits, use

@@ -88,6 +88,10 @@ lost its end.
 
 An export has the paths of files with secrets, and no fence password. It has the value of every property of a resource, as *clresource show* has. So a
 resource type must take a password from a file, by a property such as Password\_file.
+@more force-quorum@
+For root, on a node that waits for a quorum because most nodes are gone for good. The command says the risk and asks. Then it restarts the cluster software of this
+node, which forms a cluster with its own configuration and the nodes that it reaches. The absent nodes and all quorum devices lose their votes, and the nodes are
+not fenced. *clquorum reset* gives the votes back.
 @more history@
 Shows the number, the time, the user and the table of each commit. Below the commits of one command it shows the command line, and the message
 if there is one. The cluster keeps the newest 512 commits, at most 1 MiB.
@@ -187,7 +191,8 @@ keys, *undo* refuses, and names that commit, its user and its time. *--dry-run* 
 @more -p@
 installmode is enabled or disabled. takeover\_time is in ms. global\_fencing is prefer3, pathcount, nofencing or
 nofencing-noscrub. fencing\_policy is lease or required. With lease, a lost node counts as dead when it was fenced or when its lease is over; with
-required, only when it was fenced. For quarantine\_deaths and quarantine\_minutes see *clnode unquarantine*. heartbeat\_timeout and
+required, only when it was fenced, by its agents or, if it has none, from all its shared disks. fencing\_action is reboot (in new clusters) or off.
+fencing\_startup\_delay is the time that a node gets to boot when a cluster forms without it, in seconds (default 300). For quarantine\_deaths and quarantine\_minutes see *clnode unquarantine*. heartbeat\_timeout and
 heartbeat\_quantum are in ms, udp\_session\_timeout, loghost\_timeout, transition\_timeout and min\_probe\_timeout in seconds. private\_netaddr is the network of
 the private host names, such as 172.16.0.0. The heartbeat values follow from takeover\_time, so the cluster may refuse to change them.
 @options cluster@

@@ -36,6 +36,7 @@ struct core_update {
 	json_t  *notes;                 /* for the system log: {"level","text","tag": only if it differs from that of the core} */
 	uint64_t due_ms;                /* call `preside` again at this time; 0: never */
 	bool     shutdown;              /* all members leave at this position of the log */
+	nodeset  confirmed;             /* on the president: an administrator says that these absent nodes are off */
 	/* Only from the repository, for the other cores: */
 	char     table[201], tx[128];   /* the table that has changed, and the commit that changed it; "": none */
 	json_t  *finished;              /* commits that have ended: {"tx","n"}, or {"tx","error","busy","stale"}; see ccr.h */

@@ -1,74 +1,86 @@
 #include "base/fence_agent.h"
 
-#include <stdio.h>
-#include <unistd.h>
-
 #include "base/buf.h"
 #include "base/infrastructure.h"
 
 #define TIMEOUT_S 60u
 
-bool fence_level_read(const json_t *table, unsigned node, unsigned level, struct fence_level *ret)
+static const char *first_agent(const json_t *table, unsigned node, unsigned level)
 {
-	_cleanup_free_ char *part = xasprintf("fence.%u", level);
-	unsigned long seconds;
-
-	*ret = (struct fence_level) { .params = infra_below_node(table, node, part) };
-	(void)snprintf(ret->agent, sizeof ret->agent, "%s", ju_str(ret->params, "agent", ""));
-	seconds = strtoul(ju_str(ret->params, "timeout", "0"), NULL, 10);
-	ret->timeout_s = seconds ? (unsigned)seconds : TIMEOUT_S;
-	json_object_del(ret->params, "agent");
-	json_object_del(ret->params, "timeout");
-	if (ret->agent[0])
-		return true;
-	fence_level_done(ret);
-	return false;
+	return ju_strf(table, "", "cluster.nodes.%u.fence.%u.agent", node, level);
 }
 
-void fence_level_done(struct fence_level *level)
+/* "option" is the old name of "action".  A name with a dot belongs to a further device. */
+static bool is_for_the_agent(const char *name)
 {
-	json_decref(level->params);
-	level->params = NULL;
+	return !streq(name, "agent") && !streq(name, "timeout") && !streq(name, "action") && !streq(name, "option") && !strchr(name, '.');
+}
+
+bool fence_device_read(const json_t *table, unsigned node, unsigned level, unsigned number, struct fence_device *ret)
+{
+	const char *name, *action;
+	unsigned long seconds;
+	json_t *v;
+	void *tmp;
+
+	*ret = (struct fence_device) { 0 };
+	if (!*first_agent(table, node, level))
+		return false;
+	if (number == 1)
+		text_printf(ret->name, sizeof ret->name, "fence.%u", level);
+	else
+		text_printf(ret->name, sizeof ret->name, "fence.%u.%u", level, number);
+	ret->params = infra_below_node(table, node, ret->name);
+	text_printf(ret->agent, sizeof ret->agent, "%s", ju_str(ret->params, "agent", ""));
+	seconds = strtoul(ju_str(ret->params, "timeout", "0"), NULL, 10);
+	ret->timeout_s = seconds ? (unsigned)seconds : TIMEOUT_S;
+	action = ju_str(ret->params, "action", "");
+	ret->reboots = strieq(action, "reboot") || (!strieq(action, "off") && streq(infra_cluster(table, CLUSTER_FENCING_ACTION), "reboot"));
+	json_object_foreach_safe(ret->params, tmp, name, v)
+		if (!is_for_the_agent(name))
+			json_object_del(ret->params, name);
+	if (!ret->agent[0])
+		fence_device_done(ret);
+	return ret->agent[0];
+}
+
+void fence_device_done(struct fence_device *device)
+{
+	json_decref(device->params);
+	device->params = NULL;
+}
+
+/* One digit from `least` to `most`, and a dot.  0: the text begins otherwise. */
+static unsigned leading_number(const char *text, unsigned least, unsigned most)
+{
+	unsigned n = (unsigned)(text[0] - '0');
+
+	return n >= least && n <= most && text[1] == '.' ? n : 0;
+}
+
+const char *fence_key_parse(const char *key, unsigned *ret_level, unsigned *ret_number)
+{
+	const char *name = key + strlen("fence.");
+
+	*ret_level = strncmp(key, "fence.", 6) == 0 ? leading_number(name, 1, FENCE_LEVELS_MAX) : 0;
+	if (!*ret_level)
+		return NULL;
+	name += 2;
+	*ret_number = MAX(leading_number(name, 2, FENCE_DEVICES_MAX), 1u);
+	name += *ret_number > 1 ? 2 : 0;
+	return *name && !strpbrk(name, ".= \t\r\n") ? name : NULL;
+}
+
+bool fence_has_agent(const json_t *table, unsigned node)
+{
+	for (unsigned level = 1; level <= FENCE_LEVELS_MAX; level++)
+		if (*first_agent(table, node, level))
+			return true;
+	return false;
 }
 
 bool fence_agent_name_ok(const char *name)
 {
 	return strncmp(name, "fence_", 6) == 0 && strlen(name) < 60 &&
 	       strspn(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-") == strlen(name);
-}
-
-char *fence_agent_path(const char *own_dir, const char *agent)
-{
-	char *path = xasprintf("/usr/sbin/%s", agent);
-
-	if (access(path, X_OK) == 0)
-		return path;
-	free(path);
-	return xasprintf("%s/%s", own_dir, agent);
-}
-
-char *fence_agent_input(const char *action, const json_t *params)
-{
-	struct buf b = { 0 };
-	const char *name;
-	json_t *v;
-
-	buf_printf(&b, "action=%s\n", action);
-	json_object_foreach((json_t *)params, name, v)
-		buf_printf(&b, "%s=%s\n", name, json_string_value(v));
-	return buf_take(&b);
-}
-
-bool fence_agent_has_status(const char *metadata) { return metadata && strstr(metadata, "name=\"status\""); }
-
-const char *fence_agent_reason(char *s, size_t n)
-{
-	char *nl;
-
-	while (n && (s[n - 1] == '\n' || s[n - 1] == '\r' || s[n - 1] == ' '))
-		s[--n] = '\0';
-	if (!n)
-		return "no output";
-	nl = memrchr(s, '\n', n);       /* not strrchr(): the output may contain NUL bytes */
-	return nl ? nl + 1 : *s ? s : "no output";
 }

@@ -22,6 +22,9 @@ static const struct field cluster_fields[INFRA_CLUSTER_COUNT] = {
 	[CLUSTER_MIN_PROBE_TIMEOUT]   = { "properties.min_probe_timeout", "60" },
 	[CLUSTER_PRIVATE_NET]         = { "properties.private_net_number", "172.16.0.0" },
 	[CLUSTER_LEVEL]               = { "properties.level", "1" },
+	[CLUSTER_FENCING_ACTION]      = { "properties.fencing_action", "off" },
+	[CLUSTER_FENCING_STARTUP_DELAY] = { "properties.fencing_startup_delay", "300" },
+	[CLUSTER_FORCED_EPOCH]        = { "properties.forced_epoch", "" },
 };
 static const struct field node_fields[INFRA_NODE_COUNT] = {
 	[NODE_NAME]            = { "name", "" },
@@ -32,7 +35,6 @@ static const struct field node_fields[INFRA_NODE_COUNT] = {
 	[NODE_PRIVATE_NAME]    = { "properties.private_hostname", "" },
 	[NODE_STANDBY]         = { "properties.standby", "" },
 	[NODE_ADDED_BY]        = { "properties.added_by", "" },
-	[NODE_FENCE_AGENT]     = { "fence.1.agent", "" },
 };
 static const struct field link_fields[INFRA_LINK_COUNT] = {
 	[LINK_ADAPTER]   = { "name", "" },

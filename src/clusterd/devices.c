@@ -211,8 +211,9 @@ void devices_request(struct devices *d, const struct ccr *ccr, const json_t *req
 	else if (streq(ju_str(request, "core", ""), inventory_core.name) || streq(ju_str(request, "op", ""), "scan"))
 		child_request(d->devd, request, ju_pack("{ss}", "op", ju_str(request, "op", "")));
 	else
-		child_request(d->quorumd, request, ju_pack("{ss,ss,sO*,sO*}", "op", ju_str(request, "op", ""), "device", ju_str(request, "name", ""),
-							   "keep", json_object_get(request, "keep"), "force", json_object_get(request, "force")));
+		child_request(d->quorumd, request, ju_pack("{ss,ss,sO*,sO*,sO*}", "op", ju_str(request, "op", ""), "device",
+							   ju_str(request, "name", ""), "keep", json_object_get(request, "keep"), "force",
+							   json_object_get(request, "force"), "protect", json_object_get(request, "protect")));
 }
 
 struct devices *devices_new(uv_loop_t *loop, uint32_t self, void (*ended)(void *ctx, const json_t *request, const json_t *result), void *ctx)

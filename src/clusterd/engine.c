@@ -197,7 +197,7 @@ int engine_start(struct engine *e, struct err *err)
 {
 	struct cmm_config config = { .self = e->self, .incarnation = e->config.incarnation, .epoch = e->config.epoch,
 				     .keys = e->config.keys, .synced = e->config.synced, .seen = e->config.seen, .seen_stamp = e->config.seen_stamp,
-				     .amnesia = e->amnesia, .commit = e->config.commit,
+				     .clean = e->config.clean, .amnesia = e->amnesia, .commit = e->config.commit,
 				     .level_min = e->config.level_min, .level_max = e->config.level_max };
 	struct engine_update u = { 0 };
 	int r = cmm_config_read(ccr_table(e->ccr, "infrastructure"), ccr_table_gen(e->ccr, "infrastructure"), e->self,
@@ -228,6 +228,7 @@ struct engine *engine_free(struct engine *e)
 	json_decref(e->held);
 	json_decref(e->commits);
 	json_decref(e->pending);
+	json_decref(e->fence_answers);
 	free(e);
 	return NULL;
 }
@@ -297,6 +298,7 @@ void engine_take(struct engine *e, struct engine_time now, const struct core *co
 	if (c->panic[0] && !u->panic[0])
 		(void)snprintf(u->panic, sizeof u->panic, "%s", c->panic);
 	wake_at(u, c->due_ms);
+	e->confirmed |= c->confirmed;
 	e->hello_stale |= core->state == e->ccr;
 	if (c->table[0])
 		TELL_CORES(e, now, u, table, c->table, c->tx);
@@ -376,8 +378,8 @@ static void shut_down(struct engine *e, struct engine_time now, struct engine_up
 	if (serves_here(e, "this node stays up", u))
 		return;
 	e->leaves = true;
+	engine_cmm_event(e, now, &(struct cmm_event) { .type = CMM_EV_LEAVE, .view = cmm_membership(e->cmm)->ready & ~rgm_serving(e->rgm) }, u);
 	core_push(&u->store, ju_pack("{ss,ss,si}", "op", "mark", "what", "shutdown", "epoch", 0));
-	engine_cmm_event(e, now, &(struct cmm_event) { .type = CMM_EV_LEAVE }, u);
 }
 
 static void note_how_fenced(struct engine *e, const struct cmm_dead *dead)
@@ -394,6 +396,11 @@ static void on_dead(struct engine *e, struct engine_time now, const struct cmm_d
 	note_how_fenced(e, dead);
 }
 
+static void on_fenced(struct engine *e, const struct cmm_fenced *fenced)
+{
+	note_how_fenced(e, &(struct cmm_dead) { .node = fenced->node, .how = DEATH_FENCED, .by = fenced->by });
+}
+
 static void on_ready(struct engine *e, struct engine_time now, const struct engine_ready *ready, struct engine_update *u)
 {
 	TELL_CORES(e, now, u, ready, ready->node, ready->members, ready->ready);
@@ -408,6 +415,8 @@ void engine_apply_log(struct engine *e, struct engine_time now, uint32_t from, c
 		return;
 	if (message.kind == &cmm_messages[CMM_DEAD])    /* cmm of a joiner learns the lost nodes only from the snapshot */
 		on_dead(e, now, message_body(&message), u);
+	else if (message.kind == &cmm_messages[CMM_FENCED])
+		on_fenced(e, message_body(&message));
 	else if (message.kind == &engine_messages[ENGINE_READY])
 		on_ready(e, now, message_body(&message), u);
 	else if (message.kind == &engine_messages[ENGINE_MARK])
@@ -482,6 +491,7 @@ static void send_net(struct engine *e, struct engine_update *u)
 												  .adapters = ju_arr(own, "adapters"),
 												  .measured = ju_obj(own, "measured"),
 												  .clock = e->wall_ahead_ms,
+												  .fence = e->fence_answers,
 												  .failing = e->failing }));
 }
 
@@ -517,16 +527,15 @@ static void take_cmm(struct engine *e, struct engine_time now, struct cmm_update
 		(void)snprintf(to, sizeof u->panic, "%s", c->panic);
 	}
 	if (c->store)
-		core_push(&u->store, ju_pack("{ss,sI,sI,sI,sI,sI,sb}", "op", "epoch", "epoch", (json_int_t)c->store_epoch, "keys",
+		core_push(&u->store, ju_pack("{ss,sI,sI,sI,sI,sI,sb,sI}", "op", "epoch", "epoch", (json_int_t)c->store_epoch, "keys",
 					(json_int_t)c->store_keys, "synced", (json_int_t)c->store_synced, "seen",
 					(json_int_t)c->store_seen, "seen_stamp", (json_int_t)c->store_seen_stamp, "amnesia",
-					c->store_amnesia));
+					c->store_amnesia, "clean", (json_int_t)c->store_clean));
 	for (i = 0; i < c->device_count; i++)
 		core_push(&u->device, ju_pack("{sI,ss,ss,so}", "device", (json_int_t)c->device[i].device, "name",
 					      cmm_config_votes(e->cmm)->device[c->device[i].device].name, "op", cmm_device_op_names[c->device[i].op],
 					      "keep", nodeset_to_json(c->device[i].keep)));
-	for (uint32_t id = nodeset_next(c->fence, 0); id; id = nodeset_next(c->fence, id))
-		core_push(&u->fence, ju_pack("{sI,sI}", "node", (json_int_t)id, "inc", (json_int_t)cmm_lost_incarnation(e->cmm, id)));
+	engine_fence_orders(e, c, u);
 	json_array_foreach(c->notes, i, v) {
 		note(u, "Cluster.CMM", "notice", json_string_value(v));
 		journal(u, now, ju_pack("{ss,ss}", "e", "cmm", "text", json_string_value(v)));
@@ -632,6 +641,16 @@ static void isolate(struct engine *e, struct engine_time now, struct engine_upda
 	wake_at(u, due_ms);             /* last, because engine_cmm_event() overwrites the timer */
 }
 
+static void confirm(struct engine *e, struct engine_time now, struct engine_update *u)
+{
+	uint64_t due_ms = u->timer_ms;
+
+	FOR_EACH_NODE(id, e->confirmed)
+		engine_cmm_event(e, now, &(struct cmm_event) { .type = CMM_EV_CONFIRMED, .node = id }, u);
+	e->confirmed = 0;
+	wake_at(u, due_ms);
+}
+
 static void preside(struct engine *e, struct engine_time now, struct engine_update *u)
 {
 	bool president = engine_is_ready(e) && cmm_is_president(e->cmm);
@@ -722,6 +741,7 @@ static void finish_event(struct engine *e, struct engine_time now, struct engine
 	if (e->synced && !e->leaves)
 		TELL_CORES(e, now, u, work);
 	preside(e, now, u);
+	confirm(e, now, u);
 	send_outbox(e, u);
 	engine_check(e, false);
 }
@@ -795,7 +815,8 @@ void engine_view(struct engine *e, struct engine_time now, nodeset view, uint64_
 static bool is_ordered(const struct message *message)
 {
 	if (message_is_of(message, cmm_messages))
-		return message->kind == &cmm_messages[CMM_READY] || message->kind == &cmm_messages[CMM_DEAD];
+		return message->kind == &cmm_messages[CMM_READY] || message->kind == &cmm_messages[CMM_DEAD] ||
+		       message->kind == &cmm_messages[CMM_FENCED];
 	return !message_is_of(message, ccr_copies) && (!message_is_of(message, engine_messages) || message->kind >= &engine_messages[ENGINE_READY]);
 }
 
@@ -827,8 +848,19 @@ static void on_tail(struct engine *e, struct engine_time now, const struct messa
 	engine_cmm_event(e, now, &(struct cmm_event) { .type = CMM_EV_LEVEL }, u);
 }
 
+static void note_fork(struct engine *e, struct engine_time now, uint32_t id, struct engine_update *u)
+{
+	_cleanup_free_ char *text = xasprintf("CMM: Node %u was a member of a cluster that force-quorum has left behind.", id);
+
+	e->forked |= node_bit(id);
+	note(u, "Cluster.CMM", "error", text);
+	journal(u, now, ju_pack("{ss,ss}", "e", "cmm", "text", text));
+}
+
 static void on_unordered(struct engine *e, struct engine_time now, const struct message *message, struct engine_update *u)
 {
+	if (message->kind == &cmm_messages[CMM_HELLO] && !nodeset_has(e->forked, message->from) && engine_is_forked(e, message_body(message)))
+		note_fork(e, now, message->from, u);
 	if (message_is_of(message, cmm_messages))
 		engine_cmm_event(e, now, &(struct cmm_event) { .type = CMM_EV_MESSAGE, .message = message }, u);
 	else if (message_is_of(message, ccr_copies))
@@ -955,11 +987,23 @@ void engine_device(struct engine *e, struct engine_time now, const json_t *reque
 void engine_fenced(struct engine *e, struct engine_time now, const json_t *request, const char *how, const char *error,
 		   struct engine_update *u)
 {
+	enum cmm_event_type type = streq(ju_str(request, "op", ""), "unfence") ? CMM_EV_UNFENCED : CMM_EV_FENCED;
+
 	begin_event(e, now, u);
 	journal(u, now, ju_pack("{ss,sO,ss,ss}", "e", "fence", "request", (json_t *)request, "how", how ? how : "", "error",
 				error ? error : ""));
-	engine_cmm_event(e, now, &(struct cmm_event) { .type = CMM_EV_FENCED, .node = (uint32_t)ju_int(request, "node", 0),
+	engine_cmm_event(e, now, &(struct cmm_event) { .type = type, .node = (uint32_t)ju_int(request, "node", 0),
+						.epoch = (uint64_t)ju_int(request, "epoch", 0),
 						.incarnation = (uint64_t)ju_int(request, "inc", 0), .how = how, .error = error }, u);
+	finish_event(e, now, u);
+}
+
+void engine_fence_answers(struct engine *e, struct engine_time now, const json_t *answers, struct engine_update *u)
+{
+	begin_event(e, now, u);
+	json_decref(e->fence_answers);
+	e->fence_answers = json_object_size(answers) ? json_deep_copy(answers) : NULL;
+	send_net(e, u);
 	finish_event(e, now, u);
 }
 
@@ -1064,6 +1108,7 @@ static json_t *add_cluster(const struct engine *e, json_t *status)
 
 		status_add_votes(v, e->cmm, infrastructure, id);
 		status_add_release(v, e->cmm, id);
+		engine_fence_status(e, id, v);
 		ju_set_str(v, "fenced", id <= CMM_NODE_ID_MAX ? e->fenced[id] : "");
 		if (nodeset_has(ms->lost, id) && e->lost_ms[id] && e->context.now_ms > e->lost_ms[id] + cmm_timers(e->cmm)->takeover_ms + OVERDUE_MS)
 			ju_set_bool(v, "overdue", true);
@@ -1078,6 +1123,7 @@ static json_t *add_cluster(const struct engine *e, json_t *status)
 	ju_set_str(status, "president", nodeset_has(cmm_view(e->cmm), ms->president) ? rgm_node_name(e->rgm, ms->president) : "");
 	ju_set_int(status, "epoch", (int64_t)ms->epoch);
 	ju_set_int(status, "level", cmm_level(e->cmm));
+	ju_set_bool(status, "fencing_required", cmm_config_votes(e->cmm)->fence_required);
 	ju_set_bool(status, "ready", engine_is_ready(e));
 	ju_set_str(status, "waiting_for", waiting ? waiting : "");
 	ju_set_int(status, "takeover_time_ms", cmm_timers(e->cmm)->takeover_ms);

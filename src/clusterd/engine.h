@@ -20,11 +20,11 @@ struct engine_update {
 	bool    tell_setting, tell_members, tell_count;         /* to failfastd, in this order: see struct cmm_update */
 	bool    acts;                   /* this node may run services, so failfastd panics it when its lease expires */
 	json_t *store;                  /* requests for the disk, strictly in order, each answered by engine_stored():
-					 * {"op":"epoch","epoch":N,"keys":mask,"synced":N,"seen":N,"seen_stamp":N,"amnesia":bool},
+					 * {"op":"epoch","epoch":N,"keys":mask,"synced":N,"seen":N,"seen_stamp":N,"clean":mask,"amnesia":bool},
 					 * {"op":"mark",...}, and those of ccr_update.store */
 	json_t *send;                   /* messages to multicast, in order */
 	json_t *device;                 /* {"device":id,"op":"register"|"take"|"check"|"prepare"|"scrub","keep":[ids]}: engine_device() */
-	json_t *fence;                  /* {"node":id,"inc":N}: engine_fenced() */
+	json_t *fence;                  /* {"op":"fence","node":id,"inc":N}, {"op":"unfence","node":id,"epoch":N}: engine_fenced() */
 	json_t *run, *kill;             /* rgm_update.run, .kill */
 	json_t *answer;                 /* {"client":token,"code":int,"text":str} */
 	json_t *notes;                  /* {"tag","level","text"} for the system log */
@@ -41,7 +41,7 @@ struct engine;
 struct engine_config {
 	uint32_t self;
 	uint64_t incarnation;
-	uint64_t epoch, keys, synced, seen, seen_stamp;         /* values of the last "epoch" request that was stored */
+	uint64_t epoch, keys, synced, seen, seen_stamp, clean;  /* values of the last "epoch" request that was stored */
 	uint32_t level_min, level_max;          /* see cmm_config; 0: the levels of this software */
 	const char *commit;                     /* see cmm_config */
 	struct core more;                       /* one more core, for tests; the caller owns its state */
@@ -69,7 +69,11 @@ void engine_stored(struct engine *e, struct engine_time now, const json_t *reque
 /* A request of update.device has ended.  result: {"result":"ok"|"preempted"|"error","text","keys":[ids]}. */
 void engine_device(struct engine *e, struct engine_time now, const json_t *request, const json_t *result,
 		   struct engine_update *u);
-/* A request of update.fence has ended.  error NULL: the node is off; how: the name of the fence agent. */
+/* False: this request of update.fence must be cancelled. */
+bool engine_fence_wanted(const struct engine *e, const json_t *request);
+/* What the fence devices of other nodes have told this node: {node id: [{"name","agent","power","answered_ms","error"}]}. */
+void engine_fence_answers(struct engine *e, struct engine_time now, const json_t *answers, struct engine_update *u);
+/* A request of update.fence has ended.  error NULL: it has worked; how: the name of the fence agent. */
 void engine_fenced(struct engine *e, struct engine_time now, const json_t *request, const char *how, const char *error,
 		   struct engine_update *u);
 void engine_ran(struct engine *e, struct engine_time now, uint64_t run, const json_t *result, struct engine_update *u);

@@ -23,6 +23,9 @@ struct engine {
 	size_t   core_count;
 	struct core_context context;    /* of the current event */
 	char     fenced[CMM_NODE_ID_MAX + 1][80];       /* how the node was fenced last; "": it is back */
+	nodeset  confirmed;             /* of core_update, until cmm has it */
+	nodeset  forked;                /* nodes that were members of a cluster that force-quorum has left behind */
+	json_t  *fence_answers;         /* see engine_fence_answers() */
 	uint64_t lost_ms[CMM_NODE_ID_MAX + 1];          /* when this node learned that it is lost; 0: it is not lost */
 
 	struct readlog read;
@@ -70,6 +73,11 @@ void engine_take(struct engine *e, struct engine_time now, const struct core *co
 	}
 /* Applies a message that changes the state of the cluster, in the order of the log. */
 void engine_apply_log(struct engine *e, struct engine_time now, uint32_t from, const json_t *m, struct engine_update *u);
+
+/* engine_fence.c */
+void engine_fence_orders(const struct engine *e, const struct cmm_update *c, struct engine_update *u);
+bool engine_is_forked(const struct engine *e, const struct cmm_hello *hello);
+void engine_fence_status(const struct engine *e, uint32_t id, json_t *node);    /* adds to the status of that node */
 
 /* joining.c */
 /* Resets all cores to a snapshot (NULL: to the tables of this node).  -EBADMSG: a core cannot read its part. */

@@ -1,8 +1,10 @@
 /* A slot is a row of 64-bit words in the byte order of the machine:
  *
  *   version 1   magic "EPOCH200"  seq  epoch  keys  synced  amnesia  sum
- *   version 2   magic "EPOCH202"  seq  epoch  keys  synced  amnesia  seen  seen_stamp  sum
+ *   version 2   magic "EPOCH202"  seq  epoch  keys  synced  amnesia  seen  seen_stamp  sum  clean  clean_sum
  *
+ * clean_sum covers sum and clean.  Release 4e63efa leaves the last two words as they are; then they do not
+ * fit, and no node is clean.
  * The record with the number seq is in slot seq % 2. */
 #include "clusterd/epoch_file.h"
 
@@ -20,7 +22,7 @@
 #define MAGIC_2	      0x45504f4348323032ULL
 #define LETTERS_SHIFT 24 /* "EPOCH" stays in all versions */
 
-enum word { MAGIC, SEQ, EPOCH, KEYS, SYNCED, AMNESIA, SEEN, SEEN_STAMP, SUM, WORD_COUNT };
+enum word { MAGIC, SEQ, EPOCH, KEYS, SYNCED, AMNESIA, SEEN, SEEN_STAMP, SUM, CLEAN, CLEAN_SUM, WORD_COUNT };
 enum slot_state { SLOT_EMPTY, SLOT_VALID, SLOT_DAMAGED, SLOT_NEWER };
 
 static int epoch_fd = -1;
@@ -98,6 +100,8 @@ static int read_slots(const char *bytes, size_t len)
 					     .amnesia = best[AMNESIA],
 					     .seen = best[SEEN],
 					     .seen_stamp = best[SEEN_STAMP] };
+	if (best[CLEAN_SUM] == sum_of(best + SUM, 2))
+		last_record.clean = best[CLEAN];
 	return best[MAGIC] == MAGIC_1 ? EPOCH_FILE_VERSION_1 : EPOCH_FILE_GOOD;
 }
 
@@ -112,6 +116,8 @@ static void fill_slot(uint64_t words[static WORD_COUNT], uint64_t seq, const str
 
 	memcpy(words, values, sizeof values);
 	words[SUM] = sum_of(words, SUM);
+	words[CLEAN] = r->clean;
+	words[CLEAN_SUM] = sum_of(words + SUM, 2);
 }
 
 /* The whole file is replaced in one step: a power cut must not leave an empty one for a damaged one. */

@@ -14,6 +14,7 @@ struct epoch_record {
 	uint64_t synced;     /* the newest epoch whose configuration is on this disk; 0: none */
 	uint64_t seen;	     /* the newest epoch that was in force here; 0: none */
 	uint64_t seen_stamp; /* and its stamp, see struct cmm_membership */
+	uint64_t clean;	     /* nodes that need no fencing, as of `epoch`; see cmm/clean.c */
 	bool amnesia;	     /* a table or this record was damaged since then */
 };
 

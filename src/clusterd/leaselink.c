@@ -17,6 +17,7 @@
 #define KEY_LABEL    "parhelion lease 1"        /* for a separate key, so that a packet of corosync is never valid as a beat */
 #define WATCH_MS     500u                       /* this process tells failfastd that it is alive, and checks the lease, at least this often */
 #define HANG_MS      5000u                      /* failfastd panics this node if clusterd has not reported for this time */
+#define STRANGER_MS  10000u                     /* after its last beat; longer than the longest pause between two beats */
 #define ANSWER_MS    12u                        /* failfastd waits 10 ms for the other nodes after the lease has expired */
 #define END_MS       24u                        /* failfastd then takes up to 20 ms to log the reason and to panic the node */
 
@@ -25,7 +26,7 @@ struct leaselink {
 	const struct failfast_shown *shown;     /* NULL: no failfastd */
 	struct cmm_lease lease;
 	bool acts;
-	nodeset nodes;
+	nodeset nodes, strangers;
 	char *addresses;                        /* last ones sent to failfastd */
 	uv_poll_t poll;
 	uv_timer_t watch;
@@ -202,6 +203,23 @@ static void look_at_paths(struct leaselink *l)
 	}
 }
 
+static void look_for_strangers(struct leaselink *l)
+{
+	uint64_t raw_ms = clock_ms(CLOCK_MONOTONIC_RAW);
+	nodeset now = 0;
+
+	FOR_EACH_NODE(id, l->acts ? ~l->nodes : 0) {
+		uint64_t heard_ms = atomic_load(&l->shown->stranger_ns[id]) / 1000000;
+
+		now |= heard_ms && heard_ms + STRANGER_MS > raw_ms ? node_bit(id) : 0;
+	}
+	FOR_EACH_NODE(id, now & ~l->strangers)
+		log_tagged("Cluster.CMM", LOG_ERR, "Node %u was removed, but runs the cluster software; it may be part of a second cluster", id);
+	l->strangers = now;
+}
+
+nodeset leaselink_strangers(const struct leaselink *l) { return l->strangers; }
+
 /* Runs again at the latest when the lease expires: if failfastd hangs, this process must panic the node then. */
 static void on_watch(uv_timer_t *timer)
 {
@@ -211,6 +229,7 @@ static void on_watch(uv_timer_t *timer)
 	told(l, failfast_alive(l->fd, (now_ms + HANG_MS) * 1000000));
 	until_ms = leaselink_show(l)->until_ms;
 	look_at_paths(l);
+	look_for_strangers(l);
 	uv_timer_start(&l->watch, on_watch, l->acts && until_ms > now_ms ? MIN(until_ms - now_ms, WATCH_MS) : WATCH_MS, 0);
 }
 

@@ -20,4 +20,6 @@ void leaselink_take(struct leaselink *link, const struct cmm *cmm, const json_t 
 /* The lease as it is now, on CLOCK_MONOTONIC.  If it has expired, this waits for at most 24 ms, while failfastd asks the other nodes whether
  * this node may go on. */
 const struct cmm_lease *leaselink_show(struct leaselink *link);
+/* Nodes that are not in the configuration, but send beats with the key of the cluster: they were removed, and still run. */
+nodeset leaselink_strangers(const struct leaselink *link);
 void leaselink_stop(struct leaselink *link);            /* call it before an orderly exit of this process */

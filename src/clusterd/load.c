@@ -85,6 +85,7 @@ void node_load(struct node *node)
 	config.synced = record.synced;
 	config.seen = record.seen;
 	config.seen_stamp = record.seen_stamp;
+	config.clean = record.clean;
 	node->engine = engine_new(&config);
 	store_history_load(on_history, on_note, node);
 	if (store_load(on_table, on_note, node, &err) < 0) {

@@ -251,16 +251,25 @@ static void on_long_packets(void *ctx, size_t link, uint32_t from, bool lost)
 
 static void on_lease_over(void *ctx, const char *reason) { node_panic_now(ctx, reason); }
 
-static void on_fenced(void *ctx, const json_t *order, const char *how, const char *error)
+static void on_fenced(void *ctx, const json_t *order, const json_t *answer)
+{
+	const char *by = ju_str(answer, "by", NULL), *error = by ? NULL : ju_str(answer, "error", "no reason");
+	struct node *node = ctx;
+	struct engine_update u;
+
+	if (streq(ju_str(order, "op", ""), "fence"))
+		log_tagged("Cluster.CMM", by ? LOG_NOTICE : LOG_ERR, "Node %d is %sfenced: %s", (int)ju_int(order, "node", 0), by ? "" : "not ",
+			   by ? by : error);
+	engine_fenced(node->engine, node_time(node), order, by, error, &u);
+	node_take(node, &u);
+}
+
+static void on_fence_answers(void *ctx, const json_t *answers)
 {
 	struct node *node = ctx;
 	struct engine_update u;
 
-	if (error)
-		log_tagged("Cluster.CMM", LOG_ERR, "Node %d is not fenced: %s", (int)ju_int(order, "node", 0), error);
-	else
-		log_tagged("Cluster.CMM", LOG_NOTICE, "Node %d is fenced: %s says that it is off", (int)ju_int(order, "node", 0), how);
-	engine_fenced(node->engine, node_time(node), order, how, error, &u);
+	engine_fence_answers(node->engine, node_time(node), answers, &u);
 	node_take(node, &u);
 }
 
@@ -268,7 +277,7 @@ static bool fence_is_wanted(void *ctx, const json_t *order)
 {
 	const struct node *node = ctx;
 
-	return cmm_fence_wanted(engine_cmm(node->engine), (uint32_t)ju_int(order, "node", 0), (uint64_t)ju_int(order, "inc", 0));
+	return engine_fence_wanted(node->engine, order);
 }
 
 static void touch_devices(struct node *node, const json_t *requests, const json_t *orders)
@@ -286,6 +295,8 @@ static void touch_devices(struct node *node, const json_t *requests, const json_
 	fence_cancel(node->fence, fence_is_wanted, node);
 	json_array_foreach(orders, i, v)
 		fence_order(node->fence, infrastructure(node), v);
+	fence_watch_look(node->fence_watch, infrastructure(node), ccr_table_gen(ccr, "infrastructure"),
+			 !engine_is_ready(node->engine) || cmm_membership(engine_cmm(node->engine))->lost);
 }
 
 void node_take(struct node *node, struct engine_update *u)
@@ -595,6 +606,10 @@ static void on_signal(uv_signal_t *handle, int signum)
 	json_t *request;
 
 	(void)signum;
+	if (!engine_is_ready(node->engine) && cmm_in_force(engine_cmm(node->engine))) {         /* else the members would fence it */
+		engine_leave(node->engine, node_time(node), &u);
+		node_take(node, &u);
+	}
 	if (!engine_is_ready(node->engine))
 		end_process(node, 0);
 	if (node->stopping)
@@ -668,6 +683,7 @@ int main(int argc, char **argv)
 	node.journal = journal_new(node.loop);
 	node.devices = devices_new(node.loop, node.self, on_device, &node);
 	node.fence = fence_new(node.loop, on_fenced, &node);
+	node.fence_watch = fence_watch_new(node.loop, node.self, on_fence_answers, &node);
 	node.secrets = secrets_new(node.loop, node.self);
 	secrets_update(node.secrets, on_infrastructure(&node));
 	node.scaler = scaler_new(node.loop, node.self, methods_go_on, &node);

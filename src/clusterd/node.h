@@ -7,6 +7,7 @@
 #include "clusterd/devices.h"
 #include "clusterd/engine.h"
 #include "clusterd/fence.h"
+#include "clusterd/fence_watch.h"
 #include "clusterd/journal.h"
 #include "clusterd/leaselink.h"
 #include "clusterd/netstate.h"
@@ -42,6 +43,7 @@ struct node {
 	struct scaler *scaler;
 	struct devices *devices;
 	struct fence *fence;
+	struct fence_watch *fence_watch;
 	struct secrets *secrets;
 	uint64_t devices_gen;           /* generation of the tables that devices got last */
 	struct nodelist *nodelist;      /* NULL: there is no corosync */

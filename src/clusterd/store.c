@@ -354,6 +354,7 @@ static void start_writing(struct store_queue *q)
 		.epoch = (uint64_t)ju_int(request, "epoch", 0), .keys = (uint64_t)ju_int(request, "keys", 0),
 		.synced = (uint64_t)ju_int(request, "synced", 0), .amnesia = ju_bool(request, "amnesia", false),
 		.seen = (uint64_t)ju_int(request, "seen", 0), .seen_stamp = (uint64_t)ju_int(request, "seen_stamp", 0),
+		.clean = (uint64_t)ju_int(request, "clean", 0),
 	};
 	uv_queue_work(q->loop, &q->work, write_requests, worked);
 }

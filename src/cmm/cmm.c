@@ -52,6 +52,7 @@ void cmm_store(struct cmm *cmm, uint64_t epoch, struct cmm_update *u)
 	u->store_synced = cmm->synced_epoch;
 	u->store_seen = cmm->seen_epoch;
 	u->store_seen_stamp = cmm->seen_stamp;
+	u->store_clean = cmm->clean;
 	u->store_amnesia = cmm->amnesia;
 }
 
@@ -195,7 +196,7 @@ static void send_hello(struct cmm *cmm, nodeset view, struct cmm_update *u)
 		.generation = cmm->config.votes.generation, .epoch = cmm->storing_epoch,
 		.synced = cmm->synced_epoch, .amnesia = cmm->amnesia, .seen = cmm->seen_epoch, .stamp = cmm->seen_stamp,
 		.longest_ms = cmm->longest_ms, .place = cmm->place.count, .tables = cmm->tables,
-		.offers_count = cmm->offered_count,
+		.offers_count = cmm->offered_count, .clean = cmm->clean,
 	};
 
 	hello.greeting.view = view;
@@ -391,6 +392,7 @@ static void maybe_propose(struct cmm *cmm, struct cmm_update *u)
 	next.epoch++;
 	next.stamp = new_stamp(cmm);
 	next.formed = !anybody_ready(cmm);
+	next.clean = clean_agreed(cmm);
 	next.devices_count = quorum_states(cmm, next.devices);
 	cmm->proposed = true;
 	cmm_send(u, CMM_EPOCH, &next);
@@ -512,6 +514,7 @@ static void on_epoch(struct cmm *cmm, const struct cmm_event *event, struct cmm_
 	cmm->proposal = xcalloc(1, sizeof *cmm->proposal);
 	*cmm->proposal = (struct cmm_proposal) { .epoch = *epoch, .from = event->message->from };
 	cmm->stored = 0;
+	cmm->clean = epoch->clean;
 	quorum_learn(cmm, epoch);
 	cmm_store(cmm, epoch->epoch, u);
 }
@@ -588,7 +591,10 @@ static void take_on(struct cmm *cmm, const struct cmm_proposal *proposal, uint64
 	else
 		cmm_store(cmm, m->epoch, u);
 	quorum_look_soon(cmm, now_ms);
-	cmm->dead_sent = cmm->declared = cmm->fencing = 0;
+	cmm->dead_sent = cmm->declared = cmm->fencing = cmm->fence_said = 0;
+	cmm->unfence = UNFENCE_DUE;
+	if (!cmm->joined_ms)
+		cmm->joined_ms = now_ms;
 	cmm->restored = false;
 	cmm->place = (struct cmm_place) { 0 };
 	u->activated = true;
@@ -722,16 +728,18 @@ static void on_view(struct cmm *cmm, const struct cmm_event *event, struct cmm_u
 
 static void on_leave(struct cmm *cmm, const struct cmm_event *event, struct cmm_update *u)
 {
-	(void)u;
 	cmm->left |= node_bit(event->message->from);
+	clean_add(cmm, node_bit(event->message->from), u);
 }
 
-/* A node becomes ready when it has the state of the cluster and a lease. */
+/* A node becomes ready when it has the state of the cluster and a lease, and is not fenced any more. */
 static void say_ready(struct cmm *cmm, uint64_t now_ms, struct cmm_update *u)
 {
 	if (cmm->leaving)               /* this node has sent `leave`: the other nodes count it as dead */
 		return;
 	if (!cmm->synced || !lease_is_fresh(cmm, now_ms))
+		return;
+	if (!unfence_is_done(cmm, u))
 		return;
 	cmm->synced = false;
 	cmm_send(u, CMM_READY, &(struct cmm_ready) { .epoch = cmm->membership.epoch });
@@ -744,7 +752,7 @@ static void on_message(struct cmm *cmm, const struct cmm_event *event, struct cm
 		[CMM_STOPPED] = lease_on_stopped, [CMM_READY] = on_ready,       [CMM_DEAD] = lost_on_dead,
 		[CMM_LEAVE] = on_leave,         [CMM_TAKE] = quorum_on_take,    [CMM_TAKEN] = quorum_on_taken,
 		[CMM_KEY] = quorum_on_key,      [CMM_RACE] = race_on_race,      [CMM_WON] = race_on_won,
-		[CMM_STRANGER] = greeting_on_stranger,
+		[CMM_FENCED] = fence_orders_on_fenced, [CMM_STRANGER] = greeting_on_stranger,
 	};
 
 	if (nodeset_has(cmm->view, event->message->from) || event->missed)
@@ -764,6 +772,7 @@ static uint64_t next_timer_ms(const struct cmm *cmm)
 	if (cmm->synced && !cmm->leaving)       /* say_ready() waits for a fresh lease */
 		sooner(&due, cmm->now_ms + cmm->config.timers.beat_ms);
 	sooner(&due, lost_due_ms(cmm));
+	sooner(&due, fence_orders_due_ms(cmm));
 	return due;
 }
 
@@ -808,7 +817,9 @@ void cmm_step(struct cmm *cmm, const struct cmm_event *event, struct cmm_update 
 	case CMM_EV_TIMER:   break;
 	case CMM_EV_DEVICE:  quorum_ended(cmm, event, u); break;
 	case CMM_EV_ISOLATED: lost_on_isolated(cmm, event, u); break;
-	case CMM_EV_FENCED:  lost_on_fenced(cmm, event, u); break;
+	case CMM_EV_FENCED:  fence_orders_ended(cmm, event, u); break;
+	case CMM_EV_UNFENCED: unfence_ended(cmm, event, u); break;
+	case CMM_EV_CONFIRMED: fence_orders_confirmed(cmm, event->node, u); break;
 	case CMM_EV_RESTORED:
 		if (cmm->in_force)
 			now_synced(cmm, u);
@@ -816,6 +827,7 @@ void cmm_step(struct cmm *cmm, const struct cmm_event *event, struct cmm_update 
 	case CMM_EV_SYNCED:  cmm->synced = cmm->in_force; break;
 	case CMM_EV_LEAVE:
 		cmm->leaving = true;
+		clean_add(cmm, event->view, u);
 		cmm_send(u, CMM_LEAVE, &(struct cmm_leave) { 0 });
 		break;
 	case CMM_EV_COUNT:
@@ -826,6 +838,7 @@ void cmm_step(struct cmm *cmm, const struct cmm_event *event, struct cmm_update 
 		return;
 	go_on(cmm, event->now_ms, u);
 	lost_announce(cmm, event->now_ms, u);
+	fence_orders_give(cmm, u);
 	say_ready(cmm, event->now_ms, u);
 	lease_tell(cmm, u);
 	u->timer_ms = next_timer_ms(cmm);
@@ -850,6 +863,7 @@ struct cmm *cmm_new(const struct cmm_config *config)
 	cmm->synced_epoch = config->synced;
 	cmm->seen_epoch = cmm->seen_stored = config->seen;
 	cmm->seen_stamp = config->seen_stamp;
+	cmm->clean = config->clean;
 	cmm->amnesia = config->amnesia;
 	quorum_start(cmm);
 	return cmm;
@@ -972,6 +986,8 @@ static char *waiting_for_knowledge(const struct cmm *cmm)
 
 char *cmm_waiting_for(const struct cmm *cmm)
 {
+	char *unfencing;
+
 	if (cmm_is_ready(cmm))
 		return NULL;
 	if (nodeset_has(cmm->excluded, cmm->config.self))
@@ -986,6 +1002,8 @@ char *cmm_waiting_for(const struct cmm *cmm)
 		return waiting_for_knowledge(cmm);
 	if (cmm->membership.epoch == 0 || !nodeset_has(cmm->membership.members, cmm->config.self))
 		return xstrdup("waiting for the membership to be agreed");
+	if (cmm->synced && lease_is_fresh(cmm, cmm->now_ms) && (unfencing = unfence_waiting_for(cmm)))
+		return unfencing;
 	if (cmm->synced)
 		return xasprintf("waiting for a majority to confirm the beats of this node (UDP packets to port %u)", LEASE_PORT);
 	return xstrdup("waiting for the configuration from a member");

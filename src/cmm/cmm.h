@@ -33,7 +33,8 @@ struct cmm_votes {
 	uint32_t level;                                 /* committed by the administrator; 0 counts as 1 */
 	uint32_t takeover_ms;
 	uint32_t takeover_highest_ms;                   /* the longest takeover_time ever configured; 0: the current one */
-	bool     fence_required;                        /* a lost node of `fence` is dead only when it has been fenced */
+	bool     fence_required;                        /* a lost node is dead only when it has been fenced */
+	uint32_t startup_delay_ms;                      /* before a node is fenced that was missing from the start */
 };
 
 struct cmm_config {
@@ -44,6 +45,7 @@ struct cmm_config {
 	uint64_t keys;                                  /* devices (bit id) where this node's key may be used */
 	uint64_t seen, seen_stamp;                      /* the newest epoch that was in force here */
 	uint64_t synced;                                /* the newest epoch whose configuration is on this disk; 0: none */
+	nodeset  clean;                                 /* need no fencing, as of `epoch`; see clean.c */
 	bool     amnesia;                               /* a part of the configuration was lost since then */
 	uint32_t level_min, level_max;                  /* for tests; 0 stands for CMM_LEVEL_MIN and CMM_LEVEL */
 	const char *commit;                             /* of the source of this software; must outlive the monitor.  NULL: unknown */
@@ -83,6 +85,8 @@ enum cmm_event_type {
 	CMM_EV_DEVICE,          /* an operation of update.device has ended: it has no further effect */
 	CMM_EV_ISOLATED,        /* a node of cmm_expired() cannot write to shared disks any more */
 	CMM_EV_FENCED,          /* an order of update.fence has ended */
+	CMM_EV_UNFENCED,        /* update.unfence has ended */
+	CMM_EV_CONFIRMED,       /* an administrator says that an absent node is off */
 	CMM_EV_RESTORED,        /* the configuration of the epoch in force is being stored; later writes are newer */
 	CMM_EV_SYNCED,          /* this node has applied and stored the snapshot */
 	CMM_EV_LEAVE,           /* this node has to leave the cluster in order */
@@ -102,19 +106,19 @@ struct cmm_device_request { uint32_t device; enum cmm_device_op op; nodeset keep
 struct cmm_event {
 	enum cmm_event_type type;
 	uint64_t now_ms;                /* CLOCK_MONOTONIC */
-	nodeset  view;                  /* VIEW */
+	nodeset  view;                  /* VIEW.  LEAVE: the nodes that leave at this position of the log, too */
 	uint64_t ring;                  /* VIEW: id of the ring; the next ring may have the same members */
 	const struct message *message;  /* MESSAGE: of cmm_messages */
 	bool     missed;                /* MESSAGE: comes late; other members read it while the epoch was in force */
 	const struct lease_report *report;      /* REPORT */
-	uint64_t epoch, keys, seen;     /* STORED: the values of update.store_... that are durable now */
-	const char *error;              /* STORED, FENCED, DEVICE: why it failed; NULL: success */
+	uint64_t epoch, keys, seen;     /* STORED: the values of update.store_... that are durable now.  UNFENCED: the epoch of the order */
+	const char *error;              /* STORED, FENCED, UNFENCED, DEVICE: why it failed; NULL: success */
 	uint32_t device;                /* DEVICE */
 	enum cmm_device_op op;          /* DEVICE */
 	enum cmm_device_result result;  /* DEVICE */
 	nodeset  keys_seen;             /* DEVICE: nodes whose keys are on it */
 	int64_t  wall_ms;               /* DEVICE: time of the operation, for people */
-	uint32_t node;                  /* ISOLATED, FENCED */
+	uint32_t node;                  /* ISOLATED, FENCED, CONFIRMED */
 	uint64_t incarnation;           /* FENCED */
 	const char *how;                /* for people.  FENCED: the agent, as "fence_ipmilan"; ISOLATED: the disks, "" when there are none */
 };
@@ -124,6 +128,7 @@ struct cmm_update {
 	char     panic[256];            /* not empty: panic this node with this reason */
 	bool     store;                 /* make epoch and keys durable together, then CMM_EV_STORED */
 	uint64_t store_epoch, store_keys, store_synced, store_seen, store_seen_stamp;
+	nodeset  store_clean;
 	bool     store_amnesia;
 	json_t  *send;                  /* array of messages to multicast, in order; NULL: none */
 	bool     tell_setting, tell_members, tell_count;        /* to failfastd, in this order: cmm_lease_setting() ... */
@@ -134,6 +139,7 @@ struct cmm_update {
 	struct cmm_device_request device[CMM_DEVICE_ID_MAX];    /* device_count of them, one at a time for each device */
 	size_t   device_count;
 	nodeset  fence;                 /* power these nodes off or reset them, see cmm_lost_incarnation(); then CMM_EV_FENCED */
+	bool     unfence;               /* undo what fence agents did to the storage of this node; then CMM_EV_UNFENCED */
 	bool     withdraw;              /* leave the log: the others run software that does not fit.  The next view is a new try */
 	bool     view_changed;          /* see cmm_view() */
 	bool     activated;             /* a new epoch is in force, see cmm_membership() */
@@ -234,7 +240,12 @@ void     cmm_set_failing_devices(struct cmm *cmm, uint32_t node, uint64_t device
 /* On the president: lost nodes whose leases are over.  CMM_EV_ISOLATED then declares each of them dead. */
 nodeset cmm_expired(const struct cmm *cmm);
 uint64_t cmm_lost_incarnation(const struct cmm *cmm, uint32_t id);      /* 0: any */
-/* False: the fence agent can be stopped, because the node is back or declared dead, or this node is not the president any more. */
+/* Must such a node be shut out of its shared disks first, however long that takes?  That is its only fencing. */
+bool cmm_needs_disk_fencing(const struct cmm *cmm, uint32_t id);
+nodeset cmm_clean(const struct cmm *cmm);               /* absent nodes that need no fencing (clean.c) */
+nodeset cmm_unfenced(const struct cmm *cmm);            /* absent nodes that their agents still have to fence */
+bool cmm_fencing_is_delayed(const struct cmm *cmm, uint32_t id);        /* one of these, that may still be booting */
+/* False: the fence agent can be stopped, because the node is back or fenced, or this node is not the president any more. */
 bool cmm_fence_wanted(const struct cmm *cmm, uint32_t id, uint64_t incarnation);
 /* failfastd panics this node when its lease is over.  After a pause of the machine clusterd may run before failfastd does; it must not
  * act on anything then. */

@@ -5,6 +5,7 @@
 #include <stdio.h>
 
 #include "base/buf.h"
+#include "base/fence_agent.h"
 #include "base/infrastructure.h"
 #include "base/json.h"
 
@@ -18,7 +19,7 @@ static void read_node(const json_t *table, uint32_t id, struct cmm_votes *votes)
 {
 	votes->configured |= node_bit(id);
 	votes->node[id] = number_of(infra_node(table, id, NODE_VOTES), 1);
-	if (*infra_node(table, id, NODE_FENCE_AGENT))
+	if (fence_has_agent(table, id))
 		votes->fence |= node_bit(id);
 }
 
@@ -38,6 +39,7 @@ void cmm_votes_read(const json_t *table, uint64_t generation, struct cmm_votes *
 {
 	*ret = (struct cmm_votes) { .generation = generation,
 				    .fence_required = streq(infra_cluster(table, CLUSTER_FENCING_POLICY), "required"),
+				    .startup_delay_ms = number_of(infra_cluster(table, CLUSTER_FENCING_STARTUP_DELAY), 0) * 1000,
 				    .level = number_of(infra_cluster(table, CLUSTER_LEVEL), 1),
 				    .takeover_ms = number_of(infra_cluster(table, CLUSTER_TAKEOVER_MS), TAKEOVER_TIME_DEFAULT_MS),
 				    .takeover_highest_ms = number_of(infra_cluster(table, CLUSTER_TAKEOVER_HIGHEST_MS), 0) };

@@ -17,27 +17,36 @@ void lost_add(struct cmm *cmm, uint32_t id, uint64_t incarnation)
 	cmm->fence_due_ms[id] = 0;
 }
 
-#define FENCE_RETRY_MS 1000u
+static bool must_be_fenced(const struct cmm *cmm, uint32_t id)
+{
+	return cmm->config.votes.fence_required && !nodeset_has(cmm->clean, id);
+}
+
+/* At level 1 no administrator could confirm that the node is off, so its groups might wait for ever. */
+bool cmm_needs_disk_fencing(const struct cmm *cmm, uint32_t id)
+{
+	return must_be_fenced(cmm, id) && cmm_level(cmm) >= 2;
+}
 
 /* When the last promises of all members to a lost node are over.  0: not known yet, or waiting is not enough (fencing is required). */
 static uint64_t dead_due_ms(const struct cmm *cmm, uint32_t id)
 {
 	if (nodeset_has(cmm->left, id))
 		return 1;       /* at once */
-	if (cmm->config.votes.fence_required && nodeset_has(cmm->config.votes.fence, id))
+	if (must_be_fenced(cmm, id) && nodeset_has(cmm->config.votes.fence, id))
 		return 0;
 	return lease_all_stopped(cmm) ? MAX(cmm->promised_ms[id], (uint64_t)1) : 0;
 }
 
-static bool speaks_for_cluster(const struct cmm *cmm)
+bool cmm_speaks_for_cluster(const struct cmm *cmm)
 {
 	return cmm_is_president(cmm) && !cmm->proposal && cmm->in_force && !cmm->leaving;
 }
 
-static void say_dead(struct cmm *cmm, uint32_t id, enum cmm_death how, const char *by, uint64_t now_ms, struct cmm_update *u)
+void lost_say_dead(struct cmm *cmm, uint32_t id, enum cmm_death how, const char *by, struct cmm_update *u)
 {
 	const struct cmm_dead dead = { .node = id, .incarnation = cmm->lost_incarnation[id], .how = how, .by = by,
-				       .silent_ms = cmm->lease.heard_ms[id] ? now_ms - cmm->lease.heard_ms[id] : 0 };
+				       .silent_ms = cmm->lease.heard_ms[id] ? cmm->now_ms - cmm->lease.heard_ms[id] : 0 };
 
 	cmm->dead_sent |= node_bit(id);
 	cmm_send(u, CMM_DEAD, &dead);
@@ -47,7 +56,7 @@ nodeset cmm_expired(const struct cmm *cmm)
 {
 	nodeset expired = 0;
 
-	if (speaks_for_cluster(cmm) && !cmm->stale)
+	if (cmm_speaks_for_cluster(cmm) && !cmm->stale)
 		FOR_EACH_NODE(id, cmm->membership.lost & ~cmm->dead_sent & ~cmm->left) {
 			uint64_t due = dead_due_ms(cmm, id);
 
@@ -60,7 +69,7 @@ nodeset cmm_expired(const struct cmm *cmm)
 void lost_on_isolated(struct cmm *cmm, const struct cmm_event *event, struct cmm_update *u)
 {
 	if (nodeset_has(cmm_expired(cmm), event->node))
-		say_dead(cmm, event->node, DEATH_LEASE, event->how ? event->how : "", event->now_ms, u);
+		lost_say_dead(cmm, event->node, DEATH_LEASE, event->how ? event->how : "", u);
 }
 
 /* A lost node is dead when it has sent `leave`, when its lease is over and it is isolated, or when a fence agent has succeeded. */
@@ -69,22 +78,17 @@ void lost_announce(struct cmm *cmm, uint64_t now_ms, struct cmm_update *u)
 	/* If this node was paused, the cluster may have gone on without it, and the lost node may be a member again, which must not be
 	 * fenced.  So this node acts only if at least half of its lease is left: then a majority has confirmed it a moment ago. */
 	cmm->stale = !lease_is_fresh(cmm, now_ms);
-	if (!speaks_for_cluster(cmm) || cmm->stale)
+	if (!cmm_speaks_for_cluster(cmm) || cmm->stale)
 		return;
 	FOR_EACH_NODE(id, cmm->membership.lost & ~cmm->dead_sent & cmm->left)
-		say_dead(cmm, id, DEATH_LEFT, "", now_ms, u);
-	FOR_EACH_NODE(id, cmm->membership.lost & ~cmm->dead_sent & ~cmm->fencing & cmm->config.votes.fence)
-		if (now_ms >= cmm->fence_due_ms[id]) {
-			cmm->fencing |= node_bit(id);
-			u->fence |= node_bit(id);
-		}
+		lost_say_dead(cmm, id, DEATH_LEFT, "", u);
 }
 
 uint64_t lost_due_ms(const struct cmm *cmm)
 {
 	uint64_t due = 0;
 
-	if (!speaks_for_cluster(cmm) || !cmm->membership.lost)
+	if (!cmm_speaks_for_cluster(cmm) || !cmm->membership.lost)
 		return 0;
 	if (cmm->stale)
 		return cmm->now_ms + cmm->config.timers.beat_ms;
@@ -93,25 +97,8 @@ uint64_t lost_due_ms(const struct cmm *cmm)
 
 		if (when > cmm->now_ms)
 			sooner(&due, when);
-		if (nodeset_has(cmm->config.votes.fence & ~cmm->fencing, id))
-			sooner(&due, MAX(cmm->fence_due_ms[id], 1u));
 	}
 	return due;
-}
-
-void lost_on_fenced(struct cmm *cmm, const struct cmm_event *event, struct cmm_update *u)
-{
-	uint32_t id = event->node;
-
-	cmm->fencing &= ~node_bit(id);
-	if (event->error) {
-		cmm_note(u, "CMM: Node %u could not be fenced: %s", id, event->error);
-		cmm->fence_due_ms[id] = event->now_ms + FENCE_RETRY_MS;
-		return;
-	}
-	/* The result counts only for the incarnation that was lost: the node may be back, or another node may be president. */
-	if (cmm_fence_wanted(cmm, id, event->incarnation))
-		say_dead(cmm, id, DEATH_FENCED, event->how ? event->how : "", event->now_ms, u);
 }
 
 void lost_on_dead(struct cmm *cmm, const struct cmm_event *event, struct cmm_update *u)
@@ -121,6 +108,8 @@ void lost_on_dead(struct cmm *cmm, const struct cmm_event *event, struct cmm_upd
 	if (!cmm->in_force && !event->missed)
 		return;         /* the president of the next epoch declares the node dead again */
 	cmm->declared |= node_bit(dead->node);
+	if (dead->how != DEATH_LEASE || !nodeset_has(cmm->config.votes.fence, dead->node))
+		clean_add(cmm, node_bit(dead->node) & ~cmm->membership.members, u);
 	if (nodeset_has(cmm->membership.lost, dead->node))
 		declare_dead(cmm, dead->node, cmm_death_names[dead->how], u);
 }
@@ -128,10 +117,4 @@ void lost_on_dead(struct cmm *cmm, const struct cmm_event *event, struct cmm_upd
 uint64_t cmm_lost_incarnation(const struct cmm *cmm, uint32_t id)
 {
 	return cmm->lost_incarnation[id];
-}
-
-bool cmm_fence_wanted(const struct cmm *cmm, uint32_t id, uint64_t incarnation)
-{
-	return speaks_for_cluster(cmm) && nodeset_has(cmm->membership.lost & ~cmm->dead_sent, id) &&
-	       cmm->lost_incarnation[id] == incarnation;
 }

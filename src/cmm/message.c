@@ -28,6 +28,7 @@ static const struct record_field hello[] = {
 	FIELD(struct cmm_hello, amnesia, .optional = true),
 	FIELD(struct cmm_hello, seen),
 	FIELD(struct cmm_hello, stamp),
+	FIELD(struct cmm_hello, clean, .optional = true),
 	FIELD(struct cmm_hello, active, .optional = true),
 	FIELD(struct cmm_hello, since, .optional = true),
 	FIELD(struct cmm_hello, longest_ms),
@@ -52,6 +53,7 @@ static const struct record_field epoch[] = {
 	FIELD(struct cmm_epoch, stamp),
 	FIELD(struct cmm_epoch, formed),
 	FIELD(struct cmm_epoch, level),
+	FIELD(struct cmm_epoch, clean, .optional = true),
 	LIST_FIELD(struct cmm_epoch, members, epoch_member),
 	LIST_FIELD(struct cmm_epoch, devices, cmm_device_state_fields, .optional = true),
 	{ 0 }
@@ -80,6 +82,8 @@ static const struct record_field dead[] = {
 	FIELD(struct cmm_dead, silent_ms, .optional = true),
 	{ 0 }
 };
+
+static const struct record_field fenced[] = { NODE_FIELD(struct cmm_fenced, node), FIELD(struct cmm_fenced, by), { 0 } };
 
 static const struct record_field take[] = {
 	NODES_FIELD(struct cmm_take, view), FIELD(struct cmm_take, devices), { 0 }
@@ -112,6 +116,7 @@ const struct message_kind cmm_messages[CMM_MESSAGE_COUNT + 1] = {
 	[CMM_KEY]     = MESSAGE_KIND("device.key", struct cmm_key, key),
 	[CMM_RACE]    = MESSAGE_KIND("device.race", struct cmm_race, race),
 	[CMM_WON]     = MESSAGE_KIND("device.won", struct cmm_won, won),
+	[CMM_FENCED]  = MESSAGE_KIND("fenced", struct cmm_fenced, fenced),
 	[CMM_STRANGER] = MESSAGE_KIND("stranger", struct cmm_greeting, stranger),
 };
 

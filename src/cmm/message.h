@@ -8,7 +8,7 @@
 
 enum cmm_message_type {
 	CMM_HELLO, CMM_EPOCH, CMM_STORED, CMM_STOPPED, CMM_READY, CMM_DEAD, CMM_LEAVE,
-	CMM_TAKE, CMM_TAKEN, CMM_KEY, CMM_RACE, CMM_WON,
+	CMM_TAKE, CMM_TAKEN, CMM_KEY, CMM_RACE, CMM_WON, CMM_FENCED,
 	CMM_STRANGER,                   /* never sent: cmm_read_stranger() */
 	CMM_MESSAGE_COUNT
 };
@@ -37,6 +37,7 @@ struct cmm_hello {
 	uint64_t synced;                /* the newest epoch whose configuration is on its disk */
 	bool     amnesia;               /* a part of that configuration was lost */
 	uint64_t seen, stamp;           /* the newest epoch that was in force on the sender */
+	nodeset  clean;                 /* by its record of `epoch`; see clean.c */
 	uint64_t active, since;         /* ready: the epoch it is a member of, and the first one */
 	uint32_t longest_ms;            /* the longest lease + margin that any node may still use */
 	uint64_t place;                 /* how far it has read the log in that epoch */
@@ -58,6 +59,7 @@ struct cmm_epoch {
 	uint64_t epoch, stamp;          /* two proposals may have the same epoch number, but never the same stamp */
 	bool     formed;                /* no node was ready before */
 	uint32_t level;
+	nodeset  clean;
 	struct cmm_epoch_member members[NODE_ID_MAX];
 	size_t   members_count;
 	struct cmm_device_state devices[DEVICE_ID_MAX];
@@ -91,6 +93,9 @@ struct cmm_dead {
 	const char *by;                 /* the fence agent, or the shared disks from which the node was fenced; "": none */
 	uint64_t silent_ms;             /* since its last beat; 0: unknown */
 };
+
+/* Sent by the president, from level 2 on: a node is fenced that was declared dead before. */
+struct cmm_fenced { uint32_t node; const char *by; };
 
 /* devices: bit id. */
 struct cmm_take { nodeset view; uint64_t devices; };    /* each node that can take one of these devices for the view does so */

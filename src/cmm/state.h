@@ -74,6 +74,8 @@ struct cmm_proposal {
 	uint64_t place;                 /* position in the log at which the ring broke, if the epoch was not in force then */
 };
 
+enum unfence_state { UNFENCE_DUE, UNFENCE_RUNS, UNFENCE_DONE };
+
 struct cmm {
 	struct cmm_config config;
 	struct cmm_membership membership;
@@ -134,6 +136,12 @@ struct cmm {
 	uint64_t lost_incarnation[CMM_NODE_ID_MAX + 1];
 	uint64_t fence_due_ms[CMM_NODE_ID_MAX + 1];     /* the next try; 0: at once */
 	nodeset  fencing;               /* nodes that are being fenced, by order of this president */
+	nodeset  fence_said;            /* nodes that this president has reported as fenced in this epoch */
+	nodeset  clean;                 /* of the record of storing_epoch */
+	uint64_t joined_ms;             /* when the first epoch came into force here */
+	enum unfence_state unfence;     /* of this node, in this epoch */
+	uint64_t unfence_due_ms;
+	char     unfence_error[200];
 	nodeset  declared;              /* nodes declared dead in the log since the epoch came into force */
 	nodeset  left;                  /* nodes that have sent leave: dead without a wait */
 	bool     stale;                 /* less than half of the lease is left: this node must not declare nodes dead or order fencing */
@@ -178,11 +186,26 @@ uint64_t lease_patience_ms(const struct cmm *cmm, uint64_t now_ms);     /* until
 
 /* dead_nodes.c */
 void lost_add(struct cmm *cmm, uint32_t id, uint64_t incarnation);
-void lost_announce(struct cmm *cmm, uint64_t now_ms, struct cmm_update *u);     /* on the president: declares nodes dead, orders fencing */
+void lost_announce(struct cmm *cmm, uint64_t now_ms, struct cmm_update *u);     /* on the president: declares nodes dead that have left */
+bool cmm_speaks_for_cluster(const struct cmm *cmm);             /* is president of an epoch in force */
+void lost_say_dead(struct cmm *cmm, uint32_t id, enum cmm_death how, const char *by, struct cmm_update *u);
 void lost_on_dead(struct cmm *cmm, const struct cmm_event *event, struct cmm_update *u);
 void lost_on_isolated(struct cmm *cmm, const struct cmm_event *event, struct cmm_update *u);
-void lost_on_fenced(struct cmm *cmm, const struct cmm_event *event, struct cmm_update *u);
 uint64_t lost_due_ms(const struct cmm *cmm);                    /* when to call lost_announce() again; 0: never */
+
+/* clean.c */
+nodeset clean_agreed(const struct cmm *cmm);                    /* for the next proposal; call it when all hellos are in */
+void clean_add(struct cmm *cmm, nodeset nodes, struct cmm_update *u);
+
+/* fence_orders.c */
+void fence_orders_give(struct cmm *cmm, struct cmm_update *u);
+uint64_t fence_orders_due_ms(const struct cmm *cmm);            /* when to call that again; 0: never */
+void fence_orders_ended(struct cmm *cmm, const struct cmm_event *event, struct cmm_update *u);
+void fence_orders_confirmed(struct cmm *cmm, uint32_t id, struct cmm_update *u);
+void fence_orders_on_fenced(struct cmm *cmm, const struct cmm_event *event, struct cmm_update *u);
+bool unfence_is_done(struct cmm *cmm, struct cmm_update *u);    /* if not, orders it */
+void unfence_ended(struct cmm *cmm, const struct cmm_event *event, struct cmm_update *u);
+char *unfence_waiting_for(const struct cmm *cmm);               /* as cmm_waiting_for() */
 
 /* meet.c */
 struct cmm_meeting meet(const struct cmm *cmm);                 /* call it when all hellos are in; all nodes get the same result */

@@ -5,10 +5,12 @@
  *        ──> after the first success on each disk (disk.taken) the node is isolated, and may be declared dead
  *
  * The keys are not removed before the lease is over, because until then the node may put its key on again.  If no member can use a disk, or
- * the disk does not answer for one takeover_time, the takeover goes on: the lease alone is enough.
+ * the disk does not answer for one takeover_time, the takeover goes on: the lease alone is enough.  With fencing_policy=required
+ * it is not, and the president asks until it works.
  *
- * A member may find that its key is missing, because an old request to remove it was carried out late.  Then it puts the key on again.  But
- * if its view has no epoch, a missing key means that other nodes have gone on without this one, and it panics.
+ * A member whose key was removed panics.  There are two exceptions, in which it puts the key on again: its key was not settled yet (conflict.h), or
+ * the disk has lost all keys.  The first member that finds the disk empty says so in the log before it registers.  So each member decides when its
+ * own report comes back: by then it has read that one.
  *
  * On a disk that is also a quorum device, a key is the right to win a split.  So only the cmm puts it on (src/cmm/quorum.c), and decides what a
  * missing key means.  This core waits for the key, and removes those of lost nodes as on other disks. */
@@ -18,9 +20,11 @@
 #include <stdio.h>
 
 #include "base/buf.h"
+#include "base/fence_agent.h"
 #include "base/json.h"
 #include "ccr/ccr.h"
 #include "cmm/cmm.h"
+#include "dev/conflict.h"
 #include "dev/disktable.h"
 #include "dev/message.h"
 
@@ -29,6 +33,8 @@
 
 enum work { WORK_NONE, WORK_REGISTER, WORK_TAKE, WORK_CHECK };
 static const char *const work_names[] = { "nothing", "register", "take", "check" };     /* the names that quorumd uses */
+
+enum loss { LOSS_NONE, LOSS_REMOVED, LOSS_WIPED };
 
 struct disk {
 	struct disk *next;
@@ -39,6 +45,8 @@ struct disk {
 	nodeset  good;                  /* the same on all members; the fields below differ from node to node */
 
 	bool     has_key;
+	enum loss loss;                 /* of the key, until the log has the report */
+	struct conflict conflict;
 	int64_t  cmm_saw_key_ms;        /* wall clock of the last operation of the cmm on the disk, if that has shown the key; else 0 */
 	bool     saying;                /* disk.key was sent, but is not delivered yet */
 	enum work busy;                 /* the operation in progress; a disk does one at a time */
@@ -75,6 +83,24 @@ struct disk_state fencing_disk(const struct fencing *f, const char *name)
 }
 
 /* ---- the table ---- */
+
+bool fencing_is_possible(const json_t *infrastructure, const json_t *disks, uint32_t node)
+{
+	bool any = false;
+
+	if (fence_has_agent(infrastructure, node) || !infra_next_node(infrastructure, infra_next_node(infrastructure, 0)))
+		return true;
+	for (unsigned id = disktable_next(disks, 0); id; id = disktable_next(disks, id)) {
+		nodeset nodes = disktable_nodes(disks, infrastructure, id);
+
+		if (!nodeset_has(nodes, node) || nodes == node_bit(node))
+			continue;
+		if (!disktable_is_fenced(disks, infrastructure, id))
+			return false;
+		any = true;
+	}
+	return any;
+}
 
 static void disk_free(struct disk *d)
 {
@@ -118,6 +144,8 @@ static void read_tables(struct fencing *f, const struct ccr *ccr)
 			d->good = d->keys = d->take = d->asked_for = 0;
 			d->has_key = false;
 		}
+		if (!d->fenced || d->quorum_device)
+			d->conflict.settled = false;
 		*tail = d;
 		tail = &d->next;
 	}
@@ -164,14 +192,16 @@ static bool on_isolate(void *core, const struct core_context *c, uint32_t node, 
 {
 	nodeset ready = cmm_membership(c->cmm)->ready;
 	struct fencing *f = core;
-	bool done = true;
+	bool done = true, required = cmm_needs_disk_fencing(c->cmm, node);
 
+	if (required && !fencing_is_possible(ccr_table(c->ccr, "infrastructure"), ccr_table(c->ccr, DISKTABLE), node))
+		return false;
 	for (struct disk *d = f->first; d; d = d->next) {
 		uint64_t patience_ms = d->heard_ms + cmm_timers(c->cmm)->takeover_ms;
 
 		if (!d->fenced || !nodeset_has(d->nodes, node) || !(d->nodes & ready))
 			continue;
-		if (!nodeset_has(d->asked_for, node)) {
+		if (!nodeset_has(d->asked_for, node) || (required && !d->taken && d->heard_ms && c->now_ms >= patience_ms && !d->waiting)) {
 			ask_for(f, d, c, u);
 			done = false;
 		} else if (d->taken) {
@@ -179,12 +209,49 @@ static bool on_isolate(void *core, const struct core_context *c, uint32_t node, 
 		} else if (!d->heard_ms || (d->waiting && c->now_ms < patience_ms)) {
 			core_wake(u, d->heard_ms ? patience_ms : 0);
 			done = false;
+		} else if (required) {
+			core_wake(u, c->now_ms < patience_ms ? patience_ms : 0);
+			done = false;
 		}
 	}
-	return done;
+	return done && (!required || how->len);
 }
 
 /* ---- messages ---- */
+
+static struct conflict *conflict_of(struct disk *d, const struct core_context *c)
+{
+	conflict_at(&d->conflict, cmm_membership(c->cmm)->epoch + ccr_table_gen(c->ccr, "infrastructure") + ccr_table_gen(c->ccr, DISKTABLE));
+	return &d->conflict;
+}
+
+static void panic_at_conflict(const struct disk *d, struct core_update *u)
+{
+	(void)snprintf(u->panic, sizeof u->panic, "Reservation Conflict on shared disk %.100s: other nodes have fenced this node; aborting.",
+		       d->name);
+}
+
+static void on_key(struct disk *d, const struct core_context *c, const struct message *message, struct core_update *u)
+{
+	const struct disk_key *key = message_body(message);
+	struct conflict *conflict = conflict_of(d, c);
+
+	if (d->fenced && key->good)
+		d->good |= node_bit(message->from);
+	else
+		d->good &= ~node_bit(message->from);
+	if (key->idle == conflict->mark)
+		conflict->idle |= node_bit(message->from);
+	if (key->wiped)
+		*conflict = (struct conflict) { .mark = conflict->mark, .idle = conflict->idle, .worked = conflict->worked, .said = conflict->said };
+	if (message->from != c->self)
+		return;
+	d->saying = false;
+	if (key->removed)
+		d->loss = LOSS_NONE;
+	if (key->removed && conflict->settled)
+		panic_at_conflict(d, u);
+}
 
 static void on_take(struct disk *d, const struct core_context *c, const struct message *message)
 {
@@ -230,11 +297,7 @@ static void on_message(void *core, const struct core_context *c, const struct me
 			on_taken(d, message, u);
 		break;
 	case DISK_KEY:
-		d->saying &= message->from != c->self;
-		if (d->fenced && ((const struct disk_key *)message_body(message))->good)
-			d->good |= node_bit(message->from);
-		else
-			d->good &= ~node_bit(message->from);
+		on_key(d, c, message, u);
 		break;
 	case DISK_MESSAGE_COUNT:
 		break;
@@ -286,9 +349,22 @@ static void look_for_key(struct disk *d, const struct core_context *c, nodeset k
 	if (cmm_owns_key(d, c))
 		d->has_key = nodeset_has(keys, c->self);
 	if (d->has_key && !nodeset_has(keys, c->self) && keys && cmm_is_ready(c->cmm) && !cmm_in_force(c->cmm))
-		(void)snprintf(u->panic, sizeof u->panic, "Reservation Conflict on shared disk %.100s: other nodes have fenced this node; aborting.",
-			       d->name);
+		panic_at_conflict(d, u);
 	d->has_key &= nodeset_has(keys, c->self);
+}
+
+/* On a quorum device the cmm knows what a missing key means.  A member of level 1 does not say that it is idle. */
+static bool watches_conflicts(const struct disk *d, const struct core_context *c)
+{
+	return d->fenced && !d->quorum_device && cmm_level(c->cmm) >= 2;
+}
+
+static void look_for_conflict(struct disk *d, const struct core_context *c, nodeset keys)
+{
+	if (d->has_key && !nodeset_has(keys, c->self))
+		d->loss = keys ? LOSS_REMOVED : LOSS_WIPED;
+	else if (d->has_key)
+		conflict_worked(conflict_of(d, c), c->self, keys & ~cmm_clean(c->cmm));
 }
 
 static void on_worked(void *core, const struct core_context *c, const struct core_worked *worked, struct core_update *u)
@@ -300,6 +376,8 @@ static void on_worked(void *core, const struct core_context *c, const struct cor
 		return;                 /* the disk was removed meanwhile */
 	d->busy = WORK_NONE;
 	note_health(d, worked, u);
+	if (!d->why[0] && watches_conflicts(d, c))
+		look_for_conflict(d, c, worked->keys);
 	if (d->why[0])
 		d->retry_ms = c->now_ms + RETRY_MS;
 	else if (work == WORK_CHECK)
@@ -315,19 +393,32 @@ static void on_worked(void *core, const struct core_context *c, const struct cor
 static void begin_work(struct disk *d, const struct core_context *c, enum work work, struct core_update *u)
 {
 	d->busy = work;
-	core_push(&u->device, ju_pack("{ss,ss,ss,so}", "core", fencing_core.name, "name", d->name, "op", work_names[work], "keep",
-				      nodeset_to_json(cmm_view(c->cmm))));
+	if (cmm_in_force(c->cmm))
+		conflict_begin(conflict_of(d, c));
+	else
+		d->conflict.began = false;
+	core_push(&u->device, ju_pack("{ss,ss,ss,so,sb}", "core", fencing_core.name, "name", d->name, "op", work_names[work], "keep",
+				      nodeset_to_json(cmm_view(c->cmm)), "protect", true));
+}
+
+static void say_key(struct disk *d, const struct core_context *c, struct core_update *u)
+{
+	struct disk_key key = { .disk = d->name, .good = d->has_key && !d->why[0], .removed = d->loss != LOSS_NONE, .wiped = d->loss == LOSS_WIPED };
+
+	if (d->conflict.worked && watches_conflicts(d, c) && conflict_say_idle(conflict_of(d, c)))
+		key.idle = d->conflict.mark;
+	d->saying = key.idle || key.removed || key.good != nodeset_has(d->good, c->self);
+	if (d->saying)
+		core_send(u, &disk_messages[DISK_KEY], &key);
 }
 
 /* Without an epoch in force this node only checks the disk: a missing key may mean that other nodes have gone on without it. */
 static void work_on(struct disk *d, const struct core_context *c, struct core_update *u)
 {
-	bool good = d->has_key && !d->why[0], member = cmm_in_force(c->cmm), registers = member && !d->has_key && !cmm_owns_key(d, c);
+	bool member = cmm_in_force(c->cmm), registers = member && !d->has_key && !cmm_owns_key(d, c) && d->loss == LOSS_NONE;
 
-	if (member && !d->saying && good != nodeset_has(d->good, c->self)) {
-		d->saying = true;
-		core_send(u, &disk_messages[DISK_KEY], &(struct disk_key) { .disk = d->name, .good = good });
-	}
+	if (member && !d->saying)
+		say_key(d, c, u);
 	if (d->busy != WORK_NONE)
 		return;
 	if (cmm_owns_key(d, c))
@@ -377,6 +468,7 @@ static int restore(void *core, const struct core_context *c, const json_t *snaps
 		d->good = nodeset_from_json(ju_arr(snapshot, d->name));
 		d->take = d->asked_for = 0;
 		d->saying = false;
+		d->conflict = (struct conflict) { 0 };
 	}
 	return 0;
 }

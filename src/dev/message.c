@@ -7,7 +7,10 @@ static const struct record_field taken[] = {
 	FIELD(struct disk_taken, epoch), FIELD(struct disk_taken, take), FIELD(struct disk_taken, disk),
 	FIELD(struct disk_taken, error, .optional = true), { 0 }
 };
-static const struct record_field key[] = { FIELD(struct disk_key, disk), FIELD(struct disk_key, good), { 0 } };
+static const struct record_field key[] = {
+	FIELD(struct disk_key, disk), FIELD(struct disk_key, good), FIELD(struct disk_key, idle, .optional = true),
+	FIELD(struct disk_key, removed, .optional = true), FIELD(struct disk_key, wiped, .optional = true), { 0 }
+};
 static const struct record_field report[] = { FIELD(struct disk_report, disks), { 0 } };
 
 const struct message_kind disk_messages[DISK_MESSAGE_COUNT + 1] = {

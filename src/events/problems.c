@@ -379,6 +379,12 @@ static void add_down_node(struct search *s, const json_t *node)
 					 : text(s, "Start %s. It joins the cluster by itself. If it runs already, check its interconnect.", name),
 			     .node = name };
 
+	if (ju_str(node, "forced_out", NULL))
+		p.cure = text(s, "If it is gone for good: clnode remove -F %s. Else start the absent nodes one at a time; together they can form a "
+			      "second cluster.", name);
+	if (field_is(node, "fencing", "PENDING"))
+		p.detail = join(s, p.detail, text(s, "Its fence agents have not worked yet. If you know that it is off: clnode confirm-off %s.",
+						  name));
 	if (*ju_str(node, "excluded", "")) {
 		p.title = text(s, "%s is excluded", name);
 		p.cure = sentence(s, ju_str(node, "excluded", ""));
@@ -414,16 +420,64 @@ static void check_node(struct search *s, const json_t *node)
 						  NO_ACTION, .node = name });
 	} else if (field_is(node, "state", "DOWN")) {
 		add_down_node(s, node);
-	} else if (ju_bool(node, "overdue", false)) {
+	} else if (field_is(node, "fencing", "DELAYED") && ju_bool(s->status, "fencing_required", false)) {
+		add(s, DOWN, (struct problem) { text(s, "%s has not joined since the cluster started", name),
+						"It may still run services, so they do not start here. It is fenced after fencing_startup_delay.",
+						text(s, "Start %s. If you know that it is off: clnode confirm-off %s", name, name), .node = name });
+	} else if (ju_bool(node, "overdue", false) || field_is(node, "fencing", "IMPOSSIBLE")) {
 		add(s, DOWN, (struct problem) { text(s, "%s cannot be fenced", name),
 						text(s, "It does not answer, and may still run %s. So no other node takes over.", services),
-						text(s, "Repair the fencing; cluster timeline says why it fails. Or reboot %s.", name),
-						.node = name });
+						text(s, "Repair the fencing; cluster timeline says why it fails. Or switch %s off yourself, "
+						     "then run: clnode confirm-off %s", name, name), .node = name });
 	} else {
 		add(s, MOTION, (struct problem) { text(s, "%s does not answer", name),
 						  text(s, "It may still run %s. Other nodes take over when it is fenced or its lease has ended.",
 						       services), NO_ACTION, .node = name });
 	}
+}
+
+static void check_fencing(struct search *s, const json_t *node)
+{
+	const char *name = name_of(node);
+	bool member = ju_bool(node, "member", false);
+	const json_t *device;
+
+	if (member && field_is(node, "fencing", "IMPOSSIBLE"))
+		add(s, RISK, (struct problem) { text(s, "There is no way to fence %s", name), "But fencing_policy is required.",
+						text(s, "Give it a fence agent: clnode set -p fence.1.agent=... %s", name), .node = name });
+	FOR_EACH_IN(device, node, "fence_devices") {
+		const char *which = text(s, "%s (%s) of %s", ju_str(device, "agent", ""), name_of(device), name);
+
+		if (json_array_size(ju_arr(device, "failing")))
+			add(s, RISK, (struct problem) { text(s, "Fence device %s does not work", which),
+							text(s, "%s could not use it.", listing(s, ju_arr(device, "failing"))),
+							text(s, "Repair it, or its settings. Try it there with clnode fence-test %s.", name),
+							ju_str(device, "message", ""), .node = name });
+	}
+}
+
+static void check_forced_out(struct search *s, const json_t *node)
+{
+	const char *name = name_of(node);
+
+	if (field_is(node, "forced_out", "FORKED"))
+		add(s, DOWN, (struct problem) { text(s, "%s has run a cluster without the nodes that went on", name),
+						"That was before or after force-quorum. Its changes of the configuration are lost, and services may "
+						"have run twice.", "Check the data of the services. Then run clquorum reset.", .node = name });
+	else if (ju_str(node, "forced_out", NULL) && ju_bool(node, "member", false))
+		add(s, RISK, (struct problem) { text(s, "%s has no vote since force-quorum", name),
+						"The cluster stops when the nodes with a vote fail.",
+						"Give all nodes their votes again.", .command = "clquorum reset", .node = name });
+}
+
+static void check_strangers(struct search *s)
+{
+	const json_t *id;
+
+	FOR_EACH_IN(id, s->status, "strangers")
+		add(s, DOWN, (struct problem) { text(s, "The removed node %d runs the cluster software", (int)json_integer_value(id)),
+						"With other removed nodes it forms a second cluster, which uses the same addresses and disks.",
+						"Switch it off, or run /usr/cluster/lib/sc/node-service stop there." });
 }
 
 static void check_container(struct search *s, const json_t *container)
@@ -601,6 +655,8 @@ json_t *problems_of_outsider(const json_t *status, const char *why)
 	} else if (ju_bool(status_machine(status, self), "quarantined", false)) {
 		p.cure = "Find out why it crashes. Then let it join again.";
 		p.command = text(&s, "clnode unquarantine %s", self);
+	} else if (ju_int(ju_obj(status, "quorum"), "present", 0) < ju_int(ju_obj(status, "quorum"), "needed", 0)) {
+		p.cure = join(&s, p.cure, "If they are gone for good: cluster force-quorum.");
 	}
 	add(&s, DOWN, p);
 	return search_end(&s);
@@ -620,10 +676,13 @@ json_t *problems_find(const json_t *status, const json_t *explain)
 		check_group(&s, v);
 	FOR_EACH_IN(v, status, "nodes") {
 		check_node(&s, v);
+		check_fencing(&s, v);
+		check_forced_out(&s, v);
 		check_disks(&s, name_of(v));
 	}
 	FOR_EACH_IN(v, status, "containers")
 		check_container(&s, v);
+	check_strangers(&s);
 	check_quorum(&s);
 	check_links(&s);
 	FOR_EACH_IN(v, status, "ipmp")

@@ -63,5 +63,6 @@ struct failfast_shown {
 	_Atomic uint64_t sent_ns;                       /* the last beat of this node; 0: none */
 	_Atomic uint64_t heard_ns[NODE_ID_MAX + 1];     /* the last beat of each member; 0: none */
 	_Atomic nodeset  loses_long[FAILFAST_LINKS_MAX];        /* nodes whose packets of 1500 bytes are lost on that link */
+	_Atomic uint64_t stranger_ns[NODE_ID_MAX + 1];  /* the last beat of each node that is not configured; 0: none */
 };
 int failfast_show(int fd, const struct failfast_shown **ret, struct err *err);

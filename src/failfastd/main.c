@@ -90,11 +90,14 @@ static void receive_beats(struct daemon *d, size_t link)
 {
 	struct lease_beat beat;
 
-	while (wire_receive(&d->wire, link, lease_now_ns(), &beat))
+	while (wire_receive(&d->wire, link, lease_now_ns(), &beat)) {
+		if (!nodeset_has(d->lease.setting.nodes, beat.from))
+			atomic_store(&d->shown->stranger_ns[beat.from], lease_now_ns());
 		if (lease_receive(&d->lease, lease_now_ns(), &beat)) {
 			beat = lease_beat_to(&d->lease, beat.from);
 			wire_send(&d->wire, &beat);
 		}
+	}
 }
 
 static void show_lease(struct daemon *d)

@@ -20,6 +20,7 @@
 #include "ccr/ccr.h"
 #include "cmm/config.h"
 #include "ops/devicetable.h"
+#include "ops/fence_settings.h"
 #include "ops/votesteps.h"
 
 #define PATIENCE_MS 60000u              /* time to wait for keys and devices; then the request fails, and its error says what is missing */
@@ -391,13 +392,28 @@ static void undo(const struct change *r, context *c, json_t *goal)
 		infra_remove_device(goal, device);
 }
 
+static void aim(struct change *r, context *c, json_t *goal)
+{
+	struct fence_tables before = { c->table, c->disks }, after = before;
+	struct err err = { 0 };
+
+	r->op->kind->aim(r, c, goal);
+	*(r->op->kind->of_disks ? &after.disks : &after.infrastructure) = goal;
+	if (r->error[0] || fence_settings_check(before, after, &err) == 0)
+		return;
+	change_refuse(r, SCHA_ERR_STATE, "%s", err.text);
+	(void)json_object_clear(goal);          /* a change that has begun makes no further step */
+	(void)json_object_update(goal, (json_t *)(r->op->kind->of_disks ? c->disks : c->table));
+}
+
 static json_t *goal_of(struct change *r, context *c)
 {
 	const json_t *now = r->op->kind->of_disks ? c->disks : c->table;
 	json_t *goal = now ? json_deep_copy(now) : json_object();
 
+	r->confirms = 0;
 	if (!r->error[0])
-		r->op->kind->aim(r, c, goal);
+		aim(r, c, goal);
 	else if (r->code != SCHA_ERR_TIMEOUT)
 		undo(r, c, goal);
 	return goal;
@@ -453,6 +469,11 @@ static bool next_step(struct change *r, context *c, struct core_update *u)
 		check_all_steps(r, c, goal);
 	if (r->error[0] && r->progress == CHANGE_NEW) {
 		r->progress = CHANGE_DONE;
+		json_decref(goal);
+		return false;
+	}
+	if (r->confirms && !r->error[0]) {      /* the change goes on when the log has that */
+		u->confirmed |= r->confirms;
 		json_decref(goal);
 		return false;
 	}

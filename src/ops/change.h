@@ -12,6 +12,7 @@ struct change {
 	enum progress progress;
 	uint64_t   until_ms;
 	struct { char name[64]; const char *what, *op; uint32_t node; uint64_t until_ms; } asked;       /* WORKING: the device */
+	nodeset    confirms;            /* absent nodes that must be known as off before the next step */
 	nodeset    scanned;             /* members that have looked for disks since the last commit */
 	enum progress after_scan;
 	nodeset    scrubbers;           /* nodes that must still remove the keys from the device */

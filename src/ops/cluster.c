@@ -8,6 +8,7 @@
 #include "ccr/ccr.h"
 #include "cmm/config.h"
 #include "ops/devicetable.h"
+#include "ops/fence_settings.h"
 #include "ops/limittable.h"
 #include "ops/nodetable.h"
 #include "ops/votesteps.h"
@@ -201,6 +202,7 @@ void aim_quorum_enable(struct change *r, context *c, json_t *goal)
 void aim_quorum_reset(struct change *r, context *c, json_t *goal)
 {
 	(void)r;
+	infra_set_cluster(goal, CLUSTER_FORCED_EPOCH, "");
 	for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++)
 		if (*infra_node(c->table, id, NODE_NAME))
 			votesteps_put_node(goal, id, cmm_node_default_vote(c->table, id));
@@ -220,6 +222,17 @@ void aim_node_maintain(struct change *r, context *c, json_t *goal)
 		       infra_node(c->table, id, NODE_NAME));
 	votesteps_put_node(goal, id, 0);
 	adjust_devices(goal);
+}
+
+void aim_node_confirm_off(struct change *r, context *c, json_t *goal)
+{
+	uint32_t id = change_need_node(r, c);
+
+	(void)goal;
+	if (nodeset_has(cmm_view(c->cmm) | cmm_membership(c->cmm)->members, id))
+		change_refuse(r, SCHA_ERR_STATE, "node %s is up", infra_node(c->table, id, NODE_NAME));
+	else if (nodeset_has(cmm_membership(c->cmm)->lost | ~cmm_clean(c->cmm), id))
+		r->confirms = node_bit(id);
 }
 
 void aim_node_reset(struct change *r, context *c, json_t *goal)
@@ -299,7 +312,7 @@ void aim_node_remove(struct change *r, context *c, json_t *goal)
 	if (nodeset_has(cmm_view(c->cmm) | cmm_membership(c->cmm)->members, id))
 		change_refuse(r, SCHA_ERR_STATE, "node %s is up; shut it down first, then remove it from another node", need.name);
 	if (nodeset_has(cmm_membership(c->cmm)->lost, id))
-		change_refuse(r, SCHA_ERR_STATE, "node %s is lost, but it is not certain yet that it is dead; see clnode status -v", need.name);
+		change_refuse(r, SCHA_ERR_STATE, "node %s is lost, but it is not certain yet that it is dead; if it is off, use -F", need.name);
 	look_for_need("infrastructure", c->table, &need);
 	if (c->ccr)
 		ccr_each(c->ccr, look_for_need, &need);
@@ -381,6 +394,12 @@ static void check_fencing_policy(struct change *r, const char *value)
 		       "\"required\" (only when it is fenced), not \"%s\"", value);
 }
 
+static void check_fencing_action(struct change *r, const char *value)
+{
+	if (!streq(value, "off") && !streq(value, "reboot"))
+		change_refuse(r, SCHA_ERR_INVAL, "fencing_action is off or reboot, not \"%s\"", value);
+}
+
 static void check_global_fencing(struct change *r, const char *value)
 {
 	static const char *const values[] = { "pathcount", "prefer3", "nofencing", "nofencing-noscrub" };
@@ -416,6 +435,7 @@ static void check_quarantine_minutes(struct change *r, const char *value)
 	check_number(r, "quarantine_minutes", value, 1, QUARANTINE_MINUTES_MAX);
 }
 
+static void check_startup_delay(struct change *r, const char *value)      { check_number(r, "fencing_startup_delay", value, 0, 86400); }
 static void check_loghost_timeout(struct change *r, const char *value)    { check_number(r, "loghost_timeout", value, 2, 86400); }
 static void check_transition_timeout(struct change *r, const char *value) { check_number(r, "transition_timeout", value, 2, 86400); }
 static void check_min_probe_timeout(struct change *r, const char *value)  { check_number(r, "min_probe_timeout", value, 1, 86400); }
@@ -435,6 +455,8 @@ void aim_cluster_set(struct change *r, context *c, json_t *goal)
 	static const struct { const char *name; enum infra_cluster_field field; void (*check)(struct change *r, const char *value); } props[] = {
 		{ "takeover_time",      CLUSTER_TAKEOVER_MS,        check_takeover },
 		{ "fencing_policy",     CLUSTER_FENCING_POLICY,     check_fencing_policy },
+		{ "fencing_action",     CLUSTER_FENCING_ACTION,     check_fencing_action },
+		{ "fencing_startup_delay", CLUSTER_FENCING_STARTUP_DELAY, check_startup_delay },
 		{ "global_fencing",     CLUSTER_GLOBAL_FENCING,     check_global_fencing },
 		{ "name",               CLUSTER_NAME,               check_cluster_name },
 		{ "quarantine_deaths",  CLUSTER_QUARANTINE_DEATHS,  check_quarantine_deaths },
@@ -509,7 +531,10 @@ void aim_node_set(struct change *r, context *c, json_t *goal)
 		bool fence = strncmp(name, "fence.", 6) == 0;
 		_cleanup_free_ char *dflt = xasprintf("clusternode%u-priv", id);
 		const char *property = node_property(name), *value = json_string_value(v);
+		struct err err = { 0 };
 
+		if (fence && fence_settings_check_key(name, value, &err) < 0)
+			change_refuse(r, SCHA_ERR_PROP, "%s", err.text);
 		if (!fence && !property) {
 			change_refuse(r, SCHA_ERR_PROP, "nodes have no property %s that can be set", name);
 			return;

@@ -118,6 +118,8 @@ static const struct op_kind kinds[] = {
 	  .aim = aim_link_set },
 	{ { "node_maintain", "node", "removes the vote of a node that is down, and one vote of each of its quorum devices", CONFIG },
 	  .aim = aim_node_maintain },
+	{ { "node_confirm_off", "node", "declares that an absent node is off, so it counts as fenced; needs level 2", CONFIG },
+	  .aim = aim_node_confirm_off, .level = 2 },
 	{ { "node_reset", "node", "gives a node its default vote again", CONFIG }, .aim = aim_node_reset },
 	{ { "node_unquarantine", "node", "ends the quarantine of the node that gets the request", OPERATES } },
 	{ { "loadlimit_create", "node limit soft? hard?", "creates a load limit of a node", CONFIG }, .aim = aim_limit_create },
@@ -148,8 +150,8 @@ static const struct op_kind kinds[] = {
 	  .aim = aim_installmode },
 	{ { "level_commit", "", "raises the cluster to the highest level that all nodes support; all have to be members", CONFIG },
 	  .aim = aim_level_commit },
-	{ { "cluster_set", "props", "sets name, takeover_time, fencing_policy, global_fencing, quarantine_deaths, quarantine_minutes, "
-	  "loghost_timeout, transition_timeout, min_probe_timeout, private_netaddr", CONFIG },
+	{ { "cluster_set", "props", "sets name, takeover_time, fencing_policy, fencing_action, fencing_startup_delay, global_fencing, "
+	  "quarantine_deaths, quarantine_minutes, loghost_timeout, transition_timeout, min_probe_timeout, private_netaddr", CONFIG },
 	  .aim = aim_cluster_set, .scrub = scrub_followers },
 	{ { "reconfigure", "", "calls the services of the 2.x API again on all nodes, with the present logical hosts", OPERATES }, start_reconfigure,
 	  outcome_none },

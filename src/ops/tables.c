@@ -16,6 +16,7 @@
 #include "base/secret.h"
 #include "ccr/ccr.h"
 #include "ccr/schema.h"
+#include "ops/fence_settings.h"
 #include "rgm/deps.h"
 
 #define TABLE_RT "rgm_rt_"
@@ -99,10 +100,15 @@ static void keep_hidden(struct change *c)
 
 static int change_infrastructure(struct change *c)
 {
+	const json_t *disks = ccr_table(c->rgm->ccr, DISKTABLE);
+	struct err err = { 0 };
+
 	if (!c->after)
 		return op_fail(c->op, SCHA_ERR_INVAL, "the infrastructure table cannot be removed: it defines the cluster");
 	if (check_guards(c, c->before) < 0 || check_guards(c, c->after) < 0)
 		return -EINVAL;
+	if (fence_settings_check((struct fence_tables) { c->before, disks }, (struct fence_tables) { c->after, disks }, &err) < 0)
+		return op_fail(c->op, SCHA_ERR_STATE, "%s", err.text);
 	c->op->data = json_deep_copy(c->after);
 	keep_hidden(c);
 	return 0;

@@ -83,7 +83,7 @@ static json_t *read_device(struct translation *t, xmlNode *e)
 	for (size_t i = 0; i < params.n; i++)
 		read_option(t, e, params.v[i], options);
 	CIB_EACH(op, cib_child(e, "operations"), "op") {
-		cib_note(&t->cib, op, "fence devices are not started or monitored; try them with \"clnode fence-test\"");
+		cib_note(&t->cib, op, "fence devices are not started; each member asks them for their status once a day");
 		cib_take_all(op);
 	}
 	return ju_pack("{so,so,ss}", "options", options, "hosts", hosts,
@@ -97,7 +97,7 @@ static void add_level(struct translation *t, const struct cib_node *node, unsign
 	json_t *value;
 
 	ju_set_bool(device, "used", true);
-	if (t->input->infrastructure && *infra_node(t->input->infrastructure, node->id, NODE_FENCE_AGENT)) {
+	if (t->input->infrastructure && fence_has_agent(t->input->infrastructure, node->id)) {
 		cib_lose(&t->cib, source, "node %s keeps the fence settings that it has already", node->name);
 		return;
 	}

@@ -42,6 +42,7 @@ class Switch:
 
     def __init__(self, lab):
         self.lab, self.path, self.on = lab, clusterlab_lib.DISKS / lab.name / "shared" / "fence", True
+        self.waits = False
         self.path.mkdir(exist_ok=True)
         self.clear()
         self.thread = threading.Thread(target=self.run, daemon=True)
@@ -53,7 +54,7 @@ class Switch:
 
     def run(self):
         while self.on:
-            for note in self.path.glob("*.off"):
+            for note in [] if self.waits else self.path.glob("*.off"):
                 note.unlink()
                 if self.lab.status(note.stem).state in ("up", "frozen"):
                     self.lab.crash(note.stem)
@@ -219,10 +220,25 @@ def test_a_closed_pipe_does_not_end_clusterd(cluster):
 
 def test_next_level_when_one_fails(cluster):
     fence_by(cluster, "fence_broken", "fence_lab")
+    cluster.cmd("node1", "cluster", "set", "-p", "fencing_policy=required", check=True)
     put_on(cluster, "node3")
     cluster.lab.crash("node3")
     moved(cluster)
     assert dead(cluster)[-1]["how"] == "fenced"
+
+
+def test_fencing_goes_on_after_the_lease(cluster):
+    """With the default policy the groups do not wait for a slow agent.  But a node whose daemons hang must be switched off all the same."""
+    fence_by(cluster, "fence_lab")
+    cluster.cmd("node1", "cluster", "set", "-p", "fencing_policy=lease", check=True)
+    put_on(cluster, "node3")
+    cluster.switch.waits = True
+    cluster.lab.freeze("node3")
+    moved(cluster)
+    assert dead(cluster)[-1]["how"] == "lease" and cluster.lab.status("node3").state == "frozen"
+    cluster.switch.waits = False
+    cluster.wait_for(lambda s: s["nodes"][2]["fenced"] == "by fence_lab", why="node3 fenced")
+    assert cluster.lab.status("node3").state == "crashed"
 
 
 def test_required_and_impossible(cluster):

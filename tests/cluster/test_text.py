@@ -22,7 +22,7 @@ def test_fence_agent_that_speaks_latin1(cluster):
         cluster.cmd("node1", "clnode", "set", "-p", "fence.1.agent=fence_old", node, check=True)
     cluster.cmd("node1", "cluster", "set", "-p", "fencing_policy=required", check=True)     # no time limit for the agent
     cluster.lab.crash("node3")
-    cluster.wait_for(lambda s: "kein Strom f?r node3" in cluster.log("node1") + cluster.log("node2"), why="the words of the agent")
+    cluster.wait_for(lambda s: r"kein Strom f\xfcr node3" in cluster.log("node1") + cluster.log("node2"), why="the words of the agent")
     cluster.wait_members(["node1", "node2"])
     cluster.cmd("node1", "cluster", "set", "-p", "fencing_policy=lease", check=True)
     cluster.lab.boot("node3")

@@ -204,6 +204,7 @@ REQUESTS = [
     ("clnode evacuate --strict beta", [{"op": "evacuate", "node": "beta", "strict": True}]),
     ("clnode evacuate -T 30 beta", [{"op": "evacuate", "node": "beta", "seconds": 30}]),
     ("clnode remove beta", [{"op": "node_remove", "node": "beta"}]),
+    ("clnode confirm-off beta", [{"op": "node_confirm_off", "node": "beta"}]),
     ("clnode clear beta", [{"op": "node_remove", "node": "beta"}]),
     ("clnode unquarantine alpha beta", [{"op": "node_unquarantine", "node": n} for n in ("alpha", "beta")]),
     ("clnode create-loadlimit -p limitname=mem -p softlimit=11 -p hardlimit=20 alpha beta",
@@ -403,6 +404,9 @@ def test_verbose_change(line, text, root, run):
 # ---- errors that the command itself finds: it sends no request ----
 
 WRONG = [
+    ("clnode remove -F nobody", CL_ENOENT, "there is no object of this name"),
+    ("clnode clear -F nobody", CL_ENOENT, "there is no object of this name"),
+    ("cluster force-quorum -y", CL_ESTATE, "the cluster has its quorum"),
     ("clnode", CL_EINVAL, "usage: clnode SUBCOMMAND"),
     ("clnode frob", CL_EINVAL, 'There is no subcommand "frob"'),
     ("clnode export -v -o /proc/x", CL_EIO, "Failed to write /proc/x"),
@@ -426,10 +430,8 @@ WRONG = [
     ("clnode set -p frob=1 alpha", CL_EPROP, "Failed to set frob - there is no such property"),
     ("clnode set -p privatehostname alpha", CL_EINVAL, "-p takes name=value"),
     ("clnode set -p privatehostname+=x alpha", CL_EINVAL, "no property of this command is a list"),
-    ("clnode remove -F beta", CL_EOP, "by force (-F) is not built yet"),
     ("clnode remove -n alpha", CL_EOP, "run the command without -n on another member"),
     ("clnode remove -G /g beta", CL_EOP, "/dev/global needs no file system here"),
-    ("clnode clear -F beta", CL_EOP, "by force (-F) is not built yet"),
     ("clnode add root@gamma", CL_EINVAL, "is not a valid node name"),
     ("clnode add --disable nginx --dry-run alpha", CL_EEXIST, "there is a node of this name already"),
     ("clnode add -e 10.1.1.1", CL_EINVAL, "node is missing"),
@@ -819,7 +821,8 @@ COMMON = {"--help", "--deadline", "--json", "-v", "--verbose", "--message"}
 # ---- completion ----
 
 @pytest.mark.parametrize("line, want", [
-    ("clnode ", {"add", "check-stop", "clear", "create-loadlimit", "delete-loadlimit", "evacuate", "export", "fence-test", "list", "remove", "set", "set-loadlimit",
+    ("clnode ", {"add", "check-stop", "clear", "confirm-off", "create-loadlimit", "delete-loadlimit", "evacuate", "export", "fence-test", "list", "remove",
+                 "set", "set-loadlimit",
                  "show", "show-rev", "standby", "status", "unquarantine", "unstandby", "add-container", "remove-container"}),
     ("clnode sh", {"show", "show-rev"}), ("cluster shut", {"shutdown"}), ("cluster frob", set()),
     ("clnode evacuate ", {"alpha", "beta"}), ("clq disable d", {"d4"}), ("cldev remove d", {"d6"}), ("cldevice show lun", {"lun1"}),

@@ -46,7 +46,8 @@ static uint8_t agreed_clean(const struct state *s, unsigned members, enum rule r
 
 	for (unsigned i = 0; i < NODES; i++)
 		if (has(members, i))
-			from = MAX(from, (unsigned)(rule == HIGHEST_EPOCH ? s->node[i].epoch : s->node[i].seen));
+			from = MAX(from,
+				   (unsigned)(rule == HIGHEST_EPOCH ? s->node[i].epoch : s->node[i].seen));
 	for (unsigned i = 0; i < NODES; i++)
 		if (has(members, i) && s->node[i].epoch >= from) {
 			all &= s->node[i].clean;
@@ -108,7 +109,8 @@ static bool next_proposal_is_wrong(const struct state *s, enum rule rule)
 	for (unsigned i = 0; i < NODES; i++) {
 		const struct node *n = &s->node[i];
 
-		if (n->acts || (n->view && s->proposal[n->view - 1].stored == s->proposal[n->view - 1].members))
+		if (n->acts ||
+		    (n->view && s->proposal[n->view - 1].stored == s->proposal[n->view - 1].members))
 			may_act |= 1u << i;
 	}
 	for (unsigned members = 1; members <= ALL; members++)
@@ -178,7 +180,8 @@ static bool finds_fault(struct search *search, struct state s)
 static bool ends_as_expected(const char *name, enum rule rule, unsigned proposals_max)
 {
 	unsigned bits = proposals_max == PROPOSALS_MAX ? 24 : 19;
-	struct search search = { rule, proposals_max, bits, xcalloc((size_t)1 << bits, sizeof(struct state)) };
+	struct search search = { rule, proposals_max, bits,
+				 xcalloc((size_t)1 << bits, sizeof(struct state)) };
 	struct state first = { 0 };
 	bool fault;
 

@@ -48,6 +48,15 @@ void admin_leave(uint32_t id)
 			ju_pack("{ss}", "then", "leave"));
 }
 
+void admin_confirm_absent(void)
+{
+	_cleanup_free_ char *absent = xasprintf("node%u", w.absent);
+	uint32_t id = random_up_node();
+
+	if (id)
+		request(id, named("node_confirm_off", "node", absent), NULL);
+}
+
 static void administer_disk(uint32_t id)
 {
 	static const char *const values[] = { "nofencing", "nofencing-noscrub", "global", "scsi3" };

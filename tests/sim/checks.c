@@ -42,6 +42,9 @@ void check_epoch(uint32_t id, const json_t *entry)
 	/* A joining node may use the votes of an older configuration until it gets its snapshot. */
 	if (nodeset_has(nodeset_from_json(ju_arr(entry, "ready")), id) && present <= possible / 2)
 		fail("epoch %s came into force at node%u with %u of %u votes", key, id, present, possible);
+	FOR_EACH_NODE(k, ju_int(entry, "epoch", 0) >= w.newest_epoch ? cmm_clean(engine_cmm(w.node[id].engine)) : 0)
+		if (k <= w.nodes && can_act(k) && engine_is_ready(w.node[k].engine))
+			fail("epoch %s calls node%u clean, which can still act", key, k);
 	w.newest_epoch = MAX(w.newest_epoch, ju_int(entry, "epoch", 0));
 	if (!json_object_get(w.epochs, key))
 		ju_set_new(w.epochs, key, nodeset_to_json(members));
@@ -243,18 +246,19 @@ static struct disk_state shared_disk(uint32_t id)
 void check_dead(uint32_t id, const json_t *message)
 {
 	uint32_t target = (uint32_t)ju_int(message, "node", 0);
-	uint64_t incarnation = (uint64_t)ju_int(message, "inc", 0);
+	uint64_t incarnation = (uint64_t)ju_int(message, "incarnation", 0);
 	const struct sim_node *n = &w.node[target];
 	const char *how = ju_str(message, "how", "");
+	bool required = w.fence_required && !nodeset_has(cmm_clean(engine_cmm(w.node[id].engine)), target);
 
 	/* Incarnation 0 means unknown: the message then means a life of the node that became a member before the current epoch. */
 	if (can_act(target) && engine_is_ready(n->engine) && (incarnation ? incarnation == n->incarnation : since(target) < since_epoch(id)))
 		fail("node%u declares node%u dead (%s), which can still act", id, target, how);
-	if (w.disk && shared_disk(id).fenced && !w.device[w.disk].worsened &&
+	if (w.disk && shared_disk(id).fenced && (!w.device[w.disk].worsened || required) &&
 	    streq(how, "lease") && (!incarnation || incarnation == n->incarnation) &&
 	    nodeset_has(w.device[w.disk].keys & ~w.device[w.disk].late, target))
 		fail("node%u declares node%u dead, but the key of that node is still on the shared disk", id, target);
-	if (w.fence_required && streq(how, "lease"))
+	if (required && streq(how, "lease") && (w.fencing || !*ju_str(message, "by", "")))
 		fail("node%u declares node%u dead by lease, but fencing is required", id, target);
 	if (!incarnation || incarnation == w.primary.incarnation)
 		release_disks(target);
@@ -328,6 +332,8 @@ void check_acknowledged(uint32_t id, int64_t group, int64_t value)
  * epoch.  Members that are already further see that epoch and do not count on the node. */
 void check_ready(uint32_t id, const json_t *message)
 {
+	if (w.fencing && w.node[id].unfenced != w.node[id].incarnation)
+		fail("node%u reports that it is ready, but it is not unfenced", id);
 	if (ju_int(message, "epoch", 0) < w.newest_epoch)
 		return;
 	for (int g = 0; g < GROUPS; g++) {
@@ -499,6 +505,8 @@ void check_without_absent(void)
 
 		if (id != w.absent && waiting)
 			missing("node%u is not a member, and only node%u is missing: %s", id, w.absent, waiting);
+		else if (id != w.absent && !w.mixed_levels && !nodeset_has(cmm_clean(engine_cmm(w.node[id].engine)), w.absent))
+			missing("node%u has not seen the end of the fencing of node%u", id, w.absent);
 	}
 	check_answered();
 }

@@ -31,6 +31,7 @@ void write_disk(struct sim_node *n, const json_t *request)
 		ju_set_int(n->disk, "synced", ju_int(request, "synced", 0));
 		ju_set_int(n->disk, "seen", ju_int(request, "seen", 0));
 		ju_set_int(n->disk, "seen_stamp", ju_int(request, "seen_stamp", 0));
+		ju_set_int(n->disk, "clean", ju_int(request, "clean", 0));
 		ju_set_bool(n->disk, "amnesia", ju_bool(request, "amnesia", false));
 	} else if (streq(op, "intent")) {
 		ju_set_str(n->disk, intent, ju_str(request, "text", ""));
@@ -73,7 +74,7 @@ void stored(uint32_t id)
 
 /* ---- a disk that lies: it reports data as durable before it has written them, and a power cut loses them ---- */
 
-static const char *const epoch_record[] = { "epoch", "keys", "synced", "seen", "seen_stamp", "amnesia" };    /* one block */
+static const char *const epoch_record[] = { "epoch", "keys", "synced", "seen", "seen_stamp", "clean", "amnesia" };   /* one block */
 
 void disk_lies(uint32_t id)
 {

@@ -162,11 +162,13 @@ void fence_ended(uint32_t id, json_t *request)
 		end_fence(id, request);
 		return;
 	}
-	/* The agent is killed when the fencing is no longer needed: the node is back, or it was declared dead for another reason. */
-	if (!cmm_fence_wanted(engine_cmm(n->engine), target, (uint64_t)ju_int(request, "inc", 0)))
+	/* The agent is killed when the fencing is no longer needed: the node is back, or there is another view. */
+	if (!engine_fence_wanted(n->engine, request))
 		works = false;
-	trace("node%u fences node%u: %s", id, target, works ? "off" : "no answer");
-	if (works) {
+	trace("node%u: %s node%u: %s", id, ju_str(request, "op", ""), target, works ? "done" : "no answer");
+	if (works && target == id) {
+		n->unfenced = n->incarnation;
+	} else if (works) {
 		crash(target, "fenced");
 		w.fenced++;
 	}
@@ -255,6 +257,9 @@ void initial_disk(json_t *disk)
 				w.fence_required ? "required" : "lease");
 
 	put(infra, w.takeover_ms, "cluster.properties.takeover_time");
+	put(infra, w.seed % 3 * 2, "cluster.properties.fencing_startup_delay");
+	if (!w.mixed_levels)
+		put(infra, CMM_LEVEL, "cluster.properties.level");
 	for (uint32_t id = 1; id <= w.nodes; id++) {
 		_cleanup_free_ char *key = xasprintf("cluster.nodes.%u.name", id), *name = xasprintf("node%u", id);
 
@@ -262,7 +267,7 @@ void initial_disk(json_t *disk)
 		if (w.load_limit)
 			put(infra, w.load_limit, "cluster.nodes.%u.loadlimits.mem.hard", id);
 		if (w.fencing) {
-			_cleanup_free_ char *agent = xasprintf("cluster.nodes.%u.fence.1.agent", id);
+			_cleanup_free_ char *agent = xasprintf("cluster.nodes.%u.fence.%u.agent", id, 1 + id % 2);
 
 			ju_set_str(infra, agent, "fence_sim");
 		}

@@ -280,7 +280,7 @@ static void load_disk(struct sim_node *n, uint32_t id)
 	struct engine_config config = { .self = id, .incarnation = n->incarnation, .epoch = (uint64_t)ju_int(n->disk, "epoch", 0),
 					.keys = (uint64_t)ju_int(n->disk, "keys", 0), .synced = (uint64_t)ju_int(n->disk, "synced", 0),
 					.seen = (uint64_t)ju_int(n->disk, "seen", 0),
-					.seen_stamp = (uint64_t)ju_int(n->disk, "seen_stamp", 0),
+					.seen_stamp = (uint64_t)ju_int(n->disk, "seen_stamp", 0), .clean = (nodeset)ju_int(n->disk, "clean", 0),
 					.level_min = n->level > CMM_LEVEL ? n->level : 1, .level_max = n->level, .more = tally_core(id) };
 	const char *name;
 	json_t *text, *data;

@@ -190,6 +190,7 @@ static void choose_cluster(void)
 	w.fence_required = w.fencing && chance(50);
 	w.mixed_levels = chance(20);
 	w.disk = !chance(25) ? 0 : w.devices && w.seed / 8 % 2 ? 1 : DISK;
+	w.fence_required |= w.disk && !w.mixed_levels && w.seed % 4 == 1;      /* mostly without agents */
 	w.rot = w.nodes >= 3 && w.devices == 0 && chance(30);
 	w.lies = w.nodes >= 3 && w.devices == 0 && !w.rot && w.seed % 2 == 0;
 }
@@ -242,6 +243,8 @@ static bool run_seed(uint64_t seed, uint64_t faults_ms, bool verbose, char failu
 	if (!w.failure[0])
 		calm_down();
 	if (!w.failure[0] && w.absent) {
+		if (w.seed % 2)
+			admin_confirm_absent();
 		run_until(w.absent_until - 1);
 		if (!w.failure[0])
 			check_without_absent();

@@ -44,6 +44,7 @@ struct ring {
 };
 
 struct sim_node {
+	uint64_t unfenced;              /* the last incarnation that its agent has unfenced */
 	bool     up, frozen;
 	bool     hung;          /* clusterd hangs, the machine works */
 	bool     stalled;       /* failfastd hangs */
@@ -278,6 +279,7 @@ void calm_down(void);
 
 /* admin.c */
 void admin(bool again);
+void admin_confirm_absent(void);
 void admin_leave(uint32_t id);
 void acknowledge(uint32_t id, const json_t *answer);
 

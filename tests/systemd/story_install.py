@@ -8,9 +8,9 @@ from manual import expect, installs, members, sections, type_blocks, wait_member
 
 UNITS = ("failfastd", "pmfd", "corosync", "clusterd", "webd")
 PACKAGES = "./parhelion_*.deb ./parhelion-agents_*.deb"
-# It has the power switch of node1 only, and writes down what it was told.
+# It has the power switches of three nodes, and writes down what it was told.
 FENCE_AGENT = """#!/bin/sh
-tee -a /shared/ipmi | grep -qx ip=10.0.0.21
+tee -a /shared/ipmi | grep -qx 'ip=10.0.0.2[123]'
 """
 
 

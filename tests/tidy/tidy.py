@@ -39,6 +39,7 @@ allowed = {
     ('dependency', 'src/cmd/hads/scadmin.c', 'ccr/ccr.h'): 'reads the name of the cluster, also on a node that is down',
     ('dependency', 'src/cmd/hads/hareg.c', 'rgm/rt.h'): 'reads the declaration of a service, as the cluster does',
     ('dependency', 'src/cmd/cluster/fence_test.c', 'ccr/ccr.h'): 'reads the password that an old table has, which clusterd hides',
+    ('dependency', 'src/cmd/cluster/force_quorum.c', 'clusterd/epoch_file.h'): 'works on the files of a node that is not a member',
     ('dependency', 'src/cmd/config/ccradm.c', 'ccr/ccr.h'): 'works on the files of a node that is not a member',
     ('dependency', 'src/cmd/config/ccradm.c', 'ccr/history.h'): 'a repair by hand is also recorded in the history',
     ('dependency', 'src/cmd/config/ccradm.c', 'ccr/schema.h'): 'a repair by hand must not add unknown keys',
@@ -98,6 +99,7 @@ MAY_BLOCK = {
 # Folder of src/ -> folders whose headers it may include.  See docs/architecture.md.
 MAY_INCLUDE = {
     'base': [],
+    'fence': ['base'],
     'lease': ['base'],
     'bus': ['base'],
     'cmm': ['base', 'lease'],
@@ -121,7 +123,7 @@ MAY_INCLUDE = {
     'dsdl': ['base', 'lib'],
     'foreign': ['base', 'dsdl', 'lib', 'rgm'],
     'pacemaker': ['base', 'foreign', 'rgm'],
-    'cmd': ['base', 'cfs', 'events', 'foreign', 'hads', 'lib', 'mount', 'net', 'pacemaker', 'pnm'],
+    'cmd': ['base', 'cfs', 'events', 'fence', 'foreign', 'hads', 'lib', 'mount', 'net', 'pacemaker', 'pnm'],
     'agentcheck': ['base', 'foreign', 'rgm'],
     'web': ['base', 'ccr', 'events', 'ops'],    # the table format, the mirror, the table of requests
     'types': ['base', 'cfs', 'failfastd', 'hads', 'lib', 'mount', 'net'],
@@ -134,7 +136,7 @@ CORES = ['src/lease/', 'src/cmm/', 'src/ccr/', 'src/rgm/', 'src/dev/', 'src/ops/
 CORES += ['src/clusterd/tracker.'] + ['src/events/' + f + '.' for f in ('alert_queue', 'changes', 'feed', 'metrics', 'problems', 'replica', 'status')]
 # Headers and calls that a core must not use, because it has no access to the outside world.
 CORE_INCLUDES = re.compile(r'^\s*#\s*include\s*[<"](bus/|uv\.h|sys/socket|netinet/|arpa/|netdb|poll\.h|sys/epoll|sys/stat|'
-                           r'fcntl|pthread|signal\.h|syslog|time\.h|sys/time|base/varlink|base/log|base/paths|base/program|base/fence_agent)')
+                           r'fcntl|pthread|signal\.h|syslog|time\.h|sys/time|base/varlink|base/log|base/paths|base/program)')
 CORE_CALLS = ['clock_gettime', 'gettimeofday', 'time', 'localtime_r', 'rand', 'random', 'getrandom', 'open', 'fopen', 'read',
               'write', 'socket', 'fork', 'getenv', 'printf', 'fprintf', 'syslog', 'exit', 'abort', 'getpid']
 

@@ -366,12 +366,15 @@ static const struct property_row { const char *label, *key, *dflt; } net_rows[] 
 	{ "global_fencing",   "global_fencing", "<NULL>" },
 	{ "fencing_policy",   "fencing_policy", "<NULL>" },
 	{ "takeover_time",    "takeover_time", "<NULL>" },
+	{ "fencing_action",   "fencing_action", NULL },
+	{ "fencing_startup_delay", "fencing_startup_delay", NULL },
 };
 
 static void print_property_rows(const struct view *view, const struct property_row *rows, size_t n)
 {
 	for (size_t i = 0; i < n; i++)
-		cl_row(2, rows[i].label, infra_cluster_property(view->table, rows[i].key, rows[i].dflt));
+		if (infra_cluster_property(view->table, rows[i].key, rows[i].dflt))     /* no default: only shown if it is set */
+			cl_row(2, rows[i].label, infra_cluster_property(view->table, rows[i].key, rows[i].dflt));
 }
 
 void block_cluster(const struct view *view)

@@ -4,12 +4,12 @@
 
 #include "base/infrastructure.h"
 #include "base/json.h"
-#include "base/secret.h"
 #include "cmd/cluster/check_stop.h"
 #include "cmd/cluster/cl_blocks.h"
 #include "cmd/common/cl_print.h"
 #include "cmd/common/client.h"
 #include "cmd/cmd.h"
+#include "cmd/cluster/emergency.h"
 #include "cmd/cluster/fence_test.h"
 #include "cmd/install/commands.h"
 #include "cmd/install/join.h"
@@ -140,21 +140,18 @@ static const char *const node_properties[] = {
 	"privatehostname", "reboot_on_path_failure", "fence.*", NULL,
 };
 
-/* Reports a missing file now and not when a node has to be fenced.  Other nodes have their own files. */
-static int check_secret_files(const struct cmdline *line, const json_t *props)
+static int check_fence_settings(const struct cmdline *line, const json_t *props)
 {
-	const char *name;
-	json_t *v;
+	struct view view = { 0 };
+	int r = view_read(line, true, &view);
 
-	json_object_foreach((json_t *)props, name, v) {
-		size_t n = strlen(name);
-		_cleanup_free_ char *secret = xstrndup(name, n > 5 && streq(name + n - 5, "_file") ? n - 5 : 0), *value = NULL;
-		struct err err = { 0 };
+	for (size_t i = 0; r == EXIT_OK && i < (cmdline_all(line) ? json_array_size(view_nodes(&view)) : line->operands.n); i++) {
+		const json_t *node = cmdline_all(line) ? json_array_get(view_nodes(&view), i) : view_find(view_nodes(&view), line->operands.v[i]);
 
-		if (secret_is_name(secret) && *json_string_value(v) && secret_file_read(json_string_value(v), &value, &err) < 0)
-			return command_failed(line, EXIT_PROPERTY, "set properties", err.text);
+		r = node ? fence_test_settings(line, &view, ju_str(node, "name", ""), props) : EXIT_OK;
 	}
-	return EXIT_OK;
+	view_done(&view);
+	return r;
 }
 
 static int fence_test_nodes(const struct cmdline *line)
@@ -191,8 +188,8 @@ static int set_nodes(const struct cmdline *line)
 	json_t *extra = ju_pack("{s{}}", "props");
 	int r = props_read(line, 'p', node_properties, ju_obj(extra, "props"));
 
-	if (r == EXIT_OK)
-		r = check_secret_files(line, ju_obj(extra, "props"));
+	if (r == EXIT_OK && changes_fencing(ju_obj(extra, "props")))
+		r = check_fence_settings(line, ju_obj(extra, "props"));
 	if (r == EXIT_OK)
 		r = each_node(line, "node_set", extra, "set properties of node");
 	if (r == EXIT_OK && changes_fencing(ju_obj(extra, "props")) && fence_test_nodes(line) != EXIT_OK)
@@ -202,6 +199,7 @@ static int set_nodes(const struct cmdline *line)
 }
 
 static int remove_nodes(const struct cmdline *line)       { return each_node(line, "node_remove", NULL, "remove node"); }
+static int confirm_nodes(const struct cmdline *line)      { return each_node(line, "node_confirm_off", NULL, "confirm the state of node"); }
 static int unquarantine_nodes(const struct cmdline *line) { return each_node(line, "node_unquarantine", NULL, "unquarantine node"); }
 
 /* -T: seconds during which no group returns automatically. */
@@ -468,12 +466,13 @@ static const struct form remove_forms[] = {
 	{ "n", "GFv", NULL, PRIVILEGE_CHANGE, "remove this machine through a member", NULL,
 	  "leaving with -n is not built yet: run the command without -n on another member", .operands = { "node", 0, 1 } },
 	{ "G", "Fv", NULL, PRIVILEGE_CHANGE, "remove a node with global devices", NULL, "/dev/global needs no file system here", SOME },
-	{ "F", "v", NULL, PRIVILEGE_CHANGE, "remove nodes by force", NULL, "removing by force (-F) is not built yet", SOME },
+	{ "F", "v", NULL, PRIVILEGE_CHANGE, "declare nodes off, take them out of all node lists, and remove them",
+	  clnode_remove_by_force, .operands = { "node", 1, OPERANDS_MANY } },
 };
 static const struct option_info clear_options[] = { FORCE, VERBOSE };
 static const struct form clear_forms[] = {
 	{ "", "v", NULL, PRIVILEGE_CHANGE, "remove all traces of nodes that are gone for good", remove_nodes, SOME },
-	{ "F", "v", NULL, PRIVILEGE_CHANGE, "clear nodes by force", NULL, "clearing by force (-F) is not built yet", SOME },
+	{ "F", "v", NULL, PRIVILEGE_CHANGE, "the same as remove -F", clnode_remove_by_force, .operands = { "node", 1, OPERANDS_MANY } },
 };
 static const struct option_info evacuate_options[] = { { 'T', "time", "SECONDS", "seconds during which no group returns automatically (default 60)" },
 						       VERBOSE,
@@ -495,6 +494,10 @@ static const struct form check_stop_forms[] = {
 	{ "", "2", NULL, PRIVILEGE_NONE, "say whether nodes may be stopped now (default: this node)", check_stop_nodes,
 	  .operands = { "node", 0, OPERANDS_MANY } },
 };
+static const struct form confirm_forms[] = {
+	{ "", "v", NULL, PRIVILEGE_CHANGE, "say that absent nodes are off, so that others take over; if one still runs, data may be destroyed",
+	  confirm_nodes, .operands = { "node", 1, OPERANDS_MANY } },
+};
 static const struct form unstandby_forms[] = {
 	{ "", "v", NULL, PRIVILEGE_CHANGE, "allow groups on nodes again", unstandby_nodes, SOME },
 };
@@ -515,6 +518,7 @@ static const struct command_info subcommands[] = {
 	{ "clnode add-container", "let containers be nodes",                     ROWS(verbose_options, add_container_forms) },
 	{ "clnode check-stop",   "say whether nodes may be stopped now",          ROWS(check_stop_options, check_stop_forms) },
 	{ "clnode clear",        "remove all traces of a node that is gone",    ROWS(clear_options, clear_forms) },
+	{ "clnode confirm-off",  "say that absent nodes are off",                 ROWS(verbose_options, confirm_forms) },
 	{ "clnode create-loadlimit", "create a load limit of nodes",               ROWS(limit_options, create_limit_forms) },
 	{ "clnode delete-loadlimit", "delete a load limit of nodes",     ROWS(delete_limit_options, delete_limit_forms) },
 	{ "clnode evacuate",     "move all groups away from nodes",               ROWS(evacuate_options, evacuate_forms) },

@@ -1,5 +1,6 @@
 /* cluster: the cluster as a whole.  The first argument is the subcommand; each has its own table. */
 #include "cmd/cluster/cluster.h"
+#include "cmd/cluster/emergency.h"
 
 #include "cmd/config/apply.h"
 #include "cmd/cmd.h"
@@ -92,6 +93,10 @@ static const struct option_info shutdown_options[] = {
 };
 static const struct form shutdown_forms[] = {
 	{ "", "ygmv", NULL, PRIVILEGE_CHANGE, "stop all services and shut down all nodes", cluster_shutdown, CLUSTER },
+};
+static const struct option_info force_options[] = { { 'y', "yes", NULL, "do not ask" } };
+static const struct form force_forms[] = {
+	{ "", "y", NULL, PRIVILEGE_CHANGE, "go on without the absent nodes, which must be off", cluster_force_quorum },
 };
 static const struct form report_forms[] = {
 	{ "", "", NULL, PRIVILEGE_CHANGE, "collect state, configuration and logs of all nodes in one archive for a bug report", cluster_report, NULL,
@@ -238,6 +243,7 @@ static const struct command_info subcommands[] = {
 	{ "cluster corosync-conf", "print the configuration of corosync",             TABLE(conf_options, conf_forms) },
 	{ "cluster diff",          "show the changes between two commits",               NULL, 0, diff_forms, ARRAY_SIZE(diff_forms) },
 	{ "cluster export",        "export the configuration as XML or text",     TABLE(export_options, export_forms) },
+	{ "cluster force-quorum",  "go on without a majority that is gone for good",  TABLE(force_options, force_forms) },
 	{ "cluster history",       "list the changes of the configuration",               TABLE(history_options, history_forms) },
 	{ "cluster import",        "import a configuration of Pacemaker",                 TABLE(import_options, import_forms) },
 	{ "cluster list",          "print the name of the cluster",                        TABLE(list_options, list_forms) },

@@ -32,7 +32,7 @@ int cluster_report(const struct cmdline *line)
 
 static const char *const properties[] = {
 	"installmode", "takeover_time", "global_fencing", "fencing_policy", "quarantine_deaths", "quarantine_minutes",
-	"loghost_timeout", "transition_timeout", "min_probe_timeout", "private_netaddr", NULL,
+	"loghost_timeout", "transition_timeout", "min_probe_timeout", "private_netaddr", "fencing_action", "fencing_startup_delay", NULL,
 };
 
 /* installmode has its own request.  *ret_mode NULL: it was not given. */
@@ -107,19 +107,25 @@ int cluster_rename(const struct cmdline *line)
 
 /* ---- shutdown ---- */
 
-/* True with -y, or if the user answers yes. */
-static bool confirmed(const struct cmdline *line)
+bool cluster_ask_to_continue(void)
 {
 	char answer[16] = "";
 
-	if (cmdline_has(line, 'y'))
-		return true;
-	(void)printf("All services of the cluster will stop, and every node will go down.\nDo you want to continue? (yes or no) ");
+	(void)printf("Do you want to continue? (yes or no) ");
 	(void)fflush(stdout);
 	if (!fgets(answer, sizeof answer, stdin))
 		(void)printf("\n");
 	answer[strcspn(answer, "\n")] = '\0';
 	return strieq(answer, "yes") || strieq(answer, "y");
+}
+
+/* True with -y, or if the user answers yes. */
+static bool confirmed(const struct cmdline *line)
+{
+	if (cmdline_has(line, 'y'))
+		return true;
+	(void)printf("All services of the cluster will stop, and every node will go down.\n");
+	return cluster_ask_to_continue();
 }
 
 /* Notifies the users of all nodes.  During the grace period an interrupt cancels the shutdown. */

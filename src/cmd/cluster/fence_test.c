@@ -5,78 +5,41 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#include "base/fence_agent.h"
 #include "base/file.h"
 #include "base/infrastructure.h"
 #include "base/paths.h"
-#include "base/plain.h"
 #include "base/secret.h"
 #include "base/secret_store.h"
 #include "ccr/ccr.h"
-#include "cmd/install/machine.h"
+#include "fence/sequence.h"
 
-#define TIMED_OUT 124           /* exit code of timeout(1) */
 #define TABLE_MAX ((size_t)16 << 20)
 #define FETCH_MS  10000         /* time that a member gets to fetch a new password */
 #define ASK_AGAIN_MS 50
 
-/* Returns the exit code of the agent; ret_output: its output. */
-static int run_agent(const char *path, const struct fence_level *level, const char *action, const json_t *params, char **ret_output)
+static int ask_agent(const struct cmdline *line, const char *node, struct agent *agent)
 {
-	_cleanup_free_ char *seconds = xasprintf("%u", level->timeout_s), *input = fence_agent_input(action, params);
-	const char *argv[] = { "timeout", "-k", "5", seconds, path, NULL };
-
-	return machine_run_with(argv, input, ret_output);
-}
-
-static int agent_failed(const struct cmdline *line, const char *what, const struct fence_level *level, int r, char *output)
-{
-	_cleanup_free_ char *late = xasprintf("no answer within %u s", level->timeout_s);
-	_cleanup_free_ char *said = plain_text(fence_agent_reason(output, output ? strlen(output) : 0));      /* terminals show it */
-
-	return command_failed(line, EXIT_REFUSED, what, r == TIMED_OUT ? late : said);
-}
-
-/* The steps of fencing (src/clusterd/fence.c), except that the node is not switched off. */
-static int ask_agent(const struct cmdline *line, const char *node, const struct fence_level *level)
-{
-	_cleanup_free_ char *what = xasprintf("ask %s for the state of node %s", level->agent, node);
-	_cleanup_free_ char *path = fence_agent_path(path_state(FENCE_OWN_AGENTS), level->agent), *metadata = NULL, *output = NULL;
+	_cleanup_free_ char *what = xasprintf("ask %s for the state of node %s", agent->device.agent, node);
 	struct err err = { 0 };
-	json_t *params;
-	int r;
+	int r = sequence_ask(agent, node, &err);
 
-	if (!fence_agent_name_ok(level->agent))
-		return command_failed(line, EXIT_REFUSED, what, "the name of a fence agent begins with fence_");
-	if (access(path, X_OK) < 0)
-		return command_failed(line, EXIT_REFUSED, what, "there is no such program in /usr/sbin or " FENCE_OWN_AGENTS
-				      ": install the package fence-agents");
-	params = secret_fill(level->params, &err);
-	r = err.code ? 0 : run_agent(path, level, "metadata", params, &metadata);
-	if (r == 0 && fence_agent_has_status(metadata))
-		r = run_agent(path, level, "status", params, &output);
-	json_decref(params);
-	if (err.code)
+	if (r < 0)
 		return command_failed(line, EXIT_REFUSED, what, err.text);
-	if (!output && r != 0)
-		return agent_failed(line, what, level, r, metadata);
-	if (output && r != FENCE_STATUS_IS_ON && r != FENCE_STATUS_IS_OFF)
-		return agent_failed(line, what, level, r, output);
-	if (output)
-		(void)printf("%s says that node %s is %s.\n", level->agent, node, r == FENCE_STATUS_IS_ON ? "on" : "off");
+	if (r == POWER_UNKNOWN)
+		(void)printf("%s is installed, but it cannot report the power state of node %s.\n", agent->device.agent, node);
 	else
-		(void)printf("%s is installed, but it cannot report the power state of node %s.\n", level->agent, node);
+		(void)printf("%s says that node %s is %s.\n", agent->device.agent, node, r == POWER_ON ? "on" : "off");
 	return EXIT_OK;
 }
 
 /* ---- passwords ---- */
 
 /* clusterd hides a password that an old table contains.  Root finds it in the file of that table. */
-static int reveal(const struct cmdline *line, const char *what, unsigned id, unsigned number, struct fence_level *level)
+static int reveal(const struct cmdline *line, const char *what, unsigned id, unsigned level, unsigned number, struct fence_device *device)
 {
-	_cleanup_free_ char *dumped = ju_dump(level->params), *text = NULL;
+	_cleanup_free_ char *dumped = ju_dump(device->params), *text = NULL;
 	_cleanup_json_ json_t *table = NULL;
-	struct fence_level stored;
+	struct fence_device stored;
 	struct err err = { 0 };
 	uint64_t generation;
 	size_t len;
@@ -86,10 +49,10 @@ static int reveal(const struct cmdline *line, const char *what, unsigned id, uns
 	if (file_read(path_state(PATH_CCR "/infrastructure"), TABLE_MAX, &text, &len, &err) < 0 ||
 	    ccr_parse(text, len, &generation, &table, &err) < 0)
 		return command_failed(line, err.code == -EACCES ? EXIT_PERMISSION : EXIT_IO, what, err.text);
-	if (!fence_level_read(table, id, number, &stored))
+	if (!fence_device_read(table, id, level, number, &stored))
 		return command_failed(line, EXIT_STATE, what, "its settings have just changed; try again");
-	fence_level_done(level);
-	*level = stored;
+	fence_device_done(device);
+	*device = stored;
 	return EXIT_OK;
 }
 
@@ -131,14 +94,14 @@ static int check_password(const struct cmdline *line, const struct view *view, c
 	return command_failed(line, EXIT_REFUSED, what, why);
 }
 
-static int check_passwords(const struct cmdline *line, const struct view *view, const struct fence_level *level, const char *what)
+static int check_passwords(const struct cmdline *line, const struct view *view, const struct fence_device *device, const char *what)
 {
 	_cleanup_(strlist_done) struct strlist paths = { 0 };
 	int r = EXIT_OK;
 	json_t *other;
 	size_t i;
 
-	secret_store_paths(level->params, &paths);
+	secret_store_paths(device->params, &paths);
 	if (paths.n && geteuid() != 0)
 		return command_failed(line, EXIT_PERMISSION, what, "only root can read the password; run clnode fence-test as root");
 	for (size_t k = 0; k < paths.n; k++)
@@ -151,20 +114,77 @@ int fence_test(const struct cmdline *line, const struct view *view, const char *
 {
 	unsigned id = (unsigned)ju_int(view_find(view_nodes(view), node), "id", 0), found = 0;
 	_cleanup_free_ char *what = xasprintf("test the fence agents of node %s", node);
-	struct fence_level level;
 	int first = EXIT_OK;
 
-	for (unsigned i = 1; i <= FENCE_LEVELS_MAX; i++) {
-		int r;
+	for (unsigned level = 1; level <= FENCE_LEVELS_MAX; level++)
+		for (unsigned number = 1; number <= FENCE_DEVICES_MAX; number++) {
+			_cleanup_(agent_close) struct agent agent = { 0 };
+			int r;
 
-		if (!fence_level_read(view->table, id, i, &level))
-			continue;
-		r = reveal(line, what, id, i, &level);
-		r = r == EXIT_OK ? check_passwords(line, view, &level, what) : r;
-		r = r == EXIT_OK ? ask_agent(line, node, &level) : r;
-		fence_level_done(&level);
-		first = first ? first : r;
-		found++;
-	}
+			if (!fence_device_read(view->table, id, level, number, &agent.device))
+				continue;
+			r = reveal(line, what, id, level, number, &agent.device);
+			r = r == EXIT_OK ? check_passwords(line, view, &agent.device, what) : r;
+			r = r == EXIT_OK ? ask_agent(line, node, &agent) : r;
+			first = first ? first : r;
+			found++;
+		}
 	return found ? first : command_failed(line, EXIT_NO_OBJECT, what, "it has no fence agent: set one with clnode set -p fence.1.agent=...");
+}
+
+/* ---- new settings ---- */
+
+/* Other nodes have their own files; the status shows it when they fail. */
+static int check_device(const struct cmdline *line, struct agent *agent, const json_t *props)
+{
+	bool described = agent_describe(agent, NULL) == 0;      /* if not, the test after the change says why */
+	const char *name;
+	json_t *v;
+
+	json_object_foreach(agent->device.params, name, v) {
+		_cleanup_free_ char *secret = NULL;
+		struct err err = { 0 };
+
+		if (!ju_strf(props, NULL, "%s.%s", agent->device.name, name))
+			continue;
+		if (described && !agent_takes(agent, name))
+			(void)err_set(&err, -EINVAL, "%s has no parameter %s; \"%s -o metadata\" lists them", agent->device.agent, name, agent->path);
+		else if (agent_needs_secret(agent, name, json_string_value(v)))
+			(void)secret_file_read(json_string_value(v), &secret, &err);
+		if (err.code)
+			return command_failed(line, EXIT_PROPERTY, "set properties", err.text);
+	}
+	return EXIT_OK;
+}
+
+static bool sets_device(const json_t *props, unsigned level, unsigned number)
+{
+	unsigned its_level, its_number;
+	const char *key;
+	json_t *v;
+
+	json_object_foreach((json_t *)props, key, v)
+		if (*json_string_value(v) && fence_key_parse(key, &its_level, &its_number) && its_level == level && its_number == number)
+			return true;
+	return false;
+}
+
+int fence_test_settings(const struct cmdline *line, const struct view *view, const char *node, const json_t *props)
+{
+	unsigned id = (unsigned)ju_int(view_find(view_nodes(view), node), "id", 0);
+	_cleanup_json_ json_t *table = json_deep_copy(view->table);
+	int r = EXIT_OK;
+	const char *key;
+	json_t *v;
+
+	json_object_foreach((json_t *)props, key, v)
+		infra_set_node_at(table, id, key, json_string_value(v));
+	for (unsigned level = 1; level <= FENCE_LEVELS_MAX; level++)
+		for (unsigned number = 1; number <= FENCE_DEVICES_MAX && r == EXIT_OK; number++) {
+			_cleanup_(agent_close) struct agent agent = { 0 };
+
+			if (sets_device(props, level, number) && fence_device_read(table, id, level, number, &agent.device))
+				r = check_device(line, &agent, props);
+		}
+	return r;
 }

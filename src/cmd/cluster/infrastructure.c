@@ -225,6 +225,7 @@ static int put_cluster(struct making *m, const json_t *description, struct err *
 	infra_set_cluster(m->table, CLUSTER_NAME, name);
 	infra_set_cluster(m->table, CLUSTER_STATE, "enabled");
 	infra_set_cluster(m->table, CLUSTER_LEVEL, level_text);
+	infra_set_cluster(m->table, CLUSTER_FENCING_ACTION, "reboot");
 	infra_set_cluster(m->table, CLUSTER_ID, id_text);
 	infra_set_cluster(m->table, CLUSTER_TAKEOVER_MS, takeover_text);
 	infra_set_cluster(m->table, CLUSTER_INSTALL_MODE, "disabled");

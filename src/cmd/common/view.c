@@ -278,7 +278,9 @@ const char *node_status(const json_t *node)
 char *node_story(const json_t *node)
 {
 	const char *fenced = ju_str(node, "fenced", "");
+	const json_t *device;
 	struct buf b = { 0 };
+	size_t i;
 
 	buf_printf(&b, "node ID %" PRId64 ", %s", ju_int(node, "id", 0), ju_str(node, "state", "?"));
 	if (ju_int(node, "incarnation", 0))
@@ -290,6 +292,13 @@ char *node_story(const json_t *node)
 		buf_printf(&b, "; fenced: %s", fenced);
 	if (ju_bool(node, "quarantined", false))
 		buf_puts(&b, "; quarantined");
+	json_array_foreach(ju_arr(node, "fence_devices"), i, device) {
+		buf_printf(&b, "; last answer of %s: ", ju_str(device, "name", ""));
+		if (ju_int(device, "answered_ms", 0))
+			add_time(&b, ju_int(device, "answered_ms", 0));
+		else
+			buf_puts(&b, "never");
+	}
 	return buf_take(&b);
 }
 

@@ -22,6 +22,7 @@
 #include "ccr/schema.h"
 #include "cmd/cmd.h"
 #include "cmd/common/client.h"
+#include "cmd/config/ccradm.h"
 #include "cmd/config/change.h"
 
 #define HISTORY_DIR  "/var/cluster/ccr"
@@ -321,6 +322,19 @@ static int repair(struct table *t, const char *path, bool override, bool any_key
 	if (t->data && !any_key && schema_check_table(t->name, t->data, &err) < 0)
 		return fail(t, err.text);
 	return write_here(t, path, override);
+}
+
+int ccradm_override(const struct cmdline *line, const char *table, const json_t *changes)
+{
+	_cleanup_(table_done) struct table t = { .line = line, .name = table, .what = xasprintf("change table %s", table) };
+	_cleanup_free_ char *path = table_path(table);
+	int r = read_here(&t, path, false);
+
+	if (r != EXIT_OK || !t.before)
+		return r != EXIT_OK ? r : fail(&t, "there is no such table");
+	t.data = json_deep_copy(t.before);
+	(void)json_object_update(t.data, (json_t *)changes);
+	return write_here(&t, path, true);
 }
 
 static int recover(const struct cmdline *line)

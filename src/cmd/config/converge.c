@@ -15,6 +15,7 @@ static void (*const stages[])(struct converge *c) = {
 	converge_nodes,	 converge_wanted, converge_clear,	 converge_settings,
 	converge_disks,	 converge_quorum, converge_wanted,	 converge_types,
 	converge_groups, converge_finish, converge_remove_disks, converge_remove_containers,
+	converge_policy,
 };
 
 /* ---- steps ---- */

@@ -46,6 +46,7 @@ void converge_refuse(struct converge *c, int code, const char *what, const char 
 /* converge_cluster.c */
 void converge_nodes(struct converge *c);
 void converge_settings(struct converge *c);
+void converge_policy(struct converge *c);
 void converge_remove_containers(struct converge *c);
 /* converge_devices.c */
 void converge_disks(struct converge *c);

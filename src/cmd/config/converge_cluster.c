@@ -73,13 +73,10 @@ static bool is_one_of(const char *key, const char *const *keys)
 
 static bool is_cluster_setting(const char *key)
 {
-	static const char *const others[] = { "cluster_id",
-					      "level",
-					      "installmode",
-					      "global_fencing",
-					      "takeover_time",
-					      "takeover_time_highest",
-					      NULL };
+	static const char *const others[] = {
+		"cluster_id",	  "level",	   "forced_epoch",	    "installmode",
+		"global_fencing", "takeover_time", "takeover_time_highest", NULL
+	};
 	const char *name = text_after(key, "cluster.properties.");
 
 	return name && !is_one_of(name, others);
@@ -175,6 +172,13 @@ static void put_node(const struct converge *c, json_t *goal, unsigned was, unsig
 	put_settings(c, goal, prefix, wanted, now);
 }
 
+/* That is possible only when the disks are fenced, so it comes last. */
+static bool begins_to_require_fencing(const struct converge *c)
+{
+	return streq(infra_cluster(file_table(c), CLUSTER_FENCING_POLICY), "required") &&
+	       !streq(infra_cluster(present_table(c), CLUSTER_FENCING_POLICY), "required");
+}
+
 static json_t *settings_goal(const struct converge *c)
 {
 	const json_t *file = file_table(c), *now = present_table(c);
@@ -183,6 +187,9 @@ static json_t *settings_goal(const struct converge *c)
 	json_t *goal = json_deep_copy(now);
 
 	put_settings(c, goal, "", wanted, present);
+	if (begins_to_require_fencing(c))
+		infra_set_cluster(goal, CLUSTER_FENCING_POLICY,
+				  infra_cluster_property(now, "fencing_policy", ""));
 	for (unsigned id = infra_next_node(file, 0); id; id = infra_next_node(file, id))
 		if (infra_find_node(now, infra_node(file, id, NODE_NAME)))
 			put_node(c, goal, id, infra_find_node(now, infra_node(file, id, NODE_NAME)));
@@ -260,6 +267,12 @@ void converge_settings(struct converge *c)
 		switch_links(c, false);
 	}
 	change_containers(c, file_table(c), present_table(c), true);
+}
+
+void converge_policy(struct converge *c)
+{
+	if (begins_to_require_fencing(c))
+		set_property(c, "fencing_policy", CLUSTER_FENCING_POLICY);
 }
 
 void converge_remove_containers(struct converge *c)

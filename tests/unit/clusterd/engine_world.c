@@ -226,6 +226,10 @@ static json_t *infrastructure(void)
 {
 	json_t *table = ju_pack("{ss,ss}", "cluster.name", "c", "cluster.properties.takeover_time", "640");
 
+	if (w.policy) {
+		infra_set_cluster(table, CLUSTER_LEVEL, "2");
+		infra_set_cluster(table, CLUSTER_FENCING_POLICY, w.policy);
+	}
 	for (unsigned id = 1; id <= w.nodes; id++) {
 		_cleanup_free_ char *name = xasprintf("n%u", id);
 
@@ -264,7 +268,9 @@ static void make_disks(void)
 	}
 }
 
-void world_with_a_disk(unsigned nodes)
+void world_with_a_disk(unsigned nodes) { world_with_a_policy(nodes, NULL); }
+
+void world_with_a_policy(unsigned nodes, const char *policy)
 {
 	nodeset all = ((nodeset)1 << nodes) - 1;
 
@@ -274,6 +280,7 @@ void world_with_a_disk(unsigned nodes)
 	w.log = json_array();
 	w.nodes = nodes;
 	w.shared_disk = true;
+	w.policy = policy;
 	make_disks();
 	FOR_EACH_NODE(id, all)
 		boot(id);

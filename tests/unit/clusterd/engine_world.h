@@ -26,6 +26,7 @@ extern struct engine_world {
 	json_t  *answer;                /* the last one */
 	unsigned nodes;                 /* number of configured nodes */
 	bool     shared_disk;           /* all nodes share the disk d1 */
+	const char *policy;             /* fencing_policy, at level 2; NULL: level 1 */
 	nodeset  keys;                  /* nodes whose keys are on that disk */
 	nodeset  held;                  /* nodes whose disk requests do not end; they wait in held_work */
 	json_t  *held_work[NODES + 1];  /* disk requests of the held nodes */
@@ -58,6 +59,7 @@ int  world_of_three(void **state);
 int  world_done(void **state);
 /* All `nodes` are members and share a disk. */
 void world_with_a_disk(unsigned nodes);
+void world_with_a_policy(unsigned nodes, const char *policy);
 
 void request(uint32_t id, json_t *request /* taken */);
 const char *ask(json_t *question /* taken */);  /* the text of the answer */

@@ -1,5 +1,6 @@
 /* The epoch file in both versions, torn, damaged and from the future. */
 #include <errno.h>
+#include <fcntl.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -71,6 +72,25 @@ static void expect_flipped_magic_is_damage(void)
 	expect_record("a flipped bit in the magic", (struct epoch_record){ .epoch = 7 });
 }
 
+/* Release 4e63efa writes only the first nine words of a slot. */
+static void expect_clean_only_with_its_record(void)
+{
+	uint64_t words[WORDS] = { 0 };
+	_cleanup_close_ int fd = -1;
+
+	assert_int_equal(unlink(FILE_NAME), 0);
+	assert_int_equal(epoch_file_open(NULL), EPOCH_FILE_GOOD);
+	assert_int_equal(epoch_file_write(&(struct epoch_record){ .epoch = 4, .clean = ~3ull }), 0);
+	assert_int_equal(epoch_file_open(NULL), EPOCH_FILE_GOOD);
+	assert_true(epoch_file_record().clean == ~3ull);
+	fill(words, &(struct slot){ { MAGIC(2), 3, 6 }, 8 });
+	fd = open(FILE_NAME, O_WRONLY | O_CLOEXEC);
+	assert_int_equal(pwrite(fd, words, 9 * sizeof *words, sizeof words), 9 * sizeof *words);
+	assert_int_equal(epoch_file_open(NULL), EPOCH_FILE_GOOD);
+	assert_int_equal(epoch_file_record().epoch, 6);
+	assert_int_equal(epoch_file_record().clean, 0);
+}
+
 static void test_rows(void **state)
 {
 	const struct epoch_record next = {
@@ -102,6 +122,7 @@ static void test_rows(void **state)
 		expect_record(rows[i].name, next);
 	}
 	expect_flipped_magic_is_damage();
+	expect_clean_only_with_its_record();
 	assert_int_equal(unlink(FILE_NAME), 0);
 	assert_int_equal(epoch_file_open(NULL), EPOCH_FILE_GOOD);
 	expect_record("a new node", (struct epoch_record){ 0 });

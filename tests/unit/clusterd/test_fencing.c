@@ -189,6 +189,84 @@ static void test_booted_node_registers_its_key_again(void **state)
 		assert_int_equal(engine_digest(w.engine[id]), engine_digest(w.engine[1]));
 }
 
+static void test_required_waits_for_a_hanging_disk(void **state)
+{
+	(void)state;
+	world_with_a_policy(3, "required");
+	power_off(3);
+	w.held = N12;
+	view(N12);
+	run_for(20 * TAKEOVER);
+	assert_int_equal(lost_for(1), node_bit(3));
+	w.held = 0;
+	disk_acts(1);
+	disk_acts(2);
+	wait_for_death(3, TAKEOVER);
+	assert_int_equal(lost_for(1), 0);
+	assert_int_equal(w.keys, N12);
+}
+
+static void test_required_keeps_the_disk_fenced(void **state)
+{
+	(void)state;
+	world_with_a_policy(3, "required");
+	assert_non_null(strstr(ask(ju_pack("{ss,ss,s{ss}}", "op", "disk_set", "name", "d1", "props", "default_fencing", "nofencing")),
+			       "needs a way to fence node n1"));
+	assert_non_null(strstr(ask(ju_pack("{ss,s{ss}}", "op", "cluster_set", "props", "global_fencing", "nofencing")), "needs a way"));
+	assert_int_equal(w.keys, ALL);
+}
+
+static void test_a_member_whose_key_is_removed_panics(void **state)
+{
+	(void)state;
+	world_with_a_policy(3, "lease");
+	w.keys = N12;
+	run_for(2500);
+	assert_non_null(strstr(w.panic[3], "Reservation Conflict on shared disk d1"));
+	assert_int_equal(w.keys, N12);
+}
+
+static void test_a_disk_that_loses_all_keys_ends_no_node(void **state)
+{
+	(void)state;
+	world_with_a_policy(3, "lease");
+	w.held = node_bit(2) | node_bit(3);             /* they find the key of node 1, and not their own */
+	w.keys = 0;
+	run_for(2500);
+	assert_int_equal(w.keys, node_bit(1));
+	w.held = 0;
+	disk_acts(2);
+	disk_acts(3);
+	run_for(2500);
+	for (uint32_t id = 1; id <= 3; id++)
+		assert_string_equal(w.panic[id], "");
+	assert_int_equal(w.keys, ALL);
+}
+
+/* The request of node 2 to remove the key of node 3 is carried out long after node 3 has come back. */
+static void test_a_late_take_ends_no_node(void **state)
+{
+	(void)state;
+	world_with_a_policy(3, "lease");
+	power_off(3);
+	view(N12);
+	while (!json_array_size(w.held_work[2]) || !streq(ju_str(json_array_get(w.held_work[2], 0), "op", ""), "take")) {
+		disk_acts(2);
+		w.held = node_bit(2);
+		run_for(10);
+	}
+	boot(3);
+	view(ALL);
+	run_for(10000);
+	assert_int_equal(w.keys, ALL);
+	w.held = 0;
+	disk_acts(2);
+	assert_int_equal(w.keys, N12);
+	run_for(2500);
+	assert_string_equal(w.panic[3], "");
+	assert_int_equal(w.keys, ALL);
+}
+
 int main(void)
 {
 #define T(fn) cmocka_unit_test_teardown(fn, world_done)
@@ -197,6 +275,8 @@ int main(void)
 		T(test_a_member_without_a_key_takes_the_disk), T(test_the_disk_is_named), T(test_hanging_disk_times_out),
 		T(test_request_lost_with_its_ring), T(test_timeout_begins_with_the_request),
 		T(test_reservation_conflict), T(test_booted_node_registers_its_key_again),
+		T(test_required_waits_for_a_hanging_disk), T(test_required_keeps_the_disk_fenced), T(test_a_member_whose_key_is_removed_panics),
+		T(test_a_disk_that_loses_all_keys_ends_no_node), T(test_a_late_take_ends_no_node),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

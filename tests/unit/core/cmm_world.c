@@ -60,10 +60,14 @@ static void take(uint32_t id, struct cmm_update *u)
 	if (u->store) {
 		n->writing_seen = u->store_seen;
 		n->writing_stamp = u->store_seen_stamp;
+		n->writing_clean = u->store_clean;
 	}
 	wire_tell(id, w.now, n->cmm, u);
 	n->timer_ms = u->timer_ms;
 	n->withdrawn |= u->withdraw;
+	n->unfences |= u->unfence;
+	FOR_EACH_NODE(target, u->fence)
+		w.node[target].fence_orders++;
 	n->became_ready = u->became_ready;
 	if (u->tail)
 		w.tail_from = u->tail_from;
@@ -88,6 +92,10 @@ void step(uint32_t id, struct cmm_event event)
 		cmm_check(w.node[id].cmm);
 	FOR_EACH_NODE(dead, cmm_expired(w.node[id].cmm))        /* there is no shared disk */
 		step(id, (struct cmm_event) { .type = CMM_EV_ISOLATED, .node = dead });
+	if (w.node[id].unfences) {
+		w.node[id].unfences = false;
+		step(id, (struct cmm_event) { .type = CMM_EV_UNFENCED, .epoch = seen_by(id)->epoch, .error = w.unfence_error });
+	}
 }
 
 void written(uint32_t id, const char *error)
@@ -100,6 +108,7 @@ void written(uint32_t id, const char *error)
 		n->epoch = epoch;
 		n->seen = n->writing_seen;
 		n->stamp = n->writing_stamp;
+		n->clean = n->writing_clean;
 	}
 	step(id, (struct cmm_event) { .type = CMM_EV_STORED, .epoch = epoch, .seen = n->seen, .error = error });
 }
@@ -192,12 +201,12 @@ void boot(uint32_t id)
 {
 	struct cmm_node *n = &w.node[id];
 	struct cmm_config config = { .self = id, .incarnation = id * 100 + ++n->boots, .epoch = n->epoch,
-				     .synced = n->synced, .seen = n->seen, .seen_stamp = n->stamp, .amnesia = n->amnesia,
+				     .synced = n->synced, .seen = n->seen, .seen_stamp = n->stamp, .amnesia = n->amnesia, .clean = n->clean,
 				     .level_min = n->level_min, .level_max = n->level_max,
-				     .votes = { .configured = w.configured, .generation = n->generation, .level = n->level,
+				     .votes = { .configured = w.configured, .generation = n->generation, .level = MAX(n->level, w.level),
 						.takeover_ms = n->takeover_ms ? n->takeover_ms : 640,
 						.takeover_highest_ms = w.takeover_highest_ms, .fence = w.fence,
-						.fence_required = w.fence_required } };
+						.fence_required = w.fence_required, .startup_delay_ms = w.startup_delay_ms } };
 
 	if (w.device_votes)
 		config.votes.device[1] = (struct cmm_device_config) { .name = "d", .votes = w.device_votes, .ports = w.configured,
@@ -205,7 +214,7 @@ void boot(uint32_t id)
 	memcpy(config.votes.node, w.votes, sizeof config.votes.node);
 	cmm_free(n->cmm);
 	*n = (struct cmm_node) { .cmm = cmm_new(&config), .epoch = n->epoch, .generation = n->generation, .synced = n->synced,
-				  .seen = n->seen, .stamp = n->stamp, .boots = n->boots };
+				  .seen = n->seen, .stamp = n->stamp, .boots = n->boots, .clean = n->clean };
 	wire_boot(id, w.now);
 }
 

@@ -26,7 +26,10 @@ struct cmm_node {
 	bool     amnesia;               /* a part of the configuration is damaged */
 	uint64_t seen, stamp;           /* newest epoch in force, as stored on its disk */
 	uint64_t writing, writing_seen, writing_stamp; /* epoch that is being written to the disk; 0: none */
+	nodeset  clean, writing_clean;
 	unsigned boots, activations;
+	unsigned fence_orders;          /* against this node, since its last boot */
+	bool     unfences;
 	uint64_t timer_ms;
 	bool     owes_sync;
 	uint32_t became_ready;          /* node that became ready in the last step */
@@ -51,6 +54,9 @@ extern struct cmm_world {
 	uint32_t takeover_highest_ms;
 	nodeset  fence;
 	bool     fence_required;
+	uint32_t startup_delay_ms;
+	uint32_t level;                 /* the least in all configurations */
+	const char *unfence_error;      /* NULL: unfencing works at once */
 } w;
 
 nodeset nodes_of(const uint32_t *ids /* 0 ends them */);

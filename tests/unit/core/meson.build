@@ -6,6 +6,7 @@ foreach name, parts : {
   'cmm_timers': [[], [cmm_dep]],
   'cmm':        [['cmm_world.c', 'unit_wire.c'], [cmm_dep]],
   'cmm_lost':   [['cmm_world.c', 'unit_wire.c'], [cmm_dep]],
+  'fence_orders': [['cmm_world.c', 'unit_wire.c'], [cmm_dep]],
   'greeting':   [['cmm_world.c', 'unit_wire.c'], [cmm_dep]],
   'quorum':     [['quorum_world.c', 'unit_wire.c'], [cmm_dep]],
   'quorum_keys': [['quorum_world.c', 'unit_wire.c'], [cmm_dep]],

@@ -36,7 +36,7 @@ static const struct row { const char *edits, *events, *problems, *says, *metric;
 	  "no other node can take web. If another node fails", "parhelion_node_up{node=\"n2\"} 0\n" },
 	{ N1_LOST, "info: n1 is lost, and may still run services", "motion: n1 does not answer", "may still run web",
 	  "parhelion_group_primaries{group=\"web\"} 0\n" },
-	{ N1_LOST "nodes.0.overdue=true", "error: n1 cannot be fenced, so no other node takes its services", "down: n1 cannot be fenced", "reboot n1",
+	{ N1_LOST "nodes.0.overdue=true", "error: n1 cannot be fenced, so no other node takes its services", "down: n1 cannot be fenced", "clnode confirm-off n1",
 	  "ha_cluster_pacemaker_nodes{node=\"n1\",status=\"unclean\",type=\"member\"} 1\n" },
 	{ DOWN("0") DOWN("1") OFFLINE "nodes.0.fenced=by ipmi",
 	  "warning: n1 is down|warning: n1 was fenced by ipmi|warning: n2 is down|info: web is offline on n1", "down: web is down|risk: n2 is down",
