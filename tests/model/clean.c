@@ -179,7 +179,7 @@ static bool finds_fault(struct search *search, struct state s)
 
 static bool ends_as_expected(const char *name, enum rule rule, unsigned proposals_max)
 {
-	unsigned bits = proposals_max == PROPOSALS_MAX ? 24 : 19;
+	unsigned bits = proposals_max == PROPOSALS_MAX ? 24 : 21;
 	struct search search = { rule, proposals_max, bits,
 				 xcalloc((size_t)1 << bits, sizeof(struct state)) };
 	struct state first = { 0 };
