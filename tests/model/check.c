@@ -4,14 +4,15 @@
 #include <stdio.h>
 
 /* A paused node does nothing.  One that asks waits for an answer before it acts. */
-static bool acts(const struct node *n) { return n->up && n->ready && !n->paused && !n->asks; }
+static bool holds_data(const struct node *n) { return n->up && n->ready && !n->paused && !n->asks; }
+static bool acts(const struct model *m, const struct node *n) { return holds_data(n) && (!m->parks || n->lease > m->grace); }
 
-/* Rule 4: does node n consider node "lost" dead? */
-static bool takes_for_dead(const struct model *m, const struct node *n, unsigned lost)
+/* Rule 4: does node n consider node "lost" dead?  early: ticks before the end of the promises. */
+static bool takes_for_dead(const struct model *m, const struct node *n, unsigned lost, unsigned early)
 {
 	if (!n->in_force || has(n->members, lost) || (rule(m, RULE_STOPPED) && !n->settled))
 		return false;
-	return n->wait[lost] <= (rule(m, RULE_TIME_LEFT) ? 0 : n->shorter);
+	return n->wait[lost] <= early + (rule(m, RULE_TIME_LEFT) ? 0 : n->shorter);
 }
 
 /* Safety: no node may start the services of a node that still acts.  If the other node became ready later, it is in a new life. */
@@ -23,8 +24,14 @@ static const char *find_double(const struct model *m, const struct state *s)
 		for (unsigned lost = 0; lost < m->nodes; lost++) {
 			const struct node *n = &s->node[i], *other = &s->node[lost];
 
-			if (acts(n) && acts(other) && takes_for_dead(m, n, lost) && other->since < n->epoch) {
+			if (!acts(m, n) || other->since >= n->epoch)
+				continue;
+			if (acts(m, other) && takes_for_dead(m, n, lost, m->grace)) {
 				(void)snprintf(text, sizeof text, "node %u may start the services of node %u, which still acts", i, lost);
+				return text;
+			}
+			if (m->grace && holds_data(other) && takes_for_dead(m, n, lost, rule(m, RULE_GRACE) ? 0 : m->grace)) {
+				(void)snprintf(text, sizeof text, "node %u may use the data of node %u, which still holds them", i, lost);
 				return text;
 			}
 		}

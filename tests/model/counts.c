@@ -6,7 +6,7 @@ static bool no_promise_outside(const struct model *m, const struct node *n)
 	if (!n->settled)
 		return false;
 	for (unsigned i = 0; i < m->nodes; i++)
-		if (!has(n->members, i) && n->wait[i])
+		if (!has(n->members, i) && n->wait[i] > (rule(m, RULE_GRACE_OUTSIDE) ? 0 : m->grace))
 			return false;
 	return true;
 }
@@ -17,6 +17,8 @@ bool votes_change(const struct model *m, struct state *s, unsigned i, unsigned b
 	struct node before = *n;
 
 	if (!reads_log(n) || !n->in_force || n->votes >= m->votes || (rule(m, RULE_VOTES_OUTSIDE) && !no_promise_outside(m, n)))
+		return false;
+	if (m->parks && n->ready && n->lease <= m->grace && rule(m, RULE_PARKED_COUNT))
 		return false;
 	for (unsigned j = 0; j < m->nodes; j++)
 		if (has(n->members, j) && s->node[j].votes < n->votes)

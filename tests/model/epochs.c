@@ -236,7 +236,7 @@ bool becomes_ready(const struct model *m, struct state *s, unsigned i, unsigned 
 {
 	struct node *n = &s->node[i];
 
-	if (!reads_log(n) || !n->in_force || n->ready || n->lease <= MARGIN)
+	if (!reads_log(n) || !n->in_force || n->ready || n->lease <= MARGIN + m->grace)
 		return false;
 	n->ready = true;
 	n->since = n->seen = n->epoch;

@@ -1,4 +1,4 @@
-/* Votes, leases, promises, beats, time, and machine faults.  Rules 1, 2, 6 and 11. */
+/* Votes, leases, promises, beats, time, and machine faults.  Rules 1, 2, 6 and 11 to 13. */
 #include "steps.h"
 
 #include "base/macros.h"
@@ -73,7 +73,7 @@ bool recount_lease(const struct model *m, struct state *s, unsigned i)
 
 	n->lease = 0;
 	renew_lease(m, s, i);
-	return !n->ready || n->lease > MARGIN;
+	return !n->ready || n->lease > MARGIN + m->grace;
 }
 
 /* ---- beats ---- */
@@ -201,7 +201,7 @@ bool time_passes(const struct model *m, struct state *s, unsigned a, unsigned b,
 			continue;
 		n->asks = false;
 		/* In a search for safety faults, a node acts until the promises end, because its clock may be that slow. */
-		if (n->lease > (m->available ? MARGIN : 0))
+		if (n->lease > (m->available ? MARGIN : 0) || (m->parks && !m->grace))
 			continue;
 		if (m->available && !has(s->excluded, i) && is_majority_alone(m, n, running))
 			s->starved |= only(i);
@@ -231,7 +231,7 @@ bool reboots(const struct model *m, struct state *s, unsigned i, unsigned b, uns
 	n->up = true;
 	for (unsigned j = 0; j < m->nodes; j++)
 		if (j != i && rule(m, RULE_START))
-			n->promised[j] = m->ticks;
+			n->promised[j] = rule(m, RULE_GRACE_START) ? m->ticks : (uint8_t)(m->ticks - m->grace);
 	for (unsigned d = 0; d < m->devices; d++)
 		n->key[d].keyed = all_nodes(m);
 	return true;

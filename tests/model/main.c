@@ -53,6 +53,17 @@ static const struct listed traps[] = {
 	  { .nodes = 2, .devices = 1, .ticks = 2, .rings = 1, .alone = 1, .without = WITHOUT(OWN_SINCE) } },
 	{ "a pause outlasts the lease",
 	  { .nodes = 3, .ticks = 2, .rings = 1, .pauses = 1, .without = WITHOUT(PAUSE) } },
+	{ "a parked node uses new votes",
+	  { .nodes = 3, .ticks = 2, .parks = true, .rings = 1, .votes = 2, .without = WITHOUT(PARKED_COUNT) } },
+	{ "data are taken over from a parked node",
+	  { .nodes = 3, .ticks = 3, .parks = true, .grace = 1, .rings = 1, .without = WITHOUT(GRACE) } },
+	{ "a voter forgets the grace",
+	  { .nodes = 3, .ticks = 3, .parks = true, .grace = 1, .rings = 2, .reboots = 1, .without = WITHOUT(GRACE_START) } },
+};
+
+static const struct listed long_traps[] = {
+	{ "two changes of votes while a lost node holds data",
+	  { .nodes = 3, .ticks = 3, .parks = true, .grace = 1, .rings = 2, .votes = 2, .without = WITHOUT(GRACE_OUTSIDE) } },
 };
 
 static const struct listed shorts[] = {
@@ -74,6 +85,11 @@ static const struct listed shorts[] = {
 	  { .nodes = 3, .devices = 1, .ticks = 2, .rings = 1, .one_lost = true } },
 	{ "3 nodes, 2 devices, 1 ring",               { .nodes = 3, .devices = 2, .ticks = 2, .rings = 1 } },
 	{ "4 nodes, 1 ring",                          { .nodes = 4, .ticks = 2, .rings = 1 } },
+	{ "3 nodes that park, 2 rings, a reboot",     { .nodes = 3, .ticks = 2, .parks = true, .rings = 2, .reboots = 1 } },
+	{ "3 nodes that park, 1 ring, two changes of votes", { .nodes = 3, .ticks = 2, .parks = true, .rings = 1, .votes = 2 } },
+	{ "3 nodes with data, 2 rings",               { .nodes = 3, .ticks = 3, .parks = true, .grace = 1, .rings = 2 } },
+	{ "2 nodes that park, a device, 2 rings, a take without the log",
+	  { .nodes = 2, .devices = 1, .ticks = 2, .parks = true, .rings = 2, .alone = 1 } },
 	{ "3 nodes stay available, 5 rings, a death", { .nodes = 3, .ticks = 3, .rings = 5, .deaths = 1, .available = true } },
 	{ "one of 3 nodes is dead, and a ring breaks while an epoch comes into force",
 	  { .nodes = 3, .ticks = 3, .rings = 3, .deaths = 1, .available = true, .enough = true } },
@@ -102,6 +118,15 @@ static const struct listed longs[] = {
 	{ "4 nodes, a device, 1 ring",                  { .nodes = 4, .devices = 1, .ticks = 2, .rings = 1 } },
 	{ "4 nodes stay available, 4 rings, a death",   { .nodes = 4, .ticks = 3, .rings = 4, .deaths = 1, .available = true } },
 	{ "4 nodes, 2 rings",                           { .nodes = 4, .ticks = 2, .rings = 2 } },
+	{ "3 nodes that park, 3 rings, a reboot",       { .nodes = 3, .ticks = 2, .parks = true, .rings = 3, .reboots = 1 } },
+	{ "3 nodes that park, 2 rings, two changes of votes", { .nodes = 3, .ticks = 2, .parks = true, .rings = 2, .votes = 2 } },
+	{ "3 nodes that park, a device, 2 rings",       { .nodes = 3, .devices = 1, .ticks = 2, .parks = true, .rings = 2 } },
+	{ "3 nodes with data, 2 rings, a reboot, a pause",
+	  { .nodes = 3, .ticks = 3, .parks = true, .grace = 1, .rings = 2, .reboots = 1, .pauses = 1 } },
+	{ "3 nodes with data, 2 rings, two changes of votes",
+	  { .nodes = 3, .ticks = 3, .parks = true, .grace = 1, .rings = 2, .votes = 2 } },
+	{ "2 nodes with data, a device, 3 rings, a race, a reboot",
+	  { .nodes = 2, .devices = 1, .ticks = 3, .parks = true, .grace = 1, .rings = 3, .races = 1, .reboots = 1 } },
 	{ "3 nodes, 3 rings, a reboot, a pause",        { .nodes = 3, .ticks = 2, .rings = 3, .reboots = 1, .pauses = 1 } },
 	{ "3 nodes, 2 rings, a change of votes, a reboot",
 	  { .nodes = 3, .ticks = 2, .rings = 2, .votes = 1, .reboots = 1 } },
@@ -119,6 +144,7 @@ static const struct group {
 } groups[] = {
 	{ "Without one of the rules: a fault must be found", traps, ARRAY_SIZE(traps), .must_fail = true },
 	{ "All rules: there must be no fault", shorts, ARRAY_SIZE(shorts) },
+	{ "Without one of the rules, long searches", long_traps, ARRAY_SIZE(long_traps), .is_long = true, .must_fail = true },
 	{ "All rules, long searches: there must be no fault", longs, ARRAY_SIZE(longs), .is_long = true },
 };
 
@@ -173,7 +199,9 @@ static const struct number {
 } numbers[] = {
 	{ "nodes",     offsetof(struct model, nodes),     2, NODES_MAX,       "in the cluster" },
 	{ "devices",   offsetof(struct model, devices),   0, DEVICES_MAX,     "quorum devices" },
-	{ "ticks",     offsetof(struct model, ticks),     2, TICKS_MAX,       "lease + margin; the margin is one tick" },
+	{ "ticks",     offsetof(struct model, ticks),     2, TICKS_MAX,       "lease + margin + grace; the margin is one tick" },
+	{ "parks",     offsetof(struct model, parks),     0, 1,               "1: a node parks when its lease ends" },
+	{ "grace",     offsetof(struct model, grace),     0, TICKS_MAX - 2,   "ticks from there to its end; 0: it stays for ever" },
 	{ "rings",     offsetof(struct model, rings),     0, RINGS_MAX,       "new rings, of any nodes" },
 	{ "reboots",   offsetof(struct model, reboots),   0, COUNT_MAX,       "nodes that reboot, as quickly as can be" },
 	{ "pauses",    offsetof(struct model, pauses),    0, COUNT_MAX,       "machines that stand still for any time" },
@@ -232,6 +260,10 @@ static const char *find_conflict(const struct model *m)
 		return "--votes: one node must keep its vote";
 	if ((m->deaths || m->enough) && !m->available)
 		return "--deaths and --enough need --available 1";
+	if (m->grace && (!m->parks || m->ticks < m->grace + 2))
+		return "--grace needs --parks 1, and two more --ticks";
+	if (m->parks && m->available)
+		return "--parks and --available exclude each other: a node that parks does not end by its lease";
 	if (m->late && m->available)
 		return "--late and --available exclude each other: no datagram is lost or late where availability is searched";
 	return NULL;

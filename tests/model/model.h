@@ -90,14 +90,17 @@ struct state {
 /* Parts of the protocol that can be switched off.  The names begin with the number of the rule in src/lease/README.md. */
 enum rule {
 	RULE_LIFE, RULE_IN_FORCE, RULE_RESUME, RULE_STOPPED, RULE_TIME_LEFT, RULE_MISSED, RULE_TAKE_OVER, RULE_JOINED, RULE_START, RULE_VOTES,
-	RULE_VOTES_OUTSIDE, RULE_KEY, RULE_KEY_OUTSIDE, RULE_KEY_SINCE, RULE_OWN_SINCE, RULE_PAUSE, RULE_COUNT
+	RULE_VOTES_OUTSIDE, RULE_KEY, RULE_KEY_OUTSIDE, RULE_KEY_SINCE, RULE_OWN_SINCE, RULE_PAUSE, RULE_PARKED_COUNT, RULE_GRACE,
+	RULE_GRACE_START, RULE_GRACE_OUTSIDE, RULE_COUNT
 };
 extern const struct rule_name { const char *name, *without; } rule_names[RULE_COUNT];
 
 /* Parameters of a search: the size of the cluster, and how often each fault may happen. */
 struct model {
 	uint8_t  nodes, devices;
-	uint8_t  ticks;                 /* lease + margin; the margin is one tick */
+	uint8_t  ticks;                 /* lease + margin + grace; the margin is one tick */
+	bool     parks;                 /* a node stays a member when its lease ends, and acts again when it is renewed */
+	uint8_t  grace;                 /* with parks: it holds data, and ends this many ticks after its lease; 0: it stays for ever */
 	uint8_t  rings;                 /* number of new rings, with any nodes */
 	uint8_t  reboots, pauses;
 	uint8_t  races;                 /* races for a device while the ring is complete */

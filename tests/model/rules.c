@@ -22,6 +22,10 @@ const struct rule_name rule_names[RULE_COUNT] = {
 	[RULE_KEY_SINCE]     = { "7-key-since",     "who wins a device while the ring is whole forgets keys that were put on meanwhile" },
 	[RULE_OWN_SINCE]     = { "7-own-since",     "who takes a device without the log forgets keys that were put on meanwhile" },
 	[RULE_PAUSE]         = { "11",              "after a pause a node acts before anybody has confirmed it" },
+	[RULE_PARKED_COUNT]  = { "12-count",        "a parked node uses new votes" },
+	[RULE_GRACE]         = { "13",              "the data of a node are taken over at the end of its lease" },
+	[RULE_GRACE_START]   = { "13-start",        "a node that has booted knows of no grace" },
+	[RULE_GRACE_OUTSIDE] = { "13-outside",      "changes of votes and new keys wait for the leases of other nodes, but not for their grace" },
 };
 
 /* ---- the table ---- */
