@@ -179,6 +179,8 @@ static void configure(const json_t *request)
 		if (mount)
 			set_server(mount, fs);
 	}
+	for (i = 0; i < d.mounts; i++)
+		mount_park(d.mount[i], ju_bool(request, "parked", false));
 }
 
 static void on_request(const json_t *request)

@@ -34,7 +34,10 @@ static void on_dropped(void *owner, uint64_t tag)
 	struct mount *m = owner;
 	struct cfs_output out = { 0 };
 
-	inflight_dropped(m->inflight, tag, &out);
+	if (tag == DROP_OF_PARKING)
+		operations_drop_next(m);
+	else
+		inflight_dropped(m->inflight, tag, &out);
 	operations_carry_out(m, &out);
 	check_ended(m);
 }
@@ -77,7 +80,22 @@ static int watch_session(struct mount *m)
 	r = uv_poll_init(m->loop, m->poll, fd);
 	assert(r == 0);
 	m->poll->data = m;
-	return uv_poll_start(m->poll, UV_READABLE, on_kernel);
+	return m->parked ? 0 : uv_poll_start(m->poll, UV_READABLE, on_kernel);
+}
+
+void mount_park(struct mount *m, bool parked)
+{
+	bool changes = parked != m->parked;
+
+	m->parked = parked;
+	if (!changes || !m->poll)
+		return;
+	if (parked) {
+		(void)uv_poll_stop(m->poll);            /* neither call can fail on an open handle */
+		operations_drop_all(m);
+	} else {
+		(void)uv_poll_start(m->poll, UV_READABLE, on_kernel);
+	}
 }
 
 /* The kernel of each member enforces them.  The default of FUSE is nosuid,nodev. */
@@ -262,6 +280,7 @@ static void on_handle_closed(uv_handle_t *handle)
 	names_free(m->names);
 	stream_done(&m->end.stream);
 	free(m->buffer.mem);
+	free(m->stale);
 	free(m->path);
 	free(m);
 }
@@ -282,6 +301,7 @@ static void free_if_unused(uv_timer_t *timer)
 void mount_retire(struct mount *m)
 {
 	m->retired = true;
+	mount_park(m, false);           /* it has to read the end of the session */
 	if (m->poll)
 		(void)umount2(m->path, MNT_FORCE | MNT_DETACH);         /* MNT_FORCE ends all requests, also later ones */
 	if (m->connecting && !m->link)

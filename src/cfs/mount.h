@@ -20,6 +20,8 @@ struct mount *mount_new(uv_loop_t *loop, const struct pmf_key *key, const struct
 int mount_again(struct mount *mount, const char *path);
 /* Who serves the file system from now on.  addresses: tried one after the other, until one works. */
 void mount_set_server(struct mount *mount, uint32_t epoch, const struct sockaddr_storage *addresses, size_t n);
+/* While this node is parked, other nodes may change any file.  So programs wait, and the kernel drops its copies. */
+void mount_park(struct mount *mount, bool parked);
 const char *mount_name(const struct mount *mount);
 /* -EBUSY: a program uses it. */
 int mount_end(struct mount *mount);

@@ -17,6 +17,7 @@
 #include "cfs/fileop.h"
 
 #define ATTRIBUTES_S 1.0        /* the kernel keeps them until a drop, but asks again after this time, and so notices a dead cfsd */
+#define DROPS_AT_A_TIME 64      /* when this node parks */
 
 struct opening {                /* an open file of the kernel; its address is the `fh` */
 	struct opening *next;
@@ -83,6 +84,35 @@ static void start_drop(struct mount *m, const struct cfs_item *item)
 		inode->has_attributes = inode->has_pages = false;
 	}
 	copies_drop(m->copies, m->session, item->tag, copy);
+}
+
+void operations_drop_next(struct mount *m)
+{
+	struct copy copy[CFS_FILES_MAX] = { 0 };
+	size_t n = 0;
+
+	while (n < CFS_FILES_MAX && m->stale_count) {
+		struct inode *inode = inode_find(m, m->stale[--m->stale_count]);
+
+		if (!inode)
+			continue;
+		copy[n++] = (struct copy){ .file = inode->map.key, .attributes = inode->has_attributes, .pages = inode->has_pages };
+		inode->has_attributes = inode->has_pages = false;
+	}
+	if (n)
+		copies_drop(m->copies, m->session, DROP_OF_PARKING, copy);
+}
+
+/* A drop waits for the reads of its files, so one at a time is not enough. */
+void operations_drop_all(struct mount *m)
+{
+	m->stale = xrealloc(m->stale, (m->inodes.n + 1) * sizeof *m->stale);
+	m->stale_count = 0;
+	for (struct map_entry *e = NULL; (e = map_next(&m->inodes, e)); )
+		if (MAP_OWNER(e, struct inode, map)->has_pages || MAP_OWNER(e, struct inode, map)->has_attributes)
+			m->stale[m->stale_count++] = e->key;
+	for (int i = 0; i < DROPS_AT_A_TIME; i++)
+		operations_drop_next(m);
 }
 
 static void note_failure(struct mount *m, const struct cfs_message *failed)

@@ -18,6 +18,9 @@ struct mount {
 	char      *path;
 	struct cfs_options options;
 	bool       retired;             /* see mount_retire() */
+	bool       parked;              /* see mount_park() */
+	uint64_t  *stale;               /* node ids whose copies in the kernel are still to be dropped, because of that */
+	size_t     stale_count;
 	unsigned   closing;             /* handles that libuv has not closed yet */
 	struct link_end end;
 	struct link *connecting, *link; /* the connection; the same when it is ready */
@@ -45,5 +48,9 @@ extern const struct fuse_lowlevel_ops operations_table;
 void operations_find_root(struct mount *mount);
 /* Carries out what the core has decided, and empties `out`. */
 void operations_carry_out(struct mount *mount, struct cfs_output *out);
+/* Makes the kernel drop all its copies, some at a time.  Call operations_drop_next() for each drop with the tag DROP_OF_PARKING that has ended. */
+#define DROP_OF_PARKING UINT64_MAX
+void operations_drop_all(struct mount *mount);
+void operations_drop_next(struct mount *mount);
 /* After an unmount: closes and forgets all files. */
 void operations_forget_inodes(struct mount *mount);

@@ -20,6 +20,7 @@ struct devices {
 	uint32_t self;
 	struct child *quorumd, *devd, *cfsd;
 	bool had_mount_points;  /* when this node was up last; cfsd may have to end their guards */
+	bool parked;
 	json_t *shared;         /* the last result of shared_names() */
 	struct child *zonesd[NODE_ID_MAX + 1];  /* by the id of the container; NULL: this node has never had it */
 	uv_loop_t *loop;
@@ -157,8 +158,8 @@ static json_t *cfsd_config(const struct devices *d, const json_t *table, const s
 		add_server(filesystem, table, d->self);
 	FOR_EACH_NODE(node, rgm_not_dead(rgm))
 		ju_push(members, json_integer(node));
-	return ju_pack("{si,ss,sI,so,sO,sO}", "id", 0, "op", "configure", "self", (json_int_t)d->self, "members", members, "filesystems", list,
-		       "mount_points", points);
+	return ju_pack("{sb,si,ss,sI,so,sO,sO}", "parked", d->parked, "id", 0, "op", "configure", "self", (json_int_t)d->self, "members", members,
+		       "filesystems", list, "mount_points", points);
 }
 
 /* ---- containers ---- */
@@ -177,6 +178,8 @@ static void configure_containers(struct devices *d, const json_t *table)
 }
 
 /* ---- for the shell ---- */
+
+void devices_park(struct devices *d, bool parked) { d->parked = parked; }
 
 void devices_filesystems(struct devices *d, const struct ccr *ccr, const struct rgm *rgm)
 {

@@ -2,6 +2,7 @@
  * src/clusterd. */
 #pragma once
 #include <jansson.h>
+#include <stdbool.h>
 #include <uv.h>
 
 struct ccr;
@@ -12,6 +13,8 @@ struct devices *devices_new(uv_loop_t *loop, uint32_t self,
 			    void (*ended)(void *ctx, const json_t *request, const json_t *result), void *ctx);
 /* Sends the tables of quorum devices and shared disks to quorumd, if they have changed. */
 void devices_configure(struct devices *devices, const struct ccr *ccr);
+/* For the next devices_filesystems(). */
+void devices_park(struct devices *devices, bool parked);
 /* Sends the cluster file systems and the members to cfsd, if they have changed. */
 void devices_filesystems(struct devices *devices, const struct ccr *ccr, const struct rgm *rgm);
 /* A request of engine_update.device.  May call ended before it returns. */
