@@ -27,6 +27,8 @@ struct core_context {
 /* The actions that a core requests.  Cores append to it, so one update may hold the results of several events.  Empty arrays are NULL. */
 struct core_update {
 	char     panic[256];            /* not empty: this node must fail fast */
+	bool     expelled;              /* with panic: it is enough that this incarnation ends */
+	bool     exposed;               /* `isolate` has given up: the node may still write to a disk that should be fenced */
 	json_t  *send;                  /* messages for the log, in order */
 	json_t  *store;                 /* requests for the disk, see engine.h */
 	json_t  *run, *kill;            /* methods to run here: {"run":id,"rg","rs","method","argv":[..],"timeout":s}; to kill: {"run":id} */
@@ -80,6 +82,7 @@ struct core_ops {
 	void    (*members)(void *core, const struct core_context *c, const struct cmm_membership *members, struct core_update *u);
 	void    (*ready)(void *core, const struct core_context *c, uint32_t node, nodeset members, nodeset ready, struct core_update *u);
 	void    (*dead)(void *core, const struct core_context *c, uint32_t node, const char *how, struct core_update *u);
+	void    (*ended)(void *core, const struct core_context *c, uint32_t node, struct core_update *u);       /* a dead node holds no data */
 	void    (*table)(void *core, const struct core_context *c, const char *table, const char *tx, struct core_update *u);   /* is new */
 
 	/* Events of this node. */

@@ -229,6 +229,8 @@ struct engine *engine_free(struct engine *e)
 	json_decref(e->commits);
 	json_decref(e->pending);
 	json_decref(e->fence_answers);
+	json_decref(e->park.run);
+	json_decref(e->park.kill);
 	free(e);
 	return NULL;
 }
@@ -295,8 +297,10 @@ void engine_take(struct engine *e, struct engine_time now, const struct core *co
 		answer_client(e, ju_str(v, "id", ""), ju_int(v, "code", SCHA_ERR_INTERNAL), ju_str(v, "text", ""), u);
 	json_array_foreach(c->notes, i, v)
 		note(u, ju_str(v, "tag", core->ops->tag), ju_str(v, "level", "notice"), ju_str(v, "text", ""));
-	if (c->panic[0] && !u->panic[0])
+	if (c->panic[0] && !u->panic[0]) {
 		(void)snprintf(u->panic, sizeof u->panic, "%s", c->panic);
+		e->park.expelled = c->expelled;
+	}
 	wake_at(u, c->due_ms);
 	e->confirmed |= c->confirmed;
 	e->hello_stale |= core->state == e->ccr;
@@ -396,9 +400,15 @@ static void on_dead(struct engine *e, struct engine_time now, const struct cmm_d
 	note_how_fenced(e, dead);
 }
 
-static void on_fenced(struct engine *e, const struct cmm_fenced *fenced)
+static void on_fenced(struct engine *e, struct engine_time now, const struct cmm_fenced *fenced, struct engine_update *u)
 {
+	TELL_CORES(e, now, u, ended, fenced->node);
 	note_how_fenced(e, &(struct cmm_dead) { .node = fenced->node, .how = DEATH_FENCED, .by = fenced->by });
+}
+
+static void on_ended(struct engine *e, struct engine_time now, const struct cmm_ended *ended, struct engine_update *u)
+{
+	TELL_CORES(e, now, u, ended, ended->node);
 }
 
 static void on_ready(struct engine *e, struct engine_time now, const struct engine_ready *ready, struct engine_update *u)
@@ -416,7 +426,9 @@ void engine_apply_log(struct engine *e, struct engine_time now, uint32_t from, c
 	if (message.kind == &cmm_messages[CMM_DEAD])    /* cmm of a joiner learns the lost nodes only from the snapshot */
 		on_dead(e, now, message_body(&message), u);
 	else if (message.kind == &cmm_messages[CMM_FENCED])
-		on_fenced(e, message_body(&message));
+		on_fenced(e, now, message_body(&message), u);
+	else if (message.kind == &cmm_messages[CMM_ENDED])
+		on_ended(e, now, message_body(&message), u);
 	else if (message.kind == &engine_messages[ENGINE_READY])
 		on_ready(e, now, message_body(&message), u);
 	else if (message.kind == &engine_messages[ENGINE_MARK])
@@ -525,6 +537,7 @@ static void take_cmm(struct engine *e, struct engine_time now, struct cmm_update
 		char *to = engine_is_ready(e) ? u->panic : u->stop;
 
 		(void)snprintf(to, sizeof u->panic, "%s", c->panic);
+		e->park.expelled = c->expelled;
 	}
 	if (c->store)
 		core_push(&u->store, ju_pack("{ss,sI,sI,sI,sI,sI,sb,sI}", "op", "epoch", "epoch", (json_int_t)c->store_epoch, "keys",
@@ -624,18 +637,20 @@ static void isolate(struct engine *e, struct engine_time now, struct engine_upda
 
 	FOR_EACH_NODE(id, cmm_expired(e->cmm)) {
 		struct buf how = { 0 };
-		bool isolated = true;
+		bool isolated = true, exposed = false;
 
 		for (size_t i = 0; i < e->core_count; i++) {
 			struct core_update c = { 0 };
 
 			if (e->core[i].ops->isolate)
 				isolated &= e->core[i].ops->isolate(e->core[i].state, &e->context, id, &how, &c);
+			exposed |= c.exposed;
 			due_ms = c.due_ms && (!due_ms || c.due_ms < due_ms) ? c.due_ms : due_ms;
 			engine_take(e, now, &e->core[i], &c, u);
 		}
 		if (isolated)
-			engine_cmm_event(e, now, &(struct cmm_event) { .type = CMM_EV_ISOLATED, .node = id, .how = how.len ? how.s : "" }, u);
+			engine_cmm_event(e, now, &(struct cmm_event) { .type = CMM_EV_ISOLATED, .node = id, .how = how.len ? how.s : "",
+								       .exposed = exposed }, u);
 		buf_done(&how);
 	}
 	wake_at(u, due_ms);             /* last, because engine_cmm_event() overwrites the timer */
@@ -719,7 +734,7 @@ void engine_cmm_event(struct engine *e, struct engine_time now, struct cmm_event
 	take_cmm(e, now, &c, u);
 }
 
-static void finish_event(struct engine *e, struct engine_time now, struct engine_update *u)
+static void work(struct engine *e, struct engine_time now, struct engine_update *u)
 {
 	e->context.cut_off = netview_cut_off(e->net);
 	if (u->panic[0] || u->stop[0])
@@ -742,18 +757,25 @@ static void finish_event(struct engine *e, struct engine_time now, struct engine
 		TELL_CORES(e, now, u, work);
 	preside(e, now, u);
 	confirm(e, now, u);
+	engine_park_await(e, now, u);
 	send_outbox(e, u);
 	engine_check(e, false);
+}
+
+static void finish_event(struct engine *e, struct engine_time now, struct engine_update *u)
+{
+	work(e, now, u);
+	engine_park_finish(e, now, u);
 }
 
 static void begin_event(struct engine *e, struct engine_time now, struct engine_update *u)
 {
 	if (!e->ahead_ms)
 		e->ahead_ms = now.wall_ms - (int64_t)now.mono_ms;
-	*u = (struct engine_update) { .acts = e->acts, .timer_ms = e->timer_ms };
+	*u = (struct engine_update) { .acts = e->acts, .load = e->park.load, .parked = e->park.parked, .timer_ms = e->timer_ms };
 	if (now.lease)
 		cmm_show_lease(e->cmm, now.lease);
-	if (cmm_lease_is_over(e->cmm, now.mono_ms))
+	if (cmm_lease_is_over(e->cmm, now.mono_ms) && !cmm_parks(e->cmm))
 		(void)snprintf(u->panic, sizeof u->panic, "%s", CMM_LEASE_OVER);
 	e->context.now_ms = now.mono_ms;
 	e->context.clock_ms = engine_clock(e, now);
@@ -816,7 +838,7 @@ static bool is_ordered(const struct message *message)
 {
 	if (message_is_of(message, cmm_messages))
 		return message->kind == &cmm_messages[CMM_READY] || message->kind == &cmm_messages[CMM_DEAD] ||
-		       message->kind == &cmm_messages[CMM_FENCED];
+		       message->kind == &cmm_messages[CMM_FENCED] || message->kind == &cmm_messages[CMM_ENDED];
 	return !message_is_of(message, ccr_copies) && (!message_is_of(message, engine_messages) || message->kind >= &engine_messages[ENGINE_READY]);
 }
 
@@ -970,6 +992,7 @@ void engine_device(struct engine *e, struct engine_time now, const json_t *reque
 					    .preempted = event.result == DEVICE_PREEMPTED, .keys = event.keys_seen, .wall_ms = now.wall_ms };
 
 	begin_event(e, now, u);
+	engine_park_worked(e, request);
 	for (size_t i = 0; core && i < e->core_count; i++)
 		if (streq(core, e->core[i].ops->name)) {
 			struct core_update c = { 0 };
@@ -1127,6 +1150,8 @@ static json_t *add_cluster(const struct engine *e, json_t *status)
 	ju_set_bool(status, "ready", engine_is_ready(e));
 	ju_set_str(status, "waiting_for", waiting ? waiting : "");
 	ju_set_int(status, "takeover_time_ms", cmm_timers(e->cmm)->takeover_ms);
+	ju_set_int(status, "heartbeat_timeout_ms", cmm_heartbeat_ms(e->cmm));
+	ju_set_bool(status, "parked", e->park.parked);
 	ju_set_bool(status, "device_race", cmm_has_race(cmm_config_votes(e->cmm)));
 	return status;
 }

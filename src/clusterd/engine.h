@@ -16,9 +16,12 @@ struct engine_time { uint64_t mono_ms; int64_t wall_ms; const struct cmm_lease *
 /* What the shell has to do now, in the order of the fields.  Empty arrays are NULL.  Release with engine_update_done(). */
 struct engine_update {
 	char    panic[256];             /* not empty: fail fast */
+	char    rejoin[256];            /* not empty: end all services and this incarnation, for this reason; no reboot is needed */
 	char    stop[256];              /* not empty: this node cannot join; it runs no services, so clusterd just exits */
 	bool    tell_setting, tell_members, tell_count;         /* to failfastd, in this order: see struct cmm_update */
-	bool    acts;                   /* this node may run services, so failfastd panics it when its lease expires */
+	bool    acts;                   /* this node may run services, so failfastd parks or panics it when its lease expires */
+	enum lease_load load;           /* for failfastd, after the setting and before any method of this update runs */
+	bool    parked;                 /* the lease is over; run and kill come when it is back */
 	json_t *store;                  /* requests for the disk, strictly in order, each answered by engine_stored():
 					 * {"op":"epoch","epoch":N,"keys":mask,"synced":N,"seen":N,"seen_stamp":N,"clean":mask,"amnesia":bool},
 					 * {"op":"mark",...}, and those of ccr_update.store */

@@ -100,6 +100,8 @@ void engine_fence_status(const struct engine *e, uint32_t id, json_t *node)
 		ju_set_str(node, "forced_out", nodeset_has(e->forked, id) ? "FORKED" : "YES");
 	if (state)
 		ju_set_str(node, "fencing", state);
+	if (nodeset_has(cmm_membership(e->cmm)->parked, id))
+		ju_set_bool(node, "may_hold_data", true);
 	if (nodeset_has(cmm_config_votes(e->cmm)->fence, id))
 		ju_set_new(node, "fence_devices", devices_of(e, id));
 }

@@ -49,6 +49,13 @@ struct engine {
 	nodeset  view;                  /* the last view that cmm reported */
 	uint64_t timer_ms;              /* of cmm's last update */
 	bool     acts;
+	struct {                        /* engine_park.c */
+		enum lease_load load;
+		bool     parked;
+		bool     expelled;      /* the panic of this event may become a rejoin */
+		unsigned registers;     /* keys that are being put on devices */
+		json_t  *run, *kill;    /* held back */
+	} park;
 	uint64_t failing;               /* cmm_failing_devices(), as the other nodes know it */
 	int64_t  wall_ahead_ms;         /* our wall clock minus the clock of the president, as the other nodes know it */
 	int64_t  ahead_ms;              /* cluster clock minus our monotonic clock; 0: not set yet */
@@ -78,6 +85,11 @@ void engine_apply_log(struct engine *e, struct engine_time now, uint32_t from, c
 void engine_fence_orders(const struct engine *e, const struct cmm_update *c, struct engine_update *u);
 bool engine_is_forked(const struct engine *e, const struct cmm_hello *hello);
 void engine_fence_status(const struct engine *e, uint32_t id, json_t *node);    /* adds to the status of that node */
+
+/* engine_park.c */
+void engine_park_await(struct engine *e, struct engine_time now, struct engine_update *u);      /* tells cmm whose data groups wait for */
+void engine_park_worked(struct engine *e, const json_t *request);       /* a request of update.device has ended */
+void engine_park_finish(struct engine *e, struct engine_time now, struct engine_update *u);     /* last, after each event */
 
 /* joining.c */
 /* Resets all cores to a snapshot (NULL: to the tables of this node).  -EBADMSG: a core cannot read its part. */

@@ -1,4 +1,4 @@
-engine = static_library('engine', 'engine.c', 'engine_fence.c', 'joining.c', 'message.c', 'methodqueue.c', 'migration.c', 'netview.c', 'quarantine.c', 'readlog.c', 'status.c', 'tracker.c', include_directories: inc, dependencies: [base_dep, cmm_dep, ccr_dep, rgm_dep, ops_dep, events_dep])
+engine = static_library('engine', 'engine.c', 'engine_fence.c', 'engine_park.c', 'joining.c', 'message.c', 'methodqueue.c', 'migration.c', 'netview.c', 'quarantine.c', 'readlog.c', 'status.c', 'tracker.c', include_directories: inc, dependencies: [base_dep, cmm_dep, ccr_dep, rgm_dep, ops_dep, events_dep])
 engine_dep = declare_dependency(link_with: engine, dependencies: [base_dep, cmm_dep, ccr_dep, rgm_dep, ops_dep, events_dep])
 
 cluster_varlink = custom_target('cluster_varlink.h',

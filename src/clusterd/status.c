@@ -127,13 +127,37 @@ static void add_table(const char *table, const json_t *data, void *ctx)
 					 infrastructure ? placement_facts(data) : json_incref((json_t *)(uintptr_t)data)));
 }
 
+/* Only which disks are shared and fenced: the table also says how to reach them. */
+static json_t *disk_facts(const struct ccr *ccr)
+{
+	const json_t *disks = ccr_table(ccr, DISKTABLE), *infrastructure = ccr_table(ccr, "infrastructure");
+	json_t *facts = json_object();
+
+	for (unsigned id = 0; (id = disktable_next(disks, id));) {
+		_cleanup_(buf_done) struct buf nodes = { 0 };
+
+		FOR_EACH_NODE(node, disktable_nodes(disks, infrastructure, id))
+			buf_printf(&nodes, "%s%s", nodes.len ? "," : "", infra_node(infrastructure, node, NODE_NAME));
+		disktable_set(facts, id, DISK_NAME, disktable_get(disks, id, DISK_NAME));
+		disktable_set(facts, id, DISK_TYPE, disktable_get(disks, id, DISK_TYPE));
+		disktable_set(facts, id, DISK_NODES, nodes.len ? nodes.s : "");
+		disktable_set(facts, id, DISK_FENCING, disktable_is_fenced(disks, infrastructure, id) ? "prefer3" : "nofencing");
+	}
+	return facts;
+}
+
 json_t *status_snapshot(const struct cmm *cmm, const struct ccr *ccr, const struct rgm *rgm, uint32_t self, int64_t wall_ms)
 {
 	struct snapshot_tables t = { json_array(), ccr };
 	const struct cmm_timers *timers = cmm_timers(cmm);
 
 	ccr_each(ccr, add_table, &t);
-	return ju_pack("{ss,sI,sI,sI,so,so}", "self", rgm_node_name(rgm, self), "at", (json_int_t)wall_ms, "detect_ms",
+	if (ccr_table(ccr, DISKTABLE))
+		ju_push(t.list, ju_pack("{ss,sI,so}", "table", DISKTABLE, "generation", (json_int_t)ccr_table_gen(ccr, DISKTABLE), "data",
+					disk_facts(ccr)));
+	return ju_pack("{sI,so,so,so,ss,sI,sI,sI,so,so}", "heartbeat_ms", (json_int_t)cmm_heartbeat_ms(cmm), "fenced",
+		       nodeset_to_json(cmm_config_votes(cmm)->fence), "parked", nodeset_to_json(cmm_membership(cmm)->parked), "exposed",
+		       nodeset_to_json(cmm_membership(cmm)->exposed), "self", rgm_node_name(rgm, self), "at", (json_int_t)wall_ms, "detect_ms",
 		       (json_int_t)(timers->token_ms + timers->consensus_ms),
 		       "takeover_ms", (json_int_t)timers->takeover_ms, "state", rgm_snapshot(rgm), "tables", t.list);
 }

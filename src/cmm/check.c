@@ -18,6 +18,7 @@ void cmm_check(const struct cmm *cmm)
 	assert(!cmm->in_force || !cmm->proposal);                                               /* 3 */
 	assert(m->epoch <= cmm->config.epoch);                                                  /* 2 */
 	assert((m->lost & m->ready) == 0);                                                      /* 5 */
+	assert((m->parked & (m->members | m->lost)) == 0 && (m->exposed & ~m->parked) == 0);    /* 12 */
 	assert((cmm->dead_sent & ~m->lost) == 0);
 	FOR_EACH_DEVICE(cmm, id)
 		check_device(cmm, &cmm->device[id]);

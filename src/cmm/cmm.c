@@ -9,8 +9,8 @@
  *        ──> the failfastd of each member stops confirming all other nodes, and the member sends stopped (lease.c).  When all have
  *            sent it, and their last promises are over, nodes outside the epoch are dead (dead_nodes.c)
  *
- * A new view restarts this at any point.  It panics no node: a member without a majority panics when its lease is over, or when it
- * meets nodes that went on without it.  Which nodes may act, and why that is safe: src/lease/README.md. */
+ * A new view restarts this at any point.  It panics no node: a member without a majority parks or panics when its lease is over, and ends
+ * when it meets nodes that went on without it.  Which nodes may act, and why that is safe: src/lease/README.md. */
 #include "cmm/state.h"
 
 #include <errno.h>
@@ -195,7 +195,7 @@ static void send_hello(struct cmm *cmm, nodeset view, struct cmm_update *u)
 		.greeting = greeting_of_self(cmm), .incarnation = cmm->config.incarnation,
 		.generation = cmm->config.votes.generation, .epoch = cmm->storing_epoch,
 		.synced = cmm->synced_epoch, .amnesia = cmm->amnesia, .seen = cmm->seen_epoch, .stamp = cmm->seen_stamp,
-		.longest_ms = cmm->longest_ms, .place = cmm->place.count, .tables = cmm->tables,
+		.longest_ms = cmm->longest_ms, .longest_grace_ms = cmm->longest_grace_ms, .place = cmm->place.count, .tables = cmm->tables,
 		.offers_count = cmm->offered_count, .clean = cmm->clean,
 	};
 
@@ -422,6 +422,7 @@ static void end_when_left_behind(struct cmm *cmm, struct cmm_update *u)
 			       PRIu64 "); aborting.", cmm->membership.epoch, m->other, m->went_on);
 	else
 		(void)snprintf(reason, sizeof reason, "CMM: Node %u and this node have received different messages; aborting.", m->other);
+	u->expelled = true;
 	cmm_fail_fast(cmm, u, reason);
 }
 
@@ -471,6 +472,7 @@ static void on_hello(struct cmm *cmm, const struct cmm_event *event, struct cmm_
 	if (!greeting_take(cmm, from, &hello->greeting, u))
 		return;
 	cmm->longest_ms = MAX(cmm->longest_ms, hello->longest_ms);
+	cmm->longest_grace_ms = MAX(cmm->longest_grace_ms, hello->longest_grace_ms);
 	if (cmm->in_force || !all_hellos_in(cmm))
 		return;
 	cmm->meeting = meet(cmm);
@@ -579,6 +581,9 @@ static void take_on(struct cmm *cmm, const struct cmm_proposal *proposal, uint64
 	} else {
 		m->lost = 0;    /* the snapshot says which nodes are lost; this node's own list is out of date */
 	}
+	/* A parked node that is back has ended its incarnation.  A joining node learns these nodes from the snapshot. */
+	m->parked = nodeset_has(m->ready, cmm->config.self) ? old.parked & ~m->members : 0;
+	m->exposed = old.exposed & m->parked;
 	m->president = president_of(m);
 	for (size_t i = 0; i < epoch->devices_count; i++)
 		if (epoch->devices[i].held && quorum_has(cmm, epoch->devices[i].device))
@@ -591,7 +596,7 @@ static void take_on(struct cmm *cmm, const struct cmm_proposal *proposal, uint64
 	else
 		cmm_store(cmm, m->epoch, u);
 	quorum_look_soon(cmm, now_ms);
-	cmm->dead_sent = cmm->declared = cmm->fencing = cmm->fence_said = 0;
+	cmm->dead_sent = cmm->declared = cmm->ended = cmm->ended_sent = cmm->fencing = cmm->fence_said = 0;
 	cmm->unfence = UNFENCE_DUE;
 	if (!cmm->joined_ms)
 		cmm->joined_ms = now_ms;
@@ -624,6 +629,7 @@ static void activate(struct cmm *cmm, uint64_t now_ms, struct cmm_update *u)
 	cmm->synced = cmm->report_waits = false;
 	cmm->stopped = cmm->counted = 0;
 	memset(cmm->promised_ms, 0, sizeof cmm->promised_ms);
+	memset(cmm->held_ms, 0, sizeof cmm->held_ms);
 	for (uint32_t id = 1; id <= CMM_DEVICE_ID_MAX; id++)
 		cmm->device[id].counted = 0;
 	u->tell_members = true;
@@ -752,7 +758,7 @@ static void on_message(struct cmm *cmm, const struct cmm_event *event, struct cm
 		[CMM_STOPPED] = lease_on_stopped, [CMM_READY] = on_ready,       [CMM_DEAD] = lost_on_dead,
 		[CMM_LEAVE] = on_leave,         [CMM_TAKE] = quorum_on_take,    [CMM_TAKEN] = quorum_on_taken,
 		[CMM_KEY] = quorum_on_key,      [CMM_RACE] = race_on_race,      [CMM_WON] = race_on_won,
-		[CMM_FENCED] = fence_orders_on_fenced, [CMM_STRANGER] = greeting_on_stranger,
+		[CMM_FENCED] = fence_orders_on_fenced, [CMM_ENDED] = parking_on_ended, [CMM_STRANGER] = greeting_on_stranger,
 	};
 
 	if (nodeset_has(cmm->view, event->message->from) || event->missed)
@@ -773,6 +779,7 @@ static uint64_t next_timer_ms(const struct cmm *cmm)
 		sooner(&due, cmm->now_ms + cmm->config.timers.beat_ms);
 	sooner(&due, lost_due_ms(cmm));
 	sooner(&due, fence_orders_due_ms(cmm));
+	sooner(&due, parking_due_ms(cmm));
 	return due;
 }
 
@@ -784,7 +791,8 @@ static void go_on(struct cmm *cmm, uint64_t now_ms, struct cmm_update *u)
 		if (cmm->quorate)
 			cmm_note(u, "CMM: Cluster has reached quorum.");
 		else if (cmm_is_ready(cmm) && !cmm->leaving)
-			cmm_note(u, "CMM: Cluster lost operational quorum; this node panics when its lease is over, unless a majority comes back.");
+			cmm_note(u, "CMM: Cluster lost operational quorum; this node %s when its lease is over, unless a majority comes back.",
+				 cmm->lease.parks ? "parks" : "panics");
 	}
 	quorum_work(cmm, now_ms, u);
 	maybe_ask(cmm, now_ms, u);
@@ -794,8 +802,14 @@ static void go_on(struct cmm *cmm, uint64_t now_ms, struct cmm_update *u)
 
 static bool is_at_its_end(struct cmm *cmm, uint64_t now_ms, struct cmm_update *u)
 {
-	if (!cmm->panicked && cmm_lease_is_over(cmm, now_ms))
+	char reason[256];
+
+	if (!cmm->panicked && cmm_lease_is_over(cmm, now_ms) && !cmm->lease.parks)
 		cmm_fail_fast(cmm, u, CMM_LEASE_OVER);
+	if (!cmm->panicked && parking_is_over(cmm, reason, sizeof reason)) {
+		u->expelled = true;
+		cmm_fail_fast(cmm, u, reason);
+	}
 	return cmm->panicked;
 }
 
@@ -838,6 +852,7 @@ void cmm_step(struct cmm *cmm, const struct cmm_event *event, struct cmm_update 
 		return;
 	go_on(cmm, event->now_ms, u);
 	lost_announce(cmm, event->now_ms, u);
+	parking_announce(cmm, u);
 	fence_orders_give(cmm, u);
 	say_ready(cmm, event->now_ms, u);
 	lease_tell(cmm, u);
@@ -854,6 +869,7 @@ struct cmm *cmm_new(const struct cmm_config *config)
 	cmm->config = *config;
 	(void)cmm_timers_derive(config->votes.takeover_ms, cmm_has_race(&config->votes), &cmm->config.timers, NULL);
 	cmm->longest_ms = cmm_longest_promise_ms(config->votes.takeover_ms, config->votes.takeover_highest_ms);
+	cmm->longest_grace_ms = cmm_grace_ms(TAKEOVER_TIME_MIN_MS, config->votes.heartbeat_highest_ms);
 	cmm->votes_since = config->votes.generation;
 	if (!cmm->config.level_max) {
 		cmm->config.level_min = CMM_LEVEL_MIN;
@@ -890,6 +906,7 @@ void cmm_configure(struct cmm *cmm, const struct cmm_votes *votes)
 	/* Invalid values were refused before; if the derivation fails all the same, the old timers stay. */
 	(void)cmm_timers_derive(votes->takeover_ms, cmm_has_race(votes), &cmm->config.timers, NULL);
 	cmm->longest_ms = MAX(cmm->longest_ms, cmm_longest_promise_ms(votes->takeover_ms, votes->takeover_highest_ms));
+	cmm->longest_grace_ms = MAX(cmm->longest_grace_ms, cmm_grace_ms(TAKEOVER_TIME_MIN_MS, votes->heartbeat_highest_ms));
 	if (cmm_votes_distance(&old, votes) > 0) {
 		cmm->votes_since = votes->generation;
 		cmm->counted = 0;
@@ -919,16 +936,18 @@ struct snapshot {
 	size_t lost_count;
 	struct cmm_device_state devices[CMM_DEVICE_ID_MAX];
 	size_t devices_count;
+	nodeset parked, exposed;
 };
 static const struct record_field lost_node[] = { NODE_FIELD(struct lost_node, node), FIELD(struct lost_node, incarnation), { 0 } };
 static const struct record_field snapshot_fields[] = {
-	LIST_FIELD(struct snapshot, lost, lost_node), LIST_FIELD(struct snapshot, devices, cmm_device_state_fields), { 0 }
+	LIST_FIELD(struct snapshot, lost, lost_node), LIST_FIELD(struct snapshot, devices, cmm_device_state_fields),
+	FIELD(struct snapshot, parked, .optional = true), FIELD(struct snapshot, exposed, .optional = true), { 0 }
 };
 
 json_t *cmm_snapshot(const struct cmm *cmm)
 {
 	json_t *o = json_object();
-	struct snapshot s = { 0 };
+	struct snapshot s = { .parked = cmm->membership.parked, .exposed = cmm->membership.exposed };
 
 	FOR_EACH_NODE(id, cmm->membership.lost)
 		s.lost[s.lost_count++] = (struct lost_node) { id, cmm->lost_incarnation[id] };
@@ -946,6 +965,8 @@ int cmm_restore(struct cmm *cmm, const json_t *snapshot, struct err *err)
 		return r;
 	quorum_restore(cmm, s.devices, s.devices_count);
 	cmm->restored = true;
+	cmm->membership.parked |= s.parked & ~cmm->membership.members & ~cmm->ended;
+	cmm->membership.exposed |= s.exposed & cmm->membership.parked;
 	for (size_t i = 0; i < s.lost_count; i++)
 		if (!nodeset_has(cmm->membership.members | cmm->declared, s.lost[i].node))
 			lost_add(cmm, s.lost[i].node, s.lost[i].incarnation);

@@ -33,6 +33,7 @@ struct cmm_votes {
 	uint32_t level;                                 /* committed by the administrator; 0 counts as 1 */
 	uint32_t takeover_ms;
 	uint32_t takeover_highest_ms;                   /* the longest takeover_time ever configured; 0: the current one */
+	uint32_t heartbeat_ms, heartbeat_highest_ms;    /* the same for heartbeat_timeout; 0: none */
 	bool     fence_required;                        /* a lost node is dead only when it has been fenced */
 	uint32_t startup_delay_ms;                      /* before a node is fenced that was missing from the start */
 };
@@ -56,6 +57,7 @@ struct cmm_config {
 /* What failfastd shows of the lease of this node, on the clock of now_ms. */
 struct cmm_lease {
 	uint64_t until_ms;                              /* 0: there is none */
+	bool     parks;                                 /* at that time the node parks, with the load that it has now; else it panics */
 	uint64_t sent_ms;                               /* the last beat of this node; 0: none */
 	uint64_t heard_ms[CMM_NODE_ID_MAX + 1];         /* the last beat of each member of the last epoch; 0: none */
 };
@@ -70,6 +72,8 @@ struct cmm_membership {
 	uint64_t epoch;
 	uint64_t stamp;                 /* unique.  When a ring breaks, two proposals may get the same epoch number */
 	nodeset  members, ready, lost;  /* lost: was ready, is gone, and may still run services */
+	nodeset  parked;                /* declared dead, but may be parked and hold data until their second deadline */
+	nodeset  exposed;               /* those of them that could not be shut out of a fenced disk */
 	uint32_t sponsor;               /* proposed this epoch; sends the snapshot to the members that are not ready */
 	uint32_t president;             /* ready member with the longest membership, lowest id breaks a tie; 0: none yet */
 	bool     formed;                /* this epoch formed a new cluster: no node was ready before it */
@@ -120,19 +124,21 @@ struct cmm_event {
 	int64_t  wall_ms;               /* DEVICE: time of the operation, for people */
 	uint32_t node;                  /* ISOLATED, FENCED, CONFIRMED */
 	uint64_t incarnation;           /* FENCED */
+	bool     exposed;               /* ISOLATED: a fenced disk did not answer */
 	const char *how;                /* for people.  FENCED: the agent, as "fence_ipmilan"; ISOLATED: the disks, "" when there are none */
 };
 
 /* What the caller has to do now, in this order: first panic, and store before send.  Release with cmm_update_done(). */
 struct cmm_update {
 	char     panic[256];            /* not empty: panic this node with this reason */
+	bool     expelled;              /* with panic: it is enough that this incarnation ends */
 	bool     store;                 /* make epoch and keys durable together, then CMM_EV_STORED */
 	uint64_t store_epoch, store_keys, store_synced, store_seen, store_seen_stamp;
 	nodeset  store_clean;
 	bool     store_amnesia;
 	json_t  *send;                  /* array of messages to multicast, in order; NULL: none */
 	bool     tell_setting, tell_members, tell_count;        /* to failfastd, in this order: cmm_lease_setting() ... */
-	bool     acts;                  /* this node may run services, so failfastd panics it when its lease is over */
+	bool     acts;                  /* this node may run services, so failfastd parks or panics it when its lease is over */
 	bool     tail;                  /* multicast all messages read in this epoch after position tail_from; CMM_EV_LEVEL follows in the log */
 	uint64_t tail_from;
 	uint64_t timer_ms;              /* when CMM_EV_TIMER is due; 0: never */
@@ -247,10 +253,16 @@ nodeset cmm_unfenced(const struct cmm *cmm);            /* absent nodes that the
 bool cmm_fencing_is_delayed(const struct cmm *cmm, uint32_t id);        /* one of these, that may still be booting */
 /* False: the fence agent can be stopped, because the node is back or fenced, or this node is not the president any more. */
 bool cmm_fence_wanted(const struct cmm *cmm, uint32_t id, uint64_t incarnation);
-/* failfastd panics this node when its lease is over.  After a pause of the machine clusterd may run before failfastd does; it must not
- * act on anything then. */
+/* Nodes whose data a group waits for.  They are fenced at once, others only at their second deadline.  Call cmm_step() after it. */
+void cmm_set_awaited(struct cmm *cmm, nodeset awaited);
+nodeset cmm_awaited(const struct cmm *cmm);
+uint32_t cmm_heartbeat_ms(const struct cmm *cmm);       /* the second deadline; takeover_time if nodes do not park */
+/* failfastd parks or panics this node when its lease is over.  After a pause of the machine clusterd may run before failfastd does; it must
+ * not act on anything then. */
 #define CMM_LEASE_OVER "CMM: The lease of this node ran out; aborting."
 bool cmm_lease_is_over(const struct cmm *cmm, uint64_t now_ms);
+bool cmm_is_parked(const struct cmm *cmm, uint64_t now_ms);     /* the lease is over, and the node stays a member */
+bool cmm_parks(const struct cmm *cmm);                  /* it would, at the end of its lease */
 /* Snapshot for joiners: lost nodes and quorum devices. */
 json_t  *cmm_snapshot(const struct cmm *cmm);
 int      cmm_restore(struct cmm *cmm, const json_t *snapshot, struct err *err);        /* -EBADMSG: not a snapshot; nothing has changed */

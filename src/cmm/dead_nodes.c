@@ -40,16 +40,20 @@ static uint64_t dead_due_ms(const struct cmm *cmm, uint32_t id)
 
 bool cmm_speaks_for_cluster(const struct cmm *cmm)
 {
-	return cmm_is_president(cmm) && !cmm->proposal && cmm->in_force && !cmm->leaving;
+	return cmm_is_president(cmm) && !cmm->proposal && cmm->in_force && !cmm->leaving && !cmm_is_parked(cmm, cmm->now_ms);
+}
+
+static void say_dead(struct cmm *cmm, struct cmm_dead dead, struct cmm_update *u)
+{
+	dead.incarnation = cmm->lost_incarnation[dead.node];
+	dead.silent_ms = cmm->lease.heard_ms[dead.node] ? cmm->now_ms - cmm->lease.heard_ms[dead.node] : 0;
+	cmm->dead_sent |= node_bit(dead.node);
+	cmm_send(u, CMM_DEAD, &dead);
 }
 
 void lost_say_dead(struct cmm *cmm, uint32_t id, enum cmm_death how, const char *by, struct cmm_update *u)
 {
-	const struct cmm_dead dead = { .node = id, .incarnation = cmm->lost_incarnation[id], .how = how, .by = by,
-				       .silent_ms = cmm->lease.heard_ms[id] ? cmm->now_ms - cmm->lease.heard_ms[id] : 0 };
-
-	cmm->dead_sent |= node_bit(id);
-	cmm_send(u, CMM_DEAD, &dead);
+	say_dead(cmm, (struct cmm_dead) { .node = id, .how = how, .by = by }, u);
 }
 
 nodeset cmm_expired(const struct cmm *cmm)
@@ -68,8 +72,11 @@ nodeset cmm_expired(const struct cmm *cmm)
 
 void lost_on_isolated(struct cmm *cmm, const struct cmm_event *event, struct cmm_update *u)
 {
+	bool parked = parking_held_ms(cmm, event->node) > cmm->now_ms;
+
 	if (nodeset_has(cmm_expired(cmm), event->node))
-		lost_say_dead(cmm, event->node, DEATH_LEASE, event->how ? event->how : "", u);
+		say_dead(cmm, (struct cmm_dead) { .node = event->node, .how = DEATH_LEASE, .by = event->how ? event->how : "", .parked = parked,
+						  .exposed = parked && event->exposed }, u);
 }
 
 /* A lost node is dead when it has sent `leave`, when its lease is over and it is isolated, or when a fence agent has succeeded. */
@@ -104,12 +111,19 @@ uint64_t lost_due_ms(const struct cmm *cmm)
 void lost_on_dead(struct cmm *cmm, const struct cmm_event *event, struct cmm_update *u)
 {
 	const struct cmm_dead *dead = message_body(event->message);
+	nodeset absent = node_bit(dead->node) & ~cmm->membership.members;
 
 	if (!cmm->in_force && !event->missed)
 		return;         /* the president of the next epoch declares the node dead again */
 	cmm->declared |= node_bit(dead->node);
-	if (dead->how != DEATH_LEASE || !nodeset_has(cmm->config.votes.fence, dead->node))
-		clean_add(cmm, node_bit(dead->node) & ~cmm->membership.members, u);
+	if (dead->parked) {
+		cmm->membership.parked |= absent & ~cmm->ended;
+		cmm->membership.exposed |= dead->exposed ? absent & ~cmm->ended : 0;
+	} else {
+		parking_release(cmm, dead->node);
+		if (dead->how != DEATH_LEASE || !nodeset_has(cmm->config.votes.fence, dead->node))
+			clean_add(cmm, absent, u);
+	}
 	if (nodeset_has(cmm->membership.lost, dead->node))
 		declare_dead(cmm, dead->node, cmm_death_names[dead->how], u);
 }

@@ -31,10 +31,18 @@ bool cmm_fencing_is_delayed(const struct cmm *cmm, uint32_t id)
 	return nodeset_has(cmm_unfenced(cmm), id) && first_try_ms(cmm, id) > cmm->now_ms;
 }
 
+/* A node that parks may come back without a reboot until its second deadline. */
+static nodeset spared(const struct cmm *cmm)
+{
+	if (!parking_grace_ms(cmm) || cmm->config.votes.fence_required)
+		return 0;
+	return (cmm->membership.lost | cmm->membership.parked) & ~cmm->awaited;
+}
+
 static nodeset to_order(const struct cmm *cmm)
 {
 	return cmm->config.votes.fence && cmm_speaks_for_cluster(cmm)
-		       ? cmm_unfenced(cmm) & ~cmm->fencing & ~cmm->fence_said
+		       ? cmm_unfenced(cmm) & ~cmm->fencing & ~cmm->fence_said & ~spared(cmm)
 		       : 0;
 }
 
@@ -84,7 +92,9 @@ void fence_orders_ended(struct cmm *cmm, const struct cmm_event *event, struct c
 	if (event->error) {
 		cmm_note(u, "CMM: Node %u could not be fenced: %s", id, event->error);
 		cmm->fence_due_ms[id] =
-			event->now_ms + (nodeset_has(cmm->membership.lost, id) ? RETRY_MS : RETRY_LATE_MS);
+			event->now_ms + (nodeset_has(cmm->membership.lost | cmm->membership.parked, id)
+						 ? RETRY_MS
+						 : RETRY_LATE_MS);
 	} else if (cmm_fence_wanted(cmm, id, event->incarnation)) {
 		say_fenced(cmm, id, event->how ? event->how : "", u);
 	}
@@ -103,6 +113,7 @@ void fence_orders_on_fenced(struct cmm *cmm, const struct cmm_event *event, stru
 	if (!cmm->in_force && !event->missed)
 		return;
 	cmm_note(u, "CMM: Node %u is fenced by %s.", fenced->node, fenced->by);
+	parking_release(cmm, fenced->node);
 	clean_add(cmm, node_bit(fenced->node) & ~cmm->membership.members, u);
 }
 

@@ -18,6 +18,7 @@ struct lease_setting cmm_lease_setting(const struct cmm *cmm)
 		.self = cmm->config.self, .incarnation = cmm->config.incarnation,
 		.nodes = cmm->config.votes.configured & ~node_bit(cmm->config.self),
 		.beat_ms = t->beat_ms, .lease_ms = t->lease_ms, .margin_ms = t->margin_ms, .longest_ms = cmm->longest_ms,
+		.grace_ms = parking_grace_ms(cmm), .longest_grace_ms = cmm->longest_grace_ms,
 	};
 }
 
@@ -80,8 +81,12 @@ void lease_say_stopped(struct cmm *cmm, struct cmm_update *u)
 		return;
 	cmm->report_waits = false;
 	for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++)
-		if (report->left_ms[id] && !nodeset_has(cmm->membership.members, id))
-			stopped.promises[stopped.promises_count++] = (struct cmm_promise) { id, report->left_ms[id] };
+		if (!nodeset_has(cmm->membership.members, id)) {
+			struct cmm_promise promise = { id, report->left_ms[id], nodeset_has(cmm->clean, id) ? 0 : report->held_ms[id] };
+
+			if (promise.left_ms || promise.held_ms)
+				stopped.promises[stopped.promises_count++] = promise;
+		}
 	FOR_EACH_DEVICE(cmm, id)
 		if (stopped.counted)
 			stopped.devices[stopped.devices_count++] = (struct cmm_counted) { id, quorum_keys_known(cmm, id) };
@@ -91,6 +96,8 @@ void lease_say_stopped(struct cmm *cmm, struct cmm_update *u)
 /* The epoch has to be on the disk before "stopped" is sent.  Otherwise this node could reboot and then help a side that was left out. */
 void lease_on_report(struct cmm *cmm, const struct lease_report *report, struct cmm_update *u)
 {
+	if (report->resumes != cmm->report.resumes)
+		cmm->resumed_ms = cmm->now_ms;
 	cmm->report = *report;
 	cmm->report_waits = true;
 	lease_say_stopped(cmm, u);
@@ -111,6 +118,8 @@ void lease_on_stopped(struct cmm *cmm, const struct cmm_event *event, struct cmm
 		const struct cmm_promise *promise = &stopped->promises[i];
 
 		cmm->promised_ms[promise->node] = MAX(cmm->promised_ms[promise->node], event->now_ms + promise->left_ms);
+		if (promise->held_ms)
+			cmm->held_ms[promise->node] = MAX(cmm->held_ms[promise->node], event->now_ms + promise->held_ms);
 	}
 	cmm->counted &= ~from;
 	if (stopped->counted && stopped->generation >= cmm->votes_since)
@@ -132,8 +141,10 @@ uint64_t lease_promised_ms(const struct cmm *cmm)
 {
 	uint64_t latest = 1;
 
-	FOR_EACH_NODE(id, ~cmm->membership.members)
+	FOR_EACH_NODE(id, ~cmm->membership.members) {
 		latest = MAX(latest, cmm->promised_ms[id]);
+		latest = MAX(latest, parking_held_ms(cmm, id));
+	}
 	return lease_all_stopped(cmm) ? latest : 0;
 }
 
@@ -164,11 +175,25 @@ static uint64_t silent_from_ms(const struct cmm *cmm, uint64_t now_ms)
 	return latest > now_ms ? latest : now_ms + cmm->config.timers.beat_ms;
 }
 
+/* After a fault that has parked this node, the others may come back one after the other.  Returns until when to wait for those that have not
+ * been heard since; 0: do not wait. */
+static uint64_t stragglers_due_ms(const struct cmm *cmm, uint64_t now_ms)
+{
+	uint64_t end = cmm->resumed_ms + cmm->config.timers.formation_ms;
+
+	if (!cmm->resumed_ms || now_ms >= end || !cmm_is_ready(cmm))
+		return 0;
+	FOR_EACH_NODE(id, cmm->membership.ready & ~cmm->view & ~cmm->left & cmm->config.votes.configured)
+		if (cmm->lease.heard_ms[id] + cmm->config.timers.beat_ms < cmm->resumed_ms)
+			return MIN(end, now_ms + cmm->config.timers.beat_ms);
+	return 0;
+}
+
 /* Until when the view waits for these members; 0: it does not wait. */
 uint64_t lease_patience_ms(const struct cmm *cmm, uint64_t now_ms)
 {
 	const struct cmm_timers *t = &cmm->config.timers;
-	uint64_t silent = silent_from_ms(cmm, now_ms), end = cmm->apart_ms + t->formation_ms + t->takeover_ms;
+	uint64_t silent = silent_from_ms(cmm, now_ms), end = MAX(cmm->apart_ms, cmm->resumed_ms) + t->formation_ms + t->takeover_ms;
 
-	return silent && now_ms < end ? MIN(silent, end) : 0;
+	return silent && now_ms < end ? MIN(silent, end) : stragglers_due_ms(cmm, now_ms);
 }

@@ -32,6 +32,7 @@ static const struct record_field hello[] = {
 	FIELD(struct cmm_hello, active, .optional = true),
 	FIELD(struct cmm_hello, since, .optional = true),
 	FIELD(struct cmm_hello, longest_ms),
+	FIELD(struct cmm_hello, longest_grace_ms, .optional = true),
 	FIELD(struct cmm_hello, place),
 	LIST_FIELD(struct cmm_hello, hashes, NULL),
 	LIST_FIELD(struct cmm_hello, offers, offer, .optional = true),
@@ -63,7 +64,9 @@ static const struct record_field stored[] = { FIELD(struct cmm_stored, epoch), {
 static const struct record_field ready[]  = { FIELD(struct cmm_ready, epoch), { 0 } };
 static const struct record_field leave[]  = { { 0 } };
 
-static const struct record_field promise[] = { NODE_FIELD(struct cmm_promise, node), FIELD(struct cmm_promise, left_ms), { 0 } };
+static const struct record_field promise[] = {
+	NODE_FIELD(struct cmm_promise, node), FIELD(struct cmm_promise, left_ms), FIELD(struct cmm_promise, held_ms, .optional = true), { 0 }
+};
 static const struct record_field counted[] = { FIELD(struct cmm_counted, device), NODES_FIELD(struct cmm_counted, keyed), { 0 } };
 static const struct record_field stopped[] = {
 	FIELD(struct cmm_stopped, epoch),
@@ -80,10 +83,14 @@ static const struct record_field dead[] = {
 	NAME_FIELD(struct cmm_dead, how, cmm_death_names),
 	FIELD(struct cmm_dead, by),
 	FIELD(struct cmm_dead, silent_ms, .optional = true),
+	FIELD(struct cmm_dead, parked, .optional = true),
+	FIELD(struct cmm_dead, exposed, .optional = true),
 	{ 0 }
 };
 
 static const struct record_field fenced[] = { NODE_FIELD(struct cmm_fenced, node), FIELD(struct cmm_fenced, by), { 0 } };
+
+static const struct record_field ended[] = { NODE_FIELD(struct cmm_ended, node), { 0 } };
 
 static const struct record_field take[] = {
 	NODES_FIELD(struct cmm_take, view), FIELD(struct cmm_take, devices), { 0 }
@@ -117,6 +124,7 @@ const struct message_kind cmm_messages[CMM_MESSAGE_COUNT + 1] = {
 	[CMM_RACE]    = MESSAGE_KIND("device.race", struct cmm_race, race),
 	[CMM_WON]     = MESSAGE_KIND("device.won", struct cmm_won, won),
 	[CMM_FENCED]  = MESSAGE_KIND("fenced", struct cmm_fenced, fenced),
+	[CMM_ENDED]   = MESSAGE_KIND("ended", struct cmm_ended, ended),
 	[CMM_STRANGER] = MESSAGE_KIND("stranger", struct cmm_greeting, stranger),
 };
 

@@ -8,7 +8,7 @@
 
 enum cmm_message_type {
 	CMM_HELLO, CMM_EPOCH, CMM_STORED, CMM_STOPPED, CMM_READY, CMM_DEAD, CMM_LEAVE,
-	CMM_TAKE, CMM_TAKEN, CMM_KEY, CMM_RACE, CMM_WON, CMM_FENCED,
+	CMM_TAKE, CMM_TAKEN, CMM_KEY, CMM_RACE, CMM_WON, CMM_FENCED, CMM_ENDED,
 	CMM_STRANGER,                   /* never sent: cmm_read_stranger() */
 	CMM_MESSAGE_COUNT
 };
@@ -40,6 +40,7 @@ struct cmm_hello {
 	nodeset  clean;                 /* by its record of `epoch`; see clean.c */
 	uint64_t active, since;         /* ready: the epoch it is a member of, and the first one */
 	uint32_t longest_ms;            /* the longest lease + margin that any node may still use */
+	uint32_t longest_grace_ms;
 	uint64_t place;                 /* how far it has read the log in that epoch */
 	uint64_t hashes[CMM_PLACE_KEPT];/* the hash at this place and at the places before it, newest first */
 	size_t   hashes_count;
@@ -71,7 +72,8 @@ struct cmm_ready { uint64_t epoch; };   /* the sender has the state and a lease 
 struct cmm_leave { char none; };        /* the sender leaves the cluster in order, and runs no services */
 
 /* Sent by each member: its failfastd does not confirm nodes outside the epoch any more. */
-struct cmm_promise { uint32_t node; uint64_t left_ms; };        /* the last promise to that node ends in left_ms */
+/* The last promise to that node ends in left_ms; for its data in held_ms, if that is later. */
+struct cmm_promise { uint32_t node; uint64_t left_ms, held_ms; };
 struct cmm_counted { uint32_t device; nodeset keyed; };
 struct cmm_stopped {
 	uint64_t epoch;
@@ -92,7 +94,11 @@ struct cmm_dead {
 	enum cmm_death how;
 	const char *by;                 /* the fence agent, or the shared disks from which the node was fenced; "": none */
 	uint64_t silent_ms;             /* since its last beat; 0: unknown */
+	bool     parked, exposed;       /* see struct cmm_membership; from level 2 on */
 };
+
+/* Sent by the president, from level 2 on: the second deadline of a parked node has passed. */
+struct cmm_ended { uint32_t node; };
 
 /* Sent by the president, from level 2 on: a node is fenced that was declared dead before. */
 struct cmm_fenced { uint32_t node; const char *by; };

@@ -486,7 +486,8 @@ static void begin_op(struct cmm *cmm, uint32_t id, enum cmm_device_op op, struct
 
 static bool is_member(const struct cmm *cmm)
 {
-	return cmm->in_force && nodeset_has(cmm->membership.members, cmm->config.self) && !cmm->leaving;
+	return cmm->in_force && nodeset_has(cmm->membership.members, cmm->config.self) && !cmm->leaving &&
+	       !cmm_is_parked(cmm, cmm->now_ms);
 }
 
 static void work_on(struct cmm *cmm, uint32_t id, uint64_t now_ms, struct cmm_update *u)

@@ -121,10 +121,14 @@ struct cmm {
 	bool     report_waits;          /* the report is passed on when seen_epoch is on the disk */
 	struct cmm_lease lease;         /* as failfastd showed it at the last event */
 	uint32_t longest_ms;            /* the longest lease + margin that any node may still use */
+	uint32_t longest_grace_ms;
+	uint64_t parked_ms;             /* when this node noticed that it is parked; 0: it is not */
+	uint64_t resumed_ms;            /* when it went on after that, the last time; 0: never */
 	struct lease_setting setting;   /* the last one sent to failfastd */
 	struct lease_count count;
 	nodeset  stopped;               /* members that do not confirm nodes outside the epoch in force any more */
 	uint64_t promised_ms[CMM_NODE_ID_MAX + 1];      /* until then, a member of `stopped` has promised not to start the services of the node */
+	uint64_t held_ms[CMM_NODE_ID_MAX + 1];          /* ... and not to use its data; 0: no longer than that */
 	nodeset  counted;               /* members whose lease is counted by the newest votes */
 	uint64_t votes_since;           /* generation of the last table that changed a vote */
 	bool     recount;               /* the table has changed, and failfastd has not got the new count yet */
@@ -143,6 +147,8 @@ struct cmm {
 	uint64_t unfence_due_ms;
 	char     unfence_error[200];
 	nodeset  declared;              /* nodes declared dead in the log since the epoch came into force */
+	nodeset  ended, ended_sent;     /* the same for the second deadline; said by this president, but not delivered yet */
+	nodeset  awaited;               /* see cmm_set_awaited() */
 	nodeset  left;                  /* nodes that have sent leave: dead without a wait */
 	bool     stale;                 /* less than half of the lease is left: this node must not declare nodes dead or order fencing */
 	nodeset  dead_sent;             /* nodes that this president has declared dead; the message is not delivered yet */
@@ -192,6 +198,15 @@ void lost_say_dead(struct cmm *cmm, uint32_t id, enum cmm_death how, const char 
 void lost_on_dead(struct cmm *cmm, const struct cmm_event *event, struct cmm_update *u);
 void lost_on_isolated(struct cmm *cmm, const struct cmm_event *event, struct cmm_update *u);
 uint64_t lost_due_ms(const struct cmm *cmm);                    /* when to call lost_announce() again; 0: never */
+
+/* parking.c */
+uint32_t parking_grace_ms(const struct cmm *cmm);
+uint64_t parking_held_ms(const struct cmm *cmm, uint32_t id);   /* until when an absent node may hold data; 0: it holds none */
+bool parking_is_over(struct cmm *cmm, char *reason, size_t size);       /* this node has been parked until its second deadline */
+void parking_release(struct cmm *cmm, uint32_t id);             /* that node holds no data any more */
+void parking_announce(struct cmm *cmm, struct cmm_update *u);   /* on the president: says which second deadlines have passed */
+void parking_on_ended(struct cmm *cmm, const struct cmm_event *event, struct cmm_update *u);
+uint64_t parking_due_ms(const struct cmm *cmm);                 /* 0: never */
 
 /* clean.c */
 nodeset clean_agreed(const struct cmm *cmm);                    /* for the next proposal; call it when all hellos are in */

@@ -53,6 +53,13 @@ int cmm_timers_derive(uint32_t takeover_ms, bool with_device, struct cmm_timers 
 	return 0;
 }
 
+/* The other nodes wait one per cent longer, for the drift of the clocks. */
+uint32_t cmm_grace_ms(uint32_t takeover_ms, uint32_t heartbeat_ms)
+{
+	heartbeat_ms = MIN(heartbeat_ms, HEARTBEAT_TIMEOUT_MAX_MS);
+	return heartbeat_ms < takeover_ms + PARKING_MIN_MS ? 0 : (heartbeat_ms - takeover_ms) * 100 / 101;
+}
+
 /* lease + margin is takeover_time, and at least TAKEOVER_TIME_DEVICE_MS if there ever was a quorum device. */
 uint32_t cmm_longest_promise_ms(uint32_t takeover_ms, uint32_t highest_ms)
 {

@@ -12,6 +12,11 @@
 /* The minimum with a quorum device, which has to be won before the lease ends.  A shorter takeover_time is raised to this value. */
 #define TAKEOVER_TIME_DEVICE_MS  700u
 
+/* The second deadline, heartbeat_timeout.  Nodes park only if it leaves them PARKING_MIN_MS after takeover_time. */
+#define HEARTBEAT_TIMEOUT_DEFAULT_MS 10000u     /* of new clusters */
+#define HEARTBEAT_TIMEOUT_MAX_MS     120000u
+#define PARKING_MIN_MS               2000u
+
 struct cmm_timers {
 	uint32_t takeover_ms;   /* the setting, or TAKEOVER_TIME_DEVICE_MS */
 	uint32_t token_ms;      /* corosync: silence of the ring until it is declared lost */
@@ -20,7 +25,7 @@ struct cmm_timers {
 	uint32_t beat_ms;       /* interval of beats.  A beat says that its sender lives, and confirms beats of the receiver */
 	uint32_t head_ms;       /* head start in a race for a quorum device: the side with fewer services waits this long */
 	uint32_t device_ms;     /* for one operation on a quorum device */
-	uint32_t lease_ms;      /* a member panics when no majority has confirmed it for this time */
+	uint32_t lease_ms;      /* a member parks or panics when no majority has confirmed it for this time */
 	uint32_t margin_ms;     /* for clock drift and for the time that a panic takes */
 	uint32_t slack_ms;      /* rest of the lease after all delays that it must survive; must be positive */
 	uint32_t formation_ms;  /* a new cluster waits this long for absent nodes; a view waits takeover_ms longer for members that still beat */
@@ -37,5 +42,7 @@ struct cmm_timers {
  *   3 x beat + token + consensus + 60 ms + head start + device < lease          with a device
  *   lease + margin <= takeover,  token + consensus + 60 ms <= takeover. */
 int cmm_timers_derive(uint32_t takeover_ms, bool with_device, struct cmm_timers *ret, struct err *err);
+/* The time from the end of the lease to the second deadline; 0: nodes do not park. */
+uint32_t cmm_grace_ms(uint32_t takeover_ms, uint32_t heartbeat_ms);
 /* Lease + margin of the longest lease that a node of this cluster may have had, by the current and the longest takeover_time ever. */
 uint32_t cmm_longest_promise_ms(uint32_t takeover_ms, uint32_t highest_ms);

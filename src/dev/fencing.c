@@ -5,8 +5,8 @@
  *        ──> after the first success on each disk (disk.taken) the node is isolated, and may be declared dead
  *
  * The keys are not removed before the lease is over, because until then the node may put its key on again.  If no member can use a disk, or
- * the disk does not answer for one takeover_time, the takeover goes on: the lease alone is enough.  With fencing_policy=required
- * it is not, and the president asks until it works.
+ * the disk does not answer for one takeover_time, the takeover goes on, and groups with disks wait for the second deadline of the node.  With
+ * fencing_policy=required that is not enough, and the president asks until it works.
  *
  * A member whose key was removed panics.  There are two exceptions, in which it puts the key on again: its key was not settled yet (conflict.h), or
  * the disk has lost all keys.  The first member that finds the disk empty says so in the log before it registers.  So each member decides when its
@@ -199,8 +199,12 @@ static bool on_isolate(void *core, const struct core_context *c, uint32_t node, 
 	for (struct disk *d = f->first; d; d = d->next) {
 		uint64_t patience_ms = d->heard_ms + cmm_timers(c->cmm)->takeover_ms;
 
-		if (!d->fenced || !nodeset_has(d->nodes, node) || !(d->nodes & ready))
+		if (!d->fenced || !nodeset_has(d->nodes, node))
 			continue;
+		if (!(d->nodes & ready)) {
+			u->exposed = true;      /* a node that is connected to it may join */
+			continue;
+		}
 		if (!nodeset_has(d->asked_for, node) || (required && !d->taken && d->heard_ms && c->now_ms >= patience_ms && !d->waiting)) {
 			ask_for(f, d, c, u);
 			done = false;
@@ -212,6 +216,8 @@ static bool on_isolate(void *core, const struct core_context *c, uint32_t node, 
 		} else if (required) {
 			core_wake(u, c->now_ms < patience_ms ? patience_ms : 0);
 			done = false;
+		} else {
+			u->exposed = true;
 		}
 	}
 	return done && (!required || how->len);
@@ -229,6 +235,7 @@ static void panic_at_conflict(const struct disk *d, struct core_update *u)
 {
 	(void)snprintf(u->panic, sizeof u->panic, "Reservation Conflict on shared disk %.100s: other nodes have fenced this node; aborting.",
 		       d->name);
+	u->expelled = true;
 }
 
 static void on_key(struct disk *d, const struct core_context *c, const struct message *message, struct core_update *u)
@@ -412,10 +419,11 @@ static void say_key(struct disk *d, const struct core_context *c, struct core_up
 		core_send(u, &disk_messages[DISK_KEY], &key);
 }
 
-/* Without an epoch in force this node only checks the disk: a missing key may mean that other nodes have gone on without it. */
+/* Without an epoch in force, or parked, this node only checks the disk: a missing key may mean that other nodes have gone on without it. */
 static void work_on(struct disk *d, const struct core_context *c, struct core_update *u)
 {
-	bool member = cmm_in_force(c->cmm), registers = member && !d->has_key && !cmm_owns_key(d, c) && d->loss == LOSS_NONE;
+	bool member = cmm_in_force(c->cmm) && !cmm_is_parked(c->cmm, c->now_ms);
+	bool registers = member && !d->has_key && !cmm_owns_key(d, c) && d->loss == LOSS_NONE;
 
 	if (member && !d->saying)
 		say_key(d, c, u);

@@ -131,7 +131,8 @@ static void check_lease(struct daemon *d)
 	if (lease_beat_due(&d->lease, lease_now_ns()))
 		send_beats(d);
 	switch (lease_judge(&d->lease, lease_now_ns(), reason)) {
-	case LEASE_FINE: break;
+	case LEASE_FINE:
+	case LEASE_PARKED: break;
 	case LEASE_ASK:  send_beats(d); break;
 	case LEASE_OVER: end_node(d, reason);
 	}
@@ -161,7 +162,7 @@ static void lease_message(struct daemon *d, int client, const struct ff_lease_me
 		break;
 	case FF_SETTING: lease_set(&d->lease, lease_now_ns(), &m->setting); break;
 	case FF_MEMBERS: lease_stop_others(&d->lease, &m->members); break;
-	case FF_COUNT:   lease_recount(&d->lease, &m->count); break;
+	case FF_COUNT:   lease_recount(&d->lease, lease_now_ns(), &m->count); break;
 	case FF_ACT:     lease_act(&d->lease, m->acts); break;
 	default:         say(LOG_ERR, "message %u is unknown; it is ignored", m->type);
 	}

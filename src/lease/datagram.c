@@ -47,6 +47,7 @@ void lease_encode(struct lease_key *key, const struct lease_beat *beat, uint8_t 
 	ret[5] = (uint8_t)beat->to;
 	ret[6] = beat->urgent ? IS_URGENT : 0;
 	put32(ret + 8, beat->lease_ms);
+	put32(ret + 12, beat->grace_ms);
 	put64(ret + 16, beat->incarnation);
 	put64(ret + 24, beat->number);
 	put64(ret + 32, beat->confirms_incarnation);
@@ -64,7 +65,7 @@ bool lease_decode(struct lease_key *key, const uint8_t *data, size_t bytes, stru
 	if (!memeql_sec(mac, data + MAC_AT, sizeof mac))
 		return false;
 	*ret = (struct lease_beat) {
-		.from = data[4], .to = data[5], .urgent = data[6] & IS_URGENT, .lease_ms = get32(data + 8),
+		.from = data[4], .to = data[5], .urgent = data[6] & IS_URGENT, .lease_ms = get32(data + 8), .grace_ms = get32(data + 12),
 		.incarnation = get64(data + 16), .number = get64(data + 24),
 		.confirms_incarnation = get64(data + 32), .confirms = get64(data + 40),
 	};

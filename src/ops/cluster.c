@@ -1,6 +1,7 @@
 /* Requests about nodes, votes, quorum devices and properties of the cluster.  Each computes the new infrastructure table; change.c commits
  * it step by step. */
 #include "ops/change.h"
+#include "ops/heartbeat.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -311,7 +312,7 @@ void aim_node_remove(struct change *r, context *c, json_t *goal)
 	need.name = infra_node(c->table, id, NODE_NAME);
 	if (nodeset_has(cmm_view(c->cmm) | cmm_membership(c->cmm)->members, id))
 		change_refuse(r, SCHA_ERR_STATE, "node %s is up; shut it down first, then remove it from another node", need.name);
-	if (nodeset_has(cmm_membership(c->cmm)->lost, id))
+	if (nodeset_has(cmm_membership(c->cmm)->lost | cmm_membership(c->cmm)->parked, id))
 		change_refuse(r, SCHA_ERR_STATE, "node %s is lost, but it is not certain yet that it is dead; if it is off, use -F", need.name);
 	look_for_need("infrastructure", c->table, &need);
 	if (c->ccr)
@@ -454,6 +455,7 @@ void aim_cluster_set(struct change *r, context *c, json_t *goal)
 {
 	static const struct { const char *name; enum infra_cluster_field field; void (*check)(struct change *r, const char *value); } props[] = {
 		{ "takeover_time",      CLUSTER_TAKEOVER_MS,        check_takeover },
+		{ "heartbeat_timeout",  CLUSTER_HEARTBEAT_MS,       NULL },     /* below, with the new takeover_time */
 		{ "fencing_policy",     CLUSTER_FENCING_POLICY,     check_fencing_policy },
 		{ "fencing_action",     CLUSTER_FENCING_ACTION,     check_fencing_action },
 		{ "fencing_startup_delay", CLUSTER_FENCING_STARTUP_DELAY, check_startup_delay },
@@ -466,7 +468,8 @@ void aim_cluster_set(struct change *r, context *c, json_t *goal)
 		{ "min_probe_timeout",  CLUSTER_MIN_PROBE_TIMEOUT,  check_min_probe_timeout },
 		{ "private_netaddr",    CLUSTER_PRIVATE_NET,        check_private_net },
 	};
-	const char *name;
+	const char *name, *heartbeat = ju_str(r->op->args.props, "heartbeat_timeout", NULL);
+	struct err err = { 0 };
 	json_t *v;
 
 	json_object_foreach(r->op->args.props, name, v) {
@@ -478,11 +481,15 @@ void aim_cluster_set(struct change *r, context *c, json_t *goal)
 			change_refuse(r, SCHA_ERR_PROP, "the cluster has no property %s that can be set", name);
 			return;
 		}
-		props[i].check(r, json_string_value(v));
+		if (props[i].check)
+			props[i].check(r, json_string_value(v));
 		infra_set_cluster(goal, props[i].field, json_string_value(v));
 		if (streq(name, "takeover_time"))
 			put_highest_takeover(c, goal);
 	}
+	if (heartbeat && !r->error[0] && heartbeat_check(goal, heartbeat, &err) < 0)
+		change_refuse(r, err.code == -EPROTO ? SCHA_ERR_STATE : SCHA_ERR_INVAL, "%s", err.text);
+	heartbeat_keep_highest(c->table, goal);
 	if (strtol(infra_cluster(goal, CLUSTER_TRANSITION_TIMEOUT), NULL, 10) < strtol(infra_cluster(goal, CLUSTER_LOGHOST_TIMEOUT), NULL, 10))
 		change_refuse(r, SCHA_ERR_INVAL, "transition_timeout (%s s) must not be shorter than loghost_timeout (%s s)",
 			      infra_cluster(goal, CLUSTER_TRANSITION_TIMEOUT), infra_cluster(goal, CLUSTER_LOGHOST_TIMEOUT));

@@ -1,5 +1,6 @@
 /* Requests that change the configuration: types, groups, resources.  Each computes the new content of one CCR table. */
 #include "ops/op.h"
+#include "ccr/ccr.h"
 #include "rgm/boot.h"
 #include "rgm/deps.h"
 #include "rgm/links.h"
@@ -172,6 +173,10 @@ int set_group_prop(struct rgm *rgm, struct op *op, json_t *data, const char *nam
 	if (!group_prop_works(info->name, canonical))
 		return op_fail(op, SCHA_ERR_PROP, "property %s: the value %s is not supported by this version yet", info->name,
 			       canonical);
+	if (streq(info->name, "Takeover_after") && !streq(canonical, info->dflt) && rgm->ccr &&
+	    streq(infra_cluster(ccr_table(rgm->ccr, "infrastructure"), CLUSTER_LEVEL), "1"))
+		return op_fail(op, SCHA_ERR_STATE, "Takeover_after needs level 2, and the cluster is at level 1; upgrade all nodes, then run "
+			       "scversions -c");
 	if (strieq(name, "Nodelist")) {
 		_cleanup_(strlist_done) struct strlist nodes = { 0 };
 		nodeset seen = 0;
@@ -482,6 +487,9 @@ int add_other_properties(struct op *op, const struct rt *rt, const char *rs, jso
 	for (size_t i = 0; i < group_prop_count(); i++) {
 		const struct prop_info *info = group_prop_at(i);
 
+		/* Agents get the arguments that they have always got, unless this property is set. */
+		if (streq(info->name, "Takeover_after") && !ju_strf(op->data, NULL, "rg.prop.%s", info->name))
+			continue;
 		if (!info->query_only)
 			add_validate_arg(args, "-g", info->name, ju_strf(op->data, info->dflt ? info->dflt : "", "rg.prop.%s", info->name));
 	}

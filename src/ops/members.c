@@ -23,6 +23,7 @@ static struct core_context context_of(const struct members *m, uint32_t node)
 		const struct core_context context_ = context_of(m, node); \
 		const struct core core_ = core_at(m, node, i_); \
 		struct core_update u_ = { 0 }; \
+		rgm_set_parked((m)->rgm[node], (m)->membership.parked, (m)->membership.exposed); \
 		CORE_TELL(&core_, event, &context_, ##__VA_ARGS__, &u_); \
 		(m)->take((m)->ctx, node, &u_); \
 	}
@@ -100,6 +101,14 @@ void members_dead(struct members *m, uint32_t node)
 	m->membership.lost &= ~node_bit(node);
 	FOR_EACH_NODE(id, m->live)
 		TELL(m, id, dead, node, "lease");
+}
+
+void members_ended(struct members *m, uint32_t node)
+{
+	m->membership.parked &= ~node_bit(node);
+	m->membership.exposed &= ~node_bit(node);
+	FOR_EACH_NODE(id, m->live)
+		TELL(m, id, ended, node);
 }
 
 void members_table(struct members *m, const char *table, const json_t *data, const char *tx)

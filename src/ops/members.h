@@ -31,6 +31,7 @@ void members_remove(struct members *m, nodeset nodes);          /* the others ar
 void members_tell(struct members *m);                           /* membership, with a new epoch */
 void members_ready(struct members *m, uint32_t node);
 void members_dead(struct members *m, uint32_t node);
+void members_ended(struct members *m, uint32_t node);
 void members_table(struct members *m, const char *table, const json_t *data /* NULL: removed */, const char *tx);
 void members_committed(struct members *m, const struct core_commit *commit);
 void members_preside(struct members *m);

@@ -17,7 +17,7 @@
 
 #define STEPS_MAX 1000000       /* limit of simulation_settle(): more steps mean an endless loop */
 
-enum due_kind { DUE_METHOD, DUE_MISSED, DUE_DEAD };
+enum due_kind { DUE_METHOD, DUE_MISSED, DUE_DEAD, DUE_ENDED };
 struct due {
 	struct due *next;
 	int64_t     at_ms;
@@ -496,6 +496,10 @@ int simulation_continue(struct simulation *r, const json_t *snapshot, struct err
 		rgm_simulate(r->members.rgm[id]);
 	FOR_EACH_NODE(id, lost)
 		due_add(r, DUE_DEAD, r->config.takeover_ms)->node = id;
+	membership->parked = r->config.parked;
+	membership->exposed = r->config.exposed;
+	FOR_EACH_NODE(id, membership->parked)
+		due_add(r, DUE_ENDED, r->config.heartbeat_ms)->node = id;
 	FOR_EACH_NODE(id, ready) {
 		struct core_update u = { 0 };
 
@@ -529,6 +533,10 @@ static void dead(struct simulation *r, uint32_t node)
 		return;         /* the node is back */
 	if (r->members.live)
 		node_fact(r, node, "dead", NULL);
+	if (r->config.heartbeat_ms > r->config.takeover_ms && !nodeset_has(r->config.fenced, node)) {
+		r->members.membership.parked |= node_bit(node);
+		due_add(r, DUE_ENDED, r->config.heartbeat_ms - r->config.takeover_ms)->node = node;
+	}
 	members_dead(&r->members, node);
 }
 
@@ -546,6 +554,8 @@ void simulation_join(struct simulation *r, uint32_t node)
 	}
 	r->members.membership.members |= node_bit(node);
 	r->members.membership.lost &= ~node_bit(node);
+	r->members.membership.parked &= ~node_bit(node);
+	r->members.membership.exposed &= ~node_bit(node);
 	r->members.membership.member[node] = (struct cmm_member) { .incarnation = ++r->members.incarnation };
 	members_tell(&r->members);
 	snapshot = rgm_snapshot(simulation_rgm(r));
@@ -634,8 +644,10 @@ static bool simulation_step(struct simulation *r)
 		end_method(r, due);
 	else if (due->kind == DUE_MISSED)
 		missed(r, due->nodes);
-	else
+	else if (due->kind == DUE_DEAD)
 		dead(r, due->node);
+	else if (nodeset_has(r->members.membership.parked, due->node))
+		members_ended(&r->members, due->node);
 	due_free(due);
 	pump(r);
 	return true;

@@ -24,6 +24,9 @@ struct simulation_config {
 	int64_t  wall_ms;       /* the clock at the beginning */
 	uint32_t detect_ms;     /* from the crash of a node to its detection */
 	uint32_t takeover_ms;   /* from the crash of a node until it is declared dead */
+	uint32_t heartbeat_ms;  /* ... until it holds no data any more; 0: the same */
+	nodeset  fenced;        /* nodes with a fence agent, which is assumed to work within takeover_ms */
+	nodeset  parked, exposed;       /* at the beginning; see struct cmm_membership */
 	/* Called when a method starts.  Sets *ret, which is zeroed before, to the result that the method will have. */
 	void   (*method)(void *ctx, const struct simulation_run *run, struct simulation_end *ret);
 	void    *ctx;

@@ -8,6 +8,7 @@
  *                              registered, and groups that change
  */
 #include "ops/op.h"
+#include "ops/heartbeat.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -110,6 +111,7 @@ static int change_infrastructure(struct change *c)
 	if (fence_settings_check((struct fence_tables) { c->before, disks }, (struct fence_tables) { c->after, disks }, &err) < 0)
 		return op_fail(c->op, SCHA_ERR_STATE, "%s", err.text);
 	c->op->data = json_deep_copy(c->after);
+	heartbeat_keep_highest(c->before, c->op->data);
 	keep_hidden(c);
 	return 0;
 }

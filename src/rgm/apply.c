@@ -127,6 +127,7 @@ static void rgm_node_ready(struct rgm *rgm, uint32_t id, struct core_update *u)
 		struct rgm_rg *rg = rgm->rgs[g];
 
 		rg->all.ver++;
+		rg->data_left_on &= ~node_bit(id);
 		if (nodeset_has(rgm->containers & ~rg_nodelist(rg), id))
 			continue;
 		if (rg->managed && !rgm->forming && rg_prop_bool(rg, "Failback"))
@@ -814,8 +815,10 @@ static struct rgm *at(void *core, const struct core_context *c)
 
 	rgm_set_ccr(rgm, c->ccr);
 	rgm_set_time(rgm, c->clock_ms);
-	if (c->cmm)
+	if (c->cmm) {
 		rgm_set_spare(rgm, cmm_can_spare(c->cmm, c->self));
+		rgm_set_parked(rgm, cmm_membership(c->cmm)->parked, cmm_membership(c->cmm)->exposed);
+	}
 	return rgm;
 }
 
@@ -878,6 +881,13 @@ static void on_dead(void *core, const struct core_context *c, uint32_t node, con
 	count_change(core, NULL);
 	rgm_node_dead(at(core, c), node, how, u);
 	TELL_GUESTS(core, u, on_dead, c, node, how);
+}
+
+static void on_ended(void *core, const struct core_context *c, uint32_t node, struct core_update *u)
+{
+	count_change(core, NULL);
+	raise_all_versions(at(core, c));
+	TELL_GUESTS(core, u, on_ended, c, node);
 }
 
 static void on_table(void *core, const struct core_context *c, const char *table, const char *tx, struct core_update *u)
@@ -973,6 +983,6 @@ static void check(const void *core, bool all) { rgm_check(core, all); }
 const struct core_ops rgm_core = {
 	.check = check, .name = "rgm", .tag = "Cluster.RGM.rgmd", .messages = rgm_messages, .message = on_message, .members = on_members,
 	.ready = on_ready, .worked = on_worked,
-	.dead = on_dead, .table = on_table, .ran = on_ran, .work = on_work, .preside = on_preside,
+	.dead = on_dead, .ended = on_ended, .table = on_table, .ran = on_ran, .work = on_work, .preside = on_preside,
 	.snapshot = snapshot_of, .restore = restore, .digest = digest_of,
 };

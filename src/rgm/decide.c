@@ -1,6 +1,7 @@
 /* Decides what each group does next.  Only the president decides, from the replicated state.  It sends one action per group at a
  * time; the next one follows when the new state has come back through the log.  The same functions answer "explain". */
 #include "rgm/boot.h"
+#include "rgm/data.h"
 #include "rgm/decide.h"
 #include "rgm/deps.h"
 #include "rgm/links.h"
@@ -81,9 +82,12 @@ static void explain_start(const struct rgm *rgm, const struct rgm_rg *rg, nodese
 	    rgm_node_name(rgm, id), others.len ? "; " : "", others.len ? others.s : "");
 }
 
+/* The nodes that may still run the group, or hold its data. */
+static nodeset unsure_nodes(const struct rgm_rg *rg) { return rg_might_run(rg) | rg_data_holders(rg); }
+
 static void next_start(const struct rgm *rgm, const struct rgm_rg *rg, nodeset want, nodeset online, struct rg_action *a)
 {
-	nodeset unsure = rg_might_run(rg);
+	nodeset unsure = unsure_nodes(rg);
 	uint32_t id = nodeset_next(want & ~online, 0);
 	char because[WHY_NOT_SIZE];
 	const struct rgm_rg *other;
@@ -93,7 +97,9 @@ static void next_start(const struct rgm *rgm, const struct rgm_rg *rg, nodeset w
 	/* The lost nodes may still run the group.  With them, would a start here exceed Maximum_primaries? */
 	if (unsure && nodeset_count(unsure | online | node_bit(id)) > rg_prop_int(rg, "Maximum_primaries")) {
 		act(a, ACTION_WAIT, 0);
-		why(a, "waiting until %s is fenced or its lease has expired", rgm_node_name(rgm, nodeset_next(unsure, 0)));
+		why(a, "waiting until %s is fenced or %s", rgm_node_name(rgm, nodeset_next(unsure, 0)),
+		    nodeset_has(rg_data_holders(rg), nodeset_next(unsure, 0)) ? "heartbeat_timeout is over, because it may still write the data" :
+										 "its lease has expired");
 		return;
 	}
 	if (rg_unprepared(rg, id)) {
@@ -272,15 +278,15 @@ void rg_next_action(const struct rgm *rgm, const struct rgm_rg *rg, struct rg_ac
 		stop(rgm, rg, id, nodeset_has(rg->all.restart, id) ? "restart" : "it should run on another node", ret);
 		return;
 	}
-	if (rg_recovers(rg) && rg->all.intent == INTENT_NONE && !rg->all.admin_offline && !rg_might_run(rg) &&
+	if (rg_recovers(rg) && rg->all.intent == INTENT_NONE && !rg->all.admin_offline && !unsure_nodes(rg) &&
 	    delegated_failover(rgm, rg, online, ret))
 		return;
-	if (rg->all.failback_due && rg_recovers(rg) && rg->all.intent == INTENT_NONE && !rg->all.admin_offline && !rg_might_run(rg) &&
+	if (rg->all.failback_due && rg_recovers(rg) && rg->all.intent == INTENT_NONE && !rg->all.admin_offline && !unsure_nodes(rg) &&
 	    !rg_unprepared_nodes(rg) && !awaits_network(rgm, rg, online)) {
 		failback(rgm, rg, online, ret);
 		return;
 	}
-	if (want || online || rg->all.admin_offline || rg_might_run(rg))
+	if (want || online || rg->all.admin_offline || unsure_nodes(rg))
 		next_start(rgm, rg, want, online, ret);
 	else if (!preempt(rgm, rg, ret))
 		rest(rgm, rg, ret);

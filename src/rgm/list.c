@@ -1,4 +1,5 @@
 /* The model as JSON, for the daemon's socket: docs/api/org.parhelion.Cluster.varlink. */
+#include "rgm/data.h"
 #include "rgm/boot.h"
 #include "rgm/links.h"
 
@@ -138,8 +139,8 @@ json_t *rgm_status_head(const struct rgm *rgm)
 				       node_state_names[rgm->node[id].state], "held_until", (json_int_t)until, "held_strictly", strictly, "standby",
 				       standby_names[rgm->node[id].standby], "leaving", rgm->node[id].draining));
 	}
-	return ju_pack("{ss,sI,so,so,so}", "cluster", rgm->cluster_name ? rgm->cluster_name : "", "moves", (json_int_t)rgm->moves, "nodes", nodes,
-		       "device_groups", device_groups(rgm), "containers", containers_json(rgm));
+	return ju_pack("{ss,sI,so,so,so,so}", "cluster", rgm->cluster_name ? rgm->cluster_name : "", "moves", (json_int_t)rgm->moves, "nodes", nodes,
+		       "device_groups", device_groups(rgm), "containers", containers_json(rgm), "group_data", data_json(rgm));
 }
 
 json_t *rgm_group_status(const struct rgm *rgm, const char *name)

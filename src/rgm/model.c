@@ -652,6 +652,7 @@ static void rg_take_table(struct rgm *rgm, struct rgm_rg *rg, const json_t *data
 		if (strncmp(key, "rg.prop.", 8) == 0)
 			json_object_set(rg->props, key + 8, value);
 	rg->managed = streq(ju_str(data, "rg.managed", "FALSE"), "TRUE");
+	rg->data_left_on = (rg->data_left_on | rg_nodelist(rg)) & ~rgm_up_nodes(rgm);
 	load_nodelist(rgm, rg);
 	load_resources(rgm, rg, data);
 	links_read(rg);
@@ -715,6 +716,7 @@ int rgm_load_table(struct rgm *rgm, const char *table, uint64_t gen, const json_
 {
 	int r = 0;
 
+	rgm->data.indexed = 0;
 	if (streq(table, "infrastructure") && data) {
 		load_infrastructure(rgm, data);
 		for (size_t i = 0; i < rgm->rg_count; i++)

@@ -69,6 +69,11 @@ struct rs_local {
 	unsigned       under_way;               /* number of its reports that have not come back through the log */
 };
 
+/* Data that a parked node could write; data.c.  A group with a kind above DATA_FENCED_DISK waits for the second deadline of a lost node. */
+enum data_kind { DATA_NONE, DATA_WAIVED, DATA_FENCED_DISK, DATA_DECLARED, DATA_KERNEL_STATE, DATA_NETWORK_FS, DATA_DRBD, DATA_UNKNOWN_DISK,
+		 DATA_UNFENCED_DISK, DATA_KIND_COUNT };
+struct rg_data { enum data_kind kind; const struct rgm_rs *rs; };       /* rs: has them; NULL: none */
+
 /* On_off_switch, Monitored_switch: the value for all nodes, and the nodes where it differs. */
 struct rs_switch { bool all; nodeset on, off; };
 
@@ -83,6 +88,7 @@ struct rgm_rs {
 	struct rgm_rs **users;                  /* resources of other groups that depend on this one; by deps_index() */
 	size_t         user_count;
 	unsigned       mark;                    /* scratch of a search */
+	enum lease_load load;                   /* of a node where it runs; by data_index() */
 	struct rs_replicated {                  /* the same on all members */
 		struct rs_node on[CMM_NODE_ID_MAX + 1];
 		char    *found;                 /* what the agent has looked up at the last start; NULL: nothing */
@@ -127,6 +133,8 @@ struct rgm_rg {
 	size_t         linked_by_count;
 	struct rgm_rg *component;               /* groups that are connected have the same root; by deps_index() */
 	unsigned       mark;                    /* scratch of a search */
+	struct rg_data data;                    /* by data_index() */
+	nodeset        data_left_on;            /* absent nodes that were in its Nodelist when they were lost */
 
 	struct rg_replicated {                /* the same on all members */
 		uint64_t       ver;                     /* rises with every change that matters to decisions */
@@ -227,6 +235,11 @@ struct rgm {
 	const struct rgm_rg *changed_group;     /* the last of them has changed only this group; NULL: any */
 	uint64_t run_counter;
 	struct ad_hoc *ad_hoc;          /* methods that are not part of a start or stop (Validate ...); method_exec.c */
+	struct {                        /* data.c */
+		uint64_t indexed;       /* layout + 1 at the last index; 0: another table has changed */
+		enum lease_load heaviest;
+		nodeset  parked, exposed;       /* see struct cmm_membership */
+	} data;
 	bool     presiding;
 	bool     spare;                 /* the others have a quorum without this node */
 	uint64_t moves;                 /* replicated: number of changes of where groups run and who is a member; the cluster key of the 2.x API */

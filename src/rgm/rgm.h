@@ -54,6 +54,13 @@ void rgm_set_time(struct rgm *rgm, int64_t cluster_ms);
 /* Would the other nodes keep their quorum if this node panicked?  Default: yes. */
 void rgm_set_spare(struct rgm *rgm, bool spare);
 
+/* See struct cmm_membership.  Groups with data do not start while such a node may hold them. */
+void rgm_set_parked(struct rgm *rgm, nodeset parked, nodeset exposed);
+/* The machines whose fencing would let a group start sooner, if they are absent. */
+nodeset rgm_awaited(const struct rgm *rgm);
+/* What this node runs, or has begun to start. */
+enum lease_load rgm_lease_load(const struct rgm *rgm);
+
 /* ---- the replicated state: the same on every member ---- */
 json_t *rgm_snapshot(const struct rgm *rgm);
 int  rgm_restore(struct rgm *rgm, const json_t *snapshot, struct err *err);        /* -EBADMSG: the snapshot is invalid */

@@ -93,6 +93,9 @@ static void administer_cluster(uint32_t id)
 	default:
 		if (chance(10))
 			request(id, ju_pack("{ss}", "op", "cluster_shutdown"), NULL);
+		else if (w.heartbeat_ms && chance(50))
+			request(id, ju_pack("{ss,s{ss}}", "op", "cluster_set", "props", "heartbeat_timeout",
+					    chance(30) ? "700" : chance(50) ? "3400" : "6000"), NULL);
 		else
 			request(id, ju_pack("{ss,s{ss}}", "op", "cluster_set", "props", "takeover_time", chance(50) ? "700" : "1400"), NULL);
 		break;

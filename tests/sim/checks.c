@@ -84,7 +84,23 @@ void check_no_lost_update(uint32_t id)
  * node has taken over its services (wake_clusterd() in wire.c checks that). */
 bool can_act(uint32_t id)
 {
-	return w.node[id].up && !(w.node[id].frozen && lease_is_over(&w.node[id])) && !w.node[id].overslept;
+	const struct sim_node *n = &w.node[id];
+
+	return n->up && !((n->frozen || parks(n)) && lease_is_over(n)) && !n->overslept && !(n->parked && lease_is_over(n));
+}
+
+/* A machine that stands still beyond its second deadline is ended by its watchdog, or at once when it goes on. */
+bool can_write(uint32_t id)
+{
+	const struct sim_node *n = &w.node[id];
+
+	return n->up && !((n->frozen || n->overdue) && is_past_deadline(n)) && !n->overslept;
+}
+
+/* The group g2 has Takeover_after=Heartbeat_timeout. */
+bool has_data(const char *rs)
+{
+	return w.heartbeat_ms && w.seed % 3 && strncmp(rs, "g2-", 3) == 0;
 }
 
 /* ---- healthy nodes are never ended ---- */
@@ -150,8 +166,10 @@ void check_running(const char *rs)
 	nodeset where = 0;
 
 	for (uint32_t id = 1; id <= w.nodes; id++)
-		if (can_act(id) && ju_bool(w.node[id].truth, rs, false))
+		if ((has_data(rs) ? can_write(id) : can_act(id)) && ju_bool(w.node[id].truth, rs, false))
 			where |= node_bit(id);
+	FOR_EACH_NODE(id, has_device_group() ? where : 0)
+		check_disks_left(id);
 	if ((unsigned)__builtin_popcountll(where) > shape_most(rs))
 		fail("resource %s runs on several nodes at once: set %#" PRIx64, rs, where);
 }

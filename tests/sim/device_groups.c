@@ -25,12 +25,14 @@ void put_device_group(json_t *disk)
 		return;
 	put_table(disk, "rgm_rt_DCS.devicegroup", ju_pack("{ss}", "rtr", "RESOURCE_TYPE = devicegroup; VENDOR_ID = DCS; RT_BASEDIR = /opt/sim;"
 		  "FAILOVER = TRUE; PRENET_START = take; POSTNET_STOP = give_up; INIT = init; FINI = fini; BOOT = boot; MONITOR_CHECK = check;"
-		  "{ PROPERTY = Failover_mode; DEFAULT = SOFT; } { PROPERTY = Preferenced; EXTENSION; BOOLEAN; DEFAULT = TRUE; }"));
+		  "{ PROPERTY = Failover_mode; DEFAULT = SOFT; } { PROPERTY = Preferenced; EXTENSION; BOOLEAN; DEFAULT = TRUE; }"
+		  "{ PROPERTY = Devices; EXTENSION; STRINGARRAY; DEFAULT = \"d1\"; }"));
 	put_table(disk, "rgm_rt_SIM.storage", ju_pack("{ss}", "rtr", "RESOURCE_TYPE = storage; VENDOR_ID = SIM; RT_BASEDIR = /opt/sim;"
 		  "PRENET_START = mount; POSTNET_STOP = unmount; { PROPERTY = Failover_mode; DEFAULT = SOFT; }"
 		  "{ PROPERTY = GlobalDevicePaths; EXTENSION; STRINGARRAY; DEFAULT = \"" DISKS "\"; }"
 		  "{ PROPERTY = AffinityOn; EXTENSION; BOOLEAN; DEFAULT = TRUE; }"));
-	put_table(disk, "rgm_rg_" DISKS, ju_pack("{ss,ss,ss,ss,ss}", "rg.managed", "TRUE", "rg.prop.Failback",
+	put_table(disk, "rgm_rg_" DISKS, ju_pack("{ss,ss,ss,ss,ss,ss}", "rs." DEVICES ".ext.Devices", w.disk == DISK ? "d3" : "d1",
+		  "rg.managed", "TRUE", "rg.prop.Failback",
 		  has(FAILBACK) && !has(NO_PREFERENCE) ? "TRUE" : "FALSE", "rs." DEVICES ".type", "DCS.devicegroup", "rs." DEVICES ".enabled", "TRUE",
 		  "rs." DEVICES ".ext.Preferenced", has(NO_PREFERENCE) ? "FALSE" : "TRUE"));
 	first = ju_pack("{ss,ss,ss}", "rg.managed", "TRUE", "rs.u0-fs.type", "SIM.storage", "rs.u0-fs.enabled", "TRUE");
@@ -54,6 +56,14 @@ static void check_import(uint32_t id)
 		fail("node%u takes the disks during their maintenance", id);
 	w.primary.node = id;
 	w.primary.incarnation = w.node[id].incarnation;
+}
+
+/* A parked kernel can write until its key is removed. */
+void check_disks_left(uint32_t id)
+{
+	for (uint32_t k = 1; k <= w.nodes && is_up(id, DEVICES); k++)
+		if (k != id && can_write(k) && is_up(k, DEVICES) && (!w.disk || nodeset_has(w.device[w.disk].keys, k)))
+			fail("node%u has the disks, but node%u can still write to them", id, k);
 }
 
 void release_disks(uint32_t id)

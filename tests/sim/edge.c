@@ -257,6 +257,8 @@ void initial_disk(json_t *disk)
 				w.fence_required ? "required" : "lease");
 
 	put(infra, w.takeover_ms, "cluster.properties.takeover_time");
+	if (w.heartbeat_ms)
+		put(infra, w.heartbeat_ms, "cluster.properties.transport_heartbeat_timeout");
 	put(infra, w.seed % 3 * 2, "cluster.properties.fencing_startup_delay");
 	if (!w.mixed_levels)
 		put(infra, CMM_LEVEL, "cluster.properties.level");
@@ -302,6 +304,8 @@ void initial_disk(json_t *disk)
 			ju_set_str(rg, e, "TRUE");
 			ju_set_str(rg, m, "TRUE");
 		}
+		if (g == GROUPS - 1 && has_data("g2-app"))
+			ju_set_str(rg, "rg.prop.Takeover_after", "Heartbeat_timeout");
 		put_shape(rg, g);
 		put_table(disk, name, rg);
 	}

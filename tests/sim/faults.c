@@ -26,9 +26,16 @@ static void cut_pair(void)
 	w.hears[b] &= ~node_bit(a);
 }
 
+/* No node hears another one. */
+static void cut_all_links(void)
+{
+	for (uint32_t i = 1; i <= w.nodes; i++)
+		w.hears[i] = 0;
+}
+
 static void partition(void)
 {
-	static void (*const cuts[])(void) = { cut_clean, cut_clean, cut_one_way, cut_pair };
+	static void (*const cuts[])(void) = { cut_clean, cut_clean, cut_one_way, cut_pair, cut_all_links };
 
 	cuts[rnd_upto(ARRAY_SIZE(cuts))]();
 	for (uint32_t i = 1; i <= w.nodes; i++) {
@@ -36,7 +43,7 @@ static void partition(void)
 		trace("node%u hears %#" PRIx64, i, w.hears[i] & (((nodeset)1 << w.nodes) - 1));
 	}
 	component_changed();
-	schedule(w.now + rnd_range(50, 5000), EV_HEAL, 0, 0, NULL);
+	schedule(w.now + rnd_range(50, chance(10) ? 12000 : 5000), EV_HEAL, 0, 0, NULL);
 }
 
 /* The ring of corosync breaks and forms again several times in a row, although all nodes hear each other.  Often a ring breaks just after it has
@@ -172,7 +179,7 @@ void resume(uint32_t id)
 	note_health();
 	trace("clusterd of node%u goes on", id);
 	watch_clusterd(id, false);
-	n->waits |= lease_is_over(n);
+	n->waits |= awaits_answer(n);
 	if (!n->waits)
 		catch_up(id);
 }
@@ -272,7 +279,7 @@ static void lose_one(void)
 	if (w.nodes < 3 || w.rot || !chance(20))
 		return;
 	w.absent = (uint32_t)rnd_range(1, w.nodes);
-	w.absent_until = w.now + 18000 + 4 * w.takeover_ms;
+	w.absent_until = w.now + 18000 + 4 * w.takeover_ms + 2 * w.heartbeat_ms;
 	crash(w.absent, "broken, does not boot");
 }
 

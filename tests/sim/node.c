@@ -132,6 +132,33 @@ static void go_away(uint32_t id)
 	schedule(w.now + rnd_range(800, 6000), EV_BOOT, id, 0, NULL);
 }
 
+/* The node ends its incarnation without a reboot.  That kills processes and removes addresses, but nothing else. */
+static void rejoin(uint32_t id, const char *why)
+{
+	struct sim_node *n = &w.node[id];
+	const char *rs;
+	json_t *v;
+
+	trace("node%u REJOINS: %s", id, why);
+	json_object_foreach(n->truth, rs, v)
+		if (has_data(rs) || strstr(rs, "-devices"))
+			fail("node%u rejoins without a reboot, but it has the data of %s", id, rs);
+	if (strstr(why, "went on without"))
+		check_end(id, why);
+	if (n->stalled) {
+		crash(id, "its failfastd hangs");
+		return;
+	}
+	if (json_array_size(n->queue) && chance(50))
+		write_disk(n, json_array_get(n->queue, 0));
+	ring_leave(id);
+	node_off(n);
+	n->rejoins = true;
+	component_changed();
+	schedule(w.now + rnd_range(20, 1000), EV_BOOT, id, 0, NULL);
+	w.rejoins++;
+}
+
 void leave(uint32_t id)
 {
 	struct engine_update u;
@@ -160,7 +187,7 @@ void take(uint32_t id, struct engine_update *update)
 	size_t i;
 
 	*update = (struct engine_update) { 0 };
-	if (!u.panic[0] && !u.stop[0]) {
+	if (!u.panic[0] && !u.stop[0] && !u.rejoin[0]) {
 		engine_check(n->engine, true);
 		check_watcher(id, u.journal);
 		check_level(id);
@@ -188,6 +215,8 @@ void take(uint32_t id, struct engine_update *update)
 	} else if (u.stop[0]) {
 		trace("node%u stops: %s", id, u.stop);
 		go_away(id);
+	} else if (u.rejoin[0]) {
+		rejoin(id, u.rejoin);
 	} else if (u.withdraw) {
 		if (!w.mixed_levels || engine_is_ready(n->engine))
 			fail("node%u withdraws, but it is a member or all nodes have the same software", id);
@@ -207,7 +236,8 @@ void take(uint32_t id, struct engine_update *update)
 
 void node_off(struct sim_node *n)
 {
-	n->up = n->frozen = n->hung = n->stalled = n->acts = false;
+	n->up = n->frozen = n->hung = n->stalled = n->acts = n->parked = n->overdue = n->rejoins = false;
+	n->load = LEASE_LOAD_UNPARKABLE;
 	n->life++;
 	containers_off((uint32_t)(n - w.node));
 	n->watcher = watcher_free(n->watcher);
@@ -343,15 +373,17 @@ void boot(uint32_t id)
 	n->level = !w.mixed_levels || w.calm || chance(65) ? CMM_LEVEL : chance(75) ? 1 : CMM_LEVEL + 1;
 	n->level_in_force = 0;
 	n->incarnation = w.now + 1;
-	/* Up to 0.5 % fast or slow, in half of the cases exactly 0.5 %. */
-	n->drift_ppm = chance(50) ? (int64_t)rnd_range(0, 10000) - 5000 : chance(50) ? 5000 : -5000;
+	if (!n->rejoins) {
+		/* Up to 0.5 % fast or slow, in half of the cases exactly 0.5 %. */
+		n->drift_ppm = chance(50) ? (int64_t)rnd_range(0, 10000) - 5000 : chance(50) ? 5000 : -5000;
+		n->skew = (int64_t)rnd_range(1000, 100000);
+		lease_init(&n->lease, node_clock(n, w.now) * NS_PER_MS);
+	}
 	n->lag = chance(10) ? 40 : 3;
 	n->slow_disk_until = chance(10) ? w.now + 2000 : 0;
 	n->litter = false;
 	n->failfastd = (struct ff_core) { 0 };
 	n->failfast_slot = ff_core_register(&n->failfastd, 0, "clusterd", 0);
-	n->skew = (int64_t)rnd_range(1000, 100000);
-	lease_init(&n->lease, node_clock(n, w.now) * NS_PER_MS);
 	trace("node%u boots with software of level %u", id, n->level);
 	let_a_table_rot(id);
 	load_disk(n, id);

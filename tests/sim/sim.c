@@ -36,8 +36,8 @@ static bool sleeps_through(const struct ev *e)
 		return false;
 	if (n->frozen || is_of_failfastd(e))
 		return n->frozen;
-	n->waits |= lease_is_over(n);
-	return n->hung || n->waits;
+	n->waits |= awaits_answer(n);
+	return n->hung || n->waits || (n->parked && e->type == EV_RAN);
 }
 
 static void drop(struct ev *e)
@@ -48,6 +48,8 @@ static void drop(struct ev *e)
 	/* Fence agents and containers are separate processes: clusterd sees their ends later, when it runs again. */
 	if ((e->type == EV_FENCED || e->type == EV_CONTAINER) && !is_stale(e))
 		schedule(w.now + 5, e->type, e->node, 0, json_incref(e->json));
+	if (e->type == EV_RAN && !is_stale(e) && w.node[e->node].parked && !w.node[e->node].frozen && !w.node[e->node].hung)
+		schedule(w.now + 20, EV_RAN, e->node, e->arg, NULL);    /* the method is frozen */
 	json_decref(e->json);
 	free(e->data);
 }
@@ -159,7 +161,7 @@ static void world_done(void)
 
 #define SEED_SECONDS_MAX 60u    /* no seed needs this long */
 
-enum total { SEEDS, DELIVERIES, DEATHS, ACKS, SIMULATED_MS, TAKES, FENCED, TOTALS };
+enum total { SEEDS, DELIVERIES, DEATHS, ACKS, SIMULATED_MS, TAKES, FENCED, PARKINGS, REJOINS, TOTALS };
 
 static void choose_timers(void)
 {
@@ -169,6 +171,7 @@ static void choose_timers(void)
 										      : rnd_range(2000, 8000));
 	(void)cmm_timers_derive(w.takeover_ms, w.devices > 0, &timers, NULL);
 	w.takeover_ms = timers.takeover_ms;
+	w.heartbeat_ms = chance(60) ? MAX(w.takeover_ms, 1400u) + (uint32_t)rnd_range(PARKING_MIN_MS, 6000) : 0;
 	w.lossy = chance(20);
 }
 
@@ -264,6 +267,8 @@ static bool run_seed(uint64_t seed, uint64_t faults_ms, bool verbose, char failu
 	totals[SIMULATED_MS] += w.now;
 	totals[TAKES] += w.takes;
 	totals[FENCED] += w.fenced;
+	totals[PARKINGS] += w.parkings;
+	totals[REJOINS] += w.rejoins;
 	world_done();
 	return !failure[0];
 }
@@ -368,8 +373,9 @@ int main(int argc, char **argv)
 	for (int status; wait(&status) > 0;)
 		failed += !WIFEXITED(status) || WEXITSTATUS(status) != 0;
 	printf("sim: %" PRIu64 " seeds, %.0f seeds/s, %.0f simulated hours, %" PRIu64 " deliveries, %" PRIu64 " node deaths, %" PRIu64
+	       " parkings, %" PRIu64 " rejoins, %" PRIu64
 	       " device takes, %" PRIu64 " fencings, %" PRIu64 " acknowledged changes: %s\n", totals[SEEDS],
 	       (double)totals[SEEDS] / seconds_since(&begin), (double)totals[SIMULATED_MS] / 3600000, totals[DELIVERIES], totals[DEATHS],
-	       totals[TAKES], totals[FENCED], totals[ACKS], failed ? "FAILED" : "all checks held");
+	       totals[PARKINGS], totals[REJOINS], totals[TAKES], totals[FENCED], totals[ACKS], failed ? "FAILED" : "all checks held");
 	return failed != 0;
 }

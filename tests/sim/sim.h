@@ -73,6 +73,10 @@ struct sim_node {
 	int      failfast_slot;
 	struct lease lease;     /* part of failfastd, too */
 	bool     acts;          /* the last value that clusterd sent to failfastd */
+	enum lease_load load;   /* the same */
+	bool     parked;        /* failfastd has frozen the services */
+	bool     overdue;       /* the machine was frozen beyond its second deadline, and no majority has confirmed it since */
+	bool     rejoins;       /* only clusterd has ended: failfastd and the clock go on */
 	struct cmm_lease shown_lease;
 	uint64_t wire_due;
 	struct lease_report report[100];        /* reports of failfastd that clusterd has not read yet */
@@ -141,7 +145,7 @@ struct world {
 	uint32_t disk;          /* the device that is a shared disk with fencing: DISK, or quorum device 1; 0: none */
 	struct sim_node node[NODES_MAX + 1];
 	struct sim_device device[QUEUES];
-	uint32_t takeover_ms;
+	uint32_t takeover_ms, heartbeat_ms;     /* heartbeat_ms 0: nodes do not park */
 	bool     lossy;         /* a quarter of the lease's datagrams are lost, and many are late */
 	bool     fencing, fence_required, mixed_levels, rot, lies;
 	struct shape shape[GROUPS];
@@ -168,7 +172,7 @@ struct world {
 	struct { uint64_t gen; int64_t kept; char value[24]; } described_now[GROUPS];   /* kept: the last acknowledged value */
 	json_t  *epochs;                /* epoch number -> members, as seen by the first node where it came into force */
 	int64_t  newest_epoch;          /* the highest number in epochs */
-	uint64_t deliveries, deaths, acks, fenced, takes;
+	uint64_t deliveries, deaths, acks, fenced, takes, parkings, rejoins;
 	bool     verbose;
 	uint64_t seed;
 	char     failure[600];
@@ -221,6 +225,9 @@ uint64_t from_node_clock(const struct sim_node *n, uint64_t t);
 
 /* wire.c: the lease */
 bool lease_is_over(const struct sim_node *n);
+bool parks(const struct sim_node *n);                   /* at the end of its lease, the gate closes */
+bool awaits_answer(const struct sim_node *n);           /* the lease is over, and clusterd waits for the verdict of failfastd */
+bool is_past_deadline(const struct sim_node *n);
 const struct cmm_lease *lease_shown(struct sim_node *n);
 void wire_turn(uint32_t id);
 void wire_timer(uint32_t id, uint64_t due);
@@ -262,6 +269,7 @@ void check_containers_converged(void);
 /* device_groups.c */
 bool has_device_group(void);
 void put_device_group(json_t *disk);
+void check_disks_left(uint32_t id);                     /* the node takes the disks: no other one may be able to write to them */
 void check_storage_method(uint32_t id, const char *rs, const char *method);     /* any method is about to run */
 bool end_storage_method(uint32_t id, const char *rs, const char *method);       /* any method ends; false: it fails */
 void release_disks(uint32_t id);                                /* the node has given them up, or is declared dead */
@@ -311,6 +319,8 @@ const char *group_state_on(const json_t *rg, uint32_t node);
 /* checks.c */
 unsigned votes_of(const struct cmm_votes *votes, nodeset nodes, uint64_t devices);      /* devices: one bit per device */
 bool can_act(uint32_t id);
+bool can_write(uint32_t id);                            /* its kernel: also while it is parked */
+bool has_data(const char *rs);
 void check_running(const char *rs);
 void note_health(void);                                 /* after a change of machines or links */
 void check_end(uint32_t id, const char *why);           /* a node ended because of its lease */

@@ -12,8 +12,13 @@ bool lease_is_over(const struct sim_node *n)
 	return n->acts && lease_until_ns(&n->lease) <= now_ns(n);
 }
 
+bool parks(const struct sim_node *n) { return lease_parks(&n->lease) && n->load != LEASE_LOAD_UNPARKABLE; }
+bool awaits_answer(const struct sim_node *n) { return lease_is_over(n) && !parks(n); }
+bool is_past_deadline(const struct sim_node *n) { return lease_deadline_ns(&n->lease) && lease_deadline_ns(&n->lease) <= now_ns(n); }
+
 const struct cmm_lease *lease_shown(struct sim_node *n)
 {
+	n->shown_lease.parks = parks(n);
 	n->shown_lease.until_ms = lease_until_ns(&n->lease) / NS_PER_MS;
 	n->shown_lease.sent_ms = lease_sent_ns(&n->lease) / NS_PER_MS;
 	for (uint32_t id = 1; id <= w.nodes; id++)
@@ -98,6 +103,25 @@ static void wake_clusterd(uint32_t id)
 	catch_up(id);
 }
 
+/* The same is true of a node that was parked. */
+static void freeze_or_thaw(uint32_t id)
+{
+	struct sim_node *n = &w.node[id];
+	const char *rs;
+	json_t *v;
+
+	n->overdue &= lease_is_over(n);
+	if (n->parked == lease_is_parked(&n->lease))
+		return;
+	n->parked = !n->parked;
+	trace("node%u %s", id, n->parked ? "parks" : "goes on");
+	w.parkings += n->parked;
+	if (n->parked)
+		check_end(id, "it parks");
+	json_object_foreach(n->truth, rs, v)
+		check_running(rs);
+}
+
 void wire_turn(uint32_t id)
 {
 	struct sim_node *n = &w.node[id];
@@ -117,9 +141,10 @@ void wire_turn(uint32_t id)
 		crash(id, reason);
 		return;
 	}
+	freeze_or_thaw(id);
 	report_news(id);
 	set_wire_timer(id);
-	if (n->waits && !lease_is_over(n))
+	if (n->waits && !awaits_answer(n))
 		wake_clusterd(id);
 }
 
@@ -153,13 +178,14 @@ void datagram(uint32_t id, struct lease_beat *beat /* taken */)
 }
 
 #define ANSWER_MS 12u                   /* src/clusterd/leaselink.c */
+#define PARKING_MS 500u
 
 /* clusterd checks the lease at its end, and first gives failfastd some time to answer. */
 static void schedule_watch(uint32_t id)
 {
 	struct sim_node *n = &w.node[id];
 
-	schedule(MAX(from_node_clock(n, lease_shown(n)->until_ms), w.now) + ANSWER_MS, EV_WATCH, id, 0, NULL);
+	schedule(MAX(from_node_clock(n, lease_shown(n)->until_ms), w.now) + (parks(n) ? PARKING_MS : ANSWER_MS), EV_WATCH, id, 0, NULL);
 }
 
 /* The machine or failfastd runs again: first read the datagrams in the socket, then check the deadlines. */
@@ -167,15 +193,16 @@ void wire_thaw(uint32_t id)
 {
 	struct sim_node *n = &w.node[id];
 
+	n->overdue = is_past_deadline(n);
 	if (n->stalled) {
-		n->overslept = n->waits = lease_is_over(n);
+		n->overslept = n->waits = awaits_answer(n);
 		schedule_watch(id);
 		return;
 	}
 	for (size_t i = 0; i < n->waiting_datagrams; i++)
 		receive(n, &n->socket[i]);
 	n->waiting_datagrams = 0;
-	n->overslept = n->waits = lease_is_over(n);
+	n->overslept = n->waits = awaits_answer(n);
 	wire_turn(id);
 }
 
@@ -185,12 +212,12 @@ void tell_failfastd(uint32_t id, const struct engine_update *u)
 {
 	struct sim_node *n = &w.node[id];
 	const struct cmm *cmm = engine_cmm(n->engine);
+	bool changed = u->acts != n->acts || u->load != n->load;
 
-	if (n->stalled && u->acts && !n->acts) {
-		n->acts = true;
-		schedule_watch(id);
-	}
 	n->acts = u->acts;
+	n->load = u->load;
+	if (n->stalled && u->acts && changed)
+		schedule_watch(id);
 	if (n->stalled)                 /* the message waits in the socket */
 		return;
 	if (u->tell_setting) {
@@ -204,7 +231,8 @@ void tell_failfastd(uint32_t id, const struct engine_update *u)
 		lease_stop_others(&n->lease, &members);
 	}
 	if (u->tell_count)
-		lease_recount(&n->lease, cmm_lease_count(cmm));
+		lease_recount(&n->lease, now_ns(n), cmm_lease_count(cmm));
+	lease_set_load(&n->lease, u->load);
 	lease_act(&n->lease, u->acts);
 	schedule(w.now, EV_WIRE, id, 0, NULL);
 }
@@ -215,7 +243,7 @@ void watch_lease(uint32_t id)
 {
 	struct sim_node *n = &w.node[id];
 
-	if (n->stalled && lease_is_over(n))
+	if (n->stalled && lease_is_over(n) && !n->parked)
 		crash(id, "clusterd: the lease is over, and failfastd has not ended this node");
 }
 
@@ -237,7 +265,7 @@ void stall(uint32_t id)
 void unstall(uint32_t id)
 {
 	struct sim_node *n = &w.node[id];
-	struct engine_update all = { .tell_setting = true, .tell_members = true, .tell_count = true, .acts = n->acts };
+	struct engine_update all = { .tell_setting = true, .tell_members = true, .tell_count = true, .acts = n->acts, .load = n->load };
 	bool waited = n->waits;
 
 	if (!n->stalled)

@@ -104,7 +104,7 @@ MAY_INCLUDE = {
     'bus': ['base'],
     'cmm': ['base', 'lease'],
     'ccr': ['base', 'cmm'],             # nodesets
-    'rgm': ['base', 'cmm', 'ccr'],      # nodesets, the membership; whole tables and their schema
+    'rgm': ['base', 'cmm', 'ccr', 'dev'],       # nodesets, the membership; whole tables and their schema; which disks are fenced
     'ops': ['base', 'cmm', 'ccr', 'dev', 'rgm'],
     'failfastd': ['base', 'lease'],
     'pmfd': ['base', 'failfastd'],

@@ -32,7 +32,8 @@ int cluster_report(const struct cmdline *line)
 
 static const char *const properties[] = {
 	"installmode", "takeover_time", "global_fencing", "fencing_policy", "quarantine_deaths", "quarantine_minutes",
-	"loghost_timeout", "transition_timeout", "min_probe_timeout", "private_netaddr", "fencing_action", "fencing_startup_delay", NULL,
+	"loghost_timeout", "transition_timeout", "min_probe_timeout", "private_netaddr", "fencing_action", "fencing_startup_delay",
+	"heartbeat_timeout", NULL,
 };
 
 /* installmode has its own request.  *ret_mode NULL: it was not given. */

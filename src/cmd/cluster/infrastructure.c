@@ -203,6 +203,7 @@ static int put_cluster(struct making *m, const json_t *description, struct err *
 	int64_t takeover_ms = ju_int(description, "takeover_time_ms",
 				     json_array_size(ju_arr(description, "nodes")) == 2 ? TAKEOVER_TIME_PAIR_MS : TAKEOVER_TIME_DEFAULT_MS);
 	_cleanup_free_ char *id_text = NULL, *takeover_text = NULL, *level_text = xasprintf("%d", CMM_LEVEL);
+	_cleanup_free_ char *heartbeat_text = NULL;
 	struct cmm_timers timers;
 	int r;
 
@@ -219,6 +220,7 @@ static int put_cluster(struct making *m, const json_t *description, struct err *
 		return r;
 	id_text = xasprintf("0x%08" PRIX32, m->cluster_id);
 	takeover_text = xasprintf("%" PRId64, takeover_ms);
+	heartbeat_text = xasprintf("%u", MAX(HEARTBEAT_TIMEOUT_DEFAULT_MS, 2 * timers.takeover_ms));
 	r = put_quarantine(m, description, err);
 	if (r < 0)
 		return r;
@@ -228,6 +230,7 @@ static int put_cluster(struct making *m, const json_t *description, struct err *
 	infra_set_cluster(m->table, CLUSTER_FENCING_ACTION, "reboot");
 	infra_set_cluster(m->table, CLUSTER_ID, id_text);
 	infra_set_cluster(m->table, CLUSTER_TAKEOVER_MS, takeover_text);
+	infra_set_cluster(m->table, CLUSTER_HEARTBEAT_MS, heartbeat_text);
 	infra_set_cluster(m->table, CLUSTER_INSTALL_MODE, "disabled");
 	return 0;
 }

@@ -124,6 +124,10 @@ static int begin_simulation(const struct cmdline *line, struct simulate *f)
 	const struct simulation_config config = { .wall_ms = ju_int(f->snapshot, "at", 0),
 						 .detect_ms = (uint32_t)ju_int(f->snapshot, "detect_ms", 0),
 						 .takeover_ms = (uint32_t)ju_int(f->snapshot, "takeover_ms", 0),
+						 .heartbeat_ms = (uint32_t)ju_int(f->snapshot, "heartbeat_ms", 0),
+						 .fenced = nodeset_from_json(ju_arr(f->snapshot, "fenced")),
+						 .parked = nodeset_from_json(ju_arr(f->snapshot, "parked")),
+						 .exposed = nodeset_from_json(ju_arr(f->snapshot, "exposed")),
 						 .method = end_method, .ctx = f };
 	struct err err = { 0 };
 	json_t *status;

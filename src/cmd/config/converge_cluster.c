@@ -73,10 +73,15 @@ static bool is_one_of(const char *key, const char *const *keys)
 
 static bool is_cluster_setting(const char *key)
 {
-	static const char *const others[] = {
-		"cluster_id",	  "level",	   "forced_epoch",	    "installmode",
-		"global_fencing", "takeover_time", "takeover_time_highest", NULL
-	};
+	static const char *const others[] = { "cluster_id",
+					      "level",
+					      "forced_epoch",
+					      "installmode",
+					      "global_fencing",
+					      "takeover_time",
+					      "takeover_time_highest",
+					      "heartbeat_timeout_highest",
+					      NULL };
 	const char *name = text_after(key, "cluster.properties.");
 
 	return name && !is_one_of(name, others);

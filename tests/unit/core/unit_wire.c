@@ -16,7 +16,7 @@ void wire_tell_news(uint32_t id, uint64_t now_ms, const struct cmm *cmm, bool te
 	if (tell_members)
 		lease_stop_others(&leases[id], &members);
 	if (tell_count)
-		lease_recount(&leases[id], cmm_lease_count(cmm));
+		lease_recount(&leases[id], NS(now_ms), cmm_lease_count(cmm));
 	lease_act(&leases[id], acts);
 }
 

@@ -58,7 +58,7 @@ static void world(const uint32_t votes[NODES])
 		lease_init(&node[id], now);
 		join(id, 100 + id);
 		stop_others(id, 1, 0x1f);
-		lease_recount(&node[id], &count);
+		lease_recount(&node[id], now, &count);
 	}
 }
 
@@ -158,7 +158,7 @@ static void test_device(void **state)
 	count.needed = 2;
 	world(three);
 	for (uint32_t id = 1; id <= 2; id++)
-		lease_recount(&node[id], &count);
+		lease_recount(&node[id], now, &count);
 	confirmed_beat(0);
 	assert_int_equal(lease_until_ns(&node[1]), 0);
 	confirmed_beat(0x02);
@@ -166,7 +166,7 @@ static void test_device(void **state)
 	now += 100 * MS;
 	count.number++;                         /* node 1 has taken the device, so only node 1 may have a key */
 	count.device[1].keyed = 0x01;
-	lease_recount(&node[1], &count);
+	lease_recount(&node[1], now, &count);
 	confirmed_beat(0);
 	assert_int_equal(lease_until_ns(&node[1]), now + LEASE * MS);
 }
@@ -183,7 +183,7 @@ static void test_a_new_count_waits_for_the_lease(void **state)
 	confirmed_beat(0x02);
 	lease_act(&node[1], true);
 	until = lease_until_ns(&node[1]);
-	lease_recount(&node[1], &next);         /* two nodes have confirmed, but the new votes need three */
+	lease_recount(&node[1], now, &next);         /* two nodes have confirmed, but the new votes need three */
 	assert_int_equal(lease_report(&node[1], now).counted, 1);
 	assert_int_equal(lease_until_ns(&node[1]), until);
 	now += 50 * MS;
@@ -210,7 +210,7 @@ static void test_a_new_count_may_shorten_the_lease(void **state)
 	now += 50 * MS;
 	confirmed_beat(0x02);
 	lease_act(&node[1], true);
-	lease_recount(&node[1], &next);         /* node 3 has confirmed only the first beat */
+	lease_recount(&node[1], now, &next);         /* node 3 has confirmed only the first beat */
 	assert_int_equal(lease_report(&node[1], now).counted, 2);
 	assert_int_equal(lease_until_ns(&node[1]), now + (LEASE - 50) * MS);
 }
@@ -221,7 +221,7 @@ static void test_new_votes_without_services(void **state)
 
 	(void)state;
 	world(three);
-	lease_recount(&node[1], &next);
+	lease_recount(&node[1], now, &next);
 	assert_int_equal(lease_report(&node[1], now).counted, 2);
 }
 
@@ -431,10 +431,123 @@ static void test_suspended(void **state)
 
 /* ---- datagrams ---- */
 
+/* ---- parking ---- */
+
+#define GRACE 2000u
+
+static void set_grace(uint32_t id, uint32_t grace_ms)
+{
+	struct lease_setting setting = node[id].setting;
+
+	setting.grace_ms = grace_ms;
+	lease_set(&node[id], now, &setting);
+}
+
+static enum lease_verdict judge_at(uint64_t at)
+{
+	char reason[LEASE_REASON_MAX];
+
+	now = at;
+	return lease_judge(&node[1], now, reason);
+}
+
+/* Node 1 acts with this load, and has just been confirmed with a grace. */
+static void parking_world(enum lease_load load)
+{
+	world(three);
+	now += 5000 * MS;
+	set_grace(1, GRACE);
+	lease_set_load(&node[1], load);
+	confirmed_beat(0x02);
+	lease_act(&node[1], true);
+}
+
+static void test_what_the_end_of_the_lease_means(void **state)
+{
+	static const struct { enum lease_load load; enum lease_verdict at_end, at_deadline; bool has_deadline; } rows[] = {
+		{ LEASE_LOAD_NONE, LEASE_PARKED, LEASE_PARKED, false },
+		{ LEASE_LOAD_DATA, LEASE_PARKED, LEASE_ASK, true },
+		{ LEASE_LOAD_UNPARKABLE, LEASE_ASK, LEASE_OVER, true },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		uint64_t end;
+
+		parking_world(rows[i].load);
+		end = now + LEASE * MS;
+		assert_int_equal(lease_deadline_ns(&node[1]), rows[i].has_deadline ? end + GRACE * MS : 0);
+		assert_int_equal(judge_at(end - 1), LEASE_FINE);
+		assert_int_equal(judge_at(end), rows[i].at_end);
+		assert_int_equal(judge_at(end + GRACE * MS), rows[i].at_deadline);
+		assert_int_equal(judge_at(end + (GRACE + 10) * MS), rows[i].has_deadline ? LEASE_OVER : LEASE_PARKED);
+	}
+}
+
+static void test_a_parked_node_goes_on(void **state)
+{
+	(void)state;
+	parking_world(LEASE_LOAD_DATA);
+	(void)lease_report(&node[1], now);
+	assert_int_equal(judge_at(now + 1000 * MS), LEASE_PARKED);
+	assert_true(lease_has_news(&node[1]) && lease_beat_to(&node[1], 2).urgent);
+	assert_int_equal(lease_report(&node[1], now).resumes, 0);
+	confirmed_beat(0x04);
+	assert_int_equal(judge_at(now), LEASE_FINE);
+	assert_true(lease_has_news(&node[1]) && !lease_is_parked(&node[1]));
+	assert_int_equal(lease_report(&node[1], now).resumes, 1);
+}
+
+static void test_a_longer_grace_must_be_promised_first(void **state)
+{
+	(void)state;
+	parking_world(LEASE_LOAD_DATA);
+	set_grace(1, 2 * GRACE);
+	lease_begin_beat(&node[1], now);
+	(void)carry(2, 1);              /* confirms the beat before */
+	assert_int_equal(lease_deadline_ns(&node[1]), now + (LEASE + GRACE) * MS);
+	confirmed_beat(0x02);
+	assert_int_equal(lease_deadline_ns(&node[1]), now + (LEASE + 2 * GRACE) * MS);
+	set_grace(1, 0);
+	assert_false(lease_parks(&node[1]));
+}
+
+static void test_the_promise_covers_the_grace(void **state)
+{
+	struct lease_setting setting;
+
+	(void)state;
+	parking_world(LEASE_LOAD_DATA);
+	assert_int_equal(lease_report(&node[2], now).held_ms[1], LEASE + MARGIN + GRACE + GRACE / 100 + 1);
+	assert_int_equal(lease_report(&node[2], now).held_ms[3], 0);
+	setting = node[2].setting;
+	setting.longest_grace_ms = GRACE;
+	lease_init(&node[2], now);
+	lease_set(&node[2], now, &setting);
+	assert_int_equal(lease_report(&node[2], now).held_ms[3], 700 + GRACE + GRACE / 100 + 1);
+}
+
+static void test_a_parked_node_keeps_its_votes(void **state)
+{
+	const struct lease_count alone = count_of(2, (const uint32_t[NODES]) { 1 });
+	struct lease_count with_device = count_of(3, three);
+
+	(void)state;
+	parking_world(LEASE_LOAD_NONE);
+	now += 1000 * MS;
+	lease_begin_beat(&node[1], now);
+	lease_recount(&node[1], now, &alone);
+	assert_int_equal(judge_at(now), LEASE_PARKED);
+	with_device.device[1].votes = 1;
+	with_device.device[1].keyed = 0x01;
+	lease_recount(&node[1], now, &with_device);
+	assert_int_equal(judge_at(now), LEASE_FINE);
+}
+
 static void test_datagram(void **state)
 {
 	const struct lease_beat beat = { .from = 3, .to = 64, .incarnation = 0x0102030405060708, .number = 77, .lease_ms = 354, .urgent = true,
-					 .confirms_incarnation = UINT64_MAX, .confirms = 5 };
+					 .grace_ms = 9564, .confirms_incarnation = UINT64_MAX, .confirms = 5 };
 	uint8_t secret[LEASE_KEY_BYTES] = "a secret of this cluster", data[LEASE_DATAGRAM_BYTES + 1] = { 0 }, long_one[LEASE_LONG_BYTES] = { 0 };
 	uint8_t again[LEASE_DATAGRAM_BYTES + 1] = { 0 };
 	struct lease_key key, other;
@@ -448,7 +561,7 @@ static void test_datagram(void **state)
 	assert_true(lease_decode(&key, data, LEASE_DATAGRAM_BYTES, &back));
 	lease_encode(&key, &back, again);
 	assert_memory_equal(again, data, sizeof data);
-	assert_true(back.number == 77 && back.lease_ms == 354 && back.urgent && back.confirms == 5);
+	assert_true(back.number == 77 && back.lease_ms == 354 && back.grace_ms == 9564 && back.urgent && back.confirms == 5);
 	assert_false(lease_decode(&other, data, LEASE_DATAGRAM_BYTES, &back));
 	assert_false(lease_decode(&key, data, LEASE_DATAGRAM_BYTES + 1, &back));
 	assert_false(lease_decode(&key, data, LEASE_DATAGRAM_BYTES - 1, &back));
@@ -477,6 +590,9 @@ int main(void)
 		cmocka_unit_test(test_another_life_is_not_confirmed), cmocka_unit_test(test_leaving), cmocka_unit_test(test_the_end),
 		cmocka_unit_test(test_an_urgent_beat_is_answered), cmocka_unit_test(test_it_gives_up_before_the_promises_end),
 		cmocka_unit_test(test_suspended), cmocka_unit_test(test_datagram),
+		cmocka_unit_test(test_what_the_end_of_the_lease_means), cmocka_unit_test(test_a_parked_node_goes_on),
+		cmocka_unit_test(test_a_longer_grace_must_be_promised_first), cmocka_unit_test(test_the_promise_covers_the_grace),
+		cmocka_unit_test(test_a_parked_node_keeps_its_votes),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

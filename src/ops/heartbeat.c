@@ -1,0 +1,47 @@
+#include "ops/heartbeat.h"
+
+#include <errno.h>
+
+#include "base/buf.h"
+#include "base/infrastructure.h"
+#include "cmm/config.h"
+
+int heartbeat_check(const json_t *table, const char *value, struct err *err)
+{
+	struct cmm_votes votes;
+	struct cmm_timers timers;
+	int ms;
+
+	cmm_votes_read(table, 0, &votes);
+	if (votes.level < 2)
+		return err_set(err, -EPROTO,
+			       "heartbeat_timeout needs level 2, and the cluster is at level 1; "
+			       "upgrade all nodes, then run scversions -c");
+	if (cmm_timers_derive(votes.takeover_ms, cmm_has_race(&votes), &timers, err) < 0)
+		return -EINVAL;
+	if (number_parse(value, 1, HEARTBEAT_TIMEOUT_MAX_MS, &ms) >= 0 &&
+	    ((uint32_t)ms == votes.takeover_ms || (uint32_t)ms == timers.takeover_ms ||
+	     cmm_grace_ms(timers.takeover_ms, (uint32_t)ms)))
+		return 0;
+	return err_set(err, -EINVAL,
+		       "heartbeat_timeout is a number of milliseconds from %u to %u, not \"%.40s\"; "
+		       "or %u, as takeover_time, so that nodes panic instead of parking",
+		       timers.takeover_ms + PARKING_MIN_MS, HEARTBEAT_TIMEOUT_MAX_MS, value,
+		       timers.takeover_ms);
+}
+
+static unsigned long number_in(const json_t *table, enum infra_cluster_field field)
+{
+	return strtoul(infra_cluster(table, field), NULL, 10);
+}
+
+void heartbeat_keep_highest(const json_t *before, json_t *after)
+{
+	unsigned long highest =
+		MAX(number_in(before, CLUSTER_HEARTBEAT_MS), number_in(before, CLUSTER_HEARTBEAT_HIGHEST_MS));
+	_cleanup_free_ char *text = xasprintf("%lu", highest);
+
+	if (highest > number_in(after, CLUSTER_HEARTBEAT_MS) &&
+	    highest > number_in(after, CLUSTER_HEARTBEAT_HIGHEST_MS))
+		infra_set_cluster(after, CLUSTER_HEARTBEAT_HIGHEST_MS, text);
+}

@@ -1,0 +1,10 @@
+/* The cluster property heartbeat_timeout: the second deadline of a lost node. */
+#pragma once
+#include <jansson.h>
+
+#include "base/err.h"
+
+/* value: as an administrator gives it.  table: the infrastructure, with the takeover_time that it is for. */
+int heartbeat_check(const json_t *table, const char *value, struct err *err);
+/* Keeps the highest value ever set in `after`: a node that was lost long ago may still use it. */
+void heartbeat_keep_highest(const json_t *before, json_t *after);
