@@ -154,3 +154,8 @@ int number_parse(const char *text, int min, int max, int *ret)
 	*ret = (int)n;
 	return 0;
 }
+
+const char *text_after(const char *text, const char *prefix)
+{
+	return strncmp(text, prefix, strlen(prefix)) == 0 ? text + strlen(prefix) : NULL;
+}

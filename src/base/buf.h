@@ -35,4 +35,5 @@ bool strlist_has(const struct strlist *l, const char *s);
 void strlist_split(struct strlist *l, const char *text, const char *seps);
 char *strlist_join(const struct strlist *l, const char *sep);   /* caller frees */
 
+const char *text_after(const char *text, const char *prefix);           /* NULL: it has another beginning */
 int number_parse(const char *text, int min, int max, int *ret);         /* decimal digits only; -EINVAL */

@@ -179,12 +179,13 @@ static uint64_t silent_from_ms(const struct cmm *cmm, uint64_t now_ms)
  * been heard since; 0: do not wait. */
 static uint64_t stragglers_due_ms(const struct cmm *cmm, uint64_t now_ms)
 {
-	uint64_t end = cmm->resumed_ms + cmm->config.timers.formation_ms;
+	uint64_t since = cmm->parked_ms ? cmm->possible_since_ms : cmm->resumed_ms;     /* the ring may be faster than the beats */
+	uint64_t end = since + cmm->config.timers.formation_ms;
 
-	if (!cmm->resumed_ms || now_ms >= end || !cmm_is_ready(cmm))
+	if (!since || now_ms >= end || !cmm_is_ready(cmm))
 		return 0;
 	FOR_EACH_NODE(id, cmm->membership.ready & ~cmm->view & ~cmm->left & cmm->config.votes.configured)
-		if (cmm->lease.heard_ms[id] + cmm->config.timers.beat_ms < cmm->resumed_ms)
+		if (cmm->lease.heard_ms[id] + cmm->config.timers.beat_ms < since)
 			return MIN(end, now_ms + cmm->config.timers.beat_ms);
 	return 0;
 }

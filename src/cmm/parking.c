@@ -42,6 +42,7 @@ static uint64_t own_deadline_ms(const struct cmm *cmm)
 bool parking_is_over(struct cmm *cmm, char *reason, size_t size)
 {
 	if (!cmm_is_parked(cmm, cmm->now_ms)) {
+		cmm->resumed_ms = cmm->parked_ms ? cmm->now_ms : cmm->resumed_ms;
 		cmm->parked_ms = 0;
 		return false;
 	}

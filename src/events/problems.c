@@ -382,7 +382,9 @@ static void add_down_node(struct search *s, const json_t *node)
 	if (ju_str(node, "forced_out", NULL))
 		p.cure = text(s, "If it is gone for good: clnode remove -F %s. Else start the absent nodes one at a time; together they can form a "
 			      "second cluster.", name);
-	if (field_is(node, "fencing", "PENDING"))
+	if (ju_bool(node, "may_hold_data", false) && json_object_size(ju_obj(s->status, "group_data")))
+		p.detail = join(s, p.detail, "It may be parked, so groups with unfenced data wait until heartbeat_timeout is over.");
+	else if (field_is(node, "fencing", "PENDING") && !ju_bool(node, "may_hold_data", false))
 		p.detail = join(s, p.detail, text(s, "Its fence agents have not worked yet. If you know that it is off: clnode confirm-off %s.",
 						  name));
 	if (*ju_str(node, "excluded", "")) {
@@ -670,6 +672,13 @@ json_t *problems_find(const json_t *status, const json_t *explain)
 	if (*ju_str(status, "waiting_for", ""))
 		return problems_of_outsider(status, ju_str(status, "waiting_for", ""));
 	s = search_begin(status, explain);
+	if (ju_bool(status, "parked", false)) {
+		add(&s, DOWN, (struct problem) { "This node is parked",
+						 "No majority confirms it, so its services stand still. What it shows may be out of date.",
+						 "Check the interconnect. The node goes on or joins again by itself.",
+						 .node = ju_str(status, "self", "") });
+		return search_end(&s);
+	}
 	FOR_EACH_IN(v, status, "device_groups")
 		check_group(&s, v);
 	FOR_EACH_IN(v, status, "groups")

@@ -383,8 +383,37 @@ json_t *data_json(const struct rgm *rgm)
 
 		if (data.kind != DATA_NONE)
 			ju_set_new(all, rgm->rgs[g]->name,
-				   ju_pack("{ss, ss}", "kind", kind_names[data.kind], "resource",
+				   ju_pack("{ss, ss, ss}", "kind", kind_names[data.kind], "group",
+					   data.rs ? data.rs->rg->name : rgm->rgs[g]->name, "resource",
 					   data.rs ? data.rs->name : ""));
 	}
 	return all;
+}
+
+static void add_paths(json_t *list, const struct rgm_rs *rs)
+{
+	static const char *const props[] = { "FilesystemMountPoints", "MountPoint", "ServicePaths",
+					     "Mount_table", "directory" };
+	_cleanup_(strlist_done) struct strlist words = { 0 };
+
+	for (size_t i = 0; i < ARRAY_SIZE(props); i++)
+		strlist_split(&words, prop(rs, props[i]), ",; \t");
+	for (size_t i = 0; i < words.n; i++)
+		if (*words.v[i] == '/')
+			ju_push(list, ju_string(words.v[i]));
+}
+
+json_t *data_paths(const struct rgm *rgm)
+{
+	json_t *list = json_array();
+
+	data_index(rgm);
+	for (size_t g = 0; g < rgm->rg_count; g++)
+		for (size_t i = 0; i < rgm->rgs[g]->rs_count; i++) {
+			const struct rgm_rs *rs = rgm->rgs[g]->rs[i];
+
+			if (rs->load == LEASE_LOAD_DATA || rs->rt->is_filesystem)
+				add_paths(list, rs);
+		}
+	return list;
 }

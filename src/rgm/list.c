@@ -73,7 +73,7 @@ static json_t *rg_status_json(const struct rgm *rgm, const struct rgm_rg *rg)
 /* As a resource group, and the properties that an administrator sets. */
 static json_t *device_group_json(const struct rgm *rgm, const struct rgm_rg *rg)
 {
-	static const char *const of_group[] = { "Nodelist", "Failback" };
+	static const char *const of_group[] = { "Nodelist", "Failback", "Takeover_after" };
 	static const char *const of_resource[] = { "Kind", "Devices", "Preferenced", "Numsecondaries", "Minor" };
 	json_t *json = rg_status_json(rgm, rg), *props = json_object();
 
@@ -139,8 +139,9 @@ json_t *rgm_status_head(const struct rgm *rgm)
 				       node_state_names[rgm->node[id].state], "held_until", (json_int_t)until, "held_strictly", strictly, "standby",
 				       standby_names[rgm->node[id].standby], "leaving", rgm->node[id].draining));
 	}
-	return ju_pack("{ss,sI,so,so,so,so}", "cluster", rgm->cluster_name ? rgm->cluster_name : "", "moves", (json_int_t)rgm->moves, "nodes", nodes,
-		       "device_groups", device_groups(rgm), "containers", containers_json(rgm), "group_data", data_json(rgm));
+	return ju_pack("{ss,sI,so,so,so,so,so}", "cluster", rgm->cluster_name ? rgm->cluster_name : "", "moves", (json_int_t)rgm->moves,
+		       "nodes", nodes, "device_groups", device_groups(rgm), "containers", containers_json(rgm), "group_data", data_json(rgm), "declared_paths",
+		       data_paths(rgm));
 }
 
 json_t *rgm_group_status(const struct rgm *rgm, const char *name)

@@ -88,7 +88,7 @@ static int status_of_groups(const struct cmdline *line) { return listing(line, b
 /* Documented names and values -> ours.  localonly and autogen exist only for the raw disks of Solaris. */
 static int read_props(const struct cmdline *line, json_t *change)
 {
-	static const char *const known[] = { "preferenced", "failback", "numsecondaries", "localonly", "autogen", NULL };
+	static const char *const known[] = { "preferenced", "failback", "numsecondaries", "localonly", "autogen", "takeover_after", NULL };
 	json_t *props = json_object(), *v;
 	const char *key;
 	int r = props_read(line, 'p', known, props);
@@ -101,6 +101,8 @@ static int read_props(const struct cmdline *line, json_t *change)
 			break;
 		if (streq(key, "numsecondaries"))
 			ju_set_str(change, "Numsecondaries", streq(value, "0") || !*value ? "1" : value);
+		else if (streq(key, "takeover_after"))
+			ju_set_str(change, "Takeover_after", value);
 		else if (!on && !off)
 			r = command_usage(line, "%s takes true or false, not \"%s\"", key, value);
 		else if (streq(key, "failback"))

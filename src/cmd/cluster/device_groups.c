@@ -167,7 +167,7 @@ static json_t *properties(const json_t *change, const char *const *names)
 	return props;
 }
 
-static const char *const of_group[] = { "Nodelist", "Failback", NULL };
+static const char *const of_group[] = { "Nodelist", "Failback", "Takeover_after", NULL };
 static const char *const of_resource[] = { "Kind", "Devices", "Preferenced", "Numsecondaries", "Minor", "MountPoint", "Format", NULL };
 
 static int start_pair(const struct cmdline *line, const json_t *change, const char *what)

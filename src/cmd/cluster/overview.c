@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <sys/ioctl.h>
 
+#include "base/file.h"
 #include "base/json.h"
 #include "base/paths.h"
 #include "base/plain.h"
@@ -12,12 +13,15 @@
 #include "events/last_panic.h"
 #include "events/problems.h"
 #include "events/status.h"
+#include "events/takeover.h"
+#include "events/undeclared.h"
 
 #define RED    "31"
 #define YELLOW "33"
 #define GREEN  "32"
 #define PLAIN  "0"
 #define INDENT 4
+#define MOUNTS_BYTES_MAX (4u << 20)
 
 /* States of a group on a node, in words that precede the node.  wrong: needs attention. */
 static const struct { const char *state, *words; bool wrong; } group_states[] = {
@@ -157,6 +161,50 @@ static void add_groups(struct buf *out, const struct view *view, bool colour)
 	}
 }
 
+static void add_undeclared(struct buf *out, const struct view *view)
+{
+	_cleanup_(strlist_done) struct strlist notes = { 0 };
+	_cleanup_free_ char *mounts = NULL;
+	size_t len;
+
+	if (file_read(path_state("/proc/self/mounts"), MOUNTS_BYTES_MAX, &mounts, &len, NULL) == 0)
+		undeclared_mounts(view->status, mounts, &notes);
+	for (size_t i = 0; i < notes.n; i++)
+		buf_printf(out, "  %s\n", notes.v[i]);
+}
+
+/* Groups without shared data have the same row. */
+static void add_takeovers(struct buf *out, const struct view *view)
+{
+	_cleanup_free_ char *advice = takeover_parking_advice(view->status);
+	const json_t *group, *plain = NULL, *data = ju_obj(view->status, "group_data");
+	_cleanup_json_ json_t *shown = json_array();
+	size_t i;
+
+	FOR_EACH_IN(group, view->status, "groups")
+		if (ju_obj(data, name_of(group)))
+			ju_push(shown, json_incref((json_t *)group));
+		else
+			plain = group;
+	if (plain)
+		ju_push(shown, json_incref((json_t *)plain));
+	if (json_array_size(view_nodes(view)) < 2 || !json_array_size(shown))
+		return;
+	buf_puts(out, "\nTakeover from a lost node\n");
+	json_array_foreach(shown, i, group) {
+		_cleanup_json_ json_t *takeover = takeover_of(view->status, group);
+		_cleanup_free_ char *text = takeover_text(takeover);
+
+		add_row(out, group != plain ? name_of(group) : i ? "other groups" : "all groups", false, PLAIN, text, "");
+		if (*ju_str(takeover, "cure", ""))
+			buf_printf(out, "  %-19s to improve: %s\n", "", ju_str(takeover, "cure", ""));
+	}
+	if (advice)
+		buf_printf(out, "  %s\n", advice);
+	else
+		add_undeclared(out, view);
+}
+
 static void add_unknown(struct buf *out, const char *heading, const json_t *objects, const char *self, bool colour)
 {
 	json_t *v;
@@ -235,5 +283,7 @@ void overview_print(const struct cmdline *line, const struct view *view)
 	struct screen screen = screen_of_stdout();
 
 	overview_write(&out, &screen, view, problems);
+	if (!*ju_str(view->status, "waiting_for", ""))
+		add_takeovers(&out, view);
 	(void)fputs(out.s, stdout);
 }

@@ -209,6 +209,14 @@ static int reset_all(const struct suboptions *sub, struct asked *ret, struct err
 	return 0;
 }
 
+static int heartbeat_timeout(const struct suboptions *sub, struct asked *ret, struct err *err)
+{
+	(void)err;
+	*ret = (struct asked) { ju_pack("{ss, s{ss}}", "op", "cluster_set", "props", "heartbeat_timeout", sub_get(sub, "heartbeat_timeout")),
+				xstrdup("change heartbeat_timeout") };
+	return 0;
+}
+
 static int install_mode(const struct suboptions *sub, struct asked *ret, struct err *err)
 {
 	bool on = sub_get(sub, "installmode") != NULL;
@@ -305,7 +313,8 @@ static const struct operation {
 	{ 'a', 'P', "node", "privatehostname", private_hostname },
 	{ 'c', 'P', "node", "privatehostname", private_hostname },
 	{ 'r', 'P', "node", "", private_hostname },
-	{ 'c', 'w', "", ANY, NULL, "the heartbeats follow from the takeover time; set that with cluster set -p takeover_time=MILLISECONDS" },
+	{ 'c', 'w', "heartbeat_timeout", "", heartbeat_timeout },
+	{ 'c', 'w', "", ANY, NULL, "heartbeat_quantum follows from the takeover time; set that with cluster set -p takeover_time=MILLISECONDS" },
 	{ 'a', 'q', "globaldev", "node path type", add_device },
 	{ 'a', 'q', "name type", ANY, add_device },
 	{ 'a', 'q', "autoconfig", "noop", NULL, NO_CHOICE },
@@ -495,7 +504,7 @@ static const struct option_info options[] = {
 	{ 'h', NULL, "node=name[,id=n][,link=address...]", "a node", true },
 	{ 'P', NULL, "node=name[,privatehostname=name]", "the private host name of a node", true },
 	{ 'q', NULL, "quorumoptions", "quorum: globaldev=, name=,type=, node=, maintstate, reset, installmode, installmodeoff", true },
-	{ 'w', NULL, "heartbeat_timeout=ms,heartbeat_quantum=ms", "heartbeats (they follow from takeover_time)", true },
+	{ 'w', NULL, "heartbeat_timeout=ms,heartbeat_quantum=ms", "heartbeats (the quantum follows from takeover_time)", true },
 	{ 'A', NULL, "adapteroptions", "transport adapters (use -m)", true },
 	{ 'B', NULL, "junctionoptions", "transport junctions (use -m)", true },
 	{ 'm', NULL, "cableoptions", "cables of the interconnect: endpoint=node:adapter,endpoint=switch2[,state=enabled|disabled]", true },

@@ -8,6 +8,7 @@
 #include "cmd/common/client.h"
 #include "cmd/common/print.h"
 #include "cmd/common/view.h"
+#include "events/takeover.h"
 #include "rgm/rgm.h"
 #include "scha_err.h"
 
@@ -15,7 +16,7 @@
 #define TIME_WIDTH 10
 
 struct simulate {
-	json_t *snapshot;
+	json_t *snapshot, *status;
 	json_t *history;                /* "resource.method" -> [[node id, ms], ...], oldest first */
 	json_t *names;                  /* id -> name */
 	json_t *before;                 /* Status of the groups at the beginning */
@@ -95,6 +96,7 @@ struct simulate *simulate_free(struct simulate *f)
 		return NULL;
 	simulation_free(f->r);
 	json_decref(f->snapshot);
+	json_decref(f->status);
 	json_decref(f->history);
 	json_decref(f->names);
 	json_decref(f->before);
@@ -163,6 +165,8 @@ int simulate_new(const struct cmdline *line, struct simulate **ret)
 	f->history = json_object();
 	f->names = json_object();
 	r = client_call(line, "read the state of the cluster", "org.parhelion.Cluster.Snapshot", NULL, &f->snapshot);
+	if (r == EXIT_OK)
+		r = client_call(line, "read the status", "org.parhelion.Cluster.Status", NULL, &f->status);
 	if (r == EXIT_OK)
 		r = client_call(line, "read the journal", "org.parhelion.Cluster.Journal", ju_pack("{si}", "since_ms", 0), &journal);
 	json_array_foreach(ju_arr(journal, "entries"), i, entry)
@@ -282,6 +286,20 @@ static int64_t last_ms(const struct simulate *f)
 	return n ? ju_int(json_array_get(facts, n - 1), "at", 0) : 0;
 }
 
+/* Is a node of the group lost in this simulation? */
+static bool is_taken_over(const struct simulate *f, const json_t *nodes)
+{
+	json_t *fact, *node;
+	size_t i, k;
+
+	json_array_foreach((json_t *)simulation_facts(f->r), i, fact)
+		json_array_foreach((json_t *)nodes, k, node)
+			if (streq(ju_str(fact, "e", ""), "node") && streq(ju_str(fact, "state", ""), "dead") &&
+			    timeline_is_on(json_string_value(node), ju_str(fact, "node", "")))
+				return true;
+	return false;
+}
+
 /* NULL: the group is not affected.  interrupted_ms: time without any online node; back: it is online again. */
 static json_t *group_story(const struct simulate *f, const json_t *group)
 {
@@ -304,6 +322,8 @@ static json_t *group_story(const struct simulate *f, const json_t *group)
 		ret = ju_pack("{ss,sO,sO,sb,sb,sI}", "group", name, "before", before, "after", now, "interrupted",
 			      down_ms > 0 || down_since >= 0, "back", down_since < 0, "interrupted_ms",
 			      (json_int_t)(down_ms + (down_since >= 0 ? last_ms(f) - down_since : 0)));
+	if (ret && is_taken_over(f, before))
+		ju_set_new(ret, "takeover", takeover_of(f->status, group));
 	json_decref(before);
 	json_decref(now);
 	return ret;
@@ -392,6 +412,12 @@ static void print_group(const json_t *story)
 		(void)printf("; interrupted for %.3f s\n", seconds);
 	else
 		(void)printf("; interrupted, and not online again\n");
+	if (ju_obj(story, "takeover")) {
+		_cleanup_free_ char *text = takeover_text(ju_obj(story, "takeover"));
+		const char *cure = ju_str(ju_obj(story, "takeover"), "cure", "");
+
+		(void)printf("    takeover %s%s%s\n", text, *cure ? "; to improve: " : "", cure);
+	}
 }
 
 static void print_sum(const json_t *sum)

@@ -34,11 +34,6 @@ int tables_read(const struct cmdline *line, json_t **ret_tables, json_t **ret_ge
 	return EXIT_OK;
 }
 
-const char *text_after(const char *text, const char *prefix)
-{
-	return strncmp(text, prefix, strlen(prefix)) == 0 ? text + strlen(prefix) : NULL;
-}
-
 void keys_replace(json_t *data, const json_t *from, const char *prefix_fmt, ...)
 {
 	_cleanup_free_ char *prefix = NULL;

@@ -13,7 +13,6 @@
 /* The tables of the cluster, and {TABLE: generation}; caller decrefs both.  Returns the exit code. */
 int tables_read(const struct cmdline *line, json_t **ret_tables, json_t **ret_generations);
 
-const char *text_after(const char *text, const char *prefix); /* NULL: it has another beginning */
 /* Removes the keys that begin with the prefix; from: copies those of another table instead. */
 void keys_replace(json_t *data, const json_t *from, const char *prefix_fmt, ...) _printf_(3, 4);
 

@@ -8,6 +8,7 @@
 #include "cmd/groups/clrg.h"
 #include "cmd/common/print.h"
 #include "cmd/common/view.h"
+#include "events/takeover.h"
 
 #define COLUMN 16
 #define MOVES_SHOWN 3
@@ -100,6 +101,15 @@ static void print_moves(const json_t *moves)
 	}
 }
 
+static void print_takeover(const json_t *takeover)
+{
+	_cleanup_free_ char *text = takeover_text(takeover);
+
+	print_line("takeover", text);
+	if (*ju_str(takeover, "cure", ""))
+		print_line("to improve", ju_str(takeover, "cure", ""));
+}
+
 static void print_explanation(const json_t *e)
 {
 	_cleanup_free_ char *online = names_joined(ju_arr(e, "online"), ", "), *outside = names_joined(ju_arr(e, "outside"), ", ");
@@ -120,6 +130,7 @@ static void print_explanation(const json_t *e)
 		print_line("waits", ju_str(v, "what", ""));
 		print_line("cure", ju_str(v, "cure", ""));
 	}
+	print_takeover(ju_obj(e, "takeover"));
 	print_moves(ju_arr(e, "moves"));
 }
 
@@ -141,6 +152,7 @@ int clrg_explain(const struct cmdline *line)
 		if (r != EXIT_OK)
 			break;
 		add_moves(&objects, journal, e);
+		ju_set_new(e, "takeover", takeover_of(objects.status, group));
 		ju_push(all, e);
 	}
 	if (cmdline_has(line, OPT_JSON) && r == EXIT_OK)

@@ -205,7 +205,8 @@ void boot(uint32_t id)
 				     .level_min = n->level_min, .level_max = n->level_max,
 				     .votes = { .configured = w.configured, .generation = n->generation, .level = MAX(n->level, w.level),
 						.takeover_ms = n->takeover_ms ? n->takeover_ms : 640,
-						.takeover_highest_ms = w.takeover_highest_ms, .fence = w.fence,
+						.heartbeat_ms = w.heartbeat_ms, .heartbeat_highest_ms = w.heartbeat_ms,
+			   .takeover_highest_ms = w.takeover_highest_ms, .fence = w.fence,
 						.fence_required = w.fence_required, .startup_delay_ms = w.startup_delay_ms } };
 
 	if (w.device_votes)

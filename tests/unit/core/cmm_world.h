@@ -51,7 +51,7 @@ extern struct cmm_world {
 	uint32_t votes[CMM_NODE_ID_MAX + 1];
 	uint64_t tail_from;             /* place in the log from which a node was last asked to resend messages */
 	uint32_t device_votes;          /* votes of the quorum device; 0: no device.  Its operations never end */
-	uint32_t takeover_highest_ms;
+	uint32_t takeover_highest_ms, heartbeat_ms;
 	nodeset  fence;
 	bool     fence_required;
 	uint32_t startup_delay_ms;

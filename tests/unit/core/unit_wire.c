@@ -17,6 +17,7 @@ void wire_tell_news(uint32_t id, uint64_t now_ms, const struct cmm *cmm, bool te
 		lease_stop_others(&leases[id], &members);
 	if (tell_count)
 		lease_recount(&leases[id], NS(now_ms), cmm_lease_count(cmm));
+	lease_set_load(&leases[id], LEASE_LOAD_NONE);
 	lease_act(&leases[id], acts);
 }
 
@@ -24,7 +25,8 @@ const struct cmm_lease *wire_shown(uint32_t id, wire_hears_fn hears)
 {
 	static struct cmm_lease shown;
 
-	shown = (struct cmm_lease) { .until_ms = lease_until(id), .sent_ms = lease_sent_ns(&leases[id]) / 1000000 };
+	shown = (struct cmm_lease) { .until_ms = lease_until(id), .parks = lease_parks(&leases[id]),
+				     .sent_ms = lease_sent_ns(&leases[id]) / 1000000 };
 	for (uint32_t other = 1; other <= WIRE_NODES; other++)
 		shown.heard_ms[other] = other != id && hears(id, other) ? lease_heard_ns(&leases[id], other) / 1000000 : 0;
 	return &shown;
@@ -34,6 +36,8 @@ enum wire_work wire_work(uint32_t id, uint64_t now_ms, wire_hears_fn hears, stru
 {
 	struct lease *lease = &leases[id];
 
+	if (lease_parks(lease))
+		(void)lease_judge(lease, NS(now_ms), (char[LEASE_REASON_MAX]) { 0 });
 	if (lease_beat_due(lease, NS(now_ms))) {
 		lease_begin_beat(lease, NS(now_ms));
 		for (uint32_t other = 1; other <= WIRE_NODES; other++) {

@@ -1,0 +1,184 @@
+/* Which groups wait for the second deadline of a lost node. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "ccr/ccr.h"
+#include "dev/disktable.h"
+#include "rgm/data.h"
+
+#define TEXTS(name) "{ PROPERTY = " name "; EXTENSION; STRING; DEFAULT = \"\"; DESCRIPTION = \"-\"; }"
+
+static const char *const types[][3] = {
+	{ "DCS", "devicegroup", TEXTS("Kind") TEXTS("Devices") },
+	{ "DCS", "filesystem",
+	  TEXTS("MountPoint") TEXTS("Device") TEXTS("GlobalDevicePaths") TEXTS("FilesystemType") },
+	{ "SUNW", "HAStoragePlus", TEXTS("GlobalDevicePaths") TEXTS("FilesystemMountPoints") },
+	{ "HADS", "loghost", TEXTS("Disk_groups") TEXTS("Mount_table") },
+	{ "SUNW", "gds", "" },
+	{ "SUNW", "nfs", "" },
+	{ "OCF", "heartbeat.IPaddr2", "" },
+	{ "OCF", "heartbeat.pgsql", "" },
+	{ "systemd", "nginx", "" },
+};
+
+static struct ccr *ccr;
+static struct rgm *rgm;
+
+static void load(const char *table, json_t *data)
+{
+	struct err err = { 0 };
+
+	ccr_load(ccr, table, 1, data);
+	if (rgm_load_table(rgm, table, 1, data, NULL, &err) < 0)
+		fail_msg("%s: %s", table, err.text);
+	json_decref(data);
+}
+
+/* A group with one resource of the same name.  settings: "Name=value ..." of the resource. */
+static void group(const char *name, const char *type, const char *settings, const char *after)
+{
+	_cleanup_(strlist_done) struct strlist pairs = { 0 };
+	_cleanup_free_ char *table = xasprintf("rgm_rg_%s", name);
+	json_t *data = ju_pack("{ss, ss, ss}", "rg.managed", "TRUE", "rg.prop.Takeover_after", after,
+			       "rg.prop.Nodelist", "n1,n2");
+
+	ju_set_strf(data, type, "rs.%s.type", name);
+	strlist_split(&pairs, settings, " ");
+	for (size_t i = 0; i < pairs.n; i++)
+		ju_set_strf(data, strchr(pairs.v[i], '=') + 1, "rs.%s.ext.%.*s", name,
+			    (int)strcspn(pairs.v[i], "="), pairs.v[i]);
+	load(table, data);
+}
+
+/* d1 is fenced, d2 is not. */
+static int begin(void **state)
+{
+	json_t *disks = json_object();
+
+	(void)state;
+	ccr = ccr_new(1);
+	rgm = rgm_new(1);
+	rgm_set_ccr(rgm, ccr);
+	load("infrastructure", ju_pack("{ss, ss, ss}", "cluster.nodes.1.name", "n1", "cluster.nodes.2.name",
+				       "n2", "cluster.nodes.3.name", "n3"));
+	for (unsigned id = 1; id <= 2; id++) {
+		disktable_set(disks, id, DISK_NAME, id == 1 ? "d1" : "d2");
+		disktable_set(disks, id, DISK_TYPE, "scsi3");
+		disktable_set(disks, id, DISK_NODES, "n1,n2");
+	}
+	disktable_set(disks, 2, DISK_FENCING, "nofencing");
+	load(DISKTABLE, disks);
+	for (size_t i = 0; i < ARRAY_SIZE(types); i++) {
+		_cleanup_free_ char *table = xasprintf("rgm_rt_%s.%s", types[i][0], types[i][1]);
+
+		load(table, ju_pack("{so}", "rtr",
+				    json_sprintf("RESOURCE_TYPE = \"%s\"; VENDOR_ID = %s; RT_BASEDIR = /x;"
+						 "START = a; STOP = b; %s",
+						 types[i][1], types[i][0], types[i][2])));
+	}
+	group("dg", "DCS.devicegroup", "Kind=rawdisk Devices=d1", "Auto");
+	group("cfs", "DCS.filesystem", "MountPoint=/global/a GlobalDevicePaths=dg FilesystemType=ext4",
+	      "Auto");
+	group("nfs", "DCS.filesystem", "MountPoint=/global/n Device=filer:/n FilesystemType=nfs", "Auto");
+	return 0;
+}
+
+static int end(void **state)
+{
+	(void)state;
+	rgm_free(rgm);
+	ccr_free(ccr);
+	return 0;
+}
+
+#define PLUS "SUNW.HAStoragePlus"
+#define FREE LEASE_LOAD_NONE
+#define DATA LEASE_LOAD_DATA
+
+static const struct {
+	const char *type, *settings, *after;
+	enum data_kind kind;
+	enum lease_load load;
+} rows[] = {
+	{ "SUNW.gds", "", "Auto", DATA_NONE, FREE },
+	{ "SUNW.gds", "", "Lease", DATA_NONE, FREE },
+	{ "SUNW.gds", "", "Heartbeat_timeout", DATA_DECLARED, DATA },
+	{ "SUNW.nfs", "", "Auto", DATA_NONE, DATA },
+	{ "OCF.heartbeat.pgsql", "", "Auto", DATA_NONE, FREE },
+	{ "OCF.heartbeat.IPaddr2", "", "Auto", DATA_KERNEL_STATE, DATA },
+	{ "OCF.heartbeat.IPaddr2", "", "Lease", DATA_WAIVED, DATA },
+	{ "systemd.nginx", "", "Heartbeat_timeout", DATA_DECLARED, LEASE_LOAD_UNPARKABLE },
+	{ "DCS.devicegroup", "Kind=md Devices=d1", "Auto", DATA_FENCED_DISK, DATA },
+	{ "DCS.devicegroup", "Kind=md Devices=d1,d2", "Auto", DATA_UNFENCED_DISK, DATA },
+	{ "DCS.devicegroup", "Kind=rawdisk Devices=d9", "Auto", DATA_UNKNOWN_DISK, DATA },
+	{ "DCS.devicegroup", "Kind=lvm", "Auto", DATA_UNFENCED_DISK, DATA },
+	{ "DCS.devicegroup", "Kind=drbd", "Auto", DATA_DRBD, DATA },
+	{ "DCS.filesystem", "MountPoint=/global/b Device=/dev/sdb", "Auto", DATA_UNKNOWN_DISK, DATA },
+	{ "DCS.filesystem", "MountPoint=/global/b FilesystemType=ceph", "Auto", DATA_NONE, FREE },
+	{ PLUS, "FilesystemMountPoints=/data", "Auto", DATA_UNKNOWN_DISK, DATA },
+	{ PLUS, "FilesystemMountPoints=/data GlobalDevicePaths=dg", "Auto", DATA_NONE, DATA },
+	{ PLUS, "GlobalDevicePaths=/dev/did/dsk/d1s2", "Auto", DATA_FENCED_DISK, DATA },
+	{ PLUS, "GlobalDevicePaths=/dev/did/dsk/d2", "Auto", DATA_UNFENCED_DISK, DATA },
+	{ PLUS, "FilesystemMountPoints=/global/a", "Auto", DATA_NONE, FREE },
+	{ PLUS, "FilesystemMountPoints=/global/n GlobalDevicePaths=dg", "Auto", DATA_NETWORK_FS, DATA },
+	{ "HADS.loghost", "", "Auto", DATA_NONE, FREE },
+	{ "HADS.loghost", "Disk_groups=/dev/sdc", "Auto", DATA_UNKNOWN_DISK, DATA },
+};
+
+static void test_kinds(void **state)
+{
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		const struct rgm_rg *rg;
+
+		load("rgm_rg_g", NULL);
+		group("g", rows[i].type, rows[i].settings, rows[i].after);
+		data_index(rgm);
+		rg = rg_find(rgm, "g");
+		if (rg->data.kind != rows[i].kind || rg->rs[0]->load != rows[i].load)
+			fail_msg("row %zu: kind %d, load %d", i, rg->data.kind, rg->rs[0]->load);
+	}
+}
+
+static void test_whom_a_group_waits_for(void **state)
+{
+	const nodeset two = node_bit(2), three = node_bit(3);
+
+	(void)state;
+	group("raw", "DCS.devicegroup", "Kind=rawdisk Devices=d2", "Auto");
+	group("web", "SUNW.gds", "", "Auto");
+	rgm_set_parked(rgm, two | three, 0);
+	assert_int_equal(rg_data_holders(rg_find(rgm, "raw")), two);
+	assert_int_equal(rg_data_holders(rg_find(rgm, "dg")), 0);
+	rgm_set_parked(rgm, two, two);
+	assert_int_equal(rg_data_holders(rg_find(rgm, "dg")), two);
+	assert_int_equal(rg_data_holders(rg_find(rgm, "web")), 0);
+}
+
+static void test_a_shorter_nodelist_does_not_end_the_wait(void **state)
+{
+	json_t *data;
+
+	(void)state;
+	group("raw", "DCS.devicegroup", "Kind=rawdisk Devices=d2", "Auto");
+	rgm_set_parked(rgm, node_bit(2), 0);
+	data = json_deep_copy(ccr_table(ccr, "rgm_rg_raw"));
+	ju_set_str(data, "rg.prop.Nodelist", "n1");
+	load("rgm_rg_raw", data);
+	assert_int_equal(rg_data_holders(rg_find(rgm, "raw")), node_bit(2));
+}
+
+int main(void)
+{
+	static const struct CMUnitTest tests[] = {
+		cmocka_unit_test_setup_teardown(test_kinds, begin, end),
+		cmocka_unit_test_setup_teardown(test_whom_a_group_waits_for, begin, end),
+		cmocka_unit_test_setup_teardown(test_a_shorter_nodelist_does_not_end_the_wait, begin, end),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
