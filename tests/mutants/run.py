@@ -26,13 +26,13 @@ SIMS = {'cfs': 'tests/sim-cfs/sim-cfs'}        # folder of the mutated file -> i
 
 # Folder of the mutated file -> the unit tests of that core.
 UNIT_TESTS = {
-    'lease': ['lease/test_lease', 'core/test_cmm', 'core/test_quorum'],
+    'lease': ['lease/test_lease', 'core/test_cmm', 'core/test_cmm_parking', 'core/test_quorum'],
     'cmm': ['core/test_cmm', 'core/test_cmm_lost', 'core/test_cmm_timers', 'core/test_quorum', 'core/test_quorum_keys',
-            'core/test_fence_orders', 'clusterd/test_fencing'],
+            'core/test_fence_orders', 'core/test_cmm_parking', 'clusterd/test_fencing'],
     'ccr': ['core/test_ccr', 'core/test_ccr_format'],
     'dev': ['clusterd/test_fencing', 'ops/test_ops_cluster'],
     'rgm': ['core/test_rgm', 'core/test_rgm_services', 'core/test_rgm_deps', 'core/test_rgm_links', 'core/test_rgm_boot', 'core/test_rgm_policy',
-            'core/test_rgm_scalable', 'core/test_rgm_ops', 'core/test_rgm_api', 'core/test_rgm_explain',
+            'core/test_rgm_scalable', 'core/test_rgm_ops', 'core/test_rgm_api', 'core/test_rgm_explain', 'core/test_rgm_data',
             '../scenarios/scenarios', 'ops/test_ops_table_change', 'clusterd/test_engine'],
     'ops': ['core/test_rgm_ops', 'ops/test_ops_cluster', 'ops/test_ops_table_change', 'core/test_rgm',
             'core/test_rgm_policy', 'core/test_rgm_scalable', 'core/test_rgm_api', '../scenarios/scenarios', 'clusterd/test_engine'],

@@ -43,7 +43,7 @@ static void test_all_go_on_after_a_hiccup(void **state)
 {
 	(void)state;
 	parking_cluster(2, 0);
-	cut_all_links(8000);
+	cut_all_links(6000);
 	FOR_EACH_NODE(id, N(1, 2, 3))
 		assert_true(cmm_is_parked(w.node[id].cmm, w.now) && !w.node[id].panic[0]);
 	view(N(1, 2)); /* the links come back one after the other */
@@ -51,6 +51,7 @@ static void test_all_go_on_after_a_hiccup(void **state)
 	assert_false(cmm_is_parked(w.node[1].cmm, w.now) || cmm_in_force(w.node[1].cmm));
 	view(N(1, 2, 3));
 	run_for(SOON);
+	step(3, (struct cmm_event){ .type = CMM_EV_TIMER }); /* shows it the lease */
 	assert_true(cmm_in_force(w.node[3].cmm) && !cmm_is_parked(w.node[3].cmm, w.now));
 	assert_int_equal(seen_by(1)->ready, N(1, 2, 3));
 	assert_int_equal(count_sent(0, "dead"), 0);
