@@ -103,6 +103,10 @@ let the link /etc/drbd.d/_name_.disk on its node lead to the new, empty disk, an
 
 # PROPERTIES
 
+_takeover_after_
+	Auto, Lease or Heartbeat\_timeout: the deadline of a lost node that the group waits for. With Auto, only disks that are not fenced wait
+	for heartbeat\_timeout.
+
 _failback_
 	true: the group returns to its preferred node as soon as that is a member again. Needs _preferenced_. Default: false.
 

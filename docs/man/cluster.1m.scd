@@ -143,7 +143,7 @@ This needs no running cluster.
 Asks for confirmation, unless *-y* is given. Does the same as *scshutdown*(1m).
 @more simulate@
 Nothing is changed in the cluster. The output first shows which side has quorum: the certain votes of each side, and the effect of a quorum device. If two
-sides could take the device, the side that runs more services tries first. Nodes without quorum panic. Then follow the decisions with their reasons,
+sides could take the device, the side that runs more services tries first. Nodes without quorum stop their services. Then follow the decisions with their reasons,
 the methods and the states, step by step, with the time since the event. The end shows where each group is, how long it was interrupted, and the total.
 
 The command takes a copy of the cluster state from this node, and runs the decision code of the cluster on it. The simulation makes these assumptions:
@@ -192,9 +192,9 @@ keys, *undo* refuses, and names that commit, its user and its time. *--dry-run* 
 installmode is enabled or disabled. takeover\_time is in ms. global\_fencing is prefer3, pathcount, nofencing or
 nofencing-noscrub. fencing\_policy is lease or required. With lease, a lost node counts as dead when it was fenced or when its lease is over; with
 required, only when it was fenced, by its agents or, if it has none, from all its shared disks. fencing\_action is reboot (in new clusters) or off.
-fencing\_startup\_delay is the time that a node gets to boot when a cluster forms without it, in seconds (default 300). For quarantine\_deaths and quarantine\_minutes see *clnode unquarantine*. heartbeat\_timeout and
-heartbeat\_quantum are in ms, udp\_session\_timeout, loghost\_timeout, transition\_timeout and min\_probe\_timeout in seconds. private\_netaddr is the network of
-the private host names, such as 172.16.0.0. The heartbeat values follow from takeover\_time, so the cluster may refuse to change them.
+fencing\_startup\_delay is the time that a node gets to boot when a cluster forms without it, in seconds (default 300). For quarantine\_deaths and quarantine\_minutes see *clnode unquarantine*. heartbeat\_timeout is in ms; see
+*heartbeat_timeout_ms* below. udp\_session\_timeout, loghost\_timeout, transition\_timeout and min\_probe\_timeout are in seconds. private\_netaddr is the network of
+the private host names, such as 172.16.0.0. heartbeat\_quantum follows from takeover\_time, and cannot be set.
 @options cluster@
 # THE CONFIGURATION AS TEXT
 
@@ -270,6 +270,10 @@ parameter, a mandatory constraint or a resource that it needs is created disable
 *takeover_time_ms*
 	Within this time after the crash of a node its services may start elsewhere. 320 to 60000; the default is 340, or 800 with two nodes.
 	All other timers derive from it.
+
+*heartbeat_timeout_ms*
+	The same for groups with unfenced data; until then a node without a majority parks. At least 2000 more than takeover\_time\_ms, and at most
+	120000; the default is 10000, or twice takeover\_time\_ms if that is more. Equal to takeover\_time\_ms: nodes panic instead of parking.
 
 *cluster_id*
 	A number of 32 bits that distinguishes this cluster from others. The default is computed from the name and the nodes.
