@@ -53,6 +53,8 @@ int cmm_timers_derive(uint32_t takeover_ms, bool with_device, struct cmm_timers 
 	return 0;
 }
 
+uint32_t cmm_default_heartbeat_ms(uint32_t takeover_ms) { return MAX(HEARTBEAT_TIMEOUT_DEFAULT_MS, 2 * takeover_ms); }
+
 /* The other nodes wait one per cent longer, for the drift of the clocks. */
 uint32_t cmm_grace_ms(uint32_t takeover_ms, uint32_t heartbeat_ms)
 {

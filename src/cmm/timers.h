@@ -42,6 +42,7 @@ struct cmm_timers {
  *   3 x beat + token + consensus + 60 ms + head start + device < lease          with a device
  *   lease + margin <= takeover,  token + consensus + 60 ms <= takeover. */
 int cmm_timers_derive(uint32_t takeover_ms, bool with_device, struct cmm_timers *ret, struct err *err);
+uint32_t cmm_default_heartbeat_ms(uint32_t takeover_ms);
 /* The time from the end of the lease to the second deadline; 0: nodes do not park. */
 uint32_t cmm_grace_ms(uint32_t takeover_ms, uint32_t heartbeat_ms);
 /* Lease + margin of the longest lease that a node of this cluster may have had, by the current and the longest takeover_time ever. */

@@ -33,6 +33,7 @@ allowed = {
     ('dependency', 'src/cmd/cluster/simulate.h', 'ops/simulation.h'): 'forecasts with the code of the RGM, on a copy of the state',
     ('dependency', 'src/cmd/cluster/simulate.c', 'rgm/rgm.h'): 'forecasts with the code of the RGM, on a copy of the state',
     ('dependency', 'src/cmd/cluster/cl_blocks.c', 'cmm/timers.h'): 'the heartbeats that follow from takeover_time',
+    ('dependency', 'src/cmd/install/difference.c', 'cmm/timers.h'): 'the default of heartbeat_timeout',
     ('dependency', 'src/cmd/cluster/cluster_timers.c', 'cmm/timers.h'): 'calculates the timers without a daemon',
     ('dependency', 'src/cmd/install/cluster_create.c', 'ccr/ccr.h'): 'cluster create writes the first tables before a daemon runs',
     ('dependency', 'src/cmd/groups/rtr_file.c', 'rgm/rt.h'): 'cluster create registers types before a daemon runs',

@@ -184,6 +184,19 @@ static int put_node(struct making *m, const json_t *node, struct err *err)
 	return 0;
 }
 
+static int put_heartbeat(struct making *m, const json_t *description, uint32_t takeover_ms, struct err *err)
+{
+	const json_t *given = json_object_get(description, "heartbeat_timeout_ms");
+	int64_t ms = given ? json_integer_value(given) : cmm_default_heartbeat_ms(takeover_ms);
+	_cleanup_free_ char *text = xasprintf("%" PRId64, ms);
+
+	if (ms != takeover_ms && (ms < takeover_ms + PARKING_MIN_MS || ms > HEARTBEAT_TIMEOUT_MAX_MS))
+		return err_set(err, -EINVAL, "\"heartbeat_timeout_ms\" is a whole number from %u to %u, or equal to takeover_time_ms",
+			       takeover_ms + PARKING_MIN_MS, HEARTBEAT_TIMEOUT_MAX_MS);
+	infra_set_cluster(m->table, CLUSTER_HEARTBEAT_MS, text);
+	return 0;
+}
+
 static int put_quarantine(struct making *m, const json_t *description, struct err *err)
 {
 	const json_t *given = json_object_get(description, "quarantine_deaths");
@@ -203,7 +216,6 @@ static int put_cluster(struct making *m, const json_t *description, struct err *
 	int64_t takeover_ms = ju_int(description, "takeover_time_ms",
 				     json_array_size(ju_arr(description, "nodes")) == 2 ? TAKEOVER_TIME_PAIR_MS : TAKEOVER_TIME_DEFAULT_MS);
 	_cleanup_free_ char *id_text = NULL, *takeover_text = NULL, *level_text = xasprintf("%d", CMM_LEVEL);
-	_cleanup_free_ char *heartbeat_text = NULL;
 	struct cmm_timers timers;
 	int r;
 
@@ -220,8 +232,9 @@ static int put_cluster(struct making *m, const json_t *description, struct err *
 		return r;
 	id_text = xasprintf("0x%08" PRIX32, m->cluster_id);
 	takeover_text = xasprintf("%" PRId64, takeover_ms);
-	heartbeat_text = xasprintf("%u", MAX(HEARTBEAT_TIMEOUT_DEFAULT_MS, 2 * timers.takeover_ms));
-	r = put_quarantine(m, description, err);
+	r = put_heartbeat(m, description, timers.takeover_ms, err);
+	if (r == 0)
+		r = put_quarantine(m, description, err);
 	if (r < 0)
 		return r;
 	infra_set_cluster(m->table, CLUSTER_NAME, name);
@@ -230,7 +243,6 @@ static int put_cluster(struct making *m, const json_t *description, struct err *
 	infra_set_cluster(m->table, CLUSTER_FENCING_ACTION, "reboot");
 	infra_set_cluster(m->table, CLUSTER_ID, id_text);
 	infra_set_cluster(m->table, CLUSTER_TAKEOVER_MS, takeover_text);
-	infra_set_cluster(m->table, CLUSTER_HEARTBEAT_MS, heartbeat_text);
 	infra_set_cluster(m->table, CLUSTER_INSTALL_MODE, "disabled");
 	return 0;
 }
@@ -238,7 +250,7 @@ static int put_cluster(struct making *m, const json_t *description, struct err *
 int infrastructure_from_description(const json_t *description, json_t **ret, struct err *err)
 {
 	static const char *const members[] = { "name", "cluster_id", "takeover_time_ms", "nodes", "authkey", "authkey_file",
-						"quarantine_deaths" };
+						"quarantine_deaths", "heartbeat_timeout_ms" };
 	struct making m = { 0 };
 	const json_t *node;
 	size_t i;

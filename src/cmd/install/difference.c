@@ -2,6 +2,7 @@
 
 #include "base/infrastructure.h"
 #include "cmd/install/networks.h"
+#include "cmm/timers.h"
 
 static void compare(const char *what, const char *asked, const char *present, struct strlist *ret)
 {
@@ -63,6 +64,11 @@ void difference_of_tables(const json_t *asked, const json_t *present, bool with_
 		if (with_id || fields[i].field != CLUSTER_ID)
 			compare(fields[i].what, infra_cluster(asked, fields[i].field),
 				infra_cluster(present, fields[i].field), ret);
+	/* The default is no wish: older clusters have no heartbeat_timeout. */
+	if (strtoul(infra_cluster(asked, CLUSTER_HEARTBEAT_MS), NULL, 10) !=
+	    cmm_default_heartbeat_ms((uint32_t)strtoul(infra_cluster(asked, CLUSTER_TAKEOVER_MS), NULL, 10)))
+		compare("heartbeat_timeout_ms", infra_cluster(asked, CLUSTER_HEARTBEAT_MS),
+			infra_cluster(present, CLUSTER_HEARTBEAT_MS), ret);
 	for (unsigned id = infra_next_node(asked, 0); id; id = infra_next_node(asked, id)) {
 		strlist_add(&names, infra_node(asked, id, NODE_NAME));
 		compare_node(asked, id, present, ret);
