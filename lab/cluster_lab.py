@@ -14,6 +14,9 @@ import time
 
 from clusterlab_lib import LabError
 
+NO_PARKING = object()
+SHORT_HEARTBEAT_MS = 2800       # for tests that wait for the second deadline
+
 NGINX = """worker_processes 1; pid /run/nginx-%(name)s.pid; error_log /var/log/nginx-%(name)s.log;
 events { worker_connections 512; }
 http { access_log off; server { listen 80; location / { default_type text/plain; return 200 "%(node)s\\n"; } } }
@@ -68,8 +71,13 @@ class Cluster:
     def __init__(self, lab, stage):
         self.lab, self.stage = lab, stage
 
-    def up(self, nodes=3, clients=1, timeout=60, setup=None):
-        """setup: a script that each node runs before its cluster software starts.  It has to call /usr/cluster/lib/sc/lab-setup."""
+    def up(self, nodes=3, clients=1, timeout=60, setup=None, heartbeat_ms=None):
+        """setup: a script that each node runs before its cluster software starts.  It has to call /usr/cluster/lib/sc/lab-setup.
+        heartbeat_ms: heartbeat_timeout; NO_PARKING: nodes panic at the end of their lease."""
+        if heartbeat_ms is NO_PARKING:
+            heartbeat_ms = 800 if nodes == 2 else 340           # the default takeover_time
+        if heartbeat_ms:
+            self.lab.variables["HEARTBEAT_TIMEOUT"] = str(heartbeat_ms)
         self.lab.up(nodes=nodes, clients=clients, stage=self.stage,
                     setup=setup or os.path.join(self.stage, "usr/cluster/lib/sc/lab-setup"))
         self.wait_members(timeout=timeout)

@@ -210,6 +210,7 @@ class Lab:
         self.cgroup = root / self.name if root else None
         self.helper = _helper()
         self._lock_fd = None
+        self.variables = {}             # more environment for programs in the nodes
 
     # ---- state ----
 
@@ -326,7 +327,8 @@ class Lab:
     def _environment(self, name):
         """The variables for the node: the terminal, and the names of the lab and its nodes."""
         keep = {key: os.environ[key] for key in ("TERM", "PS1") if key in os.environ}
-        return {**keep, "LAB": self.name, "LAB_NODE": name, "LAB_NODES": " ".join(_names(self.config()["nodes"], 0))}
+        return {**keep, **self.variables, "LAB": self.name, "LAB_NODE": name,
+                "LAB_NODES": " ".join(_names(self.config()["nodes"], 0))}
 
     # ---- life of a lab ----
 

@@ -10,7 +10,7 @@ import pytest
 from conftest import BUILD
 
 from clusterlab_lib import Lab, LabError
-from cluster_lab import Client, Cluster
+from cluster_lab import NO_PARKING, Client, Cluster
 
 GROUP = "web-rg"
 
@@ -34,7 +34,7 @@ esac
 def whole(lab_name):
     cluster = Cluster(Lab(lab_name), str(BUILD / "stage"))
     try:
-        cluster.up(nodes=3)
+        cluster.up(nodes=3, heartbeat_ms=NO_PARKING)            # test_parking.py has the others
         cluster.web(GROUP, "app1")
         yield cluster
     finally:

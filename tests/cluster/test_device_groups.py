@@ -5,7 +5,7 @@ import pytest
 from conftest import BUILD, do
 
 from clusterlab_lib import Lab
-from cluster_lab import Cluster
+from cluster_lab import SHORT_HEARTBEAT_MS, Cluster
 
 FSTAB = "/dev/did/dsk/d1 /data ext4 noauto 0 0\n"
 
@@ -15,7 +15,7 @@ def cluster(lab_name):
     cluster = Cluster(Lab(lab_name), str(BUILD / "stage"))
     lab = cluster.lab
     try:
-        cluster.up(nodes=3)
+        cluster.up(nodes=3, heartbeat_ms=SHORT_HEARTBEAT_MS)
         lab.disk_add("shared", "32M", kind="scsi", wwid="naa.6001405aaaaaaaaa")
         do(cluster, "cldevice populate")
         lab.exec("node1", "mkfs.ext4", "-q", lab.disk_device("node1", "shared"))

@@ -7,7 +7,7 @@ import pytest
 
 from conftest import BUILD
 
-from cluster_lab import Cluster
+from cluster_lab import NO_PARKING, Cluster
 from clusterlab_lib import Lab
 
 GROUP = "web-rg"
@@ -26,7 +26,7 @@ exit 0
 def cluster(lab_name):
     cluster = Cluster(Lab(lab_name), str(BUILD / "stage"))
     try:
-        cluster.up(nodes=3, clients=0)
+        cluster.up(nodes=3, clients=0, heartbeat_ms=NO_PARKING)
         cluster.web(GROUP, "app1")
         yield cluster
     finally:

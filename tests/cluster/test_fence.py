@@ -10,7 +10,7 @@ from conftest import BUILD
 
 import clusterlab_lib
 from clusterlab_lib import Lab
-from cluster_lab import Client, Cluster
+from cluster_lab import SHORT_HEARTBEAT_MS, Client, Cluster
 
 GROUP = "web-rg"
 # An agent for a simulated power switch on the host.  It writes a request file and waits for the answer.
@@ -72,7 +72,7 @@ def install(cluster, name, text):
 def whole(lab_name):
     cluster = Cluster(Lab(lab_name), str(BUILD / "stage"))
     try:
-        cluster.up(nodes=3)
+        cluster.up(nodes=3, heartbeat_ms=SHORT_HEARTBEAT_MS)
         cluster.web(GROUP, "app1")
         for name, text in (("fence_lab", AGENT), ("fence_broken", BROKEN), ("fence_liar", LIAR)):
             install(cluster, name, text)

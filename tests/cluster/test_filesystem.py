@@ -7,7 +7,7 @@ from conftest import BUILD, do
 from writer import Writer
 
 from clusterlab_lib import Lab, LabError
-from cluster_lab import Cluster
+from cluster_lab import SHORT_HEARTBEAT_MS, Cluster
 
 
 @pytest.fixture(scope="module")
@@ -15,7 +15,7 @@ def cluster(lab_name):
     cluster = Cluster(Lab(lab_name), str(BUILD / "stage"))
     lab = cluster.lab
     try:
-        cluster.up(nodes=3)
+        cluster.up(nodes=3, heartbeat_ms=SHORT_HEARTBEAT_MS)
         lab.disk_add("shared", "64M", kind="scsi", wwid="naa.6001405aaaaaaaaa")
         lab.disk_add("second", "16M", kind="scsi", wwid="naa.6001405bbbbbbbbb")
         do(cluster, "cldevice populate")

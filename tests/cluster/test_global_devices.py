@@ -8,6 +8,7 @@ from conftest import do
 from writer import Writer
 
 from clusterlab_lib import LabError
+from cluster_lab import SHORT_HEARTBEAT_MS
 
 DISK, DIRECT, GROUP = "/dev/global/dsk/d1", "/dev/did/dsk/d1", "global-d1-rg"
 MIB = 1 << 20
@@ -26,7 +27,7 @@ def share(cluster):
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster):
-    cluster = make_cluster(nodes=3)
+    cluster = make_cluster(nodes=3, heartbeat_ms=SHORT_HEARTBEAT_MS)
     cluster.lab.disk_add("data", "32M", nodes="1,2", wwid="naa.6001405aaaaaaaaa")
     table = b"".join(struct.pack("<4xB3xII", 0x83, start // 512, size // 512) for start, size in PARTITIONS)
     sector = bytes(446) + table.ljust(64, b"\0") + b"\x55\xaa"

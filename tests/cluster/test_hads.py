@@ -8,6 +8,8 @@ import pytest
 
 from conftest import SOURCE, do
 
+from cluster_lab import SHORT_HEARTBEAT_MS
+
 RECORDER = r"""#!/bin/sh
 # METHOD MASTERED NOT_MASTERED SECONDS
 ip addr show dev eth0 | grep -q 10.88.0.201 && net=up || net=down
@@ -22,7 +24,7 @@ METHODS = "start start_net stop_net stop abort_net abort fm_init fm_start fm_sto
 def cluster(make_cluster):
     if not os.path.exists("/dev/loop-control") or not shutil.which("mkfs.ext4", path="/usr/sbin:/sbin"):
         pytest.skip("this machine has no loop devices, or no mkfs.ext4")
-    cluster = make_cluster(nodes=3)
+    cluster = make_cluster(nodes=3, heartbeat_ms=SHORT_HEARTBEAT_MS)
     shared = cluster.lab.disks / "shared"
     for method in METHODS:
         (shared / method).write_text(RECORDER)

@@ -4,10 +4,12 @@ import json
 
 import pytest
 
+from cluster_lab import NO_PARKING
+
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster):
-    return make_cluster(nodes=2)
+    return make_cluster(nodes=2, heartbeat_ms=NO_PARKING)
 
 
 @pytest.mark.parametrize("line, lines", [

@@ -8,7 +8,7 @@ import pytest
 from conftest import BUILD
 
 from clusterlab_lib import Lab
-from cluster_lab import Client, Cluster
+from cluster_lab import NO_PARKING, Client, Cluster
 
 GROUP = "web-rg"
 PORTAL_PORT = 3260
@@ -56,7 +56,7 @@ LONG = [pytest.param(kind, marks=pytest.mark.long) for kind in (iscsi, quorum_se
 def whole(request, lab_name):
     cluster = Cluster(Lab(f"{lab_name[:24]}-{request.param.__name__[:4]}".replace("_", "")), str(BUILD / "stage"))
     try:
-        cluster.up(nodes=2)
+        cluster.up(nodes=2, heartbeat_ms=NO_PARKING)
         cluster.cmd("node1", "clquorum", "add", *request.param(cluster), "d1", check=True)
         cluster.web(GROUP, "app1")
         yield cluster

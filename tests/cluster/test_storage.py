@@ -10,6 +10,8 @@ import pytest
 
 from conftest import do
 
+from cluster_lab import SHORT_HEARTBEAT_MS
+
 BIN = "/usr/lib/postgresql/15/bin"
 POSTGRES = f"setpriv --reuid=postgres --regid=postgres --init-groups {BIN}/postgres -D /pgdata/data"
 # Shuts down ext4 without writing its log: all data that was not synced is lost, as after a power cut (EXT4_IOC_SHUTDOWN).
@@ -30,7 +32,7 @@ printf "listen_addresses = '*'\\nunix_socket_directories = ''\\n" >>/pgdata/data
 def cluster(make_cluster):
     if not os.path.exists("/dev/loop-control") or not shutil.which("mkfs.ext4", path="/usr/sbin:/sbin"):
         pytest.skip("this machine has no loop devices, or no mkfs.ext4")
-    cluster = make_cluster(nodes=3)
+    cluster = make_cluster(nodes=3, heartbeat_ms=SHORT_HEARTBEAT_MS)
     for disk, size in (("d1", "16M"), ("d2", "16M"), ("pg", "160M")):
         subprocess.run(["truncate", "-s", size, cluster.lab.disks / "shared" / disk], check=True)
         cluster.lab.exec("node1", "mkfs.ext4", "-q", f"/shared/{disk}")

@@ -373,7 +373,7 @@ def test_it_returns_after_a_crash(manager, users, process, status):
 def test_without_quorum_and_without_clusterd_it_shows_the_last_state(manager, users):
     until(manager, lambda: manager.lab.disk_path("node3", "/var/cluster/web/state.json").exists())
     manager.lab.partition("1,2|3")
-    manager.lab.wait_end("node3")
+    manager.lab.crash("node3")
     manager.lab.boot("node3")
     manager.wait_alive("node3")
     session = manager.login("operate", "node3")

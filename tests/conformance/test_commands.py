@@ -691,6 +691,8 @@ def node(**changes):
     ({"takeover_time_ms": -1}, "is outside"),
     ({"takeover_time_ms": 10**12}, "is outside"),
     ({"takeover_time_ms": "640"}, "not a whole number"),
+    ({"heartbeat_timeout_ms": 1000}, "from 2640 to 120000, or equal to takeover_time_ms"),
+    ({"heartbeat_timeout_ms": "10000"}, "is a whole number"),
     ({"cluster_id": "demo"}, "is not a 32-bit number"),
     ({"cluster_id": "0x1FFFFFFFF"}, "is not a 32-bit number"),
     ({"nodes": None}, 'has no "nodes"'),

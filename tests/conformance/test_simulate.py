@@ -146,6 +146,7 @@ def test_json(root, run):
         explained = json.loads(run("clrg", "explain", "--json", "db-rg").stdout)[0]
     assert [(m["do"], m["node"], m["why"]) for m in explained.pop("moves")] == [
         ("online", "alpha", "switched by root@alpha"), ("offline", "a node that is gone", "third"), ("online", "a node that is gone", "second")]
+    assert explained.pop("takeover") == db["takeover"] == {"after_ms": 640, "when": "after 0.64 s", "protection": "no shared data", "cure": ""}
     assert explained == EXPLAINED["db-rg"]
 
 

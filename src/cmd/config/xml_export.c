@@ -211,7 +211,8 @@ static void add_group(xmlNode *list, const json_t *group)
 		add_with(resources, "resourcegroupResource", "resourceRef", ju_str(v, "name", ""));
 	props = add(one, "propertyList");
 	json_object_foreach(ju_obj(group, "properties"), key, v)
-		if (!is_one_of(key, elsewhere)) {
+		/* Release 0.1.0 refuses Takeover_after. */
+		if (!is_one_of(key, elsewhere) && !(streq(key, "Takeover_after") && streq(json_string_value(v), "Auto"))) {
 			xmlNode *property = add_property(props, key, json_string_value(v));
 
 			if (is_one_of(key, told_only))
