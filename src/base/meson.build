@@ -1,7 +1,7 @@
 # base depends on no other folder.  varlink is a separate library, because it needs the event loop.
 base = static_library('base',
   'buf.c', 'core.c', 'dependency.c', 'disk_names.c', 'err.c', 'fence_agent.c', 'infrastructure.c', 'json.c', 'lines.c', 'log.c', 'mem.c', 'message.c', 'paths.c', 'plain.c', 'program.c', 'quota.c', 'record.c',
-  'file.c', 'secret.c', 'type_name.c',
+  'file.c', 'secret.c', 'service_clock.c', 'type_name.c',
   include_directories: inc, dependencies: [jansson, dependency('threads')], pic: true)
 base_dep = declare_dependency(link_with: base, include_directories: inc,
   dependencies: [jansson, dependency('threads')])

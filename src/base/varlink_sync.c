@@ -1,14 +1,14 @@
-/* The blocking client, for commands and libraries.  It uses poll(2) with a deadline on the monotonic clock.  It has no threads, no
+/* The blocking client, for commands and libraries.  It uses poll(2) with a deadline on the service clock.  It has no threads, no
  * signals and no state outside the connection object, so a library may use it inside any program. */
 #include "base/varlink.h"
 
 #include <errno.h>
 #include <poll.h>
 #include <sys/time.h>
-#include <time.h>
 
 #include "base/buf.h"
 #include "base/json.h"
+#include "base/service_clock.h"
 #include "base/varlink_wire.h"
 
 #define NO_DEADLINE UINT64_MAX
@@ -88,13 +88,8 @@ json_t *vl_wire_parse(const char *text, size_t len)
 	return object;
 }
 
-static uint64_t now_ms(void)
-{
-	struct timespec ts;
-
-	clock_gettime(CLOCK_MONOTONIC, &ts);
-	return (uint64_t)ts.tv_sec * 1000 + (uint64_t)ts.tv_nsec / 1000000;
-}
+/* An agent may be frozen between two steps of a call. */
+static uint64_t now_ms(void) { return (uint64_t)service_clock_ms(); }
 
 static uint64_t deadline_in(int timeout_ms)
 {

@@ -7,6 +7,7 @@
 #include "base/json.h"
 #include "base/log.h"
 #include "base/paths.h"
+#include "base/service_clock.h"
 #include "dsdl/command.h"
 #include "dsdl/pmf_client.h"
 #include "foreign/ocf_resource.h"
@@ -179,7 +180,7 @@ static int launch_and_wait(const struct ocf_resource *rs, const struct method *m
 	r = pmf_start_tag(tag, err);
 	if (r < 0)
 		return r;
-	if (poll(&(struct pollfd) { fd, POLLIN }, 1, left_ms(end)) == 0)
+	if (service_clock_poll(&(struct pollfd) { fd, POLLIN }, 1, end) == 0)
 		return err_set(err, -ETIMEDOUT, "%s start did not end within Start_timeout", rs->agent.name);
 	if (read(fd, &result, sizeof result) != sizeof result)
 		return err_set(err, -EIO, "%s start was interrupted", rs->agent.name);

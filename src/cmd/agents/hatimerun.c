@@ -13,6 +13,7 @@
 
 #include "base/buf.h"
 #include "base/macros.h"
+#include "base/service_clock.h"
 #include "cmd/cmd.h"
 #include "cmd/agents/signame.h"
 
@@ -24,13 +25,7 @@ struct options {
 	bool leave, verbose, from_exec;
 };
 
-static uint64_t now_ms(void)
-{
-	struct timespec ts;
-
-	clock_gettime(CLOCK_MONOTONIC, &ts);
-	return (uint64_t)ts.tv_sec * 1000 + (uint64_t)ts.tv_nsec / 1000000;
-}
+static uint64_t now_ms(void) { return (uint64_t)service_clock_ms(); }
 
 static void say_if_verbose(const struct options *o, const char *fmt, ...) _printf_(2, 3);
 static void say_if_verbose(const struct options *o, const char *fmt, ...)
