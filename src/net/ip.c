@@ -41,6 +41,15 @@ void net_ip_from_sockaddr(const struct sockaddr *sa, struct net_ip *ret)
 		memcpy(ret->bytes, &((const struct sockaddr_in6 *)(const void *)sa)->sin6_addr, 16);
 }
 
+struct net_ip net_ip_from_words(const uint32_t word[4])
+{
+	bool is_ip4 = !word[0] && !word[1] && word[2] == htonl(0xffff);
+	struct net_ip ip = { .family = is_ip4 ? AF_INET : AF_INET6 };
+
+	memcpy(ip.bytes, is_ip4 ? &word[3] : word, net_ip_size(&ip));
+	return ip;
+}
+
 void net_ip_to_sockaddr(const struct net_ip *ip, uint16_t port, struct sockaddr_storage *ret, socklen_t *ret_len)
 {
 	struct sockaddr_in v4 = { .sin_family = AF_INET, .sin_port = htons(port) };

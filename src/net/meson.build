@@ -7,6 +7,9 @@ net = static_library('net', 'addr.c', 'announce.c', 'move.c', 'private.c',
   include_directories: inc, dependencies: [announce_frame_dep, nl3, nl_route])
 net_dep = declare_dependency(link_with: net, dependencies: [announce_frame_dep, nl3, nl_route])
 
+net_guard = static_library('net_guard', 'guard.c', include_directories: inc, dependencies: [net_dep, gate_dep])
+net_guard_dep = declare_dependency(link_with: net_guard, dependencies: [net_dep, gate_dep])
+
 dispatch_plan = static_library('dispatch_plan', 'dispatch/plan.c', include_directories: inc, dependencies: [net_ip_dep])
 dispatch_plan_dep = declare_dependency(link_with: dispatch_plan, dependencies: [net_ip_dep])
 
@@ -16,5 +19,5 @@ dispatch_program = custom_target('dispatch_program.h', input: 'dispatch/dispatch
   command: [files('dispatch/compile'), 'dispatch_program', '-I' + meson.project_source_root() / 'src', '-idirafter',
             '/usr/include/' + run_command(cc.cmd_array(), '-print-multiarch', check: true).stdout().strip(), '@INPUT@'])
 dispatch = static_library('dispatch', 'dispatch/kernel.c', dispatch_program, include_directories: inc,
-  dependencies: [dispatch_plan_dep, net_dep, libbpf])
-dispatch_dep = declare_dependency(link_with: dispatch, dependencies: [dispatch_plan_dep, net_dep, libbpf])
+  dependencies: [dispatch_plan_dep, net_guard_dep, libbpf])
+dispatch_dep = declare_dependency(link_with: dispatch, dependencies: [dispatch_plan_dep, net_guard_dep, libbpf])

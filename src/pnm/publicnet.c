@@ -10,6 +10,7 @@
 #include "base/json.h"
 #include "base/log.h"
 #include "base/paths.h"
+#include "net/guard.h"
 #include "net/move.h"
 #include "pnm/probe.h"
 
@@ -66,7 +67,7 @@ static void run_job(uv_work_t *work)
 		set_up(job->adapter);
 	else if (job->what == JOB_PING)
 		probe_send(job->ping, job->adapter, &job->hosts);
-	else if (job->what == JOB_MOVE)
+	else if (job->what == JOB_MOVE && net_guard_adapters(&job->err) == 0)
 		(void)net_move(job->from, job->adapter, &job->err);
 	if (job->what == JOB_MOVE || job->what == JOB_ANNOUNCE)
 		net_announce(job->adapter);

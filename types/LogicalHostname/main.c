@@ -5,6 +5,7 @@
 #include "LogicalHostname/lh.h"
 #include "base/json.h"
 #include "base/log.h"
+#include "net/guard.h"
 
 /* An address that is up but not in the record was not added by this resource: it belongs to the node, or was added by hand. */
 static int check_not_foreign(const struct net *net, const struct lh_addresses *wanted, const struct lh_record *record,
@@ -86,6 +87,8 @@ static int remove_all(struct net *net, const struct lh_record *record, struct er
 
 		if (n > 0)
 			log_info("address %s is down", net_ip_text(&record->v[i], text));
+		if (n >= 0)
+			net_unguard(GATE_ON_ADAPTER, &record->v[i]);
 		r = n < 0 ? n : r;              /* remove the other addresses in any case */
 	}
 	return r;
@@ -126,6 +129,8 @@ static int start(struct method *m, struct err *err)
 	for (size_t i = 0; i < wanted.n; i++)
 		record.v[i] = wanted.v[i].ip;
 	r = lh_record_write(m->rs, &record, err);
+	if (r == 0)
+		r = net_guard(GATE_ON_ADAPTER, record.v, record.n, err);
 	if (r == 0)
 		r = add_all(net, &wanted, err);
 	if (r < 0) {

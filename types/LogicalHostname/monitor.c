@@ -13,8 +13,10 @@
 #include "base/json.h"
 #include "base/log.h"
 #include "base/paths.h"
+#include "base/service_clock.h"
 #include "base/varlink.h"
 #include "lib/ask.h"
+#include "net/guard.h"
 
 #define TRY_MS       100                /* delay before the next try to restore an address: the interface may be coming up again */
 #define TRY_MAX_MS   2000               /* the delay doubles after each try, up to this value */
@@ -61,6 +63,8 @@ static int put_back(struct net *net, const struct net_ip *ip, const char *name, 
 		return r;
 	announce_excuse(announce, lh_is_remains_of_dead_node, net);
 	r = announce_probe(announce, ANNOUNCE_PROBE_WAIT_MS, err);
+	if (r == 0)
+		r = net_guard(GATE_ON_ADAPTER, ip, 1, err);
 	if (r == 0)
 		r = net_add(net, ip, on, prefix, err);
 	if (r < 0 && r != -EEXIST)
@@ -149,8 +153,6 @@ static void give_over(struct guard *g, int64_t now, const struct err *why)
 		log_err("No other node can run the group: %s", scha_strerror(e));
 }
 
-static int64_t now_ms(void) { return gethrtime() / 1000000; }
-
 static int watch_networks(struct guard *g, struct err *err)
 {
 	int r = vl_conn_open(path_state(PATH_CLUSTERD_SOCK), ASK_TIMEOUT_MS, &g->cluster, err);
@@ -193,8 +195,8 @@ int lh_monitor(struct method *m, const char *kind, struct err *err)
 			recover(&g);
 			pause_ms = -1;
 		} else {
-			g.lost_ms = g.lost_ms ? g.lost_ms : now_ms();
-			give_over(&g, now_ms(), &why);
+			g.lost_ms = g.lost_ms ? g.lost_ms : service_clock_ms();
+			give_over(&g, service_clock_ms(), &why);
 			pause_ms = pause_ms < 0 ? TRY_MS : MIN(2 * pause_ms, TRY_MAX_MS);
 		}
 		do {

@@ -10,6 +10,7 @@
 
 #include "base/json.h"
 #include "dispatch_program.h"
+#include "net/guard.h"
 
 #define PRIORITY 0x5043                 /* of our filters, so that those of others stay */
 
@@ -23,6 +24,8 @@ struct dispatch_kernel {
 	size_t   attached_count;
 	struct net_ip *own;
 	size_t   own_count;
+	struct net_ip *guarded;         /* behind the gate: the addresses of all services, and `own` */
+	size_t   guarded_count;
 	bool     waits;                 /* an address is not needed any more, but still has connections */
 };
 
@@ -259,6 +262,19 @@ static void detach(unsigned ifindex)
 	(void)bpf_tc_detach(&hook, &options);           /* fails if the adapter is gone */
 }
 
+int dispatch_kernel_detach_all(struct err *err)
+{
+	struct if_nameindex *adapters = if_nameindex();
+
+	if (!adapters)
+		return err_set(err, -errno, "cannot list the adapters: %s", strerror(errno));
+	(void)libbpf_set_print(quiet);
+	for (const struct if_nameindex *a = adapters; a->if_index; a++)
+		detach(a->if_index);
+	if_freenameindex(adapters);
+	return 0;
+}
+
 static bool is_public(const struct net *net, const struct dispatch_paths *paths, unsigned ifindex)
 {
 	const struct net_if *on = net_if_find(net, ifindex);
@@ -411,6 +427,56 @@ static int set_own(struct dispatch_kernel *k, struct net *net, const struct disp
 	return 0;
 }
 
+/* ---- the gate ---- */
+
+static bool has_service(const struct dispatch_plan *plan, const struct net_ip *ip)
+{
+	const struct dispatch_ip wanted = dispatch_ip_from(ip);
+
+	for (size_t i = 0; i < plan->row_count; i++)
+		if (memcmp(&plan->rows[i].service.ip, &wanted, sizeof wanted) == 0)
+			return true;
+	return false;
+}
+
+static int guard(struct dispatch_kernel *k, const struct net_ip *ip, struct err *err)
+{
+	int r;
+
+	if (has(k->guarded, k->guarded_count, ip))
+		return 0;
+	r = net_guard(GATE_DISPATCHED, ip, 1, err);
+	if (r < 0)
+		return r;
+	k->guarded = xrealloc(k->guarded, (k->guarded_count + 1) * sizeof *k->guarded);
+	k->guarded[k->guarded_count++] = *ip;
+	return 0;
+}
+
+/* A node passes packets on for an address that it does not have, too. */
+static int guard_all(struct dispatch_kernel *k, const struct dispatch_plan *plan, struct err *err)
+{
+	int r = 0;
+
+	for (size_t i = 0; i < plan->own_count && r == 0; i++)
+		r = guard(k, &plan->own[i], err);
+	for (size_t i = 0; i < plan->row_count && r == 0; i++) {
+		const struct net_ip ip = net_ip_from_words(plan->rows[i].service.ip.word);
+
+		r = guard(k, &ip, err);
+	}
+	return r;
+}
+
+static void unguard_old(struct dispatch_kernel *k, const struct dispatch_plan *plan)
+{
+	for (size_t i = 0; i < k->guarded_count; i++)
+		if (!has(k->own, k->own_count, &k->guarded[i]) && !has_service(plan, &k->guarded[i])) {
+			net_unguard(GATE_DISPATCHED, &k->guarded[i]);
+			k->guarded[i--] = k->guarded[--k->guarded_count];
+		}
+}
+
 /* ---- all of it ---- */
 
 static void remove_all(struct dispatch_kernel *k)
@@ -435,11 +501,14 @@ int dispatch_kernel_apply(struct dispatch_kernel *k, const struct dispatch_plan 
 	int r = net_new(&net, err);
 
 	if (r == 0)
+		r = guard_all(k, plan, err);
+	if (r == 0)
 		r = set_own(k, net, plan, err);
 	if (r < 0)
 		return r;
 	if (!plan->group_count) {
 		remove_all(k);
+		unguard_old(k, plan);
 		return 0;
 	}
 	r = load(k, plan, paths->self, err);
@@ -447,6 +516,7 @@ int dispatch_kernel_apply(struct dispatch_kernel *k, const struct dispatch_plan 
 		return r;
 	fill_hops(k, net, paths);
 	r = fill_tables(k, plan, err);
+	unguard_old(k, plan);
 	if (r == 0)
 		r = attach_all(k, net, paths, err);
 	if (r == 0)
