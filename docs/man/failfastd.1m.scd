@@ -15,10 +15,24 @@ failfastd guards the daemons that register with it: *clusterd*(1m) and *pmfd*(1m
 
 failfastd also holds the lease. Without a lease the node may not run services. failfastd sends small datagrams to the other nodes on every link of the
 interconnect (UDP port 5404), and confirms theirs. When no majority of the cluster has confirmed this node for some hundred milliseconds, failfastd
-panics the node, because the other nodes take over its services. *cluster timers* shows the exact time.
+parks or panics the node, because the other nodes take over its services. *cluster timers* shows the exact time.
 
 failfastd runs with real-time priority and locked memory, and the out-of-memory killer cannot kill it. It starts before all
 other cluster software.
+
+# PARKING
+
+With the cluster property *heartbeat\_timeout*, a node parks at the end of its lease. The kernel drops the packets of its services and of its
+logical and shared addresses, and failfastd freezes the services. When a majority confirms the node again, it goes on with all its connections.
+If the other nodes went on without it, it ends its services and joins again, see *clusterd*(1m).
+
+A node panics instead, and failfastd logs why, when:
+
+- the kernel has no eBPF or no cgroup2;
+- an adapter has the qdisc _ingress_ instead of _clsact_, or an egress filter of another kind at priority 1;
+- a process of a service has left the cgroup of *pmfd*(1m), as it does with *su*(1).
+
+Each adapter has a filter with the name gate\_adapter, which *tc filter show dev eth0 egress* shows. Do not remove it.
 
 # WHY A NODE ENDS
 
@@ -41,6 +55,12 @@ for it:_
 |  the lease is over and clusterd noticed it first
 :  CMM: The lease of this node ran out; aborting.
 :  as above
+|  the node cannot be parked
+:  Failfast: Aborting because the services of this node cannot be frozen or thawed.
+:  the kernel log
+|  the clean-up before a rejoin failed, or took more than 8 seconds
+:  Cannot rejoin: WHY (or: a process of a service does not end; or: "clusterd" has not ended the services of this node in time)
+:  a process that waits for a disk; a file system that was mounted after clusterd started
 |  failfastd died or hangs, and clusterd noticed it
 :  Failfast: Aborting because "failfastd" died. (or: hangs; or: has not ended it)
 :  the kernel log
@@ -113,6 +133,9 @@ _/var/cluster/logs/failfast.log_
 
 _/run/cluster/failfastd.sock_
 	The socket where the guarded daemons register; for root only.
+
+_/run/cluster/gate_, _/run/cluster/service-clock_
+	Shared memory: where the kernel has the programs that drop packets, and how long the node was parked.
 
 # EXAMPLES
 

@@ -7,7 +7,7 @@
  *
  * failfastd notices the death of the process when the descriptor is closed.  A child that inherits it would hide that.  So the
  * descriptor is close-on-exec, and a child that does not exec has to close it.  This library allocates no memory and starts no
- * thread.  After the registration only failfast_goodbye() and failfast_show() may block. */
+ * thread.  After the registration only failfast_goodbye(), failfast_show() and the calls that wait for an answer may block. */
 #pragma once
 #include <stdatomic.h>
 
@@ -33,6 +33,9 @@ int failfast_goodbye(int fd);
 /* Panics the node now.  Returns 0 when the request was sent: the caller should stop working. */
 int failfast_panic(int fd, const char *reason);
 
+/* For pmfd: freezer_fd is cgroup.freeze of the cgroup that has all services.  The caller still closes it.  Waits for the answer. */
+int failfast_give_freezer(int fd, int freezer_fd);
+
 /* ---- the lease of this node; only for clusterd.  The structs are explained in lease/lease.h.  Results as of failfast_alive(). ---- */
 
 #define FAILFAST_LINKS_MAX 8
@@ -52,6 +55,12 @@ int failfast_tell_setting(int fd, const struct lease_setting *setting);
 int failfast_tell_members(int fd, const struct lease_members *members);
 int failfast_tell_count(int fd, const struct lease_count *count);
 int failfast_tell_acts(int fd, bool acts);
+int failfast_tell_load(int fd, enum lease_load load);
+/* Parks the node for good, and ends its beats.  The node panics unless failfast_end_rejoin() follows within FAILFAST_REJOIN_MS.  -EBUSY: the node
+ * holds more than processes and addresses, or cannot park.  Both wait for the answer. */
+#define FAILFAST_REJOIN_MS 8000
+int failfast_begin_rejoin(int fd);
+int failfast_end_rejoin(int fd);
 /* Call it when fd is readable.  1: a report; 0: none; -EPIPE: failfastd is dead. */
 int failfast_read_report(int fd, struct lease_report *ret);
 
@@ -64,5 +73,9 @@ struct failfast_shown {
 	_Atomic uint64_t heard_ns[NODE_ID_MAX + 1];     /* the last beat of each member; 0: none */
 	_Atomic nodeset  loses_long[FAILFAST_LINKS_MAX];        /* nodes whose packets of 1500 bytes are lost on that link */
 	_Atomic uint64_t stranger_ns[NODE_ID_MAX + 1];  /* the last beat of each node that is not configured; 0: none */
+	_Atomic bool     parks;                         /* the end of the lease parks this node */
+	_Atomic bool     parked;                        /* the gate is closed, and the services are frozen */
+	_Atomic uint64_t openings;                      /* how often the gate was closed and has opened again */
+	char             why_unparkable[LEASE_REASON_MAX];      /* "": the gate and the freezer work */
 };
 int failfast_show(int fd, const struct failfast_shown **ret, struct err *err);

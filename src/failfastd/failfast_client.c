@@ -99,6 +99,18 @@ int failfast_panic(int fd, const char *reason)
 	return message_send(fd, &message, MSG_DONTWAIT);
 }
 
+int failfast_give_freezer(int fd, int freezer_fd)
+{
+	union { struct cmsghdr header; char room[CMSG_SPACE(sizeof(int))]; } control = { 0 };
+	struct ff_message message = { .type = FF_FREEZER };
+	struct iovec data = { &message, sizeof message };
+	struct msghdr out = { .msg_iov = &data, .msg_iovlen = 1, .msg_control = &control, .msg_controllen = sizeof control };
+
+	control.header = (struct cmsghdr) { .cmsg_level = SOL_SOCKET, .cmsg_type = SCM_RIGHTS, .cmsg_len = CMSG_LEN(sizeof(int)) };
+	memcpy(CMSG_DATA(&control.header), &freezer_fd, sizeof freezer_fd);
+	return sendmsg(fd, &out, MSG_NOSIGNAL) < 0 ? -errno : message_answer(fd);
+}
+
 /* ---- the lease ---- */
 
 static int lease_tell(int fd, enum ff_type type, const void *data, size_t bytes)
@@ -124,6 +136,23 @@ int failfast_tell_acts(int fd, bool acts)
 
 	return lease_tell(fd, FF_ACT, &value, sizeof value);
 }
+
+int failfast_tell_load(int fd, enum lease_load load)
+{
+	uint64_t value = load;
+
+	return lease_tell(fd, FF_LOAD, &value, sizeof value);
+}
+
+static int ask(int fd, enum ff_type type)
+{
+	int r = message_send(fd, &(struct ff_message) { .type = type }, 0);
+
+	return r < 0 ? r : message_answer(fd);
+}
+
+int failfast_begin_rejoin(int fd)       { return ask(fd, FF_REJOIN_BEGIN); }
+int failfast_end_rejoin(int fd)         { return ask(fd, FF_REJOIN_END); }
 
 int failfast_read_report(int fd, struct lease_report *ret)
 {

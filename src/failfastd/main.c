@@ -1,7 +1,8 @@
-/* failfastd: panics this node when a guarded process (clusterd, pmfd) has died or hangs, or when the lease of the node is over.
+/* failfastd: panics this node when a guarded process (clusterd, pmfd) has died or hangs, or when the lease of the node is over and
+ * the node cannot park.
  *
  * It is locked in memory, has real-time priority, and allocates nothing after start, because it must work when nothing else does.
- * core.c and src/lease decide, panic.c resets the node; this file has the sockets, the timer and the signals.
+ * core.c and src/lease decide, parking.c parks the node, panic.c resets it; this file has the sockets, the timer and the signals.
  *
  * Each turn of the loop handles messages and beats before deadlines.  So messages that waited in a socket while this process could not
  * run still count: a message carries its own absolute deadline, and a confirmation the number of its beat. */
@@ -26,6 +27,7 @@
 #include "base/paths.h"
 #include "failfastd/core.h"
 #include "failfastd/panic.h"
+#include "failfastd/parking.h"
 #include "failfastd/protocol.h"
 #include "failfastd/say.h"
 #include "failfastd/watchdog.h"
@@ -36,6 +38,7 @@
 #define STACK_BYTES        (64 << 10)   /* touched once, so that it is resident */
 
 #define PAUSE_NS           100000000ull /* if a timer fires this late, the machine was paused */
+#define LOOK_NS            1000000000ull        /* the timer fires at least this often before a deadline, so that it shows a pause */
 
 enum { FD_LISTEN, FD_TIMER, FD_SIGNAL, FD_LINKS, FD_CLIENTS = FD_LINKS + FAILFAST_LINKS_MAX, FD_COUNT = FD_CLIENTS + FF_CLIENTS_MAX };
 
@@ -51,6 +54,11 @@ struct daemon {
 	int             holder;                 /* the client that controls the lease: clusterd; -1: none */
 	int             shown_fd;
 	struct failfast_shown *shown;
+	struct parking  parking;
+	bool            acts;                   /* as clusterd has told it */
+	enum lease_load load;                   /* as clusterd has told it */
+	uint64_t        rejoin_ns;              /* the clean-up of clusterd must be done by then; 0: there is none */
+	uint64_t        woke_ns;                /* the end of the last pause of the machine */
 	bool            done;
 };
 
@@ -66,9 +74,79 @@ static uint64_t now_ns(void) { return clock_ns(CLOCK_MONOTONIC); }
 
 static _Noreturn void end_node(struct daemon *d, const char *reason)
 {
+	parking_slam(&d->parking);
 	(void)snprintf(d->shown->why, sizeof d->shown->why, "%s", reason);
 	atomic_store(&d->shown->ends, true);
 	node_panic(reason);
+}
+
+/* ---- parking ---- */
+
+static void need_freezer(struct daemon *d, int result)
+{
+	if (result < 0)
+		end_node(d, "Failfast: Aborting because the services of this node cannot be frozen or thawed.");
+}
+
+/* What the lease may count on.  Logs each change of the reason why the node cannot park. */
+static enum lease_load real_load(struct daemon *d)
+{
+	char why[GATE_WHY_MAX];
+	bool works = parking_works(&d->parking, why);
+
+	if (d->holder >= 0 && !streq(why, d->shown->why_unparkable)) {
+		(void)snprintf(d->shown->why_unparkable, sizeof d->shown->why_unparkable, "%s", why);
+		if (works)
+			say(LOG_NOTICE, "this node can park again");
+		else
+			say(LOG_WARNING, "this node cannot park, and panics at the end of its lease: %s", why);
+	}
+	return works ? d->load : LEASE_LOAD_UNPARKABLE;
+}
+
+static void park(struct daemon *d)
+{
+	bool is_new = !d->parking.frozen;
+
+	need_freezer(d, parking_park(&d->parking));
+	if (is_new)
+		say(LOG_WARNING, "the lease is over; this node is parked");
+}
+
+/* A node that has just become unparkable keeps a closed gate until it has a lease or panics. */
+static void let_run(struct daemon *d)
+{
+	uint64_t until = MAX(lease_until_ns(&d->lease), (uint64_t)1);
+	bool was_frozen = d->parking.frozen;
+	bool gated = d->acts && (lease_parks(&d->lease) || (until <= clock_ns(CLOCK_MONOTONIC_RAW) && parking_is_closed(&d->parking)));
+
+	need_freezer(d, parking_run_until(&d->parking, gated ? until : 0));
+	if (was_frozen && !d->parking.frozen && d->acts)
+		say(LOG_NOTICE, "the lease is back; this node goes on");
+}
+
+static int begin_rejoin(struct daemon *d, int client)
+{
+	if (d->holder != client || real_load(d) != LEASE_LOAD_NONE)
+		return -EBUSY;
+	need_freezer(d, parking_hold(&d->parking));
+	lease_leave(&d->lease);
+	d->acts = false;
+	d->load = LEASE_LOAD_UNPARKABLE;
+	d->rejoin_ns = now_ns() + FAILFAST_REJOIN_MS * 1000000ull;
+	ff_core_lease(&d->core, d->slots[client], now_ns(), 0);
+	return 0;
+}
+
+/* The deadline stays, as that of clusterd, until clusterd has started and sets another. */
+static int end_rejoin(struct daemon *d, int client)
+{
+	if (d->holder != client || !d->rejoin_ns)
+		return -EINVAL;
+	ff_core_lease(&d->core, d->slots[client], now_ns(), now_ns() + FAILFAST_REJOIN_MS * 1000000ull);
+	d->rejoin_ns = 0;
+	parking_release(&d->parking);
+	return 0;
 }
 
 /* ---- the lease ---- */
@@ -102,6 +180,9 @@ static void receive_beats(struct daemon *d, size_t link)
 
 static void show_lease(struct daemon *d)
 {
+	atomic_store(&d->shown->parks, lease_parks(&d->lease));
+	atomic_store(&d->shown->parked, d->parking.frozen);
+	atomic_store(&d->shown->openings, d->parking.openings);
 	atomic_store(&d->shown->until_ns, lease_until_ns(&d->lease));
 	atomic_store(&d->shown->sent_ns, lease_sent_ns(&d->lease));
 	FOR_EACH_NODE(id, d->lease.setting.nodes)
@@ -126,16 +207,21 @@ static void check_lease(struct daemon *d)
 {
 	char reason[LEASE_REASON_MAX];
 	uint64_t slept = clock_ns(CLOCK_BOOTTIME), running = now_ns();
+	enum lease_verdict verdict;
 
 	lease_slept(&d->lease, slept > running + PAUSE_NS ? slept - running : 0);
+	lease_set_load(&d->lease, real_load(d));
 	if (lease_beat_due(&d->lease, lease_now_ns()))
 		send_beats(d);
-	switch (lease_judge(&d->lease, lease_now_ns(), reason)) {
-	case LEASE_FINE:
-	case LEASE_PARKED: break;
-	case LEASE_ASK:  send_beats(d); break;
-	case LEASE_OVER: end_node(d, reason);
-	}
+	verdict = lease_judge(&d->lease, lease_now_ns(), reason);
+	if (verdict == LEASE_OVER)
+		end_node(d, reason);
+	if (verdict == LEASE_ASK)
+		send_beats(d);
+	if (lease_is_parked(&d->lease))
+		park(d);
+	else
+		let_run(d);
 	show_lease(d);
 	report_news(d);
 }
@@ -163,7 +249,8 @@ static void lease_message(struct daemon *d, int client, const struct ff_lease_me
 	case FF_SETTING: lease_set(&d->lease, lease_now_ns(), &m->setting); break;
 	case FF_MEMBERS: lease_stop_others(&d->lease, &m->members); break;
 	case FF_COUNT:   lease_recount(&d->lease, lease_now_ns(), &m->count); break;
-	case FF_ACT:     lease_act(&d->lease, m->acts); break;
+	case FF_ACT:     lease_act(&d->lease, d->acts = m->acts); break;
+	case FF_LOAD:    d->load = (enum lease_load)m->load; break;
 	default:         say(LOG_ERR, "message %u is unknown; it is ignored", m->type);
 	}
 }
@@ -173,6 +260,8 @@ static void lease_client_gone(struct daemon *d, int client)
 	if (d->holder != client)
 		return;
 	d->holder = -1;
+	d->acts = false;
+	d->load = LEASE_LOAD_UNPARKABLE;
 	lease_leave(&d->lease);
 }
 
@@ -184,9 +273,13 @@ static void check_deadlines(struct daemon *d)
 	uint64_t now = now_ns(), raw = lease_now_ns(), next, lease_due;
 	struct itimerspec spec = { 0 };
 
-	if (d->due_ns && now > d->due_ns + PAUSE_NS)
+	if (d->due_ns && now > d->due_ns + PAUSE_NS) {
 		ff_core_paused(&d->core, now - d->due_ns);
-
+		d->rejoin_ns += d->rejoin_ns ? now - d->due_ns : 0;
+		d->woke_ns = now;
+	}
+	if (d->rejoin_ns && now >= d->rejoin_ns)
+		end_node(d, "Failfast: Aborting because \"clusterd\" has not ended the services of this node in time.");
 	if (ff_core_due(&d->core, now, reason))
 		end_node(d, reason);
 	if (d->pet_ns && now >= d->pet_ns) {
@@ -194,6 +287,9 @@ static void check_deadlines(struct daemon *d)
 		d->pet_ns = now + d->dog.period_ns;
 	}
 	next = ff_core_deadline(&d->core);
+	if (d->rejoin_ns && (!next || d->rejoin_ns < next))
+		next = d->rejoin_ns;
+	next = MIN(next, now + LOOK_NS);
 	if (d->pet_ns && (!next || d->pet_ns < next))
 		next = d->pet_ns;
 	lease_due = lease_due_ns(&d->lease);
@@ -220,6 +316,8 @@ static void client_lost(struct daemon *d, size_t i)
 {
 	int slot = d->slots[i];
 
+	if (d->holder == (int)i && parking_is_closed(&d->parking))
+		(void)parking_hold(&d->parking);        /* the node panics next, and must not go on before */
 	client_close(d, i);
 	if (slot < 0)
 		return;
@@ -249,7 +347,18 @@ static void client_show(struct daemon *d, size_t i)
 	(void)!sendmsg(d->fds[FD_CLIENTS + i].fd, &out, MSG_DONTWAIT | MSG_NOSIGNAL);   /* as client_answer() */
 }
 
-static void client_message(struct daemon *d, size_t i, const struct ff_message *m)
+/* A client may have read its clock before a pause of the machine, and send the deadline after it. */
+static void client_alive(struct daemon *d, int slot, uint64_t deadline_ns)
+{
+	uint64_t now = now_ns();
+
+	if (deadline_ns && d->woke_ns && now < d->woke_ns + LOOK_NS)
+		deadline_ns = MAX(deadline_ns, now + LOOK_NS);
+	ff_core_lease(&d->core, slot, now, deadline_ns);
+}
+
+/* passed_fd: came with the message; -1: none.  It is taken if it is needed. */
+static void client_message(struct daemon *d, size_t i, const struct ff_message *m, int *passed_fd)
 {
 	char reason[FF_REASON_MAX];
 	int *slot = &d->slots[i], r;
@@ -263,7 +372,14 @@ static void client_message(struct daemon *d, size_t i, const struct ff_message *
 	} else if (m->type == FF_SHOW && *slot >= 0) {
 		client_show(d, i);
 	} else if (m->type == FF_ALIVE && *slot >= 0) {
-		ff_core_lease(&d->core, *slot, now_ns(), m->deadline_ns);
+		client_alive(d, *slot, m->deadline_ns);
+	} else if (m->type == FF_FREEZER && *slot >= 0 && *passed_fd >= 0) {
+		need_freezer(d, parking_set_freezer(&d->parking, TAKE_FD(*passed_fd)));
+		client_answer(d, i, 0);
+	} else if (m->type == FF_REJOIN_BEGIN && *slot >= 0) {
+		client_answer(d, i, begin_rejoin(d, (int)i));
+	} else if (m->type == FF_REJOIN_END && *slot >= 0) {
+		client_answer(d, i, end_rejoin(d, (int)i));
 	} else if (m->type == FF_GOODBYE && *slot >= 0) {
 		say(LOG_INFO, "\"%s\" is not guarded any more", d->core.clients[*slot].name);
 		ff_core_goodbye(&d->core, *slot);
@@ -273,11 +389,24 @@ static void client_message(struct daemon *d, size_t i, const struct ff_message *
 	} else if (m->type == FF_PANIC && *slot >= 0) {
 		(void)snprintf(reason, sizeof reason, "Failfast: Aborting because \"%s\" asked for it: %s",
 			       d->core.clients[*slot].name, m->text);
+		parking_slam(&d->parking);
 		node_panic(reason);
 	} else {
 		say(LOG_ERR, "message %u from a client in the wrong state; its connection is closed", m->type);
 		client_lost(d, i);
 	}
+}
+
+static ssize_t client_receive(int fd, void *message, size_t size, int *ret_passed_fd)
+{
+	union { struct cmsghdr header; char room[CMSG_SPACE(sizeof(int))]; } control = { 0 };
+	struct iovec data = { message, size };
+	struct msghdr in = { .msg_iov = &data, .msg_iovlen = 1, .msg_control = &control, .msg_controllen = CMSG_LEN(sizeof(int)) };
+	ssize_t n = recvmsg(fd, &in, MSG_DONTWAIT | MSG_CMSG_CLOEXEC);
+
+	if (n >= 0 && control.header.cmsg_type == SCM_RIGHTS && control.header.cmsg_len == CMSG_LEN(sizeof(int)))
+		memcpy(ret_passed_fd, CMSG_DATA(&control.header), sizeof *ret_passed_fd);
+	return n;
 }
 
 static void client_readable(struct daemon *d, size_t i)
@@ -286,7 +415,8 @@ static void client_readable(struct daemon *d, size_t i)
 
 	while (d->fds[FD_CLIENTS + i].fd == fd) {
 		union { struct ff_message guard; struct ff_lease_message lease; } m;
-		ssize_t n = recv(fd, &m, sizeof m, MSG_DONTWAIT);
+		_cleanup_close_ int passed_fd = -1;
+		ssize_t n = client_receive(fd, &m, sizeof m, &passed_fd);
 
 		if (n < 0 && (errno == EAGAIN || errno == EINTR))
 			return;
@@ -299,7 +429,7 @@ static void client_readable(struct daemon *d, size_t i)
 			return;
 		}
 		m.guard.text[sizeof m.guard.text - 1] = '\0';
-		client_message(d, i, &m.guard);
+		client_message(d, i, &m.guard, &passed_fd);
 	}
 }
 
@@ -434,6 +564,7 @@ static int daemon_open(struct daemon *d, const char *watchdog, int watchdog_s, s
 	for (size_t i = 0; i < FF_CLIENTS_MAX; i++)
 		d->slots[i] = -1;
 	d->holder = -1;
+	d->load = LEASE_LOAD_UNPARKABLE;
 	lease_init(&d->lease, lease_now_ns());
 	wire_init(&d->wire);
 	r = open_shown(d, err);
@@ -459,11 +590,11 @@ static int daemon_open(struct daemon *d, const char *watchdog, int watchdog_s, s
 		return r;
 	if (d->dog.fd >= 0)
 		d->pet_ns = now_ns() + d->dog.period_ns;
-	r = listen_socket(err);         /* opened last, because a process that can connect must be guarded at once */
+	r = listen_socket(err);         /* opened late, because a process that can connect must be guarded soon */
 	if (r < 0)
 		return r;
 	d->fds[FD_LISTEN].fd = r;
-	return 0;
+	return parking_open(&d->parking, err);  /* only now it is certain that no other failfastd runs */
 }
 
 static int usage(void)
@@ -514,6 +645,7 @@ int main(int argc, char **argv)
 	while (!d.done)
 		turn(&d);
 	watchdog_disarm(&d.dog);
+	parking_close(&d.parking);
 	(void)unlink(path_state(PATH_FAILFAST_SOCK));   /* a stale file does no harm */
 	return 0;
 }

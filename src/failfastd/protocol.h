@@ -16,6 +16,9 @@ enum ff_type {
 	FF_INVALID, FF_REGISTER, FF_ALIVE, FF_GOODBYE, FF_PANIC, FF_ACK,
 	FF_SHOW,                        /* requests the shared memory; the answer is an ACK with its descriptor */
 	FF_KEY, FF_NODE, FF_SETTING, FF_MEMBERS, FF_COUNT, FF_ACT, FF_REPORT,
+	FF_LOAD,
+	FF_FREEZER,                     /* comes with a descriptor; this one and the next two are answered by an ACK */
+	FF_REJOIN_BEGIN, FF_REJOIN_END,
 	FF_TYPE_COUNT
 };
 
@@ -38,6 +41,7 @@ struct ff_lease_message {
 		struct lease_members members;                   /* MEMBERS */
 		struct lease_count   count;                     /* COUNT */
 		uint64_t             acts;                      /* ACT */
+		uint64_t             load;                      /* LOAD */
 		struct lease_report  report;                    /* REPORT, from failfastd */
 	};
 };
