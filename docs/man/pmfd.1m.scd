@@ -18,6 +18,10 @@ available.
 
 pmfd registers with *failfastd*(1m), so the node panics when pmfd dies.
 
+While the node is parked, all methods and monitored commands are frozen, and their time limits stand still. A process that leaves the cgroup of pmfd
+cannot be frozen, so the node does not park while it lives. *su*(1) moves a process out on a machine with systemd; use *runuser -u* or *setpriv*(1).
+Before the node joins again without a reboot, pmfd kills all processes that it has started, and forgets all tags.
+
 # OPTIONS
 
 *-f*

@@ -10,6 +10,7 @@
 #include "base/paths.h"
 #include "failfastd/failfast.h"
 #include "pmfd/keep.h"
+#include "pmfd/parking.h"
 #include "pmfd/pmf.h"
 #include "pmfd/pmf_varlink.h"
 #include "pmfd/remote.h"
@@ -21,12 +22,15 @@
 #define LEASE_MS 5000
 #define RENEW_MS 1000
 
-/* Run, KillRun and Remains need VL_ADMIN.  The others are open to all users, because a command runs with the rights of its caller, and tag.c
+static void call_end_all(struct vl_call *call, json_t *params, void *ctx);
+
+/* Run, KillRun, Remains and EndAll need VL_ADMIN.  The others are open to all users, because a command runs with the rights of its caller, and tag.c
  * allows only root and the owner to change a tag. */
 static const struct vl_method methods[] = {
 	{ PMF_ERROR("Run"),    VL_ADMIN, pmf_call_run },
 	{ PMF_ERROR("KillRun"), VL_ADMIN, pmf_call_kill_run },
 	{ PMF_ERROR("Remains"), VL_ADMIN, pmf_call_remains },
+	{ PMF_ERROR("EndAll"), VL_ADMIN, call_end_all },
 	{ PMF_ERROR("Start"),  VL_READ,  pmf_call_start },
 	{ PMF_ERROR("Modify"), VL_READ,  pmf_call_modify },
 	{ PMF_ERROR("Stop"),   VL_READ,  pmf_call_stop },
@@ -200,9 +204,31 @@ static void start_anew(char **argv, const int listen_fds[VL_ENTRANCES])
 	log_err("cannot execute %s: %s", argv[0], strerror(errno));
 }
 
+/* The next pmfd starts without tags, in a new cgroup.  This one does not return to its loop, which would restart the tags. */
+static void call_end_all(struct vl_call *call, json_t *params, void *ctx)
+{
+	struct pmf *pmf = ctx;
+	struct err err = { 0 };
+	int listen_fds[VL_ENTRANCES], r = parking_end_all(pmf, &err);
+
+	if (r == -EBUSY) {
+		vl_error_text(call, PMF_ERROR("Failed"), "%s", err.text);
+		return;
+	}
+	if (r < 0) {
+		(void)failfast_panic(pmf->failfast_fd, err.text);       /* if this fails, the exit panics the node */
+		_exit(1);
+	}
+	log_notice("pmfd has killed all its processes, and restarts without its %zu tags", pmf->tag_count);
+	vl_reply(call, NULL);
+	if (vl_server_leave(pmf->server, listen_fds) == 0 && failfast_goodbye(pmf->failfast_fd) == 0)
+		start_anew(pmf->argv, listen_fds);
+	_exit(1);                       /* clusterd gets no answer to its next call, and panics the node */
+}
+
 int main(int argc, char **argv)
 {
-	struct pmf pmf = { .loop = uv_default_loop(), .out_fd = -1, .set_ids = geteuid() == 0 };
+	struct pmf pmf = { .loop = uv_default_loop(), .argv = argv, .out_fd = -1, .set_ids = geteuid() == 0 };
 	struct signals signals;
 	struct vl_server *server;
 	struct remote *remote;
@@ -259,6 +285,9 @@ int main(int argc, char **argv)
 		vl_server_free(server);
 		return 1;
 	}
+	pmf.server = server;
+	pmf.failfast_fd = failfast_fd;
+	parking_begin(&pmf, failfast_fd);
 	if (failfast_fd >= 0) {
 		uv_timer_init(pmf.loop, &lease);
 		lease.data = &failfast_fd;

@@ -18,11 +18,16 @@
 struct tag;
 struct run;
 struct stale_owner;
+struct parking;
 struct pmf {
 	uv_loop_t  *loop;
+	struct vl_server *server;
+	char      **argv;               /* of pmfd */
+	int         failfast_fd;        /* -1: none (tests) */
 	struct tag *tags;
 	struct run *runs;               /* runs that have not ended */
 	struct stale_owner *remains;        /* calls of Remains that wait */
+	struct parking *parking;        /* of parking.c; NULL: this node cannot park */
 	json_t     *dead;               /* tags of methods that died and were not restarted: {"of": ..., and the fields of Status} */
 	size_t      tag_count, run_count, linger_count;
 	void      (*no_runs)(void *ctx);        /* called once when no run is left; NULL: none */
@@ -37,6 +42,7 @@ void pmf_call_run(struct vl_call *call, json_t *params, void *ctx);
 void pmf_call_kill_run(struct vl_call *call, json_t *params, void *ctx);
 /* The owner of a run, found by the name of its tree; NULL: no owner, or no such run. */
 const char *pmf_run_owner(const struct pmf *pmf, const char *tree);
+bool pmf_is_run(const struct pmf *pmf, pid_t pid);      /* is it the program of a run? */
 /* Begin and end of another call that must not be lost in a restart of pmfd.  It counts as a run. */
 void pmf_hold(struct pmf *pmf);
 void pmf_release(struct pmf *pmf);
@@ -61,10 +67,15 @@ const char *pmf_tag_owner(const struct pmf *pmf, const char *tree);     /* as pm
 void pmf_tags_of(const struct pmf *pmf, const char *of, json_t *list);
 void pmf_forget_dead_of(struct pmf *pmf, const char *of);
 void pmf_tags_of_kill(struct pmf *pmf, const char *of); /* kills them without a restart */
+size_t pmf_supervisors(const struct pmf *pmf, pid_t ret[PMF_TAGS_MAX]);        /* returns their number */
+void pmf_kill_supervisors(const struct pmf *pmf);
 /* stale_owner.c */
 void pmf_call_remains(struct vl_call *call, json_t *params, void *ctx);
 
 /* Appends the strings of params[key].  False: it is not a list of strings.  A missing key is an empty list. */
 bool pmf_strings(json_t *params, const char *key, struct strlist *list);
 uint64_t pmf_now_ms(void);              /* CLOCK_MONOTONIC */
+/* A time limit that does not count the time in which the node is parked. */
+struct pmf_limit { uv_timer_t timer; int64_t end_ms; uv_timer_cb reached; };
+void pmf_limit_start(struct pmf_limit *limit, uv_timer_cb reached, uint64_t ms);        /* the timer must be initialised */
 json_t *process_json(pid_t pid);        /* {"pid","name"}, with the name that the kernel has; the caller decrefs */

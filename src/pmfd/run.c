@@ -18,6 +18,7 @@
 
 #include "base/json.h"
 #include "base/log.h"
+#include "pmfd/parking.h"
 #include "pmfd/pmf.h"
 #include "pmfd/stale_owner.h"
 #include "pmfd/spawn.h"
@@ -38,7 +39,7 @@ struct run {
 	pid_t          pid;             /* the program, or its reaper */
 	int            pid_fd, out_fd, report_fd, status_fd;    /* status_fd: from the reaper, else -1 */
 	uv_poll_t      child, out;
-	uv_timer_t     limit;
+	struct pmf_limit limit;
 	int            handles;
 	struct buf     output;
 	uint64_t       truncated;
@@ -202,6 +203,8 @@ static void child_ended(uv_poll_t *handle, int poll_status, int events)
 	run->stuck = stuck_forget(run->stuck);
 	forget_run(run);
 	run_reply(run, status);
+	parking_reap(run->pmf);
+	parking_look_soon(run->pmf);
 	tell_if_none(run->pmf);
 	buf_done(&run->output);
 	uv_close((uv_handle_t *)&run->child, run_release);
@@ -233,7 +236,7 @@ static void was_seen(void *ctx, json_t *seen)
 	run->seen = seen;
 	log_notice("%s[%d] exceeds its time limit and is aborted: %s", run->name, (int)run->pid, ju_str(seen, "line", ""));
 	run_abort(run);
-	(void)uv_timer_start(&run->limit, run_took_too_long, KILL_AFTER_MS, 0);
+	pmf_limit_start(&run->limit, run_took_too_long, KILL_AFTER_MS);
 }
 
 /* First examines the processes, which takes at most STUCK_WAIT_MS, then sends ABRT, and KILL_AFTER_MS later KILL. */
@@ -321,17 +324,17 @@ static void run_watch(struct run *run, int64_t timeout_ms)
 	int r;
 
 	run->handles = 3;
-	run->child.data = run->out.data = run->limit.data = run;
+	run->child.data = run->out.data = run->limit.timer.data = run;
 	r = uv_poll_init(loop, &run->child, run->pid_fd);
 	assert(r == 0);
 	r = uv_poll_init(loop, &run->out, run->out_fd);
 	assert(r == 0);
-	r = uv_timer_init(loop, &run->limit);
+	r = uv_timer_init(loop, &run->limit.timer);
 	assert(r == 0);
 	(void)uv_poll_start(&run->child, UV_READABLE, child_ended);     /* these cannot fail on fresh handles */
 	(void)uv_poll_start(&run->out, UV_READABLE, out_readable);
 	if (timeout_ms > 0)
-		(void)uv_timer_start(&run->limit, run_took_too_long, (uint64_t)timeout_ms, 0);
+		pmf_limit_start(&run->limit, run_took_too_long, (uint64_t)timeout_ms);
 }
 
 static int run_start(struct run *run, struct spawn *spawn, int64_t timeout_ms)
@@ -427,6 +430,14 @@ const char *pmf_run_owner(const struct pmf *pmf, const char *tree)
 		if (run->tree.fd >= 0 && streq(run->tree.name, tree))
 			return run->of;
 	return NULL;
+}
+
+bool pmf_is_run(const struct pmf *pmf, pid_t pid)
+{
+	for (const struct run *run = pmf->runs; run; run = run->next)
+		if (run->pid == pid)
+			return true;
+	return false;
 }
 
 void pmf_call_kill_run(struct vl_call *call, json_t *params, void *ctx)

@@ -28,7 +28,7 @@ struct stale_owner {
 	struct tree     tree;           /* leftover processes that belong to no tag */
 	int             events_fd;      /* cgroup.events of the tree; -1: there is no tree */
 	uv_poll_t       events;
-	uv_timer_t      limit;
+	struct pmf_limit limit;
 	int             handles;
 	bool            kill;
 	json_t         *killed;         /* processes that were killed; NULL: none yet */
@@ -165,7 +165,7 @@ static void time_is_up(uv_timer_t *timer)
 	}
 	log_notice("%s: killing %zu processes that its methods have left", r->of, json_array_size(left));
 	r->killed = left;
-	(void)uv_timer_start(&r->limit, time_is_up, KILLED_WITHIN_MS, 0);
+	pmf_limit_start(&r->limit, time_is_up, KILLED_WITHIN_MS);
 	if (r->tree.fd >= 0)
 		(void)tree_signal(&r->tree, 0, SIGKILL);
 	pmf_tags_of_kill(r->pmf, r->of);        /* may already have answered the call */
@@ -185,10 +185,10 @@ static void watch(struct stale_owner *r, int64_t wait_ms)
 	int e;
 
 	r->handles = 1;
-	r->events.data = r->limit.data = r;
-	e = uv_timer_init(r->pmf->loop, &r->limit);
+	r->events.data = r->limit.timer.data = r;
+	e = uv_timer_init(r->pmf->loop, &r->limit.timer);
 	assert(e == 0);
-	(void)uv_timer_start(&r->limit, time_is_up, (uint64_t)MAX(wait_ms, (int64_t)0), 0);
+	pmf_limit_start(&r->limit, time_is_up, (uint64_t)MAX(wait_ms, (int64_t)0));
 	r->events_fd = r->tree.fd >= 0 ? openat(r->tree.fd, "cgroup.events", O_RDONLY | O_CLOEXEC) : -1;
 	if (r->events_fd < 0)
 		return;

@@ -331,7 +331,7 @@ static void reader_ended(uv_poll_t *handle, int status, int events)
 {
 	struct stuck *s = handle->data;
 
-	if (waitpid(s->reader, NULL, WNOHANG) != s->reader)
+	if (waitpid(s->reader, NULL, WNOHANG) == 0)     /* parking_reap() may have reaped it */
 		return;
 	tell(s);
 	finish_look(s);

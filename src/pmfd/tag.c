@@ -28,11 +28,15 @@
 #include "base/json.h"
 #include "base/log.h"
 #include "base/plain.h"
+#include "base/service_clock.h"
 #include "pmfd/keep.h"
+#include "pmfd/parking.h"
 #include "pmfd/pmf.h"
 #include "pmfd/stale_owner.h"
 #include "pmfd/retry.h"
 #include "pmfd/super.h"
+
+#define LIMIT_LOOK_MS 5                 /* shortest wait for a limit whose clock stands still */
 
 enum tag_state { TAG_STARTING, TAG_RUNNING, TAG_WAITING, TAG_ACTION, TAG_STATE_COUNT };
 static const char *const tag_state_names[TAG_STATE_COUNT] = {
@@ -46,7 +50,7 @@ struct waiter {
 	struct tag      *tag;           /* NULL after the answer */
 	struct vl_call  *call;
 	enum waiter_type type;
-	uv_timer_t       limit;
+	struct pmf_limit limit;
 };
 
 struct tag {
@@ -82,6 +86,24 @@ uint64_t pmf_now_ms(void)
 
 	clock_gettime(CLOCK_MONOTONIC, &ts);
 	return (uint64_t)ts.tv_sec * 1000 + (uint64_t)ts.tv_nsec / 1000000;
+}
+
+static void limit_look(uv_timer_t *timer)
+{
+	struct pmf_limit *limit = (struct pmf_limit *)timer;
+	int64_t left_ms = limit->end_ms - service_clock_ms();
+
+	if (left_ms > 0)
+		(void)uv_timer_start(timer, limit_look, (uint64_t)MAX(left_ms, (int64_t)LIMIT_LOOK_MS), 0);
+	else
+		limit->reached(timer);
+}
+
+void pmf_limit_start(struct pmf_limit *limit, uv_timer_cb reached, uint64_t ms)
+{
+	limit->end_ms = service_clock_ms() + (int64_t)MIN(ms, (uint64_t)INT64_MAX / 2);
+	limit->reached = reached;
+	(void)uv_timer_start(&limit->timer, limit_look, ms, 0);         /* cannot fail */
 }
 
 bool pmf_strings(json_t *params, const char *key, struct strlist *list)
@@ -142,11 +164,11 @@ static void waiter_add(struct tag *tag, struct vl_call *call, enum waiter_type t
 	w->type = type;
 	w->next = tag->waiters;
 	tag->waiters = w;
-	w->limit.data = w;
-	r = uv_timer_init(tag->pmf->loop, &w->limit);
+	w->limit.timer.data = w;
+	r = uv_timer_init(tag->pmf->loop, &w->limit.timer);
 	assert(r == 0);
 	if (wait_ms > 0)
-		(void)uv_timer_start(&w->limit, waiter_expired, (uint64_t)wait_ms, 0);  /* cannot fail */
+		pmf_limit_start(&w->limit, waiter_expired, (uint64_t)wait_ms);
 	vl_call_on_close(call, waiter_caller_gone, w);
 }
 
@@ -343,6 +365,7 @@ static void tag_started(struct tag *tag, pid_t pid)
 	tag->started_ms = pmf_now_ms();
 	publish(tag, tag->was_running ? "restarted" : "started", 0);
 	tag->was_running = true;
+	parking_look_soon(tag->pmf);
 	if (call)
 		vl_reply(call, NULL);
 	tag_keep(tag);
@@ -991,6 +1014,21 @@ void pmf_tags_of_kill(struct pmf *pmf, const char *of)
 		else
 			tag_gone(tag);
 	}
+}
+
+size_t pmf_supervisors(const struct pmf *pmf, pid_t ret[PMF_TAGS_MAX])
+{
+	size_t n = 0;
+
+	for (const struct tag *tag = pmf->tags; tag && n < PMF_TAGS_MAX; tag = tag->next)
+		ret[n++] = tag->super_pid;
+	return n;
+}
+
+void pmf_kill_supervisors(const struct pmf *pmf)
+{
+	for (const struct tag *tag = pmf->tags; tag; tag = tag->next)
+		(void)syscall(SYS_pidfd_send_signal, tag->super_fd, SIGKILL, NULL, 0);  /* may have ended */
 }
 
 static json_t *tag_json(const struct tag *tag, uid_t caller)

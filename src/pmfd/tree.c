@@ -3,6 +3,7 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <ftw.h>
 #include <mntent.h>
 #include <signal.h>
 #include <stdio.h>
@@ -17,14 +18,14 @@
 /* File scope: there is one place for the whole process, found at start. */
 static struct {
 	int      fd, left_fd;           /* our cgroup; the one for surviving processes of freed trees */
-	char    *name;
+	char    *name, *home;           /* home: the cgroup of pmfd itself, as /proc names it */
 	unsigned next;
 } place = { .fd = -1, .left_fd = -1 };
 
-static char *own_cgroup(void)
+static char *cgroup_of(const char *file)
 {
 	_cleanup_free_ char *line = NULL;
-	FILE *f = fopen("/proc/self/cgroup", "re");
+	FILE *f = fopen(file, "re");
 	size_t cap = 0;
 	char *path = NULL;
 
@@ -70,7 +71,7 @@ static bool place_try(const char *dir)
 
 bool tree_setup(const char *before)
 {
-	_cleanup_free_ char *own = own_cgroup();
+	const char *own = place.home = cgroup_of("/proc/self/cgroup");
 	struct mntent *m;
 	FILE *f;
 	bool found = false;
@@ -109,6 +110,8 @@ const char *tree_place(void)
 {
 	return place.fd >= 0 ? place.name : NULL;
 }
+
+int tree_place_fd(void) { return place.fd; }
 
 void tree_new(struct tree *tree)
 {
@@ -247,6 +250,13 @@ void tree_name_of(pid_t pid, char name[TREE_NAME_MAX])
 		(void)fclose(f);
 }
 
+bool tree_has_left(pid_t pid)
+{
+	_cleanup_free_ char *file = xasprintf("/proc/%d/cgroup", (int)pid), *path = cgroup_of(file);
+
+	return path && place.name && place.home && !streq(path, place.home) && !strstr(path, strrchr(place.name, '/'));
+}
+
 /* Children of one process, from all its threads. */
 static size_t children(pid_t pid, pid_t *pids, size_t max)
 {
@@ -321,6 +331,18 @@ static bool group_kill(int group_fd)
 	if (fd >= 0)
 		close(fd);
 	return done;
+}
+
+static int remove_group(const char *path, const struct stat *st, int type, struct FTW *at)
+{
+	return type == FTW_DP ? rmdir(path) : 0;
+}
+
+bool tree_end_place(void)
+{
+	(void)group_kill(place.fd);             /* fails if the cgroup is removed already */
+	(void)nftw(place.name, remove_group, 8, FTW_DEPTH | FTW_PHYS);
+	return faccessat(place.fd, "cgroup.procs", F_OK, 0) < 0 && errno == ENOENT;
 }
 
 /* Kills each child as soon as its pid is read, because a tree that forks quickly changes all the time. */
