@@ -6,15 +6,10 @@
 #include <signal.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
-#include <time.h>
 
-int64_t clock_ms(void)
-{
-	struct timespec ts;
+#include "base/service_clock.h"
 
-	clock_gettime(CLOCK_MONOTONIC, &ts);
-	return (int64_t)ts.tv_sec * 1000 + ts.tv_nsec / 1000000;
-}
+int64_t clock_ms(void) { return service_clock_ms(); }
 
 static void child(const struct command *command)
 {
@@ -34,7 +29,7 @@ static int wait_end(int pidfd, int64_t end)
 	struct pollfd p = { .fd = pidfd, .events = POLLIN };
 
 	for (;;) {
-		int r = poll(&p, 1, (int)MAX(end - clock_ms(), (int64_t)0));
+		int r = service_clock_poll(&p, 1, end);
 
 		if (r == 0)
 			return -ETIMEDOUT;

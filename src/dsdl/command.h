@@ -14,4 +14,4 @@ struct command {
 /* Runs the command in its own process group, with /dev/null as stdin.  0: it has ended, *ret_status as of wait(2); -ETIMEDOUT: timeout, and the
  * signal was sent; other errors: it could not be run. */
 int command_run(const struct command *command, int *ret_status);
-int64_t clock_ms(void);                 /* CLOCK_MONOTONIC */
+int64_t clock_ms(void);                 /* stands still while the node is parked: base/service_clock.h */

@@ -4,6 +4,7 @@
 #include <scha.h>
 
 #include "base/log.h"
+#include "base/service_clock.h"
 #include "dsdl/handle.h"
 #include "dsdl/trees.h"
 #include "dsdl/command.h"
@@ -121,11 +122,21 @@ static scha_err_t act(struct scds *s, int status, struct tree *tree)
 	return action == FM_RESTART && tree && s->tree_count > 1 ? do_restart_tree(s, tree) : actions[action](s);
 }
 
+/* A probe during which the node was parked may have lost packets, or have a clock of its own.  So its failure does not count. */
 scha_err_t scds_fm_action(scds_handle_t handle, int probe_status, long elapsed_milliseconds)
 {
 	struct scds *s = scds_of(handle);
+	uint64_t parked_ns = service_clock_parked_ns();
+	bool was_parked;
 
-	return s ? act(s, probe_status, NULL) : SCHA_ERR_INVAL;
+	if (!s)
+		return SCHA_ERR_INVAL;
+	was_parked = parked_ns != s->parked_ns;
+	s->parked_ns = parked_ns;
+	if (probe_status == 0 || !was_parked)
+		return act(s, probe_status, NULL);
+	log_notice("Probe status %d is ignored: this node was parked during the probe.", probe_status);
+	return SCHA_ERR_NOERR;
 }
 
 /* ---- waiting ---- */
@@ -169,6 +180,7 @@ scha_err_t scds_fm_sleep(scds_handle_t handle, time_t timeout)
 	if (r < 0)
 		log_err("Cannot monitor the application: %s", err.text);
 	tree = trees_wait(s, (int64_t)timeout * 1000);
+	s->parked_ns = service_clock_parked_ns();
 	if (!tree)                              /* a tree whose restart was refused: retry only after the timeout */
 		tree = trees_dead(s);
 	return tree ? act_on_death(s, tree) : scds_code(r);

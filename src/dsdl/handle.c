@@ -6,6 +6,7 @@
 
 #include "base/json.h"
 #include "base/log.h"
+#include "base/service_clock.h"
 #include "dsdl/message.h"
 #include "dsdl/trees.h"
 
@@ -183,6 +184,7 @@ scha_err_t scds_initialize(scds_handle_t *handle, int argc, char *argv[])
 	}
 	debug_level_read(s->m.rt);
 	check_window(&s->m);
+	s->parked_ns = service_clock_parked_ns();
 	s->next = open_handles;
 	open_handles = s;
 	*handle = s;

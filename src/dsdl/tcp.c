@@ -6,6 +6,7 @@
 #include <poll.h>
 #include <sys/socket.h>
 
+#include "base/service_clock.h"
 #include "dsdl/handle.h"
 #include "dsdl/command.h"
 
@@ -85,7 +86,7 @@ static void slots_connect(struct slot *slots, size_t n, int64_t deadline)
 		}
 		if (!waiting)
 			return;
-		if (poll(fds, n, left_ms(deadline)) == 0)
+		if (service_clock_poll(fds, n, deadline) == 0)
 			break;
 		for (size_t i = 0; i < n; i++)
 			if (fds[i].fd >= 0 && fds[i].revents)
@@ -160,7 +161,7 @@ static scha_err_t ready(int sock, short events, int64_t deadline)
 	struct pollfd p = { .fd = sock, .events = events };
 
 	for (;;) {
-		int r = poll(&p, 1, left_ms(deadline));
+		int r = service_clock_poll(&p, 1, deadline);
 
 		if (r > 0)
 			return p.revents & POLLNVAL ? SCHA_ERR_INVAL : SCHA_ERR_NOERR;

@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 
 #include "base/program.h"
+#include "base/service_clock.h"
 #include "servers/server.h"
 
 static const char *keep(struct agent *a, char *text)
@@ -152,5 +153,5 @@ void agent_set_status(const struct agent *a, scha_rsstatus_t status, const char 
 
 int64_t agent_now_ms(void)
 {
-	return gethrtime() / 1000000;
+	return service_clock_ms();
 }

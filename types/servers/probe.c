@@ -5,6 +5,7 @@
 #include <poll.h>
 #include <sys/socket.h>
 
+#include "base/service_clock.h"
 #include "servers/server.h"
 
 #define GOODBYE_MS 100                  /* time for the server to close its side */
@@ -12,9 +13,8 @@
 static bool wait_ready(int fd, short events, int64_t end_ms)
 {
 	struct pollfd p = { .fd = fd, .events = events };
-	int64_t left_ms = end_ms - agent_now_ms();
 
-	return left_ms > 0 && poll(&p, 1, (int)MIN(left_ms, (int64_t)INT32_MAX)) > 0;
+	return end_ms > agent_now_ms() && service_clock_poll(&p, 1, end_ms) > 0;
 }
 
 static enum health failure(int error, struct err *why)
