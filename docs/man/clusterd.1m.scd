@@ -21,6 +21,10 @@ because the other nodes take over its services.
 After a crash, clusterd does not start again until the next boot: processes that it had started may still run. After an orderly stop it can
 start again.
 
+When the other nodes went on without a parked node, its clusterd joins again without a reboot. It has all services killed, without their stop methods,
+removes the addresses, and starts again with the same process id. If a file system on a disk or a server was mounted for writing after clusterd
+started, the node panics instead.
+
 # STARTING WITH SYSTEMD
 
 _parhelion.target_ starts failfastd, pmfd, corosync and clusterd in this order, and stops them in the reverse order. *cluster create*
@@ -82,6 +86,9 @@ _/var/cluster/cmm/starts_
 
 _/var/cluster/journal_
 	Directory of the journal, which *cluster timeline* reads; at most four files of 8 MB.
+
+_/var/cluster/logs/rejoin.log_
+	The time and the reason of each rejoin without a reboot.
 
 _/run/cluster/clusterd.sock_
 	The socket for commands, with the interface org.parhelion.Cluster.

@@ -11,6 +11,7 @@
 #include "base/json.h"
 #include "base/log.h"
 #include "base/paths.h"
+#include "clusterd/announcer.h"
 #include "failfastd/failfast.h"
 
 #define AUTHKEY_FILE "/etc/corosync/authkey"
@@ -20,12 +21,22 @@
 #define STRANGER_MS  10000u                     /* after its last beat; longer than the longest pause between two beats */
 #define ANSWER_MS    12u                        /* failfastd waits 10 ms for the other nodes after the lease has expired */
 #define END_MS       24u                        /* failfastd then takes up to 20 ms to log the reason and to panic the node */
+#define OVER_LOOK_MS 10u                        /* pause between two looks at a lease that is over, on a node that parks */
+#define PARK_MS      500u                       /* failfastd hangs if it has not parked the node after this time */
 
 struct leaselink {
 	int fd;
 	const struct failfast_shown *shown;     /* NULL: no failfastd */
 	struct cmm_lease lease;
 	bool acts;
+	enum lease_load load;                   /* last one sent to failfastd */
+	unsigned idle_ms;                       /* for this time the lease is over, and failfastd has done nothing */
+	uint64_t idle_sent_ns;                  /* its last beat at the last look */
+	uint64_t alive_ms;                      /* when failfastd was last told that this process is alive */
+	uint64_t openings;                      /* of the gate, at the last look */
+	uint32_t beat_ms;
+	struct announcer *announcer;
+	char why_unparkable[LEASE_REASON_MAX];
 	nodeset nodes, strangers;
 	char *addresses;                        /* last ones sent to failfastd */
 	uv_poll_t poll;
@@ -62,6 +73,7 @@ static void read_shown(struct leaselink *l)
 {
 	uint64_t raw_ms = clock_ms(CLOCK_MONOTONIC_RAW), now_ms = clock_ms(CLOCK_MONOTONIC);
 
+	l->lease.parks = atomic_load(&l->shown->parks) && l->load != LEASE_LOAD_UNPARKABLE;
 	l->lease.until_ms = to_monotonic_ms(atomic_load(&l->shown->until_ns), raw_ms, now_ms);
 	l->lease.sent_ms = to_monotonic_ms(atomic_load(&l->shown->sent_ns), raw_ms, now_ms);
 	FOR_EACH_NODE(id, l->nodes)
@@ -87,12 +99,20 @@ const struct cmm_lease *leaselink_show(struct leaselink *l)
 		return &l->lease;
 	}
 	read_shown(l);
-	for (unsigned i = 0; l->acts && l->lease.until_ms <= clock_ms(CLOCK_MONOTONIC); i++) {
+	for (unsigned i = 0; l->acts && !l->lease.parks && l->lease.until_ms <= clock_ms(CLOCK_MONOTONIC); i++) {
 		check_end(l, i);
 		(void)poll(NULL, 0, 1);
 		read_shown(l);
 	}
 	return &l->lease;
+}
+
+const char *leaselink_why_unparkable(struct leaselink *l)
+{
+	if (!l->shown)
+		return "failfastd does not run";
+	memcpy(l->why_unparkable, l->shown->why_unparkable, sizeof l->why_unparkable - 1);
+	return *l->why_unparkable ? l->why_unparkable : NULL;
 }
 
 /* ---- telling ---- */
@@ -165,10 +185,14 @@ void leaselink_take(struct leaselink *l, const struct cmm *cmm, const json_t *ta
 		answer_self(l, cmm, u);
 		return;
 	}
+	if (u->load != l->load)
+		told(l, failfast_tell_load(l->fd, u->load));
+	l->load = u->load;
 	if (u->tell_setting) {
 		struct lease_setting setting = cmm_lease_setting(cmm);
 
 		l->nodes = setting.nodes;
+		l->beat_ms = setting.beat_ms;
 		told(l, failfast_tell_setting(l->fd, &setting));
 	}
 	/* A private network may have come or gone, although the nodes are the same. */
@@ -220,28 +244,63 @@ static void look_for_strangers(struct leaselink *l)
 
 nodeset leaselink_strangers(const struct leaselink *l) { return l->strangers; }
 
+static void look_at_gate(struct leaselink *l)
+{
+	uint64_t openings = atomic_load(&l->shown->openings);
+
+	if (openings != l->openings && l->acts)
+		announcer_start(l->announcer);
+	l->openings = openings;
+}
+
+/* The lease of a node that parks is over.  failfastd must park the node, and then go on with its beats.  This counts looks, not the clock, so
+ * that a pause of the machine does not look like a hanging failfastd. */
+static void check_parked(struct leaselink *l)
+{
+	uint64_t sent_ns = atomic_load(&l->shown->sent_ns);
+	bool parked = atomic_load(&l->shown->parked);
+
+	l->idle_ms = parked && sent_ns != l->idle_sent_ns ? 0 : l->idle_ms + OVER_LOOK_MS;
+	l->idle_sent_ns = sent_ns;
+	if (l->idle_ms <= PARK_MS + (parked ? l->beat_ms : 0))
+		return;
+	l->over(l->ctx, atomic_load(&l->shown->ends) ? l->shown->why
+			: parked ? "Failfast: Aborting because this node is parked and \"failfastd\" hangs."
+				 : "Failfast: Aborting because the lease of this node is over and \"failfastd\" has not ended it.");
+}
+
 /* Runs again at the latest when the lease expires: if failfastd hangs, this process must panic the node then. */
 static void on_watch(uv_timer_t *timer)
 {
 	struct leaselink *l = timer->data;
 	uint64_t now_ms = clock_ms(CLOCK_MONOTONIC), until_ms;
 
-	told(l, failfast_alive(l->fd, (now_ms + HANG_MS) * 1000000));
+	if (!l->alive_ms || now_ms >= l->alive_ms + WATCH_MS / 4) {
+		told(l, failfast_alive(l->fd, (now_ms + HANG_MS) * 1000000));
+		l->alive_ms = now_ms;
+	}
 	until_ms = leaselink_show(l)->until_ms;
 	look_at_paths(l);
 	look_for_strangers(l);
-	uv_timer_start(&l->watch, on_watch, l->acts && until_ms > now_ms ? MIN(until_ms - now_ms, WATCH_MS) : WATCH_MS, 0);
+	look_at_gate(l);
+	if (l->acts && until_ms <= now_ms) {
+		check_parked(l);
+		uv_timer_start(&l->watch, on_watch, OVER_LOOK_MS, 0);
+		return;
+	}
+	l->idle_ms = 0;
+	uv_timer_start(&l->watch, on_watch, l->acts ? MIN(until_ms - now_ms, WATCH_MS) : WATCH_MS, 0);
 }
 
 static void on_readable(uv_poll_t *handle, int status, int events)
 {
 	struct leaselink *l = handle->data;
 	struct lease_report report;
-	int r;
+	int r = 0;
 
 	(void)status;
 	(void)events;
-	while ((r = failfast_read_report(l->fd, &report)) > 0)
+	while (uv_is_active((uv_handle_t *)handle) && (r = failfast_read_report(l->fd, &report)) > 0)   /* a report may lead to leaselink_stop() */
 		l->on_report(l->ctx, &report);
 	told(l, r);
 }
@@ -274,6 +333,7 @@ int leaselink_new(uv_loop_t *loop, int fd, leaselink_report_fn report, leaselink
 	int r;
 
 	*l = (struct leaselink) { .fd = fd, .on_report = report, .over = over, .long_packets = long_packets, .ctx = ctx };
+	l->load = LEASE_LOAD_UNPARKABLE;
 	l->poll.data = l->watch.data = l->answer.data = l;
 	uv_timer_init(loop, &l->answer);
 	*ret = l;
@@ -287,6 +347,7 @@ int leaselink_new(uv_loop_t *loop, int fd, leaselink_report_fn report, leaselink
 		return r;
 	told(l, failfast_tell_key(fd, key));
 	explicit_bzero(key, sizeof key);
+	l->announcer = announcer_new(loop);
 	uv_poll_init(loop, &l->poll, fd);
 	uv_poll_start(&l->poll, UV_READABLE, on_readable);
 	uv_timer_init(loop, &l->watch);
@@ -298,6 +359,7 @@ void leaselink_stop(struct leaselink *l)
 {
 	if (!l->shown)
 		return;
+	l->acts = false;
 	uv_poll_stop(&l->poll);
 	uv_timer_stop(&l->watch);
 }

@@ -17,9 +17,11 @@ int  leaselink_new(uv_loop_t *loop, int fd, leaselink_report_fn report, leaselin
 /* table: the infrastructure table, for the addresses of the nodes. */
 void leaselink_take(struct leaselink *link, const struct cmm *cmm, const json_t *table, uint64_t generation,
 		    const struct engine_update *update);
-/* The lease as it is now, on CLOCK_MONOTONIC.  If it has expired, this waits for at most 24 ms, while failfastd asks the other nodes whether
- * this node may go on. */
+/* The lease as it is now, on CLOCK_MONOTONIC.  If it has expired and this node does not park, this waits for at most 24 ms, while failfastd asks
+ * the other nodes whether this node may go on. */
 const struct cmm_lease *leaselink_show(struct leaselink *link);
 /* Nodes that are not in the configuration, but send beats with the key of the cluster: they were removed, and still run. */
 nodeset leaselink_strangers(const struct leaselink *link);
+/* Why the gate or the freezer of this node does not work: a sentence without a period; NULL: they work.  Valid until the next call. */
+const char *leaselink_why_unparkable(struct leaselink *link);
 void leaselink_stop(struct leaselink *link);            /* call it before an orderly exit of this process */

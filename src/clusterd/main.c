@@ -23,6 +23,7 @@
 #include "clusterd/launch.h"
 #include "clusterd/node.h"
 #include "clusterd/quarantine_file.h"
+#include "clusterd/rejoin.h"
 #include "dev/disktable.h"
 #include "failfastd/failfast.h"
 #include "failfastd/panic.h"
@@ -316,6 +317,11 @@ void node_take(struct node *node, struct engine_update *u)
 		journal_add(node->journal, json_incref(v));
 	if (update.panic[0])
 		node_panic_now(node, update.panic);
+	if (update.rejoin[0]) {
+		rejoin_begin(node, update.rejoin);
+		engine_update_done(&update);
+		return;
+	}
 	if (update.stop[0]) {
 		log_err("%s", update.stop);
 		end_process(node, 1);
@@ -658,6 +664,8 @@ int main(int argc, char **argv)
 	log_open("Cluster.clusterd");
 	umask(022);
 	(void)signal(SIGPIPE, SIG_IGN);         /* a fence agent or a helper may end before it has read its input */
+	rejoin_prepare(&node, argv);
+	rejoin_finish(&node);
 	if (names_new(node.loop, &node.names, &err) < 0) {
 		log_err("cannot start: %s", err.text);
 		return 1;
@@ -667,7 +675,7 @@ int main(int argc, char **argv)
 	if (access(path_state(INCARNATION_FILE), F_OK) == 0)
 		refuse_second_life(EEXIST);
 	node_load(&node);
-	if (failfast)
+	if (failfast && node.failfast_fd < 0)
 		register_with_failfastd(&node);
 	claim_incarnation(&node);
 	quarantine_file_begin(&node);
@@ -695,6 +703,7 @@ int main(int argc, char **argv)
 	uv_signal_init(node.loop, &interrupt);
 	uv_signal_start(&term, on_signal, SIGTERM);
 	uv_signal_start(&interrupt, on_signal, SIGINT);
+	rejoin_allow_signals();
 	node.watch = watch_new(&node);
 	if (api_start(&node, &err) < 0) {
 		log_err("cannot open the socket: %s", err.text);

@@ -16,6 +16,7 @@
 #include "base/infrastructure.h"
 #include "base/log.h"
 #include "clusterd/netview.h"
+#include "net/guard.h"
 #include "net/private.h"
 
 enum look { LOOK_LINKS = 1, LOOK_ADAPTERS = 2 };
@@ -241,6 +242,8 @@ static void look_at_networks(uv_work_t *w)
 	struct job *job = &((struct netstate *)w->data)->job;
 
 	job->failed = 0;
+	if (job->look & LOOK_ADAPTERS)
+		(void)net_guard_adapters(NULL);         /* a new adapter answers ARP, too; failfastd logs a failure */
 	if ((job->look & LOOK_LINKS) && read_links(job) < 0)
 		job->failed |= LOOK_LINKS;
 	if ((job->look & LOOK_ADAPTERS) && read_adapters(job) < 0)
@@ -400,6 +403,14 @@ static void begin_private(struct netstate *s)
 	s->private_busy = true;
 	s->applied = s->wanted_private;
 	uv_queue_work(s->config.loop, &s->private_work, on_private_work, on_private_done);
+}
+
+void netstate_end(struct netstate *s)
+{
+	static const struct private_net none;
+
+	if (!s->private_busy)                           /* else they stay, and the next clusterd takes them over */
+		(void)private_apply(&s->private, &none, NULL);
 }
 
 /* ---- paths for scalable services ---- */

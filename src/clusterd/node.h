@@ -56,7 +56,9 @@ struct node {
 	bool local;                     /* one node, no corosync */
 	bool stopping;
 	struct quarantine starts;       /* while starts.on is true, this node does not join */
-	bool off;                       /* this node has left and only waits for its clients before it switches off */
+	bool off;                       /* this node takes no updates: it only waits before it switches off or rejoins */
+	char **argv;                    /* for a rejoin */
+	struct strlist mounts;          /* those that were there at the start; see mounts.h */
 	struct client *clients;         /* requests under way */
 	struct client *watchers;        /* open calls of PublicNetworks */
 	struct methods *methods;        /* of methods.c; NULL until the first method */
