@@ -1,0 +1,352 @@
+"""A hiccup costs a pause, not a reboot: the gate, the freezer and the rejoin, with real daemons."""
+import contextlib
+import json
+import subprocess
+import time
+
+import pytest
+
+from conftest import do
+from parking_tools import BEACON, CLIENT, WATCH, WRITER
+from scalable_tools import ASK, SERVER
+
+NODES = ["node1", "node2", "node3"]
+LOGICAL, SHARED = ["10.88.0.201", "fd88::201"], ["10.88.0.202", "fd88::202"]
+KINDS = {"arp", "nd", "ip4", "ip6", "beacon"}
+TAKEOVER_S = 0.34
+LONG = pytest.mark.long
+PIPES = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "text": True}
+
+
+@pytest.fixture(scope="module")
+def made(make_cluster):
+    """app-rg has app1, a server and a beacon.  sa-rg has app2, and web-rg a scalable service behind it."""
+    cluster = make_cluster(nodes=3)
+    for node in NODES:
+        for name, text in ("server", SERVER), ("beacon", BEACON), ("writer", WRITER):
+            cluster.lab.sh(node, f"cat >/opt/{name}.py", input=text)
+    for line in ("cluster set -p heartbeat_timeout=10000", "clrt register SUNW.gds", "clrg create app-rg",
+                 "clrslh create -g app-rg -h app1 app1", "clrg create sa-rg",
+                 "clrssa create -g sa-rg -h app2 app2", "clrg online -eM sa-rg",
+                 "clrg create -S -p RG_dependencies=sa-rg web-rg"):
+        do(cluster, line)
+    service(cluster, "app-rg", "beacon", "python3 /opt/beacon.py", "Network_aware=FALSE")
+    service(cluster, "web-rg", "web", "python3 /opt/server.py 7000", "Scalable=TRUE",
+            "Network_resources_used=app2", "Port_list=7000/tcp")
+    do(cluster, "clrg online -eM app-rg web-rg")
+    return cluster
+
+
+@pytest.fixture
+def cluster(made):
+    """All nodes are members.  node2 has both addresses."""
+    made.mend()
+    for node in NODES:
+        made.wait_online("web-rg", node)
+    do(made, "clrg switch -n node2 app-rg sa-rg")
+    return made
+
+
+def service(cluster, group, name, command, *properties):
+    options = [word for value in (f"Start_command={command}", *properties) for word in ("-p", value)]
+    cluster.cmd("node1", "clrs", "create", "-g", group, "-t", "SUNW.gds", *options, name, check=True)
+
+
+def until(condition, what, timeout=20):
+    deadline = time.monotonic() + timeout
+    while not condition():
+        assert time.monotonic() < deadline, f"waited in vain for {what}"
+        time.sleep(0.01)
+
+
+def boots(cluster):
+    return {node: cluster.lab.status(node).state == "up" and cluster.lab.pid(node) for node in NODES}
+
+
+def pids(cluster, node, pattern):
+    return cluster.cmd(node, "pgrep", "-f", pattern).stdout.split()
+
+
+def services(cluster):
+    return {node: pids(cluster, node, "^python3 /opt/") for node in NODES}
+
+
+def count(cluster, node, text, daemon="failfastd"):
+    return cluster.log(node, daemon).count(text)
+
+
+def rejoins(cluster, node):
+    return cluster.cmd(node, "cat", "/var/cluster/logs/rejoin.log").stdout.splitlines()
+
+
+@contextlib.contextmanager
+def away(cluster, how, nodes, seconds=0.0):
+    """The nodes are cut off from the interconnect, or paused: during the block, and for so long at least.
+    Gives the time at which that was in force."""
+    for node in nodes:
+        if how == "pause":
+            cluster.lab.freeze(node)
+    if how == "cut":
+        others = ",".join(node for node in NODES if node not in nodes)
+        cluster.lab.partition("|".join(filter(None, [*nodes, others])))
+    began = time.time()
+    try:
+        yield began
+        time.sleep(max(0.0, began + seconds - time.time()))     # the length of the fault
+    finally:
+        if how == "cut":
+            cluster.lab.heal()
+        for node in nodes:
+            if how == "pause":
+                cluster.lab.thaw(node)
+
+
+@contextlib.contextmanager
+def watching(cluster, node, addresses=LOGICAL):
+    """Gives a dictionary.  After the block it has the time of the last packet of each kind from the node."""
+    macs = cluster.lab.sh(node, "cat /sys/class/net/eth*/address").stdout.split()
+    watch, last = cluster.lab.popen("client1", "python3", "-c", WATCH, *addresses, **PIPES), {}
+    try:
+        assert watch.stdout.readline() == "ready\n"
+        yield last
+    finally:
+        seen = json.loads(watch.communicate("")[0])
+    for mac in macs:
+        for kind, when in seen.get(mac, {}).items():
+            last[kind] = max(when, last.get(kind, 0))
+
+
+def assert_silent_after_lease(last, began):
+    assert set(last) == KINDS
+    assert {kind: when - began for kind, when in last.items() if when > began + TAKEOVER_S} == {}
+
+
+def wait_rejoined(cluster, node, before):
+    """Returns when the node is a member with a new incarnation."""
+    until(lambda: len(rejoins(cluster, node)) > before, f"the clean-up of {node}")
+    cluster.wait_for(lambda status: status.get("ready") and all(n["member"] for n in status["nodes"]), node)
+
+
+# ---- nobody takes over ----
+
+@pytest.mark.parametrize("how, seconds", [("cut", 0.5), ("cut", 2), pytest.param("cut", 8, marks=LONG),
+                                          ("pause", 1), pytest.param("pause", 60, marks=LONG)])
+def test_all_nodes_go_on(cluster, how, seconds):
+    before = boots(cluster), services(cluster), [rejoins(cluster, node) for node in NODES]
+    parked = count(cluster, "node2", "this node is parked")
+    client = cluster.lab.popen("client1", "python3", "-c", CLIENT, *LOGICAL, *SHARED, **PIPES)
+    assert client.stdout.readline() == "ready\n"
+    with away(cluster, how, NODES, seconds):
+        pass
+    healed = time.time()
+    found = json.loads(client.communicate("\n", timeout=120)[0])
+    print(f"served {found['served'] - healed:.3f} s after the heal")
+    assert found["held"] == 24
+    assert found["served"] - healed < 0.5
+    do(cluster, f"clrg set -p RG_description={how}{seconds} app-rg")       # the log works again
+    assert count(cluster, "node2", "this node is parked") > parked
+    assert (boots(cluster), services(cluster), [rejoins(cluster, node) for node in NODES]) == before
+
+
+def test_parked_time_does_not_count(cluster):
+    """A method and a probe are under way, and the node is parked for longer than their time limits."""
+    cluster.lab.sh("node2", "mkfifo /run/go; cat >/opt/slow; chmod +x /opt/slow",
+                   input='#!/bin/sh\n[ ! -e /run/slow ] || { rm /run/slow; read -r _ </run/go; }\n')
+    do(cluster, "clrg create -n node2 slow-rg")
+    service(cluster, "slow-rg", "probed", "/bin/sleep 7001", "Network_aware=FALSE", "Probe_command=/opt/slow",
+            "Probe_timeout=2", "Thorough_probe_interval=1")
+    do(cluster, "clrg online -eM slow-rg")
+    probed = pids(cluster, "node2", "^/bin/sleep 7001")
+    cluster.lab.sh("node2", "touch /run/slow")
+    until(lambda: cluster.cmd("node2", "test", "-e", "/run/slow").returncode, "the probe")
+    run = {"method": "org.parhelion.Pmf.Run",
+           "parameters": {"argv": ["/bin/cat", "/run/go2"], "timeout_ms": 2000}}
+    cluster.lab.sh("node2", "mkfifo /run/go2")
+    method = cluster.lab.popen("node2", "python3", "-c", "import socket, sys\n"
+                               "s = socket.socket(socket.AF_UNIX); s.connect('/run/cluster/pmfd.sock')\n"
+                               "s.sendall(sys.argv[1].encode() + b'\\0'); print(s.recv(9999)[:-1].decode())",
+                               json.dumps(run), **PIPES)
+    until(lambda: pids(cluster, "node2", "^/bin/cat /run/go2"), "the method")
+    with away(cluster, "cut", NODES, 3):
+        pass
+    cluster.lab.sh("node2", "echo >/run/go; echo done >/run/go2", timeout=10)   # hangs if one was killed
+    result = json.loads(method.communicate("")[0])["parameters"]
+    assert (result["timed_out"], result["output"]) == (False, "done\n")
+    assert pids(cluster, "node2", "^/bin/sleep 7001") == probed != []
+    do(cluster, "clrg delete -F slow-rg")
+
+
+def test_pmfd_restarts_while_the_node_is_parked(cluster):
+    before, restarts = services(cluster), count(cluster, "node2", "took over", "pmfd")
+    parked = count(cluster, "node2", "this node is parked")
+    with away(cluster, "cut", NODES):
+        until(lambda: count(cluster, "node2", "this node is parked") > parked, "the parking")
+        cluster.lab.sh("node2", "pkill -HUP -o -x pmfd")
+        until(lambda: count(cluster, "node2", "took over", "pmfd") > restarts, "the new pmfd")
+        assert "app-rg,beacon,0.svc" in do(cluster, "pmfadm -L", node="node2")
+    with watching(cluster, "node2") as last:
+        pass
+    assert set(last) == KINDS and services(cluster) == before
+
+
+# ---- the others go on ----
+
+@pytest.mark.parametrize("how, seconds", [("cut", 2), ("pause", 2), pytest.param("cut", 60, marks=LONG),
+                                          pytest.param("pause", 60, marks=LONG)])
+def test_one_node_joins_again(cluster, how, seconds):
+    before, old, done = boots(cluster), services(cluster), len(rejoins(cluster, "node2"))
+    with watching(cluster, "node2") as last:
+        with away(cluster, how, ["node2"], seconds) as began:
+            cluster.wait_for(lambda status: any(cluster.group_state(status, "app-rg", node) == "ONLINE"
+                                                for node in ("node1", "node3")))
+        healed = time.time()
+        wait_rejoined(cluster, "node2", done)
+        took = time.time() - healed
+    print(f"a member {took:.3f} s after the heal; last packet {max(last.values()) - began:.3f} s")
+    assert_silent_after_lease(last, began)
+    assert took < 3 and boots(cluster) == before
+    assert not set(old["node2"]) & set(services(cluster)["node2"])
+    assert LOGICAL[0] not in do(cluster, "ip address", node="node2")
+    assert "panicked" not in do(cluster, "cluster status", node="node2")
+    cluster.wait_online("web-rg", "node2")
+    do(cluster, "clrg switch -n node2 app-rg sa-rg")
+    for host in SHARED:
+        shares = json.loads(cluster.lab.exec("client1", "python3", "-c", ASK, host, "7000", "60").stdout)
+        assert set(shares["7000"]) == set(NODES)
+
+
+@pytest.mark.parametrize("how, seconds", [("pause", 2), pytest.param("cut", 2, marks=LONG),
+                                          pytest.param("cut", 60, marks=LONG)])
+def test_a_node_without_services_joins_again(cluster, how, seconds):
+    do(cluster, "clrg switch -n node1,node2 web-rg")
+    before, done = boots(cluster), len(rejoins(cluster, "node3"))
+    with away(cluster, how, ["node3"], seconds):
+        cluster.wait_members(["node1", "node2"])
+    healed = time.time()
+    wait_rejoined(cluster, "node3", done)
+    assert time.time() - healed < 3 and boots(cluster) == before
+    do(cluster, "clrg switch -n node1,node2,node3 web-rg")
+
+
+def test_a_parked_node_passes_no_packets_on(cluster):
+    """node2 has the shared address.  It stands still, but its kernel and its links work."""
+    count_them = ("add table netdev seen; add chain netdev seen in { type filter hook ingress devices = "
+                  "{ priv0, priv1 } priority -500; }; add rule netdev seen in ip daddr 10.88.0.202 "
+                  "ip saddr 10.88.0.101 counter")
+    mac = do(cluster, "cat /sys/class/net/eth0/address", node="node2").strip()
+    done = len(rejoins(cluster, "node2"))
+
+    def passed_on():
+        cluster.lab.sh("client1", "python3 -c 'import socket\nfor _ in range(60):\n"
+                       "    s = socket.socket(); s.setblocking(False); s.connect_ex((\"10.88.0.202\", 7000))'")
+        words = do(cluster, "nft list table netdev seen", node="node1").split()
+        return int(words[words.index("packets") + 1])
+    cluster.cmd("node1", "nft", count_them, check=True)
+    do(cluster, f"ip neighbour replace {SHARED[0]} lladdr {mac} dev eth0 nud permanent", node="client1")
+    try:
+        assert passed_on() > 0
+        with away(cluster, "pause", ["node2"]):
+            cluster.wait_members(["node1", "node3"])
+            until(lambda: any(cluster.group_state(cluster.status(), "sa-rg", node) == "ONLINE"
+                              for node in ("node1", "node3")), "the takeover")
+            assert passed_on() == passed_on()
+    finally:
+        do(cluster, f"ip neighbour delete {SHARED[0]} dev eth0", node="client1")
+        do(cluster, "nft delete table netdev seen")
+    wait_rejoined(cluster, "node2", done)
+
+
+def test_data_of_a_killed_service_is_not_sent(cluster):
+    """The kernel has data of the service that it could not send before the lease ended."""
+    sink = cluster.lab.popen("client1", "python3", "-c", "import socket, sys\n"
+                             "s = socket.create_server(('', 7100)); print(flush=True); c = s.accept()[0]\n"
+                             "print(flush=True); input(); c.settimeout(2); c.sendall(b'?')\n"
+                             "try: print(c.recv(99))\nexcept OSError: print('nothing')", **PIPES)
+    sink.stdout.readline()
+    cluster.lab.sh("node2", "mkfifo /run/send")
+    cluster.cmd("node2", "pmfadm", "-c", "sender", "python3", "-c", "import socket, time\n"
+                "c = socket.create_connection(('10.88.0.101', 7100)); open('/run/send').read()\n"
+                "c.sendall(b'stale'); open('/run/sent', 'w'); time.sleep(999)", check=True)
+    sink.stdout.readline()
+    done = len(rejoins(cluster, "node2"))
+    cluster.cmd("client1", "nft", "add table ip deaf; add chain ip deaf in { type filter hook input priority "
+                "0; }; add rule ip deaf in tcp dport 7100 drop", check=True)
+    cluster.lab.sh("node2", "echo >/run/send; until [ -e /run/sent ]; do :; done", timeout=10)
+    with away(cluster, "cut", ["node2"]):
+        cluster.wait_members(["node1", "node3"])
+    wait_rejoined(cluster, "node2", done)
+    do(cluster, "nft delete table ip deaf", node="client1")
+    assert sink.communicate("\n")[0] == "nothing\n"
+    assert "sender" not in do(cluster, "pmfadm -L", node="node2")
+
+
+def test_a_process_outside_the_cgroup(cluster):
+    """As after su.  One that leaves unseen dies at the rejoin.  One that pmfd has seen makes the node
+    unparkable while it lives."""
+    leave = "echo $$ >/sys/fs/cgroup/init/cgroup.procs; exec sleep 7002"
+    said = count(cluster, "node3", "has left the cgroup"), count(cluster, "node3", "can park again")
+    cluster.cmd("node3", "pmfadm", "-c", "leaver", "sh", "-c", leave, check=True)
+    until(lambda: count(cluster, "node3", "has left the cgroup") > said[0], "the warning")
+    do(cluster, "pmfadm -s leaver", node="node3")
+    cluster.lab.sh("node3", f"kill {pids(cluster, 'node3', '^sleep 7002')[0]}")
+    until(lambda: count(cluster, "node3", "can park again") > said[1], "the end of the warning")
+
+    cluster.cmd("node3", "pmfadm", "-c", "late", "sleep", "7003", check=True)
+    before, done = boots(cluster), len(rejoins(cluster, "node3"))
+    pid = pids(cluster, "node3", "^sleep 7003")[0]
+    outside = cluster.lab.pid("node3")
+    with away(cluster, "pause", ["node3"]):
+        cluster.wait_members(["node1", "node2"])
+        # pmfd stands still, so it cannot see this.
+        subprocess.run(["nsenter", "-t", str(outside), "-m", "-p", "-C", "sh", "-c",
+                        f"echo {pid} >/sys/fs/cgroup/init/cgroup.procs"], check=True)
+    until(lambda: boots(cluster) != before or len(rejoins(cluster, "node3")) > done, "a rejoin or a panic")
+    assert boots(cluster) != before or not pids(cluster, "node3", "^sleep 7003")
+
+
+def test_an_adapter_that_cannot_be_guarded(cluster):
+    """The node panics at the end of its lease."""
+    cluster.lab.sh("node3", "ip link add odd type veth peer name odd2; tc qdisc replace dev odd clsact; "
+                   "until tc qdisc delete dev odd clsact && tc qdisc add dev odd ingress; do :; done; "
+                   "ip link set odd up")
+    until(lambda: count(cluster, "node3", "cannot attach the gate to adapter odd"), "the warning")
+    with away(cluster, "cut", ["node3"]):
+        assert cluster.lab.wait_end("node3").state == "panicked"
+
+
+# ---- failfastd hangs ----
+
+def test_the_gate_closes_without_failfastd(cluster):
+    with watching(cluster, "node2") as last:
+        cluster.lab.sh("node2", "pkill -STOP -x failfastd")
+        began = time.time()
+        assert cluster.lab.wait_end("node2").state == "panicked"
+        ended = time.time()
+    assert_silent_after_lease(last, began)
+    assert ended - began > TAKEOVER_S + 0.2                   # so the gate has stopped them, not the panic
+    assert '"failfastd" has not ended it' in cluster.log("node2")
+
+
+# ---- a shared disk without fencing ----
+
+def test_nobody_else_mounts_an_unfenced_disk(cluster):
+    subprocess.run(["truncate", "-s", "16M", cluster.lab.disks / "shared" / "d1"], check=True)
+    cluster.lab.exec("node1", "mkfs.ext4", "-q", "/shared/d1")
+    for node in NODES:
+        cluster.lab.sh(node, "echo /shared/d1 /data ext4 noauto 0 0 >/etc/fstab")
+    for line in ("clrt register SUNW.HAStoragePlus", "clrg create -n node3,node1,node2 disk-rg",
+                 "clrs create -g disk-rg -t SUNW.HAStoragePlus -p FilesystemMountPoints=/data data"):
+        do(cluster, line)
+    service(cluster, "disk-rg", "writer", "python3 /opt/writer.py /data/numbers /shared/told",
+            "Network_aware=FALSE", "Resource_dependencies=data")
+    do(cluster, "clrg online -eM disk-rg")
+    with away(cluster, "pause", ["node3"], 2) as began:
+        while time.time() < began + 2:
+            assert not any(" /data " in do(cluster, "cat /proc/mounts", node=node) for node in NODES[:2])
+    told = len(do(cluster, "cat /shared/told").split())
+    until(lambda: len(do(cluster, "cat /shared/told").split()) > told + 5, "more writes", 40)
+    do(cluster, "clrs disable writer")
+    written = do(cluster, "cat /data/numbers", node=cluster.wait_online("disk-rg")).split()
+    acknowledged = iter(written)
+    assert told and all(number in acknowledged for number in do(cluster, "cat /shared/told").split())
+    do(cluster, "clrg delete -F disk-rg")
