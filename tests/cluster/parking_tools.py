@@ -65,9 +65,9 @@ while True:
 print(json.dumps(last))
 """
 
-# HOST...: holds a connection to port 7000 of each, and sends a request every 50 ms.  When its input has a
-# line, it opens new connections until each host has answered.  Prints {"served": when that was, "held": the
-# number of old connections that then still work}.
+# HOST...: holds connections to port 7000 of each, and sends a request every 50 ms for 2 s.  When its input
+# has a line, it opens new connections until each host has answered.  Prints {"served": when that was, "held":
+# the number of old connections that then still work}.
 CLIENT = r"""
 import json, select, socket, sys, time
 def connect(host, timeout):
@@ -89,11 +89,14 @@ def works(connection):
         return bool(data)
     except OSError:
         return False
-held = [connect(host, 30) for host in sys.argv[1:] for _ in range(6)]
+held = [connect(host, 90) for host in sys.argv[1:] for _ in range(6)]
 print("ready", flush=True)
-while not select.select([sys.stdin], [], [], 0.05)[0]:
+for _ in range(40):
+    if select.select([sys.stdin], [], [], 0.05)[0]:
+        break
     for connection in held:
         connection.sendall(b"x")
+input()
 for host in sys.argv[1:]:
     while not answers(host):
         pass

@@ -44,7 +44,8 @@ def cluster(made):
     for node in NODES:
         made.wait_online("web-rg", node)
     do(made, "clrg switch -n node2 app-rg sa-rg")
-    return made
+    yield made
+    print(made.last_words(20))          # pytest shows it if the test has failed
 
 
 def service(cluster, group, name, command, *properties):
@@ -104,7 +105,7 @@ def away(cluster, how, nodes, seconds=0.0):
 @contextlib.contextmanager
 def watching(cluster, node, addresses=LOGICAL):
     """Gives a dictionary.  After the block it has the time of the last packet of each kind from the node."""
-    macs = cluster.lab.sh(node, "cat /sys/class/net/eth*/address").stdout.split()
+    macs = cluster.lab.sh(node, "cat /sys/class/net/eth*/address").split()
     watch, last = cluster.lab.popen("client1", "python3", "-c", WATCH, *addresses, **PIPES), {}
     try:
         assert watch.stdout.readline() == "ready\n"
@@ -124,7 +125,8 @@ def assert_silent_after_lease(last, began):
 def wait_rejoined(cluster, node, before):
     """Returns when the node is a member with a new incarnation."""
     until(lambda: len(rejoins(cluster, node)) > before, f"the clean-up of {node}")
-    cluster.wait_for(lambda status: status.get("ready") and all(n["member"] for n in status["nodes"]), node)
+    cluster.wait_for(lambda status: status.get("ready") and all(n["member"] for n in status["nodes"]), node,
+                     20)
 
 
 # ---- nobody takes over ----
