@@ -73,19 +73,27 @@ static void replace_process(uv_timer_t *timer)
 	give_up(node, strerror(errno));
 }
 
-void rejoin_begin(struct node *node, const char *reason)
+/* The engine words its reasons for a panic.  The caller frees. */
+static char *without_aborting(const char *reason)
 {
-	_cleanup_free_ char *new_mount = NULL;
+	const char *end = strstr(reason, "; aborting");
+
+	return end ? xasprintf("%.*s.", (int)(end - reason), reason) : xstrdup(reason);
+}
+
+void rejoin_begin(struct node *node, const char *why)
+{
+	_cleanup_free_ char *new_mount = NULL, *reason = without_aborting(why);
 	int r;
 
 	if (node->failfast_fd < 0)
-		node_panic_now(node, reason);
+		node_panic_now(node, why);
 	node->off = true;
 	leaselink_stop(node->lease);
+	log_tagged("Cluster.CMM", LOG_WARNING, "This node ends its services and joins again: %s", reason);
 	r = failfast_begin_rejoin(node->failfast_fd);
 	if (r < 0)
-		node_panic_now(node, reason);
-	log_tagged("Cluster.CMM", LOG_WARNING, "This node ends its services and joins again: %s", reason);
+		give_up(node, r == -EBUSY ? "this node cannot be parked" : "failfastd does not answer");
 	(void)setenv(REASON_VARIABLE, reason, 1);
 	new_mount = mounts_find_new(&node->mounts);
 	if (new_mount)

@@ -1,6 +1,7 @@
 #include "failfastd/failfast.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <stdio.h>
 #include <sys/mman.h>
 #include <sys/socket.h>
@@ -146,8 +147,10 @@ int failfast_tell_load(int fd, enum lease_load load)
 
 static int ask(int fd, enum ff_type type)
 {
-	int r = message_send(fd, &(struct ff_message) { .type = type }, 0);
+	int r;
 
+	(void)fcntl(fd, F_SETFL, 0);            /* the loop of the caller has made it non-blocking */
+	r = message_send(fd, &(struct ff_message) { .type = type }, 0);
 	return r < 0 ? r : message_answer(fd);
 }
 
