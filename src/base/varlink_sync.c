@@ -96,21 +96,12 @@ static uint64_t deadline_in(int timeout_ms)
 	return timeout_ms < 0 ? NO_DEADLINE : now_ms() + (uint64_t)timeout_ms;
 }
 
-static int time_left(uint64_t deadline)
-{
-	uint64_t now = now_ms();
-
-	if (deadline == NO_DEADLINE)
-		return -1;
-	return deadline > now ? (int)MIN(deadline - now, (uint64_t)INT32_MAX) : 0;
-}
-
 /* 0 when fd is ready, -ETIMEDOUT. */
 static int wait_for(int fd, short events, uint64_t deadline)
 {
 	for (;;) {
 		struct pollfd p = { .fd = fd, .events = events };
-		int n = poll(&p, 1, time_left(deadline));
+		int n = deadline == NO_DEADLINE ? poll(&p, 1, -1) : service_clock_poll(&p, 1, (int64_t)deadline);
 
 		if (n > 0)
 			return 0;
