@@ -23,7 +23,7 @@ start again.
 
 When the other nodes went on without a parked node, its clusterd joins again without a reboot. It has all services killed, without their stop methods,
 removes the addresses, and starts again with the same process id. If a file system on a disk or a server was mounted for writing after clusterd
-started, the node panics instead.
+started, the node panics instead. For the quarantine, a rejoin counts as an orderly stop.
 
 # STARTING WITH SYSTEMD
 

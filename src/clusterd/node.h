@@ -49,7 +49,7 @@ struct node {
 	struct nodelist *nodelist;      /* NULL: there is no corosync */
 	struct vl_server *server;
 	struct names *names;            /* looks up the names of users who send requests */
-	uv_timer_t timer, connect;
+	uv_timer_t timer, connect, rejoin;
 	unsigned bus_tries;
 	uint64_t timer_ms;              /* when the timer fires; 0: not set */
 	int failfast_fd;                /* -1: none (tests) */

@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <sched.h>
 #include <signal.h>
 #include <stdio.h>
 #include <sys/prctl.h>
@@ -98,9 +99,12 @@ void rejoin_begin(struct node *node, const char *why)
 	new_mount = mounts_find_new(&node->mounts);
 	if (new_mount)
 		give_up(node, new_mount);
+	node->log_state = LOG_LEAVING;
 	uv_timer_stop(&node->connect);
 	uv_update_time(node->loop);
-	uv_timer_start(&node->timer, replace_process, LAST_WRITES_MS, 0);
+	uv_timer_init(node->loop, &node->rejoin);
+	node->rejoin.data = node;
+	uv_timer_start(&node->rejoin, replace_process, LAST_WRITES_MS, 0);
 }
 
 /* ---- the new process ---- */
@@ -133,6 +137,9 @@ void rejoin_finish(struct node *node)
 		give_up(node, err.text);
 	(void)prctl(PR_SET_CHILD_SUBREAPER, 0);
 	note_reason(reason ? reason : "");
+	quarantine_file_end(node); /* this was no crash */
+	/* The helper that looks up names is started next, and must not inherit real-time priority. */
+	(void)sched_setscheduler(0, SCHED_OTHER, &(struct sched_param){ 0 });
 	(void)unsetenv(FD_VARIABLE);
 	(void)unsetenv(REASON_VARIABLE);
 	r = failfast_end_rejoin(node->failfast_fd);

@@ -113,3 +113,12 @@ for n in itertools.count():
     os.write(told, b"%d\n" % n)
     time.sleep(0.01)
 """
+
+# CALL: sends it to pmfd, and prints the answer.
+CALL_PMFD = r"""
+import socket, sys
+pmfd = socket.socket(socket.AF_UNIX)
+pmfd.connect("/run/cluster/pmfd.sock")
+pmfd.sendall(sys.argv[1].encode() + b"\0")
+print(pmfd.recv(65536)[:-1].decode())
+"""

@@ -7,14 +7,17 @@ import time
 import pytest
 
 from conftest import do
-from parking_tools import BEACON, CLIENT, WATCH, WRITER
+from parking_tools import BEACON, CALL_PMFD, CLIENT, WATCH, WRITER
 from scalable_tools import ASK, SERVER
+
+from clusterlab_lib import LabError
 
 NODES = ["node1", "node2", "node3"]
 LOGICAL, SHARED = ["10.88.0.201", "fd88::201"], ["10.88.0.202", "fd88::202"]
 KINDS = {"arp", "nd", "ip4", "ip6", "beacon"}
 TAKEOVER_S = 0.34
-LONG = pytest.mark.long
+# Moves a process into another cgroup, as su does through pam_systemd.
+LEAVE = "mkdir -p /sys/fs/cgroup/session; echo %s >/sys/fs/cgroup/session/cgroup.procs"
 PIPES = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "text": True}
 
 
@@ -51,6 +54,16 @@ def cluster(made):
 def service(cluster, group, name, command, *properties):
     options = [word for value in (f"Start_command={command}", *properties) for word in ("-p", value)]
     cluster.cmd("node1", "clrs", "create", "-g", group, "-t", "SUNW.gds", *options, name, check=True)
+
+
+def run_method(cluster, node, *argv):
+    """pmfd runs it with a time limit of 2 s.  The output of the process is the answer of pmfd."""
+    call = {"method": "org.parhelion.Pmf.Run", "parameters": {"argv": argv, "timeout_ms": 2000}}
+    return cluster.lab.popen(node, "python3", "-c", CALL_PMFD, json.dumps(call), **PIPES)
+
+
+def long(*cases):
+    return [pytest.param(*case, marks=pytest.mark.long) for case in cases]
 
 
 def until(condition, what, timeout=20):
@@ -131,8 +144,7 @@ def wait_rejoined(cluster, node, before):
 
 # ---- nobody takes over ----
 
-@pytest.mark.parametrize("how, seconds", [("cut", 0.5), ("cut", 2), pytest.param("cut", 8, marks=LONG),
-                                          ("pause", 1), pytest.param("pause", 60, marks=LONG)])
+@pytest.mark.parametrize("how, seconds", [("cut", 0.5), ("pause", 1), *long(("cut", 2), ("cut", 8), ("pause", 60))])
 def test_all_nodes_go_on(cluster, how, seconds):
     before = boots(cluster), services(cluster), [rejoins(cluster, node) for node in NODES]
     parked = count(cluster, "node2", "this node is parked")
@@ -161,13 +173,8 @@ def test_parked_time_does_not_count(cluster):
     probed = pids(cluster, "node2", "^/bin/sleep 7001")
     cluster.lab.sh("node2", "touch /run/slow")
     until(lambda: cluster.cmd("node2", "test", "-e", "/run/slow").returncode, "the probe")
-    run = {"method": "org.parhelion.Pmf.Run",
-           "parameters": {"argv": ["/bin/cat", "/run/go2"], "timeout_ms": 2000}}
     cluster.lab.sh("node2", "mkfifo /run/go2")
-    method = cluster.lab.popen("node2", "python3", "-c", "import socket, sys\n"
-                               "s = socket.socket(socket.AF_UNIX); s.connect('/run/cluster/pmfd.sock')\n"
-                               "s.sendall(sys.argv[1].encode() + b'\\0'); print(s.recv(9999)[:-1].decode())",
-                               json.dumps(run), **PIPES)
+    method = run_method(cluster, "node2", "/bin/cat", "/run/go2")
     until(lambda: pids(cluster, "node2", "^/bin/cat /run/go2"), "the method")
     with away(cluster, "cut", NODES, 3):
         pass
@@ -178,6 +185,7 @@ def test_parked_time_does_not_count(cluster):
     do(cluster, "clrg delete -F slow-rg")
 
 
+@pytest.mark.long
 def test_pmfd_restarts_while_the_node_is_parked(cluster):
     before, restarts = services(cluster), count(cluster, "node2", "took over", "pmfd")
     parked = count(cluster, "node2", "this node is parked")
@@ -193,8 +201,7 @@ def test_pmfd_restarts_while_the_node_is_parked(cluster):
 
 # ---- the others go on ----
 
-@pytest.mark.parametrize("how, seconds", [("cut", 2), ("pause", 2), pytest.param("cut", 60, marks=LONG),
-                                          pytest.param("pause", 60, marks=LONG)])
+@pytest.mark.parametrize("how, seconds", [("cut", 2), *long(("pause", 2), ("cut", 60), ("pause", 60))])
 def test_one_node_joins_again(cluster, how, seconds):
     before, old, done = boots(cluster), services(cluster), len(rejoins(cluster, "node2"))
     with watching(cluster, "node2") as last:
@@ -217,8 +224,7 @@ def test_one_node_joins_again(cluster, how, seconds):
         assert set(shares["7000"]) == set(NODES)
 
 
-@pytest.mark.parametrize("how, seconds", [("pause", 2), pytest.param("cut", 2, marks=LONG),
-                                          pytest.param("cut", 60, marks=LONG)])
+@pytest.mark.parametrize("how, seconds", [("pause", 2), *long(("cut", 2), ("cut", 60))])
 def test_a_node_without_services_joins_again(cluster, how, seconds):
     do(cluster, "clrg switch -n node1,node2 web-rg")
     before, done = boots(cluster), len(rejoins(cluster, "node3"))
@@ -258,6 +264,7 @@ def test_a_parked_node_passes_no_packets_on(cluster):
     wait_rejoined(cluster, "node2", done)
 
 
+@pytest.mark.long
 def test_data_of_a_killed_service_is_not_sent(cluster):
     """The kernel has data of the service that it could not send before the lease ended."""
     sink = cluster.lab.popen("client1", "python3", "-c", "import socket, sys\n"
@@ -282,30 +289,32 @@ def test_data_of_a_killed_service_is_not_sent(cluster):
     assert "sender" not in do(cluster, "pmfadm -L", node="node2")
 
 
-def test_a_process_outside_the_cgroup(cluster):
-    """As after su.  One that leaves unseen dies at the rejoin.  One that pmfd has seen makes the node
-    unparkable while it lives."""
-    leave = "echo $$ >/sys/fs/cgroup/init/cgroup.procs; exec sleep 7002"
+def test_a_process_outside_the_cgroup_does_not_survive(cluster):
+    """It leaves at the last moment.  If pmfd happens to look just then, the node panics instead."""
+    before, done = boots(cluster), len(rejoins(cluster, "node3"))
+    pid = pids(cluster, "node3", "^python3 /opt/server")[0]
+    with away(cluster, "cut", ["node3"]):
+        cluster.wait_members(["node1", "node2"])
+        cluster.lab.sh("node3", LEAVE % pid)
+    with contextlib.suppress(LabError):         # node3 is down
+        wait_rejoined(cluster, "node3", done)
+    if boots(cluster) == before:
+        assert pid not in pids(cluster, "node3", "^python3 /opt/server")
+    else:
+        assert count(cluster, "node3", f"[{pid}] has left the cgroup")
+
+
+@pytest.mark.long
+def test_an_orphan_outside_the_cgroup_makes_the_node_unparkable(cluster):
     said = count(cluster, "node3", "has left the cgroup"), count(cluster, "node3", "can park again")
-    cluster.cmd("node3", "pmfadm", "-c", "leaver", "sh", "-c", leave, check=True)
+    method = run_method(cluster, "node3", "/bin/sh", "-c", f"sleep 7002 & {LEAVE % '$!'}")
+    assert json.loads(method.communicate("")[0])["parameters"]["exit"] == 0
     until(lambda: count(cluster, "node3", "has left the cgroup") > said[0], "the warning")
-    do(cluster, "pmfadm -s leaver", node="node3")
-    cluster.lab.sh("node3", f"kill {pids(cluster, 'node3', '^sleep 7002')[0]}")
+    do(cluster, f"kill {pids(cluster, 'node3', '^sleep 7002')[0]}", node="node3")
     until(lambda: count(cluster, "node3", "can park again") > said[1], "the end of the warning")
 
-    cluster.cmd("node3", "pmfadm", "-c", "late", "sleep", "7003", check=True)
-    before, done = boots(cluster), len(rejoins(cluster, "node3"))
-    pid = pids(cluster, "node3", "^sleep 7003")[0]
-    outside = cluster.lab.pid("node3")
-    with away(cluster, "pause", ["node3"]):
-        cluster.wait_members(["node1", "node2"])
-        # pmfd stands still, so it cannot see this.
-        subprocess.run(["nsenter", "-t", str(outside), "-m", "-p", "-C", "sh", "-c",
-                        f"echo {pid} >/sys/fs/cgroup/init/cgroup.procs"], check=True)
-    until(lambda: boots(cluster) != before or len(rejoins(cluster, "node3")) > done, "a rejoin or a panic")
-    assert boots(cluster) != before or not pids(cluster, "node3", "^sleep 7003")
 
-
+@pytest.mark.long
 def test_an_adapter_that_cannot_be_guarded(cluster):
     """The node panics at the end of its lease."""
     cluster.lab.sh("node3", "ip link add odd type veth peer name odd2; tc qdisc replace dev odd clsact; "
@@ -314,6 +323,49 @@ def test_an_adapter_that_cannot_be_guarded(cluster):
     until(lambda: count(cluster, "node3", "cannot attach the gate to adapter odd"), "the warning")
     with away(cluster, "cut", ["node3"]):
         assert cluster.lab.wait_end("node3").state == "panicked"
+
+
+@pytest.mark.long
+def test_a_mount_that_no_resource_declares_needs_a_reboot(cluster):
+    cluster.lab.sh("node3", "truncate -s 8M /shared/odd; mkfs.ext4 -q /shared/odd; mount /shared/odd /mnt")
+    with away(cluster, "cut", ["node3"]):
+        cluster.wait_members(["node1", "node2"])
+    assert cluster.lab.wait_end("node3").state == "panicked"
+    assert "on /mnt is mounted for writing" in cluster.log("node3")
+
+
+@pytest.mark.long
+def test_a_clean_up_that_hangs_ends_in_a_panic(cluster):
+    done = len(rejoins(cluster, "node2"))
+    with watching(cluster, "node2") as last:
+        with away(cluster, "cut", ["node2"]) as began:
+            cluster.wait_members(["node1", "node3"])
+            cluster.lab.sh("node2", "pkill -STOP -o -x pmfd")
+        assert cluster.lab.wait_end("node2", 20).state == "panicked"
+    assert_silent_after_lease(last, began)
+    cluster.mend()
+    assert len(rejoins(cluster, "node2")) == done
+
+
+@pytest.mark.long
+def test_an_address_is_guarded_on_its_backup_adapter(cluster):
+    """pnm has moved it, and the monitor has added it again."""
+    do(cluster, "pnmset -c nafo0 -o create eth0 eth1", node="node2")
+    do(cluster, "pnmset -c nafo0 -o switch eth1", node="node2")
+
+    def on_backup():
+        return LOGICAL[0] in do(cluster, "ip address show dev eth1", node="node2")
+    until(on_backup, "the move")
+    do(cluster, f"ip address delete {LOGICAL[0]}/24 dev eth1", node="node2")
+    until(on_backup, "the monitor")
+    done = len(rejoins(cluster, "node2"))
+    with watching(cluster, "node2") as last:
+        with away(cluster, "pause", ["node2"], 1) as began:
+            cluster.wait_members(["node1", "node3"])
+        wait_rejoined(cluster, "node2", done)
+    assert_silent_after_lease(last, began)
+    assert not on_backup()
+    do(cluster, "pnmset -c nafo0 -o switch eth0", node="node2")
 
 
 # ---- failfastd hangs ----
@@ -329,6 +381,16 @@ def test_the_gate_closes_without_failfastd(cluster):
     assert '"failfastd" has not ended it' in cluster.log("node2")
 
 
+@pytest.mark.long
+def test_failfastd_hangs_while_the_node_is_parked(cluster):
+    parked = count(cluster, "node3", "this node is parked")
+    with away(cluster, "cut", ["node3"]):
+        until(lambda: count(cluster, "node3", "this node is parked") > parked, "the parking")
+        cluster.lab.sh("node3", "pkill -STOP -x failfastd")
+        assert cluster.lab.wait_end("node3").state == "panicked"
+    assert 'is parked and "failfastd" hangs' in cluster.log("node3")
+
+
 # ---- a shared disk without fencing ----
 
 def test_nobody_else_mounts_an_unfenced_disk(cluster):
@@ -337,14 +399,17 @@ def test_nobody_else_mounts_an_unfenced_disk(cluster):
     for node in NODES:
         cluster.lab.sh(node, "echo /shared/d1 /data ext4 noauto 0 0 >/etc/fstab")
     for line in ("clrt register SUNW.HAStoragePlus", "clrg create -n node3,node1,node2 disk-rg",
-                 "clrs create -g disk-rg -t SUNW.HAStoragePlus -p FilesystemMountPoints=/data data"):
+                 "clrs create -g disk-rg -t SUNW.HAStoragePlus -p FilesystemMountPoints=/data data",
+                 "clrg online -eM disk-rg"):
         do(cluster, line)
     service(cluster, "disk-rg", "writer", "python3 /opt/writer.py /data/numbers /shared/told",
             "Network_aware=FALSE", "Resource_dependencies=data")
-    do(cluster, "clrg online -eM disk-rg")
+    until(lambda: cluster.cmd("node1", "test", "-s", "/shared/told").returncode == 0, "the first write")
     with away(cluster, "pause", ["node3"], 2) as began:
         while time.time() < began + 2:
             assert not any(" /data " in do(cluster, "cat /proc/mounts", node=node) for node in NODES[:2])
+    assert cluster.lab.wait_end("node3").state == "panicked"     # its kernel could still write
+    cluster.mend()
     told = len(do(cluster, "cat /shared/told").split())
     until(lambda: len(do(cluster, "cat /shared/told").split()) > told + 5, "more writes", 40)
     do(cluster, "clrs disable writer")
