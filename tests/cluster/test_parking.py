@@ -144,7 +144,8 @@ def wait_rejoined(cluster, node, before):
 
 # ---- nobody takes over ----
 
-@pytest.mark.parametrize("how, seconds", [("cut", 0.5), ("pause", 1), *long(("cut", 2), ("cut", 8), ("pause", 60))])
+@pytest.mark.parametrize("how, seconds",
+                         [("cut", 0.5), ("pause", 1), *long(("cut", 2), ("cut", 8), ("pause", 60))])
 def test_all_nodes_go_on(cluster, how, seconds):
     before = boots(cluster), services(cluster), [rejoins(cluster, node) for node in NODES]
     parked = count(cluster, "node2", "this node is parked")
@@ -245,8 +246,8 @@ def test_a_parked_node_passes_no_packets_on(cluster):
     done = len(rejoins(cluster, "node2"))
 
     def passed_on():
-        cluster.lab.sh("client1", "python3 -c 'import socket\nfor _ in range(60):\n"
-                       "    s = socket.socket(); s.setblocking(False); s.connect_ex((\"10.88.0.202\", 7000))'")
+        cluster.lab.exec("client1", "python3", "-c", "import socket\nfor _ in range(60):\n"
+                         "    s = socket.socket(); s.setblocking(0); s.connect_ex(('10.88.0.202', 7000))")
         words = do(cluster, "nft list table netdev seen", node="node1").split()
         return int(words[words.index("packets") + 1])
     cluster.cmd("node1", "nft", count_them, check=True)
