@@ -406,8 +406,11 @@ def test_primary_dies(fs):
 
 def check_writers(fs, writers, least=20):
     """Everything that the programs have written is there, once, and in order."""
-    rounds = {}
+    rounds, deadline = {}, time.monotonic() + 60
     for node, p in writers.items():
+        while (fs.path(node) / f'records{node}').stat().st_size <= 8 * least:
+            assert p.poll() is None and time.monotonic() < deadline
+            time.sleep(0.05)
         out, _ = p.communicate('\n', timeout=30)
         assert p.returncode == 0
         rounds[node], longest = int(out.split()[0]), float(out.split()[1])
