@@ -151,9 +151,9 @@ bench-page: stage
 bench-pmf: build
 	@$(PYTHON) bench/pmf.py $(BUILD) $(TAGS)
 
-# Random faults with real daemons: chaos MINUTES=10 [SEED=s] [NODES=n] [RESOURCES=300]; see tests/chaos/README.md.
+# Random faults with real daemons: chaos MINUTES=10 [SEED=s] [NODES=n] [RESOURCES=300] [PARKING=no]; see tests/chaos/README.md.
 chaos: stage
-	@$(PYTHON) tests/chaos/chaos.py $(BUILD) --minutes $(MINUTES) $(if $(SEED),--seed $(SEED)) $(if $(NODES),--nodes $(NODES)) \
+	@$(PYTHON) tests/chaos/chaos.py $(BUILD) --minutes $(MINUTES) $(if $(filter no,$(PARKING)),--no-parking) $(if $(SEED),--seed $(SEED)) $(if $(NODES),--nodes $(NODES)) \
 		$(if $(RESOURCES),--resources $(RESOURCES))
 
 # Installs the packages on fresh systems that boot with systemd, types the manual, and upgrades the last release: live [SUITE=trixie] [STORIES=upgrade].

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """Random faults on real daemons, while a client appends to a file on a shared disk through the logical host.
 
-    chaos.py BUILD [--minutes N] [--seed S] [--nodes N] [--resources N] [--lab NAME] [--keep]
+    chaos.py BUILD [--minutes N] [--seed S] [--nodes N] [--resources N] [--no-parking] [--lab NAME] [--keep]
 
 Runs with three nodes, then with two nodes and a quorum device.  --nodes selects one of them.  README.md lists the checks.
 Exits with 0 if all checks passed; otherwise prints the failed ones and exits with 1.  The logs stay in BUILD/chaos-SEED-NODES.
@@ -425,17 +425,19 @@ class Run(attacks.Attacks):
         for text in complaints:
             self.fail(text)
         self.check_change()
-        lost = self.lost_healthy(logs)
+        rejoins = [(node, when) for node in logs for when in verdict.parse_rejoins(logs[node].get("clusterd", ""), self.cluster.began)]
+        lost = self.lost_healthy(logs, rejoins)
         for text in lost:
             self.fail(text)
-        return verdict.Result(history=self.history, left_out=self.left_out, panics=panics, late=late,
+        return verdict.Result(history=self.history, left_out=self.left_out, panics=panics, rejoins=len(rejoins), late=late,
                               acknowledged=sorted(self.cluster.client.acknowledged), written=len(written),
                               takeovers=records.takeovers(written), lost=len(lost), changes=self.changes["acknowledged"])
 
-    def lost_healthy(self, logs):
-        """A report for each healthy node that has ended."""
+    def lost_healthy(self, logs, rejoins):
+        """A report for each healthy node that has ended, or had to join again."""
         offset, nodes = time.time() - time.monotonic(), self.cluster.nodes()
         ends = [(node, state, when + offset) for (node, _), (state, when) in self.ends.items()]
+        ends += [(node, "rejoined", when) for node, when in rejoins]
         joined = {node: verdict.parse_joins(logs[node].get("clusterd", ""), node, self.cluster.began) for node in nodes}
         troubles = health.troubles(self.history, [(node, when) for node, _, when in ends] + self.given_up, joined, self.partings)
         ended = [(node, when) for node, state, when in ends if state != "crashed"] + self.given_up
@@ -470,7 +472,7 @@ class Run(attacks.Attacks):
         print(f"   logs: {folder}", flush=True)
 
 
-def run_shape(name, nodes, device, seed, seconds, resources, keep):
+def run_shape(name, nodes, device, seed, seconds, resources, keep, parking):
     """(Result or None, failures)"""
     cluster = ChaosCluster(name, BUILD, nodes, device)
     cluster.lab.down()
@@ -478,7 +480,7 @@ def run_shape(name, nodes, device, seed, seconds, resources, keep):
     print(f"{nodes} nodes{' and a quorum device' if device else ''}, {seconds:.0f} s", flush=True)
     result = None
     try:
-        cluster.start()
+        cluster.start(parking)
         attacks.prepare(cluster, resources)
         run.run()
         run.converge()
@@ -503,6 +505,7 @@ def main():
     parser.add_argument("--seed", type=int)
     parser.add_argument("--nodes", type=int)
     parser.add_argument("--resources", type=int, default=0, help="also start, move and stop a group of this many resources")
+    parser.add_argument("--no-parking", action="store_true", help="a node panics at the end of its lease")
     parser.add_argument("--lab", default="chaos")
     parser.add_argument("--keep", action="store_true", help="leave the lab up when something failed")
     args = parser.parse_args()
@@ -510,12 +513,12 @@ def main():
     seed = random.SystemRandom().randrange(1_000_000) if args.seed is None else args.seed
     shapes = [(args.nodes, args.nodes == 2)] if args.nodes else [(3, False), (2, True)]
     again = f"make chaos MINUTES={args.minutes:g} SEED={seed}" + (f" NODES={args.nodes}" if args.nodes else "") + (
-        f" RESOURCES={args.resources}" if args.resources else "")
+        f" RESOURCES={args.resources}" if args.resources else "") + (" PARKING=no" if args.no_parking else "")
     print(f"chaos, seed {seed}; again: {again}", flush=True)
     results, failures = [], []
     for nodes, device in shapes:
         result, failed = run_shape(args.lab, nodes, device, seed, args.minutes * 60 / len(shapes), args.resources,
-                                   args.keep)
+                                   args.keep, not args.no_parking)
         results.append((f"{nodes} nodes{' and a device' if device else ''}", result))
         failures += failed
     print(verdict.summary(args.minutes, results, again))

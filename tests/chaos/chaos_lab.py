@@ -183,8 +183,10 @@ class ChaosCluster(Cluster):
         super().__init__(ChaosLab(name), str(build / "stage"))
         self.build, self.count, self.device = build, nodes, device
 
-    def start(self):
+    def start(self, parking):
         lab, self.began = self.lab, time.time()
+        if not parking:
+            lab.variables["HEARTBEAT_TIMEOUT"] = "800" if self.count == 2 else "340"    # the default takeover_time
         lab.up(nodes=self.count, clients=1, stage=self.stage, boot_hook="exec /shared/.boot",
                setup=os.path.join(self.stage, "usr/cluster/lib/sc/lab-setup"))
         self.wait_members()

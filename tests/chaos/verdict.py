@@ -32,6 +32,7 @@ class Result:
     history: list
     left_out: int
     panics: collections.Counter
+    rejoins: int
     late: list                  # (ms after the thaw, ms after the take-over)
     acknowledged: list          # (seq, sent, answered)
     written: int
@@ -50,7 +51,7 @@ CAUSES = [
     (r'"clusterd" died', {"kill clusterd"}, set()),
     (r'"pmfd" died', {"kill pmfd"}, set()),
     (r'"failfastd" died', {"kill failfastd"}, set()),
-    (r'"failfastd" (hangs|has not ended it)', {"stop failfastd", "freeze"}, set()),
+    (r'"failfastd" (hangs|has not ended it)|Cannot rejoin: failfastd does not answer', {"stop failfastd", "freeze"}, set()),
     (r'"pmfd" did not renew its lease', {"stop pmfd", "freeze"}, set()),
     (r'"clusterd" did not renew its lease', {"freeze", "stop clusterd"}, set()),
     (r'The lease of this node ran out', {"freeze", "stop clusterd", "stop corosync"}, set()),    # noticed late, while the node joined
@@ -97,11 +98,21 @@ def read_logs(logs, history):
     return panics, complaints
 
 
-def parse_joins(text, node, began):
-    """[wall clock times when the node became a member], from its own clusterd.log, whose lines have no year."""
-    year, number = time.localtime(began).tm_year, node.removeprefix("node")
-    lines = re.finditer(rf"^(\w+ +\d+ [\d:]+)\.(\d+) .* CMM: Node {number}: joined cluster", text, re.MULTILINE)
+def times_of(words, text, began):
+    """[wall clock times of the lines with these words] in a clusterd.log, whose lines have no year."""
+    year = time.localtime(began).tm_year
+    lines = re.finditer(rf"^(\w+ +\d+ [\d:]+)\.(\d+) .* {words}", text, re.MULTILINE)
     return [time.mktime(time.strptime(f"{year} {line[1]}", "%Y %b %d %H:%M:%S")) + int(line[2]) / 1000 for line in lines]
+
+
+def parse_joins(text, node, began):
+    """When the node became a member, by its own log."""
+    return times_of(f"CMM: Node {node.removeprefix('node')}: joined cluster", text, began)
+
+
+def parse_rejoins(text, began):
+    """When the node ended its incarnation without a reboot."""
+    return times_of("This node ends its services and joins again", text, began)
 
 
 def clock(moment):
@@ -136,6 +147,7 @@ def shape_summary(name, result):
     lines = [
         f"{name}", f"  faults              {sum(kinds.values())}: {counted(kinds)}; left out {result.left_out}",
         f"  panics              {sum(result.panics.values())}: {counted(result.panics)}",
+        f"  rejoins             {result.rejoins}",
         f"  healthy nodes lost  {result.lost}",
         f"  failovers           {moved}, restarts in place {len(result.takeovers) - moved}",
         f"  appends             {len(result.acknowledged)} acknowledged, {result.written} written; {result.changes} changes of the "
