@@ -339,6 +339,7 @@ void node_take(struct node *node, struct engine_update *u)
 	}
 	touch_devices(node, update.device, update.fence);
 	scaler_look(node->scaler, engine_rgm(node->engine));
+	devices_park(node->devices, update.parked);
 	devices_filesystems(node->devices, engine_ccr(node->engine), engine_rgm(node->engine));
 	json_array_foreach(update.run, i, v)
 		methods_run(node, v);
