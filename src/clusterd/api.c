@@ -138,6 +138,8 @@ json_t *api_status_head(struct node *node)
 			if (ju_int(v, "id", 0) == node->self)
 				ju_set_bool(v, "quarantined", true);
 	}
+	if (leaselink_why_unparkable(node->lease))
+		ju_set_str(status, "cannot_park", leaselink_why_unparkable(node->lease));
 	return status;
 }
 

@@ -100,6 +100,16 @@ static json_t *of_waiting(const json_t *status, const json_t *group, const char 
 	return answer(heartbeat_ms, "after", protection.s, cure);
 }
 
+char *takeover_why_unparkable(const json_t *status)
+{
+	const char *why = ju_str(status, "cannot_park", NULL);
+
+	if (!why || !parks(status) || json_array_size(ju_arr(status, "nodes")) < 2)
+		return NULL;
+	return xasprintf("%s cannot pause, and reboots when no majority confirms it for %g s: %s.",
+			 ju_str(status, "self", ""), (double)takeover_ms(status) / 1000, why);
+}
+
 json_t *takeover_of(const json_t *status, const json_t *group)
 {
 	const json_t *data = ju_obj(ju_obj(status, "group_data"), name_of(group));

@@ -9,3 +9,5 @@ json_t *takeover_of(const json_t *status, const json_t *group);
 char *takeover_text(const json_t *takeover);
 /* Advice for a cluster whose nodes do not park; NULL: they do.  Caller frees. */
 char *takeover_parking_advice(const json_t *status);
+/* A sentence if the node that gave the status should park, but cannot; else NULL.  Caller frees. */
+char *takeover_why_unparkable(const json_t *status);

@@ -101,7 +101,7 @@ def away(cluster, how, nodes, seconds=0.0):
         if how == "pause":
             cluster.lab.freeze(node)
     if how == "cut":
-        others = ",".join(node for node in NODES if node not in nodes)
+        others = ",".join(node for node in cluster.nodes() if node not in nodes)
         cluster.lab.partition("|".join(filter(None, [*nodes, others])))
     began = time.time()
     try:
@@ -322,6 +322,8 @@ def test_an_adapter_that_cannot_be_guarded(cluster):
                    "until tc qdisc delete dev odd clsact && tc qdisc add dev odd ingress; do :; done; "
                    "ip link set odd up")
     until(lambda: count(cluster, "node3", "cannot attach the gate to adapter odd"), "the warning")
+    assert "node3 cannot pause" in do(cluster, "cluster status", node="node3")
+    assert "cannot pause" not in do(cluster, "cluster status")
     with away(cluster, "cut", ["node3"]):
         assert cluster.lab.wait_end("node3").state == "panicked"
 

@@ -176,7 +176,7 @@ static void add_undeclared(struct buf *out, const struct view *view)
 /* Groups without shared data have the same row. */
 static void add_takeovers(struct buf *out, const struct view *view)
 {
-	_cleanup_free_ char *advice = takeover_parking_advice(view->status);
+	_cleanup_free_ char *advice = takeover_parking_advice(view->status), *unparkable = takeover_why_unparkable(view->status);
 	const json_t *group, *plain = NULL, *data = ju_obj(view->status, "group_data");
 	_cleanup_json_ json_t *shown = json_array();
 	size_t i;
@@ -199,6 +199,8 @@ static void add_takeovers(struct buf *out, const struct view *view)
 		if (*ju_str(takeover, "cure", ""))
 			buf_printf(out, "  %-19s to improve: %s\n", "", ju_str(takeover, "cure", ""));
 	}
+	if (unparkable)
+		buf_printf(out, "  %s\n", unparkable);
 	if (advice)
 		buf_printf(out, "  %s\n", advice);
 	else
