@@ -201,7 +201,8 @@ int parking_end_all(struct pmf *pmf, struct err *err)
 	for (unsigned waited_ms = 0;; waited_ms++) {
 		pid_t pid = kill_descendants(pmf);
 
-		if (tree_end_place() && !pid)
+		tree_kill_place();
+		if (!pid && tree_remove_place())
 			break;
 		if (waited_ms == END_WITHIN_MS)
 			return err_set(err, -ETIMEDOUT, "a process of a service does not end (pid %d)",

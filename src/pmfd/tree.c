@@ -338,9 +338,23 @@ static int remove_group(const char *path, const struct stat *st, int type, struc
 	return type == FTW_DP ? rmdir(path) : 0;
 }
 
-bool tree_end_place(void)
+static bool place_is_empty(void)
 {
-	(void)group_kill(place.fd);             /* fails if the cgroup is removed already */
+	_cleanup_close_ int fd = openat(place.fd, "cgroup.events", O_RDONLY | O_CLOEXEC);
+	char text[128] = "";
+
+	return fd >= 0 && pread(fd, text, sizeof text - 1, 0) > 0 && strstr(text, "populated 0");
+}
+
+void tree_kill_place(void) { (void)group_kill(place.fd); }      /* if this fails, tree_remove_place() does, too */
+
+/* Thaws the cgroups first.  After the removal of frozen ones, the kernel may never report the cgroups above as frozen again. */
+bool tree_remove_place(void)
+{
+	_cleanup_close_ int freezer = place_is_empty() ? openat(place.fd, "cgroup.freeze", O_WRONLY | O_CLOEXEC) : -1;
+
+	if (freezer < 0 || write(freezer, "0", 1) != 1)
+		return false;
 	(void)nftw(place.name, remove_group, 8, FTW_DEPTH | FTW_PHYS);
 	return faccessat(place.fd, "cgroup.procs", F_OK, 0) < 0 && errno == ENOENT;
 }

@@ -12,8 +12,8 @@
 bool tree_setup(const char *before);
 const char *tree_place(void);           /* the path for `before` of the next pmfd; NULL: no cgroups */
 int  tree_place_fd(void);               /* borrowed; -1: no cgroups */
-/* Kills the processes in our cgroups, and removes the cgroups.  False: some processes have not ended yet, so call it again. */
-bool tree_end_place(void);
+void tree_kill_place(void);             /* kills the processes in all our cgroups */
+bool tree_remove_place(void);           /* removes them; false: some processes have not ended yet, so call it again */
 /* Is the process neither in our cgroups nor in that of pmfd itself? */
 bool tree_has_left(pid_t pid);
 void tree_cleanup(void);                /* removes our cgroups if they are empty */
