@@ -140,8 +140,8 @@ json_t *rgm_status_head(const struct rgm *rgm)
 				       standby_names[rgm->node[id].standby], "leaving", rgm->node[id].draining));
 	}
 	return ju_pack("{ss,sI,so,so,so,so,so}", "cluster", rgm->cluster_name ? rgm->cluster_name : "", "moves", (json_int_t)rgm->moves,
-		       "nodes", nodes, "device_groups", device_groups(rgm), "containers", containers_json(rgm), "group_data", data_json(rgm), "declared_paths",
-		       data_paths(rgm));
+		       "nodes", nodes, "device_groups", device_groups(rgm), "containers", containers_json(rgm), "group_data", data_json(rgm),
+		       "declared_paths", data_paths(rgm));
 }
 
 json_t *rgm_group_status(const struct rgm *rgm, const char *name)
