@@ -37,7 +37,7 @@ rtreg_dir = prefix / 'lib/rgm/rtreg'
 types_dir = prefix / 'lib/rgm/types'
 
 # An area may only use areas above it in this list (docs/architecture.md).
-foreach area : ['base', 'fence', 'mount', 'lease', 'gate', 'failfastd', 'pmfd', 'bus', 'cmm', 'ccr', 'dev', 'rgm', 'ops', 'net', 'pnm', 'devd', 'events', 'clusterd', 'quorum', 'hads', 'lib', 'dsdl', 'foreign', 'pacemaker', 'cfs', 'container', 'cmd', 'agentcheck', 'web']
+foreach area : ['base', 'fence', 'mount', 'lease', 'mesh', 'gate', 'failfastd', 'pmfd', 'bus', 'cmm', 'ccr', 'dev', 'rgm', 'ops', 'net', 'pnm', 'devd', 'events', 'clusterd', 'quorum', 'hads', 'lib', 'dsdl', 'foreign', 'pacemaker', 'cfs', 'container', 'cmd', 'agentcheck', 'web']
   subdir('src' / area)
 endforeach
 foreach dir : ['include', 'types', 'lab', 'builder', 'tests', 'bench', 'docs', 'packaging']

@@ -105,15 +105,16 @@ MAY_INCLUDE = {
     'base': [],
     'fence': ['base'],
     'lease': ['base'],
+    'mesh': ['base', 'lease'],
     'bus': ['base'],
     'cmm': ['base', 'lease'],
     'ccr': ['base', 'cmm'],             # nodesets
     'rgm': ['base', 'cmm', 'ccr', 'dev'],       # nodesets, the membership; whole tables and their schema; which disks are fenced
     'ops': ['base', 'cmm', 'ccr', 'dev', 'rgm'],
     'gate': ['base'],
-    'failfastd': ['base', 'gate', 'lease'],
+    'failfastd': ['base', 'gate', 'lease', 'mesh'],
     'pmfd': ['base', 'failfastd', 'gate'],
-    'clusterd': ['base', 'lease', 'bus', 'cmm', 'ccr', 'dev', 'rgm', 'ops', 'failfastd', 'pmfd', 'net', 'pnm', 'events'],
+    'clusterd': ['base', 'lease', 'mesh', 'bus', 'cmm', 'ccr', 'dev', 'rgm', 'ops', 'failfastd', 'pmfd', 'net', 'pnm', 'events'],
     'events': ['base'],
     'quorum': ['base', 'cmm'],          # nodesets
     'net': ['base', 'gate'],
@@ -138,6 +139,7 @@ MAY_INCLUDE = {
 CORES = ['src/lease/', 'src/cmm/', 'src/ccr/', 'src/rgm/', 'src/dev/', 'src/ops/', 'src/clusterd/engine', 'src/clusterd/joining.', 'src/failfastd/core.', 'src/pmfd/retry.',
          'src/quorum/block.', 'src/quorum/paxos.'] + ['src/cfs/' + f + '.' for f in (
              'answers', 'callers', 'commits', 'inflight', 'loans', 'locks', 'map', 'message', 'names', 'server', 'settle', 'stream')]
+CORES += ['src/mesh/', 'src/failfastd/feeding.']
 CORES += ['src/clusterd/tracker.'] + ['src/events/' + f + '.' for f in ('alert_queue', 'changes', 'feed', 'metrics', 'problems', 'replica', 'status')]
 # Headers and calls that a core must not use, because it has no access to the outside world.
 CORE_INCLUDES = re.compile(r'^\s*#\s*include\s*[<"](bus/|uv\.h|sys/socket|netinet/|arpa/|netdb|poll\.h|sys/epoll|sys/stat|'
