@@ -1,16 +1,23 @@
-/* The hardware watchdog: resets the machine when failfastd stops petting it. */
+/* The hardware watchdog: resets the machine when failfastd stops feeding it. */
 #pragma once
+#include <stdbool.h>
 #include <stdint.h>
+
+#define WATCHDOG_DEFAULT_S 5    /* fits between the end of the lease and the default heartbeat_timeout of 10 s (feeding.h) */
 
 struct err;
 
+/* Times are nanoseconds of CLOCK_MONOTONIC_RAW. */
 struct watchdog {
-	int      fd;            /* -1: none */
-	uint64_t period_ns;     /* interval between pets: a third of the time-out */
+	int      fd;            /* -1: none, and all calls do nothing */
+	unsigned timeout_s;     /* as the driver has rounded it; 0: none */
+	uint64_t fed_ns;
+	bool     about_to_fire; /* because of the deadline, as of the last watchdog_feed(): panic now, so that the reason is logged */
 };
 
-/* device NULL: no watchdog, and all calls do nothing.  The driver may round timeout_s; period_ns is derived from the rounded value. */
+/* device "none": no watchdog.  NULL: /dev/watchdog, if this is a whole machine and has one; a failure is then only a warning. */
 int  watchdog_open(struct watchdog *dog, const char *device, int timeout_s, struct err *err);
-void watchdog_pet(struct watchdog *dog);
+/* Feeds the watchdog if that is due and allowed (feeding.h).  Returns when to call it again, at the latest; 0: when the deadline has moved. */
+uint64_t watchdog_feed(struct watchdog *dog, uint64_t lease_end_ns, uint64_t deadline_ns);
 /* Only for an orderly exit: the magic close, which disarms the watchdog (unless the driver was built with nowayout). */
 void watchdog_disarm(struct watchdog *dog);

@@ -271,21 +271,23 @@ def watched(tmp_path):
 
 
 def test_watchdog_is_kept_and_let_go(watched):
-    node, dog = watched         # time-out 10 s: one write at once, then one every 3.3 s
-    until(lambda: dog.look() == b"\0")
-    assert dog.pets(4) == 1
+    node, dog = watched         # time-out 5 s: one write at once, then one every 1.7 s
+    until(lambda: dog.look())
+    assert 2 <= dog.pets(4.5) <= 4
     node.failfastd.terminate()
     assert node.failfastd.wait(5) == 0
-    assert dog.look() == b"\0\0V", "the magic character disarms it"
+    assert dog.look().lstrip(b"\0") == b"V", "the magic character disarms it"
 
 
 def test_watchdog_bites_when_failfastd_hangs_or_ends_the_node(watched):
     node, dog = watched
-    until(lambda: dog.look() == b"\0")
+    until(lambda: dog.look())
     node.failfastd.send_signal(signal.SIGSTOP)
+    os.waitpid(node.failfastd.pid, os.WUNTRACED)
+    before = dog.look()
     assert dog.pets(4) == 0
     node.failfastd.send_signal(signal.SIGCONT)
-    until(lambda: dog.look() == b"\0\0")        # late, but only the device decides whether it is too late
+    until(lambda: dog.look() != before)         # late, but only the device decides whether it is too late
     Failfast(node.root, "pmfd", 0).sock.close()
     assert node.panic_reason() == 'Failfast: Aborting because "pmfd" died 0 seconds ago.'
     assert b"V" not in dog.look(), "should the panic not work, the watchdog does"
@@ -296,6 +298,13 @@ def test_watchdog_that_is_not_there(tmp_path):
     done = subprocess.run([BUILD / "src/failfastd/failfastd", "--watchdog", str(tmp_path / "none")], env=env, capture_output=True,
                           text=True, timeout=10, check=False)
     assert done.returncode == 1 and "cannot open the watchdog" in done.stderr
+
+
+def test_watchdog_can_be_switched_off(tmp_path):
+    node = Node(tmp_path, pmfd=False, PARHELION_WATCHDOG="none")
+    Failfast(node.root, "pmfd", 0).send(Failfast.GOODBYE, answer=True)
+    node.failfastd.terminate()
+    assert node.failfastd.wait(5) == 0
 
 
 def test_others_are_refused(bare):
