@@ -64,6 +64,14 @@ int failfast_end_rejoin(int fd);
 /* Call it when fd is readable.  1: a report; 0: none; -EPIPE: failfastd is dead. */
 int failfast_read_report(int fd, struct lease_report *ret);
 
+/* The fresh reports of the nodes, this one included (src/mesh). */
+struct failfast_hearing {
+	_Atomic nodeset  known, leased, voters;
+	_Atomic nodeset  relayed;                       /* their beats are lost, but newer reports come through other nodes */
+	_Atomic nodeset  hears[NODE_ID_MAX + 1];
+	_Atomic uint16_t watchdog_s[NODE_ID_MAX + 1];   /* the time-out of the watchdog of each known node; 0: it has none */
+};
+
 /* State of the lease that failfastd publishes in shared memory, read-only; times of CLOCK_MONOTONIC_RAW in ns. */
 struct failfast_shown {
 	_Atomic uint64_t until_ns;                      /* the end of the lease; 0: there is none */
@@ -73,6 +81,7 @@ struct failfast_shown {
 	_Atomic uint64_t heard_ns[NODE_ID_MAX + 1];     /* the last beat of each member; 0: none */
 	_Atomic nodeset  loses_long[FAILFAST_LINKS_MAX];        /* nodes whose packets of 1500 bytes are lost on that link */
 	_Atomic uint64_t stranger_ns[NODE_ID_MAX + 1];  /* the last beat of each node that is not configured; 0: none */
+	struct failfast_hearing hearing;
 	_Atomic bool     parks;                         /* the end of the lease parks this node */
 	_Atomic bool     parked;                        /* the gate is closed, and the services are frozen */
 	_Atomic uint64_t openings;                      /* how often the gate was closed and has opened again */

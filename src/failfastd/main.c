@@ -34,7 +34,6 @@
 #include "failfastd/wire.h"
 
 #define RT_PRIORITY        50
-#define WATCHDOG_DEFAULT_S 10
 #define STACK_BYTES        (64 << 10)   /* touched once, so that it is resident */
 
 #define PAUSE_NS           100000000ull /* if a timer fires this late, the machine was paused */
@@ -45,7 +44,6 @@ enum { FD_LISTEN, FD_TIMER, FD_SIGNAL, FD_LINKS, FD_CLIENTS = FD_LINKS + FAILFAS
 struct daemon {
 	struct ff_core  core;
 	struct watchdog dog;
-	uint64_t        pet_ns;                 /* when to pet the watchdog next; 0: no watchdog */
 	struct pollfd   fds[FD_COUNT];          /* clients: fd -1 is a free place */
 	int             slots[FF_CLIENTS_MAX];  /* slot of core for each client, -1: connected but not registered */
 	uint64_t        due_ns;                 /* when the timer fires; 0: not set */
@@ -162,6 +160,7 @@ static void send_beats(struct daemon *d)
 
 		wire_send(&d->wire, &beat);
 	}
+	wire_send_hearing(&d->wire, &d->lease, lease_now_ns(), d->dog.timeout_s, &d->shown->hearing);
 }
 
 static void receive_beats(struct daemon *d, size_t link)
@@ -270,7 +269,7 @@ static void lease_client_gone(struct daemon *d, int client)
 static void check_deadlines(struct daemon *d)
 {
 	char reason[FF_REASON_MAX];
-	uint64_t now = now_ns(), raw = lease_now_ns(), next, lease_due;
+	uint64_t now = now_ns(), raw = lease_now_ns(), next, lease_due, feed_due;
 	struct itimerspec spec = { 0 };
 
 	if (d->due_ns && now > d->due_ns + PAUSE_NS) {
@@ -282,17 +281,16 @@ static void check_deadlines(struct daemon *d)
 		end_node(d, "Failfast: Aborting because \"clusterd\" has not ended the services of this node in time.");
 	if (ff_core_due(&d->core, now, reason))
 		end_node(d, reason);
-	if (d->pet_ns && now >= d->pet_ns) {
-		watchdog_pet(&d->dog);
-		d->pet_ns = now + d->dog.period_ns;
-	}
+	feed_due = watchdog_feed(&d->dog, lease_until_ns(&d->lease), lease_deadline_ns(&d->lease));
+	if (d->dog.about_to_fire)
+		end_node(d, "Failfast: Aborting because no majority of the cluster has confirmed this node, and heartbeat_timeout is almost over.");
 	next = ff_core_deadline(&d->core);
 	if (d->rejoin_ns && (!next || d->rejoin_ns < next))
 		next = d->rejoin_ns;
 	next = MIN(next, now + LOOK_NS);
-	if (d->pet_ns && (!next || d->pet_ns < next))
-		next = d->pet_ns;
 	lease_due = lease_due_ns(&d->lease);
+	if (feed_due && (!lease_due || feed_due < lease_due))   /* both are times of the clock of the lease */
+		lease_due = feed_due;
 	if (lease_due) {
 		lease_due = now + (lease_due > raw ? lease_due - raw : 1);
 		next = next ? MIN(next, lease_due) : lease_due;
@@ -563,7 +561,7 @@ static int daemon_open(struct daemon *d, const char *watchdog, int watchdog_s, s
 		d->fds[i] = (struct pollfd) { .fd = -1, .events = POLLIN };
 	for (size_t i = 0; i < FF_CLIENTS_MAX; i++)
 		d->slots[i] = -1;
-	d->holder = -1;
+	d->holder = d->dog.fd = -1;
 	d->load = LEASE_LOAD_UNPARKABLE;
 	lease_init(&d->lease, lease_now_ns());
 	wire_init(&d->wire);
@@ -588,8 +586,6 @@ static int daemon_open(struct daemon *d, const char *watchdog, int watchdog_s, s
 	r = watchdog_open(&d->dog, watchdog, watchdog_s, err);
 	if (r < 0)
 		return r;
-	if (d->dog.fd >= 0)
-		d->pet_ns = now_ns() + d->dog.period_ns;
 	r = listen_socket(err);         /* opened late, because a process that can connect must be guarded soon */
 	if (r < 0)
 		return r;
@@ -639,8 +635,10 @@ int main(int argc, char **argv)
 	harden();
 	if (daemon_open(&d, watchdog && *watchdog ? watchdog : NULL, watchdog_s, &err) < 0) {
 		log_err("%s", err.text);
+		watchdog_disarm(&d.dog);
 		return 1;
 	}
+	check_deadlines(&d);            /* sets the timer for the watchdog */
 	daemon_ready();
 	while (!d.done)
 		turn(&d);
