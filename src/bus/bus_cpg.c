@@ -11,6 +11,7 @@
 #include <errno.h>
 
 #include "base/buf.h"
+#include "base/nodeset.h"
 #include "bus/frame.h"
 
 #define RETRY_MS 1
@@ -34,6 +35,7 @@ struct cpg {
 	uint32_t members[CPG_MEMBERS_MAX];
 	size_t   member_count;
 	uint64_t ring;
+	nodeset  ring_nodes;                            /* 0: not known yet */
 	bool     changed;                               /* report a new view before the next message */
 	size_t outstanding;                             /* frames of this node that have not come back */
 	uv_timer_t watch;                               /* runs each second while frames are outstanding */
@@ -178,12 +180,20 @@ static struct cpg *context(cpg_handle_t handle)
 	return c;
 }
 
+/* The process group may have a node that is not in the ring.  When a ring breaks while it forms, corosync can keep the list of processes
+ * that a node has sent, and apply it to the next ring. */
 static void tell_view(struct cpg *c)
 {
+	uint32_t view[CPG_MEMBERS_MAX];
+	size_t n = 0;
+
 	if (!c->changed || c->down || !c->member_count)
 		return;
 	c->changed = false;
-	c->callbacks.view(c->ctx, c->members, c->member_count, c->ring);
+	for (size_t i = 0; i < c->member_count; i++)
+		if (!c->ring_nodes || nodeset_has(c->ring_nodes, c->members[i]))
+			view[n++] = c->members[i];
+	c->callbacks.view(c->ctx, view, n, c->ring);
 }
 
 static void on_deliver(cpg_handle_t handle, const struct cpg_name *group, uint32_t node, uint32_t pid, void *data, size_t len)
@@ -230,10 +240,11 @@ static void on_ring(cpg_handle_t handle, struct cpg_ring_id ring, uint32_t membe
 {
 	struct cpg *c = context(handle);
 
-	(void)member_count;     /* not needed: on_change() gets the members of the process group */
-	(void)members;
 	if (!c)
 		return;
+	c->ring_nodes = 0;
+	for (size_t i = 0; i < member_count; i++)
+		c->ring_nodes |= members[i] >= 1 && members[i] <= NODE_ID_MAX ? node_bit(members[i]) : 0;
 	c->ring = ring.seq << 8 | (ring.nodeid & 0xff);
 	c->changed = true;
 }
