@@ -4,6 +4,7 @@
 
 #include "clusterd/engine.h"
 
+struct failfast_shown;
 struct leaselink;
 typedef void (*leaselink_report_fn)(void *ctx, const struct lease_report *report);
 typedef void (*leaselink_over_fn)(void *ctx, const char *reason);
@@ -22,6 +23,8 @@ void leaselink_take(struct leaselink *link, const struct cmm *cmm, const json_t 
 const struct cmm_lease *leaselink_show(struct leaselink *link);
 /* Nodes that are not in the configuration, but send beats with the key of the cluster: they were removed, and still run. */
 nodeset leaselink_strangers(const struct leaselink *link);
+const struct failfast_shown *leaselink_shown(const struct leaselink *link);     /* NULL: there is no failfastd */
+void leaselink_set_outside(struct leaselink *link, nodeset outside);            /* see struct cmm_lease */
 /* Why the gate or the freezer of this node does not work: a sentence without a period; NULL: they work.  Valid until the next call. */
 const char *leaselink_why_unparkable(struct leaselink *link);
 void leaselink_stop(struct leaselink *link);            /* call it before an orderly exit of this process */

@@ -687,6 +687,7 @@ int main(int argc, char **argv)
 		log_err("%s", err.text);
 		end_process(&node, 1);
 	}
+	node.mesh = meshlink_new(&node);
 	node.local = only_one_node(&node);
 	node.store = store_queue_new(node.loop, on_stored, &node);
 	node.journal = journal_new(node.loop);

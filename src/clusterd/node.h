@@ -10,6 +10,7 @@
 #include "clusterd/fence_watch.h"
 #include "clusterd/journal.h"
 #include "clusterd/leaselink.h"
+#include "clusterd/meshlink.h"
 #include "clusterd/netstate.h"
 #include "clusterd/nodelist.h"
 #include "clusterd/quarantine.h"
@@ -36,6 +37,7 @@ struct node {
 	uint64_t ring;                  /* of the last view */
 	struct shipped_types *shipped;
 	struct leaselink *lease;
+	struct meshlink *mesh;
 	struct store_queue *store;
 	struct journal *journal;
 	struct watch *watch;

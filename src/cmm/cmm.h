@@ -60,6 +60,8 @@ struct cmm_lease {
 	bool     parks;                                 /* at that time the node parks, with the load that it has now; else it panics */
 	uint64_t sent_ms;                               /* the last beat of this node; 0: none */
 	uint64_t heard_ms[CMM_NODE_ID_MAX + 1];         /* the last beat of each member of the last epoch; 0: none */
+	nodeset  relayed;                               /* nodes whose beats arrive only at other nodes (src/mesh) */
+	nodeset  outside;                               /* nodes that send beats, but stay out of the ring (src/mesh) */
 };
 
 /* How many messages of the log this node has read in this epoch, with the hashes at the last places: hash[0] is the newest. */

@@ -160,11 +160,13 @@ uint64_t cmm_votes_settled_ms(const struct cmm *cmm)
  * these members counts as silent; 0: there are none. */
 static uint64_t silent_from_ms(const struct cmm *cmm, uint64_t now_ms)
 {
-	nodeset missing = cmm->membership.ready & ~cmm->view & ~cmm->left & cmm->config.votes.configured;
+	nodeset missing = cmm->membership.ready & ~cmm->view & ~cmm->left & ~cmm->lease.outside & cmm->config.votes.configured;
 	uint64_t latest = 0, silence_ms = LEASE_SILENT_BEATS * cmm->config.timers.beat_ms;
 
 	if (!cmm_is_ready(cmm))
 		return 0;
+	if (missing & cmm->lease.relayed)
+		return now_ms + cmm->config.timers.beat_ms;
 	FOR_EACH_NODE(id, missing)
 		if (cmm->lease.heard_ms[id])
 			latest = MAX(latest, cmm->lease.heard_ms[id] + silence_ms);
