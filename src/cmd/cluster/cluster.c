@@ -226,6 +226,10 @@ static const struct form umount_forms[] = {
 	{ "", "5", NULL, PRIVILEGE_CHANGE, "unmount it on all members", cluster_umount, NULL, { "PATH", 1, 1 } },
 };
 
+static const struct form check_forms[] = {
+	{ "", "", NULL, PRIVILEGE_NONE, "show what the set-up does not guarantee, and the cure; exits with 1 if there is a finding", cluster_check },
+};
+
 static const struct form removal_forms[] = {
 	{ "", "", NULL, PRIVILEGE_CHANGE, "may a device of this machine be removed now, and what has to be done first", cluster_check_removal, NULL,
 	  { "DEVICE", 1, OPERANDS_MANY } },
@@ -238,6 +242,7 @@ static const struct form schema_forms[] = {
 #define TABLE(o, f) o, ARRAY_SIZE(o), f, ARRAY_SIZE(f)
 static const struct command_info subcommands[] = {
 	{ "cluster apply",         "apply a configuration file",          TABLE(apply_options, apply_forms) },
+	{ "cluster check",         "show what the set-up does not guarantee",   NULL, 0, check_forms, ARRAY_SIZE(check_forms) },
 	{ "cluster check-removal", "check whether a device can be removed",     NULL, 0, removal_forms, ARRAY_SIZE(removal_forms) },
 	{ "cluster create",        "make machines a cluster, or this machine a node",      TABLE(create_options, create_forms) },
 	{ "cluster corosync-conf", "print the configuration of corosync",             TABLE(conf_options, conf_forms) },
@@ -275,8 +280,7 @@ static const struct command_info subcommands[] = {
 
 /* Documented, but not built yet. */
 static const struct unbuilt unbuilt[] = {
-	{ "check",             "configuration checks are not built yet" },
-	{ "list-checks",       "configuration checks are not built yet" },
+	{ "list-checks",       "a list of the checks is not built yet" },
 	{ "monitor-heartbeat", "switching heartbeat monitoring on and off is not built yet; it is always on" },
 };
 
