@@ -369,6 +369,17 @@ static const char *quorum_warning(const struct search *s)
 	return "";
 }
 
+/* The node stays out of the cluster, because it reaches only some of the other nodes. */
+static struct problem partly_connected(struct search *s, const json_t *node)
+{
+	const char *name = name_of(node), *others = listing(s, ju_arr(node, "unreachable"));
+
+	return (struct problem) { text(s, "%s cannot reach %s", name, others),
+				  text(s, "No link of the interconnect works between them, so %s stays out of the cluster.", name),
+				  text(s, "Check the cables and switch ports of %s, and those of %s. %s then joins by itself.", name, others, name),
+				  .node = name };
+}
+
 static void add_down_node(struct search *s, const json_t *node)
 {
 	const char *name = name_of(node), *fenced = ju_str(node, "fenced", "");
@@ -379,6 +390,8 @@ static void add_down_node(struct search *s, const json_t *node)
 					 : text(s, "Start %s. It joins the cluster by itself. If it runs already, check its interconnect.", name),
 			     .node = name };
 
+	if (ju_arr(node, "unreachable"))
+		p = partly_connected(s, node);
 	if (ju_str(node, "forced_out", NULL))
 		p.cure = text(s, "If it is gone for good: clnode remove -F %s. Else start the absent nodes one at a time; together they can form a "
 			      "second cluster.", name);
@@ -650,6 +663,8 @@ json_t *problems_of_outsider(const json_t *status, const char *why)
 		p.title = "The state of the cluster is unknown";
 		p.detail = sentence(&s, why);
 		p.cure = "Look at another node. On this one, see systemctl status parhelion-clusterd.";
+	} else if (ju_arr(status_machine(status, self), "unreachable")) {
+		p = partly_connected(&s, status_machine(status, self));
 	} else if (*ju_str(status_machine(status, self), "excluded", "")) {
 		p.title = "This node is excluded";
 		p.detail = "Its release does not fit that of the other nodes.";

@@ -122,6 +122,13 @@ void view_notes(const struct cmdline *line, const struct view *view)
 			command_note(line, "Node %s is quarantined: it may not join until clnode unquarantine", ju_str(node, "name", ""));
 		else if (*ju_str(node, "excluded", "") && !*waiting)
 			command_note(line, "Node %s is excluded: %s", name_of(node), ju_str(node, "excluded", ""));
+	json_array_foreach(view_nodes(view), i, node) {
+		_cleanup_free_ char *others = names_joined(ju_arr(node, "unreachable"), ", ");
+
+		if (*others)
+			command_note(line, "Node %s cannot reach %s on the interconnect, and stays out of the cluster: check their cables",
+				     name_of(node), others);
+	}
 	view_notices(view, &notices);
 	if (status_needs_quorum_device(view->status))
 		strlist_add(&notices,
