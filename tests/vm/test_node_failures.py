@@ -68,7 +68,8 @@ def test_watchdog_resets_a_node_without_failfastd(cluster):
     node = next(node for node in cluster.nodes if node.is_up())
     node.sh("pkill -STOP -x 'clusterd|pmfd'; pkill -KILL -x failfastd")
     node.wait_end(LIMIT_S)
-    assert "softdog: Initiating system reboot" in node.console.read_text()
+    console = node.console.read_text()
+    assert "watchdog did not stop" in console and "sysrq" not in console
 
 
 @pytest.mark.long

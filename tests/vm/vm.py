@@ -149,6 +149,11 @@ class Machines:
         for link in LINKS:
             self.in_netns("ip", "link", "set", link, "up")
 
+    def plug(self, machine, plugged):
+        """Pulls all network cables of one machine, or plugs them in."""
+        for link in LINKS:
+            self.in_netns("ip", "link", "set", f"{machine.name}-{link}", "up" if plugged else "down")
+
     def start(self, name, disks=()):
         """Turns a machine on, and returns before it has booted.  name: node1, ...  disks: "DEVICE:FILE", with a device as in `qemu -device`."""
         number = int(re.sub(r"\D", "", name))
@@ -190,7 +195,7 @@ class Machine:
              "-M", "q35", "-accel", "tcg,thread=multi", "-cpu", "Nehalem,+rdrand", "-smp", "2", "-m", str(MEMORY_MB), "-no-reboot",
              "-kernel", machines.directory / "vmlinux", "-initrd", machines.directory / "initrd",
              "-append", f"{KERNEL_OPTIONS} vm.name={name} vm.number={number}",
-             "-serial", f"file:{self.console}", "-device", "virtio-serial-pci", "-device", "virtio-scsi-pci,id=scsi",
+             "-device", "i6300esb", "-serial", f"file:{self.console}", "-device", "virtio-serial-pci", "-device", "virtio-scsi-pci,id=scsi",
              "-chardev", f"socket,id=agent,path={socket},server=on,wait=off", "-device", "virtserialport,chardev=agent,name=agent",
              "-virtfs", "local,path=/,mount_tag=host,security_model=none,readonly=on,multidevs=remap", *network, *storage],
             stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=open(f"{self.console}.qemu", "w", encoding="utf-8"))

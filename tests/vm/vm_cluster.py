@@ -18,6 +18,7 @@ DISKS = {
     "virtio-blk-pci,serial=own": False,
     "virtio-blk-pci,serial=spare": False,
     "virtio-blk-pci,serial=shared": True,
+    "virtio-blk-pci,serial=raw": True,
 }
 IDENTITIES = {"node1": {"letter": "a", "word": "one"}, "node2": {"letter": "b", "word": "two"}}
 
@@ -38,18 +39,19 @@ class Cluster:
                 disk.truncate(SIZE)
             yield f"{device.format(**IDENTITIES[name])}:{file}"
 
-    def _prepare(self, node):
+    def prepare(self, node):
         node.wait_boot()
-        node.sh(f"mkdir -p /usr/cluster; mount --bind /host{self.build}/stage/usr/cluster /usr/cluster; modprobe -a softdog dm_mod fuse")
+        node.sh("rm -f /.dockerenv")    # in the overlay.  The host may be a container, but this machine is none
+        node.sh(f"mkdir -p /usr/cluster; mount --bind /host{self.build}/stage/usr/cluster /usr/cluster; modprobe -a i6300esb dm_mod fuse")
 
     def _install(self, node, description):
-        self._prepare(node)
+        self.prepare(node)
         node.write("/etc/hosts", "127.0.0.1 localhost\n" + "".join(f"10.88.0.{n.number} {n.name}\n" for n in self.nodes))
         node.sh(f"rm -rf /etc/cluster /var/cluster; cat >/run/cluster.json; cluster create -i /run/cluster.json -n {node.name}; sync -f /etc",
                 input=json.dumps(description))
 
     def _start(self, node):
-        node.sh("PARHELION_WATCHDOG=/dev/watchdog node-boot")
+        node.sh("node-boot")
 
     def create(self):
         storage = self.machines.start("storage3")
@@ -66,10 +68,14 @@ class Cluster:
     def boot(self, before_start=lambda node: None):
         """Boots the nodes that are off.  before_start(node) runs when a node has its disks, but no cluster software yet."""
         nodes = [self.machines.start(node.name, self._drives(node.name)) for node in self.nodes if not node.is_up()]
-        for step in (self._prepare, vm_iscsi.connect, before_start, self._start) if nodes else ():
+        for step in (self.prepare, vm_iscsi.connect, before_start, self._start) if nodes else ():
             each(step, nodes)
         wait(lambda: members(self.nodes[0]) == set(NODES), LIMIT_S, "all nodes are members")
         return self.nodes
+
+    def shared_file(self, serial):
+        """The file of the host behind a shared disk."""
+        return self.machines.directory / f"shared.disk{list(DISKS).index(f'virtio-blk-pci,serial={serial}')}"
 
     def disks(self, serial):
         return ",".join(f"{node.name}:{node.virtio_disk(serial)}" for node in self.nodes)
