@@ -52,6 +52,9 @@ for it:_
 |  no majority of the cluster confirms this node
 :  Failfast: Aborting because no majority of the cluster has confirmed this node for N ms.
 :  crashes of other nodes, the interconnect, a firewall, a machine that paused, *clquorum*(1m)
+|  the same, on a node with a watchdog
+:  Failfast: Aborting because no majority of the cluster has confirmed this node, and heartbeat\_timeout is almost over.
+:  as above
 |  the lease is over and clusterd noticed it first
 :  CMM: The lease of this node ran out; aborting.
 :  as above
@@ -91,11 +94,16 @@ If both clusterd and failfastd hang, the watchdog resets the node, if there is o
 	Stay in the foreground. This is always the case.
 
 *--watchdog* _DEVICE_
-	Use this hardware watchdog, for example /dev/watchdog. If failfastd itself hangs or dies, the watchdog
-	resets the machine. Default: none.
+	Use this hardware watchdog; *none*: use none. If failfastd or the kernel hangs, the watchdog resets the machine. If _DEVICE_ cannot be
+	opened, failfastd does not start.
+
+	Default: /dev/watchdog, if the machine has it; never in a container or with *PARHELION_ROOT*. If it is busy, for example because of
+	RuntimeWatchdogSec of systemd, or cannot be stopped (nowayout), failfastd logs a warning and runs without it.
 
 *--watchdog-timeout* _SECONDS_
-	Timeout of the watchdog; default 10. failfastd triggers the watchdog three times within this time.
+	Timeout of the watchdog; default 5. failfastd triggers the watchdog three times within this time. On a node that holds data and
+	has lost its lease, it stops so that the watchdog fires 0.7 s before heartbeat\_timeout. *cluster check* says if the timeout is too
+	long for that.
 
 # ENVIRONMENT
 
