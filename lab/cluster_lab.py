@@ -4,6 +4,7 @@
     cluster.up(nodes=3)                     # returns when the cluster has formed
     cluster.cmd("node1", "scstat", "-n")    # CompletedProcess; check=True raises LabError
     cluster.web("web-rg", "app1")           # nginx behind a logical host name, online
+    cluster.fence_agents()                  # each node can switch the others off
     client = Client(cluster.lab, "app1:80") # sends a request every 5 ms and records the gaps
 """
 import json
@@ -12,11 +13,13 @@ import subprocess
 import threading
 import time
 
-from clusterlab_lib import LabError
+import clusterlab_power
+from clusterlab_lib import TOOLS, LabError
 
 NO_PARKING = object()
 SHORT_HEARTBEAT_MS = 2800       # for tests that wait for the second deadline
 
+FENCE_AGENTS = "/opt/cluster/lib/fence"
 NGINX = """worker_processes 1; pid /run/nginx-%(name)s.pid; error_log /var/log/nginx-%(name)s.log;
 events { worker_connections 512; }
 http { access_log off; server { listen 80; location / { default_type text/plain; return 200 "%(node)s\\n"; } } }
@@ -185,6 +188,17 @@ class Cluster:
         """Whether the node logged that it panics because it has no majority.  Either clusterd or failfastd writes that."""
         return any(reason in self.log(node, name) for name in ("clusterd", "failfastd")
                    for reason in ("lost operational quorum", "no majority of the cluster has confirmed"))
+
+    def fence_agents(self, action="off"):
+        """Starts the power switch of the lab, and makes it the first fence device of each node.  All nodes must be up.
+
+        action: with "off" a fenced node stays off until mend(); with "reboot" it boots by itself."""
+        clusterlab_power.start(self.lab)
+        for node in self.nodes():
+            self.lab.sh(node, f"mkdir -p {FENCE_AGENTS}; ln -sf {TOOLS}/labfence {FENCE_AGENTS}/{clusterlab_power.AGENT}")
+        for node in self.nodes():
+            self.cmd("node1", "clnode", "set", "-p", f"fence.1.agent={clusterlab_power.AGENT}", "-p", f"fence.1.action={action}", node,
+                     check=True)
 
     # ---- a web server ----
 

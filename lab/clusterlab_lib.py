@@ -414,7 +414,7 @@ class Lab:
             if _is_inside(pid):
                 _kill(pid)
         deadline = time.monotonic() + KEEPER_TIMEOUT_S
-        for pid in self._processes(but=("switch",)):
+        for pid in self._processes(but=("switch", "power")):
             _wait_death(pid, max(0, deadline - time.monotonic()))
 
     def _remove_run(self):
@@ -447,16 +447,22 @@ class Lab:
             self._crash(name)
             self._boot(name)
 
-    def crash(self, name):
-        """Cuts the power.  Returns the time from which no packet leaves the node (CLOCK_MONOTONIC, ns).  All its processes die."""
-        with self._changing():
-            return self._crash(name)
+    def crash(self, name, harmless=None):
+        """Cuts the power.  Returns the time from which no packet leaves the node (CLOCK_MONOTONIC, ns).  All its processes die.
 
-    def _crash(self, name):
+        harmless: called as soon as the node reaches no network and no shared disk.  The rest takes the kernel much longer."""
+        with self._changing():
+            return self._crash(name, harmless)
+
+    def _crash(self, name, harmless=None):
         pid = self.pid(name)
         keeper = _read_json(self.run / f"{name}.json")["keeper"]
         ports = [switch.port_index(name, link) for link in switch.links_of(name)]
         instant = int(self._labnode(name, "crash", self.config()["switch"], pid, *ports))
+        if harmless:
+            with self._shared_disks() as shared:
+                if all(_wait_death(cable.pid) for cable in shared.cables.get(name, {}).values()):
+                    harmless()
         if not _wait_death(keeper):
             raise LabError(f"{name} does not die (pid {pid}); see /proc/{pid}/stack")
         with self._shared_disks() as shared:

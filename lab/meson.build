@@ -3,9 +3,11 @@ labnode = executable('labnode', 'labnode.c', 'boot.c', 'devices.c', 'disk.c', 'e
   include_directories: inc, install: true, install_dir: sc_dir)
 labprobe = executable('labprobe', 'probe.c',
   include_directories: inc, dependencies: [jansson], install: true, install_dir: sc_dir)
+executable('labfence', 'fence.c', include_directories: inc, install: true, install_dir: sc_dir)
 
 fs.copyfile('clusterlab', install: true, install_dir: prefix / 'bin', install_mode: 'rwxr-xr-x')
-foreach module : ['demo.py', 'cluster_lab.py', 'clusterlab_disks.py', 'clusterlab_lib.py', 'clusterlab_switch.py', 'manager_lab.py']
+foreach module : ['demo.py', 'cluster_lab.py', 'clusterlab_delay.py', 'clusterlab_disks.py', 'clusterlab_lib.py', 'clusterlab_power.py',
+    'clusterlab_switch.py', 'manager_lab.py']
   fs.copyfile(module, install: true, install_dir: sc_dir)
 endforeach
 install_data('lab-container', install_dir: sc_dir, install_mode: 'rwxr-xr-x')

@@ -1,0 +1,58 @@
+"""The fence agent of the lab, by itself and as the fence device of a cluster."""
+import pytest
+
+from conftest import do
+
+AGENT = "/opt/cluster/lib/fence/fence_clusterlab"
+
+
+@pytest.fixture(scope="module")
+def whole(make_cluster):
+    cluster = make_cluster(nodes=3)
+    cluster.web()
+    return cluster
+
+
+@pytest.fixture
+def cluster(whole):
+    whole.mend()
+    whole.fence_agents()
+    return whole
+
+
+def agent(cluster, *lines):
+    return cluster.lab.exec("node1", AGENT, input="".join(f"{line}\n" for line in lines), check=False)
+
+
+def test_actions(cluster):
+    assert "says that node node3 is on" in do(cluster, "clnode fence-test node3")
+    assert agent(cluster, "action=monitor").returncode == 0
+    assert agent(cluster, "action=off", "plug=client1", "action=status").returncode == 0
+    for action, state, status in (("off", "crashed", 2), ("off", "crashed", 2), ("on", "up", 0),
+                                  ("on", "up", 0)):
+        assert agent(cluster, "plug=client1", f"action={action}").returncode == 0
+        assert (cluster.lab.wait_end if status else cluster.lab.status)("client1").state == state
+        assert agent(cluster, "plug=client1", "action=status").returncode == status
+
+
+@pytest.mark.parametrize("lines, words", [(["action=off"], "plug is missing"),
+                                          (["action=off", "plug=node9"], "no such node"),
+                                          (["action=melt", "plug=node2"], "no such action")])
+def test_wrong_requests_fail(cluster, lines, words):
+    done = agent(cluster, *lines)
+    assert done.returncode == 1 and words in done.stderr
+
+
+@pytest.mark.parametrize("action", ["off", "reboot"])
+def test_a_frozen_node_is_fenced(cluster, action):
+    cluster.fence_agents(action)
+    do(cluster, "cluster set -p fencing_policy=required")
+    do(cluster, "clrg switch -n node3 web-rg")
+    before = cluster.lab.pid("node3")
+    cluster.lab.freeze("node3")
+    cluster.wait_for(lambda s: "ONLINE" in [cluster.group_state(s, "web-rg", n) for n in ("node1", "node2")])
+    if action == "reboot":
+        cluster.wait_members()
+        assert cluster.lab.pid("node3") != before
+    else:
+        assert cluster.lab.wait_end("node3").state == "crashed"
