@@ -278,7 +278,7 @@ bool lease_receive(struct lease *l, uint64_t now_ns, const struct lease_beat *be
 {
 	uint64_t promised = now_ns + (beat->lease_ms + MAX(l->setting.margin_ms, MARGIN_MS(beat->lease_ms))) * NS_PER_MS;
 	struct lease_peer *peer;
-	bool is_new;
+	bool is_new, hurries;
 
 	if (!l->setting.incarnation || beat->to != l->setting.self || !nodeset_has(l->setting.nodes, beat->from))
 		return false;
@@ -296,7 +296,10 @@ bool lease_receive(struct lease *l, uint64_t now_ns, const struct lease_beat *be
 	peer->heard_ns = now_ns;
 	is_new = beat->number > peer->confirms;
 	peer->confirms = beat->number;
-	return beat->urgent && is_new;          /* only one answer: else two urgent nodes would answer each other for ever */
+	/* While takeover_time rises, the next beat of this node may come too late for the short lease that the peer still has. */
+	hurries = beat->lease_ms < l->setting.lease_ms || (peer->lease_ms && peer->lease_ms < beat->lease_ms);
+	peer->lease_ms = beat->lease_ms;
+	return (beat->urgent || hurries) && is_new;          /* only one answer: else two urgent nodes would answer each other for ever */
 }
 
 /* ---- the end ---- */

@@ -75,6 +75,7 @@ struct lease_peer {
 	uint64_t member;                /* the incarnation that is a member: its beats are confirmed; 0: none */
 	uint64_t confirms;              /* the peer's newest beat that this node confirms; 0: none */
 	uint64_t heard_ns;              /* when that beat came */
+	uint32_t lease_ms;              /* that the peer asked for in that beat; 0: none */
 	uint64_t promised_ns;           /* this node does not start the peer's services before that time */
 	uint64_t held_ns;               /* ... and does not use its data before that time */
 	uint64_t confirmed;             /* the newest beat of this node that the peer has confirmed */

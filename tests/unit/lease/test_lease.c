@@ -69,6 +69,35 @@ static bool carry(uint32_t from, uint32_t to)
 	return lease_receive(&node[to], now, &beat);
 }
 
+static void raise_lease(uint32_t id)
+{
+	struct lease_setting setting = node[id].setting;
+
+	setting.beat_ms *= 10;
+	setting.lease_ms *= 10;
+	lease_set(&node[id], now, &setting);
+}
+
+/* Node 1 sends a beat to node 2.  True: it gets an answer at once. */
+static bool is_answered(void)
+{
+	lease_begin_beat(&node[1], now);
+	return carry(1, 2);
+}
+
+static void test_answers_at_once_while_the_lease_rises(void **state)
+{
+	(void)state;
+	world((const uint32_t[NODES]) { 1, 1, 1, 1, 1 });
+	assert_false(is_answered());
+	raise_lease(2);
+	assert_true(is_answered());             /* node 1 still has the short lease */
+	assert_false(carry(1, 2));              /* the same beat on another link */
+	raise_lease(1);
+	assert_true(is_answered());             /* its first long lease must come before the short one ends */
+	assert_false(is_answered());
+}
+
 /* Node 1 sends a beat, and the nodes in "by" confirm it at once. */
 static void confirmed_beat(nodeset by)
 {
@@ -592,7 +621,7 @@ int main(void)
 		cmocka_unit_test(test_suspended), cmocka_unit_test(test_datagram),
 		cmocka_unit_test(test_what_the_end_of_the_lease_means), cmocka_unit_test(test_a_parked_node_goes_on),
 		cmocka_unit_test(test_a_longer_grace_must_be_promised_first), cmocka_unit_test(test_the_promise_covers_the_grace),
-		cmocka_unit_test(test_a_parked_node_keeps_its_votes),
+		cmocka_unit_test(test_a_parked_node_keeps_its_votes), cmocka_unit_test(test_answers_at_once_while_the_lease_rises),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
