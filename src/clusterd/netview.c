@@ -242,6 +242,21 @@ json_t *netview_paths(const struct netview *view, const json_t *table)
 	return paths;
 }
 
+json_t *netview_delays(const struct netview *view, const json_t *table)
+{
+	json_t *all = json_array();
+
+	FOR_EACH_NODE(id, configured(table)) {
+		json_t *delays = json_copy(ju_obj(ju_obj(view->report[id], "measured"), "delays"));
+
+		if (!delays)
+			continue;
+		ju_set_str(delays, "node", net_node_name(table, id));
+		ju_push(all, delays);
+	}
+	return all;
+}
+
 /* The group nafo0 is shown by its later name, sc_ipmp0. */
 json_t *netview_ipmp(const struct netview *view, const json_t *table)
 {

@@ -8,7 +8,8 @@
  *
  * links: by node id, in the order of the adapters in the infrastructure table.  true: packets arrive.
  * adapters: see publicnet_state(), with the first address of each.
- * measured: the MTU of the adapter on each link, and the round trips to the other nodes; 0: unknown. */
+ * measured: the MTU of the adapter on each link, and the round trips to the other nodes; 0: unknown.  Its member "delays" is the
+ * report of delay_meter.h. */
 #pragma once
 #include <jansson.h>
 
@@ -42,6 +43,7 @@ void netview_addresses(const struct netview *view, uint32_t self, struct strlist
  * the other. */
 json_t *netview_paths(const struct netview *view, const json_t *infrastructure);
 json_t *netview_ipmp(const struct netview *view, const json_t *infrastructure);
+json_t *netview_delays(const struct netview *view, const json_t *infrastructure);       /* of the nodes that report them */
 
 /* ---- the infrastructure table (may be NULL) ---- */
 const char *net_node_name(const json_t *infrastructure, uint32_t id);           /* NULL: there is no such node */

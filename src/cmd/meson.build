@@ -17,6 +17,7 @@ commands = static_library('commands', cluster_dtd, config_sources, install_sourc
   'groups/node_list.c', 'groups/rgm_blocks.c', 'groups/rtr_file.c', 'cluster/scconf.c', 'cluster/scconf_print.c', 'agents/scds_syslog.c', 'agents/scha.c', 'groups/scrgadm.c', 'groups/scrgadm_print.c', 'cluster/scstat.c', 'cluster/scversions.c', 'groups/scswitch.c',
   'agents/builder.c', 'agents/builder_import.c', 'agents/scdsbuilder.c', 'agents/scdsconfig.c', 'agents/scdscreate.c', 'agents/template.c',
   'hads/hactl.c', 'hads/hads_client.c', 'hads/haget.c', 'hads/hareg.c', 'hads/hastat.c', 'hads/haswitch.c', 'hads/scadmin.c', 'hads/scconf_hads.c', 'network/pnm.c', 'cluster/cluster_manager.c',
+  'cluster/measured_delays.c',
   'common/dialogue.c', 'setup/setup.c', 'setup/setup_menus.c', 'setup/setup_values.c',
   include_directories: inc, dependencies: commands_deps)
 commands_dep = declare_dependency(link_with: commands, dependencies: commands_deps)

@@ -8,6 +8,7 @@
 #include "base/json.h"
 #include "cmd/common/client.h"
 #include "cmd/cluster/cluster.h"
+#include "cmd/cluster/measured_delays.h"
 #include "cmd/common/print.h"
 #include "cmm/timers.h"
 
@@ -187,7 +188,7 @@ static void print_inequality(const struct cmm_timers *t, bool with_device)
 		     t->lease_ms - t->slack_ms, t->lease_ms, t->lease_ms, t->margin_ms, t->lease_ms + t->margin_ms, t->takeover_ms);
 }
 
-static void print_timers_json(const struct cmm_timers *t, const struct span *spans, size_t n)
+static void print_timers_json(const struct cmm_timers *t, const struct span *spans, size_t n, const json_t *status)
 {
 	json_t *out = json_object(), *rows = json_array();
 
@@ -197,12 +198,13 @@ static void print_timers_json(const struct cmm_timers *t, const struct span *spa
 		ju_push(rows, ju_pack("{ss, sI, sI, ss}", "name", spans[i].name, "start_ms", (json_int_t)spans[i].start, "end_ms",
 				      (json_int_t)spans[i].end, "why", spans[i].why));
 	ju_set_new(out, "timeline", rows);
+	measured_delays_add(status, t, out);
 	print_json(out);
 	json_decref(out);
 }
 
 /* The timers for --takeover-time and --device, else those of the cluster.  Returns EXIT_OK, or the exit code after an error message. */
-static int read_takeover(const struct cmdline *line, uint32_t *ret, bool *ret_device)
+static int read_takeover(const struct cmdline *line, uint32_t *ret, bool *ret_device, json_t **ret_status)
 {
 	const char *given = cmdline_get(line, '4');
 	json_t *status = NULL;
@@ -218,7 +220,7 @@ static int read_takeover(const struct cmdline *line, uint32_t *ret, bool *ret_de
 	r = client_call(line, "read the state of the cluster", "org.parhelion.Cluster.Status", NULL, &status);
 	*ret = (uint32_t)ju_int(status, "takeover_time_ms", 0);
 	*ret_device = cmdline_has(line, '5') || ju_bool(status, "device_race", false);
-	json_decref(status);
+	*ret_status = status;
 	return r;
 }
 
@@ -229,7 +231,8 @@ int cluster_timers(const struct cmdline *line)
 	struct err err = { 0 };
 	uint32_t takeover_ms = 0;
 	bool with_device = false;
-	int r = read_takeover(line, &takeover_ms, &with_device);
+	_cleanup_json_ json_t *status = NULL;
+	int r = read_takeover(line, &takeover_ms, &with_device, &status);
 
 	if (r != EXIT_OK)
 		return r;
@@ -238,11 +241,12 @@ int cluster_timers(const struct cmdline *line)
 	size_t n = make_spans(&t, with_device, spans);
 
 	if (cmdline_has(line, OPT_JSON)) {
-		print_timers_json(&t, spans, n);
+		print_timers_json(&t, spans, n, status);
 		return EXIT_OK;
 	}
 	print_numbers(&t);
 	draw(&t, spans, n);
 	print_inequality(&t, with_device);
+	measured_delays_print(status, &t);
 	return EXIT_OK;
 }

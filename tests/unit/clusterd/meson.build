@@ -1,5 +1,7 @@
 test('netview', executable('test_netview', 'test_netview.c', include_directories: inc, dependencies: [engine_dep, cmocka]),
   suite: ['unit', 'clusterd'])
+test('delays', executable('test_delays', 'test_delays.c', include_directories: inc, dependencies: [engine_dep, cmocka]),
+  suite: ['unit', 'clusterd'])
 test('engine', executable('test_engine', ['test_engine.c', 'engine_world.c', '../core/unit_wire.c'], include_directories: [inc, include_directories('../core')], dependencies: [engine_dep, cmocka]),
   suite: ['unit', 'clusterd'])
 test('fencing', executable('test_fencing', ['test_fencing.c', 'engine_world.c', '../core/unit_wire.c'], include_directories: [inc, include_directories('../core')], dependencies: [engine_dep, cmocka]),

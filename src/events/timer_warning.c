@@ -1,0 +1,102 @@
+#include "events/timer_warning.h"
+
+#include "base/buf.h"
+#include "events/status.h"
+
+#define SC "/usr/cluster/lib/sc"
+
+static const struct cause {
+	const char *name, *before_node, *after_node, *effect, *remedy;
+} causes[] = {
+	{ "round_trip", "The round trip from", "to another node reaches",
+	  "The ring of corosync may break again and again, or stop.", "Make the interconnect faster" },
+	{ "scheduling", "Again and again", "stands still for", "A slightly longer pause ends its lease.",
+	  "Find out what holds up that machine" },
+	{ "renewal", "Again and again the lease of", "is renewed late, by",
+	  "A slightly longer delay ends it.",
+	  "Look for lost packets on the interconnect and for pauses of the nodes" },
+};
+
+static json_t *problem(const char *level, const char *title, const char *detail, const char *cure, int set_ms)
+{
+	_cleanup_free_ char *setting = xasprintf("takeover_time=%d", set_ms);
+
+	return ju_pack("{ss, ss, ss, ss, so*}", "level", level, "title", title, "detail", detail, "cure",
+		       cure, "command", set_ms ? ju_pack("[ssss]", "cluster", "set", "-p", setting) : NULL);
+}
+
+/* A change needs a ring.  Members get one from longer timers in corosync, which do not affect the lease.
+ * Other nodes would get no lease even then, so their table has to be changed. */
+static json_t *no_ring(const json_t *status, const json_t *advice)
+{
+	const json_t *timers = ju_obj(advice, "no_ring");
+	const json_t *own = find_in(status, "delays", "node", ju_str(status, "self", ""));
+	int ms = (int)ju_int(advice, "takeover_time_ms", 0);
+	bool member = ju_bool(status, "ready", false);
+	_cleanup_free_ char *cure = NULL,
+			    *detail = xasprintf("A round trip takes %d ms, too long for takeover_time %d ms. "
+						"Corosync cannot form a ring, so %s.",
+						(int)ju_int(own, "round_trip_now_ms", 0),
+						(int)ju_int(status, "takeover_time_ms", 0),
+						member ? "no change and no failover goes through"
+						       : "this node cannot become a member");
+
+	if (member)
+		cure = xasprintf(
+			"Make the interconnect faster. Or run this on all nodes at the same time: "
+			"corosync-cmapctl -s totem.consensus u32 %d; corosync-cmapctl -s totem.token u32 %d. "
+			"Then raise takeover_time on one node.",
+			(int)ju_int(timers, "consensus_ms", 0), (int)ju_int(timers, "token_ms", 0));
+	else
+		cure = xasprintf(
+			"Make the interconnect faster. Or, if other nodes are members, raise takeover_time "
+			"there. If none is, run this on each node: " SC "/node-service stop; " SC
+			"/ccradm changekey -k cluster.properties.takeover_time -v %d infrastructure. "
+			"Then run " SC "/node-service start on each.",
+			ms);
+	return problem("down", "The interconnect is too slow for the timers", detail, cure, member ? ms : 0);
+}
+
+static json_t *too_short(const json_t *status, const json_t *advice, const struct cause *cause)
+{
+	int present_ms = (int)ju_int(status, "takeover_time_ms", 0),
+	    ms = (int)ju_int(advice, "takeover_time_ms", 0);
+	_cleanup_free_ char *title =
+		xasprintf("takeover_time %d ms is too short for the measured delays", present_ms);
+	_cleanup_free_ char *detail =
+		xasprintf("%s %s %s %lld ms. %s", cause->before_node, node_of(advice), cause->after_node,
+			  (long long)ju_int(advice, "delay_ms", 0), cause->effect);
+	_cleanup_free_ char *cure = xasprintf("%s%s. cluster timers shows the measurements.", cause->remedy,
+					      ms > present_ms ? ", or raise takeover_time" : "");
+
+	return problem("risk", title, detail, cure, ms > present_ms ? ms : 0);
+}
+
+json_t *timer_warning(const json_t *status)
+{
+	const json_t *advice = ju_obj(status, "timer_advice");
+
+	if (ju_obj(advice, "no_ring"))
+		return no_ring(status, advice);
+	if (ju_bool(advice, "enough", true) || !ju_bool(status, "ready", false))
+		return NULL;
+	for (size_t i = 0; i < ARRAY_SIZE(causes); i++)
+		if (field_is(advice, "cause", causes[i].name))
+			return too_short(status, advice, &causes[i]);
+	return NULL;
+}
+
+char *timer_warning_text(const json_t *status)
+{
+	_cleanup_json_ json_t *p = timer_warning(status);
+	struct buf text = { 0 };
+	const json_t *word;
+
+	if (!p)
+		return NULL;
+	buf_printf(&text, "%s. %s %s%s", ju_str(p, "title", ""), ju_str(p, "detail", ""),
+		   ju_str(p, "cure", ""), ju_arr(p, "command") ? " The command:" : "");
+	FOR_EACH_IN(word, p, "command")
+		buf_printf(&text, " %s", json_string_value(word));
+	return buf_take(&text);
+}
