@@ -35,6 +35,8 @@ allowed = {
     ('dependency', 'src/cmd/cluster/cl_blocks.c', 'cmm/timers.h'): 'the heartbeats that follow from takeover_time',
     ('dependency', 'src/cmd/install/difference.c', 'cmm/timers.h'): 'the default of heartbeat_timeout',
     ('dependency', 'src/cmd/cluster/cluster_timers.c', 'cmm/timers.h'): 'calculates the timers without a daemon',
+    ('dependency', 'src/cmd/cluster/measured_delays.c', 'cmm/advice.h'): 'the slack follows from the timers',
+    ('dependency', 'src/cmd/install/create_nodes.c', 'cmm/advice.h'): 'chooses takeover_time before a daemon runs',
     ('dependency', 'src/cmd/install/cluster_create.c', 'ccr/ccr.h'): 'cluster create writes the first tables before a daemon runs',
     ('dependency', 'src/cmd/groups/rtr_file.c', 'rgm/rt.h'): 'cluster create registers types before a daemon runs',
     ('dependency', 'src/cmd/hads/scadmin.c', 'ccr/ccr.h'): 'reads the name of the cluster, also on a node that is down',
@@ -71,6 +73,7 @@ MAY_BLOCK = {
     'src/bus/bus_cpg.c': ('cpg_model_initialize cpg_local_get cpg_join cpg_leave', 'this node has no lease at that time'),
     'src/base/door.c': ('path_mkdirs stat unlink', 'on /run, which is in memory'),
     'src/base/names.c': ('open getpwuid getgrnam fork waitpid', 'in the helper process, or before the loop when it is started'),
+    'src/clusterd/delay_watch.c': ('cmap_initialize_map cmap_get_uint8 cmap_get_uint32 rename', 'on a worker; loading is before the loop'),
     'src/clusterd/devices.c': ('access', 'before the loop'),
     'src/clusterd/epoch_file.c': ('open fdatasync', 'the store writes on its worker; opening is before the loop'),
     'src/clusterd/fence.c': ('read', 'reads from a non-blocking pipe'),
@@ -140,6 +143,7 @@ CORES = ['src/lease/', 'src/cmm/', 'src/ccr/', 'src/rgm/', 'src/dev/', 'src/ops/
          'src/quorum/block.', 'src/quorum/paxos.'] + ['src/cfs/' + f + '.' for f in (
              'answers', 'callers', 'commits', 'inflight', 'loans', 'locks', 'map', 'message', 'names', 'server', 'settle', 'stream')]
 CORES += ['src/mesh/', 'src/failfastd/feeding.']
+CORES += ['src/clusterd/delay_meter.', 'src/clusterd/delay_status.', 'src/clusterd/delay_week.', 'src/events/timer_warning.']
 CORES += ['src/clusterd/tracker.'] + ['src/events/' + f + '.' for f in ('alert_queue', 'changes', 'feed', 'metrics', 'problems', 'replica', 'status')]
 # Headers and calls that a core must not use, because it has no access to the outside world.
 CORE_INCLUDES = re.compile(r'^\s*#\s*include\s*[<"](bus/|uv\.h|sys/socket|netinet/|arpa/|netdb|poll\.h|sys/epoll|sys/stat|'

@@ -14,6 +14,7 @@
 #include "cmd/install/difference.h"
 #include "cmd/install/networks.h"
 #include "cmd/install/rollout.h"
+#include "cmm/advice.h"
 
 #define NODES_MAX 64
 
@@ -100,7 +101,9 @@ static int read_order(const struct cmdline *line, struct order *order)
 
 /* ---- the end of both cases ---- */
 
-static void print_result(const struct rollout *rollout, const json_t *table, bool changed)
+/* round_trip_us 0: not measured. */
+static void print_result(const struct rollout *rollout, const json_t *table, bool changed,
+			 int64_t round_trip_us)
 {
 	_cleanup_json_ json_t *result = ju_pack("{sb, ss, s[]}", "changed", changed, "cluster",
 						infra_cluster(table, CLUSTER_NAME), "nodes");
@@ -117,6 +120,9 @@ static void print_result(const struct rollout *rollout, const json_t *table, boo
 			ju_pack("{ss, si, so}", "name", infra_node(table, id, NODE_NAME), "id", (int)id,
 				"links", links));
 	}
+	ju_set_int(result, "takeover_time_ms", strtol(infra_cluster(table, CLUSTER_TAKEOVER_MS), NULL, 10));
+	if (round_trip_us)
+		ju_set_int(result, "round_trip_us", round_trip_us);
 	if (cmdline_has(rollout->line, OPT_JSON))
 		print_json(result);
 }
@@ -206,7 +212,7 @@ static int repeat(struct rollout *rollout, const struct order *order, const stru
 		    !work  ? "Nothing was changed."
 		    : plan ? "Some of its nodes are still to be started, or have units to disable."
 			   : "Its new nodes run, and the given units are disabled.");
-	print_result(rollout, table, work);
+	print_result(rollout, table, work, 0);
 	return EXIT_OK;
 }
 
@@ -255,10 +261,35 @@ static int make_share(const struct rollout *rollout, const struct order *order, 
 	return EXIT_OK;
 }
 
+/* Raises takeover_time if the interconnect is too slow for the default.  Two nodes get a quorum device later.
+ */
+static int choose_timers(struct rollout *rollout, json_t *table, int64_t *ret_round_trip_us)
+{
+	struct advice_input input = { .nodes = (uint32_t)rollout->n, .with_device = rollout->n == 2 };
+	int code = rollout_time_links(rollout, ret_round_trip_us);
+	_cleanup_free_ char *text = NULL;
+	struct advice advice;
+
+	if (code != EXIT_OK)
+		return code;
+	input.takeover_ms = (uint32_t)strtoul(infra_cluster(table, CLUSTER_TAKEOVER_MS), NULL, 10);
+	input.delay_ms[DELAY_ROUND_TRIP] = (uint32_t)MIN(*ret_round_trip_us / 1000, (int64_t)UINT32_MAX);
+	advice = advice_for(&input);
+	if (advice.enough)
+		return EXIT_OK;
+	text = xasprintf("%u", advice.takeover_ms);
+	infra_set_cluster(table, CLUSTER_TAKEOVER_MS, text);
+	rollout_say(rollout,
+		    "A round trip on the interconnect takes %u ms. So takeover_time is %u ms, not %u ms.\n",
+		    input.delay_ms[DELAY_ROUND_TRIP], advice.takeover_ms, input.takeover_ms);
+	return EXIT_OK;
+}
+
 static int create(struct rollout *rollout, struct order *order)
 {
 	_cleanup_(share_done) struct share share = { 0 };
 	bool plan = cmdline_has(rollout->line, OPT_PLAN);
+	int64_t round_trip_us = 0;
 	int code = choose_links(rollout, &order->networks);
 
 	if (code == EXIT_OK)
@@ -271,6 +302,8 @@ static int create(struct rollout *rollout, struct order *order)
 	code = rollout_check(rollout, &share);
 	if (code == EXIT_OK)
 		code = rollout_test_links(rollout);
+	if (code == EXIT_OK)
+		code = choose_timers(rollout, share.table, &round_trip_us);
 	if (code != EXIT_OK)
 		return code;
 	rollout_say(rollout, "All machines and links are checked. %s\n",
@@ -286,7 +319,7 @@ static int create(struct rollout *rollout, struct order *order)
 		rollout_say(rollout, "The cluster has its quorum, and all nodes are members.\n");
 	if (rollout->n == 2)
 		(void)fputs(CREATION_PAIR_ADVICE, cmdline_has(rollout->line, OPT_JSON) ? stderr : stdout);
-	print_result(rollout, share.table, true);
+	print_result(rollout, share.table, true, round_trip_us);
 	return EXIT_OK;
 }
 

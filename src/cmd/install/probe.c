@@ -6,14 +6,16 @@
 #include <net/if.h>
 #include <netdb.h>
 #include <poll.h>
+#include <time.h>
 
 #include "base/buf.h"
 #include "base/file.h"
 #include "cmd/install/networks.h"
 
-#define QUIET_MS      500
-#define DATAGRAMS_MAX 4096 /* in one call: the traffic of others must not keep it busy */
-#define ROUTES_MAX    (1u << 20)
+#define QUIET_MS       500
+#define DATAGRAMS_MAX  4096 /* in one call: the traffic of others must not keep it busy */
+#define DATAGRAM_BYTES 96
+#define ROUTES_MAX     (1u << 20)
 
 /* ---- addresses ---- */
 
@@ -101,7 +103,8 @@ int probe_listen(struct probe *probe, const char *address, uint16_t port, struct
 
 	if (probe->links == LINKS_MAX || !endpoint(address, port, &own))
 		return err_set(err, -EINVAL, "\"%s\" cannot be link %zu", address, probe->links);
-	if (fd < 0 || bind(fd, (struct sockaddr *)&own, size) < 0 ||
+	if (fd < 0 || setsockopt(fd, SOL_SOCKET, SO_TIMESTAMPNS, &(int){ 1 }, sizeof(int)) < 0 ||
+	    bind(fd, (struct sockaddr *)&own, size) < 0 ||
 	    getsockname(fd, (struct sockaddr *)&own, &size) < 0)
 		return err_set(err, -errno,
 			       "cannot use UDP port %u of %s: %s; ss -ulpn shows which program has it", port,
@@ -110,26 +113,52 @@ int probe_listen(struct probe *probe, const char *address, uint16_t port, struct
 	return ntohs(own.sin_port);
 }
 
-void probe_send(const struct probe *probe, size_t link, const char *address, uint16_t port, const char *token)
+static long long microseconds(const struct timespec *time)
 {
-	struct sockaddr_in to;
-
-	if (link < probe->links && endpoint(address, port, &to))
-		(void)sendto(probe->sockets[link], token, strlen(token), 0, (struct sockaddr *)&to,
-			     sizeof to);
+	return time->tv_sec * 1000000ll + time->tv_nsec / 1000;
 }
 
+/* A datagram is the token, a blank, and the time of sending. */
+void probe_send(const struct probe *probe, size_t link, const char *address, uint16_t port, const char *token)
+{
+	_cleanup_free_ char *text = NULL;
+	struct timespec now = { 0 };
+	struct sockaddr_in to;
+
+	(void)clock_gettime(CLOCK_REALTIME, &now);
+	text = xasprintf("%s %lld", token, microseconds(&now));
+	if (link < probe->links && endpoint(address, port, &to))
+		(void)sendto(probe->sockets[link], text, strlen(text), 0, (struct sockaddr *)&to, sizeof to);
+}
+
+/* The kernel has noted the time of arrival, so it does not matter when the datagram is read. */
 static void receive(int fd, const char *token, json_t *heard)
 {
-	char data[64], address[INET_ADDRSTRLEN];
+	union {
+		struct cmsghdr header;
+		char room[CMSG_SPACE(sizeof(struct timespec))];
+	} control = { 0 };
+	char data[DATAGRAM_BYTES + 1] = "", address[INET_ADDRSTRLEN];
 	struct sockaddr_in from = { 0 };
-	socklen_t size = sizeof from;
-	ssize_t n = recvfrom(fd, data, sizeof data, 0, (struct sockaddr *)&from, &size);
+	struct iovec part = { data, DATAGRAM_BYTES };
+	struct msghdr message = { .msg_name = &from,
+				  .msg_namelen = sizeof from,
+				  .msg_iov = &part,
+				  .msg_iovlen = 1,
+				  .msg_control = &control,
+				  .msg_controllen = sizeof control };
+	size_t length = strlen(token);
+	struct timespec arrival;
+	long long sent_us;
 
-	if (n != (ssize_t)strlen(token) || memcmp(data, token, (size_t)n) != 0)
+	if (recvmsg(fd, &message, 0) <= (ssize_t)length || memcmp(data, token, length) != 0 ||
+	    data[length] != ' ')
 		return;
+	memcpy(&arrival, CMSG_DATA(&control.header), sizeof arrival);
+	sent_us = strtoll(data + length, NULL, 10);
 	address_text((struct sockaddr *)&from, address);
-	ju_set_bool(heard, address, true);
+	if (sent_us >= 0)
+		ju_set_int(heard, address, microseconds(&arrival) - sent_us);
 }
 
 void probe_hear(const struct probe *probe, const char *token, size_t expected, json_t *heard)

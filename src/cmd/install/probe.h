@@ -16,7 +16,8 @@ int probe_listen(struct probe *probe, const char *address, uint16_t port, struct
 /* A datagram that cannot be sent counts as lost. */
 void probe_send(const struct probe *probe, size_t link, const char *address, uint16_t port,
 		const char *token);
-/* Sets a key in `heard` for each address from which the token arrives.  Returns when it has `expected` keys,
- * or when the links are quiet. */
+/* Sets a key in `heard` for each address from which the token arrives.  Its value is the time on the way in
+ * microseconds, plus the difference of the two clocks.  Returns when `heard` has `expected` keys, or when the
+ * links are quiet. */
 void probe_hear(const struct probe *probe, const char *token, size_t expected, json_t *heard);
 void probe_done(struct probe *probe);

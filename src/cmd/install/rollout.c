@@ -13,6 +13,7 @@
 #include "cmd/install/firewall.h"
 
 #define LINK_TRIES     4
+#define TIMED_ROUNDS   3
 #define STATUS_GAP_MS  100
 #define LAST_STATUS_MS 3000 /* the last question for the state still needs time for its answer */
 
@@ -182,6 +183,7 @@ void rollout_close(struct rollout *rollout)
 			undone = false;
 		}
 		json_decref(t->links);
+		json_decref(t->ports);
 		json_decref(t->facts);
 		json_decref(t->request);
 		json_decref(t->reply);
@@ -227,20 +229,19 @@ static const char *link_address(const struct target *t, size_t k)
 	return ju_str(json_array_get(t->links, k), "address", "");
 }
 
-static json_t *others_of(const struct rollout *rollout, const struct target *t, const json_t *ports)
+static json_t *others_of(const struct rollout *rollout, const struct target *t)
 {
 	json_t *to = json_array();
 
 	FOR_EACH_TARGET(other, rollout)
 		for (size_t k = 0; other != t && k < json_array_size(other->links); k++)
-			ju_push(to,
-				ju_pack("{si, ss, sO?}", "link", (int)k, "address", link_address(other, k),
-					"port", json_array_get(ju_arr(ports, other->name), k)));
+			ju_push(to, ju_pack("{si, ss, sO?}", "link", (int)k, "address",
+					    link_address(other, k), "port", json_array_get(other->ports, k)));
 	return to;
 }
 
 /* The sponsor sends first: its port is not one of the cluster, so its firewall lets only answers in. */
-static int send_and_hear(struct rollout *rollout, const json_t *ports, const char *token)
+static int send_and_hear(struct rollout *rollout, const char *token, bool anew)
 {
 	int code = EXIT_OK;
 
@@ -248,14 +249,14 @@ static int send_and_hear(struct rollout *rollout, const json_t *ports, const cha
 		FOR_EACH_TARGET(t, rollout)
 			if (t->sponsor == sponsors)
 				t->request = ju_pack("{ss, ss, so}", "op", "send", "token", token, "to",
-						     others_of(rollout, t, ports));
+						     others_of(rollout, t));
 		code = exchange(rollout);
 	}
 	if (code != EXIT_OK)
 		return code;
 	FOR_EACH_TARGET(t, rollout)
-		t->request = ju_pack("{ss, ss, si}", "op", "hear", "token", token, "expected",
-				     (int)((rollout->n - 1) * json_array_size(t->links)));
+		t->request = ju_pack("{ss, ss, sb, si}", "op", "hear", "token", token, "anew", anew,
+				     "expected", (int)((rollout->n - 1) * json_array_size(t->links)));
 	return exchange(rollout);
 }
 
@@ -291,7 +292,6 @@ int rollout_test_links(struct rollout *rollout)
 {
 	_cleanup_free_ char *token = xasprintf("parhelion %lld", (long long)rollout->line->run),
 			    *silence = NULL;
-	_cleanup_json_ json_t *ports = json_object();
 	int code;
 
 	FOR_EACH_TARGET(t, rollout)
@@ -299,9 +299,9 @@ int rollout_test_links(struct rollout *rollout)
 				     t->sponsor ? 0 : (int)INTERCONNECT_PORT);
 	code = exchange(rollout);
 	FOR_EACH_TARGET(t, rollout)
-		(void)json_object_set(ports, t->name, ju_arr(t->reply, "ports"));
+		t->ports = json_incref(ju_arr(t->reply, "ports"));
 	for (int i = 0; code == EXIT_OK && i < LINK_TRIES; i++) {
-		code = send_and_hear(rollout, ports, token);
+		code = send_and_hear(rollout, token, false);
 		free(silence);
 		silence = find_silence(rollout);
 		if (code == EXIT_OK && !silence)
@@ -311,6 +311,49 @@ int rollout_test_links(struct rollout *rollout)
 		return code;
 	return rollout_fail(rollout, "%s: check the cables, and that the firewalls let UDP port %u through",
 			    silence, INTERCONNECT_PORT);
+}
+
+/* In the sum of both directions the difference of the clocks cancels out.  0: a datagram was lost. */
+static int64_t round_trip_us(const struct target *a, const struct target *b, size_t k)
+{
+	const json_t *there = json_object_get(ju_obj(b->reply, "heard"), link_address(a, k));
+	const json_t *back = json_object_get(ju_obj(a->reply, "heard"), link_address(b, k));
+
+	return there && back ? json_integer_value(there) + json_integer_value(back) : 0;
+}
+
+/* Each path counts with its best round, so that a short delay does not decide. */
+static void keep_best(const struct rollout *rollout, json_t *best)
+{
+	FOR_EACH_TARGET(a, rollout)
+		for (const struct target *b = rollout->targets; b < a; b++)
+			for (size_t k = 0; k < json_array_size(a->links); k++) {
+				_cleanup_free_ char *path = xasprintf("%s %s %zu", a->name, b->name, k);
+				int64_t us = round_trip_us(a, b, k);
+
+				if (us > 0 && us < ju_int(best, path, INT64_MAX))
+					ju_set_int(best, path, us);
+			}
+}
+
+int rollout_time_links(struct rollout *rollout, int64_t *ret_us)
+{
+	_cleanup_json_ json_t *best = json_object();
+	const char *path;
+	json_t *us;
+
+	for (int i = 0; i < TIMED_ROUNDS; i++) {
+		_cleanup_free_ char *token = xasprintf("round%d %lld", i, (long long)rollout->line->run);
+		int code = send_and_hear(rollout, token, true);
+
+		if (code != EXIT_OK)
+			return code;
+		keep_best(rollout, best);
+	}
+	*ret_us = 0;
+	json_object_foreach(best, path, us)
+		*ret_us = MAX(*ret_us, (int64_t)json_integer_value(us));
+	return EXIT_OK;
 }
 
 /* ---- changes ---- */

@@ -14,6 +14,7 @@ struct target {
 	const char *name; /* borrowed */
 	bool sponsor;	  /* a member on this machine, which only takes part in the test of the links */
 	json_t *links;	  /* [{"adapter","address"}], set by the caller; owned */
+	json_t *ports;	  /* on which it listens in the test of the links */
 	json_t *facts;	  /* "addresses", "table", "initial", "units", "running", "was_member"; see serve.c */
 	struct remote remote;
 	json_t *request, *reply;
@@ -40,6 +41,8 @@ int rollout_open(struct rollout *rollout);
 /* share: the table and the key; its node does not matter. */
 int rollout_check(struct rollout *rollout, const struct share *share);
 int rollout_test_links(struct rollout *rollout);
+/* After the test of the links: the round trip of the slowest path. */
+int rollout_time_links(struct rollout *rollout, int64_t *ret_us);
 int rollout_install(struct rollout *rollout, const struct share *share);
 /* Disables the units of --disable, and starts the nodes that have never been members. */
 int rollout_start(struct rollout *rollout);

@@ -171,6 +171,8 @@ static int send_tokens(struct server *s, const json_t *request, json_t *reply, s
 
 static int hear_tokens(struct server *s, const json_t *request, json_t *reply, struct err *err)
 {
+	if (ju_bool(request, "anew", false))
+		(void)json_object_clear(s->heard);
 	probe_hear(&s->probe, ju_str(request, "token", ""), (size_t)ju_int(request, "expected", 0), s->heard);
 	ju_set_new(reply, "heard", json_incref(s->heard));
 	return 0;
