@@ -131,6 +131,7 @@ json_t *api_status_head(struct node *node)
 		if (ju_int(v, "held_until", 0))
 			ju_set_int(v, "held_until", ju_int(v, "held_until", 0) - engine_clock(node->engine, now) + now.wall_ms);
 	meshlink_add_status(node->mesh, status);
+	delay_watch_status(node->delays, status);
 	if (leaselink_strangers(node->lease))
 		ju_set_new(status, "strangers", nodeset_to_json(leaselink_strangers(node->lease)));
 	if (waiting) {

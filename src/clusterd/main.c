@@ -391,7 +391,7 @@ static void watch_networks(struct node *node)
 {
 	const struct netstate_config config = {
 		.loop = node->loop, .self = node->self, .corosync = !node->local, .infrastructure = on_infrastructure,
-		.peers = on_peers, .changed = on_net, .paths = on_paths, .ctx = node,
+		.peers = on_peers, .changed = on_net, .paths = on_paths, .delays = node->delays, .ctx = node,
 	};
 	struct err err = { 0 };
 
@@ -706,6 +706,7 @@ int main(int argc, char **argv)
 	uv_signal_start(&term, on_signal, SIGTERM);
 	uv_signal_start(&interrupt, on_signal, SIGINT);
 	rejoin_allow_signals();
+	node.delays = delay_watch_new(&node);
 	node.watch = watch_new(&node);
 	if (api_start(&node, &err) < 0) {
 		log_err("cannot open the socket: %s", err.text);

@@ -289,7 +289,7 @@ static void keep_links(struct netstate *s)
 	json_decref(s->links);
 	json_decref(s->measured);
 	s->links = links_json(s, link_is_up);
-	s->measured = ju_pack("{so,so}", "mtu", mtu, "rtt_us", links_json(s, link_rtt_us));
+	s->measured = ju_pack("{so,so,sO}", "mtu", mtu, "rtt_us", links_json(s, link_rtt_us), "delays", delay_watch_report(s->config.delays));
 }
 
 static json_t *adapters_json(const struct netstate *s)

@@ -7,6 +7,7 @@
 #include <uv.h>
 
 #include "base/err.h"
+#include "clusterd/delay_watch.h"
 #include "net/dispatch/kernel.h"
 #include "pnm/publicnet.h"
 
@@ -25,6 +26,7 @@ struct netstate_config {
 	/* Called when the report (netview.h) has changed; borrowed. */
 	void (*changed)(void *ctx, const json_t *report);
 	void (*paths)(void *ctx, const struct dispatch_paths *paths);   /* called after each look; borrowed */
+	const struct delay_watch *delays;
 	void *ctx;
 };
 

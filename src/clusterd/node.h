@@ -4,6 +4,7 @@
 
 #include "base/varlink.h"
 #include "bus/bus.h"
+#include "clusterd/delay_watch.h"
 #include "clusterd/devices.h"
 #include "clusterd/engine.h"
 #include "clusterd/fence.h"
@@ -42,6 +43,7 @@ struct node {
 	struct journal *journal;
 	struct watch *watch;
 	struct netstate *net;
+	struct delay_watch *delays;
 	struct scaler *scaler;
 	struct devices *devices;
 	struct fence *fence;

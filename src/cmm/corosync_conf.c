@@ -14,6 +14,7 @@
 
 /* token_retransmits_before_loss_const: with the default of 4 the token rotates faster, and an idle node needs twice as much CPU (measured:
  * 8.0 % of a core, not 4.2 %).  With 1 a ring re-forms sooner when a token is lost, but that does no harm.
+ * knet_ping_precision: the round trip that knet reports is the mean of so many pings.  With the default it lags by minutes.
  * knet_mtu: small frames also pass a path whose MTU has become smaller.  knet detects such a change only after a minute, and all larger
  * messages would wait for that. */
 static void add_totem(struct buf *b, const json_t *table, const char *keyfile, const struct cmm_timers *t)
@@ -39,6 +40,7 @@ static void add_totem(struct buf *b, const json_t *table, const char *keyfile, c
 				      "\t\tlinknumber: %zu\n"
 				      "\t\tknet_ping_interval: 50\n"
 				      "\t\tknet_ping_timeout: 1000\n"
+				      "\t\tknet_ping_precision: 8\n"
 				      "\t\tknet_pong_count: 1\n"
 				      "\t}\n", k);
 	buf_puts(b, "}\n\n");

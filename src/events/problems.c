@@ -4,6 +4,7 @@
 
 #include "base/buf.h"
 #include "events/status.h"
+#include "events/timer_warning.h"
 
 #define CLOCK_SHOWN_MS 2000             /* a smaller difference between two nodes does no harm */
 #define NAMES_SHOWN    3                /* in a list; the others are counted */
@@ -623,6 +624,16 @@ static void check_disks(struct search *s, const char *node)
 						fault, .node = node });
 }
 
+/* True: there is a problem. */
+static bool check_timers(struct search *s)
+{
+	json_t *problem = timer_warning(s->status);
+
+	if (problem)
+		ju_push(s->found[field_is(problem, "level", "down") ? DOWN : RISK], problem);
+	return problem;
+}
+
 /* ---- the list ---- */
 
 static struct search search_begin(const json_t *status, const json_t *explain)
@@ -659,6 +670,8 @@ json_t *problems_of_outsider(const json_t *status, const char *why)
 			     "Look at another node. If the others are down, start them; if not, check the interconnect.",
 			     .node = status ? self : NULL };
 
+	if (check_timers(&s))
+		return search_end(&s);
 	if (!status) {
 		p.title = "The state of the cluster is unknown";
 		p.detail = sentence(&s, why);
@@ -709,6 +722,7 @@ json_t *problems_find(const json_t *status, const json_t *explain)
 	check_strangers(&s);
 	check_quorum(&s);
 	check_links(&s);
+	(void)check_timers(&s);
 	FOR_EACH_IN(v, status, "ipmp")
 		check_adapter(&s, v);
 	return search_end(&s);

@@ -10,6 +10,7 @@
 #include "cmd/common/client.h"
 #include "cmd/cluster/quorum_type.h"
 #include "events/status.h"
+#include "events/timer_warning.h"
 
 #define INTERFACE "org.parhelion.Cluster."
 
@@ -110,6 +111,7 @@ void view_notices(const struct view *view, struct strlist *ret)
 void view_notes(const struct cmdline *line, const struct view *view)
 {
 	_cleanup_(strlist_done) struct strlist notices = { 0 };
+	_cleanup_free_ char *timers = timer_warning_text(view->status);
 	const char *waiting = ju_str(view->status, "waiting_for", "");
 	json_t *node;
 	size_t i;
@@ -130,6 +132,8 @@ void view_notes(const struct cmdline *line, const struct view *view)
 				     name_of(node), others);
 	}
 	view_notices(view, &notices);
+	if (timers)
+		strlist_add(&notices, timers);
 	if (status_needs_quorum_device(view->status))
 		strlist_add(&notices,
 			    "The cluster has two nodes and no quorum device: when one node fails, the other one stops, too. "
