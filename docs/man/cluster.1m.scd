@@ -54,7 +54,8 @@ The interconnect is up to two private IPv4 networks in which all machines have a
 address of a host name, or the ssh connection. Without a private network the command takes a public one; one network gets a warning. *--networks*
 chooses instead; a wide one, such as 10.0.0.0/8, also covers a routed interconnect. For IPv6 use *-i*.
 
-The command checks the release and the state of all machines, and sends datagrams over each link to UDP port 5404. Only then it writes the key and the
+The command checks the release and the state of all machines, and sends datagrams over each link to UDP port 5404. If their round trip is too long for the default
+takeover\_time, it chooses a longer one and says so. Only then it writes the key and the
 configuration. After a failure or Ctrl-C up to here, all machines are as they were. Then it disables the units of *--disable*, starts the nodes, and waits
 until all are members. If that fails, the machines stay nodes, and the same command continues.
 
@@ -184,6 +185,9 @@ show the outage.
 @more timers@
 Then draws the steps after the crash of a node to scale. Last comes the inequality that prevents a service from running twice, with the actual
 numbers. *--takeover-time* needs no running cluster. A value that leaves no safe lease is refused.
+
+Without *--takeover-time*, the delays of the last week follow for each node: round trip, scheduling delay, and what they leave of the present lease.
+The advised takeover\_time rests on the present round trip, and on delays that were reached in three different hours; outages do not count.
 @more undo@
 *cluster history* shows the number _COMMIT_. All changes of that command are reverted, by the rules of *apply*. If a later commit has changed the same
 keys, *undo* refuses, and names that commit, its user and its time. *--dry-run* shows the changes and whether they would be accepted.
