@@ -53,6 +53,16 @@ static json_t *ring_timers(const struct advice_input *input, uint32_t takeover_m
 		       (json_int_t)t.consensus_ms);
 }
 
+/* A cluster that parks would stop doing so if takeover_time came close to heartbeat_timeout. */
+static void keep_parking(json_t *status, uint32_t advised_ms)
+{
+	uint32_t heartbeat_ms = ms_of(status, "heartbeat_timeout_ms");
+
+	if (heartbeat_ms > ms_of(status, "takeover_time_ms") && !cmm_grace_ms(advised_ms, heartbeat_ms))
+		ju_set_int(ju_obj(status, "timer_advice"), "heartbeat_timeout_ms",
+			   MAX(2 * advised_ms, HEARTBEAT_TIMEOUT_DEFAULT_MS));
+}
+
 void delay_status_add(json_t *status, json_t *own)
 {
 	struct advice_input input = { .takeover_ms = ms_of(status, "takeover_time_ms"),
@@ -76,5 +86,6 @@ void delay_status_add(json_t *status, json_t *own)
 			   (json_int_t)input.delay_ms[advice.cause], "node",
 			   worst_node[advice.cause] ? worst_node[advice.cause] : "", "no_ring",
 			   has_no_ring(status, own, input) ? ring_timers(&input, advice.takeover_ms) : NULL));
+	keep_parking(status, advice.takeover_ms);
 	json_decref(own);
 }

@@ -17,12 +17,28 @@ static const struct cause {
 	  "Look for lost packets on the interconnect and for pauses of the nodes" },
 };
 
-static json_t *problem(const char *level, const char *title, const char *detail, const char *cure, int set_ms)
+/* "takeover_time=700" */
+static json_t *setting(const json_t *advice, const char *name)
 {
-	_cleanup_free_ char *setting = xasprintf("takeover_time=%d", set_ms);
+	_cleanup_free_ char *key = xasprintf("%s_ms", name);
+	_cleanup_free_ char *text = xasprintf("%s=%lld", name, (long long)ju_int(advice, key, 0));
 
+	return ju_string(text);
+}
+
+/* advice NULL: no command. */
+static json_t *problem(const char *level, const char *title, const char *detail, const char *cure,
+		       const json_t *advice)
+{
+	json_t *command =
+		advice ? ju_pack("[ssso]", "cluster", "set", "-p", setting(advice, "takeover_time")) : NULL;
+
+	if (ju_int(advice, "heartbeat_timeout_ms", 0)) {
+		ju_push(command, ju_string("-p"));
+		ju_push(command, setting(advice, "heartbeat_timeout"));
+	}
 	return ju_pack("{ss, ss, ss, ss, so*}", "level", level, "title", title, "detail", detail, "cure",
-		       cure, "command", set_ms ? ju_pack("[ssss]", "cluster", "set", "-p", setting) : NULL);
+		       cure, "command", command);
 }
 
 /* A change needs a ring.  Members get one from longer timers in corosync, which do not affect the lease.
@@ -54,7 +70,8 @@ static json_t *no_ring(const json_t *status, const json_t *advice)
 			"/ccradm changekey -k cluster.properties.takeover_time -v %d infrastructure. "
 			"Then run " SC "/node-service start on each.",
 			ms);
-	return problem("down", "The interconnect is too slow for the timers", detail, cure, member ? ms : 0);
+	return problem("down", "The interconnect is too slow for the timers", detail, cure,
+		       member ? advice : NULL);
 }
 
 static json_t *too_short(const json_t *status, const json_t *advice, const struct cause *cause)
@@ -69,7 +86,7 @@ static json_t *too_short(const json_t *status, const json_t *advice, const struc
 	_cleanup_free_ char *cure = xasprintf("%s%s. cluster timers shows the measurements.", cause->remedy,
 					      ms > present_ms ? ", or raise takeover_time" : "");
 
-	return problem("risk", title, detail, cure, ms > present_ms ? ms : 0);
+	return problem("risk", title, detail, cure, ms > present_ms ? advice : NULL);
 }
 
 json_t *timer_warning(const json_t *status)

@@ -60,7 +60,8 @@ def test_a_pause_is_kept_over_a_reboot_and_causes_no_advice(cluster):
     cluster.lab.sh("node3", f"kill -STOP {pid}; sleep 1; kill -CONT {pid}")
     path = cluster.lab.disk_path("node3", FILE)
     wait_until(lambda: path.exists() and
-               any(h["worst"][1] >= 900 for h in json.loads(path.read_text())["hours"]), "the pause in the file")
+               any(h["worst"][1] >= 900 for h in json.loads(path.read_text())["hours"]),
+               "the pause in the file")
     cluster.boot_again("node3")
     cluster.wait_members()
     cluster.wait_for(lambda s: len(s["delays"]) == 3, why="the delays of all nodes")

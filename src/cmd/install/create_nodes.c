@@ -244,7 +244,9 @@ static int choose_links(struct rollout *rollout, struct strlist *networks)
 	return EXIT_OK;
 }
 
-static int make_share(const struct rollout *rollout, const struct order *order, struct share *share)
+/* takeover_ms 0: the default. */
+static int make_share(const struct rollout *rollout, const struct order *order, uint32_t takeover_ms,
+		      struct share *share)
 {
 	_cleanup_json_ json_t *description =
 		ju_pack("{ss, s[]}", "name", order->name ? order->name : CLUSTER_NAME_DEFAULT, "nodes");
@@ -253,6 +255,9 @@ static int make_share(const struct rollout *rollout, const struct order *order, 
 	FOR_EACH_TARGET(t, rollout)
 		ju_push(ju_arr(description, "nodes"),
 			ju_pack("{ss, sO}", "name", t->name, "links", t->links));
+	if (takeover_ms)
+		ju_set_int(description, "takeover_time_ms", takeover_ms);
+	json_decref(TAKE_PTR(share->table));
 	if (infrastructure_from_description(description, &share->table, &err) < 0)
 		return rollout_fail(rollout, "%s", err.text);
 	if (getrandom(share->key, AUTHKEY_BYTES, 0) != AUTHKEY_BYTES)
@@ -263,26 +268,24 @@ static int make_share(const struct rollout *rollout, const struct order *order, 
 
 /* Raises takeover_time if the interconnect is too slow for the default.  Two nodes get a quorum device later.
  */
-static int choose_timers(struct rollout *rollout, json_t *table, int64_t *ret_round_trip_us)
+static int choose_timers(struct rollout *rollout, const struct order *order, struct share *share,
+			 int64_t *ret_round_trip_us)
 {
 	struct advice_input input = { .nodes = (uint32_t)rollout->n, .with_device = rollout->n == 2 };
 	int code = rollout_time_links(rollout, ret_round_trip_us);
-	_cleanup_free_ char *text = NULL;
 	struct advice advice;
 
 	if (code != EXIT_OK)
 		return code;
-	input.takeover_ms = (uint32_t)strtoul(infra_cluster(table, CLUSTER_TAKEOVER_MS), NULL, 10);
+	input.takeover_ms = (uint32_t)strtoul(infra_cluster(share->table, CLUSTER_TAKEOVER_MS), NULL, 10);
 	input.delay_ms[DELAY_ROUND_TRIP] = (uint32_t)MIN(*ret_round_trip_us / 1000, (int64_t)UINT32_MAX);
 	advice = advice_for(&input);
 	if (advice.enough)
 		return EXIT_OK;
-	text = xasprintf("%u", advice.takeover_ms);
-	infra_set_cluster(table, CLUSTER_TAKEOVER_MS, text);
 	rollout_say(rollout,
 		    "A round trip on the interconnect takes %u ms. So takeover_time is %u ms, not %u ms.\n",
 		    input.delay_ms[DELAY_ROUND_TRIP], advice.takeover_ms, input.takeover_ms);
-	return EXIT_OK;
+	return make_share(rollout, order, advice.takeover_ms, share);
 }
 
 static int create(struct rollout *rollout, struct order *order)
@@ -293,7 +296,7 @@ static int create(struct rollout *rollout, struct order *order)
 	int code = choose_links(rollout, &order->networks);
 
 	if (code == EXIT_OK)
-		code = make_share(rollout, order, &share);
+		code = make_share(rollout, order, 0, &share);
 	if (code != EXIT_OK)
 		return code;
 	rollout_say(rollout, "Cluster %s, with this interconnect:\n",
@@ -303,7 +306,7 @@ static int create(struct rollout *rollout, struct order *order)
 	if (code == EXIT_OK)
 		code = rollout_test_links(rollout);
 	if (code == EXIT_OK)
-		code = choose_timers(rollout, share.table, &round_trip_us);
+		code = choose_timers(rollout, order, &share, &round_trip_us);
 	if (code != EXIT_OK)
 		return code;
 	rollout_say(rollout, "All machines and links are checked. %s\n",

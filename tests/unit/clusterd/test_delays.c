@@ -162,6 +162,7 @@ static void expect_warning(uint32_t first_ms, uint32_t ms, bool stuck, bool read
 		links.rings_completed += !stuck;
 		delay_meter_links(&meter, &links);
 	}
+	ju_set_int(status, "heartbeat_timeout_ms", 10000);
 	delay_status_add(status, delay_meter_report(&meter));
 	text = timer_warning_text(status);
 	if (words)
@@ -177,6 +178,7 @@ static void a_slow_link_gives_a_warning(void **state)
 	expect_warning(30, 30, false, true, "cluster set -p takeover_time=700");
 	expect_warning(30, 30, false, false, NULL);
 	expect_warning(130, 130, false, true, "from a to another node reaches 130 ms");
+	expect_warning(400, 400, false, true, "takeover_time=8300 -p heartbeat_timeout=16600");
 	expect_warning(130, 130, true, true, "totem.token u32 1198");
 	expect_warning(130, 130, false, false, "takeover_time -v 2800");
 }
