@@ -116,9 +116,10 @@ bench-manager: stage
 	@$(PYTHON) bench/manager.py $(STAGE) $(SECONDS)
 
 # CPU, memory, disk and fork load, packet loss and flapping links: no healthy node may panic, and no service may move.
-# bench-calm [SECONDS=60]
+# Then links and machines are away for a while: no node may reboot.  Takes two hours, most of it for the row one-long.
+# bench-calm [SECONDS=60] [TIMES=20] [ROWS=load,all,one,one-long,disk,failfastd]
 bench-calm: stage
-	@$(PYTHON) bench/calm.py $(STAGE) $(SECONDS)
+	@$(PYTHON) bench/calm.py $(STAGE) $(SECONDS) $(if $(TIMES),--times $(TIMES)) $(if $(ROWS),--rows $(ROWS))
 
 # The cost of many groups in the cluster software, relative to a tenth of them: bench-scale [GROUPS=1000] [NODES=8].
 bench-scale: build
@@ -128,7 +129,8 @@ bench-scale: build
 bench-scale-lab: stage
 	@$(PYTHON) bench/scale_lab.py $(STAGE) $(GROUPS)
 
-# The speed of a scalable service, relative to a direct connection, and to HAProxy if it is installed: bench-dispatch [ROUNDS=5].
+# The speed of a scalable service, relative to a direct connection, and to HAProxy if it is installed; then the cost of the gate.
+# bench-dispatch [ROUNDS=5].
 bench-dispatch: stage
 	@$(PYTHON) bench/dispatch.py $(STAGE) $(ROUNDS)
 

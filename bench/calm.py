@@ -1,12 +1,16 @@
 #!/usr/bin/python3
 """Checks that no healthy node panics and no service moves because machines are busy or links are bad.
 
-    calm.py STAGE [SECONDS] [NODES,...]
+    calm.py STAGE [SECONDS] [NODES,...] [--times N] [--rows ROW,...]
 
-For each load (stress-ng on all processors: CPU, memory, disk, fork), runs a cluster of 3 and one of 8 simulated machines with default
+The rows all, one, one-long, disk and failfastd are in hiccups.py.  Each of their cases runs N times (20).  They print what held, how often,
+and the worst times; a negative time is one before the event.  one-long takes four minutes for each of the N times.
+
+The row load: for each load (stress-ng on all processors: CPU, memory, disk, fork), runs a cluster of 3 and one of 8 simulated machines with default
 timers for SECONDS.  Meanwhile a link loses 5 % of its frames, and then the two links of a node fail alternately.  Prints the number of
-panicked nodes and of failovers for each case, and the total.  The exit code is 0 only if the total is 0.
+panicked nodes and of failovers for each case, and the total.  The exit code is 0 only if the total is 0, and all rules held.
 """
+import argparse
 import os
 import subprocess
 import sys
@@ -14,6 +18,7 @@ import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", os.environ.get("BUILD", "build"), "lab"))
 
+import hiccups
 from clusterlab_lib import Lab
 from cluster_lab import Cluster
 
@@ -61,9 +66,7 @@ def run_load(cluster, name, seconds, workdir):
     return ended, int(place(cluster) != where), epochs(cluster) - epoch, average
 
 
-def main():
-    stage, seconds = os.path.abspath(sys.argv[1]), int(sys.argv[2]) if len(sys.argv) > 2 else 60
-    sizes = [int(n) for n in (sys.argv[3] if len(sys.argv) > 3 else "3,8").split(",")]
+def under_load(stage, seconds, sizes):
     total = 0
     for nodes in sizes:
         cluster = Cluster(Lab(f"calm{nodes}-{os.getpid()}"), stage)
@@ -81,7 +84,24 @@ def main():
         finally:
             cluster.lab.down()
     print(f"{total} healthy nodes panicked or services moved")
-    return total != 0
+    return total
+
+
+def main():
+    known = ["load", *hiccups.ROWS]
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("stage", type=os.path.abspath)
+    parser.add_argument("seconds", type=int, nargs="?", default=60)
+    parser.add_argument("nodes", nargs="?", default="3,8")
+    parser.add_argument("--times", type=int, default=20)
+    parser.add_argument("--rows", type=lambda text: text.split(","), default=known)
+    args = parser.parse_args()
+    if args.times < 1 or not set(args.rows) <= set(known):
+        parser.error(f"--times is at least 1, and the rows are {', '.join(known)}")
+    failures = sum(under_load(args.stage, args.seconds, [int(n) for n in args.nodes.split(",")]) if row == "load"
+                   else hiccups.run_row(args.stage, row, args.times) for row in args.rows)
+    print(f"{failures} times a rule did not hold")
+    return failures != 0
 
 
 if __name__ == "__main__":

@@ -5,6 +5,7 @@
 
 Three simulated machines on one host run the servers, a fourth one is the client.  Prints ratios, medians of ROUNDS (default 5): new connections a
 second, bytes a second to the server, and the time until the first byte of a new connection.  1.0 is the direct way.
+The last line is the cost of the gate (gate.py).
 """
 import os
 import shutil
@@ -13,6 +14,7 @@ import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", os.environ.get("BUILD", "build"), "lab"))
 
+import gate
 from clusterlab_lib import Lab
 from cluster_lab import Cluster
 
@@ -84,7 +86,8 @@ def main():
     print(f"{'':50}" + "".join(f"{title:>18}" for title in KINDS.values()))
     for way in ways:
         ratios = [statistics.median(a / b for a, b in zip(found[way, kind], found["direct", kind])) for kind in KINDS]
-        print(f"{way:50}" + "".join(f"{ratio:18.2f}" for ratio in ratios))
+        print(f"{way:50}" + "".join(f"{ratio:18.2f}" for ratio in ratios), flush=True)
+    gate.report(stage, rounds, KINDS, lambda each: prepare(each, program))
 
 
 main()

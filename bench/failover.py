@@ -1,11 +1,12 @@
 #!/usr/bin/python3
 """Measures how long a client gets no answer.  Three nodes run nginx behind a logical host name, and the client sends a request every 5 ms.
-Then the crash is repeated with two nodes and a quorum device.
+Then the crash is repeated with two nodes and a quorum device, and with a shared disk in the group: with fence agents, and without.
 
     failover.py STAGE [RUNS]
 
 Prints min / median / max of each case, and the ratio of the median to the unavoidable minimum.  For a crash this is takeover_time, because
-until then the lost node may still run the service.  For a switch and a restart it is the time of the agent's methods.
+until then the lost node may still run the service.  With an unfenced disk it is heartbeat_timeout.
+For a switch and a restart it is the time of the agent's methods.
 """
 import os
 import statistics
@@ -30,7 +31,7 @@ def measure(cluster, client, act, node):
     """(gap in ms, methods in ms) of an interruption after which the group is online on `node`."""
     wall, began = time.time() * 1000, time.monotonic()
     act()
-    gap = client.gap_after(began, 10)
+    gap = client.gap_after(began, 30)
     cluster.wait_online(GROUP, on=node, node="node1")
     return gap["ms"] if gap else 0.0, methods_ms(cluster, wall)
 
@@ -57,6 +58,30 @@ def crash_with_device(stage, runs):
             cluster.mend()
         client.stop()
         return gaps, cluster.status()["takeover_time_ms"]
+    finally:
+        cluster.lab.down()
+
+
+def crash_with_disk(stage, runs, fenced):
+    """(gaps, their minimum, its name) of three nodes whose server needs a file system on a shared disk."""
+    cluster, gaps = Cluster(Lab(f"bench-disk-{os.getpid()}"), stage), []
+    try:
+        cluster.up(nodes=3)
+        cluster.web(GROUP, "app1")
+        cluster.disk(GROUP)
+        cluster.cmd("node1", "clrs", "set", "-p", "Resource_dependencies+=data", "web", check=True)
+        if fenced:
+            cluster.fence_agents()
+        client = Client(cluster.lab, "app1:80")
+        client.wait("first")
+        for _ in range(runs):
+            cluster.cmd("node1", "scswitch", "-z", "-g", GROUP, "-h", "node2", check=True)
+            time.sleep(1)
+            gaps.append(measure(cluster, client, lambda: cluster.lab.crash("node2"), "node1")[0])
+            cluster.mend()
+        client.stop()
+        minimum = "takeover_time" if fenced else "heartbeat_timeout"
+        return gaps, cluster.status()[f"{minimum}_ms"], minimum
     finally:
         cluster.lab.down()
 
@@ -93,6 +118,8 @@ def main():
         report(what, gaps, max(1.0, statistics.median(methods)), "the agent's methods")
     report("node crashed", [gap for gap, _ in results["crash"]], takeover, "takeover_time")
     report("node of two crashed", *crash_with_device(stage, runs), "takeover_time")
+    report("crashed, fenced disk", *crash_with_disk(stage, runs, True))
+    report("crashed, unfenced disk", *crash_with_disk(stage, runs, False))
 
 
 if __name__ == "__main__":

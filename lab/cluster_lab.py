@@ -200,6 +200,16 @@ class Cluster:
             self.cmd("node1", "clnode", "set", "-p", f"fence.1.agent={clusterlab_power.AGENT}", "-p", f"fence.1.action={action}", node,
                      check=True)
 
+    def disk(self, group):
+        """Adds the resource "data" to the group: /data, on a new shared disk without reservations."""
+        self.lab.disk_add("data", "32M", kind="scsi", wwid="naa.6001405000000001")
+        self.cmd("node1", "cldevice", "populate", check=True)
+        self.cmd("node1", "mkfs.ext4", "-q", "/dev/did/dsk/d1", check=True)
+        for node in self.nodes():
+            self.lab.sh(node, "mkdir -p /data; echo /dev/did/dsk/d1 /data ext4 noauto 0 0 >/etc/fstab")
+        self.cmd("node1", "clrt", "register", "SUNW.HAStoragePlus", check=True)
+        self.cmd("node1", "clrs", "create", "-g", group, "-t", "SUNW.HAStoragePlus", "-p", "FilesystemMountPoints=/data", "data", check=True)
+
     # ---- a web server ----
 
     def web_commands(self, group, address, nodes):
