@@ -701,6 +701,8 @@ json_t *problems_find(const json_t *status, const json_t *explain)
 		return problems_of_outsider(status, ju_str(status, "waiting_for", ""));
 	s = search_begin(status, explain);
 	if (ju_bool(status, "parked", false)) {
+		if (ju_obj(ju_obj(status, "timer_advice"), "no_ring") && check_timers(&s))
+			return search_end(&s);
 		add(&s, DOWN, (struct problem) { "This node is parked",
 						 "No majority confirms it, so its services stand still. What it shows may be out of date.",
 						 "Check the interconnect. The node goes on or joins again by itself.",
