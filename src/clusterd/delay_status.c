@@ -40,7 +40,8 @@ static bool has_no_ring(const json_t *status, const json_t *own, struct advice_i
 {
 	input.delay_ms[DELAY_ROUND_TRIP] = ms_of(own, "round_trip_now_ms");
 	return advice_ring_is_too_slow(&input) &&
-	       (ju_bool(own, "no_ring", false) || !ju_bool(status, "ready", false));
+	       (ju_bool(own, "no_ring", false) || !ju_bool(status, "ready", false) ||
+		ju_bool(status, "parked", false));
 }
 
 /* Corosync can take these values while it runs, so that a ring forms. */

@@ -21,8 +21,12 @@
 #define LINKS_MS       1000u
 #define REPORT_MS      10000u /* the least time between two reports, and between two writes of the file */
 
+/* While corosync synchronizes a new ring, it answers only on new connections.  On a slow network that may
+ * never end.  So a spare reader connects anew for each sample while the first one waits. */
 struct link_reader {
 	uv_work_t work;
+	struct delay_meter *meter;
+	bool is_spare;
 	bool busy, good;
 	cmap_handle_t cmap; /* 0: not open */
 	nodeset peers;
@@ -43,7 +47,7 @@ struct delay_watch {
 	uv_timer_t timer;
 	uint64_t links_due_ms, report_due_ms;
 	struct delay_meter meter;
-	struct link_reader reader;
+	struct link_reader reader, spare;
 	struct writer writer;
 	json_t *report;
 	char *damage; /* why the file could not be read; NULL: it could */
@@ -65,9 +69,15 @@ static uint32_t read_round_trip_us(cmap_handle_t cmap, uint32_t node, unsigned l
 	return cmap_get_uint32(cmap, key, &us) == CS_OK ? us : 0;
 }
 
+static void disconnect(struct link_reader *r)
+{
+	(void)cmap_finalize(r->cmap);
+	r->cmap = 0;
+}
+
 static void read_links(uv_work_t *work)
 {
-	struct link_reader *r = &((struct delay_watch *)work->data)->reader;
+	struct link_reader *r = work->data;
 
 	r->good = false;
 	r->links = (struct delay_links){ 0 };
@@ -77,8 +87,7 @@ static void read_links(uv_work_t *work)
 	}
 	if (cmap_get_uint64(r->cmap, "stats.srp.gather_entered", &r->links.rings_begun) != CS_OK ||
 	    cmap_get_uint64(r->cmap, "stats.srp.operational_entered", &r->links.rings_completed) != CS_OK) {
-		(void)cmap_finalize(r->cmap);
-		r->cmap = 0;
+		disconnect(r);
 		return;
 	}
 	FOR_EACH_NODE(id, r->peers)
@@ -86,27 +95,30 @@ static void read_links(uv_work_t *work)
 			if (r->used >> link & 1)
 				r->links.round_trip_us[id][link] = read_round_trip_us(r->cmap, id, link);
 	r->good = true;
+	if (r->is_spare)
+		disconnect(r);
 }
 
 static void on_links(uv_work_t *work, int status)
 {
-	struct delay_watch *w = work->data;
+	struct link_reader *r = work->data;
 
-	w->reader.busy = false;
-	if (status == 0 && w->reader.good)
-		delay_meter_links(&w->meter, &w->reader.links);
+	r->busy = false;
+	if (status == 0 && r->good)
+		delay_meter_links(r->meter, &r->links);
 }
 
 static void begin_reading(struct delay_watch *w)
 {
 	const json_t *table = ccr_table(engine_ccr(w->node->engine), "infrastructure");
+	struct link_reader *r = w->reader.busy ? &w->spare : &w->reader;
 
-	if (w->reader.busy || w->node->local)
+	if (r->busy || w->node->local)
 		return;
-	w->reader.busy = true;
-	w->reader.used = infra_used_links(table);
-	w->reader.peers = cmm_lease_setting(engine_cmm(w->node->engine)).nodes & ~node_bit(w->node->self);
-	(void)uv_queue_work(w->node->loop, &w->reader.work, read_links, on_links);
+	r->busy = true;
+	r->used = infra_used_links(table);
+	r->peers = cmm_lease_setting(engine_cmm(w->node->engine)).nodes & ~node_bit(w->node->self);
+	(void)uv_queue_work(w->node->loop, &r->work, read_links, on_links);
 }
 
 /* ---- the file ---- */
@@ -214,7 +226,9 @@ struct delay_watch *delay_watch_new(struct node *node)
 	struct delay_watch *w = xcalloc(1, sizeof *w);
 
 	w->node = node;
-	w->timer.data = w->reader.work.data = w->writer.work.data = w;
+	w->timer.data = w->writer.work.data = w;
+	w->reader = (struct link_reader){ .work.data = &w->reader, .meter = &w->meter };
+	w->spare = (struct link_reader){ .work.data = &w->spare, .meter = &w->meter, .is_spare = true };
 	w->writer.path = path_state(DELAYS_FILE);
 	w->meter.last.hour = node_now().wall_ms / HOUR_MS;
 	load_file(w);

@@ -41,37 +41,53 @@ static json_t *problem(const char *level, const char *title, const char *detail,
 		       cure, "command", command);
 }
 
-/* A change needs a ring.  Members get one from longer timers in corosync, which do not affect the lease.
- * Other nodes would get no lease even then, so their table has to be changed. */
+/* A change needs a ring.  Members with a lease get one from longer timers in corosync, which do not affect
+ * the lease. */
+static char *cure_by_corosync(const json_t *timers)
+{
+	return xasprintf(
+		"Make the interconnect faster. Or run this on all nodes at the same time: "
+		"corosync-cmapctl -s totem.consensus u32 %d; corosync-cmapctl -s totem.token u32 %d. "
+		"Then raise takeover_time on one node.",
+		(int)ju_int(timers, "consensus_ms", 0), (int)ju_int(timers, "token_ms", 0));
+}
+
+#define CHANGE_KEY SC "/ccradm changekey -k cluster.properties.%s -v %d infrastructure"
+
+/* Other nodes would get no lease even with a ring.  A parked node cannot stop in order. */
+static char *cure_by_table(const json_t *advice, bool parked)
+{
+	int heartbeat_ms = (int)ju_int(advice, "heartbeat_timeout_ms", 0);
+	struct buf cure = { 0 };
+
+	buf_puts(&cure, "Make the interconnect faster. Or raise takeover_time on a node that has a majority. "
+			"If none has: ");
+	buf_puts(&cure,
+		 parked ? "touch /etc/cluster/off on each node, and reset it. Then run this on each node: "
+			: "run this on each node: " SC "/node-service stop; ");
+	buf_printf(&cure, CHANGE_KEY, "takeover_time", (int)ju_int(advice, "takeover_time_ms", 0));
+	if (heartbeat_ms)
+		buf_printf(&cure, "; " CHANGE_KEY, "transport_heartbeat_timeout", heartbeat_ms);
+	buf_puts(&cure, ". Then run " SC "/node-service start on each.");
+	return buf_take(&cure);
+}
+
 static json_t *no_ring(const json_t *status, const json_t *advice)
 {
-	const json_t *timers = ju_obj(advice, "no_ring");
 	const json_t *own = find_in(status, "delays", "node", ju_str(status, "self", ""));
-	int ms = (int)ju_int(advice, "takeover_time_ms", 0);
-	bool member = ju_bool(status, "ready", false);
-	_cleanup_free_ char *cure = NULL,
-			    *detail = xasprintf("A round trip takes %d ms, too long for takeover_time %d ms. "
-						"Corosync cannot form a ring, so %s.",
+	bool parked = ju_bool(status, "parked", false), acts = ju_bool(status, "ready", false) && !parked;
+	_cleanup_free_ char *cure =
+		acts ? cure_by_corosync(ju_obj(advice, "no_ring")) : cure_by_table(advice, parked);
+	_cleanup_free_ char *detail = xasprintf("A round trip takes %d ms, too long for takeover_time %d ms. "
+						"Corosync cannot form a ring, %s.",
 						(int)ju_int(own, "round_trip_now_ms", 0),
 						(int)ju_int(status, "takeover_time_ms", 0),
-						member ? "no change and no failover goes through"
-						       : "this node cannot become a member");
+						acts	 ? "so no change and no failover goes through"
+						: parked ? "and this node is parked: its services stand still"
+							 : "so this node cannot become a member");
 
-	if (member)
-		cure = xasprintf(
-			"Make the interconnect faster. Or run this on all nodes at the same time: "
-			"corosync-cmapctl -s totem.consensus u32 %d; corosync-cmapctl -s totem.token u32 %d. "
-			"Then raise takeover_time on one node.",
-			(int)ju_int(timers, "consensus_ms", 0), (int)ju_int(timers, "token_ms", 0));
-	else
-		cure = xasprintf(
-			"Make the interconnect faster. Or, if other nodes are members, raise takeover_time "
-			"there. If none is, run this on each node: " SC "/node-service stop; " SC
-			"/ccradm changekey -k cluster.properties.takeover_time -v %d infrastructure. "
-			"Then run " SC "/node-service start on each.",
-			ms);
 	return problem("down", "The interconnect is too slow for the timers", detail, cure,
-		       member ? advice : NULL);
+		       acts ? advice : NULL);
 }
 
 static json_t *too_short(const json_t *status, const json_t *advice, const struct cause *cause)

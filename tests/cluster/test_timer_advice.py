@@ -98,13 +98,23 @@ def test_the_warning_comes_while_the_command_still_works(cluster):
     assert [cluster.lab.pid(node) for node in cluster.nodes()] == boots
 
 
-def wait_no_ring(cluster):
+def wait_no_ring(cluster, round_trip_ms=130):
     """Returns the overview, when the round trip has been measured in full."""
-    cluster.wait_for(lambda s: "no_ring" in s["timer_advice"] and s["timer_advice"]["delay_ms"] >= 120,
+    cluster.wait_for(lambda s: "no_ring" in s["timer_advice"] and
+                     s["timer_advice"]["delay_ms"] >= 0.95 * round_trip_ms,
                      why="that there is no ring")
     said = do(cluster, OVERVIEW)
     assert "The interconnect is too slow for the timers" in said
     return said
+
+
+def change_tables(cluster, said):
+    for step in re.search(r"this on each node: (.*)\. Then run (.*) on each", said).groups():
+        for node in cluster.nodes():
+            cluster.lab.sh(node, step, timeout=60)
+    cluster.wait_members()
+    do(cluster, "clrg create after")
+    assert "takeover_time" not in do(cluster, OVERVIEW)
 
 
 @pytest.mark.long
@@ -128,13 +138,21 @@ def test_a_cluster_that_cannot_form_gets_out(cluster):
     with Delay(cluster.lab, 130):
         for node in cluster.nodes():
             cluster.lab.boot(node)
-        steps = re.search(r"on each node: (.*)\. Then run (.*) on each", wait_no_ring(cluster))
-        for step in steps.groups():
-            for node in cluster.nodes():
-                cluster.lab.sh(node, step, timeout=60)
-        cluster.wait_members()
-        do(cluster, "clrg create after")
-        assert "takeover_time" not in do(cluster, OVERVIEW)
+        change_tables(cluster, wait_no_ring(cluster))
+
+
+@pytest.mark.long
+def test_parked_nodes_get_out(cluster):
+    cluster.web()
+    with Delay(cluster.lab, 400):
+        said = wait_no_ring(cluster, 400)
+        assert "touch /etc/cluster/off on each node, and reset it" in said
+        for node in cluster.nodes():
+            do(cluster, "touch /etc/cluster/off", node=node)
+            cluster.lab.reboot(node)
+        change_tables(cluster, said)
+        cluster.wait_online("web-rg")
+        assert cluster.status()["heartbeat_timeout_ms"] > cluster.status()["takeover_time_ms"]
 
 
 def test_create_chooses_the_time_for_a_slow_interconnect(bare):
