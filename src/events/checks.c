@@ -2,6 +2,7 @@
 
 #include "base/buf.h"
 #include "events/status.h"
+#include "events/takeover.h"
 
 #define NOT_GUARANTEED \
 	"If its kernel hangs and goes on, it may write to shared data after another node has taken over."
@@ -47,6 +48,17 @@ static void check_watchdog(json_t *found, const json_t *status, const json_t *no
 			      (long long)needed_ms));
 }
 
+/* Only the node that gave the status knows this. */
+static void check_parking(json_t *found, const json_t *status)
+{
+	const json_t *self = status_machine(status, ju_str(status, "self", ""));
+	_cleanup_free_ char *why = takeover_why_unparkable(status);
+
+	if (self && why)
+		add(found, self, xasprintf("%s cannot park", name_of(self)), why,
+		    xasprintf("Remove the cause. If this finding stays, boot %s.", name_of(self)));
+}
+
 json_t *checks_find(const json_t *status)
 {
 	json_t *found = json_array();
@@ -56,5 +68,6 @@ json_t *checks_find(const json_t *status)
 		return found; /* no other node can take over */
 	FOR_EACH_IN(node, status, "nodes")
 		check_watchdog(found, status, node);
+	check_parking(found, status);
 	return found;
 }

@@ -56,6 +56,10 @@ def test_both_nodes_park_and_go_on(cluster):
     assert lives(cluster) == before
 
 
+def test_the_timers_name_the_second_deadline(cluster):
+    assert "heartbeat_timeout: 10000 ms" in do(cluster, "cluster timers")
+
+
 def test_a_client_that_stood_still_joins_again(cluster):
     """What its kernel has cached is gone after that."""
     boot, done = cluster.lab.pid("node2"), len(rejoins(cluster, "node2"))

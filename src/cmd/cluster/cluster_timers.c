@@ -23,7 +23,7 @@ static const struct timer_row { const char *name; size_t offset; const char *mea
 	ROW(beat_ms,      "interval of the beats between nodes"),
 	ROW(head_ms,      "delay of the side with fewer services in a race for a quorum device"),
 	ROW(device_ms,    "time for one operation on a quorum device"),
-	ROW(lease_ms,     "a member panics when no majority has confirmed it for this time"),
+	ROW(lease_ms,     "a member parks or panics when no majority has confirmed it for this time"),
 	ROW(margin_ms,    "clock drift, and the time that a node needs for its panic"),
 	ROW(slack_ms,     "reserve of the lease (see below); must be positive"),
 	ROW(formation_ms, "time that a new cluster waits for absent nodes"),
@@ -66,7 +66,7 @@ static size_t make_spans(const struct cmm_timers *t, bool with_device, struct sp
 		{ "device",    race,        won,                      "and takes the quorum device; leases are renewed" },
 	}, lease_rows[] = {
 		{ "beats",     0,           with_device ? death : beats, "number of beats that may be lost in a row" },
-		{ "lease",     0,           t->lease_ms,              "a node that was only frozen has panicked by now" },
+		{ "lease",     0,           t->lease_ms,              "a node that was only frozen is parked, or has panicked" },
 		{ "margin",    t->lease_ms, t->lease_ms + t->margin_ms, "clock drift, and the time that a node needs for its panic" },
 		{ "takeover",  t->takeover_ms, t->takeover_ms,        "its services may start elsewhere" },
 	};
@@ -188,6 +188,14 @@ static void print_inequality(const struct cmm_timers *t, bool with_device)
 		     t->lease_ms - t->slack_ms, t->lease_ms, t->lease_ms, t->margin_ms, t->lease_ms + t->margin_ms, t->takeover_ms);
 }
 
+/* 0: nodes do not park, or the numbers are not those of a cluster. */
+static int64_t second_deadline_ms(const json_t *status)
+{
+	int64_t ms = ju_int(status, "heartbeat_timeout_ms", 0);
+
+	return ms > ju_int(status, "takeover_time_ms", 0) ? ms : 0;
+}
+
 static void print_timers_json(const struct cmm_timers *t, const struct span *spans, size_t n, const json_t *status)
 {
 	json_t *out = json_object(), *rows = json_array();
@@ -198,6 +206,8 @@ static void print_timers_json(const struct cmm_timers *t, const struct span *spa
 		ju_push(rows, ju_pack("{ss, sI, sI, ss}", "name", spans[i].name, "start_ms", (json_int_t)spans[i].start, "end_ms",
 				      (json_int_t)spans[i].end, "why", spans[i].why));
 	ju_set_new(out, "timeline", rows);
+	if (second_deadline_ms(status))
+		ju_set_int(out, "heartbeat_timeout_ms", second_deadline_ms(status));
 	measured_delays_add(status, t, out);
 	print_json(out);
 	json_decref(out);
@@ -247,6 +257,9 @@ int cluster_timers(const struct cmdline *line)
 	print_numbers(&t);
 	draw(&t, spans, n);
 	print_inequality(&t, with_device);
+	if (second_deadline_ms(status))
+		(void)printf("\nGroups with unfenced data wait until the node is fenced, or for heartbeat_timeout: %" PRId64 " ms.\n",
+			     second_deadline_ms(status));
 	measured_delays_print(status, &t);
 	return EXIT_OK;
 }
