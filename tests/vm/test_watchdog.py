@@ -5,7 +5,7 @@ import time
 
 import pytest
 
-from vm import VmError, wait
+from vm import wait
 from vm_cluster import LIMIT_S, TAKEOVER_MS, status
 
 HEARTBEAT_S = 20
@@ -65,12 +65,13 @@ def test_a_watchdog_that_cannot_be_stopped_is_left_alone(spare):
 
 
 @contextlib.contextmanager
-def owner_is_cut_off(cluster):
+def owner_is_cut_off(cluster, last_command=":"):
     """Yields a node that holds a disk without reservations, and the time at which it has lost all cables."""
     one, two = cluster.boot()
     one.sh(f"cluster set -p heartbeat_timeout={HEARTBEAT_S * 1000}; cldevicegroup switch -n node2 vg1")
     wait(lambda: [n.get("watchdog_s") for n in status(one)["nodes"]] == [5, 5], LIMIT_S, "both watchdogs")
     assert one.sh("cluster check") == "No findings.\n"
+    two.sh(last_command)
     cluster.machines.plug(two, False)
     try:
         yield two, time.monotonic()
@@ -81,10 +82,9 @@ def owner_is_cut_off(cluster):
 @pytest.mark.usefixtures("volumes")
 def test_the_watchdog_ends_a_hung_kernel_before_the_second_deadline(cluster):
     """The kernel hangs so late that a watchdog which was fed until then would fire after the deadline."""
-    with owner_is_cut_off(cluster) as (node, cut):
-        with pytest.raises(VmError, match="still up"):
-            node.wait_end(HEARTBEAT_S - 3)
-        node.sh("echo 0 >/proc/sys/kernel/panic; (sleep 0.1; echo c >/proc/sysrq-trigger) >/dev/null 2>&1 &")
+    hang = f"""echo 0 >/proc/sys/kernel/panic
+        (sleep {HEARTBEAT_S - 3.2}; echo c >/proc/sysrq-trigger) >/dev/null 2>&1 &"""
+    with owner_is_cut_off(cluster, hang) as (node, cut):
         node.wait_end(LIMIT_S)
         ended_s = time.monotonic() - cut
     print(f"the hung node ended {ended_s:.2f} s after the cut")
