@@ -80,7 +80,7 @@ class Cluster:
         if heartbeat_ms is NO_PARKING:
             heartbeat_ms = 800 if nodes == 2 else 340           # the default takeover_time
         if heartbeat_ms:
-            self.lab.variables["HEARTBEAT_TIMEOUT"] = str(heartbeat_ms)
+            self.lab.variables["LAB_HEARTBEAT_TIMEOUT"] = str(heartbeat_ms)
         self.lab.up(nodes=nodes, clients=clients, stage=self.stage,
                     setup=setup or os.path.join(self.stage, "usr/cluster/lib/sc/lab-setup"))
         self.wait_members(timeout=timeout)

@@ -210,7 +210,7 @@ class Lab:
         self.cgroup = root / self.name if root else None
         self.helper = _helper()
         self._lock_fd = None
-        self.variables = {}             # more environment for programs in the nodes
+        self.variables = {}             # more environment for programs in the nodes; only names with LAB in front arrive
 
     # ---- state ----
 
