@@ -25,6 +25,7 @@ devices { obtain_device_list_from_udev = 0 use_devicesfile = 0 }
 
 
 def pytest_collection_modifyitems(items):
+    items.sort(key=lambda item: "cluster" in item.fixturenames)     # tests with machines of their own would starve the shared ones
     if lacking := missing():
         for item in items:
             item.add_marker(pytest.mark.skip(reason=lacking))
