@@ -209,10 +209,7 @@ json_t *infra_below_device(const json_t *table, unsigned device, const char *par
 
 unsigned infra_next_node(const json_t *table, unsigned after)
 {
-	while (++after <= NODE_ID_MAX)
-		if (*infra_node(table, after, NODE_NAME))
-			return after;
-	return 0;
+	return ju_next_id(table, "cluster.nodes.", ".name", after, NODE_ID_MAX);
 }
 
 unsigned infra_find_node(const json_t *table, const char *name)

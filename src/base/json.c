@@ -1,6 +1,8 @@
 #include "base/json.h"
 
 #include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
 
 const char *ju_str(const json_t *o, const char *key, const char *dflt)
 {
@@ -18,6 +20,28 @@ const char *ju_strf(const json_t *o, const char *dflt, const char *key_fmt, ...)
 	key = xvasprintf(key_fmt, ap);
 	va_end(ap);
 	return ju_str(o, key, dflt);
+}
+
+unsigned ju_next_id(const json_t *o, const char *before, const char *behind, unsigned after, unsigned max)
+{
+	size_t length = strlen(before);
+	unsigned long lowest = 0;
+	const char *key;
+	json_t *value;
+
+	if (after < max && *ju_strf(o, "", "%s%u%s", before, after + 1, behind))
+		return after + 1;
+	json_object_foreach((json_t *)o, key, value) {
+		unsigned long id;
+		char *rest;
+
+		if (strncmp(key, before, length) != 0 || key[length] < '1' || key[length] > '9')
+			continue;
+		id = strtoul(key + length, &rest, 10);
+		if (id > after && id <= max && (!lowest || id < lowest) && streq(rest, behind) && json_string_length(value))
+			lowest = id;
+	}
+	return (unsigned)lowest;
 }
 
 int64_t ju_int(const json_t *o, const char *key, int64_t dflt)

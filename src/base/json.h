@@ -10,6 +10,8 @@ static inline void json_decrefp_(json_t **o) { json_decref(*o); }
 const char *ju_str(const json_t *o, const char *key, const char *dflt);
 /* The same with a formatted key: ju_strf(table, "", "rs.%s.type", name). */
 const char *ju_strf(const json_t *o, const char *dflt, const char *key_fmt, ...) _printf_(3, 4);
+/* The lowest id above `after`, up to `max`, whose key BEFORE ID BEHIND has a text that is not empty; 0: none. */
+unsigned    ju_next_id(const json_t *o, const char *before, const char *behind, unsigned after, unsigned max);
 int64_t     ju_int(const json_t *o, const char *key, int64_t dflt);
 bool        ju_bool(const json_t *o, const char *key, bool dflt);
 json_t     *ju_arr(const json_t *o, const char *key);   /* borrowed; NULL when missing */

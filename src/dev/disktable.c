@@ -131,10 +131,7 @@ bool disktable_is_fenced(const json_t *table, const json_t *infrastructure, unsi
 /* The ids have gaps when disks were removed. */
 unsigned disktable_next(const json_t *table, unsigned after)
 {
-	for (unsigned id = after + 1; json_object_size(table) && id <= DISKS_MAX; id++)
-		if (*disktable_get(table, id, DISK_NAME))
-			return id;
-	return 0;
+	return ju_next_id(table, "", ".name", after, DISKS_MAX);
 }
 
 unsigned disktable_find(const json_t *table, const char *name)

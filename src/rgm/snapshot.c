@@ -2,6 +2,7 @@
 #include "rgm/decide.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #define OPTIONAL .optional = true       /* members that are 0 or empty are left out */
 
@@ -38,9 +39,12 @@ static void write_by_node(json_t *to, const struct record_field *fields, const v
 	json_t *all = json_object(), *one = json_object();
 
 	for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++) {
+		const char *member = (const char *)array + id * size;
 		char key[8];
 
-		record_write(fields, (const char *)array + id * size, one);
+		if (!member[0] && memcmp(member, member + 1, size - 1) == 0)    /* most are all 0 */
+			continue;
+		record_write(fields, member, one);
 		if (!json_object_size(one))
 			continue;
 		(void)snprintf(key, sizeof key, "%u", id);

@@ -151,6 +151,19 @@ static void test_json_reads_defaults(void **state)
 	json_decref(o);
 }
 
+static void test_json_next_id(void **state)
+{
+	_cleanup_json_ json_t *o = ju_pack("{ss,ss,ss,ss,ss,ss,ss,si,ss}", "n.12.name", "c", "n.1.name", "a", "n.5.name", "b", "n.3.name", "",
+					   "n.4.other", "x", "m.2.name", "x", "n.02.name", "x", "n.7.name", 7, "n.65.name", "x");
+
+	assert_int_equal(ju_next_id(o, "n.", ".name", 0, 64), 1);
+	assert_int_equal(ju_next_id(o, "n.", ".name", 1, 64), 5);
+	assert_int_equal(ju_next_id(o, "n.", ".name", 5, 64), 12);
+	assert_int_equal(ju_next_id(o, "n.", ".name", 12, 64), 0);
+	assert_int_equal(ju_next_id(o, "n.", ".name", 64, 64), 0);
+	assert_int_equal(ju_next_id(NULL, "n.", ".name", 0, 64), 0);
+}
+
 static void test_json_writes(void **state)
 {
 	json_t *o = json_object(), *a = json_array();
@@ -472,6 +485,7 @@ int main(void)
 		cmocka_unit_test(test_strlist_has),
 		cmocka_unit_test(test_err),
 		cmocka_unit_test(test_json_reads_defaults),
+		cmocka_unit_test(test_json_next_id),
 		cmocka_unit_test(test_json_writes),
 		cmocka_unit_test(test_text_trim),
 		cmocka_unit_test(test_text_printf), cmocka_unit_test(test_json_foreign_text), cmocka_unit_test(test_json_random_bytes),
