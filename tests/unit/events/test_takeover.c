@@ -3,6 +3,7 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <string.h>
 
 #include <cmocka.h>
 
@@ -15,8 +16,8 @@ static json_t *parse(const char *text)
 	_cleanup_free_ char *copy = xstrdup(text);
 	json_t *json;
 
-	for (char *c = copy; *c; c++)
-		*c = *c == '\'' ? '"' : *c;
+	for (char *c = copy; (c = strchr(c, '\''));)
+		*c = '"';
 	json = json_loads(copy, 0, NULL);
 	assert_non_null(json);
 	return json;
