@@ -40,7 +40,7 @@ static char *last_line(struct buf *output)
 		output->s[end] = '\0';
 		for (size_t n = strlen(line); n && strchr("\r ", line[n - 1]); n--)
 			line[n - 1] = '\0';
-		if (*line && !streq(line, USAGE_HINT))
+		if (*line && !strstr(line, USAGE_HINT))
 			return line;
 		end = newline ? (size_t)(newline - output->s) : 0;
 	}
