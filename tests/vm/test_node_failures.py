@@ -51,13 +51,14 @@ def test_node_comes_back(cluster):
 def test_one_side_wins_the_reservation(cluster):
     """Both interconnects are cut.  The loser panics, and its key is no longer on the disk.  The winner can write to the pair."""
     nodes = cluster.nodes
+    nodes[1].sh("clresourcegroup switch -n node2 global-b-rg")      # both hold data now; a loser without would only park
     wait(lambda: keys(nodes[0]) == {"node1", "node2"}, LIMIT_S, "both keys are on the disk")
     cluster.machines.cut("priv0", "priv1")
     wait(lambda: not all(node.is_up() for node in nodes), LIMIT_S, "one node panics")
     cluster.machines.heal()
     winner, loser = sorted(nodes, key=lambda node: not node.is_up())
     wait(lambda: members(winner) == {winner.name} == keys(winner), LIMIT_S, "the other node goes on alone")
-    assert "Failfast: Aborting because" in loser.console.read_text()
+    assert "sysrq: Resetting" in loser.console.read_text()
     assert status(winner)["quorum"]["present"] == 2
     cluster.wait_for("test -e /data/file", [winner])
     winner.sh("echo winner >/data/file; sync /data/file")
