@@ -322,9 +322,9 @@ def test_an_adapter_that_cannot_be_guarded(cluster):
                    "until tc qdisc delete dev odd clsact && tc qdisc add dev odd ingress; do :; done; "
                    "ip link set odd up")
     until(lambda: count(cluster, "node3", "cannot attach the gate to adapter odd"), "the warning")
-    assert "node3 cannot pause" in do(cluster, "cluster status", node="node3")
+    assert "node3 cannot pause" in do(cluster, "cluster status --short", node="node3")
     assert "node3 cannot park" in do(cluster, "cluster check", 1, "node3")
-    assert "cannot pause" not in do(cluster, "cluster status")
+    assert "cannot pause" not in do(cluster, "cluster status --short")
     with away(cluster, "cut", ["node3"]):
         assert cluster.lab.wait_end("node3").state == "panicked"
 
