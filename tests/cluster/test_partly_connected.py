@@ -217,10 +217,10 @@ def test_again_and_again_under_load(start, nodes):
 def test_a_view_has_only_nodes_of_the_ring(start):
     """After rings that break while they form, corosync may still list node2 as a member."""
     cluster = start(3)
-    rule = "ip rule add pref 2 {} iif lo ipproto udp dport 5405-5406 blackhole"
+    rule = "ip rule add pref 2 to {} iif lo ipproto udp dport 5405-5406 blackhole"
     for trial in range(30):
-        cluster.lab.sh("node2", f"{rule.format('to 10.88.1.1')}; {rule.format('to 10.88.2.1')}; "
-                                f"sleep {0.4 + trial / 25}; {rule.format('')}")
+        cluster.lab.sh("node2", f"{rule.format('10.88.1.1')}; {rule.format('10.88.2.1')}; "
+                                f"sleep {0.4 + trial / 25}; {rule.format('10.88.0.0/16')}")
         cluster.wait_for(lambda s: not entry(s, "node2")["reachable"], "node3", 20, "a view without node2")
         cluster.lab.sh("node2", "while ip rule del pref 2; do :; done")
         cluster.mend(60)
