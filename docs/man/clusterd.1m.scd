@@ -15,7 +15,7 @@ equal on all members. It decides where resource groups run, and runs their metho
 *cluster*(1m), *scrgadm*(1m), *scswitch*(1m) and *scstat*(1m), connect to it.
 
 clusterd starts after *failfastd*(1m) and pmfd, and waits up to a minute for corosync to answer. A cluster with only one node
-needs no corosync. After clusterd has registered with failfastd, the node panics when clusterd dies or cannot renew its lease in time,
+needs no corosync. After clusterd has registered with failfastd, the node panics when clusterd dies or hangs,
 because the other nodes take over its services.
 
 After a crash, clusterd does not start again until the next boot: processes that it had started may still run. After an orderly stop it can
