@@ -160,6 +160,7 @@ def test_two_of_three_are_gone_for_good(cluster):
     assert "left the cluster in order" in cluster.log("node1")
 
 
+@pytest.mark.long
 def test_a_second_cluster_ends_when_it_meets_the_forced_one(cluster):
     lose_the_majority(cluster)
     run(cluster, "cluster force-quorum -y")

@@ -97,7 +97,7 @@ def check_fault_and_repair(cluster, rivals, make_fault):
     assert not any(is_muted(cluster, node) for node in cluster.nodes())
 
 
-@pytest.mark.parametrize("nodes", [3, 5])
+@pytest.mark.parametrize("nodes", [3, pytest.param(5, marks=pytest.mark.long)])
 def test_each_of_two_nodes_loses_another_link(start, nodes):
     cluster = start(nodes)
     check_fault_and_repair(cluster, ["node1", "node2"], lambda: separate(cluster, ["node1"], ["node2"]))

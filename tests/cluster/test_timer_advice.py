@@ -55,6 +55,7 @@ def advised_command(text):
     return re.search(r"cluster set -p takeover_time=\d+", text)[0]
 
 
+@pytest.mark.long
 def test_a_pause_is_kept_over_a_reboot_and_causes_no_advice(cluster):
     pid = cluster.lab.sh("node3", "pgrep -o -x clusterd").strip()
     cluster.lab.sh("node3", f"kill -STOP {pid}; sleep 1; kill -CONT {pid}")
@@ -155,6 +156,7 @@ def test_parked_nodes_get_out(cluster):
         assert cluster.status()["heartbeat_timeout_ms"] > cluster.status()["takeover_time_ms"]
 
 
+@pytest.mark.long
 def test_create_chooses_the_time_for_a_slow_interconnect(bare):
     create = "cluster create --nodes node1,node2,node3"
     bare.lab.up(nodes=3, clients=1, stage=bare.stage)
