@@ -59,10 +59,15 @@ static void check_import(uint32_t id)
 }
 
 /* A parked kernel can write until its key is removed. */
+static bool writes_disks(uint32_t id)
+{
+	return can_write(id) && is_up(id, DEVICES) && (!w.disk || nodeset_has(w.device[w.disk].keys, id));
+}
+
 void check_disks_left(uint32_t id)
 {
-	for (uint32_t k = 1; k <= w.nodes && is_up(id, DEVICES); k++)
-		if (k != id && can_write(k) && is_up(k, DEVICES) && (!w.disk || nodeset_has(w.device[w.disk].keys, k)))
+	for (uint32_t k = 1; k <= w.nodes && writes_disks(id); k++)
+		if (k != id && writes_disks(k))
 			fail("node%u has the disks, but node%u can still write to them", id, k);
 }
 

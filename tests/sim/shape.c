@@ -103,7 +103,9 @@ void note_served(uint32_t id, const char *rs)
  * ends, and so does a clusterd that continues after it hung. */
 static uint64_t patience(uint32_t id)
 {
-	return w.takeover_ms + 500 + (w.now < w.node[id].late_until ? w.node[id].late_ms : 0);
+	uint32_t set_ms = cmm_config_votes(engine_cmm(w.node[id].engine))->takeover_ms;     /* an administrator may have raised it */
+
+	return MAX(w.takeover_ms, set_ms) + 500 + (w.now < w.node[id].late_until ? w.node[id].late_ms : 0);
 }
 
 /* A node never exceeds its load limit, not even while groups move. */
