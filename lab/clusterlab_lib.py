@@ -435,6 +435,7 @@ class Lab:
         with self._changing() as config:
             if self.status(name).pid:
                 raise LabError(f"{name} is already up; clusterlab crash {name}, or reboot")
+            self.wait_end(name)         # the keeper of the last boot still kills what it finds in the cgroup
             if stage:
                 _check_stage(stage)
                 config.setdefault("stages", {})[name] = str(pathlib.Path(stage).resolve())
