@@ -41,22 +41,28 @@ def report(name, gaps, floor, what):
           f"{statistics.median(gaps) / floor:5.2f} x {what} ({floor:.0f} ms)", flush=True)
 
 
+def crash_gaps(cluster, runs):
+    """The gaps in ms when node2 crashes while it serves."""
+    client, gaps = Client(cluster.lab, "app1:80"), []
+    client.wait("first")
+    for _ in range(runs):
+        cluster.cmd("node1", "scswitch", "-z", "-g", GROUP, "-h", "node2", check=True)
+        time.sleep(1)
+        gaps.append(measure(cluster, client, lambda: cluster.lab.crash("node2"), "node1")[0])
+        cluster.mend()
+    client.stop()
+    return gaps
+
+
 def crash_with_device(stage, runs):
     """(gaps, takeover_time) of two nodes with a shared disk as quorum device."""
-    cluster, gaps = Cluster(Lab(f"bench2-{os.getpid()}"), stage), []
+    cluster = Cluster(Lab(f"bench2-{os.getpid()}"), stage)
     try:
         cluster.up(nodes=2)
         cluster.lab.exec("node1", "dd", "if=/dev/zero", "of=/shared/quorum", "bs=1M", "count=1")
         cluster.cmd("node1", "clquorum", "add", "-t", "shared_disk", "-p", "path=/shared/quorum", "d1", check=True)
         cluster.web(GROUP, "app1")
-        client = Client(cluster.lab, "app1:80")
-        client.wait("first")
-        for _ in range(runs):
-            cluster.cmd("node1", "scswitch", "-z", "-g", GROUP, "-h", "node2", check=True)
-            time.sleep(1)
-            gaps.append(measure(cluster, client, lambda: cluster.lab.crash("node2"), "node1")[0])
-            cluster.mend()
-        client.stop()
+        gaps = crash_gaps(cluster, runs)
         return gaps, cluster.status()["takeover_time_ms"]
     finally:
         cluster.lab.down()
@@ -64,7 +70,7 @@ def crash_with_device(stage, runs):
 
 def crash_with_disk(stage, runs, fenced):
     """(gaps, their minimum, its name) of three nodes whose server needs a file system on a shared disk."""
-    cluster, gaps = Cluster(Lab(f"bench-disk-{os.getpid()}"), stage), []
+    cluster = Cluster(Lab(f"bench-disk-{os.getpid()}"), stage)
     try:
         cluster.up(nodes=3)
         cluster.web(GROUP, "app1")
@@ -72,14 +78,7 @@ def crash_with_disk(stage, runs, fenced):
         cluster.cmd("node1", "clrs", "set", "-p", "Resource_dependencies+=data", "web", check=True)
         if fenced:
             cluster.fence_agents()
-        client = Client(cluster.lab, "app1:80")
-        client.wait("first")
-        for _ in range(runs):
-            cluster.cmd("node1", "scswitch", "-z", "-g", GROUP, "-h", "node2", check=True)
-            time.sleep(1)
-            gaps.append(measure(cluster, client, lambda: cluster.lab.crash("node2"), "node1")[0])
-            cluster.mend()
-        client.stop()
+        gaps = crash_gaps(cluster, runs)
         minimum = "takeover_time" if fenced else "heartbeat_timeout"
         return gaps, cluster.status()[f"{minimum}_ms"], minimum
     finally:
