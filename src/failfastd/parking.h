@@ -18,7 +18,7 @@ struct parking {
 /* A node that cannot park is no error: parking_works() gives the reason. */
 int parking_open(struct parking *parking, struct err *err);
 void parking_close(struct parking *parking); /* before an orderly exit */
-/* False: the node cannot park, for this reason. */
+/* False: the node cannot park, and `why` has the reason. */
 bool parking_works(const struct parking *parking, char why[GATE_WHY_MAX]);
 bool parking_is_closed(const struct parking *parking); /* the gate, by its clock */
 

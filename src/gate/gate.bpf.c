@@ -86,7 +86,7 @@ static __always_inline int advertises_guarded(struct __sk_buff *skb)
 	       is_guarded_ip6(skb, sizeof(struct ipv6hdr) + NEIGHBOR_TARGET_AT);
 }
 
-/* A packet to a guarded address leaves the node only when it is dispatched. */
+/* The destination counts, too: an outgoing packet to a guarded address comes from the dispatcher. */
 static __always_inline int is_of_cluster(struct __sk_buff *skb)
 {
 	if (skb->protocol == bpf_htons(ETH_P_ARP))

@@ -8,7 +8,7 @@ struct gate {
 	int fd[GATE_OBJECT_COUNT];   /* they keep the objects in the kernel */
 };
 
-/* Loads an open gate, attaches it nowhere, and writes its numbers into the page. */
+/* Loads the eBPF programs, and writes their ids into the page.  The gate is open, and not attached yet. */
 int gate_load(struct gate *gate, struct gate_page *page, struct err *err);
 /* boot_ns: of CLOCK_BOOTTIME; 0: now; GATE_OPEN: never.  Makes no system call. */
 void gate_close_at(struct gate *gate, uint64_t boot_ns);
