@@ -26,6 +26,11 @@ http { access_log off; server { listen 80; location / { default_type text/plain;
 """
 
 
+def forbid_parking(lab, nodes):
+    """The cluster of this lab gets the timers of release 0.1.0."""
+    lab.variables["LAB_TAKEOVER_TIME"] = lab.variables["LAB_HEARTBEAT_TIMEOUT"] = "800" if nodes == 2 else "340"
+
+
 class Client:
     """Runs labprobe on a client of the lab, and records the gaps between answers."""
 
@@ -78,8 +83,8 @@ class Cluster:
         """setup: a script that each node runs before its cluster software starts.  It has to call /usr/cluster/lib/sc/lab-setup.
         heartbeat_ms: heartbeat_timeout; NO_PARKING: nodes panic at the end of their lease."""
         if heartbeat_ms is NO_PARKING:
-            heartbeat_ms = 800 if nodes == 2 else 340           # the default takeover_time
-        if heartbeat_ms:
+            forbid_parking(self.lab, nodes)
+        elif heartbeat_ms:
             self.lab.variables["LAB_HEARTBEAT_TIMEOUT"] = str(heartbeat_ms)
         self.lab.up(nodes=nodes, clients=clients, stage=self.stage,
                     setup=setup or os.path.join(self.stage, "usr/cluster/lib/sc/lab-setup"))

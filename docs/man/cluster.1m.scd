@@ -263,7 +263,7 @@ parameter, a mandatory constraint or a resource that it needs is created disable
 ```
 {
   "name": "demo",
-  "takeover_time_ms": 340,
+  "takeover_time_ms": 220,
   "cluster_id": "0x3908EE1C",
   "authkey_file": "demo.key",
   "nodes": [
@@ -274,7 +274,7 @@ parameter, a mandatory constraint or a resource that it needs is created disable
 ```
 
 *takeover_time_ms*
-	Within this time after the crash of a node its services may start elsewhere. 320 to 60000; the default is 340, or 800 with two nodes.
+	Within this time after the crash of a node its services may start elsewhere. 220 to 60000; the default is 220, or 800 with two nodes.
 	All other timers derive from it.
 
 *heartbeat_timeout_ms*

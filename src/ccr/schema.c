@@ -23,7 +23,7 @@ static const struct schema_row rows[] = {
 	{ INFRA, "cluster.name",                       SCHEMA_NAME, 0, 0, NULL, "the name of the cluster" },
 	{ INFRA, "cluster.state",                      SCHEMA_WORD, 0, 0, STATE, "state of the whole configuration" },
 	{ INFRA, "cluster.properties.cluster_id",      SCHEMA_HEX, 0, 0, NULL, "unique id of the cluster" },
-	{ INFRA, "cluster.properties.takeover_time",   SCHEMA_NUMBER, 320, 60000, NULL, "in ms; all timers are derived from it" },
+	{ INFRA, "cluster.properties.takeover_time",   SCHEMA_NUMBER, 220, 60000, NULL, "in ms; all timers are derived from it" },
 	{ INFRA, "cluster.properties.transport_heartbeat_timeout", SCHEMA_NUMBER, 1, 120000, NULL, "in ms; heartbeat_timeout" },
 	{ INFRA, "cluster.properties.level",           SCHEMA_NUMBER, 1, 1000, NULL, "of protocols and formats; scversions -c raises it" },
 	{ INFRA, "cluster.properties.installmode",     SCHEMA_WORD, 0, 0, STATE, "the cluster is being set up" },

@@ -42,7 +42,8 @@ static bool tolerates(const struct advice_input *in, uint32_t takeover_ms, enum 
 
 static uint32_t shortest_ms(const struct advice_input *in, enum delay_kind kind)
 {
-	uint32_t ms = in->with_device ? TAKEOVER_TIME_PAIR_MS : TAKEOVER_TIME_DEFAULT_MS;
+	uint32_t alone_ms = in->parks ? TAKEOVER_TIME_DEFAULT_MS : TAKEOVER_TIME_PANIC_MS;
+	uint32_t ms = in->with_device ? TAKEOVER_TIME_PAIR_MS : alone_ms;
 
 	while (ms < TAKEOVER_TIME_MAX_MS && !tolerates(in, ms, kind, RESERVE_PERCENT))
 		ms = (ms / STEP_MS + 1) * STEP_MS;

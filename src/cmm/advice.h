@@ -21,6 +21,7 @@ struct advice_input {
 	uint32_t takeover_ms, nodes;
 	bool with_device;
 	uint32_t delay_ms[DELAY_COUNT];
+	bool parks; /* a false alarm costs no reboot */
 };
 
 struct advice {

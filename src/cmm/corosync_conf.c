@@ -162,7 +162,7 @@ static uint32_t takeover_of(const struct reader *r)
 
 			if (cmm_timers_derive(ms, device, &t, NULL) == 0 && t.token_ms == r->token_ms && t.consensus_ms == r->consensus_ms &&
 			    t.join_ms == r->join_ms)
-				return ms;
+				return t.takeover_ms;
 		}
 	return 0;
 }

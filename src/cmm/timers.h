@@ -5,9 +5,11 @@
 #include "base/buf.h"
 #include "base/err.h"
 
-#define TAKEOVER_TIME_DEFAULT_MS 340u   /* LAN: token 122, consensus 157 */
+#define TAKEOVER_TIME_DEFAULT_MS 220u   /* of new clusters on a LAN */
+#define TAKEOVER_TIME_PANIC_MS   340u   /* where a false alarm costs a reboot; also of a table without the key */
 #define TAKEOVER_TIME_PAIR_MS    800u   /* default of two nodes, which need a quorum device */
-#define TAKEOVER_TIME_MIN_MS     320u
+#define TAKEOVER_TIME_MIN_MS     220u
+#define TAKEOVER_TIME_LEVEL1_MS  320u   /* the minimum of release 0.1.0 */
 #define TAKEOVER_TIME_MAX_MS     60000u
 /* The minimum with a quorum device, which has to be won before the lease ends.  A shorter takeover_time is raised to this value. */
 #define TAKEOVER_TIME_DEVICE_MS  700u

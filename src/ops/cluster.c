@@ -373,6 +373,16 @@ static void check_takeover(struct change *r, const char *value)
 		change_refuse(r, SCHA_ERR_INVAL, "%s", err.text);
 }
 
+static void check_takeover_level(struct change *r, const json_t *goal)
+{
+	struct cmm_votes votes;
+
+	cmm_votes_read(goal, 0, &votes);
+	if (votes.level < 2 && votes.takeover_ms < TAKEOVER_TIME_LEVEL1_MS)
+		change_refuse(r, SCHA_ERR_STATE, "a takeover_time below %u ms needs level 2, and the cluster is at level 1; "
+			      "upgrade all nodes, then run scversions -c", TAKEOVER_TIME_LEVEL1_MS);
+}
+
 /* Keeps the highest takeover_time ever set: a node that was lost long ago may still have a lease of that length. */
 static void put_highest_takeover(context *c, json_t *goal)
 {
@@ -487,6 +497,8 @@ void aim_cluster_set(struct change *r, context *c, json_t *goal)
 		if (streq(name, "takeover_time"))
 			put_highest_takeover(c, goal);
 	}
+	if (ju_str(r->op->args.props, "takeover_time", NULL) && !r->error[0])
+		check_takeover_level(r, goal);
 	if (heartbeat && !r->error[0] && heartbeat_check(goal, heartbeat, &err) < 0)
 		change_refuse(r, err.code == -EPROTO ? SCHA_ERR_STATE : SCHA_ERR_INVAL, "%s", err.text);
 	heartbeat_keep_highest(c->table, goal);

@@ -13,7 +13,7 @@ import threading
 import time
 
 from clusterlab_lib import Lab, LabError
-from cluster_lab import Cluster
+from cluster_lab import Cluster, forbid_parking
 
 import records
 
@@ -186,7 +186,7 @@ class ChaosCluster(Cluster):
     def start(self, parking):
         lab, self.began = self.lab, time.time()
         if not parking:
-            lab.variables["LAB_HEARTBEAT_TIMEOUT"] = "800" if self.count == 2 else "340"    # the default takeover_time
+            forbid_parking(lab, self.count)
         lab.up(nodes=self.count, clients=1, stage=self.stage, boot_hook="exec /shared/.boot",
                setup=os.path.join(self.stage, "usr/cluster/lib/sc/lab-setup"))
         self.wait_members()

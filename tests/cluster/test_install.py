@@ -140,6 +140,19 @@ def test_repeat_with_a_description(one_machine):
         assert done.returncode == REFUSED and difference in done.stderr
 
 
+def test_the_default_of_the_last_release_is_no_difference(one_machine):
+    def create(**more):
+        nodes = [{"name": f"node{n}", "links": [f"10.88.1.{n}"]} for n in (1, 2, 3)]
+        text = json.dumps({"name": "demo", "nodes": nodes, **more})
+        return one_machine.exec("node1", "cluster", "create", "-i", "-", input=text, check=False)
+
+    one_machine.sh("node1", "rm -rf /etc/cluster/*")
+    assert create(takeover_time_ms=340).returncode == 0
+    assert "Nothing was changed" in create().stdout
+    assert "takeover_time_ms is 340, not 230" in create(takeover_time_ms=230).stderr
+    one_machine.sh("node1", "rm -rf /etc/cluster/*")
+
+
 def test_a_failed_step_is_undone_on_all_machines(machines):
     machines.run("mkdir -p /etc/cluster/ccr; touch /etc/cluster/ccr/global", node="node3")
     machines.refused(CREATE, "node3: ", "ccr/global", "The changes are undone on all machines")

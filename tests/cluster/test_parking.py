@@ -15,7 +15,7 @@ from clusterlab_lib import LabError
 NODES = ["node1", "node2", "node3"]
 LOGICAL, SHARED = ["10.88.0.201", "fd88::201"], ["10.88.0.202", "fd88::202"]
 KINDS = {"arp", "nd", "ip4", "ip6", "beacon"}
-TAKEOVER_S = 0.34
+TAKEOVER_S = 0.22
 # Moves a process into another cgroup, as su does through pam_systemd.
 LEAVE = "mkdir -p /sys/fs/cgroup/session; echo %s >/sys/fs/cgroup/session/cgroup.procs"
 PIPES = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "text": True}

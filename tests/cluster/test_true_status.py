@@ -175,7 +175,7 @@ def test_takeover_time_is_in_force_at_once(cluster):
     before = tokens()
     do(cluster, "cluster set -p takeover_time=20000")
     until(lambda: len(tokens()) == 1 and int(min(tokens())) > 10 * int(min(before)))
-    do(cluster, "cluster set -p takeover_time=340")
+    do(cluster, "cluster set -p takeover_time=220")
     until(lambda: tokens() == before)
     assert serves(cluster)
 

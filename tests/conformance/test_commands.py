@@ -687,7 +687,7 @@ def node(**changes):
 @pytest.mark.parametrize("changes, text", [
     ({"name": "a b"}, "is not a valid cluster name"),
     ({"name": None}, "is not a valid cluster name"),
-    ({"takeover_time_ms": 10}, "takeover_time 10 ms is outside 320 to 60000 ms"),
+    ({"takeover_time_ms": 10}, "takeover_time 10 ms is outside 220 to 60000 ms"),
     ({"takeover_time_ms": -1}, "is outside"),
     ({"takeover_time_ms": 10**12}, "is outside"),
     ({"takeover_time_ms": "640"}, "not a whole number"),

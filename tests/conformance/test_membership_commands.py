@@ -502,8 +502,8 @@ WRONG = [
     ("cluster set-netprops -p x=y", CL_EPROP, "there is no such property"), ("cluster set-netprops", CL_EINVAL, "-p is missing"),
     ("cluster set-netprops -p max_nodes=9", CL_EPROP, "the size of the private network is fixed"),
     ("scshutdown -g -1", SC_USAGE, "-g takes a number of seconds"), ("scshutdown -x", SC_USAGE, "There is no option -x"),
-    ("cluster timers --device --takeover-time 300", CL_EPROP, "takeover_time 300 ms is outside 320 to 60000 ms"),
-    ("cluster timers --takeover-time 300", CL_EPROP, "takeover_time 300 ms is outside 320 to 60000 ms"),
+    ("cluster timers --device --takeover-time 199", CL_EPROP, "takeover_time 199 ms is outside 220 to 60000 ms"),
+    ("cluster timers --takeover-time 199", CL_EPROP, "takeover_time 199 ms is outside 220 to 60000 ms"),
     ("cluster timers --takeover-time 60001", CL_EPROP, "takeover_time 60001 ms is outside"),
     ("cluster timers --takeover-time soon", CL_EINVAL, "--takeover-time takes a number of milliseconds"),
 

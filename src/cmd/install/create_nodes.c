@@ -271,7 +271,9 @@ static int make_share(const struct rollout *rollout, const struct order *order, 
 static int choose_timers(struct rollout *rollout, const struct order *order, struct share *share,
 			 int64_t *ret_round_trip_us)
 {
-	struct advice_input input = { .nodes = (uint32_t)rollout->n, .with_device = rollout->n == 2 };
+	struct advice_input input = { .nodes = (uint32_t)rollout->n,
+				      .with_device = rollout->n == 2,
+				      .parks = true };
 	int code = rollout_time_links(rollout, ret_round_trip_us);
 	struct advice advice;
 

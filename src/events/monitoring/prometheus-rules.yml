@@ -74,7 +74,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has nearly lost its lease"
-          description: "A node without a lease panics. Look for pauses of the machine or the interconnect, or raise takeover_time."
+          description: "A node without a lease parks or panics. Look for pauses of the machine or the interconnect, or raise takeover_time."
       - alert: ParhelionGroupFlapping
         expr: max by (job, group) (changes(parhelion_group_last_gap_seconds[1h])) >= 3
         labels: {severity: warning}

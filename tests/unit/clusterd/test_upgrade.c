@@ -74,6 +74,24 @@ static void test_a_type_is_refreshed_only_at_level_2(void **state)
 		assert_true(engine_digest(w.engine[id]) == engine_digest(w.engine[1]));
 }
 
+static const char *set_takeover(const char *ms)
+{
+	return ask(ju_pack("{ss,s{ss}}", "op", "cluster_set", "props", "takeover_time", ms));
+}
+
+/* Release 0.1.0 refuses a table with less than 320 ms. */
+static void test_a_short_takeover_time_needs_level_2(void **state)
+{
+	(void)state;
+	third_joins();
+	expect_text(set_takeover("319"), "a takeover_time below 320 ms needs level 2");
+	expect_text(set_takeover("320"), "");
+	expect_text(commit_level(), "");
+	expect_text(set_takeover("220"), "");
+	FOR_EACH_UP(id)
+		assert_int_equal(cmm_timers(engine_cmm(w.engine[id]))->takeover_ms, 220);
+}
+
 static void leave(uint32_t id, const char *node)
 {
 	request(id, ju_pack("{ss,ss,si}", "op", "node_leave", "node", node, "seconds", 30));
@@ -156,6 +174,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(test_the_commit_needs_all_nodes, world_of_three, world_done),
 		cmocka_unit_test_setup_teardown(test_a_type_is_refreshed_only_at_level_2, world_of_three,
+						world_done),
+		cmocka_unit_test_setup_teardown(test_a_short_takeover_time_needs_level_2, world_of_three,
 						world_done),
 		cmocka_unit_test_setup_teardown(test_a_stop_waits_for_the_absent_node, world_of_three,
 						world_done),

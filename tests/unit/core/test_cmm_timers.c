@@ -12,6 +12,7 @@
 
 static const struct { uint32_t takeover_ms; bool with_device; struct cmm_timers want; } derived[] = {
 	/*                  takeover token consensus join beat head device lease margin slack formation check */
+	{   220, false, {   220,    70,    90,    30,  20,  10,   20,   177,   43,   67,  3000, 10000 } },
 	{   320, false, {   320,   113,   146,    30,  32,  16,   32,   275,   45,  105,  3000, 10000 } },
 	{   400, false, {   400,   148,   191,    30,  42,  21,   42,   354,   46,  134,  3000, 10000 } },
 	{   400, true,  {   700,   147,   184,    36,  36,  36,   73,   650,   50,   42,  3000, 10000 } },
@@ -47,7 +48,7 @@ static void test_refused(void **state)
 
 		assert_int_equal(cmm_timers_derive(refused[i], false, &t, &err), -ERANGE);
 		assert_non_null(strstr(err.text, "takeover_time"));
-		assert_non_null(strstr(err.text, "is outside 320 to 60000 ms"));
+		assert_non_null(strstr(err.text, "is outside 220 to 60000 ms"));
 		assert_int_equal(t.takeover_ms, 4711);  /* untouched */
 	}
 }
