@@ -274,7 +274,8 @@ parameter, a mandatory constraint or a resource that it needs is created disable
 ```
 
 *takeover_time_ms*
-	Within this time after the crash of a node its services may start elsewhere. 220 to 60000; the default is 220, or 800 with two nodes.
+	Within this time after the crash of a node its services may start elsewhere. 220 to 60000; the default is 220, 800 with two nodes,
+	and 340 with more than five.
 	All other timers derive from it.
 
 *heartbeat_timeout_ms*

@@ -35,13 +35,21 @@ static void replace_own(json_t *status, json_t *own)
 	ju_set_new(status, "delays", all);
 }
 
+/* The beats may still give the node a lease. */
+static bool ring_is_a_minority(const json_t *status)
+{
+	const json_t *quorum = ju_obj(status, "quorum");
+
+	return ju_int(quorum, "present", 0) < ju_int(quorum, "needed", 0);
+}
+
 /* The rotation is an estimate, and too long if only some nodes are far away.  So it needs a second sign. */
 static bool has_no_ring(const json_t *status, const json_t *own, struct advice_input input)
 {
 	input.delay_ms[DELAY_ROUND_TRIP] = ms_of(own, "round_trip_now_ms");
 	return advice_ring_is_too_slow(&input) &&
 	       (ju_bool(own, "no_ring", false) || !ju_bool(status, "ready", false) ||
-		ju_bool(status, "parked", false));
+		ju_bool(status, "parked", false) || ring_is_a_minority(status));
 }
 
 /* Corosync can take these values while it runs, so that a ring forms. */

@@ -2,7 +2,6 @@
  * while it runs. */
 #include "clusterd/delay_watch.h"
 
-#include <corosync/cmap.h>
 #include <errno.h>
 #include <stdio.h>
 #include <time.h>
@@ -11,6 +10,7 @@
 #include "base/json.h"
 #include "base/log.h"
 #include "base/paths.h"
+#include "clusterd/corosync_stats.h"
 #include "clusterd/delay_meter.h"
 #include "clusterd/delay_status.h"
 #include "clusterd/node.h"
@@ -21,14 +21,11 @@
 #define LINKS_MS       1000u
 #define REPORT_MS      10000u /* the least time between two reports, and between two writes of the file */
 
-/* While corosync synchronizes a new ring, it answers only on new connections.  On a slow network that may
- * never end.  So a spare reader connects anew for each sample while the first one waits. */
 struct link_reader {
 	uv_work_t work;
 	struct delay_meter *meter;
-	bool is_spare;
 	bool busy, good;
-	cmap_handle_t cmap; /* 0: not open */
+	struct corosync_stats *stats;
 	nodeset peers;
 	unsigned used; /* bit N: link N */
 	struct delay_links links;
@@ -47,7 +44,7 @@ struct delay_watch {
 	uv_timer_t timer;
 	uint64_t links_due_ms, report_due_ms;
 	struct delay_meter meter;
-	struct link_reader reader, spare;
+	struct link_reader reader;
 	struct writer writer;
 	json_t *report;
 	char *damage; /* why the file could not be read; NULL: it could */
@@ -55,48 +52,26 @@ struct delay_watch {
 
 /* ---- the links ---- */
 
-/* A link that corosync does not know counts as down. */
-static uint32_t read_round_trip_us(cmap_handle_t cmap, uint32_t node, unsigned link)
+static int read_round_trip(struct link_reader *r, uint32_t node, unsigned link)
 {
-	char key[CMAP_KEYNAME_MAXLEN];
-	uint8_t up = 0;
-	uint32_t us = 0;
+	bool up = false;
 
-	(void)snprintf(key, sizeof key, "stats.knet.node%u.link%u.connected", node, link);
-	if (cmap_get_uint8(cmap, key, &up) != CS_OK || !up)
-		return 0;
-	(void)snprintf(key, sizeof key, "stats.knet.node%u.link%u.latency_ave", node, link);
-	return cmap_get_uint32(cmap, key, &us) == CS_OK ? us : 0;
-}
-
-static void disconnect(struct link_reader *r)
-{
-	(void)cmap_finalize(r->cmap);
-	r->cmap = 0;
+	if (corosync_stats_link_up(r->stats, node, link, &up) < 0)
+		return -EAGAIN;
+	return up ? corosync_stats_round_trip_us(r->stats, node, link, &r->links.round_trip_us[node][link])
+		  : 0;
 }
 
 static void read_links(uv_work_t *work)
 {
 	struct link_reader *r = work->data;
 
-	r->good = false;
 	r->links = (struct delay_links){ 0 };
-	if (!r->cmap && cmap_initialize_map(&r->cmap, CMAP_MAP_STATS) != CS_OK) {
-		r->cmap = 0;
-		return;
-	}
-	if (cmap_get_uint64(r->cmap, "stats.srp.gather_entered", &r->links.rings_begun) != CS_OK ||
-	    cmap_get_uint64(r->cmap, "stats.srp.operational_entered", &r->links.rings_completed) != CS_OK) {
-		disconnect(r);
-		return;
-	}
+	r->good = corosync_stats_rings(r->stats, &r->links.rings_begun, &r->links.rings_completed) == 0;
 	FOR_EACH_NODE(id, r->peers)
-		for (unsigned link = 0; link < LINKS_MAX; link++)
+		for (unsigned link = 0; r->good && link < LINKS_MAX; link++)
 			if (r->used >> link & 1)
-				r->links.round_trip_us[id][link] = read_round_trip_us(r->cmap, id, link);
-	r->good = true;
-	if (r->is_spare)
-		disconnect(r);
+				r->good = read_round_trip(r, id, link) == 0;
 }
 
 static void on_links(uv_work_t *work, int status)
@@ -104,6 +79,7 @@ static void on_links(uv_work_t *work, int status)
 	struct link_reader *r = work->data;
 
 	r->busy = false;
+	corosync_stats_end(r->stats);
 	if (status == 0 && r->good)
 		delay_meter_links(r->meter, &r->links);
 }
@@ -111,13 +87,14 @@ static void on_links(uv_work_t *work, int status)
 static void begin_reading(struct delay_watch *w)
 {
 	const json_t *table = ccr_table(engine_ccr(w->node->engine), "infrastructure");
-	struct link_reader *r = w->reader.busy ? &w->spare : &w->reader;
+	struct link_reader *r = &w->reader;
 
 	if (r->busy || w->node->local)
 		return;
 	r->busy = true;
 	r->used = infra_used_links(table);
 	r->peers = cmm_lease_setting(engine_cmm(w->node->engine)).nodes & ~node_bit(w->node->self);
+	corosync_stats_begin(r->stats);
 	(void)uv_queue_work(w->node->loop, &r->work, read_links, on_links);
 }
 
@@ -228,7 +205,7 @@ struct delay_watch *delay_watch_new(struct node *node)
 	w->node = node;
 	w->timer.data = w->writer.work.data = w;
 	w->reader = (struct link_reader){ .work.data = &w->reader, .meter = &w->meter };
-	w->spare = (struct link_reader){ .work.data = &w->spare, .meter = &w->meter, .is_spare = true };
+	w->reader.stats = corosync_stats_new(node->loop);
 	w->writer.path = path_state(DELAYS_FILE);
 	w->meter.last.hour = node_now().wall_ms / HOUR_MS;
 	load_file(w);

@@ -3,7 +3,6 @@
 #include "clusterd/netstate.h"
 
 #include <arpa/inet.h>
-#include <corosync/cmap.h>
 #include <errno.h>
 #include <net/if.h>
 #include <netlink/route/addr.h>
@@ -15,6 +14,7 @@
 #include "base/json.h"
 #include "base/infrastructure.h"
 #include "base/log.h"
+#include "clusterd/corosync_stats.h"
 #include "clusterd/netview.h"
 #include "net/guard.h"
 #include "net/private.h"
@@ -33,7 +33,7 @@ struct job {
 	bool     up[CMM_NODE_ID_MAX + 1][NET_LINKS_MAX];
 	uint32_t rtt_us[CMM_NODE_ID_MAX + 1][NET_LINKS_MAX];    /* 0: unknown */
 	bool     measure;                       /* read also the round trips that are known */
-	cmap_handle_t cmap;                     /* 0: not open */
+	struct corosync_stats *stats;
 	/* adapters */
 	struct address private[NET_LINKS_MAX];  /* of this node, on the interconnect */
 	size_t   private_count;
@@ -70,43 +70,23 @@ static void nl_cache_putp(struct nl_cache **c) { nl_cache_free(*c); }
 
 /* ---- on the worker: links ---- */
 
-static void close_cmap(struct job *job)
+static int read_link(struct job *job, uint32_t node, unsigned link)
 {
-	if (job->cmap)
-		(void)cmap_finalize(job->cmap);
-	job->cmap = 0;
-}
-
-/* A link that corosync does not know counts as down: the table may be newer than corosync's configuration. */
-static cs_error_t read_link(struct job *job, uint32_t node, size_t link)
-{
-	char key[64];
-	uint8_t up = 0;
-	cs_error_t r;
-
-	(void)snprintf(key, sizeof key, "stats.knet.node%u.link%zu.connected", node, link);
-	r = cmap_get_uint8(job->cmap, key, &up);
-	job->up[node][link] = r == CS_OK && up;
-	(void)snprintf(key, sizeof key, "stats.knet.node%u.link%zu.latency_ave", node, link);
+	if (corosync_stats_link_up(job->stats, node, link, &job->up[node][link]) < 0)
+		return -EAGAIN;
 	if (!job->up[node][link])
 		job->rtt_us[node][link] = 0;
 	else if (job->measure || !job->rtt_us[node][link])
-		(void)cmap_get_uint32(job->cmap, key, &job->rtt_us[node][link]);        /* if it fails, the last value stays */
-	return r == CS_ERR_NOT_EXIST ? CS_OK : r;
+		return corosync_stats_round_trip_us(job->stats, node, link, &job->rtt_us[node][link]);
+	return 0;
 }
 
 static int read_links(struct job *job)
 {
-	if (!job->cmap && cmap_initialize_map(&job->cmap, CMAP_MAP_STATS) != CS_OK) {
-		job->cmap = 0;
-		return -EAGAIN;
-	}
 	for (uint32_t id = nodeset_next(job->peers, 0); id; id = nodeset_next(job->peers, id))
-		for (size_t link = 0; link < job->link_count; link++)
-			if (read_link(job, id, link) != CS_OK) {
-				close_cmap(job);
+		for (unsigned link = 0; link < job->link_count; link++)
+			if (read_link(job, id, link) < 0)
 				return -EAGAIN;
-			}
 	return 0;
 }
 
@@ -444,6 +424,7 @@ static void worked(uv_work_t *w, int status)
 	struct netstate *s = w->data;
 	unsigned good = status < 0 ? 0 : s->job.look & ~s->job.failed;
 
+	corosync_stats_end(s->job.stats);
 	if (good & LOOK_LINKS || (s->links && !s->job.failed))
 		keep_links(s);
 	if (good & LOOK_LINKS) {
@@ -503,6 +484,7 @@ static void begin_look(struct netstate *s)
 	if (s->job.measure)
 		s->measure_due_ms = uv_now(s->config.loop) + NETSTATE_MEASURE_MS;
 	s->wanted = 0;
+	corosync_stats_begin(s->job.stats);
 	uv_queue_work(s->config.loop, &s->work, look_at_networks, worked);
 }
 
@@ -586,6 +568,7 @@ int netstate_new(const struct netstate_config *config, struct netstate **ret, st
 	s = xcalloc(1, sizeof *s);
 	s->config = *config;
 	s->news = news;
+	s->job.stats = corosync_stats_new(config->loop);
 	s->poll.data = s->gather.data = s->interval.data = s->work.data = s->private_work.data = s;
 	uv_timer_init(config->loop, &s->gather);
 	uv_timer_init(config->loop, &s->interval);

@@ -42,7 +42,7 @@ static bool tolerates(const struct advice_input *in, uint32_t takeover_ms, enum 
 
 static uint32_t shortest_ms(const struct advice_input *in, enum delay_kind kind)
 {
-	uint32_t alone_ms = in->parks ? TAKEOVER_TIME_DEFAULT_MS : TAKEOVER_TIME_PANIC_MS;
+	uint32_t alone_ms = in->parks ? cmm_default_takeover_ms(in->nodes) : TAKEOVER_TIME_WARY_MS;
 	uint32_t ms = in->with_device ? TAKEOVER_TIME_PAIR_MS : alone_ms;
 
 	while (ms < TAKEOVER_TIME_MAX_MS && !tolerates(in, ms, kind, RESERVE_PERCENT))

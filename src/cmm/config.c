@@ -41,7 +41,7 @@ void cmm_votes_read(const json_t *table, uint64_t generation, struct cmm_votes *
 				    .fence_required = streq(infra_cluster(table, CLUSTER_FENCING_POLICY), "required"),
 				    .startup_delay_ms = number_of(infra_cluster(table, CLUSTER_FENCING_STARTUP_DELAY), 0) * 1000,
 				    .level = number_of(infra_cluster(table, CLUSTER_LEVEL), 1),
-				    .takeover_ms = number_of(infra_cluster(table, CLUSTER_TAKEOVER_MS), TAKEOVER_TIME_PANIC_MS),
+				    .takeover_ms = number_of(infra_cluster(table, CLUSTER_TAKEOVER_MS), TAKEOVER_TIME_WARY_MS),
 				    .takeover_highest_ms = number_of(infra_cluster(table, CLUSTER_TAKEOVER_HIGHEST_MS), 0) };
 	if (ret->level >= 2) {
 		ret->heartbeat_ms = number_of(infra_cluster(table, CLUSTER_HEARTBEAT_MS), 0);

@@ -53,6 +53,9 @@ int cmm_timers_derive(uint32_t takeover_ms, bool with_device, struct cmm_timers 
 	return 0;
 }
 
+/* The token passes all nodes, so their delays add up. */
+uint32_t cmm_default_takeover_ms(size_t nodes) { return nodes <= 5 ? TAKEOVER_TIME_DEFAULT_MS : TAKEOVER_TIME_WARY_MS; }
+
 uint32_t cmm_default_heartbeat_ms(uint32_t takeover_ms) { return MAX(HEARTBEAT_TIMEOUT_DEFAULT_MS, 2 * takeover_ms); }
 
 /* The other nodes wait one per cent longer, for the drift of the clocks. */

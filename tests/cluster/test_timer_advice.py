@@ -1,5 +1,6 @@
 """The delays of the last week, the advice from them, and the ways out of an interconnect that is too slow."""
 import json
+import os
 import re
 import time
 
@@ -120,16 +121,38 @@ def change_tables(cluster, said):
 
 @pytest.mark.long
 def test_members_without_a_ring_get_out(cluster):
+    """The round trip is too long for the ring, but leaves a reserve in the lease."""
     cluster.web()
     server = cluster.lab.sh("node1", "pgrep -o nginx")
-    with Delay(cluster.lab, 130):
-        said = wait_no_ring(cluster)
+    with Delay(cluster.lab, 75):
+        said = wait_no_ring(cluster, 75)
         for node in cluster.nodes():
             cluster.lab.sh(node, re.search(r"corosync-cmapctl .*token u32 \d+", said)[0])
         do(cluster, advised_command(said))
         do(cluster, "clrg create after")
         assert "takeover_time" not in do(cluster, OVERVIEW)
         assert cluster.lab.sh("node1", "pgrep -o nginx") == server
+
+
+@pytest.mark.long
+def test_rings_of_single_nodes_count_as_no_ring(cluster):
+    with Delay(cluster.lab, 130):
+        cluster.wait_for(lambda s: s["quorum"]["present"] == 1 and "no_ring" in s["timer_advice"],
+                         why="that a ring of its own is no ring")
+
+
+def corosync_cpu_s(cluster, node):
+    fields = cluster.lab.sh(node, "cat /proc/$(pgrep -o -x corosync)/stat").split()
+    return (int(fields[13]) + int(fields[14])) / os.sysconf("SC_CLK_TCK")
+
+
+@pytest.mark.long
+def test_corosync_does_not_spin_while_rings_keep_breaking(cluster):
+    with Delay(cluster.lab, 45):
+        wait_no_ring(cluster, 45)
+        before = {node: corosync_cpu_s(cluster, node) for node in cluster.nodes()}
+        time.sleep(6)
+        assert max(corosync_cpu_s(cluster, node) - used for node, used in before.items()) < 1.5
 
 
 @pytest.mark.long

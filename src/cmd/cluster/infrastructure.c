@@ -213,8 +213,8 @@ static int put_quarantine(struct making *m, const json_t *description, struct er
 static int put_cluster(struct making *m, const json_t *description, struct err *err)
 {
 	const char *name = ju_str(description, "name", "");
-	int64_t takeover_ms = ju_int(description, "takeover_time_ms",
-				     json_array_size(ju_arr(description, "nodes")) == 2 ? TAKEOVER_TIME_PAIR_MS : TAKEOVER_TIME_DEFAULT_MS);
+	size_t nodes = json_array_size(ju_arr(description, "nodes"));
+	int64_t takeover_ms = ju_int(description, "takeover_time_ms", nodes == 2 ? TAKEOVER_TIME_PAIR_MS : cmm_default_takeover_ms(nodes));
 	_cleanup_free_ char *id_text = NULL, *takeover_text = NULL, *level_text = xasprintf("%d", CMM_LEVEL);
 	struct cmm_timers timers;
 	int r;

@@ -71,7 +71,7 @@ void difference_of_tables(const json_t *asked, const json_t *present, bool with_
 				infra_cluster(present, fields[i].field), ret);
 	/* A default is no wish: release 0.1.0 had another takeover_time, and no heartbeat_timeout. */
 	if (takeover_ms != TAKEOVER_TIME_DEFAULT_MS ||
-	    number_in(present, CLUSTER_TAKEOVER_MS) != TAKEOVER_TIME_PANIC_MS)
+	    number_in(present, CLUSTER_TAKEOVER_MS) != TAKEOVER_TIME_WARY_MS)
 		compare("takeover_time_ms", infra_cluster(asked, CLUSTER_TAKEOVER_MS),
 			infra_cluster(present, CLUSTER_TAKEOVER_MS), ret);
 	if (number_in(asked, CLUSTER_HEARTBEAT_MS) != cmm_default_heartbeat_ms(takeover_ms))

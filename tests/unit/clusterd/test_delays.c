@@ -23,6 +23,7 @@ static void advice_follows_the_delays(void **state)
 	} rows[] = {
 		{ { 340, 3, false, { 0, 0, 0 } }, { true, 340, DELAY_ROUND_TRIP }, false },
 		{ { 340, 3, false, { 0, 0, 0 }, true }, { true, 220, DELAY_ROUND_TRIP }, false },
+		{ { 220, 6, false, { 0, 0, 0 }, true }, { true, 340, DELAY_ROUND_TRIP }, false },
 		{ { 220, 3, false, { 1, 100, 0 }, true }, { false, 400, DELAY_SCHEDULING }, false },
 		{ { 340, 64, false, { 10, 50, 70 } }, { true, 340, DELAY_ROUND_TRIP }, false },
 		{ { 340, 3, false, { 20, 0, 0 } }, { true, 500, DELAY_ROUND_TRIP }, false },
