@@ -53,6 +53,7 @@ void admin_confirm_absent(void)
 	_cleanup_free_ char *absent = xasprintf("node%u", w.absent);
 	uint32_t id = random_up_node();
 
+	w.confirmed = id;
 	if (id)
 		request(id, named("node_confirm_off", "node", absent), NULL);
 }

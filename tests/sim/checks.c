@@ -317,7 +317,8 @@ void check_same_state(uint32_t id, const struct ring *r, struct entry *e)
 	e->digest = digest;
 }
 
-/* An acknowledged change must be on the disks of a majority, so that any cluster that forms later finds it. */
+/* An acknowledged change must be on the disks of a majority, so that any cluster that forms later finds it.  A disk that
+ * has lied about it counts: others_have() lets it do so only if every majority has another copy. */
 void check_acknowledged(uint32_t id, int64_t group, int64_t value)
 {
 	const struct cmm *cmm = engine_cmm(w.node[id].engine);
@@ -334,6 +335,8 @@ void check_acknowledged(uint32_t id, int64_t group, int64_t value)
 		if (disk_gen(w.node[k].disk, table) >= n) {
 			present += votes->node[k];
 			have |= node_bit(k);
+		} else if ((uint64_t)ju_int(w.node[k].forgotten, table, 0) >= n) {
+			present += votes->node[k];
 		}
 	/* A device counts if this node knows that the membership holds it, or if only nodes that have the change can take it. */
 	for (uint32_t q = 1; q <= DEVICES_MAX; q++)
@@ -507,6 +510,8 @@ void check_without_absent(void)
 	const struct cmm *cmm = NULL;
 	uint64_t newest = 0;
 	unsigned present = 0;
+	/* Without an agent and a confirmation there is no fencing.  A crash may then lose the note that the node is clean, which is safe. */
+	bool is_fenced = !w.mixed_levels && ((w.fencing && w.now > w.node[w.absent].next_fencing) || w.confirmed);
 
 	for (uint32_t id = 1; id <= w.nodes; id++)
 		if (w.node[id].up && w.node[id].votes.generation >= newest) {
@@ -523,7 +528,7 @@ void check_without_absent(void)
 
 		if (id != w.absent && waiting)
 			missing("node%u is not a member, and only node%u is missing: %s", id, w.absent, waiting);
-		else if (id != w.absent && !w.mixed_levels && !nodeset_has(cmm_clean(engine_cmm(w.node[id].engine)), w.absent))
+		else if (id != w.absent && is_fenced && !nodeset_has(cmm_clean(engine_cmm(w.node[id].engine)), w.absent))
 			missing("node%u has not seen the end of the fencing of node%u", id, w.absent);
 	}
 	check_answered();

@@ -150,6 +150,9 @@ static void forget_file(uint32_t id, const json_t *said, const char *file)
 	trace("node%u: disk has forgotten %s", id, file);
 	if (streq(file, "epoch"))
 		n->epoch_forgotten = MAX(n->epoch_forgotten, ju_int(said, file, 0));
+	if (!n->forgotten)
+		n->forgotten = json_object();
+	ju_set_int(n->forgotten, file, MAX(ju_int(n->forgotten, file, 0), (int64_t)disk_gen(said, file)));
 	take_back(n, file);
 	for (size_t i = 1; streq(file, epoch_record[0]) && i < ARRAY_SIZE(epoch_record); i++)
 		take_back(n, epoch_record[i]);

@@ -145,9 +145,13 @@ void start_fence(uint32_t id, const json_t *request)
 static void end_fence(uint32_t id, const json_t *request)
 {
 	struct sim_node *n = &w.node[id];
+	const struct cmm_membership *ms = cmm_membership(engine_cmm(n->engine));
+	uint32_t target = (uint32_t)ju_int(request, "node", 0);
 	bool off = ju_bool(request, "off", false);
 	struct engine_update u;
 
+	if (!off && target != id && !nodeset_has(ms->lost | ms->parked, target))
+		w.node[target].next_fencing = w.now + 60000;
 	engine_fenced(n->engine, clock_of(n), request, "fence_sim", off ? NULL : "the agent timed out", &u);
 	take(id, &u);
 }

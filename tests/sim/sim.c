@@ -144,6 +144,7 @@ static void world_done(void)
 		node_off(n);
 		json_decref(n->disk);
 		disk_is_honest(n);
+		json_decref(n->forgotten);
 		json_decref(n->queue);
 		json_decref(n->unsent);
 		json_decref(n->running);

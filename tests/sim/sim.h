@@ -45,6 +45,7 @@ struct ring {
 
 struct sim_node {
 	uint64_t unfenced;              /* the last incarnation that its agent has unfenced */
+	uint64_t next_fencing;  /* an agent has failed when no group waited for this node: the next try is not before this time */
 	bool     up, frozen;
 	bool     hung;          /* clusterd hangs, the machine works */
 	bool     stalled;       /* failfastd hangs */
@@ -55,6 +56,7 @@ struct sim_node {
 	json_t  *disk;          /* data reported as durable: file name -> text; "epoch", "keys" -> number */
 	json_t  *platter;       /* data that is really durable; NULL: the same as disk */
 	int64_t  epoch_forgotten;       /* newest epoch that the disk reported as durable and then lost */
+	json_t  *forgotten;     /* the same for tables: name -> generation; NULL: none */
 	json_t  *queue;         /* storage requests in progress */
 	uint64_t queue_due;
 	json_t  *device_ops[QUEUES];            /* requests in order; the first one is in progress */
@@ -163,6 +165,7 @@ struct world {
 	bool     calm;                  /* no more faults */
 	uint32_t absent;                /* this node does not boot after the faults stop */
 	uint64_t absent_until;          /* until this time; 0: all nodes boot */
+	bool     confirmed;     /* an administrator has said that the absent node is off */
 	uint64_t counter;               /* number of admin requests */
 	uint64_t kept_gen[GROUPS];      /* the newest acknowledged commit of a description */
 	json_t  *told, *denied;         /* acknowledged changes; changes refused with SCHA_ERR_SEQID: [group, new value of its description] */
