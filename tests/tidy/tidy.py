@@ -65,7 +65,7 @@ BLOCKING = """getpwuid getpwnam getgrnam getgrgid getgrouplist initgroups getadd
 open openat fopen opendir fgets getline read write fsync fdatasync sync rename renameat unlink unlinkat mkdir mkdirat stat access
 path_mkdirs program_start program_run program_do json_load_file json_loadfd json_dump_file uv_spawn posix_spawn execl execv execvp execve fork vfork waitpid wait poll
 flock lockf vl_conn_open vl_conn_send vl_conn_recv vl_call_sync pthread_join pthread_cond_wait log_flush
-cpg_model_initialize cpg_local_get cpg_join cpg_leave cmap_initialize_map cmap_get_uint8 cmap_get_uint32 corosync_cfg_initialize
+cpg_model_initialize cpg_local_get cpg_join cpg_leave cmap_initialize_map cmap_get cmap_get_uint8 cmap_get_uint32 corosync_cfg_initialize
 corosync_cfg_reload_config""".split()
 LOOPS = ['src/clusterd/', 'src/pmfd/', 'src/bus/', 'src/failfastd/failfast_client.', 'src/base/varlink.', 'src/base/door.',
          'src/base/names.', 'src/base/quota.']
@@ -73,7 +73,8 @@ MAY_BLOCK = {
     'src/bus/bus_cpg.c': ('cpg_model_initialize cpg_local_get cpg_join cpg_leave', 'this node has no lease at that time'),
     'src/base/door.c': ('path_mkdirs stat unlink', 'on /run, which is in memory'),
     'src/base/names.c': ('open getpwuid getgrnam fork waitpid', 'in the helper process, or before the loop when it is started'),
-    'src/clusterd/delay_watch.c': ('cmap_initialize_map cmap_get_uint8 cmap_get_uint32 rename', 'on a worker; loading is before the loop'),
+    'src/clusterd/corosync_stats.c': ('cmap_initialize_map cmap_get', 'on a worker'),
+    'src/clusterd/delay_watch.c': ('rename', 'before the loop'),
     'src/clusterd/devices.c': ('access', 'before the loop'),
     'src/clusterd/epoch_file.c': ('open fdatasync', 'the store writes on its worker; opening is before the loop'),
     'src/clusterd/fence.c': ('read', 'reads from a non-blocking pipe'),
@@ -82,7 +83,6 @@ MAY_BLOCK = {
     'src/clusterd/leaselink.c': ('open read poll', 'before the loop; at most 12 ms, after the end of the lease, when this node must not act'),
     'src/clusterd/leftovers.c': ('fopen poll waitpid vl_call_sync', 'before the loop'),
     'src/clusterd/main.c': ('open fopen access path_mkdirs unlink poll execl log_flush', 'before the loop, on /run, or before a panic'),
-    'src/clusterd/netstate.c': ('cmap_initialize_map cmap_get_uint8 cmap_get_uint32', 'work() runs on a worker'),
     'src/clusterd/nodelist.c': ('open read write fsync rename corosync_cfg_initialize corosync_cfg_reload_config',
                                 'work() runs on a worker; reading is before the loop'),
     'src/clusterd/quarantine_file.c': ('open write fsync rename unlink path_mkdirs', 'this node is not a member then'),
