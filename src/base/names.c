@@ -74,7 +74,10 @@ static _Noreturn void helper_main(int fd)
 {
 	int null = open("/dev/null", O_RDWR);
 	struct message m;
+	sigset_t none;
 
+	sigemptyset(&none);
+	(void)sigprocmask(SIG_SETMASK, &none, NULL);    /* clusterd blocks SIGTERM while it rejoins */
 	for (int i = 0; i < 3; i++)
 		(void)dup2(null, i);
 	(void)dup2(fd, HELPER_FD);

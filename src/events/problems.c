@@ -445,6 +445,12 @@ static void check_node(struct search *s, const json_t *node)
 						text(s, "It does not answer, and may still run %s. So no other node takes over.", services),
 						text(s, "Repair the fencing; cluster timeline says why it fails. Or switch %s off yourself, "
 						     "then run: clnode confirm-off %s", name, name), .node = name });
+	} else if (field_is(node, "fencing", "PENDING") && ju_bool(s->status, "fencing_required", false)) {
+		add(s, MOTION, (struct problem) { text(s, "%s is not fenced yet", name),
+						  text(s, "It does not answer, and may still run %s. So no other node takes over yet.",
+						       services),
+						  text(s, "If this lasts, cluster timeline says why. If you know that it is off: clnode confirm-off %s",
+						       name), .node = name });
 	} else {
 		add(s, MOTION, (struct problem) { text(s, "%s does not answer", name),
 						  text(s, "It may still run %s. Other nodes take over when it is fenced or its lease has ended.",
@@ -467,7 +473,8 @@ static void check_fencing(struct search *s, const json_t *node)
 		if (json_array_size(ju_arr(device, "failing")))
 			add(s, RISK, (struct problem) { text(s, "Fence device %s does not work", which),
 							text(s, "%s could not use it.", listing(s, ju_arr(device, "failing"))),
-							text(s, "Repair it, or its settings. Try it there with clnode fence-test %s.", name),
+							text(s, "Repair it, or its settings. Then run clnode fence-test %s on %s.", name,
+							     listing(s, ju_arr(device, "failing"))),
 							ju_str(device, "message", ""), .node = name });
 	}
 }

@@ -99,6 +99,7 @@ static json_t *about_node(const struct rgm *rgm, const struct rgm_rg *rg, uint32
 /* ---- what it waits for ---- */
 
 #define NO_ACTION "no action needed"
+#define IF_ASKED  NO_ACTION ", unless cluster status asks for one"      /* the fencing of a lost node may fail */
 
 static void waits(json_t *list, const char *cure, const char *fmt, ...) _printf_(3, 4);
 static void waits(json_t *list, const char *cure, const char *fmt, ...)
@@ -111,6 +112,14 @@ static void waits(json_t *list, const char *cure, const char *fmt, ...)
 	va_end(ap);
 	ju_push(list, ju_pack("{ss,ss}", "what", what, "cure", cure));
 	free(what);
+}
+
+static bool is_on_lost_node(const struct rgm *rgm, nodeset nodes)
+{
+	FOR_EACH_NODE(id, nodes)
+		if (rgm->node[id].state == NODE_LOST)
+			return true;
+	return false;
 }
 
 static char *cure_of_dependency(const struct rgm_rs *rs, const struct rs_dep *dep, uint32_t id)
@@ -140,7 +149,7 @@ static bool stop_waits(const struct rgm *rgm, const struct rgm_rs *rs, uint32_t 
 	if (!user)
 		return false;
 	if (rgm->node[at].state == NODE_LOST)
-		waits(list, NO_ACTION, "resource %s waits to stop on %s until %s, which may run %s, is fenced or its lease has expired", rs->name,
+		waits(list, IF_ASKED, "resource %s waits to stop on %s until %s, which may run %s, is fenced or its lease has expired", rs->name,
 		      node, there, user->name);
 	else
 		waits(list, NO_ACTION, "resource %s waits to stop on %s until %s has stopped on %s", rs->name, node, user->name, there);
@@ -231,7 +240,7 @@ static void group_waits(const struct rgm *rgm, const struct rgm_rg *rg, json_t *
 	}
 	rg_next_action(rgm, rg, &a);
 	if (a.what == ACTION_WAIT && !(busy & rg_nodes_in(rg, RG_MASK_PENDING)))
-		waits(list, NO_ACTION, "%s", a.why);
+		waits(list, is_on_lost_node(rgm, busy) ? IF_ASKED : NO_ACTION, "%s", a.why);
 	if (rg_stuck_user(rg))
 		waits(list, "clear the error of that group", "resource group %s failed to stop, so its disks do not move", rg_stuck_user(rg)->name);
 	for (uint32_t id = nodeset_next(busy, 0); id; id = nodeset_next(busy, id))

@@ -23,10 +23,10 @@ exit 0
 
 
 @pytest.fixture
-def cluster(lab_name):
+def cluster(lab_name, request):
     cluster = Cluster(Lab(lab_name), str(BUILD / "stage"))
     try:
-        cluster.up(nodes=3, clients=0, heartbeat_ms=NO_PARKING)
+        cluster.up(nodes=3, clients=0, heartbeat_ms=getattr(request, "param", NO_PARKING))
         cluster.web(GROUP, "app1")
         yield cluster
     finally:
@@ -90,6 +90,7 @@ def test_required_means_required(cluster):
     cluster.lab.crash("node3")
     cluster.wait_for(lambda s: calls(cluster).count("off node3") >= 2, why="a second try")
     assert cluster.status()["nodes"][2]["state"] == "LOST"
+    assert "No action" not in wait_for_problem(cluster, "clnode confirm-off node3")
     run(cluster, "clnode confirm-off node3", node="node2")
     cluster.wait_online(GROUP, on="node1")
     wait_for_problem(cluster, "It was fenced by an administrator.")
@@ -136,6 +137,18 @@ def lose_the_majority(cluster):
         cluster.lab.crash(node)
     cluster.lab.boot("node1")
     wait_for_problem(cluster, "If they are gone for good: cluster force-quorum.")
+
+
+@pytest.mark.parametrize("cluster", [4000], indirect=True)
+def test_a_survivor_that_has_not_rebooted(cluster):
+    cluster.lab.partition("1|2|3")
+    for node in "node2", "node3":
+        cluster.lab.crash(node)
+    cluster.wait_for(lambda s: s["parked"], why="that it is parked")
+    assert "is parked" in refusal(cluster, "cluster force-quorum -y")
+    wait_for_problem(cluster, "If they are gone for good: cluster force-quorum.")
+    run(cluster, "cluster force-quorum -y")
+    cluster.wait_online(GROUP, on="node1")
 
 
 def test_two_of_three_are_gone_for_good(cluster):

@@ -267,7 +267,7 @@ def test_a_node_that_cannot_be_fenced_needs_a_person(cluster):
     put_on(cluster, "node3")
     cluster.lab.crash("node3")
     cluster.wait_members({"node1", "node2"})
-    assert "~ node3 does not answer" in cluster.cmd("node2", "cluster", "status", "--short").stdout
+    assert "~ node3 is not fenced yet" in cluster.cmd("node2", "cluster", "status", "--short").stdout
     cluster.wait_for(lambda s: s["nodes"][2].get("overdue"), node="node2", timeout=120, why="node3 overdue")
     assert "! node3 cannot be fenced" in cluster.cmd("node2", "cluster", "status", "--short").stdout
     cluster.lab.boot("node3")           # the cure that it names

@@ -41,6 +41,10 @@ static int check_state(const struct cmdline *line, const struct view *view, cons
 {
 	const json_t *quorum = ju_obj(view->status, "quorum");
 
+	if (ju_bool(view->status, "parked", false))
+		return command_failed(line, EXIT_STATE, WHAT,
+				      "this node is parked, and waits for the others; try again when "
+				      "heartbeat_timeout is over");
 	if (ju_bool(view->status, "ready", false))
 		return command_failed(
 			line, EXIT_STATE, WHAT,

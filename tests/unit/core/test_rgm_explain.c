@@ -75,7 +75,7 @@ static void test_next(void **state)
 	world_settle();
 	world_crash(1);
 	expect("lost", "g", true, "node1 here (the group must leave: node is lost); node2 next (best node that can run the group) | waiting "
-	       "until node1 is fenced or its lease has expired -> no action needed");
+	       "until node1 is fenced or its lease has expired -> no action needed, unless cluster status asks for one");
 	world_dead(1);
 	world_deliver();
 	expect("dead", "g", true, "node1 not (node is down); node2 here (no reason to move it) | resource a is starting on "
@@ -150,7 +150,7 @@ static void test_stop_that_waits(void **state)
 	(void)world_request(1, world_json(OFF("h")));
 	world_settle();
 	expect("a lost node", "h", false, "node1 here; node2 not | resource b waits to stop on node1 until node2, which may run a, is fenced "
-	       "or its lease has expired -> no action needed");
+	       "or its lease has expired -> no action needed, unless cluster status asks for one");
 }
 
 static void test_nobody_may(void **state)
