@@ -231,7 +231,7 @@ void aim_node_confirm_off(struct change *r, context *c, json_t *goal)
 
 	(void)goal;
 	if (nodeset_has(cmm_view(c->cmm) | cmm_membership(c->cmm)->members, id))
-		change_refuse(r, SCHA_ERR_STATE, "node %s is up", infra_node(c->table, id, NODE_NAME));
+		change_refuse(r, SCHA_ERR_STATE, "node %s is up; switch it off first", infra_node(c->table, id, NODE_NAME));
 	else if (nodeset_has(cmm_membership(c->cmm)->lost | ~cmm_clean(c->cmm), id))
 		r->confirms = node_bit(id);
 }
@@ -501,6 +501,8 @@ void aim_cluster_set(struct change *r, context *c, json_t *goal)
 		check_takeover_level(r, goal);
 	if (heartbeat && !r->error[0] && heartbeat_check(goal, heartbeat, &err) < 0)
 		change_refuse(r, err.code == -EPROTO ? SCHA_ERR_STATE : SCHA_ERR_INVAL, "%s", err.text);
+	if (!heartbeat)
+		heartbeat_follow_takeover(c->table, goal);
 	heartbeat_keep_highest(c->table, goal);
 	if (strtol(infra_cluster(goal, CLUSTER_TRANSITION_TIMEOUT), NULL, 10) < strtol(infra_cluster(goal, CLUSTER_LOGHOST_TIMEOUT), NULL, 10))
 		change_refuse(r, SCHA_ERR_INVAL, "transition_timeout (%s s) must not be shorter than loghost_timeout (%s s)",

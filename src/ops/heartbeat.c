@@ -35,6 +35,29 @@ static unsigned long number_in(const json_t *table, enum infra_cluster_field fie
 	return strtoul(infra_cluster(table, field), NULL, 10);
 }
 
+static bool parks(const json_t *table)
+{
+	struct cmm_votes votes;
+	struct cmm_timers timers;
+
+	cmm_votes_read(table, 0, &votes);
+	return cmm_timers_derive(votes.takeover_ms, cmm_has_race(&votes), &timers, NULL) == 0 &&
+	       cmm_grace_ms(timers.takeover_ms, votes.heartbeat_ms);
+}
+
+void heartbeat_follow_takeover(const json_t *before, json_t *after)
+{
+	uint32_t takeover_ms = (uint32_t)number_in(after, CLUSTER_TAKEOVER_MS);
+	_cleanup_free_ char *text =
+		xasprintf("%u", parks(before) ? cmm_default_heartbeat_ms(takeover_ms) : takeover_ms);
+
+	if (takeover_ms == number_in(before, CLUSTER_TAKEOVER_MS) || number_in(after, CLUSTER_LEVEL) < 2 ||
+	    !number_in(after, CLUSTER_HEARTBEAT_MS))
+		return;
+	if (!parks(before) || !parks(after))
+		infra_set_cluster(after, CLUSTER_HEARTBEAT_MS, text);
+}
+
 void heartbeat_keep_highest(const json_t *before, json_t *after)
 {
 	unsigned long highest =

@@ -99,6 +99,27 @@ static void keep_hidden(struct change *c)
 	}
 }
 
+/* NULL: it is the same as before, or is removed. */
+static const char *new_value(const struct change *c, enum infra_cluster_field field)
+{
+	const char *value = infra_cluster(c->after, field);
+
+	return *value && !streq(value, infra_cluster(c->before, field)) ? value : NULL;
+}
+
+/* The schema takes any text for these, because stored tables may have any. */
+static int check_deadlines(struct change *c)
+{
+	const char *policy = new_value(c, CLUSTER_FENCING_POLICY), *heartbeat = new_value(c, CLUSTER_HEARTBEAT_MS);
+	struct err err = { 0 };
+
+	if (policy && !streq(policy, "lease") && !streq(policy, "required"))
+		return op_fail(c->op, SCHA_ERR_INVAL, "fencing_policy is lease or required, not \"%.40s\"", policy);
+	if (heartbeat && heartbeat_check(c->after, heartbeat, &err) == -EINVAL)         /* at level 1 the key has no effect */
+		return op_fail(c->op, SCHA_ERR_INVAL, "%s", err.text);
+	return 0;
+}
+
 static int change_infrastructure(struct change *c)
 {
 	const json_t *disks = ccr_table(c->rgm->ccr, DISKTABLE);
@@ -106,7 +127,7 @@ static int change_infrastructure(struct change *c)
 
 	if (!c->after)
 		return op_fail(c->op, SCHA_ERR_INVAL, "the infrastructure table cannot be removed: it defines the cluster");
-	if (check_guards(c, c->before) < 0 || check_guards(c, c->after) < 0)
+	if (check_guards(c, c->before) < 0 || check_guards(c, c->after) < 0 || check_deadlines(c) < 0)
 		return -EINVAL;
 	if (fence_settings_check((struct fence_tables) { c->before, disks }, (struct fence_tables) { c->after, disks }, &err) < 0)
 		return op_fail(c->op, SCHA_ERR_STATE, "%s", err.text);

@@ -174,6 +174,18 @@ def test_a_wrong_file_changes_nothing(whole, case):
         assert run(whole, "cluster export --text") == before
 
 
+@pytest.mark.parametrize("command", ["apply", "apply --exact"])
+@pytest.mark.parametrize("key, value, reason", [("fencing_policy", "requierd", "is lease or required"),
+                                                ("transport_heartbeat_timeout", "500", "is a number of")])
+def test_a_file_gets_the_checks_of_cluster_set(whole, command, key, value, reason):
+    before = run(whole, "cluster export --text")
+    text = re.sub(rf"cluster\.properties\.{key} = .*\n", "", before)
+    line = f"cluster.properties.{key} = {value}"
+    done = send(whole, command, text.replace("cluster.name =", f"{line}\ncluster.name ="))
+    assert done.returncode != 0 and reason in done.stderr, done.stderr
+    assert comparable(run(whole, "cluster export --text")) == comparable(before)
+
+
 def test_exact_refuses_a_part_of_the_cluster(whole):
     for export in ("clrg export web-rg", "clrs export", "cluster export -t rg"):
         done = send(whole, "apply --exact --dry-run", run(whole, export))

@@ -184,6 +184,13 @@ static bool begins_to_require_fencing(const struct converge *c)
 	       !streq(infra_cluster(present_table(c), CLUSTER_FENCING_POLICY), "required");
 }
 
+/* It must fit takeover_time, so set_deadlines() sets it. */
+static bool sets_heartbeat_later(const struct converge *c)
+{
+	return *infra_cluster(file_table(c), CLUSTER_HEARTBEAT_MS) &&
+	       strtoul(infra_cluster(present_table(c), CLUSTER_LEVEL), NULL, 10) >= 2;
+}
+
 static json_t *settings_goal(const struct converge *c)
 {
 	const json_t *file = file_table(c), *now = present_table(c);
@@ -192,6 +199,8 @@ static json_t *settings_goal(const struct converge *c)
 	json_t *goal = json_deep_copy(now);
 
 	put_settings(c, goal, "", wanted, present);
+	if (sets_heartbeat_later(c))
+		infra_set_cluster(goal, CLUSTER_HEARTBEAT_MS, infra_cluster(now, CLUSTER_HEARTBEAT_MS));
 	if (begins_to_require_fencing(c))
 		infra_set_cluster(goal, CLUSTER_FENCING_POLICY,
 				  infra_cluster_property(now, "fencing_policy", ""));
@@ -227,6 +236,25 @@ static void set_property(struct converge *c, const char *name, enum infra_cluste
 	if (*wanted && !streq(wanted, is))
 		converge_step(c, ju_pack("{ss,s{ss}}", "op", "cluster_set", "props", name, wanted),
 			      "change %s of the cluster from %s to %s", name, is, wanted);
+}
+
+/* Both in one request, because one alone may change the other. */
+static void set_deadlines(struct converge *c)
+{
+	const char *takeover = infra_cluster(file_table(c), CLUSTER_TAKEOVER_MS),
+		   *heartbeat = infra_cluster(file_table(c), CLUSTER_HEARTBEAT_MS);
+	const char *present = infra_cluster(present_table(c), CLUSTER_TAKEOVER_MS);
+
+	if (!sets_heartbeat_later(c))
+		set_property(c, "takeover_time", CLUSTER_TAKEOVER_MS);
+	else if (!*takeover || streq(takeover, present))
+		set_property(c, "heartbeat_timeout", CLUSTER_HEARTBEAT_MS);
+	else
+		converge_step(c,
+			      ju_pack("{ss,s{ss,ss}}", "op", "cluster_set", "props", "takeover_time",
+				      takeover, "heartbeat_timeout", heartbeat),
+			      "change takeover_time of the cluster from %s to %s, with heartbeat_timeout %s",
+			      present, takeover, heartbeat);
 }
 
 /* Enables before it disables, so that one network is always in use. */
@@ -265,7 +293,7 @@ void converge_settings(struct converge *c)
 	change_table_of_cluster(c);
 	if (ju_str(file_table(c), "cluster.name", NULL))
 		set_property(c, "name", CLUSTER_NAME);
-	set_property(c, "takeover_time", CLUSTER_TAKEOVER_MS);
+	set_deadlines(c);
 	set_property(c, "global_fencing", CLUSTER_GLOBAL_FENCING);
 	if (c->exact) {
 		switch_links(c, true);

@@ -8,6 +8,7 @@
 
 #include "clusterd/migration.h"
 #include "dev/disktable.h"
+#include "ops/heartbeat.h"
 
 #define TYPE		     "RESOURCE_TYPE = app; VENDOR_ID = T; RT_BASEDIR = /opt/t; FAILOVER = TRUE; API_VERSION = 2;"
 #define METHODS		     "START = start; STOP = stop;"
@@ -90,6 +91,30 @@ static void test_a_short_takeover_time_needs_level_2(void **state)
 	expect_text(set_takeover("220"), "");
 	FOR_EACH_UP(id)
 		assert_int_equal(cmm_timers(engine_cmm(w.engine[id]))->takeover_ms, 220);
+}
+
+static void test_takeover_time_neither_ends_nor_begins_the_parking(void **state)
+{
+	static const struct {
+		const char *level, *takeover, *heartbeat, *new_takeover, *new_heartbeat;
+	} rows[] = {
+		{ "2", "220", "10000", "8000", "10000" }, { "2", "220", "10000", "9000", "18000" },
+		{ "2", "220", "3000", "1500", "10000" },  { "2", "5000", "5000", "400", "400" },
+		{ "2", "340", "", "5000", "" },		  { "1", "340", "10000", "9000", "10000" },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		_cleanup_json_ json_t *before = json_object(), *after = NULL;
+
+		infra_set_cluster(before, CLUSTER_LEVEL, rows[i].level);
+		infra_set_cluster(before, CLUSTER_TAKEOVER_MS, rows[i].takeover);
+		infra_set_cluster(before, CLUSTER_HEARTBEAT_MS, rows[i].heartbeat);
+		after = json_deep_copy(before);
+		infra_set_cluster(after, CLUSTER_TAKEOVER_MS, rows[i].new_takeover);
+		heartbeat_follow_takeover(before, after);
+		assert_string_equal(infra_cluster(after, CLUSTER_HEARTBEAT_MS), rows[i].new_heartbeat);
+	}
 }
 
 static void leave(uint32_t id, const char *node)
@@ -177,6 +202,7 @@ int main(void)
 						world_done),
 		cmocka_unit_test_setup_teardown(test_a_short_takeover_time_needs_level_2, world_of_three,
 						world_done),
+		cmocka_unit_test(test_takeover_time_neither_ends_nor_begins_the_parking),
 		cmocka_unit_test_setup_teardown(test_a_stop_waits_for_the_absent_node, world_of_three,
 						world_done),
 		cmocka_unit_test_setup_teardown(test_the_wait_of_a_stop_ends, world_of_three, world_done),
