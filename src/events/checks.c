@@ -67,7 +67,8 @@ json_t *checks_find(const json_t *status)
 	if (json_array_size(ju_arr(status, "nodes")) < 2)
 		return found; /* no other node can take over */
 	FOR_EACH_IN(node, status, "nodes")
-		check_watchdog(found, status, node);
+		if (!ju_bool(status, "fencing_required", false))
+			check_watchdog(found, status, node);
 	check_parking(found, status);
 	return found;
 }

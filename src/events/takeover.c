@@ -85,7 +85,8 @@ static json_t *of_waiting(const json_t *status, const json_t *group, const char 
 	_cleanup_(buf_done) struct buf protection = { 0 };
 	_cleanup_free_ char *cure = NULL;
 
-	buf_printf(&protection, "%s %s, ", *resource ? resource : "it", waiting_kinds[row].data);
+	buf_printf(&protection, "%s%s %s, ", *resource ? "resource " : "it", resource,
+		   waiting_kinds[row].data);
 	if (!parks(status)) {
 		buf_puts(&protection, "and a node that stands still and goes on can lose writes");
 		cure = parking_command(status);

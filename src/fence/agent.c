@@ -220,7 +220,7 @@ static int find_program(struct agent *a, struct err *err)
 	}
 	return err_set(err, -ENOENT,
 		       "there is no such program in /usr/sbin or " FENCE_OWN_AGENTS
-		       ": install the package fence-agents");
+		       ": check the name, or install the package fence-agents");
 }
 
 int agent_describe(struct agent *a, struct err *err)

@@ -35,6 +35,15 @@ def test_actions(cluster):
         assert agent(cluster, "plug=client1", "action=status").returncode == status
 
 
+def test_the_plug_of_another_machine(cluster):
+    assert agent(cluster, "plug=client1", "action=off").returncode == 0
+    cluster.lab.wait_end("client1")
+    done = cluster.cmd("node1", "clnode", "set", "-p", "fence.1.plug=client1", "node3", check=True)
+    assert "the device may control another machine" in done.stderr
+    do(cluster, "clnode set -p fence.1.plug= node3")
+    assert agent(cluster, "plug=client1", "action=on").returncode == 0
+
+
 @pytest.mark.parametrize("lines, words", [(["action=off"], "plug is missing"),
                                           (["action=off", "plug=node9"], "no such node"),
                                           (["action=melt", "plug=node2"], "no such action")])

@@ -257,7 +257,9 @@ int cluster_timers(const struct cmdline *line)
 	print_numbers(&t);
 	draw(&t, spans, n);
 	print_inequality(&t, with_device);
-	if (second_deadline_ms(status))
+	if (ju_bool(status, "fencing_required", false))
+		(void)printf("\nAll groups wait until the node is fenced, because fencing_policy is required.\n");
+	else if (second_deadline_ms(status))
 		(void)printf("\nGroups with unfenced data wait until the node is fenced, or for heartbeat_timeout: %" PRId64 " ms.\n",
 			     second_deadline_ms(status));
 	measured_delays_print(status, &t);

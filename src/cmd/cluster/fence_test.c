@@ -17,7 +17,7 @@
 #define FETCH_MS  10000         /* time that a member gets to fetch a new password */
 #define ASK_AGAIN_MS 50
 
-static int ask_agent(const struct cmdline *line, const char *node, struct agent *agent)
+static int ask_agent(const struct cmdline *line, const char *node, bool is_member, struct agent *agent)
 {
 	_cleanup_free_ char *what = xasprintf("ask %s for the state of node %s", agent->device.agent, node);
 	struct err err = { 0 };
@@ -29,6 +29,8 @@ static int ask_agent(const struct cmdline *line, const char *node, struct agent 
 		(void)printf("%s is installed, but it cannot report the power state of node %s.\n", agent->device.agent, node);
 	else
 		(void)printf("%s says that node %s is %s.\n", agent->device.agent, node, r == POWER_ON ? "on" : "off");
+	if (r == POWER_OFF && is_member)
+		command_note(line, "But node %s runs, so the device may control another machine; check its plug or port", node);
 	return EXIT_OK;
 }
 
@@ -125,7 +127,7 @@ int fence_test(const struct cmdline *line, const struct view *view, const char *
 				continue;
 			r = reveal(line, what, id, level, number, &agent.device);
 			r = r == EXIT_OK ? check_passwords(line, view, &agent.device, what) : r;
-			r = r == EXIT_OK ? ask_agent(line, node, &agent) : r;
+			r = r == EXIT_OK ? ask_agent(line, node, ju_bool(view_find(view_nodes(view), node), "member", false), &agent) : r;
 			first = first ? first : r;
 			found++;
 		}
@@ -145,7 +147,7 @@ static int check_device(const struct cmdline *line, struct agent *agent, const j
 		_cleanup_free_ char *secret = NULL;
 		struct err err = { 0 };
 
-		if (!ju_strf(props, NULL, "%s.%s", agent->device.name, name))
+		if (!ju_strf(props, NULL, "%s.%s", agent->device.name, name) && !ju_strf(props, NULL, "%s.agent", agent->device.name))
 			continue;
 		if (described && !agent_takes(agent, name))
 			(void)err_set(&err, -EINVAL, "%s has no parameter %s; \"%s -o metadata\" lists them", agent->device.agent, name, agent->path);

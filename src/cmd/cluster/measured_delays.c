@@ -79,6 +79,10 @@ void measured_delays_print(const json_t *status, const struct cmm_timers *timers
 			(void)printf("%s: %s.\n", node_of(report), ju_str(report, "damage", ""));
 	if (warning)
 		(void)printf("\n%s\n", warning);
+	else if (ju_bool(advice, "enough", true) &&
+		 ju_int(advice, "takeover_time_ms", 0) > timers->takeover_ms)
+		(void)printf("\ntakeover_time %u ms is long enough, but %lld ms would leave more reserve.\n",
+			     timers->takeover_ms, (long long)ju_int(advice, "takeover_time_ms", 0));
 	else
 		(void)printf("\ntakeover_time %u ms is %s. Advised for these delays: %lld ms.\n",
 			     timers->takeover_ms,

@@ -42,11 +42,22 @@ static void watchdogs(void **state)
 	}
 }
 
+static void required_fencing_needs_no_watchdog(void **state)
+{
+	_cleanup_json_ json_t *status =
+		ju_pack("{sb,s[{ss,si},{ss,si}]}", "fencing_required", true, "nodes", "name", "node1",
+			"watchdog_s", 0, "name", "node2", "watchdog_s", 0);
+	_cleanup_json_ json_t *found = checks_find(status);
+
+	assert_int_equal(json_array_size(found), 0);
+}
+
 _Static_assert(FEEDING_MARGIN_NS + FEEDING_EARLY_NS < 1000000000, "the check allows a second for these");
 
 int main(void)
 {
-	const struct CMUnitTest tests[] = { cmocka_unit_test(watchdogs) };
+	const struct CMUnitTest tests[] = { cmocka_unit_test(watchdogs),
+					    cmocka_unit_test(required_fencing_needs_no_watchdog) };
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
