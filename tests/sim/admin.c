@@ -53,9 +53,8 @@ void admin_confirm_absent(void)
 	_cleanup_free_ char *absent = xasprintf("node%u", w.absent);
 	uint32_t id = random_up_node();
 
-	w.confirmed = id;
 	if (id)
-		request(id, named("node_confirm_off", "node", absent), NULL);
+		request(id, named("node_confirm_off", "node", absent), ju_pack("{sb}", "confirms", true));
 }
 
 static void administer_disk(uint32_t id)
@@ -269,6 +268,7 @@ void acknowledge(uint32_t id, const json_t *answer)
 		check_disabled(id, ju_int(a, "group", 0), (uint64_t)ju_int(answer, "client", 0));
 	if (a && ju_int(answer, "code", 1) == 0 && streq(ju_str(a, "then", ""), "leave"))
 		schedule(w.now, EV_LEAVE, id, 0, NULL);
+	w.confirmed |= ju_int(answer, "code", 1) == 0 && ju_bool(a, "confirms", false);
 	if (a && ju_int(answer, "code", 1) == SCHA_ERR_SEQID && json_object_get(a, "value"))
 		ju_push(w.denied, ju_pack("[I,I]", (json_int_t)ju_int(a, "group", 0), (json_int_t)ju_int(a, "value", 0)));
 	if (a && w.verbose)

@@ -165,7 +165,7 @@ struct world {
 	bool     calm;                  /* no more faults */
 	uint32_t absent;                /* this node does not boot after the faults stop */
 	uint64_t absent_until;          /* until this time; 0: all nodes boot */
-	bool     confirmed;     /* an administrator has said that the absent node is off */
+	bool     confirmed;     /* the cluster has accepted that the absent node is off */
 	uint64_t counter;               /* number of admin requests */
 	uint64_t kept_gen[GROUPS];      /* the newest acknowledged commit of a description */
 	json_t  *told, *denied;         /* acknowledged changes; changes refused with SCHA_ERR_SEQID: [group, new value of its description] */
