@@ -317,8 +317,10 @@ def output_held(c):
     ran = [done for method in ("Prenet_start", "Start", "Monitor_start") if (done := c.must(method))]
 
     def held():
-        return [f"{program} ({pid}) keeps the output of {done.method} open" for done in ran
-                for pid, program in c.box.processes().items() if pid in done.holders and program not in c.box.methods()]
+        # A child that redirects its output may do so only after the method has ended.
+        holders = {done: done.holders & c.box.holders(done.file) for done in ran if done.holders}
+        return [f"{program} ({pid}) keeps the output of {done.method} open" for done, pids in holders.items()
+                for pid, program in c.box.processes().items() if pid in pids and program not in c.box.methods()]
     c.box.wait(lambda: not held(), HELPER_S)
     found = held()
     c.must("Monitor_stop")

@@ -39,10 +39,10 @@ def enter():
 
 class Done:
     """The result of a method: its exit code (None: it was killed), its run time and its output.  holders: the processes that
-    had its output open when it ended."""
+    had its output open when it ended; file: the result of stat for that output."""
 
-    def __init__(self, method, code, seconds, output, timed_out, holders=()):
-        self.holders = set(holders)
+    def __init__(self, method, code, seconds, output, timed_out, holders=(), file=None):
+        self.holders, self.file = set(holders), file
         self.method, self.code, self.seconds, self.output, self.timed_out = method, code, seconds, output, timed_out
 
     def __str__(self):
@@ -239,9 +239,10 @@ class Sandbox:
                 process.wait()
             out.seek(0)
             text = out.read().decode(errors="replace")
-            holders = self.holders(out)
+            file = os.fstat(out.fileno())
+            holders = self.holders(file)
         code = process.returncode if process.returncode >= 0 else None
-        return Done(method, code, time.monotonic() - began, text, timed_out, holders)
+        return Done(method, code, time.monotonic() - began, text, timed_out, holders, file)
 
     # ---- processes ----
 
@@ -262,12 +263,12 @@ class Sandbox:
         return found
 
     def holders(self, file):
-        """The other processes that have this file open."""
-        found, ours = set(), os.fstat(file.fileno())
+        """The other processes that have this file open.  file: the result of stat."""
+        found = set()
         for pid in self.processes():
             for link in glob.glob(f"/proc/{pid}/fd/*"):
                 with contextlib.suppress(OSError):      # it was closed
-                    if os.path.samestat(os.stat(link), ours):
+                    if os.path.samestat(os.stat(link), file):
                         found.add(pid)
         return found
 

@@ -98,7 +98,7 @@ def test_agentcheck_sees_trust_in_an_old_pid_file(cluster):
 @pytest.mark.long
 @pytest.mark.parametrize("redirect, warns", [("", True), (">/dev/null 2>&1", False)])
 def test_agentcheck_sees_a_child_that_holds_the_output(cluster, redirect, warns):
-    done = check_broken(cluster, f"sleep 1000 {redirect} & echo $! >/run/pid", "kill $(cat /run/pid)", "output-held")
+    done = check_broken(cluster, f"(sleep 0.2; exec sleep 1000 {redirect}) & echo $! >/run/pid", "kill $(cat /run/pid)", "output-held")
     assert done.returncode == 0 and ("keeps the output of Start open" in done.stdout) == warns, done.stdout + done.stderr
 
 
