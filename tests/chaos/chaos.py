@@ -158,6 +158,8 @@ class Run(attacks.Attacks):
         boot, deadline, why = self.expected.get(node, (None, 0, ""))
         if boot is not None and time.monotonic() > deadline:
             del self.expected[node]
+            if self.busy.get(node) == "stop corosync" and self.cluster.look(node).get("parked"):
+                return                                  # its other daemons work, so it may wait for its second deadline
             self.fail(f"{node} still runs {why}")
             with contextlib.suppress(LabError):         # the node has ended after all, too late
                 self.lab.crash(node)
