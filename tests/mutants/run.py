@@ -28,7 +28,7 @@ SIMS = {'cfs': 'tests/sim-cfs/sim-cfs'}        # folder of the mutated file -> i
 UNIT_TESTS = {
     'lease': ['lease/test_lease', 'core/test_cmm', 'core/test_cmm_parking', 'core/test_quorum'],
     'cmm': ['core/test_cmm', 'core/test_cmm_lost', 'core/test_cmm_timers', 'core/test_quorum', 'core/test_quorum_keys',
-            'core/test_fence_orders', 'core/test_cmm_parking', 'clusterd/test_fencing'],
+            'core/test_fence_orders', 'core/test_cmm_parking', 'core/test_greeting', 'clusterd/test_fencing'],
     'ccr': ['core/test_ccr', 'core/test_ccr_format'],
     'dev': ['clusterd/test_fencing', 'ops/test_ops_cluster'],
     'rgm': ['core/test_rgm', 'core/test_rgm_services', 'core/test_rgm_deps', 'core/test_rgm_links', 'core/test_rgm_boot', 'core/test_rgm_policy',
