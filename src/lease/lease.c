@@ -141,7 +141,7 @@ uint64_t lease_deadline_ns(const struct lease *l)
 void lease_slept(struct lease *l, uint64_t slept_ns) { l->slept_ns = MAX(l->slept_ns, slept_ns); }
 
 uint64_t lease_until_ns(const struct lease *l) { return l->until_ns > l->slept_ns ? l->until_ns - l->slept_ns : 0; }
-uint64_t lease_sent_ns(const struct lease *l) { return l->beat ? l->beat_due_ns - l->setting.beat_ms * NS_PER_MS : 0; }
+uint64_t lease_sent_ns(const struct lease *l) { return l->beat ? l->sent_ns : 0; }
 uint64_t lease_heard_ns(const struct lease *l, uint32_t id) { return l->peer[id].heard_ns; }
 
 /* ---- nodes that are confirmed ---- */
@@ -176,6 +176,7 @@ void lease_set(struct lease *l, uint64_t now_ns, const struct lease_setting *set
 	if (setting->grace_ms != l->setting.grace_ms)
 		l->grace_from = l->beat + 1;
 	l->grace_ms = MIN(l->grace_ms, setting->grace_ms);
+	l->beat_due_ns = MIN(l->beat_due_ns, now_ns + setting->beat_ms * NS_PER_MS);
 	l->setting = *setting;
 	l->setting.nodes &= ~node_bit(setting->self);
 }
@@ -261,6 +262,8 @@ void lease_begin_beat(struct lease *l, uint64_t now_ns)
 	end_no_later(l, end_ns);
 	l->beat++;
 	l->end_ns[l->beat % LEASE_BEATS_KEPT] = end_ns;
+	l->asked_ms = l->setting.lease_ms;
+	l->sent_ns = now_ns;
 	l->beat_due_ns = now_ns + l->setting.beat_ms * NS_PER_MS;
 	renew(l, now_ns);       /* this node may be a majority by itself */
 }
@@ -269,7 +272,7 @@ struct lease_beat lease_beat_to(const struct lease *l, uint32_t to)
 {
 	return (struct lease_beat) {
 		.from = l->setting.self, .to = to, .incarnation = l->setting.incarnation, .number = l->beat,
-		.lease_ms = l->setting.lease_ms, .grace_ms = l->setting.grace_ms, .urgent = l->urgent_from || l->parked,
+		.lease_ms = l->beat ? l->asked_ms : l->setting.lease_ms, .grace_ms = l->setting.grace_ms, .urgent = l->urgent_from || l->parked,
 		.confirms_incarnation = l->peer[to].member, .confirms = l->peer[to].confirms,
 	};
 }

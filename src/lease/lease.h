@@ -87,7 +87,8 @@ struct lease {
 	uint64_t start_ns;
 	uint64_t slept_ns;              /* total time that the machine was suspended: counts for the lease, but not for promises */
 	uint64_t beat;                  /* number of the last beat */
-	uint64_t beat_due_ns;
+	uint64_t sent_ns, beat_due_ns;
+	uint32_t asked_ms;                      /* the lease of the last beat; an answer repeats that beat, also after a new setting */
 	uint64_t end_ns[LEASE_BEATS_KEPT];      /* end of the lease that each own beat gives, including slept_ns */
 	uint64_t until_ns;              /* end of the lease of this node, including slept_ns; 0: none yet */
 	struct lease_count count, next; /* if their numbers differ, `next` is used as soon as the lease is also valid by its votes */

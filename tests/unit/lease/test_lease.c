@@ -98,6 +98,31 @@ static void test_answers_at_once_while_the_lease_rises(void **state)
 	assert_false(is_answered());
 }
 
+static void test_an_answer_repeats_the_lease_of_its_beat(void **state)
+{
+	(void)state;
+	world((const uint32_t[NODES]) { 1, 1, 1, 1, 1 });
+	raise_lease(2);
+	assert_true(is_answered());
+	raise_lease(1);
+	assert_false(carry(1, 2));              /* an answer of node 1, before its first long beat */
+	assert_true(is_answered());
+}
+
+static void test_a_shorter_beat_counts_at_once(void **state)
+{
+	struct lease_setting setting;
+
+	(void)state;
+	world((const uint32_t[NODES]) { 1, 1, 1, 1, 1 });
+	lease_begin_beat(&node[1], now);
+	setting = node[1].setting;
+	setting.beat_ms = 1;
+	lease_set(&node[1], now, &setting);
+	assert_true(lease_beat_due(&node[1], now + 1000000));
+	assert_int_equal(lease_sent_ns(&node[1]), now);
+}
+
 /* Node 1 sends a beat, and the nodes in "by" confirm it at once. */
 static void confirmed_beat(nodeset by)
 {
@@ -622,6 +647,7 @@ int main(void)
 		cmocka_unit_test(test_what_the_end_of_the_lease_means), cmocka_unit_test(test_a_parked_node_goes_on),
 		cmocka_unit_test(test_a_longer_grace_must_be_promised_first), cmocka_unit_test(test_the_promise_covers_the_grace),
 		cmocka_unit_test(test_a_parked_node_keeps_its_votes), cmocka_unit_test(test_answers_at_once_while_the_lease_rises),
+		cmocka_unit_test(test_an_answer_repeats_the_lease_of_its_beat), cmocka_unit_test(test_a_shorter_beat_counts_at_once),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
