@@ -135,6 +135,12 @@ def assert_silent_after_lease(last, began):
     assert {kind: when - began for kind, when in last.items() if when > began + TAKEOVER_S} == {}
 
 
+def wait_dead(cluster, node):
+    """The view alone is not enough: until an epoch without the node is in force, it can go on."""
+    cluster.wait_for(lambda status: any(n["name"] == node and n["state"] == "DOWN" for n in status["nodes"]),
+                     why=f"{node} declared dead")
+
+
 def wait_rejoined(cluster, node, before):
     """Returns when the node is a member with a new incarnation."""
     until(lambda: len(rejoins(cluster, node)) > before, f"the clean-up of {node}")
@@ -230,7 +236,7 @@ def test_a_node_without_services_joins_again(cluster, how, seconds):
     do(cluster, "clrg switch -n node1,node2 web-rg")
     before, done = boots(cluster), len(rejoins(cluster, "node3"))
     with away(cluster, how, ["node3"], seconds):
-        cluster.wait_members(["node1", "node2"])
+        wait_dead(cluster, "node3")
     healed = time.time()
     wait_rejoined(cluster, "node3", done)
     assert time.time() - healed < 3 and boots(cluster) == before
@@ -255,7 +261,7 @@ def test_a_parked_node_passes_no_packets_on(cluster):
     try:
         assert passed_on() > 0
         with away(cluster, "pause", ["node2"]):
-            cluster.wait_members(["node1", "node3"])
+            wait_dead(cluster, "node2")
             until(lambda: any(cluster.group_state(cluster.status(), "sa-rg", node) == "ONLINE"
                               for node in ("node1", "node3")), "the takeover")
             assert passed_on() == passed_on()
@@ -283,7 +289,7 @@ def test_data_of_a_killed_service_is_not_sent(cluster):
                 "0; }; add rule ip deaf in tcp dport 7100 drop", check=True)
     cluster.lab.sh("node2", "echo >/run/send; until [ -e /run/sent ]; do :; done", timeout=10)
     with away(cluster, "cut", ["node2"]):
-        cluster.wait_members(["node1", "node3"])
+        wait_dead(cluster, "node2")
     wait_rejoined(cluster, "node2", done)
     do(cluster, "nft delete table ip deaf", node="client1")
     assert sink.communicate("\n")[0] == "nothing\n"
@@ -295,7 +301,7 @@ def test_a_process_outside_the_cgroup_does_not_survive(cluster):
     before, done = boots(cluster), len(rejoins(cluster, "node3"))
     pid = pids(cluster, "node3", "^python3 /opt/server")[0]
     with away(cluster, "cut", ["node3"]):
-        cluster.wait_members(["node1", "node2"])
+        wait_dead(cluster, "node3")
         cluster.lab.sh("node3", LEAVE % pid)
     with contextlib.suppress(LabError):         # node3 is down
         wait_rejoined(cluster, "node3", done)
@@ -333,7 +339,7 @@ def test_an_adapter_that_cannot_be_guarded(cluster):
 def test_a_mount_that_no_resource_declares_needs_a_reboot(cluster):
     cluster.lab.sh("node3", "truncate -s 8M /shared/odd; mkfs.ext4 -q /shared/odd; mount /shared/odd /mnt")
     with away(cluster, "cut", ["node3"]):
-        cluster.wait_members(["node1", "node2"])
+        wait_dead(cluster, "node3")
     assert cluster.lab.wait_end("node3").state == "panicked"
     assert "on /mnt is mounted for writing" in cluster.log("node3")
 
@@ -343,7 +349,7 @@ def test_a_clean_up_that_hangs_ends_in_a_panic(cluster):
     done = len(rejoins(cluster, "node2"))
     with watching(cluster, "node2") as last:
         with away(cluster, "cut", ["node2"]) as began:
-            cluster.wait_members(["node1", "node3"])
+            wait_dead(cluster, "node2")
             cluster.lab.sh("node2", "pkill -STOP -o -x pmfd")
         assert cluster.lab.wait_end("node2", 20).state == "panicked"
     assert_silent_after_lease(last, began)
@@ -365,7 +371,7 @@ def test_an_address_is_guarded_on_its_backup_adapter(cluster):
     done = len(rejoins(cluster, "node2"))
     with watching(cluster, "node2") as last:
         with away(cluster, "pause", ["node2"], 1) as began:
-            cluster.wait_members(["node1", "node3"])
+            wait_dead(cluster, "node2")
         wait_rejoined(cluster, "node2", done)
     assert_silent_after_lease(last, began)
     assert not on_backup()
