@@ -58,7 +58,7 @@ quorum devices that would keep only one node. It is refused if a group or a type
 @more set@
 *fence.*_LEVEL_*.agent* is the name of a fence agent, such as fence\_ipmilan. It can come from the package fence-agents, or from
 _/opt/cluster/lib/fence_, the directory for your own agents. Each *fence.*_LEVEL_*.*_NAME_ is an option of the agent. *fence.*_LEVEL_*.timeout* is in
-seconds (default, also for 0: 60). An option that the agent does not declare is refused. The agent also gets *nodename*, and the name of the node as *plug* if it
+seconds (default 60; 0 means the default). An option that the agent does not declare is refused. The agent also gets *nodename*, and the name of the node as *plug* if it
 needs one and none is set. An empty value removes a property.
 
 The cluster tries levels 1 to 9 in this order, and again, until one has worked or the node is back. The property *fencing\_action* of the cluster says whether
