@@ -27,7 +27,7 @@ http { access_log off; server { listen 80; location / { default_type text/plain;
 
 
 def forbid_parking(lab, nodes):
-    """The cluster of this lab gets the timers of release 0.1.0."""
+    """Makes heartbeat_timeout equal to takeover_time, so that a node panics at the end of its lease."""
     lab.variables["LAB_TAKEOVER_TIME"] = lab.variables["LAB_HEARTBEAT_TIMEOUT"] = "800" if nodes == 2 else "340"
 
 

@@ -47,7 +47,7 @@ static bool is_connected(struct corosync_stats *s)
 	return true;
 }
 
-/* A key that does not exist, or that has another size, reads as 0. */
+/* *ret is 0 if the key does not exist, or if its value does not have `size` bytes. */
 static int get(struct corosync_stats *s, const char *key, void *ret, size_t size)
 {
 	uint64_t value = 0;

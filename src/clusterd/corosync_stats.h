@@ -11,7 +11,7 @@
 struct corosync_stats;
 struct corosync_stats *corosync_stats_new(uv_loop_t *loop);
 
-/* On the loop: before the worker starts, and after it has ended. */
+/* The loop calls begin before it starts the worker, and end when the worker has returned. */
 void corosync_stats_begin(struct corosync_stats *s);
 void corosync_stats_end(struct corosync_stats *s);
 

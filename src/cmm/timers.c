@@ -53,7 +53,7 @@ int cmm_timers_derive(uint32_t takeover_ms, bool with_device, struct cmm_timers 
 	return 0;
 }
 
-/* The token passes all nodes, so their delays add up. */
+/* Corosync's token passes every node, so a larger cluster needs a longer token timeout. */
 uint32_t cmm_default_takeover_ms(size_t nodes) { return nodes <= 5 ? TAKEOVER_TIME_DEFAULT_MS : TAKEOVER_TIME_WARY_MS; }
 
 uint32_t cmm_default_heartbeat_ms(uint32_t takeover_ms) { return MAX(HEARTBEAT_TIMEOUT_DEFAULT_MS, 2 * takeover_ms); }

@@ -5,8 +5,8 @@
 #include "base/buf.h"
 #include "base/err.h"
 
-#define TAKEOVER_TIME_DEFAULT_MS 220u   /* on a LAN */
-#define TAKEOVER_TIME_WARY_MS    340u   /* of large clusters, of nodes that do not park, and of a table without the key */
+#define TAKEOVER_TIME_DEFAULT_MS 220u   /* default of up to five nodes without a quorum device */
+#define TAKEOVER_TIME_WARY_MS    340u   /* default of more nodes and of release 0.1.0; advised where nodes do not park */
 #define TAKEOVER_TIME_PAIR_MS    800u   /* default of two nodes, which need a quorum device */
 #define TAKEOVER_TIME_MIN_MS     220u
 #define TAKEOVER_TIME_LEVEL1_MS  320u   /* the minimum of release 0.1.0 */
@@ -44,7 +44,7 @@ struct cmm_timers {
  *   3 x beat + token + consensus + 60 ms + head start + device < lease          with a device
  *   lease + margin <= takeover,  token + consensus + 60 ms <= takeover. */
 int cmm_timers_derive(uint32_t takeover_ms, bool with_device, struct cmm_timers *ret, struct err *err);
-/* For nodes that park, and need no quorum device. */
+/* The default takeover_time of a cluster that parks and has no quorum device. */
 uint32_t cmm_default_takeover_ms(size_t nodes);
 uint32_t cmm_default_heartbeat_ms(uint32_t takeover_ms);
 /* The time from the end of the lease to the second deadline; 0: nodes do not park. */

@@ -99,7 +99,7 @@ static void keep_hidden(struct change *c)
 	}
 }
 
-/* NULL: it is the same as before, or is removed. */
+/* NULL: the property is unchanged or removed. */
 static const char *new_value(const struct change *c, enum infra_cluster_field field)
 {
 	const char *value = infra_cluster(c->after, field);
@@ -107,7 +107,7 @@ static const char *new_value(const struct change *c, enum infra_cluster_field fi
 	return *value && !streq(value, infra_cluster(c->before, field)) ? value : NULL;
 }
 
-/* The schema takes any text for these, because stored tables may have any. */
+/* Checks fencing_policy and heartbeat_timeout only when they change, because stored tables may have wrong values. */
 static int check_deadlines(struct change *c)
 {
 	const char *policy = new_value(c, CLUSTER_FENCING_POLICY), *heartbeat = new_value(c, CLUSTER_HEARTBEAT_MS);

@@ -99,7 +99,7 @@ static json_t *about_node(const struct rgm *rgm, const struct rgm_rg *rg, uint32
 /* ---- what it waits for ---- */
 
 #define NO_ACTION "no action needed"
-#define IF_ASKED  NO_ACTION ", unless cluster status asks for one"      /* the fencing of a lost node may fail */
+#define IF_ASKED  NO_ACTION ", unless cluster status asks for one"      /* for waits on a lost node, whose fencing may fail */
 
 static void waits(json_t *list, const char *cure, const char *fmt, ...) _printf_(3, 4);
 static void waits(json_t *list, const char *cure, const char *fmt, ...)

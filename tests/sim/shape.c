@@ -103,7 +103,7 @@ void note_served(uint32_t id, const char *rs)
  * ends, and so does a clusterd that continues after it hung. */
 static uint64_t patience(uint32_t id)
 {
-	uint32_t set_ms = cmm_config_votes(engine_cmm(w.node[id].engine))->takeover_ms;     /* an administrator may have raised it */
+	uint32_t set_ms = cmm_config_votes(engine_cmm(w.node[id].engine))->takeover_ms;     /* an administrator may have raised takeover_time */
 
 	return MAX(w.takeover_ms, set_ms) + 500 + (w.now < w.node[id].late_until ? w.node[id].late_ms : 0);
 }

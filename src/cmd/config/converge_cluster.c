@@ -184,7 +184,7 @@ static bool begins_to_require_fencing(const struct converge *c)
 	       !streq(infra_cluster(present_table(c), CLUSTER_FENCING_POLICY), "required");
 }
 
-/* It must fit takeover_time, so set_deadlines() sets it. */
+/* heartbeat_timeout must fit takeover_time, so set_deadlines() sets both. */
 static bool sets_heartbeat_later(const struct converge *c)
 {
 	return *infra_cluster(file_table(c), CLUSTER_HEARTBEAT_MS) &&
@@ -238,7 +238,7 @@ static void set_property(struct converge *c, const char *name, enum infra_cluste
 			      "change %s of the cluster from %s to %s", name, is, wanted);
 }
 
-/* Both in one request, because one alone may change the other. */
+/* Both deadlines go into one request, because a new takeover_time alone may change heartbeat_timeout. */
 static void set_deadlines(struct converge *c)
 {
 	const char *takeover = infra_cluster(file_table(c), CLUSTER_TAKEOVER_MS),
