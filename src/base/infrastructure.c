@@ -94,6 +94,11 @@ const char *infra_cluster(const json_t *table, enum infra_cluster_field f)
 	return ju_str(table, cluster_key(cluster_fields[f].key).text, cluster_fields[f].dflt);
 }
 
+uint32_t infra_cluster_number(const json_t *table, enum infra_cluster_field f)
+{
+	return (uint32_t)strtoul(infra_cluster(table, f), NULL, 10);
+}
+
 const char *infra_node(const json_t *table, unsigned node, enum infra_node_field f)
 {
 	return ju_str(table, node_key(node, node_fields[f].key).text, node_fields[f].dflt);

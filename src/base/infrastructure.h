@@ -31,6 +31,7 @@ enum infra_device_field {
 };
 
 const char *infra_cluster(const json_t *table, enum infra_cluster_field field);
+uint32_t infra_cluster_number(const json_t *table, enum infra_cluster_field field);     /* decimal; 0: not set */
 const char *infra_node(const json_t *table, unsigned node, enum infra_node_field field);
 const char *infra_link(const json_t *table, unsigned node, size_t link, enum infra_link_field field);
 const char *infra_device(const json_t *table, unsigned device, enum infra_device_field field);

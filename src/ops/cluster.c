@@ -391,8 +391,8 @@ static void put_highest_takeover(context *c, json_t *goal)
 	char text[12];
 
 	for (size_t i = 0; i < ARRAY_SIZE(tables); i++) {
-		highest = MAX(highest, (uint32_t)strtoul(infra_cluster(tables[i], CLUSTER_TAKEOVER_MS), NULL, 10));
-		highest = MAX(highest, (uint32_t)strtoul(infra_cluster(tables[i], CLUSTER_TAKEOVER_HIGHEST_MS), NULL, 10));
+		highest = MAX(highest, infra_cluster_number(tables[i], CLUSTER_TAKEOVER_MS));
+		highest = MAX(highest, infra_cluster_number(tables[i], CLUSTER_TAKEOVER_HIGHEST_MS));
 	}
 	(void)snprintf(text, sizeof text, "%u", highest);
 	infra_set_cluster(goal, CLUSTER_TAKEOVER_HIGHEST_MS, text);

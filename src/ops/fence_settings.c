@@ -56,9 +56,9 @@ static bool needs_level_2(const char *key)
 	return name && (number > 1 || streq(name, "action"));
 }
 
-static unsigned long level_of(struct fence_tables tables)
+static uint32_t level_of(struct fence_tables tables)
 {
-	return strtoul(infra_cluster(tables.infrastructure, CLUSTER_LEVEL), NULL, 10);
+	return infra_cluster_number(tables.infrastructure, CLUSTER_LEVEL);
 }
 
 static int check_level(struct fence_tables before, struct fence_tables after, struct err *err)

@@ -30,11 +30,6 @@ int heartbeat_check(const json_t *table, const char *value, struct err *err)
 		       timers.takeover_ms);
 }
 
-static unsigned long number_in(const json_t *table, enum infra_cluster_field field)
-{
-	return strtoul(infra_cluster(table, field), NULL, 10);
-}
-
 static bool parks(const json_t *table)
 {
 	struct cmm_votes votes;
@@ -47,12 +42,13 @@ static bool parks(const json_t *table)
 
 void heartbeat_follow_takeover(const json_t *before, json_t *after)
 {
-	uint32_t takeover_ms = (uint32_t)number_in(after, CLUSTER_TAKEOVER_MS);
+	uint32_t takeover_ms = infra_cluster_number(after, CLUSTER_TAKEOVER_MS);
 	_cleanup_free_ char *text =
 		xasprintf("%u", parks(before) ? cmm_default_heartbeat_ms(takeover_ms) : takeover_ms);
 
-	if (takeover_ms == number_in(before, CLUSTER_TAKEOVER_MS) || number_in(after, CLUSTER_LEVEL) < 2 ||
-	    !number_in(after, CLUSTER_HEARTBEAT_MS))
+	if (takeover_ms == infra_cluster_number(before, CLUSTER_TAKEOVER_MS) ||
+	    infra_cluster_number(after, CLUSTER_LEVEL) < 2 ||
+	    !infra_cluster_number(after, CLUSTER_HEARTBEAT_MS))
 		return;
 	if (!parks(before) || !parks(after))
 		infra_set_cluster(after, CLUSTER_HEARTBEAT_MS, text);
@@ -60,11 +56,11 @@ void heartbeat_follow_takeover(const json_t *before, json_t *after)
 
 void heartbeat_keep_highest(const json_t *before, json_t *after)
 {
-	unsigned long highest =
-		MAX(number_in(before, CLUSTER_HEARTBEAT_MS), number_in(before, CLUSTER_HEARTBEAT_HIGHEST_MS));
-	_cleanup_free_ char *text = xasprintf("%lu", highest);
+	uint32_t highest = MAX(infra_cluster_number(before, CLUSTER_HEARTBEAT_MS),
+			       infra_cluster_number(before, CLUSTER_HEARTBEAT_HIGHEST_MS));
+	_cleanup_free_ char *text = xasprintf("%u", highest);
 
-	if (highest > number_in(after, CLUSTER_HEARTBEAT_MS) &&
-	    highest > number_in(after, CLUSTER_HEARTBEAT_HIGHEST_MS))
+	if (highest > infra_cluster_number(after, CLUSTER_HEARTBEAT_MS) &&
+	    highest > infra_cluster_number(after, CLUSTER_HEARTBEAT_HIGHEST_MS))
 		infra_set_cluster(after, CLUSTER_HEARTBEAT_HIGHEST_MS, text);
 }

@@ -188,7 +188,7 @@ static bool begins_to_require_fencing(const struct converge *c)
 static bool sets_heartbeat_later(const struct converge *c)
 {
 	return *infra_cluster(file_table(c), CLUSTER_HEARTBEAT_MS) &&
-	       strtoul(infra_cluster(present_table(c), CLUSTER_LEVEL), NULL, 10) >= 2;
+	       infra_cluster_number(present_table(c), CLUSTER_LEVEL) >= 2;
 }
 
 static json_t *settings_goal(const struct converge *c)

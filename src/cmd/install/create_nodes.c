@@ -279,7 +279,7 @@ static int choose_timers(struct rollout *rollout, const struct order *order, str
 
 	if (code != EXIT_OK)
 		return code;
-	input.takeover_ms = (uint32_t)strtoul(infra_cluster(share->table, CLUSTER_TAKEOVER_MS), NULL, 10);
+	input.takeover_ms = infra_cluster_number(share->table, CLUSTER_TAKEOVER_MS);
 	input.delay_ms[DELAY_ROUND_TRIP] = (uint32_t)MIN(*ret_round_trip_us / 1000, (int64_t)UINT32_MAX);
 	advice = advice_for(&input);
 	if (advice.enough)

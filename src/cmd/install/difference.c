@@ -47,11 +47,6 @@ static void compare_node(const json_t *asked, unsigned id, const json_t *present
 	}
 }
 
-static uint32_t number_in(const json_t *table, enum infra_cluster_field field)
-{
-	return (uint32_t)strtoul(infra_cluster(table, field), NULL, 10);
-}
-
 void difference_of_tables(const json_t *asked, const json_t *present, bool with_id, struct strlist *ret)
 {
 	static const struct {
@@ -63,7 +58,7 @@ void difference_of_tables(const json_t *asked, const json_t *present, bool with_
 		{ CLUSTER_QUARANTINE_DEATHS, "quarantine_deaths" },
 	};
 	_cleanup_(strlist_done) struct strlist names = { 0 };
-	uint32_t takeover_ms = number_in(asked, CLUSTER_TAKEOVER_MS);
+	uint32_t takeover_ms = infra_cluster_number(asked, CLUSTER_TAKEOVER_MS);
 
 	for (size_t i = 0; i < ARRAY_SIZE(fields); i++)
 		if (with_id || fields[i].field != CLUSTER_ID)
@@ -71,10 +66,10 @@ void difference_of_tables(const json_t *asked, const json_t *present, bool with_
 				infra_cluster(present, fields[i].field), ret);
 	/* A default is no wish: release 0.1.0 had another takeover_time, and no heartbeat_timeout. */
 	if (takeover_ms != TAKEOVER_TIME_DEFAULT_MS ||
-	    number_in(present, CLUSTER_TAKEOVER_MS) != TAKEOVER_TIME_WARY_MS)
+	    infra_cluster_number(present, CLUSTER_TAKEOVER_MS) != TAKEOVER_TIME_WARY_MS)
 		compare("takeover_time_ms", infra_cluster(asked, CLUSTER_TAKEOVER_MS),
 			infra_cluster(present, CLUSTER_TAKEOVER_MS), ret);
-	if (number_in(asked, CLUSTER_HEARTBEAT_MS) != cmm_default_heartbeat_ms(takeover_ms))
+	if (infra_cluster_number(asked, CLUSTER_HEARTBEAT_MS) != cmm_default_heartbeat_ms(takeover_ms))
 		compare("heartbeat_timeout_ms", infra_cluster(asked, CLUSTER_HEARTBEAT_MS),
 			infra_cluster(present, CLUSTER_HEARTBEAT_MS), ret);
 	for (unsigned id = infra_next_node(asked, 0); id; id = infra_next_node(asked, id)) {
