@@ -62,15 +62,10 @@ static json_t *ring_timers(const struct advice_input *input, uint32_t takeover_m
 		       (json_int_t)t.consensus_ms);
 }
 
-static bool parks(const json_t *status)
-{
-	return ms_of(status, "heartbeat_timeout_ms") > ms_of(status, "takeover_time_ms");
-}
-
 /* A cluster that parks would stop doing so if takeover_time came close to heartbeat_timeout. */
 static void keep_parking(json_t *status, uint32_t advised_ms)
 {
-	if (parks(status) && !cmm_grace_ms(advised_ms, ms_of(status, "heartbeat_timeout_ms")))
+	if (status_nodes_park(status) && !cmm_grace_ms(advised_ms, ms_of(status, "heartbeat_timeout_ms")))
 		ju_set_int(ju_obj(status, "timer_advice"), "heartbeat_timeout_ms",
 			   MAX(2 * advised_ms, HEARTBEAT_TIMEOUT_DEFAULT_MS));
 }
@@ -80,7 +75,7 @@ void delay_status_add(json_t *status, json_t *own)
 	struct advice_input input = { .takeover_ms = ms_of(status, "takeover_time_ms"),
 				      .nodes = (uint32_t)json_array_size(ju_arr(status, "nodes")),
 				      .with_device = ju_bool(status, "device_race", false),
-				      .parks = parks(status) };
+				      .parks = status_nodes_park(status) };
 	const char *worst_node[DELAY_COUNT] = { 0 };
 	const json_t *report;
 	struct advice advice;

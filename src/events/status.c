@@ -59,6 +59,11 @@ bool status_needs_quorum_device(const json_t *status)
 	       ju_int(quorum, "possible", 0) == ju_int(quorum, "needed", 0) && !ju_bool(quorum, "installmode", false);
 }
 
+bool status_nodes_park(const json_t *status)
+{
+	return ju_int(status, "heartbeat_timeout_ms", 0) > ju_int(status, "takeover_time_ms", 0);
+}
+
 struct upgrade status_upgrade(const json_t *status)
 {
 	struct upgrade upgrade = { .level = ju_int(status, "level", 0) };

@@ -20,6 +20,7 @@ const json_t *status_machine(const json_t *status, const char *name);
 bool status_is_member(const json_t *status, const char *name);          /* that machine */
 bool path_joins_members(const json_t *status, const json_t *path);
 bool status_needs_quorum_device(const json_t *status);                  /* one of two nodes has no majority */
+bool status_nodes_park(const json_t *status);                           /* they have a second deadline */
 
 struct upgrade {
 	int64_t level, highest;         /* of the cluster; the highest that a member supports */

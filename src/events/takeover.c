@@ -23,11 +23,6 @@ static int64_t takeover_ms(const json_t *status)
 	return ju_int(status, "takeover_time_ms", 0);
 }
 
-static bool parks(const json_t *status)
-{
-	return ju_int(status, "heartbeat_timeout_ms", 0) > takeover_ms(status);
-}
-
 static char *parking_command(const json_t *status)
 {
 	return xasprintf("%scluster set -p heartbeat_timeout=%lld",
@@ -39,7 +34,7 @@ char *takeover_parking_advice(const json_t *status)
 {
 	_cleanup_free_ char *command = parking_command(status);
 
-	if (parks(status) || json_array_size(ju_arr(status, "nodes")) < 2)
+	if (status_nodes_park(status) || json_array_size(ju_arr(status, "nodes")) < 2)
 		return NULL;
 	return xasprintf("A node reboots when no majority confirms it for %g s. To let it pause instead: %s",
 			 (double)takeover_ms(status) / 1000, command);
@@ -87,7 +82,7 @@ static json_t *of_waiting(const json_t *status, const json_t *group, const char 
 
 	buf_printf(&protection, "%s%s %s, ", *resource ? "resource " : "it", resource,
 		   waiting_kinds[row].data);
-	if (!parks(status)) {
+	if (!status_nodes_park(status)) {
 		buf_puts(&protection, "and a node that stands still and goes on can lose writes");
 		cure = parking_command(status);
 		return answer(takeover_ms(status), "after", protection.s, cure);
@@ -105,7 +100,7 @@ char *takeover_why_unparkable(const json_t *status)
 {
 	const char *why = ju_str(status, "cannot_park", NULL);
 
-	if (!why || !parks(status) || json_array_size(ju_arr(status, "nodes")) < 2)
+	if (!why || !status_nodes_park(status) || json_array_size(ju_arr(status, "nodes")) < 2)
 		return NULL;
 	return xasprintf("%s cannot pause, and reboots when no majority confirms it for %g s: %s.",
 			 ju_str(status, "self", ""), (double)takeover_ms(status) / 1000, why);

@@ -11,6 +11,7 @@
 #include "cmd/cluster/measured_delays.h"
 #include "cmd/common/print.h"
 #include "cmm/timers.h"
+#include "events/status.h"
 
 /* ---- the numbers ---- */
 
@@ -191,9 +192,7 @@ static void print_inequality(const struct cmm_timers *t, bool with_device)
 /* 0: nodes do not park, or the numbers are not those of a cluster. */
 static int64_t second_deadline_ms(const json_t *status)
 {
-	int64_t ms = ju_int(status, "heartbeat_timeout_ms", 0);
-
-	return ms > ju_int(status, "takeover_time_ms", 0) ? ms : 0;
+	return status_nodes_park(status) ? ju_int(status, "heartbeat_timeout_ms", 0) : 0;
 }
 
 static void print_timers_json(const struct cmm_timers *t, const struct span *spans, size_t n, const json_t *status)
