@@ -375,12 +375,13 @@ static void check_takeover(struct change *r, const char *value)
 
 static void check_takeover_level(struct change *r, const json_t *goal)
 {
+	_cleanup_free_ char *what = xasprintf("a takeover_time below %u ms", TAKEOVER_TIME_LEVEL1_MS);
 	struct cmm_votes votes;
+	struct err err = { 0 };
 
 	cmm_votes_read(goal, 0, &votes);
-	if (votes.level < 2 && votes.takeover_ms < TAKEOVER_TIME_LEVEL1_MS)
-		change_refuse(r, SCHA_ERR_STATE, "a takeover_time below %u ms needs level 2, and the cluster is at level 1; "
-			      "upgrade all nodes, then run scversions -c", TAKEOVER_TIME_LEVEL1_MS);
+	if (votes.takeover_ms < TAKEOVER_TIME_LEVEL1_MS && ops_need_level_2(what, goal, &err) < 0)
+		change_refuse(r, SCHA_ERR_STATE, "%s", err.text);
 }
 
 /* Keeps the highest takeover_time ever set: a node that was lost long ago may still have a lease of that length. */

@@ -174,9 +174,8 @@ int set_group_prop(struct rgm *rgm, struct op *op, json_t *data, const char *nam
 		return op_fail(op, SCHA_ERR_PROP, "property %s: the value %s is not supported by this version yet", info->name,
 			       canonical);
 	if (streq(info->name, "Takeover_after") && !streq(canonical, info->dflt) && rgm->ccr &&
-	    streq(infra_cluster(ccr_table(rgm->ccr, "infrastructure"), CLUSTER_LEVEL), "1"))
-		return op_fail(op, SCHA_ERR_STATE, "Takeover_after needs level 2, and the cluster is at level 1; upgrade all nodes, then run "
-			       "scversions -c");
+	    ops_need_level_2(info->name, ccr_table(rgm->ccr, "infrastructure"), &err) < 0)
+		return op_fail(op, SCHA_ERR_STATE, "%s", err.text);
 	if (strieq(name, "Nodelist")) {
 		_cleanup_(strlist_done) struct strlist nodes = { 0 };
 		nodeset seen = 0;

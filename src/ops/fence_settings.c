@@ -6,6 +6,7 @@
 #include "base/fence_agent.h"
 #include "base/infrastructure.h"
 #include "dev/fencing.h"
+#include "ops/ops.h"
 
 #define TIMEOUT_MAX_S 86400
 
@@ -68,11 +69,7 @@ static int check_level(struct fence_tables before, struct fence_tables after, st
 
 	json_object_foreach(level_of(after) < 2 ? (json_t *)after.infrastructure : NULL, key, v)
 		if (differs(before, key, v) && needs_level_2(key))
-			return err_set(err, -EPROTO,
-				       "%s needs level 2, and the cluster is at level 1; upgrade all nodes, "
-				       "then run "
-				       "scversions -c",
-				       strstr(key, "fenc"));
+			return ops_need_level_2(strstr(key, "fenc"), after.infrastructure, err);
 	return 0;
 }
 

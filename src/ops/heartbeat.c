@@ -5,6 +5,7 @@
 #include "base/buf.h"
 #include "base/infrastructure.h"
 #include "cmm/config.h"
+#include "ops/ops.h"
 
 int heartbeat_check(const json_t *table, const char *value, struct err *err)
 {
@@ -13,10 +14,8 @@ int heartbeat_check(const json_t *table, const char *value, struct err *err)
 	int ms;
 
 	cmm_votes_read(table, 0, &votes);
-	if (votes.level < 2)
-		return err_set(err, -EPROTO,
-			       "heartbeat_timeout needs level 2, and the cluster is at level 1; "
-			       "upgrade all nodes, then run scversions -c");
+	if (ops_need_level_2("heartbeat_timeout", table, err) < 0)
+		return -EPROTO;
 	if (cmm_timers_derive(votes.takeover_ms, cmm_has_race(&votes), &timers, err) < 0)
 		return -EINVAL;
 	if (number_parse(value, 1, HEARTBEAT_TIMEOUT_MAX_MS, &ms) >= 0 &&

@@ -22,6 +22,8 @@ enum op_right { OP_OPERATES, OP_CONFIGURES };
 int ops_check(const json_t *request, enum op_right *ret_right, struct err *err);
 /* -EPROTO: the request needs a higher level of the cluster; err has the cure. */
 int ops_need_level(const char *op, uint32_t level, struct err *err);
+/* The same for a feature of level 2.  what: its name, for the message. */
+int ops_need_level_2(const char *what, const json_t *infrastructure, struct err *err);
 /* Does the request change the cluster itself, not the groups that run on it? */
 bool ops_changes_cluster(const char *op);
 /* The message for the president.  to: its node; 0: any.  by: the user who asks.  The caller owns the result. */

@@ -5,16 +5,26 @@
 
 #include "ccr/ccr.h"
 
+static int need_level(const char *what, uint32_t needed, uint32_t level, struct err *err)
+{
+	if (needed <= level)
+		return 0;
+	return err_set(err, -EPROTO,
+		       "%s needs level %u, and the cluster is at level %u; upgrade all nodes, then run "
+		       "scversions -c",
+		       what, needed, level);
+}
+
 int ops_need_level(const char *op, uint32_t level, struct err *err)
 {
 	const struct op_kind *kind = op_kind_find(op);
 
-	if (!kind || kind->level <= level)
-		return 0;
-	return err_set(err, -EPROTO,
-		       "this needs level %u, and the cluster is at level %u; upgrade all nodes, then run "
-		       "scversions -c",
-		       kind->level, level);
+	return kind ? need_level("this", kind->level, level, err) : 0;
+}
+
+int ops_need_level_2(const char *what, const json_t *infrastructure, struct err *err)
+{
+	return need_level(what, 2, infra_cluster_number(infrastructure, CLUSTER_LEVEL), err);
 }
 
 void aim_level_commit(struct change *r, context *c, json_t *goal)
