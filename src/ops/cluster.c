@@ -401,9 +401,10 @@ static void put_highest_takeover(context *c, json_t *goal)
 
 static void check_fencing_policy(struct change *r, const char *value)
 {
-	if (!streq(value, "lease") && !streq(value, "required"))
-		change_refuse(r, SCHA_ERR_INVAL, "fencing_policy is \"lease\" (a lost node is dead when it is fenced or its lease has expired) or "
-		       "\"required\" (only when it is fenced), not \"%s\"", value);
+	struct err err = { 0 };
+
+	if (fence_settings_check_policy(value, &err) < 0)
+		change_refuse(r, SCHA_ERR_INVAL, "%s", err.text);
 }
 
 static void check_fencing_action(struct change *r, const char *value)

@@ -10,6 +10,16 @@
 
 #define TIMEOUT_MAX_S 86400
 
+int fence_settings_check_policy(const char *value, struct err *err)
+{
+	if (streq(value, "lease") || streq(value, "required"))
+		return 0;
+	return err_set(err, -EINVAL,
+		       "fencing_policy is \"lease\" (a lost node is dead when it is fenced or its lease has "
+		       "expired) or \"required\" (only when it is fenced), not \"%.40s\"",
+		       value);
+}
+
 int fence_settings_check_key(const char *key, const char *value, struct err *err)
 {
 	unsigned level, number;

@@ -7,6 +7,7 @@ struct fence_tables {
 	const json_t *infrastructure, *disks;
 };
 
+int fence_settings_check_policy(const char *value, struct err *err);
 /* One property of a node, such as "fence.1.agent".  An empty value is always allowed: it removes the key. */
 int fence_settings_check_key(const char *key, const char *value, struct err *err);
 /* Refuses a change that needs a higher level, or that would leave a node without the fencing that is

@@ -113,8 +113,8 @@ static int check_deadlines(struct change *c)
 	const char *policy = new_value(c, CLUSTER_FENCING_POLICY), *heartbeat = new_value(c, CLUSTER_HEARTBEAT_MS);
 	struct err err = { 0 };
 
-	if (policy && !streq(policy, "lease") && !streq(policy, "required"))
-		return op_fail(c->op, SCHA_ERR_INVAL, "fencing_policy is lease or required, not \"%.40s\"", policy);
+	if (policy && fence_settings_check_policy(policy, &err) < 0)
+		return op_fail(c->op, SCHA_ERR_INVAL, "%s", err.text);
 	if (heartbeat && heartbeat_check(c->after, heartbeat, &err) == -EINVAL)         /* at level 1 the key has no effect */
 		return op_fail(c->op, SCHA_ERR_INVAL, "%s", err.text);
 	return 0;

@@ -175,7 +175,7 @@ def test_a_wrong_file_changes_nothing(whole, case):
 
 
 @pytest.mark.parametrize("command", ["apply", "apply --exact"])
-@pytest.mark.parametrize("key, value, reason", [("fencing_policy", "requierd", "is lease or required"),
+@pytest.mark.parametrize("key, value, reason", [("fencing_policy", "requierd", 'not "requierd"'),
                                                 ("transport_heartbeat_timeout", "500", "is a number of")])
 def test_a_file_gets_the_checks_of_cluster_set(whole, command, key, value, reason):
     before = run(whole, "cluster export --text")
