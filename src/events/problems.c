@@ -449,7 +449,8 @@ static void check_node(struct search *s, const json_t *node)
 		add(s, MOTION, (struct problem) { text(s, "%s is not fenced yet", name),
 						  text(s, "It does not answer, and may still run %s. So no other node takes over yet.",
 						       services),
-						  text(s, "cluster timeline shows each try. If you know that it is off: clnode confirm-off %s",
+						  text(s, "cluster timeline shows each attempt to fence it. If you know that it is off: "
+						       "clnode confirm-off %s",
 						       name), .node = name });
 	} else {
 		add(s, MOTION, (struct problem) { text(s, "%s does not answer", name),
