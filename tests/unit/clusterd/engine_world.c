@@ -20,6 +20,8 @@ static const char rtr[] =
 
 static bool hears(uint32_t id, uint32_t other)
 {
+	if (id != other && (w.unheard & (node_bit(id) | node_bit(other))))
+		return false;
 	return id <= NODES && other <= NODES && w.engine[id] && w.engine[other] && !w.panic[id][0] && !w.panic[other][0];
 }
 
@@ -87,9 +89,10 @@ void take(uint32_t id, struct engine_update *update)
 	json_t *v, *result;
 	size_t i;
 
-	if (!u.panic[0] && !u.stop[0])
+	if (!u.panic[0] && !u.rejoin[0] && !u.stop[0])
 		engine_check(w.engine[id], true);
-	if (u.panic[0]) {
+	if (u.panic[0] || u.rejoin[0]) {
+		w.rejoined |= u.rejoin[0] ? node_bit(id) : 0;
 		(void)snprintf(w.panic[id], sizeof w.panic[id], "%s", u.panic);
 		engine_update_done(&u);
 		return;
@@ -128,7 +131,7 @@ void deliver(uint32_t id, uint32_t from, json_t *m)
 {
 	struct engine_update u;
 
-	if (!w.engine[id] || w.panic[id][0])
+	if (!w.engine[id] || w.panic[id][0] || nodeset_has(w.rejoined, id))
 		return;
 	if (w.keep && streq(w.keep, ju_str(m, "t", "")))
 		json_array_append(w.kept, m);
@@ -230,6 +233,11 @@ static json_t *infrastructure(void)
 		infra_set_cluster(table, CLUSTER_LEVEL, "2");
 		infra_set_cluster(table, CLUSTER_FENCING_POLICY, w.policy);
 	}
+	if (w.heartbeat_ms) {
+		_cleanup_free_ char *ms = xasprintf("%u", w.heartbeat_ms);
+
+		infra_set_cluster(table, CLUSTER_HEARTBEAT_MS, ms);
+	}
 	for (unsigned id = 1; id <= w.nodes; id++) {
 		_cleanup_free_ char *name = xasprintf("n%u", id);
 
@@ -268,9 +276,7 @@ static void make_disks(void)
 	}
 }
 
-void world_with_a_disk(unsigned nodes) { world_with_a_policy(nodes, NULL); }
-
-void world_with_a_policy(unsigned nodes, const char *policy)
+static void form_with_a_disk(unsigned nodes, const char *policy, unsigned heartbeat_ms)
 {
 	nodeset all = ((nodeset)1 << nodes) - 1;
 
@@ -281,6 +287,7 @@ void world_with_a_policy(unsigned nodes, const char *policy)
 	w.nodes = nodes;
 	w.shared_disk = true;
 	w.policy = policy;
+	w.heartbeat_ms = heartbeat_ms;
 	make_disks();
 	FOR_EACH_NODE(id, all)
 		boot(id);
@@ -288,6 +295,10 @@ void world_with_a_policy(unsigned nodes, const char *policy)
 	run_for(6000);
 	assert_int_equal(w.keys, all);
 }
+
+void world_with_a_disk(unsigned nodes) { form_with_a_disk(nodes, NULL, 0); }
+void world_with_a_policy(unsigned nodes, const char *policy) { form_with_a_disk(nodes, policy, 0); }
+void world_that_parks(unsigned heartbeat_ms) { form_with_a_disk(3, "lease", heartbeat_ms); }
 
 void make_world(const char *votes_of_3, nodeset newer)
 {

@@ -5,7 +5,7 @@
 #include "unit_wire.h"
 
 enum { NODES = 5 };
-#define FOR_EACH_UP(id) for (uint32_t id = 1; id <= NODES; id++) if (w.engine[id] && !w.panic[id][0])
+#define FOR_EACH_UP(id) for (uint32_t id = 1; id <= NODES; id++) if (w.engine[id] && !w.panic[id][0] && !nodeset_has(w.rejoined, id))
 #define N12 (node_bit(1) | node_bit(2))
 #define ALL (node_bit(1) | node_bit(2) | node_bit(3))
 
@@ -27,6 +27,9 @@ extern struct engine_world {
 	unsigned nodes;                 /* number of configured nodes */
 	bool     shared_disk;           /* all nodes share the disk d1 */
 	const char *policy;             /* fencing_policy, at level 2; NULL: level 1 */
+	unsigned heartbeat_ms;          /* heartbeat_timeout; 0: nodes do not park */
+	nodeset  unheard;               /* beats from and to these nodes are lost */
+	nodeset  rejoined;              /* nodes that have ended their incarnation without a panic */
 	nodeset  keys;                  /* nodes whose keys are on that disk */
 	nodeset  held;                  /* nodes whose disk requests do not end; they wait in held_work */
 	json_t  *held_work[NODES + 1];  /* disk requests of the held nodes */
@@ -60,6 +63,7 @@ int  world_done(void **state);
 /* All `nodes` are members and share a disk. */
 void world_with_a_disk(unsigned nodes);
 void world_with_a_policy(unsigned nodes, const char *policy);
+void world_that_parks(unsigned heartbeat_ms);   /* three nodes */
 
 void request(uint32_t id, json_t *request /* taken */);
 const char *ask(json_t *question /* taken */);  /* the text of the answer */

@@ -18,3 +18,5 @@ test('epoch-file', executable('test_epoch_file', 'test_epoch_file.c', '../../../
   dependencies: [base_dep, cmocka]), suite: ['unit', 'clusterd'])
 test('upgrade', executable('test_upgrade', ['test_upgrade.c', 'engine_world.c', '../core/unit_wire.c'], include_directories: [inc, include_directories('../core')], dependencies: [engine_dep, cmocka]),
   suite: ['unit', 'clusterd'])
+test('parking', executable('test_parking', ['test_parking.c', 'engine_world.c', '../core/unit_wire.c'], include_directories: [inc, include_directories('../core')], dependencies: [engine_dep, cmocka]),
+  suite: ['unit', 'clusterd'])

@@ -140,6 +140,35 @@ static void test_left_and_came_back_before_a_cold_start(void **state)
 	assert_int_equal(seen_by(1)->lost, N(3));
 }
 
+/* Node 2 has stored an epoch with node 3, which may have come into force on node 3 alone.  The record of
+ * node 1 has a higher number, but belongs to an abandoned proposal. */
+static void test_the_highest_record_is_not_enough(void **state)
+{
+	(void)state;
+	cluster_with_agents(2, true);
+	step(3, (struct cmm_event){ .type = CMM_EV_LEAVE });
+	run();
+	lose(3, N(1, 2));
+	w.node[2].epoch += 1;
+	w.node[2].clean &= ~N(3);
+	w.node[1].epoch += 2;
+	boot_together(N(1, 2));
+	assert_int_equal(seen_by(1)->lost, N(3));
+}
+
+/* It no longer takes the shared disks, so it cannot know when a lost node has stopped writing. */
+static void test_a_leaving_president_declares_no_death(void **state)
+{
+	(void)state;
+	cluster_with_agents(2, false);
+	power_off(3);
+	view(N(1, 2));
+	run();
+	step(1, (struct cmm_event){ .type = CMM_EV_LEAVE });
+	run_for(3 * (uint64_t)LEASE);
+	assert_int_equal(count_sent(1, "dead"), 0);
+}
+
 static void test_old_record_does_not_count(void **state)
 {
 	(void)state;
@@ -218,6 +247,8 @@ int main(void)
 		T(test_next_president_goes_on),
 		T(test_left_in_order_before_a_cold_start),
 		T(test_left_and_came_back_before_a_cold_start),
+		T(test_the_highest_record_is_not_enough),
+		T(test_a_leaving_president_declares_no_death),
 		T(test_old_record_does_not_count),
 		T(test_cold_start_waits_for_a_slow_machine),
 		T(test_confirmed),
