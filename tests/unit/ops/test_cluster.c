@@ -995,6 +995,19 @@ static void test_status_of_a_disk(void **state)
 	assert_disk("Unmonitored: n1 Unmonitored n2 Unmonitored n3 Unmonitored; nofencing; keys");
 }
 
+/* Only the cmm puts a key on a quorum disk.  Otherwise the loser of a split would get its key back. */
+static void test_fencing_puts_no_key_on_a_quorum_disk(void **state)
+{
+	(void)state;
+	world(3);
+	ask_each_line(DA("d", "") "\n{\"op\":\"quorum_add\",\"name\":\"d\",\"type\":\"scsi3\",\"props\":{\"path\":\"/dev/did/rdsk/d\"}}");
+	run_for(3000);
+	assert_int_equal(w.keys[0], first_nodes(3));
+	w.keys[0] = first_nodes(2);
+	run_for(10000);
+	assert_int_equal(w.keys[0], first_nodes(2));
+}
+
 /* ---- device ids ---- */
 
 /* "sdb=naa.6001405aaaaaaaaa sdc=serial.x" */
@@ -1183,6 +1196,7 @@ int main(void)
 		cmocka_unit_test_teardown(test_half_done_removal_goes_on, world_done),
 		cmocka_unit_test_teardown(test_node_with_a_pending_request_crashes, world_done),
 		cmocka_unit_test_teardown(test_status_of_a_disk, world_done),
+		cmocka_unit_test_teardown(test_fencing_puts_no_key_on_a_quorum_disk, world_done),
 		cmocka_unit_test_teardown(test_device_ids, world_done),
 		cmocka_unit_test_teardown(test_populate_goes_on_without_a_silent_node, world_done),
 		cmocka_unit_test_teardown(test_topologies, world_done),
