@@ -4,6 +4,7 @@ import pytest
 from conftest import do
 
 AGENT = "/opt/cluster/lib/fence/fence_clusterlab"
+EXIT_PROPERTY = 38
 
 
 @pytest.fixture(scope="module")
@@ -42,6 +43,15 @@ def test_the_plug_of_another_machine(cluster):
     assert "the device may control another machine" in done.stderr
     do(cluster, "clnode set -p fence.1.plug= node3")
     assert agent(cluster, "plug=client1", "action=on").returncode == 0
+
+
+def test_a_new_agent_must_take_the_stored_options(cluster):
+    do(cluster, "clnode set -p fence.2.agent=fence_elsewhere -p fence.2.colour=red node3")
+    refusal = do(cluster, "clnode set -p fence.2.agent=fence_clusterlab node3", EXIT_PROPERTY)
+    assert "fence_clusterlab has no parameter colour" in refusal
+    assert "fence_elsewhere" in do(cluster, "clnode show node3")
+    do(cluster, "clnode set -p fence.2.agent=fence_clusterlab -p fence.2.colour= node3")
+    do(cluster, "clnode set -p fence.2.agent= node3")
 
 
 @pytest.mark.parametrize("lines, words", [(["action=off"], "plug is missing"),

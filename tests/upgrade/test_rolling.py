@@ -61,6 +61,8 @@ def test_there_and_back_and_there_again(start, capsys):
     step("mixed crash", "node1", crash)
     cluster.do("node3", "clrs set -p Retry_count=7 web")
     cluster.do("node1", "clrg set -p RG_description=mixed db-rg")
+    refusal = cluster.cmd("node1", "cluster", "set", "-p", "takeover_time=220")
+    assert refusal.returncode and "320" in refusal.stderr      # the old release could not read the table
     step("upgrade", "node3", replace, "new")
     assert cluster.do("node2", "scversions") == "Upgrade commit is needed.\n"
 
@@ -73,6 +75,7 @@ def test_there_and_back_and_there_again(start, capsys):
         step("upgrade", node, replace, "new")
     gaps["upgrade"].append(load.gaps_of(lambda: cluster.do("node3", "scversions -c")))
     assert json.loads(cluster.do("node1", "scversions --json"))["level"] == 2
+    cluster.do("node1", "cluster set -p takeover_time=220")
     step("mixed crash", "node3", crash)
     written = load.check_nothing_lost()
 
