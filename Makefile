@@ -29,7 +29,7 @@ stage: build
 
 # Three simulated machines keep a web server available.  KEEP=1 leaves them running; LOG=1 shows how long each step took.
 demo: stage
-	@$(PYTHON) $(BUILD)/lab/demo.py $(STAGE) $(if $(KEEP),--keep) $(if $(LOG),--log)
+	@$(PYTHON) $(BUILD)/tools/lab/demo.py $(STAGE) $(if $(KEEP),--keep) $(if $(LOG),--log)
 
 # Formatters and linters, for the files that are newer than release 0.1.0.
 lint: build

@@ -28,18 +28,31 @@ libcmap = dependency('libcmap')
 nl3 = dependency('libnl-3.0')
 nl_route = dependency('libnl-route-3.0')
 libbpf = dependency('libbpf')
+gnutls = dependency('gnutls')
 cmocka = dependency('cmocka')
 
 inc = include_directories('include', 'src')
+embed_text = files('src/base/embed-text')
 public_inc = include_directories('include')          # for agents
 sc_dir = prefix / 'lib/sc'
 rtreg_dir = prefix / 'lib/rgm/rtreg'
 types_dir = prefix / 'lib/rgm/types'
 
-# An area may only use areas above it in this list (docs/architecture.md).
-foreach area : ['base', 'fence', 'mount', 'lease', 'mesh', 'gate', 'failfastd', 'pmfd', 'bus', 'cmm', 'ccr', 'dev', 'rgm', 'ops', 'net', 'pnm', 'devd', 'events', 'clusterd', 'quorum', 'hads', 'lib', 'dsdl', 'foreign', 'pacemaker', 'cfs', 'container', 'cmd', 'agentcheck', 'web']
-  subdir('src' / area)
+# The layers: a folder may include only from those before it.  tests/tidy/tidy.py checks that.
+layers = [
+  'base',
+  'core/lease', 'core/mesh', 'core/cmm', 'core/ccr', 'core/dev', 'core/rgm', 'core/ops',
+  'storage/mount', 'storage/devd', 'storage/cfs',
+  'network/gate', 'network/net', 'network/pnm',
+  'api/hads', 'api/lib', 'api/dsdl',
+  'compat/foreign', 'compat/pacemaker',
+  'observe/events', 'observe/web',
+  'node/fence', 'node/bus', 'node/quorum', 'node/container', 'node/failfastd', 'node/pmfd', 'node/clusterd',
+  'cmd',
+]
+foreach layer : layers
+  subdir('src' / layer)
 endforeach
-foreach dir : ['include', 'types', 'lab', 'builder', 'tests', 'bench', 'docs', 'packaging']
+foreach dir : ['include', 'types', 'tools/agentcheck', 'tools/lab', 'tools/builder', 'tests', 'bench', 'docs', 'packaging']
   subdir(dir)
 endforeach

@@ -12,7 +12,7 @@ import subprocess
 import sys
 
 SOURCE = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-sys.path.insert(0, os.path.join(SOURCE, os.environ.get("BUILD", "build"), "lab"))
+sys.path.insert(0, os.path.join(SOURCE, os.environ.get("BUILD", "build"), "tools/lab"))
 
 from clusterlab_lib import Lab
 from cluster_lab import Cluster

@@ -17,7 +17,7 @@ import sys
 import time
 
 SOURCE = pathlib.Path(__file__).resolve().parents[1]
-sys.path[:0] = [str(SOURCE / os.environ.get("BUILD", "build") / "lab"), str(SOURCE / "tests/web")]
+sys.path[:0] = [str(SOURCE / os.environ.get("BUILD", "build") / "tools/lab"), str(SOURCE / "tests/web")]
 
 import harbour
 from browser import Browser

@@ -53,7 +53,7 @@ class Pmfd:
         self.folder, self.ear = folder, ear
         env = {**ear.env, "PARHELION_ROOT": str(folder), "PARHELION_NO_FAILFAST": "1"}
         with open(folder / "log", "wb") as log:
-            self.process = subprocess.Popen([BUILD / "src/pmfd/pmfd"], env=env, stderr=log)
+            self.process = subprocess.Popen([BUILD / "src/node/pmfd/pmfd"], env=env, stderr=log)
         self.socket = folder / "run/cluster/pmfd.sock"
         while not self.socket.exists():
             time.sleep(0.01)

@@ -10,7 +10,7 @@
 
 #include "base/buf.h"
 #include "base/json.h"
-#include "clusterd/engine.h"
+#include "node/clusterd/engine.h"
 
 enum { NODES_MAX = 16, STEP_MS = 10, AT_ONCE = 200 };  /* AT_ONCE: number of parallel requests */
 

@@ -16,8 +16,8 @@
 #include <stdio.h>
 
 #include "base/buf.h"
-#include "lib/optag.h"
-#include "rgm/rt.h"
+#include "api/lib/optag.h"
+#include "core/rgm/rt.h"
 
 static const char *const object_names[] = {
 	[OPTAG_CLUSTER] = "cluster", [OPTAG_RESOURCE] = "resource", [OPTAG_GROUP] = "group", [OPTAG_TYPE] = "type", NULL

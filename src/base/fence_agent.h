@@ -1,4 +1,4 @@
-/* The fence devices of a node, as the infrastructure table names them.  Pure; src/fence runs their agents.
+/* The fence devices of a node, as the infrastructure table names them.  Pure; src/node/fence runs their agents.
  *
  *   fence.LEVEL.agent, fence.LEVEL.NAME            the first device of a level
  *   fence.LEVEL.N.agent, fence.LEVEL.N.NAME        further ones, from N = 2: a second power supply */

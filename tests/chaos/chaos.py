@@ -25,7 +25,7 @@ import time
 
 sys.dont_write_bytecode = True
 BUILD = pathlib.Path(sys.argv[1] if len(sys.argv) > 1 else "build").resolve()
-sys.path.insert(0, str(BUILD / "lab"))
+sys.path.insert(0, str(BUILD / "tools/lab"))
 
 import attacks
 import health

@@ -66,7 +66,7 @@ class Model:
 
     @staticmethod
     def rename(a, b):
-        """Like mv(1), which looks at both names first.  See the limits in src/cfs/README.md."""
+        """Like mv(1), which looks at both names first.  See the limits in src/storage/cfs/README.md."""
         return os.path.lexists(a), os.path.lexists(b), os.rename(a, b)
 
     @staticmethod

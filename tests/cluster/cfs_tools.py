@@ -128,7 +128,7 @@ class FileSystem:
 
     def add_node(self, node):
         self.path(node).mkdir(exist_ok=True)
-        self.node[node] = self.daemons[node] if self.daemons else Daemon(self.build / 'src/cfs/cfsd', self.folder / 'root', self.log)
+        self.node[node] = self.daemons[node] if self.daemons else Daemon(self.build / 'src/storage/cfs/cfsd', self.folder / 'root', self.log)
         self.node[node].say(op='mount', name=self.name, self=node, path=str(self.path(node)), options=self.options)
 
     def tell_server(self, node):
@@ -136,7 +136,7 @@ class FileSystem:
 
     def serve(self):
         self.epoch += 1
-        self.server = Daemon(self.build / 'src/cfs/cfs_serve', self.folder / 'root', self.log)
+        self.server = Daemon(self.build / 'src/storage/cfs/cfs_serve', self.folder / 'root', self.log)
         self.server.say(op='serve', name=self.name, epoch=self.epoch, self=1, device=self.device, fstype=self.fstype, options=self.options,
                         directory=str(self.folder / 'disk'), members=self.members, address='127.0.0.1', port=0)
         self.port = self.server.wait_for('listening')['port']

@@ -8,7 +8,7 @@ import pytest
 
 SOURCE = pathlib.Path(__file__).resolve().parents[2]
 BUILD = SOURCE / os.environ.get("BUILD", "build")      # an absolute $BUILD is not changed
-LAB_DIR = BUILD / "lab"
+LAB_DIR = BUILD / "tools/lab"
 
 sys.path.insert(0, str(LAB_DIR))
 sys.dont_write_bytecode = True
@@ -60,7 +60,7 @@ def make_cluster(lab_name):
 
 @pytest.fixture(scope="module")
 def manager(lab_name):
-    """Three nodes that run the manager, with a user for each role (lab/manager_lab.py)."""
+    """Three nodes that run the manager, with a user for each role (tools/lab/manager_lab.py)."""
     from cluster_lab import Cluster
     from clusterlab_lib import Lab
     from manager_lab import Manager

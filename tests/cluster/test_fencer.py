@@ -9,7 +9,7 @@ import pytest
 
 from conftest import BUILD
 
-FENCER = BUILD / "src/fence/fencer"
+FENCER = BUILD / "src/node/fence/fencer"
 REAL = [pytest.mark.long,
         pytest.mark.skipif(not os.path.exists("/usr/sbin/fence_dummy"),
                            reason="needs packaging/long-packages")]

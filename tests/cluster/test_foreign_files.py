@@ -69,6 +69,6 @@ def test_files_of_a_node(make_cluster):
 def test_state_of_the_quorum_server(tmp_path):
     recorded = next(SOURCE.glob("tests/releases/4e63efa/disks/client1/var/scqsd/*"))
     (tmp_path / recorded.name).write_text(json.dumps({**json.loads(recorded.read_text()), "version": 2}))
-    done = subprocess.run(["unshare", "--net", BUILD / "src/quorum/scqsd", "--plain", "-d", tmp_path],
+    done = subprocess.run(["unshare", "--net", BUILD / "src/node/quorum/scqsd", "--plain", "-d", tmp_path],
                           capture_output=True, text=True, timeout=30)
     assert done.returncode == 1 and "a newer release has written it" in done.stderr

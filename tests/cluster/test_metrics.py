@@ -8,8 +8,8 @@ import pytest
 
 from conftest import SOURCE
 
-RULES = SOURCE / "src/events/monitoring/prometheus-rules.yml"
-DASHBOARD = SOURCE / "src/events/monitoring/grafana-dashboard.json"
+RULES = SOURCE / "src/observe/events/monitoring/prometheus-rules.yml"
+DASHBOARD = SOURCE / "src/observe/events/monitoring/grafana-dashboard.json"
 
 # alert, metric, its value in each minute while all is well, and with the fault
 FAULTS = [
@@ -40,7 +40,7 @@ def used_metrics():
 
 
 def test_rules_and_dashboard_use_metrics_that_exist():
-    source = (SOURCE / "src/events/metrics.c").read_text()
+    source = (SOURCE / "src/observe/events/metrics.c").read_text()
     names = re.findall(r'"parhelion_(\w+)"', source)
     buckets = [name + "_bucket" for name in re.findall(r'"parhelion_(\w+)".*"histogram"', source)]
     assert used_metrics() and used_metrics() <= {"parhelion_" + name for name in names + buckets}

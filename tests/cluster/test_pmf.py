@@ -109,7 +109,7 @@ class Node:
 
     def daemon(self, name, sock):
         log = open(self.root / f"{name}.log", "ab")
-        process = subprocess.Popen([BUILD / f"src/{name}/{name}"], env=self.env, stderr=log, stdout=log)
+        process = subprocess.Popen([BUILD / f"src/node/{name}/{name}"], env=self.env, stderr=log, stdout=log)
         probe = Client if name == "pmfd" else Failfast
         def up():
             try:
@@ -232,7 +232,7 @@ def test_sysrq(tmp_path):
 
 def test_sysrq_that_is_not_there(tmp_path):
     env = {**os.environ, "PARHELION_ROOT": str(tmp_path), "PARHELION_PANIC": "sysrq"}
-    done = subprocess.run([BUILD / "src/failfastd/failfastd"], env=env, capture_output=True, text=True, timeout=10, check=False)
+    done = subprocess.run([BUILD / "src/node/failfastd/failfastd"], env=env, capture_output=True, text=True, timeout=10, check=False)
     assert done.returncode == 1 and "sysrq-trigger: No such file or directory" in done.stderr
 
 
@@ -295,7 +295,7 @@ def test_watchdog_bites_when_failfastd_hangs_or_ends_the_node(watched):
 
 def test_watchdog_that_is_not_there(tmp_path):
     env = {**os.environ, "PARHELION_ROOT": str(tmp_path), "PARHELION_PANIC": "log"}
-    done = subprocess.run([BUILD / "src/failfastd/failfastd", "--watchdog", str(tmp_path / "none")], env=env, capture_output=True,
+    done = subprocess.run([BUILD / "src/node/failfastd/failfastd", "--watchdog", str(tmp_path / "none")], env=env, capture_output=True,
                           text=True, timeout=10, check=False)
     assert done.returncode == 1 and "cannot open the watchdog" in done.stderr
 
@@ -319,7 +319,7 @@ def test_others_are_refused(bare):
 
 def test_pmfd_needs_failfastd(tmp_path):
     env = {**os.environ, "PARHELION_ROOT": str(tmp_path)}
-    assert subprocess.run([BUILD / "src/pmfd/pmfd"], env=env, stderr=subprocess.DEVNULL, timeout=10,
+    assert subprocess.run([BUILD / "src/node/pmfd/pmfd"], env=env, stderr=subprocess.DEVNULL, timeout=10,
                           check=False).returncode == 1
 
 
@@ -855,7 +855,7 @@ def test_state_that_cannot_be_read(bare):
     for text, reason in (("", "is damaged"), ("{}", "is damaged"), (json.dumps(state)[:40], "is damaged"),
                          (json.dumps({**state, "version": 2}), "has version 2")):
         file.write_text(text)
-        done = subprocess.run([BUILD / "src/pmfd/pmfd"], env=bare.env, capture_output=True, text=True, timeout=20)
+        done = subprocess.run([BUILD / "src/node/pmfd/pmfd"], env=bare.env, capture_output=True, text=True, timeout=20)
         assert done.returncode == 1 and reason in done.stderr and file.name in done.stderr and file.read_text() == text
     file.write_text(json.dumps(state))
     file.with_name("0" * 16 + ".json").write_text("damaged, and no supervisor")

@@ -13,8 +13,8 @@
 #include <stdio.h>
 #include <cmocka.h>
 
-#include "lib/optag.h"
-#include "rgm/rt.h"
+#include "api/lib/optag.h"
+#include "core/rgm/rt.h"
 #include "rgm_world.h"
 #include "scha_err.h"
 

@@ -2,7 +2,7 @@
 import pathlib
 import re
 
-PAGE = pathlib.Path(__file__).resolve().parents[2] / "src/web/page"
+PAGE = pathlib.Path(__file__).resolve().parents[2] / "src/observe/web/page"
 OWN_MODULES = [path for path in PAGE.rglob("*.js") if path.parent.name != "vendor"]
 FIRST_VIEW_MAX = 200_000        # bytes, even without compression
 

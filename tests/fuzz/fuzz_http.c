@@ -1,7 +1,7 @@
 /* libFuzzer target: any input as the bytes of a connection to the manager, after TLS.  They pass through libmicrohttpd and the code of
  * webd-http.  This file plays webd, and allows every request. */
-#include "web/http/http.h"
-#include "web/root/sessions.h"
+#include "observe/web/http/http.h"
+#include "observe/web/root/sessions.h"
 
 #define PIECES     3            /* the input arrives in pieces */
 #define ROUNDS     6            /* of the server after each piece */

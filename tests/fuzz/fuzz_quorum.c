@@ -1,9 +1,9 @@
 /* libFuzzer target: the parsers of quorumd, of the quorum server, its files and its client, and of the blocks of a quorum disk must handle any
  * input.  The first byte of the input selects the parser. */
 #include "base/json.h"
-#include "quorum/block.h"
-#include "quorum/qs_message.h"
-#include "quorum/request.h"
+#include "node/quorum/block.h"
+#include "node/quorum/qs_message.h"
+#include "node/quorum/request.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -1,7 +1,7 @@
 /* libFuzzer target: the RTR parser must handle any input.  An accepted file must stay the same when it is printed and parsed again. */
 #include <stdio.h>
 
-#include "rgm/rt.h"
+#include "core/rgm/rt.h"
 #include "../unit/rgm/rt_equal.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

@@ -21,12 +21,12 @@ if get_option('fuzz')
   # Compiled from the sources, because the parser itself must be instrumented.
   fuzz_args = ['-fsanitize=fuzzer,address,undefined', '-fno-sanitize-recover=all']
   executable('fuzz_rtr', 'fuzz_rtr.c',
-    files('../../src/rgm/props.c', '../../src/rgm/rt.c', '../../src/rgm/rtr.c', '../../src/rgm/rtr_lex.c',
-          '../../src/rgm/rtr_prop.c'),
+    files('../../src/core/rgm/props.c', '../../src/core/rgm/rt.c', '../../src/core/rgm/rtr.c', '../../src/core/rgm/rtr_lex.c',
+          '../../src/core/rgm/rtr_prop.c'),
     c_args: fuzz_args, link_args: fuzz_args, include_directories: inc, dependencies: [base_dep])
   executable('fuzz_quorum', 'fuzz_quorum.c',
-    files('../../src/quorum/block.c', '../../src/quorum/device.c', '../../src/quorum/qs_message.c',
-          '../../src/quorum/qs_state.c', '../../src/quorum/request.c'),
+    files('../../src/node/quorum/block.c', '../../src/node/quorum/device.c', '../../src/node/quorum/qs_message.c',
+          '../../src/node/quorum/qs_state.c', '../../src/node/quorum/request.c'),
     c_args: fuzz_args, link_args: fuzz_args, include_directories: inc, dependencies: [quorum_devices_dep])
   executable('fuzz_config', 'fuzz_config.c', files('../../src/cmd/config/config_text.c'),
     c_args: fuzz_args, link_args: fuzz_args, include_directories: inc, dependencies: [base_dep])

@@ -65,7 +65,7 @@ def linters(file: str, kind: str | None, build: Path) -> list[list[str]]:
 def run(check: Check, root: Path) -> str | None:
     """Returns the findings, or None if the file is good."""
     # A Node.js that is not Debian's does not find Debian's modules by itself.
-    env = {**os.environ, "NODE_PATH": "/usr/share/nodejs:/usr/lib/nodejs", "MYPYPATH": "lab"}
+    env = {**os.environ, "NODE_PATH": "/usr/share/nodejs:/usr/lib/nodejs", "MYPYPATH": "tools/lab"}
     done = subprocess.run([*check.command, f"./{check.file}"], cwd=root, env=env, stdout=subprocess.PIPE,
                           stderr=subprocess.STDOUT, text=True, errors="replace", check=False)
     return done.stdout if done.returncode else None

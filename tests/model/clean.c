@@ -1,6 +1,6 @@
 /* clean-model: searches all runs of a small cluster for an epoch that calls a node clean which still acts.
  *
- * The rule is in src/cmm/clean.c.  There is no time here: as in a paused machine, a node acts until it
+ * The rule is in src/core/cmm/clean.c.  There is no time here: as in a paused machine, a node acts until it
  * leaves or is fenced.  A node that crashes just makes no more steps.  Unlike in lease-model, two proposals
  * may have the same number, and an abandoned one may have the highest. */
 #include <stdio.h>

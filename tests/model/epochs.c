@@ -53,7 +53,7 @@ static void level_messages(const struct model *m, struct state *s, set ring)
 				activate(m, s, i);
 }
 
-/* Rule 5, as in src/cmm/meet.c: which ready nodes of a new ring continue. */
+/* Rule 5, as in src/core/cmm/meet.c: which ready nodes of a new ring continue. */
 struct meeting {
 	uint8_t newest;                 /* newest epoch of a ready node */
 	set     members;                /* members of that epoch */

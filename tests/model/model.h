@@ -87,7 +87,7 @@ struct state {
 	set     outvoted;               /* nodes that just had to end, although the others have no majority without them */
 };
 
-/* Parts of the protocol that can be switched off.  The names begin with the number of the rule in src/lease/README.md. */
+/* Parts of the protocol that can be switched off.  The names begin with the number of the rule in src/core/lease/README.md. */
 enum rule {
 	RULE_LIFE, RULE_IN_FORCE, RULE_RESUME, RULE_STOPPED, RULE_TIME_LEFT, RULE_MISSED, RULE_TAKE_OVER, RULE_JOINED, RULE_START, RULE_VOTES,
 	RULE_VOTES_OUTSIDE, RULE_KEY, RULE_KEY_OUTSIDE, RULE_KEY_SINCE, RULE_OWN_SINCE, RULE_PAUSE, RULE_PARKED_COUNT, RULE_GRACE,

@@ -149,7 +149,7 @@ class Build:
 # ---- killing ----
 
 def unit_verdict(build, mutant, folder):
-    for name in build.tests[mutant.file.split('/')[1]]:
+    for name in build.tests[mutant.file.split('/')[2]]:
         program = build.program(name, folder)
         try:
             done = subprocess.run([program], cwd=ROOT, check=False, capture_output=True, timeout=UNIT_SECONDS)
@@ -170,7 +170,7 @@ def check_baseline(build):
 
 
 def sim_verdict(build, mutant, folder, args):
-    program = build.program(SIMS.get(mutant.file.split('/')[1], SIM), folder)
+    program = build.program(SIMS.get(mutant.file.split('/')[2], SIM), folder)
     command = ['timeout', '-k', '5', str(args.seconds + 30), program, '-j', '1', '-1', '-n', str(args.seeds), '-w', str(args.seconds)]
     done = subprocess.run([str(w) for w in command], cwd=folder, check=False, capture_output=True)
     for line in done.stdout.decode(errors='replace').splitlines():
@@ -236,7 +236,7 @@ def main():
         sys.exit('no such mutant: ' + ', '.join(sorted(set(args.names) - {m.name for m in mutants})))
     mutants = [m for m in mutants if not args.names or m.name in args.names]
     args.build.mkdir(parents=True, exist_ok=True)
-    build = Build(args.build, {m.file.split('/')[1] for m in mutants})
+    build = Build(args.build, {m.file.split('/')[2] for m in mutants})
     if not args.sim_only:
         check_baseline(build)
     with ThreadPoolExecutor(args.jobs) as pool:

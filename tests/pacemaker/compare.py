@@ -21,7 +21,7 @@ import xml.etree.ElementTree as ET
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE.parent.parent / os.environ.get("BUILD", "build") / "lab"))
+sys.path.insert(0, str(HERE.parent.parent / os.environ.get("BUILD", "build") / "tools/lab"))
 from cluster_lab import Cluster
 from clusterlab_lib import Lab
 

@@ -156,9 +156,9 @@ def varlink(tree, _prefix):
 
 
 def routes(tree, _prefix):
-    table = tree / "src/web/routes.c"
-    text = table.read_text() if table.exists() else ""
-    api = re.search(r'#define WEB_API\s+"(.*?)"', (tree / "src/web/web.h").read_text())[1] if text else ""
+    table = next(tree.glob("src/**/web/routes.c"), None)
+    text = table.read_text() if table else ""
+    api = re.search(r'#define WEB_API\s+"(.*?)"', table.with_name("web.h").read_text())[1] if text else ""
     for method, below, path, role in re.findall(r'\{ "([A-Z]+)",\s+(WEB_API )?"(.*?)",\s+ROLE_(\w+)', text):
         yield f"{method} {api * bool(below)}{path} {role.lower()}"
     for path in re.findall(r'QUERY\("(.*?)"', text):

@@ -17,7 +17,7 @@ import interface
 import rich
 
 HERE = pathlib.Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE.parents[1] / os.environ.get("BUILD", "build") / "lab"))
+sys.path.insert(0, str(HERE.parents[1] / os.environ.get("BUILD", "build") / "tools/lab"))
 
 from cluster_lab import Cluster  # noqa: E402
 from clusterlab_lib import Lab  # noqa: E402

@@ -11,8 +11,8 @@
 #include "base/infrastructure.h"
 #include "base/json.h"
 #include "base/buf.h"
-#include "ops/simulation.h"
-#include "rgm/rgm.h"
+#include "core/ops/simulation.h"
+#include "core/rgm/rgm.h"
 #include "scha_err.h"
 
 #define METHOD_MS   1000        /* duration of a method, unless the scenario sets another one */

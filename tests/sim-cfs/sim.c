@@ -3,7 +3,7 @@
  *   sim-cfs [-n SEEDS] [-s FIRST] [-j JOBS] [-w SECONDS] [-1] [-v]     every seed is one run; a failure prints the command that repeats it.
  *                                                                      -w: start no new seed after this time; -1: stop at the first failure
  *
- * Real: the code of src/cfs that decides.  Simulated: programs, kernels, network, disk, membership.  See README.md. */
+ * Real: the code of src/storage/cfs that decides.  Simulated: programs, kernels, network, disk, membership.  See README.md. */
 #include <getopt.h>
 #include <signal.h>
 #include <sys/mman.h>

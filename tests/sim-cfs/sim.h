@@ -2,9 +2,9 @@
 #pragma once
 #include <stdio.h>
 
-#include "cfs/inflight.h"
-#include "cfs/server.h"
-#include "cfs/stream.h"
+#include "storage/cfs/inflight.h"
+#include "storage/cfs/server.h"
+#include "storage/cfs/stream.h"
 
 enum {
 	NODES_MAX = 4, PROCESSES = 2,   /* per node */

@@ -1,7 +1,7 @@
 /* Invariants checked after every event, and the final checks once the faults have stopped. */
-#include "dev/disktable.h"
+#include "core/dev/disktable.h"
 #include "sim.h"
-#include "rgm/model.h"
+#include "core/rgm/model.h"
 
 #include <stdarg.h>
 

@@ -1,7 +1,7 @@
 /* Containers, in one seed of eight.  node1 has two, node2 has one.  The group "z" can run in them and on node2; "z-app" runs inside, and needs
  * "z-disk", which has Global_zone.  Containers start and end at any time.  The checks use the real state, not the state that the engines know. */
 #include "base/infrastructure.h"
-#include "rgm/model.h"
+#include "core/rgm/model.h"
 #include "sim.h"
 
 static const struct { uint32_t machine; const char *name, *node; } places[PLACES] = {

@@ -2,7 +2,7 @@
  * u1 has AffinityOn=FALSE, and the disks fail back or have no preference.
  *
  * node.c runs their methods like all others, so check_running() finds disks that two nodes have at once. */
-#include "rgm/model.h"
+#include "core/rgm/model.h"
 #include "sim.h"
 
 #define DISKS   "disks"

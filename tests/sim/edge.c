@@ -2,7 +2,7 @@
 #include <stdarg.h>
 
 #include "base/infrastructure.h"
-#include "dev/disktable.h"
+#include "core/dev/disktable.h"
 #include "sim.h"
 
 /* ---- quorum devices ---- */

@@ -1,5 +1,5 @@
 /* The configuration history: its file on each disk, and the final check of its content. */
-#include "dev/disktable.h"
+#include "core/dev/disktable.h"
 #include "sim.h"
 
 #define FILE_NAME "/history"            /* on the simulated disk, beside the tables */

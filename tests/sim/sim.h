@@ -5,8 +5,8 @@
 
 #include "base/buf.h"
 #include "base/json.h"
-#include "clusterd/engine.h"
-#include "failfastd/core.h"
+#include "node/clusterd/engine.h"
+#include "node/failfastd/core.h"
 
 enum { NODES_MAX = 5, GROUPS = 3, DISK = 3, DEVICES_MAX = 3 };    /* DISK: the shared disk; below: quorum devices */
 enum { DEVD_WATCH = 0, DEVD_SCAN = DEVICES_MAX + 1, QUEUES };     /* requests to devd have queues beside those of the devices */

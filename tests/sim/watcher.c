@@ -2,8 +2,8 @@
  * same states, each from the one before. */
 #include "sim.h"
 
-#include "clusterd/tracker.h"
-#include "events/status.h"
+#include "node/clusterd/tracker.h"
+#include "observe/events/status.h"
 
 #define WATCHED_SEEDS 100               /* one seed of so many, because this check is slow */
 

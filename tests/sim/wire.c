@@ -177,7 +177,7 @@ void datagram(uint32_t id, struct lease_beat *beat /* taken */)
 	free(beat);
 }
 
-#define ANSWER_MS 12u                   /* src/clusterd/leaselink.c */
+#define ANSWER_MS 12u                   /* src/node/clusterd/leaselink.c */
 #define PARKING_MS 500u
 
 /* clusterd checks the lease at its end, and first gives failfastd some time to answer. */

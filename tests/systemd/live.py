@@ -16,7 +16,7 @@ import time
 import traceback
 
 HERE = pathlib.Path(__file__).resolve().parent
-sys.path += [str(HERE.parent / "cluster"), str(HERE.parents[1] / "lab")]
+sys.path += [str(HERE.parent / "cluster"), str(HERE.parents[1] / "tools/lab")]
 
 import story_install  # noqa: E402
 import story_upgrade  # noqa: E402

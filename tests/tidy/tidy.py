@@ -15,48 +15,21 @@ ROOT = Path(sys.argv[1] if len(sys.argv) > 1 else Path(__file__).parent.parent.p
 
 # ---- exceptions: (rule, file, what) -> reason.  An exception that is no longer needed is reported, too. ----
 allowed = {
-    ('banned', 'src/failfastd/core.c', 'strcpy'): 'the length of the name is checked when it is received',
-    ('banned', 'src/failfastd/failfast_client.c', 'strcpy'): 'both lengths are checked in the lines before',
-    ('banned', 'src/failfastd/main.c', 'strcpy'): 'the length is checked in the line before',
-    ('banned', 'src/failfastd/main.c', 'atoi'): 'a text that is not a number gives 0, which is refused as too small',
-    ('banned', 'src/net/ip.c', 'strcpy'): 'copies one character to a buffer for an address',
-    ('banned', 'lab/boot.c', 'atoi'): 'the numbers come from clusterlab',
-    ('banned', 'lab/enter.c', 'atoi'): 'the numbers come from clusterlab',
-    ('banned', 'lab/probe.c', 'strcpy'): 'both buffers have the size ANSWER_LIMIT',
-    ('banned', 'src/ccr/format.c', 'json_string'): 'a damaged table is refused, not repaired',
+    ('banned', 'src/node/failfastd/core.c', 'strcpy'): 'the length of the name is checked when it is received',
+    ('banned', 'src/node/failfastd/failfast_client.c', 'strcpy'): 'both lengths are checked in the lines before',
+    ('banned', 'src/node/failfastd/main.c', 'strcpy'): 'the length is checked in the line before',
+    ('banned', 'src/node/failfastd/main.c', 'atoi'): 'a text that is not a number gives 0, which is refused as too small',
+    ('banned', 'src/network/net/ip.c', 'strcpy'): 'copies one character to a buffer for an address',
+    ('banned', 'tools/lab/boot.c', 'atoi'): 'the numbers come from clusterlab',
+    ('banned', 'tools/lab/enter.c', 'atoi'): 'the numbers come from clusterlab',
+    ('banned', 'tools/lab/probe.c', 'strcpy'): 'both buffers have the size ANSWER_LIMIT',
+    ('banned', 'src/core/ccr/format.c', 'json_string'): 'a damaged table is refused, not repaired',
     ('banned', 'src/cmd/common/options.c', 'json_string'): 'checks that an argument is text',
     ('banned', 'src/cmd/agents/pmfadm.c', 'json_string'): 'checks that an argument is text',
     ('banned', 'tests/unit/lib/test_scha.c', 'strcat'): 'a test, short constants',
     ('banned', 'tests/unit/lib/test_scha.c', 'system'): 'a test, removes its own temporary directory',
     ('banned', 'tests/unit/pmf/test_varlink.c', 'strcpy'): 'a test, short constants',
-    ('core', 'src/ops/nodetable.c', 'arpa/'): 'inet_pton() only parses a text',
-    ('dependency', 'src/cmd/cluster/simulate.h', 'ops/simulation.h'): 'forecasts with the code of the RGM, on a copy of the state',
-    ('dependency', 'src/cmd/cluster/simulate.c', 'rgm/rgm.h'): 'forecasts with the code of the RGM, on a copy of the state',
-    ('dependency', 'src/cmd/cluster/cl_blocks.c', 'cmm/timers.h'): 'the heartbeats that follow from takeover_time',
-    ('dependency', 'src/cmd/install/difference.c', 'cmm/timers.h'): 'the default of heartbeat_timeout',
-    ('dependency', 'src/cmd/cluster/cluster_timers.c', 'cmm/timers.h'): 'calculates the timers without a daemon',
-    ('dependency', 'src/cmd/cluster/measured_delays.c', 'cmm/advice.h'): 'the slack follows from the timers',
-    ('dependency', 'src/cmd/install/create_nodes.c', 'cmm/advice.h'): 'chooses takeover_time before a daemon runs',
-    ('dependency', 'src/cmd/install/cluster_create.c', 'ccr/ccr.h'): 'cluster create writes the first tables before a daemon runs',
-    ('dependency', 'src/cmd/groups/rtr_file.c', 'rgm/rt.h'): 'cluster create registers types before a daemon runs',
-    ('dependency', 'src/cmd/hads/scadmin.c', 'ccr/ccr.h'): 'reads the name of the cluster, also on a node that is down',
-    ('dependency', 'src/cmd/hads/hareg.c', 'rgm/rt.h'): 'reads the declaration of a service, as the cluster does',
-    ('dependency', 'src/cmd/cluster/fence_test.c', 'ccr/ccr.h'): 'reads the password that an old table has, which clusterd hides',
-    ('dependency', 'src/cmd/cluster/force_quorum.c', 'clusterd/epoch_file.h'): 'works on the files of a node that is not a member',
-    ('dependency', 'src/cmd/config/ccradm.c', 'ccr/ccr.h'): 'works on the files of a node that is not a member',
-    ('dependency', 'src/cmd/config/ccradm.c', 'ccr/history.h'): 'a repair by hand is also recorded in the history',
-    ('dependency', 'src/cmd/config/ccradm.c', 'ccr/schema.h'): 'a repair by hand must not add unknown keys',
-    ('dependency', 'src/cmd/config/show_schema.c', 'ccr/schema.h'): 'prints the schema',
-    ('dependency', 'src/cmd/config/export_file.c', 'ccr/schema.h'): 'a wrong key is reported with its line before a request is sent',
-    ('dependency', 'src/cmd/config/xml_tables.c', 'ccr/schema.h'): 'a wrong key is reported before a request is sent',
-    ('dependency', 'src/cmd/config/tables.h', 'rgm/rt.h'): 'compares a file with the cluster by the rules of the properties',
-    ('dependency', 'src/cmd/config/tables.h', 'dev/disktable.h'): 'compares the disks of a file with those of the cluster',
-    ('dependency', 'src/cmd/cluster/infrastructure.c', 'cmm/cmm.h'): 'the limit of node ids',
-    ('dependency', 'src/cmd/cluster/infrastructure.c', 'cmm/corosync_conf.h'): 'the limit of links',
-    ('dependency', 'src/cmd/install/cluster_create.c', 'cmm/corosync_conf.h'): 'writes corosync.conf before a daemon runs',
-    ('dependency', 'src/cmd/install/cluster_create.c', 'cmm/cmm.h'): 'sets of nodes',
-    ('dependency', 'src/cmd/install/cluster_create.c', 'cmm/config.h'): 'finds the first node',
-    ('dependency', 'src/cmd/install/machine.c', 'cmm/corosync_conf.h'): 'the limit of links',
+    ('core', 'src/core/ops/nodetable.c', 'arpa/'): 'inet_pton() only parses a text',
 }
 
 # Calls that may wait for a disk, a directory service, another process or the network.  While the loop of a daemon waits for one of them, it
@@ -67,84 +40,50 @@ path_mkdirs program_start program_run program_do json_load_file json_loadfd json
 flock lockf vl_conn_open vl_conn_send vl_conn_recv vl_call_sync pthread_join pthread_cond_wait log_flush
 cpg_model_initialize cpg_local_get cpg_join cpg_leave cmap_initialize_map cmap_get cmap_get_uint8 cmap_get_uint32 corosync_cfg_initialize
 corosync_cfg_reload_config""".split()
-LOOPS = ['src/clusterd/', 'src/pmfd/', 'src/bus/', 'src/failfastd/failfast_client.', 'src/base/varlink.', 'src/base/door.',
+LOOPS = ['src/node/clusterd/', 'src/node/pmfd/', 'src/node/bus/', 'src/node/failfastd/failfast_client.', 'src/base/varlink.', 'src/base/door.',
          'src/base/names.', 'src/base/quota.']
 MAY_BLOCK = {
-    'src/bus/bus_cpg.c': ('cpg_model_initialize cpg_local_get cpg_join cpg_leave', 'this node has no lease at that time'),
+    'src/node/bus/bus_cpg.c': ('cpg_model_initialize cpg_local_get cpg_join cpg_leave', 'this node has no lease at that time'),
     'src/base/door.c': ('path_mkdirs stat unlink', 'on /run, which is in memory'),
     'src/base/names.c': ('open getpwuid getgrnam fork waitpid', 'in the helper process, or before the loop when it is started'),
-    'src/clusterd/corosync_stats.c': ('cmap_initialize_map cmap_get', 'on a worker'),
-    'src/clusterd/delay_watch.c': ('rename', 'before the loop'),
-    'src/clusterd/devices.c': ('access', 'before the loop'),
-    'src/clusterd/epoch_file.c': ('open fdatasync', 'the store writes on its worker; opening is before the loop'),
-    'src/clusterd/fence.c': ('read', 'reads from a non-blocking pipe'),
-    'src/clusterd/journal.c': ('open write rename stat fopen getline path_mkdirs', 'write_out() runs on a worker; loading is before the loop'),
-    'src/clusterd/launch.c': ('uv_spawn execv', 'uv_spawn() of a program that is in memory; execv() in the child'),
-    'src/clusterd/leaselink.c': ('open read poll', 'before the loop; at most 12 ms, after the end of the lease, when this node must not act'),
-    'src/clusterd/leftovers.c': ('fopen poll waitpid vl_call_sync', 'before the loop'),
-    'src/clusterd/main.c': ('open fopen access path_mkdirs unlink poll execl log_flush', 'before the loop, on /run, or before a panic'),
-    'src/clusterd/nodelist.c': ('open read write fsync rename corosync_cfg_initialize corosync_cfg_reload_config',
+    'src/node/clusterd/corosync_stats.c': ('cmap_initialize_map cmap_get', 'on a worker'),
+    'src/node/clusterd/delay_watch.c': ('rename', 'before the loop'),
+    'src/node/clusterd/devices.c': ('access', 'before the loop'),
+    'src/node/clusterd/epoch_file.c': ('open fdatasync', 'the store writes on its worker; opening is before the loop'),
+    'src/node/clusterd/fence.c': ('read', 'reads from a non-blocking pipe'),
+    'src/node/clusterd/journal.c': ('open write rename stat fopen getline path_mkdirs', 'write_out() runs on a worker; loading is before the loop'),
+    'src/node/clusterd/launch.c': ('uv_spawn execv', 'uv_spawn() of a program that is in memory; execv() in the child'),
+    'src/node/clusterd/leaselink.c': ('open read poll', 'before the loop; at most 12 ms, after the end of the lease, when this node must not act'),
+    'src/node/clusterd/leftovers.c': ('fopen poll waitpid vl_call_sync', 'before the loop'),
+    'src/node/clusterd/main.c': ('open fopen access path_mkdirs unlink poll execl log_flush', 'before the loop, on /run, or before a panic'),
+    'src/node/clusterd/nodelist.c': ('open read write fsync rename corosync_cfg_initialize corosync_cfg_reload_config',
                                 'work() runs on a worker; reading is before the loop'),
-    'src/clusterd/quarantine_file.c': ('open write fsync rename unlink path_mkdirs', 'this node is not a member then'),
-    'src/clusterd/rejoin.c': ('open execv log_flush', 'after the loop, and before the next one'),
-    'src/clusterd/store.c': ('open opendir fopen getline read write fsync fdatasync rename unlink path_mkdirs',
+    'src/node/clusterd/quarantine_file.c': ('open write fsync rename unlink path_mkdirs', 'this node is not a member then'),
+    'src/node/clusterd/rejoin.c': ('open execv log_flush', 'after the loop, and before the next one'),
+    'src/node/clusterd/store.c': ('open opendir fopen getline read write fsync fdatasync rename unlink path_mkdirs',
                              'work() runs on a worker; loading is before the loop'),
-    'src/failfastd/failfast_client.c': ('connect', 'before the loop'),
-    'src/pmfd/caller.c': ('open read', 'on /proc, which is not on a disk'),
-    'src/pmfd/keep.c': ('connect open openat write renameat unlinkat path_mkdirs json_loadfd', 'on /run, which is in memory'),
-    'src/pmfd/main.c': ('open execvp log_flush', 'before the loop, or after it'),
-    'src/pmfd/parking.c': ('openat poll waitpid', 'on cgroups; WNOHANG; it waits only when the loop does not run again'),
-    'src/pmfd/stale_owner.c': ('fopen fgets openat', 'on /proc and cgroups, which do not wait for a disk or process'),
-    'src/pmfd/run.c': ('read write waitpid', 'non-blocking pipes, WNOHANG; the reaper is a separate process'),
-    'src/pmfd/spawn.c': ('open write execvp', 'in the child'),
-    'src/pmfd/stuck.c': ('openat opendir read waitpid', 'calls that a stuck process can block run in a child; WNOHANG'),
-    'src/pmfd/super.c': ('getpwuid getgrouplist connect open openat read write mkdirat unlinkat poll waitpid', 'the supervisor is another process'),
-    'src/pmfd/tag.c': ('waitpid', 'WNOHANG'),
-    'src/pmfd/tree.c': ('fopen getline open openat opendir mkdir mkdirat unlinkat write', 'on /proc and cgroups, which are not on a disk'),
+    'src/node/failfastd/failfast_client.c': ('connect', 'before the loop'),
+    'src/node/pmfd/caller.c': ('open read', 'on /proc, which is not on a disk'),
+    'src/node/pmfd/keep.c': ('connect open openat write renameat unlinkat path_mkdirs json_loadfd', 'on /run, which is in memory'),
+    'src/node/pmfd/main.c': ('open execvp log_flush', 'before the loop, or after it'),
+    'src/node/pmfd/parking.c': ('openat poll waitpid', 'on cgroups; WNOHANG; it waits only when the loop does not run again'),
+    'src/node/pmfd/stale_owner.c': ('fopen fgets openat', 'on /proc and cgroups, which do not wait for a disk or process'),
+    'src/node/pmfd/run.c': ('read write waitpid', 'non-blocking pipes, WNOHANG; the reaper is a separate process'),
+    'src/node/pmfd/spawn.c': ('open write execvp', 'in the child'),
+    'src/node/pmfd/stuck.c': ('openat opendir read waitpid', 'calls that a stuck process can block run in a child; WNOHANG'),
+    'src/node/pmfd/super.c': ('getpwuid getgrouplist connect open openat read write mkdirat unlinkat poll waitpid', 'the supervisor is another process'),
+    'src/node/pmfd/tag.c': ('waitpid', 'WNOHANG'),
+    'src/node/pmfd/tree.c': ('fopen getline open openat opendir mkdir mkdirat unlinkat write', 'on /proc and cgroups, which are not on a disk'),
 }
 
-# Folder of src/ -> folders whose headers it may include.  See docs/architecture.md.
-MAY_INCLUDE = {
-    'base': [],
-    'fence': ['base'],
-    'lease': ['base'],
-    'mesh': ['base', 'lease'],
-    'bus': ['base'],
-    'cmm': ['base', 'lease'],
-    'ccr': ['base', 'cmm'],             # nodesets
-    'rgm': ['base', 'cmm', 'ccr', 'dev'],       # nodesets, the membership; whole tables and their schema; which disks are fenced
-    'ops': ['base', 'cmm', 'ccr', 'dev', 'rgm'],
-    'gate': ['base'],
-    'failfastd': ['base', 'gate', 'lease', 'mesh'],
-    'pmfd': ['base', 'failfastd', 'gate'],
-    'clusterd': ['base', 'lease', 'mesh', 'bus', 'cmm', 'ccr', 'dev', 'rgm', 'ops', 'failfastd', 'pmfd', 'net', 'pnm', 'events'],
-    'events': ['base'],
-    'quorum': ['base', 'cmm'],          # nodesets
-    'net': ['base', 'gate'],
-    'dev': ['base', 'cmm', 'ccr'],
-    'devd': ['base', 'dev'],
-    'pnm': ['base', 'net'],
-    'cfs': ['base', 'mount'],
-    'container': ['base'],
-    'hads': ['base'],
-    'mount': ['base'],
-    'lib': ['base', 'hads'],
-    'dsdl': ['base', 'lib'],
-    'foreign': ['base', 'dsdl', 'lib', 'rgm'],
-    'pacemaker': ['base', 'foreign', 'rgm'],
-    'cmd': ['base', 'cfs', 'events', 'fence', 'foreign', 'hads', 'lib', 'mount', 'net', 'pacemaker', 'pnm'],
-    'agentcheck': ['base', 'foreign', 'rgm'],
-    'web': ['base', 'ccr', 'events', 'ops'],    # the table format, the mirror, the table of requests
-    'types': ['base', 'cfs', 'failfastd', 'hads', 'lib', 'mount', 'net'],
-    'lab': ['base'],
-}
+LAYERS = re.findall(r"'(.+?)'", re.search(r'^layers = \[(.*?)\]', (ROOT / 'meson.build').read_text(), re.S | re.M).group(1))
 
-CORES = ['src/lease/', 'src/cmm/', 'src/ccr/', 'src/rgm/', 'src/dev/', 'src/ops/', 'src/clusterd/engine', 'src/clusterd/joining.', 'src/failfastd/core.', 'src/pmfd/retry.',
-         'src/quorum/block.', 'src/quorum/paxos.'] + ['src/cfs/' + f + '.' for f in (
+CORES = ['src/core/lease/', 'src/core/cmm/', 'src/core/ccr/', 'src/core/rgm/', 'src/core/dev/', 'src/core/ops/', 'src/node/clusterd/engine', 'src/node/clusterd/joining.', 'src/node/failfastd/core.', 'src/node/pmfd/retry.',
+         'src/node/quorum/block.', 'src/node/quorum/paxos.'] + ['src/storage/cfs/' + f + '.' for f in (
              'answers', 'callers', 'commits', 'inflight', 'loans', 'locks', 'map', 'message', 'names', 'server', 'settle', 'stream')]
-CORES += ['src/mesh/', 'src/failfastd/feeding.']
-CORES += ['src/clusterd/delay_meter.', 'src/clusterd/delay_status.', 'src/clusterd/delay_week.', 'src/events/timer_warning.']
-CORES += ['src/clusterd/tracker.'] + ['src/events/' + f + '.' for f in ('alert_queue', 'changes', 'feed', 'metrics', 'problems', 'replica', 'status')]
+CORES += ['src/core/mesh/', 'src/node/failfastd/feeding.']
+CORES += ['src/node/clusterd/delay_meter.', 'src/node/clusterd/delay_status.', 'src/node/clusterd/delay_week.', 'src/observe/events/timer_warning.']
+CORES += ['src/node/clusterd/tracker.'] + ['src/observe/events/' + f + '.' for f in ('alert_queue', 'changes', 'feed', 'metrics', 'problems', 'replica', 'status')]
 # Headers and calls that a core must not use, because it has no access to the outside world.
 CORE_INCLUDES = re.compile(r'^\s*#\s*include\s*[<"](bus/|uv\.h|sys/socket|netinet/|arpa/|netdb|poll\.h|sys/epoll|sys/stat|'
                            r'fcntl|pthread|signal\.h|syslog|time\.h|sys/time|base/varlink|base/log|base/paths|base/program)')
@@ -159,7 +98,7 @@ BANNED = {
 }
 STRICT_TEXT = {name: 'fails for a text that is not UTF-8: use base/json.h' for name in ['json_string', 'json_pack']}
 WAITING = {name: 'a daemon waits for events, not for time' for name in ['sleep', 'usleep', 'nanosleep']}
-NO_SLEEP = ['src/' + d + '/' for d in MAY_INCLUDE if d not in ('cmd', 'types', 'lab')]
+NO_SLEEP = ['src/' + layer + '/' for layer in LAYERS if layer != 'cmd']
 
 MAX_LINES = 1200
 README_ABOVE = 4                        # files in a folder of src/
@@ -168,6 +107,7 @@ UNFINISHED = re.compile(r'\b(TO' r'DO|FIX' r'ME|XX' r'X)\b')
 ELSEWHERE = re.compile(r'(?<![\w.])/wor' r'k\b|\bshared/refer' r'ence\b|\bDESI' r'GN(\.md| section)|\bSTY' r'LE\.md'
                        r'|\b(this|our|the last|another|coding) sess' r'ion\b', re.I)
 DATA = ['tests/fuzz/rtr-corpus/', 'tests/fuzz/config-corpus/', 'tests/fuzz/http-corpus/', 'tests/fuzz/quorum-corpus/', 'tests/fuzz/servers-corpus/', 'tests/conformance/golden', 'LICENSE']       # not checked
+DATA += ['tools/builder/']              # templates
 DATA += [f'tests/releases/{said.parent.name}/' for said in ROOT.glob('tests/releases/*/said.json*')]
 SKIP = {'.git', '__pycache__', '.pytest_cache', 'subprojects', 'node_modules'}
 
@@ -266,20 +206,24 @@ def check_cores():
             find('core', f, n, f'a core must not access the outside world, but calls {name}()', name)
 
 
+def layer_of(path):
+    """The place in LAYERS of a path below src/, or None."""
+    return next((i for i, layer in enumerate(LAYERS) if str(path).startswith(layer + '/')), None)
+
+
 def check_dependencies():
     include = re.compile(r'^\s*#\s*include\s*"([^"]+)"')
     for f in sources:
-        area = f.parts[1] if f.parts[0] == 'src' else f.parts[0]
-        if f.parts[0] not in ('src', 'types', 'lab'):
+        if f.parts[0] != 'src':
             continue
-        if area not in MAY_INCLUDE:
-            find('dependency', f, 1, f'folder {area} is not in MAY_INCLUDE of tests/tidy/tidy.py', area)
+        own = layer_of(f.relative_to('src'))
+        if own is None:
+            find('dependency', f, 1, 'its folder is not in the layers of meson.build')
             continue
         for n, line in enumerate(texts[f].split('\n'), 1):
             m = include.match(line)
-            other = m.group(1).split('/')[0] if m and '/' in m.group(1) else None
-            if other and (ROOT / 'src' / other).is_dir() and other != area and other not in MAY_INCLUDE[area]:
-                find('dependency', f, n, f'{area} must not include {m.group(1)}', m.group(1))
+            if m and (layer_of(m.group(1)) or 0) > own:
+                find('dependency', f, n, f'{LAYERS[own]} must not include {m.group(1)}, which is in a higher layer', m.group(1))
 
 
 def check_headers():
@@ -356,7 +300,7 @@ def check_sizes():
 
 
 def check_readmes():
-    for folder in sorted({f.parent for f in files if f.parts[0] == 'src' and len(f.parts) == 3}):
+    for folder in [Path('src', layer) for layer in LAYERS]:
         n = sum(1 for f in files if f.parent == folder and f.name != 'meson.build')
         if n > README_ABOVE and folder / 'README.md' not in texts:
             find('readme', folder, 1, f'{n} files and no README.md')
@@ -381,7 +325,7 @@ def check_executable():
         script = texts.get(f, '').startswith('#!')
         if executable and not script:
             find('executable', f, 1, 'is executable, but not a script')
-        if script and not executable:
+        if script and not executable and not is_data[f]:
             find('executable', f, 1, 'begins with #!, but is not executable')
 
 

@@ -9,7 +9,7 @@ import pytest
 HERE = pathlib.Path(__file__).resolve().parent
 BUILD = HERE.parents[1] / os.environ.get("BUILD", "build")
 
-sys.path.insert(0, str(BUILD / "lab"))
+sys.path.insert(0, str(BUILD / "tools/lab"))
 
 
 @pytest.fixture(scope="session")

@@ -11,7 +11,7 @@ SOURCE = pathlib.Path(__file__).resolve().parents[2]
 BUILD = SOURCE / os.environ.get("BUILD", "build")      # an absolute $BUILD is not changed
 LOGS = BUILD / "vm"                                     # the kernel messages of the machines stay there
 
-sys.path[:0] = [str(BUILD / "lab"), str(pathlib.Path(__file__).parent)]
+sys.path[:0] = [str(BUILD / "tools/lab"), str(pathlib.Path(__file__).parent)]
 sys.dont_write_bytecode = True
 
 from vm import Machines, each, missing  # noqa: E402

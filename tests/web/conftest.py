@@ -6,7 +6,7 @@ import sys
 import pytest
 
 BUILD = pathlib.Path(__file__).resolve().parents[2] / os.environ.get("BUILD", "build")
-sys.path.insert(0, str(BUILD / "lab"))
+sys.path.insert(0, str(BUILD / "tools/lab"))
 
 import harbour
 from browser import DESKTOP, PHONE, Browser

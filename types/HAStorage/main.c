@@ -8,7 +8,7 @@
 #include "HAStoragePlus/devices.h"
 #include "HAStoragePlus/storage.h"
 #include "base/log.h"
-#include "mount/filesystem.h"
+#include "storage/mount/filesystem.h"
 
 #define LOOK_AGAIN_MS 1000              /* a new mount is reported at once, a new device is not */
 

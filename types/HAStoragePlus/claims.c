@@ -9,9 +9,9 @@
 #include "base/disk_names.h"
 #include "base/json.h"
 #include "base/paths.h"
-#include "hads/hads.h"
-#include "lib/ask.h"
-#include "mount/disk.h"
+#include "api/hads/hads.h"
+#include "api/lib/ask.h"
+#include "storage/mount/disk.h"
 
 const char *const claims_orders[CLAIMS_ORDERS] = {
 	"Resource_dependencies", "Resource_dependencies_restart", "Resource_dependencies_offline_restart",

@@ -9,9 +9,9 @@
 #include "base/disk_names.h"
 #include "base/json.h"
 #include "base/paths.h"
-#include "lib/ask.h"
-#include "mount/disk.h"
-#include "mount/table.h"
+#include "api/lib/ask.h"
+#include "storage/mount/disk.h"
+#include "storage/mount/table.h"
 
 /* Opens the device, because its file may exist while the disk does not answer any more. */
 static int check_block_device(const char *path, struct err *err)

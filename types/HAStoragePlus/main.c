@@ -1,13 +1,13 @@
 /* SUNW.HAStoragePlus: mounts the file systems of a resource group before its addresses are up and its services start, and unmounts them after
- * those have stopped.  storage.h has the parts; src/mount does the mounting. */
+ * those have stopped.  storage.h has the parts; src/storage/mount does the mounting. */
 #include <errno.h>
 
 #include "HAStoragePlus/devices.h"
 #include "HAStoragePlus/probe.h"
 #include "HAStoragePlus/storage.h"
 #include "base/paths.h"
-#include "mount/filesystem.h"
-#include "mount/unmount.h"
+#include "storage/mount/filesystem.h"
+#include "storage/mount/unmount.h"
 
 static int mount_all(const struct storage *storage, struct err *err)
 {

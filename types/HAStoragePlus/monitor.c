@@ -16,8 +16,8 @@
 #include "HAStoragePlus/probe.h"
 #include "HAStoragePlus/storage.h"
 #include "base/log.h"
-#include "lib/scha_act.h"
-#include "mount/filesystem.h"
+#include "api/lib/scha_act.h"
+#include "storage/mount/filesystem.h"
 
 struct monitor {
 	struct method *m;

@@ -11,9 +11,9 @@
 #include <sys/wait.h>
 #include <time.h>
 
-#include "mount/disk.h"
-#include "mount/mountinfo.h"
-#include "mount/namespaces.h"
+#include "storage/mount/disk.h"
+#include "storage/mount/mountinfo.h"
+#include "storage/mount/namespaces.h"
 
 #define BLOCK 4096              /* O_DIRECT needs whole blocks; no disk has larger ones */
 

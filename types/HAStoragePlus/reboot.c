@@ -5,9 +5,9 @@
 
 #include "HAStoragePlus/storage.h"
 #include "base/json.h"
-#include "failfastd/failfast.h"
-#include "lib/ask.h"
-#include "lib/scha_act.h"
+#include "node/failfastd/failfast.h"
+#include "api/lib/ask.h"
+#include "api/lib/scha_act.h"
 
 #define END_WAIT_MS 10000
 

@@ -7,7 +7,7 @@
 
 #include "HAStoragePlus/storage.h"
 #include "base/paths.h"
-#include "lib/ask.h"
+#include "api/lib/ask.h"
 
 #define RECORD_DIR "/run/cluster/hastorageplus"
 #define HEAD       "# Written by the cluster: the file systems of a resource that are mounted here.  Postnet_stop_timeout: %lld\n"

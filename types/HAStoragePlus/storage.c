@@ -6,7 +6,7 @@
 #include "base/disk_names.h"
 #include "base/json.h"
 #include "base/paths.h"
-#include "lib/ask.h"
+#include "api/lib/ask.h"
 
 static const char *const tables[] = { "/etc/fstab", "/etc/vfstab" };
 

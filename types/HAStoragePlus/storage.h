@@ -1,7 +1,7 @@
 /* SUNW.HAStoragePlus: the parts of its program. */
 #pragma once
-#include "lib/method.h"
-#include "mount/table.h"
+#include "api/lib/method.h"
+#include "storage/mount/table.h"
 
 /* What a resource has, from its properties and the mount tables of this node. */
 struct storage {

@@ -7,8 +7,8 @@
 #include "HAStoragePlus/storage.h"
 #include "base/json.h"
 #include "base/program.h"
-#include "lib/ask.h"
-#include "mount/disk.h"
+#include "api/lib/ask.h"
+#include "storage/mount/disk.h"
 
 static int check_not_built(const struct method *m, struct err *err)
 {

@@ -8,8 +8,8 @@
   * - Stop removes the addresses.  Postnet_stop repeats that if necessary. */
 #pragma once
 #include "base/err.h"
-#include "lib/method.h"
-#include "net/announce.h"
+#include "api/lib/method.h"
+#include "network/net/announce.h"
 
 #define LH_ADDRESSES_MAX 64
 

@@ -5,7 +5,7 @@
 #include "LogicalHostname/lh.h"
 #include "base/json.h"
 #include "base/log.h"
-#include "net/guard.h"
+#include "network/net/guard.h"
 
 /* An address that is up but not in the record was not added by this resource: it belongs to the node, or was added by hand. */
 static int check_not_foreign(const struct net *net, const struct lh_addresses *wanted, const struct lh_record *record,

@@ -15,8 +15,8 @@
 #include "base/paths.h"
 #include "base/service_clock.h"
 #include "base/varlink.h"
-#include "lib/ask.h"
-#include "net/guard.h"
+#include "api/lib/ask.h"
+#include "network/net/guard.h"
 
 #define TRY_MS       100                /* delay before the next try to restore an address: the interface may be coming up again */
 #define TRY_MAX_MS   2000               /* the delay doubles after each try, up to this value */

@@ -5,7 +5,7 @@
 #include "LogicalHostname/lh.h"
 #include "base/json.h"
 #include "base/paths.h"
-#include "lib/ask.h"
+#include "api/lib/ask.h"
 
 #define NAFO "nafo"
 #define IPMP "sc_ipmp"                  /* the same groups, by the name of later versions */

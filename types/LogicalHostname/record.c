@@ -5,7 +5,7 @@
 
 #include "LogicalHostname/lh.h"
 #include "base/paths.h"
-#include "lib/ask.h"
+#include "api/lib/ask.h"
 
 #define RECORD_DIR "/run/cluster/logical-hostname"
 

@@ -6,7 +6,7 @@
 
 #include "LogicalHostname/lh.h"
 #include "base/json.h"
-#include "lib/ask.h"
+#include "api/lib/ask.h"
 
 static void freeaddrinfop(struct addrinfo **list)
 {

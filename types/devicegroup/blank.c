@@ -8,7 +8,7 @@
 #include "base/json.h"
 #include "base/paths.h"
 #include "base/program.h"
-#include "lib/ask.h"
+#include "api/lib/ask.h"
 
 #define HEAD_BYTES   (1 << 20)
 #define SIZE_MIN_MIB 16                 /* a smaller ext4 may get no journal */

@@ -12,7 +12,7 @@
 #include "base/json.h"
 #include "base/log.h"
 #include "base/program.h"
-#include "lib/ask.h"
+#include "api/lib/ask.h"
 
 #define PEER_IS_DEAD 7
 /* The cluster has no event for a program that waits for the death of a node. */

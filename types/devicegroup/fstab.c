@@ -9,7 +9,7 @@
 
 #include "base/file.h"
 #include "base/program.h"
-#include "mount/table.h"
+#include "storage/mount/table.h"
 
 #define FSTAB     "/etc/fstab"
 #define BYTES_MAX (1 << 20)

@@ -6,7 +6,7 @@
 #include "HAStoragePlus/claims.h"
 #include "HAStoragePlus/devices.h"
 #include "devicegroup/devicegroup.h"
-#include "lib/method.h"
+#include "api/lib/method.h"
 
 static const struct device_kind *const kinds[] = { &rawdisk_kind, &lvm_kind, &md_kind, &drbd_kind };
 

@@ -8,8 +8,8 @@
 #include "base/json.h"
 #include "base/program.h"
 #include "devicegroup/devicegroup.h"
-#include "lib/ask.h"
-#include "mount/disk.h"
+#include "api/lib/ask.h"
+#include "storage/mount/disk.h"
 
 #define MDADM_CONF "/etc/mdadm/mdadm.conf"
 #define TEXT_BYTES (1 << 20)

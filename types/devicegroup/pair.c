@@ -15,7 +15,7 @@
 #include "devicegroup/blank.h"
 #include "devicegroup/fstab.h"
 #include "devicegroup/pair_config.h"
-#include "lib/ask.h"
+#include "api/lib/ask.h"
 
 /* clusterd sets the private addresses while the node joins, and has no event for that. */
 #define ADDRESS_LOOK_MS 50

@@ -10,8 +10,8 @@
 #include "base/infrastructure.h"
 #include "base/paths.h"
 #include "base/pmf_wire.h"
-#include "lib/ask.h"
-#include "net/private.h"
+#include "api/lib/ask.h"
+#include "network/net/private.h"
 
 void pair_done(struct pair *pair)
 {

@@ -10,7 +10,7 @@
 #include "base/paths.h"
 #include "base/log.h"
 #include "devicegroup/devicegroup.h"
-#include "lib/ask.h"
+#include "api/lib/ask.h"
 
 static int open_disk(const char *disk, int *ret, struct err *err)
 {

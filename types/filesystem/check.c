@@ -6,7 +6,7 @@
 #include <sys/wait.h>
 
 #include "base/program.h"
-#include "cfs/options.h"
+#include "storage/cfs/options.h"
 
 #define BLKID_NOTHING 2         /* exit status */
 

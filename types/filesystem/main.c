@@ -1,4 +1,4 @@
-/* DCS.filesystem: starts and watches the server of a cluster file system (src/cfs), on the node that has the disks. */
+/* DCS.filesystem: starts and watches the server of a cluster file system (src/storage/cfs), on the node that has the disks. */
 #include <dirent.h>
 #include <errno.h>
 #include <poll.h>
@@ -11,13 +11,13 @@
 #include "base/disk_names.h"
 #include "base/json.h"
 #include "base/paths.h"
-#include "cfs/ask.h"
-#include "cfs/options.h"
+#include "storage/cfs/ask.h"
+#include "storage/cfs/options.h"
 #include "filesystem/check.h"
 #include "filesystem/monitor.h"
-#include "lib/ask.h"
-#include "lib/method.h"
-#include "mount/filesystem.h"
+#include "api/lib/ask.h"
+#include "api/lib/method.h"
+#include "storage/mount/filesystem.h"
 
 #define NAME_BYTES 63           /* of a file system between its nodes: struct link_hello */
 #define UNMOUNT_WAIT_MS 10000   /* cfsd may still be unmounting the last file system at this path */

@@ -4,7 +4,7 @@
 
 #include "HAStoragePlus/probe.h"
 #include "base/log.h"
-#include "lib/scha_act.h"
+#include "api/lib/scha_act.h"
 
 /* 0, or an errno.  A read that still hangs from the last call is not repeated. */
 static int read_device(const struct method *m, struct probes *probes, int64_t timeout_s)

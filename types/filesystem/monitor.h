@@ -8,7 +8,7 @@
 #pragma once
 #include <rgm/libdsdev.h>
 
-#include "lib/method.h"
+#include "api/lib/method.h"
 
 int monitor_run(scds_handle_t h, struct method *m) __attribute__((noreturn));
 /* Monitor_check.  -EIO: the device does not work on this node, either. */

@@ -13,11 +13,11 @@
 #include "base/json.h"
 #include "base/paths.h"
 #include "base/program.h"
-#include "hads/hads.h"
-#include "lib/ask.h"
-#include "lib/method.h"
-#include "mount/filesystem.h"
-#include "mount/unmount.h"
+#include "api/hads/hads.h"
+#include "api/lib/ask.h"
+#include "api/lib/method.h"
+#include "storage/mount/filesystem.h"
+#include "storage/mount/unmount.h"
 
 #define HEAD "# Written by the cluster, from the property Mount_table of the logical host.\n"
 #define UNMOUNT_MS 120000       /* the default of Postnet_stop_timeout.  That method must not ask the cluster for the real value */

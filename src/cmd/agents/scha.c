@@ -4,8 +4,8 @@
 
 #include "cmd/cmd.h"
 #include "cmd/common/options.h"
-#include "lib/optag.h"
-#include "lib/scha_act.h"
+#include "api/lib/optag.h"
+#include "api/lib/scha_act.h"
 #include <scha.h>
 
 /* ---- how it ended ---- */

@@ -15,7 +15,7 @@
 #include "cmd/cluster/cable.h"
 #include "cmd/cluster/cluster.h"
 #include "cmd/cluster/device_groups.h"
-#include "net/ip.h"
+#include "network/net/ip.h"
 
 /* Each check returns why the device must stay, or NULL; caller frees. */
 typedef char *check_fn(const struct view *view, const char *device);

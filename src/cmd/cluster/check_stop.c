@@ -9,7 +9,7 @@
 #include "cmd/common/client.h"
 #include "cmd/common/print.h"
 #include "cmd/common/view.h"
-#include "events/status.h"
+#include "observe/events/status.h"
 
 #define WHAT "check the stop"
 

@@ -10,7 +10,7 @@
 #include "cmd/cluster/disks.h"
 #include "cmd/common/print.h"
 #include "cmd/cluster/quorum_type.h"
-#include "cmm/timers.h"
+#include "core/cmm/timers.h"
 
 #define NODES_MAX "64"          /* ids are 1 to 64 */
 

@@ -5,7 +5,7 @@
 #include "cmd/common/options.h"
 #include "cmd/common/release.h"
 #include "cmd/install/commands.h"
-#include "lib/ask.h"
+#include "api/lib/ask.h"
 
 #define NODE_NUMBER_MAX 64
 

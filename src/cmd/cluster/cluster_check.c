@@ -2,8 +2,8 @@
 #include <stdio.h>
 
 #include "cmd/cluster/cluster.h"
-#include "events/checks.h"
-#include "events/status.h"
+#include "observe/events/checks.h"
+#include "observe/events/status.h"
 
 static int print_findings(const json_t *status)
 {

@@ -13,7 +13,7 @@
 #include "cmd/cluster/overview.h"
 #include "cmd/common/print.h"
 #include "cmd/groups/rgm_blocks.h"
-#include "events/last_panic.h"
+#include "observe/events/last_panic.h"
 
 /* ---- -t ---- */
 

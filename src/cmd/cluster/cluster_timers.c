@@ -10,8 +10,8 @@
 #include "cmd/cluster/cluster.h"
 #include "cmd/cluster/measured_delays.h"
 #include "cmd/common/print.h"
-#include "cmm/timers.h"
-#include "events/status.h"
+#include "core/cmm/timers.h"
+#include "observe/events/status.h"
 
 /* ---- the numbers ---- */
 

@@ -9,8 +9,8 @@
 #include "cmd/common/cl_print.h"
 #include "cmd/common/client.h"
 #include "cmd/common/print.h"
-#include "events/mirror.h"
-#include "events/status.h"
+#include "observe/events/mirror.h"
+#include "observe/events/status.h"
 
 #define EVENTS_KEPT 100
 #define EVENT_ROWS  5                   /* rows of the screen that are reserved for events */

@@ -7,7 +7,7 @@
 #include "cmd/common/client.h"
 #include "cmd/common/objects.h"
 #include "cmd/groups/rtr_file.h"
-#include "mount/table.h"
+#include "storage/mount/table.h"
 
 #define STORAGE_TYPE "SUNW.HAStoragePlus"
 #define FIRST_MINOR  100                /* lower numbers are for resources that an administrator sets up */

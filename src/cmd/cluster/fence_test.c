@@ -10,8 +10,8 @@
 #include "base/paths.h"
 #include "base/secret.h"
 #include "base/secret_store.h"
-#include "ccr/ccr.h"
-#include "fence/sequence.h"
+#include "core/ccr/ccr.h"
+#include "node/fence/sequence.h"
 
 #define TABLE_MAX ((size_t)16 << 20)
 #define FETCH_MS  10000         /* time that a member gets to fetch a new password */

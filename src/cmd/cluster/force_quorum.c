@@ -8,18 +8,18 @@
 #include <poll.h>
 #include <stdio.h>
 
+#include "api/lib/ask.h"
 #include "base/infrastructure.h"
 #include "base/json.h"
 #include "base/nodeset.h"
 #include "base/paths.h"
-#include "clusterd/epoch_file.h"
 #include "cmd/cluster/cluster.h"
 #include "cmd/cluster/emergency.h"
 #include "cmd/common/client.h"
 #include "cmd/common/view.h"
 #include "cmd/config/ccradm.h"
 #include "cmd/install/machine.h"
-#include "lib/ask.h"
+#include "node/clusterd/epoch_file.h"
 
 #define WHAT	     "force the quorum"
 #define FORM_MS	     60000

@@ -9,7 +9,7 @@
 #include "base/program.h"
 #include "cmd/cluster/disks.h"
 #include "cmd/groups/filesystem.h"
-#include "mount/filesystem.h"
+#include "storage/mount/filesystem.h"
 
 #define LOSETUP "/sbin/losetup"
 

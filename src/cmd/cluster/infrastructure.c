@@ -19,8 +19,8 @@
 #include "base/buf.h"
 #include "base/infrastructure.h"
 #include "base/json.h"
-#include "cmm/cmm.h"
-#include "cmm/corosync_conf.h"
+#include "core/cmm/cmm.h"
+#include "core/cmm/corosync_conf.h"
 
 #define NAME_MAX_LEN 63
 

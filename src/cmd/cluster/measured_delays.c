@@ -2,9 +2,9 @@
 
 #include <stdio.h>
 
-#include "cmm/advice.h"
-#include "events/status.h"
-#include "events/timer_warning.h"
+#include "core/cmm/advice.h"
+#include "observe/events/status.h"
+#include "observe/events/timer_warning.h"
 
 static json_t *slack_json(const json_t *renewal, const struct cmm_timers *timers)
 {

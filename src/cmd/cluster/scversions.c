@@ -6,7 +6,7 @@
 #include "cmd/common/client.h"
 #include "cmd/common/print.h"
 #include "cmd/common/view.h"
-#include "events/status.h"
+#include "observe/events/status.h"
 
 static int read_status(const struct cmdline *line, const char *what, struct view *view)
 {

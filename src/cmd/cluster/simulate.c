@@ -8,8 +8,8 @@
 #include "cmd/common/client.h"
 #include "cmd/common/print.h"
 #include "cmd/common/view.h"
-#include "events/takeover.h"
-#include "rgm/rgm.h"
+#include "observe/events/takeover.h"
+#include "core/rgm/rgm.h"
 #include "scha_err.h"
 
 #define KEPT_MAX 20             /* number of recent runs that determine the duration of a method */

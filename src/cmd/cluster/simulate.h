@@ -4,7 +4,7 @@
 #include <jansson.h>
 
 #include "cmd/common/options.h"
-#include "ops/simulation.h"
+#include "core/ops/simulation.h"
 
 struct simulate;
 /* EXIT_OK, or the exit code after an error message. */

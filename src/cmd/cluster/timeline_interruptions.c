@@ -5,7 +5,7 @@
 #include "cmd/cluster/timeline.h"
 
 #include "base/buf.h"
-#include "events/status.h"
+#include "observe/events/status.h"
 
 struct search {
 	const json_t *facts;

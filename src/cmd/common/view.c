@@ -9,8 +9,8 @@
 #include "base/json.h"
 #include "cmd/common/client.h"
 #include "cmd/cluster/quorum_type.h"
-#include "events/status.h"
-#include "events/timer_warning.h"
+#include "observe/events/status.h"
+#include "observe/events/timer_warning.h"
 
 #define INTERFACE "org.parhelion.Cluster."
 

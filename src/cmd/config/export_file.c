@@ -7,10 +7,10 @@
 #include "base/file.h"
 #include "base/paths.h"
 #include "base/secret.h"
-#include "ccr/schema.h"
 #include "cmd/common/view.h"
 #include "cmd/config/config_text.h"
 #include "cmd/config/xml.h"
+#include "core/ccr/schema.h"
 
 #define HEAD		"# The configuration of a cluster: \"cluster apply FILE\" makes it so again."
 #define VERSION_LINE	"# export version "

@@ -1,4 +1,4 @@
-/* cluster import: src/pacemaker translates the file into tables, and apply.c checks and commits them.  Nothing is started, because Pacemaker may
+/* cluster import: compat/pacemaker translates the file into tables, and apply.c checks and commits them.  Nothing is started, because Pacemaker may
  * still run the same services. */
 #include <errno.h>
 #include <inttypes.h>
@@ -10,8 +10,8 @@
 #include "cmd/common/view.h"
 #include "cmd/config/apply.h"
 #include "cmd/config/change.h"
-#include "foreign/foreign.h"
-#include "pacemaker/pacemaker.h"
+#include "compat/foreign/foreign.h"
+#include "compat/pacemaker/pacemaker.h"
 
 #define OPT_FILE      '3'
 #define OPT_ONLY_SHOW '5'

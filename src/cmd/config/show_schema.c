@@ -1,9 +1,9 @@
-/* cluster show-schema prints the table of src/ccr/schema.c. */
+/* cluster show-schema prints the table of src/core/ccr/schema.c. */
 #include <inttypes.h>
 #include <stdio.h>
 
 #include "base/json.h"
-#include "ccr/schema.h"
+#include "core/ccr/schema.h"
 #include "cmd/config/history.h"
 #include "cmd/common/print.h"
 

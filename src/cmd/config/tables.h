@@ -3,8 +3,8 @@
 #include "base/buf.h"
 #include "base/json.h"
 #include "cmd/common/options.h"
-#include "dev/disktable.h"
-#include "rgm/rt.h"
+#include "core/dev/disktable.h"
+#include "core/rgm/rt.h"
 
 #define INFRASTRUCTURE "infrastructure"
 #define GROUP_TABLE    "rgm_rg_"

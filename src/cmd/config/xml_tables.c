@@ -4,10 +4,10 @@
 
 #include "base/file.h"
 #include "base/infrastructure.h"
-#include "ccr/schema.h"
 #include "cmd/config/export_file.h"
 #include "cmd/config/xml_read.h"
 #include "cmd/groups/rtr_file.h"
+#include "core/ccr/schema.h"
 
 #define RTR_MAX ((size_t)1 << 20)
 

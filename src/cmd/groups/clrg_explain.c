@@ -8,7 +8,7 @@
 #include "cmd/groups/clrg.h"
 #include "cmd/common/print.h"
 #include "cmd/common/view.h"
-#include "events/takeover.h"
+#include "observe/events/takeover.h"
 
 #define COLUMN 16
 #define MOVES_SHOWN 3

@@ -4,8 +4,8 @@
 
 #include "base/disk_names.h"
 #include "base/json.h"
-#include "cfs/ask.h"
-#include "cfs/options.h"
+#include "storage/cfs/ask.h"
+#include "storage/cfs/options.h"
 #include "cmd/cluster/cluster.h"
 #include "cmd/cluster/device_groups.h"
 #include "cmd/cluster/disks.h"
@@ -13,7 +13,7 @@
 #include "cmd/common/objects.h"
 #include "cmd/groups/filesystem.h"
 #include "cmd/groups/steps.h"
-#include "mount/filesystem.h"
+#include "storage/mount/filesystem.h"
 
 #define TYPE "DCS.filesystem"
 #define MEMBERS_WAIT_MS 170000          /* longer than one attempt of cfs_native */

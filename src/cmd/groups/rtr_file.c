@@ -9,8 +9,8 @@
 #include "base/paths.h"
 #include "base/type_name.h"
 #include "cmd/common/client.h"
-#include "foreign/foreign.h"
-#include "rgm/rt.h"
+#include "compat/foreign/foreign.h"
+#include "core/rgm/rt.h"
 
 #define RTR_BYTES_MAX (8 << 20)                 /* limit of the parser */
 #define OPT_RTREG     "/opt/cluster/lib/rgm/rtreg"

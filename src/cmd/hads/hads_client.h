@@ -2,7 +2,7 @@
 #pragma once
 #include "base/infrastructure.h"
 #include "cmd/common/client.h"
-#include "hads/hads.h"
+#include "api/hads/hads.h"
 
 /* The logical hosts and services.  EXIT_OK, or the exit code after an error message, also when this node is not a member. */
 int hads_fetch(const struct cmdline *line, const char *what, struct hads *ret);

@@ -10,7 +10,7 @@
 #include "cmd/cmd.h"
 #include "cmd/hads/actions.h"
 #include "cmd/hads/hads_client.h"
-#include "rgm/rt.h"
+#include "core/rgm/rt.h"
 
 #define SUPPLIED_DIR  PREFIX_LIB "/hads.d"
 #define OWN_DIR       "/etc/cluster/hads.d"           /* services that the site adds to those of the product */

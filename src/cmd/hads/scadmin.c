@@ -10,7 +10,7 @@
 #include "base/infrastructure.h"
 #include "base/json.h"
 #include "base/paths.h"
-#include "ccr/ccr.h"
+#include "core/ccr/ccr.h"
 #include "cmd/cmd.h"
 #include "cmd/hads/actions.h"
 #include "cmd/hads/hads_client.h"

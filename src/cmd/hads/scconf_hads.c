@@ -16,7 +16,7 @@
 #include "cmd/groups/rtr_file.h"
 #include "cmd/hads/actions.h"
 #include "cmd/hads/hads_client.h"
-#include "mount/table.h"
+#include "storage/mount/table.h"
 
 #define PINGPONG_S "300"        /* a logical host does not come back to a node that it left within this time */
 #define ADDRESS    "SUNW.LogicalHostname"

@@ -6,7 +6,7 @@
 #include "base/file.h"
 #include "base/json.h"
 #include "base/paths.h"
-#include "ccr/ccr.h"
+#include "core/ccr/ccr.h"
 #include "cmd/cluster/cluster.h"
 #include "cmd/install/commands.h"
 #include "cmd/install/creation.h"
@@ -17,9 +17,9 @@
 #include "cmd/common/print.h"
 #include "cmd/common/release.h"
 #include "cmd/groups/rtr_file.h"
-#include "cmm/cmm.h"
-#include "cmm/config.h"
-#include "cmm/corosync_conf.h"
+#include "core/cmm/cmm.h"
+#include "core/cmm/config.h"
+#include "core/cmm/corosync_conf.h"
 
 #define INFRASTRUCTURE  PATH_CCR "/infrastructure"
 #define INITIAL_TABLE   "/etc/cluster/ccr/initial"      /* a copy of the first table, to recognise a repeated cluster create */

@@ -14,7 +14,7 @@
 #include "cmd/install/difference.h"
 #include "cmd/install/networks.h"
 #include "cmd/install/rollout.h"
-#include "cmm/advice.h"
+#include "core/cmm/advice.h"
 
 #define NODES_MAX 64
 

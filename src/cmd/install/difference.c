@@ -2,7 +2,7 @@
 
 #include "base/infrastructure.h"
 #include "cmd/install/networks.h"
-#include "cmm/timers.h"
+#include "core/cmm/timers.h"
 
 static void compare(const char *what, const char *asked, const char *present, struct strlist *ret)
 {

@@ -18,7 +18,7 @@
 #include "base/json.h"
 #include "base/paths.h"
 #include "cmd/install/firewall_check.h"
-#include "cmm/corosync_conf.h"
+#include "core/cmm/corosync_conf.h"
 
 #define COROSYNC       "/usr/sbin/corosync"
 #define COROSYNC_CONF  "/etc/corosync/corosync.conf"

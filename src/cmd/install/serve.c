@@ -7,12 +7,12 @@
 #include <stdio.h>
 #include <sys/file.h>
 
+#include "api/lib/ask.h"
 #include "base/paths.h"
 #include "cmd/install/commands.h"
 #include "cmd/install/creation.h"
 #include "cmd/install/machine.h"
 #include "cmd/install/probe.h"
-#include "lib/ask.h"
 
 #define LOCK_FILE	  "/run/cluster-create.lock"
 #define STATUS_TIMEOUT_MS 2000

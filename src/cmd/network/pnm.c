@@ -12,7 +12,7 @@
 #include "cmd/cmd.h"
 #include "cmd/common/client.h"
 #include "cmd/common/dialogue.h"
-#include "pnm/config.h"
+#include "network/pnm/config.h"
 
 #define INTERFACE "org.parhelion.Cluster."
 #define FILE_MAX  65536

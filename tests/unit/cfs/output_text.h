@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "cfs/message.h"
+#include "storage/cfs/message.h"
 
 /* "disk write 5; node2 answer -17; server ack".  The number is the first file, or the error.  Empties out; valid until the next call. */
 const char *output_text(struct cfs_output *out);

@@ -3,7 +3,7 @@
 
 #include <errno.h>
 
-#include "cfs/answers.h"
+#include "storage/cfs/answers.h"
 
 static struct answers *three_answers(void)
 {

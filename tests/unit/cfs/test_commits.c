@@ -1,7 +1,7 @@
 /* When must data be on the disk before a node may see it? */
 #include "output_text.h"
 
-#include "cfs/commits.h"
+#include "storage/cfs/commits.h"
 
 static struct commits *commits;
 static struct callers *callers;

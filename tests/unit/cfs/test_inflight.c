@@ -3,7 +3,7 @@
 
 #include <errno.h>
 
-#include "cfs/inflight.h"
+#include "storage/cfs/inflight.h"
 
 enum { LIMIT = 100000, WINDOW = 10000 };
 

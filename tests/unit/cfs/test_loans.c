@@ -1,7 +1,7 @@
 /* Loans of names: their lengths, and a simulated kernel whose threads take their answers late. */
 #include "output_text.h"
 
-#include "cfs/loans.h"
+#include "storage/cfs/loans.h"
 
 #define THREADS     (LOAN_THREADS_MAX + 8)
 #define DIRECTORIES 3

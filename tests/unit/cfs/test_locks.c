@@ -3,7 +3,7 @@
 
 #include <errno.h>
 
-#include "cfs/locks.h"
+#include "storage/cfs/locks.h"
 
 enum { BYTES = 12, OWNERS = 4 };
 

@@ -1,7 +1,7 @@
 /* Names that a node has looked up. */
 #include "output_text.h"
 
-#include "cfs/names.h"
+#include "storage/cfs/names.h"
 
 static void test_names(void **state)
 {

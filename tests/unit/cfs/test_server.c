@@ -3,7 +3,7 @@
 
 #include <errno.h>
 
-#include "cfs/server.h"
+#include "storage/cfs/server.h"
 
 static struct server *server;
 static struct cfs_output out;

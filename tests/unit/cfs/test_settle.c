@@ -1,7 +1,7 @@
 /* Which writes does a new server repeat, and in which order? */
 #include "output_text.h"
 
-#include "cfs/settle.h"
+#include "storage/cfs/settle.h"
 
 static const struct { uint32_t node; struct cfs_message write; } told[] = {
 	{ 1, { .kind = CFS_WRITE, .id = 1, .file = { 5 }, .number = 30 } },

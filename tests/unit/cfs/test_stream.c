@@ -3,7 +3,7 @@
 
 #include <errno.h>
 
-#include "cfs/stream.h"
+#include "storage/cfs/stream.h"
 
 static void test_lost_connection(void **state)
 {

@@ -7,8 +7,8 @@
 #include <cmocka.h>
 
 #include "base/infrastructure.h"
-#include "dev/disktable.h"
-#include "rgm/message.h"
+#include "core/dev/disktable.h"
+#include "core/rgm/message.h"
 #include "unit_message.h"
 
 struct engine_world w;

@@ -8,9 +8,9 @@
 #include <cmocka.h>
 
 #include "base/json.h"
-#include "clusterd/delay_meter.h"
-#include "clusterd/delay_status.h"
-#include "events/timer_warning.h"
+#include "node/clusterd/delay_meter.h"
+#include "node/clusterd/delay_status.h"
+#include "observe/events/timer_warning.h"
 
 #define HOUR 500000
 

@@ -9,7 +9,7 @@
 
 #include "base/json.h"
 #include "scha_err.h"
-#include "rgm/message.h"
+#include "core/rgm/message.h"
 #include "engine_world.h"
 
 static json_t *describe(const char *text)

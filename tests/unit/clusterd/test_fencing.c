@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "dev/fencing.h"
+#include "core/dev/fencing.h"
 #include "engine_world.h"
 
 #define TAKEOVER 640

@@ -6,8 +6,8 @@
 
 #include <cmocka.h>
 
-#include "dev/disktable.h"
-#include "dev/inventory.h"
+#include "core/dev/disktable.h"
+#include "core/dev/inventory.h"
 #include "engine_world.h"
 
 #define WAIT_MS 15000

@@ -7,7 +7,7 @@
 
 #include "base/buf.h"
 #include "base/json.h"
-#include "clusterd/netview.h"
+#include "node/clusterd/netview.h"
 
 static json_t *infrastructure(void)
 {

@@ -6,9 +6,9 @@
 
 #include <cmocka.h>
 
-#include "clusterd/migration.h"
-#include "dev/disktable.h"
-#include "ops/heartbeat.h"
+#include "core/dev/disktable.h"
+#include "core/ops/heartbeat.h"
+#include "node/clusterd/migration.h"
 
 #define TYPE		     "RESOURCE_TYPE = app; VENDOR_ID = T; RT_BASEDIR = /opt/t; FAILOVER = TRUE; API_VERSION = 2;"
 #define METHODS		     "START = start; STOP = stop;"

@@ -3,7 +3,7 @@
  * world exists at a time. */
 #pragma once
 #include "base/json.h"
-#include "cmm/cmm.h"
+#include "core/cmm/cmm.h"
 #include "unit_wire.h"
 
 enum { NODES = 5 };

@@ -2,7 +2,7 @@
  * Only one world exists at a time. */
 #pragma once
 #include "base/json.h"
-#include "cmm/cmm.h"
+#include "core/cmm/cmm.h"
 #include "unit_wire.h"
 
 #define FOR_EACH(id, set) for (uint32_t id = nodeset_next(set, 0); id; id = nodeset_next(set, id))

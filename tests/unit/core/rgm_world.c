@@ -1,8 +1,8 @@
 #include "rgm_world.h"
-#include "ccr/ccr.h"
-#include "ops/members.h"
-#include "ops/message.h"
-#include "rgm/message.h"
+#include "core/ccr/ccr.h"
+#include "core/ops/members.h"
+#include "core/ops/message.h"
+#include "core/rgm/message.h"
 #include "unit_message.h"
 
 #include <setjmp.h>

@@ -2,7 +2,7 @@
  * which method ran in which wave.  Node 1 is president until a test names another one.  Only one world exists at a time. */
 #pragma once
 #include "base/json.h"
-#include "rgm/rgm.h"
+#include "core/rgm/rgm.h"
 
 enum { WORLD_NODES = 3 };
 

@@ -9,7 +9,7 @@
 #include <cmocka.h>
 
 #include "base/json.h"
-#include "ccr/ccr.h"
+#include "core/ccr/ccr.h"
 #include "unit_message.h"
 
 enum { NODES = 4 };

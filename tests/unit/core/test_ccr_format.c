@@ -10,7 +10,7 @@
 #include <nettle/md5.h>
 
 #include "base/json.h"
-#include "ccr/ccr.h"
+#include "core/ccr/ccr.h"
 
 static const char *const round_trips[] = {      /* JSON objects */
 	"{}",

@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "cmm/timers.h"
+#include "core/cmm/timers.h"
 
 static const struct { uint32_t takeover_ms; bool with_device; struct cmm_timers want; } derived[] = {
 	/*                  takeover token consensus join beat head device lease margin slack formation check */

@@ -11,7 +11,7 @@
 
 #include "base/buf.h"
 #include "base/json.h"
-#include "cmm/corosync_conf.h"
+#include "core/cmm/corosync_conf.h"
 
 #define KEYFILE "/etc/corosync/authkey"
 

@@ -9,7 +9,7 @@
 
 #include <cmocka.h>
 
-#include "bus/frame.h"
+#include "node/bus/frame.h"
 
 #define LIMIT (64u << 20)
 

@@ -8,11 +8,11 @@
 
 #include <cmocka.h>
 
-#include "ccr/message.h"
-#include "clusterd/message.h"
-#include "cmm/message.h"
-#include "ops/message.h"
-#include "rgm/message.h"
+#include "core/ccr/message.h"
+#include "node/clusterd/message.h"
+#include "core/cmm/message.h"
+#include "core/ops/message.h"
+#include "core/rgm/message.h"
 #include "unit_message.h"
 
 enum colour { RED, GREEN, COLOURS };

@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "rgm/model.h"
+#include "core/rgm/model.h"
 #include "rgm_world.h"
 #include "scha_err.h"
 

@@ -6,9 +6,9 @@
 
 #include <cmocka.h>
 
-#include "ccr/ccr.h"
-#include "dev/disktable.h"
-#include "rgm/data.h"
+#include "core/ccr/ccr.h"
+#include "core/dev/disktable.h"
+#include "core/rgm/data.h"
 
 #define TEXTS(name) "{ PROPERTY = " name "; EXTENSION; STRING; DEFAULT = \"\"; DESCRIPTION = \"-\"; }"
 

@@ -7,8 +7,8 @@
 
 #include <cmocka.h>
 
-#include "rgm/decide.h"
-#include "rgm/deps.h"
+#include "core/rgm/decide.h"
+#include "core/rgm/deps.h"
 #include "rgm_world.h"
 #include "scha_err.h"
 

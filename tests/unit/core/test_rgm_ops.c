@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "ops/ops.h"
+#include "core/ops/ops.h"
 #include "rgm_world.h"
 #include "scha_err.h"
 

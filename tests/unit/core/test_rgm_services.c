@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "rgm_world.h"
-#include "rgm/last_wishes.h"
+#include "core/rgm/last_wishes.h"
 
 /* The methods run around the addresses as in 2.x.  Node 2 masters nothing, and is told so in a round. */
 static void test_order(void **state)

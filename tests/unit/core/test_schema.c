@@ -9,7 +9,7 @@
 #include <cmocka.h>
 
 #include "base/json.h"
-#include "ccr/schema.h"
+#include "core/ccr/schema.h"
 
 #define RG "rgm_rg_web"
 static const struct { const char *table, *key, *value, *says; } pairs[] = {

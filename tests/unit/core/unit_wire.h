@@ -1,6 +1,6 @@
 /* The leases of several nodes over a network without loss, for tests that run cmm objects step by step.  Times are in ms. */
 #pragma once
-#include "cmm/cmm.h"
+#include "core/cmm/cmm.h"
 
 enum { WIRE_NODES = 8 };
 typedef bool (*wire_hears_fn)(uint32_t id, uint32_t other);     /* do beats of "other" reach "id"? */

@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "base/macros.h"
-#include "dev/identity.h"
+#include "core/dev/identity.h"
 
 static const struct { struct disk_facts facts; const char *type, *id; bool strong; } disks[] = {
 	{ { "sda", "naa.5000c50015ea71aa", "", "" },                       "scsi3",     "naa.5000c50015ea71aa", true },

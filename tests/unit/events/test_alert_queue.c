@@ -7,8 +7,8 @@
 #include <cmocka.h>
 
 #include "base/buf.h"
-#include "events/alert_queue.h"
-#include "events/status.h"
+#include "observe/events/alert_queue.h"
+#include "observe/events/status.h"
 
 static json_t *event_of(const char *kind, const char *severity) { return ju_pack("{ss,ss}", "kind", kind, "severity", severity); }
 

@@ -7,8 +7,8 @@
 #include <cmocka.h>
 
 #include "base/json.h"
-#include "events/checks.h"
-#include "failfastd/feeding.h"
+#include "node/failfastd/feeding.h"
+#include "observe/events/checks.h"
 
 static json_t *findings(int heartbeat_ms, int watchdog_s)
 {

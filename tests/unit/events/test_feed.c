@@ -6,9 +6,9 @@
 
 #include <cmocka.h>
 
-#include "events/feed.h"
-#include "events/replica.h"
-#include "events/status.h"
+#include "observe/events/feed.h"
+#include "observe/events/replica.h"
+#include "observe/events/status.h"
 
 static void add_events(struct feed *feed, unsigned count)
 {

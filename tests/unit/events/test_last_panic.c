@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "base/macros.h"
-#include "events/last_panic.h"
+#include "observe/events/last_panic.h"
 
 #define NOW		   1772445600 /* 2026-03-02 10:00:00 UTC */
 #define FIRST		   "2026-03-01T08:00:00.001Z first\n"

@@ -7,8 +7,8 @@
 
 #include <cmocka.h>
 
-#include "events/takeover.h"
-#include "events/undeclared.h"
+#include "observe/events/takeover.h"
+#include "observe/events/undeclared.h"
 
 /* ' stands for ". */
 static json_t *parse(const char *text)

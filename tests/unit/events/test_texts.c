@@ -7,10 +7,10 @@
 #include <cmocka.h>
 
 #include "base/buf.h"
-#include "events/changes.h"
-#include "events/metrics.h"
-#include "events/problems.h"
-#include "events/status.h"
+#include "observe/events/changes.h"
+#include "observe/events/metrics.h"
+#include "observe/events/problems.h"
+#include "observe/events/status.h"
 
 #define NODE(n)          "{'name':'" n "','state':'UP','member':true,'votes':1}"
 #define PATH(a, b, link) "{'a':'" a ":p" link "','b':'" b ":p" link "','link':" link ",'status':'Path online'}"

@@ -12,7 +12,7 @@
 #include <stdio.h>
 #include <time.h>
 
-#include "gate/gate.h"
+#include "network/gate/gate.h"
 
 #define EXIT_SKIPPED 77
 

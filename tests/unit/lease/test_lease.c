@@ -1,4 +1,4 @@
-/* The lease: which beats count as confirmed, and until when a node may act.  The rules are in src/lease/README.md. */
+/* The lease: which beats count as confirmed, and until when a node may act.  The rules are in src/core/lease/README.md. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -8,7 +8,7 @@
 #include <cmocka.h>
 
 #include "base/macros.h"
-#include "lease/datagram.h"
+#include "core/lease/datagram.h"
 
 #define MS     1000000ull
 #define BEAT   50u

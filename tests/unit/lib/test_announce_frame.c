@@ -4,7 +4,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "net/announce.h"
+#include "network/net/announce.h"
 
 static const uint8_t us[6] = { 2, 0, 0, 0, 0, 1 }, them[6] = { 2, 0, 0, 0, 0, 2 };
 static const uint8_t ip4[4] = { 10, 88, 0, 201 }, other4[4] = { 10, 88, 0, 202 };

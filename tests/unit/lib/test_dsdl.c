@@ -15,7 +15,7 @@
 
 #include "base/buf.h"
 #include "base/json.h"
-#include "dsdl/command.h"
+#include "api/dsdl/command.h"
 
 #define OK(call) assert_int_equal(call, SCHA_ERR_NOERR)
 

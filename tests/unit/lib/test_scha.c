@@ -9,7 +9,7 @@
 #include <sys/un.h>
 
 #include "base/json.h"
-#include "lib/optag.h"
+#include "api/lib/optag.h"
 #include <scha.h>
 
 static const char *tags_header;

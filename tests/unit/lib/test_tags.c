@@ -6,8 +6,8 @@
 #include <strings.h>
 #include <cmocka.h>
 
-#include "lib/optag.h"
-#include "rgm/rt.h"
+#include "api/lib/optag.h"
+#include "core/rgm/rt.h"
 
 /* Documented exceptions: properties without a tag, or with a tag of another name. */
 static const struct { const char *property, *tag; } named_otherwise[] = {

@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "base/macros.h"
-#include "mesh/choice.h"
+#include "core/mesh/choice.h"
 
 static nodeset first_nodes(unsigned n)
 {

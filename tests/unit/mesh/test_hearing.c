@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "base/macros.h"
-#include "mesh/hearing.h"
+#include "core/mesh/hearing.h"
 
 #define MS	1000000ull
 #define BEAT_MS 35

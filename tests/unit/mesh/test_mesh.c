@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "base/macros.h"
-#include "mesh/mesh.h"
+#include "core/mesh/mesh.h"
 
 enum { N1 = 1, N2 = 2, N3 = 4, ALL = 7 };
 

@@ -7,7 +7,7 @@
 #include <cmocka.h>
 #include <sys/sysmacros.h>
 
-#include "mount/mountinfo.h"
+#include "storage/mount/mountinfo.h"
 
 static const char text[] =
 	"20 1 8:1 / / rw,relatime shared:1 - ext4 /dev/sda1 rw\n"

@@ -7,7 +7,7 @@
 #include <cmocka.h>
 #include <errno.h>
 
-#include "mount/table.h"
+#include "storage/mount/table.h"
 
 /* in vfstab form; NULL: refused, and err contains the text of `why` */
 static const struct { const char *text, *want, *why; bool at_boot; } lines[] = {

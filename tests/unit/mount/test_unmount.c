@@ -17,8 +17,8 @@
 #include <sys/wait.h>
 
 #include "base/program.h"
-#include "mount/filesystem.h"
-#include "mount/unmount.h"
+#include "storage/mount/filesystem.h"
+#include "storage/mount/unmount.h"
 
 static const struct { int64_t elapsed_ms, timeout_ms; enum patience want; } times[] = {
 	{ 0, 1800000, PATIENCE_ASK },           { 9999, 1800000, PATIENCE_ASK },       { 10000, 1800000, PATIENCE_KILL },

@@ -8,7 +8,7 @@
 #include <errno.h>
 
 #include "base/buf.h"
-#include "mount/watch.h"
+#include "storage/mount/watch.h"
 
 static char reported[100];
 

@@ -10,7 +10,7 @@
 
 #include "base/buf.h"
 #include "base/json.h"
-#include "net/dispatch/plan.h"
+#include "network/net/dispatch/plan.h"
 
 struct weights { uint32_t of[DISPATCH_NODES + 1]; };
 

@@ -9,7 +9,7 @@
 #include "base/buf.h"
 #include "base/json.h"
 #include "base/nodeset.h"
-#include "net/dispatch/plan.h"
+#include "network/net/dispatch/plan.h"
 #include <bpf/bpf_helpers.h>
 #include <linux/if_ether.h>
 #include <linux/if_packet.h>

@@ -10,7 +10,7 @@
 #include <cmocka.h>
 
 #include "base/macros.h"
-#include "pnm/pnm.h"
+#include "network/pnm/pnm.h"
 
 /* An adapter in the test: X no carrier, s silent (nothing arrives), q quiet (answers to pings only), b busy (traffic all the time). */
 struct world {

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "net/private.h"
+#include "network/net/private.h"
 
 enum { NETWORK = 0xac100000 };
 

@@ -12,7 +12,7 @@
 #include "base/buf.h"
 #include "base/json.h"
 #include "base/macros.h"
-#include "ops/ops.h"
+#include "core/ops/ops.h"
 
 static const char *interface_file;
 

@@ -9,7 +9,7 @@
 #include <cmocka.h>
 
 #include "base/macros.h"
-#include "failfastd/core.h"
+#include "node/failfastd/core.h"
 
 #define S 1000000000ull
 #define MS 1000000ull

@@ -7,8 +7,8 @@
 #include <cmocka.h>
 
 #include "base/macros.h"
-#include "failfastd/feeding.h"
-#include "failfastd/watchdog.h"
+#include "node/failfastd/feeding.h"
+#include "node/failfastd/watchdog.h"
 
 #define MS 1000000ull
 

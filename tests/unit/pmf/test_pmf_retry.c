@@ -8,7 +8,7 @@
 #include <cmocka.h>
 
 #include "base/macros.h"
-#include "pmfd/retry.h"
+#include "node/pmfd/retry.h"
 
 #define MINUTE 60000ull
 #define NO UINT64_MAX                   /* no restart */

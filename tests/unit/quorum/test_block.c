@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "quorum/block.h"
+#include "node/quorum/block.h"
 
 #define FORMAT 0x1234567890abcdefull
 #define NODE   3u

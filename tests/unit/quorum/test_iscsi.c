@@ -17,7 +17,7 @@
 
 #include <cmocka.h>
 
-#include "quorum/device.h"
+#include "node/quorum/device.h"
 
 #define PORTAL     "127.0.0.1:3260"
 #define TARGET     "iqn.2026-01.org.parhelion.test:disk"

@@ -13,7 +13,7 @@
 
 #include <cmocka.h>
 
-#include "quorum/block.h"
+#include "node/quorum/block.h"
 
 #define NODES_MAX     8
 #define INSTANCES_MAX 4096

@@ -11,7 +11,7 @@
 
 #include <cmocka.h>
 
-#include "quorum/pr.h"
+#include "node/quorum/pr.h"
 
 #define NODES_MAX 6
 #define CLUSTER   0x3908EE1Cu

@@ -18,8 +18,8 @@
 
 #include <cmocka.h>
 
-#include "quorum/qs_message.h"
-#include "quorum/qs_tls.h"
+#include "node/quorum/qs_message.h"
+#include "node/quorum/qs_tls.h"
 
 #define SECRET       "demo:000102030405060708090a0b0c0d0e0f"
 #define OTHER_SECRET "demo:ff0102030405060708090a0b0c0d0e0f"

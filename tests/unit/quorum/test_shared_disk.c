@@ -11,8 +11,8 @@
 
 #include <cmocka.h>
 
-#include "quorum/block.h"
-#include "quorum/shared_disk.h"
+#include "node/quorum/block.h"
+#include "node/quorum/shared_disk.h"
 
 /* A real file with simulated faults. */
 struct bad_disk {

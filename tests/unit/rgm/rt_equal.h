@@ -1,6 +1,6 @@
 /* Compares all members of two resource types.  This detects a member that rt_to_rtr() does not write. */
 #pragma once
-#include "rgm/rt.h"
+#include "core/rgm/rt.h"
 
 static inline bool str_equal(const char *a, const char *b) { return a && b ? streq(a, b) : a == b; }
 

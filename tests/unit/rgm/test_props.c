@@ -4,7 +4,7 @@
 #include <stddef.h>
 #include <cmocka.h>
 
-#include "rgm/rt.h"
+#include "core/rgm/rt.h"
 
 /* ---- the tables ---- */
 

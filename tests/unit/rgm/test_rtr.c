@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <cmocka.h>
 
-#include "rgm/rt.h"
+#include "core/rgm/rt.h"
 #include "rt_equal.h"
 
 /* A complete type on one line, so that the text of a row begins on line 2. */

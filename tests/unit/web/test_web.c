@@ -5,10 +5,10 @@
 
 #include <cmocka.h>
 
-#include "web/host.h"
-#include "web/http/sse.h"
-#include "web/rate.h"
-#include "web/root/sessions.h"
+#include "observe/web/host.h"
+#include "observe/web/http/sse.h"
+#include "observe/web/rate.h"
+#include "observe/web/root/sessions.h"
 
 static void test_hosts(void **state)
 {

@@ -1,0 +1,18 @@
+/* Code that all fault monitors share: the configuration for fm_action.h, and setting the status. */
+#pragma once
+#include "api/dsdl/fm_action.h"
+#include "api/lib/method.h"
+
+struct vl_conn;
+struct status_sender {
+	bool            off;            /* the monitor sets the status itself */
+	bool            known;          /* a status was set */
+	scha_rsstatus_t status;
+	struct vl_conn *conn;           /* connection of the last request; its answer is not read */
+};
+
+struct fm_config fm_config_of(const struct method *m);
+/* Sets the status without waiting for the answer, because a restart often follows and is urgent.  The cluster handles both requests in order.
+ * Sends nothing if the status is already set. */
+void status_send(struct status_sender *sender, const struct method *m, scha_rsstatus_t status, const char *text);
+void status_sender_done(struct status_sender *sender);

@@ -1,0 +1,230 @@
+/* The fault monitor, and the wait in Start.  fm_action.c makes the decisions; this file carries them out. */
+#include <errno.h>
+#include <poll.h>
+#include <scha.h>
+
+#include "base/log.h"
+#include "base/service_clock.h"
+#include "api/dsdl/handle.h"
+#include "api/dsdl/trees.h"
+#include "api/dsdl/command.h"
+#include "api/lib/scha_act.h"
+
+#define RESPAWN_MS     100              /* pause before a dead tree is restarted; doubled each time ... */
+#define RESPAWN_MAX_MS 1000             /* ... up to this limit.  With Retry_count -1 nothing else slows the restarts down */
+#define ALONE_MAX_S    60               /* longest pause between restarts of an application that keeps dying and cannot fail over */
+#define DEATHS_MAX     FM_HISTORY_MAX   /* deaths that are counted; a higher Retry_count has the same effect as this number */
+
+static scha_err_t control(scds_handle_t handle, const char *tag)
+{
+	const struct scds *s = scds_of(handle);
+
+	return s ? scha_control(tag, s->m.rg, s->m.rs) : SCHA_ERR_INVAL;
+}
+
+scha_err_t scds_restart_resource(scds_handle_t handle) { return control(handle, SCHA_RESOURCE_RESTART); }
+scha_err_t scds_restart_rg(scds_handle_t handle)       { return control(handle, SCHA_RESTART); }
+scha_err_t scds_failover_rg(scds_handle_t handle)      { return control(handle, SCHA_GIVEOVER); }
+
+/* ---- actions ---- */
+
+/* Asks the RGM for a restart or a failover, and logs the reason when the RGM refuses. */
+static scha_err_t ask_rgm(struct scds *s, const char *tag, const char *what)
+{
+	struct err err = { 0 };
+	scha_err_t e = act_control(tag, s->m.rg, s->m.rs, NULL, &err);
+
+	if (e != SCHA_ERR_NOERR)
+		log_err("The %s was refused: %s.", what, err.code ? err.text : scha_strerror(e));
+	return e;
+}
+
+/* optag: whether the RGM restarts the resource, or only counts the restart. */
+static scha_err_t restart(struct scds *s, const char *optag)
+{
+	scha_err_t e;
+
+	status_send(&s->status, &s->m, SCHA_RSSTATUS_DEGRADED, "Service is degraded.");
+	e = ask_rgm(s, optag, "restart");
+	if (e != SCHA_ERR_NOERR)
+		return SCHA_ERR_INTERNAL;
+	fm_restarted(&s->fm);
+	return SCHA_ERR_NOERR;
+}
+
+static scha_err_t do_restart(struct scds *s)
+{
+	scha_err_t e = restart(s, SCHA_RESOURCE_RESTART);
+
+	if (e == SCHA_ERR_NOERR)
+		trees_forget(s);                /* the restarted resource has new trees */
+	return e;
+}
+
+static scha_err_t do_failover(struct scds *s)
+{
+	scha_err_t e;
+
+	status_send(&s->status, &s->m, SCHA_RSSTATUS_FAULTED, "Service has failed.");
+	e = ask_rgm(s, SCHA_GIVEOVER, "failover");
+	if (e == SCHA_ERR_NOERR)
+		return e;
+	if (e != SCHA_ERR_RECONF)               /* SCHA_ERR_RECONF: the cluster was busy and made no decision */
+		fm_refused(&s->fm, method_restarts(&s->m));
+	return SCHA_ERR_FAIL;
+}
+
+static scha_err_t do_nothing(struct scds *s) { return SCHA_ERR_NOERR; }
+
+static scha_err_t do_limit(struct scds *s)
+{
+	log_err("Failover_mode does not allow a restart or failover.");
+	status_send(&s->status, &s->m, SCHA_RSSTATUS_FAULTED, "Service has failed.");
+	return SCHA_ERR_NOERR;
+}
+
+static scha_err_t (*const actions[FM_ACTION_COUNT])(struct scds *s) = {
+	[FM_NOTHING] = do_nothing, [FM_RESTART] = do_restart, [FM_FAILOVER] = do_failover, [FM_LIMIT] = do_limit,
+};
+
+/* With several trees, restarts only the one that has died.  The RGM counts the restart. */
+static scha_err_t do_restart_tree(struct scds *s, struct tree *tree)
+{
+	scha_err_t e = restart(s, SCHA_RESOURCE_IS_RESTARTED);
+	struct err err = { 0 };
+	int r;
+
+	if (e != SCHA_ERR_NOERR)
+		return e;
+	r = tree_start_again(tree, &err);
+	if (r < 0)
+		log_err("%s", err.text);
+	return scds_code(r);
+}
+
+/* tree: the one that died; NULL: a probe failed. */
+static scha_err_t act(struct scds *s, int status, struct tree *tree)
+{
+	struct fm_config config;
+	struct err err = { 0 };
+	enum fm_action action;
+
+	/* Read the number of restarts from the RGM, which outlives this process. */
+	if (status != 0 && scds_reload(s, &err) != SCHA_ERR_NOERR)
+		log_err("%s", err.text);
+	config = fm_config_of(&s->m);
+	action = fm_probe(&s->fm, &config, &(struct fm_event) { .now_ms = (uint64_t)clock_ms(), .status = status,
+								.restarts = method_restarts(&s->m) });
+	if (status == 0)
+		status_send(&s->status, &s->m, SCHA_RSSTATUS_OK, "Service is online.");
+	else
+		log_notice("Probe status %d; action: %s.", status, fm_action_names[action]);
+	return action == FM_RESTART && tree && s->tree_count > 1 ? do_restart_tree(s, tree) : actions[action](s);
+}
+
+/* A probe during which the node was parked may have lost packets, or have a clock of its own.  So its failure does not count. */
+scha_err_t scds_fm_action(scds_handle_t handle, int probe_status, long elapsed_milliseconds)
+{
+	struct scds *s = scds_of(handle);
+	uint64_t parked_ns = service_clock_parked_ns();
+	bool was_parked;
+
+	if (!s)
+		return SCHA_ERR_INVAL;
+	was_parked = parked_ns != s->parked_ns;
+	s->parked_ns = parked_ns;
+	if (probe_status == 0 || !was_parked)
+		return act(s, probe_status, NULL);
+	log_notice("Probe status %d is ignored: this node was parked during the probe.", probe_status);
+	return SCHA_ERR_NOERR;
+}
+
+/* ---- waiting ---- */
+
+/* No other node can run the application, so restart it here: at first at once, then after 1, 2, 4 ... seconds. */
+static scha_err_t restart_alone(struct scds *s)
+{
+	int64_t retries = method_int(&s->m, "Retry_count", 2), over = method_restarts(&s->m) - MAX(retries, (int64_t)0);
+	int pause_s = 1;
+
+	while (--over > 0 && pause_s < ALONE_MAX_S)
+		pause_s = MIN(2 * pause_s, ALONE_MAX_S);
+	if (over >= 0) {
+		log_notice("No other node can run the application: restarting it here in %d s.", pause_s);
+		(void)poll(NULL, 0, pause_s * 1000);
+	}
+	return do_restart(s);
+}
+
+static scha_err_t act_on_death(struct scds *s, struct tree *tree)
+{
+	scha_err_t e;
+
+	_cleanup_free_ char *words = tree_last_words(tree);
+
+	log_err("The application has died, tag %s%s", json_string_value(json_object_get(tree->spec, "tag")), words);
+	e = act(s, SCDS_PROBE_COMPLETE_FAILURE, tree);
+	return e == SCHA_ERR_FAIL ? restart_alone(s) : e;
+}
+
+scha_err_t scds_fm_sleep(scds_handle_t handle, time_t timeout)
+{
+	struct scds *s = scds_of(handle);
+	struct tree *tree;
+	struct err err = { 0 };
+	int r;
+
+	if (!s || timeout < 0)
+		return SCHA_ERR_INVAL;
+	r = trees_refresh(s, &err);
+	if (r < 0)
+		log_err("Cannot monitor the application: %s", err.text);
+	tree = trees_wait(s, (int64_t)timeout * 1000);
+	s->parked_ns = service_clock_parked_ns();
+	if (!tree)                              /* a tree whose restart was refused: retry only after the timeout */
+		tree = trees_dead(s);
+	return tree ? act_on_death(s, tree) : scds_code(r);
+}
+
+static bool too_many_deaths(struct scds *s)
+{
+	struct fm_config config = fm_config_of(&s->m);
+
+	config.mode = FM_MODE_LOG_ONLY;         /* only count, take no action */
+	(void)fm_probe(&s->deaths, &config, &(struct fm_event) { .now_ms = (uint64_t)clock_ms(), .status = 1 });
+	return config.retry_count >= 0 && fm_sum(&s->deaths) >= MIN(config.retry_count, (int64_t)DEATHS_MAX);
+}
+
+scha_err_t scds_svc_wait(scds_handle_t handle, time_t timeout)
+{
+	struct scds *s = scds_of(handle);
+	struct tree *tree;
+	struct err err = { 0 };
+	int r;
+
+	if (!s || timeout < 0)
+		return SCHA_ERR_INVAL;
+	for (int64_t respawn_ms = RESPAWN_MS;; respawn_ms = MIN(respawn_ms * 2, (int64_t)RESPAWN_MAX_MS)) {
+		r = trees_refresh(s, &err);
+		if (r < 0)
+			break;
+		tree = trees_dead(s);
+		if (!tree)
+			tree = trees_wait(s, (int64_t)timeout * 1000);
+		if (!tree)
+			return SCHA_ERR_NOERR;
+		_cleanup_free_ char *words = tree_last_words(tree);
+
+		log_err("The application died during its start%s", words);
+		if (too_many_deaths(s)) {
+			log_err("Application failed to stay up. Start method Failure.");
+			return SCHA_ERR_FAIL;
+		}
+		(void)poll(NULL, 0, (int)respawn_ms);
+		r = tree_start_again(tree, &err);
+		if (r < 0)
+			break;
+	}
+	log_err("%s", err.text);
+	return scds_code(r);
+}

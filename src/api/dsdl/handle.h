@@ -1,0 +1,32 @@
+/* A handle of the DSDL: the data from scds_initialize(), and the state of a fault monitor. */
+#pragma once
+#include <rgm/libdsdev.h>
+
+#include "api/dsdl/props.h"
+#include "api/lib/ask.h"
+#include "api/dsdl/fault_monitor.h"
+#include "api/lib/method.h"
+#include "api/lib/optag.h"
+
+struct tree;
+struct scds {
+	struct scds   *next;            /* open handles of the process */
+	struct method  m;
+	json_t        *resource;        /* answer of GetResource, overwritten with the new values of Validate */
+	json_t        *group, *type;    /* answers of GetGroup (also overwritten) and GetType */
+	struct result *results;         /* memory of values */
+	union prop_value values[PROP_COUNT];
+
+	struct fm      fm;              /* results of probes */
+	struct fm      deaths;          /* deaths of trees during Start: each counts 1, so the sum is their number */
+	uint64_t       parked_ns;       /* service_clock_parked_ns() before the probe that is under way */
+	struct status_sender status;
+	struct tree   *trees;           /* trees.h */
+	size_t         tree_count;
+};
+
+/* NULL: not an open handle. */
+struct scds *scds_of(scds_handle_t handle);
+scha_err_t   scds_code(int r);          /* converts a negative errno; 0: NOERR */
+/* Reads the resource again, for values that change during its life. */
+scha_err_t   scds_reload(struct scds *s, struct err *err);

@@ -1,0 +1,88 @@
+/* Checks for Start that the application itself answers a probe, and not another program that uses its port. */
+#include <signal.h>
+#include <stdio.h>
+#include <sys/mman.h>
+
+#include "base/log.h"
+#include "api/dsdl/command.h"
+#include "api/dsdl/handle.h"
+#include "api/dsdl/trees.h"
+
+#define CONNECT_S 1                     /* a connection to this node succeeds at once */
+#define LOOK_MS   2000                  /* limit for ss(8), which is only needed for the name in the message */
+
+static bool is_taken(scds_handle_t handle, const scds_netaddr_t *at)
+{
+	int sock;
+
+	if (at->port_proto.proto != SCDS_IPPROTO_TCP && at->port_proto.proto != SCDS_IPPROTO_TCP6)
+		return false;
+	if (scds_fm_tcp_connect(handle, &sock, at->hostname, at->port_proto.port, CONNECT_S) != SCHA_ERR_NOERR)
+		return false;
+	(void)scds_fm_tcp_disconnect(handle, sock, CONNECT_S);
+	return true;
+}
+
+/* Finds the listening process with ss(8): ": nginx (process 812)"; "": not found. */
+static void listener_of(int port, char *text, size_t size)
+{
+	_cleanup_free_ char *line = xasprintf("ss -Hltnp 'sport = :%d' 2>/dev/null", port);
+	_cleanup_close_ int fd = memfd_create("listeners", MFD_CLOEXEC);
+	const struct command command = { .line = line, .timeout_ms = LOOK_MS, .signal = SIGKILL, .output = fd };
+	char said[4096], name[64];
+	const char *users;
+	int status, pid;
+	ssize_t n;
+
+	*text = '\0';
+	if (fd < 0 || command_run(&command, &status) < 0)
+		return;
+	n = pread(fd, said, sizeof said - 1, 0);
+	said[MAX(n, (ssize_t)0)] = '\0';
+	users = strstr(said, "users:((\"");
+	if (users && sscanf(users, "users:((\"%63[^\"]\",pid=%d", name, &pid) == 2)
+		text_printf(text, size, ": %s (process %d)", name, pid);
+}
+
+scha_err_t scds_svc_check_ports(scds_handle_t handle)
+{
+	struct scds *s = scds_of(handle);
+	scds_netaddr_list_t *list = NULL;
+	scha_err_t e = SCHA_ERR_NOERR;
+	struct err err = { 0 };
+	char who[128];
+
+	if (!s)
+		return SCHA_ERR_INVAL;
+	if (trees_refresh(s, &err) < 0 || trees_alive(s) || scds_get_rs_scalable(handle))
+		return SCHA_ERR_NOERR;          /* the application runs already; or it is scalable and another node may answer */
+	(void)scds_get_netaddr_list(handle, &list);     /* on an error the list is empty, and there is nothing to check */
+	for (int i = 0; list && i < list->num_netaddrs && e == SCHA_ERR_NOERR; i++) {
+		const scds_netaddr_t *at = &list->netaddrs[i];
+
+		if (!is_taken(handle, at))
+			continue;
+		listener_of(at->port_proto.port, who, sizeof who);
+		log_err("Port %d of %s is used by a program that this resource has not started%s. Stop it first.", at->port_proto.port,
+			at->hostname, who);
+		e = SCHA_ERR_STATE;
+	}
+	scds_free_netaddr_list(list);
+	return e;
+}
+
+scha_err_t scds_svc_check_trees(scds_handle_t handle)
+{
+	struct scds *s = scds_of(handle);
+	struct err err = { 0 };
+	int r;
+
+	if (!s)
+		return SCHA_ERR_INVAL;
+	r = trees_refresh(s, &err);
+	if (r < 0) {
+		log_err("Cannot monitor the application: %s", err.text);
+		return scds_code(r);
+	}
+	return trees_dead(s) ? SCHA_ERR_STATE : SCHA_ERR_NOERR;
+}

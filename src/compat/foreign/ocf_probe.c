@@ -1,0 +1,87 @@
+/* The fault monitor for OCF agents.  It runs the action monitor at intervals, and at once when a daemon of the resource ends.  The end of
+ * a process is not a failure by itself: IPaddr2, for example, leaves a process that announces the address and then ends. */
+#include <poll.h>
+#include <stdio.h>
+#include <sys/syscall.h>
+
+#include "base/json.h"
+#include "base/varlink.h"
+#include "api/dsdl/pmf_client.h"
+#include "compat/foreign/ocf_resource.h"
+
+#define DAEMONS_MAX 64                  /* the end of further ones is noticed by the next regular probe */
+
+static const struct { scha_rsstatus_t status; int failure; } verdicts[OCF_STATE_COUNT] = {
+	[OCF_IS_RUNNING]  = { SCHA_RSSTATUS_OK },
+	[OCF_IS_DEGRADED] = { SCHA_RSSTATUS_DEGRADED },
+	[OCF_IS_STOPPED]  = { SCHA_RSSTATUS_FAULTED, SCDS_PROBE_COMPLETE_FAILURE },
+	[OCF_IS_FAILED]   = { SCHA_RSSTATUS_FAULTED, SCDS_PROBE_COMPLETE_FAILURE },
+	[OCF_IS_UNUSABLE] = { SCHA_RSSTATUS_FAULTED, SCDS_PROBE_IMMEDIATE_FAILOVER },
+};
+
+/* fds[0] reports the end of the whole tag; the others are pidfds. */
+struct daemons { struct vl_conn *tag; struct pollfd fds[1 + DAEMONS_MAX]; size_t n; };
+
+/* Workers come and go, and their parent takes care of them. */
+static bool is_worker(pid_t pid, const json_t *pids)
+{
+	_cleanup_free_ char *path = xasprintf("/proc/%d/status", (int)pid), *line = NULL;
+	FILE *file = fopen(path, "re");
+	long parent = 0;
+	size_t size = 0, i;
+	json_t *other;
+
+	while (file && !parent && getline(&line, &size, file) > 0)
+		if (strncmp(line, "PPid:", 5) == 0)
+			parent = strtol(line + 5, NULL, 10);
+	if (file)
+		(void)fclose(file);
+	json_array_foreach(pids, i, other)
+		if (json_integer_value(other) == parent)
+			return true;
+	return false;
+}
+
+/* After an error there is less to watch, and the regular probes still find the failure. */
+static void daemons_watch(struct daemons *daemons, const char *tag)
+{
+	_cleanup_json_ json_t *tags = NULL;
+	json_t *pids = pmf_list(tag, false, &tags, NULL) == 0 ? ju_arr(pmf_find(tags, tag), "pids") : NULL, *v;
+	size_t i;
+
+	*daemons = (struct daemons) { .fds = { { -1, POLLIN } }, .n = 1 };
+	if (pmf_watch(tag, &daemons->tag, NULL) == 0)
+		daemons->fds[0].fd = vl_conn_fd(daemons->tag);
+	json_array_foreach(pids, i, v)
+		if (daemons->n < ARRAY_SIZE(daemons->fds) && !is_worker((pid_t)json_integer_value(v), pids))
+			daemons->fds[daemons->n++] = (struct pollfd) { (int)syscall(SYS_pidfd_open, (pid_t)json_integer_value(v), 0), POLLIN };
+}
+
+static void daemons_done(struct daemons *daemons)
+{
+	vl_conn_close(daemons->tag);
+	for (size_t i = 1; i < daemons->n; i++)
+		closep(&daemons->fds[i].fd);
+}
+
+int ocf_probe(struct scds *s, struct err *err)
+{
+	_cleanup_(ocf_resource_done) struct ocf_resource rs;
+	const struct ocf_call call = ocf_monitor_call(s);
+	struct verdict verdict = { 0 };
+	int r = ocf_resource_init(&rs, s, err);
+
+	while (r == 0) {
+		_cleanup_(daemons_done) struct daemons daemons;
+		struct ocf_result result;
+		int64_t pause_ms;
+
+		daemons_watch(&daemons, rs.tag);        /* before the probe, so that no death falls between the two */
+		result = ocf_agent_run(&rs.agent, &call);
+		verdict_report(&verdict, s, verdicts[result.state].status, verdicts[result.state].failure,
+			       result.state == OCF_IS_RUNNING ? "Service is online." : result.text);
+		pause_ms = MIN(call.interval_ms, verdict.retry_ms ? verdict.retry_ms : INT32_MAX);
+		(void)poll(daemons.fds, daemons.n, (int)pause_ms);
+	}
+	return r;
+}

@@ -1,0 +1,100 @@
+#include "compat/foreign/ocf_resource.h"
+
+#include <errno.h>
+
+#include "base/json.h"
+#include "base/paths.h"
+#include "base/secret.h"
+#include "api/dsdl/pmf_client.h"
+
+#define STATE_DIR  "/run/cluster/ocf"
+#define AGENTS_DIR "/run/resource-agents"       /* agents expect it; without systemd nothing else creates it */
+
+/* The value as the agent expects it; NULL: none.  Caller frees. */
+static char *convert_value(struct ocf_resource *rs, const char *property, const char *value, const char *how)
+{
+	const char *slash = strchr(how, '/');
+	char *secret = NULL;
+
+	if (slash)
+		return strieq(value, "TRUE") ? xstrndup(how, (size_t)(slash - how)) : xstrdup(slash + 1);
+	if (!streq(how, OCF_HOW_FILE))
+		return xstrdup(value);
+	if (*value != '/')
+		err_set(&rs->secret_error, -EINVAL, "%s must be the full path of a file that contains the secret", property);
+	else if (secret_file_read(value, &secret, &rs->secret_error) == 0)
+		strlist_add(&rs->agent.secrets, secret);
+	return secret;
+}
+
+/* A default is not passed, because many agents compute it from other parameters, or from the machine. */
+static void add_parameter(struct ocf_resource *rs, const struct method *m, const json_t *param)
+{
+	const char *note = strrchr(ju_str(param, "description", ""), '['), *property = ju_str(param, "name", "");
+	const char *dflt = ju_str(param, "value", ""), *value = method_str(m, property, dflt), *how;
+	_cleanup_(strlist_done) struct strlist words = { 0 };
+	_cleanup_free_ char *converted = NULL;
+
+	if (!note || strncmp(note + 1, OCF_RESKEY, strlen(OCF_RESKEY)) != 0)
+		return;
+	strlist_split(&words, note + 1, ",]");
+	how = words.n > 1 && *words.v[1] ? words.v[1] + 1 : "";
+	if (!streq(value, dflt) || streq(how, OCF_HOW_REQUIRED))
+		converted = convert_value(rs, property, value, how);
+	if (converted)
+		strlist_take(&rs->agent.env, xasprintf("%s=%s", words.v[0], converted));
+}
+
+/* A resource in a scalable group is an anonymous clone.  Filesystem, for example, then refuses to mount ext4. */
+static void add_meta(struct strlist *env, const struct scds *s)
+{
+	scds_handle_t handle = (scds_handle_t)s;
+
+	strlist_take(env, xasprintf("OCF_RESOURCE_INSTANCE=%s", s->m.rs));
+	strlist_take(env, xasprintf(OCF_RESKEY "CRM_meta_on_node=%s", ju_str(s->group, "self", path_hostname())));
+	strlist_add(env, OCF_RESKEY "CRM_meta_globally_unique=false");
+	if (scds_get_rg_rg_mode(handle) != RGMODE_SCALABLE)
+		return;
+	strlist_take(env, xasprintf(OCF_RESKEY "CRM_meta_clone=%d", (int)ju_int(s->m.resource, "self_id", 1) - 1));
+	strlist_take(env, xasprintf(OCF_RESKEY "CRM_meta_clone_max=%d", scds_get_rg_maximum_primaries(handle)));
+	strlist_add(env, OCF_RESKEY "CRM_meta_clone_node_max=1");
+	strlist_add(env, OCF_RESKEY "CRM_meta_notify=false");
+}
+
+int ocf_resource_init(struct ocf_resource *rs, const struct scds *s, struct err *err)
+{
+	const char *dir = path_state(STATE_DIR);
+	_cleanup_json_ json_t *type = NULL;
+	json_t *param;
+	size_t i;
+	int r;
+
+	*rs = (struct ocf_resource) { .tag = pmf_tag_of(s->m.rg, s->m.rs, 0, "svc"), .started_path = xasprintf("%s/%s.started", dir, s->m.rs),
+				      .result_path = xasprintf("%s/%s.result", dir, s->m.rs) };
+	r = ocf_agent_init(&rs->agent, s->m.rt, err);
+	if (r < 0)
+		return r;
+	if (ask_cluster(ASK_CLUSTER("GetType"), ju_pack("{ss, sb}", "type", s->m.rt, "params", true), ASK_TIMEOUT_MS, &type, err) != SCHA_ERR_NOERR)
+		return err_prefix(err, -EIO, "resource type %s", s->m.rt);
+	json_array_foreach(ju_arr(type, "params"), i, param)
+		add_parameter(rs, &s->m, param);
+	add_meta(&rs->agent.env, s);
+	(void)path_mkdirs(AGENTS_DIR, 0755);    /* the code that uses a directory reports the error */
+	(void)path_mkdirs(dir, 0700);
+	return 0;
+}
+
+void ocf_resource_done(struct ocf_resource *rs)
+{
+	ocf_agent_done(&rs->agent);
+	free(rs->tag);
+	free(rs->started_path);
+	free(rs->result_path);
+}
+
+struct ocf_call ocf_monitor_call(const struct scds *s)
+{
+	return (struct ocf_call) { .action = "monitor", .timeout_ms = method_int(&s->m, "Probe_timeout", 20) * 1000,
+				   .interval_ms = method_int(&s->m, "Thorough_probe_interval", 10) * 1000,
+				   .level = (int)method_int(&s->m, "Check_level", 0) };
+}

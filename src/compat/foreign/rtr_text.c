@@ -1,0 +1,85 @@
+#include "compat/foreign/rtr_text.h"
+
+#include <ctype.h>
+#include <errno.h>
+
+#include "base/paths.h"
+#include "base/type_name.h"
+#include "compat/foreign/foreign.h"
+
+char *rtr_text_escape(const char *text)
+{
+	struct buf out = { 0 };
+
+	for (const char *s = text; *s; s++) {
+		if (isspace((unsigned char)*s))
+			continue;
+		if (out.len && isspace((unsigned char)s[-1]))
+			buf_puts(&out, " ");
+		if (*s == '"' || *s == '\\')
+			buf_puts(&out, "\\");
+		buf_add(&out, *s > ' ' && *s <= '~' ? s : "?", 1);
+	}
+	return buf_take(&out);
+}
+
+void rtr_text_head(struct buf *out, const struct rtr_head *head)
+{
+	static const char *const methods[] = { "start", "stop", "validate", "update", "monitor_start", "monitor_stop" };
+	const struct { const char *name; int seconds; } times[] = {
+		{ "Start_timeout", head->start_s }, { "Stop_timeout", head->stop_s }, { "Validate_timeout", head->validate_s },
+		{ "Monitor_check_timeout", head->validate_s }, { "Update_timeout", 60 }, { "Monitor_start_timeout", 60 },
+		{ "Monitor_stop_timeout", 60 }, { "Retry_interval", head->retry_interval_s },
+	};
+	_cleanup_free_ char *description = rtr_text_escape(head->description), *version = rtr_text_escape(head->version);
+
+	buf_printf(out, "RESOURCE_TYPE = \"%s\";\nVENDOR_ID = %s;\nRT_DESCRIPTION = \"%s\";\nRT_VERSION = \"%s\";\n%s",
+		   head->base, head->vendor, description, version, head->more ? head->more : "");
+	buf_puts(out, "API_VERSION = 7;\nFAILOVER = FALSE;\nRT_BASEDIR = \"" PREFIX_LIB "/rgm/types/foreign\";\n");
+	for (size_t i = 0; i < ARRAY_SIZE(methods); i++)
+		buf_printf(out, "%s = %s_%s;\n", methods[i], head->program, methods[i]);
+	buf_printf(out, "monitor_check = %s_validate;\n", head->program);
+	for (size_t i = 0; i < ARRAY_SIZE(times); i++)
+		buf_printf(out, "{ PROPERTY = %s; DEFAULT = %d; TUNABLE = ANYTIME; }\n", times[i].name, times[i].seconds);
+	buf_puts(out, "{ PROPERTY = Failover_mode; DEFAULT = SOFT; TUNABLE = ANYTIME; }\n"
+		      "{ PROPERTY = Retry_count; DEFAULT = 2; TUNABLE = ANYTIME; }\n"
+		      "{ PROPERTY = Scalable; DEFAULT = FALSE; TUNABLE = AT_CREATION; }\n");
+}
+
+static int unit_rtr(const char *unit, struct buf *out, struct err *err)
+{
+	_cleanup_free_ char *description = xasprintf("The systemd unit %s", unit);
+	const char *at = strchr(unit, '@');
+	bool valid = isalpha((unsigned char)*unit);
+
+	for (const char *s = unit; *s; s++)
+		valid &= isalnum((unsigned char)*s) || strchr("-_.@", *s);
+	if (!valid)
+		return err_set(err, -EINVAL, "write the name of a unit as systemd:UNIT, with a letter, then letters, "
+			       "digits and \"-_.@\", for example systemd:nginx");
+	if (at && (!at[1] || at[1] == '.'))
+		return err_set(err, -EINVAL, "%s is a template; write the name of an instance after the \"@\"", unit);
+	rtr_text_head(out, &(struct rtr_head) {
+		.vendor = VENDOR_SYSTEMD, .base = unit, .description = description, .version = "1", .program = "unit",
+		.more = "SINGLE_INSTANCE = TRUE;\nfini = unit_fini;\n", .start_s = 300, .stop_s = 300, .validate_s = 60, .retry_interval_s = 370 });
+	return 0;
+}
+
+bool foreign_is_type(const char *type)
+{
+	return type_name_after(type, VENDOR_OCF) || type_name_after(type, VENDOR_SYSTEMD);
+}
+
+int foreign_rtr(const char *type, char **ret_text, char **ret_note, struct err *err)
+{
+	_cleanup_(buf_done) struct buf out = { 0 };
+	const char *unit = type_name_after(type, VENDOR_SYSTEMD);
+	char *note = NULL;
+	int r = unit ? unit_rtr(unit, &out, err) : ocf_rtr(type, &out, &note, err);
+
+	if (r < 0)
+		return r;
+	*ret_text = buf_take(&out);
+	*ret_note = note;
+	return 0;
+}

@@ -1,0 +1,261 @@
+#include "compat/foreign/unit.h"
+
+#include <ctype.h>
+#include <errno.h>
+#include <systemd/sd-daemon.h>
+
+#include "base/buf.h"
+#include "base/plain.h"
+#include "base/program.h"
+#include "api/dsdl/command.h"
+
+/* The socket that systemctl uses as root.  It needs no bus daemon, so it also works late in a shutdown. */
+#define ADDRESS   "unix:path=/run/systemd/private"
+#define SYSTEMD   "org.freedesktop.systemd1"
+#define MANAGER   "/org/freedesktop/systemd1"
+#define LOG_BYTES 400                   /* of the log in a message */
+
+static int bus_failed(struct unit *unit, int r, const sd_bus_error *error, struct err *err)
+{
+	return err_set(err, sd_bus_is_open(unit->bus) > 0 ? r : -ECONNRESET, "systemd, unit %s: %s", unit->name,
+		       error && error->message ? error->message : strerror(-r));
+}
+
+int unit_call(struct unit *unit, const char *method, sd_bus_message **ret_reply, struct err *err, const char *types, ...)
+{
+	_cleanup_(sd_bus_error_free) sd_bus_error error = SD_BUS_ERROR_NULL;
+	va_list ap;
+	int r;
+
+	va_start(ap, types);
+	r = sd_bus_call_methodv(unit->bus, SYSTEMD, MANAGER, SYSTEMD ".Manager", method, &error, ret_reply, types, ap);
+	va_end(ap);
+	return r < 0 ? bus_failed(unit, r, &error, err) : 0;
+}
+
+/* ---- properties ---- */
+
+static int read_text(struct unit *unit, const char *interface, const char *name, char **ret, struct err *err)
+{
+	_cleanup_(sd_bus_error_free) sd_bus_error error = SD_BUS_ERROR_NULL;
+	int r = sd_bus_get_property_string(unit->bus, SYSTEMD, unit->path, interface, name, &error, ret);
+
+	return r < 0 ? bus_failed(unit, r, &error, err) : 0;
+}
+
+char *unit_property(struct unit *unit, const char *name)
+{
+	char *text;
+
+	return read_text(unit, SYSTEMD ".Unit", name, &text, NULL) < 0 ? xstrdup("") : text;
+}
+
+/* One call, so that the state and the job are of the same moment. */
+static int read_state(struct unit *unit, bool *ret_stopping, struct err *err)
+{
+	_cleanup_(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
+	const char *state, *job;
+	int r = unit_call(unit, "ListUnitsByNames", &reply, err, "as", 1, unit->name);
+
+	if (r < 0)
+		return r;
+	r = sd_bus_message_read(reply, "a(ssssssouso)", 1, NULL, NULL, NULL, &state, NULL, NULL, NULL, NULL, &job, NULL);
+	if (r < 0)
+		return bus_failed(unit, r, NULL, err);
+	*ret_stopping = streq(job, "stop") || streq(job, "restart");
+	if (streq(state, "active") || streq(state, "reloading"))
+		return UNIT_UP;
+	return (streq(state, "inactive") || streq(state, "failed")) && !*job ? UNIT_DOWN : UNIT_CHANGING;
+}
+
+int unit_state(struct unit *unit, struct err *err)
+{
+	return read_state(unit, &(bool) { false }, err);
+}
+
+bool unit_is_stopping(struct unit *unit)
+{
+	bool stopping = false;
+
+	return read_state(unit, &stopping, NULL) >= 0 && stopping;
+}
+
+bool unit_list_has(struct unit *unit, const char *name, const char *text)
+{
+	_cleanup_(strlist_done) struct strlist list = { 0 };
+
+	if (sd_bus_get_property_strv(unit->bus, SYSTEMD, unit->path, SYSTEMD ".Unit", name, NULL, &list.v) < 0)
+		return false;
+	while (list.v && list.v[list.n])
+		list.n++;
+	return strlist_has(&list, text);
+}
+
+int unit_check_not_enabled(struct unit *unit, struct err *err)
+{
+	static const char *const targets[] = { "multi-user.target", "sysinit.target", "local-fs.target", "remote-fs.target", "parhelion.target" };
+	_cleanup_(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
+	const char *state = "";
+
+	if (unit_call(unit, "GetUnitFileState", &reply, NULL, "s", unit->name) == 0)    /* fails for a unit without a file */
+		(void)sd_bus_message_read(reply, "s", &state);
+	if (streq(state, "enabled") || streq(state, "enabled-runtime"))
+		return err_set(err, -EBUSY, "unit %s is enabled at boot, so it would run on several nodes; run \"systemctl disable --now %s\" on "
+			       "each node", unit->name, unit->name);
+	/* Units from /etc/fstab or /etc/init.d are never "enabled". */
+	for (size_t i = 0; i < ARRAY_SIZE(targets); i++)
+		if (unit_list_has(unit, "WantedBy", targets[i]) || unit_list_has(unit, "RequiredBy", targets[i]))
+			return err_set(err, -EBUSY, "%s starts unit %s at boot, so it would run on several nodes; disable the unit on each node "
+				       "(in /etc/fstab: noauto)", targets[i], unit->name);
+	return 0;
+}
+
+/* The last lines that the processes of the unit have written since its last start.  Caller frees. */
+static char *read_log(struct unit *unit)
+{
+	_cleanup_free_ char *match = xasprintf("_SYSTEMD_UNIT=%s", unit->name), *since = NULL, *output = NULL;
+	_cleanup_(strlist_done) struct strlist lines = { 0 };
+	struct buf text = { 0 };
+	uint64_t us = 0;
+
+	/* Errors only make the message shorter.  The time limits keep a hanging disk from delaying the recovery. */
+	(void)sd_bus_get_property_trivial(unit->bus, SYSTEMD, unit->path, SYSTEMD ".Unit", "InactiveExitTimestamp", NULL, 't', &us);
+	since = xasprintf("--since=@%llu", (unsigned long long)us / 1000000);
+	(void)program_do((const char *const[]) { "timeout", "0.5", "journalctl", "--sync", NULL }, NULL, NULL);
+	if (program_do((const char *const[]) { "timeout", "2", "journalctl", "-q", "-b", "-r", "-n3", "-ocat", since, match, NULL },
+		       &output, NULL) == 0)
+		strlist_split(&lines, output, "\n");
+	for (size_t i = lines.n; i-- > 0;)
+		buf_printf(&text, "%s%s", lines.v[i], i ? " | " : "");
+	return buf_take(&text);
+}
+
+char *unit_describe(struct unit *unit)
+{
+	const char *kind = strrchr(unit->name, '.') + 1;
+	_cleanup_free_ char *interface = xasprintf(SYSTEMD ".%c%s", toupper((unsigned char)*kind), kind + 1), *result = NULL;
+	_cleanup_free_ char *state = unit_property(unit, "ActiveState"), *log = read_log(unit);
+	_cleanup_free_ char *plain = plain_text(log + strlen(log) - MIN(strlen(log), (size_t)LOG_BYTES));
+	struct buf text = { 0 };
+
+	buf_printf(&text, "unit %s is %s", unit->name, state);
+	if (read_text(unit, interface, "Result", &result, NULL) == 0 && !streq(result, "success"))
+		buf_printf(&text, " (%s)", result);
+	if (*plain)
+		buf_printf(&text, "; it logged: %s", plain);
+	return buf_take(&text);
+}
+
+/* ---- events ---- */
+
+static int on_message(sd_bus_message *message, void *ctx, sd_bus_error *error)
+{
+	struct unit *unit = ctx;
+	const char *job, *name, *result;
+
+	if (sd_bus_message_is_signal(message, NULL, "PropertiesChanged") > 0)
+		unit->changed |= streq(sd_bus_message_get_path(message), unit->path);
+	if (sd_bus_message_is_signal(message, SYSTEMD ".Manager", "Reloading") > 0)
+		unit->changed = true;
+	if (sd_bus_message_is_signal(message, SYSTEMD ".Manager", "JobRemoved") <= 0 ||
+	    sd_bus_message_read(message, "uoss", NULL, &job, &name, &result) < 0 || !streq(name, unit->name))
+		return 0;
+	unit->changed = true;
+	if (unit->job && !unit->job_result && streq(job, unit->job))
+		unit->job_result = xstrdup(result);
+	return 0;
+}
+
+int unit_wait(struct unit *unit, int64_t end_ms, struct err *err)
+{
+	while (!unit->changed) {
+		int64_t left_ms = end_ms - clock_ms();
+		int r = sd_bus_process(unit->bus, NULL);
+
+		if (r == 0 && left_ms <= 0)
+			return err_set(err, -ETIMEDOUT, "systemd has not finished with unit %s in time", unit->name);
+		if (r == 0)
+			r = sd_bus_wait(unit->bus, end_ms == UNIT_NO_END ? UINT64_MAX : (uint64_t)left_ms * 1000);
+		if (r < 0 && r != -EINTR)
+			return bus_failed(unit, r, NULL, err);
+	}
+	unit->changed = false;
+	return 0;
+}
+
+int unit_run_job(struct unit *unit, const char *method, const char *mode, int64_t end_ms, struct err *err)
+{
+	_cleanup_(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
+	const char *job;
+	int r = unit_call(unit, method, &reply, err, "ss", unit->name, mode);
+
+	if (r < 0)
+		return r;
+	r = sd_bus_message_read(reply, "o", &job);
+	if (r < 0)
+		return bus_failed(unit, r, NULL, err);
+	free(TAKE_PTR(unit->job_result));
+	free(unit->job);
+	unit->job = xstrdup(job);
+	while (r >= 0 && !unit->job_result)
+		r = unit_wait(unit, end_ms, err);
+	return r;
+}
+
+/* ---- the connection ---- */
+
+static char *full_name(const char *name)
+{
+	static const char *const kinds[] = { ".service", ".socket", ".target", ".mount", ".automount", ".swap", ".timer", ".path", ".slice" };
+	const char *dot = strrchr(name, '.');
+
+	for (size_t i = 0; dot && i < ARRAY_SIZE(kinds); i++)
+		if (streq(dot, kinds[i]))
+			return xstrdup(name);
+	return xasprintf("%s.service", name);
+}
+
+static void set_name(struct unit *unit, char *name /* taken */)
+{
+	int r;
+
+	free(unit->name);
+	free(unit->path);
+	unit->name = name;
+	r = sd_bus_path_encode(MANAGER "/unit", name, &unit->path);
+	assert(r >= 0);
+}
+
+int unit_init(struct unit *unit, const char *name, struct err *err)
+{
+	char *id;
+	int r;
+
+	*unit = (struct unit) { 0 };
+	set_name(unit, full_name(name));
+	if (!sd_booted())
+		return err_set(err, -ENOENT, "systemd does not run on this node, so it cannot have unit %s; use SUNW.gds or an OCF agent",
+			       unit->name);
+	r = sd_bus_new(&unit->bus);
+	if (r >= 0)
+		r = sd_bus_set_address(unit->bus, ADDRESS);
+	if (r >= 0)
+		r = sd_bus_add_filter(unit->bus, NULL, on_message, unit);       /* systemd sends all signals to each client of this socket */
+	if (r >= 0)
+		r = sd_bus_start(unit->bus);
+	if (r < 0)
+		return err_set(err, -ECONNRESET, "cannot connect to systemd: %s", strerror(-r));
+	r = read_text(unit, SYSTEMD ".Unit", "Id", &id, err);
+	if (r == 0)
+		set_name(unit, id);
+	return r;
+}
+
+void unit_done(struct unit *unit)
+{
+	sd_bus_close_unref(unit->bus);
+	free(unit->name);
+	free(unit->path);
+	free(unit->job);
+	free(unit->job_result);
+}

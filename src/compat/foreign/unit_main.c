@@ -1,0 +1,193 @@
+/* The methods for systemd units.  systemd_types(5) describes their steps. */
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <systemd/sd-daemon.h>
+
+#include "base/log.h"
+#include "base/paths.h"
+#include "base/type_name.h"
+#include "api/dsdl/command.h"
+#include "compat/foreign/methods.h"
+#include "compat/foreign/unit.h"
+
+#define CLUSTER_UNIT  "parhelion-clusterd.service"
+#define DROP_IN_DIR   "/run/systemd/system/%s.d"
+#define DROP_IN       DROP_IN_DIR "/zz-parhelion.conf"  /* the last one in the alphabet wins */
+#define METHOD_PCT    90                /* share of a method's timeout for systemd; the rest is needed to report why it failed */
+#define ORDERLY_PCT   75                /* share of Stop_timeout before the processes are killed */
+#define RECONNECT_MS  100               /* pause while systemd executes itself again */
+
+struct task { struct scds *s; int64_t end_ms, kill_ms; };
+typedef int step_fn(struct unit *unit, const struct task *task, struct err *err);
+
+/* Runs the step, and repeats it if systemd closes the connection.  Jobs outlive that, and systemd merges a repeated job with the first. */
+static int with_unit(const struct task *task, step_fn *step, struct err *err)
+{
+	const char *name = type_name_after(task->s->m.rt, VENDOR_SYSTEMD);
+
+	if (!name)
+		return err_set(err, -EINVAL, "%s is not the type of a systemd unit", task->s->m.rt);
+	for (;; (void)poll(NULL, 0, RECONNECT_MS)) {
+		_cleanup_(unit_done) struct unit unit;
+		int r = unit_init(&unit, name, err);
+
+		if (r == 0)
+			r = step(&unit, task, err);
+		if (r != -ECONNRESET || clock_ms() >= task->end_ms)
+			return r;
+	}
+}
+
+static int run_step(struct scds *s, const char *timeout, step_fn *step, struct err *err)
+{
+	return with_unit(&(struct task) { s, foreign_deadline(s, timeout, METHOD_PCT), foreign_deadline(s, timeout, ORDERLY_PCT) }, step, err);
+}
+
+static int fail_with_state(struct unit *unit, const char *what, struct err *err)
+{
+	_cleanup_free_ char *state = unit_describe(unit);
+
+	return err_set(err, -EIO, "%s: %s", what, state);
+}
+
+static int check_unit(struct unit *unit, const struct task *task, struct err *err)
+{
+	_cleanup_free_ char *load = unit_property(unit, "LoadState");
+
+	if (streq(load, "not-found"))
+		return err_set(err, -EINVAL, "there is no unit %s; install it on each node of the group", unit->name);
+	if (!streq(load, "loaded"))
+		return err_set(err, -EINVAL, "systemd cannot load unit %s (%s); see \"systemctl status %s\"", unit->name, load, unit->name);
+	return unit_check_not_enabled(unit, err);
+}
+
+/* ---- the drop-in ---- */
+
+/* Restart=no: the cluster counts the failures and decides.  Before=: at a shutdown, systemd leaves the unit to the cluster, which stops it in
+ * the order of its group. */
+static int add_drop_in(struct unit *unit, struct err *err)
+{
+	_cleanup_free_ char *dir = xasprintf(DROP_IN_DIR, unit->name), *path = xasprintf(DROP_IN, unit->name);
+	_cleanup_free_ char *text = xasprintf("# The cluster starts and stops this unit.\n[Unit]\nBefore=" CLUSTER_UNIT "\n%s",
+					      streq(strrchr(unit->name, '.'), ".service") ? "[Service]\nRestart=no\n" : "");
+	_cleanup_close_ int fd = -1;
+
+	if (unit_list_has(unit, "DropInPaths", path))
+		return 0;
+	(void)path_mkdirs(dir, 0755);           /* open() reports the error */
+	fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
+	if (fd < 0 || write(fd, text, strlen(text)) < 0)
+		return err_set(err, -errno, "cannot write %s: %s", path, strerror(errno));
+	return unit_call(unit, "Reload", NULL, err, "");
+}
+
+static int remove_drop_in(struct unit *unit, const struct task *task, struct err *err)
+{
+	_cleanup_free_ char *path = xasprintf(DROP_IN, unit->name);
+
+	return unlink(path) < 0 ? 0 : unit_call(unit, "Reload", NULL, err, "");
+}
+
+/* While systemd stops the cluster, Before= would make our job wait for the end of clusterd, which waits for us. */
+static const char *job_mode(void)
+{
+	_cleanup_(unit_done) struct unit cluster;
+
+	return unit_init(&cluster, CLUSTER_UNIT, NULL) == 0 && unit_is_stopping(&cluster) ? "ignore-dependencies" : "replace";
+}
+
+/* ---- Start and Stop ---- */
+
+static int start_unit(struct unit *unit, const struct task *task, struct err *err)
+{
+	_cleanup_free_ char *what = NULL;
+	int r = add_drop_in(unit, err);
+
+	if (r < 0)
+		return r;
+	if (unit_check_not_enabled(unit, err) < 0)
+		log_warn("%s", err->text);      /* a refusal now would only leave the service down */
+	(void)unit_call(unit, "ResetFailedUnit", NULL, NULL, "s", unit->name);  /* clears the start limit; fails if there is nothing to clear */
+	r = unit_run_job(unit, "StartUnit", job_mode(), task->end_ms, err);
+	if (r == -ETIMEDOUT)
+		return fail_with_state(unit, "the start did not end within Start_timeout", err);
+	if (r >= 0)
+		r = unit_state(unit, err);
+	if (r < 0 || r == UNIT_UP)
+		return MIN(r, 0);
+	what = xasprintf("the start job ended as \"%s\"", unit->job_result);
+	return fail_with_state(unit, streq(unit->job_result, "done") ? "the unit does not stay active" : what, err);
+}
+
+static int stop_unit(struct unit *unit, const struct task *task, struct err *err)
+{
+	int r = unit_state(unit, err);
+
+	if (r < 0 || r == UNIT_DOWN)
+		return MIN(r, 0);
+	r = unit_run_job(unit, "StopUnit", job_mode(), task->kill_ms, err);
+	if (r == -ETIMEDOUT) {
+		log_warn("Unit %s has not stopped in time; killing its processes.", unit->name);
+		(void)unit_call(unit, "KillUnit", NULL, NULL, "ssi", unit->name, "all", SIGKILL);       /* the state below decides */
+		r = unit_run_job(unit, "StopUnit", "ignore-dependencies", task->end_ms, err);
+	}
+	if (r >= 0 || r == -ETIMEDOUT)
+		r = unit_state(unit, err);
+	return r < 0 || r == UNIT_DOWN ? MIN(r, 0) : fail_with_state(unit, "the stop has failed", err);
+}
+
+/* ---- the fault monitor ---- */
+
+static void report_state(struct verdict *verdict, struct scds *s, struct unit *unit, enum unit_state state, bool overdue)
+{
+	_cleanup_free_ char *text = NULL;
+
+	if (state == UNIT_UP) {
+		verdict_report(verdict, s, SCHA_RSSTATUS_OK, 0, "Service is online.");
+	} else if (state == UNIT_CHANGING && !overdue) {
+		verdict_report(verdict, s, SCHA_RSSTATUS_DEGRADED, 0, "systemd stops or restarts the unit.");
+	} else {
+		text = unit_describe(unit);
+		verdict_report(verdict, s, SCHA_RSSTATUS_FAULTED, SCDS_PROBE_COMPLETE_FAILURE, text);
+	}
+}
+
+/* "systemctl restart" is not a failure, unless it takes longer than Start_timeout. */
+static int watch_unit(struct unit *unit, const struct task *task, struct err *err)
+{
+	struct verdict verdict = { 0 };
+	int64_t due_ms = UNIT_NO_END;
+
+	for (int last = -1;;) {
+		int state = unit_state(unit, err), r;
+
+		if (state < 0)
+			return state;
+		if (state != last || clock_ms() >= due_ms) {
+			report_state(&verdict, task->s, unit, state, state == last);
+			due_ms = verdict.retry_ms ? clock_ms() + verdict.retry_ms :
+				 state == UNIT_CHANGING ? foreign_deadline(task->s, "Start_timeout", 100) : UNIT_NO_END;
+		}
+		last = state;
+		r = unit_wait(unit, due_ms, err);
+		if (r < 0 && r != -ETIMEDOUT)
+			return r;
+	}
+}
+
+static int unit_start(struct scds *s, struct err *err)    { return run_step(s, "Start_timeout", start_unit, err); }
+static int unit_validate(struct scds *s, struct err *err) { return run_step(s, "Validate_timeout", check_unit, err); }
+static int unit_probe(struct scds *s, struct err *err)    { return with_unit(&(struct task) { s, UNIT_NO_END }, watch_unit, err); }
+/* Without systemd no unit can run, so there is nothing to undo. */
+static int unit_stop(struct scds *s, struct err *err)     { return sd_booted() ? run_step(s, "Stop_timeout", stop_unit, err) : 0; }
+static int unit_fini(struct scds *s, struct err *err)     { return sd_booted() ? run_step(s, "Fini_timeout", remove_drop_in, err) : 0; }
+
+int main(int argc, char **argv)
+{
+	static const struct foreign_method methods[] = {
+		{ "start", unit_start }, { "stop", unit_stop }, { "validate", unit_validate }, { "fini", unit_fini }, { "probe", unit_probe },
+	};
+
+	return foreign_main(argc, argv, methods, ARRAY_SIZE(methods));
+}

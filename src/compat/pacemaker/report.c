@@ -1,0 +1,140 @@
+/* The list of everything that was not translated one to one. */
+#include "base/plain.h"
+#include "compat/pacemaker/cib.h"
+
+/* Reasons for elements, attributes and options that the translator does not read.  A name that is missing here counts as lost. */
+static const struct { const char *names; bool lost; const char *why; } reasons[] = {
+	{ "dc-version cluster-infrastructure have-watchdog last-lrm-refresh expected-quorum-votes", false, "Pacemaker's own record; not needed" },
+	{ "cluster-name", false, "the cluster keeps its name; see \"cluster rename\"" },
+	{ "description", false, "only groups and resources have descriptions" },
+	{ "no-quorum-policy", false, "a node without quorum always panics; two nodes need a quorum device, see clquorum(1m)" },
+	{ "cluster-recheck-interval cluster-delay dc-deadtime election-timeout transition-delay shutdown-escalation stonith-watchdog-timeout", false,
+	  "all timers derive from takeover_time; see \"cluster timers\"" },
+	{ "batch-limit node-action-limit pe-error-series-max pe-warn-series-max pe-input-series-max record-pending concurrent-fencing", false,
+	  "tunes the daemons of Pacemaker; not needed" },
+	{ "stonith-action pcmk_reboot_action", false, "a fence agent always switches the node off" },
+	{ "pcmk_delay_max pcmk_delay_base priority-fencing-delay", false, "only the side with quorum fences, so no delay is needed" },
+	{ "resource-discovery multiple-active", false, "the cluster does not probe nodes where a resource is offline" },
+	{ "start-delay interval-origin", false, "actions run without delay, and probes begin after the start" },
+	{ "requires", false, "every start waits for quorum, and until lost nodes are dead" },
+	{ "stop-orphan-resources stop-orphan-actions", false, "a resource is always stopped before it is deleted" },
+	{ "start-failure-is-fatal", true, "a group fails over when a start fails; see Failover_mode in r_properties(5)" },
+	{ "startup-fencing", true, "fencing_policy decides when a missing node counts as dead; see cluster(1m)" },
+	{ "collocated", true, "the resources of a group always run together" },
+	{ "require-all clone-min", true, "a resource waits for all its dependencies, and for one instance of a clone" },
+	{ "node-health-strategy node-health-red node-health-yellow node-health-green", true, "nodes have no health scores" },
+	{ "allow-migrate", true, "there is no live migration; a resource is stopped and started" },
+	{ "notify", true, "agents get no notifications" },
+	{ "ordered", true, "members of a group start in order, and instances of a clone at the same time" },
+	{ "standby maintenance", true, "the state of a node is not imported; see \"clnode standby\"" },
+	{ "utilization placement-strategy", true, "capacities are not translated; see Load_factors and \"clnode create-loadlimit\"" },
+	{ "remote-node", true, "there are no remote or guest nodes" },
+	{ "acls enable-acl", true, "there are no access lists; root and the group cluster-admin can change everything" },
+	{ "alerts", true, "put alert agents into /etc/cluster/alerts.d by hand; see alertd(1M)" },
+	{ "tags", false, "there are no tags" },
+	{ "template", false, "no imported resource uses this template" },
+};
+/* Options with the value that describes what this cluster does anyway. */
+#define BUILT_IN   "allow-migrate=false collocated=true enable-acl=false maintenance=false node-health-strategy=none notify=false " \
+		   "placement-strategy=default remove-after-stop=false standby=false start-failure-is-fatal=true"
+/* Elements that say nothing by themselves. */
+#define CONTAINERS "configuration crm_config nodes resources constraints rsc_defaults op_defaults operations fencing-topology " \
+		   "cluster_property_set meta_attributes instance_attributes"
+#define LISTS      "utilization acls alerts tags"
+
+static bool is_among(const char *name, const char *names)
+{
+	_cleanup_free_ char *all = xasprintf(" %s ", names), *one = xasprintf(" %s ", name);
+
+	return strstr(all, one);
+}
+
+static void add_note(struct cib *cib, const xmlNode *e, bool lost, const char *why)
+{
+	const char *name = cib_peek(e, "name", cib_peek(e, "uname", cib_peek(e, "id", "")));
+	_cleanup_free_ char *raw = cib_is(e, "nvpair") ? xasprintf("%s: %s", name, why)
+						       : xasprintf("%s%s%s: %s", (const char *)e->name, *name ? " " : "", name, why);
+	_cleanup_free_ char *text = plain_text(raw), *key = xasprintf("%010ld %s", xmlGetLineNo(e), text);
+
+	ju_set_new(cib->notes, key, ju_pack("{sI,sb,ss}", "line", (json_int_t)xmlGetLineNo(e), "lost", lost, "text", text));
+}
+
+void cib_note(struct cib *cib, const xmlNode *e, const char *fmt, ...)
+{
+	va_list ap;
+
+	va_start(ap, fmt);
+	_cleanup_free_ char *why = xvasprintf(fmt, ap);
+	va_end(ap);
+	add_note(cib, e, false, why);
+}
+
+void cib_lose(struct cib *cib, xmlNode *e, const char *fmt, ...)
+{
+	va_list ap;
+
+	va_start(ap, fmt);
+	_cleanup_free_ char *why = xvasprintf(fmt, ap);
+	va_end(ap);
+	add_note(cib, e, true, why);
+	cib_take_all(e);
+}
+
+static void report_name(struct cib *cib, const xmlNode *e, const char *name, bool attribute)
+{
+	const char *why = cib_is(e->parent->parent, "node") ? "nodes have no attributes" : "this setting, or its value, has no counterpart";
+	bool lost = true;
+
+	for (size_t i = 0; i < ARRAY_SIZE(reasons); i++)
+		if (is_among(name, reasons[i].names)) {
+			why = reasons[i].why;
+			lost = reasons[i].lost;
+		}
+	_cleanup_free_ char *text = attribute ? xasprintf("%s: %s", name, why) : xstrdup(why);
+
+	add_note(cib, e, lost, text);
+}
+
+static bool is_built_in(const xmlNode *pair)
+{
+	const char *value = cib_peek(pair, "value", "");
+	int truth = cib_truth(value);
+	_cleanup_free_ char *setting = xasprintf("%s=%s", cib_peek(pair, "name", ""), truth < 0 ? value : truth ? "true" : "false");
+
+	return is_among(setting, BUILT_IN) || streq(setting, cib_is(pair->parent->parent, "clone") ? "ordered=false" : "ordered=true");
+}
+
+static void report_unread(struct cib *cib, xmlNode *e)
+{
+	const char *name = (const char *)e->name;
+	bool container = is_among(name, CONTAINERS);
+
+	if (cib_is_taken(e) || is_built_in(e) || (is_among(name, LISTS) && !cib_child(e, NULL) && !cib_peek(e, "id-ref", NULL)))
+		return;
+	if (container && cib_child(e, "rule")) {
+		add_note(cib, e, true, "settings cannot depend on a rule");
+	} else if (!container && !e->_private) {
+		report_name(cib, e, cib_is(e, "nvpair") ? cib_peek(e, "name", "") : name, false);
+	} else {
+		for (const xmlAttr *a = e->properties; a; a = a->next)
+			if (!a->_private && !streq((const char *)a->name, "id"))
+				report_name(cib, e, (const char *)a->name, true);
+		CIB_EACH(child, e, NULL)
+			report_unread(cib, child);
+	}
+}
+
+json_t *cib_report(struct cib *cib)
+{
+	const xmlNode *status = cib_next(cib->configuration, "status");
+	json_t *notes = json_array();
+
+	if (cib_child(status, NULL))
+		add_note(cib, status, false, "the present places and failures of resources are not imported");
+	report_unread(cib, cib->configuration);
+	_cleanup_free_ const char **keys = ju_keys(cib->notes);
+
+	for (size_t i = 0; keys[i]; i++)
+		json_array_append(notes, json_object_get(cib->notes, keys[i]));
+	return notes;
+}

@@ -1,0 +1,689 @@
+/* The steps of a commit:
+ *
+ *   prep (president) ──> every voter makes an intent file durable and sends vote
+ *        ──> the last yes (or the first no) decides, at the same place in the log for all nodes
+ *        ──> commit: each member renames the intent over the table and sends done ──> after the last done the caller gets its result
+ *
+ * All members see the outcome in the log, so no node has to store it for the others.  Voters are the members that were ready when prep was
+ * delivered.  The vote of a member that leaves does not count any more.
+ *
+ * Invariants: 1 a node votes yes only after the intent is durable; 2 a table file is complete at any moment (rename); 3 success is
+ * reported only when every member, also a joining one, has the commit on its disk: members are a quorate set, so the next formation
+ * contains one of them; 4 two different contents of a table never have the same generation (the number of an aborted commit is not
+ * used again within an epoch, and a snapshot replaces all tables that a node wrote alone). */
+#include "core/ccr/ccr.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "base/json.h"
+#include "core/ccr/history.h"
+
+#define HISTORY_FILE_MAX (2 * CCR_HISTORY_BYTES)        /* a longer history file is rewritten with only the entries that are kept */
+#define HISTORY_SUMMARY "/history"      /* key of the history in the summary; no table can have this name */
+#define WAITING_MAX 64          /* commits that may wait for done at the same time; more are refused (see on_prepare) */
+
+/* A commit that is not stored on all members yet. */
+struct waiting { char tx[CCR_TX_MAX + 1]; uint64_t n; nodeset left; };
+
+struct ccr {
+	uint32_t self;
+	json_t  *tables;        /* name -> {"gen":N,"data":{..}|null} */
+	uint64_t last;          /* the highest number seen in a prep or a table */
+	nodeset  members, ready;
+
+	json_t  *message;       /* prep message of the commit that is being voted on; NULL: none */
+	struct ccr_prepare prep;/* its contents */
+	nodeset  voters, yes;
+	bool     intent_here;
+
+	struct waiting waiting[WAITING_MAX];
+	size_t   waiting_count;
+
+	struct history history;
+	size_t   history_on_disk;       /* bytes of its file */
+	bool     history_rewrite;       /* the file is damaged or differs from `history`: rewrite it */
+
+	json_t  *gathering;     /* formation: copies that are still missing; NULL: none */
+};
+
+/* One update may finish several commits, for example when a member leaves. */
+static void add_result(struct core_update *u, json_t *result)
+{
+	core_push(&u->finished, result);
+}
+
+/* ---- tables ---- */
+
+static const json_t *entry(const struct ccr *ccr, const char *table)
+{
+	return json_object_get(ccr->tables, table);
+}
+
+const json_t *ccr_table(const struct ccr *ccr, const char *table)
+{
+	return ju_obj(entry(ccr, table), "data");
+}
+
+uint64_t ccr_table_gen(const struct ccr *ccr, const char *table)
+{
+	return (uint64_t)ju_int(entry(ccr, table), "gen", 0);
+}
+
+uint64_t ccr_last_commit(const struct ccr *ccr) { return ccr->last; }
+
+static void set_table(struct ccr *ccr, const char *table, uint64_t gen, const json_t *data)
+{
+	ju_set_new(ccr->tables, table, ju_pack("{sI,so}", "gen", (json_int_t)gen, "data",
+					       data ? json_deep_copy(data) : json_null()));
+	ccr->last = MAX(ccr->last, gen);
+}
+
+void ccr_load(struct ccr *ccr, const char *table, uint64_t gen, const json_t *data)
+{
+	set_table(ccr, table, gen, data);
+}
+
+json_t *ccr_summary(const struct ccr *ccr)
+{
+	json_t *o = json_object(), *value;
+	const char *name;
+
+	json_object_foreach(ccr->tables, name, value)
+		ju_set_int(o, name, ju_int(value, "gen", 0));
+	return o;
+}
+
+json_t *ccr_hello(const struct ccr *ccr)
+{
+	json_t *o = ccr_summary(ccr);
+	char sum[20];
+
+	(void)snprintf(sum, sizeof sum, "%016" PRIx64, ccr->history.sum);
+	ju_set_str(o, HISTORY_SUMMARY, sum);
+	return o;
+}
+
+void ccr_each(const struct ccr *ccr, void (*fn)(const char *table, const json_t *data, void *ctx), void *ctx)
+{
+	_cleanup_free_ const char **names = ju_keys(ccr->tables);
+
+	for (size_t i = 0; names[i]; i++)
+		if (ju_obj(ju_obj(ccr->tables, names[i]), "data"))
+			fn(names[i], ccr_table(ccr, names[i]), ctx);
+}
+
+/* ---- the history file ---- */
+
+static void write_history(struct ccr *ccr, json_t **store)
+{
+	char *text = history_text(&ccr->history);
+
+	ccr->history_on_disk = strlen(text);
+	ccr->history_rewrite = false;
+	core_push(store, ju_pack("{ss,si,sb,ss}", "op", "history", "n", 0, "whole", true, "text", text));
+	free(text);
+}
+
+static void record(struct ccr *ccr, json_t *entry /* taken */, json_t **store)
+{
+	_cleanup_free_ char *text = ju_dump(entry), *line = xasprintf("%s\n", text);
+
+	if (!history_add(&ccr->history, entry))
+		ccr->history_rewrite = true;    /* the history has another entry with this number */
+	ccr->history_on_disk += strlen(line);
+	if (ccr->history_rewrite || ccr->history_on_disk > HISTORY_FILE_MAX)
+		write_history(ccr, store);
+	else
+		core_push(store, ju_pack("{ss,si,ss}", "op", "history", "n", 0, "text", line));
+}
+
+static uint64_t gen_in_force(void *ctx, const char *table)
+{
+	return ccr_table_gen(ctx, table);
+}
+
+void ccr_load_history(struct ccr *ccr, const json_t *entry, size_t bytes)
+{
+	ccr->history_on_disk += bytes;
+	if (!entry || history_check(entry) < 0 || !history_add(&ccr->history, json_incref((json_t *)entry)))
+		ccr->history_rewrite = true;
+}
+
+void ccr_history_failed(struct ccr *ccr)
+{
+	ccr->history_rewrite = true;
+}
+
+static void prune_history(struct ccr *ccr)
+{
+	if (history_prune(&ccr->history, gen_in_force, ccr))
+		ccr->history_rewrite = true;
+}
+
+const json_t *ccr_history(const struct ccr *ccr) { return ccr->history.entries; }
+
+/* ---- commit ---- */
+
+json_t *ccr_prepare_message(const struct ccr *ccr, const char *tx, const char *table, uint64_t base, const json_t *data,
+			    const struct ccr_origin *origin)
+{
+	json_t *copy = data ? json_deep_copy(data) : NULL, *message;
+	const struct ccr_prepare prep = {
+		.tx = tx, .n = ccr->last + 1, .table = table, .base = base, .data = copy, .by = origin->by, .cmd = origin->cmd,
+		.message = origin->message, .at = origin->wall_ms, .run = origin->run, .among = origin->among,
+	};
+
+	message = message_write(&ccr_messages[CCR_PREPARE], &prep);
+	json_decref(copy);
+	return message;
+}
+
+static bool somebody_has_gone(const struct ccr *ccr, const struct ccr_prepare *prep)
+{
+	return (prep->among & ~ccr->ready) != 0;
+}
+
+static json_t *store_request(const char *op, const struct ccr_prepare *prep, bool with_text)
+{
+	_cleanup_free_ char *text = with_text ? ccr_format(prep->n, prep->data) : NULL;
+
+	return ju_pack("{ss,sI,ss,ss*}", "op", op, "n", (json_int_t)prep->n, "table", prep->table, "text", text);
+}
+
+#define MEMBERS_CHANGED "the members changed"
+enum refusal { REFUSED, REFUSED_BUSY, REFUSED_STALE };
+
+static void refuse_commit(struct core_update *u, const struct ccr_prepare *prep, const char *why, enum refusal how)
+{
+	add_result(u, ju_pack("{ss,ss,sb,sb}", "tx", prep->tx, "error", why, "busy", how == REFUSED_BUSY, "stale", how == REFUSED_STALE));
+}
+
+bool ccr_busy(const struct ccr *ccr)
+{
+	return ccr->message || ccr->waiting_count >= WAITING_MAX;
+}
+
+static void on_prepare(struct ccr *ccr, const struct message *message, struct core_update *u)
+{
+	const struct ccr_prepare *prep = message_body(message);
+
+	if (!ccr_table_name_ok(prep->table)) {
+		refuse_commit(u, prep, "the name of the table is not allowed", REFUSED);
+		return;
+	}
+	if (ccr_busy(ccr) || prep->n <= ccr->last) {
+		refuse_commit(u, prep, "another change was under way; try again", REFUSED_BUSY);
+		return;
+	}
+	if (prep->base != ccr_table_gen(ccr, prep->table)) {
+		refuse_commit(u, prep, "somebody else changed this at the same time; try again", REFUSED_STALE);
+		return;
+	}
+	if (somebody_has_gone(ccr, prep)) {
+		refuse_commit(u, prep, MEMBERS_CHANGED, REFUSED_STALE);
+		return;
+	}
+	ccr->last = prep->n;
+	ccr->message = json_incref((json_t *)message->json);
+	ccr->prep = *prep;
+	ccr->voters = ccr->ready;
+	ccr->yes = 0;
+	ccr->intent_here = nodeset_has(ccr->voters, ccr->self);
+	if (ccr->intent_here)
+		core_push(&u->store, store_request("intent", prep, true));
+}
+
+static void forget_prep(struct ccr *ccr)
+{
+	json_decref(ccr->message);
+	ccr->message = NULL;
+	ccr->voters = ccr->yes = 0;
+	ccr->intent_here = false;
+}
+
+static void drop(struct ccr *ccr, const char *why, enum refusal how, struct core_update *u)
+{
+	refuse_commit(u, &ccr->prep, why, how);
+	if (ccr->intent_here)
+		core_push(&u->store, store_request("drop", &ccr->prep, false));
+	forget_prep(ccr);
+}
+
+static void commit_table(struct ccr *ccr, struct core_update *u)
+{
+	const struct ccr_prepare *prep = &ccr->prep;
+	struct waiting *waiting = &ccr->waiting[ccr->waiting_count++];
+
+	/* The history entry is written before the table, so a node that has the table has its entry, too.  If the table never comes into
+	 * force, history_prune() drops the entry. */
+	record(ccr, history_entry(prep, ccr_table_gen(ccr, prep->table), ccr_table(ccr, prep->table)), &u->store);
+	set_table(ccr, prep->table, prep->n, prep->data);
+	(void)snprintf(u->table, sizeof u->table, "%s", prep->table);
+	(void)snprintf(u->tx, sizeof u->tx, "%s", prep->tx);
+	core_push(&u->store, store_request("commit", prep, true));
+	*waiting = (struct waiting) { .n = prep->n, .left = ccr->members };
+	(void)snprintf(waiting->tx, sizeof waiting->tx, "%s", prep->tx);
+	forget_prep(ccr);
+}
+
+static void maybe_commit(struct ccr *ccr, struct core_update *u)
+{
+	if (ccr->message && ccr->voters && (ccr->voters & ~ccr->yes) == 0)
+		commit_table(ccr, u);
+}
+
+static void on_vote(struct ccr *ccr, const struct message *message, struct core_update *u)
+{
+	const struct ccr_vote *vote = message_body(message);
+
+	if (!ccr->message || vote->n != ccr->prep.n || !nodeset_has(ccr->voters, message->from))
+		return;
+	if (!vote->error) {
+		ccr->yes |= node_bit(message->from);
+		maybe_commit(ccr, u);
+		return;
+	}
+	_cleanup_free_ char *why = xasprintf("node %u cannot store it: %s", message->from, vote->error);
+
+	drop(ccr, why, REFUSED, u);
+}
+
+/* Commit n does not wait for the nodes in `gone` any more; n 0: all commits. */
+static void strike_out(struct ccr *ccr, uint64_t n, nodeset gone, struct core_update *u)
+{
+	size_t kept = 0;
+
+	for (size_t i = 0; i < ccr->waiting_count; i++) {
+		struct waiting *w = &ccr->waiting[i];
+
+		if (n == 0 || w->n == n)
+			w->left &= ~gone;
+		if (w->left)
+			ccr->waiting[kept++] = *w;
+		else
+			add_result(u, ju_pack("{ss,sI}", "tx", w->tx, "n", (json_int_t)w->n));
+	}
+	ccr->waiting_count = kept;
+}
+
+/* ---- formation: copies for the sponsor ---- */
+
+static char *pull_name(const char *table, uint32_t from) { return xasprintf("%u %s", from, table); }
+
+static void on_pull(struct ccr *ccr, const struct message *message, struct core_update *u)
+{
+	const struct ccr_pull *pull = message_body(message);
+	const json_t *e = entry(ccr, pull->table);
+	struct ccr_push push = { .table = pull->table, .gen = (uint64_t)ju_int(e, "gen", 0), .data = ju_obj(e, "data") };
+	json_t *entries = NULL;
+
+	if (pull->from != ccr->self)
+		return;
+	if (streq(pull->table, HISTORY_SUMMARY))
+		push.entries = entries = json_copy(ccr->history.entries);
+	if (e || entries)
+		core_send(u, &ccr_copies[CCR_PUSH], &push);
+	json_decref(entries);
+}
+
+/* Adds the entries of another node.  If two entries have the same number, the sponsor keeps its own, as it does with tables. */
+static void read_history(struct ccr *ccr, const json_t *entries)
+{
+	json_t *e;
+	size_t i;
+
+	json_array_foreach(entries, i, e)
+		if (history_check(e) == 0 && history_add(&ccr->history, json_incref(e)))
+			ccr->history_rewrite = true;
+}
+
+static void write_table(struct ccr *ccr, const char *table, uint64_t gen, const json_t *data, struct core_update *u)
+{
+	_cleanup_free_ char *text = ccr_format(gen, data);
+
+	core_push(&u->store, ju_pack("{ss,si,ss,ss}", "op", "write", "n", 0, "table", table, "text", text));
+	set_table(ccr, table, gen, data);
+}
+
+static void end_gathering(struct ccr *ccr, struct core_update *u);
+
+static void on_push(struct ccr *ccr, const struct message *message, struct core_update *u)
+{
+	const struct ccr_push *push = message_body(message);
+	_cleanup_free_ char *name = pull_name(push->table, message->from);
+
+	if (json_object_del(ccr->gathering, name) < 0)
+		return;                 /* an answer for an earlier formation, which was interrupted */
+	if (streq(push->table, HISTORY_SUMMARY))
+		read_history(ccr, push->entries);
+	else if (ccr_table_name_ok(push->table) && push->gen > ccr_table_gen(ccr, push->table))
+		write_table(ccr, push->table, push->gen, push->data, u);
+	end_gathering(ccr, u);
+}
+
+/* ---- the log ---- */
+
+static void on_done(struct ccr *ccr, const struct message *message, struct core_update *u)
+{
+	const struct ccr_done *done = message_body(message);
+
+	strike_out(ccr, done->n, node_bit(message->from), u);
+}
+
+void ccr_apply(struct ccr *ccr, const struct message *message, struct core_update *u)
+{
+	static void (*const handlers[CCR_MESSAGE_COUNT])(struct ccr *ccr, const struct message *message, struct core_update *u) = {
+		[CCR_PREPARE] = on_prepare, [CCR_VOTE] = on_vote, [CCR_DONE] = on_done,
+	};
+
+	handlers[message->kind - ccr_messages](ccr, message, u);
+}
+
+void ccr_copy(struct ccr *ccr, const struct message *message, struct core_update *u)
+{
+	if (message->kind == &ccr_copies[CCR_PULL])
+		on_pull(ccr, message, u);
+	else
+		on_push(ccr, message, u);
+}
+
+static void say_done(uint64_t n, struct core_update *u)
+{
+	core_send(u, &ccr_messages[CCR_DONE], &(struct ccr_done) { .n = n });
+}
+
+void ccr_stored(struct ccr *ccr, uint64_t n, const char *op, const char *error, struct core_update *u)
+{
+	if (streq(op, "intent"))
+		core_send(u, &ccr_messages[CCR_VOTE], &(struct ccr_vote) { .n = n, .error = error });
+	else if (streq(op, "commit") && !error)
+		say_done(n, u);
+}
+
+void ccr_await(struct ccr *ccr, nodeset joiners)
+{
+	for (size_t i = 0; i < ccr->waiting_count; i++)
+		ccr->waiting[i].left |= joiners;
+}
+
+void ccr_members(struct ccr *ccr, nodeset members, nodeset ready, struct core_update *u)
+{
+	nodeset gone = ccr->members & ~members;
+
+	ccr->members = members;
+	ccr->ready = ready;
+	ccr->voters &= ready;
+	strike_out(ccr, 0, gone, u);
+	if (ccr->message && somebody_has_gone(ccr, &ccr->prep))
+		drop(ccr, MEMBERS_CHANGED, REFUSED_STALE, u);
+	maybe_commit(ccr, u);
+	if (ccr->message && !ccr->voters)          /* all voters are gone */
+		drop(ccr, MEMBERS_CHANGED, REFUSED, u);
+}
+
+/* ---- snapshot ---- */
+
+struct snapshot {
+	const json_t *tables, *history, *message;
+	uint64_t last;
+	nodeset  members, ready, voters, yes;
+	struct waiting waiting[WAITING_MAX];
+	size_t   waiting_count;
+};
+static const struct record_field waiting_fields[] = {
+	CHARS_FIELD(struct waiting, tx), FIELD(struct waiting, n), NODES_FIELD(struct waiting, left), { 0 }
+};
+static const struct record_field snapshot_fields[] = {
+	FIELD(struct snapshot, tables), FIELD(struct snapshot, history), FIELD(struct snapshot, message, .optional = true),
+	FIELD(struct snapshot, last), NODES_FIELD(struct snapshot, members), NODES_FIELD(struct snapshot, ready),
+	NODES_FIELD(struct snapshot, voters), NODES_FIELD(struct snapshot, yes),
+	LIST_FIELD(struct snapshot, waiting, waiting_fields), { 0 }
+};
+
+json_t *ccr_snapshot(const struct ccr *ccr)
+{
+	json_t *tables = json_deep_copy(ccr->tables), *entries = json_copy(ccr->history.entries), *o = json_object();
+	struct snapshot s = { .tables = tables, .history = entries, .message = ccr->message, .last = ccr->last, .members = ccr->members,
+			      .ready = ccr->ready, .voters = ccr->voters, .yes = ccr->yes, .waiting_count = ccr->waiting_count };
+
+	memcpy(s.waiting, ccr->waiting, sizeof s.waiting);
+	record_write(snapshot_fields, &s, o);
+	json_decref(tables);
+	json_decref(entries);
+	return o;
+}
+
+/* A joiner takes over the history of the members.  It drops its other entries: they never came into force, or are too old. */
+static void restore_history(struct ccr *ccr, const json_t *entries, json_t **store)
+{
+	uint64_t sum = ccr->history.sum;
+
+	history_set(&ccr->history, entries);
+	if (ccr->history.sum != sum || ccr->history_rewrite)
+		write_history(ccr, store);
+}
+
+int ccr_restore(struct ccr *ccr, const json_t *snapshot, struct core_update *u, struct err *err)
+{
+	struct message message = { 0 };
+	struct snapshot s = { 0 };
+	const char *name;
+	json_t *value;
+	int r = record_read(snapshot_fields, MESSAGE_VERSION, snapshot, &s, err);
+
+	if (r == 0 && s.message)
+		r = message_read(ccr_messages, ccr->self, s.message, &message, err);
+	if (r < 0)
+		return r;
+	json_object_foreach((json_t *)s.tables, name, value) {
+		/* Compare the contents, too: this node may have stored a commit of the same number that never came into force. */
+		if (json_equal(entry(ccr, name), value))
+			continue;
+		_cleanup_free_ char *text = ccr_format((uint64_t)ju_int(value, "gen", 0), ju_obj(value, "data"));
+
+		core_push(&u->store, ju_pack("{ss,si,ss,ss}", "op", "write", "n", 0, "table", name, "text", text));
+	}
+	json_object_foreach(ccr->tables, name, value)
+		if (!json_object_get(s.tables, name))
+			core_push(&u->store, ju_pack("{ss,si,ss}", "op", "forget", "n", 0, "table", name));
+	json_decref(ccr->tables);
+	ccr->tables = json_deep_copy(s.tables);
+	ccr->last = s.last;
+	ccr->members = s.members;
+	ccr->ready = s.ready;
+	forget_prep(ccr);
+	if (s.message) {
+		ccr->message = json_incref((json_t *)s.message);
+		ccr->prep = *(const struct ccr_prepare *)message_body(&message);
+		ccr->voters = s.voters;
+		ccr->yes = s.yes;
+	}
+	memcpy(ccr->waiting, s.waiting, sizeof ccr->waiting);
+	ccr->waiting_count = s.waiting_count;
+	restore_history(ccr, s.history, &u->store);
+	return 0;
+}
+
+uint64_t ccr_last_waiting(const struct ccr *ccr)
+{
+	return ccr->waiting_count ? ccr->waiting[ccr->waiting_count - 1].n : 0;
+}
+
+/* Commits of the snapshot are now on this disk, too.  ccr_stored() reports later commits when they are written. */
+void ccr_synced(struct ccr *ccr, uint64_t upto, struct core_update *u)
+{
+	for (size_t i = 0; i < ccr->waiting_count; i++)
+		if (ccr->waiting[i].n <= upto && nodeset_has(ccr->waiting[i].left, ccr->self))
+			say_done(ccr->waiting[i].n, u);
+}
+
+/* ---- formation ---- */
+
+/* Only copies of nodes with the newest configuration count.  Exception: an administrator has made this copy win (ccradm -o). */
+static bool counts(const struct ccr *ccr, uint32_t id, nodeset newest, json_int_t gen)
+{
+	return nodeset_has(newest, id) || (uint64_t)gen > ccr->last + CCR_OVERRIDE_STEP / 2;
+}
+
+static void ask_for(struct ccr *ccr, const char *table, uint32_t from, struct core_update *u)
+{
+	_cleanup_free_ char *name = pull_name(table, from);
+
+	ju_set_bool(ccr->gathering, name, true);
+	core_send(u, &ccr_copies[CCR_PULL], &(struct ccr_pull) { .table = table, .from = from });
+}
+
+/* Asks for each table that is newer on another node, from the node with the newest copy. */
+static void ask_for_tables(struct ccr *ccr, const json_t *const hellos[CMM_NODE_ID_MAX + 1], nodeset view, nodeset newest, struct core_update *u)
+{
+	json_t *gens = json_object(), *holders = json_object(), *value;
+	const char *name;
+
+	FOR_EACH_NODE(id, view)
+		json_object_foreach((json_t *)hellos[id], name, value)
+			if (counts(ccr, id, newest, json_integer_value(value)) &&
+			    json_integer_value(value) > ju_int(gens, name, (int64_t)ccr_table_gen(ccr, name))) {
+				json_object_set(gens, name, value);
+				ju_set_int(holders, name, id);
+			}
+	json_object_foreach(holders, name, value)
+		ask_for(ccr, name, (uint32_t)json_integer_value(value), u);
+	json_decref(gens);
+	json_decref(holders);
+}
+
+/* If several nodes have the same history, only one of them is asked. */
+static void ask_for_histories(struct ccr *ccr, const json_t *const hellos[CMM_NODE_ID_MAX + 1], nodeset view, struct core_update *u)
+{
+	json_t *own = ccr_hello(ccr), *asked = json_object();
+
+	ju_set_bool(asked, ju_str(own, HISTORY_SUMMARY, ""), true);
+	FOR_EACH_NODE(id, view) {
+		const char *sum = ju_str(hellos[id], HISTORY_SUMMARY, NULL);
+
+		if (id == ccr->self || !sum || json_object_get(asked, sum))
+			continue;
+		ju_set_bool(asked, sum, true);
+		ask_for(ccr, HISTORY_SUMMARY, id, u);
+	}
+	json_decref(own);
+	json_decref(asked);
+}
+
+/* When all copies are there, this node knows the tables in force, and drops the history entries of commits that never came into force. */
+static void end_gathering(struct ccr *ccr, struct core_update *u)
+{
+	if (json_object_size(ccr->gathering))
+		return;
+	prune_history(ccr);
+	if (ccr->history_rewrite)
+		write_history(ccr, &u->store);
+}
+
+void ccr_gather(struct ccr *ccr, const json_t *const hellos[CMM_NODE_ID_MAX + 1], nodeset view, nodeset newest, struct core_update *u)
+{
+	ccr_stop_gathering(ccr);
+	ccr->gathering = json_object();
+	prune_history(ccr);     /* first, so that an entry that never came into force does not replace one of another node */
+	ask_for_tables(ccr, hellos, view, newest, u);
+	ask_for_histories(ccr, hellos, view, u);
+	end_gathering(ccr, u);
+}
+
+bool ccr_is_gathering(const struct ccr *ccr) { return json_object_size(ccr->gathering) > 0; }
+
+void ccr_stop_gathering(struct ccr *ccr)
+{
+	json_decref(ccr->gathering);
+	ccr->gathering = NULL;
+}
+
+/* ---- life ---- */
+
+struct ccr *ccr_new(uint32_t self)
+{
+	struct ccr *ccr = xcalloc(1, sizeof *ccr);
+
+	ccr->self = self;
+	ccr->tables = json_object();
+	history_init(&ccr->history);
+	return ccr;
+}
+
+struct ccr *ccr_free(struct ccr *ccr)
+{
+	if (!ccr)
+		return NULL;
+	json_decref(ccr->tables);
+	json_decref(ccr->message);
+	json_decref(ccr->gathering);
+	history_done(&ccr->history);
+	free(ccr);
+	return NULL;
+}
+
+/* ---- the core of the engine ---- */
+
+static void on_message(void *core, const struct core_context *c, const struct message *message, struct core_update *u)
+{
+	(void)c;
+	if (message_is_of(message, ccr_messages))
+		ccr_apply(core, message, u);
+}
+
+static void on_members(void *core, const struct core_context *c, const struct cmm_membership *members, struct core_update *u)
+{
+	(void)c;
+	ccr_await(core, members->members & ~members->ready);
+	ccr_members(core, members->members, members->ready, u);
+}
+
+static void on_ready(void *core, const struct core_context *c, uint32_t node, nodeset members, nodeset ready, struct core_update *u)
+{
+	(void)c;
+	(void)node;
+	ccr_members(core, members, ready, u);
+}
+
+static int restore(void *core, const struct core_context *c, const json_t *snapshot, struct core_update *u, struct err *err)
+{
+	(void)c;
+	return snapshot ? ccr_restore(core, snapshot, u, err) : 0;      /* without a snapshot the tables do not change */
+}
+
+static json_t *snapshot_of(const void *core) { return ccr_snapshot(core); }
+
+static uint64_t digest_of(const void *core)
+{
+	json_t *tables = ccr_summary(core);
+	_cleanup_free_ char *text = ju_dump(tables);
+
+	json_decref(tables);
+	return hash_text(HASH_START, text);
+}
+
+/* The numbers refer to the section "Invariants" of README.md. */
+static void check(const void *core, bool all)
+{
+	const struct ccr *ccr = core;
+	const char *name;
+	json_t *table;
+
+	assert((ccr->ready & ~ccr->members) == 0);
+	assert((ccr->voters & ~ccr->ready) == 0);                                              /* 5 */
+	assert(ccr->message ? ccr->prep.n && ccr->prep.n == ccr->last : !ccr->voters);         /* 6 */
+	assert(ccr->waiting_count <= WAITING_MAX);
+	for (size_t i = 0; i < ccr->waiting_count; i++)
+		assert(ccr->waiting[i].left && ccr->waiting[i].n <= ccr->last && (!i || ccr->waiting[i - 1].n < ccr->waiting[i].n));    /* 3 */
+	if (all)
+		json_object_foreach(ccr->tables, name, table)
+			assert((uint64_t)ju_int(table, "gen", 0) <= ccr->last);                 /* 4 */
+}
+
+const struct core_ops ccr_core = {
+	.check = check,
+	.name = "ccr", .tag = "Cluster.CCR", .messages = ccr_messages, .message = on_message, .members = on_members, .ready = on_ready,
+	.snapshot = snapshot_of, .restore = restore, .digest = digest_of,
+};

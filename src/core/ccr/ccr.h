@@ -1,0 +1,101 @@
+/* Cluster configuration repository: named tables of keys and values, equal on every member.  Pure: the caller stores the files.
+ * Commits are numbered in one sequence for the whole cluster.  The generation of a table (ccr_gennum) is the number of its last
+ * commit, so of two valid copies the one with the higher generation is newer.  Design: src/core/ccr/README.md. */
+#pragma once
+#include <jansson.h>
+
+#include "base/core.h"
+#include "base/err.h"
+#include "core/ccr/message.h"
+#include "core/cmm/cmm.h"
+
+#define CCR_TABLE_NAME_MAX 200
+#define CCR_TX_MAX 127
+#define CCR_TABLE_BYTES_MAX (4u << 20)
+
+/* ---- the file format ---- */
+/* "ccr_gennum\tN\nccr_checksum\tMD5\n", then a line "key\tvalue\n" for each pair, sorted; \n, \t and \\ in values are escaped.
+ * data NULL writes the tombstone of a removed table.  Caller frees. */
+char *ccr_format(uint64_t gen, const json_t *data);
+/* -EBADMSG: the text is not a table, or its checksum is wrong; err says which.  *ret_data NULL: a tombstone. */
+int ccr_parse(const char *text, size_t len, uint64_t *ret_gen, json_t **ret_data, struct err *err);
+/* Reads a table for repair by hand: the first two lines may be missing or wrong.  *ret_gen: 0 if the generation cannot be read. */
+int ccr_parse_lenient(const char *text, size_t len, uint64_t *ret_gen, json_t **ret_data, struct err *err);
+bool ccr_table_name_ok(const char *name);
+
+/* An override adds this number to the generation of a copy, so that no copy on another node can be newer.  In the next formation with this
+ * node, all nodes then use this copy, because the newest copy always wins. */
+#define CCR_OVERRIDE_STEP 1000000u
+
+/* ---- the core ---- */
+struct ccr;
+
+extern const struct core_ops ccr_core;          /* for the engine */
+/* The repository uses these fields of struct core_update: send, table, tx, and
+ *   store     requests for the disk, in order:
+ *      {"op":"intent","n":N,"table":T,"text":S}  then ccr_stored(n)
+ *      {"op":"commit","n":N,"table":T,"text":S}  rename the intent (or write S), then ccr_stored(n)
+ *      {"op":"drop","n":N,"table":T}             remove the intent
+ *      {"op":"write","n":0,"table":T,"text":S}   of a snapshot; {"op":"forget","table":T}
+ *      {"op":"history","n":0,"text":S}           append to the history; "whole": replace it.
+ *                                                A failure is only logged: no commit waits for the history
+ *   finished  {"tx":..,"n":N} durable on every member, or {"tx","error","busy","stale"}.  busy: send the same change again.
+ *             stale: the table has changed, make the change again from the current table */
+
+struct ccr *ccr_new(uint32_t self);
+struct ccr *ccr_free(struct ccr *ccr);
+
+/* Call it at the start, for each table that is on the disk. */
+void ccr_load(struct ccr *ccr, const char *table, uint64_t gen, const json_t *data);
+/* Call it at the start, for each line of the history file, in any order.  entry NULL: the line is damaged.  bytes: length of the line. */
+void ccr_load_history(struct ccr *ccr, const json_t *entry, size_t bytes);
+/* A request to write the history has failed: the next one rewrites the whole file. */
+void ccr_history_failed(struct ccr *ccr);
+/* {table: gen} */
+json_t *ccr_summary(const struct ccr *ccr);
+/* ccr_summary() and the checksum of the history, for the hello message. */
+json_t *ccr_hello(const struct ccr *ccr);
+/* Borrowed: the newest commits, oldest first; an entry is described in ccr/history.h. */
+const json_t *ccr_history(const struct ccr *ccr);
+/* Borrowed; NULL: no such table. */
+const json_t *ccr_table(const struct ccr *ccr, const char *table);
+uint64_t ccr_table_gen(const struct ccr *ccr, const char *table);
+/* Each existing table once, in the order of the names. */
+void ccr_each(const struct ccr *ccr, void (*fn)(const char *table, const json_t *data, void *ctx), void *ctx);
+uint64_t ccr_last_commit(const struct ccr *ccr);
+bool ccr_busy(const struct ccr *ccr);            /* a prepare message sent now would be refused */
+
+/* For the history: the user, the command line, the reason (message; NULL: none given) and the time.  run: the same number for all changes
+ * by one run of a command; 0: none given.
+ * among: the ready members when the change was checked.  If one of them leaves before all have voted, the change is refused as stale.
+ * Changes of votes need this: whether the cluster keeps its quorum depends on its members.  0: the members do not matter. */
+struct ccr_origin { const char *by, *cmd, *message; int64_t wall_ms, run; nodeset among; };
+/* The message that starts a commit; only the president sends it.  data NULL removes the table.  tx identifies the commit for the caller
+ * that waits for its result.  base: generation of the table from which data was made; if another commit comes between, this one is
+ * refused as stale. */
+json_t *ccr_prepare_message(const struct ccr *ccr, const char *tx, const char *table, uint64_t base, const json_t *data,
+			    const struct ccr_origin *origin);
+void ccr_apply(struct ccr *ccr, const struct message *message, struct core_update *u);         /* of ccr_messages */
+/* A message of ccr_copies.  Its answers are sent outside the order of the log. */
+void ccr_copy(struct ccr *ccr, const struct message *message, struct core_update *u);
+/* A storage request with n > 0 has ended.  error NULL: success.  If a commit cannot be stored, the caller has to panic the node. */
+void ccr_stored(struct ccr *ccr, uint64_t n, const char *op, const char *error, struct core_update *u);
+/* Call it before ccr_members() when nodes join with this epoch.  Commits that are not stored on all members yet wait for the joiners,
+ * too.  Otherwise, if a member left, the change could be on the disks of less than a majority. */
+void ccr_await(struct ccr *ccr, nodeset joiners);
+/* Sets the members, from this position of the log on.  Ready members vote.  Success is reported when all members have stored the commit. */
+void ccr_members(struct ccr *ccr, nodeset members, nodeset ready, struct core_update *u);
+/* Number of the last commit that some member has not stored yet; 0: none. */
+uint64_t ccr_last_waiting(const struct ccr *ccr);
+/* Call it when the writes of ccr_restore() are on the disk.  upto: the result of ccr_last_waiting() after the last of them was requested. */
+void ccr_synced(struct ccr *ccr, uint64_t upto, struct core_update *u);
+
+/* The whole state, for joiners.  ccr_restore() requests the writes that make the disk equal to it. */
+json_t *ccr_snapshot(const struct ccr *ccr);
+int  ccr_restore(struct ccr *ccr, const json_t *snapshot, struct core_update *u, struct err *err);     /* -EBADMSG: not a snapshot */
+
+/* Formation: the sponsor asks for the newest copy of each table, and for other histories, with the messages in update.send, outside the
+ * order of the log.  hellos[id]: ccr_hello() of that node.  newest: nodes whose copies count (cmm_newest()). */
+void ccr_gather(struct ccr *ccr, const json_t *const hellos[CMM_NODE_ID_MAX + 1], nodeset view, nodeset newest, struct core_update *u);
+bool ccr_is_gathering(const struct ccr *ccr);   /* some copies are still missing */
+void ccr_stop_gathering(struct ccr *ccr);       /* the formation was interrupted */

@@ -1,0 +1,130 @@
+#include "core/ops/fence_settings.h"
+
+#include <errno.h>
+
+#include "base/buf.h"
+#include "base/fence_agent.h"
+#include "base/infrastructure.h"
+#include "core/dev/fencing.h"
+#include "core/ops/ops.h"
+
+#define TIMEOUT_MAX_S 86400
+
+int fence_settings_check_policy(const char *value, struct err *err)
+{
+	if (streq(value, "lease") || streq(value, "required"))
+		return 0;
+	return err_set(err, -EINVAL,
+		       "fencing_policy is \"lease\" (a lost node is dead when it is fenced or its lease has "
+		       "expired) or \"required\" (only when it is fenced), not \"%.40s\"",
+		       value);
+}
+
+int fence_settings_check_key(const char *key, const char *value, struct err *err)
+{
+	unsigned level, number;
+	const char *name = fence_key_parse(key, &level, &number);
+	int seconds;
+
+	if (!*value)
+		return 0;
+	if (!name)
+		return err_set(err, -EINVAL,
+			       "%.100s is no setting of a fence device: write fence.LEVEL.NAME with a level "
+			       "from 1 to "
+			       "%u, or fence.LEVEL.N.NAME for device N, from 2 to %u, of that level",
+			       key, FENCE_LEVELS_MAX, FENCE_DEVICES_MAX);
+	if (strpbrk(value, "\r\n"))
+		return err_set(err, -EINVAL, "the value of %s must be one line", key);
+	if (streq(name, "agent") && !fence_agent_name_ok(value))
+		return err_set(err, -EINVAL, "%s is a name such as fence_ipmilan, without a directory", key);
+	if (streq(name, "timeout") && number_parse(value, 0, TIMEOUT_MAX_S, &seconds) < 0)
+		return err_set(err, -EINVAL, "%s is a number of seconds, at most %d", key, TIMEOUT_MAX_S);
+	if (streq(name, "option") ||
+	    (streq(name, "action") && (number > 1 || (!strieq(value, "off") && !strieq(value, "reboot")))))
+		return err_set(err, -EINVAL,
+			       "the cluster gives the action to an agent; fence.%u.action can choose "
+			       "off or reboot",
+			       level);
+	return 0;
+}
+
+static bool differs(struct fence_tables before, const char *key, const json_t *value)
+{
+	return !json_equal(json_object_get(before.infrastructure, key), value);
+}
+
+/* Release 0.1.0 would fence by the first device alone, and pass "action" to the agent at each test. */
+static bool needs_level_2(const char *key)
+{
+	const char *below = strstr(key, ".fence."), *name;
+	unsigned level, number;
+
+	if (streq(key, "cluster.properties.fencing_action") ||
+	    streq(key, "cluster.properties.fencing_startup_delay"))
+		return true;
+	name = below ? fence_key_parse(below + 1, &level, &number) : NULL;
+	return name && (number > 1 || streq(name, "action"));
+}
+
+static uint32_t level_of(struct fence_tables tables)
+{
+	return infra_cluster_number(tables.infrastructure, CLUSTER_LEVEL);
+}
+
+static int check_level(struct fence_tables before, struct fence_tables after, struct err *err)
+{
+	const char *key;
+	json_t *v;
+
+	json_object_foreach(level_of(after) < 2 ? (json_t *)after.infrastructure : NULL, key, v)
+		if (differs(before, key, v) && needs_level_2(key))
+			return ops_need_level_2(strstr(key, "fenc"), after.infrastructure, err);
+	return 0;
+}
+
+/* 0: none. */
+static unsigned level_without_first_device(const json_t *table, unsigned node)
+{
+	for (unsigned level = 1; level <= FENCE_LEVELS_MAX; level++)
+		for (unsigned number = 2; number <= FENCE_DEVICES_MAX; number++)
+			if (ju_strf(table, NULL, "cluster.nodes.%u.fence.%u.%u.agent", node, level, number) &&
+			    !ju_strf(table, NULL, "cluster.nodes.%u.fence.%u.agent", node, level))
+				return level;
+	return 0;
+}
+
+static bool lacks_fencing(struct fence_tables t, unsigned node)
+{
+	return streq(infra_cluster(t.infrastructure, CLUSTER_FENCING_POLICY), "required") &&
+	       *infra_node(t.infrastructure, node, NODE_NAME) &&
+	       !fencing_is_possible(t.infrastructure, t.disks, node);
+}
+
+static int check_node(struct fence_tables before, struct fence_tables after, unsigned node, struct err *err)
+{
+	const char *name = infra_node(after.infrastructure, node, NODE_NAME);
+	unsigned level = level_without_first_device(after.infrastructure, node);
+
+	if (level && level != level_without_first_device(before.infrastructure, node))
+		return err_set(err, -EINVAL, "level %u of node %s lacks its first device; set fence.%u.agent",
+			       level, name, level);
+	/* From level 2 on, no group of such a node would be taken over. */
+	if (!lacks_fencing(after, node) ||
+	    (lacks_fencing(before, node) && level_of(before) == level_of(after)))
+		return 0;
+	return err_set(
+		err, -EINVAL,
+		"fencing_policy=required needs a way to fence node %s; while the policy is lease, give it an "
+		"agent (clnode set -p fence.1.agent=...), or fence all its shared disks (cldevice)",
+		name);
+}
+
+int fence_settings_check(struct fence_tables before, struct fence_tables after, struct err *err)
+{
+	int r = check_level(before, after, err);
+
+	for (unsigned id = 0; r == 0 && (id = infra_next_node(after.infrastructure, id));)
+		r = check_node(before, after, id, err);
+	return r;
+}

@@ -1,0 +1,213 @@
+/* Shared by all requests: the open request (struct op), the driver (ops.c) and the table (table.c).  Private to src/core/ops. */
+#pragma once
+#include "core/dev/disktable.h"
+#include "core/ops/message.h"
+#include "core/ops/ops.h"
+#include "core/rgm/decide.h"
+#include "scha_err.h"
+
+#define COMMITS_KEPT 128                /* recent commits, to recognise a repeated request */
+
+enum op_phase { OP_NEW, OP_VALIDATING, OP_CHECKING, OP_WAITING_TO_COMMIT, OP_COMMITTING, OP_UPDATING, OP_SETTLING, OP_DONE };
+
+/* The arguments of all requests.  An argument has the same meaning in every request.  A missing argument is NULL, false or 0.  table.c has the help
+ * texts. */
+struct op_args {
+	const char *cmd, *message;      /* for the history */
+	int64_t  run;
+	const char *rg, *rs, *type, *node, *name, *tag, *table, *text, *limit, *soft, *hard, *rtr, *path, *installed_nodes,
+		*status, *msg, *found, *address, *other;
+	json_t  *nodes, *names, *props, *ext, *any, *links, *data, *types, *groups;
+	bool     enabled, monitor, force, preferred, kill, strict, yields, check;
+	int64_t  seconds, base, node_id, link;
+};
+
+struct op_kind;
+struct change;
+struct op {
+	struct op *next;
+	struct ops *ops;
+	char      *id, *by;
+	json_t    *request;
+	struct op_args args;            /* read from request; after a change of request call op_read_args() */
+	uint32_t   from, machine;       /* the node that asks, which may be a container; the machine that gets the answer */
+	const struct op_kind *kind;
+	enum op_phase phase;
+	scha_err_t code;                /* result */
+	char      *text;
+
+	/* change of a CCR table */
+	char      *table;
+	json_t    *data;                /* new content; JSON null: remove */
+	struct run *validate, *update;  /* methods to run before and after the commit, one after the other */
+	nodeset    waiting;             /* nodes whose method has not ended */
+	char      *same;                /* "same:" lines of Validate on the first node; must be equal on all nodes */
+	uint32_t   same_on;
+	uint64_t   committed;           /* generation */
+	unsigned   in_flight;           /* decisions of this request that have not come back through the log */
+	char       rg[256];             /* the answer waits until this group has settled; "": none */
+	bool       was_online;          /* the group, before the change; false after a change of president */
+
+	uint64_t   patient_until_ms;    /* node_leave: end of the wait for absent nodes; 0: it has not waited */
+	bool       moves_disks;         /* device groups of the group were sent to its new nodes */
+
+	/* giveover */
+	uint32_t   target;
+	nodeset    refused;             /* candidates whose Monitor_check failed */
+	size_t     check_at;
+
+	struct change *change;          /* for a change of the cluster itself; cluster.c */
+};
+
+struct ops {
+	struct rgm *rgm;
+	const struct fencing *fencing;
+	struct inventory *inventory;
+	struct op  *first;              /* president: open requests, oldest first */
+	bool        presiding;
+	const struct core_context *context;     /* president: of the present event */
+	struct { char tx[128]; uint64_t n; bool durable; } commits[COMMITS_KEPT];       /* ring */
+	size_t      commit_at;
+};
+
+/* A method that must run for the request. */
+struct run {
+	struct run *next;
+	enum rt_method method;
+	char       *rs, *type, *rg;
+	const char *mode;               /* of Validate: "-c" or "-u" */
+	int64_t     timeout;
+	json_t     *args;               /* NULL: none */
+	nodeset     nodes;              /* not used for Update, which runs where the resource is online */
+};
+
+#define OP_LATER 1
+
+/* The present state of the cluster, for a change of the cluster itself. */
+struct cluster {
+	const struct cmm *cmm;
+	const struct ccr *ccr;
+	const struct fencing *fencing;
+	const struct inventory *inventory;
+	const json_t *table, *disks;    /* the infrastructure table, the table of shared disks; NULL: there is none yet */
+	uint64_t generation, disks_generation, now_ms;
+};
+
+/* Starts the request: fills op->table and op->data, or sends decisions.  OP_LATER: nothing was done; the driver tries again after the next event.
+ * -errno: the function has called op_fail(). */
+typedef int op_start_fn(struct rgm *rgm, struct op *op, struct core_update *u);
+/* Called when the group has settled: sets the result of the request. */
+typedef void op_outcome_fn(struct rgm *rgm, struct op *op, struct core_update *u);
+/* Changes `goal`, the infrastructure table or the table of disks, as requested, or refuses with the reason. */
+typedef void change_aim_fn(struct change *r, const struct cluster *c, json_t *goal);
+/* After the last commit: must the keys be removed from this disk? */
+typedef bool change_scrub_fn(const struct change *r, const struct cluster *c, unsigned disk);
+
+/* A row of the table.  Most requests have start and outcome.  A change of the cluster itself (change.c) has aim instead, and some have scrub. */
+struct op_kind {
+	struct op_description about;
+	op_start_fn     *start;
+	op_outcome_fn   *outcome;
+	change_aim_fn   *aim;
+	change_scrub_fn *scrub;
+	uint32_t         level;         /* the lowest level of the cluster that has this request; 0: all */
+	bool             of_disks;      /* aim changes the table of disks, not the infrastructure table */
+	bool             scans;         /* all members look for disks before the change, and update /dev/did before the answer */
+	bool             may_stay_unfenced;     /* if keys cannot be put on a disk, it becomes "nofencing", and the request succeeds */
+};
+
+/* table.c */
+const struct op_kind *op_kind_find(const char *name);
+/* -EINVAL: an argument is missing or has the wrong type.  If strict is true, unknown arguments are errors, too. */
+int op_check_args(const struct op_kind *kind, const json_t *request, bool strict, struct err *err);
+void op_read_args(struct op *op);
+
+/* change.c: the next step of a change of the cluster itself, until op->phase is OP_DONE. */
+void change_step(struct op *op, const struct cluster *c, struct core_update *u);
+void change_worked(struct op *op, const struct ops_prepared *done);
+void change_committed(struct op *op, const char *error);
+void change_free(struct change *change);
+
+/* ops.c */
+/* Ends the request with an error.  Always returns -EINVAL, so that the caller can write "return op_fail(...)". */
+int op_fail(struct op *op, scha_err_t code, const char *fmt, ...) _printf_(3, 4);
+/* note: what the user should know all the same; "": nothing. */
+void op_succeed(struct op *op, const char *note);
+void op_commit(struct op *op, const char *table, json_t *data, uint64_t base, nodeset among, struct core_update *u);    /* see struct core_update */
+/* Sends a decision for this request.  The request stays open until the decision has come back through the log. */
+void op_decide(struct op *op, struct rgm_decision *decision, struct core_update *u);
+/* The same for a message that is not a decision.  It must contain op->id. */
+void op_send(struct op *op, enum rgm_message_type type, const void *body, struct core_update *u);
+
+/* Find and check the objects that the arguments name.  NULL or a negative result: op_fail() was called.  The answer to the request waits until the
+ * group of the object has settled. */
+struct rgm_rg *need_rg(struct rgm *rgm, struct op *op);
+struct rgm_rs *need_rs_named(struct rgm *rgm, struct op *op, const char *name);
+struct rgm_rs *need_rs(struct rgm *rgm, struct op *op);
+int need_steady(const struct rgm *rgm, struct op *op, const struct rgm_rg *rg);
+int parse_nodes(const struct rgm *rgm, struct op *op, const struct rgm_rg *rg, nodeset *ret);
+/* Appends a copy of `run` to the list.  Takes over run->args. */
+void op_add_run(struct run **list, const struct run *run);
+void op_runs_free(struct run **list);
+void op_run(struct rgm *rgm, struct op *op, const struct run *run, struct core_update *u);      /* starts the method; sets op->waiting */
+/* Adds a run of Validate on the nodes of Init_nodes.  existing NULL: the resource does not exist yet. */
+void op_validate(struct op *op, const struct rt *rt, const struct rgm_rs *existing, const char *rs, const struct rgm_rg *rg, json_t *args);
+void op_update(struct op *op, const struct rt *rt, const struct rgm_rs *rs);
+/* Moves the device groups that resources of `rg` use to these nodes; 0: only brings them online.  OP_LATER: they are not on their way yet. */
+int bring_device_groups(struct rgm *rgm, struct op *op, const struct rgm_rg *rg, nodeset nodes, struct core_update *u);
+struct rgm_decision by_hand(const struct rgm_rg *rg, const struct op *op, enum decision_kind what, const char *text);
+
+/* The checks of single changes (config.c).  A change of a whole table must pass them, too. */
+bool rgm_name_ok(const char *name);
+int need_installed_nodes(const struct rgm *rgm, struct op *op);
+int set_group_prop(struct rgm *rgm, struct op *op, json_t *data, const char *name, const char *value);
+bool runs_outside(const struct rgm *rgm, const struct rgm_rg *rg, const char *nodelist);
+int check_resource_prop(struct op *op, const struct rt *rt, const struct rgm_rs *existing, const char *rs, bool extension,
+			const char *name, const char *value, char **ret_canonical);
+int check_graph(struct rgm *rgm, struct op *op, const char *rg, bool complete);        /* checks all of op->data */
+/* props.c: properties with a value per node, and the change to another version of the type. */
+int op_store_prop(const struct rgm *rgm, struct op *op, const struct rt_param *p, const char *rs, const char *name,
+		  const char *value, json_t *args);
+/* The RTR text of the type, with the changes of the request; caller frees.  NULL after op_fail(). */
+char *op_type_text(struct op *op, const struct rt *rt);
+/* Moves each property in the argument "any" to "props" or "ext". */
+int op_sort_props(struct rgm *rgm, struct op *op, const struct rt *rt);
+/* Checks Type_version of a new resource. */
+int op_check_version(struct op *op, const struct rt *rt);
+/* If the request sets Type_version, changes op->data to that version of the type.  Returns the type in the version that the resource will have. */
+const struct rt *op_upgrade(struct rgm *rgm, struct op *op, const struct rgm_rs *rs, json_t *args);
+void add_validate_arg(json_t *args, const char *option, const char *name, const char *value);
+/* For Validate of a new resource: adds the properties that were not given, and those of the group. */
+int add_other_properties(struct op *op, const struct rt *rt, const char *rs, json_t *args);
+/* Check that the object is stopped and that no other object needs it.  For a resource also OP_LATER: a node may still run its methods. */
+int check_resource_remove(struct rgm *rgm, struct op *op, const struct rgm_rs *rs);
+int check_group_remove(struct op *op, const struct rgm_rg *rg);
+int check_group_unmanage(struct op *op, const struct rgm_rg *rg);
+int check_new_resource(const struct rgm *rgm, struct op *op, const struct rt *rt, const char *name);
+
+void change_group(struct op *op, const struct rgm_rg *rg);      /* copies the table of the group to op->data */
+int need_not_system(struct op *op, const struct rgm_rg *rg);   /* policy.c */
+
+/* The functions of the rows in table.c. */
+op_start_fn start_type_add, start_type_remove, start_type_change, start_group_add, start_group_change, start_group_remove, start_group_manage,
+	start_group_unmanage, start_group_bring, start_group_switch, start_group_offline, start_group_restart, start_group_suspend,
+	start_group_resume, start_group_quiesce, start_group_remaster, start_evacuate, start_node_leave, start_reconfigure, start_cluster_shutdown,
+	start_cluster_notice, start_resource_add, start_resource_change, start_resource_remove, start_resource_enable, start_resource_disable,
+	start_resource_clear, start_table_change, start_control, start_type_refresh;
+op_outcome_fn outcome_none, outcome_enable, outcome_online, outcome_offline, outcome_evacuate, outcome_node_leave, outcome_shutdown,
+	outcome_control;
+change_aim_fn aim_quorum_add, aim_quorum_remove, aim_quorum_enable, aim_quorum_disable, aim_quorum_reset, aim_node_add, aim_node_remove,
+	aim_node_confirm_off,
+	aim_node_maintain, aim_node_reset, aim_node_set, aim_limit_create, aim_limit_set, aim_limit_delete, aim_installmode, aim_cluster_set,
+	aim_disk_add, aim_disk_clear, aim_disk_combine, aim_disk_monitor, aim_disk_populate, aim_disk_remove, aim_disk_rename, aim_disk_repair,
+	aim_disk_set, aim_link_add, aim_link_remove, aim_link_set, aim_container_add, aim_container_remove, aim_level_commit;
+change_scrub_fn scrub_cleared, scrub_followers, scrub_removed, scrub_set;
+
+/* Returns the decision to quiesce the group, with the argument `kill` of the request. */
+struct rgm_decision quiesce(const struct rgm_rg *rg, const struct op *op, const char *text);
+/* Does Failover_mode of the resource allow the tag? */
+int control_mode(struct rgm *rgm, struct op *op, const struct rgm_rs *rs, const char *tag);
+/* Handles the tags that affect only one resource (control.c).  False: it is not such a tag.  *ret: the result, as for op_start_fn. */
+bool control_resource(struct rgm *rgm, struct op *op, struct rgm_rs *rs, struct core_update *u, int *ret);
+/* The next step of a giveover: Monitor_check on a candidate, or the decision. */
+void check_candidates(struct rgm *rgm, struct op *op, struct core_update *u);

@@ -1,0 +1,75 @@
+/* Requests about automatic recovery: suspend, resume, quiesce, remaster; and the protection of groups by RG_system. */
+#include "core/ops/op.h"
+#include "core/rgm/placement.h"
+
+#include <errno.h>
+
+/* RG_system protects a group until an administrator sets the property to FALSE. */
+int need_not_system(struct op *op, const struct rgm_rg *rg)
+{
+	if (!rg_prop_bool(rg, "RG_system"))
+		return 0;
+	return op_fail(op, SCHA_ERR_ACCESS, "resource group %s is part of the system (RG_system is TRUE): set RG_system to FALSE first",
+		       rg->name);
+}
+
+static int switch_recovery(struct rgm *rgm, struct op *op, const char *value)
+{
+	struct rgm_rg *rg = need_rg(rgm, op);
+
+	if (!rg || need_steady(rgm, op, rg) < 0)
+		return -EINVAL;
+	change_group(op, rg);
+	ju_set_str(op->data, "rg.prop.Suspend_automatic_recovery", value);
+	return 0;
+}
+
+int start_group_suspend(struct rgm *rgm, struct op *op, struct core_update *u)
+{
+	(void)u;
+	return switch_recovery(rgm, op, "TRUE");
+}
+
+int start_group_resume(struct rgm *rgm, struct op *op, struct core_update *u)
+{
+	(void)u;
+	return switch_recovery(rgm, op, "FALSE");
+}
+
+struct rgm_decision quiesce(const struct rgm_rg *rg, const struct op *op, const char *text)
+{
+	struct rgm_decision d = by_hand(rg, op, DECIDE_QUIESCE, text);
+
+	d.kill = op->args.kill;
+	return d;
+}
+
+int start_group_quiesce(struct rgm *rgm, struct op *op, struct core_update *u)
+{
+	struct rgm_rg *rg = need_rg(rgm, op);
+	struct rgm_decision d;
+
+	if (!rg)
+		return -EINVAL;
+	d = quiesce(rg, op, "quiesced");
+	op_decide(op, &d, u);
+	return 0;
+}
+
+/* Moves the group to its best nodes, as Failback would.  A group that was switched off stays off. */
+int start_group_remaster(struct rgm *rgm, struct op *op, struct core_update *u)
+{
+	struct rgm_rg *rg = need_rg(rgm, op);
+	struct rgm_decision d;
+	nodeset ideal;
+
+	if (!rg || need_steady(rgm, op, rg) < 0)
+		return -EINVAL;
+	ideal = rg_ideal(rgm, rg);
+	if (!rg->managed || rg->all.admin_offline || !ideal)
+		return 0;
+	d = by_hand(rg, op, DECIDE_SWITCH, "remastered");
+	d.nodes = ideal;
+	op_decide(op, &d, u);
+	return 0;
+}

@@ -1,0 +1,675 @@
+/* The log, the clock and the machines of a simulation; see simulation.h.
+ *
+ * pump() delivers the log to every member in the same order, commits, and lets the president decide, until nothing is left to do at this
+ * moment.  `due` has later events, ordered by time: methods that end, and nodes that are detected as lost and declared dead.  From the crash
+ * of a node to its detection the log stands still, as the real ring does. */
+#include "core/ops/simulation.h"
+
+#include "base/infrastructure.h"
+#include "core/ccr/ccr.h"
+#include "core/ops/members.h"
+#include "core/ops/message.h"
+#include "core/rgm/model.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+
+#define STEPS_MAX 1000000       /* limit of simulation_settle(): more steps mean an endless loop */
+
+enum due_kind { DUE_METHOD, DUE_MISSED, DUE_DEAD, DUE_ENDED };
+struct due {
+	struct due *next;
+	int64_t     at_ms;
+	enum due_kind kind;
+	uint32_t    node;               /* METHOD, DEAD */
+	nodeset     nodes;              /* MISSED */
+	uint64_t    run;
+	json_t     *fact;               /* METHOD: the fact to add when it ends */
+};
+
+struct simulation {
+	struct simulation_config config;
+	struct members members;
+	int64_t  now_ms;
+	int64_t  requests;
+	json_t  *log;                   /* [from, message] */
+	size_t   log_at;
+	json_t  *commits;
+	json_t  *facts;
+	struct due *due;
+	unsigned frozen;                /* crashes that are not detected yet */
+	nodeset  aborting;              /* nodes that panic after the present event */
+	nodeset  departing;             /* nodes that leave after the present event, because their request was granted */
+	int64_t  leave_request[CMM_NODE_ID_MAX + 1];
+	nodeset  containers;            /* those that run */
+	json_t  *awaits[CMM_NODE_ID_MAX + 1];   /* for a container: the request of its machine that has no answer yet */
+	bool     pumping;
+};
+
+static void take_update(void *ctx, uint32_t id, struct core_update *u);
+
+struct simulation *simulation_new(const struct simulation_config *config)
+{
+	struct simulation *r = xcalloc(1, sizeof *r);
+
+	r->config = *config;
+	members_init(&r->members, take_update, r);
+	r->members.clock_ms = config->wall_ms;
+	r->log = json_array();
+	r->commits = json_array();
+	r->facts = json_array();
+	return r;
+}
+
+static void due_free(struct due *due)
+{
+	json_decref(due->fact);
+	free(due);
+}
+
+struct simulation *simulation_free(struct simulation *r)
+{
+	if (!r)
+		return NULL;
+	members_done(&r->members);
+	while (r->due) {
+		struct due *due = r->due;
+
+		r->due = due->next;
+		due_free(due);
+	}
+	for (size_t i = 0; i < ARRAY_SIZE(r->awaits); i++)
+		json_decref(r->awaits[i]);
+	json_decref(r->log);
+	json_decref(r->commits);
+	json_decref(r->facts);
+	free(r);
+	return NULL;
+}
+
+const json_t *simulation_facts(const struct simulation *r) { return r->facts; }
+nodeset simulation_members(const struct simulation *r) { return r->members.live; }
+
+const struct rgm *simulation_rgm(const struct simulation *r)
+{
+	const struct members *m = &r->members;
+
+	return m->live ? m->rgm[nodeset_has(m->live, m->president) ? m->president : nodeset_next(m->live, 0)] : NULL;
+}
+
+/* ---- facts ---- */
+
+static json_t *fact(struct simulation *r, const char *kind)
+{
+	json_t *f = ju_pack("{ss,sI}", "e", kind, "at", (json_int_t)r->now_ms);
+
+	json_array_append(r->facts, f);
+	json_decref(f);
+	return f;       /* the array holds it */
+}
+
+static const char *name_of(const struct simulation *r, uint32_t id)
+{
+	const struct rgm *rgm = simulation_rgm(r);
+
+	return rgm ? rgm_node_name(rgm, id) : "?";
+}
+
+static void node_fact(struct simulation *r, uint32_t id, const char *state, const char *text)
+{
+	json_t *f = fact(r, "node");
+
+	ju_set_str(f, "node", name_of(r, id));
+	ju_set_str(f, "state", state);
+	if (text)
+		ju_set_str(f, "text", text);
+}
+
+/* Inserts the decision at `place`, before the facts that followed from it. */
+static void decision_fact(struct simulation *r, size_t place, const struct message *message)
+{
+	static const char *const copied[] = { "rg", "do", "rs", "why" };
+	const struct rgm_decision *d = message_body(message);
+	json_t *f = ju_pack("{ss,sI}", "e", "decision", "at", (json_int_t)r->now_ms), *names = json_array();
+
+	for (size_t i = 0; i < ARRAY_SIZE(copied); i++)
+		if (ju_str(message->json, copied[i], NULL))
+			ju_set_str(f, copied[i], ju_str(message->json, copied[i], ""));
+	if (d->node)
+		ju_set_str(f, "node", name_of(r, d->node));
+	FOR_EACH_NODE(id, d->nodes)
+		ju_push(names, ju_string(name_of(r, id)));
+	ju_set_new(f, "nodes", names);
+	json_array_insert_new(r->facts, place, f);
+}
+
+/* The states of the group that a message is about, before and after it. */
+struct seen { enum rg_state rg[CMM_NODE_ID_MAX + 1]; enum rs_state *rs; };
+
+static struct rgm_rg *subject(const struct simulation *r, const json_t *m)
+{
+	const char *name = ju_str(m, "rg", NULL);
+
+	return name && simulation_rgm(r) ? rg_find(simulation_rgm(r), name) : NULL;
+}
+
+static void look_at_group(const struct rgm_rg *rg, struct seen *seen)
+{
+	if (!rg)
+		return;
+	seen->rs = xcalloc(rg->rs_count * (CMM_NODE_ID_MAX + 1), sizeof *seen->rs);
+	for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++) {
+		seen->rg[id] = rg->all.on[id].state;
+		for (size_t i = 0; i < rg->rs_count; i++)
+			seen->rs[i * (CMM_NODE_ID_MAX + 1) + id] = rg->rs[i]->all.on[id].state;
+	}
+}
+
+static void tell_states(struct simulation *r, const struct rgm_rg *rg, const struct seen *seen)
+{
+	for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++) {
+		for (size_t i = 0; i < rg->rs_count; i++)
+			if (rg->rs[i]->all.on[id].state != seen->rs[i * (CMM_NODE_ID_MAX + 1) + id]) {
+				json_t *f = fact(r, "resource");
+
+				ju_set_str(f, "rg", rg->name);
+				ju_set_str(f, "rs", rg->rs[i]->name);
+				ju_set_str(f, "node", name_of(r, id));
+				ju_set_str(f, "state", rs_state_names[rg->rs[i]->all.on[id].state]);
+			}
+		if (rg->all.on[id].state != seen->rg[id]) {
+			json_t *f = fact(r, "group");
+
+			ju_set_str(f, "rg", rg->name);
+			ju_set_str(f, "node", name_of(r, id));
+			ju_set_str(f, "state", rg_state_names[rg->all.on[id].state]);
+		}
+	}
+}
+
+/* ---- what takes time ---- */
+
+static struct due *due_add(struct simulation *r, enum due_kind kind, int64_t in_ms)
+{
+	struct due *due = xcalloc(1, sizeof *due), **at = &r->due;
+
+	due->kind = kind;
+	due->at_ms = r->now_ms + in_ms;
+	while (*at && (*at)->at_ms <= due->at_ms)
+		at = &(*at)->next;
+	due->next = *at;
+	*at = due;
+	return due;
+}
+
+/* The methods of a dead node never end. */
+static void due_forget(struct simulation *r, uint32_t node)
+{
+	for (struct due **at = &r->due; *at;) {
+		struct due *due = *at;
+
+		if (due->kind != DUE_METHOD || due->node != node) {
+			at = &due->next;
+			continue;
+		}
+		*at = due->next;
+		due_free(due);
+	}
+}
+
+/* The one failure that is known in advance: an address does not start without a public network. */
+static bool lacks_network(const struct rgm *rgm, const struct simulation_run *run)
+{
+	const struct rgm_rs *rs = rgm->node[run->node].cut_off ? rs_find(rgm, run->rs) : NULL;
+
+	return rs && rs_is_address(rs) && streq(run->method, rt_method_names[METHOD_PRENET_START]);
+}
+
+static void launch_method(struct simulation *r, uint32_t id, const json_t *run)
+{
+	const struct rgm *place = rgm_for_caller(r->members.rgm[id], ju_str(run, "container", NULL), NULL);
+	struct simulation_run what = { .node = place->self, .node_name = name_of(r, place->self),
+				      .rg = ju_str(run, "rg", ""), .rs = ju_str(run, "rs", ""),
+				      .method = ju_str(run, "method", ""), .timeout_s = ju_int(run, "timeout", 0) };
+	struct simulation_end end = { 0 };
+	struct due *due;
+	json_t *f;
+
+	r->config.method(r->config.ctx, &what, &end);
+	f = fact(r, "run");
+	ju_set_str(f, "node", what.node_name);
+	ju_set_str(f, "rg", what.rg);
+	ju_set_str(f, "rs", what.rs);
+	ju_set_str(f, "method", what.method);
+	ju_set_int(f, "ms", end.ms);
+	ju_set_bool(f, "measured", end.measured);
+	if (lacks_network(place, &what)) {
+		end.exit = 1;
+		ju_set_str(f, "fails", "the node has no public network");
+	}
+	due = due_add(r, DUE_METHOD, end.ms);
+	due->node = id;
+	due->run = (uint64_t)ju_int(run, "run", 0);
+	due->fact = json_deep_copy(f);
+	ju_set_str(due->fact, "e", "ran");
+	ju_set_int(due->fact, "at", due->at_ms);
+	ju_set_int(due->fact, "exit", end.exit);
+	ju_set_bool(due->fact, "timed_out", end.timed_out);
+	ju_set_bool(due->fact, "ok", !end.exit && !end.timed_out);
+}
+
+/* ---- containers ---- */
+
+/* Returns the machine that runs this container, or 0 if `id` is a machine. */
+static uint32_t machine_of(const struct simulation *r, uint32_t id) { return infra_container_node(ccr_table(r->members.ccr, "infrastructure"), id); }
+
+static void take_container_request(struct simulation *r, json_t *request)
+{
+	uint32_t id = (uint32_t)ju_int(request, "container", 0);
+
+	if (streq(ju_str(request, "op", ""), "kill")) {
+		node_fact(r, id, "panics", NULL);
+		r->aborting |= node_bit(id);
+	} else if (id) {
+		json_decref(r->awaits[id]);
+		r->awaits[id] = json_incref(request);
+	}
+}
+
+/* Tells one machine that a container has started or ended; false: all machines know the truth. */
+static bool answer_machine(struct simulation *r)
+{
+	for (uint32_t id = CMM_NODE_ID_MAX; id; id--)
+		if (r->awaits[id] && nodeset_has(r->containers, id) == streq(ju_str(r->awaits[id], "op", ""), "await_start")) {
+			_cleanup_json_ json_t *request = TAKE_PTR(r->awaits[id]);
+
+			if (nodeset_has(r->members.live, machine_of(r, id)))
+				members_worked(&r->members, machine_of(r, id), &(struct core_worked) { .request = request });
+			return true;
+		}
+	return false;
+}
+
+/* Ends the containers among the nodes, and those of the machines among them. */
+static void end_containers(struct simulation *r, nodeset nodes, const char *state)
+{
+	FOR_EACH_NODE(id, r->containers) {
+		if (nodeset_has(nodes, id))
+			node_fact(r, id, state, NULL);
+		if (nodeset_has(nodes, id) || nodeset_has(nodes, machine_of(r, id)))
+			r->containers &= ~node_bit(id);
+	}
+}
+
+/* ---- updates ---- */
+
+static void on_answer(struct simulation *r, uint32_t id, const json_t *answer);
+
+static void take_update(void *ctx, uint32_t id, struct core_update *u)
+{
+	struct simulation *r = ctx;
+	json_t *v;
+	size_t i;
+
+	json_array_foreach(u->send, i, v)
+		ju_push(r->log, ju_pack("[I,O]", (json_int_t)id, v));
+	json_array_foreach(u->run, i, v)
+		launch_method(r, id, v);
+	json_array_foreach(u->answer, i, v)
+		on_answer(r, id, v);
+	json_array_foreach(u->device, i, v)
+		take_container_request(r, v);
+	json_array_extend(r->commits, u->commit);
+	if (u->panic[0]) {
+		node_fact(r, id, "panics", u->panic);
+		r->aborting |= node_bit(id);
+	}
+	core_update_done(u);
+}
+
+void simulation_table(struct simulation *r, const char *table, uint64_t gen, const json_t *data)
+{
+	ccr_load(r->members.ccr, table, gen, data);
+}
+
+static void commit_table(struct simulation *r, const json_t *c)
+{
+	members_table(&r->members, ju_str(c, "table", ""), ju_obj(c, "data"), ju_str(c, "tx", ""));
+	members_committed(&r->members, &(struct core_commit) { .tx = ju_str(c, "tx", ""), .n = ccr_last_commit(r->members.ccr) });
+}
+
+void simulation_commit(struct simulation *r, const char *table, const json_t *data)
+{
+	ju_push(r->commits, ju_pack("{ss,ss,sO}", "tx", "", "table", table, "data", (json_t *)data));
+}
+
+static void deliver(struct simulation *r, uint32_t from, const json_t *m)
+{
+	_cleanup_free_ struct seen *seen = xcalloc(1, sizeof *seen);
+	uint32_t first = nodeset_next(r->members.live, 0);
+	size_t place = json_array_size(r->facts);
+	struct rgm_rg *rg = subject(r, m);
+	uint64_t before = rg ? rg->all.ver : 0;
+	struct message message;
+	int known = members_read(from, m, &message, NULL);
+
+	assert(known == 1);
+	look_at_group(rg, seen);
+	FOR_EACH_NODE(id, r->members.live) {
+		members_message(&r->members, id, &message);
+		/* A stale decision changes nothing. */
+		if (id == first && rg && rg_find(r->members.rgm[id], rg->name)->all.ver != before && message.kind == &rgm_messages[RGM_DECISION])
+			decision_fact(r, place, &message);
+	}
+	if (rg)
+		tell_states(r, rg, seen);
+	free(seen->rs);
+}
+
+static void die(struct simulation *r, nodeset nodes)
+{
+	nodeset members = r->members.membership.members;
+
+	end_containers(r, nodes, "dead");
+	nodes &= r->members.live;
+	if (!nodes)
+		return;
+	FOR_EACH_NODE(id, nodes)
+		node_fact(r, id, "dies", NULL);
+	FOR_EACH_NODE(id, nodes)
+		due_forget(r, id);
+	members_remove(&r->members, nodes);
+	r->members.membership.members = members;        /* the other nodes have not noticed the crash yet */
+	r->frozen++;
+	due_add(r, DUE_MISSED, r->config.detect_ms)->nodes = nodes;
+	FOR_EACH_NODE(id, nodes)
+		due_add(r, DUE_DEAD, MAX(r->config.takeover_ms, r->config.detect_ms))->node = id;
+}
+
+/* The nodes leave cleanly, so there is no need to wait until they are dead. */
+static void depart(struct simulation *r, nodeset nodes)
+{
+	FOR_EACH_NODE(id, nodes) {
+		node_fact(r, id, "left", NULL);
+		due_forget(r, id);
+	}
+	members_remove(&r->members, nodes);
+	members_tell(&r->members);
+}
+
+/* Runs until nothing is left to do at this moment. */
+static void pump(struct simulation *r)
+{
+	if (r->pumping)
+		return;
+	r->pumping = true;
+	while (r->members.live) {
+		if (r->aborting) {
+			die(r, r->aborting);
+			r->aborting = 0;
+		}
+		if (r->departing) {
+			nodeset nodes = r->departing & r->members.live;
+
+			end_containers(r, r->departing, "left");
+			r->departing = 0;
+			if (nodes)
+				depart(r, nodes);
+			continue;
+		}
+		if (r->frozen)
+			break;
+		members_preside(&r->members);
+		if (json_array_size(r->commits)) {
+			json_t *c = json_incref(json_array_get(r->commits, 0));
+
+			json_array_remove(r->commits, 0);
+			commit_table(r, c);
+			json_decref(c);
+		} else if (r->log_at < json_array_size(r->log)) {
+			json_t *e = json_array_get(r->log, r->log_at++);
+
+			deliver(r, (uint32_t)json_integer_value(json_array_get(e, 0)), json_array_get(e, 1));
+		} else if (!answer_machine(r)) {
+			break;
+		}
+	}
+	if (r->log_at == json_array_size(r->log)) {
+		json_array_clear(r->log);
+		r->log_at = 0;
+	}
+	r->pumping = false;
+}
+
+/* ---- nodes ---- */
+
+int simulation_form(struct simulation *r, nodeset members, struct err *err)
+{
+	int ret;
+
+	FOR_EACH_NODE(id, members)
+		r->containers |= machine_of(r, id) ? node_bit(id) : 0;
+	members &= ~r->containers;
+	ret = members_add(&r->members, members, NULL, err);
+	if (ret < 0)
+		return ret;
+	FOR_EACH_NODE(id, members)
+		r->members.membership.member[id].incarnation = ++r->members.incarnation;
+	r->members.membership.formed = true;
+	members_tell(&r->members);
+	FOR_EACH_NODE(id, members)
+		members_ready(&r->members, id);
+	pump(r);
+	return 0;
+}
+
+int simulation_continue(struct simulation *r, const json_t *snapshot, struct err *err)
+{
+	struct cmm_membership *membership = &r->members.membership;
+	struct rgm_node nodes[CMM_NODE_ID_MAX + 1] = { 0 };
+	nodeset ready = 0, lost = 0;
+	int ret = snapshot_nodes(snapshot, nodes, err);
+
+	if (ret < 0)
+		return ret;
+	if (ju_bool(snapshot, "forming", false))
+		return err_set(err, -EAGAIN, "the cluster is forming; ask again when its members have joined");
+	for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++) {
+		if (machine_of(r, id)) {
+			r->containers |= nodes[id].state == NODE_UP && !nodes[id].stopped ? node_bit(id) : 0;
+			continue;
+		}
+		ready |= nodes[id].state == NODE_UP ? node_bit(id) : 0;
+		lost |= nodes[id].state == NODE_LOST ? node_bit(id) : 0;
+		membership->member[id].incarnation = nodes[id].incarnation;
+		r->members.incarnation = MAX(r->members.incarnation, nodes[id].incarnation);
+	}
+	ret = members_add(&r->members, ready, snapshot, err);
+	if (ret < 0)
+		return ret;
+	membership->epoch = (uint64_t)ju_int(snapshot, "epoch", 0);
+	membership->ready = ready;
+	membership->lost = lost;
+	r->members.president = nodeset_next(ready, 0);
+	FOR_EACH_NODE(id, ready)
+		rgm_simulate(r->members.rgm[id]);
+	FOR_EACH_NODE(id, lost)
+		due_add(r, DUE_DEAD, r->config.takeover_ms)->node = id;
+	membership->parked = r->config.parked;
+	membership->exposed = r->config.exposed;
+	FOR_EACH_NODE(id, membership->parked)
+		due_add(r, DUE_ENDED, r->config.heartbeat_ms)->node = id;
+	FOR_EACH_NODE(id, ready) {
+		struct core_update u = { 0 };
+
+		rgm_go_on(r->members.rgm[id], &u);
+		take_update(r, id, &u);
+	}
+	pump(r);
+	return 0;
+}
+
+void simulation_lose(struct simulation *r, nodeset nodes)
+{
+	die(r, nodes);
+	pump(r);
+}
+
+static void missed(struct simulation *r, nodeset nodes)
+{
+	r->frozen--;
+	FOR_EACH_NODE(id, nodes)
+		if (r->members.live)
+			node_fact(r, id, "lost", NULL);
+	r->members.membership.members &= ~nodes;
+	r->members.membership.lost |= nodes;
+	members_tell(&r->members);
+}
+
+static void dead(struct simulation *r, uint32_t node)
+{
+	if (!nodeset_has(r->members.membership.lost, node))
+		return;         /* the node is back */
+	if (r->members.live)
+		node_fact(r, node, "dead", NULL);
+	if (r->config.heartbeat_ms > r->config.takeover_ms && !nodeset_has(r->config.fenced, node)) {
+		r->members.membership.parked |= node_bit(node);
+		due_add(r, DUE_ENDED, r->config.heartbeat_ms - r->config.takeover_ms)->node = node;
+	}
+	members_dead(&r->members, node);
+}
+
+void simulation_join(struct simulation *r, uint32_t node)
+{
+	json_t *snapshot;
+
+	if (!r->members.live || nodeset_has(r->members.live, node))
+		return;
+	node_fact(r, node, "joins", NULL);
+	if (machine_of(r, node)) {
+		r->containers |= node_bit(node);
+		pump(r);
+		return;
+	}
+	r->members.membership.members |= node_bit(node);
+	r->members.membership.lost &= ~node_bit(node);
+	r->members.membership.parked &= ~node_bit(node);
+	r->members.membership.exposed &= ~node_bit(node);
+	r->members.membership.member[node] = (struct cmm_member) { .incarnation = ++r->members.incarnation };
+	members_tell(&r->members);
+	snapshot = rgm_snapshot(simulation_rgm(r));
+	(void)members_add(&r->members, node_bit(node), snapshot, NULL);         /* cannot fail: the other members have the same tables */
+	json_decref(snapshot);
+	members_ready(&r->members, node);
+	pump(r);
+}
+
+/* ---- requests ---- */
+
+int64_t simulation_request(struct simulation *r, uint32_t from, const json_t *request, const char *by)
+{
+	uint32_t machine = machine_of(r, from) ? machine_of(r, from) : from;
+	json_t *message;
+	char id[32];
+
+	if (!nodeset_has(r->members.live, machine))
+		return 0;
+	(void)snprintf(id, sizeof id, "%" PRId64, ++r->requests);
+	message = ops_request_message(request, id, by, 0);
+	if (from != machine)
+		ju_set_int(message, "as", from);
+	ju_push(r->log, ju_pack("[I,o]", (json_int_t)machine, message));
+	pump(r);
+	return r->requests;
+}
+
+static void on_answer(struct simulation *r, uint32_t id, const json_t *answer)
+{
+	int64_t request = strtoll(ju_str(answer, "id", "0"), NULL, 10);
+	json_t *f = fact(r, "answer");
+
+	ju_set_int(f, "request", request);
+	ju_set_int(f, "code", ju_int(answer, "code", 0));
+	ju_set_str(f, "text", ju_str(answer, "text", ""));
+	FOR_EACH_NODE(container, r->containers)
+		id = request == r->leave_request[container] ? container : id;
+	if (!request || request != r->leave_request[id])
+		return;
+	if (ju_int(answer, "code", 0) == 0)
+		r->departing |= node_bit(id);
+	else
+		node_fact(r, id, "stays", NULL);
+	r->leave_request[id] = 0;
+}
+
+void simulation_leave(struct simulation *r, uint32_t node)
+{
+	json_t *request = ju_pack("{ss,ss}", "op", "node_leave", "node", name_of(r, node));
+
+	r->leave_request[node] = r->requests + 1;
+	(void)simulation_request(r, node, request, name_of(r, node));
+	json_decref(request);
+}
+
+/* ---- time ---- */
+
+static void pass(struct simulation *r, int64_t until_ms)
+{
+	r->now_ms = until_ms;
+	r->members.clock_ms = r->config.wall_ms + until_ms;
+}
+
+static void end_method(struct simulation *r, struct due *due)
+{
+	json_t *f = TAKE_PTR(due->fact), *result;
+
+	result = ju_pack("{sI,sb,ss,sf}", "exit", (json_int_t)ju_int(f, "exit", 0), "timed_out", ju_bool(f, "timed_out", false), "output",
+			 "", "ms", (double)ju_int(f, "ms", 0));
+	ju_push(r->facts, f);
+	members_ran(&r->members, due->node, due->run, result);
+	json_decref(result);
+}
+
+/* Runs the next event, and all events that follow from it at the same moment.  False: no event is left. */
+static bool simulation_step(struct simulation *r)
+{
+	struct due *due = r->due;
+
+	if (!due)
+		return false;
+	r->due = due->next;
+	pass(r, MAX(r->now_ms, due->at_ms));
+	if (due->kind == DUE_METHOD)
+		end_method(r, due);
+	else if (due->kind == DUE_MISSED)
+		missed(r, due->nodes);
+	else if (due->kind == DUE_DEAD)
+		dead(r, due->node);
+	else if (nodeset_has(r->members.membership.parked, due->node))
+		members_ended(&r->members, due->node);
+	due_free(due);
+	pump(r);
+	return true;
+}
+
+void simulation_wait(struct simulation *r, int64_t ms)
+{
+	int64_t until = r->now_ms + ms;
+
+	while (r->due && r->due->at_ms <= until)
+		(void)simulation_step(r);
+	pass(r, until);
+	pump(r);
+}
+
+int simulation_settle(struct simulation *r, struct err *err)
+{
+	unsigned n = 0;
+
+	pump(r);
+	while (simulation_step(r))
+		if (++n > STEPS_MAX)
+			return err_set(err, -ELOOP, "the simulation does not end within %u steps", STEPS_MAX);
+	return 0;
+}

@@ -1,0 +1,69 @@
+/* Simulates a cluster in one process, with one log and a simulated clock.  This shows what a request or a crash would cause.  It runs the same cores
+ * as clusterd, and decides nothing itself.  Used by "cluster simulate", --dry-run and tests/scenarios.  Pure.
+ *
+ * Simplifications: messages take no time; commits always succeed; Init, Fini and Boot methods that were running count as ended; other
+ * methods that were running start again; requests that were open in the real cluster are missing. */
+#pragma once
+#include <jansson.h>
+
+#include "base/err.h"
+#include "core/cmm/cmm.h"
+
+struct rgm;
+struct simulation;
+
+struct simulation_run { uint32_t node; const char *node_name, *rg, *rs, *method; int64_t timeout_s; };
+struct simulation_end {
+	int64_t ms;             /* how long it takes */
+	bool    measured;       /* ms is a measured time, not an assumption; copied into the facts */
+	int     exit;
+	bool    timed_out;
+};
+
+struct simulation_config {
+	int64_t  wall_ms;       /* the clock at the beginning */
+	uint32_t detect_ms;     /* from the crash of a node to its detection */
+	uint32_t takeover_ms;   /* from the crash of a node until it is declared dead */
+	uint32_t heartbeat_ms;  /* ... until it holds no data any more; 0: the same */
+	nodeset  fenced;        /* nodes with a fence agent, which is assumed to work within takeover_ms */
+	nodeset  parked, exposed;       /* at the beginning; see struct cmm_membership */
+	/* Called when a method starts.  Sets *ret, which is zeroed before, to the result that the method will have. */
+	void   (*method)(void *ctx, const struct simulation_run *run, struct simulation_end *ret);
+	void    *ctx;
+};
+
+struct simulation *simulation_new(const struct simulation_config *config);
+struct simulation *simulation_free(struct simulation *simulation);
+static inline void simulation_freep(struct simulation **simulation) { simulation_free(*simulation); }
+
+/* Loads a table of the configuration; call it before the start.  data: borrowed. */
+void simulation_table(struct simulation *r, const char *table, uint64_t gen, const json_t *data);
+/* Starts the simulation: with a new cluster of these nodes, or from a snapshot of rgm_snapshot().  -EINVAL: a table is invalid; -EAGAIN: the
+ * cluster is still forming. */
+int  simulation_form(struct simulation *r, nodeset members, struct err *err);
+int  simulation_continue(struct simulation *r, const json_t *snapshot, struct err *err);
+
+/* ---- events; a node may be a container ---- */
+void simulation_lose(struct simulation *r, nodeset nodes);        /* the nodes crash at the same moment */
+void simulation_leave(struct simulation *r, uint32_t node);       /* the node leaves cleanly, as when clusterd is stopped */
+void simulation_join(struct simulation *r, uint32_t node);
+/* Sends a request as a client on the node `from`.  Returns its number, which the fact "answer" has, too. */
+int64_t simulation_request(struct simulation *r, uint32_t from, const json_t *request, const char *by);
+/* Commits a change of a table that comes from outside the simulated requests. */
+void simulation_commit(struct simulation *r, const char *table, const json_t *data);
+
+/* Lets time pass, and runs all events that become due. */
+void simulation_wait(struct simulation *r, int64_t ms);
+/* Runs until no event is left.  -ELOOP: the events do not end. */
+int  simulation_settle(struct simulation *r, struct err *err);
+
+/* ---- what happened: an array, borrowed, in order.  Each has "at" (ms since the beginning) and "e":
+ *   node     node, state: "dies" "lost" "dead" "joins" "left" "stays" "panics", text
+ *   decision rg, do, node | nodes, rs, why          names of nodes
+ *   run      node, rg, rs, method, ms, measured     ran: the same with "ok", "timed_out"
+ *   group    rg, node, state                        resource  rg, rs, node, state
+ *   answer   request, code, text ---- */
+const json_t *simulation_facts(const struct simulation *r);
+nodeset simulation_members(const struct simulation *r);
+/* The state of one member; NULL: no member is left. */
+const struct rgm *simulation_rgm(const struct simulation *r);

@@ -1,0 +1,265 @@
+/* The requests: one row each.  docs/api/org.parhelion.Cluster.varlink has the same text, and a test compares. */
+#include "core/ops/op.h"
+
+#include <errno.h>
+
+#define FIELD_OF(member, ...) FIELD(struct op_args, member, .optional = true, ##__VA_ARGS__)
+
+/* The arguments: how they are read, their Varlink type, and help. */
+static const struct argument {
+	struct record_field field[2];   /* with an end mark */
+	struct op_argument about;
+} arguments[] = {
+#define ARGUMENT(member, type, help, ...) { { FIELD_OF(member, ##__VA_ARGS__), { 0 } }, { #member, type, help } }
+	ARGUMENT(rg,       "string", "resource group"),
+	ARGUMENT(rs,       "string", "resource"),
+	ARGUMENT(type,     "string",
+		 "resource type; for type_add: the name that the user gave; for a device: shared_disk, scsi3, iscsi or quorum_server"),
+	ARGUMENT(node,     "string", "name or id of a node"),
+	ARGUMENT(nodes,    "[]string", "nodes"),
+	ARGUMENT(name,     "string", "name of a new node, a quorum device, a disk or a network adapter"),
+	ARGUMENT(names,    "[]string", "resources of one group"),
+	ARGUMENT(props,    "[string]string", "properties and their values"),
+	ARGUMENT(ext,      "[string]string", "extension properties; \"NAME{NODE}\" sets the value for one node"),
+	ARGUMENT(any,      "[string]string", "standard or extension properties, for callers that do not know the kind"),
+	ARGUMENT(enabled,  "bool", "for a resource: enable it when it is created; for installmode: switch the install mode on"),
+	ARGUMENT(monitor,  "bool", "change only the monitors of the resources"),
+	ARGUMENT(preferred, "bool", "bring the group online on the first node of its Nodelist that can take it"),
+	ARGUMENT(kill,     "bool", "kill the methods that run"),
+	ARGUMENT(force,    "bool", "disable an address that other resources use; add a device that has keys of another cluster"),
+	ARGUMENT(seconds,  "int", "time during which no group returns to the node by itself; for node_leave: longest wait; default: 60",
+		 .absent = 60),
+	ARGUMENT(strict,   "bool", "no group may start on the node, even if no other node is left"),
+	ARGUMENT(yields,   "bool", "a group stays on the node if no other node can run it"),
+	ARGUMENT(tag,      "string", "tag of scha_control(): RESTART, GIVEOVER, RESOURCE_RESTART ..."),
+	ARGUMENT(status,   "string", "OK, DEGRADED, FAULTED, UNKNOWN, OFFLINE"),
+	ARGUMENT(msg,      "string", "text that the status commands show beside the status"),
+	ARGUMENT(found,    "string", "what the agent has looked up, as text; the status reports a difference from the last start"),
+	ARGUMENT(rtr,      "string", "text of the RTR file"),
+	ARGUMENT(path,     "string", "path of the RTR file"),
+	ARGUMENT(installed_nodes, "string", "names of the nodes that have the type, as \"n1,n2\"; \"\": all"),
+	ARGUMENT(links,    "[]object", "an address for each link of the interconnect, or {adapter, address}"),
+	ARGUMENT(node_id,  "int", "id of the new node; default: the lowest free id"),
+	ARGUMENT(link,     "int", "private network of the interconnect, from 1"),
+	ARGUMENT(address,  "string", "IP address that the adapter has"),
+	ARGUMENT(other,    "string", "the disk that remains, or the new name of a disk"),
+	ARGUMENT(limit,    "string", "name of a load limit"),
+	ARGUMENT(soft,     "string", "soft limit; \"\": none"),
+	ARGUMENT(hard,     "string", "hard limit; \"\": none"),
+	ARGUMENT(text,     "string", "the notice"),
+	ARGUMENT(table,    "string", "table of the repository"),
+	ARGUMENT(base,     "int", "generation of the table on which the change is based; 0: the table did not exist", .absent = -1),
+	ARGUMENT(data,     "?[string]string", "the complete new content; null: remove the table"),
+	ARGUMENT(check,    "bool", "only check whether the change would be accepted"),
+	ARGUMENT(types,    "[string]string", "with check: RTR texts of resource types that are registered together with this change"),
+	ARGUMENT(groups,   "[]string", "with check: resource groups that are changed together with this table"),
+	ARGUMENT(message,  "string", "why the request is made, for the history; every request may have it"),
+	ARGUMENT(cmd,      "string", NULL),     /* these two are set by clusterd */
+	ARGUMENT(run,      "int", NULL),
+#undef ARGUMENT
+};
+
+#define OPERATES  OP_OPERATES
+#define CONFIG    OP_CONFIGURES
+
+/* Arguments with ? may be missing. */
+static const struct op_kind kinds[] = {
+	{ { "type_add", "rtr path? installed_nodes? type?", "registers a resource type", CONFIG }, start_type_add, outcome_none },
+	{ { "type_remove", "type", "unregisters a resource type", CONFIG }, start_type_remove, outcome_none },
+	{ { "type_change", "type installed_nodes? props?", "changes the nodes that have the type, or RT_system", CONFIG },
+	  start_type_change, outcome_none },
+	{ { "type_refresh", "rtr", "gives a registered type a newer declaration that has all its methods and properties; needs level 2", CONFIG },
+	  start_type_refresh, outcome_none, .level = 2 },
+	{ { "group_add", "rg props?", "creates a resource group; it is unmanaged", CONFIG }, start_group_add, outcome_none },
+	{ { "group_change", "rg props", "sets properties of a resource group", CONFIG }, start_group_change, outcome_none },
+	{ { "group_remove", "rg", "removes a resource group without resources", CONFIG }, start_group_remove, outcome_none },
+	{ { "group_manage", "rg", "brings a resource group under the management of the cluster", OPERATES }, start_group_manage, outcome_none },
+	{ { "group_unmanage", "rg", "ends the management of a resource group that is offline", OPERATES }, start_group_unmanage, outcome_none },
+	{ { "group_bring", "rg", "manages the group, enables and monitors all its resources, brings it online", OPERATES },
+	  start_group_bring, outcome_online },
+	{ { "group_switch", "rg nodes? preferred?", "brings the group online on these nodes and offline on all others", OPERATES },
+	  start_group_switch, outcome_online },
+	{ { "group_offline", "rg", "takes the group offline everywhere", OPERATES }, start_group_offline, outcome_offline },
+	{ { "group_restart", "rg nodes", "takes the group offline on these nodes and brings it online there again", OPERATES },
+	  start_group_restart, outcome_online },
+	{ { "group_suspend", "rg kill?", "the cluster no longer moves or restarts the group by itself", OPERATES },
+	  start_group_suspend, outcome_none },
+	{ { "group_resume", "rg", "the cluster moves and restarts the group by itself again", OPERATES }, start_group_resume, outcome_none },
+	{ { "group_quiesce", "rg kill?", "waits for the running methods of the group; it is neither restarted nor moved", OPERATES },
+	  start_group_quiesce, outcome_none },
+	{ { "group_remaster", "rg", "moves the group to its best nodes, as Failback would", OPERATES }, start_group_remaster, outcome_none },
+	{ { "evacuate", "node seconds? strict? yields?", "moves all groups away from a node", OPERATES }, start_evacuate, outcome_evacuate },
+	{ { "node_leave", "node seconds?", "moves all groups away from the node and starts none there, because clusterd will stop on it; "
+	    "if that would cost the quorum, it first waits for absent nodes", CONFIG },
+	  start_node_leave, outcome_node_leave },
+	{ { "resource_add", "rs type rg props? ext? any? enabled?", "creates a resource", CONFIG }, start_resource_add, outcome_enable },
+	{ { "resource_change", "rs props? ext? any?", "sets properties of a resource; Type_version: moves it to that version of its type", CONFIG },
+	  start_resource_change, outcome_none },
+	{ { "resource_remove", "rs", "removes a disabled resource", CONFIG }, start_resource_remove, outcome_none },
+	{ { "resource_enable", "names monitor? nodes?", "enables resources, or their monitors, on these nodes; no nodes: on all", OPERATES },
+	  start_resource_enable, outcome_enable },
+	{ { "resource_disable", "names monitor? nodes? force?", "disables resources, or their monitors, on these nodes; no nodes: on all", OPERATES },
+	  start_resource_disable, outcome_offline },
+	{ { "resource_clear", "rs nodes", "clears the state STOP_FAILED of a resource", OPERATES }, start_resource_clear, outcome_none },
+	{ { "control", "tag rg rs", "scha_control() of an agent on this node", OPERATES }, start_control, outcome_control },
+	{ { "status", "rg rs status msg found?", "scha_resource_setstatus() of an agent on this node", OPERATES } },
+	{ { "table_change", "table base data check? types? groups?", "replaces a table of the repository, with the checks of the other requests",
+	    CONFIG },
+	  start_table_change, outcome_none },
+	{ { "node_add", "name links node_id?", "adds a node; all others have to be members", CONFIG }, .aim = aim_node_add },
+	{ { "node_remove", "node", "removes a node that is down", CONFIG }, .aim = aim_node_remove },
+	{ { "node_set", "node props", "sets privatehostname, reboot_on_path_failure, standby, fence.LEVEL.NAME", CONFIG }, .aim = aim_node_set },
+	{ { "container_add", "name", "adds a container, such as \"node1:web\", that can be in node lists", CONFIG }, .aim = aim_container_add },
+	{ { "container_remove", "name", "removes a container that is in no node list", CONFIG }, .aim = aim_container_remove },
+	{ { "link_add", "node name address link enabled", "adds an adapter of a node to a private network of the interconnect", CONFIG },
+	  .aim = aim_link_add },
+	{ { "link_remove", "node name", "removes an adapter of a node from the interconnect", CONFIG }, .aim = aim_link_remove },
+	{ { "link_set", "link enabled", "brings a private network of the interconnect into use, or takes it out of use, on all nodes", CONFIG },
+	  .aim = aim_link_set },
+	{ { "node_maintain", "node", "removes the vote of a node that is down, and one vote of each of its quorum devices", CONFIG },
+	  .aim = aim_node_maintain },
+	{ { "node_confirm_off", "node", "declares that an absent node is off, so it counts as fenced; needs level 2", CONFIG },
+	  .aim = aim_node_confirm_off, .level = 2 },
+	{ { "node_reset", "node", "gives a node its default vote again", CONFIG }, .aim = aim_node_reset },
+	{ { "node_unquarantine", "node", "ends the quarantine of the node that gets the request", OPERATES } },
+	{ { "loadlimit_create", "node limit soft? hard?", "creates a load limit of a node", CONFIG }, .aim = aim_limit_create },
+	{ { "loadlimit_set", "node limit soft? hard?", "changes a load limit of a node: soft, hard or both", CONFIG }, .aim = aim_limit_set },
+	{ { "loadlimit_delete", "node limit", "removes a load limit of a node", CONFIG }, .aim = aim_limit_delete },
+	{ { "quorum_add", "name type? props? nodes? force?", "adds a quorum device: props {path} or {host, port} or {portal, target, lun}", CONFIG },
+	  .aim = aim_quorum_add },
+	{ { "quorum_remove", "name", "removes a quorum device", CONFIG }, .aim = aim_quorum_remove },
+	{ { "quorum_enable", "name", "gives a quorum device its votes again", CONFIG }, .aim = aim_quorum_enable },
+	{ { "quorum_disable", "name", "removes the votes of a quorum device, but not its configuration", CONFIG }, .aim = aim_quorum_disable },
+	{ { "quorum_reset", "", "gives all nodes and devices their default votes", CONFIG }, .aim = aim_quorum_reset },
+	{ { "disk_add", "name type? props? nodes? force?", "adds a shared disk that is fenced: props as of quorum_add, and default_fencing", CONFIG },
+	  .aim = aim_disk_add, .of_disks = true },
+	{ { "disk_set", "name props", "sets default_fencing of a shared disk", CONFIG }, .aim = aim_disk_set, .scrub = scrub_set, .of_disks = true },
+	{ { "disk_remove", "name", "removes a shared disk", CONFIG }, .aim = aim_disk_remove, .scrub = scrub_removed, .of_disks = true },
+	{ { "disk_populate", "nodes?", "gives device ids to new disks of the members, and adds new paths of known ones", CONFIG },
+	  .aim = aim_disk_populate, .of_disks = true, .scans = true, .may_stay_unfenced = true },
+	{ { "disk_clear", "name? nodes?", "removes the paths that do not exist any more, and disks without a path", CONFIG },
+	  .aim = aim_disk_clear, .scrub = scrub_cleared, .of_disks = true, .scans = true },
+	{ { "disk_repair", "name node?", "accepts a replaced disk; node: where its path is read", CONFIG },
+	  .aim = aim_disk_repair, .of_disks = true, .scans = true, .may_stay_unfenced = true },
+	{ { "disk_rename", "name other", "changes the name of a disk", CONFIG }, .aim = aim_disk_rename, .of_disks = true, .scans = true },
+	{ { "disk_combine", "name other", "declares that two device ids are one disk", CONFIG },
+	  .aim = aim_disk_combine, .of_disks = true, .scans = true, .may_stay_unfenced = true },
+	{ { "disk_monitor", "name nodes? enabled", "monitors the paths of a disk, or ends that; no nodes: all paths", CONFIG },
+	  .aim = aim_disk_monitor, .of_disks = true },
+	{ { "installmode", "enabled", "sets the install mode; when it ends, all votes are reset to their defaults", CONFIG },
+	  .aim = aim_installmode },
+	{ { "level_commit", "", "raises the cluster to the highest level that all nodes support; all have to be members", CONFIG },
+	  .aim = aim_level_commit },
+	{ { "cluster_set", "props", "sets name, takeover_time, heartbeat_timeout, fencing_policy, fencing_action, fencing_startup_delay, "
+	  "global_fencing, quarantine_deaths, quarantine_minutes, loghost_timeout, transition_timeout, min_probe_timeout, private_netaddr", CONFIG },
+	  .aim = aim_cluster_set, .scrub = scrub_followers },
+	{ { "reconfigure", "", "calls the services of the 2.x API again on all nodes, with the present logical hosts", OPERATES }, start_reconfigure,
+	  outcome_none },
+	{ { "cluster_notice", "text", "shows a text to all users who are logged in on a node", CONFIG }, start_cluster_notice, outcome_none },
+	{ { "cluster_shutdown", "", "takes all groups offline, then all nodes leave", CONFIG }, start_cluster_shutdown, outcome_shutdown },
+};
+
+const struct op_description *ops_describe(size_t i) { return i < ARRAY_SIZE(kinds) ? &kinds[i].about : NULL; }
+const struct op_argument *ops_argument(size_t i) { return i < ARRAY_SIZE(arguments) ? &arguments[i].about : NULL; }
+
+const struct op_kind *op_kind_find(const char *name)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++)
+		if (streq(kinds[i].about.name, name))
+			return &kinds[i];
+	return NULL;
+}
+
+bool ops_changes_cluster(const char *op)
+{
+	const struct op_kind *kind = op_kind_find(op);
+
+	return kind && kind->aim;
+}
+
+/* ---- arguments ---- */
+
+void op_read_args(struct op *op)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(arguments); i++)
+		(void)record_read(arguments[i].field, MESSAGE_VERSION, op->request, &op->args, NULL);   /* already checked */
+}
+
+/* Is the value of this Varlink type?  "?T": T or null; "[]T": a list of T; "[string]T": an object whose members are T. */
+static bool fits(const char *type, const json_t *v)
+{
+	const char *key;
+	json_t *one;
+	size_t i;
+
+	if (*type == '?')
+		return json_is_null(v) || fits(type + 1, v);
+	if (strncmp(type, "[]", 2) == 0) {
+		json_array_foreach(v, i, one)
+			if (!fits(type + 2, one))
+				return false;
+		return json_is_array(v);
+	}
+	if (*type == '[') {
+		json_object_foreach((json_t *)v, key, one)
+			if (!fits(strchr(type, ']') + 1, one))
+				return false;
+		return json_is_object(v);
+	}
+	if (streq(type, "object"))              /* or its short form */
+		return json_is_object(v) || json_is_string(v);
+	return streq(type, "string") ? json_is_string(v) : streq(type, "int") ? json_is_integer(v) : json_is_boolean(v);
+}
+
+/* The type of an argument; "string" if it is not in the table. */
+static const char *type_of(const char *name)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(arguments); i++)
+		if (streq(arguments[i].about.name, name))
+			return arguments[i].about.type;
+	return "string";
+}
+
+static bool is_argument(const struct strlist *args, const char *name)
+{
+	static const char *const always[] = { "op", "message", "cmd", "run" };
+
+	for (size_t i = 0; i < ARRAY_SIZE(always); i++)
+		if (streq(always[i], name))
+			return true;
+	for (size_t i = 0; i < args->n; i++)
+		if (strncmp(args->v[i], name, strlen(name)) == 0 && streq(args->v[i] + strlen(name), args->v[i][strlen(name)] ? "?" : ""))
+			return true;
+	return false;
+}
+
+int op_check_args(const struct op_kind *kind, const json_t *request, bool strict, struct err *err)
+{
+	_cleanup_(strlist_done) struct strlist args = { 0 };
+	const char *name;
+	json_t *v;
+
+	strlist_split(&args, kind->about.args, " ");
+	json_object_foreach((json_t *)request, name, v) {
+		if (strict && !is_argument(&args, name))
+			return err_set(err, -EINVAL, "request %s has no argument \"%s\"%s%s", kind->about.name, name, args.n ? "; it has " : "",
+				       kind->about.args);
+		if (is_argument(&args, name) && !fits(type_of(name), v))
+			return err_set(err, -EINVAL, "request %s: argument \"%s\" is not of type %s", kind->about.name, name, type_of(name));
+	}
+	for (size_t i = 0; i < args.n; i++)
+		if (!strchr(args.v[i], '?') && !json_object_get(request, args.v[i]))
+			return err_set(err, -EINVAL, "request %s needs the argument \"%s\"", kind->about.name, args.v[i]);
+	return 0;
+}
+
+int ops_check(const json_t *request, enum op_right *ret_right, struct err *err)
+{
+	const char *op = ju_str(request, "op", NULL);
+	const struct op_kind *kind = op ? op_kind_find(op) : NULL;
+
+	if (!kind)
+		return op ? err_set(err, -EINVAL, "there is no request \"%s\"", op) : err_set(err, -EINVAL, "the request has no \"op\"");
+	*ret_right = kind->about.right;
+	return op_check_args(kind, request, true, err);
+}

@@ -1,0 +1,14 @@
+/* Which data of a group a parked node could still write, by the configuration.  Decisions, explanations and
+ * simulations all use this. */
+#pragma once
+#include "core/rgm/model.h"
+
+/* The machines that are declared dead, but may still write the data of the group. */
+nodeset rg_data_holders(const struct rgm_rg *rg);
+/* {group: {"kind", "group", "resource"}} of the groups with data, also through their device groups; caller
+ * decrefs. */
+json_t *data_json(const struct rgm *rgm);
+/* The mount points that resources name; caller decrefs. */
+json_t *data_paths(const struct rgm *rgm);
+/* Reads the tables again, if they have changed. */
+void data_index(const struct rgm *rgm);

@@ -1,0 +1,438 @@
+/* Decides what each group does next.  Only the president decides, from the replicated state.  It sends one action per group at a
+ * time; the next one follows when the new state has come back through the log.  The same functions answer "explain". */
+#include "core/rgm/boot.h"
+#include "core/rgm/data.h"
+#include "core/rgm/decide.h"
+#include "core/rgm/deps.h"
+#include "core/rgm/links.h"
+#include "core/rgm/load.h"
+#include "core/rgm/placement.h"
+
+#include <stdio.h>
+
+#define DISPLACED_S 60          /* how long a displaced group stays off the node */
+
+static void why(struct rg_action *a, const char *fmt, ...) _printf_(2, 3);
+static void why(struct rg_action *a, const char *fmt, ...)
+{
+	va_list ap;
+
+	va_start(ap, fmt);
+	text_vprintf(a->why, sizeof a->why, fmt, ap);
+	va_end(ap);
+}
+
+static void act(struct rg_action *a, int what, uint32_t node)
+{
+	a->what = what;
+	a->node = node;
+}
+
+/* A group that must go offline on this node first.  Before a start: one with a strong negative affinity to `rg`.  Before a stop: one
+ * with a strong positive affinity to it, or a dependent that has to stop, too. */
+static const struct rgm_rg *in_the_way(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, bool start)
+{
+	for (size_t i = 0; i < rg->linked_by_count; i++) {
+		const struct rgm_rg *other = rg->linked_by[i];
+		nodeset there = rg_nodes_in(other, RG_MASK_ONLINE | RG_MASK_PENDING) & link_sources(rg, id);
+
+		if (!there)
+			continue;
+		if (start ? rg_has_link(other, rg, IN(LINK_NEGATIVE)) : rg_has_link(other, rg, IN(LINK_POSITIVE) | IN(LINK_DELEGATED)) ||
+		    (rg_has_link(other, rg, IN(LINK_DEPENDENCY)) && (there & ~rg_goal(rgm, other))))
+			return other;
+	}
+	return NULL;
+}
+
+/* A group that must be online on this node before `rg` starts, and is not yet.  It is enough that its start has begun, except for a device
+ * group: if that start fails, nothing may use the disks. */
+static const struct rgm_rg *not_yet_there(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id)
+{
+	for (size_t i = 0; i < rg->link_count; i++) {
+		const struct rg_link *link = &rg->links[i];
+		bool needed = IN(link->kind) & (IN(LINK_POSITIVE) | IN(LINK_DELEGATED));
+		uint32_t there = link_node(link->target, id);
+		unsigned ready = RG_MASK_ONLINE | (link->implicit ? 0 : IN(RG_PENDING_ONLINE));
+
+		if (!link->target || (ready & IN(link->target->all.on[there].state)))
+			continue;
+		if (needed || (link->kind == LINK_DEPENDENCY && nodeset_has(rg_goal(rgm, link->target), there)))
+			return link->target;
+	}
+	return NULL;
+}
+
+static void wait_for(const struct rgm *rgm, const struct rgm_rg *other, uint32_t id, const char *what, struct rg_action *a)
+{
+	act(a, ACTION_WAIT, 0);
+	why(a, "waiting until resource group %s is %s on %s", other->name, what, rgm_node_name(rgm, id));
+}
+
+static void explain_start(const struct rgm *rgm, const struct rgm_rg *rg, nodeset want, uint32_t id, struct rg_action *a)
+{
+	_cleanup_(buf_done) struct buf others = { 0 };
+
+	if (rg->all.intent == INTENT_SWITCH && nodeset_has(rg->all.intent_nodes, id)) {
+		why(a, "%s", rg->all.why ? rg->all.why : "switched");
+		return;
+	}
+	rg_tell_others(rgm, rg, want, NULL, &others);
+	why(a, "%.300s%s%s is the most preferred node that can run the group%s%s", rg->all.why ? rg->all.why : "", rg->all.why ? "; " : "",
+	    rgm_node_name(rgm, id), others.len ? "; " : "", others.len ? others.s : "");
+}
+
+/* The nodes that may still run the group, or hold its data. */
+static nodeset unsure_nodes(const struct rgm_rg *rg) { return rg_might_run(rg) | rg_data_holders(rg); }
+
+static void next_start(const struct rgm *rgm, const struct rgm_rg *rg, nodeset want, nodeset online, struct rg_action *a)
+{
+	nodeset unsure = unsure_nodes(rg);
+	uint32_t id = nodeset_next(want & ~online, 0);
+	char because[WHY_NOT_SIZE];
+	const struct rgm_rg *other;
+
+	if (!id)
+		return;
+	/* The lost nodes may still run the group.  With them, would a start here exceed Maximum_primaries? */
+	if (unsure && nodeset_count(unsure | online | node_bit(id)) > rg_prop_int(rg, "Maximum_primaries")) {
+		act(a, ACTION_WAIT, 0);
+		why(a, "waiting until %s is fenced or %s", rgm_node_name(rgm, nodeset_next(unsure, 0)),
+		    nodeset_has(rg_data_holders(rg), nodeset_next(unsure, 0)) ? "heartbeat_timeout is over, because it may still write the data" :
+										 "its lease has expired");
+		return;
+	}
+	if (rg_unprepared(rg, id)) {
+		act(a, ACTION_WAIT, 0);
+		why(a, "waiting until Init or Boot methods have ended on %s", rgm_node_name(rgm, id));
+		return;
+	}
+	other = in_the_way(rgm, rg, id, true);
+	if (other) {
+		wait_for(rgm, other, id, "offline", a);
+		return;
+	}
+	other = not_yet_there(rgm, rg, id);
+	if (other) {
+		wait_for(rgm, other, id, "online", a);
+		return;
+	}
+	if (load_exceeds(rgm, rg, id, false, because)) {
+		act(a, ACTION_WAIT, 0);
+		why(a, "waiting for room on %s: %s", rgm_node_name(rgm, id), because);
+		return;
+	}
+	act(a, ACTION_ONLINE, id);
+	explain_start(rgm, rg, want, id, a);
+}
+
+static void failback(const struct rgm *rgm, const struct rgm_rg *rg, nodeset online, struct rg_action *a)
+{
+	nodeset ideal = rg_ideal(rgm, rg);
+
+	act(a, ACTION_FAILBACK, 0);
+	a->nodes = ideal == online ? 0 : ideal;
+	why(a, a->nodes ? "Failback: a more preferred node has joined" : "Failback: the group is already on the most preferred node");
+}
+
+/* A more preferred node has joined, but has no public network yet.  Failback waits for it. */
+static bool awaits_network(const struct rgm *rgm, const struct rgm_rg *rg, nodeset online)
+{
+	for (size_t i = 0; i < rg->node_count && rg_needs_network(rg) && !nodeset_has(online, rg->nodelist[i]); i++)
+		if (online && rgm->node[rg->nodelist[i]].cut_off && rgm->node[rg->nodelist[i]].state == NODE_UP)
+			return true;
+	return false;
+}
+
+/* Is `rg`, with the affinity +++target, unable to start beside the target?  It may not fail over alone, so the target has to move. */
+static bool is_stuck_here(const struct rgm *rgm, const struct rgm_rg *rg, const struct rgm_rg *target, uint32_t here)
+{
+	return rg_has_link(rg, target, IN(LINK_DELEGATED)) && rg->managed && !rg->all.admin_offline && rg_recovers(rg) &&
+	       !rg_nodes_in(rg, ~IN(RG_OFFLINE)) && (rg_is_device_group(target) || (rg_nodelist(rg) & link_sources(target, here))) &&
+	       !rg_has_chance(rgm, rg, link_sources(target, here));
+}
+
+/* Disks also go back to a node that they were given over from: their user is down, and its failed starts limit the number of moves. */
+static uint32_t next_node(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t here, nodeset refused)
+{
+	uint32_t id = rg_giveover_target(rgm, rg, here, refused);
+	char reason[WHY_NOT_SIZE];
+
+	for (size_t i = 0; i < rg->node_count && !id && rg_is_device_group(rg); i++)
+		if (nodeset_has(rg_nodes_in(rg, IN(RG_OFFLINE)) & ~refused, rg->nodelist[i]) && !rg_why_not(rgm, rg, rg->nodelist[i], reason))
+			id = rg->nodelist[i];
+	return id;
+}
+
+/* Disks move only if more of their users can run afterwards.  Otherwise two users could pull them back and forth for ever. */
+static uint32_t node_for_both(const struct rgm *rgm, const struct rgm_rg *rg, const struct rgm_rg *source, uint32_t here)
+{
+	nodeset refused = 0;
+	uint32_t id;
+
+	while ((id = next_node(rgm, rg, here, refused))) {
+		if (rg_has_chance(rgm, source, link_sources(rg, id)) &&
+		    (!rg_is_device_group(rg) || rg_possible_users(rgm, rg, id) > rg_possible_users(rgm, rg, here)))
+			return id;
+		refused |= node_bit(id);
+	}
+	return 0;
+}
+
+static bool delegated_failover(const struct rgm *rgm, const struct rgm_rg *rg, nodeset online, struct rg_action *a)
+{
+	uint32_t here = nodeset_next(online, 0), id = 0;
+
+	for (size_t i = 0; i < rg->linked_by_count && nodeset_count(online) == 1 && !id; i++) {
+		if (!is_stuck_here(rgm, rg->linked_by[i], rg, here))
+			continue;
+		id = node_for_both(rgm, rg, rg->linked_by[i], here);
+		act(a, ACTION_FAILBACK, 0);
+		a->nodes = node_bit(id ? id : here);
+		why(a, "resource group %s (+++%s) %s on %s, so both move", rg->linked_by[i]->name, rg->name,
+		    nodeset_has(rg_nodelist(rg->linked_by[i]), here) ? "failed to start" :
+		    rg_nodelist(rg->linked_by[i]) & link_sources(rg, here) ? "has no container left" : "cannot run", rgm_node_name(rgm, here));
+	}
+	if (!id)
+		act(a, ACTION_NONE, 0);
+	return id;
+}
+
+static void stop(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, const char *reason, struct rg_action *a)
+{
+	const struct rgm_rg *other = in_the_way(rgm, rg, id, false);
+	char because[WHY_NOT_SIZE];
+
+	if (other) {
+		wait_for(rgm, other, id, "offline", a);
+		return;
+	}
+	act(a, ACTION_OFFLINE, id);
+	if (rg_excluded(rgm, rg, id, because))
+		why(a, "%s", because);
+	else if (rgm->node[id].draining && !rgm->node[id].stopped)
+		why(a, "%s is leaving the cluster", rgm_node_name(rgm, id));
+	else
+		why(a, "%s", rg->all.why ? rg->all.why : reason);
+}
+
+#define RESTS "; stays offline: "
+
+/* The group should be online, but no node can run it.  It stays offline, and its reason says why and what to do. */
+static void rest(const struct rgm *rgm, const struct rgm_rg *rg, struct rg_action *a)
+{
+	_cleanup_(buf_done) struct buf others = { 0 };
+	_cleanup_free_ char *cure = xasprintf("; remove the cause, then %s %s", rg_is_device_group(rg) ? "cldevicegroup online" : "scswitch -Z -g",
+					      rg->name);
+	bool failed = false;
+	int before = 0;
+
+	for (size_t i = 0; i < rg->node_count; i++)
+		failed |= rg_recent_failures(rgm, rg, rg->nodelist[i]) >= FAILURES_PER_NODE;
+	if (rg_recovers(rg))
+		rg_tell_others(rgm, rg, 0, NULL, &others);
+	else
+		buf_puts(&others, rg->all.quiesced ? "the group was quiesced" : "Suspend_automatic_recovery is TRUE");
+	if (rg->all.why)            /* keep the cause, drop the reasons given the last time */
+		before = strstr(rg->all.why, RESTS) ? (int)(strstr(rg->all.why, RESTS) - rg->all.why) : (int)strlen(rg->all.why);
+	why(a, "%.*s%s%s%s", MIN(before, 300), rg->all.why ? rg->all.why : "", RESTS, others.len ? others.s : "Desired_primaries is 0",
+	    failed ? cure : "");
+	if (!rg->all.why || !streq(rg->all.why, a->why))
+		act(a, ACTION_REST, 0);
+}
+
+/* No node has room for the group, but others could be displaced. */
+static bool preempt(const struct rgm *rgm, const struct rgm_rg *rg, struct rg_action *a)
+{
+	struct room room;
+
+	if (!rg_recovers(rg) || rg_prop_int(rg, "Desired_primaries") < 1 || !load_make_best_room(rgm, rg, &room))
+		return false;
+	assert(room.count);
+	act(a, ACTION_PREEMPT, room.node);
+	why(a, "waiting until resource group %s makes room on %s", room.victims[0]->name, rgm_node_name(rgm, room.node));
+	return true;
+}
+
+void rg_next_action(const struct rgm *rgm, const struct rgm_rg *rg, struct rg_action *ret)
+{
+	nodeset up = rgm_up_nodes(rgm), online = rg_nodes_in(rg, RG_MASK_ONLINE) & up, want;
+	uint32_t id;
+
+	*ret = (struct rg_action) { .what = ACTION_NONE };
+	if (!rg->managed || rg_nodes_in(rg, IN(RG_ERROR_STOP_FAILED)) || rg_stuck_user(rg))
+		return;
+	if (rgm->forming || (rg_nodes_in(rg, RG_MASK_PENDING) & up)) {
+		act(ret, ACTION_WAIT, 0);
+		why(ret, rgm->forming ? "waiting until all members have joined" : "methods are running");
+		return;
+	}
+	if (rg->all.fresh && rg->all.intent == INTENT_NONE && !rg->all.admin_offline && rg_unprepared_nodes(rg)) {
+		act(ret, ACTION_WAIT, 0);
+		why(ret, "waiting until Init or Boot methods have ended on %s", rgm_node_name(rgm, nodeset_next(rg_unprepared_nodes(rg), 0)));
+		return;
+	}
+	want = rg_want(rgm, rg);
+	id = nodeset_next(online & (rg->all.restart | ~want), 0);
+	if (id) {
+		stop(rgm, rg, id, nodeset_has(rg->all.restart, id) ? "restart" : "it should run on another node", ret);
+		return;
+	}
+	if (rg_recovers(rg) && rg->all.intent == INTENT_NONE && !rg->all.admin_offline && !unsure_nodes(rg) &&
+	    delegated_failover(rgm, rg, online, ret))
+		return;
+	if (rg->all.failback_due && rg_recovers(rg) && rg->all.intent == INTENT_NONE && !rg->all.admin_offline && !unsure_nodes(rg) &&
+	    !rg_unprepared_nodes(rg) && !awaits_network(rgm, rg, online)) {
+		failback(rgm, rg, online, ret);
+		return;
+	}
+	if (want || online || rg->all.admin_offline || unsure_nodes(rg))
+		next_start(rgm, rg, want, online, ret);
+	else if (!preempt(rgm, rg, ret))
+		rest(rgm, rg, ret);
+}
+
+struct rgm_decision decision(const struct rgm_rg *rg, enum decision_kind what, const char *reason)
+{
+	struct rgm_decision d = { .rg = rg->name, .ver = rg->all.ver, .what = what, .at = rg->rgm->now_ms };
+
+	text_printf(d.why, sizeof d.why, "%s", reason);
+	return d;
+}
+
+/* The versions of the other groups that the decision depends on: targets of links, with their own targets, and groups that link to `rg`. */
+static void add_seen(struct rgm_rg *rg, json_t *seen, bool first)
+{
+	if (!first) {
+		if (json_object_get(seen, rg->name))
+			return;
+		ju_set_int(seen, rg->name, (int64_t)rg->all.ver);
+	}
+	for (size_t i = 0; i < rg->link_count; i++)
+		if (rg->links[i].target)
+			add_seen(rg->links[i].target, seen, false);
+	for (size_t i = 0; first && i < rg->linked_by_count; i++)
+		add_seen(rg->linked_by[i], seen, false);
+}
+
+/* Is a decision for a target on its way?  Then this group waits for the result. */
+static bool target_moves(const struct rgm_rg *rg)
+{
+	for (size_t i = 0; i < rg->link_count; i++)
+		if (rg->links[i].target && rg->links[i].target != rg && rg->links[i].target->president.decided_ver == rg->links[i].target->all.ver)
+			return true;
+	return false;
+}
+
+/* False: there is nothing to send. */
+static bool send_action(struct rgm_rg *rg, const struct rg_action *a, struct core_update *u)
+{
+	static const int kinds[] = { [ACTION_ONLINE] = DECIDE_ONLINE, [ACTION_OFFLINE] = DECIDE_OFFLINE, [ACTION_FAILBACK] = DECIDE_FAILBACK,
+				     [ACTION_REST] = DECIDE_REST };
+	bool stays = a->what == ACTION_FAILBACK && !a->nodes;
+	struct rgm_decision d;
+	json_t *seen;
+
+	if (a->what != ACTION_ONLINE && a->what != ACTION_OFFLINE && a->what != ACTION_FAILBACK && a->what != ACTION_REST)
+		return false;
+	d = stays ? decision(rg, DECIDE_NO_FAILBACK, rg->all.why ? rg->all.why : "") : decision(rg, (enum decision_kind)kinds[a->what], a->why);
+	d.node = a->node;
+	d.nodes = a->nodes;
+	seen = json_object();
+	add_seen(rg, seen, true);
+	json_object_del(seen, rg->name);
+	d.seen = json_object_size(seen) ? seen : NULL;
+	u_send(u, RGM_DECISION, &d);
+	json_decref(seen);
+	return true;
+}
+
+/* Moves the groups that must make room away from the node.  Their new nodes are chosen as usual.  `rg` waits meanwhile. */
+static void displace(struct rgm *rgm, struct rgm_rg *rg, uint32_t node, struct core_update *u)
+{
+	_cleanup_free_ char *reason = xasprintf("makes room on %s for resource group %s, whose Priority is %lld", rgm_node_name(rgm, node),
+						rg->name, (long long)rg->priority);
+	struct room room;
+
+	if (!load_make_room(rgm, rg, node, &room))
+		return;
+	for (size_t i = 0; i < room.count; i++) {
+		struct rgm_rg *victim = room.victims[i];
+		struct rgm_decision d = decision(victim, DECIDE_PREEMPT, reason);
+
+		if (victim->president.decided_ver == victim->all.ver)
+			continue;
+		victim->president.decided_ver = victim->all.ver;
+		d.node = node;
+		d.until = rgm->now_ms + DISPLACED_S * 1000;
+		u_send(u, RGM_DECISION, &d);
+	}
+}
+
+/* The targets of links are decided first: this group follows them. */
+static void decide_group(struct rgm *rgm, struct rgm_rg *rg, struct core_update *u)
+{
+	struct rg_action a;
+
+	if (rg->mark)
+		return;
+	rg->mark = 1;
+	for (size_t i = 0; i < rg->link_count; i++)
+		if (rg->links[i].target)
+			decide_group(rgm, rg->links[i].target, u);
+	if (rg->president.decided_ver == rg->all.ver || rg->president.idle_ver == rg_root(rg)->president.component_ver || target_moves(rg))
+		return;
+	rg_next_action(rgm, rg, &a);
+	if (a.what == ACTION_PREEMPT)
+		displace(rgm, rg, a.node, u);
+	if (send_action(rg, &a, u))
+		rg->president.decided_ver = rg->all.ver;
+	else            /* nothing to do until a version in the component rises */
+		rg->president.idle_ver = rg_root(rg)->president.component_ver;
+}
+
+void rgm_decide(struct rgm *rgm, struct core_update *u)
+{
+	deps_index(rgm);
+	for (size_t g = 0; g < rgm->rg_count; g++)
+		rgm->rgs[g]->mark = rgm->rgs[g]->president.component_ver = 0;
+	for (size_t g = 0; g < rgm->rg_count; g++)
+		rg_root(rgm->rgs[g])->president.component_ver += rgm->rgs[g]->all.ver;
+	for (size_t g = 0; g < rgm->rg_count; g++)
+		decide_group(rgm, rgm->by_priority[g], u);
+}
+
+/* The end of a hold moves no group back, but a group that has no other node may be waiting for it. */
+static void end_holds(struct rgm *rgm, struct core_update *u)
+{
+	nodeset ended = 0;
+
+	for (size_t g = 0; g < rgm->rg_count; g++)
+		for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++)
+			if (rgm->rgs[g]->all.on[id].held_until && rgm->rgs[g]->all.on[id].held_until <= rgm->now_ms)
+				ended |= node_bit(id);
+	FOR_EACH_NODE(id, ended)
+		u_send(u, RGM_HOLD, &(struct rgm_hold) { .node = id, .ended = rgm->now_ms });
+	rgm->hold_ends_ms = next_hold_end(rgm, rgm->now_ms);
+}
+
+void rgm_preside(struct rgm *rgm, bool is_president, struct core_update *u)
+{
+	if (is_president != rgm->presiding) {
+		rgm->presiding = is_president;
+		rgm->node_drain_orphaned = true;        /* a node that still wants to leave repeats its request */
+		for (size_t g = 0; g < rgm->rg_count; g++)
+			rgm->rgs[g]->president.decided_ver = rgm->rgs[g]->president.idle_ver = 0;
+	}
+	if (!is_president)
+		return;
+	if (rgm->node_drain_orphaned) {
+		rgm->node_drain_orphaned = false;
+		if (rgm_draining_nodes(rgm))
+			u_send(u, RGM_DRAIN, &(struct rgm_drain) { .nodes = rgm_draining_nodes(rgm) });
+	}
+	if (rgm->hold_ends_ms && rgm->hold_ends_ms <= rgm->now_ms)
+		end_holds(rgm, u);
+	deps_index(rgm);
+	rgm_decide(rgm, u);
+}

@@ -1,0 +1,102 @@
+#include "core/rgm/message.h"
+
+static const char *const decision_names[DECISION_COUNT] = {
+	[DECIDE_ONLINE] = "online", [DECIDE_OFFLINE] = "offline", [DECIDE_FAILBACK] = "failback", [DECIDE_NO_FAILBACK] = "no_failback",
+	[DECIDE_REST] = "rest", [DECIDE_PREEMPT] = "preempt", [DECIDE_QUIESCE] = "quiesce", [DECIDE_SWITCH] = "switch", [DECIDE_AUTO] = "auto",
+	[DECIDE_OFF] = "off", [DECIDE_RESTART] = "restart", [DECIDE_GIVEOVER] = "giveover", [DECIDE_RS_RESTART] = "rs_restart",
+	[DECIDE_CLEAR] = "clear", [DECIDE_IGNORE_START] = "ignore_start", [DECIDE_PROXY_STATE] = "proxy_state",
+};
+
+static const struct record_field decision[] = {
+	FIELD(struct rgm_decision, rg),
+	FIELD(struct rgm_decision, ver),
+	NAME_FIELD(struct rgm_decision, what, decision_names, .key = "do"),
+	CHARS_FIELD(struct rgm_decision, why),
+	FIELD(struct rgm_decision, at),
+	NODE_FIELD(struct rgm_decision, node, .optional = true),
+	NODES_FIELD(struct rgm_decision, nodes, .optional = true),
+	FIELD(struct rgm_decision, rs, .optional = true),
+	FIELD(struct rgm_decision, op, .optional = true),
+	FIELD(struct rgm_decision, seen, .optional = true),
+	FIELD(struct rgm_decision, until, .optional = true),
+	FIELD(struct rgm_decision, by_hand, .optional = true),
+	FIELD(struct rgm_decision, done, .optional = true),
+	FIELD(struct rgm_decision, kill, .optional = true),
+	FIELD(struct rgm_decision, online, .optional = true),
+	{ 0 }
+};
+static const struct record_field drain[] = {
+	NODES_FIELD(struct rgm_drain, nodes), FIELD(struct rgm_drain, on), FIELD(struct rgm_drain, op, .optional = true), { 0 }
+};
+static const struct record_field hold[] = {
+	NODE_FIELD(struct rgm_hold, node),
+	FIELD(struct rgm_hold, until, .optional = true),
+	FIELD(struct rgm_hold, ended, .optional = true),
+	FIELD(struct rgm_hold, strict, .optional = true),
+	FIELD(struct rgm_hold, yields, .optional = true),
+	FIELD(struct rgm_hold, why, .optional = true),
+	FIELD(struct rgm_hold, op, .optional = true),
+	{ 0 }
+};
+static const struct record_field report[] = {
+	FIELD(struct rgm_report, rg),
+	NAME_FIELD(struct rgm_report, state, rg_state_names),
+	FIELD(struct rgm_report, at),
+	FIELD(struct rgm_report, rs, .optional = true),
+	FIELD(struct rgm_report, runs, .optional = true),
+	FIELD(struct rgm_report, failed, .optional = true),
+	FIELD(struct rgm_report, hard, .optional = true),
+	FIELD(struct rgm_report, spare, .optional = true),
+	FIELD(struct rgm_report, settled, .optional = true),
+	{ 0 }
+};
+const struct record_field rgm_resource_report_fields[] = {
+	NAME_FIELD(struct rgm_resource_report, s, rs_state_names), NAME_FIELD(struct rgm_resource_report, st, rs_status_names, .optional = true),
+	FIELD(struct rgm_resource_report, m, .optional = true), { 0 }
+};
+static const struct record_field prepared[] = { FIELD(struct rgm_prepared, rg), FIELD(struct rgm_prepared, n), { 0 } };
+static const struct record_field status[] = {
+	FIELD(struct rgm_status, id), FIELD(struct rgm_status, rg), FIELD(struct rgm_status, rs), FIELD(struct rgm_status, status),
+	FIELD(struct rgm_status, msg), FIELD(struct rgm_status, found, .optional = true), { 0 }
+};
+static const struct record_field run[] = {
+	FIELD(struct rgm_run, id),
+	FIELD(struct rgm_run, method),
+	FIELD(struct rgm_run, rs),
+	FIELD(struct rgm_run, type),
+	FIELD(struct rgm_run, rg),
+	FIELD(struct rgm_run, mode, .optional = true),
+	FIELD(struct rgm_run, timeout),
+	FIELD(struct rgm_run, args, .optional = true),
+	NODES_FIELD(struct rgm_run, nodes),
+	{ 0 }
+};
+static const struct record_field ran[] = {
+	FIELD(struct rgm_ran, id), FIELD(struct rgm_ran, exit), FIELD(struct rgm_ran, timed_out, .optional = true), FIELD(struct rgm_ran, output),
+	FIELD(struct rgm_ran, stuck, .optional = true), { 0 }
+};
+
+static const struct record_field end[] = { NODE_FIELD(struct rgm_end, node), FIELD(struct rgm_end, why), { 0 } };
+static const struct record_field cut_off[] = { NODES_FIELD(struct rgm_cut_off, nodes), { 0 } };
+static const struct record_field reconfigure[] = { FIELD(struct rgm_reconfigure, op), { 0 } };
+static const char *const container_events[CONTAINER_EVENT_COUNT] = {
+	[CONTAINER_UP] = "up", [CONTAINER_STOPPED] = "stopped", [CONTAINER_DOWN] = "down",
+};
+static const struct record_field container[] = {
+	NODE_FIELD(struct rgm_container, node), FIELD(struct rgm_container, name), NAME_FIELD(struct rgm_container, event, container_events), { 0 }
+};
+
+const struct message_kind rgm_messages[RGM_MESSAGE_COUNT + 1] = {
+	[RGM_DECISION] = MESSAGE_KIND("rgm.dec", struct rgm_decision, decision),
+	[RGM_DRAIN]    = MESSAGE_KIND("rgm.drain", struct rgm_drain, drain),
+	[RGM_HOLD]     = MESSAGE_KIND("rgm.hold", struct rgm_hold, hold),
+	[RGM_REPORT]   = MESSAGE_KIND("rgm.rep", struct rgm_report, report),
+	[RGM_PREPARED] = MESSAGE_KIND("rgm.prepared", struct rgm_prepared, prepared),
+	[RGM_STATUS]   = MESSAGE_KIND("rgm.status", struct rgm_status, status),
+	[RGM_RUN]      = MESSAGE_KIND("rgm.run", struct rgm_run, run),
+	[RGM_RAN]      = MESSAGE_KIND("rgm.ran", struct rgm_ran, ran),
+	[RGM_END]      = MESSAGE_KIND("rgm.end", struct rgm_end, end),
+	[RGM_RECONFIGURE] = MESSAGE_KIND("rgm.reconfigure", struct rgm_reconfigure, reconfigure),
+	[RGM_CUT_OFF]  = MESSAGE_KIND("rgm.cut_off", struct rgm_cut_off, cut_off),
+	[RGM_CONTAINER] = MESSAGE_KIND("rgm.container", struct rgm_container, container),
+};

@@ -1,0 +1,74 @@
+/* Messages between the resource group managers of the members.  `cluster timeline` also reads these messages, so it depends on the names of their
+ * fields. */
+#pragma once
+#include "base/message.h"
+#include "core/rgm/rgm.h"
+
+enum rgm_message_type {
+	RGM_DECISION, RGM_DRAIN, RGM_HOLD, RGM_REPORT, RGM_PREPARED, RGM_STATUS, RGM_RUN, RGM_RAN, RGM_END, RGM_RECONFIGURE, RGM_CUT_OFF,
+	RGM_CONTAINER, RGM_MESSAGE_COUNT
+};
+extern const struct message_kind rgm_messages[RGM_MESSAGE_COUNT + 1];
+
+#define WHY_SIZE 1024                   /* bytes of a reason */
+
+/* From the president: an action for a group.  Which members of the struct are used depends on `what`; see apply.c. */
+enum decision_kind {
+	DECIDE_ONLINE, DECIDE_OFFLINE, DECIDE_FAILBACK, DECIDE_NO_FAILBACK, DECIDE_REST, DECIDE_PREEMPT, DECIDE_QUIESCE, DECIDE_SWITCH,
+	DECIDE_AUTO, DECIDE_OFF, DECIDE_RESTART, DECIDE_GIVEOVER, DECIDE_RS_RESTART, DECIDE_CLEAR, DECIDE_IGNORE_START, DECIDE_PROXY_STATE,
+	DECISION_COUNT
+};
+struct rgm_decision {
+	const char *rg;
+	uint64_t ver;                   /* version of the group when it was decided */
+	enum decision_kind what;
+	char     why[WHY_SIZE];
+	int64_t  at;                    /* the clock of the cluster, ms */
+	uint32_t node;
+	nodeset  nodes;
+	const char *rs;
+	const char *op;                 /* id of the request that it is for */
+	const json_t *seen;             /* versions of the other groups that it depends on: {group: version} */
+	int64_t  until;                 /* PREEMPT: until then the group does not come back by itself */
+	bool     by_hand;               /* an administrator requested it */
+	bool     done;                  /* RS_RESTART: the agent has restarted the resource itself */
+	bool     kill;                  /* QUIESCE: kill the running methods */
+	bool     online;                /* PROXY_STATE */
+};
+
+/* From the president: these nodes are about to leave, so no group starts there.  on false: the nodes do not leave any more. */
+struct rgm_drain { nodeset nodes; bool on; const char *op; };
+/* From the president: no group comes to this node by itself before `until`.  ended: all holds until this time have ended. */
+struct rgm_hold { uint32_t node; int64_t until, ended; bool strict, yields; const char *why, *op; };
+
+/* From a node: the state of a group there. */
+struct rgm_report {
+	const char *rg;
+	enum rg_state state;
+	int64_t  at;
+	const json_t *rs;               /* resources whose state is new: {name: struct rgm_resource_report} */
+	const json_t *runs;             /* methods that have ended, for the journal */
+	const char *failed;             /* a resource that failed to start, so the group moves */
+	const char *hard;               /* the stop method that failed with Failover_mode HARD */
+	bool     spare;                 /* with hard: the others would keep their quorum without this node */
+	uint64_t settled;               /* table generation that the node has carried out; 0: not finished */
+};
+struct rgm_resource_report { enum rs_state s; enum rs_status st; const char *m; };     /* m: status text; NULL: no change of the status */
+extern const struct record_field rgm_resource_report_fields[];
+
+struct rgm_prepared { const char *rg; uint64_t n; };    /* from a node: how many rounds of Init, Fini and Boot are done */
+
+/* From an agent: the Status of its resource.  found: what the agent has looked up; see types/README.md. */
+struct rgm_status { const char *id, *rg, *rs, *status, *msg, *found; };
+
+/* From the president: these nodes run a method that is not part of a start or stop.  args: further arguments.  mode: -c or -u of Validate. */
+struct rgm_run { const char *id, *method, *rs, *type, *rg, *mode; int64_t timeout; const json_t *args; nodeset nodes; };
+struct rgm_ran { const char *id; int64_t exit; bool timed_out; const char *output, *stuck; };
+
+/* From the machine of a container; containers.c. */
+enum container_event { CONTAINER_UP, CONTAINER_STOPPED, CONTAINER_DOWN, CONTAINER_EVENT_COUNT };
+struct rgm_container { uint32_t node; const char *name; enum container_event event; };
+
+struct rgm_end { uint32_t node; const char *why; };     /* from the president: this node must end itself */
+struct rgm_cut_off { nodeset nodes; };                  /* from the president: these nodes have no public network, and others have one */
+struct rgm_reconfigure { const char *op; };             /* from the president: all 2.x services are called again on all nodes */

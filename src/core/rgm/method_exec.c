@@ -1,0 +1,803 @@
+/* Runs the methods of this node: carries out the decisions of the president.
+ *
+ * Each resource has a phase and, from the directive of its group, a goal:
+ *
+ *      OFF ──Prenet_start──> PRENET ──Start──> UP ──Monitor_start──> MONITORED
+ *      OFF <──Postnet_stop── PRENET <──Stop─── UP <──Monitor_stop─── MONITORED
+ *
+ * exec_run_next() runs all methods that bring a resource nearer to its goal and may run now, in parallel.  method_order.c has the
+ * documented order.  A method that the type does not declare succeeds at once.  Every change is multicast as it happens, without waiting
+ * for its echo.
+ *
+ * Invariants: 1 one method at a time per resource; 2 a resource is started only while its group's directive is ONLINE;
+ * 3 after a failed start with Failover_mode SOFT or HARD the group only goes down; 4 a resource that failed to stop keeps its phase, and
+ * so do the resources that must stop after it. */
+#include "base/plain.h"
+#include "core/rgm/boot.h"
+#include "core/rgm/containers.h"
+#include "core/rgm/deps.h"
+#include "core/rgm/last_wishes.h"
+#include "core/rgm/links.h"
+#include "core/rgm/method_order.h"
+#include "core/rgm/method_exec.h"
+#include "core/rgm/services.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#define OUTPUT_IN_REPORT 400    /* bytes of a failed method's output that the report contains */
+
+static bool relocates(const struct rgm_rs *rs)
+{
+	const char *mode = rs_prop(rs, "Failover_mode");
+
+	return !rs->here.ignore_start && mode && (strieq(mode, "SOFT") || strieq(mode, "HARD"));
+}
+
+/* ---- state that others see ---- */
+
+static bool busy(const struct rgm_rg *rg)
+{
+	for (size_t i = 0; i < rg->rs_count; i++) {
+		const struct rs_local *l = &rg->rs[i]->here;
+
+		if ((boot_holds(rg->rs[i]) && rs_goal_here(rg->rs[i]) > l->phase) || service_waits(rg->rs[i]))
+			return true;
+		if (exec_is_checking(rg->rgm, rg->rs[i]->name) && (l->restart || rs_goal_here(rg->rs[i]) != l->phase))
+			return true;
+		if (l->running != METHOD_COUNT || (l->announced != RS_OFFLINE && rg->rs[i]->all.on[rg->rgm->self].state != l->announced))
+			return true;
+	}
+	return false;
+}
+
+static bool any(const struct rgm_rg *rg, bool (*is)(const struct rgm_rs *rs))
+{
+	for (size_t i = 0; i < rg->rs_count; i++)
+		if (is(rg->rs[i]))
+			return true;
+	return false;
+}
+
+static enum rs_state state_of(const struct rgm_rs *rs)
+{
+	const struct rs_local *l = &rs->here;
+
+	if (l->stop_failed)
+		return RS_STOP_FAILED;
+	switch (l->running) {
+	case METHOD_PRENET_START: case METHOD_START:
+		return RS_STARTING;
+	case METHOD_MONITOR_STOP: case METHOD_STOP: case METHOD_POSTNET_STOP:
+		/* Only the monitor stops; the resource stays online. */
+		if (l->running == METHOD_MONITOR_STOP && rs_goal_here(rs) == PHASE_UP)
+			return RS_ONLINE_NOT_MONITORED;
+		return RS_STOPPING;
+	default:
+		break;
+	}
+	if (l->announced != RS_OFFLINE)
+		return l->announced;
+	if (l->restart && l->phase >= PHASE_UP)
+		return RS_STOPPING;             /* it stops when its dependents have stopped */
+	if (l->start_failed)
+		return RS_START_FAILED;
+	if (rs->rt->proxy && l->phase >= PHASE_UP && !l->proxy_online)
+		return RS_OFFLINE;              /* started, but the service that it represents has not been reported as up */
+	switch (l->phase) {
+	case PHASE_OFF:       return RS_OFFLINE;
+	case PHASE_PRENET:
+		if (rs_goal_here(rs) > PHASE_PRENET && !l->restart && !busy(rs->rg))
+			return RS_OFFLINE;      /* a resource that it depends on failed to start */
+		return rs_goal_here(rs) > PHASE_PRENET || l->restart ? RS_STARTING : RS_STOPPING;
+	case PHASE_UP:
+		if (l->monitor_failed)
+			return RS_MONITOR_FAILED;
+		return rs_declares(rs, METHOD_MONITOR_START) || !rs_monitored(rs, rs->rg->rgm->self) ? RS_ONLINE_NOT_MONITORED : RS_ONLINE;
+	case PHASE_MONITORED: return RS_ONLINE;
+	}
+	return RS_OFFLINE;
+}
+
+/* Resource status that the RGM itself sets on entering a state; a value that the resource's own methods set during the
+ * state stays. */
+static void status_for(enum rs_state state, enum rs_status *ret_status, const char **ret_text)
+{
+	static const struct { enum rs_status status; const char *text; } table[RS_STATE_COUNT] = {
+		[RS_OFFLINE] = { STATUS_OFFLINE, "" }, [RS_ONLINE] = { STATUS_OK, "" },
+		[RS_START_FAILED] = { STATUS_FAULTED, RS_START_FAILED_TEXT }, [RS_STOP_FAILED] = { STATUS_FAULTED, "Stop failed" },
+		[RS_MONITOR_FAILED] = { STATUS_DEGRADED, "Monitor_start failed" },
+		[RS_ONLINE_NOT_MONITORED] = { STATUS_OK, "" }, [RS_STARTING] = { STATUS_UNKNOWN, "Starting" },
+		[RS_STOPPING] = { STATUS_UNKNOWN, "Stopping" },
+	};
+
+	*ret_status = table[state].status;
+	*ret_text = table[state].text;
+}
+
+/* The resource should run and does not, and nothing is under way: it depends on a disabled resource of its own group. */
+static bool is_left_out(const struct rgm_rs *rs)
+{
+	return rs_enabled(rs, rs->rg->rgm->self) && rs->here.phase < PHASE_UP;
+}
+
+static enum rg_state group_state(const struct rgm_rg *rg)
+{
+	bool any_up = false, stop_failed = false, faulted = false, restarting = false;
+	bool working = busy(rg) || any(rg, rs_held_here) || rg_start_held(rg);
+
+	for (size_t i = 0; i < rg->rs_count; i++) {
+		const struct rs_local *l = &rg->rs[i]->here;
+
+		any_up |= l->phase > PHASE_OFF;
+		stop_failed |= l->stop_failed;
+		faulted |= l->start_failed;
+		restarting |= l->restart;
+	}
+	if (stop_failed && !working)
+		return RG_ERROR_STOP_FAILED;
+	if (rg->here.directive == DIRECTIVE_ONLINE) {
+		if (working)            /* a restart or an enabled resource does not take the group out of ONLINE */
+			return IN(rg->here.told_state) & (IN(RG_ONLINE) | IN(RG_ONLINE_FAULTED)) ? rg->here.told_state : RG_PENDING_ONLINE;
+		if (any(rg, rs_blocked_here))
+			return RG_PENDING_ONLINE_BLOCKED;
+		if (restarting)
+			return rg->here.told_state;
+		return faulted ? RG_ONLINE_FAULTED : any(rg, is_left_out) ? RG_PENDING_ONLINE_BLOCKED : RG_ONLINE;
+	}
+	if (rg->here.directive == DIRECTIVE_NONE)
+		return RG_OFFLINE;
+	return working || any_up ? RG_PENDING_OFFLINE : RG_OFFLINE;
+}
+
+static json_t *report_resources(struct rgm_rg *rg)
+{
+	json_t *list = NULL;
+
+	for (size_t i = 0; i < rg->rs_count; i++) {
+		struct rgm_rs *rs = rg->rs[i];
+		struct rs_local *l = &rs->here;
+		enum rs_state state = state_of(rs);
+		struct rgm_resource_report report;
+		enum rs_status status;
+		const char *text;
+		json_t *of_rs;
+
+		if (state == l->told_state)
+			continue;
+		status_for(state, &status, &text);
+		if (l->cause && IN(state) & (IN(RS_START_FAILED) | IN(RS_STOP_FAILED) | IN(RS_MONITOR_FAILED)))
+			text = l->cause;
+		if (state == RS_OFFLINE && l->left_by)
+			text = l->left_by;
+		if (state == RS_OFFLINE || state == RS_STARTING || state == RS_STOPPING)
+			l->status_set = false;
+		/* A method that just ended may have set the status itself (rgm.status came first in the log): keep it,
+		 * except when the resource is down. */
+		report = (struct rgm_resource_report) { .s = state, .st = l->status_set ? STATUS_OFFLINE : status, .m = l->status_set ? NULL : text };
+		of_rs = json_object();
+		record_write(rgm_resource_report_fields, &report, of_rs);
+		if (!list)
+			list = json_object();
+		ju_set_new(list, rs->name, of_rs);
+		l->told_state = state;
+		l->under_way++;
+	}
+	return list;
+}
+
+/* Reports all changes since the last report, in one message. */
+static void report_group(struct rgm *rgm, struct rgm_rg *rg, const char *failed, struct core_update *u)
+{
+	bool at_rest = !busy(rg) && !any(rg, rs_held_here) && !rg_start_held(rg), settled = at_rest && rg->here.told_settled != rg->gen;
+	json_t *resources = report_resources(rg);
+	const struct rgm_report report = {
+		.rg = rg->name, .state = group_state(rg), .at = rgm->now_ms, .rs = resources, .runs = rg->here.runs, .failed = failed,
+		.hard = rg->here.hard,
+		.spare = rg->here.hard && rgm->spare, .settled = at_rest ? rg->gen : 0,
+	};
+
+	if (!resources && report.state == rg->here.told_state && !rg->here.runs && !rg->here.hard && !failed && !settled)
+		return;
+	u_send(u, RGM_REPORT, &report);
+	json_decref(resources);
+	json_decref(TAKE_PTR(rg->here.runs));
+	set_text(&rg->here.hard, NULL);
+	if (at_rest)
+		rg->here.told_settled = rg->gen;
+	rg->here.told_state = report.state;
+}
+
+/* ---- running methods ---- */
+
+json_t *method_argv(const struct rgm *rgm, const struct rt *rt, enum rt_method method, const char *rs, const char *rg)
+{
+	_cleanup_free_ char *path = rt_method_path(rt, method);
+
+	if (rt_is_service(rt) && method != METHOD_VALIDATE && method != METHOD_UPDATE && method != METHOD_FINI)
+		return service_argv(rgm, rt, method, rs_find(rgm, rs));
+	return ju_pack("[s,s,s,s,s,s,s]", path, "-R", rs, "-T", rt->name, "-G", rg);
+}
+
+/* What to do with processes that still run after a stop method: Stop_leftovers.  NULL: this is no stop method.  For an address always "keep":
+ * its only leftovers are its last announcements.  For a 2.x service, too: its processes may serve other logical hosts. */
+static const char *leftovers(const struct rgm_rs *rs, enum rt_method method)
+{
+	const char *value = rs_prop(rs, "Stop_leftovers");
+
+	if (method != METHOD_STOP && method != METHOD_POSTNET_STOP)
+		return NULL;
+	if (rs_is_address(rs) || rt_is_service(rs->rt) || (value && strieq(value, "KEEP")))
+		return "keep";
+	return value && strieq(value, "FAIL") ? "fail" : "kill";
+}
+
+void exec_launch(const struct rgm *rgm, bool on_machine, json_t *run, struct core_update *u)
+{
+	const char *container = rgm_container_name(rgm, rgm->self);
+
+	if (container && on_machine) {
+		ju_push(ju_arr(run, "argv"), ju_string("-Z"));
+		ju_push(ju_arr(run, "argv"), ju_string(container));
+	} else if (container) {
+		ju_set_str(run, "container", container);
+	}
+	core_push(&u->run, run);
+}
+
+static void launch_method(struct rgm *rgm, struct rgm_rs *rs, enum rt_method method, struct core_update *u)
+{
+	_cleanup_free_ char *of = xasprintf("%s,%s", rs->rg->name, rs->name);
+	struct rs_local *l = &rs->here;
+
+	set_text(&l->cause, NULL);
+	if (method == METHOD_PRENET_START || method == METHOD_START)
+		set_text(&l->left_by, NULL);
+	l->running = method;
+	l->killed = false;
+	l->ignore_start = false;        /* it was requested for an earlier method */
+	l->run = ++rgm->run_counter;
+	l->run_started_ms = rgm->now_ms;
+	core_note(u, "notice", "launching method <%s> for resource <%s>, resource group <%s>, timeout <%lld> seconds",
+	       rs->rt->methods[method], rs->name, rs->rg->name, (long long)rs_method_timeout(rs, method));
+	exec_launch(rgm, runs_on_machine(rs->rt, rs),
+		    ju_pack("{sI,ss,ss,ss,so,sI,ss,ss*}", "run", (json_int_t)l->run, "rg", rs->rg->name, "rs", rs->name, "method",
+			    rt_method_names[method], "argv", method_argv(rgm, rs->rt, method, rs->name, rs->rg->name), "timeout",
+			    (json_int_t)rs_method_timeout(rs, method), "of", of, "leftovers", leftovers(rs, method)), u);
+}
+
+static const enum rt_method up_method[]   = { METHOD_PRENET_START, METHOD_START, METHOD_MONITOR_START };
+static const enum rt_method down_method[] = { METHOD_COUNT, METHOD_POSTNET_STOP, METHOD_STOP, METHOD_MONITOR_STOP };
+
+/* Announces a start or stop that other groups must know of beforehand (method_order.c).  True: this announcement, not an older one, has come
+ * back through the log. */
+static bool is_announced(struct rgm_rs *rs, enum rs_state state)
+{
+	rs->here.announced = state;
+	return !rs->here.under_way && rs->all.on[rs->rg->rgm->self].state == state && rs->here.told_state == state;
+}
+
+static bool may_move(struct rgm_rs *rs, enum phase goal)
+{
+	struct rs_local *l = &rs->here;
+	bool up = goal > l->phase, down = rs_stops_here(rs);
+
+	if (l->phase == PHASE_OFF || !down)
+		l->announced = l->announced == RS_STOPPING ? RS_OFFLINE : l->announced;
+	if (!up || l->phase >= PHASE_UP || !rs_may_start_here(rs))
+		l->announced = l->announced == RS_STARTING ? RS_OFFLINE : l->announced;
+	if (goal == l->phase)
+		return false;
+	if (up && l->phase < PHASE_UP)
+		return rs_may_start_here(rs) && (!rs_announces_start(rs) || is_announced(rs, RS_STARTING));
+	if (down && rs_announces_stop(rs) && !is_announced(rs, RS_STOPPING))
+		return false;
+	return up || rs_may_stop_here(rs);
+}
+
+/* One step of one resource.  True: something was done. */
+static bool advance(struct rgm *rgm, struct rgm_rs *rs, struct core_update *u)
+{
+	struct rs_local *l = &rs->here;
+	enum phase goal = rs_goal_here(rs);
+	enum rt_method method;
+
+	if (l->running != METHOD_COUNT || exec_is_checking(rgm, rs->name))
+		return false;
+	if (rgm->container_ended && l->phase != PHASE_OFF && !runs_on_machine(rs->rt, rs)) {
+		l->phase = PHASE_OFF;   /* it has ended with the container */
+		l->start_failed = l->stop_failed = l->monitor_failed = l->ran = l->proxy_online = false;
+		return true;
+	}
+	if (l->restart && l->phase <= goal) {
+		l->restart = false;     /* stopped; now start it again */
+		l->start_failed = l->monitor_failed = false;
+		return true;
+	}
+	if (!may_move(rs, goal))
+		return false;
+	method = goal > l->phase ? up_method[l->phase] : down_method[l->phase];
+	if (rs_declares(rs, method)) {
+		if (!service_may_run(rs, method, u))
+			return false;
+		launch_method(rgm, rs, method, u);
+		return true;
+	}
+	l->phase = goal > l->phase ? l->phase + 1 : l->phase - 1;
+	l->ran |= l->phase >= PHASE_UP;
+	if (l->phase < PHASE_UP)
+		l->proxy_online = false;
+	if (l->phase == PHASE_OFF)
+		l->start_failed = l->monitor_failed = l->ran = false;
+	return true;
+}
+
+void exec_run_next(struct rgm *rgm, struct rgm_rg *rg, struct core_update *u)
+{
+	bool progress;
+
+	if (rg->here.directive == DIRECTIVE_NONE || rgm->end.why)
+		return;
+	deps_index(rgm);
+	do {
+		progress = false;
+		rg_follow_restarts(rg);
+		for (size_t i = 0; i < rg->rs_count; i++)
+			progress |= advance(rgm, rg->rs[i], u);
+	} while (progress);
+	report_group(rgm, rg, NULL, u);
+	if (rg->here.directive == DIRECTIVE_OFFLINE && group_state(rg) == RG_OFFLINE) {
+		rg->here.directive = DIRECTIVE_NONE;
+		rg->here.abandoned = false;
+	}
+}
+
+void rg_states_changed(struct rgm_rg *rg)
+{
+	rg->states_changed = rg->rgm->states_changed = true;
+}
+
+/* Has a group changed that this one may be waiting for? */
+static bool is_touched(const struct rgm_rg *rg)
+{
+	bool touched = rg->states_changed;
+
+	for (size_t i = 0; i < rg->link_count; i++)
+		touched |= rg->links[i].target && rg->links[i].target->states_changed;
+	for (size_t i = 0; i < rg->linked_by_count; i++)
+		touched |= rg->linked_by[i]->states_changed;
+	for (size_t i = 0; i < rg->rs_count && !touched; i++) {
+		const struct rgm_rs *rs = rg->rs[i];
+
+		for (size_t k = 0; k < rs->dep_count; k++)
+			touched |= rs->deps[k].target && rs->deps[k].target->rg->states_changed;
+		for (size_t k = 0; k < rs->user_count; k++)
+			touched |= rs->users[k]->rg->states_changed;
+	}
+	return touched;
+}
+
+void exec_wake_waiting(struct rgm *rgm, struct core_update *u)
+{
+	bool all = rgm->all_states_changed;
+
+	if (!rgm->states_changed && !all)
+		return;
+	deps_index(rgm);
+	for (size_t g = 0; g < rgm->rg_count; g++)
+		if (rgm->rgs[g]->linked && rgm->rgs[g]->here.directive != DIRECTIVE_NONE && (all || is_touched(rgm->rgs[g])))
+			exec_run_next(rgm, rgm->rgs[g], u);
+	rgm->states_changed = rgm->all_states_changed = false;
+	for (size_t g = 0; g < rgm->rg_count; g++)
+		rgm->rgs[g]->states_changed = false;
+}
+
+void exec_direct(struct rgm *rgm, struct rgm_rg *rg, enum directive directive, struct core_update *u)
+{
+	rg->here.directive = rgm->container_ended ? DIRECTIVE_OFFLINE : directive;
+	rg->here.abandoned = false;
+	rg->here.told_state = directive == DIRECTIVE_ONLINE ? RG_PENDING_ONLINE : RG_PENDING_OFFLINE;
+	rg->here.told_settled = 0;
+	exec_run_next(rgm, rg, u);
+}
+
+void exec_container_ended(struct rgm *guest, struct core_update *u)
+{
+	guest->container_ended = true;
+	set_text(&guest->end.why, NULL);
+	guest->end.run_count = 0;
+	for (size_t g = 0; g < guest->rg_count; g++)
+		if (guest->rgs[g]->here.directive != DIRECTIVE_NONE) {
+			guest->rgs[g]->here.directive = DIRECTIVE_OFFLINE;
+			exec_run_next(guest, guest->rgs[g], u);
+		}
+}
+
+void exec_restart(struct rgm *rgm, struct rgm_rs *rs, struct core_update *u)
+{
+	if (!rs->here.under_way)       /* else an older report arrives after the decision, so report the state again */
+		rs->here.told_state = RS_STOPPING;
+	if (rs->rg->here.directive == DIRECTIVE_ONLINE && rs_enabled(rs, rgm->self) && rs->here.phase > PHASE_OFF)
+		rs->here.restart = true;
+	exec_run_next(rgm, rs->rg, u);
+	report_group(rgm, rs->rg, NULL, u);
+}
+
+static void follow_restarted(struct rgm *rgm, struct rgm_rs *user, const struct rgm_rs *rs, uint32_t node)
+{
+	for (size_t i = 0; i < user->dep_count; i++) {
+		const struct rs_dep *dep = &user->deps[i];
+
+		if (dep->target == rs && dep->kind >= DEP_RESTART && user->here.phase >= PHASE_UP &&
+		    nodeset_has(dep_nodes(user, dep, rgm->self), node) && rs_goal_here(user) >= PHASE_UP)
+			user->here.restart = true;
+	}
+}
+
+void exec_follow_restart(struct rgm *rgm, struct rgm_rs *rs, uint32_t node, struct core_update *u)
+{
+	deps_index(rgm);
+	for (size_t i = 0; i < rs->rg->rs_count; i++)
+		follow_restarted(rgm, rs->rg->rs[i], rs, node);
+	for (size_t i = 0; i < rs->user_count; i++) {
+		follow_restarted(rgm, rs->users[i], rs, node);
+		exec_run_next(rgm, rs->users[i]->rg, u);
+	}
+	exec_run_next(rgm, rs->rg, u);
+}
+
+/* Kills start, stop and monitor methods.  Validate, Update, Init and the like go on. */
+void exec_kill(struct rgm_rg *rg, struct core_update *u)
+{
+	for (size_t i = 0; i < rg->rs_count; i++) {
+		struct rs_local *l = &rg->rs[i]->here;
+
+		if (l->running == METHOD_COUNT)
+			continue;
+		l->killed = true;
+		core_note(u, "notice", "method <%s> of resource <%s> is killed", rg->rs[i]->rt->methods[l->running], rg->rs[i]->name);
+		core_push(&u->kill, ju_pack("{sI}", "run", (json_int_t)l->run));
+	}
+}
+
+void exec_ignore_failed_start(struct rgm_rs *rs)
+{
+	if (rs->here.running == METHOD_PRENET_START || rs->here.running == METHOD_START)
+		rs->here.ignore_start = true;
+}
+
+void exec_set_proxy_state(struct rgm *rgm, struct rgm_rs *rs, bool online, struct core_update *u)
+{
+	rs->here.proxy_online = online && rs->here.phase >= PHASE_UP;
+	exec_run_next(rgm, rs->rg, u);
+}
+
+void exec_clear_failed_stop(struct rgm *rgm, struct rgm_rs *rs, struct core_update *u)
+{
+	if (!rs->here.stop_failed)
+		return;
+	rs->here.stop_failed = false;
+	rs->here.start_failed = rs->here.monitor_failed = false;
+	/* An administrator cannot give up the disks of a device group by hand, so Postnet_stop runs again before another node gets them. */
+	if (!rs->rt->is_device_group || rs_goal_here(rs) != PHASE_OFF)
+		rs->here.phase = PHASE_OFF;
+	exec_run_next(rgm, rs->rg, u);
+}
+
+/* ---- results ---- */
+
+static void start_failed(struct rgm *rgm, struct rgm_rs *rs, struct core_update *u)
+{
+	struct rgm_rg *rg = rs->rg;
+
+	rs->here.phase = PHASE_UP;     /* Stop and Postnet_stop have to clean up what the start left */
+	rs->here.start_failed = true;
+	rs->here.restart = false;
+	if (!relocates(rs) || rg->here.abandoned || rg->here.directive != DIRECTIVE_ONLINE)
+		return;
+	rg->here.directive = DIRECTIVE_OFFLINE;
+	rg->here.abandoned = true;
+	report_group(rgm, rg, rs->name, u);   /* report START_FAILED before Stop runs */
+}
+
+/* With Failover_mode HARD the report may make this node panic (apply.c), but not for a resource that never started. */
+static void stop_failed(struct rgm_rs *rs, enum rt_method method)
+{
+	const char *mode = rs_prop(rs, "Failover_mode");
+	_cleanup_free_ char *what = xasprintf("%s of resource %s", rt_method_names[method], rs->name);
+
+	rs->here.stop_failed = true;
+	if (mode && strieq(mode, "HARD") && !rs->here.killed && rs->here.ran)
+		set_text(&rs->rg->here.hard, what);
+}
+
+static void method_done(struct rgm *rgm, struct rgm_rs *rs, enum rt_method method, bool ok, struct core_update *u)
+{
+	struct rs_local *l = &rs->here;
+
+	switch (method) {
+	case METHOD_PRENET_START: case METHOD_START:
+		if (ok)
+			l->phase++;
+		else
+			start_failed(rgm, rs, u);
+		break;
+	case METHOD_MONITOR_START:
+		if (ok)
+			l->phase = PHASE_MONITORED;
+		else
+			l->monitor_failed = true;
+		break;
+	case METHOD_MONITOR_STOP: case METHOD_STOP: case METHOD_POSTNET_STOP:
+		if (!ok) {
+			stop_failed(rs, method);
+			break;
+		}
+		l->phase--;
+		if (l->phase < PHASE_UP)
+			l->proxy_online = false;
+		if (l->phase == PHASE_OFF)
+			l->start_failed = l->monitor_failed = l->ran = false;
+		break;
+	default:
+		break;
+	}
+}
+
+/* Exit code 127: the program or its interpreter does not exist. */
+static bool did_run(const json_t *result)
+{
+	return !json_object_get(result, "not_run") && ju_int(result, "exit", -1) != 127;
+}
+
+static void note_result(const struct rgm_rs *rs, enum rt_method method, const json_t *result, struct core_update *u)
+{
+	int64_t timeout = rs_method_timeout(rs, method);
+	double ms = json_number_value(json_object_get(result, "ms"));
+	const char *output = ju_str(result, "output", "");
+
+	if (ju_bool(result, "timed_out", false))
+		core_note(u, "error", "Method <%s> on resource <%s>, resource group <%s>: Timeout.", rs->rt->methods[method],
+		       rs->name, rs->rg->name);
+	else if (ju_int(result, "exit", -1) == 0)
+		core_note(u, "notice", "method <%s> completed successfully for resource <%s>, resource group <%s>, "
+		       "time used: %d%% of timeout <%lld seconds>", rs->rt->methods[method], rs->name, rs->rg->name,
+		       (int)(ms / 10 / (double)timeout), (long long)timeout);
+	else
+		core_note(u, "error", "Method <%s> failed on resource <%s> in resource group <%s> [exit code <%lld>, "
+		       "time used: %.0f ms]", rs->rt->methods[method], rs->name, rs->rg->name,
+		       (long long)ju_int(result, "exit", -1), ms);
+	note_stuck(rt_method_names[method], rs->name, result, u);
+	if (json_object_get(result, "left"))
+		core_note(u, "warning", "method <%s> of resource <%s> succeeded, but processes that its methods started are still running: %s%s",
+		       rs->rt->methods[method], rs->name, ju_str(result, "left", ""),
+		       streq(leftovers(rs, method) ? leftovers(rs, method) : "", "kill") ? "; killing them" : "");
+	if (*output)
+		core_note(u, "notice", "method <%s> of resource <%s> wrote: %.800s", rs->rt->methods[method], rs->name, output);
+}
+
+/* Why the process monitor did not run the method, or what the method waited for when it timed out; else NULL. */
+static const char *failure_cause(const json_t *result)
+{
+	return ju_str(result, "not_run", result_stuck(result));
+}
+
+/* The message of a method that failed: its first line at level error, without the log prefix; else its last line.  "": no output. */
+static void last_words(const json_t *result, char said[OUTPUT_IN_REPORT])
+{
+	static const char level[] = ".error] ";
+	const char *output = ju_str(result, "output", ""), *error = strstr(output, level), *line = error ? error + strlen(level) : output;
+	_cleanup_free_ char *text = NULL;
+
+	for (const char *p = output; !error && *p; p += strcspn(p, "\n"), p += *p == '\n')
+		if (strcspn(p, "\n") > 0)
+			line = p;
+	text = xstrndup(line, strcspn(line, "\n"));
+	if (*text && text[strlen(text) - 1] == '.')     /* it becomes part of a longer sentence */
+		text[strlen(text) - 1] = '\0';
+	plain_copy(said, OUTPUT_IN_REPORT, text);
+}
+
+/* Keeps the cause of a failure for the status message of the resource. */
+static void keep_cause(struct rgm_rs *rs, enum rt_method method, const json_t *result, bool ok)
+{
+	const char *cause = failure_cause(result);
+	_cleanup_free_ char *text = NULL;
+	char said[OUTPUT_IN_REPORT] = "";
+
+	if (!ok && !cause)
+		last_words(result, said);
+	if (!ok && json_object_get(result, "left"))
+		plain_copy(said, sizeof said, ju_str(result, "left", ""));
+	if (!cause && !*said)
+		return;
+	if (!ok && json_object_get(result, "left"))
+		text = xasprintf("%s succeeded, but processes are still running: %s", rt_method_names[method], said);
+	else if (*said)
+		text = xasprintf("%s failed: %s", rt_method_names[method], said);
+	else if (result_stuck(result))
+		text = xasprintf("%s timed out after %" PRId64 " s: %s", rt_method_names[method], rs_method_timeout(rs, method), cause);
+	else
+		text = xasprintf("%s did not run: %s", rt_method_names[method], cause);
+	set_text(&rs->here.cause, text);
+}
+
+static bool ad_hoc_ran(struct rgm *rgm, uint64_t run, const json_t *result, struct core_update *u);
+
+/* A 2.x service cannot keep a logical host on a node: after a stop method that failed, its addresses and file systems are removed all the same. */
+static bool gives_up_anyway(struct rgm_rs *rs, enum rt_method method, struct core_update *u)
+{
+	_cleanup_free_ char *failed = xasprintf("%s failed", rt_method_names[method]), *how = NULL;
+
+	if (!rt_is_service(rs->rt) || (method != METHOD_MONITOR_STOP && method != METHOD_STOP && method != METHOD_POSTNET_STOP))
+		return false;
+	how = xasprintf("%.300s; the service may still run here", rs->here.cause ? rs->here.cause : failed);
+	set_text(&rs->here.left_by, how);
+	core_note(u, "error", "service %s failed to stop for logical host %s; the logical host leaves this node all the same", rs->rt->name,
+		  rs->rg->name);
+	return true;
+}
+
+static void take_result(struct rgm *rgm, uint64_t run, const json_t *result, struct core_update *u)
+{
+	deps_index(rgm);
+	if (ad_hoc_ran(rgm, run, result, u) || boot_ran(rgm, run, result, u) || services_ran(rgm, run, result, u) || wishes_ran(rgm, run, u))
+		return;
+	for (size_t g = 0; g < rgm->rg_count; g++) {
+		struct rgm_rg *rg = rgm->rgs[g];
+
+		for (size_t i = 0; i < rg->rs_count; i++) {
+			struct rgm_rs *rs = rg->rs[i];
+			enum rt_method method = rs->here.running;
+			bool ok = ju_int(result, "exit", -1) == 0 && !ju_bool(result, "timed_out", false);
+
+			if (method == METHOD_COUNT || rs->here.run != run)
+				continue;
+			if (ok && json_object_get(result, "left"))
+				ok = !streq(leftovers(rs, method) ? leftovers(rs, method) : "", "fail");
+			rs->here.running = METHOD_COUNT;
+			note_result(rs, method, result, u);
+			keep_cause(rs, method, result, ok);
+			core_push(&rg->here.runs, ju_pack("{ss,ss,sI,sf,sb,sb,ss}", "rs", rs->name, "method",
+						  rt_method_names[method], "at", (json_int_t)rs->here.run_started_ms, "ms",
+						  json_number_value(json_object_get(result, "ms")), "ok", ok, "timed_out",
+						  ju_bool(result, "timed_out", false), "output", ""));
+			if (failure_cause(result))
+				ju_set_str(json_array_get(rg->here.runs, json_array_size(rg->here.runs) - 1), "stuck", failure_cause(result));
+			if (!ok) {
+				_cleanup_free_ char *out = xstrndup(ju_str(result, "output", ""), OUTPUT_IN_REPORT);
+
+				ju_set_str(json_array_get(rg->here.runs, json_array_size(rg->here.runs) - 1), "output", out);
+			}
+			if (method == METHOD_PRENET_START || method == METHOD_START)
+				rs->here.ran |= did_run(result);
+			method_done(rgm, rs, method, ok || gives_up_anyway(rs, method, u), u);
+			exec_run_next(rgm, rg, u);
+			service_ended(rgm, rs->rt, u);
+			return;
+		}
+	}
+}
+
+/* ---- methods that are no step of a start or stop, such as Validate, on request of the president ---- */
+
+struct ad_hoc {
+	struct ad_hoc *next;            /* a later request */
+	uint64_t run;
+	char    *id, *rs, *rg;
+	enum rt_method method;
+	json_t  *waiting;               /* for exec_launch(); NULL: the method runs */
+	bool     on_machine;
+};
+
+static void ad_hoc_free(struct ad_hoc *what)
+{
+	free(what->id);
+	json_decref(what->waiting);
+	free(what->rg);
+	free(what->rs);
+	free(what);
+}
+
+void exec_free(struct rgm *rgm)
+{
+	while (rgm->ad_hoc) {
+		struct ad_hoc *what = rgm->ad_hoc;
+
+		rgm->ad_hoc = what->next;
+		ad_hoc_free(what);
+	}
+}
+
+/* A resource that is being created has its properties only in the arguments of Validate. */
+static bool has_argument(const json_t *argv, const char *text)
+{
+	for (size_t i = 0; i < json_array_size(argv); i++)
+		if (json_is_string(json_array_get(argv, i)) && strieq(json_string_value(json_array_get(argv, i)), text))
+			return true;
+	return false;
+}
+
+bool exec_is_checking(const struct rgm *rgm, const char *rs)
+{
+	for (const struct ad_hoc *what = rgm->ad_hoc; what; what = what->next)
+		if (what->method == METHOD_MONITOR_CHECK && !what->waiting && streq(what->rs, rs))
+			return true;
+	return false;
+}
+
+static bool runs_method(const struct rgm *rgm, const char *name)
+{
+	const struct rgm_rs *rs = rs_find(rgm, name);
+
+	return exec_is_checking(rgm, name) || (rs && (rs->here.running != METHOD_COUNT || boot_holds(rs)));
+}
+
+/* Monitor_check waits for its turn on the node, because the president does not know which methods run here. */
+static void launch_ad_hoc(struct rgm *rgm, struct core_update *u)
+{
+	for (struct ad_hoc *what = rgm->ad_hoc; what; what = what->next)
+		if (what->waiting && (what->method != METHOD_MONITOR_CHECK || !runs_method(rgm, what->rs)))
+			exec_launch(rgm, what->on_machine, TAKE_PTR(what->waiting), u);
+}
+
+void exec_run_for_request(struct rgm *rgm, const struct message *message, struct core_update *u)
+{
+	const struct rgm_run *run = message_body(message);
+	int method = name_index(rt_method_names, METHOD_COUNT, run->method);
+	const struct rt *rt = type_find(rgm, run->type);
+	struct ad_hoc *what, **tail = &rgm->ad_hoc;
+	json_t *argv, *extra;
+	size_t i;
+
+	if (!nodeset_has(run->nodes, rgm->self) || rgm->node[rgm->self].stopped)
+		return;
+	if (method < 0 || !rt || !rt->methods[method]) {
+		u_send(u, RGM_RAN, &(struct rgm_ran) { .id = run->id, .exit = 1, .output = "this node does not know the method" });
+		return;
+	}
+	argv = method_argv(rgm, rt, (enum rt_method)method, run->rs, run->rg);
+	if (method == METHOD_VALIDATE)          /* -c or -u comes before -R, the properties after -G */
+		json_array_insert_new(argv, 1, ju_string(run->mode ? run->mode : "-c"));
+	json_array_foreach(run->args, i, extra)
+		json_array_append(argv, extra);
+	what = xcalloc(1, sizeof *what);
+	*what = (struct ad_hoc) { .run = ++rgm->run_counter, .id = xstrdup(run->id), .method = (enum rt_method)method, .rs = xstrdup(run->rs),
+				  .rg = xstrdup(run->rg) };
+	what->on_machine = runs_on_machine(rt, rs_find(rgm, run->rs)) && !has_argument(argv, "Global_zone_override=FALSE");
+	what->waiting = ju_pack("{sI,ss,ss,ss,so,sI}", "run", (json_int_t)what->run, "rg", run->rg, "rs", run->rs, "method", run->method,
+				"argv", argv, "timeout", (json_int_t)run->timeout);
+	while (*tail)
+		tail = &(*tail)->next;
+	*tail = what;
+	launch_ad_hoc(rgm, u);
+}
+
+static bool ad_hoc_ran(struct rgm *rgm, uint64_t run, const json_t *result, struct core_update *u)
+{
+	struct ad_hoc **at = &rgm->ad_hoc, *what;
+	struct rgm_rg *rg;
+
+	while (*at && (*at)->run != run)
+		at = &(*at)->next;
+	what = *at;
+	if (!what)
+		return false;
+	note_stuck(rt_method_names[what->method], what->rs, result, u);
+	u_send(u, RGM_RAN, &(struct rgm_ran) { .id = what->id, .exit = ju_int(result, "exit", -1), .timed_out = ju_bool(result, "timed_out", false),
+					       .output = ju_str(result, "output", ""), .stuck = result_stuck(result) });
+	*at = what->next;
+	rg = what->method == METHOD_MONITOR_CHECK ? rg_find(rgm, what->rg) : NULL;
+	if (rg) {
+		boot_advance(rgm, rg, u);
+		exec_run_next(rgm, rg, u);
+	}
+	ad_hoc_free(what);
+	return true;
+}
+
+void rgm_ran(struct rgm *rgm, uint64_t run, const json_t *result, struct core_update *u)
+{
+	take_result(rgm, run, result, u);
+	launch_ad_hoc(rgm, u);
+}

@@ -1,0 +1,28 @@
+/* Runs the methods of this node, and handles their results.  Private to the resource group manager and src/core/ops. */
+#pragma once
+#include "core/rgm/model.h"
+
+void rg_states_changed(struct rgm_rg *rg);
+void exec_wake_waiting(struct rgm *rgm, struct core_update *u); /* after events: groups that waited for another one may continue */
+/* The agent has restarted rs on `node` itself: restart the resources here that have a restart dependency on it. */
+void exec_follow_restart(struct rgm *rgm, struct rgm_rs *rs, uint32_t node, struct core_update *u);
+void exec_direct(struct rgm *rgm, struct rgm_rg *rg, enum directive directive, struct core_update *u);
+void exec_restart(struct rgm *rgm, struct rgm_rs *rs, struct core_update *u);
+void exec_kill(struct rgm_rg *rg, struct core_update *u);
+void exec_ignore_failed_start(struct rgm_rs *rs);
+void exec_set_proxy_state(struct rgm *rgm, struct rgm_rs *rs, bool online, struct core_update *u);
+void exec_clear_failed_stop(struct rgm *rgm, struct rgm_rs *rs, struct core_update *u);
+void exec_run_next(struct rgm *rgm, struct rgm_rg *rg, struct core_update *u);
+void exec_run_for_request(struct rgm *rgm, const struct message *message, struct core_update *u);
+/* Monitor_check of this resource runs here, so its other methods must wait. */
+bool exec_is_checking(const struct rgm *rgm, const char *rs);
+/* Requests a method run; takes it.  In a guest the method runs in the container, or with the argument -Z on its machine. */
+void exec_launch(const struct rgm *rgm, bool on_machine, json_t *run, struct core_update *u);
+/* In a guest: no process of the container runs any more.  Takes all groups offline. */
+void exec_container_ended(struct rgm *guest, struct core_update *u);
+void exec_free(struct rgm *rgm);
+/* What the method waited for when it timed out; NULL: no timeout, or unknown. */
+const char *result_stuck(const json_t *result);
+/* For the log: what each of its processes was doing. */
+void note_stuck(const char *method, const char *rs, const json_t *result, struct core_update *u);
+json_t *method_argv(const struct rgm *rgm, const struct rt *rt, enum rt_method method, const char *rs, const char *rg);

@@ -1,0 +1,531 @@
+/* Which nodes can run a group, and which of them should.
+ *
+ * The first check that fails rules a node out, and is the reason that people read: is the node up and open for groups, are the
+ * resource types installed, do the strong affinities allow it, is there room (load.c), did starts fail there?  The other nodes are
+ * ranked: where the group runs already, fewest failed starts, weak affinities, soft load limits, the users of a device group, order of the Nodelist.
+ *
+ * rg_goal() is where a group will be when all pending moves are done.  An affinity looks at the goal of its target.  So a group
+ * leaves before its target does, and does not wait for a target that will not come.  graph.c refuses circles of strong affinities;
+ * `depth` ends the search if a table has one anyway. */
+#include "core/rgm/boot.h"
+#include "core/rgm/decide.h"
+#include "core/rgm/links.h"
+#include "core/rgm/load.h"
+#include "core/rgm/placement.h"
+
+#include <stdio.h>
+
+#define LINK_DEPTH 16
+
+static nodeset goal_at(const struct rgm *rgm, const struct rgm_rg *rg, unsigned depth);
+
+static void set_reason(char *why, const char *fmt, ...) _printf_(2, 3);
+static void set_reason(char *why, const char *fmt, ...)
+{
+	va_list ap;
+
+	va_start(ap, fmt);
+	text_vprintf(why, WHY_NOT_SIZE, fmt, ap);
+	va_end(ap);
+}
+
+unsigned rg_recent_failures(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id)
+{
+	int64_t interval_ms = rg_prop_int(rg, "Pingpong_interval") * 1000;
+	unsigned n = 0;
+
+	for (size_t i = 0; i < FAILURES_PER_NODE; i++)
+		if (rg->all.on[id].failures[i] && rg->all.on[id].failures[i] + interval_ms > rgm->now_ms)
+			n++;
+	return n;
+}
+
+static const struct rt *missing_type(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id)
+{
+	for (size_t i = 0; i < rg->rs_count; i++) {
+		const struct strlist *nodes = &rg->rs[i]->rt->installed_nodes;
+
+		if (nodes->n && !strlist_has(nodes, rgm_node_name(rgm, id)) && !strlist_has(nodes, rgm_node_name(rgm, rgm_machine_of(rgm, id))))
+			return rg->rs[i]->rt;
+	}
+	return NULL;
+}
+
+/* Other groups can be online with disabled resources.  The users of a device group would then run without their disks. */
+static bool has_disabled_disks(const struct rgm_rg *rg, uint32_t id) { return rg_is_device_group(rg) && !rs_enabled(rg->rs[0], id); }
+
+/* True: the node cannot run the group, and `why` says the reason. */
+static bool is_unable(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why)
+{
+	const struct rt *missing = missing_type(rgm, rg, id);
+
+	if (rgm->node[id].state != NODE_UP)
+		set_reason(why, "node is %s", rgm->node[id].state == NODE_JOINING ? "joining" : rgm->node[id].state == NODE_LOST ? "lost" : "down");
+	else if (rgm->node[id].stopped)
+		set_reason(why, "the container has stopped");
+	else if (rgm->node[id].draining)
+		set_reason(why, "node is leaving the cluster");
+	else if (rg->all.on[id].state == RG_ERROR_STOP_FAILED)
+		set_reason(why, "the group failed to stop there (ERROR_STOP_FAILED)");
+	else if (has_disabled_disks(rg, id))
+		set_reason(why, "the device group is disabled");
+	else if (missing)
+		set_reason(why, "resource type %s is not installed there", missing->name);
+	else
+		return false;
+	return true;
+}
+
+/* The time until which the node is kept free of groups.  0: it is not kept free; INT64_MAX: it is on standby, which only an administrator ends. */
+static int64_t kept_free(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, bool *ret_strictly)
+{
+	const struct rg_node *on = &rg->all.on[id];
+	bool held = on->held_until > rgm->now_ms;
+
+	*ret_strictly = rgm->node[id].standby == STANDBY_STRICT || (held && on->held_strictly);
+	return rgm->node[id].standby ? INT64_MAX : held ? on->held_until : 0;
+}
+
+/* If no other node can run the group, it may start on a node that is kept free.  If there are several such nodes, it starts on the one that is kept
+ * free for the shortest time. */
+static bool may_come_all_the_same(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, int64_t until)
+{
+	char why[WHY_NOT_SIZE];
+
+	for (size_t i = 0; i < rg->node_count; i++) {
+		uint32_t other = rg->nodelist[i];
+		bool strictly;
+
+		if (other != id && kept_free(rgm, rg, other, &strictly) < until && !strictly && !is_unable(rgm, rg, other, why) &&
+		    rg_recent_failures(rgm, rg, other) < FAILURES_PER_NODE)
+			return false;
+	}
+	return true;
+}
+
+/* True: the group may not run there, and `why` says the reason. */
+static bool is_unfit(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why)
+{
+	int64_t until;
+	bool strictly;
+
+	if (is_unable(rgm, rg, id, why))
+		return true;
+	until = kept_free(rgm, rg, id, &strictly);
+	if (!until || (!strictly && may_come_all_the_same(rgm, rg, id, until)))
+		return false;
+	set_reason(why, rgm->node[id].standby ? "node is on standby" : "kept off the node for a while after an evacuation or displacement");
+	return true;
+}
+
+static bool is_excluded(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, unsigned depth, char *why)
+{
+	for (size_t i = 0; i < rg->link_count && depth; i++) {
+		const struct rg_link *link = &rg->links[i];
+		nodeset goal = link->target && IN(link->kind) & LINK_STRONG ? goal_at(rgm, link->target, depth - 1) : 0;
+		uint32_t there = link_node(link->target, id);
+
+		if (IN(link->kind) & (IN(LINK_POSITIVE) | IN(LINK_DELEGATED)) && !nodeset_has(goal, there)) {
+			set_reason(why, "%s%s: %s must run on the same node", link_prefixes[link->kind], link->name, link->name);
+			return true;
+		}
+		if (link->kind == LINK_NEGATIVE && link->target && (nodeset_has(goal, there) || link->target->all.on[there].state != RG_OFFLINE)) {
+			set_reason(why, "--%s: %s must not run on the same node", link->name, link->name);
+			return true;
+		}
+	}
+	/* A group that must not run beside this one, and failed to stop. */
+	for (size_t i = 0; i < rg->linked_by_count && !(RG_MASK_HERE & IN(rg->all.on[id].state)); i++) {
+		const struct rgm_rg *other = rg->linked_by[i];
+
+		if (rg_has_link(other, rg, IN(LINK_NEGATIVE)) && (rg_nodes_in(other, IN(RG_ERROR_STOP_FAILED)) & link_sources(rg, id))) {
+			set_reason(why, "%s (--%s) failed to stop there (ERROR_STOP_FAILED)", other->name, rg->name);
+			return true;
+		}
+	}
+	return false;
+}
+
+bool rg_excluded(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why)
+{
+	return is_excluded(rgm, rg, id, LINK_DEPTH, why);
+}
+
+static bool failed_too_often(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why)
+{
+	unsigned failures = rg_recent_failures(rgm, rg, id);
+
+	if (failures < FAILURES_PER_NODE)
+		return false;
+	set_reason(why, "%u failed starts within Pingpong_interval (%lld s)", failures, (long long)rg_prop_int(rg, "Pingpong_interval"));
+	return true;
+}
+
+bool rg_why_not(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why)
+{
+	if (is_unfit(rgm, rg, id, why) || rg_excluded(rgm, rg, id, why) || load_exceeds(rgm, rg, id, true, why))
+		return true;
+	if (rg_unprepared(rg, id)) {
+		set_reason(why, "Init or Boot methods of the group are still running there");
+		return true;
+	}
+	return failed_too_often(rgm, rg, id, why);
+}
+
+static bool cannot_take_over(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, unsigned depth, char *why)
+{
+	struct room room;
+	bool strictly;
+
+	/* by_network() still tries such a node last, but no client would reach the group there. */
+	if (rgm->node[id].state == NODE_UP && rgm->node[id].cut_off && rg_needs_network(rg)) {
+		set_reason(why, "it has no public network");
+		return true;
+	}
+	(void)kept_free(rgm, rg, id, &strictly);
+	if ((strictly ? is_unfit(rgm, rg, id, why) : is_unable(rgm, rg, id, why)) || failed_too_often(rgm, rg, id, why))
+		return true;
+	for (size_t i = 0; i < rg->link_count && depth; i++) {
+		const struct rg_link *link = &rg->links[i];
+		uint32_t there = link_node(link->target, id);
+		bool is_there = link->target && (RG_MASK_HERE & IN(link->target->all.on[there].state));
+
+		if (link->kind == LINK_NEGATIVE && is_there) {
+			set_reason(why, "%s runs there, and the two must not share a node", link->name);
+			return true;
+		}
+		if (IN(link->kind) & (IN(LINK_POSITIVE) | IN(LINK_DELEGATED)) && !is_there &&
+		    (!link->target || !nodeset_has(rg_nodelist(link->target), there) || cannot_take_over(rgm, link->target, there, depth - 1, why))) {
+			set_reason(why, "it needs %s, which cannot run there", link->name);
+			return true;
+		}
+	}
+	return load_exceeds(rgm, rg, id, true, why) && !load_make_room(rgm, rg, id, &room);
+}
+
+bool rg_cannot_take_over(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why)
+{
+	return cannot_take_over(rgm, rg, id, LINK_DEPTH, why);
+}
+
+bool rg_only_lacks_room(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id)
+{
+	char why[WHY_NOT_SIZE];
+
+	return !is_unfit(rgm, rg, id, why) && !rg_excluded(rgm, rg, id, why) && !rg_unprepared(rg, id) &&
+	       rg_recent_failures(rgm, rg, id) < FAILURES_PER_NODE && load_exceeds(rgm, rg, id, true, why);
+}
+
+bool rg_has_chance(const struct rgm *rgm, const struct rgm_rg *rg, nodeset nodes)
+{
+	FOR_EACH_NODE(id, nodes & rg_nodelist(rg) & rgm_running_nodes(rgm) & ~(rgm->containers & rgm_draining_nodes(rgm)))
+		if (rg_recent_failures(rgm, rg, id) < FAILURES_PER_NODE)
+			return true;
+	return false;
+}
+
+int rg_possible_users(const struct rgm *rgm, const struct rgm_rg *disks, uint32_t id)
+{
+	int n = 0;
+
+	for (size_t i = 0; i < disks->linked_by_count; i++) {
+		const struct rgm_rg *user = disks->linked_by[i];
+
+		n += rg_has_link(user, disks, IN(LINK_DELEGATED)) && user->managed && !user->all.admin_offline &&
+		     rg_has_chance(rgm, user, link_sources(disks, id));
+	}
+	return n;
+}
+
+/* How well the node meets the weak affinities, by where their targets are now. */
+static int liking(const struct rgm_rg *rg, uint32_t id)
+{
+	int n = 0;
+
+	for (size_t i = 0; i < rg->link_count; i++) {
+		const struct rg_link *link = &rg->links[i];
+
+		if (link->target && (RG_MASK_HERE & IN(link->target->all.on[link_node(link->target, id)].state)))
+			n += link->kind == LINK_WEAK_POSITIVE ? 1 : link->kind == LINK_WEAK_NEGATIVE ? -1 : 0;
+	}
+	return n;
+}
+
+/* With Pingpong_interval 0 failed starts do not count, but the node where the last start failed is tried last. */
+static bool failed_last(const struct rgm_rg *rg, uint32_t id)
+{
+	int64_t at = rg->all.on[id].failures[0];
+
+	if (rg_prop_int(rg, "Pingpong_interval") || !at)
+		return false;
+	for (size_t i = 0; i < rg->node_count; i++)
+		if (rg->all.on[rg->nodelist[i]].failures[0] > at)
+			return false;
+	return true;
+}
+
+/* Each returns a positive number if node a is better than node b.  The first that is not 0 decides; else the order of the Nodelist does. */
+static int by_place(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, nodeset here)
+{
+	(void)rgm;
+	(void)rg;
+	return (int)nodeset_has(here, a) - (int)nodeset_has(here, b);
+}
+
+/* A group with an address that runs on a node without public network is moved by the monitor of the address, not by this. */
+static int by_network(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, nodeset here)
+{
+	(void)here;
+	return rg_needs_network(rg) ? (int)rgm->node[b].cut_off - (int)rgm->node[a].cut_off : 0;
+}
+
+static int by_failures(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, nodeset here)
+{
+	(void)here;
+	return (int)rg_recent_failures(rgm, rg, b) - (int)rg_recent_failures(rgm, rg, a);
+}
+
+static int by_last_failure(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, nodeset here)
+{
+	(void)rgm;
+	(void)here;
+	return (int)failed_last(rg, b) - (int)failed_last(rg, a);
+}
+
+static int by_liking(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, nodeset here)
+{
+	(void)rgm;
+	(void)here;
+	return liking(rg, a) - liking(rg, b);
+}
+
+static int by_soft_limits(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, nodeset here)
+{
+	(void)here;
+	return rg->factor_count ? (int)load_soft_exceeded(rgm, rg, b) - (int)load_soft_exceeded(rgm, rg, a) : 0;
+}
+
+static int by_users(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, nodeset here)
+{
+	(void)here;
+	return rg_is_device_group(rg) ? rg_possible_users(rgm, rg, a) - rg_possible_users(rgm, rg, b) : 0;
+}
+
+/* The position of the node in the Nodelist of a group that uses the disks; the length of that list if it is not there. */
+static int user_rank(const struct rgm_rg *user, const struct rgm_rg *disks, uint32_t id)
+{
+	size_t i = 0;
+
+	while (i < user->node_count && link_node(disks, user->nodelist[i]) != id)
+		i++;
+	return (int)i;
+}
+
+/* A device group without a preference of its own goes where its users would start. */
+static int by_user_order(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, nodeset here)
+{
+	const char *preferenced = rg_is_device_group(rg) ? rs_prop(rg->rs[0], "Preferenced") : NULL;
+	int n = 0;
+
+	(void)rgm;
+	(void)here;
+	for (size_t i = 0; i < rg->linked_by_count && preferenced && strieq(preferenced, "FALSE"); i++)
+		if (rg_has_link(rg->linked_by[i], rg, IN(LINK_DELEGATED)))
+			n += user_rank(rg->linked_by[i], rg, b) - user_rank(rg->linked_by[i], rg, a);
+	return n;
+}
+
+static const struct {
+	int (*compare)(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, nodeset here);
+	const char *text;
+} criteria[] = {
+	{ by_place,        "the group already runs there" },
+	{ by_network,      "the other node has no public network" },
+	{ by_failures,     "fewer failed starts there within Pingpong_interval" },
+	{ by_last_failure, "the last failed start was on the other node" },
+	{ by_liking,       "it fits the weak affinities of the group better" },
+	{ by_soft_limits,  "fewer soft load limits are exceeded there" },
+	{ by_users,        "more of the resource groups that use the disks can run there" },
+	{ by_user_order,   "the resource groups that use the disks prefer it" },
+};
+
+static int compare_nodes(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, nodeset here, const char **ret_text)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(criteria); i++) {
+		int r = criteria[i].compare(rgm, rg, a, b, here);
+
+		*ret_text = criteria[i].text;
+		if (r)
+			return r;
+	}
+	*ret_text = "it comes earlier in the Nodelist";
+	return 0;
+}
+
+const char *rg_preferred_because(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t node, uint32_t other)
+{
+	const char *text;
+
+	(void)compare_nodes(rgm, rg, node, other, rg_nodes_in(rg, RG_MASK_HERE), &text);
+	return text;
+}
+
+static uint32_t best_node(const struct rgm *rgm, const struct rgm_rg *rg, nodeset taken, nodeset here, unsigned depth)
+{
+	char why[WHY_NOT_SIZE];
+	const char *because;
+	uint32_t best = 0;
+
+	for (size_t i = 0; i < rg->node_count; i++) {
+		uint32_t id = rg->nodelist[i];
+
+		if (nodeset_has(taken, id) || is_unfit(rgm, rg, id, why) || is_excluded(rgm, rg, id, depth, why) ||
+		    (!nodeset_has(here, id) && (rg_unprepared(rg, id) || rg_recent_failures(rgm, rg, id) >= FAILURES_PER_NODE ||
+						load_exceeds(rgm, rg, id, true, why))))
+			continue;
+		if (!best || compare_nodes(rgm, rg, id, best, here, &because) > 0)
+			best = id;
+	}
+	return best;
+}
+
+/* On how many nodes should the group run?  If an administrator started it on more nodes, it stays there.  If on fewer nodes, the number stays until a
+ * node joins or leaves. */
+static int64_t wanted_number(const struct rgm_rg *rg, nodeset here)
+{
+	int64_t desired = rg_prop_int(rg, "Desired_primaries"), now = nodeset_count(here);
+
+	if (!rg_is_scalable(rg) || !desired)
+		return desired;
+	if (rg->all.fewer && now)
+		return MIN(now, desired);
+	desired = MAX(now, desired);
+	return MIN(desired, rg_prop_int(rg, "Maximum_primaries"));
+}
+
+static nodeset best_nodes(const struct rgm *rgm, const struct rgm_rg *rg, nodeset here, unsigned depth)
+{
+	int64_t desired = wanted_number(rg, here);
+	nodeset want = 0;
+
+	for (uint32_t id; desired > 0 && (id = best_node(rgm, rg, want, here, depth)); desired--)
+		want |= node_bit(id);
+	return want;
+}
+
+nodeset rg_ideal(const struct rgm *rgm, const struct rgm_rg *rg)
+{
+	return best_nodes(rgm, rg, 0, LINK_DEPTH);
+}
+
+/* The nodes that the group was switched to, without those that a strong affinity or a load limit forbids.  None: the choice is automatic. */
+static nodeset switched_nodes(const struct rgm *rgm, const struct rgm_rg *rg, unsigned depth)
+{
+	nodeset nodes = rg->all.intent_nodes & rgm_up_nodes(rgm) & ~rgm_draining_nodes(rgm), left = nodes;
+	char why[WHY_NOT_SIZE];
+
+	for (uint32_t id = nodeset_next(nodes, 0); id; id = nodeset_next(nodes, id))
+		if (is_excluded(rgm, rg, id, depth, why) || has_disabled_disks(rg, id) ||
+		    (rg->all.on[id].state == RG_OFFLINE && load_exceeds(rgm, rg, id, true, why)))
+			left &= ~node_bit(id);
+	return left;
+}
+
+/* A suspended or quiesced group does not move to other nodes.  It only leaves a node where it may not run. */
+static nodeset still_nodes(const struct rgm *rgm, const struct rgm_rg *rg, nodeset here, unsigned depth)
+{
+	char why[WHY_NOT_SIZE];
+
+	for (uint32_t id = nodeset_next(here, 0); id; id = nodeset_next(here, id))
+		if (is_unfit(rgm, rg, id, why) || is_excluded(rgm, rg, id, depth, why))
+			here &= ~node_bit(id);
+	return here;
+}
+
+bool rg_must_leave(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why)
+{
+	return is_unfit(rgm, rg, id, why) || rg_excluded(rgm, rg, id, why);
+}
+
+static nodeset want_at(const struct rgm *rgm, const struct rgm_rg *rg, unsigned depth)
+{
+	nodeset nodes = rg->all.intent == INTENT_SWITCH ? switched_nodes(rgm, rg, depth) : 0;
+
+	if (nodes)
+		return nodes;
+	if (rg->all.admin_offline)
+		return 0;
+	return rg_recovers(rg) ? best_nodes(rgm, rg, rg_nodes_in(rg, RG_MASK_HERE), depth)
+			       : still_nodes(rgm, rg, rg_nodes_in(rg, RG_MASK_HERE), depth);
+}
+
+nodeset rg_want(const struct rgm *rgm, const struct rgm_rg *rg)
+{
+	return want_at(rgm, rg, LINK_DEPTH);
+}
+
+static nodeset goal_at(const struct rgm *rgm, const struct rgm_rg *rg, unsigned depth)
+{
+	if (!rg->managed)
+		return 0;
+	if (rg_nodes_in(rg, IN(RG_ERROR_STOP_FAILED)) || rg_stuck_user(rg))
+		return rg_nodes_in(rg, RG_MASK_HERE);
+	return want_at(rgm, rg, depth) & ~rg->all.restart;
+}
+
+nodeset rg_goal(const struct rgm *rgm, const struct rgm_rg *rg)
+{
+	return goal_at(rgm, rg, LINK_DEPTH);
+}
+
+/* True: the group may not move to this node, and `why` says the reason.  refused: NULL, except for a giveover.  Then it has the nodes whose
+ * Monitor_check has refused, and nodes that the group gave over from within Pingpong_interval are ruled out, too. */
+static bool why_not_go(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, const nodeset *refused, char *why)
+{
+	long long interval_s = rg_prop_int(rg, "Pingpong_interval"), ago_ms = rgm->now_ms - rg->all.on[id].gave_over;
+
+	if (rg_why_not(rgm, rg, id, why))
+		return true;
+	if (!refused)
+		return false;
+	if (nodeset_has(*refused, id)) {
+		set_reason(why, "Monitor_check refused the node");
+		return true;
+	}
+	if (!rg->all.on[id].gave_over || ago_ms >= interval_s * 1000)
+		return false;
+	set_reason(why, "a giveover moved the group off the node %lld s ago, within Pingpong_interval (%lld s)", ago_ms / 1000, interval_s);
+	return true;
+}
+
+uint32_t rg_giveover_target(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t from, nodeset refused)
+{
+	char why[WHY_NOT_SIZE];
+
+	for (size_t i = 0; i < rg->node_count; i++) {
+		uint32_t id = rg->nodelist[i];
+
+		if (id != from && rg->all.on[id].state == RG_OFFLINE && !why_not_go(rgm, rg, id, &refused, why))
+			return id;
+	}
+	return 0;
+}
+
+void rg_tell_others(const struct rgm *rgm, const struct rgm_rg *rg, nodeset chosen, const nodeset *refused, struct buf *text)
+{
+	nodeset told = chosen;
+	char why[WHY_NOT_SIZE], other[WHY_NOT_SIZE];
+
+	for (size_t i = 0; i < rg->node_count; i++) {
+		if (nodeset_has(told, rg->nodelist[i]) || !why_not_go(rgm, rg, rg->nodelist[i], refused, why))
+			continue;
+		buf_printf(text, "%snot on %s", text->len ? "; " : "", rgm_node_name(rgm, rg->nodelist[i]));
+		for (size_t k = i + 1; k < rg->node_count; k++)
+			if (!nodeset_has(told, rg->nodelist[k]) && why_not_go(rgm, rg, rg->nodelist[k], refused, other) &&
+			    streq(why, other)) {
+				buf_printf(text, ", %s", rgm_node_name(rgm, rg->nodelist[k]));
+				told |= node_bit(rg->nodelist[k]);
+			}
+		buf_printf(text, ": %s", why);
+	}
+}

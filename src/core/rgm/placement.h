@@ -1,0 +1,23 @@
+/* Which nodes can run a group, which of them should, and why not the others.  Private to the resource group manager and src/core/ops. */
+#pragma once
+#include "core/rgm/model.h"
+
+#define WHY_NOT_SIZE 160
+/* True: the group could not start there even if the nodes that run it failed.  Groups that it must run with would move, too. */
+bool rg_cannot_take_over(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why);
+bool rg_why_not(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why);       /* true: the group may not run there */
+bool rg_excluded(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why);      /* true: a strong affinity forbids it */
+bool rg_must_leave(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why);    /* the group is there, and may not stay */
+/* Why `node` is preferred to `other`, if both can run the group; borrowed. */
+const char *rg_preferred_because(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t node, uint32_t other);
+unsigned rg_recent_failures(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id);
+nodeset rg_ideal(const struct rgm *rgm, const struct rgm_rg *rg);       /* the best nodes if the group were offline */
+nodeset rg_want(const struct rgm *rgm, const struct rgm_rg *rg);
+nodeset rg_goal(const struct rgm *rgm, const struct rgm_rg *rg);        /* rg_want() without nodes where it restarts */
+/* Appends why the group does not go to the nodes that were not chosen: "not on node1, node3: node is down; not on node4: ...".
+ * refused: NULL, except for a giveover; then the nodes whose Monitor_check has refused. */
+void rg_tell_others(const struct rgm *rgm, const struct rgm_rg *rg, nodeset chosen, const nodeset *refused, struct buf *text);
+/* Is one of these nodes left for the group?  A node is not if starts have failed there, or if it is a container that does not run. */
+bool rg_has_chance(const struct rgm *rgm, const struct rgm_rg *rg, nodeset nodes);
+/* The number of groups that use the device group, should be online, and have a chance on this node. */
+int rg_possible_users(const struct rgm *rgm, const struct rgm_rg *disks, uint32_t id);

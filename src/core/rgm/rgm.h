@@ -1,0 +1,123 @@
+/* Resource group manager: what runs where, and what happens next.  Pure.  Three parts over one model (src/core/rgm/README.md):
+ *   apply   every member, on every rgm.* message: state x event -> state          (apply.c)
+ *   decide  the president: state -> decisions, as messages                        (decide.c, ops.c)
+ *   local   each node: carries out the decisions for it, method by method         (method_exec.c) */
+#pragma once
+#include <jansson.h>
+
+#include "base/core.h"
+#include "base/err.h"
+#include "core/cmm/cmm.h"
+#include "core/rgm/rt.h"
+
+enum rs_state { RS_OFFLINE, RS_ONLINE, RS_START_FAILED, RS_STOP_FAILED, RS_MONITOR_FAILED, RS_ONLINE_NOT_MONITORED,
+		RS_STARTING, RS_STOPPING, RS_STATE_COUNT };
+enum rg_state { RG_OFFLINE, RG_UNMANAGED, RG_ONLINE, RG_PENDING_ONLINE, RG_PENDING_OFFLINE, RG_ERROR_STOP_FAILED,
+		RG_ONLINE_FAULTED, RG_PENDING_ONLINE_BLOCKED, RG_STATE_COUNT };
+enum rs_status { STATUS_OFFLINE, STATUS_OK, STATUS_FAULTED, STATUS_DEGRADED, STATUS_UNKNOWN, STATUS_COUNT };
+enum node_state { NODE_DOWN, NODE_LOST, NODE_JOINING, NODE_UP, NODE_STATE_COUNT };
+extern const char *const rs_state_names[RS_STATE_COUNT], *const rg_state_names[RG_STATE_COUNT];
+extern const char *const rs_status_names[STATUS_COUNT], *const node_state_names[NODE_STATE_COUNT];
+
+struct rgm;
+extern const struct core_ops rgm_core;          /* for the engine, which calls the functions below through it */
+
+struct rgm *rgm_new(uint32_t self);
+struct rgm *rgm_free(struct rgm *rgm);
+void rgm_reset(struct rgm *rgm);                /* removes all state; the pointer stays valid */
+
+/* ---- configuration: from CCR tables ---- */
+/* Loads a table: infrastructure, rgm_rt_* or rgm_rg_*.  Other tables are ignored.  data NULL: the table was removed.  -EINVAL: the table is invalid,
+ * and nothing was changed. */
+int rgm_load_table(struct rgm *rgm, const char *table, uint64_t gen, const json_t *data, struct core_update *u,
+		   struct err *err);
+const char *rgm_node_name(const struct rgm *rgm, uint32_t id);          /* "?" when unknown */
+uint32_t rgm_node_id(const struct rgm *rgm, const char *name_or_id);    /* 0: unknown */
+
+nodeset rgm_serving(const struct rgm *rgm);      /* machines where some group is not offline, also in a container */
+
+/* ---- containers: nodes with names like "node1:web" ---- */
+uint32_t rgm_machine_of(const struct rgm *rgm, uint32_t id);            /* for a machine: itself */
+const char *rgm_container_name(const struct rgm *rgm, uint32_t id);     /* "web"; NULL for a machine */
+nodeset rgm_with_containers(const struct rgm *rgm, nodeset nodes);      /* adds the containers of these machines */
+/* The rgm that answers an agent on this machine: `rgm` itself, or that of a container.  Borrowed until the next event.  zone: the container that the
+ * agent runs in or names.  If that is NULL, "" or "global", the agent of a `resource` with Global_zone acts for the container that has its group.
+ * Returns NULL if no container of this name runs. */
+const struct rgm *rgm_for_caller(const struct rgm *rgm, const char *zone, const char *resource /* may be NULL */);
+uint32_t rgm_self(const struct rgm *rgm);
+
+/* The repository, from which listings read the tables.  Borrowed. */
+struct ccr;
+void rgm_set_ccr(struct rgm *rgm, const struct ccr *ccr);
+/* Sets the cluster's clock for the next event: for time stamps in reports and decisions, and Pingpong_interval. */
+void rgm_set_time(struct rgm *rgm, int64_t cluster_ms);
+/* Would the other nodes keep their quorum if this node panicked?  Default: yes. */
+void rgm_set_spare(struct rgm *rgm, bool spare);
+
+/* See struct cmm_membership.  Groups with data do not start while such a node may hold them. */
+void rgm_set_parked(struct rgm *rgm, nodeset parked, nodeset exposed);
+/* The machines whose fencing would let a group start sooner, if they are absent. */
+nodeset rgm_awaited(const struct rgm *rgm);
+/* What this node runs, or has begun to start. */
+enum lease_load rgm_lease_load(const struct rgm *rgm);
+
+/* ---- the replicated state: the same on every member ---- */
+json_t *rgm_snapshot(const struct rgm *rgm);
+int  rgm_restore(struct rgm *rgm, const json_t *snapshot, struct err *err);        /* -EBADMSG: the snapshot is invalid */
+nodeset rgm_cut_off(const struct rgm *rgm);             /* nodes without public network, while others have one */
+uint64_t rgm_digest(const struct rgm *rgm);
+/* Asserts what must be true after every event; check.c.  all: also the slow checks. */
+void rgm_check(const struct rgm *rgm, bool all);
+
+/* ---- president ---- */
+/* Call after each event.  When is_president becomes false, the node forgets what only the president needs. */
+void rgm_preside(struct rgm *rgm, bool is_president, struct core_update *u);
+
+/* ---- this node ---- */
+/* A method run ended: {"exit":int,"timed_out":bool,"output":str,"ms":real}. */
+void rgm_ran(struct rgm *rgm, uint64_t run, const json_t *result, struct core_update *u);
+
+/* The services whose packets the cluster distributes, one object each; caller decrefs.  Except for "here", the same on all members.
+ *   {"name":"web","here":true,"addresses":["host name www is 10.0.0.5"],"ports":"80/tcp,443/tcp","policy":"LB_STICKY","weights":{"1":1,"2":3},
+ *    "members":mask,"affinity_timeout":0,"conn_threshold":0,"weak":false,"udp":false,"generic":false,"round_robin":false}
+ * here: this node runs the service, or starts or stops it.  weights: of the nodes that take new clients.  members: all nodes that
+ * may have old ones, also after the service has stopped there.  The others are the properties of the resource. */
+json_t *rgm_scalable(const struct rgm *rgm);
+/* The cluster file systems, the same on all members; caller decrefs.
+ *   {"name":"web-fs","path":"/global/web","device":"/dev/did/dsk/d4","fstype":"ext4","options":"","node":2,"found":"epoch 7, port 33817"}
+ * node, found: the node of the last server, and what that has told; 0 and "" before the first one. */
+json_t *rgm_filesystems(const struct rgm *rgm, json_t *mount_points);   /* mount_points: NULL, or an array for the paths, also of disabled ones */
+/* The members, and lost nodes that are not known to be dead. */
+nodeset rgm_not_dead(const struct rgm *rgm);
+
+/* ---- for listings: everything as JSON (docs/api/org.parhelion.Cluster.varlink) ---- */
+json_t *rgm_status(const struct rgm *rgm);
+/* Device groups are resource groups, too, but not listed as such: the head of the status has them as "device_groups".
+ *
+ * The same in parts, so that the daemon does not block for long: all but "groups", the names of the groups, and one group.  NULL: there is
+ * no group of that name. */
+json_t *rgm_status_head(const struct rgm *rgm);
+json_t *rgm_config_head(const struct rgm *rgm);
+void rgm_group_names(const struct rgm *rgm, struct strlist *names);      /* without device groups */
+json_t *rgm_group_status(const struct rgm *rgm, const char *name);
+json_t *rgm_group_config(const struct rgm *rgm, const char *name);
+/* To find changes without making listings.  A fingerprint is a hash that changes when the listing does.
+ * rgm_changes(): a number that rises when a listing may have changed.
+ * rgm_changed_groups(): calls fn for each group or device group whose status may have changed since that number was `since`.  True: those were
+ * all that exist. */
+uint64_t rgm_changes(const struct rgm *rgm);
+bool rgm_changed_groups(const struct rgm *rgm, uint64_t since, void (*fn)(void *ctx, const char *name, uint64_t fingerprint), void *ctx);
+uint64_t rgm_nodes_fingerprint(const struct rgm *rgm);  /* of the states of machines and containers */
+bool rgm_is_device_group(const struct rgm *rgm, const char *name);
+/* One object, with all data that libscha needs.  NULL: it does not exist.  group: NULL, or the group that must contain the resource. */
+json_t *rgm_resource_json(const struct rgm *rgm, const char *name, const char *group, int64_t now_ms);
+json_t *rgm_group_json(const struct rgm *rgm, const char *name);
+json_t *rgm_group_params(void);         /* declarations of the properties of a group that an administrator can set */
+json_t *rgm_type_json(const struct rgm *rgm, const char *name);
+json_t *rgm_type_params(const struct rgm *rgm, const char *name);       /* "params" of rgm_rt_json(); the type must exist */
+json_t *rgm_cluster_json(const struct rgm *rgm);
+/* Why a group is where it is, why not elsewhere, what it waits for, and the cure (explain.c); NULL: there is no such group. */
+json_t *rgm_explain(const struct rgm *rgm, const char *name);
+/* A type without a cluster: as rgm_type_json(), and "params", each as in rgm_resource_json() with its default as value and
+ * "has_default", and "group", the default of each group property. */
+json_t *rgm_rt_json(const struct rt *rt, const char *path);

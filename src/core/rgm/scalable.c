@@ -1,0 +1,211 @@
+/* The services whose packets the cluster distributes: resources with Scalable=TRUE, and the shared addresses that they use. */
+#include <errno.h>
+
+#include "core/rgm/model.h"
+
+#define RS_MASK_SERVING (IN(RS_ONLINE) | IN(RS_ONLINE_NOT_MONITORED) | IN(RS_MONITOR_FAILED))
+
+static bool is_true(const struct rgm_rs *rs, const char *property)
+{
+	const char *value = rs_prop(rs, property);
+
+	return value && strieq(value, "TRUE");
+}
+
+/* The weight of a node in Load_balancing_weights, "3@node1,0@2".  A node that is not in the list has the weight 1. */
+static json_int_t weight_on(const struct rgm_rs *rs, uint32_t node)
+{
+	const char *text = rs_prop(rs, "Load_balancing_weights");
+	_cleanup_(strlist_done) struct strlist list = { 0 };
+
+	strlist_split(&list, text ? text : "", ",");
+	for (size_t i = 0; i < list.n; i++) {
+		const char *at = strchr(list.v[i], '@');
+
+		if (at && rgm_node_id(rs->rg->rgm, at + 1) == node)
+			return strtoll(list.v[i], NULL, 10);
+	}
+	return 1;
+}
+
+static nodeset nodes_in(const struct rgm_rs *rs, unsigned states)
+{
+	nodeset nodes = 0;
+
+	FOR_EACH_NODE(id, rgm_up_nodes(rs->rg->rgm))
+		if (IN(rs->all.on[id].state) & states)
+			nodes |= node_bit(id);
+	return nodes;
+}
+
+/* ---- checks of a change: docs/networks.md, "Services on several nodes" ---- */
+
+static bool uses_address(const struct rgm_rs *rs, const char *name /* NULL: any */)
+{
+	json_t *names = rgm_network_resources(rs->rg->rgm, rs), *v;
+	bool uses = false;
+	size_t i;
+
+	json_array_foreach(names, i, v) {
+		const struct rgm_rs *address = rs_find(rs->rg->rgm, json_string_value(v));
+
+		uses |= address && address->rt->is_shared_address && (!name || streq(address->name, name));
+	}
+	json_decref(names);
+	return uses;
+}
+
+static int check_weights(const struct rgm_rs *rs, struct err *err)
+{
+	const char *text = rs_prop(rs, "Load_balancing_weights");
+	_cleanup_(strlist_done) struct strlist list = { 0 };
+
+	strlist_split(&list, text ? text : "", ",");
+	for (size_t i = 0; i < list.n; i++) {
+		const char *at = strchr(list.v[i], '@');
+
+		if (at && !nodeset_has(rg_nodelist(rs->rg), rgm_node_id(rs->rg->rgm, at + 1)))
+			return err_set(err, -EINVAL, "resource %s: Load_balancing_weights: node %s is not in the Nodelist of resource group %s",
+				       rs->name, at + 1, rs->rg->name);
+	}
+	return 0;
+}
+
+/* "80/tcp" and "80/tcp6" are the same port. */
+static bool is_same_port(const char *a, const char *b)
+{
+	size_t n = strcspn(a, "/") + strlen("/tcp");
+
+	return strncasecmp(a, b, n) == 0 && streq(a + n + (a[n] == '6'), b + n + (b[n] == '6'));
+}
+
+/* The first port that both resources want; NULL: none. */
+static const char *common_port(const struct strlist *ports, const struct rgm_rs *other)
+{
+	const char *text = rs_prop(other, "Port_list");
+	_cleanup_(strlist_done) struct strlist others = { 0 };
+
+	strlist_split(&others, text ? text : "", ",");
+	for (size_t i = 0; i < ports->n; i++)
+		for (size_t k = 0; k < others.n; k++)
+			if (is_same_port(ports->v[i], others.v[k]))
+				return ports->v[i];
+	return NULL;
+}
+
+/* Does the resource also get the packets for ports that are in no Port_list? */
+static bool takes_all_ports(const struct rgm_rs *rs)
+{
+	const char *policy = rs_prop(rs, "Load_balancing_policy");
+
+	return (policy && strieq(policy, "LB_STICKY_WILD")) || is_true(rs, "Generic_affinity");
+}
+
+static int check_rivals(const struct rgm_rs *rs, const struct rgm_rg *rg, const struct strlist *ports, struct err *err)
+{
+	json_t *names = rgm_network_resources(rs->rg->rgm, rs), *v;
+	int r = 0;
+	size_t a;
+
+	json_array_foreach(names, a, v)
+		for (size_t i = 0; i < rg->rs_count && r == 0; i++) {
+			const struct rgm_rs *other = rg->rs[i];
+			const char *port = streq(other->name, rs->name) || !is_true(other, "Scalable") || !uses_address(other, json_string_value(v))
+						   ? NULL : common_port(ports, other);
+
+			if (port)
+				r = err_set(err, -EINVAL, "resource %s: port %s of the shared address %s belongs to resource %s already",
+					    rs->name, port, json_string_value(v), other->name);
+			else if (!streq(other->name, rs->name) && is_true(other, "Scalable") && takes_all_ports(rs) && takes_all_ports(other) &&
+				 uses_address(other, json_string_value(v)))
+				r = err_set(err, -EINVAL, "resource %s: all other ports of the shared address %s belong to resource %s already "
+					    "(LB_STICKY_WILD or Generic_affinity); give it an address of its own", rs->name, json_string_value(v),
+					    other->name);
+		}
+	json_decref(names);
+	return r;
+}
+
+int scalable_check(const struct rgm_rs *rs, struct err *err)
+{
+	const struct rgm *rgm = rs->rg->rgm;
+	const char *text = rs_prop(rs, "Port_list");
+	_cleanup_(strlist_done) struct strlist ports = { 0 };
+	int r;
+
+	if (!is_true(rs, "Scalable"))
+		return 0;
+	if (!uses_address(rs, NULL))
+		return err_set(err, -EINVAL, "resource %s: Scalable is TRUE, so Network_resources_used must name a shared address; without one, "
+			       "set Scalable to FALSE: the resource still runs on several nodes", rs->name);
+	strlist_split(&ports, text ? text : "", ",");
+	if (!ports.n)
+		return err_set(err, -EINVAL, "resource %s: Scalable is TRUE, so Port_list must name its ports, such as 80/tcp", rs->name);
+	r = check_weights(rs, err);
+	if (r == 0)
+		r = check_rivals(rs, rs->rg, &ports, err);
+	for (size_t g = 0; g < rgm->rg_count && r == 0; g++)
+		if (!streq(rgm->rgs[g]->name, rs->rg->name))
+			r = check_rivals(rs, rgm->rgs[g], &ports, err);
+	return r;
+}
+
+/* ---- the services as they are now ---- */
+
+/* What the agent of each shared address has looked up, such as "host name www is 10.0.0.5". */
+static json_t *addresses(const struct rgm *rgm, const struct rgm_rs *rs)
+{
+	json_t *names = rgm_network_resources(rgm, rs), *list = json_array(), *name;
+	size_t i;
+
+	json_array_foreach(names, i, name) {
+		const struct rgm_rs *address = rs_find(rgm, json_string_value(name));
+
+		if (address && address->rt->is_shared_address && address->all.found)
+			ju_push(list, ju_string(address->all.found));
+	}
+	json_decref(names);
+	return list;
+}
+
+static json_t *service(const struct rgm *rgm, const struct rgm_rs *rs)
+{
+	/* A node without public network cannot answer the clients.  Its connections may go on when the network is back. */
+	nodeset serving = nodes_in(rs, RS_MASK_SERVING), open = serving & ~rgm_cut_off(rgm);
+	const char *ports = rs_prop(rs, "Port_list"), *policy = rs_prop(rs, "Load_balancing_policy"), *timeout = rs_prop(rs, "Affinity_timeout"),
+		   *threshold = rs_prop(rs, "Conn_threshold");
+	json_t *weights = json_object();
+
+	FOR_EACH_NODE(id, open) {
+		char key[12];
+
+		(void)snprintf(key, sizeof key, "%u", id);
+		ju_set_int(weights, key, weight_on(rs, id));
+	}
+	return ju_pack("{ss,sb,so,ss,ss,so,sI,sI,sI,sb,sb,sb,sb}", "name", rs->name, "here", rs->rg->here.directive != DIRECTIVE_NONE,
+		       "addresses", addresses(rgm, rs), "ports", ports ? ports : "", "policy", policy ? policy : "", "weights", weights,
+		       "members", (json_int_t)(rg_nodelist(rs->rg) & rgm_up_nodes(rgm)),
+		       "affinity_timeout", (json_int_t)(timeout ? strtoll(timeout, NULL, 10) : 0),
+		       "conn_threshold", (json_int_t)(threshold ? strtoll(threshold, NULL, 10) : 0),
+		       "weak", is_true(rs, "Weak_affinity"), "udp", is_true(rs, "UDP_affinity"), "generic", is_true(rs, "Generic_affinity"),
+		       "round_robin", is_true(rs, "Round_robin"));
+}
+
+bool rg_find_balanced(const struct rgm_rg *rg)
+{
+	for (size_t i = 0; i < rg->rs_count; i++)
+		if (is_true(rg->rs[i], "Scalable"))
+			return rg_is_scalable(rg);
+	return false;
+}
+
+json_t *rgm_scalable(const struct rgm *rgm)
+{
+	json_t *services = json_array();
+
+	for (size_t g = 0; g < rgm->rg_count; g++)
+		for (size_t i = 0; rgm->rgs[g]->balances && i < rgm->rgs[g]->rs_count; i++)
+			if (is_true(rgm->rgs[g]->rs[i], "Scalable"))
+				ju_push(services, service(rgm, rgm->rgs[g]->rs[i]));
+	return services;
+}

@@ -1,0 +1,144 @@
+/* The snapshot contains all replicated state that is not in the repository.  It is for joiners, for simulations, and to compare states. */
+#include "core/rgm/decide.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#define OPTIONAL .optional = true       /* members that are 0 or empty are left out */
+
+static const struct record_field node_fields[] = {
+	FIELD(struct rgm_node, state, OPTIONAL), FIELD(struct rgm_node, incarnation, OPTIONAL), FIELD(struct rgm_node, draining, OPTIONAL),
+	FIELD(struct rgm_node, end_why, OPTIONAL), FIELD(struct rgm_node, cut_off, OPTIONAL), FIELD(struct rgm_node, stopped, OPTIONAL), { 0 }
+};
+static const struct record_field rs_fields[] = {
+	FIELD(struct rs_replicated, found, OPTIONAL), FIELD(struct rs_replicated, found_on, OPTIONAL), { 0 }
+};
+static const struct record_field rs_node_fields[] = {
+	FIELD(struct rs_node, state, OPTIONAL), FIELD(struct rs_node, status, OPTIONAL), FIELD(struct rs_node, message, OPTIONAL),
+	TIMES_FIELD(struct rs_node, restarts, OPTIONAL), TIMES_FIELD(struct rs_node, rg_restarts, OPTIONAL), { 0 }
+};
+static const struct record_field rg_fields[] = {
+	FIELD(struct rg_replicated, ver), FIELD(struct rg_replicated, moved, OPTIONAL),
+	FIELD(struct rg_replicated, moved_ms, OPTIONAL), FIELD(struct rg_replicated, ended_ms, OPTIONAL),
+	FIELD(struct rg_replicated, admin_offline, OPTIONAL),
+	FIELD(struct rg_replicated, failback_due, OPTIONAL), FIELD(struct rg_replicated, fresh, OPTIONAL),
+	FIELD(struct rg_replicated, quiesced, OPTIONAL),
+	FIELD(struct rg_replicated, fewer, OPTIONAL), FIELD(struct rg_replicated, intent, OPTIONAL),
+	NODES_FIELD(struct rg_replicated, intent_nodes, OPTIONAL),
+	NODES_FIELD(struct rg_replicated, restart, OPTIONAL), FIELD(struct rg_replicated, why, OPTIONAL), { 0 }
+};
+static const struct record_field rg_node_fields[] = {
+	FIELD(struct rg_node, state, OPTIONAL), TIMES_FIELD(struct rg_node, failures, OPTIONAL), FIELD(struct rg_node, gave_over, OPTIONAL),
+	FIELD(struct rg_node, held_until, OPTIONAL), FIELD(struct rg_node, held_strictly, OPTIONAL), FIELD(struct rg_node, owed, OPTIONAL),
+	FIELD(struct rg_node, prepared, OPTIONAL), FIELD(struct rg_node, settled, OPTIONAL), { 0 }
+};
+
+/* An array with a member for each node id, as an object: {"2":{...}}.  Members that are all 0 are left out. */
+static void write_by_node(json_t *to, const struct record_field *fields, const void *array, size_t size)
+{
+	json_t *all = json_object(), *one = json_object();
+
+	for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++) {
+		const char *member = (const char *)array + id * size;
+		char key[8];
+
+		if (!member[0] && memcmp(member, member + 1, size - 1) == 0)    /* most are all 0 */
+			continue;
+		record_write(fields, member, one);
+		if (!json_object_size(one))
+			continue;
+		(void)snprintf(key, sizeof key, "%u", id);
+		ju_set_new(all, key, one);
+		one = json_object();
+	}
+	json_decref(one);
+	ju_set_new(to, "nodes", all);
+}
+
+static int read_by_node(const json_t *from, const struct record_field *fields, void *array, size_t size, struct err *err)
+{
+	int r = 0;
+
+	for (uint32_t id = 1; id <= CMM_NODE_ID_MAX && r == 0; id++) {
+		char key[8];
+
+		(void)snprintf(key, sizeof key, "%u", id);
+		r = record_read(fields, MESSAGE_VERSION, ju_obj(ju_obj(from, "nodes"), key), (char *)array + id * size, err);
+	}
+	return r;
+}
+
+json_t *rgm_snapshot(const struct rgm *rgm)
+{
+	json_t *o = ju_pack("{sI,sb,sI,sI}", "epoch", (json_int_t)rgm->epoch, "forming", rgm->forming, "moves", (json_int_t)rgm->moves,
+			    "reconfigured", (json_int_t)rgm->reconfigured);
+	json_t *groups = json_object();
+
+	write_by_node(o, node_fields, rgm->node, sizeof rgm->node[0]);
+	for (size_t g = 0; g < rgm->rg_count; g++) {
+		const struct rgm_rg *rg = rgm->rgs[g];
+		json_t *group = json_object(), *resources = json_object();
+
+		record_write(rg_fields, &rg->all, group);
+		write_by_node(group, rg_node_fields, rg->all.on, sizeof rg->all.on[0]);
+		for (size_t i = 0; i < rg->rs_count; i++) {
+			json_t *rs = json_object();
+
+			record_write(rs_fields, &rg->rs[i]->all, rs);
+			write_by_node(rs, rs_node_fields, rg->rs[i]->all.on, sizeof rg->rs[i]->all.on[0]);
+			ju_set_new(resources, rg->rs[i]->name, rs);
+		}
+		ju_set_new(group, "rs", resources);
+		ju_set_new(groups, rg->name, group);
+	}
+	ju_set_new(o, "groups", groups);
+	return o;
+}
+
+int snapshot_nodes(const json_t *snapshot, struct rgm_node nodes[CMM_NODE_ID_MAX + 1], struct err *err)
+{
+	return read_by_node(snapshot, node_fields, nodes, sizeof nodes[0], err);
+}
+
+static int restore_group(struct rgm_rg *rg, const json_t *o, struct err *err)
+{
+	int r = record_read(rg_fields, MESSAGE_VERSION, o, &rg->all, err);
+
+	if (r == 0)
+		r = read_by_node(o, rg_node_fields, rg->all.on, sizeof rg->all.on[0], err);
+	for (size_t i = 0; i < rg->rs_count && r == 0; i++) {
+		const json_t *rs = ju_obj(ju_obj(o, "rs"), rg->rs[i]->name);
+
+		r = record_read(rs_fields, MESSAGE_VERSION, rs, &rg->rs[i]->all, err);
+		if (r == 0)
+			r = read_by_node(rs, rs_node_fields, rg->rs[i]->all.on, sizeof rg->rs[i]->all.on[0], err);
+	}
+	return r < 0 ? err_prefix(err, r, "resource group %s", rg->name) : 0;
+}
+
+int rgm_restore(struct rgm *rgm, const json_t *snapshot, struct err *err)
+{
+	int r = snapshot_nodes(snapshot, rgm->node, err);
+
+	rgm->epoch = (uint64_t)ju_int(snapshot, "epoch", 0);
+	rgm->forming = ju_bool(snapshot, "forming", false);
+	rgm->moves = (uint64_t)ju_int(snapshot, "moves", 0);
+	rgm->reconfigured = (uint64_t)ju_int(snapshot, "reconfigured", 0);
+	for (size_t g = 0; g < rgm->rg_count && r == 0; g++) {
+		const json_t *group = ju_obj(ju_obj(snapshot, "groups"), rgm->rgs[g]->name);
+
+		if (group)
+			r = restore_group(rgm->rgs[g], group, err);
+	}
+	rgm->hold_ends_ms = next_hold_end(rgm, 0);
+	return r;
+}
+
+uint64_t rgm_digest(const struct rgm *rgm)
+{
+	json_t *snapshot = rgm_snapshot(rgm);
+	_cleanup_free_ char *text = ju_dump(snapshot);
+
+	json_decref(snapshot);
+	return hash_text(HASH_START, text);
+}

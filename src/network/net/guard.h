@@ -1,0 +1,20 @@
+/* The addresses behind the gate (src/network/gate): no packet of them leaves a parked node.  May block.
+ *
+ * Without a gate the node does not park, and these functions do nothing. */
+#pragma once
+#include "base/err.h"
+#include "network/gate/maps.h"
+#include "network/net/ip.h"
+
+/* Call it before the addresses are added.  It also guards all adapters.
+ * If the kernel refuses, the node becomes unparkable, and the result is still 0.  After an error the caller
+ * must not add the addresses: the node is parked now, or failfastd could not be told. */
+int net_guard(enum gate_holder holder, const struct net_ip *ips, size_t n, struct err *err);
+int net_guard_adapters(struct err *err); /* the same without an address */
+/* Call it after the address is removed. */
+void net_unguard(enum gate_holder holder, const struct net_ip *ip);
+
+/* Tells the neighbours that this node has the guarded addresses that are on its adapters. */
+void net_guarded_announce(void);
+/* Removes all guarded addresses from this node, and from the gate. */
+int net_guarded_remove(struct err *err);

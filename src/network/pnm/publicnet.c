@@ -1,0 +1,408 @@
+#include "network/pnm/publicnet.h"
+
+#include <errno.h>
+#include <net/if.h>
+#include <stdio.h>
+#include <sys/ioctl.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "base/json.h"
+#include "base/log.h"
+#include "base/paths.h"
+#include "network/net/guard.h"
+#include "network/net/move.h"
+#include "network/pnm/probe.h"
+
+#define FILE_MAX 65536
+
+/* Work for the other thread.  One job runs at a time, in the order of the requests. */
+struct job {
+	struct job *next;
+	enum { JOB_UP, JOB_PING, JOB_MOVE, JOB_ANNOUNCE } what;
+	enum pnm_ping ping;
+	char  adapter[IF_NAMESIZE], from[IF_NAMESIZE];
+	struct strlist hosts;
+	struct err err;
+};
+
+struct publicnet {
+	struct publicnet_config config;
+	struct pnm_params params;
+	struct pnm_config groups;               /* those of the file first */
+	size_t      configured;                 /* groups of the file */
+	struct strlist adapters;                /* public adapters */
+	uv_timer_t  timer, again;
+	uv_work_t   work;
+	struct job *jobs;                       /* the first one is running */
+	unsigned    repetitions;                /* announcements that are still to come */
+	int         fd;                         /* a socket for ioctl() */
+	json_t     *told;
+};
+
+/* After a move, the addresses are announced again at these times, because frames can be lost. */
+static const unsigned repeat_after_ms[] = { 2000, 700, 200, 100 };
+
+static void step_all(struct publicnet *p);
+
+/* ---- the other thread ---- */
+
+static void set_up(const char *adapter)
+{
+	_cleanup_close_ int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	struct ifreq request = { 0 };
+
+	(void)snprintf(request.ifr_name, sizeof request.ifr_name, "%s", adapter);
+	if (fd < 0 || ioctl(fd, SIOCGIFFLAGS, &request) < 0 || (request.ifr_flags & IFF_UP))
+		return;
+	request.ifr_flags |= IFF_UP;
+	(void)ioctl(fd, SIOCSIFFLAGS, &request);        /* without it the adapter has no carrier, which is reported */
+}
+
+static void run_job(uv_work_t *work)
+{
+	struct job *job = ((struct publicnet *)work->data)->jobs;
+
+	if (job->what == JOB_UP)
+		set_up(job->adapter);
+	else if (job->what == JOB_PING)
+		probe_send(job->ping, job->adapter, &job->hosts);
+	else if (job->what == JOB_MOVE && net_guard_adapters(&job->err) == 0)
+		(void)net_move(job->from, job->adapter, &job->err);
+	if (job->what == JOB_MOVE || job->what == JOB_ANNOUNCE)
+		net_announce(job->adapter);
+}
+
+static void job_done(uv_work_t *work, int status)
+{
+	struct publicnet *p = work->data;
+	struct job *job = p->jobs;
+
+	(void)status;
+	if (*job->err.text)
+		log_err("Public network: moving the addresses of %s to %s: %s", job->from, job->adapter, job->err.text);
+	p->jobs = job->next;
+	strlist_done(&job->hosts);
+	free(job);
+	if (p->jobs)
+		uv_queue_work(p->config.loop, &p->work, run_job, job_done);
+}
+
+static struct job *add_job(struct publicnet *p, int what, const char *adapter)
+{
+	struct job *job = xcalloc(1, sizeof *job), **at = &p->jobs;
+
+	while (*at)
+		at = &(*at)->next;
+	*at = job;
+	job->what = what;
+	(void)snprintf(job->adapter, sizeof job->adapter, "%s", adapter);
+	return job;
+}
+
+static void begin_jobs(struct publicnet *p, bool idle)
+{
+	if (idle && p->jobs)
+		uv_queue_work(p->config.loop, &p->work, run_job, job_done);
+}
+
+/* ---- what the adapters do ---- */
+
+static bool has_carrier(const struct publicnet *p, const char *adapter)
+{
+	struct ifreq request = { 0 };
+
+	(void)snprintf(request.ifr_name, sizeof request.ifr_name, "%s", adapter);
+	return ioctl(p->fd, SIOCGIFFLAGS, &request) == 0 && (request.ifr_flags & IFF_UP) && (request.ifr_flags & IFF_RUNNING);
+}
+
+static struct pnm_adapter *find(struct publicnet *p, const char *name)
+{
+	for (size_t g = 0; g < p->groups.n; g++)
+		for (size_t i = 0; i < p->groups.group[g].n; i++)
+			if (streq(p->groups.group[g].adapter[i].name, name))
+				return &p->groups.group[g].adapter[i];
+	return NULL;
+}
+
+static void read_adapters(struct publicnet *p)
+{
+	FILE *f = fopen("/proc/thread-self/net/dev", "re");
+	unsigned long long in, out;
+	char line[512];
+
+	while (f && fgets(line, sizeof line, f)) {
+		char *name = line + strspn(line, " "), *colon = strchr(name, ':');
+		struct pnm_adapter *a;
+
+		if (!colon)
+			continue;
+		*colon = '\0';
+		a = find(p, name);
+		if (a && sscanf(colon + 1, "%*s %llu %*s %*s %*s %*s %*s %*s %*s %llu", &in, &out) == 2) {
+			a->in = in;
+			a->out = out;
+		}
+	}
+	if (f)
+		(void)fclose(f);
+	for (size_t g = 0; g < p->groups.n; g++)
+		for (size_t i = 0; i < p->groups.group[g].n; i++)
+			pnm_carrier(&p->groups.group[g], i, has_carrier(p, p->groups.group[g].adapter[i].name));
+}
+
+/* ---- steps ---- */
+
+static uint64_t now_ms(void)
+{
+	struct timespec t;
+
+	clock_gettime(CLOCK_MONOTONIC, &t);
+	return (uint64_t)t.tv_sec * 1000 + (uint64_t)t.tv_nsec / 1000000;
+}
+
+json_t *publicnet_state(const struct publicnet *p)
+{
+	struct timespec wall;
+	json_t *all = json_array();
+	uint64_t now = now_ms();
+
+	clock_gettime(CLOCK_REALTIME, &wall);
+	for (size_t g = 0; g < p->groups.n; g++) {
+		const struct pnm_group *group = &p->groups.group[g];
+		int64_t moved = group->moved_ms ? (int64_t)wall.tv_sec * 1000 - (int64_t)(now - group->moved_ms) : 0;
+
+		for (size_t i = 0; i < group->n; i++)
+			ju_push(all, ju_pack("{ss,ss,ss,sb,sb,sI}", "name", group->adapter[i].name, "group", group->name, "status",
+					     pnm_status_names[group->status], "active", i == group->active, "up",
+					     group->adapter[i].carrier && group->status != PNM_DOWN, "moved", (json_int_t)moved / 1000 * 1000));
+	}
+	return all;
+}
+
+static void tell(struct publicnet *p)
+{
+	json_t *state = publicnet_state(p);
+
+	if (json_equal(state, p->told)) {
+		json_decref(state);
+		return;
+	}
+	json_decref(p->told);
+	p->told = state;
+	p->config.changed(p->config.ctx);
+}
+
+static void on_again(uv_timer_t *timer)
+{
+	struct publicnet *p = timer->data;
+	bool idle = !p->jobs;
+
+	for (size_t g = 0; g < p->groups.n; g++)
+		if (p->groups.group[g].moved_ms && p->groups.group[g].n > 1)
+			(void)add_job(p, JOB_ANNOUNCE, p->groups.group[g].adapter[p->groups.group[g].active].name);
+	begin_jobs(p, idle);
+	if (p->repetitions)
+		uv_timer_start(timer, on_again, repeat_after_ms[--p->repetitions], 0);
+}
+
+static void take(struct publicnet *p, struct pnm_group *g, const struct pnm_actions *a)
+{
+	if (a->ping != PNM_PING_NONE) {
+		struct job *job = add_job(p, JOB_PING, g->adapter[a->ping_on].name);
+
+		job->ping = a->ping;
+		p->config.peers(p->config.ctx, &job->hosts);
+	}
+	if (a->move) {
+		/* From all others: if an earlier move failed, addresses may be anywhere. */
+		for (size_t i = 0; i < g->n; i++)
+			if (i != g->active) {
+				struct job *job = add_job(p, JOB_MOVE, g->adapter[g->active].name);
+
+				(void)snprintf(job->from, sizeof job->from, "%s", g->adapter[i].name);
+			}
+		log_warn("Public network group %s: adapter %s takes over from %s", g->name, g->adapter[g->active].name, g->adapter[a->from].name);
+		p->repetitions = ARRAY_SIZE(repeat_after_ms);
+		uv_timer_start(&p->again, on_again, repeat_after_ms[--p->repetitions], 0);
+	}
+}
+
+static void step(struct publicnet *p, struct pnm_group *g, uint64_t now, uint64_t *due)
+{
+	enum pnm_status before = g->status;
+	struct pnm_actions a;
+
+	pnm_step(g, &p->params, now, &a);
+	take(p, g, &a);
+	if (g->status == PNM_DOWN && before != PNM_DOWN)
+		log_err("Public network group %s is down: no adapter works", g->name);
+	else if (g->status == PNM_OK && before == PNM_DOWN)
+		log_info("Public network group %s works again, on %s", g->name, g->adapter[g->active].name);
+	*due = *due ? MIN(*due, a.due_ms) : a.due_ms;
+}
+
+static void on_timer(uv_timer_t *timer) { step_all(timer->data); }
+
+static void step_all(struct publicnet *p)
+{
+	uint64_t now = now_ms(), due = 0;
+	bool idle = !p->jobs;
+
+	read_adapters(p);
+	for (size_t g = 0; g < p->groups.n; g++)
+		if (p->groups.group[g].n)
+			step(p, &p->groups.group[g], now, &due);
+	begin_jobs(p, idle);
+	if (due)
+		uv_timer_start(&p->timer, on_timer, due > now ? due - now : 1, 0);
+	else
+		uv_timer_stop(&p->timer);
+	tell(p);
+}
+
+/* ---- groups ---- */
+
+static char *read_file(const char *path)
+{
+	FILE *f = fopen(path_state(path), "re");
+	char *text = f ? xcalloc(1, FILE_MAX) : NULL;
+
+	if (f) {
+		(void)!fread(text, 1, FILE_MAX - 1, f);
+		(void)fclose(f);
+	}
+	return text;
+}
+
+static bool has_same_adapters(const struct pnm_group *a, const struct pnm_group *b)
+{
+	bool same = a->n == b->n && streq(a->name, b->name);
+
+	for (size_t i = 0; i < a->n && same; i++)
+		same = streq(a->adapter[i].name, b->adapter[i].name);
+	return same;
+}
+
+static void read_files(struct publicnet *p)
+{
+	_cleanup_free_ char *config = read_file(PNM_CONFIG), *params = read_file(PNM_PARAMS);
+	struct pnm_config *old = xcalloc(1, sizeof *old);
+	struct err err;
+
+	*old = p->groups;
+	p->params = (struct pnm_params)PNM_DEFAULTS;
+	p->groups.n = 0;
+	if (params && pnm_params_read(params, &p->params, &err) < 0)
+		log_err(PNM_PARAMS ": %s", err.text);
+	if (config && pnm_config_read(config, &p->groups, &err) < 0)
+		log_err(PNM_CONFIG ": %s", err.text);
+	p->configured = p->groups.n;
+	for (size_t g = 0; g < p->groups.n; g++)
+		for (size_t i = 0; i < old->n; i++)
+			if (has_same_adapters(&p->groups.group[g], &old->group[i]))
+				p->groups.group[g] = old->group[i];
+	free(old);
+	for (size_t g = 0; g < p->groups.n; g++)
+		for (size_t i = 0; i < p->groups.group[g].n; i++)
+			(void)add_job(p, JOB_UP, p->groups.group[g].adapter[i].name);
+}
+
+static void free_name(const struct publicnet *p, char ret[16])
+{
+	for (int n = 0, used = 1; used; n++) {
+		(void)snprintf(ret, 16, "nafo%d", n);
+		used = 0;
+		for (size_t g = 0; g < p->groups.n; g++)
+			used |= streq(p->groups.group[g].name, ret);
+	}
+}
+
+/* In a new group the adapter is active that has the addresses of the node. */
+static void find_active(const struct publicnet *p, struct pnm_group *g)
+{
+	for (size_t i = 0; i < g->n && !g->look_ms && !g->test.on; i++)
+		if (strlist_has(&p->adapters, g->adapter[i].name)) {
+			g->active = i;
+			return;
+		}
+}
+
+/* Groups of single adapters come and go with their adapters. */
+static void make_groups(struct publicnet *p)
+{
+	for (size_t g = 0; g < p->configured; g++)
+		find_active(p, &p->groups.group[g]);
+	for (size_t g = p->configured; g < p->groups.n;) {
+		if (strlist_has(&p->adapters, p->groups.group[g].adapter[0].name)) {
+			g++;
+			continue;
+		}
+		memmove(&p->groups.group[g], &p->groups.group[g + 1], (p->groups.n - g - 1) * sizeof p->groups.group[0]);
+		p->groups.n--;
+	}
+	for (size_t i = 0; i < p->adapters.n && p->groups.n < PNM_GROUPS_MAX; i++) {
+		char name[16];
+
+		if (find(p, p->adapters.v[i]))
+			continue;
+		free_name(p, name);
+		pnm_init(&p->groups.group[p->groups.n], name);
+		(void)pnm_add(&p->groups.group[p->groups.n++], p->adapters.v[i]);
+	}
+}
+
+void publicnet_adapters(struct publicnet *p, const struct strlist *names)
+{
+	strlist_done(&p->adapters);
+	for (size_t i = 0; i < names->n; i++)
+		strlist_add(&p->adapters, names->v[i]);
+	make_groups(p);
+	step_all(p);
+}
+
+void publicnet_reload(struct publicnet *p)
+{
+	bool idle = !p->jobs;
+
+	read_files(p);
+	make_groups(p);
+	begin_jobs(p, idle);
+	step_all(p);
+}
+
+int publicnet_switch(struct publicnet *p, const char *group, const char *adapter, struct err *err)
+{
+	struct pnm_actions a;
+	bool idle = !p->jobs;
+
+	read_adapters(p);
+	for (size_t g = 0; g < p->groups.n; g++)
+		for (size_t i = 0; i < p->groups.group[g].n && streq(p->groups.group[g].name, group); i++) {
+			struct pnm_group *of = &p->groups.group[g];
+
+			if (!streq(of->adapter[i].name, adapter))
+				continue;
+			if (!of->adapter[i].carrier)
+				return err_set(err, -EINVAL, "%s has no carrier", adapter);
+			pnm_switch(of, i, now_ms(), &a);
+			take(p, of, &a);
+			begin_jobs(p, idle);
+			step_all(p);
+			return 0;
+		}
+	return err_set(err, -EINVAL, "there is no group %s with an adapter %s on this node", group, adapter);
+}
+
+struct publicnet *publicnet_new(const struct publicnet_config *config)
+{
+	struct publicnet *p = xcalloc(1, sizeof *p);
+
+	*p = (struct publicnet) { .config = *config, .params = PNM_DEFAULTS, .fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0) };
+	p->timer.data = p->again.data = p->work.data = p;
+	uv_timer_init(config->loop, &p->timer);
+	uv_timer_init(config->loop, &p->again);
+	read_files(p);
+	begin_jobs(p, true);
+	return p;
+}

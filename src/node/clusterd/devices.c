@@ -1,0 +1,232 @@
+/* Passes the engine's requests for quorum devices and disks to two child processes: quorumd (node/quorum) works on the keys, devd finds
+ * and watches disks.  A third one, cfsd (src/storage/cfs), mounts the cluster file systems.  Each container has an sc_zonesd (src/node/container).
+ * Makes no decisions. */
+#include "node/clusterd/devices.h"
+
+#include <stdio.h>
+
+#include "base/disk_names.h"
+#include "base/infrastructure.h"
+#include "base/json.h"
+#include "base/paths.h"
+#include "core/ccr/ccr.h"
+#include "node/clusterd/child.h"
+#include "core/dev/disktable.h"
+#include "core/dev/inventory.h"
+#include "core/ops/devicetable.h"
+#include "core/rgm/rgm.h"
+
+struct devices {
+	uint32_t self;
+	struct child *quorumd, *devd, *cfsd;
+	bool had_mount_points;  /* when this node was up last; cfsd may have to end their guards */
+	bool parked;
+	json_t *shared;         /* the last result of shared_names() */
+	struct child *zonesd[NODE_ID_MAX + 1];  /* by the id of the container; NULL: this node has never had it */
+	uv_loop_t *loop;
+	void (*ended)(void *ctx, const json_t *request, const json_t *result);
+	void *ctx;
+};
+
+/* ---- the configuration of quorumd ---- */
+
+static json_t *read_device(const json_t *table, uint32_t id)
+{
+	json_t *props = infra_below_device(table, id, "properties"), *v;
+	const char *key, *type = infra_device(table, id, DEVICE_TYPE);
+	void *tmp;
+
+	json_object_foreach_safe(props, tmp, key, v)
+		if (!devicetable_is_for_quorumd(key))
+			json_object_del(props, key);
+	return ju_pack("{ss,ss,so}", "name", infra_device(table, id, DEVICE_NAME), "type", *type ? type : "shared_disk", "properties", props);
+}
+
+/* A quorum device that was added by its path may be one of the disks.  Only quorumd can find that out. */
+static json_t *quorum_paths(const json_t *infrastructure, unsigned node)
+{
+	json_t *paths = json_array();
+
+	for (uint32_t id = infra_next_device(infrastructure, 0); id; id = infra_next_device(infrastructure, id))
+		if (streq(infra_device(infrastructure, id, DEVICE_TYPE), "scsi3") && infra_has_port(infrastructure, id, node))
+			ju_push(paths, ju_string(infra_device_property(infrastructure, id, "path", "")));
+	return paths;
+}
+
+/* Disks with a device id are used by the link that devd has made, because the name of a disk in /dev may change at each boot. */
+static json_t *read_disk(const json_t *table, const json_t *infrastructure, unsigned id, const char *node)
+{
+	const char *name = disktable_get(table, id, DISK_NAME), *type = disktable_get(table, id, DISK_TYPE);
+	json_t *places = disktable_places(table, id);
+
+	if (*disktable_path(table, id, node)) {
+		_cleanup_free_ char *link = xasprintf(PATH_DID "/rdsk/%s", name);
+
+		ju_set_str(places, "path", link);
+	}
+	if (!streq(type, "iscsi"))
+		ju_set_new(places, "quorum_paths", quorum_paths(infrastructure, infra_find_node(infrastructure, node)));
+	return ju_pack("{ss,ss,so}", "name", name, "type", streq(type, "multipath") ? "scsi3" : type, "properties", places);
+}
+
+static json_t *quorumd_config(const struct devices *d, const json_t *table, const json_t *disks)
+{
+	const char *node = infra_node(table, d->self, NODE_NAME);
+	json_t *keys = json_object(), *list = json_array();
+
+	for (uint32_t id = infra_next_node(table, 0); id; id = infra_next_node(table, id))
+		ju_set_strf(keys, infra_node(table, id, NODE_RESERVATION_KEY), "%u", id);
+	for (uint32_t id = infra_next_device(table, 0); id; id = infra_next_device(table, id))
+		ju_push(list, read_device(table, id));
+	for (unsigned id = disktable_next(disks, 0); id; id = disktable_next(disks, id))
+		if (disktable_can_have_keys(disks, id) && nodeset_has(disktable_nodes(disks, table, id), d->self) &&
+		    !infra_find_device(table, disktable_get(disks, id, DISK_NAME)))     /* a quorum device has its keys itself */
+			ju_push(list, read_disk(disks, table, id, node));
+	return ju_pack("{si,ss,ss,ss,sI,so,so}", "id", 0, "op", "configure", "cluster", infra_cluster(table, CLUSTER_NAME), "cluster_id",
+		       infra_cluster(table, CLUSTER_ID), "self", (json_int_t)d->self, "keys", keys, "devices", list);
+}
+
+/* ---- the configuration of devd ---- */
+
+/* ["d4","d4s1"]: the global devices that have a server.  Its start method has told "epoch 7, port 33817, partitions d4s1 d4s3". */
+static json_t *shared_names(const json_t *filesystems)
+{
+	static const char word[] = "partitions ";
+	json_t *list = json_array(), *fs;
+	size_t i;
+
+	json_array_foreach(filesystems, i, fs) {
+		const char *disk = disk_name_in(ju_str(fs, "device", "")), *partitions = strstr(ju_str(fs, "found", ""), word);
+		_cleanup_(strlist_done) struct strlist names = { 0 };
+
+		if (!disk || !streq(ju_str(fs, "fstype", ""), GLOBAL_DEVICE_TYPE))
+			continue;
+		strlist_add(&names, disk);
+		strlist_split(&names, partitions ? partitions + strlen(word) : "", " ");
+		for (size_t k = 0; k < names.n; k++)
+			if (!strchr(names.v[k], '/'))
+				ju_push(list, ju_string(names.v[k]));
+	}
+	return list;
+}
+
+static json_t *devd_config(const struct devices *d, const json_t *table, const json_t *disks)
+{
+	const char *node = infra_node(table, d->self, NODE_NAME);
+	json_t *list = json_array();
+
+	for (unsigned id = disktable_next(disks, 0); id; id = disktable_next(disks, id))
+		if (*disktable_path(disks, id, node))
+			ju_push(list, ju_pack("{ss,ss,ss,sb}", "name", disktable_get(disks, id, DISK_NAME), "id",
+					      disktable_get(disks, id, DISK_IDENTITY), "path", disktable_path(disks, id, node), "monitored",
+					      disktable_is_monitored(disks, id, node)));
+	return ju_pack("{si,ss,so,sO}", "id", 0, "op", "configure", "disks", list, "shared", d->shared);
+}
+
+/* ---- the configuration of cfsd ---- */
+
+/* On all private networks, also disabled ones: they may be the last that work. */
+static json_t *addresses_of(const json_t *table, uint32_t node)
+{
+	json_t *list = json_array();
+
+	for (size_t link = 0; link < LINKS_MAX; link++)
+		if (*infra_link(table, node, link, LINK_ADDRESS))
+			ju_push(list, ju_string(infra_link(table, node, link, LINK_ADDRESS)));
+	return list;
+}
+
+/* A server has told "epoch 7, port 33817" with scha_resource_setstatus(). */
+static void add_server(json_t *filesystem, const json_t *table, uint32_t self)
+{
+	uint32_t node = (uint32_t)ju_int(filesystem, "node", 0);
+	unsigned epoch, port;
+
+	if (sscanf(ju_str(filesystem, "found", ""), "epoch %u, port %u", &epoch, &port) != 2)
+		return;
+	ju_set_int(filesystem, "epoch", epoch);
+	ju_set_int(filesystem, "port", port);
+	json_object_set_new(filesystem, "addresses", node == self ? ju_pack("[s]", "127.0.0.1") : addresses_of(table, node));
+}
+
+static json_t *cfsd_config(const struct devices *d, const json_t *table, const struct rgm *rgm, json_t *list, json_t *points)
+{
+	json_t *members = json_array(), *filesystem;
+	size_t i;
+
+	json_array_foreach(list, i, filesystem)
+		add_server(filesystem, table, d->self);
+	FOR_EACH_NODE(node, rgm_not_dead(rgm))
+		ju_push(members, json_integer(node));
+	return ju_pack("{sb,si,ss,sI,so,sO,sO}", "parked", d->parked, "id", 0, "op", "configure", "self", (json_int_t)d->self, "members", members,
+		       "filesystems", list, "mount_points", points);
+}
+
+/* ---- containers ---- */
+
+static void configure_containers(struct devices *d, const json_t *table)
+{
+	for (unsigned id = 1; id <= NODE_ID_MAX; id++) {
+		bool here = infra_container_node(table, id) == d->self;
+		_cleanup_free_ char *node = here ? xasprintf("%s:%s", infra_node(table, d->self, NODE_NAME), infra_container_name(table, id)) : NULL;
+
+		if (here && !d->zonesd[id])
+			d->zonesd[id] = child_new(d->loop, PREFIX_SC "/sc_zonesd", d->ended, d->ctx);
+		if (d->zonesd[id])
+			child_configure(d->zonesd[id], ju_pack("{si,ss,ss*}", "id", 0, "op", "configure", "node", node));
+	}
+}
+
+/* ---- for the shell ---- */
+
+void devices_park(struct devices *d, bool parked) { d->parked = parked; }
+
+void devices_filesystems(struct devices *d, const struct ccr *ccr, const struct rgm *rgm)
+{
+	_cleanup_json_ json_t *points = json_array(), *list = rgm_filesystems(rgm, points);
+	_cleanup_json_ json_t *before = d->shared;
+
+	d->shared = shared_names(list);
+	if (!json_equal(before, d->shared))
+		devices_configure(d, ccr);
+	if (json_array_size(points) || d->had_mount_points || child_is_needed(d->cfsd))
+		child_configure(d->cfsd, cfsd_config(d, ccr_table(ccr, "infrastructure"), rgm, list, points));
+}
+
+
+void devices_configure(struct devices *d, const struct ccr *ccr)
+{
+	const json_t *table = ccr_table(ccr, "infrastructure"), *disks = ccr_table(ccr, DISKTABLE);
+	json_t *config = quorumd_config(d, table, disks);
+
+	if (json_array_size(ju_arr(config, "devices")) || child_is_needed(d->quorumd))
+		child_configure(d->quorumd, json_incref(config));
+	json_decref(config);
+	child_configure(d->devd, devd_config(d, table, disks));
+	configure_containers(d, table);
+}
+
+void devices_request(struct devices *d, const struct ccr *ccr, const json_t *request)
+{
+	devices_configure(d, ccr);
+	if (streq(ju_str(request, "core", ""), rgm_core.name))
+		child_request(d->zonesd[ju_int(request, "container", 0)], request, json_deep_copy(request));
+	else if (streq(ju_str(request, "core", ""), inventory_core.name) || streq(ju_str(request, "op", ""), "scan"))
+		child_request(d->devd, request, ju_pack("{ss}", "op", ju_str(request, "op", "")));
+	else
+		child_request(d->quorumd, request, ju_pack("{ss,ss,sO*,sO*,sO*}", "op", ju_str(request, "op", ""), "device",
+							   ju_str(request, "name", ""), "keep", json_object_get(request, "keep"), "force",
+							   json_object_get(request, "force"), "protect", json_object_get(request, "protect")));
+}
+
+struct devices *devices_new(uv_loop_t *loop, uint32_t self, void (*ended)(void *ctx, const json_t *request, const json_t *result), void *ctx)
+{
+	struct devices *d = xcalloc(1, sizeof *d);
+
+	*d = (struct devices) { .self = self, .shared = json_array(), .loop = loop, .ended = ended, .ctx = ctx };
+	d->quorumd = child_new(loop, PREFIX_SC "/quorumd", ended, ctx);
+	d->devd = child_new(loop, PREFIX_SC "/devd", ended, ctx);
+	d->had_mount_points = access(path_state(PATH_MOUNT_POINTS), F_OK) == 0;
+	d->cfsd = child_new(loop, PREFIX_SC "/cfsd", ended, ctx);
+	return d;
+}

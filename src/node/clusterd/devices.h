@@ -1,0 +1,21 @@
+/* Passes the engine's requests for quorum devices and shared disks to quorumd and devd, and tells cfsd about the cluster file systems.  Private to
+ * src/node/clusterd. */
+#pragma once
+#include <jansson.h>
+#include <stdbool.h>
+#include <uv.h>
+
+struct ccr;
+struct rgm;
+struct devices;
+/* ended runs in the loop, once for each request; request and result (engine_device()) are borrowed. */
+struct devices *devices_new(uv_loop_t *loop, uint32_t self,
+			    void (*ended)(void *ctx, const json_t *request, const json_t *result), void *ctx);
+/* Sends the tables of quorum devices and shared disks to quorumd, if they have changed. */
+void devices_configure(struct devices *devices, const struct ccr *ccr);
+/* For the next devices_filesystems(). */
+void devices_park(struct devices *devices, bool parked);
+/* Sends the cluster file systems and the members to cfsd, if they have changed. */
+void devices_filesystems(struct devices *devices, const struct ccr *ccr, const struct rgm *rgm);
+/* A request of engine_update.device.  May call ended before it returns. */
+void devices_request(struct devices *devices, const struct ccr *ccr, const json_t *request);

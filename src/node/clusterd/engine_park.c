@@ -1,0 +1,82 @@
+/* An engine whose node parks: it starts no method meanwhile, and where that is enough it ends its
+ * incarnation instead of the machine. */
+#include "node/clusterd/engine_state.h"
+
+#include <stdio.h>
+
+#include "base/json.h"
+
+#define LATE_KEY "Failfast: Aborting because the lease ended while this node put its key on a disk."
+
+void engine_park_await(struct engine *e, struct engine_time now, struct engine_update *u)
+{
+	const struct cmm_membership *ms = cmm_membership(e->cmm);
+	nodeset absent = (ms->lost | ms->parked) & cmm_config_votes(e->cmm)->fence;
+	nodeset awaited = absent && e->synced && cmm_is_president(e->cmm) ? rgm_awaited(e->rgm) & absent : 0;
+	uint64_t due_ms = u->timer_ms;
+
+	if (awaited == cmm_awaited(e->cmm))
+		return;
+	cmm_set_awaited(e->cmm, awaited);
+	engine_cmm_event(e, now, &(struct cmm_event){ .type = CMM_EV_TIMER }, u);
+	if (due_ms && (!u->timer_ms || due_ms < u->timer_ms))
+		u->timer_ms = due_ms;
+}
+
+static bool is_register(const json_t *request)
+{
+	return streq(ju_str(request, "op", ""), cmm_device_op_names[DEVICE_REGISTER]);
+}
+
+void engine_park_worked(struct engine *e, const json_t *request)
+{
+	e->park.registers -= is_register(request) && e->park.registers;
+}
+
+static void note_change(struct engine *e, struct engine_time now, bool parked, struct engine_update *u)
+{
+	const char *text = parked ? "CMM: No majority confirms this node; it is parked."
+				  : "CMM: A majority confirms this node again; it goes on.";
+
+	e->park.parked = parked;
+	core_push(&u->notes, ju_pack("{ss, ss, ss}", "tag", "Cluster.CMM", "level",
+				     parked ? "warning" : "notice", "text", text));
+	core_push(&u->journal, ju_pack("{ss, ss, sI, sI}", "e", "cmm", "text", text, "w",
+				       (json_int_t)now.wall_ms, "m", (json_int_t)now.mono_ms));
+}
+
+static void end_incarnation(struct engine *e, struct engine_update *u)
+{
+	if (!e->park.expelled || !cmm_parks(e->cmm) || e->park.load != LEASE_LOAD_NONE)
+		return;
+	memcpy(u->rejoin, u->panic, sizeof u->rejoin);
+	u->panic[0] = '\0';
+}
+
+void engine_park_finish(struct engine *e, struct engine_time now, struct engine_update *u)
+{
+	bool parked = cmm_is_parked(e->cmm, now.mono_ms);
+	const json_t *request;
+	size_t i;
+
+	if (u->panic[0]) {
+		end_incarnation(e, u);
+		return;
+	}
+	json_array_foreach(u->device, i, request)
+		e->park.registers += is_register(request);
+	if (parked != e->park.parked)
+		note_change(e, now, parked, u);
+	core_move(&e->park.run, &u->run);
+	core_move(&e->park.kill, &u->kill);
+	if (!parked) {
+		u->run = TAKE_PTR(e->park.run);
+		u->kill = TAKE_PTR(e->park.kill);
+		e->park.load = rgm_lease_load(e->rgm);
+	}
+	/* The key could reach the disk after the others have removed it, and let this kernel write again. */
+	if (parked && e->park.registers && e->park.load != LEASE_LOAD_NONE)
+		(void)snprintf(u->panic, sizeof u->panic, "%s", LATE_KEY);
+	u->parked = parked;
+	u->load = e->park.load;
+}

@@ -1,0 +1,100 @@
+/* The state of an engine, shared by engine.c (events) and joining.c (how a node gets the state of the cluster).  Private to
+ * src/node/clusterd. */
+#pragma once
+#include "node/clusterd/engine.h"
+#include "node/clusterd/message.h"
+#include "node/clusterd/netview.h"
+#include "node/clusterd/readlog.h"
+
+#define CORES_MAX 8
+
+struct engine {
+	uint32_t self;
+	struct engine_config config;
+	bool     amnesia;
+	struct cmm *cmm;
+	struct ccr *ccr;
+	struct rgm *rgm;
+	struct ops *ops;
+	struct fencing *fencing;
+	struct inventory *inventory;
+	struct netview *net;
+	struct core core[CORES_MAX];    /* ccr, ops, rgm ...: the replicated parts, in the order in which they get events */
+	size_t   core_count;
+	struct core_context context;    /* of the current event */
+	char     fenced[CMM_NODE_ID_MAX + 1][80];       /* how the node was fenced last; "": it is back */
+	nodeset  confirmed;             /* of core_update, until cmm has it */
+	nodeset  forked;                /* nodes that were members of a cluster that force-quorum has left behind */
+	json_t  *fence_answers;         /* see engine_fence_answers() */
+	uint64_t lost_ms[CMM_NODE_ID_MAX + 1];          /* when this node learned that it is lost; 0: it is not lost */
+
+	struct readlog read;
+	json_t  *outbox;                /* own messages for ccr and rgm that wait until an epoch is in force */
+	size_t   said_again;            /* number of messages at the head of outbox that were in the log while no epoch was in force */
+	uint64_t said;                  /* number of the last message that this node has sent */
+	bool     configured;            /* cmm has new votes and still has to evaluate them */
+
+	bool     synced;                /* this node has the snapshot of the current membership, or has sent it */
+	json_t  *held;                  /* [from, message] since the activation; NULL: nothing is held */
+	bool     gathers;               /* formation: this node is sponsor and waits for tables of other nodes */
+
+	json_t  *commits;               /* president: queue of changes; the first one is in progress */
+	bool     commit_sent;
+
+	json_t  *pending;               /* id -> {"client","request","by","presidents"}: requests of clients on this node */
+	uint64_t request_counter;
+	uint32_t last_president;
+
+	bool     hello_stale;           /* the tables have changed since cmm got their summary for its hello */
+	nodeset  view;                  /* the last view that cmm reported */
+	uint64_t timer_ms;              /* of cmm's last update */
+	bool     acts;
+	struct {                        /* engine_park.c */
+		enum lease_load load;
+		bool     parked;
+		bool     expelled;      /* the panic of this event may become a rejoin */
+		unsigned registers;     /* keys that are being put on devices */
+		json_t  *run, *kill;    /* held back */
+	} park;
+	uint64_t failing;               /* cmm_failing_devices(), as the other nodes know it */
+	int64_t  wall_ahead_ms;         /* our wall clock minus the clock of the president, as the other nodes know it */
+	int64_t  ahead_ms;              /* cluster clock minus our monotonic clock; 0: not set yet */
+	uint64_t digest_due_ms, digest_mark, own_digest;
+	uint32_t digest_from;           /* node that sent the mark: while presidents change, two may use the same number */
+	bool     leaves;                /* all members leave at this position of the log; later messages are ignored */
+	bool     shutdown;              /* all members leave, and everything is on the disk */
+	unsigned refused;               /* number of malformed messages */
+};
+
+/* engine.c */
+void engine_cmm_event(struct engine *e, struct engine_time now, struct cmm_event *event, struct engine_update *u);
+void engine_configure_cmm(struct engine *e);            /* from the infrastructure table */
+/* Carries out the update of a core after an event. */
+void engine_take(struct engine *e, struct engine_time now, const struct core *core, struct core_update *c, struct engine_update *u);
+/* Calls one of the event functions of struct core_ops for all cores. */
+#define TELL_CORES(e, now, u, event, ...) \
+	for (size_t i_ = 0; i_ < (e)->core_count; i_++) { \
+		struct core_update c_ = { 0 }; \
+		CORE_TELL(&(e)->core[i_], event, &(e)->context, ##__VA_ARGS__, &c_); \
+		engine_take(e, now, &(e)->core[i_], &c_, u); \
+	}
+/* Applies a message that changes the state of the cluster, in the order of the log. */
+void engine_apply_log(struct engine *e, struct engine_time now, uint32_t from, const json_t *m, struct engine_update *u);
+
+/* engine_fence.c */
+void engine_fence_orders(const struct engine *e, const struct cmm_update *c, struct engine_update *u);
+bool engine_is_forked(const struct engine *e, const struct cmm_hello *hello);
+void engine_fence_status(const struct engine *e, uint32_t id, json_t *node);    /* adds to the status of that node */
+
+/* engine_park.c */
+void engine_park_await(struct engine *e, struct engine_time now, struct engine_update *u);      /* tells cmm whose data groups wait for */
+void engine_park_worked(struct engine *e, const json_t *request);       /* a request of update.device has ended */
+void engine_park_finish(struct engine *e, struct engine_time now, struct engine_update *u);     /* last, after each event */
+
+/* joining.c */
+/* Resets all cores to a snapshot (NULL: to the tables of this node).  -EBADMSG: a core cannot read its part. */
+int  joining_restore(struct engine *e, struct engine_time now, const json_t *cores, struct engine_update *u, struct err *err);
+void joining_send_snapshot(struct engine *e, struct engine_time now, struct engine_update *u);
+void joining_on_snapshot(struct engine *e, struct engine_time now, const struct message *message, struct engine_update *u);
+void joining_form(struct engine *e, struct engine_time now, struct engine_update *u);
+void joining_on_copy(struct engine *e, struct engine_time now, const struct message *message, struct engine_update *u);

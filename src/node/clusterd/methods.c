@@ -1,0 +1,332 @@
+/* Runs methods through pmfd.
+ *
+ * Life of a method: methods_run() puts it into the queue -> start_waiting() takes it when the queue allows it, connects to pmfd and sends the
+ * order -> on_reply() tells the engine how the method ended.  A busy pmfd refuses connections; clusterd then retries.
+ *
+ * Invariants
+ *  1. Each method ends with exactly one engine_ran(), also if it could not be run or was killed before it started.
+ *  2. methods_run() and methods_kill() only change the queue and start a timer.  They are called while an update is carried out, and the end of
+ *     a method makes a new update. */
+#include "node/clusterd/node.h"
+
+#include <inttypes.h>
+
+#include "base/buf.h"
+#include "base/json.h"
+#include "base/log.h"
+#include "base/paths.h"
+#include "node/clusterd/methodqueue.h"
+
+#define NAMED_MAX 5                     /* processes that a message lists */
+#define RETRY_MS 20                     /* pause before a busy pmfd is asked again */
+#define REFUSED_MAX_MS 10000            /* a method fails if pmfd has refused it for this time */
+#define MONITORS_WAIT_MS 500            /* Monitor_start waits at most this long for services that are starting */
+#define LEFT_MS 5000                    /* processes that remain after a stop method have this time to end by themselves */
+
+struct method {
+	struct method    *next;
+	struct methods   *methods;
+	json_t           *run;
+	struct vl_client *client;       /* closing it kills the method; NULL: pmfd does not have the order */
+	struct vl_client *killer;       /* NULL: no kill order is in progress */
+	uint64_t          since_ms;     /* when pmfd was first asked to run the method */
+	bool              kill;         /* the method still has to be killed */
+	json_t           *result;       /* result of a successful stop method, kept while we ask pmfd for leftover processes */
+};
+
+struct methods {
+	struct node        *node;
+	struct method_queue queue;
+	struct method      *running;
+	uint64_t            release_ms; /* when the waiting Monitor_start methods may run; 0: none waits */
+	uv_timer_t          timer;
+};
+
+static const char *const environment[] = {
+	"LANG=C", "HOME=/",
+};
+
+static void start_waiting(uv_timer_t *timer);
+
+static void step_soon(struct methods *methods, uint64_t ms)
+{
+	if (!uv_is_active((uv_handle_t *)&methods->timer) || uv_timer_get_due_in(&methods->timer) > ms)
+		(void)uv_timer_start(&methods->timer, start_waiting, ms, 0);     /* cannot fail */
+}
+
+static struct methods *methods_of(struct node *node)
+{
+	struct methods *methods = node->methods;
+	int r;
+
+	if (methods)
+		return methods;
+	methods = node->methods = xcalloc(1, sizeof *methods);
+	methods->node = node;
+	method_queue_init(&methods->queue);
+	r = uv_timer_init(node->loop, &methods->timer);
+	assert(r == 0);
+	methods->timer.data = methods;
+	return methods;
+}
+
+static void finish_method(struct method *m, const json_t *result)
+{
+	struct methods *methods = m->methods;
+	struct engine_update u;
+	struct method **link = &methods->running;
+
+	while (*link != m)
+		link = &(*link)->next;
+	*link = m->next;
+	method_queue_ended(&methods->queue, m->run);
+	engine_ran(methods->node->engine, node_time(methods->node), (uint64_t)ju_int(m->run, "run", 0), result, &u);
+	vl_client_free(m->client);
+	vl_client_free(m->killer);
+	json_decref(m->run);
+	json_decref(m->result);
+	free(m);
+	node_take(methods->node, &u);
+	step_soon(methods, 0);
+}
+
+/* The method did not run, or its result is unknown. */
+static void finish_failed(struct method *m, const char *why)
+{
+	json_t *failed = ju_pack("{si,sb,ss,ss,sf}", "exit", -1, "timed_out", 0, "output", why, "not_run", why, "ms", 0.0);
+
+	log_err("%s of %s did not run: %s", ju_str(m->run, "method", ""), ju_str(m->run, "rs", ""), why);
+	finish_method(m, failed);
+	json_decref(failed);
+}
+
+/* pmfd has too many clients at the moment, so retry.  It cannot be dead, because failfastd would then panic this node. */
+static void refused(struct method *m, const char *why)
+{
+	vl_client_free(m->client);
+	m->client = NULL;
+	if (uv_now(m->methods->node->loop) - m->since_ms < REFUSED_MAX_MS) {
+		step_soon(m->methods, RETRY_MS);
+		return;
+	}
+	finish_failed(m, why);
+}
+
+/* "nginx[123], sh[130]"; the caller frees. */
+static char *name_processes(const json_t *list)
+{
+	struct buf text = { 0 };
+	const json_t *v;
+	size_t i;
+
+	json_array_foreach(list, i, v) {
+		if (i == NAMED_MAX) {
+			buf_printf(&text, " and %zu more", json_array_size(list) - i);
+			break;
+		}
+		buf_printf(&text, "%s%s", i ? ", " : "", ju_str(v, "name", ""));
+		if (ju_int(v, "pid", 0))
+			buf_printf(&text, "[%" PRId64 "]", ju_int(v, "pid", 0));
+	}
+	return buf_take(&text);
+}
+
+static void on_left(void *ctx, const char *error, json_t *params, bool continues)
+{
+	struct method *m = ctx;
+
+	(void)continues;
+	if (error) {
+		log_err("%s of %s: cannot find out whether any of its processes remain: %s", ju_str(m->run, "method", ""), ju_str(m->run, "rs", ""),
+			ju_str(params, "message", error));
+	} else if (json_array_size(ju_arr(params, "left")) && !streq(ju_str(m->run, "leftovers", ""), "keep")) {
+		_cleanup_free_ char *named = name_processes(ju_arr(params, "left"));
+
+		ju_set_str(m->result, "left", named);
+	}
+	finish_method(m, m->result);
+}
+
+/* Asks pmfd for leftover processes, and has them killed if the resource wants that.  If they may stay ("keep"), the call only tells pmfd that
+ * the resource is stopped. */
+static void ask_what_is_left(struct method *m, const json_t *result)
+{
+	const char *leftovers = ju_str(m->run, "leftovers", "");
+
+	m->result = json_deep_copy(result);
+	vl_client_call(m->client, "org.parhelion.Pmf.Remains", ju_pack("{ss,si,sb}", "of", ju_str(m->run, "of", ""), "wait_ms",
+								       streq(leftovers, "keep") ? 0 : LEFT_MS, "kill", streq(leftovers, "kill")),
+								       false, on_left, m);
+}
+
+static void on_reply(void *ctx, const char *error, json_t *params, bool continues)
+{
+	struct method *m = ctx;
+
+	(void)continues;
+	if (!error && json_object_get(m->run, "leftovers") && ju_int(params, "exit", -1) == 0 && !ju_bool(params, "timed_out", false))
+		ask_what_is_left(m, params);
+	else if (!error)
+		finish_method(m, params);
+	else if (streq(error, "org.parhelion.Disconnected"))
+		refused(m, "the process monitor refuses the connection");
+	else
+		finish_failed(m, ju_str(params, "message", error));
+}
+
+/* The id of the method at pmfd; caller frees. */
+static char *run_id(const struct method *m)
+{
+	return xasprintf("clusterd-%" PRId64, ju_int(m->run, "run", 0));
+}
+
+static json_t *run_parameters(const struct method *m)
+{
+	_cleanup_free_ char *name = xasprintf("%s of %s", ju_str(m->run, "method", ""), ju_str(m->run, "rs", "")), *id = run_id(m);
+	const char *root = getenv("PARHELION_ROOT"), *path = json_string_value(json_array_get(ju_arr(m->run, "argv"), 0));
+	const char *slash = strrchr(path, '/');
+	json_t *env = json_array();
+
+	for (size_t i = 0; i < ARRAY_SIZE(environment); i++)
+		ju_push(env, ju_string(environment[i]));
+	/* Methods may call programs beside them without a path; samples of the 2.x API do. */
+	ju_push(env, json_sprintf("PATH=%s:/usr/bin:/usr/sbin:/bin:/sbin:%.*s", PREFIX_BIN, slash ? (int)(slash - path) : 0, path));
+	if (root) {
+		_cleanup_free_ char *v = xasprintf("PARHELION_ROOT=%s", root);
+		ju_push(env, ju_string(v));
+	}
+	return ju_pack("{sO,so,sI,ss,ss,ss*}", "argv", ju_arr(m->run, "argv"), "env", env, "timeout_ms",
+		       (json_int_t)(ju_int(m->run, "timeout", 3600) * 1000), "name", name, "id", id, "of", ju_str(m->run, "of", NULL));
+}
+
+/* The pmfd of a container is reached through its sc_zonesd. */
+static int connect_pmfd(const struct method *m, struct vl_client **ret, struct err *err)
+{
+	const char *container = ju_str(m->run, "container", NULL);
+	_cleanup_free_ char *path = container ? xasprintf("%s/%s/pmfd.sock", path_state(PATH_CONTAINERS_RUN), container) : NULL;
+
+	return vl_client_new(m->methods->node->loop, path ? path : path_state(PATH_PMFD_SOCK), ret, err);
+}
+
+static void give_order(struct method *m)
+{
+	struct err err = { 0 };
+
+	if (connect_pmfd(m, &m->client, &err) < 0)
+		refused(m, err.text);
+	else
+		vl_client_call(m->client, "org.parhelion.Pmf.Run", run_parameters(m), false, on_reply, m);
+}
+
+/* A killed method ends as any other, through on_reply().  0 killed: pmfd has not read the order to run it yet, so retry. */
+static void on_killed(void *ctx, const char *error, json_t *params, bool continues)
+{
+	struct method *m = ctx;
+
+	(void)continues;
+	vl_client_free(m->killer);
+	m->killer = NULL;
+	m->kill = error || ju_int(params, "killed", 0) == 0;
+	if (m->kill)
+		step_soon(m->methods, RETRY_MS);
+}
+
+static void give_order_to_kill(struct method *m)
+{
+	_cleanup_free_ char *id = run_id(m);
+
+	if (connect_pmfd(m, &m->killer, NULL) < 0)
+		step_soon(m->methods, RETRY_MS);
+	else
+		vl_client_call(m->killer, "org.parhelion.Pmf.KillRun", ju_pack("{ss}", "id", id), false, on_killed, m);
+}
+
+static void method_begin(struct methods *methods, json_t *run, bool kill)
+{
+	struct method *m = xcalloc(1, sizeof *m);
+
+	*m = (struct method) { .next = methods->running, .methods = methods, .run = run, .since_ms = uv_now(methods->node->loop), .kill = kill };
+	methods->running = m;
+}
+
+static void begin_all(struct methods *methods)
+{
+	json_t *run;
+
+	while ((run = method_queue_next(&methods->queue)))
+		method_begin(methods, run, false);
+}
+
+static void begin_waiting(struct methods *methods)
+{
+	uint64_t now = uv_now(methods->node->loop);
+
+	begin_all(methods);
+	if (!method_queue_holds_monitors(&methods->queue)) {
+		methods->release_ms = 0;
+		return;
+	}
+	if (!methods->release_ms)
+		methods->release_ms = now + MONITORS_WAIT_MS;
+	if (now < methods->release_ms) {
+		step_soon(methods, methods->release_ms - now);
+		return;
+	}
+	methods->release_ms = 0;
+	method_queue_release_monitors(&methods->queue);
+	begin_all(methods);
+}
+
+/* A scalable service can bind its address only when this node has it. */
+static bool is_held(const struct method *m)
+{
+	const char *name = ju_str(m->run, "method", "");
+
+	return (strieq(name, "Prenet_start") || strieq(name, "Start")) && scaler_holds(m->methods->node->scaler, ju_str(m->run, "rs", ""));
+}
+
+static void start_waiting(uv_timer_t *timer)
+{
+	struct methods *methods = timer->data;
+
+	begin_waiting(methods);
+	for (struct method *m = methods->running, *next; m; m = next) {
+		next = m->next;
+		if (m->kill && !m->client)
+			finish_failed(m, "it was killed before it started");
+		else if (!m->client && !is_held(m))
+			give_order(m);
+		else if (m->kill && !m->killer)
+			give_order_to_kill(m);
+	}
+}
+
+void methods_run(struct node *node, const json_t *run)
+{
+	struct methods *methods = methods_of(node);
+
+	method_queue_add(&methods->queue, run);
+	step_soon(methods, 0);
+}
+
+void methods_go_on(void *ctx)
+{
+	struct node *node = ctx;
+
+	if (node->methods)
+		step_soon(node->methods, 0);
+}
+
+void methods_kill(struct node *node, const json_t *kill)
+{
+	struct methods *methods = methods_of(node);
+	int64_t number = ju_int(kill, "run", 0);
+	json_t *waiting = method_queue_take(&methods->queue, number);
+
+	if (waiting)
+		method_begin(methods, waiting, true);
+	for (struct method *m = methods->running; m; m = m->next)
+		if (ju_int(m->run, "run", 0) == number)
+			m->kill = true;
+	step_soon(methods, 0);
+}

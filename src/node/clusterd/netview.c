@@ -1,0 +1,283 @@
+#include "node/clusterd/netview.h"
+
+#include <stdio.h>
+
+#include "base/buf.h"
+#include "base/json.h"
+
+struct netview {
+	json_t *report[CMM_NODE_ID_MAX + 1];    /* NULL: none */
+	/* The state that the journal has last recorded for a node: {"2":[true,false],...,"eth0":true}.  Links by peer (null: not yet up), and
+	 * adapters by name.  An adapter name is never a number. */
+	json_t *told[CMM_NODE_ID_MAX + 1];
+};
+
+struct netview *netview_new(void)
+{
+	return xcalloc(1, sizeof(struct netview));
+}
+
+struct netview *netview_free(struct netview *view)
+{
+	for (size_t id = 0; view && id <= CMM_NODE_ID_MAX; id++) {
+		json_decref(view->report[id]);
+		json_decref(view->told[id]);
+	}
+	free(view);
+	return NULL;
+}
+
+/* ---- infrastructure ---- */
+
+static const char *or_none(const char *text) { return *text ? text : NULL; }
+
+const char *net_node_name(const json_t *table, uint32_t id)
+{
+	return or_none(infra_node(table, id, NODE_NAME));
+}
+
+const char *net_link_adapter(const json_t *table, uint32_t id, size_t link)
+{
+	return link < NET_LINKS_MAX ? or_none(infra_link(table, id, link, LINK_ADAPTER)) : NULL;
+}
+
+const char *net_link_address(const json_t *table, uint32_t id, size_t link)
+{
+	return link < NET_LINKS_MAX ? or_none(infra_link(table, id, link, LINK_ADDRESS)) : NULL;
+}
+
+/* ---- reports ---- */
+
+static const char *id_key(char buf[static 12], uint32_t id)
+{
+	(void)snprintf(buf, 12, "%u", id);
+	return buf;
+}
+
+void netview_set(struct netview *view, uint32_t node, const json_t *report)
+{
+	json_t *copy = report ? json_deep_copy(report) : NULL;
+	char key[12];
+
+	json_decref(view->report[node]);
+	view->report[node] = copy;
+	if (report)
+		return;
+	json_decref(view->told[node]);
+	view->told[node] = NULL;
+	for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++)
+		if (view->told[id])
+			json_object_del(view->told[id], id_key(key, node));
+}
+
+const json_t *netview_get(const struct netview *view, uint32_t node)
+{
+	return view->report[node];
+}
+
+static bool link_up(const json_t *report, uint32_t to, size_t link)
+{
+	char key[12];
+
+	return json_is_true(json_array_get(ju_arr(ju_obj(report, "links"), id_key(key, to)), link));
+}
+
+nodeset netview_cut_off(const struct netview *view)
+{
+	nodeset without = 0, with = 0;
+	json_t *v;
+	size_t i;
+
+	for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++) {
+		json_array_foreach(ju_arr(view->report[id], "adapters"), i, v)
+			with |= ju_bool(v, "up", false) ? node_bit(id) : 0;
+		without |= json_array_size(ju_arr(view->report[id], "adapters")) ? node_bit(id) : 0;
+	}
+	return with ? without & ~with : 0;
+}
+
+void netview_addresses(const struct netview *view, uint32_t self, struct strlist *ret)
+{
+	const json_t *v;
+	size_t i;
+
+	for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++)
+		json_array_foreach(ju_arr(id != self ? view->report[id] : NULL, "adapters"), i, v)
+			if (*ju_str(v, "address", ""))
+				strlist_add(ret, ju_str(v, "address", ""));
+}
+
+/* ---- news ---- */
+
+/* Report only changes of a link, not its first state. */
+static bool changes(json_t *before, bool up)
+{
+	return json_is_boolean(before) && json_is_true(before) != up;
+}
+
+static void link_news(struct netview *view, uint32_t node, uint32_t to, const json_t *report, const json_t *table, unsigned used,
+		      json_t *paths)
+{
+	char key[12];
+	json_t *before = ju_arr(view->told[node], id_key(key, to)), *told = json_array();
+
+	for (size_t link = 0; link < NET_LINKS_MAX; link++) {
+		const char *adapter = net_link_adapter(table, node, link);
+		bool up = link_up(report, to, link);
+		json_t *old = json_array_get(before, link);
+
+		if (adapter && (used >> link & 1) && changes(old, up))
+			ju_push(paths, ju_pack("{sI,ss,sb}", "to", (json_int_t)to, "adapter", adapter, "up", up));
+		ju_push(told, up || json_is_boolean(old) ? json_boolean(up) : json_null());
+	}
+	ju_set_new(view->told[node], key, told);
+}
+
+static void adapter_news(struct netview *view, uint32_t node, const json_t *report, json_t *adapters)
+{
+	json_t *v;
+	size_t i;
+
+	json_array_foreach(ju_arr(report, "adapters"), i, v) {
+		const char *name = ju_str(v, "name", "");
+		bool up = ju_bool(v, "up", false);
+
+		if (i == NET_ADAPTERS_MAX)
+			break;
+		if (changes(json_object_get(view->told[node], name), up))
+			ju_push(adapters, ju_pack("{ss,sb}", "name", name, "up", up));
+		ju_set_bool(view->told[node], name, up);
+	}
+}
+
+json_t *netview_news(struct netview *view, uint32_t node, nodeset peers, const json_t *report, const json_t *table)
+{
+	json_t *paths = json_array(), *adapters = json_array(), *news = NULL;
+	unsigned used = infra_used_links(table);
+
+	if (!view->told[node])
+		view->told[node] = json_object();
+	for (uint32_t to = nodeset_next(peers, 0); to; to = nodeset_next(peers, to))
+		if (to != node)
+			link_news(view, node, to, report, table, used, paths);
+	adapter_news(view, node, report, adapters);
+	if (json_array_size(paths) || json_array_size(adapters))
+		news = ju_pack("{ss,sI,sO,sO}", "e", "net", "node", (json_int_t)node, "paths", paths, "adapters", adapters);
+	json_decref(paths);
+	json_decref(adapters);
+	return news;
+}
+
+/* ---- listings ---- */
+
+static bool path_online(const struct netview *view, uint32_t a, uint32_t b, size_t link)
+{
+	const json_t *of_a = view->report[a], *of_b = view->report[b];
+
+	return (of_a || of_b) && (!of_a || link_up(of_a, b, link)) && (!of_b || link_up(of_b, a, link));
+}
+
+/* waiting: not all nodes have an enabled adapter on this private network. */
+static const char *path_status(const struct netview *view, unsigned used, uint32_t a, uint32_t b, size_t link)
+{
+	return !(used >> link & 1) ? "Path waiting" : path_online(view, a, b, link) ? "Path online" : "Path faulted";
+}
+
+static int64_t mtu_of(const json_t *report, size_t link)
+{
+	return json_integer_value(json_array_get(ju_arr(ju_obj(report, "measured"), "mtu"), link));
+}
+
+static int64_t round_trip_us(const json_t *report, uint32_t to, size_t link)
+{
+	char key[12];
+
+	return json_integer_value(json_array_get(ju_arr(ju_obj(ju_obj(report, "measured"), "rtt_us"), id_key(key, to)), link));
+}
+
+/* Sets the lower one of the values that the two ends know; 0: unknown. */
+static void set_measurement(json_t *path, const char *key, int64_t a, int64_t b)
+{
+	if (a || b)
+		ju_set_int(path, key, a && b ? MIN(a, b) : a + b);
+}
+
+static void add_paths(const struct netview *view, const json_t *table, unsigned used, uint32_t a, uint32_t b, json_t *paths)
+{
+	for (size_t link = 0; link < NET_LINKS_MAX; link++) {
+		const char *adapter_a = net_link_adapter(table, a, link), *adapter_b = net_link_adapter(table, b, link);
+
+		if (!adapter_a || !adapter_b)
+			continue;
+		_cleanup_free_ char *end_a = xasprintf("%s:%s", net_node_name(table, a), adapter_a);
+		_cleanup_free_ char *end_b = xasprintf("%s:%s", net_node_name(table, b), adapter_b);
+		json_t *path = ju_pack("{ss,ss,si,ss}", "a", end_a, "b", end_b, "link", (int)link + 1, "status", path_status(view, used, a, b, link));
+
+		set_measurement(path, "mtu", mtu_of(view->report[a], link), mtu_of(view->report[b], link));
+		if (path_online(view, a, b, link))
+			set_measurement(path, "rtt_us", round_trip_us(view->report[a], b, link), round_trip_us(view->report[b], a, link));
+		ju_push(paths, path);
+	}
+}
+
+static nodeset configured(const json_t *table)
+{
+	nodeset set = 0;
+
+	for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++)
+		if (net_node_name(table, id))
+			set |= node_bit(id);
+	return set;
+}
+
+json_t *netview_paths(const struct netview *view, const json_t *table)
+{
+	json_t *paths = json_array();
+	nodeset nodes = configured(table);
+	unsigned used = infra_used_links(table);
+
+	for (uint32_t a = nodeset_next(nodes, 0); a; a = nodeset_next(nodes, a))
+		for (uint32_t b = nodeset_next(nodes, a); b; b = nodeset_next(nodes, b))
+			add_paths(view, table, used, a, b, paths);
+	return paths;
+}
+
+json_t *netview_delays(const struct netview *view, const json_t *table)
+{
+	json_t *all = json_array();
+
+	FOR_EACH_NODE(id, configured(table)) {
+		json_t *delays = json_copy(ju_obj(ju_obj(view->report[id], "measured"), "delays"));
+
+		if (!delays)
+			continue;
+		ju_set_str(delays, "node", net_node_name(table, id));
+		ju_push(all, delays);
+	}
+	return all;
+}
+
+/* The group nafo0 is shown by its later name, sc_ipmp0. */
+json_t *netview_ipmp(const struct netview *view, const json_t *table)
+{
+	json_t *groups = json_array(), *v;
+	nodeset nodes = configured(table);
+	size_t i;
+
+	for (uint32_t id = nodeset_next(nodes, 0); id; id = nodeset_next(nodes, id))
+		json_array_foreach(ju_arr(view->report[id], "adapters"), i, v) {
+			const char *nafo = ju_str(v, "group", "");
+			_cleanup_free_ char *number = xasprintf("%zu", i);
+			_cleanup_free_ char *group = xasprintf("sc_ipmp%s", strncmp(nafo, "nafo", 4) == 0 ? nafo + 4 : number);
+			bool up = ju_bool(v, "up", false), works = up || streq(ju_str(v, "status", "DOWN"), "OK");
+
+			if (i == NET_ADAPTERS_MAX)
+				break;
+			ju_push(groups, ju_pack("{ss,ss,ss,ss,ss,sb,ss,ss,sI,ss}", "node", net_node_name(table, id), "group", group, "status",
+						works ? "Online" : "Offline", "adapter", ju_str(v, "name", ""), "adapter_status",
+						up ? "Online" : "Offline", "active", ju_bool(v, "active", true), "nafo", nafo, "nafo_status",
+						ju_str(v, "status", ""), "moved", (json_int_t)ju_int(v, "moved", 0), "address",
+						ju_str(v, "address", "")));
+		}
+	return groups;
+}

@@ -1,0 +1,98 @@
+/* The state that the parts of clusterd share: the shell around one engine.  Private to src/node/clusterd. */
+#pragma once
+#include <uv.h>
+
+#include "base/varlink.h"
+#include "node/bus/bus.h"
+#include "node/clusterd/delay_watch.h"
+#include "node/clusterd/devices.h"
+#include "node/clusterd/engine.h"
+#include "node/clusterd/fence.h"
+#include "node/clusterd/fence_watch.h"
+#include "node/clusterd/journal.h"
+#include "node/clusterd/leaselink.h"
+#include "node/clusterd/meshlink.h"
+#include "node/clusterd/netstate.h"
+#include "node/clusterd/nodelist.h"
+#include "node/clusterd/quarantine.h"
+#include "node/clusterd/scaler.h"
+#include "node/clusterd/secrets.h"
+#include "node/clusterd/shipped_types.h"
+#include "node/clusterd/store.h"
+#include "node/clusterd/watch.h"
+
+/* A node withdraws from the log of the cluster if it has no level in common with the others; see struct cmm_update. */
+enum log_state {
+	LOG_JOINED,
+	LOG_LEAVING,                    /* withdrawn, but the bus is still the log until the next round of the loop */
+	LOG_LEFT,                       /* the bus only reports new rings */
+};
+
+struct node {
+	uv_loop_t *loop;
+	uint32_t self;
+	uint64_t incarnation;
+	struct engine *engine;
+	struct bus *bus;
+	enum log_state log_state;
+	uint64_t ring;                  /* of the last view */
+	struct shipped_types *shipped;
+	struct leaselink *lease;
+	struct meshlink *mesh;
+	struct store_queue *store;
+	struct journal *journal;
+	struct watch *watch;
+	struct netstate *net;
+	struct delay_watch *delays;
+	struct scaler *scaler;
+	struct devices *devices;
+	struct fence *fence;
+	struct fence_watch *fence_watch;
+	struct secrets *secrets;
+	uint64_t devices_gen;           /* generation of the tables that devices got last */
+	struct nodelist *nodelist;      /* NULL: there is no corosync */
+	struct vl_server *server;
+	struct names *names;            /* looks up the names of users who send requests */
+	uv_timer_t timer, connect, rejoin;
+	unsigned bus_tries;
+	uint64_t timer_ms;              /* when the timer fires; 0: not set */
+	int failfast_fd;                /* -1: none (tests) */
+	bool local;                     /* one node, no corosync */
+	bool stopping;
+	struct quarantine starts;       /* while starts.on is true, this node does not join */
+	bool off;                       /* this node takes no updates: it only waits before it switches off or rejoins */
+	char **argv;                    /* for a rejoin */
+	struct strlist mounts;          /* those that were there at the start; see mounts.h */
+	struct client *clients;         /* requests under way */
+	struct client *watchers;        /* open calls of PublicNetworks */
+	struct methods *methods;        /* of methods.c; NULL until the first method */
+	int64_t client_counter;
+};
+
+struct engine_time node_now(void);              /* only the clocks */
+struct engine_time node_time(struct node *node);        /* clocks and lease, for the engine */
+/* Carries out an update in the order of its fields, and releases it. */
+void node_take(struct node *node, struct engine_update *update);
+/* Panics this machine.  Does not return. */
+void node_panic_now(struct node *node, const char *reason) __attribute__((noreturn));
+
+/* Begins to join the cluster; after a quarantine, once it is lifted. */
+void node_join(struct node *node);
+
+/* load.c.  Exits if this node cannot start. */
+void node_load(struct node *node);
+
+/* api.c */
+int  api_start(struct node *node, struct err *err);
+json_t *api_status_head(struct node *node);     /* the reply of Status without "groups"; caller decrefs */
+void api_answer(struct node *node, const json_t *answer);
+void api_networks_changed(struct node *node);
+/* methods.c: each method given to methods_run() ends with engine_ran(), also if it fails or is killed. */
+void methods_run(struct node *node, const json_t *run);
+void methods_kill(struct node *node, const json_t *kill);
+void methods_go_on(void *ctx);          /* ctx: the node.  Starts those that scaler_holds() held */
+
+extern const char source_commit[];      /* commit.c.in */
+
+#define REFRESH_CLIENT (-2)             /* client token of the requests of shipped_types.h */
+#define STOP_CLIENT (-1)                /* client token of clusterd's own request to evacuate this node before it stops */

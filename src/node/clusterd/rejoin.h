@@ -1,0 +1,17 @@
+/* Ends the incarnation of this node without a reboot.  clusterd keeps its pid and its connection to
+ * failfastd, which panics the node if the clean-up fails or takes too long.
+ *
+ *   rejoin_begin(): park for good, leave the log -> exec -> rejoin_finish(): clean up, open the gate
+ *
+ * The clean-up follows the exec, because then no thread is left that could add an address or a filter. */
+#pragma once
+#include "node/clusterd/node.h"
+
+/* Call it first in main(); argv is borrowed for good. */
+void rejoin_prepare(struct node *node, char **argv);
+/* The node takes no more updates, and the process is replaced a moment later. */
+void rejoin_begin(struct node *node, const char *why);
+/* If this process follows a rejoin_begin(), cleans up and sets node->failfast_fd. */
+void rejoin_finish(struct node *node);
+/* Call it when SIGTERM has a handler: it was blocked since rejoin_begin(). */
+void rejoin_allow_signals(void);

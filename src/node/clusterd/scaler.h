@@ -1,0 +1,18 @@
+/* Distributes the packets of scalable services: watches what the cluster decides, and has a worker thread put it into force. */
+#pragma once
+#include <uv.h>
+
+#include "network/net/dispatch/kernel.h"
+#include "core/rgm/rgm.h"
+
+struct scaler;
+/* changed: called when scaler_holds() may have a new answer.  Never freed. */
+struct scaler *scaler_new(uv_loop_t *loop, uint32_t self, void (*changed)(void *ctx), void *ctx);
+/* Call it after each event, before methods run. */
+void scaler_look(struct scaler *s, const struct rgm *rgm);
+/* The networks of this node have changed.  Copied. */
+void scaler_paths(struct scaler *s, const struct dispatch_paths *paths);
+/* This node leaves the cluster: it passes no packets on any more.  May take some milliseconds. */
+void scaler_end(struct scaler *s);
+/* Must a start method of this resource wait?  Its addresses are not on this node yet. */
+bool scaler_holds(const struct scaler *s, const char *resource);

@@ -1,0 +1,11 @@
+# The interface definition is in docs/api only; this makes a C string of it.
+pmf_varlink = custom_target('pmf_varlink.h',
+  input: meson.project_source_root() / 'docs/api/org.parhelion.Pmf.varlink', output: 'pmf_varlink.h',
+  command: [embed_text, 'pmf_varlink', '@INPUT@'], capture: true)
+
+pmf_retry = static_library('pmf_retry', 'retry.c', include_directories: inc)
+pmf_retry_dep = declare_dependency(link_with: pmf_retry, include_directories: inc)
+
+executable('pmfd', 'main.c', 'caller.c', 'keep.c', 'parking.c', 'stale_owner.c', 'remote.c', 'run.c', 'spawn.c', 'stuck.c', 'super.c', 'tag.c', 'tree.c', pmf_varlink,
+  include_directories: [inc, include_directories('..')],
+  dependencies: [pmf_retry_dep, pmf_wire_dep, varlink_dep, failfast_client_dep, gate_page_dep], install: true, install_dir: sc_dir)

@@ -1,0 +1,15 @@
+/* pmfd's part in parking: it puts its cgroup behind the gate, gives failfastd the freezer, and watches for
+ * processes that leave the cgroup.  su does that through pam_systemd.  Such a process is neither frozen nor
+ * behind the gate, so the node is unparkable while it lives. */
+#pragma once
+#include "node/pmfd/pmf.h"
+
+/* Call it before the first process is started.  Does nothing on a node without a gate. */
+void parking_begin(struct pmf *pmf, int failfast_fd);
+/* A run or a tag has started or ended: looks for processes outside the cgroup soon. */
+void parking_look_soon(struct pmf *pmf);
+/* Reaps the orphans that pmfd has adopted.  Call it when a run has been reaped. */
+void parking_reap(struct pmf *pmf);
+/* Kills all that pmfd has started, removes its cgroup, and forgets the tags.  Blocks.  After it the loop
+ * must not run again.  -EBUSY: the node is not parked for good, and nothing was done. */
+int parking_end_all(struct pmf *pmf, struct err *err);

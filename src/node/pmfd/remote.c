@@ -1,0 +1,245 @@
+/* Life of a client (visitor): accepted -> gets a challenge -> sends its question -> the proof is valid: gets the answer, connection closed.
+ *
+ * A client without a valid proof gets no answer, and its connection stays open until the timeout.  So clients without the key cost pmfd at
+ * most VISITORS_MAX connections and VISITORS_MAX checks of a proof in QUESTION_MS, however fast they connect. */
+#include "node/pmfd/remote.h"
+
+#include <errno.h>
+#include <sys/random.h>
+
+#include "base/json.h"
+#include "base/paths.h"
+#include "base/pmf_wire.h"
+#include "base/secret.h"
+#include "base/secret_store.h"
+
+#define VISITORS_MAX 16                 /* at a time; further ones wait in the backlog */
+#define BACKLOG      16
+#define QUESTION_MS  2000               /* time for the question */
+#define ANSWER_MS    10000              /* time to read the answer */
+
+struct remote {
+	uv_tcp_t       listener;
+	struct pmf    *pmf;
+	struct pmf_key key;
+	size_t         visitors;
+	bool           one_waits;       /* one client waits to be accepted; libuv stops listening until then */
+};
+
+struct visitor {
+	struct remote      *remote;
+	uv_tcp_t            tcp;
+	uv_timer_t          limit;
+	int                 handles;
+	unsigned char       challenge[PMF_PROOF_BYTES], proof[PMF_PROOF_BYTES];
+	struct pmf_question question;
+	size_t              len;        /* received bytes of the question */
+	char               *text;       /* the answer */
+	uv_write_t          write;
+	uv_work_t           reading;    /* of a secret; counts as a handle */
+	char                secret[SECRET_LINE_MAX + 2];
+};
+
+static void visitor_accept(struct remote *remote);
+
+static void visitor_release(struct visitor *v)
+{
+	struct remote *remote = v->remote;
+
+	if (--v->handles > 0)
+		return;
+	explicit_bzero(v->secret, sizeof v->secret);
+	free(v->text);
+	free(v);
+	remote->visitors--;
+	if (remote->one_waits && !uv_is_closing((uv_handle_t *)&remote->listener))
+		visitor_accept(remote);
+}
+
+static void visitor_closed(uv_handle_t *handle)
+{
+	visitor_release(handle->data);
+}
+
+static void visitor_close(struct visitor *v)
+{
+	if (uv_is_closing((uv_handle_t *)&v->tcp))
+		return;
+	uv_close((uv_handle_t *)&v->tcp, visitor_closed);
+	uv_close((uv_handle_t *)&v->limit, visitor_closed);
+}
+
+static void time_is_over(uv_timer_t *timer)
+{
+	visitor_close(timer->data);
+}
+
+static void on_written(uv_write_t *write, int status)
+{
+	visitor_close(write->data);
+}
+
+static void send_text(struct visitor *v)
+{
+	uv_buf_t parts[2];
+
+	pmf_answer_prove(&v->question, &v->remote->key, v->text, strlen(v->text), v->proof);
+	parts[0] = uv_buf_init((char *)v->proof, sizeof v->proof);
+	parts[1] = uv_buf_init(v->text, (unsigned)strlen(v->text));
+	v->write.data = v;
+	(void)uv_timer_start(&v->limit, time_is_over, ANSWER_MS, 0);    /* cannot fail */
+	if (uv_write(&v->write, (uv_stream_t *)&v->tcp, parts, ARRAY_SIZE(parts), on_written) < 0)
+		visitor_close(v);
+}
+
+/* On a worker, because the disk may be slow.  It must not allocate memory: pmfd may fork at any time. */
+static void read_secret(uv_work_t *work)
+{
+	struct visitor *v = work->data;
+
+	if (!secret_store_has_path(v->question.tag) || secret_file_line(v->question.tag, v->secret, NULL) < 0)
+		v->secret[0] = '\0';
+}
+
+static void on_secret_read(uv_work_t *work, int status)
+{
+	struct visitor *v = work->data;
+	_cleanup_json_ json_t *o = secret_store_answer(&v->question, &v->remote->key, *v->secret ? v->secret : NULL);
+
+	v->text = ju_dump(o);
+	if (!uv_is_closing((uv_handle_t *)&v->tcp))
+		send_text(v);
+	visitor_release(v);
+}
+
+static void answer_visitor(struct visitor *v)
+{
+	const char *owner = v->question.owner;
+	_cleanup_json_ json_t *o = NULL;
+
+	if (streq(owner, SECRET_QUESTION)) {
+		v->handles++;
+		v->reading.data = v;
+		(void)uv_queue_work(v->remote->pmf->loop, &v->reading, read_secret, on_secret_read);    /* fails only without a callback */
+		return;
+	}
+	o = ju_pack("{s:o}", "tags", pmf_look(v->remote->pmf, v->question.tag, *owner ? strtoll(owner, NULL, 10) : -1));
+	v->text = ju_dump(o);
+	send_text(v);
+}
+
+static void give_room(uv_handle_t *handle, size_t suggested, uv_buf_t *ret)
+{
+	struct visitor *v = handle->data;
+
+	*ret = uv_buf_init((char *)&v->question + v->len, (unsigned)(sizeof v->question - v->len));
+}
+
+static void on_read(uv_stream_t *stream, ssize_t n, const uv_buf_t *buf)
+{
+	struct visitor *v = stream->data;
+
+	if (n > 0)
+		v->len += (size_t)n;
+	if (n >= 0 && v->len < sizeof v->question)
+		return;
+	(void)uv_read_stop(stream);             /* always succeeds */
+	if (v->len == sizeof v->question && pmf_question_is_genuine(&v->question, &v->remote->key, v->challenge))
+		answer_visitor(v);
+}
+
+static void visitor_accept(struct remote *remote)
+{
+	struct visitor *v = xcalloc(1, sizeof *v);
+	uv_buf_t challenge = uv_buf_init((char *)v->challenge, sizeof v->challenge);
+	int r;
+
+	remote->one_waits = false;
+	remote->visitors++;
+	v->remote = remote;
+	v->handles = 2;
+	v->tcp.data = v->limit.data = v;
+	r = uv_tcp_init(remote->pmf->loop, &v->tcp);
+	assert(r == 0);
+	r = uv_timer_init(remote->pmf->loop, &v->limit);
+	assert(r == 0);
+	(void)uv_timer_start(&v->limit, time_is_over, QUESTION_MS, 0);
+	if (uv_accept((uv_stream_t *)&remote->listener, (uv_stream_t *)&v->tcp) < 0 ||
+	    getrandom(v->challenge, sizeof v->challenge, GRND_NONBLOCK) != sizeof v->challenge ||
+	    uv_try_write((uv_stream_t *)&v->tcp, &challenge, 1) != sizeof v->challenge ||
+	    uv_read_start((uv_stream_t *)&v->tcp, give_room, on_read) < 0)
+		visitor_close(v);
+}
+
+static void on_visitor(uv_stream_t *listener, int status)
+{
+	struct remote *remote = listener->data;
+
+	if (status < 0)
+		return;
+	if (remote->visitors < VISITORS_MAX)
+		visitor_accept(remote);
+	else
+		remote->one_waits = true;
+}
+
+static void remote_closed(uv_handle_t *handle)
+{
+	struct remote *remote = handle->data;
+
+	if (remote->visitors == 0)              /* else not freed, which is fine: pmfd is exiting */
+		free(remote);
+}
+
+/* "::" listens on IPv6 and IPv4; without IPv6 in the kernel only "0.0.0.0" works. */
+static const char *any_address(void)
+{
+	_cleanup_close_ int fd = socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0);
+
+	return fd >= 0 ? "::" : "0.0.0.0";
+}
+
+static int listen_on(struct remote *remote, const char *address)
+{
+	struct sockaddr_storage a;
+	int r;
+
+	r = uv_tcp_init(remote->pmf->loop, &remote->listener);
+	assert(r == 0);
+	remote->listener.data = remote;
+	r = uv_ip6_addr(address, PORT_PMFD, (struct sockaddr_in6 *)&a);
+	if (r < 0)
+		r = uv_ip4_addr(address, PORT_PMFD, (struct sockaddr_in *)&a);
+	if (r == 0)
+		r = uv_tcp_bind(&remote->listener, (struct sockaddr *)&a, 0);
+	if (r == 0)
+		r = uv_listen((uv_stream_t *)&remote->listener, BACKLOG, on_visitor);
+	if (r < 0)
+		uv_close((uv_handle_t *)&remote->listener, remote_closed);
+	return r;
+}
+
+int remote_new(struct pmf *pmf, const char *address, struct remote **ret, struct err *err)
+{
+	struct remote *remote = xcalloc(1, sizeof *remote);
+	int r;
+
+	remote->pmf = pmf;
+	r = pmf_key_read(&remote->key, err);
+	if (r < 0) {
+		free(remote);
+		return r;
+	}
+	r = listen_on(remote, address ? address : any_address());
+	if (r < 0)
+		return err_set(err, r, "\"pmfadm -h\" cannot reach this node: cannot listen on %s, TCP port %d: %s",
+			       address ? address : "all addresses", PORT_PMFD, strerror(-r));
+	*ret = remote;
+	return 0;
+}
+
+void remote_close(struct remote *remote)
+{
+	if (remote)
+		uv_close((uv_handle_t *)&remote->listener, remote_closed);
+}

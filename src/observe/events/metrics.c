@@ -1,0 +1,323 @@
+#include "observe/events/metrics.h"
+
+#include "base/buf.h"
+#include "observe/events/status.h"
+
+static const double bounds_s[] = { 0.01, 0.05, 0.1, 0.25, 0.5, 1, 1.5, 2, 3, 5, 10, 30, 60, 120, 300, 900 };
+
+/* These exist from the start, because Prometheus does not see the first increase of a new series. */
+static const char *const causes[] = { "node_failure", "resource_failure", "move", "restart" };
+static const char *const methods[] = { "Prenet_start", "Start", "Monitor_start", "Monitor_stop", "Stop", "Postnet_stop" };
+
+struct histogram { unsigned at_most[ARRAY_SIZE(bounds_s)], count; double sum_s; };
+
+struct metrics {
+	struct histogram gaps[ARRAY_SIZE(causes)], durations[ARRAY_SIZE(methods)];
+	unsigned failures[ARRAY_SIZE(methods)];
+	json_t  *last_gap_ms;           /* by group */
+};
+
+/* ---- events ---- */
+
+static void observe(struct histogram *h, const json_t *event)
+{
+	double seconds = (double)ju_int(event, "ms", 0) / 1000;
+
+	for (size_t i = 0; i < ARRAY_SIZE(bounds_s); i++)
+		h->at_most[i] += seconds <= bounds_s[i];
+	h->count++;
+	h->sum_s += seconds;
+}
+
+void metrics_event(struct metrics *m, const json_t *event)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(causes); i++)
+		if (field_is(event, "kind", "recovery") && field_is(event, "name", causes[i])) {
+			observe(&m->gaps[i], event);
+			ju_set_int(m->last_gap_ms, ju_str(event, "group", ""), ju_int(event, "ms", 0));
+		}
+	for (size_t i = 0; i < ARRAY_SIZE(methods); i++)
+		if (field_is(event, "kind", "method") && field_is(event, "name", methods[i])) {
+			observe(&m->durations[i], event);
+			m->failures[i] += !field_is(event, "to", "OK");
+		}
+	if (field_is(event, "kind", "config") && field_is(event, "to", "removed"))
+		json_object_del(m->last_gap_ms, ju_str(event, "group", ""));
+}
+
+/* ---- the text format ---- */
+
+enum family {
+	MEMBER, PROBLEMS, COMMIT, LEASE, TAKEOVER, VOTES, NODE_UP, NODE_VOTES, NODE_CLOCK, DEVICE_UP, LINK_UP, LINK_RTT, LINK_MTU, ADAPTER_UP,
+	DISK_UP, GROUP_WANTED, GROUP_PRIMARIES, GROUP_SPARES, GROUP_STATE, GROUP_GAP, RESOURCE_STATE, GAPS, DURATIONS, FAILURES,
+	HA_QUORATE, HA_VOTES, HA_MEMBER_VOTES, HA_RING_ERRORS, HA_NODES, HA_RESOURCES, HA_SCRAPE, FAMILY_COUNT
+};
+
+/* type NULL: gauge. */
+static const struct { const char *name, *help, *type; } families[FAMILY_COUNT] = {
+	[MEMBER]          = { "parhelion_member", "1 if this node is a member of the cluster. Only a member reports the state." },
+	[PROBLEMS]        = { "parhelion_problems", "Number of problems that the manager shows." },
+	[COMMIT]          = { "parhelion_config_commit", "Number of the last change of the configuration." },
+	[LEASE]           = { "parhelion_lease_slack_seconds", "Time that was left of the lease of this node at the last sample." },
+	[TAKEOVER]        = { "parhelion_takeover_time_seconds", "Configured time from the death of a node until others take over." },
+	[VOTES]           = { "parhelion_quorum_votes", "Votes that are present, needed and possible." },
+	[NODE_UP]         = { "parhelion_node_up", "1 if the machine or container is a member." },
+	[NODE_VOTES]      = { "parhelion_node_votes", "Configured votes of the node." },
+	[NODE_CLOCK]      = { "parhelion_node_clock_offset_seconds", "How far the clock of the node is ahead of the clock of this node." },
+	[DEVICE_UP]       = { "parhelion_quorum_device_up", "1 if the enabled quorum device works." },
+	[LINK_UP]         = { "parhelion_link_up", "1 if the path of the interconnect between two members works." },
+	[LINK_RTT]        = { "parhelion_link_round_trip_seconds", "Average round trip on the path." },
+	[LINK_MTU]        = { "parhelion_link_mtu_bytes", "The smaller MTU of the two adapters of the path." },
+	[ADAPTER_UP]      = { "parhelion_public_adapter_up", "1 if the public adapter works." },
+	[DISK_UP]         = { "parhelion_disk_path_up", "1 if the monitored path from the node to the disk works." },
+	[GROUP_WANTED]    = { "parhelion_group_wanted", "1 if the group is managed and not switched off." },
+	[GROUP_PRIMARIES] = { "parhelion_group_primaries", "Number of nodes where the group runs." },
+	[GROUP_SPARES]    = { "parhelion_group_spare_nodes", "Number of other nodes in its Nodelist that could take the group." },
+	[GROUP_STATE]     = { "parhelion_group_state", "1 for the state of the group on each node where it is not offline." },
+	[GROUP_GAP]       = { "parhelion_group_last_gap_seconds", "Length of the last interruption of the group." },
+	[RESOURCE_STATE]  = { "parhelion_resource_state", "1 for the state and status of the resource on each node where it is not offline." },
+	[GAPS]            = { "parhelion_failover_gap_seconds", "Time for which a group was online nowhere, or restarted a resource.", "histogram" },
+	[DURATIONS]       = { "parhelion_method_duration_seconds", "Run time of start and stop methods on all nodes.", "histogram" },
+	[FAILURES]        = { "parhelion_method_failures_total", "Start and stop methods that failed or timed out, on all nodes.", "counter" },
+	[HA_QUORATE]      = { "ha_cluster_corosync_quorate", "1 if this node is in a cluster with quorum." },
+	[HA_VOTES]        = { "ha_cluster_corosync_quorum_votes", "Votes, by the names that corosync has for them." },
+	[HA_MEMBER_VOTES] = { "ha_cluster_corosync_member_votes", "Votes of each member." },
+	[HA_RING_ERRORS]  = { "ha_cluster_corosync_ring_errors", "Links on which this node does not reach some member." },
+	[HA_NODES]        = { "ha_cluster_pacemaker_nodes", "1 if the node has this status, in the terms of Pacemaker." },
+	[HA_RESOURCES]    = { "ha_cluster_pacemaker_resources", "1 if the resource has this status, in the terms of Pacemaker." },
+	[HA_SCRAPE]       = { "ha_cluster_scrape_success", "1 if the state of the cluster is known." },
+};
+
+/* The lines of a family must stand together, so each has a buffer. */
+struct page { struct buf lines[FAMILY_COUNT]; const json_t *status; };
+
+/* labels: names and values in turn, then NULL. */
+static void add_sample(struct page *p, enum family family, const char *suffix, double value, const char *const *labels)
+{
+	struct buf *out = &p->lines[family];
+
+	buf_printf(out, "%s%s", families[family].name, suffix);
+	for (size_t i = 0; labels[i]; i += 2) {
+		buf_printf(out, "%s%s=\"", i ? "," : "{", labels[i]);
+		for (const char *c = labels[i + 1]; *c; c++) {
+			if (*c == '"' || *c == '\\' || *c == '\n')
+				buf_puts(out, "\\");
+			buf_add(out, *c == '\n' ? "n" : c, 1);
+		}
+		buf_puts(out, labels[i + 2] ? "\"" : "\"}");
+	}
+	buf_printf(out, " %.12g\n", value);
+}
+
+#define LABELS(...) ((const char *const[]) { __VA_ARGS__ __VA_OPT__(,) NULL })
+#define SAMPLE(page, family, value, ...) add_sample(page, family, "", value, LABELS(__VA_ARGS__))
+
+static double number(const json_t *o, const char *key) { return (double)ju_int(o, key, 0); }
+
+static void add_histogram(struct page *p, enum family family, const struct histogram *h, const char *label, const char *value)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(bounds_s); i++) {
+		_cleanup_free_ char *bound = xasprintf("%g", bounds_s[i]);
+
+		add_sample(p, family, "_bucket", h->at_most[i], LABELS(label, value, "le", bound));
+	}
+	add_sample(p, family, "_bucket", h->count, LABELS(label, value, "le", "+Inf"));
+	add_sample(p, family, "_sum", h->sum_s, LABELS(label, value));
+	add_sample(p, family, "_count", h->count, LABELS(label, value));
+}
+
+/* ---- the state ---- */
+
+struct flag { const char *name; bool on; };
+
+static void add_node(struct page *p, const json_t *node)
+{
+	_cleanup_free_ char *id = xasprintf("%d", (int)ju_int(node, "id", 0));
+	const char *name = name_of(node);
+	bool member = ju_bool(node, "member", false);
+	const struct flag flags[] = {
+		{ "online", member }, { "standby", *ju_str(node, "standby", "") }, { "standby_onfail", false }, { "maintenance", false },
+		{ "pending", field_is(node, "state", "JOINING") }, { "unclean", field_is(node, "state", "LOST") }, { "shutdown", false },
+		{ "expected_up", !field_is(node, "state", "DOWN") }, { "dc", field_is(p->status, "president", name) },
+	};
+
+	SAMPLE(p, NODE_UP, member, "node", name);
+	SAMPLE(p, NODE_VOTES, number(node, "votes"), "node", name);
+	for (size_t i = 0; i < ARRAY_SIZE(flags); i++)
+		SAMPLE(p, HA_NODES, flags[i].on, "node", name, "status", flags[i].name, "type", "member");
+	if (!member)
+		return;
+	SAMPLE(p, NODE_CLOCK, number(node, "clock_ms") / 1000, "node", name);
+	SAMPLE(p, HA_MEMBER_VOTES, number(node, "votes"), "local", field_is(p->status, "self", name) ? "true" : "false", "node", name, "node_id", id);
+}
+
+static void add_quorum(struct page *p, const json_t *quorum)
+{
+	static const struct { const char *own, *of_corosync; } votes[] = {
+		{ "present", "total_votes" }, { "needed", "quorum" }, { "possible", "expected_votes" },
+	};
+	const json_t *device;
+
+	for (size_t i = 0; i < ARRAY_SIZE(votes); i++) {
+		SAMPLE(p, VOTES, number(quorum, votes[i].own), "type", votes[i].own);
+		SAMPLE(p, HA_VOTES, number(quorum, votes[i].own), "type", votes[i].of_corosync);
+	}
+	SAMPLE(p, HA_VOTES, number(quorum, "possible"), "type", "highest_expected");
+	FOR_EACH_IN(device, quorum, "devices")
+		if (ju_bool(device, "enabled", true))
+			SAMPLE(p, DEVICE_UP, field_is(device, "status", "Online"), "device", name_of(device));
+}
+
+static void add_links(struct page *p)
+{
+	const json_t *self = status_machine(p->status, ju_str(p->status, "self", "")), *path;
+	_cleanup_json_ json_t *faulty = json_object();
+
+	FOR_EACH_IN(path, p->status, "paths") {
+		_cleanup_free_ char *link = xasprintf("%d", (int)ju_int(path, "link", 0));
+		const char *a = ju_str(path, "a", ""), *b = ju_str(path, "b", "");
+		bool up = field_is(path, "status", "Path online");
+
+		if (field_is(path, "status", "Path waiting") || !path_joins_members(p->status, path))
+			continue;
+		SAMPLE(p, LINK_UP, up, "a", a, "b", b, "link", link);
+		if (ju_int(path, "rtt_us", 0))
+			SAMPLE(p, LINK_RTT, number(path, "rtt_us") / 1e6, "a", a, "b", b, "link", link);
+		if (ju_int(path, "mtu", 0))
+			SAMPLE(p, LINK_MTU, number(path, "mtu"), "a", a, "b", b, "link", link);
+		if (!up && (status_machine(p->status, a) == self || status_machine(p->status, b) == self))
+			ju_set_bool(faulty, link, true);
+	}
+	SAMPLE(p, HA_RING_ERRORS, (double)json_object_size(faulty));
+}
+
+/* on NULL: the resource is offline everywhere. */
+static void add_pacemaker_resource(struct page *p, const json_t *group, const json_t *resource, const json_t *on)
+{
+	const char *role = field_is(on, "state", "STARTING") ? "starting" : field_is(on, "state", "STOPPING") ? "stopping" :
+			   resource_runs_on(on) ? "started" : "stopped";
+	bool managed = ju_bool(group, "managed", false) && !ju_bool(group, "suspended", false);
+	bool given_up = !on && group_is_wanted(group) && strstr(ju_str(group, "why", ""), STAYS_OFFLINE);
+	const struct flag flags[] = {
+		{ "active", resource_runs_on(on) }, { "orphaned", false }, { "blocked", field_is(on, "state", "STOP_FAILED") },
+		{ "failed", field_is(on, "status", "FAULTED") || given_up }, { "failure_ignored", false },
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(flags); i++)
+		SAMPLE(p, HA_RESOURCES, flags[i].on, "agent", ju_str(resource, "type", ""), "clone", "", "group", name_of(group), "managed",
+		       managed ? "true" : "false", "node", node_of(on), "resource", name_of(resource), "role", role, "status", flags[i].name);
+}
+
+static void add_resource(struct page *p, const json_t *group, const json_t *resource)
+{
+	bool somewhere = false;
+	const json_t *on;
+
+	FOR_EACH_IN(on, resource, "nodes") {
+		if (field_is(on, "state", "OFFLINE"))
+			continue;
+		SAMPLE(p, RESOURCE_STATE, 1, "group", name_of(group), "node", node_of(on), "resource", name_of(resource), "state",
+		       ju_str(on, "state", ""), "status", ju_str(on, "status", ""));
+		add_pacemaker_resource(p, group, resource, on);
+		somewhere = true;
+	}
+	if (!somewhere)
+		add_pacemaker_resource(p, group, resource, NULL);
+}
+
+static void add_group(struct page *p, const struct metrics *m, const json_t *group, const json_t *explain)
+{
+	const char *name = name_of(group);
+	unsigned spares = 0;
+	const json_t *v;
+
+	SAMPLE(p, GROUP_WANTED, group_is_wanted(group), "group", name);
+	SAMPLE(p, GROUP_PRIMARIES, group_primaries(p->status, group), "group", name);
+	FOR_EACH_IN(v, ju_obj(explain, name), "nodes")
+		spares += field_is(v, "state", "OFFLINE") && !ju_str(v, "no_takeover", NULL);
+	if (json_array_size(ju_arr(group, "nodes")) > 1)
+		SAMPLE(p, GROUP_SPARES, spares, "group", name);
+	if (json_object_get(m->last_gap_ms, name))
+		SAMPLE(p, GROUP_GAP, number(m->last_gap_ms, name) / 1000, "group", name);
+	FOR_EACH_IN(v, group, "nodes")
+		if (!field_is(v, "state", "OFFLINE") && !field_is(v, "state", "UNMANAGED"))
+			SAMPLE(p, GROUP_STATE, 1, "group", name, "node", node_of(v), "state", ju_str(v, "state", ""));
+	FOR_EACH_IN(v, group, "resources")
+		add_resource(p, group, v);
+}
+
+static void add_state(struct page *p, const struct metrics *m, const json_t *state)
+{
+	static const char *const levels[] = { "down", "risk", "motion" };
+	const json_t *v, *path;
+
+	for (size_t i = 0; i < ARRAY_SIZE(levels); i++) {
+		unsigned n = 0;
+
+		FOR_EACH_IN(v, state, "problems")
+			n += field_is(v, "level", levels[i]);
+		SAMPLE(p, PROBLEMS, n, "level", levels[i]);
+	}
+	SAMPLE(p, COMMIT, number(state, "last_commit"));
+	SAMPLE(p, LEASE, number(p->status, "lease_left_ms") / 1000);
+	SAMPLE(p, TAKEOVER, number(p->status, "takeover_time_ms") / 1000);
+	add_quorum(p, ju_obj(p->status, "quorum"));
+	add_links(p);
+	FOR_EACH_IN(v, p->status, "nodes")
+		add_node(p, v);
+	FOR_EACH_IN(v, p->status, "containers")
+		SAMPLE(p, NODE_UP, ju_bool(v, "member", false), "node", name_of(v));
+	FOR_EACH_IN(v, p->status, "ipmp")
+		SAMPLE(p, ADAPTER_UP, field_is(v, "adapter_status", "Online"), "adapter", ju_str(v, "adapter", ""), "node", node_of(v));
+	FOR_EACH_IN(v, p->status, "disks")
+		FOR_EACH_IN(path, v, "paths")
+			if (field_is(path, "status", "Ok") || field_is(path, "status", "Fail"))
+				SAMPLE(p, DISK_UP, field_is(path, "status", "Ok"), "disk", name_of(v), "node", node_of(path));
+	FOR_EACH_IN(v, p->status, "groups")
+		add_group(p, m, v, ju_obj(state, "explain"));
+	FOR_EACH_IN(v, p->status, "device_groups")
+		add_group(p, m, v, ju_obj(state, "explain"));
+}
+
+char *metrics_text(const struct metrics *m, const json_t *state)
+{
+	struct page p = { .status = ju_obj(state, "status") };
+	bool live = ju_bool(state, "live", false);
+	struct buf out = { 0 };
+
+	SAMPLE(&p, MEMBER, live);
+	SAMPLE(&p, HA_QUORATE, live);
+	SAMPLE(&p, HA_SCRAPE, live, "collector", "corosync");
+	SAMPLE(&p, HA_SCRAPE, live, "collector", "pacemaker");
+	if (live)
+		add_state(&p, m, state);
+	for (size_t i = 0; i < ARRAY_SIZE(causes); i++)
+		add_histogram(&p, GAPS, &m->gaps[i], "cause", causes[i]);
+	for (size_t i = 0; i < ARRAY_SIZE(methods); i++) {
+		add_histogram(&p, DURATIONS, &m->durations[i], "method", methods[i]);
+		SAMPLE(&p, FAILURES, m->failures[i], "method", methods[i]);
+	}
+	for (enum family f = 0; f < FAMILY_COUNT; f++) {
+		if (p.lines[f].len)
+			buf_printf(&out, "# HELP %s %s\n# TYPE %s %s\n%s", families[f].name, families[f].help, families[f].name,
+				   families[f].type ? families[f].type : "gauge", p.lines[f].s);
+		buf_done(&p.lines[f]);
+	}
+	return buf_take(&out);
+}
+
+struct metrics *metrics_new(void)
+{
+	struct metrics *m = xcalloc(1, sizeof *m);
+
+	m->last_gap_ms = json_object();
+	return m;
+}
+
+struct metrics *metrics_free(struct metrics *m)
+{
+	if (m)
+		json_decref(m->last_gap_ms);
+	free(m);
+	return NULL;
+}

@@ -1,0 +1,111 @@
+/* Cluster commands.  This table says which ones the manager runs at all; clusterd then decides whether the user may make the change.  The command
+ * itself refuses arguments that name files (ENV_NO_FILES), because only its own parser knows for sure what an argument means. */
+#include <errno.h>
+#include <fcntl.h>
+#include <spawn.h>
+#include <sys/mman.h>
+#include <sys/wait.h>
+
+#include "base/buf.h"
+#include "base/paths.h"
+#include "observe/web/job/job.h"
+#include "observe/web/web.h"
+
+#define NOT_RUN  127            /* as in a shell */
+#define LISTINGS "list show status export "
+
+static const struct family {
+	const char *names;
+	const char *for_all;    /* subcommands that only talk to clusterd, so every role may try them, and may see their dry runs */
+	const char *for_admin;  /* those that configure; some look at files or devices, or run agents */
+} families[] = {
+	{ "cluster", LISTINGS "diff history show-netprops show-schema simulate timeline timers", "service set undo" },
+	{ "clresourcegroup clrg", LISTINGS "evacuate explain manage offline online quiesce remaster restart resume suspend switch unmanage",
+	  "add-node create delete remove-node set" },
+	{ "clresource clrs", LISTINGS "clear disable enable list-props monitor unmonitor", "create delete set" },
+	{ "clreslogicalhostname clrslh clressharedaddress clrssa", LISTINGS "disable enable list-props monitor reset unmonitor",
+	  "create delete set" },
+	{ "clresourcetype clrt",   LISTINGS "list-props",                    "add-node register remove-node set unregister" },
+	{ "clnode cln",            LISTINGS "evacuate unquarantine",         "set standby unstandby" },
+	{ "clquorum clq",          LISTINGS,                                 "disable enable reset" },
+	{ "cldevice cldev",        "list show status",                       "monitor populate unmonitor" },
+	{ "cldevicegroup cldg",    "list show status offline online switch", "disable enable" },
+	{ "clinterconnect clintr", "show status",                            "disable enable" },
+};
+
+static bool has_word(const char *words, const char *word)
+{
+	_cleanup_(strlist_done) struct strlist list = { 0 };
+
+	strlist_split(&list, words, " ");
+	return *word && strlist_has(&list, word);
+}
+
+/* ROLE_NONE: the manager does not run this command. */
+static enum role needed_role(const char *command, const char *subcommand)
+{
+	for (const struct family *f = families; f < families + ARRAY_SIZE(families); f++)
+		if (has_word(f->names, command))
+			return has_word(f->for_all, subcommand) ? ROLE_READ : has_word(f->for_admin, subcommand) ? ROLE_ADMIN : ROLE_NONE;
+	return ROLE_NONE;
+}
+
+/* An output that is cut here is still too large for webd, so it never passes as complete. */
+static json_t *read_output(int fd)
+{
+	size_t size = (size_t)MIN(lseek(fd, 0, SEEK_END), (off_t)WEB_ANSWER_MAX);
+	_cleanup_free_ char *text = xcalloc(1, size + 1);
+	ssize_t n = pread(fd, text, size, 0);
+
+	return ju_text(text, n < 0 ? 0 : (size_t)n);
+}
+
+static int run_into(const char *const argv[], int out, int errors, int *ret_status)
+{
+	posix_spawn_file_actions_t actions;
+	pid_t pid;
+	int r;
+
+	posix_spawn_file_actions_init(&actions);
+	r = posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0) ?:
+	    posix_spawn_file_actions_adddup2(&actions, out, STDOUT_FILENO) ?:
+	    posix_spawn_file_actions_adddup2(&actions, errors, STDERR_FILENO) ?:
+	    posix_spawn_file_actions_addclosefrom_np(&actions, STDERR_FILENO + 1) ?:    /* a PAM module may have left files open */
+	    posix_spawnp(&pid, argv[0], &actions, NULL, (char *const *)argv, environ);
+	posix_spawn_file_actions_destroy(&actions);
+	return r ? -r : waitpid(pid, ret_status, 0) < 0 ? -errno : 0;
+}
+
+json_t *job_run(const char *const argv[])
+{
+	_cleanup_close_ int out = memfd_create("stdout", MFD_CLOEXEC), errors = memfd_create("stderr", MFD_CLOEXEC);
+	int status = 0, r = run_into(argv, out, errors, &status);
+
+	if (r < 0) {
+		_cleanup_free_ char *why = xasprintf("Cannot run %s: %s.\n", argv[0], strerror(-r));
+
+		return ju_pack("{si,ss,ss}", "exit", NOT_RUN, "stdout", "", "stderr", why);
+	}
+	return ju_pack("{si,so,so}", "exit", WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status), "stdout", read_output(out),
+		       "stderr", read_output(errors));
+}
+
+struct answer job_command(const struct job *job)
+{
+	_cleanup_(strlist_done) struct strlist argv = { 0 };
+	const json_t *words = ju_arr(job->arguments, "argv");
+	enum role needed;
+
+	while (json_is_string(json_array_get(words, argv.n)))
+		strlist_add(&argv, json_string_value(json_array_get(words, argv.n)));
+	if (argv.n < 2 || argv.n != json_array_size(words))
+		return answer_error(400, "\"argv\" must be a list of texts: a command, its subcommand, and arguments.");
+	needed = needed_role(argv.v[0], argv.v[1]);
+	if (needed == ROLE_NONE)
+		return answer_error(403, "The manager does not run \"%s %s\". Run it in a shell on a node.", argv.v[0], argv.v[1]);
+	if (job->role < needed)
+		return answer_needs_role(needed);
+	if (setenv(ENV_NO_FILES, "1", 1) < 0)
+		return answer_error(500, "The node has no memory left.");
+	return answer_ok(job_run((const char *const *)argv.v));
+}

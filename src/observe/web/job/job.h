@@ -1,0 +1,22 @@
+/* The actions of webd-job.  All of them run as the user who has logged in, except job_output(). */
+#pragma once
+#include "observe/web/routes.h"
+
+struct job {
+	const struct route *route;
+	enum role role;
+	json_t   *variables;            /* of the path */
+	json_t   *arguments;            /* the body of a POST, or the query of a GET */
+};
+
+struct answer job_query(const struct job *job);
+struct answer job_request(const struct job *job);
+struct answer job_command(const struct job *job);
+struct answer job_output(const struct job *job);
+struct answer job_fields(const struct job *job);
+struct answer job_build(const struct job *job);
+
+/* Calls a method of clusterd, and translates its errors.  Takes over params. */
+struct answer job_call(const char *method, json_t *params);
+/* Runs a program of the PATH without a shell, and returns {exit, stdout, stderr}; caller decrefs.  exit 127: it could not be run. */
+json_t *job_run(const char *const argv[]);

@@ -1,0 +1,77 @@
+/* The last output of an application on this node.  It may contain secrets, so only root can read it, and this job stays root.  It needs the role
+ * admin, which can run any program as root by a resource anyway.  Paths are made only of names that clusterd has returned. */
+#include <fcntl.h>
+
+#include "base/paths.h"
+#include "base/varlink.h"
+#include "observe/web/job/job.h"
+
+#define TAIL_BYTES   8192       /* of each file */
+#define PMFD_WAIT_MS 5000
+
+static const char *const log_files[] = { "start_stop_log.txt", "server_log.txt" };
+
+static void add_lines(json_t *lines, const char *text)
+{
+	_cleanup_(strlist_done) struct strlist list = { 0 };
+
+	strlist_split(&list, text, "\r\n");
+	for (size_t i = 0; i < list.n; i++)
+		if (*list.v[i])
+			ju_push(lines, ju_string(list.v[i]));
+}
+
+static void add_tail(json_t *lines, const char *path)
+{
+	_cleanup_close_ int fd = open(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+	off_t from = fd < 0 ? 0 : MAX(lseek(fd, 0, SEEK_END) - TAIL_BYTES, (off_t)0);
+	char text[TAIL_BYTES + 1] = "";
+
+	if (fd >= 0 && pread(fd, text, TAIL_BYTES, from) > 0)
+		add_lines(lines, from ? text + strcspn(text, "\n") : text);
+}
+
+static void add_process_output(json_t *lines, const char *group, const char *resource)
+{
+	_cleanup_free_ char *prefix = xasprintf("%s,%s,", group, resource);
+	_cleanup_json_ json_t *reply = NULL;
+	json_t *tag;
+	size_t i;
+
+	if (vl_call_sync(PATH_PMFD_SOCK, "org.parhelion.Pmf.Status", ju_pack("{ss,si,sb}", "prefix", prefix, "owner", 0, "dead", true), PMFD_WAIT_MS,
+			 &reply, NULL, NULL) == 0)
+		json_array_foreach(ju_arr(reply, "tags"), i, tag)
+			add_lines(lines, ju_str(tag, "said", ""));
+}
+
+/* The other nodes on which the resource is not offline. */
+static json_t *other_nodes(const json_t *resource)
+{
+	json_t *nodes = json_array(), *on;
+	size_t i;
+
+	json_array_foreach(ju_arr(resource, "nodes"), i, on)
+		if (!streq(ju_str(on, "state", ""), "OFFLINE") && !streq(ju_str(on, "node", ""), ju_str(resource, "self", "")))
+			json_array_append(nodes, json_object_get(on, "node"));
+	return nodes;
+}
+
+struct answer job_output(const struct job *job)
+{
+	struct answer found = job_call("org.parhelion.Cluster.GetResource", json_incref(job->variables));
+
+	if (found.status != 200)
+		return found;
+
+	_cleanup_json_ json_t *resource = found.body;
+	const char *group = ju_str(resource, "group", ""), *name = ju_str(resource, "name", "");
+	json_t *lines = json_array();
+
+	for (size_t i = 0; i < ARRAY_SIZE(log_files); i++) {
+		_cleanup_free_ char *path = xasprintf(PATH_LOGS "/DS/%s/%s/%s", group, name, log_files[i]);
+
+		add_tail(lines, path);
+	}
+	add_process_output(lines, group, name);
+	return answer_ok(ju_pack("{ss,so,so}", "node", ju_str(resource, "self", ""), "lines", lines, "elsewhere", other_nodes(resource)));
+}

@@ -1,0 +1,20 @@
+web_sources = files('channel.c', 'host.c', 'rate.c', 'routes.c')
+web_dep = declare_dependency(dependencies: line_stream_dep, link_with: static_library('web', web_sources, dependencies: line_stream_dep))
+
+web_sessions = files('root/sessions.c', 'root/token.c')
+manager_varlink = custom_target('manager_varlink.h', output: 'manager_varlink.h', capture: true,
+  input: meson.project_source_root() / 'docs/api/org.parhelion.Manager.varlink',
+  command: [embed_text, 'manager_varlink', '@INPUT@'])
+executable('webd', 'root/broker.c', 'root/certificate.c', 'root/jobs.c', 'root/main.c', 'root/server.c', 'root/site.c', web_sessions, manager_varlink,
+  dependencies: [web_dep, varlink_dep, ccr_dep, pmf_wire_dep, gnutls, dependency('hogweed'), dependency('gmp')], install: true, install_dir: sc_dir)
+
+web_http_sources = files('http/sse.c', 'http/files.c', 'http/http.c', 'http/openapi.c', 'http/request.c', 'http/response.c')
+web_http_deps = [web_dep, ops_dep, dependency('libmicrohttpd'), dependency('zlib')]
+web_http_dep = declare_dependency(dependencies: web_http_deps, link_with: static_library('web_http', web_http_sources, dependencies: web_http_deps))
+executable('webd-http', 'http/last_state.c', 'http/main.c', dependencies: [web_http_dep, mirror_dep], install: true, install_dir: sc_dir)
+
+# job/pam.h says why the library is named by its file.
+executable('webd-job', 'job/account.c', 'job/builder.c', 'job/calls.c', 'job/commands.c', 'job/main.c', 'job/output.c',
+  dependencies: [web_dep, varlink_dep, nettle], link_args: '-l:libpam.so.0', install: true, install_dir: sc_dir)
+
+subdir('page')

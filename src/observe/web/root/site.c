@@ -1,0 +1,245 @@
+#include "observe/web/root/site.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <uv.h>
+
+#include "base/file.h"
+#include "base/infrastructure.h"
+#include "base/paths.h"
+#include "base/secret.h"
+#include "core/ccr/ccr.h"
+#include "observe/web/host.h"
+#include "observe/web/root/certificate.h"
+#include "observe/web/root/token.h"
+#include "observe/web/web.h"
+
+#define DEFAULT_PORT 3000       /* that of SunPlex Manager */
+
+static int read_text(const char *path, char **ret, struct err *err)
+{
+	size_t length;
+
+	return file_read(path, CCR_TABLE_BYTES_MAX, ret, &length, err);
+}
+
+/* ---- settings ---- */
+
+static int merge_settings(json_t *settings, const json_t *changes, struct err *err)
+{
+	const char *name;
+	json_t *value;
+
+	json_object_foreach((json_t *)changes, name, value) {
+		const json_t *old = json_object_get(settings, name);
+
+		if (!old || json_typeof(old) != json_typeof(value))
+			return err_set(err, -EINVAL, "the setting \"%s\" is unknown or has the wrong type; see webd(1m)", name);
+	}
+	if (changes)
+		json_object_update_recursive(settings, (json_t *)changes);
+	return 0;
+}
+
+static int read_settings(struct site *site, struct err *err)
+{
+	_cleanup_json_ json_t *stored = NULL;
+	_cleanup_free_ char *text = NULL;
+	int r = read_text(WEB_SETTINGS, &text, err);
+
+	site->settings = ju_pack("{ss,si,s{},ss,ss}", "listen", "loopback", "port", DEFAULT_PORT, "urls", "certificate", "", "key", "");
+	if (r < 0)
+		return r == -ENOENT ? 0 : r;
+	stored = json_loads(text, 0, NULL);
+	r = json_is_object(stored) ? merge_settings(site->settings, stored, err) : err_set(err, -EINVAL, "it is not a JSON object");
+	return r < 0 ? err_prefix(err, r, "repair or remove " WEB_SETTINGS) : 0;
+}
+
+static int listen_address(const json_t *settings, struct sockaddr_storage *ret, struct err *err)
+{
+	_cleanup_close_ int ipv6 = socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0);
+	const char *address = ju_str(settings, "listen", "");
+	int64_t port = ju_int(settings, "port", 0);
+
+	if (streq(address, "loopback"))
+		address = "127.0.0.1";
+	else if (streq(address, "all"))
+		address = ipv6 >= 0 ? "::" : "0.0.0.0";
+	if (port < 1 || port > UINT16_MAX)
+		return err_set(err, -EINVAL, "the port must be a number from 1 to %d", UINT16_MAX);
+	if (uv_ip4_addr(address, (int)port, (struct sockaddr_in *)ret) < 0 && uv_ip6_addr(address, (int)port, (struct sockaddr_in6 *)ret) < 0)
+		return err_set(err, -EINVAL, "cannot listen on \"%s\": give loopback, all, or an IP address of this node", address);
+	return 0;
+}
+
+int site_listen(const struct site *site, struct err *err)
+{
+	struct sockaddr_storage address = { 0 };
+	_cleanup_close_ int fd = -1;
+	int r = listen_address(site->settings, &address, err);
+
+	if (r < 0)
+		return r;
+	fd = socket(address.ss_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+	if (fd < 0 || setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &(int) { 1 }, sizeof(int)) < 0 ||
+	    (address.ss_family == AF_INET6 && setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &(int) { 0 }, sizeof(int)) < 0) ||
+	    bind(fd, (struct sockaddr *)&address, sizeof address) < 0 || listen(fd, SOMAXCONN) < 0)
+		return err_set(err, -errno, "cannot listen on %s, port %d: %s; choose another one with cluster manager --%s",
+			       ju_str(site->settings, "listen", ""), (int)ju_int(site->settings, "port", 0), strerror(errno),
+			       errno == EADDRINUSE ? "port" : "listen");
+	return TAKE_FD(fd);
+}
+
+/* ---- nodes ---- */
+
+static int read_cluster(json_t **ret_table, int *ret_self, struct err *err)
+{
+	_cleanup_free_ char *id = NULL, *text = NULL;
+	uint64_t generation;
+	int r = read_text("/etc/cluster/nodeid", &id, err) ?:
+		read_text(PATH_CCR "/infrastructure", &text, err) ?:
+		ccr_parse(text, strlen(text), &generation, ret_table, err);
+
+	if (r < 0)
+		return err_prefix(err, r, "the nodes of the cluster are not known");
+	id[strcspn(id, "\n")] = '\0';
+	return number_parse(id, 1, INT32_MAX, ret_self) < 0 ? err_set(err, -EINVAL, "/etc/cluster/nodeid does not contain a number") : 0;
+}
+
+static int name_nodes(struct site *site, const json_t *new_urls, struct err *err)
+{
+	_cleanup_json_ json_t *table = NULL;
+	int self = 0, r = read_cluster(&table, &self, err);
+	const char *node;
+	json_t *value;
+
+	if (r < 0)
+		return r;
+	json_object_foreach((json_t *)new_urls, node, value)
+		if (!infra_find_node(table, node))
+			return err_set(err, -EINVAL, "there is no node %s; clnode list shows the nodes", node);
+	site->names = ju_pack("{ss,s[]}", "cluster", infra_cluster(table, CLUSTER_NAME), "peers");
+	for (unsigned id = infra_next_node(table, 0); id; id = infra_next_node(table, id)) {
+		const char *name = infra_node(table, id, NODE_NAME), *given = ju_str(ju_obj(site->settings, "urls"), name, "");
+		_cleanup_free_ char *url = *given ? xstrdup(given) : xasprintf(HTTPS "%s:%d", name, (int)ju_int(site->settings, "port", 0));
+		_cleanup_free_ char *host = host_of_url(url);
+
+		if (!host)
+			return err_set(err, -EINVAL, "\"%s\" is not a valid URL for %s: write https://HOST:PORT, without a path", url, name);
+		value = ju_pack("{ss,ss}", "node", name, "url", url);
+		if (id == (unsigned)self)
+			json_object_update_new(site->names, value);
+		else
+			ju_push(ju_arr(site->names, "peers"), value);
+	}
+	return ju_str(site->names, "node", NULL) ? 0 : err_set(err, -ENOENT, "this machine was removed from the cluster");
+}
+
+/* ---- certificates ---- */
+
+/* The hosts of this node and of the given peers.  They are sorted, so that all nodes make the same authority. */
+static void list_hosts(const json_t *self, const json_t *peers, struct strlist *ret)
+{
+	_cleanup_json_ json_t *hosts = ju_pack("{sn,sn,sn}", "localhost", "127.0.0.1", "::1");
+	_cleanup_free_ const char **sorted = NULL;
+
+	for (size_t i = 0; i <= json_array_size(peers); i++) {
+		_cleanup_free_ char *host = host_of_url(ju_str(json_array_get(peers, i) ?: self, "url", ""));
+
+		ju_set_new(hosts, host, json_null());
+	}
+	sorted = ju_keys(hosts);
+	for (const char **host = sorted; *host; host++)
+		strlist_add(ret, *host);
+}
+
+static int make_certificate(struct site *site, struct err *err)
+{
+	_cleanup_(strlist_done) struct strlist own = { 0 }, all = { 0 };
+	int r;
+
+	list_hosts(site->names, NULL, &own);
+	list_hosts(site->names, ju_arr(site->names, "peers"), &all);
+	r = certificate_authority(&site->key, &all, &site->authority, err);
+	if (r < 0)
+		return r;
+	if (read_text(WEB_NODE_PEM, &site->pem, NULL) == 0 && certificate_is_current(site->pem, site->authority, &own))
+		return 0;
+	free(TAKE_PTR(site->pem));
+	return certificate_issue(&site->key, site->authority, &own, &site->pem, err);
+}
+
+static int read_given_certificate(struct site *site, struct err *err)
+{
+	const char *chain_path = ju_str(site->settings, "certificate", ""), *key_path = ju_str(site->settings, "key", "");
+	_cleanup_close_ int fd = open(key_path, O_PATH | O_CLOEXEC);
+	_cleanup_free_ char *chain = NULL, *key = NULL;
+	int r;
+
+	if (*chain_path != '/' || *key_path != '/')
+		return err_set(err, -EINVAL, "give the full paths of the certificate and the key");
+	r = read_text(chain_path, &chain, err) ?: read_text(key_path, &key, err) ?: secret_file_check(fd, key_path, err);
+	if (r < 0)
+		return r;
+	site->pem = streq(key, chain) ? TAKE_PTR(key) : xasprintf("%s\n%s", chain, key);
+	r = certificate_check_pair(site->pem, err);
+	return r < 0 ? err_prefix(err, r, "%s and %s", chain_path, key_path) : 0;
+}
+
+/* ---- the site ---- */
+
+int site_load(const json_t *changes, struct site *ret, struct err *err)
+{
+	struct sockaddr_storage address;
+	int r;
+
+	*ret = (struct site) { 0 };
+	r = read_settings(ret, err) ?:
+	    merge_settings(ret->settings, changes, err) ?:
+	    listen_address(ret->settings, &address, err) ?:
+	    name_nodes(ret, ju_obj(changes, "urls"), err) ?:
+	    pmf_key_read(&ret->key, err);
+	if (r < 0)
+		return r;
+	return *ju_str(ret->settings, "certificate", "") ? read_given_certificate(ret, err) : make_certificate(ret, err);
+}
+
+static int update_file(const char *path, const char *text, mode_t mode, struct err *err)
+{
+	_cleanup_free_ char *old = NULL;
+
+	if (read_text(path, &old, NULL) == 0 && streq(old, text))
+		return 0;
+	return file_write(path, text, strlen(text), mode, true, err);
+}
+
+int site_save_secrets(const struct site *site, struct err *err)
+{
+	_cleanup_free_ char *token = xasprintf("%s\n", token_derive(&site->key, "metrics", "").text);
+	int r = access(WEB_TOKEN, F_OK) == 0 ? 0 : update_file(WEB_TOKEN, token, 0600, err);
+
+	if (r < 0 || !site->authority)
+		return r;
+	return update_file(WEB_AUTHORITY, site->authority, 0644, err) ?: update_file(WEB_NODE_PEM, site->pem, 0600, err);
+}
+
+int site_save_settings(const struct site *site, struct err *err)
+{
+	_cleanup_free_ char *json = json_dumps(site->settings, JSON_INDENT(2)), *text = xasprintf("%s\n", json);
+
+	return update_file(WEB_SETTINGS, text, 0644, err);
+}
+
+bool site_equal(const struct site *a, const struct site *b)
+{
+	return json_equal(a->settings, b->settings) && json_equal(a->names, b->names) && streq(a->pem, b->pem);
+}
+
+void site_done(struct site *site)
+{
+	json_decref(site->settings);
+	json_decref(site->names);
+	free(site->pem);
+	free(site->authority);
+	*site = (struct site) { 0 };
+}

@@ -1,0 +1,69 @@
+#include "storage/cfs/ask.h"
+
+#include <errno.h>
+#include <sys/socket.h>
+#include <sys/un.h>
+#include <unistd.h>
+
+#include "base/disk_names.h"
+#include "base/json.h"
+#include "base/lines.h"
+#include "base/paths.h"
+
+bool cfs_needs_server(const char *fstype)
+{
+	static const char *const types[] = { "", "ext4", "xfs", "btrfs", GLOBAL_DEVICE_TYPE };
+
+	for (size_t i = 0; i < ARRAY_SIZE(types); i++)
+		if (streq(types[i], fstype))
+			return true;
+	return false;
+}
+
+int cfs_connect(struct err *err)
+{
+	struct sockaddr_un to = { .sun_family = AF_UNIX };
+	_cleanup_close_ int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+
+	text_printf(to.sun_path, sizeof to.sun_path, "%s", path_state(PATH_CFSD_SOCK));
+	if (fd < 0 || connect(fd, (struct sockaddr *)&to, sizeof to) < 0)
+		return err_set(err, -errno, "cfsd, which mounts the cluster file systems of this node, does not answer: %s", strerror(errno));
+	return TAKE_FD(fd);
+}
+
+int cfs_ask(const char *name, const char *event, struct err *err)
+{
+	_cleanup_json_ json_t *request = ju_pack("{ss,ss,ss}", "op", "wait", "name", name, "for", event);
+	_cleanup_free_ char *text = ju_dump(request), *line = xasprintf("%s\n", text);
+	_cleanup_close_ int fd = cfs_connect(err);
+	int r = fd < 0 ? fd : lines_write(fd, line);
+
+	if (r < 0)
+		return fd < 0 ? r : err_set(err, r, "cfsd has ended");
+	return TAKE_FD(fd);
+}
+
+int cfs_answer(int fd, char **ret_text, struct err *err)
+{
+	_cleanup_close_ int close_it = fd;
+	_cleanup_json_ json_t *answer = NULL;
+	struct buf text = { 0 };
+	char part[512];
+	ssize_t n;
+
+	while ((n = read(fd, part, sizeof part)) > 0 || (n < 0 && errno == EINTR)) {
+		if (n > 0)
+			buf_add(&text, part, (size_t)n);
+		if (text.len && text.s[text.len - 1] == '\n')
+			break;
+	}
+	answer = json_loadb(text.len ? text.s : "", text.len, 0, NULL);
+	buf_done(&text);
+	if (!answer)
+		return err_set(err, -ECONNRESET, "cfsd has ended");
+	if (!streq(ju_str(answer, "result", ""), "ok"))
+		return err_set(err, -EIO, "%s", ju_str(answer, "text", ""));
+	if (ret_text)
+		*ret_text = xstrdup(ju_str(answer, "text", ""));
+	return 0;
+}

@@ -1,0 +1,341 @@
+/* cfs_serve: the server of one cluster file system, on its primary.  The type DCS.filesystem starts it.  It gets its orders from cfsd; README.md
+ * has the protocol.
+ *
+ * It mounts the file system for itself alone, so the mount ends with the process, however it dies.  All decisions are in server.c; the threads of
+ * pool.c wait for the disk.  An error of the disk that leaves open what is stored ends the process: the next server starts from the disk. */
+#include <errno.h>
+#include <signal.h>
+#include <stdio.h>
+
+#include "base/buf.h"
+#include "base/disk_names.h"
+#include "base/control.h"
+#include "base/log.h"
+#include "storage/cfs/ask.h"
+#include "storage/cfs/device.h"
+#include "storage/cfs/link.h"
+#include "storage/cfs/pool.h"
+#include "storage/cfs/port.h"
+#include "storage/cfs/server.h"
+
+#define STRANGERS_MAX 128       /* connections that have not proved the key; more are closed at once.  link.c closes each after 3 s */
+
+struct peer {                   /* a node */
+	struct link_end end;
+	struct link *link;      /* NULL: no connection */
+	uint64_t life;          /* of its cfsd; 0: it has not been here */
+};
+
+static struct {                 /* one file system in a process */
+	uv_loop_t *loop;
+	struct pmf_key key;
+	struct link_hello self;
+	uv_tcp_t listener;
+	struct disk *disk;
+	bool     is_device;     /* a global device */
+	struct pool *pool;
+	struct server *server;
+	unsigned strangers;
+	nodeset  members;
+	enum server_state state;
+	struct peer peer[NODE_ID_MAX + 1];
+} s;
+
+static void die(const char *text) __attribute__((noreturn));
+static void die(const char *text)
+{
+	json_t *event = ju_pack("{s:s, s:s}", "event", "failed", "text", text);
+	_cleanup_free_ char *line = ju_dump(event);
+
+	log_err("%s: %s", *s.self.name ? s.self.name : "cfs_serve", text);
+	/* Directly: the loop does not run any more. */
+	(void)!write(STDIN_FILENO, line, strlen(line));
+	(void)!write(STDIN_FILENO, "\n", 1);
+	log_flush(500);
+	_exit(1);
+}
+
+/* ---- what the server decides ---- */
+
+static json_t *node_list(nodeset nodes)
+{
+	json_t *list = json_array();
+
+	FOR_EACH_NODE(node, nodes)
+		ju_push(list, json_integer(node));
+	return list;
+}
+
+static void report_state(void)
+{
+	enum server_state state = server_state(s.server);
+
+	if (state != s.state) {
+		s.state = state;
+		control_say(ju_pack("{s:s, s:s, s:o}", "event", "state", "state", server_state_names[state], "missing",
+		                    node_list(server_missing(s.server))));
+	}
+	if (!server_is_drained(s.server))
+		return;
+	int r = disk_close(s.disk);
+
+	if (r < 0)
+		die(strerror(-r));
+	log_notice("%s: unmounted", s.self.name);
+	(void)!write(STDIN_FILENO, "{\"event\":\"drained\"}\n", 20);
+	log_flush(500);
+	_exit(0);
+}
+
+static void carry_out(struct cfs_output *out)
+{
+	for (size_t i = 0; i < out->n; i++) {
+		const struct cfs_item *item = &out->item[i];
+
+		if (item->to == CFS_TO_DISK) {
+			pool_add(s.pool, item);
+		} else {
+			struct peer *p = &s.peer[item->node];
+			const struct stream_message *m = stream_send(&p->end.stream, &item->message);
+
+			if (p->link)
+				link_send(p->link, m);
+		}
+	}
+	cfs_output_done(out);
+	report_state();
+}
+
+static void on_disk(uint64_t tag, const struct cfs_message *result)
+{
+	struct cfs_output out = { 0 };
+
+	if (result->error == -ESHUTDOWN)
+		die(s.is_device ? "this node has lost the disk; the kernel log has the reason"
+		                : "the file system refuses all requests after an error; the kernel log has the reason");
+	if (result->error && (result->kind == CFS_SYNC || result->kind == CFS_LOG)) {
+		_cleanup_free_ char *text = xasprintf("cannot write to the disk: %s", strerror(-result->error));
+
+		die(text);
+	}
+	server_disk(s.server, tag, result, &out);
+	carry_out(&out);
+}
+
+/* ---- nodes ---- */
+
+static void forget_peer(struct peer *p)
+{
+	if (p->link)
+		link_close(p->link, "the node is not a member any more");
+	stream_done(&p->end.stream);
+	*p = (struct peer){ 0 };
+}
+
+static void change_members(nodeset members)
+{
+	nodeset gone = s.members & ~members;
+	struct cfs_output out = { 0 };
+
+	s.members = members;
+	server_members(s.server, members, &out);
+	FOR_EACH_NODE(node, gone)
+		forget_peer(&s.peer[node]);
+	carry_out(&out);
+}
+
+static struct link_end *on_hello(void *owner, const struct link_hello *other)
+{
+	struct peer *p = nodeset_has(s.members, other->node) ? &s.peer[other->node] : NULL;
+
+	(void)owner;
+	if (!p || !streq(other->name, s.self.name) || other->epoch != s.self.epoch) {
+		log_warn("%s: refused node %u, which asks for %s in epoch %u", s.self.name, other->node, other->name, other->epoch);
+		return NULL;
+	}
+	if (p->life && p->life != other->life) {                /* a node has one cfsd at a time */
+		log_notice("%s: cfsd of node %u has died; its locks are free", s.self.name, other->node);
+		change_members(s.members & ~node_bit(other->node));
+		change_members(s.members | node_bit(other->node));
+	}
+	if (p->link)
+		link_close(p->link, "the node has made a new connection");
+	p->life = other->life;
+	p->end.key = &s.key;
+	p->end.self = s.self;
+	return &p->end;
+}
+
+static void on_message(void *owner, const struct link_hello *other, const struct cfs_message *message)
+{
+	struct cfs_message m = s.is_device ? device_message(message) : *message;
+	struct cfs_output out = { 0 };
+
+	(void)owner;
+	server_receive(s.server, other->node, &m, &out);
+	carry_out(&out);
+}
+
+static void on_link_closed(void *owner, struct link *link, const char *why)
+{
+	(void)owner;
+	for (uint32_t node = 1; node <= NODE_ID_MAX; node++)
+		if (s.peer[node].link == link) {
+			s.peer[node].link = NULL;
+			log_info("%s: no connection to node %u: %s", s.self.name, node, why);
+			return;
+		}
+	s.strangers--;
+}
+
+static void on_link_ready(void *owner, struct link *link, const struct link_hello *other)
+{
+	(void)owner;
+	s.strangers--;
+	s.peer[other->node].link = link;
+}
+
+static const struct link_events link_events = { .hello = on_hello, .ready = on_link_ready, .message = on_message, .closed = on_link_closed };
+
+static void on_connection(uv_stream_t *listener, int status)
+{
+	struct link *link;
+
+	if (status < 0)
+		return;
+	s.strangers++;
+	link = link_accept(listener, &s.key, &link_events, NULL);
+	if (s.strangers > STRANGERS_MAX)
+		link_close(link, "too many connections");
+}
+
+/* ---- requests of clusterd ---- */
+
+static nodeset read_members(const json_t *request)
+{
+	const json_t *list = ju_arr(request, "members"), *id;
+	nodeset members = 0;
+	size_t i;
+
+	json_array_foreach(list, i, id) {
+		if (json_integer_value(id) < 1 || json_integer_value(id) > NODE_ID_MAX)
+			die("clusterd has sent a node that does not exist");
+		members |= node_bit((uint32_t)json_integer_value(id));
+	}
+	return members;
+}
+
+static void add_orphan(void *arg, uint64_t file) { server_add_orphan(arg, file); }
+
+static void listen_on(const char *address, int port)
+{
+	struct sockaddr_storage a;
+	int fd = -1, r;
+
+	r = uv_ip4_addr(address, port, (struct sockaddr_in *)&a);
+	if (r < 0)
+		r = uv_ip6_addr(address, port, (struct sockaddr_in6 *)&a);
+	if (r == 0)
+		r = fd = port_listen(&a, &port);
+	if (r >= 0)
+		r = uv_tcp_init(s.loop, &s.listener);
+	if (r == 0)
+		r = uv_tcp_open(&s.listener, fd);
+	if (r == 0)
+		r = uv_listen((uv_stream_t *)&s.listener, PORT_BACKLOG, on_connection);
+	if (r < 0) {
+		_cleanup_free_ char *text = xasprintf("cannot listen on %s, TCP port %d: %s", address, port, uv_strerror(r));
+
+		die(text);
+	}
+	control_say(ju_pack("{s:s, s:i, s:i, s:I}", "event", "listening", "epoch", (int)s.self.epoch, "port", port, "life",
+			    (json_int_t)(uv_hrtime() / 1000)));
+}
+
+static void serve(const json_t *request)
+{
+	struct disk_setting setting = { .device = ju_str(request, "device", ""), .fstype = ju_str(request, "fstype", "ext4"),
+		                        .options = ju_str(request, "options", ""), .directory = ju_str(request, "directory", ""),
+		                        .epoch = (uint32_t)ju_int(request, "epoch", 0) };
+	struct err err = { 0 };
+
+	if (s.server)
+		die("clusterd has sent \"serve\" twice");
+	text_printf(s.self.name, sizeof s.self.name, "%s", ju_str(request, "name", ""));
+	s.self.node = (uint32_t)ju_int(request, "self", 0);
+	s.members = read_members(request);
+	if (!*s.self.name || !*setting.directory || !s.members)
+		die("\"serve\" needs name, directory and members");
+	if (pmf_key_read(&s.key, &err) < 0 || disk_open(&setting, &s.disk, &err) < 0)
+		die(err.text);
+	s.is_device = streq(setting.fstype, GLOBAL_DEVICE_TYPE);
+	s.self.epoch = disk_epoch(s.disk);
+	s.server = server_new(s.self.epoch, s.members, disk_answers(s.disk));
+	disk_orphans(s.disk, add_orphan, s.server);
+	s.pool = pool_new(s.loop, s.disk, on_disk);
+	log_notice("%s: mounted %s in epoch %u", s.self.name, setting.device, s.self.epoch);
+	listen_on(ju_str(request, "address", "0.0.0.0"), (int)ju_int(request, "port", 0));
+}
+
+static void drain(void)
+{
+	struct cfs_output out = { 0 };
+
+	server_drain(s.server, &out);
+	carry_out(&out);
+}
+
+static void on_term(uv_signal_t *signal, int number)
+{
+	if (!s.server)
+		_exit(0);
+	drain();
+	(void)signal;
+	(void)number;
+}
+
+static void on_request(const json_t *request)
+{
+	const char *op = ju_str(request, "op", "");
+
+	if (streq(op, "serve")) {
+		serve(request);
+	} else if (!s.server) {
+		die("the first request must be \"serve\"");
+	} else if (streq(op, "members")) {
+		change_members(read_members(request));
+	} else if (streq(op, "drain")) {
+		drain();
+	} else {
+		log_warn("%s: unknown request \"%s\"", s.self.name, op);
+	}
+}
+
+int main(int argc, char **argv)
+{
+	struct err err = { 0 };
+	uv_signal_t term;
+	int fd = -1;
+
+	log_open("Cluster.CFS.serve");
+	if (argc > 2) {
+		fprintf(stderr, "usage: cfs_serve NAME: serves this cluster file system.  Without NAME: descriptor 0 is a socket to its master\n");
+		return 2;
+	}
+	if (argc == 2 && (fd = cfs_connect(&err)) < 0) {
+		log_err("%s", err.text);
+		return 1;
+	}
+	if (fd >= 0)
+		(void)dup2(fd, STDIN_FILENO);
+	closep(&fd);
+	(void)signal(SIGPIPE, SIG_IGN);
+	cfs_bytes_reuse_memory();
+	s.loop = uv_default_loop();
+	(void)uv_signal_init(s.loop, &term);
+	(void)uv_signal_start(&term, on_term, SIGTERM);
+	control_start(s.loop, on_request);
+	if (argc == 2)
+		control_say(ju_pack("{s:s, s:s}", "op", "serve", "name", argv[1]));
+	return uv_run(s.loop, UV_RUN_DEFAULT);
+}

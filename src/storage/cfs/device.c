@@ -1,0 +1,304 @@
+/* 1. No data is cached, here (O_DIRECT) or on a node (forcedirectio).  So programs may use the direct path at the same time.
+ * 2. A write is on the disk before its answer (O_DSYNC).  So a write that an earlier server has answered is never repeated: a program may have
+ *    replaced its data since, over the direct path.
+ * 3. A handle holds the place of its file on the disk.  So an open partition stays where it is, even if the kernel of the next primary has read
+ *    another partition table. */
+#include "storage/cfs/device.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <linux/fs.h>
+#include <stdio.h>
+#include <sys/ioctl.h>
+#include <sys/stat.h>
+#include <sys/statvfs.h>
+
+#include "base/disk_names.h"
+#include "storage/cfs/fileop.h"
+
+#define ROOT_FILE    2
+#define DISK_FILE    3          /* partition N is the file DISK_FILE + N */
+#define SYSFS_SECTOR 512        /* the unit of "start" and "size" for all disks */
+#define PAGE_BYTES   4096
+
+struct extent { uint64_t start, size; };        /* bytes */
+
+struct part {
+	char name[64];                  /* a multiple of 8, for FILE_LIST */
+	struct file_handle_wire handle;
+};
+
+struct device {
+	int      fd;
+	uint32_t epoch, sector;
+	struct part *part;
+	size_t   parts;
+};
+
+static struct cfs_message with_error(int error) { return (struct cfs_message){ .error = error }; }
+static struct cfs_message with_bytes(const void *data, size_t length) { return (struct cfs_message){ .bytes = cfs_bytes_new(data, length) }; }
+
+static struct file_handle_wire handle_of(uint64_t file, struct extent extent)
+{
+	struct file_handle_wire handle = { .file = file, .length = sizeof extent };
+
+	memcpy(handle.bytes, &extent, sizeof extent);
+	return handle;
+}
+
+static struct extent extent_of(const struct file_handle_wire *handle)
+{
+	struct extent extent;
+
+	memcpy(&extent, handle->bytes, sizeof extent);
+	return extent;
+}
+
+/* ---- data ---- */
+
+static int result_of(ssize_t n, size_t wanted) { return n < 0 ? -errno : (size_t)n == wanted ? 0 : -EIO; }
+
+/* Any bytes of the disk.  A write of a part of a sector reads the sector first; that is safe because writes come one at a time. */
+static int transfer_once(const struct device *d, bool writes, void *data, struct extent e)
+{
+	size_t before = e.start % d->sector, size = (before + e.size + d->sector - 1) / d->sector * d->sector;
+	off_t start = (off_t)(e.start - before);
+	_cleanup_free_ void *sectors = NULL;
+	int r = -posix_memalign(&sectors, PAGE_BYTES, size);
+
+	if (r == 0 && (!writes || size != e.size))
+		r = result_of(pread(d->fd, sectors, size, start), size);
+	if (r < 0)
+		return r;
+	if (!writes) {
+		memcpy(data, (char *)sectors + before, e.size);
+		return 0;
+	}
+	memcpy((char *)sectors + before, data, e.size);
+	return result_of(pwrite(d->fd, sectors, size, start), size);
+}
+
+static int check_path(const struct device *d)
+{
+	char byte;
+
+	return transfer_once(d, false, &byte, (struct extent){ 0, 1 });
+}
+
+/* A bad sector is an error for the program.  A lost path is not, nor a reservation conflict (EBADE): another node may be able to do it.
+ * The second try is for a path that has come back before the check. */
+static int transfer(const struct device *d, bool writes, void *data, struct extent e)
+{
+	int r = 0;
+
+	for (int try = 0; try < 2 && e.size; try++) {
+		r = transfer_once(d, writes, data, e);
+		if (r == 0)
+			break;
+		if (r == -EBADE || check_path(d) < 0)
+			return -ESHUTDOWN;
+	}
+	return r;
+}
+
+/* Converts a range of the file to a range of the disk, and cuts it off at the end of the file. */
+static struct extent clip(struct extent file, uint64_t offset, uint64_t length)
+{
+	return (struct extent){ file.start + offset, offset < file.size ? MIN(length, file.size - offset) : 0 };
+}
+
+static struct cfs_message read_file(const struct device *d, struct extent file, uint64_t offset, uint64_t length)
+{
+	struct extent e = clip(file, offset, length);
+	struct cfs_message answer = with_bytes(NULL, e.size);
+
+	answer.length = file.size;
+	answer.error = transfer(d, false, answer.bytes->data, e);
+	return answer;
+}
+
+/* Writes what fits, so that dd reaches the last byte with any block size. */
+static int write_file(const struct device *d, struct extent file, const struct cfs_message *m)
+{
+	struct extent e = clip(file, m->offset, m->bytes->length);
+	int r;
+
+	if (m->number >> CFS_NUMBER_BITS != d->epoch)           /* rule 2 */
+		return 0;
+	r = transfer(d, true, m->bytes->data, e);
+	return r == 0 && e.size < m->bytes->length ? -ENOSPC : r;
+}
+
+/* The data of an unanswered write may be only in the cache of the disk, so that is flushed. */
+static int check_file(const struct device *d, struct extent file, const struct cfs_message *m)
+{
+	struct cfs_message now = read_file(d, file, m->offset, m->bytes->length);
+	bool same = !now.error && now.bytes->length == m->bytes->length && memcmp(now.bytes->data, m->bytes->data, m->bytes->length) == 0;
+
+	cfs_message_unref(&now);
+	return now.error ? now.error : same && fdatasync(d->fd) == 0 ? 0 : -EAGAIN;
+}
+
+/* ---- names and attributes: they never change ---- */
+
+static struct file_entry entry_of(struct file_handle_wire handle)
+{
+	uint64_t size = extent_of(&handle).size;
+
+	return (struct file_entry){ handle, { .file = handle.file, .size = size, .blocks = size / S_BLKSIZE, .links = 1, .block_size = PAGE_BYTES,
+		                              .mode = handle.file == ROOT_FILE ? S_IFDIR | 0555 : S_IFREG | 0600 } };
+}
+
+static struct cfs_message list_parts(const struct device *d, uint64_t position)
+{
+	_cleanup_(buf_done) struct buf out = { 0 };
+
+	for (uint64_t i = position; i < d->parts; i++) {
+		struct file_listed listed = { .file = d->part[i].handle.file, .next = i + 1, .type = DT_REG, .length = sizeof d->part[i].name };
+
+		buf_add(&out, &listed, sizeof listed);
+		buf_add(&out, d->part[i].name, listed.length);
+	}
+	return with_bytes(out.s, out.len);
+}
+
+static struct cfs_message find_part(const struct device *d, const char *name)
+{
+	for (size_t i = 0; i < d->parts; i++)
+		if (streq(d->part[i].name, name)) {
+			struct file_entry entry = entry_of(d->part[i].handle);
+
+			return with_bytes(&entry, sizeof entry);
+		}
+	return with_error(-ENOENT);
+}
+
+static struct cfs_message look(const struct device *d, const struct file_request *r, const char *name)
+{
+	static const struct statvfs empty = { .f_bsize = PAGE_BYTES, .f_frsize = PAGE_BYTES, .f_namemax = NAME_MAX };
+	struct file_entry entry = entry_of(r->action == FILE_ROOT ? handle_of(ROOT_FILE, (struct extent){ 0 }) : r->handle);
+
+	switch (r->action) {
+	case FILE_ROOT:
+		return with_bytes(&entry, sizeof entry);
+	case FILE_GET:
+		return with_bytes(&entry.attributes, sizeof entry.attributes);
+	case FILE_LOOKUP:
+		return find_part(d, name);
+	case FILE_LIST:
+		return list_parts(d, r->position);
+	case FILE_STATFS:
+		return with_bytes(&empty, sizeof empty);
+	default:
+		return with_error(-ENOSYS);     /* extended attributes: the kernel tells programs "not supported", and does not ask again */
+	}
+}
+
+/* ---- all requests ---- */
+
+struct cfs_message device_execute(const struct device *d, const struct cfs_message *m)
+{
+	const char *name, *text;
+	const struct file_request *r = file_request_check(m->detail, &name, &text);
+
+	if (m->kind == CFS_SYNC || m->kind == CFS_LOG)          /* rule 2 */
+		return with_error(0);
+	if (!r)
+		return with_error(-EINVAL);
+	switch (m->kind) {
+	case CFS_LOOK:
+		return look(d, r, name);
+	case CFS_READ:
+		return read_file(d, extent_of(&r->handle), m->offset, m->length);
+	case CFS_WRITE:
+		return with_error(m->bytes ? write_file(d, extent_of(&r->handle), m) : -EINVAL);
+	case CFS_CHECK:
+		return with_error(m->bytes ? check_file(d, extent_of(&r->handle), m) : -EINVAL);
+	case CFS_APPEND:
+		return with_error(-ENOSPC);
+	case CFS_OPEN:
+	case CFS_TRUNCATE:                      /* O_TRUNC has no effect on a disk */
+	case CFS_CHECK_SIZE:
+		return with_error(0);
+	case CFS_CHANGE:                        /* O_TRUNC also sets the times */
+		return with_error(r->action == FILE_SET && !(r->flags & (FILE_SET_MODE | FILE_SET_UID | FILE_SET_GID)) ? 0 : -EPERM);
+	default:
+		return with_error(-EINVAL);
+	}
+}
+
+struct cfs_message device_message(const struct cfs_message *message)
+{
+	struct cfs_message m = *message;
+
+	if (m.kind == CFS_READ || m.kind == CFS_WRITE)
+		m.file[0] = DISK_FILE;
+	return m;
+}
+
+/* ---- opening ---- */
+
+/* 0: the device has no such attribute. */
+static uint64_t read_sysfs_bytes(const char *device, const char *attribute)
+{
+	_cleanup_free_ char *path = xasprintf("/sys/class/block%s/%s", strrchr(device, '/'), attribute);
+	_cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC);
+	char text[24] = "";
+
+	return fd >= 0 && read(fd, text, sizeof text - 1) > 0 ? strtoull(text, NULL, 10) * SYSFS_SECTOR : 0;
+}
+
+static void add_part(struct device *d, const char *path, uint64_t file, struct extent extent)
+{
+	struct part *part = &d->part[d->parts++];
+
+	text_printf(part->name, sizeof part->name, "%s", strrchr(path, '/') + 1);
+	part->handle = handle_of(file, extent);
+}
+
+static void find_parts(struct device *d, const char *path, struct extent whole)
+{
+	_cleanup_(strlist_done) struct strlist paths = { 0 };
+	_cleanup_free_ char *disk = realpath(path, NULL);
+
+	disk_name_partitions(path, &paths);
+	d->part = xcalloc(paths.n + 1, sizeof *d->part);
+	add_part(d, path, DISK_FILE, whole);
+	for (size_t i = 0; disk && i < paths.n; i++) {
+		_cleanup_free_ char *device = realpath(paths.v[i], NULL);
+		uint64_t number = strtoull(paths.v[i] + strlen(path) + 1, NULL, 10), start = device ? read_sysfs_bytes(device, "start") : 0;
+
+		if (start)
+			add_part(d, paths.v[i], DISK_FILE + number, (struct extent){ start, read_sysfs_bytes(device, "size") });
+		else if (device && streq(device, disk))         /* d4s2 of a disk without partitions */
+			add_part(d, paths.v[i], DISK_FILE, whole);
+	}
+}
+
+int device_open(const char *path, uint32_t epoch, struct device **ret, struct err *err)
+{
+	struct device *d = xcalloc(1, sizeof *d);
+	struct extent whole = { 0 };
+	int r;
+
+	d->epoch = epoch;
+	d->fd = open(path, O_RDWR | O_DIRECT | O_DSYNC | O_CLOEXEC);
+	r = d->fd < 0 || ioctl(d->fd, BLKGETSIZE64, &whole.size) < 0 || ioctl(d->fd, BLKSSZGET, &d->sector) < 0 ? -errno : check_path(d);
+	if (r < 0) {
+		device_close(d);
+		return err_set(err, r, "this node cannot read %s: %s", path, strerror(-r));
+	}
+	find_parts(d, path, whole);
+	*ret = d;
+	return 0;
+}
+
+void device_close(struct device *d)
+{
+	if (!d)
+		return;
+	closep(&d->fd);
+	free(d->part);
+	free(d);
+}

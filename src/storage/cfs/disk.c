@@ -1,0 +1,961 @@
+/* How a change happens once: see answers.h.  All changes come from one thread, so their order in the journal of the file system is the order in which
+ * they are made here.  The last step of each change is to store its answer.  So when that is on the disk, the change is, too. */
+#include "storage/cfs/disk.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <linux/capability.h>
+#include <linux/securebits.h>
+#include <mntent.h>
+#include <pthread.h>
+#include <sched.h>
+#include <stdio.h>
+#include <sys/file.h>
+#include <sys/fsuid.h>
+#include <sys/mount.h>
+#include <sys/prctl.h>
+#include <sys/stat.h>
+#include <sys/statvfs.h>
+#include <sys/syscall.h>
+#include <sys/sysmacros.h>
+#include <sys/xattr.h>
+
+#include "base/buf.h"
+#include "base/disk_names.h"
+#include "storage/cfs/device.h"
+#include "storage/cfs/fileop.h"
+#include "storage/cfs/map.h"
+#include "storage/cfs/options.h"
+
+#define OWN_DIRECTORY ".parhelion"
+#define INTENT_XATTR  "trusted.parhelion.intent"
+#define ANSWERS_XATTR "trusted.parhelion.answers"
+#define EPOCH_XATTR   "trusted.parhelion.epoch"
+#define VERSION_XATTR "trusted.parhelion.version"       /* of these attributes, as text; missing: 1 */
+#define PROBE_FILE    "probe"
+#define LIST_BYTES    (32 * 1024)
+#define ROOM_BYTES    (64u << 20)       /* with less free space nobody gets a delegation, so that write() itself reports a full disk */
+#define STREAM_BYTES  (1u << 20)        /* after so much sequential data, the disk starts to write it */
+#define BLOCK_BYTES   4096
+#define DIRECT_BYTES  (64 * 1024)       /* the largest write that bypasses the cache */
+
+struct written {                        /* a file with data that is not on the disk */
+	struct map_entry map;
+	struct file_handle_wire handle;
+	uint64_t number;                /* of the last write */
+};
+
+struct stored_intent {
+	struct cfs_intent intent;
+	struct file_handle_wire directory;
+};
+
+/* The file that was written last stays open: at each close, ext4 and xfs give up the blocks that they have set aside for it. */
+struct current {
+	struct file_handle_wire handle;
+	int      fd;                    /* negative: none */
+	uint64_t start, end;            /* sequential data that the disk has not begun to write */
+};
+
+struct disk {
+	struct device *device;          /* a global device instead of a file system; or NULL */
+	char *directory;                /* mounted by us; NULL: it was mounted already */
+	int   root, own, open, nodes;   /* directories */
+	int   node[NODE_ID_MAX + 1];    /* files with the answers */
+	int   last;                     /* the one with the last answer.  Atomic: written by the thread of changes */
+	uint64_t root_file;
+	uint32_t epoch;
+	struct answers *answers;
+	struct current current;         /* for the thread of changes, and for others while that is idle */
+	pthread_mutex_t lock;           /* for `written` and `number` */
+	struct map written;
+	uint64_t number;                /* counts the writes */
+};
+
+/* ---- handles ---- */
+
+static int open_handle(const struct disk *d, const struct file_handle_wire *h, int flags)
+{
+	union { struct file_handle h; char room[sizeof(struct file_handle) + FILE_HANDLE_MAX]; } u;
+	int fd;
+
+	if (!h->length) {                       /* a node does not know the root yet */
+		fd = openat(d->root, ".", flags | O_CLOEXEC);
+		return fd < 0 ? -errno : fd;
+	}
+	u.h.handle_bytes = h->length;
+	u.h.handle_type = h->type;
+	memcpy(u.h.f_handle, h->bytes, FILE_HANDLE_MAX);
+	fd = open_by_handle_at(d->root, &u.h, flags | O_CLOEXEC);
+	return fd < 0 ? -errno : fd;
+}
+
+static int get_handle(int directory, const char *name, struct file_handle_wire *ret)
+{
+	union { struct file_handle h; char room[sizeof(struct file_handle) + FILE_HANDLE_MAX]; } u = { .h.handle_bytes = FILE_HANDLE_MAX };
+	struct stat st;
+	int mount;
+
+	if (name_to_handle_at(directory, name, &u.h, &mount, *name ? 0 : AT_EMPTY_PATH) < 0 ||
+	    fstatat(directory, name, &st, AT_SYMLINK_NOFOLLOW | AT_EMPTY_PATH) < 0)
+		return -errno;
+	*ret = (struct file_handle_wire){ .file = st.st_ino, .type = u.h.handle_type, .length = u.h.handle_bytes };
+	memcpy(ret->bytes, u.h.f_handle, u.h.handle_bytes);
+	return 0;
+}
+
+/* The inode number of an entry; 0: there is none. */
+static uint64_t get_file(int directory, const char *name, struct stat *ret)
+{
+	return fstatat(directory, name, ret, AT_SYMLINK_NOFOLLOW) < 0 ? 0 : ret->st_ino;
+}
+
+/* ---- mounting ---- */
+
+/* The copies of the node's mounts would keep them in use, although the node has unmounted them. */
+static void leave_mounts(const struct disk_setting *s)
+{
+	const char *const needed[] = { s->device, s->directory, "/dev/log", "/run/systemd", "/proc/self" };
+	FILE *f = setmntent("/proc/self/mounts", "re");
+	const struct mntent *m;
+
+	while (f && (m = getmntent(f))) {
+		size_t n = strlen(m->mnt_dir), i = 0;
+
+		while (i < ARRAY_SIZE(needed) && (strncmp(needed[i], m->mnt_dir, n) != 0 || (n > 1 && needed[i][n] != '/')))
+			i++;
+		if (i == ARRAY_SIZE(needed))
+			(void)umount2(m->mnt_dir, MNT_DETACH);
+	}
+	if (f)
+		(void)endmntent(f);
+}
+
+static int mount_device(const struct disk_setting *s, struct err *err)
+{
+	_cleanup_(strlist_done) struct strlist rest = { 0 };
+	_cleanup_free_ char *data = NULL;
+	unsigned long flags = MS_NOATIME | cfs_options_read(s->options, &rest).flags;
+
+	/* The tree log of btrfs writes the changes of one file before older ones of others. */
+	if (streq(s->fstype, "btrfs"))
+		strlist_add(&rest, "notreelog");
+	data = strlist_join(&rest, ",");
+	/* A private mount ends with this process, however it dies. */
+	if (unshare(CLONE_NEWNS) < 0 || mount(NULL, "/", NULL, MS_REC | MS_PRIVATE, NULL) < 0)
+		return err_set(err, -errno, "cannot make a private mount: %s", strerror(errno));
+	leave_mounts(s);
+	if (mount(s->device, s->directory, s->fstype, flags, data) < 0)
+		return err_set(err, -errno, "cannot mount %s (%s) on %s: %s", s->device, s->fstype, s->directory, strerror(errno));
+	return 0;
+}
+
+static int open_directory(int at, const char *name)
+{
+	if (mkdirat(at, name, 0700) < 0 && errno != EEXIST)
+		return -errno;
+	at = openat(at, name, O_RDONLY | O_DIRECTORY | O_CLOEXEC | O_NOFOLLOW);
+	return at < 0 ? -errno : at;
+}
+
+static int open_directories(struct disk *d, const char *path, struct err *err)
+{
+	static const char largest[ANSWERS_SIZE_MAX];
+	struct stat st;
+	int fd, r;
+
+	d->root = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	if (d->root < 0 || fstat(d->root, &st) < 0)
+		return err_set(err, -errno, "cannot open %s: %s", path, strerror(errno));
+	d->root_file = st.st_ino;
+	d->own = open_directory(d->root, OWN_DIRECTORY);
+	d->open = d->own < 0 ? d->own : open_directory(d->own, "open");
+	d->nodes = d->open < 0 ? d->open : open_directory(d->own, "nodes");
+	if (d->own >= 0 && flock(d->own, LOCK_EX | LOCK_NB) < 0)
+		return err_set(err, -EBUSY, "another server has this file system");
+	if (d->nodes < 0)
+		return err_set(err, d->nodes, "cannot make %s/%s: %s", path, OWN_DIRECTORY, strerror(-d->nodes));
+	d->last = d->own;
+	fd = openat(d->own, PROBE_FILE, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
+	if (fd < 0)
+		return err_set(err, -errno, "cannot make %s/%s/%s: %s", path, OWN_DIRECTORY, PROBE_FILE, strerror(errno));
+	r = fsetxattr(fd, ANSWERS_XATTR, largest, sizeof largest, 0) < 0 ? -errno : 0;
+	(void)fremovexattr(fd, ANSWERS_XATTR);          /* harmless if it stays */
+	close(fd);
+	if (r < 0)
+		return err_set(err, r, "%s cannot store an extended attribute of %zu bytes (%s); ext4 needs blocks of 4 KiB: mkfs.ext4 -b 4096", path,
+		               sizeof largest, strerror(-r));
+	return 0;
+}
+
+/* 0: the attribute is missing; 1: it is in *ret. */
+static int read_own(const struct disk *d, const char *name, void *ret, size_t size, struct err *err)
+{
+	ssize_t n = fgetxattr(d->own, name, ret, size);
+
+	if (n == (ssize_t)size || (n < 0 && errno == ENODATA))
+		return n >= 0;
+	if (n < 0 && errno != ERANGE)
+		return err_set(err, -errno, "cannot read the attribute %s of %s: %s", name, OWN_DIRECTORY, strerror(errno));
+	return err_set(err, -EBADMSG, "the attribute %s of %s is damaged; mount the file system by hand, and remove it with setfattr -x", name,
+		       OWN_DIRECTORY);
+}
+
+static int check_version(const struct disk *d, struct err *err)
+{
+	char version[16] = "";
+
+	if (fgetxattr(d->own, VERSION_XATTR, version, sizeof version - 1) < 0 ? errno != ERANGE : streq(version, "1"))
+		return 0;
+	return err_set(err, -EPROTO, "a newer release has served this file system; install that release");
+}
+
+static int store_answers(struct disk *d, uint32_t node)
+{
+	struct cfs_bytes *bytes = answers_encode(d->answers, node);
+	char name[16];
+	int r;
+
+	snprintf(name, sizeof name, "%u", node);
+	if (d->node[node] < 0)
+		d->node[node] = openat(d->nodes, name, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
+	r = d->node[node] < 0 || fsetxattr(d->node[node], ANSWERS_XATTR, bytes->data, bytes->length, 0) < 0 ? -errno : 0;
+	cfs_bytes_unref(bytes);
+	__atomic_store_n(&d->last, d->node[node] < 0 ? d->own : d->node[node], __ATOMIC_RELEASE);
+	return r;
+}
+
+static int load_answers(struct disk *d, struct answers *answers, struct err *err)
+{
+	for (uint32_t node = 1; node <= NODE_ID_MAX; node++) {
+		char data[4096], name[16];
+		ssize_t n;
+
+		snprintf(name, sizeof name, "%u", node);
+		if (d->node[node] < 0)
+			d->node[node] = openat(d->nodes, name, O_RDWR | O_CLOEXEC | O_NOFOLLOW);
+		n = d->node[node] < 0 ? -1 : fgetxattr(d->node[node], ANSWERS_XATTR, data, sizeof data);
+		if (n < 0 && errno != ENOENT && errno != ENODATA)
+			return err_set(err, -errno, "cannot read the stored answers of node %u: %s", node, strerror(errno));
+		if (n >= 0 && answers_decode(answers, node, data, (size_t)n) < 0)
+			return err_set(err, -EBADMSG, "the stored answers of node %u are damaged; remove %s/nodes/%u from the file system", node,
+			               OWN_DIRECTORY, node);
+	}
+	return 0;
+}
+
+/* The last change may be without its answer. */
+static int complete_change(struct disk *d, struct err *err)
+{
+	struct stored_intent s;
+	struct file_handle_wire now = { 0 };
+	struct cfs_bytes *bytes = NULL;
+	int fd, r = read_own(d, INTENT_XATTR, &s, sizeof s, err);
+
+	if (r <= 0)
+		return r;                               /* 0: the file system is new */
+	r = 0;
+	fd = open_handle(d, &s.directory, O_RDONLY | O_DIRECTORY);
+	if (fd >= 0 && get_handle(fd, s.intent.name, &now) == 0)
+		bytes = cfs_bytes_new(&now, sizeof now);
+	if (fd >= 0 && answers_complete(d->answers, &s.intent, now.file, bytes))
+		r = store_answers(d, s.intent.node);
+	if (fd >= 0)
+		close(fd);
+	cfs_bytes_unref(bytes);
+	return r < 0 ? err_set(err, r, "cannot store an answer: %s", strerror(-r)) : 0;
+}
+
+/* On the disk before anybody hears of it, so that no two servers have the same. */
+static int begin_epoch(struct disk *d, uint32_t wanted, struct err *err)
+{
+	uint32_t last = (uint32_t)(answers_last(d->answers) >> CFS_NUMBER_BITS), stored = 0;
+	int r = read_own(d, EPOCH_XATTR, &stored, sizeof stored, err);
+
+	if (r < 0)
+		return r;
+	last = MAX(last, stored);
+	if (wanted && wanted <= last)
+		return err_set(err, -EINVAL, "the file system was served in epoch %u, so epoch %u is too low", last, wanted);
+	d->epoch = wanted ? wanted : last + 1;
+	if (fsetxattr(d->own, EPOCH_XATTR, &d->epoch, sizeof d->epoch, 0) < 0 || fsync(d->own) < 0)
+		return err_set(err, -errno, "cannot write to the file system: %s", strerror(errno));
+	return 0;
+}
+
+uint32_t disk_epoch(const struct disk *d) { return d->epoch; }
+
+static int open_device(struct disk *d, const struct disk_setting *setting, struct disk **ret, struct err *err)
+{
+	int r = device_open(setting->device, setting->epoch, &d->device, err);
+
+	if (r < 0) {
+		(void)disk_close(d);
+		return r;
+	}
+	d->epoch = setting->epoch;
+	*ret = d;
+	return 0;
+}
+
+int disk_open(const struct disk_setting *setting, struct disk **ret, struct err *err)
+{
+	struct disk *d = xcalloc(1, sizeof *d);
+	int r = 0;
+
+	d->root = d->own = d->open = d->nodes = d->current.fd = -1;
+	memset(d->node, 0xff, sizeof d->node);
+	d->answers = answers_new();
+	pthread_mutex_init(&d->lock, NULL);
+	if (streq(setting->fstype, GLOBAL_DEVICE_TYPE))
+		return open_device(d, setting, ret, err);
+	(void)umask(0);
+	/* Files are created as their user, but with the rights of root: the kernel of the node has checked everything. */
+	if (prctl(PR_SET_SECUREBITS, SECBIT_NO_SETUID_FIXUP) < 0)
+		r = err_set(err, -errno, "cannot keep the rights of root: %s", strerror(errno));
+	if (r == 0 && *setting->device) {
+		r = mount_device(setting, err);
+		d->directory = r < 0 ? NULL : xstrdup(setting->directory);
+	}
+	r = r < 0 ? r : open_directories(d, setting->directory, err);
+	r = r < 0 ? r : check_version(d, err);
+	r = r < 0 ? r : load_answers(d, d->answers, err);
+	r = r < 0 ? r : complete_change(d, err);
+	r = r < 0 ? r : begin_epoch(d, setting->epoch, err);
+	if (r < 0) {
+		(void)disk_close(d);
+		return r;
+	}
+	*ret = d;
+	return 0;
+}
+
+int disk_close(struct disk *d)
+{
+	int r;
+
+	for (uint32_t node = 0; node <= NODE_ID_MAX; node++)
+		closep(&d->node[node]);
+	closep(&d->current.fd);
+	closep(&d->root);
+	closep(&d->own);
+	closep(&d->open);
+	closep(&d->nodes);
+	r = d->directory && umount2(d->directory, 0) < 0 ? -errno : 0;
+	for (struct map_entry *e; (e = map_any(&d->written)); ) {
+		map_remove(&d->written, e);
+		free(MAP_OWNER(e, struct written, map));
+	}
+	map_done(&d->written);
+	device_close(d->device);
+	answers_free(d->answers);
+	free(d->directory);
+	free(d);
+	return r;
+}
+
+struct answers *disk_answers(const struct disk *d)
+{
+	struct answers *copy = answers_new();
+
+	for (uint32_t node = 1; node <= NODE_ID_MAX; node++) {
+		struct cfs_bytes *bytes = answers_encode(d->answers, node);
+		int r = answers_decode(copy, node, bytes->data, bytes->length);
+
+		assert(r == 0);
+		cfs_bytes_unref(bytes);
+	}
+	return copy;
+}
+
+void disk_orphans(const struct disk *d, void (*found)(void *arg, uint64_t file), void *arg)
+{
+	int fd = openat(d->open, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	DIR *dir = fd < 0 ? NULL : fdopendir(fd);
+
+	for (struct dirent *e; dir && (e = readdir(dir)); )
+		if (e->d_name[0] != '.')
+			found(arg, strtoull(e->d_name, NULL, 10));
+	if (dir)
+		closedir(dir);
+}
+
+/* ---- data ---- */
+
+static struct cfs_message failed(int error) { return (struct cfs_message){ .error = error }; }
+
+static void remember_write(struct disk *d, const struct file_handle_wire *handle)
+{
+	struct written *w;
+
+	pthread_mutex_lock(&d->lock);
+	w = MAP_OWNER(map_find(&d->written, handle->file), struct written, map);
+	if (!w) {
+		w = xcalloc(1, sizeof *w);
+		map_add(&d->written, &w->map, handle->file);
+	}
+	w->handle = *handle;
+	w->number = ++d->number;
+	pthread_mutex_unlock(&d->lock);
+}
+
+/* Everything up to this number is on the disk. */
+static void forget_writes(struct disk *d, uint64_t number)
+{
+	pthread_mutex_lock(&d->lock);
+	for (struct map_entry *e = map_next(&d->written, NULL), *next; e; e = next) {
+		struct written *w = MAP_OWNER(e, struct written, map);
+
+		next = map_next(&d->written, e);
+		if (w->number > number)
+			continue;
+		map_remove(&d->written, e);
+		free(w);
+	}
+	pthread_mutex_unlock(&d->lock);
+}
+
+/* A file system that has stopped after an error may report a sync as successful, although it has written nothing.  But it refuses this call. */
+static int check_alive(const struct disk *d) { return fgetxattr(d->own, EPOCH_XATTR, NULL, 0) < 0 ? -errno : 0; }
+
+/* Not fdatasync(): nobody repeats the writes after this, so their modification time would be lost. */
+static struct cfs_message sync_file(struct disk *d, uint64_t file, bool is_idle)
+{
+	struct file_handle_wire handle = { 0 };
+	const struct written *w;
+	uint64_t number;
+	int fd, r;
+
+	if (is_idle && d->current.fd >= 0 && d->current.handle.file == file)
+		return failed(fsync(d->current.fd) < 0 ? -errno : check_alive(d));
+	pthread_mutex_lock(&d->lock);
+	w = file ? MAP_OWNER(map_find(&d->written, file), struct written, map) : NULL;
+	if (w)
+		handle = w->handle;
+	number = d->number;
+	pthread_mutex_unlock(&d->lock);
+	if (!handle.file) {
+		r = syncfs(d->root) < 0 ? -errno : check_alive(d);
+		if (r == 0)
+			forget_writes(d, number);
+		return failed(r);
+	}
+	fd = open_handle(d, &handle, O_RDWR);
+	if (fd < 0)                             /* it was removed, and nobody has it open */
+		return failed(fd == -ESTALE ? 0 : fd);
+	r = fsync(fd) < 0 ? -errno : check_alive(d);
+	close(fd);
+	return failed(r);
+}
+
+static struct cfs_message write_journal(const struct disk *d)
+{
+	return failed(fsync(__atomic_load_n(&d->last, __ATOMIC_ACQUIRE)) < 0 ? -errno : check_alive(d));
+}
+
+static struct cfs_message read_data(int fd, const struct cfs_message *m)
+{
+	struct cfs_bytes *bytes = cfs_bytes_allocate(m->length);
+	struct stat st;
+	ssize_t n = pread(fd, bytes->data, m->length, (off_t)m->offset);
+
+	if (n < 0 || fstat(fd, &st) < 0) {
+		cfs_bytes_unref(bytes);
+		return failed(-errno);
+	}
+	bytes->length = (uint32_t)n;
+	return (struct cfs_message){ .length = (uint64_t)st.st_size, .bytes = bytes };
+}
+
+/* CAP_FSETID of this thread: with it, a write leaves the setuid and setgid bits of the file. */
+static void set_fsetid(bool on)
+{
+	struct __user_cap_header_struct head = { .version = _LINUX_CAPABILITY_VERSION_3 };
+	struct __user_cap_data_struct caps[_LINUX_CAPABILITY_U32S_3];
+
+	if (syscall(SYS_capget, &head, caps) < 0)
+		return;
+	caps[0].effective = on ? caps[0].effective | 1u << CAP_FSETID : caps[0].effective & ~(1u << CAP_FSETID);
+	(void)syscall(SYS_capset, &head, caps);
+}
+
+static int write_bytes(int fd, const struct cfs_bytes *bytes, uint64_t offset)
+{
+	for (size_t done = 0; done < bytes->length; ) {
+		ssize_t n = pwrite(fd, bytes->data + done, bytes->length - done, (off_t)(offset + done));
+
+		if (n < 0 && errno != EINTR)
+			return -errno;
+		done += n > 0 ? (size_t)n : 0;
+	}
+	return 0;
+}
+
+/* Writes whole blocks directly to the disk.  For a log that is synced at once, this is faster than the way through the cache.  False: not done. */
+static bool write_direct(int fd, const struct cfs_bytes *bytes, uint64_t offset)
+{
+	_Alignas(BLOCK_BYTES) char aligned[DIRECT_BYTES];
+	ssize_t n;
+	int r;
+
+	if (bytes->length > sizeof aligned || bytes->length % BLOCK_BYTES || offset % BLOCK_BYTES || fcntl(fd, F_SETFL, O_DIRECT) < 0)
+		return false;
+	memcpy(aligned, bytes->data, bytes->length);
+	n = pwrite(fd, aligned, bytes->length, (off_t)offset);
+	r = fcntl(fd, F_SETFL, 0);
+	assert(r == 0);
+	return n == bytes->length;
+}
+
+static int write_file(int fd, const struct cfs_message *m, bool is_idle)
+{
+	struct stat st;
+	bool has_bits, is_log;
+	int r;
+
+	if (fstat(fd, &st) < 0)
+		return -errno;
+	/* Like the kernel: if others than root can write to a program, it must not keep the rights of its owner. */
+	has_bits = st.st_mode & (S_ISUID | S_ISGID);
+	is_log = m->early && m->sync_follows && m->offset == (uint64_t)st.st_size;
+	if (has_bits)
+		set_fsetid(false);
+	r = is_idle && is_log && write_direct(fd, m->bytes, m->offset) ? 0 : write_bytes(fd, m->bytes, m->offset);
+	if (has_bits)
+		set_fsetid(true);
+	return r;
+}
+
+/* Returns a borrowed descriptor, or a negative errno. */
+static int open_current(struct disk *d, const struct file_handle_wire *handle)
+{
+	if (d->current.fd < 0 || memcmp(&d->current.handle, handle, sizeof *handle) != 0) {
+		closep(&d->current.fd);
+		d->current = (struct current){ .handle = *handle, .fd = open_handle(d, handle, O_RDWR) };
+	}
+	return d->current.fd;
+}
+
+/* The disk writes a large file while more of it arrives, so the commit has little left to do. */
+static void start_writeback(struct current *c, const struct cfs_message *m)
+{
+	if (m->offset != c->end)
+		c->start = m->offset;
+	c->end = m->offset + m->bytes->length;
+	if (c->end - c->start < STREAM_BYTES)
+		return;
+	(void)sync_file_range(c->fd, (off_t)c->start, (off_t)(c->end - c->start), SYNC_FILE_RANGE_WRITE);       /* the commit reports errors */
+	c->start = c->end;
+}
+
+static bool has_room(const struct disk *d)
+{
+	struct statvfs fs;
+
+	return fstatvfs(d->root, &fs) == 0 && fs.f_bavail * fs.f_frsize >= ROOM_BYTES;
+}
+
+static int store_answer(struct disk *d, uint32_t node, const struct cfs_message *m, struct cfs_message *answer)
+{
+	struct cfs_message stored = *answer;
+
+	stored.id = m->id;
+	stored.number = m->number;
+	answers_add(d->answers, node, m->oldest, &stored);
+	return store_answers(d, node);
+}
+
+static struct cfs_message write_data(struct disk *d, uint32_t node, const struct cfs_message *m, const struct file_handle_wire *handle, bool is_idle)
+{
+	struct cfs_message answer = { .offset = m->offset };
+	int fd = open_current(d, handle);
+	struct stat st;
+
+	if (fd < 0)
+		return failed(fd);
+	if (m->kind == CFS_APPEND) {
+		if (fstat(fd, &st) < 0)
+			return failed(-errno);
+		if ((uint64_t)st.st_size != m->offset)
+			return (struct cfs_message){ .error = -EAGAIN, .offset = (uint64_t)st.st_size };
+		answer.error = store_answer(d, node, m, &answer);
+	}
+	if (answer.error == 0)
+		answer.error = m->kind == CFS_TRUNCATE ? (ftruncate(fd, (off_t)m->offset) < 0 ? -errno : 0) : write_file(fd, m, is_idle);
+	remember_write(d, handle);
+	if (answer.error == 0 && m->bytes)
+		start_writeback(&d->current, m);
+	answer.delegate = answer.error == 0 && m->delegate && has_room(d);
+	return answer;
+}
+
+/* CFS_CHECK and CFS_CHECK_SIZE. */
+static struct cfs_message check_data(const struct cfs_message *m, int fd)
+{
+	struct cfs_message now = { 0 };
+	struct stat st;
+	bool same;
+
+	if (m->kind == CFS_CHECK_SIZE)
+		return failed(fstat(fd, &st) < 0 ? -errno : (uint64_t)st.st_size == m->offset ? 0 : -EAGAIN);
+	now = read_data(fd, &(struct cfs_message){ .offset = m->offset, .length = m->bytes->length });
+	same = !now.error && now.bytes->length == m->bytes->length && !memcmp(now.bytes->data, m->bytes->data, m->bytes->length);
+	cfs_bytes_unref(now.bytes);
+	return failed(now.error ? now.error : same ? 0 : -EAGAIN);
+}
+
+/* ---- looking ---- */
+
+static struct file_time time_of(struct timespec t) { return (struct file_time){ .seconds = t.tv_sec, .nanoseconds = (uint32_t)t.tv_nsec }; }
+
+static int get_attributes(int fd, struct file_attributes *ret)
+{
+	struct stat st;
+
+	if (fstatat(fd, "", &st, AT_EMPTY_PATH) < 0)
+		return -errno;
+	*ret = (struct file_attributes){ .file = st.st_ino, .size = (uint64_t)st.st_size, .blocks = (uint64_t)st.st_blocks, .device = st.st_rdev,
+		.accessed = time_of(st.st_atim), .modified = time_of(st.st_mtim), .changed = time_of(st.st_ctim), .mode = st.st_mode,
+		.links = (uint32_t)st.st_nlink, .uid = st.st_uid, .gid = st.st_gid, .block_size = (uint32_t)st.st_blksize };
+	return 0;
+}
+
+static int get_entry(const struct disk *d, int directory, const char *name, struct file_entry *ret)
+{
+	int r = get_handle(directory, name, &ret->handle), fd;
+
+	if (r < 0)
+		return r;
+	fd = open_handle(d, &ret->handle, O_PATH);
+	if (fd < 0)
+		return fd == -ESTALE ? -ENOENT : fd;
+	r = get_attributes(fd, &ret->attributes);
+	close(fd);
+	return r;
+}
+
+static bool is_name(const char *name) { return *name && !streq(name, ".") && !streq(name, "..") && !strchr(name, '/'); }
+
+static bool is_own(const struct disk *d, const struct file_request *r, const char *name)
+{
+	return r->handle.file == d->root_file && streq(name, OWN_DIRECTORY);
+}
+
+static struct cfs_message list(const struct disk *d, const struct file_request *r, int fd)
+{
+	_cleanup_free_ char *entries = xcalloc(1, LIST_BYTES);
+	struct buf out = { 0 };
+	struct cfs_message answer = { 0 };
+	ssize_t n;
+
+	if (lseek(fd, (off_t)r->position, SEEK_SET) < 0)
+		return failed(-errno);
+	n = getdents64(fd, entries, LIST_BYTES);
+	if (n < 0)
+		return failed(-errno);
+	for (ssize_t at = 0; at < n; ) {
+		const struct dirent64 *e = (const struct dirent64 *)(entries + at);
+		size_t length = strlen(e->d_name) + 1;
+		struct file_listed l = { .file = e->d_ino, .next = (uint64_t)e->d_off, .type = e->d_type, .length = (uint32_t)((length + 7) & ~7u) };
+
+		at += e->d_reclen;
+		if (is_own(d, r, e->d_name))
+			continue;
+		buf_add(&out, &l, sizeof l);
+		buf_add(&out, e->d_name, length);
+		buf_add(&out, "\0\0\0\0\0\0\0", l.length - length);
+	}
+	answer.bytes = cfs_bytes_new(out.s, out.len);
+	buf_done(&out);
+	return answer;
+}
+
+static struct cfs_message look(struct disk *d, const struct file_request *r, const char *name, int fd)
+{
+	_cleanup_free_ char *data = NULL;
+	struct file_attributes attributes;
+	struct file_entry entry;
+	struct statvfs fs;
+	char path[32];
+	ssize_t n;
+
+	snprintf(path, sizeof path, "/proc/self/fd/%d", fd);
+	switch ((enum file_action)r->action) {
+	case FILE_ROOT:
+		n = get_entry(d, d->root, "", &entry);
+		return n < 0 ? failed((int)n) : (struct cfs_message){ .bytes = cfs_bytes_new(&entry, sizeof entry) };
+	case FILE_LOOKUP:
+		n = is_own(d, r, name) || !is_name(name) ? -ENOENT : get_entry(d, fd, name, &entry);
+		return n < 0 ? failed((int)n) : (struct cfs_message){ .bytes = cfs_bytes_new(&entry, sizeof entry) };
+	case FILE_GET:
+		n = get_attributes(fd, &attributes);
+		return n < 0 ? failed((int)n) : (struct cfs_message){ .bytes = cfs_bytes_new(&attributes, sizeof attributes) };
+	case FILE_STATFS:
+		return fstatvfs(d->root, &fs) < 0 ? failed(-errno) : (struct cfs_message){ .bytes = cfs_bytes_new(&fs, sizeof fs) };
+	case FILE_LIST:
+		return list(d, r, fd);
+	case FILE_READLINK:
+		data = xcalloc(1, PATH_MAX);
+		n = readlinkat(fd, "", data, PATH_MAX);
+		break;
+	case FILE_GETXATTR:
+		data = xcalloc(1, XATTR_SIZE_MAX);
+		n = getxattr(path, name, data, XATTR_SIZE_MAX);
+		break;
+	case FILE_LISTXATTR:
+		data = xcalloc(1, XATTR_LIST_MAX);
+		n = listxattr(path, data, XATTR_LIST_MAX);
+		break;
+	default:
+		return failed(-EINVAL);
+	}
+	return n < 0 ? failed(-errno) : (struct cfs_message){ .bytes = cfs_bytes_new(data, (size_t)n) };
+}
+
+/* ---- changes ---- */
+
+struct change {
+	const struct file_request *request;
+	const char *name, *text;
+	int      directory, other;      /* open; -1: not used */
+	uint64_t file, replaced;        /* that the two entries mean now */
+	struct stat file_stat, replaced_stat;
+};
+
+/* Keeps the data of a file that loses its last name: another name in our own directory. */
+static int keep_orphan(struct disk *d, int directory, const char *name, const struct stat *st, bool move, uint64_t *ret_orphan)
+{
+	char own_name[24];
+	int r;
+
+	snprintf(own_name, sizeof own_name, "%lu", st->st_ino);
+	r = move ? renameat(directory, name, d->open, own_name) : linkat(directory, name, d->open, own_name, 0);
+	if (r < 0 && errno != EEXIST)
+		return -errno;
+	*ret_orphan = st->st_ino;
+	return 0;
+}
+
+static bool loses_its_data(const struct stat *st) { return S_ISREG(st->st_mode) && st->st_nlink == 1; }
+
+static int create(const struct change *c)
+{
+	const struct file_request *r = c->request;
+	int e;
+
+	(void)setfsgid(r->gid);         /* their results are the old ids */
+	(void)setfsuid(r->uid);
+	if (S_ISDIR(r->mode))
+		e = mkdirat(c->directory, c->name, r->mode & 07777);
+	else if (S_ISLNK(r->mode))
+		e = symlinkat(c->text, c->directory, c->name);
+	else
+		e = mknodat(c->directory, c->name, r->mode, r->device);
+	e = e < 0 ? -errno : 0;
+	(void)setfsuid(0);
+	(void)setfsgid(0);
+	return e;
+}
+
+static int set_attributes(const struct file_request *r, int fd)
+{
+	struct timespec times[2] = { { .tv_sec = r->accessed.seconds, .tv_nsec = r->accessed.now ? UTIME_NOW : r->accessed.nanoseconds },
+		                     { .tv_sec = r->modified.seconds, .tv_nsec = r->modified.now ? UTIME_NOW : r->modified.nanoseconds } };
+	char path[32];
+
+	snprintf(path, sizeof path, "/proc/self/fd/%d", fd);
+	if (r->flags & (FILE_SET_UID | FILE_SET_GID) &&
+	    fchownat(fd, "", r->flags & FILE_SET_UID ? r->uid : (uid_t)-1, r->flags & FILE_SET_GID ? r->gid : (gid_t)-1, AT_EMPTY_PATH) < 0)
+		return -errno;
+	if (r->flags & FILE_SET_MODE && chmod(path, r->mode & 07777) < 0)
+		return -errno;
+	if (!(r->flags & FILE_SET_ACCESSED))
+		times[0].tv_nsec = UTIME_OMIT;
+	if (!(r->flags & FILE_SET_MODIFIED))
+		times[1].tv_nsec = UTIME_OMIT;
+	return r->flags & (FILE_SET_ACCESSED | FILE_SET_MODIFIED) && utimensat(fd, "", times, AT_EMPTY_PATH) < 0 ? -errno : 0;
+}
+
+static int rename_entry(struct disk *d, const struct change *c, uint64_t *ret_orphan)
+{
+	const struct file_request *r = c->request;
+	int e = 0;
+
+	if (!(r->flags & RENAME_EXCHANGE) && c->replaced && c->replaced != c->file && loses_its_data(&c->replaced_stat))
+		e = keep_orphan(d, c->other, c->text, &c->replaced_stat, false, ret_orphan);
+	if (e == 0 && renameat2(c->directory, c->name, c->other, c->text, r->flags) < 0) {
+		e = -errno;
+		if (*ret_orphan) {
+			char own_name[24];
+
+			snprintf(own_name, sizeof own_name, "%lu", *ret_orphan);
+			(void)unlinkat(d->open, own_name, 0);   /* it has its old name; at worst the next mount removes this one */
+			*ret_orphan = 0;
+		}
+	}
+	return e;
+}
+
+static int carry_out(struct disk *d, const struct change *c, uint64_t *ret_orphan)
+{
+	const struct file_request *r = c->request;
+	char path[32];
+
+	snprintf(path, sizeof path, "/proc/self/fd/%d", c->directory);
+	switch ((enum file_action)r->action) {
+	case FILE_CREATE:
+		return create(c);
+	case FILE_LINK:
+		snprintf(path, sizeof path, "/proc/self/fd/%d", c->other);
+		return linkat(AT_FDCWD, path, c->directory, c->name, AT_SYMLINK_FOLLOW) < 0 ? -errno : 0;
+	case FILE_UNLINK:
+		if (!(r->flags & AT_REMOVEDIR) && loses_its_data(&c->file_stat))
+			return keep_orphan(d, c->directory, c->name, &c->file_stat, true, ret_orphan);
+		return unlinkat(c->directory, c->name, (int)r->flags & AT_REMOVEDIR) < 0 ? -errno : 0;
+	case FILE_RENAME:
+		return rename_entry(d, c, ret_orphan);
+	case FILE_SET:
+		return set_attributes(r, c->directory);
+	case FILE_SETXATTR:
+		return setxattr(path, c->name, c->text, r->text_length, (int)r->flags) < 0 ? -errno : 0;
+	case FILE_REMOVEXATTR:
+		return removexattr(path, c->name) < 0 ? -errno : 0;
+	default:
+		return -EINVAL;
+	}
+}
+
+static bool has_entry(uint32_t action) { return action == FILE_CREATE || action == FILE_LINK || action == FILE_UNLINK || action == FILE_RENAME; }
+
+/* The files that the change touches.  False: the request does not name them all. */
+static bool touched(const struct change *c, const struct cfs_message *m, uint64_t ret[CFS_FILES_MAX])
+{
+	const struct file_request *r = c->request;
+	uint64_t files[] = { r->handle.file, c->other >= 0 ? r->other.file : 0, c->file, c->replaced };
+	bool all = true;
+	size_t n = 0;
+
+	for (size_t i = 0; i < ARRAY_SIZE(files); i++) {
+		bool is_new = files[i];
+
+		for (size_t k = 0; k < n; k++)
+			is_new &= ret[k] != files[i];
+		if (is_new)
+			ret[n++] = files[i];
+		all &= !files[i] || cfs_touches(m, files[i]);
+	}
+	return all;
+}
+
+static struct cfs_message make_change(struct disk *d, uint32_t node, const struct cfs_message *m, struct change *c)
+{
+	const struct file_request *r = c->request;
+	struct stored_intent intent = { .intent = { .node = node, .id = m->id, .oldest = m->oldest, .number = m->number }, .directory = r->handle };
+	struct cfs_message answer = { 0 };
+	struct file_entry entry;
+
+	if (has_entry(r->action)) {
+		if (strlen(c->name) > NAME_MAX)
+			return failed(-ENAMETOOLONG);
+		if (is_own(d, r, c->name) || !is_name(c->name) || (r->action == FILE_RENAME && !is_name(c->text)))
+			return failed(-EPERM);
+		c->file = get_file(c->directory, c->name, &c->file_stat);
+		c->replaced = r->action == FILE_RENAME ? get_file(c->other, c->text, &c->replaced_stat) : 0;
+		if ((r->action == FILE_CREATE || r->action == FILE_LINK) == !!c->file)
+			return failed(c->file ? -EEXIST : -ENOENT);
+		intent.intent.directory = r->handle.file;
+		intent.intent.before = c->file;
+		memcpy(intent.intent.name, c->name, strlen(c->name));
+	}
+	if (!touched(c, m, answer.file)) {
+		answer.error = -EAGAIN;
+		return answer;
+	}
+	if (fsetxattr(d->own, INTENT_XATTR, &intent, sizeof intent, 0) < 0)
+		return failed(-errno);
+	answer.error = carry_out(d, c, &answer.orphan);
+	if (answer.error)
+		return answer;
+	if ((r->action == FILE_CREATE || r->action == FILE_LINK) && get_entry(d, c->directory, c->name, &entry) == 0) {
+		answer.bytes = cfs_bytes_new(&entry.handle, sizeof entry.handle);
+		answer.detail = cfs_bytes_new(&entry.attributes, sizeof entry.attributes);
+	}
+	answer.error = store_answer(d, node, m, &answer);
+	return answer;
+}
+
+static struct cfs_message change(struct disk *d, uint32_t node, const struct cfs_message *m, const struct file_request *r, const char *name,
+	const char *text, int fd)
+{
+	struct change c = { .request = r, .name = name, .text = text, .directory = fd, .other = -1 };
+	struct cfs_message answer;
+
+	if (r->action == FILE_RENAME || r->action == FILE_LINK) {
+		c.other = open_handle(d, &r->other, O_PATH);
+		if (c.other < 0)
+			return failed(c.other == -ESTALE ? -ENOENT : c.other);
+	}
+	answer = make_change(d, node, m, &c);
+	closep(&c.other);
+	return answer;
+}
+
+/* ---- all requests ---- */
+
+static struct cfs_message execute(struct disk *d, uint32_t node, const struct cfs_message *m, bool is_idle)
+{
+	const struct file_request *r;
+	const char *name, *text;
+	struct cfs_message answer;
+	char own_name[24];
+	int fd;
+
+	if (m->kind == CFS_SYNC)
+		return sync_file(d, m->file[0], is_idle);
+	if (m->kind == CFS_LOG)
+		return write_journal(d);
+	if (m->kind == CFS_PURGE) {
+		if (d->current.handle.file == m->file[0]) {
+			closep(&d->current.fd);
+			d->current.fd = -1;
+		}
+		snprintf(own_name, sizeof own_name, "%lu", m->file[0]);
+		return failed(unlinkat(d->open, own_name, 0) < 0 ? -errno : 0);
+	}
+	r = file_request_check(m->detail, &name, &text);
+	if (!r || ((m->kind == CFS_WRITE || m->kind == CFS_APPEND || m->kind == CFS_CHECK) && !m->bytes))
+		return failed(-EINVAL);
+	if (cfs_is_write(m->kind))
+		return write_data(d, node, m, &r->handle, is_idle);
+	fd = open_handle(d, &r->handle, m->kind == CFS_READ || m->kind == CFS_CHECK || r->action == FILE_LIST ? O_RDONLY : O_PATH);
+	if (fd < 0)
+		return failed(fd);
+	if (m->kind == CFS_READ)
+		answer = read_data(fd, m);
+	else if (m->kind == CFS_CHECK || m->kind == CFS_CHECK_SIZE)
+		answer = check_data(m, fd);
+	else if (m->kind == CFS_LOOK)
+		answer = look(d, r, name, fd);
+	else if (m->kind == CFS_CHANGE)
+		answer = change(d, node, m, r, name, text, fd);
+	else
+		answer = failed(0);             /* CFS_OPEN: the file exists */
+	close(fd);
+	return answer;
+}
+
+struct cfs_message disk_execute(struct disk *d, uint32_t node, const struct cfs_message *m, bool is_idle)
+{
+	struct cfs_message answer;
+
+	if (d->device)
+		return device_execute(d->device, m);
+	answer = execute(d, node, m, is_idle);
+	/* One bad sector is an error for one program.  But after a serious error the file system refuses everything. */
+	if (answer.error == -EIO && check_alive(d) < 0)
+		answer.error = -ESHUTDOWN;
+	if (answer.error == -EROFS)
+		answer.error = -ESHUTDOWN;
+	return answer;
+}

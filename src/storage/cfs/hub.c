@@ -1,0 +1,250 @@
+#include "storage/cfs/hub.h"
+
+#include <stdio.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/disk_names.h"
+#include "base/line_stream.h"
+#include "base/lines.h"
+#include "base/log.h"
+#include "base/paths.h"
+
+#define LINE_MAX_BYTES 65536
+#define BACKLOG 64
+
+enum wait { SERVES, WAIT_LISTENING, WAIT_OPEN, WAIT_COUNT };
+static const char *const wait_names[WAIT_COUNT] = { "", "listening", "open" };
+
+struct caller {
+	struct caller *next;
+	uv_pipe_t pipe;
+	struct buf input;
+	char     *name;         /* of the file system; NULL: has not said it */
+	enum wait wait;         /* SERVES: a server */
+	/* of a server: */
+	bool      open;
+	char     *found;        /* what the other nodes must know; NULL: does not listen yet */
+};
+
+static enum wait read_wait(const char *name)
+{
+	for (int w = WAIT_LISTENING; w < WAIT_COUNT; w++)
+		if (streq(wait_names[w], name))
+			return (enum wait)w;
+	return WAIT_COUNT;
+}
+
+static struct {
+	uv_pipe_t listener;
+	struct caller *callers;
+	const json_t *config;
+} hub;
+
+/* ---- sending ---- */
+
+static void say(struct caller *c, json_t *object)
+{
+	line_stream_send((uv_stream_t *)&c->pipe, object);
+	json_decref(object);
+}
+
+static void answer(struct caller *c, const char *result, const char *text)
+{
+	say(c, ju_pack("{ss,ss}", "result", result, "text", text));
+	c->wait = WAIT_COUNT;                   /* answered; the caller closes the connection */
+}
+
+/* ---- waiting ---- */
+
+static const json_t *filesystem(const char *name)
+{
+	json_t *v;
+	size_t i;
+
+	json_array_foreach(ju_arr(hub.config, "filesystems"), i, v)
+		if (streq(ju_str(v, "name", ""), name))
+			return v;
+	return NULL;
+}
+
+static struct caller *server_of(const char *name)
+{
+	for (struct caller *c = hub.callers; c; c = c->next)
+		if (c->name && c->wait == SERVES && streq(c->name, name))
+			return c;
+	return NULL;
+}
+
+static void look(struct caller *c)
+{
+	const struct caller *server = c->name ? server_of(c->name) : NULL;
+
+	if (c->wait == WAIT_LISTENING && server && server->found)
+		answer(c, "ok", server->found);
+	else if (c->wait == WAIT_OPEN && server && server->open)
+		answer(c, "ok", "");
+}
+
+static void look_at_all(void)
+{
+	for (struct caller *c = hub.callers; c; c = c->next)
+		look(c);
+}
+
+/* Those that wait for this server need not wait any longer. */
+static void tell_failure(const char *name, const char *text)
+{
+	for (struct caller *c = hub.callers; c; c = c->next)
+		if (c->name && streq(c->name, name) && (c->wait == WAIT_LISTENING || c->wait == WAIT_OPEN))
+			answer(c, "error", text);
+}
+
+/* ---- servers ---- */
+
+static json_t *members(void) { return json_incref(json_object_get(hub.config, "members")); }
+
+/* 0: a file system remembers its last epoch.  A global device has no room for that, so it follows the last epoch that the members were told. */
+static int next_epoch(const json_t *fs) { return streq(ju_str(fs, "fstype", ""), GLOBAL_DEVICE_TYPE) ? (int)ju_int(fs, "epoch", 0) + 1 : 0; }
+
+static void begin_server(struct caller *c)
+{
+	_cleanup_free_ char *directory = xasprintf("%s/%s", path_state(PATH_CFS), c->name);
+	const json_t *fs = filesystem(c->name);
+	int r = path_mkdirs(directory, 0700);
+
+	if (!fs || r < 0) {
+		log_err("%s: %s", c->name, fs ? strerror(-r) : "a server has started, but there is no such file system");
+		uv_read_stop((uv_stream_t *)&c->pipe);
+		say(c, ju_pack("{ss}", "op", "drain"));         /* as the first request, this ends the server */
+		return;
+	}
+	say(c, ju_pack("{ss,ss,sO,so,ss,ss,ss,ss,si}", "op", "serve", "name", c->name, "self", json_object_get(hub.config, "self"), "members",
+	               members(), "device", ju_str(fs, "device", ""), "fstype", ju_str(fs, "fstype", ""), "options", ju_str(fs, "options", ""),
+	               "directory", directory, "epoch", next_epoch(fs)));
+}
+
+static void on_event(struct caller *c, const json_t *event)
+{
+	const char *kind = ju_str(event, "event", "");
+
+	if (streq(kind, "listening")) {
+		free(c->found);
+		/* After mkfs a server can have the epoch and the port of the last one.  Its life tells the two apart. */
+		c->found = xasprintf("epoch %d, port %d, life %lld", (int)ju_int(event, "epoch", 0), (int)ju_int(event, "port", 0),
+				     (long long)ju_int(event, "life", 0));
+	} else if (streq(kind, "state")) {
+		c->open = streq(ju_str(event, "state", ""), "open");
+	} else if (streq(kind, "failed")) {
+		tell_failure(c->name, ju_str(event, "text", ""));
+	}
+	look_at_all();
+}
+
+/* ---- callers ---- */
+
+static void on_freed(uv_handle_t *handle)
+{
+	struct caller *c = handle->data;
+
+	buf_done(&c->input);
+	free(c->name);
+	free(c->found);
+	free(c);
+}
+
+static void end_caller(struct caller *c)
+{
+	for (struct caller **at = &hub.callers; *at; at = &(*at)->next)
+		if (*at == c) {
+			*at = c->next;
+			break;
+		}
+	if (c->name && c->wait == SERVES)
+		tell_failure(c->name, "the server has ended");
+	uv_close((uv_handle_t *)&c->pipe, on_freed);
+}
+
+static void on_first(struct caller *c, const json_t *request)
+{
+	const json_t *fs = filesystem(ju_str(request, "name", ""));
+
+	c->name = xstrdup(ju_str(request, "name", ""));
+	if (streq(ju_str(request, "op", ""), "serve")) {
+		begin_server(c);
+		return;
+	}
+	c->wait = read_wait(ju_str(request, "for", ""));
+	if (c->wait == WAIT_COUNT)
+		answer(c, "error", "\"for\" must be listening or open");
+	else if (!fs)
+		answer(c, "error", "there is no cluster file system of this name");
+	else
+		look(c);
+}
+
+static void on_line(void *ctx, const char *line, size_t length)
+{
+	struct caller *c = ctx;
+	_cleanup_json_ json_t *o = json_loadb(line, length, 0, NULL);
+
+	if (!json_is_object(o))
+		log_warn("a caller has sent a line that is not a JSON object");
+	else if (!c->name)
+		on_first(c, o);
+	else if (c->wait == SERVES)
+		on_event(c, o);
+}
+
+static void on_read(uv_stream_t *stream, ssize_t n, const uv_buf_t *buf)
+{
+	struct caller *c = stream->data;
+
+	if (n > 0)
+		buf_add(&c->input, buf->base, (size_t)n);
+	free(buf->base);
+	lines_read(&c->input, on_line, c);
+	if (n < 0 || c->input.len > LINE_MAX_BYTES)
+		end_caller(c);
+}
+
+static void on_connection(uv_stream_t *listener, int status)
+{
+	struct caller *c = xcalloc(1, sizeof *c);
+
+	c->next = hub.callers;
+	hub.callers = c;
+	(void)uv_pipe_init(listener->loop, &c->pipe, 0);        /* always succeeds */
+	c->pipe.data = c;
+	if (status < 0 || uv_accept(listener, (uv_stream_t *)&c->pipe) < 0 || uv_read_start((uv_stream_t *)&c->pipe, line_stream_alloc, on_read) < 0)
+		end_caller(c);
+}
+
+static void open_socket(uv_loop_t *loop)
+{
+	const char *path = path_state(PATH_CFSD_SOCK);
+	mode_t old = umask(0177);               /* only root may connect */
+	int r;
+
+	(void)unlink(path);                     /* of the last cfsd */
+	(void)uv_pipe_init(loop, &hub.listener, 0);
+	r = uv_pipe_bind(&hub.listener, path);
+	if (r == 0)
+		r = uv_listen((uv_stream_t *)&hub.listener, BACKLOG, on_connection);
+	(void)umask(old);
+	if (r < 0)
+		log_err("cannot listen on %s: %s", path, uv_strerror(r));
+}
+
+void hub_configure(uv_loop_t *loop, const json_t *config)
+{
+	bool changed = !hub.config || !json_equal(json_object_get(hub.config, "members"), json_object_get(config, "members"));
+
+	if (!hub.config)
+		open_socket(loop);
+	json_decref((json_t *)(uintptr_t)hub.config);
+	hub.config = json_incref((json_t *)(uintptr_t)config);
+	for (struct caller *c = hub.callers; c && changed; c = c->next)
+		if (c->name && c->wait == SERVES)
+			say(c, ju_pack("{ss,so}", "op", "members", "members", members()));
+}

@@ -1,0 +1,403 @@
+#include "storage/cfs/link.h"
+
+#include <errno.h>
+#include <nettle/hmac.h>
+#include <nettle/memops.h>
+#include <stdio.h>
+#include <sys/random.h>
+
+#include "base/log.h"
+#include "base/nodeset.h"
+
+#define VERSION       3u
+#define HELLO_MS      3000      /* from the connection to the other side's hello */
+#define ALIVE_MS      1000      /* each side says how much it has received, also when there is nothing else to send */
+#define SILENT_MAX    4         /* such times without a byte from the other side: the path is broken, so make a new connection */
+#define INPUT_BYTES   8192      /* one read() brings several small parts; larger parts are read to their place */
+#define HELD_MAX      7         /* frames that wait for the next one */
+#define NOTHING       UINT32_MAX
+
+/* Little-endian; all fields are aligned, so there is no padding. */
+struct link_frame {
+	uint64_t number, received;      /* of this message; 0: there is none.  The last message of the other side */
+	uint64_t id, oldest, file[CFS_FILES_MAX], change, offset, length, orphan;
+	uint64_t lock_owner, lock_start, lock_end;
+	int32_t  error;
+	uint32_t kind, lock_pid, bytes, detail;         /* NOTHING: none */
+	uint8_t  keep, lock_type, lock_flock, lock_wait, sync_follows, delegate, early, unused[5];
+};
+
+enum state { CHALLENGE, HELLO, READY, CLOSED };
+
+struct link {
+	uv_tcp_t   tcp;
+	uv_timer_t timer;
+	uv_connect_t connect;
+	int        handles;
+	const struct link_events *events;
+	void      *owner;
+	const struct pmf_key *key;
+	struct link_end *end;           /* the server: from the hello on */
+	bool       is_server;
+	enum state state;
+	unsigned   silent;
+	unsigned char challenge[PMF_PROOF_BYTES];       /* ours, or the one to answer */
+	struct link_hello other;
+	struct link_frame held[HELD_MAX];
+	size_t     n_held;
+	/* What is being read: the place, and how much of it is there. */
+	char      *to;
+	size_t     want, have;
+	struct link_frame frame;
+	struct cfs_bytes *bytes, *detail;
+	char       input[INPUT_BYTES];
+};
+
+struct sending {
+	uv_write_t write;
+	struct cfs_message message;
+	struct link_frame frame[];      /* the held ones, then that of the message */
+};
+
+/* ---- proofs ---- */
+
+static void prove(const struct link *l, const struct link_hello *h, const unsigned char challenge[PMF_PROOF_BYTES], bool by_server,
+	unsigned char proof[PMF_PROOF_BYTES])
+{
+	const char *purpose = by_server ? "parhelion cfs server" : "parhelion cfs node";
+	struct hmac_sha256_ctx hmac;
+
+	hmac_sha256_set_key(&hmac, l->key->len, l->key->bytes);
+	hmac_sha256_update(&hmac, strlen(purpose) + 1, (const uint8_t *)purpose);
+	hmac_sha256_update(&hmac, PMF_PROOF_BYTES, challenge);
+	hmac_sha256_update(&hmac, sizeof *h - sizeof h->proof, h->nonce);
+	hmac_sha256_digest(&hmac, PMF_PROOF_BYTES, proof);
+}
+
+static bool is_genuine(const struct link *l, const struct link_hello *h)
+{
+	unsigned char proof[PMF_PROOF_BYTES];
+
+	prove(l, h, l->challenge, !l->is_server, proof);
+	return memeql_sec(proof, h->proof, sizeof proof) && memchr(h->name, 0, sizeof h->name);
+}
+
+/* ---- the end of a link ---- */
+
+static void on_closed(uv_handle_t *handle)
+{
+	struct link *l = handle->data;
+
+	if (--l->handles)
+		return;
+	cfs_bytes_unref(l->bytes);
+	cfs_bytes_unref(l->detail);
+	free(l);
+}
+
+void link_close(struct link *l, const char *why)
+{
+	if (l->state == CLOSED)
+		return;
+	l->state = CLOSED;
+	uv_close((uv_handle_t *)&l->tcp, on_closed);
+	uv_close((uv_handle_t *)&l->timer, on_closed);
+	l->events->closed(l->owner, l, why);
+}
+
+static void on_silence(uv_timer_t *timer) { link_close(timer->data, "the other side did not say who it is"); }
+
+/* ---- sending ---- */
+
+static void on_sent(uv_write_t *write, int status)
+{
+	struct sending *s = write->data;
+
+	cfs_message_unref(&s->message);
+	free(s);
+	(void)status;           /* an error also ends the reading */
+}
+
+/* Takes `s`.  uv_write() is only for what the socket does not accept at once: it costs another turn of the loop. */
+static void send_parts(struct link *l, struct sending *s, uv_buf_t *parts, unsigned n)
+{
+	int r = uv_try_write((uv_stream_t *)&l->tcp, parts, n);
+	size_t sent = r > 0 ? (size_t)r : 0;
+
+	for (; n && sent >= parts->len; parts++, n--)
+		sent -= parts->len;
+	if (n)
+		*parts = uv_buf_init(parts->base + sent, (unsigned)(parts->len - sent));
+	if (!n || uv_write(&s->write, (uv_stream_t *)&l->tcp, parts, n, on_sent) < 0)
+		on_sent(&s->write, 0);
+}
+
+static struct link_frame frame_of(const struct link *l, uint64_t number, const struct cfs_message *m)
+{
+	struct link_frame frame = { .number = number, .received = l->end->stream.received, .id = m->id, .oldest = m->oldest,
+		.change = m->number, .offset = m->offset, .length = m->length, .orphan = m->orphan, .lock_owner = m->lock.owner,
+		.lock_start = m->lock.start, .lock_end = m->lock.end, .error = m->error, .kind = m->kind, .lock_pid = m->lock.pid,
+		.bytes = m->bytes ? m->bytes->length : NOTHING, .detail = m->detail ? m->detail->length : NOTHING, .keep = m->keep,
+		.lock_type = m->lock.type, .lock_flock = m->lock.flock, .lock_wait = m->lock.wait, .sync_follows = m->sync_follows,
+		.delegate = m->delegate, .early = m->early };
+
+	memcpy(frame.file, m->file, sizeof frame.file);
+	return frame;
+}
+
+static void write_frame(struct link *l, uint64_t number, const struct cfs_message *m)
+{
+	size_t size = (l->n_held + 1) * sizeof(struct link_frame);
+	struct sending *s = xcalloc(1, sizeof *s + size);
+	uv_buf_t parts[3];
+	unsigned n = 0;
+
+	s->write.data = s;
+	s->message = *m;
+	cfs_message_ref(m);
+	memcpy(s->frame, l->held, l->n_held * sizeof *l->held);
+	s->frame[l->n_held] = frame_of(l, number, m);
+	l->n_held = 0;
+	parts[n++] = uv_buf_init((char *)s->frame, (unsigned)size);
+	if (m->bytes && m->bytes->length)
+		parts[n++] = uv_buf_init((char *)m->bytes->data, m->bytes->length);
+	if (m->detail && m->detail->length)
+		parts[n++] = uv_buf_init((char *)m->detail->data, m->detail->length);
+	send_parts(l, s, parts, n);
+}
+
+void link_send(struct link *l, const struct stream_message *m)
+{
+	if (m->message.can_wait && !m->message.bytes && !m->message.detail && l->n_held < HELD_MAX)
+		l->held[l->n_held++] = frame_of(l, m->number, &m->message);
+	else
+		write_frame(l, m->number, &m->message);
+}
+
+static void on_time(uv_timer_t *timer)
+{
+	struct link *l = timer->data;
+
+	if (++l->silent > SILENT_MAX)
+		link_close(l, "the other side is silent");
+	else
+		write_frame(l, 0, &(struct cfs_message){ 0 });
+}
+
+static void send_hello(struct link *l)
+{
+	struct sending *s = xcalloc(1, sizeof *s + sizeof(struct link_hello));
+	struct link_hello *h = (struct link_hello *)(s + 1);
+	uv_buf_t part = uv_buf_init((char *)h, sizeof *h);
+
+	s->write.data = s;
+	*h = l->end->self;
+	h->version = VERSION;
+	h->received = l->end->stream.received;
+	if (l->is_server) {
+		prove(l, h, l->other.nonce, true, h->proof);
+	} else {
+		if (getrandom(h->nonce, sizeof h->nonce, 0) != sizeof h->nonce) {
+			free(s);
+			link_close(l, "no random numbers");
+			return;
+		}
+		prove(l, h, l->challenge, false, h->proof);
+		memcpy(l->challenge, h->nonce, sizeof h->nonce);        /* the server must answer this one */
+	}
+	send_parts(l, s, &part, 1);
+}
+
+/* ---- receiving ---- */
+
+static void expect(struct link *l, void *to, size_t want)
+{
+	l->to = to;
+	l->want = want;
+	l->have = 0;
+}
+
+static void begin(struct link *l)
+{
+	l->state = READY;
+	stream_confirm(&l->end->stream, l->other.received);
+	for (const struct stream_message *m = l->end->stream.first; m; m = m->next)
+		link_send(l, m);
+	(void)uv_timer_start(&l->timer, on_time, ALIVE_MS, ALIVE_MS);
+	expect(l, &l->frame, sizeof l->frame);
+	l->events->ready(l->owner, l, &l->other);
+}
+
+/* The other side tries again ten times a second, so the log has each node once. */
+static void refuse_version(struct link *l)
+{
+	static nodeset told;
+	uint32_t node = l->other.node;
+
+	if (node >= 1 && node <= NODE_ID_MAX && !nodeset_has(told, node)) {
+		told |= node_bit(node);
+		log_err("%s: node %u speaks version %u of the file system protocol, and this node version %u; install the same release",
+			l->other.name, node, l->other.version, VERSION);
+	}
+	link_close(l, "the other side has another version of the protocol");
+}
+
+static void handle_hello(struct link *l)
+{
+	if (!is_genuine(l, &l->other)) {
+		link_close(l, "the other side does not have the key of this cluster");
+		return;
+	}
+	if (l->other.version != VERSION) {
+		refuse_version(l);
+		return;
+	}
+	struct link_end *end = l->events->hello(l->owner, &l->other);
+
+	if (l->state == CLOSED)
+		return;
+	if (!end) {
+		link_close(l, "refused");
+		return;
+	}
+	l->end = end;
+	if (l->is_server)
+		send_hello(l);
+	begin(l);
+}
+
+static void handle_frame(struct link *l)
+{
+	const struct link_frame *f = &l->frame;
+	struct cfs_message m = { .kind = f->kind, .error = f->error, .id = f->id, .oldest = f->oldest, .number = f->change, .offset = f->offset,
+		.length = f->length, .keep = f->keep, .orphan = f->orphan, .bytes = TAKE_PTR(l->bytes), .detail = TAKE_PTR(l->detail),
+		.sync_follows = f->sync_follows, .delegate = f->delegate, .early = f->early,
+		.lock = { .owner = f->lock_owner, .start = f->lock_start, .end = f->lock_end, .pid = f->lock_pid, .type = f->lock_type,
+		          .flock = f->lock_flock, .wait = f->lock_wait } };
+	int r = f->number ? stream_receive(&l->end->stream, f->number) : 0;
+
+	memcpy(m.file, f->file, sizeof m.file);
+	stream_confirm(&l->end->stream, f->received);
+	expect(l, &l->frame, sizeof l->frame);
+	if (r < 0 || m.kind >= CFS_KIND_COUNT || m.lock.type > CFS_EXCLUSIVE || m.lock.start > m.lock.end)
+		link_close(l, "an invalid message");
+	else if (r > 0)
+		l->events->message(l->owner, &l->other, &m);
+	cfs_message_unref(&m);
+}
+
+/* The part that was expected is complete. */
+static void advance(struct link *l)
+{
+	const struct link_frame *f = &l->frame;
+
+	if (l->state == CHALLENGE) {
+		l->state = HELLO;
+		send_hello(l);
+		expect(l, &l->other, sizeof l->other);
+	} else if (l->state == HELLO) {
+		handle_hello(l);
+	} else if (l->to == (char *)&l->frame && ((f->bytes != NOTHING && f->bytes > LINK_BYTES_MAX) ||
+	                                          (f->detail != NOTHING && f->detail > LINK_DETAIL_MAX))) {
+		link_close(l, "a message is too long");
+	} else if (f->bytes != NOTHING && !l->bytes) {
+		l->bytes = cfs_bytes_allocate(f->bytes);
+		expect(l, l->bytes->data, f->bytes);
+	} else if (f->detail != NOTHING && !l->detail) {
+		l->detail = cfs_bytes_allocate(f->detail);
+		expect(l, l->detail->data, f->detail);
+	} else {
+		handle_frame(l);
+	}
+}
+
+static void give_room(uv_handle_t *handle, size_t suggested, uv_buf_t *ret)
+{
+	struct link *l = handle->data;
+	size_t missing = l->want - l->have;
+
+	*ret = missing < sizeof l->input ? uv_buf_init(l->input, sizeof l->input) : uv_buf_init(l->to + l->have, (unsigned)missing);
+}
+
+static void on_read(uv_stream_t *stream, ssize_t n, const uv_buf_t *buf)
+{
+	struct link *l = stream->data;
+
+	if (n < 0) {
+		link_close(l, n == UV_EOF ? "the other side has closed it" : uv_strerror((int)n));
+		return;
+	}
+	l->silent = 0;
+	for (size_t used = 0, part; used < (size_t)n && l->state != CLOSED; used += part) {
+		part = MIN((size_t)n - used, l->want - l->have);
+		if (buf->base == l->input)
+			memcpy(l->to + l->have, l->input + used, part);
+		l->have += part;
+		while (l->state != CLOSED && l->have == l->want)
+			advance(l);
+	}
+}
+
+static struct link *link_new(uv_loop_t *loop, const struct pmf_key *key, const struct link_events *events, void *owner)
+{
+	struct link *l = xcalloc(1, sizeof *l);
+	int r = uv_tcp_init(loop, &l->tcp);
+
+	assert(r == 0);
+	r = uv_timer_init(loop, &l->timer);
+	assert(r == 0);
+	l->tcp.data = l->timer.data = l->connect.data = l;
+	l->handles = 2;
+	l->key = key;
+	l->events = events;
+	l->owner = owner;
+	(void)uv_timer_start(&l->timer, on_silence, HELLO_MS, 0);
+	return l;
+}
+
+static void start_reading(struct link *l)
+{
+	(void)uv_tcp_nodelay(&l->tcp, 1);       /* slower without, nothing else */
+	if (uv_read_start((uv_stream_t *)&l->tcp, give_room, on_read) < 0)
+		link_close(l, "cannot read");
+}
+
+struct link *link_accept(uv_stream_t *listener, const struct pmf_key *key, const struct link_events *events, void *owner)
+{
+	struct link *l = link_new(listener->loop, key, events, owner);
+	uv_buf_t challenge = uv_buf_init((char *)l->challenge, sizeof l->challenge);
+
+	l->is_server = true;
+	l->state = HELLO;
+	expect(l, &l->other, sizeof l->other);
+	if (uv_accept(listener, (uv_stream_t *)&l->tcp) < 0 || getrandom(l->challenge, sizeof l->challenge, 0) != sizeof l->challenge ||
+	    uv_try_write((uv_stream_t *)&l->tcp, &challenge, 1) != sizeof l->challenge)
+		link_close(l, "cannot accept");
+	else
+		start_reading(l);
+	return l;
+}
+
+static void on_connected(uv_connect_t *connect, int status)
+{
+	struct link *l = connect->data;
+
+	if (status == UV_ECANCELED)
+		return;
+	if (status < 0)
+		link_close(l, uv_strerror(status));
+	else
+		start_reading(l);
+}
+
+struct link *link_connect(uv_loop_t *loop, const struct sockaddr *address, struct link_end *end, const struct link_events *events, void *owner)
+{
+	struct link *l = link_new(loop, end->key, events, owner);
+
+	l->end = end;
+	expect(l, l->challenge, sizeof l->challenge);
+	/* An error is reported later, as that of a connection. */
+	if (uv_tcp_connect(&l->connect, &l->tcp, address, on_connected) < 0)
+		(void)uv_timer_start(&l->timer, on_silence, 0, 0);
+	return l;
+}

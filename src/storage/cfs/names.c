@@ -1,0 +1,106 @@
+#include "storage/cfs/names.h"
+
+#include "storage/cfs/map.h"
+
+struct entry {
+	struct map_entry map;           /* by the hash of the name */
+	struct file_handle_wire handle; /* file 0: there is no such name */
+	char name[];
+};
+
+struct directory {
+	struct map_entry map;
+	struct map entries;
+};
+
+struct names {
+	struct map directories;
+	size_t n;
+};
+
+struct names *names_new(void) { return xcalloc(1, sizeof(struct names)); }
+
+static struct directory *directory_find(const struct names *n, uint64_t id)
+{
+	return MAP_OWNER(map_find(&n->directories, id), struct directory, map);
+}
+
+static struct entry *entry_find(const struct directory *d, const char *name)
+{
+	return d ? MAP_OWNER(map_find(&d->entries, hash_text(HASH_START, name)), struct entry, map) : NULL;
+}
+
+static void entry_free(struct names *n, struct directory *d, struct entry *e)
+{
+	map_remove(&d->entries, &e->map);
+	free(e);
+	n->n--;
+}
+
+static void directory_free(struct names *n, struct directory *d)
+{
+	for (struct map_entry *e; (e = map_any(&d->entries)); )
+		entry_free(n, d, MAP_OWNER(e, struct entry, map));
+	map_done(&d->entries);
+	map_remove(&n->directories, &d->map);
+	free(d);
+}
+
+static void forget_all(struct names *n)
+{
+	for (struct map_entry *e; (e = map_any(&n->directories)); )
+		directory_free(n, MAP_OWNER(e, struct directory, map));
+}
+
+struct names *names_free(struct names *n)
+{
+	if (!n)
+		return NULL;
+	forget_all(n);
+	map_done(&n->directories);
+	free(n);
+	return NULL;
+}
+
+void names_put(struct names *n, uint64_t directory, const char *name, const struct file_handle_wire *handle)
+{
+	struct directory *d;
+	struct entry *e;
+
+	if (n->n == NAMES_MAX)
+		forget_all(n);
+	d = directory_find(n, directory);
+	if (!d) {
+		d = xcalloc(1, sizeof *d);
+		map_add(&n->directories, &d->map, directory);
+	}
+	e = entry_find(d, name);
+	if (e)                          /* or another name with the same hash */
+		entry_free(n, d, e);
+	e = xcalloc(1, sizeof *e + strlen(name) + 1);
+	memcpy(e->name, name, strlen(name));
+	if (handle)
+		e->handle = *handle;
+	map_add(&d->entries, &e->map, hash_text(HASH_START, name));
+	n->n++;
+}
+
+enum names_result names_find(const struct names *n, uint64_t directory, const char *name, struct file_handle_wire *ret_handle)
+{
+	const struct entry *e = entry_find(directory_find(n, directory), name);
+
+	if (!e || !streq(e->name, name))
+		return NAMES_UNKNOWN;
+	if (!e->handle.file)
+		return NAMES_ABSENT;
+	*ret_handle = e->handle;
+	return NAMES_PRESENT;
+}
+
+void names_forget(struct names *n, uint64_t directory)
+{
+	struct directory *d = directory_find(n, directory);
+
+	if (d)
+		directory_free(n, d);
+}

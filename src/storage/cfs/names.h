@@ -1,0 +1,19 @@
+/* Names that a node has looked up: the kernel asks for them again and again.  Pure.
+ *
+ * The names of a directory are valid as long as the node has a copy of the directory; see CFS_DROP. */
+#pragma once
+#include "storage/cfs/fileop.h"
+
+#define NAMES_MAX 200000        /* with more, all are forgotten */
+
+struct names;
+
+enum names_result { NAMES_UNKNOWN, NAMES_ABSENT, NAMES_PRESENT };
+
+struct names *names_new(void);
+struct names *names_free(struct names *names);
+/* handle NULL: there is no such name. */
+void names_put(struct names *names, uint64_t directory, const char *name, const struct file_handle_wire *handle);
+/* ret_handle is set for NAMES_PRESENT. */
+enum names_result names_find(const struct names *names, uint64_t directory, const char *name, struct file_handle_wire *ret_handle);
+void names_forget(struct names *names, uint64_t directory);

@@ -1,0 +1,1013 @@
+/* The kernel may keep the data of files that are open only for reading.  Files that are open for writing use FOPEN_DIRECT_IO: all reads and writes go
+ * to the server.  A cached write would lock its page until the answer, and the answer may need another node to drop its copies; that node could be
+ * locked in the same way.
+ *
+ * Names and attributes are kept here.  The kernel may keep those that it asks for again and again; see copies.h. */
+#include "storage/cfs/operations.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <sys/file.h>
+#include <sys/statvfs.h>
+
+#include "base/buf.h"
+#include "base/log.h"
+#include "storage/cfs/fileop.h"
+
+#define ATTRIBUTES_S 1.0        /* the kernel keeps them until a drop, but asks again after this time, and so notices a dead cfsd */
+#define DROPS_AT_A_TIME 64      /* when this node parks */
+
+struct opening {                /* an open file of the kernel; its address is the `fh` */
+	struct opening *next;
+	bool cached;                    /* the kernel may keep what it reads */
+	bool has_written;
+	int  write_error, sync_error;   /* of an early write: for the next write; for the next fsync, and each close before it */
+};
+
+struct inode {
+	struct map_entry map;           /* by node id of the kernel: the inode number; 1: the root */
+	struct file_handle_wire handle;
+	struct file_attributes attributes;      /* file 0: not known */
+	bool     has_pages, has_attributes;     /* the kernel may keep them */
+	uint64_t lookups;               /* that the kernel has not forgotten */
+	struct opening *openings;
+	bool     has_locks;             /* fcntl locks were asked for */
+	uint64_t writes;                /* since the last fsync */
+	uint64_t writes_per_sync;       /* writes between the last two calls of fsync */
+};
+
+struct call {                   /* a request of the kernel; its address is the tag */
+	struct mount *mount;
+	fuse_req_t req;
+	void (*done)(struct call *call, const struct cfs_message *answer);      /* replies, or asks again */
+	struct fuse_file_info file;
+	struct file_handle_wire handle;
+	size_t size;
+	off_t  position;
+	struct cfs_message then;        /* a second request, after the first */
+	double loan_s;                  /* how long the kernel may keep the name */
+	bool existed;                   /* the file that was to be created */
+};
+
+/* ---- to and from the core ---- */
+
+static void reply_error(struct call *call, const struct cfs_message *answer);
+
+static void ask(struct call *call, const struct cfs_message *message)
+{
+	struct mount *m = call->mount;
+	struct cfs_output out = { 0 };
+
+	inflight_request(m->inflight, (uint64_t)(uintptr_t)call, message, &out);
+	cfs_message_unref(message);
+	operations_carry_out(m, &out);
+}
+
+static struct inode *inode_find(const struct mount *m, fuse_ino_t node) { return MAP_OWNER(map_find(&m->inodes, node), struct inode, map); }
+
+/* What is kept here is gone at once; the kernel may need longer. */
+static void start_drop(struct mount *m, const struct cfs_item *item)
+{
+	struct copy copy[CFS_FILES_MAX] = { 0 };
+
+	for (size_t i = 0; i < CFS_FILES_MAX && item->message.file[i]; i++) {
+		uint64_t file = item->message.file[i], node = file == m->root ? FUSE_ROOT_ID : file;
+		struct inode *inode = inode_find(m, node);
+
+		names_forget(m->names, file);
+		if (!inode)
+			continue;
+		inode->attributes.file = 0;
+		copy[i] = (struct copy){ .file = node, .attributes = inode->has_attributes, .pages = inode->has_pages };
+		inode->has_attributes = inode->has_pages = false;
+	}
+	copies_drop(m->copies, m->session, item->tag, copy);
+}
+
+void operations_drop_next(struct mount *m)
+{
+	struct copy copy[CFS_FILES_MAX] = { 0 };
+	size_t n = 0;
+
+	while (n < CFS_FILES_MAX && m->stale_count) {
+		struct inode *inode = inode_find(m, m->stale[--m->stale_count]);
+
+		if (!inode)
+			continue;
+		copy[n++] = (struct copy){ .file = inode->map.key, .attributes = inode->has_attributes, .pages = inode->has_pages };
+		inode->has_attributes = inode->has_pages = false;
+	}
+	if (n)
+		copies_drop(m->copies, m->session, DROP_OF_PARKING, copy);
+}
+
+/* A drop waits for the reads of its files, so one at a time is not enough. */
+void operations_drop_all(struct mount *m)
+{
+	m->stale = xrealloc(m->stale, (m->inodes.n + 1) * sizeof *m->stale);
+	m->stale_count = 0;
+	for (struct map_entry *e = NULL; (e = map_next(&m->inodes, e)); )
+		if (MAP_OWNER(e, struct inode, map)->has_pages || MAP_OWNER(e, struct inode, map)->has_attributes)
+			m->stale[m->stale_count++] = e->key;
+	for (int i = 0; i < DROPS_AT_A_TIME; i++)
+		operations_drop_next(m);
+}
+
+static void note_failure(struct mount *m, const struct cfs_message *failed)
+{
+	const struct inode *i = inode_find(m, failed->file[0]);
+
+	if (!i || !i->openings)
+		log_err("%s: data that was written to the file with inode number %lu is lost: %s", m->path, failed->file[0],
+		        strerror(-failed->error));
+	for (struct opening *o = i ? i->openings : NULL; o; o = o->next)
+		o->write_error = o->sync_error = failed->error;
+}
+
+void operations_carry_out(struct mount *m, struct cfs_output *out)
+{
+	struct cfs_output items = *out;
+
+	*out = (struct cfs_output){ 0 };
+	for (size_t i = 0; i < items.n; i++) {
+		const struct cfs_item *item = &items.item[i];
+		struct call *call = (struct call *)(uintptr_t)item->tag;
+
+		if (item->to == CFS_TO_SERVER) {
+			const struct stream_message *message = stream_send(&m->end.stream, &item->message);
+
+			if (m->link)
+				link_send(m->link, message);
+		} else if (item->message.kind == CFS_DROP) {
+			start_drop(m, item);
+		} else if (item->message.kind == CFS_FAILED) {
+			note_failure(m, &item->message);
+		} else if (!m->poll && call->req) {
+			reply_error(call, &item->message);      /* only frees it: the kernel has ended the request */
+		} else if (!m->poll && m->retired) {
+			free(call);
+		} else {
+			call->done(call, &item->message);
+		}
+	}
+	cfs_output_done(&items);
+}
+
+/* ---- inodes ---- */
+
+static void notice(struct mount *m, enum cfs_kind kind, uint64_t file)
+{
+	struct cfs_output out = { 0 };
+
+	inflight_request(m->inflight, 0, &(struct cfs_message){ .kind = kind, .file = { file } }, &out);
+	operations_carry_out(m, &out);
+}
+
+static struct opening *opening_of(const struct fuse_file_info *fi) { return (struct opening *)(uintptr_t)fi->fh; }
+
+static void file_opened(const struct mount *m, struct inode *i, struct fuse_file_info *fi)
+{
+	struct opening *o = xcalloc(1, sizeof *o);
+
+	o->cached = !m->options.direct && (fi->flags & O_ACCMODE) == O_RDONLY;
+	o->next = i->openings;
+	i->openings = o;
+	fi->direct_io = !o->cached;
+	fi->keep_cache = o->cached;
+	fi->fh = (uint64_t)(uintptr_t)o;
+}
+
+static void file_closed(struct mount *m, struct inode *i, struct opening *o)
+{
+	struct opening **at = &i->openings;
+
+	while (*at != o)
+		at = &(*at)->next;
+	*at = o->next;
+	free(o);
+	notice(m, CFS_CLOSE, i->handle.file);
+}
+
+static void inode_free(struct mount *m, struct inode *i)
+{
+	while (i->openings)                     /* only after an unmount, which may lose releases */
+		file_closed(m, i, i->openings);
+	names_forget(m->names, i->handle.file);
+	copies_forget(m->copies, i->map.key);
+	notice(m, CFS_FORGET, i->handle.file);
+	map_remove(&m->inodes, &i->map);
+	free(i);
+}
+
+void operations_forget_inodes(struct mount *m)
+{
+	for (struct map_entry *e; (e = map_any(&m->inodes)); )
+		inode_free(m, MAP_OWNER(e, struct inode, map));
+}
+
+static void inode_forget(struct mount *m, fuse_ino_t node, uint64_t n)
+{
+	struct inode *i = inode_find(m, node);
+
+	if (i && node != FUSE_ROOT_ID && !(i->lookups -= MIN(n, i->lookups)))
+		inode_free(m, i);
+}
+
+/* The kernel learns of a file. */
+static void inode_add(struct mount *m, const struct file_handle_wire *handle)
+{
+	uint64_t node = handle->file == m->root ? FUSE_ROOT_ID : handle->file;
+	struct inode *i = inode_find(m, node);
+
+	if (!i) {
+		i = xcalloc(1, sizeof *i);
+		map_add(&m->inodes, &i->map, node);
+	}
+	if (memcmp(&i->handle, handle, sizeof *handle) != 0)    /* another file with the same number */
+		i->attributes.file = 0;
+	i->handle = *handle;
+	i->lookups++;
+}
+
+static struct fuse_entry_param entry_param(struct mount *m, const struct file_handle_wire *handle, const struct file_attributes *a)
+{
+	struct fuse_entry_param e = { .ino = handle->file == m->root ? FUSE_ROOT_ID : handle->file };
+
+	/* An inode number may be used again for another file; then the handle differs. */
+	e.generation = HASH_START;
+	for (uint32_t i = 0; i < handle->length; i++)
+		e.generation = (e.generation ^ handle->bytes[i]) * 1099511628211ULL;
+	file_fill_stat(&e.attr, a);
+	inode_add(m, handle);
+	return e;
+}
+
+/* ---- requests ---- */
+
+static void finish(struct call *call)
+{
+	cfs_message_unref(&call->then);
+	free(call);
+}
+
+static void reply_error(struct call *call, const struct cfs_message *answer)
+{
+	/* A handle that is not valid any more: the file was removed by another node. */
+	(void)fuse_reply_err(call->req, answer->error == -ESTALE ? ENOENT : -answer->error);
+	finish(call);
+}
+
+static struct call *call_new(fuse_req_t req, void (*done)(struct call *call, const struct cfs_message *answer))
+{
+	struct call *call = xcalloc(1, sizeof *call);
+
+	call->mount = fuse_req_userdata(req);
+	call->req = req;
+	call->done = done;
+	return call;
+}
+
+static void add_file(struct cfs_message *m, uint64_t file)
+{
+	size_t n = 0;
+
+	if (!file || cfs_touches(m, file))
+		return;
+	while (m->file[n])
+		n++;
+	m->file[n] = file;
+}
+
+/* The file that loses a name.  If it is not known here, the server finds it; that only takes longer. */
+static void add_named(const struct mount *mount, struct cfs_message *m, const struct file_handle_wire *directory, const char *name)
+{
+	struct file_handle_wire handle;
+
+	if (names_find(mount->names, directory->file, name, &handle) == NAMES_PRESENT)
+		add_file(m, handle.file);
+}
+
+/* A message about a file that the kernel knows. */
+static struct cfs_message message_for(fuse_req_t req, fuse_ino_t node, enum cfs_kind kind, struct file_request *r, const char *name, const void *text,
+	size_t length)
+{
+	const struct mount *mount = fuse_req_userdata(req);
+	const struct inode *i = inode_find(mount, node);
+	const struct fuse_ctx *context = fuse_req_ctx(req);
+	struct cfs_message m = { .kind = kind };
+	struct file_request none = { 0 };
+
+	if (kind != CFS_READ)           /* a read ahead can be older than the last lookup of its thread */
+		copies_note_request(mount->copies, context->pid);
+	r = r ? r : &none;
+	if (i)
+		r->handle = i->handle;
+	if (r->action == FILE_CREATE) {
+		r->uid = context->uid;
+		r->gid = context->gid;
+	}
+	m.detail = file_request_new(r, name, text, length);
+	add_file(&m, r->handle.file);
+	add_file(&m, r->other.file);
+	if (r->action == FILE_UNLINK || r->action == FILE_RENAME)
+		add_named(mount, &m, &r->handle, name);
+	if (r->action == FILE_RENAME)
+		add_named(mount, &m, &r->other, text);
+	return m;
+}
+
+static void simple_request(fuse_req_t req, fuse_ino_t node, enum cfs_kind kind, struct file_request *r, const char *name, const void *text,
+	size_t length, void (*done)(struct call *call, const struct cfs_message *answer))
+{
+	struct cfs_message m = message_for(req, node, kind, r, name, text, length);
+
+	ask(call_new(req, done), &m);
+}
+
+/* ---- names and attributes ---- */
+
+static void reply_entry(struct call *call, const struct file_handle_wire *handle, const struct file_attributes *attributes)
+{
+	struct fuse_entry_param e = entry_param(call->mount, handle, attributes);
+
+	e.entry_timeout = call->loan_s;
+	e.attr_timeout = call->loan_s > 0 ? ATTRIBUTES_S : 0;
+	if (call->file.flags) {         /* create */
+		struct inode *i = inode_find(call->mount, e.ino);
+
+		file_opened(call->mount, i, &call->file);
+		if (fuse_reply_create(call->req, &e, &call->file) < 0) {
+			file_closed(call->mount, i, opening_of(&call->file));
+			inode_forget(call->mount, e.ino, 1);
+		}
+	} else if (fuse_reply_entry(call->req, &e) < 0) {
+		inode_forget(call->mount, e.ino, 1);
+	}
+	finish(call);
+}
+
+static struct cfs_message get_message(const struct file_handle_wire *handle)
+{
+	return (struct cfs_message){ .kind = CFS_LOOK, .file = { handle->file }, .keep = true,
+		                     .detail = file_request_new(&(struct file_request){ .action = FILE_GET, .handle = *handle }, NULL, NULL, 0) };
+}
+
+/* The attributes in an answer to get_message(); NULL: an error, and the kernel has been told. */
+static const struct file_attributes *take_attributes(struct call *call, const struct cfs_message *m)
+{
+	bool valid = !m->error && m->bytes && m->bytes->length == sizeof(struct file_attributes);
+	const struct file_attributes *a = valid ? (const struct file_attributes *)m->bytes->data : NULL;
+	struct inode *i;
+
+	if (!a) {
+		reply_error(call, m->error ? m : &(struct cfs_message){ .error = -EIO });
+		return NULL;
+	}
+	i = inode_find(call->mount, a->file == call->mount->root ? FUSE_ROOT_ID : a->file);
+	if (i)
+		i->attributes = *a;
+	return a;
+}
+
+static void got_entry_attributes(struct call *call, const struct cfs_message *m)
+{
+	const struct file_attributes *a = take_attributes(call, m);
+
+	if (a)
+		reply_entry(call, &call->handle, a);
+}
+
+static void looked_up(struct call *call, const struct cfs_message *m)
+{
+	const struct file_entry *e = m->error || !m->bytes || m->bytes->length != sizeof *e ? NULL : (const struct file_entry *)m->bytes->data;
+	const char *name, *text;
+	const struct file_request *r = file_request_check(call->then.detail, &name, &text);
+
+	if (e || m->error == -ENOENT)
+		names_put(call->mount->names, r->handle.file, name, e ? &e->handle : NULL);
+	if (e)
+		reply_entry(call, &e->handle, &e->attributes);
+	else
+		reply_error(call, m->error ? m : &(struct cfs_message){ .error = -EIO });
+}
+
+static void do_lookup(fuse_req_t req, fuse_ino_t parent, const char *name)
+{
+	struct call *call = call_new(req, looked_up);
+	struct mount *mount = call->mount;
+	struct inode *directory = inode_find(mount, parent), *child;
+	enum names_result known = names_find(mount->names, directory->handle.file, name, &call->handle);
+	struct cfs_message m;
+
+	if (known == NAMES_ABSENT) {
+		reply_error(call, &(struct cfs_message){ .error = -ENOENT });
+		return;
+	}
+	if (known == NAMES_PRESENT) {
+		child = inode_find(mount, call->handle.file == mount->root ? FUSE_ROOT_ID : call->handle.file);
+		if (child && child->attributes.file) {
+			struct file_attributes attributes = child->attributes;
+
+			call->loan_s = copies_lend_name(mount->copies, parent, child->map.key, fuse_req_ctx(req)->pid);
+			child->has_attributes |= call->loan_s > 0;
+			reply_entry(call, &call->handle, &attributes);
+			return;
+		}
+		call->done = got_entry_attributes;
+		m = get_message(&call->handle);
+	} else {
+		m = message_for(req, parent, CFS_LOOK, &(struct file_request){ .action = FILE_LOOKUP }, name, NULL, 0);
+		m.keep = true;
+		call->then.detail = cfs_bytes_ref(m.detail);    /* for the name */
+	}
+	ask(call, &m);
+}
+
+static void do_forget(fuse_req_t req, fuse_ino_t node, uint64_t n)
+{
+	inode_forget(fuse_req_userdata(req), node, n);
+	fuse_reply_none(req);
+}
+
+static void do_forget_multi(fuse_req_t req, size_t count, struct fuse_forget_data *forgets)
+{
+	for (size_t i = 0; i < count; i++)
+		inode_forget(fuse_req_userdata(req), forgets[i].ino, forgets[i].nlookup);
+	fuse_reply_none(req);
+}
+
+static void got_attributes(struct call *call, const struct cfs_message *m)
+{
+	const struct file_attributes *a = take_attributes(call, m);
+	struct stat st;
+
+	if (!a)
+		return;
+	file_fill_stat(&st, a);
+	(void)fuse_reply_attr(call->req, &st, 0);
+	finish(call);
+}
+
+/* The kernel may keep the attributes in this answer: it notices if a drop overtakes it.  With the answer to a lookup it does not; see loans.h. */
+static void do_getattr(fuse_req_t req, fuse_ino_t node, struct fuse_file_info *fi)
+{
+	struct mount *mount = fuse_req_userdata(req);
+	struct inode *i = inode_find(mount, node);
+	struct cfs_message m;
+	struct stat st;
+
+	copies_note_request(mount->copies, fuse_req_ctx(req)->pid);
+	if (i->attributes.file) {
+		i->has_attributes = true;
+		file_fill_stat(&st, &i->attributes);
+		(void)fuse_reply_attr(req, &st, ATTRIBUTES_S);
+		return;
+	}
+	m = get_message(&i->handle);
+	ask(call_new(req, got_attributes), &m);
+}
+
+static void attributes_set(struct call *call, const struct cfs_message *m)
+{
+	struct cfs_message next = call->then;
+
+	if (m->error) {
+		reply_error(call, m);
+		return;
+	}
+	call->then = (struct cfs_message){ 0 };
+	if (!next.kind) {
+		next = get_message(&call->handle);
+		call->done = got_attributes;
+	}
+	ask(call, &next);
+}
+
+static void do_setattr(fuse_req_t req, fuse_ino_t node, struct stat *st, int set, struct fuse_file_info *fi)
+{
+	struct file_request r = { .action = FILE_SET, .mode = st->st_mode, .uid = st->st_uid, .gid = st->st_gid };
+	struct call *call = call_new(req, attributes_set);
+	const struct inode *i = inode_find(call->mount, node);
+	struct cfs_message change, truncate;
+
+	r.flags = (set & FUSE_SET_ATTR_MODE ? FILE_SET_MODE : 0u) | (set & FUSE_SET_ATTR_UID ? FILE_SET_UID : 0u) |
+		  (set & FUSE_SET_ATTR_GID ? FILE_SET_GID : 0u) | (set & (FUSE_SET_ATTR_ATIME | FUSE_SET_ATTR_ATIME_NOW) ? FILE_SET_ACCESSED : 0u) |
+		  (set & (FUSE_SET_ATTR_MTIME | FUSE_SET_ATTR_MTIME_NOW) ? FILE_SET_MODIFIED : 0u);
+	r.accessed = (struct file_time){ st->st_atim.tv_sec, (uint32_t)st->st_atim.tv_nsec, !!(set & FUSE_SET_ATTR_ATIME_NOW) };
+	r.modified = (struct file_time){ st->st_mtim.tv_sec, (uint32_t)st->st_mtim.tv_nsec, !!(set & FUSE_SET_ATTR_MTIME_NOW) };
+	call->handle = i->handle;
+	change = message_for(req, node, CFS_CHANGE, &r, NULL, NULL, 0);
+	if (!(set & FUSE_SET_ATTR_SIZE)) {
+		ask(call, &change);
+		return;
+	}
+	truncate = message_for(req, node, CFS_TRUNCATE, NULL, NULL, NULL, 0);
+	truncate.offset = (uint64_t)st->st_size;
+	if (r.flags)
+		call->then = change;
+	else
+		cfs_message_unref(&change);
+	ask(call, &truncate);
+}
+
+static void got_text(struct call *call, const struct cfs_message *m)
+{
+	if (m->error || !m->bytes) {
+		reply_error(call, m->error ? m : &(struct cfs_message){ .error = -EIO });
+		return;
+	}
+	/* `size` 0: the length of an extended attribute; SIZE_MAX: the target of a symbolic link. */
+	if (call->size == SIZE_MAX) {
+		_cleanup_free_ char *target = xstrndup((const char *)m->bytes->data, m->bytes->length);
+
+		(void)fuse_reply_readlink(call->req, target);
+	} else if (!call->size) {
+		(void)fuse_reply_xattr(call->req, m->bytes->length);
+	} else if (m->bytes->length > call->size) {
+		(void)fuse_reply_err(call->req, ERANGE);
+	} else {
+		(void)fuse_reply_buf(call->req, (const char *)m->bytes->data, m->bytes->length);
+	}
+	finish(call);
+}
+
+static void ask_text(fuse_req_t req, fuse_ino_t node, enum file_action action, const char *name, size_t size)
+{
+	struct call *call = call_new(req, got_text);
+	struct cfs_message m = message_for(req, node, CFS_LOOK, &(struct file_request){ .action = action }, name, NULL, 0);
+
+	call->size = size;
+	ask(call, &m);
+}
+
+static void do_readlink(fuse_req_t req, fuse_ino_t node) { ask_text(req, node, FILE_READLINK, NULL, SIZE_MAX); }
+static void do_listxattr(fuse_req_t req, fuse_ino_t node, size_t size) { ask_text(req, node, FILE_LISTXATTR, NULL, size); }
+static void do_getxattr(fuse_req_t req, fuse_ino_t node, const char *name, size_t size) { ask_text(req, node, FILE_GETXATTR, name, size); }
+
+static void do_setxattr(fuse_req_t req, fuse_ino_t node, const char *name, const char *value, size_t size, int flags)
+{
+	struct file_request r = { .action = FILE_SETXATTR, .flags = (uint32_t)flags };
+
+	simple_request(req, node, CFS_CHANGE, &r, name, value, size, reply_error);
+}
+
+static void do_removexattr(fuse_req_t req, fuse_ino_t node, const char *name)
+{
+	simple_request(req, node, CFS_CHANGE, &(struct file_request){ .action = FILE_REMOVEXATTR }, name, NULL, 0, reply_error);
+}
+
+/* ---- new and removed names ---- */
+
+static void get_created(struct call *call, const struct cfs_message *m)
+{
+	struct cfs_message get = get_message(&call->handle);
+
+	if (m->error) {
+		cfs_message_unref(&get);
+		reply_error(call, m);
+		return;
+	}
+	call->done = got_entry_attributes;
+	ask(call, &get);
+}
+
+static void open_created(struct call *call, const struct cfs_message *m)
+{
+	if (m->error || !call->existed || !(call->file.flags & O_TRUNC)) {
+		get_created(call, m);
+		return;
+	}
+	call->done = get_created;
+	ask(call, &(struct cfs_message){ .kind = CFS_TRUNCATE, .file = { call->handle.file },
+		                         .detail = file_request_new(&(struct file_request){ .handle = call->handle }, NULL, NULL, 0) });
+}
+
+/* The file exists now, so open it. */
+static void open_new(struct call *call)
+{
+	call->done = open_created;
+	ask(call, &(struct cfs_message){ .kind = CFS_OPEN, .file = { call->handle.file },
+		                         .detail = file_request_new(&(struct file_request){ .handle = call->handle }, NULL, NULL, 0) });
+}
+
+/* The kernel has checked that the program may create the file, not that it may open the file of somebody else. */
+static bool may_open(const struct call *call, const struct file_attributes *a)
+{
+	return S_ISREG(a->mode) && a->uid == fuse_req_ctx(call->req)->uid && (a->mode & 0600) == 0600;
+}
+
+static void found_existing(struct call *call, const struct cfs_message *m)
+{
+	if (m->error || !m->bytes || m->bytes->length != sizeof(struct file_entry)) {
+		reply_error(call, m->error ? m : &(struct cfs_message){ .error = -EIO });
+		return;
+	}
+	if (!may_open(call, &((const struct file_entry *)m->bytes->data)->attributes)) {
+		(void)fuse_reply_err(call->req, ESTALE);        /* the kernel looks the name up again, and checks the permissions */
+		finish(call);
+		return;
+	}
+	call->handle = ((const struct file_entry *)m->bytes->data)->handle;
+	call->existed = true;
+	open_new(call);
+}
+
+static void created(struct call *call, const struct cfs_message *m)
+{
+	struct cfs_message next = call->then;
+
+	if (m->error == -EEXIST && next.kind) {         /* another node was faster, and O_EXCL is not set */
+		call->then = (struct cfs_message){ 0 };
+		call->done = found_existing;
+		ask(call, &next);
+		return;
+	}
+	if (m->error || !m->bytes || m->bytes->length != sizeof call->handle) {
+		reply_error(call, m->error ? m : &(struct cfs_message){ .error = -EIO });
+		return;
+	}
+	memcpy(&call->handle, m->bytes->data, sizeof call->handle);
+	if (call->file.flags)
+		open_new(call);
+	else if (m->detail && m->detail->length == sizeof(struct file_attributes))
+		reply_entry(call, &call->handle, (const struct file_attributes *)m->detail->data);
+	else
+		get_created(call, &(struct cfs_message){ 0 });       /* gets the attributes */
+}
+
+static void do_mknod(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode, dev_t device)
+{
+	struct file_request r = { .action = FILE_CREATE, .mode = mode, .device = device };
+
+	simple_request(req, parent, CFS_CHANGE, &r, name, NULL, 0, created);
+}
+
+static void do_mkdir(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode) { do_mknod(req, parent, name, S_IFDIR | mode, 0); }
+
+static void do_symlink(fuse_req_t req, const char *target, fuse_ino_t parent, const char *name)
+{
+	struct file_request r = { .action = FILE_CREATE, .mode = S_IFLNK };
+
+	simple_request(req, parent, CFS_CHANGE, &r, name, target, strlen(target), created);
+}
+
+static void do_create(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode, struct fuse_file_info *fi)
+{
+	struct file_request r = { .action = FILE_CREATE, .mode = S_IFREG | mode };
+	struct cfs_message m = message_for(req, parent, CFS_CHANGE, &r, name, NULL, 0);
+	struct call *call = call_new(req, created);
+
+	call->file = *fi;
+	call->file.flags |= O_CREAT;    /* not 0: reply_entry() replies to a create */
+	if (!(fi->flags & O_EXCL))
+		call->then = message_for(req, parent, CFS_LOOK, &(struct file_request){ .action = FILE_LOOKUP }, name, NULL, 0);
+	ask(call, &m);
+}
+
+static void do_link(fuse_req_t req, fuse_ino_t node, fuse_ino_t parent, const char *name)
+{
+	struct file_request r = { .action = FILE_LINK, .other = inode_find(fuse_req_userdata(req), node)->handle };
+
+	simple_request(req, parent, CFS_CHANGE, &r, name, NULL, 0, created);
+}
+
+static void do_unlink(fuse_req_t req, fuse_ino_t parent, const char *name)
+{
+	simple_request(req, parent, CFS_CHANGE, &(struct file_request){ .action = FILE_UNLINK }, name, NULL, 0, reply_error);
+}
+
+static void do_rmdir(fuse_req_t req, fuse_ino_t parent, const char *name)
+{
+	struct file_request r = { .action = FILE_UNLINK, .flags = AT_REMOVEDIR };
+
+	simple_request(req, parent, CFS_CHANGE, &r, name, NULL, 0, reply_error);
+}
+
+static void do_rename(fuse_req_t req, fuse_ino_t parent, const char *name, fuse_ino_t to, const char *new_name, unsigned flags)
+{
+	struct file_request r = { .action = FILE_RENAME, .flags = flags, .other = inode_find(fuse_req_userdata(req), to)->handle };
+
+	if (flags & ~(unsigned)(RENAME_NOREPLACE | RENAME_EXCHANGE))
+		(void)fuse_reply_err(req, EINVAL);
+	else
+		simple_request(req, parent, CFS_CHANGE, &r, name, new_name, strlen(new_name), reply_error);
+}
+
+/* ---- directories ---- */
+
+static void listed(struct call *call, const struct cfs_message *m)
+{
+	_cleanup_free_ char *out = xcalloc(1, call->size);
+	size_t used = 0;
+
+	if (m->error) {
+		reply_error(call, m);
+		return;
+	}
+	for (size_t at = 0; m->bytes && at + sizeof(struct file_listed) <= m->bytes->length; ) {
+		const struct file_listed *l = (const struct file_listed *)(m->bytes->data + at);
+		struct stat st = { .st_ino = l->file, .st_mode = DTTOIF(l->type) };
+		size_t n;
+
+		at += sizeof *l + l->length;
+		if (at > m->bytes->length || !memchr(l->name, 0, l->length))
+			break;
+		n = fuse_add_direntry(call->req, out + used, call->size - used, l->name, &st, (off_t)l->next);
+		if (n > call->size - used)
+			break;
+		used += n;
+	}
+	(void)fuse_reply_buf(call->req, out, used);
+	finish(call);
+}
+
+static void do_readdir(fuse_req_t req, fuse_ino_t node, size_t size, off_t position, struct fuse_file_info *fi)
+{
+	struct file_request r = { .action = FILE_LIST, .position = (uint64_t)position };
+	struct cfs_message m = message_for(req, node, CFS_LOOK, &r, NULL, NULL, 0);
+	struct call *call = call_new(req, listed);
+
+	call->size = size;
+	ask(call, &m);
+}
+
+/* Names are on the disk before anybody sees them. */
+static void do_fsyncdir(fuse_req_t req, fuse_ino_t node, int datasync, struct fuse_file_info *fi) { (void)fuse_reply_err(req, 0); }
+
+static void got_statfs(struct call *call, const struct cfs_message *m)
+{
+	if (m->error || !m->bytes || m->bytes->length != sizeof(struct statvfs)) {
+		reply_error(call, m->error ? m : &(struct cfs_message){ .error = -EIO });
+		return;
+	}
+	(void)fuse_reply_statfs(call->req, (const struct statvfs *)m->bytes->data);
+	finish(call);
+}
+
+static void do_statfs(fuse_req_t req, fuse_ino_t node)
+{
+	simple_request(req, node, CFS_LOOK, &(struct file_request){ .action = FILE_STATFS }, NULL, NULL, 0, got_statfs);
+}
+
+/* ---- data ---- */
+
+static void opened(struct call *call, const struct cfs_message *m)
+{
+	struct inode *i = inode_find(call->mount, call->handle.file);
+
+	if (m->error) {
+		reply_error(call, m);
+		return;
+	}
+	file_opened(call->mount, i, &call->file);
+	if (fuse_reply_open(call->req, &call->file) < 0)        /* the program has been interrupted: there will be no release */
+		file_closed(call->mount, i, opening_of(&call->file));
+	finish(call);
+}
+
+static void do_open(fuse_req_t req, fuse_ino_t node, struct fuse_file_info *fi)
+{
+	struct call *call = call_new(req, opened);
+	struct cfs_message m = message_for(req, node, CFS_OPEN, NULL, NULL, NULL, 0);
+
+	call->file = *fi;
+	call->handle.file = m.file[0];
+	ask(call, &m);
+}
+
+static void has_read(struct call *call, const struct cfs_message *m)
+{
+	if (m->error) {
+		reply_error(call, m);
+		return;
+	}
+	(void)fuse_reply_buf(call->req, m->bytes ? (const char *)m->bytes->data : NULL, m->bytes ? m->bytes->length : 0);
+	finish(call);
+}
+
+static void do_read(fuse_req_t req, fuse_ino_t node, size_t size, off_t offset, struct fuse_file_info *fi)
+{
+	struct cfs_message m = message_for(req, node, CFS_READ, NULL, NULL, NULL, 0);
+
+	m.offset = (uint64_t)offset;
+	m.length = size;
+	m.keep = opening_of(fi)->cached;
+	inode_find(fuse_req_userdata(req), node)->has_pages |= m.keep;
+	ask(call_new(req, has_read), &m);
+}
+
+static void written(struct call *call, const struct cfs_message *m)
+{
+	if (m->error) {
+		reply_error(call, m);
+		return;
+	}
+	(void)fuse_reply_write(call->req, call->size);
+	finish(call);
+}
+
+/* Ends fsync, or a write with O_SYNC. */
+static void synced(struct call *call, const struct cfs_message *m)
+{
+	struct opening *o = opening_of(&call->file);
+	struct cfs_message result = { .error = o->sync_error ? o->sync_error : m->error };
+
+	o->write_error = o->sync_error = 0;
+	if (call->size)
+		written(call, &result);
+	else
+		reply_error(call, &result);
+}
+
+/* The kernel leaves O_SYNC and O_DSYNC to us, because these writes bypass its cache. */
+static void sync_written(struct call *call, const struct cfs_message *m)
+{
+	if (m->error) {
+		reply_error(call, m);
+		return;
+	}
+	call->done = synced;
+	ask(call, &(struct cfs_message){ .kind = CFS_SYNC, .file = { call->handle.file } });
+}
+
+static void do_write(fuse_req_t req, fuse_ino_t node, const char *data, size_t size, off_t offset, struct fuse_file_info *fi)
+{
+	struct call *call = call_new(req, fi->flags & O_DSYNC ? sync_written : written);
+	struct inode *i = inode_find(call->mount, node);
+	struct opening *o = opening_of(fi);
+	struct cfs_message m = { .error = o->write_error };
+
+	if (m.error) {
+		o->write_error = 0;
+		reply_error(call, &m);
+		return;
+	}
+	m = message_for(req, node, fi->flags & O_APPEND ? CFS_APPEND : CFS_WRITE, NULL, NULL, NULL, 0);
+	/* Not with the first write: most small files get only one. */
+	m.delegate = o->has_written && !call->mount->options.write_through && !(fi->flags & (O_APPEND | O_DIRECT));
+	o->has_written = true;
+	/* A program that writes a log syncs after the same number of writes each time.  The disk can then work while the fsync is on its way. */
+	m.sync_follows = ++i->writes == i->writes_per_sync || fi->flags & O_DSYNC;
+	call->handle = i->handle;
+	call->file = *fi;
+	m.offset = (uint64_t)offset;
+	m.bytes = cfs_bytes_new(data, size);
+	call->size = size;
+	ask(call, &m);
+}
+
+static void do_fsync(fuse_req_t req, fuse_ino_t node, int datasync, struct fuse_file_info *fi)
+{
+	struct call *call = call_new(req, synced);
+	struct inode *i = inode_find(call->mount, node);
+
+	i->writes_per_sync = i->writes;
+	i->writes = 0;
+	call->file = *fi;
+	ask(call, &(struct cfs_message){ .kind = CFS_SYNC, .file = { i->handle.file } });
+}
+
+/* ---- locks ---- */
+
+static void lock_replied(struct call *call, const struct cfs_message *m)
+{
+	fuse_req_interrupt_func(call->req, NULL, NULL);
+	reply_error(call, m);
+}
+
+static void interrupted(fuse_req_t req, void *data)
+{
+	struct call *call = data;
+	struct cfs_output out = { 0 };
+
+	inflight_cancel(call->mount->inflight, (uint64_t)(uintptr_t)call, &out);
+	operations_carry_out(call->mount, &out);
+}
+
+static void ask_lock(fuse_req_t req, fuse_ino_t node, const struct cfs_lock *lock)
+{
+	struct call *call = call_new(req, lock_replied);
+	struct inode *i = inode_find(call->mount, node);
+
+	i->has_locks |= !lock->flock;
+	if (lock->wait)
+		fuse_req_interrupt_func(req, interrupted, call);
+	ask(call, &(struct cfs_message){ .kind = CFS_LOCK, .file = { i->handle.file }, .lock = *lock });
+}
+
+static uint8_t lock_type(int type) { return type == F_WRLCK ? CFS_EXCLUSIVE : type == F_RDLCK ? CFS_SHARED : CFS_UNLOCK; }
+
+static struct cfs_lock lock_of(const struct fuse_file_info *fi, const struct flock *f, bool wait)
+{
+	return (struct cfs_lock){ .owner = fi->lock_owner, .start = (uint64_t)f->l_start, .pid = (uint32_t)f->l_pid, .type = lock_type(f->l_type),
+		                  .end = f->l_len ? (uint64_t)(f->l_start + f->l_len - 1) : UINT64_MAX, .wait = wait && f->l_type != F_UNLCK };
+}
+
+static void do_setlk(fuse_req_t req, fuse_ino_t node, struct fuse_file_info *fi, struct flock *f, int sleep)
+{
+	struct cfs_lock lock = lock_of(fi, f, sleep);
+
+	ask_lock(req, node, &lock);
+}
+
+static void tested(struct call *call, const struct cfs_message *m)
+{
+	const struct cfs_lock *l = &m->lock;
+	struct flock f = { .l_type = l->type == CFS_UNLOCK ? F_UNLCK : l->type == CFS_SHARED ? F_RDLCK : F_WRLCK, .l_whence = SEEK_SET,
+		           .l_start = (off_t)l->start, .l_len = l->end == UINT64_MAX ? 0 : (off_t)(l->end - l->start + 1), .l_pid = (pid_t)l->pid };
+
+	(void)fuse_reply_lock(call->req, &f);
+	finish(call);
+}
+
+static void do_getlk(fuse_req_t req, fuse_ino_t node, struct fuse_file_info *fi, struct flock *f)
+{
+	struct cfs_message m = { .kind = CFS_LOCK_TEST, .lock = lock_of(fi, f, false) };
+
+	m.file[0] = inode_find(fuse_req_userdata(req), node)->handle.file;
+	ask(call_new(req, tested), &m);
+}
+
+static void do_flock(fuse_req_t req, fuse_ino_t node, struct fuse_file_info *fi, int op)
+{
+	struct cfs_lock lock = { .owner = fi->lock_owner, .end = UINT64_MAX, .flock = true, .wait = !(op & LOCK_NB) && !(op & LOCK_UN),
+		                 .type = op & LOCK_EX ? CFS_EXCLUSIVE : op & LOCK_SH ? CFS_SHARED : CFS_UNLOCK };
+
+	ask_lock(req, node, &lock);
+}
+
+static void flushed(struct call *call, const struct cfs_message *m)
+{
+	const struct opening *o = opening_of(&call->file);
+
+	reply_error(call, o->has_written && o->sync_error ? &(struct cfs_message){ .error = o->sync_error } : m);
+}
+
+/* A process closes the file, and so gives up its fcntl locks.  Both kinds of request wait for the early writes. */
+static void do_flush(fuse_req_t req, fuse_ino_t node, struct fuse_file_info *fi)
+{
+	struct call *call = call_new(req, flushed);
+	const struct inode *i = inode_find(call->mount, node);
+
+	call->file = *fi;
+	ask(call, &(struct cfs_message){ .kind = i->has_locks ? CFS_LOCK : CFS_FLUSH, .file = { i->handle.file },
+		                         .lock = { .owner = fi->lock_owner, .end = UINT64_MAX } });
+}
+
+static void do_release(fuse_req_t req, fuse_ino_t node, struct fuse_file_info *fi)
+{
+	struct mount *m = fuse_req_userdata(req);
+
+	file_closed(m, inode_find(m, node), opening_of(fi));
+	if (fi->flock_release)
+		ask_lock(req, node, &(struct cfs_lock){ .owner = fi->lock_owner, .end = UINT64_MAX, .flock = true });
+	else
+		(void)fuse_reply_err(req, 0);
+}
+
+/* ---- the session ---- */
+
+static void do_init(void *data, struct fuse_conn_info *conn)
+{
+	unsigned wanted = FUSE_CAP_POSIX_LOCKS | FUSE_CAP_FLOCK_LOCKS | FUSE_CAP_ASYNC_READ | FUSE_CAP_PARALLEL_DIROPS | FUSE_CAP_EXPLICIT_INVAL_DATA;
+
+	conn->want = conn->capable & wanted;
+	conn->max_write = conn->max_read = TRANSFER_BYTES;
+	conn->max_background = 64;
+}
+
+const struct fuse_lowlevel_ops operations_table = {
+	.init = do_init, .lookup = do_lookup, .forget = do_forget, .forget_multi = do_forget_multi, .getattr = do_getattr, .setattr =
+	do_setattr, .readlink = do_readlink, .mknod = do_mknod, .mkdir = do_mkdir, .symlink = do_symlink, .create = do_create, .link =
+	do_link, .unlink = do_unlink, .rmdir = do_rmdir, .rename = do_rename, .readdir = do_readdir, .fsyncdir = do_fsyncdir, .statfs =
+	do_statfs, .open = do_open, .read = do_read, .write = do_write, .fsync = do_fsync, .flush = do_flush, .release = do_release,
+	.getlk = do_getlk, .setlk = do_setlk, .flock = do_flock, .setxattr = do_setxattr, .getxattr = do_getxattr, .listxattr =
+	do_listxattr, .removexattr = do_removexattr,
+};
+
+static void got_root(struct call *call, const struct cfs_message *answer)
+{
+	struct mount *m = call->mount;
+	bool valid = !answer->error && answer->bytes && answer->bytes->length == sizeof(struct file_entry);
+	const struct file_entry *e = valid ? (const struct file_entry *)answer->bytes->data : NULL;
+
+	if (e) {
+		m->root = e->handle.file;
+		inode_add(m, &e->handle);
+	}
+	free(call);
+	m->found_root(m, e ? 0 : answer->error ? answer->error : -EIO);
+}
+
+void operations_find_root(struct mount *m)
+{
+	struct call *call = xcalloc(1, sizeof *call);
+
+	call->mount = m;
+	call->done = got_root;
+	/* The number of the root is not known yet, and 1 is no file. */
+	ask(call, &(struct cfs_message){ .kind = CFS_LOOK, .file = { 1 },
+		                         .detail = file_request_new(&(struct file_request){ .action = FILE_ROOT }, NULL, NULL, 0) });
+}

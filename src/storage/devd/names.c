@@ -1,0 +1,197 @@
+#include "storage/devd/names.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+
+#include "base/buf.h"
+#include "base/disk_names.h"
+#include "base/json.h"
+#include "base/log.h"
+#include "base/paths.h"
+
+#define LIST        "/var/cluster/did"
+#define UDEV_SOCKET "/run/udev/control"
+
+const json_t *names_find(const json_t *disks, const struct scanned_disk *s)
+{
+	const json_t *disk, *moved = NULL;
+	size_t i;
+
+	json_array_foreach((json_t *)disks, i, disk) {
+		bool same_path = streq(ju_str(disk, "path", ""), s->path);
+
+		if (!streq(ju_str(disk, "id", ""), s->id))
+			continue;
+		if (same_path)
+			return disk;
+		if (*s->id)
+			moved = disk;
+	}
+	return moved;
+}
+
+/* ---- links ---- */
+
+struct link { char *name, *target; };
+struct links { struct link *v; size_t n; };
+
+static void add_link(struct links *links, char *name /* taken */, const char *target)
+{
+	links->v = xrealloc(links->v, (links->n + 1) * sizeof *links->v);
+	links->v[links->n++] = (struct link) { name, xstrdup(target) };
+}
+
+static void links_done(struct links *links)
+{
+	for (size_t i = 0; i < links->n; i++) {
+		free(links->v[i].name);
+		free(links->v[i].target);
+	}
+	free(links->v);
+}
+
+static void make_link(const char *dir, const struct link *link)
+{
+	_cleanup_free_ char *path = xasprintf("%s/%s", dir, link->name), *new = xasprintf("%s/.%s", dir, link->name);
+	char now[256];
+	ssize_t n = readlink(path, now, sizeof now - 1);
+
+	now[n > 0 ? n : 0] = '\0';
+	if (streq(now, link->target))
+		return;
+	(void)unlink(new);
+	if (symlink(link->target, new) < 0 || rename(new, path) < 0)
+		log_err("cannot make the link %s: %s", path, strerror(errno));
+}
+
+static bool is_wanted(const struct links *links, const char *name)
+{
+	for (size_t i = 0; i < links->n; i++)
+		if (streq(links->v[i].name, name))
+			return true;
+	return false;
+}
+
+static void make_links(const char *dir, const struct links *links)
+{
+	const struct dirent *e;
+	int r = links->n ? path_mkdirs(dir, 0755) : 0;
+	DIR *d = r < 0 ? NULL : opendir(dir);
+
+	if (!d && !links->n)
+		return;                 /* there never was a link */
+
+	if (!d) {
+		log_err("cannot use %s: %s", dir, strerror(r < 0 ? -r : errno));
+		return;
+	}
+	for (size_t i = 0; i < links->n; i++)
+		make_link(dir, &links->v[i]);
+	while ((e = readdir(d)))
+		if (e->d_name[0] != '.' && !is_wanted(links, e->d_name))
+			(void)unlinkat(dirfd(d), e->d_name, 0);
+	(void)closedir(d);
+}
+
+static void make_global_links(const struct links *direct, const json_t *shared)
+{
+	_cleanup_(links_done) struct links links = { 0 };
+	_cleanup_(strlist_done) struct strlist served = { 0 };
+
+	for (size_t i = 0; json_is_string(json_array_get(shared, i)); i++) {
+		const char *name = json_string_value(json_array_get(shared, i));
+		_cleanup_free_ char *point = disk_name_mount_point(name), *file = xasprintf("%s/%s", point, name);
+
+		add_link(&links, xstrdup(name), file);
+		strlist_add(&served, name);
+	}
+	for (size_t i = 0; i < direct->n; i++) {
+		_cleanup_free_ char *disk = disk_name_whole(direct->v[i].name);
+
+		if (!strlist_has(&served, disk))
+			add_link(&links, xstrdup(direct->v[i].name), direct->v[i].target);
+	}
+	make_links(PATH_GLOBAL "/dsk", &links);
+	make_links(PATH_GLOBAL "/rdsk", &links);
+}
+
+/* ---- udevd ---- */
+
+static json_t *read_list(void)
+{
+	json_t *list = json_load_file(path_state(LIST), 0, NULL);
+
+	return json_is_array(list) ? list : (json_decref(list), json_array());
+}
+
+static void write_list(const json_t *disks)
+{
+	_cleanup_free_ char *new = xasprintf("%s.new", path_state(LIST));
+
+	if (path_mkdirs(path_state("/var/cluster"), 0755) < 0 || json_dump_file(disks, new, JSON_INDENT(1)) < 0 ||
+	    rename(new, path_state(LIST)) < 0)
+		log_err("cannot write %s: %s", path_state(LIST), strerror(errno));
+}
+
+/* udevd reads its rules again for a device that has an event. */
+static void trigger(const struct scan *scan)
+{
+	for (size_t i = 0; i < scan->n; i++) {
+		_cleanup_free_ char *path = xasprintf("/sys/class/block/%s/uevent", scan->v[i].name);
+		_cleanup_close_ int fd = open(path, O_WRONLY | O_CLOEXEC);
+
+		if (fd < 0 || write(fd, "change", 6) < 0)
+			log_warn("cannot tell udevd that %s has another name: %s", scan->v[i].name, strerror(errno));
+	}
+}
+
+void names_apply(const json_t *disks, const json_t *shared, const struct scan *scan)
+{
+	_cleanup_json_ json_t *list = read_list();
+	struct links links = { 0 };
+
+	for (size_t i = 0; i < scan->n; i++) {
+		const struct scanned_disk *s = &scan->v[i];
+		const char *name = ju_str(names_find(disks, s), "name", NULL);
+
+		if (!name)
+			continue;
+		add_link(&links, xstrdup(name), s->device);
+		if (!s->part_count)             /* "slice 2" is the whole disk, as configurations of Sun Cluster name it */
+			add_link(&links, xasprintf("%ss2", name), s->device);
+		for (size_t k = 0; k < s->part_count; k++)
+			add_link(&links, xasprintf("%ss%u", name, s->part[k].number), s->part[k].device);
+	}
+	make_links(PATH_DID "/dsk", &links);
+	make_links(PATH_DID "/rdsk", &links);
+	make_global_links(&links, shared);
+	links_done(&links);
+	if (json_equal(list, disks))
+		return;
+	write_list(disks);
+	if (access(UDEV_SOCKET, F_OK) == 0)
+		trigger(scan);
+}
+
+int names_print(const char *device)
+{
+	_cleanup_free_ char *path = xasprintf("/dev/%s", device);
+	_cleanup_json_ json_t *disks = read_list();
+	struct scan scan;
+
+	scan_disks(&scan);
+	for (size_t i = 0; i < scan.n; i++) {
+		const struct scanned_disk *s = &scan.v[i];
+		const char *name = ju_str(names_find(disks, s), "name", NULL);
+
+		if (name && streq(s->device, path))
+			(void)printf("DID_NAME=%s\n", name);
+		for (size_t k = 0; name && k < s->part_count; k++)
+			if (streq(s->part[k].device, path))
+				(void)printf("DID_NAME=%ss%u\n", name, s->part[k].number);
+	}
+	scan_done(&scan);
+	return 0;
+}

@@ -1,0 +1,195 @@
+#include "storage/devd/scan.h"
+
+#include <dirent.h>
+#include <fcntl.h>
+#include <stdio.h>
+
+#include "base/buf.h"
+
+#define SYSFS   "/sys/class/block"
+#define BY_PATH "/dev/disk/by-path"
+#define SECTOR  512u                    /* the unit of `size` in sysfs, whatever the disk has */
+
+/* ---- attributes ---- */
+
+/* "": the device does not have the attribute. */
+static void read_attribute(const char *name, const char *attribute, char *ret, size_t size)
+{
+	_cleanup_free_ char *path = xasprintf(SYSFS "/%s/%s", name, attribute);
+	_cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC);
+	ssize_t n = fd >= 0 ? read(fd, ret, size - 1) : -1;
+
+	ret[n > 0 ? n : 0] = '\0';
+	ret[strcspn(ret, "\n")] = '\0';
+}
+
+static uint64_t read_number(const char *name, const char *attribute)
+{
+	char text[32];
+
+	read_attribute(name, attribute, text, sizeof text);
+	return strtoull(text, NULL, 10);
+}
+
+/* A "/" in the name of a device is a "!" in sysfs. */
+static void device_path(const char *name, char *ret, size_t size)
+{
+	text_printf(ret, size, "/dev/%s", name);
+	for (char *c = strchr(ret, '!'); c; c = strchr(c, '!'))
+		*c = '/';
+}
+
+/* ---- multipath ---- */
+
+static bool has_multipath(const char *name)
+{
+	_cleanup_free_ char *dir = xasprintf(SYSFS "/%s/holders", name);
+	const struct dirent *e;
+	DIR *d = opendir(dir);
+	bool found = false;
+
+	while (d && !found && (e = readdir(d))) {
+		char uuid[IDENTITY_MAX];
+
+		read_attribute(e->d_name, "dm/uuid", uuid, sizeof uuid);
+		found = e->d_name[0] != '.' && strncmp(uuid, "mpath-", 6) == 0;
+	}
+	if (d)
+		(void)closedir(d);
+	return found;
+}
+
+/* ---- partitions ---- */
+
+static void add_partition(struct scanned_disk *disk, const char *name, unsigned number)
+{
+	struct scanned_partition *p;
+
+	disk->part = xrealloc(disk->part, (disk->part_count + 1) * sizeof *disk->part);
+	p = &disk->part[disk->part_count++];
+	p->number = number;
+	device_path(name, p->device, sizeof p->device);
+}
+
+static void find_partitions(struct scanned_disk *disk)
+{
+	_cleanup_free_ char *dir = xasprintf(SYSFS "/%s", disk->name);
+	const struct dirent *e;
+	DIR *d = opendir(dir);
+
+	while (d && (e = readdir(d))) {
+		_cleanup_free_ char *part = xasprintf("%s/%s", disk->name, e->d_name);
+		unsigned number = strncmp(e->d_name, disk->name, strlen(disk->name)) == 0 ? (unsigned)read_number(part, "partition") : 0;
+
+		if (number)
+			add_partition(disk, e->d_name, number);
+	}
+	if (d)
+		(void)closedir(d);
+}
+
+/* The partitions of a multipath device are devices of their own: "part1-mpath-36001405...". */
+static void take_mapped_partition(struct scan *scan, const char *name, const char *uuid)
+{
+	unsigned number = 0;
+	int used = 0;
+
+	if (sscanf(uuid, "part%u-%n", &number, &used) != 1 || !used)
+		return;
+	for (size_t i = 0; i < scan->n; i++) {
+		char of_disk[IDENTITY_MAX];
+
+		read_attribute(scan->v[i].name, "dm/uuid", of_disk, sizeof of_disk);
+		if (streq(of_disk, uuid + used))
+			add_partition(&scan->v[i], name, number);
+	}
+}
+
+/* ---- paths ---- */
+
+/* Of several links to a disk the first one in alphabetical order counts, so that the result is always the same. */
+static void find_paths(struct scan *scan)
+{
+	const struct dirent *e;
+	DIR *d = opendir(BY_PATH);
+
+	while (d && (e = readdir(d))) {
+		_cleanup_free_ char *link = xasprintf(BY_PATH "/%s", e->d_name), *target = realpath(link, NULL);
+
+		for (size_t i = 0; target && i < scan->n; i++) {
+			struct scanned_disk *disk = &scan->v[i];
+			bool first = streq(disk->path, disk->device) || strcmp(link, disk->path) < 0;
+
+			if (streq(target, disk->device) && first && !streq(disk->type, "multipath"))
+				text_printf(disk->path, sizeof disk->path, "%s", link);
+		}
+	}
+	if (d)
+		(void)closedir(d);
+}
+
+/* ---- disks ---- */
+
+static void look_at(struct scan *scan, const char *name)
+{
+	char wwid[IDENTITY_MAX], serial[IDENTITY_MAX], uuid[IDENTITY_MAX], mapped[128];
+	struct scanned_disk disk = { 0 };
+
+	read_attribute(name, "dm/uuid", uuid, sizeof uuid);
+	read_attribute(name, "device/wwid", wwid, sizeof wwid);
+	if (!*wwid)
+		read_attribute(name, "wwid", wwid, sizeof wwid);
+	read_attribute(name, "serial", serial, sizeof serial);
+	disk.type = identity_type(&(struct disk_facts) { name, wwid, serial, uuid });
+	disk.bytes = read_number(name, "size") * SECTOR;
+	if (!disk.type || !disk.bytes || read_number(name, "partition") || read_number(name, "hidden") || has_multipath(name))
+		return;
+	text_printf(disk.name, sizeof disk.name, "%s", name);
+	device_path(name, disk.device, sizeof disk.device);
+	identity_make(&(struct disk_facts) { name, wwid, serial, uuid }, disk.id);
+	read_attribute(name, "dm/name", mapped, sizeof mapped);
+	text_printf(disk.path, sizeof disk.path, "%s%s", *mapped ? "/dev/mapper/" : "", *mapped ? mapped : disk.device);
+	find_partitions(&disk);
+	scan->v = xrealloc(scan->v, (scan->n + 1) * sizeof *scan->v);
+	scan->v[scan->n++] = disk;
+}
+
+static int by_name(const void *a, const void *b)
+{
+	const char *x = ((const struct scanned_disk *)a)->name, *y = ((const struct scanned_disk *)b)->name;
+
+	return strlen(x) == strlen(y) ? strcmp(x, y) : strlen(x) < strlen(y) ? -1 : 1;          /* sdb before sdaa */
+}
+
+void scan_disks(struct scan *ret)
+{
+	_cleanup_(strlist_done) struct strlist names = { 0 };
+	const struct dirent *e;
+	DIR *d = opendir(SYSFS);
+
+	*ret = (struct scan) { 0 };
+	while (d && (e = readdir(d)))
+		if (e->d_name[0] != '.')
+			strlist_add(&names, e->d_name);
+	if (d)
+		(void)closedir(d);
+	for (size_t i = 0; i < names.n; i++)
+		look_at(ret, names.v[i]);
+	for (size_t i = 0; i < names.n; i++) {
+		char uuid[IDENTITY_MAX];
+
+		read_attribute(names.v[i], "dm/uuid", uuid, sizeof uuid);
+		take_mapped_partition(ret, names.v[i], uuid);
+	}
+	find_paths(ret);
+	if (ret->n)
+		qsort(ret->v, ret->n, sizeof *ret->v, by_name);
+}
+
+void scan_done(struct scan *scan)
+{
+	for (size_t i = 0; i < scan->n; i++)
+		free(scan->v[i].part);
+	free(scan->v);
+	*scan = (struct scan) { 0 };
+}

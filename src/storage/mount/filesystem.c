@@ -1,0 +1,113 @@
+#include "storage/mount/filesystem.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <sys/statfs.h>
+#include <sys/wait.h>
+
+#include "base/log.h"
+#include "base/paths.h"
+#include "base/program.h"
+#include "storage/mount/namespaces.h"
+
+#define LOOK_AGAIN_MS 1000      /* a new mount is reported at once, a server that answers again is not */
+#define FSCK_REPAIRED 1         /* exit codes of fsck up to this one mean that the file system is good */
+
+const char *fs_check_option(const char *type)
+{
+	static const char *const types[] = { "ext2", "ext3", "ext4", "f2fs", "jfs", "vfat", "exfat" };
+
+	for (size_t i = 0; i < ARRAY_SIZE(types); i++)
+		if (streq(types[i], type))
+			return "-p";
+	return NULL;
+}
+
+static int run_fsck(const struct mount_line *line, struct err *err)
+{
+	const char *device = line->check ? line->check : line->device, *option = fs_check_option(line->type);
+	int status, r;
+
+	if (!option)
+		return 0;
+	r = program_run((const char *[]) { "fsck", "-T", "-t", line->type, option, device, NULL }, NULL, &status, err);
+	if (r == 0 && (!WIFEXITED(status) || WEXITSTATUS(status) > FSCK_REPAIRED))
+		r = err_set(err, -EIO, "fsck found errors that it did not repair: run fsck %s by hand", device);
+	return r;
+}
+
+static int run_check(const struct mount_line *line, const char *check, struct err *err)
+{
+	_cleanup_free_ char *command = xasprintf("%s \"$1\"", check);
+	int status, r = program_run((const char *[]) { "/bin/sh", "-c", command, "sh", line->point, NULL }, NULL, &status, err);
+
+	return r == 0 && status ? err_set(err, -EIO, "the command \"%s %s\" found errors", check, line->point) : r;
+}
+
+/* Two resources may mount them in the wrong order. */
+static int check_nothing_below(const struct mountinfo *info, const char *point, struct err *err)
+{
+	for (size_t i = 0; i < info->n; i++)
+		if (path_is_in(info->v[i].point, point))
+			return err_set(err, -EBUSY, "%s is mounted already and would be hidden: put both into one resource, or make the resource of "
+				       "%s depend on this one", info->v[i].point, info->v[i].point);
+	return 0;
+}
+
+int fs_mount(const struct mount_line *line, const char *check, struct err *err)
+{
+	const char *const mount[] = { "mount", "-t", line->type, "-o", line->options ? line->options : "rw", line->device, line->point, NULL };
+	_cleanup_(mountinfo_done) struct mountinfo info = { 0 };
+	int r = mountinfo_load(0, &info);
+
+	if (r < 0)
+		return err_set(err, r, "cannot read the mounts of this node: %s", strerror(-r));
+	if (mountinfo_at(&info, line->point))
+		return 0;
+	r = path_mkdirs(line->point, 0755);
+	if (r < 0)
+		return err_set(err, r, "cannot create the directory %s: %s", line->point, strerror(-r));
+	r = check_nothing_below(&info, line->point, err);
+	if (r == 0)
+		r = !check ? run_fsck(line, err) : *check ? run_check(line, check, err) : 0;
+	if (r == 0)
+		r = program_do(mount, NULL, err);
+	if (r < 0)
+		return err_prefix(err, r, "cannot mount %s on %s", line->device, line->point);
+	log_info("%s is mounted on %s", line->device, line->point);
+	return 0;
+}
+
+bool fs_is_mounted(const char *point)
+{
+	_cleanup_(mountinfo_done) struct mountinfo info = { 0 };
+
+	return mountinfo_load(0, &info) == 0 && mountinfo_at(&info, point);
+}
+
+bool fs_is_ready(const char *point)
+{
+	_cleanup_(mountinfo_done) struct mountinfo info = { 0 };
+	const struct mount_entry *entry = mountinfo_load(0, &info) == 0 ? mountinfo_at(&info, point) : NULL;
+	struct statfs st;
+
+	/* cfsd mounts only after an answer of the server.  The next server may start after the caller, in the same group. */
+	return entry && (streq(entry->type, "fuse.cfs") || (statfs(point, &st) == 0 && fs_is_mounted(point)));
+}
+
+int fs_wait(const char *point, void (*told)(void *ctx, const char *text), void *ctx, struct err *err)
+{
+	_cleanup_free_ char *text = xasprintf("Waiting until %s is mounted here; clrs status or the log has the reason if that fails.", point);
+	_cleanup_close_ int mounts = open("/proc/self/mountinfo", O_RDONLY | O_CLOEXEC);
+	struct pollfd change = { .fd = mounts, .events = POLLPRI };
+
+	if (mounts < 0)
+		return err_set(err, -errno, "cannot read /proc/self/mountinfo: %s", strerror(errno));
+	for (bool first = true; !fs_is_ready(point); first = false) {
+		if (first)
+			told(ctx, text);
+		(void)poll(&change, 1, LOOK_AGAIN_MS);
+	}
+	return 0;
+}

@@ -1,0 +1,15 @@
+/* Checks and mounts a file system. */
+#pragma once
+#include "storage/mount/table.h"
+
+/* Does nothing if a file system is mounted there already.  Creates the directory of the mount point if it is missing.
+ * check: NULL: with fsck, if the type needs it; "": not at all; else a command, with the mount point as its argument. */
+int fs_mount(const struct mount_line *line, const char *check, struct err *err);
+/* The option with which fsck repairs this type after a crash.  NULL: the kernel does that when it mounts the file system, or there is nothing to
+ * check. */
+const char *fs_check_option(const char *type);
+bool fs_is_mounted(const char *point);
+/* It is mounted and answers; may block.  GlusterFS, for example, is mounted for a moment even if the mount fails. */
+bool fs_is_ready(const char *point);
+/* Waits, without a time limit, until fs_is_ready().  told: runs once, before it waits. */
+int fs_wait(const char *point, void (*told)(void *ctx, const char *text), void *ctx, struct err *err);

@@ -1,0 +1,14 @@
+/* The mounts of processes, and mount namespaces other than ours, such as those of containers. */
+#pragma once
+#include "base/buf.h"
+#include "storage/mount/mountinfo.h"
+
+int mountinfo_load(pid_t pid, struct mountinfo *ret);                   /* pid 0: this process; negative errno */
+
+/* One process of each other mount namespace.  Limits: a namespace without processes is not found. */
+struct namespaces { pid_t *v; size_t n; };
+void namespaces_find(struct namespaces *ret);
+void namespaces_done(struct namespaces *all);
+
+/* Unmounts these paths, one after the other, in the mount namespace of a process.  Errors are ignored: look at the mounts again. */
+void namespace_unmount(pid_t pid, const struct strlist *points);

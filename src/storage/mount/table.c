@@ -1,0 +1,319 @@
+#include "storage/mount/table.h"
+
+#include <errno.h>
+
+void mount_line_done(struct mount_line *line)
+{
+	free(line->device);
+	free(line->check);
+	free(line->point);
+	free(line->type);
+	free(line->options);
+	*line = (struct mount_line) { 0 };
+}
+
+void mount_table_done(struct mount_table *table)
+{
+	for (size_t i = 0; i < table->n; i++)
+		mount_line_done(&table->v[i]);
+	table->n = 0;
+}
+
+bool mount_line_has(const struct mount_line *line, const char *option)
+{
+	size_t n = strlen(option);
+
+	for (const char *s = line->options; s && *s; s += strcspn(s, ","), s += *s == ',')
+		if (strcspn(s, ",") == n && strncmp(s, option, n) == 0)
+			return true;
+	return false;
+}
+
+bool mount_line_is_bind(const struct mount_line *line) { return mount_line_has(line, "bind") || mount_line_has(line, "rbind"); }
+bool mount_line_is_global(const struct mount_line *line) { return mount_line_has(line, "global") || streq(line->type, "cfs"); }
+
+bool mount_device_is_tag(const char *device)
+{
+	static const char *const tags[] = { "UUID=", "LABEL=", "PARTUUID=", "PARTLABEL=" };
+
+	for (size_t i = 0; i < ARRAY_SIZE(tags); i++)
+		if (strncmp(device, tags[i], strlen(tags[i])) == 0)
+			return true;
+	return false;
+}
+
+bool mount_line_has_disk(const struct mount_line *line)
+{
+	return !mount_line_is_bind(line) && (line->device[0] == '/' || mount_device_is_tag(line->device));
+}
+
+bool path_is_in(const char *path, const char *directory)
+{
+	size_t n = strlen(directory);
+
+	while (n && directory[n - 1] == '/')
+		n--;
+	return strncmp(path, directory, n) == 0 && (path[n] == '/' || !path[n]);
+}
+
+int mount_point_check(char *path, struct err *err)
+{
+	size_t n = strlen(path);
+
+	while (n > 1 && path[n - 1] == '/')
+		path[--n] = '\0';
+	if (path[0] != '/' || n < 2 || strstr(path, "//") || strstr(path, "/./") || strstr(path, "/../") ||
+	    (n >= 2 && streq(path + n - 2, "/.")) || (n >= 3 && streq(path + n - 3, "/..")))
+		return err_set(err, -EINVAL, "the mount point \"%.100s\" is not a full path below /", path);
+	return 0;
+}
+
+/* ---- reading a line ---- */
+
+static bool is_octal(const char *s)
+{
+	return s[0] >= '0' && s[0] <= '3' && s[1] >= '0' && s[1] <= '7' && s[2] >= '0' && s[2] <= '7';
+}
+
+char *mount_unescape(char *text)
+{
+	char *to = text;
+
+	for (const char *s = text; *s; s++)
+		if (*s == '\\' && is_octal(s + 1)) {
+			*to++ = (char)((s[1] - '0') * 64 + (s[2] - '0') * 8 + (s[3] - '0'));
+			s += 3;
+		} else {
+			*to++ = *s;
+		}
+	*to = '\0';
+	return text;
+}
+
+static char *column(const char *text) { return streq(text, "-") ? NULL : mount_unescape(xstrdup(text)); }
+static char *needed(const char *text) { return mount_unescape(xstrdup(text)); }
+
+/* Linux has bind mounts instead of lofs. */
+static void translate_lofs(struct mount_line *line)
+{
+	char *options;
+
+	if (!streq(line->type, "lofs"))
+		return;
+	options = line->options ? xasprintf("bind,%s", line->options) : xstrdup("bind");
+	free(line->options);
+	free(line->type);
+	line->options = options;
+	line->type = xstrdup("none");
+}
+
+static void read_vfstab(char **v, struct mount_line *ret)
+{
+	*ret = (struct mount_line) { .device = needed(v[0]), .check = streq(v[4], "-") ? NULL : column(v[1]), .point = needed(v[2]),
+				     .type = needed(v[3]), .options = column(v[6]), .at_boot = !streq(v[5], "no") };
+	translate_lofs(ret);
+}
+
+static void read_fstab(char **v, size_t n, struct mount_line *ret)
+{
+	*ret = (struct mount_line) { .device = needed(v[0]), .check = n < 6 || streq(v[5], "0") ? NULL : needed(v[0]), .point = needed(v[1]),
+				     .type = needed(v[2]), .options = streq(v[3], "defaults") ? NULL : column(v[3]) };
+	ret->at_boot = !mount_line_has(ret, "noauto");
+}
+
+static void split_words(const char *text, struct strlist *ret)
+{
+	_cleanup_(strlist_done) struct strlist all = { 0 };
+
+	strlist_split(&all, text, " \t");
+	for (size_t i = 0; i < all.n; i++)
+		if (*all.v[i])
+			strlist_add(ret, all.v[i]);
+}
+
+static int read_line(const char *text, struct mount_line *ret, struct err *err)
+{
+	_cleanup_(strlist_done) struct strlist words = { 0 };
+	int r;
+
+	split_words(text, &words);
+	if (words.n < 4 || words.n > 7)
+		return err_set(err, -EINVAL, "\"%.100s\" has %zu columns; a line of vfstab has 7, a line of fstab has 4 to 6", text, words.n);
+	if (words.n == 7)
+		read_vfstab(words.v, ret);
+	else
+		read_fstab(words.v, words.n, ret);
+	r = mount_point_check(ret->point, err);
+	if (r < 0)
+		mount_line_done(ret);
+	return r;
+}
+
+/* NULL: the line is empty or a comment. */
+static const char *line_start(const char *line)
+{
+	line += strspn(line, " \t\r");
+	return !*line || *line == '#' ? NULL : line;
+}
+
+/* ---- the order ---- */
+
+static bool must_follow(const struct mount_line *line, const struct mount_line *other)
+{
+	return line != other && !streq(line->point, other->point) &&
+	       (path_is_in(line->point, other->point) || (line->device[0] == '/' && path_is_in(line->device, other->point)));
+}
+
+/* The first line, by the path of its mount point, that needs none of the others from `done` on; n: there is none. */
+static size_t next_line(const struct mount_table *table, size_t done)
+{
+	size_t best = table->n;
+
+	for (size_t i = done; i < table->n; i++) {
+		bool waits = false;
+
+		for (size_t k = done; k < table->n && !waits; k++)
+			waits = must_follow(&table->v[i], &table->v[k]);
+		if (!waits && (best == table->n || strcmp(table->v[i].point, table->v[best].point) < 0))
+			best = i;
+	}
+	return best;
+}
+
+int mount_table_sort(struct mount_table *table, struct err *err)
+{
+	for (size_t done = 0; done < table->n; done++) {
+		size_t next = next_line(table, done);
+		struct mount_line line;
+
+		if (next == table->n)
+			return err_set(err, -ELOOP, "%s cannot be mounted: it needs file systems that need it", table->v[done].point);
+		line = table->v[next];
+		memmove(&table->v[done + 1], &table->v[done], (next - done) * sizeof line);
+		table->v[done] = line;
+	}
+	return 0;
+}
+
+/* ---- tables ---- */
+
+int mount_table_read(const char *text, const char *separator, struct mount_table *ret, struct err *err)
+{
+	_cleanup_(strlist_done) struct strlist lines = { 0 };
+	int r = 0;
+
+	ret->n = 0;
+	strlist_split(&lines, text, separator);
+	for (size_t i = 0; i < lines.n && r == 0; i++) {
+		const char *line = line_start(lines.v[i]);
+
+		if (!line)
+			continue;
+		if (ret->n == MOUNTS_MAX)
+			r = err_set(err, -EINVAL, "more than %d file systems", MOUNTS_MAX);
+		else
+			r = read_line(line, &ret->v[ret->n], err);
+		ret->n += r == 0;
+	}
+	if (r == 0)
+		r = mount_table_sort(ret, err);
+	if (r < 0)
+		mount_table_done(ret);
+	return r;
+}
+
+/* A line that cannot be read is only of interest if one of its columns is the mount point. */
+static bool names(const char *line, const char *point)
+{
+	_cleanup_(strlist_done) struct strlist words = { 0 };
+
+	split_words(line, &words);
+	for (size_t i = 1; i < words.n; i++)
+		if (path_is_in(mount_unescape(words.v[i]), point) && path_is_in(point, words.v[i]))
+			return true;
+	return false;
+}
+
+/* 1: this is the line of the mount point, now in *ret; 0: it is not. */
+static int match_line(const char *text, const char *point, struct mount_line *ret, struct err *err)
+{
+	const char *start = line_start(text);
+	struct mount_line line = { 0 };
+	int r;
+
+	if (!start || !names(start, point))
+		return 0;
+	r = read_line(start, &line, err);
+	if (r < 0)
+		return r;
+	if (!streq(line.point, point)) {        /* the path is in another column, such as the source of a bind mount */
+		mount_line_done(&line);
+		return 0;
+	}
+	*ret = line;
+	return 1;
+}
+
+int mount_table_find(const char *text, const char *name, const char *point, struct mount_line *ret, struct err *err)
+{
+	_cleanup_(strlist_done) struct strlist lines = { 0 };
+	_cleanup_(mount_line_done) struct mount_line found = { 0 };
+
+	strlist_split(&lines, text, "\n");
+	for (size_t i = 0; i < lines.n; i++) {
+		_cleanup_(mount_line_done) struct mount_line line = { 0 };
+		int r = match_line(lines.v[i], point, &line, err);
+
+		if (r < 0)
+			return err_prefix(err, r, "line %zu of %s", i + 1, name);
+		if (r && found.point)
+			return err_set(err, -EEXIST, "%s has two lines for %s", name, point);
+		if (r) {
+			found = line;
+			line = (struct mount_line) { 0 };
+		}
+	}
+	if (!found.point)
+		return err_set(err, -ENOENT, "%s has no line for %s", name, point);
+	*ret = found;
+	found = (struct mount_line) { 0 };
+	return 0;
+}
+
+/* ---- writing ---- */
+
+static void put_column(struct buf *b, const char *text)
+{
+	if (!text)
+		buf_puts(b, "-");
+	for (const char *s = text; s && *s; s++)
+		if (strchr(" \t\n\\;", *s))
+			buf_printf(b, "\\%03o", (unsigned char)*s);
+		else
+			buf_add(b, s, 1);
+}
+
+char *mount_line_text(const struct mount_line *line)
+{
+	const char *const columns[] = { line->device, line->check, line->point, line->type, line->check ? "1" : NULL, "no", line->options };
+	struct buf b = { 0 };
+
+	for (size_t i = 0; i < ARRAY_SIZE(columns); i++) {
+		if (i)
+			buf_puts(&b, " ");
+		put_column(&b, columns[i]);
+	}
+	return buf_take(&b);
+}
+
+char *mount_table_text(const struct mount_table *table, const char *separator)
+{
+	struct buf b = { 0 };
+
+	for (size_t i = 0; i < table->n; i++) {
+		_cleanup_free_ char *line = mount_line_text(&table->v[i]);
+
+		buf_printf(&b, "%s%s", line, separator);
+	}
+	return buf_take(&b);
+}
