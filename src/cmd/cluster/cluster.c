@@ -1,6 +1,6 @@
 /* cluster: the cluster as a whole.  The first argument is the subcommand; each has its own table. */
 #include "cmd/cluster/cluster.h"
-#include "cmd/cluster/emergency.h"
+#include "cmd/nodes/emergency.h"
 
 #include "cmd/config/apply.h"
 #include "cmd/cmd.h"

@@ -5,12 +5,12 @@
 #include <errno.h>
 
 #include "base/json.h"
-#include "cmd/cluster/cable.h"
-#include "cmd/cluster/device_groups.h"
+#include "cmd/network/cable.h"
+#include "cmd/disks/device_groups.h"
 #include "cmd/common/client.h"
 #include "cmd/cmd.h"
 #include "cmd/common/props.h"
-#include "cmd/cluster/quorum_type.h"
+#include "cmd/nodes/quorum_type.h"
 
 #define STEPS_MAX 256           /* of one command line */
 #define ANY       "*"           /* any suboption is allowed */

@@ -11,7 +11,7 @@
 #include "base/json.h"
 #include "base/paths.h"
 #include "base/varlink.h"
-#include "cmd/cluster/simulate.h"
+#include "cmd/forecast/simulate.h"
 #include "scha_err.h"
 
 #define PARALLEL_MAX 128        /* connections at a time; further requests wait for a free one (clusterd takes 512) */

@@ -1,7 +1,7 @@
 #include "cmd/common/options.h"
 
 #include "cmd/common/cl_print.h"
-#include "cmd/cluster/simulate.h"
+#include "cmd/forecast/simulate.h"
 #include "cmd/common/view.h"
 
 #include <ctype.h>

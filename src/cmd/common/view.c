@@ -8,7 +8,7 @@
 #include "base/infrastructure.h"
 #include "base/json.h"
 #include "cmd/common/client.h"
-#include "cmd/cluster/quorum_type.h"
+#include "cmd/nodes/quorum_type.h"
 #include "observe/events/status.h"
 #include "observe/events/timer_warning.h"
 

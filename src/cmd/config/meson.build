@@ -1,4 +1,4 @@
-config_sources = files(
+command_sources += files(
   'apply.c',
   'ccradm.c',
   'change.c',

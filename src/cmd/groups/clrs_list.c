@@ -4,7 +4,7 @@
 #include <stdio.h>
 
 #include "base/json.h"
-#include "cmd/cluster/cl_blocks.h"
+#include "cmd/status/cl_blocks.h"
 #include "cmd/common/print.h"
 #include "cmd/groups/rgm_blocks.h"
 

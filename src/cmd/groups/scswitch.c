@@ -3,7 +3,7 @@
 #include <stdio.h>
 
 #include "base/json.h"
-#include "cmd/cluster/device_groups.h"
+#include "cmd/disks/device_groups.h"
 #include "cmd/common/client.h"
 #include "cmd/cmd.h"
 

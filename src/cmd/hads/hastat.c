@@ -4,7 +4,7 @@
 
 #include "base/json.h"
 #include "base/plain.h"
-#include "cmd/cluster/timeline.h"
+#include "cmd/timeline/timeline_story.h"
 #include "cmd/cmd.h"
 #include "cmd/common/print.h"
 #include "cmd/hads/hads_client.h"

@@ -3,14 +3,14 @@
 
 #include "base/infrastructure.h"
 #include "base/paths.h"
-#include "cmd/cluster/infrastructure.h"
-#include "cmd/cluster/quorum_type.h"
 #include "cmd/common/client.h"
 #include "cmd/common/view.h"
 #include "cmd/install/commands.h"
 #include "cmd/install/creation.h"
+#include "cmd/install/infrastructure.h"
 #include "cmd/install/networks.h"
 #include "cmd/install/rollout.h"
+#include "cmd/nodes/quorum_type.h"
 
 #define NODE_ID_MAX 64
 #define OPT_ID	    '4'

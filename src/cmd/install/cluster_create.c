@@ -12,7 +12,7 @@
 #include "cmd/install/creation.h"
 #include "cmd/install/difference.h"
 #include "cmd/install/machine.h"
-#include "cmd/cluster/quorum_type.h"
+#include "cmd/nodes/quorum_type.h"
 #include "cmd/common/client.h"
 #include "cmd/common/print.h"
 #include "cmd/common/release.h"

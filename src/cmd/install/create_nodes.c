@@ -6,14 +6,14 @@
 
 #include "base/infrastructure.h"
 #include "base/paths.h"
-#include "cmd/cluster/infrastructure.h"
-#include "cmd/cluster/quorum_type.h"
 #include "cmd/common/print.h"
 #include "cmd/install/commands.h"
 #include "cmd/install/creation.h"
 #include "cmd/install/difference.h"
+#include "cmd/install/infrastructure.h"
 #include "cmd/install/networks.h"
 #include "cmd/install/rollout.h"
+#include "cmd/nodes/quorum_type.h"
 #include "core/cmm/advice.h"
 
 #define NODES_MAX 64

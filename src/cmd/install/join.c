@@ -11,7 +11,7 @@
 #include "base/infrastructure.h"
 #include "base/json.h"
 #include "base/paths.h"
-#include "cmd/cluster/infrastructure.h"
+#include "cmd/install/infrastructure.h"
 #include "cmd/common/client.h"
 
 #define DESCRIPTION_MAX (1u << 20)

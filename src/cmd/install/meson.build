@@ -1,10 +1,11 @@
-install_sources = files(
+command_sources += files(
   'add_machine.c',
   'cluster_create.c',
   'create_nodes.c',
   'difference.c',
   'firewall.c',
   'firewall_check.c',
+  'infrastructure.c',
   'join.c',
   'machine.c',
   'networks.c',

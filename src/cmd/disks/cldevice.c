@@ -1,0 +1,431 @@
+/* cldevice: disks, their device ids, paths and fencing.  Each subcommand has its own table, at the end. */
+#include <errno.h>
+#include <stdio.h>
+
+#include "base/json.h"
+#include "cmd/status/cl_blocks.h"
+#include "cmd/disks/global_devices.h"
+#include "cmd/common/cl_print.h"
+#include "cmd/common/client.h"
+#include "cmd/cmd.h"
+#include "cmd/disks/device_add.h"
+#include "cmd/disks/device_groups.h"
+#include "cmd/disks/disks.h"
+#include "cmd/common/print.h"
+#include "cmd/common/props.h"
+
+/* ---- what is meant ---- */
+
+static bool is_on(const json_t *disk, const struct strlist *nodes)
+{
+	bool on = !nodes->n;
+
+	for (size_t i = 0; i < nodes->n; i++)
+		on |= names_have(ju_arr(disk, "nodes"), nodes->v[i]);
+	return on;
+}
+
+/* Returns the exit code; *ret holds the objects found in any case (caller decrefs). */
+static int pick(const struct cmdline *line, const struct view *view, json_t **ret)
+{
+	_cleanup_(strlist_done) struct strlist nodes = { 0 };
+	json_t *all, *disk;
+	size_t i;
+	int r;
+
+	*ret = json_array();
+	if (cmdline_list(line, 'n', &nodes) < 0)
+		return EXIT_USAGE;
+	all = disks_pick(line, view, &r);
+	json_array_foreach(all, i, disk)
+		if (is_on(disk, &nodes))
+			json_array_append(*ret, disk);
+	json_decref(all);
+	return r;
+}
+
+/* ---- listings ---- */
+
+static void print_paths(const json_t *disks)
+{
+	static const struct cl_column columns[] = { { "DID Device", 20 }, { "Full Device Path", 0 } };
+	struct cl_table table = { .columns = columns, .n = ARRAY_SIZE(columns) };
+	json_t *disk, *path;
+	size_t i, k;
+
+	json_array_foreach((json_t *)disks, i, disk)
+		json_array_foreach(ju_arr(disk, "paths"), k, path) {
+			_cleanup_free_ char *text = disk_path_text(disk, path);
+
+			cl_cell(&table, k ? "" : ju_str(disk, "name", ""));
+			cl_cell(&table, text);
+		}
+	cl_table_print(&table);
+}
+
+static int print_list(const struct cmdline *line, const json_t *disks)
+{
+	json_t *disk;
+	size_t i;
+
+	if (cmdline_has(line, 'v'))
+		print_paths(disks);
+	else
+		json_array_foreach((json_t *)disks, i, disk)
+			(void)printf("%s\n", ju_str(disk, "name", ""));
+	return EXIT_OK;
+}
+
+static int print_show(const struct cmdline *line, const json_t *disks)
+{
+	block_disks(disks, cmdline_has(line, 'v'));
+	return EXIT_OK;
+}
+
+static int read_states(const struct cmdline *line, struct strlist *ret)
+{
+	static const char *const states[] = { "Ok", "Fail", "Unmonitored", "Unknown" };
+
+	if (cmdline_list(line, 's', ret) < 0)
+		return EXIT_USAGE;
+	for (size_t i = 0; i < ret->n; i++) {
+		size_t k = 0;
+
+		while (k < ARRAY_SIZE(states) && !strieq(states[k], ret->v[i]))
+			k++;
+		if (k == ARRAY_SIZE(states))
+			return command_usage(line, "-s takes Ok, Fail, Unmonitored or Unknown, not \"%s\"", ret->v[i]);
+		free(ret->v[i]);
+		ret->v[i] = xstrdup(states[k]);
+	}
+	return EXIT_OK;
+}
+
+static int print_status(const struct cmdline *line, const json_t *disks)
+{
+	_cleanup_(strlist_done) struct strlist states = { 0 };
+	int r = read_states(line, &states);
+
+	if (r == EXIT_OK)
+		block_disk_status(disks, &states, cmdline_has(line, 'v'));
+	return r;
+}
+
+static bool has_path_of(const json_t *disk, const struct strlist *states)
+{
+	bool found = !states->n;
+	json_t *path;
+	size_t i;
+
+	json_array_foreach(ju_arr(disk, "paths"), i, path)
+		found |= strlist_has(states, ju_str(path, "status", ""));
+	return found;
+}
+
+/* With -s: the disks that have a path in this state, unchanged. */
+static int print_as_json(const struct cmdline *line, const json_t *disks)
+{
+	_cleanup_(strlist_done) struct strlist states = { 0 };
+	json_t *out = json_array(), *disk;
+	int r = read_states(line, &states);
+	size_t i;
+
+	json_array_foreach((json_t *)disks, i, disk)
+		if (has_path_of(disk, &states))
+			json_array_append(out, disk);
+	if (r == EXIT_OK)
+		print_json(out);
+	json_decref(out);
+	return r;
+}
+
+static int listing(const struct cmdline *line, int (*print)(const struct cmdline *line, const json_t *disks))
+{
+	struct view view = { 0 };
+	json_t *disks;
+	int shown = EXIT_OK, r = view_read(line, false, &view);
+
+	if (r != EXIT_OK)
+		return r;
+	r = pick(line, &view, &disks);
+	if (r != EXIT_USAGE && cmdline_has(line, OPT_JSON))
+		shown = print_as_json(line, disks);
+	else if (r == EXIT_OK || json_array_size(disks))
+		shown = print(line, disks);
+	if (r == EXIT_OK && shown == EXIT_OK && print == print_status)
+		view_notes(line, &view);
+	json_decref(disks);
+	view_done(&view);
+	return r ? r : shown;
+}
+
+static int list_disks(const struct cmdline *line)      { return listing(line, print_list); }
+static int show_disks(const struct cmdline *line)      { return listing(line, print_show); }
+static int status_of_disks(const struct cmdline *line) { return listing(line, print_status); }
+
+/* ---- changes ---- */
+
+typedef int check_fn(const struct cmdline *line, const struct view *view, const struct strlist *disks);
+
+/* EXIT_STATE after an error message, if a device group has one of the disks. */
+static int check_device_groups(const struct cmdline *line, const struct view *view, const struct strlist *disks)
+{
+	const json_t *group;
+	size_t i;
+
+	json_array_foreach(view_device_groups(view), i, group)
+		for (size_t k = 0; k < disks->n; k++)
+			if (device_group_has(group, disks->v[k])) {
+				_cleanup_free_ char *what = xasprintf("remove disk %s", disks->v[k]);
+				_cleanup_free_ char *why = xasprintf("device group %s has it; remove it there first: cldevicegroup remove-device",
+								     ju_str(group, "name", ""));
+
+				return command_failed(line, EXIT_STATE, what, why);
+			}
+	return EXIT_OK;
+}
+
+/* Sends the request for each disk that the operands name.  extra: further members, borrowed, may be NULL.  check: before all of them; may be NULL. */
+static int each(const struct cmdline *line, const char *op, const json_t *extra, const char *what, check_fn *check)
+{
+	_cleanup_(strlist_done) struct strlist names = { 0 };
+	struct view view = { 0 };
+	json_t *disks, *disk;
+	int missing, r = view_read(line, false, &view);
+	size_t i;
+
+	if (r != EXIT_OK)
+		return r;
+	disks = disks_pick(line, &view, &missing);
+	json_array_foreach(disks, i, disk)
+		strlist_add(&names, ju_str(disk, "name", ""));
+	r = check ? check(line, &view, &names) : EXIT_OK;
+	if (r == EXIT_OK)
+		r = requests_each(line, &names, op, "name", extra, what);
+	json_decref(disks);
+	view_done(&view);
+	return missing ? missing : r;
+}
+
+static int remove_disks(const struct cmdline *line)
+{
+	return each(line, "disk_remove", NULL, "remove disk", check_device_groups);
+}
+
+static int set_disks(const struct cmdline *line)
+{
+	static const char *const known[] = { "default_fencing", NULL };
+	json_t *extra = ju_pack("{s{}}", "props");
+	int r = props_read(line, 'p', known, ju_obj(extra, "props"));
+
+	if (r == EXIT_OK)
+		r = each(line, "disk_set", extra, "set properties of disk", NULL);
+	json_decref(extra);
+	return r;
+}
+
+/* With the nodes of -n. */
+static int each_on_nodes(const struct cmdline *line, const char *op, json_t *extra /* taken */, const char *what)
+{
+	_cleanup_(strlist_done) struct strlist nodes = { 0 };
+	int r = cmdline_list(line, 'n', &nodes) < 0 ? EXIT_USAGE : EXIT_OK;
+
+	if (nodes.n)
+		ju_set_new(extra, "nodes", strings_json(&nodes));
+	if (r == EXIT_OK)
+		r = each(line, op, extra, what, NULL);
+	json_decref(extra);
+	return r;
+}
+
+static int clear_disks(const struct cmdline *line)
+{
+	return each_on_nodes(line, "disk_clear", json_object(), "remove the old paths of disk");
+}
+
+static int monitor_disks(const struct cmdline *line)
+{
+	return each_on_nodes(line, "disk_monitor", ju_pack("{sb}", "enabled", true), "monitor disk");
+}
+
+static int unmonitor_disks(const struct cmdline *line)
+{
+	return each_on_nodes(line, "disk_monitor", ju_pack("{sb}", "enabled", false), "end the monitoring of disk");
+}
+
+static int repair_disks(const struct cmdline *line)
+{
+	json_t *extra = json_object();
+	int r;
+
+	if (cmdline_has(line, 'n'))
+		ju_set_str(extra, "node", cmdline_get(line, 'n'));
+	r = each(line, "disk_repair", extra, "accept the new disk of", NULL);
+	json_decref(extra);
+	return r;
+}
+
+static int with_destination(const struct cmdline *line, const char *op, const char *what)
+{
+	json_t *extra = ju_pack("{ss}", "other", cmdline_get(line, 'd'));
+	int r = each(line, op, extra, what, NULL);
+
+	json_decref(extra);
+	return r;
+}
+
+static int rename_disk(const struct cmdline *line)  { return with_destination(line, "disk_rename", "rename disk"); }
+static int combine_disks(const struct cmdline *line) { return with_destination(line, "disk_combine", "combine disk"); }
+
+static int read_disk_type(const char *given, const char **ret, struct err *err)
+{
+	if (!streq(given, "scsi3") && !streq(given, "iscsi"))
+		return err_set(err, -EINVAL, "\"%s\" is not a disk type; use scsi3 or iscsi", given);
+	*ret = given;
+	return 0;
+}
+
+/* "/dev/disk/by-id/x" means disk x with that path. */
+static void complete_disk(const char *given, const char *type, json_t *props)
+{
+	if (*given == '/' && streq(type, "scsi3") && !json_object_get(props, "path"))
+		ju_set_str(props, "path", given);
+}
+
+static const char *disk_taken(const struct view *view, const char *name)
+{
+	if (view_find(view_disks(view), name))
+		return "there is a disk of this name already";
+	return view_find(view_devices(view), name) ? "there is a quorum device of this name" : NULL;
+}
+
+static int add_disks(const struct cmdline *line)
+{
+	static const struct device_kind disk = { "disk", "disk_add", "scsi3", read_disk_type, complete_disk, disk_taken };
+
+	return device_add(line, &disk);
+}
+
+/* ---- the tables ---- */
+
+#define VERBOSE { 'v', "verbose", NULL, "print more details" }
+#define JSON    { OPT_JSON, "json", NULL, "print as JSON" }
+#define ON      { 'n', "node", "NODE[,..]", "only objects connected to these nodes" }
+#define ON_NODE { 'n', "node", "NODE[,..]", "only paths of these nodes" }
+#define TO      { 'd', "device", "DEVICE", "the other disk, or the new name" }
+#define ONE     { "device", 1, 1 }
+#define NEW     { "device", 1, OPERANDS_MANY }
+#define DISKS   { "device", 1, OPERANDS_MANY, .all = true }
+#define ANY     { "device", 0, OPERANDS_MANY, .all = true }
+#define ALL     { OPERAND_ALL, 0, 1 }
+
+static const struct option_info list_options[] = { ON, VERBOSE, JSON };
+static const struct form list_forms[] = {
+	{ "", "nv2", NULL, PRIVILEGE_NONE, "list the disks; with -v their paths", list_disks, .operands = ANY },
+};
+static const struct form show_forms[] = {
+	{ "", "nv2", NULL, PRIVILEGE_NONE, "show the configuration of the disks", show_disks, .operands = ANY },
+};
+static const struct option_info status_options[] = {
+	ON, { 's', "state", "STATE[,..]", "only paths of these states: Ok, Fail, Unmonitored, Unknown" }, VERBOSE, JSON,
+};
+static const struct form status_forms[] = {
+	{ "", "nsv2", NULL, PRIVILEGE_NONE, "show the state of the disks and the keys on them", status_of_disks, .operands = ANY },
+};
+static const struct option_info add_options[] = {
+	{ 't', "type", "TYPE", "scsi3 (the default) or iscsi" },
+	{ 'p', "property", "NAME=VALUE", "path, or portal, target, lun and so on; default_fencing", true },
+	{ 'n', "node", "NODE[,..]", "nodes connected to it (default: all)" },
+	{ 'F', "force", NULL, "add it even if it holds keys of another cluster" }, VERBOSE,
+};
+static const struct form add_forms[] = {
+	{ "", "tpnFv", NULL, PRIVILEGE_CHANGE, "add disks", add_disks, .operands = NEW },
+};
+static const struct option_info remove_options[] = { VERBOSE };
+static const struct form remove_forms[] = {
+	{ "", "v", NULL, PRIVILEGE_CHANGE, "remove disks", remove_disks, .operands = DISKS },
+};
+static const struct option_info set_options[] = {
+	{ 'p', "property", "NAME=VALUE", "default_fencing", true }, VERBOSE,
+};
+static const struct form set_forms[] = {
+	{ "p", "v", NULL, PRIVILEGE_CHANGE, "change how disks are fenced", set_disks, .operands = DISKS },
+};
+
+static const struct option_info path_options[] = { ON_NODE, VERBOSE };
+static const struct form check_forms[] = {
+	{ "", "nv", NULL, PRIVILEGE_NONE, "compare the device ids with the disks that the nodes have", disks_check, .operands = ALL },
+};
+static const struct form populate_forms[] = {
+	{ "", "nv", NULL, PRIVILEGE_CHANGE, "give device ids to new disks, and add new paths of known ones", disks_populate, .operands = ALL },
+};
+static const struct form clear_forms[] = {
+	{ "", "nv", NULL, PRIVILEGE_CHANGE, "remove paths that do not exist any more, and disks without a path", clear_disks, .operands = ANY },
+};
+static const struct form monitor_forms[] = {
+	{ "", "nv", NULL, PRIVILEGE_CHANGE, "read from the disks regularly, to notice when a path fails", monitor_disks, .operands = DISKS },
+};
+static const struct form unmonitor_forms[] = {
+	{ "", "nv", NULL, PRIVILEGE_CHANGE, "do not read from the disks any more", unmonitor_disks, .operands = DISKS },
+};
+static const struct option_info repair_options[] = { { 'n', "node", "NODE", "read the new disk on this node" }, VERBOSE };
+static const struct form repair_forms[] = {
+	{ "", "nv", NULL, PRIVILEGE_CHANGE, "accept disks that have been replaced", repair_disks, .operands = DISKS },
+};
+static const struct option_info rename_options[] = { TO, VERBOSE };
+static const struct form rename_forms[] = {
+	{ "d", "v", NULL, PRIVILEGE_CHANGE, "change the name of a disk", rename_disk, .operands = ONE },
+};
+static const struct option_info combine_options[] = {
+	TO, { 't', "type", "TYPE", "type of replication" }, { 'g', "group", "GROUP", "group of replicated disks" }, VERBOSE,
+};
+static const struct form combine_forms[] = {
+	{ "d", "v", NULL, PRIVILEGE_CHANGE, "declare that two device ids are one disk, seen by different nodes", combine_disks, .operands = ONE },
+	{ "tgd", "v", NULL, PRIVILEGE_CHANGE, "combine replicated disks", NULL, "replicated disks are not built yet", ONE },
+};
+
+static const struct option_info share_options[] = { { '5', "dry-run", NULL, "only print the commands" } };
+static const struct form share_forms[] = {
+	{ "", "5", NULL, PRIVILEGE_CHANGE, "let all members use a disk; prints the commands it runs", global_device_share, .operands = ONE },
+};
+static const struct form unshare_forms[] = {
+	{ "", "5", NULL, PRIVILEGE_CHANGE, "end the sharing of a disk", global_device_unshare, .operands = ONE },
+};
+static const struct form attach_forms[] = {
+	{ "", "", NULL, PRIVILEGE_CHANGE, "make a loop device for a shared disk or partition, and print it", global_device_attach, .operands = ONE },
+};
+static const struct form detach_forms[] = {
+	{ "", "", NULL, PRIVILEGE_CHANGE, "remove the loop device of a shared disk or partition", global_device_detach, .operands = ONE },
+};
+
+#define ROWS(o, f) o, ARRAY_SIZE(o), f, ARRAY_SIZE(f)
+static const struct command_info subcommands[] = {
+	{ "cldevice add",       "add disks",                                            ROWS(add_options, add_forms) },
+	{ "cldevice attach",    "make a loop device for a shared disk",                 NULL, 0, attach_forms, ARRAY_SIZE(attach_forms) },
+	{ "cldevice check",     "compare the device ids with the disks",                ROWS(path_options, check_forms) },
+	{ "cldevice clear",     "remove paths that do not exist any more",              ROWS(path_options, clear_forms) },
+	{ "cldevice combine",   "declare that two device ids are one disk",             ROWS(combine_options, combine_forms) },
+	{ "cldevice detach",    "remove the loop device of a shared disk",              NULL, 0, detach_forms, ARRAY_SIZE(detach_forms) },
+	{ "cldevice list",      "list the disks",                                       ROWS(list_options, list_forms) },
+	{ "cldevice monitor",   "monitor paths",                                        ROWS(path_options, monitor_forms) },
+	{ "cldevice populate",  "give device ids to new disks",                         ROWS(path_options, populate_forms) },
+	{ "cldevice refresh",   "the same as populate",                                 ROWS(path_options, populate_forms) },
+	{ "cldevice remove",    "remove disks",                                         ROWS(remove_options, remove_forms) },
+	{ "cldevice rename",    "change the name of a disk",                            ROWS(rename_options, rename_forms) },
+	{ "cldevice repair",    "accept disks that have been replaced",                 ROWS(repair_options, repair_forms) },
+	{ "cldevice set",       "change how disks are fenced",                          ROWS(set_options, set_forms) },
+	{ "cldevice share",     "let all members use a disk, also without a path",      ROWS(share_options, share_forms) },
+	{ "cldevice show",      "show the configuration of the disks",                  ROWS(list_options, show_forms) },
+	{ "cldevice status",    "show the state of the disks and the keys on them",     ROWS(status_options, status_forms) },
+	{ "cldevice unmonitor", "end the monitoring of paths",                          ROWS(path_options, unmonitor_forms) },
+	{ "cldevice unshare",   "end the sharing of a disk",                            ROWS(share_options, unshare_forms) },
+};
+
+static const struct unbuilt unbuilt[] = {
+	{ "export",    "the export as XML is not built yet; use cldevice show --json" },
+	{ "replicate", "replicated disks are not built yet" },
+};
+
+const struct command_family cldevice_family = {
+	"cldevice", "manage disks: device ids, paths, fencing", subcommands, ARRAY_SIZE(subcommands), unbuilt, ARRAY_SIZE(unbuilt),
+};

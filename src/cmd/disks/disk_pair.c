@@ -1,0 +1,142 @@
+#include "cmd/disks/disk_pair.h"
+
+#include <stdio.h>
+
+#include "base/json.h"
+#include "cmd/disks/device_groups.h"
+#include "cmd/common/client.h"
+#include "cmd/common/objects.h"
+#include "cmd/groups/rtr_file.h"
+#include "storage/mount/table.h"
+
+#define STORAGE_TYPE "SUNW.HAStoragePlus"
+#define FIRST_MINOR  100                /* lower numbers are for resources that an administrator sets up */
+
+bool disk_pair_is(const char *kind, const char *devices) { return streq(kind, "drbd") && strchr(devices, ':'); }
+
+/* ---- the plan ---- */
+
+static int plan_nodes(const struct cmdline *line, const struct view *view, json_t *change, const char *what)
+{
+	_cleanup_(strlist_done) struct strlist disks = { 0 }, nodes = { 0 }, order = { 0 };
+	_cleanup_free_ char *list = NULL;
+
+	strlist_split(&disks, ju_str(change, "Devices", ""), ",");
+	for (size_t i = 0; i < disks.n; i++)
+		if (strstr(disks.v[i], ":/"))
+			strlist_take(&nodes, xstrndup(disks.v[i], strcspn(disks.v[i], ":")));
+	if (disks.n != 2 || nodes.n != 2 || streq(nodes.v[0], nodes.v[1]))
+		return command_usage(line, "DRBD needs two disks in two nodes, such as -d node1:/dev/sdb,node2:/dev/sdb");
+	for (size_t i = 0; i < nodes.n; i++) {
+		const json_t *node = object_find(view_nodes(view), nodes.v[i]);
+		_cleanup_free_ char *why = node ? xasprintf("%s is down, so its disk cannot be checked; boot it first", nodes.v[i]) :
+						  xasprintf("there is no node %s; clnode list shows them", nodes.v[i]);
+
+		if (!streq(ju_str(node, "state", ""), "UP"))
+			return command_failed(line, node ? EXIT_STATE : EXIT_NO_OBJECT, what, why);
+	}
+	list = strlist_join(&nodes, ",");
+	if (!json_object_get(change, "Nodelist"))
+		ju_set_str(change, "Nodelist", list);
+	strlist_split(&order, ju_str(change, "Nodelist", ""), ",");
+	if (order.n != 2 || !strlist_has(&order, nodes.v[0]) || !strlist_has(&order, nodes.v[1]))
+		return command_usage(line, "-n must name the two nodes that have the disks; you can leave it out");
+	return EXIT_OK;
+}
+
+/* The lowest number that no pair has; caller frees. */
+static char *free_minor(const struct view *view)
+{
+	_cleanup_(strlist_done) struct strlist used = { 0 };
+	const json_t *group;
+	size_t i;
+
+	json_array_foreach(view_device_groups(view), i, group)
+		if (disk_pair_is(device_group_property(group, "Kind"), device_group_property(group, "Devices")))
+			strlist_add(&used, device_group_property(group, "Minor"));
+	for (int minor = FIRST_MINOR;; minor++) {
+		_cleanup_free_ char *text = xasprintf("%d", minor);
+
+		if (!strlist_has(&used, text))
+			return TAKE_PTR(text);
+	}
+}
+
+static int plan_mount(const struct cmdline *line, const struct view *view, json_t *change, const char *what)
+{
+	_cleanup_free_ char *point = xstrdup(ju_str(change, "MountPoint", "")), *group = xasprintf("%s-rg", ju_str(change, "name", ""));
+	_cleanup_free_ char *why = xasprintf("there is a resource group %s already; choose another name", group);
+
+	if (mount_point_check(point, NULL) < 0)
+		return command_usage(line, "--mount takes the full path of a directory, such as /data");
+	ju_set_str(change, "MountPoint", point);
+	return object_find(ju_arr(view->config, "groups"), group) ? command_failed(line, EXIT_EXISTS, what, why) : EXIT_OK;
+}
+
+int disk_pair_plan(const struct cmdline *line, struct view *view, json_t *change, const char *what)
+{
+	_cleanup_free_ char *minor = NULL;
+	int r = plan_nodes(line, view, change, what);
+
+	if (r == EXIT_OK)
+		r = view_read_config(line, view);
+	if (r != EXIT_OK)
+		return r;
+	minor = free_minor(view);
+	ju_set_str(change, "Minor", minor);
+	ju_set_str(change, "Format", "TRUE");
+	return json_object_get(change, "MountPoint") ? plan_mount(line, view, change, what) : EXIT_OK;
+}
+
+/* ---- the start ---- */
+
+static json_t *group_request(const char *op, const char *group) { return ju_pack("{ss,ss}", "op", op, "rg", group); }
+
+static int format_disks(const struct cmdline *line, const char *name, const char *what)
+{
+	_cleanup_free_ char *rs = xasprintf("%s-devices", name);
+	int r = request_run(line, group_request("group_bring", name), "%s", what);
+
+	return r ? r : request_run(line, ju_pack("{ss,ss,s{ss}}", "op", "resource_change", "rs", rs, "ext", "Format", "FALSE"), "%s", what);
+}
+
+/* The disks are formatted last, so that they stay blank if the cluster refuses the resource. */
+static int start_storage(const struct cmdline *line, const char *name, const char *group, const char *point, const char *what)
+{
+	_cleanup_free_ char *rs = xasprintf("%s-fs", name);
+	int r = request_run(line, ju_pack("{ss,ss,ss,ss,s{ss,ss},sb}", "op", "resource_add", "rs", rs, "rg", group, "type", STORAGE_TYPE, "ext",
+					  "FilesystemMountPoints", point, "GlobalDevicePaths", name, "enabled", true), "%s", what);
+
+	if (r != EXIT_OK)
+		return r;
+	r = format_disks(line, name, what);
+	if (r == EXIT_OK)
+		r = request_run(line, group_request("group_bring", group), "mount %s", point);
+	if (r == EXIT_OK)
+		(void)printf("Resource %s of group %s has mounted %s.  Add the services that use it to this group.\n", rs, group, point);
+	else if (request_run(line, ju_pack("{ss,s[s]}", "op", "resource_disable", "names", rs), "undo the creation") == EXIT_OK)
+		(void)request_run(line, ju_pack("{ss,ss}", "op", "resource_remove", "rs", rs), "undo the creation");
+	return r;
+}
+
+int disk_pair_start(const struct cmdline *line, const json_t *change, const char *what)
+{
+	const char *name = ju_str(change, "name", ""), *point = ju_str(change, "MountPoint", NULL);
+	_cleanup_free_ char *group = xasprintf("%s-rg", name);
+	int r;
+
+	if (!point)
+		return format_disks(line, name, what);
+	r = rtr_register_once(line, STORAGE_TYPE);
+	if (r == EXIT_OK)                       /* Init writes the line of /etc/fstab, which the resource needs */
+		r = request_run(line, group_request("group_manage", name), "%s", what);
+	if (r == EXIT_OK)
+		r = request_run(line, ju_pack("{ss,ss,s{ss}}", "op", "group_add", "rg", group, "props", "Nodelist", ju_str(change, "Nodelist", "")),
+				"%s", what);
+	if (r != EXIT_OK)
+		return r;
+	r = start_storage(line, name, group, point, what);
+	if (r != EXIT_OK)
+		(void)request_run(line, group_request("group_remove", group), "undo the creation");
+	return r;
+}

@@ -1,0 +1,151 @@
+#include "cmd/disks/global_devices.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+
+#include "base/disk_names.h"
+#include "base/json.h"
+#include "base/program.h"
+#include "cmd/disks/disks.h"
+#include "cmd/groups/filesystem.h"
+#include "storage/mount/filesystem.h"
+
+#define LOSETUP "/sbin/losetup"
+
+struct target {                         /* what the operand names */
+	const struct cmdline *line;
+	struct objects objects;
+	const char *disk, *name;        /* "d4"; "d4" or "d4s1" */
+	char *what, *point, *file;
+	const char *group;              /* of its server; NULL: the disk is not shared */
+};
+
+static void target_done(struct target *t)
+{
+	objects_done(&t->objects);
+	free(t->what);
+	free(t->point);
+	free(t->file);
+}
+
+static int _printf_(3, 4) refuse(const struct target *t, int code, const char *format, ...)
+{
+	struct err why;
+	va_list ap;
+
+	va_start(ap, format);
+	text_vprintf(why.text, sizeof why.text, format, ap);
+	va_end(ap);
+	return command_failed(t->line, code, t->what, why.text);
+}
+
+static int with_target(const struct cmdline *line, const char *verb, int (*act)(const struct target *t))
+{
+	const char *given = line->operands.v[0];
+	_cleanup_(target_done) struct target t = { .line = line, .what = xasprintf("%s %s", verb, given) };
+	const json_t *disk, *group;
+	int r = objects_read(line, &t.objects);
+
+	if (r != EXIT_OK)
+		return r;
+	disk = disk_find_part(ju_arr(t.objects.status, "disks"), given, &t.name);
+	if (!disk)
+		return refuse(&t, EXIT_NO_OBJECT, "it is no disk of this cluster; cldevice list shows them");
+	t.disk = ju_str(disk, "name", "");
+	t.point = disk_name_mount_point(t.disk);
+	t.file = xasprintf("%s/%s", t.point, t.name);
+	t.group = filesystem_find(&t.objects, t.point, &group) ? ju_str(group, "name", "") : NULL;
+	return act(&t);
+}
+
+/* ---- loop devices of this node ---- */
+
+static bool is_served(const struct target *t)
+{
+	_cleanup_json_ json_t *masters = group_masters(&t->objects, t->group);
+
+	return json_array_size(masters) && fs_is_mounted(t->point);
+}
+
+/* Without a server, each access to the file would wait for one. */
+static int check_file(const struct target *t)
+{
+	if (geteuid() != 0)
+		return refuse(t, EXIT_PERMISSION, "only root may do that");
+	if (!t->group)
+		return refuse(t, EXIT_STATE, "the disk is not shared; first: cldevice share %s", t->disk);
+	if (!is_served(t))
+		return refuse(t, EXIT_STATE, "no node serves the disk; first: clresourcegroup online -e %s", t->group);
+	if (access(t->file, F_OK) < 0)
+		return refuse(t, EXIT_NO_OBJECT, "the disk had no such partition when it was shared; see ls " PATH_GLOBAL "/dsk");
+	return EXIT_OK;
+}
+
+static int run_losetup(const struct target *t, const char *const argv[], char **ret_output)
+{
+	struct err err = { 0 };
+
+	return program_do(argv, ret_output, &err) < 0 ? refuse(t, EXIT_STATE, "%s", err.text) : EXIT_OK;
+}
+
+static int attach(const struct target *t)
+{
+	const char *const argv[] = { LOSETUP, "--find", "--show", "--nooverlap", t->file, NULL };
+	int r = check_file(t);
+
+	return r == EXIT_OK ? run_losetup(t, argv, NULL) : r;
+}
+
+static int detach_loop(const struct target *t, const char *loop)
+{
+	int fd = open(loop, O_RDONLY | O_EXCL | O_CLOEXEC);
+
+	if (fd < 0 && errno == EBUSY)
+		return refuse(t, EXIT_STATE, "%s is in use; unmount it first", loop);
+	closep(&fd);
+	return run_losetup(t, (const char *const[]){ LOSETUP, "--detach", loop, NULL }, NULL);
+}
+
+static int detach(const struct target *t)
+{
+	const char *const argv[] = { LOSETUP, "--noheadings", "--output", "NAME", "--associated", t->file, NULL };
+	_cleanup_(strlist_done) struct strlist loops = { 0 };
+	_cleanup_free_ char *output = NULL;
+	int r = check_file(t);
+
+	if (r == EXIT_OK)
+		r = run_losetup(t, argv, &output);
+	if (r != EXIT_OK)
+		return r;
+	strlist_split(&loops, output, "\n");
+	for (size_t i = 0; i < loops.n && r == EXIT_OK; i++)
+		r = detach_loop(t, loops.v[i]);
+	return loops.n ? r : refuse(t, EXIT_STATE, "it is not attached on this node");
+}
+
+/* ---- the server ---- */
+
+static int check_whole(const struct target *t)
+{
+	return streq(t->name, t->disk) ? EXIT_OK : refuse(t, EXIT_STATE, "a disk is shared with all its partitions: give %s", t->disk);
+}
+
+static int share(const struct target *t)
+{
+	int r = t->group ? refuse(t, EXIT_EXISTS, "resource group %s shares the disk already", t->group) : check_whole(t);
+
+	return r == EXIT_OK ? filesystem_add_disk(t->line, &t->objects, t->disk, t->what) : r;
+}
+
+static int unshare_disk(const struct target *t)
+{
+	int r = t->group ? check_whole(t) : refuse(t, EXIT_STATE, "the disk is not shared");
+
+	return r == EXIT_OK ? filesystem_remove(t->line, &t->objects, t->point, t->what) : r;
+}
+
+int global_device_share(const struct cmdline *line)   { return with_target(line, "share", share); }
+int global_device_unshare(const struct cmdline *line) { return with_target(line, "unshare", unshare_disk); }
+int global_device_attach(const struct cmdline *line)  { return with_target(line, "attach", attach); }
+int global_device_detach(const struct cmdline *line)  { return with_target(line, "detach", detach); }

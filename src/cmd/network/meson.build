@@ -1,0 +1,5 @@
+command_sources += files(
+  'cable.c',
+  'clinterconnect.c',
+  'pnm.c',
+)

@@ -1,0 +1,182 @@
+/* cluster force-quorum: the reachable nodes go on without a majority.  The rules of the cmm stay as they are:
+ * this command stops the software of its node, and takes the votes of the absent nodes out of its table.
+ *
+ * It also raises the epoch of the node far above all that the absent nodes can reach by themselves.  So its
+ * tables are the newest, and a cluster that those nodes have formed panics when it meets this one. */
+#include <errno.h>
+#include <inttypes.h>
+#include <poll.h>
+#include <stdio.h>
+
+#include "api/lib/ask.h"
+#include "base/infrastructure.h"
+#include "base/json.h"
+#include "base/nodeset.h"
+#include "base/paths.h"
+#include "cmd/cluster/cluster.h"
+#include "cmd/common/client.h"
+#include "cmd/common/view.h"
+#include "cmd/config/ccradm.h"
+#include "cmd/install/machine.h"
+#include "cmd/nodes/emergency.h"
+#include "node/clusterd/epoch_file.h"
+
+#define WHAT	     "force the quorum"
+#define FORM_MS	     60000
+#define ASK_AGAIN_MS 100
+
+static json_t *absent_nodes(const struct view *view)
+{
+	json_t *absent = json_array(), *node;
+	size_t i;
+
+	json_array_foreach(view_nodes(view), i, node)
+		if (!ju_bool(node, "reachable", false) &&
+		    !streq(ju_str(node, "name", ""), ju_str(view->status, "self", "")))
+			ju_push(absent, json_incref(node));
+	return absent;
+}
+
+static int check_state(const struct cmdline *line, const struct view *view, const json_t *absent)
+{
+	const json_t *quorum = ju_obj(view->status, "quorum");
+
+	if (ju_bool(view->status, "parked", false))
+		return command_failed(line, EXIT_STATE, WHAT,
+				      "this node is parked, and waits for the others; try again when "
+				      "heartbeat_timeout is over");
+	if (ju_bool(view->status, "ready", false))
+		return command_failed(
+			line, EXIT_STATE, WHAT,
+			"the cluster has its quorum; remove a node that is gone with clnode remove -F");
+	if (!json_array_size(absent) || ju_int(quorum, "present", 0) >= ju_int(quorum, "needed", 0))
+		return command_failed(line, EXIT_STATE, WHAT,
+				      "no votes are missing; cluster status says what this node waits for");
+	return EXIT_OK;
+}
+
+static bool is_confirmed(const struct cmdline *line, const char *names)
+{
+	(void)printf("The cluster will go on without %s, and with the configuration of this node.\n"
+		     "They must be off. If they run and only cannot be reached, services run twice and "
+		     "destroy shared data.\n"
+		     "Changes that they have made without this node are lost.\n",
+		     names);
+	return cmdline_has(line, 'y') || cluster_ask_to_continue();
+}
+
+/* The daemons must not inherit the signals that this command blocks. */
+static int node_service(const struct cmdline *line, const char *verb)
+{
+	static const char script[] = PREFIX_SC "/node-service";
+	_cleanup_free_ char *why = xasprintf("%s %s has failed; its message is above", script, verb);
+
+	(void)fflush(stdout);
+	if (machine_run((const char *const[]){ "env", "--default-signal", script, verb, NULL }, NULL) != 0)
+		return command_failed(line, EXIT_REFUSED, WHAT, why);
+	return EXIT_OK;
+}
+
+/* *ret_before: the epoch until now. */
+static int raise_epoch(const json_t *absent, uint64_t *ret_before, struct err *err)
+{
+	struct epoch_record record;
+	const json_t *node;
+	size_t i;
+	int r = epoch_file_open(err);
+
+	if (r < 0)
+		return r;
+	record = epoch_file_record();
+	if (record.amnesia || r != EPOCH_FILE_GOOD)
+		return err_set(err, -EBADMSG,
+			       "this node has lost a part of the configuration; use another one, or see "
+			       "DAMAGED FILES "
+			       "in clusterd(1m)");
+	*ret_before = record.epoch;
+	record.epoch = record.seen = record.synced = record.epoch + FORCED_EPOCH_STEP;
+	json_array_foreach(absent, i, node)
+		record.clean |= node_bit((uint32_t)ju_int(node, "id", 0));
+	r = epoch_file_write(&record);
+	return r < 0 ? err_set(err, r, "cannot write " PATH_EPOCH ": %s", strerror(-r)) : 0;
+}
+
+/* The quorum devices may be gone, too.  They stay enabled, because one may be a fenced disk. */
+static json_t *new_votes(const struct view *view, const json_t *absent, uint64_t epoch)
+{
+	_cleanup_free_ char *text = xasprintf("%" PRIu64, epoch);
+	json_t *changes = json_object(), *node;
+	size_t i;
+
+	json_array_foreach(view_nodes(view), i, node)
+		infra_set_node(changes, (unsigned)ju_int(node, "id", 0), NODE_VOTES,
+			       view_find(absent, ju_str(node, "name", "")) ? "0" : "1");
+	for (unsigned id = 0; (id = infra_next_device(view->table, id));)
+		infra_set_device(changes, id, DEVICE_VOTES, "0");
+	infra_set_cluster(changes, CLUSTER_FORCED_EPOCH, text);
+	return changes;
+}
+
+/* The epoch comes first: without the new votes it forms no cluster. */
+static int change_files(const struct cmdline *line, const struct view *view, const json_t *absent)
+{
+	_cleanup_json_ json_t *changes = NULL;
+	struct err err = { 0 };
+	uint64_t epoch = 0;
+
+	if (raise_epoch(absent, &epoch, &err) < 0)
+		return command_failed(line, EXIT_IO, WHAT, err.text);
+	changes = new_votes(view, absent, epoch);
+	return ccradm_override(line, "infrastructure", changes);
+}
+
+static int wait_for_cluster(const struct cmdline *line)
+{
+	for (int waited_ms = 0; waited_ms < FORM_MS; waited_ms += ASK_AGAIN_MS) {
+		_cleanup_json_ json_t *status = NULL;
+
+		if (ask_cluster(ASK_CLUSTER("Status"), NULL, ASK_TIMEOUT_MS, &status, NULL) ==
+			    SCHA_ERR_NOERR &&
+		    ju_bool(status, "ready", false))
+			return EXIT_OK;
+		(void)poll(NULL, 0, ASK_AGAIN_MS);
+	}
+	return command_failed(
+		line, EXIT_STATE, WHAT,
+		"the votes are changed, but no cluster has formed yet; cluster status says why");
+}
+
+static int force(const struct cmdline *line, const struct view *view)
+{
+	_cleanup_json_ json_t *absent = absent_nodes(view);
+	_cleanup_free_ char *names = names_joined(absent, ", ");
+	int started, r = check_state(line, view, absent);
+
+	if (r != EXIT_OK)
+		return r;
+	if (!is_confirmed(line, names))
+		return command_failed(line, EXIT_REFUSED, WHAT, "it was not confirmed; nothing was changed");
+	client_finish_steps();
+	r = node_service(line, "stop");
+	r = r == EXIT_OK ? change_files(line, view, absent) : r;
+	started = node_service(line, "start");
+	r = r == EXIT_OK ? started : r;
+	r = r == EXIT_OK ? wait_for_cluster(line) : r;
+	if (r == EXIT_OK)
+		(void)printf("The cluster runs. Remove the absent nodes with clnode remove -F; or start them "
+			     "one at a "
+			     "time, and run clquorum reset.\n");
+	return r;
+}
+
+int cluster_force_quorum(const struct cmdline *line)
+{
+	_cleanup_(view_done) struct view view = { 0 };
+	int r;
+
+	if (geteuid() != 0 || getenv(ENV_NO_FILES))
+		return command_failed(line, EXIT_PERMISSION, WHAT,
+				      "only root can do that, in a shell on the node");
+	r = view_read(line, true, &view);
+	return r == EXIT_OK ? force(line, &view) : r;
+}
