@@ -29,7 +29,6 @@ allowed = {
     ('banned', 'tests/unit/lib/test_scha.c', 'strcat'): 'a test, short constants',
     ('banned', 'tests/unit/lib/test_scha.c', 'system'): 'a test, removes its own temporary directory',
     ('banned', 'tests/unit/pmf/test_varlink.c', 'strcpy'): 'a test, short constants',
-    ('core', 'src/core/ops/nodetable.c', 'arpa/'): 'inet_pton() only parses a text',
 }
 
 # Calls that may wait for a disk, a directory service, another process or the network.  While the loop of a daemon waits for one of them, it
@@ -78,17 +77,15 @@ MAY_BLOCK = {
 
 LAYERS = re.findall(r"'(.+?)'", re.search(r'^layers = \[(.*?)\]', (ROOT / 'meson.build').read_text(), re.S | re.M).group(1))
 
-CORES = ['src/core/lease/', 'src/core/cmm/', 'src/core/ccr/', 'src/core/rgm/', 'src/core/dev/', 'src/core/ops/', 'src/node/clusterd/engine', 'src/node/clusterd/joining.', 'src/node/failfastd/core.', 'src/node/pmfd/retry.',
-         'src/node/quorum/block.', 'src/node/quorum/paxos.'] + ['src/storage/cfs/' + f + '.' for f in (
-             'answers', 'callers', 'commits', 'inflight', 'loans', 'locks', 'map', 'message', 'names', 'server', 'settle', 'stream')]
-CORES += ['src/core/mesh/', 'src/node/failfastd/feeding.']
-CORES += ['src/node/clusterd/delay_meter.', 'src/node/clusterd/delay_status.', 'src/node/clusterd/delay_week.', 'src/observe/events/timer_warning.']
-CORES += ['src/node/clusterd/tracker.'] + ['src/observe/events/' + f + '.' for f in ('alert_queue', 'changes', 'feed', 'metrics', 'problems', 'replica', 'status')]
+# A module is pure if its first comment, or that of its header, says so.  These are pure, too.
+CORES = ['src/core/', 'src/api/hads/', 'src/node/clusterd/engine', 'src/node/clusterd/joining.', 'src/node/bus/frame.', 'src/network/pnm/config.',
+         'src/storage/cfs/map.', 'src/storage/cfs/message.', 'src/cmd/timeline/timeline_']
 # Headers and calls that a core must not use, because it has no access to the outside world.
-CORE_INCLUDES = re.compile(r'^\s*#\s*include\s*[<"](bus/|uv\.h|sys/socket|netinet/|arpa/|netdb|poll\.h|sys/epoll|sys/stat|'
-                           r'fcntl|pthread|signal\.h|syslog|time\.h|sys/time|base/varlink|base/log|base/paths|base/program)')
+CORE_INCLUDES = re.compile(r'^\s*#\s*include\s*[<"](bus/|uv\.h|sys/socket|netdb|poll\.h|sys/epoll|sys/stat|'
+                           r'fcntl|pthread|signal\.h|time\.h|sys/time|base/varlink|base/log|base/program)')
 CORE_CALLS = ['clock_gettime', 'gettimeofday', 'time', 'localtime_r', 'rand', 'random', 'getrandom', 'open', 'fopen', 'read',
-              'write', 'socket', 'fork', 'getenv', 'printf', 'fprintf', 'syslog', 'exit', 'abort', 'getpid']
+              'write', 'socket', 'fork', 'getenv', 'printf', 'fprintf', 'syslog', 'exit', 'abort', 'getpid', 'connect', 'bind',
+              'sendto', 'recv', 'recvfrom', 'path_state', 'path_mkdirs', 'path_hostname']
 
 BANNED = {
     'strcpy': 'no limit', 'strcat': 'no limit', 'stpcpy': 'no limit', 'sprintf': 'no limit', 'vsprintf': 'no limit',
@@ -194,10 +191,16 @@ def check_blocking():
         find('blocking', 'tests/tidy/tidy.py', 1, f'MAY_BLOCK names {name}, which does not exist')
 
 
+def is_pure(f):
+    first_comments = [re.match(r'(/\*.*?\*/)?', texts.get(g, ''), re.S).group(0) for g in (f, f.with_suffix('.h'))]
+    return starts(f, CORES) or any(re.search(r'\bpure\b', comment, re.I) for comment in first_comments)
+
+
 def check_cores():
-    for f in sources:
-        if not starts(f, CORES):
-            continue
+    for prefix in CORES:
+        if not any(starts(f, [prefix]) for f in sources):
+            find('core', 'tests/tidy/tidy.py', 1, f'CORES names {prefix}, which does not exist')
+    for f in filter(is_pure, sources):
         for n, line in enumerate(texts[f].split('\n'), 1):
             m = CORE_INCLUDES.match(line)
             if m:
