@@ -6,11 +6,10 @@ base = static_library('base',
 base_dep = declare_dependency(link_with: base, include_directories: inc,
   dependencies: [jansson, dependency('threads')])
 
-if fs.exists('varlink.c')
-  varlink = static_library('varlink', 'door.c', 'names.c', 'varlink.c', 'varlink_sync.c',
-    include_directories: inc, dependencies: [base_dep, uv], pic: true)
-  varlink_dep = declare_dependency(link_with: varlink, dependencies: [base_dep, uv])
-endif
+varlink = static_library('varlink', 'door.c', 'names.c', 'varlink_sync.c',
+  'varlink/client.c', 'varlink/dispatch.c', 'varlink/link.c', 'varlink/quotas.c', 'varlink/replies.c', 'varlink/roles.c', 'varlink/server.c',
+  include_directories: inc, dependencies: [base_dep, uv], pic: true)
+varlink_dep = declare_dependency(link_with: varlink, dependencies: [base_dep, uv])
 
 # The same for lines of JSON over its streams.
 line_stream = static_library('line_stream', 'control.c', 'line_stream.c', include_directories: inc, dependencies: [base_dep, uv])

@@ -39,7 +39,7 @@ path_mkdirs program_start program_run program_do json_load_file json_loadfd json
 flock lockf vl_conn_open vl_conn_send vl_conn_recv vl_call_sync pthread_join pthread_cond_wait log_flush
 cpg_model_initialize cpg_local_get cpg_join cpg_leave cmap_initialize_map cmap_get cmap_get_uint8 cmap_get_uint32 corosync_cfg_initialize
 corosync_cfg_reload_config""".split()
-LOOPS = ['src/node/clusterd/', 'src/node/pmfd/', 'src/node/bus/', 'src/node/failfastd/failfast_client.', 'src/base/varlink.', 'src/base/door.',
+LOOPS = ['src/node/clusterd/', 'src/node/pmfd/', 'src/node/bus/', 'src/node/failfastd/failfast_client.', 'src/base/varlink/', 'src/base/door.',
          'src/base/names.', 'src/base/quota.']
 MAY_BLOCK = {
     'src/node/bus/bus_cpg.c': ('cpg_model_initialize cpg_local_get cpg_join cpg_leave', 'this node has no lease at that time'),
