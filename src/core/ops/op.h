@@ -157,14 +157,17 @@ void op_update(struct op *op, const struct rt *rt, const struct rgm_rs *rs);
 int bring_device_groups(struct rgm *rgm, struct op *op, const struct rgm_rg *rg, nodeset nodes, struct core_update *u);
 struct rgm_decision by_hand(const struct rgm_rg *rg, const struct op *op, enum decision_kind what, const char *text);
 
-/* The checks of single changes (config.c).  A change of a whole table must pass them, too. */
+/* The checks of single changes (config_*.c).  A change of a whole table must pass them, too. */
 bool rgm_name_ok(const char *name);
+const struct rt *need_type(struct rgm *rgm, struct op *op);
 int need_installed_nodes(const struct rgm *rgm, struct op *op);
 int set_group_prop(struct rgm *rgm, struct op *op, json_t *data, const char *name, const char *value);
 bool runs_outside(const struct rgm *rgm, const struct rgm_rg *rg, const char *nodelist);
 int check_resource_prop(struct op *op, const struct rt *rt, const struct rgm_rs *existing, const char *rs, bool extension,
 			const char *name, const char *value, char **ret_canonical);
 int check_graph(struct rgm *rgm, struct op *op, const char *rg, bool complete);        /* checks all of op->data */
+enum dep_kind declared_dependency(const struct rgm_rs *user, const struct rgm_rs *rs);   /* on any node */
+bool uses_by_name(const struct rgm_rs *user, const struct rgm_rs *address);     /* in Network_resources_used */
 /* props.c: properties with a value per node, and the change to another version of the type. */
 int op_store_prop(const struct rgm *rgm, struct op *op, const struct rt_param *p, const char *rs, const char *name,
 		  const char *value, json_t *args);

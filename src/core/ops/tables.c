@@ -1,5 +1,5 @@
 /* table_change: replaces the whole content of one table, for "cluster apply" and "cluster undo".  Each difference must pass the same checks
- * as the request made for it (config.c).  The table must still have the generation `base` from which the new content was made; 0: the table
+ * as the request made for it (op.h).  The table must still have the generation `base` from which the new content was made; 0: the table
  * must not exist.
  *
  *   request   {"op":"table_change","table":T,"base":G,"data":{..}|null}

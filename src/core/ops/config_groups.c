@@ -1,0 +1,318 @@
+/* Requests that create, change, manage and remove resource groups. */
+#include "core/ccr/ccr.h"
+#include "core/ops/op.h"
+#include "core/rgm/links.h"
+
+#include <errno.h>
+
+/* Drops the values of nodes that are no longer in the Nodelist. */
+static void put_switch(json_t *data, const struct rgm_rs *rs, const char *what, struct rs_switch s)
+{
+	s.on &= rg_nodelist(rs->rg);
+	s.off &= rg_nodelist(rs->rg);
+	switch_to_table(data, rs->name, what, &s);
+}
+
+static json_t *group_table(const struct rgm_rg *rg)
+{
+	json_t *data = json_object(), *v;
+	const char *key;
+
+	ju_set_str(data, "rg.managed", rg->managed ? "TRUE" : "FALSE");
+	json_object_foreach(rg->props, key, v)
+		ju_set_strf(data, json_string_value(v), "rg.prop.%s", key);
+	for (size_t i = 0; i < rg->rs_count; i++) {
+		const struct rgm_rs *rs = rg->rs[i];
+
+		ju_set_strf(data, rs->rt->name, "rs.%s.type", rs->name);
+		put_switch(data, rs, "enabled", rs->enabled);
+		put_switch(data, rs, "monitored", rs->monitored);
+		json_object_foreach(rs->props, key, v)
+			ju_set_strf(data, json_string_value(v), "rs.%s.prop.%s", rs->name, key);
+		json_object_foreach(rs->ext, key, v)
+			ju_set_strf(data, json_string_value(v), "rs.%s.ext.%s", rs->name, key);
+	}
+	return data;
+}
+
+void change_group(struct op *op, const struct rgm_rg *rg)
+{
+	op->table = xasprintf("rgm_rg_%s", rg->name);
+	op->data = group_table(rg);
+}
+
+bool rgm_name_ok(const char *name)
+{
+	size_t n = strlen(name);
+
+	if (n == 0 || n > 180 || !((name[0] | 32) >= 'a' && (name[0] | 32) <= 'z'))
+		return false;
+	return strspn(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_") == n;
+}
+
+/* Some properties have no effect yet.  For these, only the value that requests nothing is accepted. */
+static bool group_prop_works(const char *name, const char *value)
+{
+	static const char *const later[] = { "RG_slm_type" };
+
+	for (size_t i = 0; i < ARRAY_SIZE(later); i++)
+		if (strieq(name, later[i]))
+			return !*value || strieq(value, "manual");
+	return true;
+}
+
+int set_group_prop(struct rgm *rgm, struct op *op, json_t *data, const char *name, const char *value)
+{
+	const struct prop_info *info = group_prop_find(name);
+	_cleanup_free_ char *canonical = NULL;
+	struct err err = { 0 };
+
+	if (!info)
+		return op_fail(op, SCHA_ERR_PROP, "resource groups have no property %s", name);
+	if (info->query_only)
+		return op_fail(op, SCHA_ERR_PROP, "property %s is set by the cluster itself", info->name);
+	if (prop_check(info, value, &canonical, &err) < 0)
+		return op_fail(op, SCHA_ERR_INVAL, "%s", err.text);
+	if (!group_prop_works(info->name, canonical))
+		return op_fail(op, SCHA_ERR_PROP,
+			       "property %s: the value %s is not supported by this version yet", info->name,
+			       canonical);
+	if (streq(info->name, "Takeover_after") && !streq(canonical, info->dflt) && rgm->ccr &&
+	    ops_need_level_2(info->name, ccr_table(rgm->ccr, "infrastructure"), &err) < 0)
+		return op_fail(op, SCHA_ERR_STATE, "%s", err.text);
+	if (strieq(name, "Nodelist")) {
+		_cleanup_(strlist_done) struct strlist nodes = { 0 };
+		nodeset seen = 0;
+
+		strlist_split(&nodes, canonical, ",");
+		for (size_t i = 0; i < nodes.n; i++) {
+			uint32_t id = rgm_node_id(rgm, nodes.v[i]);
+
+			if (!id)
+				return op_fail(op, SCHA_ERR_NODE, "node %s is not in the configuration%s",
+					       nodes.v[i],
+					       strchr(nodes.v[i], ':')
+						       ? "; clnode add-container adds a container"
+						       : "");
+			if (nodeset_has(seen, id))
+				return op_fail(op, SCHA_ERR_INVAL, "Nodelist has node %s twice", nodes.v[i]);
+			seen |= node_bit(id);
+		}
+	}
+	ju_set_strf(data, canonical, "rg.prop.%s", info->name);
+	return 0;
+}
+
+static int set_group_props(struct rgm *rgm, struct op *op, json_t *data)
+{
+	const char *name;
+	json_t *v;
+
+	json_object_foreach(op->args.props, name, v)
+		if (set_group_prop(rgm, op, data, name, json_string_value(v)) < 0)
+			return -EINVAL;
+	return 0;
+}
+
+int start_group_add(struct rgm *rgm, struct op *op, struct core_update *u)
+{
+	const char *name = op->args.rg;
+
+	(void)u;
+	if (!rgm_name_ok(name))
+		return op_fail(op, SCHA_ERR_INVAL,
+			       "\"%s\" is not a valid resource group name: use letters, digits, - and _, "
+			       "beginning with a letter",
+			       name);
+	if (rg_find(rgm, name))
+		return op_fail(op, SCHA_ERR_RG, "resource group %s exists already", name);
+	op->table = xasprintf("rgm_rg_%s", name);
+	op->data = ju_pack("{ss}", "rg.managed", "FALSE");
+	if (set_group_props(rgm, op, op->data) < 0)
+		return -EINVAL;
+	/* Store the mode that follows from Maximum_primaries, so that a later change of the number does not
+	 * change it. */
+	if (strtoll(ju_str(op->data, "rg.prop.Maximum_primaries", "1"), NULL, 10) > 1 &&
+	    !json_object_get(op->data, "rg.prop.RG_mode"))
+		ju_set_str(op->data, "rg.prop.RG_mode", "SCALABLE");
+	return check_graph(rgm, op, name, true);
+}
+
+bool runs_outside(const struct rgm *rgm, const struct rgm_rg *rg, const char *nodelist)
+{
+	struct strlist nodes = { 0 };
+	nodeset set = 0;
+
+	strlist_split(&nodes, nodelist, ",");
+	for (size_t i = 0; i < nodes.n; i++) {
+		uint32_t id = rgm_node_id(rgm, nodes.v[i]);
+
+		if (id)
+			set |= node_bit(id);
+	}
+	strlist_done(&nodes);
+	return set && (rg_nodes_in(rg, ~IN(RG_OFFLINE)) & ~set);
+}
+
+/* Runs Validate of each resource before a change of the group, and Update afterwards where the resource is
+ * online. */
+static void tell_resources(struct op *op, const struct rgm_rg *rg)
+{
+	json_t *args = json_array();
+	const char *name;
+	json_t *v;
+
+	json_object_foreach(op->args.props, name, v) {
+		const struct prop_info *info = group_prop_find(name);
+		_cleanup_free_ char *key = xasprintf("rg.prop.%s", info->name);
+
+		add_validate_arg(args, "-g", info->name, ju_str(op->data, key, ""));
+	}
+	for (size_t i = 0; json_array_size(args) && i < rg->rs_count; i++) {
+		const struct rgm_rs *rs = rg->rs[i];
+
+		if (rs->rt->methods[METHOD_VALIDATE])
+			op_validate(op, rs->rt, rs, rs->name, rg, args);
+		if (rs->rt->methods[METHOD_UPDATE])
+			op_update(op, rs->rt, rs);
+	}
+	json_decref(args);
+}
+
+static bool only_system_prop(const struct op *op)
+{
+	const char *name;
+	json_t *v;
+
+	json_object_foreach(op->args.props, name, v)
+		if (!strieq(name, "RG_system"))
+			return false;
+	return true;
+}
+
+int start_group_change(struct rgm *rgm, struct op *op, struct core_update *u)
+{
+	struct rgm_rg *rg = need_rg(rgm, op);
+
+	(void)u;
+	if (!rg || need_steady(rgm, op, rg) < 0)
+		return -EINVAL;
+	if (!only_system_prop(op) && need_not_system(op, rg) < 0)
+		return -EINVAL;
+	change_group(op, rg);
+	if (set_group_props(rgm, op, op->data) < 0 || check_graph(rgm, op, rg->name, true) < 0)
+		return -EINVAL;
+	if (runs_outside(rgm, rg, ju_str(op->data, "rg.prop.Nodelist", "")))
+		return op_fail(
+			op, SCHA_ERR_STATE,
+			"resource group %s is online on a node that the new Nodelist leaves out: switch "
+			"it away first",
+			rg->name);
+	tell_resources(op, rg);
+	return 0;
+}
+
+static int need_offline(struct op *op, const struct rgm_rg *rg)
+{
+	if (rg_nodes_in(rg, ~IN(RG_OFFLINE)))
+		return op_fail(op, SCHA_ERR_STATE,
+			       "resource group %s is not offline everywhere: scswitch -F -g %s first",
+			       rg->name, rg->name);
+	return 0;
+}
+
+int check_group_remove(struct op *op, const struct rgm_rg *rg)
+{
+	if (rg->linked_by_count)
+		return op_fail(op, SCHA_ERR_DEPEND,
+			       "resource group %s names %s in its RG_dependencies or RG_affinities",
+			       rg->linked_by[0]->name, rg->name);
+	return need_offline(op, rg);
+}
+
+int start_group_remove(struct rgm *rgm, struct op *op, struct core_update *u)
+{
+	struct rgm_rg *rg = need_rg(rgm, op);
+
+	(void)u;
+	if (!rg || need_not_system(op, rg) < 0)
+		return -EINVAL;
+	if (rg->rs_count)
+		return op_fail(op, SCHA_ERR_STATE,
+			       "resource group %s still has resource %s: remove its resources first",
+			       rg->name, rg->rs[0]->name);
+	if (check_group_remove(op, rg) < 0)
+		return -EINVAL;
+	op->table = xasprintf("rgm_rg_%s", rg->name);
+	op->data = json_null();
+	op->rg[0] = '\0';
+	return 0;
+}
+
+int start_group_manage(struct rgm *rgm, struct op *op, struct core_update *u)
+{
+	struct rgm_rg *rg = need_rg(rgm, op);
+
+	(void)u;
+	if (!rg)
+		return -EINVAL;
+	if (rg->managed)
+		return 0;
+	change_group(op, rg);
+	ju_set_str(op->data, "rg.managed", "TRUE");
+	return 0;
+}
+
+int check_group_unmanage(struct op *op, const struct rgm_rg *rg)
+{
+	for (size_t i = 0; i < rg->rs_count; i++)
+		if (switch_nodes(rg->rs[i], &rg->rs[i]->enabled))
+			return op_fail(op, SCHA_ERR_STATE,
+				       "resource %s is enabled: disable the resources of group %s first "
+				       "(scswitch -n -j %s)",
+				       rg->rs[i]->name, rg->name, rg->rs[i]->name);
+	if (need_offline(op, rg) < 0)
+		return -EINVAL;
+	if (rg_is_device_group(rg))
+		return 0; /* for maintenance; its users are offline, too, and do not start before it is back
+			   */
+	for (size_t i = 0; i < rg->linked_by_count; i++)
+		if (rg->linked_by[i]->managed && rg_has_link(rg->linked_by[i], rg, IN(LINK_DEPENDENCY)))
+			return op_fail(op, SCHA_ERR_DEPEND,
+				       "resource group %s is managed and depends on %s: unmanage it first",
+				       rg->linked_by[i]->name, rg->name);
+	return 0;
+}
+
+int start_group_unmanage(struct rgm *rgm, struct op *op, struct core_update *u)
+{
+	struct rgm_rg *rg = need_rg(rgm, op);
+
+	(void)u;
+	if (!rg || need_steady(rgm, op, rg) < 0 || need_not_system(op, rg) < 0)
+		return -EINVAL;
+	if (!rg->managed)
+		return 0;
+	if (check_group_unmanage(op, rg) < 0)
+		return -EINVAL;
+	change_group(op, rg);
+	ju_set_str(op->data, "rg.managed", "FALSE");
+	return 0;
+}
+
+/* scswitch -Z: manages the group, enables and monitors all resources, and brings it online. */
+int start_group_bring(struct rgm *rgm, struct op *op, struct core_update *u)
+{
+	struct rgm_rg *rg = need_rg(rgm, op);
+	int r = !rg || need_steady(rgm, op, rg) < 0 ? -EINVAL : bring_device_groups(rgm, op, rg, 0, u);
+
+	if (r)
+		return r;
+	change_group(op, rg);
+	ju_set_str(op->data, "rg.managed", "TRUE");
+	for (size_t i = 0; i < rg->rs_count; i++) {
+		switch_to_table(op->data, rg->rs[i]->name, "enabled", &(struct rs_switch){ .all = true });
+		switch_to_table(op->data, rg->rs[i]->name, "monitored", &(struct rs_switch){ .all = true });
+	}
+	return 0;
+}
