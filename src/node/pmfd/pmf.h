@@ -48,7 +48,7 @@ void pmf_hold(struct pmf *pmf);
 void pmf_release(struct pmf *pmf);
 /* Calls fn when no run is left, at once if there is none. */
 void pmf_when_no_runs(struct pmf *pmf, void (*fn)(void *ctx), void *ctx);
-/* tag.c */
+/* tag*.c */
 /* Takes over the tags of the previous pmfd.  Returns their number, or a negative errno if the state of a running tag cannot be read. */
 int pmf_adopt(struct pmf *pmf, struct err *err);
 void pmf_call_start(struct vl_call *call, json_t *params, void *ctx);

@@ -1,0 +1,142 @@
+/* Listings of tags. */
+#include "base/json.h"
+#include "node/pmfd/pmf.h"
+#include "node/pmfd/retry.h"
+#include "node/pmfd/tag.h"
+
+json_t *tag_pids(const struct tag *tag)
+{
+	pid_t *pids = xcalloc(TREE_PIDS_MAX, sizeof *pids);
+	size_t n = tree_descendants(tag->super_pid, pids, TREE_PIDS_MAX);
+	json_t *list = json_array();
+
+	for (size_t i = 0; i < n; i++) {
+		unsigned long long start;
+		pid_t parent;
+		char state;
+
+		if (tree_stat(pids[i], &parent, &state, &start) && state != 'Z')
+			ju_push(list, json_integer(pids[i]));
+	}
+	free(pids);
+	return list;
+}
+
+json_t *tag_json(const struct tag *tag, uid_t caller)
+{
+	bool may_see =
+		caller == 0 || caller == tag->owner; /* environment and output may contain a password */
+	_cleanup_free_ char *said = xstrdup(may_see ? tag->said : "");
+
+	return ju_pack("{s:s, s:o, s:i, s:i, s:s?, s:i, s:o, s:I, s:i, s:o, s:s, s:o}", "tag", tag->name,
+		       "argv", strings_json(&tag->argv), "retries", tag->retry.retries, "period",
+		       tag->retry.period_min, "action", tag->action, "level", tag->level, "env",
+		       may_see ? strings_json(&tag->shown_env) : json_array(), "owner",
+		       (json_int_t)tag->owner, "failures", (int)retry_count(&tag->retry, pmf_now_ms()),
+		       "pids", tag_pids(tag), "state",
+		       tag->stopping ? "stopping" : tag_state_names[tag->state], "said",
+		       ju_text(said, strlen(said)));
+}
+
+/* Tags may end while the client reads the list, so the list holds names, not pointers. */
+struct tag_key {
+	uid_t owner;
+	char *name;
+};
+struct status_reader {
+	struct pmf *pmf;
+	struct tag_key *keys;
+	size_t n, at;
+	uid_t caller;
+	json_t *dead;
+};
+
+static bool next_tag(void *ctx, struct buf *out)
+{
+	struct status_reader *r = ctx;
+	const struct tag *tag =
+		r->at < r->n ? tag_find(r->pmf, r->keys[r->at].name, (int64_t)r->keys[r->at].owner) : NULL;
+
+	if (tag) {
+		json_t *status = tag_json(tag, r->caller);
+		_cleanup_free_ char *text = ju_dump(status);
+
+		json_decref(status);
+		buf_puts(out, text);
+	} else if (r->at >= r->n && r->at - r->n < json_array_size(r->dead)) {
+		_cleanup_free_ char *text = ju_dump(json_array_get(r->dead, r->at - r->n));
+
+		buf_puts(out, text);
+	}
+	return ++r->at < r->n + json_array_size(r->dead);
+}
+
+static void status_read(void *ctx)
+{
+	struct status_reader *r = ctx;
+
+	while (r->n)
+		free(r->keys[--r->n].name);
+	free(r->keys);
+	json_decref(r->dead);
+	free(r);
+}
+
+/* The dead tags whose names begin with prefix.  Only root gets them, because tags of methods belong to root.
+ */
+static json_t *dead_with_prefix(const struct pmf *pmf, const char *prefix, uid_t caller)
+{
+	json_t *found = json_array(), *v;
+	size_t i;
+
+	json_array_foreach(pmf->dead, i, v)
+		if (caller == 0 && strncmp(ju_str(v, "tag", ""), prefix, strlen(prefix)) == 0)
+			json_array_append(found, v);
+	return found;
+}
+
+void pmf_call_status(struct vl_call *call, json_t *params, void *ctx)
+{
+	static const struct vl_list list = { next_tag, status_read };
+	struct pmf *pmf = ctx;
+	const char *prefix = ju_str(params, "prefix", "");
+	int64_t owner = ju_int(params, "owner", ANY_OWNER);
+	bool all = !ju_str(params, "tag", NULL);
+	struct tag *one = all ? NULL : tag_of_call(pmf, call, params, false);
+	struct status_reader *r;
+
+	if (!all && !one)
+		return; /* the error has released call and params */
+	r = xcalloc(1, sizeof *r);
+	r->pmf = pmf;
+	r->caller = vl_call_peer(call)->uid;
+	r->dead = all && ju_bool(params, "dead", false) ? dead_with_prefix(pmf, prefix, r->caller) : NULL;
+	r->keys = xcalloc(all ? pmf->tag_count + 1 : 1, sizeof *r->keys);
+	for (struct tag *tag = all ? pmf->tags : one; tag; tag = all ? tag->next : NULL)
+		if (!all || ((owner == ANY_OWNER || owner == (int64_t)tag->owner) &&
+			     strncmp(tag->name, prefix, strlen(prefix)) == 0))
+			r->keys[r->n++] = (struct tag_key){ .owner = tag->owner, .name = xstrdup(tag->name) };
+	vl_reply_list(call, NULL, "tags", &list, r);
+}
+
+#define NOBODY ((uid_t)-1) /* owns no tag and sees no environment */
+
+json_t *pmf_look(struct pmf *pmf, const char *name, int64_t owner)
+{
+	const struct tag *theirs = owner == ANY_OWNER ? tag_of_any_user(pmf, name) : NULL;
+	json_t *tags = json_array();
+
+	owner = theirs ? (int64_t)theirs->owner : owner;
+	for (struct tag *tag = pmf->tags; tag; tag = tag->next)
+		if (*name ? streq(tag->name, name) && (int64_t)tag->owner == MAX(owner, (int64_t)0)
+			  : owner == ANY_OWNER || owner == (int64_t)tag->owner)
+			ju_push(tags, tag_json(tag, NOBODY));
+	return tags;
+}
+
+void pmf_call_query(struct vl_call *call, json_t *params, void *ctx)
+{
+	const char *name = ju_str(params, "tag", "");
+
+	vl_reply(call, ju_pack("{s:b}", "present", tag_named(ctx, call, params, name) != NULL));
+}
