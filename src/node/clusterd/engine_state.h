@@ -1,5 +1,4 @@
-/* The state of an engine, shared by engine.c (events) and joining.c (how a node gets the state of the cluster).  Private to
- * src/node/clusterd. */
+/* The state of an engine, for the files engine*.c and joining.c. */
 #pragma once
 #include "node/clusterd/engine.h"
 #include "node/clusterd/message.h"
@@ -67,8 +66,12 @@ struct engine {
 };
 
 /* engine.c */
-void engine_cmm_event(struct engine *e, struct engine_time now, struct cmm_event *event, struct engine_update *u);
-void engine_configure_cmm(struct engine *e);            /* from the infrastructure table */
+void engine_note(struct engine_update *u, const char *tag, const char *level, const char *text);
+void engine_journal(struct engine_update *u, struct engine_time now, json_t *entry);
+/* 0: never. */
+void engine_wake_at(struct engine_update *u, uint64_t due_ms);
+void engine_finish_event(struct engine *e, struct engine_time now, struct engine_update *u);
+void engine_begin_event(struct engine *e, struct engine_time now, struct engine_update *u);
 /* Carries out the update of a core after an event. */
 void engine_take(struct engine *e, struct engine_time now, const struct core *core, struct core_update *c, struct engine_update *u);
 /* Calls one of the event functions of struct core_ops for all cores. */
@@ -78,8 +81,40 @@ void engine_take(struct engine *e, struct engine_time now, const struct core *co
 		CORE_TELL(&(e)->core[i_], event, &(e)->context, ##__VA_ARGS__, &c_); \
 		engine_take(e, now, &(e)->core[i_], &c_, u); \
 	}
+
+/* engine_log.c */
 /* Applies a message that changes the state of the cluster, in the order of the log. */
 void engine_apply_log(struct engine *e, struct engine_time now, uint32_t from, const json_t *m, struct engine_update *u);
+void engine_say_in_order(struct engine *e, json_t *message /* taken */);
+void engine_say_all(struct engine *e, json_t **messages);
+void engine_send_outbox(struct engine *e, struct engine_update *u);
+void engine_log_or_hold(struct engine *e, struct engine_time now, uint32_t from, json_t *m /* taken */,
+			struct engine_update *u);
+
+/* engine_requests.c */
+void engine_answer_client(struct engine *e, const char *id, int64_t code, const char *text, struct engine_update *u);
+/* The new president does not know the requests that the old one was working on, so they are sent again.  But a request may be the reason why
+ * a president crashes.  It must not crash all nodes, so only PRESIDENTS_MAX presidents get it. */
+void engine_resend_requests(struct engine *e, struct engine_update *u);
+
+/* engine_president.c */
+/* The first commit of e->commits has ended, or a commit of another president. */
+void engine_commit_ended(struct engine *e, const json_t *ended);
+void engine_preside(struct engine *e, struct engine_time now, struct engine_update *u);
+
+/* engine_net.c */
+/* The clock of the president is the same for all, so the others can compare.  They learn only larger changes. */
+void engine_compare_clocks(struct engine *e, int64_t ahead_ms, struct engine_update *u);
+/* Sends the newest network report of this node to the other nodes in the view. */
+void engine_send_net(struct engine *e, struct engine_update *u);
+void engine_on_net(struct engine *e, struct engine_time now, const struct message *message, struct engine_update *u);
+
+/* engine_members.c */
+void engine_cmm_event(struct engine *e, struct engine_time now, struct cmm_event *event, struct engine_update *u);
+void engine_configure_cmm(struct engine *e);            /* from the infrastructure table */
+/* A lost node whose lease has expired counts as dead when all cores agree. */
+void engine_isolate(struct engine *e, struct engine_time now, struct engine_update *u);
+void engine_confirm(struct engine *e, struct engine_time now, struct engine_update *u);
 
 /* engine_fence.c */
 void engine_fence_orders(const struct engine *e, const struct cmm_update *c, struct engine_update *u);

@@ -1,6 +1,6 @@
 /* The network reports of all nodes: interconnect links and public adapters.  Pure; part of the engine.
  *
- * Each node sends its newest report to all nodes in its view (engine.c).  Reports are not part of the replicated state.  Only the
+ * Each node sends its newest report to all nodes in its view (engine_net.c).  Reports are not part of the replicated state.  Only the
  * president uses them: a node that has lost all public networks may have to end (rgm/last_wishes.c).  A report:
  *
  *   {"links":{"2":[true,false],...},"adapters":[{"name":"eth0","up":true,"address":"10.0.0.1",...},...],

@@ -4,7 +4,7 @@
 
 #define HASH_PRIME 1099511628211ULL
 
-/* Sender and number identify a message (engine.c numbers them). */
+/* Sender and number identify a message (engine_log.c numbers them). */
 static uint64_t hash_of(uint64_t hash, uint32_t from, const json_t *message)
 {
 	hash = (hash ^ from) * HASH_PRIME;

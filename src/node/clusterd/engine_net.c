@@ -1,0 +1,85 @@
+/* The network reports that the nodes of a view send to each other. */
+#include "node/clusterd/engine.h"
+
+#include "base/json.h"
+#include "node/clusterd/engine_state.h"
+
+#define WALL_SLACK_MS 300
+
+void engine_compare_clocks(struct engine *e, int64_t ahead_ms, struct engine_update *u)
+{
+	if (llabs(ahead_ms - e->wall_ahead_ms) < WALL_SLACK_MS)
+		return;
+	e->wall_ahead_ms = ahead_ms;
+	engine_send_net(e, u);
+}
+
+void engine_send_net(struct engine *e, struct engine_update *u)
+{
+	const json_t *own = netview_get(e->net, e->self);
+
+	if (own && cmm_view(e->cmm))
+		core_push(&u->send, message_write(&engine_messages[ENGINE_NET],
+						  &(struct engine_net){ .links = ju_obj(own, "links"),
+									.adapters = ju_arr(own, "adapters"),
+									.measured = ju_obj(own, "measured"),
+									.clock = e->wall_ahead_ms,
+									.fence = e->fence_answers,
+									.failing = e->failing }));
+}
+
+static void note_net(struct engine *e, const json_t *news, struct engine_update *u)
+{
+	const char *self = rgm_node_name(e->rgm, e->self);
+	json_t *v;
+	size_t i;
+
+	json_array_foreach(ju_arr(news, "paths"), i, v) {
+		bool up = ju_bool(v, "up", false);
+		_cleanup_free_ char *text = xasprintf(
+			"Path %s:%s to %s is %s", self, ju_str(v, "adapter", ""),
+			rgm_node_name(e->rgm, (uint32_t)ju_int(v, "to", 0)), up ? "online" : "faulted");
+
+		engine_note(u, "Cluster.Transport", up ? "notice" : "warning", text);
+	}
+	json_array_foreach(ju_arr(news, "adapters"), i, v) {
+		bool up = ju_bool(v, "up", false);
+		_cleanup_free_ char *text = xasprintf("Public adapter %s %s", ju_str(v, "name", ""),
+						      up ? "is online" : "has no link");
+
+		engine_note(u, "Cluster.PNM", up ? "notice" : "warning", text);
+	}
+}
+
+void engine_on_net(struct engine *e, struct engine_time now, const struct message *message,
+		   struct engine_update *u)
+{
+	uint32_t from = message->from;
+	json_t *news;
+
+	if (!nodeset_has(cmm_view(e->cmm), from))
+		return;
+	cmm_set_failing_devices(e->cmm, from, ((const struct engine_net *)message_body(message))->failing);
+	if (from != e->self) /* our own copy is newer than the one that comes back from the log */
+		netview_set(e->net, from, message->json);
+	news = netview_news(e->net, from, cmm_view(e->cmm), message->json,
+			    ccr_table(e->ccr, "infrastructure"));
+	if (!news)
+		return;
+	if (from == e->self)
+		note_net(e, news, u);
+	engine_journal(u, now, news);
+}
+
+void engine_public_addresses(const struct engine *e, struct strlist *ret)
+{
+	netview_addresses(e->net, e->self, ret);
+}
+
+void engine_net(struct engine *e, struct engine_time now, const json_t *report, struct engine_update *u)
+{
+	engine_begin_event(e, now, u);
+	netview_set(e->net, e->self, report);
+	engine_send_net(e, u);
+	engine_finish_event(e, now, u);
+}

@@ -1,0 +1,65 @@
+/* The reply of Status. */
+#include "node/clusterd/engine.h"
+
+#include "base/json.h"
+#include "node/clusterd/engine_state.h"
+#include "node/clusterd/status.h"
+
+#define OVERDUE_MS 60000 /* a node that is still lost this long after takeover_time needs a person */
+
+static int64_t wall_ahead(const struct engine *e, uint32_t id)
+{
+	const json_t *report = id <= CMM_NODE_ID_MAX && id != e->self ? netview_get(e->net, id) : NULL;
+
+	return ju_int(report, "clock", e->wall_ahead_ms);
+}
+
+static json_t *add_cluster(const struct engine *e, json_t *status)
+{
+	json_t *nodes = ju_arr(status, "nodes"), *v;
+	const json_t *infrastructure = ccr_table(e->ccr, "infrastructure");
+	const struct cmm_membership *ms = cmm_membership(e->cmm);
+	_cleanup_free_ char *waiting = cmm_waiting_for(e->cmm);
+	size_t i;
+
+	json_array_foreach(nodes, i, v) {
+		uint32_t id = (uint32_t)ju_int(v, "id", 0);
+
+		status_add_votes(v, e->cmm, infrastructure, id);
+		status_add_release(v, e->cmm, id);
+		engine_fence_status(e, id, v);
+		ju_set_str(v, "fenced", id <= CMM_NODE_ID_MAX ? e->fenced[id] : "");
+		if (nodeset_has(ms->lost, id) && e->lost_ms[id] &&
+		    e->context.now_ms > e->lost_ms[id] + cmm_timers(e->cmm)->takeover_ms + OVERDUE_MS)
+			ju_set_bool(v, "overdue", true);
+		ju_set_int(v, "clock_ms", wall_ahead(e, id) - wall_ahead(e, e->self));
+	}
+	ju_set_new(status, "quorum", status_quorum(e->cmm, infrastructure, e->rgm));
+	ju_set_new(status, "disks", status_disks(e->cmm, e->ccr, e->fencing, e->inventory, e->rgm, e->self));
+	ju_set_new(status, "paths", netview_paths(e->net, infrastructure));
+	ju_set_new(status, "delays", netview_delays(e->net, infrastructure));
+	ju_set_new(status, "ipmp", netview_ipmp(e->net, infrastructure));
+	ju_set_str(status, "self", rgm_node_name(e->rgm, e->self));
+	/* Between a new view and its epoch there is no president. */
+	ju_set_str(status, "president",
+		   nodeset_has(cmm_view(e->cmm), ms->president) ? rgm_node_name(e->rgm, ms->president) : "");
+	ju_set_int(status, "epoch", (int64_t)ms->epoch);
+	ju_set_int(status, "level", cmm_level(e->cmm));
+	ju_set_bool(status, "fencing_required", cmm_config_votes(e->cmm)->fence_required);
+	ju_set_bool(status, "ready", engine_is_ready(e));
+	ju_set_str(status, "waiting_for", waiting ? waiting : "");
+	ju_set_int(status, "takeover_time_ms", cmm_timers(e->cmm)->takeover_ms);
+	ju_set_int(status, "heartbeat_timeout_ms", cmm_heartbeat_ms(e->cmm));
+	ju_set_bool(status, "parked", e->park.parked);
+	ju_set_bool(status, "device_race", cmm_has_race(cmm_config_votes(e->cmm)));
+	return status;
+}
+
+json_t *engine_status(const struct engine *e)
+{
+	return add_cluster(e, rgm_status(e->rgm));
+}
+json_t *engine_status_head(const struct engine *e)
+{
+	return add_cluster(e, rgm_status_head(e->rgm));
+}
