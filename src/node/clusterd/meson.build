@@ -6,6 +6,6 @@ cluster_varlink = custom_target('cluster_varlink.h',
   input: meson.project_source_root() / 'docs/api/org.parhelion.Cluster.varlink', output: 'cluster_varlink.h',
   command: [embed_text, 'cluster_varlink', '@INPUT@'], capture: true)
 source_commit = vcs_tag(command: [find_program('commit-id')], input: 'commit.c.in', output: 'commit.c', fallback: 'unknown')
-executable('clusterd', source_commit, 'main.c', 'announcer.c', 'api.c', 'child.c', 'corosync_stats.c', 'delay_watch.c', 'devices.c', 'epoch_file.c', 'fence.c', 'fence_watch.c', 'journal.c', 'launch.c', 'leaselink.c', 'leftovers.c', 'load.c', 'meshlink.c', 'methods.c', 'mounts.c', 'netstate.c', 'nodelist.c', 'quarantine_file.c', 'rejoin.c', 'ring_mute.c', 'scaler.c', 'secrets.c', 'shipped_types.c', 'store.c', 'watch.c', cluster_varlink,
+executable('clusterd', source_commit, 'main.c', 'adapters.c', 'announcer.c', 'api.c', 'child.c', 'corosync_stats.c', 'delay_watch.c', 'devices.c', 'epoch_file.c', 'fence.c', 'fence_watch.c', 'journal.c', 'launch.c', 'leaselink.c', 'leftovers.c', 'load.c', 'meshlink.c', 'methods.c', 'mounts.c', 'netstate.c', 'nodelist.c', 'quarantine_file.c', 'rejoin.c', 'ring_mute.c', 'routes.c', 'scaler.c', 'secrets.c', 'shipped_types.c', 'store.c', 'watch.c', cluster_varlink,
   include_directories: inc, dependencies: [engine_dep, bus_dep, pmf_wire_dep, varlink_dep, line_stream_dep, failfast_client_dep, mesh_dep, node_panic_dep, libcfg, libcmap, nl3, nl_route, publicnet_dep, dispatch_dep],
   install: true, install_dir: sc_dir)

@@ -1,0 +1,23 @@
+/* Chooses the link of the interconnect that carries the traffic of applications to each node: for the private
+ * host names (network/net/private.h), and for scalable services. */
+#pragma once
+#include <uv.h>
+
+#include "network/net/dispatch/kernel.h"
+#include "node/clusterd/netview.h"
+
+struct link_states {
+	uint32_t self;
+	nodeset peers;
+	size_t count;
+	bool up[CMM_NODE_ID_MAX + 1][NET_LINKS_MAX];
+};
+
+struct routes;
+struct routes *routes_new(uv_loop_t *loop); /* never freed */
+/* Changes the private addresses and their routes, on a worker thread.  table: the infrastructure. */
+void routes_update(struct routes *routes, const json_t *table, const struct link_states *links);
+/* Removes them.  Blocks; the loop must not run after it. */
+void routes_end(struct routes *routes);
+/* Fills in all but the public adapters. */
+void routes_for_dispatch(const json_t *table, const struct link_states *links, struct dispatch_paths *ret);
