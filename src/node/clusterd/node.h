@@ -69,14 +69,26 @@ struct node {
 	int64_t client_counter;
 };
 
+/* node.c: a part makes an event with the time, and gives the update of the engine to node_take(). */
 struct engine_time node_now(void);              /* only the clocks */
 struct engine_time node_time(struct node *node);        /* clocks and lease, for the engine */
 /* Carries out an update in the order of its fields, and releases it. */
 void node_take(struct node *node, struct engine_update *update);
+void node_connect_parts(struct node *node);
+void node_watch_networks(struct node *node);    /* if this fails, the cluster works, but listings lack the state of the networks */
+
+/* node_end.c */
+/* Only one clusterd per boot may start services, because those of an earlier one may still run.  Both exit if there was one. */
+void node_check_incarnation(void);
+void node_claim_incarnation(struct node *node);
+/* Ends the daemon, but does not stop the machine.  Call it only when this node runs no services. */
+void node_exit(struct node *node, int code);
+/* Waits until the clients have their answers, then switches the machine off. */
+void node_switch_off(struct node *node);
 /* Panics this machine.  Does not return. */
 void node_panic_now(struct node *node, const char *reason) __attribute__((noreturn));
 
-/* Begins to join the cluster; after a quarantine, once it is lifted. */
+/* node_bus.c.  Begins to join the cluster; after a quarantine, once it is lifted. */
 void node_join(struct node *node);
 
 /* load.c.  Exits if this node cannot start. */

@@ -1,0 +1,364 @@
+/* Connects the engine to the parts of clusterd: carries out its updates in order, and gives it the results as
+ * events.  All blocking work is elsewhere: disk and journal on worker threads, methods in pmfd, panic in
+ * failfastd. */
+#include "node/clusterd/node.h"
+#include "base/infrastructure.h"
+#include "base/json.h"
+#include "base/log.h"
+#include "core/dev/disktable.h"
+#include "node/clusterd/quarantine_file.h"
+#include "node/clusterd/rejoin.h"
+
+struct engine_time node_now(void)
+{
+	struct timespec mono, wall;
+
+	clock_gettime(CLOCK_MONOTONIC, &mono);
+	clock_gettime(CLOCK_REALTIME, &wall);
+	return (struct engine_time){
+		.mono_ms = (uint64_t)mono.tv_sec * 1000 + (uint64_t)mono.tv_nsec / 1000000,
+		.wall_ms = (int64_t)wall.tv_sec * 1000 + wall.tv_nsec / 1000000,
+	};
+}
+
+struct engine_time node_time(struct node *node)
+{
+	struct engine_time now;
+	const struct cmm_lease *lease = leaselink_show(node->lease); /* first: it may wait */
+
+	now = node_now();
+	now.lease = lease;
+	return now;
+}
+
+static void on_timer(uv_timer_t *timer)
+{
+	struct node *node = timer->data;
+	struct engine_update u;
+
+	node->timer_ms = 0;
+	engine_timer(node->engine, node_time(node), &u);
+	node_take(node, &u);
+}
+
+static void set_timer(struct node *node, uint64_t due_ms)
+{
+	uint64_t now = node_now().mono_ms;
+
+	if (due_ms == node->timer_ms)
+		return;
+	node->timer_ms = due_ms;
+	if (!due_ms) {
+		uv_timer_stop(&node->timer);
+		return;
+	}
+	uv_update_time(node->loop);
+	uv_timer_start(&node->timer, on_timer, due_ms > now ? due_ms - now : 0, 0);
+}
+
+static int log_level(const char *name)
+{
+	static const struct {
+		const char *name;
+		int level;
+	} levels[] = {
+		{ "emerg", LOG_EMERG },	  { "error", LOG_ERR }, { "warning", LOG_WARNING },
+		{ "notice", LOG_NOTICE }, { "info", LOG_INFO },
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(levels); i++)
+		if (streq(levels[i].name, name))
+			return levels[i].level;
+	return LOG_NOTICE;
+}
+
+static void send_all(struct node *node, json_t *messages)
+{
+	json_t *v;
+	size_t i;
+
+	json_array_foreach(messages, i, v) {
+		_cleanup_free_ char *text = ju_dump(v);
+
+		if (bus_send(node->bus, text, strlen(text)) < 0)
+			log_err("message of %zu bytes could not be sent", strlen(text));
+	}
+}
+
+static void stop_answered(struct node *node, const json_t *answer)
+{
+	struct engine_update u;
+
+	if (ju_int(answer, "code", 1) != 0) {
+		log_err("this node does not stop: its resource groups could not be moved to other nodes: %s",
+			ju_str(answer, "text", ""));
+		node->stopping = false;
+		return;
+	}
+	if (*ju_str(answer, "text", ""))
+		log_warn("%s", ju_str(answer, "text", ""));
+	engine_leave(node->engine, node_time(node), &u);
+	node_take(node, &u);
+}
+
+static void refresh_types(struct node *node)
+{
+	_cleanup_json_ json_t *request = shipped_types_request(node->shipped, node->engine);
+	struct engine_update u;
+
+	if (!request)
+		return;
+	engine_request(node->engine, node_time(node), REFRESH_CLIENT, request, "clusterd", &u);
+	node_take(node, &u);
+}
+
+static void refresh_answered(const json_t *answer)
+{
+	if (ju_int(answer, "code", 1) != 0)
+		log_warn("a resource type keeps its old declaration: %s", ju_str(answer, "text", ""));
+}
+
+static const json_t *infrastructure(const struct node *node)
+{
+	return ccr_table(engine_ccr(node->engine), "infrastructure");
+}
+
+static void on_device(void *ctx, const json_t *request, const json_t *result)
+{
+	struct node *node = ctx;
+	struct engine_update u;
+
+	engine_device(node->engine, node_time(node), request, result, &u);
+	node_take(node, &u);
+}
+
+static void on_lease_report(void *ctx, const struct lease_report *report)
+{
+	struct node *node = ctx;
+	struct engine_update u;
+
+	engine_lease(node->engine, node_time(node), report, &u);
+	node_take(node, &u);
+}
+
+static void on_long_packets(void *ctx, size_t link, uint32_t from, bool lost)
+{
+	struct node *node = ctx;
+	const struct rgm *rgm = engine_rgm(node->engine);
+	const char *address = infra_link(infrastructure(node), node->self, link, LINK_ADDRESS);
+
+	if (lost)
+		log_tagged(
+			"Cluster.Transport", LOG_WARNING,
+			"Link %zu of the interconnect (%s) loses packets of 1500 bytes from %s, while "
+			"shorter "
+			"ones arrive: look for a switch port or an interface on this path with a smaller MTU",
+			link + 1, address, rgm_node_name(rgm, from));
+	else
+		log_tagged("Cluster.Transport", LOG_NOTICE,
+			   "Link %zu of the interconnect (%s): packets of 1500 bytes from %s arrive again",
+			   link + 1, address, rgm_node_name(rgm, from));
+}
+
+static void on_lease_over(void *ctx, const char *reason)
+{
+	node_panic_now(ctx, reason);
+}
+
+static void on_fenced(void *ctx, const json_t *order, const json_t *answer)
+{
+	const char *by = ju_str(answer, "by", NULL),
+		   *error = by ? NULL : ju_str(answer, "error", "no reason");
+	struct node *node = ctx;
+	struct engine_update u;
+
+	if (streq(ju_str(order, "op", ""), "fence"))
+		log_tagged("Cluster.CMM", by ? LOG_NOTICE : LOG_ERR, "Node %d is %sfenced: %s",
+			   (int)ju_int(order, "node", 0), by ? "" : "not ", by ? by : error);
+	engine_fenced(node->engine, node_time(node), order, by, error, &u);
+	node_take(node, &u);
+}
+
+static void on_fence_answers(void *ctx, const json_t *answers)
+{
+	struct node *node = ctx;
+	struct engine_update u;
+
+	engine_fence_answers(node->engine, node_time(node), answers, &u);
+	node_take(node, &u);
+}
+
+static bool fence_is_wanted(void *ctx, const json_t *order)
+{
+	const struct node *node = ctx;
+
+	return engine_fence_wanted(node->engine, order);
+}
+
+static void touch_devices(struct node *node, const json_t *requests, const json_t *orders)
+{
+	const struct ccr *ccr = engine_ccr(node->engine);
+	uint64_t gen = ccr_table_gen(ccr, "infrastructure") + ccr_table_gen(ccr, DISKTABLE);
+	json_t *v;
+	size_t i;
+
+	if (gen != node->devices_gen)
+		devices_configure(node->devices, ccr);
+	node->devices_gen = gen;
+	json_array_foreach(requests, i, v)
+		devices_request(node->devices, ccr, v);
+	fence_cancel(node->fence, fence_is_wanted, node);
+	json_array_foreach(orders, i, v)
+		fence_order(node->fence, infrastructure(node), v);
+	fence_watch_look(node->fence_watch, infrastructure(node), ccr_table_gen(ccr, "infrastructure"),
+			 !engine_is_ready(node->engine) || cmm_membership(engine_cmm(node->engine))->lost);
+}
+
+void node_take(struct node *node, struct engine_update *u)
+{
+	struct engine_update update = *u; /* a copy, because the calls below may lead to further updates */
+	json_t *v;
+	size_t i;
+
+	*u = (struct engine_update){ 0 };
+	if (node->off) {
+		engine_update_done(&update);
+		return;
+	}
+	json_array_foreach(update.notes, i, v)
+		log_tagged(ju_str(v, "tag", NULL), log_level(ju_str(v, "level", "")), "%s",
+			   ju_str(v, "text", ""));
+	json_array_foreach(update.journal, i, v)
+		journal_add(node->journal, json_incref(v));
+	if (update.panic[0])
+		node_panic_now(node, update.panic);
+	if (update.rejoin[0]) {
+		rejoin_begin(node, update.rejoin);
+		engine_update_done(&update);
+		return;
+	}
+	if (update.stop[0]) {
+		log_err("%s", update.stop);
+		node_exit(node, 1);
+	}
+	if (update.returned)
+		quarantine_file_returned(node);
+	leaselink_take(node->lease, engine_cmm(node->engine), infrastructure(node),
+		       ccr_table_gen(engine_ccr(node->engine), "infrastructure"), &update);
+	json_array_foreach(update.store, i, v)
+		store_queue_add(node->store, json_incref(v));
+	send_all(node, update.send);
+	if (update.withdraw) {
+		node->log_state = LOG_LEAVING;
+		node_join(node);
+	}
+	touch_devices(node, update.device, update.fence);
+	scaler_look(node->scaler, engine_rgm(node->engine));
+	devices_park(node->devices, update.parked);
+	devices_filesystems(node->devices, engine_ccr(node->engine), engine_rgm(node->engine));
+	json_array_foreach(update.run, i, v)
+		methods_run(node, v);
+	json_array_foreach(update.kill, i, v)
+		methods_kill(node, v);
+	set_timer(node, update.timer_ms);
+	watch_look(node->watch, update.journal);
+	json_array_foreach(update.answer, i, v) {
+		if (ju_int(v, "client", 0) == STOP_CLIENT)
+			stop_answered(node, v);
+		else if (ju_int(v, "client", 0) == REFRESH_CLIENT)
+			refresh_answered(v);
+		else
+			api_answer(node, v);
+	}
+	if (update.left) {
+		log_notice("left the cluster in order");
+		if (!update.off)
+			node_exit(node, 0);
+		node_switch_off(node);
+	}
+	engine_update_done(&update);
+	refresh_types(node);
+}
+
+static const json_t *on_infrastructure(void *ctx)
+{
+	return infrastructure(ctx);
+}
+
+static void on_net(void *ctx, const json_t *report)
+{
+	struct node *node = ctx;
+	struct engine_update u;
+
+	engine_net(node->engine, node_time(node), report, &u);
+	node_take(node, &u);
+	api_networks_changed(node);
+}
+
+static void on_paths(void *ctx, const struct dispatch_paths *paths)
+{
+	scaler_paths(((struct node *)ctx)->scaler, paths);
+}
+
+static void on_peers(void *ctx, struct strlist *ret)
+{
+	engine_public_addresses(((struct node *)ctx)->engine, ret);
+}
+
+void node_watch_networks(struct node *node)
+{
+	const struct netstate_config config = {
+		.loop = node->loop,
+		.self = node->self,
+		.corosync = !node->local,
+		.infrastructure = on_infrastructure,
+		.peers = on_peers,
+		.changed = on_net,
+		.paths = on_paths,
+		.delays = node->delays,
+		.ctx = node,
+	};
+	struct err err = { 0 };
+
+	if (netstate_new(&config, &node->net, &err) < 0)
+		log_err("%s", err.text);
+}
+
+static void on_stored(const json_t *request, const char *error, void *ctx)
+{
+	struct node *node = ctx;
+	struct engine_update u;
+
+	engine_stored(node->engine, node_time(node), request, error, &u);
+	node_take(node, &u);
+	if (node->nodelist && !error && streq(ju_str(request, "table", ""), "infrastructure"))
+		nodelist_update(node->nodelist, on_infrastructure(node));
+	if (!error && streq(ju_str(request, "table", ""), "infrastructure"))
+		secrets_update(node->secrets, on_infrastructure(node));
+	if (node->net && !error && streq(ju_str(request, "table", ""), "infrastructure"))
+		netstate_configured(node->net);
+}
+
+void node_connect_parts(struct node *node)
+{
+	struct err err = { 0 };
+
+	if (leaselink_new(node->loop, node->failfast_fd, on_lease_report, on_lease_over, on_long_packets,
+			  node, &node->lease, &err) < 0) {
+		log_err("%s", err.text);
+		node_exit(node, 1);
+	}
+	node->mesh = meshlink_new(node);
+	node->store = store_queue_new(node->loop, on_stored, node);
+	node->journal = journal_new(node->loop);
+	node->devices = devices_new(node->loop, node->self, on_device, node);
+	node->fence = fence_new(node->loop, on_fenced, node);
+	node->fence_watch = fence_watch_new(node->loop, node->self, on_fence_answers, node);
+	node->secrets = secrets_new(node->loop, node->self);
+	secrets_update(node->secrets, on_infrastructure(node));
+	node->scaler = scaler_new(node->loop, node->self, methods_go_on, node);
+	if (!node->local)
+		node->nodelist = nodelist_new(node->loop, on_infrastructure(node));
+	node->timer.data = node;
+	uv_timer_init(node->loop, &node->timer);
+}

@@ -1,0 +1,110 @@
+/* Joins the ordered log, and gives its views and messages to the engine. */
+#include <errno.h>
+#include <stdio.h>
+
+#include "base/log.h"
+#include "node/clusterd/node.h"
+
+#define BUS_RETRY_MS 20 /* while corosync starts */
+#define BUS_RETRIES  3000
+#define RETURN_MS    2000 /* a withdrawn node tries again when a new ring has lasted so long */
+
+static void on_return(uv_timer_t *timer)
+{
+	struct node *node = timer->data;
+
+	node->log_state = LOG_JOINED;
+	bus_free(TAKE_PTR(node->bus), true);
+	node_join(node);
+}
+
+static void on_view(void *ctx, const uint32_t *nodes, size_t n, uint64_t ring)
+{
+	struct node *node = ctx;
+	struct engine_update u;
+	nodeset view = 0;
+	bool new_ring = ring != node->ring;
+
+	if (node->log_state !=
+	    LOG_JOINED) { /* other software can come only with a new corosync, so with a new ring */
+		if (new_ring && ring && node->log_state == LOG_LEFT) {
+			node->ring = ring;
+			uv_timer_start(&node->connect, on_return, RETURN_MS, 0);
+		}
+		return;
+	}
+	node->ring = ring;
+	for (size_t i = 0; i < n; i++)
+		if (nodes[i] >= 1 && nodes[i] <= CMM_NODE_ID_MAX)
+			view |= node_bit(nodes[i]);
+	engine_view(node->engine, node_time(node), view, ring, &u);
+	node_take(node, &u);
+	if (node->net)
+		netstate_links(node->net);
+}
+
+static void on_deliver(void *ctx, uint32_t from, const char *data, size_t len)
+{
+	struct node *node = ctx;
+	struct engine_update u;
+	json_error_t error;
+	json_t *m;
+
+	if (node->log_state != LOG_JOINED)
+		return;
+	m = json_loadb(data, len, 0, &error);
+	if (!json_is_object(m)) {
+		log_err("a message from node %u is not a JSON object: %s", from, error.text);
+		json_decref(m);
+		return;
+	}
+	engine_deliver(node->engine, node_time(node), from, m, &u);
+	json_decref(m);
+	node_take(node, &u);
+}
+
+/* Panics also while this node is joining.  Else the machine would stay up outside the cluster until a person
+ * repairs it. */
+static void on_down(void *ctx, const char *why)
+{
+	struct node *node = ctx;
+	char reason[200];
+
+	(void)snprintf(reason, sizeof reason, "The interconnect is lost on this node (%.120s); aborting.",
+		       why);
+	node_panic_now(node, reason);
+}
+
+static const struct bus_callbacks bus_callbacks = { on_view, on_deliver, on_down };
+
+/* Corosync may still be starting, so this retries.  Commands are answered meanwhile. */
+static void on_connect(uv_timer_t *timer)
+{
+	struct node *node = timer->data;
+	struct err err = { 0 };
+	int r;
+
+	bus_free(TAKE_PTR(node->bus), true); /* the log, if this node has withdrawn from it */
+	if (node->log_state == LOG_LEAVING)
+		node->log_state = LOG_LEFT;
+	r = node->local ? bus_local_new(node->loop, node->self, &bus_callbacks, node, &node->bus, &err)
+			: bus_cpg_new(node->loop, node->self,
+				      node->log_state == LOG_LEFT ? BUS_GROUP_OUTSIDE : BUS_GROUP,
+				      &bus_callbacks, node, &node->bus, &err);
+	if (r == 0) {
+		node->bus_tries = 0;
+		uv_timer_stop(timer);
+		return;
+	}
+	if (++node->bus_tries == 1)
+		log_notice("waiting for corosync: %s", err.text);
+	if ((r != -EAGAIN && r != -ECONNREFUSED) || node->bus_tries == BUS_RETRIES) {
+		log_err("cannot join the cluster: %s", err.text);
+		node_exit(node, 1);
+	}
+}
+
+void node_join(struct node *node)
+{
+	uv_timer_start(&node->connect, on_connect, 0, BUS_RETRY_MS);
+}
