@@ -5,8 +5,8 @@
 #include <stdio.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
-#include <time.h>
 
+#include "base/clock.h"
 #include "base/macros.h"
 
 #define NS_PER_MS     1000000
@@ -39,14 +39,6 @@ static const struct service_clock *the_clock(void)
 	return mapped;
 }
 
-static uint64_t monotonic_ns(void)
-{
-	struct timespec ts;
-
-	clock_gettime(CLOCK_MONOTONIC, &ts);
-	return (uint64_t)ts.tv_sec * 1000 * NS_PER_MS + (uint64_t)ts.tv_nsec;
-}
-
 uint64_t service_clock_read(const struct service_clock *clock, uint64_t now_ns)
 {
 	uint64_t stops_ns = atomic_load(&clock->stops_ns);
@@ -71,7 +63,7 @@ static uint64_t read_both(uint64_t *ret_now_ns)
 
 	do {
 		parked_ns = atomic_load(&clock->parked_ns);
-		*ret_now_ns = monotonic_ns();
+		*ret_now_ns = clock_ns(CLOCK_MONOTONIC);
 		time_ns = service_clock_read(clock, *ret_now_ns);
 	} while (parked_ns != atomic_load(&clock->parked_ns));
 	return time_ns;

@@ -19,6 +19,10 @@ allowed = {
     ('banned', 'src/node/failfastd/failfast_client.c', 'strcpy'): 'both lengths are checked in the lines before',
     ('banned', 'src/node/failfastd/main.c', 'strcpy'): 'the length is checked in the line before',
     ('banned', 'src/node/failfastd/main.c', 'atoi'): 'a text that is not a number gives 0, which is refused as too small',
+    ('banned', 'src/base/clock.h', 'clock_gettime'): 'the one place',
+    ('banned', 'src/base/log.c', 'clock_gettime'): 'needs a struct timespec',
+    ('banned', 'src/cmd/install/probe.c', 'clock_gettime'): 'needs a struct timespec',
+    ('banned', 'src/node/failfastd/panic.c', 'clock_gettime'): 'needs a struct timespec',
     ('banned', 'src/network/net/ip.c', 'strcpy'): 'copies one character to a buffer for an address',
     ('banned', 'tools/lab/boot.c', 'atoi'): 'the numbers come from clusterlab',
     ('banned', 'tools/lab/enter.c', 'atoi'): 'the numbers come from clusterlab',
@@ -83,7 +87,7 @@ CORES = ['src/core/', 'src/api/hads/', 'src/node/clusterd/engine', 'src/node/clu
          'src/storage/cfs/map.', 'src/storage/cfs/message.', 'src/cmd/timeline/timeline_']
 # Headers and calls that a core must not use, because it has no access to the outside world.
 CORE_INCLUDES = re.compile(r'^\s*#\s*include\s*[<"](bus/|uv\.h|sys/socket|netdb|poll\.h|sys/epoll|sys/stat|'
-                           r'fcntl|pthread|signal\.h|time\.h|sys/time|base/varlink|base/log|base/program)')
+                           r'fcntl|pthread|signal\.h|time\.h|sys/time|base/clock|base/file|base/varlink|base/log|base/program)')
 CORE_CALLS = ['clock_gettime', 'gettimeofday', 'time', 'localtime_r', 'rand', 'random', 'getrandom', 'open', 'fopen', 'read',
               'write', 'socket', 'fork', 'getenv', 'printf', 'fprintf', 'syslog', 'exit', 'abort', 'getpid', 'connect', 'bind',
               'sendto', 'recv', 'recvfrom', 'path_state', 'path_mkdirs', 'path_hostname']
@@ -95,6 +99,7 @@ BANNED = {
     'atoi': 'reports no errors', 'atol': 'reports no errors', 'atof': 'reports no errors', 'rand': 'not seeded by the caller',
 }
 STRICT_TEXT = {name: 'fails for a text that is not UTF-8: use base/json.h' for name in ['json_string', 'json_pack']}
+ONCE = {'clock_gettime': 'use base/clock.h'}
 WAITING = {name: 'a daemon waits for events, not for time' for name in ['sleep', 'usleep', 'nanosleep']}
 NO_SLEEP = ['src/' + layer + '/' for layer in LAYERS if layer != 'cmd']
 
@@ -172,7 +177,7 @@ def starts(f, prefixes):
 
 def check_banned():
     for f in sources:
-        banned = dict(BANNED, **(WAITING if starts(f, NO_SLEEP) else {}), **(STRICT_TEXT if starts(f, ['src/']) else {}))
+        banned = dict(BANNED, **(WAITING if starts(f, NO_SLEEP) else {}), **({**STRICT_TEXT, **ONCE} if starts(f, ['src/']) else {}))
         for n, name in calls(f, banned):
             find('banned', f, n, f'{name}(): {banned[name]}', name)
 

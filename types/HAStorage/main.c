@@ -3,10 +3,10 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <sys/stat.h>
-#include <time.h>
 
 #include "HAStoragePlus/devices.h"
 #include "HAStoragePlus/storage.h"
+#include "base/clock.h"
 #include "base/log.h"
 #include "storage/mount/filesystem.h"
 
@@ -55,22 +55,14 @@ static int check_all(const struct method *m, struct err *err)
 	return r;
 }
 
-static int64_t now_s(void)
-{
-	struct timespec t;
-
-	(void)clock_gettime(CLOCK_MONOTONIC, &t);
-	return t.tv_sec;
-}
-
 static int prenet_start(struct method *m, struct err *err)
 {
 	_cleanup_close_ int mounts = open("/proc/self/mountinfo", O_RDONLY | O_CLOEXEC);
 	int r = method_load(m, err);
-	int64_t end_s = now_s() + method_int(m, "Prenet_start_timeout", 1800) / 10 * 9;         /* leaves time to report the reason */
+	int64_t end_s = monotonic_ms() / 1000 + method_int(m, "Prenet_start_timeout", 1800) / 10 * 9;         /* leaves time to report the reason */
 	bool told = false;
 
-	while (r == 0 && (r = check_all(m, err)) < 0 && r != -EINVAL && now_s() < end_s) {
+	while (r == 0 && (r = check_all(m, err)) < 0 && r != -EINVAL && monotonic_ms() / 1000 < end_s) {
 		struct pollfd change = { .fd = mounts, .events = POLLPRI };
 
 		if (!told)

@@ -9,21 +9,13 @@
 #include <sys/statvfs.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
-#include <time.h>
 
+#include "base/clock.h"
 #include "storage/mount/disk.h"
 #include "storage/mount/mountinfo.h"
 #include "storage/mount/namespaces.h"
 
 #define BLOCK 4096              /* O_DIRECT needs whole blocks; no disk has larger ones */
-
-static int64_t now_ms(void)
-{
-	struct timespec t;
-
-	(void)clock_gettime(CLOCK_MONOTONIC, &t);
-	return (int64_t)t.tv_sec * 1000 + t.tv_nsec / 1000000;
-}
 
 /* ---- in the child: each returns 0 or an errno ---- */
 
@@ -93,7 +85,7 @@ static void start(struct probe *p)
 
 	if (pid == 0)
 		_exit(MIN(work(p), 255));               /* an errno fits into an exit status */
-	p->since_ms = now_ms();
+	p->since_ms = monotonic_ms();
 	p->fd = pid < 0 ? -1 : (int)syscall(SYS_pidfd_open, pid, 0);
 	p->result = p->fd < 0 ? 0 : ETIMEDOUT;          /* no process could be started: that says nothing about the disk */
 }
@@ -120,7 +112,7 @@ void probes_run(struct probes *probes, int64_t timeout_ms)
 			start(&probes->v[i]);
 	}
 	for (size_t i = 0; i < probes->n; i++)
-		collect(&probes->v[i], probes->v[i].since_ms + timeout_ms - now_ms());
+		collect(&probes->v[i], probes->v[i].since_ms + timeout_ms - monotonic_ms());
 }
 
 static struct probe *add(struct probes *probes, const char *what)

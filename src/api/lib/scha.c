@@ -5,8 +5,8 @@
  * configuration. */
 #include <pthread.h>
 #include <stdarg.h>
-#include <time.h>
 
+#include "base/clock.h"
 #include "base/json.h"
 #include "api/lib/ask.h"
 #include "api/lib/optag.h"
@@ -37,14 +37,6 @@ static const char *const questions[OPTAG_OBJECT_COUNT] = {
 	[OPTAG_CLUSTER] = ASK_CLUSTER("GetCluster"), [OPTAG_RESOURCE] = ASK_CLUSTER("GetResource"),
 	[OPTAG_GROUP] = ASK_CLUSTER("GetGroup"),     [OPTAG_TYPE] = ASK_CLUSTER("GetType"),
 };
-
-static int64_t now_ms(void)
-{
-	struct timespec ts;
-
-	clock_gettime(CLOCK_MONOTONIC, &ts);
-	return (int64_t)ts.tv_sec * 1000 + ts.tv_nsec / 1000000;
-}
 
 static void handle_free(struct handle *h)
 {
@@ -94,7 +86,7 @@ static scha_err_t handle_ask(struct handle *h)
 		return e;
 	json_decref(h->reply);
 	h->reply = reply;
-	h->asked_ms = now_ms();
+	h->asked_ms = monotonic_ms();
 	if (ju_int(reply, "seq", 0) != h->seq || ju_int(reply, "type_seq", 0) != h->type_seq)
 		h->changed = true;
 	return SCHA_ERR_NOERR;
@@ -106,7 +98,7 @@ static scha_err_t handle_ask_type(struct handle *h, bool dynamic)
 	json_t *type;
 	scha_err_t e;
 
-	if (h->type && !dynamic && now_ms() - h->type_asked_ms <= SEQ_TRUST_MS)
+	if (h->type && !dynamic && monotonic_ms() - h->type_asked_ms <= SEQ_TRUST_MS)
 		return SCHA_ERR_NOERR;
 	e = ask_cluster(questions[OPTAG_TYPE], ju_pack("{s:s}", "type", ju_str(h->reply, "type", "")), ASK_TIMEOUT_MS, &type,
 			NULL);
@@ -114,7 +106,7 @@ static scha_err_t handle_ask_type(struct handle *h, bool dynamic)
 		return e;
 	json_decref(h->type);
 	h->type = type;
-	h->type_asked_ms = now_ms();
+	h->type_asked_ms = monotonic_ms();
 	if (ju_int(type, "seq", 0) != h->type_seq)
 		h->changed = true;
 	return SCHA_ERR_NOERR;
@@ -171,7 +163,7 @@ static scha_err_t handle_answer(struct handle *h, const struct optag *tag, json_
 {
 	scha_err_t e = SCHA_ERR_NOERR;
 
-	if (tag->dynamic || now_ms() - h->asked_ms > SEQ_TRUST_MS)
+	if (tag->dynamic || monotonic_ms() - h->asked_ms > SEQ_TRUST_MS)
 		e = handle_ask(h);
 	if (e == SCHA_ERR_NOERR && h->object != tag->object)
 		e = handle_ask_type(h, tag->dynamic);

@@ -5,9 +5,9 @@
 #include <signal.h>
 #include <stdarg.h>
 #include <stdio.h>
-#include <time.h>
 #include <unistd.h>
 
+#include "base/clock.h"
 #include "base/json.h"
 #include "base/paths.h"
 #include "base/varlink.h"
@@ -18,11 +18,8 @@
 
 int client_time_left(const struct cmdline *line)
 {
-	struct timespec now;
-	uint64_t ms;
+	uint64_t ms = clock_ms(CLOCK_MONOTONIC);
 
-	clock_gettime(CLOCK_MONOTONIC, &now);
-	ms = (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
 	return line->deadline_ms > ms ? (int)MIN(line->deadline_ms - ms, (uint64_t)INT32_MAX) : 0;
 }
 

@@ -10,8 +10,8 @@
 #include <jansson.h>
 #include <stdarg.h>
 #include <stdio.h>
-#include <time.h>
 
+#include "base/clock.h"
 #include "base/json.h"
 #include "base/paths.h"
 #include "base/secret.h"
@@ -494,7 +494,6 @@ static int check_cluster_name(const struct cmdline *line)
 static int line_run(struct cmdline *line, int argc, char **argv, int text_argc, char **text_argv)
 {
 	struct simulate *simulate = NULL;
-	struct timespec now;
 	int r;
 
 	if (line->command->api)
@@ -511,12 +510,10 @@ static int line_run(struct cmdline *line, int argc, char **argv, int text_argc, 
 		return command_failed(line, EXIT_REFUSED, line->form->help, line->form->later);
 	if (getenv(ENV_NO_FILES) && names_file(line))
 		return command_failed(line, EXIT_PERMISSION, "use a file", "the manager does not allow that; run the command in a shell on a node");
-	clock_gettime(CLOCK_MONOTONIC, &now);
-	line->deadline_ms = (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000 + (uint64_t)line->deadline_s * 1000;
+	line->deadline_ms = clock_ms(CLOCK_MONOTONIC) + (uint64_t)line->deadline_s * 1000;
 	line->text = line_text(text_argc, text_argv);
 	wipe_fence_passwords(argc, argv);
-	clock_gettime(CLOCK_REALTIME, &now);
-	line->run = (int64_t)now.tv_sec * 1000000000 + now.tv_nsec;
+	line->run = (int64_t)clock_ns(CLOCK_REALTIME);
 	line->simulate = &simulate;
 	r = check_cluster_name(line);
 	if (r == EXIT_OK)

@@ -11,8 +11,8 @@
 #include <inttypes.h>
 #include <libgen.h>
 #include <stdio.h>
-#include <time.h>
 
+#include "base/clock.h"
 #include "base/file.h"
 #include "base/json.h"
 #include "base/paths.h"
@@ -160,13 +160,10 @@ static uint64_t next_generation(bool override)
 /* Adds an entry to the history of this node; a failure is only reported. */
 static void record(const struct table *t, uint64_t gen)
 {
-	struct timespec now;
-
-	clock_gettime(CLOCK_REALTIME, &now);
 	_cleanup_free_ char *by = xasprintf("root@%s, by hand", path_hostname());
 	const struct ccr_prepare prep = { .n = gen, .table = t->name, .data = t->data, .by = by, .cmd = t->line->text,
 					  .message = cmdline_get(t->line, OPT_MESSAGE),
-					  .at = (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000 };
+					  .at = realtime_ms() };
 	json_t *entry = history_entry(&prep, t->gen, t->before);
 
 	if (t->edited) {

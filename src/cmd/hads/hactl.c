@@ -3,8 +3,8 @@
 #include <spawn.h>
 #include <stdio.h>
 #include <sys/wait.h>
-#include <time.h>
 
+#include "base/clock.h"
 #include "base/json.h"
 #include "base/paths.h"
 #include "cmd/cmd.h"
@@ -126,13 +126,11 @@ static bool service_is_well(const struct hads *hads, const struct data_service *
 static int64_t seconds_since_move(const struct hads *hads, const struct logical_host *host)
 {
 	const json_t *group;
-	struct timespec now;
 	size_t i;
 
-	clock_gettime(CLOCK_REALTIME, &now);
 	json_array_foreach(ju_arr(hads->status, "groups"), i, group)
 		if (streq(ju_str(group, "name", ""), host->name))
-			return now.tv_sec - ju_int(group, "moved_at", 0) / 1000;
+			return realtime_ms() / 1000 - ju_int(group, "moved_at", 0) / 1000;
 	return INT64_MAX;
 }
 

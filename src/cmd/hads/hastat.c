@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <time.h>
 
+#include "base/clock.h"
 #include "base/json.h"
 #include "base/plain.h"
 #include "cmd/timeline/timeline_story.h"
@@ -49,13 +50,11 @@ static void print_nodes(const struct hads *hads)
 static void print_uptime(const struct hads *hads)
 {
 	const json_t *node;
-	struct timespec now;
 	size_t i;
 
 	title("UPTIME OF NODES IN THE CLUSTER");
-	clock_gettime(CLOCK_REALTIME, &now);
 	json_array_foreach(ju_arr(hads->status, "nodes"), i, node) {
-		int64_t up = now.tv_sec - ju_int(node, "incarnation", 0) / 1000;
+		int64_t up = realtime_ms() / 1000 - ju_int(node, "incarnation", 0) / 1000;
 
 		if (ju_bool(node, "member", false))
 			(void)printf("uptime of %s: up %lld day(s), %02lld:%02lld\n", ju_str(node, "name", ""), (long long)(up / 86400),

@@ -2,8 +2,8 @@
  */
 #include <errno.h>
 #include <stdio.h>
-#include <time.h>
 
+#include "base/clock.h"
 #include "base/json.h"
 #include "cmd/cmd.h"
 #include "cmd/common/dialogue.h"
@@ -66,10 +66,8 @@ static void print_help(const struct setup_step *step)
 static int read_names(const struct session *s, const struct setup_step *step, struct strlist *ret)
 {
 	struct cmdline line = *s->line;
-	struct timespec now;
 
-	clock_gettime(CLOCK_MONOTONIC, &now);
-	line.deadline_ms = (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000 + (uint64_t)line.deadline_s * 1000;
+	line.deadline_ms = clock_ms(CLOCK_MONOTONIC) + (uint64_t)line.deadline_s * 1000;
 	return setup_value_names(&line, step, ret);
 }
 

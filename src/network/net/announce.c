@@ -11,7 +11,8 @@
 #include <netinet/icmp6.h>
 #include <poll.h>
 #include <sys/socket.h>
-#include <time.h>
+
+#include "base/clock.h"
 
 #ifndef PACKET_IGNORE_OUTGOING
 #define PACKET_IGNORE_OUTGOING 23
@@ -207,18 +208,10 @@ void announce_excuse(struct announce *a, announce_excuse_fn fn, void *ctx)
 	a->excuse_ctx = ctx;
 }
 
-static int64_t now_ms(void)
-{
-	struct timespec ts;
-
-	clock_gettime(CLOCK_MONOTONIC, &ts);
-	return (int64_t)ts.tv_sec * 1000 + ts.tv_nsec / 1000000;
-}
-
 int announce_probe(struct announce *a, int wait_ms, struct err *err)
 {
 	struct pollfd fds[] = { { .fd = a->arp_fd, .events = POLLIN }, { .fd = a->nd_fd, .events = POLLIN } };
-	int64_t end = now_ms() + wait_ms, left;
+	int64_t end = monotonic_ms() + wait_ms, left;
 
 	if (a->count == 0)
 		return 0;
@@ -228,7 +221,7 @@ int announce_probe(struct announce *a, int wait_ms, struct err *err)
 		else
 			send_nd(a, &a->targets[i], true);
 	}
-	while ((left = end - now_ms()) > 0) {
+	while ((left = end - monotonic_ms()) > 0) {
 		int r = poll(fds, ARRAY_SIZE(fds), (int)left);
 
 		if (r < 0 && errno == EINTR)
@@ -248,10 +241,10 @@ int announce_probe(struct announce *a, int wait_ms, struct err *err)
 
 static void repeat(struct announce *a)
 {
-	int64_t began = now_ms();
+	int64_t began = monotonic_ms();
 
 	for (size_t i = 0; i < ARRAY_SIZE(repeat_at_ms); i++) {
-		int64_t left = began + repeat_at_ms[i] - now_ms();
+		int64_t left = began + repeat_at_ms[i] - monotonic_ms();
 
 		if (left > 0)
 			(void)poll(NULL, 0, (int)left);

@@ -4,9 +4,9 @@
 #include <net/if.h>
 #include <stdio.h>
 #include <sys/ioctl.h>
-#include <time.h>
 #include <unistd.h>
 
+#include "base/clock.h"
 #include "base/json.h"
 #include "base/log.h"
 #include "base/paths.h"
@@ -153,24 +153,15 @@ static void read_adapters(struct publicnet *p)
 
 /* ---- steps ---- */
 
-static uint64_t now_ms(void)
-{
-	struct timespec t;
-
-	clock_gettime(CLOCK_MONOTONIC, &t);
-	return (uint64_t)t.tv_sec * 1000 + (uint64_t)t.tv_nsec / 1000000;
-}
-
 json_t *publicnet_state(const struct publicnet *p)
 {
-	struct timespec wall;
+	int64_t wall_s = realtime_ms() / 1000;
 	json_t *all = json_array();
-	uint64_t now = now_ms();
+	uint64_t now = clock_ms(CLOCK_MONOTONIC);
 
-	clock_gettime(CLOCK_REALTIME, &wall);
 	for (size_t g = 0; g < p->groups.n; g++) {
 		const struct pnm_group *group = &p->groups.group[g];
-		int64_t moved = group->moved_ms ? (int64_t)wall.tv_sec * 1000 - (int64_t)(now - group->moved_ms) : 0;
+		int64_t moved = group->moved_ms ? wall_s * 1000 - (int64_t)(now - group->moved_ms) : 0;
 
 		for (size_t i = 0; i < group->n; i++)
 			ju_push(all, ju_pack("{ss,ss,ss,sb,sb,sI}", "name", group->adapter[i].name, "group", group->name, "status",
@@ -246,7 +237,7 @@ static void on_timer(uv_timer_t *timer) { step_all(timer->data); }
 
 static void step_all(struct publicnet *p)
 {
-	uint64_t now = now_ms(), due = 0;
+	uint64_t now = clock_ms(CLOCK_MONOTONIC), due = 0;
 	bool idle = !p->jobs;
 
 	read_adapters(p);
@@ -385,7 +376,7 @@ int publicnet_switch(struct publicnet *p, const char *group, const char *adapter
 				continue;
 			if (!of->adapter[i].carrier)
 				return err_set(err, -EINVAL, "%s has no carrier", adapter);
-			pnm_switch(of, i, now_ms(), &a);
+			pnm_switch(of, i, clock_ms(CLOCK_MONOTONIC), &a);
 			take(p, of, &a);
 			begin_jobs(p, idle);
 			step_all(p);

@@ -4,8 +4,8 @@
 
 #include <errno.h>
 #include <stdio.h>
-#include <time.h>
 
+#include "base/clock.h"
 #include "base/file.h"
 #include "base/json.h"
 #include "base/log.h"
@@ -162,12 +162,10 @@ static struct delay_tick take_sample(struct node *node)
 {
 	struct engine_time now = node_time(node);
 	const struct cmm *cmm = engine_cmm(node->engine);
-	struct timespec busy = { 0 };
 
-	(void)clock_gettime(CLOCK_THREAD_CPUTIME_ID, &busy);
 	return (struct delay_tick){
 		.now_ms = now.mono_ms,
-		.busy_ms = (uint64_t)busy.tv_sec * 1000 + (uint64_t)busy.tv_nsec / 1000000,
+		.busy_ms = clock_ms(CLOCK_THREAD_CPUTIME_ID),
 		.hour = now.wall_ms / HOUR_MS,
 		.member = engine_is_ready(node->engine),
 		.view = cmm_view(cmm),

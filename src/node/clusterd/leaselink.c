@@ -5,8 +5,8 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <stdio.h>
-#include <time.h>
 
+#include "base/clock.h"
 #include "base/infrastructure.h"
 #include "base/json.h"
 #include "base/log.h"
@@ -50,14 +50,6 @@ struct leaselink {
 	nodeset loses_long[FAILFAST_LINKS_MAX]; /* last ones reported */
 	void *ctx;
 };
-
-static uint64_t clock_ms(clockid_t clock)
-{
-	struct timespec ts;
-
-	clock_gettime(clock, &ts);
-	return (uint64_t)ts.tv_sec * 1000 + (uint64_t)ts.tv_nsec / 1000000;
-}
 
 /* ---- reading ---- */
 

@@ -2,6 +2,7 @@
  * events.  All blocking work is elsewhere: disk and journal on worker threads, methods in pmfd, panic in
  * failfastd. */
 #include "node/clusterd/node.h"
+#include "base/clock.h"
 #include "base/infrastructure.h"
 #include "base/json.h"
 #include "base/log.h"
@@ -11,14 +12,7 @@
 
 struct engine_time node_now(void)
 {
-	struct timespec mono, wall;
-
-	clock_gettime(CLOCK_MONOTONIC, &mono);
-	clock_gettime(CLOCK_REALTIME, &wall);
-	return (struct engine_time){
-		.mono_ms = (uint64_t)mono.tv_sec * 1000 + (uint64_t)mono.tv_nsec / 1000000,
-		.wall_ms = (int64_t)wall.tv_sec * 1000 + wall.tv_nsec / 1000000,
-	};
+	return (struct engine_time){ .mono_ms = clock_ms(CLOCK_MONOTONIC), .wall_ms = realtime_ms() };
 }
 
 struct engine_time node_time(struct node *node)

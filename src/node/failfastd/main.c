@@ -20,8 +20,8 @@
 #include <sys/stat.h>
 #include <sys/timerfd.h>
 #include <sys/un.h>
-#include <time.h>
 
+#include "base/clock.h"
 #include "base/err.h"
 #include "base/log.h"
 #include "base/paths.h"
@@ -59,14 +59,6 @@ struct daemon {
 	uint64_t        woke_ns;                /* the end of the last pause of the machine */
 	bool            done;
 };
-
-static uint64_t clock_ns(clockid_t clock)
-{
-	struct timespec ts;
-
-	clock_gettime(clock, &ts);
-	return (uint64_t)ts.tv_sec * 1000000000ull + (uint64_t)ts.tv_nsec;
-}
 
 static uint64_t now_ns(void) { return clock_ns(CLOCK_MONOTONIC); }
 

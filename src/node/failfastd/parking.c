@@ -3,19 +3,12 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <sys/mman.h>
-#include <time.h>
+
+#include "base/clock.h"
 
 /* The kernel has no raw clock for eBPF, and NTP may slow CLOCK_BOOTTIME down by a tenth.  So the gate gets
  * a tenth less than the rest of the lease.  Each beat sets it again. */
 #define SLEW_DIVISOR 10
-
-static uint64_t clock_ns(clockid_t clock)
-{
-	struct timespec ts;
-
-	clock_gettime(clock, &ts);
-	return (uint64_t)ts.tv_sec * 1000000000ULL + (uint64_t)ts.tv_nsec;
-}
 
 /* ---- start and end ---- */
 

@@ -5,9 +5,9 @@
 #include <linux/watchdog.h>
 #include <sys/ioctl.h>
 #include <sys/stat.h>
-#include <time.h>
 #include <unistd.h>
 
+#include "base/clock.h"
 #include "base/err.h"
 #include "base/log.h"
 #include "node/failfastd/feeding.h"
@@ -17,17 +17,9 @@
 #define FIRST_PID_NAMESPACE 0xeffffffcu         /* its inode number: PROC_PID_INIT_INO of the kernel */
 #define NS_PER_S            1000000000ull
 
-static uint64_t now_ns(void)
-{
-	struct timespec ts;
-
-	clock_gettime(CLOCK_MONOTONIC_RAW, &ts);
-	return (uint64_t)ts.tv_sec * NS_PER_S + (uint64_t)ts.tv_nsec;
-}
-
 static void feed(struct watchdog *dog)
 {
-	dog->fed_ns = now_ns();
+	dog->fed_ns = clock_ns(CLOCK_MONOTONIC_RAW);
 	(void)!write(dog->fd, "\0", 1);         /* if it fails, the watchdog resets the machine, as it should */
 }
 
@@ -100,7 +92,7 @@ uint64_t watchdog_feed(struct watchdog *dog, uint64_t lease_end_ns, uint64_t dea
 
 	if (dog->fd < 0)
 		return 0;
-	now = now_ns();
+	now = clock_ns(CLOCK_MONOTONIC_RAW);
 	due = feeding_due_ns(&feeding, now);
 	if (due && due <= now) {
 		feed(dog);

@@ -9,7 +9,8 @@
 #include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
-#include <time.h>
+
+#include "base/clock.h"
 
 #define OUTPUT_MAX  ((size_t)256 << 10) /* bytes; the rest is dropped */
 #define NOT_STARTED 127
@@ -22,14 +23,6 @@ void process_abort(void)
 {
 	if (running)
 		(void)kill(-running, SIGKILL);
-}
-
-static int64_t now_ms(void)
-{
-	struct timespec t;
-
-	(void)clock_gettime(CLOCK_MONOTONIC, &t);
-	return (int64_t)t.tv_sec * 1000 + t.tv_nsec / 1000000;
 }
 
 static _Noreturn void become_agent(const char *path, int in, int out, int err, pid_t parent)
@@ -85,7 +78,7 @@ static bool read_some(struct pollfd fds[static FD_COUNT], size_t which, struct p
 /* Does not wait for the end of the pipes: a child of the agent may keep them open.  False: time-out. */
 static bool wait_for_end(struct pollfd fds[static FD_COUNT], int64_t end_ms, struct process_result *r)
 {
-	for (int64_t left_ms; (left_ms = end_ms - now_ms()) > 0;) {
+	for (int64_t left_ms; (left_ms = end_ms - monotonic_ms()) > 0;) {
 		bool more;
 
 		if (poll(fds, FD_COUNT, (int)MIN(left_ms, (int64_t)INT32_MAX)) <= 0)
@@ -110,7 +103,8 @@ struct process_result process_run(const char *path, const char *input, unsigned 
 	if (pid > 0) {
 		(void)setpgid(pid, pid); /* as the child does; one of the two is first */
 		running = pid;
-		r.timed_out = fds[FD_END].fd >= 0 && !wait_for_end(fds, now_ms() + timeout_s * 1000ll, &r);
+		r.timed_out =
+			fds[FD_END].fd >= 0 && !wait_for_end(fds, monotonic_ms() + timeout_s * 1000ll, &r);
 		if (r.timed_out || fds[FD_END].fd < 0)
 			process_abort();
 		running = 0;

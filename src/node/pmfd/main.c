@@ -3,8 +3,8 @@
 #include <fcntl.h>
 #include <signal.h>
 #include <sys/prctl.h>
-#include <time.h>
 
+#include "base/clock.h"
 #include "base/json.h"
 #include "base/log.h"
 #include "base/paths.h"
@@ -101,10 +101,8 @@ static int guard(struct err *err)
 static void renew_lease(uv_timer_t *timer)
 {
 	int *failfast_fd = timer->data, r;
-	struct timespec now;
 
-	clock_gettime(CLOCK_MONOTONIC, &now);
-	r = failfast_alive(*failfast_fd, (uint64_t)now.tv_sec * 1000000000 + (uint64_t)now.tv_nsec + LEASE_MS * 1000000ull);
+	r = failfast_alive(*failfast_fd, clock_ns(CLOCK_MONOTONIC) + LEASE_MS * 1000000ull);
 	if (r < 0)
 		log_err("cannot renew the lease at failfastd: %s", strerror(-r));
 }
@@ -177,10 +175,10 @@ static int inherited_listen_fd(enum vl_entrance entrance)
  * lease timer keeps the loop running. */
 static int leave(struct pmf *pmf, struct vl_server *server, int ret_fds[VL_ENTRANCES])
 {
-	uint64_t end = pmf_now_ms() + IDLE_MAX_MS;
+	uint64_t end = clock_ms(CLOCK_MONOTONIC) + IDLE_MAX_MS;
 	int r = vl_server_leave(server, ret_fds);
 
-	while (pmf->run_count > 0 || (vl_server_idle(server) > 0 && pmf_now_ms() < end))
+	while (pmf->run_count > 0 || (vl_server_idle(server) > 0 && clock_ms(CLOCK_MONOTONIC) < end))
 		(void)uv_run(pmf->loop, UV_RUN_ONCE);
 	return r;
 }

@@ -74,7 +74,6 @@ void pmf_call_remains(struct vl_call *call, json_t *params, void *ctx);
 
 /* Appends the strings of params[key].  False: it is not a list of strings.  A missing key is an empty list. */
 bool pmf_strings(json_t *params, const char *key, struct strlist *list);
-uint64_t pmf_now_ms(void);              /* CLOCK_MONOTONIC */
 /* A time limit that does not count the time in which the node is parked. */
 struct pmf_limit { uv_timer_t timer; int64_t end_ms; uv_timer_cb reached; };
 void pmf_limit_start(struct pmf_limit *limit, uv_timer_cb reached, uint64_t ms);        /* the timer must be initialised */

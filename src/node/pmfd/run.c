@@ -14,8 +14,8 @@
 #include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
-#include <time.h>
 
+#include "base/clock.h"
 #include "base/json.h"
 #include "base/log.h"
 #include "node/pmfd/parking.h"
@@ -49,14 +49,6 @@ struct run {
 	struct stuck  *stuck;           /* not NULL: its processes are being examined */
 	json_t        *seen;            /* what they were doing at the timeout; NULL: no timeout */
 };
-
-static uint64_t clock_ns(clockid_t id)
-{
-	struct timespec ts;
-
-	clock_gettime(id, &ts);
-	return (uint64_t)ts.tv_sec * 1000000000ull + (uint64_t)ts.tv_nsec;
-}
 
 static void fd_done(int *fd)
 {

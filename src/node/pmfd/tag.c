@@ -19,6 +19,7 @@
 #include <sys/syscall.h>
 #include <sys/wait.h>
 
+#include "base/clock.h"
 #include "base/json.h"
 #include "base/log.h"
 #include "node/pmfd/keep.h"
@@ -32,14 +33,6 @@
 const char *const tag_state_names[TAG_STATE_COUNT] = {
 	[TAG_STARTING] = "starting", [TAG_RUNNING] = "running", [TAG_WAITING] = "waiting", [TAG_ACTION] = "action",
 };
-
-uint64_t pmf_now_ms(void)
-{
-	struct timespec ts;
-
-	clock_gettime(CLOCK_MONOTONIC, &ts);
-	return (uint64_t)ts.tv_sec * 1000 + (uint64_t)ts.tv_nsec / 1000000;
-}
 
 void tag_free(struct tag *tag)
 {
@@ -155,7 +148,7 @@ static void tag_delay_over(uv_timer_t *timer)
 static void tag_give_up(struct tag *tag)
 {
 	log_err("tag %s failed too often (%u times) and is not restarted%s%s", tag->name,
-		retry_count(&tag->retry, pmf_now_ms()), tag->action ? "; running " : "", tag->action ? tag->action : "");
+		retry_count(&tag->retry, clock_ms(CLOCK_MONOTONIC)), tag->action ? "; running " : "", tag->action ? tag->action : "");
 	if (!tag->action) {
 		tag_gone(tag);
 		return;
@@ -168,7 +161,7 @@ static void tag_give_up(struct tag *tag)
 
 static void tag_died(struct tag *tag, int status)
 {
-	uint64_t now = pmf_now_ms();
+	uint64_t now = clock_ms(CLOCK_MONOTONIC);
 	struct retry_update update;
 
 	waiters_publish(tag, "died", status);
@@ -201,7 +194,7 @@ static void tag_started(struct tag *tag, pid_t pid)
 
 	tag->pid = pid;
 	tag->state = TAG_RUNNING;
-	tag->started_ms = pmf_now_ms();
+	tag->started_ms = clock_ms(CLOCK_MONOTONIC);
 	waiters_publish(tag, tag->was_running ? "restarted" : "started", 0);
 	tag->was_running = true;
 	parking_look_soon(tag->pmf);
@@ -224,7 +217,7 @@ static void tag_failed(struct tag *tag, const struct super_event *event)
 		tag_gone(tag);
 		return;
 	}
-	tag->started_ms = pmf_now_ms();
+	tag->started_ms = clock_ms(CLOCK_MONOTONIC);
 	tag_died(tag, 127 << 8);
 }
 

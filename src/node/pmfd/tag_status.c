@@ -1,4 +1,5 @@
 /* Listings of tags. */
+#include "base/clock.h"
 #include "base/json.h"
 #include "node/pmfd/pmf.h"
 #include "node/pmfd/retry.h"
@@ -32,9 +33,9 @@ json_t *tag_json(const struct tag *tag, uid_t caller)
 		       "argv", strings_json(&tag->argv), "retries", tag->retry.retries, "period",
 		       tag->retry.period_min, "action", tag->action, "level", tag->level, "env",
 		       may_see ? strings_json(&tag->shown_env) : json_array(), "owner",
-		       (json_int_t)tag->owner, "failures", (int)retry_count(&tag->retry, pmf_now_ms()),
-		       "pids", tag_pids(tag), "state",
-		       tag->stopping ? "stopping" : tag_state_names[tag->state], "said",
+		       (json_int_t)tag->owner, "failures",
+		       (int)retry_count(&tag->retry, clock_ms(CLOCK_MONOTONIC)), "pids", tag_pids(tag),
+		       "state", tag->stopping ? "stopping" : tag_state_names[tag->state], "said",
 		       ju_text(said, strlen(said)));
 }
 

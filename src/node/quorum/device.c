@@ -2,8 +2,8 @@
 
 #include <errno.h>
 #include <poll.h>
-#include <time.h>
 
+#include "base/clock.h"
 #include "base/json.h"
 
 const char *const quorum_op_names[QOP_COUNT] = {
@@ -95,13 +95,7 @@ int quorum_hex(const char *text, uint64_t *ret)
 	return 0;
 }
 
-double quorum_now_ms(void)
-{
-	struct timespec ts;
-
-	clock_gettime(CLOCK_MONOTONIC, &ts);
-	return (double)ts.tv_sec * 1e3 + (double)ts.tv_nsec / 1e6;
-}
+double quorum_now_ms(void) { return (double)clock_ns(CLOCK_MONOTONIC) / 1e6; }
 
 void quorum_pause(unsigned ms)
 {

@@ -2,6 +2,7 @@
 
 #include <errno.h>
 
+#include "base/clock.h"
 #include "base/json.h"
 #include "base/paths.h"
 #include "base/varlink.h"
@@ -63,15 +64,13 @@ static void on_reply(void *ctx, const char *error, json_t *reply, bool continues
 {
 	struct mirror *m = ctx;
 	const struct mirror_config *c = &m->config;
-	uv_timeval64_t now;
 
 	if (!continues) {
 		disconnect(m, ju_str(reply, "message", error && !streq(error, "org.parhelion.Disconnected") ? error : "clusterd has stopped"));
 		return;
 	}
 	uv_timer_start(&m->connection, on_silence, SILENCE_MS, 0);
-	(void)uv_gettimeofday(&now);    /* cannot fail */
-	if (replica_apply(m->replica, reply, now.tv_sec * 1000 + now.tv_usec / 1000))
+	if (replica_apply(m->replica, reply, realtime_ms()))
 		state_changed(m);
 	if (ju_str(reply, "begin", NULL))
 		uv_timer_stop(&m->gather);

@@ -7,6 +7,7 @@
 #include <pthread.h>
 #include <stdio.h>
 
+#include "base/clock.h"
 #include "storage/cfs/loans.h"
 
 #define LOOK_MS 5       /* the kernel has no event for the end of a loan, or for a thread that has run */
@@ -33,13 +34,7 @@ struct copies {
 };
 
 /* This clock advances with the ticks by which the kernel ends a loan. */
-static uint64_t clock_ms(void)
-{
-	struct timespec now;
-
-	(void)clock_gettime(CLOCK_MONOTONIC_COARSE, &now);
-	return (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
-}
+static uint64_t coarse_ms(void) { return clock_ms(CLOCK_MONOTONIC_COARSE); }
 
 /* ---- threads of programs ---- */
 
@@ -94,7 +89,7 @@ static void look_soon(struct copies *c)
 static bool is_finished(struct copies *c, const struct drop *d)
 {
 	for (size_t i = 0; i < CFS_FILES_MAX; i++)
-		if (!loans_recall(c->loans, d->copy[i].file, clock_ms()) || loans_is_pending(c->loans, d->copy[i].file)) {
+		if (!loans_recall(c->loans, d->copy[i].file, coarse_ms()) || loans_is_pending(c->loans, d->copy[i].file)) {
 			look_soon(c);
 			return false;
 		}
@@ -125,7 +120,7 @@ static void on_timer(uv_timer_t *timer)
 {
 	struct copies *c = timer->data;
 
-	if (loans_inspect(c->loans, inspect_thread, clock_ms))
+	if (loans_inspect(c->loans, inspect_thread, coarse_ms))
 		look_soon(c);
 	finish_drops(c);
 }
@@ -167,13 +162,13 @@ double copies_lend_name(struct copies *c, uint64_t directory, uint64_t file, pid
 
 	if (c->drops || !c->can_inspect || !thread)     /* 0: the thread is outside our pid namespace */
 		return 0;
-	length_ms = loans_lend(c->loans, directory, file, (uint32_t)thread, clock_ms());
+	length_ms = loans_lend(c->loans, directory, file, (uint32_t)thread, coarse_ms());
 	if (length_ms)
 		look_soon(c);
 	return length_ms / 1000.0;
 }
 
-void copies_note_request(struct copies *c, pid_t thread) { loans_confirm(c->loans, (uint32_t)thread, clock_ms()); }
+void copies_note_request(struct copies *c, pid_t thread) { loans_confirm(c->loans, (uint32_t)thread, coarse_ms()); }
 void copies_forget(struct copies *c, uint64_t file) { loans_forget(c->loans, file); }
 
 struct copies *copies_new(uv_loop_t *loop, void (*dropped)(void *owner, uint64_t tag), void *owner)

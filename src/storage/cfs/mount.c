@@ -7,6 +7,7 @@
 #include <sys/statvfs.h>
 
 #include "base/buf.h"
+#include "base/clock.h"
 #include "base/log.h"
 #include "storage/cfs/operations.h"
 
@@ -237,7 +238,6 @@ struct mount *mount_new(uv_loop_t *loop, const struct pmf_key *key, const struct
 	struct cfs_options options, const struct mount_events *events)
 {
 	struct mount *m = xcalloc(1, sizeof *m);
-	struct timespec now;
 	int r;
 
 	m->loop = loop;
@@ -246,9 +246,8 @@ struct mount *mount_new(uv_loop_t *loop, const struct pmf_key *key, const struct
 	m->options = options;
 	m->end.key = key;
 	m->end.self = *self;
-	(void)clock_gettime(CLOCK_REALTIME, &now);
 	/* Microseconds: higher than the ids of an earlier cfsd. */
-	m->inflight = inflight_new((uint64_t)now.tv_sec * 1000000 + (uint64_t)now.tv_nsec / 1000, KEEP_BYTES, EARLY_BYTES);
+	m->inflight = inflight_new(clock_ns(CLOCK_REALTIME) / 1000, KEEP_BYTES, EARLY_BYTES);
 	m->names = names_new();
 	m->copies = copies_new(loop, on_dropped, m);
 	(void)uv_timer_init(loop, &m->commit);          /* always succeed */

@@ -12,8 +12,8 @@
 #include <stdio.h>
 #include <sys/eventfd.h>
 #include <sys/socket.h>
-#include <time.h>
 
+#include "base/clock.h"
 #include "base/json.h"
 #include "base/lines.h"
 #include "base/log.h"
@@ -35,14 +35,6 @@ struct devd {
 	struct buf in;
 };
 
-static uint64_t now_ms(void)
-{
-	struct timespec t;
-
-	clock_gettime(CLOCK_MONOTONIC, &t);
-	return (uint64_t)t.tv_sec * 1000 + (uint64_t)t.tv_nsec / 1000000;
-}
-
 /* ---- answers ---- */
 
 static void send_line(json_t *answer /* taken */)
@@ -56,7 +48,7 @@ static void send_line(json_t *answer /* taken */)
 
 static json_t *report_of(const struct devd *d)
 {
-	uint64_t now = now_ms();
+	uint64_t now = clock_ms(CLOCK_MONOTONIC);
 	json_t *disks = json_array();
 
 	for (size_t i = 0; i < d->scan.n; i++) {
@@ -195,16 +187,16 @@ static void read_uevents(struct devd *d, int fd)
 
 	while ((n = recv(fd, event, sizeof event, 0)) > 0)
 		if (memmem(event, (size_t)n, "SUBSYSTEM=block", sizeof "SUBSYSTEM=block") && !d->scan_ms)
-			d->scan_ms = now_ms() + GATHER_MS;
+			d->scan_ms = clock_ms(CLOCK_MONOTONIC) + GATHER_MS;
 	if (n < 0 && errno == ENOBUFS && !d->scan_ms)
-		d->scan_ms = now_ms() + GATHER_MS;      /* some events are lost */
+		d->scan_ms = clock_ms(CLOCK_MONOTONIC) + GATHER_MS;      /* some events are lost */
 }
 
 /* ---- the loop ---- */
 
 static int wait_ms(uint64_t a, uint64_t b)
 {
-	uint64_t now = now_ms(), due = a && b ? MIN(a, b) : a ? a : b;
+	uint64_t now = clock_ms(CLOCK_MONOTONIC), due = a && b ? MIN(a, b) : a ? a : b;
 
 	return !due ? -1 : due <= now ? 0 : (int)(due - now);
 }
@@ -217,7 +209,7 @@ static int serve(struct devd *d, int results)
 
 	look_for_disks(d);
 	for (;;) {
-		uint64_t next_ms = monitor_run(d->monitor, now_ms());
+		uint64_t next_ms = monitor_run(d->monitor, clock_ms(CLOCK_MONOTONIC));
 
 		answer_watch(d);
 		if (poll(fds, ARRAY_SIZE(fds), wait_ms(next_ms, d->scan_ms)) < 0 && errno != EINTR)
@@ -228,7 +220,7 @@ static int serve(struct devd *d, int results)
 			read_uevents(d, fds[1].fd);
 		if (fds[2].revents && read(results, &changed, sizeof changed) < 0)
 			return 1;
-		if (d->scan_ms && now_ms() >= d->scan_ms)
+		if (d->scan_ms && clock_ms(CLOCK_MONOTONIC) >= d->scan_ms)
 			look_for_disks(d);
 	}
 }

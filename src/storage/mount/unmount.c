@@ -16,8 +16,8 @@
 #include <sys/mount.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
-#include <time.h>
 
+#include "base/clock.h"
 #include "base/log.h"
 #include "storage/mount/disk.h"
 #include "storage/mount/namespaces.h"
@@ -47,14 +47,6 @@ enum patience patience_at(int64_t elapsed_ms, int64_t timeout_ms)
 	if (elapsed_ms >= MIN(timeout_ms / 10 * 9, (int64_t)UNMOUNT_GIVE_UP_MS))       /* before the method is aborted: it can still say why */
 		return PATIENCE_GIVE_UP;
 	return elapsed_ms >= MIN(timeout_ms / 3, (int64_t)UNMOUNT_KILL_MS) ? PATIENCE_KILL : PATIENCE_ASK;
-}
-
-static int64_t now_ms(void)
-{
-	struct timespec t;
-
-	(void)clock_gettime(CLOCK_MONOTONIC, &t);
-	return (int64_t)t.tv_sec * 1000 + t.tv_nsec / 1000000;
 }
 
 /* ---- mounts ---- */
@@ -181,9 +173,9 @@ static void end_process(struct job *job, const struct mount_user *user, enum pat
 
 static void wait_for_end(const struct mount_users *users)
 {
-	int64_t until_ms = now_ms() + LOOK_AGAIN_MS, left;
+	int64_t until_ms = monotonic_ms() + LOOK_AGAIN_MS, left;
 
-	for (size_t i = 0; i < users->n && (left = until_ms - now_ms()) > 0; i++)
+	for (size_t i = 0; i < users->n && (left = until_ms - monotonic_ms()) > 0; i++)
 		(void)poll(&(struct pollfd) { .fd = users->v[i].fd, .events = POLLIN }, 1, (int)left);
 	if (users->n == 0)
 		(void)poll(NULL, 0, NO_EVENT_MS);
@@ -215,7 +207,7 @@ static void report(struct job *job, const struct mount_users *users)
 /* 1: look again. */
 static int end_users(struct job *job, struct err *err)
 {
-	enum patience how = patience_at(now_ms() - job->began_ms, job->timeout_ms);
+	enum patience how = patience_at(monotonic_ms() - job->began_ms, job->timeout_ms);
 	struct mount_users users;
 	int r = 1;
 
@@ -263,7 +255,7 @@ static dev_t disk_at(const char *point)
 
 int fs_unmount(const struct mount_line *line, bool keep_disk, const struct unmount_options *options, struct err *err)
 {
-	struct job job = { .point = line->point, .device = line->device, .keep_disk = keep_disk, .began_ms = now_ms(),
+	struct job job = { .point = line->point, .device = line->device, .keep_disk = keep_disk, .began_ms = monotonic_ms(),
 			   .timeout_ms = options->timeout_ms, .scope = { .point = line->point } };
 	const struct watch watch = { .disk = disk_at(line->point), .quiet_ms = UNMOUNT_QUIET_MS,
 				     .limit_ms = MAX(options->timeout_ms / 100 * 95, (int64_t)LOOK_AGAIN_MS),
@@ -276,7 +268,7 @@ int fs_unmount(const struct mount_line *line, bool keep_disk, const struct unmou
 int fs_unmount_all(const struct mount_table *table, const struct mount_table *stay, const struct unmount_options *options, struct err *err)
 {
 	struct unmount_options rest = *options;
-	int64_t end_ms = now_ms() + options->timeout_ms;
+	int64_t end_ms = monotonic_ms() + options->timeout_ms;
 	int r = 0;
 
 	for (size_t i = table->n; i-- > 0;) {
@@ -288,7 +280,7 @@ int fs_unmount_all(const struct mount_table *table, const struct mount_table *st
 			stays |= streq(stay->v[k].point, line->point);
 			shares |= streq(stay->v[k].device, line->device);      /* subvolumes of btrfs */
 		}
-		rest.timeout_ms = end_ms - now_ms();
+		rest.timeout_ms = end_ms - monotonic_ms();
 		one = stays ? 0 : fs_unmount(line, shares, &rest, err);
 		r = one < 0 ? one : r;
 	}

@@ -7,23 +7,15 @@
 #include <sys/socket.h>
 #include <sys/sysmacros.h>
 #include <sys/wait.h>
-#include <time.h>
 
 #include "base/buf.h"
+#include "base/clock.h"
 
 #define LOOK_MS 1000
 
 /* From the child to the parent, one datagram each. */
 enum say { SAY_MOVES, SAY_REPORT, SAY_RESULT };
 struct message { enum say say; int result; struct err err; };
-
-static int64_t now_ms(void)
-{
-	struct timespec t;
-
-	(void)clock_gettime(CLOCK_MONOTONIC, &t);
-	return (int64_t)t.tv_sec * 1000 + t.tv_nsec / 1000000;
-}
 
 void watch_say(int say, const char *text)
 {
@@ -64,7 +56,7 @@ static int receive(const struct watch *watch, int fd, int64_t *moved_ms, struct 
 
 	if (n != sizeof m)
 		return err_set(err, -EIO, "the process that did the work has died");
-	*moved_ms = now_ms();
+	*moved_ms = monotonic_ms();
 	if (m.say == SAY_REPORT && watch->report)
 		watch->report(watch->ctx, m.err.text);
 	if (m.say == SAY_RESULT && m.result < 0 && err)
@@ -74,7 +66,7 @@ static int receive(const struct watch *watch, int fd, int64_t *moved_ms, struct 
 
 static int wait_for_result(const struct watch *watch, int fd, struct err *err)
 {
-	int64_t began_ms = now_ms(), moved_ms = began_ms;
+	int64_t began_ms = monotonic_ms(), moved_ms = began_ms;
 	uint64_t before = completed(watch->disk);
 
 	for (;;) {
@@ -86,11 +78,11 @@ static int wait_for_result(const struct watch *watch, int fd, struct err *err)
 			return r;
 		now = completed(watch->disk);
 		if (now != before)
-			moved_ms = now_ms();
+			moved_ms = monotonic_ms();
 		before = now;
-		if (watch->disk && now_ms() - moved_ms >= watch->quiet_ms)
+		if (watch->disk && monotonic_ms() - moved_ms >= watch->quiet_ms)
 			return err_set(err, -ETIMEDOUT, "the disk has not answered for %lld s", (long long)watch->quiet_ms / 1000);
-		if (now_ms() - began_ms >= watch->limit_ms)
+		if (monotonic_ms() - began_ms >= watch->limit_ms)
 			return err_set(err, -ETIMEDOUT, "it takes longer than %lld s", (long long)watch->limit_ms / 1000);
 	}
 }

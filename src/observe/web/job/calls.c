@@ -1,7 +1,7 @@
 /* Queries and requests.  clusterd sees the user and the groups on its socket, and decides as it does for a command. */
 #include <errno.h>
-#include <time.h>
 
+#include "base/clock.h"
 #include "base/paths.h"
 #include "base/varlink.h"
 #include "scha_err.h"
@@ -60,10 +60,8 @@ struct answer job_query(const struct job *job)
 struct answer job_request(const struct job *job)
 {
 	_cleanup_free_ char *text = xasprintf("POST " WEB_API "requests/%s", ju_str(job->variables, "op", ""));
-	struct timespec now;
 
-	clock_gettime(CLOCK_REALTIME, &now);
 	json_object_update(job->arguments, job->variables);
 	return job_call("org.parhelion.Cluster.Request",
-			ju_pack("{sO,ss,sI}", "request", job->arguments, "cmd", text, "run", (json_int_t)now.tv_sec * 1000000000 + now.tv_nsec));
+			ju_pack("{sO,ss,sI}", "request", job->arguments, "cmd", text, "run", (json_int_t)clock_ns(CLOCK_REALTIME)));
 }
