@@ -48,7 +48,7 @@ int file_read_given(const char *path, size_t limit, char **ret, size_t *ret_len,
 	return file_read(path, limit, ret, ret_len, err);
 }
 
-static int write_all(int fd, const char *data, size_t len)
+static int write_unsynced(int fd, const char *data, size_t len)
 {
 	while (len > 0) {
 		ssize_t n = write(fd, data, len);
@@ -60,6 +60,15 @@ static int write_all(int fd, const char *data, size_t len)
 		data += n;
 		len -= (size_t)n;
 	}
+	return 0;
+}
+
+static int write_all(int fd, const char *data, size_t len)
+{
+	int r = write_unsynced(fd, data, len);
+
+	if (r < 0)
+		return r;
 	return fsync(fd) < 0 && errno != EINVAL ? -errno : 0;   /* EINVAL: a pipe or a device has nothing to sync */
 }
 
@@ -97,6 +106,25 @@ int file_write(const char *path, const void *data, size_t len, mode_t mode, bool
 		return err_set(err, r, "cannot write %s: %s", path, strerror(-r));
 	}
 	return 0;
+}
+
+int file_replace(const char *path, const char *text, struct err *err)
+{
+	_cleanup_free_ char *copy = xstrdup(path), *temporary = xasprintf("%s.new", path);
+	const char *dir = dirname(copy);
+	int fd, r = path_mkdirs(dir, 0755);
+
+	if (r < 0)
+		return err_set(err, r, "cannot create %s: %s", dir, strerror(-r));
+	fd = open(temporary, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666);
+	if (fd < 0)
+		return err_set(err, -errno, "cannot write %s: %s", temporary, strerror(errno));
+	r = write_unsynced(fd, text, strlen(text));
+	if (close(fd) < 0 && r == 0)
+		r = -errno;
+	if (r == 0 && rename(temporary, path) < 0)
+		r = -errno;
+	return r < 0 ? err_set(err, r, "cannot write %s: %s", path, strerror(-r)) : 0;
 }
 
 /* The descriptor of standard output or standard error if it is this file; -1: neither is. */

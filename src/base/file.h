@@ -11,5 +11,7 @@ int file_read_given(const char *path, size_t limit, char **ret, size_t *ret_len,
 /* Writes a temporary file, then fsync, rename, and fsync of the directory, which is created if missing.  replace false: -EEXIST when the file exists.
  */
 int file_write(const char *path, const void *data, size_t len, mode_t mode, bool replace, struct err *err);
+/* The same without fsync, for a file that a crash may lose.  The temporary file is PATH.new, so each path has one writer at a time. */
+int file_replace(const char *path, const char *text, struct err *err);
 /* For a path that the user gave: follows symbolic links, replaces a regular file, and writes into anything else, such as a pipe or a device. */
 int file_write_given(const char *path, const void *data, size_t len, mode_t mode, struct err *err);

@@ -39,7 +39,7 @@ allowed = {
 # does not renew its lease.  MAY_BLOCK: file -> (calls that are allowed there, reason).
 BLOCKING = """getpwuid getpwnam getgrnam getgrgid getgrouplist initgroups getaddrinfo getnameinfo gethostbyname connect
 open openat fopen opendir fgets getline read write fsync fdatasync sync rename renameat unlink unlinkat mkdir mkdirat stat access
-path_mkdirs program_start program_run program_do json_load_file json_loadfd json_dump_file uv_spawn posix_spawn execl execv execvp execve fork vfork waitpid wait poll
+path_mkdirs file_read file_write file_replace program_start program_run program_do json_load_file json_loadfd json_dump_file uv_spawn posix_spawn execl execv execvp execve fork vfork waitpid wait poll
 flock lockf vl_conn_open vl_conn_send vl_conn_recv vl_call_sync pthread_join pthread_cond_wait log_flush
 cpg_model_initialize cpg_local_get cpg_join cpg_leave cmap_initialize_map cmap_get cmap_get_uint8 cmap_get_uint32 corosync_cfg_initialize
 corosync_cfg_reload_config""".split()
@@ -50,9 +50,9 @@ MAY_BLOCK = {
     'src/base/door.c': ('path_mkdirs stat unlink', 'on /run, which is in memory'),
     'src/base/names.c': ('open getpwuid getgrnam fork waitpid', 'in the helper process, or before the loop when it is started'),
     'src/node/clusterd/corosync_stats.c': ('cmap_initialize_map cmap_get', 'on a worker'),
-    'src/node/clusterd/delay_watch.c': ('rename', 'before the loop'),
+    'src/node/clusterd/delay_watch.c': ('file_read file_write rename', 'writing is on a worker; the rest is before the loop'),
     'src/node/clusterd/devices.c': ('access', 'before the loop'),
-    'src/node/clusterd/epoch_file.c': ('open fdatasync', 'the store writes on its worker; opening is before the loop'),
+    'src/node/clusterd/epoch_file.c': ('open fdatasync file_read file_write', 'the store writes on its worker; opening is before the loop'),
     'src/node/clusterd/fence.c': ('read', 'reads from a non-blocking pipe'),
     'src/node/clusterd/journal.c': ('open write rename stat fopen getline path_mkdirs', 'write_out() runs on a worker; loading is before the loop'),
     'src/node/clusterd/launch.c': ('uv_spawn execv', 'uv_spawn() of a program that is in memory; execv() in the child'),
@@ -60,10 +60,11 @@ MAY_BLOCK = {
     'src/node/clusterd/leftovers.c': ('fopen poll waitpid vl_call_sync', 'before the loop'),
     'src/node/clusterd/main.c': ('fopen', 'before the loop'),
     'src/node/clusterd/node_end.c': ('open access path_mkdirs unlink poll execl log_flush', 'before the loop, on /run, or before a panic'),
-    'src/node/clusterd/nodelist.c': ('open read write fsync rename corosync_cfg_initialize corosync_cfg_reload_config',
+    'src/node/clusterd/nodelist.c': ('open read file_write corosync_cfg_initialize corosync_cfg_reload_config',
                                 'work() runs on a worker; reading is before the loop'),
-    'src/node/clusterd/quarantine_file.c': ('open write fsync rename unlink path_mkdirs', 'this node is not a member then'),
+    'src/node/clusterd/quarantine_file.c': ('open fsync rename unlink file_read file_write', 'on a worker, or this node is not a member then'),
     'src/node/clusterd/rejoin.c': ('open execv log_flush', 'after the loop, and before the next one'),
+    'src/node/clusterd/shipped_types.c': ('file_read', 'before the loop'),
     'src/node/clusterd/store.c': ('open opendir fopen getline read write fsync fdatasync rename unlink path_mkdirs',
                              'work() runs on a worker; loading is before the loop'),
     'src/node/failfastd/failfast_client.c': ('connect', 'before the loop'),

@@ -1,12 +1,11 @@
 /* /run/cluster/hastorageplus/RESOURCE: lines in the form of /etc/vfstab.  A reboot removes the mounts and the file together. */
 #include <errno.h>
-#include <fcntl.h>
 #include <stdio.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 
 #include "HAStoragePlus/storage.h"
-#include "base/paths.h"
+#include "base/file.h"
 #include "api/lib/ask.h"
 
 #define RECORD_DIR "/run/cluster/hastorageplus"
@@ -44,20 +43,10 @@ int record_read(const char *rs, struct record *ret, struct err *err)
 
 int record_write(const char *rs, const struct record *record, struct err *err)
 {
-	_cleanup_free_ char *dir = ask_path(RECORD_DIR), *path = record_path(rs, ""), *new = record_path(rs, ".new");
-	_cleanup_free_ char *lines = mount_table_text(&record->files, "\n");
-	int r = path_mkdirs(dir, 0755);
-	bool ok;
-	FILE *f;
+	_cleanup_free_ char *path = record_path(rs, ""), *lines = mount_table_text(&record->files, "\n");
+	_cleanup_free_ char *text = xasprintf(HEAD "%s", (long long)record->timeout_ms / 1000, lines);
 
-	if (r < 0)
-		return err_set(err, r, "cannot create %s: %s", dir, strerror(-r));
-	f = fopen(new, "we");
-	if (!f)
-		return err_set(err, -errno, "cannot write %s: %s", new, strerror(errno));
-	ok = fprintf(f, HEAD, (long long)record->timeout_ms / 1000) > 0 && fputs(lines, f) >= 0;
-	ok &= fclose(f) == 0;
-	return ok && rename(new, path) == 0 ? 0 : err_set(err, -EIO, "cannot write %s: %s", path, strerror(errno));
+	return file_replace(path, text, err);
 }
 
 void record_remove(const char *rs)

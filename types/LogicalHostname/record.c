@@ -4,7 +4,8 @@
 #include <sys/stat.h>
 
 #include "LogicalHostname/lh.h"
-#include "base/paths.h"
+#include "base/buf.h"
+#include "base/file.h"
 #include "api/lib/ask.h"
 
 #define RECORD_DIR "/run/cluster/logical-hostname"
@@ -44,23 +45,15 @@ int lh_record_read(const char *rs, struct lh_record *ret, struct err *err)
 /* No fsync: a reboot removes the addresses and the file together. */
 int lh_record_write(const char *rs, const struct lh_record *record, struct err *err)
 {
-	_cleanup_free_ char *dir = ask_path(RECORD_DIR), *path = record_path(rs), *new = xasprintf("%s.new", path);
-	_cleanup_(fclosep) FILE *f = NULL;
-	int r = path_mkdirs(dir, 0755);
+	_cleanup_free_ char *path = record_path(rs);
+	_cleanup_(buf_done) struct buf lines = { 0 };
 
-	if (r < 0)
-		return err_set(err, r, "cannot create %s: %s", dir, strerror(-r));
-	f = fopen(new, "we");
-	if (!f)
-		return err_set(err, -errno, "cannot write %s: %s", new, strerror(errno));
 	for (size_t i = 0; i < record->n; i++) {
 		char text[NET_IP_TEXT];
 
-		fprintf(f, "%s\n", net_ip_text(&record->v[i], text));
+		buf_printf(&lines, "%s\n", net_ip_text(&record->v[i], text));
 	}
-	if (fflush(f) != 0 || rename(new, path) < 0)
-		return err_set(err, -errno, "cannot write %s: %s", path, strerror(errno));
-	return 0;
+	return file_replace(path, lines.len ? lines.s : "", err);
 }
 
 void lh_record_remove(const char *rs)

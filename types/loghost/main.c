@@ -10,8 +10,8 @@
 #include <unistd.h>
 
 #include "HAStoragePlus/claims.h"
+#include "base/file.h"
 #include "base/json.h"
-#include "base/paths.h"
 #include "base/program.h"
 #include "api/hads/hads.h"
 #include "api/lib/ask.h"
@@ -36,17 +36,9 @@ static int load_table(struct method *m, struct mount_table *ret, struct err *err
 
 static int write_copy(const struct method *m, const struct mount_table *table, struct err *err)
 {
-	_cleanup_free_ char *path = hads_vfstab(m->rg), *lines = mount_table_text(table, "\n"), *new = xasprintf("%s.new", path);
-	FILE *f;
-	bool ok;
+	_cleanup_free_ char *path = hads_vfstab(m->rg), *lines = mount_table_text(table, "\n"), *text = xasprintf("%s%s", HEAD, lines);
 
-	if (path_mkdirs(HADS_VFSTAB_DIR, 0755) < 0 || !(f = fopen(new, "we")))
-		return err_set(err, -errno, "cannot write %s: %s", new, strerror(errno));
-	ok = fputs(HEAD, f) >= 0 && fputs(lines, f) >= 0 && fflush(f) == 0 && fsync(fileno(f)) == 0;
-	ok &= fclose(f) == 0;
-	if (!ok || rename(new, path) < 0)
-		return err_set(err, -EIO, "cannot write %s: %s", path, strerror(errno));
-	return 0;
+	return file_write(path, text, strlen(text), 0644, true, err);
 }
 
 static int read_copy(const struct method *m, struct mount_table *ret, struct err *err)

@@ -11,6 +11,8 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "base/buf.h"
+#include "base/file.h"
 #include "base/paths.h"
 #include "network/net/addr.h"
 
@@ -141,32 +143,27 @@ static int check_free(const struct net *net, uint32_t host, struct err *err)
 
 /* ---- names ---- */
 
-static void write_line(FILE *f, uint32_t host, const char *name)
+static void write_line(struct buf *b, uint32_t host, const char *name)
 {
 	struct in_addr a = { htonl(host) };
 	char text[INET_ADDRSTRLEN];
 
 	if (*name)
-		(void)fprintf(f, "%s %s\n", inet_ntop(AF_INET, &a, text, sizeof text), name);
+		buf_printf(b, "%s %s\n", inet_ntop(AF_INET, &a, text, sizeof text), name);
 }
 
 /* The pairwise address comes first, as documented. */
 static int write_hosts(const struct private_net *want, struct err *err)
 {
-	_cleanup_free_ char *path = xstrdup(path_state(PRIVATE_HOSTS)), *new = xasprintf("%s.new", path);
-	FILE *f = fopen(new, "we");
-	bool ok;
+	_cleanup_free_ char *path = xstrdup(path_state(PRIVATE_HOSTS));
+	_cleanup_(buf_done) struct buf text = { 0 };
 
-	if (!f)
-		return err_set(err, -errno, "cannot write %s: %s", new, strerror(errno));
-	write_line(f, want->host, want->name);
+	write_line(&text, want->host, want->name);
 	for (size_t i = 0; i < want->n; i++) {
-		write_line(f, want->peer[i].pair, want->peer[i].name);
-		write_line(f, want->peer[i].host, want->peer[i].name);
+		write_line(&text, want->peer[i].pair, want->peer[i].name);
+		write_line(&text, want->peer[i].host, want->peer[i].name);
 	}
-	ok = fflush(f) == 0;
-	ok &= fclose(f) == 0;
-	return ok && rename(new, path) == 0 ? 0 : err_set(err, -EIO, "cannot write %s", path);
+	return file_replace(path, text.len ? text.s : "", err);
 }
 
 int private_apply(const struct private_net *old, const struct private_net *want, struct err *err)

@@ -6,9 +6,9 @@
 
 #include <corosync/cfg.h>
 #include <errno.h>
-#include <fcntl.h>
 #include <stdio.h>
 
+#include "base/file.h"
 #include "base/infrastructure.h"
 #include "base/json.h"
 #include "base/log.h"
@@ -50,24 +50,11 @@ int nodelist_read_table(json_t **ret_table, struct err *err)
 
 /* ---- on the worker ---- */
 
-static int write_conf(const char *text)
-{
-	const char *path = path_state(COROSYNC_CONF);
-	_cleanup_free_ char *temporary = xasprintf("%s.new", path);
-	_cleanup_close_ int fd = open(temporary, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
-	size_t len = strlen(text);
-
-	errno = 0;
-	if (fd < 0 || write(fd, text, len) != (ssize_t)len || fsync(fd) < 0 || rename(temporary, path) < 0)
-		return errno ? -errno : -EIO;
-	return 0;
-}
-
 static void write_lists(uv_work_t *w)
 {
 	struct nodelist *l = w->data;
 	corosync_cfg_handle_t handle;
-	int r = write_conf(l->text);
+	int r = file_write(path_state(COROSYNC_CONF), l->text, strlen(l->text), 0644, true, NULL);
 	cs_error_t c;
 
 	l->error[0] = '\0';

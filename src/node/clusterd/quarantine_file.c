@@ -1,7 +1,6 @@
 #include "node/clusterd/quarantine_file.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <stdio.h>
 
 #include "base/file.h"
@@ -34,19 +33,7 @@ static int sync_dir(void)
 	return fd < 0 || fsync(fd) < 0 ? -errno : 0;
 }
 
-static int write_text(const char *text)
-{
-	_cleanup_free_ char *temporary = xasprintf("%s.new", path_state(STARTS_FILE));
-	_cleanup_close_ int fd = -1;
-	size_t len = strlen(text);
-
-	(void)path_mkdirs(path_state(STARTS_DIR), 0755);        /* if this fails, open() reports the reason */
-	fd = open(temporary, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
-	errno = fd < 0 ? errno : EIO;
-	if (fd < 0 || write(fd, text, len) != (ssize_t)len || fsync(fd) < 0 || rename(temporary, path_state(STARTS_FILE)) < 0)
-		return -errno;
-	return sync_dir();
-}
+static int write_text(const char *text) { return file_write(path_state(STARTS_FILE), text, strlen(text), 0644, true, NULL); }
 
 static int write_starts(const struct quarantine *q)
 {

@@ -7,6 +7,7 @@
 
 #include "base/buf.h"
 #include "base/disk_names.h"
+#include "base/file.h"
 #include "base/json.h"
 #include "base/log.h"
 #include "base/paths.h"
@@ -128,11 +129,11 @@ static json_t *read_list(void)
 
 static void write_list(const json_t *disks)
 {
-	_cleanup_free_ char *new = xasprintf("%s.new", path_state(LIST));
+	_cleanup_free_ char *text = json_dumps(disks, JSON_INDENT(1));
+	struct err err = { 0 };
 
-	if (path_mkdirs(path_state("/var/cluster"), 0755) < 0 || json_dump_file(disks, new, JSON_INDENT(1)) < 0 ||
-	    rename(new, path_state(LIST)) < 0)
-		log_err("cannot write %s: %s", path_state(LIST), strerror(errno));
+	if (text && file_replace(path_state(LIST), text, &err) < 0)
+		log_err("%s", err.text);
 }
 
 /* udevd reads its rules again for a device that has an event. */

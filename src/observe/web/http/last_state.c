@@ -1,12 +1,10 @@
 #include "observe/web/http/last_state.h"
 
-#include <stdio.h>
-
+#include "base/file.h"
 #include "base/log.h"
 #include "observe/web/web.h"
 
 #define STATE_FILE WEB_STATE_DIR "/state.json"
-#define NEW_FILE   STATE_FILE ".new"
 #define SAVE_MS    30000        /* while nothing changes, the time in the file is at most this old */
 
 void last_state_init(struct last_state *last, uv_loop_t *loop)
@@ -18,11 +16,10 @@ void last_state_init(struct last_state *last, uv_loop_t *loop)
 static void write_file(uv_work_t *work)
 {
 	const struct last_state *last = work->data;
-	FILE *file = fopen(NEW_FILE, "we");
-	bool written = file && fputs(last->writing, file) >= 0;
+	struct err err = { 0 };
 
-	if (!file || fclose(file) != 0 || !written || rename(NEW_FILE, STATE_FILE) < 0)
-		log_debug("cannot write " STATE_FILE ": %s", strerror(errno));
+	if (file_replace(STATE_FILE, last->writing, &err) < 0)
+		log_debug("%s", err.text);
 }
 
 static void write_next(uv_work_t *work, int status)
