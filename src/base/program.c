@@ -45,10 +45,39 @@ pid_t program_start(const char *const argv[], int *ret_output, struct err *err)
 	return r ? err_set(err, -r, "cannot run %s: %s", argv[0], strerror(r)) : pid;
 }
 
+static int wait_for(const char *name, pid_t pid, int *ret_status, struct err *err)
+{
+	while (waitpid(pid, ret_status, 0) < 0)
+		if (errno != EINTR)
+			return err_set(err, -errno, "cannot wait for %s: %s", name, strerror(errno));
+	return 0;
+}
+
+static int give(posix_spawn_file_actions_t *actions, int fd, int as, int flags)
+{
+	return fd < 0 ? posix_spawn_file_actions_addopen(actions, as, "/dev/null", flags, 0) : posix_spawn_file_actions_adddup2(actions, fd, as);
+}
+
+int program_run_on(const char *const argv[], int in, int out, int errors, int *ret_status, struct err *err)
+{
+	posix_spawn_file_actions_t actions;
+	pid_t pid = 0;
+	int r;
+
+	posix_spawn_file_actions_init(&actions);
+	r = give(&actions, in, STDIN_FILENO, O_RDONLY) ?:
+	    give(&actions, out, STDOUT_FILENO, O_WRONLY) ?:
+	    give(&actions, errors, STDERR_FILENO, O_WRONLY) ?:
+	    posix_spawn_file_actions_addclosefrom_np(&actions, STDERR_FILENO + 1) ?:    /* a PAM module may have left files open */
+	    posix_spawnp(&pid, argv[0], &actions, NULL, (char *const *)argv, environ);
+	posix_spawn_file_actions_destroy(&actions);
+	return r ? err_set(err, -r, "cannot run %s: %s", argv[0], strerror(r)) : wait_for(argv[0], pid, ret_status, err);
+}
+
 int program_run(const char *const argv[], char **ret_output, int *ret_status, struct err *err)
 {
 	_cleanup_free_ char *output = NULL;
-	int fd = -1;
+	int fd = -1, r;
 	pid_t pid = program_start(argv, ret_output ? &fd : NULL, err);
 
 	if (pid < 0)
@@ -56,12 +85,10 @@ int program_run(const char *const argv[], char **ret_output, int *ret_status, st
 	if (ret_output)
 		output = read_all(fd);
 	closep(&fd);
-	while (waitpid(pid, ret_status, 0) < 0)
-		if (errno != EINTR)
-			return err_set(err, -errno, "cannot wait for %s: %s", argv[0], strerror(errno));
-	if (ret_output)
+	r = wait_for(argv[0], pid, ret_status, err);
+	if (r == 0 && ret_output)
 		*ret_output = TAKE_PTR(output);
-	return 0;
+	return r;
 }
 
 int program_do(const char *const argv[], char **ret_output, struct err *err)

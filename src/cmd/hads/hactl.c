@@ -1,12 +1,11 @@
 /* hactl: requests of fault monitors: a logical host should leave this node, or come to it. */
 #include <errno.h>
-#include <spawn.h>
 #include <stdio.h>
-#include <sys/wait.h>
 
 #include "base/clock.h"
 #include "base/json.h"
 #include "base/paths.h"
+#include "base/program.h"
 #include "cmd/cmd.h"
 #include "cmd/hads/actions.h"
 #include "cmd/hads/hads_client.h"
@@ -14,8 +13,6 @@
 /* Exit codes that only this command has. */
 #define EXIT_STALE_KEY (EXIT_NUMBER + 3)
 #define EXIT_UNKNOWN   (EXIT_NUMBER + 5)
-
-extern char **environ;
 
 static const char *const severities[] = { "minor", "moderate", "severe" };
 
@@ -101,8 +98,6 @@ static bool service_is_well(const struct hads *hads, const struct data_service *
 {
 	const char *path = ju_str(ju_obj(service->type, "methods"), "Monitor_check", NULL), *basedir = ju_str(service->type, "basedir", "");
 	_cleanup_(strlist_done) struct strlist here = { 0 }, elsewhere = { 0 };
-	pid_t pid;
-	int status;
 
 	for (size_t i = 0; i < service->hosts.n; i++) {
 		const struct logical_host *host = hads_host(hads, service->hosts.v[i]);
@@ -113,14 +108,9 @@ static bool service_is_well(const struct hads *hads, const struct data_service *
 		return true;
 	_cleanup_free_ char *full = *path == '/' ? xstrdup(path) : xasprintf("%s/%s", basedir, path), *mastered = strlist_join(&here, ","),
 			    *others = strlist_join(&elsewhere, ",");
-	char *argv[] = { (char *)"hatimerun", (char *)"-t", (char *)"60", full, mastered, others, (char *)"60", NULL };
+	const char *const argv[] = { PREFIX_BIN "/hatimerun", "-t", "60", full, mastered, others, "60", NULL };
 
-	if (posix_spawn(&pid, PREFIX_BIN "/hatimerun", NULL, NULL, argv, environ))
-		return false;
-	while (waitpid(pid, &status, 0) < 0)
-		if (errno != EINTR)
-			return false;
-	return status == 0;
+	return program_do(argv, NULL, NULL) == 0;
 }
 
 static int64_t seconds_since_move(const struct hads *hads, const struct logical_host *host)

@@ -1,8 +1,6 @@
 /* scadmin: a node joins or leaves the cluster; logical hosts are switched. */
 #include <errno.h>
-#include <spawn.h>
 #include <stdio.h>
-#include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -10,25 +8,19 @@
 #include "base/infrastructure.h"
 #include "base/json.h"
 #include "base/paths.h"
+#include "base/program.h"
 #include "core/ccr/ccr.h"
 #include "cmd/cmd.h"
 #include "cmd/hads/actions.h"
 #include "cmd/hads/hads_client.h"
 
-extern char **environ;
-
 static int run_script(const struct cmdline *line, const char *what, const char *script, const char *argument)
 {
-	_cleanup_free_ char *path = xasprintf("%s/%s", PREFIX_SC, script), *why = NULL;
-	pid_t pid;
-	int status, r = posix_spawn(&pid, path, NULL, NULL, (char *[]) { path, (char *)argument, NULL }, environ);
+	_cleanup_free_ char *path = xasprintf("%s/%s", PREFIX_SC, script), *failed = xasprintf("%s failed; its message is above", path);
+	struct err err = { 0 };
+	int status, r = program_run((const char *const[]) { path, argument, NULL }, NULL, &status, &err);
 
-	while (r == 0 && waitpid(pid, &status, 0) < 0)
-		r = errno == EINTR ? 0 : errno;
-	if (r == 0 && status == 0)
-		return EXIT_OK;
-	why = r ? xasprintf("cannot run %s: %s", path, strerror(r)) : xasprintf("%s failed; its message is above", path);
-	return command_failed(line, EXIT_REFUSED, what, why);
+	return r == 0 && status == 0 ? EXIT_OK : command_failed(line, EXIT_REFUSED, what, r < 0 ? err.text : failed);
 }
 
 static int need_root(const struct cmdline *line, const char *what)

@@ -5,7 +5,6 @@
 #include <fcntl.h>
 #include <ifaddrs.h>
 #include <netdb.h>
-#include <spawn.h>
 #include <stdio.h>
 #include <sys/mman.h>
 #include <sys/timex.h>
@@ -17,6 +16,7 @@
 #include "base/infrastructure.h"
 #include "base/json.h"
 #include "base/paths.h"
+#include "base/program.h"
 #include "cmd/install/firewall_check.h"
 #include "core/cmm/corosync_conf.h"
 
@@ -25,34 +25,13 @@
 #define PACEMAKER_CONF "/var/lib/pacemaker/cib/cib.xml"
 #define OUTPUT_MAX     (1u << 20)
 
-extern char **environ;
-
 /* ---- other programs ---- */
 
 static int run_into(const char *const argv[], int in, int out, bool with_errors)
 {
-	posix_spawn_file_actions_t actions;
-	int status, r;
-	pid_t pid;
+	int status, r = program_run_on(argv, in, out, with_errors ? out : -1, &status, NULL);
 
-	posix_spawn_file_actions_init(&actions);
-	if (in >= 0)
-		posix_spawn_file_actions_adddup2(&actions, in, 0);
-	else
-		posix_spawn_file_actions_addopen(&actions, 0, "/dev/null", O_RDONLY, 0);
-	posix_spawn_file_actions_adddup2(&actions, out, 1);
-	if (with_errors)
-		posix_spawn_file_actions_adddup2(&actions, out, 2);
-	else
-		posix_spawn_file_actions_addopen(&actions, 2, "/dev/null", O_WRONLY, 0);
-	r = -posix_spawnp(&pid, argv[0], &actions, NULL, (char *const *)argv, environ);
-	posix_spawn_file_actions_destroy(&actions);
-	if (r < 0)
-		return r;
-	while (waitpid(pid, &status, 0) < 0)
-		if (errno != EINTR)
-			return -errno;
-	return WIFEXITED(status) ? WEXITSTATUS(status) : -EIO;
+	return r < 0 ? r : WIFEXITED(status) ? WEXITSTATUS(status) : -EIO;
 }
 
 int machine_run(const char *const argv[], char **ret_output)

@@ -2,12 +2,12 @@
  * itself refuses arguments that name files (ENV_NO_FILES), because only its own parser knows for sure what an argument means. */
 #include <errno.h>
 #include <fcntl.h>
-#include <spawn.h>
 #include <sys/mman.h>
 #include <sys/wait.h>
 
 #include "base/buf.h"
 #include "base/paths.h"
+#include "base/program.h"
 #include "observe/web/job/job.h"
 #include "observe/web/web.h"
 
@@ -60,26 +60,10 @@ static json_t *read_output(int fd)
 	return ju_text(text, n < 0 ? 0 : (size_t)n);
 }
 
-static int run_into(const char *const argv[], int out, int errors, int *ret_status)
-{
-	posix_spawn_file_actions_t actions;
-	pid_t pid;
-	int r;
-
-	posix_spawn_file_actions_init(&actions);
-	r = posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0) ?:
-	    posix_spawn_file_actions_adddup2(&actions, out, STDOUT_FILENO) ?:
-	    posix_spawn_file_actions_adddup2(&actions, errors, STDERR_FILENO) ?:
-	    posix_spawn_file_actions_addclosefrom_np(&actions, STDERR_FILENO + 1) ?:    /* a PAM module may have left files open */
-	    posix_spawnp(&pid, argv[0], &actions, NULL, (char *const *)argv, environ);
-	posix_spawn_file_actions_destroy(&actions);
-	return r ? -r : waitpid(pid, ret_status, 0) < 0 ? -errno : 0;
-}
-
 json_t *job_run(const char *const argv[])
 {
 	_cleanup_close_ int out = memfd_create("stdout", MFD_CLOEXEC), errors = memfd_create("stderr", MFD_CLOEXEC);
-	int status = 0, r = run_into(argv, out, errors, &status);
+	int status = 0, r = program_run_on(argv, -1, out, errors, &status, NULL);
 
 	if (r < 0) {
 		_cleanup_free_ char *why = xasprintf("Cannot run %s: %s.\n", argv[0], strerror(-r));
