@@ -58,7 +58,7 @@ static void client_process(struct link *link)
 		client_fail_open(client); /* the calls that were made after the disconnect */
 		return;
 	}
-	while (!link->closed && !link->doomed && (r = link_take(link, &message)) > 0) {
+	while (!link->closed && !link->doomed && (r = vl_link_take(link, &message)) > 0) {
 		if (!client->head) {
 			json_decref(message);
 			r = -EBADMSG; /* a reply without a call */
@@ -71,7 +71,7 @@ static void client_process(struct link *link)
 		json_decref(message);
 	}
 	if (r < 0)
-		link_lost(link);
+		vl_link_lost(link);
 }
 
 static void client_gone(struct link *link)
@@ -111,7 +111,7 @@ int vl_client_new(uv_loop_t *loop, const char *path, struct vl_client **ret, str
 		return r;
 	client = xcalloc(1, sizeof *client);
 	client->tail = &client->head;
-	link_init(&client->link, loop, TAKE_FD(fd), &client_ops);
+	vl_link_init(&client->link, loop, TAKE_FD(fd), &client_ops);
 	*ret = client;
 	return 0;
 }
@@ -131,8 +131,8 @@ void vl_client_call(struct vl_client *client, const char *method, json_t *params
 	*client->tail = p;
 	client->tail = &p->next;
 	if (client->link.closed)
-		link_soon(&client->link); /* the loop reports the error, as for a lost reply */
-	link_send(&client->link, request);
+		vl_link_soon(&client->link); /* the loop reports the error, as for a lost reply */
+	vl_link_send(&client->link, request);
 }
 
 void vl_client_on_disconnect(struct vl_client *client, void (*fn)(void *ctx), void *ctx)
@@ -144,5 +144,5 @@ void vl_client_on_disconnect(struct vl_client *client, void (*fn)(void *ctx), vo
 void vl_client_free(struct vl_client *client)
 {
 	if (client)
-		link_free(&client->link);
+		vl_link_free(&client->link);
 }

@@ -29,7 +29,7 @@ static void link_close(struct link *link)
 	link->fd = -1;
 }
 
-void link_free(struct link *link)
+void vl_link_free(struct link *link)
 {
 	if (link->freeing)
 		return;
@@ -38,7 +38,7 @@ void link_free(struct link *link)
 	uv_close((uv_handle_t *)&link->soon, link_on_handle_closed);
 }
 
-void link_lost(struct link *link)
+void vl_link_lost(struct link *link)
 {
 	if (link->closed)
 		return;
@@ -59,28 +59,28 @@ static void link_on_soon(uv_idle_t *handle)
 
 	uv_idle_stop(handle);
 	if (link->doomed && !link->closed)
-		link_lost(link);
+		vl_link_lost(link);
 	else
 		link->ops->process(link);
 	link_spent(link, began_ns);
 }
 
-void link_soon(struct link *link)
+void vl_link_soon(struct link *link)
 {
 	int r = uv_idle_start(&link->soon, link_on_soon);
 
 	assert(r == 0);
 }
 
-void link_doom(struct link *link)
+void vl_link_doom(struct link *link)
 {
 	link->doomed = true;
-	link_soon(link);
+	vl_link_soon(link);
 }
 
 static void link_on_poll(uv_poll_t *handle, int status, int events);
 
-void link_update_events(struct link *link)
+void vl_link_update_events(struct link *link)
 {
 	int events = UV_DISCONNECT | (link->paused ? 0 : UV_READABLE) | (link->out.len ? UV_WRITABLE : 0);
 	int r;
@@ -92,7 +92,7 @@ void link_update_events(struct link *link)
 	assert(r == 0);
 }
 
-int link_flush(struct link *link)
+int vl_link_flush(struct link *link)
 {
 	while (link->out_start < link->out.len) {
 		ssize_t n = send(link->fd, link->out.s + link->out_start, link->out.len - link->out_start,
@@ -110,16 +110,16 @@ int link_flush(struct link *link)
 			buf_done(&link->out); /* do not keep the memory of one big reply */
 		link->out.len = link->out_start = 0;
 	}
-	link_update_events(link);
+	vl_link_update_events(link);
 	return 0;
 }
 
-size_t link_unsent(const struct link *link)
+size_t vl_link_unsent(const struct link *link)
 {
 	return link->out.len - link->out_start;
 }
 
-void link_make_room(struct link *link)
+void vl_link_make_room(struct link *link)
 {
 	if (!link->out_start)
 		return;
@@ -128,24 +128,24 @@ void link_make_room(struct link *link)
 	link->out_start = 0;
 }
 
-void link_send(struct link *link, json_t *object)
+void vl_link_send(struct link *link, json_t *object)
 {
 	size_t len;
 	_cleanup_free_ char *text = vl_wire_dump(object, &len);
 
 	if (link->closed || link->doomed)
 		return;
-	if (link_unsent(link) + len > VL_MESSAGE_MAX) {
-		link_doom(link);
+	if (vl_link_unsent(link) + len > VL_MESSAGE_MAX) {
+		vl_link_doom(link);
 		return;
 	}
-	link_make_room(link);
+	vl_link_make_room(link);
 	buf_add(&link->out, text, len);
-	if (link_flush(link) < 0)
-		link_doom(link);
+	if (vl_link_flush(link) < 0)
+		vl_link_doom(link);
 }
 
-int link_take(struct link *link, json_t **ret)
+int vl_link_take(struct link *link, json_t **ret)
 {
 	char *start = link->in.s + link->in_start, *end = NULL;
 
@@ -188,7 +188,7 @@ static void link_read(struct link *link)
 		buf_add(&link->in, chunk, (size_t)n);
 		link->ops->process(link);
 	} else if (n == 0 || (errno != EAGAIN && errno != EINTR)) {
-		link_lost(link);
+		vl_link_lost(link);
 	}
 }
 
@@ -196,16 +196,16 @@ static void link_handle_events(struct link *link, int status, int events)
 {
 	if (link->doomed)
 		return; /* link_on_soon() closes the link */
-	if (status < 0 || (events & UV_WRITABLE && link_flush(link) < 0)) {
-		link_lost(link);
+	if (status < 0 || (events & UV_WRITABLE && vl_link_flush(link) < 0)) {
+		vl_link_lost(link);
 		return;
 	}
-	if (events & UV_WRITABLE && !link_unsent(link))
-		link_soon(link); /* continue a long answer, if there is one */
+	if (events & UV_WRITABLE && !vl_link_unsent(link))
+		vl_link_soon(link); /* continue a long answer, if there is one */
 	if (events & UV_READABLE)
 		link_read(link); /* also detects the end of the stream, after it has read all data */
 	else if (events & UV_DISCONNECT)
-		link_lost(link);
+		vl_link_lost(link);
 }
 
 static void link_on_poll(uv_poll_t *handle, int status, int events)
@@ -217,7 +217,7 @@ static void link_on_poll(uv_poll_t *handle, int status, int events)
 	link_spent(link, began_ns);
 }
 
-void link_init(struct link *link, uv_loop_t *loop, int fd, const struct link_ops *ops)
+void vl_link_init(struct link *link, uv_loop_t *loop, int fd, const struct link_ops *ops)
 {
 	int r;
 
@@ -230,5 +230,5 @@ void link_init(struct link *link, uv_loop_t *loop, int fd, const struct link_ops
 	r = uv_idle_init(loop, &link->soon);
 	assert(r == 0);
 	link->poll.data = link->soon.data = link;
-	link_update_events(link);
+	vl_link_update_events(link);
 }

@@ -5,7 +5,7 @@
  * Invariants
  *  1. No callback of the user runs inside a function that the user called, so a caller may reply while it
  *     iterates over its lists.  The loop handles failed or overlong writes, and the next request after a
- *     final reply (link_soon()).
+ *     final reply (vl_link_soon()).
  *  2. The memory of a link is released in the close callback of its handles.  That never runs inside one of
  *     our functions, so after any callback it is enough to check link->closed.
  *  3. A link handles one message in each iteration of the loop, so a client with many requests does not
@@ -19,7 +19,7 @@
 
 struct link;
 struct link_ops {
-	void (*process)(struct link *link); /* a message may be complete; take it with link_take() */
+	void (*process)(struct link *link); /* a message may be complete; take it with vl_link_take() */
 	void (*gone)(struct link *link);    /* after a disconnect or garbage; the socket is closed */
 	void (*release)(struct link *link); /* called last: frees the memory */
 	/* Called after any work for the link, even if that has closed it; may be NULL. */
@@ -44,18 +44,18 @@ struct link {
 	bool freeing;  /* handles are being closed, release() follows */
 };
 
-void link_free(struct link *link);
-void link_lost(struct link *link);
-void link_soon(struct link *link);
-void link_doom(struct link *link);
-void link_update_events(struct link *link);
-int link_flush(struct link *link);
-size_t link_unsent(const struct link *link);
-void link_make_room(struct link *link);
+void vl_link_free(struct link *link);
+void vl_link_lost(struct link *link);
+void vl_link_soon(struct link *link);
+void vl_link_doom(struct link *link);
+void vl_link_update_events(struct link *link);
+int vl_link_flush(struct link *link);
+size_t vl_link_unsent(const struct link *link);
+void vl_link_make_room(struct link *link);
 /* Queues a message and sends as much as the socket takes.  Takes over object. */
-void link_send(struct link *link, json_t *object);
+void vl_link_send(struct link *link, json_t *object);
 /* > 0: *ret is the next message; 0: none is complete; -EMSGSIZE: the message is longer than in_max; -EBADMSG:
  * it is not a JSON object. */
-int link_take(struct link *link, json_t **ret);
+int vl_link_take(struct link *link, json_t **ret);
 /* Takes over fd, which must be non-blocking. */
-void link_init(struct link *link, uv_loop_t *loop, int fd, const struct link_ops *ops);
+void vl_link_init(struct link *link, uv_loop_t *loop, int fd, const struct link_ops *ops);

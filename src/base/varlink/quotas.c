@@ -14,7 +14,7 @@ static void server_wake(struct vl_server *server)
 		if (!conn->rests)
 			continue;
 		conn->rests = false;
-		link_soon(&conn->link);
+		vl_link_soon(&conn->link);
 	}
 }
 
@@ -60,5 +60,5 @@ void conn_spent(struct link *link, uint64_t began_ns)
 
 	quota_spend(conn->user, now_ns, now_ns - began_ns);
 	if (conn->server)
-		conn_set_held(conn, link_unsent(link));
+		conn_set_held(conn, vl_link_unsent(link));
 }

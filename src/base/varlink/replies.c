@@ -55,13 +55,13 @@ static void call_send(struct vl_call *call, const char *error, json_t *params, b
 	ju_set_new(message, "parameters", params ? params : json_object());
 	if (continues)
 		ju_set_bool(message, "continues", true);
-	if (continues && link_unsent(&conn->link) > 0 && quota_is_full(conn->user)) {
+	if (continues && vl_link_unsent(&conn->link) > 0 && quota_is_full(conn->user)) {
 		json_decref(message);
-		link_doom(&conn->link); /* the client has asked for updates, but does not read them */
+		vl_link_doom(&conn->link); /* the client has asked for updates, but does not read them */
 		return;
 	}
-	link_send(&conn->link, message);
-	conn_set_held(conn, link_unsent(&conn->link));
+	vl_link_send(&conn->link, message);
+	conn_set_held(conn, vl_link_unsent(&conn->link));
 }
 
 /* Called after the final reply is sent. */
@@ -72,7 +72,7 @@ static void call_end(struct vl_call *call)
 	if (conn) {
 		conn->call = NULL;
 		if (!conn->link.closed)
-			link_soon(&conn->link); /* invariant 1 of link.h: the next request is not handled
+			vl_link_soon(&conn->link); /* invariant 1 of link.h: the next request is not handled
 						   inside this call */
 	}
 	call_free(call);
@@ -126,7 +126,7 @@ static bool call_begin_list(struct vl_call *call, const struct vl_list *list, vo
 	conn->list = list;
 	conn->list_ctx = ctx;
 	conn->list_begun = false;
-	link_soon(&conn->link);
+	vl_link_soon(&conn->link);
 	return true;
 }
 
@@ -141,7 +141,7 @@ void vl_reply_list(struct vl_call *call, json_t *params, const char *key, const 
 	if (!call_begin_list(call, list, ctx))
 		return;
 	others[strlen(others) - 1] = '\0'; /* remove the last brace: the list comes before it */
-	link_make_room(&conn->link);
+	vl_link_make_room(&conn->link);
 	buf_printf(&conn->link.out, "{\"parameters\":%s%s\"%s\":[", others, others[1] ? "," : "", key);
 }
 
@@ -176,21 +176,21 @@ void conn_send_piece(struct conn *conn)
 	uint64_t end_ns = uv_hrtime() + LIST_PIECE_NS;
 	bool more = true;
 
-	if (link_unsent(link) >= LIST_PIECE_BYTES)
+	if (vl_link_unsent(link) >= LIST_PIECE_BYTES)
 		return;
-	link_make_room(link);
-	while (more && link_unsent(link) < LIST_PIECE_BYTES && uv_hrtime() < end_ns)
+	vl_link_make_room(link);
+	while (more && vl_link_unsent(link) < LIST_PIECE_BYTES && uv_hrtime() < end_ns)
 		more = conn_add_item(conn);
 	if (!more) {
 		buf_add(&link->out, "]}}", 4); /* with its NUL */
 		conn_end_list(conn);
 	}
-	if (link_flush(link) < 0)
-		link_doom(link);
+	if (vl_link_flush(link) < 0)
+		vl_link_doom(link);
 	if (!more)
 		call_end(conn->call);
-	else if (!link_unsent(link))
-		link_soon(link);
+	else if (!vl_link_unsent(link))
+		vl_link_soon(link);
 }
 
 void vl_reply_stream(struct vl_call *call, const struct vl_list *list, void *ctx)
@@ -203,8 +203,8 @@ void vl_reply_stream(struct vl_call *call, const struct vl_list *list, void *ctx
 void vl_stream_wake(struct vl_call *call)
 {
 	if (!call->conn->rests &&
-	    !link_unsent(&call->conn->link)) /* else a timer or the socket resumes the stream */
-		link_soon(&call->conn->link);
+	    !vl_link_unsent(&call->conn->link)) /* else a timer or the socket resumes the stream */
+		vl_link_soon(&call->conn->link);
 }
 
 void conn_send_replies(struct conn *conn)
@@ -212,8 +212,8 @@ void conn_send_replies(struct conn *conn)
 	struct link *link = &conn->link;
 	bool more = true;
 
-	link_make_room(link);
-	while (more && link_unsent(link) < LIST_PIECE_BYTES) {
+	vl_link_make_room(link);
+	while (more && vl_link_unsent(link) < LIST_PIECE_BYTES) {
 		size_t before = link->out.len;
 
 		buf_puts(&link->out, "{\"continues\":true,\"parameters\":");
@@ -223,8 +223,8 @@ void conn_send_replies(struct conn *conn)
 		else
 			link->out.len = before;
 	}
-	if (link_flush(link) < 0)
-		link_doom(link);
-	else if (more && !link_unsent(link))
-		link_soon(link);
+	if (vl_link_flush(link) < 0)
+		vl_link_doom(link);
+	else if (more && !vl_link_unsent(link))
+		vl_link_soon(link);
 }

@@ -4,7 +4,7 @@
  * the order of the requests without any numbering.
  *
  * Life of a request: link_on_poll reads -> conn_process cuts a message -> call_dispatch checks name and role
- * -> fn of the method -> vl_reply (now or later) -> link_send -> link_soon -> conn_process for the next
+ * -> fn of the method -> vl_reply (now or later) -> vl_link_send -> vl_link_soon -> conn_process for the next
  * request. */
 #include "base/varlink.h"
 
@@ -34,8 +34,8 @@ static void conn_refuse_long(struct conn *conn)
 	_cleanup_free_ char *text = xasprintf(
 		"the request is longer than %zu bytes, which is the limit for this user", conn->link.in_max);
 
-	link_send(&conn->link, ju_pack("{ss,s{ss}}", "error", VL_TOO_LONG, "parameters", "message", text));
-	link_doom(&conn->link);
+	vl_link_send(&conn->link, ju_pack("{ss,s{ss}}", "error", VL_TOO_LONG, "parameters", "message", text));
+	vl_link_doom(&conn->link);
 }
 
 /* Handles the next request; false: none is complete. */
@@ -46,7 +46,7 @@ static bool conn_take_request(struct conn *conn)
 	int r;
 
 	conn_learn_role(conn);
-	r = link_take(&conn->link, &request);
+	r = vl_link_take(&conn->link, &request);
 
 	if (r == 0)
 		return false;
@@ -59,7 +59,7 @@ static bool conn_take_request(struct conn *conn)
 		r = -EBADMSG;
 	}
 	if (r < 0) {
-		link_lost(&conn->link);
+		vl_link_lost(&conn->link);
 		return true;
 	}
 	call = xcalloc(1, sizeof *call);
@@ -91,7 +91,7 @@ static void conn_process(struct link *link)
 	if (link->closed || link->doomed)
 		return;
 	link->paused = conn->rests || (!waits_for_input && link->in.len - link->in_start > PIPELINE_MAX);
-	link_update_events(link);
+	vl_link_update_events(link);
 }
 
 static void check_drained(struct vl_server *server)
@@ -117,7 +117,7 @@ void vl_server_drain(struct vl_server *server, void (*fn)(void *ctx), void *ctx)
 	server_close_entrances(server);
 	for (struct conn *conn = server->conns; conn; conn = conn->next)
 		if (conn->streams)
-			link_doom(&conn->link);
+			vl_link_doom(&conn->link);
 	server->drained = fn;
 	server->drained_ctx = ctx;
 	check_drained(server);
@@ -139,7 +139,7 @@ static void conn_gone(struct link *link)
 	conn_set_held(conn, 0);
 	quota_leave(conn->user);
 	conn->server = NULL;
-	link_free(link);
+	vl_link_free(link);
 	if (conn->list) {
 		conn_end_list(conn);
 		call_free(TAKE_PTR(call));
@@ -199,7 +199,7 @@ static bool server_accept_one(struct vl_server *server, const struct door *door)
 		conn->next->prev = conn;
 	server->conns = conn;
 	server->conn_count++;
-	link_init(&conn->link, server->loop, TAKE_FD(fd), &conn_ops);
+	vl_link_init(&conn->link, server->loop, TAKE_FD(fd), &conn_ops);
 	return true;
 }
 
@@ -334,7 +334,7 @@ void vl_server_free(struct vl_server *server)
 		return;
 	server->drained = NULL;
 	while (server->conns)
-		link_lost(&server->conns->link);
+		vl_link_lost(&server->conns->link);
 	for (size_t i = 0; i < VL_ENTRANCES; i++)
 		if (server->entrances[i].door.fd >= 0) {
 			uv_close((uv_handle_t *)&server->entrances[i].poll, server_on_poll_closed);
