@@ -213,6 +213,8 @@ static bool is_ordered(enum cfs_kind kind) { return kind != CFS_READ && kind != 
 
 static void server_carry_out(struct cfs_output *out)
 {
+	if (w.server)
+		server_check(w.server);
 	for (size_t i = 0; i < out->n; i++) {
 		const struct cfs_item *item = &out->item[i];
 		const struct cfs_message *m = &item->message;

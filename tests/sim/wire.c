@@ -83,6 +83,7 @@ static void set_wire_timer(uint32_t id)
 	struct sim_node *n = &w.node[id];
 	uint64_t due = lease_due_ns(&n->lease);
 
+	lease_check(&n->lease);
 	if (!due || due == n->wire_due)
 		return;
 	n->wire_due = due;

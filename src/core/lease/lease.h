@@ -139,6 +139,8 @@ enum lease_verdict lease_judge(struct lease *lease, uint64_t now_ns, char reason
 /* The next time at which a beat is due or the result of lease_judge() may change; 0: none. */
 uint64_t lease_due_ns(const struct lease *lease);
 
+void lease_check(const struct lease *lease);            /* asserts the invariants; for tests, because failfastd must not abort */
+
 bool lease_parks(const struct lease *lease);            /* the end of the lease parks this node; else it panics */
 bool lease_is_parked(const struct lease *lease);        /* as of the last lease_judge() */
 uint64_t lease_deadline_ns(const struct lease *lease);  /* when this node must be dead unless the lease is renewed; 0: never */

@@ -721,8 +721,15 @@ static void check(const void *core, bool all)
 	const struct ops *ops = core;
 
 	assert(ops->presiding || !ops->first);
-	for (const struct op *op = all ? ops->first : NULL; op; op = op->next)
+	for (const struct op *op = all ? ops->first : NULL; op; op = op->next) {
 		assert(op->phase != OP_COMMITTING || op->kind);
+		for (const struct op *later = op->next; later; later = later->next) {
+			assert(!streq(op->id, later->id));                      /* 1 */
+			assert(!op->change || !later->change || op->phase == OP_DONE);  /* 4: and one such change at a time */
+		}
+		assert(op->phase != OP_SETTLING || !op->data || op->committed); /* 2 */
+		assert(!op->code || op->phase == OP_DONE || op->committed);     /* 3 */
+	}
 }
 
 const struct core_ops ops_core = {

@@ -165,3 +165,16 @@ void pnm_switch(struct pnm_group *g, size_t adapter, uint64_t now_ms, struct pnm
 	make_active(g, adapter, now_ms, ret);
 	watch(g, 0);
 }
+
+void pnm_check(const struct pnm_group *g, const struct pnm_actions *actions)
+{
+	const struct pnm_adapter *tested = &g->adapter[g->test.adapter];
+
+	assert(!g->n || g->active < g->n);
+	/* 1: a test goes on only while the adapter does not both receive and send, and only a test leaves one faulty. */
+	assert(!g->test.on || (!tested->faulty && (tested->in == g->test.in || tested->out == g->test.out)));
+	for (size_t i = 0; i < g->n; i++)
+		assert(!g->adapter[i].faulty || (g->test.on && g->status != PNM_OK));
+	/* 2: addresses move only to an adapter that works. */
+	assert(!actions->move || (actions->from != g->active && g->adapter[g->active].carrier && g->status == PNM_OK));
+}

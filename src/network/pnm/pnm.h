@@ -62,5 +62,7 @@ size_t pnm_add(struct pnm_group *g, const char *adapter);
 void pnm_carrier(struct pnm_group *g, size_t adapter, bool carrier);
 /* The next step.  Times are those of a monotonic clock, in ms, and not 0. */
 void pnm_step(struct pnm_group *g, const struct pnm_params *p, uint64_t now_ms, struct pnm_actions *ret);
+/* Asserts the invariants of README.md that hold after a step; for tests. */
+void pnm_check(const struct pnm_group *g, const struct pnm_actions *actions);
 /* The administrator makes another adapter active. */
 void pnm_switch(struct pnm_group *g, size_t adapter, uint64_t now_ms, struct pnm_actions *ret);

@@ -45,6 +45,13 @@ struct callers *callers_free(struct callers *c)
 	return NULL;
 }
 
+nodeset callers_with_copy(const struct callers *c, uint64_t id)
+{
+	const struct file *f = file_find(c, id);
+
+	return f ? f->cached : 0;
+}
+
 void callers_cache(struct callers *c, uint64_t id, uint32_t node)
 {
 	struct file *f = file_find(c, id);

@@ -12,6 +12,7 @@ struct callers *callers_free(struct callers *callers);
 
 /* The node will keep a copy of what it reads now. */
 void callers_cache(struct callers *callers, uint64_t file, uint32_t node);
+nodeset callers_with_copy(const struct callers *callers, uint64_t file);
 void callers_forget(struct callers *callers, uint64_t file, uint32_t node);
 
 /* Tells all nodes with a copy to drop it.  Returns the number up to which callers_quiet() must be asked; this includes nodes that still do so

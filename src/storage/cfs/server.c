@@ -783,3 +783,35 @@ bool server_is_drained(const struct server *s)
 enum server_state server_state(const struct server *s) { return s->state; }
 nodeset server_missing(const struct server *s) { return s->settle ? settle_missing(s->settle) : 0; }
 size_t server_lost_locks(const struct server *s) { return s->lost_locks; }
+
+/* ---- invariants ---- */
+
+/* Beside a reclaimed delegation, another node may be listed with a copy: it also reports the reads that the last server has not answered. */
+static void check_running_change(const struct server *s, const struct op *op)
+{
+	assert(op->request.number > s->executed && op->request.number <= s->number);                   /* 1 */
+	assert(!answers_needed(op->request.kind) || !op->node || !answers_find(s->answers, op->node, op->request.id));  /* 5 */
+	for (size_t i = 0; i < CFS_FILES_MAX && op->request.file[i]; i++) {
+		const struct open_file *f = open_file_find(s, op->request.file[i]);
+
+		assert(op->request.early || !callers_with_copy(s->callers, op->request.file[i]));       /* 2 */
+		assert(!f || !f->holder || f->holder == op->node);                                      /* 7 */
+	}
+}
+
+void server_check(const struct server *s)
+{
+	size_t repeating = 0;
+
+	assert(s->logged <= s->executed && s->executed <= s->number);                                   /* 1 */
+	for (const struct op *op = s->first; op; op = op->next) {
+		assert(!op->node || nodeset_has(s->members, op->node));
+		if (op->state == RUNNING && (op->repeated || op->uncertain))
+			repeating++;
+		else if (op->state == RUNNING && is_change(op->request.kind))
+			check_running_change(s, op);
+		assert(op->state != HELD || !op->request.early || s->state != SERVER_OPEN);             /* 7 */
+	}
+	assert(repeating == s->repeating);
+	locks_check(s->locks);
+}

@@ -39,3 +39,5 @@ enum server_state server_state(const struct server *server);
 nodeset server_missing(const struct server *server);    /* in SERVER_GATHER: the nodes that have not told everything */
 /* Locks that a node says it holds, although another node has said so before.  More than 0 is an error in this software. */
 size_t server_lost_locks(const struct server *server);
+/* Asserts invariants 1, 2, 5 and 7 of server.c; tests/sim-cfs checks the others by what programs see.  It is slow, and for tests. */
+void server_check(const struct server *server);

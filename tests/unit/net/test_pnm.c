@@ -35,6 +35,7 @@ static void run(struct world *w, uint64_t until)
 			w->g.adapter[i].out += w->cable[i] == 'b';
 		}
 		pnm_step(&w->g, &params, w->now, &a);
+		pnm_check(&w->g, &a);
 		if (a.ping != PNM_PING_NONE) {
 			w->pings[a.ping]++;
 			w->g.adapter[a.ping_on].out++;
