@@ -17,6 +17,15 @@ test('fuzz-servers-corpus', executable('corpus_servers', 'fuzz_servers.c', 'corp
 test('fuzz-http-corpus', executable('corpus_http', 'fuzz_http.c', 'corpus_main.c', web_sessions, dependencies: [web_http_dep, nettle]),
   args: meson.current_source_dir() / 'http-corpus')
 
+# For a search, these need instrumented libraries: add -Db_sanitize=address,undefined -Db_lundef=false -Dc_args=-fsanitize=fuzzer-no-link.
+foreach name, deps : { 'cfs': [cfs_link_dep], 'cib': [pacemaker_dep, ccr_dep], 'lease': [lease_dep], 'varlink': [varlink_dep] }
+  test(f'fuzz-@name@-corpus', executable(f'corpus_@name@', f'fuzz_@name@.c', 'corpus_main.c', include_directories: inc, dependencies: deps),
+    args: meson.current_source_dir() / f'@name@-corpus')
+  if get_option('fuzz')
+    executable(f'fuzz_@name@', f'fuzz_@name@.c', link_args: '-fsanitize=fuzzer', include_directories: inc, dependencies: deps)
+  endif
+endforeach
+
 if get_option('fuzz')
   # Compiled from the sources, because the parser itself must be instrumented.
   fuzz_args = ['-fsanitize=fuzzer,address,undefined', '-fno-sanitize-recover=all']

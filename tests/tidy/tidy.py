@@ -110,7 +110,8 @@ README_ABOVE = 4                        # files in a folder of src/
 UNFINISHED = re.compile(r'\b(TO' r'DO|FIX' r'ME|XX' r'X)\b')
 ELSEWHERE = re.compile(r'(?<![\w.])/wor' r'k\b|\bshared/refer' r'ence\b|\bDESI' r'GN(\.md| section)|\bSTY' r'LE\.md'
                        r'|\b(this|our|the last|another|coding) sess' r'ion\b', re.I)
-DATA = ['tests/fuzz/rtr-corpus/', 'tests/fuzz/config-corpus/', 'tests/fuzz/http-corpus/', 'tests/fuzz/quorum-corpus/', 'tests/fuzz/servers-corpus/', 'tests/conformance/golden', 'LICENSE']       # not checked
+DATA = [f'tests/fuzz/{corpus.name}/' for corpus in ROOT.glob('tests/fuzz/*-corpus')]
+DATA += ['tests/conformance/golden', 'LICENSE']       # not checked
 DATA += ['tools/builder/']              # templates
 DATA += [f'tests/releases/{said.parent.name}/' for said in ROOT.glob('tests/releases/*/said.json*')]
 SKIP = {'.git', '__pycache__', '.pytest_cache', 'subprojects', 'node_modules'}
