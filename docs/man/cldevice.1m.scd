@@ -19,7 +19,7 @@ All members look for disks first. When the command ends, they have the new names
 
 A disk with paths to several nodes is fenced by SCSI-3 persistent reservations, if it has them. Every member of the cluster has a key on the disk, and only
 nodes with a key can write. When a node is lost, the cluster removes its key from all its disks. It does so after the lease of the node is over, and before
-the services of the node start elsewhere. Such a disk has no votes. A disk with votes is a quorum device, see *clquorum*(1m). The same disk cannot be both.
+the services of the node start elsewhere. *clquorum add* makes such a disk a quorum device, too; it stays fenced, and can hold data.
 
 A device is given by its name (_d4_, _/dev/did/rdsk/d4_) or by a path (_/dev/sdb_, _node1:/dev/sdb_). _+_ means all disks.
 

@@ -10,8 +10,8 @@ scconf - configure the cluster, its nodes and its quorum
 # DESCRIPTION
 
 This command changes and prints the configuration of the cluster, its nodes and its quorum. You can repeat options. They are carried out in the order of
-the command line, until one fails. Except for *-p* and *-H* you must be root or a member of the group cluster-admin. *-A*, *-B*, *-m*, *-D*,
-*-T* and *-S* are not built yet and fail with a message; *-p* prints their values from the configuration.
+the command line, until one fails. Except for *-p* and *-H* you must be root or a member of the group cluster-admin. *-A*, *-B*,
+*-T* and *-S* fail with a message; *-p* prints their values from the configuration.
 
 # OPTIONS
 
