@@ -6,10 +6,9 @@
 #include "base/quota.h"
 #include "base/varlink/server.h"
 
-#define LIST_PIECE_BYTES                                                                              \
-	(32u << 10)	       /* one iteration of the loop makes at most this much of a long answer, \
-				*/
-#define LIST_PIECE_NS 1000000u /* and takes at most this long for it */
+/* One iteration of the loop makes at most this much of a long answer, and takes at most this long for it. */
+#define LIST_PIECE_BYTES (32u << 10)
+#define LIST_PIECE_NS	 1000000u
 
 void call_free(struct vl_call *call)
 {
@@ -72,8 +71,7 @@ static void call_end(struct vl_call *call)
 	if (conn) {
 		conn->call = NULL;
 		if (!conn->link.closed)
-			vl_link_soon(&conn->link); /* invariant 1 of link.h: the next request is not handled
-						   inside this call */
+			vl_link_soon(&conn->link); /* invariant 1 of link.h */
 	}
 	call_free(call);
 }

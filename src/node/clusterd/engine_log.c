@@ -7,9 +7,8 @@
 #include "base/json.h"
 #include "node/clusterd/engine_state.h"
 
-#define CLOCK_SLACK_MS                                                                                \
-	1000 /* a larger difference of the clocks is corrected; a smaller one may be the delay of the \
-		message */
+/* A larger difference of the clocks is corrected; a smaller one may be the delay of the message. */
+#define CLOCK_SLACK_MS 1000
 
 /* False: this software does not know the message, or the message is malformed.  All members refuse the same
  * messages, so they keep the same state. */

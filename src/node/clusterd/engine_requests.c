@@ -10,9 +10,8 @@
 #include "scha_err.h"
 
 #define PENDING_MAX 1024 /* open requests of this node's clients; further ones are refused */
-#define PRESIDENTS_MAX                                                                                       \
-	2 /* a request is given to at most this many presidents, then refused: it may be the reason why they \
-	     crash */
+/* A request is given to at most this many presidents: it may be the reason why they crash. */
+#define PRESIDENTS_MAX 2
 #define GIVEN_UP                                                                                           \
 	"two presidents of the cluster failed while they worked on this request, so it is not given to a " \
 	"third one; read their "                                                                           \
