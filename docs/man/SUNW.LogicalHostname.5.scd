@@ -21,6 +21,12 @@ If clients cannot reach the addresses, because no adapter of their public networ
 stays, and the status of the resource says why.
 
 The names are resolved at every start. Keep them in /etc/hosts of every node, so that a failover does not wait for the name service.
+The status of the resource says if a name has other addresses than at the last start.
+
+A new resource is refused if a name has different addresses on different nodes, or if another resource has one of its addresses, by any name.
+
+You cannot disable an address alone while an enabled resource uses it. Only resources that name a disabled address in their dependencies wait
+for it.
 
 # PROPERTIES
 

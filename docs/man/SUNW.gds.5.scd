@@ -10,6 +10,9 @@ Start_command runs under *pmfd*(1m). The start succeeds when the service answers
 to every address and tcp port of the resource. If the resource has neither, the service counts as started when it has run for 100 ms. If the service dies
 Retry_count times during the start, the start has failed.
 
+An answer counts only while the started processes are alive. If another program already accepts connections on a port of a resource that is
+Network_aware and not Scalable, the start fails, and the log names that program.
+
 Start_command can also be the name of a file that is readable but not executable. Then each line of the file is a separate command, with the tags
 GROUP,RESOURCE,0.svc, 1.svc and so on. There can be up to 100 lines, none of them empty. When one of these commands dies, only this one is started
 again.
@@ -17,6 +20,7 @@ again.
 The fault monitor probes the service, and notices at once when it dies. A probe result is a number from 0 (good) to 100 (dead); 201 requests an immediate
 failover. The results add up over Retry_interval. At 100 the resource is restarted on its node. If that has happened
 Retry_count times within the interval, its group fails over instead. A probe that exceeds Probe_timeout counts as 50, the death of the service as 100.
+If the service keeps dying and no other node can take it, the monitor waits before each restart: 1, 2, 4 ... 60 seconds.
 
 To stop the service, the cluster runs Stop_command or sends Stop_signal to all processes of the service. It kills the remaining processes when
 Stop_command has ended, or after 80 % of Stop_timeout.

@@ -41,6 +41,7 @@ The exit status is 0 if the other members keep the quorum and can take all group
 absent. A node that is no member may always be stopped. Nothing is changed.
 @more evacuate@
 For 60 seconds, or for the time of *-T*, no group returns automatically. To end this time early, run the command again with *-T 0*.
+Without *--strict*, a group that loses its last other node returns earlier. A group that has no other node at the evacuation goes offline.
 To keep a node free without a time limit, use *standby*.
 @more export@
 *add -i* reads this file. See *clconfiguration*(5cl).

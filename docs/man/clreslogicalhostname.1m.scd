@@ -10,7 +10,7 @@ clreslogicalhostname, clrslh - logical hosts
 # DESCRIPTION
 
 A logical host is a resource of the type SUNW.LogicalHostname. Its addresses move with its group. The subcommands work like those
-of *clresource*(1m), but only on resources of this type. The first *create* registers the type. _+_ means all logical hosts.
+of *clresource*(1m), but only on resources of this type. A new cluster has the type registered. _+_ means all logical hosts.
 
 @more delete@
 *-F* removes them from the dependencies of other resources, and disables them first.

@@ -19,6 +19,7 @@ Without *-n* and without the property Nodelist, the groups can run on all nodes.
 @more delete@
 *-F* takes the groups offline, disables and deletes their resources, and removes the dependencies and affinities of other groups and resources
 on them.
+An empty group that is offline can be deleted without *-F*, even if it is managed.
 @more explain@
 Shows the reason of the last decision. For each node of the Nodelist it shows whether the group is there, will start there next, could run there, or cannot run
 there and why. It also shows which node is preferred, and by which rule. If a group or one of its resources has a problem, it shows what the group waits for,

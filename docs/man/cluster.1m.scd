@@ -96,6 +96,7 @@ not fenced. *clquorum reset* gives the votes back.
 @more history@
 Shows the number, the time, the user and the table of each commit. Below the commits of one command it shows the command line, and the message
 if there is one. The cluster keeps the newest 512 commits, at most 1 MiB.
+For a command that was run by *sudo*(8), it names the user who ran sudo.
 @more import@
 Translates the file as described under IMPORT FROM PACEMAKER, and prints two lists with line numbers and reasons. "Different here" has what works in
 another way or is not needed. "Left out" has what is lost. If anything is left out, the command changes nothing and exits with 37, unless you give *--partial*.

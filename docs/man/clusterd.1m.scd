@@ -113,6 +113,9 @@ service does not answer within a second, it records the user id: _uid 1000@node1
 
 # LIMITS
 
+A node runs 128 methods at a time, and at most 96 that start something. Further methods wait. Monitor\_start waits up to half a second while
+services start on its node.
+
 Each user other than root can have 64 connections, and all these users together 512. A request can have 16 MB, or 64 KB if the user may only
 read. Each user who may only read gets at most a tenth of the time of the daemon, and all of them together a third. Further requests of these
 users wait. Requests also wait while a user has more than 4 MB of unread answers.

@@ -70,7 +70,7 @@ for it:_
 |  the other nodes continued without this node, and are connected to it again
 :  CMM: The cluster went on without this node, whose epoch is A (node N has epoch B); aborting.
 :  the interconnect; a machine that paused
-|  corosync died, or excluded this node
+|  corosync died, hangs, or excluded this node
 :  The interconnect is lost on this node (WHY); aborting.
 :  the log of corosync
 |  the state of this node differs from the president's

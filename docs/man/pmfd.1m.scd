@@ -13,6 +13,9 @@ pmfd - the process monitor daemon
 pmfd has two tasks. It runs methods for *clusterd*(1m) with a time limit: after a timeout the whole process
 tree gets the signal ABRT and, 5 seconds later, KILL. It also monitors the commands that were started with *pmfadm*(1m), and restarts them when they die.
 
+Before it aborts a method, pmfd finds out which process waits, and in which kernel function. The status of the resource and *cluster timeline*
+show this. The log also has the state, the system call and the kernel stack of the processes, and the pressure on the machine.
+
 pmfd tracks all descendants of a process, even if they detach themselves. It uses cgroup2 for that, or /proc where cgroup2 is not
 available.
 

@@ -18,7 +18,18 @@ name=value sets it for all nodes without a separate value. The method Validate g
 
 @properties resource@
 
+# DEPENDENCIES
+
+A dependency is _RESOURCE_[{_SCOPE_}][@_NODE_]. The resource may be in another group. The scope says where it must be online: LOCAL\_NODE on the
+same node, ANY\_NODE on any node. The default, FROM\_RG\_AFFINITIES, means the same node if the group has a positive affinity to its group, else
+any node. With @_NODE_ the dependency holds only on that node. A circle of dependencies is refused.
+
+A group is Pending\_online\_blocked while an enabled resource waits for another group, or depends on a disabled resource.
+
 # NOTES
+
+With Failover\_mode HARD a failed stop panics the node, but at most one node for a group within Pingpong\_interval. No node panics if the others
+would lose the quorum, or if the start method could not be executed. The group then stays in ERROR\_STOP\_FAILED.
 
 If processes that the methods of a resource have started still run 5 seconds after a successful stop method, the cluster kills them,
 and logs their names. A type can change this by the extension property Stop\_leftovers, an ENUM of KILL, FAIL and

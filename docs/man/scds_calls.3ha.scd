@@ -15,6 +15,9 @@ cc -I /usr/cluster/include ... -L /usr/cluster/lib -Wl,-rpath,/usr/cluster/lib -
 This library has functions for the methods and fault monitors of resource types. The header explains each function: units, ownership of memory, errors. A
 program first calls *scds_initialize*() with the arguments of *main*(), then any function below, and last *scds_close*().
 
+_/usr/cluster/lib/pkgconfig_ has the files of *pkg-config*(1) for libdsdev and libscha. Makefiles may link with *-lsocket -lnsl*; these libraries
+are empty.
+
 *Begin, end, errors*
 	*scds_initialize*, *scds_close*, *scds_error_string*, *scds_error_string_i18n*
 
@@ -55,6 +58,7 @@ A probe result is a number from 0 (good) to 100 (dead). The results add up over 
 restarted. If there were _Retry_count_ restarts within that time, its group moves to another node instead. A result of 201 moves the group
 at once. With _Failover_mode_ RESTART_ONLY the group does not move. With LOG_ONLY the resource is not restarted either. If no other node can take the group,
 the history is cleared, so that the next failure restarts the resource on this node. The death of the application counts as 100.
+If it keeps dying and no other node can take the group, the monitor waits before each restart: 1, 2, 4 ... 60 seconds.
 
 # EXAMPLES
 

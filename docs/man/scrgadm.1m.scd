@@ -28,8 +28,7 @@ If the type SUNW.LogicalHostname is not registered yet, it is registered first.
 @more -n@
 By default, interfaces in the subnet of the addresses are used.
 @more -S@
-It is for scalable services, see *SUNW.SharedAddress*(5). The options are the same as for a logical host. Distribution of packets over the nodes is not
-built yet.
+It is for scalable services, see *SUNW.SharedAddress*(5). The options are the same as for a logical host.
 @more -t@
 When you register a type without *-f*, the command searches for a registration file with this name, and with the name without ":version".
 It searches _/usr/cluster/lib/rgm/rtreg_ first, then _/opt/cluster/lib/rgm/rtreg_.

@@ -17,6 +17,7 @@ cluster-operate.
 
 @more -c@
 Kill leftover processes of the resource by hand first.
+A switch that the failure has interrupted does not continue.
 @more -e@
 The resources of one group are enabled together, so you can name resources that depend on each other in one command. With *-h*
 the change holds only for these nodes. A group can still run on a node where one of its resources is disabled; it then runs there without the resource. You can
