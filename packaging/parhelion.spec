@@ -90,7 +90,7 @@ fi
 
 %files
 %license LICENSE
-%doc README.md CHANGELOG.md docs
+%doc README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md docs
 %config(noreplace) /etc/profile.d/parhelion.sh
 %config(noreplace) /etc/pam.d/parhelion
 /usr/lib/firewalld/services/parhelion.xml

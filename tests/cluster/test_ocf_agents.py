@@ -16,7 +16,7 @@ from cluster_lab import Cluster
 pytestmark = [pytest.mark.long, pytest.mark.timeout(900),
               pytest.mark.skipif(not os.path.exists("/usr/lib/ocf/lib/heartbeat/ocf-shellfuncs"), reason="needs packaging/long-packages")]
 TABLE = SOURCE / "docs/ocf-agents.md"
-HEAD = "| agent | registered | parameters | roles | tried |\n|---|---|---|---|---|\n"
+HEAD = "| agent | tried | refused; use instead |\n|---|---|---|\n"
 
 
 @pytest.fixture
@@ -39,14 +39,17 @@ def test_page(cluster):
 
 def test_all_agents_register(cluster):
     rows = []
-    for provider, agent in sorted(re.findall(r"^/usr/lib/ocf/resource.d/(\w+)/([^.].*)$", do(cluster, "dpkg -L resource-agents"), re.M)):
+    agents = sorted(re.findall(r"^/usr/lib/ocf/resource.d/(\w+)/([^.].*)$", do(cluster, "dpkg -L resource-agents"), re.M))
+    for provider, agent in agents:
         name = f"ocf:{provider}:{agent}"
         note = do(cluster, f"clrt register {name}")
         params = json.loads(do(cluster, f"/usr/cluster/lib/sc/rtrdump {name}"))["type"]["params"]
-        roles = "required: use " + note.partition("; use ")[2].strip(".\n") if "works only" in note else "optional" if note else ""
+        assert any("[OCF_RESKEY_" in p["description"] for p in params), name
+        instead = note.partition("; use ")[2].strip(".\n") if "works only" in note else ""
         tried = "lab" if agent in SERVERS else "virtual machines" if agent in IN_VM else ""
-        rows.append(f"| `{name}` | yes | {sum('[OCF_RESKEY_' in p['description'] for p in params)} | {roles} | {tried} |\n")
-    assert do(cluster, "clrt list", node="node3").count("OCF.") == len(rows) > 100
+        if tried or instead:
+            rows.append(f"| `{name}` | {tried} | {instead} |\n")
+    assert do(cluster, "clrt list", node="node3").count("OCF.") == len(agents) > 100
     text = TABLE.read_text().partition(HEAD)[0] + HEAD + "".join(rows)
     if os.environ.get("WRITE"):
         TABLE.write_text(text)
