@@ -96,7 +96,7 @@ static int by_index(const void *a, const void *b)
 static void collect_adapters(struct adapter_scan *scan, struct nl_cache *links, struct nl_cache *addrs)
 {
 	size_t n = (size_t)nl_cache_nitems(links), count = 0;
-	_cleanup_free_ struct rtnl_link **found = xcalloc(n + 1, sizeof *found);
+	_cleanup_free_ struct rtnl_link **found = xcalloc(n + 1, sizeof(struct rtnl_link *));
 
 	for (struct nl_object *o = nl_cache_get_first(links); o && count < n; o = nl_cache_get_next(o)) {
 		struct rtnl_link *link = (struct rtnl_link *)o;
@@ -105,7 +105,7 @@ static void collect_adapters(struct adapter_scan *scan, struct nl_cache *links, 
 		    !is_inside(links, link) && is_public(scan, addrs, rtnl_link_get_ifindex(link)))
 			found[count++] = link;
 	}
-	qsort(found, count, sizeof *found, by_index);
+	qsort(found, count, sizeof(struct rtnl_link *), by_index);
 	scan->adapter_count = MIN(count, (size_t)NET_ADAPTERS_MAX);
 	for (size_t i = 0; i < scan->adapter_count; i++) {
 		struct adapter *a = &scan->adapters[i];

@@ -241,7 +241,7 @@ static void note_fork(struct engine *e, struct engine_time now, uint32_t id, str
 static void on_unordered(struct engine *e, struct engine_time now, const struct message *message,
 			 struct engine_update *u)
 {
-	if (message->kind == &cmm_messages[CMM_HELLO] && !nodeset_has(e->forked, message->from) &&
+	if (message->kind == &cmm_messages[CMM_HELLO] && nodeset_has(~e->forked, message->from) &&
 	    engine_is_forked(e, message_body(message)))
 		note_fork(e, now, message->from, u);
 	if (message_is_of(message, cmm_messages))

@@ -87,6 +87,7 @@ static void on_private_done(uv_work_t *w, int status)
 
 static void begin_private(struct routes *routes)
 {
+	/* NOLINTNEXTLINE(bugprone-suspicious-memory-comparison): want_private() clears the padding */
 	if (routes->busy || memcmp(&routes->in_force, &routes->wanted, sizeof routes->in_force) == 0)
 		return;
 	routes->busy = true;
