@@ -191,7 +191,7 @@ sim-cfs: build
 # Searches all possible runs of small clusters for an error in the lease protocol; see tests/model/README.md.  Needs up to 5 GB.
 model: build
 	@$(BUILD)/tests/model/clean-model --long
-	@$(BUILD)/tests/model/lease-model --long
+	@GLIBC_TUNABLES=glibc.malloc.hugetlb=1 $(BUILD)/tests/model/lease-model --long
 
 # Inserts one error at a time into the cores, and checks whether the unit tests or the simulator notice it.  Takes up to an hour.
 mutants: deps

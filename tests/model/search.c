@@ -9,6 +9,7 @@
 #include "base/macros.h"
 
 enum { PACKED_MAX = 256, TRACE_MAX = 400 };     /* bytes; steps.  No model reaches these limits */
+enum { BATCH = 32 };                            /* states that are looked up together */
 
 struct store {
 	const struct model *model;
@@ -22,6 +23,8 @@ struct store {
 	bool      full;
 	bool      fault;
 	bool      trace;
+	struct { uint64_t hash; uint8_t packed[PACKED_MAX]; } batch[BATCH];     /* follow from `current`, and are not stored yet */
+	unsigned  batched;
 };
 
 /* ---- the set of states ---- */
@@ -44,9 +47,9 @@ static uint64_t hash(const uint8_t *packed, unsigned bytes)
 static const uint8_t *packed_state(const struct store *st, uint64_t number) { return st->packed + number * st->layout.bytes; }
 
 /* Returns the place of this state in the table, or a free place for it. */
-static uint64_t find_place(const struct store *st, const uint8_t *packed)
+static uint64_t find_place(const struct store *st, const uint8_t *packed, uint64_t its_hash)
 {
-	uint64_t place = hash(packed, st->layout.bytes) & st->mask;
+	uint64_t place = its_hash & st->mask;
 
 	while (st->table[place] && memcmp(packed_state(st, st->table[place] - 1), packed, st->layout.bytes) != 0)
 		place = (place + 1) & st->mask;
@@ -58,8 +61,13 @@ static void grow_table(struct store *st)
 	free(st->table);
 	st->mask = st->mask * 2 + 1;
 	st->table = xcalloc(st->mask + 1, sizeof *st->table);
-	for (uint64_t i = 0; i < st->count; i++)
-		st->table[find_place(st, packed_state(st, i))] = (uint32_t)(i + 1);
+	for (uint64_t i = 0; i < st->count; i++) {
+		uint64_t place = hash(packed_state(st, i), st->layout.bytes) & st->mask;
+
+		while (st->table[place])
+			place = (place + 1) & st->mask;
+		st->table[place] = (uint32_t)(i + 1);
+	}
 }
 
 static void grow(struct store *st)
@@ -73,13 +81,10 @@ static void grow(struct store *st)
 		grow_table(st);
 }
 
-static void add_state(struct store *st, const struct state *simple)
+static void store_state(struct store *st, const uint8_t *packed, uint64_t its_hash)
 {
-	uint8_t packed[PACKED_MAX];
-	uint64_t place;
+	uint64_t place = find_place(st, packed, its_hash);
 
-	pack(&st->layout, simple, packed);
-	place = find_place(st, packed);
 	if (st->table[place])
 		return;
 	if (st->count == st->max) {
@@ -90,6 +95,28 @@ static void add_state(struct store *st, const struct state *simple)
 	memcpy(st->packed + st->count * st->layout.bytes, packed, st->layout.bytes);
 	st->parent[st->count++] = (uint32_t)st->current;
 	grow(st);
+}
+
+/* Each look-up waits twice for the memory.  Those of a batch wait at the same time. */
+static void store_batch(struct store *st)
+{
+	for (unsigned i = 0; i < st->batched; i++)
+		for (uint64_t place = st->batch[i].hash & st->mask, n = 0; st->table[place] && n < 3; place = (place + 1) & st->mask, n++)
+			__builtin_prefetch(packed_state(st, st->table[place] - 1));
+	for (unsigned i = 0; i < st->batched; i++)
+		store_state(st, st->batch[i].packed, st->batch[i].hash);
+	st->batched = 0;
+}
+
+static void add_state(struct store *st, const struct state *simple)
+{
+	uint8_t *packed = st->batch[st->batched].packed;
+
+	pack(&st->layout, simple, packed);
+	st->batch[st->batched].hash = hash(packed, st->layout.bytes);
+	__builtin_prefetch(&st->table[st->batch[st->batched].hash & st->mask]);
+	if (++st->batched == BATCH)
+		store_batch(st);
 }
 
 /* ---- the trace: the same steps again, but nodes keep their numbers ---- */
@@ -186,9 +213,11 @@ struct result search(const struct model *m, uint64_t states_max, bool trace)
 	st.table = xcalloc(st.mask + 1, sizeof *st.table);
 	simplify(&st.layout, m, &s);
 	add_state(&st, &s);
+	store_batch(&st);
 	for (; st.current < st.count && !st.full && !st.fault; st.current++) {
 		unpack(&st.layout, packed_state(&st, st.current), &s);
 		each_step(m, &s, reach, &st);
+		store_batch(&st);
 		if (st.fault)
 			break;
 	}
