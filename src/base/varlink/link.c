@@ -22,9 +22,8 @@ static void link_close(struct link *link)
 	if (link->closed)
 		return;
 	link->closed = true;
-	uv_close(
-		(uv_handle_t *)&link->poll,
-		link_on_handle_closed); /* before close(), which makes the descriptor number free for reuse */
+	/* Before close(), which makes the descriptor number free for reuse. */
+	uv_close((uv_handle_t *)&link->poll, link_on_handle_closed);
 	close(link->fd);
 	link->fd = -1;
 }

@@ -273,9 +273,9 @@ int check_group_unmanage(struct op *op, const struct rgm_rg *rg)
 				       rg->rs[i]->name, rg->name, rg->rs[i]->name);
 	if (need_offline(op, rg) < 0)
 		return -EINVAL;
+	/* For maintenance; its users are offline, too, and do not start before it is back. */
 	if (rg_is_device_group(rg))
-		return 0; /* for maintenance; its users are offline, too, and do not start before it is back
-			   */
+		return 0;
 	for (size_t i = 0; i < rg->linked_by_count; i++)
 		if (rg->linked_by[i]->managed && rg_has_link(rg->linked_by[i], rg, IN(LINK_DEPENDENCY)))
 			return op_fail(op, SCHA_ERR_DEPEND,
