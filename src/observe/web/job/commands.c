@@ -63,7 +63,7 @@ static json_t *read_output(int fd)
 json_t *job_run(const char *const argv[])
 {
 	_cleanup_close_ int out = memfd_create("stdout", MFD_CLOEXEC), errors = memfd_create("stderr", MFD_CLOEXEC);
-	int status = 0, r = program_run_on(argv, -1, out, errors, &status, NULL);
+	int status = 0, r = out < 0 || errors < 0 ? -errno : program_run_on(argv, -1, out, errors, &status, NULL);
 
 	if (r < 0) {
 		_cleanup_free_ char *why = xasprintf("Cannot run %s: %s.\n", argv[0], strerror(-r));
