@@ -39,7 +39,7 @@ allowed = {
 # does not renew its lease.  MAY_BLOCK: file -> (calls that are allowed there, reason).
 BLOCKING = """getpwuid getpwnam getgrnam getgrgid getgrouplist initgroups getaddrinfo getnameinfo gethostbyname connect
 open openat fopen opendir fgets getline read write fsync fdatasync sync rename renameat unlink unlinkat mkdir mkdirat stat access
-path_mkdirs file_read file_write file_replace program_start program_run program_do json_load_file json_loadfd json_dump_file uv_spawn posix_spawn execl execv execvp execve fork vfork waitpid wait poll
+path_mkdirs file_read file_write file_replace program_start program_run program_run_on program_do json_load_file json_loadfd json_dump_file uv_spawn posix_spawn execl execv execvp execve fork vfork waitpid wait poll
 flock lockf vl_conn_open vl_conn_send vl_conn_recv vl_call_sync pthread_join pthread_cond_wait log_flush
 cpg_model_initialize cpg_local_get cpg_join cpg_leave cmap_initialize_map cmap_get cmap_get_uint8 cmap_get_uint32 corosync_cfg_initialize
 corosync_cfg_reload_config""".split()
@@ -87,7 +87,7 @@ LAYERS = re.findall(r"'(.+?)'", re.search(r'^layers = \[(.*?)\]', (ROOT / 'meson
 CORES = ['src/core/', 'src/api/hads/', 'src/node/clusterd/engine', 'src/node/clusterd/joining.', 'src/node/bus/frame.', 'src/network/pnm/config.',
          'src/storage/cfs/map.', 'src/storage/cfs/message.', 'src/cmd/timeline/timeline_']
 # Headers and calls that a core must not use, because it has no access to the outside world.
-CORE_INCLUDES = re.compile(r'^\s*#\s*include\s*[<"](bus/|uv\.h|sys/socket|netdb|poll\.h|sys/epoll|sys/stat|'
+CORE_INCLUDES = re.compile(r'^\s*#\s*include\s*[<"](node/bus/|uv\.h|sys/socket|netdb|poll\.h|sys/epoll|sys/stat|'
                            r'fcntl|pthread|signal\.h|time\.h|sys/time|base/clock|base/file|base/varlink|base/log|base/program)')
 CORE_CALLS = ['clock_gettime', 'gettimeofday', 'time', 'localtime_r', 'rand', 'random', 'getrandom', 'open', 'fopen', 'read',
               'write', 'socket', 'fork', 'getenv', 'printf', 'fprintf', 'syslog', 'exit', 'abort', 'getpid', 'connect', 'bind',

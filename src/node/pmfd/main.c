@@ -24,8 +24,8 @@
 
 static void call_end_all(struct vl_call *call, json_t *params, void *ctx);
 
-/* Run, KillRun, Remains and EndAll need VL_ADMIN.  The others are open to all users, because a command runs with the rights of its caller, and tag.c
- * allows only root and the owner to change a tag. */
+/* Run, KillRun, Remains and EndAll need VL_ADMIN.  The others are open to all users, because a command runs with the rights of its caller, and
+ * tag_calls.c allows only root and the owner to change a tag. */
 static const struct vl_method methods[] = {
 	{ PMF_ERROR("Run"),    VL_ADMIN, pmf_call_run },
 	{ PMF_ERROR("KillRun"), VL_ADMIN, pmf_call_kill_run },
