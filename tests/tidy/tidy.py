@@ -87,7 +87,7 @@ LAYERS = re.findall(r"'(.+?)'", re.search(r'^layers = \[(.*?)\]', (ROOT / 'meson
 CORES = ['src/core/', 'src/api/hads/', 'src/node/clusterd/engine', 'src/node/clusterd/joining.', 'src/node/bus/frame.', 'src/network/pnm/config.',
          'src/storage/cfs/map.', 'src/storage/cfs/message.', 'src/cmd/timeline/timeline_']
 # Headers and calls that a core must not use, because it has no access to the outside world.
-CORE_INCLUDES = re.compile(r'^\s*#\s*include\s*[<"](node/bus/|uv\.h|sys/socket|netdb|poll\.h|sys/epoll|sys/stat|'
+CORE_INCLUDES = re.compile(r'^\s*#\s*include\s*[<"](node/bus/bus|uv\.h|sys/socket|netdb|poll\.h|sys/epoll|sys/stat|'
                            r'fcntl|pthread|signal\.h|time\.h|sys/time|base/clock|base/file|base/varlink|base/log|base/program)')
 CORE_CALLS = ['clock_gettime', 'gettimeofday', 'time', 'localtime_r', 'rand', 'random', 'getrandom', 'open', 'fopen', 'read',
               'write', 'socket', 'fork', 'getenv', 'printf', 'fprintf', 'syslog', 'exit', 'abort', 'getpid', 'connect', 'bind',
