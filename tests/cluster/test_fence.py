@@ -266,7 +266,7 @@ def test_a_node_that_cannot_be_fenced_needs_a_person(cluster):
     cluster.cmd("node1", "cluster", "set", "-p", "fencing_policy=required", check=True)
     put_on(cluster, "node3")
     cluster.lab.crash("node3")
-    cluster.wait_members({"node1", "node2"})
+    cluster.wait_for(lambda s: s["nodes"][2].get("fencing") == "PENDING", node="node2", why="that node3 is to be fenced")
     assert "~ node3 is not fenced yet" in cluster.cmd("node2", "cluster", "status", "--short").stdout
     cluster.wait_for(lambda s: s["nodes"][2].get("overdue"), node="node2", timeout=120, why="node3 overdue")
     assert "! node3 cannot be fenced" in cluster.cmd("node2", "cluster", "status", "--short").stdout
