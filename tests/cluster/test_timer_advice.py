@@ -148,8 +148,8 @@ def corosync_cpu_s(cluster, node):
 
 @pytest.mark.long
 def test_corosync_does_not_spin_while_rings_keep_breaking(cluster):
-    with Delay(cluster.lab, 45):
-        wait_no_ring(cluster, 45)
+    with Delay(cluster.lab, 50):
+        wait_no_ring(cluster, 50)
         before = {node: corosync_cpu_s(cluster, node) for node in cluster.nodes()}
         time.sleep(6)
         assert max(corosync_cpu_s(cluster, node) - used for node, used in before.items()) < 1.5
