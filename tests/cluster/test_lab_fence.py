@@ -4,7 +4,7 @@ import pytest
 from conftest import do
 
 AGENT = "/opt/cluster/lib/fence/fence_clusterlab"
-EXIT_PROPERTY = 38
+CL_EPROP = 15
 
 
 @pytest.fixture(scope="module")
@@ -47,7 +47,7 @@ def test_the_plug_of_another_machine(cluster):
 
 def test_a_new_agent_must_take_the_stored_options(cluster):
     do(cluster, "clnode set -p fence.2.agent=fence_elsewhere -p fence.2.colour=red node3")
-    refusal = do(cluster, "clnode set -p fence.2.agent=fence_clusterlab node3", EXIT_PROPERTY)
+    refusal = do(cluster, "clnode set -p fence.2.agent=fence_clusterlab node3", CL_EPROP)
     assert "fence_clusterlab has no parameter colour" in refusal
     assert "fence_elsewhere" in do(cluster, "clnode show node3")
     do(cluster, "clnode set -p fence.2.agent=fence_clusterlab -p fence.2.colour= node3")
