@@ -3,6 +3,7 @@
 The gate is attached whatever heartbeat_timeout says.  So there are two clusters, and the daemons of one run
 with PARHELION_ROOT=/, which leaves the gate out and changes no path.  The speed of a host drifts by more than
 the difference.  So the clusters take short turns, and each pair of turns gives one ratio.
+Two clusters may also differ by chance for as long as they live.  So each round has new ones.
 """
 import math
 import os
@@ -30,31 +31,39 @@ def speed(cluster: Cluster, kind: str) -> float:
     return 1 / value if kind == "echo" else value
 
 
-def cost(gated: Cluster, plain: Cluster, kind: str, pairs: int) -> str:
-    """The loss of speed, and twice its standard error."""
+def log_ratio(gated: Cluster, plain: Cluster, kind: str) -> float:
     logs = []
-    for pair in range(pairs):
+    for pair in range(PAIRS_PER_ROUND):
         order = (gated, plain) if pair % 2 else (plain, gated)
         speeds = {cluster: speed(cluster, kind) for cluster in order}
         logs.append(math.log(speeds[gated] / speeds[plain]))
-    error = 2 * statistics.stdev(logs) / math.sqrt(pairs)
+    return statistics.mean(logs)
+
+
+def one_round(stage: str, number: int, kinds: dict[str, str],
+              prepare: Callable[[Cluster], None]) -> list[float]:
+    gated, plain = (Cluster(Lab(f"bench-{name}-{os.getpid()}"), stage) for name in ("gate", "plain"))
+    try:
+        with tempfile.TemporaryDirectory() as folder:
+            with open(os.open(f"{folder}/setup", os.O_WRONLY | os.O_CREAT, 0o755), "w") as script:
+                script.write(WITHOUT_GATE)
+            for cluster in (gated, plain) if number % 2 else (plain, gated):
+                cluster.up(nodes=3, **({"setup": f"{folder}/setup"} if cluster is plain else {}))
+                prepare(cluster)
+        if not has_gate(gated) or has_gate(plain):
+            raise LabError("the gate must be attached in one cluster, and only in that one")
+        return [log_ratio(gated, plain, kind) for kind in kinds]
+    finally:
+        gated.lab.down()
+        plain.lab.down()
+
+
+def cost(logs: tuple[float, ...]) -> str:
+    """The loss of speed, and twice its standard error."""
+    error = 2 * statistics.stdev(logs) / math.sqrt(len(logs))
     return f"{100 * (1 - math.exp(statistics.mean(logs))):.1f} +- {100 * error:.1f} %"
 
 
 def report(stage: str, rounds: int, kinds: dict[str, str], prepare: Callable[[Cluster], None]) -> None:
-    gated, plain = (Cluster(Lab(f"bench-{name}-{os.getpid()}"), stage) for name in ("gate", "plain"))
-    try:
-        gated.up(nodes=3)
-        with tempfile.TemporaryDirectory() as folder:
-            with open(os.open(f"{folder}/setup", os.O_WRONLY | os.O_CREAT, 0o755), "w") as script:
-                script.write(WITHOUT_GATE)
-            plain.up(nodes=3, setup=f"{folder}/setup")
-        prepare(gated)
-        prepare(plain)
-        if not has_gate(gated) or has_gate(plain):
-            raise LabError("the gate must be attached in one cluster, and only in that one")
-        costs = [cost(gated, plain, kind, rounds * PAIRS_PER_ROUND) for kind in kinds]
-        print(f"{'cost of the gate, three instances':50}" + "".join(f"{text:>18}" for text in costs))
-    finally:
-        gated.lab.down()
-        plain.lab.down()
+    results = [one_round(stage, number, kinds, prepare) for number in range(max(rounds, 2))]
+    print(f"{'cost of the gate, three instances':50}" + "".join(f"{cost(of):>18}" for of in zip(*results)))
