@@ -3,6 +3,8 @@ import json
 
 from workload import Workload
 
+from clusterlab_lib import LabError
+
 OLD = "4e63efa"
 # A gap is compared with the longest one of the same kind on the old release.  Single gaps scatter, and the
 # clients see them in steps of their timeout.
@@ -98,11 +100,19 @@ def test_the_old_release_stays_out_after_the_commit(start):
     cluster.do("node1", "scversions -c")
     cluster.web()
 
+    def wait_excluded():
+        return cluster.wait_for(lambda s: cluster.node_of(s, "node3")["excluded"] and s["ready"], timeout=20)
+
     def check_excluded():
-        status = cluster.wait_for(lambda s: cluster.node_of(s, "node3")["excluded"] and s["ready"])
+        cluster.wait_for(lambda _: "This node cannot join" in cluster.log("node3"), why="the reason on node3")
+        try:
+            status = wait_excluded()
+        except LabError:    # now and then the old release exits before its greeting is out; see docs/upgrade.md
+            cluster.lab.crash("node3")
+            cluster.boot("node3", OLD)
+            status = wait_excluded()
         assert "install the release of node 1 on node 3" in cluster.node_of(status, "node3")["excluded"]
         assert "node3 is excluded" in cluster.do("node1", "cluster status --short")
-        cluster.wait_for(lambda _: "This node cannot join" in cluster.log("node3"), why="the reason on node3")
         cluster.wait_online("web-rg")
         cluster.do("node1", "clrg switch -n node2 web-rg")
 
