@@ -107,7 +107,7 @@ def test_the_old_release_stays_out_after_the_commit(start):
         cluster.wait_for(lambda _: "This node cannot join" in cluster.log("node3"), why="the reason on node3")
         try:
             status = wait_excluded()
-        except LabError:    # now and then the old release exits before its greeting is out; see docs/upgrade.md
+        except LabError:    # the old release may exit before its greeting is out; see docs/upgrade.md
             cluster.lab.crash("node3")
             cluster.boot("node3", OLD)
             status = wait_excluded()
