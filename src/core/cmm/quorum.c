@@ -262,12 +262,13 @@ void quorum_learn(struct cmm *cmm, const struct cmm_epoch *epoch)
 }
 
 /* This node has the current table now, so it knows which nodes are connected to a device.  A device that was added after the epoch was agreed
- * is held according to the snapshot.  The snapshot is older than the messages read since, so it does not change keyed. */
+ * is held according to the snapshot.  The snapshot is older than the messages read since, so it does not change keyed.
+ * If the view has changed since, the snapshot proves nothing: the other side of a split may take the device. */
 void quorum_restore(struct cmm *cmm, const struct cmm_device_state *states, size_t n)
 {
 	FOR_EACH_DEVICE(cmm, id)
 		cmm->device[id].keyed &= config_of(cmm, id)->ports;
-	for (size_t i = 0; i < n; i++)
+	for (size_t i = 0; i < n && cmm->in_force; i++)
 		if (states[i].held && quorum_has(cmm, states[i].device))
 			cmm->device[states[i].device].held = true;
 }

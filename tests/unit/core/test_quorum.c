@@ -709,6 +709,29 @@ static void test_a_joiner_with_an_old_table_counts_a_device(void **state)
 		}
 }
 
+/* Node 1 gets its snapshot only after the split.  The device is held in it, but that was before the split, too. */
+static void test_a_late_snapshot_gives_no_device(void **state)
+{
+	json_t *snapshot;
+
+	(void)state;
+	world(3, (const nodeset[DEVICES + 1]) { 0x07 });
+	power_off(1);
+	boot(1);
+	w.behind = 0x01;
+	view(0x07);
+	run_for(5 * TAKEOVER);
+	assert_false(cmm_is_ready(w.node[1].cmm));
+	assert_true(cmm_device(w.node[2].cmm, 1).held);
+	snapshot = cmm_snapshot(w.node[2].cmm);
+	w.held = 0x07;                  /* no node takes the device */
+	view(0x05);
+	restore(1, snapshot);
+	json_decref(snapshot);
+	run_for(TAKEOVER / 2);
+	assert_false(cmm_device(w.node[3].cmm, 1).held);
+}
+
 static void test_votes_distance(void **state)
 {
 	struct cmm_votes a = { .configured = 0x03, .node = { 0, 1, 1 } }, b = a;
@@ -745,7 +768,7 @@ int main(void)
 		T(test_a_joiner_forgets_what_it_was_told), T(test_whose_key_was_not_removed_can_take_it),
 		T(test_a_number_is_used_again), T(test_an_operation_outlives_its_device),
 		T(test_a_device_is_added_while_a_node_joins),
-		T(test_a_joiner_with_an_old_table_counts_a_device), T(test_votes_distance),
+		T(test_a_joiner_with_an_old_table_counts_a_device), T(test_a_late_snapshot_gives_no_device), T(test_votes_distance),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
