@@ -19,8 +19,7 @@ void engine_park_await(struct engine *e, struct engine_time now, struct engine_u
 		return;
 	cmm_set_awaited(e->cmm, awaited);
 	engine_cmm_event(e, now, &(struct cmm_event){ .type = CMM_EV_TIMER }, u);
-	if (due_ms && (!u->timer_ms || due_ms < u->timer_ms))
-		u->timer_ms = due_ms;
+	engine_wake_at(u, due_ms);
 }
 
 static bool is_register(const json_t *request)
