@@ -9,7 +9,7 @@
 /* argv[0] is searched in the PATH.  ret_output: its standard output, without newlines at the end; caller frees; NULL: it writes to ours.
  * *ret_status is that of wait(2).  Negative errno: it could not be run. */
 int program_run(const char *const argv[], char **ret_output, int *ret_status, struct err *err);
-/* The same with these descriptors as its standard input, output and error, and no others.  -1: /dev/null. */
+/* As program_run(), but the program gets only these three descriptors, as standard input, output and error.  -1: /dev/null. */
 int program_run_on(const char *const argv[], int in, int out, int errors, int *ret_status, struct err *err);
 /* As program_run(), but another exit status than 0 is an error, too: -EIO. */
 int program_do(const char *const argv[], char **ret_output, struct err *err);

@@ -68,7 +68,7 @@ struct engine {
 /* engine.c */
 void engine_note(struct engine_update *u, const char *tag, const char *level, const char *text);
 void engine_journal(struct engine_update *u, struct engine_time now, json_t *entry);
-/* 0: never. */
+/* Sets the timer of the update to due_ms, unless it is due earlier.  0 changes nothing. */
 void engine_wake_at(struct engine_update *u, uint64_t due_ms);
 void engine_finish_event(struct engine *e, struct engine_time now, struct engine_update *u);
 void engine_begin_event(struct engine *e, struct engine_time now, struct engine_update *u);

@@ -69,7 +69,7 @@ struct node {
 	int64_t client_counter;
 };
 
-/* node.c: a part makes an event with the time, and gives the update of the engine to node_take(). */
+/* node.c.  A part of clusterd calls the engine with node_time(), and gives the resulting update to node_take(). */
 struct engine_time node_now(void);              /* only the clocks */
 struct engine_time node_time(struct node *node);        /* clocks and lease, for the engine */
 /* Carries out an update in the order of its fields, and releases it. */
@@ -78,7 +78,7 @@ void node_connect_parts(struct node *node);
 void node_watch_networks(struct node *node);    /* if this fails, the cluster works, but listings lack the state of the networks */
 
 /* node_end.c */
-/* Only one clusterd per boot may start services, because those of an earlier one may still run.  Both exit if there was one. */
+/* These two exit if an earlier clusterd of this boot has crashed, because its services may still run. */
 void node_check_incarnation(void);
 void node_claim_incarnation(struct node *node);
 /* Ends the daemon, but does not stop the machine.  Call it only when this node runs no services. */

@@ -104,9 +104,9 @@ void node_check_incarnation(void)
 		refuse_second_life(EEXIST);
 }
 
-/* An orderly stop removes the file, and /run is empty after a boot.  The file is created after the
- * registration with failfastd.  So if clusterd dies before that, it has started nothing and may be started
- * again.  If it dies later, failfastd panics the node. */
+/* INCARNATION_FILE exists from the registration with failfastd until an orderly stop or the next boot.
+ * A clusterd that dies before the registration has started nothing, and may be started again.  If clusterd
+ * dies later, failfastd panics the node. */
 void node_claim_incarnation(struct node *node)
 {
 	int fd;

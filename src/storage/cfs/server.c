@@ -786,7 +786,7 @@ size_t server_lost_locks(const struct server *s) { return s->lost_locks; }
 
 /* ---- invariants ---- */
 
-/* Beside a reclaimed delegation, another node may be listed with a copy: it also reports the reads that the last server has not answered. */
+/* Early writes are exempt from invariant 2: after a failover, a node reports its unanswered reads as copies, too. */
 static void check_running_change(const struct server *s, const struct op *op)
 {
 	assert(op->request.number > s->executed && op->request.number <= s->number);                   /* 1 */

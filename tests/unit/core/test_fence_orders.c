@@ -156,7 +156,7 @@ static void test_the_highest_record_is_not_enough(void **state)
 	assert_int_equal(seen_by(1)->lost, N(3));
 }
 
-/* It no longer takes the shared disks, so it cannot know when a lost node has stopped writing. */
+/* A leaving president takes no shared disk, so it cannot know when a lost node has stopped writing. */
 static void test_a_leaving_president_declares_no_death(void **state)
 {
 	(void)state;
