@@ -191,7 +191,7 @@ void quorum_configure(struct cmm *cmm, const struct cmm_votes *old)
 		forget_own(cmm, id);
 		if (!current)
 			continue;
-		d->held = now->name[0];
+		d->held = now->name[0] && cmm->in_force;        /* after a split, the other side may take it */
 		d->keyed = d->good = d->keyed_since = 0;
 		d->race = 0;
 		d->key = KEY_BAD;               /* also if an earlier device had this number */
@@ -309,7 +309,7 @@ void quorum_on_take(struct cmm *cmm, const struct cmm_event *event, struct cmm_u
 
 		if (!nodeset_has(config_of(cmm, id)->ports, cmm->config.self) || d->want_take)
 			continue;
-		if (d->held)
+		if (counts_for(d, cmm->view))
 			say_taken(cmm, id, TAKING_OK, "", u);
 		else if (cmm->leaving || !connected(cmm, id) || cmm->amnesia)
 			say_taken(cmm, id, TAKING_NONE, "", u);

@@ -732,6 +732,36 @@ static void test_a_late_snapshot_gives_no_device(void **state)
 	assert_false(cmm_device(w.node[3].cmm, 1).held);
 }
 
+/* The same, but the device was added after the snapshot was made.  Node 1 reads that only after the split. */
+static void test_a_late_table_gives_no_device(void **state)
+{
+	struct cmm_device_config added;
+	json_t *snapshot;
+
+	(void)state;
+	world(3, (const nodeset[DEVICES + 1]) { 0 });
+	power_off(1);
+	boot(1);
+	w.behind = 0x01;
+	view(0x07);
+	run_for(5 * TAKEOVER);
+	snapshot = cmm_snapshot(w.node[2].cmm);
+	w.votes.device[1] = (struct cmm_device_config) { .name = "new", .ports = 0x07, .enabled = true, .votes = 1 };
+	reconfigure(0x06);
+	run_for(5 * TAKEOVER);
+	assert_true(cmm_device(w.node[2].cmm, 1).held);
+	w.held = 0x07;
+	view(0x05);
+	added = w.votes.device[1];
+	w.votes.device[1] = (struct cmm_device_config) { 0 };
+	restore(1, snapshot);
+	json_decref(snapshot);
+	w.votes.device[1] = added;
+	cmm_configure(w.node[1].cmm, &w.votes);
+	run_for(TAKEOVER / 2);
+	assert_false(cmm_device(w.node[3].cmm, 1).held);
+}
+
 static void test_votes_distance(void **state)
 {
 	struct cmm_votes a = { .configured = 0x03, .node = { 0, 1, 1 } }, b = a;
@@ -768,7 +798,8 @@ int main(void)
 		T(test_a_joiner_forgets_what_it_was_told), T(test_whose_key_was_not_removed_can_take_it),
 		T(test_a_number_is_used_again), T(test_an_operation_outlives_its_device),
 		T(test_a_device_is_added_while_a_node_joins),
-		T(test_a_joiner_with_an_old_table_counts_a_device), T(test_a_late_snapshot_gives_no_device), T(test_votes_distance),
+		T(test_a_joiner_with_an_old_table_counts_a_device), T(test_a_late_snapshot_gives_no_device),
+		T(test_a_late_table_gives_no_device), T(test_votes_distance),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
