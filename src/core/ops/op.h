@@ -49,6 +49,7 @@ struct op {
 	bool       was_online;          /* the group, before the change; false after a change of president */
 
 	uint64_t   patient_until_ms;    /* node_leave: end of the wait for absent nodes; 0: it has not waited */
+	uint64_t   incarnation;         /* node_leave: of that node, when the wait began */
 	bool       moves_disks;         /* device groups of the group were sent to its new nodes */
 
 	/* giveover */

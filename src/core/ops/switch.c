@@ -291,6 +291,7 @@ static bool waits_for_absent_nodes(const struct rgm *rgm, struct op *op, uint32_
 		return false;
 	if (!op->patient_until_ms) {
 		op->patient_until_ms = c->now_ms + (uint64_t)op->args.seconds * 1000;
+		op->incarnation = rgm->node[node].incarnation;
 		core_note(u, "warning", "node %s is being stopped, and the cluster would lose its quorum without it", rgm_node_name(rgm, node));
 	}
 	if (c->now_ms < op->patient_until_ms && cmm_config_votes(c->cmm)->configured != members) {
@@ -309,6 +310,8 @@ int start_node_leave(struct rgm *rgm, struct op *op, struct core_update *u)
 		return op_fail(op, SCHA_ERR_NODE, "node %s is not in the configuration", op->args.node);
 	if (op->args.seconds < 0 || op->args.seconds > LEAVE_WAIT_MAX_S)
 		return op_fail(op, SCHA_ERR_INVAL, "a node can wait for 0 to %d seconds", LEAVE_WAIT_MAX_S);
+	if (op->patient_until_ms && op->incarnation != rgm->node[node].incarnation)
+		return op_fail(op, SCHA_ERR_STATE, "node %s has restarted while it waited to leave, so it stays", op->args.node);
 	if (waits_for_absent_nodes(rgm, op, node, u))
 		return OP_LATER;
 	drain(op, node_bit(node), u);

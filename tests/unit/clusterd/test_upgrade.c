@@ -144,6 +144,19 @@ static void test_the_wait_of_a_stop_ends(void **state)
 	expect_text(ju_str(w.answer, "text", ""), "lose the quorum");
 }
 
+/* Node 2 is reset while its stop waits.  When the wait ends, nobody wants it to leave any more. */
+static void test_a_stop_ends_with_its_node(void **state)
+{
+	(void)state;
+	leave(2, "n2");
+	power_off(2);
+	boot(2);
+	view(N12);
+	run_for(40000);
+	assert_true(engine_is_ready(w.engine[2]));
+	assert_int_equal(rgm_draining_nodes(engine_rgm(w.engine[1])), 0);
+}
+
 static void test_two_stops_at_once(void **state)
 {
 	(void)state;
@@ -206,6 +219,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_a_stop_waits_for_the_absent_node, world_of_three,
 						world_done),
 		cmocka_unit_test_setup_teardown(test_the_wait_of_a_stop_ends, world_of_three, world_done),
+		cmocka_unit_test_setup_teardown(test_a_stop_ends_with_its_node, world_of_three, world_done),
 		cmocka_unit_test_setup_teardown(test_two_stops_at_once, world_of_three, world_done),
 		cmocka_unit_test(test_fenced_disks_of_version_1),
 	};
