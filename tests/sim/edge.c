@@ -177,10 +177,15 @@ void fence_ended(uint32_t id, json_t *request)
 		w.fenced++;
 	}
 	ju_set_bool(request, "off", works);
-	if (chance(35))
-		schedule(w.now + rnd_range(200, 6000), EV_FENCED, id, 0, json_deep_copy(request));
-	else
+	if (chance(35)) {
+		uint64_t late = w.now + rnd_range(200, 6000);
+
+		if (target != id)
+			w.node[target].next_fencing = MAX(w.node[target].next_fencing, late);
+		schedule(late, EV_FENCED, id, 0, json_deep_copy(request));
+	} else {
 		end_fence(id, request);
+	}
 }
 
 /* ---- first content of the disks ---- */

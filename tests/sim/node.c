@@ -126,6 +126,8 @@ static void go_away(uint32_t id)
 	if (ff_core_count(&n->failfastd) || ff_core_deadline(&n->failfastd))
 		fail("node%u leaves in order, but failfastd would still end it", id);
 	trace("node%u leaves in order", id);
+	for (size_t i = 0; i < json_array_size(n->queue); i++)  /* it does not wait for its disk, so the note of a confirmation can be lost */
+		w.confirmed &= !streq(ju_str(json_array_get(n->queue, i), "op", ""), "epoch");
 	ring_leave(id);
 	node_off(n);
 	component_changed();
