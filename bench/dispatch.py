@@ -7,6 +7,7 @@ Three simulated machines on one host run the servers, a fourth one is the client
 second, bytes a second to the server, and the time until the first byte of a new connection.  1.0 is the direct way.
 The last line is the cost of the gate (gate.py).
 """
+import base64
 import os
 import shutil
 import statistics
@@ -42,10 +43,11 @@ def run(cluster, *words):
         sys.exit(f"{' '.join(words)}: {result.stdout}{result.stderr}")
 
 
-def prepare(cluster, program):
+def prepare(cluster, programs):
     for node in cluster.nodes() + ["client1"]:
-        with open(program, "rb") as binary:
-            cluster.lab.exec(node, "sh", "-c", "base64 -d >/opt/net-load; chmod +x /opt/net-load", input=__import__("base64").b64encode(binary.read()).decode())
+        for name in ("net-load", "gate-switch"):
+            with open(os.path.join(programs, name), "rb") as binary:
+                cluster.lab.exec(node, "sh", "-c", f"base64 -d >/opt/{name}; chmod +x /opt/{name}", input=base64.b64encode(binary.read()).decode())
     run(cluster, "cluster", "service", "add", "bench", "--scalable", "--address", "app1", "--port", "9100", "--run", "/opt/net-load serve 9100")
     if shutil.which("haproxy"):
         cluster.lab.exec("node1", "sh", "-c", "cat >/etc/haproxy.cfg", input=PROXY)
@@ -58,7 +60,7 @@ def weights(cluster, value):
 
 def main():
     stage, rounds = sys.argv[1], int(sys.argv[2]) if len(sys.argv) > 2 else 5
-    program = os.path.join(os.path.dirname(stage.rstrip("/")), "bench", "net-load")
+    programs = os.path.join(os.path.dirname(stage.rstrip("/")), "bench")
     ways = {
         "direct": ("10.88.0.2", "9100", ""),
         "dispatch, instance on the node with the address": ("10.88.0.201", "9100", "1@node1,0@node2,0@node3"),
@@ -74,20 +76,22 @@ def main():
     found = {(way, kind): [] for way in ways for kind in KINDS}
     try:
         cluster.up(nodes=3)
-        prepare(cluster, program)
+        prepare(cluster, programs)
         for _ in range(rounds):
             for way, (host, port, weight) in ways.items():
                 weights(cluster, weight)
                 for kind in KINDS:
                     result = lab.exec("client1", "/opt/net-load", kind, host, port, SECONDS, timeout=60)
                     found[way, kind].append(float(result.stdout))
+        weights(cluster, "")
+        cost_of_gate = gate.report(cluster, rounds, KINDS)
     finally:
         lab.down()
     print(f"{'':50}" + "".join(f"{title:>18}" for title in KINDS.values()))
     for way in ways:
         ratios = [statistics.median(a / b for a, b in zip(found[way, kind], found["direct", kind])) for kind in KINDS]
         print(f"{way:50}" + "".join(f"{ratio:18.2f}" for ratio in ratios), flush=True)
-    gate.report(stage, rounds, KINDS, lambda each: prepare(each, program))
+    print(cost_of_gate)
 
 
 main()
