@@ -8,6 +8,7 @@
 
 #include "core/dev/disktable.h"
 #include "core/ops/heartbeat.h"
+#include "core/rgm/model.h"
 #include "node/clusterd/migration.h"
 
 #define TYPE		     "RESOURCE_TYPE = app; VENDOR_ID = T; RT_BASEDIR = /opt/t; FAILOVER = TRUE; API_VERSION = 2;"
