@@ -18,11 +18,16 @@ application. It does not change the state of the resource, and the RGM does not 
 Upper or lower case; ONLINE means OK.
 @more -m@
 Bytes that are not valid UTF-8 become question marks.
+@more -v@
+The values are for programs: *cluster status --json* shows them as "values" of the resource. A resource has one set of values for all nodes. Those of
+one call replace all earlier ones; a call without *-v* keeps them. At most 16 values, with names of up to 32 bytes and values of up to 256. Nodes that
+run release 0.1.0 do not keep them.
 @options scha_resource_setstatus@
 # EXAMPLES
 
 ```
 scha_resource_setstatus -R web -G web-rg -s DEGRADED -m "the cache is down"
+scha_resource_setstatus -R db -G db-rg -s OK -v role=primary -v timeline=7
 ```
 
 # EXIT STATUS

@@ -45,5 +45,5 @@ void core_note(struct core_update *u, const char *level, const char *fmt, ...)
 	va_start(ap, fmt);
 	text_vprintf(text, sizeof text, fmt, ap);
 	va_end(ap);
-	core_push(&u->notes, ju_pack("{ss,ss}", "level", level, "text", text));
+	core_push(&u->notes, log_note_json(&(struct log_note) { .level = level, .text = text }));
 }

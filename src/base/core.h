@@ -8,6 +8,7 @@
 
 #include "base/message.h"
 #include "base/nodeset.h"
+#include "base/shapes/effects.h"
 
 struct buf;
 struct cmm;
@@ -24,24 +25,25 @@ struct core_context {
 	nodeset  cut_off;               /* nodes without any public network, while another node has one; each member may know this at another time */
 };
 
-/* The actions that a core requests.  Cores append to it, so one update may hold the results of several events.  Empty arrays are NULL. */
+/* The actions that a core requests.  Cores append to it, so one update may hold the results of several events.  Empty arrays are NULL.
+ * base/shapes/effects.varlink describes their items. */
 struct core_update {
 	char     panic[256];            /* not empty: this node must fail fast */
 	bool     expelled;              /* with panic: it is enough that this incarnation ends */
 	bool     exposed;               /* `isolate` has given up: the node may still write to a disk that should be fenced */
 	json_t  *send;                  /* messages for the log, in order */
-	json_t  *store;                 /* requests for the disk, see engine.h */
-	json_t  *run, *kill;            /* methods to run here: {"run":id,"rg","rs","method","argv":[..],"timeout":s}; to kill: {"run":id} */
-	json_t  *device;                /* work on a device: {"core":name of this core,"name","op",...}; event `worked` reports the end */
-	json_t  *commit;                /* new tables: {"tx","table","data":{}|null,"by","cmd","message","run","base","among"} */
-	json_t  *answer;                /* answers to requests of this node's clients: {"id","code":scha_err,"text"} */
-	json_t  *notes;                 /* for the system log: {"level","text","tag": only if it differs from that of the core} */
+	json_t  *store;                 /* StoreRequest: for the disk */
+	json_t  *run, *kill;            /* MethodRun, MethodKill */
+	json_t  *device;                /* DeviceWork, with the name of this core; event `worked` reports the end */
+	json_t  *commit;                /* TableCommit: new tables */
+	json_t  *answer;                /* CoreAnswer: to requests of this node's clients */
+	json_t  *notes;                 /* LogNote */
 	uint64_t due_ms;                /* call `preside` again at this time; 0: never */
 	bool     shutdown;              /* all members leave at this position of the log */
 	nodeset  confirmed;             /* on the president: an administrator says that these absent nodes are off */
 	/* Only from the repository, for the other cores: */
 	char     table[201], tx[128];   /* the table that has changed, and the commit that changed it; "": none */
-	json_t  *finished;              /* commits that have ended: {"tx","n"}, or {"tx","error","busy","stale"}; see ccr.h */
+	json_t  *finished;              /* CommitEnd */
 };
 void core_update_done(struct core_update *u);
 void core_push(json_t **list, json_t *value /* taken */);
@@ -63,8 +65,9 @@ struct core_commit {
 
 /* The result of work on a device. */
 struct core_worked {
-	const json_t *request;          /* the element of core_update.device */
-	const json_t *result;           /* the whole answer */
+	const struct device_work *request;      /* the element of core_update.device */
+	const json_t *disks;            /* a report of devd; NULL: the answer has none */
+	const char *identity;           /* of a container that has started; may be NULL */
 	const char *error;              /* NULL: success */
 	bool     preempted;             /* with an error: the device does not have the key of this node any more */
 	nodeset  keys;                  /* nodes whose keys are on the device now */

@@ -48,7 +48,7 @@ int file_read_given(const char *path, size_t limit, char **ret, size_t *ret_len,
 	return file_read(path, limit, ret, ret_len, err);
 }
 
-static int write_unsynced(int fd, const char *data, size_t len)
+int file_write_fd(int fd, const char *data, size_t len)
 {
 	while (len > 0) {
 		ssize_t n = write(fd, data, len);
@@ -65,7 +65,7 @@ static int write_unsynced(int fd, const char *data, size_t len)
 
 static int write_all(int fd, const char *data, size_t len)
 {
-	int r = write_unsynced(fd, data, len);
+	int r = file_write_fd(fd, data, len);
 
 	if (r < 0)
 		return r;
@@ -88,15 +88,25 @@ static int put_file(const char *dir, const char *path, const char *temporary, in
 	return fsync(dir_fd) < 0 ? -errno : 0;
 }
 
+/* Creates the directory of a file.  *ret_dir is set also after an error; caller frees. */
+static int make_parent(const char *path, char **ret_dir, struct err *err)
+{
+	_cleanup_free_ char *copy = xstrdup(path);
+	int r;
+
+	*ret_dir = xstrdup(dirname(copy));
+	r = path_mkdirs(*ret_dir, 0755);
+	return r < 0 ? err_set(err, r, "cannot make %s: %s", *ret_dir, strerror(-r)) : 0;
+}
+
 int file_write(const char *path, const void *data, size_t len, mode_t mode, bool replace, struct err *err)
 {
-	_cleanup_free_ char *copy = xstrdup(path), *temporary = xasprintf("%s.XXXXXX", path);
+	_cleanup_free_ char *dir = NULL, *temporary = xasprintf("%s.XXXXXX", path);
 	_cleanup_close_ int fd = -1;
-	const char *dir = dirname(copy);
-	int r = path_mkdirs(dir, 0755);
+	int r = make_parent(path, &dir, err);
 
 	if (r < 0)
-		return err_set(err, r, "cannot make %s: %s", dir, strerror(-r));
+		return r;
 	fd = mkostemp(temporary, O_CLOEXEC);
 	if (fd < 0)
 		return err_set(err, -errno, "cannot write in %s: %s", dir, strerror(errno));
@@ -110,16 +120,15 @@ int file_write(const char *path, const void *data, size_t len, mode_t mode, bool
 
 int file_replace(const char *path, const char *text, struct err *err)
 {
-	_cleanup_free_ char *copy = xstrdup(path), *temporary = xasprintf("%s.new", path);
-	const char *dir = dirname(copy);
-	int fd, r = path_mkdirs(dir, 0755);
+	_cleanup_free_ char *dir = NULL, *temporary = xasprintf("%s.new", path);
+	int fd, r = make_parent(path, &dir, err);
 
 	if (r < 0)
-		return err_set(err, r, "cannot create %s: %s", dir, strerror(-r));
+		return r;
 	fd = open(temporary, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666);
 	if (fd < 0)
 		return err_set(err, -errno, "cannot write %s: %s", temporary, strerror(errno));
-	r = write_unsynced(fd, text, strlen(text));
+	r = file_write_fd(fd, text, strlen(text));
 	if (close(fd) < 0 && r == 0)
 		r = -errno;
 	if (r == 0 && rename(temporary, path) < 0)

@@ -14,6 +14,7 @@
 #define _printf_(f, a)   __attribute__((format(printf, f, a)))
 #define _unused_         __attribute__((unused))
 #define ARRAY_SIZE(a)    (sizeof(a) / sizeof((a)[0]))
+#define NS_PER_MS        1000000LL      /* signed, so that a negative time stays negative */
 
 #define TAKE_PTR(p) ({ __typeof__(p) *_pp = &(p); __typeof__(p) _v = *_pp; *_pp = NULL; _v; })
 #define TAKE_FD(f)  ({ int *_pp = &(f); int _v = *_pp; *_pp = -1; _v; })

@@ -1,9 +1,10 @@
 # base depends on no other folder.  varlink is a separate library, because it needs the event loop.
-base = static_library('base',
-  'buf.c', 'core.c', 'dependency.c', 'disk_names.c', 'err.c', 'fence_agent.c', 'infrastructure.c', 'json.c', 'lines.c', 'log.c', 'mem.c', 'message.c', 'paths.c', 'plain.c', 'program.c', 'quota.c', 'record.c',
-  'file.c', 'secret.c', 'service_clock.c', 'type_name.c',
+subdir('shapes')
+base = static_library('base', shapes,
+  'buf.c', 'core.c', 'dependency.c', 'disk_names.c', 'err.c', 'fence_agent.c', 'infrastructure.c', 'json.c', 'lines.c', 'log.c', 'mem.c', 'message.c', 'old_texts.c', 'paths.c', 'plain.c', 'program.c', 'quota.c', 'reason.c', 'record.c',
+  'file.c', 'secret.c', 'service_clock.c', 'shape.c', 'type_name.c',
   include_directories: inc, dependencies: [jansson, dependency('threads')], pic: true)
-base_dep = declare_dependency(link_with: base, include_directories: inc,
+base_dep = declare_dependency(link_with: base, sources: shape_headers, include_directories: inc,
   dependencies: [jansson, dependency('threads')])
 
 varlink = static_library('varlink', 'door.c', 'names.c', 'varlink_sync.c',

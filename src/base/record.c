@@ -2,7 +2,7 @@
 
 #include <errno.h>
 
-#include "base/json.h"
+#include "base/shape.h"
 
 json_t *nodeset_to_json(nodeset set)
 {
@@ -11,6 +11,26 @@ json_t *nodeset_to_json(nodeset set)
 	FOR_EACH_NODE(id, set)
 		ju_push(a, json_integer(id));
 	return a;
+}
+
+struct intlist nodeset_to_ints(nodeset set, int64_t room[static NODE_ID_MAX])
+{
+	struct intlist ids = { 0 };
+
+	FOR_EACH_NODE(id, set)
+		room[ids.n++] = id;
+	ids.v = set ? room : NULL;      /* an optional member is written unless it is NULL */
+	return ids;
+}
+
+nodeset nodeset_from_ints(struct intlist ids)
+{
+	nodeset set = 0;
+
+	for (size_t i = 0; i < ids.n; i++)
+		if (ids.v[i] >= 1 && ids.v[i] <= NODE_ID_MAX)
+			set |= node_bit((uint32_t)ids.v[i]);
+	return set;
 }
 
 nodeset nodeset_from_json(const json_t *array)

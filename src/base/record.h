@@ -74,3 +74,8 @@ void record_write(const struct record_field *fields, const void *record, json_t 
 
 json_t  *nodeset_to_json(nodeset set);
 nodeset  nodeset_from_json(const json_t *array);        /* ignores elements that are not valid node ids */
+/* The same for a member []int of a shape.  The list of NODESET_INTS lives until the end of the block. */
+struct intlist;
+nodeset  nodeset_from_ints(struct intlist ids);
+struct intlist nodeset_to_ints(nodeset set, int64_t room[static NODE_ID_MAX]);
+#define NODESET_INTS(set) nodeset_to_ints(set, (int64_t[NODE_ID_MAX]) { 0 })

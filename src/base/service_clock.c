@@ -9,7 +9,6 @@
 #include "base/clock.h"
 #include "base/macros.h"
 
-#define NS_PER_MS     1000000
 #define LOOK_AGAIN_MS 10 /* shortest wait while the clock stands still */
 
 /* File scope: a process maps the file once, and keeps it. */

@@ -208,6 +208,48 @@ def test_the_output_of_an_application(manager, users):
     assert manager.login("admin", "node2").get(f"resources/{name}/output") == {"node": "node2", "lines": [], "elsewhere": ["node1"]}
 
 
+def departures(value, schema, path):
+    """Where a value is not as its schema says.  A member that is not described counts, too."""
+    kind = {"object": dict, "array": list, "string": str, "integer": int, "boolean": bool}[schema["type"]]
+    if type(value) is not kind:
+        yield f"{path} is no {schema['type']}"
+    elif kind is list:
+        for item in value:
+            yield from departures(item, schema["items"], f"{path}[]")
+    elif kind is dict and len(schema) > 1:
+        yield from (f"{path}.{key} is missing" for key in schema.get("required", []) if key not in value)
+        for key, member in value.items():
+            inner = schema.get("additionalProperties") or schema["properties"].get(key)
+            yield from departures(member, inner, f"{path}.{key}") if inner else [f"{path}.{key} is not described"]
+
+
+@pytest.fixture
+def described(manager, users):
+    do(manager.cluster, "clrg create described")
+    do(manager.cluster, "clreslogicalhostname create -g described app1")
+    do(manager.cluster, "clrg online -M described")
+    yield users["read"].get("resources/app1")
+    do(manager.cluster, "clrg delete -F described")
+
+
+def test_the_replies_are_as_described(users, described):
+    paths = users["read"].get("openapi.json")["paths"]
+    found = set()
+    for path in ("status", "config", "history", "groups/{group}", "groups/{group}/explain", "resources/{resource}", "types/{type}"):
+        schema = paths[f"/api/v1/{path}"]["get"]["responses"]["200"]["content"]["application/json"]["schema"]
+        assert schema["properties"]
+        found |= set(departures(users["read"].get(path.format(resource="app1", **described)), schema, path))
+    assert not found
+
+
+def test_a_command_says_that_it_has_no_dry_run(users):
+    def dry_run(*argv):
+        return users["admin"].call("POST", "commands", {"argv": [*argv, "--dry-run"]})[1]
+
+    assert dry_run("clquorum", "reset")["no_dry_run"]
+    assert not dry_run("clresourcegroup", "offline", "no-such-group")["no_dry_run"]
+
+
 # ---- attacks ----
 
 def test_each_operation_checks_session_csrf_token_and_role(users, stranger):

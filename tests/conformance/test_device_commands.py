@@ -236,6 +236,15 @@ def test_a_secondary_can_take_the_disks(line, devices, states, secondary, root, 
         assert f"data alpha {secondary}" in " ".join(run(*words(line)).stdout.split())
 
 
+@pytest.mark.parametrize("primary, stale, status, secondary", [("alpha", "TRUE", "DEGRADED", "-"), ("alpha", "FALSE", "DEGRADED", "beta"),
+                                                               ("alpha", "TRUE", "OK", "beta"), ("beta", "TRUE", "DEGRADED", "beta")])
+def test_a_stale_peer_counts_while_its_monitor_says_so(primary, stale, status, secondary, root, run):
+    data = group("data", {"alpha": "ONLINE", "beta": "OFFLINE"}, Kind="drbd", Devices="")
+    data["resources"][0].update(nodes=[{"node": "alpha", "status": status}], values={"primary": primary, "peer_stale": stale})
+    with ClusterdDouble(root, answers({**SAMPLE, "device_groups": [data]})):
+        assert f"data alpha {secondary}" in " ".join(run(*words("cldg status")).stdout.split())
+
+
 def test_scconf_prints_device_groups(root, run):
     with ClusterdDouble(root, answers(GROUPS)):
         assert """

@@ -330,6 +330,14 @@ def test_setstatus(word, sent, message, tmp_path, run):
     assert clusterd.requests == [{"op": "status", "rg": "web-rg", "rs": "web", "status": sent, "msg": message or ""}]
 
 
+def test_setstatus_publishes_values(tmp_path, run):
+    line = "scha_resource_setstatus -s OK -R web -G web-rg -v".split()
+    with ClusterdDouble(tmp_path) as clusterd:
+        assert run(*line, "role=a=b", "-v", b"caf\xe9=").returncode == 0
+        assert run(*line, "role").returncode and run(*line, "=x").returncode
+    assert [request["values"] for request in clusterd.requests] == [{"role": "a=b", "caf?": ""}]
+
+
 def test_setstatus_takes_any_bytes(tmp_path, run):
     with ClusterdDouble(tmp_path) as clusterd:
         got = run("scha_resource_setstatus", "-s", "OK", "-m", b"caf\xe9", "-R", "web", "-G", "web-rg")

@@ -45,12 +45,13 @@ static void run_server(struct http *http, int client, json_t **verdict)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	_cleanup_json_ json_t *names = ju_pack("{ss,ss}", "node", "n", "url", "https://n:3000"), *verdict = NULL;
+	_cleanup_shape_ const struct web_names *site = web_names_read(names);
 	struct file page = { (char *)"/index.html", "text/html", "W/\"1\"", (char *)"p", (char *)"z", 1, 1 };
 	const struct sockaddr_in address = { .sin_family = AF_INET };
 	_cleanup_(sse_done) struct sse sse = { .epoch = 1 };
 	const struct files files = { &page, 1 };
 	struct http *http = http_new(&(struct http_config) {
-		.loop = uv_default_loop(), .names = names, .files = &files, .sse = &sse, .ask = on_ask, .state_text = make_text,
+		.loop = uv_default_loop(), .names = site, .files = &files, .sse = &sse, .ask = on_ask, .state_text = make_text,
 		.metrics_text = make_text, .ctx = &verdict,
 	});
 	int pair[2];

@@ -4,7 +4,6 @@
 #include "core/lease/datagram.h"
 
 #define SIGNED_BYTES (LEASE_DATAGRAM_BYTES - SHA256_DIGEST_SIZE)
-#define NS_PER_MS    1000000ULL
 #define LONGEST_MS   60000 /* no node asks for a longer lease */
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

@@ -131,11 +131,14 @@ def commands(_tree, prefix):
 
 # ---- Varlink, HTTP, JSON ----
 
-def members(text):
-    """From "a: int, b: [](c: int)" come "a: int", "b: []" and "b.c: int"."""
+def members(text, types):
+    """From "a: int, b: [](c: int)" come "a: int", "b: []" and "b.c: int".  A type may have got a name."""
     for name, kind, inner in re.findall(r"(\w+)(?::([^,()]*)(?:\(([^()]*)\))?)?", text):
         yield f"{name}: {kind.strip()}".strip()
-        yield from (f"{name}.{member}" for member in members(inner))
+        before, named = re.fullmatch(r"(.*?)(\w*)", kind.strip()).groups()
+        if named in types:
+            yield f"{name}: {before}".strip()
+        yield from (f"{name}.{member}" for member in members(types.get(named, inner), types))
 
 
 def varlink(tree, _prefix):
@@ -147,12 +150,13 @@ def varlink(tree, _prefix):
             yield f"request {request}"
             yield from (f"request {request} {argument.rstrip('?')}" for argument in arguments.split())
         text = re.sub(r"#.*", "", text)
+        types = dict(re.findall(rf"\btype (\w+)\s*\({inside}\)", text))
         for kind, name, first, second in re.findall(
                 rf"\b(method|type|error) (\w+)\s*\({inside}\)(?:\s*->\s*\({inside}\))?", text):
             head = f"{file.stem} {kind} {name}"
             yield head
-            yield from (f"{head} has {member}" for member in members(first))
-            yield from (f"{head} returns {member}" for member in members(second))
+            yield from (f"{head} has {member}" for member in members(first, types))
+            yield from (f"{head} returns {member}" for member in members(second, types))
 
 
 def routes(tree, _prefix):

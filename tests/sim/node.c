@@ -19,8 +19,6 @@ struct engine_time clock_of(struct sim_node *n)
 				      .lease = lease_shown(n) };
 }
 
-#define NS_PER_MS 1000000u
-
 static bool ends(const struct sim_node *n, uint64_t at_ms)
 {
 	char reason[FF_REASON_MAX];

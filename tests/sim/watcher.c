@@ -52,34 +52,35 @@ static void expect_state(const struct watcher *c, const char *group, const char 
 		fail("Watch: no event took %s on %s from %s to %s", group, node, told, state);
 }
 
-static void read_reply(struct watcher *c, const json_t *reply)
+static void read_reply(struct watcher *c, const json_t *json)
 {
-	const json_t *event = ju_obj(reply, "event");
+	_cleanup_shape_ const struct watch_reply *reply = watch_reply_read(json);
+	const struct event *event = &reply->event;
 
-	if (ju_obj(reply, "group"))
-		json_object_set(c->groups, name_of(reply), ju_obj(reply, "group"));
-	json_object_del(c->groups, ju_str(reply, "removed", ""));
-	if (event && ju_int(event, "n", 0) != ++c->n)
+	if (reply->group)
+		json_object_set(c->groups, reply->name, reply->group);
+	json_object_del(c->groups, reply->removed);
+	if (event->json && event->n != ++c->n)
 		fail("Watch: event %lld is missing", (long long)c->n);
-	if (field_is(event, "kind", "group")) {
-		expect_state(c, ju_str(event, "group", ""), node_of(event), ju_str(event, "from", ""));
-		ju_set_strf(c->states, ju_str(event, "to", ""), "%s %s", ju_str(event, "group", ""), node_of(event));
+	if (streq(event->kind, "group")) {
+		expect_state(c, event->group, event->node, event->from);
+		ju_set_strf(c->states, event->to, "%s %s", event->group, event->node);
 	}
 }
 
 static void compare_with_status(struct watcher *c, const struct engine *engine)
 {
-	_cleanup_json_ json_t *status = rgm_status(engine_rgm(engine)), *states = json_object();
-	const json_t *group, *on;
+	_cleanup_json_ json_t *json = rgm_status(engine_rgm(engine)), *states = json_object();
+	_cleanup_shape_ const struct status_reply *status = status_reply_read(json);
 
-	if (json_array_size(ju_arr(status, "groups")) != json_object_size(c->groups))
+	if (status->groups.n != json_object_size(c->groups))
 		fail("Watch: the client has %zu groups, and Status has not", json_object_size(c->groups));
-	FOR_EACH_IN(group, status, "groups") {
-		if (!json_equal(group, ju_obj(c->groups, name_of(group))))
-			fail("Watch: the client has an old state of %s", name_of(group));
-		FOR_EACH_IN(on, group, "nodes") {
-			expect_state(c, name_of(group), node_of(on), ju_str(on, "state", ""));
-			ju_set_strf(states, ju_str(on, "state", ""), "%s %s", name_of(group), node_of(on));
+	FOR_ALL(group, status->groups) {
+		if (!json_equal(group->json, ju_obj(c->groups, group->name)))
+			fail("Watch: the client has an old state of %s", group->name);
+		FOR_ALL(on, group->nodes) {
+			expect_state(c, group->name, on->node, on->state);
+			ju_set_strf(states, on->state, "%s %s", group->name, on->node);
 		}
 	}
 	json_decref(c->states);

@@ -2,7 +2,6 @@
  * and reordered. */
 #include "sim.h"
 
-#define NS_PER_MS 1000000u
 #define SOCKET_MAX 200          /* datagrams that wait while the machine is frozen or failfastd hangs */
 
 static uint64_t now_ns(const struct sim_node *n) { return node_clock(n, w.now) * NS_PER_MS; }

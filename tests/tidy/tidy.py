@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Checks the source tree for rules that a compiler does not check.  tidy.py [ROOT] prints FILE:LINE: TEXT, and exits with 1 if it finds any.
+"""Checks the source tree for rules that a compiler does not check.  tidy.py [ROOT [BUILD]] prints FILE:LINE: TEXT, and exits with 1 for any.
 
 The list `checks` at the end contains the checks.  `allowed` contains the exceptions, each with its reason.
 """
@@ -12,6 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 ROOT = Path(sys.argv[1] if len(sys.argv) > 1 else Path(__file__).parent.parent.parent).resolve()
+BUILD = Path(sys.argv[2] if len(sys.argv) > 2 else ROOT / 'build')      # has the headers of the shapes
 
 # ---- exceptions: (rule, file, what) -> reason.  An exception that is no longer needed is reported, too. ----
 allowed = {
@@ -39,7 +40,7 @@ allowed = {
 # does not renew its lease.  MAY_BLOCK: file -> (calls that are allowed there, reason).
 BLOCKING = """getpwuid getpwnam getgrnam getgrgid getgrouplist initgroups getaddrinfo getnameinfo gethostbyname connect
 open openat fopen opendir fgets getline read write fsync fdatasync sync rename renameat unlink unlinkat mkdir mkdirat stat access
-path_mkdirs file_read file_write file_replace program_start program_run program_run_on program_do json_load_file json_loadfd json_dump_file uv_spawn posix_spawn execl execv execvp execve fork vfork waitpid wait poll
+path_mkdirs file_read file_write file_write_fd file_replace program_start program_run program_run_on program_do json_load_file json_loadfd json_dump_file uv_spawn posix_spawn execl execv execvp execve fork vfork waitpid wait poll
 flock lockf vl_conn_open vl_conn_send vl_conn_recv vl_call_sync pthread_join pthread_cond_wait log_flush
 cpg_model_initialize cpg_local_get cpg_join cpg_leave cmap_initialize_map cmap_get cmap_get_uint8 cmap_get_uint32 corosync_cfg_initialize
 corosync_cfg_reload_config""".split()
@@ -65,7 +66,7 @@ MAY_BLOCK = {
     'src/node/clusterd/quarantine_file.c': ('open fsync rename unlink file_read file_write', 'on a worker, or this node is not a member then'),
     'src/node/clusterd/rejoin.c': ('open execv log_flush', 'after the loop, and before the next one'),
     'src/node/clusterd/shipped_types.c': ('file_read', 'before the loop'),
-    'src/node/clusterd/store.c': ('open opendir fopen getline read write fsync fdatasync rename unlink path_mkdirs',
+    'src/node/clusterd/store.c': ('open opendir fopen getline read file_write_fd fsync fdatasync rename unlink path_mkdirs',
                              'work() runs on a worker; loading is before the loop'),
     'src/node/failfastd/failfast_client.c': ('connect', 'before the loop'),
     'src/node/pmfd/caller.c': ('open read', 'on /proc, which is not on a disk'),
@@ -243,7 +244,7 @@ def check_headers():
     flags = subprocess.run(['pkg-config', '--cflags', 'libuv', 'jansson', 'libcpg', 'libnl-route-3.0',
                             'gnutls', 'libxml-2.0'], capture_output=True,
                            text=True).stdout.split()
-    base = ['-I' + str(ROOT / 'src'), '-I' + str(ROOT / 'include'), '-I' + str(ROOT), '-D_GNU_SOURCE',
+    base = ['-I' + str(ROOT / 'src'), '-I' + str(ROOT / 'include'), '-I' + str(ROOT), '-I' + str(BUILD / 'src'), '-D_GNU_SOURCE',
             '-DPARHELION_PREFIX="/usr/cluster"', '-DPARHELION_VERSION="0"'] + flags
     jobs = []
     for f in sources:

@@ -388,6 +388,7 @@ def monitor_killed(c):
     app = c.monitored()
     programs = {c.box.processes()[pid] for pid in app if pid in c.box.processes()}
     c.box.signal(app, signal.SIGKILL)
+    c.box.wait(lambda: not any(os.path.exists(f"/proc/{pid}") for pid in app), 60)      # its end may unmount a file system, which waits for a disk
     if not c.noticed(app, programs):
         raise Failed(f"the application was killed, and the monitor did not restart it or request a restart within {c.notice_s} s")
     c.must("Monitor_stop")

@@ -23,7 +23,6 @@
 #include "base/macros.h"
 
 #define ANSWER_LIMIT 4096 /* headers and first body line; a longer answer counts as failed */
-#define NS_PER_MS    1000000LL
 #define NS_PER_S     1000000000LL
 #define MIN_GAP_MS   25
 #define GAP_PERIODS  5

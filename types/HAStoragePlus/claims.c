@@ -7,7 +7,6 @@
 #include "HAStoragePlus/storage.h"
 #include "base/dependency.h"
 #include "base/disk_names.h"
-#include "base/json.h"
 #include "base/paths.h"
 #include "api/hads/hads.h"
 #include "api/lib/ask.h"
@@ -43,7 +42,7 @@ static void add_devices(struct claims *claims, const char *owner, const char *li
 }
 
 /* A line that cannot be read claims nothing: the other resource reports that itself. */
-static void add_logical_host(struct claims *claims, const char *group, const json_t *rs)
+static void add_logical_host(struct claims *claims, const char *group, const struct resource_config *rs)
 {
 	_cleanup_(mount_table_done) struct mount_table files = { 0 };
 	_cleanup_free_ char *owner = xasprintf("logical host %s", group);
@@ -54,10 +53,10 @@ static void add_logical_host(struct claims *claims, const char *group, const jso
 	add_devices(claims, owner, hads_property(rs, "Disk_groups"));
 }
 
-static void add_storage(struct claims *claims, const char *group, const json_t *rs)
+static void add_storage(struct claims *claims, const char *group, const struct resource_config *rs)
 {
 	_cleanup_(strlist_done) struct strlist points = { 0 };
-	_cleanup_free_ char *owner = xasprintf("resource %s of group %s", ju_str(rs, "name", ""), group);
+	_cleanup_free_ char *owner = xasprintf("resource %s of group %s", rs->name, group);
 
 	strlist_split(&points, hads_property(rs, "FilesystemMountPoints"), ",");
 	for (size_t i = 0; i < points.n; i++) {
@@ -70,7 +69,7 @@ static void add_storage(struct claims *claims, const char *group, const json_t *
 		if (mount_line_is_global(&line))
 			continue;
 		claim = add_line(claims, owner, &line);
-		claim->rs = xstrdup(ju_str(rs, "name", ""));
+		claim->rs = xstrdup(rs->name);
 		strlist_split(&claim->groups, hads_property(rs, "GlobalDevicePaths"), ",");
 		for (size_t k = 0; k < ARRAY_SIZE(claims_orders); k++)
 			dependency_names(hads_property(rs, claims_orders[k]), &claim->after);
@@ -78,7 +77,7 @@ static void add_storage(struct claims *claims, const char *group, const json_t *
 	add_devices(claims, owner, hads_property(rs, "GlobalDevicePaths"));
 }
 
-static void add_cluster_file_system(struct claims *claims, const json_t *rs)
+static void add_cluster_file_system(struct claims *claims, const struct resource_config *rs)
 {
 	_cleanup_free_ char *owner = xasprintf("the cluster file system %s", hads_property(rs, "MountPoint"));
 
@@ -87,26 +86,24 @@ static void add_cluster_file_system(struct claims *claims, const json_t *rs)
 
 int claims_read(const char *but, struct claims *ret, struct err *err)
 {
-	_cleanup_json_ json_t *config = NULL;
-	const json_t *group, *rs;
-	size_t i, k;
+	_cleanup_shape_ const struct config_reply *config = NULL;
 
 	*ret = (struct claims) { 0 };
-	if (ask_cluster(ASK_CLUSTER("Config"), NULL, ASK_TIMEOUT_MS, &config, err) != SCHA_ERR_NOERR)
+	if (ASK_READ("Config", NULL, config_reply, &config, err) != SCHA_ERR_NOERR)
 		return -EIO;
-	json_array_foreach(ju_arr(config, "groups"), i, group)
-		json_array_foreach(ju_arr(group, "resources"), k, rs) {
-			const char *type = ju_str(rs, "type", "");
+	FOR_ALL(group, config->groups)
+		FOR_ALL(rs, group->resources) {
+			const char *type = rs->type;
 			size_t n = strcspn(type, ":");
 
-			if (streq(ju_str(rs, "name", ""), but))
+			if (streq(rs->name, but))
 				continue;
 			if (streq(type, HADS_LOGHOST))
-				add_logical_host(ret, ju_str(group, "name", ""), rs);
+				add_logical_host(ret, group->name, rs);
 			else if (streq(type, "DCS.filesystem") && !streq(hads_property(rs, "FilesystemType"), GLOBAL_DEVICE_TYPE))
 				add_cluster_file_system(ret, rs);
 			else if (n == strlen("SUNW.HAStoragePlus") && strncmp(type, "SUNW.HAStoragePlus", n) == 0)
-				add_storage(ret, ju_str(group, "name", ""), rs);
+				add_storage(ret, group->name, rs);
 		}
 	return 0;
 }

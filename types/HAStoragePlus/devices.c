@@ -7,7 +7,6 @@
 #include <sys/stat.h>
 
 #include "base/disk_names.h"
-#include "base/json.h"
 #include "base/paths.h"
 #include "api/lib/ask.h"
 #include "storage/mount/disk.h"
@@ -35,16 +34,6 @@ static int check_block_device(const char *path, struct err *err)
 }
 
 /* ---- device groups ---- */
-
-/* An array; NULL after an error. */
-static json_t *read_groups(struct err *err)
-{
-	_cleanup_json_ json_t *status = NULL;
-
-	if (ask_cluster(ASK_CLUSTER("Status"), NULL, ASK_TIMEOUT_MS, &status, err) != SCHA_ERR_NOERR)
-		return NULL;
-	return json_incref(ju_arr(status, "device_groups"));
-}
 
 /* "/dev/VG/LV", or "/dev/mapper/VG-LV", where LVM doubles each "-" of a name. */
 static bool is_on_volume_group(const char *device, const char *vg)
@@ -98,14 +87,13 @@ bool devices_is_on(const char *device, const char *kind, const char *member)
 	return (streq(kind, "lvm") ? is_on_volume_group : streq(kind, "drbd") ? is_on_drbd : is_on_disk)(device, member);
 }
 
-static bool is_on_group(const char *device, const json_t *group)
+static bool is_on_group(const char *device, const struct group_status *group)
 {
-	const json_t *props = ju_obj(group, "properties");
-	const char *kind = ju_str(props, "Kind", ""), *list = ju_str(props, "Devices", "");
+	const char *kind = ju_str(group->properties, "Kind", ""), *list = ju_str(group->properties, "Devices", "");
 	_cleanup_(strlist_done) struct strlist devices = { 0 };
-	bool found = streq(kind, "md") && is_on_array(device, ju_str(group, "name", ""));
+	bool found = streq(kind, "md") && is_on_array(device, group->name);
 
-	strlist_split(&devices, *list && !strchr(list, ':') ? list : ju_str(group, "name", ""), ",");   /* NODE:DISK is below the device */
+	strlist_split(&devices, *list && !strchr(list, ':') ? list : group->name, ",");   /* NODE:DISK is below the device */
 	for (size_t i = 0; i < devices.n; i++)
 		found |= devices_is_on(device, kind, devices.v[i]);
 	return found;
@@ -113,27 +101,23 @@ static bool is_on_group(const char *device, const json_t *group)
 
 char *devices_group_of(const char *device)
 {
-	_cleanup_json_ json_t *groups = read_groups(NULL);
-	const json_t *group;
-	size_t i;
+	_cleanup_shape_ const struct status_reply *status = NULL;
 
-	json_array_foreach(groups, i, group)
-		if (is_on_group(device, group))
-			return xstrdup(ju_str(group, "name", ""));
+	if (ASK_READ("Status", NULL, status_reply, &status, NULL) == SCHA_ERR_NOERR)
+		FOR_ALL(group, status->device_groups)
+			if (is_on_group(device, group))
+				return xstrdup(group->name);
 	return NULL;
 }
 
 static int check_group(const char *name, struct err *err)
 {
-	_cleanup_json_ json_t *groups = read_groups(err);
-	const json_t *group;
-	size_t i;
+	_cleanup_shape_ const struct status_reply *status = NULL;
 
-	if (!groups)
+	if (ASK_READ("Status", NULL, status_reply, &status, err) != SCHA_ERR_NOERR || !status->has.device_groups)
 		return -EIO;
-	json_array_foreach(groups, i, group)
-		if (streq(ju_str(group, "name", ""), name))
-			return 0;
+	if (FIND(status->device_groups, name, name))
+		return 0;
 	return err_set(err, -ENOENT, "there is no device group %s", name);      /* it was removed by force; the cluster refuses such names */
 }
 

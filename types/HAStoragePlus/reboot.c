@@ -4,7 +4,6 @@
 #include <scha.h>
 
 #include "HAStoragePlus/storage.h"
-#include "base/json.h"
 #include "node/failfastd/failfast.h"
 #include "api/lib/ask.h"
 #include "api/lib/scha_act.h"
@@ -14,18 +13,18 @@
 /* Would the other members have a quorum without this node? */
 static int check_quorum(struct err *err)
 {
-	_cleanup_json_ json_t *status = NULL, *others = json_array(), *split = NULL;
-	json_t *node;
-	size_t i;
+	_cleanup_shape_ const struct status_reply *status = NULL;
+	_cleanup_shape_ const struct split_reply *split = NULL;
+	_cleanup_json_ json_t *others = json_array();
 
-	if (ask_cluster(ASK_CLUSTER("Status"), NULL, ASK_TIMEOUT_MS, &status, err) != SCHA_ERR_NOERR)
+	if (ASK_READ("Status", NULL, status_reply, &status, err) != SCHA_ERR_NOERR)
 		return -EIO;
-	json_array_foreach(ju_arr(status, "nodes"), i, node)
-		if (ju_bool(node, "member", false) && !streq(ju_str(node, "name", ""), ju_str(status, "self", "")))
-			ju_push(others, ju_string(ju_str(node, "name", "")));
-	if (ask_cluster(ASK_CLUSTER("Split"), ju_pack("{sO}", "side", others), ASK_TIMEOUT_MS, &split, err) != SCHA_ERR_NOERR)
+	FOR_ALL(node, status->nodes)
+		if (node->member && !streq(node->name, status->self))
+			ju_push(others, ju_string(node->name));
+	if (ASK_READ("Split", ju_pack("{sO}", "side", others), split_reply, &split, err) != SCHA_ERR_NOERR)
 		return -EIO;
-	return streq(ju_str(split, "fate", "ends"), "ends") ? err_set(err, -EBUSY, "the other nodes would have no quorum without it") : 0;
+	return !split->has.fate || streq(split->fate, "ends") ? err_set(err, -EBUSY, "the other nodes would have no quorum without it") : 0;
 }
 
 int storage_reboot(const struct method *m, const char *why, struct err *err)

@@ -4,7 +4,6 @@
 #include <stdio.h>
 
 #include "base/disk_names.h"
-#include "base/json.h"
 #include "base/paths.h"
 #include "api/lib/ask.h"
 
@@ -89,25 +88,16 @@ int storage_line(const char *point, struct mount_line *ret, const char **ret_fil
 	return found < 0 ? err_set(err, found, "%s has no line for %s on this node; all nodes of the group need the same one", tables[0], point) : 0;
 }
 
-static bool is_shared(const json_t *cluster, const char *point)
-{
-	const json_t *fs;
-	size_t i;
-
-	json_array_foreach(ju_arr(cluster, "filesystems"), i, fs)
-		if (streq(ju_str(fs, "path", ""), point))
-			return true;
-	return false;
-}
+static bool is_shared(const struct get_cluster_reply *cluster, const char *point) { return cluster && FIND(cluster->filesystems, path, point); }
 
 bool storage_is_shared(const char *point)
 {
-	_cleanup_json_ json_t *cluster = NULL;
+	_cleanup_shape_ const struct get_cluster_reply *cluster = NULL;
 
-	return ask_cluster(ASK_CLUSTER("GetCluster"), NULL, ASK_TIMEOUT_MS, &cluster, NULL) == SCHA_ERR_NOERR && is_shared(cluster, point);
+	return ASK_READ("GetCluster", NULL, get_cluster_reply, &cluster, NULL) == SCHA_ERR_NOERR && is_shared(cluster, point);
 }
 
-static int add_point(struct storage *storage, const json_t *cluster, char *point, struct err *err)
+static int add_point(struct storage *storage, const struct get_cluster_reply *cluster, char *point, struct err *err)
 {
 	struct mount_line *line = &storage->files.v[storage->files.n];
 	const char *file;
@@ -134,7 +124,7 @@ static int add_point(struct storage *storage, const json_t *cluster, char *point
 }
 
 /* A shared disk is there when cfsd has mounted its files. */
-static void add_global_device(struct storage *storage, const json_t *cluster, const char *path)
+static void add_global_device(struct storage *storage, const struct get_cluster_reply *cluster, const char *path)
 {
 	_cleanup_free_ char *point = disk_name_is_global(path) ? disk_name_mount_point(disk_name_in(path)) : NULL;
 
@@ -146,13 +136,13 @@ int storage_read(const struct method *m, struct storage *ret, struct err *err)
 {
 	_cleanup_(strlist_done) struct strlist points = { 0 };
 	const char *check = method_str(m, "FilesystemCheckCommand", "");
-	_cleanup_json_ json_t *cluster = NULL;
+	_cleanup_shape_ const struct get_cluster_reply *cluster = NULL;
 	int r = 0;
 
 	*ret = (struct storage) { .check = *check ? xstrdup(check) : NULL };
 	method_list(m, "GlobalDevicePaths", &ret->devices);
 	method_list(m, "FilesystemMountPoints", &points);
-	if ((points.n || ret->devices.n) && ask_cluster(ASK_CLUSTER("GetCluster"), NULL, ASK_TIMEOUT_MS, &cluster, err) != SCHA_ERR_NOERR)
+	if ((points.n || ret->devices.n) && ASK_READ("GetCluster", NULL, get_cluster_reply, &cluster, err) != SCHA_ERR_NOERR)
 		r = -EIO;
 	for (size_t i = 0; i < ret->devices.n; i++)
 		add_global_device(ret, cluster, ret->devices.v[i]);

@@ -5,7 +5,6 @@
 #include "HAStoragePlus/claims.h"
 #include "HAStoragePlus/devices.h"
 #include "HAStoragePlus/storage.h"
-#include "base/json.h"
 #include "base/program.h"
 #include "api/lib/ask.h"
 #include "storage/mount/disk.h"
@@ -22,15 +21,15 @@ static int check_not_built(const struct method *m, struct err *err)
 
 static int check_group(const struct method *m, const struct storage *storage, struct err *err)
 {
-	_cleanup_json_ json_t *group = NULL;
+	_cleanup_shape_ const struct get_group_reply *group = NULL;
 
 	if (storage->files.n == 0)
 		return 0;
 	if (devices_check_affinity(method_bool(m, "AffinityOn", true), storage->files.v[0].point, err) < 0)
 		return -EINVAL;
-	if (ask_cluster(ASK_CLUSTER("GetGroup"), ju_pack("{ss}", "group", m->rg), ASK_TIMEOUT_MS, &group, err) != SCHA_ERR_NOERR)
+	if (ASK_READ("GetGroup", ju_pack("{ss}", "group", m->rg), get_group_reply, &group, err) != SCHA_ERR_NOERR)
 		return err_prefix(err, -EIO, "group %s", m->rg);
-	if (strieq(ju_str(ju_obj(group, "properties"), "RG_mode", ""), "SCALABLE"))
+	if (strieq(ju_str(group->properties, "RG_mode", ""), "SCALABLE"))
 		return err_set(err, -EINVAL, "resource group %s is scalable, but only one node at a time can mount %s", m->rg,
 			       storage->files.v[0].point);
 	return 0;

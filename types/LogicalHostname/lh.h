@@ -33,12 +33,12 @@ int lh_check_unique(const struct method *m, const struct lh_addresses *wanted, s
  * overrule the old ones.  ctx: the struct net.  For announce_excuse(). */
 bool lh_is_remains_of_dead_node(const struct announce_target *target, const uint8_t mac[6], void *ctx);
 
-/* The public networks of this node, as the cluster sees them: the reply of PublicNetworks.  NULL: the cluster does not answer. */
-json_t *lh_networks(void);
+/* The public networks of this node, as the cluster sees them; empty if it does not answer.  The caller calls shape_free(). */
+const struct public_networks_reply *lh_networks(void);
 /* The active adapter of a group (nafo0, sc_ipmp0), or of the group to which an adapter belongs.  `name` itself if there is no such group. */
-const char *lh_active_adapter(const json_t *networks, const char *name);
+const char *lh_active_adapter(const struct public_networks_reply *networks, const char *name);
 /* The group of this interface if it is down: no adapter of it works.  NULL: it works, or nothing is known. */
-const char *lh_network_down(const json_t *networks, const char *interface);
+const char *lh_network_down(const struct public_networks_reply *networks, const char *interface);
 
 /* monitor.c.  lh_monitor() returns only if it cannot start.  The others are methods that use the public library; they return 0 or 1.
  * kind: type of the resource, for its status.  program: name under which the monitor runs. */

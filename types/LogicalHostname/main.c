@@ -3,7 +3,6 @@
 #include <scha_types.h>
 
 #include "LogicalHostname/lh.h"
-#include "base/json.h"
 #include "base/log.h"
 #include "network/net/guard.h"
 
@@ -47,7 +46,7 @@ static int survey(struct method *m, struct net **ret_net, struct lh_addresses *r
 }
 
 /* networks: what the cluster says about the public networks of this node; NULL: only the carriers count. */
-static int check_interfaces(struct method *m, const json_t *networks, struct err *err)
+static int check_interfaces(struct method *m, const struct public_networks_reply *networks, struct err *err)
 {
 	_cleanup_(net_freep) struct net *net = NULL;
 	_cleanup_free_ char *found = NULL;
@@ -72,7 +71,7 @@ static int prenet_start(struct method *m, struct err *err) { return check_interf
 /* Another node wants to give the group away.  An interface with a carrier may still reach nobody. */
 static int monitor_check(struct method *m, struct err *err)
 {
-	_cleanup_json_ json_t *networks = lh_networks();
+	_cleanup_shape_ const struct public_networks_reply *networks = lh_networks();
 
 	return check_interfaces(m, networks, err);
 }
@@ -138,7 +137,7 @@ static int start(struct method *m, struct err *err)
 		return r;
 	}
 	announce_repeatedly(TAKE_PTR(announce));
-	method_online(m, is_shared(m) ? "SharedAddress online." : "LogicalHostname online.", found);
+	method_publish(m, SCHA_RSSTATUS_OK, is_shared(m) ? "SharedAddress online." : "LogicalHostname online.", found, NULL);
 	return 0;
 }
 

@@ -10,7 +10,6 @@
 #include <scha.h>
 
 #include "LogicalHostname/lh.h"
-#include "base/json.h"
 #include "base/log.h"
 #include "base/paths.h"
 #include "base/service_clock.h"
@@ -31,7 +30,7 @@ struct guard {
 	char              on[LH_ADDRESSES_MAX][IF_NAMESIZE];    /* last known interface of each address; "": unknown */
 	int64_t           lost_ms, asked_ms;                    /* since when something is wrong; when another node was last asked; or 0 */
 	struct vl_conn   *cluster;                              /* reports the state of the public networks */
-	json_t           *networks;                             /* the last report */
+	const struct public_networks_reply *networks;           /* the last report; NULL: none yet */
 };
 
 static void learn_places(struct guard *g, const struct net *net)
@@ -128,8 +127,9 @@ static int read_networks(struct guard *g, struct err *err)
 	while (g->cluster && (r = vl_conn_recv(g->cluster, 0, &reply, NULL, NULL, err)) != -ETIMEDOUT) {
 		if (r < 0 && r != -EREMOTEIO)
 			return r;
-		json_decref(g->networks);
-		g->networks = TAKE_PTR(reply);
+		shape_free(g->networks);
+		g->networks = public_networks_reply_read(reply);
+		json_decref(TAKE_PTR(reply));
 		if (r == -EREMOTEIO) {          /* an older clusterd, during an upgrade */
 			vl_conn_close(g->cluster);
 			g->cluster = NULL;

@@ -3,7 +3,6 @@
 #include <sched.h>
 
 #include "LogicalHostname/lh.h"
-#include "base/json.h"
 #include "base/paths.h"
 #include "api/lib/ask.h"
 
@@ -20,41 +19,37 @@ int lh_enter_container(const struct method *m, struct err *err)
 	return 0;
 }
 
-json_t *lh_networks(void)
+const struct public_networks_reply *lh_networks(void)
 {
-	json_t *reply = NULL;
-	struct err err;
+	_cleanup_json_ json_t *reply = NULL;
 
-	(void)ask_cluster(ASK_CLUSTER("PublicNetworks"), NULL, ASK_TIMEOUT_MS, &reply, &err);
-	return reply;
+	(void)ask_cluster(ASK_CLUSTER("PublicNetworks"), NULL, ASK_TIMEOUT_MS, &reply, NULL);
+	return public_networks_reply_read(reply);
 }
 
-static const json_t *find(const json_t *networks, const char *name)
+static const struct public_adapter *find(const struct public_networks_reply *networks, const char *name)
 {
 	_cleanup_free_ char *nafo = strncmp(name, IPMP, strlen(IPMP)) == 0 ? xasprintf(NAFO "%s", name + strlen(IPMP)) : xstrdup(name);
-	const json_t *v;
-	size_t i;
 
-	json_array_foreach(ju_arr(networks, "adapters"), i, v)
-		if (streq(ju_str(v, "name", ""), name) || streq(ju_str(v, "group", ""), nafo))
+	FOR_ALL(v, (networks ?: &no_public_networks_reply)->adapters)
+		if (streq(v->name, name) || streq(v->group, nafo))
 			return v;
 	return NULL;
 }
 
-const char *lh_active_adapter(const json_t *networks, const char *name)
+const char *lh_active_adapter(const struct public_networks_reply *networks, const char *name)
 {
-	const json_t *found = find(networks, name), *v;
-	size_t i;
+	const struct public_adapter *found = find(networks, name);
 
-	json_array_foreach(ju_arr(found ? networks : NULL, "adapters"), i, v)
-		if (streq(ju_str(v, "group", ""), ju_str(found, "group", "")) && ju_bool(v, "active", false))
-			return ju_str(v, "name", name);
+	FOR_ALL(v, networks->adapters)
+		if (found && streq(v->group, found->group) && v->active)
+			return v->name;
 	return name;
 }
 
-const char *lh_network_down(const json_t *networks, const char *interface)
+const char *lh_network_down(const struct public_networks_reply *networks, const char *interface)
 {
-	const json_t *v = find(networks, interface);
+	const struct public_adapter *v = find(networks, interface);
 
-	return v && streq(ju_str(v, "status", ""), "DOWN") ? ju_str(v, "group", "") : NULL;
+	return v && streq(v->status, "DOWN") ? v->group : NULL;
 }

@@ -4,7 +4,6 @@
 #include <netdb.h>
 
 #include "LogicalHostname/lh.h"
-#include "base/json.h"
 #include "base/log.h"
 #include "base/paths.h"
 #include "base/varlink.h"
@@ -47,21 +46,14 @@ static bool answers_from(const struct net *net, const char *node, const struct a
 
 bool lh_is_remains_of_dead_node(const struct announce_target *target, const uint8_t mac[6], void *ctx)
 {
-	json_t *cluster = NULL, *node;
-	bool remains = false;
-	size_t i;
+	_cleanup_json_ json_t *reply = NULL;
+	int r = vl_call_sync(path_state(PATH_CLUSTERD_SOCK), "org.parhelion.Cluster.GetCluster", NULL, ASK_TIMEOUT_MS, &reply, NULL, NULL);
+	_cleanup_shape_ const struct get_cluster_reply *cluster = get_cluster_reply_read(r < 0 ? NULL : reply);
 
-	if (vl_call_sync(path_state(PATH_CLUSTERD_SOCK), "org.parhelion.Cluster.GetCluster", NULL, ASK_TIMEOUT_MS, &cluster, NULL,
-			 NULL) < 0)
-		return false;
-	json_array_foreach(ju_arr(cluster, "nodes"), i, node) {
-		if (remains || !streq(ju_str(node, "state", ""), "DOWN"))
-			continue;
-		remains = answers_from(ctx, ju_str(node, "name", ""), target, mac);
-		if (remains)
-			log_warn("node %s is dead, but its kernel still answers for the address; taking the address over",
-				 ju_str(node, "name", ""));
-	}
-	json_decref(cluster);
-	return remains;
+	FOR_ALL(node, cluster->nodes)
+		if (streq(node->state, "DOWN") && answers_from(ctx, node->name, target, mac)) {
+			log_warn("node %s is dead, but its kernel still answers for the address; taking the address over", node->name);
+			return true;
+		}
+	return false;
 }

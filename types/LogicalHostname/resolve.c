@@ -5,7 +5,6 @@
 #include <stdio.h>
 
 #include "LogicalHostname/lh.h"
-#include "base/json.h"
 #include "api/lib/ask.h"
 
 static void freeaddrinfop(struct addrinfo **list)
@@ -19,19 +18,19 @@ static void freeaddrinfop(struct addrinfo **list)
 static char *adapter_of_node(const struct method *m)
 {
 	_cleanup_(strlist_done) struct strlist list = { 0 };
-	_cleanup_json_ json_t *cluster = NULL;
+	_cleanup_shape_ const struct get_cluster_reply *cluster = NULL;
 	char id[32];
 
 	method_list(m, "NetIfList", &list);
-	if (list.n == 0 || ask_cluster(ASK_CLUSTER("GetCluster"), NULL, ASK_TIMEOUT_MS, &cluster, NULL) != SCHA_ERR_NOERR)
+	if (list.n == 0 || ASK_READ("GetCluster", NULL, get_cluster_reply, &cluster, NULL) != SCHA_ERR_NOERR)
 		return NULL;
-	snprintf(id, sizeof id, "%d", (int)ju_int(cluster, "self_id", 0));
+	snprintf(id, sizeof id, "%d", (int)cluster->self_id);
 	for (size_t i = 0; i < list.n; i++) {
 		char *at = strchr(list.v[i], '@');
 
-		if (at && (streq(at + 1, id) || streq(at + 1, ju_str(cluster, "self", "")))) {
+		if (at && (streq(at + 1, id) || streq(at + 1, cluster->self))) {
 			_cleanup_free_ char *name = xstrndup(list.v[i], (size_t)(at - list.v[i]));
-			_cleanup_json_ json_t *networks = lh_networks();
+			_cleanup_shape_ const struct public_networks_reply *networks = lh_networks();
 
 			return xstrdup(lh_active_adapter(networks, name));
 		}
@@ -180,16 +179,14 @@ static int check_group(const struct method *m, const char *rg, const struct lh_a
 
 int lh_check_unique(const struct method *m, const struct lh_addresses *wanted, struct err *err)
 {
-	static const char *const lists[] = { "groups", "unmanaged" };
-	_cleanup_json_ json_t *cluster = NULL;
-	json_t *group;
+	_cleanup_shape_ const struct get_cluster_reply *cluster = NULL;
 	int r = 0;
-	size_t i;
 
-	if (ask_cluster(ASK_CLUSTER("GetCluster"), NULL, ASK_TIMEOUT_MS, &cluster, err) != SCHA_ERR_NOERR)
+	if (ASK_READ("GetCluster", NULL, get_cluster_reply, &cluster, err) != SCHA_ERR_NOERR)
 		return err_prefix(err, -EIO, "cannot compare with other resources");
-	for (size_t l = 0; l < ARRAY_SIZE(lists); l++)
-		json_array_foreach(ju_arr(cluster, lists[l]), i, group)
-			r = r < 0 ? r : check_group(m, json_string_value(group), wanted, err);
+	FOR_ALL(group, cluster->groups)
+		r = r < 0 ? r : check_group(m, group, wanted, err);
+	FOR_ALL(group, cluster->unmanaged)
+		r = r < 0 ? r : check_group(m, group, wanted, err);
 	return r;
 }

@@ -5,7 +5,6 @@
 #include <sys/stat.h>
 
 #include "base/buf.h"
-#include "base/json.h"
 #include "base/paths.h"
 #include "base/program.h"
 #include "api/lib/ask.h"
@@ -41,33 +40,29 @@ int blank_check(const char *disk, struct err *err)
 	return head[0] || memcmp(head, head + 1, HEAD_BYTES - 1) ? refuse_data(disk, "of an unknown kind", err) : 0;
 }
 
-static bool is_in_group(const json_t *status, const char *id)
+static bool is_in_group(const struct status_reply *status, const char *id)
 {
 	_cleanup_(strlist_done) struct strlist ids = { 0 };
-	const json_t *group;
-	size_t i;
 
-	json_array_foreach(ju_arr(status, "device_groups"), i, group)
-		strlist_split(&ids, ju_str(ju_obj(group, "properties"), "Devices", ""), ",");
+	FOR_ALL(group, status->device_groups)
+		strlist_split(&ids, ju_str(group->properties, "Devices", ""), ",");
 	return strlist_has(&ids, id);
 }
 
 int blank_check_unshared(const char *disk, struct err *err)
 {
-	_cleanup_json_ json_t *status = NULL;
-	const json_t *known;
-	size_t i;
+	_cleanup_shape_ const struct status_reply *status = NULL;
 
-	if (ask_cluster(ASK_CLUSTER("Status"), NULL, ASK_TIMEOUT_MS, &status, err) != SCHA_ERR_NOERR)
+	if (ASK_READ("Status", NULL, status_reply, &status, err) != SCHA_ERR_NOERR)
 		return -EIO;
-	json_array_foreach(ju_arr(status, "disks"), i, known) {
-		const char *id = ju_str(known, "name", "");
+	FOR_ALL(known, status->disks) {
+		const char *id = known->name;
 		_cleanup_free_ char *path = xasprintf(PATH_DID "/dsk/%s", id);
 		struct stat a, b;
 
 		if (stat(path, &a) < 0 || stat(disk, &b) < 0 || a.st_rdev != b.st_rdev)
 			continue;
-		if (json_array_size(ju_arr(known, "paths")) > 1)
+		if (known->paths.n > 1)
 			return err_set(err, -EBUSY, "%s is the shared disk %s; choose a disk that only this node has", disk, id);
 		if (is_in_group(status, id))
 			return err_set(err, -EBUSY, "%s belongs to a device group, as %s; choose another disk", disk, id);

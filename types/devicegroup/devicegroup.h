@@ -3,11 +3,9 @@
  * The cluster calls take() only when no other node can use the disks any more: the last one has given them up, or it is dead and fenced.  LVM and
  * DRBD have a lock of their own as well. */
 #pragma once
-#include <jansson.h>
-
-#include "base/buf.h"
 #include "base/err.h"
 #include "base/paths.h"
+#include "base/shapes/cluster.h"
 
 struct devices {
 	const char    *name;            /* of the volume group, array or DRBD resource */
@@ -19,8 +17,8 @@ struct devices {
 	bool           format;
 };
 
-/* trouble: why the data have fewer copies than they should; "": they have all. */
-typedef void report_fn(void *ctx, const char *trouble);
+/* trouble: why the data have fewer copies than they should; "": they have all.  peer_stale: the other node has old data, so it cannot take over. */
+typedef void report_fn(void *ctx, const char *trouble, bool peer_stale);
 
 struct device_kind {
 	const char *name;
@@ -38,8 +36,8 @@ extern const struct device_kind rawdisk_kind, lvm_kind, md_kind, drbd_kind, pair
 
 /* ---- rawdisk.c, for md.c ---- */
 
-/* status: the answer of Status.  -ENOENT: this node has no path to the disk; -EIO: the path has failed. */
-int rawdisk_check_path(const json_t *status, const char *disk, struct err *err);
+/* -ENOENT: this node has no path to the disk; -EIO: the path has failed. */
+int rawdisk_check_path(const struct status_reply *status, const char *disk, struct err *err);
 
 /* ---- drbd.c, for pair.c ---- */
 

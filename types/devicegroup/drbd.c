@@ -84,20 +84,23 @@ static int prepare(const struct devices *d, struct err *err)
 	return r < 0 ? err_prefix(err, r, "DRBD resource %s does not start", d->name) : 0;
 }
 
-/* drbdadm prints a line for each volume.  A stale disk of the other node comes first: cldevicegroup reads it from this text.  Caller frees. */
-static char *find_trouble(const struct devices *d)
+/* drbdadm prints a line for each volume.  A stale disk of the other node comes first.  cldevicegroup of release 0.1.0 reads it from this text,
+ * so its words are fixed.  Caller frees. */
+static char *find_trouble(const struct devices *d, bool *ret_peer_stale)
 {
 	_cleanup_(strlist_done) struct strlist volumes = { 0 };
 	_cleanup_free_ char *states = NULL;
 	const char *worst = NULL;
 	struct err err = { 0 };
 
+	*ret_peer_stale = false;
 	if (program_do((const char *[]) { "drbdadm", "dstate", d->name, NULL }, &states, &err) < 0)
 		return xasprintf("The state of DRBD resource %s is not known: %s", d->name, err.text);
 	strlist_split(&volumes, states, "\n");
 	for (size_t i = 0; i < volumes.n; i++)
 		if (!strstr(volumes.v[i], worst ? "/UpToDate" : "UpToDate/UpToDate"))
 			worst = volumes.v[i];
+	*ret_peer_stale = worst && !strstr(worst, "/UpToDate");
 	return worst ? xasprintf("A disk of DRBD resource %s is not up to date (this node/other node: %s)", d->name, worst) : xstrdup("");
 }
 
@@ -111,9 +114,10 @@ int drbd_watch(const struct devices *d, report_fn *report, void *ctx, struct err
 	if (pid < 0)
 		return pid;
 	while (read(events, ignored, sizeof ignored) > 0) {
-		_cleanup_free_ char *trouble = find_trouble(d);
+		bool peer_stale;
+		_cleanup_free_ char *trouble = find_trouble(d, &peer_stale);
 
-		report(ctx, trouble);
+		report(ctx, trouble, peer_stale);
 	}
 	return err_set(err, -EIO, "drbdsetup no longer reports the changes of DRBD resource %s", d->name);
 }

@@ -9,7 +9,6 @@
 #include <poll.h>
 #include <stdio.h>
 
-#include "base/json.h"
 #include "base/log.h"
 #include "base/program.h"
 #include "api/lib/ask.h"
@@ -35,15 +34,13 @@ static bool is_peer(const char *node, const char *peers)
 /* 1: dead; 0: not yet; -ENOENT: there is no such node. */
 static int look(const char *peers)
 {
-	_cleanup_json_ json_t *status = NULL;
-	const json_t *node;
-	size_t i;
+	_cleanup_shape_ const struct status_reply *status = NULL;
 
-	if (ask_cluster(ASK_CLUSTER("Status"), NULL, ASK_TIMEOUT_MS, &status, NULL) != SCHA_ERR_NOERR)
+	if (ASK_READ("Status", NULL, status_reply, &status, NULL) != SCHA_ERR_NOERR)
 		return 0;
-	json_array_foreach(ju_arr(status, "nodes"), i, node)
-		if (is_peer(ju_str(node, "name", ""), peers))
-			return streq(ju_str(node, "state", ""), "DOWN") && ju_bool(status, "ready", false);
+	FOR_ALL(node, status->nodes)
+		if (is_peer(node->name, peers))
+			return streq(node->state, "DOWN") && status->ready;
 	return -ENOENT;
 }
 

@@ -119,13 +119,15 @@ static int validate(struct method *m, struct err *err)
 
 struct monitor { const struct method *m; char *told; };
 
-static void report(void *ctx, const char *trouble)
+/* cldevicegroup reads the values. */
+static void report(void *ctx, const char *trouble, bool peer_stale)
 {
 	struct monitor *monitor = ctx;
+	_cleanup_json_ json_t *values = ju_pack("{ss,ss}", "primary", monitor->m->resource->self, "peer_stale", peer_stale ? "TRUE" : "FALSE");
 
 	if (monitor->told && streq(monitor->told, trouble))
 		return;
-	method_status(monitor->m, *trouble ? SCHA_RSSTATUS_DEGRADED : SCHA_RSSTATUS_OK, trouble);
+	method_publish(monitor->m, *trouble ? SCHA_RSSTATUS_DEGRADED : SCHA_RSSTATUS_OK, trouble, NULL, values);
 	free(monitor->told);
 	monitor->told = xstrdup(trouble);
 }

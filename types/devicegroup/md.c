@@ -5,7 +5,6 @@
 #include <poll.h>
 
 #include "base/file.h"
-#include "base/json.h"
 #include "base/program.h"
 #include "devicegroup/devicegroup.h"
 #include "api/lib/ask.h"
@@ -42,17 +41,15 @@ static int count_missing(const struct devices *d)
 /* The paths of the disks that work on this node.  Only a new group needs all of them. */
 static int find_members(const struct devices *d, struct strlist *ret, struct err *err)
 {
-	_cleanup_json_ json_t *status = NULL;
-	const json_t *disk;
-	size_t i;
+	_cleanup_shape_ const struct status_reply *status = NULL;
 
-	if (ask_cluster(ASK_CLUSTER("Status"), NULL, ASK_TIMEOUT_MS, &status, err) != SCHA_ERR_NOERR)
+	if (ASK_READ("Status", NULL, status_reply, &status, err) != SCHA_ERR_NOERR)
 		return -EIO;
-	json_array_foreach(ju_arr(status, "disks"), i, disk)
-		if (strlist_has(&d->disks, ju_str(disk, "name", "")) && streq(ju_str(disk, "fencing", ""), "nofencing"))
+	FOR_ALL(disk, status->disks)
+		if (strlist_has(&d->disks, disk->name) && streq(disk->fencing, "nofencing"))
 			return err_set(err, -EINVAL, "disk %s is not fenced, but md needs SCSI-3 reservations: see cldevice show, or use lvm",
-				       ju_str(disk, "name", ""));
-	for (i = 0; i < d->disks.n; i++) {
+				       disk->name);
+	for (size_t i = 0; i < d->disks.n; i++) {
 		int r = rawdisk_check_path(status, d->disks.v[i], err);
 
 		if (r == 0)
@@ -170,7 +167,7 @@ static int watch(const struct devices *d, report_fn *report, void *ctx, struct e
 	char ignored;
 
 	while (fd >= 0 && pread(fd, &ignored, 1, 0) == 1) {
-		report(ctx, count_missing(d) ? trouble : "");
+		report(ctx, count_missing(d) ? trouble : "", false);
 		(void)poll(&(struct pollfd) { .fd = fd, .events = POLLPRI }, 1, -1);    /* after an error it only looks again */
 	}
 	return err_set(err, -EIO, "/proc/mdstat cannot be read: %s", strerror(errno));

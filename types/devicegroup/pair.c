@@ -9,7 +9,6 @@
 #include <errno.h>
 #include <poll.h>
 
-#include "base/json.h"
 #include "base/paths.h"
 #include "base/program.h"
 #include "devicegroup/blank.h"
@@ -187,16 +186,11 @@ static int give_up(const struct devices *d, struct err *err) { return is_started
 /* Fini also runs when the maintenance begins.  1: deleted; 0: not. */
 static int is_deleted(const struct devices *d, struct err *err)
 {
-	_cleanup_json_ json_t *status = NULL;
-	const json_t *group;
-	size_t i;
+	_cleanup_shape_ const struct status_reply *status = NULL;
 
-	if (ask_cluster(ASK_CLUSTER("Status"), NULL, ASK_TIMEOUT_MS, &status, err) != SCHA_ERR_NOERR || !ju_bool(status, "ready", false))
+	if (ASK_READ("Status", NULL, status_reply, &status, err) != SCHA_ERR_NOERR || !status->ready)
 		return err_set(err, -EIO, "the cluster does not say whether device group %s still exists, so its files stay", d->name);
-	json_array_foreach(ju_arr(status, "device_groups"), i, group)
-		if (streq(ju_str(group, "name", ""), d->name))
-			return 0;
-	return 1;
+	return !FIND(status->device_groups, name, d->name);
 }
 
 /* The metadata are at the end of the disk.  Without them it is an ordinary disk with the file system. */

@@ -64,22 +64,21 @@ static int read_disks(const struct devices *d, const char *self, struct pair *pa
 
 int pair_read(const struct devices *d, struct pair *pair, struct err *err)
 {
-	_cleanup_json_ json_t *status = NULL, *reply = NULL;
-	const char *self;
+	_cleanup_shape_ const struct status_reply *status = NULL;
+	_cleanup_shape_ const struct get_table_reply *reply = NULL;
 
 	*pair = (struct pair) {
 		.file = xasprintf("/etc/drbd.d/%s.res", d->name), .disk_link = xasprintf("/etc/drbd.d/%s.disk", d->name),
 		.device = xasprintf("/dev/drbd%d", d->minor), .directory = xasprintf("/dev/drbd/by-res/%s", d->name),
 		.device_link = xasprintf("/dev/drbd/by-res/%s/0", d->name),
 	};
-	if (ask_cluster(ASK_CLUSTER("Status"), NULL, ASK_TIMEOUT_MS, &status, err) != SCHA_ERR_NOERR ||
-	    ask_cluster(ASK_CLUSTER("GetTable"), ju_pack("{ss}", "table", "infrastructure"), ASK_TIMEOUT_MS, &reply, err) != SCHA_ERR_NOERR)
+	if (ASK_READ("Status", NULL, status_reply, &status, err) != SCHA_ERR_NOERR ||
+	    ASK_READ("GetTable", ju_pack("{ss}", "table", "infrastructure"), get_table_reply, &reply, err) != SCHA_ERR_NOERR)
 		return -EIO;
-	self = ju_str(status, "self", "");
-	if (read_disks(d, self, pair, err) < 0)
+	if (read_disks(d, status->self, pair, err) < 0)
 		return -EINVAL;
-	pair->link.own = private_address(ju_obj(reply, "data"), self, d->minor);
-	pair->link.peer = private_address(ju_obj(reply, "data"), pair->peer, d->minor);
+	pair->link.own = private_address(reply->data, status->self, d->minor);
+	pair->link.peer = private_address(reply->data, pair->peer, d->minor);
 	return derive_secret(d->name, &pair->link, err);
 }
 

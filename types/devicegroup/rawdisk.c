@@ -6,7 +6,6 @@
 #include <sys/ioctl.h>
 #include <sys/stat.h>
 
-#include "base/json.h"
 #include "base/paths.h"
 #include "base/log.h"
 #include "devicegroup/devicegroup.h"
@@ -36,25 +35,22 @@ static int check(const struct devices *d, struct err *err)
 }
 
 /* A fenced disk refuses the writes of a node without a key. */
-int rawdisk_check_path(const json_t *status, const char *disk, struct err *err)
+int rawdisk_check_path(const struct status_reply *status, const char *disk, struct err *err)
 {
-	const json_t *found, *path;
-	size_t i, k;
+	const struct disk_status *found = FIND(status->disks, name, disk) ?: &no_disk_status;
+	const struct disk_path *path = FIND(found->paths, node, status->self);
 
-	json_array_foreach(ju_arr(status, "disks"), i, found)
-		json_array_foreach(ju_arr(found, "paths"), k, path)
-			if (streq(ju_str(found, "name", ""), disk) && streq(ju_str(path, "node", ""), ju_str(status, "self", "")))
-				return streq(ju_str(path, "status", ""), "Fail") ? err_set(err, -EIO, "this node cannot use disk %s: %s", disk,
-											   ju_str(path, "fault", "")) : 0;
+	if (path)
+		return streq(path->status, "Fail") ? err_set(err, -EIO, "this node cannot use disk %s: %s", disk, path->fault) : 0;
 	return err_set(err, -ENOENT, "disk %s has no path to this node; see cldevice list -v", disk);
 }
 
 static int take(const struct devices *d, struct err *err)
 {
-	_cleanup_json_ json_t *status = NULL;
+	_cleanup_shape_ const struct status_reply *status = NULL;
 	int r = check(d, err);
 
-	if (r == 0 && ask_cluster(ASK_CLUSTER("Status"), NULL, ASK_TIMEOUT_MS, &status, err) != SCHA_ERR_NOERR)
+	if (r == 0 && ASK_READ("Status", NULL, status_reply, &status, err) != SCHA_ERR_NOERR)
 		return -EIO;
 	for (size_t i = 0; i < d->disks.n && r == 0; i++)
 		r = rawdisk_check_path(status, d->disks.v[i], err);

@@ -9,7 +9,6 @@
 #include "HAStoragePlus/claims.h"
 #include "HAStoragePlus/devices.h"
 #include "base/disk_names.h"
-#include "base/json.h"
 #include "base/paths.h"
 #include "storage/cfs/ask.h"
 #include "storage/cfs/options.h"
@@ -35,24 +34,19 @@ static bool is_below(const char *path, const char *other) { return strncmp(path,
 /* Two servers of one file system would destroy it. */
 static int check_others(const struct method *m, const char *point, const char *device, struct err *err)
 {
-	_cleanup_json_ json_t *cluster = NULL;
-	const json_t *fs;
-	size_t i;
+	_cleanup_shape_ const struct get_cluster_reply *cluster = NULL;
 
-	if (ask_cluster(ASK_CLUSTER("GetCluster"), NULL, ASK_TIMEOUT_MS, &cluster, err) != SCHA_ERR_NOERR)
+	if (ASK_READ("GetCluster", NULL, get_cluster_reply, &cluster, err) != SCHA_ERR_NOERR)
 		return -EIO;
-	json_array_foreach(ju_arr(cluster, "filesystems"), i, fs) {
-		const char *name = ju_str(fs, "name", "");
-
-		if (streq(name, m->rs))
+	FOR_ALL(fs, cluster->filesystems) {
+		if (streq(fs->name, m->rs))
 			continue;
-		if (streq(ju_str(fs, "device", ""), device) && is_device(m) == streq(ju_str(fs, "fstype", ""), GLOBAL_DEVICE_TYPE))
-			return err_set(err, -EEXIST, "%s is mounted on %s already, by resource %s", device, ju_str(fs, "path", ""), name);
-		if (streq(ju_str(fs, "path", ""), point))
-			return err_set(err, -EEXIST, "resource %s mounts %s there", name, ju_str(fs, "device", ""));
-		if (is_below(point, ju_str(fs, "path", "")) || is_below(ju_str(fs, "path", ""), point))
-			return err_set(err, -EINVAL, "a cluster file system cannot be inside another one, and %s is on %s", name,
-				       ju_str(fs, "path", ""));
+		if (streq(fs->device, device) && is_device(m) == streq(fs->fstype, GLOBAL_DEVICE_TYPE))
+			return err_set(err, -EEXIST, "%s is mounted on %s already, by resource %s", device, fs->path, fs->name);
+		if (streq(fs->path, point))
+			return err_set(err, -EEXIST, "resource %s mounts %s there", fs->name, fs->device);
+		if (is_below(point, fs->path) || is_below(fs->path, point))
+			return err_set(err, -EINVAL, "a cluster file system cannot be inside another one, and %s is on %s", fs->name, fs->path);
 	}
 	return 0;
 }
@@ -160,36 +154,40 @@ static bool runs(scds_handle_t h, scds_pmf_type_t type)
 	return scds_pmf_get_status(h, type, SCDS_PMF_SINGLE_INSTANCE, &status) == SCHA_ERR_NOERR && status == SCDS_PMF_MONITORED;
 }
 
-/* Nodes without a path need the partitions for the names in /dev/global.  Takes found; caller frees. */
-static char *with_partitions(char *found, const char *device)
+/* Tells the members where the server is.  Nodes without a path need the partitions for the names in /dev/global.  Release 0.1.0 reads `found`, so
+ * its words are fixed; its cfsd gives no values. */
+static void publish_server(const struct method *m, const struct hub_answer *server)
 {
 	_cleanup_(strlist_done) struct strlist paths = { 0 };
-	struct buf text = { 0 };
+	_cleanup_json_ json_t *values = json_copy(server->values);
+	_cleanup_(buf_done) struct buf names = { 0 };
+	_cleanup_free_ char *found = NULL;
 
-	disk_name_partitions(device, &paths);
-	buf_printf(&text, "%s, partitions", found);
-	for (size_t i = 0; i < paths.n; i++)
-		buf_printf(&text, " %s", disk_name_in(paths.v[i]));
-	free(found);
-	return buf_take(&text);
+	if (is_device(m))
+		disk_name_partitions(method_str(m, "Device", ""), &paths);
+	FOR_ALL(path, paths)
+		buf_printf(&names, " %s", disk_name_in(path));
+	found = xasprintf("%s%s%s", server->text, is_device(m) ? ", partitions" : "", names.s ?: "");
+	if (values && is_device(m))
+		ju_set_str(values, "partitions", names.s ? names.s + 1 : "");
+	method_publish(m, SCHA_RSSTATUS_OK, "Waiting for what the members hold.", found, values);
 }
 
 static int run_server(scds_handle_t h, const struct method *m, struct err *err)
 {
-	_cleanup_free_ char *command = xasprintf("exec " PREFIX_SC "/cfs_serve %s", m->rs), *found = NULL;
+	_cleanup_free_ char *command = xasprintf("exec " PREFIX_SC "/cfs_serve %s", m->rs);
+	_cleanup_shape_ const struct hub_answer *server = NULL;
 	int fd = cfs_ask(m->rs, "listening", err), r = fd < 0 ? fd : 0;
 
 	if (r == 0 && !runs(h, SCDS_PMF_TYPE_SVC) &&
 	    scds_pmf_start(h, SCDS_PMF_TYPE_SVC, SCDS_PMF_SINGLE_INSTANCE, command, 0) != SCHA_ERR_NOERR)
 		r = err_set(err, -EIO, "the server does not start");
-	r = r < 0 ? r : cfs_answer(fd, &found, err);
+	r = r < 0 ? r : cfs_answer(fd, &server, err);
 	if (r < 0 && strstr(err->text, strerror(EINVAL)))
 		(void)check_device(m, err);     /* a better reason, if it finds one: Validate cannot read a volume that is offline */
 	if (r < 0)
 		return r;
-	if (is_device(m))
-		found = with_partitions(found, method_str(m, "Device", ""));
-	method_online(m, "Waiting for what the members hold.", found);  /* tells them where the server is */
+	publish_server(m, server);
 	fd = cfs_ask(m->rs, "open", err);
 	return fd < 0 ? fd : cfs_answer(fd, NULL, err);
 }

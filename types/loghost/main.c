@@ -11,7 +11,6 @@
 
 #include "HAStoragePlus/claims.h"
 #include "base/file.h"
-#include "base/json.h"
 #include "base/program.h"
 #include "api/hads/hads.h"
 #include "api/lib/ask.h"
@@ -164,9 +163,9 @@ static const char *hads_name_of(const char *property)
 	return property;
 }
 
-static int check_program(const json_t *type, const char *name, const char *path, struct err *err)
+static int check_program(const struct get_type_reply *type, const char *name, const char *path, struct err *err)
 {
-	_cleanup_free_ char *full = *path == '/' ? xstrdup(path) : xasprintf("%s/%s", ju_str(type, "basedir", ""), path);
+	_cleanup_free_ char *full = *path == '/' ? xstrdup(path) : xasprintf("%s/%s", type->basedir, path);
 	struct stat st;
 
 	if (access(full, X_OK) == 0 && stat(full, &st) == 0 && S_ISREG(st.st_mode))
@@ -187,18 +186,19 @@ static int check_package(const char *name, struct err *err)
 
 static int validate_service(struct method *m, struct err *err)
 {
-	json_t *type = NULL, *v;
+	_cleanup_shape_ const struct get_type_reply *type = NULL;
 	const char *name;
-	size_t i;
-	int r = ask_cluster(ASK_CLUSTER("GetType"), ju_pack("{ss}", "type", m->rt), ASK_TIMEOUT_MS, &type, err) == SCHA_ERR_NOERR ? 0 : -EIO;
+	json_t *v;
+	int r = 0;
 
-	json_object_foreach(ju_obj(type, "methods"), name, v)
+	if (ASK_READ("GetType", ju_pack("{ss}", "type", m->rt), get_type_reply, &type, err) != SCHA_ERR_NOERR)
+		return -EIO;
+	json_object_foreach(type->methods, name, v)
 		if (r == 0)
 			r = check_program(type, name, json_string_value(v), err);
-	json_array_foreach(ju_arr(type, "pkglist"), i, v)
+	FOR_ALL(package, type->pkglist)
 		if (r == 0)
-			r = check_package(json_string_value(v), err);
-	json_decref(type);
+			r = check_package(package, err);
 	return r;
 }
 

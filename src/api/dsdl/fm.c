@@ -162,7 +162,7 @@ static scha_err_t act_on_death(struct scds *s, struct tree *tree)
 
 	_cleanup_free_ char *words = tree_last_words(tree);
 
-	log_err("The application has died, tag %s%s", json_string_value(json_object_get(tree->spec, "tag")), words);
+	log_err("The application has died, tag %s%s", tree->spec->tag, words);
 	e = act(s, SCDS_PROBE_COMPLETE_FAILURE, tree);
 	return e == SCHA_ERR_FAIL ? restart_alone(s) : e;
 }

@@ -4,7 +4,6 @@
 #include <errno.h>
 #include <libintl.h>
 
-#include "base/json.h"
 #include "base/log.h"
 #include "base/service_clock.h"
 #include "api/dsdl/message.h"
@@ -80,25 +79,24 @@ static void give_value(json_t *properties, const char *key, json_t *value, bool 
 static void give_resource(struct scds *s)
 {
 	const struct method *m = &s->m;
-	json_t *value, *properties;
+	_cleanup_json_ json_t *resource = json_deep_copy(m->resource->json) ?: ju_pack("{ss}", "self", s->replies.group->self);
+	json_t *value, *properties = ju_arr(resource, "properties");
 	const char *key;
 
-	s->resource = m->resource ? json_deep_copy(m->resource) : ju_pack("{s:[], s:s}", "properties", "self",
-									    ju_str(s->group, "self", ""));
-	properties = ju_arr(s->resource, "properties");
 	if (!properties) {
 		properties = json_array();
-		ju_set_new(s->resource, "properties", properties);
+		ju_set_new(resource, "properties", properties);
 	}
 	if (method_given(m, "Network_resources_used"))  /* it was computed from the old value */
-		json_object_del(s->resource, "network_resources");
+		json_object_del(resource, "network_resources");
 	json_object_foreach(m->given, key, value)
 		give_value(properties, key, value, json_object_get(m->given_extension, key) != NULL);
+	optag_replies_set(&s->replies, OPTAG_RESOURCE, resource);
 }
 
 static void give_group(struct scds *s)
 {
-	json_t *properties = ju_obj(s->group, "properties"), *value;
+	json_t *properties = s->replies.group->properties, *value;
 	const char *key, *name;
 	json_t *old;
 
@@ -114,10 +112,9 @@ static scha_err_t load(struct scds *s, struct err *err)
 {
 	scha_err_t e;
 
-	e = ask_cluster(ASK_CLUSTER("GetGroup"), ju_pack("{s:o}", "group", ju_string(s->m.rg)), ASK_TIMEOUT_MS, &s->group, err);
+	e = ASK_READ("GetGroup", ju_pack("{ss}", "group", s->m.rg), get_group_reply, &s->replies.group, err);
 	if (e == SCHA_ERR_NOERR)
-		e = ask_cluster(ASK_CLUSTER("GetType"), ju_pack("{s:o}", "type", ju_string(s->m.rt)), ASK_TIMEOUT_MS, &s->type,
-				err);
+		e = ASK_READ("GetType", ju_pack("{ss}", "type", s->m.rt), get_type_reply, &s->replies.type, err);
 	if (e == SCHA_ERR_NOERR && !s->m.create)
 		e = scds_reload(s, err);
 	if (e != SCHA_ERR_NOERR)
@@ -130,12 +127,12 @@ static scha_err_t load(struct scds *s, struct err *err)
 
 scha_err_t scds_reload(struct scds *s, struct err *err)
 {
-	json_t *params = ju_pack("{s:o, s:o}", "resource", ju_string(s->m.rs), "group", ju_string(s->m.rg)), *reply;
-	scha_err_t e = ask_cluster(ASK_CLUSTER("GetResource"), params, ASK_TIMEOUT_MS, &reply, err);
+	const struct get_resource_reply *reply = NULL;
+	scha_err_t e = ASK_READ("GetResource", ju_pack("{ss,ss}", "resource", s->m.rs, "group", s->m.rg), get_resource_reply, &reply, err);
 
 	if (e != SCHA_ERR_NOERR)
 		return e;
-	json_decref(s->m.resource);
+	shape_free(s->m.resource);
 	s->m.resource = reply;
 	return SCHA_ERR_NOERR;
 }
@@ -156,9 +153,7 @@ static void scds_free(struct scds *s)
 	trees_forget(s);
 	status_sender_done(&s->status);
 	method_done(&s->m);
-	json_decref(s->resource);
-	json_decref(s->group);
-	json_decref(s->type);
+	optag_replies_done(&s->replies);
 	results_free(s->results);
 	free(s);
 }
@@ -249,34 +244,32 @@ boolean_t scds_is_zone_cluster(scds_handle_t handle)
 	return B_FALSE;
 }
 
-static scha_err_t fullname(const char *key, const char *zone, char **ret, boolean_t is_zone_cluster)
+static scha_err_t fullname(bool by_id, const char *zone, char **ret, boolean_t is_zone_cluster)
 {
-	_cleanup_json_ json_t *cluster = NULL;
+	_cleanup_shape_ const struct get_cluster_reply *cluster = NULL;
 	_cleanup_free_ char *node = NULL;
-	json_t *value;
 	scha_err_t e;
 
 	if (!zone || !ret)
 		return SCHA_ERR_INVAL;
-	e = ask_cluster(ASK_CLUSTER("GetCluster"), NULL, ASK_TIMEOUT_MS, &cluster, NULL);
+	e = ASK_READ("GetCluster", NULL, get_cluster_reply, &cluster, NULL);
 	if (e != SCHA_ERR_NOERR)
 		return e;
-	value = json_object_get(cluster, key);
-	if (!value)
+	if (!(by_id ? cluster->has.self_id : cluster->has.self))
 		return SCHA_ERR_INTERNAL;
-	node = json_is_integer(value) ? xasprintf("%d", (int)json_integer_value(value)) : xstrdup(ju_str(cluster, key, ""));
+	node = by_id ? xasprintf("%d", (int)cluster->self_id) : xstrdup(cluster->self);
 	*ret = is_zone_cluster || streq(zone, "global") ? xstrdup(node) : xasprintf("%s:%s", node, zone);
 	return SCHA_ERR_NOERR;
 }
 
 scha_err_t scds_get_fullname(const char *zonename, char **ret, boolean_t is_zone_cluster)
 {
-	return fullname("self", zonename, ret, is_zone_cluster);
+	return fullname(false, zonename, ret, is_zone_cluster);
 }
 
 scha_err_t scds_get_fullname_nodeid(const char *zonename, char **ret, boolean_t is_zone_cluster)
 {
-	return fullname("self_id", zonename, ret, is_zone_cluster);
+	return fullname(true, zonename, ret, is_zone_cluster);
 }
 
 /* ---- errors ---- */

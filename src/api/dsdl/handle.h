@@ -12,8 +12,7 @@ struct tree;
 struct scds {
 	struct scds   *next;            /* open handles of the process */
 	struct method  m;
-	json_t        *resource;        /* answer of GetResource, overwritten with the new values of Validate */
-	json_t        *group, *type;    /* answers of GetGroup (also overwritten) and GetType */
+	struct optag_replies replies;   /* resource and group, overwritten with the new values of Validate; type */
 	struct result *results;         /* memory of values */
 	union prop_value values[PROP_COUNT];
 

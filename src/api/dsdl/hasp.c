@@ -1,5 +1,4 @@
 /* Checks the storage resources that a resource depends on. */
-#include "base/json.h"
 #include "api/dsdl/handle.h"
 
 #define STORAGE_TYPE "SUNW.HAStoragePlus"
@@ -9,27 +8,23 @@ static const char *const dependencies[] = {
 	"Resource_dependencies_offline_restart",
 };
 
-static bool is_storage(const json_t *resource)
+static bool is_storage(const char *type)
 {
-	const char *type = ju_str(resource, "type", "");
 	size_t n = strcspn(type, ":");
 
 	return n == strlen(STORAGE_TYPE) && strncmp(type, STORAGE_TYPE, n) == 0;
 }
 
-static scds_hasp_status_t status_of(const struct scds *s, const json_t *resource)
+static scds_hasp_status_t status_of(const struct scds *s, const struct get_resource_reply *resource)
 {
-	const char *self = ju_str(resource, "self", "");
 	bool here = false, anywhere = false;
-	json_t *node;
-	size_t i;
 
-	if (!streq(ju_str(resource, "group", ""), s->m.rg))
+	if (!streq(resource->group, s->m.rg))
 		return SCDS_HASP_ERR_CONFIG;
-	json_array_foreach(ju_arr(resource, "nodes"), i, node)
-		if (state_is_online(ju_str(node, "state", ""))) {
+	FOR_ALL(on, resource->nodes)
+		if (state_is_online(on->state)) {
 			anywhere = true;
-			here |= streq(ju_str(node, "node", ""), self);
+			here |= streq(on->node, resource->self);
 		}
 	return here ? SCDS_HASP_ONLINE_LOCAL : anywhere ? SCDS_HASP_ONLINE_NOT_LOCAL : SCDS_HASP_NOT_ONLINE;
 }
@@ -43,13 +38,13 @@ static void merge(scds_hasp_status_t *all, scds_hasp_status_t one)
 
 static scha_err_t look_at(const struct scds *s, const char *name, scds_hasp_status_t *all)
 {
-	_cleanup_json_ json_t *resource = NULL;
+	_cleanup_shape_ const struct get_resource_reply *resource = NULL;
 	scha_err_t e;
 
 	if (strchr(name, ':'))                  /* a resource of another cluster */
 		return SCHA_ERR_NOERR;
-	e = ask_cluster(ASK_CLUSTER("GetResource"), ju_pack("{s:o}", "resource", ju_string(name)), ASK_TIMEOUT_MS, &resource, NULL);
-	if (e == SCHA_ERR_NOERR && is_storage(resource))
+	e = ASK_READ("GetResource", ju_pack("{ss}", "resource", name), get_resource_reply, &resource, NULL);
+	if (e == SCHA_ERR_NOERR && is_storage(resource->type))
 		merge(all, status_of(s, resource));
 	return e;
 }

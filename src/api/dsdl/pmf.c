@@ -109,7 +109,7 @@ scha_err_t scds_pmf_start_env(scds_handle_t handle, scds_pmf_type_t program_type
 	}
 	r = pmf_start_tag(spec, &err);
 	if (r == 0 && program_type == SCDS_PMF_TYPE_SVC)
-		trees_add(s, json_incref(spec));
+		trees_add(s, spec);
 	return told(r, tag, &err);
 }
 
@@ -182,18 +182,18 @@ scha_err_t scds_pmf_get_status(scds_handle_t handle, scds_pmf_type_t program_typ
 
 static int restart_tag(const char *tag, time_t timeout, struct err *err)
 {
-	_cleanup_json_ json_t *tags = NULL;
-	json_t *spec;
+	_cleanup_shape_ const struct pmf_status_reply *status = NULL;
+	const struct pmf_tag *spec;
 	int r;
 
-	r = pmf_list(tag, false, &tags, err);
+	r = pmf_list(tag, false, &status, err);
 	if (r < 0)
 		return r;
-	spec = pmf_find(tags, tag);
+	spec = FIND(status->tags, tag, tag);
 	if (!spec)
 		return 0;                       /* not running: nothing to restart */
 	r = pmf_stop(tag, SIGKILL, timeout < 0 ? -1 : part_ms(timeout, 100), err);
-	return r < 0 ? r : pmf_start_tag(spec, err);
+	return r < 0 ? r : pmf_start_tag(spec->json, err);
 }
 
 scha_err_t scds_pmf_restart_fm(scds_handle_t handle, int instance)

@@ -2,7 +2,6 @@
 
 #include <errno.h>
 
-#include "base/json.h"
 #include "base/paths.h"
 #include "base/varlink.h"
 #include "api/lib/ask.h"
@@ -30,23 +29,25 @@ char *pmf_tag_of(const char *rg, const char *rs, int instance, const char *ext)
 	return xasprintf("%s,%s,%d.%s", rg, rs, instance, ext);
 }
 
-int pmf_start_tag(const json_t *tag, struct err *err)
+int pmf_start_tag(const json_t *json, struct err *err)
 {
-	json_t *params = ju_pack("{s:o, s:O, s:I, s:I}", "tag", ju_string(ju_str(tag, "tag", "")), "argv", ju_arr(tag, "argv"),
-				 "retries", (json_int_t)ju_int(tag, "retries", 0),
-				 "period_min", (json_int_t)ju_int(tag, "period", -1));
-	const char *path = getenv("PATH");
-	bool exists;
-	int r;
+	_cleanup_shape_ const struct pmf_tag *tag = pmf_tag_read(json);
+	bool has_level = tag->has.level && tag->level >= 0, exists;
+	json_t *params = pmf_start_params_json(&(struct pmf_start_params) {
+		.tag = tag->tag, .argv = tag->argv, .retries = tag->retries, .period_min = tag->has.period ? tag->period : -1,
+		.level = has_level ? tag->level : 0, .env = tag->env, .path = getenv("PATH"),
+		.has = { .retries = true, .period_min = true, .level = has_level, .env = tag->has.env } });
+	int r = call(PMF("Start"), params, PMF_TIMEOUT_MS, NULL, PMF("TagExists"), &exists, err);
 
-	if (ju_int(tag, "level", -1) >= 0)
-		ju_set_int(params, "level", ju_int(tag, "level", -1));
-	if (ju_arr(tag, "env"))
-		json_object_set(params, "env", ju_arr(tag, "env"));
-	if (path)
-		ju_set_new(params, "path", ju_string(path));
-	r = call(PMF("Start"), params, PMF_TIMEOUT_MS, NULL, PMF("TagExists"), &exists, err);
 	return r < 0 && exists ? -EEXIST : r;
+}
+
+/* json: the reply of Stop or Kill. */
+static bool has_expired(const json_t *json)
+{
+	_cleanup_shape_ const struct pmf_stop_reply *reply = pmf_stop_reply_read(json);
+
+	return reply->expired;
 }
 
 int pmf_stop(const char *tag, int signal, int wait_ms, struct err *err)
@@ -61,7 +62,7 @@ int pmf_stop(const char *tag, int signal, int wait_ms, struct err *err)
 	r = call(PMF("Stop"), params, wait_ms < 0 ? -1 : wait_ms + PMF_MARGIN_MS, &reply, PMF("NoSuchTag"), &no_tag, err);
 	if (r < 0)
 		return no_tag ? 0 : r;
-	if (ju_bool(reply, "expired", false))
+	if (has_expired(reply))
 		return err_set(err, -ETIMEDOUT, "processes of %s still run after %d ms", tag, wait_ms);
 	return 0;
 }
@@ -76,28 +77,28 @@ int pmf_kill(const char *tag, int signal, int wait_ms, struct err *err)
 	r = call(PMF("Kill"), params, wait_ms < 0 ? -1 : wait_ms + PMF_MARGIN_MS, &reply, PMF("NoSuchTag"), &no_tag, err);
 	if (r < 0)
 		return no_tag ? -ENOENT : r;
-	return ju_bool(reply, "expired", false) ? err_set(err, -ETIMEDOUT, "%s still runs after %d ms", tag, wait_ms) : 0;
+	return has_expired(reply) ? err_set(err, -ETIMEDOUT, "%s still runs after %d ms", tag, wait_ms) : 0;
 }
 
-int pmf_list(const char *prefix, bool dead, json_t **ret, struct err *err)
+int pmf_list(const char *prefix, bool dead, const struct pmf_status_reply **ret, struct err *err)
 {
 	_cleanup_json_ json_t *reply = NULL;
 	int r = call(PMF("Status"), ju_pack("{s:o, s:I, s:b}", "prefix", ju_string(prefix), "owner", (json_int_t)geteuid(), "dead", dead),
-		     PMF_TIMEOUT_MS, &reply,
-		     NULL, NULL, err);
+		     PMF_TIMEOUT_MS, &reply, NULL, NULL, err);
 
 	if (r < 0)
 		return r;
-	*ret = json_incref(ju_arr(reply, "tags"));
-	return *ret ? 0 : err_set(err, -EPROTO, "the answer of the process monitor has no tags");
+	*ret = pmf_status_reply_read(reply);
+	return (*ret)->has.tags ? 0 : err_set(err, -EPROTO, "the answer of the process monitor has no tags");
 }
 
 int pmf_query(const char *tag, struct err *err)
 {
 	_cleanup_json_ json_t *reply = NULL;
 	int r = call(PMF("Query"), ju_pack("{s:o}", "tag", ju_string(tag)), PMF_TIMEOUT_MS, &reply, NULL, NULL, err);
+	_cleanup_shape_ const struct pmf_query_reply *query = pmf_query_reply_read(reply);
 
-	return r < 0 ? r : ju_bool(reply, "present", false);
+	return r < 0 ? r : query->present;
 }
 
 int pmf_is_stopping(const char *tag, struct err *err)
@@ -106,10 +107,11 @@ int pmf_is_stopping(const char *tag, struct err *err)
 	bool no_tag;
 	int r = call(PMF("Status"), ju_pack("{s:o}", "tag", ju_string(tag)), PMF_TIMEOUT_MS, &reply, PMF("NoSuchTag"),
 		     &no_tag, err);
+	_cleanup_shape_ const struct pmf_status_reply *status = pmf_status_reply_read(reply);
 
 	if (r < 0)
 		return no_tag ? 0 : r;
-	return streq(ju_str(json_array_get(ju_arr(reply, "tags"), 0), "state", ""), "stopping");
+	return status->tags.n && streq(status->tags.v[0]->state, "stopping");
 }
 
 int pmf_watch(const char *tag, struct vl_conn **ret, struct err *err)
@@ -139,28 +141,16 @@ int pmf_watch(const char *tag, struct vl_conn **ret, struct err *err)
 int pmf_watch_died(struct vl_conn *watch)
 {
 	for (;;) {
-		_cleanup_json_ json_t *event = NULL;
+		_cleanup_json_ json_t *json = NULL;
 		bool continues;
-		const char *what;
-		int r = vl_conn_recv(watch, 0, &event, NULL, &continues, NULL);
+		int r = vl_conn_recv(watch, 0, &json, NULL, &continues, NULL);
+		_cleanup_shape_ const struct pmf_watch_reply *reply = pmf_watch_reply_read(json);
 
 		if (r == -ETIMEDOUT)
 			return 0;
 		if (r < 0)
 			return -EPIPE;
-		what = ju_str(event, "event", "");
-		if (!continues || streq(what, "died") || streq(what, "gone"))
+		if (!continues || streq(reply->event, "died") || streq(reply->event, "gone"))
 			return 1;
 	}
-}
-
-json_t *pmf_find(json_t *tags, const char *tag)
-{
-	json_t *spec;
-	size_t i;
-
-	json_array_foreach(tags, i, spec)
-		if (streq(ju_str(spec, "tag", ""), tag))
-			return spec;
-	return NULL;
 }

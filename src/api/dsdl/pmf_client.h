@@ -1,23 +1,20 @@
 /* Client functions for the process monitor of this node. */
 #pragma once
-#include <jansson.h>
-
 #include "base/err.h"
+#include "base/shapes/pmf.h"
 
-/* tag: as the interface describes it (type Tag of org.parhelion.Pmf).  So a tag from pmf_list() can be started again.
+/* json: a tag as the interface describes it (type Tag of org.parhelion.Pmf).  So a tag from pmf_list() can be started again.
  * -EEXIST: the tag exists already. */
-int pmf_start_tag(const json_t *tag, struct err *err);
-/* The tag with this name; borrowed; NULL: not found. */
-json_t *pmf_find(json_t *tags, const char *tag);
+int pmf_start_tag(const json_t *json, struct err *err);
 /* Stops the restarts of a tag and sends a signal.  signal 0: none; wait_ms 0: return at once, -1: no limit.
  * Returns 0 also if there is no such tag; -ETIMEDOUT: processes still run. */
 int pmf_stop(const char *tag, int signal, int wait_ms, struct err *err);
 /* Only sends the signal.  -ENOENT: no such tag; -ETIMEDOUT as above. */
 int pmf_kill(const char *tag, int signal, int wait_ms, struct err *err);
-/* All tags of this process's user whose names begin with prefix, as an array; the caller decrefs.  Tags of other users are left out, because
+/* All tags of this process's user whose names begin with prefix; the caller calls shape_free().  Tags of other users are left out, because
  * callers start listed tags again, with the rights of this process.  dead: include tags that have died since the resource was started and were
  * not restarted (state "dead"). */
-int pmf_list(const char *prefix, bool dead, json_t **ret, struct err *err);
+int pmf_list(const char *prefix, bool dead, const struct pmf_status_reply **ret, struct err *err);
 /* 1: the tag exists, 0: it does not. */
 int pmf_query(const char *tag, struct err *err);
 /* 1: the tag exists, but its command will not be restarted any more. */

@@ -1,7 +1,6 @@
 /* The property functions of the table, and extension properties of any name. */
 #include "api/dsdl/props.h"
 
-#include "base/json.h"
 #include "api/dsdl/handle.h"
 
 enum prop_object { PROP_RESOURCE, PROP_GROUP, PROP_TYPE, PROP_EXT, PROP_OBJECT_COUNT };
@@ -26,52 +25,40 @@ static const struct { const char *name; scha_prop_type_t type; enum optag_out ou
 	{ "STRINGARRAY", SCHA_PTYPE_STRINGARRAY, OPTAG_STRARRAY },
 };
 
-static json_t *answer_of(const struct scds *s, enum prop_object object)
+static const struct property *extension_find(const struct scds *s, const char *name)
 {
-	return object == PROP_GROUP ? s->group : object == PROP_TYPE ? s->type : s->resource;
-}
-
-static json_t *extension_find(const struct scds *s, const char *name)
-{
-	json_t *prop;
-	size_t i;
-
-	json_array_foreach(ju_arr(s->resource, "properties"), i, prop)
-		if (strieq(ju_str(prop, "name", ""), name) && ju_bool(prop, "extension", false))
+	FOR_ALL(prop, s->replies.resource->properties)
+		if (strieq(prop->name, name) && prop->extension)
 			return prop;
 	return NULL;
 }
 
-/* The value of this node, if the property has values per node.  Borrowed. */
-static json_t *extension_value(const struct scds *s, const json_t *prop)
+/* The value of this node, if the property has values per node.  NULL: Validate has only values of other nodes.  Caller decrefs. */
+static json_t *extension_value(const struct scds *s, const struct property *prop)
 {
-	json_t *own = json_object_get(json_object_get(prop, "values"), ju_str(s->resource, "self", ""));
+	const char *value = ju_str(prop->values, s->replies.resource->self, prop->has.value ? prop->value : NULL);
 
-	return own ? own : json_object_get(prop, "value");
+	return value ? ju_string(value) : NULL;
 }
 
 static void fill(struct scds *s, enum prop_id id)
 {
-	struct optag_query q = { .reply = answer_of(s, rows[id].object) };
-	const struct optag *tag;
-	json_t *value;
+	_cleanup_json_ json_t *value = NULL;
+	enum optag_out out;
 
-	s->values[id] = rows[id].none;
 	if (rows[id].object == PROP_EXT) {
-		const json_t *prop = extension_find(s, rows[id].tag);
+		value = extension_value(s, extension_find(s, rows[id].tag) ?: &no_property);
+		out = id == PROP_ext_confdir_list ? OPTAG_STRARRAY : OPTAG_INT;
+	} else {
+		const struct optag *tag = optag_find(optag_objects[rows[id].object], rows[id].tag);
 
-		if (prop)
-			(void)optag_convert(id == PROP_ext_confdir_list ? OPTAG_STRARRAY : OPTAG_INT, extension_value(s, prop),
-					    &s->results, &s->values[id]);
-		return;
+		assert(tag && tag->value);
+		value = optag_value(tag, &(struct optag_query) { .of = s->replies });
+		out = tag->out;
 	}
-	tag = optag_find(optag_objects[rows[id].object], rows[id].tag);
-	assert(tag && tag->value);
-	q.key = tag->key;
-	value = optag_value(tag, &q);
+	s->values[id] = rows[id].none;
 	if (value)                              /* NULL: the type does not declare the property */
-		(void)optag_convert(tag->out, value, &s->results, &s->values[id]);
-	json_decref(value);
+		(void)optag_convert(out, value, &s->results, &s->values[id]);
 }
 
 void props_fill(struct scds *s)
@@ -105,14 +92,12 @@ struct extension {
 };
 
 /* During Validate -c the type of a property is unknown, so any type that the agent asks for is accepted. */
-static bool type_is(const json_t *prop, scha_prop_type_t type)
+static bool type_is(const struct property *prop, scha_prop_type_t type)
 {
-	const char *name = ju_str(prop, "type", NULL);
-
-	for (size_t i = 0; name && i < ARRAY_SIZE(types); i++)
-		if (strieq(types[i].name, name))
+	for (size_t i = 0; i < ARRAY_SIZE(types); i++)
+		if (strieq(types[i].name, prop->type))
 			return types[i].type == type;
-	return !name;
+	return !prop->has.type;
 }
 
 static scha_err_t convert(const json_t *value, scha_prop_type_t type, struct extension *ret)
@@ -129,7 +114,8 @@ scha_err_t scds_get_ext_property(scds_handle_t handle, const char *property_name
 {
 	const struct scds *s = scds_of(handle);
 	struct extension *extension;
-	const json_t *prop;
+	_cleanup_json_ json_t *value = NULL;
+	const struct property *prop;
 	scha_err_t e;
 
 	if (!s || !property_name || !property_value)
@@ -140,7 +126,8 @@ scha_err_t scds_get_ext_property(scds_handle_t handle, const char *property_name
 	if (!type_is(prop, property_type))
 		return SCHA_ERR_INVAL;
 	extension = xcalloc(1, sizeof *extension);
-	e = convert(extension_value(s, prop), property_type, extension);
+	value = extension_value(s, prop);
+	e = convert(value, property_type, extension);
 	if (e != SCHA_ERR_NOERR)
 		scds_free_ext_property(&extension->value);
 	else

@@ -3,18 +3,12 @@
 #include <errno.h>
 #include <poll.h>
 
-#include "base/json.h"
 #include "base/varlink.h"
 #include "api/dsdl/command.h"
 #include "api/dsdl/pmf_client.h"
 
 #define RENEWAL_MS     5000             /* time limit for a restart of the process monitor */
 #define RENEWAL_ASK_MS 20
-
-static const char *tag_of(const struct tree *tree)
-{
-	return ju_str(tree->spec, "tag", "");
-}
 
 static void unwatch(struct tree *tree, enum tree_state state)
 {
@@ -28,28 +22,29 @@ static void watch(struct tree *tree)
 {
 	unwatch(tree, TREE_ALIVE);
 	tree->told = false;
-	if (pmf_watch(tag_of(tree), &tree->watch, NULL) == -ENOENT)
+	if (pmf_watch(tree->spec->tag, &tree->watch, NULL) == -ENOENT)
 		tree->state = TREE_DEAD;
 }
 
 static struct tree *find_tree(struct scds *s, const char *tag)
 {
 	for (size_t i = 0; i < s->tree_count; i++)
-		if (streq(tag_of(&s->trees[i]), tag))
+		if (streq(s->trees[i].spec->tag, tag))
 			return &s->trees[i];
 	return NULL;
 }
 
-void trees_add(struct scds *s, json_t *spec)
+void trees_add(struct scds *s, const json_t *tag)
 {
-	struct tree *tree = find_tree(s, ju_str(spec, "tag", ""));
+	const struct pmf_tag *spec = pmf_tag_read(tag);
+	struct tree *tree = find_tree(s, spec->tag);
 
 	if (!tree) {
 		s->trees = xrealloc(s->trees, (s->tree_count + 1) * sizeof s->trees[0]);
 		tree = &s->trees[s->tree_count++];
 		*tree = (struct tree) { 0 };
 	}
-	json_decref(tree->spec);
+	shape_free(tree->spec);
 	tree->spec = spec;
 	watch(tree);
 }
@@ -63,13 +58,13 @@ static bool tag_is_ours(const struct scds *s, const char *tag)
 	return strncmp(tag, prefix, n) == 0 && streq(tag + n + strspn(tag + n, "0123456789"), ".svc");
 }
 
-static void compare(struct tree *tree, json_t *tags)
+static void compare(struct tree *tree, const struct pmf_status_reply *status)
 {
-	json_t *spec = pmf_find(tags, tag_of(tree));
+	const struct pmf_tag *spec = FIND(status->tags, tag, tree->spec->tag);
 
-	if (!spec || streq(ju_str(spec, "state", ""), "dead"))
+	if (!spec || streq(spec->state, "dead"))
 		unwatch(tree, tree->state == TREE_LET_GO ? TREE_LET_GO : TREE_DEAD);
-	else if (streq(ju_str(spec, "state", ""), "stopping"))
+	else if (streq(spec->state, "stopping"))
 		unwatch(tree, TREE_LET_GO);
 	else if (!tree->watch)
 		watch(tree);
@@ -77,20 +72,18 @@ static void compare(struct tree *tree, json_t *tags)
 
 int trees_refresh(struct scds *s, struct err *err)
 {
-	_cleanup_json_ json_t *tags = NULL;
+	_cleanup_shape_ const struct pmf_status_reply *status = NULL;
 	_cleanup_free_ char *prefix = xasprintf("%s,%s,", s->m.rg, s->m.rs);
-	json_t *spec;
-	size_t i;
 	int r;
 
-	r = pmf_list(prefix, true, &tags, err);
+	r = pmf_list(prefix, true, &status, err);
 	if (r < 0)
 		return r;
-	json_array_foreach(tags, i, spec)
-		if (tag_is_ours(s, ju_str(spec, "tag", "")) && !find_tree(s, ju_str(spec, "tag", "")))
-			trees_add(s, json_incref(spec));
-	for (i = 0; i < s->tree_count; i++)
-		compare(&s->trees[i], tags);
+	FOR_ALL(spec, status->tags)
+		if (tag_is_ours(s, spec->tag) && !find_tree(s, spec->tag))
+			trees_add(s, spec->json);
+	for (size_t i = 0; i < s->tree_count; i++)
+		compare(&s->trees[i], status);
 	return 0;
 }
 
@@ -130,7 +123,7 @@ static void look_at_tree(struct tree *tree)
 
 	if (r == 0 || (r < 0 && watch_again(tree)))
 		return;
-	unwatch(tree, pmf_is_stopping(tag_of(tree), NULL) == 1 ? TREE_LET_GO : TREE_DEAD);
+	unwatch(tree, pmf_is_stopping(tree->spec->tag, NULL) == 1 ? TREE_LET_GO : TREE_DEAD);
 }
 
 /* Finds a tree that died before poll(2).  An event may already be in the buffer of the connection, where poll(2) does not report it.  Or the last
@@ -170,11 +163,11 @@ struct tree *trees_wait(struct scds *s, int64_t timeout_ms)
 
 char *tree_last_words(const struct tree *tree)
 {
-	_cleanup_json_ json_t *tags = NULL;
+	_cleanup_shape_ const struct pmf_status_reply *status = NULL;
 	_cleanup_(strlist_done) struct strlist lines = { 0 };
 
-	if (pmf_list(tag_of(tree), true, &tags, NULL) == 0)
-		strlist_split(&lines, ju_str(pmf_find(tags, tag_of(tree)), "said", ""), "\r\n");
+	if (pmf_list(tree->spec->tag, true, &status, NULL) == 0)
+		strlist_split(&lines, (FIND(status->tags, tag, tree->spec->tag) ?: &no_pmf_tag)->said, "\r\n");
 	for (size_t i = lines.n; i; i--)
 		if (lines.v[i - 1][strspn(lines.v[i - 1], " \t")])
 			return xasprintf(": %s", lines.v[i - 1]);
@@ -183,7 +176,7 @@ char *tree_last_words(const struct tree *tree)
 
 int tree_start_again(struct tree *tree, struct err *err)
 {
-	int r = pmf_start_tag(tree->spec, err);
+	int r = pmf_start_tag(tree->spec->json, err);
 
 	if (r < 0 && r != -EEXIST)
 		return r;
@@ -195,7 +188,7 @@ void trees_forget(struct scds *s)
 {
 	for (size_t i = 0; i < s->tree_count; i++) {
 		unwatch(&s->trees[i], TREE_INVALID);
-		json_decref(s->trees[i].spec);
+		shape_free(s->trees[i].spec);
 	}
 	free(s->trees);
 	s->trees = NULL;

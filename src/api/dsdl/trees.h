@@ -4,18 +4,19 @@
  * restarted.  LET_GO: an administrator or the agent has stopped its monitoring, so its end does not count as a death. */
 #pragma once
 #include "api/dsdl/handle.h"
+#include "base/shapes/pmf.h"
 
 enum tree_state { TREE_INVALID, TREE_ALIVE, TREE_DEAD, TREE_LET_GO, TREE_STATE_COUNT };
 
 struct tree {
-	json_t          *spec;          /* type Tag of the process monitor; used to start the tree again */
+	const struct pmf_tag *spec;     /* used to start the tree again */
 	struct vl_conn  *watch;         /* TREE_ALIVE: the connection that reports its death */
 	enum tree_state  state;
 	bool             told;          /* TREE_DEAD: trees_wait() has already returned it */
 };
 
-/* Takes over spec.  Replaces an existing tree with the same tag. */
-void trees_add(struct scds *s, json_t *spec);
+/* tag: as for pmf_start_tag(); borrowed.  Replaces an existing tree with the same tag. */
+void trees_add(struct scds *s, const json_t *tag);
 /* Reads the tags of the process monitor: adds new trees, and updates the state of all. */
 int  trees_refresh(struct scds *s, struct err *err);
 /* Waits for a dead tree that it has not returned before.  NULL: timeout. */

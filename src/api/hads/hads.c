@@ -20,65 +20,42 @@ const struct hads_method *hads_method_find(const char *name)
 
 char *hads_vfstab(const char *host) { return xasprintf("%s/vfstab.%s", HADS_VFSTAB_DIR, host); }
 
-static const json_t *find(const json_t *list, const char *name)
+const char *hads_property(const struct resource_config *resource, const char *name)
 {
-	const json_t *v;
-	size_t i;
-
-	json_array_foreach((json_t *)list, i, v)
-		if (streq(ju_str(v, "name", ""), name))
-			return v;
-	return NULL;
+	return (FIND(resource->properties, name, name) ?: &no_property)->value;
 }
-
-const char *hads_property(const json_t *resource, const char *name) { return ju_str(find(ju_arr(resource, "properties"), name), "value", ""); }
 
 /* ---- logical hosts ---- */
 
-static bool is_logical_host(const json_t *group)
+static void add_names(const struct group_config *group, struct strlist *names)
 {
-	const json_t *rs;
-	size_t i;
-
-	json_array_foreach(ju_arr(group, "resources"), i, rs)
-		if (streq(ju_str(rs, "type", ""), HADS_LOGHOST))
-			return true;
-	return false;
-}
-
-static void add_names(const json_t *group, struct strlist *names)
-{
-	const json_t *rs;
-	size_t i;
-
-	json_array_foreach(ju_arr(group, "resources"), i, rs)
-		if (strncmp(ju_str(rs, "type", ""), "SUNW.LogicalHostname", 20) == 0)
+	FOR_ALL(rs, group->resources)
+		if (strncmp(rs->type, "SUNW.LogicalHostname", 20) == 0)
 			strlist_split(names, hads_property(rs, "HostnameList"), ",");
 }
 
 /* While a logical host moves, its old master counts until the new one is online. */
-static const char *master_of(const json_t *status)
+static const char *master_of(const struct group_status *status)
 {
 	static const char *const online[] = { "ONLINE", "ONLINE_FAULTED", "PENDING_ONLINE_BLOCKED", "PENDING_OFFLINE", "ERROR_STOP_FAILED" };
-	const json_t *node;
-	size_t i;
 
-	json_array_foreach(ju_arr(status, "nodes"), i, node)
+	FOR_ALL(node, status->nodes)
 		for (size_t k = 0; k < ARRAY_SIZE(online); k++)
-			if (streq(ju_str(node, "state", ""), online[k]))
-				return ju_str(node, "node", "");
+			if (streq(node->state, online[k]))
+				return node->node;
 	return NULL;
 }
 
-static void read_host(struct hads *hads, const json_t *group)
+static void read_host(struct hads *hads, const struct group_config *group)
 {
-	const json_t *props = ju_obj(group, "properties"), *status = find(ju_arr(hads->status, "groups"), ju_str(group, "name", ""));
+	const struct group_status *status = FIND(hads->status->groups, name, group->name) ?: &no_group_status;
+	const json_t *props = group->properties;
 	struct logical_host *host;
 
 	hads->hosts = xrealloc(hads->hosts, (hads->host_count + 1) * sizeof *hads->hosts);
 	host = &hads->hosts[hads->host_count++];
-	*host = (struct logical_host) { .name = ju_str(group, "name", ""), .prefix = ju_str(props, "Pathprefix", ""), .master = master_of(status),
-					.moved = ju_int(status, "moved", 0), .group = group };
+	*host = (struct logical_host) { .name = group->name, .prefix = ju_str(props, "Pathprefix", ""), .master = master_of(status),
+					.moved = status->moved, .group = group };
 	host->maintenance = !host->master && strieq(ju_str(props, "Auto_start_on_new_cluster", "TRUE"), "FALSE");
 	strlist_split(&host->nodes, ju_str(props, "Nodelist", ""), ",");
 	add_names(group, &host->names);
@@ -86,40 +63,37 @@ static void read_host(struct hads *hads, const json_t *group)
 
 /* ---- services ---- */
 
-const json_t *hads_resource(const struct hads *hads, const char *service, const char *host)
+const struct resource_config *hads_resource(const struct hads *hads, const char *service, const char *host)
 {
 	_cleanup_free_ char *type = xasprintf("%s.%s", HADS_VENDOR, service);
-	const json_t *rs;
-	size_t i;
+	const struct group_config *group = FIND(hads->config->groups, name, host);
 
-	json_array_foreach(ju_arr(find(ju_arr(hads->config, "groups"), host), "resources"), i, rs)
-		if (streq(ju_str(rs, "type", ""), type))
-			return rs;
-	return NULL;
+	return group ? FIND(group->resources, type, type) : NULL;
 }
 
-const json_t *hads_resource_status(const struct hads *hads, const char *service, const char *host)
+const struct resource_status *hads_resource_status(const struct hads *hads, const char *service, const char *host)
 {
-	const json_t *rs = hads_resource(hads, service, host);
+	const struct resource_config *rs = hads_resource(hads, service, host);
+	const struct group_status *group = FIND(hads->status->groups, name, host);
 
-	return rs ? find(ju_arr(find(ju_arr(hads->status, "groups"), host), "resources"), ju_str(rs, "name", "")) : NULL;
+	return (rs && group ? FIND(group->resources, name, rs->name) : NULL) ?: &no_resource_status;
 }
 
-static void read_service(struct hads *hads, const json_t *type)
+static void read_service(struct hads *hads, const struct type_config *type)
 {
 	struct data_service *service;
 	size_t on = 0;
 
 	hads->services = xrealloc(hads->services, (hads->service_count + 1) * sizeof *hads->services);
 	service = &hads->services[hads->service_count++];
-	*service = (struct data_service) { .name = ju_str(type, "name", "") + strlen(HADS_VENDOR "."), .type = type };
+	*service = (struct data_service) { .name = type->name + strlen(HADS_VENDOR "."), .type = type };
 	for (size_t i = 0; i < hads->host_count; i++) {
-		const json_t *rs = hads_resource(hads, service->name, hads->hosts[i].name);
+		const struct resource_config *rs = hads_resource(hads, service->name, hads->hosts[i].name);
 
 		if (!rs)
 			continue;
 		strlist_add(&service->hosts, hads->hosts[i].name);
-		on += ju_bool(rs, "enabled", false);
+		on += rs->enabled;
 	}
 	service->on = on && on == service->hosts.n;
 	service->partly = on && on < service->hosts.n;
@@ -127,21 +101,23 @@ static void read_service(struct hads *hads, const json_t *type)
 
 /* ---- the whole ---- */
 
-void hads_read(json_t *config, json_t *status, struct hads *ret)
+void hads_read(json_t *config_json, json_t *status_json, struct hads *ret)
 {
-	const json_t *v;
-	size_t i;
+	const struct config_reply *config = config_reply_read(config_json);
+	const struct status_reply *status = status_reply_read(status_json);
 
-	*ret = (struct hads) { .config = config, .status = status, .cluster = ju_str(status, "cluster", ""), .self = ju_str(status, "self", ""),
-			       .member = ju_bool(status, "ready", false), .key = ju_int(status, "moves", 0) };
-	json_array_foreach(ju_arr(status, "nodes"), i, v)
-		strlist_add(&ret->nodes, ju_str(v, "name", ""));
-	json_array_foreach(ju_arr(config, "groups"), i, v)
-		if (is_logical_host(v))
+	json_decref(config_json);
+	json_decref(status_json);
+	*ret = (struct hads) { .config = config, .status = status, .cluster = status->cluster, .self = status->self,
+			       .member = status->ready, .key = status->moves };
+	FOR_ALL(v, status->nodes)
+		strlist_add(&ret->nodes, v->name);
+	FOR_ALL(v, config->groups)
+		if (FIND(v->resources, type, HADS_LOGHOST))
 			read_host(ret, v);
-	json_array_foreach(ju_arr(config, "types"), i, v)
-		if (strncmp(ju_str(v, "name", ""), HADS_VENDOR ".", strlen(HADS_VENDOR ".")) == 0 &&
-		    streq(ju_str(ju_obj(v, "properties"), "Calling_convention", ""), "LOGICAL_HOSTS"))
+	FOR_ALL(v, config->types)
+		if (strncmp(v->name, HADS_VENDOR ".", strlen(HADS_VENDOR ".")) == 0 &&
+		    streq(ju_str(v->properties, "Calling_convention", ""), "LOGICAL_HOSTS"))
 			read_service(ret, v);
 }
 
@@ -156,8 +132,8 @@ void hads_done(struct hads *hads)
 	free(hads->hosts);
 	free(hads->services);
 	strlist_done(&hads->nodes);
-	json_decref(hads->config);
-	json_decref(hads->status);
+	shape_free(hads->config);
+	shape_free(hads->status);
 	*hads = (struct hads) { 0 };
 }
 

@@ -4,9 +4,7 @@
  * LogicalHostname resources.  A data service is a resource type with Calling_convention LOGICAL_HOSTS.  It has a resource in each logical host that
  * it uses. */
 #pragma once
-#include <jansson.h>
-
-#include "base/buf.h"
+#include "base/shapes/cluster.h"
 
 #define HADS_VENDOR     "HADS"
 #define HADS_LOGHOST    HADS_VENDOR ".loghost"
@@ -24,19 +22,20 @@ struct logical_host {
 	const char *master;             /* NULL: no node */
 	bool     maintenance;           /* offline until haswitch brings it to a node */
 	int64_t  moved;                 /* cluster key after its last move */
-	const json_t *group;            /* in config */
+	const struct group_config *group;
 };
 
 struct data_service {
 	const char *name;
-	const json_t *type;             /* in config */
+	const struct type_config *type;
 	struct strlist hosts;           /* its logical hosts */
 	bool     on;                    /* on all of them */
 	bool     partly;                /* on some of them only */
 };
 
 struct hads {
-	json_t  *config, *status;       /* replies of Config and Status; everything below points into them */
+	const struct config_reply *config;
+	const struct status_reply *status;      /* everything below points into these two */
 	const char *cluster, *self;
 	bool     member;                /* this node is a member */
 	int64_t  key;                   /* cluster key: rises with each reconfiguration */
@@ -51,10 +50,10 @@ void hads_read(json_t *config /* taken */, json_t *status /* taken */, struct ha
 void hads_done(struct hads *hads);
 const struct logical_host *hads_host(const struct hads *hads, const char *name);        /* NULL: there is none */
 const struct data_service *hads_service(const struct hads *hads, const char *name);
-/* The resource of the service in the logical host; borrowed, in config; NULL: the service does not use it. */
-const json_t *hads_resource(const struct hads *hads, const char *service, const char *host);
-const json_t *hads_resource_status(const struct hads *hads, const char *service, const char *host);    /* the same, in status */
-const char *hads_property(const json_t *resource, const char *name);     /* of a resource in config; "": it has none */
+/* The resource of the service in the logical host; borrowed; NULL: the service does not use it. */
+const struct resource_config *hads_resource(const struct hads *hads, const char *service, const char *host);
+const struct resource_status *hads_resource_status(const struct hads *hads, const char *service, const char *host);     /* or an empty record */
+const char *hads_property(const struct resource_config *resource, const char *name);    /* "": it has none */
 char *hads_vfstab(const char *host);    /* path of its mount table; caller frees */
 
 /* The methods of the 2.x API, in the order of the manual.  The table has the method of a resource type for each. */

@@ -29,10 +29,10 @@ static scha_err_t code_of_errno(int r)
 
 static scha_err_t code_of_error(const char *error, const json_t *params)
 {
-	int64_t code = ju_int(params, "code", -1);
+	_cleanup_shape_ const struct refused_error *refused = refused_error_read(params);
 
-	if (code > 0 && code <= INT16_MAX)
-		return (scha_err_t)code;
+	if (refused->code > 0 && refused->code <= INT16_MAX)
+		return (scha_err_t)refused->code;
 	return streq(error, "org.varlink.service.PermissionDenied") ? SCHA_ERR_ACCESS : SCHA_ERR_INTERNAL;
 }
 

@@ -1,9 +1,9 @@
 /* Sends one request to a daemon of this node, and converts its error to a code of the API.  No state; may be called by any thread. */
 #pragma once
-#include <jansson.h>
 #include <scha_err.h>
 
 #include "base/err.h"
+#include "base/shapes/cluster.h"
 
 #define ASK_TIMEOUT_MS     (60 * 1000)
 #define ASK_CONTROL_MS     (3600 * 1000)        /* long, because methods run meanwhile: must not be shorter than their timeouts */
@@ -15,5 +15,10 @@
 scha_err_t ask(const char *path, const char *method, json_t *params, int timeout_ms, json_t **ret_reply, struct err *err);
 /* The same to clusterd. */
 scha_err_t ask_cluster(const char *method, json_t *params, int timeout_ms, json_t **ret_reply, struct err *err);
+/* The same for a query, with a typed reply: ASK_READ("Status", NULL, status_reply, &status, err).  The caller calls shape_free(). */
+#define ASK_READ(name, params, type, ret, err) \
+	({ _cleanup_json_ json_t *json_ = NULL; scha_err_t e_ = ask_cluster(ASK_CLUSTER(name), params, ASK_TIMEOUT_MS, &json_, err); \
+	   if (e_ == SCHA_ERR_NOERR) *(ret) = type##_read(json_); \
+	   e_; })
 char *ask_path(const char *absolute);           /* with $PARHELION_ROOT; caller frees */
 

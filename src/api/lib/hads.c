@@ -2,7 +2,6 @@
 #include <hads.h>
 #include <syslog.h>
 
-#include "base/json.h"
 #include "api/hads/hads.h"
 #include "api/lib/ask.h"
 
@@ -45,14 +44,13 @@ static ha_physical_host_t *find_node(const ha_config_t *config, const char *name
 }
 
 /* "node1:priv0" -> "node1-priv0" */
-static void add_links(const json_t *status, const char *node, struct strlist *ret)
+static void add_links(const struct status_reply *status, const char *node, struct strlist *ret)
 {
-	const json_t *path;
-	size_t i, n = strlen(node);
+	size_t n = strlen(node);
 
-	json_array_foreach(ju_arr(status, "paths"), i, path)
+	FOR_ALL(path, status->paths)
 		for (size_t k = 0; k < 2; k++) {
-			const char *end = ju_str(path, k ? "b" : "a", "");
+			const char *end = k ? path->b : path->a;
 			_cleanup_free_ char *link = strncmp(end, node, n) == 0 && end[n] == ':' ? xasprintf("%s-%s", node, end + n + 1) : NULL;
 
 			if (link && !strlist_has(ret, link))

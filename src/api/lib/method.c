@@ -6,9 +6,9 @@
 #include <scha.h>
 
 #include "base/dependency.h"
-#include "base/json.h"
 #include "base/log.h"
 #include "api/lib/ask.h"
+#include "api/lib/optag.h"
 
 static const char *const dependency_props[] = {
 	"Resource_dependencies", "Resource_dependencies_weak", "Resource_dependencies_restart",
@@ -92,7 +92,7 @@ int method_init(struct method *m, int argc, char **argv, struct err *err)
 	const char *slash = strrchr(argv[0], '/');
 	int r;
 
-	*m = (struct method) { .name = slash ? slash + 1 : argv[0] };
+	*m = (struct method) { .name = slash ? slash + 1 : argv[0], .resource = get_resource_reply_read(NULL) };
 	m->bin_dir = own_dir();
 	m->given = json_object();
 	m->given_extension = json_object();
@@ -109,43 +109,35 @@ void method_done(struct method *m)
 {
 	free(m->bin_dir);
 	free(m->log_tag);
-	json_decref(m->resource);
+	shape_free(m->resource);
 	json_decref(m->given);
 	json_decref(m->given_extension);
 	json_decref(m->given_group);
 }
 
-static scha_err_t get_resource(const char *rs, const char *rg, json_t **ret, struct err *err)
+static scha_err_t get_resource(const char *rs, const char *rg, const struct get_resource_reply **ret, struct err *err)
 {
-	json_t *params = ju_pack("{s:o}", "resource", ju_string(rs));
-
-	if (rg)
-		ju_set_new(params, "group", ju_string(rg));
-	return ask_cluster(ASK_CLUSTER("GetResource"), params, ASK_TIMEOUT_MS, ret, err);
+	return ASK_READ("GetResource", ju_pack("{ss,ss*}", "resource", rs, "group", rg), get_resource_reply, ret, err);
 }
 
 int method_load(struct method *m, struct err *err)
 {
-	json_t *reply;
+	const struct get_resource_reply *reply = NULL;
 
 	if (m->create)
 		return 0;
 	if (get_resource(m->rs, m->rg, &reply, err) != SCHA_ERR_NOERR)
 		return err_prefix(err, -EIO, "resource %s", m->rs);
-	json_decref(m->resource);
+	shape_free(m->resource);
 	m->resource = reply;
 	return 0;
 }
 
-static const char *property_value(const json_t *resource, const char *name)
+static const char *property_value(const struct get_resource_reply *resource, const char *name)
 {
-	json_t *prop;
-	size_t i;
+	const struct property *prop = optag_property(resource, name);
 
-	json_array_foreach(ju_arr(resource, "properties"), i, prop)
-		if (strieq(ju_str(prop, "name", ""), name))
-			return ju_str(prop, "value", NULL);
-	return NULL;
+	return prop->has.value ? prop->value : NULL;
 }
 
 static const char *given_value(const struct method *m, const char *name)
@@ -202,42 +194,23 @@ void method_list(const struct method *m, const char *name, struct strlist *ret)
 	strlist_split(ret, method_str(m, name, ""), ",");
 }
 
-/* The entry of this node in the answer for a resource; borrowed; NULL: none. */
-static const json_t *on_this_node(const json_t *resource)
+/* An empty record if this node is not in the Nodelist. */
+static const struct resource_instance *on_this_node(const struct get_resource_reply *resource)
 {
-	const char *self = ju_str(resource, "self", "");
-	json_t *node;
-	size_t i;
-
-	json_array_foreach(ju_arr(resource, "nodes"), i, node)
-		if (streq(ju_str(node, "node", ""), self))
-			return node;
-	return NULL;
+	return FIND(resource->nodes, node, resource->self) ?: &no_resource_instance;
 }
 
-int64_t method_restarts(const struct method *m)
-{
-	return ju_int(on_this_node(m->resource), "num_resource_restarts", 0);
-}
-
-int64_t method_group_restarts(const struct method *m)
-{
-	return ju_int(on_this_node(m->resource), "num_rg_restarts", 0);
-}
+int64_t method_restarts(const struct method *m)       { return on_this_node(m->resource)->num_resource_restarts; }
+int64_t method_group_restarts(const struct method *m) { return on_this_node(m->resource)->num_rg_restarts; }
 
 bool state_is_online(const char *state)
 {
 	return streq(state, "ONLINE") || streq(state, "ONLINE_NOT_MONITORED") || streq(state, "MONITOR_FAILED");
 }
 
-bool method_is_online(const struct method *m) { return state_is_online(ju_str(on_this_node(m->resource), "state", "")); }
+bool method_is_online(const struct method *m) { return state_is_online(on_this_node(m->resource)->state); }
 
-const char *method_old(const struct method *m, const char *name)
-{
-	const char *value = property_value(m->resource, name);
-
-	return value ? value : "";
-}
+const char *method_old(const struct method *m, const char *name) { return optag_property(m->resource, name)->value; }
 
 static void network_done(struct network *network)
 {
@@ -256,7 +229,8 @@ void networks_done(struct networks *networks)
 /* Adds the resource if it is an address resource, that is, if it has a HostnameList.  Skips one that cannot be read: it may have been removed. */
 static void add_network(const char *rs, struct networks *ret)
 {
-	_cleanup_json_ json_t *resource = NULL;
+	_cleanup_shape_ const struct get_resource_reply *resource = NULL;
+	const struct resource_instance *here;
 	struct network *network;
 	const char *names;
 
@@ -267,13 +241,14 @@ static void add_network(const char *rs, struct networks *ret)
 		return;
 	ret->v = xrealloc(ret->v, (ret->n + 1) * sizeof ret->v[0]);
 	network = &ret->v[ret->n++];
-	*network = (struct network) { .resource = xstrdup(rs), .enabled = ju_bool(on_this_node(resource), "enabled", true) };
+	here = on_this_node(resource);
+	*network = (struct network) { .resource = xstrdup(rs), .enabled = here->enabled || !here->has.enabled };
 	strlist_split(&network->hosts, names, ",");
 }
 
 void method_dependencies(const struct method *m, const char *prop, struct strlist *ret)
 {
-	dependency_names_on(method_str(m, prop, ""), ju_str(m->resource, "self", ""), (unsigned)ju_int(m->resource, "self_id", 0), ret);
+	dependency_names_on(method_str(m, prop, ""), m->resource->self, (unsigned)m->resource->self_id, ret);
 }
 
 static void add_networks_of(const struct method *m, const char *prop, struct networks *ret)
@@ -287,17 +262,14 @@ static void add_networks_of(const struct method *m, const char *prop, struct net
 
 scha_err_t group_networks(const char *rg, const char *but, struct networks *ret, struct err *err)
 {
-	_cleanup_json_ json_t *group = NULL;
-	scha_err_t e;
-	json_t *name;
-	size_t i;
+	_cleanup_shape_ const struct get_group_reply *group = NULL;
+	scha_err_t e = ASK_READ("GetGroup", ju_pack("{ss}", "group", rg), get_group_reply, &group, err);
 
-	e = ask_cluster(ASK_CLUSTER("GetGroup"), ju_pack("{s:o}", "group", ju_string(rg)), ASK_TIMEOUT_MS, &group, err);
 	if (e != SCHA_ERR_NOERR)
 		return e;
-	json_array_foreach(ju_arr(group, "resources"), i, name)
-		if (!but || !streq(json_string_value(name), but))
-			add_network(json_string_value(name), ret);
+	FOR_ALL(name, group->resources)
+		if (!but || !streq(name, but))
+			add_network(name, ret);
 	return SCHA_ERR_NOERR;
 }
 
@@ -349,12 +321,15 @@ void method_status(const struct method *m, scha_rsstatus_t status, const char *t
 		log_warn("the status of resource %s was not set: %s", m->rs, scha_strerror(e));
 }
 
-void method_online(const struct method *m, const char *text, const char *found)
+void method_publish(const struct method *m, scha_rsstatus_t status, const char *text, const char *found, json_t *values)
 {
-	json_t *request = ju_pack("{ss,ss,ss,ss,ss,ss}", "op", "status", "rg", m->rg, "rs", m->rs, "status", "OK", "msg", text, "found", found);
+	json_t *request = ju_pack("{ss,ss,ss,ss,ss,ss*,sO*}", "op", "status", "rg", m->rg, "rs", m->rs, "status", scha_rsstatus_names[status],
+				  "msg", text, "found", found, "values", values);
 	scha_err_t e = ask_cluster(ASK_CLUSTER("Request"), ju_pack("{so}", "request", request), ASK_TIMEOUT_MS, NULL, NULL);
 
-	if (e != SCHA_ERR_NOERR)
+	if (e == SCHA_ERR_INVAL && values)      /* they are too long, or the clusterd of 0.1.0 still runs during an upgrade */
+		method_publish(m, status, text, found, NULL);
+	else if (e != SCHA_ERR_NOERR)
 		log_warn("the status of resource %s was not set: %s", m->rs, scha_strerror(e));
 }
 

@@ -1,17 +1,16 @@
 /* The data of a callback method: its arguments, and the properties of its resource.  For the methods that we ship. */
 #pragma once
-#include <jansson.h>
 #include <scha_types.h>
 
-#include "base/buf.h"
 #include "base/err.h"
+#include "base/shapes/cluster.h"
 
 struct method {
 	const char *name;               /* last part of argv[0] */
 	char       *bin_dir;            /* directory of the program */
 	const char *rs, *rt, *rg, *zone;        /* from argv; zone NULL: not given */
 	bool        create, update;     /* Validate: -c, -u */
-	json_t     *resource;           /* answer of GetResource; NULL before method_load() and during Validate -c */
+	const struct get_resource_reply *resource;      /* empty before method_load() and during Validate -c */
 	json_t     *given;              /* new values from -r, -x and -X of Validate: an object of texts, names in lower case */
 	json_t     *given_extension;    /* {name: true} for each of them from -x or -X.  With -X the name contains the node */
 	json_t     *given_group;        /* new values from -g */
@@ -56,9 +55,9 @@ int method_hostnames(const struct method *m, struct strlist *ret, struct err *er
 
 /* Sets the status of the resource.  Errors are only logged, because the status is only information. */
 void method_status(const struct method *m, scha_rsstatus_t status, const char *text);
-/* The same for a resource that has started.  found: values that the method has detected by itself.  If they differ from those of the last
- * start, the status message reports that instead of text. */
-void method_online(const struct method *m, const char *text, const char *found);
+/* The same with more; both may be NULL.  found: what a resource that has started has detected by itself.  If it differs from the last start, the
+ * status message reports that instead of text.  values: name -> text, for programs; borrowed.  If the cluster refuses them, the rest is set. */
+void method_publish(const struct method *m, scha_rsstatus_t status, const char *text, const char *found, json_t *values);
 
 /* The main() of a program that contains several methods.  Runs the method that argv[0] names, and returns the exit code. */
 struct method_row { const char *name; int (*fn)(struct method *m, struct err *err); };

@@ -3,9 +3,7 @@
 
 #include <syslog.h>
 
-#include "base/buf.h"
 #include "base/dependency.h"
-#include "base/json.h"
 
 static json_t *fail(struct optag_query *q, scha_err_t error)
 {
@@ -13,117 +11,97 @@ static json_t *fail(struct optag_query *q, scha_err_t error)
 	return NULL;
 }
 
-static json_t *found(struct optag_query *q, json_t *value, scha_err_t error)
+/* ---- the answers ---- */
+
+#define REPLACE(member, type, json) do { shape_free(member); (member) = type##_read(json); } while (0)
+
+void optag_replies_set(struct optag_replies *replies, enum optag_object object, const json_t *json)
 {
-	return value ? json_incref(value) : fail(q, error);
+	if (object == OPTAG_CLUSTER)
+		REPLACE(replies->cluster, get_cluster_reply, json);
+	else if (object == OPTAG_RESOURCE)
+		REPLACE(replies->resource, get_resource_reply, json);
+	else if (object == OPTAG_GROUP)
+		REPLACE(replies->group, get_group_reply, json);
+	else
+		REPLACE(replies->type, get_type_reply, json);
 }
 
-static json_t *list_item(json_t *list, const char *key, const char *value, bool any_case)
+void optag_replies_done(struct optag_replies *replies)
 {
-	json_t *item;
-	size_t i;
-
-	json_array_foreach(list, i, item) {
-		const char *s = ju_str(item, key, NULL);
-
-		if (s && (any_case ? strieq(s, value) : streq(s, value)))
-			return item;
-	}
-	return NULL;
+	shape_free(replies->cluster);
+	shape_free(replies->resource);
+	shape_free(replies->group);
+	shape_free(replies->type);
 }
-
-/* ---- common ---- */
 
 /* A member of the answer.  An older daemon may not send it; then the tag counts as unknown. */
 static json_t *field(struct optag_query *q)
 {
-	return found(q, json_object_get(q->reply, q->key), SCHA_ERR_TAG);
+	return json_incref(json_object_get(q->reply, q->key)) ?: fail(q, SCHA_ERR_TAG);
 }
 
-/* The entry in "nodes" of the named node, or of this node. */
-static json_t *node_entry(struct optag_query *q, bool named)
+static json_t *texts_of(const struct strlist *texts)
 {
-	const char *node = named ? q->name : ju_str(q->reply, "self", "");
-	json_t *entry = list_item(ju_arr(q->reply, "nodes"), "node", node, false);
+	json_t *list = json_array();
 
-	return entry ? entry : fail(q, SCHA_ERR_NODE);
-}
-
-static json_t *node_field_of(struct optag_query *q, bool named)
-{
-	json_t *entry = node_entry(q, named);
-
-	return entry ? found(q, json_object_get(entry, q->key), SCHA_ERR_TAG) : NULL;
-}
-
-static json_t *node_field(struct optag_query *q)  { return node_field_of(q, true); }
-
-/* ---- cluster ---- */
-
-static json_t *take_member(struct optag_query *q, const char *name)
-{
-	json_t *entry = list_item(ju_arr(q->reply, "nodes"), "name", name, false);
-
-	return entry ? entry : fail(q, SCHA_ERR_NODE);
-}
-
-static json_t *member_by_id(struct optag_query *q)
-{
-	json_t *entry;
-	size_t i;
-
-	json_array_foreach(ju_arr(q->reply, "nodes"), i, entry)
-		if (ju_int(entry, "id", -1) == (int64_t)q->nodeid)
-			return entry;
-	return fail(q, SCHA_ERR_NODE);
-}
-
-static json_t *members_map(struct optag_query *q, json_t *(*map)(const json_t *entry))
-{
-	json_t *list = json_array(), *entry;
-	size_t i;
-
-	json_array_foreach(ju_arr(q->reply, "nodes"), i, entry)
-		ju_push(list, map(entry));
+	FOR_ALL(text, *texts)
+		ju_push(list, ju_string(text));
 	return list;
 }
 
-static json_t *name_of(const json_t *entry) { return ju_string(ju_str(entry, "name", "")); }
-static json_t *id_of(const json_t *entry)   { return json_integer(ju_int(entry, "id", 0)); }
-static json_t *private_name_of(const json_t *entry)
-{
-	const char *name = ju_str(entry, "private_name", "");
+/* ---- cluster ---- */
 
-	return *name ? ju_string(name) : json_sprintf("clusternode%d-priv", (int)ju_int(entry, "id", 0));
-}
-static json_t *zone_of(const json_t *entry) { return json_sprintf("%s:global", ju_str(entry, "name", "")); }
-static json_t *state_of(const json_t *entry)
+typedef json_t *node_value_fn(const struct node_config *node);
+
+static json_t *name_of(const struct node_config *node) { return ju_string(node->name); }
+static json_t *id_of(const struct node_config *node)   { return json_integer(node->id); }
+static json_t *zone_of(const struct node_config *node) { return json_sprintf("%s:global", node->name); }
+static json_t *private_name_of(const struct node_config *node)
 {
-	return ju_string(streq(ju_str(entry, "state", ""), "UP") ? "UP" : "DOWN");
+	return *node->private_name ? ju_string(node->private_name) : json_sprintf("clusternode%d-priv", (int)node->id);
 }
 
-static json_t *all_nodenames(struct optag_query *q)     { return members_map(q, name_of); }
-static json_t *all_nodeids(struct optag_query *q)       { return members_map(q, id_of); }
-static json_t *all_private_names(struct optag_query *q) { return members_map(q, private_name_of); }
-static json_t *zone_local(struct optag_query *q)        { return ju_string(ju_str(q->reply, "zone", "global")); }
-static json_t *syslog_facility(struct optag_query *q)   { return json_integer(LOG_DAEMON); }
-
-static json_t *nodename_of_id(struct optag_query *q)
+static const struct node_config *member_by_id(const struct optag_query *q)
 {
-	json_t *entry = member_by_id(q);
-
-	return entry ? name_of(entry) : NULL;
+	FOR_ALL(node, q->of.cluster->nodes)
+		if (node->id == (int64_t)q->nodeid)
+			return node;
+	return NULL;
 }
+
+static json_t *of_member(struct optag_query *q, const char *name, node_value_fn *value)
+{
+	const struct node_config *node = FIND(q->of.cluster->nodes, name, name);
+
+	return node ? value(node) : fail(q, SCHA_ERR_NODE);
+}
+
+static json_t *members_map(struct optag_query *q, node_value_fn *value)
+{
+	json_t *list = json_array();
+
+	FOR_ALL(node, q->of.cluster->nodes)
+		ju_push(list, value(node));
+	return list;
+}
+
+static json_t *all_nodenames(struct optag_query *q)      { return members_map(q, name_of); }
+static json_t *all_nodeids(struct optag_query *q)        { return members_map(q, id_of); }
+static json_t *all_private_names(struct optag_query *q)  { return members_map(q, private_name_of); }
+static json_t *nodename_of_id(struct optag_query *q)     { return member_by_id(q) ? name_of(member_by_id(q)) : fail(q, SCHA_ERR_NODE); }
+static json_t *nodeid_of_name(struct optag_query *q)     { return of_member(q, q->name, id_of); }
+static json_t *private_name_node(struct optag_query *q)  { return of_member(q, q->name, private_name_of); }
+static json_t *private_name_local(struct optag_query *q) { return of_member(q, q->of.cluster->self, private_name_of); }
+static json_t *zone_local(struct optag_query *q)         { return ju_string(q->of.cluster->has.zone ? q->of.cluster->zone : "global"); }
+static json_t *syslog_facility(struct optag_query *q)    { return json_integer(LOG_DAEMON); }
 
 /* Appends the names of the containers of one node; 0: of all. */
 static json_t *add_containers(struct optag_query *q, json_t *list, int64_t node_id)
 {
-	json_t *entry;
-	size_t i;
-
-	json_array_foreach(ju_arr(q->reply, "containers"), i, entry)
-		if (!node_id || ju_int(entry, "node_id", 0) == node_id)
-			ju_push(list, name_of(entry));
+	FOR_ALL(container, q->of.cluster->containers)
+		if (!node_id || container->node_id == node_id)
+			ju_push(list, ju_string(container->name));
 	return list;
 }
 
@@ -132,83 +110,69 @@ static json_t *all_containers(struct optag_query *q) { return add_containers(q, 
 
 static json_t *zones_of_id(struct optag_query *q)
 {
-	json_t *entry = member_by_id(q);
+	const struct node_config *node = member_by_id(q);
 
-	return entry ? add_containers(q, ju_pack("[o]", zone_of(entry)), q->nodeid) : NULL;
+	return node ? add_containers(q, ju_pack("[o]", zone_of(node)), q->nodeid) : fail(q, SCHA_ERR_NODE);
 }
 
 static json_t *containers_of_id(struct optag_query *q)
 {
-	return member_by_id(q) ? add_containers(q, json_array(), q->nodeid) : NULL;
+	return member_by_id(q) ? add_containers(q, json_array(), q->nodeid) : fail(q, SCHA_ERR_NODE);
 }
 
-static json_t *nodeid_of_name(struct optag_query *q)
+static json_t *nodestate_of(struct optag_query *q, const char *name)
 {
-	json_t *entry = take_member(q, q->name);
+	const struct container *container = FIND(q->of.cluster->containers, name, name);
+	const struct node_config *node = FIND(q->of.cluster->nodes, name, name);
 
-	return entry ? id_of(entry) : NULL;
+	if (!container && !node)
+		return fail(q, SCHA_ERR_NODE);
+	return ju_string(streq(container ? container->state : node->state, "UP") ? "UP" : "DOWN");
 }
 
-static json_t *nodestate_node(struct optag_query *q)
+static json_t *nodestate_node(struct optag_query *q)  { return nodestate_of(q, q->name); }
+static json_t *nodestate_local(struct optag_query *q) { return nodestate_of(q, q->of.cluster->self); }
+
+/* Names of limits are compared without regard to case. */
+static const struct node_limit *limit_find(const struct node_limit_list *limits, const char *name)
 {
-	json_t *container = list_item(ju_arr(q->reply, "containers"), "name", q->name, false);
-	json_t *entry = container ? container : take_member(q, q->name);
-
-	return entry ? state_of(entry) : NULL;
+	FOR_ALL(limit, *limits)
+		if (strieq(limit->name, name))
+			return limit;
+	return NULL;
 }
 
-static json_t *nodestate_local(struct optag_query *q)
-{
-	q->name = ju_str(q->reply, "self", "");
-	return nodestate_node(q);
-}
-
-static json_t *private_name_node(struct optag_query *q)
-{
-	json_t *entry = take_member(q, q->name);
-
-	return entry ? private_name_of(entry) : NULL;
-}
-
-static json_t *private_name_local(struct optag_query *q)
-{
-	q->name = ju_str(q->reply, "self", "");
-	return private_name_node(q);
-}
-
-/* The names of the limits of all nodes, each once.  Names are compared without regard to case. */
+/* The names of the limits of all nodes, each once. */
 static json_t *all_limits(struct optag_query *q)
 {
-	json_t *limits = json_array(), *names, *node, *limit;
-	bool told = true;
-	size_t i, k;
+	_cleanup_list_ struct node_limit_list limits = { 0 };
+	json_t *names;
 
-	json_array_foreach(ju_arr(q->reply, "nodes"), i, node) {
-		told &= ju_arr(node, "loadlimits") != NULL;
-		json_array_foreach(ju_arr(node, "loadlimits"), k, limit)
-			if (!list_item(limits, "name", ju_str(limit, "name", ""), true))
-				json_array_append(limits, limit);
+	FOR_ALL(node, q->of.cluster->nodes) {
+		if (!node->has.loadlimits)
+			return fail(q, SCHA_ERR_TAG);
+		FOR_ALL(limit, node->loadlimits)
+			if (!limit_find(&limits, limit->name))
+				LIST_ADD(limits, limit);
 	}
-	names = told ? json_array() : fail(q, SCHA_ERR_TAG);
-	json_array_foreach(limits, i, limit)
-		if (names)
-			ju_push(names, name_of(limit));
-	json_decref(limits);
+	names = json_array();
+	FOR_ALL(limit, limits)
+		ju_push(names, ju_string(limit->name));
 	return names;
 }
 
 /* "node=VALUE" for each node.  A node without this limit gets the default values. */
-static json_t *limit_of_nodes(struct optag_query *q, json_t *(*text)(const char *node, const json_t *limit))
+static json_t *limit_of_nodes(struct optag_query *q, json_t *(*text)(const char *node, long long soft, long long hard))
 {
-	json_t *list = json_array(), *node, *limit;
+	json_t *list = json_array();
 	bool known = false, told = true;
-	size_t i;
 
-	json_array_foreach(ju_arr(q->reply, "nodes"), i, node) {
-		limit = list_item(ju_arr(node, "loadlimits"), "name", q->name, true);
-		known |= limit != NULL;
-		told &= ju_arr(node, "loadlimits") != NULL;
-		ju_push(list, text(ju_str(node, "name", ""), limit));
+	FOR_ALL(node, q->of.cluster->nodes) {
+		const struct node_limit *limit = limit_find(&node->loadlimits, q->name) ?: &no_node_limit;
+
+		known |= limit->json != NULL;
+		told &= node->has.loadlimits;
+		ju_push(list, text(node->name, limit->soft, limit->has.hard ? limit->hard : -1));
 	}
 	if (known)
 		return list;
@@ -216,20 +180,9 @@ static json_t *limit_of_nodes(struct optag_query *q, json_t *(*text)(const char 
 	return fail(q, told ? SCHA_ERR_PROP : SCHA_ERR_TAG);
 }
 
-static json_t *hard_text(const char *node, const json_t *limit)
-{
-	return json_sprintf("%s=%lld", node, (long long)ju_int(limit, "hard", -1));
-}
-
-static json_t *soft_text(const char *node, const json_t *limit)
-{
-	return json_sprintf("%s=%lld", node, (long long)ju_int(limit, "soft", 0));
-}
-
-static json_t *both_text(const char *node, const json_t *limit)
-{
-	return json_sprintf("%s=%lld/%lld", node, (long long)ju_int(limit, "soft", 0), (long long)ju_int(limit, "hard", -1));
-}
+static json_t *hard_text(const char *node, long long soft, long long hard) { return json_sprintf("%s=%lld", node, hard); }
+static json_t *soft_text(const char *node, long long soft, long long hard) { return json_sprintf("%s=%lld", node, soft); }
+static json_t *both_text(const char *node, long long soft, long long hard) { return json_sprintf("%s=%lld/%lld", node, soft, hard); }
 
 static json_t *hard_limits(struct optag_query *q)  { return limit_of_nodes(q, hard_text); }
 static json_t *soft_limits(struct optag_query *q)  { return limit_of_nodes(q, soft_text); }
@@ -237,142 +190,113 @@ static json_t *limit_props(struct optag_query *q)  { return limit_of_nodes(q, bo
 
 /* ---- resource ---- */
 
-static json_t *property_of(const struct optag_query *q, const char *name)
+const struct property *optag_property(const struct get_resource_reply *resource, const char *name)
 {
-	return list_item(ju_arr(q->reply, "properties"), "name", name, true);
+	FOR_ALL(prop, resource->properties)
+		if (strieq(prop->name, name))
+			return prop;
+	return &no_property;
 }
+
+/* A node that is not in the Nodelist has an empty record, and the resource is offline there. */
+static const struct resource_instance *on_node(const struct optag_query *q, const char *name)
+{
+	return FIND(q->of.resource->nodes, node, name) ?: &no_resource_instance;
+}
+
+static const struct resource_instance *here(const struct optag_query *q) { return on_node(q, q->of.resource->self); }
 
 static json_t *property(struct optag_query *q)
 {
-	json_t *prop = property_of(q, q->key);
+	const struct property *prop = optag_property(q->of.resource, q->key);
 
-	return prop ? found(q, json_object_get(prop, "value"), SCHA_ERR_PROP) : fail(q, SCHA_ERR_PROP);
+	return prop->has.value ? ju_string(prop->value) : fail(q, SCHA_ERR_PROP);
 }
 
 /* The names of the resources that this one depends on while it runs on this node.  "db@node1" applies only on node1. */
 static json_t *dependencies(struct optag_query *q)
 {
+	const struct property *prop = optag_property(q->of.resource, q->key);
 	_cleanup_(strlist_done) struct strlist names = { 0 };
-	json_t *text = property(q), *list;
 
-	if (!text)
-		return NULL;
-	dependency_names_on(json_string_value(text), ju_str(q->reply, "self", ""), (unsigned)ju_int(q->reply, "self_id", 0), &names);
-	json_decref(text);
-	list = json_array();
-	for (size_t i = 0; i < names.n; i++)
-		ju_push(list, ju_string(names.v[i]));
-	return list;
+	if (!prop->has.value)
+		return fail(q, SCHA_ERR_PROP);
+	dependency_names_on(prop->value, q->of.resource->self, (unsigned)q->of.resource->self_id, &names);
+	return texts_of(&names);
 }
 
 static json_t *extension_names(struct optag_query *q)
 {
-	json_t *list = json_array(), *prop;
-	size_t i;
+	json_t *list = json_array();
 
-	json_array_foreach(ju_arr(q->reply, "properties"), i, prop)
-		if (ju_bool(prop, "extension", false))
-			ju_push(list, name_of(prop));
+	FOR_ALL(prop, q->of.resource->properties)
+		if (prop->extension)
+			ju_push(list, ju_string(prop->name));
 	return list;
 }
 
 /* The property.  If it has values per node, "value" is that of the given node. */
 static json_t *extension_on(struct optag_query *q, const char *node)
 {
-	json_t *prop = property_of(q, q->prop), *value, *copy;
+	const struct property *prop = optag_property(q->of.resource, q->prop);
 
-	if (!prop || !ju_bool(prop, "extension", false))
+	if (!prop->extension)
 		return fail(q, SCHA_ERR_PROP);
-	value = json_object_get(json_object_get(prop, "values"), node);
-	if (!value)
-		return json_incref(prop);
-	copy = json_copy(prop);
-	json_object_set(copy, "value", value);
-	return copy;
+	return ju_pack("{ss,ss}", "type", prop->type, "value", ju_str(prop->values, node, prop->value));
 }
 
-static json_t *extension(struct optag_query *q)
-{
-	return extension_on(q, ju_str(q->reply, "self", ""));
-}
-
-static json_t *extension_node(struct optag_query *q)
-{
-	return node_entry(q, true) ? extension_on(q, q->name) : NULL;
-}
+static json_t *extension(struct optag_query *q)      { return extension_on(q, q->of.resource->self); }
+static json_t *extension_node(struct optag_query *q) { return on_node(q, q->name)->json ? extension_on(q, q->name) : fail(q, SCHA_ERR_NODE); }
 
 /* The switch of the node, if it has its own; else the switch of the resource. */
-static json_t *switch_of(struct optag_query *q, const json_t *entry)
+static json_t *switch_of(struct optag_query *q, const struct resource_instance *on)
 {
-	json_t *own = json_object_get(entry, q->key);
-
-	return own ? json_incref(own) : field(q);
+	return json_incref(json_object_get(on->json, q->key)) ?: field(q);
 }
 
-static json_t *local_switch(struct optag_query *q)
-{
-	return switch_of(q, list_item(ju_arr(q->reply, "nodes"), "node", ju_str(q->reply, "self", ""), false));
-}
+static json_t *local_switch(struct optag_query *q) { return switch_of(q, here(q)); }
 
 static json_t *switch_node(struct optag_query *q)
 {
-	json_t *entry = node_entry(q, true);
+	const struct resource_instance *on = on_node(q, q->name);
 
-	return entry ? switch_of(q, entry) : NULL;
+	return on->json ? switch_of(q, on) : fail(q, SCHA_ERR_NODE);
 }
 
 /* The value computed from the dependencies on address resources, if there is one, even if the type does not declare the property.  Else the
  * property itself. */
 static json_t *network_resources(struct optag_query *q)
 {
-	json_t *list = ju_arr(q->reply, "network_resources");
-
-	return json_array_size(list) ? json_incref(list) : property(q);
+	return q->of.resource->network_resources.n ? texts_of(&q->of.resource->network_resources) : property(q);
 }
 
-/* A node that is not in the Nodelist has no entry, and the resource is offline there. */
-static json_t *local_state(struct optag_query *q)
+static json_t *local_state(struct optag_query *q)  { return ju_string(here(q)->has.state ? here(q)->state : "OFFLINE"); }
+static json_t *local_status(struct optag_query *q) { return json_incref(here(q)->json) ?: ju_pack("{ss}", "status", "OFFLINE"); }
+static json_t *status_node(struct optag_query *q)  { return json_incref(on_node(q, q->name)->json) ?: fail(q, SCHA_ERR_NODE); }
+
+static json_t *state_node(struct optag_query *q)
 {
-	json_t *value = node_field_of(q, false);
+	const struct resource_instance *on = on_node(q, q->name);
 
-	return value ? value : ju_string("OFFLINE");
-}
-
-static json_t *local_status(struct optag_query *q)
-{
-	json_t *entry = node_entry(q, false);
-
-	return entry ? json_incref(entry) : ju_pack("{s:s, s:s}", "status", "OFFLINE", "message", "");
-}
-
-static json_t *status_node(struct optag_query *q)
-{
-	json_t *entry = node_entry(q, true);
-
-	return entry ? json_incref(entry) : NULL;
+	return on->has.state ? ju_string(on->state) : fail(q, on->json ? SCHA_ERR_TAG : SCHA_ERR_NODE);
 }
 
 /* Restarts are counted over Retry_interval; a type without it does not count. */
-static json_t *restarts(struct optag_query *q)
+static json_t *restarts_of(struct optag_query *q, const struct resource_instance *on)
 {
-	json_t *value;
-
-	if (!property_of(q, "Retry_interval"))
-		return fail(q, SCHA_ERR_PROP);
-	value = node_field_of(q, false);
-	return value ? value : json_integer(0);
+	return optag_property(q->of.resource, "Retry_interval")->json ? json_integer(ju_int(on->json, q->key, 0)) : fail(q, SCHA_ERR_PROP);
 }
+
+static json_t *restarts(struct optag_query *q) { return restarts_of(q, here(q)); }
 
 static json_t *restarts_zone(struct optag_query *q)
 {
-	const char *self = ju_str(q->reply, "self", "");
+	const char *self = q->of.resource->self;
 	bool global = streq(q->name, "global");
 	_cleanup_free_ char *node = xasprintf("%.*s%s%s", (int)strcspn(self, ":"), self, global ? "" : ":", global ? "" : q->name);
-	json_t *entry = list_item(ju_arr(q->reply, "nodes"), "node", node, false);
+	const struct resource_instance *on = on_node(q, node);
 
-	if (!entry && !global)
-		return fail(q, SCHA_ERR_NODE);
-	return property_of(q, "Retry_interval") ? json_integer(ju_int(entry, q->key, 0)) : fail(q, SCHA_ERR_PROP);
+	return on->json || global ? restarts_of(q, on) : fail(q, SCHA_ERR_NODE);
 }
 
 /* ---- group ---- */
@@ -382,45 +306,37 @@ static json_t *group_property(struct optag_query *q)
 	json_t *value;
 	const char *name;
 
-	json_object_foreach(ju_obj(q->reply, "properties"), name, value)
+	json_object_foreach(q->of.group->properties, name, value)
 		if (strieq(name, q->key))
 			return json_incref(value);
 	return fail(q, SCHA_ERR_TAG);
 }
 
+static json_t *rg_state_of(const struct get_group_reply *group, const struct group_on_node *on)
+{
+	return ju_string(group->has.managed && !group->managed ? "UNMANAGED" : on->has.state ? on->state : "OFFLINE");
+}
+
 static json_t *rg_state(struct optag_query *q)
 {
-	if (!ju_bool(q->reply, "managed", true))
-		return ju_string("UNMANAGED");
-	return local_state(q);
+	return rg_state_of(q->of.group, FIND(q->of.group->nodes, node, q->of.group->self) ?: &no_group_on_node);
 }
 
 static json_t *rg_state_node(struct optag_query *q)
 {
-	json_t *value = node_field(q);
+	const struct group_on_node *on = FIND(q->of.group->nodes, node, q->name) ?: &no_group_on_node;
 
-	if (value && !ju_bool(q->reply, "managed", true)) {
-		json_decref(value);
-		return ju_string("UNMANAGED");
-	}
-	return value;
+	return on->has.state ? rg_state_of(q->of.group, on) : fail(q, on->json ? SCHA_ERR_TAG : SCHA_ERR_NODE);
 }
 
 /* ---- type ---- */
 
-static json_t *method(struct optag_query *q)
-{
-	const char *path = ju_str(ju_obj(q->reply, "methods"), q->key, "");
-
-	return ju_string(path);
-}
+static json_t *method(struct optag_query *q) { return ju_string(ju_str(q->of.type->methods, q->key, "")); }
 
 /* An empty list means all nodes. */
 static json_t *installed_nodes(struct optag_query *q)
 {
-	json_t *list = ju_arr(q->reply, q->key);
-
-	return json_array_size(list) ? json_incref(list) : ju_pack("[s]", "*");
+	return q->of.type->installed_nodes.n ? texts_of(&q->of.type->installed_nodes) : ju_pack("[s]", "*");
 }
 
 static const struct optag table[] = {
@@ -467,8 +383,8 @@ static const struct optag table[] = {
 	{ "MONITORED_SWITCH",      RESOURCE, .out = OPTAG_SWITCH, .value = local_switch, .key = "monitored" },
 	{ "ON_OFF_SWITCH_NODE",    RESOURCE, NAMED, OPTAG_SWITCH, switch_node, "enabled" },
 	{ "MONITORED_SWITCH_NODE", RESOURCE, NAMED, OPTAG_SWITCH, switch_node, "monitored" },
-	{ "RESOURCE_STATE",        RESOURCE, .out = OPTAG_RSSTATE, .value = local_state, .key = "state", .dynamic = true },
-	{ "RESOURCE_STATE_NODE",   RESOURCE, NAMED, OPTAG_RSSTATE, node_field, "state", .dynamic = true },
+	{ "RESOURCE_STATE",        RESOURCE, .out = OPTAG_RSSTATE, .value = local_state, .dynamic = true },
+	{ "RESOURCE_STATE_NODE",   RESOURCE, NAMED, OPTAG_RSSTATE, state_node, .dynamic = true },
 	{ "STATUS",                RESOURCE, .out = OPTAG_STATUS, .value = local_status, .dynamic = true },
 	{ "STATUS_NODE",           RESOURCE, NAMED, OPTAG_STATUS, status_node, .dynamic = true },
 	PROP("FAILOVER_MODE", FOMODE, "Failover_mode"),
@@ -544,8 +460,8 @@ static const struct optag table[] = {
 	GPROP("RG_IS_FROZEN", BOOLEAN, "RG_is_frozen"),
 	GPROP("SUSPEND_AUTOMATIC_RECOVERY", BOOLEAN, "Suspend_automatic_recovery"),
 	GPROP("RG_MODE", RGMODE, "RG_mode"),
-	{ "RG_STATE",      GROUP, .out = OPTAG_RGSTATE, .value = rg_state, .key = "state", .dynamic = true },
-	{ "RG_STATE_NODE", GROUP, NAMED, OPTAG_RGSTATE, rg_state_node, "state", .dynamic = true },
+	{ "RG_STATE",      GROUP, .out = OPTAG_RGSTATE, .value = rg_state, .dynamic = true },
+	{ "RG_STATE_NODE", GROUP, NAMED, OPTAG_RGSTATE, rg_state_node, .dynamic = true },
 
 #define TYPED(name, type, of) { name, TYPE, .out = OPTAG_##type, .value = field, .key = of }
 #define METHOD(name, of)      { name, TYPE, .out = OPTAG_STRING, .value = method, .key = of }
@@ -573,7 +489,7 @@ static const struct optag table[] = {
 	TYPED("IS_SHARED_ADDRESS", BOOLEAN, "is_shared_address"),
 	TYPED("RT_SYSTEM", BOOLEAN, "system"),
 	TYPED("INIT_NODES", INITNODES, "init_nodes"),
-	{ "INSTALLED_NODES", TYPE, .out = OPTAG_STRARRAY, .value = installed_nodes, .key = "installed_nodes" },
+	{ "INSTALLED_NODES", TYPE, .out = OPTAG_STRARRAY, .value = installed_nodes },
 	TYPED("PKGLIST", STRARRAY, "pkglist"),
 	/* Resources are stored in the tables of groups, so the table of the type does not change with them. */
 	{ "RESOURCE_LIST", TYPE, .out = OPTAG_STRARRAY, .value = field, .key = "resources", .dynamic = true },
@@ -604,6 +520,8 @@ json_t *optag_value(const struct optag *optag, struct optag_query *q)
 	if (!optag->value)
 		return fail(q, SCHA_ERR_TAG);
 	q->key = optag->key;
+	q->reply = optag->object == OPTAG_CLUSTER ? q->of.cluster->json : optag->object == OPTAG_RESOURCE ? q->of.resource->json :
+		   optag->object == OPTAG_GROUP ? q->of.group->json : q->of.type->json;
 	q->error = SCHA_ERR_INTERNAL;
 	value = optag->value(q);
 	if (value)

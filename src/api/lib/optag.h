@@ -1,10 +1,9 @@
 /* The table of the tags of the get functions.  A row has the object, the arguments, the type of the value, and its place in the answer of
  * clusterd.  Pure: no socket.  The scha_*_get functions and the commands with the same names use this table. */
 #pragma once
-#include <jansson.h>
 #include <scha_types.h>
 
-#include "base/macros.h"
+#include "base/shapes/cluster.h"
 
 enum optag_object { OPTAG_CLUSTER, OPTAG_RESOURCE, OPTAG_GROUP, OPTAG_TYPE, OPTAG_OBJECT_COUNT };
 
@@ -25,12 +24,26 @@ enum optag_out {
 	OPTAG_OUT_COUNT
 };
 
+/* The answers of clusterd; NULL: it was not asked.  A tag needs only the one of its object. */
+struct optag_replies {
+	const struct get_cluster_reply  *cluster;
+	const struct get_resource_reply *resource;
+	const struct get_group_reply    *group;
+	const struct get_type_reply     *type;
+};
+/* Replaces the answer for this object.  json is borrowed. */
+void optag_replies_set(struct optag_replies *replies, enum optag_object object, const json_t *json);
+void optag_replies_done(struct optag_replies *replies);
+/* Finds a property without regard to case; an empty record if there is none. */
+const struct property *optag_property(const struct get_resource_reply *resource, const char *name);
+
 struct optag_query {
-	json_t     *reply;      /* of GetCluster, GetResource, GetGroup, GetType */
+	struct optag_replies of;        /* borrowed */
 	const char *name;       /* IN_NAME, IN_PROP_NODE */
 	const char *prop;
 	uint_t      nodeid;
 	const char *key;        /* of the row */
+	json_t     *reply;      /* the answer for the object of the row */
 	scha_err_t  error;      /* why the value is missing */
 };
 

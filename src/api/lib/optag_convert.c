@@ -3,8 +3,6 @@
 #include <errno.h>
 #include <limits.h>
 
-#include "base/buf.h"
-#include "base/json.h"
 #include "api/lib/optag.h"
 
 const char *const scha_rsstatus_names[] = {
@@ -191,26 +189,27 @@ static scha_uint_array_t *numbers_of(const json_t *value, struct result **result
 
 static scha_status_value_t *status_of(const json_t *value, struct result **results)
 {
-	int n = keyword_find(scha_rsstatus_names, ju_str(value, "status", ""));
+	_cleanup_shape_ const struct resource_instance *on = resource_instance_read(value);
+	int n = keyword_find(scha_rsstatus_names, on->status);
 	scha_status_value_t *status;
 
 	if (n < 0)
 		return NULL;
 	status = result_alloc(results, sizeof *status);
 	status->status = (scha_rsstatus_t)n;
-	status->status_msg = keep_string(results, ju_str(value, "message", ""));
+	status->status_msg = keep_string(results, on->message);
 	return status;
 }
 
-static scha_extprop_value_t *extension_of(const json_t *prop, struct result **results)
+static scha_extprop_value_t *extension_of(const json_t *json, struct result **results)
 {
 	scha_extprop_value_t *ext = result_alloc(results, sizeof *ext);
-	const char *type = ju_str(prop, "type", "");
-	const json_t *value = json_object_get(prop, "value");
+	_cleanup_shape_ const struct property *prop = property_read(json);
+	_cleanup_json_ json_t *value = ju_string(prop->value);
 	long long n;
 
 	for (size_t i = 0; i < ARRAY_SIZE(extension_types); i++) {
-		if (!strieq(type, extension_types[i].name))
+		if (!strieq(prop->type, extension_types[i].name))
 			continue;
 		ext->prop_type = extension_types[i].type;
 		switch (ext->prop_type) {
@@ -225,7 +224,7 @@ static scha_extprop_value_t *extension_of(const json_t *prop, struct result **re
 			ext->val.val_strarray = array_of(value, results);
 			return ext->val.val_strarray ? ext : NULL;
 		default:                        /* also for ENUM: val_enum and val_str have the same type and place */
-			ext->val.val_str = keep_string(results, ju_str(prop, "value", ""));
+			ext->val.val_str = keep_string(results, prop->value);
 			return ext;
 		}
 	}

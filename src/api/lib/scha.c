@@ -7,7 +7,6 @@
 #include <stdarg.h>
 
 #include "base/clock.h"
-#include "base/json.h"
 #include "api/lib/ask.h"
 #include "api/lib/optag.h"
 #include <scha.h>
@@ -20,7 +19,7 @@ struct handle {
 	unsigned          refs;         /* one for the list, and one for each running call; protected by handles.lock */
 	pthread_mutex_t   lock;         /* protects everything below */
 	json_t           *params;       /* parameters of the request */
-	json_t           *reply, *type; /* type: the type of a resource; read when a tag of the type is needed */
+	struct optag_replies replies;   /* the type of a resource is read when a tag of the type is needed */
 	int64_t           seq, type_seq, asked_ms, type_asked_ms;
 	bool              changed;      /* the object has changed since open */
 	struct result    *results;
@@ -41,8 +40,7 @@ static const char *const questions[OPTAG_OBJECT_COUNT] = {
 static void handle_free(struct handle *h)
 {
 	json_decref(h->params);
-	json_decref(h->reply);
-	json_decref(h->type);
+	optag_replies_done(&h->replies);
 	results_free(h->results);
 	(void)pthread_mutex_destroy(&h->lock);  /* cannot be locked: the last reference is gone */
 	free(h);
@@ -76,18 +74,24 @@ static struct handle *handle_ref(const void *handle, enum optag_object object)
 	return h;
 }
 
+static int64_t seq_of(const struct optag_replies *r)
+{
+	return r->cluster ? r->cluster->seq : r->resource ? r->resource->seq : r->group ? r->group->seq : r->type->seq;
+}
+
+static int64_t type_seq_of(const struct optag_replies *r) { return r->resource ? r->resource->type_seq : 0; }
+
 /* Each new answer is compared with the version at open, so that no value comes from a changed object unnoticed. */
 static scha_err_t handle_ask(struct handle *h)
 {
-	json_t *reply;
+	_cleanup_json_ json_t *reply = NULL;
 	scha_err_t e = ask_cluster(questions[h->object], json_incref(h->params), ASK_TIMEOUT_MS, &reply, NULL);
 
 	if (e != SCHA_ERR_NOERR)
 		return e;
-	json_decref(h->reply);
-	h->reply = reply;
+	optag_replies_set(&h->replies, h->object, reply);
 	h->asked_ms = monotonic_ms();
-	if (ju_int(reply, "seq", 0) != h->seq || ju_int(reply, "type_seq", 0) != h->type_seq)
+	if (seq_of(&h->replies) != h->seq || type_seq_of(&h->replies) != h->type_seq)
 		h->changed = true;
 	return SCHA_ERR_NOERR;
 }
@@ -95,19 +99,17 @@ static scha_err_t handle_ask(struct handle *h)
 /* Reads the type of a resource.  The type may have been changed or registered again since the last answer. */
 static scha_err_t handle_ask_type(struct handle *h, bool dynamic)
 {
-	json_t *type;
+	_cleanup_json_ json_t *reply = NULL;
 	scha_err_t e;
 
-	if (h->type && !dynamic && monotonic_ms() - h->type_asked_ms <= SEQ_TRUST_MS)
+	if (h->replies.type && !dynamic && monotonic_ms() - h->type_asked_ms <= SEQ_TRUST_MS)
 		return SCHA_ERR_NOERR;
-	e = ask_cluster(questions[OPTAG_TYPE], ju_pack("{s:s}", "type", ju_str(h->reply, "type", "")), ASK_TIMEOUT_MS, &type,
-			NULL);
+	e = ask_cluster(questions[OPTAG_TYPE], ju_pack("{s:s}", "type", h->replies.resource->type), ASK_TIMEOUT_MS, &reply, NULL);
 	if (e != SCHA_ERR_NOERR)
 		return e;
-	json_decref(h->type);
-	h->type = type;
+	optag_replies_set(&h->replies, OPTAG_TYPE, reply);
 	h->type_asked_ms = monotonic_ms();
-	if (ju_int(type, "seq", 0) != h->type_seq)
+	if (h->replies.type->seq != h->type_seq)
 		h->changed = true;
 	return SCHA_ERR_NOERR;
 }
@@ -126,8 +128,8 @@ static scha_err_t handle_open(enum optag_object object, json_t *params, void **r
 		handle_free(h);
 		return e;
 	}
-	h->seq = ju_int(h->reply, "seq", 0);
-	h->type_seq = ju_int(h->reply, "type_seq", 0);
+	h->seq = seq_of(&h->replies);
+	h->type_seq = type_seq_of(&h->replies);
 	h->changed = false;
 	pthread_mutex_lock(&handles.lock);
 	h->next = handles.first;
@@ -158,27 +160,18 @@ static scha_err_t handle_close(void *handle, enum optag_object object)
 	return listed ? SCHA_ERR_NOERR : SCHA_ERR_HANDLE;
 }
 
-/* The answer that contains the value of the tag; borrowed. */
-static scha_err_t handle_answer(struct handle *h, const struct optag *tag, json_t **ret)
+static scha_err_t get_locked(struct handle *h, const struct optag *tag, struct optag_query *q, void *out)
 {
 	scha_err_t e = SCHA_ERR_NOERR;
+	json_t *value;
 
 	if (tag->dynamic || monotonic_ms() - h->asked_ms > SEQ_TRUST_MS)
 		e = handle_ask(h);
 	if (e == SCHA_ERR_NOERR && h->object != tag->object)
 		e = handle_ask_type(h, tag->dynamic);
-	*ret = h->object == tag->object ? h->reply : h->type;
-	return e;
-}
-
-static scha_err_t get_locked(struct handle *h, const struct optag *tag, struct optag_query *q, void *out)
-{
-	json_t *value;
-	scha_err_t e;
-
-	e = handle_answer(h, tag, &q->reply);
 	if (e != SCHA_ERR_NOERR)
 		return e;
+	q->of = h->replies;
 	value = optag_value(tag, q);
 	e = value ? optag_convert(tag->out, value, &h->results, out) : q->error;
 	json_decref(value);
@@ -228,34 +221,28 @@ static scha_err_t get(const void *handle, enum optag_object object, const char *
 
 /* ---- zones: the argument `cluster` names this cluster, or a container of this machine ---- */
 
-static bool is_own_container(const json_t *reply, const char *name)
+static bool is_own_container(const struct get_cluster_reply *reply, const char *name)
 {
-	_cleanup_free_ char *node = xasprintf("%s:%s", ju_str(reply, "self", ""), name);
-	const json_t *container;
-	size_t i;
+	_cleanup_free_ char *node = xasprintf("%s:%s", reply->self, name);
 
-	json_array_foreach(ju_arr(reply, "containers"), i, container)
-		if (streq(ju_str(container, "name", ""), node))
-			return streq(ju_str(reply, "zone", name), name);        /* a container can name only itself */
-	return false;
+	return FIND(reply->containers, name, node) && (!reply->has.zone || streq(reply->zone, name));   /* a container can name only itself */
 }
 
 /* params: NULL, or gets the member "zone" for a container. */
 static scha_err_t check_cluster(const char *cluster, json_t *params)
 {
-	json_t *reply;
+	_cleanup_shape_ const struct get_cluster_reply *reply = NULL;
 	scha_err_t e;
 
 	if (!cluster || streq(cluster, "global"))
 		return SCHA_ERR_NOERR;
-	e = ask_cluster(questions[OPTAG_CLUSTER], NULL, ASK_TIMEOUT_MS, &reply, NULL);
+	e = ASK_READ("GetCluster", NULL, get_cluster_reply, &reply, NULL);
 	if (e != SCHA_ERR_NOERR)
 		return e;
 	if (!is_own_container(reply, cluster))
-		e = streq(ju_str(reply, "name", ""), cluster) ? SCHA_ERR_NOERR : SCHA_ERR_CLUSTER;
+		e = streq(reply->name, cluster) ? SCHA_ERR_NOERR : SCHA_ERR_CLUSTER;
 	else if (params)
 		ju_set_str(params, "zone", cluster);
-	json_decref(reply);
 	return e;
 }
 
@@ -358,15 +345,13 @@ GET_AND_CLOSE(resourcetype, OPTAG_TYPE)
 
 static scha_err_t own_name(bool with_zone, char **ret)
 {
-	json_t *reply;
+	_cleanup_shape_ const struct get_cluster_reply *reply = NULL;
 	scha_err_t e;
 
-	e = ask_cluster(questions[OPTAG_CLUSTER], NULL, ASK_TIMEOUT_MS, &reply, NULL);
+	e = ASK_READ("GetCluster", NULL, get_cluster_reply, &reply, NULL);
 	if (e != SCHA_ERR_NOERR)
 		return e;
-	with_zone &= ju_str(reply, "zone", NULL) != NULL;
-	*ret = with_zone ? xasprintf("%s:%s", ju_str(reply, "self", ""), ju_str(reply, "zone", "")) : xstrdup(ju_str(reply, "self", ""));
-	json_decref(reply);
+	*ret = with_zone && reply->has.zone ? xasprintf("%s:%s", reply->self, reply->zone) : xstrdup(reply->self);
 	return SCHA_ERR_NOERR;
 }
 

@@ -37,15 +37,15 @@ scha_err_t act_control(const char *tag, const char *rgname, const char *rname, c
 }
 
 scha_err_t act_setstatus(const char *rname, const char *rgname, const char *zone, scha_rsstatus_t status,
-			 const char *status_msg, struct err *err)
+			 const char *status_msg, json_t *values, struct err *err)
 {
 	if (!rname || !rgname)
 		return SCHA_ERR_INVAL;
 	if ((int)status < SCHA_RSSTATUS_OK || status > SCHA_RSSTATUS_UNKNOWN)
 		return SCHA_ERR_RSTATUS;
-	return request(zone, ju_pack("{s:s, s:o, s:o, s:s, s:o}", "op", "status", "rg", ju_string(rgname),
+	return request(zone, ju_pack("{s:s, s:o, s:o, s:s, s:o, s:O*}", "op", "status", "rg", ju_string(rgname),
 			       "rs", ju_string(rname), "status", scha_rsstatus_names[status],
-			       "msg", ju_string(status_msg ? status_msg : "")), ASK_TIMEOUT_MS, err);
+			       "msg", ju_string(status_msg ? status_msg : ""), "values", values), ASK_TIMEOUT_MS, err);
 }
 
 scha_err_t scha_control(const char *tag, const char *rgname, const char *rname)
@@ -60,13 +60,13 @@ scha_err_t scha_control_zone(const char *tag, const char *rgname, const char *rn
 
 scha_err_t scha_resource_setstatus(const char *rname, const char *rgname, scha_rsstatus_t status, const char *status_msg)
 {
-	return act_setstatus(rname, rgname, NULL, status, status_msg, NULL);
+	return act_setstatus(rname, rgname, NULL, status, status_msg, NULL, NULL);
 }
 
 scha_err_t scha_resource_setstatus_zone(const char *rname, const char *rgname, const char *zonename,
 					scha_rsstatus_t status, const char *status_msg)
 {
-	return act_setstatus(rname, rgname, zonename, status, status_msg, NULL);
+	return act_setstatus(rname, rgname, zonename, status, status_msg, NULL, NULL);
 }
 
 scha_err_t scha_cluster_getlogfacility(int *logfacility)

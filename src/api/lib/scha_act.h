@@ -1,5 +1,6 @@
 /* scha_control() and scha_resource_setstatus() with an error text, which the API does not have. */
 #pragma once
+#include <jansson.h>
 #include <scha_types.h>
 
 #include "base/err.h"
@@ -7,5 +8,6 @@
 /* err (may be NULL) is set if the cluster gave a reason.  zone: a running container of this machine, else SCHA_ERR_NODE; NULL, "" or
  * "global": the node of the caller. */
 scha_err_t act_control(const char *tag, const char *rgname, const char *rname, const char *zone, struct err *err);
+/* values: name -> text, which replace those of the resource; borrowed; NULL: they stay. */
 scha_err_t act_setstatus(const char *rname, const char *rgname, const char *zone, scha_rsstatus_t status,
-			 const char *status_msg, struct err *err);
+			 const char *status_msg, json_t *values, struct err *err);

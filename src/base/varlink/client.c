@@ -3,7 +3,7 @@
 
 #include <errno.h>
 
-#include "base/json.h"
+#include "base/shapes/daemons.h"
 #include "base/varlink/link.h"
 #include "base/varlink_wire.h"
 
@@ -64,10 +64,10 @@ static void client_process(struct link *link)
 			r = -EBADMSG; /* a reply without a call */
 			break;
 		}
-		const char *error = ju_str(message, "error", NULL);
+		_cleanup_shape_ const struct varlink_reply *reply = varlink_reply_read(message);
 
-		client_deliver(client, error, ju_obj(message, "parameters"),
-			       !error && ju_bool(message, "continues", false));
+		client_deliver(client, reply->has.error ? reply->error : NULL, reply->parameters,
+			       !reply->has.error && reply->continues);
 		json_decref(message);
 	}
 	if (r < 0)

@@ -56,16 +56,15 @@ static void call_unknown(struct vl_call *call, struct vl_server *server, const c
 void call_dispatch(struct vl_call *call, struct vl_server *server)
 {
 	static json_t *no_params; /* never changes: handlers borrow it */
-	const char *method = ju_str(call->request, "method", NULL);
-	json_t *params = json_object_get(call->request, "parameters");
+	const char *method = call->request->method;
+	json_t *params = json_object_get(call->request->json, "parameters"); /* also of a wrong type */
 
-	assert(method);
 	if (json_is_null(params) || !params) {
 		if (!no_params)
 			no_params = json_object();
 		params = no_params;
 	}
-	if (!json_is_object(params) || ju_bool(call->request, "upgrade", false)) {
+	if (!json_is_object(params) || call->request->upgrade) {
 		vl_error(call, SERVICE ".InvalidParameter",
 			 ju_pack("{s:s}", "parameter", json_is_object(params) ? "upgrade" : "parameters"));
 		return;

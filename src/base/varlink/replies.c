@@ -12,7 +12,7 @@
 
 void call_free(struct vl_call *call)
 {
-	json_decref(call->request);
+	shape_free(call->request);
 	free(call);
 }
 
@@ -23,12 +23,12 @@ const struct vl_peer *vl_call_peer(const struct vl_call *call)
 
 const char *vl_call_method(const struct vl_call *call)
 {
-	return ju_str(call->request, "method", "");
+	return call->request->method;
 }
 
 bool vl_call_more(const struct vl_call *call)
 {
-	return call->more;
+	return call->request->more;
 }
 
 void vl_call_on_close(struct vl_call *call, void (*fn)(struct vl_call *call, void *ctx), void *ctx)
@@ -44,7 +44,7 @@ static void call_send(struct vl_call *call, const char *error, json_t *params, b
 	struct conn *conn = call->conn;
 	json_t *message;
 
-	if (call->oneway || !conn) {
+	if (call->request->oneway || !conn) {
 		json_decref(params);
 		return;
 	}
@@ -89,7 +89,7 @@ void vl_reply(struct vl_call *call, json_t *params)
 
 void vl_reply_continues(struct vl_call *call, json_t *params)
 {
-	assert(call->more);
+	assert(call->request->more);
 	call_send(call, NULL, params, true);
 }
 
@@ -116,7 +116,7 @@ static bool call_begin_list(struct vl_call *call, const struct vl_list *list, vo
 {
 	struct conn *conn = call->conn;
 
-	if (call->oneway || !conn || conn->link.closed || conn->link.doomed) {
+	if (call->request->oneway || !conn || conn->link.closed || conn->link.doomed) {
 		list->done(ctx);
 		call_end(call);
 		return false;
@@ -193,7 +193,7 @@ void conn_send_piece(struct conn *conn)
 
 void vl_reply_stream(struct vl_call *call, const struct vl_list *list, void *ctx)
 {
-	assert(call->more);
+	assert(call->request->more);
 	if (call_begin_list(call, list, ctx))
 		call->conn->streams = true;
 }

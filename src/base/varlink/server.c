@@ -42,11 +42,12 @@ static void conn_refuse_long(struct conn *conn)
 static bool conn_take_request(struct conn *conn)
 {
 	struct vl_call *call;
-	json_t *request;
+	_cleanup_json_ json_t *json = NULL;
+	const struct varlink_call *request;
 	int r;
 
 	conn_learn_role(conn);
-	r = vl_link_take(&conn->link, &request);
+	r = vl_link_take(&conn->link, &json);
 
 	if (r == 0)
 		return false;
@@ -54,11 +55,9 @@ static bool conn_take_request(struct conn *conn)
 		conn_refuse_long(conn);
 		return true;
 	}
-	if (r > 0 && !ju_str(request, "method", NULL)) {
-		json_decref(request);
-		r = -EBADMSG;
-	}
-	if (r < 0) {
+	request = varlink_call_read(json);
+	if (r < 0 || !request->has.method) {
+		shape_free(request);
 		vl_link_lost(&conn->link);
 		return true;
 	}
@@ -66,8 +65,6 @@ static bool conn_take_request(struct conn *conn)
 	call->conn = conn;
 	call->peer = conn->peer;
 	call->request = request;
-	call->more = ju_bool(request, "more", false);
-	call->oneway = ju_bool(request, "oneway", false);
 	conn->call = call;
 	call_dispatch(call, conn->server); /* after a final reply the loop handles the next request */
 	return true;

@@ -2,6 +2,7 @@
 #pragma once
 #include "base/door.h"
 #include "base/quota.h"
+#include "base/shapes/daemons.h"
 #include "base/varlink/link.h"
 
 struct conn;
@@ -9,8 +10,7 @@ struct conn;
 struct vl_call {
 	struct conn *conn; /* NULL: the client has disconnected, and the call has no on_close */
 	struct vl_peer peer;
-	json_t *request; /* holds params */
-	bool more, oneway;
+	const struct varlink_call *request;
 	void (*on_close)(struct vl_call *call, void *ctx);
 	void *on_close_ctx;
 };

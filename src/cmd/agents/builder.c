@@ -7,10 +7,10 @@
 #include <errno.h>
 #include <stdio.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
 
 #include "base/file.h"
 #include "base/paths.h"
+#include "base/program.h"
 #include "cmd/agents/template.h"
 
 #define CONFIG_FILE   "rtconfig"
@@ -554,22 +554,13 @@ int agent_write(const struct agent *agent, struct err *err)
 
 static int run_make(const struct agent *agent, const char *target, struct err *err)
 {
+	const char *const argv[] = { "make", "--no-print-directory", "-C", agent->dir, target, NULL };
 	int status;
-	pid_t pid;
 
 	(void)fflush(stdout);
-	pid = fork();
-	if (pid < 0)
-		return err_set(err, -errno, "cannot start make: %s", strerror(errno));
-	if (pid == 0) {
-		execlp("make", "make", "--no-print-directory", "-C", agent->dir, target, (char *)NULL);
-		(void)fprintf(stderr, "cannot run make: %s; install the package build-essential\n", strerror(errno));
-		_exit(127);
-	}
-	while (waitpid(pid, &status, 0) < 0)
-		if (errno != EINTR)
-			return err_set(err, -errno, "cannot wait for make: %s", strerror(errno));
-	if (WIFEXITED(status) && WEXITSTATUS(status) == 0)
+	if (program_run(argv, NULL, &status, err) < 0)
+		(void)fprintf(stderr, "%s; install the package build-essential\n", err->text);
+	else if (status == 0)
 		return 0;
 	return err_set(err, -EINVAL, "make %s in %s failed; see its output above", target, agent->dir);
 }

@@ -14,6 +14,7 @@
 #include "base/paths.h"
 #include "base/pmf_wire.h"
 #include "base/plain.h"
+#include "base/shapes/pmf.h"
 #include "base/varlink.h"
 #include "cmd/cmd.h"
 
@@ -77,24 +78,23 @@ static int ask_host(const struct pmfadm_options *o, json_t **ret, struct err *er
 /* Like call(), but to another host, which answers only which tags exist. */
 static int call_host(const struct pmfadm_options *o, const char *method, json_t **ret)
 {
+	_cleanup_shape_ const struct pmf_status_reply *status = NULL;
+	_cleanup_json_ json_t *reply = NULL;
 	struct err err = { 0 };
-	json_t *reply = NULL;
-	bool found;
 	int r = ask_host(o, &reply, &err);
 
 	if (r < 0) {
 		(void)fprintf(stderr, "pmfadm: %s\n", err.text);
 		return exit_code(r, NULL);
 	}
-	found = json_array_size(ju_arr(reply, "tags")) > 0;
+	status = pmf_status_reply_read(reply);
 	if (streq(method, "org.parhelion.Pmf.Query")) {
-		ju_set_bool(reply, "present", found);
-	} else if (o->tag && !found) {
+		ju_set_bool(reply, "present", status->tags.n);
+	} else if (o->tag && !status->tags.n) {
 		(void)fprintf(stderr, "pmfadm: there is no tag %s on %s\n", o->tag, o->host);
-		json_decref(reply);
 		return EXIT_REFUSED;
 	}
-	*ret = reply;
+	*ret = TAKE_PTR(reply);
 	return EXIT_OK;
 }
 
@@ -187,28 +187,24 @@ static int stop_or_kill(const struct pmfadm_options *o)
 {
 	bool kill_only = o->action == PMFADM_KILL;
 	json_t *params = ju_pack("{s:s, s:i}", "tag", o->tag, "wait_ms", o->wait_s < 0 ? -1 : o->wait_s * 1000);
-	json_t *reply = NULL;
+	_cleanup_shape_ const struct pmf_stop_reply *reply = NULL;      /* Kill has the same */
+	_cleanup_json_ json_t *json = NULL;
 	int code;
 
 	if (o->signal || kill_only)
 		ju_set_int(params, "signal", o->signal ? o->signal : SIGKILL);
-	code = call(o, kill_only ? "org.parhelion.Pmf.Kill" : "org.parhelion.Pmf.Stop", params,
-		    o->wait_s ? -1 : ANSWER_MS, &reply);
-	if (code == EXIT_OK && ju_bool(reply, "expired", false))
-		code = EXIT_EXPIRED;
-	json_decref(reply);
-	return code;
+	code = call(o, kill_only ? "org.parhelion.Pmf.Kill" : "org.parhelion.Pmf.Stop", params, o->wait_s ? -1 : ANSWER_MS, &json);
+	reply = pmf_stop_reply_read(json);
+	return reply->expired ? EXIT_EXPIRED : code;
 }
 
 static int query(const struct pmfadm_options *o)
 {
-	json_t *reply = NULL;
-	int code = call(o, "org.parhelion.Pmf.Query", ju_pack("{s:s}", "tag", o->tag), ANSWER_MS, &reply);
+	_cleanup_json_ json_t *json = NULL;
+	int code = call(o, "org.parhelion.Pmf.Query", ju_pack("{s:s}", "tag", o->tag), ANSWER_MS, &json);
+	_cleanup_shape_ const struct pmf_query_reply *reply = pmf_query_reply_read(json);
 
-	if (code == EXIT_OK && !ju_bool(reply, "present", false))
-		code = EXIT_REFUSED;
-	json_decref(reply);
-	return code;
+	return code == EXIT_OK && !reply->present ? EXIT_REFUSED : code;
 }
 
 static void print_json(const json_t *value)
@@ -218,102 +214,94 @@ static void print_json(const json_t *value)
 	(void)printf("%s\n", text);
 }
 
-static void print_strings(const char *before, const json_t *array, const char *after)
+static void print_strings(const char *before, const struct strlist *texts, const char *after)
 {
-	const json_t *item;
-	size_t i;
-
-	json_array_foreach(array, i, item) {
-		_cleanup_free_ char *text = plain_text(json_string_value(item));        /* another user may have chosen this text */
+	FOR_ALL(item, *texts) {
+		_cleanup_free_ char *text = plain_text(item);        /* another user may have chosen this text */
 
 		(void)printf("%s%s%s", before, text, after);
 	}
 }
 
-static void print_tag(const json_t *tag)
+static void print_tag(const struct pmf_tag *tag)
 {
-	int64_t retries = ju_int(tag, "retries", 0), period = ju_int(tag, "period", -1), level = ju_int(tag, "level", -1);
-	_cleanup_free_ char *action = plain_text(ju_str(tag, "action", ""));
-	const struct passwd *owner = getpwuid((uid_t)ju_int(tag, "owner", 0));
-	const json_t *pid;
-	size_t i;
+	int64_t retries = tag->retries, period = tag->has.period ? tag->period : -1, level = tag->has.level ? tag->level : -1;
+	_cleanup_free_ char *action = plain_text(tag->action);
+	const struct passwd *owner = getpwuid((uid_t)tag->owner);
 
-	(void)printf("pmfadm -c %s", ju_str(tag, "tag", ""));
+	(void)printf("pmfadm -c %s", tag->tag);
 	if (retries != 0)
 		(void)printf(" -n %lld", (long long)retries);
 	if (period != -1)
 		(void)printf(" -t %lld", (long long)period);
-	if (ju_str(tag, "action", NULL))
+	if (tag->has.action)
 		(void)printf(" -a \"%s\"", action);
 	if (level >= 0)
 		(void)printf(" -C %lld", (long long)level);
-	print_strings(" ", ju_arr(tag, "argv"), "");
+	print_strings(" ", &tag->argv, "");
 	(void)printf("\n        environment:\n");
-	print_strings("                ", ju_arr(tag, "env"), "\n");
-	(void)printf("        retries: %lld\n", (long long)ju_int(tag, "failures", 0));
+	print_strings("                ", &tag->env, "\n");
+	(void)printf("        retries: %lld\n", (long long)tag->failures);
 	if (owner)
 		(void)printf("        owner: %s\n", owner->pw_name);
 	else
-		(void)printf("        owner: %lld\n", (long long)ju_int(tag, "owner", 0));
+		(void)printf("        owner: %lld\n", (long long)tag->owner);
 	if (level < 0)
 		(void)printf("        monitor children: all\n");
 	else
 		(void)printf("        monitor children: up to level %lld\n", (long long)level);
 	(void)printf("        pids:");
-	json_array_foreach(ju_arr(tag, "pids"), i, pid)
-		(void)printf(" %lld", (long long)json_integer_value(pid));
+	for (size_t i = 0; i < tag->pids.n; i++)
+		(void)printf(" %lld", (long long)tag->pids.v[i]);
 	(void)printf("\n");
 }
 
 static int show(const struct pmfadm_options *o)
 {
-	json_t *reply = NULL, *tag;
-	int code = call(o, "org.parhelion.Pmf.Status", ju_pack("{s:s}", "tag", o->tag), ANSWER_MS, &reply);
+	_cleanup_json_ json_t *json = NULL;
+	int code = call(o, "org.parhelion.Pmf.Status", ju_pack("{s:s}", "tag", o->tag), ANSWER_MS, &json);
+	_cleanup_shape_ const struct pmf_status_reply *reply = pmf_status_reply_read(json);
+	const struct pmf_tag *tag = reply->tags.n ? reply->tags.v[0] : &no_pmf_tag;
 
 	if (code != EXIT_OK)
 		return code;
-	tag = json_array_get(ju_arr(reply, "tags"), 0);
 	if (o->json)
-		print_json(tag);
+		print_json(tag->json);
 	else
 		print_tag(tag);
-	json_decref(reply);
 	return EXIT_OK;
 }
 
 static int by_name(const void *a, const void *b)
 {
-	return strcmp(ju_str(*(json_t *const *)a, "tag", ""), ju_str(*(json_t *const *)b, "tag", ""));
+	return strcmp((*(const struct pmf_tag *const *)a)->tag, (*(const struct pmf_tag *const *)b)->tag);
 }
 
 /* The tags of this user, for root all tags; with --owner those of that user. */
 static int list(const struct pmfadm_options *o)
 {
-	json_t *reply = NULL, *tag, *own = json_array(), **sorted;
-	int code = call(o, "org.parhelion.Pmf.Status", json_object(), ANSWER_MS, &reply);
-	size_t i, n = 0;
+	_cleanup_json_ json_t *json = NULL, *sorted = NULL;
+	int code = call(o, "org.parhelion.Pmf.Status", json_object(), ANSWER_MS, &json);
+	_cleanup_shape_ const struct pmf_status_reply *reply = pmf_status_reply_read(json);
+	_cleanup_list_ struct pmf_tag_list own = { 0 };
 
-	if (code == EXIT_OK) {
-		sorted = xcalloc(json_array_size(ju_arr(reply, "tags")), sizeof *sorted);
-		json_array_foreach(ju_arr(reply, "tags"), i, tag)
-			if (o->owner >= 0 || geteuid() == 0 || ju_int(tag, "owner", -1) == (int64_t)geteuid())
-				sorted[n++] = tag;
-		qsort(sorted, n, sizeof *sorted, by_name);
-		for (i = 0; i < n; i++)
-			ju_push(own, json_incref(sorted[i]));
-		free(sorted);
-		if (o->json) {
-			print_json(own);
-		} else {
-			(void)printf("tags:");
-			json_array_foreach(own, i, tag)
-				(void)printf(" %s", ju_str(tag, "tag", ""));
-			(void)printf("\n");
-		}
+	if (code != EXIT_OK)
+		return code;
+	FOR_ALL(tag, reply->tags)
+		if (o->owner >= 0 || geteuid() == 0 || tag->owner == (int64_t)geteuid())
+			LIST_ADD(own, tag);
+	if (own.n)
+		qsort(own.v, own.n, sizeof *own.v, by_name);
+	if (o->json) {
+		sorted = LIST_JSON(own);
+		print_json(sorted);
+		return EXIT_OK;
 	}
-	json_decref(own);
-	json_decref(reply);
-	return code;
+	(void)printf("tags:");
+	FOR_ALL(tag, own)
+		(void)printf(" %s", tag->tag);
+	(void)printf("\n");
+	return EXIT_OK;
 }
 
 int cmd_pmfadm(int argc, char **argv)

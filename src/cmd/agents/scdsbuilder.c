@@ -228,7 +228,7 @@ static const struct form_field { enum setting setting; const char *label, *help;
 
 static int print_fields(const struct cmdline *line)
 {
-	_cleanup_json_ json_t *form = ju_pack("{s[]}", "fields");
+	_cleanup_json_ json_t *items = json_array(), *form = ju_pack("{sO}", "fields", items);
 	_cleanup_(agent_done) struct agent agent;
 
 	agent_init(&agent);
@@ -237,8 +237,8 @@ static int print_fields(const struct cmdline *line)
 
 		for (const char *const *choice = f->choices; *choice; choice++)
 			ju_push(choices, ju_string(*choice));
-		ju_push(ju_arr(form, "fields"), ju_pack("{ss,ss,ss,ss,sb,so*}", "name", agent_key(f->setting), "label", f->label, "help", f->help,
-							"default", agent.values[f->setting], "required", f->required, "choices", choices));
+		ju_push(items, ju_pack("{ss,ss,ss,ss,sb,so*}", "name", agent_key(f->setting), "label", f->label, "help", f->help,
+				       "default", agent.values[f->setting], "required", f->required, "choices", choices));
 	}
 	print_json(form);
 	return EXIT_OK;

@@ -2,6 +2,7 @@
  * types, the table below the output formats.  Standard output stays empty unless the call succeeds. */
 #include <stdio.h>
 
+#include "base/json.h"
 #include "cmd/cmd.h"
 #include "cmd/common/options.h"
 #include "api/lib/optag.h"
@@ -229,13 +230,22 @@ static int status_number(const char *word)
 static int run_setstatus(const struct cmdline *line)
 {
 	int status = status_number(cmdline_get(line, 's'));
+	_cleanup_json_ json_t *values = line->count['v'] ? json_object() : NULL;
 	struct err err = { 0 };
 	scha_err_t e;
 
 	if (status < 0)
 		return failed(line, SCHA_ERR_RSTATUS, cmdline_get(line, 's'));
+	for (size_t i = 0; i < line->values['v'].n; i++) {
+		const char *given = line->values['v'].v[i], *sign = strchr(given, '=');
+		_cleanup_json_ json_t *name = sign ? ju_pack("s%", given, (size_t)(sign - given)) : NULL;       /* a key must be UTF-8 */
+
+		if (!json_string_length(name))
+			return command_usage(line, "-v takes NAME=VALUE");
+		ju_set_str(values, json_string_value(name), sign + 1);
+	}
 	e = act_setstatus(cmdline_get(line, 'R'), cmdline_get(line, 'G'), cmdline_get(line, 'Z'), (scha_rsstatus_t)status,
-			  cmdline_get(line, 'm'), &err);
+			  cmdline_get(line, 'm'), values, &err);
 	return e == SCHA_ERR_NOERR ? EXIT_OK : failed(line, e, err.text);
 }
 
@@ -265,6 +275,7 @@ static const struct option_info status_options[] = {
 	RESOURCE, GROUP,
 	{ 's', NULL, "STATUS", "OK, DEGRADED, FAULTED, UNKNOWN or OFFLINE" },
 	{ 'm', NULL, "TEXT",   "status message (default: empty)" },
+	{ 'v', NULL, "NAME=VALUE", "publish a named value", .repeat = true },
 	ZONE
 };
 static const struct option_info control_options[] = { { 'O', NULL, "OPTAG", "what to do" }, GROUP, RESOURCE, ZONE };
@@ -275,7 +286,7 @@ static const struct form cluster_form[]  = { { "O",   "Z",   .help = "of the clu
 static const struct form resource_form[] = { { "OR",  "GQZ", .help = "of a resource", .run = run_get, ARGUMENTS } };
 static const struct form group_form[]    = { { "OG",  "Z",   .help = "of a resource group", .run = run_get, ARGUMENTS } };
 static const struct form type_form[]     = { { "OT",  "Z",   .help = "of a resource type", .run = run_get, ARGUMENTS } };
-static const struct form status_form[]   = { { "RGs", "mZ",  .help = "of a resource on this node", .run = run_setstatus, ROOT } };
+static const struct form status_form[]   = { { "RGs", "mvZ", .help = "of a resource on this node", .run = run_setstatus, ROOT } };
 static const struct form control_form[]  = { { "OGR", "Z",   .help = "of a resource on this node", .run = run_control, ROOT } };
 
 #define COMMAND(name, summary, options, form) { name, summary, options, ARRAY_SIZE(options), form, 1, .api = true }

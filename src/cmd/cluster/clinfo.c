@@ -1,7 +1,7 @@
 /* clinfo, scinstall: tell other software whether this machine is in a cluster, and which release runs. */
 #include <stdio.h>
 
-#include "base/json.h"
+#include "base/shapes/cluster.h"
 #include "cmd/common/options.h"
 #include "cmd/common/release.h"
 #include "cmd/install/commands.h"
@@ -13,13 +13,15 @@
 
 static int run_clinfo(const struct cmdline *line)
 {
-	_cleanup_json_ json_t *cluster = NULL;
+	_cleanup_shape_ const struct get_cluster_reply *cluster = NULL;
+	_cleanup_json_ json_t *reply = NULL;
 
-	if (ask_cluster(ASK_CLUSTER("GetCluster"), NULL, ASK_TIMEOUT_MS, &cluster, NULL) != SCHA_ERR_NOERR)
+	if (ask_cluster(ASK_CLUSTER("GetCluster"), NULL, ASK_TIMEOUT_MS, &reply, NULL) != SCHA_ERR_NOERR)
 		return command_failed(line, EXIT_REFUSED, "read the state of the cluster",
 				      "the cluster software does not run on this machine");
+	cluster = get_cluster_reply_read(reply);
 	if (cmdline_has(line, 'n'))
-		(void)printf("%d\n", (int)ju_int(cluster, "self_id", 0));
+		(void)printf("%d\n", (int)cluster->self_id);
 	if (cmdline_has(line, 'h'))
 		(void)printf("%d\n", NODE_NUMBER_MAX);
 	return EXIT_OK;

@@ -4,33 +4,33 @@
 
 #include "base/json.h"
 #include "base/paths.h"
+#include "base/shapes/manager.h"
 #include "base/varlink.h"
 #include "cmd/cluster/cluster.h"
 #include "cmd/common/client.h"
 #include "cmd/common/print.h"
 
-static void print_manager(const json_t *manager)
+static void print_manager(const json_t *reply)
 {
-	const json_t *settings = ju_obj(manager, "settings");
-	const char *listen = ju_str(settings, "listen", "");
-	int port = (int)ju_int(settings, "port", 0);
+	_cleanup_shape_ const struct manager_show_reply *manager = manager_show_reply_read(reply);
+	const char *listen = manager->settings.listen;
+	int port = (int)manager->settings.port;
 
 	if (streq(listen, "loopback"))
 		(void)printf("Address:      https://localhost:%d/\n"
 			     "Listens on:   loopback only; for other machines run: cluster manager --listen all\n", port);
 	else
-		(void)printf("Address:      %s/\nListens on:   %s, port %d\n", ju_str(manager, "url", ""),
-			     streq(listen, "all") ? "all addresses" : listen, port);
-	(void)printf("Certificate:  SHA-256 %s\n", ju_str(manager, "fingerprint", ""));
-	if (ju_str(manager, "authority_file", NULL))
+		(void)printf("Address:      %s/\nListens on:   %s, port %d\n", manager->url, streq(listen, "all") ? "all addresses" : listen, port);
+	(void)printf("Certificate:  SHA-256 %s\n", manager->fingerprint);
+	if (manager->has.authority_file)
 		(void)printf("Signed by:    %s; a browser that trusts it accepts all nodes\n              SHA-256 %s\n",
-			     ju_str(manager, "authority_file", ""), ju_str(manager, "authority_fingerprint", ""));
+			     manager->authority_file, manager->authority_fingerprint);
 	else
-		(void)printf("              from %s\n", ju_str(settings, "certificate", ""));
+		(void)printf("              from %s\n", manager->settings.certificate);
 	(void)printf("Login:        members of the groups cluster-read, cluster-operate and cluster-admin\n"
-		     "Metrics:      /metrics, with the bearer token in %s\n", ju_str(manager, "token_file", ""));
-	if (ju_str(manager, "problem", NULL))
-		(void)printf("Problem:      %s\n", ju_str(manager, "problem", ""));
+		     "Metrics:      /metrics, with the bearer token in %s\n", manager->token_file);
+	if (manager->has.problem)
+		(void)printf("Problem:      %s\n", manager->problem);
 }
 
 static int call_webd(const struct cmdline *line, const char *what, const char *method, json_t *params)

@@ -190,12 +190,12 @@ static void print_inequality(const struct cmm_timers *t, bool with_device)
 }
 
 /* 0: nodes do not park, or the numbers are not those of a cluster. */
-static int64_t second_deadline_ms(const json_t *status)
+static int64_t second_deadline_ms(const struct status_reply *status)
 {
-	return status_nodes_park(status) ? ju_int(status, "heartbeat_timeout_ms", 0) : 0;
+	return status_nodes_park(status) ? status->heartbeat_timeout_ms : 0;
 }
 
-static void print_timers_json(const struct cmm_timers *t, const struct span *spans, size_t n, const json_t *status)
+static void print_timers_json(const struct cmm_timers *t, const struct span *spans, size_t n, const struct status_reply *status)
 {
 	json_t *out = json_object(), *rows = json_array();
 
@@ -213,10 +213,9 @@ static void print_timers_json(const struct cmm_timers *t, const struct span *spa
 }
 
 /* The timers for --takeover-time and --device, else those of the cluster.  Returns EXIT_OK, or the exit code after an error message. */
-static int read_takeover(const struct cmdline *line, uint32_t *ret, bool *ret_device, json_t **ret_status)
+static int read_takeover(const struct cmdline *line, uint32_t *ret, bool *ret_device, const struct status_reply **ret_status)
 {
 	const char *given = cmdline_get(line, '4');
-	json_t *status = NULL;
 	int value = 0, r;
 
 	if (given && number_parse(given, 0, INT32_MAX, &value) < 0)
@@ -224,13 +223,15 @@ static int read_takeover(const struct cmdline *line, uint32_t *ret, bool *ret_de
 	if (given) {
 		*ret = (uint32_t)value;
 		*ret_device = cmdline_has(line, '5');
+		*ret_status = status_reply_read(NULL);
 		return EXIT_OK;
 	}
-	r = client_call(line, "read the state of the cluster", "org.parhelion.Cluster.Status", NULL, &status);
-	*ret = (uint32_t)ju_int(status, "takeover_time_ms", 0);
-	*ret_device = cmdline_has(line, '5') || ju_bool(status, "device_race", false);
-	*ret_status = status;
-	return r;
+	r = CLIENT_READ(line, "read the state of the cluster", "Status", NULL, status_reply, ret_status);
+	if (r != EXIT_OK)
+		return r;
+	*ret = (uint32_t)(*ret_status)->takeover_time_ms;
+	*ret_device = cmdline_has(line, '5') || (*ret_status)->device_race;
+	return EXIT_OK;
 }
 
 int cluster_timers(const struct cmdline *line)
@@ -240,7 +241,7 @@ int cluster_timers(const struct cmdline *line)
 	struct err err = { 0 };
 	uint32_t takeover_ms = 0;
 	bool with_device = false;
-	_cleanup_json_ json_t *status = NULL;
+	_cleanup_shape_ const struct status_reply *status = NULL;
 	int r = read_takeover(line, &takeover_ms, &with_device, &status);
 
 	if (r != EXIT_OK)
@@ -256,7 +257,7 @@ int cluster_timers(const struct cmdline *line)
 	print_numbers(&t);
 	draw(&t, spans, n);
 	print_inequality(&t, with_device);
-	if (ju_bool(status, "fencing_required", false))
+	if (status->fencing_required)
 		(void)printf("\nAll groups wait until the node is fenced, because fencing_policy is required.\n");
 	else if (second_deadline_ms(status))
 		(void)printf("\nGroups with unfenced data wait until the node is fenced, or for heartbeat_timeout: %" PRId64 " ms.\n",

@@ -255,7 +255,8 @@ static int set_flag(const struct suboptions *sub, const char *key, const char *p
 
 static int ask_device_group(const char *verb, const struct suboptions *sub, struct asked *ret, struct err *err)
 {
-	json_t *devices = sub_all(sub, "globaldev"), *change = ju_pack("{ss,ss}", "do", verb, "name", sub_get(sub, "name"));
+	_cleanup_(strlist_done) struct strlist devices = { 0 };
+	json_t *change = ju_pack("{ss,ss}", "do", verb, "name", sub_get(sub, "name"));
 	int r = set_flag(sub, "failback", "Failback", change, err);
 
 	if (r == 0)
@@ -266,12 +267,14 @@ static int ask_device_group(const char *verb, const struct suboptions *sub, stru
 		set_list(change, "Nodelist", sub_get(sub, "nodelist"));
 	if (sub_get(sub, "numsecondaries"))
 		ju_set_str(change, "Numsecondaries", sub_get(sub, "numsecondaries"));
-	if (json_array_size(devices)) {
-		_cleanup_free_ char *names = names_joined(devices, ",");
+	for (size_t i = 0; i < sub->keys.n; i++)
+		if (streq(sub->keys.v[i], "globaldev"))
+			strlist_add(&devices, sub->values.v[i]);
+	if (devices.n) {
+		_cleanup_free_ char *names = strlist_join(&devices, ",");
 
 		ju_set_str(change, "Devices", names);
 	}
-	json_decref(devices);
 	*ret = (struct asked) { ju_pack("{so}", "device_group", change), xstrdup("") };
 	if (r < 0)
 		asked_done(ret);

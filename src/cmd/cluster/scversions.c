@@ -15,30 +15,27 @@ static int read_status(const struct cmdline *line, const char *what, struct view
 
 	if (r != EXIT_OK)
 		return r;
-	if (!json_object_get(view->status, "level"))
+	if (!view->status->has.level)
 		return command_failed(
 			line, EXIT_STATE, what,
 			"this node still runs release 0.1.0; reboot it, or use a node that runs the "
 			"new release");
-	if (!*ju_str(view->status, "waiting_for", ""))
+	if (!*view->status->waiting_for)
 		return EXIT_OK;
-	why = xasprintf("this node is not a member of the cluster: %s",
-			ju_str(view->status, "waiting_for", ""));
+	why = xasprintf("this node is not a member of the cluster: %s", view->status->waiting_for);
 	return command_failed(line, EXIT_NOT_MEMBER, what, why);
 }
 
-static void print_as_json(const json_t *status)
+static void print_as_json(const struct status_reply *status)
 {
 	_cleanup_json_ json_t *all = json_object();
 	json_t *nodes = json_array();
 	struct upgrade upgrade = status_upgrade(status);
-	const json_t *node;
 
-	FOR_EACH_IN(node, status, "nodes")
-		ju_push(nodes, ju_pack("{ss,sb,ss,ss,sI}", "name", name_of(node), "member",
-				       ju_bool(node, "member", false), "release", ju_str(node, "release", ""),
-				       "commit", ju_str(node, "commit", ""), "highest_level",
-				       (json_int_t)ju_int(node, "highest_level", 0)));
+	FOR_ALL(node, status->nodes)
+		ju_push(nodes, ju_pack("{ss,sb,ss,ss,sI}", "name", node->name, "member", node->member,
+				       "release", node->release, "commit", node->commit, "highest_level",
+				       (json_int_t)node->highest_level));
 	ju_set_int(all, "level", upgrade.level);
 	ju_set_bool(all, "commit_needed", upgrade.highest > upgrade.level);
 	ju_set_bool(all, "commit_possible", upgrade.highest > upgrade.level && !upgrade.waits_for);
@@ -46,40 +43,36 @@ static void print_as_json(const json_t *status)
 	print_json(all);
 }
 
-static void print_nodes(const json_t *status)
+static void print_nodes(const struct status_reply *status)
 {
-	const json_t *node;
-
-	(void)printf("\nThe cluster is at level %lld.\n\n", (long long)ju_int(status, "level", 0));
+	(void)printf("\nThe cluster is at level %lld.\n\n", (long long)status->level);
 	(void)printf("%-19s %-9s %-11s %-13s %s\n", "Node Name", "Status", "Release", "Commit",
 		     "Highest Level");
-	FOR_EACH_IN(node, status, "nodes")
-		if (*ju_str(node, "release", ""))
-			(void)printf("%-19s %-9s %-11s %-13s %lld\n", name_of(node), node_status(node),
-				     ju_str(node, "release", ""), ju_str(node, "commit", ""),
-				     (long long)ju_int(node, "highest_level", 0));
+	FOR_ALL(node, status->nodes)
+		if (*node->release)
+			(void)printf("%-19s %-9s %-11s %-13s %lld\n", node->name, node_status(node),
+				     node->release, node->commit, (long long)node->highest_level);
 		else
-			(void)printf("%-19s %-9s unknown\n", name_of(node), node_status(node));
+			(void)printf("%-19s %-9s unknown\n", node->name, node_status(node));
 }
 
 /* Caller frees. */
-static char *obstacle(const json_t *node)
+static char *obstacle(const struct node_status *node)
 {
-	if (!ju_bool(node, "member", false))
+	if (!node->member)
 		return xasprintf("node %s is not a member; start it, or remove it from the cluster",
-				 name_of(node));
-	return xasprintf("node %s runs release %s; upgrade it", name_of(node), ju_str(node, "release", ""));
+				 node->name);
+	return xasprintf("node %s runs release %s; upgrade it", node->name, node->release);
 }
 
-static void print_verdict(const json_t *status)
+static void print_verdict(const struct status_reply *status)
 {
 	struct upgrade upgrade = status_upgrade(status);
 	_cleanup_free_ char *why = upgrade.waits_for ? obstacle(upgrade.waits_for) : NULL;
 	bool all_fit = true;
-	const json_t *node;
 
-	FOR_EACH_IN(node, status, "nodes")
-		all_fit &= !*ju_str(node, "excluded", "");
+	FOR_ALL(node, status->nodes)
+		all_fit &= !*node->excluded;
 	if (upgrade.highest <= upgrade.level)
 		(void)printf("Upgrade commit is NOT needed. %s\n",
 			     all_fit ? "All versions match."

@@ -114,9 +114,16 @@ static enum command_exit refusal_code(int64_t scha)
 	return EXIT_REFUSED;
 }
 
+static int64_t refusal_of(const json_t *params)
+{
+	_cleanup_shape_ const struct refused_error *refused = refused_error_read(params);
+
+	return refused->code;
+}
+
 static enum command_exit failure_code(const struct failure *f, const json_t *params)
 {
-	return f->code == EXIT_REFUSED ? refusal_code(ju_int(params, "code", 0)) : f->code;
+	return f->code == EXIT_REFUSED ? refusal_code(refusal_of(params)) : f->code;
 }
 
 /* ---- one call ---- */
@@ -198,16 +205,18 @@ void requests_done(struct requests *requests)
 static void request_end(const struct cmdline *line, struct request *q, int r, const char *error, const json_t *params,
 			const struct err *err)
 {
+	_cleanup_shape_ const struct request_reply *reply = request_reply_read(params);
+
 	vl_conn_close(q->conn);
 	q->conn = NULL;
 	if (r < 0) {
 		const struct failure *f = failure_find(r, error);
 
 		q->code = failure_code(f, params);
-		q->refusal = ju_int(params, "code", 0);
+		q->refusal = refusal_of(params);
 		q->reason = f->reason(line, err);
-	} else if (*ju_str(params, "warning", "")) {
-		q->reason = xstrdup(ju_str(params, "warning", ""));
+	} else if (*reply->warning) {
+		q->reason = xstrdup(reply->warning);
 	}
 }
 

@@ -1,11 +1,15 @@
 /* Calls of the administration commands to clusterd, within the deadline of the command line.  Errors go to stderr. */
 #pragma once
-#include <jansson.h>
-
+#include "base/shapes/cluster.h"
 #include "cmd/common/options.h"
 
 /* Sends one call.  Returns EXIT_OK and *ret (caller decrefs), or prints "Failed to WHAT - ..." and returns the exit code. */
 int client_call(const struct cmdline *line, const char *what, const char *method, json_t *params /* taken */, json_t **ret);
+/* The same for a method of org.parhelion.Cluster, with a typed reply: CLIENT_READ(line, what, "Status", NULL, status_reply, &status). */
+#define CLIENT_READ(line, what, method, params, type, ret) \
+	({ _cleanup_json_ json_t *json_ = NULL; int r_ = client_call(line, what, "org.parhelion.Cluster." method, params, &json_); \
+	   if (r_ == EXIT_OK) *(ret) = type##_read(json_); \
+	   r_; })
 /* The same without error messages and without the answer.  *ret_missing: the object does not exist. */
 int client_probe(const struct cmdline *line, const char *method, json_t *params /* taken */, bool *ret_missing);
 

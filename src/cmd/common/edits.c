@@ -30,13 +30,14 @@ static const char *const group_lists[] = { "Nodelist", "RG_dependencies", "RG_af
 
 const char *group_value(const void *object, const char *name, bool *ret_list)
 {
+	const struct group_config *group = object;
 	const char *key;
 	json_t *v;
 
 	*ret_list = false;
 	for (size_t i = 0; i < ARRAY_SIZE(group_lists); i++)
 		*ret_list |= strieq(name, group_lists[i]);
-	json_object_foreach(ju_obj(object, "properties"), key, v)
+	json_object_foreach(group->properties, key, v)
 		if (strieq(key, name))
 			return json_string_value(v) ? json_string_value(v) : "";
 	return NULL;
@@ -48,12 +49,12 @@ const char *resource_value(const void *object, const char *name, bool *ret_list)
 	size_t n = strcspn(name, "{");
 	_cleanup_free_ char *plain = xstrndup(name, n);
 	_cleanup_free_ char *node = name[n] ? xstrndup(name + n + 1, strcspn(name + n + 1, "}")) : xstrdup("");
-	const json_t *p = resource_prop(object, plain);
+	const struct property *p = resource_prop(object, plain);
 
-	if (!p)
+	if (!p->json)
 		return NULL;
-	*ret_list = streq(ju_str(p, "type", ""), "STRINGARRAY");
-	return ju_str(ju_obj(p, "values"), node, ju_str(p, "value", ""));
+	*ret_list = streq(p->type, "STRINGARRAY");
+	return ju_str(p->values, node, p->value);
 }
 
 static int change_list(const struct cmdline *line, const char *name, char how, const char *value, edit_current_fn *current,

@@ -6,15 +6,13 @@
 #include "cmd/common/client.h"
 #include "cmd/common/view.h"
 
-#define INTERFACE "org.parhelion.Cluster."
-
 int objects_read(const struct cmdline *line, struct objects *ret)
 {
 	struct objects objects = { 0 };
-	int r = client_call(line, "read the configuration", INTERFACE "Config", NULL, &objects.config);
+	int r = CLIENT_READ(line, "read the configuration", "Config", NULL, config_reply, &objects.config);
 
 	if (r == EXIT_OK)
-		r = client_call(line, "read the state of the cluster", INTERFACE "Status", NULL, &objects.status);
+		r = CLIENT_READ(line, "read the state of the cluster", "Status", NULL, status_reply, &objects.status);
 	if (r == EXIT_OK)
 		*ret = objects;
 	else
@@ -24,117 +22,95 @@ int objects_read(const struct cmdline *line, struct objects *ret)
 
 void objects_done(struct objects *objects)
 {
-	json_decref(objects->config);
-	json_decref(objects->status);
+	shape_free(objects->config);
+	shape_free(objects->status);
 }
 
-json_t *objects_types(const struct objects *objects)  { return ju_arr(objects->config, "types"); }
-json_t *objects_groups(const struct objects *objects) { return ju_arr(objects->config, "groups"); }
-
-json_t *objects_resources(const struct objects *objects)
+struct resource_config_list objects_resources(const struct objects *objects)
 {
-	json_t *all = json_array(), *group;
-	size_t i;
+	struct resource_config_list all = { 0 };
 
-	json_array_foreach(objects_groups(objects), i, group)
-		if (ju_arr(group, "resources"))
-			json_array_extend(all, ju_arr(group, "resources"));
+	FOR_ALL(group, objects->config->groups)
+		FOR_ALL(rs, group->resources)
+			LIST_ADD(all, rs);
 	return all;
 }
 
-const json_t *object_find(const json_t *array, const char *name)
+const struct group_config *group_config(const struct objects *objects, const char *group)
 {
-	json_t *v;
-	size_t i;
-
-	json_array_foreach((json_t *)array, i, v)
-		if (json_is_object(v) && streq(ju_str(v, "name", ""), name))
-			return v;
-	return NULL;
+	return FIND(objects->config->groups, name, group) ?: &no_group_config;
 }
 
-const json_t *group_status(const struct objects *objects, const char *group)
+const struct group_status *group_status(const struct objects *objects, const char *group)
 {
-	return object_find(ju_arr(objects->status, "groups"), group);
+	return FIND(objects->status->groups, name, group) ?: &no_group_status;
 }
 
-const json_t *resource_status(const struct objects *objects, const char *resource)
+const struct resource_config *resource_config(const struct objects *objects, const char *resource)
 {
-	json_t *group;
-	size_t i;
-
-	json_array_foreach(ju_arr(objects->status, "groups"), i, group) {
-		const json_t *found = object_find(ju_arr(group, "resources"), resource);
-
-		if (found)
-			return found;
-	}
-	return NULL;
+	FOR_ALL(group, objects->config->groups)
+		FOR_ALL(rs, group->resources)
+			if (streq(rs->name, resource))
+				return rs;
+	return &no_resource_config;
 }
 
-json_t *group_masters(const struct objects *objects, const char *group)
+const struct resource_status *resource_status(const struct objects *objects, const char *resource)
+{
+	FOR_ALL(group, objects->status->groups)
+		FOR_ALL(rs, group->resources)
+			if (streq(rs->name, resource))
+				return rs;
+	return &no_resource_status;
+}
+
+void group_masters(const struct objects *objects, const char *group, struct strlist *ret)
 {
 	static const char *const off[] = { "OFFLINE", "PENDING_OFFLINE", "UNMANAGED", "ERROR_STOP_FAILED", "" };
-	json_t *ret = json_array(), *node;
-	size_t i;
 
-	json_array_foreach(ju_arr(group_status(objects, group), "nodes"), i, node) {
+	FOR_ALL(node, group_status(objects, group)->nodes) {
 		bool on = true;
 
 		for (size_t k = 0; k < ARRAY_SIZE(off); k++)
-			on &= !streq(ju_str(node, "state", ""), off[k]);
+			on &= !streq(node->state, off[k]);
 		if (on)
-			ju_push(ret, ju_string(ju_str(node, "node", "")));
+			strlist_add(ret, node->node);
 	}
-	return ret;
 }
 
-const char *group_prop(const json_t *group, const char *name)
+const char *group_prop(const struct group_config *group, const char *name)
 {
 	const char *key;
 	json_t *v;
 
-	json_object_foreach(ju_obj(group, "properties"), key, v)
+	json_object_foreach(group->properties, key, v)
 		if (strieq(key, name))
 			return json_string_value(v) ? json_string_value(v) : "";
 	return "";
 }
 
-bool group_is_suspended(const json_t *group)
+bool group_is_suspended(const struct group_config *group)
 {
 	return strieq(group_prop(group, "Suspend_automatic_recovery"), "TRUE");
 }
 
-const json_t *resource_prop(const json_t *resource, const char *name)
+const struct property *resource_prop(const struct resource_config *resource, const char *name)
 {
-	json_t *p;
-	size_t i;
-
-	json_array_foreach(ju_arr(resource, "properties"), i, p)
-		if (strieq(ju_str(p, "name", ""), name))
+	FOR_ALL(p, resource->properties)
+		if (strieq(p->name, name))
 			return p;
-	return NULL;
+	return &no_property;
 }
 
-json_t *resource_off_nodes(const json_t *resource, const char *what)
+bool resource_is_on(const struct resource_config *resource, bool monitor, const char *node)
 {
-	return ju_arr(resource, streq(what, "enabled") ? "disabled_on" : "unmonitored_on");
+	return monitor ? resource->monitored && !strlist_has(&resource->unmonitored_on, node)
+		       : resource->enabled && !strlist_has(&resource->disabled_on, node);
 }
 
-bool resource_is_on(const json_t *resource, const char *what, const char *node)
+bool resource_is_on_everywhere(const struct resource_config *resource, bool monitor)
 {
-	json_t *v;
-	size_t i;
-
-	json_array_foreach(resource_off_nodes(resource, what), i, v)
-		if (json_is_string(v) && streq(json_string_value(v), node))
-			return false;
-	return ju_bool(resource, what, false);
-}
-
-bool resource_is_on_everywhere(const json_t *resource, const char *what)
-{
-	return ju_bool(resource, what, false) && !json_array_size(resource_off_nodes(resource, what));
+	return monitor ? resource->monitored && !resource->unmonitored_on.n : resource->enabled && !resource->disabled_on.n;
 }
 
 bool type_fits(const char *type, const char *given)
@@ -147,6 +123,15 @@ bool type_fits(const char *type, const char *given)
 		if (strncmp(from, asked, n) == 0 && (from[n] == '\0' || (from[n] == ':' && !strchr(asked, ':'))))
 			return true;
 	return false;
+}
+
+size_t types_fitting(const struct objects *objects, const char *asked)
+{
+	size_t n = 0;
+
+	FOR_ALL(type, objects->config->types)
+		n += type_fits(type->name, asked);
+	return n;
 }
 
 bool type_fits_any(const char *type, const struct strlist *asked)
@@ -166,13 +151,13 @@ static int read_nodes(const struct cmdline *line, const struct objects *objects,
 	if (cmdline_has(line, letter) && !given.n)
 		return command_usage(line, "-%c is empty", letter);
 	for (size_t i = 0; i < given.n; i++) {
-		const json_t *node = status_find_node(objects->status, given.v[i]);
+		const char *node = status_find_node(objects->status, given.v[i]).name;
 		_cleanup_free_ char *what = xasprintf("find node %s", given.v[i]);
 
 		if (!node && !(new_containers && strchr(given.v[i], ':')))
 			return command_failed(line, EXIT_NO_OBJECT, what, "there is no object of this name");
-		if (!strlist_has(ret, ju_str(node, "name", given.v[i])))
-			strlist_add(ret, ju_str(node, "name", given.v[i]));
+		if (!strlist_has(ret, node ?: given.v[i]))
+			strlist_add(ret, node ?: given.v[i]);
 	}
 	return EXIT_OK;
 }
@@ -227,22 +212,13 @@ static bool strlist_has_word(const struct strlist *words, const char *word)
 	return false;
 }
 
-static bool has_state(const struct filter *filter, const json_t *status)
+static bool has_state(const struct filter *filter, const char *node, const char *state, const char *status)
 {
-	json_t *node;
-	size_t i;
-
-	if (!filter->states.n)
-		return true;
-	json_array_foreach(ju_arr(status, "nodes"), i, node)
-		if ((!filter->nodes.n || strlist_has(&filter->nodes, ju_str(node, "node", ""))) &&
-		    (state_wanted(&filter->states, ju_str(node, "state", "")) ||
-		     strlist_has_word(&filter->states, ju_str(node, "status", ""))))
-			return true;
-	return false;
+	return (!filter->nodes.n || strlist_has(&filter->nodes, node)) &&
+	       (state_wanted(&filter->states, state) || strlist_has_word(&filter->states, status));
 }
 
-static bool may_be_there(const struct filter *filter, const json_t *group)
+static bool may_be_there(const struct filter *filter, const struct group_config *group)
 {
 	_cleanup_(strlist_done) struct strlist nodes = { 0 };
 
@@ -253,29 +229,31 @@ static bool may_be_there(const struct filter *filter, const json_t *group)
 	return !filter->nodes.n;
 }
 
-bool filter_group(const struct filter *filter, const struct objects *objects, const json_t *group)
+bool filter_group(const struct filter *filter, const struct objects *objects, const struct group_config *group)
 {
-	bool resource = !filter->resources.n, type = !filter->types.n;
-	json_t *rs;
-	size_t i;
+	bool resource = !filter->resources.n, type = !filter->types.n, state = !filter->states.n;
 
-	json_array_foreach(ju_arr(group, "resources"), i, rs) {
-		resource |= strlist_has(&filter->resources, ju_str(rs, "name", ""));
-		type |= type_fits_any(ju_str(rs, "type", ""), &filter->types);
+	FOR_ALL(rs, group->resources) {
+		resource |= strlist_has(&filter->resources, rs->name);
+		type |= type_fits_any(rs->type, &filter->types);
 	}
-	return resource && type && may_be_there(filter, group) && has_state(filter, group_status(objects, ju_str(group, "name", "")));
+	FOR_ALL(on, group_status(objects, group->name)->nodes)
+		state |= has_state(filter, on->node, on->state, "");
+	return resource && type && state && may_be_there(filter, group);
 }
 
-bool filter_resource(const struct filter *filter, const struct objects *objects, const json_t *resource)
+bool filter_resource(const struct filter *filter, const struct objects *objects, const struct resource_config *resource)
 {
-	const char *group = ju_str(resource, "group", "");
+	bool state = !filter->states.n;
 
-	if (filter->groups.n && !strlist_has(&filter->groups, group))
+	if (filter->groups.n && !strlist_has(&filter->groups, resource->group))
 		return false;
-	if (filter->types.n && !type_fits_any(ju_str(resource, "type", ""), &filter->types))
+	if (filter->types.n && !type_fits_any(resource->type, &filter->types))
 		return false;
-	return may_be_there(filter, object_find(objects_groups(objects), group)) &&
-	       has_state(filter, resource_status(objects, ju_str(resource, "name", "")));
+	if (!state)
+		FOR_ALL(on, resource_status(objects, resource->name)->nodes)
+			state |= has_state(filter, on->node, on->state, on->status);
+	return state && may_be_there(filter, group_config(objects, resource->group));
 }
 
 /* ---- what depends on what ---- */
@@ -285,44 +263,41 @@ const char *const dependency_lists[] = {
 	"Resource_dependencies_offline_restart", NULL,
 };
 
-bool depends_on(const json_t *resource, const char *name)
+bool depends_on(const struct resource_config *resource, const char *name)
 {
 	for (size_t i = 0; dependency_lists[i]; i++) {
 		_cleanup_(strlist_done) struct strlist names = { 0 };
 
-		dependency_names(ju_str(resource_prop(resource, dependency_lists[i]), "value", ""), &names);
+		dependency_names(resource_prop(resource, dependency_lists[i])->value, &names);
 		if (strlist_has(&names, name))
 			return true;
 	}
 	return false;
 }
 
-static bool is_related(const json_t *all, bool users, const json_t *resource, const char *to)
+static bool is_related(const struct resource_config_list *all, bool users, const struct resource_config *resource, const char *to)
 {
-	return users ? depends_on(resource, to) : depends_on(object_find(all, to), ju_str(resource, "name", ""));
+	return users ? depends_on(resource, to) : depends_on(FIND(*all, name, to) ?: &no_resource_config, resource->name);
 }
 
-void resources_add_related(const json_t *all, bool users, struct strlist *names)
+void resources_add_related(const struct resource_config_list *all, bool users, struct strlist *names)
 {
-	json_t *rs;
-	size_t k;
-
 	for (size_t i = 0; i < names->n; i++)           /* it grows */
-		json_array_foreach((json_t *)all, k, rs)
-			if (is_related(all, users, rs, names->v[i]) && !strlist_has(names, ju_str(rs, "name", "")))
-				strlist_add(names, ju_str(rs, "name", ""));
+		FOR_ALL(rs, *all)
+			if (is_related(all, users, rs, names->v[i]) && !strlist_has(names, rs->name))
+				strlist_add(names, rs->name);
 }
 
 /* True if no remaining object has to come before it. */
-static bool is_free(const json_t *all, bool users_first, const struct strlist *names, const bool *done, size_t at)
+static bool is_free(const struct resource_config_list *all, bool users_first, const struct strlist *names, const bool *done, size_t at)
 {
 	for (size_t i = 0; i < names->n; i++)
-		if (i != at && !done[i] && is_related(all, users_first, object_find(all, names->v[i]), names->v[at]))
+		if (i != at && !done[i] && is_related(all, users_first, FIND(*all, name, names->v[i]) ?: &no_resource_config, names->v[at]))
 			return false;
 	return true;
 }
 
-void resources_sort(const json_t *all, bool users_first, struct strlist *names)
+void resources_sort(const struct resource_config_list *all, bool users_first, struct strlist *names)
 {
 	_cleanup_free_ bool *done = xcalloc(names->n, sizeof *done);
 	struct strlist sorted = { 0 };

@@ -1,34 +1,34 @@
 /* Resource types, groups and resources as clusterd reports them, and the selection of those that a command line names.  Borrowed values live as long
  * as the struct objects. */
 #pragma once
-#include <jansson.h>
-
+#include "base/shapes/cluster.h"
 #include "cmd/common/options.h"
+#include "cmd/common/print.h"
 
-struct objects { json_t *config, *status; };    /* the replies of Config and Status */
+struct objects { const struct config_reply *config; const struct status_reply *status; };
 
 /* EXIT_OK, or the exit code after an error message. */
 int  objects_read(const struct cmdline *line, struct objects *ret);
 void objects_done(struct objects *objects);
 
-json_t *objects_types(const struct objects *objects);           /* borrowed; NULL: none */
-json_t *objects_groups(const struct objects *objects);
-json_t *objects_resources(const struct objects *objects);       /* of all groups; caller decrefs */
-const json_t *object_find(const json_t *array, const char *name);
-const json_t *group_status(const struct objects *objects, const char *group);
-const json_t *resource_status(const struct objects *objects, const char *resource);
-/* The nodes where it is online or coming online; caller decrefs. */
-json_t *group_masters(const struct objects *objects, const char *group);
-const char *group_prop(const json_t *group, const char *name);          /* "" when there is none */
-bool group_is_suspended(const json_t *group);
-/* A property by its name in any case; NULL: there is none. */
-const json_t *resource_prop(const json_t *resource, const char *name);
-/* Is the resource enabled, or monitored, on that node, or on all nodes?  what: "enabled", "monitored". */
-bool resource_is_on(const json_t *resource, const char *what, const char *node);
-bool resource_is_on_everywhere(const json_t *resource, const char *what);
-json_t *resource_off_nodes(const json_t *resource, const char *what);  /* borrowed; NULL: none */
+struct resource_config_list objects_resources(const struct objects *objects);   /* of all groups; for _cleanup_list_ */
+/* These give an empty record if there is none. */
+const struct group_config *group_config(const struct objects *objects, const char *group);
+const struct group_status *group_status(const struct objects *objects, const char *group);
+const struct resource_config *resource_config(const struct objects *objects, const char *resource);
+const struct resource_status *resource_status(const struct objects *objects, const char *resource);
+const struct property *resource_prop(const struct resource_config *resource, const char *name);         /* the name in any case */
+
+/* Appends the nodes where it is online or coming online. */
+void group_masters(const struct objects *objects, const char *group, struct strlist *ret);
+const char *group_prop(const struct group_config *group, const char *name);     /* "" when there is none */
+bool group_is_suspended(const struct group_config *group);
+/* Is the resource enabled (with monitor: monitored) on that node, or on all nodes? */
+bool resource_is_on(const struct resource_config *resource, bool monitor, const char *node);
+bool resource_is_on_everywhere(const struct resource_config *resource, bool monitor);
 /* "nfs" and "SUNW.nfs" fit SUNW.nfs:3.2. */
 bool type_fits(const char *type, const char *asked);
+size_t types_fitting(const struct objects *objects, const char *asked);         /* the number of registered ones */
 /* True if one of the types matches. */
 bool type_fits_any(const char *type, const struct strlist *asked);
 
@@ -42,17 +42,31 @@ struct filter {
 };
 int  filter_read(const struct cmdline *line, const struct objects *objects, struct filter *ret);
 void filter_done(struct filter *filter);
-bool filter_group(const struct filter *filter, const struct objects *objects, const json_t *group);
-bool filter_resource(const struct filter *filter, const struct objects *objects, const json_t *resource);
+bool filter_group(const struct filter *filter, const struct objects *objects, const struct group_config *group);
+bool filter_resource(const struct filter *filter, const struct objects *objects, const struct resource_config *resource);
 
 /* ---- what depends on what ---- */
 
 extern const char *const dependency_lists[];    /* ends with NULL */
-bool depends_on(const json_t *resource, const char *name);
+bool depends_on(const struct resource_config *resource, const char *name);
 /* Adds the resources that these depend on, directly or not; with users: the resources that depend on these. */
-void resources_add_related(const json_t *all, bool users, struct strlist *names);
+void resources_add_related(const struct resource_config_list *all, bool users, struct strlist *names);
 /* Sorts them so that each follows the resources it depends on; with users_first: precedes them. */
-void resources_sort(const json_t *all, bool users_first, struct strlist *names);
+void resources_sort(const struct resource_config_list *all, bool users_first, struct strlist *names);
+
+/* ---- lists ---- */
+
+#define PRINT_LIST_JSON(list) ({ _cleanup_json_ json_t *json_ = LIST_JSON(list); print_json(json_); })
+/* Removes the items for which the condition is true from a list of one's own. */
+#define LIST_DROP(item, list, condition) \
+	do { \
+		(list).n = 0; \
+		FOR_ALL(item, list) \
+			if (!(condition)) \
+				(list).v[(list).n++] = item; \
+		if ((list).v) \
+			(list).v[(list).n] = NULL; \
+	} while (0)
 
 /* The part of Status about a group or resource, for these nodes only (none: all nodes); caller decrefs. */
 json_t *on_nodes(const json_t *status, const struct strlist *nodes);

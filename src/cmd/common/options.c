@@ -484,10 +484,18 @@ static int check_cluster_name(const struct cmdline *line)
 	_cleanup_free_ char *what = xasprintf("find cluster %s", line->operands.v[0]);
 
 	r = view_read(line, false, &view);
-	if (r == EXIT_OK && !streq(line->operands.v[0], ju_str(view.status, "cluster", "")))
+	if (r == EXIT_OK && !streq(line->operands.v[0], view.status->cluster))
 		r = command_failed(line, EXIT_NO_OBJECT, what, "this node belongs to another cluster");
 	view_done(&view);
 	return r;
+}
+
+static bool has_option(const struct command_info *command, const char *name)
+{
+	for (size_t i = 0; i < command->option_count; i++)
+		if (command->options[i].name && streq(command->options[i].name, name))
+			return true;
+	return false;
 }
 
 /* text_argc, text_argv: the whole line for the history, with the subcommand as its second word. */
@@ -496,6 +504,8 @@ static int line_run(struct cmdline *line, int argc, char **argv, int text_argc, 
 	struct simulate *simulate = NULL;
 	int r;
 
+	if (getenv(ENV_HAS_OPTION))
+		return has_option(line->command, getenv(ENV_HAS_OPTION)) ? EXIT_OK : EXIT_USAGE;
 	if (line->command->api)
 		line->form = &line->command->forms[0];
 	r = parse_line(line, argc, argv);

@@ -1,13 +1,12 @@
 /* The data of listings: the reply of Status, and the infrastructure table where needed.  Borrowed values live as long as the view. */
 #pragma once
-#include <jansson.h>
-
 #include "cmd/common/options.h"
+#include "observe/events/status.h"
 
 struct view {
-	json_t *status;
-	json_t *table;          /* key -> value; NULL when it was not asked for */
-	json_t *config;         /* the reply of Config; NULL when it was not asked for */
+	const struct status_reply *status;
+	json_t *table;                          /* key -> value; NULL when it was not asked for */
+	const struct config_reply *config;      /* NULL when it was not asked for */
 };
 
 /* EXIT_OK, or the exit code after an error message. */
@@ -20,30 +19,32 @@ void view_notes(const struct cmdline *line, const struct view *view);
 /* Appends reminders of states that an administrator has set, such as standby. */
 void view_notices(const struct view *view, struct strlist *ret);
 
-/* Machines, then containers.  status: the reply of Status.  Caller decrefs. */
-json_t *status_all_nodes(const json_t *status);
-/* One of these by its name, or a machine by its id; borrowed; NULL: none. */
-const json_t *status_find_node(const json_t *status, const char *name);
-json_t *view_nodes(const struct view *view);            /* borrowed; NULL: none */
-json_t *view_devices(const struct view *view);          /* quorum devices */
-json_t *view_disks(const struct view *view);            /* shared disks */
-const json_t *view_public_adapter(const struct view *view, const char *node, const char *adapter);      /* NULL: it is not a public one */
+/* A machine or a container by its name, or a machine by its id.  name is NULL if there is none. */
+struct any_node { const char *name, *state; bool member; };
+struct any_node status_find_node(const struct status_reply *status, const char *name);
+/* By name or id; NULL: there is none. */
+const struct node_status *node_find(const struct node_status_list *nodes, const char *name);
+const struct adapter_status *view_public_adapter(const struct view *view, const char *node, const char *adapter);       /* NULL: it is none */
 bool view_has_other_public(const struct view *view, const char *node, const char *adapter);             /* one that works */
-/* Finds an object by name, a node also by its id; NULL: there is none. */
-const json_t *view_find(const json_t *objects, const char *name);
 
-/* The objects that the operands name (none or "+": all) as an array; caller decrefs.  Prints an error for each missing one; *ret_code is then
- * EXIT_NO_OBJECT, else EXIT_OK. */
-json_t *view_pick(const struct cmdline *line, const json_t *objects, const char *kind, int *ret_code);
+/* The records of a list that the operands name (none or "+": all), as a list of the same type for _cleanup_list_.  kind "node": also by id.  Prints
+ * an error for each missing one; *ret_code is then EXIT_NO_OBJECT, else EXIT_OK. */
+#define VIEW_PICK(line, list, kind, ret_code) \
+	({ __typeof__(list) all_ = (list); size_t n_; const void **v_ = view_pick(line, all_.v, NAME_OFFSET(all_), kind, &n_, ret_code); \
+	   (__typeof__((void)0, all_)) { (void *)v_, n_ }; })
+/* The same for changes: appends the names to a strlist, and returns the code. */
+#define VIEW_PICK_NAMES(line, list, kind, ret) view_pick_names(line, (list).v, NAME_OFFSET(list), kind, ret)
+/* The names of the records of a list; caller frees. */
+#define NAMES_JOINED(list, sep) names_joined((list).v, NAME_OFFSET(list), sep)
 
-/* The same for changes: only the names. */
-int view_pick_names(const struct cmdline *line, const json_t *objects, const char *kind, struct strlist *ret);
+#define NAME_OFFSET(list) offsetof(__typeof__(**(list).v), name)
+const void **view_pick(const struct cmdline *line, const void *items, size_t name_offset, const char *kind, size_t *ret_n, int *ret_code);
+int   view_pick_names(const struct cmdline *line, const void *items, size_t name_offset, const char *kind, struct strlist *ret);
+char *names_joined(const void *items, size_t name_offset, const char *sep);
 
-char *names_joined(const json_t *array, const char *sep);       /* array of strings, or of objects with a name; caller frees */
-bool  names_have(const json_t *array, const char *name);
 /* Votes that count now, also from an older clusterd that does not report them. */
-int64_t node_votes_present(const json_t *node);
-const char *node_status(const json_t *node);            /* "Online", "Offline" */
+int64_t node_votes_present(const struct node_status *node);
+const char *node_status(const struct node_status *node);                /* "Online", "Offline" */
 /* One line of details for -v; caller frees. */
-char *node_story(const json_t *node);
-char *device_story(const json_t *device);
+char *node_story(const struct node_status *node);
+char *device_story(const struct device_status *device);

@@ -101,14 +101,13 @@ static int read_here(struct table *t, const char *path, bool lenient)
 
 static int read_online(struct table *t)
 {
-	json_t *reply = NULL;
+	_cleanup_shape_ const struct get_table_reply *reply = NULL;
 	int r = change_table(t->line, t->name, &reply);
 
 	if (r == EXIT_OK) {
-		t->gen = (uint64_t)ju_int(reply, "generation", 0);
-		t->before = json_incref(ju_obj(reply, "data"));
+		t->gen = (uint64_t)reply->generation;
+		t->before = json_incref(reply->data);
 	}
-	json_decref(reply);
 	return r;
 }
 

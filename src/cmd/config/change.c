@@ -80,43 +80,42 @@ char *change_time(int64_t wall_ms)
 	return xstrdup(text);
 }
 
-char *change_command(const json_t *commit)
+char *change_command(const struct history_entry *commit)
 {
-	const char *cmd = ju_str(commit, "cmd", "?");
-	_cleanup_free_ char *cut = xstrndup(cmd, COMMAND_SHOWN);
+	_cleanup_free_ char *cut = xstrndup(commit->cmd, COMMAND_SHOWN);
 
 	text_trim(cut);
-	return xasprintf("%s%s", cut, strlen(cmd) > COMMAND_SHOWN ? "..." : "");
+	return xasprintf("%s%s", cut, strlen(commit->cmd) > COMMAND_SHOWN ? "..." : "");
 }
 
-char *change_who(const json_t *commit)
+char *change_who(const struct history_entry *commit)
 {
-	_cleanup_free_ char *at = change_time(ju_int(commit, "at", 0)), *cmd = change_command(commit);
+	_cleanup_free_ char *at = change_time(commit->at), *cmd = change_command(commit);
 
-	return xasprintf("%s at %s with \"%s\"", ju_str(commit, "by", "?"), at, cmd);
+	return xasprintf("%s at %s with \"%s\"", commit->by, at, cmd);
 }
 
 /* ---- clusterd ---- */
 
-int change_history(const struct cmdline *line, const char *table, int64_t after, int64_t limit, json_t **ret)
+int change_history(const struct cmdline *line, const char *table, int64_t after, int64_t limit, const struct history_reply **ret)
 {
 	json_t *params = ju_pack("{ss*,sI}", "table", table, "after", (json_int_t)after);
 
 	if (limit)
 		ju_set_int(params, "limit", limit);
-	return client_call(line, "read the history of the configuration", "org.parhelion.Cluster.History", params, ret);
+	return CLIENT_READ(line, "read the history of the configuration", "History", params, history_reply, ret);
 }
 
-int change_table(const struct cmdline *line, const char *table, json_t **ret)
+int change_table(const struct cmdline *line, const char *table, const struct get_table_reply **ret)
 {
 	_cleanup_free_ char *what = xasprintf("read table %s", table);
 	bool missing = false;
 
 	if (client_probe(line, "org.parhelion.Cluster.GetTable", ju_pack("{ss}", "table", table), &missing) != EXIT_OK && missing) {
-		*ret = ju_pack("{si}", "generation", 0);
+		*ret = get_table_reply_read(NULL);
 		return EXIT_OK;
 	}
-	return client_call(line, what, "org.parhelion.Cluster.GetTable", ju_pack("{ss}", "table", table), ret);
+	return CLIENT_READ(line, what, "GetTable", ju_pack("{ss}", "table", table), get_table_reply, ret);
 }
 
 json_t *change_request(const char *table, int64_t base, const json_t *data, bool check, json_t *extra)
@@ -130,4 +129,26 @@ json_t *change_request(const char *table, int64_t base, const json_t *data, bool
 		json_object_update(o, extra);
 	json_decref(extra);
 	return o;
+}
+
+/* ---- wanted tables ---- */
+
+struct wanted_table *wanted_add(struct wanted_tables *wanted, const char *table, int64_t base, json_t *data)
+{
+	struct wanted_table *v = xcalloc(1, sizeof *v);
+
+	*v = (struct wanted_table) { .table = xstrdup(table), .base = base, .data = data };
+	LIST_ADD(*wanted, v);
+	return v;
+}
+
+void wanted_done(struct wanted_tables *wanted)
+{
+	FOR_ALL(v, *wanted) {
+		free(v->table);
+		json_decref(v->data);
+		json_decref(v->set);
+		free(v);
+	}
+	free(wanted->v);
 }

@@ -105,7 +105,7 @@ void config_text_add(struct buf *b, const char *table, int64_t generation, const
 /* ---- reading ---- */
 
 struct parser {
-	json_t *tables, *now;           /* the section being read; NULL before the first */
+	json_t *tables, *now;           /* the data of the section being read; NULL before the first */
 	char   *key;                    /* of the multi-line value being read */
 	struct buf value;
 	bool    any_line;
@@ -127,7 +127,7 @@ static int end_of_value(struct parser *p, struct err *err)
 	if (!p->any_line)
 		r = wrong(p, err, "a line that begins with \"|\" was expected");
 	value = buf_take(&p->value);
-	ju_set_str(ju_obj(p->now, "data"), p->key, value);
+	ju_set_str(p->now, p->key, value);
 	free(value);
 	free(TAKE_PTR(p->key));
 	return r;
@@ -157,8 +157,8 @@ static int take_section(struct parser *p, const char *s, size_t len, struct err 
 	json_array_foreach(p->tables, i, v)
 		if (streq(ju_str(v, "table", ""), table))
 			return wrong(p, err, "the table has two sections");
-	p->now = ju_pack("{ss,sI,s{},sI}", "table", table, "base", (json_int_t)base, "data", "line", (json_int_t)p->line);
-	ju_push(p->tables, p->now);
+	p->now = json_object();
+	ju_push(p->tables, ju_pack("{ss,sI,so,sI}", "table", table, "base", (json_int_t)base, "data", p->now, "line", (json_int_t)p->line));
 	return 0;
 }
 
@@ -191,7 +191,7 @@ static int take_pair(struct parser *p, const char *s, size_t len, struct err *er
 		return wrong(p, err, "this is neither \"key = value\" nor \"key |\"");
 	if (unescape(s, n, &key) < 0)
 		return wrong(p, err, "the key has a broken escape");
-	if (has_key(ju_obj(p->now, "data"), key.s))
+	if (has_key(p->now, key.s))
 		return wrong(p, err, "the key appears twice");
 	p->key = buf_take(&key);
 	p->any_line = op[1] == '=';

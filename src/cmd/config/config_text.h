@@ -21,7 +21,7 @@
 
 /* One section, keys sorted. */
 void config_text_add(struct buf *b, const char *table, int64_t generation, const json_t *data);
-/* *ret: array of {"table","base","data","line"}, in the order of the text; base 0: new.  -EINVAL: "line 7: ...". */
+/* *ret: array of ConfigSection (base/shapes/commands.varlink), in the order of the text.  -EINVAL: "line 7: ...". */
 int  config_text_parse(const char *text, size_t len, json_t **ret, struct err *err);
 /* A value on one line; caller frees. */
 char *config_text_escape(const char *value);

@@ -8,6 +8,7 @@
 #include "base/secret_store.h"
 #include "cmd/common/client.h"
 #include "cmd/common/print.h"
+#include "cmd/common/props.h"
 #include "cmd/config/change.h"
 
 /* What is in the way goes first, and what others stand on goes last. */
@@ -116,7 +117,7 @@ static void list_secret(const json_t *now, const char *table, const char *key, c
 /* A password that an old table had is "(hidden)" in the file. */
 static void list_hidden(const struct converge *c, struct strlist *ret)
 {
-	const json_t *table = ju_obj(c->file->tables, INFRASTRUCTURE), *now = ju_obj(c->now, INFRASTRUCTURE);
+	const json_t *table = file_cluster(c), *now = present_cluster(c);
 
 	for (unsigned id = infra_next_node(table, 0); id; id = infra_next_node(table, id)) {
 		const char *node = infra_node(table, id, NODE_NAME), *key;
@@ -149,15 +150,6 @@ static void list_secrets(const struct converge *c, struct strlist *ret)
 }
 
 /* ---- reports ---- */
-
-static json_t *texts(const struct strlist *list)
-{
-	json_t *array = json_array();
-
-	for (size_t i = 0; i < list->n; i++)
-		ju_push(array, ju_string(list->v[i]));
-	return array;
-}
 
 static bool has_plan(const struct converge *c)
 {
@@ -224,8 +216,8 @@ static void report(const struct converge *c, bool changed)
 	if (cmdline_has(c->line, OPT_JSON)) {
 		_cleanup_json_ json_t *out =
 			ju_pack("{sb,sO,so,so,so*}", "changed", changed, "tables", c->changes, "steps",
-				texts(&c->steps), "failed", texts(&c->failures), "secrets",
-				c->exact ? NULL : texts(&secrets));
+				strings_json(&c->steps), "failed", strings_json(&c->failures), "secrets",
+				c->exact ? NULL : strings_json(&secrets));
 
 		print_json(out);
 		return;
@@ -277,7 +269,7 @@ static void check_right(struct converge *c)
 {
 	static const char what[] = "change the configuration";
 	int64_t base = ju_int(c->generations, INFRASTRUCTURE, 0);
-	json_t *request = change_request(INFRASTRUCTURE, base, ju_obj(c->now, INFRASTRUCTURE), true, NULL);
+	json_t *request = change_request(INFRASTRUCTURE, base, present_cluster(c), true, NULL);
 	int r = request_run(c->line, request, "%s", what);
 
 	if (r != EXIT_OK)

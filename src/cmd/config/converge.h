@@ -32,6 +32,17 @@ struct converge {
 	int code;		  /* of the first failure */
 };
 
+/* The infrastructure table of the file (NULL: it has none), and the present one. */
+static inline const json_t *file_cluster(const struct converge *c)
+{
+	return ju_obj(c->file->tables, INFRASTRUCTURE);
+}
+
+static inline const json_t *present_cluster(const struct converge *c)
+{
+	return ju_obj(c->now, INFRASTRUCTURE);
+}
+
 bool converge_stopped(const struct converge *c);
 /* Reads the present tables again. */
 void converge_refresh(struct converge *c);

@@ -7,26 +7,16 @@
 #include "cmd/config/change.h"
 #include "cmd/config/converge.h"
 
-static const json_t *file_table(const struct converge *c)
-{
-	return ju_obj(c->file->tables, INFRASTRUCTURE);
-}
-
-static const json_t *present_table(const struct converge *c)
-{
-	return ju_obj(c->now, INFRASTRUCTURE);
-}
-
 /* ---- nodes: only an administrator can add machines and cables ---- */
 
 static void compare_links(struct converge *c, unsigned was, unsigned is)
 {
-	const char *name = infra_node(file_table(c), was, NODE_NAME);
+	const char *name = infra_node(file_cluster(c), was, NODE_NAME);
 	_cleanup_free_ char *what = xasprintf("change the interconnect of node %s", name);
 
 	for (size_t link = 0; link < LINKS_MAX; link++) {
-		const char *a = infra_link(file_table(c), was, link, LINK_ADDRESS);
-		const char *b = infra_link(present_table(c), is, link, LINK_ADDRESS);
+		const char *a = infra_link(file_cluster(c), was, link, LINK_ADDRESS);
+		const char *b = infra_link(present_cluster(c), is, link, LINK_ADDRESS);
 
 		if (!streq(a, b))
 			converge_refuse(c, EXIT_STATE, what,
@@ -39,7 +29,7 @@ static void compare_links(struct converge *c, unsigned was, unsigned is)
 
 void converge_nodes(struct converge *c)
 {
-	const json_t *file = file_table(c), *now = present_table(c);
+	const json_t *file = file_cluster(c), *now = present_cluster(c);
 
 	for (unsigned id = infra_next_node(file, 0); id; id = infra_next_node(file, id)) {
 		const char *name = infra_node(file, id, NODE_NAME);
@@ -166,8 +156,8 @@ static void put_settings(const struct converge *c, json_t *goal, const char *pre
 
 static void put_node(const struct converge *c, json_t *goal, unsigned was, unsigned is)
 {
-	_cleanup_json_ json_t *wanted = selected(infra_below_node(file_table(c), was, ""), is_node_setting);
-	_cleanup_json_ json_t *now = selected(infra_below_node(present_table(c), is, ""), is_node_setting);
+	_cleanup_json_ json_t *wanted = selected(infra_below_node(file_cluster(c), was, ""), is_node_setting);
+	_cleanup_json_ json_t *now = selected(infra_below_node(present_cluster(c), is, ""), is_node_setting);
 	_cleanup_free_ char *prefix = xasprintf("cluster.nodes.%u.", is),
 			    *old = xasprintf("clusternode%u-priv", was);
 	_cleanup_free_ char *dflt = xasprintf("clusternode%u-priv", is);
@@ -180,20 +170,20 @@ static void put_node(const struct converge *c, json_t *goal, unsigned was, unsig
 /* That is possible only when the disks are fenced, so it comes last. */
 static bool begins_to_require_fencing(const struct converge *c)
 {
-	return streq(infra_cluster(file_table(c), CLUSTER_FENCING_POLICY), "required") &&
-	       !streq(infra_cluster(present_table(c), CLUSTER_FENCING_POLICY), "required");
+	return streq(infra_cluster(file_cluster(c), CLUSTER_FENCING_POLICY), "required") &&
+	       !streq(infra_cluster(present_cluster(c), CLUSTER_FENCING_POLICY), "required");
 }
 
 /* heartbeat_timeout must fit takeover_time, so set_deadlines() sets both. */
 static bool sets_heartbeat_later(const struct converge *c)
 {
-	return *infra_cluster(file_table(c), CLUSTER_HEARTBEAT_MS) &&
-	       infra_cluster_number(present_table(c), CLUSTER_LEVEL) >= 2;
+	return *infra_cluster(file_cluster(c), CLUSTER_HEARTBEAT_MS) &&
+	       infra_cluster_number(present_cluster(c), CLUSTER_LEVEL) >= 2;
 }
 
 static json_t *settings_goal(const struct converge *c)
 {
-	const json_t *file = file_table(c), *now = present_table(c);
+	const json_t *file = file_cluster(c), *now = present_cluster(c);
 	_cleanup_json_ json_t *wanted = selected(json_deep_copy(file), is_cluster_setting);
 	_cleanup_json_ json_t *present = selected(json_deep_copy(now), is_cluster_setting);
 	json_t *goal = json_deep_copy(now);
@@ -213,7 +203,7 @@ static json_t *settings_goal(const struct converge *c)
 static void change_table_of_cluster(struct converge *c)
 {
 	static const char what[] = "set the properties of the cluster and its nodes";
-	_cleanup_json_ json_t *goal = settings_goal(c), *set = change_between(present_table(c), goal);
+	_cleanup_json_ json_t *goal = settings_goal(c), *set = change_between(present_cluster(c), goal);
 	int64_t base = ju_int(c->generations, INFRASTRUCTURE, 0);
 	int r;
 
@@ -230,8 +220,8 @@ static void change_table_of_cluster(struct converge *c)
 
 static void set_property(struct converge *c, const char *name, enum infra_cluster_field field)
 {
-	const char *wanted = infra_cluster(file_table(c), field),
-		   *is = infra_cluster(present_table(c), field);
+	const char *wanted = infra_cluster(file_cluster(c), field),
+		   *is = infra_cluster(present_cluster(c), field);
 
 	if (*wanted && !streq(wanted, is))
 		converge_step(c, ju_pack("{ss,s{ss}}", "op", "cluster_set", "props", name, wanted),
@@ -241,9 +231,9 @@ static void set_property(struct converge *c, const char *name, enum infra_cluste
 /* Both deadlines go into one request, because a new takeover_time alone may change heartbeat_timeout. */
 static void set_deadlines(struct converge *c)
 {
-	const char *takeover = infra_cluster(file_table(c), CLUSTER_TAKEOVER_MS),
-		   *heartbeat = infra_cluster(file_table(c), CLUSTER_HEARTBEAT_MS);
-	const char *present = infra_cluster(present_table(c), CLUSTER_TAKEOVER_MS);
+	const char *takeover = infra_cluster(file_cluster(c), CLUSTER_TAKEOVER_MS),
+		   *heartbeat = infra_cluster(file_cluster(c), CLUSTER_HEARTBEAT_MS);
+	const char *present = infra_cluster(present_cluster(c), CLUSTER_TAKEOVER_MS);
 
 	if (!sets_heartbeat_later(c))
 		set_property(c, "takeover_time", CLUSTER_TAKEOVER_MS);
@@ -261,9 +251,10 @@ static void set_deadlines(struct converge *c)
 static void switch_links(struct converge *c, bool enabled)
 {
 	for (size_t link = 0; link < LINKS_MAX; link++)
-		if (infra_link_complete(file_table(c), link) && infra_link_complete(present_table(c), link) &&
-		    infra_link_used(file_table(c), link) == enabled &&
-		    infra_link_used(present_table(c), link) != enabled)
+		if (infra_link_complete(file_cluster(c), link) &&
+		    infra_link_complete(present_cluster(c), link) &&
+		    infra_link_used(file_cluster(c), link) == enabled &&
+		    infra_link_used(present_cluster(c), link) != enabled)
 			converge_step(c,
 				      ju_pack("{ss,si,sb}", "op", "link_set", "link", (int)link + 1,
 					      "enabled", enabled),
@@ -288,10 +279,10 @@ static void change_containers(struct converge *c, const json_t *has, const json_
 
 void converge_settings(struct converge *c)
 {
-	if (!file_table(c))
+	if (!file_cluster(c))
 		return;
 	change_table_of_cluster(c);
-	if (ju_str(file_table(c), "cluster.name", NULL))
+	if (ju_str(file_cluster(c), "cluster.name", NULL))
 		set_property(c, "name", CLUSTER_NAME);
 	set_deadlines(c);
 	set_property(c, "global_fencing", CLUSTER_GLOBAL_FENCING);
@@ -299,7 +290,7 @@ void converge_settings(struct converge *c)
 		switch_links(c, true);
 		switch_links(c, false);
 	}
-	change_containers(c, file_table(c), present_table(c), true);
+	change_containers(c, file_cluster(c), present_cluster(c), true);
 }
 
 void converge_policy(struct converge *c)
@@ -310,6 +301,6 @@ void converge_policy(struct converge *c)
 
 void converge_remove_containers(struct converge *c)
 {
-	if (c->exact && file_table(c))
-		change_containers(c, present_table(c), file_table(c), false);
+	if (c->exact && file_cluster(c))
+		change_containers(c, present_cluster(c), file_cluster(c), false);
 }

@@ -4,16 +4,6 @@
 #include "base/secret.h"
 #include "cmd/config/converge.h"
 
-static const json_t *file_cluster(const struct converge *c)
-{
-	return ju_obj(c->file->tables, INFRASTRUCTURE);
-}
-
-static const json_t *present_cluster(const struct converge *c)
-{
-	return ju_obj(c->now, INFRASTRUCTURE);
-}
-
 static const json_t *file_disks(const struct converge *c)
 {
 	return ju_obj(c->file->tables, DISKTABLE);

@@ -4,6 +4,7 @@
  * enables those. */
 #include "base/dependency.h"
 #include "cmd/common/client.h"
+#include "cmd/common/props.h"
 #include "cmd/common/view.h"
 #include "cmd/config/apply.h"
 #include "cmd/config/change.h"
@@ -148,9 +149,8 @@ static void remove_object(struct converge *c, const char *table, const char *rs)
 	if (r == EXIT_OK && !table) {
 		strlist_add(&names, rs);
 		r = resources_remove_forced(c->line, &objects, &names);
-	} else if (r == EXIT_OK && object_find(objects_groups(&objects), group_name(table))) {
-		r = group_remove_forced(c->line, &objects,
-					object_find(objects_groups(&objects), group_name(table)));
+	} else if (r == EXIT_OK && group_config(&objects, group_name(table))->json) {
+		r = group_remove_forced(c->line, &objects, group_config(&objects, group_name(table)));
 	}
 	if (r != EXIT_OK)
 		converge_failed(c, r, what);
@@ -161,34 +161,32 @@ static void remove_object(struct converge *c, const char *table, const char *rs)
 static void move_group(struct converge *c, const struct objects *objects, const char *table)
 {
 	const char *list = group_setting(ju_obj(c->wanted, table), "Nodelist"), *name = group_name(table);
-	_cleanup_json_ json_t *masters = group_masters(objects, name), *to = json_array();
-	_cleanup_(strlist_done) struct strlist nodes = { 0 };
-	size_t wanted, i;
-	json_t *v;
+	_cleanup_(strlist_done) struct strlist nodes = { 0 }, masters = { 0 }, to = { 0 };
+	size_t wanted;
 
+	group_masters(objects, name, &masters);
 	strlist_split(&nodes, list, ",");
 	wanted = nodes.n;
-	json_array_foreach(masters, i, v)
-		if (strlist_has(&nodes, json_string_value(v)))
-			json_array_append(to, v);
-		else
-			strlist_add(&nodes, json_string_value(v));
+	FOR_ALL(master, masters)
+		strlist_add(strlist_has(&nodes, master) ? &to : &nodes, master);
 	if (!wanted || nodes.n == wanted)
 		return;
 	add_once(&c->unchecked, table);
-	for (i = 0; i < wanted && !json_array_size(to); i++)
-		if (streq(ju_str(status_find_node(objects->status, nodes.v[i]), "state", ""), "UP"))
-			ju_push(to, ju_string(nodes.v[i]));
-	_cleanup_free_ char *both = strlist_join(&nodes, ","), *target = names_joined(to, ",");
+	for (size_t i = 0; i < wanted && !to.n; i++)
+		if (streq(status_find_node(objects->status, nodes.v[i]).state, "UP"))
+			strlist_add(&to, nodes.v[i]);
+	_cleanup_free_ char *both = strlist_join(&nodes, ","), *target = strlist_join(&to, ",");
 
-	if (!json_array_size(to))
+	if (!to.n)
 		group_step(c, "group_offline", "take offline", table);
 	else if (converge_step(c,
 			       ju_pack("{ss,ss,s{ss}}", "op", "group_change", "rg", name, "props", "Nodelist",
 				       both),
 			       "give resource group %s the nodes %s", name, both))
-		converge_step(c, ju_pack("{ss,ss,sO}", "op", "group_switch", "rg", name, "nodes", to),
-			      "switch resource group %s to %s", name, target);
+		converge_step(
+			c,
+			ju_pack("{ss,ss,so}", "op", "group_switch", "rg", name, "nodes", strings_json(&to)),
+			"switch resource group %s to %s", name, target);
 }
 
 static bool has_resource_in(const json_t *group, const struct strlist *names)
@@ -265,7 +263,7 @@ void converge_clear(struct converge *c)
 {
 	_cleanup_(objects_done) struct objects objects = { 0 };
 	_cleanup_(strlist_done) struct strlist gone = { 0 };
-	_cleanup_json_ json_t *all = NULL;
+	_cleanup_list_ struct resource_config_list all = { 0 };
 	int r = objects_read(c->line, &objects);
 	const char *table;
 	json_t *is;
@@ -280,8 +278,8 @@ void converge_clear(struct converge *c)
 	while (add_users(c, c->now, &gone) || add_users(c, c->wanted, &gone))
 		continue;
 	all = objects_resources(&objects);
-	resources_sort(all, true, &gone);
-	resources_sort(all, true, &c->late);
+	resources_sort(&all, true, &gone);
+	resources_sort(&all, true, &c->late);
 	unprotect(c, &gone);
 	for (int layer = 2; layer >= 0; layer--)
 		clear_layer(c, &objects, &gone, layer);
@@ -509,11 +507,11 @@ static bool has_failed(const struct converge *c, const char *table)
 static void enable_late(struct converge *c)
 {
 	_cleanup_(objects_done) struct objects objects = { 0 };
-	_cleanup_json_ json_t *all = NULL;
+	_cleanup_list_ struct resource_config_list all = { 0 };
 
 	if (c->late.n && !c->planning && objects_read(c->line, &objects) == EXIT_OK) {
 		all = objects_resources(&objects);
-		resources_sort(all, false, &c->late);
+		resources_sort(&all, false, &c->late);
 	}
 	for (size_t i = 0; i < c->late.n; i++) {
 		const char *rs = c->late.v[i], *table = tables_find_resource(c->wanted, rs);
@@ -559,14 +557,20 @@ void converge_finish(struct converge *c)
 static int restart_group(const struct converge *c, const struct objects *was, const char *name)
 {
 	_cleanup_(objects_done) struct objects objects = { 0 };
-	_cleanup_json_ json_t *before = group_masters(was, name), *now = NULL;
-	int r = json_array_size(before) ? objects_read(c->line, &objects) : EXIT_OK;
+	_cleanup_(strlist_done) struct strlist before = { 0 }, now = { 0 };
+	int r;
 
-	now = group_masters(&objects, name);
-	if (r != EXIT_OK || !json_array_size(before) || json_array_size(now))
+	group_masters(was, name, &before);
+	r = before.n ? objects_read(c->line, &objects) : EXIT_OK;
+	if (r != EXIT_OK || !before.n)
 		return r;
-	return request_run(c->line, ju_pack("{ss,ss,sO}", "op", "group_switch", "rg", name, "nodes", before),
-			   "bring online resource group %s", name);
+	group_masters(&objects, name, &now);
+	if (now.n)
+		return EXIT_OK;
+	return request_run(
+		c->line,
+		ju_pack("{ss,ss,so}", "op", "group_switch", "rg", name, "nodes", strings_json(&before)),
+		"bring online resource group %s", name);
 }
 
 void converge_restart(struct converge *c, const struct objects *was)

@@ -16,14 +16,9 @@ struct rewrite {
 	struct err err;
 };
 
-static const json_t *present_cluster(const struct converge *c)
+static const json_t *table_of_nodes(const struct converge *c)
 {
-	return ju_obj(c->now, INFRASTRUCTURE);
-}
-
-static const json_t *file_cluster(const struct converge *c)
-{
-	return ju_obj(c->file->tables, INFRASTRUCTURE) ?: present_cluster(c);
+	return file_cluster(c) ?: present_cluster(c);
 }
 
 /* Leaves out the nodes of the file that this cluster lacks; converge_nodes() reports them. */
@@ -35,7 +30,7 @@ static int put_nodes(struct rewrite *w, const char *key, const char *list)
 	for (size_t i = 0; i < names.n; i++) {
 		_cleanup_free_ char *machine = xstrndup(names.v[i], strcspn(names.v[i], ":"));
 
-		if (!node_id_of(file_cluster(w->c), names.v[i]) &&
+		if (!node_id_of(table_of_nodes(w->c), names.v[i]) &&
 		    !node_id_of(present_cluster(w->c), names.v[i]))
 			return err_set(&w->err, -EINVAL, "node %s is not in the configuration", names.v[i]);
 		if (node_id_of(present_cluster(w->c), machine))
@@ -114,8 +109,8 @@ static int rewrite_group_property(struct rewrite *w, const char *name, const cha
 static void put_for_node(struct rewrite *w, const char *key, const char *suffix, const char *value)
 {
 	_cleanup_free_ char *given = *suffix ? xstrndup(suffix + 1, strcspn(suffix + 1, "}")) : NULL;
-	unsigned id = given ? node_id_of(file_cluster(w->c), given) : 0;
-	_cleanup_free_ char *name = node_name_of(file_cluster(w->c), id);
+	unsigned id = given ? node_id_of(table_of_nodes(w->c), given) : 0;
+	_cleanup_free_ char *name = node_name_of(table_of_nodes(w->c), id);
 
 	if (!given)
 		ju_set_str(w->to, key, value);

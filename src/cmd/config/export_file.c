@@ -7,6 +7,7 @@
 #include "base/file.h"
 #include "base/paths.h"
 #include "base/secret.h"
+#include "base/shapes/commands.h"
 #include "cmd/common/view.h"
 #include "cmd/config/config_text.h"
 #include "cmd/config/xml.h"
@@ -80,7 +81,7 @@ int cluster_export(const struct cmdline *line)
 	if (!operand || cmdline_all(line))
 		return xml_export_cluster(line);
 	r = view_read(line, false, &view);
-	if (r == EXIT_OK && streq(operand, ju_str(view.status, "cluster", "")))
+	if (r == EXIT_OK && streq(operand, view.status->cluster))
 		r = xml_export_cluster(line);
 	else if (r == EXIT_OK)
 		r = export_text(line, operand);
@@ -126,20 +127,18 @@ static int read_version(const char *text, size_t len, struct export_file *file, 
 
 static int read_text(const char *text, size_t len, struct export_file *file, struct err *err)
 {
-	_cleanup_json_ json_t *sections = NULL;
+	_cleanup_json_ json_t *parsed = NULL;
+	_cleanup_shape_ const struct config_section_list *sections = NULL;
 	int r = read_version(text, len, file, err);
-	json_t *v;
-	size_t i;
 
 	if (r == 0)
-		r = config_text_parse(text, len, &sections, err);
-	json_array_foreach(sections, i, v) {
-		const char *table = ju_str(v, "table", "");
-
-		if (schema_check_table(table, ju_obj(v, "data"), err) < 0)
-			return err_prefix(err, -EINVAL, "line %" PRId64, ju_int(v, "line", 0));
-		json_object_set(file->tables, table, ju_obj(v, "data"));
-		ju_set_int(file->generations, table, ju_int(v, "base", 0));
+		r = config_text_parse(text, len, &parsed, err);
+	sections = config_section_list_read(parsed);
+	FOR_ALL(v, *sections) {
+		if (schema_check_table(v->table, v->data, err) < 0)
+			return err_prefix(err, -EINVAL, "line %" PRId64, v->line);
+		json_object_set(file->tables, v->table, v->data);
+		ju_set_int(file->generations, v->table, v->base);
 	}
 	return r;
 }

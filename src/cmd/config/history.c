@@ -15,51 +15,49 @@
 /* ---- history ---- */
 
 /* Several commits may belong to one run of a command. */
-static bool is_same_command(const json_t *a, const json_t *b)
+static bool is_same_command(const struct history_entry *a, const struct history_entry *b)
 {
-	return a == b || (ju_int(a, "run", 0) && ju_int(a, "run", 0) == ju_int(b, "run", 0) && streq(ju_str(a, "by", ""), ju_str(b, "by", "")));
+	return a == b || (a->run && a->run == b->run && streq(a->by, b->by));
 }
 
-static void print_commit(const json_t *e)
+static void print_commit(const struct history_entry *e)
 {
-	_cleanup_free_ char *at = change_time(ju_int(e, "at", 0));
-	const char *what = ju_bool(e, "removed", false) ? " (removed)" : ju_bool(e, "made", false) ? " (new)" : "";
+	_cleanup_free_ char *at = change_time(e->at);
+	const char *what = e->removed ? " (removed)" : e->made ? " (new)" : "";
 
-	(void)printf("%6" PRId64 "  %s  ", ju_int(e, "n", 0), at);
-	print_padded(20, ju_str(e, "by", "?"));
-	(void)printf("%s%s\n", ju_str(e, "table", "?"), what);
+	(void)printf("%6" PRId64 "  %s  ", e->n, at);
+	print_padded(20, e->by);
+	(void)printf("%s%s\n", e->table, what);
 }
 
-static void print_command(const json_t *e)
+static void print_command(const struct history_entry *e)
 {
 	_cleanup_free_ char *cmd = change_command(e);
 
 	(void)printf("        %s\n", cmd);
-	if (*ju_str(e, "message", ""))
-		(void)printf("        # %s\n", ju_str(e, "message", ""));
+	if (*e->message)
+		(void)printf("        # %s\n", e->message);
 }
 
 int cluster_history(const struct cmdline *line)
 {
 	const char *given = cmdline_get(line, 'n');
 	int count = COUNT_DEFAULT, r;
-	json_t *reply = NULL, *e;
-	size_t i;
+	_cleanup_shape_ const struct history_reply *reply = NULL;
 
 	if (given && number_parse(given, 1, INT32_MAX, &count) < 0)
 		return command_usage(line, "-n takes a number from 1 on, not \"%s\"", given);
 	r = change_history(line, cmdline_get(line, '4'), 0, count, &reply);
 	if (r == EXIT_OK && cmdline_has(line, OPT_JSON))
-		print_json(reply);
+		print_json(reply->json);
 	else if (r == EXIT_OK)
-		json_array_foreach(ju_arr(reply, "entries"), i, e) {
-			const json_t *next = json_array_get(ju_arr(reply, "entries"), i + 1);
+		for (size_t i = 0; i < reply->entries.n; i++) {
+			const struct history_entry *e = reply->entries.v[i], *next = reply->entries.v[i + 1];
 
 			print_commit(e);
 			if (!next || !is_same_command(e, next))         /* commits of one run are listed together, with the command below them */
 				print_command(e);
 		}
-	json_decref(reply);
 	return r;
 }
 
@@ -77,48 +75,40 @@ static int take_number(const struct cmdline *line, size_t at, int64_t *ret)
 }
 
 /* Merges the commits in (low, high], newest first, into one change for each table: the oldest "old" and the newest "new". */
-static void fold(json_t *tables, const json_t *e)
+static void fold(json_t *tables, const struct history_entry *e)
 {
-	const char *table = ju_str(e, "table", "?"), *key;
+	const char *table = e->table, *key;
 	json_t *set = ju_obj(tables, table), *pair;
 
 	if (!set) {
 		set = json_object();
 		ju_set_new(tables, table, set);
 	}
-	json_object_foreach(ju_obj(e, "set"), key, pair) {
+	json_object_foreach(e->set, key, pair) {
 		json_t *known = json_object_get(set, key);
 
 		ju_set_new(set, key, ju_pack("[O,O]", json_array_get(pair, 0), json_array_get(known ? known : pair, 1)));
 	}
 }
 
-static bool is_known(const json_t *entries, int64_t n)
+static const struct history_entry *commit_find(const struct history_entry_list *entries, int64_t n)
 {
-	json_t *e;
-	size_t i;
-
-	json_array_foreach(entries, i, e)
-		if (ju_int(e, "n", 0) == n)
-			return true;
-	return false;
+	FOR_ALL(e, *entries)
+		if (e->n == n)
+			return e;
+	return NULL;
 }
 
 /* Why the history cannot show all changes in (low, high]; NULL: it can.  Caller frees. */
-static char *gap(const json_t *entries, int64_t low, int64_t high)
+static char *gap(const struct history_entry_list *entries, int64_t low, int64_t high)
 {
-	json_t *e;
-	size_t i;
-
-	json_array_foreach(entries, i, e) {
-		int64_t n = ju_int(e, "n", 0), was = ju_int(e, "was", 0);
-
-		if (n <= low || n > high)
+	FOR_ALL(e, *entries) {
+		if (e->n <= low || e->n > high)
 			continue;
-		if (ju_bool(e, "large", false))
-			return xasprintf("commit %" PRId64 " has more changes of table %s than the history keeps", n, ju_str(e, "table", "?"));
-		if (was > low && !is_known(entries, was))
-			return xasprintf("commit %" PRId64 " of table %s is not in the history any more", was, ju_str(e, "table", "?"));
+		if (e->large)
+			return xasprintf("commit %" PRId64 " has more changes of table %s than the history keeps", e->n, e->table);
+		if (e->was > low && !commit_find(entries, e->was))
+			return xasprintf("commit %" PRId64 " of table %s is not in the history any more", e->was, e->table);
 	}
 	return NULL;
 }
@@ -144,21 +134,19 @@ static void print_tables(const json_t *tables, bool backwards)
 	}
 }
 
-static int diff(const struct cmdline *line, const json_t *reply, int64_t from, int64_t to)
+static int diff(const struct cmdline *line, const struct history_reply *reply, int64_t from, int64_t to)
 {
-	const json_t *entries = ju_arr(reply, "entries");
-	int64_t low = MIN(from, to), high = MAX(from, to), last = ju_int(reply, "last_commit", 0);
-	_cleanup_free_ char *why = gap(entries, low, high);
-	json_t *tables, *e;
-	size_t i;
+	int64_t low = MIN(from, to), high = MAX(from, to), last = reply->last_commit;
+	_cleanup_free_ char *why = gap(&reply->entries, low, high);
+	json_t *tables;
 
 	if (!why && high > last)
 		why = xasprintf("there is no commit %" PRId64 "; the newest is %" PRId64, high, last);
 	if (why)
 		return command_failed(line, EXIT_REFUSED, "tell the difference", why);
 	tables = json_object();
-	json_array_foreach(entries, i, e)
-		if (ju_int(e, "n", 0) > low && ju_int(e, "n", 0) <= high)
+	FOR_ALL(e, reply->entries)
+		if (e->n > low && e->n <= high)
 			fold(tables, e);
 	print_tables(tables, from > to);
 	json_decref(tables);
@@ -168,7 +156,7 @@ static int diff(const struct cmdline *line, const json_t *reply, int64_t from, i
 int cluster_diff(const struct cmdline *line)
 {
 	int64_t from = 0, to = 0;
-	json_t *reply = NULL;
+	_cleanup_shape_ const struct history_reply *reply = NULL;
 	int r = take_number(line, 0, &from);
 
 	if (r == EXIT_OK && line->operands.n > 1)
@@ -176,76 +164,61 @@ int cluster_diff(const struct cmdline *line)
 	if (r == EXIT_OK)
 		r = change_history(line, NULL, 0, 0, &reply);
 	if (r == EXIT_OK)
-		r = diff(line, reply, from, line->operands.n > 1 ? to : ju_int(reply, "last_commit", 0));
-	json_decref(reply);
+		r = diff(line, reply, from, line->operands.n > 1 ? to : reply->last_commit);
 	return r;
 }
 
 /* ---- undo: a command may have made several commits, and they go together ---- */
 
-static const json_t *commit_find(const json_t *entries, int64_t n)
+static bool is_whole(const struct history_entry *e)
 {
-	json_t *e;
-	size_t i;
-
-	json_array_foreach(entries, i, e)
-		if (ju_int(e, "n", 0) == n)
-			return e;
-	return NULL;
-}
-
-static bool is_whole(const json_t *e)
-{
-	return ju_bool(e, "made", false) || ju_bool(e, "removed", false) || ju_bool(e, "large", false);
+	return e->made || e->removed || e->large;
 }
 
 /* A later commit that the undo would overwrite: their common key, or "" for the whole table; NULL: none. */
-static const char *shared_key(const json_t *undone, const json_t *later)
+static const char *shared_key(const struct history_entry *undone, const struct history_entry *later)
 {
 	const char *key;
 	json_t *v;
 
-	if (!streq(ju_str(undone, "table", ""), ju_str(later, "table", "")) || ju_int(later, "n", 0) <= ju_int(undone, "n", 0))
+	if (!streq(undone->table, later->table) || later->n <= undone->n)
 		return NULL;
 	if (is_whole(undone) || is_whole(later))
 		return "";
-	json_object_foreach(ju_obj(undone, "set"), key, v)
-		if (json_object_get(ju_obj(later, "set"), key))
+	json_object_foreach(undone->set, key, v)
+		if (json_object_get(later->set, key))
 			return key;
 	return NULL;
 }
 
 /* Why this commit cannot be undone; NULL: it can.  Caller frees. */
-static char *in_the_way(const json_t *entries, const json_t *undone)
+static char *in_the_way(const struct history_entry_list *entries, const struct history_entry *undone)
 {
-	json_t *e;
-	size_t i;
-
-	if (ju_bool(undone, "large", false))
+	if (undone->large)
 		return xstrdup("it changed more than the history keeps");
-	json_array_foreach(entries, i, e) {
+	FOR_ALL(e, *entries) {
 		const char *key = is_same_command(e, undone) ? NULL : shared_key(undone, e);
 		_cleanup_free_ char *who = key ? change_who(e) : NULL;
 
 		if (!key)
 			continue;
 		return xasprintf("%s%s of table %s was changed since by commit %" PRId64 " of %s; undo that one first", *key ? "" :
-				 "the whole", key, ju_str(e, "table", "?"), ju_int(e, "n", 0), who);
+				 "the whole", key, e->table, e->n, who);
 	}
 	return NULL;
 }
 
-/* The table as it was before the commit.  data: the table after it; null when there is none. */
-static json_t *without(const json_t *commit, const json_t *data)
+/* The table as it was before the commit.  data: the table after it.  NULL stands for no table. */
+static json_t *without(const struct history_entry *commit, const json_t *data)
 {
-	json_t *before = json_is_object(data) ? json_deep_copy(data) : json_object(), *pair;
+	json_t *before = data ? json_deep_copy(data) : json_object(), *pair;
 	const char *key;
 
-	if (ju_bool(commit, "made", false)) {
+	if (commit->made) {
 		json_decref(before);
-		return json_null();
+		return NULL;
 	}
-	json_object_foreach(ju_obj(commit, "set"), key, pair) {
+	json_object_foreach(commit->set, key, pair) {
 		json_t *old = json_array_get(pair, 0);
 
 		if (json_is_string(old))
@@ -257,50 +230,43 @@ static json_t *without(const json_t *commit, const json_t *data)
 }
 
 /* The tables without the commits of this run, newest first. */
-static int tables_without(const struct cmdline *line, const json_t *entries, const json_t *undone, json_t *ret_wanted)
+static int tables_without(const struct cmdline *line, const struct history_entry_list *entries, const struct history_entry *undone,
+			  struct wanted_tables *ret)
 {
-	json_t *tables = json_object(), *e, *wanted;
-	const char *table;
-	int r = EXIT_OK;
-	size_t i;
+	FOR_ALL(e, *entries) {
+		_cleanup_shape_ const struct get_table_reply *now = NULL;
+		struct wanted_table *wanted = FIND(*ret, table, e->table);
+		_cleanup_json_ json_t *after = NULL;
 
-	json_array_foreach(entries, i, e) {
-		json_t *now = NULL;
-
-		table = ju_str(e, "table", "");
-		if (r != EXIT_OK || !is_same_command(e, undone))
+		if (!is_same_command(e, undone))
 			continue;
-		if (!ju_obj(tables, table)) {
-			r = change_table(line, table, &now);
-			ju_set_new(tables, table, ju_pack("{ss,sI,sO}", "table", table, "base", (json_int_t)ju_int(now, "generation", 0), "data",
-							  ju_obj(now, "data") ? ju_obj(now, "data") : json_null()));
-			json_decref(now);
+		if (!wanted) {
+			int r = change_table(line, e->table, &now);
+
+			if (r != EXIT_OK)
+				return r;
+			wanted = wanted_add(ret, e->table, now->generation, json_incref(now->data));
 		}
-		wanted = ju_obj(tables, table);
-		ju_set_new(wanted, "data", without(e, json_object_get(wanted, "data")));
+		after = wanted->data;
+		wanted->data = without(e, after);
 	}
-	json_object_foreach(tables, table, wanted)
-		json_array_append(ret_wanted, wanted);
-	json_decref(tables);
-	return r;
+	return EXIT_OK;
 }
 
 /* "cluster service add NAME" runs several commands.  They create the resource NAME in the group NAME-rg, and make the group managed. */
-static void suggest_service_remove(const json_t *entries, const json_t *undone)
+static void suggest_service_remove(const struct history_entry_list *entries, const struct history_entry *undone)
 {
 	static const char prefix[] = "rgm_rg_", suffix[] = "-rg";
-	const char *table = ju_str(undone, "table", "");
+	const char *table = undone->table;
 	_cleanup_free_ char *name = NULL, *key = NULL;
 	bool is_service = false, is_step = false;
-	json_t *e;
-	size_t i;
 
 	if (strncmp(table, prefix, strlen(prefix)) != 0 || !streq(table + strlen(table) - strlen(suffix), suffix))
 		return;
 	name = xstrndup(table + strlen(prefix), strlen(table) - strlen(prefix) - strlen(suffix));
 	key = xasprintf("rs.%s.type", name);
-	json_array_foreach(entries, i, e) {
-		const json_t *set = streq(ju_str(e, "table", ""), table) ? ju_obj(e, "set") : NULL;
+	FOR_ALL(e, *entries) {
+		const json_t *set = streq(e->table, table) ? e->set : NULL;
 
 		is_service |= json_object_get(set, key) != NULL;
 		is_step |= is_same_command(e, undone) && (json_object_get(set, key) || json_object_get(set, "rg.managed"));
@@ -309,41 +275,35 @@ static void suggest_service_remove(const json_t *entries, const json_t *undone)
 		(void)fprintf(stderr, "To stop and remove the whole service: cluster service remove %s\n", name);
 }
 
-static int undo(const struct cmdline *line, const json_t *entries, int64_t n)
+static int undo(const struct cmdline *line, const struct history_entry_list *entries, int64_t n)
 {
-	const json_t *undone = commit_find(entries, n);
+	const struct history_entry *undone = commit_find(entries, n);
 	_cleanup_free_ char *what = xasprintf("undo commit %" PRId64, n), *why = NULL, *message = NULL, *command = NULL;
-	json_t *wanted, *e;
-	size_t i;
+	_cleanup_(wanted_done) struct wanted_tables wanted = { 0 };
 	int r;
 
 	if (!undone)
 		return command_failed(line, EXIT_REFUSED, what, "there is no such commit in the history (cluster history)");
-	json_array_foreach(entries, i, e)
+	FOR_ALL(e, *entries)
 		if (!why && is_same_command(e, undone))
 			why = in_the_way(entries, e);
 	if (why)
 		return command_failed(line, EXIT_REFUSED, what, why);
 	command = change_command(undone);
 	message = xasprintf("undoes commit %" PRId64 ", \"%s\"", n, command);
-	wanted = json_array();
-	r = tables_without(line, entries, undone, wanted);
-	if (r == EXIT_OK)
-		return apply_tables(line, wanted, message);
-	json_decref(wanted);
-	return r;
+	r = tables_without(line, entries, undone, &wanted);
+	return r == EXIT_OK ? apply_tables(line, &wanted, message) : r;
 }
 
 int cluster_undo(const struct cmdline *line)
 {
-	json_t *reply = NULL;
+	_cleanup_shape_ const struct history_reply *reply = NULL;
 	int64_t n;
 	int r = take_number(line, 0, &n);
 
 	if (r == EXIT_OK)
 		r = change_history(line, NULL, 0, 0, &reply);
-	if (r == EXIT_OK && (r = undo(line, ju_arr(reply, "entries"), n)) != EXIT_OK)
-		suggest_service_remove(ju_arr(reply, "entries"), commit_find(ju_arr(reply, "entries"), n));
-	json_decref(reply);
+	if (r == EXIT_OK && (r = undo(line, &reply->entries, n)) != EXIT_OK)
+		suggest_service_remove(&reply->entries, commit_find(&reply->entries, n) ?: &no_history_entry);
 	return r;
 }

@@ -6,10 +6,10 @@
 
 #include "base/file.h"
 #include "base/plain.h"
+#include "base/shapes/commands.h"
 #include "cmd/common/client.h"
-#include "cmd/common/view.h"
 #include "cmd/config/apply.h"
-#include "cmd/config/change.h"
+#include "cmd/config/tables.h"
 #include "compat/foreign/foreign.h"
 #include "compat/pacemaker/pacemaker.h"
 
@@ -20,8 +20,8 @@
 
 struct import {
 	const struct cmdline *line;
-	json_t *present;        /* the tables of the cluster: name -> {"generation","data"}; empty: a dry run without a cluster */
-	json_t *result;         /* of pacemaker_translate() */
+	json_t *present, *generations;  /* the tables of the cluster; NULL: a dry run without a cluster */
+	const struct import_result *result;
 };
 
 static int refuse(const struct import *im, enum command_exit code, const char *why)
@@ -50,26 +50,14 @@ static int read_node_names(const struct cmdline *line, json_t *names)
 
 static int read_present(struct import *im)
 {
-	static const char method[] = "org.parhelion.Cluster.ListTables";
-	_cleanup_json_ json_t *list = NULL;
 	bool missing;
-	int r;
 
-	if (cmdline_has(im->line, OPT_ONLY_SHOW) && client_probe(im->line, method, NULL, &missing) == EXIT_NO_DAEMON)
+	if (cmdline_has(im->line, OPT_ONLY_SHOW) && client_probe(im->line, "org.parhelion.Cluster.ListTables", NULL, &missing) == EXIT_NO_DAEMON)
 		return EXIT_OK;
-	r = client_call(im->line, "list the tables", method, NULL, &list);
-	for (size_t i = 0; r == EXIT_OK && i < json_array_size(ju_arr(list, "tables")); i++) {
-		const char *name = ju_str(json_array_get(ju_arr(list, "tables"), i), "table", "");
-		json_t *table = NULL;
-
-		r = change_table(im->line, name, &table);
-		if (r == EXIT_OK)
-			ju_set_new(im->present, name, table);
-	}
-	return r;
+	return tables_read(im->line, &im->present, &im->generations);
 }
 
-static const json_t *present_data(const struct import *im, const char *table) { return ju_obj(ju_obj(im->present, table), "data"); }
+static const json_t *present_data(const struct import *im, const char *table) { return ju_obj(im->present, table); }
 
 static int read_type(void *ctx, const char *type, char **ret_text, struct err *err)
 {
@@ -87,23 +75,26 @@ static int translate_file(struct import *im, const json_t *node_names)
 	struct pacemaker_input input = { .infrastructure = present_data(im, "infrastructure"), .node_names = node_names, .read_type = read_type,
 					 .ctx = im };
 	_cleanup_free_ char *text = NULL;
+	_cleanup_json_ json_t *result = NULL;
 	struct err err = { 0 };
 
 	if (file_read_given(cmdline_get(im->line, OPT_FILE), CIB_MAX_BYTES, &text, &input.len, &err) < 0)
 		return refuse(im, EXIT_IO, err.text);
 	input.text = text;
-	return pacemaker_translate(&input, &im->result, &err) < 0 ? refuse(im, EXIT_INVALID, err.text) : EXIT_OK;
+	if (pacemaker_translate(&input, &result, &err) < 0)
+		return refuse(im, EXIT_INVALID, err.text);
+	im->result = import_result_read(result);
+	return EXIT_OK;
 }
 
 /* Returns their number. */
 static size_t print_notes(const struct import *im, bool lost, const char *title)
 {
-	size_t i, count = 0;
-	json_t *note;
+	size_t count = 0;
 
-	json_array_foreach(ju_arr(im->result, "notes"), i, note)
-		if (ju_bool(note, "lost", false) == lost)
-			(void)printf("%s  line %" PRId64 ": %s\n", count++ ? "" : title, ju_int(note, "line", 0), ju_str(note, "text", ""));
+	FOR_ALL(note, im->result->notes)
+		if (note->lost == lost)
+			(void)printf("%s  line %" PRId64 ": %s\n", count++ ? "" : title, note->line, note->text);
 	if (count)
 		(void)printf("\n");
 	return count;
@@ -114,7 +105,7 @@ static void print_tables(const struct import *im)
 	const char *name;
 	json_t *data;
 
-	json_object_foreach(ju_obj(im->result, "tables"), name, data) {
+	json_object_foreach(im->result->tables, name, data) {
 		_cleanup_json_ json_t *set = change_between(NULL, data);
 
 		change_print(name, set);
@@ -124,26 +115,25 @@ static void print_tables(const struct import *im)
 
 static int commit_tables(const struct import *im)
 {
-	_cleanup_json_ json_t *wanted = json_array();
+	_cleanup_(wanted_done) struct wanted_tables wanted = { 0 };
 	const char *name;
 	json_t *data;
 
-	json_object_foreach(ju_obj(im->result, "tables"), name, data) {
+	json_object_foreach(im->result->tables, name, data) {
 		if (!present_data(im, name) || streq(name, "infrastructure")) {
-			ju_push(wanted, ju_pack("{ss,sI,sO}", "table", name, "base", (json_int_t)ju_int(ju_obj(im->present, name), "generation", 0),
-						"data", data));
+			wanted_add(&wanted, name, ju_int(im->generations, name, 0), json_incref(data));
 		} else if (strncmp(name, "rgm_rg_", 7) == 0) {
 			_cleanup_free_ char *why = xasprintf("resource group %s exists already; delete it, or change the id in the file", name + 7);
 
 			return refuse(im, EXIT_EXISTS, why);
 		}
 	}
-	return apply_tables_or_nothing(im->line, TAKE_PTR(wanted));
+	return apply_tables_or_nothing(im->line, &wanted);
 }
 
 static int carry_out(const struct import *im)
 {
-	_cleanup_free_ char *groups = names_joined(ju_arr(im->result, "start"), "\n" START_COMMAND);
+	_cleanup_free_ char *groups = strlist_join(&im->result->start, "\n" START_COMMAND);
 	bool dry = cmdline_has(im->line, OPT_ONLY_SHOW), refused;
 	int r = EXIT_OK;
 
@@ -162,8 +152,8 @@ static int carry_out(const struct import *im)
 
 int cluster_import(const struct cmdline *line)
 {
-	_cleanup_json_ json_t *node_names = json_object(), *present = json_object();
-	struct import im = { .line = line, .present = present };
+	_cleanup_json_ json_t *node_names = json_object();
+	struct import im = { .line = line };
 	int r = read_node_names(line, node_names);
 
 	if (r == EXIT_OK)
@@ -172,6 +162,8 @@ int cluster_import(const struct cmdline *line)
 		r = translate_file(&im, node_names);
 	if (r == EXIT_OK)
 		r = carry_out(&im);
-	json_decref(im.result);
+	shape_free(im.result);
+	json_decref(im.present);
+	json_decref(im.generations);
 	return r;
 }

@@ -6,12 +6,12 @@
 
 #define GROUP "rgm_rg_"
 
-struct part { const char *table; const json_t *data; char *name; bool placed, is_new; };        /* a resource */
+struct part { const char *table; json_t *data; char *name; bool placed, is_new; };      /* a resource; it has a reference to data */
 struct parts { struct part *v; size_t n; };
 
-static bool is_new_group(const json_t *v)
+static bool is_new_group(const struct wanted_table *v)
 {
-	return strncmp(ju_str(v, "table", ""), GROUP, strlen(GROUP)) == 0 && !ju_bool(v, "there", false) && ju_obj(v, "data");
+	return strncmp(v->table, GROUP, strlen(GROUP)) == 0 && !v->there && v->data;
 }
 
 /* "rs.NAME.type" -> NAME; NULL: it is another key.  Caller frees. */
@@ -22,25 +22,27 @@ static char *resource_of(const char *key)
 	return dot && streq(dot, ".type") ? xstrndup(key + 3, (size_t)(dot - key - 3)) : NULL;
 }
 
-static void parts_add(struct parts *parts, const json_t *v)
+static void parts_add(struct parts *parts, const struct wanted_table *v)
 {
 	const char *key;
 	json_t *value;
 
-	json_object_foreach(ju_obj(v, "data"), key, value) {
+	json_object_foreach(v->data, key, value) {
 		char *name = resource_of(key);
 
 		if (!name)
 			continue;
 		parts->v = xrealloc(parts->v, (parts->n + 1) * sizeof *parts->v);
-		parts->v[parts->n++] = (struct part) { ju_str(v, "table", ""), ju_obj(v, "data"), name, false, is_new_group(v) };
+		parts->v[parts->n++] = (struct part) { v->table, json_incref(v->data), name, false, is_new_group(v) };
 	}
 }
 
 static void parts_done(struct parts *parts)
 {
-	for (size_t i = 0; i < parts->n; i++)
+	for (size_t i = 0; i < parts->n; i++) {
 		free(parts->v[i].name);
+		json_decref(parts->v[i].data);
+	}
 	free(parts->v);
 }
 
@@ -114,7 +116,7 @@ static json_t *placed_table(const struct parts *parts, const char *table, const 
 }
 
 /* A stage is unmanaged and has no references to other groups. */
-static void add_step(json_t *steps, const struct parts *parts, const char *table, const json_t *data)
+static void add_step(struct wanted_tables *steps, const struct parts *parts, const char *table, const json_t *data)
 {
 	json_t *so_far = placed_table(parts, table, data);
 
@@ -123,29 +125,26 @@ static void add_step(json_t *steps, const struct parts *parts, const char *table
 	ju_set_str(so_far, "rg.managed", "FALSE");
 	/* Even the full table is a stage if there are resources: those of other groups may depend on them. */
 	if (parts->n || !json_equal(so_far, data))
-		ju_push(steps, ju_pack("{ss,sO}", "table", table, "data", so_far));
+		wanted_add(steps, table, 0, json_incref(so_far));
 	json_decref(so_far);
 }
 
-json_t *stages_of(const json_t *wanted)
+void stages_of(const struct wanted_tables *wanted, struct wanted_tables *steps)
 {
 	struct parts parts = { 0 };
-	json_t *steps = json_array(), *v;
 	struct part *next;
-	size_t i;
 
-	json_array_foreach((json_t *)wanted, i, v)
+	FOR_ALL(v, *wanted)
 		if (is_new_group(v))
 			parts_add(&parts, v);
-	json_array_foreach((json_t *)wanted, i, v)
+	FOR_ALL(v, *wanted)
 		if (is_new_group(v))
-			add_step(steps, &parts, ju_str(v, "table", ""), ju_obj(v, "data"));
+			add_step(steps, &parts, v->table, v->data);
 	while ((next = next_part(&parts))) {
 		next->placed = true;
 		add_step(steps, &parts, next->table, next->data);
 	}
 	parts_done(&parts);
-	return steps;
 }
 
 /* ---- resources that wait for their storage ---- */
@@ -189,24 +188,23 @@ static bool place_early(struct parts *parts)
 	return waits;
 }
 
-json_t *stages_defer(json_t *wanted)
+void stages_defer(const struct wanted_tables *wanted, struct wanted_tables *steps)
 {
-	_cleanup_json_ json_t *full = json_deep_copy(wanted);
 	_cleanup_(parts_done) struct parts parts = { 0 };
-	json_t *steps = json_array(), *v;
 	struct part *next;
-	size_t i;
 
-	json_array_foreach(full, i, v)
+	FOR_ALL(v, *wanted)
 		parts_add(&parts, v);
 	if (!place_early(&parts))
-		return steps;
-	json_array_foreach(wanted, i, v)
-		if (is_new_group(v))
-			ju_set_new(v, "data", placed_table(&parts, ju_str(v, "table", ""), ju_obj(v, "data")));
+		return;
+	FOR_ALL(v, *wanted)
+		if (is_new_group(v)) {
+			_cleanup_json_ json_t *full = v->data;
+
+			v->data = placed_table(&parts, v->table, full);
+		}
 	while ((next = next_part(&parts))) {
 		next->placed = true;
-		ju_push(steps, ju_pack("{ss,so}", "table", next->table, "data", placed_table(&parts, next->table, next->data)));
+		wanted_add(steps, next->table, 0, placed_table(&parts, next->table, next->data));
 	}
-	return steps;
 }

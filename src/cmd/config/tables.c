@@ -12,23 +12,23 @@
 
 int tables_read(const struct cmdline *line, json_t **ret_tables, json_t **ret_generations)
 {
-	_cleanup_json_ json_t *list = NULL, *tables = json_object(), *generations = json_object();
-	int r = client_call(line, "list the tables", "org.parhelion.Cluster.ListTables", NULL, &list);
-	json_t *v;
-	size_t i;
+	_cleanup_json_ json_t *tables = json_object(), *generations = json_object();
+	_cleanup_shape_ const struct list_tables_reply *list = NULL;
+	int r = CLIENT_READ(line, "list the tables", "ListTables", NULL, list_tables_reply, &list);
 
-	json_array_foreach(ju_arr(list, "tables"), i, v) {
-		const char *name = ju_str(v, "table", "");
-		_cleanup_json_ json_t *table = NULL;
-
-		r = r == EXIT_OK ? change_table(line, name, &table) : r;
-		if (!ju_obj(table, "data"))
-			continue;
-		json_object_set(tables, name, ju_obj(table, "data"));
-		ju_set_int(generations, name, ju_int(table, "generation", 0));
-	}
 	if (r != EXIT_OK)
 		return r;
+	FOR_ALL(entry, list->tables) {
+		_cleanup_shape_ const struct get_table_reply *table = NULL;
+
+		r = change_table(line, entry->table, &table);
+		if (r != EXIT_OK)
+			return r;
+		if (!table->data)
+			continue;
+		json_object_set(tables, entry->table, table->data);
+		ju_set_int(generations, entry->table, table->generation);
+	}
 	*ret_tables = TAKE_PTR(tables);
 	*ret_generations = TAKE_PTR(generations);
 	return EXIT_OK;
@@ -66,13 +66,13 @@ static struct rt *type_of_table(const json_t *data)
 struct rt *tables_type(const json_t *tables, const char *name)
 {
 	_cleanup_free_ char *exact = xasprintf(TYPE_TABLE "%s", name);
-	const json_t *found = NULL;
+	const json_t *found = ju_obj(tables, exact);
 	unsigned count = 0;
 	const char *table;
 	json_t *data;
 
-	if (ju_obj(tables, exact))
-		return type_of_table(ju_obj(tables, exact));
+	if (found)
+		return type_of_table(found);
 	json_object_foreach((json_t *)tables, table, data)
 		if (text_after(table, TYPE_TABLE) && rt_name_matches(text_after(table, TYPE_TABLE), name)) {
 			found = data;

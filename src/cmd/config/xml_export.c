@@ -61,10 +61,10 @@ static bool is_one_of(const char *name, const char *const *names)
 
 /* ---- nodes ---- */
 
-static void add_adapters(xmlNode *transport, const struct view *view, const json_t *node)
+static void add_adapters(xmlNode *transport, const struct view *view, const struct node_status *node)
 {
-	unsigned id = (unsigned)ju_int(node, "id", 0);
-	xmlNode *own = add_with(transport, "transportNode", "nodeRef", ju_str(node, "name", ""));
+	unsigned id = (unsigned)node->id;
+	xmlNode *own = add_with(transport, "transportNode", "nodeRef", node->name);
 
 	for (size_t k = 0; k < LINKS_MAX; k++) {
 		if (!*infra_link(view->table, id, k, LINK_ADAPTER))
@@ -81,25 +81,23 @@ static void add_adapters(xmlNode *transport, const struct view *view, const json
 static int export_nodes(const struct cmdline *line, xmlNode *root)
 {
 	struct view view = { 0 };
-	json_t *picked, *node;
+	_cleanup_list_ struct node_status_list picked = { 0 };
 	xmlNode *list, *transport;
-	size_t i;
 	int code, r = view_read(line, true, &view);
 
 	if (r != EXIT_OK)
 		return r;
-	set(root, "name", ju_str(view.status, "cluster", ""));
-	picked = view_pick(line, view_nodes(&view), "node", &code);
+	set(root, "name", view.status->cluster);
+	picked = VIEW_PICK(line, view.status->nodes, "node", &code);
 	list = add(root, "nodeList");
 	transport = add(add(root, "clusterTransport"), "transportNodeList");
-	json_array_foreach(picked, i, node) {
-		_cleanup_free_ char *id = xasprintf("%d", (int)ju_int(node, "id", 0));
-		xmlNode *one = add_with(list, "node", "name", ju_str(node, "name", ""));
+	FOR_ALL(node, picked) {
+		_cleanup_free_ char *id = xasprintf("%d", (int)node->id);
+		xmlNode *one = add_with(list, "node", "name", node->name);
 
 		set(one, "id", id);
 		add_adapters(transport, &view, node);
 	}
-	json_decref(picked);
 	view_done(&view);
 	return code;
 }
@@ -114,20 +112,19 @@ static bool is_own_property(const char *key)
 	return !is_one_of(key, elsewhere) && strncmp(key, "path_", 5) != 0;
 }
 
-static void add_device(xmlNode *list, const struct view *view, const json_t *device)
+static void add_device(xmlNode *list, const struct view *view, const struct device_status *device)
 {
-	xmlNode *one = add_with(list, "quorumDevice", "name", ju_str(device, "name", "")), *paths, *props;
+	xmlNode *one = add_with(list, "quorumDevice", "name", device->name), *paths, *props;
 	const char *key;
-	json_t *v, *node;
-	size_t i;
+	json_t *v;
 
-	set(one, "type", ju_str(device, "type", ""));
-	add_with(one, "state", "value", ju_bool(device, "enabled", false) ? "enabled" : "disabled");
+	set(one, "type", device->type);
+	add_with(one, "state", "value", device->enabled ? "enabled" : "disabled");
 	paths = add(one, "quorumDevicePathList");
-	json_array_foreach(ju_arr(device, "nodes"), i, node)
-		add_with(add_with(paths, "quorumDevicePath", "nodeRef", json_string_value(node)), "state", "value", "enabled");
+	FOR_ALL(node, device->nodes)
+		add_with(add_with(paths, "quorumDevicePath", "nodeRef", node), "state", "value", "enabled");
 	props = add(one, "propertyList");
-	json_t *below = infra_below_device(view->table, infra_find_device(view->table, ju_str(device, "name", "")), "properties");
+	json_t *below = infra_below_device(view->table, infra_find_device(view->table, device->name), "properties");
 
 	json_object_foreach(below, key, v)
 		if (is_own_property(key))
@@ -139,78 +136,74 @@ static int export_quorum(const struct cmdline *line, xmlNode *root)
 {
 	xmlNode *quorum = add(root, "clusterQuorum"), *nodes, *devices;
 	struct view view = { 0 };
-	json_t *picked, *v;
-	size_t i;
+	_cleanup_list_ struct device_status_list picked = { 0 };
 	int code, r = view_read(line, true, &view);
 
 	if (r != EXIT_OK)
 		return r;
-	set(root, "name", ju_str(view.status, "cluster", ""));
+	set(root, "name", view.status->cluster);
 	nodes = add(quorum, "quorumNodeList");
 	devices = add(quorum, "quorumDeviceList");
-	json_array_foreach(view_nodes(&view), i, v) {
-		_cleanup_free_ char *votes = xasprintf("%d", (int)ju_int(v, "votes", 0));
-		xmlNode *node = cmdline_all(line) ? add_with(nodes, "quorumNode", "nodeRef", ju_str(v, "name", "")) : NULL;
+	FOR_ALL(v, view.status->nodes) {
+		_cleanup_free_ char *votes = xasprintf("%d", (int)v->votes);
+		xmlNode *node = cmdline_all(line) ? add_with(nodes, "quorumNode", "nodeRef", v->name) : NULL;
 
 		if (node)
 			set(add_property(add(node, "propertyList"), "votecount", votes), "readonly", "true");
 	}
-	picked = view_pick(line, view_devices(&view), "quorum device", &code);
-	json_array_foreach(picked, i, v)
+	picked = VIEW_PICK(line, view.status->quorum.devices, "quorum device", &code);
+	FOR_ALL(v, picked)
 		add_device(devices, &view, v);
-	json_decref(picked);
 	view_done(&view);
 	return code;
 }
 
 /* ---- types, groups, resources ---- */
 
-static void add_type(xmlNode *list, const json_t *type)
+static void add_type(xmlNode *list, const struct type_config *type)
 {
-	xmlNode *one = add_with(list, "resourcetype", "name", ju_str(type, "name", "")), *nodes, *methods, *props;
+	xmlNode *one = add_with(list, "resourcetype", "name", type->name), *nodes, *methods, *props;
 	const char *name;
 	json_t *v;
-	size_t i;
 
-	add_with(one, "resourcetypeRTRFile", "name", ju_str(type, "path", ""));
-	nodes = add(one, json_array_size(ju_arr(type, "installed_nodes")) ? "resourcetypeNodeList" : "allNodes");
-	json_array_foreach(ju_arr(type, "installed_nodes"), i, v)
-		add_with(nodes, "resourcetypeNode", "nodeRef", json_string_value(v));
+	add_with(one, "resourcetypeRTRFile", "name", type->path);
+	nodes = add(one, type->installed_nodes.n ? "resourcetypeNodeList" : "allNodes");
+	FOR_ALL(node, type->installed_nodes)
+		add_with(nodes, "resourcetypeNode", "nodeRef", node);
 	methods = add(one, "methodList");
-	json_object_foreach(ju_obj(type, "methods"), name, v) {
+	json_object_foreach(type->methods, name, v) {
 		xmlNode *method = add_with(methods, "method", "name", json_string_value(v));
 
 		set(method, "type", name);
 	}
 	props = add(one, "propertyList");
-	json_object_foreach(ju_obj(type, "properties"), name, v)
+	json_object_foreach(type->properties, name, v)
 		if (streq(name, "RT_system"))
 			add_property(props, name, json_string_value(v));
 		else
 			set(add_property(props, name, json_string_value(v)), "readonly", "true");
 }
 
-static void add_group(xmlNode *list, const json_t *group)
+static void add_group(xmlNode *list, const struct group_config *group)
 {
 	static const char *const elsewhere[] = { "RG_name", "RG_mode", "Nodelist", "RG_state", "Resource_list", NULL };
 	static const char *const told_only[] = { "RG_is_frozen", "Suspend_automatic_recovery", NULL };   /* the cluster sets them */
-	xmlNode *one = add_with(list, "resourcegroup", "name", ju_str(group, "name", "")), *nodes, *resources, *props;
+	xmlNode *one = add_with(list, "resourcegroup", "name", group->name), *nodes, *resources, *props;
 	_cleanup_(strlist_done) struct strlist names = { 0 };
 	const char *key;
 	json_t *v;
-	size_t i;
 
 	add_with(one, "failoverMode", "value", strieq(group_prop(group, "RG_mode"), "SCALABLE") ? "scalable" : "failover");
-	add_with(one, "managedState", "value", ju_bool(group, "managed", false) ? "true" : "false");
+	add_with(one, "managedState", "value", group->managed ? "true" : "false");
 	nodes = add(one, "resourcegroupNodeList");
 	strlist_split(&names, group_prop(group, "Nodelist"), ",");
-	for (i = 0; i < names.n; i++)
-		add_with(nodes, "resourcegroupNode", "nodeRef", names.v[i]);
+	FOR_ALL(node, names)
+		add_with(nodes, "resourcegroupNode", "nodeRef", node);
 	resources = add(one, "resourcegroupResourceList");
-	json_array_foreach(ju_arr(group, "resources"), i, v)
-		add_with(resources, "resourcegroupResource", "resourceRef", ju_str(v, "name", ""));
+	FOR_ALL(rs, group->resources)
+		add_with(resources, "resourcegroupResource", "resourceRef", rs->name);
 	props = add(one, "propertyList");
-	json_object_foreach(ju_obj(group, "properties"), key, v)
+	json_object_foreach(group->properties, key, v)
 		/* Release 0.1.0 refuses Takeover_after. */
 		if (!is_one_of(key, elsewhere) && !(streq(key, "Takeover_after") && streq(json_string_value(v), "Auto"))) {
 			xmlNode *property = add_property(props, key, json_string_value(v));
@@ -220,24 +213,23 @@ static void add_group(xmlNode *list, const json_t *group)
 		}
 }
 
-static void add_resource_properties(xmlNode *one, const json_t *resource, bool extension)
+static void add_resource_properties(xmlNode *one, const struct resource_config *resource, bool extension)
 {
 	xmlNode *list = add_with(one, "propertyList", "extension", extension ? "true" : "false");
 	const char *node;
-	json_t *p, *v;
-	size_t i;
+	json_t *v;
 
-	json_array_foreach(ju_arr(resource, "properties"), i, p) {
-		const char *name = ju_str(p, "name", "");
+	FOR_ALL(p, resource->properties) {
+		const char *name = p->name;
 		xmlNode *property;
 
-		if (ju_bool(p, "extension", false) != extension)
+		if (p->extension != extension)
 			continue;
-		property = add_property(list, name, ju_str(p, "value", ""));
-		set(property, "type", ju_str(p, "type", ""));
-		if (strieq(ju_str(p, "tunable", ""), "NONE") || streq(name, "Type_version"))
+		property = add_property(list, name, p->value);
+		set(property, "type", p->type);
+		if (strieq(p->tunable, "NONE") || streq(name, "Type_version"))
 			set(property, "readonly", "true");
-		json_object_foreach(ju_obj(p, "values"), node, v) {
+		json_object_foreach(p->values, node, v) {
 			_cleanup_free_ char *there = xasprintf("%s{%s}", name, node);
 
 			add_property(list, there, json_string_value(v));
@@ -245,21 +237,20 @@ static void add_resource_properties(xmlNode *one, const json_t *resource, bool e
 	}
 }
 
-static void add_resource(xmlNode *list, const struct objects *objects, const json_t *resource)
+static void add_resource(xmlNode *list, const struct objects *objects, const struct resource_config *resource)
 {
-	const json_t *group = object_find(objects_groups(objects), ju_str(resource, "group", ""));
-	xmlNode *one = add_with(list, "resource", "name", ju_str(resource, "name", "")), *nodes;
+	xmlNode *one = add_with(list, "resource", "name", resource->name), *nodes;
 	_cleanup_(strlist_done) struct strlist names = { 0 };
 
-	set(one, "resourcegroupRef", ju_str(resource, "group", ""));
-	set(one, "resourcetypeRef", ju_str(resource, "type", ""));
+	set(one, "resourcegroupRef", resource->group);
+	set(one, "resourcetypeRef", resource->type);
 	nodes = add(one, "resourceNodeList");
-	strlist_split(&names, group ? group_prop(group, "Nodelist") : "", ",");
+	strlist_split(&names, group_prop(group_config(objects, resource->group), "Nodelist"), ",");
 	for (size_t i = 0; i < names.n; i++) {
 		xmlNode *node = add_with(nodes, "resourceNode", "nodeRef", names.v[i]);
 
-		add_with(node, "state", "value", resource_is_on(resource, "enabled", names.v[i]) ? "enabled" : "disabled");
-		add_with(node, "monitoredState", "value", resource_is_on(resource, "monitored", names.v[i]) ? "true" : "false");
+		add_with(node, "state", "value", resource_is_on(resource, false, names.v[i]) ? "enabled" : "disabled");
+		add_with(node, "monitoredState", "value", resource_is_on(resource, true, names.v[i]) ? "true" : "false");
 	}
 	add_resource_properties(one, resource, false);
 	add_resource_properties(one, resource, true);
@@ -268,12 +259,10 @@ static void add_resource(xmlNode *list, const struct objects *objects, const jso
 static void export_types(const struct cmdline *line, const struct objects *objects, xmlNode *root, int *ret_code)
 {
 	xmlNode *list = add(root, "resourcetypeList");
-	json_t *picked = view_pick(line, objects_types(objects), "resource type", ret_code), *v;
-	size_t i;
+	_cleanup_list_ struct type_config_list picked = VIEW_PICK(line, objects->config->types, "resource type", ret_code);
 
-	json_array_foreach(picked, i, v)
+	FOR_ALL(v, picked)
 		add_type(list, v);
-	json_decref(picked);
 }
 
 /* "+++x", "--x" -> "x" */
@@ -283,14 +272,14 @@ static const char *link_name(const char *text)
 }
 
 /* True if a list of this group names a group that is not written yet. */
-static bool waits(const json_t *group, const char *property, const json_t *rest)
+static bool waits(const struct group_config *group, const char *property, const struct group_config_list *rest)
 {
 	_cleanup_(strlist_done) struct strlist links = { 0 };
 	bool found = false;
 
 	strlist_split(&links, group_prop(group, property), ",");
 	for (size_t i = 0; i < links.n; i++)
-		found |= !streq(link_name(links.v[i]), ju_str(group, "name", "")) && object_find(rest, link_name(links.v[i]));
+		found |= !streq(link_name(links.v[i]), group->name) && FIND(*rest, name, link_name(links.v[i]));
 	return found;
 }
 
@@ -298,37 +287,32 @@ static bool waits(const json_t *group, const char *property, const json_t *rest)
 static void export_groups(const struct cmdline *line, const struct objects *objects, xmlNode *root, int *ret_code)
 {
 	xmlNode *list = add(root, "resourcegroupList");
-	json_t *rest = view_pick(line, objects_groups(objects), "resource group", ret_code), *group;
-	size_t i;
+	_cleanup_list_ struct group_config_list rest = VIEW_PICK(line, objects->config->groups, "resource group", ret_code);
 
-	while (json_array_size(rest)) {
+	while (rest.n) {
 		size_t next = 0;
 
-		json_array_foreach(rest, i, group)
-			if (!waits(group, "RG_dependencies", rest) && !waits(group, "RG_affinities", rest)) {
+		for (size_t i = 0; i < rest.n; i++)
+			if (!waits(rest.v[i], "RG_dependencies", &rest) && !waits(rest.v[i], "RG_affinities", &rest)) {
 				next = i;
 				break;
 			}
-		add_group(list, json_array_get(rest, next));
-		json_array_remove(rest, next);
+		add_group(list, rest.v[next]);
+		memmove(&rest.v[next], &rest.v[next + 1], (rest.n-- - next) * sizeof(void *));
 	}
-	json_decref(rest);
 }
 
 static void export_resources(const struct cmdline *line, const struct objects *objects, xmlNode *root, int *ret_code)
 {
 	_cleanup_(strlist_done) struct strlist names = { 0 };
 	xmlNode *list = add(root, "resourceList");
-	json_t *picked = resources_picked(line, objects, ret_code), *all = objects_resources(objects), *v;
-	size_t i;
+	_cleanup_list_ struct resource_config_list picked = resources_picked(line, objects, ret_code), all = objects_resources(objects);
 
-	json_array_foreach(picked, i, v)
-		strlist_add(&names, ju_str(v, "name", ""));
-	resources_sort(all, false, &names);
-	for (i = 0; i < names.n; i++)
-		add_resource(list, objects, object_find(all, names.v[i]));
-	json_decref(all);
-	json_decref(picked);
+	FOR_ALL(v, picked)
+		strlist_add(&names, v->name);
+	resources_sort(&all, false, &names);
+	FOR_ALL(name, names)
+		add_resource(list, objects, resource_config(objects, name));
 }
 
 static const struct kind {
@@ -377,7 +361,7 @@ static int fill(const struct cmdline *line, const struct kind *kind, xmlNode *ro
 	r = objects_read(line, &objects);
 	if (r != EXIT_OK)
 		return r;
-	set(root, "name", ju_str(objects.config, "cluster", ""));
+	set(root, "name", objects.config->cluster);
 	kind->of_rgm(line, &objects, root, &code);
 	objects_done(&objects);
 	return code;

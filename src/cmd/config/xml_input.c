@@ -504,13 +504,8 @@ static int take_type(struct taking *t, const char *name)
 {
 	const struct kind *kind = kind_named("clresourcetype");
 	const xmlNode *node = find(kind, list_of(t->doc, kind), name);
-	json_t *v;
-	size_t i;
 
-	json_array_foreach(objects_types(&t->objects), i, v)
-		if (type_fits(ju_str(v, "name", ""), name))
-			return EXIT_OK;
-	if (!is_first_time(t, kind->what, name))
+	if (types_fitting(&t->objects, name) || !is_first_time(t, kind->what, name))
 		return EXIT_OK;
 	return node ? run_form(t->line, &register_form, kind, node, false) : not_there(t->line, kind, name);
 }
@@ -523,7 +518,7 @@ static int take_group(struct taking *t, const char *name)
 	_cleanup_(strlist_done) struct strlist before = { 0 };
 	int r = EXIT_OK;
 
-	if (object_find(objects_groups(&t->objects), name) || !is_first_time(t, kind->what, name))
+	if (group_config(&t->objects, name)->json || !is_first_time(t, kind->what, name))
 		return EXIT_OK;
 	if (!node)
 		return not_there(t->line, kind, name);
@@ -538,7 +533,6 @@ static int take_resource(struct taking *t, const xmlNode *node);
 static int take_dependencies(struct taking *t, const xmlNode *node)
 {
 	const struct kind *kind = kind_named("clresource");
-	json_t *known = objects_resources(&t->objects);
 	int r = EXIT_OK;
 
 	for (size_t l = 0; dependency_lists[l]; l++) {
@@ -549,11 +543,10 @@ static int take_dependencies(struct taking *t, const xmlNode *node)
 		for (size_t i = 0; r == EXIT_OK && i < names.n; i++) {
 			const xmlNode *other = find(kind, list_of(t->doc, kind), names.v[i]);
 
-			if (!object_find(known, names.v[i]))
+			if (!resource_config(&t->objects, names.v[i])->json)
 				r = other ? take_resource(t, other) : not_there(t->line, kind, names.v[i]);
 		}
 	}
-	json_decref(known);
 	return r;
 }
 

@@ -11,72 +11,61 @@
 #include "cmd/disks/device_add.h"
 #include "cmd/disks/device_groups.h"
 #include "cmd/disks/disks.h"
-#include "cmd/common/print.h"
+#include "cmd/common/objects.h"
 #include "cmd/common/props.h"
 
 /* ---- what is meant ---- */
 
-static bool is_on(const json_t *disk, const struct strlist *nodes)
+static bool is_on(const struct disk_status *disk, const struct strlist *nodes)
 {
 	bool on = !nodes->n;
 
 	for (size_t i = 0; i < nodes->n; i++)
-		on |= names_have(ju_arr(disk, "nodes"), nodes->v[i]);
+		on |= strlist_has(&disk->nodes, nodes->v[i]);
 	return on;
 }
 
-/* Returns the exit code; *ret holds the objects found in any case (caller decrefs). */
-static int pick(const struct cmdline *line, const struct view *view, json_t **ret)
+/* Returns the exit code; *ret holds the objects found in any case (for _cleanup_list_). */
+static int pick(const struct cmdline *line, const struct view *view, struct disk_status_list *ret)
 {
 	_cleanup_(strlist_done) struct strlist nodes = { 0 };
-	json_t *all, *disk;
-	size_t i;
 	int r;
 
-	*ret = json_array();
 	if (cmdline_list(line, 'n', &nodes) < 0)
 		return EXIT_USAGE;
-	all = disks_pick(line, view, &r);
-	json_array_foreach(all, i, disk)
-		if (is_on(disk, &nodes))
-			json_array_append(*ret, disk);
-	json_decref(all);
+	*ret = disks_pick(line, view, &r);
+	LIST_DROP(disk, *ret, !is_on(disk, &nodes));
 	return r;
 }
 
 /* ---- listings ---- */
 
-static void print_paths(const json_t *disks)
+static void print_paths(const struct disk_status_list *disks)
 {
 	static const struct cl_column columns[] = { { "DID Device", 20 }, { "Full Device Path", 0 } };
 	struct cl_table table = { .columns = columns, .n = ARRAY_SIZE(columns) };
-	json_t *disk, *path;
-	size_t i, k;
 
-	json_array_foreach((json_t *)disks, i, disk)
-		json_array_foreach(ju_arr(disk, "paths"), k, path) {
+	FOR_ALL(disk, *disks)
+		FOR_ALL(path, disk->paths) {
 			_cleanup_free_ char *text = disk_path_text(disk, path);
 
-			cl_cell(&table, k ? "" : ju_str(disk, "name", ""));
+			cl_cell(&table, path != disk->paths.v[0] ? "" : disk->name);
 			cl_cell(&table, text);
 		}
 	cl_table_print(&table);
 }
 
-static int print_list(const struct cmdline *line, const json_t *disks)
+static int print_list(const struct cmdline *line, const struct disk_status_list *disks)
 {
-	json_t *disk;
-	size_t i;
-
 	if (cmdline_has(line, 'v'))
 		print_paths(disks);
 	else
-		json_array_foreach((json_t *)disks, i, disk)
-			(void)printf("%s\n", ju_str(disk, "name", ""));
+		FOR_ALL(disk, *disks)
+			(void)printf("%s\n", disk->name);
 	return EXIT_OK;
 }
 
-static int print_show(const struct cmdline *line, const json_t *disks)
+static int print_show(const struct cmdline *line, const struct disk_status_list *disks)
 {
 	block_disks(disks, cmdline_has(line, 'v'));
 	return EXIT_OK;
@@ -101,7 +90,7 @@ static int read_states(const struct cmdline *line, struct strlist *ret)
 	return EXIT_OK;
 }
 
-static int print_status(const struct cmdline *line, const json_t *disks)
+static int print_status(const struct cmdline *line, const struct disk_status_list *disks)
 {
 	_cleanup_(strlist_done) struct strlist states = { 0 };
 	int r = read_states(line, &states);
@@ -111,50 +100,42 @@ static int print_status(const struct cmdline *line, const json_t *disks)
 	return r;
 }
 
-static bool has_path_of(const json_t *disk, const struct strlist *states)
+static bool has_path_of(const struct disk_status *disk, const struct strlist *states)
 {
 	bool found = !states->n;
-	json_t *path;
-	size_t i;
 
-	json_array_foreach(ju_arr(disk, "paths"), i, path)
-		found |= strlist_has(states, ju_str(path, "status", ""));
+	FOR_ALL(path, disk->paths)
+		found |= strlist_has(states, path->status);
 	return found;
 }
 
 /* With -s: the disks that have a path in this state, unchanged. */
-static int print_as_json(const struct cmdline *line, const json_t *disks)
+static int print_as_json(const struct cmdline *line, struct disk_status_list *disks)
 {
 	_cleanup_(strlist_done) struct strlist states = { 0 };
-	json_t *out = json_array(), *disk;
 	int r = read_states(line, &states);
-	size_t i;
 
-	json_array_foreach((json_t *)disks, i, disk)
-		if (has_path_of(disk, &states))
-			json_array_append(out, disk);
+	LIST_DROP(disk, *disks, !has_path_of(disk, &states));
 	if (r == EXIT_OK)
-		print_json(out);
-	json_decref(out);
+		PRINT_LIST_JSON(*disks);
 	return r;
 }
 
-static int listing(const struct cmdline *line, int (*print)(const struct cmdline *line, const json_t *disks))
+static int listing(const struct cmdline *line, int (*print)(const struct cmdline *line, const struct disk_status_list *disks))
 {
 	struct view view = { 0 };
-	json_t *disks;
+	_cleanup_list_ struct disk_status_list disks = { 0 };
 	int shown = EXIT_OK, r = view_read(line, false, &view);
 
 	if (r != EXIT_OK)
 		return r;
 	r = pick(line, &view, &disks);
 	if (r != EXIT_USAGE && cmdline_has(line, OPT_JSON))
-		shown = print_as_json(line, disks);
-	else if (r == EXIT_OK || json_array_size(disks))
-		shown = print(line, disks);
+		shown = print_as_json(line, &disks);
+	else if (r == EXIT_OK || disks.n)
+		shown = print(line, &disks);
 	if (r == EXIT_OK && shown == EXIT_OK && print == print_status)
 		view_notes(line, &view);
-	json_decref(disks);
 	view_done(&view);
 	return r ? r : shown;
 }
@@ -170,15 +151,12 @@ typedef int check_fn(const struct cmdline *line, const struct view *view, const 
 /* EXIT_STATE after an error message, if a device group has one of the disks. */
 static int check_device_groups(const struct cmdline *line, const struct view *view, const struct strlist *disks)
 {
-	const json_t *group;
-	size_t i;
-
-	json_array_foreach(view_device_groups(view), i, group)
+	FOR_ALL(group, view->status->device_groups)
 		for (size_t k = 0; k < disks->n; k++)
 			if (device_group_has(group, disks->v[k])) {
 				_cleanup_free_ char *what = xasprintf("remove disk %s", disks->v[k]);
 				_cleanup_free_ char *why = xasprintf("device group %s has it; remove it there first: cldevicegroup remove-device",
-								     ju_str(group, "name", ""));
+								     group->name);
 
 				return command_failed(line, EXIT_STATE, what, why);
 			}
@@ -190,19 +168,17 @@ static int each(const struct cmdline *line, const char *op, const json_t *extra,
 {
 	_cleanup_(strlist_done) struct strlist names = { 0 };
 	struct view view = { 0 };
-	json_t *disks, *disk;
+	_cleanup_list_ struct disk_status_list disks = { 0 };
 	int missing, r = view_read(line, false, &view);
-	size_t i;
 
 	if (r != EXIT_OK)
 		return r;
 	disks = disks_pick(line, &view, &missing);
-	json_array_foreach(disks, i, disk)
-		strlist_add(&names, ju_str(disk, "name", ""));
+	FOR_ALL(disk, disks)
+		strlist_add(&names, disk->name);
 	r = check ? check(line, &view, &names) : EXIT_OK;
 	if (r == EXIT_OK)
 		r = requests_each(line, &names, op, "name", extra, what);
-	json_decref(disks);
 	view_done(&view);
 	return missing ? missing : r;
 }
@@ -215,8 +191,8 @@ static int remove_disks(const struct cmdline *line)
 static int set_disks(const struct cmdline *line)
 {
 	static const char *const known[] = { "default_fencing", NULL };
-	json_t *extra = ju_pack("{s{}}", "props");
-	int r = props_read(line, 'p', known, ju_obj(extra, "props"));
+	json_t *props = json_object(), *extra = ju_pack("{so}", "props", props);
+	int r = props_read(line, 'p', known, props);
 
 	if (r == EXIT_OK)
 		r = each(line, "disk_set", extra, "set properties of disk", NULL);
@@ -294,9 +270,9 @@ static void complete_disk(const char *given, const char *type, json_t *props)
 
 static const char *disk_taken(const struct view *view, const char *name)
 {
-	if (view_find(view_disks(view), name))
+	if (FIND(view->status->disks, name, name))
 		return "there is a disk of this name already";
-	return view_find(view_devices(view), name) ? "there is a quorum device of this name" : NULL;
+	return FIND(view->status->quorum.devices, name, name) ? "there is a quorum device of this name" : NULL;
 }
 
 static int add_disks(const struct cmdline *line)

@@ -7,46 +7,42 @@
 #include "cmd/cmd.h"
 #include "cmd/common/cl_print.h"
 #include "cmd/common/client.h"
-#include "cmd/common/print.h"
+#include "cmd/common/objects.h"
 #include "cmd/common/props.h"
 
 #define OPT_MOUNT '3'
 
 /* ---- listings ---- */
 
-static json_t *pick(const struct cmdline *line, const struct view *view, int *ret_code)
+static struct group_status_list pick(const struct cmdline *line, const struct view *view, int *ret_code)
 {
 	_cleanup_(strlist_done) struct strlist nodes = { 0 }, kinds = { 0 };
-	json_t *all = view_pick(line, view_device_groups(view), "device group", ret_code), *ret = json_array();
-	const json_t *group, *node;
-	size_t i, k;
+	_cleanup_list_ struct group_status_list all = VIEW_PICK(line, view->status->device_groups, "device group", ret_code);
+	struct group_status_list ret = { 0 };
 
 	if (cmdline_list(line, 'n', &nodes) < 0 || cmdline_list(line, 't', &kinds) < 0)
 		*ret_code = EXIT_USAGE;
-	json_array_foreach(all, i, group) {
+	FOR_ALL(group, all) {
 		bool here = !nodes.n;
 
-		json_array_foreach(ju_arr(group, "nodes"), k, node)
-			here |= strlist_has(&nodes, ju_str(node, "node", ""));
+		FOR_ALL(node, group->nodes)
+			here |= strlist_has(&nodes, node->node);
 		if (here && (!kinds.n || strlist_has(&kinds, device_group_property(group, "Kind"))))
-			json_array_append(ret, (json_t *)group);
+			LIST_ADD(ret, group);
 	}
-	json_decref(all);
 	return ret;
 }
 
-static void print_names(const struct view *view, const json_t *groups, bool verbose)
+static void print_names(const struct view *view, const struct group_status_list *groups, bool verbose)
 {
 	static const struct cl_column columns[] = { { "Device group", 20 }, { "Type", 15 }, { "Node list", 0 } };
 	struct cl_table table = { .columns = columns, .n = ARRAY_SIZE(columns) };
-	const json_t *group;
-	size_t i;
 
 	(void)view;
-	json_array_foreach((json_t *)groups, i, group) {
+	FOR_ALL(group, *groups) {
 		if (!verbose)
-			(void)printf("%s\n", ju_str(group, "name", ""));
-		cl_cell(&table, ju_str(group, "name", ""));
+			(void)printf("%s\n", group->name);
+		cl_cell(&table, group->name);
 		cl_cell(&table, device_group_property(group, "Kind"));
 		cl_cell(&table, device_group_property(group, "Nodelist"));
 	}
@@ -55,26 +51,25 @@ static void print_names(const struct view *view, const json_t *groups, bool verb
 	strlist_done(&table.cells);
 }
 
-static void print_settings(const struct view *view, const json_t *groups, bool verbose)
+static void print_settings(const struct view *view, const struct group_status_list *groups, bool verbose)
 {
 	(void)view;
 	block_devicegroups(groups, verbose);
 }
 
-static int listing(const struct cmdline *line, void (*print)(const struct view *view, const json_t *groups, bool verbose))
+static int listing(const struct cmdline *line, void (*print)(const struct view *view, const struct group_status_list *groups, bool verbose))
 {
 	struct view view = { 0 };
-	json_t *groups;
+	_cleanup_list_ struct group_status_list groups = { 0 };
 	int r = view_read(line, false, &view);
 
 	if (r != EXIT_OK)
 		return r;
 	groups = pick(line, &view, &r);
 	if (r != EXIT_USAGE && cmdline_has(line, OPT_JSON))
-		print_json(groups);
-	else if (r == EXIT_OK || json_array_size(groups))
-		print(&view, groups, cmdline_has(line, 'v'));
-	json_decref(groups);
+		PRINT_LIST_JSON(groups);
+	else if (r == EXIT_OK || groups.n)
+		print(&view, &groups, cmdline_has(line, 'v'));
 	view_done(&view);
 	return r;
 }
@@ -161,7 +156,7 @@ static int act_on_each(const struct cmdline *line, enum device_group_action acti
 
 	if (r != EXIT_OK)
 		return r;
-	first = view_pick_names(line, view_device_groups(&view), "device group", &names);
+	first = VIEW_PICK_NAMES(line, view.status->device_groups, "device group", &names);
 	view_done(&view);
 	for (size_t i = 0; i < names.n && !exit_is_hopeless(r); i++) {
 		r = device_group_do(line, action, names.v[i], cmdline_get(line, 'n'));
@@ -187,7 +182,7 @@ static int change_named(const struct cmdline *line, const char *verb)
 	if (r == EXIT_OK)
 		r = view_read(line, false, &view);
 	if (r == EXIT_OK)
-		first = view_pick_names(line, view_device_groups(&view), "device group", &names);
+		first = VIEW_PICK_NAMES(line, view.status->device_groups, "device group", &names);
 	view_done(&view);
 	for (size_t i = 0; r == EXIT_OK && i < names.n; i++) {
 		int one;

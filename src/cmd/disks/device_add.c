@@ -12,10 +12,10 @@ static json_t *read_members(const struct cmdline *line, const struct device_kind
 	_cleanup_free_ char *what = xasprintf("add a %s", kind->what);
 	_cleanup_(strlist_done) struct strlist nodes = { 0 };
 	const char *type = cmdline_get(line, 't');
-	json_t *extra = ju_pack("{s{}}", "props");
+	json_t *props = json_object(), *extra = ju_pack("{so}", "props", props);
 	struct err err = { 0 };
 
-	*ret_code = props_read(line, 'p', NULL, ju_obj(extra, "props"));
+	*ret_code = props_read(line, 'p', NULL, props);
 	if (*ret_code == EXIT_OK && cmdline_list(line, 'n', &nodes) < 0)
 		*ret_code = EXIT_USAGE;
 	if (*ret_code == EXIT_OK && kind->read_type(type ? type : kind->default_type, &type, &err) < 0)

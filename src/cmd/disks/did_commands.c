@@ -13,17 +13,17 @@
 
 /* ---- scdidadm: listing ---- */
 
-struct row { const json_t *disk, *path; };
+struct row { const struct disk_status *disk; const struct disk_path *path; };
 
 static char *column_instance(const struct row *r)  { return xstrdup(disk_instance(r->disk)); }
-static char *column_path(const struct row *r)      { return xstrdup(ju_str(r->path, "path", ju_str(r->disk, "path", ""))); }
+static char *column_path(const struct row *r)      { return xstrdup(r->path->has.path ? r->path->path : r->disk->path); }
 static char *column_fullpath(const struct row *r)  { return disk_path_text(r->disk, r->path); }
-static char *column_host(const struct row *r)      { return xstrdup(ju_str(r->path, "node", "")); }
-static char *column_name(const struct row *r)      { return xstrdup(ju_str(r->disk, "name", "")); }
-static char *column_fullname(const struct row *r)  { return xasprintf(PATH_DID "/rdsk/%s", ju_str(r->disk, "name", "")); }
-static char *column_identity(const struct row *r)  { return xstrdup(ju_str(r->disk, "identity", "")); }
-static char *column_default(const struct row *r)   { return xstrdup(ju_str(r->disk, "default_fencing", "")); }
-static char *column_detected(const struct row *r)  { return xstrdup(ju_str(r->disk, "fencing", "")); }
+static char *column_host(const struct row *r)      { return xstrdup(r->path->node); }
+static char *column_name(const struct row *r)      { return xstrdup(r->disk->name); }
+static char *column_fullname(const struct row *r)  { return xasprintf(PATH_DID "/rdsk/%s", r->disk->name); }
+static char *column_identity(const struct row *r)  { return xstrdup(r->disk->identity); }
+static char *column_default(const struct row *r)   { return xstrdup(r->disk->default_fencing); }
+static char *column_detected(const struct row *r)  { return xstrdup(r->disk->fencing); }
 static char *column_none(const struct row *r)      { (void)r; return xstrdup("none"); }
 
 static const struct column { const char *name, *title; int width; char *(*text)(const struct row *row); } columns[] = {
@@ -83,28 +83,22 @@ static void print_row(const struct format *format, const struct row *row)
 /* -L: the paths of all nodes; -l: those of this node.  "all" as an operand is the same as none. */
 static int list(const struct cmdline *line)
 {
-	const char *self;
+	_cleanup_list_ struct disk_status_list picked = { 0 };
+	bool all = line->operands.n && streq(line->operands.v[0], "all");
 	struct view view = { 0 };
 	struct format format;
-	const json_t *disk;
-	struct row row;
-	size_t i, k;
 	int r = read_format(line, &format);
 
 	if (r != EXIT_OK || (r = view_read(line, false, &view)) != EXIT_OK)
 		return r;
-	self = ju_str(view.status, "self", "");
 	if (cmdline_has(line, 'h'))
 		print_row(&format, NULL);
-	json_t *disks = line->operands.n && streq(line->operands.v[0], "all") ? json_incref(view_disks(&view)) : disks_pick(line, &view, &r);
-
-	json_array_foreach(disks, i, disk)
-		json_array_foreach(ju_arr(disk, "paths"), k, row.path) {
-			row.disk = disk;
-			if (cmdline_has(line, 'L') || streq(ju_str(row.path, "node", ""), self))
-				print_row(&format, &row);
-		}
-	json_decref(disks);
+	if (!all)
+		picked = disks_pick(line, &view, &r);
+	FOR_ALL(disk, all ? view.status->disks : picked)
+		FOR_ALL(path, disk->paths)
+			if (cmdline_has(line, 'L') || streq(path->node, view.status->self))
+				print_row(&format, &(struct row) { disk, path });
 	view_done(&view);
 	return r;
 }
@@ -112,35 +106,31 @@ static int list(const struct cmdline *line)
 /* ---- scdidadm: changes ---- */
 
 /* One request for each disk that the operands name; "all" is every disk.  only: those where it has something to do; NULL: all. */
-static int each(const struct cmdline *line, const char *op, json_t *extra /* taken */, bool (*only)(const json_t *disk),
+static int each(const struct cmdline *line, const char *op, json_t *extra /* taken */, bool (*only)(const struct disk_status *disk),
 		const char *what)
 {
 	_cleanup_(strlist_done) struct strlist names = { 0 };
 	struct view view = { 0 };
-	const json_t *disk;
 	int missing = EXIT_OK, r = view_read(line, false, &view);
 	bool all = line->operands.n && streq(line->operands.v[0], "all");
-	json_t *disks = r != EXIT_OK ? NULL : all ? json_incref(view_disks(&view)) : disks_pick(line, &view, &missing);
-	size_t i;
+	_cleanup_list_ struct disk_status_list picked = { 0 };
 
-	json_array_foreach(disks, i, disk)
+	if (r == EXIT_OK && !all)
+		picked = disks_pick(line, &view, &missing);
+	FOR_ALL(disk, r == EXIT_OK && all ? view.status->disks : picked)
 		if (!all || !only || only(disk))
-			strlist_add(&names, ju_str(disk, "name", ""));
+			strlist_add(&names, disk->name);
 	if (r == EXIT_OK)
 		r = requests_each(line, &names, op, "name", extra, what);
-	json_decref(disks);
 	json_decref(extra);
 	view_done(&view);
 	return missing ? missing : r;
 }
 
-static bool is_replaced(const json_t *disk)
+static bool is_replaced(const struct disk_status *disk)
 {
-	const json_t *path;
-	size_t i;
-
-	json_array_foreach(ju_arr(disk, "paths"), i, path)
-		if (streq(ju_str(path, "fault", ""), "this is another disk"))
+	FOR_ALL(path, disk->paths)
+		if (streq(path->fault, "this is another disk"))
 			return true;
 	return false;
 }
@@ -164,16 +154,15 @@ static int set_fencing(const struct cmdline *line)
 
 static int global_fencing(const struct cmdline *line)
 {
-	json_t *reply = NULL;
+	_cleanup_shape_ const struct get_table_reply *reply = NULL;
 	int r;
 
 	if (line->operands.n)
 		return request_run(line, ju_pack("{ss,s{ss}}", "op", "cluster_set", "props", "global_fencing", line->operands.v[0]),
 				   "change the fencing of all disks");
-	r = client_call(line, "read the fencing of all disks", "org.parhelion.Cluster.GetTable", ju_pack("{ss}", "table", "infrastructure"), &reply);
+	r = CLIENT_READ(line, "read the fencing of all disks", "GetTable", ju_pack("{ss}", "table", "infrastructure"), get_table_reply, &reply);
 	if (r == EXIT_OK)
-		(void)printf("%s\n", ju_str(ju_obj(reply, "data"), "cluster.properties.global_fencing", "prefer3"));
-	json_decref(reply);
+		(void)printf("%s\n", ju_str(reply->data, "cluster.properties.global_fencing", "prefer3"));
 	return r;
 }
 
@@ -248,30 +237,28 @@ static void split_path(char *given, const char **ret_node, const char **ret_disk
 		*colon = '\0';
 }
 
-static bool is_meant(const json_t *disk, const json_t *path, const char *node, const json_t *only)
+static bool is_meant(const struct disk_status *disk, const struct disk_path *path, const char *node, const struct disk_status *only)
 {
-	return (!only || only == disk) && (streq(node, "all") || !*node || streq(node, ju_str(path, "node", "")));
+	return (!only || only == disk) && (streq(node, "all") || !*node || streq(node, path->node));
 }
 
 static int print_path(const struct cmdline *line, const struct view *view, const char *given)
 {
 	_cleanup_free_ char *copy = xstrdup(given), *what = xasprintf("find disk path %s", given);
-	const json_t *disk, *path, *only = NULL;
+	const struct disk_status *only = NULL;
 	const char *node, *name;
-	size_t i, k, found = 0;
+	size_t found = 0;
 
 	split_path(copy, &node, &name);
-	if (!streq(name, "all") && !(only = disk_find(view_disks(view), name)))
+	if (!streq(name, "all") && !(only = disk_find(&view->status->disks, name)))
 		return command_failed(line, EXIT_NO_OBJECT, what, "there is no object of this name");
-	json_array_foreach(view_disks(view), i, disk)
-		json_array_foreach(ju_arr(disk, "paths"), k, path) {
-			const char *status = ju_str(path, "status", "");
-
+	FOR_ALL(disk, view->status->disks)
+		FOR_ALL(path, disk->paths) {
 			if (!is_meant(disk, path, node, only))
 				continue;
 			found++;
-			if (!cmdline_has(line, 'F') || streq(status, "Fail"))
-				(void)printf("%s:" PATH_DID "/rdsk/%s %s\n", ju_str(path, "node", ""), ju_str(disk, "name", ""), status);
+			if (!cmdline_has(line, 'F') || streq(path->status, "Fail"))
+				(void)printf("%s:" PATH_DID "/rdsk/%s %s\n", path->node, disk->name, path->status);
 		}
 	return found ? EXIT_OK : command_failed(line, EXIT_NO_OBJECT, what, "no node has it");
 }
@@ -294,19 +281,18 @@ static int monitor_path(const struct cmdline *line, const struct view *view, con
 {
 	_cleanup_free_ char *copy = xstrdup(given), *what = xasprintf("find disk path %s", given);
 	_cleanup_(strlist_done) struct strlist names = { 0 };
-	const json_t *disk, *path, *only = NULL;
+	const struct disk_status *only = NULL;
 	const char *node, *name;
 	json_t *extra;
-	size_t i, k;
 	int r;
 
 	split_path(copy, &node, &name);
-	if (!streq(name, "all") && !(only = disk_find(view_disks(view), name)))
+	if (!streq(name, "all") && !(only = disk_find(&view->status->disks, name)))
 		return command_failed(line, EXIT_NO_OBJECT, what, "there is no object of this name");
-	json_array_foreach(view_disks(view), i, disk)
-		json_array_foreach(ju_arr(disk, "paths"), k, path)
-			if (is_meant(disk, path, node, only) && !strlist_has(&names, ju_str(disk, "name", "")))
-				strlist_add(&names, ju_str(disk, "name", ""));
+	FOR_ALL(disk, view->status->disks)
+		FOR_ALL(path, disk->paths)
+			if (is_meant(disk, path, node, only) && !strlist_has(&names, disk->name))
+				strlist_add(&names, disk->name);
 	if (!names.n)
 		return command_failed(line, EXIT_NO_OBJECT, what, "no node has it");
 	extra = ju_pack("{sb}", "enabled", on);
@@ -365,14 +351,13 @@ static int monitor_file(const struct cmdline *line)
 static int reboot_nodes(const struct cmdline *line, const char *value)
 {
 	_cleanup_(strlist_done) struct strlist names = { 0 };
-	json_t *extra = ju_pack("{s{ss}}", "props", "reboot_on_path_failure", value), *node;
+	json_t *extra = ju_pack("{s{ss}}", "props", "reboot_on_path_failure", value);
 	struct view view = { 0 };
 	int r = view_read(line, false, &view);
-	size_t i;
 
-	json_array_foreach(r == EXIT_OK ? view_nodes(&view) : NULL, i, node)
+	FOR_ALL(node, (view.status ?: &no_status_reply)->nodes)
 		if (streq(line->operands.v[0], "all"))
-			strlist_add(&names, ju_str(node, "name", ""));
+			strlist_add(&names, node->name);
 	if (!names.n)
 		strlist_add(&names, line->operands.v[0]);
 	if (r == EXIT_OK)

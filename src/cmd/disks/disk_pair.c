@@ -16,29 +16,29 @@ bool disk_pair_is(const char *kind, const char *devices) { return streq(kind, "d
 
 /* ---- the plan ---- */
 
-static int plan_nodes(const struct cmdline *line, const struct view *view, json_t *change, const char *what)
+static int plan_nodes(const struct cmdline *line, const struct view *view, const struct device_group_change *change, json_t *plan, const char *what)
 {
 	_cleanup_(strlist_done) struct strlist disks = { 0 }, nodes = { 0 }, order = { 0 };
 	_cleanup_free_ char *list = NULL;
 
-	strlist_split(&disks, ju_str(change, "Devices", ""), ",");
+	strlist_split(&disks, change->Devices, ",");
 	for (size_t i = 0; i < disks.n; i++)
 		if (strstr(disks.v[i], ":/"))
 			strlist_take(&nodes, xstrndup(disks.v[i], strcspn(disks.v[i], ":")));
 	if (disks.n != 2 || nodes.n != 2 || streq(nodes.v[0], nodes.v[1]))
 		return command_usage(line, "DRBD needs two disks in two nodes, such as -d node1:/dev/sdb,node2:/dev/sdb");
 	for (size_t i = 0; i < nodes.n; i++) {
-		const json_t *node = object_find(view_nodes(view), nodes.v[i]);
+		const struct node_status *node = FIND(view->status->nodes, name, nodes.v[i]);
 		_cleanup_free_ char *why = node ? xasprintf("%s is down, so its disk cannot be checked; boot it first", nodes.v[i]) :
 						  xasprintf("there is no node %s; clnode list shows them", nodes.v[i]);
 
-		if (!streq(ju_str(node, "state", ""), "UP"))
+		if (!node || !streq(node->state, "UP"))
 			return command_failed(line, node ? EXIT_STATE : EXIT_NO_OBJECT, what, why);
 	}
 	list = strlist_join(&nodes, ",");
-	if (!json_object_get(change, "Nodelist"))
-		ju_set_str(change, "Nodelist", list);
-	strlist_split(&order, ju_str(change, "Nodelist", ""), ",");
+	if (!change->has.Nodelist)
+		ju_set_str(plan, "Nodelist", list);
+	strlist_split(&order, change->has.Nodelist ? change->Nodelist : list, ",");
 	if (order.n != 2 || !strlist_has(&order, nodes.v[0]) || !strlist_has(&order, nodes.v[1]))
 		return command_usage(line, "-n must name the two nodes that have the disks; you can leave it out");
 	return EXIT_OK;
@@ -48,10 +48,8 @@ static int plan_nodes(const struct cmdline *line, const struct view *view, json_
 static char *free_minor(const struct view *view)
 {
 	_cleanup_(strlist_done) struct strlist used = { 0 };
-	const json_t *group;
-	size_t i;
 
-	json_array_foreach(view_device_groups(view), i, group)
+	FOR_ALL(group, view->status->device_groups)
 		if (disk_pair_is(device_group_property(group, "Kind"), device_group_property(group, "Devices")))
 			strlist_add(&used, device_group_property(group, "Minor"));
 	for (int minor = FIRST_MINOR;; minor++) {
@@ -62,30 +60,30 @@ static char *free_minor(const struct view *view)
 	}
 }
 
-static int plan_mount(const struct cmdline *line, const struct view *view, json_t *change, const char *what)
+static int plan_mount(const struct cmdline *line, const struct view *view, const struct device_group_change *change, json_t *plan, const char *what)
 {
-	_cleanup_free_ char *point = xstrdup(ju_str(change, "MountPoint", "")), *group = xasprintf("%s-rg", ju_str(change, "name", ""));
+	_cleanup_free_ char *point = xstrdup(change->MountPoint), *group = xasprintf("%s-rg", change->name);
 	_cleanup_free_ char *why = xasprintf("there is a resource group %s already; choose another name", group);
 
 	if (mount_point_check(point, NULL) < 0)
 		return command_usage(line, "--mount takes the full path of a directory, such as /data");
-	ju_set_str(change, "MountPoint", point);
-	return object_find(ju_arr(view->config, "groups"), group) ? command_failed(line, EXIT_EXISTS, what, why) : EXIT_OK;
+	ju_set_str(plan, "MountPoint", point);
+	return FIND(view->config->groups, name, group) ? command_failed(line, EXIT_EXISTS, what, why) : EXIT_OK;
 }
 
-int disk_pair_plan(const struct cmdline *line, struct view *view, json_t *change, const char *what)
+int disk_pair_plan(const struct cmdline *line, struct view *view, const struct device_group_change *change, json_t *plan, const char *what)
 {
 	_cleanup_free_ char *minor = NULL;
-	int r = plan_nodes(line, view, change, what);
+	int r = plan_nodes(line, view, change, plan, what);
 
 	if (r == EXIT_OK)
 		r = view_read_config(line, view);
 	if (r != EXIT_OK)
 		return r;
 	minor = free_minor(view);
-	ju_set_str(change, "Minor", minor);
-	ju_set_str(change, "Format", "TRUE");
-	return json_object_get(change, "MountPoint") ? plan_mount(line, view, change, what) : EXIT_OK;
+	ju_set_str(plan, "Minor", minor);
+	ju_set_str(plan, "Format", "TRUE");
+	return change->has.MountPoint ? plan_mount(line, view, change, plan, what) : EXIT_OK;
 }
 
 /* ---- the start ---- */
@@ -119,23 +117,22 @@ static int start_storage(const struct cmdline *line, const char *name, const cha
 	return r;
 }
 
-int disk_pair_start(const struct cmdline *line, const json_t *change, const char *what)
+int disk_pair_start(const struct cmdline *line, const struct device_group_change *change, const char *what)
 {
-	const char *name = ju_str(change, "name", ""), *point = ju_str(change, "MountPoint", NULL);
+	const char *name = change->name;
 	_cleanup_free_ char *group = xasprintf("%s-rg", name);
 	int r;
 
-	if (!point)
+	if (!change->has.MountPoint)
 		return format_disks(line, name, what);
 	r = rtr_register_once(line, STORAGE_TYPE);
 	if (r == EXIT_OK)                       /* Init writes the line of /etc/fstab, which the resource needs */
 		r = request_run(line, group_request("group_manage", name), "%s", what);
 	if (r == EXIT_OK)
-		r = request_run(line, ju_pack("{ss,ss,s{ss}}", "op", "group_add", "rg", group, "props", "Nodelist", ju_str(change, "Nodelist", "")),
-				"%s", what);
+		r = request_run(line, ju_pack("{ss,ss,s{ss}}", "op", "group_add", "rg", group, "props", "Nodelist", change->Nodelist), "%s", what);
 	if (r != EXIT_OK)
 		return r;
-	r = start_storage(line, name, group, point, what);
+	r = start_storage(line, name, group, change->MountPoint, what);
 	if (r != EXIT_OK)
 		(void)request_run(line, group_request("group_remove", group), "undo the creation");
 	return r;

@@ -1,11 +1,12 @@
 /* The parts of cldevicegroup for a pair: a DRBD resource that the cluster sets up from two disks, given as NODE:DISK.  The methods of
  * DCS.devicegroup do the work on the nodes.  The functions return an exit code, after an error message. */
 #pragma once
+#include "base/shapes/install.h"
 #include "cmd/common/view.h"
 
 bool disk_pair_is(const char *kind, const char *devices);
-/* Checks a "create" of device_group_change(), and adds Nodelist, Minor and Format to it. */
-int disk_pair_plan(const struct cmdline *line, struct view *view, json_t *change, const char *what);
+/* Checks a "create" of device_group_change(), and adds Nodelist, Minor and Format to plan, a copy of its JSON. */
+int disk_pair_plan(const struct cmdline *line, struct view *view, const struct device_group_change *change, json_t *plan, const char *what);
 /* Brings the new, unmanaged device group online, and with MountPoint also a new resource group that mounts it.  After a failure only the device
  * group is left. */
-int disk_pair_start(const struct cmdline *line, const json_t *change, const char *what);
+int disk_pair_start(const struct cmdline *line, const struct device_group_change *change, const char *what);

@@ -8,22 +8,19 @@
 #include "cmd/common/client.h"
 #include "cmd/common/props.h"
 
-#define INTERFACE "org.parhelion.Cluster."
-
 /* ---- names ---- */
 
-char *disk_path_text(const json_t *disk, const json_t *path)
+char *disk_path_text(const struct disk_status *disk, const struct disk_path *path)
 {
-	return xasprintf("%s:%s", ju_str(path, "node", ""), ju_str(path, "path", ju_str(disk, "path", "")));
+	return xasprintf("%s:%s", path->node, path->has.path ? path->path : disk->path);
 }
 
-static const json_t *find_by_path(const json_t *disks, const char *given)
+static const struct disk_status *find_by_path(const struct disk_status_list *disks, const char *given)
 {
-	const json_t *disk, *path, *found = NULL;
-	size_t i, k;
+	const struct disk_status *found = NULL;
 
-	json_array_foreach((json_t *)disks, i, disk)
-		json_array_foreach(ju_arr(disk, "paths"), k, path) {
+	FOR_ALL(disk, *disks)
+		FOR_ALL(path, disk->paths) {
 			_cleanup_free_ char *text = disk_path_text(disk, path);
 
 			if (!streq(text, given) && !streq(strchr(text, ':') + 1, given))
@@ -43,37 +40,37 @@ static char *read_name(const char *given)
 	return xasprintf("%s%s", *given && strspn(given, "0123456789") == strlen(given) ? "d" : "", given);
 }
 
-const json_t *disk_find(const json_t *disks, const char *given)
+const struct disk_status *disk_find(const struct disk_status_list *disks, const char *given)
 {
 	_cleanup_free_ char *name = read_name(given);
-	const json_t *disk = view_find(disks, name);
 
-	return disk ? disk : find_by_path(disks, given);
+	return FIND(*disks, name, name) ?: find_by_path(disks, given);
 }
 
-const json_t *disk_find_part(const json_t *disks, const char *given, const char **ret_name)
+const struct disk_status *disk_find_part(const struct disk_status_list *disks, const char *given, const char **ret_name)
 {
 	const char *name = disk_name_in(given) ? disk_name_in(given) : given;
 	_cleanup_free_ char *whole = disk_name_whole(name);
-	const json_t *named = view_find(disks, whole), *disk = named ? named : disk_find(disks, given);
+	const struct disk_status *named = FIND(*disks, name, whole), *disk = named ? named : disk_find(disks, given);
 
-	*ret_name = named ? name : ju_str(disk, "name", "");
+	*ret_name = named ? name : disk ? disk->name : "";
 	return disk;
 }
 
-json_t *disks_pick(const struct cmdline *line, const struct view *view, int *ret_code)
+struct disk_status_list disks_pick(const struct cmdline *line, const struct view *view, int *ret_code)
 {
-	json_t *all = view_disks(view), *ret = json_array();
+	struct disk_status_list ret = { 0 };
 
 	*ret_code = EXIT_OK;
-	if (cmdline_all(line))
-		json_array_extend(ret, all);
+	FOR_ALL(disk, view->status->disks)
+		if (cmdline_all(line))
+			LIST_ADD(ret, disk);
 	for (size_t i = 0; !cmdline_all(line) && i < line->operands.n; i++) {
-		const json_t *found = disk_find(all, line->operands.v[i]);
+		const struct disk_status *found = disk_find(&view->status->disks, line->operands.v[i]);
 		_cleanup_free_ char *what = xasprintf("find disk %s", line->operands.v[i]);
 
 		if (found)
-			json_array_append(ret, (json_t *)found);
+			LIST_ADD(ret, found);
 		else
 			*ret_code = command_failed(line, EXIT_NO_OBJECT, what, "there is no object of this name");
 	}
@@ -82,12 +79,9 @@ json_t *disks_pick(const struct cmdline *line, const struct view *view, int *ret
 
 /* ---- device ids ---- */
 
-static bool has_path(const json_t *disk, const char *text)
+static bool has_path(const struct disk_status *disk, const char *text)
 {
-	const json_t *path;
-	size_t i;
-
-	json_array_foreach(ju_arr(disk, "paths"), i, path) {
+	FOR_ALL(path, disk->paths) {
 		_cleanup_free_ char *known = disk_path_text(disk, path);
 
 		if (streq(known, text))
@@ -96,27 +90,24 @@ static bool has_path(const json_t *disk, const char *text)
 	return false;
 }
 
-const char *disk_instance(const json_t *disk)
+const char *disk_instance(const struct disk_status *disk)
 {
-	const char *name = ju_str(disk, "name", "");
+	const char *name = disk->name;
 
 	return name[0] == 'd' && name[1] && strspn(name + 1, "0123456789") == strlen(name + 1) ? name + 1 : name;
 }
 
-static void print_new(const json_t *before, const json_t *after)
+static void print_new(const struct disk_status_list *before, const struct disk_status_list *after)
 {
-	const json_t *disk, *path;
-	size_t i, k;
-
-	json_array_foreach((json_t *)after, i, disk) {
-		const json_t *old = view_find(before, ju_str(disk, "name", ""));
+	FOR_ALL(disk, *after) {
+		const struct disk_status *old = FIND(*before, name, disk->name);
 
 		if (!old)
 			(void)printf("did instance %s created.\n", disk_instance(disk));
-		json_array_foreach(ju_arr(disk, "paths"), k, path) {
+		FOR_ALL(path, disk->paths) {
 			_cleanup_free_ char *text = disk_path_text(disk, path);
 
-			if (!has_path(old, text))
+			if (!old || !has_path(old, text))
 				(void)printf("did subpath %s created for instance %s.\n", text, disk_instance(disk));
 		}
 	}
@@ -150,7 +141,7 @@ int disks_populate(const struct cmdline *line)
 	if (r == EXIT_OK)
 		r = view_read(line, false, &after);
 	if (r == EXIT_OK)
-		print_new(view_disks(&before), view_disks(&after));
+		print_new(&before.status->disks, &after.status->disks);
 	view_done(&before);
 	view_done(&after);
 	return r;
@@ -158,14 +149,13 @@ int disks_populate(const struct cmdline *line)
 
 int disks_check(const struct cmdline *line)
 {
-	json_t *reply = NULL, *note, *params = option_nodes(line);
-	int r = params ? client_call(line, "check the device ids", INTERFACE "CheckDisks", params, &reply) : EXIT_USAGE;
-	size_t i;
+	_cleanup_shape_ const struct check_disks_reply *reply = NULL;
+	json_t *params = option_nodes(line);
+	int r = params ? CLIENT_READ(line, "check the device ids", "CheckDisks", params, check_disks_reply, &reply) : EXIT_USAGE;
 
-	json_array_foreach(ju_arr(reply, "notes"), i, note) {
-		command_note(line, "%s", json_string_value(note));
-		r = EXIT_STATE;
-	}
-	json_decref(reply);
-	return r;
+	if (r != EXIT_OK)
+		return r;
+	FOR_ALL(note, reply->notes)
+		command_note(line, "%s", note);
+	return reply->notes.n ? EXIT_STATE : EXIT_OK;
 }

@@ -4,17 +4,17 @@
 
 /* A disk by its name ("d4", "4", "/dev/did/rdsk/d4s2") or by its path ("/dev/sdb", "alpha:/dev/sdb").  NULL: there is none, or the path belongs to
  * different disks on different nodes. */
-const json_t *disk_find(const json_t *disks, const char *given);
+const struct disk_status *disk_find(const struct disk_status_list *disks, const char *given);
 /* The same, also by "d4s1".  *ret_name: "d4s1" if a partition was given, else "d4"; borrowed. */
-const json_t *disk_find_part(const json_t *disks, const char *given, const char **ret_name);
-/* The disks that the operands name (none or "+": all) as an array; caller decrefs.  Prints an error for each missing one; *ret_code is then
+const struct disk_status *disk_find_part(const struct disk_status_list *disks, const char *given, const char **ret_name);
+/* The disks that the operands name (none or "+": all), for _cleanup_list_.  Prints an error for each missing one; *ret_code is then
  * EXIT_NO_OBJECT, else EXIT_OK. */
-json_t *disks_pick(const struct cmdline *line, const struct view *view, int *ret_code);
+struct disk_status_list disks_pick(const struct cmdline *line, const struct view *view, int *ret_code);
 /* The path of a disk on a node, as "alpha:/dev/sdb"; caller frees. */
-char *disk_path_text(const json_t *disk, const json_t *path);
+char *disk_path_text(const struct disk_status *disk, const struct disk_path *path);
 
 /* The instance number of "d4" is "4".  Another name is its own number. */
-const char *disk_instance(const json_t *disk);
+const char *disk_instance(const struct disk_status *disk);
 
 /* Gives device ids to new disks, and prints them.  Both use the nodes of -n. */
 int disks_populate(const struct cmdline *line);

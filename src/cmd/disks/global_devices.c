@@ -5,7 +5,6 @@
 #include <stdio.h>
 
 #include "base/disk_names.h"
-#include "base/json.h"
 #include "base/program.h"
 #include "cmd/disks/disks.h"
 #include "cmd/groups/filesystem.h"
@@ -44,18 +43,19 @@ static int with_target(const struct cmdline *line, const char *verb, int (*act)(
 {
 	const char *given = line->operands.v[0];
 	_cleanup_(target_done) struct target t = { .line = line, .what = xasprintf("%s %s", verb, given) };
-	const json_t *disk, *group;
+	const struct disk_status *disk;
+	const struct group_config *group;
 	int r = objects_read(line, &t.objects);
 
 	if (r != EXIT_OK)
 		return r;
-	disk = disk_find_part(ju_arr(t.objects.status, "disks"), given, &t.name);
+	disk = disk_find_part(&t.objects.status->disks, given, &t.name);
 	if (!disk)
 		return refuse(&t, EXIT_NO_OBJECT, "it is no disk of this cluster; cldevice list shows them");
-	t.disk = ju_str(disk, "name", "");
+	t.disk = disk->name;
 	t.point = disk_name_mount_point(t.disk);
 	t.file = xasprintf("%s/%s", t.point, t.name);
-	t.group = filesystem_find(&t.objects, t.point, &group) ? ju_str(group, "name", "") : NULL;
+	t.group = filesystem_find(&t.objects, t.point, &group) ? group->name : NULL;
 	return act(&t);
 }
 
@@ -63,9 +63,10 @@ static int with_target(const struct cmdline *line, const char *verb, int (*act)(
 
 static bool is_served(const struct target *t)
 {
-	_cleanup_json_ json_t *masters = group_masters(&t->objects, t->group);
+	_cleanup_(strlist_done) struct strlist masters = { 0 };
 
-	return json_array_size(masters) && fs_is_mounted(t->point);
+	group_masters(&t->objects, t->group, &masters);
+	return masters.n && fs_is_mounted(t->point);
 }
 
 /* Without a server, each access to the file would wait for one. */

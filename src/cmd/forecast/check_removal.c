@@ -3,7 +3,6 @@
 #include <dirent.h>
 #include <errno.h>
 #include <glob.h>
-#include <mntent.h>
 #include <stdio.h>
 #include <sys/stat.h>
 
@@ -16,24 +15,21 @@
 #include "cmd/cluster/cluster.h"
 #include "cmd/disks/device_groups.h"
 #include "network/net/ip.h"
+#include "storage/mount/mountinfo.h"
 
 /* Each check returns why the device must stay, or NULL; caller frees. */
 typedef char *check_fn(const struct view *view, const char *device);
 
 /* ---- adapters ---- */
 
-static const char *self(const struct view *view) { return ju_str(view->status, "self", ""); }
+static const char *self(const struct view *view) { return view->status->self; }
 
 /* An adapter of the same group that works and is not the active one. */
-static const char *backup_of(const struct view *view, const json_t *active)
+static const char *backup_of(const struct view *view, const struct adapter_status *active)
 {
-	json_t *v;
-	size_t i;
-
-	json_array_foreach(ju_arr(view->status, "ipmp"), i, v)
-		if (v != active && streq(ju_str(v, "node", ""), self(view)) && streq(ju_str(v, "nafo", ""), ju_str(active, "nafo", "")) &&
-		    streq(ju_str(v, "adapter_status", ""), "Online"))
-			return ju_str(v, "adapter", "");
+	FOR_ALL(v, view->status->ipmp)
+		if (v != active && streq(v->node, self(view)) && streq(v->nafo, active->nafo) && streq(v->adapter_status, "Online"))
+			return v->adapter;
 	return NULL;
 }
 
@@ -62,31 +58,28 @@ static char *check_private(const struct view *view, const char *adapter)
 static bool serves(const struct view *view, char **ret_groups)
 {
 	_cleanup_(strlist_done) struct strlist groups = { 0 };
-	json_t *group, *rs, *on;
-	size_t g, r, n;
 
-	json_array_foreach(ju_arr(view->status, "groups"), g, group)
-		json_array_foreach(ju_arr(group, "resources"), r, rs)
-			json_array_foreach(ju_arr(rs, "nodes"), n, on)
-				if ((strncmp(ju_str(rs, "type", ""), "SUNW.LogicalHostname", 20) == 0 ||
-				     strncmp(ju_str(rs, "type", ""), "SUNW.SharedAddress", 18) == 0) && streq(ju_str(on, "node", ""), self(view)) &&
-				    strncmp(ju_str(on, "state", ""), "ONLINE", 6) == 0 && !strlist_has(&groups, ju_str(group, "name", "")))
-					strlist_add(&groups, ju_str(group, "name", ""));
+	FOR_ALL(group, view->status->groups)
+		FOR_ALL(rs, group->resources)
+			FOR_ALL(on, rs->nodes)
+				if ((strncmp(rs->type, "SUNW.LogicalHostname", 20) == 0 ||
+				     strncmp(rs->type, "SUNW.SharedAddress", 18) == 0) && streq(on->node, self(view)) &&
+				    strncmp(on->state, "ONLINE", 6) == 0 && !strlist_has(&groups, group->name))
+					strlist_add(&groups, group->name);
 	*ret_groups = strlist_join(&groups, ",");
 	return groups.n > 0;
 }
 
 static char *check_public(const struct view *view, const char *adapter)
 {
-	const json_t *v = view_public_adapter(view, self(view), adapter);
+	const struct adapter_status *v = view_public_adapter(view, self(view), adapter);
 	const char *backup = v ? backup_of(view, v) : NULL;
 	_cleanup_free_ char *groups = NULL;
 
-	if (!v || !ju_bool(v, "active", false))
+	if (!v || !v->active)
 		return NULL;
 	if (backup)
-		return xasprintf("it is the active adapter of %s; first: pnmset -c %s -o switch %s", ju_str(v, "nafo", ""),
-				 ju_str(v, "nafo", ""), backup);
+		return xasprintf("it is the active adapter of %s; first: pnmset -c %s -o switch %s", v->nafo, v->nafo, backup);
 	if (view_has_other_public(view, self(view), adapter) || !serves(view, &groups))
 		return NULL;
 	return xasprintf("clients reach the groups %s over it, and it has no backup; first: clnode evacuate %s", groups, self(view));
@@ -110,16 +103,13 @@ static bool is_same_device(const char *a, const char *b)
 
 static char *mounted_on(const char *device)
 {
-	FILE *f = setmntent("/proc/mounts", "re");
-	const struct mntent *m;
-	char *at = NULL;
+	_cleanup_(mountinfo_done) struct mountinfo info = { 0 };
 
-	while (f && !at && (m = getmntent(f)))
-		if (is_same_device(m->mnt_fsname, device))
-			at = xstrdup(m->mnt_dir);
-	if (f)
-		(void)endmntent(f);
-	return at;
+	(void)mountinfo_load(0, &info);
+	for (size_t i = 0; i < info.n; i++)
+		if (is_same_device(info.v[i].source, device))
+			return xstrdup(info.v[i].point);
+	return NULL;
 }
 
 /* A volume group, DRBD or multipath on it. */
@@ -138,42 +128,39 @@ static char *holder_of(const char *device)
 	return holder;
 }
 
-static const json_t *path_here(const struct view *view, const json_t *disk, const char *device, bool *ret_last)
+static const struct disk_path *path_here(const struct view *view, const struct disk_status *disk, const char *device, bool *ret_last)
 {
-	const json_t *path, *here = NULL;
-	size_t i;
+	const struct disk_path *here = NULL;
 
 	*ret_last = true;
-	json_array_foreach(ju_arr(disk, "paths"), i, path)
-		if (!streq(ju_str(path, "node", ""), self(view)))
-			*ret_last &= streq(ju_str(path, "status", ""), "Fail");
-		else if (is_same_device(ju_str(path, "path", ""), device))
+	FOR_ALL(path, disk->paths)
+		if (!streq(path->node, self(view)))
+			*ret_last &= streq(path->status, "Fail");
+		else if (is_same_device(path->path, device))
 			here = path;
 	return here;
 }
 
 /* Why a device group needs this path of its disk. */
-static char *check_group(const struct view *view, const json_t *group, const char *disk, bool last)
+static char *check_group(const struct view *view, const struct group_status *group, const char *disk, bool last)
 {
-	const char *name = ju_str(group, "name", ""), *other = NULL;
+	const char *name = group->name, *other = NULL;
 	bool active = false;
-	const json_t *node;
-	size_t i;
 
-	json_array_foreach(ju_arr(group, "nodes"), i, node)
-		if (!streq(ju_str(node, "node", ""), self(view)))
-			other = other ? other : ju_str(node, "node", "");
+	FOR_ALL(node, group->nodes)
+		if (!streq(node->node, self(view)))
+			other = other ? other : node->node;
 		else
-			active = !streq(ju_str(node, "state", ""), "OFFLINE");
+			active = !streq(node->state, "OFFLINE");
 	if (last)
 		return xasprintf("it is the last path to %s, which device group %s needs; first: cldevicegroup delete %s", disk, name, name);
 	return active ? xasprintf("device group %s uses it here; first: cldevicegroup switch -n %s %s", name, other ? other : "NODE", name) : NULL;
 }
 
 /* Asks LVM, because the kernel knows nothing of a volume group that is not active here.  Negative: LVM has failed. */
-static int volume_group_has(const json_t *group, const char *disk, struct err *err)
+static int volume_group_has(const struct group_status *group, const char *disk, struct err *err)
 {
-	const char *given = device_group_property(group, "Devices"), *vg = *given ? given : ju_str(group, "name", "");
+	const char *given = device_group_property(group, "Devices"), *vg = *given ? given : group->name;
 	_cleanup_(strlist_done) struct strlist volumes = { 0 }, parts = { 0 };
 	_cleanup_free_ char *text = NULL, *whole = xasprintf(PATH_DID "/dsk/%s", disk), *selection = xasprintf("vg_name=\"%s\"", vg);
 	int r = program_do((const char *[]) { "pvs", "--foreign", "--noheadings", "-o", "pv_name", "--select", selection, NULL }, &text, err);
@@ -190,7 +177,7 @@ static int volume_group_has(const json_t *group, const char *disk, struct err *e
 	return 0;
 }
 
-static char *check_member(const struct view *view, const json_t *group, const char *disk, bool last)
+static char *check_member(const struct view *view, const struct group_status *group, const char *disk, bool last)
 {
 	_cleanup_(strlist_done) struct strlist nodes = { 0 };
 	struct err err = { 0 };
@@ -200,22 +187,20 @@ static char *check_member(const struct view *view, const json_t *group, const ch
 	if (streq(device_group_property(group, "Kind"), "lvm") && (!nodes.n || strlist_has(&nodes, self(view))))
 		r = volume_group_has(group, disk, &err);
 	if (r < 0)
-		return xasprintf("it may belong to device group %s: %s; try pvs as root", ju_str(group, "name", ""), err.text);
+		return xasprintf("it may belong to device group %s: %s; try pvs as root", group->name, err.text);
 	return r ? check_group(view, group, disk, last) : NULL;
 }
 
 static char *check_device_groups(const struct view *view, const char *device)
 {
-	const json_t *disk, *group;
 	char *why = NULL;
-	size_t i, k;
 	bool last;
 
-	json_array_foreach(view_disks(view), i, disk)
+	FOR_ALL(disk, view->status->disks)
 		if (path_here(view, disk, device, &last))
-			json_array_foreach(view_device_groups(view), k, group)
+			FOR_ALL(group, view->status->device_groups)
 				if (!why)
-					why = check_member(view, group, ju_str(disk, "name", ""), last);
+					why = check_member(view, group, disk->name, last);
 	return why;
 }
 
@@ -244,16 +229,13 @@ static char *check_disk(const struct view *view, const char *device)
 	_cleanup_free_ char *holder = holder_of(device);
 	_cleanup_free_ char *at = mounted_on(device);
 	char *why;
-	json_t *v;
-	size_t i;
 
-	json_array_foreach(view_devices(view), i, v)
-		if (is_same_device(ju_str(v, "path", ""), device))
-			return xasprintf("it is quorum device %s; first add another one, then: clquorum remove %s", ju_str(v, "name", ""),
-					 ju_str(v, "name", ""));
-	json_array_foreach(view_disks(view), i, v)
-		if (is_same_device(ju_str(v, "path", ""), device))
-			return xasprintf("the cluster fences it as disk %s; first: cldevice remove %s", ju_str(v, "name", ""), ju_str(v, "name", ""));
+	FOR_ALL(v, view->status->quorum.devices)
+		if (is_same_device(v->path, device))
+			return xasprintf("it is quorum device %s; first add another one, then: clquorum remove %s", v->name, v->name);
+	FOR_ALL(v, view->status->disks)
+		if (is_same_device(v->path, device))
+			return xasprintf("the cluster fences it as disk %s; first: cldevice remove %s", v->name, v->name);
 	if (at)
 		return xasprintf("it is mounted on %s", at);
 	why = check_device_groups(view, device);

@@ -10,6 +10,10 @@
 
 static const struct { char letter; const char *kind; } events[] = { { '3', "crash" }, { '4', "cut" }, { '6', "leave" } };
 
+/* The nodes that can reach each other, and the answer of clusterd about them.  Without nodes there is no answer. */
+struct side { nodeset nodes; const struct split_reply *split; bool survives; };
+#define SIDES 2
+
 static json_t *names_of(const struct simulate *f, nodeset set)
 {
 	json_t *names = json_array();
@@ -48,63 +52,51 @@ static int read_nodes(const struct cmdline *line, const struct simulate *f, char
 	return EXIT_OK;
 }
 
-/* Adds the answer of clusterd for one side to the list; *ret_survives: the side survives. */
-static int ask_split(const struct cmdline *line, const struct simulate *f, nodeset side, nodeset others, json_t *list, bool *ret_survives)
+static int ask_split(const struct cmdline *line, const struct simulate *f, nodeset nodes, nodeset others, struct side *ret)
 {
-	json_t *reply = NULL;
 	const char *fate;
 	int r;
 
-	*ret_survives = false;
-	if (!side)
+	if (!nodes)
 		return EXIT_OK;
-	r = client_call(line, "ask which side survives", "org.parhelion.Cluster.Split", ju_pack("{so,so}", "side", names_of(f, side), "others",
-			names_of(f, others)), &reply);
+	r = CLIENT_READ(line, "ask which side survives", "Split", ju_pack("{so,so}", "side", names_of(f, nodes), "others", names_of(f, others)),
+			split_reply, &ret->split);
 	if (r != EXIT_OK)
 		return r;
-	fate = ju_str(reply, "fate", "");
-	*ret_survives = streq(fate, "goes_on") || streq(fate, "takes_device") || (streq(fate, "races") && ju_bool(reply, "favoured", false));
-	ju_set_new(reply, "nodes", names_of(f, side));
-	ju_set_bool(reply, "survives", *ret_survives);
-	ju_push(list, reply);
+	fate = ret->split->fate;
+	ret->nodes = nodes;
+	ret->survives = streq(fate, "goes_on") || streq(fate, "takes_device") || (streq(fate, "races") && ret->split->favoured);
 	return EXIT_OK;
 }
 
-static void print_side(const json_t *side)
+static void print_side(const struct simulate *f, const struct side *side)
 {
-	_cleanup_(buf_done) struct buf nodes = { 0 }, devices = { 0 };
-	const char *fate = ju_str(side, "fate", "");
-	int64_t sure = ju_int(side, "node_votes", 0) + ju_int(side, "device_votes", 0);
-	json_t *v;
-	size_t i;
+	const struct split_reply *split = side->split;
+	_cleanup_free_ char *nodes = text_of(f, side->nodes), *devices = strlist_join(&split->devices, ", ");
+	int64_t sure = split->node_votes + split->device_votes;
 
-	json_array_foreach(ju_arr(side, "nodes"), i, v)
-		buf_printf(&nodes, "%s%s", i ? ", " : "", json_string_value(v));
-	json_array_foreach(ju_arr(side, "devices"), i, v)
-		buf_printf(&devices, "%s%s", i ? ", " : "", json_string_value(v));
-	(void)printf("  %s: %lld vote%s, %lld needed", nodes.s, (long long)sure, sure == 1 ? "" : "s", (long long)ju_int(side, "needed", 0));
-	if (streq(fate, "goes_on"))
+	(void)printf("  %s: %lld vote%s, %lld needed", nodes, (long long)sure, sure == 1 ? "" : "s", (long long)split->needed);
+	if (streq(split->fate, "goes_on"))
 		(void)printf(": the cluster continues here\n");
-	else if (streq(fate, "takes_device"))
-		(void)printf(": the cluster continues here after it has taken %s (%lld), which no other node can take\n", devices.s,
-			     (long long)ju_int(side, "reachable_votes", 0));
-	else if (streq(fate, "races"))
-		(void)printf(": %s decides (%lld); this side asks %s\n", devices.s, (long long)ju_int(side, "reachable_votes", 0),
-			     ju_bool(side, "favoured", false) ? "first, so the cluster continues here" : "second, so it ends here");
+	else if (streq(split->fate, "takes_device"))
+		(void)printf(": the cluster continues here after it has taken %s (%lld), which no other node can take\n", devices,
+			     (long long)split->reachable_votes);
+	else if (streq(split->fate, "races"))
+		(void)printf(": %s decides (%lld); this side asks %s\n", devices, (long long)split->reachable_votes,
+			     split->favoured ? "first, so the cluster continues here" : "second, so it ends here");
 	else
 		(void)printf(": no quorum, these nodes panic\n");
 }
 
 /* The fate of the nodes; *ret_dead: nodes that die, at once or because their side has no quorum. */
-static int decide_fates(const struct cmdline *line, const struct simulate *f, char event, nodeset nodes, json_t *sides, nodeset *ret_dead)
+static int decide_fates(const struct cmdline *line, const struct simulate *f, char event, nodeset nodes, struct side sides[SIDES], nodeset *ret_dead)
 {
 	nodeset rest = simulate_members(f) & ~nodes;
-	bool first = false, second = false;
-	int r = ask_split(line, f, rest, event == '4' ? nodes : 0, sides, &first);
+	int r = ask_split(line, f, rest, event == '4' ? nodes : 0, &sides[0]);
 
 	if (r == EXIT_OK && event == '4')
-		r = ask_split(line, f, nodes, rest, sides, &second);
-	*ret_dead = (first ? 0 : rest) | (event == '4' && second ? 0 : nodes);
+		r = ask_split(line, f, nodes, rest, &sides[1]);
+	*ret_dead = (sides[0].survives ? 0 : rest) | (sides[1].survives ? 0 : nodes);
 	return r;
 }
 
@@ -123,27 +115,41 @@ static void simulate_event(struct simulate *f, char event, nodeset nodes, nodese
 	simulate_settle(f);
 }
 
-static void print_all(const struct cmdline *line, const struct simulate *f, const char *kind, nodeset nodes, json_t *sides)
+static json_t *sides_json(const struct simulate *f, const struct side sides[SIDES])
+{
+	json_t *list = json_array();
+
+	for (size_t i = 0; i < SIDES; i++)
+		if (sides[i].nodes) {
+			json_t *side = json_copy(sides[i].split->json);
+
+			ju_set_new(side, "nodes", names_of(f, sides[i].nodes));
+			ju_set_bool(side, "survives", sides[i].survives);
+			ju_push(list, side);
+		}
+	return list;
+}
+
+static void print_all(const struct cmdline *line, const struct simulate *f, const char *kind, nodeset nodes, const struct side sides[SIDES])
 {
 	_cleanup_free_ char *names = text_of(f, nodes);
-	json_t *side;
-	size_t i;
 
 	if (cmdline_has(line, OPT_JSON)) {
 		json_t *sum = simulate_json(f);
 
 		ju_set_str(sum, "event", kind);
 		ju_set_new(sum, "nodes", names_of(f, nodes));
-		ju_set_new(sum, "sides", json_incref(sides));
+		ju_set_new(sum, "sides", sides_json(f, sides));
 		print_json(sum);
 		json_decref(sum);
 		return;
 	}
 	(void)printf("%s: %s. This is a simulation.\n", kind, names);
 	(void)printf("Quorum:\n");
-	json_array_foreach(sides, i, side)
-		print_side(side);
-	if (!json_array_size(sides))
+	for (size_t i = 0; i < SIDES; i++)
+		if (sides[i].nodes)
+			print_side(f, &sides[i]);
+	if (!sides[0].nodes && !sides[1].nodes)
 		(void)printf("  no node is left\n");
 	simulate_print(f);
 }
@@ -151,7 +157,7 @@ static void print_all(const struct cmdline *line, const struct simulate *f, cons
 int cluster_simulate(const struct cmdline *line)
 {
 	struct simulate *f = NULL;
-	json_t *sides = json_array();
+	struct side sides[SIDES] = { 0 };
 	nodeset nodes = 0, dead = 0;
 	size_t e = 0;
 	int r = simulate_new(line, &f);
@@ -168,7 +174,8 @@ int cluster_simulate(const struct cmdline *line)
 		simulate_event(f, events[e].letter, nodes, dead);
 		print_all(line, f, events[e].kind, nodes, sides);
 	}
-	json_decref(sides);
+	for (size_t i = 0; i < SIDES; i++)
+		shape_free(sides[i].split);
 	simulate_free(f);
 	return r;
 }

@@ -1,8 +1,7 @@
 /* Simulates requests and failures.  Starts from the state of the cluster that clusterd reports, and runs the same rgm code in this process
  * (ops/simulation.h).  Methods succeed, and take the time measured in the journal.  Nothing is sent to the cluster. */
 #pragma once
-#include <jansson.h>
-
+#include "base/shapes/forecast.h"
 #include "cmd/common/options.h"
 #include "core/ops/simulation.h"
 
@@ -24,6 +23,6 @@ uint32_t simulate_node(const struct simulate *f, const char *name);
 nodeset simulate_members(const struct simulate *f);           /* at the beginning */
 const char *simulate_node_name(const struct simulate *f, uint32_t id);
 
-/* {"steps","groups","resources_restarted","seconds","no_history"}: the events, and the effects on each group; caller decrefs. */
+/* A struct forecast, as of the last simulate_settle(); caller decrefs. */
 json_t *simulate_json(const struct simulate *f);
 void simulate_print(const struct simulate *f);        /* NULL: nothing */

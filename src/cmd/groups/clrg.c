@@ -10,98 +10,74 @@
 #include "cmd/groups/rgm_blocks.h"
 #include "cmd/config/xml.h"
 
-json_t *groups_picked(const struct cmdline *line, const struct objects *objects, int *ret_code)
+struct group_config_list groups_picked(const struct cmdline *line, const struct objects *objects, int *ret_code)
 {
-	return view_pick(line, objects_groups(objects), "resource group", ret_code);
+	return VIEW_PICK(line, objects->config->groups, "resource group", ret_code);
 }
 
 /* ---- listings ---- */
 
-typedef void print_fn(const struct cmdline *line, const struct objects *objects, const struct filter *filter, const json_t *groups);
+typedef void print_fn(const struct cmdline *line, const struct objects *objects, const struct filter *filter, const struct group_config_list *groups);
 
-static void print_list(const struct cmdline *line, const struct objects *objects, const struct filter *filter, const json_t *groups)
+static void print_list(const struct cmdline *line, const struct objects *objects, const struct filter *filter, const struct group_config_list *groups)
 {
-	json_t *group;
-	size_t i;
-
 	(void)filter;
-	if (cmdline_has(line, OPT_JSON)) {
-		print_json(groups);
-		return;
-	}
-	if (cmdline_has(line, 'v')) {
+	if (cmdline_has(line, OPT_JSON))
+		PRINT_LIST_JSON(*groups);
+	else if (cmdline_has(line, 'v'))
 		table_groups(objects, groups);
-		return;
-	}
-	json_array_foreach((json_t *)groups, i, group)
-		(void)printf("%s\n", ju_str(group, "name", ""));
+	else
+		FOR_ALL(group, *groups)
+			(void)printf("%s\n", group->name);
 }
 
-static void print_show(const struct cmdline *line, const struct objects *objects, const struct filter *filter, const json_t *groups)
+static void print_show(const struct cmdline *line, const struct objects *objects, const struct filter *filter, const struct group_config_list *groups)
 {
 	_cleanup_(strlist_done) struct strlist props = { 0 };
 
 	(void)objects;
 	(void)filter;
-	if (cmdline_has(line, OPT_JSON)) {
-		print_json(groups);
-		return;
-	}
-	if (json_array_size(groups) && cmdline_list(line, 'p', &props) == 0)
+	if (cmdline_has(line, OPT_JSON))
+		PRINT_LIST_JSON(*groups);
+	else if (groups->n && cmdline_list(line, 'p', &props) == 0)
 		block_groups(groups, &props, cmdline_has(line, 'v'));
 }
 
-/* The part of Status about these groups on these nodes; caller decrefs. */
-static json_t *status_of(const struct objects *objects, const struct filter *filter, const json_t *groups)
+static void print_status(const struct cmdline *line, const struct objects *objects, const struct filter *filter,
+			 const struct group_config_list *groups)
 {
-	json_t *ret = json_array(), *group;
-	size_t i;
+	_cleanup_json_ json_t *json = json_array();
+	_cleanup_shape_ const struct group_status_list *status = NULL;
 
-	json_array_foreach((json_t *)groups, i, group) {
-		const json_t *status = group_status(objects, ju_str(group, "name", ""));
-
-		if (status)
-			ju_push(ret, on_nodes(status, &filter->nodes));
+	FOR_ALL(group, *groups)
+		if (group_status(objects, group->name)->json)
+			ju_push(json, on_nodes(group_status(objects, group->name)->json, &filter->nodes));
+	if (cmdline_has(line, OPT_JSON)) {
+		print_json(json);
+		return;
 	}
-	return ret;
-}
-
-static void print_status(const struct cmdline *line, const struct objects *objects, const struct filter *filter, const json_t *groups)
-{
-	json_t *status = status_of(objects, filter, groups), *group;
-	struct view view = { .status = ju_pack("{so}", "groups", status) };
-	size_t i;
-
-	if (cmdline_has(line, OPT_JSON))
-		print_json(status);
-	else if (json_array_size(status))
-		block_group_status(&view);
-	json_array_foreach(status, i, group)
-		if (cmdline_has(line, 'v') && !cmdline_has(line, OPT_JSON))
-			(void)printf("%s: %s%s", ju_str(group, "name", ""), *ju_str(group, "why", "") ? ju_str(group, "why", "") : "-",
-				     i + 1 < json_array_size(status) ? "\n" : "\n\n");
-	view_done(&view);
-	if (!cmdline_has(line, OPT_JSON))
-		view_notes(line, &(struct view) { .status = objects->status });
+	status = group_status_list_read(json);
+	if (status->n)
+		block_group_status(status);
+	for (size_t i = 0; cmdline_has(line, 'v') && i < status->n; i++)
+		(void)printf("%s: %s%s", status->v[i]->name, *status->v[i]->why ? status->v[i]->why : "-", i + 1 < status->n ? "\n" : "\n\n");
+	view_notes(line, &(struct view) { .status = objects->status });
 }
 
 static int listing(const struct cmdline *line, print_fn *print)
 {
 	struct objects objects = { 0 };
 	struct filter filter = { 0 };
-	json_t *groups;
+	_cleanup_list_ struct group_config_list groups = { 0 };
 	int missing, r = objects_read(line, &objects);
 
 	if (r != EXIT_OK)
 		return r;
 	groups = groups_picked(line, &objects, &missing);
 	r = filter_read(line, &objects, &filter);
-	for (size_t i = json_array_size(groups); r == EXIT_OK && i-- > 0;)
-		if (!filter_group(&filter, &objects, json_array_get(groups, i)))
-			json_array_remove(groups, i);
+	LIST_DROP(group, groups, !filter_group(&filter, &objects, group));
 	if (r == EXIT_OK)
-		print(line, &objects, &filter, groups);
-	json_decref(groups);
+		print(line, &objects, &filter, &groups);
 	filter_done(&filter);
 	objects_done(&objects);
 	return r ? r : missing;

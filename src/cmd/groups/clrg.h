@@ -2,8 +2,8 @@
 #pragma once
 #include "cmd/common/objects.h"
 
-/* The groups that the operands name, as in the reply of Config; caller decrefs.  Prints an error for each missing one. */
-json_t *groups_picked(const struct cmdline *line, const struct objects *objects, int *ret_code);
+/* The groups that the operands name; for _cleanup_list_.  Prints an error for each missing one. */
+struct group_config_list groups_picked(const struct cmdline *line, const struct objects *objects, int *ret_code);
 
 int clrg_explain(const struct cmdline *line);           /* clrg_explain.c */
 

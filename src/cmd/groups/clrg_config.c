@@ -34,7 +34,7 @@ static int create_one(const struct cmdline *line, const struct objects *objects,
 {
 	_cleanup_free_ char *what = xasprintf("create resource group %s", name);
 
-	if (object_find(objects_groups(objects), name))
+	if (group_config(objects, name)->json)
 		return command_failed(line, EXIT_EXISTS, what, "there is a resource group of this name already");
 	return group_request_run(line, ju_pack("{ss, ss, sO}", "op", "group_add", "rg", name, "props", (json_t *)props), "create");
 }
@@ -54,8 +54,8 @@ int clrg_create(const struct cmdline *line)
 
 	if (nodes.n)
 		set_default(props, "Nodelist", joined);
-	if (cmdline_has(line, 'S'))
-		set_primaries(props, nodes.n ? nodes.n : json_array_size(ju_arr(objects.status, "nodes")));
+	if (r == EXIT_OK && cmdline_has(line, 'S'))
+		set_primaries(props, nodes.n ? nodes.n : objects.status->nodes.n);
 	for (size_t i = 0; r == EXIT_OK && i < line->operands.n; i++) {
 		int one = create_one(line, &objects, line->operands.v[i], props);
 
@@ -71,15 +71,15 @@ int clrg_create(const struct cmdline *line)
 /* ---- changing ---- */
 
 /* For each subcommand: computes the new properties of one group.  EXIT_OK or the exit code after an error message. */
-typedef int change_fn(const struct cmdline *line, const json_t *group, const struct strlist *nodes, json_t *props);
+typedef int change_fn(const struct cmdline *line, const struct group_config *group, const struct strlist *nodes, json_t *props);
 
-static int change_one(const struct cmdline *line, const json_t *group, const struct strlist *nodes, change_fn *change)
+static int change_one(const struct cmdline *line, const struct group_config *group, const struct strlist *nodes, change_fn *change)
 {
 	json_t *props = json_object();
 	int r = change(line, group, nodes, props);
 
 	if (r == EXIT_OK && json_object_size(props))
-		r = group_request_run(line, ju_pack("{ss, ss, sO}", "op", "group_change", "rg", ju_str(group, "name", ""), "props", props), "change");
+		r = group_request_run(line, ju_pack("{ss, ss, sO}", "op", "group_change", "rg", group->name, "props", props), "change");
 	json_decref(props);
 	return r;
 }
@@ -90,27 +90,25 @@ static int each_group(const struct cmdline *line, change_fn *change)
 {
 	_cleanup_(strlist_done) struct strlist nodes = { 0 };
 	struct objects objects = { 0 };
-	json_t *groups = NULL, *group;
+	_cleanup_list_ struct group_config_list groups = { 0 };
 	int missing = EXIT_OK, first = EXIT_OK, r = objects_read(line, &objects);
-	size_t i;
 
 	if (r == EXIT_OK)
 		r = change == fewer_nodes ? nodes_given(line, &objects, 'n', &nodes) : node_list_given(line, &objects, &nodes);
 	if (r == EXIT_OK)
 		groups = groups_picked(line, &objects, &missing);
-	json_array_foreach(groups, i, group) {
+	FOR_ALL(group, groups) {
 		int one = change_one(line, group, &nodes, change);
 
 		first = first ? first : one;
 		if (exit_is_hopeless(one) || one == EXIT_USAGE)
 			break;
 	}
-	json_decref(groups);
 	objects_done(&objects);
 	return r ? r : missing ? missing : first;
 }
 
-static int as_given(const struct cmdline *line, const json_t *group, const struct strlist *nodes, json_t *props)
+static int as_given(const struct cmdline *line, const struct group_config *group, const struct strlist *nodes, json_t *props)
 {
 	_cleanup_free_ char *joined = strlist_join(nodes, ",");
 	int r = edits_read(line, 'p', group_value, group, props);
@@ -120,7 +118,7 @@ static int as_given(const struct cmdline *line, const json_t *group, const struc
 	return r;
 }
 
-static void set_nodelist(const struct cmdline *line, const json_t *group, const char *list, json_t *props)
+static void set_nodelist(const struct cmdline *line, const struct group_config *group, const char *list, json_t *props)
 {
 	_cleanup_(strlist_done) struct strlist nodes = { 0 };
 
@@ -132,7 +130,7 @@ static void set_nodelist(const struct cmdline *line, const json_t *group, const 
 		set_primaries(props, nodes.n);
 }
 
-static int more_nodes(const struct cmdline *line, const json_t *group, const struct strlist *nodes, json_t *props)
+static int more_nodes(const struct cmdline *line, const struct group_config *group, const struct strlist *nodes, json_t *props)
 {
 	_cleanup_free_ char *list = list_with(group_prop(group, "Nodelist"), nodes);
 
@@ -140,10 +138,10 @@ static int more_nodes(const struct cmdline *line, const json_t *group, const str
 	return EXIT_OK;
 }
 
-static int fewer_nodes(const struct cmdline *line, const json_t *group, const struct strlist *nodes, json_t *props)
+static int fewer_nodes(const struct cmdline *line, const struct group_config *group, const struct strlist *nodes, json_t *props)
 {
 	_cleanup_free_ char *list = list_without(group_prop(group, "Nodelist"), nodes);
-	_cleanup_free_ char *what = xasprintf("change resource group %s", ju_str(group, "name", ""));
+	_cleanup_free_ char *what = xasprintf("change resource group %s", group->name);
 
 	if (!*list)
 		return command_failed(line, EXIT_INVALID, what, "no node would be left");
@@ -158,30 +156,29 @@ int clrg_remove_nodes(const struct cmdline *line) { return each_group(line, fewe
 /* ---- deleting ---- */
 
 /* An empty group that is offline is unmanaged automatically. */
-static int delete_one(const struct cmdline *line, const struct objects *objects, const json_t *group)
+static int delete_one(const struct cmdline *line, const struct objects *objects, const struct group_config *group)
 {
-	const char *name = ju_str(group, "name", "");
-	bool unmanage = ju_bool(group, "managed", false) && !json_array_size(ju_arr(group, "resources"));
+	const char *name = group->name;
 	int r = EXIT_OK;
 
 	(void)objects;
-	if (unmanage)
+	if (group->managed && !group->resources.n)
 		r = request_run(line, ju_pack("{ss, ss}", "op", "group_unmanage", "rg", name), "unmanage resource group %s", name);
 	return r ? r : request_run(line, ju_pack("{ss, ss}", "op", "group_remove", "rg", name), "delete resource group %s", name);
 }
 
 /* Keeps names only: deleting a group by force may change the next one. */
 static int delete_each(const struct cmdline *line,
-		       int (*delete)(const struct cmdline *line, const struct objects *objects, const json_t *group))
+		       int (*delete)(const struct cmdline *line, const struct objects *objects, const struct group_config *group))
 {
 	_cleanup_(strlist_done) struct strlist names = { 0 };
 	struct objects objects = { 0 };
 	int missing = EXIT_OK, first = EXIT_OK, r = objects_read(line, &objects);
 
 	if (r == EXIT_OK)
-		missing = view_pick_names(line, objects_groups(&objects), "resource group", &names);
+		missing = VIEW_PICK_NAMES(line, objects.config->groups, "resource group", &names);
 	for (size_t i = 0; r == EXIT_OK && i < names.n; i++) {
-		const json_t *group = object_find(objects_groups(&objects), names.v[i]);
+		const struct group_config *group = FIND(objects.config->groups, name, names.v[i]);
 		int one = group ? delete(line, &objects, group) : EXIT_OK;
 
 		first = first ? first : one;

@@ -2,7 +2,7 @@
  * of this node goes back. */
 #include <stdio.h>
 
-#include "base/json.h"
+#include "base/shapes/commands.h"
 #include "cmd/common/cl_print.h"
 #include "cmd/common/client.h"
 #include "cmd/groups/clrg.h"
@@ -25,146 +25,142 @@ static const struct { const char *verdict, *text; } verdicts[] = {
 	{ "here", "is here" }, { "next", "comes here next" }, { "could", "could be here" }, { "not", "may not be here" },
 };
 
-static void print_node(const json_t *node)
+static void print_node(const struct node_verdict *node)
 {
-	const char *text = ju_str(node, "verdict", "");
+	const char *text = node->verdict;
 
 	for (size_t i = 0; i < ARRAY_SIZE(verdicts); i++)
 		if (streq(verdicts[i].verdict, text)) {
 			text = verdicts[i].text;
 			break;
 		}
-	_cleanup_free_ char *all = xasprintf("%s, %s: %s%s", ju_str(node, "state", ""), text, ju_str(node, "why", ""),
-					     ju_bool(node, "gave_over",
-						     false) ? "; it was given over from here, so a giveover does not return to this node yet" : "");
+	_cleanup_free_ char *all = xasprintf("%s, %s: %s%s", node->state, text, node->why,
+					     node->gave_over ? "; it was given over from here, so a giveover does not return to this node yet" : "");
 
-	print_line(ju_str(node, "node", ""), all);
+	print_line(node->node, all);
 }
 
-/* The journal also has stale decisions, which all members dropped and the president repeated.  Of two equal decisions in a row only the newer one
- * counts. */
-static bool is_same_move(const json_t *move, const json_t *m)
+static const char *name_of_node(const struct node_status_list *nodes, int64_t id)
 {
-	return streq(ju_str(move, "do", ""), ju_str(m, "do", "")) && ju_int(move, "node_id", 0) == ju_int(m, "node", 0);
+	FOR_ALL(node, *nodes)
+		if (node->id == id)
+			return node->name;
+	return "a node that is gone";
 }
 
-/* The decisions that moved the group, newest first. */
-static json_t *moves_of(const json_t *entries, const char *group)
+/* The decisions that moved the group, newest first.  The journal also has stale decisions, which all members dropped and the president repeated.
+ * Of two equal decisions in a row only the newer one counts. */
+static json_t *moves_of(const struct objects *objects, const struct decision_entry_list *entries, const char *group)
 {
+	_cleanup_shape_ const struct node_status_list *nodes = status_all_nodes(objects->status);
 	json_t *moves = json_array();
+	const char *last_what = "";
+	int64_t last_node = 0;
 
-	for (size_t i = json_array_size(entries); i-- > 0 && json_array_size(moves) < MOVES_SHOWN;) {
-		const json_t *m = ju_obj(json_array_get(entries, i), "msg");
-		const char *what = ju_str(m, "do", "");
+	for (size_t i = entries->n; i-- > 0 && json_array_size(moves) < MOVES_SHOWN;) {
+		const struct group_decision *m = &entries->v[i]->msg;
+		const char *what = ju_str(m->json, "do", "");
 
-		if (streq(ju_str(m, "t", ""), "rgm.dec") && streq(ju_str(m, "rg", ""), group) && (streq(what, "online") || streq(what, "offline")) &&
-		    !is_same_move(json_array_get(moves, json_array_size(moves) - 1), m))
-			ju_push(moves, ju_pack("{sI,ss,sI,ss}", "at", (json_int_t)ju_int(m, "at", 0), "do", what, "node_id",
-					       (json_int_t)ju_int(m, "node", 0), "why", ju_str(m, "why", "")));
+		if (!streq(m->t, "rgm.dec") || !streq(m->rg, group) || (!streq(what, "online") && !streq(what, "offline")) ||
+		    (streq(what, last_what) && m->node == last_node))
+			continue;
+		ju_push(moves, ju_pack("{sI,ss,ss,ss}", "at", (json_int_t)m->at, "do", what, "why", m->why, "node", name_of_node(nodes, m->node)));
+		last_what = what;
+		last_node = m->node;
 	}
 	return moves;
 }
 
-static const char *name_of_node(const struct objects *objects, int64_t id)
+static void print_moves(const struct group_move_list *moves)
 {
-	_cleanup_json_ json_t *nodes = status_all_nodes(objects->status);
-	json_t *v;
-	size_t i;
-
-	json_array_foreach(nodes, i, v)
-		if (ju_int(v, "id", 0) == id)
-			return ju_str(v, "name", "?");
-	return "a node that is gone";
-}
-
-static void add_moves(const struct objects *objects, const json_t *journal, json_t *explanation)
-{
-	json_t *moves = moves_of(ju_arr(journal, "entries"), ju_str(explanation, "group", "")), *v;
-	size_t i;
-
-	json_array_foreach(moves, i, v) {
-		ju_set_str(v, "node", name_of_node(objects, ju_int(v, "node_id", 0)));
-		json_object_del(v, "node_id");
-	}
-	ju_set_new(explanation, "moves", moves);
-}
-
-static void print_moves(const json_t *moves)
-{
-	json_t *v;
-	size_t i;
-
-	json_array_foreach((json_t *)moves, i, v) {
-		print_padded(COLUMN, i ? "" : "  moves");
-		print_time(ju_int(v, "at", 0), true);
-		(void)printf("  %s on %s: %s\n", ju_str(v, "do", ""), ju_str(v, "node", ""), ju_str(v, "why", ""));
+	FOR_ALL(move, *moves) {
+		print_padded(COLUMN, move == moves->v[0] ? "  moves" : "");
+		print_time(move->at, true);
+		(void)printf("  %s on %s: %s\n", ju_str(move->json, "do", ""), move->node, move->why);
 	}
 }
 
-static void print_takeover(const json_t *takeover)
+static void print_takeover(const struct takeover *takeover)
 {
 	_cleanup_free_ char *text = takeover_text(takeover);
 
 	print_line("takeover", text);
-	if (*ju_str(takeover, "cure", ""))
-		print_line("to improve", ju_str(takeover, "cure", ""));
+	if (*takeover->cure)
+		print_line("to improve", takeover->cure);
 }
 
-static void print_explanation(const json_t *e)
+static void print_explanation(const json_t *json)
 {
-	_cleanup_free_ char *online = names_joined(ju_arr(e, "online"), ", "), *outside = names_joined(ju_arr(e, "outside"), ", ");
-	json_t *v;
-	size_t i;
+	_cleanup_shape_ const struct explain_reply *e = explain_reply_read(json);
+	_cleanup_shape_ const struct explain_additions *more = explain_additions_read(json);
+	_cleanup_free_ char *online = strlist_join(&e->online, ", "), *outside = strlist_join(&e->outside, ", ");
 
-	(void)printf("%s: %s%s\n", ju_str(e, "group", ""), !ju_bool(e, "managed", false) ? "unmanaged" : *online ? "online on " : "online nowhere",
-		     online);
-	print_line("because", *ju_str(e, "why", "") ? ju_str(e, "why", "") : "-");
-	json_array_foreach(ju_arr(e, "nodes"), i, v)
+	(void)printf("%s: %s%s\n", e->group, !e->managed ? "unmanaged" : *online ? "online on " : "online nowhere", online);
+	print_line("because", *e->why ? e->why : "-");
+	FOR_ALL(v, e->nodes)
 		print_node(v);
 	if (*outside) {
 		_cleanup_free_ char *text = xasprintf("%s: not in the Nodelist", outside);
 
 		print_line("others", text);
 	}
-	json_array_foreach(ju_arr(e, "waits"), i, v) {
-		print_line("waits", ju_str(v, "what", ""));
-		print_line("cure", ju_str(v, "cure", ""));
+	FOR_ALL(v, e->waits) {
+		print_line("waits", v->what);
+		print_line("cure", v->cure);
 	}
-	print_takeover(ju_obj(e, "takeover"));
-	print_moves(ju_arr(e, "moves"));
+	print_takeover(&more->takeover);
+	print_moves(&more->moves);
+}
+
+/* The configured groups, of which only the names count here.  A device group can be asked for by its name.  The caller calls shape_free(). */
+static const struct group_status_list *explainable(const struct cmdline *line, const struct objects *objects)
+{
+	_cleanup_json_ json_t *all = LIST_JSON(objects->status->groups);
+
+	FOR_ALL(group, objects->status->device_groups)
+		if (line->operands.n)
+			ju_push(all, json_incref(group->json));
+	return group_status_list_read(all);
+}
+
+static int explain_groups(const struct cmdline *line, const struct objects *objects, const struct journal_reply *journal, json_t *all,
+			  int *ret_missing)
+{
+	_cleanup_shape_ const struct decision_entry_list *entries = decision_entry_list_read(journal->entries);
+	_cleanup_shape_ const struct group_status_list *known = explainable(line, objects);
+	_cleanup_list_ struct group_status_list groups = VIEW_PICK(line, *known, "resource group", ret_missing);
+
+	FOR_ALL(group, groups) {
+		_cleanup_shape_ const struct takeover *takeover = takeover_of(objects->status, group);
+		json_t *e = NULL;
+		int r = client_call(line, "explain", "org.parhelion.Cluster.Explain", ju_pack("{ss}", "group", group->name), &e);
+
+		if (r != EXIT_OK)
+			return r;
+		ju_set_new(e, "moves", moves_of(objects, entries, group->name));
+		ju_set_new(e, "takeover", json_incref(takeover->json));
+		ju_push(all, e);
+	}
+	return EXIT_OK;
 }
 
 int clrg_explain(const struct cmdline *line)
 {
-	struct objects objects = { 0 };
-	json_t *groups, *all = json_array(), *group, *e, *journal = NULL;
+	_cleanup_(objects_done) struct objects objects = { 0 };
+	_cleanup_shape_ const struct journal_reply *journal = NULL;
+	_cleanup_json_ json_t *all = json_array();
 	int missing = EXIT_OK, r = objects_read(line, &objects);
-	size_t i;
 
 	if (r == EXIT_OK)
-		r = client_call(line, "read the journal", "org.parhelion.Cluster.Journal", ju_pack("{si}", "since_ms", 0), &journal);
-	if (r == EXIT_OK && line->operands.n)           /* a device group can be asked for by its name */
-		(void)json_array_extend(objects_groups(&objects), ju_arr(objects.status, "device_groups"));
-	groups = r == EXIT_OK ? groups_picked(line, &objects, &missing) : NULL;
-	json_array_foreach(groups, i, group) {
-		e = NULL;
-		r = client_call(line, "explain", "org.parhelion.Cluster.Explain", ju_pack("{ss}", "group", ju_str(group, "name", "")), &e);
-		if (r != EXIT_OK)
-			break;
-		add_moves(&objects, journal, e);
-		ju_set_new(e, "takeover", takeover_of(objects.status, group));
-		ju_push(all, e);
-	}
+		r = CLIENT_READ(line, "read the journal", "Journal", ju_pack("{si}", "since_ms", 0), journal_reply, &journal);
+	if (r == EXIT_OK)
+		r = explain_groups(line, &objects, journal, all, &missing);
 	if (cmdline_has(line, OPT_JSON) && r == EXIT_OK)
 		print_json(all);
 	else
-		json_array_foreach(all, i, e) {
+		for (size_t i = 0; i < json_array_size(all); i++) {
 			(void)printf("%s", i ? "\n" : "");
-			print_explanation(e);
+			print_explanation(json_array_get(all, i));
 		}
-	json_decref(journal);
-	json_decref(all);
-	json_decref(groups);
-	objects_done(&objects);
 	return r ? r : missing;
 }

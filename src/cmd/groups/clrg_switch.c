@@ -12,29 +12,29 @@ struct plan {
 	const struct cmdline *line;
 	const struct objects *objects;
 	struct strlist nodes;           /* -n */
-	json_t *masters;                /* the nodes where the group is online or coming online */
+	struct strlist masters;         /* the nodes where the group is online or coming online */
 };
 
 struct step {
 	char letter;                    /* only if this option is given; 0: always */
 	const char *op, *what;
 	/* Further members of the request beside op and rg; without rg if it has "names", of resources.  NULL: nothing to do for this group. */
-	json_t *(*members)(const struct plan *plan, const json_t *group);
+	json_t *(*members)(const struct plan *plan, const struct group_config *group);
 };
 
 static bool is_master(const struct plan *plan, const char *node)
 {
-	return names_have(plan->masters, node);
+	return strlist_has(&plan->masters, node);
 }
 
-static json_t *nothing_more(const struct plan *plan, const json_t *group)
+static json_t *nothing_more(const struct plan *plan, const struct group_config *group)
 {
 	(void)plan;
 	(void)group;
 	return json_object();
 }
 
-static json_t *with_kill(const struct plan *plan, const json_t *group)
+static json_t *with_kill(const struct plan *plan, const struct group_config *group)
 {
 	(void)group;
 	return cmdline_has(plan->line, 'k') ? ju_pack("{sb}", "kill", true) : json_object();
@@ -47,49 +47,45 @@ static json_t *switch_to(json_t *nodes /* taken */, bool preferred)
 
 /* ---- what each step asks for ---- */
 
-static json_t *resources_of(const struct plan *plan, const json_t *group, bool monitor)
+static json_t *resources_of(const struct plan *plan, const struct group_config *group, bool monitor)
 {
-	json_t *names = json_array(), *rs;
-	size_t i;
+	json_t *names = json_array();
 
 	(void)plan;
-	json_array_foreach(ju_arr(group, "resources"), i, rs)
-		if (!resource_is_on_everywhere(rs, monitor ? "monitored" : "enabled"))
-			ju_push(names, ju_string(ju_str(rs, "name", "")));
+	FOR_ALL(rs, group->resources)
+		if (!resource_is_on_everywhere(rs, monitor))
+			ju_push(names, ju_string(rs->name));
 	if (json_array_size(names))
 		return ju_pack("{so, sb}", "names", names, "monitor", monitor);
 	json_decref(names);
 	return NULL;
 }
 
-static json_t *disabled_ones(const struct plan *plan, const json_t *group)    { return resources_of(plan, group, false); }
-static json_t *unmonitored_ones(const struct plan *plan, const json_t *group) { return resources_of(plan, group, true); }
+static json_t *disabled_ones(const struct plan *plan, const struct group_config *group)    { return resources_of(plan, group, false); }
+static json_t *unmonitored_ones(const struct plan *plan, const struct group_config *group) { return resources_of(plan, group, true); }
 
 /* The first members in the order of the Nodelist, up to the wanted number. */
-static void add_preferred(const struct plan *plan, const json_t *group, size_t wanted, json_t *ret)
+static void add_preferred(const struct plan *plan, const struct group_config *group, size_t wanted, json_t *ret)
 {
 	_cleanup_(strlist_done) struct strlist nodes = { 0 };
 
 	strlist_split(&nodes, group_prop(group, "Nodelist"), ",");
-	for (size_t i = 0; i < nodes.n && json_array_size(ret) < wanted; i++) {
-		const json_t *node = status_find_node(plan->objects->status, nodes.v[i]);
-
-		if (ju_bool(node, "member", false) && !is_master(plan, nodes.v[i]))
+	for (size_t i = 0; i < nodes.n && json_array_size(ret) < wanted; i++)
+		if (status_find_node(plan->objects->status, nodes.v[i]).member && !is_master(plan, nodes.v[i]))
 			ju_push(ret, ju_string(nodes.v[i]));
-	}
 }
 
 /* Its present nodes plus those of -n. */
-static json_t *more_masters(const struct plan *plan, const json_t *group)
+static json_t *more_masters(const struct plan *plan, const struct group_config *group)
 {
-	size_t wanted = strtoul(group_prop(group, "Desired_primaries"), NULL, 10), now = json_array_size(plan->masters);
+	size_t wanted = strtoul(group_prop(group, "Desired_primaries"), NULL, 10), now = plan->masters.n;
 	json_t *nodes;
 
 	if (!plan->nodes.n && !now)
 		return switch_to(json_array(), true);
 	if (!plan->nodes.n && now >= wanted)
 		return NULL;
-	nodes = json_copy(plan->masters);
+	nodes = strings_json(&plan->masters);
 	for (size_t i = 0; i < plan->nodes.n; i++)
 		if (!is_master(plan, plan->nodes.v[i]))
 			ju_push(nodes, ju_string(plan->nodes.v[i]));
@@ -98,115 +94,96 @@ static json_t *more_masters(const struct plan *plan, const json_t *group)
 	return switch_to(nodes, false);
 }
 
-static json_t *these_masters(const struct plan *plan, const json_t *group)
+static json_t *these_masters(const struct plan *plan, const struct group_config *group)
 {
 	(void)group;
 	return switch_to(strings_json(&plan->nodes), false);
 }
 
 /* Its present nodes without those of -n; without -n: none. */
-static json_t *fewer_masters(const struct plan *plan, const json_t *group)
+static json_t *fewer_masters(const struct plan *plan, const struct group_config *group)
 {
-	json_t *left = json_array(), *v;
-	size_t i;
+	json_t *left = json_array();
 
 	(void)group;
-	json_array_foreach(plan->masters, i, v)
-		if (!strlist_has(&plan->nodes, json_string_value(v)))
-			ju_push(left, json_incref(v));
+	FOR_ALL(node, plan->masters)
+		if (!strlist_has(&plan->nodes, node))
+			ju_push(left, ju_string(node));
 	if (!plan->nodes.n) {
 		json_decref(left);
 		return json_object();
 	}
-	if (json_array_size(left) < json_array_size(plan->masters))
+	if (json_array_size(left) < plan->masters.n)
 		return switch_to(left, false);
 	json_decref(left);
 	return NULL;                    /* the group is not online on these nodes */
 }
 
 /* The nodes where it is online, or those of -n; with "+" only groups that are online. */
-static json_t *masters_again(const struct plan *plan, const json_t *group)
+static json_t *masters_again(const struct plan *plan, const struct group_config *group)
 {
 	(void)group;
 	if (plan->nodes.n)
 		return ju_pack("{so}", "nodes", strings_json(&plan->nodes));
-	if (!json_array_size(plan->masters) && cmdline_all(plan->line))
+	if (!plan->masters.n && cmdline_all(plan->line))
 		return NULL;
-	return ju_pack("{sO}", "nodes", plan->masters);
+	return ju_pack("{so}", "nodes", strings_json(&plan->masters));
 }
 
 /* ---- carrying it out ---- */
 
-static void add_request(const struct step *step, struct plan *plan, const json_t *group, struct requests *requests, json_t *asked)
+static void add_request(const struct step *step, struct plan *plan, const struct group_config *group, struct requests *requests,
+			struct group_config_list *asked)
 {
-	const char *name = ju_str(group, "name", "");
+	const char *name = group->name;
 	json_t *body, *members;
 
-	plan->masters = group_masters(plan->objects, name);
+	group_masters(plan->objects, name, &plan->masters);
 	members = step->members(plan, group);
-	json_decref(plan->masters);
+	strlist_done(&plan->masters);
 	if (!members)
 		return;
 	body = ju_pack("{ss, ss*}", "op", step->op, "rg", json_object_get(members, "names") ? NULL : name);
 	json_object_update(body, members);
 	json_decref(members);
 	requests_add(requests, body, "%s %s", step->what, name);
-	json_array_append(asked, (json_t *)group);
+	LIST_ADD(*asked, group);
 }
 
 /* A group whose request failed is left out from now on. */
-static void drop_failed(const struct requests *requests, const json_t *asked, json_t *groups)
-{
-	for (size_t i = 0; i < requests->n; i++)
-		for (size_t k = json_array_size(groups); requests->v[i].code != EXIT_OK && k-- > 0;)
-			if (json_array_get(groups, k) == json_array_get(asked, i))
-				json_array_remove(groups, k);
-}
-
-static int run_step(const struct step *step, struct plan *plan, json_t *groups)
+static int run_step(const struct step *step, struct plan *plan, struct group_config_list *groups)
 {
 	_cleanup_(requests_done) struct requests requests = { 0 };
-	json_t *asked = json_array(), *group;
-	size_t i;
+	_cleanup_list_ struct group_config_list asked = { 0 };
 	int r;
 
-	json_array_foreach(groups, i, group)
-		add_request(step, plan, group, &requests, asked);
+	FOR_ALL(group, *groups)
+		add_request(step, plan, group, &requests, &asked);
 	r = requests_run(plan->line, &requests);
-	drop_failed(&requests, asked, groups);
-	json_decref(asked);
+	for (size_t i = 0; i < asked.n; i++)
+		LIST_DROP(group, *groups, group == asked.v[i] && requests.v[i].code != EXIT_OK);
 	return r;
-}
-
-/* "+" skips suspended groups, unless -u is given. */
-static void drop_suspended(const struct cmdline *line, json_t *groups)
-{
-	if (!cmdline_all(line) || cmdline_has(line, 'u') || !strchr(line->form->may, 'u'))
-		return;
-	for (size_t i = json_array_size(groups); i-- > 0;)
-		if (group_is_suspended(json_array_get(groups, i)))
-			json_array_remove(groups, i);
 }
 
 static int run_steps(const struct cmdline *line, const struct step *steps, size_t n)
 {
 	struct objects objects = { 0 };
 	struct plan plan = { .line = line, .objects = &objects };
-	json_t *groups;
+	_cleanup_list_ struct group_config_list groups = { 0 };
 	int missing, first = EXIT_OK, r = objects_read(line, &objects);
 
 	if (r != EXIT_OK)
 		return r;
 	r = nodes_given(line, &objects, 'n', &plan.nodes);
 	groups = groups_picked(line, &objects, &missing);
-	drop_suspended(line, groups);
+	if (cmdline_all(line) && !cmdline_has(line, 'u') && strchr(line->form->may, 'u'))       /* "+" skips suspended groups, unless -u is given */
+		LIST_DROP(group, groups, group_is_suspended(group));
 	for (size_t i = 0; r == EXIT_OK && i < n && !exit_is_hopeless(first); i++)
 		if (!steps[i].letter || cmdline_has(line, steps[i].letter)) {
-			int one = run_step(&steps[i], &plan, groups);
+			int one = run_step(&steps[i], &plan, &groups);
 
 			first = first ? first : one;
 		}
-	json_decref(groups);
 	strlist_done(&plan.nodes);
 	objects_done(&objects);
 	return r ? r : missing ? missing : first;

@@ -5,8 +5,8 @@
 
 /* The resource type of the family; NULL: all types. */
 const char *family_type(const struct cmdline *line);
-/* The resources that the operands name, as in the reply of Config; caller decrefs.  Prints an error for each missing one. */
-json_t *resources_picked(const struct cmdline *line, const struct objects *objects, int *ret_code);
+/* The resources that the operands name; for _cleanup_list_.  Prints an error for each missing one. */
+struct resource_config_list resources_picked(const struct cmdline *line, const struct objects *objects, int *ret_code);
 
 int clrs_list(const struct cmdline *line);
 int clrs_list_props(const struct cmdline *line);

@@ -7,15 +7,6 @@
 #include "cmd/groups/removal.h"
 #include "cmd/groups/rtr_file.h"
 
-static void add_names(const json_t *resources, struct strlist *ret)
-{
-	json_t *rs;
-	size_t i;
-
-	json_array_foreach((json_t *)resources, i, rs)
-		strlist_add(ret, ju_str(rs, "name", ""));
-}
-
 /* ---- creating ---- */
 
 /* Adds -p, -x and -y to a request.  The cluster decides whether a property of -p is a standard or an extension property. */
@@ -25,10 +16,12 @@ static int add_props(const struct cmdline *line, edit_current_fn *current, const
 	int r = EXIT_OK;
 
 	for (size_t i = 0; r == EXIT_OK && i < ARRAY_SIZE(kinds); i++) {
-		if (!ju_obj(body, kinds[i].member))
-			ju_set_new(body, kinds[i].member, json_object());
-		r = edits_read(line, kinds[i].letter, current, object, ju_obj(body, kinds[i].member));
-		if (!json_object_size(ju_obj(body, kinds[i].member)))
+		json_t *props = ju_obj(body, kinds[i].member);
+
+		if (!props)
+			ju_set_new(body, kinds[i].member, props = json_object());
+		r = edits_read(line, kinds[i].letter, current, object, props);
+		if (!json_object_size(props))
 			json_object_del(body, kinds[i].member);
 	}
 	return r;
@@ -45,13 +38,8 @@ static int create(const struct cmdline *line, const char *type, json_t *ext /* t
 
 	if (r == EXIT_OK)
 		r = objects_read(line, &objects);
-	if (r == EXIT_OK) {
-		json_t *all = objects_resources(&objects);
-
-		if (object_find(all, name))
-			r = command_failed(line, EXIT_EXISTS, what, "there is a resource of this name already");
-		json_decref(all);
-	}
+	if (r == EXIT_OK && resource_config(&objects, name)->json)
+		r = command_failed(line, EXIT_EXISTS, what, "there is a resource of this name already");
 	if (r == EXIT_OK && family_type(line))
 		r = rtr_register_once(line, type);
 	if (r == EXIT_OK)
@@ -100,13 +88,13 @@ int clrs_create_address(const struct cmdline *line)
 
 /* ---- changing ---- */
 
-static int set_one(const struct cmdline *line, const json_t *resource)
+static int set_one(const struct cmdline *line, const struct resource_config *resource)
 {
-	json_t *body = ju_pack("{ss, ss}", "op", "resource_change", "rs", ju_str(resource, "name", ""));
+	json_t *body = ju_pack("{ss, ss}", "op", "resource_change", "rs", resource->name);
 	int r = add_props(line, resource_value, resource, body);
 
 	if (r == EXIT_OK)
-		return request_run(line, body, "change resource %s", ju_str(resource, "name", ""));
+		return request_run(line, body, "change resource %s", resource->name);
 	json_decref(body);
 	return r;
 }
@@ -114,21 +102,19 @@ static int set_one(const struct cmdline *line, const json_t *resource)
 int clrs_set(const struct cmdline *line)
 {
 	struct objects objects = { 0 };
-	json_t *resources, *rs;
+	_cleanup_list_ struct resource_config_list resources = { 0 };
 	int missing, first = EXIT_OK, r = objects_read(line, &objects);
-	size_t i;
 
 	if (r != EXIT_OK)
 		return r;
 	resources = resources_picked(line, &objects, &missing);
-	json_array_foreach(resources, i, rs) {
+	FOR_ALL(rs, resources) {
 		int one = set_one(line, rs);
 
 		first = first ? first : one;
 		if (exit_is_hopeless(one) || one == EXIT_USAGE)
 			break;
 	}
-	json_decref(resources);
 	objects_done(&objects);
 	return missing ? missing : first;
 }
@@ -144,7 +130,7 @@ static void nodes_for_group(const struct cmdline *line, const struct objects *ob
 	_cleanup_(strlist_done) struct strlist nodelist = { 0 };
 	bool many = cmdline_all(line) || cmdline_has(line, 'r') || cmdline_has(line, 'R');
 
-	strlist_split(&nodelist, group_prop(object_find(objects_groups(objects), group), "Nodelist"), ",");
+	strlist_split(&nodelist, group_prop(group_config(objects, group), "Nodelist"), ",");
 	for (size_t i = 0; i < given->n; i++)
 		if (!many || strlist_has(&nodelist, given->v[i]))
 			strlist_add(ret, given->v[i]);
@@ -160,17 +146,17 @@ static int switch_group(const struct cmdline *line, const struct switching *how,
 }
 
 /* Consecutive resources of one group go into one request. */
-static int switch_sorted(const struct cmdline *line, const struct switching *how, const struct objects *objects, const json_t *all,
-			 const struct strlist *names, const struct strlist *given)
+static int switch_sorted(const struct cmdline *line, const struct switching *how, const struct objects *objects, const struct strlist *names,
+			 const struct strlist *given)
 {
 	int first = EXIT_OK;
 
 	for (size_t i = 0, end; i < names->n && !exit_is_hopeless(first); i = end) {
-		const char *group = ju_str(object_find(all, names->v[i]), "group", "");
+		const char *group = resource_config(objects, names->v[i])->group;
 		_cleanup_(strlist_done) struct strlist nodes = { 0 };
 		int r = EXIT_OK;
 
-		for (end = i; end < names->n && streq(ju_str(object_find(all, names->v[end]), "group", ""), group);)
+		for (end = i; end < names->n && streq(resource_config(objects, names->v[end])->group, group);)
 			end++;
 		struct strlist part = { .v = names->v + i, .n = end - i };
 
@@ -183,16 +169,11 @@ static int switch_sorted(const struct cmdline *line, const struct switching *how
 }
 
 /* The resources that -g, -t and -u select. */
-static void drop_unwanted(const struct cmdline *line, const struct objects *objects, const struct filter *filter, json_t *resources)
+static bool is_wanted(const struct cmdline *line, const struct objects *objects, const struct filter *filter, const struct resource_config *rs)
 {
-	for (size_t i = json_array_size(resources); i-- > 0;) {
-		const json_t *rs = json_array_get(resources, i);
-		bool asleep = cmdline_all(line) && !cmdline_has(line, 'u') &&
-			      group_is_suspended(object_find(objects_groups(objects), ju_str(rs, "group", "")));
+	bool asleep = cmdline_all(line) && !cmdline_has(line, 'u') && group_is_suspended(group_config(objects, rs->group));
 
-		if (!filter_resource(filter, objects, rs) || (asleep && strchr(line->form->may, 'u')))
-			json_array_remove(resources, i);
-	}
+	return filter_resource(filter, objects, rs) && !(asleep && strchr(line->form->may, 'u'));
 }
 
 static int switch_resources(const struct cmdline *line, const struct switching *how)
@@ -200,7 +181,7 @@ static int switch_resources(const struct cmdline *line, const struct switching *
 	_cleanup_(strlist_done) struct strlist names = { 0 }, nodes = { 0 };
 	struct objects objects = { 0 };
 	struct filter filter = { 0 };
-	json_t *resources, *all;
+	_cleanup_list_ struct resource_config_list resources = { 0 }, all = { 0 };
 	int missing, r = objects_read(line, &objects);
 
 	if (r != EXIT_OK)
@@ -209,17 +190,15 @@ static int switch_resources(const struct cmdline *line, const struct switching *
 	r = filter_read(line, &objects, &filter);
 	nodes = filter.nodes;           /* -n says where to switch, it does not select resources */
 	filter.nodes = (struct strlist) { 0 };
-	if (r == EXIT_OK)
-		drop_unwanted(line, &objects, &filter, resources);
-	add_names(resources, &names);
+	FOR_ALL(rs, resources)
+		if (is_wanted(line, &objects, &filter, rs))
+			strlist_add(&names, rs->name);
 	all = objects_resources(&objects);
 	if (cmdline_has(line, 'r') || cmdline_has(line, 'R'))
-		resources_add_related(all, how->users_first, &names);
-	resources_sort(all, how->users_first, &names);
+		resources_add_related(&all, how->users_first, &names);
+	resources_sort(&all, how->users_first, &names);
 	if (r == EXIT_OK)
-		r = switch_sorted(line, how, &objects, all, &names, &nodes);
-	json_decref(all);
-	json_decref(resources);
+		r = switch_sorted(line, how, &objects, &names, &nodes);
 	filter_done(&filter);
 	objects_done(&objects);
 	return missing ? missing : r;
@@ -250,12 +229,11 @@ int clrs_unmonitor(const struct cmdline *line)
 /* The nodes where the resource has this state. */
 static json_t *nodes_in(const struct objects *objects, const char *resource, const char *state)
 {
-	json_t *ret = json_array(), *node;
-	size_t i;
+	json_t *ret = json_array();
 
-	json_array_foreach(ju_arr(resource_status(objects, resource), "nodes"), i, node)
-		if (streq(ju_str(node, "state", ""), state))
-			ju_push(ret, ju_string(ju_str(node, "node", "")));
+	FOR_ALL(node, resource_status(objects, resource)->nodes)
+		if (streq(node->state, state))
+			ju_push(ret, ju_string(node->node));
 	return ret;
 }
 
@@ -272,10 +250,10 @@ static int clear_one(const struct cmdline *line, const struct objects *objects, 
 
 int clrs_clear(const struct cmdline *line)
 {
-	_cleanup_(strlist_done) struct strlist nodes = { 0 }, names = { 0 };
+	_cleanup_(strlist_done) struct strlist nodes = { 0 };
 	const char *flag = cmdline_get(line, 'f');
 	struct objects objects = { 0 };
-	json_t *resources;
+	_cleanup_list_ struct resource_config_list resources = { 0 };
 	int missing, first = EXIT_OK, r;
 
 	if (flag && !strieq(flag, "STOP_FAILED"))
@@ -285,13 +263,11 @@ int clrs_clear(const struct cmdline *line)
 		return r;
 	r = nodes_given(line, &objects, 'n', &nodes);
 	resources = resources_picked(line, &objects, &missing);
-	add_names(resources, &names);
-	for (size_t i = 0; r == EXIT_OK && i < names.n && !exit_is_hopeless(first); i++) {
-		int one = clear_one(line, &objects, &nodes, names.v[i]);
+	for (size_t i = 0; r == EXIT_OK && i < resources.n && !exit_is_hopeless(first); i++) {
+		int one = clear_one(line, &objects, &nodes, resources.v[i]->name);
 
 		first = first ? first : one;
 	}
-	json_decref(resources);
 	objects_done(&objects);
 	return r ? r : missing ? missing : first;
 }
@@ -303,14 +279,14 @@ static int delete_resources(const struct cmdline *line,
 {
 	_cleanup_(strlist_done) struct strlist names = { 0 };
 	struct objects objects = { 0 };
-	json_t *resources;
+	_cleanup_list_ struct resource_config_list resources = { 0 };
 	int missing, r = objects_read(line, &objects);
 
 	if (r != EXIT_OK)
 		return r;
 	resources = resources_picked(line, &objects, &missing);
-	add_names(resources, &names);
-	json_decref(resources);
+	FOR_ALL(rs, resources)
+		strlist_add(&names, rs->name);
 	r = delete(line, &objects, &names);
 	objects_done(&objects);
 	return missing ? missing : r;
@@ -318,10 +294,9 @@ static int delete_resources(const struct cmdline *line,
 
 static int remove_each(const struct cmdline *line, const struct objects *objects, struct strlist *names)
 {
-	json_t *all = objects_resources(objects);
+	_cleanup_list_ struct resource_config_list all = objects_resources(objects);
 
-	resources_sort(all, true, names);
-	json_decref(all);
+	resources_sort(&all, true, names);
 	return requests_each(line, names, "resource_remove", "rs", NULL, "delete resource");
 }
 

@@ -21,144 +21,121 @@ const char *family_type(const struct cmdline *line)
 	return NULL;
 }
 
-json_t *resources_picked(const struct cmdline *line, const struct objects *objects, int *ret_code)
+struct resource_config_list resources_picked(const struct cmdline *line, const struct objects *objects, int *ret_code)
 {
-	json_t *all = objects_resources(objects), *picked;
+	_cleanup_list_ struct resource_config_list all = objects_resources(objects);
 	const char *type = family_type(line);
 
-	for (size_t i = json_array_size(all); type && i-- > 0;)
-		if (!type_fits(ju_str(json_array_get(all, i), "type", ""), type))
-			json_array_remove(all, i);
-	picked = view_pick(line, all, "resource", ret_code);
-	json_decref(all);
-	return picked;
+	LIST_DROP(rs, all, type && !type_fits(rs->type, type));
+	return VIEW_PICK(line, all, "resource", ret_code);
 }
 
-typedef void print_fn(const struct cmdline *line, const struct objects *objects, const struct filter *filter, const json_t *resources);
+typedef void print_fn(const struct cmdline *line, const struct objects *objects, const struct filter *filter,
+		      const struct resource_config_list *resources);
 
 static int listing(const struct cmdline *line, print_fn *print)
 {
 	struct objects objects = { 0 };
 	struct filter filter = { 0 };
-	json_t *resources;
+	_cleanup_list_ struct resource_config_list resources = { 0 };
 	int missing, r = objects_read(line, &objects);
 
 	if (r != EXIT_OK)
 		return r;
 	resources = resources_picked(line, &objects, &missing);
 	r = filter_read(line, &objects, &filter);
-	for (size_t i = json_array_size(resources); r == EXIT_OK && i-- > 0;)
-		if (!filter_resource(&filter, &objects, json_array_get(resources, i)))
-			json_array_remove(resources, i);
+	LIST_DROP(rs, resources, !filter_resource(&filter, &objects, rs));
 	if (r == EXIT_OK)
-		print(line, &objects, &filter, resources);
-	json_decref(resources);
+		print(line, &objects, &filter, &resources);
 	filter_done(&filter);
 	objects_done(&objects);
 	return r ? r : missing;
 }
 
-static void print_list(const struct cmdline *line, const struct objects *objects, const struct filter *filter, const json_t *resources)
+static void print_list(const struct cmdline *line, const struct objects *objects, const struct filter *filter,
+		       const struct resource_config_list *resources)
 {
-	json_t *rs;
-	size_t i;
-
 	(void)objects;
 	(void)filter;
-	if (cmdline_has(line, OPT_JSON)) {
-		print_json(resources);
-		return;
-	}
-	if (cmdline_has(line, 'v')) {
+	if (cmdline_has(line, OPT_JSON))
+		PRINT_LIST_JSON(*resources);
+	else if (cmdline_has(line, 'v'))
 		table_resources(resources);
-		return;
-	}
-	json_array_foreach((json_t *)resources, i, rs)
-		(void)printf("%s\n", ju_str(rs, "name", ""));
+	else
+		FOR_ALL(rs, *resources)
+			(void)printf("%s\n", rs->name);
 }
 
-static void print_show(const struct cmdline *line, const struct objects *objects, const struct filter *filter, const json_t *resources)
+static void print_show(const struct cmdline *line, const struct objects *objects, const struct filter *filter,
+		       const struct resource_config_list *resources)
 {
 	_cleanup_(strlist_done) struct strlist props = { 0 };
 
 	(void)filter;
 	if (cmdline_has(line, OPT_JSON))
-		print_json(resources);
-	else if (json_array_size(resources) && cmdline_list(line, 'p', &props) == 0)
+		PRINT_LIST_JSON(*resources);
+	else if (resources->n && cmdline_list(line, 'p', &props) == 0)
 		block_resources(objects, resources, &props, cmdline_has(line, 'v'));
 }
 
 /* ---- state ---- */
 
 /* "enabled", "disabled", "enabled but disabled on beta"; caller frees. */
-static char *switch_text(const json_t *rs, const char *what, const char *yes, const char *no)
+static char *switch_text(bool on, const struct strlist *off_nodes, const char *yes, const char *no)
 {
-	_cleanup_(strlist_done) struct strlist nodes = { 0 };
-	json_t *v;
-	size_t i;
+	_cleanup_free_ char *joined = strlist_join(off_nodes, ", ");
 
-	if (resource_is_on_everywhere(rs, what) || !ju_bool(rs, what, false))
-		return xstrdup(ju_bool(rs, what, false) ? yes : no);
-	json_array_foreach(resource_off_nodes(rs, what), i, v)
-		strlist_add(&nodes, json_string_value(v));
-	_cleanup_free_ char *joined = strlist_join(&nodes, ", ");
-
-	return xasprintf("%s but %s on %s", yes, no, joined);
+	return on && off_nodes->n ? xasprintf("%s but %s on %s", yes, no, joined) : xstrdup(on ? yes : no);
 }
 
-static void print_stories(const json_t *resources)
+static void print_stories(const struct resource_config_list *resources)
 {
-	json_t *rs;
-	size_t i;
+	FOR_ALL(rs, *resources) {
+		_cleanup_free_ char *enabled = switch_text(rs->enabled, &rs->disabled_on, "enabled", "disabled");
+		_cleanup_free_ char *monitored = switch_text(rs->monitored, &rs->unmonitored_on, "monitored", "not monitored");
 
-	json_array_foreach((json_t *)resources, i, rs) {
-		_cleanup_free_ char *enabled = switch_text(rs, "enabled", "enabled", "disabled");
-		_cleanup_free_ char *monitored = switch_text(rs, "monitored", "monitored", "not monitored");
-
-		(void)printf("%s: %s, group %s, %s, %s\n", ju_str(rs, "name", ""), ju_str(rs, "type", ""), ju_str(rs, "group", ""), enabled,
-			     monitored);
+		(void)printf("%s: %s, group %s, %s, %s\n", rs->name, rs->type, rs->group, enabled, monitored);
 	}
 	(void)printf("\n");
 }
 
-static void print_status(const struct cmdline *line, const struct objects *objects, const struct filter *filter, const json_t *resources)
+static void print_status(const struct cmdline *line, const struct objects *objects, const struct filter *filter,
+			 const struct resource_config_list *resources)
 {
-	json_t *status = json_array(), *rs;
-	struct view view = { .status = ju_pack("{s[{so}]}", "groups", "resources", status) };
-	size_t i;
+	_cleanup_json_ json_t *json = json_array();
+	_cleanup_shape_ const struct resource_status_list *status = NULL;
 
-	json_array_foreach((json_t *)resources, i, rs) {
-		const json_t *found = resource_status(objects, ju_str(rs, "name", ""));
+	FOR_ALL(rs, *resources) {
+		const json_t *found = resource_status(objects, rs->name)->json;
 
 		if (found)
-			ju_push(status, on_nodes(found, &filter->nodes));
+			ju_push(json, on_nodes(found, &filter->nodes));
 	}
 	if (cmdline_has(line, OPT_JSON)) {
-		print_json(status);
-	} else if (json_array_size(status)) {
-		block_resource_status(&view);
-		if (cmdline_has(line, 'v'))
-			print_stories(resources);
+		print_json(json);
+		return;
 	}
-	view_done(&view);
-	if (!cmdline_has(line, OPT_JSON))
-		view_notes(line, &(struct view) { .status = objects->status });
+	status = resource_status_list_read(json);
+	if (status->n)
+		block_resource_status(status);
+	if (status->n && cmdline_has(line, 'v'))
+		print_stories(resources);
+	view_notes(line, &(struct view) { .status = objects->status });
 }
 
 /* ---- properties ---- */
 
 /* -p, -x and -y select single properties; -l: extension (default), standard or all. */
-static bool prop_wanted(const struct cmdline *line, const json_t *p)
+static bool prop_wanted(const struct cmdline *line, const struct property *p)
 {
 	static const char letters[] = "pxy";
-	bool extension = ju_bool(p, "extension", false), named = false;
+	bool extension = p->extension, named = false;
 	const char *kind = cmdline_get(line, 'l');
 
 	for (const char *s = letters; *s; s++) {
 		named |= cmdline_has(line, *s);
 		for (size_t i = 0; i < line->values[(unsigned char)*s].n; i++)
-			if (strieq(line->values[(unsigned char)*s].v[i], ju_str(p, "name", "")) &&
-			    (*s == 'p' || extension == (*s == 'x')))
+			if (strieq(line->values[(unsigned char)*s].v[i], p->name) && (*s == 'p' || extension == (*s == 'x')))
 				return true;
 	}
 	if (named)
@@ -166,17 +143,17 @@ static bool prop_wanted(const struct cmdline *line, const json_t *p)
 	return !kind ? extension : streq(kind, "all") || streq(kind, extension ? "extension" : "standard");
 }
 
-static void print_props(const struct cmdline *line, const struct objects *objects, const struct filter *filter, const json_t *resources)
+static void print_props(const struct cmdline *line, const struct objects *objects, const struct filter *filter,
+			const struct resource_config_list *resources)
 {
-	json_t *props = json_object(), *rs, *p;
-	size_t i, k;
+	json_t *props = json_object();
 
 	(void)objects;
 	(void)filter;
-	json_array_foreach((json_t *)resources, i, rs)
-		json_array_foreach(ju_arr(rs, "properties"), k, p)
+	FOR_ALL(rs, *resources)
+		FOR_ALL(p, rs->properties)
 			if (prop_wanted(line, p))
-				ju_set_str(props, ju_str(p, "name", ""), ju_str(p, "description", ""));
+				ju_set_str(props, p->name, p->description);
 	if (cmdline_has(line, OPT_JSON))
 		print_json(props);
 	else

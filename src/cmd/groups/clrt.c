@@ -16,49 +16,34 @@
 
 /* ---- which types ---- */
 
-static bool is_on(const json_t *type, const struct strlist *nodes)
+static bool is_on(const struct type_config *type, const struct strlist *nodes)
 {
-	const json_t *installed = ju_arr(type, "installed_nodes");
-	json_t *v;
-	size_t i;
-
-	json_array_foreach((json_t *)installed, i, v)
-		if (json_is_string(v) && strlist_has(nodes, json_string_value(v)))
+	FOR_ALL(node, type->installed_nodes)
+		if (strlist_has(nodes, node))
 			return true;
-	return !nodes->n || !json_array_size(installed);        /* none named: all nodes */
+	return !nodes->n || !type->installed_nodes.n;           /* none named: all nodes */
 }
 
-static size_t add_fitting(const json_t *types, const char *asked, json_t *ret)
-{
-	size_t i, n = json_array_size(ret);
-	json_t *type;
-
-	json_array_foreach((json_t *)types, i, type)
-		if (type_fits(ju_str(type, "name", ""), asked))
-			json_array_append(ret, type);
-	return json_array_size(ret) - n;
-}
-
-/* one: each operand must match exactly one type.  Returns the exit code; *ret holds the types found in any case, caller decrefs. */
-static int pick_types(const struct cmdline *line, const struct objects *objects, bool one, json_t **ret)
+/* one: each operand must match exactly one type.  Returns the exit code; *ret gets the types found in any case. */
+static int pick_types(const struct cmdline *line, const struct objects *objects, bool one, struct type_config_list *ret)
 {
 	int first = EXIT_OK;
 
-	*ret = json_array();
-	if (cmdline_all(line) && objects_types(objects))
-		json_array_extend(*ret, objects_types(objects));
+	FOR_ALL(type, objects->config->types)
+		if (cmdline_all(line))
+			LIST_ADD(*ret, type);
 	for (size_t i = 0; !cmdline_all(line) && i < line->operands.n; i++) {
 		_cleanup_free_ char *what = xasprintf("find resource type %s", line->operands.v[i]);
-		size_t n = add_fitting(objects_types(objects), line->operands.v[i], *ret);
+		size_t n = types_fitting(objects, line->operands.v[i]);
 		int r = EXIT_OK;
 
 		if (!n)
 			r = command_failed(line, EXIT_NO_OBJECT, what, "it is not registered");
-		if (one && n > 1) {
+		if (one && n > 1)
 			r = command_failed(line, EXIT_INVALID, what, "several versions are registered: give the version, too");
-			for (; n; n--)
-				json_array_remove(*ret, json_array_size(*ret) - 1);
-		}
+		FOR_ALL(type, objects->config->types)
+			if (r == EXIT_OK && type_fits(type->name, line->operands.v[i]))
+				LIST_ADD(*ret, type);
 		first = first ? first : r;
 	}
 	return first;
@@ -66,59 +51,51 @@ static int pick_types(const struct cmdline *line, const struct objects *objects,
 
 /* ---- listings ---- */
 
-static void print_list(const struct cmdline *line, const json_t *types)
+static void print_list(const struct cmdline *line, const struct type_config_list *types)
 {
-	json_t *type;
-	size_t i;
-
-	if (cmdline_has(line, 'v')) {
+	if (cmdline_has(line, 'v'))
 		table_types(types);
-		return;
-	}
-	json_array_foreach((json_t *)types, i, type)
-		(void)printf("%s\n", ju_str(type, "name", ""));
+	else
+		FOR_ALL(type, *types)
+			(void)printf("%s\n", type->name);
 }
 
-static void print_show(const struct cmdline *line, const json_t *types)
+static void print_show(const struct cmdline *line, const struct type_config_list *types)
 {
-	if (json_array_size(types))
+	if (types->n)
 		block_types(types, cmdline_has(line, 'v'));
 }
 
 /* The names of all properties; with -v the value of the last type. */
-static void print_props(const struct cmdline *line, const json_t *types)
+static void print_props(const struct cmdline *line, const struct type_config_list *types)
 {
-	json_t *props = json_object(), *type, *value;
+	json_t *props = json_object(), *value;
 	const char *name;
-	size_t i;
 
-	json_array_foreach((json_t *)types, i, type)
-		json_object_foreach(ju_obj(type, "properties"), name, value)
+	FOR_ALL(type, *types)
+		json_object_foreach(type->properties, name, value)
 			if (!cmdline_has(line, 'p') || strlist_has(&line->values['p'], name))
 				json_object_set(props, name, value);
 	table_props(props, "Values", cmdline_has(line, 'v'));
 	json_decref(props);
 }
 
-static int listing(const struct cmdline *line, void (*print)(const struct cmdline *line, const json_t *types))
+static int listing(const struct cmdline *line, void (*print)(const struct cmdline *line, const struct type_config_list *types))
 {
 	_cleanup_(strlist_done) struct strlist nodes = { 0 };
 	struct objects objects = { 0 };
-	json_t *types;
+	_cleanup_list_ struct type_config_list types = { 0 };
 	int missing, r = objects_read(line, &objects);
 
 	if (r != EXIT_OK)
 		return r;
 	missing = pick_types(line, &objects, false, &types);
 	r = nodes_given(line, &objects, 'n', &nodes);
-	for (size_t i = json_array_size(types); i-- > 0;)
-		if (!is_on(json_array_get(types, i), &nodes))
-			json_array_remove(types, i);
+	LIST_DROP(type, types, !is_on(type, &nodes));
 	if (r == EXIT_OK && cmdline_has(line, OPT_JSON))
-		print_json(types);
+		PRINT_LIST_JSON(types);
 	else if (r == EXIT_OK)
-		print(line, types);
-	json_decref(types);
+		print(line, &types);
 	objects_done(&objects);
 	return r ? r : missing;
 }
@@ -129,28 +106,23 @@ static int list_type_props(const struct cmdline *line) { return listing(line, pr
 
 /* ---- changes ---- */
 
-static char *installed_nodes(const json_t *type)
-{
-	return names_joined(ju_arr(type, "installed_nodes"), ",");
-}
-
 /* All nodes except these, for a type that is installed on all nodes. */
-static char *without_nodes(const struct objects *objects, const json_t *type, const struct strlist *nodes)
+static char *without_nodes(const struct objects *objects, const struct type_config *type, const struct strlist *nodes)
 {
-	_cleanup_free_ char *installed = installed_nodes(type), *all = names_joined(ju_arr(objects->status, "nodes"), ",");
+	_cleanup_free_ char *installed = strlist_join(&type->installed_nodes, ","), *all = NAMES_JOINED(objects->status->nodes, ",");
 
 	return list_without(*installed ? installed : all, nodes);
 }
 
-static char *with_nodes(const struct objects *objects, const json_t *type, const struct strlist *nodes)
+static char *with_nodes(const struct objects *objects, const struct type_config *type, const struct strlist *nodes)
 {
-	_cleanup_free_ char *installed = installed_nodes(type);
+	_cleanup_free_ char *installed = strlist_join(&type->installed_nodes, ",");
 
 	(void)objects;
 	return *installed ? list_with(installed, nodes) : NULL;
 }
 
-static char *these_nodes(const struct objects *objects, const json_t *type, const struct strlist *nodes)
+static char *these_nodes(const struct objects *objects, const struct type_config *type, const struct strlist *nodes)
 {
 	(void)objects;
 	(void)type;
@@ -170,29 +142,29 @@ static int change_type(const struct cmdline *line, const char *type, const char 
 }
 
 /* The new list of nodes of a type; NULL: no change. */
-typedef char *nodes_fn(const struct objects *objects, const json_t *type, const struct strlist *nodes);
+typedef char *nodes_fn(const struct objects *objects, const struct type_config *type, const struct strlist *nodes);
 
-static int change_nodes(const struct cmdline *line, const struct objects *objects, const json_t *type, const struct strlist *nodes,
+static int change_nodes(const struct cmdline *line, const struct objects *objects, const struct type_config *type, const struct strlist *nodes,
 			nodes_fn *change, const json_t *props)
 {
 	_cleanup_free_ char *list = cmdline_has(line, 'n') ? change(objects, type, nodes) : NULL;
-	_cleanup_free_ char *what = xasprintf("change resource type %s", ju_str(type, "name", ""));
+	_cleanup_free_ char *what = xasprintf("change resource type %s", type->name);
 	bool all = cmdline_has(line, 'N');
 
 	if (list && !*list)
 		return command_failed(line, EXIT_INVALID, what, "no node would be left");
 	if (!list && !all && !json_object_size(props))
 		return EXIT_OK;         /* already installed on all nodes */
-	return change_type(line, ju_str(type, "name", ""), all ? "" : list, props);
+	return change_type(line, type->name, all ? "" : list, props);
 }
 
 static int each_type(const struct cmdline *line, nodes_fn *change)
 {
 	_cleanup_(strlist_done) struct strlist nodes = { 0 };
-	json_t *types = NULL, *props = json_object(), *type;
+	_cleanup_list_ struct type_config_list types = { 0 };
+	json_t *props = json_object();
 	struct objects objects = { 0 };
 	int first = EXIT_OK, missing = EXIT_OK, r = objects_read(line, &objects);
-	size_t i;
 
 	if (r == EXIT_OK)
 		r = nodes_given(line, &objects, 'n', &nodes);
@@ -200,14 +172,13 @@ static int each_type(const struct cmdline *line, nodes_fn *change)
 		r = edits_read(line, 'p', NULL, NULL, props);
 	if (r == EXIT_OK)
 		missing = pick_types(line, &objects, true, &types);
-	json_array_foreach(types, i, type) {
+	FOR_ALL(type, types) {
 		int one = change_nodes(line, &objects, type, &nodes, change, props);
 
 		first = first ? first : one;
 		if (exit_is_hopeless(one))
 			break;
 	}
-	json_decref(types);
 	json_decref(props);
 	objects_done(&objects);
 	return r ? r : missing ? missing : first;
@@ -221,17 +192,15 @@ static int unregister_types(const struct cmdline *line)
 {
 	_cleanup_(strlist_done) struct strlist names = { 0 };
 	struct objects objects = { 0 };
-	json_t *types, *type;
+	_cleanup_list_ struct type_config_list types = { 0 };
 	int missing, r = objects_read(line, &objects);
-	size_t i;
 
 	if (r != EXIT_OK)
 		return r;
 	missing = pick_types(line, &objects, true, &types);
-	json_array_foreach(types, i, type)
-		strlist_add(&names, ju_str(type, "name", ""));
+	FOR_ALL(type, types)
+		strlist_add(&names, type->name);
 	r = requests_each(line, &names, "type_remove", "type", NULL, "unregister resource type");
-	json_decref(types);
 	objects_done(&objects);
 	return missing ? missing : r;
 }
@@ -247,13 +216,9 @@ static void names_to_register(const struct cmdline *line, const struct objects *
 		return;
 	}
 	rtr_names(&files);
-	for (size_t i = 0; i < files.n; i++) {
-		json_t *known = json_array();
-
-		if (!add_fitting(objects_types(objects), files.v[i], known))
+	for (size_t i = 0; i < files.n; i++)
+		if (!types_fitting(objects, files.v[i]))
 			strlist_add(ret, files.v[i]);
-		json_decref(known);
-	}
 }
 
 static int register_one(const struct cmdline *line, const struct objects *objects, const char *type, const char *nodes,
@@ -262,7 +227,7 @@ static int register_one(const struct cmdline *line, const struct objects *object
 	_cleanup_free_ char *what = xasprintf("register resource type %s", type), *name = type_name_canonical(type);
 	int r;
 
-	if (object_find(objects_types(objects), name))
+	if (FIND(objects->config->types, name, name))
 		return command_failed(line, EXIT_EXISTS, what, "it is already registered");
 	r = rtr_register(line, type, cmdline_get(line, 'f'), nodes);
 	return r == EXIT_OK && json_object_size(props) ? change_type(line, type, NULL, props) : r;

@@ -3,7 +3,6 @@
 #include <stdio.h>
 
 #include "base/disk_names.h"
-#include "base/json.h"
 #include "storage/cfs/ask.h"
 #include "storage/cfs/options.h"
 #include "cmd/cluster/cluster.h"
@@ -52,12 +51,9 @@ static char *name_of(const char *path)
 
 /* ---- the device ---- */
 
-static const json_t *group_with_disk(const json_t *groups, const char *disk)
+static const struct group_status *group_with_disk(const struct group_status_list *groups, const char *disk)
 {
-	const json_t *group;
-	size_t i;
-
-	json_array_foreach((json_t *)(uintptr_t)groups, i, group)
+	FOR_ALL(group, *groups)
 		if (device_group_has(group, disk))
 			return group;
 	return NULL;
@@ -75,14 +71,12 @@ static char *volume_group(const char *device)
 	return slash ? xstrndup(device + 5, (size_t)(slash - device - 5)) : NULL;
 }
 
-static char *nodes_with(const json_t *disk)
+static char *nodes_with(const struct disk_status *disk)
 {
 	_cleanup_(strlist_done) struct strlist nodes = { 0 };
-	const json_t *path;
-	size_t i;
 
-	json_array_foreach(ju_arr(disk, "paths"), i, path)
-		strlist_add(&nodes, ju_str(path, "node", ""));
+	FOR_ALL(path, disk->paths)
+		strlist_add(&nodes, path->node);
 	return strlist_join(&nodes, ",");
 }
 
@@ -91,17 +85,18 @@ static char *device_path(const struct objects *objects, const char *given)
 {
 	const char *name;
 
-	return disk_find_part(ju_arr(objects->status, "disks"), given, &name) ? xasprintf("/dev/did/dsk/%s", name) : xstrdup(given);
+	return disk_find_part(&objects->status->disks, given, &name) ? xasprintf("/dev/did/dsk/%s", name) : xstrdup(given);
 }
 
 /* Fills device, disks, nodes and disk. */
 static int find_device(const struct cmdline *line, const struct objects *objects, const char *given, const char *what, struct filesystem *fs)
 {
-	const json_t *groups = ju_arr(objects->status, "device_groups"), *disk = disk_find(ju_arr(objects->status, "disks"), given), *group;
+	const struct group_status_list *groups = &objects->status->device_groups;
+	const struct disk_status *disk = disk_find(&objects->status->disks, given);
 	_cleanup_free_ char *volumes = disk ? NULL : volume_group(given);
 	const char *wanted = cmdline_has(line, 'g') ? cmdline_get(line, 'g') : volumes;
+	const struct group_status *group = wanted ? FIND(*groups, name, wanted) : disk ? group_with_disk(groups, disk->name) : NULL;
 
-	group = wanted ? object_find(groups, wanted) : disk ? group_with_disk(groups, ju_str(disk, "name", "")) : NULL;
 	if (!group && (wanted || !disk)) {
 		_cleanup_free_ char *why = wanted ? xasprintf("there is no device group %s; cldevicegroup create makes one", wanted)
 						  : xasprintf("%s is no disk of this cluster; cldevice list shows them", given);
@@ -109,8 +104,8 @@ static int find_device(const struct cmdline *line, const struct objects *objects
 		return command_failed(line, EXIT_NO_OBJECT, what, why);
 	}
 	fs->device = device_path(objects, given);
-	fs->disk = group ? NULL : ju_str(disk, "name", "");
-	fs->disks = group ? xstrdup(ju_str(group, "name", "")) : xasprintf("disk-%s", fs->disk);
+	fs->disk = group ? NULL : disk->name;
+	fs->disks = group ? xstrdup(group->name) : xasprintf("disk-%s", fs->disk);
 	fs->nodes = group ? xstrdup(device_group_property(group, "Nodelist")) : nodes_with(disk);
 	return EXIT_OK;
 }
@@ -162,14 +157,10 @@ static int make_resource(const struct cmdline *line, const struct filesystem *fs
 }
 
 /* The first member on which the resource has this status (`is`), or another one; NULL: none. */
-static const json_t *find_member(const struct objects *objects, const char *resource, const char *status, bool is)
+static const struct resource_on_node *find_member(const struct objects *objects, const char *resource, const char *status, bool is)
 {
-	const json_t *on;
-	size_t i;
-
-	json_array_foreach(ju_arr(resource_status(objects, resource), "nodes"), i, on)
-		if (ju_bool(object_find(ju_arr(objects->status, "nodes"), ju_str(on, "node", "")), "member", false) &&
-		    streq(ju_str(on, "status", ""), status) == is)
+	FOR_ALL(on, resource_status(objects, resource)->nodes)
+		if ((FIND(objects->status->nodes, name, on->node) ?: &no_node_status)->member && streq(on->status, status) == is)
 			return on;
 	return NULL;
 }
@@ -179,7 +170,7 @@ static int wait_for_members(const struct cmdline *line, const struct filesystem 
 {
 	for (int waited_ms = 0; ; waited_ms += MEMBERS_LOOK_MS) {
 		_cleanup_(objects_done) struct objects now = { 0 };
-		const json_t *failed, *late;
+		const struct resource_on_node *failed, *late;
 		int r = objects_read(line, &now);
 
 		if (r != EXIT_OK)
@@ -189,9 +180,9 @@ static int wait_for_members(const struct cmdline *line, const struct filesystem 
 		if (!late)
 			return EXIT_OK;
 		if (failed || waited_ms >= MEMBERS_WAIT_MS) {
-			_cleanup_free_ char *what = xasprintf("mount %s on %s", fs->path, ju_str(failed ? failed : late, "node", ""));
+			_cleanup_free_ char *what = xasprintf("mount %s on %s", fs->path, (failed ?: late)->node);
 
-			return command_failed(line, EXIT_STATE, what, failed ? ju_str(failed, "message", "") : "mount does not end");
+			return command_failed(line, EXIT_STATE, what, failed ? failed->message : "mount does not end");
 		}
 		(void)poll(NULL, 0, MEMBERS_LOOK_MS);
 	}
@@ -210,7 +201,7 @@ static int wait_for_this_node(const struct cmdline *line, const struct filesyste
 	return command_failed(line, EXIT_STATE, "mount it on this node", "cfsd has written the reason to the system log");
 }
 
-static bool has_device_group(const struct objects *objects, const char *name) { return object_find(ju_arr(objects->status, "device_groups"), name); }
+static bool has_device_group(const struct objects *objects, const char *name) { return FIND(objects->status->device_groups, name, name); }
 
 /* A failed "cldevicegroup create" leaves its group if no node could take the disk, so this looks at what exists now. */
 static void undo(const struct cmdline *line, const struct objects *before, const struct filesystem *fs, bool made_group)
@@ -239,7 +230,7 @@ static int add(const struct cmdline *line, const struct objects *objects, const 
 	client_finish_steps();
 	if (fs->disk)
 		code = make_device_group(line, fs);
-	if (code == 0 && !object_find(objects_types(objects), TYPE))
+	if (code == 0 && !FIND(objects->config->types, name, TYPE))
 		code = step_on(line, "clresourcetype register", TYPE);
 	if (code == 0)
 		code = make_group(line, fs);
@@ -261,17 +252,12 @@ static int add(const struct cmdline *line, const struct objects *objects, const 
 	return r != EXIT_OK ? r : EXIT_NUMBER + code;
 }
 
-const json_t *filesystem_find(const struct objects *objects, const char *path, const json_t **ret_group)
+const struct resource_config *filesystem_find(const struct objects *objects, const char *path, const struct group_config **ret_group)
 {
-	const json_t *group, *rs;
-	size_t i, k;
-
-	json_array_foreach(objects_groups(objects), i, group)
-		json_array_foreach(ju_arr(group, "resources"), k, rs) {
-			const char *point = ju_str(resource_prop(rs, "MountPoint"), "value", "");
-
+	FOR_ALL(group, objects->config->groups)
+		FOR_ALL(rs, group->resources) {
 			*ret_group = group;
-			if (streq(ju_str(rs, "type", ""), TYPE) && streq(point, path))
+			if (streq(rs->type, TYPE) && streq(resource_prop(rs, "MountPoint")->value, path))
 				return rs;
 		}
 	return NULL;
@@ -293,7 +279,7 @@ int cluster_mount(const struct cmdline *line)
 	_cleanup_(filesystem_done) struct filesystem fs = { .path = path, .name = name_of(path) };
 	_cleanup_(objects_done) struct objects objects = { 0 };
 	struct err err = { 0 };
-	const json_t *group;
+	const struct group_config *group;
 	int r;
 
 	if (path[0] != '/' || !path[1])
@@ -304,7 +290,7 @@ int cluster_mount(const struct cmdline *line)
 	r = objects_read(line, &objects);
 	if (r == EXIT_OK && filesystem_find(&objects, path, &group))
 		r = command_failed(line, EXIT_EXISTS, what, "the cluster mounts a file system there already");
-	else if (r == EXIT_OK && object_find(objects_groups(&objects), fs.group))
+	else if (r == EXIT_OK && FIND(objects.config->groups, name, fs.group))
 		r = command_failed(line, EXIT_EXISTS, what, "there is a resource group with the name that it would get; choose another path");
 	if (r == EXIT_OK && cmdline_has(line, 't') && !cfs_needs_server(cmdline_get(line, 't')))
 		fs.device = device_path(&objects, line->operands.v[0]);
@@ -324,12 +310,12 @@ int filesystem_add_disk(const struct cmdline *line, const struct objects *object
 }
 
 /* Appends the mount points of the global devices that the resource names. */
-static void add_global_devices(const json_t *rs, struct strlist *points)
+static void add_global_devices(const struct resource_config *rs, struct strlist *points)
 {
 	_cleanup_(strlist_done) struct strlist devices = { 0 };
 
-	strlist_split(&devices, ju_str(resource_prop(rs, "GlobalDevicePaths"), "value", ""), ",");
-	strlist_split(&devices, ju_str(resource_prop(rs, "ServicePaths"), "value", ""), ",");
+	strlist_split(&devices, resource_prop(rs, "GlobalDevicePaths")->value, ",");
+	strlist_split(&devices, resource_prop(rs, "ServicePaths")->value, ",");
 	for (size_t i = 0; i < devices.n; i++)
 		if (disk_name_is_global(devices.v[i]))
 			strlist_take(points, disk_name_mount_point(disk_name_in(devices.v[i])));
@@ -338,17 +324,15 @@ static void add_global_devices(const json_t *rs, struct strlist *points)
 /* A resource that needs the file system, such as one of SUNW.HAStoragePlus; NULL: none. */
 static const char *user_of(const struct objects *objects, const char *path)
 {
-	_cleanup_json_ json_t *all = objects_resources(objects);
-	const json_t *rs;
-	size_t i;
+	_cleanup_list_ struct resource_config_list all = objects_resources(objects);
 
-	json_array_foreach(all, i, rs) {
+	FOR_ALL(rs, all) {
 		_cleanup_(strlist_done) struct strlist points = { 0 };
 
-		strlist_split(&points, ju_str(resource_prop(rs, "FilesystemMountPoints"), "value", ""), ",");
+		strlist_split(&points, resource_prop(rs, "FilesystemMountPoints")->value, ",");
 		add_global_devices(rs, &points);
 		if (strlist_has(&points, path))
-			return ju_str(rs, "name", "");
+			return rs->name;
 	}
 	return NULL;
 }
@@ -356,19 +340,19 @@ static const char *user_of(const struct objects *objects, const char *path)
 int filesystem_remove(const struct cmdline *line, const struct objects *objects, const char *path, const char *what)
 {
 	_cleanup_free_ char *why = NULL;
-	const json_t *group, *rs = filesystem_find(objects, path, &group);
+	const struct group_config *group;
+	const struct resource_config *rs = filesystem_find(objects, path, &group);
 	const char *user = user_of(objects, path);
 
 	if (!rs)
 		return command_failed(line, EXIT_NO_OBJECT, what, "the cluster has not mounted a file system there");
 	if (user)
 		why = xasprintf("resource %s needs it; remove that first", user);
-	else if (json_array_size(ju_arr(group, "resources")) > 1)
-		why = xasprintf("its group %s has other resources, too; remove only this one: clresource delete -F %s", ju_str(group, "name", ""),
-				ju_str(rs, "name", ""));
+	else if (group->resources.n > 1)
+		why = xasprintf("its group %s has other resources, too; remove only this one: clresource delete -F %s", group->name, rs->name);
 	if (why)
 		return command_failed(line, EXIT_STATE, what, why);
-	return EXIT_NUMBER + step_on(line, "clresourcegroup delete -F", ju_str(group, "name", ""));
+	return EXIT_NUMBER + step_on(line, "clresourcegroup delete -F", group->name);
 }
 
 int cluster_umount(const struct cmdline *line)

@@ -3,7 +3,7 @@
 #include "cmd/common/objects.h"
 
 /* The resource that mounts something on `path`; NULL: none. */
-const json_t *filesystem_find(const struct objects *objects, const char *path, const json_t **ret_group);
+const struct resource_config *filesystem_find(const struct objects *objects, const char *path, const struct group_config **ret_group);
 /* Makes the resource that shares the disk "d4", and brings it online.  what: for messages, such as "share d4". */
 int filesystem_add_disk(const struct cmdline *line, const struct objects *objects, const char *disk, const char *what);
 /* Removes the resource with its group, unless another resource needs it. */

@@ -23,7 +23,7 @@ static int add_containers(const struct cmdline *line, const char *list, struct s
 
 	strlist_split(&nodes, list, ",");
 	for (size_t i = 0; i < nodes.n && r == EXIT_OK; i++) {
-		if (!strchr(nodes.v[i], ':') || status_find_node(view.status, nodes.v[i]) || strlist_has(added, nodes.v[i]))
+		if (!strchr(nodes.v[i], ':') || status_find_node(view.status, nodes.v[i]).name || strlist_has(added, nodes.v[i]))
 			continue;
 		client_finish_steps();
 		r = request_run(line, ju_pack("{ss,ss}", "op", "container_add", "name", nodes.v[i]), "add container %s", nodes.v[i]);

@@ -6,4 +6,4 @@
  * exit code. */
 int resources_remove_forced(const struct cmdline *line, const struct objects *objects, struct strlist *names);
 /* The same for a group: removes it from dependencies and affinities of others, deletes its resources, then the group. */
-int group_remove_forced(const struct cmdline *line, const struct objects *objects, const json_t *group);
+int group_remove_forced(const struct cmdline *line, const struct objects *objects, const struct group_config *group);

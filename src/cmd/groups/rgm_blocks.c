@@ -75,35 +75,30 @@ static void print_methods(const json_t *methods)
 	}
 }
 
-void block_types(const json_t *types, bool verbose)
+void block_types(const struct type_config_list *types, bool verbose)
 {
-	json_t *type;
-	size_t i;
-
 	cl_title("Registered Resource Types");
-	json_array_foreach((json_t *)types, i, type) {
-		cl_object(0, "Resource Type", ju_str(type, "name", ""));
+	FOR_ALL(type, *types) {
+		cl_object(0, "Resource Type", type->name);
 		for (size_t k = 0; k < ARRAY_SIZE(type_rows); k++) {
-			_cleanup_free_ char *text = value_text(json_object_get(type, type_rows[k].key));
+			_cleanup_free_ char *text = value_text(json_object_get(type->json, type_rows[k].key));
 
 			row(2, type_rows[k].label, type_rows[k].how, text);
 		}
-		if (verbose && json_object_size(ju_obj(type, "methods")))
-			print_methods(ju_obj(type, "methods"));
+		if (verbose && json_object_size(type->methods))
+			print_methods(type->methods);
 		(void)printf("\n");
 	}
 }
 
-void table_types(const json_t *types)
+void table_types(const struct type_config_list *types)
 {
 	TABLE(table, { "Resource Type", 32 }, { "Node List", 0 });
-	json_t *type;
-	size_t i;
 
-	json_array_foreach((json_t *)types, i, type) {
-		_cleanup_free_ char *text = value_text(ju_arr(type, "installed_nodes")), *nodes = shown(SHOW_ALL_LIST, text);
+	FOR_ALL(type, *types) {
+		_cleanup_free_ char *text = strlist_join(&type->installed_nodes, ","), *nodes = shown(SHOW_ALL_LIST, text);
 
-		cl_cell(&table, ju_str(type, "name", ""));
+		cl_cell(&table, type->name);
 		cl_cell(&table, nodes);
 	}
 	cl_table_print(&table);
@@ -142,12 +137,12 @@ static bool is_named(const struct strlist *names, const char *name)
 }
 
 /* Requested properties that have no row of their own. */
-static void print_other_props(const json_t *group, const struct strlist *props)
+static void print_other_props(const struct group_config *group, const struct strlist *props)
 {
 	const char *name;
 	json_t *value;
 
-	json_object_foreach(ju_obj(group, "properties"), name, value) {
+	json_object_foreach(group->properties, name, value) {
 		bool has_row = false;
 
 		for (size_t i = 0; i < ARRAY_SIZE(group_rows); i++)
@@ -157,9 +152,9 @@ static void print_other_props(const json_t *group, const struct strlist *props)
 	}
 }
 
-static void print_group(const json_t *group, const struct strlist *props, bool verbose)
+static void print_group(const struct group_config *group, const struct strlist *props, bool verbose)
 {
-	cl_object(0, "Resource Group", ju_str(group, "name", ""));
+	cl_object(0, "Resource Group", group->name);
 	for (size_t i = 0; i < ARRAY_SIZE(group_rows); i++) {
 		const struct group_row *r = &group_rows[i];
 		const char *text = group_prop(group, r->name);
@@ -167,7 +162,7 @@ static void print_group(const json_t *group, const struct strlist *props, bool v
 		if (props->n ? !is_named(props, r->name) : !verbose && !r->always)
 			continue;
 		if (streq(r->name, RG_STATE))
-			cl_row(2, r->name, ju_bool(group, "managed", false) ? "Managed" : "Unmanaged");
+			cl_row(2, r->name, group->managed ? "Managed" : "Unmanaged");
 		else
 			row(2, r->name, r->how, text);
 	}
@@ -176,63 +171,57 @@ static void print_group(const json_t *group, const struct strlist *props, bool v
 	(void)printf("\n");
 }
 
-static void print_resource(const char *nodelist, const json_t *resource, int indent)
+static void print_resource(const char *nodelist, const struct resource_config *resource, int indent)
 {
-	static const char *const flags[][2] = { { "Enabled", "enabled" }, { "Monitored", "monitored" } };
+	const struct property *project = resource_prop(resource, "Resource_project_name");
 	_cleanup_(strlist_done) struct strlist nodes = { 0 };
 
-	cl_object(indent, "Resource", ju_str(resource, "name", ""));
-	cl_row(indent + 2, "Type", ju_str(resource, "type", ""));
-	row(indent + 2, "Type_version", SHOW_OR_NULL, ju_str(resource, "type_version", ""));
-	cl_row(indent + 2, "Group", ju_str(resource, "group", ""));
-	cl_row(indent + 2, "R_description", ju_str(resource_prop(resource, "R_description"), "value", ""));
-	cl_row(indent + 2, "Resource_project_name", ju_str(resource_prop(resource, "Resource_project_name"), "value", "default"));
+	cl_object(indent, "Resource", resource->name);
+	cl_row(indent + 2, "Type", resource->type);
+	row(indent + 2, "Type_version", SHOW_OR_NULL, resource->type_version);
+	cl_row(indent + 2, "Group", resource->group);
+	cl_row(indent + 2, "R_description", resource_prop(resource, "R_description")->value);
+	cl_row(indent + 2, "Resource_project_name", project->has.value ? project->value : "default");
 	strlist_split(&nodes, nodelist, ",");
-	for (size_t f = 0; f < ARRAY_SIZE(flags); f++)
+	for (int monitor = 0; monitor <= 1; monitor++)
 		for (size_t i = 0; i < nodes.n; i++) {
-			_cleanup_free_ char *label = xasprintf("%s{%s}", flags[f][0], nodes.v[i]);
+			_cleanup_free_ char *label = xasprintf("%s{%s}", monitor ? "Monitored" : "Enabled", nodes.v[i]);
 
-			cl_row(indent + 2, label, resource_is_on(resource, flags[f][1], nodes.v[i]) ? "True" : "False");
+			cl_row(indent + 2, label, resource_is_on(resource, monitor, nodes.v[i]) ? "True" : "False");
 		}
 	(void)printf("\n");
 }
 
-void block_groups(const json_t *groups, const struct strlist *props, bool verbose)
+void block_groups(const struct group_config_list *groups, const struct strlist *props, bool verbose)
 {
-	json_t *group, *rs;
-	size_t i, k;
-
 	cl_title("Resource Groups and Resources");
-	json_array_foreach((json_t *)groups, i, group) {
+	FOR_ALL(group, *groups) {
 		print_group(group, props, verbose);
-		if (props->n || !json_array_size(ju_arr(group, "resources")))
+		if (props->n || !group->resources.n)
 			continue;
-		(void)printf("  --- Resources for Group %s ---\n\n", ju_str(group, "name", ""));
-		json_array_foreach(ju_arr(group, "resources"), k, rs)
+		(void)printf("  --- Resources for Group %s ---\n\n", group->name);
+		FOR_ALL(rs, group->resources)
 			print_resource(group_prop(group, "Nodelist"), rs, 2);
 	}
 }
 
 /* In words, of all nodes. */
-static const char *overall(const struct objects *objects, const json_t *group)
+static const char *overall(const struct objects *objects, const struct group_config *group)
 {
-	json_t *masters = group_masters(objects, ju_str(group, "name", ""));
-	bool online = json_array_size(masters) > 0;
+	_cleanup_(strlist_done) struct strlist masters = { 0 };
 
-	json_decref(masters);
-	return !ju_bool(group, "managed", false) ? "unmanaged" : online ? "online" : "offline";
+	group_masters(objects, group->name, &masters);
+	return !group->managed ? "unmanaged" : masters.n ? "online" : "offline";
 }
 
-void table_groups(const struct objects *objects, const json_t *groups)
+void table_groups(const struct objects *objects, const struct group_config_list *groups)
 {
 	TABLE(table, { "Resource Group", 21 }, { "Mode", 15 }, { "Overall status", 0 });
-	json_t *group;
-	size_t i;
 
-	json_array_foreach((json_t *)groups, i, group) {
+	FOR_ALL(group, *groups) {
 		_cleanup_free_ char *mode = word_capitalised(group_prop(group, "RG_mode"));
 
-		cl_cell(&table, ju_str(group, "name", ""));
+		cl_cell(&table, group->name);
 		cl_cell(&table, mode);
 		cl_cell(&table, overall(objects, group));
 	}
@@ -250,33 +239,31 @@ static char *lower(const char *text)
 	return s;
 }
 
-static void print_value(const json_t *p)
+static void print_value(const struct property *p)
 {
-	_cleanup_free_ char *type = lower(ju_str(p, "type", "")), *value = shown(SHOW_LIST, ju_str(p, "value", ""));
-	const char *name = ju_str(p, "name", ""), *node;
+	_cleanup_free_ char *type = lower(p->type), *value = shown(SHOW_LIST, p->value);
+	const char *name = p->name, *node;
 	json_t *v;
 
-	cl_object(2, name, streq(type, "stringarray") ? value : *ju_str(p, "value", "") ? ju_str(p, "value", "") : "<NULL>");
-	json_object_foreach(ju_obj(p, "values"), node, v) {
+	cl_object(2, name, streq(type, "stringarray") ? value : *p->value ? p->value : "<NULL>");
+	json_object_foreach(p->values, node, v) {
 		_cleanup_free_ char *label = xasprintf("%s{%s}", name, node);
 
 		cl_object(2, label, json_string_value(v) ? json_string_value(v) : "");
 	}
-	cl_row(4, "Class", ju_bool(p, "extension", false) ? "extension" : "standard");
-	cl_row(4, "Description", ju_str(p, "description", ""));
-	cl_row(4, "Per-node", ju_obj(p, "values") ? "True" : "False");
+	cl_row(4, "Class", p->extension ? "extension" : "standard");
+	cl_row(4, "Description", p->description);
+	cl_row(4, "Per-node", p->values ? "True" : "False");
 	cl_row(4, "Type", type);
 	(void)printf("\n");
 }
 
-static void print_values(const json_t *resource, const struct strlist *props)
+static void print_values(const struct resource_config *resource, const struct strlist *props)
 {
 	bool first = true;
-	json_t *p;
-	size_t i;
 
-	json_array_foreach(ju_arr(resource, "properties"), i, p) {
-		if (props->n && !is_named(props, ju_str(p, "name", "")))
+	FOR_ALL(p, resource->properties) {
+		if (props->n && !is_named(props, p->name))
 			continue;
 		if (first)
 			(void)printf("  --- Standard and extension properties ---\n\n");
@@ -285,29 +272,24 @@ static void print_values(const json_t *resource, const struct strlist *props)
 	}
 }
 
-void block_resources(const struct objects *objects, const json_t *resources, const struct strlist *props, bool verbose)
+void block_resources(const struct objects *objects, const struct resource_config_list *resources, const struct strlist *props, bool verbose)
 {
-	json_t *rs;
-	size_t i;
-
 	cl_title("Resources");
-	json_array_foreach((json_t *)resources, i, rs) {
-		print_resource(group_prop(object_find(objects_groups(objects), ju_str(rs, "group", "")), "Nodelist"), rs, 0);
+	FOR_ALL(rs, *resources) {
+		print_resource(group_prop(group_config(objects, rs->group), "Nodelist"), rs, 0);
 		if (verbose || props->n)
 			print_values(rs, props);
 	}
 }
 
-void table_resources(const json_t *resources)
+void table_resources(const struct resource_config_list *resources)
 {
 	TABLE(table, { "Resource Name", 20 }, { "Resource Type", 25 }, { "Resource Group", 0 });
-	json_t *rs;
-	size_t i;
 
-	json_array_foreach((json_t *)resources, i, rs) {
-		cl_cell(&table, ju_str(rs, "name", ""));
-		cl_cell(&table, ju_str(rs, "type", ""));
-		cl_cell(&table, ju_str(rs, "group", ""));
+	FOR_ALL(rs, *resources) {
+		cl_cell(&table, rs->name);
+		cl_cell(&table, rs->type);
+		cl_cell(&table, rs->group);
 	}
 	cl_table_print(&table);
 }

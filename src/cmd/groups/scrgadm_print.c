@@ -5,7 +5,7 @@
 #include <ctype.h>
 #include <stdio.h>
 
-#include "base/json.h"
+#include "base/shapes/commands.h"
 #include "cmd/common/client.h"
 #include "cmd/common/objects.h"
 #include "cmd/common/print.h"
@@ -82,9 +82,9 @@ static void print_methods(const char *type, const json_t *methods)
 	}
 }
 
-static void print_type(const json_t *type, unsigned level)
+static void print_type(const struct type_config *type, unsigned level)
 {
-	const char *name = ju_str(type, "name", ""), *description = ju_str(type, "description", "");
+	const char *name = type->name, *description = type->description;
 
 	if (level == 1) {
 		(void)printf("RT Name: %s\n  RT Description:%s%s\n", name, *description ? " " : "", description);
@@ -92,23 +92,12 @@ static void print_type(const json_t *type, unsigned level)
 	}
 	(void)printf("\n");
 	print_row(0, "", "Res Type name", name);
-	print_rows(2, name, type_rows, ARRAY_SIZE(type_rows), type);
+	print_rows(2, name, type_rows, ARRAY_SIZE(type_rows), type->json);
 	if (level >= 3)
-		print_methods(name, ju_obj(type, "methods"));
+		print_methods(name, type->methods);
 }
 
 /* ---- resources ---- */
-
-static const char *property(const json_t *resource, const char *name)
-{
-	json_t *p;
-	size_t i;
-
-	json_array_foreach(ju_arr(resource, "properties"), i, p)
-		if (strieq(ju_str(p, "name", ""), name))
-			return ju_str(p, "value", "");
-	return "";
-}
 
 static const struct row resource_rows[] = {
 	{ "Res resource type",       "type",         SHOW_TEXT },
@@ -123,24 +112,24 @@ static const struct row dependency_rows[] = {           /* key: a property */
 	{ "Res restart dependencies", "Resource_dependencies_restart", SHOW_LIST },
 };
 
-static void print_property(const char *prefix, const json_t *p)
+static void print_property(const char *prefix, const struct property *p)
 {
-	const char *name = ju_str(p, "name", ""), *type = ju_str(p, "type", "");
+	const char *name = p->name, *type = p->type;
 	_cleanup_free_ char *full = xasprintf("%s:%s", prefix, name), *type_text = xstrdup(type);
-	_cleanup_free_ char *description = show(SHOW_TEXT, ju_str(p, "description", ""));
+	_cleanup_free_ char *description = show(SHOW_TEXT, p->description);
 	const char *node;
 	json_t *v;
-	_cleanup_free_ char *value = show(streq(type, "STRINGARRAY") ? SHOW_LIST : SHOW_TEXT, ju_str(p, "value", ""));
+	_cleanup_free_ char *value = show(streq(type, "STRINGARRAY") ? SHOW_LIST : SHOW_TEXT, p->value);
 
 	for (char *s = type_text; *s; s++)
 		*s = (char)tolower((unsigned char)*s);
 	(void)printf("\n");
 	print_row(4, prefix, "Res property name", name);
-	print_row(6, full, "Res property class", ju_bool(p, "extension", false) ? "extension" : "standard");
+	print_row(6, full, "Res property class", p->extension ? "extension" : "standard");
 	print_row(6, full, "Res property description", description);
 	print_row(6, full, "Res property type", type_text);
 	print_row(6, full, "Res property value", value);
-	json_object_foreach(ju_obj(p, "values"), node, v) {     /* named as it is set */
+	json_object_foreach(p->values, node, v) {     /* named as it is set */
 		_cleanup_free_ char *on = xasprintf("%s{%s}", full, node);
 		_cleanup_free_ char *there = show(streq(type, "STRINGARRAY") ? SHOW_LIST : SHOW_TEXT, json_string_value(v) ?
 						  json_string_value(v) : "");
@@ -150,39 +139,28 @@ static void print_property(const char *prefix, const json_t *p)
 }
 
 /* Values of single nodes, with the names used to set them. */
-static void print_switches(const char *prefix, const json_t *resource)
+static void print_switch(const char *prefix, const char *label, const struct strlist *off_nodes)
 {
-	static const struct { const char *what, *label; } switches[] = {
-		{ "enabled", "Res enabled" }, { "monitored", "Res monitor enabled" },
-	};
-	json_t *v;
-	size_t k;
+	FOR_ALL(node, *off_nodes) {
+		_cleanup_free_ char *on = xasprintf("%s{%s}", prefix, node);
 
-	for (size_t i = 0; i < ARRAY_SIZE(switches); i++)
-		json_array_foreach(resource_is_on_everywhere(resource, switches[i].what) || !ju_bool(resource, switches[i].what, false) ?
-				   NULL : resource_off_nodes(resource, switches[i].what), k, v) {
-			_cleanup_free_ char *on = xasprintf("%s{%s}", prefix, json_string_value(v));
-
-			print_row(4, on, switches[i].label, "False");
-		}
+		print_row(4, on, label, "False");
+	}
 }
 
-static void print_resource_short(const json_t *resource)
+static void print_resource_short(const struct resource_config *resource)
 {
-	const char *description = property(resource, "R_description");
+	const char *description = resource_prop(resource, "R_description")->value;
 
 	(void)printf("    RS Name: %s\n      RS Description:%s%s\n      RS Type: %s\n      RS Resource Group: %s\n",
-		     ju_str(resource, "name", ""), *description ? " " : "", description, ju_str(resource, "type", ""),
-		     ju_str(resource, "group", ""));
+		     resource->name, *description ? " " : "", description, resource->type, resource->group);
 }
 
-static void print_resource(const json_t *resource, unsigned level)
+static void print_resource(const struct resource_config *resource, unsigned level)
 {
-	const char *group = ju_str(resource, "group", ""), *name = ju_str(resource, "name", "");
+	const char *group = resource->group, *name = resource->name;
 	_cleanup_free_ char *prefix = xasprintf("%s:%s", group, name);
-	_cleanup_free_ char *description = show(SHOW_TEXT, property(resource, "R_description"));
-	const json_t *p;
-	size_t i;
+	_cleanup_free_ char *description = show(SHOW_TEXT, resource_prop(resource, "R_description")->value);
 
 	if (level == 1) {
 		print_resource_short(resource);
@@ -191,15 +169,18 @@ static void print_resource(const json_t *resource, unsigned level)
 	(void)printf("\n");
 	print_row(2, group, "Res name", name);
 	print_row(4, prefix, "Res R_description", description);
-	print_rows(4, prefix, resource_rows, ARRAY_SIZE(resource_rows), resource);
-	print_switches(prefix, resource);
-	for (i = 0; i < ARRAY_SIZE(dependency_rows); i++) {
-		_cleanup_free_ char *value = show(dependency_rows[i].how, property(resource, dependency_rows[i].key));
+	print_rows(4, prefix, resource_rows, ARRAY_SIZE(resource_rows), resource->json);
+	if (resource->enabled)
+		print_switch(prefix, "Res enabled", &resource->disabled_on);
+	if (resource->monitored)
+		print_switch(prefix, "Res monitor enabled", &resource->unmonitored_on);
+	for (size_t i = 0; i < ARRAY_SIZE(dependency_rows); i++) {
+		_cleanup_free_ char *value = show(dependency_rows[i].how, resource_prop(resource, dependency_rows[i].key)->value);
 
 		print_row(4, prefix, dependency_rows[i].label, value);
 	}
 	if (level >= 3)
-		json_array_foreach(ju_arr(resource, "properties"), i, p)
+		FOR_ALL(p, resource->properties)
 			print_property(prefix, p);
 }
 
@@ -224,14 +205,12 @@ static const struct row group_rows[] = {                /* NULL: not a property 
 	{ "Res Group system",                    "RG_system",                     SHOW_WORD },
 };
 
-static void print_group_rows(const json_t *group, const char *name)
+static void print_group_rows(const struct group_config *group, const char *name)
 {
-	const json_t *props = ju_obj(group, "properties");
-
 	for (size_t i = 0; i < ARRAY_SIZE(group_rows); i++) {
 		const struct row *row = &group_rows[i];
-		const char *managed = ju_bool(group, "managed", false) ? "Managed" : "Unmanaged";
-		const char *text = row->key ? ju_str(props, row->key, "") : managed;
+		const char *managed = group->managed ? "Managed" : "Unmanaged";
+		const char *text = row->key ? ju_str(group->properties, row->key, "") : managed;
 		/* For Global_resources_used empty means none and "*" all, unlike other lists. */
 		_cleanup_free_ char *value = show(streq(text, "*") ? SHOW_ALL_LIST : row->how, text);
 
@@ -239,9 +218,9 @@ static void print_group_rows(const json_t *group, const char *name)
 	}
 }
 
-static void print_group(const json_t *group, unsigned level)
+static void print_group(const struct group_config *group, unsigned level)
 {
-	const char *name = ju_str(group, "name", ""), *description = ju_str(ju_obj(group, "properties"), "RG_description", "");
+	const char *name = group->name, *description = ju_str(group->properties, "RG_description", "");
 
 	if (level == 1) {
 		(void)printf("RG Name: %s\n  RG Description:%s%s\n", name, *description ? " " : "", description);
@@ -269,13 +248,13 @@ static bool name_is(const char *name, const char *given)
 	return streq(name, given);
 }
 
-/* Keeps the objects that the option lists.  0, or an exit code if one is missing. */
-static int keep(const struct cmdline *line, char letter, const char *kind, json_t *array,
-		bool (*match)(const char *name, const char *given), json_t **ret)
+/* Appends the objects that the option lists to kept.  0, or an exit code if one is missing. */
+static int keep(const struct cmdline *line, char letter, const char *kind, json_t *array /* taken */,
+		bool (*match)(const char *name, const char *given), json_t *kept)
 {
 	struct strlist names = { 0 };
-	json_t *kept = json_array(), *v;
 	int r = cmdline_list(line, letter, &names) < 0 ? EXIT_USAGE : 0;
+	json_t *v;
 	size_t k;
 
 	for (size_t i = 0; r == 0 && i < names.n; i++) {
@@ -292,72 +271,53 @@ static int keep(const struct cmdline *line, char letter, const char *kind, json_
 		}
 	}
 	strlist_done(&names);
-	*ret = kept;
+	json_decref(array);
 	return r;
 }
 
-static json_t *all_resources(const json_t *groups)
-{
-	json_t *all = json_array(), *group;
-	size_t i;
-
-	json_array_foreach(groups, i, group)
-		json_array_extend(all, ju_arr(group, "resources"));
-	return all;
-}
-
-/* The configuration as selected by -t, -g and -j: {"types","groups","resources"}.  A selected group includes its resources. */
-static int select_objects(const struct cmdline *line, const json_t *config, json_t *selected)
+/* The configuration as selected by -t, -g and -j. */
+static int select_objects(const struct cmdline *line, const struct objects *objects, const struct config_selection **ret)
 {
 	bool all = !cmdline_has(line, 't') && !cmdline_has(line, 'g') && !cmdline_has(line, 'j');
-	json_t *types = NULL, *groups = NULL, *resources = NULL, *every = all_resources(ju_arr(config, "groups"));
-	int r = 0;
+	const struct config_reply *config = objects->config;
+	_cleanup_list_ struct resource_config_list every = objects_resources(objects);
+	json_t *types = all ? LIST_JSON(config->types) : json_array(), *groups = all ? LIST_JSON(config->groups) : json_array();
+	json_t *resources = json_array();
+	_cleanup_json_ json_t *selected = ju_pack("{so, so, so}", "types", types, "groups", groups, "resources", resources);
+	int r = keep(line, 't', "resource type", LIST_JSON(config->types), type_named, types);
 
-	if (all) {
-		types = json_incref(ju_arr(config, "types"));
-		groups = json_incref(ju_arr(config, "groups"));
-	} else {
-		r = keep(line, 't', "resource type", ju_arr(config, "types"), type_named, &types);
-		if (r == 0)
-			r = keep(line, 'g', "resource group", ju_arr(config, "groups"), name_is, &groups);
-		if (r == 0)
-			r = keep(line, 'j', "resource", every, name_is, &resources);
-	}
-	ju_set_new(selected, "types", types ? types : json_array());
-	ju_set_new(selected, "groups", groups ? groups : json_array());
-	ju_set_new(selected, "resources", resources ? resources : json_array());
-	json_decref(every);
+	if (r == 0)
+		r = keep(line, 'g', "resource group", LIST_JSON(config->groups), name_is, groups);
+	if (r == 0)
+		r = keep(line, 'j', "resource", LIST_JSON(every), name_is, resources);
+	*ret = config_selection_read(selected);
 	return r;
 }
 
-static void print_selected(const json_t *selected, unsigned level)
+static void print_selected(const struct config_selection *selected, unsigned level)
 {
-	const json_t *v, *rs;
-	size_t i, k;
-
-	json_array_foreach(ju_arr(selected, "types"), i, v)
-		print_type(v, level);
-	json_array_foreach(ju_arr(selected, "groups"), i, v) {
-		print_group(v, level);
-		json_array_foreach(ju_arr(v, "resources"), k, rs)
+	FOR_ALL(type, selected->types)
+		print_type(type, level);
+	FOR_ALL(group, selected->groups) {
+		print_group(group, level);
+		FOR_ALL(rs, group->resources)
 			print_resource(rs, level);
 	}
-	json_array_foreach(ju_arr(selected, "resources"), i, v)
-		print_resource(v, level);
+	FOR_ALL(rs, selected->resources)
+		print_resource(rs, level);
 }
 
 int scrgadm_print(const struct cmdline *line)
 {
-	json_t *config = NULL, *selected = json_object();
-	int r = client_call(line, "read the configuration", "org.parhelion.Cluster.Config", NULL, &config);
+	_cleanup_(objects_done) struct objects objects = { 0 };
+	_cleanup_shape_ const struct config_selection *selected = NULL;
+	int r = CLIENT_READ(line, "read the configuration", "Config", NULL, config_reply, &objects.config);
 
 	if (r == EXIT_OK)
-		r = select_objects(line, config, selected);
+		r = select_objects(line, &objects, &selected);
 	if (r == EXIT_OK && cmdline_has(line, OPT_JSON))
-		print_json(selected);
+		print_json(selected->json);
 	else if (r == EXIT_OK)
 		print_selected(selected, MIN(1 + line->count['v'], 3u));
-	json_decref(config);
-	json_decref(selected);
 	return r;
 }

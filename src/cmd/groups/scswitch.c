@@ -5,26 +5,16 @@
 #include "base/json.h"
 #include "cmd/disks/device_groups.h"
 #include "cmd/common/client.h"
+#include "cmd/common/objects.h"
+#include "cmd/common/props.h"
 #include "cmd/cmd.h"
-
-#define INTERFACE "org.parhelion.Cluster."
-
-static json_t *names_json(const struct strlist *names)
-{
-	json_t *array = json_array();
-
-	for (size_t i = 0; i < names->n; i++)
-		ju_push(array, ju_string(names->v[i]));
-	return array;
-}
 
 /* ---- groups ---- */
 
 /* The groups of -g, without -g all managed groups.  0, or the exit code after an error message. */
 static int groups_given(const struct cmdline *line, struct strlist *ret)
 {
-	json_t *status = NULL, *group;
-	size_t i;
+	_cleanup_shape_ const struct config_reply *config = NULL;
 	int r;
 
 	if (cmdline_has(line, 'g')) {
@@ -32,11 +22,10 @@ static int groups_given(const struct cmdline *line, struct strlist *ret)
 			return EXIT_USAGE;
 		return ret->n ? 0 : command_usage(line, "-g is empty");
 	}
-	r = client_call(line, "read which groups are managed", INTERFACE "Config", NULL, &status);
-	json_array_foreach(ju_arr(status, "groups"), i, group)
-		if (ju_bool(group, "managed", false))
-			strlist_add(ret, ju_str(group, "name", ""));
-	json_decref(status);
+	r = CLIENT_READ(line, "read which groups are managed", "Config", NULL, config_reply, &config);
+	FOR_ALL(group, (config ?: &no_config_reply)->groups)
+		if (group->managed)
+			strlist_add(ret, group->name);
 	return r;
 }
 
@@ -72,7 +61,7 @@ static int switch_groups(const struct cmdline *line)
 	_cleanup_free_ char *joined = strlist_join(&nodes, ", ");
 
 	after = preferred ? xstrdup(" to its preferred node") : nodes.n ? xasprintf(" to %s", joined) : xstrdup(" off");
-	extra = ju_pack("{so, sb}", "nodes", names_json(&nodes), "preferred", preferred);
+	extra = ju_pack("{so, sb}", "nodes", strings_json(&nodes), "preferred", preferred);
 	r = each_group(line, "group_switch", "switch", after, extra);
 	json_decref(extra);
 	return r;
@@ -110,7 +99,7 @@ static int restart_groups(const struct cmdline *line)
 		return command_usage(line, "-h is empty");
 	joined = strlist_join(&nodes, ", ");
 	after = xasprintf(" on %s", joined);
-	extra = ju_pack("{so}", "nodes", names_json(&nodes));
+	extra = ju_pack("{so}", "nodes", strings_json(&nodes));
 	r = each_group(line, "group_restart", "restart", after, extra);
 	json_decref(extra);
 	return r;
@@ -143,34 +132,22 @@ static int evacuate_and_hold(const struct cmdline *line)
 
 /* ---- resources ---- */
 
-static const char *group_of(const json_t *config, const char *resource)
-{
-	json_t *group, *rs;
-	size_t i, k;
-
-	json_array_foreach(ju_arr(config, "groups"), i, group)
-		json_array_foreach(ju_arr(group, "resources"), k, rs)
-			if (streq(ju_str(rs, "name", ""), resource))
-				return ju_str(group, "name", "");
-	return NULL;
-}
-
 /* {group: [resources]}, groups in the order of their start.  0, or the exit code after an error message. */
 static int resources_by_group(const struct cmdline *line, const char *verb, json_t *ret)
 {
 	_cleanup_(strlist_done) struct strlist names = { 0 };
-	json_t *config = NULL;
+	_cleanup_(objects_done) struct objects objects = { 0 };
 	int r;
 
 	if (cmdline_list(line, 'j', &names) < 0)
 		return EXIT_USAGE;
 	if (!names.n)
 		return command_usage(line, "-j is empty");
-	r = client_call(line, "read the configuration", INTERFACE "Config", NULL, &config);
+	r = CLIENT_READ(line, "read the configuration", "Config", NULL, config_reply, &objects.config);
 	for (size_t i = 0; r == 0 && i < names.n; i++) {
-		const char *group = group_of(config, names.v[i]);
+		const char *group = resource_config(&objects, names.v[i])->group;
 
-		if (group) {
+		if (*group) {
 			if (!ju_arr(ret, group))
 				ju_set_new(ret, group, json_array());
 			ju_push(ju_arr(ret, group), ju_string(names.v[i]));
@@ -181,7 +158,6 @@ static int resources_by_group(const struct cmdline *line, const char *verb, json
 			r = command_failed(line, EXIT_REFUSED, what, why);
 		}
 	}
-	json_decref(config);
 	return r;
 }
 
@@ -212,7 +188,7 @@ static int switch_resources(const struct cmdline *line, const char *op, const ch
 			_cleanup_free_ char *joined = strlist_join(&list, ", ");
 
 			requests_add(&requests, ju_pack("{ss, sO, sb, so*}", "op", op, "names", names, "monitor", cmdline_has(line, 'M'),
-							"nodes", nodes.n ? names_json(&nodes) : NULL),
+							"nodes", nodes.n ? strings_json(&nodes) : NULL),
 				     "%s %sresource%s %s%s%s", verb, cmdline_has(line, 'M') ? "the monitor of " : "",
 				     list.n > 1 ? "s" : "", joined, nodes.n ? " on " : "", on);
 		}
@@ -244,7 +220,7 @@ static int clear_resources(const struct cmdline *line)
 
 	for (size_t i = 0; i < names.n; i++)
 		requests_add(&requests, ju_pack("{ss, ss, so}", "op", "resource_clear", "rs", names.v[i], "nodes",
-						names_json(&nodes)), "clear STOP_FAILED of resource %s on %s", names.v[i], joined);
+						strings_json(&nodes)), "clear STOP_FAILED of resource %s on %s", names.v[i], joined);
 	return requests_run(line, &requests);
 }
 

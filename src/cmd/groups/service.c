@@ -2,7 +2,6 @@
  * use, and prints them. */
 #include <stdio.h>
 
-#include "base/json.h"
 #include "cmd/cluster/cluster.h"
 #include "cmd/common/client.h"
 #include "cmd/common/objects.h"
@@ -135,29 +134,22 @@ static int check_service(const struct cmdline *line, const struct objects *objec
 {
 	_cleanup_free_ char *what = xasprintf("%s service %s", adding ? "add" : "remove", s->name);
 	_cleanup_free_ char *why = xasprintf("%s resource group %s", adding ? "there is already a" : "there is no", s->group);
-	const char *waiting = ju_str(objects->status, "waiting_for", "");
+	const char *waiting = objects->status->waiting_for;
 
 	if (*waiting) {
 		_cleanup_free_ char *outside = xasprintf("this node is not a member of the cluster: %s", waiting);
 
 		return command_failed(line, EXIT_NOT_MEMBER, what, outside);
 	}
-	if ((object_find(objects_groups(objects), s->group) != NULL) == adding)
+	if ((FIND(objects->config->groups, name, s->group) != NULL) == adding)
 		return command_failed(line, adding ? EXIT_EXISTS : EXIT_NO_OBJECT, what, why);
 	return EXIT_OK;
 }
 
 static int add(const struct cmdline *line, const struct objects *objects, const struct service *s)
 {
-	const struct strlist type = { .v = (char *[]) { (char *)s->type }, .n = 1 };
-	bool registered = false;
-	json_t *v;
-	size_t i;
-	int code;
+	int code = make(line, s, types_fitting(objects, s->type) > 0);
 
-	json_array_foreach(objects_types(objects), i, v)
-		registered |= type_fits_any(ju_str(v, "name", ""), &type);
-	code = make(line, s, registered);
 	if (code)
 		return EXIT_NUMBER + code;
 	code = step_on(line, "clresourcegroup online -eM", s->group);
@@ -173,7 +165,7 @@ static int remove_groups(const struct cmdline *line, const struct objects *objec
 {
 	int code = step_on(line, "clresourcegroup delete -F", s->group);
 
-	if (code == 0 && object_find(objects_groups(objects), s->address_group))
+	if (code == 0 && FIND(objects->config->groups, name, s->address_group))
 		code = step_on(line, "clresourcegroup delete -F", s->address_group);
 	return code;
 }

@@ -48,7 +48,7 @@ static int check_key(const struct cmdline *line, const char *what, int64_t now)
 
 static int give_up(const struct cmdline *line, const struct hads *hads, const struct logical_host *host, const char *service, bool severe)
 {
-	const json_t *rs = hads_resource(hads, service, host->name);
+	const struct resource_config *rs = hads_resource(hads, service, host->name);
 	const char *tag = cmdline_has(line, 'n') ? "CHECK_GIVEOVER" : "GIVEOVER";
 	_cleanup_free_ char *what = xasprintf("give up logical host %s", host->name);
 
@@ -61,18 +61,11 @@ static int give_up(const struct cmdline *line, const struct hads *hads, const st
 	if (!host->master || !streq(host->master, hads->self))
 		return command_failed(line, EXIT_STATE, what, "this node does not master it");
 	/* A severe fault overrides the rule that a logical host does not return to a node that it left a short time ago. */
-	for (size_t i = 0; severe && !cmdline_has(line, 'n') && i < host->nodes.n; i++) {
-		const json_t *node;
-		size_t k;
-
-		json_array_foreach(ju_arr(hads->status, "nodes"), k,
-				   node) if (!streq(host->nodes.v[i], hads->self) && streq(ju_str(node, "name", ""), host->nodes.v[i]) &&
-					     ju_bool(node, "member", false)) return request_run(line,
-												ju_pack("{ss,ss,s[s]}", "op", "group_switch", "rg",
-													host->name, "nodes", host->nodes.v[i]),
-												"give up logical host %s", host->name);
-	}
-	return request_run(line, ju_pack("{ss,ss,ss,ss}", "op", "control", "tag", tag, "rg", host->name, "rs", ju_str(rs, "name", "")),
+	for (size_t i = 0; severe && !cmdline_has(line, 'n') && i < host->nodes.n; i++)
+		if (!streq(host->nodes.v[i], hads->self) && (FIND(hads->status->nodes, name, host->nodes.v[i]) ?: &no_node_status)->member)
+			return request_run(line, ju_pack("{ss,ss,s[s]}", "op", "group_switch", "rg", host->name, "nodes", host->nodes.v[i]),
+					   "give up logical host %s", host->name);
+	return request_run(line, ju_pack("{ss,ss,ss,ss}", "op", "control", "tag", tag, "rg", host->name, "rs", rs->name),
 			   "give up logical host %s", host->name);
 }
 
@@ -80,14 +73,12 @@ static int give_up(const struct cmdline *line, const struct hads *hads, const st
 
 static bool has_public_network(const struct hads *hads)
 {
-	const json_t *adapter;
 	bool any = false;
-	size_t i;
 
-	json_array_foreach(ju_arr(hads->status, "ipmp"), i, adapter)
-		if (streq(ju_str(adapter, "node", ""), hads->self)) {
+	FOR_ALL(adapter, hads->status->ipmp)
+		if (streq(adapter->node, hads->self)) {
 			any = true;
-			if (streq(ju_str(adapter, "adapter_status", ""), "Online"))
+			if (streq(adapter->adapter_status, "Online"))
 				return true;
 		}
 	return !any;
@@ -96,7 +87,7 @@ static bool has_public_network(const struct hads *hads)
 /* fm_check of a service on this node, under its time limit. */
 static bool service_is_well(const struct hads *hads, const struct data_service *service)
 {
-	const char *path = ju_str(ju_obj(service->type, "methods"), "Monitor_check", NULL), *basedir = ju_str(service->type, "basedir", "");
+	const char *path = ju_str(service->type->methods, "Monitor_check", NULL), *basedir = service->type->basedir;
 	_cleanup_(strlist_done) struct strlist here = { 0 }, elsewhere = { 0 };
 
 	for (size_t i = 0; i < service->hosts.n; i++) {
@@ -115,19 +106,15 @@ static bool service_is_well(const struct hads *hads, const struct data_service *
 
 static int64_t seconds_since_move(const struct hads *hads, const struct logical_host *host)
 {
-	const json_t *group;
-	size_t i;
+	const struct group_status *group = FIND(hads->status->groups, name, host->name);
 
-	json_array_foreach(ju_arr(hads->status, "groups"), i, group)
-		if (streq(ju_str(group, "name", ""), host->name))
-			return realtime_ms() / 1000 - ju_int(group, "moved_at", 0) / 1000;
-	return INT64_MAX;
+	return group ? realtime_ms() / 1000 - group->moved_at / 1000 : INT64_MAX;
 }
 
 /* Without these checks a sick node would take logical hosts from a healthy one. */
 static char *why_not_take(const struct hads *hads, const struct logical_host *host, bool severe)
 {
-	const char *interval = ju_str(ju_obj(host->group, "properties"), "Pingpong_interval", "0");
+	const char *interval = ju_str(host->group->properties, "Pingpong_interval", "0");
 
 	if (!strlist_has(&host->nodes, hads->self))
 		return xstrdup("this node is not one of its potential masters");

@@ -6,35 +6,31 @@
 
 int hads_fetch(const struct cmdline *line, const char *what, struct hads *ret)
 {
-	json_t *config = NULL, *status = NULL;
+	_cleanup_json_ json_t *config = NULL, *status = NULL;
+	_cleanup_free_ char *why = NULL;
 	int r = client_call(line, what, INTERFACE "Config", NULL, &config);
 
 	*ret = (struct hads) { 0 };
 	if (r == EXIT_OK)
 		r = client_call(line, what, INTERFACE "Status", NULL, &status);
-	if (r == EXIT_OK && !ju_bool(status, "ready", false)) {
-		_cleanup_free_ char *why = xasprintf("this node is not a member of the cluster: %s", ju_str(status, "waiting_for", ""));
-
-		r = command_failed(line, EXIT_NOT_MEMBER, what, why);
-	}
-	if (r == EXIT_OK) {
-		hads_read(config, status, ret);
+	if (r != EXIT_OK)
+		return r;
+	hads_read(TAKE_PTR(config), TAKE_PTR(status), ret);
+	if (ret->member)
 		return EXIT_OK;
-	}
-	json_decref(config);
-	json_decref(status);
-	return r;
+	why = xasprintf("this node is not a member of the cluster: %s", ret->status->waiting_for);
+	hads_done(ret);
+	return command_failed(line, EXIT_NOT_MEMBER, what, why);
 }
 
 int hads_seconds(const struct cmdline *line, enum infra_cluster_field field, int dflt)
 {
-	json_t *table = NULL;
+	_cleanup_shape_ const struct get_table_reply *table = NULL;
 	int n = dflt;
 
-	if (client_call(line, "read the configuration of the cluster", INTERFACE "GetTable", ju_pack("{ss}", "table", "infrastructure"), &table) ==
-	    EXIT_OK)
-		(void)number_parse(infra_cluster(ju_obj(table, "data"), field), 1, INT32_MAX, &n);
-	json_decref(table);
+	if (CLIENT_READ(line, "read the configuration of the cluster", "GetTable", ju_pack("{ss}", "table", "infrastructure"), get_table_reply,
+			&table) == EXIT_OK)
+		(void)number_parse(infra_cluster(table->data, field), 1, INT32_MAX, &n);
 	return n;
 }
 
@@ -69,15 +65,12 @@ const struct data_service *hads_need_service(const struct cmdline *line, const s
 	return service;
 }
 
-static void tell_resource(const struct cmdline *line, const struct data_service *service, const struct logical_host *host, const json_t *rs)
+static void tell_resource(const struct cmdline *line, const struct data_service *service, const struct logical_host *host,
+			  const struct resource_status *rs)
 {
-	const json_t *node;
-	size_t i;
-
-	json_array_foreach(ju_arr(rs, "nodes"), i, node)
-		if (*ju_str(node, "message", ""))
-			command_note(line, "Service %s, logical host %s, on %s: %s.", service->name, host->name, ju_str(node, "node", ""),
-				     ju_str(node, "message", ""));
+	FOR_ALL(node, rs->nodes)
+		if (*node->message)
+			command_note(line, "Service %s, logical host %s, on %s: %s.", service->name, host->name, node->node, node->message);
 }
 
 void hads_tell_messages(const struct cmdline *line, const struct strlist *hosts)

@@ -2,7 +2,6 @@
 #include <stdio.h>
 #include <syslog.h>
 
-#include "base/json.h"
 #include "cmd/cmd.h"
 #include "cmd/hads/hads_client.h"
 
@@ -64,11 +63,8 @@ static void all_logical_hosts(const struct asked *a, struct strlist *out)
 
 static void private_links(const struct asked *a, struct strlist *out)
 {
-	const json_t *path;
-	size_t i;
-
-	json_array_foreach(ju_arr(a->hads->status, "paths"), i, path) {
-		const char *ends[] = { ju_str(path, "a", ""), ju_str(path, "b", "") };
+	FOR_ALL(path, a->hads->status->paths) {
+		const char *ends[] = { path->a, path->b };
 
 		for (size_t k = 0; k < 2; k++) {
 			size_t n = strcspn(ends[k], ":");

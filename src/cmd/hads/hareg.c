@@ -210,15 +210,14 @@ static char *rtr_text(const struct registration *reg)
 static struct rt *read_type(const struct cmdline *line, const char *service)
 {
 	_cleanup_free_ char *table = xasprintf("rgm_rt_%s.%s", HADS_VENDOR, service);
-	json_t *reply = NULL;
+	_cleanup_shape_ const struct get_table_reply *reply = NULL;
 	struct rt *rt = NULL;
 
-	if (client_call(line, "read the registration", "org.parhelion.Cluster.GetTable", ju_pack("{ss}", "table", table), &reply) == EXIT_OK) {
-		const char *text = ju_str(ju_obj(reply, "data"), "rtr", "");
+	if (CLIENT_READ(line, "read the registration", "GetTable", ju_pack("{ss}", "table", table), get_table_reply, &reply) == EXIT_OK) {
+		const char *text = ju_str(reply->data, "rtr", "");
 
 		(void)rtr_parse(text, strlen(text), table, &rt, NULL, NULL);
 	}
-	json_decref(reply);
 	return rt;
 }
 
@@ -252,42 +251,32 @@ static void dependencies_of(const struct cmdline *line, const char *service, str
 
 /* ---- a service in a logical host ---- */
 
-static const char *disks_of(const struct logical_host *host)
-{
-	const json_t *rs;
-	size_t i;
-
-	json_array_foreach(ju_arr(host->group, "resources"), i, rs)
-		if (streq(ju_str(rs, "type", ""), HADS_LOGHOST))
-			return ju_str(rs, "name", "");
-	return "";
-}
-
 int hads_attach(const struct cmdline *line, const struct hads *hads, const char *service, const char *host)
 {
 	_cleanup_free_ char *name = xasprintf("%s-%s", service, host), *type = xasprintf("%s.%s", HADS_VENDOR, service);
 	_cleanup_(strlist_done) struct strlist depends = { 0 }, after = { 0 };
+	const struct resource_config *disks = FIND(hads_host(hads, host)->group->resources, type, HADS_LOGHOST);
 	json_t *body;
 
 	dependencies_of(line, service, &depends);
 	for (size_t i = 0; i < depends.n; i++) {
-		const json_t *rs = hads_resource(hads, depends.v[i], host);
+		const struct resource_config *rs = hads_resource(hads, depends.v[i], host);
 
 		if (rs)
-			strlist_add(&after, ju_str(rs, "name", ""));
+			strlist_add(&after, rs->name);
 	}
 	_cleanup_free_ char *weak = strlist_join(&after, ",");
 
 	body = ju_pack("{ss,ss,ss,ss,sb,s{ss,ss}}", "op", "resource_add", "rs", name, "type", type, "rg", host, "enabled", false, "props",
-		       "Resource_dependencies", disks_of(hads_host(hads, host)), "Resource_dependencies_weak", weak);
+		       "Resource_dependencies", disks->name, "Resource_dependencies_weak", weak);
 	return request_run(line, body, "add service %s to logical host %s", service, host);
 }
 
 int hads_detach(const struct cmdline *line, const struct hads *hads, const char *service, const char *host)
 {
-	const json_t *rs = hads_resource(hads, service, host);
+	const struct resource_config *rs = hads_resource(hads, service, host);
 
-	return !rs ? EXIT_OK : request_run(line, ju_pack("{ss,ss}", "op", "resource_remove", "rs", ju_str(rs, "name", "")),
+	return !rs ? EXIT_OK : request_run(line, ju_pack("{ss,ss}", "op", "resource_remove", "rs", rs->name),
 					   "remove service %s from logical host %s", service, host);
 }
 
@@ -512,10 +501,10 @@ static int switch_services(const struct cmdline *impatient, const struct strlist
 		json_t *resources = json_array();
 
 		for (size_t k = 0; k < names.n; k++) {
-			const json_t *rs = hads_resource(&hads, names.v[k], hads.hosts[i].name);
+			const struct resource_config *rs = hads_resource(&hads, names.v[k], hads.hosts[i].name);
 
-			if (rs && ju_bool(rs, "enabled", false) != on)
-				ju_push(resources, ju_string(ju_str(rs, "name", "")));
+			if (rs && rs->enabled != on)
+				ju_push(resources, ju_string(rs->name));
 		}
 		if (json_array_size(resources))
 			requests_add(&requests, ju_pack("{ss,sO}", "op", on ? "resource_enable" : "resource_disable", "names", resources),

@@ -29,35 +29,29 @@ static void print_or_none(const struct strlist *list)
 
 static void print_nodes(const struct hads *hads)
 {
-	const json_t *node;
-	size_t i;
 	_cleanup_free_ char *configured = xasprintf("LIST OF NODES CONFIGURED IN %s CLUSTER", hads->cluster);
 
 	title(configured);
 	print_or_none(&hads->nodes);
 	title("CURRENT MEMBERS OF THE CLUSTER");
-	json_array_foreach(ju_arr(hads->status, "nodes"), i, node)
-		if (ju_bool(node, "member", false))
-			(void)printf("%s is a cluster member\n", ju_str(node, "name", ""));
+	FOR_ALL(node, hads->status->nodes)
+		if (node->member)
+			(void)printf("%s is a cluster member\n", node->name);
 	title("CONFIGURATION STATE OF THE CLUSTER");
-	json_array_foreach(ju_arr(hads->status, "nodes"), i, node)
-		if (ju_bool(node, "member", false))
-			(void)printf("Configuration State on %s: %s\n", ju_str(node, "name", ""),
-				     streq(ju_str(node, "state", ""), "UP") ? "Stable" : "Reconfiguring");
+	FOR_ALL(node, hads->status->nodes)
+		if (node->member)
+			(void)printf("Configuration State on %s: %s\n", node->name, streq(node->state, "UP") ? "Stable" : "Reconfiguring");
 }
 
 /* An incarnation is the wall clock at the start of clusterd, in ms. */
 static void print_uptime(const struct hads *hads)
 {
-	const json_t *node;
-	size_t i;
-
 	title("UPTIME OF NODES IN THE CLUSTER");
-	json_array_foreach(ju_arr(hads->status, "nodes"), i, node) {
-		int64_t up = realtime_ms() / 1000 - ju_int(node, "incarnation", 0) / 1000;
+	FOR_ALL(node, hads->status->nodes) {
+		int64_t up = realtime_ms() / 1000 - node->incarnation / 1000;
 
-		if (ju_bool(node, "member", false))
-			(void)printf("uptime of %s: up %lld day(s), %02lld:%02lld\n", ju_str(node, "name", ""), (long long)(up / 86400),
+		if (node->member)
+			(void)printf("uptime of %s: up %lld day(s), %02lld:%02lld\n", node->name, (long long)(up / 86400),
 				     (long long)(up / 3600 % 24), (long long)(up / 60 % 60));
 	}
 }
@@ -94,17 +88,13 @@ static void print_hosts(const struct hads *hads)
 
 static void print_nets(const struct hads *hads)
 {
-	const json_t *v;
-	size_t i;
-
 	title("STATUS OF PRIVATE NETS IN THE CLUSTER");
-	json_array_foreach(ju_arr(hads->status, "paths"), i, v)
-		(void)printf("Interconnect %s - %s: %s\n", ju_str(v, "a", ""), ju_str(v, "b", ""),
-			     streq(ju_str(v, "status", ""), "Path online") ? "UP" : "DOWN");
+	FOR_ALL(v, hads->status->paths)
+		(void)printf("Interconnect %s - %s: %s\n", v->a, v->b, streq(v->status, "Path online") ? "UP" : "DOWN");
 	title("STATUS OF PUBLIC NETS IN THE CLUSTER");
-	json_array_foreach(ju_arr(hads->status, "ipmp"), i, v)
-		(void)printf("Status of Public Network on %s: %s %s\n", ju_str(v, "node", ""), ju_str(v, "adapter", ""),
-			     streq(ju_str(v, "adapter_status", ""), "Online") ? "OK" : "DOWN");
+	FOR_ALL(v, hads->status->ipmp)
+		(void)printf("Status of Public Network on %s: %s %s\n", v->node, v->adapter,
+			     streq(v->adapter_status, "Online") ? "OK" : "DOWN");
 }
 
 static void print_services(const struct hads *hads)
@@ -113,17 +103,12 @@ static void print_services(const struct hads *hads)
 	for (size_t s = 0; s < hads->service_count; s++)
 		for (size_t i = 0; i < hads->services[s].hosts.n; i++) {
 			const struct logical_host *host = hads_host(hads, hads->services[s].hosts.v[i]);
-			const json_t *rs = hads_resource_status(hads, hads->services[s].name, host->name), *node;
-			const char *state = "OFFLINE", *message = "";
-			size_t k;
+			const struct resource_status *rs = hads_resource_status(hads, hads->services[s].name, host->name);
+			const struct resource_on_node *on = host->master ? FIND(rs->nodes, node, host->master) : NULL;
+			const char *state = on ? on->state : "OFFLINE", *message = on ? on->message : "";
 
-			json_array_foreach(ju_arr(rs, "nodes"), k, node)
-				if (host->master && streq(ju_str(node, "node", ""), host->master)) {
-					state = ju_str(node, "state", "");
-					message = ju_str(node, "message", "");
-				}
 			(void)printf("Status of service %s on logical host %s: %s%s%s\n", hads->services[s].name, host->name,
-				     ju_bool(rs, "enabled", false) ? state : "OFF", *message ? " - " : "", message);
+				     rs->enabled ? state : "OFF", *message ? " - " : "", message);
 		}
 	if (!hads->service_count)
 		(void)printf("None\n");
@@ -132,32 +117,33 @@ static void print_services(const struct hads *hads)
 /* The bad news in the journal of this node, newest last. */
 static int print_messages(const struct cmdline *line, const struct hads *hads)
 {
-	json_t *journal = NULL, *story, *bad = json_array(), *incident, *fact;
+	_cleanup_shape_ const struct journal_reply *journal = NULL;
+	_cleanup_shape_ const struct timeline *story = NULL;
+	_cleanup_list_ struct timeline_fact_list bad = { 0 };
+	_cleanup_json_ json_t *json = NULL;
 	int wanted = MESSAGES_DEFAULT, r;
-	size_t i, k, n;
 
 	if (cmdline_has(line, 'm') && number_parse(cmdline_get(line, 'm'), 0, 100000, &wanted) < 0)
 		return command_usage(line, "-m takes a number of lines, not \"%s\"", cmdline_get(line, 'm'));
 	title("RECENT ERROR MESSAGES FROM THE CLUSTER");
-	r = client_call(line, "read the messages", "org.parhelion.Cluster.Journal", ju_pack("{sI}", "since_ms", (json_int_t)0), &journal);
-	story = timeline_story(ju_arr(journal, "entries"), hads->status, NULL);
-	json_array_foreach(ju_arr(story, "incidents"), i, incident)
-		json_array_foreach(ju_arr(incident, "facts"), k, fact)
-			if (streq(ju_str(fact, "tone", ""), "bad"))
-				json_array_append(bad, fact);
-	n = json_array_size(bad);
-	for (i = n > (size_t)wanted ? n - (size_t)wanted : 0; i < n; i++) {
-		_cleanup_free_ char *text = plain_text(ju_str(json_array_get(bad, i), "text", ""));
+	r = CLIENT_READ(line, "read the messages", "Journal", ju_pack("{sI}", "since_ms", (json_int_t)0), journal_reply, &journal);
+	if (r != EXIT_OK)
+		return r;
+	json = timeline_story(journal->entries, hads->status, NULL);
+	story = timeline_read(json);
+	FOR_ALL(incident, story->incidents)
+		FOR_ALL(fact, incident->facts)
+			if (streq(fact->tone, "bad"))
+				LIST_ADD(bad, fact);
+	for (size_t i = bad.n > (size_t)wanted ? bad.n - (size_t)wanted : 0; i < bad.n; i++) {
+		_cleanup_free_ char *text = plain_text(bad.v[i]->text);
 
-		print_time(ju_int(json_array_get(bad, i), "at", 0), true);
+		print_time(bad.v[i]->at, true);
 		(void)printf("  %s\n", text);
 	}
-	if (r == EXIT_OK && !n)
+	if (!bad.n)
 		(void)printf("None\n");
-	json_decref(bad);
-	json_decref(story);
-	json_decref(journal);
-	return r;
+	return EXIT_OK;
 }
 
 static int show(const struct cmdline *line)

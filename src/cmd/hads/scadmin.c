@@ -54,22 +54,21 @@ static int check_cluster(const struct cmdline *line, const char *what, const cha
 static int wait_until_member(const struct cmdline *line)
 {
 	const struct timespec pause = { .tv_nsec = 100 * 1000 * 1000 };
+	_cleanup_shape_ const struct status_reply *status = NULL;
 	_cleanup_free_ char *why = NULL;
-	json_t *status = NULL;
-	bool ready = false, missing;
+	bool missing;
 
-	while (!ready && client_time_left(line) > 0) {
-		json_decref(TAKE_PTR(status));
+	while (client_time_left(line) > 0) {
+		shape_free(TAKE_PTR(status));
 		if (client_probe(line, "org.parhelion.Cluster.Status", NULL, &missing) == EXIT_OK &&
-		    client_call(line, "read the state of the cluster", "org.parhelion.Cluster.Status", NULL, &status) != EXIT_OK)
+		    CLIENT_READ(line, "read the state of the cluster", "Status", NULL, status_reply, &status) != EXIT_OK)
 			return EXIT_NO_DAEMON;
-		ready = ju_bool(status, "ready", false);
-		if (!ready)
-			(void)nanosleep(&pause, NULL);
+		if (status && status->ready)
+			return EXIT_OK;
+		(void)nanosleep(&pause, NULL);
 	}
-	why = xasprintf("it runs, but is not a member of the cluster yet: %s", ju_str(status, "waiting_for", "clusterd does not answer"));
-	json_decref(status);
-	return ready ? EXIT_OK : command_failed(line, EXIT_DEADLINE, "start this node", why);
+	why = xasprintf("it runs, but is not a member of the cluster yet: %s", status ? status->waiting_for : "clusterd does not answer");
+	return command_failed(line, EXIT_DEADLINE, "start this node", why);
 }
 
 static int start_node(const struct cmdline *line, const char *cluster)
@@ -88,34 +87,29 @@ static int start_this(const struct cmdline *line) { return start_node(line, line
 /* Would the other nodes have a majority without this one? */
 static int check_others(const struct cmdline *line)
 {
-	json_t *status = NULL, *others = json_array(), *reply = NULL, *node;
+	_cleanup_shape_ const struct status_reply *status = NULL;
+	_cleanup_shape_ const struct split_reply *split = NULL;
 	_cleanup_free_ char *why = NULL, *names = NULL;
-	_cleanup_(strlist_done) struct strlist list = { 0 };
+	_cleanup_(strlist_done) struct strlist others = { 0 };
 	bool missing;
-	size_t i;
 	int r = EXIT_OK;
 
 	if (client_probe(line, "org.parhelion.Cluster.Status", NULL, &missing) == EXIT_OK)
-		r = client_call(line, "read the state of the cluster", "org.parhelion.Cluster.Status", NULL, &status);
-	json_array_foreach(ju_arr(status, "nodes"), i, node)
-		if (ju_bool(node, "member", false) && !streq(ju_str(node, "name", ""), ju_str(status, "self", ""))) {
-			ju_push(others, ju_string(ju_str(node, "name", "")));
-			strlist_add(&list, ju_str(node, "name", ""));
-		}
-	if (r == EXIT_OK && ju_bool(status, "ready", false) && list.n)
-		r = client_call(line, "ask for the votes of the others", "org.parhelion.Cluster.Split", ju_pack("{sO}", "side", others), &reply);
-	if (r == EXIT_OK && streq(ju_str(reply, "fate", ""), "ends")) {
-		int64_t votes = ju_int(reply, "node_votes", 0) + ju_int(reply, "reachable_votes", 0);
-
-		names = strlist_join(&list, ", ");
-		why = xasprintf("without it, %s would have %lld of %lld votes and stop, too; start the nodes that are down, or stop the whole "
-				"cluster with cluster shutdown", names, (long long)votes, (long long)ju_int(reply, "needed", 0));
-		r = command_failed(line, EXIT_STATE, "stop this node", why);
-	}
-	json_decref(reply);
-	json_decref(others);
-	json_decref(status);
-	return r;
+		r = CLIENT_READ(line, "read the state of the cluster", "Status", NULL, status_reply, &status);
+	if (!status || !status->ready)
+		return r;
+	FOR_ALL(node, status->nodes)
+		if (node->member && !streq(node->name, status->self))
+			strlist_add(&others, node->name);
+	if (others.n)
+		r = CLIENT_READ(line, "ask for the votes of the others", "Split", split_params_json(&(struct split_params) { .side = others }),
+				split_reply, &split);
+	if (!split || !streq(split->fate, "ends"))
+		return r;
+	names = strlist_join(&others, ", ");
+	why = xasprintf("without it, %s would have %lld of %lld votes and stop, too; start the nodes that are down, or stop the whole "
+			"cluster with cluster shutdown", names, (long long)(split->node_votes + split->reachable_votes), (long long)split->needed);
+	return command_failed(line, EXIT_STATE, "stop this node", why);
 }
 
 /* The node moves its logical hosts to other nodes first.  It stays out of the cluster, also after a reboot, until startnode. */

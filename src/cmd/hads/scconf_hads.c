@@ -103,7 +103,7 @@ static int remove_group(const struct cmdline *line, const char *host)
 {
 	struct objects objects;
 	int r = objects_read(line, &objects);
-	const json_t *group = r == EXIT_OK ? object_find(objects_groups(&objects), host) : NULL;
+	const struct group_config *group = r == EXIT_OK ? FIND(objects.config->groups, name, host) : NULL;
 
 	if (group)
 		r = group_remove_forced(line, &objects, group);
@@ -208,7 +208,7 @@ static char *table_of_old_cluster(const char *host)
 	return mount_table_text(&table, ";");
 }
 
-static int make_table(const struct cmdline *line, const char *host, const json_t *resource, char **ret)
+static int make_table(const struct cmdline *line, const char *host, const struct resource_config *resource, char **ret)
 {
 	_cleanup_(strlist_done) struct strlist disks = { 0 };
 	const char *disk;
@@ -227,25 +227,23 @@ static int make_table(const struct cmdline *line, const char *host, const json_t
 static int create_file_system(const struct cmdline *line)
 {
 	const char *host = cmdline_get(line, 'F');
-	const json_t *resource = NULL, *rs;
+	const struct resource_config *resource = &no_resource_config;
 	_cleanup_free_ char *table = NULL;
 	const struct logical_host *found;
 	struct hads hads;
-	size_t i;
 	int r = begin(line, &hads);
 
 	found = r == EXIT_OK ? hads_need_host(line, &hads, "create the administrative file system", host) : NULL;
 	if (r == EXIT_OK && !found)
 		r = EXIT_NO_OBJECT;
-	json_array_foreach(ju_arr(found ? found->group : NULL, "resources"), i, rs)
-		resource = streq(ju_str(rs, "type", ""), HADS_LOGHOST) ? rs : resource;
+	FOR_ALL(rs, (found ? found->group : &no_group_config)->resources)
+		resource = streq(rs->type, HADS_LOGHOST) ? rs : resource;
 	if (r == EXIT_OK && *hads_property(resource, "Mount_table"))
 		r = command_failed(line, EXIT_EXISTS, "create the administrative file system", "the logical host has a mount table already");
 	if (r == EXIT_OK)
 		r = make_table(line, host, resource, &table);
 	if (r == EXIT_OK)
-		r = request_run(line,
-				ju_pack("{ss,ss,s{ss}}", "op", "resource_change", "rs", ju_str(resource, "name", ""), "ext", "Mount_table", table),
+		r = request_run(line, ju_pack("{ss,ss,s{ss}}", "op", "resource_change", "rs", resource->name, "ext", "Mount_table", table),
 				"set the mount table of logical host %s", host);
 	hads_done(&hads);
 	return r;
@@ -307,7 +305,7 @@ static int print(const struct cmdline *line)
 
 		(void)printf("\nLogical Host: %s\n        Node List: %s\n        Logical Address: %s\n        Administrative File System: %s\n"
 			     "        Automatic Switchback: %s\n", host->name, masters, names, host->prefix,
-			     strieq(ju_str(ju_obj(host->group, "properties"), "Failback", ""), "TRUE") ? "yes" : "no (manual mode)");
+			     strieq(ju_str(host->group->properties, "Failback", ""), "TRUE") ? "yes" : "no (manual mode)");
 	}
 	hads_done(&hads);
 	return r;

@@ -32,19 +32,17 @@ static int check_cluster(struct addition *a)
 {
 	const struct cmdline *line = a->rollout.line;
 	const char *cluster = cmdline_get(line, 'c'), *what = a->rollout.what;
-	const json_t *node;
-	size_t i;
 
-	if (cluster && !streq(cluster, ju_str(a->view.status, "cluster", "")))
+	if (cluster && !streq(cluster, a->view.status->cluster))
 		return command_failed(line, EXIT_INVALID, what, "-c is not the name of this cluster");
-	if (view_find(view_nodes(&a->view), a->name))
+	if (node_find(&a->view.status->nodes, a->name))
 		return command_failed(line, EXIT_EXISTS, what, "there is a node of this name already");
-	json_array_foreach(view_nodes(&a->view), i, node)
-		if (!ju_bool(node, "member", false))
+	FOR_ALL(node, a->view.status->nodes)
+		if (!node->member)
 			return rollout_fail(&a->rollout,
 					    "node %s is not a member now: start it first, or remove it",
-					    ju_str(node, "name", ""));
-	if (json_array_size(view_nodes(&a->view)) == 1 &&
+					    node->name);
+	if (a->view.status->nodes.n == 1 &&
 	    !streq(infra_cluster(a->view.table, CLUSTER_INSTALL_MODE), "enabled"))
 		return command_failed(line, EXIT_STATE, what,
 				      "the vote of a second node would cost this one its quorum: "
@@ -57,45 +55,32 @@ static int check_cluster(struct addition *a)
 	return a->id ? EXIT_OK : rollout_fail(&a->rollout, "all %d node ids are in use", NODE_ID_MAX);
 }
 
-static const char *network_of(const struct target *t, const char *address)
-{
-	const json_t *own;
-	size_t i;
-
-	json_array_foreach(ju_arr(t->facts, "addresses"), i, own)
-		if (streq(ju_str(own, "address", ""), address))
-			return ju_str(own, "network", NULL);
-	return NULL;
-}
-
 /* The new machine needs an address in the network of each link of this node. */
 static int choose_links(struct addition *a)
 {
 	struct target *sponsor = &a->rollout.targets[0], *machine = &a->rollout.targets[1];
-	_cleanup_json_ json_t *machines = rollout_addresses(&a->rollout);
+	_cleanup_free_ struct networked *machines = rollout_addresses(&a->rollout);
 	unsigned self = infra_find_node(a->view.table, sponsor->name);
 	struct err err = { 0 };
 
-	sponsor->links = json_array();
-	machine->links = json_array();
 	for (size_t k = 0; k < LINKS_MAX; k++) {
 		const char *address = infra_link(a->view.table, self, k, LINK_ADDRESS);
-		const char *network = network_of(sponsor, address);
+		const struct machine_address *own = FIND(sponsor->facts->addresses, address, address);
 
 		if (!*address)
 			continue;
-		if (!network)
+		if (!own)
 			return rollout_fail(
 				&a->rollout,
 				"link %zu of this node, %s, is not an IPv4 address on an adapter that is up: "
 				"name the addresses of the new node with -e",
 				k, address);
-		if (network_check(machines, network, &err) < 0)
+		if (network_check(machines, own->network, &err) < 0)
 			return rollout_fail(&a->rollout, "%s; for a routed interconnect use -e", err.text);
-		ju_push(sponsor->links,
-			ju_pack("{ss, ss}", "adapter", infra_link(a->view.table, self, k, LINK_ADAPTER),
-				"address", address));
-		ju_push(machine->links, network_link(ju_arr(machine->facts, "addresses"), network));
+		sponsor->links[sponsor->link_count++] =
+			(struct machine_link){ .adapter = infra_link(a->view.table, self, k, LINK_ADAPTER),
+					       .address = address };
+		target_add_link(machine, own->network);
 	}
 	return EXIT_OK;
 }
@@ -104,9 +89,8 @@ static int choose_links(struct addition *a)
 static int check_machine(struct addition *a, struct share *share)
 {
 	const struct target *machine = &a->rollout.targets[1];
-	const json_t *present = ju_obj(machine->facts, "table"), *link;
+	const json_t *present = machine->facts->table;
 	struct err err = { 0 };
-	size_t k;
 	int code;
 
 	if (present)
@@ -125,8 +109,8 @@ static int check_machine(struct addition *a, struct share *share)
 	share->table = json_copy(a->view.table);
 	share->generation = 1;
 	infra_set_node(share->table, (unsigned)a->id, NODE_NAME, a->name);
-	json_array_foreach(machine->links, k, link)
-		infra_set_link(share->table, (unsigned)a->id, k, LINK_ADDRESS, ju_str(link, "address", ""));
+	for (size_t k = 0; k < machine->link_count; k++)
+		infra_set_link(share->table, (unsigned)a->id, k, LINK_ADDRESS, machine->links[k].address);
 	code = rollout_check(&a->rollout, share);
 	return code == EXIT_OK ? rollout_test_links(&a->rollout) : code;
 }
@@ -144,22 +128,22 @@ static void take_back(const struct addition *a)
 static int install(struct addition *a, struct share *share)
 {
 	const struct cmdline *line = a->rollout.line;
-	_cleanup_json_ json_t *reply = NULL;
+	_cleanup_shape_ const struct get_table_reply *reply = NULL;
 	int code = rollout_check_interrupt(&a->rollout);
 
 	if (code == EXIT_OK)
 		code = request_run(line,
-				   ju_pack("{ss, ss, sO, si}", "op", "node_add", "name", a->name, "links",
-					   a->rollout.targets[1].links, "node_id", a->id),
+				   ju_pack("{ss, ss, so, si}", "op", "node_add", "name", a->name, "links",
+					   target_links(&a->rollout.targets[1]), "node_id", a->id),
 				   "%s", a->rollout.what);
 	if (code != EXIT_OK)
 		return code;
-	code = client_call(line, "read the infrastructure table", "org.parhelion.Cluster.GetTable",
-			   ju_pack("{ss}", "table", "infrastructure"), &reply);
+	code = CLIENT_READ(line, "read the infrastructure table", "GetTable",
+			   ju_pack("{ss}", "table", "infrastructure"), get_table_reply, &reply);
 	if (code == EXIT_OK) {
 		json_decref(share->table);
-		share->table = json_incref(ju_obj(reply, "data"));
-		share->generation = (uint64_t)ju_int(reply, "generation", 0);
+		share->table = json_incref(reply->data);
+		share->generation = (uint64_t)reply->generation;
 		code = rollout_install(&a->rollout, share);
 	}
 	if (code != EXIT_OK)
@@ -169,7 +153,7 @@ static int install(struct addition *a, struct share *share)
 
 static int start(struct addition *a)
 {
-	size_t before = json_array_size(view_nodes(&a->view));
+	size_t before = a->view.status->nodes.n;
 	int code = rollout_start(&a->rollout);
 
 	if (code == EXIT_OK && before > 1)
@@ -206,7 +190,7 @@ static int add(struct addition *a)
 
 	if (code != EXIT_OK)
 		return code;
-	rollout_add(&a->rollout, ju_str(a->view.status, "self", ""), true);
+	rollout_add(&a->rollout, a->view.status->self, true);
 	rollout_add(&a->rollout, a->name, false);
 	code = rollout_open(&a->rollout);
 	if (code == EXIT_OK)

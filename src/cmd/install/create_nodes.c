@@ -105,8 +105,9 @@ static int read_order(const struct cmdline *line, struct order *order)
 static void print_result(const struct rollout *rollout, const json_t *table, bool changed,
 			 int64_t round_trip_us)
 {
-	_cleanup_json_ json_t *result = ju_pack("{sb, ss, s[]}", "changed", changed, "cluster",
-						infra_cluster(table, CLUSTER_NAME), "nodes");
+	_cleanup_json_ json_t *nodes = json_array();
+	_cleanup_json_ json_t *result = ju_pack("{sb, ss, sO}", "changed", changed, "cluster",
+						infra_cluster(table, CLUSTER_NAME), "nodes", nodes);
 
 	for (unsigned id = infra_next_node(table, 0); id; id = infra_next_node(table, id)) {
 		json_t *links = json_array();
@@ -116,9 +117,8 @@ static void print_result(const struct rollout *rollout, const json_t *table, boo
 				ju_push(links,
 					ju_pack("{ss, ss}", "adapter", infra_link(table, id, k, LINK_ADAPTER),
 						"address", infra_link(table, id, k, LINK_ADDRESS)));
-		ju_push(ju_arr(result, "nodes"),
-			ju_pack("{ss, si, so}", "name", infra_node(table, id, NODE_NAME), "id", (int)id,
-				"links", links));
+		ju_push(nodes, ju_pack("{ss, si, so}", "name", infra_node(table, id, NODE_NAME), "id",
+				       (int)id, "links", links));
 	}
 	ju_set_int(result, "takeover_time_ms", strtol(infra_cluster(table, CLUSTER_TAKEOVER_MS), NULL, 10));
 	if (round_trip_us)
@@ -155,25 +155,25 @@ static int check_repetition(const struct rollout *rollout, const struct order *o
 			    const struct target *node)
 {
 	_cleanup_(strlist_done) struct strlist differences = { 0 };
-	const json_t *table = ju_obj(node->facts, "table");
+	const json_t *table = node->facts->table;
 	const char *name = infra_cluster(table, CLUSTER_NAME);
 	_cleanup_free_ char *list = NULL;
 	bool same = false;
 
 	FOR_EACH_TARGET(t, rollout)
-		same |= fits(order, ju_obj(t->facts, "table")) || fits(order, ju_obj(t->facts, "initial"));
+		same |= fits(order, t->facts->table) || fits(order, t->facts->initial);
 	if (!same) {
 		difference_of_names(order->name, &order->nodes, &order->networks, table, &differences);
 		list = strlist_join(&differences, "; ");
 		return rollout_fail(rollout, "%s already is a node of cluster %s, which differs: %s%s",
 				    node->name, name, list,
-				    ju_bool(node->facts, "running", false)
+				    node->facts->running
 					    ? ""
 					    : ". If that cluster does not exist any more, " CREATION_CLEAN_UP
 					      " on that machine");
 	}
 	FOR_EACH_TARGET(t, rollout) {
-		const json_t *own = ju_obj(t->facts, "table");
+		const json_t *own = t->facts->table;
 
 		if (!own)
 			return rollout_fail(rollout,
@@ -194,7 +194,7 @@ static int check_repetition(const struct rollout *rollout, const struct order *o
 /* Changes something only if an earlier run could not finish, or if a unit of --disable is enabled. */
 static int repeat(struct rollout *rollout, const struct order *order, const struct target *node)
 {
-	const json_t *table = ju_obj(node->facts, "table");
+	const json_t *table = node->facts->table;
 	bool work = rollout_has_work(rollout), plan = cmdline_has(rollout->line, OPT_PLAN);
 	int code = check_repetition(rollout, order, node);
 
@@ -203,7 +203,7 @@ static int repeat(struct rollout *rollout, const struct order *order, const stru
 	if (code != EXIT_OK)
 		return code;
 	FOR_EACH_TARGET(t, rollout)
-		if (ju_bool(t->facts, "has_run", false) && !ju_bool(t->facts, "running", false))
+		if (t->facts->has_run && !t->facts->running)
 			command_note(rollout->line,
 				     "The cluster software of %s is stopped, and stays so; " PREFIX_SC
 				     "/node-service start starts it",
@@ -220,7 +220,7 @@ static int repeat(struct rollout *rollout, const struct order *order, const stru
 
 static int choose_links(struct rollout *rollout, struct strlist *networks)
 {
-	_cleanup_json_ json_t *machines = rollout_addresses(rollout);
+	_cleanup_free_ struct networked *machines = rollout_addresses(rollout);
 	struct err err = { 0 };
 	int r = networks->n ? 0 : networks_propose(machines, networks, &err);
 
@@ -228,11 +228,9 @@ static int choose_links(struct rollout *rollout, struct strlist *networks)
 		r = network_check(machines, networks->v[k], &err);
 	if (r < 0)
 		return rollout_fail(rollout, "%s", err.text);
-	FOR_EACH_TARGET(t, rollout) {
-		t->links = json_array();
+	FOR_EACH_TARGET(t, rollout)
 		for (size_t k = 0; k < networks->n; k++)
-			ju_push(t->links, network_link(ju_arr(t->facts, "addresses"), networks->v[k]));
-	}
+			target_add_link(t, networks->v[k]);
 	if (networks->n == 1 && rollout->n > 1)
 		command_note(
 			rollout->line,
@@ -248,13 +246,13 @@ static int choose_links(struct rollout *rollout, struct strlist *networks)
 static int make_share(const struct rollout *rollout, const struct order *order, uint32_t takeover_ms,
 		      struct share *share)
 {
+	_cleanup_json_ json_t *nodes = json_array();
 	_cleanup_json_ json_t *description =
-		ju_pack("{ss, s[]}", "name", order->name ? order->name : CLUSTER_NAME_DEFAULT, "nodes");
+		ju_pack("{ss, sO}", "name", order->name ? order->name : CLUSTER_NAME_DEFAULT, "nodes", nodes);
 	struct err err = { 0 };
 
 	FOR_EACH_TARGET(t, rollout)
-		ju_push(ju_arr(description, "nodes"),
-			ju_pack("{ss, sO}", "name", t->name, "links", t->links));
+		ju_push(nodes, ju_pack("{ss, so}", "name", t->name, "links", target_links(t)));
 	if (takeover_ms)
 		ju_set_int(description, "takeover_time_ms", takeover_ms);
 	json_decref(TAKE_PTR(share->table));
@@ -331,7 +329,7 @@ static int create(struct rollout *rollout, struct order *order)
 static const struct target *find_node(const struct rollout *rollout)
 {
 	FOR_EACH_TARGET(t, rollout)
-		if (ju_obj(t->facts, "table"))
+		if (t->facts->table)
 			return t;
 	return NULL;
 }

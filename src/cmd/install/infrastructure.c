@@ -1,13 +1,10 @@
-/* A description, the same file for all nodes of a new cluster:
+/* A description (struct cluster_description), the same file for all nodes of a new cluster:
  *
  *   { "name": "demo", "takeover_time_ms": 640, "cluster_id": "0x3908EE1C",
  *     "nodes": [ { "name": "node1", "id": 1, "links": ["10.88.1.1", "10.88.2.1"] }, ... ] }
  *
- * A link may also be { "adapter": "eth1", "address": "10.88.1.1" }.  A node may have "votes": 0.  The description may also have
- * "quarantine_deaths", which clusterlab sets to 0, because its tests crash nodes on purpose.
- *
  * Each node creates the table itself, with generation 1, so the tables must be equal.  Therefore nothing in them depends on the clock or
- * the machine.  Without cluster_id, the id is computed from the names and the nodes. */
+ * the machine. */
 #include "cmd/install/infrastructure.h"
 
 #include <arpa/inet.h>
@@ -18,7 +15,7 @@
 
 #include "base/buf.h"
 #include "base/infrastructure.h"
-#include "base/json.h"
+#include "base/shapes/install.h"
 #include "core/cmm/cmm.h"
 #include "core/cmm/corosync_conf.h"
 
@@ -41,13 +38,8 @@ int infrastructure_check_name(const char *kind, const char *name, struct err *er
 	return err_set(err, -EINVAL, "\"%s\" is not a valid %s name: use letters, digits, -, _ and dots, at most %d", name, kind, NAME_MAX_LEN);
 }
 
-static bool is_optional_text(const char *key)
-{
-	return streq(key, "cluster_id") || streq(key, "authkey") || streq(key, "authkey_file") || streq(key, "adapter");
-}
-
 /* Unknown members are refused, because a misspelt one would have no effect.  The same holds for an optional text of another type. */
-static int check_members(const json_t *object, const char *const *known, size_t n, const char *where, struct err *err)
+static int check_members(const json_t *object, const struct shape_info *shape, const char *where, struct err *err)
 {
 	const char *key;
 	json_t *v;
@@ -55,24 +47,24 @@ static int check_members(const json_t *object, const char *const *known, size_t 
 	if (!json_is_object(object))
 		return err_set(err, -EINVAL, "%s is not a JSON object", where);
 	json_object_foreach((json_t *)object, key, v) {
-		size_t i = 0;
+		const struct shape_row *row = shape->rows;
 
-		while (i < n && !streq(known[i], key))
-			i++;
-		if (i == n)
+		while (row->key && !streq(row->key, key))
+			row++;
+		if (!row->key)
 			return err_set(err, -EINVAL, "%s has an unknown member \"%s\"", where, key);
-		if (is_optional_text(key) && !json_is_string(v) && !json_is_null(v))
+		if (row->optional && row->kind == SHAPE_TEXT && !json_is_string(v) && !json_is_null(v))
 			return err_set(err, -EINVAL, "%s: \"%s\" must be a text in quotes", where, key);
 	}
 	return 0;
 }
 
-static int cluster_id(const json_t *description, uint32_t *ret, struct err *err)
+static int cluster_id(const struct cluster_description *description, uint32_t *ret, struct err *err)
 {
-	const char *given = ju_str(description, "cluster_id", NULL);
+	const char *given = description->cluster_id;
 	char *end;
 
-	if (given) {
+	if (description->has.cluster_id) {
 		unsigned long value = strtoul(given, &end, 16);
 
 		if (!isxdigit((unsigned char)given[0]) || *end || value == 0 || value > UINT32_MAX)
@@ -80,8 +72,7 @@ static int cluster_id(const json_t *description, uint32_t *ret, struct err *err)
 		*ret = (uint32_t)value;
 		return 0;
 	}
-	json_t *public = ju_pack("{sO*, sO*}", "name", json_object_get(description, "name"), "nodes",
-				 json_object_get(description, "nodes"));
+	json_t *public = ju_pack("{ss, sO*}", "name", description->name, "nodes", json_object_get(description->json, "nodes"));
 	_cleanup_free_ char *text = ju_dump(public);
 	uint32_t hash = 2166136261u;
 
@@ -100,29 +91,29 @@ static bool is_address(const char *text)
 	return inet_pton(AF_INET, text, raw) == 1 || inet_pton(AF_INET6, text, raw) == 1;
 }
 
-struct making { json_t *table, *used; uint32_t cluster_id; size_t links; nodeset ids; };
+struct making { json_t *table; struct strlist used; uint32_t cluster_id; size_t links; nodeset ids; };
 
 /* Names and addresses must be unique. */
 static int claim(struct making *m, const char *kind, const char *text, const char *node, struct err *err)
 {
 	_cleanup_free_ char *key = xasprintf("%s %s", kind, text);
 
-	if (json_object_get(m->used, key))
+	if (strlist_has(&m->used, key))
 		return err_set(err, -EINVAL, "node %s: %s is already used by another node", node, key);
-	ju_set_new(m->used, key, json_true());
+	strlist_add(&m->used, key);
 	return 0;
 }
 
 static int put_link(struct making *m, const json_t *link, const char *node, unsigned id, size_t k, struct err *err)
 {
-	static const char *const members[] = { "adapter", "address" };
+	_cleanup_shape_ const struct machine_link *given = machine_link_read(link);
 	_cleanup_free_ char *dflt = xasprintf("priv%zu", k), *where = xasprintf("link %zu of node %s", k, node);
-	const char *address = json_is_string(link) ? json_string_value(link) : ju_str(link, "address", "");
-	const char *adapter = ju_str(link, "adapter", dflt);
+	const char *address = json_is_string(link) ? json_string_value(link) : given->address;
+	const char *adapter = given->has.adapter ? given->adapter : dflt;
 	int r;
 
 	if (!json_is_string(link)) {
-		r = check_members(link, members, ARRAY_SIZE(members), where, err);
+		r = check_members(link, &machine_link_shape, where, err);
 		if (r < 0)
 			return r;
 	}
@@ -139,16 +130,15 @@ static int put_link(struct making *m, const json_t *link, const char *node, unsi
 	return 0;
 }
 
-static int put_node(struct making *m, const json_t *node, struct err *err)
+static int put_node(struct making *m, const struct described_node *node, struct err *err)
 {
-	static const char *const members[] = { "name", "id", "links", "votes" };
-	const char *name = ju_str(node, "name", "");
-	int64_t id = ju_int(node, "id", json_object_get(node, "id") ? 0 : __builtin_popcountll(m->ids) + 1), votes = ju_int(node, "votes", 1);
-	const json_t *links = ju_arr(node, "links"), *link;
+	const char *name = node->name;
+	int64_t id = json_object_get(node->json, "id") ? node->id : __builtin_popcountll(m->ids) + 1, votes = node->has.votes ? node->votes : 1;
+	const json_t *links = node->links, *link;
 	_cleanup_free_ char *private_name = xasprintf("clusternode%" PRId64 "-priv", id);
 	_cleanup_free_ char *key = xasprintf("0x%08" PRIX32 "%08" PRIX64, m->cluster_id, (uint64_t)id);
 	_cleanup_free_ char *where = xasprintf("node \"%s\"", name);
-	int r = check_members(node, members, ARRAY_SIZE(members), where, err);
+	int r = check_members(node->json, &described_node_shape, where, err);
 	size_t k;
 
 	if (r < 0)
@@ -159,7 +149,7 @@ static int put_node(struct making *m, const json_t *node, struct err *err)
 		return err_set(err, -EINVAL, "node %s: \"id\" must be a number from 1 to %d", name, CMM_NODE_ID_MAX);
 	if (nodeset_has(m->ids, (uint32_t)id))
 		return err_set(err, -EINVAL, "node %s: id %" PRId64 " is already used by another node", name, id);
-	if (json_object_get(node, "votes") && (!json_is_integer(json_object_get(node, "votes")) || votes < 0 || votes > 1))
+	if (json_object_get(node->json, "votes") && (!node->has.votes || votes < 0 || votes > 1))
 		return err_set(err, -EINVAL, "node %s: \"votes\" must be 0 or 1", name);
 	if (json_array_size(links) < 1 || json_array_size(links) > LINKS_MAX)
 		return err_set(err, -EINVAL, "node %s: \"links\" must hold 1 to %d addresses of the interconnect", name, LINKS_MAX);
@@ -184,10 +174,10 @@ static int put_node(struct making *m, const json_t *node, struct err *err)
 	return 0;
 }
 
-static int put_heartbeat(struct making *m, const json_t *description, uint32_t takeover_ms, struct err *err)
+static int put_heartbeat(struct making *m, const struct cluster_description *description, uint32_t takeover_ms, struct err *err)
 {
-	const json_t *given = json_object_get(description, "heartbeat_timeout_ms");
-	int64_t ms = given ? json_integer_value(given) : cmm_default_heartbeat_ms(takeover_ms);
+	bool given = json_object_get(description->json, "heartbeat_timeout_ms");
+	int64_t ms = given ? description->heartbeat_timeout_ms : cmm_default_heartbeat_ms(takeover_ms);
 	_cleanup_free_ char *text = xasprintf("%" PRId64, ms);
 
 	if (ms != takeover_ms && (ms < takeover_ms + PARKING_MIN_MS || ms > HEARTBEAT_TIMEOUT_MAX_MS))
@@ -197,31 +187,31 @@ static int put_heartbeat(struct making *m, const json_t *description, uint32_t t
 	return 0;
 }
 
-static int put_quarantine(struct making *m, const json_t *description, struct err *err)
+static int put_quarantine(struct making *m, const struct cluster_description *description, struct err *err)
 {
-	const json_t *given = json_object_get(description, "quarantine_deaths");
-	_cleanup_free_ char *text = xasprintf("%" PRId64, ju_int(description, "quarantine_deaths", 0));
+	_cleanup_free_ char *text = xasprintf("%" PRId64, description->quarantine_deaths);
 
-	if (!given)
+	if (!json_object_get(description->json, "quarantine_deaths"))
 		return 0;
-	if (!json_is_integer(given) || json_integer_value(given) < 0 || json_integer_value(given) > 100)
+	if (!description->has.quarantine_deaths || description->quarantine_deaths < 0 || description->quarantine_deaths > 100)
 		return err_set(err, -EINVAL, "\"quarantine_deaths\" must be a number from 0 to 100");
 	infra_set_cluster(m->table, CLUSTER_QUARANTINE_DEATHS, text);
 	return 0;
 }
 
-static int put_cluster(struct making *m, const json_t *description, struct err *err)
+static int put_cluster(struct making *m, const struct cluster_description *description, struct err *err)
 {
-	const char *name = ju_str(description, "name", "");
-	size_t nodes = json_array_size(ju_arr(description, "nodes"));
-	int64_t takeover_ms = ju_int(description, "takeover_time_ms", nodes == 2 ? TAKEOVER_TIME_PAIR_MS : cmm_default_takeover_ms(nodes));
+	const char *name = description->name;
+	size_t nodes = description->nodes.n;
+	int64_t takeover_ms = description->has.takeover_time_ms ? description->takeover_time_ms :
+			      nodes == 2 ? TAKEOVER_TIME_PAIR_MS : cmm_default_takeover_ms(nodes);
 	_cleanup_free_ char *id_text = NULL, *takeover_text = NULL, *level_text = xasprintf("%d", CMM_LEVEL);
 	struct cmm_timers timers;
 	int r;
 
 	if (infrastructure_check_name("cluster", name, err) < 0)
 		return -EINVAL;
-	if (json_object_get(description, "takeover_time_ms") && !json_is_integer(json_object_get(description, "takeover_time_ms")))
+	if (json_object_get(description->json, "takeover_time_ms") && !description->has.takeover_time_ms)
 		return err_set(err, -EINVAL, "\"takeover_time_ms\" is not a whole number");
 	if (takeover_ms < 0 || takeover_ms > TAKEOVER_TIME_MAX_MS)
 		takeover_ms = 0;        /* a value out of range is refused below, with the range */
@@ -247,26 +237,22 @@ static int put_cluster(struct making *m, const json_t *description, struct err *
 	return 0;
 }
 
-int infrastructure_from_description(const json_t *description, json_t **ret, struct err *err)
+int infrastructure_from_description(const json_t *json, json_t **ret, struct err *err)
 {
-	static const char *const members[] = { "name", "cluster_id", "takeover_time_ms", "nodes", "authkey", "authkey_file",
-						"quarantine_deaths", "heartbeat_timeout_ms" };
+	_cleanup_shape_ const struct cluster_description *description = cluster_description_read(json);
 	struct making m = { 0 };
-	const json_t *node;
-	size_t i;
-	int r = check_members(description, members, ARRAY_SIZE(members), "the description", err);
+	int r = check_members(json, &cluster_description_shape, "the description", err);
 
 	if (r < 0)
 		return r;
 	m.table = json_object();
-	m.used = json_object();
 	r = put_cluster(&m, description, err);
-	if (r == 0 && json_array_size(ju_arr(description, "nodes")) == 0)
+	if (r == 0 && description->nodes.n == 0)
 		r = err_set(err, -EINVAL, "the description has no \"nodes\"");
-	json_array_foreach(ju_arr(description, "nodes"), i, node)
+	FOR_ALL(node, description->nodes)
 		if (r == 0)
 			r = put_node(&m, node, err);
-	json_decref(m.used);
+	strlist_done(&m.used);
 	if (r < 0)
 		json_decref(m.table);
 	else

@@ -1,4 +1,3 @@
-/* Only "clnode add" writes a join description: {"join":"node4","generation":12,"table":{"cluster.name":"demo",...},"authkey":"00ff..."} */
 #include "cmd/install/join.h"
 
 #include <ctype.h>
@@ -60,15 +59,16 @@ static int read_key(const char *path, unsigned char key[AUTHKEY_BYTES], struct e
 /* The key: from the description, from a file beside it, or the one that is installed already. */
 static int find_key(const json_t *description, const char *file, struct share *s, struct err *err)
 {
+	_cleanup_shape_ const struct cluster_description *given = cluster_description_read(description);
 	_cleanup_free_ char *copy = xstrdup(file), *beside = NULL;
-	const char *hex = ju_str(description, "authkey", NULL), *name = ju_str(description, "authkey_file", NULL);
+	const char *name = given->authkey_file;
 
 	s->has_key = true;
-	if (hex && name)
+	if (given->has.authkey && given->has.authkey_file)
 		return err_set(err, -EINVAL, "\"authkey\" and \"authkey_file\" exclude each other");
-	if (hex)
-		return parse_key(hex, s->key, err);
-	if (name) {
+	if (given->has.authkey)
+		return parse_key(given->authkey, s->key, err);
+	if (given->has.authkey_file) {
 		beside = *name == '/' ? xstrdup(name) : xasprintf("%s/%s", dirname(copy), name);
 		return read_key(beside, s->key, err);
 	}
@@ -80,20 +80,19 @@ static int find_key(const json_t *description, const char *file, struct share *s
 
 /* ---- a description ---- */
 
-static int read_join(const json_t *description, struct share *s, struct err *err)
+static int read_join(const struct join_description *join, struct share *s, struct err *err)
 {
-	json_t *table = ju_obj(description, "table"), *v;
-	int64_t generation = ju_int(description, "generation", 0);
 	const char *key;
+	json_t *v;
 
-	if (!table || generation < 1)
+	if (!join->table || join->generation < 1)
 		return err_set(err, -EINVAL, "it is not a join description of clnode add");
-	json_object_foreach(table, key, v)
+	json_object_foreach(join->table, key, v)
 		if (!json_is_string(v))
 			return err_set(err, -EINVAL, "it is not a join description of clnode add: %s is not a text", key);
-	s->table = json_incref(table);
-	s->generation = (uint64_t)generation;
-	s->name = xstrdup(ju_str(description, "join", ""));
+	s->table = json_incref(join->table);
+	s->generation = (uint64_t)join->generation;
+	s->name = xstrdup(join->join);
 	return 0;
 }
 
@@ -102,7 +101,9 @@ static int take_description(const json_t *description, const char *node, struct 
 	int r;
 
 	if (json_object_get(description, "join")) {
-		r = read_join(description, s, err);
+		_cleanup_shape_ const struct join_description *join = join_description_read(description);
+
+		r = read_join(join, s, err);
 		if (r == 0 && node && !streq(node, s->name))
 			r = err_set(err, -EINVAL, "it is for node %s, not for %s", s->name, node);
 		return r;
@@ -118,14 +119,14 @@ static int find_own_id(struct share *s, struct err *err)
 	return s->id ? 0 : err_set(err, -EINVAL, "the description has no node %s; -n names this node", s->name);
 }
 
-int share_from_json(const json_t *description, struct share *ret, struct err *err)
+int share_from_join(const struct join_description *join, struct share *ret, struct err *err)
 {
 	int r;
 
 	*ret = (struct share) { .has_key = true };
-	r = read_join(description, ret, err);
+	r = read_join(join, ret, err);
 	if (r == 0)
-		r = parse_key(ju_str(description, "authkey", ""), ret->key, err);
+		r = parse_key(join->authkey, ret->key, err);
 	return r < 0 ? r : find_own_id(ret, err);
 }
 
@@ -174,9 +175,9 @@ void share_done(struct share *s)
 
 /* ---- clnode add ---- */
 
-static int write_join(const char *path, const char *name, const json_t *reply, struct err *err)
+static int write_join(const char *path, const char *name, const struct get_table_reply *reply, struct err *err)
 {
-	struct share share = { .table = ju_obj(reply, "data"), .generation = (uint64_t)ju_int(reply, "generation", 0) };
+	struct share share = { .table = reply->data, .generation = (uint64_t)reply->generation };
 	_cleanup_free_ char *text = NULL;
 	json_t *o;
 	int r = share_read_key(&share, err);
@@ -192,16 +193,14 @@ static int write_join(const char *path, const char *name, const json_t *reply, s
 int join_describe(const struct cmdline *line, const char *name)
 {
 	_cleanup_free_ char *path = xasprintf("%s/join-%s.json", path_state(JOIN_DIR), name);
-	json_t *reply = NULL;
+	_cleanup_shape_ const struct get_table_reply *reply = NULL;
 	struct err err = { 0 };
-	int r = client_call(line, "read the infrastructure table", "org.parhelion.Cluster.GetTable",
-			    ju_pack("{ss}", "table", "infrastructure"), &reply);
+	int r = CLIENT_READ(line, "read the infrastructure table", "GetTable", ju_pack("{ss}", "table", "infrastructure"), get_table_reply, &reply);
 
-	if (r == EXIT_OK && !infra_find_node(ju_obj(reply, "data"), name))
+	if (r == EXIT_OK && !infra_find_node(reply->data, name))
 		(void)err_set(&err, -ENOENT, "the table has no node %s any more", name);
 	else if (r == EXIT_OK)
 		(void)write_join(path, name, reply, &err);
-	json_decref(reply);
 	if (r != EXIT_OK)
 		return r;
 	if (err.text[0]) {

@@ -1,8 +1,7 @@
 /* The data that turns a machine into a node: the infrastructure table, the name of the node, the key of the interconnect.  Read from the description
  * of a new cluster, or from the join description that "clnode add" writes for an existing one. */
 #pragma once
-#include <jansson.h>
-
+#include "base/shapes/install.h"
 #include "cmd/common/options.h"
 
 #define AUTHKEY_BYTES 128
@@ -20,9 +19,9 @@ struct share {
 
 /* node NULL: the node with the name of this host.  A negative errno comes with a message.  Call share_done() in any case. */
 int  share_read(const char *file, const char *node, struct share *ret, struct err *err);
-/* The join description of this node, with the key; caller decrefs.  share_from_json() reads it, as share_read() does. */
+/* The join description of this node, with the key; caller decrefs.  share_from_join() reads it, as share_read() does. */
 json_t *share_to_json(const struct share *share, const char *node);
-int  share_from_json(const json_t *description, struct share *ret, struct err *err);
+int  share_from_join(const struct join_description *join, struct share *ret, struct err *err);
 /* Reads the key of this machine into the share. */
 int  share_read_key(struct share *share, struct err *err);
 void share_done(struct share *share);

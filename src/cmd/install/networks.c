@@ -39,70 +39,49 @@ bool network_has(const char *network, const char *address)
 	       (ntohl(raw.s_addr) & mask) == base;
 }
 
-static const json_t *network_address(const json_t *addresses, const char *network)
+const struct machine_address *network_address(const struct machine_address_list *addresses,
+					      const char *network)
 {
-	const json_t *address;
-	size_t i;
-
-	json_array_foreach(addresses, i, address)
-		if (network_has(network, ju_str(address, "address", "")))
-			return address;
-	return NULL;
+	FOR_ALL(own, *addresses)
+		if (network_has(network, own->address))
+			return own;
+	return &no_machine_address;
 }
 
-json_t *network_link(const json_t *addresses, const char *network)
+int network_check(const struct networked *machines, const char *network, struct err *err)
 {
-	const json_t *own = network_address(addresses, network);
+	for (const struct networked *m = machines; m->name; m++) {
+		const char *address = network_address(&m->addresses, network)->address;
 
-	return ju_pack("{ss, ss}", "adapter", ju_str(own, "adapter", ""), "address",
-		       ju_str(own, "address", ""));
-}
-
-int network_check(const json_t *machines, const char *network, struct err *err)
-{
-	_cleanup_json_ json_t *owners = json_object();
-	const char *name;
-	json_t *addresses;
-
-	json_object_foreach((json_t *)machines, name, addresses) {
-		const char *address = ju_str(network_address(addresses, network), "address", NULL);
-
-		if (!address)
+		if (!*address)
 			return err_set(err, -EADDRNOTAVAIL,
-				       "%s has no address in %s: give it one, on an adapter that is up", name,
-				       network);
-		if (json_object_get(owners, address))
-			return err_set(err, -EADDRINUSE,
-				       "%s and %s both have the address %s: change one of them",
-				       ju_str(owners, address, ""), name, address);
-		ju_set_str(owners, address, name);
+				       "%s has no address in %s: give it one, on an adapter that is up",
+				       m->name, network);
+		for (const struct networked *other = machines; other < m; other++)
+			if (streq(network_address(&other->addresses, network)->address, address))
+				return err_set(err, -EADDRINUSE,
+					       "%s and %s both have the address %s: change one of them",
+					       other->name, m->name, address);
 	}
 	return 0;
 }
 
-bool network_is_public(const json_t *machines, const char *network)
+bool network_is_public(const struct networked *machines, const char *network)
 {
-	const char *name;
-	json_t *addresses;
-
-	json_object_foreach((json_t *)machines, name, addresses)
-		if (ju_bool(network_address(addresses, network), "public", false))
+	for (const struct networked *m = machines; m->name; m++)
+		if (network_address(&m->addresses, network)->public)
 			return true;
 	return false;
 }
 
-static int fail_with_list(const json_t *machines, struct err *err)
+static int fail_with_list(const struct networked *machines, struct err *err)
 {
 	_cleanup_(buf_done) struct buf list = { 0 };
-	json_t *addresses, *address;
-	const char *name;
-	size_t i;
 
-	json_object_foreach((json_t *)machines, name, addresses) {
-		buf_printf(&list, "%s%s has%s", list.len ? "; " : "", name,
-			   json_array_size(addresses) ? "" : " none");
-		json_array_foreach(addresses, i, address)
-			buf_printf(&list, " %s", ju_str(address, "network", ""));
+	for (const struct networked *m = machines; m->name; m++) {
+		buf_printf(&list, "%s%s has%s", list.len ? "; " : "", m->name, m->addresses.n ? "" : " none");
+		FOR_ALL(own, m->addresses)
+			buf_printf(&list, " %s", own->network);
 	}
 	return err_set(err, -ENETUNREACH,
 		       "the machines share no IPv4 network: connect them to one, or name a routed network "
@@ -111,22 +90,16 @@ static int fail_with_list(const json_t *machines, struct err *err)
 }
 
 /* A bridge for containers has the same address on all machines, so network_check() leaves it out. */
-static void add_shared(const json_t *machines, bool public, size_t most, struct strlist *ret)
+static void add_shared(const struct networked *machines, bool public, size_t most, struct strlist *ret)
 {
-	const json_t *addresses = json_object_iter_value(json_object_iter((json_t *)machines)), *address;
-	size_t i;
-
-	json_array_foreach(addresses, i, address) {
-		const char *network = ju_str(address, "network", "");
-
-		if (ret->n < most && !strlist_has(ret, network) &&
-		    network_check(machines, network, NULL) == 0 &&
-		    network_is_public(machines, network) == public)
-			strlist_add(ret, network);
-	}
+	FOR_ALL(own, machines->addresses)
+		if (ret->n < most && !strlist_has(ret, own->network) &&
+		    network_check(machines, own->network, NULL) == 0 &&
+		    network_is_public(machines, own->network) == public)
+			strlist_add(ret, own->network);
 }
 
-int networks_propose(const json_t *machines, struct strlist *ret, struct err *err)
+int networks_propose(const struct networked *machines, struct strlist *ret, struct err *err)
 {
 	add_shared(machines, false, PROPOSED_MAX, ret);
 	add_shared(machines, true, 1, ret);

@@ -3,7 +3,7 @@
 #include "base/err.h"
 #include "base/infrastructure.h"
 
-/* The addresses as networks.h describes them; *ret: caller decrefs.  name: the name of this node. */
+/* *ret: an array of struct machine_address; caller decrefs.  name: the name of this node. */
 int probe_addresses(const char *name, json_t **ret, struct err *err);
 
 struct probe {

@@ -146,7 +146,8 @@ static int fail_to_open(struct remote *remote, const char *host, struct err *err
 int remote_open(struct remote *remote, const char *host, struct patience patience, struct err *err)
 {
 	_cleanup_close_ int errors = memfd_create("errors", MFD_CLOEXEC);
-	_cleanup_json_ json_t *greeting = NULL;
+	_cleanup_shape_ const struct serve_greeting *greeting = NULL;
+	_cleanup_json_ json_t *json = NULL;
 	int pair[2], r;
 
 	if (errors < 0 || socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, pair) < 0)
@@ -161,7 +162,7 @@ int remote_open(struct remote *remote, const char *host, struct patience patienc
 			       host ? "; install openssh-client" : "");
 	}
 	remote->errors = TAKE_FD(errors);
-	r = read_object(remote, "parhelion", patience, &greeting);
+	r = read_object(remote, "parhelion", patience, &json);
 	if (r == -EPIPE)
 		return fail_to_open(remote, host, err);
 	if (r < 0) {
@@ -169,11 +170,12 @@ int remote_open(struct remote *remote, const char *host, struct patience patienc
 		(void)reap(remote, NULL);
 		return fail_to_wait(r, err);
 	}
-	if (!streq(ju_str(greeting, "parhelion", ""), PARHELION_VERSION))
+	greeting = serve_greeting_read(json);
+	if (!streq(greeting->parhelion, PARHELION_VERSION))
 		return err_set(err, -EPROTO,
 			       "it has release %s of Parhelion, and this machine has " PARHELION_VERSION
 			       ": install the same release on all machines",
-			       ju_str(greeting, "parhelion", ""));
+			       greeting->parhelion);
 	return 0;
 }
 
@@ -185,11 +187,15 @@ void remote_send(struct remote *remote, const json_t *request)
 		(void)lines_write(remote->socket, line);
 }
 
-int remote_receive(struct remote *remote, struct patience patience, json_t **ret, struct err *err)
+int remote_receive(struct remote *remote, struct patience patience, const struct serve_reply **ret,
+		   struct err *err)
 {
+	_cleanup_json_ json_t *json = NULL;
 	_cleanup_free_ char *words = NULL;
-	int r = remote->pid ? read_object(remote, "notes", patience, ret) : -EPIPE;
+	int r = remote->pid ? read_object(remote, "notes", patience, &json) : -EPIPE;
 
+	if (r == 0)
+		*ret = serve_reply_read(json);
 	if (r != -EPIPE)
 		return r < 0 ? fail_to_wait(r, err) : 0;
 	if (remote->pid)

@@ -5,7 +5,7 @@
 
 #include "base/buf.h"
 #include "base/err.h"
-#include "base/json.h"
+#include "base/shapes/install.h"
 
 struct remote {
 	pid_t pid;  /* 0: closed */
@@ -23,7 +23,9 @@ struct patience {
 int remote_open(struct remote *remote, const char *host, struct patience patience, struct err *err);
 /* A failure shows when the reply is read. */
 void remote_send(struct remote *remote, const json_t *request);
-/* *ret: caller decrefs.  -EINTR: interrupted; -ETIMEDOUT; -EIO: the conversation has ended, and is closed. */
-int remote_receive(struct remote *remote, struct patience patience, json_t **ret, struct err *err);
+/* *ret: the caller calls shape_free().
+ * -EINTR: interrupted; -ETIMEDOUT; -EIO: the conversation has ended, and is closed. */
+int remote_receive(struct remote *remote, struct patience patience, const struct serve_reply **ret,
+		   struct err *err);
 /* True if the other side has carried out all requests, and has ended in order. */
 bool remote_close(struct remote *remote);

@@ -8,7 +8,7 @@
 
 #include "base/paths.h"
 #include "cmd/common/client.h"
-#include "cmd/common/view.h"
+#include "cmd/common/props.h"
 #include "cmd/install/commands.h"
 #include "cmd/install/firewall.h"
 
@@ -43,6 +43,14 @@ int rollout_fail(const struct rollout *rollout, const char *format, ...)
 
 /* ---- asking all machines at once ---- */
 
+/* The empty record is not allocated. */
+static void forget_reply(struct target *t)
+{
+	if (t->reply != &no_serve_reply)
+		shape_free(t->reply);
+	t->reply = &no_serve_reply;
+}
+
 static struct patience patience(const struct rollout *rollout)
 {
 	return (struct patience){ MAX(client_time_left(rollout->line), LAST_STATUS_MS), rollout->interrupt };
@@ -69,22 +77,20 @@ static int fail_on(const struct rollout *rollout, const struct target *t, const 
 /* A note that several machines have is printed once. */
 static void print_notes(const struct rollout *rollout)
 {
-	_cleanup_json_ json_t *machines = json_object();
-	json_t *note, *names;
-	const char *text;
-	size_t i;
+	_cleanup_(strlist_done) struct strlist notes = { 0 };
 
 	FOR_EACH_TARGET(t, rollout)
-		json_array_foreach(ju_arr(t->reply, "notes"), i, note) {
-			text = json_is_string(note) ? json_string_value(note) : "";
-			if (!ju_arr(machines, text))
-				ju_set_new(machines, text, json_array());
-			ju_push(ju_arr(machines, text), ju_string(t->name));
-		}
-	json_object_foreach(machines, text, names) {
-		_cleanup_free_ char *list = names_joined(names, ", ");
+		FOR_ALL(note, t->reply->notes)
+			if (!strlist_has(&notes, note))
+				strlist_add(&notes, note);
+	for (size_t i = 0; i < notes.n; i++) {
+		_cleanup_(buf_done) struct buf names = { 0 };
 
-		command_note(rollout->line, "%s: %s", list, text);
+		FOR_EACH_TARGET(t, rollout)
+			FOR_ALL(note, t->reply->notes)
+				if (streq(note, notes.v[i]))
+					buf_printf(&names, "%s%s", names.len ? ", " : "", t->name);
+		command_note(rollout->line, "%s: %s", names.s, notes.v[i]);
 	}
 }
 
@@ -96,7 +102,7 @@ static int exchange(struct rollout *rollout)
 	if (code != EXIT_OK)
 		return code;
 	FOR_EACH_TARGET(t, rollout) {
-		json_decref(TAKE_PTR(t->reply));
+		forget_reply(t);
 		if (t->request)
 			remote_send(&t->remote, t->request);
 	}
@@ -105,8 +111,8 @@ static int exchange(struct rollout *rollout)
 		struct err err = { 0 };
 
 		if (request && remote_receive(&t->remote, patience(rollout), &t->reply, &err) == 0 &&
-		    ju_str(t->reply, "error", NULL))
-			(void)err_set(&err, -EREMOTEIO, "%s", ju_str(t->reply, "error", ""));
+		    t->reply->has.error)
+			(void)err_set(&err, -EREMOTEIO, "%s", t->reply->error);
 		if (err.code)
 			code = fail_on(rollout, t, &err);
 		if (err.code == -EINTR || err.code == -ETIMEDOUT)
@@ -132,19 +138,18 @@ void rollout_init(struct rollout *rollout, const struct cmdline *line, const cha
 void rollout_add(struct rollout *rollout, const char *name, bool sponsor)
 {
 	rollout->targets = xrealloc(rollout->targets, (rollout->n + 1) * sizeof *rollout->targets);
-	rollout->targets[rollout->n++] = (struct target){ .name = name, .sponsor = sponsor };
+	rollout->targets[rollout->n++] = (struct target){
+		.name = name, .sponsor = sponsor, .facts = machine_facts_read(NULL), .reply = &no_serve_reply
+	};
 }
 
 int rollout_open(struct rollout *rollout)
 {
 	_cleanup_(strlist_done) struct strlist names = { 0 };
-	_cleanup_json_ json_t *units = json_array();
 	int code = EXIT_OK;
 
 	if (cmdline_list(rollout->line, OPT_DISABLE, &names) < 0)
 		return EXIT_USAGE;
-	for (size_t i = 0; i < names.n; i++)
-		ju_push(units, ju_string(names.v[i]));
 	/* One after the other, because ssh may ask for a password. */
 	FOR_EACH_TARGET(t, rollout) {
 		bool here = t->sponsor || streq(t->name, path_hostname());
@@ -154,13 +159,15 @@ int rollout_open(struct rollout *rollout)
 			code = fail_on(rollout, t, &err);
 		if (err.code == -EINTR || err.code == -ETIMEDOUT)
 			break;
-		t->request = ju_pack("{ss, ss, sO*}", "op", "inspect", "name", t->name, "units",
-				     t->sponsor ? NULL : units);
+		t->request = ju_pack("{ss, ss, so*}", "op", "inspect", "name", t->name, "units",
+				     t->sponsor ? NULL : strings_json(&names));
 	}
 	if (code == EXIT_OK)
 		code = exchange(rollout);
-	FOR_EACH_TARGET(t, rollout)
-		t->facts = json_incref(ju_obj(t->reply, "facts"));
+	FOR_EACH_TARGET(t, rollout) {
+		shape_free(t->facts);
+		t->facts = machine_facts_read(t->reply->facts.json);
+	}
 	return code;
 }
 
@@ -182,11 +189,9 @@ void rollout_close(struct rollout *rollout)
 				     t->name);
 			undone = false;
 		}
-		json_decref(t->links);
-		json_decref(t->ports);
-		json_decref(t->facts);
+		shape_free(t->facts);
 		json_decref(t->request);
-		json_decref(t->reply);
+		forget_reply(t);
 	}
 	if (undoing)
 		command_note(rollout->line, "The changes are undone on %s machines",
@@ -195,38 +200,45 @@ void rollout_close(struct rollout *rollout)
 	closep(&rollout->interrupt);
 }
 
-json_t *rollout_addresses(const struct rollout *rollout)
+struct networked *rollout_addresses(const struct rollout *rollout)
 {
-	json_t *machines = json_object();
+	struct networked *machines = xcalloc(rollout->n + 1, sizeof *machines);
 
 	FOR_EACH_TARGET(t, rollout)
-		(void)json_object_set(machines, t->name, ju_arr(t->facts, "addresses"));
+		machines[t - rollout->targets] = (struct networked){ t->name, t->facts->addresses };
 	return machines;
 }
 
 void rollout_print_plan(const struct rollout *rollout)
 {
-	json_t *link;
-	size_t k;
-
 	FOR_EACH_TARGET(t, rollout) {
-		_cleanup_free_ char *units = names_joined(ju_arr(t->facts, "units"), ", ");
+		_cleanup_free_ char *units = strlist_join(&t->facts->units, ", ");
 
 		if (t->sponsor)
 			continue;
 		rollout_say(rollout, "  %s", t->name);
-		json_array_foreach(t->links, k, link)
-			rollout_say(rollout, "  %s=%s", ju_str(link, "adapter", ""),
-				    ju_str(link, "address", ""));
+		for (size_t k = 0; k < t->link_count; k++)
+			rollout_say(rollout, "  %s=%s", t->links[k].adapter, t->links[k].address);
 		rollout_say(rollout, "%s%s\n", *units ? "  disable " : "", units);
 	}
 }
 
 /* ---- the links ---- */
 
-static const char *link_address(const struct target *t, size_t k)
+void target_add_link(struct target *t, const char *network)
 {
-	return ju_str(json_array_get(t->links, k), "address", "");
+	const struct machine_address *own = network_address(&t->facts->addresses, network);
+
+	t->links[t->link_count++] = (struct machine_link){ .adapter = own->adapter, .address = own->address };
+}
+
+json_t *target_links(const struct target *t)
+{
+	json_t *links = json_array();
+
+	for (size_t k = 0; k < t->link_count; k++)
+		ju_push(links, machine_link_json(&t->links[k]));
+	return links;
 }
 
 static json_t *others_of(const struct rollout *rollout, const struct target *t)
@@ -234,9 +246,9 @@ static json_t *others_of(const struct rollout *rollout, const struct target *t)
 	json_t *to = json_array();
 
 	FOR_EACH_TARGET(other, rollout)
-		for (size_t k = 0; other != t && k < json_array_size(other->links); k++)
-			ju_push(to, ju_pack("{si, ss, sO?}", "link", (int)k, "address",
-					    link_address(other, k), "port", json_array_get(other->ports, k)));
+		for (size_t k = 0; other != t && k < other->link_count; k++)
+			ju_push(to, ju_pack("{si, ss, si}", "link", (int)k, "address",
+					    other->links[k].address, "port", (int)other->ports[k]));
 	return to;
 }
 
@@ -256,7 +268,7 @@ static int send_and_hear(struct rollout *rollout, const char *token, bool anew)
 		return code;
 	FOR_EACH_TARGET(t, rollout)
 		t->request = ju_pack("{ss, ss, sb, si}", "op", "hear", "token", token, "anew", anew,
-				     "expected", (int)((rollout->n - 1) * json_array_size(t->links)));
+				     "expected", (int)((rollout->n - 1) * t->link_count));
 	return exchange(rollout);
 }
 
@@ -268,13 +280,12 @@ static char *find_silence(const struct rollout *rollout)
 	size_t most = 0;
 
 	FOR_EACH_TARGET(t, rollout)
-		for (size_t k = 0; k < json_array_size(t->links); k++) {
+		for (size_t k = 0; k < t->link_count; k++) {
 			_cleanup_(strlist_done) struct strlist silent = { 0 };
 			_cleanup_free_ char *list = NULL;
 
 			FOR_EACH_TARGET(other, rollout)
-				if (other != t &&
-				    !json_object_get(ju_obj(t->reply, "heard"), link_address(other, k)))
+				if (other != t && !json_object_get(t->reply->heard, other->links[k].address))
 					strlist_add(&silent, other->name);
 			if (silent.n <= most)
 				continue;
@@ -282,8 +293,7 @@ static char *find_silence(const struct rollout *rollout)
 			list = strlist_join(&silent, ", ");
 			free(complaint);
 			complaint = xasprintf("%s hears nothing from %s at %s (%s)", t->name, list,
-					      link_address(t, k),
-					      ju_str(json_array_get(t->links, k), "adapter", ""));
+					      t->links[k].address, t->links[k].adapter);
 		}
 	return complaint;
 }
@@ -295,11 +305,12 @@ int rollout_test_links(struct rollout *rollout)
 	int code;
 
 	FOR_EACH_TARGET(t, rollout)
-		t->request = ju_pack("{ss, sO, si}", "op", "listen", "links", t->links, "port",
+		t->request = ju_pack("{ss, so, si}", "op", "listen", "links", target_links(t), "port",
 				     t->sponsor ? 0 : (int)INTERCONNECT_PORT);
 	code = exchange(rollout);
 	FOR_EACH_TARGET(t, rollout)
-		t->ports = json_incref(ju_arr(t->reply, "ports"));
+		for (size_t k = 0; k < MIN(t->reply->ports.n, t->link_count); k++)
+			t->ports[k] = t->reply->ports.v[k];
 	for (int i = 0; code == EXIT_OK && i < LINK_TRIES; i++) {
 		code = send_and_hear(rollout, token, false);
 		free(silence);
@@ -316,8 +327,8 @@ int rollout_test_links(struct rollout *rollout)
 /* In the sum of both directions the difference of the clocks cancels out.  0: a datagram was lost. */
 static int64_t round_trip_us(const struct target *a, const struct target *b, size_t k)
 {
-	const json_t *there = json_object_get(ju_obj(b->reply, "heard"), link_address(a, k));
-	const json_t *back = json_object_get(ju_obj(a->reply, "heard"), link_address(b, k));
+	const json_t *there = json_object_get(b->reply->heard, a->links[k].address);
+	const json_t *back = json_object_get(a->reply->heard, b->links[k].address);
 
 	return there && back ? json_integer_value(there) + json_integer_value(back) : 0;
 }
@@ -327,7 +338,7 @@ static void keep_best(const struct rollout *rollout, json_t *best)
 {
 	FOR_EACH_TARGET(a, rollout)
 		for (const struct target *b = rollout->targets; b < a; b++)
-			for (size_t k = 0; k < json_array_size(a->links); k++) {
+			for (size_t k = 0; k < a->link_count; k++) {
 				_cleanup_free_ char *path = xasprintf("%s %s %zu", a->name, b->name, k);
 				int64_t us = round_trip_us(a, b, k);
 
@@ -389,18 +400,18 @@ int rollout_install(struct rollout *rollout, const struct share *share)
 /* A node whose software has run before is left alone: it may be down for maintenance. */
 static bool is_new(const struct target *t)
 {
-	return t->installed || !(t->sponsor || ju_bool(t->facts, "has_run", false));
+	return t->installed || !(t->sponsor || t->facts->has_run);
 }
 
 static bool needs_start(const struct target *t)
 {
-	return is_new(t) && !ju_bool(t->facts, "running", false);
+	return is_new(t) && !t->facts->running;
 }
 
 bool rollout_has_work(const struct rollout *rollout)
 {
 	FOR_EACH_TARGET(t, rollout)
-		if (needs_start(t) || json_array_size(ju_arr(t->facts, "units")))
+		if (needs_start(t) || t->facts->units.n)
 			return true;
 	return false;
 }
@@ -412,8 +423,9 @@ int rollout_start(struct rollout *rollout)
 
 	rollout->started = true;
 	FOR_EACH_TARGET(t, rollout)
-		if (json_array_size(ju_arr(t->facts, "units")))
-			t->request = ju_pack("{ss, sO}", "op", "disable", "units", ju_arr(t->facts, "units"));
+		if (t->facts->units.n)
+			t->request =
+				ju_pack("{ss, so}", "op", "disable", "units", strings_json(&t->facts->units));
 	disabled = exchange(rollout);
 	FOR_EACH_TARGET(t, rollout)
 		if (needs_start(t))
@@ -435,13 +447,13 @@ int rollout_wait(struct rollout *rollout)
 				t->request = ju_pack("{ss}", "op", "status");
 		code = exchange(rollout);
 		FOR_EACH_TARGET(t, rollout)
-			if (!late && is_new(t) && !ju_bool(t->reply, "ready", false))
+			if (!late && is_new(t) && !t->reply->ready)
 				late = t;
 		if (code != EXIT_OK || !late)
 			return code;
 		if (!client_time_left(rollout->line)) {
 			(void)err_set(&err, -ETIMEDOUT, "it is not a member after %d s (--deadline): %s",
-				      rollout->line->deadline_s, ju_str(late->reply, "waiting_for", ""));
+				      rollout->line->deadline_s, late->reply->waiting_for);
 			return fail_on(rollout, late, &err);
 		}
 		(void)interrupted_within(rollout, STATUS_GAP_MS); /* the next exchange reports it */

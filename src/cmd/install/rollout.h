@@ -7,17 +7,21 @@
  *
  * Each step prints its errors, for all machines, and returns an enum command_exit. */
 #pragma once
+#include "base/infrastructure.h"
 #include "cmd/install/join.h"
+#include "cmd/install/networks.h"
 #include "cmd/install/remote.h"
 
 struct target {
 	const char *name; /* borrowed */
 	bool sponsor;	  /* a member on this machine, which only takes part in the test of the links */
-	json_t *links;	  /* [{"adapter","address"}], set by the caller; owned */
-	json_t *ports;	  /* on which it listens in the test of the links */
-	json_t *facts;	  /* "addresses", "table", "initial", "units", "running", "was_member"; see serve.c */
+	struct machine_link links[LINKS_MAX]; /* set by the caller; the texts are borrowed */
+	size_t link_count;
+	int64_t ports[LINKS_MAX];	   /* on which it listens in the test of the links */
+	const struct machine_facts *facts; /* never NULL, like reply */
+	const struct serve_reply *reply;
 	struct remote remote;
-	json_t *request, *reply;
+	json_t *request;
 	bool installed;
 };
 
@@ -54,8 +58,11 @@ void rollout_close(struct rollout *rollout);
 int rollout_check_interrupt(const struct rollout *rollout);
 /* Would rollout_start() change anything? */
 bool rollout_has_work(const struct rollout *rollout);
-/* The addresses of the machines, as networks.h wants them; caller decrefs. */
-json_t *rollout_addresses(const struct rollout *rollout);
+/* The addresses of the machines; caller frees. */
+struct networked *rollout_addresses(const struct rollout *rollout);
+/* Adds the link that the machine has in the network, after network_check(). */
+void target_add_link(struct target *t, const char *network);
+json_t *target_links(const struct target *t); /* an array; caller decrefs */
 /* Prints each node with its links, and the units that will be disabled. */
 void rollout_print_plan(const struct rollout *rollout);
 /* Prints to standard output, but not with --json. */

@@ -9,6 +9,9 @@
 
 #include "api/lib/ask.h"
 #include "base/paths.h"
+#include "base/shapes/cluster.h"
+#include "base/shapes/install.h"
+#include "cmd/common/props.h"
 #include "cmd/install/commands.h"
 #include "cmd/install/creation.h"
 #include "cmd/install/machine.h"
@@ -63,13 +66,9 @@ static bool unit_is_enabled(const char *unit)
 }
 
 /* Adds those units to ret that run or start at boot. */
-static int find_units(struct server *s, const json_t *units, json_t *ret, struct err *err)
+static int find_units(struct server *s, const struct strlist *units, json_t *ret, struct err *err)
 {
-	json_t *item;
-	size_t i;
-
-	json_array_foreach(units, i, item) {
-		const char *unit = json_string_value(item);
+	FOR_ALL(unit, *units) {
 		_cleanup_free_ char *state = NULL;
 
 		if (!machine_has_systemd()) {
@@ -85,70 +84,68 @@ static int find_units(struct server *s, const json_t *units, json_t *ret, struct
 			return err_set(err, -ENOENT,
 				       "systemd has no unit %s to disable: install its package first", unit);
 		if (unit_is("is-active", unit) || unit_is_enabled(unit))
-			ju_push(ret, json_incref(item));
+			ju_push(ret, ju_string(unit));
 	}
 	return 0;
 }
 
-static json_t *read_status(void)
+/* Empty if clusterd does not answer. */
+static const struct status_reply *read_status(void)
 {
-	json_t *status = NULL;
+	_cleanup_json_ json_t *json = NULL;
 
-	(void)ask_cluster(ASK_CLUSTER("Status"), NULL, STATUS_TIMEOUT_MS, &status,
-			  NULL); /* NULL says it all */
-	return status;
+	(void)ask_cluster(ASK_CLUSTER("Status"), NULL, STATUS_TIMEOUT_MS, &json, NULL);
+	return status_reply_read(json);
 }
 
-static int inspect(struct server *s, const json_t *request, json_t *reply, struct err *err)
+static int inspect(struct server *s, const struct serve_request *request, json_t *reply, struct err *err)
 {
 	_cleanup_json_ json_t *addresses = NULL, *table = NULL, *initial = NULL, *units = json_array();
-	_cleanup_json_ json_t *status = read_status();
+	_cleanup_shape_ const struct status_reply *status = read_status();
 	int r = take_lock(s, err);
 
 	if (r == 0)
-		r = probe_addresses(ju_str(request, "name", ""), &addresses, err);
+		r = probe_addresses(request->name, &addresses, err);
 	if (r == 0)
 		r = creation_read_tables(&table, &initial, err);
 	if (r == 0)
-		r = find_units(s, ju_arr(request, "units"), units, err);
+		r = find_units(s, &request->units, units, err);
 	if (r < 0)
 		return r;
 	ju_set_new(reply, "facts",
 		   ju_pack("{sO, sO*, sO*, sO, sb, sb}", "addresses", addresses, "table", table, "initial",
-			   initial, "units", units, "running", status != NULL, "has_run",
+			   initial, "units", units, "running", status->json != NULL, "has_run",
 			   access(path_state(PATH_EPOCH), F_OK) == 0));
 	return 0;
 }
 
-static int check(struct server *s, const json_t *request, json_t *reply, struct err *err)
+static int check(struct server *s, const struct serve_request *request, json_t *reply, struct err *err)
 {
 	int r;
 
 	share_done(&s->creation.share);
-	r = share_from_json(ju_obj(request, "share"), &s->creation.share, err);
+	r = share_from_join(&request->share, &s->creation.share, err);
 	return r < 0 ? r : creation_check(&s->creation, &s->notes, err);
 }
 
-static int tell_status(struct server *s, const json_t *request, json_t *reply, struct err *err)
+static int tell_status(struct server *s, const struct serve_request *request, json_t *reply, struct err *err)
 {
-	_cleanup_json_ json_t *status = read_status();
+	_cleanup_shape_ const struct status_reply *status = read_status();
 
-	ju_set_bool(reply, "ready", ju_bool(status, "ready", false));
-	ju_set_str(reply, "waiting_for", ju_str(status, "waiting_for", "clusterd does not answer"));
+	ju_set_bool(reply, "ready", status->ready);
+	ju_set_str(reply, "waiting_for",
+		   status->has.waiting_for ? status->waiting_for : "clusterd does not answer");
 	return 0;
 }
 
 /* ---- testing the links ---- */
 
-static int open_links(struct server *s, const json_t *request, json_t *reply, struct err *err)
+static int open_links(struct server *s, const struct serve_request *request, json_t *reply, struct err *err)
 {
 	_cleanup_json_ json_t *ports = json_array();
-	json_t *link;
-	size_t k;
 
-	json_array_foreach(ju_arr(request, "links"), k, link) {
-		int port = probe_listen(&s->probe, ju_str(link, "address", ""),
-					(uint16_t)ju_int(request, "port", 0), err);
+	FOR_ALL(link, request->links) {
+		int port = probe_listen(&s->probe, link->address, (uint16_t)request->port, err);
 
 		if (port < 0)
 			return port;
@@ -158,29 +155,25 @@ static int open_links(struct server *s, const json_t *request, json_t *reply, st
 	return 0;
 }
 
-static int send_tokens(struct server *s, const json_t *request, json_t *reply, struct err *err)
+static int send_tokens(struct server *s, const struct serve_request *request, json_t *reply, struct err *err)
 {
-	json_t *to;
-	size_t i;
-
-	json_array_foreach(ju_arr(request, "to"), i, to)
-		probe_send(&s->probe, (size_t)ju_int(to, "link", 0), ju_str(to, "address", ""),
-			   (uint16_t)ju_int(to, "port", 0), ju_str(request, "token", ""));
+	FOR_ALL(to, request->to)
+		probe_send(&s->probe, (size_t)to->link, to->address, (uint16_t)to->port, request->token);
 	return 0;
 }
 
-static int hear_tokens(struct server *s, const json_t *request, json_t *reply, struct err *err)
+static int hear_tokens(struct server *s, const struct serve_request *request, json_t *reply, struct err *err)
 {
-	if (ju_bool(request, "anew", false))
+	if (request->anew)
 		(void)json_object_clear(s->heard);
-	probe_hear(&s->probe, ju_str(request, "token", ""), (size_t)ju_int(request, "expected", 0), s->heard);
+	probe_hear(&s->probe, request->token, (size_t)request->expected, s->heard);
 	ju_set_new(reply, "heard", json_incref(s->heard));
 	return 0;
 }
 
 /* ---- changing ---- */
 
-static int install(struct server *s, const json_t *request, json_t *reply, struct err *err)
+static int install(struct server *s, const struct serve_request *request, json_t *reply, struct err *err)
 {
 	int r = check(s, request, reply, err);
 
@@ -189,13 +182,13 @@ static int install(struct server *s, const json_t *request, json_t *reply, struc
 	return r < 0 ? r : creation_run(&s->creation, err);
 }
 
-static int keep(struct server *s, const json_t *request, json_t *reply, struct err *err)
+static int keep(struct server *s, const struct serve_request *request, json_t *reply, struct err *err)
 {
 	s->kept = true;
 	return 0;
 }
 
-static int undo(struct server *s, const json_t *request, json_t *reply, struct err *err)
+static int undo(struct server *s, const struct serve_request *request, json_t *reply, struct err *err)
 {
 	creation_undo(&s->creation);
 	return 0;
@@ -211,15 +204,11 @@ static int run_or_explain(const char *const argv[], const char *what, struct err
 	return err_set(err, -EIO, "cannot %s: %s", what, r < 0 ? strerror(-r) : machine_last_line(output));
 }
 
-static int disable(struct server *s, const json_t *request, json_t *reply, struct err *err)
+static int disable(struct server *s, const struct serve_request *request, json_t *reply, struct err *err)
 {
-	json_t *unit;
-	size_t i;
-
-	json_array_foreach(ju_arr(request, "units"), i, unit) {
-		const char *const argv[] = { "systemctl", "disable", "--now", "--", json_string_value(unit),
-					     NULL };
-		_cleanup_free_ char *what = xasprintf("disable %s", json_string_value(unit));
+	FOR_ALL(unit, request->units) {
+		const char *const argv[] = { "systemctl", "disable", "--now", "--", unit, NULL };
+		_cleanup_free_ char *what = xasprintf("disable %s", unit);
 		int r = run_or_explain(argv, what, err);
 
 		if (r < 0)
@@ -228,7 +217,7 @@ static int disable(struct server *s, const json_t *request, json_t *reply, struc
 	return 0;
 }
 
-static int start(struct server *s, const json_t *request, json_t *reply, struct err *err)
+static int start(struct server *s, const struct serve_request *request, json_t *reply, struct err *err)
 {
 	if (s->creation.done)
 		creation_finish(&s->creation, &s->notes);
@@ -241,11 +230,12 @@ static int start(struct server *s, const json_t *request, json_t *reply, struct 
 
 /* ---- the conversation ---- */
 
-static int carry_out(struct server *s, const json_t *request, json_t *reply, struct err *err)
+static int carry_out(struct server *s, const struct serve_request *request, json_t *reply, struct err *err)
 {
 	static const struct {
 		const char *op;
-		int (*run)(struct server *s, const json_t *request, json_t *reply, struct err *err);
+		int (*run)(struct server *s, const struct serve_request *request, json_t *reply,
+			   struct err *err);
 	} ops[] = {
 		{ "inspect", inspect },	 { "check", check },	    { "listen", open_links },
 		{ "send", send_tokens }, { "hear", hear_tokens },   { "install", install },
@@ -254,7 +244,7 @@ static int carry_out(struct server *s, const json_t *request, json_t *reply, str
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(ops); i++)
-		if (streq(ops[i].op, ju_str(request, "op", "")))
+		if (streq(ops[i].op, request->op))
 			return ops[i].run(s, request, reply, err);
 	return err_set(err, -EINVAL, "the request is unknown: install the same release on all machines");
 }
@@ -270,14 +260,14 @@ static void say(json_t *message)
 
 static void answer(struct server *s, const char *line)
 {
-	_cleanup_json_ json_t *request = json_loads(line, 0, NULL);
-	json_t *reply = ju_pack("{s[]}", "notes");
+	_cleanup_json_ json_t *json = json_loads(line, 0, NULL);
+	_cleanup_shape_ const struct serve_request *request = serve_request_read(json);
+	json_t *reply = json_object();
 	struct err err = { 0 };
 
 	if (carry_out(s, request, reply, &err) < 0)
 		ju_set_str(reply, "error", err.text);
-	for (size_t i = 0; i < s->notes.n; i++)
-		ju_push(ju_arr(reply, "notes"), ju_string(s->notes.v[i]));
+	ju_set_new(reply, "notes", strings_json(&s->notes));
 	strlist_done(&s->notes);
 	say(reply);
 }

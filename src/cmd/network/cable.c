@@ -60,7 +60,7 @@ static int read_end(const struct view *view, const char *text, struct end *ret, 
 /* An adapter that is not on the interconnect yet counts as a public one, and its node reports the address. */
 static char *reported_address(const struct view *view, const struct end *end)
 {
-	const char *address = ju_str(view_public_adapter(view, end->node, end->adapter), "address", "");
+	const char *address = (view_public_adapter(view, end->node, end->adapter) ?: &no_adapter_status)->address;
 
 	return *address ? xstrdup(address) : NULL;
 }
@@ -133,35 +133,23 @@ static size_t link_of_end(const json_t *table, const char *end)
 }
 
 /* Do the ends of a path have another path that works, on another link?  Nodes are separated from adapters by a colon. */
-static bool has_other_path(const struct view *view, const json_t *path, size_t link)
+static bool has_other_path(const struct view *view, const struct path_status *path, size_t link)
 {
-	const char *a = ju_str(path, "a", ""), *b = ju_str(path, "b", "");
-	size_t na = strcspn(a, ":") + 1, nb = strcspn(b, ":") + 1, i;
-	json_t *v;
+	size_t na = strcspn(path->a, ":") + 1, nb = strcspn(path->b, ":") + 1;
 
-	json_array_foreach(ju_arr(view->status, "paths"), i, v) {
-		const char *other = ju_str(v, "a", "");
-
-		if (strncmp(other, a, na) == 0 && strncmp(ju_str(v, "b", ""), b, nb) == 0 && streq(ju_str(v, "status", ""), "Path online") &&
-		    link_of_end(view->table, other) != link)
+	FOR_ALL(other, view->status->paths)
+		if (strncmp(other->a, path->a, na) == 0 && strncmp(other->b, path->b, nb) == 0 && streq(other->status, "Path online") &&
+		    link_of_end(view->table, other->a) != link)
 			return true;
-	}
 	return false;
 }
 
 /* Nodes must keep contact without this link. */
 static int check_contact(const struct view *view, size_t link, struct err *err)
 {
-	json_t *v;
-	size_t i;
-
-	json_array_foreach(ju_arr(view->status, "paths"), i, v) {
-		const char *a = ju_str(v, "a", ""), *b = ju_str(v, "b", "");
-
-		if (streq(ju_str(v, "status", ""), "Path online") && link_of_end(view->table, a) == link &&
-		    !has_other_path(view, v, link))
-			return err_set(err, -EBUSY, "%s - %s is the last path that works between these nodes", a, b);
-	}
+	FOR_ALL(path, view->status->paths)
+		if (streq(path->status, "Path online") && link_of_end(view->table, path->a) == link && !has_other_path(view, path, link))
+			return err_set(err, -EBUSY, "%s - %s is the last path that works between these nodes", path->a, path->b);
 	return 0;
 }
 

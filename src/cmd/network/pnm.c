@@ -19,29 +19,26 @@
 
 /* ---- reading ---- */
 
-/* The adapters of all nodes: {"node","nafo","nafo_status","adapter","active","moved"}. */
-static int read_adapters(const struct cmdline *line, json_t **ret_status)
+static int read_adapters(const struct cmdline *line, const struct status_reply **ret)
 {
-	return client_call(line, "read the state of the public networks", INTERFACE "Status", NULL, ret_status);
+	return CLIENT_READ(line, "read the state of the public networks", "Status", NULL, status_reply, ret);
 }
 
-static bool is_in(const json_t *v, const char *node, const char *group)
+static bool is_in(const struct adapter_status *v, const char *node, const char *group)
 {
-	return streq(ju_str(v, "node", ""), node) && (!group || streq(ju_str(v, "nafo", ""), group));
+	return streq(v->node, node) && (!group || streq(v->nafo, group));
 }
 
-static void print_group(const json_t *adapters, const char *node, const char *group, const char *status, int64_t moved)
+static void print_group(const struct adapter_status_list *adapters, const char *node, const char *group, const char *status, int64_t moved)
 {
 	_cleanup_(strlist_done) struct strlist names = { 0 };
 	_cleanup_free_ char *time_text = moved ? xasprintf("%lld", (long long)(time(NULL) - moved / 1000)) : xstrdup("NEVER"), *all = NULL;
 	const char *active = "";
-	const json_t *v;
-	size_t i;
 
-	json_array_foreach((json_t *)adapters, i, v)
+	FOR_ALL(v, *adapters)
 		if (is_in(v, node, group)) {
-			strlist_add(&names, ju_str(v, "adapter", ""));
-			active = ju_bool(v, "active", false) ? ju_str(v, "adapter", "") : active;
+			strlist_add(&names, v->adapter);
+			active = v->active ? v->adapter : active;
 		}
 	all = strlist_join(&names, ":");
 	(void)printf("%-6s %-14s %-7s %-10s %s\n", group, all, status, time_text, active);
@@ -52,59 +49,54 @@ static int report(const struct cmdline *line, bool print)
 {
 	const char *group = cmdline_get(line, 'c'), *node = cmdline_get(line, 'h');
 	_cleanup_(strlist_done) struct strlist seen = { 0 };
-	json_t *status = NULL, *adapters, *v;
+	_cleanup_shape_ const struct status_reply *status = NULL;
 	bool good = true;
-	size_t i;
 	int r = read_adapters(line, &status);
 
-	adapters = ju_arr(status, "ipmp");
-	node = node ? node : ju_str(status, "self", "");
-	if (r == EXIT_OK && print)
+	if (r != EXIT_OK)
+		return r;
+	node = node ? node : status->self;
+	if (print)
 		(void)printf("group  adapters       status  fo_time    act_adp\n");
-	json_array_foreach(adapters, i, v) {
-		const char *name = ju_str(v, "nafo", "");
+	FOR_ALL(v, status->ipmp) {
+		const char *name = v->nafo;
 
 		if (!is_in(v, node, group) || strlist_has(&seen, name))
 			continue;
 		strlist_add(&seen, name);
-		good &= streq(ju_str(v, "nafo_status", ""), pnm_status_names[PNM_OK]);
+		good &= streq(v->nafo_status, pnm_status_names[PNM_OK]);
 		if (print)
-			print_group(adapters, node, name, ju_str(v, "nafo_status", ""), ju_int(v, "moved", 0));
+			print_group(&status->ipmp, node, name, v->nafo_status, v->moved);
 	}
-	if (r == EXIT_OK && !seen.n) {
+	if (!seen.n) {
 		_cleanup_free_ char *why = xasprintf("%s has no group%s%s", node, group ? " " : " of public adapters", group ? group : "");
 
-		r = command_failed(line, EXIT_NO_OBJECT, "read the state of the public networks", why);
+		return command_failed(line, EXIT_NO_OBJECT, "read the state of the public networks", why);
 	}
-	json_decref(status);
-	return r != EXIT_OK ? r : good ? EXIT_OK : EXIT_STATE;
+	return good ? EXIT_OK : EXIT_STATE;
 }
 
 static int stat_list(const struct cmdline *line) { return report(line, true); }
 static int stat_quiet(const struct cmdline *line) { return report(line, cmdline_has(line, 'c')); }
 
-/* Prints `answer` of the first adapter of this node whose `key` is the operand. */
-static int translate(const struct cmdline *line, const char *key, const char *answer, bool active_only)
+/* Prints the active adapter of the group that the operand names, or the group of the adapter. */
+static int translate(const struct cmdline *line, bool to_adapter)
 {
-	json_t *status = NULL, *v;
-	const char *found = NULL;
-	size_t i;
+	_cleanup_shape_ const struct status_reply *status = NULL;
 	int r = read_adapters(line, &status);
 
-	json_array_foreach(ju_arr(status, "ipmp"), i, v)
-		if (!found && is_in(v, ju_str(status, "self", ""), NULL) && streq(ju_str(v, key, ""), line->operands.v[0]) &&
-		    (!active_only || ju_bool(v, "active", false)))
-			found = ju_str(v, answer, "");
-	if (found)
-		(void)printf("%s\n", found);
-	else if (r == EXIT_OK)
-		r = command_failed(line, EXIT_NO_OBJECT, "find it", "there is no such group or public adapter on this node; see pnmstat -l");
-	json_decref(status);
-	return r;
+	if (r != EXIT_OK)
+		return r;
+	FOR_ALL(v, status->ipmp)
+		if (is_in(v, status->self, NULL) && streq(to_adapter ? v->nafo : v->adapter, line->operands.v[0]) && (!to_adapter || v->active)) {
+			(void)printf("%s\n", to_adapter ? v->adapter : v->nafo);
+			return EXIT_OK;
+		}
+	return command_failed(line, EXIT_NO_OBJECT, "find it", "there is no such group or public adapter on this node; see pnmstat -l");
 }
 
-static int group_to_adapter(const struct cmdline *line) { return translate(line, "nafo", "adapter", true); }
-static int adapter_to_group(const struct cmdline *line) { return translate(line, "adapter", "nafo", false); }
+static int group_to_adapter(const struct cmdline *line) { return translate(line, true); }
+static int adapter_to_group(const struct cmdline *line) { return translate(line, false); }
 
 /* ---- changing ---- */
 
@@ -164,16 +156,15 @@ static bool has_address(const char *adapter)
 /* The addresses of a group move between its adapters.  So only the first adapter may have some, and it must be a public one. */
 static int check_addresses(const struct cmdline *line, const struct pnm_group *g)
 {
-	json_t *status = NULL, *v;
-	size_t k;
+	_cleanup_shape_ const struct status_reply *status = NULL;
 	int r = read_adapters(line, &status);
 
 	for (size_t i = 0; i < line->operands.n && r == EXIT_OK; i++) {
 		const char *name = line->operands.v[i];
 		bool public = false;
 
-		json_array_foreach(ju_arr(status, "ipmp"), k, v)
-			public |= is_in(v, ju_str(status, "self", ""), NULL) && streq(ju_str(v, "adapter", ""), name);
+		FOR_ALL(v, status->ipmp)
+			public |= is_in(v, status->self, NULL) && streq(v->adapter, name);
 		if (has_address(name) && !public)
 			r = refuse(line, EXIT_STATE, xasprintf("%s is not a public adapter: it belongs to the interconnect or to this machine alone",
 							       name));
@@ -181,7 +172,6 @@ static int check_addresses(const struct cmdline *line, const struct pnm_group *g
 			r = refuse(line, EXIT_STATE, xasprintf("%s has an address of its own; a backup adapter must have none, because it gets "
 							       "those of the active one", name));
 	}
-	json_decref(status);
 	return r;
 }
 
@@ -233,8 +223,7 @@ static int op_delete(const struct cmdline *line, struct pnm_config *config, stru
 /* The active adapter stays: it has the addresses. */
 static int op_remove(const struct cmdline *line, struct pnm_config *config, struct pnm_group *g)
 {
-	json_t *status = NULL, *v;
-	size_t k;
+	_cleanup_shape_ const struct status_reply *status = NULL;
 	int r = read_adapters(line, &status);
 
 	(void)config;
@@ -243,9 +232,8 @@ static int op_remove(const struct cmdline *line, struct pnm_config *config, stru
 		size_t at = index_of(g, name);
 		bool active = false;
 
-		json_array_foreach(ju_arr(status, "ipmp"), k, v)
-			active |= is_in(v, ju_str(status, "self", ""), g->name) && streq(ju_str(v, "adapter", ""), name) &&
-				  ju_bool(v, "active", false);
+		FOR_ALL(v, status->ipmp)
+			active |= is_in(v, status->self, g->name) && streq(v->adapter, name) && v->active;
 		if (active)
 			r = refuse(line, EXIT_STATE, xasprintf("%s is the active adapter; make another one active first: pnmset -c %s -o switch "
 							       "ADAPTER", name, g->name));
@@ -254,7 +242,6 @@ static int op_remove(const struct cmdline *line, struct pnm_config *config, stru
 		else
 			memmove(&g->adapter[at], &g->adapter[at + 1], (--g->n - at) * sizeof g->adapter[0]);
 	}
-	json_decref(status);
 	return r;
 }
 

@@ -13,7 +13,7 @@
 #include "cmd/nodes/fence_test.h"
 #include "cmd/install/commands.h"
 #include "cmd/install/join.h"
-#include "cmd/common/print.h"
+#include "cmd/common/objects.h"
 #include "cmd/common/props.h"
 #include "cmd/config/xml.h"
 
@@ -28,41 +28,38 @@ static int list_nodes(const struct cmdline *line)
 	static const struct cl_column columns[] = { { "Node", 20 }, { "Type", 0 } };
 	struct cl_table table = { .columns = columns, .n = ARRAY_SIZE(columns) };
 	struct view view = { 0 };
-	json_t *picked, *node;
-	size_t i;
+	_cleanup_list_ struct node_status_list picked = { 0 };
 	int code, r = view_read(line, false, &view);
 
 	if (r != EXIT_OK)
 		return r;
-	picked = view_pick(line, view_nodes(&view), "node", &code);
+	picked = VIEW_PICK(line, view.status->nodes, "node", &code);
 	if (cmdline_has(line, OPT_JSON)) {
-		print_json(picked);
+		PRINT_LIST_JSON(picked);
 	} else {
-		json_array_foreach(picked, i, node) {
+		FOR_ALL(node, picked) {
 			if (!cmdline_has(line, 'v'))
-				(void)printf("%s\n", ju_str(node, "name", ""));
-			cl_cell(&table, ju_str(node, "name", ""));
+				(void)printf("%s\n", node->name);
+			cl_cell(&table, node->name);
 			cl_cell(&table, "cluster");
 		}
 		if (cmdline_has(line, 'v'))
 			cl_table_print(&table);
 		strlist_done(&table.cells);
 	}
-	json_decref(picked);
 	view_done(&view);
 	return code;
 }
 
 /* The reply of Status for each node, with its data of the infrastructure table. */
-static void print_nodes_json(const struct view *view, const json_t *nodes)
+static void print_nodes_json(const struct view *view, const struct node_status_list *nodes)
 {
-	json_t *out = json_array(), *node;
-	size_t i;
+	json_t *out = json_array();
 
-	json_array_foreach((json_t *)nodes, i, node) {
-		json_t *copy = json_copy(node);
+	FOR_ALL(node, *nodes) {
+		json_t *copy = json_copy(node->json);
 
-		ju_set_new(copy, "configuration", infra_below_node(view->table, (unsigned)ju_int(node, "id", 0), ""));
+		ju_set_new(copy, "configuration", infra_below_node(view->table, (unsigned)node->id, ""));
 		ju_push(out, copy);
 	}
 	print_json(out);
@@ -72,41 +69,39 @@ static void print_nodes_json(const struct view *view, const json_t *nodes)
 static int show_nodes(const struct cmdline *line)
 {
 	struct view view = { 0 };
-	json_t *picked;
+	_cleanup_list_ struct node_status_list picked = { 0 };
 	int code, r = view_read(line, true, &view);
 
 	if (r != EXIT_OK)
 		return r;
-	picked = view_pick(line, view_nodes(&view), "node", &code);
+	picked = VIEW_PICK(line, view.status->nodes, "node", &code);
 	if (cmdline_has(line, OPT_JSON))
-		print_nodes_json(&view, picked);
-	else if (json_array_size(picked))
-		block_nodes(&view, picked, cmdline_has(line, 'v'));
-	json_decref(picked);
+		print_nodes_json(&view, &picked);
+	else if (picked.n)
+		block_nodes(&view, &picked, cmdline_has(line, 'v'));
 	view_done(&view);
 	return code;
 }
 
 static int status_of_nodes(const struct cmdline *line)
 {
-	_cleanup_json_ json_t *all = NULL;
+	_cleanup_shape_ const struct node_status_list *all = NULL;
 	struct view view = { 0 };
-	json_t *picked;
+	_cleanup_list_ struct node_status_list picked = { 0 };
 	int code, r = view_read(line, false, &view);
 
 	if (r != EXIT_OK)
 		return r;
 	all = status_all_nodes(view.status);
-	picked = view_pick(line, all, "node", &code);
+	picked = VIEW_PICK(line, *all, "node", &code);
 	if (cmdline_has(line, OPT_JSON)) {
-		print_json(picked);
-	} else if (json_array_size(picked)) {
-		block_node_status(picked, cmdline_has(line, 'v'));
+		PRINT_LIST_JSON(picked);
+	} else if (picked.n) {
+		block_node_status(&picked, cmdline_has(line, 'v'));
 		if (cmdline_has(line, 'm'))
-			block_ipmp_status(&view, picked);
+			block_ipmp_status(&view, &picked);
 		view_notes(line, &view);
 	}
-	json_decref(picked);
 	view_done(&view);
 	return code;
 }
@@ -123,14 +118,14 @@ static int show_release(const struct cmdline *line)
 static int each_node(const struct cmdline *line, const char *op, const json_t *extra, const char *what)
 {
 	_cleanup_(strlist_done) struct strlist names = { 0 };
-	_cleanup_json_ json_t *all = NULL;
+	_cleanup_shape_ const struct node_status_list *all = NULL;
 	struct view view = { 0 };
 	int missing, r = view_read(line, false, &view);
 
 	if (r != EXIT_OK)
 		return r;
 	all = status_all_nodes(view.status);
-	missing = view_pick_names(line, streq(op, "evacuate") && !strlist_has(&line->operands, "+") ? all : view_nodes(&view), "node", &names);
+	missing = VIEW_PICK_NAMES(line, streq(op, "evacuate") && !strlist_has(&line->operands, "+") ? *all : view.status->nodes, "node", &names);
 	r = requests_each(line, &names, op, "node", extra, what);
 	view_done(&view);
 	return missing ? missing : r;
@@ -145,10 +140,10 @@ static int check_fence_settings(const struct cmdline *line, const json_t *props)
 	struct view view = { 0 };
 	int r = view_read(line, true, &view);
 
-	for (size_t i = 0; r == EXIT_OK && i < (cmdline_all(line) ? json_array_size(view_nodes(&view)) : line->operands.n); i++) {
-		const json_t *node = cmdline_all(line) ? json_array_get(view_nodes(&view), i) : view_find(view_nodes(&view), line->operands.v[i]);
+	for (size_t i = 0; r == EXIT_OK && i < (cmdline_all(line) ? view.status->nodes.n : line->operands.n); i++) {
+		const struct node_status *node = cmdline_all(line) ? view.status->nodes.v[i] : node_find(&view.status->nodes, line->operands.v[i]);
 
-		r = node ? fence_test_settings(line, &view, ju_str(node, "name", ""), props) : EXIT_OK;
+		r = node ? fence_test_settings(line, &view, node->name, props) : EXIT_OK;
 	}
 	view_done(&view);
 	return r;
@@ -162,7 +157,7 @@ static int fence_test_nodes(const struct cmdline *line)
 
 	if (r != EXIT_OK)
 		return r;
-	first = view_pick_names(line, view_nodes(&view), "node", &names);
+	first = VIEW_PICK_NAMES(line, view.status->nodes, "node", &names);
 	for (size_t i = 0; i < names.n; i++) {
 		r = fence_test(line, &view, names.v[i]);
 		first = first ? first : r;
@@ -185,14 +180,14 @@ static bool changes_fencing(const json_t *props)
 
 static int set_nodes(const struct cmdline *line)
 {
-	json_t *extra = ju_pack("{s{}}", "props");
-	int r = props_read(line, 'p', node_properties, ju_obj(extra, "props"));
+	json_t *props = json_object(), *extra = ju_pack("{so}", "props", props);
+	int r = props_read(line, 'p', node_properties, props);
 
-	if (r == EXIT_OK && changes_fencing(ju_obj(extra, "props")))
-		r = check_fence_settings(line, ju_obj(extra, "props"));
+	if (r == EXIT_OK && changes_fencing(props))
+		r = check_fence_settings(line, props);
 	if (r == EXIT_OK)
 		r = each_node(line, "node_set", extra, "set properties of node");
-	if (r == EXIT_OK && changes_fencing(ju_obj(extra, "props")) && fence_test_nodes(line) != EXIT_OK)
+	if (r == EXIT_OK && changes_fencing(props) && fence_test_nodes(line) != EXIT_OK)
 		command_note(line, "The properties are set, but fencing would fail now; test it again with clnode fence-test");
 	json_decref(extra);
 	return r;
@@ -260,9 +255,9 @@ static int add_node(const struct cmdline *line)
 	_cleanup_free_ char *what = xasprintf("add node %s", name);
 
 	r = view_read(line, false, &view);
-	if (r == EXIT_OK && cluster && !streq(cluster, ju_str(view.status, "cluster", "")))
+	if (r == EXIT_OK && cluster && !streq(cluster, view.status->cluster))
 		r = command_failed(line, EXIT_INVALID, what, "-c is not the name of this cluster");
-	if (r == EXIT_OK && view_find(view_nodes(&view), name))
+	if (r == EXIT_OK && node_find(&view.status->nodes, name))
 		r = command_failed(line, EXIT_EXISTS, what, "there is a node of this name already");
 	if (r == EXIT_OK) {
 		body = ju_pack("{ss, ss, sO}", "op", "node_add", "name", name, "links", links);
@@ -272,7 +267,7 @@ static int add_node(const struct cmdline *line)
 	}
 	if (r == EXIT_OK)
 		r = join_describe(line, name);
-	if (r == EXIT_OK && json_array_size(view_nodes(&view)) == 1)
+	if (r == EXIT_OK && view.status->nodes.n == 1)
 		command_note(line, "This cluster had one node and used no interconnect: restart the cluster software on this node once");
 	json_decref(links);
 	view_done(&view);
@@ -296,7 +291,7 @@ static int remove_containers(const struct cmdline *line) { return each_container
 
 static bool has_limit(const struct view *view, const char *node, const char *name)
 {
-	json_t *limits = infra_below_node(view->table, (unsigned)ju_int(view_find(view_nodes(view), node), "id", 0), "loadlimits"), *v;
+	json_t *limits = infra_below_node(view->table, (unsigned)node_find(&view->status->nodes, node)->id, "loadlimits"), *v;
 	size_t n = strlen(name);
 	bool found = false;
 	const char *key;
@@ -334,7 +329,7 @@ static int change_limit(const struct cmdline *line, const struct limit_change *c
 		json_decref(extra);
 		return r;
 	}
-	first = view_pick_names(line, view_nodes(&view), "node", &names);
+	first = VIEW_PICK_NAMES(line, view.status->nodes, "node", &names);
 	for (size_t i = 0; i < names.n; i++) {
 		_cleanup_free_ char *doing = xasprintf("%s %s", what, names.v[i]);
 

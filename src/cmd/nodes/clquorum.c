@@ -14,13 +14,13 @@
 
 /* ---- what is meant: nodes and devices are named alike ---- */
 
-/* Nodes and devices selected by -t, -n and the operands; own references. */
-struct picked { json_t *nodes, *devices; };
+/* Nodes and devices selected by -t, -n and the operands. */
+struct picked { struct node_status_list nodes; struct device_status_list devices; };
 
 static void picked_done(struct picked *picked)
 {
-	json_decref(picked->nodes);
-	json_decref(picked->devices);
+	free(picked->nodes.v);
+	free(picked->devices.v);
 }
 
 /* The lists of -t and -n; empty: no limit. */
@@ -31,44 +31,44 @@ static bool type_wanted(const struct limits *limits, const char *type)
 	return !limits->types.n || strlist_has(&limits->types, type);
 }
 
-static bool device_wanted(const struct limits *limits, const json_t *device)
+static bool device_wanted(const struct limits *limits, const struct device_status *device)
 {
 	bool on_node = !limits->nodes.n;
 
 	for (size_t i = 0; i < limits->nodes.n; i++)
-		on_node |= names_have(ju_arr(device, "nodes"), limits->nodes.v[i]);
-	return on_node && (type_wanted(limits, ju_str(device, "type", "")) ||
-			   type_wanted(limits, quorum_type_documented(ju_str(device, "type", ""))));
+		on_node |= strlist_has(&device->nodes, limits->nodes.v[i]);
+	return on_node && (type_wanted(limits, device->type) || type_wanted(limits, quorum_type_documented(device->type)));
 }
 
-static bool node_wanted(const struct limits *limits, const json_t *node)
+static bool node_wanted(const struct limits *limits, const struct node_status *node)
 {
-	return (!limits->nodes.n || strlist_has(&limits->nodes, ju_str(node, "name", ""))) && type_wanted(limits, "node");
+	return (!limits->nodes.n || strlist_has(&limits->nodes, node->name)) && type_wanted(limits, "node");
 }
 
 /* The operand as the name of a node or a device; prints an error if it is neither. */
 static int pick_operand(const struct cmdline *line, const struct view *view, const char *name, struct picked *ret)
 {
-	const json_t *device = view_find(view_devices(view), name), *node = view_find(view_nodes(view), name);
+	const struct device_status *device = FIND(view->status->quorum.devices, name, name);
+	const struct node_status *node = node_find(&view->status->nodes, name);
 	_cleanup_free_ char *what = xasprintf("find %s", name);
 
 	if (!device && !node)
 		return command_failed(line, EXIT_NO_OBJECT, what, "there is no quorum device or node of this name");
-	json_array_append(device ? ret->devices : ret->nodes, (json_t *)(device ? device : node));
+	if (device)
+		LIST_ADD(ret->devices, device);
+	else
+		LIST_ADD(ret->nodes, node);
 	return EXIT_OK;
 }
 
 static void pick_all(const struct view *view, const struct limits *limits, struct picked *ret)
 {
-	json_t *v;
-	size_t i;
-
-	json_array_foreach(view_nodes(view), i, v)
+	FOR_ALL(v, view->status->nodes)
 		if (node_wanted(limits, v))
-			json_array_append(ret->nodes, v);
-	json_array_foreach(view_devices(view), i, v)
+			LIST_ADD(ret->nodes, v);
+	FOR_ALL(v, view->status->quorum.devices)
 		if (device_wanted(limits, v))
-			json_array_append(ret->devices, v);
+			LIST_ADD(ret->devices, v);
 }
 
 /* Returns the exit code; *ret holds the objects found in any case. */
@@ -77,7 +77,7 @@ static int pick(const struct cmdline *line, const struct view *view, struct pick
 	struct limits limits = { 0 };
 	int first = EXIT_OK;
 
-	*ret = (struct picked) { json_array(), json_array() };
+	*ret = (struct picked) { 0 };
 	if (cmdline_list(line, 't', &limits.types) < 0 || cmdline_list(line, 'n', &limits.nodes) < 0)
 		first = EXIT_USAGE;
 	else if (cmdline_all(line))
@@ -98,18 +98,16 @@ static void print_names(const struct picked *picked, bool verbose)
 {
 	static const struct cl_column columns[] = { { "Quorum", 20 }, { "Type", 0 } };
 	struct cl_table table = { .columns = columns, .n = ARRAY_SIZE(columns) };
-	json_t *v;
-	size_t i;
 
-	json_array_foreach(picked->devices, i, v) {
-		cl_cell(&table, ju_str(v, "name", ""));
-		cl_cell(&table, quorum_type_documented(ju_str(v, "type", "")));
+	FOR_ALL(v, picked->devices) {
+		cl_cell(&table, v->name);
+		cl_cell(&table, quorum_type_documented(v->type));
 	}
-	json_array_foreach(picked->nodes, i, v) {
-		cl_cell(&table, ju_str(v, "name", ""));
+	FOR_ALL(v, picked->nodes) {
+		cl_cell(&table, v->name);
 		cl_cell(&table, "node");
 	}
-	for (i = 0; !verbose && i < table.cells.n; i += table.n)
+	for (size_t i = 0; !verbose && i < table.cells.n; i += table.n)
 		(void)printf("%s\n", table.cells.v[i]);
 	if (verbose)
 		cl_table_print(&table);
@@ -118,11 +116,10 @@ static void print_names(const struct picked *picked, bool verbose)
 
 static void print_picked_json(const struct view *view, const struct picked *picked)
 {
-	const json_t *quorum = ju_obj(view->status, "quorum");
-	json_t *copy = quorum ? json_copy((json_t *)quorum) : json_object();
+	json_t *copy = json_copy(view->status->quorum.json) ?: json_object();
 
-	json_object_set(copy, "devices", picked->devices);
-	json_object_set(copy, "nodes", picked->nodes);
+	ju_set_new(copy, "devices", LIST_JSON(picked->devices));
+	ju_set_new(copy, "nodes", LIST_JSON(picked->nodes));
 	print_json(copy);
 	json_decref(copy);
 }
@@ -135,18 +132,18 @@ static void print_list(const struct cmdline *line, const struct view *view, cons
 
 static void print_show(const struct cmdline *line, const struct view *view, const struct picked *picked)
 {
-	if (json_array_size(picked->nodes))
-		block_quorum_nodes(view, picked->nodes);
-	if (json_array_size(picked->devices))
-		block_quorum_devices(picked->devices, cmdline_has(line, 'v'));
+	if (picked->nodes.n)
+		block_quorum_nodes(view, &picked->nodes);
+	if (picked->devices.n)
+		block_quorum_devices(&picked->devices, cmdline_has(line, 'v'));
 }
 
 static void print_status(const struct cmdline *line, const struct view *view, const struct picked *picked)
 {
 	bool all = cmdline_all(line) && !cmdline_has(line, 't') && !cmdline_has(line, 'n');
 
-	block_quorum_status(view, all || json_array_size(picked->nodes) ? picked->nodes : NULL,
-			    all || json_array_size(picked->devices) ? picked->devices : NULL, cmdline_has(line, 'v'));
+	block_quorum_status(view, all || picked->nodes.n ? &picked->nodes : NULL,
+			    all || picked->devices.n ? &picked->devices : NULL, cmdline_has(line, 'v'));
 	view_notes(line, view);
 }
 
@@ -162,7 +159,7 @@ static int listing(const struct cmdline *line, bool with_table,
 	r = pick(line, &view, &picked);
 	if (r != EXIT_USAGE && cmdline_has(line, OPT_JSON))
 		print_picked_json(&view, &picked);
-	else if (r == EXIT_OK || json_array_size(picked.nodes) || json_array_size(picked.devices))
+	else if (r == EXIT_OK || picked.nodes.n || picked.devices.n)
 		print(line, &view, &picked);
 	picked_done(&picked);
 	view_done(&view);
@@ -175,15 +172,6 @@ static int status_of_quorum(const struct cmdline *line) { return listing(line, f
 
 /* ---- changes ---- */
 
-static void names_of(const json_t *objects, struct strlist *ret)
-{
-	json_t *v;
-	size_t i;
-
-	json_array_foreach((json_t *)objects, i, v)
-		strlist_add(ret, ju_str(v, "name", ""));
-}
-
 /* Sends device_op for each device and node_op for each named node; "+" means the devices only. */
 static int each(const struct cmdline *line, const char *device_op, const char *node_op, const char *device_what, const char *node_what)
 {
@@ -195,9 +183,11 @@ static int each(const struct cmdline *line, const char *device_op, const char *n
 	if (r != EXIT_OK)
 		return r;
 	missing = pick(line, &view, &picked);
-	names_of(picked.devices, &devices);
-	if (!cmdline_all(line))
-		names_of(picked.nodes, &nodes);
+	FOR_ALL(device, picked.devices)
+		strlist_add(&devices, device->name);
+	FOR_ALL(node, picked.nodes)
+		if (!cmdline_all(line))
+			strlist_add(&nodes, node->name);
 	if (nodes.n && !node_op)
 		missing = command_usage(line, "%s is a node; a quorum device is needed", nodes.v[0]);
 	if (missing != EXIT_USAGE)
@@ -234,7 +224,7 @@ static int reset_quorum(const struct cmdline *line)
 
 static const char *device_taken(const struct view *view, const char *name)
 {
-	return view_find(view_devices(view), name) ? "there is a quorum device of this name already" : NULL;
+	return FIND(view->status->quorum.devices, name, name) ? "there is a quorum device of this name already" : NULL;
 }
 
 static int add_quorum(const struct cmdline *line)

@@ -58,15 +58,15 @@ static int reveal(const struct cmdline *line, const char *what, unsigned id, uns
 	return EXIT_OK;
 }
 
-static int ask_for_password(const struct view *view, const json_t *node, const char *path, struct err *err)
+static int ask_for_password(const struct view *view, const struct node_status *node, const char *path, struct err *err)
 {
 	_cleanup_free_ char *secret = NULL;
 	int r = err_set(err, -EHOSTUNREACH, "it has no address on the interconnect");
 
-	if (streq(ju_str(node, "name", ""), ju_str(view->status, "self", "")))
+	if (streq(node->name, view->status->self))
 		return secret_store_read(path, &secret, err) == -ENOENT ? -ENODATA : secret ? 0 : err->code;
 	for (size_t link = 0; link < LINKS_MAX && r < 0 && r != -ENODATA; link++) {
-		const char *address = infra_link(view->table, (unsigned)ju_int(node, "id", 0), link, LINK_ADDRESS);
+		const char *address = infra_link(view->table, (unsigned)node->id, link, LINK_ADDRESS);
 
 		r = *address ? secret_store_ask(address, path, &secret, err) : r;
 	}
@@ -74,14 +74,14 @@ static int ask_for_password(const struct view *view, const json_t *node, const c
 }
 
 /* Each member may have to fence the node, so each needs the password.  A member fetches a new one at once. */
-static int check_password(const struct cmdline *line, const struct view *view, const json_t *other, const char *path, const char *what)
+static int check_password(const struct cmdline *line, const struct view *view, const struct node_status *other, const char *path, const char *what)
 {
-	const char *name = ju_str(other, "name", "");
+	const char *name = other->name;
 	_cleanup_free_ char *why = NULL;
 	struct err err = { 0 };
 	int r = -ENODATA;
 
-	if (!ju_bool(other, "member", false)) {
+	if (!other->member) {
 		(void)printf("Node %s is not a member now.  It fetches the password from the other nodes when it joins.\n", name);
 		return EXIT_OK;
 	}
@@ -100,21 +100,20 @@ static int check_passwords(const struct cmdline *line, const struct view *view, 
 {
 	_cleanup_(strlist_done) struct strlist paths = { 0 };
 	int r = EXIT_OK;
-	json_t *other;
-	size_t i;
 
 	secret_store_paths(device->params, &paths);
 	if (paths.n && geteuid() != 0)
 		return command_failed(line, EXIT_PERMISSION, what, "only root can read the password; run clnode fence-test as root");
 	for (size_t k = 0; k < paths.n; k++)
-		json_array_foreach(view_nodes(view), i, other)
+		FOR_ALL(other, view->status->nodes)
 			r = r == EXIT_OK ? check_password(line, view, other, paths.v[k], what) : r;
 	return r;
 }
 
 int fence_test(const struct cmdline *line, const struct view *view, const char *node)
 {
-	unsigned id = (unsigned)ju_int(view_find(view_nodes(view), node), "id", 0), found = 0;
+	const struct node_status *status = node_find(&view->status->nodes, node) ?: &no_node_status;
+	unsigned id = (unsigned)status->id, found = 0;
 	_cleanup_free_ char *what = xasprintf("test the fence agents of node %s", node);
 	int first = EXIT_OK;
 
@@ -127,7 +126,7 @@ int fence_test(const struct cmdline *line, const struct view *view, const char *
 				continue;
 			r = reveal(line, what, id, level, number, &agent.device);
 			r = r == EXIT_OK ? check_passwords(line, view, &agent.device, what) : r;
-			r = r == EXIT_OK ? ask_agent(line, node, ju_bool(view_find(view_nodes(view), node), "member", false), &agent) : r;
+			r = r == EXIT_OK ? ask_agent(line, node, status->member, &agent) : r;
 			first = first ? first : r;
 			found++;
 		}
@@ -173,7 +172,7 @@ static bool sets_device(const json_t *props, unsigned level, unsigned number)
 
 int fence_test_settings(const struct cmdline *line, const struct view *view, const char *node, const json_t *props)
 {
-	unsigned id = (unsigned)ju_int(view_find(view_nodes(view), node), "id", 0);
+	unsigned id = (unsigned)(node_find(&view->status->nodes, node) ?: &no_node_status)->id;
 	_cleanup_json_ json_t *table = json_deep_copy(view->table);
 	int r = EXIT_OK;
 	const char *key;

@@ -25,31 +25,30 @@
 #define FORM_MS	     60000
 #define ASK_AGAIN_MS 100
 
-static json_t *absent_nodes(const struct view *view)
+static struct node_status_list absent_nodes(const struct view *view)
 {
-	json_t *absent = json_array(), *node;
-	size_t i;
+	struct node_status_list absent = { 0 };
 
-	json_array_foreach(view_nodes(view), i, node)
-		if (!ju_bool(node, "reachable", false) &&
-		    !streq(ju_str(node, "name", ""), ju_str(view->status, "self", "")))
-			ju_push(absent, json_incref(node));
+	FOR_ALL(node, view->status->nodes)
+		if (!node->reachable && !streq(node->name, view->status->self))
+			LIST_ADD(absent, node);
 	return absent;
 }
 
-static int check_state(const struct cmdline *line, const struct view *view, const json_t *absent)
+static int check_state(const struct cmdline *line, const struct view *view,
+		       const struct node_status_list *absent)
 {
-	const json_t *quorum = ju_obj(view->status, "quorum");
+	const struct quorum_status *quorum = &view->status->quorum;
 
-	if (ju_bool(view->status, "parked", false))
+	if (view->status->parked)
 		return command_failed(line, EXIT_STATE, WHAT,
 				      "this node is parked, and waits for the others; try again when "
 				      "heartbeat_timeout is over");
-	if (ju_bool(view->status, "ready", false))
+	if (view->status->ready)
 		return command_failed(
 			line, EXIT_STATE, WHAT,
 			"the cluster has its quorum; remove a node that is gone with clnode remove -F");
-	if (!json_array_size(absent) || ju_int(quorum, "present", 0) >= ju_int(quorum, "needed", 0))
+	if (!absent->n || quorum->present >= quorum->needed)
 		return command_failed(line, EXIT_STATE, WHAT,
 				      "no votes are missing; cluster status says what this node waits for");
 	return EXIT_OK;
@@ -78,11 +77,9 @@ static int node_service(const struct cmdline *line, const char *verb)
 }
 
 /* *ret_before: the epoch until now. */
-static int raise_epoch(const json_t *absent, uint64_t *ret_before, struct err *err)
+static int raise_epoch(const struct node_status_list *absent, uint64_t *ret_before, struct err *err)
 {
 	struct epoch_record record;
-	const json_t *node;
-	size_t i;
 	int r = epoch_file_open(err);
 
 	if (r < 0)
@@ -95,22 +92,21 @@ static int raise_epoch(const json_t *absent, uint64_t *ret_before, struct err *e
 			       "in clusterd(1m)");
 	*ret_before = record.epoch;
 	record.epoch = record.seen = record.synced = record.epoch + FORCED_EPOCH_STEP;
-	json_array_foreach(absent, i, node)
-		record.clean |= node_bit((uint32_t)ju_int(node, "id", 0));
+	FOR_ALL(node, *absent)
+		record.clean |= node_bit((uint32_t)node->id);
 	r = epoch_file_write(&record);
 	return r < 0 ? err_set(err, r, "cannot write " PATH_EPOCH ": %s", strerror(-r)) : 0;
 }
 
 /* The quorum devices may be gone, too.  They stay enabled, because one may be a fenced disk. */
-static json_t *new_votes(const struct view *view, const json_t *absent, uint64_t epoch)
+static json_t *new_votes(const struct view *view, const struct node_status_list *absent, uint64_t epoch)
 {
 	_cleanup_free_ char *text = xasprintf("%" PRIu64, epoch);
-	json_t *changes = json_object(), *node;
-	size_t i;
+	json_t *changes = json_object();
 
-	json_array_foreach(view_nodes(view), i, node)
-		infra_set_node(changes, (unsigned)ju_int(node, "id", 0), NODE_VOTES,
-			       view_find(absent, ju_str(node, "name", "")) ? "0" : "1");
+	FOR_ALL(node, view->status->nodes)
+		infra_set_node(changes, (unsigned)node->id, NODE_VOTES,
+			       FIND(*absent, name, node->name) ? "0" : "1");
 	for (unsigned id = 0; (id = infra_next_device(view->table, id));)
 		infra_set_device(changes, id, DEVICE_VOTES, "0");
 	infra_set_cluster(changes, CLUSTER_FORCED_EPOCH, text);
@@ -118,7 +114,8 @@ static json_t *new_votes(const struct view *view, const json_t *absent, uint64_t
 }
 
 /* The epoch comes first: without the new votes it forms no cluster. */
-static int change_files(const struct cmdline *line, const struct view *view, const json_t *absent)
+static int change_files(const struct cmdline *line, const struct view *view,
+			const struct node_status_list *absent)
 {
 	_cleanup_json_ json_t *changes = NULL;
 	struct err err = { 0 };
@@ -133,11 +130,12 @@ static int change_files(const struct cmdline *line, const struct view *view, con
 static int wait_for_cluster(const struct cmdline *line)
 {
 	for (int waited_ms = 0; waited_ms < FORM_MS; waited_ms += ASK_AGAIN_MS) {
-		_cleanup_json_ json_t *status = NULL;
+		_cleanup_shape_ const struct status_reply *status = NULL;
+		_cleanup_json_ json_t *reply = NULL;
 
-		if (ask_cluster(ASK_CLUSTER("Status"), NULL, ASK_TIMEOUT_MS, &status, NULL) ==
-			    SCHA_ERR_NOERR &&
-		    ju_bool(status, "ready", false))
+		(void)ask_cluster(ASK_CLUSTER("Status"), NULL, ASK_TIMEOUT_MS, &reply, NULL);
+		status = status_reply_read(reply);
+		if (status->ready)
 			return EXIT_OK;
 		(void)poll(NULL, 0, ASK_AGAIN_MS);
 	}
@@ -148,9 +146,9 @@ static int wait_for_cluster(const struct cmdline *line)
 
 static int force(const struct cmdline *line, const struct view *view)
 {
-	_cleanup_json_ json_t *absent = absent_nodes(view);
-	_cleanup_free_ char *names = names_joined(absent, ", ");
-	int started, r = check_state(line, view, absent);
+	_cleanup_list_ struct node_status_list absent = absent_nodes(view);
+	_cleanup_free_ char *names = NAMES_JOINED(absent, ", ");
+	int started, r = check_state(line, view, &absent);
 
 	if (r != EXIT_OK)
 		return r;
@@ -158,7 +156,7 @@ static int force(const struct cmdline *line, const struct view *view)
 		return command_failed(line, EXIT_REFUSED, WHAT, "it was not confirmed; nothing was changed");
 	client_finish_steps();
 	r = node_service(line, "stop");
-	r = r == EXIT_OK ? change_files(line, view, absent) : r;
+	r = r == EXIT_OK ? change_files(line, view, &absent) : r;
 	started = node_service(line, "start");
 	r = r == EXIT_OK ? started : r;
 	r = r == EXIT_OK ? wait_for_cluster(line) : r;

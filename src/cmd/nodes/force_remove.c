@@ -8,7 +8,7 @@
 struct removal {
 	const struct cmdline *line;
 	const struct view *view;
-	const json_t *node;
+	const struct node_status *node;
 	const char *name;
 	char *what;
 	bool checks; /* the first round changes nothing */
@@ -19,7 +19,7 @@ static bool means_node(const struct removal *r, const char *entry)
 {
 	_cleanup_free_ char *machine = xstrndup(entry, strcspn(entry, ":"));
 
-	return view_find(view_nodes(r->view), machine) == r->node;
+	return node_find(&r->view->status->nodes, machine) == r->node;
 }
 
 /* The entries of a list that mean the node, or the others.  Caller frees. */
@@ -34,10 +34,9 @@ static char *entries(const struct removal *r, const char *list, bool of_node)
 	return strlist_join(&chosen, ",");
 }
 
-static int refuse(const struct removal *r, const char *kind, const json_t *object, const char *why)
+static int refuse(const struct removal *r, const char *kind, const char *name, const char *why)
 {
-	_cleanup_free_ char *text =
-		xasprintf("%s %s %s; delete it first", kind, ju_str(object, "name", ""), why);
+	_cleanup_free_ char *text = xasprintf("%s %s %s; delete it first", kind, name, why);
 
 	return command_failed(r->line, EXIT_STATE, r->what, text);
 }
@@ -50,83 +49,82 @@ static int step(const struct removal *r, json_t *request /* taken */)
 	return EXIT_OK;
 }
 
-static int leave_group(const struct removal *r, const json_t *group)
+static int leave_group(const struct removal *r, const struct group_config *group)
 {
-	const char *list = ju_str(ju_obj(group, "properties"), "Nodelist", "");
+	const char *list = ju_str(group->properties, "Nodelist", "");
 	_cleanup_free_ char *rest = entries(r, list, false);
 
 	if (streq(rest, list))
 		return EXIT_OK;
 	if (!*rest)
-		return refuse(r, "resource group", group, "has no other node");
-	return step(r, ju_pack("{ss, ss, s{ss}}", "op", "group_change", "rg", ju_str(group, "name", ""),
-			       "props", "Nodelist", rest));
+		return refuse(r, "resource group", group->name, "has no other node");
+	return step(r, ju_pack("{ss, ss, s{ss}}", "op", "group_change", "rg", group->name, "props",
+			       "Nodelist", rest));
 }
 
-static int leave_device_group(const struct removal *r, const json_t *group)
+static int leave_device_group(const struct removal *r, const struct group_status *group)
 {
 	const char *list = device_group_property(group, "Nodelist");
 	_cleanup_free_ char *own = entries(r, list, true);
 	_cleanup_json_ json_t *change =
-		ju_pack("{ss, ss, ss}", "do", "reduce", "name", ju_str(group, "name", ""), "Nodelist", own);
+		ju_pack("{ss, ss, ss}", "do", "reduce", "name", group->name, "Nodelist", own);
 
 	if (!*own)
 		return EXIT_OK;
 	if (streq(own, list) || streq(device_group_property(group, "Kind"), "drbd"))
-		return refuse(r, "device group", group, "needs that node");
+		return refuse(r, "device group", group->name, "needs that node");
 	return r->checks ? EXIT_OK : device_group_change(r->line, change);
 }
 
 /* A type that is installed everywhere has the entry "*" or none. */
-static int leave_type(const struct removal *r, const json_t *type)
+static int leave_type(const struct removal *r, const struct type_config *type)
 {
-	_cleanup_free_ char *list = names_joined(ju_arr(type, "installed_nodes"), ",");
+	_cleanup_free_ char *list = strlist_join(&type->installed_nodes, ",");
 	_cleanup_free_ char *rest = entries(r, list, false);
 
 	if (streq(rest, list))
 		return EXIT_OK;
 	if (!*rest)
-		return refuse(r, "resource type", type, "is installed on no other node");
-	return step(r, ju_pack("{ss, ss, ss}", "op", "type_change", "type", ju_str(type, "name", ""),
-			       "installed_nodes", rest));
+		return refuse(r, "resource type", type->name, "is installed on no other node");
+	return step(
+		r, ju_pack("{ss, ss, ss}", "op", "type_change", "type", type->name, "installed_nodes", rest));
 }
 
-static int remove_container(const struct removal *r, const json_t *container)
+static int remove_container(const struct removal *r, const struct container *container)
 {
-	const char *name = ju_str(container, "name", "");
+	const char *name = container->name;
 
 	return means_node(r, name) ? step(r, ju_pack("{ss, ss}", "op", "container_remove", "name", name))
 				   : EXIT_OK;
 }
 
-static bool keeps_one_node(const struct removal *r, const json_t *device)
+static bool keeps_one_node(const struct removal *r, const struct strlist *nodes)
 {
-	return names_have(ju_arr(device, "nodes"), r->name) && json_array_size(ju_arr(device, "nodes")) <= 2;
+	return strlist_has(nodes, r->name) && nodes->n <= 2;
 }
 
-static int check_disk(const struct removal *r, const json_t *disk)
+static int check_disk(const struct removal *r, const struct disk_status *disk)
 {
-	return keeps_one_node(r, disk) && !*ju_str(disk, "identity", "")
-		       ? refuse(r, "disk", disk, "would be connected to one node only")
+	return keeps_one_node(r, &disk->nodes) && !*disk->identity
+		       ? refuse(r, "disk", disk->name, "would be connected to one node only")
 		       : EXIT_OK;
 }
 
-static int remove_quorum_device(const struct removal *r, const json_t *device)
+static int remove_quorum_device(const struct removal *r, const struct device_status *device)
 {
-	if (!keeps_one_node(r, device))
+	if (!keeps_one_node(r, &device->nodes))
 		return EXIT_OK;
-	return step(r, ju_pack("{ss, ss}", "op", "quorum_remove", "name", ju_str(device, "name", "")));
+	return step(r, ju_pack("{ss, ss}", "op", "quorum_remove", "name", device->name));
 }
 
-static int for_each(const struct removal *r, const json_t *objects,
-		    int (*fn)(const struct removal *r, const json_t *object))
-{
-	int code = EXIT_OK;
-
-	for (size_t i = 0; i < json_array_size(objects) && code == EXIT_OK; i++)
-		code = fn(r, json_array_get(objects, i));
-	return code;
-}
+/* Calls fn for the records of a list, until one fails. */
+#define FOR_EACH(r, list, fn)                         \
+	({                                            \
+		int code_ = EXIT_OK;                  \
+		FOR_ALL(item, list)                   \
+			code_ = code_ ?: fn(r, item); \
+		code_;                                \
+	})
 
 static int node_step(const struct removal *r, const char *op)
 {
@@ -136,15 +134,15 @@ static int node_step(const struct removal *r, const char *op)
 static int all_steps(const struct removal *r)
 {
 	const struct view *view = r->view;
-	int code = for_each(r, view_disks(view), check_disk);
+	int code = FOR_EACH(r, view->status->disks, check_disk);
 
 	code = code ? code : node_step(r, "node_confirm_off");
 	code = code ? code : node_step(r, "node_maintain");
-	code = code ? code : for_each(r, ju_arr(view->config, "groups"), leave_group);
-	code = code ? code : for_each(r, view_device_groups(view), leave_device_group);
-	code = code ? code : for_each(r, ju_arr(view->config, "types"), leave_type);
-	code = code ? code : for_each(r, ju_arr(view->status, "containers"), remove_container);
-	code = code ? code : for_each(r, view_devices(view), remove_quorum_device);
+	code = code ? code : FOR_EACH(r, view->config->groups, leave_group);
+	code = code ? code : FOR_EACH(r, view->status->device_groups, leave_device_group);
+	code = code ? code : FOR_EACH(r, view->config->types, leave_type);
+	code = code ? code : FOR_EACH(r, view->status->containers, remove_container);
+	code = code ? code : FOR_EACH(r, view->status->quorum.devices, remove_quorum_device);
 	return code ? code : node_step(r, "node_remove");
 }
 
@@ -158,10 +156,10 @@ static int remove_node(const struct cmdline *line, const char *name)
 	code = code ? code : view_read_config(line, &view);
 	if (code != EXIT_OK)
 		return code;
-	r.node = view_find(view_nodes(&view), name);
+	r.node = node_find(&view.status->nodes, name);
 	if (!r.node)
 		return command_failed(line, EXIT_NO_OBJECT, what, "there is no object of this name");
-	r.name = ju_str(r.node, "name", "");
+	r.name = r.node->name;
 	code = all_steps(&r);
 	r.checks = false;
 	return code ? code : all_steps(&r);

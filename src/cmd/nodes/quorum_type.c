@@ -67,16 +67,17 @@ void quorum_device_props(const char *given, const char *type, json_t *props)
 
 int quorum_device_add(const struct cmdline *line, json_t *request, const char *what)
 {
-	const char *name = ju_str(request, "name", ""), *path = ju_str(ju_obj(request, "props"), "path", "");
+	json_t *props = ju_obj(request, "props");
+	const char *name = ju_str(request, "name", ""), *path = ju_str(props, "path", "");
 	_cleanup_free_ char *whole = xasprintf("/dev/did/rdsk/%s", name), *slice = xasprintf("%ss2", whole);
 	struct view view = { 0 };
 	int r = view_read(line, false, &view);
-	const json_t *disk = r == EXIT_OK ? view_find(view_disks(&view), name) : NULL;
-	bool fenced = disk && *ju_str(disk, "identity", "") && !streq(ju_str(disk, "fencing", ""), "nofencing");
+	const struct disk_status *disk = r == EXIT_OK ? FIND(view.status->disks, name, name) : NULL;
+	bool fenced = disk && *disk->identity && !streq(disk->fencing, "nofencing");
 
 	if (fenced && (streq(path, whole) || streq(path, slice))) {
 		ju_set_str(request, "type", "scsi3");
-		ju_set_str(ju_obj(request, "props"), "path", whole);
+		ju_set_str(props, "path", whole);
 	}
 	if (r == EXIT_OK)
 		r = request_run(line, request, "%s", what);

@@ -4,7 +4,6 @@
 #include <stdio.h>
 
 #include "base/clock.h"
-#include "base/json.h"
 #include "cmd/cmd.h"
 #include "cmd/common/dialogue.h"
 #include "cmd/setup/setup.h"
@@ -318,7 +317,7 @@ static int setup(const struct cmdline *line)
 		if (!s.log)
 			r = command_failed(line, EXIT_REFUSED, what, strerror(errno));
 	}
-	if (r == EXIT_OK && ju_bool(ju_obj(view.status, "quorum"), "installmode", false))
+	if (r == EXIT_OK && view.status->quorum.installmode)
 		initial_setup(&s);
 	if (r == EXIT_OK)
 		run_menu(&s, &setup_main);

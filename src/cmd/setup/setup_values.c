@@ -2,53 +2,34 @@
 #include <ctype.h>
 #include <errno.h>
 
-#include "base/json.h"
 #include "cmd/common/objects.h"
 #include "cmd/setup/setup.h"
 #include "cmd/common/view.h"
 
 /* ---- objects ---- */
 
-static void add_names(const json_t *objects, struct strlist *ret)
-{
-	json_t *v;
-	size_t i;
+#define ADD_NAMES(list, ret) FOR_ALL(item, list) strlist_add(ret, item->name)
 
-	json_array_foreach((json_t *)objects, i, v)
-		strlist_add(ret, ju_str(v, "name", ""));
-}
-
-static void groups(const struct objects *objects, struct strlist *ret) { add_names(objects_groups(objects), ret); }
-static void types(const struct objects *objects, struct strlist *ret)  { add_names(objects_types(objects), ret); }
+static void groups(const struct objects *objects, struct strlist *ret) { ADD_NAMES(objects->config->groups, ret); }
+static void types(const struct objects *objects, struct strlist *ret)  { ADD_NAMES(objects->config->types, ret); }
 
 static void resources(const struct objects *objects, struct strlist *ret)
 {
-	json_t *all = objects_resources(objects);
-
-	add_names(all, ret);
-	json_decref(all);
+	FOR_ALL(group, objects->config->groups)
+		ADD_NAMES(group->resources, ret);
 }
 
 static void stop_failed(const struct objects *objects, struct strlist *ret)
 {
-	json_t *all = objects_resources(objects), *rs, *node;
-	size_t i, k;
-
-	json_array_foreach(all, i, rs) {
-		const char *name = ju_str(rs, "name", "");
-		bool failed = false;
-
-		json_array_foreach(ju_arr(resource_status(objects, name), "nodes"), k, node)
-			failed |= streq(ju_str(node, "state", ""), "STOP_FAILED");
-		if (failed)
-			strlist_add(ret, name);
-	}
-	json_decref(all);
+	FOR_ALL(group, objects->config->groups)
+		FOR_ALL(rs, group->resources)
+			if (FIND(resource_status(objects, rs->name)->nodes, state, "STOP_FAILED"))
+				strlist_add(ret, rs->name);
 }
 
-static void nodes(const struct view *view, struct strlist *ret)   { add_names(view_nodes(view), ret); }
-static void devices(const struct view *view, struct strlist *ret) { add_names(view_devices(view), ret); }
-static void disks(const struct view *view, struct strlist *ret)   { add_names(view_disks(view), ret); }
+static void nodes(const struct view *view, struct strlist *ret)   { ADD_NAMES(view->status->nodes, ret); }
+static void devices(const struct view *view, struct strlist *ret) { ADD_NAMES(view->status->quorum.devices, ret); }
+static void disks(const struct view *view, struct strlist *ret)   { ADD_NAMES(view->status->disks, ret); }
 
 static void voters(const struct view *view, struct strlist *ret)
 {

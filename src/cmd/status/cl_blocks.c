@@ -20,16 +20,14 @@
 
 /* ---- status: nodes and paths ---- */
 
-void block_node_status(const json_t *nodes, bool verbose)
+void block_node_status(const struct node_status_list *nodes, bool verbose)
 {
 	TABLE(table, { "Node Name", 48 }, { "Status", 0 });
-	json_t *node;
-	size_t i;
 
 	cl_title("Cluster Nodes");
 	cl_subtitle("Node Status");
-	json_array_foreach((json_t *)nodes, i, node) {
-		cl_cell(&table, ju_str(node, "name", ""));
+	FOR_ALL(node, *nodes) {
+		cl_cell(&table, node->name);
 		cl_cell(&table, node_status(node));
 		if (verbose) {
 			_cleanup_free_ char *story = node_story(node), *text = xasprintf("  %s", story);
@@ -41,18 +39,17 @@ void block_node_status(const json_t *nodes, bool verbose)
 	cl_table_print(&table);
 }
 
-void block_ipmp_status(const struct view *view, const json_t *nodes)
+void block_ipmp_status(const struct view *view, const struct node_status_list *nodes)
 {
 	TABLE(table, { "Node Name", 20 }, { "Group Name", 14 }, { "Status", 10 }, { "Adapter", 11 }, { "Status", 0 });
-	static const char *const members[] = { "node", "group", "status", "adapter", "adapter_status" };
-	json_t *group;
-	size_t i;
 
 	cl_subtitle("Node IPMP Group Status");
-	json_array_foreach(ju_arr(view->status, "ipmp"), i, group)
-		if (view_find(nodes, ju_str(group, "node", "")))
-			for (size_t k = 0; k < ARRAY_SIZE(members); k++)
-				cl_cell(&table, ju_str(group, members[k], ""));
+	FOR_ALL(a, view->status->ipmp) {
+		const char *cells[] = { a->node, a->group, a->status, a->adapter, a->adapter_status };
+
+		for (size_t k = 0; node_find(nodes, a->node) && k < ARRAY_SIZE(cells); k++)
+			cl_cell(&table, cells[k]);
+	}
 	cl_table_print(&table);
 }
 
@@ -66,16 +63,14 @@ static bool is_of(const struct strlist *nodes, const char *end)
 void block_path_status(const struct view *view, const struct strlist *nodes)
 {
 	TABLE(table, { "Endpoint1", 24 }, { "Endpoint2", 24 }, { "Status", 0 });
-	json_t *path;
-	size_t i;
 
 	cl_title("Cluster Transport Paths");
-	json_array_foreach(ju_arr(view->status, "paths"), i, path) {
-		if (!is_of(nodes, ju_str(path, "a", "")) && !is_of(nodes, ju_str(path, "b", "")))
+	FOR_ALL(path, view->status->paths) {
+		if (!is_of(nodes, path->a) && !is_of(nodes, path->b))
 			continue;
-		cl_cell(&table, ju_str(path, "a", ""));
-		cl_cell(&table, ju_str(path, "b", ""));
-		cl_cell(&table, ju_str(path, "status", ""));
+		cl_cell(&table, path->a);
+		cl_cell(&table, path->b);
+		cl_cell(&table, path->status);
 	}
 	cl_table_print(&table);
 }
@@ -102,15 +97,15 @@ void block_cables(const struct view *view, const struct strlist *nodes)
 
 /* ---- status: quorum ---- */
 
-static void quorum_summary(const json_t *quorum)
+static void quorum_summary(const struct quorum_status *quorum)
 {
 	TABLE(table, { "Needed", 9 }, { "Present", 10 }, { "Possible", 0 });
 
 	table.indent = 12;
 	cl_subtitle("Quorum Votes Summary");
-	cl_cell_int(&table, ju_int(quorum, "needed", 0));
-	cl_cell_int(&table, ju_int(quorum, "present", 0));
-	cl_cell_int(&table, ju_int(quorum, "possible", 0));
+	cl_cell_int(&table, quorum->needed);
+	cl_cell_int(&table, quorum->present);
+	cl_cell_int(&table, quorum->possible);
 	cl_table_print(&table);
 }
 
@@ -122,41 +117,35 @@ static void add_votes(struct cl_table *table, const char *name, int64_t present,
 	cl_cell(table, status);
 }
 
-static void quorum_by_node(const json_t *nodes)
+static void quorum_by_node(const struct node_status_list *nodes)
 {
 	TABLE(table, { "Node Name", 17 }, { "Present", 14 }, { "Possible", 15 }, { "Status", 0 });
-	json_t *node;
-	size_t i;
 
 	cl_subtitle("Quorum Votes by Node");
-	json_array_foreach((json_t *)nodes, i, node)
-		add_votes(&table, ju_str(node, "name", ""), node_votes_present(node), ju_int(node, "votes", 0), node_status(node));
+	FOR_ALL(node, *nodes)
+		add_votes(&table, node->name, node_votes_present(node), node->votes, node_status(node));
 	cl_table_print(&table);
 }
 
-static void quorum_by_device(const json_t *devices, bool verbose)
+static void quorum_by_device(const struct device_status_list *devices, bool verbose)
 {
 	TABLE(table, { "Device Name", 17 }, { "Present", 14 }, { "Possible", 15 }, { "Status", 0 });
-	json_t *device;
-	size_t i;
 
 	cl_subtitle("Quorum Votes by Device");
-	json_array_foreach((json_t *)devices, i, device)
-		add_votes(&table, ju_str(device, "name", ""), ju_int(device, "votes_present", 0), ju_int(device, "votes", 0),
-			  ju_str(device, "status", "Offline"));
+	FOR_ALL(device, *devices)
+		add_votes(&table, device->name, device->votes_present, device->votes, device->has.status ? device->status : "Offline");
 	cl_table_print(&table);
-	json_array_foreach((json_t *)devices, i, device)
-		if (verbose) {
-			_cleanup_free_ char *story = device_story(device);
+	for (size_t i = 0; verbose && i < devices->n; i++) {
+		_cleanup_free_ char *story = device_story(devices->v[i]);
 
-			(void)printf("%s: %s\n%s", ju_str(device, "name", ""), story, i + 1 < json_array_size(devices) ? "" : "\n");
-		}
+		(void)printf("%s: %s\n%s", devices->v[i]->name, story, i + 1 < devices->n ? "" : "\n");
+	}
 }
 
-void block_quorum_status(const struct view *view, const json_t *nodes, const json_t *devices, bool verbose)
+void block_quorum_status(const struct view *view, const struct node_status_list *nodes, const struct device_status_list *devices, bool verbose)
 {
 	cl_title("Cluster Quorum");
-	quorum_summary(ju_obj(view->status, "quorum"));
+	quorum_summary(&view->status->quorum);
 	if (nodes)
 		quorum_by_node(nodes);
 	if (devices)
@@ -165,45 +154,40 @@ void block_quorum_status(const struct view *view, const json_t *nodes, const jso
 
 /* ---- device groups ---- */
 
-void block_devicegroups(const json_t *groups, bool verbose)
+void block_devicegroups(const struct group_status_list *groups, bool verbose)
 {
-	json_t *group;
-	size_t i;
-
 	cl_title("Device Groups");
-	json_array_foreach((json_t *)groups, i, group) {
+	FOR_ALL(group, *groups) {
 		const char *devices = device_group_property(group, "Devices");
 
-		cl_object(0, "Device Group Name", ju_str(group, "name", ""));
+		cl_object(0, "Device Group Name", group->name);
 		cl_row(2, "Type", device_group_property(group, "Kind"));
 		cl_row(2, "failback", streq(device_group_property(group, "Failback"), "TRUE") ? "true" : "false");
 		cl_row(2, "Node List", device_group_property(group, "Nodelist"));
 		cl_row(2, "preferenced", device_group_is_preferenced(group) ? "true" : "false");
 		cl_row(2, "numsecondaries", device_group_property(group, "Numsecondaries"));
-		cl_row(2, "device names", *devices ? devices : ju_str(group, "name", ""));
+		cl_row(2, "device names", *devices ? devices : group->name);
 		if (verbose)
-			cl_row(2, "Status", ju_str(group, "why", ""));
+			cl_row(2, "Status", group->why);
 		(void)printf("\n");
 	}
 }
 
 /* The last table is for disks that several nodes use at a time, as parallel databases do; there are none. */
-void block_devicegroup_status(const struct view *view, const json_t *all, bool verbose)
+void block_devicegroup_status(const struct view *view, const struct group_status_list *all, bool verbose)
 {
 	TABLE(groups, { "Device Group Name", 22 }, { "Primary", 12 }, { "Secondary", 14 }, { "Status", 0 });
 	TABLE(spares, { "Device Group Name", 20 }, { "Spare Nodes", 14 }, { "Inactive Nodes", 17 }, { "In Transition Nodes", 0 });
 	TABLE(owners, { "Device Group Name", 28 }, { "Node Name", 20 }, { "Status", 0 });
-	json_t *group;
-	size_t i;
 
-	json_array_foreach((json_t *)all, i, group) {
+	FOR_ALL(group, *all) {
 		struct device_group_roles roles = device_group_roles(view, group);
 
-		cl_cell(&groups, ju_str(group, "name", ""));
+		cl_cell(&groups, group->name);
 		cl_cell(&groups, roles.primary);
 		cl_cell(&groups, roles.secondary);
 		cl_cell(&groups, roles.status);
-		cl_cell(&spares, ju_str(group, "name", ""));
+		cl_cell(&spares, group->name);
 		cl_cell(&spares, roles.spare);
 		cl_cell(&spares, roles.inactive);
 		cl_cell(&spares, roles.moving);
@@ -216,9 +200,9 @@ void block_devicegroup_status(const struct view *view, const json_t *all, bool v
 	cl_table_print(&spares);
 	cl_subtitle("Multi-owner Device Group Status");
 	cl_table_print(&owners);
-	json_array_foreach((json_t *)all, i, group)
-		if (verbose && *ju_str(group, "why", ""))
-			(void)printf("%s: %s\n%s", ju_str(group, "name", ""), ju_str(group, "why", ""), i + 1 < json_array_size(all) ? "" : "\n");
+	for (size_t i = 0; verbose && i < all->n; i++)
+		if (*all->v[i]->why)
+			(void)printf("%s: %s\n%s", all->v[i]->name, all->v[i]->why, i + 1 < all->n ? "" : "\n");
 }
 
 /* ---- status: groups and resources ---- */
@@ -233,107 +217,94 @@ static char *state_words(const char *state)
 	return s;
 }
 
-void block_group_status(const struct view *view)
+void block_group_status(const struct group_status_list *groups)
 {
 	TABLE(table, { "Group Name", 17 }, { "Node Name", 16 }, { "Suspended", 15 }, { "Status", 0 });
-	json_t *group, *node, *groups = ju_arr(view->status, "groups");
-	size_t i, k;
 
 	cl_title("Cluster Resource Groups");
-	json_array_foreach(groups, i, group) {
-		json_array_foreach(ju_arr(group, "nodes"), k, node) {
-			_cleanup_free_ char *state = state_words(ju_str(node, "state", ""));
+	for (size_t i = 0; i < groups->n; i++) {
+		const struct group_status *group = groups->v[i];
 
-			cl_cell(&table, k ? "" : ju_str(group, "name", ""));
-			cl_cell(&table, ju_str(node, "node", ""));
-			cl_cell(&table, ju_bool(group, "suspended", false) ? "Yes" : "No");
+		FOR_ALL(on, group->nodes) {
+			_cleanup_free_ char *state = state_words(on->state);
+
+			cl_cell(&table, on == group->nodes.v[0] ? group->name : "");
+			cl_cell(&table, on->node);
+			cl_cell(&table, group->suspended ? "Yes" : "No");
 			cl_cell(&table, state);
 		}
-		if (i + 1 < json_array_size(groups))
+		if (i + 1 < groups->n)
 			cl_gap(&table);
 	}
 	cl_table_print(&table);
 }
 
-static void add_resource(struct cl_table *table, const json_t *rs)
+static void add_resource(struct cl_table *table, const struct resource_status *rs)
 {
-	json_t *node;
-	size_t i;
+	FOR_ALL(on, rs->nodes) {
+		_cleanup_free_ char *state = state_words(on->state);
+		_cleanup_free_ char *keyword = streq(on->status, "OK") ? xstrdup("Online") : word_capitalised(on->status);
+		_cleanup_free_ char *text = xasprintf("%s%s%s", keyword, *on->message ? " - " : "", on->message);
 
-	json_array_foreach(ju_arr(rs, "nodes"), i, node) {
-		const char *status = ju_str(node, "status", ""), *message = ju_str(node, "message", "");
-		_cleanup_free_ char *state = state_words(ju_str(node, "state", ""));
-		_cleanup_free_ char *keyword = streq(status, "OK") ? xstrdup("Online") : word_capitalised(status);
-		_cleanup_free_ char *text = xasprintf("%s%s%s", keyword, *message ? " - " : "", message);
-
-		cl_cell(table, i ? "" : ju_str(rs, "name", ""));
-		cl_cell(table, ju_str(node, "node", ""));
+		cl_cell(table, on == rs->nodes.v[0] ? rs->name : "");
+		cl_cell(table, on->node);
 		cl_cell(table, state);
 		cl_cell(table, text);
 	}
 }
 
-void block_resource_status(const struct view *view)
+void block_resource_status(const struct resource_status_list *resources)
 {
 	TABLE(table, { "Resource Name", 20 }, { "Node Name", 15 }, { "State", 13 }, { "Status Message", 0 });
-	json_t *group, *rs;
-	size_t i, k;
 
 	cl_title("Cluster Resources");
-	json_array_foreach(ju_arr(view->status, "groups"), i, group)
-		json_array_foreach(ju_arr(group, "resources"), k, rs) {
-			if (table.cells.n)
-				cl_gap(&table);
-			add_resource(&table, rs);
-		}
+	FOR_ALL(rs, *resources) {
+		if (table.cells.n)
+			cl_gap(&table);
+		add_resource(&table, rs);
+	}
 	cl_table_print(&table);
 }
 
 /* ---- status: disks ---- */
 
 /* Caller frees. */
-static char *disk_story(const json_t *disk)
+static char *disk_story(const struct disk_status *disk)
 {
-	_cleanup_free_ char *keys = names_joined(ju_arr(disk, "keys"), " ");
-	const char *identity = ju_str(disk, "identity", ""), *message = ju_str(disk, "message", "");
+	_cleanup_free_ char *keys = strlist_join(&disk->keys, " ");
 	struct buf b = { 0 };
-	const json_t *path;
-	size_t i;
 
-	buf_printf(&b, "%s, %s, fencing: %s; keys: %s%s%s", ju_str(disk, "type", "?"), *identity ? identity : ju_str(disk, "path", ""),
-		   ju_str(disk, "fencing", ""), *keys ? keys : "none", *message ? "; " : "", message);
-	json_array_foreach(ju_arr(disk, "paths"), i, path)
-		if (*ju_str(path, "fault", ""))
-			buf_printf(&b, "; %s: %s", ju_str(path, "node", ""), ju_str(path, "fault", ""));
+	buf_printf(&b, "%s, %s, fencing: %s; keys: %s%s%s", disk->type, *disk->identity ? disk->identity : disk->path,
+		   disk->fencing, *keys ? keys : "none", *disk->message ? "; " : "", disk->message);
+	FOR_ALL(path, disk->paths)
+		if (*path->fault)
+			buf_printf(&b, "; %s: %s", path->node, path->fault);
 	return buf_take(&b);
 }
 
-void block_disk_status(const json_t *disks, const struct strlist *states, bool verbose)
+void block_disk_status(const struct disk_status_list *disks, const struct strlist *states, bool verbose)
 {
 	TABLE(table, { "Device Instance", 28 }, { "Node", 20 }, { "Status", 0 });
-	json_t *disk, *path;
-	size_t i, k;
 
 	cl_title("Cluster DID Devices");
-	json_array_foreach((json_t *)disks, i, disk) {
-		const char *name = ju_str(disk, "name", "");
+	FOR_ALL(disk, *disks) {
+		const char *name = disk->name;
 
-		json_array_foreach(ju_arr(disk, "paths"), k, path) {
-			if (states->n && !strlist_has(states, ju_str(path, "status", "")))
+		FOR_ALL(path, disk->paths) {
+			if (states->n && !strlist_has(states, path->status))
 				continue;
 			cl_cell(&table, name);
-			cl_cell(&table, ju_str(path, "node", ""));
-			cl_cell(&table, ju_str(path, "status", ""));
+			cl_cell(&table, path->node);
+			cl_cell(&table, path->status);
 			name = "";
 		}
 	}
 	cl_table_print(&table);
-	json_array_foreach((json_t *)disks, i, disk)
-		if (verbose) {
-			_cleanup_free_ char *story = disk_story(disk);
+	for (size_t i = 0; verbose && i < disks->n; i++) {
+		_cleanup_free_ char *story = disk_story(disks->v[i]);
 
-			(void)printf("%s: %s\n%s", ju_str(disk, "name", ""), story, i + 1 < json_array_size(disks) ? "" : "\n");
-		}
+		(void)printf("%s: %s\n%s", disks->v[i]->name, story, i + 1 < disks->n ? "" : "\n");
+	}
 }
 
 /* ---- show: the cluster ---- */
@@ -352,7 +323,7 @@ static char *heartbeat(const struct view *view, const char *name)
 
 	if (*set)
 		return xstrdup(set);
-	if (cmm_timers_derive((uint32_t)ju_int(view->status, "takeover_time_ms", 0), ju_bool(view->status, "device_race", false), &t, NULL) < 0)
+	if (cmm_timers_derive((uint32_t)view->status->takeover_time_ms, view->status->device_race, &t, NULL) < 0)
 		return xstrdup("<NULL>");
 	return number_text(streq(name, "heartbeat_quantum") ? t.beat_ms : t.token_ms + t.consensus_ms);
 }
@@ -380,7 +351,7 @@ static void print_property_rows(const struct view *view, const struct property_r
 void block_cluster(const struct view *view)
 {
 	_cleanup_free_ char *timeout = heartbeat(view, "heartbeat_timeout"), *quantum = heartbeat(view, "heartbeat_quantum");
-	_cleanup_free_ char *nodes = names_joined(view_nodes(view), ", ");
+	_cleanup_free_ char *nodes = NAMES_JOINED(view->status->nodes, ", ");
 
 	cl_title("Cluster");
 	cl_object(0, "Cluster Name", infra_cluster(view->table, CLUSTER_NAME));
@@ -493,10 +464,10 @@ static void print_fencing(const struct view *view, const char *node, unsigned id
 	json_decref(settings);
 }
 
-static void print_node(const struct view *view, const json_t *node, bool verbose)
+static void print_node(const struct view *view, const struct node_status *node, bool verbose)
 {
-	const char *name = ju_str(node, "name", "");
-	unsigned id = (unsigned)ju_int(node, "id", 0);
+	const char *name = node->name;
+	unsigned id = (unsigned)node->id;
 	_cleanup_free_ char *id_text = number_text(id);
 	struct buf adapters = { 0 };
 
@@ -525,29 +496,23 @@ static void print_node(const struct view *view, const json_t *node, bool verbose
 	print_fencing(view, name, id);
 }
 
-void block_nodes(const struct view *view, const json_t *nodes, bool verbose)
+void block_nodes(const struct view *view, const struct node_status_list *nodes, bool verbose)
 {
-	json_t *node;
-	size_t i;
-
 	cl_title("Cluster Nodes");
-	json_array_foreach((json_t *)nodes, i, node)
+	FOR_ALL(node, *nodes)
 		print_node(view, node, verbose);
 }
 
 /* ---- show: quorum ---- */
 
-void block_quorum_nodes(const struct view *view, const json_t *nodes)
+void block_quorum_nodes(const struct view *view, const struct node_status_list *nodes)
 {
-	json_t *node;
-	size_t i;
-
 	cl_title("Cluster Nodes");
-	json_array_foreach((json_t *)nodes, i, node) {
-		unsigned id = (unsigned)ju_int(node, "id", 0);
-		_cleanup_free_ char *id_text = number_text(id), *votes = number_text((uint32_t)ju_int(node, "votes", 0));
+	FOR_ALL(node, *nodes) {
+		unsigned id = (unsigned)node->id;
+		_cleanup_free_ char *id_text = number_text(id), *votes = number_text((uint32_t)node->votes);
 
-		cl_object(0, "Node Name", ju_str(node, "name", ""));
+		cl_object(0, "Node Name", node->name);
 		cl_row(2, "Node ID", id_text);
 		cl_row(2, "Quorum Vote Count", votes);
 		cl_row(2, "Reservation Key", or_null(infra_node(view->table, id, NODE_RESERVATION_KEY)));
@@ -555,22 +520,19 @@ void block_quorum_nodes(const struct view *view, const json_t *nodes)
 	}
 }
 
-void block_quorum_devices(const json_t *devices, bool verbose)
+void block_quorum_devices(const struct device_status_list *devices, bool verbose)
 {
-	json_t *device;
-	size_t i;
-
 	cl_title("Quorum Devices");
-	json_array_foreach((json_t *)devices, i, device) {
-		_cleanup_free_ char *votes = number_text((uint32_t)ju_int(device, "votes", 0));
-		_cleanup_free_ char *hosts = names_joined(ju_arr(device, "nodes"), ", ");
+	FOR_ALL(device, *devices) {
+		_cleanup_free_ char *votes = number_text((uint32_t)device->votes);
+		_cleanup_free_ char *hosts = strlist_join(&device->nodes, ", ");
 
-		cl_object(0, "Quorum Device Name", ju_str(device, "name", ""));
-		cl_row(2, "Enabled", ju_bool(device, "enabled", false) ? "yes" : "no");
+		cl_object(0, "Quorum Device Name", device->name);
+		cl_row(2, "Enabled", device->enabled ? "yes" : "no");
 		cl_row(2, "Votes", votes);
-		cl_row(2, "Global Name", ju_str(device, "path", ""));
-		cl_row(2, "Type", quorum_type_documented(ju_str(device, "type", "")));
-		cl_row(2, "Access Mode", ju_str(device, "access_mode", ""));
+		cl_row(2, "Global Name", device->path);
+		cl_row(2, "Type", quorum_type_documented(device->type));
+		cl_row(2, "Access Mode", device->access_mode);
 		cl_row(2, "Hosts (enabled)", hosts);
 		if (verbose) {
 			_cleanup_free_ char *story = device_story(device);
@@ -583,22 +545,19 @@ void block_quorum_devices(const json_t *devices, bool verbose)
 
 /* ---- show: disks ---- */
 
-void block_disks(const json_t *disks, bool verbose)
+void block_disks(const struct disk_status_list *disks, bool verbose)
 {
-	json_t *disk, *path;
-	size_t i, k;
-
 	cl_title("DID Device Instances");
-	json_array_foreach((json_t *)disks, i, disk) {
-		cl_object(0, "DID Device Name", ju_str(disk, "name", ""));
-		json_array_foreach(ju_arr(disk, "paths"), k, path) {
+	FOR_ALL(disk, *disks) {
+		cl_object(0, "DID Device Name", disk->name);
+		FOR_ALL(path, disk->paths) {
 			_cleanup_free_ char *text = disk_path_text(disk, path);
 
 			cl_row(2, "Full Device Path", text);
 		}
 		cl_row(2, "Replication", "none");
-		cl_row(2, "default_fencing", ju_str(disk, "default_fencing", "global"));
-		cl_row(2, "Type", ju_str(disk, "type", ""));
+		cl_row(2, "default_fencing", disk->has.default_fencing ? disk->default_fencing : "global");
+		cl_row(2, "Type", disk->type);
 		if (verbose) {
 			_cleanup_free_ char *story = disk_story(disk);
 

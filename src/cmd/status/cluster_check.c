@@ -3,18 +3,15 @@
 
 #include "cmd/cluster/cluster.h"
 #include "observe/events/checks.h"
-#include "observe/events/status.h"
 
-static int print_findings(const json_t *status)
+static int print_findings(const struct status_reply *status)
 {
-	_cleanup_json_ json_t *found = checks_find(status);
-	const json_t *v;
-	size_t i;
+	_cleanup_json_ json_t *json = checks_find(status);
+	_cleanup_shape_ const struct finding_list *found = finding_list_read(json);
 
-	json_array_foreach(found, i, v)
-		printf("%s%s.\n  %s\n  %s\n", i ? "\n" : "", ju_str(v, "title", ""), ju_str(v, "detail", ""),
-		       ju_str(v, "cure", ""));
-	if (json_array_size(found))
+	FOR_ALL(v, *found)
+		printf("%s%s.\n  %s\n  %s\n", v == found->v[0] ? "" : "\n", v->title, v->detail, v->cure);
+	if (found->n)
 		return EXIT_NUMBER + 1;
 	puts("No findings.");
 	return EXIT_OK;

@@ -30,73 +30,68 @@ struct kind {
 
 static void status_node(const struct view *view, bool verbose)
 {
-	_cleanup_json_ json_t *nodes = status_all_nodes(view->status);
+	_cleanup_shape_ const struct node_status_list *nodes = status_all_nodes(view->status);
 
 	block_node_status(nodes, verbose);
 }
 
-static void show_node(const struct view *view, bool verbose)    { block_nodes(view, view_nodes(view), verbose); }
+static void show_node(const struct view *view, bool verbose)    { block_nodes(view, &view->status->nodes, verbose); }
 static void show_global(const struct view *view, bool verbose)  { (void)verbose; block_cluster(view); }
 static void status_paths(const struct view *view, bool verbose) { (void)verbose; block_path_status(view, &(struct strlist) { 0 }); }
-static void status_dg(const struct view *view, bool verbose)    { block_devicegroup_status(view, view_device_groups(view), verbose); }
+static void status_dg(const struct view *view, bool verbose)    { block_devicegroup_status(view, &view->status->device_groups, verbose); }
 static void show_dg(const struct view *view, bool verbose)
 {
-	if (json_array_size(view_device_groups(view)))
-		block_devicegroups(view_device_groups(view), verbose);
+	if (view->status->device_groups.n)
+		block_devicegroups(&view->status->device_groups, verbose);
 }
 
-static void status_rg(const struct view *view, bool verbose)    { (void)verbose; block_group_status(view); }
-static void status_rs(const struct view *view, bool verbose)    { (void)verbose; block_resource_status(view); }
+static void status_rg(const struct view *view, bool verbose)    { (void)verbose; block_group_status(&view->status->groups); }
 
 static void status_quorum(const struct view *view, bool verbose)
 {
-	json_t *none = json_array();            /* the titles are printed even without devices */
-	const json_t *devices = view_devices(view);
-
-	block_quorum_status(view, view_nodes(view), devices ? devices : none, verbose);
-	json_decref(none);
+	block_quorum_status(view, &view->status->nodes, &view->status->quorum.devices, verbose);
 }
 
 static void status_disks(const struct view *view, bool verbose)
 {
-	block_disk_status(view_disks(view), &(struct strlist) { 0 }, verbose);
+	block_disk_status(&view->status->disks, &(struct strlist) { 0 }, verbose);
 }
 
 static void show_disks(const struct view *view, bool verbose)
 {
-	if (json_array_size(view_disks(view)))
-		block_disks(view_disks(view), verbose);
+	if (view->status->disks.n)
+		block_disks(&view->status->disks, verbose);
 }
 
 static void show_quorum(const struct view *view, bool verbose)
 {
-	if (json_array_size(view_devices(view)))
-		block_quorum_devices(view_devices(view), verbose);
+	if (view->status->quorum.devices.n)
+		block_quorum_devices(&view->status->quorum.devices, verbose);
 }
 
 /* ---- types, groups and resources ---- */
 
 static void show_rt(const struct view *view, bool verbose)
 {
-	block_types(ju_arr(view->config, "types"), verbose);
+	block_types(&view->config->types, verbose);
 }
 
 static void show_rg(const struct view *view, bool verbose)
 {
-	block_groups(ju_arr(view->config, "groups"), &(struct strlist) { 0 }, verbose);
+	block_groups(&view->config->groups, &(struct strlist) { 0 }, verbose);
 }
 
 /* type NULL: of all types. */
 static void show_resources(const struct view *view, const char *type, bool verbose)
 {
 	struct objects objects = { .config = view->config, .status = view->status };
-	json_t *resources = objects_resources(&objects);
+	_cleanup_list_ struct resource_config_list kept = { 0 };
 
-	for (size_t i = json_array_size(resources); type && i-- > 0;)
-		if (!type_fits(ju_str(json_array_get(resources, i), "type", ""), type))
-			json_array_remove(resources, i);
-	block_resources(&objects, resources, &(struct strlist) { 0 }, verbose);
-	json_decref(resources);
+	FOR_ALL(group, view->config->groups)
+		FOR_ALL(rs, group->resources)
+			if (!type || type_fits(rs->type, type))
+				LIST_ADD(kept, rs);
+	block_resources(&objects, &kept, &(struct strlist) { 0 }, verbose);
 }
 
 static void show_rs(const struct view *view, bool verbose)   { show_resources(view, NULL, verbose); }
@@ -105,18 +100,16 @@ static void show_rssa(const struct view *view, bool verbose) { show_resources(vi
 
 static void status_resources(const struct view *view, const char *type)
 {
-	json_t *kept = json_array(), *group, *rs;
-	struct view some = { .status = ju_pack("{s[{so}]}", "groups", "resources", kept) };
-	size_t i, k;
+	_cleanup_list_ struct resource_status_list kept = { 0 };
 
-	json_array_foreach(ju_arr(view->status, "groups"), i, group)
-		json_array_foreach(ju_arr(group, "resources"), k, rs)
-			if (type_fits(ju_str(rs, "type", ""), type))
-				json_array_append(kept, rs);
-	block_resource_status(&some);
-	view_done(&some);
+	FOR_ALL(group, view->status->groups)
+		FOR_ALL(rs, group->resources)
+			if (!type || type_fits(rs->type, type))
+				LIST_ADD(kept, rs);
+	block_resource_status(&kept);
 }
 
+static void status_rs(const struct view *view, bool verbose)   { (void)verbose; status_resources(view, NULL); }
 static void status_rslh(const struct view *view, bool verbose) { (void)verbose; status_resources(view, "SUNW.LogicalHostname"); }
 static void status_rssa(const struct view *view, bool verbose) { (void)verbose; status_resources(view, "SUNW.SharedAddress"); }
 
@@ -177,6 +170,14 @@ static int choose(const struct cmdline *line, has_fn *has, bool ret[ARRAY_SIZE(k
 	return EXIT_OK;
 }
 
+static void copy_member(const json_t *from, const char *key, json_t *to)
+{
+	json_t *value = json_object_get(from, key);
+
+	if (value)
+		json_object_set(to, key, value);
+}
+
 /* The members of the reply that the selected types need. */
 static json_t *chosen_members(const struct view *view, const bool chosen[ARRAY_SIZE(kinds)])
 {
@@ -184,8 +185,7 @@ static json_t *chosen_members(const struct view *view, const bool chosen[ARRAY_S
 
 	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++)
 		for (size_t k = 0; chosen[i] && k < ARRAY_SIZE(kinds[i].members) && kinds[i].members[k]; k++)
-			if (json_object_get(view->status, kinds[i].members[k]))
-				json_object_set(out, kinds[i].members[k], json_object_get(view->status, kinds[i].members[k]));
+			copy_member(view->status->json, kinds[i].members[k], out);
 	return out;
 }
 
@@ -195,8 +195,8 @@ static void add_config(const struct view *view, const bool chosen[ARRAY_SIZE(kin
 	json_t *config = json_object();
 
 	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++)
-		if (chosen[i] && kinds[i].config && ju_arr(view->config, kinds[i].config))
-			json_object_set(config, kinds[i].config, ju_arr(view->config, kinds[i].config));
+		if (chosen[i] && kinds[i].config)
+			copy_member(view->config->json, kinds[i].config, config);
 	if (json_object_size(config))
 		json_object_set(out, "config", config);
 	json_decref(config);
@@ -237,7 +237,7 @@ int cluster_status(const struct cmdline *line)
 		print_json(out);
 		json_decref(out);
 	} else if (cmdline_has(line, OPT_JSON))
-		print_json(view.status);
+		print_json(view.status->json);
 	else
 		print_status(line, &view, chosen);
 	view_done(&view);
@@ -295,12 +295,12 @@ int cluster_list(const struct cmdline *line)
 	int r = view_read(line, false, &view);
 
 	if (r == EXIT_OK && cmdline_has(line, OPT_JSON)) {
-		json_t *out = ju_pack("[s]", ju_str(view.status, "cluster", ""));
+		json_t *out = ju_pack("[s]", view.status->cluster);
 
 		print_json(out);
 		json_decref(out);
 	} else if (r == EXIT_OK) {
-		(void)printf("%s\n", ju_str(view.status, "cluster", ""));
+		(void)printf("%s\n", view.status->cluster);
 	}
 	view_done(&view);
 	return r;

@@ -10,7 +10,6 @@
 #include "cmd/common/client.h"
 #include "cmd/common/print.h"
 #include "observe/events/mirror.h"
-#include "observe/events/status.h"
 
 #define EVENTS_KEPT 100
 #define EVENT_ROWS  5                   /* rows of the screen that are reserved for events */
@@ -33,29 +32,29 @@ static void add_time_of_day(struct buf *out, int64_t wall_ms)
 	buf_printf(out, "%02d:%02d:%02d.%03d", tm.tm_hour, tm.tm_min, tm.tm_sec, (int)(wall_ms % 1000));
 }
 
-static char *event_line(const json_t *event)
+static char *event_line(const struct event *event)
 {
-	_cleanup_free_ char *why = cl_words(ju_str(event, "why", ""));
+	_cleanup_free_ char *why = cl_words(event->why);
 	_cleanup_(buf_done) struct buf line = { 0 };
 
-	add_time_of_day(&line, ju_int(event, "at", 0));
-	buf_printf(&line, *why ? "  %s (%s)" : "  %s%s", ju_str(event, "text", ""), why);
+	add_time_of_day(&line, event->at);
+	buf_printf(&line, *why ? "  %s (%s)" : "  %s%s", event->text, why);
 	return plain_text(line.s);
 }
 
-static char *state_text(const json_t *state, const struct screen *screen)
+static char *state_text(const struct mirror_state *state, const struct screen *screen)
 {
-	const struct view view = { .status = ju_obj(state, "status") };
+	const struct view view = { .status = &state->status };
 	struct buf out = { 0 };
 
-	if (!json_object_size(view.status))
-		return xasprintf("The state of the cluster is unknown: %s\n", ju_str(state, "why_not_live", ""));
-	if (!ju_bool(state, "live", false) && ju_int(state, "since", 0)) {
+	if (!json_object_size(state->status.json))
+		return xasprintf("The state of the cluster is unknown: %s\n", state->why_not_live);
+	if (!state->live && state->since) {
 		buf_puts(&out, "NOT LIVE. This is the state of ");
-		add_time_of_day(&out, ju_int(state, "since", 0));
+		add_time_of_day(&out, state->since);
 		buf_puts(&out, ".\n");
 	}
-	overview_write(&out, screen, &view, ju_arr(state, "problems"));
+	overview_write(&out, screen, &view, &state->problems);
 	return buf_take(&out);
 }
 
@@ -108,14 +107,14 @@ static void add_line(struct watch *w, const char *line)
 }
 
 /* The steps of single resources would push the rest off the screen. */
-static bool is_detail(const json_t *event) { return ju_str(event, "resource", NULL) && field_is(event, "severity", "info"); }
+static bool is_detail(const struct event *event) { return event->has.resource && streq(event->severity, "info"); }
 
-static void on_event(void *ctx, const json_t *event)
+static void on_event(void *ctx, const struct event *event)
 {
 	struct watch *w = ctx;
 
 	if (w->mode == AS_JSON) {
-		print_json(event);
+		print_json(event->json);
 	} else if (w->mode == AS_TEXT || !is_detail(event)) {
 		_cleanup_free_ char *line = event_line(event);
 
@@ -124,10 +123,10 @@ static void on_event(void *ctx, const json_t *event)
 	flush(w);
 }
 
-static void print_state(const struct watch *w, const json_t *state)
+static void print_state(const struct watch *w, const struct mirror_state *state)
 {
 	if (w->mode == AS_JSON) {
-		_cleanup_json_ json_t *line = json_copy((json_t *)state);
+		_cleanup_json_ json_t *line = json_copy(state->json);
 
 		ju_set_str(line, "kind", "state");
 		ju_set_bool(line, "missed", w->missed);
@@ -139,18 +138,17 @@ static void print_state(const struct watch *w, const json_t *state)
 	}
 }
 
-static void on_state(void *ctx, const json_t *state)
+static void on_state(void *ctx, const struct mirror_state *state)
 {
 	struct watch *w = ctx;
-	bool live = ju_bool(state, "live", false);
 
 	if (w->mode == IN_PLACE)
 		draw(w);
-	else if (!w->printed || w->missed || live != w->live)
+	else if (!w->printed || w->missed || state->live != w->live)
 		print_state(w, state);
 	w->printed = true;
 	w->missed = false;
-	w->live = live;
+	w->live = state->live;
 	flush(w);
 }
 

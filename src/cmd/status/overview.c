@@ -21,7 +21,6 @@
 #define GREEN  "32"
 #define PLAIN  "0"
 #define INDENT 4
-#define MOUNTS_BYTES_MAX (4u << 20)
 
 /* States of a group on a node, in words that precede the node.  wrong: needs attention. */
 static const struct { const char *state, *words; bool wrong; } group_states[] = {
@@ -40,12 +39,12 @@ static void paint(struct buf *b, bool colour, const char *code, const char *text
 
 /* ---- what is wrong ---- */
 
-static const char *node_trouble(const json_t *node)
+static const char *node_trouble(const struct node_status *node)
 {
-	if (*ju_str(node, "excluded", "") && !streq(ju_str(node, "state", ""), "LOST"))
+	if (*node->excluded && !streq(node->state, "LOST"))
 		return "excluded";
-	return streq(ju_str(node, "state", ""), "LOST") ? "lost, and may still run services" : ju_bool(node, "quarantined", false) ? "quarantined" :
-	       *ju_str(node, "fenced", "") ? "offline, and fenced" : "offline";
+	return streq(node->state, "LOST") ? "lost, and may still run services" : node->quarantined ? "quarantined" :
+	       *node->fenced ? "offline, and fenced" : "offline";
 }
 
 /* Breaks the text between words.  The first line has begun already. */
@@ -72,15 +71,15 @@ static void add_marked(struct buf *out, const struct screen *screen, const char 
 	add_wrapped(out, screen, text);
 }
 
-static void add_problem(struct buf *out, const struct screen *screen, const json_t *problem)
+static void add_problem(struct buf *out, const struct screen *screen, const struct problem *problem)
 {
-	_cleanup_free_ char *command = names_joined(ju_arr(problem, "command"), " ");
-	bool motion = field_is(problem, "level", "motion");
+	_cleanup_free_ char *command = strlist_join(&problem->command, " ");
+	bool motion = streq(problem->level, "motion");
 
-	add_marked(out, screen, field_is(problem, "level", "down") ? RED : YELLOW, motion ? "~" : "!", ju_str(problem, "title", ""));
-	add_marked(out, screen, PLAIN, " ", ju_str(problem, "detail", ""));
-	add_marked(out, screen, PLAIN, ">", ju_str(problem, "output", ""));
-	add_marked(out, screen, PLAIN, " ", ju_str(problem, "cure", ""));
+	add_marked(out, screen, streq(problem->level, "down") ? RED : YELLOW, motion ? "~" : "!", problem->title);
+	add_marked(out, screen, PLAIN, " ", problem->detail);
+	add_marked(out, screen, PLAIN, ">", problem->output);
+	add_marked(out, screen, PLAIN, " ", problem->cure);
 	add_marked(out, screen, PLAIN, "#", command);
 	buf_puts(out, "\n");
 }
@@ -96,44 +95,37 @@ static void add_row(struct buf *out, const char *name, bool colour, const char *
 
 static void add_nodes(struct buf *out, const struct view *view, bool colour)
 {
-	json_t *v;
-	size_t i;
-
 	buf_printf(out, "Nodes\n");
-	json_array_foreach(view_nodes(view), i, v) {
-		bool online = streq(node_status(v), "Online"), joining = streq(ju_str(v, "state", ""), "JOINING");
+	FOR_ALL(v, view->status->nodes) {
+		bool joining = streq(v->state, "JOINING");
 
-		add_row(out, ju_str(v, "name", ""), colour, online ? GREEN : joining ? YELLOW : RED,
-			  online ? "online" : joining ? "joining" : node_trouble(v),
-			  *ju_str(v, "standby", "") ? "standby" : ju_int(v, "held_until", 0) ? "evacuated" : "");
+		add_row(out, v->name, colour, v->member ? GREEN : joining ? YELLOW : RED,
+			  v->member ? "online" : joining ? "joining" : node_trouble(v), *v->standby ? "standby" : v->held_until ? "evacuated" : "");
 	}
-	if (json_array_size(view_devices(view)))
+	if (view->status->quorum.devices.n)
 		buf_printf(out, "\nQuorum devices\n");
-	json_array_foreach(view_devices(view), i, v) {
-		bool online = streq(ju_str(v, "status", ""), "Online"), enabled = ju_bool(v, "enabled", true);
+	FOR_ALL(v, view->status->quorum.devices) {
+		bool online = streq(v->status, "Online"), enabled = v->enabled || !v->has.enabled;
 
-		add_row(out, ju_str(v, "name", ""), colour, online ? GREEN : enabled ? RED : YELLOW,
-			  online ? "online" : enabled ? "offline" : "disabled",
-			  ju_bool(v, "held", false) ? "held" : "");
+		add_row(out, v->name, colour, online ? GREEN : enabled ? RED : YELLOW, online ? "online" : enabled ? "offline" : "disabled",
+			  v->held ? "held" : "");
 	}
 }
 
 /* "online on node1, node2; starting on node3"; ret_wrong: a state needs attention. */
-static char *group_where(const json_t *group, bool *ret_wrong)
+static char *group_where(const struct group_status *group, bool *ret_wrong)
 {
 	struct buf b = { 0 };
-	json_t *on;
-	size_t i;
 
 	*ret_wrong = false;
 	for (size_t s = 0; s < ARRAY_SIZE(group_states); s++) {
 		bool first = true;
 
-		json_array_foreach(ju_arr(group, "nodes"), i, on) {
-			if (!streq(ju_str(on, "state", ""), group_states[s].state))
+		FOR_ALL(on, group->nodes) {
+			if (!streq(on->state, group_states[s].state))
 				continue;
 			buf_printf(&b, "%s%s%s%s", first && b.len ? "; " : first ? "" : ", ", first ? group_states[s].words : "", first ? " " : "",
-				   ju_str(on, "node", ""));
+				   on->node);
 			first = false;
 			*ret_wrong |= group_states[s].wrong;
 		}
@@ -143,32 +135,27 @@ static char *group_where(const json_t *group, bool *ret_wrong)
 
 static void add_groups(struct buf *out, const struct view *view, bool colour)
 {
-	json_t *group;
-	size_t i;
-
-	if (json_array_size(ju_arr(view->status, "groups")))
+	if (view->status->groups.n)
 		buf_printf(out, "\nResource groups\n");
-	json_array_foreach(ju_arr(view->status, "groups"), i, group) {
-		bool stopped = ju_bool(group, "admin_offline", false), managed = ju_bool(group, "managed", false), wrong;
-		_cleanup_free_ char *where = group_where(group, &wrong), *why = cl_words(ju_str(group, "why", ""));
+	FOR_ALL(group, view->status->groups) {
+		bool stopped = group->admin_offline, managed = group->managed, wrong;
+		_cleanup_free_ char *where = group_where(group, &wrong), *why = cl_words(group->why);
 
 		if (!managed || !where)         /* the reason for a stopped group; problems are listed above */
-			add_row(out, ju_str(group, "name", ""), colour, managed && !stopped ? RED : YELLOW, managed ? "offline" : "unmanaged",
+			add_row(out, group->name, colour, managed && !stopped ? RED : YELLOW, managed ? "offline" : "unmanaged",
 				  managed && stopped ? why : "");
 		else
-			add_row(out, ju_str(group, "name", ""), colour, wrong ? RED : GREEN, where,
-				  ju_bool(group, "suspended", false) ? "suspended" : "");
+			add_row(out, group->name, colour, wrong ? RED : GREEN, where, group->suspended ? "suspended" : "");
 	}
 }
 
 static void add_undeclared(struct buf *out, const struct view *view)
 {
 	_cleanup_(strlist_done) struct strlist notes = { 0 };
-	_cleanup_free_ char *mounts = NULL;
-	size_t len;
+	_cleanup_(mountinfo_done) struct mountinfo mounts = { 0 };
 
-	if (file_read(path_state("/proc/self/mounts"), MOUNTS_BYTES_MAX, &mounts, &len, NULL) == 0)
-		undeclared_mounts(view->status, mounts, &notes);
+	if (!getenv("PARHELION_ROOT") && mountinfo_load(0, &mounts) == 0)
+		undeclared_mounts(view->status, &mounts, &notes);
 	for (size_t i = 0; i < notes.n; i++)
 		buf_printf(out, "  %s\n", notes.v[i]);
 }
@@ -177,27 +164,26 @@ static void add_undeclared(struct buf *out, const struct view *view)
 static void add_takeovers(struct buf *out, const struct view *view)
 {
 	_cleanup_free_ char *advice = takeover_parking_advice(view->status), *unparkable = takeover_why_unparkable(view->status);
-	const json_t *group, *plain = NULL, *data = ju_obj(view->status, "group_data");
-	_cleanup_json_ json_t *shown = json_array();
-	size_t i;
+	_cleanup_list_ struct group_status_list shown = { 0 };
+	const struct group_status *plain = NULL;
 
-	FOR_EACH_IN(group, view->status, "groups")
-		if (ju_obj(data, name_of(group)))
-			ju_push(shown, json_incref((json_t *)group));
+	FOR_ALL(group, view->status->groups)
+		if (ju_obj(view->status->group_data, group->name))
+			LIST_ADD(shown, group);
 		else
 			plain = group;
 	if (plain)
-		ju_push(shown, json_incref((json_t *)plain));
-	if (json_array_size(view_nodes(view)) < 2 || !json_array_size(shown))
+		LIST_ADD(shown, plain);
+	if (view->status->nodes.n < 2 || !shown.n)
 		return;
 	buf_puts(out, "\nTakeover from a lost node\n");
-	json_array_foreach(shown, i, group) {
-		_cleanup_json_ json_t *takeover = takeover_of(view->status, group);
+	FOR_ALL(group, shown) {
+		_cleanup_shape_ const struct takeover *takeover = takeover_of(view->status, group);
 		_cleanup_free_ char *text = takeover_text(takeover);
 
-		add_row(out, group != plain ? name_of(group) : i ? "other groups" : "all groups", false, PLAIN, text, "");
-		if (*ju_str(takeover, "cure", ""))
-			buf_printf(out, "  %-19s to improve: %s\n", "", ju_str(takeover, "cure", ""));
+		add_row(out, group != plain ? group->name : shown.n > 1 ? "other groups" : "all groups", false, PLAIN, text, "");
+		if (*takeover->cure)
+			buf_printf(out, "  %-19s to improve: %s\n", "", takeover->cure);
 	}
 	if (unparkable)
 		buf_printf(out, "  %s\n", unparkable);
@@ -207,15 +193,16 @@ static void add_takeovers(struct buf *out, const struct view *view)
 		add_undeclared(out, view);
 }
 
-static void add_unknown(struct buf *out, const char *heading, const json_t *objects, const char *self, bool colour)
+static void add_unknown(struct buf *out, const struct status_reply *status, bool colour)
 {
-	json_t *v;
-	size_t i;
-
-	if (json_array_size(objects))
-		buf_puts(out, heading);
-	json_array_foreach(objects, i, v)
-		add_row(out, name_of(v), colour, YELLOW, streq(name_of(v), self) ? "not a member" : "unknown", "");
+	if (status->nodes.n)
+		buf_puts(out, "Nodes\n");
+	FOR_ALL(node, status->nodes)
+		add_row(out, node->name, colour, YELLOW, streq(node->name, status->self) ? "not a member" : "unknown", "");
+	if (status->groups.n)
+		buf_puts(out, "\nResource groups\n");
+	FOR_ALL(group, status->groups)
+		add_row(out, group->name, colour, YELLOW, "unknown", "");
 }
 
 struct screen screen_of_stdout(void)
@@ -226,37 +213,34 @@ struct screen screen_of_stdout(void)
 	return (struct screen) { size.ws_row, size.ws_col, isatty(STDOUT_FILENO) && !getenv("NO_COLOR") };
 }
 
-void overview_write(struct buf *out, const struct screen *screen, const struct view *view, const json_t *problems)
+void overview_write(struct buf *out, const struct screen *screen, const struct view *view, const struct problem_list *problems)
 {
 	_cleanup_(strlist_done) struct strlist notes = { 0 };
 	_cleanup_free_ char *panic = last_panic_notice();
-	const json_t *quorum = ju_obj(view->status, "quorum");
-	const char *self = ju_str(view->status, "self", "");
-	bool outside = *ju_str(view->status, "waiting_for", "");
-	size_t i, online = 0;
-	json_t *v;
+	const struct quorum_status *quorum = &view->status->quorum;
+	bool outside = *view->status->waiting_for;
+	size_t online = 0;
 
-	json_array_foreach(view_nodes(view), i, v)
-		online += streq(node_status(v), "Online");
-	buf_printf(out, "Cluster %s, seen from %s: ", ju_str(view->status, "cluster", ""), self);
+	FOR_ALL(node, view->status->nodes)
+		online += node->member;
+	buf_printf(out, "Cluster %s, seen from %s: ", view->status->cluster, view->status->self);
 	if (outside)
 		buf_puts(out, "state unknown");
 	else
-		buf_printf(out, "%zu of %zu nodes online", online, json_array_size(view_nodes(view)));
+		buf_printf(out, "%zu of %zu nodes online", online, view->status->nodes.n);
 	buf_printf(out, ", %lld of %lld votes present (%lld needed)\n\n",
-		   (long long)ju_int(quorum, "present", 0), (long long)ju_int(quorum, "possible", 0), (long long)ju_int(quorum, "needed", 0));
-	json_array_foreach(problems, i, v)
-		add_problem(out, screen, v);
+		   (long long)quorum->present, (long long)quorum->possible, (long long)quorum->needed);
+	FOR_ALL(problem, *problems)
+		add_problem(out, screen, problem);
 	view_notices(view, &notes);
 	if (panic)
 		strlist_add(&notes, panic);
-	for (i = 0; i < notes.n; i++)
-		add_marked(out, screen, YELLOW, "-", notes.v[i]);
+	FOR_ALL(note, notes)
+		add_marked(out, screen, YELLOW, "-", note);
 	if (notes.n)
 		buf_puts(out, "\n");
 	if (outside) {
-		add_unknown(out, "Nodes\n", view_nodes(view), self, screen->colour);
-		add_unknown(out, "\nResource groups\n", ju_arr(view->status, "groups"), "", screen->colour);
+		add_unknown(out, view->status, screen->colour);
 		return;
 	}
 	add_nodes(out, view, screen->colour);
@@ -266,26 +250,27 @@ void overview_write(struct buf *out, const struct screen *screen, const struct v
 /* The explanations only add to the list of problems, so a group whose call fails is left out. */
 static json_t *read_explanations(const struct cmdline *line, const struct view *view)
 {
-	json_t *explain = json_object(), *group;
+	json_t *explain = json_object();
 
-	FOR_EACH_IN(group, view->status, "groups") {
+	FOR_ALL(group, view->status->groups) {
 		_cleanup_json_ json_t *reply = NULL;
 
 		if (group_is_wanted(group) && vl_call_sync(path_state(PATH_CLUSTERD_SOCK), "org.parhelion.Cluster.Explain",
-							   ju_pack("{ss}", "group", name_of(group)), client_time_left(line), &reply, NULL, NULL) == 0)
-			ju_set_new(explain, name_of(group), TAKE_PTR(reply));
+							   ju_pack("{ss}", "group", group->name), client_time_left(line), &reply, NULL, NULL) == 0)
+			ju_set_new(explain, group->name, TAKE_PTR(reply));
 	}
 	return explain;
 }
 
 void overview_print(const struct cmdline *line, const struct view *view)
 {
-	_cleanup_json_ json_t *explain = read_explanations(line, view), *problems = problems_find(view->status, explain);
+	_cleanup_json_ json_t *explain = read_explanations(line, view), *found = problems_find(view->status, explain);
+	_cleanup_shape_ const struct problem_list *problems = problem_list_read(found);
 	_cleanup_(buf_done) struct buf out = { 0 };
 	struct screen screen = screen_of_stdout();
 
 	overview_write(&out, &screen, view, problems);
-	if (!*ju_str(view->status, "waiting_for", ""))
+	if (!*view->status->waiting_for)
 		add_takeovers(&out, view);
 	(void)fputs(out.s, stdout);
 }

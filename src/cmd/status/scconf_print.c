@@ -241,11 +241,8 @@ static void print_list(const struct printing *p, const char *scope, const char *
 
 static void print_device_groups(const struct printing *p)
 {
-	const json_t *group;
-	size_t i;
-
-	json_array_foreach(view_device_groups(p->view), i, group) {
-		const char *name = ju_str(group, "name", ""), *devices = device_group_property(group, "Devices");
+	FOR_ALL(group, p->view->status->device_groups) {
+		const char *name = group->name, *devices = device_group_property(group, "Devices");
 
 		print_row(p, 0, "", "Device group name", name);
 		print_row(p, 2, name, "Device group type", device_group_property(group, "Kind"));

@@ -13,7 +13,7 @@
 
 /* The reply of Status, and the node selected by -h (NULL: all).  verbose: an additional line for each object.  It begins with blanks, so that scripts
  * that search for labels ignore it. */
-struct showing { const json_t *status; const char *node; bool verbose; };
+struct showing { const struct status_reply *status; const char *node; bool verbose; };
 
 static bool shown(const struct showing *v, const char *node)
 {
@@ -30,18 +30,16 @@ static void print_more(char *story /* taken */)
 
 static void print_nodes(const struct showing *view)
 {
-	json_t *node;
-	size_t i;
-	_cleanup_json_ json_t *nodes = status_all_nodes(view->status);
+	_cleanup_shape_ const struct node_status_list *nodes = status_all_nodes(view->status);
 
 	(void)printf("-- Cluster Nodes --\n\n"
 		     "                    Node name           Status\n"
 		     "                    ---------           ------\n");
-	json_array_foreach(nodes, i, node) {
-		if (!shown(view, ju_str(node, "name", "")))
+	FOR_ALL(node, *nodes) {
+		if (!shown(view, node->name))
 			continue;
 		(void)printf("  Cluster node:     ");
-		print_padded(20, ju_str(node, "name", ""));
+		print_padded(20, node->name);
 		(void)printf("%s\n", node_status(node));
 		if (view->verbose)
 			print_more(node_story(node));
@@ -59,21 +57,16 @@ static bool is_end_at(const char *end, const char *node)
 
 static void print_paths(const struct showing *view)
 {
-	json_t *path;
-	size_t i;
-
 	(void)printf("-- Cluster Transport Paths --\n\n"
 		     "                    Endpoint            Endpoint            Status\n"
 		     "                    --------            --------            ------\n");
-	json_array_foreach(ju_arr(view->status, "paths"), i, path) {
-		const char *a = ju_str(path, "a", ""), *b = ju_str(path, "b", "");
-
-		if (view->node && !is_end_at(a, view->node) && !is_end_at(b, view->node))
+	FOR_ALL(path, view->status->paths) {
+		if (view->node && !is_end_at(path->a, view->node) && !is_end_at(path->b, view->node))
 			continue;
 		(void)printf("  Transport path:   ");
-		print_padded(20, a);
-		print_padded(20, b);
-		(void)printf("%s\n", ju_str(path, "status", ""));
+		print_padded(20, path->a);
+		print_padded(20, path->b);
+		(void)printf("%s\n", path->status);
 	}
 	(void)printf("\n");
 }
@@ -86,26 +79,16 @@ static void print_votes(const char *label, const char *name, int64_t present, in
 	(void)printf("%-9lld%-8lld%s\n", (long long)present, (long long)possible, status);
 }
 
-static bool device_shown(const struct showing *view, const json_t *device)
+static void print_quorum_devices(const struct showing *view)
 {
-	return !view->node || names_have(ju_arr(device, "nodes"), view->node);
-}
-
-static void print_quorum_devices(const struct showing *view, const json_t *devices)
-{
-	json_t *device;
-	size_t i;
-
 	(void)printf("\n-- Quorum Votes by Device --\n\n"
 		     "                    Device Name         Present Possible Status\n"
 		     "                    -----------         ------- -------- ------\n");
-	json_array_foreach((json_t *)devices, i, device) {
-		const char *path = ju_str(device, "path", "");
-
-		if (!device_shown(view, device))
+	FOR_ALL(device, view->status->quorum.devices) {
+		if (view->node && !strlist_has(&device->nodes, view->node))
 			continue;
-		print_votes("Device votes:", *path ? path : ju_str(device, "name", ""), ju_int(device, "votes_present", 0),
-			    ju_int(device, "votes", 0), ju_str(device, "status", "Offline"));
+		print_votes("Device votes:", *device->path ? device->path : device->name, device->votes_present, device->votes,
+			    device->has.status ? device->status : "Offline");
 		if (view->verbose)
 			print_more(device_story(device));
 	}
@@ -114,27 +97,23 @@ static void print_quorum_devices(const struct showing *view, const json_t *devic
 
 static void print_quorum(const struct showing *view)
 {
-	const json_t *quorum = ju_obj(view->status, "quorum");
-	json_t *node;
-	size_t i;
+	const struct quorum_status *quorum = &view->status->quorum;
 
 	(void)printf("-- Quorum Summary --\n\n"
 		     "  Quorum votes possible:      %lld\n"
 		     "  Quorum votes needed:        %lld\n"
-		     "  Quorum votes present:       %lld\n\n", (long long)ju_int(quorum, "possible", 0),
-		     (long long)ju_int(quorum, "needed", 0), (long long)ju_int(quorum, "present", 0));
+		     "  Quorum votes present:       %lld\n\n", (long long)quorum->possible, (long long)quorum->needed, (long long)quorum->present);
 	(void)printf("-- Quorum Votes by Node --\n\n"
 		     "                    Node Name           Present Possible Status\n"
 		     "                    ---------           ------- -------- ------\n");
-	json_array_foreach(ju_arr(view->status, "nodes"), i, node) {
-		if (!shown(view, ju_str(node, "name", "")))
+	FOR_ALL(node, view->status->nodes) {
+		if (!shown(view, node->name))
 			continue;
-		print_votes("Node votes:", ju_str(node, "name", ""), node_votes_present(node), ju_int(node, "votes", 0),
-			    node_status(node));
+		print_votes("Node votes:", node->name, node_votes_present(node), node->votes, node_status(node));
 		if (view->verbose)
 			print_more(node_story(node));
 	}
-	print_quorum_devices(view, ju_arr(quorum, "devices"));
+	print_quorum_devices(view);
 }
 
 /* ---- device groups ---- */
@@ -153,26 +132,24 @@ static const char *or_dash(const char *nodes) { return streq(nodes, "--") ? "-" 
 /* Disks that several nodes use at a time do not exist; the last table has only its title. */
 static void print_device_groups(const struct showing *view)
 {
-	const struct view all = { .status = (json_t *)view->status };
-	json_t *group;
-	size_t i;
+	const struct view all = { .status = view->status };
 
 	(void)printf("-- Device Group Servers --\n\n"
 		     "                         Device Group        Primary             Secondary\n"
 		     "                         ------------        -------             ---------\n");
-	json_array_foreach(view_device_groups(&all), i, group) {
+	FOR_ALL(group, view->status->device_groups) {
 		struct device_group_roles roles = device_group_roles(&all, group);
 
-		print_group_cells("Device group servers:  ", ju_str(group, "name", ""), or_dash(roles.primary), or_dash(roles.secondary));
+		print_group_cells("Device group servers:  ", group->name, or_dash(roles.primary), or_dash(roles.secondary));
 		device_group_roles_done(&roles);
 	}
 	(void)printf("\n-- Device Group Status --\n\n"
 		     "                              Device Group        Status\n"
 		     "                              ------------        ------\n");
-	json_array_foreach(view_device_groups(&all), i, group) {
+	FOR_ALL(group, view->status->device_groups) {
 		struct device_group_roles roles = device_group_roles(&all, group);
 
-		print_group_cells("Device group status:        ", ju_str(group, "name", ""), roles.status, NULL);
+		print_group_cells("Device group status:        ", group->name, roles.status, NULL);
 		device_group_roles_done(&roles);
 	}
 	(void)printf("\n-- Multi-owner Device Groups --\n"
@@ -184,82 +161,69 @@ static void print_device_groups(const struct showing *view)
 
 static void print_resource_names(const struct showing *view)
 {
-	json_t *group, *rs;
-	size_t i, k;
-
 	(void)printf("-- Resource Groups and Resources --\n\n"
 		     "            Group Name          Resources\n"
 		     "            ----------          ---------\n");
-	json_array_foreach(ju_arr(view->status, "groups"), i, group) {
+	FOR_ALL(group, view->status->groups) {
+		_cleanup_free_ char *names = NAMES_JOINED(group->resources, " ");
+
 		(void)printf(" Resources: ");
-		print_padded(20, ju_str(group, "name", ""));
-		json_array_foreach(ju_arr(group, "resources"), k, rs)
-			(void)printf("%s%s", k ? " " : "", ju_str(rs, "name", ""));
-		(void)printf("%s\n", json_array_size(ju_arr(group, "resources")) ? "" : "-");
-		if (view->verbose && *ju_str(group, "why", ""))
-			print_more(xstrdup(ju_str(group, "why", "")));
+		print_padded(20, group->name);
+		(void)printf("%s\n", group->resources.n ? names : "-");
+		if (view->verbose && *group->why)
+			print_more(xstrdup(group->why));
 	}
 	(void)printf("\n");
 }
 
 static void print_group_states(const struct showing *view)
 {
-	json_t *group, *node;
-	size_t i, k;
-
 	(void)printf("-- Resource Groups --\n\n"
 		     "            Group Name          Node Name           State\n"
 		     "            ----------          ---------           -----\n");
-	json_array_foreach(ju_arr(view->status, "groups"), i, group) {
-		json_array_foreach(ju_arr(group, "nodes"), k, node) {
-			_cleanup_free_ char *state = word_capitalised(ju_str(node, "state", ""));
+	FOR_ALL(group, view->status->groups) {
+		FOR_ALL(node, group->nodes) {
+			_cleanup_free_ char *state = word_capitalised(node->state);
 
-			if (!shown(view, ju_str(node, "node", "")))
+			if (!shown(view, node->node))
 				continue;
 			(void)printf("     Group: ");
-			print_padded(20, ju_str(group, "name", ""));
-			print_padded(20, ju_str(node, "node", ""));
+			print_padded(20, group->name);
+			print_padded(20, node->node);
 			(void)printf("%s\n", state);
 		}
 		(void)printf("\n");
 	}
-	if (!json_array_size(ju_arr(view->status, "groups")))
+	if (!view->status->groups.n)
 		(void)printf("\n");
 }
 
-static void print_resource_states(const struct showing *view, const json_t *rs)
+static void print_resource_states(const struct showing *view, const struct resource_status *rs)
 {
-	json_t *node;
-	size_t i;
+	FOR_ALL(node, rs->nodes) {
+		_cleanup_free_ char *state = word_capitalised(node->state);
+		_cleanup_free_ char *keyword = streq(node->status, "OK") ? xstrdup("Online") : word_capitalised(node->status);
 
-	json_array_foreach(ju_arr(rs, "nodes"), i, node) {
-		const char *status = ju_str(node, "status", ""), *message = ju_str(node, "message", "");
-		_cleanup_free_ char *state = word_capitalised(ju_str(node, "state", ""));
-		_cleanup_free_ char *keyword = streq(status, "OK") ? xstrdup("Online") : word_capitalised(status);
-
-		if (!shown(view, ju_str(node, "node", "")))
+		if (!shown(view, node->node))
 			continue;
 		(void)printf("  Resource: ");
-		print_padded(20, ju_str(rs, "name", ""));
-		print_padded(20, ju_str(node, "node", ""));
+		print_padded(20, rs->name);
+		print_padded(20, node->node);
 		print_padded(10, state);
-		(void)printf("%s%s%s\n", keyword, *message ? " - " : "", message);
+		(void)printf("%s%s%s\n", keyword, *node->message ? " - " : "", node->message);
 	}
 	(void)printf("\n");
 }
 
 static void print_resources(const struct showing *view)
 {
-	json_t *group, *rs;
-	size_t i, k;
-
 	(void)printf("-- Resources --\n\n"
 		     "            Resource Name       Node Name           State     Status Message\n"
 		     "            -------------       ---------           -----     --------------\n");
-	json_array_foreach(ju_arr(view->status, "groups"), i, group)
-		json_array_foreach(ju_arr(group, "resources"), k, rs)
+	FOR_ALL(group, view->status->groups)
+		FOR_ALL(rs, group->resources)
 			print_resource_states(view, rs);
-	if (!json_array_size(ju_arr(view->status, "groups")))
+	if (!view->status->groups.n)
 		(void)printf("\n");
 }
 
@@ -274,21 +238,18 @@ static void print_groups(const struct showing *view)
 
 static void print_ipmp(const struct showing *view)
 {
-	json_t *group;
-	size_t i;
-
 	(void)printf("-- IPMP Groups --\n\n"
 		     "              Node Name           Group   Status         Adapter   Status\n"
 		     "              ---------           -----   ------         -------   ------\n");
-	json_array_foreach(ju_arr(view->status, "ipmp"), i, group) {
-		if (!shown(view, ju_str(group, "node", "")))
+	FOR_ALL(group, view->status->ipmp) {
+		if (!shown(view, group->node))
 			continue;
 		(void)printf("  IPMP Group: ");
-		print_padded(20, ju_str(group, "node", ""));
-		print_padded(8, ju_str(group, "group", ""));
-		print_padded(15, ju_str(group, "status", ""));
-		print_padded(10, ju_str(group, "adapter", ""));
-		(void)printf("%s\n", ju_str(group, "adapter_status", ""));
+		print_padded(20, group->node);
+		print_padded(8, group->group);
+		print_padded(15, group->status);
+		print_padded(10, group->adapter);
+		(void)printf("%s\n", group->adapter_status);
 	}
 	(void)printf("\n");
 }
@@ -360,31 +321,32 @@ static bool verbose_fits(const struct cmdline *line)
 static int run_scstat(const struct cmdline *line)
 {
 	const char *given = cmdline_get(line, 'h');
-	json_t *status = NULL;
+	_cleanup_shape_ const struct status_reply *status = NULL;
 	struct showing view;
 	int r;
 
 	if (!verbose_fits(line))
 		return command_usage(line, "-v has no effect with these options; use it with -n, -q or -g");
-	r = client_call(line, "read the state of the cluster", "org.parhelion.Cluster.Status", NULL, &status);
+	r = CLIENT_READ(line, "read the state of the cluster", "Status", NULL, status_reply, &status);
 	if (r != EXIT_OK)
 		return r;
 	view = (struct showing) { .status = status, .verbose = cmdline_has(line, 'v') };
 	if (given)
-		view.node = ju_str(status_find_node(status, given), "name", NULL);
+		view.node = status_find_node(status, given).name;
 	if (given && !view.node) {
 		_cleanup_free_ char *what = xasprintf("show node %s", given);
 
 		r = command_failed(line, EXIT_REFUSED, what, "the configuration has no such node");
 	} else if (cmdline_has(line, OPT_JSON)) {
-		drop_unwanted(line, status);
-		print_json(status);
+		_cleanup_json_ json_t *copy = json_copy(status->json);
+
+		drop_unwanted(line, copy);
+		print_json(copy);
 	} else {
 		print_sections(line, &view);
 		(void)fflush(stdout);
 		view_notes(line, &(struct view) { .status = status });
 	}
-	json_decref(status);
 	return r;
 }
 

@@ -15,70 +15,75 @@ static const struct { const char *tone, *on; } colours[] = {
 	{ "good", "\033[32m" }, { "bad", "\033[31m" }, { "dim", "\033[2m" },
 };
 
-static void print_length(const json_t *gap)
+static void print_length(const struct interruption *gap)
 {
-	const char *bound = ju_str(gap, "bound", "");
-
-	(void)printf(" for %s%s%.3f s", bound, *bound ? " " : "", (double)ju_int(gap, "ms", 0) / 1000);
+	(void)printf(" for %s%s%.3f s", gap->bound, *gap->bound ? " " : "", (double)gap->ms / 1000);
 }
 
-static void print_outage(const json_t *gap)
+static void print_outage(const struct interruption *gap)
 {
-	(void)printf("  %s", ju_str(gap, "cause", ""));
+	(void)printf("  %s", gap->cause);
 	print_length(gap);
-	(void)printf(", from %s", ju_str(gap, "bound", NULL) ? "some time after " : "");
-	print_time(ju_int(gap, "at", 0), true);
+	(void)printf(", from %s", gap->has.bound ? "some time after " : "");
+	print_time(gap->at, true);
 	(void)printf(" to ");
-	print_time(ju_int(gap, "decided_at", 0), true);
+	print_time(gap->decided_at, true);
 	(void)printf("\n");
 }
 
-static void print_interruption(const json_t *gap)
+static void print_interruption(const struct interruption *gap)
 {
-	_cleanup_free_ char *cause = plain_text(ju_str(gap, "cause", ""));
-	json_t *phase;
-	size_t i;
+	_cleanup_free_ char *cause = plain_text(gap->cause);
 
-	if (!*ju_str(gap, "group", "")) {
+	if (!*gap->group) {
 		print_outage(gap);
 		return;
 	}
-	if (!ju_str(gap, "to", NULL)) {
-		(void)printf("  %s stopped (%s); the journal has no later start\n", ju_str(gap, "group", ""), cause);
+	if (!gap->has.to) {
+		(void)printf("  %s stopped (%s); the journal has no later start\n", gap->group, cause);
 		return;
 	}
-	(void)printf("  %s was interrupted", ju_str(gap, "group", ""));
+	(void)printf("  %s was interrupted", gap->group);
 	print_length(gap);
 	(void)printf(" (%s)", cause);
-	json_array_foreach(ju_arr(gap, "phases"), i, phase)
-		(void)printf("%s %s %.3f", i ? "," : ":", ju_str(phase, "name", ""), (double)ju_int(phase, "ms", 0) / 1000);
+	FOR_ALL(phase, gap->phases)
+		(void)printf("%s %s %.3f", phase == gap->phases.v[0] ? ":" : ",", phase->name, (double)phase->ms / 1000);
 	(void)printf("\n");
 }
 
-static void print_incident(const json_t *incident, bool colour)
+static void print_incident(const struct incident *incident, bool colour)
 {
-	_cleanup_free_ char *title = plain_text(ju_str(incident, "title", ""));
-	json_t *fact, *gap;
-	size_t i;
+	_cleanup_free_ char *title = plain_text(incident->title);
 
 	(void)printf("%s", colour ? "\033[1m" : "");
-	print_time(ju_int(incident, "at", 0), true);
-	(void)printf("  %s (%lld.%03lld s)%s\n", title, (long long)ju_int(incident, "ms", 0) / 1000,
-		     (long long)ju_int(incident, "ms", 0) % 1000, colour ? "\033[0m" : "");
-	json_array_foreach(ju_arr(incident, "interruptions"), i, gap)
+	print_time(incident->at, true);
+	(void)printf("  %s (%lld.%03lld s)%s\n", title, (long long)incident->ms / 1000,
+		     (long long)incident->ms % 1000, colour ? "\033[0m" : "");
+	FOR_ALL(gap, incident->interruptions)
 		print_interruption(gap);
-	json_array_foreach(ju_arr(incident, "facts"), i, fact) {
-		_cleanup_free_ char *text = plain_text(ju_str(fact, "text", ""));
-		int64_t delta = ju_int(fact, "delta_ms", 0);
+	FOR_ALL(fact, incident->facts) {
+		_cleanup_free_ char *text = plain_text(fact->text);
+		int64_t delta = fact->delta_ms;
 		const char *on = "";
 
 		for (size_t k = 0; colour && k < ARRAY_SIZE(colours); k++)
-			if (streq(colours[k].tone, ju_str(fact, "tone", "")))
+			if (streq(colours[k].tone, fact->tone))
 				on = colours[k].on;
 		(void)printf("  ");
-		print_time(ju_int(fact, "at", 0), false);
+		print_time(fact->at, false);
 		(void)printf("  +%lld.%03lld  %s%s%s\n", (long long)(delta / 1000), (long long)(delta % 1000), on,
 			     text, *on ? "\033[0m" : "");
+	}
+}
+
+static void print_story(const json_t *story)
+{
+	_cleanup_shape_ const struct timeline *timeline = timeline_read(story);
+	bool colour = isatty(STDOUT_FILENO) && !getenv("NO_COLOR");
+
+	FOR_ALL(incident, timeline->incidents) {
+		(void)printf("%s", incident == timeline->incidents.v[0] ? "" : "\n");
+		print_incident(incident, colour);
 	}
 }
 
@@ -110,35 +115,31 @@ static int parse_since(const char *text, int64_t *ret_ms)
 	return 0;
 }
 
-static int64_t end_of(const json_t *o) { return ju_int(o, "at", 0) + ju_int(o, "ms", 0); }
-
-/* Each incident gets the interruptions that begin in it. */
-static void add_interruptions(json_t *incidents, const json_t *status)
+/* Each incident gets the interruptions that begin in it.  brief: it loses its facts, and they lose their methods. */
+static void add_interruptions(json_t *story, const struct status_reply *status, bool brief)
 {
-	_cleanup_json_ json_t *facts = json_array(), *gaps = NULL;
-	json_t *incident, *gap;
-	size_t i, next = 0;
+	_cleanup_shape_ const struct timeline *timeline = timeline_read(story);
+	_cleanup_shape_ const struct interruption_list *gaps = NULL;
+	_cleanup_json_ json_t *facts = json_array(), *found = NULL;
+	size_t next = 0;
 
-	json_array_foreach(incidents, i, incident)
-		(void)json_array_extend(facts, ju_arr(incident, "facts"));
+	FOR_ALL(incident, timeline->incidents)
+		FOR_ALL(fact, incident->facts)
+			ju_push(facts, json_incref(fact->json));
 	timeline_add_changes(facts, status);
-	gaps = timeline_interruptions(facts);
-	json_array_foreach(incidents, i, incident) {
-		ju_set_new(incident, "interruptions", json_array());
-		for (; (gap = json_array_get(gaps, next)) && ju_int(gap, "decided_at", 0) <= end_of(incident); next++)
-			ju_push(ju_arr(incident, "interruptions"), json_incref(gap));
-	}
-}
+	found = timeline_interruptions(facts);
+	gaps = interruption_list_read(found);
+	FOR_ALL(incident, timeline->incidents) {
+		json_t *own = json_array();
 
-static void shorten(json_t *incidents)
-{
-	json_t *incident, *gap;
-	size_t i, k;
-
-	json_array_foreach(incidents, i, incident) {
-		(void)json_object_del(incident, "facts");
-		json_array_foreach(ju_arr(incident, "interruptions"), k, gap)
-			(void)json_object_del(gap, "methods");
+		for (; next < gaps->n && gaps->v[next]->decided_at <= TIMELINE_END(incident); next++) {
+			ju_push(own, json_incref(gaps->v[next]->json));
+			if (brief)
+				(void)json_object_del(gaps->v[next]->json, "methods");
+		}
+		ju_set_new(incident->json, "interruptions", own);
+		if (brief)
+			(void)json_object_del(incident->json, "facts");
 	}
 }
 
@@ -146,24 +147,24 @@ static void shorten(json_t *incidents)
  * The time may come from the journal of another node, so it need not be exact. */
 static bool keep_incident(json_t *story, int64_t at_ms)
 {
-	json_t *kept = json_array(), *before = json_object(), *incident, *v;
+	_cleanup_shape_ const struct timeline *timeline = timeline_read(story);
+	json_t *kept = json_array(), *before = json_object();
 	int64_t from = at_ms - TIMELINE_GAP_MS / 2, until = at_ms + TIMELINE_GAP_MS / 2;
-	size_t i, k;
 
-	json_array_foreach(ju_arr(story, "incidents"), i, incident)
-		if (end_of(incident) >= from && ju_int(incident, "at", 0) <= until) {
-			json_array_foreach(ju_arr(incident, "interruptions"), k, v) {
-				from = MIN(from, ju_int(v, "noticed_at", from));
-				until = MAX(until, end_of(v));
+	FOR_ALL(incident, timeline->incidents)
+		if (TIMELINE_END(incident) >= from && incident->at <= until) {
+			FOR_ALL(gap, incident->interruptions) {
+				from = gap->has.noticed_at ? MIN(from, gap->noticed_at) : from;
+				until = MAX(until, TIMELINE_END(gap));
 			}
 			break;
 		}
-	json_array_foreach(ju_arr(story, "incidents"), i, incident)
-		if (end_of(incident) < from)
-			json_array_foreach(ju_arr(incident, "facts"), k, v)
-				timeline_apply(before, v);
-		else if (ju_int(incident, "at", 0) <= until)
-			ju_push(kept, json_incref(incident));
+	FOR_ALL(incident, timeline->incidents)
+		if (TIMELINE_END(incident) < from)
+			FOR_ALL(fact, incident->facts)
+				timeline_apply(before, fact->changes);
+		else if (incident->at <= until)
+			ju_push(kept, json_incref(incident->json));
 	ju_set_new(story, "incidents", kept);
 	ju_set_new(story, "before", before);
 	return json_array_size(kept) > 0;
@@ -172,10 +173,10 @@ static bool keep_incident(json_t *story, int64_t at_ms)
 int cluster_timeline(const struct cmdline *line)
 {
 	const char *since = cmdline_get(line, '3'), *at = cmdline_get(line, '4');
-	json_t *status = NULL, *journal = NULL, *story = NULL, *incident;
-	bool colour = isatty(STDOUT_FILENO) && !getenv("NO_COLOR");
+	_cleanup_shape_ const struct status_reply *status = NULL;
+	_cleanup_shape_ const struct journal_reply *journal = NULL;
+	_cleanup_json_ json_t *story = NULL;
 	int64_t since_ms = 0, at_ms = 0;
-	size_t i;
 	int r;
 
 	if (since && parse_since(since, &since_ms) < 0)
@@ -184,29 +185,20 @@ int cluster_timeline(const struct cmdline *line)
 		at_ms = strtoll(at + 1, NULL, 10);
 	else if (at && parse_since(at, &at_ms) < 0)
 		return command_usage(line, "--at takes seconds, HH:MM:SS or @MILLISECONDS, not \"%s\"", at);
-	r = client_call(line, "read the state of the cluster", "org.parhelion.Cluster.Status", NULL, &status);
+	r = CLIENT_READ(line, "read the state of the cluster", "Status", NULL, status_reply, &status);
 	if (r == EXIT_OK)
-		r = client_call(line, "read the journal", "org.parhelion.Cluster.Journal",
-				ju_pack("{sI}", "since_ms", (json_int_t)since_ms), &journal);
-	if (r == EXIT_OK) {
-		story = timeline_story(ju_arr(journal, "entries"), status, cmdline_get(line, 'g'));
-		if (at || cmdline_has(line, '5'))
-			add_interruptions(ju_arr(story, "incidents"), status);
-		if (cmdline_has(line, '5'))
-			shorten(ju_arr(story, "incidents"));
-		if (at && !keep_incident(story, at_ms))
-			r = command_failed(line, EXIT_NO_OBJECT, "show the incident",
-					   "the journal of this node has none at that time; cluster timeline --short lists them");
-		else if (cmdline_has(line, OPT_JSON))
-			print_json(story);
-		else
-			json_array_foreach(ju_arr(story, "incidents"), i, incident) {
-				(void)printf("%s", i ? "\n" : "");
-				print_incident(incident, colour);
-			}
-	}
-	json_decref(story);
-	json_decref(journal);
-	json_decref(status);
-	return r;
+		r = CLIENT_READ(line, "read the journal", "Journal", ju_pack("{sI}", "since_ms", (json_int_t)since_ms), journal_reply, &journal);
+	if (r != EXIT_OK)
+		return r;
+	story = timeline_story(journal->entries, status, cmdline_get(line, 'g'));
+	if (at || cmdline_has(line, '5'))
+		add_interruptions(story, status, cmdline_has(line, '5'));
+	if (at && !keep_incident(story, at_ms))
+		return command_failed(line, EXIT_NO_OBJECT, "show the incident",
+				      "the journal of this node has none at that time; cluster timeline --short lists them");
+	if (cmdline_has(line, OPT_JSON))
+		print_json(story);
+	else
+		print_story(story);
+	return EXIT_OK;
 }

@@ -5,21 +5,39 @@
 #include "cmd/timeline/timeline_story.h"
 
 #include "base/buf.h"
-#include "observe/events/status.h"
+#include "base/json.h"
 
 struct search {
-	const json_t *facts;
+	const struct timeline_fact_list *facts;
 	size_t  index;          /* of the current event */
 	json_t *states;         /* before the current event */
-	json_t *losses;         /* node -> its last event "lost" */
-	json_t *open;           /* group -> its interruption that has not ended */
-	json_t *found;
+	json_t *losses;         /* node -> the index of its last event "lost" */
+	json_t *open;           /* group -> the index of its interruption that has not ended */
+	struct { struct interruption **v; size_t n; } found;
 };
 
-static int64_t at(const json_t *o)      { return ju_int(o, "at", 0); }
-static int64_t end_of(const json_t *o)  { return at(o) + ju_int(o, "ms", 0); }
-static bool is_start(const json_t *run) { return field_is(run, "method", "Start") || field_is(run, "method", "Prenet_start"); }
-static bool is_stop(const json_t *run)  { return field_is(run, "method", "Stop") || field_is(run, "method", "Postnet_stop"); }
+static bool is_start(const struct timeline_fact *run) { return streq(run->method, "Start") || streq(run->method, "Prenet_start"); }
+static bool is_stop(const struct timeline_fact *run)  { return streq(run->method, "Stop") || streq(run->method, "Postnet_stop"); }
+
+static struct interruption *add_found(struct search *s, const struct timeline_fact *fact, const char *group, const char *cause)
+{
+	struct interruption *gap = xcalloc(1, sizeof *gap);
+
+	*gap = (struct interruption) { .group = group, .cause = xstrdup(cause), .at = fact->at, .decided_at = fact->at };
+	LIST_ADD(s->found, gap);
+	return gap;
+}
+
+static void interruption_free(struct interruption *gap)
+{
+	FOR_ALL(phase, gap->phases)
+		free((void *)phase);
+	free(gap->phases.v);
+	free(gap->methods.v);
+	free((void *)gap->cause);
+	json_decref(gap->restarting);
+	free(gap);
+}
 
 /* Whether the group is online on this machine or container, and nowhere else. */
 static bool runs_only_on(const struct search *s, const char *group, const char *machine)
@@ -39,161 +57,163 @@ static bool runs_only_on(const struct search *s, const char *group, const char *
 }
 
 /* NULL: the group is not interrupted by this event. */
-static json_t *begin(struct search *s, const json_t *fact, const char *group, const char *cause)
+static struct interruption *begin(struct search *s, const struct timeline_fact *fact, const char *group, const char *cause)
 {
-	const char *node = ju_str(fact, "node", "");
-	json_t *gap;
+	struct interruption *gap;
+	size_t i = s->index;
 
-	if (ju_obj(s->open, group) || !runs_only_on(s, group, node))
+	if (json_object_get(s->open, group) || !runs_only_on(s, group, fact->node))
 		return NULL;
-	gap = ju_pack("{ss,ss,ss,sI,sI,s[],s[]}", "group", group, "from", node, "cause", cause, "at", (json_int_t)at(fact), "decided_at",
-		      (json_int_t)at(fact), "methods", "phases");
+	ju_set_int(s->open, group, (int64_t)s->found.n);
+	gap = add_found(s, fact, group, cause);
+	gap->from = fact->node;
 	/* A node starts its methods before this node has read the decision, so some are sorted before it. */
-	for (size_t i = s->index; i-- > 0;) {
-		json_t *run = json_array_get(s->facts, i);
-
-		if (at(fact) - at(run) > TIMELINE_GAP_MS)
-			break;
-		if (field_is(run, "group", group) && ju_int(run, "reported_at", 0) > at(fact))
-			(void)json_array_insert(ju_arr(gap, "methods"), 0, run);
-	}
-	ju_set_new(s->open, group, json_incref(gap));
-	ju_push(s->found, gap);
+	while (i > 0 && fact->at - s->facts->v[i - 1]->at <= TIMELINE_GAP_MS)
+		i--;
+	for (; i < s->index; i++)
+		if (streq(s->facts->v[i]->group, group) && s->facts->v[i]->reported_at > fact->at)
+			LIST_ADD(gap->methods, s->facts->v[i]);
 	return gap;
 }
 
-static void begin_by_death(struct search *s, const json_t *fact)
+static void begin_by_death(struct search *s, const struct timeline_fact *fact)
 {
-	const json_t *lost = ju_obj(s->losses, ju_str(fact, "node", ""));
-	_cleanup_free_ char *cause = xasprintf("%s died", ju_str(fact, "node", ""));
+	int64_t loss = ju_int(s->losses, fact->node, -1);
+	const struct timeline_fact *lost = loss < 0 ? NULL : s->facts->v[loss];
+	_cleanup_free_ char *cause = xasprintf("%s died", fact->node);
 	const char *node, *key;
 	json_t *objects, *state;
 
-	json_object_foreach(ju_obj(fact, "changes"), node, objects)
+	json_object_foreach(fact->changes, node, objects)
 		json_object_foreach(objects, key, state) {
-			json_t *gap = strncmp(key, "group ", 6) == 0 ? begin(s, fact, key + 6, cause) : NULL;
+			struct interruption *gap = strncmp(key, "group ", 6) == 0 ? begin(s, fact, key + 6, cause) : NULL;
 
-			if (gap && !ju_int(lost, "silent_ms", 0))
-				ju_set_str(gap, "bound", "at least");
+			if (gap && !(lost && lost->silent_ms))
+				gap->bound = "at least";
 			if (gap && lost) {
-				ju_set_int(gap, "at", at(lost) - ju_int(lost, "silent_ms", 0));
-				ju_set_int(gap, "noticed_at", at(lost));
+				gap->at = lost->at - lost->silent_ms;
+				gap->noticed_at = lost->at;
 			}
 		}
 }
 
 /* The phase begins where the one before it ends.  A phase without length is left out. */
-static void add_phase(json_t *gap, const char *name, int64_t until)
+static void add_phase(struct interruption *gap, const char *name, int64_t until)
 {
-	if (until <= end_of(gap))
+	struct interruption_phase *phase;
+
+	if (until <= TIMELINE_END(gap))
 		return;
-	ju_push(ju_arr(gap, "phases"), ju_pack("{ss,sI,sI}", "name", name, "at", (json_int_t)end_of(gap), "ms", (json_int_t)(until - end_of(gap))));
-	ju_set_int(gap, "ms", until - at(gap));
+	phase = xcalloc(1, sizeof *phase);
+	*phase = (struct interruption_phase) { .name = name, .at = TIMELINE_END(gap), .ms = until - TIMELINE_END(gap) };
+	LIST_ADD(gap->phases, phase);
+	gap->ms = until - gap->at;
 }
 
-static void add_phases(json_t *gap)
+static void add_phases(struct interruption *gap)
 {
-	int64_t certain = ju_int(gap, "decided_at", 0), stopped = 0, failed = 0, last_try = 0, started = 0;
-	json_t *run;
-	size_t i;
+	int64_t certain = gap->decided_at, stopped = 0, failed = 0, last_try = 0, started = 0;
 
-	json_array_foreach(ju_arr(gap, "methods"), i, run) {
-		ju_set_int(gap, "at", MIN(at(gap), at(run)));
-		certain = MIN(certain, at(run));
-		if (is_start(run) && ju_bool(run, "ok", false)) {
-			last_try = last_try ? last_try : at(run);
-			started = MAX(started, end_of(run));
+	FOR_ALL(run, gap->methods) {
+		gap->at = MIN(gap->at, run->at);
+		certain = MIN(certain, run->at);
+		if (is_start(run) && run->ok) {
+			last_try = last_try ? last_try : run->at;
+			started = MAX(started, TIMELINE_END(run));
 		} else if (is_stop(run) && !started && !failed) {
-			stopped = MAX(stopped, end_of(run));
+			stopped = MAX(stopped, TIMELINE_END(run));
 		} else if (is_stop(run) || is_start(run)) {
-			failed = MAX(failed, end_of(run));
+			failed = MAX(failed, TIMELINE_END(run));
 			last_try = 0;
 		}
 	}
-	add_phase(gap, "detection", ju_int(gap, "noticed_at", 0));
+	add_phase(gap, "detection", gap->noticed_at);
 	add_phase(gap, "lease", certain);
 	add_phase(gap, "stop", stopped);
 	add_phase(gap, "failed", failed);
-	if (last_try - end_of(gap) > TIMELINE_GAP_MS)
+	if (last_try - TIMELINE_END(gap) > TIMELINE_GAP_MS)
 		add_phase(gap, "wait", last_try);
 	add_phase(gap, "start", started);
 }
 
 /* A group stays ONLINE while its resources restart.  Then "restarting" has those that have not started yet. */
-static void follow_open(struct search *s, json_t *gap, json_t *fact)
+static void follow_open(struct search *s, struct interruption *gap, const struct timeline_fact *fact)
 {
-	json_t *restarting = ju_obj(gap, "restarting");
 	bool ends;
 
-	if (field_is(fact, "kind", "method"))
-		ju_push(ju_arr(gap, "methods"), json_incref(fact));
-	if (restarting && field_is(fact, "do", "rs_restart"))
-		ju_set_bool(restarting, ju_str(fact, "resource", ""), true);
-	if (restarting && field_is(fact, "method", "Start") && ju_bool(fact, "ok", false))
-		(void)json_object_del(restarting, ju_str(fact, "resource", ""));
-	ends = restarting ? json_object_size(restarting) == 0 : field_is(fact, "kind", "group") && field_is(fact, "state", "ONLINE");
-	if (ends || field_is(fact, "do", "online"))
-		(void)json_object_del(gap, "restarting");
+	if (streq(fact->kind, "method"))
+		LIST_ADD(gap->methods, fact);
+	if (gap->restarting && streq(fact->do_, "rs_restart"))
+		ju_set_bool(gap->restarting, fact->resource, true);
+	if (gap->restarting && streq(fact->method, "Start") && fact->ok)
+		(void)json_object_del(gap->restarting, fact->resource);
+	ends = gap->restarting ? json_object_size(gap->restarting) == 0 : streq(fact->kind, "group") && streq(fact->state, "ONLINE");
+	if (ends || streq(fact->do_, "online"))
+		json_decref(TAKE_PTR(gap->restarting));
 	if (ends) {
-		ju_set_str(gap, "to", ju_str(fact, "node", ""));
-		(void)json_object_del(s->open, ju_str(fact, "group", ""));
+		gap->to = fact->node;
+		(void)json_object_del(s->open, fact->group);
 	}
 }
 
-static void begin_by_decision(struct search *s, const json_t *fact)
+static void begin_by_decision(struct search *s, const struct timeline_fact *fact)
 {
-	const char *why = ju_str(fact, "why", "");
-	size_t n = strlen(why);
-	_cleanup_free_ char *cause = xstrndup(why, n - (n && why[n - 1] == '.'));       /* it may end with a sentence of an agent */
-	json_t *gap = begin(s, fact, ju_str(fact, "group", ""), cause);
+	size_t n = strlen(fact->why);
+	_cleanup_free_ char *cause = xstrndup(fact->why, n - (n && fact->why[n - 1] == '.'));   /* it may end with a sentence of an agent */
+	struct interruption *gap = begin(s, fact, fact->group, cause);
 
-	if (gap && strncmp(why, "resource ", 9) == 0)           /* its monitor has noticed a fault, which began at an unknown time */
-		ju_set_str(gap, "bound", "at least");
-	if (gap && field_is(fact, "do", "rs_restart"))
-		ju_set_new(gap, "restarting", ju_pack("{sb}", ju_str(fact, "resource", ""), true));
+	if (gap && fact->reason.has.resource)   /* its monitor has noticed a fault, which began at an unknown time */
+		gap->bound = "at least";
+	if (gap && streq(fact->do_, "rs_restart"))
+		gap->restarting = ju_pack("{sb}", fact->resource, true);
 }
 
-static void add_outage(struct search *s, const json_t *fact)
+static void add_outage(struct search *s, const struct timeline_fact *fact)
 {
-	json_int_t since = ju_int(fact, "since", 0), until = at(fact);
+	struct interruption *gap = add_found(s, fact, "", "the whole cluster was down");
 
-	ju_push(s->found, ju_pack("{ss,ss,ss,sI,sI,sI,ss*,s[],s[]}", "group", "", "cause", "the whole cluster was down", "to",
-				  ju_str(fact, "node", ""), "at", since, "ms", until - since, "decided_at", until, "bound",
-				  ju_bool(fact, "exact", false) ? NULL : "at most", "methods", "phases"));
+	gap->to = fact->node;
+	gap->at = fact->since;
+	gap->ms = fact->at - fact->since;
+	gap->bound = fact->exact ? NULL : "at most";
 }
 
 json_t *timeline_interruptions(const json_t *facts)
 {
+	_cleanup_shape_ const struct timeline_fact_list *all = timeline_fact_list_read(facts);
 	_cleanup_json_ json_t *states = json_object(), *losses = json_object(), *open = json_object();
-	struct search s = { .facts = facts, .states = states, .losses = losses, .open = open, .found = json_array() };
-	json_t *fact, *gap;
-	size_t i;
+	struct search s = { .facts = all, .states = states, .losses = losses, .open = open };
+	json_t *ret = json_array();
 
-	json_array_foreach(facts, s.index, fact) {
-		if (ju_bool(fact, "after_gap", false)) {
+	for (; s.index < all->n; s.index++) {
+		const struct timeline_fact *fact = all->v[s.index];
+		int64_t gap;
+
+		if (fact->after_gap) {
 			(void)json_object_clear(open);
 			(void)json_object_clear(losses);
 		}
-		gap = ju_obj(open, ju_str(fact, "group", ""));
-		if (gap)
-			follow_open(&s, gap, fact);
-		else if (field_is(fact, "kind", "outage"))
+		gap = ju_int(open, fact->group, -1);
+		if (gap >= 0)
+			follow_open(&s, s.found.v[gap], fact);
+		else if (streq(fact->kind, "outage"))
 			add_outage(&s, fact);
-		else if (field_is(fact, "kind", "lost"))
-			ju_set_new(losses, ju_str(fact, "node", ""), json_incref(fact));
-		else if (field_is(fact, "kind", "ready"))
-			(void)json_object_del(losses, ju_str(fact, "node", ""));
-		else if (field_is(fact, "state", "DOWN"))
+		else if (streq(fact->kind, "lost"))
+			ju_set_int(losses, fact->node, (int64_t)s.index);
+		else if (streq(fact->kind, "ready"))
+			(void)json_object_del(losses, fact->node);
+		else if (streq(fact->state, "DOWN"))
 			begin_by_death(&s, fact);
-		else if (field_is(fact, "do", "offline") || field_is(fact, "do", "restart") || field_is(fact, "do", "rs_restart"))
+		else if (streq(fact->do_, "offline") || streq(fact->do_, "restart") || streq(fact->do_, "rs_restart"))
 			begin_by_decision(&s, fact);
-		timeline_apply(states, fact);
+		timeline_apply(states, fact->changes);
 	}
-	json_array_foreach(s.found, i, gap) {
-		if (field_is(gap, "group", ""))
-			continue;
-		ju_set_int(gap, "ms", 0);
-		add_phases(gap);
+	FOR_ALL(gap, s.found) {
+		if (*gap->group)
+			add_phases(gap);
+		ju_push(ret, interruption_json(gap));
+		interruption_free(gap);
 	}
-	return s.found;
+	free(s.found.v);
+	return ret;
 }

@@ -6,6 +6,7 @@
 
 #include "base/buf.h"
 #include "base/json.h"
+#include "base/reason.h"
 
 bool timeline_is_on(const char *node, const char *machine)
 {
@@ -14,34 +15,30 @@ bool timeline_is_on(const char *node, const char *machine)
 	return strncmp(node, machine, n) == 0 && (!node[n] || node[n] == ':');
 }
 
-void timeline_apply(json_t *states, const json_t *fact)
+void timeline_apply(json_t *states, const json_t *changes)
 {
-	json_t *changes = ju_obj(fact, "changes");
+	_cleanup_json_ json_t *copy = json_deep_copy(changes);
 
-	if (changes) {
-		_cleanup_json_ json_t *copy = json_deep_copy(changes);
-
+	if (copy)
 		(void)json_object_update_recursive(states, copy);
-	}
 }
 
 static json_t *child(json_t *parent, const char *key)
 {
-	if (!ju_obj(parent, key))
-		ju_set_new(parent, key, json_object());
-	return ju_obj(parent, key);
+	json_t *found = ju_obj(parent, key);
+
+	if (!found)
+		ju_set_new(parent, key, found = json_object());
+	return found;
 }
 
-static json_t *changes_on(json_t *fact, const char *node) { return child(child(fact, "changes"), node); }
-static bool is_kind(const json_t *fact, const char *kind) { return streq(ju_str(fact, "kind", ""), kind); }
-
-static bool is_own_join(const json_t *fact, const json_t *status)
+static bool is_own_join(const struct timeline_fact *fact, const struct status_reply *status)
 {
-	return is_kind(fact, "ready") && streq(ju_str(fact, "node", ""), ju_str(status, "self", ""));
+	return streq(fact->kind, "ready") && streq(fact->node, status->self);
 }
 
 /* Sets everything on the machine and in its containers to "".  machine NULL: on all machines. */
-static void clear_machine(const json_t *states, json_t *fact, const char *machine)
+static void clear_machine(const json_t *states, json_t *changes, const char *machine)
 {
 	const char *node, *key;
 	json_t *objects, *state;
@@ -49,106 +46,97 @@ static void clear_machine(const json_t *states, json_t *fact, const char *machin
 	json_object_foreach((json_t *)states, node, objects)
 		json_object_foreach(objects, key, state)
 			if (machine ? timeline_is_on(node, machine) : !streq(key, "node"))
-				ju_set_str(changes_on(fact, node), key, streq(key, "node") ? "DOWN" : "");
+				ju_set_str(child(changes, node), key, streq(key, "node") ? "DOWN" : "");
 }
 
 /* The first evidence about a group on a node counts.  seen: the pairs that have one. */
-static void place_group(json_t *fact, json_t *seen, const char *group, const char *node, bool online)
+static void place_group(json_t *changes, json_t *seen, const char *group, const char *node, bool online)
 {
 	if (online && !ju_bool(child(seen, node), group, false))
-		ju_set_strf(changes_on(fact, node), "ONLINE", "group %s", group);
+		ju_set_strf(child(changes, node), "ONLINE", "group %s", group);
 	ju_set_bool(child(seen, node), group, true);
 }
 
-static void place_by_event(json_t *fact, json_t *seen, const json_t *later)
+static void place_by_event(json_t *changes, json_t *seen, const struct timeline_fact *later)
 {
-	const char *group = ju_str(later, "group", ""), *node = ju_str(later, "node", "");
-	const char *state = ju_str(later, "state", ""), *why = ju_str(later, "why", "");
-
-	if (is_kind(later, "group")) {
-		place_group(fact, seen, group, node, strncmp(state, "ONLINE", 6) == 0 || streq(state, "PENDING_OFFLINE"));
-	} else if (streq(ju_str(later, "do", ""), "online")) {
-		_cleanup_free_ char *first_word = xasprintf("%.*s", (int)strcspn(why, " "), why);
-
-		if (strncmp(why + strlen(first_word), " died ", 6) == 0)
-			place_group(fact, seen, group, first_word, true);
-		place_group(fact, seen, group, node, false);
+	if (streq(later->kind, "group")) {
+		place_group(changes, seen, later->group, later->node,
+			    strncmp(later->state, "ONLINE", 6) == 0 || streq(later->state, "PENDING_OFFLINE"));
+	} else if (streq(later->do_, "online")) {
+		if (reason_kind(later->reason.code) == REASON_NODE_DIED)
+			place_group(changes, seen, later->group, later->reason.node, true);
+		place_group(changes, seen, later->group, later->node, false);
 	}
 }
 
-/* Without other evidence, groups were where they are now.  complete: no event is missing between the fact and now. */
-static void place_by_status(json_t *fact, json_t *seen, const json_t *groups, bool complete)
+/* Without other evidence, groups were where they are now.  complete: no event is missing between `at` and now. */
+static void place_by_status(json_t *changes, json_t *seen, const struct group_status_list *groups, int64_t at, bool complete)
 {
-	json_t *group, *on;
-	size_t i, k;
-
-	json_array_foreach(groups, i, group)
-		json_array_foreach(ju_arr(group, "nodes"), k, on)
-			if (complete || ju_int(group, "moved_at", 0) < ju_int(fact, "at", 0))
-				place_group(fact, seen, ju_str(group, "name", ""), ju_str(on, "node", ""),
-					    strncmp(ju_str(on, "state", ""), "ONLINE", 6) == 0);
+	FOR_ALL(group, *groups)
+		FOR_ALL(on, group->nodes)
+			if (complete || group->moved_at < at)
+				place_group(changes, seen, group->name, on->node, strncmp(on->state, "ONLINE", 6) == 0);
 }
 
 /* Adds the places of all groups to the changes of facts[first]. */
-static void place_groups(const json_t *facts, size_t first, const json_t *status)
+static void place_groups(json_t *changes, const struct timeline_fact_list *facts, size_t first, const struct status_reply *status)
 {
 	_cleanup_json_ json_t *seen = json_object();
-	json_t *fact = json_array_get(facts, first), *later;
+	size_t i = first;
 
-	for (size_t i = first; (later = json_array_get(facts, i)) && (i == first || !is_own_join(later, status)); i++)
-		place_by_event(fact, seen, later);
-	place_by_status(fact, seen, ju_arr(status, "groups"), !later);
-	place_by_status(fact, seen, ju_arr(status, "device_groups"), !later);
+	for (; i < facts->n && (i == first || !is_own_join(facts->v[i], status)); i++)
+		place_by_event(changes, seen, facts->v[i]);
+	place_by_status(changes, seen, &status->groups, facts->v[first]->at, i == facts->n);
+	place_by_status(changes, seen, &status->device_groups, facts->v[first]->at, i == facts->n);
 }
 
 /* An epoch names all members.  A lost node stays lost until it is known to be dead. */
-static void follow_epoch(const json_t *states, json_t *fact, const json_t *status)
+static void follow_epoch(const json_t *states, json_t *changes, const struct timeline_fact *fact, const struct status_reply *status)
 {
-	json_t *node;
-	size_t i;
-
-	json_array_foreach(ju_arr(status, "nodes"), i, node) {
-		const char *name = ju_str(node, "name", ""), *was = ju_str(ju_obj(states, name), "node", "");
-		const char *state = ju_bool(ju_obj(fact, "members"), name, false) ? "UP" : streq(was, "LOST") ? was : "DOWN";
+	FOR_ALL(node, status->nodes) {
+		const char *was = ju_str(ju_obj(states, node->name), "node", "");
+		const char *state = ju_bool(fact->members, node->name, false) ? "UP" : streq(was, "LOST") ? was : "DOWN";
 
 		if (!streq(state, was))
-			ju_set_str(changes_on(fact, name), "node", state);
+			ju_set_str(child(changes, node->name), "node", state);
 	}
 }
 
-static void follow(const json_t *states, json_t *fact)
+static void follow(const json_t *states, json_t *changes, const struct timeline_fact *fact)
 {
-	const char *node = ju_str(fact, "node", ""), *state = ju_str(fact, "state", "");
-
-	if (!*state)
+	if (!*fact->state)
 		return;
-	if (streq(state, "DOWN"))
-		clear_machine(states, fact, node);
-	if (is_kind(fact, "group"))
-		ju_set_strf(changes_on(fact, node), state, "group %s", ju_str(fact, "group", ""));
-	else if (is_kind(fact, "path"))
-		ju_set_strf(changes_on(fact, node), state, "path %s %s", ju_str(fact, "adapter", ""), ju_str(fact, "peer", ""));
-	else if (ju_str(fact, "resource", NULL))
-		ju_set_strf(changes_on(fact, node), state, "resource %s", ju_str(fact, "resource", ""));
+	if (streq(fact->state, "DOWN"))
+		clear_machine(states, changes, fact->node);
+	if (streq(fact->kind, "group"))
+		ju_set_strf(child(changes, fact->node), fact->state, "group %s", fact->group);
+	else if (streq(fact->kind, "path"))
+		ju_set_strf(child(changes, fact->node), fact->state, "path %s %s", fact->adapter, fact->peer);
+	else if (fact->has.resource)
+		ju_set_strf(child(changes, fact->node), fact->state, "resource %s", fact->resource);
 	else
-		ju_set_str(changes_on(fact, node), "node", state);
+		ju_set_str(child(changes, fact->node), "node", fact->state);
 }
 
-void timeline_add_changes(json_t *facts, const json_t *status)
+void timeline_add_changes(json_t *facts, const struct status_reply *status)
 {
+	_cleanup_shape_ const struct timeline_fact_list *all = timeline_fact_list_read(facts);
 	_cleanup_json_ json_t *states = json_object();
-	json_t *fact;
-	size_t i;
 
-	json_array_foreach(facts, i, fact) {
+	for (size_t i = 0; i < all->n; i++) {
+		const struct timeline_fact *fact = all->v[i];
+		_cleanup_json_ json_t *changes = json_object();
+
 		if (i == 0 || is_own_join(fact, status)) {
-			ju_set_bool(fact, "after_gap", true);
-			clear_machine(states, fact, NULL);
-			place_groups(facts, i, status);
+			ju_set_bool(fact->json, "after_gap", true);
+			clear_machine(states, changes, NULL);
+			place_groups(changes, all, i, status);
 		}
-		if (is_kind(fact, "epoch"))
-			follow_epoch(states, fact, status);
-		follow(states, fact);
-		timeline_apply(states, fact);
+		if (streq(fact->kind, "epoch"))
+			follow_epoch(states, changes, fact, status);
+		follow(states, changes, fact);
+		timeline_apply(states, changes);
+		if (json_object_size(changes))
+			ju_set_new(fact->json, "changes", json_incref(changes));
 	}
 }

@@ -33,9 +33,9 @@ struct story {
 	json_t *names;                  /* id -> name */
 	json_t *addresses;              /* resource -> true: it is a logical hostname */
 	json_t *owners;                 /* resource -> its group */
-	json_t *requests;               /* id -> {"text","rg"} */
+	json_t *request_texts, *request_groups;         /* by id */
 	json_t *states;                 /* "group node" -> last reported state */
-	json_t *view;                   /* node ids of the last view; NULL: none yet */
+	const struct intlist *view;     /* node ids of the last view; NULL: none yet */
 	int64_t now_ms;                 /* time of the current entry */
 	int64_t alive_ms;               /* the last sign that the cluster ran; 0: none */
 	int64_t epoch;                  /* the last one */
@@ -82,27 +82,19 @@ static const char *node_name(struct story *s, int64_t id)
 	return ju_str(s->names, key, key);
 }
 
-static char *node_names(struct story *s, const json_t *ids)
+static char *node_names(struct story *s, const struct intlist *ids)
 {
-	struct strlist names = { 0 };
-	const json_t *id;
-	char *text;
-	size_t i;
+	_cleanup_(strlist_done) struct strlist names = { 0 };
 
-	json_array_foreach(ids, i, id)
-		strlist_add(&names, node_name(s, json_integer_value(id)));
-	text = names.n ? strlist_join(&names, ", ") : xstrdup("none");
-	strlist_done(&names);
-	return text;
+	for (size_t i = 0; i < ids->n; i++)
+		strlist_add(&names, node_name(s, ids->v[i]));
+	return names.n ? strlist_join(&names, ", ") : xstrdup("none");
 }
 
-static bool has_id(const json_t *ids, int64_t id)
+static bool has_id(const struct intlist *ids, int64_t id)
 {
-	const json_t *v;
-	size_t i;
-
-	json_array_foreach(ids, i, v)
-		if (json_integer_value(v) == id)
+	for (size_t i = 0; i < ids->n; i++)
+		if (ids->v[i] == id)
 			return true;
 	return false;
 }
@@ -126,109 +118,90 @@ static void tell_outage(struct story *s, const char *first_member)
 
 static void tell_lost(struct story *s, int64_t id, const json_t *silent)
 {
-	char key[24];
+	_cleanup_free_ char *key = xasprintf("%lld", (long long)id);
+	const json_t *ms = json_object_get(silent, key);
 
-	(void)snprintf(key, sizeof key, "%lld", (long long)id);
-	if (json_object_get(silent, key))
+	if (ms)
 		fact_add(s, "lost", TONE_BAD, WEIGHT_LOSS, "", node_name(s, id), "%s lost: last heard %lld ms before",
-			 node_name(s, id), (long long)ju_int(silent, key, 0));
+			 node_name(s, id), (long long)json_integer_value(ms));
 	else
 		fact_add(s, "lost", TONE_BAD, WEIGHT_LOSS, "", node_name(s, id), "%s lost", node_name(s, id));
-	fact_details(s, ju_pack("{ss,sI}", "state", "LOST", "silent_ms", (json_int_t)ju_int(silent, key, 0)));
+	fact_details(s, ju_pack("{ss,sI}", "state", "LOST", "silent_ms", json_integer_value(ms)));
 }
 
-static void tell_view(struct story *s, const json_t *entry)
+static void tell_view(struct story *s, const struct journal_entry *entry)
 {
-	json_t *nodes = ju_arr(entry, "nodes"), *silent = ju_obj(entry, "silent"), *id;
+	const struct intlist *nodes = &entry->nodes;
 	_cleanup_free_ char *names = node_names(s, nodes);
 	const char *key;
-	size_t i;
+	json_t *ms;
 
-	if (ju_bool(entry, "first", false))     /* this node has started again; the others were not lost */
-		json_decref(TAKE_PTR(s->view));
-	json_array_foreach(s->view, i, id)
-		if (!has_id(nodes, json_integer_value(id)))
-			tell_lost(s, json_integer_value(id), silent);
+	if (entry->first)               /* this node has started again; the others were not lost */
+		s->view = NULL;
+	for (size_t i = 0; s->view && i < s->view->n; i++)
+		if (!has_id(nodes, s->view->v[i]))
+			tell_lost(s, s->view->v[i], entry->silent);
 	if (!s->view)                   /* the journal begins here, so the last beat is unknown */
-		json_object_foreach(silent, key, id)
-			tell_lost(s, strtoll(key, NULL, 10), silent);
-	json_array_foreach(nodes, i, id)
-		if (s->view && !has_id(s->view, json_integer_value(id)))
-			fact_add(s, "reachable", TONE_GOOD, WEIGHT_STATE, "", node_name(s, json_integer_value(id)),
-				 "%s has become reachable", node_name(s, json_integer_value(id)));
+		json_object_foreach(entry->silent, key, ms)
+			tell_lost(s, strtoll(key, NULL, 10), entry->silent);
+	for (size_t i = 0; s->view && i < nodes->n; i++)
+		if (!has_id(s->view, nodes->v[i]))
+			fact_add(s, "reachable", TONE_GOOD, WEIGHT_STATE, "", node_name(s, nodes->v[i]),
+				 "%s has become reachable", node_name(s, nodes->v[i]));
 	fact_add(s, "view", TONE_PLAIN, WEIGHT_DETAIL, "", "", "new view: %s", names);
-	json_decref(s->view);
-	s->view = json_incref(nodes);
+	s->view = nodes;
 }
 
-static void tell_epoch(struct story *s, const json_t *entry)
+static void tell_epoch(struct story *s, const struct journal_entry *entry)
 {
-	_cleanup_free_ char *members = node_names(s, ju_arr(entry, "members")), *lost = node_names(s, ju_arr(entry, "lost"));
-	int64_t president = ju_int(entry, "president", 0);
-	json_t *names = json_object(), *id;
-	size_t i;
+	_cleanup_free_ char *members = node_names(s, &entry->members), *lost = node_names(s, &entry->lost);
+	json_t *names = json_object();
 
 	fact_add(s, "epoch", TONE_PLAIN, WEIGHT_STATE, "", "", "epoch %lld in force%s: members %s, president %s%s%s",
-		 (long long)ju_int(entry, "epoch", 0), ju_bool(entry, "formed", false) ? " (new cluster)" : "", members,
-		 president ? node_name(s, president) : "none", json_array_size(ju_arr(entry, "lost")) ? ", not yet known dead: " : "",
-		 json_array_size(ju_arr(entry, "lost")) ? lost : "");
-	json_array_foreach(ju_arr(entry, "members"), i, id)
-		ju_set_bool(names, node_name(s, json_integer_value(id)), true);
+		 (long long)entry->epoch, entry->formed ? " (new cluster)" : "", members, entry->president ? node_name(s, entry->president) : "none",
+		 entry->lost.n ? ", not yet known dead: " : "", entry->lost.n ? lost : "");
+	for (size_t i = 0; i < entry->members.n; i++)
+		ju_set_bool(names, node_name(s, entry->members.v[i]), true);
 	fact_details(s, ju_pack("{so}", "members", names));
-	if (ju_int(entry, "epoch", 0) != s->epoch + 1)          /* other nodes may have had an epoch without this one */
+	if (entry->epoch != s->epoch + 1)               /* other nodes may have had an epoch without this one */
 		s->saw_end = false;
-	s->epoch = ju_int(entry, "epoch", 0);
-	s->forming = ju_bool(entry, "formed", false);
+	s->epoch = entry->epoch;
+	s->forming = entry->formed;
 	note_life(s);
 }
 
-/* Messages of the CMM that are left out, because the timeline has its own text for these events. */
-static const char *const told_otherwise[] = { " is dead (", " reconfiguration #", ": joined cluster",
-					      " has become reachable", " is down." };
-
-static void tell_note(struct story *s, const json_t *entry)
+/* The timeline has its own text for changes of the membership. */
+static void tell_note(struct story *s, const struct journal_entry *entry)
 {
-	const char *text = ju_str(entry, "text", "");
+	const char *code = entry->has.code ? entry->code : old_note_code(entry->text);
 
-	if (strstr(text, "lost operational quorum")) {
+	if (streq(code, "no_quorum")) {
 		note_life(s);
 		s->saw_end = true;
 	}
-	for (size_t i = 0; i < ARRAY_SIZE(told_otherwise); i++)
-		if (strstr(text, told_otherwise[i]))
-			return;
-	fact_add(s, "cmm", TONE_PLAIN, WEIGHT_STATE, "", "", "%s", strncmp(text, "CMM: ", 5) == 0 ? text + 5 : text);
+	if (!streq(code, "membership"))
+		fact_add(s, "cmm", TONE_PLAIN, WEIGHT_STATE, "", "", "%s", text_after(entry->text, "CMM: ") ?: entry->text);
 }
 
 /* "node2: interconnect priv0 to node1 lost" */
-static void tell_net(struct story *s, const json_t *entry)
+static void tell_net(struct story *s, const struct journal_entry *entry)
 {
-	const char *node = node_name(s, ju_int(entry, "node", 0));
-	const json_t *v;
-	size_t i;
+	const char *node = node_name(s, entry->node);
 
-	json_array_foreach(ju_arr(entry, "paths"), i, v) {
-		bool up = ju_bool(v, "up", false);
-
-		fact_add(s, "path", up ? TONE_GOOD : TONE_BAD, up ? WEIGHT_STATE : WEIGHT_PROBLEM, "", node,
-			 "%s: interconnect %s to %s %s", node, ju_str(v, "adapter", "?"), node_name(s, ju_int(v, "to", 0)),
-			 up ? "restored" : "lost");
-		fact_details(s, ju_pack("{ss,ss,ss}", "state", up ? "UP" : "LOST", "adapter", ju_str(v, "adapter", "?"), "peer",
-					node_name(s, ju_int(v, "to", 0))));
+	FOR_ALL(v, entry->paths) {
+		fact_add(s, "path", v->up ? TONE_GOOD : TONE_BAD, v->up ? WEIGHT_STATE : WEIGHT_PROBLEM, "", node,
+			 "%s: interconnect %s to %s %s", node, v->adapter, node_name(s, v->to), v->up ? "restored" : "lost");
+		fact_details(s, ju_pack("{ss,ss,ss}", "state", v->up ? "UP" : "LOST", "adapter", v->adapter, "peer", node_name(s, v->to)));
 	}
-	json_array_foreach(ju_arr(entry, "adapters"), i, v) {
-		bool up = ju_bool(v, "up", false);
-
-		fact_add(s, "adapter", up ? TONE_GOOD : TONE_BAD, up ? WEIGHT_STATE : WEIGHT_PROBLEM, "", node,
-			 "%s: public adapter %s %s", node, ju_str(v, "name", "?"), up ? "restored" : "lost its link");
-	}
+	FOR_ALL(v, entry->adapters)
+		fact_add(s, "adapter", v->up ? TONE_GOOD : TONE_BAD, v->up ? WEIGHT_STATE : WEIGHT_PROBLEM, "", node,
+			 "%s: public adapter %s %s", node, v->name, v->up ? "restored" : "lost its link");
 }
 
-static void tell_dead(struct story *s, int64_t from, const json_t *m)
+static void tell_dead(struct story *s, int64_t from, const struct journal_message *m)
 {
-	const char *node = node_name(s, ju_int(m, "node", 0)), *how = ju_str(m, "how", "");
-	_cleanup_free_ char *silent = json_object_get(m, "silent_ms") ?
-		xasprintf(" (silent for %lld ms)", (long long)ju_int(m, "silent_ms", 0)) : xstrdup("");
+	const char *node = node_name(s, m->node), *how = m->how;
+	_cleanup_free_ char *silent = m->has.silent_ms ? xasprintf(" (silent for %lld ms)", (long long)m->silent_ms) : xstrdup("");
 
 	(void)from;
 	if (streq(how, "left"))
@@ -239,7 +212,7 @@ static void tell_dead(struct story *s, int64_t from, const json_t *m)
 	fact_state(s, "DOWN");
 }
 
-static void tell_ready(struct story *s, int64_t from, const json_t *m)
+static void tell_ready(struct story *s, int64_t from, const struct journal_message *m)
 {
 	(void)m;
 	if (s->forming && s->alive_ms)
@@ -248,7 +221,7 @@ static void tell_ready(struct story *s, int64_t from, const json_t *m)
 	fact_add(s, "ready", TONE_GOOD, WEIGHT_STATE, "", node_name(s, from), "%s has joined the cluster", node_name(s, from));
 }
 
-static void tell_leave(struct story *s, int64_t from, const json_t *m)
+static void tell_leave(struct story *s, int64_t from, const struct journal_message *m)
 {
 	(void)m;
 	fact_add(s, "leave", TONE_PLAIN, WEIGHT_PROBLEM, "", node_name(s, from), "%s leaves the cluster", node_name(s, from));
@@ -269,12 +242,10 @@ static const struct { const char *what, *text; } decision_texts[] = {
 	{ "clear",      "has STOP_FAILED cleared on" },
 };
 
-static void tell_decision(struct story *s, int64_t from, const json_t *m)
+static void tell_decision(struct story *s, int64_t from, const struct journal_message *m)
 {
-	const char *group = ju_str(m, "rg", ""), *what = ju_str(m, "do", ""), *why = ju_str(m, "why", ""), *text = what;
-	const json_t *nodes = ju_arr(m, "nodes");
-	_cleanup_free_ char *where = json_array_size(nodes) ? node_names(s, nodes) :
-		ju_int(m, "node", 0) ? xstrdup(node_name(s, ju_int(m, "node", 0))) : xstrdup("");
+	const char *group = m->rg, *what = m->do_, *why = m->why, *text = what;
+	_cleanup_free_ char *where = m->nodes.n ? node_names(s, &m->nodes) : m->node ? xstrdup(node_name(s, m->node)) : xstrdup("");
 
 	(void)from;
 	if (streq(what, "no_failback"))
@@ -284,28 +255,23 @@ static void tell_decision(struct story *s, int64_t from, const json_t *m)
 			text = decision_texts[i].text;
 	fact_add(s, "decision", TONE_PLAIN, WEIGHT_DECISION, group, where, "decision: group %s %s%s%s%s%s", group, text,
 		 *where ? " " : "", where, *why ? " - " : "", why);
-	fact_details(s, ju_pack("{ss,ss,ss*}", "do", what, "why", why, "resource", ju_str(m, "rs", NULL)));
+	fact_details(s, ju_pack("{ss,ss,so*,ss*}", "do", what, "why", why, "reason", reason_or_old(m->reason.json, why), "resource",
+				m->has.rs ? m->rs : NULL));
 }
 
-static void tell_method(struct story *s, const char *node, const char *group, const json_t *run)
+static void tell_method(struct story *s, const char *node, const char *group, const struct ended_method *run)
 {
-	int64_t ms = ju_int(run, "ms", 0), at = ju_int(run, "at", s->now_ms - ms);
-	const char *outcome = ju_bool(run, "timed_out", false) ? "timed out" : ju_bool(run, "ok", true) ? "ok" : "failed";
-	const char *stuck = ju_str(run, "stuck", "");
-	const json_t *exact = json_object_get(run, "ms");
+	int64_t ms = (int64_t)(run->ms + 0.5), at = run->at;
+	bool ok = !run->timed_out && (run->ok || !run->has.ok);
 	struct fact *f;
 
-	if (json_is_real(exact))
-		ms = (int64_t)(json_real_value(exact) + 0.5);
 	if (at > s->now_ms || s->now_ms - at > ms + CLOCK_SLACK_MS)     /* the clock of that node is different */
 		at = s->now_ms - ms;
-	f = fact_add(s, "method", streq(outcome, "ok") ? TONE_DIM : TONE_BAD,
-		     streq(outcome, "ok") ? WEIGHT_DETAIL : WEIGHT_PROBLEM, group, node, "%s: %s of %s, %lld ms, %s%s%s", node,
-		     ju_str(run, "method", "?"), ju_str(run, "rs", "?"), (long long)ms, outcome, *stuck ? ": " : "", stuck);
+	f = fact_add(s, "method", ok ? TONE_DIM : TONE_BAD, ok ? WEIGHT_DETAIL : WEIGHT_PROBLEM, group, node, "%s: %s of %s, %lld ms, %s%s%s", node,
+		     run->method, run->rs, (long long)ms, ok ? "ok" : run->timed_out ? "timed out" : "failed", *run->stuck ? ": " : "", run->stuck);
 	f->at_ms = at;
-	fact_details(s, ju_pack("{ss,ss,sI,sb,sb,sI}", "resource", ju_str(run, "rs", "?"), "method", ju_str(run, "method", "?"), "ms", (json_int_t)ms,
-				"ok", streq(outcome, "ok"), "address", ju_bool(s->addresses, ju_str(run, "rs", ""), false), "reported_at",
-				(json_int_t)s->now_ms));
+	fact_details(s, ju_pack("{ss,ss,sI,sb,sb,sI}", "resource", run->rs, "method", run->method, "ms", (json_int_t)ms, "ok", ok,
+				"address", ju_bool(s->addresses, run->rs, false), "reported_at", (json_int_t)s->now_ms));
 }
 
 static bool is_bad_state(const char *state)
@@ -313,9 +279,10 @@ static bool is_bad_state(const char *state)
 	return strstr(state, "FAILED") || strstr(state, "FAULTED") || strstr(state, "DEGRADED");
 }
 
-static void tell_resource(struct story *s, const char *node, const char *group, const char *rs, const json_t *v)
+static void tell_resource(struct story *s, const char *node, const char *group, const char *rs, const json_t *json)
 {
-	const char *state = ju_str(v, "s", ""), *status = ju_str(v, "st", ""), *message = ju_str(v, "m", "");
+	_cleanup_shape_ const struct journal_resource *v = journal_resource_read(json);
+	const char *state = v->s, *status = v->st, *message = v->m;
 	bool up = streq(state, "ONLINE"), bad = is_bad_state(state) || is_bad_state(status);
 
 	if (json_object_get(s->addresses, rs) && (up || streq(state, "OFFLINE")) && !bad)
@@ -327,9 +294,9 @@ static void tell_resource(struct story *s, const char *node, const char *group, 
 	fact_details(s, ju_pack("{ss,ss}", "resource", rs, "state", state));
 }
 
-static void tell_group_state(struct story *s, const char *node, const char *group, const json_t *m)
+static void tell_group_state(struct story *s, const char *node, const char *group, const struct journal_report *m)
 {
-	const char *state = ju_str(m, "state", ""), *failed = ju_str(m, "failed", "");
+	const char *state = m->state, *failed = m->failed;
 	_cleanup_free_ char *key = xasprintf("%s %s", group, node);
 
 	if (!*state || (streq(ju_str(s->states, key, ""), state) && !*failed))
@@ -341,102 +308,91 @@ static void tell_group_state(struct story *s, const char *node, const char *grou
 	fact_state(s, state);
 }
 
-static void tell_report(struct story *s, int64_t from, const json_t *m)
+static void tell_report(struct story *s, int64_t from, const struct journal_message *m)
 {
-	const char *group = ju_str(m, "rg", ""), *node = node_name(s, from), *rs;
+	_cleanup_shape_ const struct journal_report *report = journal_report_read(m->json);
+	const char *node = node_name(s, from), *rs;
 	json_t *v;
-	size_t i;
 
-	json_array_foreach(ju_arr(m, "runs"), i, v)
-		tell_method(s, node, group, v);
-	json_object_foreach(ju_obj(m, "rs"), rs, v)
-		tell_resource(s, node, group, rs, v);
-	tell_group_state(s, node, group, m);
+	FOR_ALL(run, report->runs)
+		tell_method(s, node, report->rg, run);
+	json_object_foreach(report->rs, rs, v)
+		tell_resource(s, node, report->rg, rs, v);
+	tell_group_state(s, node, report->rg, report);
 }
 
-static void tell_status(struct story *s, int64_t from, const json_t *m)
+static void tell_status(struct story *s, int64_t from, const struct journal_message *m)
 {
-	const char *status = ju_str(m, "status", ""), *message = ju_str(m, "msg", ""), *node = node_name(s, from);
+	const char *node = node_name(s, from);
 
-	fact_add(s, "status", streq(status, "OK") ? TONE_DIM : is_bad_state(status) ? TONE_BAD : TONE_PLAIN,
-		 is_bad_state(status) ? WEIGHT_PROBLEM : WEIGHT_DETAIL, ju_str(m, "rg", ""), node, "resource %s on %s says %s%s%s",
-		 ju_str(m, "rs", ""), node, status, *message ? " - " : "", message);
+	fact_add(s, "status", streq(m->status, "OK") ? TONE_DIM : is_bad_state(m->status) ? TONE_BAD : TONE_PLAIN,
+		 is_bad_state(m->status) ? WEIGHT_PROBLEM : WEIGHT_DETAIL, m->rg, node, "resource %s on %s says %s%s%s",
+		 m->rs, node, m->status, *m->msg ? " - " : "", m->msg);
 }
 
 /* Validate, Update and Monitor_check: only a refusal is shown. */
-static void tell_ran(struct story *s, int64_t from, const json_t *m)
+static void tell_ran(struct story *s, int64_t from, const struct journal_message *m)
 {
-	const json_t *request = ju_obj(s->requests, ju_str(m, "id", ""));
-	bool timed_out = ju_bool(m, "timed_out", false);
-	const char *output = ju_str(m, timed_out ? "stuck" : "output", "");
+	const char *request = ju_str(s->request_texts, m->id, NULL), *output = m->timed_out ? m->stuck : m->output;
 
-	if (ju_int(m, "exit", 0) == 0 && !timed_out)
+	if (m->exit == 0 && !m->timed_out)
 		return;
-	fact_add(s, "check", TONE_BAD, WEIGHT_PROBLEM, ju_str(request, "rg", ""), node_name(s, from), "%s %s%s%s%s%.*s",
-		 node_name(s, from), timed_out ? "times out on" : "refuses", request ? " " : "", ju_str(request, "text", ""),
-		 *output ? ": " : "",
+	fact_add(s, "check", TONE_BAD, WEIGHT_PROBLEM, ju_str(s->request_groups, m->id, ""), node_name(s, from), "%s %s%s%s%s%.*s",
+		 node_name(s, from), m->timed_out ? "times out on" : "refuses", request ? " " : "", request ?: "", *output ? ": " : "",
 		 (int)strcspn(output, "\n"), output);
 }
 
 /* ---- requests ---- */
 
 /* Requests on resources do not contain the group. */
-static const char *request_group(const struct story *s, const json_t *m)
+static const char *request_group(const struct story *s, const struct journal_request *q)
 {
-	const char *first = json_string_value(json_array_get(ju_arr(m, "names"), 0));
-
-	return ju_str(m, "rg", ju_str(s->owners, ju_str(m, "rs", first ? first : ""), ""));
+	return q->has.rg ? q->rg : ju_str(s->owners, q->has.rs ? q->rs : q->names.n ? q->names.v[0] : "", "");
 }
 
-static void tell_request(struct story *s, int64_t from, const json_t *m)
+static void tell_request(struct story *s, int64_t from, const struct journal_message *m)
 {
-	static const char *const objects[] = { "rs", "rg", "type", "node" };
-	const char *cmd = ju_str(m, "cmd", ""), *by = ju_str(m, "by", "somebody"), *group = request_group(s, m);
-	_cleanup_free_ char *text = NULL;
-	const char *object = "";
+	_cleanup_shape_ const struct journal_request *q = journal_request_read(m->json);
+	const char *group = request_group(s, q), *object = *q->rs ? q->rs : *q->rg ? q->rg : *q->type ? q->type : q->node;
+	_cleanup_free_ char *text = *q->cmd ? xstrdup(q->cmd) :
+		xasprintf("%s%s%s%s%s", q->op, q->has.tag ? " " : "", q->tag, *object ? " " : "", object);
 
-	for (size_t i = 0; !*object && i < ARRAY_SIZE(objects); i++)
-		object = ju_str(m, objects[i], "");
-	text = *cmd ? xstrdup(cmd) : xasprintf("%s%s%s%s%s", ju_str(m, "op", "?"), ju_str(m, "tag", NULL) ? " " : "",
-					       ju_str(m, "tag", ""), *object ? " " : "", object);
-	ju_set_new(s->requests, ju_str(m, "id", ""), ju_pack("{ss, ss}", "text", text, "rg", group));
-	fact_add(s, "request", TONE_PLAIN, WEIGHT_REQUEST, group, node_name(s, from), "%s: %s", by, text);
+	ju_set_str(s->request_texts, q->id, text);
+	ju_set_str(s->request_groups, q->id, group);
+	fact_add(s, "request", TONE_PLAIN, WEIGHT_REQUEST, group, node_name(s, from), "%s: %s", q->has.by ? q->by : "somebody", text);
 }
 
-static void tell_response(struct story *s, int64_t from, const json_t *m)
+static void tell_response(struct story *s, int64_t from, const struct journal_message *m)
 {
-	const json_t *request = ju_obj(s->requests, ju_str(m, "id", ""));
-	const char *what = ju_str(request, "text", "a request"), *why = ju_str(m, "text", "");
+	const char *what = ju_str(s->request_texts, m->id, "a request"), *group = ju_str(s->request_groups, m->id, "");
 
 	(void)from;
-	if (ju_int(m, "code", 0) == 0)
-		fact_add(s, "answer", TONE_GOOD, WEIGHT_DETAIL, ju_str(request, "rg", ""), "", "done: %s", what);
+	if (m->code == 0)
+		fact_add(s, "answer", TONE_GOOD, WEIGHT_DETAIL, group, "", "done: %s", what);
 	else
-		fact_add(s, "answer", TONE_BAD, WEIGHT_PROBLEM, ju_str(request, "rg", ""), "", "failed: %s%s%s", what,
-			 *why ? " - " : "", why);
+		fact_add(s, "answer", TONE_BAD, WEIGHT_PROBLEM, group, "", "failed: %s%s%s", what, *m->text ? " - " : "", m->text);
 }
 
-static void tell_commit(struct story *s, int64_t from, const json_t *m)
+static void tell_commit(struct story *s, int64_t from, const struct journal_message *m)
 {
-	const char *table = ju_str(m, "table", ""), *cmd = ju_str(m, "cmd", "");
-	const char *group = strncmp(table, "rgm_rg_", 7) == 0 ? table + 7 : "";
+	const char *group = strncmp(m->table, "rgm_rg_", 7) == 0 ? m->table + 7 : "";
 
 	(void)from;
 	fact_add(s, "configuration", TONE_DIM, WEIGHT_DETAIL, group, "", "configuration: table %s, generation %lld, by %s%s%s%s",
-		 table, (long long)ju_int(m, "n", 0), ju_str(m, "by", "somebody"), *cmd ? " (" : "", cmd, *cmd ? ")" : "");
+		 m->table, (long long)m->n, m->has.by ? m->by : "somebody", *m->cmd ? " (" : "", m->cmd, *m->cmd ? ")" : "");
 }
 
-static void tell_end(struct story *s, int64_t from, const json_t *m)
+static void tell_end(struct story *s, int64_t from, const struct journal_message *m)
 {
-	const char *node = node_name(s, ju_int(m, "node", 0));
+	const char *node = node_name(s, m->node);
 
 	(void)from;
-	fact_add(s, "end", TONE_BAD, WEIGHT_PROBLEM, "", node, "%s must end: %s", node, ju_str(m, "why", ""));
+	fact_add(s, "end", TONE_BAD, WEIGHT_PROBLEM, "", node, "%s must end: %s", node, m->why);
 }
 
-static void tell_container(struct story *s, int64_t from, const json_t *m)
+static void tell_container(struct story *s, int64_t from, const struct journal_message *m)
 {
-	const char *node = ju_str(m, "name", ""), *event = ju_str(m, "event", "");
+	const char *node = m->name, *event = m->event;
 
 	if (streq(event, "up"))
 		fact_add(s, "container", TONE_GOOD, WEIGHT_STATE, "", node, "container %s has joined", node);
@@ -447,46 +403,39 @@ static void tell_container(struct story *s, int64_t from, const json_t *m)
 	fact_state(s, streq(event, "up") ? "UP" : "DOWN");
 }
 
-static const struct { const char *type; void (*tell)(struct story *s, int64_t from, const json_t *m); } messages[] = {
+static const struct { const char *type; void (*tell)(struct story *s, int64_t from, const struct journal_message *m); } messages[] = {
 	{ "dead", tell_dead }, { "ready", tell_ready }, { "leave", tell_leave }, { "rgm.dec", tell_decision },
 	{ "rgm.rep", tell_report }, { "rgm.status", tell_status }, { "rgm.ran", tell_ran }, { "rgm.req", tell_request },
 	{ "rgm.rsp", tell_response }, { "ccr.prep", tell_commit }, { "rgm.end", tell_end }, { "rgm.container", tell_container },
 };
 
-static void tell_message(struct story *s, const json_t *entry)
+static void tell_message(struct story *s, const struct journal_entry *entry)
 {
-	const json_t *m = ju_obj(entry, "msg");
-
 	for (size_t i = 0; i < ARRAY_SIZE(messages); i++)
-		if (streq(messages[i].type, ju_str(m, "t", ""))) {
-			messages[i].tell(s, ju_int(m, "as", ju_int(entry, "from", 0)), m);
+		if (streq(messages[i].type, entry->msg.t)) {
+			messages[i].tell(s, entry->msg.has.as ? entry->msg.as : entry->from, &entry->msg);
 			note_life(s);
 		}
 }
 
-static const struct { const char *event; void (*tell)(struct story *s, const json_t *entry); } events[] = {
+static const struct { const char *event; void (*tell)(struct story *s, const struct journal_entry *entry); } events[] = {
 	{ "view", tell_view }, { "epoch", tell_epoch }, { "cmm", tell_note }, { "net", tell_net },
 	{ "msg", tell_message },
 };
 
 /* ---- the whole ---- */
 
-static void learn_names(struct story *s, const json_t *status)
+static void learn_names(struct story *s, const struct status_reply *status)
 {
-	_cleanup_json_ json_t *nodes = status_all_nodes(status);
-	json_t *v, *rs;
-	size_t i, k;
+	_cleanup_shape_ const struct node_status_list *nodes = status_all_nodes(status);
 
-	json_array_foreach(nodes, i, v) {
-		_cleanup_free_ char *id = xasprintf("%lld", (long long)ju_int(v, "id", 0));
-
-		ju_set_str(s->names, id, ju_str(v, "name", id));
-	}
-	json_array_foreach(ju_arr(status, "groups"), i, v)
-		json_array_foreach(ju_arr(v, "resources"), k, rs) {
-			ju_set_str(s->owners, ju_str(rs, "name", ""), ju_str(v, "name", ""));
-			if (strstr(ju_str(rs, "type", ""), "LogicalHostname") || strstr(ju_str(rs, "type", ""), "SharedAddress"))
-				ju_set_new(s->addresses, ju_str(rs, "name", ""), json_true());
+	FOR_ALL(node, *nodes)
+		ju_set_strf(s->names, node->name, "%lld", (long long)node->id);
+	FOR_ALL(group, status->groups)
+		FOR_ALL(rs, group->resources) {
+			ju_set_str(s->owners, rs->name, group->name);
+			if (strstr(rs->type, "LogicalHostname") || strstr(rs->type, "SharedAddress"))
+				ju_set_new(s->addresses, rs->name, json_true());
 		}
 }
 
@@ -561,23 +510,22 @@ static void story_done(struct story *s)
 	json_decref(s->names);
 	json_decref(s->addresses);
 	json_decref(s->owners);
-	json_decref(s->requests);
+	json_decref(s->request_texts);
+	json_decref(s->request_groups);
 	json_decref(s->states);
-	json_decref(s->view);
 }
 
-json_t *timeline_story(const json_t *entries, const json_t *status, const char *group)
+json_t *timeline_story(const json_t *entries, const struct status_reply *status, const char *group)
 {
 	_cleanup_(story_done) struct story s = { .names = json_object(), .addresses = json_object(), .owners = json_object(),
-						 .requests = json_object(), .states = json_object() };
-	const json_t *entry;
-	size_t i;
+						 .request_texts = json_object(), .request_groups = json_object(), .states = json_object() };
+	_cleanup_shape_ const struct journal_entry_list *journal = journal_entry_list_read(entries);
 
 	learn_names(&s, status);
-	json_array_foreach(entries, i, entry) {
-		s.now_ms = ju_int(entry, "w", 0);
+	FOR_ALL(entry, *journal) {
+		s.now_ms = entry->w;
 		for (size_t k = 0; k < ARRAY_SIZE(events); k++)
-			if (streq(events[k].event, ju_str(entry, "e", "")))
+			if (streq(events[k].event, entry->e))
 				events[k].tell(&s, entry);
 	}
 	if (s.n)

@@ -4,7 +4,6 @@
 #include <stdio.h>
 #include <sys/syscall.h>
 
-#include "base/json.h"
 #include "base/varlink.h"
 #include "api/dsdl/pmf_client.h"
 #include "compat/foreign/ocf_resource.h"
@@ -23,21 +22,20 @@ static const struct { scha_rsstatus_t status; int failure; } verdicts[OCF_STATE_
 struct daemons { struct vl_conn *tag; struct pollfd fds[1 + DAEMONS_MAX]; size_t n; };
 
 /* Workers come and go, and their parent takes care of them. */
-static bool is_worker(pid_t pid, const json_t *pids)
+static bool is_worker(pid_t pid, const struct intlist *pids)
 {
 	_cleanup_free_ char *path = xasprintf("/proc/%d/status", (int)pid), *line = NULL;
 	FILE *file = fopen(path, "re");
 	long parent = 0;
-	size_t size = 0, i;
-	json_t *other;
+	size_t size = 0;
 
 	while (file && !parent && getline(&line, &size, file) > 0)
 		if (strncmp(line, "PPid:", 5) == 0)
 			parent = strtol(line + 5, NULL, 10);
 	if (file)
 		(void)fclose(file);
-	json_array_foreach(pids, i, other)
-		if (json_integer_value(other) == parent)
+	for (size_t i = 0; i < pids->n; i++)
+		if (pids->v[i] == parent)
 			return true;
 	return false;
 }
@@ -45,16 +43,16 @@ static bool is_worker(pid_t pid, const json_t *pids)
 /* After an error there is less to watch, and the regular probes still find the failure. */
 static void daemons_watch(struct daemons *daemons, const char *tag)
 {
-	_cleanup_json_ json_t *tags = NULL;
-	json_t *pids = pmf_list(tag, false, &tags, NULL) == 0 ? ju_arr(pmf_find(tags, tag), "pids") : NULL, *v;
-	size_t i;
+	_cleanup_shape_ const struct pmf_status_reply *status = NULL;
+	const struct pmf_tag *found = pmf_list(tag, false, &status, NULL) == 0 ? FIND(status->tags, tag, tag) : NULL;
+	const struct intlist *pids = &(found ?: &no_pmf_tag)->pids;
 
 	*daemons = (struct daemons) { .fds = { { -1, POLLIN } }, .n = 1 };
 	if (pmf_watch(tag, &daemons->tag, NULL) == 0)
 		daemons->fds[0].fd = vl_conn_fd(daemons->tag);
-	json_array_foreach(pids, i, v)
-		if (daemons->n < ARRAY_SIZE(daemons->fds) && !is_worker((pid_t)json_integer_value(v), pids))
-			daemons->fds[daemons->n++] = (struct pollfd) { (int)syscall(SYS_pidfd_open, (pid_t)json_integer_value(v), 0), POLLIN };
+	for (size_t i = 0; i < pids->n; i++)
+		if (daemons->n < ARRAY_SIZE(daemons->fds) && !is_worker((pid_t)pids->v[i], pids))
+			daemons->fds[daemons->n++] = (struct pollfd) { (int)syscall(SYS_pidfd_open, (pid_t)pids->v[i], 0), POLLIN };
 }
 
 static void daemons_done(struct daemons *daemons)

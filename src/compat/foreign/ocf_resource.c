@@ -2,7 +2,6 @@
 
 #include <errno.h>
 
-#include "base/json.h"
 #include "base/paths.h"
 #include "base/secret.h"
 #include "api/dsdl/pmf_client.h"
@@ -28,10 +27,10 @@ static char *convert_value(struct ocf_resource *rs, const char *property, const 
 }
 
 /* A default is not passed, because many agents compute it from other parameters, or from the machine. */
-static void add_parameter(struct ocf_resource *rs, const struct method *m, const json_t *param)
+static void add_parameter(struct ocf_resource *rs, const struct method *m, const struct type_param *param)
 {
-	const char *note = strrchr(ju_str(param, "description", ""), '['), *property = ju_str(param, "name", "");
-	const char *dflt = ju_str(param, "value", ""), *value = method_str(m, property, dflt), *how;
+	const char *note = strrchr(param->description, '['), *property = param->name;
+	const char *dflt = param->value, *value = method_str(m, property, dflt), *how;
 	_cleanup_(strlist_done) struct strlist words = { 0 };
 	_cleanup_free_ char *converted = NULL;
 
@@ -49,13 +48,15 @@ static void add_parameter(struct ocf_resource *rs, const struct method *m, const
 static void add_meta(struct strlist *env, const struct scds *s)
 {
 	scds_handle_t handle = (scds_handle_t)s;
+	const struct get_group_reply *group = s->replies.group;
+	const struct get_resource_reply *resource = s->m.resource;
 
 	strlist_take(env, xasprintf("OCF_RESOURCE_INSTANCE=%s", s->m.rs));
-	strlist_take(env, xasprintf(OCF_RESKEY "CRM_meta_on_node=%s", ju_str(s->group, "self", path_hostname())));
+	strlist_take(env, xasprintf(OCF_RESKEY "CRM_meta_on_node=%s", group->has.self ? group->self : path_hostname()));
 	strlist_add(env, OCF_RESKEY "CRM_meta_globally_unique=false");
 	if (scds_get_rg_rg_mode(handle) != RGMODE_SCALABLE)
 		return;
-	strlist_take(env, xasprintf(OCF_RESKEY "CRM_meta_clone=%d", (int)ju_int(s->m.resource, "self_id", 1) - 1));
+	strlist_take(env, xasprintf(OCF_RESKEY "CRM_meta_clone=%d", resource->has.self_id ? (int)resource->self_id - 1 : 0));
 	strlist_take(env, xasprintf(OCF_RESKEY "CRM_meta_clone_max=%d", scds_get_rg_maximum_primaries(handle)));
 	strlist_add(env, OCF_RESKEY "CRM_meta_clone_node_max=1");
 	strlist_add(env, OCF_RESKEY "CRM_meta_notify=false");
@@ -64,9 +65,7 @@ static void add_meta(struct strlist *env, const struct scds *s)
 int ocf_resource_init(struct ocf_resource *rs, const struct scds *s, struct err *err)
 {
 	const char *dir = path_state(STATE_DIR);
-	_cleanup_json_ json_t *type = NULL;
-	json_t *param;
-	size_t i;
+	_cleanup_shape_ const struct get_type_reply *type = NULL;
 	int r;
 
 	*rs = (struct ocf_resource) { .tag = pmf_tag_of(s->m.rg, s->m.rs, 0, "svc"), .started_path = xasprintf("%s/%s.started", dir, s->m.rs),
@@ -74,9 +73,9 @@ int ocf_resource_init(struct ocf_resource *rs, const struct scds *s, struct err 
 	r = ocf_agent_init(&rs->agent, s->m.rt, err);
 	if (r < 0)
 		return r;
-	if (ask_cluster(ASK_CLUSTER("GetType"), ju_pack("{ss, sb}", "type", s->m.rt, "params", true), ASK_TIMEOUT_MS, &type, err) != SCHA_ERR_NOERR)
+	if (ASK_READ("GetType", ju_pack("{ss, sb}", "type", s->m.rt, "params", true), get_type_reply, &type, err) != SCHA_ERR_NOERR)
 		return err_prefix(err, -EIO, "resource type %s", s->m.rt);
-	json_array_foreach(ju_arr(type, "params"), i, param)
+	FOR_ALL(param, type->params)
 		add_parameter(rs, &s->m, param);
 	add_meta(&rs->agent.env, s);
 	(void)path_mkdirs(AGENTS_DIR, 0755);    /* the code that uses a directory reports the error */

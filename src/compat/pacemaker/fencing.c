@@ -11,6 +11,12 @@ static const struct { const char *agent, *why; } unusable[] = {
 	{ "fence_watchdog", "it needs the daemon sbd; here a node that loses its lease stops itself" },
 };
 
+struct device {                         /* with the same index as in t->devices */
+	const char *id, *argument;      /* id NULL: it is not imported; argument: the option for the name of the node */
+	json_t *options, *hosts;
+	bool used;
+};
+
 /* Adds "node name in the file" -> "its name for the device" for a list "a b" or a map "a:1;b:2,3". */
 static void read_hosts(json_t *hosts, const char *text, const char *separators)
 {
@@ -49,8 +55,7 @@ static const char *check_agent(const char *agent)
 	return fence_agent_name_ok(agent) ? NULL : "only agents with the interface of the package fence-agents (fence_*) are supported";
 }
 
-/* {"options", "hosts", "argument": the option for the name of the node}; NULL: the device is not imported. */
-static json_t *read_device(struct translation *t, xmlNode *e)
+static void read_device(struct translation *t, xmlNode *e, struct device *ret)
 {
 	_cleanup_(elements_done) struct elements params = { 0 }, meta = { 0 };
 	const char *agent = cib_take(primitive_agent(t, e), "type", ""), *why = check_agent(agent);
@@ -61,13 +66,13 @@ static json_t *read_device(struct translation *t, xmlNode *e)
 	if (!t->fencing || strieq(pairs_text(&meta, "target-role", ""), "Stopped")) {
 		cib_note(&t->cib, e, "not imported, because %s", t->fencing ? "the device is stopped" : "stonith-enabled is false");
 		cib_take_all(e);
-		return NULL;
+		return;
 	}
 	if (!primitive_pairs(t, e, "instance_attributes", &params))
 		why = "its parameters depend on a rule or a reference";
 	if (why) {
 		cib_lose(&t->cib, e, "%s", why);
-		return NULL;
+		return;
 	}
 	json_t *options = ju_pack("{ss}", "agent", agent), *hosts = json_object();
 
@@ -86,17 +91,26 @@ static json_t *read_device(struct translation *t, xmlNode *e)
 		cib_note(&t->cib, op, "fence devices are not started; each member asks them for their status once a day");
 		cib_take_all(op);
 	}
-	return ju_pack("{so,so,ss}", "options", options, "hosts", hosts,
-		       "argument", pairs_text(&params, "pcmk_host_argument", pairs_find(&params, "plug") ? "plug" : "port"));
+	*ret = (struct device) { .id = cib_peek(e, "id", ""), .options = options, .hosts = hosts,
+				 .argument = pairs_text(&params, "pcmk_host_argument", pairs_find(&params, "plug") ? "plug" : "port") };
 }
 
-static void add_level(struct translation *t, const struct cib_node *node, unsigned level, json_t *device, xmlNode *source)
+/* The last imported one with this id; NULL: none. */
+static struct device *find_device(const struct translation *t, struct device *devices, const char *id)
 {
-	_cleanup_json_ json_t *options = json_deep_copy(ju_obj(device, "options"));
-	const char *argument = ju_str(device, "argument", ""), *name;
+	for (size_t i = t->device_count; i-- > 0;)
+		if (devices[i].id && streq(devices[i].id, id))
+			return &devices[i];
+	return NULL;
+}
+
+static void add_level(struct translation *t, const struct cib_node *node, unsigned level, struct device *device, xmlNode *source)
+{
+	_cleanup_json_ json_t *options = json_deep_copy(device->options);
+	const char *argument = device->argument, *name;
 	json_t *value;
 
-	ju_set_bool(device, "used", true);
+	device->used = true;
 	if (t->input->infrastructure && fence_has_agent(t->input->infrastructure, node->id)) {
 		cib_lose(&t->cib, source, "node %s keeps the fence settings that it has already", node->name);
 		return;
@@ -106,7 +120,7 @@ static void add_level(struct translation *t, const struct cib_node *node, unsign
 		return;
 	}
 	if (!streq(argument, "none") && !json_object_get(options, argument))
-		ju_set_str(options, argument, ju_str(ju_obj(device, "hosts"), node->uname, node->uname));
+		ju_set_str(options, argument, ju_str(device->hosts, node->uname, node->uname));
 	json_object_foreach(options, name, value) {
 		_cleanup_free_ char *key = xasprintf("fence.%u.%s", level, name);
 
@@ -115,14 +129,14 @@ static void add_level(struct translation *t, const struct cib_node *node, unsign
 }
 
 /* False: the topology says nothing about this node. */
-static bool add_topology(struct translation *t, const struct cib_node *node, const json_t *devices)
+static bool add_topology(struct translation *t, const struct cib_node *node, struct device *devices)
 {
 	unsigned level = 0;
 	bool found = false;
 
 	for (long index = 1; index <= (long)FENCE_LEVELS_MAX; index++)
 		CIB_EACH(e, cib_child(t->cib.configuration, "fencing-topology"), "fencing-level") {
-			json_t *device = ju_obj(devices, cib_peek(e, "devices", ""));
+			struct device *device = find_device(t, devices, cib_peek(e, "devices", ""));
 
 			/* A level for a pattern or an attribute stays for the report.  It may need two devices, so none may be used alone. */
 			found |= !cib_peek(e, "target", NULL);
@@ -140,32 +154,30 @@ static bool add_topology(struct translation *t, const struct cib_node *node, con
 
 void translate_fencing(struct translation *t)
 {
-	_cleanup_json_ json_t *devices = json_object();
+	_cleanup_free_ struct device *devices = xcalloc(t->device_count, sizeof *devices);
 
-	for (size_t i = 0; i < t->device_count; i++) {
-		json_t *device = read_device(t, t->devices[i]);
-
-		if (device)
-			ju_set_new(devices, cib_peek(t->devices[i], "id", ""), device);
-	}
+	for (size_t i = 0; i < t->device_count; i++)
+		read_device(t, t->devices[i], &devices[i]);
 	for (size_t n = 0; n < t->node_count; n++) {
 		unsigned level = 0;
 
 		if (add_topology(t, &t->nodes[n], devices))
 			continue;
 		for (size_t i = 0; i < t->device_count; i++) {
-			json_t *device = ju_obj(devices, cib_peek(t->devices[i], "id", ""));
+			struct device *device = find_device(t, devices, cib_peek(t->devices[i], "id", ""));
 
-			if (ju_str(ju_obj(device, "hosts"), t->nodes[n].uname, NULL))
+			if (device && json_object_get(device->hosts, t->nodes[n].uname))
 				add_level(t, &t->nodes[n], ++level, device, t->devices[i]);
 		}
 	}
 	for (size_t i = 0; i < t->device_count; i++) {
-		const json_t *device = ju_obj(devices, cib_peek(t->devices[i], "id", ""));
+		const struct device *device = find_device(t, devices, cib_peek(t->devices[i], "id", ""));
 
-		if (device && !ju_bool(device, "used", false))
+		if (device && !device->used)
 			cib_lose(&t->cib, t->devices[i], "no node uses it; name its nodes in pcmk_host_list, pcmk_host_map or a fencing level");
 		else if (device && !streq(infra_cluster(t->infrastructure, CLUSTER_FENCING_POLICY), "required"))
 			cib_note(&t->cib, t->devices[i], "a takeover waits for the device only after \"cluster set -p fencing_policy=required\"");
+		json_decref(devices[i].options);
+		json_decref(devices[i].hosts);
 	}
 }

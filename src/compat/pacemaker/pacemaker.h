@@ -15,9 +15,6 @@ struct pacemaker_input {
 	void         *ctx;
 };
 
-/* *ret, which the caller decrefs, contains no secret:
- *   "tables"  name -> content: the types, the groups (unmanaged), and the infrastructure table with the fence settings
- *   "start"   the groups that have an enabled resource, in the order in which to bring them online
- *   "notes"   [{"line", "lost", "text"}] in the order of the file.  lost: a function is missing; otherwise it only works in another way
+/* *ret, which the caller decrefs, is an ImportResult (base/shapes/commands.varlink), and contains no secret.
  * -EINVAL: the text is not a CIB, or its nodes are not those of the cluster. */
 int pacemaker_translate(const struct pacemaker_input *input, json_t **ret, struct err *err);

@@ -55,7 +55,7 @@ struct translation {
 void translate_resources(struct translation *t);
 void translate_constraints(struct translation *t);
 void translate_fencing(struct translation *t);
-json_t *translate_placement(struct translation *t);     /* returns "start" of pacemaker.h */
+json_t *translate_placement(struct translation *t);     /* returns "start" of an ImportResult */
 
 /* primitive.c */
 /* Writes type, parameters and operations of a named resource into the table of its group.  False: it is left out, and the report says why. */

@@ -17,7 +17,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "base/json.h"
+#include "base/shapes/daemons.h"
 #include "core/ccr/history.h"
 
 #define HISTORY_FILE_MAX (2 * CCR_HISTORY_BYTES)        /* a longer history file is rewritten with only the entries that are kept */
@@ -29,7 +29,7 @@ struct waiting { char tx[CCR_TX_MAX + 1]; uint64_t n; nodeset left; };
 
 struct ccr {
 	uint32_t self;
-	json_t  *tables;        /* name -> {"gen":N,"data":{..}|null} */
+	json_t  *tables;        /* name -> SnapshotTable */
 	uint64_t last;          /* the highest number seen in a prep or a table */
 	nodeset  members, ready;
 
@@ -49,9 +49,14 @@ struct ccr {
 };
 
 /* One update may finish several commits, for example when a member leaves. */
-static void add_result(struct core_update *u, json_t *result)
+static void add_result(struct core_update *u, struct commit_end result)
 {
-	core_push(&u->finished, result);
+	core_push(&u->finished, commit_end_json(&result));
+}
+
+static void ask_disk(json_t **requests, struct store_request request)
+{
+	core_push(requests, store_request_json(&request));
 }
 
 /* ---- tables ---- */
@@ -91,7 +96,7 @@ json_t *ccr_summary(const struct ccr *ccr)
 	const char *name;
 
 	json_object_foreach(ccr->tables, name, value)
-		ju_set_int(o, name, ju_int(value, "gen", 0));
+		ju_set_int(o, name, (int64_t)ccr_table_gen(ccr, name));
 	return o;
 }
 
@@ -110,7 +115,7 @@ void ccr_each(const struct ccr *ccr, void (*fn)(const char *table, const json_t 
 	_cleanup_free_ const char **names = ju_keys(ccr->tables);
 
 	for (size_t i = 0; names[i]; i++)
-		if (ju_obj(ju_obj(ccr->tables, names[i]), "data"))
+		if (ccr_table(ccr, names[i]))
 			fn(names[i], ccr_table(ccr, names[i]), ctx);
 }
 
@@ -122,7 +127,7 @@ static void write_history(struct ccr *ccr, json_t **store)
 
 	ccr->history_on_disk = strlen(text);
 	ccr->history_rewrite = false;
-	core_push(store, ju_pack("{ss,si,sb,ss}", "op", "history", "n", 0, "whole", true, "text", text));
+	ask_disk(store, (struct store_request) { .op = "history", .whole = true, .text = text });
 	free(text);
 }
 
@@ -136,7 +141,7 @@ static void record(struct ccr *ccr, json_t *entry /* taken */, json_t **store)
 	if (ccr->history_rewrite || ccr->history_on_disk > HISTORY_FILE_MAX)
 		write_history(ccr, store);
 	else
-		core_push(store, ju_pack("{ss,si,ss}", "op", "history", "n", 0, "text", line));
+		ask_disk(store, (struct store_request) { .op = "history", .text = line });
 }
 
 static uint64_t gen_in_force(void *ctx, const char *table)
@@ -189,7 +194,7 @@ static json_t *store_request(const char *op, const struct ccr_prepare *prep, boo
 {
 	_cleanup_free_ char *text = with_text ? ccr_format(prep->n, prep->data) : NULL;
 
-	return ju_pack("{ss,sI,ss,ss*}", "op", op, "n", (json_int_t)prep->n, "table", prep->table, "text", text);
+	return store_request_json(&(struct store_request) { .op = op, .n = (int64_t)prep->n, .table = prep->table, .text = text });
 }
 
 #define MEMBERS_CHANGED "the members changed"
@@ -197,7 +202,8 @@ enum refusal { REFUSED, REFUSED_BUSY, REFUSED_STALE };
 
 static void refuse_commit(struct core_update *u, const struct ccr_prepare *prep, const char *why, enum refusal how)
 {
-	add_result(u, ju_pack("{ss,ss,sb,sb}", "tx", prep->tx, "error", why, "busy", how == REFUSED_BUSY, "stale", how == REFUSED_STALE));
+	add_result(u, (struct commit_end) { .tx = prep->tx, .error = why, .busy = how == REFUSED_BUSY, .stale = how == REFUSED_STALE,
+					    .has = { .busy = true, .stale = true } });
 }
 
 bool ccr_busy(const struct ccr *ccr)
@@ -303,7 +309,7 @@ static void strike_out(struct ccr *ccr, uint64_t n, nodeset gone, struct core_up
 		if (w->left)
 			ccr->waiting[kept++] = *w;
 		else
-			add_result(u, ju_pack("{ss,sI}", "tx", w->tx, "n", (json_int_t)w->n));
+			add_result(u, (struct commit_end) { .tx = w->tx, .n = (int64_t)w->n });
 	}
 	ccr->waiting_count = kept;
 }
@@ -315,15 +321,14 @@ static char *pull_name(const char *table, uint32_t from) { return xasprintf("%u 
 static void on_pull(struct ccr *ccr, const struct message *message, struct core_update *u)
 {
 	const struct ccr_pull *pull = message_body(message);
-	const json_t *e = entry(ccr, pull->table);
-	struct ccr_push push = { .table = pull->table, .gen = (uint64_t)ju_int(e, "gen", 0), .data = ju_obj(e, "data") };
+	struct ccr_push push = { .table = pull->table, .gen = ccr_table_gen(ccr, pull->table), .data = ccr_table(ccr, pull->table) };
 	json_t *entries = NULL;
 
 	if (pull->from != ccr->self)
 		return;
 	if (streq(pull->table, HISTORY_SUMMARY))
 		push.entries = entries = json_copy(ccr->history.entries);
-	if (e || entries)
+	if (entry(ccr, pull->table) || entries)
 		core_send(u, &ccr_copies[CCR_PUSH], &push);
 	json_decref(entries);
 }
@@ -343,7 +348,7 @@ static void write_table(struct ccr *ccr, const char *table, uint64_t gen, const 
 {
 	_cleanup_free_ char *text = ccr_format(gen, data);
 
-	core_push(&u->store, ju_pack("{ss,si,ss,ss}", "op", "write", "n", 0, "table", table, "text", text));
+	ask_disk(&u->store, (struct store_request) { .op = "write", .table = table, .text = text });
 	set_table(ccr, table, gen, data);
 }
 
@@ -481,13 +486,14 @@ int ccr_restore(struct ccr *ccr, const json_t *snapshot, struct core_update *u, 
 		/* Compare the contents, too: this node may have stored a commit of the same number that never came into force. */
 		if (json_equal(entry(ccr, name), value))
 			continue;
-		_cleanup_free_ char *text = ccr_format((uint64_t)ju_int(value, "gen", 0), ju_obj(value, "data"));
+		_cleanup_shape_ const struct snapshot_table *table = snapshot_table_read(value);
+		_cleanup_free_ char *text = ccr_format((uint64_t)table->gen, table->data);
 
-		core_push(&u->store, ju_pack("{ss,si,ss,ss}", "op", "write", "n", 0, "table", name, "text", text));
+		ask_disk(&u->store, (struct store_request) { .op = "write", .table = name, .text = text });
 	}
 	json_object_foreach(ccr->tables, name, value)
 		if (!json_object_get(s.tables, name))
-			core_push(&u->store, ju_pack("{ss,si,ss}", "op", "forget", "n", 0, "table", name));
+			ask_disk(&u->store, (struct store_request) { .op = "forget", .table = name });
 	json_decref(ccr->tables);
 	ccr->tables = json_deep_copy(s.tables);
 	ccr->last = s.last;
@@ -679,7 +685,7 @@ static void check(const void *core, bool all)
 		assert(ccr->waiting[i].left && ccr->waiting[i].n <= ccr->last && (!i || ccr->waiting[i - 1].n < ccr->waiting[i].n));    /* 3 */
 	if (all)
 		json_object_foreach(ccr->tables, name, table)
-			assert((uint64_t)ju_int(table, "gen", 0) <= ccr->last);                 /* 4 */
+			assert(ccr_table_gen(ccr, name) <= ccr->last);                          /* 4 */
 }
 
 const struct core_ops ccr_core = {

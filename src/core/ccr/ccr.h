@@ -31,16 +31,7 @@ bool ccr_table_name_ok(const char *name);
 struct ccr;
 
 extern const struct core_ops ccr_core;          /* for the engine */
-/* The repository uses these fields of struct core_update: send, table, tx, and
- *   store     requests for the disk, in order:
- *      {"op":"intent","n":N,"table":T,"text":S}  then ccr_stored(n)
- *      {"op":"commit","n":N,"table":T,"text":S}  rename the intent (or write S), then ccr_stored(n)
- *      {"op":"drop","n":N,"table":T}             remove the intent
- *      {"op":"write","n":0,"table":T,"text":S}   of a snapshot; {"op":"forget","table":T}
- *      {"op":"history","n":0,"text":S}           append to the history; "whole": replace it.
- *                                                A failure is only logged: no commit waits for the history
- *   finished  {"tx":..,"n":N} durable on every member, or {"tx","error","busy","stale"}.  busy: send the same change again.
- *             stale: the table has changed, make the change again from the current table */
+/* The repository uses these fields of struct core_update: send, table, tx, store and finished. */
 
 struct ccr *ccr_new(uint32_t self);
 struct ccr *ccr_free(struct ccr *ccr);

@@ -2,8 +2,7 @@
 
 #include <errno.h>
 
-#include "base/buf.h"
-#include "base/json.h"
+#include "base/shapes/cluster.h"
 
 void history_init(struct history *history)
 {
@@ -79,14 +78,15 @@ json_t *history_entry(const struct ccr_prepare *prep, uint64_t was, const json_t
 	return e;
 }
 
-int history_check(const json_t *entry)
+int history_check(const json_t *json)
 {
+	_cleanup_shape_ const struct history_entry *entry = history_entry_read(json);
 	const char *key;
 	json_t *pair;
 
-	if (ju_int(entry, "n", 0) <= 0 || ju_int(entry, "was", -1) < 0 || !*ju_str(entry, "table", ""))
+	if (entry->n <= 0 || !entry->has.was || entry->was < 0 || !*entry->table)
 		return -EINVAL;
-	json_object_foreach(ju_obj(entry, "set"), key, pair)
+	json_object_foreach(entry->set, key, pair)
 		if (json_array_size(pair) != 2)
 			return -EINVAL;
 	return 0;
@@ -154,16 +154,15 @@ bool history_prune(struct history *history, uint64_t (*gen)(void *ctx, const cha
 	bool dropped = false;
 
 	for (size_t i = json_array_size(history->entries); i > 0; i--) {
-		const json_t *e = json_array_get(history->entries, i - 1);
-		const char *table = ju_str(e, "table", "");
-		uint64_t next = (uint64_t)ju_int(wanted, table, (int64_t)gen(ctx, table));
+		_cleanup_shape_ const struct history_entry *e = history_entry_read(json_array_get(history->entries, i - 1));
+		uint64_t next = (uint64_t)ju_int(wanted, e->table, (int64_t)gen(ctx, e->table));
 
-		if (number_of(e) > next) {
+		if ((uint64_t)e->n > next) {
 			drop(history, i - 1);
 			dropped = true;
 			continue;
 		}
-		ju_set_int(wanted, table, ju_int(e, "was", 0));
+		ju_set_int(wanted, e->table, e->was);
 	}
 	json_decref(wanted);
 	return dropped;

@@ -22,7 +22,7 @@
 
 /* ---- small helpers on the update ---- */
 
-void cmm_note(struct cmm_update *u, const char *fmt, ...)
+void cmm_note_as(struct cmm_update *u, const char *code, const char *fmt, ...)
 {
 	char text[512];
 	va_list ap;
@@ -30,9 +30,10 @@ void cmm_note(struct cmm_update *u, const char *fmt, ...)
 	va_start(ap, fmt);
 	text_vprintf(text, sizeof text, fmt, ap);
 	va_end(ap);
-	if (!u->notes)
-		u->notes = json_array();
+	u->notes = u->notes ?: json_array();
+	u->note_codes = u->note_codes ?: json_array();
 	ju_push(u->notes, ju_string(text));
+	ju_push(u->note_codes, ju_string(code));
 }
 
 void cmm_send(struct cmm_update *u, enum cmm_message_type type, const void *body)
@@ -68,6 +69,7 @@ void cmm_update_done(struct cmm_update *update)
 {
 	json_decref(update->send);
 	json_decref(update->notes);
+	json_decref(update->note_codes);
 	*update = (struct cmm_update) { 0 };
 }
 
@@ -633,7 +635,7 @@ static void activate(struct cmm *cmm, uint64_t now_ms, struct cmm_update *u)
 	for (uint32_t id = 1; id <= CMM_DEVICE_ID_MAX; id++)
 		cmm->device[id].counted = 0;
 	u->tell_members = true;
-	cmm_note(u, "CMM: node reconfiguration #%" PRIu64 " completed.", cmm->membership.epoch);
+	cmm_note_as(u, "membership", "CMM: node reconfiguration #%" PRIu64 " completed.", cmm->membership.epoch);
 }
 
 static void on_stored(struct cmm *cmm, const struct cmm_event *event, struct cmm_update *u)
@@ -662,7 +664,7 @@ static void on_ready(struct cmm *cmm, const struct cmm_event *event, struct cmm_
 	m->member[from].ready = true;
 	m->president = president_of(m);
 	u->became_ready = from;
-	cmm_note(u, "CMM: Node %u: joined cluster.", from);
+	cmm_note_as(u, "membership", "CMM: Node %u: joined cluster.", from);
 	/* An excluded node of release 0.1.0 gives up, and says why, only when a member greets it. */
 	if (from == cmm->config.self && cmm->heard != cmm->view)
 		send_hello(cmm, cmm->heard, u);
@@ -674,9 +676,9 @@ static void note_view_change(const struct cmm *cmm, nodeset old, struct cmm_upda
 {
 	FOR_EACH_NODE(id, cmm->view & ~old)
 		if (id != cmm->config.self)
-			cmm_note(u, "CMM: Node %u has become reachable.", id);
+			cmm_note_as(u, "membership", "CMM: Node %u has become reachable.", id);
 	FOR_EACH_NODE(id, old & ~cmm->heard)
-		cmm_note(u, "CMM: Node %u is down.", id);
+		cmm_note_as(u, "membership", "CMM: Node %u is down.", id);
 }
 
 static unsigned count(nodeset set) { return (unsigned)__builtin_popcountll(set); }
@@ -791,8 +793,9 @@ static void go_on(struct cmm *cmm, uint64_t now_ms, struct cmm_update *u)
 		if (cmm->quorate)
 			cmm_note(u, "CMM: Cluster has reached quorum.");
 		else if (cmm_is_ready(cmm) && !cmm->leaving)
-			cmm_note(u, "CMM: Cluster lost operational quorum; this node %s when its lease is over, unless a majority comes back.",
-				 cmm->lease.parks ? "parks" : "panics");
+			cmm_note_as(u, "no_quorum",
+				    "CMM: Cluster lost operational quorum; this node %s when its lease is over, unless a majority comes back.",
+				    cmm->lease.parks ? "parks" : "panics");
 	}
 	quorum_work(cmm, now_ms, u);
 	maybe_ask(cmm, now_ms, u);

@@ -7,7 +7,7 @@ static void declare_dead(struct cmm *cmm, uint32_t id, const char *how, struct c
 	cmm->membership.lost &= ~node_bit(id);
 	cmm->dead_sent &= ~node_bit(id);
 	cmm->left &= ~node_bit(id);
-	cmm_note(u, "CMM: Node %u is dead (%s).", id, how);
+	cmm_note_as(u, "membership", "CMM: Node %u is dead (%s).", id, how);
 }
 
 void lost_add(struct cmm *cmm, uint32_t id, uint64_t incarnation)

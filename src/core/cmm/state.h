@@ -157,7 +157,8 @@ struct cmm {
 };
 
 /* cmm.c */
-void cmm_note(struct cmm_update *u, const char *fmt, ...) _printf_(2, 3);
+void cmm_note_as(struct cmm_update *u, const char *code, const char *fmt, ...) _printf_(3, 4);
+#define cmm_note(u, ...) cmm_note_as(u, "", __VA_ARGS__)
 void cmm_send(struct cmm_update *u, enum cmm_message_type type, const void *body);
 void cmm_store(struct cmm *cmm, uint64_t epoch, struct cmm_update *u);
 void cmm_begin_view(struct cmm *cmm, nodeset view, struct cmm_update *u);        /* 0: this node hears no log */

@@ -287,28 +287,24 @@ static void on_taken(struct disk *d, const struct message *message, struct core_
 static void on_message(void *core, const struct core_context *c, const struct message *message, struct core_update *u)
 {
 	uint64_t epoch = cmm_membership(c->cmm)->epoch;
+	const struct disk_take *take = message_body(message);
+	const struct disk_taken *taken = message_body(message);
+	const struct disk_key *key = message_body(message);
+	enum disk_message_type type;
 	struct disk *d;
 
 	if (!message_is_of(message, disk_messages))
 		return;
-	d = find_disk(core, ju_str(message->json, "disk", ""));
+	type = (enum disk_message_type)(message->kind - disk_messages);
+	d = find_disk(core, type == DISK_TAKE ? take->disk : type == DISK_TAKEN ? taken->disk : key->disk);
 	if (!d)
 		return;                 /* the disk was removed meanwhile */
-	switch ((enum disk_message_type)(message->kind - disk_messages)) {
-	case DISK_TAKE:
-		if (((const struct disk_take *)message_body(message))->epoch == epoch)
-			on_take(d, c, message);
-		break;
-	case DISK_TAKEN:
-		if (((const struct disk_taken *)message_body(message))->epoch == epoch)
-			on_taken(d, message, u);
-		break;
-	case DISK_KEY:
+	if (type == DISK_TAKE && take->epoch == epoch)
+		on_take(d, c, message);
+	else if (type == DISK_TAKEN && taken->epoch == epoch)
+		on_taken(d, message, u);
+	else if (type == DISK_KEY)
 		on_key(d, c, message, u);
-		break;
-	case DISK_MESSAGE_COUNT:
-		break;
-	}
 }
 
 /* ---- this node's key ---- */
@@ -376,10 +372,10 @@ static void look_for_conflict(struct disk *d, const struct core_context *c, node
 
 static void on_worked(void *core, const struct core_context *c, const struct core_worked *worked, struct core_update *u)
 {
-	struct disk *d = find_disk(core, ju_str(worked->request, "name", ""));
+	struct disk *d = find_disk(core, worked->request->name);
 	enum work work = d ? d->busy : WORK_NONE;
 
-	if (work == WORK_NONE || !streq(work_names[work], ju_str(worked->request, "op", "")))
+	if (work == WORK_NONE || !streq(work_names[work], worked->request->op))
 		return;                 /* the disk was removed meanwhile */
 	d->busy = WORK_NONE;
 	note_health(d, worked, u);
@@ -404,8 +400,8 @@ static void begin_work(struct disk *d, const struct core_context *c, enum work w
 		conflict_begin(conflict_of(d, c));
 	else
 		d->conflict.began = false;
-	core_push(&u->device, ju_pack("{ss,ss,ss,so,sb}", "core", fencing_core.name, "name", d->name, "op", work_names[work], "keep",
-				      nodeset_to_json(cmm_view(c->cmm)), "protect", true));
+	core_push(&u->device, device_work_json(&(struct device_work) { .core = fencing_core.name, .name = d->name, .op = work_names[work],
+								       .keep = NODESET_INTS(cmm_view(c->cmm)), .has.keep = true, .protect = true }));
 }
 
 static void say_key(struct disk *d, const struct core_context *c, struct core_update *u)

@@ -19,6 +19,7 @@
 #define LOST_WAIT_MS 15000u             /* devd reads each disk every 10 s, and waits 3 s for an answer */
 
 struct inventory {
+	const struct reported_disk_list *disks[NODE_ID_MAX + 1];        /* read from report */
 	json_t *report[NODE_ID_MAX + 1];        /* the same on all members; the fields below differ from node to node */
 	json_t *mine;                           /* the newest from devd; NULL: none yet */
 	bool    watching, saying;               /* saying: a report was sent, but is not delivered yet */
@@ -27,23 +28,19 @@ struct inventory {
 	bool     had_disks;                     /* a path has worked since the node booted */
 };
 
-const json_t *inventory_report(const struct inventory *inventory, uint32_t node) { return inventory->report[node]; }
+const struct reported_disk_list *inventory_report(const struct inventory *inventory, uint32_t node) { return inventory->disks[node]; }
 
-const json_t *inventory_find(const struct inventory *inventory, uint32_t node, const char *path)
+const struct reported_disk *inventory_find(const struct inventory *inventory, uint32_t node, const char *path)
 {
-	const json_t *disk;
-	size_t i;
-
-	json_array_foreach(inventory->report[node], i, disk)
-		if (*path && streq(ju_str(disk, "path", ""), path))
-			return disk;
-	return NULL;
+	return *path && inventory->disks[node] ? FIND(*inventory->disks[node], path, path) : NULL;
 }
 
 static void set_report(struct inventory *inventory, uint32_t node, const json_t *report)
 {
 	json_decref(inventory->report[node]);
+	shape_free(inventory->disks[node]);
 	inventory->report[node] = report ? json_deep_copy(report) : NULL;
+	inventory->disks[node] = report ? reported_disk_list_read(inventory->report[node]) : NULL;
 }
 
 /* ---- events ---- */
@@ -76,12 +73,12 @@ static void on_worked(void *core, const struct core_context *c, const struct cor
 
 	(void)u;
 	inventory->watching = false;
-	if (worked->error || !ju_arr(worked->result, "disks")) {
+	if (worked->error || !worked->disks) {
 		inventory->retry_ms = c->now_ms + RETRY_MS;
 		return;
 	}
 	json_decref(inventory->mine);
-	inventory->mine = json_deep_copy(ju_arr(worked->result, "disks"));
+	inventory->mine = json_deep_copy(worked->disks);
 }
 
 static void send_report(struct inventory *inventory, struct core_update *u)
@@ -107,9 +104,9 @@ static bool reboots(const struct core_context *c, uint32_t node)
 /* Does the node read from this disk without an error? */
 static bool path_works(const struct inventory *inventory, const json_t *table, unsigned id, uint32_t node, const char *name)
 {
-	const json_t *disk = inventory_find(inventory, node, disktable_path(table, id, name));
+	const struct reported_disk *disk = inventory_find(inventory, node, disktable_path(table, id, name));
 
-	return disk && !*ju_str(disk, "fault", "");
+	return disk && !*disk->fault;
 }
 
 enum disks { DISKS_NONE, DISKS_WORK, DISKS_LOST };
@@ -172,7 +169,7 @@ static void on_work(void *core, const struct core_context *c, struct core_update
 		core_wake(u, inventory->retry_ms);
 	} else if (!inventory->watching) {
 		inventory->watching = true;
-		core_push(&u->device, ju_pack("{ss,ss,ss}", "core", inventory_core.name, "name", "", "op", "watch"));
+		core_push(&u->device, device_work_json(&(struct device_work) { .core = inventory_core.name, .op = "watch" }));
 	}
 	if (inventory->mine && !inventory->saying && cmm_in_force(c->cmm) && !json_equal(inventory->mine, inventory->report[c->self]))
 		send_report(inventory, u);
@@ -217,13 +214,10 @@ static uint64_t digest(const void *core)
 	const struct inventory *inventory = core;
 	uint64_t hash = HASH_START;
 
-	for (uint32_t node = 1; node <= NODE_ID_MAX; node++) {
-		const json_t *disk;
-		size_t i;
-
-		json_array_foreach(inventory->report[node], i, disk)
-			hash = hash_text(hash_text(hash * 31 + node, ju_str(disk, "path", "")), ju_str(disk, "id", ""));
-	}
+	for (uint32_t node = 1; node <= NODE_ID_MAX; node++)
+		if (inventory->disks[node])
+			FOR_ALL(disk, *inventory->disks[node])
+				hash = hash_text(hash_text(hash * 31 + node, disk->path), disk->id);
 	return hash;
 }
 
@@ -237,7 +231,7 @@ struct inventory *inventory_new(void) { return xcalloc(1, sizeof(struct inventor
 struct inventory *inventory_free(struct inventory *inventory)
 {
 	for (uint32_t node = 1; inventory && node <= NODE_ID_MAX; node++)
-		json_decref(inventory->report[node]);
+		set_report(inventory, node, NULL);
 	if (inventory)
 		json_decref(inventory->mine);
 	free(inventory);

@@ -2,12 +2,7 @@
  *
  * devd of each node reports its disks, and again when one of them changes.  The report goes through the log, so all members know the disks of all
  * members at the same place in the log.  This is what is attached now.  Which disks have a device id is in the table of disks (disktable.h); a
- * request makes the table from the reports (numbering.h).  A report is an array, one object for each disk:
- *
- *   {"name":"sdb","path":"/dev/disk/by-path/pci-0000:00:05.0-scsi-0:0:1:0","type":"scsi3","id":"naa.6001405b2c3d4e5f","size":"1073741824",
- *    "fault":"no answer for 3 s"}
- *
- * path: stays the same when the disk is replaced.  fault: only if its last reading has failed. */
+ * request makes the table from the reports (numbering.h).  A report is an array of ReportedDisk. */
 #pragma once
 #include "base/core.h"
 
@@ -20,6 +15,6 @@ extern const struct core_ops inventory_core;
 void inventory_scanned(struct inventory *inventory, const json_t *report, struct core_update *u);
 
 /* Borrowed; NULL: the node is no member, or has not reported yet. */
-const json_t *inventory_report(const struct inventory *inventory, uint32_t node);
+const struct reported_disk_list *inventory_report(const struct inventory *inventory, uint32_t node);
 /* The disk that has this path on the node; NULL: there is none. */
-const json_t *inventory_find(const struct inventory *inventory, uint32_t node, const char *path);
+const struct reported_disk *inventory_find(const struct inventory *inventory, uint32_t node, const char *path);

@@ -6,12 +6,9 @@
 #include "core/dev/disktable.h"
 #include "core/dev/identity.h"
 
-struct found { const char *name, *path, *type, *id, *size; };
-
-static struct found read_disk(const json_t *disk)
+static struct reported_disk_list disks_of(const struct numbering *n, uint32_t node)
 {
-	return (struct found) { ju_str(disk, "name", ""), ju_str(disk, "path", ""), ju_str(disk, "type", ""), ju_str(disk, "id", ""),
-				ju_str(disk, "size", "0") };
+	return *(inventory_report(n->inventory, node) ?: &(struct reported_disk_list) { 0 });
 }
 
 /* ---- finding the entry of a disk ---- */
@@ -25,7 +22,7 @@ static unsigned find_by_path(const json_t *table, const char *node, const char *
 }
 
 /* node NULL: on any node. */
-static unsigned find_by_identity(const json_t *table, const char *node, const struct found *f)
+static unsigned find_by_identity(const json_t *table, const char *node, const struct reported_disk *f)
 {
 	for (unsigned id = disktable_next(table, 0); *f->id && id; id = disktable_next(table, id))
 		if (streq(disktable_get(table, id, DISK_IDENTITY), f->id) && streq(disktable_get(table, id, DISK_SIZE), f->size) &&
@@ -34,7 +31,7 @@ static unsigned find_by_identity(const json_t *table, const char *node, const st
 	return 0;
 }
 
-static unsigned find_disk(const json_t *table, const char *node, const struct found *f)
+static unsigned find_disk(const json_t *table, const char *node, const struct reported_disk *f)
 {
 	unsigned id = find_by_identity(table, node, f), at = id ? 0 : find_by_path(table, node, f->path);
 
@@ -56,14 +53,14 @@ static nodeset nodes_of(const struct numbering *n)
 /* Does the node still have this disk at this path? */
 static bool leads_to(const struct numbering *n, uint32_t node, const char *path, const char *id)
 {
-	const json_t *disk = inventory_find(n->inventory, node, path);
+	const struct reported_disk *disk = inventory_find(n->inventory, node, path);
 
-	return disk && streq(ju_str(disk, "id", ""), id);
+	return disk && streq(disk->id, id);
 }
 
 /* ---- new disks ---- */
 
-static unsigned add_disk(json_t *table, const struct numbering *n, const struct found *f, const char *by)
+static unsigned add_disk(json_t *table, const struct numbering *n, const struct reported_disk *f, const char *by)
 {
 	char name[16];
 	unsigned id = disktable_free(table, n->infrastructure, name);
@@ -84,15 +81,12 @@ static unsigned add_disk(json_t *table, const struct numbering *n, const struct 
 static void follow_moves(json_t *table, const struct numbering *n, uint32_t node)
 {
 	const char *name = name_of(n, node);
-	const json_t *disk;
-	size_t i;
 
-	json_array_foreach(inventory_report(n->inventory, node), i, disk) {
-		struct found f = read_disk(disk);
-		unsigned id = find_by_identity(table, name, &f);
+	FOR_ALL(f, disks_of(n, node)) {
+		unsigned id = find_by_identity(table, name, f);
 
-		if (id && !leads_to(n, node, disktable_path(table, id, name), f.id))
-			disktable_set_path(table, id, name, f.path);
+		if (id && !leads_to(n, node, disktable_path(table, id, name), f->id))
+			disktable_set_path(table, id, name, f->path);
 	}
 }
 
@@ -100,21 +94,18 @@ static void follow_moves(json_t *table, const struct numbering *n, uint32_t node
 static bool add_new(json_t *table, const struct numbering *n, uint32_t node, const char *by)
 {
 	const char *name = name_of(n, node);
-	const json_t *disk;
 	bool fits = true;
-	size_t i;
 
-	json_array_foreach(inventory_report(n->inventory, node), i, disk) {
-		struct found f = read_disk(disk);
+	FOR_ALL(f, disks_of(n, node)) {
 		unsigned id;
 
-		if (find_disk(table, name, &f) || find_by_path(table, name, f.path))
+		if (find_disk(table, name, f) || find_by_path(table, name, f->path))
 			continue;
-		id = identity_is_strong(f.id) ? find_by_identity(table, NULL, &f) : 0;
+		id = identity_is_strong(f->id) ? find_by_identity(table, NULL, f) : 0;
 		if (!id)
-			id = add_disk(table, n, &f, by);
+			id = add_disk(table, n, f, by);
 		if (id)
-			disktable_set_path(table, id, name, f.path);
+			disktable_set_path(table, id, name, f->path);
 		fits &= id != 0;
 	}
 	return fits;
@@ -170,14 +161,14 @@ void numbering_clear(json_t *table, const struct numbering *n, const char *only)
 
 /* ---- replaced disks ---- */
 
-static int check_other_paths(const json_t *table, const struct numbering *n, unsigned id, const struct found *f, struct err *err)
+static int check_other_paths(const json_t *table, const struct numbering *n, unsigned id, const struct reported_disk *f, struct err *err)
 {
 	FOR_EACH_NODE(node, nodes_of(n)) {
 		const char *name = name_of(n, node), *path = disktable_path(table, id, name);
-		const json_t *disk = inventory_find(n->inventory, node, path);
+		const struct reported_disk *disk = inventory_find(n->inventory, node, path);
 
-		if (disk && !streq(ju_str(disk, "id", ""), f->id))
-			return err_set(err, -EINVAL, "%s on %s leads to another disk, %s: check the cables", path, name, ju_str(disk, "id", ""));
+		if (disk && !streq(disk->id, f->id))
+			return err_set(err, -EINVAL, "%s on %s leads to another disk, %s: check the cables", path, name, disk->id);
 	}
 	return 0;
 }
@@ -185,47 +176,42 @@ static int check_other_paths(const json_t *table, const struct numbering *n, uns
 int numbering_repair(json_t *table, const struct numbering *n, unsigned id, uint32_t node, struct err *err)
 {
 	const char *name = name_of(n, node), *path = disktable_path(table, id, name);
-	const json_t *disk = inventory_find(n->inventory, node, path);
-	struct found f = read_disk(disk);
-	unsigned other = identity_is_strong(f.id) ? find_by_identity(table, NULL, &f) : 0;
+	const struct reported_disk *f = inventory_find(n->inventory, node, path);
+	unsigned other = f && identity_is_strong(f->id) ? find_by_identity(table, NULL, f) : 0;
 	int r;
 
 	if (!*path)
 		return err_set(err, -EINVAL, "%s has no path on %s", disktable_get(table, id, DISK_NAME), name);
-	if (!disk)
+	if (!f)
 		return err_set(err, -EINVAL, "%s does not have a disk at %s", name, path);
-	if (streq(disktable_get(table, id, DISK_IDENTITY), f.id))
+	if (streq(disktable_get(table, id, DISK_IDENTITY), f->id))
 		return err_set(err, -EINVAL, "the disk at %s on %s was not replaced", path, name);
 	if (other)
 		return err_set(err, -EINVAL, "the disk at %s on %s is %s already", path, name, disktable_get(table, other, DISK_NAME));
-	if (strtoull(f.size, NULL, 10) < strtoull(disktable_get(table, id, DISK_SIZE), NULL, 10))
-		return err_set(err, -EINVAL, "the new disk has %s bytes, but the old one had %s", f.size,
+	if (strtoull(f->size, NULL, 10) < strtoull(disktable_get(table, id, DISK_SIZE), NULL, 10))
+		return err_set(err, -EINVAL, "the new disk has %s bytes, but the old one had %s", f->size,
 			       disktable_get(table, id, DISK_SIZE));
-	r = check_other_paths(table, n, id, &f, err);
+	r = check_other_paths(table, n, id, f, err);
 	if (r < 0)
 		return r;
-	disktable_set(table, id, DISK_IDENTITY, f.id);
-	disktable_set(table, id, DISK_SIZE, f.size);
+	disktable_set(table, id, DISK_IDENTITY, f->id);
+	disktable_set(table, id, DISK_SIZE, f->size);
 	return 0;
 }
 
 /* ---- differences ---- */
 
 /* Each disk without a device id is named once, also if many nodes have it. */
-static bool is_named_before(const json_t *table, const struct numbering *n, uint32_t node, const struct found *f)
+static bool is_named_before(const json_t *table, const struct numbering *n, uint32_t node, const struct reported_disk *f)
 {
-	FOR_EACH_NODE(before, nodes_of(n) & (node_bit(node) - 1)) {
-		const json_t *disk;
-		size_t i;
-
-		json_array_foreach(inventory_report(n->inventory, before), i, disk)
-			if (identity_is_strong(f->id) && streq(ju_str(disk, "id", ""), f->id) && !find_disk(table, name_of(n, before), f))
+	FOR_EACH_NODE(before, nodes_of(n) & (node_bit(node) - 1))
+		FOR_ALL(disk, disks_of(n, before))
+			if (identity_is_strong(f->id) && streq(disk->id, f->id) && !find_disk(table, name_of(n, before), f))
 				return true;
-	}
 	return false;
 }
 
-static void check_found(const json_t *table, const struct numbering *n, uint32_t node, const struct found *f, struct strlist *ret)
+static void check_found(const json_t *table, const struct numbering *n, uint32_t node, const struct reported_disk *f, struct strlist *ret)
 {
 	const char *name = name_of(n, node);
 	unsigned id = find_disk(table, name, f), at = find_by_path(table, name, f->path);
@@ -272,16 +258,9 @@ static void check_gone(const json_t *table, const struct numbering *n, unsigned 
 
 void numbering_check(const json_t *table, const struct numbering *n, struct strlist *ret)
 {
-	FOR_EACH_NODE(node, nodes_of(n)) {
-		const json_t *disk;
-		size_t i;
-
-		json_array_foreach(inventory_report(n->inventory, node), i, disk) {
-			struct found f = read_disk(disk);
-
-			check_found(table, n, node, &f, ret);
-		}
-	}
+	FOR_EACH_NODE(node, nodes_of(n))
+		FOR_ALL(f, disks_of(n, node))
+			check_found(table, n, node, f, ret);
 	for (unsigned id = disktable_next(table, 0); id; id = disktable_next(table, id)) {
 		check_gone(table, n, id, ret);
 		check_twins(table, id, ret);

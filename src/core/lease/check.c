@@ -3,8 +3,6 @@
 #include "base/macros.h"
 #include "core/lease/lease.h"
 
-#define NS_PER_MS 1000000ULL
-
 static void check_peer(const struct lease *l, const struct lease_peer *peer)
 {
 	/* 1: only a beat that was sent can be confirmed. */

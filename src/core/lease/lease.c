@@ -4,7 +4,6 @@
 
 #include "base/macros.h"
 
-#define NS_PER_MS 1000000ull
 /* How long a node whose lease is over waits for the answer to an urgent beat.  So if machines were paused at the same time, all can go on. */
 #define ANSWER_NS (10 * NS_PER_MS)
 /* A panic takes less than this: to log the reason and reset the machine. */

@@ -12,7 +12,6 @@
 #define MISSES_BEATS  4
 #define BEHIND_MAX    256 /* beats; a fresh report is never so old */
 #define PERIOD_MIN_MS 100u
-#define NS_PER_MS     1000000ll
 /* The time on the wire is unknown.  Each hop adds this age instead, so a circling report expires. */
 #define HOP_MS 10
 

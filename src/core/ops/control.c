@@ -11,7 +11,7 @@
 static struct rgm_decision about(const struct op *op, const struct rgm_rs *rs, enum decision_kind what)
 {
 	/* The group does not move, so keep its reason. */
-	struct rgm_decision d = decision(rs->rg, what, rs->rg->all.why ? rs->rg->all.why : "");
+	struct rgm_decision d = decision(rs->rg, what, REASON_NONE, NULL);
 
 	d.rs = rs->name;
 	d.node = op->from;
@@ -21,10 +21,11 @@ static struct rgm_decision about(const struct op *op, const struct rgm_rs *rs, e
 /* The answer must not wait for the group: the group itself waits for the method that has sent the request. */
 static int ignore_failed_start(struct rgm *rgm, struct op *op, struct rgm_rs *rs, struct core_update *u)
 {
-	struct rgm_decision d = about(op, rs, DECIDE_IGNORE_START);
+	struct rgm_decision d;
 
 	if (rs->all.on[op->from].state != RS_STARTING)
 		return op_fail(op, SCHA_ERR_STATE, "resource %s is not being started on %s", rs->name, rgm_node_name(rgm, op->from));
+	d = about(op, rs, DECIDE_IGNORE_START);
 	op_decide(op, &d, u);
 	op->rg[0] = '\0';
 	return 0;
@@ -39,7 +40,7 @@ static int disable(struct rgm *rgm, struct op *op, struct rgm_rs *rs, struct cor
 
 static int change_state(struct rgm *rgm, struct op *op, struct rgm_rs *rs, struct core_update *u)
 {
-	struct rgm_decision d = about(op, rs, DECIDE_PROXY_STATE);
+	struct rgm_decision d;
 
 	if (!rs->rt->proxy)
 		return op_fail(op, SCHA_ERR_PROP, "resource %s is not a proxy: its type %s does not declare Proxy", rs->name, rs->rt->name);
@@ -47,6 +48,7 @@ static int change_state(struct rgm *rgm, struct op *op, struct rgm_rs *rs, struc
 	    rs->all.on[op->from].state != RS_ONLINE_NOT_MONITORED)
 		return op_fail(op, SCHA_ERR_STATE, "resource %s is %s on %s", rs->name, rs_state_names[rs->all.on[op->from].state],
 			       rgm_node_name(rgm, op->from));
+	d = about(op, rs, DECIDE_PROXY_STATE);
 	d.online = strieq(op->args.tag, "CHANGE_STATE_ONLINE");
 	op_decide(op, &d, u);
 	op->rg[0] = '\0';

@@ -17,7 +17,7 @@ struct op_args {
 	int64_t  run;
 	const char *rg, *rs, *type, *node, *name, *tag, *table, *text, *limit, *soft, *hard, *rtr, *path, *installed_nodes,
 		*status, *msg, *found, *address, *other;
-	json_t  *nodes, *names, *props, *ext, *any, *links, *data, *types, *groups;
+	json_t  *nodes, *names, *props, *ext, *any, *links, *data, *types, *groups, *values;
 	bool     enabled, monitor, force, preferred, kill, strict, yields, check;
 	int64_t  seconds, base, node_id, link;
 };

@@ -47,6 +47,7 @@ void op_decide(struct op *op, struct rgm_decision *decision, struct core_update 
 {
 	decision->op = op->id;
 	op_send(op, RGM_DECISION, decision, u);
+	decision_done(decision);
 }
 
 void op_send(struct op *op, enum rgm_message_type type, const void *body, struct core_update *u)
@@ -644,11 +645,11 @@ static void on_worked(void *core, const struct core_context *c, const struct cor
 {
 	struct ops *ops = core;
 
-	if (ju_arr(worked->result, "disks"))
-		inventory_scanned(ops->inventory, ju_arr(worked->result, "disks"), u);
+	if (worked->disks)
+		inventory_scanned(ops->inventory, worked->disks, u);
 	core_send(u, &ops_messages[OPS_PREPARED], &(struct ops_prepared) {
-		  .id = ju_str(worked->request, "id", ""), .op = ju_str(worked->request, "op", ""), .node = c->self,
-		  .name = ju_str(worked->request, "name", ""), .error = worked->error });
+		  .id = worked->request->id, .op = worked->request->op, .node = c->self,
+		  .name = worked->request->name, .error = worked->error });
 }
 
 static void on_prepared(struct ops *ops, const struct message *message)
@@ -764,7 +765,7 @@ json_t *ops_request_message(const json_t *request, const char *id, const char *b
 	if (streq(op, "status")) {
 		m = message_write(&rgm_messages[RGM_STATUS], &(struct rgm_status) {
 			.id = id, .rg = ju_str(request, "rg", ""), .rs = ju_str(request, "rs", ""), .status = ju_str(request, "status", ""),
-			.msg = ju_str(request, "msg", ""), .found = ju_str(request, "found", NULL) });
+			.msg = ju_str(request, "msg", ""), .found = ju_str(request, "found", NULL), .values = ju_obj(request, "values") });
 		if (ju_int(request, "as", 0))
 			ju_set_int(m, "as", ju_int(request, "as", 0));
 		return m;

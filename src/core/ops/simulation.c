@@ -6,6 +6,8 @@
 #include "core/ops/simulation.h"
 
 #include "base/infrastructure.h"
+#include "base/shapes/effects.h"
+#include "base/shapes/forecast.h"
 #include "core/ccr/ccr.h"
 #include "core/ops/members.h"
 #include "core/ops/message.h"
@@ -25,6 +27,7 @@ struct due {
 	uint32_t    node;               /* METHOD, DEAD */
 	nodeset     nodes;              /* MISSED */
 	uint64_t    run;
+	struct simulation_end end;      /* METHOD */
 	json_t     *fact;               /* METHOD: the fact to add when it ends */
 };
 
@@ -43,7 +46,7 @@ struct simulation {
 	nodeset  departing;             /* nodes that leave after the present event, because their request was granted */
 	int64_t  leave_request[CMM_NODE_ID_MAX + 1];
 	nodeset  containers;            /* those that run */
-	json_t  *awaits[CMM_NODE_ID_MAX + 1];   /* for a container: the request of its machine that has no answer yet */
+	const struct device_work *awaits[CMM_NODE_ID_MAX + 1];  /* for a container: the request of its machine that has no answer yet */
 	bool     pumping;
 };
 
@@ -80,7 +83,7 @@ struct simulation *simulation_free(struct simulation *r)
 		due_free(due);
 	}
 	for (size_t i = 0; i < ARRAY_SIZE(r->awaits); i++)
-		json_decref(r->awaits[i]);
+		shape_free(r->awaits[i]);
 	json_decref(r->log);
 	json_decref(r->commits);
 	json_decref(r->facts);
@@ -100,14 +103,7 @@ const struct rgm *simulation_rgm(const struct simulation *r)
 
 /* ---- facts ---- */
 
-static json_t *fact(struct simulation *r, const char *kind)
-{
-	json_t *f = ju_pack("{ss,sI}", "e", kind, "at", (json_int_t)r->now_ms);
-
-	json_array_append(r->facts, f);
-	json_decref(f);
-	return f;       /* the array holds it */
-}
+#define FACT(r, kind, ...) forecast_step_json(&(struct forecast_step) { .e = kind, .at = (r)->now_ms, __VA_ARGS__ })
 
 static const char *name_of(const struct simulation *r, uint32_t id)
 {
@@ -118,30 +114,19 @@ static const char *name_of(const struct simulation *r, uint32_t id)
 
 static void node_fact(struct simulation *r, uint32_t id, const char *state, const char *text)
 {
-	json_t *f = fact(r, "node");
-
-	ju_set_str(f, "node", name_of(r, id));
-	ju_set_str(f, "state", state);
-	if (text)
-		ju_set_str(f, "text", text);
+	ju_push(r->facts, FACT(r, "node", .node = name_of(r, id), .state = state, .text = text));
 }
 
 /* Inserts the decision at `place`, before the facts that followed from it. */
 static void decision_fact(struct simulation *r, size_t place, const struct message *message)
 {
-	static const char *const copied[] = { "rg", "do", "rs", "why" };
 	const struct rgm_decision *d = message_body(message);
-	json_t *f = ju_pack("{ss,sI}", "e", "decision", "at", (json_int_t)r->now_ms), *names = json_array();
+	_cleanup_(strlist_done) struct strlist names = { 0 };
 
-	for (size_t i = 0; i < ARRAY_SIZE(copied); i++)
-		if (ju_str(message->json, copied[i], NULL))
-			ju_set_str(f, copied[i], ju_str(message->json, copied[i], ""));
-	if (d->node)
-		ju_set_str(f, "node", name_of(r, d->node));
 	FOR_EACH_NODE(id, d->nodes)
-		ju_push(names, ju_string(name_of(r, id)));
-	ju_set_new(f, "nodes", names);
-	json_array_insert_new(r->facts, place, f);
+		strlist_add(&names, name_of(r, id));
+	json_array_insert_new(r->facts, place, FACT(r, "decision", .rg = d->rg, .do_ = ju_str(message->json, "do", ""), .rs = d->rs, .why = d->why,
+						    .node = d->node ? name_of(r, d->node) : NULL, .nodes = names, .has.nodes = true));
 }
 
 /* The states of the group that a message is about, before and after it. */
@@ -170,21 +155,11 @@ static void tell_states(struct simulation *r, const struct rgm_rg *rg, const str
 {
 	for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++) {
 		for (size_t i = 0; i < rg->rs_count; i++)
-			if (rg->rs[i]->all.on[id].state != seen->rs[i * (CMM_NODE_ID_MAX + 1) + id]) {
-				json_t *f = fact(r, "resource");
-
-				ju_set_str(f, "rg", rg->name);
-				ju_set_str(f, "rs", rg->rs[i]->name);
-				ju_set_str(f, "node", name_of(r, id));
-				ju_set_str(f, "state", rs_state_names[rg->rs[i]->all.on[id].state]);
-			}
-		if (rg->all.on[id].state != seen->rg[id]) {
-			json_t *f = fact(r, "group");
-
-			ju_set_str(f, "rg", rg->name);
-			ju_set_str(f, "node", name_of(r, id));
-			ju_set_str(f, "state", rg_state_names[rg->all.on[id].state]);
-		}
+			if (rg->rs[i]->all.on[id].state != seen->rs[i * (CMM_NODE_ID_MAX + 1) + id])
+				ju_push(r->facts, FACT(r, "resource", .rg = rg->name, .rs = rg->rs[i]->name, .node = name_of(r, id),
+						       .state = rs_state_names[rg->rs[i]->all.on[id].state]));
+		if (rg->all.on[id].state != seen->rg[id])
+			ju_push(r->facts, FACT(r, "group", .rg = rg->name, .node = name_of(r, id), .state = rg_state_names[rg->all.on[id].state]));
 	}
 }
 
@@ -226,31 +201,28 @@ static bool lacks_network(const struct rgm *rgm, const struct simulation_run *ru
 	return rs && rs_is_address(rs) && streq(run->method, rt_method_names[METHOD_PRENET_START]);
 }
 
-static void launch_method(struct simulation *r, uint32_t id, const json_t *run)
+static void launch_method(struct simulation *r, uint32_t id, const json_t *json)
 {
-	const struct rgm *place = rgm_for_caller(r->members.rgm[id], ju_str(run, "container", NULL), NULL);
+	_cleanup_shape_ const struct method_run *run = method_run_read(json);
+	const struct rgm *place = rgm_for_caller(r->members.rgm[id], run->has.container ? run->container : NULL, NULL);
 	struct simulation_run what = { .node = place->self, .node_name = name_of(r, place->self),
-				      .rg = ju_str(run, "rg", ""), .rs = ju_str(run, "rs", ""),
-				      .method = ju_str(run, "method", ""), .timeout_s = ju_int(run, "timeout", 0) };
+				      .rg = run->rg, .rs = run->rs, .method = run->method, .timeout_s = run->timeout };
 	struct simulation_end end = { 0 };
 	struct due *due;
 	json_t *f;
 
 	r->config.method(r->config.ctx, &what, &end);
-	f = fact(r, "run");
-	ju_set_str(f, "node", what.node_name);
-	ju_set_str(f, "rg", what.rg);
-	ju_set_str(f, "rs", what.rs);
-	ju_set_str(f, "method", what.method);
-	ju_set_int(f, "ms", end.ms);
-	ju_set_bool(f, "measured", end.measured);
+	f = FACT(r, "run", .node = what.node_name, .rg = what.rg, .rs = what.rs, .method = what.method, .ms = end.ms, .measured = end.measured,
+		 .has = { .ms = true, .measured = true });
+	ju_push(r->facts, f);
 	if (lacks_network(place, &what)) {
 		end.exit = 1;
 		ju_set_str(f, "fails", "the node has no public network");
 	}
 	due = due_add(r, DUE_METHOD, end.ms);
 	due->node = id;
-	due->run = (uint64_t)ju_int(run, "run", 0);
+	due->run = (uint64_t)run->run;
+	due->end = end;
 	due->fact = json_deep_copy(f);
 	ju_set_str(due->fact, "e", "ran");
 	ju_set_int(due->fact, "at", due->at_ms);
@@ -264,16 +236,17 @@ static void launch_method(struct simulation *r, uint32_t id, const json_t *run)
 /* Returns the machine that runs this container, or 0 if `id` is a machine. */
 static uint32_t machine_of(const struct simulation *r, uint32_t id) { return infra_container_node(ccr_table(r->members.ccr, "infrastructure"), id); }
 
-static void take_container_request(struct simulation *r, json_t *request)
+static void take_container_request(struct simulation *r, const json_t *request)
 {
-	uint32_t id = (uint32_t)ju_int(request, "container", 0);
+	_cleanup_shape_ const struct device_work *work = device_work_read(request);
+	uint32_t id = (uint32_t)work->container;
 
-	if (streq(ju_str(request, "op", ""), "kill")) {
+	if (streq(work->op, "kill")) {
 		node_fact(r, id, "panics", NULL);
 		r->aborting |= node_bit(id);
 	} else if (id) {
-		json_decref(r->awaits[id]);
-		r->awaits[id] = json_incref(request);
+		shape_free(r->awaits[id]);
+		r->awaits[id] = TAKE_PTR(work);
 	}
 }
 
@@ -281,11 +254,11 @@ static void take_container_request(struct simulation *r, json_t *request)
 static bool answer_machine(struct simulation *r)
 {
 	for (uint32_t id = CMM_NODE_ID_MAX; id; id--)
-		if (r->awaits[id] && nodeset_has(r->containers, id) == streq(ju_str(r->awaits[id], "op", ""), "await_start")) {
-			_cleanup_json_ json_t *request = TAKE_PTR(r->awaits[id]);
+		if (r->awaits[id] && nodeset_has(r->containers, id) == streq(r->awaits[id]->op, "await_start")) {
+			_cleanup_shape_ const struct device_work *work = TAKE_PTR(r->awaits[id]);
 
 			if (nodeset_has(r->members.live, machine_of(r, id)))
-				members_worked(&r->members, machine_of(r, id), &(struct core_worked) { .request = request });
+				members_worked(&r->members, machine_of(r, id), &(struct core_worked) { .request = work });
 			return true;
 		}
 	return false;
@@ -304,7 +277,7 @@ static void end_containers(struct simulation *r, nodeset nodes, const char *stat
 
 /* ---- updates ---- */
 
-static void on_answer(struct simulation *r, uint32_t id, const json_t *answer);
+static void on_answer(struct simulation *r, uint32_t id, const json_t *json);
 
 static void take_update(void *ctx, uint32_t id, struct core_update *u)
 {
@@ -333,10 +306,10 @@ void simulation_table(struct simulation *r, const char *table, uint64_t gen, con
 	ccr_load(r->members.ccr, table, gen, data);
 }
 
-static void commit_table(struct simulation *r, const json_t *c)
+static void commit_table(struct simulation *r, const struct table_commit *c)
 {
-	members_table(&r->members, ju_str(c, "table", ""), ju_obj(c, "data"), ju_str(c, "tx", ""));
-	members_committed(&r->members, &(struct core_commit) { .tx = ju_str(c, "tx", ""), .n = ccr_last_commit(r->members.ccr) });
+	members_table(&r->members, c->table, c->data, c->tx);
+	members_committed(&r->members, &(struct core_commit) { .tx = c->tx, .n = ccr_last_commit(r->members.ccr) });
 }
 
 void simulation_commit(struct simulation *r, const char *table, const json_t *data)
@@ -422,11 +395,10 @@ static void pump(struct simulation *r)
 			break;
 		members_preside(&r->members);
 		if (json_array_size(r->commits)) {
-			json_t *c = json_incref(json_array_get(r->commits, 0));
+			_cleanup_shape_ const struct table_commit *c = table_commit_read(json_array_get(r->commits, 0));
 
 			json_array_remove(r->commits, 0);
 			commit_table(r, c);
-			json_decref(c);
 		} else if (r->log_at < json_array_size(r->log)) {
 			json_t *e = json_array_get(r->log, r->log_at++);
 
@@ -584,19 +556,17 @@ int64_t simulation_request(struct simulation *r, uint32_t from, const json_t *re
 	return r->requests;
 }
 
-static void on_answer(struct simulation *r, uint32_t id, const json_t *answer)
+static void on_answer(struct simulation *r, uint32_t id, const json_t *json)
 {
-	int64_t request = strtoll(ju_str(answer, "id", "0"), NULL, 10);
-	json_t *f = fact(r, "answer");
+	_cleanup_shape_ const struct core_answer *answer = core_answer_read(json);
+	int64_t request = strtoll(answer->id, NULL, 10);
 
-	ju_set_int(f, "request", request);
-	ju_set_int(f, "code", ju_int(answer, "code", 0));
-	ju_set_str(f, "text", ju_str(answer, "text", ""));
+	ju_push(r->facts, FACT(r, "answer", .request = request, .code = answer->code, .text = answer->text, .has.request = true, .has.code = true));
 	FOR_EACH_NODE(container, r->containers)
 		id = request == r->leave_request[container] ? container : id;
 	if (!request || request != r->leave_request[id])
 		return;
-	if (ju_int(answer, "code", 0) == 0)
+	if (answer->code == 0)
 		r->departing |= node_bit(id);
 	else
 		node_fact(r, id, "stays", NULL);
@@ -622,13 +592,11 @@ static void pass(struct simulation *r, int64_t until_ms)
 
 static void end_method(struct simulation *r, struct due *due)
 {
-	json_t *f = TAKE_PTR(due->fact), *result;
+	_cleanup_json_ json_t *result = ju_pack("{si,sb,ss,sf}", "exit", due->end.exit, "timed_out", due->end.timed_out, "output", "",
+						"ms", (double)due->end.ms);
 
-	result = ju_pack("{sI,sb,ss,sf}", "exit", (json_int_t)ju_int(f, "exit", 0), "timed_out", ju_bool(f, "timed_out", false), "output",
-			 "", "ms", (double)ju_int(f, "ms", 0));
-	ju_push(r->facts, f);
+	ju_push(r->facts, TAKE_PTR(due->fact));
 	members_ran(&r->members, due->node, due->run, result);
-	json_decref(result);
 }
 
 /* Runs the next event, and all events that follow from it at the same moment.  False: no event is left. */

@@ -57,12 +57,7 @@ void simulation_wait(struct simulation *r, int64_t ms);
 /* Runs until no event is left.  -ELOOP: the events do not end. */
 int  simulation_settle(struct simulation *r, struct err *err);
 
-/* ---- what happened: an array, borrowed, in order.  Each has "at" (ms since the beginning) and "e":
- *   node     node, state: "dies" "lost" "dead" "joins" "left" "stays" "panics", text
- *   decision rg, do, node | nodes, rs, why          names of nodes
- *   run      node, rg, rs, method, ms, measured     ran: the same with "ok", "timed_out"
- *   group    rg, node, state                        resource  rg, rs, node, state
- *   answer   request, code, text ---- */
+/* ---- what happened: an array of struct forecast_step, borrowed, in order ---- */
 const json_t *simulation_facts(const struct simulation *r);
 nodeset simulation_members(const struct simulation *r);
 /* The state of one member; NULL: no member is left. */

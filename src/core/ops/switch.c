@@ -29,8 +29,7 @@ static bool stop_failed(const struct rgm *rgm, struct op *op, const struct rgm_r
 
 struct rgm_decision by_hand(const struct rgm_rg *rg, const struct op *op, enum decision_kind what, const char *text)
 {
-	_cleanup_free_ char *why = xasprintf("%s by %s", text, op->by);
-	struct rgm_decision d = decision(rg, what, why);
+	struct rgm_decision d = decision(rg, what, REASON_BY_HAND, FIELDS(.detail = text, .by = op->by));
 
 	d.by_hand = true;
 	return d;
@@ -90,7 +89,7 @@ static int send_device_group(struct rgm *rgm, struct op *op, const struct rgm_rg
 {
 	_cleanup_free_ char *text = xasprintf("brought with resource group %s", rg->name);
 	uint32_t stranger = nodeset_next(nodes & ~rg_nodelist(disks), 0);
-	struct rgm_decision d = by_hand(disks, op, nodes ? DECIDE_SWITCH : DECIDE_AUTO, text);
+	struct rgm_decision d;
 
 	if (!disks->managed || !switch_nodes(disks->rs[0], &disks->rs[0]->enabled))
 		return op_fail(op, SCHA_ERR_STATE, "device group %s, which resource group %s uses, is in maintenance: cldevicegroup enable %s first",
@@ -98,6 +97,7 @@ static int send_device_group(struct rgm *rgm, struct op *op, const struct rgm_rg
 	if (stranger)
 		return op_fail(op, SCHA_ERR_NODE, "device group %s, which resource group %s uses, cannot be on %s: cldevicegroup add-node -n %s %s "
 			       "first", disks->name, rg->name, rgm_node_name(rgm, stranger), rgm_node_name(rgm, stranger), disks->name);
+	d = by_hand(disks, op, nodes ? DECIDE_SWITCH : DECIDE_AUTO, text);
 	d.nodes = nodes;
 	op_decide(op, &d, u);
 	return OP_LATER;
@@ -391,9 +391,9 @@ int control_mode(struct rgm *rgm, struct op *op, const struct rgm_rs *rs, const 
 
 static int control_restart(struct rgm *rgm, struct op *op, struct rgm_rs *rs, struct core_update *u)
 {
-	_cleanup_free_ char *why = xasprintf("resource %s asked for a restart on %s", rs->name, rgm_node_name(rgm, op->from));
 	bool whole = strieq(op->args.tag, "RESTART");
-	struct rgm_decision d = decision(rs->rg, whole ? DECIDE_RESTART : DECIDE_RS_RESTART, why);
+	struct rgm_decision d = decision(rs->rg, whole ? DECIDE_RESTART : DECIDE_RS_RESTART, REASON_ASKED_RESTART,
+					 FIELDS(.resource = rs->name, .node = rgm_node_name(rgm, op->from)));
 
 	d.rs = rs->name;
 	d.node = op->from;
@@ -469,12 +469,12 @@ static struct rgm_rg *who_moves(struct rgm_rg *rg, uint32_t node)
 }
 
 /* With the status message that the fault monitor has set before its request. */
-static char *why_given_over(const struct rgm *rgm, const struct op *op)
+static struct reason why_given_over(const struct rgm *rgm, const struct op *op)
 {
 	const struct rgm_rs *rs = rs_find(rgm, op->args.rs);
 	const char *text = rs && rs->all.on[op->from].status == STATUS_FAULTED ? rs->all.on[op->from].message : NULL;
 
-	return xasprintf("resource %s gave over from %s%s%s", op->args.rs, rgm_node_name(rgm, op->from), text && *text ? ": " : "", text ? text : "");
+	return (struct reason) { .resource = op->args.rs, .node = rgm_node_name(rgm, op->from), .detail = text && *text ? text : NULL };
 }
 
 /* The resources to check on a candidate; NULL after the last.  A device group moves only for the sake of the group that asks, so both count. */
@@ -524,8 +524,8 @@ void check_candidates(struct rgm *rgm, struct op *op, struct core_update *u)
 	op->phase = OP_SETTLING;
 	if (strieq(op->args.tag, "CHECK_GIVEOVER"))
 		return;
-	_cleanup_free_ char *why = why_given_over(rgm, op);
-	struct rgm_decision d = decision(rg, DECIDE_GIVEOVER, why);
+	const struct reason why = why_given_over(rgm, op);
+	struct rgm_decision d = decision(rg, DECIDE_GIVEOVER, REASON_GAVE_OVER, &why);
 
 	d.node = from;
 	d.rs = op->args.rs;

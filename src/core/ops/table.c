@@ -3,6 +3,9 @@
 
 #include <errno.h>
 
+/* Limits of the argument "values": every member keeps them, and they are part of each status. */
+enum { VALUES_MAX = 16, VALUE_NAME_BYTES = 32, VALUE_BYTES = 256 };
+
 #define FIELD_OF(member, ...) FIELD(struct op_args, member, .optional = true, ##__VA_ARGS__)
 
 /* The arguments: how they are read, their Varlink type, and help. */
@@ -35,6 +38,8 @@ static const struct argument {
 	ARGUMENT(status,   "string", "OK, DEGRADED, FAULTED, UNKNOWN, OFFLINE"),
 	ARGUMENT(msg,      "string", "text that the status commands show beside the status"),
 	ARGUMENT(found,    "string", "what the agent has looked up, as text; the status reports a difference from the last start"),
+	ARGUMENT(values,   "[string]string",
+		 "named values for programs; they replace those of the resource; at most 16, names up to 32 bytes, values up to 256"),
 	ARGUMENT(rtr,      "string", "text of the RTR file"),
 	ARGUMENT(path,     "string", "path of the RTR file"),
 	ARGUMENT(installed_nodes, "string", "names of the nodes that have the type, as \"n1,n2\"; \"\": all"),
@@ -102,7 +107,7 @@ static const struct op_kind kinds[] = {
 	  start_resource_disable, outcome_offline },
 	{ { "resource_clear", "rs nodes", "clears the state STOP_FAILED of a resource", OPERATES }, start_resource_clear, outcome_none },
 	{ { "control", "tag rg rs", "scha_control() of an agent on this node", OPERATES }, start_control, outcome_control },
-	{ { "status", "rg rs status msg found?", "scha_resource_setstatus() of an agent on this node", OPERATES } },
+	{ { "status", "rg rs status msg found? values?", "scha_resource_setstatus() of an agent on this node", OPERATES } },
 	{ { "table_change", "table base data check? types? groups?", "replaces a table of the repository, with the checks of the other requests",
 	    CONFIG },
 	  start_table_change, outcome_none },
@@ -253,6 +258,18 @@ int op_check_args(const struct op_kind *kind, const json_t *request, bool strict
 	return 0;
 }
 
+static int check_values(json_t *values, struct err *err)
+{
+	bool within = json_object_size(values) <= VALUES_MAX;
+	const char *name;
+	json_t *value;
+
+	json_object_foreach(values, name, value)
+		within &= strlen(name) <= VALUE_NAME_BYTES && json_string_length(value) <= VALUE_BYTES;
+	return within ? 0 : err_set(err, -EINVAL, "a resource can publish at most %d values, with names of up to %d bytes and values of up to %d",
+				    VALUES_MAX, VALUE_NAME_BYTES, VALUE_BYTES);
+}
+
 int ops_check(const json_t *request, enum op_right *ret_right, struct err *err)
 {
 	const char *op = ju_str(request, "op", NULL);
@@ -261,5 +278,5 @@ int ops_check(const json_t *request, enum op_right *ret_right, struct err *err)
 	if (!kind)
 		return op ? err_set(err, -EINVAL, "there is no request \"%s\"", op) : err_set(err, -EINVAL, "the request has no \"op\"");
 	*ret_right = kind->about.right;
-	return op_check_args(kind, request, true, err);
+	return op_check_args(kind, request, true, err) ?: check_values(ju_obj(request, "values"), err);
 }

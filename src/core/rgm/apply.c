@@ -1,5 +1,6 @@
 /* state x event -> state, the same on every member.  Nothing here depends on which node is president, or on a clock: the messages
  * carry the time and all else that is needed (message.h). */
+#include "base/old_texts.h"
 #include "base/plain.h"
 #include "core/rgm/boot.h"
 #include "core/rgm/containers.h"
@@ -79,7 +80,7 @@ static void maybe_formed(struct rgm *rgm, struct core_update *u)
 		rg->all.admin_offline = !rg->managed || !rg_prop_bool(rg, "Auto_start_on_new_cluster");
 		rg->all.ver++;
 		if (!rg->all.admin_offline)
-			set_text(&rg->all.why, "the cluster started");
+			rg_because(rg, REASON_STARTED, FIELDS(0));
 		rg->all.fresh = !rg->all.admin_offline;
 	}
 	core_note(u, "notice", "the cluster has formed; resource groups start now");
@@ -146,12 +147,9 @@ static void rgm_node_dead(struct rgm *rgm, uint32_t id, const char *how, struct 
 	for (size_t g = 0; g < rgm->rg_count; g++) {
 		struct rgm_rg *rg = rgm->rgs[g];
 
-		if (!(rg_nodes_in(rg, ~IN(RG_OFFLINE)) & rgm_with_containers(rgm, node_bit(id))))
-			continue;
-		_cleanup_free_ char *why = rgm->node[id].end_why ? xasprintf("%s had to end: %s", rgm_node_name(rgm, id), rgm->node[id].end_why) :
-								   xasprintf("%s died (%s)", rgm_node_name(rgm, id), how);
-
-		set_text(&rg->all.why, why);
+		if (rg_nodes_in(rg, ~IN(RG_OFFLINE)) & rgm_with_containers(rgm, node_bit(id)))
+			rg_because(rg, rgm->node[id].end_why ? REASON_NODE_ENDED : REASON_NODE_DIED,
+				   FIELDS(.node = rgm_node_name(rgm, id), .detail = rgm->node[id].end_why ?: how));
 	}
 	clear_node(rgm, id);
 	set_text(&rgm->node[id].end_why, NULL);
@@ -182,14 +180,15 @@ static void container_up(struct rgm *rgm, uint32_t id, struct core_update *u)
 static void container_stopped(struct rgm *rgm, uint32_t id, struct core_update *u)
 {
 	struct rgm_node *node = &rgm->node[id];
-	_cleanup_free_ char *why = node->end_why ? xasprintf("container %s had to end: %s", node->name, node->end_why) :
-						   xasprintf("container %s stopped", node->name);
+	enum reason_kind kind = node->end_why ? REASON_CONTAINER_ENDED : REASON_CONTAINER_STOPPED;
+	const struct reason fields = { .node = node->name, .detail = node->end_why };
+	_cleanup_free_ char *why = reason_sentence(kind, &fields);
 
 	node->stopped = node->draining = true;
 	core_note(u, "notice", "%s", why);
 	for (size_t g = 0; g < rgm->rg_count; g++)
 		if (rgm->rgs[g]->all.on[id].state != RG_OFFLINE)
-			set_text(&rgm->rgs[g]->all.why, why);
+			rg_because(rgm->rgs[g], kind, &fields);
 }
 
 static void on_container(struct rgm *rgm, const struct message *message, struct core_update *u)
@@ -467,7 +466,7 @@ static void on_decision(struct rgm *rgm, const struct message *message, struct c
 	if (decisions[d->what].names_node && (!d->node || rgm->node[d->node].state != NODE_UP))
 		return;
 	rg->all.ver++;
-	set_text(&rg->all.why, d->why);
+	rg_set_why(rg, d->why, reason_or_old(json_is_object(d->reason) ? d->reason : NULL, d->why));
 	rg_states_changed(rg);
 	decisions[d->what].fn(rgm, rg, d, u);
 }
@@ -569,12 +568,10 @@ static void note_failed_start(struct rgm *rgm, struct rgm_rg *rg, uint32_t from,
 {
 	const struct rgm_rs *rs = rg_rs_find(rg, report->failed);
 	const char *text = rs && rs->all.on[from].status == STATUS_FAULTED && rs->all.on[from].message ? rs->all.on[from].message : "";
-	const char *said = streq(text, RS_START_FAILED_TEXT) ? "" : text;
-	_cleanup_free_ char *why = xasprintf("resource %s failed to start on %s%s%s", report->failed, rgm_node_name(rgm, from),
-					     *said ? ": " : "", said);
+	const char *said = *text && !streq(text, RS_START_FAILED_TEXT) ? text : NULL;
 
 	push_time(rg->all.on[from].failures, FAILURES_PER_NODE, report->at);
-	set_text(&rg->all.why, why);
+	rg_because(rg, REASON_START_FAILED, FIELDS(.resource = report->failed, .node = rgm_node_name(rgm, from), .detail = said));
 	rg->all.ver++;
 }
 
@@ -650,6 +647,15 @@ static char *other_than_before(const struct rgm *rgm, struct rgm_rs *rs, uint32_
 	return text;
 }
 
+/* Release 0.1.0 sends only `found`; the values of an earlier start would contradict it. */
+static void keep_values(struct rgm_rs *rs, const struct rgm_status *said)
+{
+	if (!said->values && !said->found)
+		return;
+	json_decref(rs->all.values);
+	rs->all.values = json_object_size(said->values) ? json_deep_copy(said->values) : NULL;
+}
+
 static void on_status(struct rgm *rgm, const struct message *m, struct core_update *u)
 {
 	const struct rgm_status *said = message_body(m);
@@ -670,6 +676,7 @@ static void on_status(struct rgm *rgm, const struct message *m, struct core_upda
 		status = warning ? STATUS_DEGRADED : status;
 		rs->all.on[m->from].status = (enum rs_status)status;
 		set_text(&rs->all.on[m->from].message, text);
+		keep_values(rs, said);
 		core_note(u, "notice", "resource %s status on node %s change to R_FM_%s <%s>", rs->name, rgm_node_name(rgm, m->from),
 		       rs_status_names[status], text);
 		if (m->from == rgm->self)
@@ -724,7 +731,7 @@ static void hold_group(struct rgm_rg *rg, nodeset nodes, const struct rgm_hold *
 		on->held_until = hold->until;
 		on->held_strictly = hold->strict || (!hold->yields && !has_other_node(rg, nodes));
 		if (RG_MASK_HERE & IN(on->state))
-			set_text(&rg->all.why, hold->why ? hold->why : "");
+			rg_because(rg, REASON_EVACUATED, FIELDS(.node = rgm_node_name(rg->rgm, hold->node), .detail = hold->why));
 	}
 	rg->all.intent_nodes &= ~nodes;
 	if (!rg->all.intent_nodes)

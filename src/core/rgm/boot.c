@@ -222,8 +222,8 @@ static void launch_job(struct rgm *rgm, struct rgm_rg *rg, struct rg_job *job, s
 	job->started_ms = rgm->now_ms;
 	core_note(u, "notice", "launching method <%s> for resource <%s>, resource group <%s>, timeout <%lld> seconds",
 	       rt_method_names[job->method], job->rs, rg->name, (long long)job->timeout);
-	exec_launch(rgm, job->on_machine, ju_pack("{sI,ss,ss,ss,sO,sI}", "run", (json_int_t)job->run, "rg", rg->name, "rs", job->rs, "method",
-						  rt_method_names[job->method], "argv", job->argv, "timeout", (json_int_t)job->timeout), u);
+	exec_launch(rgm, job->on_machine, (struct method_run) { .run = (int64_t)job->run, .rg = rg->name, .rs = job->rs,
+		    .method = rt_method_names[job->method], .timeout = job->timeout }, json_incref(job->argv), u);
 }
 
 /* Runs one batch after the other, each in parallel.  After the last one the node reports how far it is. */
@@ -242,20 +242,17 @@ void boot_advance(struct rgm *rgm, struct rgm_rg *rg, struct core_update *u)
 			launch_job(rgm, rg, &rg->here.jobs[i], u);
 }
 
-static void note_job(const struct rgm_rg *rg, const struct rg_job *job, const json_t *result, struct core_update *u)
+static void note_job(const struct rgm_rg *rg, const struct rg_job *job, const struct method_result *result, struct core_update *u)
 {
-	const char *output = ju_str(result, "output", "");
-	bool timed_out = ju_bool(result, "timed_out", false);
-
-	if (timed_out || ju_int(result, "exit", -1) != 0)
+	if (result->timed_out || result_exit(result) != 0)
 		core_note(u, "error", "Method <%s> of resource <%s>, resource group <%s> %s; the cluster takes no further action",
-		       rt_method_names[job->method], job->rs, rg->name, timed_out ? "timed out" : "failed");
+		       rt_method_names[job->method], job->rs, rg->name, result->timed_out ? "timed out" : "failed");
 	note_stuck(rt_method_names[job->method], job->rs, result, u);
-	if (*output)
-		core_note(u, "notice", "method <%s> of resource <%s> wrote: %.800s", rt_method_names[job->method], job->rs, output);
+	if (*result->output)
+		core_note(u, "notice", "method <%s> of resource <%s> wrote: %.800s", rt_method_names[job->method], job->rs, result->output);
 }
 
-static void end_job(struct rgm *rgm, struct rgm_rg *rg, size_t at, const json_t *result, struct core_update *u)
+static void end_job(struct rgm *rgm, struct rgm_rg *rg, size_t at, const struct method_result *result, struct core_update *u)
 {
 	bool boot = rg->here.jobs[at].method == METHOD_BOOT;
 
@@ -268,7 +265,7 @@ static void end_job(struct rgm *rgm, struct rgm_rg *rg, size_t at, const json_t 
 	exec_run_next(rgm, rg, u);
 }
 
-bool boot_ran(struct rgm *rgm, uint64_t run, const json_t *result, struct core_update *u)
+bool boot_ran(struct rgm *rgm, uint64_t run, const struct method_result *result, struct core_update *u)
 {
 	for (size_t g = 0; g < rgm->rg_count; g++)
 		for (size_t i = 0; i < rgm->rgs[g]->here.job_count; i++)

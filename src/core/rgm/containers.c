@@ -84,8 +84,8 @@ void hosted_done(struct hosted *h)
 
 static json_t *request(struct rgm *rgm, uint32_t id, const char *op)
 {
-	return ju_pack("{ss,ss,sI,ss,ss*}", "core", rgm_core.name, "op", op, "container", (json_int_t)id, "name", rgm_container_name(rgm, id),
-		       "identity", rgm->hosted[id].identity);
+	return device_work_json(&(struct device_work) { .core = rgm_core.name, .op = op, .container = id, .name = rgm_container_name(rgm, id),
+							.identity = rgm->hosted[id].identity });
 }
 
 static bool has_note(const json_t *notes, const json_t *note)
@@ -108,9 +108,9 @@ void guest_take(struct rgm *rgm, const struct rgm *guest, struct core_update *of
 	core_move(&u->send, &of_guest->send);
 	core_move(&u->run, &of_guest->run);
 	core_move(&u->kill, &of_guest->kill);
-	json_array_foreach(of_guest->notes, i, v)
-		if (!has_note(u->notes, v))     /* both log the changes of the replicated state */
-			core_note(u, ju_str(v, "level", ""), "container %s: %s", name, ju_str(v, "text", ""));
+	FOR_EACH_READ(log_note, note, of_guest->notes)
+		if (!has_note(u->notes, note->json))    /* both log the changes of the replicated state */
+			core_note(u, note->level, "container %s: %s", name, note->text);
 	if (of_guest->panic[0] && h->phase == HOSTED_RUNNING && !h->killed) {
 		h->killed = true;
 		core_note(u, "error", "container %s: %s", name, of_guest->panic);
@@ -157,18 +157,18 @@ void containers_work(struct rgm *rgm, const struct core_context *c, struct core_
 
 void containers_worked(struct rgm *rgm, const struct core_context *c, const struct core_worked *worked, struct core_update *u)
 {
-	uint32_t id = (uint32_t)ju_int(worked->request, "container", 0);
-	const char *op = ju_str(worked->request, "op", ""), *name = rgm_container_name(rgm, id);
+	uint32_t id = (uint32_t)worked->request->container;
+	const char *name = rgm_container_name(rgm, id);
 	struct hosted *h = &rgm->hosted[id];
 	struct core_update of_guest = { 0 };
 
-	if (!h->asks || !streq(name, ju_str(worked->request, "name", "")) || !streq(op, h->guest ? "await_end" : "await_start"))
+	if (!h->asks || !streq(name, worked->request->name) || !streq(worked->request->op, h->guest ? "await_end" : "await_start"))
 		return;                 /* the answer to "kill", or the container was removed meanwhile */
 	h->asks = false;
 	if (worked->error) {
 		h->retry_ms = c->now_ms + RETRY_MS;
 	} else if (!h->guest) {
-		set_text(&h->identity, ju_str(worked->result, "identity", ""));
+		set_text(&h->identity, worked->identity ?: "");
 		announce(rgm, id, HOSTED_ANNOUNCED, CONTAINER_UP, u);
 	} else {
 		announce(rgm, id, HOSTED_STOPPED, CONTAINER_STOPPED, u);

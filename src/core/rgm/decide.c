@@ -22,6 +22,15 @@ static void why(struct rg_action *a, const char *fmt, ...)
 	va_end(ap);
 }
 
+static void because(struct rg_action *a, enum reason_kind kind, const struct reason *fields)
+{
+	_cleanup_free_ char *sentence = reason_sentence(kind, fields);
+
+	why(a, "%s", sentence);
+	a->kind = kind;
+	a->fields = *fields;
+}
+
 static void act(struct rg_action *a, int what, uint32_t node)
 {
 	a->what = what;
@@ -89,7 +98,7 @@ static void next_start(const struct rgm *rgm, const struct rgm_rg *rg, nodeset w
 {
 	nodeset unsure = unsure_nodes(rg);
 	uint32_t id = nodeset_next(want & ~online, 0);
-	char because[WHY_NOT_SIZE];
+	char limit[WHY_NOT_SIZE];
 	const struct rgm_rg *other;
 
 	if (!id)
@@ -117,9 +126,9 @@ static void next_start(const struct rgm *rgm, const struct rgm_rg *rg, nodeset w
 		wait_for(rgm, other, id, "online", a);
 		return;
 	}
-	if (load_exceeds(rgm, rg, id, false, because)) {
+	if (load_exceeds(rgm, rg, id, false, limit)) {
 		act(a, ACTION_WAIT, 0);
-		why(a, "waiting for room on %s: %s", rgm_node_name(rgm, id), because);
+		why(a, "waiting for room on %s: %s", rgm_node_name(rgm, id), limit);
 		return;
 	}
 	act(a, ACTION_ONLINE, id);
@@ -132,7 +141,10 @@ static void failback(const struct rgm *rgm, const struct rgm_rg *rg, nodeset onl
 
 	act(a, ACTION_FAILBACK, 0);
 	a->nodes = ideal == online ? 0 : ideal;
-	why(a, a->nodes ? "Failback: a more preferred node has joined" : "Failback: the group is already on the most preferred node");
+	if (a->nodes)
+		because(a, REASON_FAILBACK, FIELDS(0));
+	else
+		why(a, "Failback: the group is already on the most preferred node");
 }
 
 /* A more preferred node has joined, but has no public network yet.  Failback waits for it. */
@@ -189,34 +201,34 @@ static bool delegated_failover(const struct rgm *rgm, const struct rgm_rg *rg, n
 		id = node_for_both(rgm, rg, rg->linked_by[i], here);
 		act(a, ACTION_FAILBACK, 0);
 		a->nodes = node_bit(id ? id : here);
-		why(a, "resource group %s (+++%s) %s on %s, so both move", rg->linked_by[i]->name, rg->name,
-		    nodeset_has(rg_nodelist(rg->linked_by[i]), here) ? "failed to start" :
-		    rg_nodelist(rg->linked_by[i]) & link_sources(rg, here) ? "has no container left" : "cannot run", rgm_node_name(rgm, here));
+		because(a, nodeset_has(rg_nodelist(rg->linked_by[i]), here) ? REASON_FOLLOWER_FAILED :
+			rg_nodelist(rg->linked_by[i]) & link_sources(rg, here) ? REASON_FOLLOWER_NO_CONTAINER : REASON_FOLLOWER_UNABLE,
+			FIELDS(.group = rg->linked_by[i]->name, .detail = rg->name, .node = rgm_node_name(rgm, here)));
 	}
-	if (!id)
+	if (!id) {
 		act(a, ACTION_NONE, 0);
+		a->kind = REASON_NONE;
+	}
 	return id;
 }
 
 static void stop(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, const char *reason, struct rg_action *a)
 {
 	const struct rgm_rg *other = in_the_way(rgm, rg, id, false);
-	char because[WHY_NOT_SIZE];
+	char excluded[WHY_NOT_SIZE];
 
 	if (other) {
 		wait_for(rgm, other, id, "offline", a);
 		return;
 	}
 	act(a, ACTION_OFFLINE, id);
-	if (rg_excluded(rgm, rg, id, because))
-		why(a, "%s", because);
+	if ((a->kind = rg_excluded(rgm, rg, id, excluded)))
+		why(a, "%s", excluded);
 	else if (rgm->node[id].draining && !rgm->node[id].stopped)
-		why(a, "%s is leaving the cluster", rgm_node_name(rgm, id));
+		because(a, REASON_NODE_LEAVES, FIELDS(.node = rgm_node_name(rgm, id)));
 	else
 		why(a, "%s", rg->all.why ? rg->all.why : reason);
 }
-
-#define RESTS "; stays offline: "
 
 /* The group should be online, but no node can run it.  It stays offline, and its reason says why and what to do. */
 static void rest(const struct rgm *rgm, const struct rgm_rg *rg, struct rg_action *a)
@@ -224,19 +236,22 @@ static void rest(const struct rgm *rgm, const struct rgm_rg *rg, struct rg_actio
 	_cleanup_(buf_done) struct buf others = { 0 };
 	_cleanup_free_ char *cure = xasprintf("; remove the cause, then %s %s", rg_is_device_group(rg) ? "cldevicegroup online" : "scswitch -Z -g",
 					      rg->name);
+	_cleanup_shape_ const struct reason *last = reason_read(rg->all.reason);
+	const char *cause = last->has.cause ? last->cause : rg->all.why ?: "";  /* without the hindrances of the last time */
 	bool failed = false;
-	int before = 0;
 
 	for (size_t i = 0; i < rg->node_count; i++)
 		failed |= rg_recent_failures(rgm, rg, rg->nodelist[i]) >= FAILURES_PER_NODE;
 	if (rg_recovers(rg))
 		rg_tell_others(rgm, rg, 0, NULL, &others);
-	else
-		buf_puts(&others, rg->all.quiesced ? "the group was quiesced" : "Suspend_automatic_recovery is TRUE");
-	if (rg->all.why)            /* keep the cause, drop the reasons given the last time */
-		before = strstr(rg->all.why, RESTS) ? (int)(strstr(rg->all.why, RESTS) - rg->all.why) : (int)strlen(rg->all.why);
-	why(a, "%.*s%s%s%s", MIN(before, 300), rg->all.why ? rg->all.why : "", RESTS, others.len ? others.s : "Desired_primaries is 0",
-	    failed ? cure : "");
+	a->offline = others.len ? REASON_NO_NODE : rg_recovers(rg) ? REASON_NOT_DESIRED : rg->all.quiesced ? REASON_QUIESCED : REASON_SUSPENDED;
+	if (!others.len)
+		buf_puts(&others, reason_rows[a->offline].sentence);
+	if (failed && a->offline != REASON_NOT_DESIRED)
+		a->offline = REASON_GIVEN_UP;
+	a->cause_len = (int)strnlen(cause, 300);
+	a->hindrances_len = (int)others.len;
+	why(a, "%.*s" STAYS_OFFLINE "%s%s", a->cause_len, cause, others.s, failed ? cure : "");
 	if (!rg->all.why || !streq(rg->all.why, a->why))
 		act(a, ACTION_REST, 0);
 }
@@ -292,11 +307,34 @@ void rg_next_action(const struct rgm *rgm, const struct rgm_rg *rg, struct rg_ac
 		rest(rgm, rg, ret);
 }
 
-struct rgm_decision decision(const struct rgm_rg *rg, enum decision_kind what, const char *reason)
+struct rgm_decision decision(const struct rgm_rg *rg, enum decision_kind what, enum reason_kind kind, const struct reason *fields)
 {
 	struct rgm_decision d = { .rg = rg->name, .ver = rg->all.ver, .what = what, .at = rg->rgm->now_ms };
+	_cleanup_free_ char *sentence = kind ? reason_sentence(kind, fields) : xstrdup(rg->all.why ?: "");
 
-	text_printf(d.why, sizeof d.why, "%s", reason);
+	text_printf(d.why, sizeof d.why, "%s", sentence);
+	d.reason = kind ? reason_new(kind, fields) : json_copy(rg->all.reason) ?: reason_new(REASON_NONE, FIELDS(0));
+	return d;
+}
+
+void decision_done(struct rgm_decision *d) { json_decref(TAKE_PTR(d->reason)); }
+
+/* The action has the sentence.  A group that starts or stops does not stay offline any more. */
+static struct rgm_decision decision_of(const struct rgm_rg *rg, enum decision_kind what, const struct rg_action *a)
+{
+	struct rgm_decision d = decision(rg, what, a->kind, &a->fields);
+
+	text_printf(d.why, sizeof d.why, "%s", a->why);
+	json_object_del(d.reason, "offline");
+	json_object_del(d.reason, "hindrances");
+	if (a->what == ACTION_REST) {
+		_cleanup_free_ char *cause = xstrndup(a->why, (size_t)a->cause_len);
+		_cleanup_free_ char *hindrances = xstrndup(a->why + a->cause_len + strlen(STAYS_OFFLINE), (size_t)a->hindrances_len);
+
+		ju_set_str(d.reason, "offline", reason_rows[a->offline].code);
+		ju_set_str(d.reason, "cause", cause);
+		ju_set_str(d.reason, "hindrances", hindrances);
+	}
 	return d;
 }
 
@@ -335,7 +373,7 @@ static bool send_action(struct rgm_rg *rg, const struct rg_action *a, struct cor
 
 	if (a->what != ACTION_ONLINE && a->what != ACTION_OFFLINE && a->what != ACTION_FAILBACK && a->what != ACTION_REST)
 		return false;
-	d = stays ? decision(rg, DECIDE_NO_FAILBACK, rg->all.why ? rg->all.why : "") : decision(rg, (enum decision_kind)kinds[a->what], a->why);
+	d = stays ? decision(rg, DECIDE_NO_FAILBACK, REASON_NONE, NULL) : decision_of(rg, (enum decision_kind)kinds[a->what], a);
 	d.node = a->node;
 	d.nodes = a->nodes;
 	seen = json_object();
@@ -343,6 +381,7 @@ static bool send_action(struct rgm_rg *rg, const struct rg_action *a, struct cor
 	json_object_del(seen, rg->name);
 	d.seen = json_object_size(seen) ? seen : NULL;
 	u_send(u, RGM_DECISION, &d);
+	decision_done(&d);
 	json_decref(seen);
 	return true;
 }
@@ -350,22 +389,23 @@ static bool send_action(struct rgm_rg *rg, const struct rg_action *a, struct cor
 /* Moves the groups that must make room away from the node.  Their new nodes are chosen as usual.  `rg` waits meanwhile. */
 static void displace(struct rgm *rgm, struct rgm_rg *rg, uint32_t node, struct core_update *u)
 {
-	_cleanup_free_ char *reason = xasprintf("makes room on %s for resource group %s, whose Priority is %lld", rgm_node_name(rgm, node),
-						rg->name, (long long)rg->priority);
 	struct room room;
 
 	if (!load_make_room(rgm, rg, node, &room))
 		return;
 	for (size_t i = 0; i < room.count; i++) {
 		struct rgm_rg *victim = room.victims[i];
-		struct rgm_decision d = decision(victim, DECIDE_PREEMPT, reason);
+		struct rgm_decision d;
 
 		if (victim->president.decided_ver == victim->all.ver)
 			continue;
 		victim->president.decided_ver = victim->all.ver;
+		d = decision(victim, DECIDE_PREEMPT, REASON_DISPLACED,
+			     FIELDS(.node = rgm_node_name(rgm, node), .group = rg->name, .count = rg->priority));
 		d.node = node;
 		d.until = rgm->now_ms + DISPLACED_S * 1000;
 		u_send(u, RGM_DECISION, &d);
+		decision_done(&d);
 	}
 }
 

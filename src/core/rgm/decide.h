@@ -3,10 +3,14 @@
 #include "core/rgm/model.h"
 
 struct rg_action { enum { ACTION_NONE, ACTION_WAIT, ACTION_ONLINE, ACTION_OFFLINE, ACTION_FAILBACK, ACTION_REST, ACTION_PREEMPT } what;
-		   uint32_t node; nodeset nodes; char why[800]; };
+		   uint32_t node; nodeset nodes; char why[800];
+		   enum reason_kind kind; struct reason fields;    /* REASON_NONE: the group keeps its reason */
+		   enum reason_kind offline; int cause_len, hindrances_len; };     /* ACTION_REST: the parts of `why` */
 void rg_next_action(const struct rgm *rgm, const struct rgm_rg *rg, struct rg_action *ret);
 /* The first node of the Nodelist that could run the group after it leaves `from`, except the nodes in `refused`.  0: there is none. */
 uint32_t rg_giveover_target(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t from, nodeset refused);
 int64_t next_hold_end(const struct rgm *rgm, int64_t after_ms);         /* end of the next hold; 0: there is none; apply.c */
-struct rgm_decision decision(const struct rgm_rg *rg, enum decision_kind what, const char *why);
+/* REASON_NONE: the group keeps its reason.  The caller calls decision_done(), or op_decide(). */
+struct rgm_decision decision(const struct rgm_rg *rg, enum decision_kind what, enum reason_kind kind, const struct reason *fields);
+void decision_done(struct rgm_decision *d);
 void rgm_decide(struct rgm *rgm, struct core_update *u);

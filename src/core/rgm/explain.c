@@ -72,7 +72,9 @@ static json_t *could(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id
 
 static json_t *about_node(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, nodeset want)
 {
+	bool is_here = (RG_MASK_HERE | IN(RG_PENDING_OFFLINE)) & IN(rg->all.on[id].state);
 	char why[WHY_NOT_SIZE];
+	enum reason_kind kind;
 	json_t *o;
 
 	if (!rg->managed)
@@ -81,14 +83,16 @@ static json_t *about_node(const struct rgm *rgm, const struct rgm_rg *rg, uint32
 		o = here(rgm, rg, id, want);
 	else if (rg->all.on[id].state == RG_PENDING_OFFLINE)
 		o = verdict("here", "the group is going offline");
-	else if (rg_why_not(rgm, rg, id, why))
-		o = verdict("not", why);
+	else if ((kind = rg_why_not(rgm, rg, id, why)))
+		o = ju_pack("{ss,ss,ss}", "verdict", "not", "why", why, "code", reason_rows[kind].code);
 	else if (nodeset_has(want, id))
 		o = verdict("next", rg->all.intent == INTENT_SWITCH ? "the group was switched here" : "best node that can run the group");
 	else
 		o = could(rgm, rg, id, want);
-	if (rg->managed && !streq(ju_str(o, "verdict", ""), "here") && rg_cannot_take_over(rgm, rg, id, why))
+	if (rg->managed && !is_here && (kind = rg_cannot_take_over(rgm, rg, id, why))) {
 		ju_set_str(o, "no_takeover", why);
+		ju_set_str(o, "no_takeover_code", reason_rows[kind].code);
+	}
 	ju_set_str(o, "node", rgm_node_name(rgm, id));
 	ju_set_str(o, "state", rg_state_names[rg->managed ? rg->all.on[id].state : RG_UNMANAGED]);
 	ju_set_int(o, "failed_starts", rg_recent_failures(rgm, rg, id));
@@ -326,7 +330,8 @@ json_t *rgm_explain(const struct rgm *rgm, const char *name)
 		listed |= node_bit(rg->nodelist[i]);
 	}
 	group_waits(rgm, rg, list);
-	return ju_pack("{ss,sb,so,ss,so,so,so,so,so}", "group", rg->name, "managed", rg->managed, "online",
-		       names_of(rgm, rg_nodes_in(rg, RG_MASK_ONLINE)), "why", rg->all.why ? rg->all.why : "", "nodes", nodes, "outside",
-		       names_of(rgm, rgm->configured & ~listed), "waits", list, "dependencies", dependencies(rg), "switched_off", switched_off(rg));
+	return ju_pack("{ss,sb,so,ss,sO*,so,so,so,so,so}", "group", rg->name, "managed", rg->managed, "online",
+		       names_of(rgm, rg_nodes_in(rg, RG_MASK_ONLINE)), "why", rg->all.why ? rg->all.why : "", "reason", rg->all.reason,
+		       "nodes", nodes, "outside", names_of(rgm, rgm->configured & ~listed), "waits", list, "dependencies", dependencies(rg),
+		       "switched_off", switched_off(rg));
 }

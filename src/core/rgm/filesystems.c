@@ -15,7 +15,8 @@ static json_t *filesystem(const struct rgm_rs *rs)
 	static const struct { const char *key, *prop; } texts[] = {
 		{ "path", "MountPoint" }, { "device", "Device" }, { "fstype", "FilesystemType" }, { "options", "MountOptions" },
 	};
-	json_t *o = ju_pack("{ss,si,ss}", "name", rs->name, "node", (int)rs->all.found_on, "found", rs->all.found ? rs->all.found : "");
+	json_t *o = ju_pack("{ss,si,ss,sO*}", "name", rs->name, "node", (int)rs->all.found_on, "found", rs->all.found ? rs->all.found : "",
+			    "values", rs->all.values);
 
 	ju_set_str(o, "group", rs->rg->name);
 	for (size_t i = 0; i < ARRAY_SIZE(texts); i++) {

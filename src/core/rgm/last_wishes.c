@@ -45,8 +45,8 @@ static void launch(struct rgm *rgm, struct rgm_rs *rs, enum rt_method method, st
 	core_note(u, "notice", "launching method <%s> for resource <%s>, resource group <%s>: this node is about to end", rt_method_names[method],
 		  rs->name, rs->rg->name);
 	exec_launch(rgm, runs_on_machine(rs->rt, rs),
-		    ju_pack("{sI,ss,ss,ss,so,sI,sb}", "run", (json_int_t)run, "rg", rs->rg->name, "rs", rs->name, "method", rt_method_names[method],
-			    "argv", method_argv(rgm, rs->rt, method, rs->name, rs->rg->name), "timeout", (json_int_t)timeout, "last", true), u);
+		    (struct method_run) { .run = (int64_t)run, .rg = rs->rg->name, .rs = rs->name, .method = rt_method_names[method],
+					  .timeout = timeout, .last = true }, method_argv(rgm, rs->rt, method, rs->name, rs->rg->name), u);
 }
 
 static void next_step(struct rgm *rgm, struct core_update *u)

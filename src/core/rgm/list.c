@@ -45,7 +45,7 @@ static json_t *rs_status_json(const struct rgm *rgm, const struct rgm_rs *rs)
 		ju_push(nodes, ju_pack("{ss,ss,ss,ss}", "node", rgm_node_name(rgm, id), "state", rs_state_names[on->state],
 				       "status", rs_status_names[on->status], "message", on->message ? on->message : ""));
 	}
-	json = ju_pack("{ss,ss,so}", "name", rs->name, "type", rs->rt->name, "nodes", nodes);
+	json = ju_pack("{ss,ss,so,sO*}", "name", rs->name, "type", rs->rt->name, "nodes", nodes, "values", rs->all.values);
 	add_switches(json, rs);
 	return json;
 }
@@ -62,10 +62,10 @@ static json_t *rg_status_json(const struct rgm *rgm, const struct rgm_rg *rg)
 	}
 	for (size_t i = 0; i < rg->rs_count; i++)
 		ju_push(resources, rs_status_json(rgm, rg->rs[i]));
-	return ju_pack("{ss,sI,sI,sb,sb,sb,ss,so,so}", "name", rg->name, "moved", (json_int_t)rg->all.moved, "moved_at",
+	return ju_pack("{ss,sI,sI,sb,sb,sb,ss,sO*,so,so}", "name", rg->name, "moved", (json_int_t)rg->all.moved, "moved_at",
 		       (json_int_t)rg->all.moved_ms, "managed", rg->managed, "admin_offline", rg->all.admin_offline, "suspended",
-		       rg_prop_bool(rg, "Suspend_automatic_recovery"), "why", rg->all.why ? rg->all.why : "", "nodes", nodes, "resources",
-		       resources);
+		       rg_prop_bool(rg, "Suspend_automatic_recovery"), "why", rg->all.why ? rg->all.why : "", "reason", rg->all.reason,
+		       "nodes", nodes, "resources", resources);
 }
 
 /* ---- device groups ---- */
@@ -168,6 +168,11 @@ static uint64_t rg_fingerprint(const struct rgm_rg *rg)
 
 			hash = hash_text(hash_number(hash_number(hash, on->state), on->status), on->message ? on->message : "");
 		}
+	}
+	for (size_t i = 0; i < rg->rs_count; i++) {
+		_cleanup_free_ char *values = rg->rs[i]->all.values ? ju_dump(rg->rs[i]->all.values) : NULL;
+
+		hash = values ? hash_text(hash_number(hash, i), values) : hash;
 	}
 	return hash;
 }
@@ -284,7 +289,7 @@ static json_t *rg_config_json(const struct rgm *rgm, const struct rgm_rg *rg)
 	return ju_pack("{ss,sb,so,so}", "name", rg->name, "managed", rg->managed, "properties", props, "resources", resources);
 }
 
-static json_t *type_config_json(const struct rt *rt, const char *path)
+static json_t *rt_config_json(const struct rt *rt, const char *path)
 {
 	json_t *methods = json_object(), *nodes = json_array(), *pkgs = json_array(), *props = json_object();
 
@@ -311,7 +316,7 @@ static json_t *type_config_json(const struct rt *rt, const char *path)
 
 json_t *rgm_rt_json(const struct rt *rt, const char *path)
 {
-	json_t *o = type_config_json(rt, path), *params = json_array(), *group = json_object();
+	json_t *o = rt_config_json(rt, path), *params = json_array(), *group = json_object();
 
 	for (size_t i = 0; i < rt->param_count; i++) {
 		const struct rt_param *p = &rt->params[i];
@@ -339,7 +344,7 @@ json_t *rgm_config_head(const struct rgm *rgm)
 	json_t *types = json_array();
 
 	for (size_t i = 0; i < rgm->type_count; i++)
-		ju_push(types, type_config_json(rgm->types[i].rt, rgm->types[i].path));
+		ju_push(types, rt_config_json(rgm->types[i].rt, rgm->types[i].path));
 	return ju_pack("{ss,so}", "cluster", rgm->cluster_name ? rgm->cluster_name : "", "types", types);
 }
 
@@ -467,7 +472,7 @@ json_t *rgm_type_json(const struct rgm *rgm, const char *name)
 
 	for (size_t i = 0; rt && i < rgm->type_count; i++)
 		if (rgm->types[i].rt == rt)
-			o = type_config_json(rt, rgm->types[i].path);
+			o = rt_config_json(rt, rgm->types[i].path);
 	for (size_t g = 0; o && g < rgm->rg_count; g++)
 		for (size_t i = 0; i < rgm->rgs[g]->rs_count; i++)
 			if (rgm->rgs[g]->rs[i]->rt == rt)

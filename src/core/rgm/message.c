@@ -12,6 +12,7 @@ static const struct record_field decision[] = {
 	FIELD(struct rgm_decision, ver),
 	NAME_FIELD(struct rgm_decision, what, decision_names, .key = "do"),
 	CHARS_FIELD(struct rgm_decision, why),
+	FIELD(struct rgm_decision, reason, .optional = true),
 	FIELD(struct rgm_decision, at),
 	NODE_FIELD(struct rgm_decision, node, .optional = true),
 	NODES_FIELD(struct rgm_decision, nodes, .optional = true),
@@ -57,7 +58,7 @@ const struct record_field rgm_resource_report_fields[] = {
 static const struct record_field prepared[] = { FIELD(struct rgm_prepared, rg), FIELD(struct rgm_prepared, n), { 0 } };
 static const struct record_field status[] = {
 	FIELD(struct rgm_status, id), FIELD(struct rgm_status, rg), FIELD(struct rgm_status, rs), FIELD(struct rgm_status, status),
-	FIELD(struct rgm_status, msg), FIELD(struct rgm_status, found, .optional = true), { 0 }
+	FIELD(struct rgm_status, msg), FIELD(struct rgm_status, found, .optional = true), FIELD(struct rgm_status, values, .optional = true), { 0 }
 };
 static const struct record_field run[] = {
 	FIELD(struct rgm_run, id),

@@ -23,6 +23,7 @@ struct rgm_decision {
 	uint64_t ver;                   /* version of the group when it was decided */
 	enum decision_kind what;
 	char     why[WHY_SIZE];
+	json_t  *reason;                /* struct reason; missing from release 0.1.0 */
 	int64_t  at;                    /* the clock of the cluster, ms */
 	uint32_t node;
 	nodeset  nodes;
@@ -58,8 +59,8 @@ extern const struct record_field rgm_resource_report_fields[];
 
 struct rgm_prepared { const char *rg; uint64_t n; };    /* from a node: how many rounds of Init, Fini and Boot are done */
 
-/* From an agent: the Status of its resource.  found: what the agent has looked up; see types/README.md. */
-struct rgm_status { const char *id, *rg, *rs, *status, *msg, *found; };
+/* From an agent: the Status of its resource.  found: what the agent has looked up.  values: what it publishes; see types/README.md. */
+struct rgm_status { const char *id, *rg, *rs, *status, *msg, *found; const json_t *values; };
 
 /* From the president: these nodes run a method that is not part of a start or stop.  args: further arguments.  mode: -c or -u of Validate. */
 struct rgm_run { const char *id, *method, *rs, *type, *rg, *mode; int64_t timeout; const json_t *args; nodeset nodes; };

@@ -232,17 +232,19 @@ static const char *leftovers(const struct rgm_rs *rs, enum rt_method method)
 	return value && strieq(value, "FAIL") ? "fail" : "kill";
 }
 
-void exec_launch(const struct rgm *rgm, bool on_machine, json_t *run, struct core_update *u)
+void exec_launch(const struct rgm *rgm, bool on_machine, struct method_run run, json_t *argv, struct core_update *u)
 {
 	const char *container = rgm_container_name(rgm, rgm->self);
+	json_t *order;
 
 	if (container && on_machine) {
-		ju_push(ju_arr(run, "argv"), ju_string("-Z"));
-		ju_push(ju_arr(run, "argv"), ju_string(container));
-	} else if (container) {
-		ju_set_str(run, "container", container);
+		ju_push(argv, ju_string("-Z"));
+		ju_push(argv, ju_string(container));
 	}
-	core_push(&u->run, run);
+	run.container = on_machine ? NULL : container;
+	order = method_run_json(&run);
+	ju_set_new(order, "argv", argv);
+	core_push(&u->run, order);
 }
 
 static void launch_method(struct rgm *rgm, struct rgm_rs *rs, enum rt_method method, struct core_update *u)
@@ -261,9 +263,9 @@ static void launch_method(struct rgm *rgm, struct rgm_rs *rs, enum rt_method met
 	core_note(u, "notice", "launching method <%s> for resource <%s>, resource group <%s>, timeout <%lld> seconds",
 	       rs->rt->methods[method], rs->name, rs->rg->name, (long long)rs_method_timeout(rs, method));
 	exec_launch(rgm, runs_on_machine(rs->rt, rs),
-		    ju_pack("{sI,ss,ss,ss,so,sI,ss,ss*}", "run", (json_int_t)l->run, "rg", rs->rg->name, "rs", rs->name, "method",
-			    rt_method_names[method], "argv", method_argv(rgm, rs->rt, method, rs->name, rs->rg->name), "timeout",
-			    (json_int_t)rs_method_timeout(rs, method), "of", of, "leftovers", leftovers(rs, method)), u);
+		    (struct method_run) { .run = (int64_t)l->run, .rg = rs->rg->name, .rs = rs->name, .method = rt_method_names[method],
+					  .timeout = rs_method_timeout(rs, method), .of = of, .leftovers = leftovers(rs, method) },
+		    method_argv(rgm, rs->rt, method, rs->name, rs->rg->name), u);
 }
 
 static const enum rt_method up_method[]   = { METHOD_PRENET_START, METHOD_START, METHOD_MONITOR_START };
@@ -456,7 +458,7 @@ void exec_kill(struct rgm_rg *rg, struct core_update *u)
 			continue;
 		l->killed = true;
 		core_note(u, "notice", "method <%s> of resource <%s> is killed", rg->rs[i]->rt->methods[l->running], rg->rs[i]->name);
-		core_push(&u->kill, ju_pack("{sI}", "run", (json_int_t)l->run));
+		core_push(&u->kill, method_kill_json(&(struct method_kill) { .run = (int64_t)l->run }));
 	}
 }
 
@@ -544,49 +546,49 @@ static void method_done(struct rgm *rgm, struct rgm_rs *rs, enum rt_method metho
 	}
 }
 
+int64_t result_exit(const struct method_result *result) { return result->has.exit ? result->exit : -1; }
+
 /* Exit code 127: the program or its interpreter does not exist. */
-static bool did_run(const json_t *result)
+static bool did_run(const struct method_result *result)
 {
-	return !json_object_get(result, "not_run") && ju_int(result, "exit", -1) != 127;
+	return !result->has.not_run && result_exit(result) != 127;
 }
 
-static void note_result(const struct rgm_rs *rs, enum rt_method method, const json_t *result, struct core_update *u)
+static void note_result(const struct rgm_rs *rs, enum rt_method method, const struct method_result *result, struct core_update *u)
 {
 	int64_t timeout = rs_method_timeout(rs, method);
-	double ms = json_number_value(json_object_get(result, "ms"));
-	const char *output = ju_str(result, "output", "");
 
-	if (ju_bool(result, "timed_out", false))
+	if (result->timed_out)
 		core_note(u, "error", "Method <%s> on resource <%s>, resource group <%s>: Timeout.", rs->rt->methods[method],
 		       rs->name, rs->rg->name);
-	else if (ju_int(result, "exit", -1) == 0)
+	else if (result_exit(result) == 0)
 		core_note(u, "notice", "method <%s> completed successfully for resource <%s>, resource group <%s>, "
 		       "time used: %d%% of timeout <%lld seconds>", rs->rt->methods[method], rs->name, rs->rg->name,
-		       (int)(ms / 10 / (double)timeout), (long long)timeout);
+		       (int)(result->ms / 10 / (double)timeout), (long long)timeout);
 	else
 		core_note(u, "error", "Method <%s> failed on resource <%s> in resource group <%s> [exit code <%lld>, "
 		       "time used: %.0f ms]", rs->rt->methods[method], rs->name, rs->rg->name,
-		       (long long)ju_int(result, "exit", -1), ms);
+		       (long long)result_exit(result), result->ms);
 	note_stuck(rt_method_names[method], rs->name, result, u);
-	if (json_object_get(result, "left"))
+	if (result->has.left)
 		core_note(u, "warning", "method <%s> of resource <%s> succeeded, but processes that its methods started are still running: %s%s",
-		       rs->rt->methods[method], rs->name, ju_str(result, "left", ""),
+		       rs->rt->methods[method], rs->name, result->left,
 		       streq(leftovers(rs, method) ? leftovers(rs, method) : "", "kill") ? "; killing them" : "");
-	if (*output)
-		core_note(u, "notice", "method <%s> of resource <%s> wrote: %.800s", rs->rt->methods[method], rs->name, output);
+	if (*result->output)
+		core_note(u, "notice", "method <%s> of resource <%s> wrote: %.800s", rs->rt->methods[method], rs->name, result->output);
 }
 
 /* Why the process monitor did not run the method, or what the method waited for when it timed out; else NULL. */
-static const char *failure_cause(const json_t *result)
+static const char *failure_cause(const struct method_result *result)
 {
-	return ju_str(result, "not_run", result_stuck(result));
+	return result->has.not_run ? result->not_run : result_stuck(result);
 }
 
 /* The message of a method that failed: its first line at level error, without the log prefix; else its last line.  "": no output. */
-static void last_words(const json_t *result, char said[OUTPUT_IN_REPORT])
+static void last_words(const struct method_result *result, char said[OUTPUT_IN_REPORT])
 {
 	static const char level[] = ".error] ";
-	const char *output = ju_str(result, "output", ""), *error = strstr(output, level), *line = error ? error + strlen(level) : output;
+	const char *output = result->output, *error = strstr(output, level), *line = error ? error + strlen(level) : output;
 	_cleanup_free_ char *text = NULL;
 
 	for (const char *p = output; !error && *p; p += strcspn(p, "\n"), p += *p == '\n')
@@ -599,7 +601,7 @@ static void last_words(const json_t *result, char said[OUTPUT_IN_REPORT])
 }
 
 /* Keeps the cause of a failure for the status message of the resource. */
-static void keep_cause(struct rgm_rs *rs, enum rt_method method, const json_t *result, bool ok)
+static void keep_cause(struct rgm_rs *rs, enum rt_method method, const struct method_result *result, bool ok)
 {
 	const char *cause = failure_cause(result);
 	_cleanup_free_ char *text = NULL;
@@ -607,11 +609,11 @@ static void keep_cause(struct rgm_rs *rs, enum rt_method method, const json_t *r
 
 	if (!ok && !cause)
 		last_words(result, said);
-	if (!ok && json_object_get(result, "left"))
-		plain_copy(said, sizeof said, ju_str(result, "left", ""));
+	if (!ok && result->has.left)
+		plain_copy(said, sizeof said, result->left);
 	if (!cause && !*said)
 		return;
-	if (!ok && json_object_get(result, "left"))
+	if (!ok && result->has.left)
 		text = xasprintf("%s succeeded, but processes are still running: %s", rt_method_names[method], said);
 	else if (*said)
 		text = xasprintf("%s failed: %s", rt_method_names[method], said);
@@ -622,7 +624,7 @@ static void keep_cause(struct rgm_rs *rs, enum rt_method method, const json_t *r
 	set_text(&rs->here.cause, text);
 }
 
-static bool ad_hoc_ran(struct rgm *rgm, uint64_t run, const json_t *result, struct core_update *u);
+static bool ad_hoc_ran(struct rgm *rgm, uint64_t run, const struct method_result *result, struct core_update *u);
 
 /* A 2.x service cannot keep a logical host on a node: after a stop method that failed, its addresses and file systems are removed all the same. */
 static bool gives_up_anyway(struct rgm_rs *rs, enum rt_method method, struct core_update *u)
@@ -638,8 +640,11 @@ static bool gives_up_anyway(struct rgm_rs *rs, enum rt_method method, struct cor
 	return true;
 }
 
-static void take_result(struct rgm *rgm, uint64_t run, const json_t *result, struct core_update *u)
+static void take_result(struct rgm *rgm, uint64_t run, const struct method_result *result, struct core_update *u)
 {
+	_cleanup_free_ char *output = NULL;
+	bool ok = result_exit(result) == 0 && !result->timed_out;
+
 	deps_index(rgm);
 	if (ad_hoc_ran(rgm, run, result, u) || boot_ran(rgm, run, result, u) || services_ran(rgm, run, result, u) || wishes_ran(rgm, run, u))
 		return;
@@ -649,26 +654,18 @@ static void take_result(struct rgm *rgm, uint64_t run, const json_t *result, str
 		for (size_t i = 0; i < rg->rs_count; i++) {
 			struct rgm_rs *rs = rg->rs[i];
 			enum rt_method method = rs->here.running;
-			bool ok = ju_int(result, "exit", -1) == 0 && !ju_bool(result, "timed_out", false);
 
 			if (method == METHOD_COUNT || rs->here.run != run)
 				continue;
-			if (ok && json_object_get(result, "left"))
+			if (ok && result->has.left)
 				ok = !streq(leftovers(rs, method) ? leftovers(rs, method) : "", "fail");
 			rs->here.running = METHOD_COUNT;
 			note_result(rs, method, result, u);
 			keep_cause(rs, method, result, ok);
-			core_push(&rg->here.runs, ju_pack("{ss,ss,sI,sf,sb,sb,ss}", "rs", rs->name, "method",
-						  rt_method_names[method], "at", (json_int_t)rs->here.run_started_ms, "ms",
-						  json_number_value(json_object_get(result, "ms")), "ok", ok, "timed_out",
-						  ju_bool(result, "timed_out", false), "output", ""));
-			if (failure_cause(result))
-				ju_set_str(json_array_get(rg->here.runs, json_array_size(rg->here.runs) - 1), "stuck", failure_cause(result));
-			if (!ok) {
-				_cleanup_free_ char *out = xstrndup(ju_str(result, "output", ""), OUTPUT_IN_REPORT);
-
-				ju_set_str(json_array_get(rg->here.runs, json_array_size(rg->here.runs) - 1), "output", out);
-			}
+			output = xstrndup(ok ? "" : result->output, OUTPUT_IN_REPORT);
+			core_push(&rg->here.runs, ended_method_json(&(struct ended_method) {
+				  .rs = rs->name, .method = rt_method_names[method], .at = rs->here.run_started_ms, .ms = result->ms, .ok = ok,
+				  .timed_out = result->timed_out, .output = output, .stuck = failure_cause(result) }));
 			if (method == METHOD_PRENET_START || method == METHOD_START)
 				rs->here.ran |= did_run(result);
 			method_done(rgm, rs, method, ok || gives_up_anyway(rs, method, u), u);
@@ -686,7 +683,8 @@ struct ad_hoc {
 	uint64_t run;
 	char    *id, *rs, *rg;
 	enum rt_method method;
-	json_t  *waiting;               /* for exec_launch(); NULL: the method runs */
+	json_t  *waiting;               /* its arguments; NULL: the method runs */
+	int64_t  timeout;
 	bool     on_machine;
 };
 
@@ -738,7 +736,8 @@ static void launch_ad_hoc(struct rgm *rgm, struct core_update *u)
 {
 	for (struct ad_hoc *what = rgm->ad_hoc; what; what = what->next)
 		if (what->waiting && (what->method != METHOD_MONITOR_CHECK || !runs_method(rgm, what->rs)))
-			exec_launch(rgm, what->on_machine, TAKE_PTR(what->waiting), u);
+			exec_launch(rgm, what->on_machine, (struct method_run) { .run = (int64_t)what->run, .rg = what->rg, .rs = what->rs,
+				    .method = rt_method_names[what->method], .timeout = what->timeout }, TAKE_PTR(what->waiting), u);
 }
 
 void exec_run_for_request(struct rgm *rgm, const struct message *message, struct core_update *u)
@@ -763,17 +762,15 @@ void exec_run_for_request(struct rgm *rgm, const struct message *message, struct
 		json_array_append(argv, extra);
 	what = xcalloc(1, sizeof *what);
 	*what = (struct ad_hoc) { .run = ++rgm->run_counter, .id = xstrdup(run->id), .method = (enum rt_method)method, .rs = xstrdup(run->rs),
-				  .rg = xstrdup(run->rg) };
+				  .rg = xstrdup(run->rg), .waiting = argv, .timeout = run->timeout };
 	what->on_machine = runs_on_machine(rt, rs_find(rgm, run->rs)) && !has_argument(argv, "Global_zone_override=FALSE");
-	what->waiting = ju_pack("{sI,ss,ss,ss,so,sI}", "run", (json_int_t)what->run, "rg", run->rg, "rs", run->rs, "method", run->method,
-				"argv", argv, "timeout", (json_int_t)run->timeout);
 	while (*tail)
 		tail = &(*tail)->next;
 	*tail = what;
 	launch_ad_hoc(rgm, u);
 }
 
-static bool ad_hoc_ran(struct rgm *rgm, uint64_t run, const json_t *result, struct core_update *u)
+static bool ad_hoc_ran(struct rgm *rgm, uint64_t run, const struct method_result *result, struct core_update *u)
 {
 	struct ad_hoc **at = &rgm->ad_hoc, *what;
 	struct rgm_rg *rg;
@@ -784,8 +781,8 @@ static bool ad_hoc_ran(struct rgm *rgm, uint64_t run, const json_t *result, stru
 	if (!what)
 		return false;
 	note_stuck(rt_method_names[what->method], what->rs, result, u);
-	u_send(u, RGM_RAN, &(struct rgm_ran) { .id = what->id, .exit = ju_int(result, "exit", -1), .timed_out = ju_bool(result, "timed_out", false),
-					       .output = ju_str(result, "output", ""), .stuck = result_stuck(result) });
+	u_send(u, RGM_RAN, &(struct rgm_ran) { .id = what->id, .exit = result_exit(result), .timed_out = result->timed_out,
+					       .output = result->output, .stuck = result_stuck(result) });
 	*at = what->next;
 	rg = what->method == METHOD_MONITOR_CHECK ? rg_find(rgm, what->rg) : NULL;
 	if (rg) {
@@ -796,8 +793,10 @@ static bool ad_hoc_ran(struct rgm *rgm, uint64_t run, const json_t *result, stru
 	return true;
 }
 
-void rgm_ran(struct rgm *rgm, uint64_t run, const json_t *result, struct core_update *u)
+void rgm_ran(struct rgm *rgm, uint64_t run, const json_t *json, struct core_update *u)
 {
+	_cleanup_shape_ const struct method_result *result = method_result_read(json);
+
 	take_result(rgm, run, result, u);
 	launch_ad_hoc(rgm, u);
 }

@@ -16,13 +16,14 @@ void exec_run_next(struct rgm *rgm, struct rgm_rg *rg, struct core_update *u);
 void exec_run_for_request(struct rgm *rgm, const struct message *message, struct core_update *u);
 /* Monitor_check of this resource runs here, so its other methods must wait. */
 bool exec_is_checking(const struct rgm *rgm, const char *rs);
-/* Requests a method run; takes it.  In a guest the method runs in the container, or with the argument -Z on its machine. */
-void exec_launch(const struct rgm *rgm, bool on_machine, json_t *run, struct core_update *u);
+/* Requests a method run; takes argv.  In a guest the method runs in the container, or with the argument -Z on its machine. */
+void exec_launch(const struct rgm *rgm, bool on_machine, struct method_run run, json_t *argv, struct core_update *u);
 /* In a guest: no process of the container runs any more.  Takes all groups offline. */
 void exec_container_ended(struct rgm *guest, struct core_update *u);
 void exec_free(struct rgm *rgm);
+int64_t result_exit(const struct method_result *result);        /* -1: unknown */
 /* What the method waited for when it timed out; NULL: no timeout, or unknown. */
-const char *result_stuck(const json_t *result);
+const char *result_stuck(const struct method_result *result);
 /* For the log: what each of its processes was doing. */
-void note_stuck(const char *method, const char *rs, const json_t *result, struct core_update *u);
+void note_stuck(const char *method, const char *rs, const struct method_result *result, struct core_update *u);
 json_t *method_argv(const struct rgm *rgm, const struct rt *rt, enum rt_method method, const char *rs, const char *rg);

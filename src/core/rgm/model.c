@@ -455,6 +455,7 @@ static void rs_free(struct rgm_rs *rs)
 	json_decref(rs->ext);
 	deps_done(rs);
 	free(rs->all.found);
+	json_decref(rs->all.values);
 	free(rs->here.cause);
 	free(rs->here.left_by);
 	free(rs->name);
@@ -473,7 +474,7 @@ struct rgm_rg *rg_free(struct rgm_rg *rg)
 	boot_forget(rg);
 	json_decref(rg->props);
 	json_decref(rg->here.runs);
-	free(rg->all.why);
+	rg_set_why(rg, NULL, NULL);
 	free(rg->here.hard);
 	free(rg->name);
 	free(rg);
@@ -705,6 +706,20 @@ static int load_group(struct rgm *rgm, const char *name, uint64_t gen, const jso
 }
 
 /* Makes all earlier decisions stale, so that the president decides on every group again. */
+void rg_set_why(struct rgm_rg *rg, const char *why, json_t *reason)
+{
+	set_text(&rg->all.why, why);
+	json_decref(rg->all.reason);
+	rg->all.reason = reason;
+}
+
+void rg_because(struct rgm_rg *rg, enum reason_kind kind, const struct reason *fields)
+{
+	_cleanup_free_ char *why = reason_sentence(kind, fields);
+
+	rg_set_why(rg, why, reason_new(kind, fields));
+}
+
 void raise_all_versions(struct rgm *rgm)
 {
 	for (size_t g = 0; g < rgm->rg_count; g++)

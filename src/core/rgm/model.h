@@ -4,6 +4,7 @@
 
 #include "base/buf.h"
 #include "base/json.h"
+#include "base/reason.h"
 #include "core/rgm/message.h"
 #include "core/rgm/rgm.h"
 
@@ -93,6 +94,7 @@ struct rgm_rs {
 		struct rs_node on[CMM_NODE_ID_MAX + 1];
 		char    *found;                 /* what the agent has looked up at the last start; NULL: nothing */
 		uint32_t found_on;              /* the node of that start */
+		json_t  *values;                /* name -> text, as the agent has published them last; NULL: none.  Not in the digest */
 	} all;
 	struct rs_local here;
 };
@@ -151,6 +153,7 @@ struct rgm_rg {
 		nodeset        intent_nodes;
 		nodeset        restart;                 /* nodes where it stops to start again */
 		char          *why;                     /* why the group is where it is */
+		json_t        *reason;                  /* the same as a struct reason; never changed in place; NULL: it has no code */
 		struct rg_node on[CMM_NODE_ID_MAX + 1];
 	} all;
 	struct rg_local {                     /* of this node */
@@ -266,6 +269,8 @@ struct rgm_rs *rg_rs_find(const struct rgm_rg *rg, const char *name);
 const struct rt *type_find(const struct rgm *rgm, const char *name);    /* full or abbreviated; NULL: none or ambiguous */
 const char *rs_prop(const struct rgm_rs *rs, const char *name);         /* value in force; NULL: the type does not have it */
 const char *rg_prop(const struct rgm_rg *rg, const char *name);         /* value in force; "" when it has none */
+void rg_set_why(struct rgm_rg *rg, const char *why, json_t *reason /* taken */);
+void rg_because(struct rgm_rg *rg, enum reason_kind kind, const struct reason *fields);
 void raise_all_versions(struct rgm *rgm);
 bool rg_prop_bool(const struct rgm_rg *rg, const char *name);
 bool rg_recovers(const struct rgm_rg *rg);              /* neither suspended nor quiesced */

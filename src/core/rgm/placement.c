@@ -19,14 +19,12 @@
 
 static nodeset goal_at(const struct rgm *rgm, const struct rgm_rg *rg, unsigned depth);
 
-static void set_reason(char *why, const char *fmt, ...) _printf_(2, 3);
-static void set_reason(char *why, const char *fmt, ...)
+static enum reason_kind because(char *why, enum reason_kind kind, const struct reason *fields)
 {
-	va_list ap;
+	_cleanup_free_ char *sentence = reason_sentence(kind, fields);
 
-	va_start(ap, fmt);
-	text_vprintf(why, WHY_NOT_SIZE, fmt, ap);
-	va_end(ap);
+	text_printf(why, WHY_NOT_SIZE, "%s", sentence);
+	return kind;
 }
 
 unsigned rg_recent_failures(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id)
@@ -54,26 +52,23 @@ static const struct rt *missing_type(const struct rgm *rgm, const struct rgm_rg 
 /* Other groups can be online with disabled resources.  The users of a device group would then run without their disks. */
 static bool has_disabled_disks(const struct rgm_rg *rg, uint32_t id) { return rg_is_device_group(rg) && !rs_enabled(rg->rs[0], id); }
 
-/* True: the node cannot run the group, and `why` says the reason. */
-static bool is_unable(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why)
+/* Why the node cannot run the group. */
+static enum reason_kind is_unable(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why)
 {
 	const struct rt *missing = missing_type(rgm, rg, id);
+	enum node_state state = rgm->node[id].state;
 
-	if (rgm->node[id].state != NODE_UP)
-		set_reason(why, "node is %s", rgm->node[id].state == NODE_JOINING ? "joining" : rgm->node[id].state == NODE_LOST ? "lost" : "down");
-	else if (rgm->node[id].stopped)
-		set_reason(why, "the container has stopped");
-	else if (rgm->node[id].draining)
-		set_reason(why, "node is leaving the cluster");
-	else if (rg->all.on[id].state == RG_ERROR_STOP_FAILED)
-		set_reason(why, "the group failed to stop there (ERROR_STOP_FAILED)");
-	else if (has_disabled_disks(rg, id))
-		set_reason(why, "the device group is disabled");
-	else if (missing)
-		set_reason(why, "resource type %s is not installed there", missing->name);
-	else
-		return false;
-	return true;
+	if (state != NODE_UP)
+		return because(why, REASON_NODE_NOT_UP, FIELDS(.detail = state == NODE_JOINING ? "joining" : state == NODE_LOST ? "lost" : "down"));
+	if (rgm->node[id].stopped)
+		return because(why, REASON_NO_CONTAINER, NULL);
+	if (rgm->node[id].draining)
+		return because(why, REASON_LEAVING, NULL);
+	if (rg->all.on[id].state == RG_ERROR_STOP_FAILED)
+		return because(why, REASON_STOP_FAILED, NULL);
+	if (has_disabled_disks(rg, id))
+		return because(why, REASON_DISKS_DISABLED, NULL);
+	return missing ? because(why, REASON_TYPE_MISSING, FIELDS(.detail = missing->name)) : REASON_NONE;
 }
 
 /* The time until which the node is kept free of groups.  0: it is not kept free; INT64_MAX: it is on standby, which only an administrator ends. */
@@ -103,107 +98,96 @@ static bool may_come_all_the_same(const struct rgm *rgm, const struct rgm_rg *rg
 	return true;
 }
 
-/* True: the group may not run there, and `why` says the reason. */
-static bool is_unfit(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why)
+/* Why the group may not run there. */
+static enum reason_kind is_unfit(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why)
 {
+	enum reason_kind unable = is_unable(rgm, rg, id, why);
 	int64_t until;
 	bool strictly;
 
-	if (is_unable(rgm, rg, id, why))
-		return true;
+	if (unable)
+		return unable;
 	until = kept_free(rgm, rg, id, &strictly);
 	if (!until || (!strictly && may_come_all_the_same(rgm, rg, id, until)))
-		return false;
-	set_reason(why, rgm->node[id].standby ? "node is on standby" : "kept off the node for a while after an evacuation or displacement");
-	return true;
+		return REASON_NONE;
+	return because(why, rgm->node[id].standby ? REASON_STANDBY : REASON_HELD, NULL);
 }
 
-static bool is_excluded(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, unsigned depth, char *why)
+static enum reason_kind is_excluded(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, unsigned depth, char *why)
 {
 	for (size_t i = 0; i < rg->link_count && depth; i++) {
 		const struct rg_link *link = &rg->links[i];
 		nodeset goal = link->target && IN(link->kind) & LINK_STRONG ? goal_at(rgm, link->target, depth - 1) : 0;
 		uint32_t there = link_node(link->target, id);
 
-		if (IN(link->kind) & (IN(LINK_POSITIVE) | IN(LINK_DELEGATED)) && !nodeset_has(goal, there)) {
-			set_reason(why, "%s%s: %s must run on the same node", link_prefixes[link->kind], link->name, link->name);
-			return true;
-		}
-		if (link->kind == LINK_NEGATIVE && link->target && (nodeset_has(goal, there) || link->target->all.on[there].state != RG_OFFLINE)) {
-			set_reason(why, "--%s: %s must not run on the same node", link->name, link->name);
-			return true;
-		}
+		if (IN(link->kind) & (IN(LINK_POSITIVE) | IN(LINK_DELEGATED)) && !nodeset_has(goal, there))
+			return because(why, REASON_MUST_SHARE, FIELDS(.group = link->name, .detail = link_prefixes[link->kind]));
+		if (link->kind == LINK_NEGATIVE && link->target && (nodeset_has(goal, there) || link->target->all.on[there].state != RG_OFFLINE))
+			return because(why, REASON_MUST_NOT_SHARE, FIELDS(.group = link->name));
 	}
 	/* A group that must not run beside this one, and failed to stop. */
 	for (size_t i = 0; i < rg->linked_by_count && !(RG_MASK_HERE & IN(rg->all.on[id].state)); i++) {
 		const struct rgm_rg *other = rg->linked_by[i];
 
-		if (rg_has_link(other, rg, IN(LINK_NEGATIVE)) && (rg_nodes_in(other, IN(RG_ERROR_STOP_FAILED)) & link_sources(rg, id))) {
-			set_reason(why, "%s (--%s) failed to stop there (ERROR_STOP_FAILED)", other->name, rg->name);
-			return true;
-		}
+		if (rg_has_link(other, rg, IN(LINK_NEGATIVE)) && (rg_nodes_in(other, IN(RG_ERROR_STOP_FAILED)) & link_sources(rg, id)))
+			return because(why, REASON_RIVAL_STUCK, FIELDS(.group = other->name, .detail = rg->name));
 	}
-	return false;
+	return REASON_NONE;
 }
 
-bool rg_excluded(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why)
+enum reason_kind rg_excluded(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why)
 {
 	return is_excluded(rgm, rg, id, LINK_DEPTH, why);
 }
 
-static bool failed_too_often(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why)
+static enum reason_kind failed_too_often(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why)
 {
 	unsigned failures = rg_recent_failures(rgm, rg, id);
 
 	if (failures < FAILURES_PER_NODE)
-		return false;
-	set_reason(why, "%u failed starts within Pingpong_interval (%lld s)", failures, (long long)rg_prop_int(rg, "Pingpong_interval"));
-	return true;
+		return REASON_NONE;
+	return because(why, REASON_FAILED_STARTS, FIELDS(.count = failures, .seconds = rg_prop_int(rg, "Pingpong_interval")));
 }
 
-bool rg_why_not(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why)
+enum reason_kind rg_why_not(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why)
 {
-	if (is_unfit(rgm, rg, id, why) || rg_excluded(rgm, rg, id, why) || load_exceeds(rgm, rg, id, true, why))
-		return true;
-	if (rg_unprepared(rg, id)) {
-		set_reason(why, "Init or Boot methods of the group are still running there");
-		return true;
-	}
+	enum reason_kind kind = is_unfit(rgm, rg, id, why) ?: rg_excluded(rgm, rg, id, why);
+
+	if (kind || load_exceeds(rgm, rg, id, true, why))
+		return kind ?: REASON_NO_ROOM;
+	if (rg_unprepared(rg, id))
+		return because(why, REASON_UNPREPARED, NULL);
 	return failed_too_often(rgm, rg, id, why);
 }
 
-static bool cannot_take_over(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, unsigned depth, char *why)
+static enum reason_kind cannot_take_over(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, unsigned depth, char *why)
 {
+	enum reason_kind kind;
 	struct room room;
 	bool strictly;
 
 	/* by_network() still tries such a node last, but no client would reach the group there. */
-	if (rgm->node[id].state == NODE_UP && rgm->node[id].cut_off && rg_needs_network(rg)) {
-		set_reason(why, "it has no public network");
-		return true;
-	}
+	if (rgm->node[id].state == NODE_UP && rgm->node[id].cut_off && rg_needs_network(rg))
+		return because(why, REASON_NO_NETWORK, NULL);
 	(void)kept_free(rgm, rg, id, &strictly);
-	if ((strictly ? is_unfit(rgm, rg, id, why) : is_unable(rgm, rg, id, why)) || failed_too_often(rgm, rg, id, why))
-		return true;
+	kind = (strictly ? is_unfit(rgm, rg, id, why) : is_unable(rgm, rg, id, why)) ?: failed_too_often(rgm, rg, id, why);
+	if (kind)
+		return kind;
 	for (size_t i = 0; i < rg->link_count && depth; i++) {
 		const struct rg_link *link = &rg->links[i];
 		uint32_t there = link_node(link->target, id);
 		bool is_there = link->target && (RG_MASK_HERE & IN(link->target->all.on[there].state));
 
-		if (link->kind == LINK_NEGATIVE && is_there) {
-			set_reason(why, "%s runs there, and the two must not share a node", link->name);
-			return true;
-		}
+		if (link->kind == LINK_NEGATIVE && is_there)
+			return because(why, REASON_RIVAL_RUNS, FIELDS(.group = link->name));
 		if (IN(link->kind) & (IN(LINK_POSITIVE) | IN(LINK_DELEGATED)) && !is_there &&
-		    (!link->target || !nodeset_has(rg_nodelist(link->target), there) || cannot_take_over(rgm, link->target, there, depth - 1, why))) {
-			set_reason(why, "it needs %s, which cannot run there", link->name);
-			return true;
-		}
+		    (!link->target || !nodeset_has(rg_nodelist(link->target), there) || cannot_take_over(rgm, link->target, there, depth - 1, why)))
+			return because(why, REASON_TARGET_UNABLE, FIELDS(.group = link->name));
 	}
-	return load_exceeds(rgm, rg, id, true, why) && !load_make_room(rgm, rg, id, &room);
+	return load_exceeds(rgm, rg, id, true, why) && !load_make_room(rgm, rg, id, &room) ? REASON_NO_ROOM : REASON_NONE;
 }
 
-bool rg_cannot_take_over(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why)
+enum reason_kind rg_cannot_take_over(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why)
 {
 	return cannot_take_over(rgm, rg, id, LINK_DEPTH, why);
 }
@@ -488,14 +472,11 @@ static bool why_not_go(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t 
 		return true;
 	if (!refused)
 		return false;
-	if (nodeset_has(*refused, id)) {
-		set_reason(why, "Monitor_check refused the node");
-		return true;
-	}
+	if (nodeset_has(*refused, id))
+		return because(why, REASON_CHECK_REFUSED, NULL);
 	if (!rg->all.on[id].gave_over || ago_ms >= interval_s * 1000)
 		return false;
-	set_reason(why, "a giveover moved the group off the node %lld s ago, within Pingpong_interval (%lld s)", ago_ms / 1000, interval_s);
-	return true;
+	return because(why, REASON_GAVE_OVER_LATELY, FIELDS(.count = ago_ms / 1000, .seconds = interval_s));
 }
 
 uint32_t rg_giveover_target(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t from, nodeset refused)

@@ -3,10 +3,11 @@
 #include "core/rgm/model.h"
 
 #define WHY_NOT_SIZE 160
-/* True: the group could not start there even if the nodes that run it failed.  Groups that it must run with would move, too. */
-bool rg_cannot_take_over(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why);
-bool rg_why_not(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why);       /* true: the group may not run there */
-bool rg_excluded(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why);      /* true: a strong affinity forbids it */
+/* These return REASON_NONE, or a reason with its sentence in `why`.
+ * Why the group could not start there even if the nodes that run it failed.  Groups that it must run with would move, too. */
+enum reason_kind rg_cannot_take_over(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why);
+enum reason_kind rg_why_not(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why);    /* it may not run there */
+enum reason_kind rg_excluded(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why);   /* a strong affinity forbids it */
 bool rg_must_leave(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why);    /* the group is there, and may not stay */
 /* Why `node` is preferred to `other`, if both can run the group; borrowed. */
 const char *rg_preferred_because(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t node, uint32_t other);

@@ -74,18 +74,12 @@ void rgm_check(const struct rgm *rgm, bool all);
 void rgm_preside(struct rgm *rgm, bool is_president, struct core_update *u);
 
 /* ---- this node ---- */
-/* A method run ended: {"exit":int,"timed_out":bool,"output":str,"ms":real}. */
+/* A method run ended: result is a MethodResult. */
 void rgm_ran(struct rgm *rgm, uint64_t run, const json_t *result, struct core_update *u);
 
-/* The services whose packets the cluster distributes, one object each; caller decrefs.  Except for "here", the same on all members.
- *   {"name":"web","here":true,"addresses":["host name www is 10.0.0.5"],"ports":"80/tcp,443/tcp","policy":"LB_STICKY","weights":{"1":1,"2":3},
- *    "members":mask,"affinity_timeout":0,"conn_threshold":0,"weak":false,"udp":false,"generic":false,"round_robin":false}
- * here: this node runs the service, or starts or stops it.  weights: of the nodes that take new clients.  members: all nodes that
- * may have old ones, also after the service has stopped there.  The others are the properties of the resource. */
+/* An array of ScalableService; caller decrefs.  Except for "here", the same on all members. */
 json_t *rgm_scalable(const struct rgm *rgm);
-/* The cluster file systems, the same on all members; caller decrefs.
- *   {"name":"web-fs","path":"/global/web","device":"/dev/did/dsk/d4","fstype":"ext4","options":"","node":2,"found":"epoch 7, port 33817"}
- * node, found: the node of the last server, and what that has told; 0 and "" before the first one. */
+/* An array of FilesystemConfig, the same on all members; caller decrefs.  Before the first server, node is 0 and found is "". */
 json_t *rgm_filesystems(const struct rgm *rgm, json_t *mount_points);   /* mount_points: NULL, or an array for the paths, also of disabled ones */
 /* The members, and lost nodes that are not known to be dead. */
 nodeset rgm_not_dead(const struct rgm *rgm);

@@ -230,7 +230,7 @@ void services_tell(struct rgm *rgm, struct core_update *u)
 			advance_round(rgm, &rgm->types[i], u);
 }
 
-bool services_ran(struct rgm *rgm, uint64_t run, const json_t *result, struct core_update *u)
+bool services_ran(struct rgm *rgm, uint64_t run, const struct method_result *result, struct core_update *u)
 {
 	for (size_t i = 0; i < rgm->type_count; i++) {
 		struct rgm_type *type = &rgm->types[i];
@@ -238,9 +238,9 @@ bool services_ran(struct rgm *rgm, uint64_t run, const json_t *result, struct co
 		if (type->round.run != run)
 			continue;
 		type->round.run = 0;
-		if (ju_int(result, "exit", -1) != 0 || ju_bool(result, "timed_out", false))
+		if (result_exit(result) != 0 || result->timed_out)
 			core_note(u, "error", "a method of service %s %s, when it was called because logical hosts or members have changed: %.400s",
-				  type->rt->name, ju_bool(result, "timed_out", false) ? "timed out" : "failed", ju_str(result, "output", ""));
+				  type->rt->name, result->timed_out ? "timed out" : "failed", result->output);
 		service_ended(rgm, type->rt, u);
 		return true;
 	}

@@ -11,5 +11,5 @@ bool service_may_run(struct rgm_rs *rs, enum rt_method method, struct core_updat
 bool service_waits(const struct rgm_rs *rs);    /* the resource waits only for another method of its service */
 void service_ended(struct rgm *rgm, const struct rt *rt, struct core_update *u);        /* a method has ended: others may run */
 void services_tell(struct rgm *rgm, struct core_update *u);     /* after each event: begins a round, or runs its next method */
-bool services_ran(struct rgm *rgm, uint64_t run, const json_t *result, struct core_update *u);  /* false: no method of a round */
+bool services_ran(struct rgm *rgm, uint64_t run, const struct method_result *result, struct core_update *u);    /* false: not of a round */
 void services_simulate(struct rgm *rgm);        /* the services know the present state already */

@@ -4,6 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/old_texts.h"
+
 #define OPTIONAL .optional = true       /* members that are 0 or empty are left out */
 
 static const struct record_field node_fields[] = {
@@ -68,7 +70,8 @@ static int read_by_node(const json_t *from, const struct record_field *fields, v
 	return r;
 }
 
-json_t *rgm_snapshot(const struct rgm *rgm)
+/* with_codes: also what release 0.1.0 does not have. */
+static json_t *snapshot_of(const struct rgm *rgm, bool with_codes)
 {
 	json_t *o = ju_pack("{sI,sb,sI,sI}", "epoch", (json_int_t)rgm->epoch, "forming", rgm->forming, "moves", (json_int_t)rgm->moves,
 			    "reconfigured", (json_int_t)rgm->reconfigured);
@@ -80,11 +83,15 @@ json_t *rgm_snapshot(const struct rgm *rgm)
 		json_t *group = json_object(), *resources = json_object();
 
 		record_write(rg_fields, &rg->all, group);
+		if (with_codes && rg->all.reason)
+			ju_set_new(group, "reason", json_incref(rg->all.reason));
 		write_by_node(group, rg_node_fields, rg->all.on, sizeof rg->all.on[0]);
 		for (size_t i = 0; i < rg->rs_count; i++) {
 			json_t *rs = json_object();
 
 			record_write(rs_fields, &rg->rs[i]->all, rs);
+			if (with_codes && rg->rs[i]->all.values)
+				ju_set_new(rs, "values", json_incref(rg->rs[i]->all.values));
 			write_by_node(rs, rs_node_fields, rg->rs[i]->all.on, sizeof rg->rs[i]->all.on[0]);
 			ju_set_new(resources, rg->rs[i]->name, rs);
 		}
@@ -95,6 +102,8 @@ json_t *rgm_snapshot(const struct rgm *rgm)
 	return o;
 }
 
+json_t *rgm_snapshot(const struct rgm *rgm) { return snapshot_of(rgm, true); }
+
 int snapshot_nodes(const json_t *snapshot, struct rgm_node nodes[CMM_NODE_ID_MAX + 1], struct err *err)
 {
 	return read_by_node(snapshot, node_fields, nodes, sizeof nodes[0], err);
@@ -104,11 +113,15 @@ static int restore_group(struct rgm_rg *rg, const json_t *o, struct err *err)
 {
 	int r = record_read(rg_fields, MESSAGE_VERSION, o, &rg->all, err);
 
+	json_decref(rg->all.reason);
+	rg->all.reason = reason_or_old(ju_obj(o, "reason"), rg->all.why);
 	if (r == 0)
 		r = read_by_node(o, rg_node_fields, rg->all.on, sizeof rg->all.on[0], err);
 	for (size_t i = 0; i < rg->rs_count && r == 0; i++) {
 		const json_t *rs = ju_obj(ju_obj(o, "rs"), rg->rs[i]->name);
 
+		json_decref(rg->rs[i]->all.values);
+		rg->rs[i]->all.values = json_deep_copy(ju_obj(rs, "values"));
 		r = record_read(rs_fields, MESSAGE_VERSION, rs, &rg->rs[i]->all, err);
 		if (r == 0)
 			r = read_by_node(rs, rs_node_fields, rg->rs[i]->all.on, sizeof rg->rs[i]->all.on[0], err);
@@ -136,7 +149,7 @@ int rgm_restore(struct rgm *rgm, const json_t *snapshot, struct err *err)
 
 uint64_t rgm_digest(const struct rgm *rgm)
 {
-	json_t *snapshot = rgm_snapshot(rgm);
+	json_t *snapshot = snapshot_of(rgm, false);       /* members of both releases compare it */
 	_cleanup_free_ char *text = ju_dump(snapshot);
 
 	json_decref(snapshot);

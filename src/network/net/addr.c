@@ -5,10 +5,11 @@
 #include <linux/if_addr.h>
 #include <linux/if_arp.h>
 #include <linux/rtnetlink.h>
-#include <netlink/netlink.h>
 #include <netlink/route/addr.h>
 #include <netlink/route/link.h>
 #include <sys/socket.h>
+
+#include "network/net/netlink.h"
 
 struct net {
 	struct nl_sock      *socket;
@@ -20,7 +21,6 @@ struct net {
 
 static void nl_addr_putp(struct nl_addr **a) { nl_addr_put(*a); }
 static void rtnl_addr_putp(struct rtnl_addr **a) { rtnl_addr_put(*a); }
-static void nl_cache_putp(struct nl_cache **c) { nl_cache_free(*c); }
 
 /* ---- the snapshot ---- */
 

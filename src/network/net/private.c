@@ -4,7 +4,6 @@
 #include <errno.h>
 #include <linux/rtnetlink.h>
 #include <net/if.h>
-#include <netlink/netlink.h>
 #include <netlink/route/addr.h>
 #include <netlink/route/nexthop.h>
 #include <netlink/route/route.h>
@@ -15,11 +14,11 @@
 #include "base/file.h"
 #include "base/paths.h"
 #include "network/net/addr.h"
+#include "network/net/netlink.h"
 
 static void nl_addr_putp(struct nl_addr **a) { nl_addr_put(*a); }
 static void rtnl_addr_putp(struct rtnl_addr **a) { rtnl_addr_put(*a); }
 static void rtnl_route_putp(struct rtnl_route **r) { rtnl_route_put(*r); }
-static void nl_socket_freep(struct nl_sock **s) { nl_socket_free(*s); }
 
 /* ---- numbers ---- */
 

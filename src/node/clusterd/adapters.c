@@ -5,15 +5,7 @@
 #include <netlink/route/addr.h>
 #include <stdio.h>
 
-static void nl_socket_freep(struct nl_sock **s)
-{
-	nl_socket_free(*s);
-}
-
-static void nl_cache_putp(struct nl_cache **c)
-{
-	nl_cache_free(*c);
-}
+#include "network/net/netlink.h"
 
 /* NULL: it is not an address of the interconnect. */
 static const struct private_address *find_private(const struct adapter_scan *scan, const struct nl_addr *addr)

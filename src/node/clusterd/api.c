@@ -8,11 +8,11 @@
 #include <errno.h>
 #include <stdio.h>
 
-#include "base/json.h"
 #include "base/log.h"
 #include "base/paths.h"
 #include "base/plain.h"
 #include "base/secret.h"
+#include "base/shapes/cluster.h"
 #include "core/ccr/history.h"
 #include "cluster_varlink.h"
 #include "core/ops/ops.h"
@@ -39,15 +39,10 @@ static json_t *without_secrets(const json_t *o)
 
 static char *item_text(const json_t *item)
 {
-	json_t *copy;
-	char *text;
+	_cleanup_shape_ const struct table_entry *about = table_entry_read(item);
+	_cleanup_json_ json_t *copy = streq(about->table, "infrastructure") ? without_secrets(item) : NULL;
 
-	if (!streq(ju_str(item, "table", ""), "infrastructure"))
-		return ju_dump(item);
-	copy = without_secrets(item);
-	text = ju_dump(copy);
-	json_decref(copy);
-	return text;
+	return ju_dump(copy ? copy : item);
 }
 
 static bool next_item(void *ctx, struct buf *out)
@@ -122,24 +117,23 @@ static void reply_groups(struct node *node, struct vl_call *call, json_t *head,
 
 json_t *api_status_head(struct node *node)
 {
-	json_t *status = engine_status_head(node->engine), *v;
+	json_t *status = engine_status_head(node->engine);
 	_cleanup_free_ char *waiting = quarantine_file_waiting_for(node);
 	struct engine_time now = node_now();
-	size_t i;
+	const json_t *nodes = ju_arr(status, "nodes");
 
-	json_array_foreach(ju_arr(status, "nodes"), i, v)       /* convert from the cluster clock to the wall clock */
-		if (ju_int(v, "held_until", 0))
-			ju_set_int(v, "held_until", ju_int(v, "held_until", 0) - engine_clock(node->engine, now) + now.wall_ms);
-	meshlink_add_status(node->mesh, status);
+	FOR_EACH_READ(node_status, n, nodes) {
+		if (n->held_until)              /* convert from the cluster clock to the wall clock */
+			ju_set_int(n->json, "held_until", n->held_until - engine_clock(node->engine, now) + now.wall_ms);
+		meshlink_add_status(node->mesh, n);
+		if (waiting && n->id == node->self)
+			ju_set_bool(n->json, "quarantined", true);
+	}
 	delay_watch_status(node->delays, status);
 	if (leaselink_strangers(node->lease))
 		ju_set_new(status, "strangers", nodeset_to_json(leaselink_strangers(node->lease)));
-	if (waiting) {
+	if (waiting)
 		ju_set_str(status, "waiting_for", waiting);
-		json_array_foreach(ju_arr(status, "nodes"), i, v)
-			if (ju_int(v, "id", 0) == node->self)
-				ju_set_bool(v, "quarantined", true);
-	}
 	if (leaselink_why_unparkable(node->lease))
 		ju_set_str(status, "cannot_park", leaselink_why_unparkable(node->lease));
 	return status;
@@ -166,62 +160,63 @@ static void found(struct vl_call *call, json_t *object, int code, const char *ki
 	if (object)
 		vl_reply(call, object);
 	else
-		vl_error(call, NOT_FOUND, ju_pack("{si,ss}", "code", code, "message", text));
+		vl_error(call, NOT_FOUND, not_found_error_json(&(struct not_found_error) { .code = code, .message = text }));
 }
 
-static void refuse_call(struct vl_call *call, int code, const char *text)
+static void refuse_call(struct vl_call *call, int64_t code, const char *text)
 {
-	vl_error(call, REFUSED, ju_pack("{si,ss}", "code", code, "message", text));
+	vl_error(call, REFUSED, refused_error_json(&(struct refused_error) { .code = code, .message = text }));
 }
 
 /* The rgm of this machine, or of the container that the call is for.  NULL: the call has been answered with an error. */
-static const struct rgm *rgm_of_call(const struct node *node, struct vl_call *call, const json_t *params, const char *resource)
+static const struct rgm *rgm_of_call(const struct node *node, struct vl_call *call, const char *zone, const char *resource)
 {
-	const struct rgm *rgm = rgm_for_caller(engine_rgm(node->engine), ju_str(params, "zone", NULL), resource);
+	const struct rgm *rgm = rgm_for_caller(engine_rgm(node->engine), zone, resource);
 
 	if (!rgm)
 		refuse_call(call, SCHA_ERR_NODE, "no container of this name has joined the cluster on this machine");
 	return rgm;
 }
 
-static void method_get_resource(struct vl_call *call, json_t *params, void *ctx)
+static void method_get_resource(struct vl_call *call, json_t *json, void *ctx)
 {
+	_cleanup_shape_ const struct get_resource_params *params = get_resource_params_read(json);
 	struct node *node = ctx;
-	const char *name = ju_str(params, "resource", "");
-	const struct rgm *rgm = rgm_of_call(node, call, params, name);
+	const char *name = params->resource, *group = params->has.group ? params->group : NULL;
+	const struct rgm *rgm = rgm_of_call(node, call, params->zone, name);
 
 	if (rgm)
-		found(call, rgm_resource_json(rgm, name, ju_str(params, "group", NULL), engine_clock(node->engine, node_now())), SCHA_ERR_RSRC,
-		      "resource", name);
+		found(call, rgm_resource_json(rgm, name, group, engine_clock(node->engine, node_now())), SCHA_ERR_RSRC, "resource", name);
 }
 
-static void method_get_group(struct vl_call *call, json_t *params, void *ctx)
+static void method_get_group(struct vl_call *call, json_t *json, void *ctx)
 {
-	const char *name = ju_str(params, "group", "");
-	const struct rgm *rgm = rgm_of_call(ctx, call, params, NULL);
-	json_t *group = rgm ? rgm_group_json(rgm, name) : NULL;
+	_cleanup_shape_ const struct get_group_params *params = get_group_params_read(json);
+	const struct rgm *rgm = rgm_of_call(ctx, call, params->zone, NULL);
+	json_t *group = rgm ? rgm_group_json(rgm, params->group) : NULL;
 
-	if (group && ju_bool(params, "params", false))
+	if (group && params->params)
 		ju_set_new(group, "params", rgm_group_params());
 	if (rgm)
-		found(call, group, SCHA_ERR_RG, "resource group", name);
+		found(call, group, SCHA_ERR_RG, "resource group", params->group);
 }
 
-static void method_get_type(struct vl_call *call, json_t *params, void *ctx)
+static void method_get_type(struct vl_call *call, json_t *json, void *ctx)
 {
+	_cleanup_shape_ const struct get_type_params *params = get_type_params_read(json);
 	struct node *node = ctx;
-	const char *name = ju_str(params, "type", "");
-	json_t *type = rgm_type_json(engine_rgm(node->engine), name);
+	json_t *type = rgm_type_json(engine_rgm(node->engine), params->type);
 
-	if (type && ju_bool(params, "params", false))
-		ju_set_new(type, "params", rgm_type_params(engine_rgm(node->engine), name));
-	found(call, type, SCHA_ERR_RT, "resource type", name);
+	if (type && params->params)
+		ju_set_new(type, "params", rgm_type_params(engine_rgm(node->engine), params->type));
+	found(call, type, SCHA_ERR_RT, "resource type", params->type);
 }
 
-static void method_get_cluster(struct vl_call *call, json_t *params, void *ctx)
+static void method_get_cluster(struct vl_call *call, json_t *json, void *ctx)
 {
+	_cleanup_shape_ const struct get_cluster_params *params = get_cluster_params_read(json);
 	struct node *node = ctx;
-	const struct rgm *rgm = rgm_of_call(node, call, params, NULL);
+	const struct rgm *rgm = rgm_of_call(node, call, params->zone, NULL);
 	json_t *o;
 
 	if (!rgm)
@@ -231,12 +226,12 @@ static void method_get_cluster(struct vl_call *call, json_t *params, void *ctx)
 	vl_reply(call, o);
 }
 
-static void method_explain(struct vl_call *call, json_t *params, void *ctx)
+static void method_explain(struct vl_call *call, json_t *json, void *ctx)
 {
+	_cleanup_shape_ const struct explain_params *params = explain_params_read(json);
 	struct node *node = ctx;
-	const char *name = ju_str(params, "group", "");
 
-	found(call, rgm_explain(engine_rgm(node->engine), name), SCHA_ERR_RG, "resource group", name);
+	found(call, rgm_explain(engine_rgm(node->engine), params->group), SCHA_ERR_RG, "resource group", params->group);
 }
 
 /* Only a member knows the state of the groups. */
@@ -264,16 +259,12 @@ static void method_snapshot(struct vl_call *call, json_t *params, void *ctx)
 }
 
 /* -EINVAL: a name is unknown, and the call has been answered with an error. */
-static int read_nodes(struct vl_call *call, const struct node *node, const json_t *names, nodeset *ret)
+static int read_nodes(struct vl_call *call, const struct node *node, struct strlist names, nodeset *ret)
 {
-	json_t *v;
-	size_t i;
-
 	*ret = 0;
-	json_array_foreach((json_t *)names, i, v) {
-		uint32_t id = rgm_node_id(engine_rgm(node->engine), json_string_value(v) ? json_string_value(v) : "");
-		_cleanup_free_ char *text = id ? NULL : xasprintf("node %s is not in the configuration",
-								  json_string_value(v) ? json_string_value(v) : "");
+	FOR_ALL(name, names) {
+		uint32_t id = rgm_node_id(engine_rgm(node->engine), name);
+		_cleanup_free_ char *text = id ? NULL : xasprintf("node %s is not in the configuration", name);
 
 		if (!id) {
 			refuse_call(call, SCHA_ERR_NODE, text);
@@ -284,23 +275,23 @@ static int read_nodes(struct vl_call *call, const struct node *node, const json_
 	return 0;
 }
 
-static void method_split(struct vl_call *call, json_t *params, void *ctx)
+static void method_split(struct vl_call *call, json_t *json, void *ctx)
 {
+	_cleanup_shape_ const struct split_params *params = split_params_read(json);
 	struct node *node = ctx;
 	nodeset side, others;
 
-	if (is_member(call, node) && read_nodes(call, node, ju_arr(params, "side"), &side) == 0 &&
-	    read_nodes(call, node, ju_arr(params, "others"), &others) == 0)
+	if (is_member(call, node) && read_nodes(call, node, params->side, &side) == 0 && read_nodes(call, node, params->others, &others) == 0)
 		vl_reply(call, status_split(engine_cmm(node->engine), side, others & ~side));
 }
 
-static void method_check_disks(struct vl_call *call, json_t *params, void *ctx)
+static void method_check_disks(struct vl_call *call, json_t *json, void *ctx)
 {
-	const json_t *names = ju_arr(params, "nodes");
+	_cleanup_shape_ const struct check_disks_params *params = check_disks_params_read(json);
 	struct node *node = ctx;
 	nodeset nodes = ~(nodeset)0;
 
-	if (is_member(call, node) && (!names || read_nodes(call, node, names, &nodes) == 0))
+	if (is_member(call, node) && (!params->has.nodes || read_nodes(call, node, params->nodes, &nodes) == 0))
 		vl_reply(call, status_disk_notes(engine_ccr(node->engine), engine_inventory(node->engine), nodes));
 }
 
@@ -323,10 +314,11 @@ static void method_list_tables(struct vl_call *call, json_t *params, void *ctx)
 	vl_reply(call, ju_pack("{so,sI}", "tables", c.list, "last_commit", (json_int_t)ccr_last_commit(c.ccr)));
 }
 
-static void method_get_table(struct vl_call *call, json_t *params, void *ctx)
+static void method_get_table(struct vl_call *call, json_t *json, void *ctx)
 {
+	_cleanup_shape_ const struct get_table_params *params = get_table_params_read(json);
 	struct node *node = ctx;
-	const char *name = ju_str(params, "table", "");
+	const char *name = params->table;
 	const json_t *data = ccr_table(engine_ccr(node->engine), name);
 	json_t *o = data ? ju_pack("{ss,sI,so}", "table", name, "generation",
 				   (json_int_t)ccr_table_gen(engine_ccr(node->engine), name), "data",
@@ -336,19 +328,19 @@ static void method_get_table(struct vl_call *call, json_t *params, void *ctx)
 }
 
 /* Newest first. */
-static void method_history(struct vl_call *call, json_t *params, void *ctx)
+static void method_history(struct vl_call *call, json_t *json, void *ctx)
 {
+	_cleanup_shape_ const struct history_params *params = history_params_read(json);
 	struct node *node = ctx;
 	const json_t *entries = ccr_history(engine_ccr(node->engine));
-	const char *table = ju_str(params, "table", NULL);
-	int64_t limit = ju_int(params, "limit", CCR_HISTORY_ENTRIES), after = ju_int(params, "after", 0);
+	int64_t limit = params->has.limit ? params->limit : CCR_HISTORY_ENTRIES;
 	json_t *found = json_array();
 
 	for (size_t i = json_array_size(entries); i > 0 && (int64_t)json_array_size(found) < limit; i--) {
-		json_t *e = json_array_get(entries, i - 1);
+		_cleanup_shape_ const struct history_entry *e = history_entry_read(json_array_get(entries, i - 1));
 
-		if (ju_int(e, "n", 0) > after && (!table || streq(table, ju_str(e, "table", ""))))
-			json_array_append(found, e);
+		if (e->n > params->after && (!params->has.table || streq(params->table, e->table)))
+			json_array_append(found, e->json);
 	}
 	reply_array(call, ju_pack("{sI}", "last_commit", (json_int_t)ccr_last_commit(engine_ccr(node->engine))), "entries", found);
 }
@@ -370,12 +362,13 @@ static bool next_event(void *ctx, struct buf *out)
 
 static void journal_is_read(void *ctx) { journal_read_done(ctx); }
 
-static void method_journal(struct vl_call *call, json_t *params, void *ctx)
+static void method_journal(struct vl_call *call, json_t *json, void *ctx)
 {
 	static const struct vl_list list = { next_event, journal_is_read };
+	_cleanup_shape_ const struct journal_params *params = journal_params_read(json);
 	struct node *node = ctx;
 
-	vl_reply_list(call, NULL, "entries", &list, journal_read(node->journal, ju_int(params, "since_ms", 0)));
+	vl_reply_list(call, NULL, "entries", &list, journal_read(node->journal, params->since_ms));
 }
 
 /* ---- events ---- */
@@ -387,17 +380,17 @@ static void method_watch(struct vl_call *call, json_t *params, void *ctx)
 	watch_call(node->watch, call, params);
 }
 
-static void method_confirm_alert(struct vl_call *call, json_t *params, void *ctx)
+static void method_confirm_alert(struct vl_call *call, json_t *json, void *ctx)
 {
-	const char *program = ju_str(params, "program", ""), *key = ju_str(params, "key", "");
+	_cleanup_shape_ const struct confirm_alert_params *params = confirm_alert_params_read(json);
 	struct node *node = ctx;
 	struct engine_update u;
 
-	if (!*program || !*key || strlen(program) > NAME_MAX || strlen(key) > NAME_MAX) {
+	if (!*params->program || !*params->key || strlen(params->program) > NAME_MAX || strlen(params->key) > NAME_MAX) {
 		refuse_call(call, SCHA_ERR_INVAL, "a receipt needs a program and a key of 1 to 255 bytes each");
 		return;
 	}
-	engine_receipt(node->engine, node_time(node), program, key, &u);
+	engine_receipt(node->engine, node_time(node), params->program, params->key, &u);
 	node_take(node, &u);
 	vl_reply(call, NULL);
 }
@@ -428,17 +421,16 @@ static void on_gone(struct vl_call *call, void *ctx)
 	free(c);
 }
 
-void api_answer(struct node *node, const json_t *answer)
+void api_answer(struct node *node, const struct client_answer *answer)
 {
-	struct client *c = client_take(node, ju_int(answer, "client", 0), NULL);
-	int64_t code = ju_int(answer, "code", SCHA_ERR_INTERNAL);
+	struct client *c = client_take(node, answer->client, NULL);
 
 	if (!c)
 		return;
-	if (code == SCHA_ERR_NOERR)
-		vl_reply(c->call, *ju_str(answer, "text", "") ? ju_pack("{ss}", "warning", ju_str(answer, "text", "")) : NULL);
+	if (answer->code == SCHA_ERR_NOERR)
+		vl_reply(c->call, *answer->text ? request_reply_json(&(struct request_reply) { .warning = answer->text }) : NULL);
 	else
-		vl_error(c->call, REFUSED, ju_pack("{sI,ss}", "code", (json_int_t)code, "message", ju_str(answer, "text", "")));
+		refuse_call(c->call, answer->code, answer->text);
 	free(c);
 }
 
@@ -471,24 +463,24 @@ static void unquarantine(struct node *node, struct vl_call *call, const char *na
 }
 
 /* Does the request change the configuration of the cluster itself?  Then its secrets must not get into the log. */
-static bool is_about_cluster(const json_t *request)
+static bool is_about_cluster(const struct client_request *request)
 {
-	return ops_changes_cluster(ju_str(request, "op", "")) || streq(ju_str(request, "table", ""), "infrastructure");
+	return ops_changes_cluster(request->op) || streq(request->table, "infrastructure");
 }
 
 /* The type of an OCF agent has no property for a password.  But a request is in the journal before the RGM refuses it. */
-static int refuse_ocf_secrets(struct node *node, const json_t *request, struct err *err)
+static int refuse_ocf_secrets(struct node *node, const struct client_request *request, struct err *err)
 {
+	json_t *const kinds[] = { request->props, request->ext, request->any }, *value;
 	const char *name;
-	json_t *props, *value;
 
-	for (const char *const *kind = (const char *const[]) { "props", "ext", "any", NULL }; *kind; kind++) {
-		props = ju_obj(request, *kind);
-		json_object_foreach(props, name, value) {
+	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++) {
+		json_object_foreach(kinds[i], name, value) {
 			if (!secret_is_ocf_parameter(name))
 				continue;
-			_cleanup_json_ json_t *rs = rgm_resource_json(engine_rgm(node->engine), ju_str(request, "rs", ""), NULL, 0);
-			_cleanup_free_ char *type = type_name_canonical(ju_str(request, "type", ju_str(rs, "type", "")));
+			_cleanup_json_ json_t *json = rgm_resource_json(engine_rgm(node->engine), request->rs, NULL, 0);
+			_cleanup_shape_ const struct get_resource_reply *rs = get_resource_reply_read(json);
+			_cleanup_free_ char *type = type_name_canonical(request->has.type ? request->type : rs->type);
 
 			if (type_name_after(type, VENDOR_OCF))
 				return err_set(err, -EPERM, SECRET_ADVICE, name, name);
@@ -506,11 +498,13 @@ static void set_plain_text(json_t *request, const char *key, const char *text)
 		ju_set_str(request, key, plain);
 }
 
-static void submit_request(struct node *node, struct vl_call *call, json_t *params, const char *user)
+static void submit_request(struct node *node, struct vl_call *call, json_t *json, const char *user)
 {
-	json_t *request = ju_obj(params, "request"), *copy;
-	bool of_agent = streq(ju_str(request, "op", ""), "control") || streq(ju_str(request, "op", ""), "status");
-	const struct rgm *rgm = rgm_of_call(node, call, params, of_agent ? ju_str(request, "rs", "") : NULL);
+	_cleanup_shape_ const struct request_params *params = request_params_read(json);
+	_cleanup_shape_ const struct client_request *request = client_request_read(params->request);
+	bool of_agent = streq(request->op, "control") || streq(request->op, "status");
+	const struct rgm *rgm = rgm_of_call(node, call, params->zone, of_agent ? request->rs : NULL);
+	json_t *copy;
 	_cleanup_free_ char *by = NULL, *waiting = NULL;
 	struct err err = { 0 };
 	struct client *c;
@@ -518,12 +512,12 @@ static void submit_request(struct node *node, struct vl_call *call, json_t *para
 
 	if (!rgm)
 		return;
-	if ((is_about_cluster(request) ? secret_refuse(request, &err) : refuse_ocf_secrets(node, request, &err)) < 0) {
+	if ((is_about_cluster(request) ? secret_refuse(request->json, &err) : refuse_ocf_secrets(node, request, &err)) < 0) {
 		refuse_call(call, SCHA_ERR_PROP, err.text);
 		return;
 	}
-	if (streq(ju_str(request, "op", ""), "node_unquarantine")) {
-		unquarantine(node, call, ju_str(request, "node", ""));
+	if (streq(request->op, "node_unquarantine")) {
+		unquarantine(node, call, request->node);
 		return;
 	}
 	waiting = quarantine_file_waiting_for(node);
@@ -537,10 +531,10 @@ static void submit_request(struct node *node, struct vl_call *call, json_t *para
 	c->next = node->clients;
 	node->clients = c;
 	vl_call_on_close(call, on_gone, node);
-	copy = json_deep_copy(request);
-	set_plain_text(copy, "cmd", ju_str(params, "cmd", ju_str(request, "cmd", NULL)));
-	set_plain_text(copy, "message", ju_str(request, "message", NULL));
-	ju_set_int(copy, "run", ju_int(params, "run", 0));
+	copy = json_deep_copy(request->json);
+	set_plain_text(copy, "cmd", params->has.cmd ? params->cmd : request->has.cmd ? request->cmd : NULL);
+	set_plain_text(copy, "message", request->has.message ? request->message : NULL);
+	ju_set_int(copy, "run", params->run);
 	if (rgm_self(rgm) != node->self)
 		ju_set_int(copy, "as", rgm_self(rgm));
 	by = xasprintf("%s@%s", user, rgm_node_name(rgm, rgm_self(rgm)));
@@ -575,29 +569,33 @@ static void on_stored(void *ctx, json_t *request, const char *error)
 	free(s);
 }
 
-static void handle_request(struct node *node, struct vl_call *call, json_t *params, const char *user)
+static void handle_request(struct node *node, struct vl_call *call, const struct request_params *params, const char *user)
 {
-	const json_t *request = ju_obj(params, "request");
+	_cleanup_shape_ const struct client_request *request = client_request_read(params->request);
 	struct storing *s;
 
 	if (!secrets_are_in(request)) {
-		submit_request(node, call, params, user);
+		submit_request(node, call, params->json, user);
 		return;
 	}
 	s = xcalloc(1, sizeof *s);
-	*s = (struct storing) { .node = node, .call = call, .params = without_secrets(params), .user = xstrdup(user) };
-	if (!ju_str(params, "cmd", NULL))
-		ju_set_str(s->params, "cmd", ju_str(ju_obj(s->params, "request"), "cmd", ""));
+	*s = (struct storing) { .node = node, .call = call, .params = without_secrets(params->json), .user = xstrdup(user) };
+	if (!params->has.cmd) {
+		_cleanup_shape_ const struct request_params *hidden = request_params_read(s->params);
+		_cleanup_shape_ const struct client_request *shown = client_request_read(hidden->request);
+
+		ju_set_str(s->params, "cmd", shown->cmd);
+	}
 	vl_call_on_close(call, on_storing_gone, s);
-	secrets_take_out(node->loop, ccr_table(engine_ccr(node->engine), "infrastructure"), request, on_stored, s);
+	secrets_take_out(node->loop, ccr_table(engine_ccr(node->engine), "infrastructure"), request->json, on_stored, s);
 }
 
 /* A request that waits until the name of its user is looked up.  The history of the configuration records that name. */
-struct nameless { struct node *node; struct vl_call *call; json_t *params; struct name_question *question; };
+struct nameless { struct node *node; struct vl_call *call; const struct request_params *params; struct name_question *question; };
 
 static void nameless_free(struct nameless *n)
 {
-	json_decref(n->params);
+	shape_free(n->params);
 	free(n);
 }
 
@@ -620,14 +618,15 @@ static void on_name(void *ctx, const char *name)
 }
 
 /* The table of requests (src/core/ops/table.c) has the right that each request needs. */
-static bool may_ask(struct vl_call *call, const json_t *request)
+static bool may_ask(struct vl_call *call, const json_t *json)
 {
+	_cleanup_shape_ const struct client_request *request = client_request_read(json);
 	enum op_right right;
 	struct err err = { 0 };
 
-	if (ops_check(request, &right, &err) < 0)
+	if (ops_check(json, &right, &err) < 0)
 		refuse_call(call, SCHA_ERR_INVAL, err.text);
-	else if (strlen(ju_str(request, "message", "")) > MESSAGE_MAX)
+	else if (strlen(request->message) > MESSAGE_MAX)
 		refuse_call(call, SCHA_ERR_INVAL, "the message for the history is too long: use 2000 bytes at most");
 	else if (right == OP_CONFIGURES && vl_call_peer(call)->role < VL_ADMIN)
 		vl_error_text(call, "org.varlink.service.PermissionDenied", "this needs root or a member of the group cluster-admin");
@@ -636,23 +635,24 @@ static bool may_ask(struct vl_call *call, const json_t *request)
 	return false;
 }
 
-static void method_request(struct vl_call *call, json_t *params, void *ctx)
+static void method_request(struct vl_call *call, json_t *json, void *ctx)
 {
+	_cleanup_shape_ const struct request_params *params = request_params_read(json);
 	struct node *node = ctx;
 	uid_t uid = vl_call_peer(call)->uid;
 	struct nameless *n;
 
-	if (!may_ask(call, ju_obj(params, "request")))
+	if (!may_ask(call, params->request))
 		return;
 
 	if (uid == 0) {
-		_cleanup_free_ char *person = plain_text(ju_str(params, "person", "")), *by = xasprintf("root (%.64s)", person);
+		_cleanup_free_ char *person = plain_text(params->person), *by = xasprintf("root (%.64s)", person);
 
 		handle_request(node, call, params, *person ? by : "root");
 		return;
 	}
 	n = xcalloc(1, sizeof *n);
-	*n = (struct nameless) { .node = node, .call = call, .params = json_incref(params) };
+	*n = (struct nameless) { .node = node, .call = call, .params = TAKE_PTR(params) };
 	vl_call_on_close(call, on_nameless_gone, n);
 	n->question = names_ask_user(node->names, uid, on_name, n);
 }
@@ -693,20 +693,20 @@ static void method_public_networks(struct vl_call *call, json_t *params, void *c
 	vl_reply_continues(call, networks(node));
 }
 
-static void method_change_networks(struct vl_call *call, json_t *params, void *ctx)
+static void method_change_networks(struct vl_call *call, json_t *json, void *ctx)
 {
+	_cleanup_shape_ const struct change_networks_params *params = change_networks_params_read(json);
 	struct node *node = ctx;
-	const char *group = ju_str(params, "group", "");
 	struct err err = { 0 };
 
 	if (!node->net)
 		(void)err_set(&err, -EINVAL, "the networks of this node are not monitored, see its log");
 	else
 		publicnet_reload(netstate_public(node->net));
-	if (node->net && *group)
-		(void)publicnet_switch(netstate_public(node->net), group, ju_str(params, "adapter", ""), &err);
+	if (node->net && *params->group)
+		(void)publicnet_switch(netstate_public(node->net), params->group, params->adapter, &err);
 	if (err.code)
-		vl_error(call, REFUSED, ju_pack("{sI,ss}", "code", (json_int_t)SCHA_ERR_INVAL, "message", err.text));
+		refuse_call(call, SCHA_ERR_INVAL, err.text);
 	else
 		vl_reply(call, NULL);
 }

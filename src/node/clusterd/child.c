@@ -4,10 +4,10 @@
 #include <signal.h>
 #include <stdio.h>
 
-#include "base/json.h"
 #include "base/line_stream.h"
 #include "base/lines.h"
 #include "base/log.h"
+#include "base/shapes/effects.h"
 #include "node/clusterd/launch.h"
 
 #define LINE_MAX_BYTES  (1u << 20)
@@ -45,7 +45,7 @@ static void answer_request(struct child *c, const char *id, const json_t *result
 
 static void fail_all(struct child *c, const char *why)
 {
-	json_t *asked = c->asked, *request, *result = ju_pack("{ss,ss}", "result", "error", "text", why);
+	json_t *asked = c->asked, *request, *result = device_result_json(&(struct device_result) { .result = "error", .text = why });
 	const char *id;
 
 	c->asked = json_object();
@@ -59,18 +59,18 @@ static void on_line(void *ctx, const char *line, size_t len)
 {
 	struct child *c = ctx;
 	json_error_t error;
-	json_t *m = json_loadb(line, len, 0, &error);
+	_cleanup_json_ json_t *json = json_loadb(line, len, 0, &error);
+	_cleanup_shape_ const struct device_result *m = device_result_read(json);
 	char id[24];
 
-	if (!json_is_object(m)) {
+	if (!m->json) {
 		log_err("%s sent something that is not a JSON object: %s", c->name, error.text);
 	} else {
-		(void)snprintf(id, sizeof id, "%lld", (long long)ju_int(m, "id", -1));
-		if (!json_object_get(c->asked, id) && !streq(ju_str(m, "result", "ok"), "ok"))
-			log_err("%s: %s", c->name, ju_str(m, "text", ""));
-		answer_request(c, id, m);
+		(void)snprintf(id, sizeof id, "%lld", (long long)m->id);
+		if (!json_object_get(c->asked, id) && m->has.result && !streq(m->result, "ok"))
+			log_err("%s: %s", c->name, m->text);
+		answer_request(c, id, json);
 	}
-	json_decref(m);
 }
 
 static void on_read(uv_stream_t *stream, ssize_t n, const uv_buf_t *buf)
@@ -174,7 +174,7 @@ void child_request(struct child *c, const json_t *request, json_t *message)
 
 	if (!c->running || c->closing) {
 		_cleanup_free_ char *text = xasprintf("%s is not running", c->name);
-		json_t *result = ju_pack("{ss,ss}", "result", "error", "text", text);
+		json_t *result = device_result_json(&(struct device_result) { .result = "error", .text = text });
 
 		c->ended(c->ctx, request, result);
 		json_decref(result);

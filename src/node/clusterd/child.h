@@ -8,8 +8,7 @@
 #include <uv.h>
 
 struct child;
-/* path: absolute, borrowed for good.  ended runs in the loop, once for each request; request and result are borrowed.  The result of a failure is
- * {"result":"error","text"}. */
+/* path: absolute, borrowed for good.  ended runs in the loop, once for each request; request and result (DeviceResult) are borrowed. */
 struct child *child_new(uv_loop_t *loop, const char *path, void (*ended)(void *ctx, const json_t *request, const json_t *result), void *ctx);
 /* Sends the configuration if it has changed.  The first one starts the child.  Takes config. */
 void child_configure(struct child *child, json_t *config);

@@ -2,7 +2,7 @@
 
 #include <errno.h>
 
-#include "base/json.h"
+#include "base/shapes/daemons.h"
 
 #define VERSION 1
 
@@ -76,16 +76,18 @@ static json_t *delays_json(const uint32_t ms[DELAY_COUNT])
 
 char *delay_week_format(const struct delay_week *week)
 {
-	_cleanup_json_ json_t *all = ju_pack("{si, s[]}", "version", VERSION, "hours");
+	json_t *hours = json_array();
+	_cleanup_json_ json_t *all = ju_pack("{si, so}", "version", VERSION, "hours", hours);
 
 	for (const struct delay_hour *h = week->hours; h < week->hours + WEEK_HOURS; h++)
 		if (h->hour)
-			ju_push(ju_arr(all, "hours"),
+			ju_push(hours,
 				ju_pack("{sI, so, so}", "hour", (json_int_t)h->hour, "worst",
 					delays_json(h->worst_ms), "ordinary", delays_json(h->ordinary_ms)));
 	return ju_dump(all);
 }
 
+/* Takes the JSON, because a struct intlist does not show an item of another type. */
 static bool read_delays(const json_t *list, uint32_t ret_ms[DELAY_COUNT])
 {
 	for (size_t kind = 0; kind < DELAY_COUNT; kind++) {
@@ -100,20 +102,20 @@ static bool read_delays(const json_t *list, uint32_t ret_ms[DELAY_COUNT])
 
 int delay_week_parse(const char *text, size_t len, struct delay_week *ret, struct err *err)
 {
-	_cleanup_json_ json_t *all = json_loadb(text, len, 0, NULL);
+	_cleanup_json_ json_t *json = json_loadb(text, len, 0, NULL);
+	_cleanup_shape_ const struct delay_file *all = delay_file_read(json);
 	struct delay_week week = { 0 };
-	const json_t *item;
-	size_t i;
 
-	if (ju_int(all, "version", 0) > VERSION)
+	if (all->version > VERSION)
 		return err_set(err, -EBADMSG, "a newer release has written it");
-	if (ju_int(all, "version", 0) != VERSION || !ju_arr(all, "hours"))
+	if (all->version != VERSION || !all->has.hours)
 		return err_set(err, -EBADMSG, "it is damaged");
-	json_array_foreach(ju_arr(all, "hours"), i, item) {
-		struct delay_hour h = { .hour = ju_int(item, "hour", 0) };
+	for (size_t i = 0; i < all->hours.n; i++) {
+		const struct delay_file_hour *item = all->hours.v[i];
+		struct delay_hour h = { .hour = item->hour };
 
-		if (h.hour <= 0 || !read_delays(ju_arr(item, "worst"), h.worst_ms) ||
-		    !read_delays(ju_arr(item, "ordinary"), h.ordinary_ms))
+		if (h.hour <= 0 || !read_delays(ju_arr(item->json, "worst"), h.worst_ms) ||
+		    !read_delays(ju_arr(item->json, "ordinary"), h.ordinary_ms))
 			return err_set(err, -EBADMSG, "its entry %zu is damaged", i + 1);
 		week.hours[h.hour % WEEK_HOURS] = h;
 	}

@@ -3,12 +3,14 @@
  * Makes no decisions. */
 #include "node/clusterd/devices.h"
 
-#include <stdio.h>
+#include <limits.h>
 
 #include "base/disk_names.h"
 #include "base/infrastructure.h"
-#include "base/json.h"
+#include "base/old_texts.h"
 #include "base/paths.h"
+#include "base/shapes/cluster.h"
+#include "base/shapes/daemons.h"
 #include "core/ccr/ccr.h"
 #include "node/clusterd/child.h"
 #include "core/dev/disktable.h"
@@ -88,21 +90,20 @@ static json_t *quorumd_config(const struct devices *d, const json_t *table, cons
 
 /* ---- the configuration of devd ---- */
 
-/* ["d4","d4s1"]: the global devices that have a server.  Its start method has told "epoch 7, port 33817, partitions d4s1 d4s3". */
+/* ["d4","d4s1"]: the global devices that have a server, and the partitions that its start method has published. */
 static json_t *shared_names(const json_t *filesystems)
 {
-	static const char word[] = "partitions ";
-	json_t *list = json_array(), *fs;
-	size_t i;
+	json_t *list = json_array();
 
-	json_array_foreach(filesystems, i, fs) {
-		const char *disk = disk_name_in(ju_str(fs, "device", "")), *partitions = strstr(ju_str(fs, "found", ""), word);
+	FOR_EACH_READ(filesystem_config, fs, filesystems) {
+		const char *disk = disk_name_in(fs->device);
+		_cleanup_json_ json_t *values = server_values_or_old(fs);
 		_cleanup_(strlist_done) struct strlist names = { 0 };
 
-		if (!disk || !streq(ju_str(fs, "fstype", ""), GLOBAL_DEVICE_TYPE))
+		if (!disk || !streq(fs->fstype, GLOBAL_DEVICE_TYPE))
 			continue;
 		strlist_add(&names, disk);
-		strlist_split(&names, partitions ? partitions + strlen(word) : "", " ");
+		strlist_split(&names, ju_str(values, "partitions", ""), " ");
 		for (size_t k = 0; k < names.n; k++)
 			if (!strchr(names.v[k], '/'))
 				ju_push(list, ju_string(names.v[k]));
@@ -117,9 +118,9 @@ static json_t *devd_config(const struct devices *d, const json_t *table, const j
 
 	for (unsigned id = disktable_next(disks, 0); id; id = disktable_next(disks, id))
 		if (*disktable_path(disks, id, node))
-			ju_push(list, ju_pack("{ss,ss,ss,sb}", "name", disktable_get(disks, id, DISK_NAME), "id",
-					      disktable_get(disks, id, DISK_IDENTITY), "path", disktable_path(disks, id, node), "monitored",
-					      disktable_is_monitored(disks, id, node)));
+			ju_push(list, named_disk_json(&(struct named_disk) {
+				.name = disktable_get(disks, id, DISK_NAME), .id = disktable_get(disks, id, DISK_IDENTITY),
+				.path = disktable_path(disks, id, node), .monitored = disktable_is_monitored(disks, id, node) }));
 	return ju_pack("{si,ss,so,sO}", "id", 0, "op", "configure", "disks", list, "shared", d->shared);
 }
 
@@ -136,25 +137,26 @@ static json_t *addresses_of(const json_t *table, uint32_t node)
 	return list;
 }
 
-/* A server has told "epoch 7, port 33817" with scha_resource_setstatus(). */
-static void add_server(json_t *filesystem, const json_t *table, uint32_t self)
+/* The start method has published epoch and port of the server. */
+static void add_server(const struct filesystem_config *filesystem, const json_t *table, uint32_t self)
 {
-	uint32_t node = (uint32_t)ju_int(filesystem, "node", 0);
-	unsigned epoch, port;
+	_cleanup_json_ json_t *values = server_values_or_old(filesystem);
+	uint32_t node = (uint32_t)filesystem->node;
+	int epoch, port;
 
-	if (sscanf(ju_str(filesystem, "found", ""), "epoch %u, port %u", &epoch, &port) != 2)
+	json_object_del(filesystem->json, "values");    /* cfsd mounts a file system without a server again if any member changes */
+	if (number_parse(ju_str(values, "epoch", ""), 0, INT_MAX, &epoch) < 0 || number_parse(ju_str(values, "port", ""), 0, INT_MAX, &port) < 0)
 		return;
-	ju_set_int(filesystem, "epoch", epoch);
-	ju_set_int(filesystem, "port", port);
-	json_object_set_new(filesystem, "addresses", node == self ? ju_pack("[s]", "127.0.0.1") : addresses_of(table, node));
+	ju_set_int(filesystem->json, "epoch", epoch);
+	ju_set_int(filesystem->json, "port", port);
+	json_object_set_new(filesystem->json, "addresses", node == self ? ju_pack("[s]", "127.0.0.1") : addresses_of(table, node));
 }
 
 static json_t *cfsd_config(const struct devices *d, const json_t *table, const struct rgm *rgm, json_t *list, json_t *points)
 {
-	json_t *members = json_array(), *filesystem;
-	size_t i;
+	json_t *members = json_array();
 
-	json_array_foreach(list, i, filesystem)
+	FOR_EACH_READ(filesystem_config, filesystem, list)
 		add_server(filesystem, table, d->self);
 	FOR_EACH_NODE(node, rgm_not_dead(rgm))
 		ju_push(members, json_integer(node));
@@ -206,17 +208,17 @@ void devices_configure(struct devices *d, const struct ccr *ccr)
 	configure_containers(d, table);
 }
 
-void devices_request(struct devices *d, const struct ccr *ccr, const json_t *request)
+void devices_request(struct devices *d, const struct ccr *ccr, const struct device_work *request)
 {
 	devices_configure(d, ccr);
-	if (streq(ju_str(request, "core", ""), rgm_core.name))
-		child_request(d->zonesd[ju_int(request, "container", 0)], request, json_deep_copy(request));
-	else if (streq(ju_str(request, "core", ""), inventory_core.name) || streq(ju_str(request, "op", ""), "scan"))
-		child_request(d->devd, request, ju_pack("{ss}", "op", ju_str(request, "op", "")));
+	if (streq(request->core, rgm_core.name))
+		child_request(d->zonesd[request->container], request->json, json_deep_copy(request->json));
+	else if (streq(request->core, inventory_core.name) || streq(request->op, "scan"))
+		child_request(d->devd, request->json, devd_request_json(&(struct devd_request) { .op = request->op }));
 	else
-		child_request(d->quorumd, request, ju_pack("{ss,ss,sO*,sO*,sO*}", "op", ju_str(request, "op", ""), "device",
-							   ju_str(request, "name", ""), "keep", json_object_get(request, "keep"), "force",
-							   json_object_get(request, "force"), "protect", json_object_get(request, "protect")));
+		child_request(d->quorumd, request->json, quorumd_request_json(&(struct quorumd_request) {
+			      .op = request->op, .device = request->name, .keep = request->keep, .force = request->force, .protect = request->protect,
+			      .has = { .keep = request->has.keep, .force = request->has.force, .protect = request->has.protect } }));
 }
 
 struct devices *devices_new(uv_loop_t *loop, uint32_t self, void (*ended)(void *ctx, const json_t *request, const json_t *result), void *ctx)

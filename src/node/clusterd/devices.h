@@ -7,6 +7,7 @@
 
 struct ccr;
 struct rgm;
+struct device_work;
 struct devices;
 /* ended runs in the loop, once for each request; request and result (engine_device()) are borrowed. */
 struct devices *devices_new(uv_loop_t *loop, uint32_t self,
@@ -18,4 +19,4 @@ void devices_park(struct devices *devices, bool parked);
 /* Sends the cluster file systems and the members to cfsd, if they have changed. */
 void devices_filesystems(struct devices *devices, const struct ccr *ccr, const struct rgm *rgm);
 /* A request of engine_update.device.  May call ended before it returns. */
-void devices_request(struct devices *devices, const struct ccr *ccr, const json_t *request);
+void devices_request(struct devices *devices, const struct ccr *ccr, const struct device_work *request);

@@ -31,7 +31,7 @@ void engine_update_done(struct engine_update *u)
 
 void engine_note(struct engine_update *u, const char *tag, const char *level, const char *text)
 {
-	core_push(&u->notes, ju_pack("{ss,ss,ss}", "tag", tag, "level", level, "text", text));
+	core_push(&u->notes, log_note_json(&(struct log_note) { .tag = tag, .level = level, .text = text }));
 }
 
 void engine_journal(struct engine_update *u, struct engine_time now, json_t *entry)
@@ -94,7 +94,6 @@ struct engine *engine_new(const struct engine_config *config)
 	if (config->more.ops)
 		add_core(e, config->more.ops, config->more.state);
 	e->context = (struct core_context) { .self = e->self, .ccr = e->ccr };
-	e->pending = json_object();
 	e->commits = json_array();
 	e->outbox = json_array();
 	return e;
@@ -152,7 +151,7 @@ struct engine *engine_free(struct engine *e)
 	json_decref(e->outbox);
 	json_decref(e->held);
 	json_decref(e->commits);
-	json_decref(e->pending);
+	engine_forget_requests(e);
 	json_decref(e->fence_answers);
 	json_decref(e->park.run);
 	json_decref(e->park.kill);
@@ -164,19 +163,16 @@ static void shut_down(struct engine *e, struct engine_time now, struct engine_up
 
 void engine_take(struct engine *e, struct engine_time now, const struct core *core, struct core_update *c, struct engine_update *u)
 {
-	json_t *v;
-	size_t i;
-
 	engine_say_all(e, &c->send);
 	core_move(&u->store, &c->store);
 	core_move(&u->run, &c->run);
 	core_move(&u->kill, &c->kill);
 	core_move(&u->device, &c->device);
 	core_move(&e->commits, &c->commit);
-	json_array_foreach(c->answer, i, v)
-		engine_answer_client(e, ju_str(v, "id", ""), ju_int(v, "code", SCHA_ERR_INTERNAL), ju_str(v, "text", ""), u);
-	json_array_foreach(c->notes, i, v)
-		engine_note(u, ju_str(v, "tag", core->ops->tag), ju_str(v, "level", "notice"), ju_str(v, "text", ""));
+	FOR_EACH_READ(core_answer, answer, c->answer)
+		engine_answer_client(e, answer->id, answer->code, answer->text, u);
+	FOR_EACH_READ(log_note, note, c->notes)
+		engine_note(u, note->has.tag ? note->tag : core->ops->tag, note->level, note->text);
 	if (c->panic[0] && !u->panic[0]) {
 		(void)snprintf(u->panic, sizeof u->panic, "%s", c->panic);
 		e->park.expelled = c->expelled;
@@ -188,8 +184,8 @@ void engine_take(struct engine *e, struct engine_time now, const struct core *co
 		TELL_CORES(e, now, u, table, c->table, c->tx);
 	if (streq(c->table, "infrastructure"))
 		engine_configure_cmm(e);
-	json_array_foreach(c->finished, i, v)
-		engine_commit_ended(e, v);
+	FOR_EACH_READ(commit_end, ended, c->finished)
+		engine_commit_ended(e, ended);
 	if (c->shutdown)
 		shut_down(e, now, u);
 	core_update_done(c);
@@ -213,7 +209,7 @@ static void shut_down(struct engine *e, struct engine_time now, struct engine_up
 		return;
 	e->leaves = true;
 	engine_cmm_event(e, now, &(struct cmm_event) { .type = CMM_EV_LEAVE, .view = cmm_membership(e->cmm)->ready & ~rgm_serving(e->rgm) }, u);
-	core_push(&u->store, ju_pack("{ss,ss,si}", "op", "mark", "what", "shutdown", "epoch", 0));
+	core_push(&u->store, store_mark_json(&(struct store_mark) { .op = "mark", .what = "shutdown" }));
 }
 
 void engine_wake_at(struct engine_update *u, uint64_t due_ms)
@@ -286,22 +282,26 @@ void engine_lease(struct engine *e, struct engine_time now, const struct lease_r
 	engine_finish_event(e, now, u);
 }
 
-void engine_stored(struct engine *e, struct engine_time now, const json_t *request, const char *error,
+void engine_stored(struct engine *e, struct engine_time now, const json_t *json, const char *error,
 		   struct engine_update *u)
 {
-	const char *op = ju_str(request, "op", "");
+	_cleanup_shape_ const struct store_request *request = store_request_read(json);
+	const char *op = request->op;
 	struct core_update c = { 0 };
 
 	engine_begin_event(e, now, u);
 	if (streq(op, "epoch")) {
-		engine_cmm_event(e, now, &(struct cmm_event) { .type = CMM_EV_STORED, .epoch = (uint64_t)ju_int(request, "epoch", 0),
-							.keys = (uint64_t)ju_int(request, "keys", 0),
-							.seen = (uint64_t)ju_int(request, "seen", 0), .error = error }, u);
-	} else if (streq(op, "mark") && streq(ju_str(request, "what", ""), "shutdown")) {
-		e->shutdown = true;
+		_cleanup_shape_ const struct store_epoch *stored = store_epoch_read(json);
+
+		engine_cmm_event(e, now, &(struct cmm_event) { .type = CMM_EV_STORED, .epoch = (uint64_t)stored->epoch, .error = error,
+							.keys = (uint64_t)stored->keys, .seen = (uint64_t)stored->seen }, u);
 	} else if (streq(op, "mark")) {
-		if (e->synced && (uint64_t)ju_int(request, "epoch", 0) == cmm_membership(e->cmm)->epoch) {
-			ccr_synced(e->ccr, (uint64_t)ju_int(request, "commits", 0), &c);
+		_cleanup_shape_ const struct store_mark *mark = store_mark_read(json);
+
+		if (streq(mark->what, "shutdown")) {
+			e->shutdown = true;
+		} else if (e->synced && (uint64_t)mark->epoch == cmm_membership(e->cmm)->epoch) {
+			ccr_synced(e->ccr, (uint64_t)mark->commits, &c);
 			engine_take(e, now, &e->core[0], &c, u);
 			engine_cmm_event(e, now, &(struct cmm_event) { .type = CMM_EV_SYNCED }, u);
 		}
@@ -315,32 +315,33 @@ void engine_stored(struct engine *e, struct engine_time now, const json_t *reque
 		/* This node has already voted yes, or it needs the tables of the snapshot.  It cannot go on without the copy. */
 		char *to = engine_is_ready(e) ? u->panic : u->stop;
 
-		(void)snprintf(to, sizeof u->panic, "CCR: Cannot write table %.100s: %.100s; aborting.",
-			       ju_str(request, "table", ""), error);
-	} else if (ju_int(request, "n", 0)) {
-		ccr_stored(e->ccr, (uint64_t)ju_int(request, "n", 0), op, error, &c);
+		(void)snprintf(to, sizeof u->panic, "CCR: Cannot write table %.100s: %.100s; aborting.", request->table, error);
+	} else if (request->n) {
+		ccr_stored(e->ccr, (uint64_t)request->n, op, error, &c);
 		engine_take(e, now, &e->core[0], &c, u);
 	}
 	engine_finish_event(e, now, u);
 }
 
-void engine_device(struct engine *e, struct engine_time now, const json_t *request, const json_t *result,
+void engine_device(struct engine *e, struct engine_time now, const json_t *request_json, const json_t *result_json,
 		   struct engine_update *u)
 {
 	static const char *const results[] = { [DEVICE_OK] = "ok", [DEVICE_PREEMPTED] = "preempted" };
-	struct cmm_event event = { .type = CMM_EV_DEVICE, .device = (uint32_t)ju_int(request, "device", 0),
-				   .result = DEVICE_ERROR, .error = ju_str(result, "text", ""), .wall_ms = now.wall_ms,
-				   .keys_seen = nodeset_from_json(ju_arr(result, "keys")) };
-	const char *core = ju_str(request, "core", NULL);       /* NULL: the request came from cmm */
+	_cleanup_shape_ const struct device_work *request = device_work_read(request_json);
+	_cleanup_shape_ const struct device_result *result = device_result_read(result_json);
+	struct cmm_event event = { .type = CMM_EV_DEVICE, .device = (uint32_t)request->device, .result = DEVICE_ERROR, .error = result->text,
+				   .wall_ms = now.wall_ms, .keys_seen = nodeset_from_ints(result->keys) };
+	const char *core = request->has.core ? request->core : NULL;    /* NULL: the request came from cmm */
 
 	for (size_t i = 0; i < ARRAY_SIZE(results); i++)
-		if (streq(results[i], ju_str(result, "result", "")))
+		if (streq(results[i], result->result))
 			event.result = (enum cmm_device_result)i;
 	for (int op = 0; op < DEVICE_OP_COUNT; op++)
-		if (streq(cmm_device_op_names[op], ju_str(request, "op", "")))
+		if (streq(cmm_device_op_names[op], request->op))
 			event.op = (enum cmm_device_op)op;
-	const struct core_worked worked = { .request = request, .result = result, .error = event.result == DEVICE_OK ? NULL : event.error,
-					    .preempted = event.result == DEVICE_PREEMPTED, .keys = event.keys_seen, .wall_ms = now.wall_ms };
+	const struct core_worked worked = { .request = request, .disks = result->disks, .identity = result->identity, .keys = event.keys_seen,
+					    .error = event.result == DEVICE_OK ? NULL : event.error, .preempted = event.result == DEVICE_PREEMPTED,
+					    .wall_ms = now.wall_ms };
 
 	engine_begin_event(e, now, u);
 	engine_park_worked(e, request);
@@ -352,7 +353,7 @@ void engine_device(struct engine *e, struct engine_time now, const json_t *reque
 			engine_take(e, now, &e->core[i], &c, u);
 		}
 	if (event.result != DEVICE_OK || !(event.op == DEVICE_CHECK || (core && (streq(core, inventory_core.name) || streq(core, rgm_core.name)))))
-		engine_journal(u, now, ju_pack("{ss,sO,sO}", "e", "quorum", "request", (json_t *)request, "result", (json_t *)result));
+		engine_journal(u, now, ju_pack("{ss,sO,sO}", "e", "quorum", "request", request->json, "result", result->json));
 	if (!core)
 		engine_cmm_event(e, now, &event, u);
 	engine_finish_event(e, now, u);
@@ -361,14 +362,14 @@ void engine_device(struct engine *e, struct engine_time now, const json_t *reque
 void engine_fenced(struct engine *e, struct engine_time now, const json_t *request, const char *how, const char *error,
 		   struct engine_update *u)
 {
-	enum cmm_event_type type = streq(ju_str(request, "op", ""), "unfence") ? CMM_EV_UNFENCED : CMM_EV_FENCED;
+	_cleanup_shape_ const struct fence_order *order = fence_order_read(request);
+	enum cmm_event_type type = streq(order->op, "unfence") ? CMM_EV_UNFENCED : CMM_EV_FENCED;
 
 	engine_begin_event(e, now, u);
 	engine_journal(u, now, ju_pack("{ss,sO,ss,ss}", "e", "fence", "request", (json_t *)request, "how", how ? how : "", "error",
 				error ? error : ""));
-	engine_cmm_event(e, now, &(struct cmm_event) { .type = type, .node = (uint32_t)ju_int(request, "node", 0),
-						.epoch = (uint64_t)ju_int(request, "epoch", 0),
-						.incarnation = (uint64_t)ju_int(request, "inc", 0), .how = how, .error = error }, u);
+	engine_cmm_event(e, now, &(struct cmm_event) { .type = type, .node = (uint32_t)order->node, .epoch = (uint64_t)order->epoch,
+						.incarnation = (uint64_t)order->inc, .how = how, .error = error }, u);
 	engine_finish_event(e, now, u);
 }
 

@@ -13,7 +13,8 @@
 /* lease: as failfastd shows it, borrowed; NULL: unchanged. */
 struct engine_time { uint64_t mono_ms; int64_t wall_ms; const struct cmm_lease *lease; };
 
-/* What the shell has to do now, in the order of the fields.  Empty arrays are NULL.  Release with engine_update_done(). */
+/* What the shell has to do now, in the order of the fields.  Empty arrays are NULL.  Release with engine_update_done().
+ * base/shapes/effects.varlink describes the items of the arrays. */
 struct engine_update {
 	char    panic[256];             /* not empty: fail fast */
 	char    rejoin[256];            /* not empty: end all services and this incarnation, for this reason; no reboot is needed */
@@ -22,15 +23,13 @@ struct engine_update {
 	bool    acts;                   /* this node may run services, so failfastd parks or panics it when its lease expires */
 	enum lease_load load;           /* for failfastd, after the setting and before any method of this update runs */
 	bool    parked;                 /* the lease is over; run and kill come when it is back */
-	json_t *store;                  /* requests for the disk, strictly in order, each answered by engine_stored():
-					 * {"op":"epoch","epoch":N,"keys":mask,"synced":N,"seen":N,"seen_stamp":N,"clean":mask,"amnesia":bool},
-					 * {"op":"mark",...}, and those of ccr_update.store */
+	json_t *store;                  /* StoreRequest: for the disk, strictly in order, each answered by engine_stored() */
 	json_t *send;                   /* messages to multicast, in order */
-	json_t *device;                 /* {"device":id,"op":"register"|"take"|"check"|"prepare"|"scrub","keep":[ids]}: engine_device() */
-	json_t *fence;                  /* {"op":"fence","node":id,"inc":N}, {"op":"unfence","node":id,"epoch":N}: engine_fenced() */
-	json_t *run, *kill;             /* rgm_update.run, .kill */
-	json_t *answer;                 /* {"client":token,"code":int,"text":str} */
-	json_t *notes;                  /* {"tag","level","text"} for the system log */
+	json_t *device;                 /* DeviceWork: engine_device() */
+	json_t *fence;                  /* FenceOrder: engine_fenced() */
+	json_t *run, *kill;             /* MethodRun: engine_ran(); MethodKill */
+	json_t *answer;                 /* ClientAnswer */
+	json_t *notes;                  /* LogNote, with a tag */
 	json_t *journal;                /* entries */
 	uint64_t timer_ms;              /* when to call engine_timer(); 0: never */
 	bool    withdraw;               /* leave the log until the ring changes: see struct cmm_update */
@@ -69,12 +68,12 @@ void engine_deliver(struct engine *e, struct engine_time now, uint32_t from, con
 void engine_lease(struct engine *e, struct engine_time now, const struct lease_report *report, struct engine_update *u);
 void engine_stored(struct engine *e, struct engine_time now, const json_t *request, const char *error,
 		   struct engine_update *u);
-/* A request of update.device has ended.  result: {"result":"ok"|"preempted"|"error","text","keys":[ids]}. */
+/* A request of update.device has ended.  result: DeviceResult. */
 void engine_device(struct engine *e, struct engine_time now, const json_t *request, const json_t *result,
 		   struct engine_update *u);
 /* False: this request of update.fence must be cancelled. */
 bool engine_fence_wanted(const struct engine *e, const json_t *request);
-/* What the fence devices of other nodes have told this node: {node id: [{"name","agent","power","answered_ms","error"}]}. */
+/* What the fence devices of other nodes have told this node: {node id: [FencePower]}. */
 void engine_fence_answers(struct engine *e, struct engine_time now, const json_t *answers, struct engine_update *u);
 /* A request of update.fence has ended.  error NULL: it has worked; how: the name of the fence agent. */
 void engine_fenced(struct engine *e, struct engine_time now, const json_t *request, const char *how, const char *error,

@@ -1,54 +1,54 @@
 /* The orders of an engine for fence agents, and what its status says about absent nodes. */
 #include "node/clusterd/engine_state.h"
 
-#include "base/json.h"
+#include "base/shapes/cluster.h"
 #include "core/dev/disktable.h"
 
 void engine_fence_orders(const struct engine *e, const struct cmm_update *c, struct engine_update *u)
 {
 	FOR_EACH_NODE(id, c->fence)
-		core_push(&u->fence, ju_pack("{ss, si, sI}", "op", "fence", "node", (int)id, "inc",
-					     (json_int_t)cmm_lost_incarnation(e->cmm, id)));
+		core_push(&u->fence, fence_order_json(&(struct fence_order){
+					     .op = "fence",
+					     .node = id,
+					     .inc = (int64_t)cmm_lost_incarnation(e->cmm, id),
+					     .has.inc = true }));
 	if (c->unfence)
-		core_push(&u->fence, ju_pack("{ss, si, sI}", "op", "unfence", "node", (int)e->self, "epoch",
-					     (json_int_t)cmm_membership(e->cmm)->epoch));
+		core_push(&u->fence, fence_order_json(&(struct fence_order){
+					     .op = "unfence",
+					     .node = e->self,
+					     .epoch = (int64_t)cmm_membership(e->cmm)->epoch,
+					     .has.epoch = true }));
 }
 
-bool engine_fence_wanted(const struct engine *e, const json_t *order)
+bool engine_fence_wanted(const struct engine *e, const json_t *request)
 {
-	if (streq(ju_str(order, "op", ""), "unfence"))
-		return cmm_in_force(e->cmm) &&
-		       (uint64_t)ju_int(order, "epoch", 0) == cmm_membership(e->cmm)->epoch;
-	return cmm_fence_wanted(e->cmm, (uint32_t)ju_int(order, "node", 0),
-				(uint64_t)ju_int(order, "inc", 0));
+	_cleanup_shape_ const struct fence_order *order = fence_order_read(request);
+
+	if (streq(order->op, "unfence"))
+		return cmm_in_force(e->cmm) && (uint64_t)order->epoch == cmm_membership(e->cmm)->epoch;
+	return cmm_fence_wanted(e->cmm, (uint32_t)order->node, (uint64_t)order->inc);
 }
 
-static json_t *find_or_add(json_t *devices, const json_t *answer)
+/* The texts stay borrowed from the JSON of the answer. */
+static void add_answer(struct fence_device_status_list *devices, const struct fence_power *answer,
+		       const char *asker)
 {
-	const char *name = ju_str(answer, "name", "");
-	json_t *device;
-	size_t i;
+	struct fence_device_status *device = (struct fence_device_status *)FIND(*devices, name, answer->name);
 
-	json_array_foreach(devices, i, device)
-		if (streq(ju_str(device, "name", ""), name))
-			return device;
-	device = ju_pack("{ss, ss, ss, si, s[], ss}", "name", name, "agent", ju_str(answer, "agent", ""),
-			 "power", "unknown", "answered_ms", 0, "failing", "message", "");
-	ju_push(devices, device);
-	return device;
-}
-
-static void add_answer(json_t *devices, const json_t *answer, const char *asker)
-{
-	json_t *device = find_or_add(devices, answer);
-
-	if (ju_int(answer, "answered_ms", 0) > ju_int(device, "answered_ms", 0)) {
-		ju_set_int(device, "answered_ms", ju_int(answer, "answered_ms", 0));
-		ju_set_str(device, "power", ju_str(answer, "power", "unknown"));
+	if (!device) {
+		device = xcalloc(1, sizeof *device);
+		*device = (struct fence_device_status){ .name = answer->name,
+							.agent = answer->agent,
+							.power = "unknown" };
+		LIST_ADD(*devices, device);
 	}
-	if (ju_str(answer, "error", NULL)) {
-		ju_push(ju_arr(device, "failing"), ju_string(asker));
-		ju_set_str(device, "message", ju_str(answer, "error", ""));
+	if (answer->answered_ms > device->answered_ms) {
+		device->answered_ms = answer->answered_ms;
+		device->power = answer->has.power ? answer->power : "unknown";
+	}
+	if (answer->has.error) {
+		strlist_add(&device->failing, asker);
+		device->message = answer->error;
 	}
 }
 
@@ -56,17 +56,22 @@ static void add_answer(json_t *devices, const json_t *answer, const char *asker)
 static json_t *devices_of(const struct engine *e, uint32_t node)
 {
 	_cleanup_free_ char *key = xasprintf("%u", node);
-	json_t *devices = json_array(), *answer;
-	size_t i;
+	_cleanup_list_ struct fence_device_status_list devices = { 0 };
+	json_t *list = json_array();
 
 	FOR_EACH_NODE(id, cmm_view(e->cmm)) {
-		const json_t *all =
-			id == e->self ? e->fence_answers : ju_obj(netview_get(e->net, id), "fence");
+		const json_t *answers =
+			ju_arr(id == e->self ? e->fence_answers : netview_get(e->net, id)->fence, key);
 
-		json_array_foreach(ju_arr(all, key), i, answer)
-			add_answer(devices, answer, rgm_node_name(e->rgm, id));
+		FOR_EACH_READ(fence_power, answer, answers)
+			add_answer(&devices, answer, rgm_node_name(e->rgm, id));
 	}
-	return devices;
+	FOR_ALL(device, devices) {
+		ju_push(list, fence_device_status_json(device));
+		strlist_done((struct strlist *)&device->failing);
+		free((void *)device);
+	}
+	return list;
 }
 
 static const char *fencing_state(const struct engine *e, uint32_t id)

@@ -235,7 +235,7 @@ static void note_fork(struct engine *e, struct engine_time now, uint32_t id, str
 
 	e->forked |= node_bit(id);
 	engine_note(u, "Cluster.CMM", "error", text);
-	engine_journal(u, now, ju_pack("{ss,ss}", "e", "cmm", "text", text));
+	engine_journal(u, now, ju_pack("{ss,ss,ss}", "e", "cmm", "text", text, "code", ""));
 }
 
 static void on_unordered(struct engine *e, struct engine_time now, const struct message *message,

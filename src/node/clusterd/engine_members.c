@@ -98,21 +98,28 @@ static void take_cmm(struct engine *e, struct engine_time now, struct cmm_update
 	}
 	if (c->store)
 		core_push(&u->store,
-			  ju_pack("{ss,sI,sI,sI,sI,sI,sb,sI}", "op", "epoch", "epoch",
-				  (json_int_t)c->store_epoch, "keys", (json_int_t)c->store_keys, "synced",
-				  (json_int_t)c->store_synced, "seen", (json_int_t)c->store_seen,
-				  "seen_stamp", (json_int_t)c->store_seen_stamp, "amnesia", c->store_amnesia,
-				  "clean", (json_int_t)c->store_clean));
+			  store_epoch_json(&(struct store_epoch){ .op = "epoch",
+								  .epoch = (int64_t)c->store_epoch,
+								  .keys = (int64_t)c->store_keys,
+								  .synced = (int64_t)c->store_synced,
+								  .seen = (int64_t)c->store_seen,
+								  .seen_stamp = (int64_t)c->store_seen_stamp,
+								  .amnesia = c->store_amnesia,
+								  .clean = (int64_t)c->store_clean }));
 	for (i = 0; i < c->device_count; i++)
 		core_push(&u->device,
-			  ju_pack("{sI,ss,ss,so}", "device", (json_int_t)c->device[i].device, "name",
-				  cmm_config_votes(e->cmm)->device[c->device[i].device].name, "op",
-				  cmm_device_op_names[c->device[i].op], "keep",
-				  nodeset_to_json(c->device[i].keep)));
+			  device_work_json(&(struct device_work){
+				  .device = c->device[i].device,
+				  .name = cmm_config_votes(e->cmm)->device[c->device[i].device].name,
+				  .op = cmm_device_op_names[c->device[i].op],
+				  .keep = NODESET_INTS(c->device[i].keep),
+				  .has = { .device = true, .keep = true } }));
 	engine_fence_orders(e, c, u);
 	json_array_foreach(c->notes, i, v) {
 		engine_note(u, "Cluster.CMM", "notice", json_string_value(v));
-		engine_journal(u, now, ju_pack("{ss,ss}", "e", "cmm", "text", json_string_value(v)));
+		engine_journal(u, now,
+			       ju_pack("{ss,sO,sO}", "e", "cmm", "text", v, "code",
+				       json_array_get(c->note_codes, i)));
 	}
 	core_move(&u->send, &c->send);
 	if (c->view_changed) /* a node may be new, or may have missed the last report */

@@ -1,7 +1,7 @@
 /* The network reports that the nodes of a view send to each other. */
 #include "node/clusterd/engine.h"
 
-#include "base/json.h"
+#include "base/shapes/journal.h"
 #include "node/clusterd/engine_state.h"
 
 #define WALL_SLACK_MS 300
@@ -16,38 +16,36 @@ void engine_compare_clocks(struct engine *e, int64_t ahead_ms, struct engine_upd
 
 void engine_send_net(struct engine *e, struct engine_update *u)
 {
-	const json_t *own = netview_get(e->net, e->self);
+	const struct net_report *own = netview_get(e->net, e->self);
+	_cleanup_json_ json_t *adapters = own->has.adapters ? LIST_JSON(own->adapters) : NULL;
 
-	if (own && cmm_view(e->cmm))
+	if (own->json && cmm_view(e->cmm))
 		core_push(&u->send, message_write(&engine_messages[ENGINE_NET],
-						  &(struct engine_net){ .links = ju_obj(own, "links"),
-									.adapters = ju_arr(own, "adapters"),
-									.measured = ju_obj(own, "measured"),
+						  &(struct engine_net){ .links = own->links,
+									.adapters = adapters,
+									.measured = own->measured.json,
 									.clock = e->wall_ahead_ms,
 									.fence = e->fence_answers,
 									.failing = e->failing }));
 }
 
-static void note_net(struct engine *e, const json_t *news, struct engine_update *u)
+static void note_net(struct engine *e, const json_t *json, struct engine_update *u)
 {
+	_cleanup_shape_ const struct journal_entry *news = journal_entry_read(json);
 	const char *self = rgm_node_name(e->rgm, e->self);
-	json_t *v;
-	size_t i;
 
-	json_array_foreach(ju_arr(news, "paths"), i, v) {
-		bool up = ju_bool(v, "up", false);
-		_cleanup_free_ char *text = xasprintf(
-			"Path %s:%s to %s is %s", self, ju_str(v, "adapter", ""),
-			rgm_node_name(e->rgm, (uint32_t)ju_int(v, "to", 0)), up ? "online" : "faulted");
+	FOR_ALL(path, news->paths) {
+		_cleanup_free_ char *text =
+			xasprintf("Path %s:%s to %s is %s", self, path->adapter,
+				  rgm_node_name(e->rgm, (uint32_t)path->to), path->up ? "online" : "faulted");
 
-		engine_note(u, "Cluster.Transport", up ? "notice" : "warning", text);
+		engine_note(u, "Cluster.Transport", path->up ? "notice" : "warning", text);
 	}
-	json_array_foreach(ju_arr(news, "adapters"), i, v) {
-		bool up = ju_bool(v, "up", false);
-		_cleanup_free_ char *text = xasprintf("Public adapter %s %s", ju_str(v, "name", ""),
-						      up ? "is online" : "has no link");
+	FOR_ALL(adapter, news->adapters) {
+		_cleanup_free_ char *text = xasprintf("Public adapter %s %s", adapter->name,
+						      adapter->up ? "is online" : "has no link");
 
-		engine_note(u, "Cluster.PNM", up ? "notice" : "warning", text);
+		engine_note(u, "Cluster.PNM", adapter->up ? "notice" : "warning", text);
 	}
 }
 

@@ -22,12 +22,12 @@ void engine_park_await(struct engine *e, struct engine_time now, struct engine_u
 	engine_wake_at(u, due_ms);
 }
 
-static bool is_register(const json_t *request)
+static bool is_register(const struct device_work *request)
 {
-	return streq(ju_str(request, "op", ""), cmm_device_op_names[DEVICE_REGISTER]);
+	return streq(request->op, cmm_device_op_names[DEVICE_REGISTER]);
 }
 
-void engine_park_worked(struct engine *e, const json_t *request)
+void engine_park_worked(struct engine *e, const struct device_work *request)
 {
 	e->park.registers -= is_register(request) && e->park.registers;
 }
@@ -38,10 +38,8 @@ static void note_change(struct engine *e, struct engine_time now, bool parked, s
 				  : "CMM: A majority confirms this node again; it goes on.";
 
 	e->park.parked = parked;
-	core_push(&u->notes, ju_pack("{ss, ss, ss}", "tag", "Cluster.CMM", "level",
-				     parked ? "warning" : "notice", "text", text));
-	core_push(&u->journal, ju_pack("{ss, ss, sI, sI}", "e", "cmm", "text", text, "w",
-				       (json_int_t)now.wall_ms, "m", (json_int_t)now.mono_ms));
+	engine_note(u, "Cluster.CMM", parked ? "warning" : "notice", text);
+	engine_journal(u, now, ju_pack("{ss, ss, ss}", "e", "cmm", "text", text, "code", ""));
 }
 
 static void end_incarnation(struct engine *e, struct engine_update *u)
@@ -55,14 +53,12 @@ static void end_incarnation(struct engine *e, struct engine_update *u)
 void engine_park_finish(struct engine *e, struct engine_time now, struct engine_update *u)
 {
 	bool parked = cmm_is_parked(e->cmm, now.mono_ms);
-	const json_t *request;
-	size_t i;
 
 	if (u->panic[0]) {
 		end_incarnation(e, u);
 		return;
 	}
-	json_array_foreach(u->device, i, request)
+	FOR_EACH_READ(device_work, request, u->device)
 		e->park.registers += is_register(request);
 	if (parked != e->park.parked)
 		note_change(e, now, parked, u);

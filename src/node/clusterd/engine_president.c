@@ -13,17 +13,17 @@ static void tell_committed(struct engine *e, const struct core_commit *commit)
 		CORE_TELL(&e->core[i], committed, &e->context, commit);
 }
 
-void engine_commit_ended(struct engine *e, const json_t *ended)
+void engine_commit_ended(struct engine *e, const struct commit_end *ended)
 {
-	const struct core_commit commit = { .tx = ju_str(ended, "tx", ""),
-					    .n = (uint64_t)ju_int(ended, "n", 0),
-					    .error = ju_str(ended, "error", NULL),
-					    .stale = ju_bool(ended, "stale", false) };
+	_cleanup_shape_ const struct table_commit *first = table_commit_read(json_array_get(e->commits, 0));
+	const struct core_commit commit = { .tx = ended->tx,
+					    .n = (uint64_t)ended->n,
+					    .error = ended->has.error ? ended->error : NULL,
+					    .stale = ended->stale };
 
-	if (json_array_size(e->commits) &&
-	    streq(ju_str(json_array_get(e->commits, 0), "tx", ""), commit.tx)) {
+	if (first->json && streq(first->tx, ended->tx)) {
 		e->commit_sent = false;
-		if (ju_bool(ended, "busy", false))
+		if (ended->busy)
 			return; /* the log had a change of the previous president first; ours is sent again */
 		json_array_remove(e->commits, 0);
 	}
@@ -32,14 +32,14 @@ void engine_commit_ended(struct engine *e, const json_t *ended)
 
 /* How many votes the commit changes; see cmm_configure().  0 for a change that was made from an old copy of
  * the table: the CCR refuses it, and it is made again from the new copy. */
-static uint32_t votes_changed(const struct engine *e, const json_t *commit)
+static uint32_t votes_changed(const struct engine *e, const struct table_commit *commit)
 {
 	struct cmm_votes votes;
 
-	if (!streq(ju_str(commit, "table", ""), "infrastructure") ||
-	    (uint64_t)ju_int(commit, "base", 0) != ccr_table_gen(e->ccr, "infrastructure"))
+	if (!streq(commit->table, "infrastructure") ||
+	    (uint64_t)commit->base != ccr_table_gen(e->ccr, "infrastructure"))
 		return 0;
-	cmm_votes_read(json_object_get(commit, "data"), 0, &votes);
+	cmm_votes_read(commit->data, 0, &votes);
 	return cmm_votes_distance(cmm_config_votes(e->cmm), &votes);
 }
 
@@ -55,33 +55,31 @@ static bool votes_may_change(const struct engine *e, struct engine_time now, str
 
 static void start_next_commit(struct engine *e, struct engine_time now, struct engine_update *u)
 {
-	json_t *first = json_array_get(e->commits, 0), *data;
-	const struct ccr_origin origin = { .by = ju_str(first, "by", ""),
-					   .cmd = ju_str(first, "cmd", ""),
-					   .run = ju_int(first, "run", 0),
-					   .message = ju_str(first, "message", NULL),
-					   .wall_ms = now.wall_ms,
-					   .among = nodeset_from_json(ju_arr(first, "among")) };
+	_cleanup_shape_ const struct table_commit *first = NULL;
 	uint32_t votes;
 
-	if (!first || e->commit_sent || ccr_busy(e->ccr))
+	if (!json_array_size(e->commits) || e->commit_sent || ccr_busy(e->ccr))
 		return;
-	data = json_object_get(first, "data");
+	first = table_commit_read(json_array_get(e->commits, 0));
 	votes = votes_changed(e, first);
 	if (votes == 1 && !votes_may_change(e, now, u))
 		return;
 	if (votes > 1) {
-		const char *tx = ju_str(first, "tx", ""),
-			   *why = "it would change more than one vote at once; see clquorum";
+		const char *why = "it would change more than one vote at once; see clquorum";
 
-		tell_committed(e, &(struct core_commit){ .tx = tx, .error = why });
+		tell_committed(e, &(struct core_commit){ .tx = first->tx, .error = why });
 		json_array_remove(e->commits, 0);
 		return;
 	}
-	engine_say_in_order(e,
-			    ccr_prepare_message(e->ccr, ju_str(first, "tx", ""), ju_str(first, "table", ""),
-						(uint64_t)ju_int(first, "base", 0),
-						json_is_object(data) ? data : NULL, &origin));
+	const struct ccr_origin origin = { .by = first->by,
+					   .cmd = first->cmd,
+					   .run = first->run,
+					   .message = first->has.message ? first->message : NULL,
+					   .wall_ms = now.wall_ms,
+					   .among = nodeset_from_ints(first->among) };
+
+	engine_say_in_order(e, ccr_prepare_message(e->ccr, first->tx, first->table, (uint64_t)first->base,
+						   first->data, &origin));
 	e->commit_sent = true;
 }
 

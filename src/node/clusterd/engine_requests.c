@@ -4,7 +4,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "base/json.h"
+#include "base/shapes/daemons.h"
 #include "core/ops/ops.h"
 #include "node/clusterd/engine_state.h"
 #include "scha_err.h"
@@ -17,85 +17,114 @@
 	"third one; read their "                                                                           \
 	"last log messages and check what is already done before you try again"
 
+struct pending {
+	struct pending *next;
+	char id[64];
+	int64_t client;
+	json_t *request;
+	char *by;
+	unsigned presidents; /* that have got it */
+};
+
+static void drop(struct pending **at)
+{
+	struct pending *p = *at;
+
+	*at = p->next;
+	json_decref(p->request);
+	free(p->by);
+	free(p);
+}
+
+void engine_forget_requests(struct engine *e)
+{
+	while (e->pending)
+		drop(&e->pending);
+}
+
+static void answer(int64_t client, int64_t code, const char *text, struct engine_update *u)
+{
+	core_push(&u->answer, client_answer_json(&(struct client_answer){
+				      .client = client, .code = code, .text = text }));
+}
+
 void engine_answer_client(struct engine *e, const char *id, int64_t code, const char *text,
 			  struct engine_update *u)
 {
-	const json_t *p = json_object_get(e->pending, id);
+	struct pending **at = &e->pending;
 
-	if (!p)
+	while (*at && !streq((*at)->id, id))
+		at = &(*at)->next;
+	if (!*at)
 		return;
-	core_push(&u->answer, ju_pack("{sI,sI,ss}", "client", (json_int_t)ju_int(p, "client", 0), "code",
-				      (json_int_t)code, "text", text));
-	json_object_del(e->pending, id);
+	answer((*at)->client, code, text, u);
+	drop(at);
 }
 
-static void ask_president(struct engine *e, const char *id, const json_t *request, const char *by)
+static void ask_president(struct engine *e, struct pending *p)
 {
-	engine_say_in_order(e, ops_request_message(request, id, by, cmm_membership(e->cmm)->president));
+	p->presidents++;
+	engine_say_in_order(e,
+			    ops_request_message(p->request, p->id, p->by, cmm_membership(e->cmm)->president));
 }
 
 void engine_resend_requests(struct engine *e, struct engine_update *u)
 {
 	uint32_t president = cmm_membership(e->cmm)->president;
-	const char *id;
-	json_t *p;
-	void *tmp;
 
 	if (!engine_is_ready(e) || president == e->last_president || !president)
 		return;
 	e->last_president = president;
-	json_object_foreach_safe(e->pending, tmp, id, p) {
-		int64_t presidents = ju_int(p, "presidents", 0);
-
-		if (presidents >= PRESIDENTS_MAX) {
-			engine_answer_client(e, id, SCHA_ERR_FAIL, GIVEN_UP, u);
-			continue;
-		}
-		ju_set_int(p, "presidents", presidents + 1);
-		ask_president(e, id, ju_obj(p, "request"), ju_str(p, "by", ""));
+	for (struct pending *p = e->pending, *next; p; p = next) {
+		next = p->next;
+		if (p->presidents >= PRESIDENTS_MAX)
+			engine_answer_client(e, p->id, SCHA_ERR_FAIL, GIVEN_UP, u);
+		else
+			ask_president(e, p);
 	}
 }
 
 void engine_request(struct engine *e, struct engine_time now, int64_t client, const json_t *request,
 		    const char *by, struct engine_update *u)
 {
+	_cleanup_shape_ const struct client_request *asked = client_request_read(request);
+	struct pending **tail = &e->pending, *p;
 	struct err err = { 0 };
-	char id[64];
+	size_t count = 0;
 
+	for (; *tail; tail = &(*tail)->next)
+		count++;
 	engine_begin_event(e, now, u);
-	if (!engine_is_ready(e) || json_object_size(e->pending) >= PENDING_MAX) {
+	if (!engine_is_ready(e) || count >= PENDING_MAX) {
 		_cleanup_free_ char *waiting = cmm_waiting_for(e->cmm);
 		_cleanup_free_ char *text =
 			waiting	    ? xasprintf("this node is not a member of the cluster: %s", waiting)
 			: e->leaves ? xstrdup("the cluster is being shut down")
 				    : xstrdup("too many requests at once; try again");
 
-		core_push(&u->answer, ju_pack("{sI,si,ss}", "client", (json_int_t)client, "code",
-					      SCHA_ERR_RECONF, "text", text));
+		answer(client, SCHA_ERR_RECONF, text, u);
 		return;
 	}
-	if (ops_need_level(ju_str(request, "op", ""), cmm_level(e->cmm), &err) <
-	    0) { /* an older president could not say why */
-		core_push(&u->answer, ju_pack("{sI,si,ss}", "client", (json_int_t)client, "code",
-					      SCHA_ERR_STATE, "text", err.text));
+	/* An older president could not say why. */
+	if (ops_need_level(asked->op, cmm_level(e->cmm), &err) < 0) {
+		answer(client, SCHA_ERR_STATE, err.text, u);
 		return;
 	}
-	(void)snprintf(id, sizeof id, "%u-%" PRIu64 "-%" PRIu64, e->self, e->config.incarnation,
+	p = *tail = xcalloc(1, sizeof *p);
+	*p = (struct pending){ .client = client,
+			       .request = json_incref((json_t *)request),
+			       .by = xstrdup(by) };
+	(void)snprintf(p->id, sizeof p->id, "%u-%" PRIu64 "-%" PRIu64, e->self, e->config.incarnation,
 		       ++e->request_counter);
-	ju_set_new(e->pending, id,
-		   ju_pack("{sI,sO,ss,si}", "client", (json_int_t)client, "request", (json_t *)request, "by",
-			   by, "presidents", 1));
-	ask_president(e, id, request, by);
+	ask_president(e, p);
 	engine_finish_event(e, now, u);
 }
 
 void engine_client_gone(struct engine *e, int64_t client)
 {
-	const char *id;
-	json_t *p;
-	void *tmp;
-
-	json_object_foreach_safe(e->pending, tmp, id, p)
-		if (ju_int(p, "client", 0) == client)
-			json_object_del(e->pending, id);
+	for (struct pending **at = &e->pending; *at;)
+		if ((*at)->client == client)
+			drop(at);
+		else
+			at = &(*at)->next;
 }

@@ -40,7 +40,7 @@ struct engine {
 	json_t  *commits;               /* president: queue of changes; the first one is in progress */
 	bool     commit_sent;
 
-	json_t  *pending;               /* id -> {"client","request","by","presidents"}: requests of clients on this node */
+	struct pending *pending;        /* requests of clients on this node, oldest first */
 	uint64_t request_counter;
 	uint32_t last_president;
 
@@ -93,13 +93,14 @@ void engine_log_or_hold(struct engine *e, struct engine_time now, uint32_t from,
 
 /* engine_requests.c */
 void engine_answer_client(struct engine *e, const char *id, int64_t code, const char *text, struct engine_update *u);
+void engine_forget_requests(struct engine *e);
 /* The new president does not know the requests that the old one was working on, so they are sent again.  But a request may be the reason why
  * a president crashes.  It must not crash all nodes, so only PRESIDENTS_MAX presidents get it. */
 void engine_resend_requests(struct engine *e, struct engine_update *u);
 
 /* engine_president.c */
 /* The first commit of e->commits has ended, or a commit of another president. */
-void engine_commit_ended(struct engine *e, const json_t *ended);
+void engine_commit_ended(struct engine *e, const struct commit_end *ended);
 void engine_preside(struct engine *e, struct engine_time now, struct engine_update *u);
 
 /* engine_net.c */
@@ -123,7 +124,7 @@ void engine_fence_status(const struct engine *e, uint32_t id, json_t *node);    
 
 /* engine_park.c */
 void engine_park_await(struct engine *e, struct engine_time now, struct engine_update *u);      /* tells cmm whose data groups wait for */
-void engine_park_worked(struct engine *e, const json_t *request);       /* a request of update.device has ended */
+void engine_park_worked(struct engine *e, const struct device_work *request);    /* a request of update.device has ended */
 void engine_park_finish(struct engine *e, struct engine_time now, struct engine_update *u);     /* last, after each event */
 
 /* joining.c */

@@ -1,7 +1,7 @@
 /* The reply of Status. */
 #include "node/clusterd/engine.h"
 
-#include "base/json.h"
+#include "base/shapes/cluster.h"
 #include "node/clusterd/engine_state.h"
 #include "node/clusterd/status.h"
 
@@ -9,21 +9,21 @@
 
 static int64_t wall_ahead(const struct engine *e, uint32_t id)
 {
-	const json_t *report = id <= CMM_NODE_ID_MAX && id != e->self ? netview_get(e->net, id) : NULL;
+	const struct net_report *report =
+		id <= CMM_NODE_ID_MAX && id != e->self ? netview_get(e->net, id) : &no_net_report;
 
-	return ju_int(report, "clock", e->wall_ahead_ms);
+	return report->has.clock ? report->clock : e->wall_ahead_ms;
 }
 
 static json_t *add_cluster(const struct engine *e, json_t *status)
 {
-	json_t *nodes = ju_arr(status, "nodes"), *v;
 	const json_t *infrastructure = ccr_table(e->ccr, "infrastructure");
 	const struct cmm_membership *ms = cmm_membership(e->cmm);
 	_cleanup_free_ char *waiting = cmm_waiting_for(e->cmm);
-	size_t i;
 
-	json_array_foreach(nodes, i, v) {
-		uint32_t id = (uint32_t)ju_int(v, "id", 0);
+	FOR_EACH_READ(node_status, node, ju_arr(status, "nodes")) {
+		uint32_t id = (uint32_t)node->id;
+		json_t *v = node->json;
 
 		status_add_votes(v, e->cmm, infrastructure, id);
 		status_add_release(v, e->cmm, id);

@@ -14,7 +14,7 @@
 struct order {
 	struct order *next;
 	struct fence *fence;
-	json_t  *order;
+	const struct fence_order *order;
 	bool     void_;
 	struct buf output;
 	uv_process_t process;
@@ -27,24 +27,26 @@ struct order {
 
 struct fence {
 	uv_loop_t *loop;
-	void (*ended)(void *ctx, const json_t *order, const json_t *answer);
+	fence_ended_fn *ended;
 	void *ctx;
 	struct order *orders;
 };
 
 static void order_done(struct order *o)
 {
-	_cleanup_json_ json_t *answer = o->output.len ? json_loadb(o->output.s, o->output.len, 0, NULL) : NULL;
+	_cleanup_json_ json_t *json = o->output.len ? json_loadb(o->output.s, o->output.len, 0, NULL) : NULL;
 	struct order **at = &o->fence->orders;
 
 	while (*at != o)
 		at = &(*at)->next;
 	*at = o->next;
-	if (!answer)
-		answer = ju_pack("{ss}", "error", FENCER " has ended without an answer; install the package parhelion again");
+	if (!json)
+		json = ju_pack("{ss}", "error", FENCER " has ended without an answer; install the package parhelion again");
+	_cleanup_shape_ const struct fencer_answer *answer = fencer_answer_read(json);
+
 	if (!o->void_)
 		o->fence->ended(o->fence->ctx, o->order, answer);
-	json_decref(o->order);
+	shape_free(o->order);
 	buf_done(&o->output);
 	free(o->input);
 	free(o);
@@ -136,7 +138,7 @@ void fence_order(struct fence *f, const json_t *infrastructure, const json_t *or
 	uv_buf_t buf;
 
 	(void)json_object_set(input, "table", (json_t *)infrastructure);
-	*o = (struct order) { .next = f->orders, .fence = f, .order = json_deep_copy(order), .input = ju_dump(input), .open_handles = 3 };
+	*o = (struct order) { .next = f->orders, .fence = f, .order = fence_order_read(order), .input = ju_dump(input), .open_handles = 3 };
 	f->orders = o;
 	uv_pipe_init(f->loop, &o->in, 0);
 	uv_pipe_init(f->loop, &o->out, 0);
@@ -152,7 +154,7 @@ void fence_order(struct fence *f, const json_t *infrastructure, const json_t *or
 	uv_read_start((uv_stream_t *)&o->out, on_alloc, on_output);
 }
 
-void fence_cancel(struct fence *f, bool (*is_wanted)(void *ctx, const json_t *order), void *ctx)
+void fence_cancel(struct fence *f, bool (*is_wanted)(void *ctx, const struct fence_order *order), void *ctx)
 {
 	for (struct order *o = f->orders; o; o = o->next) {
 		if (o->void_ || is_wanted(ctx, o->order))
@@ -163,7 +165,7 @@ void fence_cancel(struct fence *f, bool (*is_wanted)(void *ctx, const json_t *or
 	}
 }
 
-struct fence *fence_new(uv_loop_t *loop, void (*ended)(void *ctx, const json_t *order, const json_t *answer), void *ctx)
+struct fence *fence_new(uv_loop_t *loop, fence_ended_fn *ended, void *ctx)
 {
 	struct fence *f = xcalloc(1, sizeof *f);
 

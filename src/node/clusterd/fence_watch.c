@@ -56,7 +56,7 @@ static void set_timer(struct fence_watch *w)
 
 static void order(struct fence_watch *w, const char *op, uint32_t id)
 {
-	_cleanup_json_ json_t *json = ju_pack("{ss, si}", "op", op, "node", (int)id);
+	_cleanup_json_ json_t *json = fence_order_json(&(struct fence_order){ .op = op, .node = id });
 
 	fence_order(w->fence, w->table, json);
 }
@@ -75,56 +75,44 @@ static void on_timer(uv_timer_t *timer)
 	set_timer(w);
 }
 
-static int64_t last_answer_ms(const json_t *devices, const char *name)
-{
-	const json_t *device;
-	size_t i;
-
-	json_array_foreach(devices, i, device)
-		if (streq(ju_str(device, "name", ""), name))
-			return ju_int(device, "answered_ms", 0);
-	return 0;
-}
-
 /* False: a device has failed. */
-static bool keep_answers(struct fence_watch *w, uint32_t id, json_t *devices)
+static bool keep_answers(struct fence_watch *w, uint32_t id, const struct fencer_answer *answer)
 {
 	_cleanup_free_ char *key = xasprintf("%u", id);
-	bool good = devices, known = ju_arr(w->answers, key);
-	json_t *device;
-	size_t i;
+	const json_t *known = ju_arr(w->answers, key);
+	_cleanup_shape_ const struct fence_power_list *last = fence_power_list_read(known);
+	bool good = answer->has.devices;
 
-	json_array_foreach(devices, i, device) {
-		const char *name = ju_str(device, "name", ""), *error = ju_str(device, "error", NULL);
+	FOR_ALL(device, answer->devices) {
+		const struct fence_power *before = FIND(*last, name, device->name) ?: &no_fence_power;
 
-		ju_set_int(device, "answered_ms",
-			   error ? last_answer_ms(ju_arr(w->answers, key), name)
-				 : (int64_t)time(NULL) * 1000);
-		if (error)
+		ju_set_int(device->json, "answered_ms",
+			   device->has.error ? before->answered_ms : (int64_t)time(NULL) * 1000);
+		if (device->has.error)
 			log_tagged("Cluster.CMM", LOG_WARNING, "Fence device %s of node %u does not work: %s",
-				   name, id, error);
-		good &= !error;
+				   device->name, id, device->error);
+		good &= !device->has.error;
 	}
-	if (devices)
-		(void)json_object_set(w->answers, key, devices);
+	w->has_news |= answer->has.devices || known;
+	if (answer->has.devices)
+		ju_set_new(w->answers, key, LIST_JSON(answer->devices));
 	else
 		(void)json_object_del(w->answers, key);
-	w->has_news |= devices || known;
 	return good;
 }
 
-static void on_answer(void *ctx, const json_t *ended, const json_t *answer)
+static void on_answer(void *ctx, const struct fence_order *ended, const struct fencer_answer *answer)
 {
 	struct fence_watch *w = ctx;
-	uint32_t id = (uint32_t)ju_int(ended, "node", 0);
+	uint32_t id = (uint32_t)ended->node;
 	struct watched *n = &w->node[id];
 
-	if (ju_str(answer, "error", NULL))
+	if (answer->has.error)
 		log_tagged("Cluster.CMM", LOG_WARNING, "The fence devices of node %u fail at \"%s\": %s", id,
-			   ju_str(ended, "op", ""), ju_str(answer, "error", ""));
+			   ended->op, answer->error);
 	if (id == w->self)
 		return;
-	if (keep_answers(w, id, ju_arr(answer, "devices")))
+	if (keep_answers(w, id, answer))
 		n->retry_ms = 0;
 	else
 		n->retry_ms = MIN(n->retry_ms ? 2 * n->retry_ms : RETRY_MS, DAY_MS);
@@ -133,11 +121,11 @@ static void on_answer(void *ctx, const json_t *ended, const json_t *answer)
 	set_timer(w);
 }
 
-static bool is_wanted(void *ctx, const json_t *running)
+static bool is_wanted(void *ctx, const struct fence_order *running)
 {
 	const struct fence_watch *w = ctx;
 
-	return ju_int(running, "node", 0) == w->asking || (ju_int(running, "node", 0) == w->self && !w->busy);
+	return running->node == w->asking || (running->node == w->self && !w->busy);
 }
 
 static void read_settings(struct fence_watch *w, uint32_t id)
@@ -151,7 +139,7 @@ static void read_settings(struct fence_watch *w, uint32_t id)
 	json_decref(n->settings);
 	*n = (struct watched){ .settings = TAKE_PTR(now),
 			       .due_ms = uv_now(w->timer.loop) + w->self * STAGGER_MS };
-	(void)keep_answers(w, id, NULL);
+	(void)keep_answers(w, id, &no_fencer_answer);
 	if (w->asking == id)
 		w->asking = 0;
 	/* A new device of this node may need its key.  A node that joins is unfenced by the cmm. */

@@ -66,8 +66,8 @@ void joining_on_snapshot(struct engine *e, struct engine_time now, const struct 
 	json_array_foreach(held, i, v)
 		engine_apply_log(e, now, (uint32_t)json_integer_value(json_array_get(v, 0)), json_array_get(v, 1), u);
 	json_decref(held);
-	core_push(&u->store, ju_pack("{ss,ss,sI,sI}", "op", "mark", "what", "synced", "epoch", (json_int_t)epoch, "commits",
-				     (json_int_t)ccr_last_waiting(e->ccr)));
+	core_push(&u->store, store_mark_json(&(struct store_mark) { .op = "mark", .what = "synced", .epoch = (int64_t)epoch,
+								    .commits = (int64_t)ccr_last_waiting(e->ccr), .has.commits = true }));
 }
 
 /* ---- formation: the sponsor gathers the newest copy of every table ---- */

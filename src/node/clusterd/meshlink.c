@@ -142,28 +142,19 @@ struct meshlink *meshlink_new(struct node *node)
 
 /* ---- status ---- */
 
-static void add_node_status(const struct meshlink *link, json_t *node)
+void meshlink_add_status(const struct meshlink *link, const struct node_status *node)
 {
-	uint32_t id = (uint32_t)ju_int(node, "id", 0);
+	uint32_t id = (uint32_t)node->id;
 	json_t *names;
 
+	if (!link)
+		return;
 	if (nodeset_has(atomic_load(&link->shown->known), id))
-		ju_set_int(node, "watchdog_s", atomic_load(&link->shown->watchdog_s[id]));
+		ju_set_int(node->json, "watchdog_s", atomic_load(&link->shown->watchdog_s[id]));
 	if (!nodeset_has(link->mesh.outside, id) || !link->mesh.unreachable[id])
 		return;
 	names = json_array();
 	FOR_EACH_NODE(other, link->mesh.unreachable[id])
 		ju_push(names, ju_string(name_of(link, other)));
-	ju_set_new(node, "unreachable", names);
-}
-
-void meshlink_add_status(const struct meshlink *link, json_t *status)
-{
-	json_t *node;
-	size_t i;
-
-	if (!link)
-		return;
-	json_array_foreach(ju_arr(status, "nodes"), i, node)
-		add_node_status(link, node);
+	ju_set_new(node->json, "unreachable", names);
 }

@@ -1,28 +1,18 @@
 #include "node/clusterd/methodqueue.h"
 
-#include "base/json.h"
+#include "base/shapes/effects.h"
 
-static bool is_one_of(const json_t *method, const char *const *names)
-{
-	for (; *names; names++)
-		if (streq(ju_str(method, "method", ""), *names))
-			return true;
-	return false;
-}
+enum starts { STARTS_NOTHING, STARTS_SERVICE, STARTS_MONITOR, STARTS_OTHER };
 
-static bool starts_service(const json_t *method)
+static enum starts what_starts(const json_t *method)
 {
-	return is_one_of(method, (const char *const[]) { "Prenet_start", "Start", NULL });
-}
+	_cleanup_shape_ const struct method_run *run = method_run_read(method);
 
-static bool starts_monitor(const json_t *method)
-{
-	return is_one_of(method, (const char *const[]) { "Monitor_start", NULL });
-}
-
-static bool starts_something(const json_t *method)
-{
-	return starts_service(method) || starts_monitor(method) || is_one_of(method, (const char *const[]) { "Init", "Boot", NULL });
+	if (streq(run->method, "Prenet_start") || streq(run->method, "Start"))
+		return STARTS_SERVICE;
+	if (streq(run->method, "Monitor_start"))
+		return STARTS_MONITOR;
+	return streq(run->method, "Init") || streq(run->method, "Boot") ? STARTS_OTHER : STARTS_NOTHING;
 }
 
 void method_queue_init(struct method_queue *queue)
@@ -39,7 +29,8 @@ void method_queue_done(struct method_queue *queue)
 
 void method_queue_add(struct method_queue *queue, const json_t *method)
 {
-	json_t *to = starts_monitor(method) ? queue->monitors : starts_something(method) ? queue->starts : queue->others;
+	enum starts starts = what_starts(method);
+	json_t *to = starts == STARTS_MONITOR ? queue->monitors : starts == STARTS_NOTHING ? queue->others : queue->starts;
 
 	ju_push(to, json_incref((json_t *)(uintptr_t)method));
 }
@@ -50,8 +41,8 @@ static json_t *take_method(struct method_queue *queue, json_t *from, size_t i)
 
 	json_array_remove(from, i);
 	queue->running++;
-	queue->starts_running += starts_something(method);
-	queue->services_starting += starts_service(method);
+	queue->starts_running += what_starts(method) != STARTS_NOTHING;
+	queue->services_starting += what_starts(method) == STARTS_SERVICE;
 	return method;
 }
 
@@ -83,13 +74,15 @@ void method_queue_release_monitors(struct method_queue *queue)
 
 json_t *method_queue_take(struct method_queue *queue, int64_t run)
 {
-	json_t *const lists[] = { queue->starts, queue->monitors, queue->others }, *method;
-	size_t i;
+	json_t *const lists[] = { queue->starts, queue->monitors, queue->others };
 
 	for (size_t l = 0; l < ARRAY_SIZE(lists); l++)
-		json_array_foreach(lists[l], i, method)
-			if (ju_int(method, "run", 0) == run)
+		for (size_t i = 0; i < json_array_size(lists[l]); i++) {
+			_cleanup_shape_ const struct method_run *method = method_run_read(json_array_get(lists[l], i));
+
+			if (method->run == run)
 				return take_method(queue, lists[l], i);
+		}
 	return NULL;
 }
 
@@ -97,6 +90,6 @@ void method_queue_ended(struct method_queue *queue, const json_t *method)
 {
 	assert(queue->running > 0);
 	queue->running--;
-	queue->starts_running -= starts_something(method);
-	queue->services_starting -= starts_service(method);
+	queue->starts_running -= what_starts(method) != STARTS_NOTHING;
+	queue->services_starting -= what_starts(method) == STARTS_SERVICE;
 }

@@ -1,7 +1,6 @@
 /* Decides which methods run at the same time on this node, and which have to wait.  Pure.
  *
- * The queue itself needs no limit, because each resource has at most one method at a time.  A method is the JSON object from the RGM, with
- * its number in "run" and its name in "method". */
+ * The queue itself needs no limit, because each resource has at most one method at a time.  A method is a MethodRun, as JSON. */
 #pragma once
 #include <jansson.h>
 #include <stdbool.h>

@@ -26,7 +26,7 @@
 struct method {
 	struct method    *next;
 	struct methods   *methods;
-	json_t           *run;
+	const struct method_run *run;
 	struct vl_client *client;       /* closing it kills the method; NULL: pmfd does not have the order */
 	struct vl_client *killer;       /* NULL: no kill order is in progress */
 	uint64_t          since_ms;     /* when pmfd was first asked to run the method */
@@ -40,10 +40,6 @@ struct methods {
 	struct method      *running;
 	uint64_t            release_ms; /* when the waiting Monitor_start methods may run; 0: none waits */
 	uv_timer_t          timer;
-};
-
-static const char *const environment[] = {
-	"LANG=C", "HOME=/",
 };
 
 static void start_waiting(uv_timer_t *timer);
@@ -79,11 +75,11 @@ static void finish_method(struct method *m, const json_t *result)
 	while (*link != m)
 		link = &(*link)->next;
 	*link = m->next;
-	method_queue_ended(&methods->queue, m->run);
-	engine_ran(methods->node->engine, node_time(methods->node), (uint64_t)ju_int(m->run, "run", 0), result, &u);
+	method_queue_ended(&methods->queue, m->run->json);
+	engine_ran(methods->node->engine, node_time(methods->node), (uint64_t)m->run->run, result, &u);
 	vl_client_free(m->client);
 	vl_client_free(m->killer);
-	json_decref(m->run);
+	shape_free(m->run);
 	json_decref(m->result);
 	free(m);
 	node_take(methods->node, &u);
@@ -93,11 +89,10 @@ static void finish_method(struct method *m, const json_t *result)
 /* The method did not run, or its result is unknown. */
 static void finish_failed(struct method *m, const char *why)
 {
-	json_t *failed = ju_pack("{si,sb,ss,ss,sf}", "exit", -1, "timed_out", 0, "output", why, "not_run", why, "ms", 0.0);
+	_cleanup_json_ json_t *failed = method_result_json(&(struct method_result) { .exit = -1, .output = why, .not_run = why });
 
-	log_err("%s of %s did not run: %s", ju_str(m->run, "method", ""), ju_str(m->run, "rs", ""), why);
+	log_err("%s of %s did not run: %s", m->run->method, m->run->rs, why);
 	finish_method(m, failed);
-	json_decref(failed);
 }
 
 /* pmfd has too many clients at the moment, so retry.  It cannot be dead, because failfastd would then panic this node. */
@@ -113,34 +108,32 @@ static void refused(struct method *m, const char *why)
 }
 
 /* "nginx[123], sh[130]"; the caller frees. */
-static char *name_processes(const json_t *list)
+static char *name_processes(struct pmf_left_list list)
 {
 	struct buf text = { 0 };
-	const json_t *v;
-	size_t i;
 
-	json_array_foreach(list, i, v) {
-		if (i == NAMED_MAX) {
-			buf_printf(&text, " and %zu more", json_array_size(list) - i);
-			break;
-		}
-		buf_printf(&text, "%s%s", i ? ", " : "", ju_str(v, "name", ""));
-		if (ju_int(v, "pid", 0))
-			buf_printf(&text, "[%" PRId64 "]", ju_int(v, "pid", 0));
+	for (size_t i = 0; i < list.n && i < NAMED_MAX; i++) {
+		buf_printf(&text, "%s%s", i ? ", " : "", list.v[i]->name);
+		if (list.v[i]->pid)
+			buf_printf(&text, "[%" PRId64 "]", list.v[i]->pid);
 	}
+	if (list.n > NAMED_MAX)
+		buf_printf(&text, " and %zu more", list.n - NAMED_MAX);
 	return buf_take(&text);
 }
 
 static void on_left(void *ctx, const char *error, json_t *params, bool continues)
 {
+	_cleanup_shape_ const struct pmf_remains_reply *remains = pmf_remains_reply_read(params);
+	_cleanup_shape_ const struct pmf_failed_error *failed = pmf_failed_error_read(params);
 	struct method *m = ctx;
 
 	(void)continues;
 	if (error) {
-		log_err("%s of %s: cannot find out whether any of its processes remain: %s", ju_str(m->run, "method", ""), ju_str(m->run, "rs", ""),
-			ju_str(params, "message", error));
-	} else if (json_array_size(ju_arr(params, "left")) && !streq(ju_str(m->run, "leftovers", ""), "keep")) {
-		_cleanup_free_ char *named = name_processes(ju_arr(params, "left"));
+		log_err("%s of %s: cannot find out whether any of its processes remain: %s", m->run->method, m->run->rs,
+			failed->has.message ? failed->message : error);
+	} else if (remains->left.n && !streq(m->run->leftovers, "keep")) {
+		_cleanup_free_ char *named = name_processes(remains->left);
 
 		ju_set_str(m->result, "left", named);
 	}
@@ -151,59 +144,56 @@ static void on_left(void *ctx, const char *error, json_t *params, bool continues
  * the resource is stopped. */
 static void ask_what_is_left(struct method *m, const json_t *result)
 {
-	const char *leftovers = ju_str(m->run, "leftovers", "");
+	const struct pmf_remains_params params = { .of = m->run->of, .wait_ms = streq(m->run->leftovers, "keep") ? 0 : LEFT_MS,
+						   .kill = streq(m->run->leftovers, "kill") };
 
 	m->result = json_deep_copy(result);
-	vl_client_call(m->client, "org.parhelion.Pmf.Remains", ju_pack("{ss,si,sb}", "of", ju_str(m->run, "of", ""), "wait_ms",
-								       streq(leftovers, "keep") ? 0 : LEFT_MS, "kill", streq(leftovers, "kill")),
-								       false, on_left, m);
+	vl_client_call(m->client, "org.parhelion.Pmf.Remains", pmf_remains_params_json(&params), false, on_left, m);
 }
 
 static void on_reply(void *ctx, const char *error, json_t *params, bool continues)
 {
+	_cleanup_shape_ const struct pmf_run_reply *reply = pmf_run_reply_read(params);
+	_cleanup_shape_ const struct pmf_failed_error *failed = pmf_failed_error_read(params);
 	struct method *m = ctx;
 
 	(void)continues;
-	if (!error && json_object_get(m->run, "leftovers") && ju_int(params, "exit", -1) == 0 && !ju_bool(params, "timed_out", false))
+	if (!error && m->run->has.leftovers && reply->has.exit && reply->exit == 0 && !reply->timed_out)
 		ask_what_is_left(m, params);
 	else if (!error)
 		finish_method(m, params);
 	else if (streq(error, "org.parhelion.Disconnected"))
 		refused(m, "the process monitor refuses the connection");
 	else
-		finish_failed(m, ju_str(params, "message", error));
+		finish_failed(m, failed->has.message ? failed->message : error);
 }
 
 /* The id of the method at pmfd; caller frees. */
 static char *run_id(const struct method *m)
 {
-	return xasprintf("clusterd-%" PRId64, ju_int(m->run, "run", 0));
+	return xasprintf("clusterd-%" PRId64, m->run->run);
 }
 
 static json_t *run_parameters(const struct method *m)
 {
-	_cleanup_free_ char *name = xasprintf("%s of %s", ju_str(m->run, "method", ""), ju_str(m->run, "rs", "")), *id = run_id(m);
-	const char *root = getenv("PARHELION_ROOT"), *path = json_string_value(json_array_get(ju_arr(m->run, "argv"), 0));
-	const char *slash = strrchr(path, '/');
-	json_t *env = json_array();
+	_cleanup_free_ char *name = xasprintf("%s of %s", m->run->method, m->run->rs), *id = run_id(m);
+	const char *root = getenv("PARHELION_ROOT"), *path = m->run->argv.v[0], *slash = strrchr(path, '/');
+	_cleanup_(strlist_done) struct strlist env = { 0 };
 
-	for (size_t i = 0; i < ARRAY_SIZE(environment); i++)
-		ju_push(env, ju_string(environment[i]));
+	strlist_add(&env, "LANG=C");
+	strlist_add(&env, "HOME=/");
 	/* Methods may call programs beside them without a path; samples of the 2.x API do. */
-	ju_push(env, json_sprintf("PATH=%s:/usr/bin:/usr/sbin:/bin:/sbin:%.*s", PREFIX_BIN, slash ? (int)(slash - path) : 0, path));
-	if (root) {
-		_cleanup_free_ char *v = xasprintf("PARHELION_ROOT=%s", root);
-		ju_push(env, ju_string(v));
-	}
-	return ju_pack("{sO,so,sI,ss,ss,ss*}", "argv", ju_arr(m->run, "argv"), "env", env, "timeout_ms",
-		       (json_int_t)(ju_int(m->run, "timeout", 3600) * 1000), "name", name, "id", id, "of", ju_str(m->run, "of", NULL));
+	strlist_take(&env, xasprintf("PATH=%s:/usr/bin:/usr/sbin:/bin:/sbin:%.*s", PREFIX_BIN, slash ? (int)(slash - path) : 0, path));
+	if (root)
+		strlist_take(&env, xasprintf("PARHELION_ROOT=%s", root));
+	return pmf_run_params_json(&(struct pmf_run_params) { .argv = m->run->argv, .env = env, .timeout_ms = m->run->timeout * 1000, .name = name,
+							      .id = id, .of = m->run->has.of ? m->run->of : NULL });
 }
 
 /* The pmfd of a container is reached through its sc_zonesd. */
 static int connect_pmfd(const struct method *m, struct vl_client **ret, struct err *err)
 {
-	const char *container = ju_str(m->run, "container", NULL);
-	_cleanup_free_ char *path = container ? xasprintf("%s/%s/pmfd.sock", path_state(PATH_CONTAINERS_RUN), container) : NULL;
+	_cleanup_free_ char *path = m->run->has.container ? xasprintf("%s/%s/pmfd.sock", path_state(PATH_CONTAINERS_RUN), m->run->container) : NULL;
 
 	return vl_client_new(m->methods->node->loop, path ? path : path_state(PATH_PMFD_SOCK), ret, err);
 }
@@ -221,12 +211,13 @@ static void give_order(struct method *m)
 /* A killed method ends as any other, through on_reply().  0 killed: pmfd has not read the order to run it yet, so retry. */
 static void on_killed(void *ctx, const char *error, json_t *params, bool continues)
 {
+	_cleanup_shape_ const struct pmf_kill_run_reply *reply = pmf_kill_run_reply_read(params);
 	struct method *m = ctx;
 
 	(void)continues;
 	vl_client_free(m->killer);
 	m->killer = NULL;
-	m->kill = error || ju_int(params, "killed", 0) == 0;
+	m->kill = error || reply->killed == 0;
 	if (m->kill)
 		step_soon(m->methods, RETRY_MS);
 }
@@ -241,11 +232,13 @@ static void give_order_to_kill(struct method *m)
 		vl_client_call(m->killer, "org.parhelion.Pmf.KillRun", ju_pack("{ss}", "id", id), false, on_killed, m);
 }
 
-static void method_begin(struct methods *methods, json_t *run, bool kill)
+static void method_begin(struct methods *methods, json_t *run /* taken */, bool kill)
 {
 	struct method *m = xcalloc(1, sizeof *m);
 
-	*m = (struct method) { .next = methods->running, .methods = methods, .run = run, .since_ms = uv_now(methods->node->loop), .kill = kill };
+	*m = (struct method) { .next = methods->running, .methods = methods, .run = method_run_read(run),
+			       .since_ms = uv_now(methods->node->loop), .kill = kill };
+	json_decref(run);
 	methods->running = m;
 }
 
@@ -280,9 +273,7 @@ static void begin_waiting(struct methods *methods)
 /* A scalable service can bind its address only when this node has it. */
 static bool is_held(const struct method *m)
 {
-	const char *name = ju_str(m->run, "method", "");
-
-	return (strieq(name, "Prenet_start") || strieq(name, "Start")) && scaler_holds(m->methods->node->scaler, ju_str(m->run, "rs", ""));
+	return (strieq(m->run->method, "Prenet_start") || strieq(m->run->method, "Start")) && scaler_holds(m->methods->node->scaler, m->run->rs);
 }
 
 static void start_waiting(uv_timer_t *timer)
@@ -317,16 +308,15 @@ void methods_go_on(void *ctx)
 		step_soon(node->methods, 0);
 }
 
-void methods_kill(struct node *node, const json_t *kill)
+void methods_kill(struct node *node, const struct method_kill *kill)
 {
 	struct methods *methods = methods_of(node);
-	int64_t number = ju_int(kill, "run", 0);
-	json_t *waiting = method_queue_take(&methods->queue, number);
+	json_t *waiting = method_queue_take(&methods->queue, kill->run);
 
 	if (waiting)
 		method_begin(methods, waiting, true);
 	for (struct method *m = methods->running; m; m = m->next)
-		if (ju_int(m->run, "run", 0) == number)
+		if (m->run->run == kill->run)
 			m->kill = true;
 	step_soon(methods, 0);
 }

@@ -1,11 +1,9 @@
 #include "node/clusterd/mounts.h"
 
-#include <errno.h>
 #include <fnmatch.h>
-#include <mntent.h>
-#include <stdio.h>
 
 #include "base/macros.h"
+#include "storage/mount/mountinfo.h"
 
 /* Types whose source is not a device. */
 static const char *const lasting_types[] = {
@@ -13,25 +11,23 @@ static const char *const lasting_types[] = {
 	"zfs", "9p",   "virtiofs", "fuse.gluster*", "fuse.ceph*",
 };
 
-static bool is_lasting(const struct mntent *m)
+static bool is_lasting(const struct mount_entry *m)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(lasting_types); i++)
-		if (fnmatch(lasting_types[i], m->mnt_type, 0) == 0)
+		if (fnmatch(lasting_types[i], m->type, 0) == 0)
 			return true;
-	return fnmatch("/dev/*", m->mnt_fsname, 0) == 0 && fnmatch("fuse.*", m->mnt_type, 0) != 0;
+	return fnmatch("/dev/*", m->source, 0) == 0 && fnmatch("fuse.*", m->type, 0) != 0;
 }
 
 int mounts_read(struct strlist *mounts)
 {
-	FILE *f = setmntent("/proc/self/mounts", "re");
+	_cleanup_(mountinfo_done) struct mountinfo info = { 0 };
+	int r = mountinfo_load(0, &info);
 
-	if (!f)
-		return -errno;
-	for (const struct mntent *m; (m = getmntent(f));)
-		if (hasmntopt(m, MNTOPT_RW) && is_lasting(m))
-			strlist_take(mounts, xasprintf("%s on %s", m->mnt_fsname, m->mnt_dir));
-	(void)endmntent(f);
-	return 0;
+	for (size_t i = 0; i < info.n; i++)
+		if (info.v[i].writable && is_lasting(&info.v[i]))
+			strlist_take(mounts, xasprintf("%s on %s", info.v[i].source, info.v[i].point));
+	return r;
 }
 
 char *mounts_find_new(const struct strlist *before)

@@ -3,7 +3,6 @@
 #include "node/clusterd/netstate.h"
 
 #include <errno.h>
-#include <netlink/netlink.h>
 #include <stdio.h>
 
 #include "base/buf.h"
@@ -12,6 +11,7 @@
 #include "node/clusterd/corosync_stats.h"
 #include "node/clusterd/routes.h"
 #include "network/net/guard.h"
+#include "network/net/netlink.h"
 
 enum look { LOOK_LINKS = 1, LOOK_ADAPTERS = 2 };
 
@@ -43,8 +43,6 @@ struct netstate {
 	json_t  *report;                        /* the last one reported */
 	struct routes *routes;
 };
-
-static void nl_socket_freep(struct nl_sock **s) { nl_socket_free(*s); }
 
 /* ---- on the worker ---- */
 
@@ -125,13 +123,12 @@ static void keep_links(struct netstate *s)
 
 static json_t *adapters_json(const struct netstate *s)
 {
-	json_t *adapters = publicnet_state(s->public), *v;
-	size_t i;
+	json_t *adapters = publicnet_state(s->public);
 
-	json_array_foreach(adapters, i, v)
+	FOR_EACH_READ(net_adapter, adapter, adapters)
 		for (size_t k = 0; k < s->adapter_count; k++)
-			if (streq(ju_str(v, "name", ""), s->adapters[k].name))
-				ju_set_str(v, "address", s->adapters[k].address);
+			if (streq(adapter->name, s->adapters[k].name))
+				ju_set_str(adapter->json, "address", s->adapters[k].address);
 	return adapters;
 }
 

@@ -2,11 +2,10 @@
 
 #include <stdio.h>
 
-#include "base/buf.h"
-#include "base/json.h"
+#include "base/shapes/journal.h"
 
 struct netview {
-	json_t *report[CMM_NODE_ID_MAX + 1];    /* NULL: none */
+	const struct net_report *report[CMM_NODE_ID_MAX + 1];   /* NULL: none */
 	/* The state that the journal has last recorded for a node: {"2":[true,false],...,"eth0":true}.  Links by peer (null: not yet up), and
 	 * adapters by name.  An adapter name is never a number. */
 	json_t *told[CMM_NODE_ID_MAX + 1];
@@ -20,7 +19,7 @@ struct netview *netview_new(void)
 struct netview *netview_free(struct netview *view)
 {
 	for (size_t id = 0; view && id <= CMM_NODE_ID_MAX; id++) {
-		json_decref(view->report[id]);
+		shape_free(view->report[id]);
 		json_decref(view->told[id]);
 	}
 	free(view);
@@ -56,11 +55,11 @@ static const char *id_key(char buf[static 12], uint32_t id)
 
 void netview_set(struct netview *view, uint32_t node, const json_t *report)
 {
-	json_t *copy = report ? json_deep_copy(report) : NULL;
+	_cleanup_json_ json_t *copy = report ? json_deep_copy(report) : NULL;
 	char key[12];
 
-	json_decref(view->report[node]);
-	view->report[node] = copy;
+	shape_free(view->report[node]);
+	view->report[node] = copy ? net_report_read(copy) : NULL;
 	if (report)
 		return;
 	json_decref(view->told[node]);
@@ -70,41 +69,36 @@ void netview_set(struct netview *view, uint32_t node, const json_t *report)
 			json_object_del(view->told[id], id_key(key, node));
 }
 
-const json_t *netview_get(const struct netview *view, uint32_t node)
+const struct net_report *netview_get(const struct netview *view, uint32_t node)
 {
-	return view->report[node];
+	return view->report[node] ?: &no_net_report;
 }
 
-static bool link_up(const json_t *report, uint32_t to, size_t link)
+static bool link_up(const struct net_report *report, uint32_t to, size_t link)
 {
 	char key[12];
 
-	return json_is_true(json_array_get(ju_arr(ju_obj(report, "links"), id_key(key, to)), link));
+	return json_is_true(json_array_get(ju_arr(report->links, id_key(key, to)), link));
 }
 
 nodeset netview_cut_off(const struct netview *view)
 {
 	nodeset without = 0, with = 0;
-	json_t *v;
-	size_t i;
 
-	for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++) {
-		json_array_foreach(ju_arr(view->report[id], "adapters"), i, v)
-			with |= ju_bool(v, "up", false) ? node_bit(id) : 0;
-		without |= json_array_size(ju_arr(view->report[id], "adapters")) ? node_bit(id) : 0;
-	}
+	for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++)
+		FOR_ALL(adapter, netview_get(view, id)->adapters) {
+			with |= adapter->up ? node_bit(id) : 0;
+			without |= node_bit(id);
+		}
 	return with ? without & ~with : 0;
 }
 
 void netview_addresses(const struct netview *view, uint32_t self, struct strlist *ret)
 {
-	const json_t *v;
-	size_t i;
-
 	for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++)
-		json_array_foreach(ju_arr(id != self ? view->report[id] : NULL, "adapters"), i, v)
-			if (*ju_str(v, "address", ""))
-				strlist_add(ret, ju_str(v, "address", ""));
+		FOR_ALL(adapter, netview_get(view, id)->adapters)
+			if (id != self && *adapter->address)
+				strlist_add(ret, adapter->address);
 }
 
 /* ---- news ---- */
@@ -115,7 +109,7 @@ static bool changes(json_t *before, bool up)
 	return json_is_boolean(before) && json_is_true(before) != up;
 }
 
-static void link_news(struct netview *view, uint32_t node, uint32_t to, const json_t *report, const json_t *table, unsigned used,
+static void link_news(struct netview *view, uint32_t node, uint32_t to, const struct net_report *report, const json_t *table, unsigned used,
 		      json_t *paths)
 {
 	char key[12];
@@ -127,31 +121,26 @@ static void link_news(struct netview *view, uint32_t node, uint32_t to, const js
 		json_t *old = json_array_get(before, link);
 
 		if (adapter && (used >> link & 1) && changes(old, up))
-			ju_push(paths, ju_pack("{sI,ss,sb}", "to", (json_int_t)to, "adapter", adapter, "up", up));
+			ju_push(paths, journal_path_json(&(struct journal_path) { .to = to, .adapter = adapter, .up = up }));
 		ju_push(told, up || json_is_boolean(old) ? json_boolean(up) : json_null());
 	}
 	ju_set_new(view->told[node], key, told);
 }
 
-static void adapter_news(struct netview *view, uint32_t node, const json_t *report, json_t *adapters)
+static void adapter_news(struct netview *view, uint32_t node, const struct net_report *report, json_t *adapters)
 {
-	json_t *v;
-	size_t i;
+	for (size_t i = 0; i < report->adapters.n && i < NET_ADAPTERS_MAX; i++) {
+		const struct net_adapter *a = report->adapters.v[i];
 
-	json_array_foreach(ju_arr(report, "adapters"), i, v) {
-		const char *name = ju_str(v, "name", "");
-		bool up = ju_bool(v, "up", false);
-
-		if (i == NET_ADAPTERS_MAX)
-			break;
-		if (changes(json_object_get(view->told[node], name), up))
-			ju_push(adapters, ju_pack("{ss,sb}", "name", name, "up", up));
-		ju_set_bool(view->told[node], name, up);
+		if (changes(json_object_get(view->told[node], a->name), a->up))
+			ju_push(adapters, journal_adapter_json(&(struct journal_adapter) { .name = a->name, .up = a->up }));
+		ju_set_bool(view->told[node], a->name, a->up);
 	}
 }
 
-json_t *netview_news(struct netview *view, uint32_t node, nodeset peers, const json_t *report, const json_t *table)
+json_t *netview_news(struct netview *view, uint32_t node, nodeset peers, const json_t *json, const json_t *table)
 {
+	_cleanup_shape_ const struct net_report *report = net_report_read(json);
 	json_t *paths = json_array(), *adapters = json_array(), *news = NULL;
 	unsigned used = infra_used_links(table);
 
@@ -172,7 +161,7 @@ json_t *netview_news(struct netview *view, uint32_t node, nodeset peers, const j
 
 static bool path_online(const struct netview *view, uint32_t a, uint32_t b, size_t link)
 {
-	const json_t *of_a = view->report[a], *of_b = view->report[b];
+	const struct net_report *of_a = view->report[a], *of_b = view->report[b];
 
 	return (of_a || of_b) && (!of_a || link_up(of_a, b, link)) && (!of_b || link_up(of_b, a, link));
 }
@@ -183,16 +172,16 @@ static const char *path_status(const struct netview *view, unsigned used, uint32
 	return !(used >> link & 1) ? "Path waiting" : path_online(view, a, b, link) ? "Path online" : "Path faulted";
 }
 
-static int64_t mtu_of(const json_t *report, size_t link)
+static int64_t mtu_of(const struct net_report *report, size_t link)
 {
-	return json_integer_value(json_array_get(ju_arr(ju_obj(report, "measured"), "mtu"), link));
+	return link < report->measured.mtu.n ? report->measured.mtu.v[link] : 0;
 }
 
-static int64_t round_trip_us(const json_t *report, uint32_t to, size_t link)
+static int64_t round_trip_us(const struct net_report *report, uint32_t to, size_t link)
 {
 	char key[12];
 
-	return json_integer_value(json_array_get(ju_arr(ju_obj(ju_obj(report, "measured"), "rtt_us"), id_key(key, to)), link));
+	return json_integer_value(json_array_get(ju_arr(report->measured.rtt_us, id_key(key, to)), link));
 }
 
 /* Sets the lower one of the values that the two ends know; 0: unknown. */
@@ -204,6 +193,8 @@ static void set_measurement(json_t *path, const char *key, int64_t a, int64_t b)
 
 static void add_paths(const struct netview *view, const json_t *table, unsigned used, uint32_t a, uint32_t b, json_t *paths)
 {
+	const struct net_report *of_a = netview_get(view, a), *of_b = netview_get(view, b);
+
 	for (size_t link = 0; link < NET_LINKS_MAX; link++) {
 		const char *adapter_a = net_link_adapter(table, a, link), *adapter_b = net_link_adapter(table, b, link);
 
@@ -213,9 +204,9 @@ static void add_paths(const struct netview *view, const json_t *table, unsigned 
 		_cleanup_free_ char *end_b = xasprintf("%s:%s", net_node_name(table, b), adapter_b);
 		json_t *path = ju_pack("{ss,ss,si,ss}", "a", end_a, "b", end_b, "link", (int)link + 1, "status", path_status(view, used, a, b, link));
 
-		set_measurement(path, "mtu", mtu_of(view->report[a], link), mtu_of(view->report[b], link));
+		set_measurement(path, "mtu", mtu_of(of_a, link), mtu_of(of_b, link));
 		if (path_online(view, a, b, link))
-			set_measurement(path, "rtt_us", round_trip_us(view->report[a], b, link), round_trip_us(view->report[b], a, link));
+			set_measurement(path, "rtt_us", round_trip_us(of_a, b, link), round_trip_us(of_b, a, link));
 		ju_push(paths, path);
 	}
 }
@@ -247,7 +238,7 @@ json_t *netview_delays(const struct netview *view, const json_t *table)
 	json_t *all = json_array();
 
 	FOR_EACH_NODE(id, configured(table)) {
-		json_t *delays = json_copy(ju_obj(ju_obj(view->report[id], "measured"), "delays"));
+		json_t *delays = json_copy(netview_get(view, id)->measured.delays);
 
 		if (!delays)
 			continue;
@@ -260,24 +251,19 @@ json_t *netview_delays(const struct netview *view, const json_t *table)
 /* The group nafo0 is shown by its later name, sc_ipmp0. */
 json_t *netview_ipmp(const struct netview *view, const json_t *table)
 {
-	json_t *groups = json_array(), *v;
+	json_t *groups = json_array();
 	nodeset nodes = configured(table);
-	size_t i;
 
-	for (uint32_t id = nodeset_next(nodes, 0); id; id = nodeset_next(nodes, id))
-		json_array_foreach(ju_arr(view->report[id], "adapters"), i, v) {
-			const char *nafo = ju_str(v, "group", "");
+	FOR_EACH_NODE(id, nodes)
+		for (size_t i = 0; i < netview_get(view, id)->adapters.n && i < NET_ADAPTERS_MAX; i++) {
+			const struct net_adapter *a = view->report[id]->adapters.v[i];
 			_cleanup_free_ char *number = xasprintf("%zu", i);
-			_cleanup_free_ char *group = xasprintf("sc_ipmp%s", strncmp(nafo, "nafo", 4) == 0 ? nafo + 4 : number);
-			bool up = ju_bool(v, "up", false), works = up || streq(ju_str(v, "status", "DOWN"), "OK");
+			_cleanup_free_ char *group = xasprintf("sc_ipmp%s", strncmp(a->group, "nafo", 4) == 0 ? a->group + 4 : number);
 
-			if (i == NET_ADAPTERS_MAX)
-				break;
 			ju_push(groups, ju_pack("{ss,ss,ss,ss,ss,sb,ss,ss,sI,ss}", "node", net_node_name(table, id), "group", group, "status",
-						works ? "Online" : "Offline", "adapter", ju_str(v, "name", ""), "adapter_status",
-						up ? "Online" : "Offline", "active", ju_bool(v, "active", true), "nafo", nafo, "nafo_status",
-						ju_str(v, "status", ""), "moved", (json_int_t)ju_int(v, "moved", 0), "address",
-						ju_str(v, "address", "")));
+						a->up || streq(a->status, "OK") ? "Online" : "Offline", "adapter", a->name, "adapter_status",
+						a->up ? "Online" : "Offline", "active", a->active || !a->has.active, "nafo", a->group, "nafo_status",
+						a->status, "moved", (json_int_t)a->moved, "address", a->address));
 		}
 	return groups;
 }

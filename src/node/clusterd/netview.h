@@ -1,18 +1,9 @@
 /* The network reports of all nodes: interconnect links and public adapters.  Pure; part of the engine.
  *
  * Each node sends its newest report to all nodes in its view (engine_net.c).  Reports are not part of the replicated state.  Only the
- * president uses them: a node that has lost all public networks may have to end (rgm/last_wishes.c).  A report:
- *
- *   {"links":{"2":[true,false],...},"adapters":[{"name":"eth0","up":true,"address":"10.0.0.1",...},...],
- *    "measured":{"mtu":[1500,9000],"rtt_us":{"2":[120,0],...}}}
- *
- * links: by node id, in the order of the adapters in the infrastructure table.  true: packets arrive.
- * adapters: see publicnet_state(), with the first address of each.
- * measured: the MTU of the adapter on each link, and the round trips to the other nodes; 0: unknown.  Its member "delays" is the
- * report of delay_meter.h. */
+ * president uses them: a node that has lost all public networks may have to end (rgm/last_wishes.c).  A report is a NetReport. */
 #pragma once
-#include <jansson.h>
-
+#include "base/shapes/daemons.h"
 #include "core/cmm/cmm.h"
 
 #define NET_LINKS_MAX    8              /* the limit of knet */
@@ -24,7 +15,7 @@ struct netview *netview_free(struct netview *view);
 
 /* report: borrowed; NULL: the node has left the view. */
 void netview_set(struct netview *view, uint32_t node, const json_t *report);
-const json_t *netview_get(const struct netview *view, uint32_t node);           /* NULL: no report from that node */
+const struct net_report *netview_get(const struct netview *view, uint32_t node);        /* empty: no report from that node */
 /* Compares a report with the last known state, and remembers the new state.  Returns a journal entry with the changes; NULL: none.
  * peers: the view.
  *   {"e":"net","node":2,"paths":[{"to":1,"adapter":"priv0","up":false}],"adapters":[{"name":"eth0","up":false}]}

@@ -79,18 +79,18 @@ static void send_all(struct node *node, json_t *messages)
 	}
 }
 
-static void stop_answered(struct node *node, const json_t *answer)
+static void stop_answered(struct node *node, const struct client_answer *answer)
 {
 	struct engine_update u;
 
-	if (ju_int(answer, "code", 1) != 0) {
+	if (answer->code != 0) {
 		log_err("this node does not stop: its resource groups could not be moved to other nodes: %s",
-			ju_str(answer, "text", ""));
+			answer->text);
 		node->stopping = false;
 		return;
 	}
-	if (*ju_str(answer, "text", ""))
-		log_warn("%s", ju_str(answer, "text", ""));
+	if (*answer->text)
+		log_warn("%s", answer->text);
 	engine_leave(node->engine, node_time(node), &u);
 	node_take(node, &u);
 }
@@ -106,10 +106,10 @@ static void refresh_types(struct node *node)
 	node_take(node, &u);
 }
 
-static void refresh_answered(const json_t *answer)
+static void refresh_answered(const struct client_answer *answer)
 {
-	if (ju_int(answer, "code", 1) != 0)
-		log_warn("a resource type keeps its old declaration: %s", ju_str(answer, "text", ""));
+	if (answer->code != 0)
+		log_warn("a resource type keeps its old declaration: %s", answer->text);
 }
 
 static const json_t *infrastructure(const struct node *node)
@@ -159,17 +159,17 @@ static void on_lease_over(void *ctx, const char *reason)
 	node_panic_now(ctx, reason);
 }
 
-static void on_fenced(void *ctx, const json_t *order, const json_t *answer)
+static void on_fenced(void *ctx, const struct fence_order *order, const struct fencer_answer *answer)
 {
-	const char *by = ju_str(answer, "by", NULL),
-		   *error = by ? NULL : ju_str(answer, "error", "no reason");
+	const char *by = answer->has.by ? answer->by : NULL;
+	const char *error = by ? NULL : answer->has.error ? answer->error : "no reason";
 	struct node *node = ctx;
 	struct engine_update u;
 
-	if (streq(ju_str(order, "op", ""), "fence"))
+	if (streq(order->op, "fence"))
 		log_tagged("Cluster.CMM", by ? LOG_NOTICE : LOG_ERR, "Node %d is %sfenced: %s",
-			   (int)ju_int(order, "node", 0), by ? "" : "not ", by ? by : error);
-	engine_fenced(node->engine, node_time(node), order, by, error, &u);
+			   (int)order->node, by ? "" : "not ", by ? by : error);
+	engine_fenced(node->engine, node_time(node), order->json, by, error, &u);
 	node_take(node, &u);
 }
 
@@ -182,11 +182,11 @@ static void on_fence_answers(void *ctx, const json_t *answers)
 	node_take(node, &u);
 }
 
-static bool fence_is_wanted(void *ctx, const json_t *order)
+static bool fence_is_wanted(void *ctx, const struct fence_order *order)
 {
 	const struct node *node = ctx;
 
-	return engine_fence_wanted(node->engine, order);
+	return engine_fence_wanted(node->engine, order->json);
 }
 
 static void touch_devices(struct node *node, const json_t *requests, const json_t *orders)
@@ -199,8 +199,8 @@ static void touch_devices(struct node *node, const json_t *requests, const json_
 	if (gen != node->devices_gen)
 		devices_configure(node->devices, ccr);
 	node->devices_gen = gen;
-	json_array_foreach(requests, i, v)
-		devices_request(node->devices, ccr, v);
+	FOR_EACH_READ(device_work, work, requests)
+		devices_request(node->devices, ccr, work);
 	fence_cancel(node->fence, fence_is_wanted, node);
 	json_array_foreach(orders, i, v)
 		fence_order(node->fence, infrastructure(node), v);
@@ -219,9 +219,8 @@ void node_take(struct node *node, struct engine_update *u)
 		engine_update_done(&update);
 		return;
 	}
-	json_array_foreach(update.notes, i, v)
-		log_tagged(ju_str(v, "tag", NULL), log_level(ju_str(v, "level", "")), "%s",
-			   ju_str(v, "text", ""));
+	FOR_EACH_READ(log_note, note, update.notes)
+		log_tagged(note->tag, log_level(note->level), "%s", note->text);
 	json_array_foreach(update.journal, i, v)
 		journal_add(node->journal, json_incref(v));
 	if (update.panic[0])
@@ -252,17 +251,17 @@ void node_take(struct node *node, struct engine_update *u)
 	devices_filesystems(node->devices, engine_ccr(node->engine), engine_rgm(node->engine));
 	json_array_foreach(update.run, i, v)
 		methods_run(node, v);
-	json_array_foreach(update.kill, i, v)
-		methods_kill(node, v);
+	FOR_EACH_READ(method_kill, order, update.kill)
+		methods_kill(node, order);
 	set_timer(node, update.timer_ms);
 	watch_look(node->watch, update.journal);
-	json_array_foreach(update.answer, i, v) {
-		if (ju_int(v, "client", 0) == STOP_CLIENT)
-			stop_answered(node, v);
-		else if (ju_int(v, "client", 0) == REFRESH_CLIENT)
-			refresh_answered(v);
+	FOR_EACH_READ(client_answer, answer, update.answer) {
+		if (answer->client == STOP_CLIENT)
+			stop_answered(node, answer);
+		else if (answer->client == REFRESH_CLIENT)
+			refresh_answered(answer);
 		else
-			api_answer(node, v);
+			api_answer(node, answer);
 	}
 	if (update.left) {
 		log_notice("left the cluster in order");
@@ -318,18 +317,19 @@ void node_watch_networks(struct node *node)
 		log_err("%s", err.text);
 }
 
-static void on_stored(const json_t *request, const char *error, void *ctx)
+static void on_stored(const struct store_request *request, const char *error, void *ctx)
 {
 	struct node *node = ctx;
 	struct engine_update u;
 
-	engine_stored(node->engine, node_time(node), request, error, &u);
+	engine_stored(node->engine, node_time(node), request->json, error, &u);
 	node_take(node, &u);
-	if (node->nodelist && !error && streq(ju_str(request, "table", ""), "infrastructure"))
+	if (error || !streq(request->table, "infrastructure"))
+		return;
+	if (node->nodelist)
 		nodelist_update(node->nodelist, on_infrastructure(node));
-	if (!error && streq(ju_str(request, "table", ""), "infrastructure"))
-		secrets_update(node->secrets, on_infrastructure(node));
-	if (node->net && !error && streq(ju_str(request, "table", ""), "infrastructure"))
+	secrets_update(node->secrets, on_infrastructure(node));
+	if (node->net)
 		netstate_configured(node->net);
 }
 

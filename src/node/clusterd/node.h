@@ -97,11 +97,11 @@ void node_load(struct node *node);
 /* api.c */
 int  api_start(struct node *node, struct err *err);
 json_t *api_status_head(struct node *node);     /* the reply of Status without "groups"; caller decrefs */
-void api_answer(struct node *node, const json_t *answer);
+void api_answer(struct node *node, const struct client_answer *answer);
 void api_networks_changed(struct node *node);
 /* methods.c: each method given to methods_run() ends with engine_ran(), also if it fails or is killed. */
 void methods_run(struct node *node, const json_t *run);
-void methods_kill(struct node *node, const json_t *kill);
+void methods_kill(struct node *node, const struct method_kill *kill);
 void methods_go_on(void *ctx);          /* ctx: the node.  Starts those that scaler_holds() held */
 
 extern const char source_commit[];      /* commit.c.in */

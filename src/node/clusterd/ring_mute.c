@@ -7,20 +7,11 @@
 
 #include "base/err.h"
 #include "base/infrastructure.h"
+#include "network/net/netlink.h"
 
 #define FIRST_PORT 5405 /* corosync adds the number of the link */
 #define LAST_PORT  (FIRST_PORT + LINKS_MAX - 1)
 #define PRIORITY   1 /* directly after the rule for local addresses */
-
-static void nl_socket_freep(struct nl_sock **socket)
-{
-	nl_socket_free(*socket);
-}
-
-static void nl_cache_freep(struct nl_cache **cache)
-{
-	nl_cache_free(*cache);
-}
 
 static void rtnl_rule_putp(struct rtnl_rule **rule)
 {
@@ -82,7 +73,7 @@ static bool is_own_rule(struct rtnl_rule *rule)
 bool ring_is_muted(void)
 {
 	_cleanup_(nl_socket_freep) struct nl_sock *socket = NULL;
-	_cleanup_(nl_cache_freep) struct nl_cache *rules = NULL;
+	_cleanup_(nl_cache_putp) struct nl_cache *rules = NULL;
 
 	if (open_socket(&socket) < 0 || rtnl_rule_alloc_cache(socket, AF_UNSPEC, &rules) < 0)
 		return false;

@@ -94,15 +94,9 @@ void scaler_paths(struct scaler *s, const struct dispatch_paths *paths)
 
 bool scaler_holds(const struct scaler *s, const char *resource)
 {
-	json_t *v;
-	size_t i;
+	_cleanup_shape_ const struct scalable_service_list *services = s->busy ? scalable_service_list_read(s->services) : NULL;
 
-	if (!s->busy)
-		return false;
-	json_array_foreach(s->services, i, v)
-		if (streq(ju_str(v, "name", ""), resource))
-			return true;
-	return false;
+	return services && FIND(*services, name, resource);
 }
 
 void scaler_end(struct scaler *s)

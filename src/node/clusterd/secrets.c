@@ -116,16 +116,16 @@ void secrets_update(struct secrets *s, const json_t *table)
 
 /* ---- requests ---- */
 
-static bool sets_node(const json_t *request)
+static bool sets_node(const struct client_request *request)
 {
-	return streq(ju_str(request, "op", ""), "node_set");
+	return streq(request->op, "node_set");
 }
 
-static json_t *properties_of(const json_t *request)
+static json_t *properties_of(const struct client_request *request)
 {
 	if (sets_node(request))
-		return ju_obj(request, "props");
-	return streq(ju_str(request, "table", ""), "infrastructure") ? ju_obj(request, "data") : NULL;
+		return request->props;
+	return streq(request->table, "infrastructure") ? request->data : NULL;
 }
 
 static bool is_password(const char *key, const json_t *value)
@@ -133,7 +133,7 @@ static bool is_password(const char *key, const json_t *value)
 	return secret_is_of_fence(key) && !streq(json_string_value(value), SECRET_HIDDEN);
 }
 
-bool secrets_are_in(const json_t *request)
+bool secrets_are_in(const struct client_request *request)
 {
 	const char *key;
 	json_t *v;
@@ -146,7 +146,8 @@ bool secrets_are_in(const json_t *request)
 
 struct taking {
 	uv_work_t work;
-	json_t *request, *node; /* node: the present settings of the node that node_set names */
+	const struct client_request *request; /* of a copy; the worker changes only its properties */
+	json_t *node;			      /* the present settings of the node that node_set names */
 	struct err err;
 	secrets_done_fn *done;
 	void *ctx;
@@ -160,8 +161,7 @@ static int take_one(struct taking *t, json_t *props, const char *key)
 
 	if (*password && *given && !secret_store_has_path(given))
 		return err_set(&t->err, -EINVAL, "give %s or %s, not both", key, file_key);
-	if (*password && !ju_bool(t->request, "check", false) &&
-	    secret_store_put(password, &path, &t->err) < 0)
+	if (*password && !t->request->check && secret_store_put(password, &path, &t->err) < 0)
 		return t->err.code;
 	if (path || (!*given && secret_store_has_path(ju_str(t->node, file_key, ""))))
 		ju_set_str(props, file_key, path ? path : "");
@@ -189,8 +189,8 @@ static void on_taken(uv_work_t *work, int status)
 	struct taking *t = work->data;
 
 	(void)status;
-	t->done(t->ctx, t->err.code ? NULL : t->request, t->err.text);
-	json_decref(t->request);
+	t->done(t->ctx, t->err.code ? NULL : t->request->json, t->err.text);
+	shape_free(t->request);
 	json_decref(t->node);
 	free(t);
 }
@@ -199,11 +199,15 @@ void secrets_take_out(uv_loop_t *loop, const json_t *table, const json_t *reques
 		      void *ctx)
 {
 	struct taking *t = xcalloc(1, sizeof *t);
-	const char *name = ju_str(request, "node", "");
-	int id = (int)infra_find_node(table, name);
+	json_t *copy = json_deep_copy(request);
+	int id;
 
-	*t = (struct taking){ .work.data = t, .request = json_deep_copy(request), .done = done, .ctx = ctx };
-	if (id || number_parse(name, 1, NODE_ID_MAX, &id) == 0) {
+	*t = (struct taking){
+		.work.data = t, .request = client_request_read(copy), .done = done, .ctx = ctx
+	};
+	json_decref(copy);
+	id = (int)infra_find_node(table, t->request->node);
+	if (id || number_parse(t->request->node, 1, NODE_ID_MAX, &id) == 0) {
 		_cleanup_json_ json_t *node = infra_below_node(table, (unsigned)id, "");
 
 		t->node = json_deep_copy(node);

@@ -196,31 +196,31 @@ struct disk_view {
 	nodeset nodes;
 };
 
-/* The disk as the node reports it; NULL: it has none, or the disk was added by hand, without a path for each node. */
-static const json_t *found_disk(const struct disk_view *d, const struct inventory *inventory, uint32_t node, const char *name)
+/* The disk as the node reports it; empty: it has none, or the disk was added by hand, without a path for each node. */
+static const struct reported_disk *found_disk(const struct disk_view *d, const struct inventory *inventory, uint32_t node, const char *name)
 {
-	return inventory_find(inventory, node, disktable_path(d->table, d->id, name));
+	return inventory_find(inventory, node, disktable_path(d->table, d->id, name)) ?: &no_reported_disk;
 }
 
 /* *ret_why: the reason of "Fail". */
 static const char *path_status(const struct disk_view *d, const struct cmm *cmm, const struct inventory *inventory, uint32_t node,
 			       const char *name, const char **ret_why)
 {
-	const json_t *found = found_disk(d, inventory, node, name);
+	const struct reported_disk *found = found_disk(d, inventory, node, name);
 	bool by_hand = !*disktable_path(d->table, d->id, name);
 
 	*ret_why = "";
 	if (d->keys.fenced || !by_hand)
 		if (!nodeset_has(cmm_membership(cmm)->ready & cmm_view(cmm), node) || (!by_hand && !inventory_report(inventory, node)))
 			return "Unknown";
-	if (!by_hand && !found)
+	if (!by_hand && !found->json)
 		*ret_why = "this disk is gone";
-	else if (!by_hand && !streq(ju_str(found, "id", ""), disktable_get(d->table, d->id, DISK_IDENTITY)))
+	else if (!by_hand && !streq(found->id, disktable_get(d->table, d->id, DISK_IDENTITY)))
 		*ret_why = "this is another disk";
 	else if (d->keys.fenced && !nodeset_has(d->keys.good, node))
 		*ret_why = "the key of the node is not on it";
 	else
-		*ret_why = ju_str(found, "fault", "");
+		*ret_why = found->fault;
 	if (**ret_why)
 		return "Fail";
 	return d->keys.fenced || (!by_hand && disktable_is_monitored(d->table, d->id, name)) ? "Ok" : "Unmonitored";
@@ -229,7 +229,7 @@ static const char *path_status(const struct disk_view *d, const struct cmm *cmm,
 /* The path of today; a node that has not reported one has that of the table. */
 static char *path_text(const struct disk_view *d, const struct inventory *inventory, uint32_t node, const char *name)
 {
-	const char *device = ju_str(found_disk(d, inventory, node, name), "name", "");
+	const char *device = found_disk(d, inventory, node, name)->name;
 
 	return *device ? xasprintf("/dev/%s", device) : xstrdup(disktable_path(d->table, d->id, name));
 }

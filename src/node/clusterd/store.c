@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 
 #include "base/buf.h"
+#include "base/file.h"
 #include "base/json.h"
 #include "base/paths.h"
 #include "core/ccr/ccr.h"
@@ -27,21 +28,6 @@ static int sync_dir(const char *dir)
 	return 0;
 }
 
-static int write_all(int fd, const char *text, size_t len)
-{
-	while (len) {
-		ssize_t n = write(fd, text, len);
-
-		if (n < 0 && errno == EINTR)
-			continue;
-		if (n < 0)
-			return -errno;
-		text += n;
-		len -= (size_t)n;
-	}
-	return 0;
-}
-
 /* On success the file is complete and on disk.  On an error there is no file. */
 static int write_file(const char *path, const char *text)
 {
@@ -50,7 +36,7 @@ static int write_file(const char *path, const char *text)
 
 	if (fd < 0)
 		return -errno;
-	r = write_all(fd, text, strlen(text));
+	r = file_write_fd(fd, text, strlen(text));
 	if (r == 0 && fsync(fd) < 0)
 		r = -errno;
 	if (r < 0)
@@ -63,6 +49,7 @@ static char *table_path(const char *table, const char *suffix)
 	return xasprintf("%s/%s%s", path_state(PATH_CCR), table, suffix);
 }
 
+/* Not file_write(): after a crash, store_load() would take its temporary file for a table. */
 static int put_table(const char *table, const char *text)
 {
 	_cleanup_free_ char *tmp = table_path(table, ".tmp"), *path = table_path(table, "");
@@ -231,7 +218,7 @@ static int append_history(const char *text)
 		return -errno;
 	if (st.st_size == 0)
 		(void)sync_dir(path_state(HISTORY_DIR));        /* the file may be new: without this a power cut could remove its name */
-	r = write_all(fd, text, strlen(text));
+	r = file_write_fd(fd, text, strlen(text));
 	if (r == 0 && fdatasync(fd) < 0)
 		r = -errno;
 	if (r < 0)
@@ -288,13 +275,11 @@ void store_history_load(void (*entry)(const json_t *entry, size_t bytes, void *c
 
 struct store_queue {
 	uv_loop_t *loop;
-	void (*done)(const json_t *request, const char *error, void *ctx);
+	void (*done)(const struct store_request *request, const char *error, void *ctx);
 	void *ctx;
 	json_t *waiting;
-	bool busy;
 	uv_work_t work;
-	char *op, *table, *text;        /* of the current request, copied because the worker uses no JSON */
-	bool whole;
+	const struct store_request *request;    /* the first one of `waiting`, while the worker has it; else NULL */
 	struct epoch_record record;
 	int result;
 };
@@ -302,21 +287,22 @@ struct store_queue {
 static void write_requests(uv_work_t *w)
 {
 	struct store_queue *q = w->data;
+	const struct store_request *request = q->request;
 
-	if (streq(q->op, "epoch"))
+	if (streq(request->op, "epoch"))
 		q->result = write_record(&q->record);
-	else if (streq(q->op, "intent"))
-		q->result = put_intent(q->table, q->text);
-	else if (streq(q->op, "commit"))
-		q->result = commit_table(q->table, q->text);
-	else if (streq(q->op, "write"))
-		q->result = put_table(q->table, q->text);
-	else if (streq(q->op, "drop"))
-		q->result = remove_file(q->table, ".intent");
-	else if (streq(q->op, "forget"))
-		q->result = remove_file(q->table, "");
-	else if (streq(q->op, "history"))
-		q->result = q->whole ? replace_history(q->text) : append_history(q->text);
+	else if (streq(request->op, "intent"))
+		q->result = put_intent(request->table, request->text);
+	else if (streq(request->op, "commit"))
+		q->result = commit_table(request->table, request->text);
+	else if (streq(request->op, "write"))
+		q->result = put_table(request->table, request->text);
+	else if (streq(request->op, "drop"))
+		q->result = remove_file(request->table, ".intent");
+	else if (streq(request->op, "forget"))
+		q->result = remove_file(request->table, "");
+	else if (streq(request->op, "history"))
+		q->result = request->whole ? replace_history(request->text) : append_history(request->text);
 	else
 		q->result = 0;          /* a mark */
 }
@@ -326,40 +312,31 @@ static void start_writing(struct store_queue *q);
 static void worked(uv_work_t *w, int status)
 {
 	struct store_queue *q = w->data;
-	json_t *request = json_incref(json_array_get(q->waiting, 0));
+	_cleanup_shape_ const struct store_request *request = TAKE_PTR(q->request);
 	int r = status < 0 ? status : q->result;
 
 	json_array_remove(q->waiting, 0);
-	q->busy = false;
 	start_writing(q);
 	q->done(request, r < 0 ? strerror(-r) : NULL, q->ctx);
-	json_decref(request);
 }
 
 static void start_writing(struct store_queue *q)
 {
 	const json_t *request = json_array_get(q->waiting, 0);
 
-	if (q->busy || !request)
+	if (q->request || !request)
 		return;
-	q->busy = true;
-	free(q->op);
-	free(q->table);
-	free(q->text);
-	q->op = xstrdup(ju_str(request, "op", ""));
-	q->table = xstrdup(ju_str(request, "table", ""));
-	q->text = xstrdup(ju_str(request, "text", ""));
-	q->whole = ju_bool(request, "whole", false);
+	_cleanup_shape_ const struct store_epoch *e = store_epoch_read(request);
+
+	q->request = store_request_read(request);
 	q->record = (struct epoch_record) {
-		.epoch = (uint64_t)ju_int(request, "epoch", 0), .keys = (uint64_t)ju_int(request, "keys", 0),
-		.synced = (uint64_t)ju_int(request, "synced", 0), .amnesia = ju_bool(request, "amnesia", false),
-		.seen = (uint64_t)ju_int(request, "seen", 0), .seen_stamp = (uint64_t)ju_int(request, "seen_stamp", 0),
-		.clean = (uint64_t)ju_int(request, "clean", 0),
+		.epoch = (uint64_t)e->epoch, .keys = (uint64_t)e->keys, .synced = (uint64_t)e->synced, .amnesia = e->amnesia,
+		.seen = (uint64_t)e->seen, .seen_stamp = (uint64_t)e->seen_stamp, .clean = (uint64_t)e->clean,
 	};
 	uv_queue_work(q->loop, &q->work, write_requests, worked);
 }
 
-struct store_queue *store_queue_new(uv_loop_t *loop, void (*done)(const json_t *request, const char *error, void *ctx),
+struct store_queue *store_queue_new(uv_loop_t *loop, void (*done)(const struct store_request *request, const char *error, void *ctx),
 				    void *ctx)
 {
 	struct store_queue *q = xcalloc(1, sizeof *q);

@@ -5,6 +5,7 @@
 #include <uv.h>
 
 #include "base/err.h"
+#include "base/shapes/effects.h"
 
 /* Reads every table of PATH_CCR.  A damaged one is renamed to NAME.damaged and reported by note (a sentence for the
  * operator); leftovers of an interrupted write are removed.  -errno: the directory cannot be read.  Call epoch_file_open() first. */
@@ -20,6 +21,6 @@ int  store_forget(void);
 
 struct store_queue;
 /* done runs in the loop, once for each request, in order; error NULL: success.  request is borrowed. */
-struct store_queue *store_queue_new(uv_loop_t *loop, void (*done)(const json_t *request, const char *error, void *ctx),
+struct store_queue *store_queue_new(uv_loop_t *loop, void (*done)(const struct store_request *request, const char *error, void *ctx),
 				    void *ctx);
 void store_queue_add(struct store_queue *queue, json_t *request /* taken */);

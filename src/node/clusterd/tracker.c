@@ -1,6 +1,7 @@
 #include "node/clusterd/tracker.h"
 
-#include "base/json.h"
+#include "base/shapes/cluster.h"
+#include "base/shapes/daemons.h"
 #include "core/ccr/history.h"
 #include "node/clusterd/message.h"
 #include "observe/events/changes.h"
@@ -10,6 +11,7 @@
 struct copy {
 	struct copy *next;
 	void   (*work)(struct tracker *t, const struct copy *copy);
+	char    *name;                  /* of the group or node that it is about */
 	json_t  *data;
 	uint64_t mono_ms;
 	int64_t  wall_ms;
@@ -65,7 +67,7 @@ static void work_on_head(struct tracker *t, const struct copy *copy)
 /* The explanation is made now, so it may be newer than the copy. */
 static void work_on_group(struct tracker *t, const struct copy *copy)
 {
-	const char *name = ju_str(copy->data, "name", "");
+	const char *name = copy->name;
 	const struct rgm *rgm = engine_rgm(t->engine);
 	json_t *reply = ju_pack("{ss,sO*,so*}", "name", name, "group", rgm_is_device_group(rgm, name) ? NULL : copy->data, "explain",
 				rgm_explain(rgm, name));
@@ -77,21 +79,19 @@ static void work_on_group(struct tracker *t, const struct copy *copy)
 
 static void work_on_removal(struct tracker *t, const struct copy *copy)
 {
-	const char *name = json_string_value(copy->data);
-
-	json_object_del(t->groups, name);
-	changes_forget_group(t->changes, name);
-	feed_remove_group(t->feed, name);
+	json_object_del(t->groups, copy->name);
+	changes_forget_group(t->changes, copy->name);
+	feed_remove_group(t->feed, copy->name);
 }
 
 static void work_on_silence(struct tracker *t, const struct copy *copy)
 {
-	changes_node_fell_silent(t->changes, ju_str(copy->data, "node", ""), copy->mono_ms - (uint64_t)ju_int(copy->data, "ms", 0));
+	changes_node_fell_silent(t->changes, copy->name, copy->mono_ms - (uint64_t)json_integer_value(copy->data));
 }
 
 static void work_on_methods(struct tracker *t, const struct copy *copy)
 {
-	publish(t, copy, changes_of_methods(ju_str(copy->data, "node", ""), ju_obj(copy->data, "report")));
+	publish(t, copy, changes_of_methods(copy->name, copy->data));
 }
 
 static void work_on_formation(struct tracker *t, const struct copy *copy) { publish(t, copy, changes_of_formation()); }
@@ -118,6 +118,7 @@ static void drop_first(struct tracker *t)
 	if (--t->backlog == 0)
 		t->last = &t->first;
 	json_decref(copy->data);
+	free(copy->name);
 	free(copy);
 }
 
@@ -155,11 +156,12 @@ size_t tracker_explain_all(struct tracker *t)
 
 /* ---- looks ---- */
 
-static void add_copy(struct tracker *t, void (*work)(struct tracker *t, const struct copy *copy), json_t *data /* taken */)
+static void add_copy(struct tracker *t, void (*work)(struct tracker *t, const struct copy *copy), const char *name, json_t *data /* taken */)
 {
 	struct copy *copy = xcalloc(1, sizeof *copy);
 
-	*copy = (struct copy) { .work = work, .data = data, .mono_ms = t->now.mono_ms, .wall_ms = t->now.wall_ms, .member = t->member };
+	*copy = (struct copy) { .work = work, .name = xstrdup(name), .data = data, .mono_ms = t->now.mono_ms, .wall_ms = t->now.wall_ms,
+				.member = t->member };
 	*t->last = copy;
 	t->last = &copy->next;
 	if (++t->backlog > TRACKER_BACKLOG_MAX)
@@ -172,7 +174,7 @@ void tracker_look_at_head(struct tracker *t, struct engine_time now)
 
 	t->now = now;
 	ju_set_int(head, "last_commit", (int64_t)t->last_commit);
-	add_copy(t, work_on_head, head);
+	add_copy(t, work_on_head, "", head);
 }
 
 static void look_at_group(void *ctx, const char *name, uint64_t fingerprint)
@@ -183,7 +185,7 @@ static void look_at_group(void *ctx, const char *name, uint64_t fingerprint)
 	if (ju_int(t->fingerprints, name, 0) == (int64_t)fingerprint)
 		return;
 	ju_set_int(t->fingerprints, name, (int64_t)fingerprint);
-	add_copy(t, work_on_group, rgm_group_status(engine_rgm(t->engine), name));
+	add_copy(t, work_on_group, name, rgm_group_status(engine_rgm(t->engine), name));
 }
 
 static void cross_off(void *names, const char *name, uint64_t fingerprint) { json_object_del(names, name); }
@@ -201,7 +203,7 @@ static void look_at_groups(struct tracker *t, const struct rgm *rgm)
 	(void)rgm_changed_groups(rgm, t->rgm_changes, cross_off, gone);
 	json_object_foreach(gone, name, v) {
 		json_object_del(t->fingerprints, name);
-		add_copy(t, work_on_removal, ju_string(name));
+		add_copy(t, work_on_removal, name, NULL);
 	}
 }
 
@@ -214,24 +216,25 @@ static void look_at_commits(struct tracker *t)
 	while (i > 0 && (uint64_t)ju_int(json_array_get(history, i - 1), "n", 0) > t->last_commit)
 		i--;
 	for (; t->member && i < json_array_size(history); i++)
-		add_copy(t, work_on_commit, json_incref(json_array_get(history, i)));
+		add_copy(t, work_on_commit, "", json_incref(json_array_get(history, i)));
 	t->last_commit = (uint64_t)ju_int(json_array_get(history, json_array_size(history) - 1), "n", 0);
 }
 
-static void look_at_entry(struct tracker *t, const struct rgm *rgm, const json_t *entry)
+static void look_at_entry(struct tracker *t, const struct rgm *rgm, const json_t *json)
 {
-	json_t *message = ju_obj(entry, "msg"), *ms;
-	const char *type = ju_str(message, "t", ""), *id;
+	_cleanup_shape_ const struct tracked_entry *entry = tracked_entry_read(json);
+	const struct tracked_message *m = &entry->msg;
+	const char *id;
+	json_t *ms;
 
-	json_object_foreach(ju_obj(entry, "silent"), id, ms)
-		add_copy(t, work_on_silence, ju_pack("{ss,sO}", "node", rgm_node_name(rgm, rgm_node_id(rgm, id)), "ms", ms));
+	json_object_foreach(entry->silent, id, ms)
+		add_copy(t, work_on_silence, rgm_node_name(rgm, rgm_node_id(rgm, id)), json_incref(ms));
 	if (!cmm_in_force(engine_cmm(t->engine)))
 		return;                 /* the message was ignored, and is sent again */
-	if (streq(type, rgm_messages[RGM_REPORT].name) && ju_arr(message, "runs"))
-		add_copy(t, work_on_methods, ju_pack("{ss,sO}", "node", rgm_node_name(rgm, (uint32_t)ju_int(message, "as", ju_int(entry, "from", 0))),
-						     "report", message));
-	if (streq(type, engine_messages[ENGINE_RECEIPT].name) && ju_int(entry, "from", 0) != rgm_self(rgm))
-		add_copy(t, work_on_receipt, ju_pack("{ss,ss}", "program", ju_str(message, "program", ""), "key", ju_str(message, "key", "")));
+	if (streq(m->t, rgm_messages[RGM_REPORT].name) && m->runs)
+		add_copy(t, work_on_methods, rgm_node_name(rgm, (uint32_t)(m->has.as ? m->as : entry->from)), json_incref(m->json));
+	if (streq(m->t, engine_messages[ENGINE_RECEIPT].name) && entry->from != rgm_self(rgm))
+		add_copy(t, work_on_receipt, "", receipt_json(&(struct receipt) { .program = m->program, .key = m->key }));
 }
 
 /* Only the first member reports it: the others could miss the receipt of its alert, and would send it again.  Epoch 1 had no cluster before it. */
@@ -240,7 +243,7 @@ static void look_at_formation(struct tracker *t, uint32_t self)
 	const struct cmm_membership *ms = cmm_membership(engine_cmm(t->engine));
 
 	if (!t->member && engine_is_ready(t->engine) && ms->formed && ms->epoch > 1 && ms->ready == node_bit(self))
-		add_copy(t, work_on_formation, NULL);
+		add_copy(t, work_on_formation, "", NULL);
 }
 
 /* Causes come before their effects: methods, commits and nodes before groups. */

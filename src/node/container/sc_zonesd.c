@@ -8,6 +8,8 @@
 #include "base/control.h"
 #include "base/log.h"
 #include "base/paths.h"
+#include "base/shapes/daemons.h"
+#include "base/shapes/effects.h"
 #include "node/container/inspect.h"
 #include "node/container/relay.h"
 #include "container_varlink.h"
@@ -52,7 +54,7 @@ static char *own_path(const char *directory, const char *file) { return xasprint
 static void answer(int64_t *id, const char *identity)
 {
 	if (*id)
-		control_say(ju_pack("{sI,ss,ss*}", "id", (json_int_t)*id, "result", "ok", "identity", identity));
+		control_say(device_result_json(&(struct device_result) { .id = *id, .result = "ok", .identity = identity }));
 	*id = 0;
 }
 
@@ -323,13 +325,14 @@ static void end_unknown(const char *identity)
 	}
 }
 
-static void on_request(const json_t *request)
+static void on_request(const json_t *json)
 {
-	const char *op = ju_str(request, "op", "");
-	int64_t id = ju_int(request, "id", 0);
+	_cleanup_shape_ const struct zonesd_request *request = zonesd_request_read(json);
+	const char *op = request->op;
+	int64_t id = request->id;
 
 	if (streq(op, "configure")) {
-		configure(ju_str(request, "node", ""));
+		configure(request->node);
 	} else if (streq(op, "await_start")) {
 		z.await_start = id;
 		forget_container();
@@ -337,7 +340,7 @@ static void on_request(const json_t *request)
 	} else if (streq(op, "await_end")) {
 		z.await_end = id;
 		if (z.state == ABSENT)
-			end_unknown(ju_str(request, "identity", ""));
+			end_unknown(request->identity);
 		else if (z.state == ENDED)
 			answer(&z.await_end, NULL);
 	} else if (streq(op, "kill")) {

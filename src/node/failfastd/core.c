@@ -15,7 +15,6 @@
 #include "base/macros.h"
 
 #define NS_PER_S  1000000000ull
-#define NS_PER_MS 1000000ull
 
 static struct ff_client *client_at(struct ff_core *core, int slot, enum ff_state state)
 {

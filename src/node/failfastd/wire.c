@@ -6,7 +6,6 @@
 
 #include "base/macros.h"
 
-#define NS_PER_MS   1000000ull
 #define LONG_EVERY  16u         /* one of this many beats is a long datagram */
 #define LONG_LOST_NS 10000000000ull     /* no long datagram for this time: the path loses them */
 #define GARBAGE_MAX 64          /* datagrams other than beats that one call reads; the rest waits for the next turn */
@@ -104,7 +103,7 @@ void wire_send(struct wire *w, const struct lease_beat *beat)
 /* The nodes of the setting from which one of the last beats has arrived. */
 static nodeset heard_within(const struct wire *w, const struct lease_setting *setting, uint64_t now_ns, unsigned beats)
 {
-	uint64_t since_ns = now_ns - MIN(now_ns, NS_PER_MS * beats * setting->beat_ms);
+	uint64_t since_ns = now_ns - MIN(now_ns, (uint64_t)NS_PER_MS * beats * setting->beat_ms);
 	nodeset set = 0;
 
 	FOR_EACH_NODE(id, setting->nodes)

@@ -4,6 +4,7 @@
 #include <sys/prctl.h>
 
 #include "base/infrastructure.h"
+#include "base/shapes/effects.h"
 #include "node/fence/process.h"
 #include "node/fence/sequence.h"
 
@@ -21,8 +22,10 @@ static json_t *ask_device(struct agent *a, const char *node)
 	struct err err = { 0 };
 	int r = sequence_ask(a, node, &err);
 
-	return ju_pack("{ss, ss, ss, ss*}", "name", a->device.name, "agent", a->device.agent, "power",
-		       names[r < 0 ? POWER_UNKNOWN : r], "error", r < 0 ? err.text : NULL);
+	return fence_power_json(&(struct fence_power){ .name = a->device.name,
+						       .agent = a->device.agent,
+						       .power = names[r < 0 ? POWER_UNKNOWN : r],
+						       .error = r < 0 ? err.text : NULL });
 }
 
 static json_t *ask_devices(const json_t *table, unsigned node)
@@ -52,17 +55,17 @@ static json_t *carry_out(const char *op, const json_t *table, unsigned node)
 
 int main(int argc, char **argv)
 {
-	_cleanup_json_ json_t *order = argc == 1 ? json_loadfd(STDIN_FILENO, 0, NULL) : NULL, *answer = NULL;
-	const char *op = ju_str(order, "op", "");
+	_cleanup_json_ json_t *input = argc == 1 ? json_loadfd(STDIN_FILENO, 0, NULL) : NULL, *answer = NULL;
+	_cleanup_shape_ const struct fence_order *order = fence_order_read(input);
 
 	(void)argv;
-	if (!streq(op, "fence") && !streq(op, "unfence") && !streq(op, "status")) {
+	if (!streq(order->op, "fence") && !streq(order->op, "unfence") && !streq(order->op, "status")) {
 		(void)fputs("fencer is started by clusterd; to try a fence agent, use clnode fence-test\n",
 			    stderr);
 		return 2;
 	}
 	(void)signal(SIGTERM, on_cancel);
 	(void)prctl(PR_SET_PDEATHSIG, SIGTERM);
-	answer = carry_out(op, ju_obj(order, "table"), (unsigned)ju_int(order, "node", 0));
+	answer = carry_out(order->op, order->table, (unsigned)order->node);
 	return json_dumpfd(answer, STDOUT_FILENO, JSON_COMPACT) < 0;
 }

@@ -95,15 +95,17 @@ int keep_read(const char *id, json_t **ret, struct err *err)
 	_cleanup_free_ char *name = xasprintf("%s.json", id);
 	_cleanup_close_ int fd = openat(dir_fd, name, O_RDONLY | O_CLOEXEC);
 	_cleanup_json_ json_t *state = NULL;
+	const json_t *version;
 
 	if (fd < 0)
 		return err_set(err, -errno, "cannot open " KEEP_DIR "/%s: %s", name, strerror(errno));
 	state = json_loadfd(fd, 0, NULL);
 	if (!json_is_object(state))
 		return err_set(err, -EBADMSG, KEEP_DIR "/%s is damaged", name);
-	if (json_object_get(state, "version") && ju_int(state, "version", 0) != KEEP_VERSION)
+	version = json_object_get(state, "version");
+	if (version && json_integer_value(version) != KEEP_VERSION)
 		return err_set(err, -EPROTONOSUPPORT, KEEP_DIR "/%s has version %lld, and this pmfd reads version %d", name,
-			       (long long)ju_int(state, "version", 0), KEEP_VERSION);
+			       (long long)json_integer_value(version), KEEP_VERSION);
 	*ret = TAKE_PTR(state);
 	return 0;
 }

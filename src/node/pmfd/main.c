@@ -5,9 +5,9 @@
 #include <sys/prctl.h>
 
 #include "base/clock.h"
-#include "base/json.h"
 #include "base/log.h"
 #include "base/paths.h"
+#include "base/shapes/daemons.h"
 #include "node/failfastd/failfast.h"
 #include "node/pmfd/keep.h"
 #include "node/pmfd/parking.h"
@@ -129,15 +129,16 @@ static int open_output(void)
 static void place_setup(void)
 {
 	struct err err = { 0 };
-	json_t *before = NULL;
+	_cleanup_json_ json_t *json = NULL;
+	_cleanup_shape_ const struct kept_place *before = NULL;
 
-	if (keep_read(KEPT_PLACE, &before, &err) < 0 && err.code != -ENOENT)
+	if (keep_read(KEPT_PLACE, &json, &err) < 0 && err.code != -ENOENT)
 		log_err("%s; pmfd chooses its cgroup again", err.text);
-	if (tree_setup(ju_str(before, "cgroup", NULL)))
+	before = kept_place_read(json);
+	if (tree_setup(before->has.cgroup ? before->cgroup : NULL))
 		keep_write(KEPT_PLACE, ju_pack("{s:s}", "cgroup", tree_place()));
 	else
 		log_info("there is no usable cgroup2; pmfd finds the processes of its tags through /proc");
-	json_decref(before);
 }
 
 /* NULL: not wanted, or an error.  pmfd also works without it, so an error is only logged. */

@@ -9,7 +9,6 @@
 #include <sys/prctl.h>
 #include <sys/wait.h>
 
-#include "base/json.h"
 #include "base/log.h"
 #include "network/gate/cgroup.h"
 #include "node/failfastd/failfast.h"
@@ -93,14 +92,15 @@ static void on_look(uv_timer_t *timer)
 {
 	struct parking *p = timer->data;
 	pid_t pid = find_escaped(p->pmf);
-	_cleanup_json_ json_t *process = pid ? process_json(pid) : NULL;
+	_cleanup_json_ json_t *json = pid ? process_json(pid) : NULL;
+	_cleanup_shape_ const struct pmf_left *process = pmf_left_read(json);
 	_cleanup_free_ char *why = NULL;
 
 	if (pid)
 		why = xasprintf(
 			"%s[%d] has left the cgroup of pmfd; start it with runuser -u or setpriv, not "
 			"with su",
-			ju_str(process, "name", ""), (int)pid);
+			process->name, (int)pid);
 	gate_page_set_gap(p->page, GATE_GAP_PROCESSES, why);
 	p->pause_ms = MIN(2 * p->pause_ms, (uint64_t)LOOK_LAST_MS);
 	(void)uv_timer_start(timer, on_look, p->pause_ms, 0);

@@ -2,7 +2,7 @@
 #pragma once
 #include <uv.h>
 
-#include "base/buf.h"
+#include "base/shapes/pmf.h"
 #include "base/varlink.h"
 
 #define PMF_TAGS_MAX   4096             /* of all users; a further Start fails, also for the next two limits */

@@ -16,7 +16,6 @@
 #include <sys/wait.h>
 
 #include "base/clock.h"
-#include "base/json.h"
 #include "base/log.h"
 #include "node/pmfd/parking.h"
 #include "node/pmfd/pmf.h"
@@ -222,11 +221,12 @@ static void run_took_too_long(uv_timer_t *timer);
 
 static void was_seen(void *ctx, json_t *seen)
 {
+	_cleanup_shape_ const struct pmf_hang *hang = pmf_hang_read(seen);
 	struct run *run = ctx;
 
 	run->stuck = NULL;
 	run->seen = seen;
-	log_notice("%s[%d] exceeds its time limit and is aborted: %s", run->name, (int)run->pid, ju_str(seen, "line", ""));
+	log_notice("%s[%d] exceeds its time limit and is aborted: %s", run->name, (int)run->pid, hang->line);
 	run_abort(run);
 	pmf_limit_start(&run->limit, run_took_too_long, KILL_AFTER_MS);
 }
@@ -365,21 +365,21 @@ static int run_start(struct run *run, struct spawn *spawn, int64_t timeout_ms)
 	return r;
 }
 
-void pmf_call_run(struct vl_call *call, json_t *params, void *ctx)
+void pmf_call_run(struct vl_call *call, json_t *json, void *ctx)
 {
+	_cleanup_shape_ const struct pmf_run_params *params = pmf_run_params_read(json);
 	struct pmf *pmf = ctx;
 	_cleanup_(strlist_done) struct strlist argv = { 0 }, env = { 0 };
-	int64_t uid = ju_int(params, "uid", -1), gid = ju_int(params, "gid", -1);
-	const char *cwd = ju_str(params, "cwd", NULL), *of = ju_str(params, "of", NULL);
+	int64_t uid = params->has.uid ? params->uid : -1, gid = params->has.gid ? params->gid : -1;
 	struct spawn spawn = { .umask = 022 };
 	struct run *run;
 	int r;
 
-	if (!pmf_strings(params, "argv", &argv) || !pmf_strings(params, "env", &env) || argv.n == 0) {
+	if (!pmf_strings(json, "argv", &argv) || !pmf_strings(json, "env", &env) || argv.n == 0) {
 		vl_error_text(call, PMF_ERROR("BadArgument"), "argv and env must be lists of strings, argv not empty");
 		return;
 	}
-	if (of && !stale_owner_of_ok(of)) {
+	if (params->has.of && !stale_owner_of_ok(params->of)) {
 		vl_error_text(call, PMF_ERROR("BadArgument"), "of must be the name of an owner");
 		return;
 	}
@@ -391,16 +391,16 @@ void pmf_call_run(struct vl_call *call, json_t *params, void *ctx)
 
 	spawn.argv = argv.v;
 	spawn.envp = env.n ? env.v : empty;
-	spawn.cwd = cwd;
+	spawn.cwd = params->has.cwd ? params->cwd : NULL;
 	spawn.set_ids = uid >= 0 || gid >= 0;
 	spawn.uid = uid >= 0 ? (uid_t)uid : geteuid();
 	spawn.gid = gid >= 0 ? (gid_t)gid : getegid();
 	run = xcalloc(1, sizeof *run);
 	run->pmf = pmf;
-	run->name = xstrdup(ju_str(params, "name", argv.v[0]));
-	run->id = ju_str(params, "id", NULL) ? xstrdup(ju_str(params, "id", "")) : NULL;
-	run->of = of ? xstrdup(of) : NULL;
-	r = run_start(run, &spawn, ju_int(params, "timeout_ms", 0));
+	run->name = xstrdup(params->has.name ? params->name : argv.v[0]);
+	run->id = params->has.id ? xstrdup(params->id) : NULL;
+	run->of = params->has.of ? xstrdup(params->of) : NULL;
+	r = run_start(run, &spawn, params->timeout_ms);
 	if (r < 0) {
 		vl_error_text(call, PMF_ERROR("Failed"), "cannot start %s: %s", run->name, strerror(-r));
 		free(run->name);
@@ -432,18 +432,18 @@ bool pmf_is_run(const struct pmf *pmf, pid_t pid)
 	return false;
 }
 
-void pmf_call_kill_run(struct vl_call *call, json_t *params, void *ctx)
+void pmf_call_kill_run(struct vl_call *call, json_t *json, void *ctx)
 {
-	const char *id = ju_str(params, "id", NULL);
+	_cleanup_shape_ const struct pmf_kill_run_params *params = pmf_kill_run_params_read(json);
 	struct pmf *pmf = ctx;
 	int n = 0;
 
-	if (!id) {
+	if (!params->has.id) {
 		vl_error_text(call, PMF_ERROR("BadArgument"), "id must be a string");
 		return;
 	}
 	for (struct run *run = pmf->runs; run; run = run->next) {
-		if (!run->id || !streq(run->id, id))
+		if (!run->id || !streq(run->id, params->id))
 			continue;
 		log_notice("%s[%d] is killed on request", run->name, (int)run->pid);
 		run_kill(run);

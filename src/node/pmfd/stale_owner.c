@@ -13,7 +13,6 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#include "base/json.h"
 #include "base/log.h"
 #include "base/plain.h"
 #include "node/pmfd/tree.h"
@@ -198,9 +197,10 @@ static void watch(struct stale_owner *r, int64_t wait_ms)
 	r->handles++;
 }
 
-void pmf_call_remains(struct vl_call *call, json_t *params, void *ctx)
+void pmf_call_remains(struct vl_call *call, json_t *json, void *ctx)
 {
-	const char *of = ju_str(params, "of", "");
+	_cleanup_shape_ const struct pmf_remains_params *params = pmf_remains_params_read(json);
+	const char *of = params->of;
 	struct stale_owner *r;
 
 	if (!stale_owner_of_ok(of)) {
@@ -210,14 +210,14 @@ void pmf_call_remains(struct vl_call *call, json_t *params, void *ctx)
 	r = xcalloc(1, sizeof *r);
 	r->pmf = ctx;
 	r->of = xstrdup(of);
-	r->kill = ju_bool(params, "kill", false);
+	r->kill = params->kill;
 	r->call = call;
 	r->next = r->pmf->remains;
 	r->pmf->remains = r;
 	pmf_hold(r->pmf);
 	pmf_forget_dead_of(r->pmf, of);         /* the resource is stopped, so deaths before that do not matter any more */
 	tree_left_by(&r->tree, of);
-	watch(r, ju_int(params, "wait_ms", 0));
+	watch(r, params->wait_ms);
 	vl_call_on_close(call, caller_gone, r);
 	(void)look_for_processes(r);
 }

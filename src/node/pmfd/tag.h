@@ -70,9 +70,9 @@ struct tag *tag_of_any_user(struct pmf *pmf, const char *name);
 /* Tags of different users may have the same name.  A call without "owner" means the caller's own tag, or else
  * the tag of root.  For root it may also mean the tag of another user, but not in an agent: a user could give
  * a tag the name that the agent asks for. */
-struct tag *tag_named(struct pmf *pmf, struct vl_call *call, json_t *params, const char *name);
-/* The tag that the call names; NULL: the call has been answered with an error. */
-struct tag *tag_of_call(struct pmf *pmf, struct vl_call *call, json_t *params, bool to_change);
+struct tag *tag_named(struct pmf *pmf, struct vl_call *call, const struct pmf_query_params *params);
+/* The tag that the call names, by the parameters of Query; NULL: the call has been answered with an error. */
+struct tag *tag_of_call(struct pmf *pmf, struct vl_call *call, json_t *json, bool to_change);
 bool tag_has_processes(const struct tag *tag);
 
 /* tag_status.c */

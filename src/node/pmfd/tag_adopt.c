@@ -3,8 +3,8 @@
 #include <stdio.h>
 #include <sys/syscall.h>
 
-#include "base/json.h"
 #include "base/log.h"
+#include "base/shapes/daemons.h"
 #include "node/pmfd/keep.h"
 #include "node/pmfd/pmf.h"
 #include "node/pmfd/retry.h"
@@ -19,18 +19,14 @@ static enum tag_state state_of(const char *name)
 	return TAG_STARTING;
 }
 
-static void retry_read(struct retry *retry, const json_t *state)
+static void retry_read(struct retry *retry, const struct kept_tag *state)
 {
-	const json_t *note;
-	size_t i;
-	int64_t retries = ju_int(state, "retries", 0);
-
-	retry_init(retry, (int)MIN(retries, (int64_t)RETRY_MAX), (int)ju_int(state, "period", RETRY_FOREVER));
-	json_array_foreach(ju_arr(state, "notes"), i, note)
-		if (i < RETRY_NOTES)
-			retry->notes_ms[retry->noted++] = (uint64_t)json_integer_value(note);
-	retry->beyond = (uint32_t)ju_int(state, "beyond", 0);
-	retry->delay_s = (uint32_t)ju_int(state, "delay_s", 0);
+	retry_init(retry, (int)MIN(state->retries, (int64_t)RETRY_MAX),
+		   state->has.period ? (int)state->period : RETRY_FOREVER);
+	for (size_t i = 0; i < state->notes.n && i < RETRY_NOTES; i++)
+		retry->notes_ms[retry->noted++] = (uint64_t)state->notes.v[i];
+	retry->beyond = (uint32_t)state->beyond;
+	retry->delay_s = (uint32_t)state->delay_s;
 }
 
 /* The supervisor has died while there was no pmfd; see tag_super_lost(). */
@@ -47,27 +43,28 @@ static void tag_lost(struct tag *tag, const char *id)
 }
 
 /* The supervisor sends the rest of the state: SUPER_STATE. */
-static void tag_adopt(struct pmf *pmf, const char *id, json_t *state)
+static void tag_adopt(struct pmf *pmf, const char *id, json_t *json)
 {
+	_cleanup_shape_ const struct kept_tag *state = kept_tag_read(json);
 	struct tag *tag = xcalloc(1, sizeof *tag);
 
 	tag->pmf = pmf;
-	tag->name = xstrdup(ju_str(state, "tag", ""));
-	tag->action = ju_str(state, "action", NULL) ? xstrdup(ju_str(state, "action", "")) : NULL;
-	tag->of = ju_str(state, "of", NULL) ? xstrdup(ju_str(state, "of", "")) : NULL;
-	(void)pmf_strings(state, "argv", &tag->argv); /* written by tag_keep() */
-	(void)pmf_strings(state, "env", &tag->shown_env);
-	tag->level = (int)ju_int(state, "level", SUPER_ALL_LEVELS);
-	tag->owner = (uid_t)ju_int(state, "owner", 0);
-	tag->gid = (gid_t)ju_int(state, "gid", 0);
-	tag->state = state_of(ju_str(state, "state", ""));
-	tag->stopping = ju_bool(state, "stopping", false);
-	tag->was_running = ju_bool(state, "was_running", false);
-	tag->started_ms = (uint64_t)ju_int(state, "started_ms", 0);
-	tag->super_pid = (pid_t)ju_int(state, "super", 0);
+	tag->name = xstrdup(state->tag);
+	tag->action = state->has.action ? xstrdup(state->action) : NULL;
+	tag->of = state->has.of ? xstrdup(state->of) : NULL;
+	(void)pmf_strings(json, "argv", &tag->argv); /* written by tag_keep() */
+	(void)pmf_strings(json, "env", &tag->shown_env);
+	tag->level = state->has.level ? (int)state->level : SUPER_ALL_LEVELS;
+	tag->owner = (uid_t)state->owner;
+	tag->gid = (gid_t)state->gid;
+	tag->state = state_of(state->state);
+	tag->stopping = state->stopping;
+	tag->was_running = state->was_running;
+	tag->started_ms = (uint64_t)state->started_ms;
+	tag->super_pid = (pid_t)state->super;
 	retry_read(&tag->retry, state);
 	(void)snprintf(tag->id, sizeof tag->id, "%s", id);
-	tree_adopt(&tag->tree, ju_str(state, "tree", ""));
+	tree_adopt(&tag->tree, state->tree);
 	tag->ctl_fd = keep_connect(id);
 	tag->super_fd = tag->ctl_fd >= 0 ? (int)syscall(SYS_pidfd_open, tag->super_pid, 0) : -1;
 	if (tag->super_fd >= 0) {
@@ -83,12 +80,12 @@ static void tag_adopt(struct pmf *pmf, const char *id, json_t *state)
  * know. */
 static int check_state(const char *id, struct err *err)
 {
-	_cleanup_json_ json_t *state = NULL;
+	_cleanup_json_ json_t *json = NULL;
 	_cleanup_close_ int fd = -1;
-	int r = keep_read(id, &state, err);
+	int r = keep_read(id, &json, err);
+	_cleanup_shape_ const struct kept_tag *state = kept_tag_read(json);
 
-	if (r == 0 &&
-	    (!ju_str(state, "tag", NULL) || ju_int(state, "super", 0) <= 0 || ju_int(state, "owner", -1) < 0))
+	if (r == 0 && (!state->has.tag || state->super <= 0 || !state->has.owner || state->owner < 0))
 		r = err_set(err, -EBADMSG,
 			    KEEP_DIR "/%s.json is damaged: it names no tag, owner or supervisor", id);
 	if (r == 0)

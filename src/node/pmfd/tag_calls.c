@@ -1,7 +1,6 @@
 /* The calls that start, change, stop and watch a tag, and who may make them. */
 #include <fnmatch.h>
 
-#include "base/json.h"
 #include "base/plain.h"
 #include "node/pmfd/pmf.h"
 #include "node/pmfd/retry.h"
@@ -61,14 +60,14 @@ struct tag *tag_of_any_user(struct pmf *pmf, const char *name)
 	return first;
 }
 
-struct tag *tag_named(struct pmf *pmf, struct vl_call *call, json_t *params, const char *name)
+struct tag *tag_named(struct pmf *pmf, struct vl_call *call, const struct pmf_query_params *params)
 {
 	const struct vl_peer *peer = vl_call_peer(call);
-	int64_t owner = ju_int(params, "owner", ANY_OWNER);
+	const char *name = params->tag;
 	struct tag *tag;
 
-	if (owner != ANY_OWNER)
-		return tag_find(pmf, name, owner);
+	if (params->has.owner && params->owner != ANY_OWNER)
+		return tag_find(pmf, name, params->owner);
 	tag = tag_find(pmf, name, (int64_t)peer->uid) ?: tag_find(pmf, name, 0);
 	if (tag || peer->uid != 0)
 		return tag;
@@ -88,18 +87,18 @@ static void reply_no_tag(struct pmf *pmf, struct vl_call *call, json_t *params, 
 		vl_error_text(call, PMF_ERROR("NoSuchTag"), "there is no tag %s", name);
 }
 
-struct tag *tag_of_call(struct pmf *pmf, struct vl_call *call, json_t *params, bool to_change)
+struct tag *tag_of_call(struct pmf *pmf, struct vl_call *call, json_t *json, bool to_change)
 {
-	const char *name = ju_str(params, "tag", NULL);
-	struct tag *tag = name ? tag_named(pmf, call, params, name) : NULL;
+	_cleanup_shape_ const struct pmf_query_params *params = pmf_query_params_read(json);
+	struct tag *tag = params->has.tag ? tag_named(pmf, call, params) : NULL;
 	uid_t uid = vl_call_peer(call)->uid;
 
-	if (!name)
+	if (!params->has.tag)
 		vl_error_text(call, PMF_ERROR("BadArgument"), "tag must be given");
 	else if (!tag)
-		reply_no_tag(pmf, call, params, name);
+		reply_no_tag(pmf, call, json, params->tag);
 	else if (to_change && uid != 0 && uid != tag->owner)
-		vl_error_text(call, PMF_ERROR("NotPermitted"), "tag %s belongs to another user", name);
+		vl_error_text(call, PMF_ERROR("NotPermitted"), "tag %s belongs to another user", params->tag);
 	else
 		return tag;
 	return NULL;
@@ -109,7 +108,7 @@ static bool tag_name_ok(const char *name)
 {
 	char plain[PMF_TAG_LEN + 1];
 
-	if (!name || !*name || strlen(name) > PMF_TAG_LEN || strchr(name, ' '))
+	if (!*name || strlen(name) > PMF_TAG_LEN || strchr(name, ' '))
 		return false;
 	plain_copy(plain, sizeof plain, name);
 	return streq(plain, name); /* no control characters */
@@ -126,15 +125,13 @@ static bool env_defines(const struct strlist *a, const char *b)
 	return false;
 }
 
-static void tag_environment(struct tag *tag, json_t *params)
+static void tag_environment(struct tag *tag, const struct pmf_start_params *params)
 {
-	const char *path = ju_str(params, "path", NULL);
-
 	for (size_t i = 0; i < tag->shown_env.n; i++)
 		strlist_add(&tag->env, tag->shown_env.v[i]);
-	if (!ju_bool(params, "all_env", false)) {
-		if (path && !env_defines(&tag->env, "PATH="))
-			strlist_take(&tag->env, xasprintf("PATH=%s", path));
+	if (!params->all_env) {
+		if (params->has.path && !env_defines(&tag->env, "PATH="))
+			strlist_take(&tag->env, xasprintf("PATH=%s", params->path));
 		for (char **e = environ; *e; e++)
 			if (!env_defines(&tag->env, *e))
 				strlist_add(&tag->env, *e);
@@ -144,17 +141,18 @@ static void tag_environment(struct tag *tag, json_t *params)
 }
 
 /* NULL: the arguments are valid; else a message with the error. */
-static const char *start_arguments(struct tag *tag, json_t *params, int *ret_retries, int *ret_period)
+static const char *start_arguments(struct tag *tag, const struct pmf_start_params *params, int *ret_retries,
+				   int *ret_period)
 {
-	int64_t retries = ju_int(params, "retries", 0), period = ju_int(params, "period_min", RETRY_FOREVER);
-	int64_t level = ju_int(params, "level", SUPER_ALL_LEVELS);
-	const char *action = ju_str(params, "action", NULL);
+	int64_t retries = params->retries,
+		period = params->has.period_min ? params->period_min : RETRY_FOREVER;
+	int64_t level = params->has.level ? params->level : SUPER_ALL_LEVELS;
 
-	if (!tag_name_ok(ju_str(params, "tag", NULL)))
+	if (!tag_name_ok(params->tag))
 		return "a tag must have 1 to 255 characters and no blanks";
-	if (!pmf_strings(params, "argv", &tag->argv) || tag->argv.n == 0 || !*tag->argv.v[0])
+	if (!pmf_strings(params->json, "argv", &tag->argv) || tag->argv.n == 0 || !*tag->argv.v[0])
 		return "a command must be given";
-	if (!pmf_strings(params, "env", &tag->shown_env))
+	if (!pmf_strings(params->json, "env", &tag->shown_env))
 		return "env must be a list of strings";
 	for (size_t i = 0; i < tag->shown_env.n; i++)
 		if (tag->shown_env.v[i][strcspn(tag->shown_env.v[i], "=")] != '=' ||
@@ -167,9 +165,9 @@ static const char *start_arguments(struct tag *tag, json_t *params, int *ret_ret
 	if (level < SUPER_ALL_LEVELS || level > INT16_MAX)
 		return "the level must not be negative";
 	tag->level = (int)level;
-	tag->action = action && *action ? xstrdup(action) : NULL;
-	tag->cwd = xstrdup(ju_str(params, "cwd", "/"));
-	tag->umask = (mode_t)ju_int(params, "umask", 022) & 0777;
+	tag->action = *params->action ? xstrdup(params->action) : NULL;
+	tag->cwd = xstrdup(params->has.cwd ? params->cwd : "/");
+	tag->umask = params->has.umask ? (mode_t)params->umask & 0777 : 022;
 	*ret_retries = (int)retries;
 	*ret_period = (int)period;
 	return NULL;
@@ -204,11 +202,12 @@ static void start_caller_gone(struct vl_call *call, void *ctx)
 	tag->start_call = NULL; /* keep the tag: its command may be running already */
 }
 
-void pmf_call_start(struct vl_call *call, json_t *params, void *ctx)
+void pmf_call_start(struct vl_call *call, json_t *json, void *ctx)
 {
+	_cleanup_shape_ const struct pmf_start_params *params = pmf_start_params_read(json);
 	struct pmf *pmf = ctx;
 	const struct vl_peer *peer = vl_call_peer(call);
-	const char *name = ju_str(params, "tag", ""), *wrong;
+	const char *name = params->tag, *wrong;
 	struct err err = { 0 };
 	int retries, period, r;
 	struct tag *tag;
@@ -251,15 +250,16 @@ void pmf_call_start(struct vl_call *call, json_t *params, void *ctx)
 	tag_start(tag);
 }
 
-void pmf_call_modify(struct vl_call *call, json_t *params, void *ctx)
+void pmf_call_modify(struct vl_call *call, json_t *json, void *ctx)
 {
-	struct tag *tag = tag_of_call(ctx, call, params, true);
+	_cleanup_shape_ const struct pmf_modify_params *params = pmf_modify_params_read(json);
+	struct tag *tag = tag_of_call(ctx, call, json, true);
 	int64_t retries, period;
 
 	if (!tag)
 		return;
-	retries = ju_int(params, "retries", tag->retry.retries);
-	period = ju_int(params, "period", tag->retry.period_min);
+	retries = params->has.retries ? params->retries : tag->retry.retries;
+	period = params->has.period ? params->period : tag->retry.period_min;
 	if (retries < RETRY_UNLIMITED || retries > RETRY_MAX || period < RETRY_FOREVER || period == 0 ||
 	    period > INT32_MAX / 60000) {
 		vl_error_text(call, PMF_ERROR("BadArgument"),
@@ -300,10 +300,11 @@ static bool needs_wakening(int sig)
 	return true;
 }
 
-void pmf_call_stop(struct vl_call *call, json_t *params, void *ctx)
+void pmf_call_stop(struct vl_call *call, json_t *json, void *ctx)
 {
-	struct tag *tag = tag_of_call(ctx, call, params, true);
-	int64_t sig = ju_int(params, "signal", 0), wait_ms = ju_int(params, "wait_ms", 0);
+	_cleanup_shape_ const struct pmf_stop_params *params = pmf_stop_params_read(json);
+	struct tag *tag = tag_of_call(ctx, call, json, true);
+	int64_t sig = params->signal, wait_ms = params->wait_ms;
 
 	if (!tag || !signal_ok(call, sig))
 		return;
@@ -324,10 +325,11 @@ void pmf_call_stop(struct vl_call *call, json_t *params, void *ctx)
 		waiter_add(tag, call, WAIT_GONE, wait_ms);
 }
 
-void pmf_call_kill(struct vl_call *call, json_t *params, void *ctx)
+void pmf_call_kill(struct vl_call *call, json_t *json, void *ctx)
 {
-	struct tag *tag = tag_of_call(ctx, call, params, true);
-	int64_t sig = ju_int(params, "signal", SIGKILL), wait_ms = ju_int(params, "wait_ms", 0);
+	_cleanup_shape_ const struct pmf_kill_params *params = pmf_kill_params_read(json);
+	struct tag *tag = tag_of_call(ctx, call, json, true);
+	int64_t sig = params->has.signal ? params->signal : SIGKILL, wait_ms = params->wait_ms;
 
 	if (!tag || !signal_ok(call, sig))
 		return;

@@ -1,6 +1,5 @@
 /* Listings of tags. */
 #include "base/clock.h"
-#include "base/json.h"
 #include "node/pmfd/pmf.h"
 #include "node/pmfd/retry.h"
 #include "node/pmfd/tag.h"
@@ -87,31 +86,31 @@ static void status_read(void *ctx)
  */
 static json_t *dead_with_prefix(const struct pmf *pmf, const char *prefix, uid_t caller)
 {
-	json_t *found = json_array(), *v;
-	size_t i;
+	json_t *found = json_array();
 
-	json_array_foreach(pmf->dead, i, v)
-		if (caller == 0 && strncmp(ju_str(v, "tag", ""), prefix, strlen(prefix)) == 0)
-			json_array_append(found, v);
+	FOR_EACH_READ(pmf_tag, dead, pmf->dead)
+		if (caller == 0 && strncmp(dead->tag, prefix, strlen(prefix)) == 0)
+			json_array_append(found, dead->json);
 	return found;
 }
 
-void pmf_call_status(struct vl_call *call, json_t *params, void *ctx)
+void pmf_call_status(struct vl_call *call, json_t *json, void *ctx)
 {
+	_cleanup_shape_ const struct pmf_status_params *params = pmf_status_params_read(json);
 	static const struct vl_list list = { next_tag, status_read };
 	struct pmf *pmf = ctx;
-	const char *prefix = ju_str(params, "prefix", "");
-	int64_t owner = ju_int(params, "owner", ANY_OWNER);
-	bool all = !ju_str(params, "tag", NULL);
-	struct tag *one = all ? NULL : tag_of_call(pmf, call, params, false);
+	const char *prefix = params->prefix;
+	int64_t owner = params->has.owner ? params->owner : ANY_OWNER;
+	bool all = !params->has.tag;
+	struct tag *one = all ? NULL : tag_of_call(pmf, call, json, false);
 	struct status_reader *r;
 
 	if (!all && !one)
-		return; /* the error has released call and params */
+		return; /* the error has released the call */
 	r = xcalloc(1, sizeof *r);
 	r->pmf = pmf;
 	r->caller = vl_call_peer(call)->uid;
-	r->dead = all && ju_bool(params, "dead", false) ? dead_with_prefix(pmf, prefix, r->caller) : NULL;
+	r->dead = all && params->dead ? dead_with_prefix(pmf, prefix, r->caller) : NULL;
 	r->keys = xcalloc(all ? pmf->tag_count + 1 : 1, sizeof *r->keys);
 	for (struct tag *tag = all ? pmf->tags : one; tag; tag = all ? tag->next : NULL)
 		if (!all || ((owner == ANY_OWNER || owner == (int64_t)tag->owner) &&
@@ -135,9 +134,9 @@ json_t *pmf_look(struct pmf *pmf, const char *name, int64_t owner)
 	return tags;
 }
 
-void pmf_call_query(struct vl_call *call, json_t *params, void *ctx)
+void pmf_call_query(struct vl_call *call, json_t *json, void *ctx)
 {
-	const char *name = ju_str(params, "tag", "");
+	_cleanup_shape_ const struct pmf_query_params *params = pmf_query_params_read(json);
 
-	vl_reply(call, ju_pack("{s:b}", "present", tag_named(ctx, call, params, name) != NULL));
+	vl_reply(call, ju_pack("{s:b}", "present", tag_named(ctx, call, params) != NULL));
 }

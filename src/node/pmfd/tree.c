@@ -4,13 +4,13 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <ftw.h>
-#include <mntent.h>
 #include <signal.h>
 #include <stdio.h>
 #include <sys/random.h>
 #include <sys/stat.h>
 
 #include "base/macros.h"
+#include "storage/mount/mountinfo.h"
 
 #define ROUNDS_MAX 64                   /* limits the work for a tree that forks faster than we read */
 #define LEFT_BY "left-"                 /* the name of an owner follows */
@@ -72,25 +72,23 @@ static bool place_try(const char *dir)
 bool tree_setup(const char *before)
 {
 	const char *own = place.home = cgroup_of("/proc/self/cgroup");
-	struct mntent *m;
-	FILE *f;
+	_cleanup_(mountinfo_done) struct mountinfo info = { 0 };
 	bool found = false;
 
 	if (getenv("PARHELION_NO_CGROUP"))
 		return false;
 	if (before && place_take(xstrdup(before)))
 		return true;
-	f = setmntent("/proc/mounts", "re");
-	while (f && !found && (m = getmntent(f))) {
+	(void)mountinfo_load(0, &info);
+	for (size_t i = 0; i < info.n && !found; i++) {
+		const struct mount_entry *m = &info.v[i];
 		_cleanup_free_ char *dir = NULL;
 
-		if (!streq(m->mnt_type, "cgroup2"))
+		if (!streq(m->type, "cgroup2"))
 			continue;
-		dir = xasprintf("%s%s", m->mnt_dir, own && !streq(own, "/") ? own : "");
-		found = place_try(dir) || place_try(m->mnt_dir);        /* a bind mount may not contain our own path */
+		dir = xasprintf("%s%s", m->point, own && !streq(own, "/") ? own : "");
+		found = place_try(dir) || place_try(m->point);          /* a bind mount may not contain our own path */
 	}
-	if (f)
-		(void)endmntent(f);
 	return found;
 }
 

@@ -114,17 +114,14 @@ uint32_t quorum_node_id(const char *text)
 	return *text != '0' && id <= CMM_NODE_ID_MAX ? id : 0;
 }
 
-int quorum_parse_keep(const json_t *keep, nodeset *ret, struct err *err)
+int quorum_parse_keep(struct intlist keep, nodeset *ret, struct err *err)
 {
-	if (!json_is_array(keep) || json_array_size(keep) == 0)
+	if (keep.n == 0)
 		return err_set(err, -EINVAL, "take needs \"keep\", the nodes whose keys stay");
-	for (size_t i = 0; i < json_array_size(keep); i++) {
-		const json_t *value = json_array_get(keep, i);
-		json_int_t id = json_integer_value(value);
-
-		if (!json_is_integer(value) || id < 1 || id > CMM_NODE_ID_MAX)
+	for (size_t i = 0; i < keep.n; i++) {
+		if (keep.v[i] < 1 || keep.v[i] > CMM_NODE_ID_MAX)
 			return err_set(err, -EINVAL, "keep: node ids are numbers from 1 to %d", CMM_NODE_ID_MAX);
-		*ret |= node_bit((uint32_t)id);
+		*ret |= node_bit((uint32_t)keep.v[i]);
 	}
 	return 0;
 }

@@ -3,6 +3,7 @@
 #include <jansson.h>
 
 #include "base/err.h"
+#include "base/shape.h"
 #include "core/cmm/cmm.h"
 
 #define QUORUM_NAME_MAX 255             /* bytes in the name of a cluster or a device */
@@ -69,7 +70,7 @@ int quorum_hex(const char *text, uint64_t *ret);
 /* "1" to "64"; 0: not a node id. */
 uint32_t quorum_node_id(const char *text);
 /* The array "keep" of a take: node ids, not empty. */
-int quorum_parse_keep(const json_t *keep, nodeset *ret, struct err *err);
+int quorum_parse_keep(struct intlist keep, nodeset *ret, struct err *err);
 /* Milliseconds between two readings of CLOCK_MONOTONIC. */
 double quorum_now_ms(void);
 /* Sleeps.  Only for waiting until another node has done something: there is no event for that. */

@@ -3,7 +3,7 @@
 #include <errno.h>
 #include <stdio.h>
 
-#include "base/json.h"
+#include "base/shapes/daemons.h"
 
 static void forget_keys(struct qs_state *s, nodeset nodes)
 {
@@ -67,7 +67,7 @@ enum quorum_result qs_apply(struct qs_state *state, const struct qs_request *req
 
 json_t *qs_state_to_json(const struct qs_state *s)
 {
-	json_t *keys = json_object(), *o;
+	_cleanup_json_ json_t *keys = json_object();
 	char id[16], key[24];
 
 	for (uint32_t node = nodeset_next(s->nodes, 0); node; node = nodeset_next(s->nodes, node)) {
@@ -76,8 +76,7 @@ json_t *qs_state_to_json(const struct qs_state *s)
 		ju_set_str(keys, id, key);
 	}
 	(void)snprintf(id, sizeof id, "0x%08X", s->id);
-	o = ju_pack("{ss,ss,sI,so}", "cluster", s->cluster, "cluster_id", id, "holder", (json_int_t)s->holder, "keys", keys);
-	return o;
+	return qs_state_file_json(&(struct qs_state_file) { .cluster = s->cluster, .cluster_id = id, .holder = s->holder, .keys = keys });
 }
 
 static int keys_from_json(const json_t *keys, struct qs_state *s, struct err *err)
@@ -95,23 +94,23 @@ static int keys_from_json(const json_t *keys, struct qs_state *s, struct err *er
 	return 0;
 }
 
-int qs_state_from_json(const json_t *o, struct qs_state *ret, struct err *err)
+int qs_state_from_json(const json_t *json, struct qs_state *ret, struct err *err)
 {
-	const char *cluster = ju_str(o, "cluster", ""), *id = ju_str(o, "cluster_id", "");
-	int64_t holder = ju_int(o, "holder", -1);
+	_cleanup_shape_ const struct qs_state_file *o = qs_state_file_read(json);
+	int64_t holder = o->has.holder ? o->holder : -1;
 	struct qs_state s = { 0 };
 	uint64_t number;
 	int r;
 
-	if (json_object_get(o, "version") && ju_int(o, "version", 0) != 1)
+	if (json_object_get(json, "version") && o->version != 1)
 		return err_set(err, -EPROTO, "a newer release has written it; install that release again");
-	if (!*cluster || strlen(cluster) > QUORUM_NAME_MAX || quorum_hex(id, &number) < 0 || number > UINT32_MAX)
+	if (!*o->cluster || strlen(o->cluster) > QUORUM_NAME_MAX || quorum_hex(o->cluster_id, &number) < 0 || number > UINT32_MAX)
 		return err_set(err, -EINVAL, "the name or the id of the cluster is missing or not valid");
-	memcpy(s.cluster, cluster, strlen(cluster) + 1);
+	memcpy(s.cluster, o->cluster, strlen(o->cluster) + 1);
 	s.id = (uint32_t)number;
-	if (!ju_obj(o, "keys"))
+	if (!o->keys)
 		return err_set(err, -EINVAL, "there are no keys");
-	r = keys_from_json(ju_obj(o, "keys"), &s, err);
+	r = keys_from_json(o->keys, &s, err);
 	if (r < 0)
 		return r;
 	if (holder < 0 || (holder && !nodeset_has(s.nodes, (uint32_t)MIN(holder, (int64_t)UINT32_MAX))))

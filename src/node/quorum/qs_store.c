@@ -11,6 +11,7 @@
 #include <sys/file.h>
 
 #include "base/buf.h"
+#include "base/file.h"
 #include "base/json.h"
 #include "base/paths.h"
 
@@ -102,20 +103,6 @@ int qs_store_load(int dir_fd, const char *dir, void (*fn)(void *ctx, const struc
 	return r;
 }
 
-static int write_durably(int fd, const char *text)
-{
-	size_t len = strlen(text), done = 0;
-
-	while (done < len) {
-		ssize_t n = write(fd, text + done, len - done);
-
-		if (n < 0 && errno != EINTR)
-			return -errno;
-		done += n > 0 ? (size_t)n : 0;
-	}
-	return fsync(fd) < 0 ? -errno : 0;
-}
-
 int qs_store_save(int dir_fd, const struct qs_state *state, bool *ret_unsure, struct err *err)
 {
 	_cleanup_free_ char *name = file_name(state), *temporary = xasprintf("%s" TEMPORARY, name), *text = NULL;
@@ -127,7 +114,9 @@ int qs_store_save(int dir_fd, const struct qs_state *state, bool *ret_unsure, st
 	text = ju_dump(o);
 	json_decref(o);
 	fd = openat(dir_fd, temporary, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-	r = fd < 0 ? -errno : write_durably(fd, text);
+	r = fd < 0 ? -errno : file_write_fd(fd, text, strlen(text));
+	if (r == 0 && fsync(fd) < 0)
+		r = -errno;
 	if (r < 0) {
 		(void)unlinkat(dir_fd, temporary, 0);   /* if it fails, the next write replaces the file */
 		return err_set(err, r, "cannot write %s: %s", temporary, strerror(-r));

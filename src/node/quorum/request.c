@@ -2,19 +2,11 @@
 
 #include <errno.h>
 
-#include "base/json.h"
+#include "base/shapes/daemons.h"
 
-static int parse_name(const json_t *value, const char *what, const char **ret, struct err *err)
+static int check_name(const char *text, const char *what, struct err *err)
 {
-	const char *text = json_string_value(value);
-	size_t len = json_string_length(value);
-
-	if (!text || len == 0 || len > QUORUM_NAME_MAX) {
-		(void)err_set(err, -EINVAL, "%s must be a text of 1 to %d bytes", what, QUORUM_NAME_MAX);
-		return -EINVAL;         /* so gcc 14 sees that *ret is set on success */
-	}
-	*ret = text;
-	return 0;
+	return *text && strlen(text) <= QUORUM_NAME_MAX ? 0 : err_set(err, -EINVAL, "%s must be a text of 1 to %d bytes", what, QUORUM_NAME_MAX);
 }
 
 static int parse_keys(const json_t *keys, struct quorum_cluster *ret, struct err *err)
@@ -22,7 +14,7 @@ static int parse_keys(const json_t *keys, struct quorum_cluster *ret, struct err
 	const char *name;
 	json_t *value;
 
-	if (!json_is_object(keys) || json_object_size(keys) == 0)
+	if (json_object_size(keys) == 0)
 		return err_set(err, -EINVAL, "keys must contain the key of each node");
 	json_object_foreach((json_t *)keys, name, value) {      /* the macro only reads, but does not accept const */
 		uint32_t id = quorum_node_id(name);
@@ -39,94 +31,87 @@ static int parse_keys(const json_t *keys, struct quorum_cluster *ret, struct err
 	return 0;
 }
 
-static int parse_cluster(const json_t *o, struct quorum_cluster *ret, struct err *err)
+static int parse_cluster(const struct quorumd_request *o, struct quorum_cluster *ret, struct err *err)
 {
-	const char *name, *id = json_string_value(json_object_get(o, "cluster_id"));
-	int64_t self = ju_int(o, "self", 0);
 	uint64_t number;
-	int r = parse_name(json_object_get(o, "cluster"), "cluster", &name, err);
+	int r = check_name(o->cluster, "cluster", err);
 
 	if (r < 0)
 		return r;
-	memcpy(ret->name, name, strlen(name) + 1);
-	if (!id || quorum_hex(id, &number) < 0 || number > UINT32_MAX)
+	memcpy(ret->name, o->cluster, strlen(o->cluster) + 1);
+	if (quorum_hex(o->cluster_id, &number) < 0 || number > UINT32_MAX)
 		return err_set(err, -EINVAL, "cluster_id must be a hexadecimal number of 32 bits");
 	ret->id = (uint32_t)number;
-	r = parse_keys(json_object_get(o, "keys"), ret, err);
+	r = parse_keys(o->keys, ret, err);
 	if (r < 0)
 		return r;
-	if (self < 1 || self > CMM_NODE_ID_MAX || !nodeset_has(ret->nodes, (uint32_t)self))
+	if (o->self < 1 || o->self > CMM_NODE_ID_MAX || !nodeset_has(ret->nodes, (uint32_t)o->self))
 		return err_set(err, -EINVAL, "self must be a node that has a key");
-	ret->self = (uint32_t)self;
+	ret->self = (uint32_t)o->self;
 	return 0;
 }
 
-static int parse_device(const json_t *o, struct quorum_message *m, struct err *err)
+static int parse_device(const struct quorumd_device *d, struct quorum_message *m, struct err *err)
 {
-	const char *name, *type;
-	json_t *properties = json_object_get(o, "properties");
-	int r = parse_name(json_object_get(o, "name"), "the name of a device", &name, err);
+	int r = check_name(d->name, "the name of a device", err);
 
 	if (r == 0)
-		r = parse_name(json_object_get(o, "type"), "the type of a device", &type, err);
+		r = check_name(d->type, "the type of a device", err);
 	if (r < 0)
 		return r;
-	if (properties && !json_is_object(properties))
-		return err_set(err, -EINVAL, "device %s: properties must be an object", name);
+	if (!d->properties && json_object_get(d->json, "properties"))
+		return err_set(err, -EINVAL, "device %s: properties must be an object", d->name);
 	for (size_t i = 0; i < m->device_count; i++)
-		if (streq(m->devices[i].name, name))
-			return err_set(err, -EINVAL, "device %s is listed twice", name);
+		if (streq(m->devices[i].name, d->name))
+			return err_set(err, -EINVAL, "device %s is listed twice", d->name);
 	m->devices[m->device_count++] = (struct quorum_device_config) {
-		xstrdup(name), xstrdup(type), properties ? json_incref(properties) : json_object(),
+		xstrdup(d->name), xstrdup(d->type), d->properties ? json_incref(d->properties) : json_object(),
 	};
 	return 0;
 }
 
-static int parse_configure(const json_t *o, struct quorum_message *m, struct err *err)
+static int parse_configure(const struct quorumd_request *o, struct quorum_message *m, struct err *err)
 {
-	const json_t *devices = json_object_get(o, "devices");
 	int r = parse_cluster(o, &m->cluster, err);
 
 	if (r < 0)
 		return r;
-	if (!json_is_array(devices) || json_array_size(devices) > QUORUM_DEVICES_MAX)
+	if (!o->has.devices || o->devices.n > QUORUM_DEVICES_MAX)
 		return err_set(err, -EINVAL, "devices must be an array of at most %d", QUORUM_DEVICES_MAX);
-	m->devices = xcalloc(json_array_size(devices), sizeof *m->devices);
-	for (size_t i = 0; r == 0 && i < json_array_size(devices); i++)
-		r = parse_device(json_array_get(devices, i), m, err);
+	m->devices = xcalloc(o->devices.n, sizeof *m->devices);
+	for (size_t i = 0; r == 0 && i < o->devices.n; i++)
+		r = parse_device(o->devices.v[i], m, err);
 	return r;
 }
 
-static int parse_operation(const json_t *o, const char *op, struct quorum_message *m, struct err *err)
+static int parse_operation(const struct quorumd_request *o, struct quorum_message *m, struct err *err)
 {
-	const char *device;
 	int r;
 
-	while (m->request.op < QOP_COUNT && !streq(quorum_op_names[m->request.op], op))
+	while (m->request.op < QOP_COUNT && !streq(quorum_op_names[m->request.op], o->op))
 		m->request.op++;
 	if (m->request.op == QOP_COUNT)
-		return err_set(err, -EINVAL, "there is no operation %.50s", op);
-	r = parse_name(json_object_get(o, "device"), "device", &device, err);
+		return err_set(err, -EINVAL, "there is no operation %.50s", o->op);
+	r = check_name(o->device, "device", err);
 	if (r < 0)
 		return r;
-	m->device = xstrdup(device);
-	m->request.force = ju_bool(o, "force", false);
-	m->request.protect = ju_bool(o, "protect", false);
-	return m->request.op == QOP_TAKE ? quorum_parse_keep(json_object_get(o, "keep"), &m->request.keep, err) : 0;
+	m->device = xstrdup(o->device);
+	m->request.force = o->force;
+	m->request.protect = o->protect;
+	return m->request.op == QOP_TAKE ? quorum_parse_keep(o->keep, &m->request.keep, err) : 0;
 }
 
-static int parse_object(const json_t *o, struct quorum_message *m, struct err *err)
+static int parse_object(const json_t *json, struct quorum_message *m, struct err *err)
 {
-	const char *op = json_string_value(json_object_get(o, "op"));
-	int64_t id = ju_int(o, "id", -1);
+	_cleanup_shape_ const struct quorumd_request *o = quorumd_request_read(json);
 
-	if (id < 0)
+	if (!o->has.id || o->id < 0)
 		return err_set(err, -EINVAL, "a request needs an id, a number of 0 or more");
-	m->id = id;
-	if (!op)
+	m->id = o->id;
+	if (!o->has.op)
 		return err_set(err, -EINVAL, "a request needs an op");
-	m->configure = streq(op, "configure");
-	return m->configure ? parse_configure(o, m, err) : parse_operation(o, op, m, err);
+	m->configure = streq(o->op, "configure");
+	return m->configure ? parse_configure(o, m, err) : parse_operation(o, m, err);
 }
 
 int quorum_message_parse(const char *line, size_t len, struct quorum_message *ret, struct err *err)

@@ -3,7 +3,7 @@
 #include "observe/events/status.h"
 
 struct entry {
-	json_t  *event;                 /* NULL in a list of receipts */
+	const struct event *event;      /* NULL in a list of receipts */
 	uint64_t key;
 	uint64_t since_ms;              /* start of the wait for its receipt; in the future after a failed try */
 	unsigned tries;
@@ -13,32 +13,31 @@ struct entries { struct entry *v; size_t n; };
 struct alert_queue {
 	struct entries waiting;         /* oldest first */
 	struct entries early;           /* receipts that came before their event */
-	json_t  *running;
+	const struct event *running;
 	unsigned missed, missed_told;   /* missed_told: the number in the running event */
 	uint64_t missed_due_ms;
 };
 
-uint64_t alert_key(const json_t *event)
+uint64_t alert_key(const struct event *event)
 {
-	static const char *const fields[] = { "kind", "node", "group", "resource", "name", "to" };
-	uint64_t hash = HASH_START ^ (uint64_t)ju_int(event, "commit", 0);
+	const char *const fields[] = { event->kind, event->node, event->group, event->resource, event->name, event->to };
+	uint64_t hash = HASH_START ^ (uint64_t)event->commit;
 
 	for (size_t i = 0; i < ARRAY_SIZE(fields); i++)
-		hash = hash_text(hash_text(hash, ju_str(event, fields[i], "")), "\n");
+		hash = hash_text(hash_text(hash, fields[i]), "\n");
 	return hash;
 }
 
-unsigned alert_rank(const json_t *status)
+unsigned alert_rank(const struct status_reply *status)
 {
-	const json_t *node;
 	unsigned rank = 1;
 
-	if (field_is(status, "president", ju_str(status, "self", "")))
+	if (streq(status->president, status->self))
 		return 0;
-	FOR_EACH_IN(node, status, "nodes") {
-		if (field_is(status, "self", name_of(node)))
+	FOR_ALL(node, status->nodes) {
+		if (streq(status->self, node->name))
 			break;
-		rank += ju_bool(node, "member", false) && !field_is(status, "president", name_of(node));
+		rank += node->member && !streq(status->president, node->name);
 	}
 	return rank;
 }
@@ -53,7 +52,7 @@ static void append(struct entries *list, struct entry entry)
 
 static void remove_at(struct entries *list, size_t i)
 {
-	json_decref(list->v[i].event);
+	shape_free(list->v[i].event);
 	memmove(&list->v[i], &list->v[i + 1], (--list->n - i) * sizeof *list->v);
 }
 
@@ -79,13 +78,13 @@ static void drop_least_important(struct alert_queue *q)
 {
 	size_t i = 0;
 
-	while (i < q->waiting.n && !field_is(q->waiting.v[i].event, "severity", "info"))
+	while (i < q->waiting.n && !streq(q->waiting.v[i].event->severity, "info"))
 		i++;
 	remove_at(&q->waiting, i < q->waiting.n ? i : 0);
 	q->missed++;
 }
 
-void alert_queue_add(struct alert_queue *q, const json_t *event, uint64_t now_ms)
+void alert_queue_add(struct alert_queue *q, const struct event *event, uint64_t now_ms)
 {
 	uint64_t key = alert_key(event);
 	size_t receipt;
@@ -96,7 +95,7 @@ void alert_queue_add(struct alert_queue *q, const json_t *event, uint64_t now_ms
 		remove_at(&q->early, receipt);
 		return;
 	}
-	append(&q->waiting, (struct entry) { json_incref((json_t *)event), key, now_ms });
+	append(&q->waiting, (struct entry) { event_read(event->json), key, now_ms });
 	if (q->waiting.n > ALERT_QUEUE_MAX)
 		drop_least_important(q);
 }
@@ -119,15 +118,16 @@ void alert_queue_missed(struct alert_queue *q) { q->missed++; }
 
 /* ---- delivery ---- */
 
-static json_t *missed_event(unsigned count)
+static const struct event *missed_event(unsigned count)
 {
 	_cleanup_free_ char *text = xasprintf("at least %u event%s not delivered; see cluster status and cluster timeline", count,
 					      count == 1 ? " was" : "s were");
+	_cleanup_json_ json_t *json = ju_pack("{ss,ss,ss,si}", "kind", "missed", "severity", "error", "text", text, "count", (int)count);
 
-	return ju_pack("{ss,ss,ss,si}", "kind", "missed", "severity", "error", "text", text, "count", (int)count);
+	return event_read(json);
 }
 
-const json_t *alert_queue_next(struct alert_queue *q, unsigned rank, uint64_t now_ms, uint64_t *ret_due_ms)
+const struct event *alert_queue_next(struct alert_queue *q, unsigned rank, uint64_t now_ms, uint64_t *ret_due_ms)
 {
 	uint64_t first_ms = q->missed ? q->missed_due_ms : 0;
 
@@ -143,7 +143,7 @@ const json_t *alert_queue_next(struct alert_queue *q, unsigned rank, uint64_t no
 		uint64_t due_ms = q->waiting.v[i].since_ms + (uint64_t)rank * ALERT_PATIENCE_MS;
 
 		if (due_ms <= now_ms)
-			return q->running = json_incref(q->waiting.v[i].event);
+			return q->running = event_read(q->waiting.v[i].event->json);
 		first_ms = first_ms ? MIN(first_ms, due_ms) : due_ms;
 	}
 	*ret_due_ms = first_ms;
@@ -152,12 +152,12 @@ const json_t *alert_queue_next(struct alert_queue *q, unsigned rank, uint64_t no
 
 void alert_queue_done(struct alert_queue *q, bool delivered, uint64_t now_ms)
 {
-	_cleanup_json_ json_t *event = TAKE_PTR(q->running);
+	_cleanup_shape_ const struct event *event = TAKE_PTR(q->running);
 	size_t i = 0;
 
 	q->missed -= delivered ? q->missed_told : 0;
 	q->missed_told = 0;
-	while (i < q->waiting.n && q->waiting.v[i].event != event)
+	while (i < q->waiting.n && q->waiting.v[i].event->json != (event ? event->json : NULL))
 		i++;
 	if (i == q->waiting.n)
 		return;                 /* the event "missed", or one that was removed meanwhile */
@@ -177,7 +177,7 @@ struct alert_queue *alert_queue_free(struct alert_queue *q)
 		return NULL;
 	while (q->waiting.n)
 		remove_at(&q->waiting, q->waiting.n - 1);
-	json_decref(q->running);
+	shape_free(q->running);
 	free(q->waiting.v);
 	free(q->early.v);
 	free(q);

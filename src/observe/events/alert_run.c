@@ -75,62 +75,62 @@ static _printf_(2, 3) void set(struct strlist *env, const char *fmt, ...)
 }
 
 /* The numbers are Pacemaker's: rc 0 is success and 1 an error; status 0 is "done" and 2 "timed out". */
-static void set_operation(struct strlist *env, const json_t *event, const char *task)
+static void set_operation(struct strlist *env, const struct event *event, const char *task)
 {
 	_cleanup_free_ char *lower = xstrdup(task);
-	bool ok = field_is(event, "to", "OK"), timed_out = field_is(event, "to", "TIMED_OUT");
+	bool ok = streq(event->to, "OK"), timed_out = streq(event->to, "TIMED_OUT");
 
 	lower[0] = (char)tolower((unsigned char)lower[0]);
 	set(env, "CRM_alert_kind=resource");
-	set(env, "CRM_alert_rsc=%s", ju_str(event, "resource", ""));
+	set(env, "CRM_alert_rsc=%s", event->resource);
 	set(env, "CRM_alert_task=%s", lower);
 	set(env, "CRM_alert_desc=%s", ok ? "ok" : timed_out ? "Timed Out" : "error");
 	set(env, "CRM_alert_rc=%d", !ok);
 	set(env, "CRM_alert_target_rc=0");
 	set(env, "CRM_alert_status=%d", timed_out ? 2 : 0);
 	set(env, "CRM_alert_interval=0");
-	set(env, "CRM_alert_exec_time=%lld", (long long)ju_int(event, "ms", 0));
+	set(env, "CRM_alert_exec_time=%lld", (long long)event->ms);
 }
 
-static void set_kind(struct strlist *env, const json_t *event)
+static void set_kind(struct strlist *env, const struct event *event)
 {
-	bool important = !field_is(event, "severity", "info");
+	bool important = !streq(event->severity, "info");
 
-	if (field_is(event, "kind", "method")) {
-		set_operation(env, event, name_of(event));
-	} else if (field_is(event, "kind", "status") && important) {
+	if (streq(event->kind, "method")) {
+		set_operation(env, event, event->name);
+	} else if (streq(event->kind, "status") && important) {
 		set_operation(env, event, "monitor");
-	} else if (field_is(event, "kind", "node") && important) {
+	} else if (streq(event->kind, "node") && important) {
 		set(env, "CRM_alert_kind=node");
-		set(env, "CRM_alert_desc=%s", field_is(event, "to", "UP") ? "member" : "lost");
-	} else if (field_is(event, "kind", "fencing")) {
+		set(env, "CRM_alert_desc=%s", streq(event->to, "UP") ? "member" : "lost");
+	} else if (streq(event->kind, "fencing")) {
 		set(env, "CRM_alert_kind=fencing");
-		set(env, "CRM_alert_desc=%s", ju_str(event, "text", ""));
+		set(env, "CRM_alert_desc=%s", event->text);
 		set(env, "CRM_alert_task=st_notify_fence");
 		set(env, "CRM_alert_rc=0");
 	} else {
 		set(env, "CRM_alert_kind=parhelion");
-		set(env, "CRM_alert_desc=%s", ju_str(event, "text", ""));
+		set(env, "CRM_alert_desc=%s", event->text);
 	}
 }
 
-static void set_environment(struct strlist *env, const json_t *event, const json_t *status)
+static void set_environment(struct strlist *env, const struct event *event, const struct status_reply *status)
 {
-	time_t seconds = (time_t)(ju_int(event, "at", 0) / 1000);
-	int microseconds = (int)(ju_int(event, "at", 0) % 1000) * 1000;
+	time_t seconds = (time_t)(event->at / 1000);
+	int microseconds = (int)(event->at % 1000) * 1000;
 	struct tm tm = { 0 };
 
 	(void)localtime_r(&seconds, &tm);
 	set(env, "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:" PREFIX_BIN);
-	set(env, "ALERT_CLUSTER=%s", ju_str(status, "cluster", ""));
-	set(env, "ALERT_KIND=%s", ju_str(event, "kind", ""));
-	set(env, "ALERT_SEVERITY=%s", ju_str(event, "severity", ""));
-	set(env, "ALERT_TEXT=%s", ju_str(event, "text", ""));
-	set(env, "ALERT_WHY=%.4000s", ju_str(event, "why", ""));
+	set(env, "ALERT_CLUSTER=%s", status->cluster);
+	set(env, "ALERT_KIND=%s", event->kind);
+	set(env, "ALERT_SEVERITY=%s", event->severity);
+	set(env, "ALERT_TEXT=%s", event->text);
+	set(env, "ALERT_WHY=%.4000s", event->why);
 	set(env, "CRM_alert_version=" PARHELION_VERSION);
-	set(env, "CRM_alert_node=%s", node_of(event));
-	set(env, "CRM_alert_nodeid=%d", (int)ju_int(status_machine(status, node_of(event)), "id", 0));
-	set(env, "CRM_alert_node_sequence=%lld", (long long)ju_int(event, "n", 0));
+	set(env, "CRM_alert_node=%s", event->node);
+	set(env, "CRM_alert_nodeid=%d", (int)status_machine(status, event->node)->id);
+	set(env, "CRM_alert_node_sequence=%lld", (long long)event->n);
 	set(env, "CRM_alert_timestamp=%02d:%02d:%02d.%06d", tm.tm_hour, tm.tm_min, tm.tm_sec, microseconds);
 	set(env, "CRM_alert_timestamp_epoch=%lld", (long long)seconds);
 	set(env, "CRM_alert_timestamp_usec=%d", microseconds);
@@ -188,9 +188,9 @@ static void on_program_exit(uv_process_t *process, int64_t status, int sig)
 }
 
 /* The input is a file in memory, so the program need not read it. */
-static int spawn(uv_loop_t *loop, struct run *run, char *path, const json_t *event, char **env)
+static int spawn(uv_loop_t *loop, struct run *run, char *path, const struct event *event, char **env)
 {
-	_cleanup_free_ char *json = ju_dump(event);
+	_cleanup_free_ char *json = ju_dump(event->json);
 	_cleanup_close_ int input = memfd_create("event", MFD_CLOEXEC), output = -1;
 	int ends[2], r;
 
@@ -211,7 +211,7 @@ static int spawn(uv_loop_t *loop, struct run *run, char *path, const json_t *eve
 	return r < 0 ? err_set(&run->err, r, "cannot run it or its interpreter: %s", uv_strerror(r)) : 0;
 }
 
-void alert_run(uv_loop_t *loop, const char *path, const json_t *event, const json_t *status, void (*done)(void *ctx, const char *failure), void *ctx)
+void alert_run(uv_loop_t *loop, const char *path, const struct event *event, const struct status_reply *status, void (*done)(void *ctx, const char *failure), void *ctx)
 {
 	_cleanup_(strlist_done) struct strlist env = { 0 };
 	_cleanup_free_ char *real = NULL;

@@ -1,7 +1,8 @@
 /* Runs one alert program for one event; docs/events.md says what the program gets. */
 #pragma once
-#include <jansson.h>
 #include <uv.h>
+
+#include "base/shapes/cluster.h"
 
 #include "base/err.h"
 
@@ -11,4 +12,4 @@ int alert_check(const char *path, char **ret_real, struct err *err);
 
 /* event, status (the reply of Status): borrowed.  done runs once, later, in the loop; failure NULL: the program has exited with 0.
  * Its process group is killed after ALERT_LIMIT_MS. */
-void alert_run(uv_loop_t *loop, const char *path, const json_t *event, const json_t *status, void (*done)(void *ctx, const char *failure), void *ctx);
+void alert_run(uv_loop_t *loop, const char *path, const struct event *event, const struct status_reply *status, void (*done)(void *ctx, const char *failure), void *ctx);

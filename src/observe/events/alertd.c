@@ -24,7 +24,7 @@ struct program {
 	struct alertd *daemon;
 	char    *name, *path;           /* NULL: the slot is free */
 	struct alert_queue *queue;
-	const json_t *running;          /* the event; the queue owns it */
+	const struct event *running;          /* the event; the queue owns it */
 	bool     present;               /* at the last scan */
 	bool     announced;             /* in the log */
 };
@@ -60,9 +60,9 @@ static void on_done(void *ctx, const char *failure)
 	struct program *p = ctx;
 
 	if (failure)
-		log_err("alert program %s did not deliver \"%s\": %s", p->name, ju_str(p->running, "text", ""), failure);
-	else if (field_is(p->running, "kind", "missed"))
-		log_err("alert program %s: %s", p->name, ju_str(p->running, "text", ""));
+		log_err("alert program %s did not deliver \"%s\": %s", p->name, p->running->text, failure);
+	else if (streq(p->running->kind, "missed"))
+		log_err("alert program %s: %s", p->name, p->running->text);
 	else
 		send_receipt(p);
 	p->running = NULL;
@@ -71,18 +71,20 @@ static void on_done(void *ctx, const char *failure)
 }
 
 /* Returns when to try again; 0: after the next event. */
-static uint64_t deliver(struct program *p, const json_t *status)
+static uint64_t deliver(struct program *p, const struct status_reply *status)
 {
 	_cleanup_json_ json_t *input = NULL;
+	_cleanup_shape_ const struct event *event = NULL;
 	uint64_t due_ms;
 
 	p->running = alert_queue_next(p->queue, alert_rank(status), uv_now(p->daemon->loop), &due_ms);
 	if (!p->running)
 		return due_ms;
-	input = ju_pack("{ss,ss,sI}", "cluster", ju_str(status, "cluster", ""), "sender", ju_str(status, "self", ""), "at",
+	input = ju_pack("{ss,ss,sI}", "cluster", status->cluster, "sender", status->self, "at",
 			(json_int_t)time(NULL) * 1000);
-	json_object_update(input, (json_t *)p->running);
-	alert_run(p->daemon->loop, p->path, input, status, on_done, p);
+	json_object_update(input, p->running->json);
+	event = event_read(input);
+	alert_run(p->daemon->loop, p->path, event, status, on_done, p);
 	return 0;
 }
 
@@ -91,10 +93,10 @@ static void on_due(uv_timer_t *timer)
 	struct alertd *d = timer->data;
 	uint64_t first_ms = UINT64_MAX;
 
-	if (!d->mirror || !*ju_str(mirror_state(d->mirror), "node", ""))
+	if (!d->mirror || !*mirror_state(d->mirror)->node)
 		return;                 /* the first state has not arrived */
 	FOR_EACH_PROGRAM(p, d) {
-		uint64_t due_ms = p->present && !p->running ? deliver(p, ju_obj(mirror_state(d->mirror), "status")) : 0;
+		uint64_t due_ms = p->present && !p->running ? deliver(p, &mirror_state(d->mirror)->status) : 0;
 
 		if (!p->announced)
 			log_notice("alert program %s gets the events from now on", p->name);
@@ -106,7 +108,7 @@ static void on_due(uv_timer_t *timer)
 		uv_timer_start(timer, on_due, first_ms - uv_now(d->loop), 0);
 }
 
-static void on_event(void *ctx, const json_t *event)
+static void on_event(void *ctx, const struct event *event)
 {
 	struct alertd *d = ctx;
 
@@ -115,7 +117,7 @@ static void on_event(void *ctx, const json_t *event)
 }
 
 /* A state follows each event, and has the rank that is valid for it. */
-static void on_state(void *ctx, const json_t *state) { deliver_soon(ctx); }
+static void on_state(void *ctx, const struct mirror_state *state) { deliver_soon(ctx); }
 
 static void on_reset(void *ctx)
 {
@@ -125,13 +127,13 @@ static void on_reset(void *ctx)
 		alert_queue_missed(p->queue);
 }
 
-static void on_receipt(void *ctx, const json_t *receipt)
+static void on_receipt(void *ctx, const struct receipt *receipt)
 {
 	struct alertd *d = ctx;
 
 	FOR_EACH_PROGRAM(p, d)
-		if (field_is(receipt, "program", p->name))
-			alert_queue_receipt(p->queue, strtoull(ju_str(receipt, "key", ""), NULL, 16), uv_now(d->loop));
+		if (streq(receipt->program, p->name))
+			alert_queue_receipt(p->queue, strtoull(receipt->key, NULL, 16), uv_now(d->loop));
 }
 
 /* ---- the directory ---- */

@@ -1,14 +1,27 @@
 #include "observe/events/changes.h"
 
-#include "base/buf.h"
+#include "base/shapes/effects.h"
 #include "observe/events/status.h"
 
+/* What is remembered about a group. */
+struct memory {
+	const struct group_status *group;
+	json_t *warned;                 /* {"RESOURCE NODE": true}: a bad status that has had no all-clear */
+	struct interruption {           /* while it is online nowhere; see also follow_restart() */
+		char *node;             /* NULL: there is none */
+		int64_t since_ms;
+		const char *cause;      /* NULL: not known yet */
+		struct strlist stopped;
+		bool started;
+	} gap;
+};
+
 struct changes {
-	json_t *head, *facts;           /* see facts_of() */
-	json_t *groups;                 /* by name */
+	const struct status_reply *head;
+	json_t *facts;                  /* "KIND NODE NAME" -> its state; see facts_of() */
 	json_t *heard;                  /* machine -> when it fell silent last */
-	json_t *interruptions;          /* group -> {"since","node","cause"}, while it is online nowhere; see also follow_restart() */
-	json_t *warned;                 /* group -> {"RESOURCE NODE": true}: a bad status that has had no all-clear */
+	json_t *index;                  /* group -> its place in `groups` */
+	struct memory *groups;
 };
 
 /* The words for a state.  The last row has no state, and stands for all others. */
@@ -62,41 +75,44 @@ static const struct wording *wording(const struct wording *table, const char *st
 	return table;
 }
 
-/* Members that are NULL or empty are left out. */
-struct event { const char *kind, *severity, *node, *group, *resource, *name, *from, *to, *why; };
-
 static const char *or_null(const char *text) { return text && *text ? text : NULL; }
 
-static _printf_(3, 4) json_t *add_event(json_t *events, struct event e, const char *fmt, ...)
+/* Members that are NULL are left out, and so are an empty "from" and "why". */
+static _printf_(3, 4) void add_event(json_t *events, struct event e, const char *fmt, ...)
 {
 	_cleanup_free_ char *text = NULL;
 	json_t *event;
 	va_list ap;
 
 	va_start(ap, fmt);
-	text = xvasprintf(fmt, ap);
+	e.text = text = xvasprintf(fmt, ap);
 	va_end(ap);
-	event = ju_pack("{ss,ss,ss,ss*,ss*,ss*,ss*,ss*,ss*,ss*}", "kind", e.kind, "severity", e.severity, "text", text, "node", e.node,
-			"group", e.group, "resource", e.resource, "name", e.name, "from", or_null(e.from), "to", e.to, "why", or_null(e.why));
+	e.from = or_null(e.from);
+	e.why = or_null(e.why);
+	event = event_json(&e);
+	json_object_del(event, "n");
+	json_object_del(event, "at");
 	ju_push(events, event);
-	return event;
 }
+
+#define EVENT(of_kind, of_severity, ...) ((struct event) { .kind = of_kind, .severity = of_severity, __VA_ARGS__ })
+/* An event with the reason of a group. */
+#define ABOUT(of_group) .group = (of_group)->name, .why = (of_group)->why, .reason = (of_group)->reason
 
 /* ---- the head ---- */
 
-static void add_node_facts(json_t *facts, const json_t *node)
+static void add_node_facts(json_t *facts, const struct node_status *node)
 {
-	bool silent = field_is(node, "state", "UP") && !ju_bool(node, "reachable", true), held = ju_int(node, "held_until", 0);
-	const char *name = name_of(node), *fenced = ju_str(node, "fenced", "");
-	const char *state = silent ? "SILENT" : ju_bool(node, "overdue", false) ? "OVERDUE" : ju_str(node, "state", "");
+	bool silent = streq(node->state, "UP") && node->has.reachable && !node->reachable;
+	const char *state = silent ? "SILENT" : node->overdue ? "OVERDUE" : node->state, *name = node->name;
 	const struct wording *w = wording(node_words, state);
 
-	add_event(facts, (struct event) { "node", w->severity, name, .to = state }, "%s %s", name, w->words);
-	if (*fenced)
-		add_event(facts, (struct event) { "fencing", "warning", name, .to = "FENCED" }, "%s was fenced %s", name, fenced);
+	add_event(facts, EVENT("node", w->severity, .node = name, .to = state), "%s %s", name, w->words);
+	if (*node->fenced)
+		add_event(facts, EVENT("fencing", "warning", .node = name, .to = "FENCED"), "%s was fenced %s", name, node->fenced);
 	if (streq(state, "UP"))
-		add_event(facts, (struct event) { "evacuation", "info", name, .to = held ? "HELD" : "OPEN" }, "%s %s", name,
-			  held ? "is kept free of groups for a while" : "takes groups again");
+		add_event(facts, EVENT("evacuation", "info", .node = name, .to = node->held_until ? "HELD" : "OPEN"), "%s %s", name,
+			  node->held_until ? "is kept free of groups for a while" : "takes groups again");
 }
 
 static void add_part_fact(json_t *facts, struct event e, const char *noun)
@@ -108,90 +124,72 @@ static void add_part_fact(json_t *facts, struct event e, const char *noun)
 }
 
 /* The links, adapters and disks of a node that is down are left out: their state is a consequence. */
-static void add_hardware_facts(json_t *facts, const json_t *head)
+static void add_hardware_facts(json_t *facts, const struct status_reply *head)
 {
-	const json_t *v, *path;
+	FOR_ALL(path, head->paths) {
+		_cleanup_free_ char *name = xasprintf("%s - %s", path->a, path->b);
 
-	FOR_EACH_IN(v, head, "paths") {
-		_cleanup_free_ char *name = xasprintf("%s - %s", ju_str(v, "a", ""), ju_str(v, "b", ""));
-
-		if (path_joins_members(head, v))
-			add_part_fact(facts, (struct event) { "link", .name = name, .to = ju_str(v, "status", "") }, "the link");
+		if (path_joins_members(head, path))
+			add_part_fact(facts, EVENT("link", NULL, .name = name, .to = path->status), "the link");
 	}
-	FOR_EACH_IN(v, head, "ipmp") {
-		const char *adapter = ju_str(v, "adapter", "");
-
-		add_part_fact(facts, (struct event) { "adapter", .node = node_of(v), .name = adapter, .to = ju_str(v, "adapter_status", "") },
-			      "public adapter");
-		if (ju_bool(v, "active", false))
-			add_event(facts, (struct event) { "network", "info", node_of(v), .name = ju_str(v, "group", ""), .to = adapter },
-				  "%s now uses public adapter %s", node_of(v), adapter);
+	FOR_ALL(a, head->ipmp) {
+		add_part_fact(facts, EVENT("adapter", NULL, .node = a->node, .name = a->adapter, .to = a->adapter_status), "public adapter");
+		if (a->active)
+			add_event(facts, EVENT("network", "info", .node = a->node, .name = a->group, .to = a->adapter),
+				  "%s now uses public adapter %s", a->node, a->adapter);
 	}
-	FOR_EACH_IN(v, ju_obj(head, "quorum"), "devices")
-		add_part_fact(facts, (struct event) { "quorum_device", .name = name_of(v), .why = ju_str(v, "message", ""),
-						      .to = ju_bool(v, "enabled", true) ? ju_str(v, "status", "") : "Disabled" }, "quorum device");
-	FOR_EACH_IN(v, head, "disks")
-		FOR_EACH_IN(path, v, "paths")
-			if (!field_is(path, "status", "Unknown"))
-				add_part_fact(facts, (struct event) { "disk", .node = node_of(path), .name = name_of(v),
-								      .to = ju_str(path, "status", ""), .why = ju_str(path, "fault", "") }, "disk");
+	FOR_ALL(device, head->quorum.devices)
+		add_part_fact(facts, EVENT("quorum_device", NULL, .name = device->name, .why = device->message,
+					   .to = device->enabled || !device->has.enabled ? device->status : "Disabled"), "quorum device");
+	FOR_ALL(disk, head->disks)
+		FOR_ALL(path, disk->paths)
+			if (!streq(path->status, "Unknown"))
+				add_part_fact(facts, EVENT("disk", NULL, .node = path->node, .name = disk->name, .to = path->status,
+							   .why = path->fault), "disk");
 }
 
-/* For each thing in the head, the event that would report its present state: {"KIND NODE NAME": event}. */
-static json_t *facts_of(const json_t *head)
+/* For each thing in the head, the event that would report its present state. */
+static json_t *facts_of(const struct status_reply *head)
 {
-	const json_t *quorum = ju_obj(head, "quorum");
-	const char *president = ju_str(head, "president", "");
-	_cleanup_free_ char *votes = xasprintf("%d of %d", (int)ju_int(quorum, "present", 0), (int)ju_int(quorum, "possible", 0));
-	_cleanup_json_ json_t *facts = json_array();
-	json_t *by_thing = json_object(), *v;
-	size_t i;
+	_cleanup_shape_ const struct node_status_list *nodes = status_all_nodes(head);
+	_cleanup_free_ char *votes = xasprintf("%d of %d", (int)head->quorum.present, (int)head->quorum.possible);
+	json_t *facts = json_array();
 
-	FOR_EACH_IN(v, head, "nodes")
-		add_node_facts(facts, v);
-	FOR_EACH_IN(v, head, "containers")
-		add_node_facts(facts, v);
-	add_event(facts, (struct event) { "quorum", "info", .to = votes }, "%s votes are present, %d are needed", votes,
-		  (int)ju_int(quorum, "needed", 0));
-	add_event(facts, (struct event) { "president", "info", .to = president }, "%s is president", *president ? president : "no node");
+	FOR_ALL(node, *nodes)
+		add_node_facts(facts, node);
+	add_event(facts, EVENT("quorum", "info", .to = votes), "%s votes are present, %d are needed", votes, (int)head->quorum.needed);
+	add_event(facts, EVENT("president", "info", .to = head->president), "%s is president", or_null(head->president) ?: "no node");
 	add_hardware_facts(facts, head);
-	json_array_foreach(facts, i, v) {
-		_cleanup_free_ char *key = xasprintf("%s %s %s", ju_str(v, "kind", ""), node_of(v), name_of(v));
-
-		ju_set_new(by_thing, key, json_incref(v));
-	}
-	return by_thing;
+	return facts;
 }
 
-/* A thing that is seen for the first time is news only if it has failed.  A new node is always down. */
-static bool is_news(const json_t *fact, const json_t *before)
+/* A thing that is seen for the first time (before: NULL) is news only if it has failed.  A new node is always down. */
+static bool is_news(const struct event *fact, const char *before)
 {
-	if (before)
-		return !field_is(fact, "to", ju_str(before, "to", ""));
-	return field_is(fact, "severity", "warning") && !field_is(fact, "kind", "node");
+	return before ? !streq(fact->to, before) : streq(fact->severity, "warning") && !streq(fact->kind, "node");
 }
 
-json_t *changes_of_head(struct changes *c, json_t *head)
+json_t *changes_of_head(struct changes *c, json_t *json)
 {
-	bool was_member = ju_bool(c->head, "ready", false), is_member = ju_bool(head, "ready", false);
-	json_t *events = json_array(), *facts = facts_of(head), *fact, *event;
-	const char *key;
+	const struct status_reply *head = status_reply_read(json);
+	_cleanup_json_ json_t *all = facts_of(head), *known = c->facts;
+	_cleanup_shape_ const struct event_list *facts = event_list_read(all);
+	json_t *events = json_array(), *event;
 
-	json_object_foreach(facts, key, fact) {
-		const json_t *before = ju_obj(c->facts, key);
-		bool joined = is_member && field_is(fact, "kind", "node") && field_is(head, "self", node_of(fact));
+	c->facts = json_object();
+	FOR_ALL(fact, *facts) {
+		_cleanup_free_ char *thing = xasprintf("%s %s %s", fact->kind, fact->node, fact->name);
+		const char *before = ju_str(known, thing, NULL);
 
-		if (was_member ? !is_news(fact, before) : !joined)
+		ju_set_str(c->facts, thing, fact->to);
+		if (c->head->ready ? !is_news(fact, before) : !(head->ready && streq(fact->kind, "node") && streq(head->self, fact->node)))
 			continue;
-		event = json_copy(fact);
+		ju_push(events, event = json_copy(fact->json));
 		if (before)
-			ju_set_str(event, "from", ju_str(before, "to", ""));
-		ju_push(events, event);
+			ju_set_str(event, "from", before);
 	}
-	json_decref(c->facts);
-	json_decref(c->head);
-	c->facts = facts;
-	c->head = json_incref(head);
+	shape_free(c->head);
+	c->head = head;
 	return events;
 }
 
@@ -199,7 +197,7 @@ json_t *changes_of_formation(void)
 {
 	json_t *events = json_array();
 
-	add_event(events, (struct event) { "cluster", "warning", .to = "FORMED" }, "the whole cluster was down, and has formed anew");
+	add_event(events, EVENT("cluster", "warning", .to = "FORMED"), "the whole cluster was down, and has formed anew");
 	return events;
 }
 
@@ -207,197 +205,209 @@ json_t *changes_of_formation(void)
 
 /* Remembers a warning.  True: this is the first good status after one; other states may have come between them.
  * The stop of a monitor also sets the status OK, but that is no good news. */
-static bool follow_warning(struct changes *c, const struct event *e, const json_t *on)
+static bool follow_warning(struct memory *m, const struct event *e, const struct resource_on_node *on)
 {
 	_cleanup_free_ char *key = xasprintf("%s %s", e->resource, e->node);
 
 	if (!streq(e->severity, "warning"))
-		return field_is(on, "status", "OK") && (streq(e->kind, "status") || streq(e->to, "ONLINE")) &&
-		       json_object_del(ju_obj(c->warned, e->group), key) == 0;
-	if (!ju_obj(c->warned, e->group))
-		ju_set_new(c->warned, e->group, json_object());
-	ju_set_bool(ju_obj(c->warned, e->group), key, true);
+		return streq(on->status, "OK") && (streq(e->kind, "status") || streq(e->to, "ONLINE")) && json_object_del(m->warned, key) == 0;
+	ju_set_bool(m->warned, key, true);
 	return false;
 }
 
-static void compare_resource(struct changes *c, json_t *events, const json_t *group, const json_t *old, const json_t *resource)
+static const struct resource_status *resource_of(const struct group_status *group, const char *name)
 {
-	const json_t *on;
+	return FIND(group->resources, name, name) ?: &no_resource_status;
+}
 
-	FOR_EACH_IN(on, resource, "nodes") {
-		const json_t *before = find_in(old, "nodes", "node", node_of(on));
-		struct event e = { "resource", NULL, node_of(on), name_of(group), name_of(resource), .from = ju_str(before, "state", "OFFLINE"),
-				   .to = ju_str(on, "state", ""), .why = ju_str(group, "why", "") };
+static void compare_resource(struct memory *m, json_t *events, const struct group_status *group, const struct resource_status *resource)
+{
+	FOR_ALL(on, resource->nodes) {
+		const struct resource_on_node *before = resource_on(resource_of(m->group, resource->name), on->node);
+		struct event e = EVENT("resource", NULL, ABOUT(group), .node = on->node, .resource = resource->name,
+				       .from = before->json ? before->state : "OFFLINE", .to = on->state);
 		const struct wording *w = wording(resource_words, e.to);
 
+		if (streq(e.from, e.to) || streq(on->status, "FAULTED")) {
+			e.why = on->message;
+			e.reason = no_reason;
+		}
 		if (streq(e.from, e.to)) {      /* a new state brings a new status; that is no event of its own */
 			e.kind = "status";
-			e.from = ju_str(before, "status", "OFFLINE");
-			e.to = ju_str(on, "status", "");
-			e.why = ju_str(on, "message", "");
+			e.from = before->json ? before->status : "OFFLINE";
+			e.to = on->status;
 			w = wording(status_words, e.to);
-			if (streq(e.from, e.to) && field_is(before, "message", e.why))
+			if (streq(e.from, e.to) && streq(before->message, e.why))
 				continue;
-		} else if (field_is(on, "status", "FAULTED")) {
-			e.why = ju_str(on, "message", "");
 		}
 		e.severity = streq(e.from, e.to) ? "info" : w->severity;
-		if (follow_warning(c, &e, on))
+		if (follow_warning(m, &e, on))
 			e.severity = "notice";
 		add_event(events, e, "resource %s %s on %s", e.resource, w->words, e.node);
 	}
 }
 
 /* True: the state has changed on some node. */
-static bool compare_states(json_t *events, const json_t *old, const json_t *group)
+static bool compare_states(json_t *events, const struct group_status *old, const struct group_status *group)
 {
 	bool changed = false;
-	const json_t *on;
 
-	FOR_EACH_IN(on, group, "nodes") {
-		const char *to = ju_str(on, "state", ""), *from = ju_str(find_in(old, "nodes", "node", node_of(on)), "state", to);
-		const struct wording *w = wording(group_words, to);
+	FOR_ALL(on, group->nodes) {
+		const struct group_on_node *before = group_on(old, on->node);
+		const struct wording *w = wording(group_words, on->state);
 
-		if (streq(from, to))
+		if (!before->json || streq(before->state, on->state))
 			continue;
-		add_event(events, (struct event) { "group", w->severity, node_of(on), name_of(group), .from = from, .to = to,
-						   .why = ju_str(group, "why", "") }, "%s %s on %s", name_of(group), w->words, node_of(on));
+		add_event(events, EVENT("group", w->severity, ABOUT(group), .node = on->node, .from = before->state, .to = on->state),
+			  "%s %s on %s", group->name, w->words, on->node);
 		changed = true;
 	}
 	return changed;
 }
 
-static void compare_decisions(json_t *events, const json_t *old, const json_t *group, bool why_is_told)
+static void compare_decisions(json_t *events, const struct group_status *old, const struct group_status *group, bool why_is_told)
 {
-	struct event e = { "decision", "info", .group = name_of(group), .why = ju_str(group, "why", "") };
-	bool off = ju_bool(group, "admin_offline", false), new_reason = !field_is(old, "why", e.why);
+	struct event e = EVENT("decision", "info", ABOUT(group));
+	bool new_reason = !streq(old->why, group->why);
 
-	if (off != ju_bool(old, "admin_offline", false)) {
-		e.to = off ? "OFF" : "ON";
-		add_event(events, e, "%s was switched %s", e.group, off ? "off" : "on");
-	} else if (new_reason && strstr(e.why, STAYS_OFFLINE) && group_is_wanted(group)) {
+	if (group->admin_offline != old->admin_offline) {
+		e.to = group->admin_offline ? "OFF" : "ON";
+		add_event(events, e, "%s was switched %s", e.group, group->admin_offline ? "off" : "on");
+	} else if (new_reason && group_is_given_up(group)) {
 		e.to = "DOWN";
-		e.severity = strstr(ju_str(old, "why", ""), STAYS_OFFLINE) ? "info" : "error";
+		e.severity = group_why_offline(old) ? "info" : reason_rows[group_why_offline(group)].severity;
 		add_event(events, e, "%s is down", e.group);
 	} else if (new_reason && !why_is_told) {
 		add_event(events, e, "there is a new decision about %s", e.group);
 	}
 }
 
+static void forget_interruption(struct interruption *gap)
+{
+	free(gap->node);
+	strlist_done(&gap->stopped);
+	*gap = (struct interruption) { 0 };
+}
+
 /* An interruption that began as the restart of a resource keeps its time. */
-static json_t *begin_interruption(struct changes *c, const char *group, const char *node, uint64_t now_ms)
+static void begin_interruption(const struct changes *c, struct interruption *gap, const char *node, uint64_t now_ms)
 {
-	bool failed = !status_is_member(c->head, node);
-	int64_t since_ms = failed ? ju_int(c->heard, name_of(status_machine(c->head, node)), (int64_t)now_ms) : (int64_t)now_ms;
+	const struct node_status *machine = status_machine(c->head, node);
+	int64_t since_ms = gap->node ? gap->since_ms : machine->member ? (int64_t)now_ms : ju_int(c->heard, machine->name, (int64_t)now_ms);
 
-	since_ms = ju_int(ju_obj(c->interruptions, group), "since", since_ms);
-	ju_set_new(c->interruptions, group, ju_pack("{sI,ss,ss*}", "since", (json_int_t)since_ms, "node", node, "cause",
-						    failed ? "node_failure" : NULL));
-	return ju_obj(c->interruptions, group);
+	forget_interruption(gap);
+	*gap = (struct interruption) { xstrdup(node), since_ms, machine->member ? NULL : "node_failure" };
 }
 
-static void end_interruption(json_t *events, const json_t *interruption, const json_t *group, const char *node, uint64_t now_ms)
+static void end_interruption(json_t *events, const struct interruption *gap, const struct group_status *group, const char *node, uint64_t now_ms)
 {
-	int64_t ms = (int64_t)now_ms - ju_int(interruption, "since", 0);
-	const char *cause = ju_str(interruption, "cause", field_is(interruption, "node", node) ? "restart" : "move");
-	struct event e = { "recovery", "notice", node, name_of(group), .name = cause, .from = node_of(interruption), .to = node,
-			   .why = ju_str(group, "why", "") };
+	struct event e = EVENT("recovery", "notice", ABOUT(group), .node = node, .from = gap->node, .to = node, .has.ms = true,
+			       .ms = (int64_t)now_ms - gap->since_ms, .name = gap->cause ?: streq(gap->node, node) ? "restart" : "move");
 
-	ju_set_int(add_event(events, e, "%s runs again on %s, after %.2f s", e.group, node, (double)ms / 1000), "ms", ms);
+	add_event(events, e, "%s runs again on %s, after %.2f s", e.group, node, (double)e.ms / 1000);
 }
 
-static const json_t *resource_on(const json_t *group, const char *resource, const char *node)
-{
-	return find_in(find_in(group, "resources", "name", resource), "nodes", "node", node);
-}
-
-static bool is_disabled_on(const json_t *resource, const char *node)
-{
-	const json_t *name;
-
-	FOR_EACH_IN(name, resource, "disabled_on")
-		if (streq(json_string_value(name), node))
-			return true;
-	return false;
-}
-
-/* A group stays ONLINE while its resources restart.  Its interruption then has "stopped", the resources that do not run yet, and "started" once one
+/* A group stays ONLINE while its resources restart.  Its interruption then has `stopped`, the resources that do not run yet, and `started` once one
  * of them starts: a resource that is disabled, or only loses its monitor, is STOPPING, too.  True: the restart goes on. */
-static bool follow_restart(struct changes *c, const json_t *old, const json_t *group, const char *node, uint64_t now_ms)
+static bool follow_restart(const struct changes *c, struct memory *m, const struct group_status *group, const char *node, uint64_t now_ms)
 {
-	json_t *interruption = ju_obj(c->interruptions, name_of(group));
-	_cleanup_json_ json_t *stopped = json_object();
-	bool started = ju_bool(interruption, "started", false);
-	const json_t *resource;
+	struct strlist stopped = { 0 };
+	bool started = m->gap.started;
 
-	FOR_EACH_IN(resource, group, "resources") {
-		const json_t *on = find_in(resource, "nodes", "node", node);
-		const char *name = name_of(resource);
+	FOR_ALL(resource, group->resources) {
+		const struct resource_on_node *on = resource_on(resource, node);
 
-		if (resource_runs_on(on) || is_disabled_on(resource, node))
+		if (resource_runs_on(on) || strlist_has(&resource->disabled_on, node))
 			continue;
-		if (ju_bool(ju_obj(interruption, "stopped"), name, false) || resource_runs_on(resource_on(old, name, node))) {
-			ju_set_bool(stopped, name, true);
-			started |= field_is(on, "state", "STARTING");
+		if (strlist_has(&m->gap.stopped, resource->name) || resource_runs_on(resource_on(resource_of(m->group, resource->name), node))) {
+			strlist_add(&stopped, resource->name);
+			started |= streq(on->state, "STARTING");
 		}
 	}
-	if (!json_object_size(stopped)) {
+	if (!stopped.n) {
 		if (!started)
-			json_object_del(c->interruptions, name_of(group));
+			forget_interruption(&m->gap);
 		return false;
 	}
-	interruption = begin_interruption(c, name_of(group), node, now_ms);
-	ju_set_new(interruption, "stopped", TAKE_PTR(stopped));
-	ju_set_bool(interruption, "started", started);
+	begin_interruption(c, &m->gap, node, now_ms);
+	m->gap.stopped = stopped;
+	m->gap.started = started;
 	return true;
 }
 
 /* The reason at the end does not tell: it may be the command of the person who has mended the fault. */
-static void note_resource_failure(json_t *interruption, const char *why)
+static void note_resource_failure(struct interruption *gap, const struct group_status *group)
 {
-	if (interruption && !ju_str(interruption, "cause", NULL) && (strstr(why, " gave over from ") || strstr(why, " failed to start on ")))
-		ju_set_str(interruption, "cause", "resource_failure");
+	_cleanup_shape_ const struct reason *reason = gap->node && !gap->cause ? group_reason(group) : NULL;
+	const char *fault = reason ? reason_row(reason->code)->fault : NULL;
+
+	if (fault && streq(fault, "resource_failure"))
+		gap->cause = fault;
 }
 
-static void follow_interruption(struct changes *c, json_t *events, const json_t *old, const json_t *group, uint64_t now_ms)
+static void follow_interruption(const struct changes *c, struct memory *m, json_t *events, const struct group_status *group, uint64_t now_ms)
 {
-	const json_t *was = find_in(old, "nodes", "state", "ONLINE"), *is = find_in(group, "nodes", "state", "ONLINE");
-	const json_t *interruption;
+	const struct group_on_node *was = FIND(m->group->nodes, state, "ONLINE"), *is = FIND(group->nodes, state, "ONLINE");
 
-	if (was && is && group_primaries(c->head, group) <= 1 && follow_restart(c, old, group, node_of(is), now_ms))
+	if (was && is && group_primaries(c->head, group) <= 1 && follow_restart(c, m, group, is->node, now_ms))
 		return;
-	interruption = ju_obj(c->interruptions, name_of(group));
-	if (is && interruption) {
-		end_interruption(events, interruption, group, node_of(is), now_ms);
-		json_object_del(c->warned, name_of(group));     /* that event is the all-clear */
+	if (is && m->gap.node) {
+		end_interruption(events, &m->gap, group, is->node, now_ms);
+		json_object_clear(m->warned);   /* that event is the all-clear */
 	}
 	if (is || !group_is_wanted(group))
-		json_object_del(c->interruptions, name_of(group));
+		forget_interruption(&m->gap);
 	else if (was)
-		begin_interruption(c, name_of(group), node_of(was), now_ms);
-	note_resource_failure(ju_obj(c->interruptions, name_of(group)), ju_str(group, "why", ""));
+		begin_interruption(c, &m->gap, was->node, now_ms);
+	note_resource_failure(&m->gap, group);
 }
 
-json_t *changes_of_group(struct changes *c, json_t *group, uint64_t now_ms, bool report)
+static struct memory *memory_of(struct changes *c, const char *name)
 {
-	const json_t *old = ju_obj(c->groups, name_of(group)), *resource;
+	size_t n = json_object_size(c->index), at = (size_t)ju_int(c->index, name, (int64_t)n);
+
+	if (at == n) {
+		c->groups = xrealloc(c->groups, (n + 1) * sizeof *c->groups);
+		c->groups[n] = (struct memory) { .warned = json_object() };
+		ju_set_int(c->index, name, (int64_t)n);
+	}
+	return &c->groups[at];
+}
+
+json_t *changes_of_group(struct changes *c, json_t *json, uint64_t now_ms, bool report)
+{
+	const struct group_status *group = group_status_read(json);
+	struct memory *m = memory_of(c, group->name);
 	json_t *events = json_array();
 
-	if (report && old) {            /* the commit reports a new group */
-		FOR_EACH_IN(resource, group, "resources")
-			compare_resource(c, events, group, find_in(old, "resources", "name", name_of(resource)), resource);
-		compare_decisions(events, old, group, compare_states(events, old, group));
-		follow_interruption(c, events, old, group, now_ms);
+	if (report && m->group) {       /* the commit reports a new group */
+		FOR_ALL(resource, group->resources)
+			compare_resource(m, events, group, resource);
+		compare_decisions(events, m->group, group, compare_states(events, m->group, group));
+		follow_interruption(c, m, events, group, now_ms);
 	}
-	ju_set_new(c->groups, name_of(group), json_incref(group));
+	shape_free(m->group);
+	m->group = group;
 	return events;
 }
 
+static void memory_done(struct memory *m)
+{
+	shape_free(m->group);
+	json_decref(m->warned);
+	forget_interruption(&m->gap);
+}
+
+/* The last group takes its place. */
 void changes_forget_group(struct changes *c, const char *name)
 {
-	json_object_del(c->groups, name);
-	json_object_del(c->warned, name);
-	json_object_del(c->interruptions, name);
+	struct memory *m = memory_of(c, name), gone = *m;
+
+	*m = c->groups[json_object_size(c->index) - 1];
+	if (m->group)
+		ju_set_int(c->index, m->group->name, m - c->groups);
+	json_object_del(c->index, name);
+	memory_done(&gone);
 }
 
 void changes_node_fell_silent(struct changes *c, const char *node, uint64_t heard_ms) { ju_set_int(c->heard, node, (int64_t)heard_ms); }
@@ -406,36 +416,29 @@ void changes_node_fell_silent(struct changes *c, const char *node, uint64_t hear
 
 json_t *changes_of_methods(const char *node, const json_t *report)
 {
-	json_t *events = json_array(), *run;
+	_cleanup_shape_ const struct ended_method_list *runs = ended_method_list_read(ju_arr(report, "runs"));
+	json_t *events = json_array();
 
-	FOR_EACH_IN(run, report, "runs") {
-		bool ok = ju_bool(run, "ok", false), timed_out = ju_bool(run, "timed_out", false);
-		double ms = json_number_value(json_object_get(run, "ms"));
-		struct event e = { "method", ok ? "info" : "warning", node, ju_str(report, "rg", ""), ju_str(run, "rs", ""),
-				   ju_str(run, "method", ""), .to = ok ? "OK" : timed_out ? "TIMED_OUT" : "FAILED",
-				   .why = ju_str(run, "stuck", ju_str(run, "output", "")) };
-
-		ju_set_int(add_event(events, e, "%s of resource %s on %s %s %.0f ms", e.name, e.resource, node,
-				     ok ? "took" : timed_out ? "timed out after" : "failed after", ms), "ms", (int64_t)(ms + 0.5));
-	}
+	FOR_ALL(run, *runs)
+		add_event(events, EVENT("method", run->ok ? "info" : "warning", .node = node, .group = ju_str(report, "rg", ""), .resource = run->rs,
+					.name = run->method, .to = run->ok ? "OK" : run->timed_out ? "TIMED_OUT" : "FAILED",
+					.why = run->has.stuck ? run->stuck : run->output, .ms = (int64_t)(run->ms + 0.5), .has.ms = true),
+			  "%s of resource %s on %s %s %.0f ms", run->method, run->rs, node,
+			  run->ok ? "took" : run->timed_out ? "timed out after" : "failed after", run->ms);
 	return events;
 }
 
-static const char *after_prefix(const char *text, const char *prefix)
+json_t *changes_of_commit(const json_t *json)
 {
-	return strncmp(text, prefix, strlen(prefix)) == 0 ? text + strlen(prefix) : NULL;
-}
-
-json_t *changes_of_commit(const json_t *commit)
-{
-	const char *table = ju_str(commit, "table", ""), *group = after_prefix(table, "rgm_rg_"), *type = after_prefix(table, "rgm_rt_");
-	const char *verb = ju_bool(commit, "made", false) ? "created" : ju_bool(commit, "removed", false) ? "removed" : "changed";
-	const char *by = or_null(ju_str(commit, "by", ""));
-	struct event e = { "config", "info", .group = group, .name = table, .to = verb, .why = ju_str(commit, "message", ju_str(commit, "cmd", "")) };
+	_cleanup_shape_ const struct history_entry *commit = history_entry_read(json);
+	const char *group = text_after(commit->table, "rgm_rg_"), *type = text_after(commit->table, "rgm_rt_");
+	const char *verb = commit->made ? "created" : commit->removed ? "removed" : "changed";
 	json_t *events = json_array();
 
-	ju_set_int(add_event(events, e, "%s %s %s %s", by ? by : "the cluster", verb, group ? "group" : type ? "resource type" : "table",
-			     group ? group : type ? type : table), "commit", ju_int(commit, "n", 0));
+	add_event(events, EVENT("config", "info", .group = group, .name = commit->table, .to = verb, .commit = commit->n, .has.commit = true,
+				.why = commit->has.message ? commit->message : commit->cmd),
+		  "%s %s %s %s", or_null(commit->by) ?: "the cluster", verb, group ? "group" : type ? "resource type" : "table",
+		  group ?: type ?: commit->table);
 	return events;
 }
 
@@ -445,7 +448,7 @@ struct changes *changes_new(void)
 {
 	struct changes *c = xcalloc(1, sizeof *c);
 
-	*c = (struct changes) { .groups = json_object(), .heard = json_object(), .interruptions = json_object(), .warned = json_object() };
+	*c = (struct changes) { .head = status_reply_read(NULL), .heard = json_object(), .index = json_object() };
 	return c;
 }
 
@@ -453,12 +456,13 @@ struct changes *changes_free(struct changes *c)
 {
 	if (!c)
 		return NULL;
-	json_decref(c->head);
+	for (size_t i = 0; i < json_object_size(c->index); i++)
+		memory_done(&c->groups[i]);
+	free(c->groups);
+	shape_free(c->head);
 	json_decref(c->facts);
-	json_decref(c->groups);
 	json_decref(c->heard);
-	json_decref(c->warned);
-	json_decref(c->interruptions);
+	json_decref(c->index);
 	free(c);
 	return NULL;
 }

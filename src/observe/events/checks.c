@@ -8,28 +8,27 @@
 	"If its kernel hangs and goes on, it may write to shared data after another node has taken over."
 
 /* Takes title and cure. */
-static void add(json_t *found, const json_t *node, char *title, const char *detail, char *cure)
+static void add(json_t *found, const struct node_status *node, char *title, const char *detail, char *cure)
 {
-	ju_push(found, ju_pack("{ss,ss,ss,ss}", "node", name_of(node), "title", title, "detail", detail,
-			       "cure", cure));
+	ju_push(found, finding_json(&(struct finding){
+			       .node = node->name, .title = title, .detail = detail, .cure = cure }));
 	free(title);
 	free(cure);
 }
 
 /* The time-out has to fit between the two deadlines, with a second for the margins of
  * src/node/failfastd/feeding.h, and one per cent for the drift of the clocks. */
-static int64_t needed_heartbeat_ms(const json_t *status, int64_t watchdog_s)
+static int64_t needed_heartbeat_ms(const struct status_reply *status, int64_t watchdog_s)
 {
-	return ju_int(status, "takeover_time_ms", 0) + (watchdog_s + 1) * 1010;
+	return status->takeover_time_ms + (watchdog_s + 1) * 1010;
 }
 
-static void check_watchdog(json_t *found, const json_t *status, const json_t *node)
+static void check_watchdog(json_t *found, const struct status_reply *status, const struct node_status *node)
 {
-	int64_t watchdog_s = ju_int(node, "watchdog_s", -1),
-		needed_ms = needed_heartbeat_ms(status, watchdog_s);
-	const char *name = name_of(node);
+	int64_t watchdog_s = node->watchdog_s, needed_ms = needed_heartbeat_ms(status, watchdog_s);
+	const char *name = node->name;
 
-	if (watchdog_s < 0)
+	if (!node->has.watchdog_s)
 		add(found, node, xasprintf("The watchdog of %s was not checked", name),
 		    "The node does not answer, or runs an older release.",
 		    xasprintf("Start or upgrade %s.", name));
@@ -38,7 +37,7 @@ static void check_watchdog(json_t *found, const json_t *status, const json_t *no
 		    xasprintf("Give %s a /dev/watchdog and boot it; if it has one, see the log of failfastd. "
 			      "Disks with reservations, and fencing_policy=required, need no watchdog.",
 			      name));
-	else if (ju_int(status, "heartbeat_timeout_ms", 0) < needed_ms)
+	else if (status->heartbeat_timeout_ms < needed_ms)
 		add(found, node,
 		    xasprintf("The watchdog of %s needs %lld s, too long for heartbeat_timeout", name,
 			      (long long)watchdog_s),
@@ -49,25 +48,24 @@ static void check_watchdog(json_t *found, const json_t *status, const json_t *no
 }
 
 /* Only the node that gave the status knows this. */
-static void check_parking(json_t *found, const json_t *status)
+static void check_parking(json_t *found, const struct status_reply *status)
 {
-	const json_t *self = status_machine(status, ju_str(status, "self", ""));
+	const struct node_status *self = status_machine(status, status->self);
 	_cleanup_free_ char *why = takeover_why_unparkable(status);
 
-	if (self && why)
-		add(found, self, xasprintf("%s cannot park", name_of(self)), why,
-		    xasprintf("Remove the cause. If this finding stays, boot %s.", name_of(self)));
+	if (self->json && why)
+		add(found, self, xasprintf("%s cannot park", self->name), why,
+		    xasprintf("Remove the cause. If this finding stays, boot %s.", self->name));
 }
 
-json_t *checks_find(const json_t *status)
+json_t *checks_find(const struct status_reply *status)
 {
 	json_t *found = json_array();
-	const json_t *node;
 
-	if (json_array_size(ju_arr(status, "nodes")) < 2)
+	if (status->nodes.n < 2)
 		return found; /* no other node can take over */
-	FOR_EACH_IN(node, status, "nodes")
-		if (!ju_bool(status, "fencing_required", false))
+	FOR_ALL(node, status->nodes)
+		if (!status->fencing_required)
 			check_watchdog(found, status, node);
 	check_parking(found, status);
 	return found;

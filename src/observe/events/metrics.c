@@ -19,9 +19,9 @@ struct metrics {
 
 /* ---- events ---- */
 
-static void observe(struct histogram *h, const json_t *event)
+static void observe(struct histogram *h, const struct event *event)
 {
-	double seconds = (double)ju_int(event, "ms", 0) / 1000;
+	double seconds = (double)event->ms / 1000;
 
 	for (size_t i = 0; i < ARRAY_SIZE(bounds_s); i++)
 		h->at_most[i] += seconds <= bounds_s[i];
@@ -29,20 +29,20 @@ static void observe(struct histogram *h, const json_t *event)
 	h->sum_s += seconds;
 }
 
-void metrics_event(struct metrics *m, const json_t *event)
+void metrics_event(struct metrics *m, const struct event *event)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(causes); i++)
-		if (field_is(event, "kind", "recovery") && field_is(event, "name", causes[i])) {
+		if (streq(event->kind, "recovery") && streq(event->name, causes[i])) {
 			observe(&m->gaps[i], event);
-			ju_set_int(m->last_gap_ms, ju_str(event, "group", ""), ju_int(event, "ms", 0));
+			ju_set_int(m->last_gap_ms, event->group, event->ms);
 		}
 	for (size_t i = 0; i < ARRAY_SIZE(methods); i++)
-		if (field_is(event, "kind", "method") && field_is(event, "name", methods[i])) {
+		if (streq(event->kind, "method") && streq(event->name, methods[i])) {
 			observe(&m->durations[i], event);
-			m->failures[i] += !field_is(event, "to", "OK");
+			m->failures[i] += !streq(event->to, "OK");
 		}
-	if (field_is(event, "kind", "config") && field_is(event, "to", "removed"))
-		json_object_del(m->last_gap_ms, ju_str(event, "group", ""));
+	if (streq(event->kind, "config") && streq(event->to, "removed"))
+		json_object_del(m->last_gap_ms, event->group);
 }
 
 /* ---- the text format ---- */
@@ -89,7 +89,7 @@ static const struct { const char *name, *help, *type; } families[FAMILY_COUNT] =
 };
 
 /* The lines of a family must stand together, so each has a buffer. */
-struct page { struct buf lines[FAMILY_COUNT]; const json_t *status; };
+struct page { struct buf lines[FAMILY_COUNT]; const struct status_reply *status; };
 
 /* labels: names and values in turn, then NULL. */
 static void add_sample(struct page *p, enum family family, const char *suffix, double value, const char *const *labels)
@@ -112,8 +112,6 @@ static void add_sample(struct page *p, enum family family, const char *suffix, d
 #define LABELS(...) ((const char *const[]) { __VA_ARGS__ __VA_OPT__(,) NULL })
 #define SAMPLE(page, family, value, ...) add_sample(page, family, "", value, LABELS(__VA_ARGS__))
 
-static double number(const json_t *o, const char *key) { return (double)ju_int(o, key, 0); }
-
 static void add_histogram(struct page *p, enum family family, const struct histogram *h, const char *label, const char *value)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(bounds_s); i++) {
@@ -130,159 +128,157 @@ static void add_histogram(struct page *p, enum family family, const struct histo
 
 struct flag { const char *name; bool on; };
 
-static void add_node(struct page *p, const json_t *node)
+static void add_node(struct page *p, const struct node_status *node)
 {
-	_cleanup_free_ char *id = xasprintf("%d", (int)ju_int(node, "id", 0));
-	const char *name = name_of(node);
-	bool member = ju_bool(node, "member", false);
+	_cleanup_free_ char *id = xasprintf("%d", (int)node->id);
+	const char *name = node->name;
+	bool member = node->member;
 	const struct flag flags[] = {
-		{ "online", member }, { "standby", *ju_str(node, "standby", "") }, { "standby_onfail", false }, { "maintenance", false },
-		{ "pending", field_is(node, "state", "JOINING") }, { "unclean", field_is(node, "state", "LOST") }, { "shutdown", false },
-		{ "expected_up", !field_is(node, "state", "DOWN") }, { "dc", field_is(p->status, "president", name) },
+		{ "online", member }, { "standby", *node->standby }, { "standby_onfail", false }, { "maintenance", false },
+		{ "pending", streq(node->state, "JOINING") }, { "unclean", streq(node->state, "LOST") }, { "shutdown", false },
+		{ "expected_up", !streq(node->state, "DOWN") }, { "dc", streq(p->status->president, name) },
 	};
 
 	SAMPLE(p, NODE_UP, member, "node", name);
-	SAMPLE(p, NODE_VOTES, number(node, "votes"), "node", name);
+	SAMPLE(p, NODE_VOTES, (double)node->votes, "node", name);
 	for (size_t i = 0; i < ARRAY_SIZE(flags); i++)
 		SAMPLE(p, HA_NODES, flags[i].on, "node", name, "status", flags[i].name, "type", "member");
 	if (!member)
 		return;
-	SAMPLE(p, NODE_CLOCK, number(node, "clock_ms") / 1000, "node", name);
-	SAMPLE(p, HA_MEMBER_VOTES, number(node, "votes"), "local", field_is(p->status, "self", name) ? "true" : "false", "node", name, "node_id", id);
+	SAMPLE(p, NODE_CLOCK, (double)node->clock_ms / 1000, "node", name);
+	SAMPLE(p, HA_MEMBER_VOTES, (double)node->votes, "local", streq(p->status->self, name) ? "true" : "false", "node", name, "node_id", id);
 }
 
-static void add_quorum(struct page *p, const json_t *quorum)
+static void add_quorum(struct page *p, const struct quorum_status *quorum)
 {
-	static const struct { const char *own, *of_corosync; } votes[] = {
-		{ "present", "total_votes" }, { "needed", "quorum" }, { "possible", "expected_votes" },
+	const struct { const char *own, *of_corosync; int64_t n; } votes[] = {
+		{ "present", "total_votes", quorum->present }, { "needed", "quorum", quorum->needed }, { "possible", "expected_votes", quorum->possible },
 	};
-	const json_t *device;
 
 	for (size_t i = 0; i < ARRAY_SIZE(votes); i++) {
-		SAMPLE(p, VOTES, number(quorum, votes[i].own), "type", votes[i].own);
-		SAMPLE(p, HA_VOTES, number(quorum, votes[i].own), "type", votes[i].of_corosync);
+		SAMPLE(p, VOTES, (double)votes[i].n, "type", votes[i].own);
+		SAMPLE(p, HA_VOTES, (double)votes[i].n, "type", votes[i].of_corosync);
 	}
-	SAMPLE(p, HA_VOTES, number(quorum, "possible"), "type", "highest_expected");
-	FOR_EACH_IN(device, quorum, "devices")
-		if (ju_bool(device, "enabled", true))
-			SAMPLE(p, DEVICE_UP, field_is(device, "status", "Online"), "device", name_of(device));
+	SAMPLE(p, HA_VOTES, (double)quorum->possible, "type", "highest_expected");
+	FOR_ALL(device, quorum->devices)
+		if (device->enabled || !device->has.enabled)
+			SAMPLE(p, DEVICE_UP, streq(device->status, "Online"), "device", device->name);
 }
 
 static void add_links(struct page *p)
 {
-	const json_t *self = status_machine(p->status, ju_str(p->status, "self", "")), *path;
+	const struct node_status *self = status_machine(p->status, p->status->self);
 	_cleanup_json_ json_t *faulty = json_object();
 
-	FOR_EACH_IN(path, p->status, "paths") {
-		_cleanup_free_ char *link = xasprintf("%d", (int)ju_int(path, "link", 0));
-		const char *a = ju_str(path, "a", ""), *b = ju_str(path, "b", "");
-		bool up = field_is(path, "status", "Path online");
+	FOR_ALL(path, p->status->paths) {
+		_cleanup_free_ char *link = xasprintf("%d", (int)path->link);
+		const char *a = path->a, *b = path->b;
+		bool up = streq(path->status, "Path online");
 
-		if (field_is(path, "status", "Path waiting") || !path_joins_members(p->status, path))
+		if (streq(path->status, "Path waiting") || !path_joins_members(p->status, path))
 			continue;
 		SAMPLE(p, LINK_UP, up, "a", a, "b", b, "link", link);
-		if (ju_int(path, "rtt_us", 0))
-			SAMPLE(p, LINK_RTT, number(path, "rtt_us") / 1e6, "a", a, "b", b, "link", link);
-		if (ju_int(path, "mtu", 0))
-			SAMPLE(p, LINK_MTU, number(path, "mtu"), "a", a, "b", b, "link", link);
+		if (path->rtt_us)
+			SAMPLE(p, LINK_RTT, (double)path->rtt_us / 1e6, "a", a, "b", b, "link", link);
+		if (path->mtu)
+			SAMPLE(p, LINK_MTU, (double)path->mtu, "a", a, "b", b, "link", link);
 		if (!up && (status_machine(p->status, a) == self || status_machine(p->status, b) == self))
 			ju_set_bool(faulty, link, true);
 	}
 	SAMPLE(p, HA_RING_ERRORS, (double)json_object_size(faulty));
 }
 
-/* on NULL: the resource is offline everywhere. */
-static void add_pacemaker_resource(struct page *p, const json_t *group, const json_t *resource, const json_t *on)
+/* on is empty: the resource is offline everywhere. */
+static void add_pacemaker_resource(struct page *p, const struct group_status *group, const struct resource_status *resource,
+				   const struct resource_on_node *on)
 {
-	const char *role = field_is(on, "state", "STARTING") ? "starting" : field_is(on, "state", "STOPPING") ? "stopping" :
+	const char *role = streq(on->state, "STARTING") ? "starting" : streq(on->state, "STOPPING") ? "stopping" :
 			   resource_runs_on(on) ? "started" : "stopped";
-	bool managed = ju_bool(group, "managed", false) && !ju_bool(group, "suspended", false);
-	bool given_up = !on && group_is_wanted(group) && strstr(ju_str(group, "why", ""), STAYS_OFFLINE);
+	bool managed = group->managed && !group->suspended;
+	bool given_up = !on->json && group_is_given_up(group);
 	const struct flag flags[] = {
-		{ "active", resource_runs_on(on) }, { "orphaned", false }, { "blocked", field_is(on, "state", "STOP_FAILED") },
-		{ "failed", field_is(on, "status", "FAULTED") || given_up }, { "failure_ignored", false },
+		{ "active", resource_runs_on(on) }, { "orphaned", false }, { "blocked", streq(on->state, "STOP_FAILED") },
+		{ "failed", streq(on->status, "FAULTED") || given_up }, { "failure_ignored", false },
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(flags); i++)
-		SAMPLE(p, HA_RESOURCES, flags[i].on, "agent", ju_str(resource, "type", ""), "clone", "", "group", name_of(group), "managed",
-		       managed ? "true" : "false", "node", node_of(on), "resource", name_of(resource), "role", role, "status", flags[i].name);
+		SAMPLE(p, HA_RESOURCES, flags[i].on, "agent", resource->type, "clone", "", "group", group->name, "managed",
+		       managed ? "true" : "false", "node", on->node, "resource", resource->name, "role", role, "status", flags[i].name);
 }
 
-static void add_resource(struct page *p, const json_t *group, const json_t *resource)
+static void add_resource(struct page *p, const struct group_status *group, const struct resource_status *resource)
 {
 	bool somewhere = false;
-	const json_t *on;
 
-	FOR_EACH_IN(on, resource, "nodes") {
-		if (field_is(on, "state", "OFFLINE"))
+	FOR_ALL(on, resource->nodes) {
+		if (streq(on->state, "OFFLINE"))
 			continue;
-		SAMPLE(p, RESOURCE_STATE, 1, "group", name_of(group), "node", node_of(on), "resource", name_of(resource), "state",
-		       ju_str(on, "state", ""), "status", ju_str(on, "status", ""));
+		SAMPLE(p, RESOURCE_STATE, 1, "group", group->name, "node", on->node, "resource", resource->name, "state",
+		       on->state, "status", on->status);
 		add_pacemaker_resource(p, group, resource, on);
 		somewhere = true;
 	}
 	if (!somewhere)
-		add_pacemaker_resource(p, group, resource, NULL);
+		add_pacemaker_resource(p, group, resource, &no_resource_on_node);
 }
 
-static void add_group(struct page *p, const struct metrics *m, const json_t *group, const json_t *explain)
+static void add_group(struct page *p, const struct metrics *m, const struct group_status *group, const json_t *explain)
 {
-	const char *name = name_of(group);
+	const char *name = group->name;
+	_cleanup_shape_ const struct explain_reply *told = explain_reply_read(ju_obj(explain, name));
 	unsigned spares = 0;
-	const json_t *v;
 
 	SAMPLE(p, GROUP_WANTED, group_is_wanted(group), "group", name);
 	SAMPLE(p, GROUP_PRIMARIES, group_primaries(p->status, group), "group", name);
-	FOR_EACH_IN(v, ju_obj(explain, name), "nodes")
-		spares += field_is(v, "state", "OFFLINE") && !ju_str(v, "no_takeover", NULL);
-	if (json_array_size(ju_arr(group, "nodes")) > 1)
+	FOR_ALL(v, told->nodes)
+		spares += streq(v->state, "OFFLINE") && !v->has.no_takeover;
+	if (group->nodes.n > 1)
 		SAMPLE(p, GROUP_SPARES, spares, "group", name);
 	if (json_object_get(m->last_gap_ms, name))
-		SAMPLE(p, GROUP_GAP, number(m->last_gap_ms, name) / 1000, "group", name);
-	FOR_EACH_IN(v, group, "nodes")
-		if (!field_is(v, "state", "OFFLINE") && !field_is(v, "state", "UNMANAGED"))
-			SAMPLE(p, GROUP_STATE, 1, "group", name, "node", node_of(v), "state", ju_str(v, "state", ""));
-	FOR_EACH_IN(v, group, "resources")
+		SAMPLE(p, GROUP_GAP, (double)ju_int(m->last_gap_ms, name, 0) / 1000, "group", name);
+	FOR_ALL(v, group->nodes)
+		if (!streq(v->state, "OFFLINE") && !streq(v->state, "UNMANAGED"))
+			SAMPLE(p, GROUP_STATE, 1, "group", name, "node", v->node, "state", v->state);
+	FOR_ALL(v, group->resources)
 		add_resource(p, group, v);
 }
 
-static void add_state(struct page *p, const struct metrics *m, const json_t *state)
+static void add_state(struct page *p, const struct metrics *m, const struct mirror_state *state)
 {
 	static const char *const levels[] = { "down", "risk", "motion" };
-	const json_t *v, *path;
 
 	for (size_t i = 0; i < ARRAY_SIZE(levels); i++) {
 		unsigned n = 0;
 
-		FOR_EACH_IN(v, state, "problems")
-			n += field_is(v, "level", levels[i]);
+		FOR_ALL(v, state->problems)
+			n += streq(v->level, levels[i]);
 		SAMPLE(p, PROBLEMS, n, "level", levels[i]);
 	}
-	SAMPLE(p, COMMIT, number(state, "last_commit"));
-	SAMPLE(p, LEASE, number(p->status, "lease_left_ms") / 1000);
-	SAMPLE(p, TAKEOVER, number(p->status, "takeover_time_ms") / 1000);
-	add_quorum(p, ju_obj(p->status, "quorum"));
+	SAMPLE(p, COMMIT, (double)state->last_commit);
+	SAMPLE(p, LEASE, (double)p->status->lease_left_ms / 1000);
+	SAMPLE(p, TAKEOVER, (double)p->status->takeover_time_ms / 1000);
+	add_quorum(p, &p->status->quorum);
 	add_links(p);
-	FOR_EACH_IN(v, p->status, "nodes")
+	FOR_ALL(v, p->status->nodes)
 		add_node(p, v);
-	FOR_EACH_IN(v, p->status, "containers")
-		SAMPLE(p, NODE_UP, ju_bool(v, "member", false), "node", name_of(v));
-	FOR_EACH_IN(v, p->status, "ipmp")
-		SAMPLE(p, ADAPTER_UP, field_is(v, "adapter_status", "Online"), "adapter", ju_str(v, "adapter", ""), "node", node_of(v));
-	FOR_EACH_IN(v, p->status, "disks")
-		FOR_EACH_IN(path, v, "paths")
-			if (field_is(path, "status", "Ok") || field_is(path, "status", "Fail"))
-				SAMPLE(p, DISK_UP, field_is(path, "status", "Ok"), "disk", name_of(v), "node", node_of(path));
-	FOR_EACH_IN(v, p->status, "groups")
-		add_group(p, m, v, ju_obj(state, "explain"));
-	FOR_EACH_IN(v, p->status, "device_groups")
-		add_group(p, m, v, ju_obj(state, "explain"));
+	FOR_ALL(v, p->status->containers)
+		SAMPLE(p, NODE_UP, v->member, "node", v->name);
+	FOR_ALL(v, p->status->ipmp)
+		SAMPLE(p, ADAPTER_UP, streq(v->adapter_status, "Online"), "adapter", v->adapter, "node", v->node);
+	FOR_ALL(v, p->status->disks)
+		FOR_ALL(path, v->paths)
+			if (streq(path->status, "Ok") || streq(path->status, "Fail"))
+				SAMPLE(p, DISK_UP, streq(path->status, "Ok"), "disk", v->name, "node", path->node);
+	FOR_ALL(v, p->status->groups)
+		add_group(p, m, v, state->explain);
+	FOR_ALL(v, p->status->device_groups)
+		add_group(p, m, v, state->explain);
 }
 
-char *metrics_text(const struct metrics *m, const json_t *state)
+char *metrics_text(const struct metrics *m, const struct mirror_state *state)
 {
-	struct page p = { .status = ju_obj(state, "status") };
-	bool live = ju_bool(state, "live", false);
+	struct page p = { .status = &state->status };
+	bool live = state->live;
 	struct buf out = { 0 };
 
 	SAMPLE(&p, MEMBER, live);

@@ -1,6 +1,6 @@
 /* The state and the events of a mirror (mirror.h) as metrics for Prometheus; docs/events.md lists them.  Pure. */
 #pragma once
-#include <jansson.h>
+#include "base/shapes/events.h"
 
 #define METRICS_CONTENT_TYPE "text/plain; version=0.0.4; charset=utf-8"
 
@@ -8,6 +8,6 @@ struct metrics;
 struct metrics *metrics_new(void);
 struct metrics *metrics_free(struct metrics *metrics);          /* NULL is fine; returns NULL */
 /* Call it for each event of the mirror.  Counters and histograms count from metrics_new(). */
-void metrics_event(struct metrics *metrics, const json_t *event);
-/* state: of the mirror.  The caller frees the text. */
-char *metrics_text(const struct metrics *metrics, const json_t *state);
+void metrics_event(struct metrics *metrics, const struct event *event);
+/* The caller frees the text. */
+char *metrics_text(const struct metrics *metrics, const struct mirror_state *state);

@@ -18,7 +18,7 @@ struct mirror {
 	struct mirror_config config;
 	struct vl_client *client;       /* NULL: not connected */
 	struct replica *replica;
-	json_t  *state;
+	const struct mirror_state *state;
 	uv_timer_t connection, gather;  /* connection: the next try, or the limit of silence */
 	uint64_t next_state_ms;         /* the earliest time for on_state */
 	bool     begun;                 /* a state has arrived before */
@@ -29,10 +29,10 @@ static void tell_state(uv_timer_t *timer)
 {
 	struct mirror *m = timer->data;
 	uint64_t began_ns = uv_hrtime();
-	_cleanup_json_ json_t *before = m->state;
+	_cleanup_shape_ const struct mirror_state *before = m->state;
 
 	m->state = replica_state(m->replica);
-	if (m->config.on_state && (m->client || !json_equal(before, m->state)))
+	if (m->config.on_state && (m->client || !json_equal(before->json, m->state->json)))
 		m->config.on_state(m->config.ctx, m->state);
 	m->next_state_ms = uv_now(timer->loop) + (uv_hrtime() - began_ns) * STATE_SHARE / 1000000;
 }
@@ -60,31 +60,32 @@ static void on_hung(uv_timer_t *timer) { disconnect(timer->data, "clusterd does 
 /* This process may have been stopped itself.  Then replies wait in the socket, so the loop gets time to read them. */
 static void on_silence(uv_timer_t *timer) { uv_timer_start(timer, on_hung, RETRY_MS, 0); }
 
-static void on_reply(void *ctx, const char *error, json_t *reply, bool continues)
+static void on_reply(void *ctx, const char *error, json_t *json, bool continues)
 {
 	struct mirror *m = ctx;
 	const struct mirror_config *c = &m->config;
+	_cleanup_shape_ const struct watch_reply *reply = watch_reply_read(json);
 
 	if (!continues) {
-		disconnect(m, ju_str(reply, "message", error && !streq(error, "org.parhelion.Disconnected") ? error : "clusterd has stopped"));
+		disconnect(m, ju_str(json, "message", error && !streq(error, "org.parhelion.Disconnected") ? error : "clusterd has stopped"));
 		return;
 	}
 	uv_timer_start(&m->connection, on_silence, SILENCE_MS, 0);
 	if (replica_apply(m->replica, reply, realtime_ms()))
 		state_changed(m);
-	if (ju_str(reply, "begin", NULL))
+	if (reply->has.begin)
 		uv_timer_stop(&m->gather);
-	if (ju_bool(reply, "complete", false)) {        /* the state comes before the events that follow it */
+	if (reply->complete) {        /* the state comes before the events that follow it */
 		if (m->begun && c->on_reset)
 			c->on_reset(c->ctx);
 		m->begun = true;
 		uv_timer_stop(&m->gather);
 		tell_state(&m->gather);
 	}
-	if (ju_obj(reply, "event") && c->on_event)
-		c->on_event(c->ctx, ju_obj(reply, "event"));
-	if (ju_obj(reply, "receipt") && c->on_receipt)
-		c->on_receipt(c->ctx, ju_obj(reply, "receipt"));
+	if (reply->has.event && c->on_event)
+		c->on_event(c->ctx, &reply->event);
+	if (reply->has.receipt && c->on_receipt)
+		c->on_receipt(c->ctx, &reply->receipt);
 }
 
 static void on_connect(uv_timer_t *timer)
@@ -101,7 +102,7 @@ static void on_connect(uv_timer_t *timer)
 	uv_timer_start(timer, on_silence, SILENCE_MS, 0);
 }
 
-const json_t *mirror_state(const struct mirror *m) { return m->state; }
+const struct mirror_state *mirror_state(const struct mirror *m) { return m->state; }
 
 struct mirror *mirror_new(const struct mirror_config *config)
 {
@@ -129,7 +130,7 @@ struct mirror *mirror_free(struct mirror *m)
 		return NULL;
 	vl_client_free(m->client);
 	replica_free(m->replica);
-	json_decref(m->state);
+	shape_free(m->state);
 	uv_close((uv_handle_t *)&m->connection, on_closed);
 	uv_close((uv_handle_t *)&m->gather, on_closed);
 	return NULL;

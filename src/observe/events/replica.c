@@ -4,7 +4,9 @@
 #include "observe/events/status.h"
 
 struct replica {
-	json_t  *begin, *head, *groups; /* from the replies; groups: by name */
+	const struct status_reply *head;
+	char    *stream;
+	json_t  *groups, *explains;     /* by name, from the replies */
 	int64_t  n, live_ms;            /* live_ms: the last reply from a member; 0: none */
 	char    *incomplete;            /* why the above are not the present state; NULL: they are */
 	json_t  *status, *explain;      /* what the state shows */
@@ -22,25 +24,38 @@ static void replace(json_t **slot, json_t *value /* taken */)
 	*slot = value;
 }
 
-static bool is_live(const struct replica *r) { return !r->incomplete && ju_bool(r->head, "ready", false); }
-
-bool replica_apply(struct replica *r, const json_t *reply, int64_t wall_ms)
+static void set_or_delete(json_t *object, const char *key, json_t *value)
 {
-	if (ju_str(reply, "begin", NULL)) {
-		replace(&r->begin, json_deep_copy(reply));
-		r->n = ju_int(reply, "n", 0);
+	if (value)
+		ju_set_new(object, key, json_incref(value));
+	else
+		json_object_del(object, key);
+}
+
+static bool is_live(const struct replica *r) { return !r->incomplete && r->head->ready; }
+
+bool replica_apply(struct replica *r, const struct watch_reply *reply, int64_t wall_ms)
+{
+	if (reply->has.begin) {
+		free(r->stream);
+		r->stream = xstrdup(reply->stream);
+		r->n = reply->n;
 		json_object_clear(r->groups);
+		json_object_clear(r->explains);
 		replica_disconnect(r, "the state of the cluster is being read");
-	} else if (ju_bool(reply, "complete", false)) {
+	} else if (reply->complete) {
 		free(TAKE_PTR(r->incomplete));
-	} else if (ju_obj(reply, "head")) {
-		replace(&r->head, json_incref(ju_obj(reply, "head")));
-	} else if (*name_of(reply)) {
-		ju_set_new(r->groups, name_of(reply), json_incref((json_t *)reply));
-	} else if (ju_str(reply, "removed", NULL)) {
-		json_object_del(r->groups, ju_str(reply, "removed", ""));
-	} else if (ju_obj(reply, "event")) {
-		r->n = ju_int(ju_obj(reply, "event"), "n", 0);
+	} else if (reply->head) {
+		shape_free(r->head);
+		r->head = status_reply_read(reply->head);
+	} else if (*reply->name) {
+		set_or_delete(r->groups, reply->name, reply->group);
+		set_or_delete(r->explains, reply->name, reply->explain);
+	} else if (reply->has.removed) {
+		json_object_del(r->groups, reply->removed);
+		json_object_del(r->explains, reply->removed);
+	} else if (reply->has.event) {
+		r->n = reply->event.n;
 	} else {
 		return false;
 	}
@@ -54,17 +69,11 @@ static void assemble(struct replica *r)
 	_cleanup_free_ const char **names = ju_keys(r->groups);
 	json_t *groups = json_array();
 
-	replace(&r->status, json_copy(r->head));
-	replace(&r->explain, json_object());
+	replace(&r->status, json_copy(r->head->json));
+	replace(&r->explain, json_copy(r->explains));
 	ju_set_new(r->status, "groups", groups);
-	for (const char **name = names; *name; name++) {
-		const json_t *reply = ju_obj(r->groups, *name);
-
-		if (ju_obj(reply, "group"))
-			ju_push(groups, json_incref(ju_obj(reply, "group")));
-		if (ju_obj(reply, "explain"))
-			ju_set_new(r->explain, *name, json_incref(ju_obj(reply, "explain")));
-	}
+	for (const char **name = names; *name; name++)
+		ju_push(groups, json_incref(ju_obj(r->groups, *name)));
 }
 
 /* objects: nodes, groups or resources. */
@@ -97,27 +106,31 @@ static void assemble_unknown(struct replica *r)
 		forget_states(ju_arr(r->status, lists[i]));
 }
 
-json_t *replica_state(struct replica *r)
+const struct mirror_state *replica_state(struct replica *r)
 {
-	const char *waiting = ju_str(r->head, "waiting_for", "");
+	const char *waiting = r->head->waiting_for;
 	const char *why = is_live(r) ? "" : r->incomplete ? r->incomplete : *waiting ? waiting : "this node is leaving the cluster";
+	_cleanup_shape_ const struct status_reply *status = NULL;
+	_cleanup_json_ json_t *state = NULL;
 
 	/* A node that is not a member shows all groups as offline.  So the last state from its time as a member is kept. */
 	if (is_live(r))
 		assemble(r);
-	else if (!r->incomplete && r->head && !r->live_ms)
+	else if (!r->incomplete && r->head->json && !r->live_ms)
 		assemble_unknown(r);
-	return ju_pack("{sb,sI,ss,ss,ss,sI,sI,sO,sO,so}", "live", is_live(r), "since", (json_int_t)r->live_ms, "why_not_live", why,
-		       "node", ju_str(r->head, "self", ""), "stream", ju_str(r->begin, "stream", ""), "n", (json_int_t)r->n,
-		       "last_commit", (json_int_t)ju_int(r->status, "last_commit", 0), "status", r->status, "explain", r->explain,
-		       "problems", is_live(r) ? problems_find(r->status, r->explain) : problems_of_outsider(r->incomplete ? NULL : r->head, why));
+	status = status_reply_read(r->status);
+	state = ju_pack("{sb,sI,ss,ss,ss,sI,sI,sO,sO,so}", "live", is_live(r), "since", (json_int_t)r->live_ms, "why_not_live", why,
+			"node", r->head->self, "stream", r->stream, "n", (json_int_t)r->n, "last_commit", (json_int_t)status->last_commit,
+			"status", r->status, "explain", r->explain, "problems",
+			is_live(r) ? problems_find(status, r->explain) : problems_of_outsider(r->incomplete ? &no_status_reply : r->head, why));
+	return mirror_state_read(state);
 }
 
 struct replica *replica_new(void)
 {
 	struct replica *r = xcalloc(1, sizeof *r);
 
-	*r = (struct replica) { .groups = json_object(), .status = json_object(), .explain = json_object() };
+	*r = (struct replica) { status_reply_read(NULL), xstrdup(""), json_object(), json_object(), .status = json_object(), .explain = json_object() };
 	replica_disconnect(r, "clusterd has not answered yet");
 	return r;
 }
@@ -126,8 +139,9 @@ struct replica *replica_free(struct replica *r)
 {
 	if (!r)
 		return NULL;
-	json_decref(r->begin);
-	json_decref(r->head);
+	shape_free(r->head);
+	free(r->stream);
+	json_decref(r->explains);
 	json_decref(r->groups);
 	json_decref(r->status);
 	json_decref(r->explain);

@@ -1,76 +1,87 @@
 #include "observe/events/status.h"
 
-const json_t *find_in(const json_t *o, const char *list, const char *key, const char *value)
-{
-	const json_t *item;
-
-	FOR_EACH_IN(item, o, list)
-		if (field_is(item, key, value))
-			return item;
-	return NULL;
-}
-
-const json_t *status_machine(const json_t *status, const char *name)
+const struct node_status *status_machine(const struct status_reply *status, const char *name)
 {
 	_cleanup_free_ char *machine = xstrndup(name, strcspn(name, ":"));
 
-	return find_in(status, "nodes", "name", machine);
+	return FIND(status->nodes, name, machine) ?: &no_node_status;
 }
 
-bool status_is_member(const json_t *status, const char *name) { return ju_bool(status_machine(status, name), "member", false); }
-
-bool path_joins_members(const json_t *status, const json_t *path)
+const struct node_status_list *status_all_nodes(const struct status_reply *status)
 {
-	return status_is_member(status, ju_str(path, "a", "")) && status_is_member(status, ju_str(path, "b", ""));
+	_cleanup_json_ json_t *all = LIST_JSON(status->nodes);
+
+	FOR_ALL(container, status->containers)
+		ju_push(all, json_incref(container->json));
+	return node_status_list_read(all);
 }
 
-bool group_runs_on(const json_t *status, const json_t *on)
+bool path_joins_members(const struct status_reply *status, const struct path_status *path)
 {
-	return (field_is(on, "state", "ONLINE") || field_is(on, "state", "ONLINE_FAULTED") || field_is(on, "state", "PENDING_ONLINE_BLOCKED")) &&
-	       status_is_member(status, node_of(on));
+	return status_machine(status, path->a)->member && status_machine(status, path->b)->member;
 }
 
-bool resource_runs_on(const json_t *on)
+const struct group_on_node *group_on(const struct group_status *group, const char *node)
 {
-	return field_is(on, "state", "ONLINE") || field_is(on, "state", "ONLINE_NOT_MONITORED") || field_is(on, "state", "MONITOR_FAILED");
+	return FIND(group->nodes, node, node) ?: &no_group_on_node;
 }
 
-unsigned group_primaries(const json_t *status, const json_t *group)
+const struct resource_on_node *resource_on(const struct resource_status *resource, const char *node)
 {
-	const json_t *on;
+	return FIND(resource->nodes, node, node) ?: &no_resource_on_node;
+}
+
+bool group_runs_on(const struct status_reply *status, const struct group_on_node *on)
+{
+	return (streq(on->state, "ONLINE") || streq(on->state, "ONLINE_FAULTED") || streq(on->state, "PENDING_ONLINE_BLOCKED")) &&
+	       status_machine(status, on->node)->member;
+}
+
+bool resource_runs_on(const struct resource_on_node *on)
+{
+	return streq(on->state, "ONLINE") || streq(on->state, "ONLINE_NOT_MONITORED") || streq(on->state, "MONITOR_FAILED");
+}
+
+unsigned group_primaries(const struct status_reply *status, const struct group_status *group)
+{
 	unsigned n = 0;
 
-	FOR_EACH_IN(on, group, "nodes")
+	FOR_ALL(on, group->nodes)
 		n += group_runs_on(status, on);
 	return n;
 }
 
-bool group_is_wanted(const json_t *group)
+const struct reason *group_reason(const struct group_status *group) { return reason_read_or_old(group->reason.json, group->why); }
+
+enum reason_kind group_why_offline(const struct group_status *group)
 {
-	return ju_bool(group, "managed", false) && !ju_bool(group, "admin_offline", false) &&
-	       !strstr(ju_str(group, "why", ""), STAYS_OFFLINE "Desired_primaries is 0");
+	_cleanup_shape_ const struct reason *reason = group_reason(group);
+
+	return reason_kind(reason->offline);
 }
 
-bool status_needs_quorum_device(const json_t *status)
-{
-	const json_t *quorum = ju_obj(status, "quorum");
+bool group_is_given_up(const struct group_status *group) { return group_is_wanted(group) && group_why_offline(group); }
 
-	return json_array_size(ju_arr(status, "nodes")) == 2 && !json_array_size(ju_arr(quorum, "devices")) &&
-	       ju_int(quorum, "possible", 0) == ju_int(quorum, "needed", 0) && !ju_bool(quorum, "installmode", false);
+bool group_is_wanted(const struct group_status *group)
+{
+	return group->managed && !group->admin_offline && group_why_offline(group) != REASON_NOT_DESIRED;
 }
 
-bool status_nodes_park(const json_t *status)
+bool status_needs_quorum_device(const struct status_reply *status)
 {
-	return ju_int(status, "heartbeat_timeout_ms", 0) > ju_int(status, "takeover_time_ms", 0);
+	const struct quorum_status *quorum = &status->quorum;
+
+	return status->nodes.n == 2 && !quorum->devices.n && quorum->possible == quorum->needed && !quorum->installmode;
 }
 
-struct upgrade status_upgrade(const json_t *status)
-{
-	struct upgrade upgrade = { .level = ju_int(status, "level", 0) };
-	const json_t *node;
+bool status_nodes_park(const struct status_reply *status) { return status->heartbeat_timeout_ms > status->takeover_time_ms; }
 
-	FOR_EACH_IN(node, status, "nodes") {
-		int64_t highest = ju_bool(node, "member", false) ? ju_int(node, "highest_level", 0) : 0;
+struct upgrade status_upgrade(const struct status_reply *status)
+{
+	struct upgrade upgrade = { .level = status->level };
+
+	FOR_ALL(node, status->nodes) {
+		int64_t highest = node->member ? node->highest_level : 0;
 
 		upgrade.highest = MAX(upgrade.highest, highest);
 		if (highest <= upgrade.level && !upgrade.waits_for)

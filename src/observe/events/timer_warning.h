@@ -1,8 +1,8 @@
 /* The words for "timer_advice" of a Status, when takeover_time is too short.  Pure. */
 #pragma once
-#include <jansson.h>
+#include "base/shapes/events.h"
 
-/* A problem as in problems.h; caller decrefs.  NULL: the timers are long enough. */
-json_t *timer_warning(const json_t *status);
+/* NULL: the timers are long enough.  The caller calls shape_free(). */
+const struct problem *timer_warning(const struct status_reply *status);
 /* The same as one paragraph; caller frees.  NULL: the timers are long enough. */
-char *timer_warning_text(const json_t *status);
+char *timer_warning_text(const struct status_reply *status);

@@ -4,8 +4,6 @@
 #include "base/plain.h"
 #include "observe/events/status.h"
 
-enum { SOURCE, POINT, TYPE, OPTIONS, FIELDS };
-
 static bool is_network_type(const char *type)
 {
 	static const char *const types[] = { "nfs",  "nfs4",  "cifs",  "smb3", "ceph", "fuse.glusterfs",
@@ -27,48 +25,33 @@ static bool is_on_disk(const char *source, const char *disk)
 	return rest && !rest[strspn(rest, "0123456789")];
 }
 
-static bool is_shared_disk(const json_t *status, const char *source)
+static bool is_shared_disk(const struct status_reply *status, const char *source)
 {
 	_cleanup_free_ char *name = disk_name_in(source) ? disk_name_whole(disk_name_in(source)) : NULL;
-	const json_t *disk;
 
-	FOR_EACH_IN(disk, status, "disks") {
-		const json_t *own = find_in(disk, "paths", "node", ju_str(status, "self", ""));
+	FOR_ALL(disk, status->disks) {
+		const struct disk_path *own = FIND(disk->paths, node, status->self) ?: &no_disk_path;
 
-		if (json_array_size(ju_arr(disk, "nodes")) >= 2 &&
-		    ((name && streq(name, name_of(disk))) || is_on_disk(source, ju_str(own, "path", ""))))
+		if (disk->nodes.n >= 2 &&
+		    ((name && streq(name, disk->name)) || is_on_disk(source, own->path)))
 			return true;
 	}
 	return false;
 }
 
-static bool is_declared(const json_t *status, const char *point)
+void undeclared_mounts(const struct status_reply *status, const struct mountinfo *mounts, struct strlist *ret)
 {
-	const json_t *path;
+	for (size_t i = 0; i < mounts->n; i++) {
+		const struct mount_entry *m = &mounts->v[i];
+		_cleanup_free_ char *point = plain_text(m->point);
 
-	FOR_EACH_IN(path, status, "declared_paths")
-		if (streq(json_string_value(path), point))
-			return true;
-	return false;
-}
-
-void undeclared_mounts(const json_t *status, const char *mounts, struct strlist *ret)
-{
-	_cleanup_(strlist_done) struct strlist lines = { 0 };
-
-	strlist_split(&lines, mounts, "\n");
-	for (size_t i = 0; i < lines.n; i++) {
-		_cleanup_(strlist_done) struct strlist f = { 0 };
-		_cleanup_free_ char *point = NULL;
-
-		strlist_split(&f, lines.v[i], " ");
-		if (f.n < FIELDS || !text_after(f.v[OPTIONS], "rw") || is_declared(status, f.v[POINT]) ||
-		    !(is_network_type(f.v[TYPE]) || is_shared_disk(status, f.v[SOURCE])))
-			continue;
-		point = plain_text(f.v[POINT]);
-		strlist_take(ret,
-			     xasprintf("%s is shared, and no resource declares it. If a group writes there: "
-				       "clresourcegroup set -p Takeover_after=Heartbeat_timeout GROUP",
-				       point));
+		if (m->writable && !strlist_has(&status->declared_paths, m->point) &&
+		    (is_network_type(m->type) || is_shared_disk(status, m->source)))
+			strlist_take(
+				ret,
+				xasprintf(
+					"%s is shared, and no resource declares it. If a group writes there: "
+					"clresourcegroup set -p Takeover_after=Heartbeat_timeout GROUP",
+					point));
 	}
 }

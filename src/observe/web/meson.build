@@ -13,8 +13,12 @@ web_http_deps = [web_dep, ops_dep, dependency('libmicrohttpd'), dependency('zlib
 web_http_dep = declare_dependency(dependencies: web_http_deps, link_with: static_library('web_http', web_http_sources, dependencies: web_http_deps))
 executable('webd-http', 'http/last_state.c', 'http/main.c', dependencies: [web_http_dep, mirror_dep], install: true, install_dir: sc_dir)
 
-# job/pam.h says why the library is named by its file.
+pam_args = []
+if not cc.has_header('security/pam_appl.h')
+  run_command(meson.project_source_root() / 'packaging/unpack-headers', 'libpam0g-dev', meson.project_build_root() / 'pam', check: true)
+  pam_args = ['-isystem', meson.project_build_root() / 'pam/usr/include']
+endif
 executable('webd-job', 'job/account.c', 'job/builder.c', 'job/calls.c', 'job/commands.c', 'job/main.c', 'job/output.c',
-  dependencies: [web_dep, varlink_dep, nettle], link_args: '-l:libpam.so.0', install: true, install_dir: sc_dir)
+  dependencies: [web_dep, varlink_dep, nettle], c_args: pam_args, link_args: '-l:libpam.so.0', install: true, install_dir: sc_dir)
 
 subdir('page')

@@ -6,7 +6,6 @@
 #include <unistd.h>
 
 #include "base/disk_names.h"
-#include "base/json.h"
 #include "base/lines.h"
 #include "base/paths.h"
 
@@ -43,10 +42,11 @@ int cfs_ask(const char *name, const char *event, struct err *err)
 	return TAKE_FD(fd);
 }
 
-int cfs_answer(int fd, char **ret_text, struct err *err)
+int cfs_answer(int fd, const struct hub_answer **ret, struct err *err)
 {
 	_cleanup_close_ int close_it = fd;
-	_cleanup_json_ json_t *answer = NULL;
+	_cleanup_json_ json_t *json = NULL;
+	_cleanup_shape_ const struct hub_answer *answer = NULL;
 	struct buf text = { 0 };
 	char part[512];
 	ssize_t n;
@@ -57,13 +57,14 @@ int cfs_answer(int fd, char **ret_text, struct err *err)
 		if (text.len && text.s[text.len - 1] == '\n')
 			break;
 	}
-	answer = json_loadb(text.len ? text.s : "", text.len, 0, NULL);
+	json = json_loadb(text.len ? text.s : "", text.len, 0, NULL);
+	answer = hub_answer_read(json);
 	buf_done(&text);
-	if (!answer)
+	if (!json)
 		return err_set(err, -ECONNRESET, "cfsd has ended");
-	if (!streq(ju_str(answer, "result", ""), "ok"))
-		return err_set(err, -EIO, "%s", ju_str(answer, "text", ""));
-	if (ret_text)
-		*ret_text = xstrdup(ju_str(answer, "text", ""));
+	if (!streq(answer->result, "ok"))
+		return err_set(err, -EIO, "%s", answer->text);
+	if (ret)
+		*ret = TAKE_PTR(answer);
 	return 0;
 }

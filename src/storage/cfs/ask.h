@@ -1,8 +1,7 @@
 /* Asks cfsd of this node about a cluster file system, and waits for the answer (hub.h).  For methods; blocks. */
 #pragma once
-#include <stdbool.h>
-
 #include "base/err.h"
+#include "base/shapes/daemons.h"
 
 /* ext4, xfs and btrfs know only one node, so cfs_serve must be between them and the others.  Every member can mount the other types by itself. */
 bool cfs_needs_server(const char *fstype);
@@ -11,5 +10,5 @@ bool cfs_needs_server(const char *fstype);
 int cfs_connect(struct err *err);
 /* Sends {"op":"wait","name":name,"for":event}.  Returns a descriptor for cfs_answer(), or -errno. */
 int cfs_ask(const char *name, const char *event, struct err *err);
-/* Waits for the answer, without a time limit, and closes fd.  ret_text: NULL, or gets the text; caller frees. */
-int cfs_answer(int fd, char **ret_text, struct err *err);
+/* Waits for the answer, without a time limit, and closes fd.  ret: NULL, or gets the answer; the caller calls shape_free(). */
+int cfs_answer(int fd, const struct hub_answer **ret, struct err *err);

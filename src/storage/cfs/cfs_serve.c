@@ -7,10 +7,10 @@
 #include <signal.h>
 #include <stdio.h>
 
-#include "base/buf.h"
 #include "base/disk_names.h"
 #include "base/control.h"
 #include "base/log.h"
+#include "base/shapes/daemons.h"
 #include "storage/cfs/ask.h"
 #include "storage/cfs/device.h"
 #include "storage/cfs/link.h"
@@ -211,16 +211,14 @@ static void on_connection(uv_stream_t *listener, int status)
 
 /* ---- requests of clusterd ---- */
 
-static nodeset read_members(const json_t *request)
+static nodeset read_members(const struct intlist *ids)
 {
-	const json_t *list = ju_arr(request, "members"), *id;
 	nodeset members = 0;
-	size_t i;
 
-	json_array_foreach(list, i, id) {
-		if (json_integer_value(id) < 1 || json_integer_value(id) > NODE_ID_MAX)
+	for (size_t i = 0; i < ids->n; i++) {
+		if (ids->v[i] < 1 || ids->v[i] > NODE_ID_MAX)
 			die("clusterd has sent a node that does not exist");
-		members |= node_bit((uint32_t)json_integer_value(id));
+		members |= node_bit((uint32_t)ids->v[i]);
 	}
 	return members;
 }
@@ -252,18 +250,17 @@ static void listen_on(const char *address, int port)
 			    (json_int_t)(uv_hrtime() / 1000)));
 }
 
-static void serve(const json_t *request)
+static void serve(const struct cfs_server_order *request)
 {
-	struct disk_setting setting = { .device = ju_str(request, "device", ""), .fstype = ju_str(request, "fstype", "ext4"),
-		                        .options = ju_str(request, "options", ""), .directory = ju_str(request, "directory", ""),
-		                        .epoch = (uint32_t)ju_int(request, "epoch", 0) };
+	struct disk_setting setting = { .device = request->device, .fstype = request->has.fstype ? request->fstype : "ext4",
+		                        .options = request->options, .directory = request->directory, .epoch = (uint32_t)request->epoch };
 	struct err err = { 0 };
 
 	if (s.server)
 		die("clusterd has sent \"serve\" twice");
-	text_printf(s.self.name, sizeof s.self.name, "%s", ju_str(request, "name", ""));
-	s.self.node = (uint32_t)ju_int(request, "self", 0);
-	s.members = read_members(request);
+	text_printf(s.self.name, sizeof s.self.name, "%s", request->name);
+	s.self.node = (uint32_t)request->self;
+	s.members = read_members(&request->members);
 	if (!*s.self.name || !*setting.directory || !s.members)
 		die("\"serve\" needs name, directory and members");
 	if (pmf_key_read(&s.key, &err) < 0 || disk_open(&setting, &s.disk, &err) < 0)
@@ -274,7 +271,7 @@ static void serve(const json_t *request)
 	disk_orphans(s.disk, add_orphan, s.server);
 	s.pool = pool_new(s.loop, s.disk, on_disk);
 	log_notice("%s: mounted %s in epoch %u", s.self.name, setting.device, s.self.epoch);
-	listen_on(ju_str(request, "address", "0.0.0.0"), (int)ju_int(request, "port", 0));
+	listen_on(request->has.address ? request->address : "0.0.0.0", (int)request->port);
 }
 
 static void drain(void)
@@ -294,16 +291,17 @@ static void on_term(uv_signal_t *signal, int number)
 	(void)number;
 }
 
-static void on_request(const json_t *request)
+static void on_request(const json_t *json)
 {
-	const char *op = ju_str(request, "op", "");
+	_cleanup_shape_ const struct cfs_server_order *request = cfs_server_order_read(json);
+	const char *op = request->op;
 
 	if (streq(op, "serve")) {
 		serve(request);
 	} else if (!s.server) {
 		die("the first request must be \"serve\"");
 	} else if (streq(op, "members")) {
-		change_members(read_members(request));
+		change_members(read_members(&request->members));
 	} else if (streq(op, "drain")) {
 		drain();
 	} else {

@@ -23,7 +23,7 @@ static struct {
 	uint64_t life;                  /* of the last mount; always odd */
 	struct mount *mount[MOUNTS_MAX];
 	size_t mounts;
-	json_t *config;                 /* the last "configure" */
+	const struct cfsd_request *config;      /* the last "configure"; NULL: none yet */
 	uv_timer_t again;
 } d;
 
@@ -40,14 +40,12 @@ static void say(const char *event, const char *name, const char *text)
 	control_say(ju_pack("{s:s, s:s, s:s*}", "event", event, "name", name, "text", text));
 }
 
-static void configure(const json_t *request);
+static void configure(const json_t *json);
 
 static void on_again(uv_timer_t *timer)
 {
-	_cleanup_json_ json_t *config = json_incref(d.config);
-
-	if (config)
-		configure(config);
+	if (d.config)
+		configure(d.config->json);
 }
 
 /* After a failed mount, or an umount by hand. */
@@ -75,10 +73,10 @@ static void on_failed(const char *name, const char *text)
 
 static const struct mount_events events = { .mounted = on_mounted, .unmounted = on_unmounted, .failed = on_failed };
 
-static void add_mount(const char *name, const json_t *request)
+static void add_mount(const struct cfsd_filesystem *fs, int64_t node)
 {
-	struct link_hello self = { .node = (uint32_t)ju_int(request, "self", 0), .life = d.life += 2 };
-	const char *path = ju_str(request, "path", "");
+	struct link_hello self = { .node = (uint32_t)node, .life = d.life += 2 };
+	const char *name = fs->name, *path = fs->path;
 	struct mount *old = find(name);
 
 	if (!*name || strlen(name) >= sizeof self.name || !self.node || !*path || (!old && d.mounts == MOUNTS_MAX)) {
@@ -91,59 +89,37 @@ static void add_mount(const char *name, const json_t *request)
 		return;
 	}
 	text_printf(self.name, sizeof self.name, "%s", name);
-	d.mount[d.mounts++] = mount_new(d.loop, &d.key, &self, path, cfs_options_read(ju_str(request, "options", ""), NULL), &events);
+	d.mount[d.mounts++] = mount_new(d.loop, &d.key, &self, path, cfs_options_read(fs->options, NULL), &events);
 }
 
-static void set_server(struct mount *mount, const json_t *request)
+static void set_server(struct mount *mount, const struct cfsd_filesystem *fs)
 {
-	const json_t *list = ju_arr(request, "addresses"), *address;
-	int port = (int)ju_int(request, "port", 0);
 	struct sockaddr_storage a[8];
-	size_t i, n = 0;
+	size_t n = 0;
 
-	json_array_foreach(list, i, address) {
-		const char *text = json_string_value(address) ? json_string_value(address) : "";
-
-		if (n < ARRAY_SIZE(a) && (uv_ip4_addr(text, port, (struct sockaddr_in *)&a[n]) == 0 ||
-		                          uv_ip6_addr(text, port, (struct sockaddr_in6 *)&a[n]) == 0))
+	FOR_ALL(address, fs->addresses)
+		if (n < ARRAY_SIZE(a) && (uv_ip4_addr(address, (int)fs->port, (struct sockaddr_in *)&a[n]) == 0 ||
+		                          uv_ip6_addr(address, (int)fs->port, (struct sockaddr_in6 *)&a[n]) == 0))
 			n++;
-	}
 	if (n)
-		mount_set_server(mount, (uint32_t)ju_int(request, "epoch", 0), a, n);
+		mount_set_server(mount, (uint32_t)fs->epoch, a, n);
 	else
 		say("failed", mount_name(mount), "\"server\" needs addresses");
 }
 
-static const json_t *entry_of(const json_t *list, const char *name)
-{
-	const json_t *v;
-	size_t i;
-
-	json_array_foreach(list, i, v)
-		if (streq(ju_str(v, "name", ""), name))
-			return v;
-	return NULL;
-}
-
 /* Each server of a file system has a higher epoch than the one before.  If not, somebody has made a new file system on the device. */
-static bool is_same(const json_t *old, const json_t *now)
+static bool is_same(const struct cfsd_filesystem *old, const struct cfsd_filesystem *now)
 {
-	static const char *const keys[] = { "path", "device", "fstype", "options" };
-
-	if (!old || !now)
-		return false;
-	for (size_t i = 0; i < ARRAY_SIZE(keys); i++)
-		if (!streq(ju_str(old, keys[i], ""), ju_str(now, keys[i], "")))
-			return false;
-	return ju_int(now, "epoch", 0) > ju_int(old, "epoch", 0) || streq(ju_str(now, "found", ""), ju_str(old, "found", ""));
+	return old && now && streq(old->path, now->path) && streq(old->device, now->device) && streq(old->fstype, now->fstype) &&
+	       streq(old->options, now->options) && (now->epoch > old->epoch || streq(now->found, old->found));
 }
 
-static void retire_others(const json_t *list)
+static void retire_others(const struct cfsd_request *config)
 {
 	for (size_t i = d.mounts; i-- > 0; ) {
 		const char *name = mount_name(d.mount[i]);
 
-		if (is_same(entry_of(ju_arr(d.config, "filesystems"), name), entry_of(list, name)))
+		if (d.config && is_same(FIND(d.config->filesystems, name, name), FIND(config->filesystems, name, name)))
 			continue;
 		mount_retire(d.mount[i]);
 		d.mount[i] = d.mount[--d.mounts];
@@ -151,52 +127,51 @@ static void retire_others(const json_t *list)
 }
 
 /* All file systems of the cluster.  Each is mounted here from its first server on, until it is no longer in the list. */
-static void configure(const json_t *request)
+static void configure(const json_t *json)
 {
-	json_t *list = ju_arr(request, "filesystems"), *fs;
-	size_t i;
+	const struct cfsd_request *config = cfsd_request_read(json);
 
-	hub_configure(d.loop, request);
-	if (ju_arr(request, "mount_points"))    /* the clusterd of 0.1.0 does not send them */
-		points_configure(ju_arr(request, "mount_points"));
-	retire_others(list);
-	native_configure(d.loop, list);
-	json_decref(d.config);
-	d.config = json_deep_copy(request);
-	json_array_foreach(list, i, fs) {
-		const char *name = ju_str(fs, "name", ""), *path = ju_str(fs, "path", "");
-		struct mount *mount = find(name);
+	hub_configure(d.loop, config);
+	if (config->has.mount_points)
+		points_configure(&config->mount_points);
+	retire_others(config);
+	native_configure(d.loop, &config->filesystems);
+	shape_free(d.config);
+	d.config = config;
+	FOR_ALL(fs, config->filesystems) {
+		struct mount *mount = find(fs->name);
 
-		if (!ju_int(fs, "epoch", 0))
+		if (!fs->epoch)
 			continue;
-		(void)path_mkdirs(path, 0755);          /* if it fails, so does the mount, with the reason */
-		ju_set_int(fs, "self", ju_int(request, "self", 0));
+		(void)path_mkdirs(fs->path, 0755);              /* if it fails, so does the mount, with the reason */
 		if (!mount)
-			add_mount(name, fs);
+			add_mount(fs, config->self);
 		else
-			(void)mount_again(mount, path); /* -EBUSY: it is still mounted */
-		mount = find(name);
+			(void)mount_again(mount, fs->path);     /* -EBUSY: it is still mounted */
+		mount = find(fs->name);
 		if (mount)
 			set_server(mount, fs);
 	}
-	for (i = 0; i < d.mounts; i++)
-		mount_park(d.mount[i], ju_bool(request, "parked", false));
+	for (size_t i = 0; i < d.mounts; i++)
+		mount_park(d.mount[i], config->parked);
 }
 
-static void on_request(const json_t *request)
+static void on_request(const json_t *json)
 {
-	const char *op = ju_str(request, "op", ""), *name = ju_str(request, "name", "");
+	_cleanup_shape_ const struct cfsd_request *request = cfsd_request_read(json);
+	_cleanup_shape_ const struct cfsd_filesystem *fs = cfsd_filesystem_read(json);
+	const char *op = request->op, *name = request->name;
 	struct mount *mount = find(name);
 	int r;
 
 	if (streq(op, "configure")) {
-		configure(request);
+		configure(json);
 	} else if (streq(op, "mount")) {
-		add_mount(name, request);
+		add_mount(fs, request->self);
 	} else if (!mount) {
 		say("failed", name, "there is no file system of this name");
 	} else if (streq(op, "server")) {
-		set_server(mount, request);
+		set_server(mount, fs);
 	} else if (streq(op, "unmount")) {
 		r = mount_end(mount);
 		if (r < 0)

@@ -7,7 +7,6 @@
 #include <fcntl.h>
 #include <linux/capability.h>
 #include <linux/securebits.h>
-#include <mntent.h>
 #include <pthread.h>
 #include <sched.h>
 #include <stdio.h>
@@ -27,6 +26,7 @@
 #include "storage/cfs/fileop.h"
 #include "storage/cfs/map.h"
 #include "storage/cfs/options.h"
+#include "storage/mount/mountinfo.h"
 
 #define OWN_DIRECTORY ".parhelion"
 #define INTENT_XATTR  "trusted.parhelion.intent"
@@ -117,19 +117,18 @@ static uint64_t get_file(int directory, const char *name, struct stat *ret)
 static void leave_mounts(const struct disk_setting *s)
 {
 	const char *const needed[] = { s->device, s->directory, "/dev/log", "/run/systemd", "/proc/self" };
-	FILE *f = setmntent("/proc/self/mounts", "re");
-	const struct mntent *m;
+	_cleanup_(mountinfo_done) struct mountinfo info = { 0 };
 
-	while (f && (m = getmntent(f))) {
-		size_t n = strlen(m->mnt_dir), i = 0;
+	(void)mountinfo_load(0, &info);
+	for (size_t k = 0; k < info.n; k++) {
+		const char *point = info.v[k].point;
+		size_t n = strlen(point), i = 0;
 
-		while (i < ARRAY_SIZE(needed) && (strncmp(needed[i], m->mnt_dir, n) != 0 || (n > 1 && needed[i][n] != '/')))
+		while (i < ARRAY_SIZE(needed) && (strncmp(needed[i], point, n) != 0 || (n > 1 && needed[i][n] != '/')))
 			i++;
 		if (i == ARRAY_SIZE(needed))
-			(void)umount2(m->mnt_dir, MNT_DETACH);
+			(void)umount2(point, MNT_DETACH);
 	}
-	if (f)
-		(void)endmntent(f);
 }
 
 static int mount_device(const struct disk_setting *s, struct err *err)

@@ -25,6 +25,7 @@ struct caller {
 	/* of a server: */
 	bool      open;
 	char     *found;        /* what the other nodes must know; NULL: does not listen yet */
+	json_t   *values;       /* the same by name */
 };
 
 static enum wait read_wait(const char *name)
@@ -38,7 +39,7 @@ static enum wait read_wait(const char *name)
 static struct {
 	uv_pipe_t listener;
 	struct caller *callers;
-	const json_t *config;
+	const struct cfsd_request *config;
 } hub;
 
 /* ---- sending ---- */
@@ -49,24 +50,13 @@ static void say(struct caller *c, json_t *object)
 	json_decref(object);
 }
 
-static void answer(struct caller *c, const char *result, const char *text)
+static void answer(struct caller *c, const char *result, const char *text, json_t *values)
 {
-	say(c, ju_pack("{ss,ss}", "result", result, "text", text));
+	say(c, hub_answer_json(&(struct hub_answer) { .result = result, .text = text, .values = values }));
 	c->wait = WAIT_COUNT;                   /* answered; the caller closes the connection */
 }
 
 /* ---- waiting ---- */
-
-static const json_t *filesystem(const char *name)
-{
-	json_t *v;
-	size_t i;
-
-	json_array_foreach(ju_arr(hub.config, "filesystems"), i, v)
-		if (streq(ju_str(v, "name", ""), name))
-			return v;
-	return NULL;
-}
 
 static struct caller *server_of(const char *name)
 {
@@ -81,9 +71,9 @@ static void look(struct caller *c)
 	const struct caller *server = c->name ? server_of(c->name) : NULL;
 
 	if (c->wait == WAIT_LISTENING && server && server->found)
-		answer(c, "ok", server->found);
+		answer(c, "ok", server->found, server->values);
 	else if (c->wait == WAIT_OPEN && server && server->open)
-		answer(c, "ok", "");
+		answer(c, "ok", "", NULL);
 }
 
 static void look_at_all(void)
@@ -97,20 +87,18 @@ static void tell_failure(const char *name, const char *text)
 {
 	for (struct caller *c = hub.callers; c; c = c->next)
 		if (c->name && streq(c->name, name) && (c->wait == WAIT_LISTENING || c->wait == WAIT_OPEN))
-			answer(c, "error", text);
+			answer(c, "error", text, NULL);
 }
 
 /* ---- servers ---- */
 
-static json_t *members(void) { return json_incref(json_object_get(hub.config, "members")); }
-
 /* 0: a file system remembers its last epoch.  A global device has no room for that, so it follows the last epoch that the members were told. */
-static int next_epoch(const json_t *fs) { return streq(ju_str(fs, "fstype", ""), GLOBAL_DEVICE_TYPE) ? (int)ju_int(fs, "epoch", 0) + 1 : 0; }
+static int next_epoch(const struct cfsd_filesystem *fs) { return streq(fs->fstype, GLOBAL_DEVICE_TYPE) ? (int)fs->epoch + 1 : 0; }
 
 static void begin_server(struct caller *c)
 {
 	_cleanup_free_ char *directory = xasprintf("%s/%s", path_state(PATH_CFS), c->name);
-	const json_t *fs = filesystem(c->name);
+	const struct cfsd_filesystem *fs = FIND(hub.config->filesystems, name, c->name);
 	int r = path_mkdirs(directory, 0700);
 
 	if (!fs || r < 0) {
@@ -119,24 +107,26 @@ static void begin_server(struct caller *c)
 		say(c, ju_pack("{ss}", "op", "drain"));         /* as the first request, this ends the server */
 		return;
 	}
-	say(c, ju_pack("{ss,ss,sO,so,ss,ss,ss,ss,si}", "op", "serve", "name", c->name, "self", json_object_get(hub.config, "self"), "members",
-	               members(), "device", ju_str(fs, "device", ""), "fstype", ju_str(fs, "fstype", ""), "options", ju_str(fs, "options", ""),
-	               "directory", directory, "epoch", next_epoch(fs)));
+	say(c, cfs_server_order_json(&(struct cfs_server_order) {
+		.op = "serve", .name = c->name, .self = hub.config->self, .members = hub.config->members, .device = fs->device, .fstype = fs->fstype,
+		.options = fs->options, .directory = directory, .epoch = next_epoch(fs), .has.epoch = true }));
 }
 
-static void on_event(struct caller *c, const json_t *event)
+static void on_event(struct caller *c, const json_t *json)
 {
-	const char *kind = ju_str(event, "event", "");
+	_cleanup_shape_ const struct cfs_server_event *event = cfs_server_event_read(json);
 
-	if (streq(kind, "listening")) {
+	if (streq(event->event, "listening")) {
 		free(c->found);
+		json_decref(c->values);
 		/* After mkfs a server can have the epoch and the port of the last one.  Its life tells the two apart. */
-		c->found = xasprintf("epoch %d, port %d, life %lld", (int)ju_int(event, "epoch", 0), (int)ju_int(event, "port", 0),
-				     (long long)ju_int(event, "life", 0));
-	} else if (streq(kind, "state")) {
-		c->open = streq(ju_str(event, "state", ""), "open");
-	} else if (streq(kind, "failed")) {
-		tell_failure(c->name, ju_str(event, "text", ""));
+		c->found = xasprintf("epoch %d, port %d, life %lld", (int)event->epoch, (int)event->port, (long long)event->life);
+		c->values = ju_pack("{so,so,so}", "epoch", json_sprintf("%d", (int)event->epoch), "port", json_sprintf("%d", (int)event->port),
+				    "life", json_sprintf("%lld", (long long)event->life));
+	} else if (streq(event->event, "state")) {
+		c->open = streq(event->state, "open");
+	} else if (streq(event->event, "failed")) {
+		tell_failure(c->name, event->text);
 	}
 	look_at_all();
 }
@@ -150,6 +140,7 @@ static void on_freed(uv_handle_t *handle)
 	buf_done(&c->input);
 	free(c->name);
 	free(c->found);
+	json_decref(c->values);
 	free(c);
 }
 
@@ -165,20 +156,20 @@ static void end_caller(struct caller *c)
 	uv_close((uv_handle_t *)&c->pipe, on_freed);
 }
 
-static void on_first(struct caller *c, const json_t *request)
+static void on_first(struct caller *c, const json_t *json)
 {
-	const json_t *fs = filesystem(ju_str(request, "name", ""));
+	_cleanup_shape_ const struct hub_greeting *request = hub_greeting_read(json);
 
-	c->name = xstrdup(ju_str(request, "name", ""));
-	if (streq(ju_str(request, "op", ""), "serve")) {
+	c->name = xstrdup(request->name);
+	if (streq(request->op, "serve")) {
 		begin_server(c);
 		return;
 	}
-	c->wait = read_wait(ju_str(request, "for", ""));
+	c->wait = read_wait(request->for_);
 	if (c->wait == WAIT_COUNT)
-		answer(c, "error", "\"for\" must be listening or open");
-	else if (!fs)
-		answer(c, "error", "there is no cluster file system of this name");
+		answer(c, "error", "\"for\" must be listening or open", NULL);
+	else if (!FIND(hub.config->filesystems, name, c->name))
+		answer(c, "error", "there is no cluster file system of this name", NULL);
 	else
 		look(c);
 }
@@ -236,15 +227,16 @@ static void open_socket(uv_loop_t *loop)
 		log_err("cannot listen on %s: %s", path, uv_strerror(r));
 }
 
-void hub_configure(uv_loop_t *loop, const json_t *config)
+static bool is_same_list(struct intlist a, struct intlist b) { return a.n == b.n && (!a.n || memcmp(a.v, b.v, a.n * sizeof *a.v) == 0); }
+
+void hub_configure(uv_loop_t *loop, const struct cfsd_request *config)
 {
-	bool changed = !hub.config || !json_equal(json_object_get(hub.config, "members"), json_object_get(config, "members"));
+	bool changed = !hub.config || !is_same_list(hub.config->members, config->members);
 
 	if (!hub.config)
 		open_socket(loop);
-	json_decref((json_t *)(uintptr_t)hub.config);
-	hub.config = json_incref((json_t *)(uintptr_t)config);
+	hub.config = config;
 	for (struct caller *c = hub.callers; c && changed; c = c->next)
 		if (c->name && c->wait == SERVES)
-			say(c, ju_pack("{ss,so}", "op", "members", "members", members()));
+			say(c, cfs_server_order_json(&(struct cfs_server_order) { .op = "members", .members = config->members }));
 }

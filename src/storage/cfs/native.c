@@ -12,7 +12,7 @@
 
 struct native {
 	struct native *next;
-	json_t *fs;             /* as clusterd has sent it */
+	const struct cfsd_filesystem *fs;
 	uv_timer_t retry;
 	uv_process_t process;
 	bool wanted, runs;      /* runs: mount or umount */
@@ -35,7 +35,7 @@ static void on_reaped(uv_handle_t *process)
 	struct native *n = process->data;
 
 	n->runs = false;
-	if (n->wanted ? n->reported : !n->told || !fs_is_mounted(ju_str(n->fs, "path", "")))
+	if (n->wanted ? n->reported : !n->told || !fs_is_mounted(n->fs->path))
 		step_all();
 	else
 		(void)uv_timer_start(&n->retry, on_retry, RETRY_MS, 0);
@@ -44,12 +44,12 @@ static void on_reaped(uv_handle_t *process)
 static void on_exit_of(uv_process_t *process, int64_t status, int sig)
 {
 	struct native *n = process->data;
-	const char *path = ju_str(n->fs, "path", ""), *verb = n->wanted ? "mount" : "unmount";
+	const char *path = n->fs->path, *verb = n->wanted ? "mount" : "unmount";
 
 	if (status == 0 && sig == 0)
-		log_notice("%s: %sed %s", ju_str(n->fs, "name", ""), verb, path);
+		log_notice("%s: %sed %s", n->fs->name, verb, path);
 	else if (!n->told)
-		log_err("%s: cannot %s %s; trying again every %d s", ju_str(n->fs, "name", ""), verb, path, RETRY_MS / 1000);
+		log_err("%s: cannot %s %s; trying again every %d s", n->fs->name, verb, path, RETRY_MS / 1000);
 	n->told = status || sig;
 	n->reported = !n->told;
 	uv_close((uv_handle_t *)process, on_reaped);
@@ -77,7 +77,7 @@ static void on_forgotten(uv_handle_t *timer)
 {
 	struct native *n = timer->data;
 
-	json_decref(n->fs);
+	shape_free(n->fs);
 	free(n);
 	step_all();             /* another file system may be waiting for this path */
 }
@@ -96,7 +96,7 @@ static void forget(struct native *n)
 static bool is_taken(const char *path)
 {
 	for (const struct native *n = first; n; n = n->next)
-		if (!n->wanted && streq(ju_str(n->fs, "path", ""), path))
+		if (!n->wanted && streq(n->fs->path, path))
 			return true;
 	return false;
 }
@@ -104,7 +104,7 @@ static bool is_taken(const char *path)
 /* Mounts or unmounts, if that is due. */
 static void step(struct native *n)
 {
-	const char *path = ju_str(n->fs, "path", ""), *options = ju_str(n->fs, "options", "");
+	const char *path = n->fs->path, *options = n->fs->options;
 	bool mounted = fs_is_mounted(path);
 
 	if (n->runs)
@@ -112,8 +112,7 @@ static void step(struct native *n)
 	if (n->wanted && !(mounted && n->reported) && !is_taken(path)) {
 		const char *program = PREFIX_SC "/cfs_native";
 
-		run(n, (const char *const[]) { program, ju_str(n->fs, "name", ""), ju_str(n->fs, "group", ""), ju_str(n->fs, "fstype", ""), options,
-					       ju_str(n->fs, "device", ""), path, NULL });
+		run(n, (const char *const[]) { program, n->fs->name, n->fs->group, n->fs->fstype, options, n->fs->device, path, NULL });
 	} else if (!n->wanted && mounted) {
 		run(n, (const char *const[]) { "umount", "--lazy", "--no-canonicalize", path, NULL });
 	} else if (!n->wanted) {
@@ -130,20 +129,20 @@ static void step_all(void)
 }
 
 /* With another device it is another file system, also if the resource has the same name. */
-static struct native *find(const json_t *fs)
+static struct native *find(const struct cfsd_filesystem *fs)
 {
 	for (struct native *n = first; n; n = n->next)
-		if (json_equal(n->fs, fs))
+		if (json_equal(n->fs->json, fs->json))
 			return n;
 	return NULL;
 }
 
-static struct native *add(uv_loop_t *loop, const json_t *fs)
+static struct native *add(uv_loop_t *loop, const struct cfsd_filesystem *fs)
 {
 	struct native *n = xcalloc(1, sizeof *n);
 
 	n->next = first;
-	n->fs = json_incref((json_t *)(uintptr_t)fs);
+	n->fs = cfsd_filesystem_read(fs->json);
 	(void)uv_timer_init(loop, &n->retry);           /* always succeeds */
 	n->retry.data = n;
 	return first = n;
@@ -166,18 +165,15 @@ static void watch_mounts(uv_loop_t *loop)
 		(void)uv_poll_start(&poll, UV_PRIORITIZED, on_mounts_changed);  /* fails only for a descriptor that is watched already */
 }
 
-void native_configure(uv_loop_t *loop, const json_t *filesystems)
+void native_configure(uv_loop_t *loop, const struct cfsd_filesystem_list *filesystems)
 {
-	const json_t *fs;
-	size_t i;
-
 	watch_mounts(loop);
 	for (struct native *n = first; n; n = n->next) {
 		n->reported &= n->wanted;
 		n->wanted = false;
 	}
-	json_array_foreach((json_t *)(uintptr_t)filesystems, i, fs)
-		if (!cfs_needs_server(ju_str(fs, "fstype", ""))) {
+	FOR_ALL(fs, *filesystems)
+		if (!cfs_needs_server(fs->fstype)) {
 			struct native *n = find(fs);
 
 			n = n ? n : add(loop, fs);

@@ -3,7 +3,7 @@
 #pragma once
 #include <uv.h>
 
-#include "base/json.h"
+#include "base/shapes/daemons.h"
 
 /* filesystems: of "configure"; those that need a server (ask.h) are skipped.  Unmounts what is not in the list any more. */
-void native_configure(uv_loop_t *loop, const json_t *filesystems);
+void native_configure(uv_loop_t *loop, const struct cfsd_filesystem_list *filesystems);

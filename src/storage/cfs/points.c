@@ -3,78 +3,68 @@
 #include <errno.h>
 
 #include "base/file.h"
-#include "base/json.h"
 #include "base/log.h"
 #include "base/paths.h"
+#include "base/shapes/daemons.h"
 #include "storage/mount/guard.h"
 
 #define POINTS_VERSION	 1
 #define POINTS_BYTES_MAX ((size_t)4 << 20)
 
-static bool has(const json_t *list, const json_t *point)
+/* The caller calls shape_free(). */
+static const struct cfsd_points *read_points(void)
 {
-	for (size_t i = 0; i < json_array_size(list); i++)
-		if (json_equal(json_array_get(list, i), point))
-			return true;
-	return false;
-}
-
-/* Caller decrefs. */
-static json_t *read_points(void)
-{
-	_cleanup_json_ json_t *file = NULL;
 	_cleanup_free_ char *text = NULL;
 	size_t len = 0;
 	int r = file_read(path_state(PATH_MOUNT_POINTS), POINTS_BYTES_MAX, &text, &len, NULL);
+	_cleanup_json_ json_t *json = r == 0 ? json_loadb(text, len, 0, NULL) : NULL;
+	_cleanup_shape_ const struct cfsd_points *file = cfsd_points_read(json);
 
-	if (r == 0)
-		file = json_loadb(text, len, 0, NULL);
-	if (ju_int(file, "version", 0) == POINTS_VERSION && ju_arr(file, "points"))
-		return json_incref(ju_arr(file, "points"));
+	if (file->version == POINTS_VERSION && file->has.points)
+		return TAKE_PTR(file);
 	if (r != -ENOENT)
 		log_err("%s is damaged, and is written again; if a former mount point refuses writes, run "
 			"chattr -R -i on it",
 			path_state(PATH_MOUNT_POINTS));
-	return json_array();
+	return cfsd_points_read(NULL);
 }
 
-static void write_points(json_t *points)
+static void write_points(const struct cfsd_points *file)
 {
-	_cleanup_json_ json_t *file = ju_pack("{si,sO}", "version", POINTS_VERSION, "points", points);
-	_cleanup_free_ char *text = ju_dump(file);
+	_cleanup_free_ char *text = ju_dump(file->json);
 	struct err err = { 0 };
 
-	if (!json_array_size(points))
+	if (!file->points.n)
 		(void)unlink(path_state(PATH_MOUNT_POINTS)); /* if it stays, the guards are ended once more */
 	else if (file_write(path_state(PATH_MOUNT_POINTS), text, strlen(text), 0644, true, &err) < 0)
 		log_err("%s", err.text);
 }
 
-static void guard(const json_t *point, bool on)
+static void guard(const char *point, bool on)
 {
 	struct err err = { 0 };
 
-	if (json_is_string(point) && mount_point_guard(json_string_value(point), on, &err) < 0)
+	if (*point && mount_point_guard(point, on, &err) < 0)
 		log_warn("%s", err.text);
 }
 
-void points_configure(const json_t *wanted)
+void points_configure(const struct strlist *wanted)
 {
-	static json_t *last;
-	_cleanup_json_ json_t *before = NULL;
-	json_t *point;
-	size_t i;
+	static const struct cfsd_points *last;
+	_cleanup_json_ json_t *json =
+		cfsd_points_json(&(struct cfsd_points){ .version = POINTS_VERSION, .points = *wanted });
+	_cleanup_shape_ const struct cfsd_points *before = NULL;
 
-	if (json_equal(last, wanted))
+	if (last && json_equal(last->json, json))
 		return;
-	json_decref(last);
-	last = json_deep_copy(wanted);
+	shape_free(last);
+	last = cfsd_points_read(json);
 	before = read_points();
-	json_array_foreach(before, i, point)
-		if (!has(last, point))
+	FOR_ALL(point, before->points)
+		if (!strlist_has(wanted, point))
 			guard(point, false);
-	if (!json_equal(before, last))
+	if ((before->points.n || wanted->n) && !json_equal(before->json, json))
 		write_points(last); /* first: no guard may be missing in the file */
-	json_array_foreach(last, i, point)
+	FOR_ALL(point, *wanted)
 		guard(point, true);
 }

@@ -799,6 +799,11 @@ static void check_running_change(const struct server *s, const struct op *op)
 	}
 }
 
+static void check_lock(void *members, uint32_t node, uint64_t file, const struct cfs_lock *lock)
+{
+	assert(nodeset_has(*(nodeset *)members, node));                                                 /* 8 of README.md */
+}
+
 void server_check(const struct server *s)
 {
 	size_t repeating = 0;
@@ -814,4 +819,5 @@ void server_check(const struct server *s)
 	}
 	assert(repeating == s->repeating);
 	locks_check(s->locks);
+	locks_each(s->locks, check_lock, &(nodeset){ s->members });
 }

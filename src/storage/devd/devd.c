@@ -14,9 +14,9 @@
 #include <sys/socket.h>
 
 #include "base/clock.h"
-#include "base/json.h"
 #include "base/lines.h"
 #include "base/log.h"
+#include "base/shapes/effects.h"
 #include "storage/devd/monitor.h"
 #include "storage/devd/names.h"
 
@@ -27,8 +27,7 @@
 struct devd {
 	struct scan scan;
 	struct monitor *monitor;
-	json_t  *disks;                 /* of the last "configure"; see names_find() */
-	json_t  *shared;                /* names of the global devices that cfsd has */
+	const struct devd_request *config;      /* the last "configure" */
 	json_t  *reported;              /* the last answer to a "watch" or "scan"; NULL: none yet */
 	int64_t  watch;                 /* id of the open "watch"; 0: none */
 	uint64_t scan_ms;               /* when to look for disks again; 0: no event since the last time */
@@ -57,8 +56,8 @@ static json_t *report_of(const struct devd *d)
 		char fault[200];
 
 		monitor_fault(d->monitor, s->device, now, fault, sizeof fault);
-		ju_push(disks, ju_pack("{ss,ss,ss,ss,ss,ss*}", "name", s->device + strlen("/dev/"), "path", s->path, "type", s->type, "id", s->id,
-				       "size", bytes, "fault", *fault ? fault : NULL));
+		ju_push(disks, reported_disk_json(&(struct reported_disk) { .name = s->device + strlen("/dev/"), .path = s->path, .type = s->type,
+									    .id = s->id, .size = bytes, .fault = *fault ? fault : NULL }));
 	}
 	return disks;
 }
@@ -86,12 +85,11 @@ static void answer_watch(struct devd *d)
 
 static void apply(struct devd *d)
 {
-	names_apply(d->disks, d->shared, &d->scan);
-	for (size_t i = 0; i < d->scan.n; i++) {
-		const json_t *disk = names_find(d->disks, &d->scan.v[i]);
+	_cleanup_shape_ const struct named_disk_list *disks = named_disk_list_read(d->config->disks);
 
-		monitor_set(d->monitor, d->scan.v[i].device, ju_bool(disk, "monitored", false));
-	}
+	names_apply(d->config, &d->scan);
+	for (size_t i = 0; i < d->scan.n; i++)
+		monitor_set(d->monitor, d->scan.v[i].device, names_find(disks, &d->scan.v[i])->monitored);
 }
 
 static bool is_there(const struct scan *scan, const char *device)
@@ -117,21 +115,19 @@ static void look_for_disks(struct devd *d)
 
 /* ---- requests ---- */
 
-static void on_request(struct devd *d, const json_t *m)
+static void on_request(struct devd *d, const json_t *json)
 {
-	const char *op = ju_str(m, "op", "");
-	int64_t id = ju_int(m, "id", -1);
+	_cleanup_shape_ const struct devd_request *m = devd_request_read(json);
+	int64_t id = m->has.id ? m->id : -1;
 
-	if (streq(op, "configure") && json_is_array(ju_arr(m, "disks"))) {
-		json_decref(d->disks);
-		d->disks = json_incref(ju_arr(m, "disks"));
-		json_decref(d->shared);
-		d->shared = json_incref(ju_arr(m, "shared"));
+	if (streq(m->op, "configure") && m->disks) {
+		shape_free(d->config);
+		d->config = TAKE_PTR(m);
 		apply(d);
 		send_line(ju_pack("{sI,ss}", "id", (json_int_t)id, "result", "ok"));
-	} else if (streq(op, "watch")) {
+	} else if (streq(m->op, "watch")) {
 		d->watch = id;
-	} else if (streq(op, "scan")) {
+	} else if (streq(m->op, "scan")) {
 		look_for_disks(d);
 		send_report(d, id, report_of(d));
 	} else {
@@ -228,7 +224,8 @@ static int serve(struct devd *d, int results)
 int main(int argc, char **argv)
 {
 	int results = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-	struct devd d = { .disks = json_array() };
+	_cleanup_json_ json_t *no_disks = ju_pack("{s[]}", "disks");
+	struct devd d = { 0 };
 
 	log_open("Cluster.devd");
 	if (argc == 3 && streq(argv[1], "--name"))
@@ -238,6 +235,7 @@ int main(int argc, char **argv)
 		return 2;
 	}
 	(void)signal(SIGPIPE, SIG_IGN);
+	d.config = devd_request_read(no_disks);
 	d.monitor = monitor_new(results);
 	_exit(serve(&d, results));      /* not exit(): threads may still read */
 }

@@ -15,17 +15,14 @@
 #define LIST        "/var/cluster/did"
 #define UDEV_SOCKET "/run/udev/control"
 
-const json_t *names_find(const json_t *disks, const struct scanned_disk *s)
+const struct named_disk *names_find(const struct named_disk_list *disks, const struct scanned_disk *s)
 {
-	const json_t *disk, *moved = NULL;
-	size_t i;
+	const struct named_disk *moved = &no_named_disk;
 
-	json_array_foreach((json_t *)disks, i, disk) {
-		bool same_path = streq(ju_str(disk, "path", ""), s->path);
-
-		if (!streq(ju_str(disk, "id", ""), s->id))
+	FOR_ALL(disk, *disks) {
+		if (!streq(disk->id, s->id))
 			continue;
-		if (same_path)
+		if (streq(disk->path, s->path))
 			return disk;
 		if (*s->id)
 			moved = disk;
@@ -96,22 +93,19 @@ static void make_links(const char *dir, const struct links *links)
 	(void)closedir(d);
 }
 
-static void make_global_links(const struct links *direct, const json_t *shared)
+static void make_global_links(const struct links *direct, const struct strlist *shared)
 {
 	_cleanup_(links_done) struct links links = { 0 };
-	_cleanup_(strlist_done) struct strlist served = { 0 };
 
-	for (size_t i = 0; json_is_string(json_array_get(shared, i)); i++) {
-		const char *name = json_string_value(json_array_get(shared, i));
+	FOR_ALL(name, *shared) {
 		_cleanup_free_ char *point = disk_name_mount_point(name), *file = xasprintf("%s/%s", point, name);
 
 		add_link(&links, xstrdup(name), file);
-		strlist_add(&served, name);
 	}
 	for (size_t i = 0; i < direct->n; i++) {
 		_cleanup_free_ char *disk = disk_name_whole(direct->v[i].name);
 
-		if (!strlist_has(&served, disk))
+		if (!strlist_has(shared, disk))
 			add_link(&links, xstrdup(direct->v[i].name), direct->v[i].target);
 	}
 	make_links(PATH_GLOBAL "/dsk", &links);
@@ -148,16 +142,17 @@ static void trigger(const struct scan *scan)
 	}
 }
 
-void names_apply(const json_t *disks, const json_t *shared, const struct scan *scan)
+void names_apply(const struct devd_request *config, const struct scan *scan)
 {
+	_cleanup_shape_ const struct named_disk_list *disks = named_disk_list_read(config->disks);
 	_cleanup_json_ json_t *list = read_list();
 	struct links links = { 0 };
 
 	for (size_t i = 0; i < scan->n; i++) {
 		const struct scanned_disk *s = &scan->v[i];
-		const char *name = ju_str(names_find(disks, s), "name", NULL);
+		const char *name = names_find(disks, s)->name;
 
-		if (!name)
+		if (!*name)
 			continue;
 		add_link(&links, xstrdup(name), s->device);
 		if (!s->part_count)             /* "slice 2" is the whole disk, as configurations of Sun Cluster name it */
@@ -167,11 +162,11 @@ void names_apply(const json_t *disks, const json_t *shared, const struct scan *s
 	}
 	make_links(PATH_DID "/dsk", &links);
 	make_links(PATH_DID "/rdsk", &links);
-	make_global_links(&links, shared);
+	make_global_links(&links, &config->shared);
 	links_done(&links);
-	if (json_equal(list, disks))
+	if (json_equal(list, config->disks))
 		return;
-	write_list(disks);
+	write_list(config->disks);
 	if (access(UDEV_SOCKET, F_OK) == 0)
 		trigger(scan);
 }
@@ -179,17 +174,18 @@ void names_apply(const json_t *disks, const json_t *shared, const struct scan *s
 int names_print(const char *device)
 {
 	_cleanup_free_ char *path = xasprintf("/dev/%s", device);
-	_cleanup_json_ json_t *disks = read_list();
+	_cleanup_json_ json_t *list = read_list();
+	_cleanup_shape_ const struct named_disk_list *disks = named_disk_list_read(list);
 	struct scan scan;
 
 	scan_disks(&scan);
 	for (size_t i = 0; i < scan.n; i++) {
 		const struct scanned_disk *s = &scan.v[i];
-		const char *name = ju_str(names_find(disks, s), "name", NULL);
+		const char *name = names_find(disks, s)->name;
 
-		if (name && streq(s->device, path))
+		if (*name && streq(s->device, path))
 			(void)printf("DID_NAME=%s\n", name);
-		for (size_t k = 0; name && k < s->part_count; k++)
+		for (size_t k = 0; *name && k < s->part_count; k++)
 			if (streq(s->part[k].device, path))
 				(void)printf("DID_NAME=%ss%u\n", name, s->part[k].number);
 	}

@@ -6,14 +6,12 @@
  * devd makes the links.  Where udevd runs, udevd makes them, too, so that systemd knows devices by these names: the rule
  * packaging/udev/60-parhelion.rules asks `devd --name`, which reads the list that devd has left in /var/cluster/did. */
 #pragma once
-#include <jansson.h>
-
+#include "base/shapes/daemons.h"
 #include "storage/devd/scan.h"
 
-/* disks: those that have a device id and a path on this node, as {"name":"d4","id":"naa...","path":"/dev/..."}.  Returns the entry of the scanned
- * disk; NULL: it has no device id, or it is the replacement of another disk and not accepted yet. */
-const json_t *names_find(const json_t *disks, const struct scanned_disk *scanned);
-/* Makes the links, removes others, and keeps the list for udevd.  shared: ["d4","d4s1"], or NULL. */
-void names_apply(const json_t *disks, const json_t *shared, const struct scan *scan);
+/* The entry of the scanned disk; empty: it has no device id, or it is the replacement of another disk and not accepted yet. */
+const struct named_disk *names_find(const struct named_disk_list *disks, const struct scanned_disk *scanned);
+/* Makes the links, removes others, and keeps the list for udevd. */
+void names_apply(const struct devd_request *config, const struct scan *scan);
 /* For udevd: prints "DID_NAME=d4s1" for the device sdb1.  The result is an exit code. */
 int names_print(const char *device);

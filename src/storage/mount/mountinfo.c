@@ -1,43 +1,48 @@
 #include "storage/mount/mountinfo.h"
 
+#include <errno.h>
+#include <libmount.h>
 #include <stdio.h>
-#include <sys/sysmacros.h>
-
-#include "base/buf.h"
-#include "storage/mount/table.h"
 
 #define DEPTH_MAX 1000          /* ends the search if the text has a circle */
 
-static char *field(const char *text) { return mount_unescape(xstrdup(text)); }
-
-/* 36 35 98:0 /root /point rw,noatime shared:1 - ext3 /dev/sda1 rw,errors=continue */
-static bool parse_line(const char *text, struct mount_entry *ret)
+static struct mount_entry entry_of(struct libmnt_fs *fs)
 {
-	_cleanup_(strlist_done) struct strlist words = { 0 };
-	unsigned major_id, minor_id;
-	size_t dash = 6;
-
-	strlist_split(&words, text, " ");
-	while (dash < words.n && !streq(words.v[dash], "-"))
-		dash++;
-	if (dash + 2 >= words.n || sscanf(words.v[2], "%u:%u", &major_id, &minor_id) != 2)
-		return false;
-	*ret = (struct mount_entry) { .id = (int)strtol(words.v[0], NULL, 10), .parent = (int)strtol(words.v[1], NULL, 10),
-				      .device = makedev(major_id, minor_id), .root = field(words.v[3]), .point = field(words.v[4]),
-				      .type = field(words.v[dash + 1]), .source = field(words.v[dash + 2]) };
-	return true;
+	return (struct mount_entry) { mnt_fs_get_id(fs), mnt_fs_get_parent_id(fs), mnt_fs_get_devno(fs), xstrdup(mnt_fs_get_root(fs) ?: ""),
+				      xstrdup(mnt_fs_get_target(fs) ?: ""), xstrdup(mnt_fs_get_fstype(fs) ?: ""),
+				      xstrdup(mnt_fs_get_source(fs) ?: ""), mnt_fs_get_option(fs, "ro", NULL, NULL) != 0 };
 }
 
-void mountinfo_parse(const char *text, struct mountinfo *ret)
+/* Closes the file. */
+static int read_from(FILE *f, struct mountinfo *ret)
 {
-	_cleanup_(strlist_done) struct strlist lines = { 0 };
+	int r = f ? 0 : -errno;
+	struct libmnt_table *table = mnt_new_table();
+	struct libmnt_iter *iter = mnt_new_iter(MNT_ITER_FORWARD);
+	struct libmnt_fs *fs;
 
+	if (r == 0)
+		r = table && iter ? mnt_table_parse_stream(table, f, "mountinfo") : -ENOMEM;
 	*ret = (struct mountinfo) { 0 };
-	strlist_split(&lines, text, "\n");
-	ret->v = xcalloc(lines.n + 1, sizeof *ret->v);
-	for (size_t i = 0; i < lines.n; i++)
-		ret->n += parse_line(lines.v[i], &ret->v[ret->n]);
+	while (r == 0 && mnt_table_next_fs(table, iter, &fs) == 0) {
+		ret->v = xrealloc(ret->v, (ret->n + 1) * sizeof *ret->v);
+		ret->v[ret->n++] = entry_of(fs);
+	}
+	mnt_free_iter(iter);
+	mnt_unref_table(table);
+	if (f)
+		(void)fclose(f);
+	return r == 0 && !ret->n ? -EIO : r;    /* the process has ended */
 }
+
+int mountinfo_load(pid_t pid, struct mountinfo *ret)
+{
+	_cleanup_free_ char *path = pid ? xasprintf("/proc/%d/mountinfo", (int)pid) : xstrdup("/proc/self/mountinfo");
+
+	return read_from(fopen(path, "re"), ret);
+}
+
+void mountinfo_parse(const char *text, struct mountinfo *ret) { (void)read_from(fmemopen((char *)text, strlen(text), "r"), ret); }
 
 void mountinfo_done(struct mountinfo *info)
 {

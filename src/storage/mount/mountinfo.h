@@ -1,4 +1,4 @@
-/* What is mounted where: the text of /proc/PID/mountinfo.  Pure.
+/* What is mounted where, as libmount reads it.
  *
  * The device of a file system is that of its superblock.  For btrfs, stat(2) reports other numbers. */
 #pragma once
@@ -10,10 +10,12 @@ struct mount_entry {
 	int    id, parent;              /* unique on the machine, also across mount namespaces */
 	dev_t  device;
 	char  *root, *point, *type, *source;
+	bool   writable;
 };
 struct mountinfo { struct mount_entry *v; size_t n; };
 
-void mountinfo_parse(const char *text, struct mountinfo *ret);         /* leaves out lines that it does not understand */
+int  mountinfo_load(pid_t pid, struct mountinfo *ret);                  /* pid 0: this process; negative errno */
+void mountinfo_parse(const char *text, struct mountinfo *ret);          /* leaves out lines that it does not understand */
 void mountinfo_done(struct mountinfo *info);
 /* The file system that is visible at this path; NULL: nothing is mounted there.  Several can be mounted on top of each other. */
 const struct mount_entry *mountinfo_at(const struct mountinfo *info, const char *point);

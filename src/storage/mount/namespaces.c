@@ -9,23 +9,6 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 
-int mountinfo_load(pid_t pid, struct mountinfo *ret)
-{
-	_cleanup_free_ char *path = pid ? xasprintf("/proc/%d/mountinfo", (int)pid) : xstrdup("/proc/self/mountinfo"), *text = NULL;
-	size_t size = 0;
-	FILE *f = fopen(path, "re");
-	ssize_t n;
-
-	if (!f)
-		return -errno;
-	n = getdelim(&text, &size, '\0', f);
-	(void)fclose(f);
-	if (n < 0)
-		return -EIO;
-	mountinfo_parse(text, ret);
-	return 0;
-}
-
 /* The number of the mount namespace of a process; 0: the process has ended. */
 static ino_t namespace_of(const char *pid)
 {

@@ -3,8 +3,6 @@
 #include "base/buf.h"
 #include "storage/mount/mountinfo.h"
 
-int mountinfo_load(pid_t pid, struct mountinfo *ret);                   /* pid 0: this process; negative errno */
-
 /* One process of each other mount namespace.  Limits: a namespace without processes is not found. */
 struct namespaces { pid_t *v; size_t n; };
 void namespaces_find(struct namespaces *ret);

@@ -167,7 +167,9 @@ static void expect_warning(uint32_t first_ms, uint32_t ms, bool stuck, bool read
 	}
 	ju_set_int(status, "heartbeat_timeout_ms", 10000);
 	delay_status_add(status, delay_meter_report(&meter));
-	text = timer_warning_text(status);
+	_cleanup_shape_ const struct status_reply *reply = status_reply_read(status);
+
+	text = timer_warning_text(reply);
 	if (words)
 		assert_non_null(strstr(text ? text : "", words));
 	else

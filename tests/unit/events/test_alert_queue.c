@@ -10,7 +10,12 @@
 #include "observe/events/alert_queue.h"
 #include "observe/events/status.h"
 
-static json_t *event_of(const char *kind, const char *severity) { return ju_pack("{ss,ss}", "kind", kind, "severity", severity); }
+static const struct event *event_of(const char *kind, const char *severity)
+{
+	_cleanup_json_ json_t *json = ju_pack("{ss,ss}", "kind", kind, "severity", severity);
+
+	return event_read(json);
+}
 
 /* Steps: +a event; ~a receipt; @N the time is N s; rN the rank is N; >a it is delivered; !a it is tried and fails; -N nothing is due before N s. */
 static const struct { const char *name, *steps; } rows[] = {
@@ -36,8 +41,8 @@ static void run_row(const char *name, const struct strlist *steps)
 	for (size_t i = 0; i < steps->n; i++) {
 		const char *step = steps->v[i];
 		uint64_t number = strtoull(step + 1, NULL, 10);
-		_cleanup_json_ json_t *event = event_of(step + 1, "info");
-		const json_t *next;
+		_cleanup_shape_ const struct event *event = event_of(step + 1, "info");
+		const struct event *next;
 
 		switch (*step) {
 		case '+': alert_queue_add(q, event, now_ms); break;
@@ -46,7 +51,7 @@ static void run_row(const char *name, const struct strlist *steps)
 		case 'r': rank = (unsigned)number; break;
 		default:
 			next = alert_queue_next(q, rank, now_ms, &due_ms);
-			if (*step == '-' ? next || due_ms != number * 1000 : !field_is(next, "kind", step + 1))
+			if (*step == '-' ? next || due_ms != number * 1000 : !next || !streq(next->kind, step + 1))
 				fail_msg("%s: step %zu (%s)", name, i + 1, step);
 			assert_null(alert_queue_next(q, rank, now_ms, &due_ms));
 			if (next)
@@ -68,15 +73,15 @@ static void test_rows(void **state)
 
 static void test_a_full_queue_says_so_and_keeps_the_errors(void **state)
 {
-	_cleanup_json_ json_t *error = event_of("down", "error"), *info = event_of("step", "info");
+	_cleanup_shape_ const struct event *error = event_of("down", "error"), *info = event_of("step", "info");
 	struct alert_queue *q = alert_queue_new();
 	uint64_t due_ms;
 
 	for (int i = 0; i < ALERT_QUEUE_MAX + 3; i++)
 		alert_queue_add(q, i ? info : error, 0);
-	assert_int_equal(ju_int(alert_queue_next(q, 0, 0, &due_ms), "count", 0), 3);
+	assert_int_equal(ju_int(alert_queue_next(q, 0, 0, &due_ms)->json, "count", 0), 3);
 	alert_queue_done(q, true, 0);
-	assert_ptr_equal(alert_queue_next(q, 0, 0, &due_ms), error);
+	assert_ptr_equal(alert_queue_next(q, 0, 0, &due_ms)->json, error->json);
 	alert_queue_free(q);
 }
 
@@ -88,7 +93,9 @@ static void test_ranks(void **state)
 
 	for (unsigned rank = 0; rank < ARRAY_SIZE(by_rank); rank++) {
 		ju_set_str(status, "self", by_rank[rank]);
-		assert_int_equal(alert_rank(status), rank);
+		_cleanup_shape_ const struct status_reply *read = status_reply_read(status);
+
+		assert_int_equal(alert_rank(read), rank);
 	}
 }
 

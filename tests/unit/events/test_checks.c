@@ -16,8 +16,9 @@ static json_t *findings(int heartbeat_ms, int watchdog_s)
 		ju_pack("{si,si,s[{ss,so*},{ss,si}]}", "takeover_time_ms", 340, "heartbeat_timeout_ms",
 			heartbeat_ms, "nodes", "name", "node1", "watchdog_s",
 			watchdog_s < 0 ? NULL : json_integer(watchdog_s), "name", "node2", "watchdog_s", 1);
+	_cleanup_shape_ const struct status_reply *read = status_reply_read(status);
 
-	return checks_find(status);
+	return checks_find(read);
 }
 
 static void watchdogs(void **state)
@@ -47,7 +48,8 @@ static void required_fencing_needs_no_watchdog(void **state)
 	_cleanup_json_ json_t *status =
 		ju_pack("{sb,s[{ss,si},{ss,si}]}", "fencing_required", true, "nodes", "name", "node1",
 			"watchdog_s", 0, "name", "node2", "watchdog_s", 0);
-	_cleanup_json_ json_t *found = checks_find(status);
+	_cleanup_shape_ const struct status_reply *read = status_reply_read(status);
+	_cleanup_json_ json_t *found = checks_find(read);
 
 	assert_int_equal(json_array_size(found), 0);
 }

@@ -50,8 +50,11 @@ static void expect(struct feed_reader *reader, struct replica *replica, const ch
 	for (; feed_next(reader, &text); text.len = 0) {
 		_cleanup_json_ json_t *reply = json_loads(text.s, 0, NULL);
 
-		if (replica)
-			replica_apply(replica, reply, 1000);
+		if (replica) {
+			_cleanup_shape_ const struct watch_reply *read = watch_reply_read(reply);
+
+			replica_apply(replica, read, 1000);
+		}
 		if (ju_obj(reply, "event"))
 			buf_printf(&got, " %d", (int)ju_int(ju_obj(reply, "event"), "n", 0));
 		else
@@ -109,13 +112,14 @@ static void test_resume(void **state)
 
 static void expect_web(struct replica *replica, const char *why_not_live)
 {
-	_cleanup_json_ json_t *state = replica_state(replica);
+	_cleanup_shape_ const struct mirror_state *read = replica_state(replica);
+	const json_t *state = read->json;
 
 	assert_string_equal(ju_str(state, "why_not_live", "?"), why_not_live);
 	assert_int_equal(ju_bool(state, "live", false), !*why_not_live);
 	assert_int_equal(json_array_size(ju_arr(state, "problems")), *why_not_live != 0);
 	assert_int_equal(ju_int(state, "since", 0), 1000);
-	assert_non_null(find_in(ju_obj(state, "status"), "groups", "name", "web"));
+	assert_non_null(FIND(read->status.groups, name, "web"));
 }
 
 static void test_replica_keeps_what_it_knew_as_a_member(void **state)

@@ -50,14 +50,16 @@ static void test_texts(void **state)
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
 		_cleanup_json_ json_t *status = parse("{'takeover_time_ms':340,'heartbeat_timeout_ms':10000,'"
 						      "level':2,'nodes':[{'name':'a'}]}");
-		_cleanup_json_ json_t *group = parse("{'name':'g','nodes':[{'node':'a'}]}"), *takeover = NULL;
-		_cleanup_free_ char *text = NULL;
+		_cleanup_json_ json_t *group = parse("{'name':'g','nodes':[{'node':'a'}]}");
 
 		(void)json_object_update_new(status, parse(rows[i].differs));
-		takeover = takeover_of(status, group);
-		text = takeover_text(takeover);
+		_cleanup_shape_ const struct status_reply *read = status_reply_read(status);
+		_cleanup_shape_ const struct group_status *of_group = group_status_read(group);
+		_cleanup_shape_ const struct takeover *takeover = takeover_of(read, of_group);
+		_cleanup_free_ char *text = takeover_text(takeover);
+
 		assert_string_equal(text, rows[i].text);
-		assert_string_equal(ju_str(takeover, "cure", "?"), rows[i].cure);
+		assert_string_equal(takeover->cure, rows[i].cure);
 	}
 }
 
@@ -80,12 +82,15 @@ static void test_undeclared_mounts(void **state)
 		parse("{'self':'a','declared_paths':['/data'],'disks':["
 		      "{'name':'d1','nodes':['a','b'],'paths':[{'node':'a','path':'/dev/sdb'}]},"
 		      "{'name':'d2','nodes':['a'],'paths':[{'node':'a','path':'/dev/sda'}]}]}");
+	_cleanup_shape_ const struct status_reply *read = status_reply_read(status);
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(mounts); i++) {
 		_cleanup_(strlist_done) struct strlist notes = { 0 };
+		_cleanup_(mountinfo_done) struct mountinfo info = { 0 };
 
-		undeclared_mounts(status, mounts[i].line, &notes);
+		mountinfo_parse(mounts[i].line, &info);
+		undeclared_mounts(read, &info, &notes);
 		if (notes.n != mounts[i].notes)
 			fail_msg("%s", mounts[i].line);
 	}

@@ -125,15 +125,18 @@ static void test_rows(void **unused)
 	for (const struct row *row = rows; row < rows + ARRAY_SIZE(rows); row++) {
 		struct changes *changes = changes_new();
 		struct metrics *metrics = metrics_new();
-		json_t *status = status_with(row->edits), *explain = ju_obj(status, "explain"), *problems = problems_find(status, explain);
+		json_t *status = status_with(row->edits), *explain = ju_obj(status, "explain");
+		_cleanup_shape_ const struct status_reply *read = status_reply_read(status);
+		json_t *problems = problems_find(read, explain);
 		_cleanup_json_ json_t *first = events_of(changes, "", 0), *events = events_of(changes, row->edits, 0);
 		_cleanup_json_ json_t *state = ju_pack("{sb,so,sO,so}", "live", true, "status", status, "explain", explain, "problems", problems);
+		_cleanup_shape_ const struct mirror_state *mirrored = mirror_state_read(state);
 
 		expect_list(first, "severity", "text", "notice: n3 is a member of the cluster");
 		expect_list(events, "severity", "text", row->events);
 		expect_list(problems, "level", "title", row->problems);
 		expect_part(ju_dump(problems), row->says);
-		expect_part(metrics_text(metrics, state), row->metric);
+		expect_part(metrics_text(metrics, mirrored), row->metric);
 		metrics_free(metrics);
 		changes_free(changes);
 	}
@@ -146,7 +149,9 @@ static void test_many_groups_give_one_problem(void **unused)
 
 	while (json_array_size(groups) < 10)
 		json_array_append(groups, json_array_get(groups, 0));
-	problems = problems_find(status, NULL);
+	_cleanup_shape_ const struct status_reply *read = status_reply_read(status);
+
+	problems = problems_find(read, NULL);
 	expect_list(problems, "level", "title", "risk: web, web, web and 7 more would not fail over");
 }
 
@@ -172,9 +177,11 @@ static void test_gaps(void **unused)
 		changes_node_fell_silent(changes, "n1", 800);
 		json_decref(events_of(changes, gaps[i].during, 1000));
 		events = events_of(changes, gaps[i].after, 2000);
-		for (size_t k = 0; k < json_array_size(events); k++)
-			metrics_event(metrics, json_array_get(events, k));
-		expect_part(metrics_text(metrics, NULL), gaps[i].metric);
+		_cleanup_shape_ const struct event_list *read = event_list_read(events);
+
+		FOR_ALL(event, *read)
+			metrics_event(metrics, event);
+		expect_part(metrics_text(metrics, &no_mirror_state), gaps[i].metric);
 		metrics_free(metrics);
 		changes_free(changes);
 	}

@@ -94,15 +94,16 @@ static void take_fencing(uint32_t id, struct core_update *u)
 		take_fencing(id, &u_); \
 	} while (0)
 
-static void work_disk(uint32_t node, const json_t *request)
+static void work_disk(uint32_t node, const json_t *json)
 {
-	const char *op = ju_str(request, "op", "");
+	_cleanup_shape_ const struct device_work *request = device_work_read(json);
+	const char *op = request->op;
 	bool broken = nodeset_has(w.broken, node), preempted = streq(op, "take") && !nodeset_has(w.keys[0], node);
 
 	if (!broken && streq(op, "register"))
 		w.keys[0] |= node_bit(node);
 	else if (!broken && !preempted && streq(op, "take"))
-		w.keys[0] &= nodeset_from_json(ju_arr(request, "keep"));
+		w.keys[0] &= nodeset_from_ints(request->keep);
 	TELL_FENCING(node, worked, &(struct core_worked) { .request = request, .error = broken ? "Input/output error" : preempted ? "" : NULL,
 							   .preempted = !broken && preempted, .keys = w.keys[0], .wall_ms = 1 });
 }
@@ -445,11 +446,12 @@ static void answer_work(const json_t *m)
 	const struct core_context c = context(node);
 	struct ops *there = ops_new(w.rgm, NULL, NULL);
 	struct core_update work = apply(there, node, m), done = { 0 }, none;
+	_cleanup_shape_ const struct device_work *asked = device_work_read(json_array_get(work.device, 0));
 
 	assert_int_equal(json_array_size(work.device), 1);
-	if (!error && streq(ju_str(json_array_get(work.device, 0), "op", ""), "scrub"))
+	if (!error && streq(asked->op, "scrub"))
 		w.keys[0] = 0;
-	ops_core.worked(there, &c, &(struct core_worked) { .request = json_array_get(work.device, 0), .error = error }, &done);
+	ops_core.worked(there, &c, &(struct core_worked) { .request = asked, .error = error }, &done);
 	none = apply(w.ops, 1, json_array_get(done.send, 0));
 	assert_null(none.device);
 	core_update_done(&work);

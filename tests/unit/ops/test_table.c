@@ -99,6 +99,30 @@ static void test_arguments(void **state)
 	check(ju_pack("{ss}", "op", "frob"), "there is no request \"frob\"");
 }
 
+static json_t *status_with_values(int count, int name_bytes, int value_bytes)
+{
+	json_t *values = json_object();
+
+	for (int i = 0; i < count; i++) {
+		_cleanup_free_ char *value = xasprintf("%*s", value_bytes, "");
+
+		ju_set_strf(values, value, "%0*d", name_bytes, i);
+	}
+	return ju_pack("{ss,ss,ss,ss,ss,so}", "op", "status", "rg", "g", "rs", "a", "status", "OK", "msg", "", "values", values);
+}
+
+static void test_limits_of_values(void **state)
+{
+	const char *refusal = "a resource can publish at most 16 values, with names of up to 32 bytes and values of up to 256";
+
+	(void)state;
+	check(status_with_values(16, 32, 256), NULL);
+	check(status_with_values(17, 2, 1), refusal);
+	check(status_with_values(1, 33, 1), refusal);
+	check(status_with_values(1, 1, 257), refusal);
+	check(ju_pack("{ss,s{si}}", "op", "status", "values", "n", 1), "request status: argument \"values\" is not of type [string]string");
+}
+
 /* An operator may start, stop and move services.  Operators may not change the configuration, so they cannot run own programs as root. */
 static void test_rights(void **state)
 {
@@ -175,6 +199,7 @@ int main(int argc, char **argv)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_arguments),
+		cmocka_unit_test(test_limits_of_values),
 		cmocka_unit_test(test_rights),
 		cmocka_unit_test(test_interface_description),
 	};

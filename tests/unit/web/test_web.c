@@ -78,10 +78,10 @@ static void test_tickets(void **state)
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
 		struct sessions sessions = { .started = rows[i].started };
 		_cleanup_free_ char *ticket = ticket_make(rows[i].key, &(struct session) { .user = "anna", .ends = rows[i].ends }, 1000);
-		_cleanup_json_ json_t *content = ticket_redeem(&sessions, &ours, ticket, rows[i].now);
+		_cleanup_shape_ const struct web_ticket *content = ticket_redeem(&sessions, &ours, ticket, rows[i].now);
 
 		sessions_expire(&sessions, rows[i].now);
-		if (ju_int(content, "ends", 0) != (rows[i].valid ? rows[i].ends : 0) || ticket_redeem(&sessions, &ours, ticket, rows[i].now))
+		if ((content ? content->ends : 0) != (rows[i].valid ? rows[i].ends : 0) || ticket_redeem(&sessions, &ours, ticket, rows[i].now))
 			fail_msg("%s", rows[i].name);
 		json_decref(sessions.used);
 	}

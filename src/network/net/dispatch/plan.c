@@ -3,9 +3,8 @@
 #include <arpa/inet.h>
 #include <stdio.h>
 
-#include "base/buf.h"
-#include "base/json.h"
 #include "base/nodeset.h"
+#include "base/shapes/effects.h"
 
 #define WEIGHT_MAX 1000000
 #define FLOWS_DEFAULT 65536             /* if Conn_threshold is 0 */
@@ -116,7 +115,7 @@ static void add_ports(struct dispatch_plan *plan, const char *ports, const char 
 }
 
 /* found: "host name www is 10.0.0.5 and fd00::5, host name ftp is 10.0.0.6", as SharedAddress reports it. */
-static void add_addresses(struct dispatch_plan *plan, const json_t *service, const char *found, bool all_ports)
+static void add_addresses(struct dispatch_plan *plan, const struct scalable_service *service, const char *found, bool all_ports)
 {
 	_cleanup_(strlist_done) struct strlist words = { 0 };
 	const char *host = "";
@@ -131,23 +130,22 @@ static void add_addresses(struct dispatch_plan *plan, const json_t *service, con
 		}
 		if (!net_ip_parse(words.v[i], &ip))
 			continue;
-		add_ports(plan, ju_str(service, "ports", ""), host, &ip);
+		add_ports(plan, service->ports, host, &ip);
 		if (all_ports)
 			add_row(plan, &ip, 0, 0);
-		if (ju_bool(service, "here", false))
+		if (service->here)
 			add_own(plan, &ip);
 	}
 }
 
 /* ---- services ---- */
 
-static uint32_t flags_of(const json_t *service)
+static uint32_t flags_of(const struct scalable_service *service)
 {
-	bool sticky = strcasecmp(ju_str(service, "policy", ""), "LB_WEIGHTED") != 0, strong = sticky && !ju_bool(service, "weak", false);
+	bool sticky = strcasecmp(service->policy, "LB_WEIGHTED") != 0, strong = sticky && !service->weak;
 
-	return (sticky ? DISPATCH_STICKY : 0) | (strong ? DISPATCH_STRONG : 0) |
-	       (strong && ju_bool(service, "udp", false) ? DISPATCH_UDP : 0) |
-	       (ju_bool(service, "round_robin", false) ? DISPATCH_ROUND_ROBIN : 0);
+	return (sticky ? DISPATCH_STICKY : 0) | (strong ? DISPATCH_STRONG : 0) | (strong && service->udp ? DISPATCH_UDP : 0) |
+	       (service->round_robin ? DISPATCH_ROUND_ROBIN : 0);
 }
 
 static uint32_t member_after(nodeset members, uint32_t self)
@@ -157,14 +155,14 @@ static uint32_t member_after(nodeset members, uint32_t self)
 	return next ? next : nodeset_next(members, 0);
 }
 
-static void fill_group(struct dispatch_group *group, const json_t *service, uint32_t self)
+static void fill_group(struct dispatch_group *group, const struct scalable_service *service, uint32_t self)
 {
-	nodeset members = (nodeset)ju_int(service, "members", 0);
+	nodeset members = (nodeset)service->members;
 	uint32_t weight[DISPATCH_NODES + 1] = { 0 };
 	const char *key;
 	json_t *v;
 
-	json_object_foreach(ju_obj(service, "weights"), key, v) {
+	json_object_foreach(service->weights, key, v) {
 		unsigned long id = strtoul(key, NULL, 10);
 
 		if (id <= DISPATCH_NODES)
@@ -175,39 +173,35 @@ static void fill_group(struct dispatch_group *group, const json_t *service, uint
 	group->flags = flags_of(service) | (weight[self] ? DISPATCH_OPEN : 0);
 	group->members = (uint32_t)__builtin_popcountll(members);
 	group->next = member_after(members, self);
-	group->affinity_s = (int32_t)MIN(ju_int(service, "affinity_timeout", 0), (int64_t)INT32_MAX);
+	group->affinity_s = (int32_t)MIN(service->affinity_timeout, (int64_t)INT32_MAX);
 	dispatch_fill(weight, group->first);
 	if (group->flags & DISPATCH_ROUND_ROBIN)
 		dispatch_take_turns(weight, group->turn);
 }
 
-static void add_service(struct dispatch_plan *plan, const json_t *service, uint32_t self)
+static void add_service(struct dispatch_plan *plan, const struct scalable_service *service, uint32_t self)
 {
-	bool sticky_wild = strcasecmp(ju_str(service, "policy", ""), "LB_STICKY_WILD") == 0;
+	bool sticky_wild = strcasecmp(service->policy, "LB_STICKY_WILD") == 0;
 	struct dispatch_named_group *group = &plan->groups[plan->group_count++];
-	int64_t threshold = ju_int(service, "conn_threshold", 0);
-	json_t *found;
-	size_t i;
+	int64_t threshold = service->conn_threshold;
 
-	group->name = xstrdup(ju_str(service, "name", ""));
+	group->name = xstrdup(service->name);
 	fill_group(&group->map, service, self);
 	plan->strong |= (group->map.flags & DISPATCH_STRONG) != 0;
 	if (group->map.flags & DISPATCH_ROUND_ROBIN)
 		plan->flows += (uint32_t)(threshold ? MIN(threshold, (int64_t)FLOWS_MAX) : FLOWS_DEFAULT);
-	json_array_foreach(ju_arr(service, "addresses"), i, found)
-		add_addresses(plan, service, json_string_value(found), sticky_wild || ju_bool(service, "generic", false));
+	FOR_ALL(found, service->addresses)
+		add_addresses(plan, service, found, sticky_wild || service->generic);
 }
 
 struct dispatch_plan *dispatch_plan_new(const json_t *services, uint32_t self)
 {
 	struct dispatch_plan *plan = xcalloc(1, sizeof *plan);
-	json_t *v;
-	size_t i;
 
 	plan->groups = xcalloc(MIN(json_array_size(services), (size_t)DISPATCH_GROUPS) + 1, sizeof *plan->groups);
-	json_array_foreach(services, i, v)
+	FOR_EACH_READ(scalable_service, service, services)
 		if (plan->group_count < DISPATCH_GROUPS)
-			add_service(plan, v, self);
+			add_service(plan, service, self);
 	return plan;
 }
 

@@ -5,7 +5,6 @@
 #pragma once
 #include <sys/queue.h>
 
-#include "base/buf.h"
 #include "observe/web/http/http.h"
 #include "observe/web/rate.h"
 #include "observe/web/routes.h"
@@ -24,7 +23,7 @@ struct exchange {
 	bool       admitted;            /* its headers are checked */
 	struct buf body;
 	int64_t    id;                  /* of the message to webd */
-	json_t    *verdict;             /* the answer of webd; NULL: none yet */
+	const struct web_verdict *verdict;      /* the answer of webd; NULL: none yet */
 	struct sse_reader reader;
 };
 
@@ -59,4 +58,4 @@ enum MHD_Result respond_json(struct client *client, struct answer answer);
 enum MHD_Result respond_file(struct client *client, const struct file *file);
 enum MHD_Result respond_verdict(struct client *client);
 /* The Content-Security-Policy; caller frees. */
-char *response_policy(const json_t *peers);
+char *response_policy(const struct web_peer_list *peers);

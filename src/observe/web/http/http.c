@@ -49,7 +49,7 @@ static void client_drop(struct client *client)
 static void client_forget_request(struct client *client)
 {
 	buf_done(&client->now.body);
-	json_decref(client->now.verdict);
+	shape_free(client->now.verdict);
 	sse_reader_done(&client->now.reader);
 	client->now = (struct exchange) { 0 };
 	client_enter(client, READING);
@@ -143,10 +143,10 @@ struct http *http_new(const struct http_config *config)
 
 	http->config = *config;
 	http->requests = request_limit;
-	http->host = host_of_url(ju_str(config->names, "url", ""));
+	http->host = host_of_url(config->names->url);
 	/* Cookies ignore the port.  With the node in the name, tunnels to several nodes can end on one host. */
-	http->cookie_name = xasprintf("__Host-parhelion-%s", ju_str(config->names, "node", ""));
-	http->policy = response_policy(ju_arr(config->names, "peers"));
+	http->cookie_name = xasprintf("__Host-parhelion-%s", config->names->node);
+	http->policy = response_policy(&config->names->peers);
 	http->daemon = MHD_start_daemon(MHD_ALLOW_SUSPEND_RESUME | (config->pem ? MHD_USE_TLS : MHD_USE_NO_LISTEN_SOCKET), 0, NULL, NULL,
 					on_request, http,
 					MHD_OPTION_ARRAY, config->pem ? tls : none,
@@ -178,16 +178,16 @@ struct MHD_Daemon *http_daemon(const struct http *http) { return http->daemon; }
 
 void http_receive(struct http *http, const json_t *message)
 {
-	const char *ended = ju_str(message, "ended", NULL);
+	_cleanup_shape_ const struct web_verdict *verdict = web_verdict_read(message);
 	struct client *client;
 
 	LIST_FOREACH(client, &http->clients, link) {
 		struct exchange *now = &client->now;
 
-		if (ended && now->verdict && now->route->action == DO_EVENTS && streq(client_cookie(client), ended)) {
+		if (verdict->has.ended && now->verdict && now->route->action == DO_EVENTS && streq(client_cookie(client), verdict->ended)) {
 			client_drop(client);
-		} else if (now->phase == ASKING && now->id == ju_int(message, "id", 0)) {
-			now->verdict = json_incref((json_t *)message);
+		} else if (now->phase == ASKING && now->id == verdict->id) {
+			now->verdict = web_verdict_read(message);
 			client_enter(client, WRITING);
 			client_resume(client);
 		}

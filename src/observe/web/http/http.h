@@ -3,6 +3,7 @@
 #include <microhttpd.h>
 #include <uv.h>
 
+#include "base/shapes/web.h"
 #include "observe/web/http/sse.h"
 #include "observe/web/http/files.h"
 
@@ -11,7 +12,7 @@ struct http_config {
 	uv_loop_t    *loop;             /* only its clock is used */
 	int           listen_fd;
 	const char   *pem;              /* key and certificates; NULL: no TLS and no listening socket, for the fuzzer */
-	const json_t *names;            /* {node, url, peers: [{node, url}]} */
+	const struct web_names *names;
 	const struct files *files;
 	const struct sse   *sse;
 	void  (*ask)(void *ctx, json_t *request /* taken */);   /* the answer comes later, by http_receive() */

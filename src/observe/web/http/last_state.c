@@ -9,7 +9,9 @@
 
 void last_state_init(struct last_state *last, uv_loop_t *loop)
 {
-	*last = (struct last_state) { .loop = loop, .state = json_load_file(STATE_FILE, 0, NULL), .work.data = last };
+	_cleanup_json_ json_t *json = json_load_file(STATE_FILE, 0, NULL);
+
+	*last = (struct last_state) { .loop = loop, .state = saved_state_read(json), .work.data = last };
 }
 
 /* Without fsync, so that it does not compete with clusterd for the disk during a failover.  A file that a crash has damaged is ignored. */
@@ -30,29 +32,28 @@ static void write_next(uv_work_t *work, int status)
 	if (!last->changed)
 		return;
 	last->changed = false;
-	last->writing = ju_dump(last->state);
+	last->writing = ju_dump(last->state->json);
 	uv_queue_work(last->loop, work, write_file, write_next);
 }
 
-static bool is_worth_saving(const json_t *state, const json_t *saved)
+static bool is_worth_saving(const struct mirror_state *state, const struct saved_state *saved)
 {
-	return ju_int(state, "n", 0) != ju_int(saved, "n", -1) || llabs(ju_int(state, "since", 0) - ju_int(saved, "since", 0)) >= SAVE_MS;
+	return !saved->has.n || state->n != saved->n || llabs(state->since - saved->since) >= SAVE_MS;
 }
 
-json_t *last_state_merge(struct last_state *last, const json_t *state)
+json_t *last_state_merge(struct last_state *last, const struct mirror_state *state)
 {
-	static const char *const kept[] = { "since", "status", "explain" };
-	json_t *shown = json_copy((json_t *)state);
+	json_t *shown = json_copy(state->json);
 
-	if (ju_bool(state, "live", false) && is_worth_saving(state, last->state)) {
-		json_decref(last->state);
-		last->state = json_incref(shown);
+	if (state->live && is_worth_saving(state, last->state)) {
+		shape_free(last->state);
+		last->state = saved_state_read(state->json);
 		last->changed = true;
 		if (!last->writing)
 			write_next(&last->work, 0);
 	}
-	if (!ju_int(state, "since", 0) && ju_obj(last->state, "status"))
-		for (size_t i = 0; i < ARRAY_SIZE(kept); i++)
-			json_object_set(shown, kept[i], json_object_get(last->state, kept[i]));
+	if (!state->since && last->state->has.status)
+		json_object_update_new(shown, ju_pack("{sI,sO,sO*}", "since", (json_int_t)last->state->since, "status", last->state->status,
+						      "explain", last->state->explain));
 	return shown;
 }

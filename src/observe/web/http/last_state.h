@@ -2,11 +2,12 @@
 #pragma once
 #include <uv.h>
 
-#include "base/json.h"
+#include "base/shapes/events.h"
+#include "base/shapes/web.h"
 
 struct last_state {
 	uv_loop_t *loop;
-	json_t    *state;       /* NULL: none is known */
+	const struct saved_state *state;        /* empty: none is known */
 	char      *writing;     /* the text that a worker is writing; NULL: none */
 	bool       changed;     /* since that text was made */
 	uv_work_t  work;
@@ -14,4 +15,4 @@ struct last_state {
 
 void last_state_init(struct last_state *last, uv_loop_t *loop);
 /* Takes note of a state of the mirror.  Returns the state to show; caller decrefs. */
-json_t *last_state_merge(struct last_state *last, const json_t *state);
+json_t *last_state_merge(struct last_state *last, const struct mirror_state *state);

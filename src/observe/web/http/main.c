@@ -17,7 +17,7 @@ struct app {
 	uv_loop_t      *loop;
 	uv_timer_t      beat;
 	struct channel *channel;
-	json_t         *setup;          /* the first message of webd */
+	const struct web_setup *setup;
 	struct http    *http;
 	struct mirror  *mirror;
 	struct metrics *metrics;
@@ -29,16 +29,16 @@ struct app {
 
 /* ---- the cluster ---- */
 
-static void on_event(void *ctx, const json_t *event)
+static void on_event(void *ctx, const struct event *event)
 {
 	struct app *app = ctx;
 
 	metrics_event(app->metrics, event);
-	sse_add_change(&app->sse, event);
+	sse_add_change(&app->sse, event->json);
 	http_wake_streams(app->http);
 }
 
-static void on_state(void *ctx, const json_t *state)
+static void on_state(void *ctx, const struct mirror_state *state)
 {
 	struct app *app = ctx;
 
@@ -68,7 +68,7 @@ static char *make_state_text(void *ctx)
 {
 	const struct app *app = ctx;
 
-	return ju_dump(app->state ?: mirror_state(app->mirror));
+	return ju_dump(app->state ?: mirror_state(app->mirror)->json);
 }
 
 static char *make_metrics_text(void *ctx)
@@ -90,7 +90,7 @@ static void send_request(void *ctx, json_t *request)
 static void start_serving(struct app *app)
 {
 	app->http = http_new(&(struct http_config) {
-		.loop = app->loop, .listen_fd = WEB_LISTEN_FD, .pem = ju_str(app->setup, "pem", ""), .names = ju_obj(app->setup, "names"),
+		.loop = app->loop, .listen_fd = WEB_LISTEN_FD, .pem = app->setup->pem, .names = &app->setup->names,
 		.files = &app->files, .sse = &app->sse, .ask = send_request, .state_text = make_state_text, .metrics_text = make_metrics_text,
 		.ctx = app,
 	});
@@ -116,7 +116,7 @@ static void on_message(void *ctx, const json_t *message)
 		http_receive(app->http, message);
 		return;
 	}
-	app->setup = json_incref((json_t *)message);
+	app->setup = web_setup_read(message);
 	start_serving(app);
 }
 

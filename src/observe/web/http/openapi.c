@@ -2,25 +2,49 @@
 
 #include <ctype.h>
 
-#include "base/buf.h"
+#include "base/shapes/cluster.h"
 #include "core/ops/ops.h"
 #include "observe/web/routes.h"
 #include "observe/web/web.h"
 
-/* The schema for a Varlink type. */
-static json_t *schema_of(const char *type)
+static json_t *schema_of_shape(const struct shape_info *shape);
+
+/* The schema for a Varlink type.  named: the shape of the name in it. */
+static json_t *schema_with(const char *type, const struct shape_info *named)
 {
 	if (*type == '?') {
-		json_t *schema = schema_of(type + 1);
+		json_t *schema = schema_with(type + 1, named);
 
 		ju_set_bool(schema, "nullable", true);
 		return schema;
 	}
 	if (strncmp(type, "[]", 2) == 0)
-		return ju_pack("{ss,so}", "type", "array", "items", schema_of(type + 2));
+		return ju_pack("{ss,so}", "type", "array", "items", schema_with(type + 2, named));
 	if (*type == '[')
-		return ju_pack("{ss,so}", "type", "object", "additionalProperties", schema_of(strchr(type, ']') + 1));
-	return ju_pack("{ss}", "type", streq(type, "int") ? "integer" : streq(type, "bool") ? "boolean" : type);
+		return ju_pack("{ss,so}", "type", "object", "additionalProperties", schema_with(strchr(type, ']') + 1, named));
+	return named ? schema_of_shape(named) : ju_pack("{ss}", "type", streq(type, "int") ? "integer" : streq(type, "bool") ? "boolean" : type);
+}
+
+static json_t *schema_of(const char *type) { return schema_with(type, NULL); }
+
+static json_t *schema_of_shape(const struct shape_info *shape)
+{
+	_cleanup_json_ json_t *properties = json_object(), *required = json_array();
+
+	for (const struct shape_row *row = shape->rows; row->key; row++) {
+		ju_set_new(properties, row->key, schema_with(row->type, row->item));
+		if (!row->optional)
+			ju_push(required, ju_string(row->key));
+	}
+	return ju_pack("{ss,sO,sO*}", "type", "object", "properties", properties, "required", json_array_size(required) ? required : NULL);
+}
+
+static json_t *reply_schema(const struct route *route)
+{
+	for (const struct shape_reply *reply = cluster_replies; route->call && reply->method; reply++)
+		if (streq(reply->method, strrchr(route->call, '.') + 1))
+			return schema_of_shape(reply->shape);
+	return schema_of("object");
 }
 
 static json_t *content_of(const char *media_type, json_t *schema) { return ju_pack("{s{so}}", media_type, "schema", schema); }
@@ -38,7 +62,7 @@ static json_t *security_of(const struct route *route)
 static void add_operation(json_t *paths, const struct route *route, json_t *parameters, json_t *body)
 {
 	const char *text_type = route->action == DO_EVENTS ? "text/event-stream" : route->action == DO_METRICS ? "text/plain" : NULL;
-	json_t *content = content_of(text_type ?: "application/json", schema_of(text_type ? "string" : "object"));
+	json_t *content = content_of(text_type ?: "application/json", text_type ? schema_of("string") : reply_schema(route));
 	_cleanup_free_ char *success = route->call ? xasprintf("the reply of the Varlink method %s", route->call) : xstrdup("success");
 	_cleanup_free_ char *method = xstrdup(route->method);
 

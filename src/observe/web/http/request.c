@@ -81,9 +81,9 @@ static enum MHD_Result ask_webd(struct client *client, const char *path)
 			  "address", client->address, "cookie", client_cookie(client), "csrf", client_header(client, "X-CSRF-Token"),
 			  "bearer", strncasecmp(authorization, BEARER, strlen(BEARER)) == 0 ? authorization + strlen(BEARER) : NULL);
 	if (client->now.route->action == DO_LOGIN) {
-		json_object_update_new(request, ju_pack("{ss*,ss*,ss*}", "user", ju_str(arguments, "user", NULL),
-							"password", ju_str(arguments, "password", NULL),
-							"ticket", ju_str(arguments, "ticket", NULL)));
+		_cleanup_shape_ const struct web_login *login = web_login_read(arguments);
+
+		json_object_update_new(request, web_login_json(login));
 	} else {
 		_cleanup_free_ char *body = ju_dump(arguments);
 

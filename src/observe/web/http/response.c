@@ -16,16 +16,14 @@ static const struct { const char *name, *value; } fixed_headers[] = {
 };
 
 /* The page may contact the other nodes, to find one that is alive. */
-char *response_policy(const json_t *peers)
+char *response_policy(const struct web_peer_list *peers)
 {
 	struct buf policy = { 0 };
-	json_t *peer;
-	size_t i;
 
 	buf_puts(&policy, "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; base-uri 'none'; form-action 'self'; "
 			  "frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types lit-html; connect-src 'self'");
-	json_array_foreach(peers, i, peer)
-		buf_printf(&policy, " %s", ju_str(peer, "url", ""));
+	FOR_ALL(peer, *peers)
+		buf_printf(&policy, " %s", peer->url);
 	return buf_take(&policy);
 }
 
@@ -55,16 +53,16 @@ static enum MHD_Result send_response(struct client *client, unsigned status, con
 static enum MHD_Result send_text(struct client *client, unsigned status, const char *type, char *text)
 {
 	struct MHD_Response *response = MHD_create_response_from_buffer(strlen(text), text, MHD_RESPMEM_MUST_FREE);
-	const char *cookie = ju_str(client->now.verdict, "cookie", NULL);
+	const struct web_verdict *verdict = client->now.verdict ?: &no_web_verdict;
 
-	if (cookie) {
-		_cleanup_free_ char *header = xasprintf("%s=%s; Path=/; Secure; HttpOnly; SameSite=Strict%s", client->http->cookie_name, cookie,
-							*cookie ? "" : "; Max-Age=0");
+	if (verdict->has.cookie) {
+		_cleanup_free_ char *header = xasprintf("%s=%s; Path=/; Secure; HttpOnly; SameSite=Strict%s", client->http->cookie_name,
+							verdict->cookie, *verdict->cookie ? "" : "; Max-Age=0");
 
 		MHD_add_response_header(response, "Set-Cookie", header);
 	}
 	if (status == MHD_HTTP_TOO_MANY_REQUESTS) {
-		_cleanup_free_ char *seconds = xasprintf("%d", (int)ju_int(client->now.verdict, "retry_s", 1));
+		_cleanup_free_ char *seconds = xasprintf("%d", verdict->has.retry_s ? (int)verdict->retry_s : 1);
 
 		MHD_add_response_header(response, "Retry-After", seconds);
 	}
@@ -116,7 +114,7 @@ static enum MHD_Result respond_stream(struct client *client)
 	LIST_FOREACH(other, &client->http->clients, link)
 		if (other->now.phase == STREAMING) {
 			all++;
-			own += streq(ju_str(other->now.verdict, "user", ""), ju_str(client->now.verdict, "user", ""));
+			own += streq(other->now.verdict->user, client->now.verdict->user);
 		}
 	if (all >= STREAMS_MAX || own >= STREAMS_USER_MAX)
 		return respond_json(client, answer_error(429, "Too many pages watch this node. Close some, or use another node."));
@@ -129,10 +127,10 @@ static enum MHD_Result respond_stream(struct client *client)
 enum MHD_Result respond_verdict(struct client *client)
 {
 	const struct http_config *config = &client->http->config;
-	const json_t *verdict = client->now.verdict;
+	const struct web_verdict *verdict = client->now.verdict;
 
-	if (!ju_bool(verdict, "allowed", false))
-		return send_text(client, (unsigned)ju_int(verdict, "status", 500), JSON_TYPE, xstrdup(ju_str(verdict, "body", "")));
+	if (!verdict->allowed)
+		return send_text(client, verdict->has.status ? (unsigned)verdict->status : 500, JSON_TYPE, xstrdup(verdict->body));
 	switch (client->now.route->action) {
 	case DO_EVENTS:  return respond_stream(client);
 	case DO_STATE:   return send_text(client, MHD_HTTP_OK, JSON_TYPE, config->state_text(config->ctx));

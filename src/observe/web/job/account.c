@@ -3,10 +3,10 @@
 #include <errno.h>
 #include <grp.h>
 #include <pwd.h>
+#include <security/pam_appl.h>
 #include <sys/prctl.h>
 
 #include "base/buf.h"
-#include "observe/web/job/pam.h"
 
 #define PAM_SERVICE_NAME "parhelion"
 
@@ -28,7 +28,7 @@ bool account_verify(const char *user, const char *password, const char *address)
 	const struct pam_conv conversation = { converse, (void *)password };
 	const int flags = PAM_SILENT | PAM_DISALLOW_NULL_AUTHTOK;
 	const void *verified = NULL;
-	struct pam_handle *pam;
+	pam_handle_t *pam;
 	bool valid;
 	int r;
 

@@ -3,13 +3,20 @@
 #include <errno.h>
 #include <nettle/base64.h>
 
-#include "base/buf.h"
 #include "base/file.h"
 #include "base/paths.h"
 #include "observe/web/job/job.h"
 #include "observe/web/web.h"
 
-#define RUN(...) job_run((const char *const[]) { __VA_ARGS__, NULL })
+#define RUN(...) run_program((const char *const[]) { __VA_ARGS__, NULL })
+
+/* The caller calls shape_free(). */
+static const struct web_run *run_program(const char *const argv[])
+{
+	_cleanup_json_ json_t *json = job_run(argv);
+
+	return web_run_read(json);
+}
 
 static struct answer not_installed(void)
 {
@@ -18,8 +25,8 @@ static struct answer not_installed(void)
 
 struct answer job_fields(const struct job *job)
 {
-	_cleanup_json_ json_t *run = RUN("scdsbuilder", "--json");
-	json_t *fields = json_loads(ju_str(run, "stdout", ""), 0, NULL);
+	_cleanup_shape_ const struct web_run *run = RUN("scdsbuilder", "--json");
+	json_t *fields = json_loads(run->stdout, 0, NULL);
 
 	return fields ? answer_ok(fields) : not_installed();
 }
@@ -41,22 +48,23 @@ static json_t *printed_commands(const char *output)
 static json_t *check_agent(const char *vendor, const char *name)
 {
 	_cleanup_free_ char *rtr = xasprintf("%s%s/etc/%s.%s", vendor, name, vendor, name), *bin = xasprintf("%s%s/bin", vendor, name);
-	_cleanup_json_ json_t *run = access(rtr, F_OK) == 0 ? RUN("agentcheck", "-n", "-b", bin, rtr) : RUN("agentcheck", "-n", "SUNW.gds");
+	_cleanup_shape_ const struct web_run *run = access(rtr, F_OK) == 0 ? RUN("agentcheck", "-n", "-b", bin, rtr) :
+						    RUN("agentcheck", "-n", "SUNW.gds");
 	_cleanup_free_ char *output = xasprintf("%s%sThe methods were not run. For that, run agentcheck without -n on a test machine.\n",
-						ju_str(run, "stdout", ""), ju_str(run, "stderr", ""));
+						run->stdout, run->stderr);
 
-	return ju_pack("{sO,ss}", "exit", json_object_get(run, "exit"), "output", output);
+	return ju_pack("{si,ss}", "exit", (int)run->exit, "output", output);
 }
 
 static struct answer pack_agent(const char *vendor, const char *name, const char *output)
 {
 	_cleanup_free_ char *directory = xasprintf("%s%s", vendor, name), *file = xasprintf("%s.tar.gz", directory), *bytes = NULL, *text = NULL;
-	_cleanup_json_ json_t *tar = RUN("tar", "--owner=0", "--group=0", "-czf", file, directory);
+	_cleanup_shape_ const struct web_run *tar = RUN("tar", "--owner=0", "--group=0", "-czf", file, directory);
 	struct err err = { 0 };
 	size_t size;
 
-	if (ju_int(tar, "exit", 1) || file_read(file, WEB_ANSWER_MAX / 2, &bytes, &size, &err) < 0)
-		return answer_error(500, "Cannot pack the agent: %s%s", ju_str(tar, "stderr", ""), err.text);
+	if (tar->exit || file_read(file, WEB_ANSWER_MAX / 2, &bytes, &size, &err) < 0)
+		return answer_error(500, "Cannot pack the agent: %s%s", tar->stderr, err.text);
 	text = xcalloc(1, BASE64_ENCODE_RAW_LENGTH(size) + 1);
 	base64_encode_raw(text, size, (const uint8_t *)bytes);
 	return answer_ok(ju_pack("{ss,ss,so,so}", "file", file, "archive", text, "commands", printed_commands(output),
@@ -66,7 +74,7 @@ static struct answer pack_agent(const char *vendor, const char *name, const char
 static struct answer build_here(json_t *values)
 {
 	_cleanup_(strlist_done) struct strlist argv = { 0 };
-	_cleanup_json_ json_t *run = NULL;
+	_cleanup_shape_ const struct web_run *run = NULL;
 	const char *name;
 	json_t *value;
 
@@ -77,11 +85,11 @@ static struct answer build_here(json_t *values)
 		strlist_add(&argv, "-p");
 		strlist_take(&argv, xasprintf("%s=%s", name, json_string_value(value)));
 	}
-	run = job_run((const char *const *)argv.v);
-	if (ju_int(run, "exit", 1))
-		return answer_error(400, "%s", ju_str(run, "stderr", ""));
+	run = run_program((const char *const *)argv.v);
+	if (run->exit)
+		return answer_error(400, "%s", run->stderr);
 	/* scdsbuilder has checked that these are plain names. */
-	return pack_agent(ju_str(values, "RT_VENDOR", ""), ju_str(values, "RT_NAME", ""), ju_str(run, "stdout", ""));
+	return pack_agent(ju_str(values, "RT_VENDOR", ""), ju_str(values, "RT_NAME", ""), run->stdout);
 }
 
 struct answer job_build(const struct job *job)
@@ -97,6 +105,6 @@ struct answer job_build(const struct job *job)
 	if (!mkdtemp(directory) || chdir(directory) < 0)
 		return answer_error(500, "Cannot make a directory in /tmp: %s.", strerror(errno));
 	answer = build_here(values);
-	json_decref(RUN("rm", "-rf", directory));
+	shape_free(RUN("rm", "-rf", directory));
 	return answer;
 }

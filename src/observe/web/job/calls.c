@@ -3,6 +3,7 @@
 
 #include "base/clock.h"
 #include "base/paths.h"
+#include "base/shapes/cluster.h"
 #include "base/varlink.h"
 #include "scha_err.h"
 #include "observe/web/job/job.h"
@@ -22,6 +23,7 @@ struct answer job_call(const char *method, json_t *params)
 {
 	_cleanup_json_ json_t *reply = NULL;
 	_cleanup_free_ char *error = NULL;
+	_cleanup_shape_ const struct refused_error *refused = NULL;
 	struct err err = { 0 };
 	int r = vl_call_sync(PATH_CLUSTERD_SOCK, method, params, WEB_WAIT_S * 1000, &reply, &error, &err);
 
@@ -29,8 +31,9 @@ struct answer job_call(const char *method, json_t *params)
 		return answer_ok(TAKE_PTR(reply));
 	if (r == -ETIMEDOUT)
 		return answer_error(504, "The cluster has not answered within %d s. It continues with the request.", WEB_WAIT_S);
+	refused = refused_error_read(reply);
 	for (size_t i = 0; error && i < ARRAY_SIZE(failures); i++)
-		if (streq(failures[i].error, error) && (!failures[i].code || failures[i].code == ju_int(reply, "code", 0)))
+		if (streq(failures[i].error, error) && (!failures[i].code || failures[i].code == refused->code))
 			return answer_error(failures[i].status, "%s", err.text);
 	return answer_error(503, "The cluster software of this node does not answer (%s). Use another node.", err.text);
 }

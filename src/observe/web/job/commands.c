@@ -79,6 +79,7 @@ struct answer job_command(const struct job *job)
 	_cleanup_(strlist_done) struct strlist argv = { 0 };
 	const json_t *words = ju_arr(job->arguments, "argv");
 	enum role needed;
+	json_t *result;
 
 	while (json_is_string(json_array_get(words, argv.n)))
 		strlist_add(&argv, json_string_value(json_array_get(words, argv.n)));
@@ -91,5 +92,11 @@ struct answer job_command(const struct job *job)
 		return answer_needs_role(needed);
 	if (setenv(ENV_NO_FILES, "1", 1) < 0)
 		return answer_error(500, "The node has no memory left.");
-	return answer_ok(job_run((const char *const *)argv.v));
+	result = job_run((const char *const *)argv.v);
+	if (ju_int(result, "exit", 0) && streq(argv.v[argv.n - 1], "--dry-run") && setenv(ENV_HAS_OPTION, "dry-run", 1) == 0) {
+		_cleanup_json_ json_t *asked = job_run((const char *const *)argv.v);
+
+		ju_set_bool(result, "no_dry_run", ju_int(asked, "exit", 0));
+	}
+	return answer_ok(result);
 }

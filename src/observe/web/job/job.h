@@ -1,5 +1,6 @@
 /* The actions of webd-job.  All of them run as the user who has logged in, except job_output(). */
 #pragma once
+#include "base/shapes/web.h"
 #include "observe/web/routes.h"
 
 struct job {
@@ -18,5 +19,5 @@ struct answer job_build(const struct job *job);
 
 /* Calls a method of clusterd, and translates its errors.  Takes over params. */
 struct answer job_call(const char *method, json_t *params);
-/* Runs a program of the PATH without a shell, and returns {exit, stdout, stderr}; caller decrefs.  exit 127: it could not be run. */
+/* Runs a program of the PATH without a shell, and returns a WebRun; caller decrefs. */
 json_t *job_run(const char *const argv[]);

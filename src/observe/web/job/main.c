@@ -11,9 +11,9 @@ static struct answer (*const actions[DO_COUNT])(const struct job *job) = {
 };
 
 /* All failures look the same, so nobody can guess the password of a user without a role.  For such a user PAM is called only for its delay. */
-static struct answer log_in(const json_t *order, const struct account *account)
+static struct answer log_in(const struct web_order *order, const struct account *account)
 {
-	const char *password = ju_str(order, "password", NULL), *address = ju_str(order, "address", "");
+	const char *password = order->has.password ? order->password : NULL, *address = order->address;
 
 	if (account->role == ROLE_NONE)
 		(void)account_verify("(no role)", password ? "(wrong)" : NULL, address);
@@ -23,7 +23,7 @@ static struct answer log_in(const json_t *order, const struct account *account)
 			    roles[ROLE_READ].group, roles[ROLE_OPERATE].group, roles[ROLE_ADMIN].group);
 }
 
-static struct answer act_as(const json_t *order, const struct account *account, struct job *job)
+static struct answer act_as(const struct web_order *order, const struct account *account, struct job *job)
 {
 	_cleanup_json_ json_t *arguments = NULL;
 	int r;
@@ -31,14 +31,14 @@ static struct answer act_as(const json_t *order, const struct account *account, 
 	r = account_become(account);
 	if (r < 0)
 		return answer_error(500, "The node cannot act as %s: %s.", account->name, strerror(-r));
-	job->arguments = arguments = json_loads(ju_str(order, "body", ""), 0, NULL);
+	job->arguments = arguments = json_loads(order->body, 0, NULL);
 	assert(actions[job->route->action]);
 	return json_is_object(arguments) ? actions[job->route->action](job) : answer_error(400, "The body must be a JSON object.");
 }
 
-static struct answer act_for_user(const json_t *order, const struct account *account, struct job *job)
+static struct answer act_for_user(const struct web_order *order, const struct account *account, struct job *job)
 {
-	if (account->role == ROLE_NONE || account->role != job->role || !account_verify(account->name, NULL, ju_str(order, "address", "")))
+	if (account->role == ROLE_NONE || account->role != job->role || !account_verify(account->name, NULL, order->address))
 		return answer_error(401, "Your account or your role has changed. Log in again.");
 	if (job->route->action == DO_SESSION)
 		return answer_ok(json_object());
@@ -46,7 +46,7 @@ static struct answer act_for_user(const json_t *order, const struct account *acc
 }
 
 /* Other users get this answer, too.  So it is not made by a process of the asking user, who could manipulate it. */
-static struct answer act_for_all(const json_t *order, const struct account *account, struct job *job)
+static struct answer act_for_all(const struct web_order *order, const struct account *account, struct job *job)
 {
 	if (!account->uid || account->role > ROLE_READ)
 		return answer_error(500, "The user " WEB_USER " must exist, and must not have the role operate or admin.");
@@ -55,9 +55,9 @@ static struct answer act_for_all(const json_t *order, const struct account *acco
 
 int main(int argc, char **argv)
 {
-	_cleanup_json_ json_t *order = argc > 1 || isatty(STDIN_FILENO) ? NULL : json_loadf(stdin, 0, NULL), *variables = json_object();
-	struct job job = { route_find(ju_str(order, "method", ""), ju_str(order, "path", ""), variables), ju_int(order, "role", 0), variables };
-	bool shared = ju_bool(order, "shared", false);
+	_cleanup_json_ json_t *json = argc > 1 || isatty(STDIN_FILENO) ? NULL : json_loadf(stdin, 0, NULL), *variables = json_object();
+	_cleanup_shape_ const struct web_order *order = web_order_read(json);
+	struct job job = { route_find(order->method, order->path, variables), order->role, variables };
 	struct account account;
 	struct answer answer;
 
@@ -66,11 +66,11 @@ int main(int argc, char **argv)
 		return 2;
 	}
 	(void)setrlimit(RLIMIT_CORE, &(struct rlimit) { 0, 0 });        /* a core file would contain the password */
-	account_look_up(shared ? WEB_USER : ju_str(order, "user", ""), &account);
+	account_look_up(order->shared ? WEB_USER : order->user, &account);
 	if (job.route->action == DO_LOGIN)
 		answer = log_in(order, &account);
 	else
-		answer = shared ? act_for_all(order, &account, &job) : act_for_user(order, &account, &job);
+		answer = order->shared ? act_for_all(order, &account, &job) : act_for_user(order, &account, &job);
 	(void)printf("%u ", answer.status);
 	(void)json_dumpf(answer.body, stdout, JSON_COMPACT);
 	json_decref(answer.body);

@@ -3,6 +3,8 @@
 #include <fcntl.h>
 
 #include "base/paths.h"
+#include "base/shapes/cluster.h"
+#include "base/shapes/pmf.h"
 #include "base/varlink.h"
 #include "observe/web/job/job.h"
 
@@ -35,24 +37,22 @@ static void add_process_output(json_t *lines, const char *group, const char *res
 {
 	_cleanup_free_ char *prefix = xasprintf("%s,%s,", group, resource);
 	_cleanup_json_ json_t *reply = NULL;
-	json_t *tag;
-	size_t i;
+	int r = vl_call_sync(PATH_PMFD_SOCK, "org.parhelion.Pmf.Status", ju_pack("{ss,si,sb}", "prefix", prefix, "owner", 0, "dead", true),
+			     PMFD_WAIT_MS, &reply, NULL, NULL);
+	_cleanup_shape_ const struct pmf_status_reply *status = pmf_status_reply_read(r == 0 ? reply : NULL);
 
-	if (vl_call_sync(PATH_PMFD_SOCK, "org.parhelion.Pmf.Status", ju_pack("{ss,si,sb}", "prefix", prefix, "owner", 0, "dead", true), PMFD_WAIT_MS,
-			 &reply, NULL, NULL) == 0)
-		json_array_foreach(ju_arr(reply, "tags"), i, tag)
-			add_lines(lines, ju_str(tag, "said", ""));
+	FOR_ALL(tag, status->tags)
+		add_lines(lines, tag->said);
 }
 
 /* The other nodes on which the resource is not offline. */
-static json_t *other_nodes(const json_t *resource)
+static json_t *other_nodes(const struct get_resource_reply *resource)
 {
-	json_t *nodes = json_array(), *on;
-	size_t i;
+	json_t *nodes = json_array();
 
-	json_array_foreach(ju_arr(resource, "nodes"), i, on)
-		if (!streq(ju_str(on, "state", ""), "OFFLINE") && !streq(ju_str(on, "node", ""), ju_str(resource, "self", "")))
-			json_array_append(nodes, json_object_get(on, "node"));
+	FOR_ALL(on, resource->nodes)
+		if (!streq(on->state, "OFFLINE") && !streq(on->node, resource->self))
+			ju_push(nodes, ju_string(on->node));
 	return nodes;
 }
 
@@ -63,8 +63,9 @@ struct answer job_output(const struct job *job)
 	if (found.status != 200)
 		return found;
 
-	_cleanup_json_ json_t *resource = found.body;
-	const char *group = ju_str(resource, "group", ""), *name = ju_str(resource, "name", "");
+	_cleanup_json_ json_t *json = found.body;
+	_cleanup_shape_ const struct get_resource_reply *resource = get_resource_reply_read(json);
+	const char *group = resource->group, *name = resource->name;
 	json_t *lines = json_array();
 
 	for (size_t i = 0; i < ARRAY_SIZE(log_files); i++) {
@@ -73,5 +74,5 @@ struct answer job_output(const struct job *job)
 		add_tail(lines, path);
 	}
 	add_process_output(lines, group, name);
-	return answer_ok(ju_pack("{ss,so,so}", "node", ju_str(resource, "self", ""), "lines", lines, "elsewhere", other_nodes(resource)));
+	return answer_ok(ju_pack("{ss,so,so}", "node", resource->self, "lines", lines, "elsewhere", other_nodes(resource)));
 }

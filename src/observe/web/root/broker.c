@@ -1,6 +1,5 @@
 #include "observe/web/root/broker.h"
 
-#include "base/buf.h"
 #include "base/log.h"
 #include "base/secret.h"
 #include "observe/web/rate.h"
@@ -77,7 +76,7 @@ static struct answer describe_session(const struct broker *broker, const struct 
 {
 	json_t *body = ju_pack("{ss,ss,ss}", "user", session->user, "role", roles[session->role].name, "csrf", session->csrf.text);
 
-	json_object_update(body, broker->site->names);
+	json_object_update(body, broker->site->names->json);
 	return answer_ok(body);
 }
 
@@ -140,6 +139,7 @@ static bool use_shared(const struct task *task)
 
 static void share_answer(const struct task *task, json_t *answer)
 {
+	_cleanup_shape_ const struct web_verdict *verdict = web_verdict_read(answer);
 	struct broker *broker = task->broker;
 	struct task follower = *task;
 
@@ -147,12 +147,12 @@ static void share_answer(const struct task *task, json_t *answer)
 		follower.id = json_integer_value(json_array_get(task->followers, i));
 		send_message(&follower, json_copy(answer));
 	}
-	if (ju_int(answer, "status", 0) != 200)
+	if (verdict->status != 200)
 		return;
 	if (broker->shared_bytes > SHARED_BYTES)
 		forget_shared(broker);
 	json_object_set(broker->shared, task->key, answer);
-	broker->shared_bytes += strlen(task->key) + strlen(ju_str(answer, "body", ""));
+	broker->shared_bytes += strlen(task->key) + strlen(verdict->body);
 }
 
 /* ---- jobs ---- */
@@ -160,9 +160,9 @@ static void share_answer(const struct task *task, json_t *answer)
 /* The job of a login stays root, so its answer can be trusted. */
 static void finish_login(const struct task *task, const char *body)
 {
-	_cleanup_json_ json_t *account = json_loads(body, 0, NULL);
-	struct session *session = session_begin(&task->broker->sessions, ju_str(account, "user", ""), (enum role)ju_int(account, "role", ROLE_READ),
-						task->ends);
+	_cleanup_json_ json_t *json = json_loads(body, 0, NULL);
+	_cleanup_shape_ const struct web_account *account = web_account_read(json);
+	struct session *session = session_begin(&task->broker->sessions, account->user, account->has.role ? account->role : ROLE_READ, task->ends);
 
 	memcpy(session->address, task->address, sizeof session->address);
 	session->checked_ms = uv_now(task->broker->loop);
@@ -211,11 +211,11 @@ static struct task **find_place(const struct task *task)
 }
 
 /* role: that of the session.  password NULL: the user is proven. */
-static void start_job(const struct task *task, const json_t *request, enum role role, const char *password)
+static void start_job(const struct task *task, const struct web_request *request, enum role role, const char *password)
 {
-	_cleanup_json_ json_t *order = ju_pack("{ss,si,ss*,ss,ss,ss,ss}", "user", task->user, "role", (int)role, "password", password,
-					       "address", task->address, "method", ju_str(request, "method", ""),
-					       "path", ju_str(request, "path", ""), "body", ju_str(request, "body", ""));
+	_cleanup_json_ json_t *order = web_order_json(&(struct web_order) {
+		.user = task->user, .role = role, .password = password, .address = task->address, .method = request->method, .path = request->path,
+		.body = request->body, .shared = task->key != NULL });
 	struct task **place = find_place(task);
 	int r;
 
@@ -223,7 +223,6 @@ static void start_job(const struct task *task, const json_t *request, enum role 
 		reply(task, answer_error(429, "Too many requests are running. Try again in a moment."));
 		return;
 	}
-	ju_set_bool(order, "shared", task->key);
 	r = job_start(task->broker->loop, order, task->ends ? LOGIN_LIMIT_S : JOB_LIMIT_S, on_job_done, place);
 	if (r < 0) {
 		reply(task, answer_error(503, "The node cannot start webd-job: %s.", strerror(-r)));
@@ -240,22 +239,23 @@ static void start_job(const struct task *task, const json_t *request, enum role 
 
 /* ---- requests ---- */
 
-static void login_by_ticket(struct task *task, const json_t *request)
+static void login_by_ticket(struct task *task, const struct web_request *request)
 {
-	_cleanup_json_ json_t *ticket = ticket_redeem(&task->broker->sessions, &task->broker->site->key, ju_str(request, "ticket", ""), time(NULL));
+	struct broker *broker = task->broker;
+	_cleanup_shape_ const struct web_ticket *ticket = ticket_redeem(&broker->sessions, &broker->site->key, request->ticket, time(NULL));
 
 	if (!ticket) {
 		reply(task, answer_error(401, "The ticket is not valid any more. Log in with your password."));
 		return;
 	}
-	text_printf(task->user, sizeof task->user, "%s", ju_str(ticket, "user", ""));
-	task->ends = ju_int(ticket, "ends", 0);
+	text_printf(task->user, sizeof task->user, "%s", ticket->user);
+	task->ends = ticket->ends;
 	start_job(task, request, ROLE_NONE, NULL);
 }
 
-static void login_by_password(struct task *task, const json_t *request)
+static void login_by_password(struct task *task, const struct web_request *request)
 {
-	const char *user = ju_str(request, "user", ""), *password = ju_str(request, "password", "");
+	const char *user = request->user, *password = request->password;
 	int wait_s;
 
 	if (!user_is_valid(user) || !*password) {
@@ -283,11 +283,10 @@ static void check_metrics_token(const struct task *task, const char *given)
 		reply(task, answer_error(401, "Send the content of " WEB_TOKEN " as a bearer token."));
 }
 
-/* "shared" is a text that changes with each change of the cluster. */
-static void serve_shared(struct task *task, const json_t *request)
+static void serve_shared(struct task *task, const struct web_request *request)
 {
-	_cleanup_free_ char *key = xasprintf("%u %s %zu %s %s", task->generation, ju_str(request, "shared", ""), strlen(ju_str(request, "path", "")),
-					     ju_str(request, "path", ""), ju_str(request, "body", ""));
+	_cleanup_free_ char *key = xasprintf("%u %s %zu %s %s", task->generation, request->shared, strlen(request->path), request->path,
+					     request->body);
 
 	task->key = key;
 	if (!use_shared(task))
@@ -295,7 +294,7 @@ static void serve_shared(struct task *task, const json_t *request)
 	task->key = NULL;
 }
 
-static void serve_user(struct task *task, const struct route *route, struct session *session, const json_t *request)
+static void serve_user(struct task *task, const struct route *route, struct session *session, const struct web_request *request)
 {
 	_cleanup_free_ char *ticket = NULL;
 
@@ -320,33 +319,33 @@ static void serve_user(struct task *task, const struct route *route, struct sess
 		reply(task, answer_ok(ju_pack("{ss,si}", "ticket", ticket, "seconds", TICKET_S)));
 		break;
 	default:
-		if (ju_str(request, "shared", NULL) && route->role == ROLE_READ)
+		if (request->has.shared && route->role == ROLE_READ)
 			serve_shared(task, request);
 		else
 			start_job(task, request, session->role, NULL);
 	}
 }
 
-void broker_handle(struct broker *broker, const json_t *request)
+void broker_handle(struct broker *broker, const struct web_request *request)
 {
-	const struct route *route = route_find(ju_str(request, "method", ""), ju_str(request, "path", ""), NULL);
-	struct session *session = session_find(&broker->sessions, ju_str(request, "cookie", ""), time(NULL));
-	struct task task = { .broker = broker, .generation = broker->generation, .id = ju_int(request, "id", 0) };
+	const struct route *route = route_find(request->method, request->path, NULL);
+	struct session *session = session_find(&broker->sessions, request->cookie, time(NULL));
+	struct task task = { .broker = broker, .generation = broker->generation, .id = request->id };
 
-	text_printf(task.address, sizeof task.address, "%s", ju_str(request, "address", ""));
+	text_printf(task.address, sizeof task.address, "%s", request->address);
 	if (!route)
 		reply(&task, answer_error(404, "There is nothing at this address."));
 	else if (route->action == DO_ALIVE)
 		reply(&task, answer_ok(json_object()));
-	else if (route->action == DO_LOGIN && ju_str(request, "ticket", NULL))
+	else if (route->action == DO_LOGIN && request->has.ticket)
 		login_by_ticket(&task, request);
 	else if (route->action == DO_LOGIN)
 		login_by_password(&task, request);
 	else if (route->action == DO_METRICS && !session)
-		check_metrics_token(&task, ju_str(request, "bearer", ""));
+		check_metrics_token(&task, request->bearer);
 	else if (!session)
 		reply(&task, answer_error(401, "Log in first."));
-	else if (route_changes(route) && !token_matches(session->csrf.text, ju_str(request, "csrf", "")))
+	else if (route_changes(route) && !token_matches(session->csrf.text, request->csrf))
 		reply(&task, answer_error(403, "The header X-CSRF-Token is missing or wrong. GET " WEB_API "session returns the token."));
 	else if (session->role < route->role)
 		reply(&task, answer_needs_role(route->role));
@@ -366,7 +365,6 @@ static void on_session_end(void *ctx, const struct session *session)
 /* A page that only watches runs no job as its user.  This job ends its session if the account was revoked.  No client waits for the answer. */
 static void check_next_account(struct broker *broker)
 {
-	_cleanup_json_ json_t *request = ju_pack("{ss,ss}", "method", "GET", "path", WEB_API "session");
 	struct task task = { .broker = broker, .is_check = true };
 	struct session *oldest = NULL;
 
@@ -379,7 +377,7 @@ static void check_next_account(struct broker *broker)
 	task.cookie = oldest->cookie;
 	memcpy(task.user, oldest->user, sizeof task.user);
 	memcpy(task.address, oldest->address, sizeof task.address);
-	start_job(&task, request, oldest->role, NULL);
+	start_job(&task, &(struct web_request) { .method = "GET", .path = WEB_API "session", .body = "" }, oldest->role, NULL);
 }
 
 static void on_expiry(uv_timer_t *timer)

@@ -9,4 +9,4 @@ struct broker;
 struct broker *broker_new(uv_loop_t *loop, const struct site *site);
 /* Answers go to this channel from now on; NULL: nowhere.  Answers to requests from an earlier channel are dropped.  Sessions stay. */
 void broker_connect(struct broker *broker, struct channel *channel);
-void broker_handle(struct broker *broker, const json_t *request);
+void broker_handle(struct broker *broker, const struct web_request *request);

@@ -34,7 +34,7 @@ static int save_site(const struct site *site, bool with_settings, struct err *er
 }
 
 /* Puts the files in force, with these changes of the settings.  After an error webd->site is unchanged, but webd-http may be stopped. */
-static int apply(struct webd *webd, const json_t *changes, struct err *err)
+static int apply(struct webd *webd, const struct manager_settings *changes, struct err *err)
 {
 	_cleanup_(site_done) struct site site;
 	int r = site_load(changes, &site, err);
@@ -42,9 +42,9 @@ static int apply(struct webd *webd, const json_t *changes, struct err *err)
 	if (r < 0)
 		return r;
 	if (webd->server.process && site_equal(&site, &webd->site))
-		return save_site(&site, changes, err);
+		return save_site(&site, changes->json != NULL, err);
 	server_stop(&webd->server);
-	r = server_start(&webd->server, &site, err) ?: save_site(&site, changes, err);
+	r = server_start(&webd->server, &site, err) ?: save_site(&site, changes->json != NULL, err);
 	if (r < 0) {
 		server_stop(&webd->server);
 		return r;
@@ -52,7 +52,7 @@ static int apply(struct webd *webd, const json_t *changes, struct err *err)
 	site_done(&webd->site);
 	webd->site = site;
 	site = (struct site) { 0 };
-	log_notice("the manager listens on %s, port %d", ju_str(webd->site.settings, "listen", ""), (int)ju_int(webd->site.settings, "port", 0));
+	log_notice("the manager listens on %s, port %d", webd->site.settings->listen, (int)webd->site.settings->port);
 	return 0;
 }
 
@@ -61,7 +61,7 @@ static void on_refresh(uv_timer_t *timer)
 	struct webd *webd = timer->data;
 	struct err err = { 0 };
 
-	if (apply(webd, NULL, &err) == 0)
+	if (apply(webd, &no_manager_settings, &err) == 0)
 		err = (struct err) { 0 };
 	else if (!streq(err.text, webd->problem.text))
 		log_err("%s", err.text);
@@ -100,7 +100,7 @@ static void method_show(struct vl_call *call, json_t *params, void *ctx)
 	}
 	own = certificate_fingerprint(site->pem);
 	authority = site->authority ? certificate_fingerprint(site->authority) : NULL;
-	vl_reply(call, ju_pack("{sO,ss,ss,ss*,ss*,ss,ss*}", "settings", site->settings, "url", ju_str(site->names, "url", ""), "fingerprint", own,
+	vl_reply(call, ju_pack("{sO,ss,ss,ss*,ss*,ss,ss*}", "settings", site->settings->json, "url", site->names->url, "fingerprint", own,
 			       "authority_file", authority ? WEB_AUTHORITY : NULL, "authority_fingerprint", authority, "token_file", WEB_TOKEN,
 			       "problem", webd->problem.code ? webd->problem.text : NULL));
 }
@@ -108,8 +108,9 @@ static void method_show(struct vl_call *call, json_t *params, void *ctx)
 static void method_set(struct vl_call *call, json_t *params, void *ctx)
 {
 	struct webd *webd = ctx;
+	_cleanup_shape_ const struct manager_set_params *set = manager_set_params_read(params);
 	struct err err = { 0 };
-	int r = apply(webd, ju_obj(params, "settings"), &err);
+	int r = apply(webd, &set->settings, &err);
 
 	on_refresh(&webd->refresh);
 	if (r < 0)
@@ -154,7 +155,7 @@ static int write_certificate(struct err *err)
 {
 	_cleanup_(site_done) struct site site;
 
-	return site_load(NULL, &site, err) ?: site_save_secrets(&site, err);
+	return site_load(&no_manager_settings, &site, err) ?: site_save_secrets(&site, err);
 }
 
 int main(int argc, char **argv)

@@ -10,8 +10,9 @@
 
 #define REQUEST_LINE_MAX (16 * WEB_BODY_MAX)    /* room for JSON escapes and headers */
 
-static void on_request(void *ctx, const json_t *request)
+static void on_request(void *ctx, const json_t *json)
 {
+	_cleanup_shape_ const struct web_request *request = web_request_read(json);
 	struct server *server = ctx;
 
 	broker_handle(server->broker, request);
@@ -98,7 +99,7 @@ int server_start(struct server *server, const struct site *site, struct err *err
 	server->listener = TAKE_FD(listener);
 	server->channel = channel_new(server->loop, pair[0], &config);
 	broker_connect(server->broker, server->channel);
-	channel_send(server->channel, ju_pack("{sO,ss}", "names", site->names, "pem", site->pem));
+	channel_send(server->channel, ju_pack("{sO,ss}", "names", site->names->json, "pem", site->pem));
 	return 0;
 }
 

@@ -1,9 +1,7 @@
-/* A ticket is a signature, followed by the JSON text {user, ends, made, nonce} in hexadecimal.  It has no role: the other node looks that up. */
+/* A ticket is a signature, followed by the JSON text of a WebTicket in hexadecimal. */
 #include "observe/web/root/sessions.h"
 
 #include <nettle/base16.h>
-
-#include "base/buf.h"
 
 #define SIGNATURE_LENGTH (2 * TOKEN_BYTES)
 
@@ -71,8 +69,8 @@ void sessions_expire(struct sessions *sessions, int64_t now)
 
 char *ticket_make(const struct pmf_key *key, const struct session *session, int64_t now)
 {
-	_cleanup_json_ json_t *content = ju_pack("{ss,sI,sI,ss}", "user", session->user, "ends", (json_int_t)session->ends, "made", (json_int_t)now,
-						 "nonce", token_random().text);
+	_cleanup_json_ json_t *content = web_ticket_json(&(struct web_ticket) { .user = session->user, .ends = session->ends, .made = now,
+										.nonce = token_random().text });
 	_cleanup_free_ char *text = ju_dump(content), *hex = xcalloc(2, strlen(text) + 1);
 
 	base16_encode_update(hex, strlen(text), (const uint8_t *)text);
@@ -89,23 +87,23 @@ static json_t *decode_content(const char *hex)
 	return base16_decode_update(&decoder, &length, (uint8_t *)text, strlen(hex), hex) ? json_loadb(text, length, 0, NULL) : NULL;
 }
 
-json_t *ticket_redeem(struct sessions *sessions, const struct pmf_key *key, const char *ticket, int64_t now)
+const struct web_ticket *ticket_redeem(struct sessions *sessions, const struct pmf_key *key, const char *ticket, int64_t now)
 {
 	_cleanup_free_ char *signature = xstrndup(ticket, strnlen(ticket, SIGNATURE_LENGTH));
 	const char *hex = ticket + strlen(signature);
-	_cleanup_json_ json_t *content = NULL;
-	int64_t made;
+	_cleanup_json_ json_t *json = NULL;
+	_cleanup_shape_ const struct web_ticket *content = NULL;
 
 	if (!token_matches(token_derive(key, "ticket", hex).text, signature))
 		return NULL;
-	content = decode_content(hex);
-	made = ju_int(content, "made", 0);
-	if (made < sessions->started || llabs(now - made) > TICKET_S || now >= ju_int(content, "ends", 0))
+	json = decode_content(hex);
+	content = web_ticket_read(json);
+	if (content->made < sessions->started || llabs(now - content->made) > TICKET_S || now >= content->ends)
 		return NULL;
 	if (json_object_get(sessions->used, signature) || json_object_size(sessions->used) >= TICKETS_USED_MAX)
 		return NULL;
 	if (!sessions->used)
 		sessions->used = json_object();
-	ju_set_int(sessions->used, signature, made + TICKET_S);
+	ju_set_int(sessions->used, signature, content->made + TICKET_S);
 	return TAKE_PTR(content);
 }

@@ -2,6 +2,7 @@
 #pragma once
 #include <netinet/in.h>
 
+#include "base/shapes/web.h"
 #include "observe/web/root/token.h"
 #include "observe/web/routes.h"
 
@@ -39,5 +40,5 @@ void sessions_expire(struct sessions *sessions, int64_t now);
 
 /* Letters and digits only; caller frees. */
 char *ticket_make(const struct pmf_key *key, const struct session *session, int64_t now);
-/* Accepts a ticket once, and returns {user, ends}; caller decrefs.  NULL: it is forged, expired or used. */
-json_t *ticket_redeem(struct sessions *sessions, const struct pmf_key *key, const char *ticket, int64_t now);
+/* Accepts a ticket once; the caller calls shape_free().  NULL: it is forged, expired or used. */
+const struct web_ticket *ticket_redeem(struct sessions *sessions, const struct pmf_key *key, const char *ticket, int64_t now);

@@ -41,25 +41,33 @@ static int merge_settings(json_t *settings, const json_t *changes, struct err *e
 	return 0;
 }
 
-static int read_settings(struct site *site, struct err *err)
+static int merge_stored(json_t *settings, struct err *err)
 {
 	_cleanup_json_ json_t *stored = NULL;
 	_cleanup_free_ char *text = NULL;
 	int r = read_text(WEB_SETTINGS, &text, err);
 
-	site->settings = ju_pack("{ss,si,s{},ss,ss}", "listen", "loopback", "port", DEFAULT_PORT, "urls", "certificate", "", "key", "");
 	if (r < 0)
 		return r == -ENOENT ? 0 : r;
 	stored = json_loads(text, 0, NULL);
-	r = json_is_object(stored) ? merge_settings(site->settings, stored, err) : err_set(err, -EINVAL, "it is not a JSON object");
+	r = json_is_object(stored) ? merge_settings(settings, stored, err) : err_set(err, -EINVAL, "it is not a JSON object");
 	return r < 0 ? err_prefix(err, r, "repair or remove " WEB_SETTINGS) : 0;
 }
 
-static int listen_address(const json_t *settings, struct sockaddr_storage *ret, struct err *err)
+static int read_settings(struct site *site, const json_t *changes, struct err *err)
+{
+	_cleanup_json_ json_t *all = ju_pack("{ss,si,s{},ss,ss}", "listen", "loopback", "port", DEFAULT_PORT, "urls", "certificate", "", "key", "");
+	int r = merge_stored(all, err) ?: merge_settings(all, changes, err);
+
+	site->settings = manager_settings_read(all);
+	return r;
+}
+
+static int listen_address(const struct manager_settings *settings, struct sockaddr_storage *ret, struct err *err)
 {
 	_cleanup_close_ int ipv6 = socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0);
-	const char *address = ju_str(settings, "listen", "");
-	int64_t port = ju_int(settings, "port", 0);
+	const char *address = settings->listen;
+	int64_t port = settings->port;
 
 	if (streq(address, "loopback"))
 		address = "127.0.0.1";
@@ -85,8 +93,7 @@ int site_listen(const struct site *site, struct err *err)
 	    (address.ss_family == AF_INET6 && setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &(int) { 0 }, sizeof(int)) < 0) ||
 	    bind(fd, (struct sockaddr *)&address, sizeof address) < 0 || listen(fd, SOMAXCONN) < 0)
 		return err_set(err, -errno, "cannot listen on %s, port %d: %s; choose another one with cluster manager --%s",
-			       ju_str(site->settings, "listen", ""), (int)ju_int(site->settings, "port", 0), strerror(errno),
-			       errno == EADDRINUSE ? "port" : "listen");
+			       site->settings->listen, (int)site->settings->port, strerror(errno), errno == EADDRINUSE ? "port" : "listen");
 	return TAKE_FD(fd);
 }
 
@@ -108,7 +115,7 @@ static int read_cluster(json_t **ret_table, int *ret_self, struct err *err)
 
 static int name_nodes(struct site *site, const json_t *new_urls, struct err *err)
 {
-	_cleanup_json_ json_t *table = NULL;
+	_cleanup_json_ json_t *table = NULL, *names = json_object(), *peers = json_array();
 	int self = 0, r = read_cluster(&table, &self, err);
 	const char *node;
 	json_t *value;
@@ -118,33 +125,35 @@ static int name_nodes(struct site *site, const json_t *new_urls, struct err *err
 	json_object_foreach((json_t *)new_urls, node, value)
 		if (!infra_find_node(table, node))
 			return err_set(err, -EINVAL, "there is no node %s; clnode list shows the nodes", node);
-	site->names = ju_pack("{ss,s[]}", "cluster", infra_cluster(table, CLUSTER_NAME), "peers");
+	ju_set_str(names, "cluster", infra_cluster(table, CLUSTER_NAME));
+	json_object_set(names, "peers", peers);
 	for (unsigned id = infra_next_node(table, 0); id; id = infra_next_node(table, id)) {
-		const char *name = infra_node(table, id, NODE_NAME), *given = ju_str(ju_obj(site->settings, "urls"), name, "");
-		_cleanup_free_ char *url = *given ? xstrdup(given) : xasprintf(HTTPS "%s:%d", name, (int)ju_int(site->settings, "port", 0));
+		const char *name = infra_node(table, id, NODE_NAME), *given = ju_str(site->settings->urls, name, "");
+		_cleanup_free_ char *url = *given ? xstrdup(given) : xasprintf(HTTPS "%s:%d", name, (int)site->settings->port);
 		_cleanup_free_ char *host = host_of_url(url);
 
 		if (!host)
 			return err_set(err, -EINVAL, "\"%s\" is not a valid URL for %s: write https://HOST:PORT, without a path", url, name);
 		value = ju_pack("{ss,ss}", "node", name, "url", url);
 		if (id == (unsigned)self)
-			json_object_update_new(site->names, value);
+			json_object_update_new(names, value);
 		else
-			ju_push(ju_arr(site->names, "peers"), value);
+			ju_push(peers, value);
 	}
-	return ju_str(site->names, "node", NULL) ? 0 : err_set(err, -ENOENT, "this machine was removed from the cluster");
+	site->names = web_names_read(names);
+	return site->names->has.node ? 0 : err_set(err, -ENOENT, "this machine was removed from the cluster");
 }
 
 /* ---- certificates ---- */
 
-/* The hosts of this node and of the given peers.  They are sorted, so that all nodes make the same authority. */
-static void list_hosts(const json_t *self, const json_t *peers, struct strlist *ret)
+/* The hosts of this node and of that many of its peers.  They are sorted, so that all nodes make the same authority. */
+static void list_hosts(const struct web_names *names, size_t peers, struct strlist *ret)
 {
 	_cleanup_json_ json_t *hosts = ju_pack("{sn,sn,sn}", "localhost", "127.0.0.1", "::1");
 	_cleanup_free_ const char **sorted = NULL;
 
-	for (size_t i = 0; i <= json_array_size(peers); i++) {
-		_cleanup_free_ char *host = host_of_url(ju_str(json_array_get(peers, i) ?: self, "url", ""));
+	for (size_t i = 0; i <= peers; i++) {
+		_cleanup_free_ char *host = host_of_url(i < peers ? names->peers.v[i]->url : names->url);
 
 		ju_set_new(hosts, host, json_null());
 	}
@@ -158,8 +167,8 @@ static int make_certificate(struct site *site, struct err *err)
 	_cleanup_(strlist_done) struct strlist own = { 0 }, all = { 0 };
 	int r;
 
-	list_hosts(site->names, NULL, &own);
-	list_hosts(site->names, ju_arr(site->names, "peers"), &all);
+	list_hosts(site->names, 0, &own);
+	list_hosts(site->names, site->names->peers.n, &all);
 	r = certificate_authority(&site->key, &all, &site->authority, err);
 	if (r < 0)
 		return r;
@@ -171,7 +180,7 @@ static int make_certificate(struct site *site, struct err *err)
 
 static int read_given_certificate(struct site *site, struct err *err)
 {
-	const char *chain_path = ju_str(site->settings, "certificate", ""), *key_path = ju_str(site->settings, "key", "");
+	const char *chain_path = site->settings->certificate, *key_path = site->settings->key;
 	_cleanup_close_ int fd = open(key_path, O_PATH | O_CLOEXEC);
 	_cleanup_free_ char *chain = NULL, *key = NULL;
 	int r;
@@ -188,20 +197,19 @@ static int read_given_certificate(struct site *site, struct err *err)
 
 /* ---- the site ---- */
 
-int site_load(const json_t *changes, struct site *ret, struct err *err)
+int site_load(const struct manager_settings *changes, struct site *ret, struct err *err)
 {
 	struct sockaddr_storage address;
 	int r;
 
 	*ret = (struct site) { 0 };
-	r = read_settings(ret, err) ?:
-	    merge_settings(ret->settings, changes, err) ?:
+	r = read_settings(ret, changes->json, err) ?:
 	    listen_address(ret->settings, &address, err) ?:
-	    name_nodes(ret, ju_obj(changes, "urls"), err) ?:
+	    name_nodes(ret, changes->urls, err) ?:
 	    pmf_key_read(&ret->key, err);
 	if (r < 0)
 		return r;
-	return *ju_str(ret->settings, "certificate", "") ? read_given_certificate(ret, err) : make_certificate(ret, err);
+	return *ret->settings->certificate ? read_given_certificate(ret, err) : make_certificate(ret, err);
 }
 
 static int update_file(const char *path, const char *text, mode_t mode, struct err *err)
@@ -225,20 +233,20 @@ int site_save_secrets(const struct site *site, struct err *err)
 
 int site_save_settings(const struct site *site, struct err *err)
 {
-	_cleanup_free_ char *json = json_dumps(site->settings, JSON_INDENT(2)), *text = xasprintf("%s\n", json);
+	_cleanup_free_ char *json = json_dumps(site->settings->json, JSON_INDENT(2)), *text = xasprintf("%s\n", json);
 
 	return update_file(WEB_SETTINGS, text, 0644, err);
 }
 
 bool site_equal(const struct site *a, const struct site *b)
 {
-	return json_equal(a->settings, b->settings) && json_equal(a->names, b->names) && streq(a->pem, b->pem);
+	return json_equal(a->settings->json, b->settings->json) && json_equal(a->names->json, b->names->json) && streq(a->pem, b->pem);
 }
 
 void site_done(struct site *site)
 {
-	json_decref(site->settings);
-	json_decref(site->names);
+	shape_free(site->settings);
+	shape_free(site->names);
 	free(site->pem);
 	free(site->authority);
 	*site = (struct site) { 0 };

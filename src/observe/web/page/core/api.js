@@ -27,8 +27,8 @@ export const get = (path) => call('GET', path, undefined, reading());
 // Runs a cluster command. Never throws. text has all that the command or the server said.
 export async function run(argv, options) {
   try {
-    const { exit, stdout, stderr } = await call('POST', 'commands', { argv }, options);
-    return { ok: exit === 0, stdout, text: (stdout + stderr).trimEnd() };
+    const { exit, stdout, stderr, no_dry_run: hasNoDryRun } = await call('POST', 'commands', { argv }, options);
+    return { ok: exit === 0, hasNoDryRun, stdout, text: (stdout + stderr).trimEnd() };
   } catch (error) {
     return { ok: false, unanswered: !error.status, text: error.message };
   }

@@ -29,8 +29,7 @@ export async function propose({ title, argv, role = 'operate', onDone }) {
   update(proposed, hasRole(role) ? { step: 'trying' } : { step: 'forbidden', text: roleNote(role) });
   queueMicrotask(() => document.querySelector('dialog').showModal());
   if (!hasRole(role)) return;
-  const { ok, text } = await run([...argv, '--dry-run']);
-  const hasNoDryRun = !ok && /option.*--dry-run/i.test(text.split('\n')[0]);
+  const { ok, hasNoDryRun, text } = await run([...argv, '--dry-run']);
   update(proposed, hasNoDryRun ? { step: 'untried' } : { step: ok ? 'tried' : 'refused', text });
 }
 
