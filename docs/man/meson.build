@@ -12,13 +12,20 @@ pages = {
 pages += {'5': pages['5'] + ['OCF', 'systemd_types']}
 # These take tables from the software (manual.c): tags, properties, what a command line may be.
 filled = {
-  '1m': ['ccradm', 'cldevice', 'cldevicegroup', 'clinfo', 'clinterconnect', 'clnode', 'clquorum', 'clreslogicalhostname', 'clresource', 'clresourcegroup', 'clresourcetype',
-         'clressharedaddress', 'clsetup', 'cluster', 'hactl', 'haget', 'hareg', 'hastat', 'haswitch', 'pnmptor', 'pnmrtop', 'pnmset', 'pnmstat', 'scadmin', 'scconf', 'scdidadm', 'scdpm', 'scgdevs', 'scinstall', 'scrgadm', 'scshutdown', 'scstat', 'scswitch', 'scversions'],
-  '1ha': ['scdsbuilder', 'scdsconfig', 'scdscreate', 'scha_cluster_get', 'scha_cmds', 'scha_control', 'scha_resource_get',
-          'scha_resource_setstatus', 'scha_resourcegroup_get', 'scha_resourcetype_get', 'scds_syslog'],
+  '1m': [],
+  '1ha': ['scha_cmds'],
   '3ha': ['scha_calls'],
   '5': ['r_properties', 'rg_properties', 'rt_properties'],
 }
+other_names = {'parhelion': 'cluster', 'scsetup': 'clsetup'}
+foreach name, row : command_rows
+  if row[0] == 'SHORT'
+    other_names += {name: row[1]}
+  elif row[0] != 'OWN' and name not in other_names
+    section = name.startswith('scha_') or name.startswith('scds') ? '1ha' : '1m'
+    filled += {section: filled[section] + [name]}
+  endif
+endforeach
 if scdoc.found()
   foreach section, names : pages
     foreach name : names
@@ -28,11 +35,7 @@ if scdoc.found()
     endforeach
   endforeach
   manual = executable('manual', 'manual.c', 'manual_commands.c', include_directories: inc, dependencies: [commands_dep, scha_static_dep, rgm_dep])
-  # Other names of a command.
-  foreach name, page : {
-    'cldev': 'cldevice', 'cldg': 'cldevicegroup', 'clintr': 'clinterconnect', 'cln': 'clnode', 'clq': 'clquorum', 'clrg': 'clresourcegroup', 'clrs': 'clresource',
-    'clrslh': 'clreslogicalhostname', 'parhelion': 'cluster', 'clrssa': 'clressharedaddress', 'clrt': 'clresourcetype', 'scsetup': 'clsetup',
-  }
+  foreach name, page : other_names
     install_symlink(name + '.1m', install_dir: get_option('mandir') / 'man1m', pointing_to: page + '.1m')
   endforeach
   foreach name : ['ha_open', 'ha_close', 'ha_get_calls']

@@ -22,8 +22,8 @@ void daemon_ready(void);
 
 /* With this variable a command refuses arguments that name files.  The manager sets it, because its users need not have a shell on the node. */
 #define ENV_NO_FILES "PARHELION_NO_FILES"
-/* With this one it does nothing, and exits with 0 if it has the long option of that name. */
-#define ENV_HAS_OPTION "PARHELION_HAS_OPTION"
+/* With this one it does nothing, and exits with 0 if it lacks the long option of that name. */
+#define ENV_LACKS_OPTION "PARHELION_LACKS_OPTION"
 
 #define PATH_CLUSTERD_SOCK  "/run/cluster/clusterd.sock"
 #define PATH_PMFD_SOCK      "/run/cluster/pmfd.sock"

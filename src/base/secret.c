@@ -184,26 +184,3 @@ int secret_file_read(const char *path, char **ret_line, struct err *err)
 	explicit_bzero(line, sizeof line);
 	return r;
 }
-
-json_t *secret_fill(const json_t *properties, struct err *err)
-{
-	json_t *filled = json_object(), *v;
-	const char *name;
-	int r = 0;
-
-	json_object_foreach((json_t *)properties, name, v) {
-		size_t n = strlen(name);
-		_cleanup_free_ char *secret = xstrndup(name, n > 5 && streq(name + n - 5, "_file") ? n - 5 : 0), *value = NULL;
-
-		if (!secret_is_name(secret)) {
-			if (!json_object_get(filled, name))             /* a file wins over the password of an old table */
-				json_object_set(filled, name, v);
-			continue;
-		}
-		if (r == 0)
-			r = secret_file_read(json_string_value(v), &value, err);
-		if (value)
-			ju_set_new(filled, secret, json_string_nocheck(value));         /* any bytes */
-	}
-	return filled;
-}

@@ -32,7 +32,3 @@ int  secret_file_check(int fd, const char *path, struct err *err);
 int  secret_file_read(const char *path, char **ret_line, struct err *err);
 /* The same without allocating memory. */
 int  secret_file_line(const char *path, char ret_line[static SECRET_LINE_MAX + 2], struct err *err);
-/* Copies the properties and reads the files with secrets: "passwd_file" becomes "passwd" with the first line of that file.
- * "identity_file" stays, because the agent needs the path.  Caller decrefs the result.  err: the first file that cannot be read; the result
- * still contains all other properties. */
-json_t *secret_fill(const json_t *properties, struct err *err);

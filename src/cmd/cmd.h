@@ -23,15 +23,14 @@ const struct command_entry *command_find(const char *name);     /* NULL: there i
 /* The purpose of the command, in a few words. */
 const char *command_summary(const struct command_entry *entry);
 
-extern const struct command_family ccradm_family, cldevice_family, cldevicegroup_family, clinterconnect_family, clnode_family, clquorum_family,
-	clreslogicalhostname_family, clresource_family, clresourcegroup_family, clresourcetype_family, clressharedaddress_family, cluster_family;
-extern const struct command_info clinfo_command, scinstall_command, clsetup_command, scconf_command, scconf_hads_command, hareg_command,
-	haget_command, hactl_command, haswitch_command, hastat_command, scadmin_command, pnmptor_command, pnmrtop_command, pnmset_command,
-	pnmstat_command, scdidadm_command, scdpm_command, scgdevs_command, scds_syslog_command, scdsbuilder_command, scdsconfig_command,
-	scdscreate_command, scha_cluster_get_command, scha_control_command, scha_resource_get_command,
-	scha_resource_setstatus_command, scha_resourcegroup_get_command, scha_resourcetype_get_command, scrgadm_command,
-	scsetup_command, scshutdown_command, scstat_command, scswitch_command, scversions_command;
-
-int cmd_halockrun(int argc, char **argv);
-int cmd_hatimerun(int argc, char **argv);
-int cmd_pmfadm(int argc, char **argv);
+#define FAMILY(word)           extern const struct command_family word##_family;
+#define SHORT(name, word)
+#define COMMAND(word)          extern const struct command_info word##_command;
+#define WITH_OLDER(word, then) COMMAND(word) COMMAND(then)
+#define OWN(word, text)        int cmd_##word(int argc, char **argv);
+#include "cmd/commands.inc"
+#undef FAMILY
+#undef SHORT
+#undef COMMAND
+#undef WITH_OLDER
+#undef OWN

@@ -1,7 +1,9 @@
-command_names = ['cldev', 'cldevice', 'cldevicegroup', 'cldg', 'clinfo', 'clinterconnect', 'clintr', 'cln', 'clnode', 'clq', 'clquorum', 'clreslogicalhostname', 'clresource', 'clresourcegroup', 'clresourcetype',
-  'clressharedaddress', 'clrg', 'clrs', 'clrslh', 'clrssa', 'clrt', 'clsetup', 'cluster', 'hactl', 'haget', 'halockrun', 'hareg', 'hastat', 'haswitch', 'hatimerun', 'pmfadm', 'pnmptor', 'pnmrtop', 'pnmset', 'pnmstat', 'scadmin', 'scconf', 'scdidadm', 'scdpm', 'scdsbuilder', 'scdsconfig', 'scdscreate', 'scgdevs', 'scha_cluster_get',
-  'scha_control', 'scha_resource_get', 'scha_resource_setstatus', 'scha_resourcegroup_get', 'scha_resourcetype_get', 'scinstall', 'scrgadm',
-  'scsetup', 'scshutdown', 'scstat', 'scswitch', 'scversions']
+# name: [kind of its row, the second word of the row]
+command_rows = {}
+foreach row : fs.read('commands.inc').split('*/')[1].strip().split('\n')
+  words = row.replace('(', ' ').replace(',', '').replace(')', ' ').split() + ['']
+  command_rows += {words[1]: [words[0], words[2]]}
+endforeach
 signame = static_library('signame', 'agents/signame.c', 'agents/pmfadm_options.c', include_directories: inc, dependencies: [base_dep])
 signame_dep = declare_dependency(link_with: signame, dependencies: [base_dep])
 cluster_dtd = custom_target('cluster_dtd.h', input: meson.project_source_root() / 'packaging/xml/cluster.dtd', output: 'cluster_dtd.h',
@@ -15,11 +17,12 @@ commands = static_library('commands', cluster_dtd, command_sources,
   include_directories: inc, dependencies: commands_deps)
 commands_dep = declare_dependency(link_with: commands, dependencies: commands_deps)
 executable('parhelion', 'main.c', include_directories: inc, dependencies: commands_dep, install: true, install_dir: prefix / 'bin')
-foreach name : command_names
-  install_symlink(name, install_dir: prefix / 'bin', pointing_to: 'parhelion')
-endforeach
-foreach name : ['ccradm', 'scds_syslog']
-  install_symlink(name, install_dir: sc_dir, pointing_to: '../../bin/parhelion')
+foreach name, row : command_rows
+  if name in ['ccradm', 'scds_syslog']
+    install_symlink(name, install_dir: sc_dir, pointing_to: '../../bin/parhelion')
+  else
+    install_symlink(name, install_dir: prefix / 'bin', pointing_to: 'parhelion')
+  endif
 endforeach
 configure_file(input: 'mount', output: 'mount', configuration: {'BIN_DIR': prefix / 'bin'}, install: true, install_dir: prefix / 'bin',
   install_mode: 'rwxr-xr-x')

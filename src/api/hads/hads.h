@@ -8,7 +8,6 @@
 
 #define HADS_VENDOR     "HADS"
 #define HADS_LOGHOST    HADS_VENDOR ".loghost"
-#define HADS_PREFIX     "/opt/SUNWcluster"
 #define HADS_VFSTAB_DIR "/etc/opt/SUNWcluster/conf/hanfs"
 #define LOGHOST_TIMEOUT_S    180        /* defaults of the properties of the cluster */
 #define TRANSITION_TIMEOUT_S 720

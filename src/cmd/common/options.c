@@ -504,8 +504,8 @@ static int line_run(struct cmdline *line, int argc, char **argv, int text_argc, 
 	struct simulate *simulate = NULL;
 	int r;
 
-	if (getenv(ENV_HAS_OPTION))
-		return has_option(line->command, getenv(ENV_HAS_OPTION)) ? EXIT_OK : EXIT_USAGE;
+	if (getenv(ENV_LACKS_OPTION))
+		return has_option(line->command, getenv(ENV_LACKS_OPTION)) ? EXIT_USAGE : EXIT_OK;
 	if (line->command->api)
 		line->form = &line->command->forms[0];
 	r = parse_line(line, argc, argv);

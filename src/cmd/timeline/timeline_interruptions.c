@@ -6,6 +6,7 @@
 
 #include "base/buf.h"
 #include "base/json.h"
+#include "base/reason.h"
 
 struct search {
 	const struct timeline_fact_list *facts;
@@ -162,7 +163,8 @@ static void begin_by_decision(struct search *s, const struct timeline_fact *fact
 	_cleanup_free_ char *cause = xstrndup(fact->why, n - (n && fact->why[n - 1] == '.'));   /* it may end with a sentence of an agent */
 	struct interruption *gap = begin(s, fact, fact->group, cause);
 
-	if (gap && fact->reason.has.resource)   /* its monitor has noticed a fault, which began at an unknown time */
+	/* A monitor has noticed a fault, which began at an unknown time. */
+	if (gap && (fact->reason.has.resource || reason_kind(fact->reason.code) == REASON_FOLLOWER_FAILED))
 		gap->bound = "at least";
 	if (gap && streq(fact->do_, "rs_restart"))
 		gap->restarting = ju_pack("{sb}", fact->resource, true);

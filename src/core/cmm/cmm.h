@@ -159,7 +159,6 @@ struct cmm_update {
 struct cmm;
 struct cmm *cmm_new(const struct cmm_config *config);
 struct cmm *cmm_free(struct cmm *cmm);
-static inline void cmm_freep(struct cmm **cmm) { cmm_free(*cmm); }
 
 void cmm_step(struct cmm *cmm, const struct cmm_event *event, struct cmm_update *ret_update);
 void cmm_update_done(struct cmm_update *update);

@@ -34,7 +34,6 @@ struct simulation_config {
 
 struct simulation *simulation_new(const struct simulation_config *config);
 struct simulation *simulation_free(struct simulation *simulation);
-static inline void simulation_freep(struct simulation **simulation) { simulation_free(*simulation); }
 
 /* Loads a table of the configuration; call it before the start.  data: borrowed. */
 void simulation_table(struct simulation *r, const char *table, uint64_t gen, const json_t *data);

@@ -158,6 +158,7 @@ static uint64_t rg_fingerprint(const struct rgm_rg *rg)
 {
 	uint64_t hash = hash_text(HASH_START, rg->all.why ? rg->all.why : "");
 
+	hash = hash_number(hash_text(hash, ju_str(rg->all.reason, "code", "")), json_object_size(rg->all.reason));
 	hash = hash_number(hash_number(hash_number(hash, rg->gen), rg->all.moved), rg->all.admin_offline);
 	for (size_t n = 0; n < rg->node_count; n++) {
 		uint32_t id = rg->nodelist[n];

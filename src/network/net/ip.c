@@ -50,23 +50,6 @@ struct net_ip net_ip_from_words(const uint32_t word[4])
 	return ip;
 }
 
-void net_ip_to_sockaddr(const struct net_ip *ip, uint16_t port, struct sockaddr_storage *ret, socklen_t *ret_len)
-{
-	struct sockaddr_in v4 = { .sin_family = AF_INET, .sin_port = htons(port) };
-	struct sockaddr_in6 v6 = { .sin6_family = AF_INET6, .sin6_port = htons(port) };
-
-	memset(ret, 0, sizeof *ret);
-	if (ip->family == AF_INET) {
-		memcpy(&v4.sin_addr, ip->bytes, 4);
-		memcpy(ret, &v4, sizeof v4);
-		*ret_len = sizeof v4;
-	} else {
-		memcpy(&v6.sin6_addr, ip->bytes, 16);
-		memcpy(ret, &v6, sizeof v6);
-		*ret_len = sizeof v6;
-	}
-}
-
 /* Does not use bind(2): it succeeds for any address if net.ipv4.ip_nonlocal_bind is set, which is common in clusters. */
 bool net_ip_is_on(const struct net_ip *ip, const char *interface)
 {

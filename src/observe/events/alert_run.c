@@ -211,7 +211,8 @@ static int spawn(uv_loop_t *loop, struct run *run, char *path, const struct even
 	return r < 0 ? err_set(&run->err, r, "cannot run it or its interpreter: %s", uv_strerror(r)) : 0;
 }
 
-void alert_run(uv_loop_t *loop, const char *path, const struct event *event, const struct status_reply *status, void (*done)(void *ctx, const char *failure), void *ctx)
+void alert_run(uv_loop_t *loop, const char *path, const struct event *event, const struct status_reply *status,
+	       void (*done)(void *ctx, const char *failure), void *ctx)
 {
 	_cleanup_(strlist_done) struct strlist env = { 0 };
 	_cleanup_free_ char *real = NULL;

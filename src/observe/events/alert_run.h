@@ -12,4 +12,5 @@ int alert_check(const char *path, char **ret_real, struct err *err);
 
 /* event, status (the reply of Status): borrowed.  done runs once, later, in the loop; failure NULL: the program has exited with 0.
  * Its process group is killed after ALERT_LIMIT_MS. */
-void alert_run(uv_loop_t *loop, const char *path, const struct event *event, const struct status_reply *status, void (*done)(void *ctx, const char *failure), void *ctx);
+void alert_run(uv_loop_t *loop, const char *path, const struct event *event, const struct status_reply *status,
+	       void (*done)(void *ctx, const char *failure), void *ctx);

@@ -152,7 +152,8 @@ static void add_node(struct page *p, const struct node_status *node)
 static void add_quorum(struct page *p, const struct quorum_status *quorum)
 {
 	const struct { const char *own, *of_corosync; int64_t n; } votes[] = {
-		{ "present", "total_votes", quorum->present }, { "needed", "quorum", quorum->needed }, { "possible", "expected_votes", quorum->possible },
+		{ "present", "total_votes", quorum->present }, { "needed", "quorum", quorum->needed },
+		{ "possible", "expected_votes", quorum->possible },
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(votes); i++) {

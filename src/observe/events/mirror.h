@@ -17,4 +17,4 @@ struct mirror_config {
 
 struct mirror *mirror_new(const struct mirror_config *config);
 struct mirror *mirror_free(struct mirror *mirror);              /* NULL is fine; returns NULL */
-const struct mirror_state *mirror_state(const struct mirror *mirror);   /* as given to on_state last; never NULL; borrowed until the loop runs again */
+const struct mirror_state *mirror_state(const struct mirror *mirror);  /* as given to on_state last; never NULL; borrowed until the loop runs again */

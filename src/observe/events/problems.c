@@ -14,7 +14,7 @@
 enum level { DOWN, RISK, MOTION, LEVEL_COUNT };
 static const char *const level_names[LEVEL_COUNT] = { [DOWN] = "down", [RISK] = "risk", [MOTION] = "motion" };
 
-/* A problem.  command: words with blanks between them. 
+/* A problem.  command: words with blanks between them.
  * of_many: the title after the names, if many groups have this problem; NULL: each is listed. */
 struct draft { const char *title, *detail, *cure, *output, *command, *node, *group, *of_many; struct strlist groups; enum level level; };
 
@@ -187,7 +187,8 @@ static bool check_resources(struct search *s, const struct group_status *group)
 /* True: the group is on its way, or waits for something. */
 static bool check_motion(struct search *s, const struct group_status *group)
 {
-	const struct group_on_node *starts = FIND(group->nodes, state, "PENDING_ONLINE"), *on = starts ?: FIND(group->nodes, state, "PENDING_OFFLINE");
+	const struct group_on_node *starts = FIND(group->nodes, state, "PENDING_ONLINE");
+	const struct group_on_node *on = starts ?: FIND(group->nodes, state, "PENDING_OFFLINE");
 	const struct group_on_node *blocked = FIND(group->nodes, state, "PENDING_ONLINE_BLOCKED");
 	const char *name = group->name;
 
@@ -211,12 +212,13 @@ static bool check_motion(struct search *s, const struct group_status *group)
 static void add_failed_start(struct search *s, const struct reason *reason, struct draft p)
 {
 	_cleanup_(strlist_done) struct strlist tried = { 0 };
-	_cleanup_free_ char *cause = reason_sentence(REASON_START_FAILED, FIELDS(.resource = reason->resource, .node = reason->node));
+	_cleanup_free_ char *own = reason_sentence(REASON_START_FAILED, FIELDS(.resource = reason->resource, .node = reason->node));
+	const char *cause = reason->has.resource ? own : reason->cause;
 
 	FOR_ALL(on, s->told->nodes)
 		if (on->failed_starts)
 			strlist_add(&tried, on->node);
-	p.output = text(s, "%s", reason->detail);
+	p.output = reason->has.resource ? text(s, "%s", reason->detail) : NULL;
 	p.detail = join(s, sentence(s, cause), tried.n ? text(s, "The cluster has tried %s, and has given up.", listing(s, &tried))
 						       : "The cluster has given up.");
 	add(s, DOWN, p);
@@ -226,7 +228,8 @@ static void add_failed_start(struct search *s, const struct reason *reason, stru
 static void check_offline(struct search *s, const struct group_status *group)
 {
 	_cleanup_shape_ const struct reason *reason = group_reason(group);
-	bool failed = reason_kind(reason->offline) == REASON_GIVEN_UP && reason_kind(reason->code) == REASON_START_FAILED;
+	enum reason_kind kind = reason_kind(reason->code);
+	bool failed = reason_kind(reason->offline) == REASON_GIVEN_UP && (kind == REASON_START_FAILED || kind == REASON_FOLLOWER_FAILED);
 	const struct reason_row *row = group->suspended && !failed ? &reason_rows[REASON_SUSPENDED] : reason_row(reason->offline);
 	struct draft p = { text(s, "%s is down", group->name), .group = group->name, .cure = row->cure ?: reason_rows[REASON_NO_NODE].cure,
 			   .command = row->subcommand ? group_command(s, group, row->subcommand) : NULL };
@@ -246,21 +249,23 @@ static void check_offline(struct search *s, const struct group_status *group)
 	}
 }
 
-static void add_no_takeover(struct search *s, const struct group_status *group, const char *here, const char *reasons, const char *cure)
+static void add_no_takeover(struct search *s, const struct group_status *group, const char *here, const char *reasons,
+			    const struct reason_row *cured)
 {
 	struct draft p = { text(s, "No other node can take %s", group->name), text(s, "If %s fails, it is down. %s", here, reasons),
-			     cure ?: "Remove one of these reasons, or add a node to its Nodelist.", .node = here, .group = group->name,
+			     cured->cure ?: "Remove one of these reasons, or add a node to its Nodelist.", .node = here, .group = group->name,
 			     .of_many = "have no other node that can take them" };
 
-	if (cure)
-		p.command = group_command(s, group, text(s, "%s -n %s", reason_rows[REASON_FAILED_STARTS].subcommand, here));
+	if (cured->subcommand)
+		p.command = group_command(s, group, text(s, "%s -n %s", cured->subcommand, here));
 	add(s, RISK, p);
 }
 
 /* The group runs on one node.  What if that one fails?  A Nodelist of one node is a choice, not a problem. */
 static void check_takeover(struct search *s, const struct group_status *group)
 {
-	const char *name = group->name, *reasons = "", *here = "", *cure = NULL;
+	const char *name = group->name, *reasons = "", *here = "";
+	const struct reason_row *cured = &reason_rows[REASON_NONE];     /* the first reason with a cure of its own */
 	size_t absent_count;
 	const struct group_on_node *absent = absent_node(s, group, &absent_count);
 
@@ -276,7 +281,7 @@ static void check_takeover(struct search *s, const struct group_status *group)
 			here = on->node;
 		} else if (verdict->has.no_takeover) {
 			reasons = join(s, reasons, text(s, "Not %s: %s.", on->node, verdict->no_takeover));
-			cure = cure ?: reason_rows[no_takeover_or_old(verdict)].cure;
+			cured = cured->cure ? cured : &reason_rows[no_takeover_or_old(verdict)];
 		} else if (status_machine(s->status, on->node)->member) {
 			return;
 		}
@@ -284,7 +289,7 @@ static void check_takeover(struct search *s, const struct group_status *group)
 	if (absent)
 		blame_machine(s, s->exposed, absent, group);
 	else if (*reasons)
-		add_no_takeover(s, group, here, reasons, cure);
+		add_no_takeover(s, group, here, reasons, cured);
 }
 
 static const struct resource_switch { const char *state, *detail, *cure, *command, *of_many; } switches[] = {

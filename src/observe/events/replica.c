@@ -130,7 +130,8 @@ struct replica *replica_new(void)
 {
 	struct replica *r = xcalloc(1, sizeof *r);
 
-	*r = (struct replica) { status_reply_read(NULL), xstrdup(""), json_object(), json_object(), .status = json_object(), .explain = json_object() };
+	*r = (struct replica) { .head = status_reply_read(NULL), .stream = xstrdup(""), .groups = json_object(), .explains = json_object(),
+				.status = json_object(), .explain = json_object() };
 	replica_disconnect(r, "clusterd has not answered yet");
 	return r;
 }

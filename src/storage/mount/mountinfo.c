@@ -22,7 +22,7 @@ static int read_from(FILE *f, struct mountinfo *ret)
 	struct libmnt_fs *fs;
 
 	if (r == 0)
-		r = table && iter ? mnt_table_parse_stream(table, f, "mountinfo") : -ENOMEM;
+		r = table && iter ? mnt_table_parse_stream(table, f, "/proc/self/mountinfo") : -ENOMEM;  /* it resolves this name */
 	*ret = (struct mountinfo) { 0 };
 	while (r == 0 && mnt_table_next_fs(table, iter, &fs) == 0) {
 		ret->v = xrealloc(ret->v, (ret->n + 1) * sizeof *ret->v);

@@ -93,10 +93,10 @@ struct answer job_command(const struct job *job)
 	if (setenv(ENV_NO_FILES, "1", 1) < 0)
 		return answer_error(500, "The node has no memory left.");
 	result = job_run((const char *const *)argv.v);
-	if (ju_int(result, "exit", 0) && streq(argv.v[argv.n - 1], "--dry-run") && setenv(ENV_HAS_OPTION, "dry-run", 1) == 0) {
+	if (ju_int(result, "exit", 0) && streq(argv.v[argv.n - 1], "--dry-run") && setenv(ENV_LACKS_OPTION, "dry-run", 1) == 0) {
 		_cleanup_json_ json_t *asked = job_run((const char *const *)argv.v);
 
-		ju_set_bool(result, "no_dry_run", ju_int(asked, "exit", 0));
+		ju_set_bool(result, "no_dry_run", ju_int(asked, "exit", 1) == 0);
 	}
 	return answer_ok(result);
 }

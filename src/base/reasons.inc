@@ -1,0 +1,50 @@
+/* The reasons, one row each: the name after REASON_, then the members of struct reason_row. */
+#define BRING_ONLINE "Remove the cause. Then bring the group online.", "online"
+
+/* A group moves, starts or stops. */
+REASON(STARTED, "started", "the cluster started")
+REASON(NODE_DIED, "node_died", "{node} died ({detail})", .fault = "node_failure")
+REASON(NODE_ENDED, "node_ended", "{node} had to end: {detail}", .fault = "node_failure")
+REASON(NODE_LEAVES, "node_leaves", "{node} is leaving the cluster")
+REASON(CONTAINER_ENDED, "container_ended", "container {node} had to end: {detail}")
+REASON(CONTAINER_STOPPED, "container_stopped", "container {node} stopped")
+REASON(START_FAILED, "start_failed", "resource {resource} failed to start on {node}{: detail}", .fault = "resource_failure")
+REASON(GAVE_OVER, "gave_over", "resource {resource} gave over from {node}{: detail}", .fault = "resource_failure")
+REASON(ASKED_RESTART, "asked_restart", "resource {resource} asked for a restart on {node}", .fault = "restart")
+REASON(FOLLOWER_FAILED, "follower_failed", "resource group {group} (+++{detail}) failed to start on {node}, so both move",
+       .fault = "resource_failure")
+REASON(FOLLOWER_NO_CONTAINER, "follower_no_container", "resource group {group} (+++{detail}) has no container left on {node}, so both move")
+REASON(FOLLOWER_UNABLE, "follower_unable", "resource group {group} (+++{detail}) cannot run on {node}, so both move")
+REASON(FAILBACK, "failback", "Failback: a more preferred node has joined")
+REASON(DISPLACED, "displaced", "makes room on {node} for resource group {group}, whose Priority is {count}")
+REASON(EVACUATED, "evacuated", "{detail}")
+REASON(BY_HAND, "by_hand", "{detail} by {by}")
+
+/* It stays offline. */
+REASON(NO_NODE, "no_node", "{hindrances}", "error", .cure = "Remove one of these reasons. The group then starts by itself.")
+REASON(GIVEN_UP, "given_up", "{hindrances}", "error", .cure = BRING_ONLINE)
+REASON(QUIESCED, "quiesced", "the group was quiesced", "error", .cure = BRING_ONLINE)
+REASON(SUSPENDED, "suspended", "Suspend_automatic_recovery is TRUE", "error", .cure = "Resume its automatic recovery.", "resume")
+REASON(NOT_DESIRED, "not_desired", "Desired_primaries is 0")
+
+/* A node cannot run it. */
+REASON(NODE_NOT_UP, "node_not_up", "node is {detail}")
+REASON(NO_CONTAINER, "no_container", "the container has stopped")
+REASON(LEAVING, "leaving", "node is leaving the cluster")
+REASON(STOP_FAILED, "stop_failed", "the group failed to stop there (ERROR_STOP_FAILED)")
+REASON(DISKS_DISABLED, "disks_disabled", "the device group is disabled")
+REASON(TYPE_MISSING, "type_missing", "resource type {detail} is not installed there")
+REASON(STANDBY, "standby", "node is on standby")
+REASON(HELD, "held", "kept off the node for a while after an evacuation or displacement")
+REASON(MUST_SHARE, "must_share", "{detail}{group}: {group} must run on the same node")
+REASON(MUST_NOT_SHARE, "must_not_share", "--{group}: {group} must not run on the same node")
+REASON(RIVAL_RUNS, "rival_runs", "{group} runs there, and the two must not share a node")
+REASON(RIVAL_STUCK, "rival_stuck", "{group} (--{detail}) failed to stop there (ERROR_STOP_FAILED)")
+REASON(TARGET_UNABLE, "target_unable", "it needs {group}, which cannot run there")
+REASON(NO_ROOM, "no_room", "{detail}")
+REASON(UNPREPARED, "unprepared", "Init or Boot methods of the group are still running there")
+REASON(FAILED_STARTS, "failed_starts", "{count} failed starts within Pingpong_interval ({seconds} s)",
+       .cure = "Remove the cause of the failed starts. Then clear their count: switch the group to the node where it is. It keeps running.", "switch")
+REASON(NO_NETWORK, "no_network", "it has no public network")
+REASON(CHECK_REFUSED, "check_refused", "Monitor_check refused the node")
+REASON(GAVE_OVER_LATELY, "gave_over_lately", "a giveover moved the group off the node {count} s ago, within Pingpong_interval ({seconds} s)")
