@@ -90,6 +90,7 @@ static inline void shape_freep(const void *read)
 
 /* ---- lists of records; FOR_ALL also takes a strlist ---- */
 
+/* NOLINTBEGIN(bugprone-macro-parentheses): `item` is declared */
 #define FOR_ALL(item, list) \
 	for (__typeof__(*(list).v) *item##_at = (list).v, item; item##_at && (item = *item##_at); item##_at++)
 
@@ -98,6 +99,7 @@ static inline void shape_freep(const void *read)
 	for (size_t item##_at = 0; item##_at < json_array_size(array); item##_at++)                 \
 		for (const struct type *item = type##_read(json_array_get(array, item##_at)); item; \
 		     shape_free(item), item = NULL)
+/* NOLINTEND(bugprone-macro-parentheses) */
 
 /* The first record whose text `member` has this value; NULL: none.  For chains: (FIND(...) ?: &no_NAME)->x */
 #define FIND(list, member, value) \

@@ -716,10 +716,14 @@ static bool has_argument(const json_t *argv, const char *text)
 	return false;
 }
 
+/* These wait for their turn on the node, because the president does not know which methods run here.  An Update beside Monitor_stop would start
+ * the monitor again. */
+static bool takes_turns(const struct ad_hoc *what) { return what->method == METHOD_MONITOR_CHECK || what->method == METHOD_UPDATE; }
+
 bool exec_is_checking(const struct rgm *rgm, const char *rs)
 {
 	for (const struct ad_hoc *what = rgm->ad_hoc; what; what = what->next)
-		if (what->method == METHOD_MONITOR_CHECK && !what->waiting && streq(what->rs, rs))
+		if (takes_turns(what) && !what->waiting && streq(what->rs, rs))
 			return true;
 	return false;
 }
@@ -731,13 +735,24 @@ static bool runs_method(const struct rgm *rgm, const char *name)
 	return exec_is_checking(rgm, name) || (rs && (rs->here.running != METHOD_COUNT || boot_holds(rs)));
 }
 
-/* Monitor_check waits for its turn on the node, because the president does not know which methods run here. */
+/* A resource that has stopped meanwhile needs no Update: its next start reads the new values. */
 static void launch_ad_hoc(struct rgm *rgm, struct core_update *u)
 {
-	for (struct ad_hoc *what = rgm->ad_hoc; what; what = what->next)
-		if (what->waiting && (what->method != METHOD_MONITOR_CHECK || !runs_method(rgm, what->rs)))
+	for (struct ad_hoc **at = &rgm->ad_hoc, *what; (what = *at);) {
+		bool is_due = what->waiting && !(takes_turns(what) && runs_method(rgm, what->rs));
+		const struct rgm_rs *rs = is_due && what->method == METHOD_UPDATE ? rs_find(rgm, what->rs) : NULL;
+
+		if (rs && rs->here.phase < PHASE_UP) {
+			u_send(u, RGM_RAN, &(struct rgm_ran) { .id = what->id, .output = "" });
+			*at = what->next;
+			ad_hoc_free(what);
+			continue;
+		}
+		if (is_due)
 			exec_launch(rgm, what->on_machine, (struct method_run) { .run = (int64_t)what->run, .rg = what->rg, .rs = what->rs,
 				    .method = rt_method_names[what->method], .timeout = what->timeout }, TAKE_PTR(what->waiting), u);
+		at = &what->next;
+	}
 }
 
 void exec_run_for_request(struct rgm *rgm, const struct message *message, struct core_update *u)
@@ -784,7 +799,7 @@ static bool ad_hoc_ran(struct rgm *rgm, uint64_t run, const struct method_result
 	u_send(u, RGM_RAN, &(struct rgm_ran) { .id = what->id, .exit = result_exit(result), .timed_out = result->timed_out,
 					       .output = result->output, .stuck = result_stuck(result) });
 	*at = what->next;
-	rg = what->method == METHOD_MONITOR_CHECK ? rg_find(rgm, what->rg) : NULL;
+	rg = takes_turns(what) ? rg_find(rgm, what->rg) : NULL;
 	if (rg) {
 		boot_advance(rgm, rg, u);
 		exec_run_next(rgm, rg, u);

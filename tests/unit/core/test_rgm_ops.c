@@ -8,6 +8,7 @@
 #include <cmocka.h>
 
 #include "core/ops/ops.h"
+#include "core/rgm/model.h"
 #include "rgm_world.h"
 #include "scha_err.h"
 
@@ -338,6 +339,42 @@ static void test_update_where_enabled(void **state)
 	(void)world_trace();
 	assert_int_equal(world_ask_text(1, "{'op':'resource_change','rs':'a','ext':{'Port':'82'}}").code, 0);
 	assert_string_equal(world_trace(), "2:a.Validate a.Validate");
+}
+
+/* An Update beside the stop would start the monitor again, and that of an address would then put the address back. */
+static void test_update_and_stop_take_turns(void **state)
+{
+	const char *change;
+
+	(void)state;
+	world_new(1, "g: a full");
+	world_settle();
+	(void)world_trace();
+	change = world_request(1, world_json("{'op':'resource_change','rs':'a','ext':{'Port':'81'}}"));
+	world_deliver();
+	assert_true(world_wave());
+	assert_string_equal(world_trace(), "a.Validate | a.Update");
+	(void)world_request(1, world_json(OFF("g")));
+	world_deliver();
+	assert_string_equal(world_trace(), "");
+	world_settle();
+	assert_string_equal(world_trace(), "a.Monitor_stop | a.Stop | a.Postnet_stop");
+	assert_int_equal(world_answer(change).code, 0);
+}
+
+static void test_no_update_after_the_stop(void **state)
+{
+	(void)state;
+	world_new(1, "g: a full");
+	world_settle();
+	(void)world_trace();
+	(void)world_request(1, world_json(OFF("g")));
+	world_deliver();
+	world_message(1, ju_pack("{ss,ss,ss,ss,ss,ss,si,s[i]}", "t", "rgm.run", "id", "late", "method", "Update", "rs", "a", "type",
+				 rs_find(world_rgm(1), "a")->rt->name, "rg", "g", "timeout", 60, "nodes", 1));
+	world_settle();
+	assert_string_equal(world_trace(), "a.Monitor_stop | a.Stop | a.Postnet_stop");
+	assert_null(world_rgm(1)->ad_hoc);
 }
 
 /* Monitor_check runs only for resources that are enabled on the candidate node. */
@@ -913,7 +950,7 @@ int main(void)
 		T(test_validate_and_update), T(test_validate_refuses), T(test_validate_compares_nodes), T(test_validate_arguments),
 		T(test_commit_fails),
 		T(test_cause_of_a_timeout), T(test_switched_on_nodes), T(test_enabled_switch_of_a_removed_node), T(test_update_where_enabled),
-		T(test_monitor_check_where_enabled),
+		T(test_update_and_stop_take_turns), T(test_no_update_after_the_stop), T(test_monitor_check_where_enabled),
 		T(test_failed_update_is_reported), T(test_changes_in_a_row), T(test_answer_waits), T(test_disable_waits_for_stop),
 		T(test_outcomes), T(test_evacuate),
 		T(test_a_change_is_not_made_twice), T(test_success_is_said_when_it_is_durable),
