@@ -72,7 +72,8 @@ def read(path: pathlib.Path) -> dict[str, Shape]:
                                               name if suffix == "Reply" else "")
         at = found.end()
     if text[at:].strip():
-        raise Mistake(f'{path}: cannot read "{text[at:].strip().splitlines()[0]}"; a nested type needs a name')
+        line = text[at:].strip().splitlines()[0]
+        raise Mistake(f'{path}: cannot read "{line}"; a nested type needs a name')
     return shapes
 
 
@@ -91,7 +92,7 @@ class Writer:
         if name in SCALARS or name == "object":
             return None
         if name not in self.known:
-            raise Mistake(f"{self.file}: the type of {member.name}, {name}, must be declared before it is used")
+            raise Mistake(f"{self.file}: declare {name}, the type of {member.name}, before its use")
         if self.known[name].file != self.file:
             self.includes.add(f"base/shapes/{self.known[name].file}.h")
         return self.known[name]
@@ -126,7 +127,8 @@ class Writer:
     def add(self, key: str, shape: Shape) -> None:
         name = shape.name
         self.header += [
-            f"\nstruct {name} {{", "\tjson_t *json;", *(f"\t{self.kind(m)[1]}{m.in_c};" for m in shape.members),
+            f"\nstruct {name} {{", "\tjson_t *json;",
+            *(f"\t{self.kind(m)[1]}{m.in_c};" for m in shape.members),
             f"\tstruct {{ bool {', '.join(m.in_c for m in shape.members)}; }} has;", "};", f"SHAPE({name});"]
         self.source += [
             f"\nconst struct {name} no_{name} = {self.empty(shape)};",
@@ -138,10 +140,10 @@ class Writer:
     def write(self, folder: pathlib.Path, shapes: dict[str, Shape]) -> None:
         for key, shape in shapes.items():
             self.add(key, shape)
-        replies = "".join(f'\t{{ "{s.reply_of}", &{s.name}_shape }},\n' for s in shapes.values() if s.reply_of)
+        replies = "".join(f'{{ "{s.reply_of}", &{s.name}_shape }},\n' for s in shapes.values() if s.reply_of)
         if replies:
             self.header.append(f"\nextern const struct shape_reply {self.file}_replies[];")
-            self.source.append(f"\nconst struct shape_reply {self.file}_replies[] = {{\n{replies}\t{{ 0 }}\n}};")
+            self.source.append(f"\nconst struct shape_reply {self.file}_replies[] = {{\n{replies}{{ 0 }} }};")
         includes = [f'#include "{name}"' for name in sorted(self.includes)]
         save(folder / f"{self.file}.h", ["#pragma once", *includes, *self.header])
         save(folder / f"{self.file}.c", [f'#include "base/shapes/{self.file}.h"', *self.source])

@@ -5,4 +5,5 @@
 #include "storage/mount/mountinfo.h"
 
 /* Appends a sentence for each writable one.  mounts: of the node of the status. */
-void undeclared_mounts(const struct status_reply *status, const struct mountinfo *mounts, struct strlist *ret);
+void undeclared_mounts(const struct status_reply *status, const struct mountinfo *mounts,
+		       struct strlist *ret);
