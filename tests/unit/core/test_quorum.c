@@ -709,6 +709,16 @@ static void test_a_joiner_with_an_old_table_counts_a_device(void **state)
 		}
 }
 
+/* Node 1 must not claim the device, neither to node 3 now, nor later as the proposer of an epoch. */
+static void expect_no_device(void)
+{
+	_cleanup_json_ json_t *own = cmm_snapshot(w.node[1].cmm);
+
+	assert_false(cmm_device(w.node[3].cmm, 1).held);
+	assert_int_equal(json_array_size(ju_arr(own, "devices")), 1);
+	assert_false(ju_bool(json_array_get(ju_arr(own, "devices"), 0), "held", false));
+}
+
 /* Node 1 gets its snapshot only after the split.  The device is held in it, but that was before the split, too. */
 static void test_a_late_snapshot_gives_no_device(void **state)
 {
@@ -729,7 +739,7 @@ static void test_a_late_snapshot_gives_no_device(void **state)
 	restore(1, snapshot);
 	json_decref(snapshot);
 	run_for(TAKEOVER / 2);
-	assert_false(cmm_device(w.node[3].cmm, 1).held);
+	expect_no_device();
 }
 
 /* The same, but the device was added after the snapshot was made.  Node 1 reads that only after the split. */
@@ -759,7 +769,7 @@ static void test_a_late_table_gives_no_device(void **state)
 	w.votes.device[1] = added;
 	cmm_configure(w.node[1].cmm, &w.votes);
 	run_for(TAKEOVER / 2);
-	assert_false(cmm_device(w.node[3].cmm, 1).held);
+	expect_no_device();
 }
 
 static void test_votes_distance(void **state)
