@@ -33,13 +33,18 @@ void node_panic_now(struct node *node, const char *reason)
  * the machine. */
 static void let_go(struct node *node)
 {
-	if (node->bus)
-		bus_free(node->bus, true);
-	node->bus = NULL;
+	/* A corosync without a ring may not answer for seconds.  That must not end a node that runs nothing.
+	 */
+	bool is_outside =
+		node->bus && !engine_is_ready(node->engine) && !cmm_in_force(engine_cmm(node->engine));
+
+	if (!is_outside)
+		bus_free(TAKE_PTR(node->bus), true);
 	if (node->lease)
 		leaselink_stop(node->lease);
 	if (node->failfast_fd >= 0)
 		(void)failfast_goodbye(node->failfast_fd);
+	bus_free(TAKE_PTR(node->bus), true);
 	(void)unlink(path_state(INCARNATION_FILE));
 }
 
