@@ -9,7 +9,7 @@ struct list {
 /* What one reading has allocated.  The record or list that the caller gets is `top`. */
 struct block {
 	struct block *next;
-	json_t *json; /* a reference, or NULL */
+	json_t *json; /* of the first block: the reference */
 	max_align_t top[];
 };
 
@@ -29,15 +29,7 @@ static void *allocate(struct block *first, size_t size)
 
 static void read_record(struct block *first, const struct shape_info *shape, json_t *json, char *record);
 
-static json_t *as_object(struct block *first, json_t *item)
-{
-	if (json_is_object(item))
-		return item;
-	(void)allocate(first, 0);
-	return first->next->json = json_object();
-}
-
-/* An item of another type has empty members, so that the others keep their places. */
+/* An item of another type has empty members, and is its own `json`. */
 static void read_list(struct block *first, const struct shape_info *shape, const json_t *array,
 		      struct list *list)
 {
@@ -49,8 +41,10 @@ static void read_list(struct block *first, const struct shape_info *shape, const
 	for (size_t i = 0; i < n; i++) {
 		char *record = (char *)&list->v[n + 1] + i * size;
 
-		if (shape)
-			read_record(first, shape, as_object(first, json_array_get(array, i)), record);
+		if (shape) {
+			read_record(first, shape, json_array_get(array, i), record);
+			*(json_t **)record = json_array_get(array, i);
+		}
 		list->v[i] = shape ? record : json_string_value(json_array_get(array, i)) ?: "";
 	}
 }

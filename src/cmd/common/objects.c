@@ -320,7 +320,7 @@ void resources_sort(const struct resource_config_list *all, bool users_first, st
 
 json_t *on_nodes(const json_t *status, const struct strlist *nodes)
 {
-	json_t *copy = json_copy((json_t *)status), *kept = json_array(), *node;
+	json_t *copy = json_is_object(status) ? json_copy((json_t *)status) : json_object(), *kept = json_array(), *node;
 	size_t i;
 
 	json_array_foreach(ju_arr(status, "nodes"), i, node)

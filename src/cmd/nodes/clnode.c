@@ -57,7 +57,7 @@ static void print_nodes_json(const struct view *view, const struct node_status_l
 	json_t *out = json_array();
 
 	FOR_ALL(node, *nodes) {
-		json_t *copy = json_copy(node->json);
+		json_t *copy = json_is_object(node->json) ? json_copy(node->json) : json_object();
 
 		ju_set_new(copy, "configuration", infra_below_node(view->table, (unsigned)node->id, ""));
 		ju_push(out, copy);
