@@ -177,7 +177,7 @@ def test_private_network_can_change(cluster):
 
 def test_private_networks_come_and_go(cluster):
     """A third one is added while the cluster runs, and the first one is taken away.  The last one that works cannot be removed."""
-    members = cluster.status("node1")["epoch"]
+    members = [node["incarnation"] for node in cluster.status("node1")["nodes"]]
 
     def run(line, text=None):
         result = cluster.cmd("node2", *line.split())
@@ -219,7 +219,7 @@ def test_private_networks_come_and_go(cluster):
         run(line, text)
     for node in NODES:
         wait_paths(cluster, node, set())
-    assert cluster.status("node1")["epoch"] == members, "no node was lost meanwhile"
+    assert [node["incarnation"] for node in cluster.status("node1")["nodes"]] == members, "no node was lost meanwhile"
 
 
 def test_a_network_that_came_back_counts(cluster):
