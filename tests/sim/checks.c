@@ -118,18 +118,19 @@ static uint64_t sure_devices(uint32_t id)
 	return devices;
 }
 
-/* Counts members and devices by the votes that this node knows.  A joining node does not count yet. */
+/* Counts members and devices by the votes that this node knows.  A joining node does not count yet, nor does a parked one that the
+ * members have dropped: it takes itself for a member, but has to join again. */
 static bool hears_majority(uint32_t id)
 {
 	const struct cmm_votes *votes = &w.node[id].votes;
-	nodeset ring = 0, members = 0;
+	nodeset ring = 0, members = 0, agreed = cmm_membership(engine_cmm(w.node[id].engine))->members;
 
 	/* When two machines do not hear each other, only one of them can be in the ring.  Corosync forms the ring, and keeps running while
 	 * clusterd or failfastd on the same machine hangs.  So every machine that is up and not frozen counts here. */
 	for (uint32_t k = 1; k <= w.nodes; k++) {
 		if (w.node[k].up && !w.node[k].frozen)
 			ring |= node_bit(k);
-		if (is_awake(k) && engine_is_ready(w.node[k].engine))
+		if (is_awake(k) && engine_is_ready(w.node[k].engine) && (!w.node[k].parked || nodeset_has(agreed, k)))
 			members |= node_bit(k);
 	}
 	for (uint32_t k = nodeset_next(ring, 0); k; k = nodeset_next(ring, k))
