@@ -98,7 +98,7 @@ class Writer:
         return self.known[name]
 
     def kind(self, member: Member) -> tuple[str, str]:
-        """The kind of its row, and its C type."""
+        """The SHAPE_ constant and the C type of a member."""
         item = self.item(member)
         if member.type in SCALARS:
             return SCALARS[member.type]

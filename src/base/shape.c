@@ -1,6 +1,6 @@
 #include "base/shape.h"
 
-/* The form of every list. */
+/* The layout of every struct NAME_list. */
 struct list {
 	const void **v;
 	size_t n;

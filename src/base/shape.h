@@ -67,7 +67,8 @@ static inline void shape_freep(const void *read)
 }
 #define _cleanup_shape_ _cleanup_(shape_freep)
 
-/* What each shape has.  A list ends with NULL, like a strlist; no_NAME is the empty record. */
+/* Declares the list type and the JSON functions of struct NAME.  A list ends with NULL, like a strlist;
+ * no_NAME is the empty record. */
 #define SHAPE(name)                                                                   \
 	struct name##_list {                                                          \
 		const struct name **v;                                                \
@@ -113,7 +114,7 @@ const void *shape_find(const void *items, size_t offset, const char *value);
 		(list).v[(list).n++] = (item);                                  \
 		(list).v[(list).n] = NULL;                                      \
 	} while (0)
-#define _cleanup_list_ _cleanup_(freep) /* v is the first member */
+#define _cleanup_list_ _cleanup_(freep) /* frees the array v, which is the first member of a list */
 
 /* The JSON of all records, as an array.  Caller decrefs. */
 #define LIST_JSON(list) shape_list_json((list).v)

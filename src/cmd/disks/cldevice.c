@@ -25,7 +25,7 @@ static bool is_on(const struct disk_status *disk, const struct strlist *nodes)
 	return on;
 }
 
-/* Returns the exit code; *ret holds the objects found in any case (for _cleanup_list_). */
+/* Returns the exit code.  *ret holds the disks that were found, also after an error; declare it with _cleanup_list_. */
 static int pick(const struct cmdline *line, const struct view *view, struct disk_status_list *ret)
 {
 	_cleanup_(strlist_done) struct strlist nodes = { 0 };

@@ -153,7 +153,7 @@ struct cmm_update {
 	bool     activated;             /* a new epoch is in force, see cmm_membership() */
 	uint32_t became_ready;          /* this node is ready from this position of the log on */
 	json_t  *notes;                 /* array of sentences for the system log; NULL: none */
-	json_t  *note_codes;            /* for each: what the timeline needs to know of it, or "" */
+	json_t  *note_codes;            /* the code of each note for the timeline, or "" */
 };
 
 struct cmm;

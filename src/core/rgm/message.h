@@ -59,7 +59,8 @@ extern const struct record_field rgm_resource_report_fields[];
 
 struct rgm_prepared { const char *rg; uint64_t n; };    /* from a node: how many rounds of Init, Fini and Boot are done */
 
-/* From an agent: the Status of its resource.  found: what the agent has looked up.  values: what it publishes; see types/README.md. */
+/* From an agent: the Status of its resource.  found: the result of the agent's lookups, as text.  values: the named values that the agent
+ * publishes; see types/README.md. */
 struct rgm_status { const char *id, *rg, *rs, *status, *msg, *found; const json_t *values; };
 
 /* From the president: these nodes run a method that is not part of a start or stop.  args: further arguments.  mode: -c or -u of Validate. */
