@@ -106,10 +106,12 @@ void strlist_done(struct strlist *l)
 	*l = (struct strlist) { 0 };
 }
 
-bool strlist_has(const struct strlist *l, const char *s)
+bool strlist_has(const struct strlist *l, const char *s) { return text_is_one_of(s, (const char *const *)l->v, l->n); }
+
+bool strlist_has_nocase(const struct strlist *l, const char *s)
 {
 	for (size_t i = 0; i < l->n; i++)
-		if (streq(l->v[i], s))
+		if (strieq(l->v[i], s))
 			return true;
 	return false;
 }
@@ -138,6 +140,27 @@ char *strlist_join(const struct strlist *l, const char *sep)
 		buf_puts(&b, l->v[i]);
 	}
 	return buf_take(&b);
+}
+
+bool text_ends_with(const char *text, const char *end)
+{
+	return strlen(text) >= strlen(end) && streq(text + strlen(text) - strlen(end), end);
+}
+
+bool text_has_word(const char *words, const char *seps, const char *word)
+{
+	_cleanup_(strlist_done) struct strlist list = { 0 };
+
+	strlist_split(&list, words, seps);
+	return strlist_has(&list, word);
+}
+
+bool text_is_one_of(const char *text, const char *const *list, size_t n)
+{
+	for (size_t i = 0; i < n; i++)
+		if (streq(list[i], text))
+			return true;
+	return false;
 }
 
 int number_parse(const char *text, int min, int max, int *ret)

@@ -31,9 +31,14 @@ void strlist_add(struct strlist *l, const char *s);
 void strlist_take(struct strlist *l, char *s);  /* takes ownership of s */
 void strlist_done(struct strlist *l);
 bool strlist_has(const struct strlist *l, const char *s);
+bool strlist_has_nocase(const struct strlist *l, const char *s);
 /* Splits at every occurrence of one of seps; empty text gives an empty list; blanks are kept. */
 void strlist_split(struct strlist *l, const char *text, const char *seps);
 char *strlist_join(const struct strlist *l, const char *sep);   /* caller frees */
 
 const char *text_after(const char *text, const char *prefix);           /* NULL: it has another beginning */
+bool text_ends_with(const char *text, const char *end);
+bool text_has_word(const char *words, const char *seps, const char *word);      /* is word one of strlist_split()? */
+bool text_is_one_of(const char *text, const char *const *list, size_t n);
+#define IS_ONE_OF(text, array) text_is_one_of(text, array, ARRAY_SIZE(array))
 int number_parse(const char *text, int min, int max, int *ret);         /* decimal digits only; -EINVAL */

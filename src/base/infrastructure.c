@@ -339,3 +339,10 @@ void infra_remove_node(json_t *table, unsigned node)
 
 void infra_remove_link(json_t *table, unsigned node, size_t link) { remove_below(table, link_key(node, link, "")); }
 void infra_remove_device(json_t *table, unsigned device) { remove_below(table, device_key(device, "")); }
+
+bool infra_name_ok(const char *name)
+{
+	size_t n = strspn(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.");
+
+	return n >= 1 && n <= INFRA_NAME_MAX && !name[n] && !strchr("-_.", name[0]);
+}

@@ -90,3 +90,6 @@ unsigned infra_next_device(const json_t *table, unsigned after);
 /* The id of the node or device with this name; 0: not found. */
 unsigned infra_find_node(const json_t *table, const char *name);
 unsigned infra_find_device(const json_t *table, const char *name);
+
+#define INFRA_NAME_MAX 63
+bool infra_name_ok(const char *name);   /* of a cluster, a node or an adapter */

@@ -11,6 +11,17 @@ const char *ju_str(const json_t *o, const char *key, const char *dflt)
 	return json_is_string(v) ? json_string_value(v) : dflt;
 }
 
+json_t *ju_get_nocase(const json_t *o, const char *name)
+{
+	const char *key;
+	json_t *value;
+
+	json_object_foreach((json_t *)o, key, value)
+		if (strieq(key, name))
+			return value;
+	return NULL;
+}
+
 const char *ju_strf(const json_t *o, const char *dflt, const char *key_fmt, ...)
 {
 	_cleanup_free_ char *key = NULL;

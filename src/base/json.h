@@ -14,6 +14,8 @@ const char *ju_strf(const json_t *o, const char *dflt, const char *key_fmt, ...)
 unsigned    ju_next_id(const json_t *o, const char *before, const char *behind, unsigned after, unsigned max);
 int64_t     ju_int(const json_t *o, const char *key, int64_t dflt);
 bool        ju_bool(const json_t *o, const char *key, bool dflt);
+json_t     *ju_get_nocase(const json_t *o, const char *name);   /* borrowed; the first key that is name in any case */
+static inline const char *ju_str_nocase(const json_t *o, const char *name) { return json_string_value(ju_get_nocase(o, name)); }
 json_t     *ju_arr(const json_t *o, const char *key);   /* borrowed; NULL when missing */
 json_t     *ju_obj(const json_t *o, const char *key);   /* borrowed; NULL when missing */
 void        ju_set_str(json_t *o, const char *key, const char *value);

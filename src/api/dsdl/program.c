@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "api/dsdl/handle.h"
+#include "base/buf.h"
 
 /* Words that the shell handles itself.  It also reports errors in them. */
 static const char *const builtins[] = {
@@ -13,14 +14,6 @@ static const char *const builtins[] = {
 };
 /* These run the next word as a program. */
 static const char *const prefixes[] = { "exec", "command" };
-
-static bool is_one_of(const char *const *list, size_t n, const char *word)
-{
-	for (size_t i = 0; i < n; i++)
-		if (streq(list[i], word))
-			return true;
-	return false;
-}
 
 /* Reads one word and removes its quotes.  Returns the text after it; NULL: the word has expansions that only the shell can do. */
 static const char *read_word(const char *s, struct buf *word, bool *ret_assigns)
@@ -77,9 +70,9 @@ scha_err_t scds_check_command(const char *command, char *program, size_t size)
 			return SCHA_ERR_NOERR;
 		s = read_word(s, &word, &assigns);
 		text_printf(program, size, "%s", word.s ? word.s : "");
-		if (!s || is_one_of(builtins, ARRAY_SIZE(builtins), program))
+		if (!s || IS_ONE_OF(program, builtins))
 			return SCHA_ERR_NOERR;
-		if (assigns || is_one_of(prefixes, ARRAY_SIZE(prefixes), program))
+		if (assigns || IS_ONE_OF(program, prefixes))
 			continue;
 		return !*program || (strchr(program, '/') ? access(program, X_OK) == 0 : is_in_path(program)) ? SCHA_ERR_NOERR : SCHA_ERR_STATE;
 	}

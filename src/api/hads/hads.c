@@ -40,9 +40,8 @@ static const char *master_of(const struct group_status *status)
 	static const char *const online[] = { "ONLINE", "ONLINE_FAULTED", "PENDING_ONLINE_BLOCKED", "PENDING_OFFLINE", "ERROR_STOP_FAILED" };
 
 	FOR_ALL(node, status->nodes)
-		for (size_t k = 0; k < ARRAY_SIZE(online); k++)
-			if (streq(node->state, online[k]))
-				return node->node;
+		if (IS_ONE_OF(node->state, online))
+			return node->node;
 	return NULL;
 }
 

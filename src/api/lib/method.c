@@ -140,25 +140,14 @@ static const char *property_value(const struct get_resource_reply *resource, con
 	return prop->has.value ? prop->value : NULL;
 }
 
-static const char *given_value(const struct method *m, const char *name)
-{
-	const char *key;
-	json_t *value;
-
-	json_object_foreach(m->given, key, value)
-		if (strieq(key, name))
-			return json_string_value(value);
-	return NULL;
-}
-
 bool method_given(const struct method *m, const char *name)
 {
-	return given_value(m, name) != NULL;
+	return ju_str_nocase(m->given, name) != NULL;
 }
 
 const char *method_prop(const struct method *m, const char *name)
 {
-	const char *value = given_value(m, name);
+	const char *value = ju_str_nocase(m->given, name);
 
 	return value ? value : property_value(m->resource, name);
 }

@@ -303,13 +303,7 @@ static json_t *restarts_zone(struct optag_query *q)
 
 static json_t *group_property(struct optag_query *q)
 {
-	json_t *value;
-	const char *name;
-
-	json_object_foreach(q->of.group->properties, name, value)
-		if (strieq(name, q->key))
-			return json_incref(value);
-	return fail(q, SCHA_ERR_TAG);
+	return json_incref(ju_get_nocase(q->of.group->properties, q->key)) ?: fail(q, SCHA_ERR_TAG);
 }
 
 static json_t *rg_state_of(const struct get_group_reply *group, const struct group_on_node *on)

@@ -114,10 +114,8 @@ static int check_port(const char *v, struct err *err)
 	_cleanup_free_ char *port = xstrndup(v, slash ? (size_t)(slash - v) : strlen(v));
 	int n;
 
-	if (number_parse(port, 1, 65535, &n) == 0 && slash)
-		for (size_t i = 0; i < ARRAY_SIZE(protocols); i++)
-			if (streq(slash + 1, protocols[i]))
-				return 0;
+	if (number_parse(port, 1, 65535, &n) == 0 && slash && IS_ONE_OF(slash + 1, protocols))
+		return 0;
 	return err_set(err, -EINVAL, "\"%s\" is not a port: write 80/tcp, udp, tcp6 or udp6", v);
 }
 

@@ -58,15 +58,6 @@ static json_t *sub_all(const struct suboptions *sub, const char *key)
 	return ret;
 }
 
-/* Searches a list of words separated by blanks. */
-static bool has_word(const char *words, const char *word)
-{
-	_cleanup_(strlist_done) struct strlist list = { 0 };
-
-	strlist_split(&list, words, " ");
-	return strlist_has(&list, word);
-}
-
 /* ---- what is asked of the cluster ---- */
 
 /* The request of an operation, and its description. */
@@ -357,7 +348,7 @@ static bool needs_met(const struct operation *operation, const struct suboptions
 static bool no_stranger(const struct operation *operation, const struct suboptions *sub)
 {
 	for (size_t i = 0; !streq(operation->may, ANY) && i < sub->keys.n; i++)
-		if (!has_word(operation->need, sub->keys.v[i]) && !has_word(operation->may, sub->keys.v[i]))
+		if (!text_has_word(operation->need, " ", sub->keys.v[i]) && !text_has_word(operation->may, " ", sub->keys.v[i]))
 			return false;
 	return true;
 }
@@ -426,7 +417,7 @@ static int read_step(const struct cmdline *line, char action, char letter, const
 		    no_stranger(&operations[i], &sub))
 			found = &operations[i];
 	for (size_t i = 0; i < sub.keys.n; i++)
-		if (!*sub.keys.v[i] || (found && found->ask && has_word("node globaldev name type cluster", sub.keys.v[i]) && !*sub.values.v[i]))
+		if (!*sub.keys.v[i] || (found && found->ask && text_has_word("node globaldev name type cluster", " ", sub.keys.v[i]) && !*sub.values.v[i]))
 			found = NULL;
 	if (!found)
 		return no_operation(line, action, letter, text);

@@ -80,13 +80,7 @@ void group_masters(const struct objects *objects, const char *group, struct strl
 
 const char *group_prop(const struct group_config *group, const char *name)
 {
-	const char *key;
-	json_t *v;
-
-	json_object_foreach(group->properties, key, v)
-		if (strieq(key, name))
-			return json_string_value(v) ? json_string_value(v) : "";
-	return "";
+	return ju_str_nocase(group->properties, name) ?: "";
 }
 
 bool group_is_suspended(const struct group_config *group)
@@ -198,24 +192,13 @@ void filter_done(struct filter *filter)
 /* Not_online matches every state but Online. */
 static bool state_wanted(const struct strlist *wanted, const char *state)
 {
-	for (size_t i = 0; i < wanted->n; i++)
-		if (strieq(wanted->v[i], state) || (strieq(wanted->v[i], "not_online") && *state && !streq(state, "ONLINE")))
-			return true;
-	return false;
-}
-
-static bool strlist_has_word(const struct strlist *words, const char *word)
-{
-	for (size_t i = 0; i < words->n; i++)
-		if (strieq(words->v[i], word))
-			return true;
-	return false;
+	return strlist_has_nocase(wanted, state) || (strlist_has_nocase(wanted, "not_online") && *state && !streq(state, "ONLINE"));
 }
 
 static bool has_state(const struct filter *filter, const char *node, const char *state, const char *status)
 {
 	return (!filter->nodes.n || strlist_has(&filter->nodes, node)) &&
-	       (state_wanted(&filter->states, state) || strlist_has_word(&filter->states, status));
+	       (state_wanted(&filter->states, state) || strlist_has_nocase(&filter->states, status));
 }
 
 static bool may_be_there(const struct filter *filter, const struct group_config *group)

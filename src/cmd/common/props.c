@@ -16,17 +16,6 @@ static bool is_known(const char *const *known, const char *name)
 	return false;
 }
 
-bool has_property(const json_t *props, const char *name)
-{
-	const char *key;
-	json_t *value;
-
-	json_object_foreach((json_t *)props, key, value)
-		if (strieq(key, name))
-			return true;
-	return false;
-}
-
 const char *pair_read(const struct cmdline *line, char letter, const char *text, const json_t *props, char **ret_name, char *ret_how)
 {
 	const char *equals = strchr(text, '=');
@@ -35,7 +24,7 @@ const char *pair_read(const struct cmdline *line, char letter, const char *text,
 
 	*ret_name = xstrndup(text, n);
 	*ret_how = how;
-	if (n && !has_property(props, *ret_name))
+	if (n && !ju_get_nocase(props, *ret_name))
 		return equals + 1;
 	if (n)
 		(void)command_usage(line, "Property %s is given twice", *ret_name);

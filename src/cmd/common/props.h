@@ -7,7 +7,6 @@
 /* Parses NAME=VALUE, NAME+=VALUE and NAME-=VALUE; no other function does.  Returns the value, which points into text, *ret_name (caller frees) and
  * *ret_how: '=', '+' or '-'.  NULL after an error message: the text has another form, or props has the name already. */
 const char *pair_read(const struct cmdline *line, char letter, const char *text, const json_t *props, char **ret_name, char *ret_how);
-bool has_property(const json_t *props, const char *name);       /* in upper or lower case */
 /* Reads all -letter NAME=VALUE[,NAME=VALUE...] into an object.  known: NULL-terminated list of names; NULL: any name.  Returns EXIT_OK, or the exit
  * code after an error message: EXIT_USAGE, EXIT_PROPERTY for an unknown name. */
 int props_read(const struct cmdline *line, char letter, const char *const *known, json_t *ret);

@@ -101,7 +101,7 @@ static void list_secret(const json_t *now, const char *table, const char *key, c
 {
 	const char *rest = text_after(key, "cluster.nodes."), *name = rest ? strchr(rest, '.') : NULL;
 	const char *node = name ? infra_node(now, (unsigned)strtoul(rest, NULL, 10), NODE_NAME) : "";
-	size_t n = strlen(key) - (strlen(key) > 5 && streq(key + strlen(key) - 5, "_file") ? 5 : 0);
+	size_t n = strlen(key) - (strlen(key) > 5 && text_ends_with(key, "_file") ? 5 : 0);
 	_cleanup_free_ char *secret = xstrndup(key, n);
 
 	if (!key[n] || *value != '/' || !(secret_is_name(secret) || secret_is_ocf_parameter(secret)) ||

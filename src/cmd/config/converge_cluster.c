@@ -54,13 +54,6 @@ void converge_nodes(struct converge *c)
 
 /* ---- settings that are only keys of the table ---- */
 
-static bool is_one_of(const char *key, const char *const *keys)
-{
-	while (*keys && !streq(*keys, key))
-		keys++;
-	return *keys;
-}
-
 static bool is_cluster_setting(const char *key)
 {
 	static const char *const others[] = { "cluster_id",
@@ -70,11 +63,10 @@ static bool is_cluster_setting(const char *key)
 					      "global_fencing",
 					      "takeover_time",
 					      "takeover_time_highest",
-					      "heartbeat_timeout_highest",
-					      NULL };
+					      "heartbeat_timeout_highest" };
 	const char *name = text_after(key, "cluster.properties.");
 
-	return name && !is_one_of(name, others);
+	return name && !IS_ONE_OF(name, others);
 }
 
 /* key: below the node. */

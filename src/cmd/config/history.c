@@ -261,7 +261,7 @@ static void suggest_service_remove(const struct history_entry_list *entries, con
 	_cleanup_free_ char *name = NULL, *key = NULL;
 	bool is_service = false, is_step = false;
 
-	if (strncmp(table, prefix, strlen(prefix)) != 0 || !streq(table + strlen(table) - strlen(suffix), suffix))
+	if (strncmp(table, prefix, strlen(prefix)) != 0 || !text_ends_with(table, suffix))
 		return;
 	name = xstrndup(table + strlen(prefix), strlen(table) - strlen(prefix) - strlen(suffix));
 	key = xasprintf("rs.%s.type", name);

@@ -52,13 +52,6 @@ static xmlNode *add_property(xmlNode *list, const char *name, const char *value)
 	return property;
 }
 
-static bool is_one_of(const char *name, const char *const *names)
-{
-	while (*names && !streq(*names, name))
-		names++;
-	return *names;
-}
-
 /* ---- nodes ---- */
 
 static void add_adapters(xmlNode *transport, const struct view *view, const struct node_status *node)
@@ -107,9 +100,9 @@ static int export_nodes(const struct cmdline *line, xmlNode *root)
 /* Properties that have an element or attribute of their own, or concern the cluster alone. */
 static bool is_own_property(const char *key)
 {
-	static const char *const elsewhere[] = { "type", "votecount", "gdevname", "access_mode", NULL };
+	static const char *const elsewhere[] = { "type", "votecount", "gdevname", "access_mode" };
 
-	return !is_one_of(key, elsewhere) && strncmp(key, "path_", 5) != 0;
+	return !IS_ONE_OF(key, elsewhere) && strncmp(key, "path_", 5) != 0;
 }
 
 static void add_device(xmlNode *list, const struct view *view, const struct device_status *device)
@@ -186,8 +179,8 @@ static void add_type(xmlNode *list, const struct type_config *type)
 
 static void add_group(xmlNode *list, const struct group_config *group)
 {
-	static const char *const elsewhere[] = { "RG_name", "RG_mode", "Nodelist", "RG_state", "Resource_list", NULL };
-	static const char *const told_only[] = { "RG_is_frozen", "Suspend_automatic_recovery", NULL };   /* the cluster sets them */
+	static const char *const elsewhere[] = { "RG_name", "RG_mode", "Nodelist", "RG_state", "Resource_list" };
+	static const char *const told_only[] = { "RG_is_frozen", "Suspend_automatic_recovery" };   /* the cluster sets them */
 	xmlNode *one = add_with(list, "resourcegroup", "name", group->name), *nodes, *resources, *props;
 	_cleanup_(strlist_done) struct strlist names = { 0 };
 	const char *key;
@@ -205,10 +198,10 @@ static void add_group(xmlNode *list, const struct group_config *group)
 	props = add(one, "propertyList");
 	json_object_foreach(group->properties, key, v)
 		/* Release 0.1.0 refuses Takeover_after. */
-		if (!is_one_of(key, elsewhere) && !(streq(key, "Takeover_after") && streq(json_string_value(v), "Auto"))) {
+		if (!IS_ONE_OF(key, elsewhere) && !(streq(key, "Takeover_after") && streq(json_string_value(v), "Auto"))) {
 			xmlNode *property = add_property(props, key, json_string_value(v));
 
-			if (is_one_of(key, told_only))
+			if (IS_ONE_OF(key, told_only))
 				set(property, "readonly", "true");
 		}
 }

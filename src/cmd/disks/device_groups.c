@@ -19,10 +19,7 @@ bool device_group_is_preferenced(const struct group_status *group) { return !str
 
 bool device_group_has(const struct group_status *group, const char *disk)
 {
-	_cleanup_(strlist_done) struct strlist disks = { 0 };
-
-	strlist_split(&disks, device_group_property(group, "Devices"), ",");
-	return strlist_has(&disks, disk);
+	return text_has_word(device_group_property(group, "Devices"), ",", disk);
 }
 
 static const struct resource_status *resource_of(const struct group_status *group)

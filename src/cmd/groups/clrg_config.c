@@ -10,13 +10,8 @@
 /* Sets a property that -p has not set. */
 static void set_default(json_t *props, const char *name, const char *value)
 {
-	const char *key;
-	json_t *v;
-
-	json_object_foreach(props, key, v)
-		if (strieq(key, name))
-			return;
-	ju_set_str(props, name, value);
+	if (!ju_get_nocase(props, name))
+		ju_set_str(props, name, value);
 }
 
 /* -S: online on all its nodes. */

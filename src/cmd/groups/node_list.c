@@ -4,17 +4,6 @@
 #include "cmd/common/client.h"
 #include "cmd/common/view.h"
 
-static const char *node_list_of(const json_t *body)
-{
-	const char *name;
-	json_t *v;
-
-	json_object_foreach(ju_obj(body, "props"), name, v)
-		if (strieq(name, "Nodelist"))
-			return json_string_value(v);
-	return "";
-}
-
 static int add_containers(const struct cmdline *line, const char *list, struct strlist *added)
 {
 	_cleanup_(strlist_done) struct strlist nodes = { 0 };
@@ -37,7 +26,7 @@ int group_request_run(const struct cmdline *line, json_t *body, const char *verb
 {
 	_cleanup_(strlist_done) struct strlist added = { 0 };
 	_cleanup_json_ json_t *request = body;
-	const char *list = node_list_of(request);
+	const char *list = ju_str_nocase(ju_obj(request, "props"), "Nodelist") ?: "";
 	int r = strchr(list, ':') ? add_containers(line, list, &added) : EXIT_OK;
 
 	if (r == EXIT_OK)

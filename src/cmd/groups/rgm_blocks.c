@@ -128,14 +128,6 @@ static const struct group_row { const char *name; enum show how; bool always; } 
 	{ "Suspend_automatic_recovery",   SHOW_WORD,     false },
 };
 
-static bool is_named(const struct strlist *names, const char *name)
-{
-	for (size_t i = 0; i < names->n; i++)
-		if (strieq(names->v[i], name))
-			return true;
-	return false;
-}
-
 /* Requested properties that have no row of their own. */
 static void print_other_props(const struct group_config *group, const struct strlist *props)
 {
@@ -147,7 +139,7 @@ static void print_other_props(const struct group_config *group, const struct str
 
 		for (size_t i = 0; i < ARRAY_SIZE(group_rows); i++)
 			has_row |= streq(name, group_rows[i].name);
-		if (!has_row && is_named(props, name))
+		if (!has_row && strlist_has_nocase(props, name))
 			row(2, name, SHOW_OR_NULL, json_string_value(value) ? json_string_value(value) : "");
 	}
 }
@@ -159,7 +151,7 @@ static void print_group(const struct group_config *group, const struct strlist *
 		const struct group_row *r = &group_rows[i];
 		const char *text = group_prop(group, r->name);
 
-		if (props->n ? !is_named(props, r->name) : !verbose && !r->always)
+		if (props->n ? !strlist_has_nocase(props, r->name) : !verbose && !r->always)
 			continue;
 		if (streq(r->name, RG_STATE))
 			cl_row(2, r->name, group->managed ? "Managed" : "Unmanaged");
@@ -263,7 +255,7 @@ static void print_values(const struct resource_config *resource, const struct st
 	bool first = true;
 
 	FOR_ALL(p, resource->properties) {
-		if (props->n && !is_named(props, p->name))
+		if (props->n && !strlist_has_nocase(props, p->name))
 			continue;
 		if (first)
 			(void)printf("  --- Standard and extension properties ---\n\n");

@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <stdio.h>
 
+#include "base/buf.h"
 #include "base/file.h"
 #include "base/json.h"
 #include "base/paths.h"
@@ -43,10 +44,7 @@ static bool is_to_come(const char *type)
 	};
 	const char *name = strncmp(type, "SUNW.", 5) == 0 ? type + 5 : type;
 
-	for (size_t i = 0; i < ARRAY_SIZE(types); i++)
-		if (streq(name, types[i]))
-			return true;
-	return false;
+	return IS_ONE_OF(name, types);
 }
 
 /* An OCF agent or a systemd unit has no RTR file, so its path is empty. */

@@ -46,7 +46,7 @@ static int add_list(const struct cmdline *line, char letter, const char *name, j
 		r = EXIT_USAGE;
 	else if (!list.n)
 		r = command_usage(line, "-%c is empty", letter);
-	else if (has_property(props, name))
+	else if (ju_get_nocase(props, name))
 		r = command_usage(line, "-%c and property %s mean the same; give only one of them", letter, name);
 	if (r == 0) {
 		_cleanup_free_ char *joined = strlist_join(&list, ",");

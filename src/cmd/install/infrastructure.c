@@ -19,23 +19,14 @@
 #include "core/cmm/cmm.h"
 #include "core/cmm/corosync_conf.h"
 
-#define NAME_MAX_LEN 63
 
 /* ---- description to table ---- */
 
-static bool name_ok(const char *name)
-{
-	size_t n = strlen(name);
-
-	return n >= 1 && n <= NAME_MAX_LEN && isalnum((unsigned char)name[0]) &&
-	       strspn(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.") == n;
-}
-
 int infrastructure_check_name(const char *kind, const char *name, struct err *err)
 {
-	if (name_ok(name))
+	if (infra_name_ok(name))
 		return 0;
-	return err_set(err, -EINVAL, "\"%s\" is not a valid %s name: use letters, digits, -, _ and dots, at most %d", name, kind, NAME_MAX_LEN);
+	return err_set(err, -EINVAL, "\"%s\" is not a valid %s name: use letters, digits, -, _ and dots, at most %d", name, kind, INFRA_NAME_MAX);
 }
 
 /* Unknown members are refused, because a misspelt one would have no effect.  The same holds for an optional text of another type. */
@@ -119,7 +110,7 @@ static int put_link(struct making *m, const json_t *link, const char *node, unsi
 	}
 	if (!is_address(address))
 		return err_set(err, -EINVAL, "%s: \"%s\" is not an IP address", where, address);
-	if (!name_ok(adapter))
+	if (!infra_name_ok(adapter))
 		return err_set(err, -EINVAL, "%s: \"%s\" is not the name of an adapter", where, adapter);
 	r = claim(m, "address", address, node, err);
 	if (r < 0)

@@ -302,23 +302,12 @@ static bool has_limit(const struct view *view, const char *node, const char *nam
 	return found;
 }
 
-static const char *limit_prop(const json_t *props, const char *name)
-{
-	const char *key;
-	json_t *v;
-
-	json_object_foreach((json_t *)props, key, v)
-		if (strieq(key, name))
-			return json_string_value(v);
-	return NULL;
-}
-
 struct limit_change { const char *op, *verb; bool exists, needs_values; const char *const *properties; };
 
 /* One request for each node: a failure does not affect the others. */
 static int change_limit(const struct cmdline *line, const struct limit_change *change, const json_t *props)
 {
-	const char *name = limit_prop(props, "limitname"), *soft = limit_prop(props, "softlimit"), *hard = limit_prop(props, "hardlimit");
+	const char *name = ju_str_nocase(props, "limitname"), *soft = ju_str_nocase(props, "softlimit"), *hard = ju_str_nocase(props, "hardlimit");
 	_cleanup_free_ char *what = xasprintf("%s load limit %s of node", change->verb, name);
 	json_t *extra = ju_pack("{ss, ss*, ss*}", "limit", name, "soft", soft, "hard", hard);
 	_cleanup_(strlist_done) struct strlist names = { 0 }, fit = { 0 };
@@ -351,11 +340,11 @@ static int limits(const struct cmdline *line, const struct limit_change *change)
 {
 	json_t *props = json_object();
 	int r = props_read(line, 'p', change->properties, props);
-	const char *name = limit_prop(props, "limitname");
+	const char *name = ju_str_nocase(props, "limitname");
 
 	if (r == EXIT_OK && (!name || !*name))
 		r = command_usage(line, "-p limitname=NAME is missing");
-	else if (r == EXIT_OK && change->needs_values && !limit_prop(props, "softlimit") && !limit_prop(props, "hardlimit"))
+	else if (r == EXIT_OK && change->needs_values && !ju_str_nocase(props, "softlimit") && !ju_str_nocase(props, "hardlimit"))
 		r = command_usage(line, "There is nothing to set: -p softlimit= and -p hardlimit= are missing");
 	else if (r == EXIT_OK)
 		r = change_limit(line, change, props);

@@ -209,10 +209,7 @@ static char *full_name(const char *name)
 	static const char *const kinds[] = { ".service", ".socket", ".target", ".mount", ".automount", ".swap", ".timer", ".path", ".slice" };
 	const char *dot = strrchr(name, '.');
 
-	for (size_t i = 0; dot && i < ARRAY_SIZE(kinds); i++)
-		if (streq(dot, kinds[i]))
-			return xstrdup(name);
-	return xasprintf("%s.service", name);
+	return dot && IS_ONE_OF(dot, kinds) ? xstrdup(name) : xasprintf("%s.service", name);
 }
 
 static void set_name(struct unit *unit, char *name /* taken */)

@@ -247,17 +247,6 @@ static const struct schema_row *nearest(const char *table, const char *key)
 
 /* ---- values ---- */
 
-static bool has_word(const char *words, const char *value)
-{
-	struct strlist list = { 0 };
-	bool found;
-
-	strlist_split(&list, words, ",");
-	found = strlist_has(&list, value);
-	strlist_done(&list);
-	return found;
-}
-
 static bool value_fits(const struct schema_row *row, const char *value)
 {
 	char *end = NULL;
@@ -270,7 +259,7 @@ static bool value_fits(const struct schema_row *row, const char *value)
 	case SCHEMA_NAME:
 		return len && strcspn(value, " \t\r\n") == len;
 	case SCHEMA_WORD:
-		return has_word(row->values, value);
+		return text_has_word(row->values, ",", value);
 	case SCHEMA_ADDRESS:
 		return len && strspn(value, "0123456789abcdefABCDEF.:%") == len;
 	case SCHEMA_HEX:

@@ -417,10 +417,8 @@ static void check_global_fencing(struct change *r, const char *value)
 {
 	static const char *const values[] = { "pathcount", "prefer3", "nofencing", "nofencing-noscrub" };
 
-	for (size_t i = 0; i < ARRAY_SIZE(values); i++)
-		if (streq(values[i], value))
-			return;
-	change_refuse(r, SCHA_ERR_INVAL, "global_fencing is pathcount, prefer3, nofencing or nofencing-noscrub, not \"%s\"", value);
+	if (!IS_ONE_OF(value, values))
+		change_refuse(r, SCHA_ERR_INVAL, "global_fencing is pathcount, prefer3, nofencing or nofencing-noscrub, not \"%s\"", value);
 }
 
 static void check_cluster_name(struct change *r, const char *value)

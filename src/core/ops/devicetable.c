@@ -27,14 +27,6 @@ bool devicetable_is_enabled(const json_t *table, uint32_t id)
 
 /* ---- names, values, properties ---- */
 
-static bool is_one_of(const char *const *words, size_t n, const char *text)
-{
-	for (size_t i = 0; i < n; i++)
-		if (streq(words[i], text))
-			return true;
-	return false;
-}
-
 bool devicetable_name_fits(const char *name)
 {
 	return *name && strlen(name) <= NAME_MAX_BYTES &&
@@ -45,14 +37,14 @@ bool devicetable_fencing_fits(const char *value)
 {
 	static const char *const values[] = { "global", "prefer3", "scsi3", "pathcount", "nofencing", "nofencing-noscrub" };
 
-	return is_one_of(values, ARRAY_SIZE(values), value);
+	return IS_ONE_OF(value, values);
 }
 
 bool devicetable_is_for_quorumd(const char *property)
 {
 	static const char *const ours[] = { "votecount", "type", "added_by", "gdevname", "access_mode", "role", "default_fencing" };
 
-	return !is_one_of(ours, ARRAY_SIZE(ours), property) && strncmp(property, "path_", 5) != 0;
+	return !IS_ONE_OF(property, ours) && strncmp(property, "path_", 5) != 0;
 }
 
 /* ---- places ---- */

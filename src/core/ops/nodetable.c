@@ -13,7 +13,6 @@
 #include "core/dev/disktable.h"
 #include "core/cmm/corosync_conf.h"
 
-#define NAME_MAX_LEN 63
 #define CONTAINER_NAME_MAX 48   /* it is a part of the paths of sockets */
 
 static const char *node_name(const json_t *table, uint32_t id) { return infra_node(table, id, NODE_NAME); }
@@ -25,22 +24,14 @@ static const char *link_address(const json_t *table, uint32_t id, size_t k)
 
 /* ---- adding a node ---- */
 
-static bool name_ok(const char *name)
-{
-	size_t n = strlen(name);
-
-	return n >= 1 && n <= NAME_MAX_LEN && isalnum((unsigned char)name[0]) &&
-	       strspn(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.") == n;
-}
-
 /* A name of digits only would look like an id. */
 static bool is_number(const char *name) { return name[strspn(name, "0123456789")] == '\0'; }
 
 static int check_name(const json_t *table, const char *name, struct err *err)
 {
-	if (!name_ok(name) || is_number(name))
+	if (!infra_name_ok(name) || is_number(name))
 		return err_set(err, -EINVAL, "\"%s\" is not a valid node name: use letters, digits, -, _ and dots, at most %d, and not only "
-			       "digits", name, NAME_MAX_LEN);
+			       "digits", name, INFRA_NAME_MAX);
 	return infra_find_node(table, name) ? err_set(err, -EEXIST, "there is a node %s already", name) : 0;
 }
 
@@ -70,7 +61,7 @@ int nodetable_add_container(json_t *table, const char *full_name, struct err *er
 
 	if (!node)
 		return err_set(err, -ENOENT, "node %s is not in the configuration", machine);
-	if (!name_ok(name) || strlen(name) > CONTAINER_NAME_MAX || streq(name, "global"))
+	if (!infra_name_ok(name) || strlen(name) > CONTAINER_NAME_MAX || streq(name, "global"))
 		return err_set(err, -EINVAL, "\"%s\" is not a valid container name: use letters, digits, -, _ and dots, at most %d, and not "
 			       "\"global\"", name, CONTAINER_NAME_MAX);
 	while (id && (*node_name(table, id) || infra_container_node(table, id)))
@@ -150,7 +141,7 @@ int nodetable_put_link(json_t *table, uint32_t node, size_t link, const char *ad
 		r = check_family(table, link, address, err);
 	if (r < 0)
 		return r;
-	if (!name_ok(adapter))
+	if (!infra_name_ok(adapter))
 		return err_set(err, -EINVAL, "\"%s\" is not a valid adapter name", adapter);
 	infra_set_link(table, node, link, LINK_ADAPTER, adapter);
 	infra_set_link(table, node, link, LINK_STATE, "enabled");

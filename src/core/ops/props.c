@@ -114,13 +114,7 @@ char *op_type_text(struct op *op, const struct rt *rt)
 
 static const char *version_in(const json_t *props)
 {
-	const char *name;
-	json_t *v;
-
-	json_object_foreach((json_t *)props, name, v)
-		if (strieq(name, "Type_version"))
-			return json_string_value(v);
-	return NULL;
+	return ju_str_nocase(props, "Type_version");
 }
 
 static const char *asked_version(const struct op *op)
@@ -206,13 +200,7 @@ int op_sort_props(struct rgm *rgm, struct op *op, const struct rt *rt)
 
 static bool given(const struct op *op, const struct rt_param *p)
 {
-	const char *name;
-	json_t *v;
-
-	json_object_foreach(p->extension ? op->args.ext : op->args.props, name, v)
-		if (strieq(name, p->name))
-			return true;
-	return false;
+	return ju_get_nocase(p->extension ? op->args.ext : op->args.props, p->name);
 }
 
 /* Drops properties that the new version does not have, and checks the values of the others against its limits. */
@@ -237,13 +225,7 @@ static int carry_values(struct op *op, const struct rgm_rs *rs, const struct rt 
 
 static bool has_value(const struct rgm_rs *rs, const struct rt_param *p)
 {
-	const char *name;
-	json_t *v;
-
-	json_object_foreach(rs->ext, name, v)
-		if (strieq(name, p->name))
-			return true;
-	return false;
+	return ju_get_nocase(rs->ext, p->name);
 }
 
 static int need_new_values(struct op *op, const struct rgm_rs *rs, const struct rt *to)

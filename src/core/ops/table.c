@@ -1,4 +1,5 @@
 /* The requests: one row each.  docs/api/org.parhelion.Cluster.varlink has the same text, and a test compares. */
+#include "base/buf.h"
 #include "core/ops/op.h"
 
 #include <errno.h>
@@ -229,9 +230,8 @@ static bool is_argument(const struct strlist *args, const char *name)
 {
 	static const char *const always[] = { "op", "message", "cmd", "run" };
 
-	for (size_t i = 0; i < ARRAY_SIZE(always); i++)
-		if (streq(always[i], name))
-			return true;
+	if (IS_ONE_OF(name, always))
+		return true;
 	for (size_t i = 0; i < args->n; i++)
 		if (strncmp(args->v[i], name, strlen(name)) == 0 && streq(args->v[i] + strlen(name), args->v[i][strlen(name)] ? "?" : ""))
 			return true;

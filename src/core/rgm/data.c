@@ -1,5 +1,6 @@
 #include "core/rgm/data.h"
 
+#include "base/buf.h"
 #include "base/disk_names.h"
 #include "base/type_name.h"
 #include "core/ccr/ccr.h"
@@ -139,10 +140,7 @@ static bool is_mounted_by_each(const struct rgm_rs *rs)
 {
 	static const char *const served[] = { "", "ext4", "xfs", "btrfs", GLOBAL_DEVICE_TYPE };
 
-	for (size_t i = 0; i < ARRAY_SIZE(served); i++)
-		if (streq(prop(rs, "FilesystemType"), served[i]))
-			return false;
-	return true;
+	return !IS_ONE_OF(prop(rs, "FilesystemType"), served);
 }
 
 /* DATA_NONE: its server or its device group has the disks, and is judged by itself. */
@@ -193,10 +191,7 @@ static bool is_kernel_agent(const struct rgm_rs *rs)
 {
 	const char *dot = strrchr(rs->rt->base, '.');
 
-	for (size_t i = 0; streq(rs->rt->vendor, VENDOR_OCF) && i < ARRAY_SIZE(kernel_agents); i++)
-		if (streq(dot ? dot + 1 : rs->rt->base, kernel_agents[i]))
-			return true;
-	return false;
+	return streq(rs->rt->vendor, VENDOR_OCF) && IS_ONE_OF(dot ? dot + 1 : rs->rt->base, kernel_agents);
 }
 
 /* Also sets rs->load, where that does not follow from the result. */

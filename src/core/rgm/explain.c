@@ -259,15 +259,6 @@ static void group_waits(const struct rgm *rgm, const struct rgm_rg *rg, json_t *
 		      "the group was quiesced: it does not move by itself");
 }
 
-static json_t *names_of(const struct rgm *rgm, nodeset set)
-{
-	json_t *names = json_array();
-
-	for (uint32_t id = nodeset_next(set, 0); id; id = nodeset_next(set, id))
-		ju_push(names, ju_string(rgm_node_name(rgm, id)));
-	return names;
-}
-
 /* Resource -> the resources that it depends on -> the kind of the dependency. */
 static json_t *dependencies(const struct rgm_rg *rg)
 {
@@ -331,7 +322,7 @@ json_t *rgm_explain(const struct rgm *rgm, const char *name)
 	}
 	group_waits(rgm, rg, list);
 	return ju_pack("{ss,sb,so,ss,sO*,so,so,so,so,so}", "group", rg->name, "managed", rg->managed, "online",
-		       names_of(rgm, rg_nodes_in(rg, RG_MASK_ONLINE)), "why", rg->all.why ? rg->all.why : "", "reason", rg->all.reason,
-		       "nodes", nodes, "outside", names_of(rgm, rgm->configured & ~listed), "waits", list, "dependencies", dependencies(rg),
+		       rgm_node_names(rgm, rg_nodes_in(rg, RG_MASK_ONLINE)), "why", rg->all.why ? rg->all.why : "", "reason", rg->all.reason,
+		       "nodes", nodes, "outside", rgm_node_names(rgm, rgm->configured & ~listed), "waits", list, "dependencies", dependencies(rg),
 		       "switched_off", switched_off(rg));
 }

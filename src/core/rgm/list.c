@@ -10,15 +10,6 @@
 #include "base/infrastructure.h"
 #include "core/ccr/ccr.h"
 
-static json_t *node_names(const struct rgm *rgm, nodeset set)
-{
-	json_t *names = json_array();
-
-	for (uint32_t id = nodeset_next(set, 0); id; id = nodeset_next(set, id))
-		ju_push(names, ju_string(rgm_node_name(rgm, id)));
-	return names;
-}
-
 /* "enabled": on at least one node; "disabled_on": the nodes of the Nodelist where it is not. */
 static void add_switches(json_t *o, const struct rgm_rs *rs)
 {
@@ -30,7 +21,7 @@ static void add_switches(json_t *o, const struct rgm_rs *rs)
 		nodeset on = switch_nodes(rs, all[i].s);
 
 		ju_set_bool(o, all[i].on, on);
-		ju_set_new(o, all[i].off, node_names(rs->rg->rgm, rg_nodelist(rs->rg) & ~on));
+		ju_set_new(o, all[i].off, rgm_node_names(rs->rg->rgm, rg_nodelist(rs->rg) & ~on));
 	}
 }
 

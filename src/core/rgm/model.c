@@ -106,6 +106,15 @@ const char *rgm_node_name(const struct rgm *rgm, uint32_t id)
 	return id >= 1 && id <= CMM_NODE_ID_MAX && rgm->node[id].name ? rgm->node[id].name : "?";
 }
 
+json_t *rgm_node_names(const struct rgm *rgm, nodeset set)
+{
+	json_t *names = json_array();
+
+	FOR_EACH_NODE(id, set)
+		ju_push(names, ju_string(rgm_node_name(rgm, id)));
+	return names;
+}
+
 uint32_t rgm_node_id(const struct rgm *rgm, const char *name_or_id)
 {
 	char *end;
@@ -118,26 +127,15 @@ uint32_t rgm_node_id(const struct rgm *rgm, const char *name_or_id)
 	return *name_or_id && !*end && id <= CMM_NODE_ID_MAX && nodeset_has(rgm->configured, (uint32_t)id) ? (uint32_t)id : 0;
 }
 
-static const char *prop_get(const json_t *props, const char *name)
-{
-	const char *key;
-	json_t *value;
-
-	json_object_foreach((json_t *)props, key, value)
-		if (strieq(key, name))
-			return json_string_value(value);
-	return NULL;
-}
-
 const char *rs_prop(const struct rgm_rs *rs, const char *name)
 {
 	const struct rt_param *param = rt_param_find(rs->rt, name);
 	const struct prop_info *info;
 	const char *v;
 
-	v = prop_get(rs->props, name);
+	v = ju_str_nocase(rs->props, name);
 	if (!v)
-		v = prop_get(rs->ext, name);
+		v = ju_str_nocase(rs->ext, name);
 	if (strieq(name, "Resource_project_name") && (!v || !*v))
 		return rg_prop(rs->rg, "RG_project_name");
 	if (v)
@@ -150,7 +148,7 @@ const char *rs_prop(const struct rgm_rs *rs, const char *name)
 
 const char *rg_prop(const struct rgm_rg *rg, const char *name)
 {
-	const char *v = prop_get(rg->props, name);
+	const char *v = ju_str_nocase(rg->props, name);
 	const struct prop_info *info;
 
 	if (v)

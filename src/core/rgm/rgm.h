@@ -32,6 +32,7 @@ void rgm_reset(struct rgm *rgm);                /* removes all state; the pointe
 int rgm_load_table(struct rgm *rgm, const char *table, uint64_t gen, const json_t *data, struct core_update *u,
 		   struct err *err);
 const char *rgm_node_name(const struct rgm *rgm, uint32_t id);          /* "?" when unknown */
+json_t *rgm_node_names(const struct rgm *rgm, nodeset set);             /* an array; caller decrefs */
 uint32_t rgm_node_id(const struct rgm *rgm, const char *name_or_id);    /* 0: unknown */
 
 nodeset rgm_serving(const struct rgm *rgm);      /* machines where some group is not offline, also in a container */

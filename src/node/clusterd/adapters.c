@@ -5,6 +5,7 @@
 #include <netlink/route/addr.h>
 #include <stdio.h>
 
+#include "base/buf.h"
 #include "network/net/netlink.h"
 
 /* NULL: it is not an address of the interconnect. */
@@ -42,10 +43,7 @@ static bool is_virtual(struct rtnl_link *link)
 	static const char *const types[] = { "veth", "tun", "dummy", "wireguard" };
 	const char *type = rtnl_link_get_type(link);
 
-	for (size_t i = 0; type && i < ARRAY_SIZE(types); i++)
-		if (streq(type, types[i]))
-			return true;
-	return false;
+	return type && IS_ONE_OF(type, types);
 }
 
 static bool is_inside(struct nl_cache *links, struct rtnl_link *link)

@@ -5,6 +5,7 @@
 
 #include "base/buf.h"
 #include "base/json.h"
+#include "base/line_stream.h"
 #include "base/paths.h"
 #include "node/clusterd/launch.h"
 
@@ -88,12 +89,6 @@ static void on_exit_of_fencer(uv_process_t *process, int64_t status, int sig)
 	close_all(process->data);
 }
 
-static void on_alloc(uv_handle_t *handle, size_t suggested, uv_buf_t *ret)
-{
-	(void)handle;
-	*ret = uv_buf_init(xcalloc(1, suggested), (unsigned)suggested);
-}
-
 static void on_output(uv_stream_t *stream, ssize_t n, const uv_buf_t *buf)
 {
 	struct order *o = stream->data;
@@ -151,7 +146,7 @@ void fence_order(struct fence *f, const json_t *infrastructure, const json_t *or
 	buf = uv_buf_init(o->input, (unsigned)strlen(o->input));
 	(void)uv_write(&o->write, (uv_stream_t *)&o->in, &buf, 1, on_input_written);
 	(void)uv_shutdown(&o->shutdown, (uv_stream_t *)&o->in, on_input_ended);
-	uv_read_start((uv_stream_t *)&o->out, on_alloc, on_output);
+	uv_read_start((uv_stream_t *)&o->out, line_stream_alloc, on_output);
 }
 
 void fence_cancel(struct fence *f, bool (*is_wanted)(void *ctx, const struct fence_order *order), void *ctx)

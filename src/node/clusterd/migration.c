@@ -1,5 +1,6 @@
 #include "node/clusterd/migration.h"
 
+#include "base/buf.h"
 #include "base/infrastructure.h"
 #include "core/dev/disktable.h"
 
@@ -9,10 +10,7 @@ static bool is_place(const char *property)
 {
 	static const char *const others[] = { "votecount", "type", "added_by", "role", "default_fencing" };
 
-	for (size_t i = 0; i < ARRAY_SIZE(others); i++)
-		if (streq(others[i], property))
-			return false;
-	return strncmp(property, "path_", strlen("path_")) != 0;
+	return !IS_ONE_OF(property, others) && !text_after(property, "path_");
 }
 
 static void copy_disk(json_t *disks, unsigned disk, const json_t *table, unsigned device)

@@ -34,15 +34,6 @@ void status_add_release(json_t *node, const struct cmm *cmm, uint32_t id)
 	ju_set_str(node, "excluded", why ? why : "");
 }
 
-static json_t *names_of(const struct rgm *rgm, nodeset set)
-{
-	json_t *list = json_array();
-
-	for (uint32_t id = nodeset_next(set, 0); id; id = nodeset_next(set, id))
-		ju_push(list, ju_string(rgm_node_name(rgm, id)));
-	return list;
-}
-
 /* The location of a device: its path, host, or portal of an iSCSI target. */
 static const char *place(const json_t *table, uint32_t id)
 {
@@ -67,8 +58,8 @@ static json_t *device_json(const struct cmm *cmm, const json_t *table, const str
 		       "access_mode", *mode ? mode : streq(type, "scsi3") ? "scsi3" : "sq_disk", "path", place(table, id), "votes",
 		       (json_int_t)config->votes, "default_votes", (json_int_t)cmm_device_default_votes(votes, id), "votes_present",
 		       (json_int_t)(d.held ? config->votes : 0), "status", online ? "Online" : "Offline", "enabled", config->enabled,
-		       "nodes", names_of(rgm, config->ports), "keys", names_of(rgm, d.good), "held", d.held, "proved_ms",
-		       (json_int_t)d.proved_ms, "message", d.why, "failing", names_of(rgm, d.failing));
+		       "nodes", rgm_node_names(rgm, config->ports), "keys", rgm_node_names(rgm, d.good), "held", d.held, "proved_ms",
+		       (json_int_t)d.proved_ms, "message", d.why, "failing", rgm_node_names(rgm, d.failing));
 }
 
 json_t *status_quorum(const struct cmm *cmm, const json_t *infrastructure, const struct rgm *rgm)
@@ -268,8 +259,8 @@ json_t *status_disks(const struct cmm *cmm, const struct ccr *ccr, const struct 
 		ju_push(disks, ju_pack("{ss,ss,so,ss,ss,ss,ss,so,so,ss,so,sI,ss}", "name", name, "type", disktable_get(table, id, DISK_TYPE), "path",
 				       disk_path(table, id), "identity", disktable_get(table, id, DISK_IDENTITY), "size",
 				       disktable_get(table, id, DISK_SIZE), "default_fencing", disktable_get(table, id, DISK_FENCING), "fencing",
-				       d.keys.fenced ? "scsi3" : "nofencing", "nodes", names_of(rgm, d.nodes), "keys",
-				       names_of(rgm, nodeset_has(d.nodes, self) ? d.keys.keys : d.keys.good), "status", status, "paths", paths,
+				       d.keys.fenced ? "scsi3" : "nofencing", "nodes", rgm_node_names(rgm, d.nodes), "keys",
+				       rgm_node_names(rgm, nodeset_has(d.nodes, self) ? d.keys.keys : d.keys.good), "status", status, "paths", paths,
 				       "proved_ms", (json_int_t)d.keys.proved_ms, "message", d.keys.why));
 	}
 	return disks;

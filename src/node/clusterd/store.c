@@ -138,13 +138,6 @@ static int read_file(const char *path, struct buf *ret)
 	return 0;
 }
 
-static bool ends_with(const char *name, const char *suffix)
-{
-	size_t n = strlen(name), m = strlen(suffix);
-
-	return n > m && streq(name + n - m, suffix);
-}
-
 int store_forget(void)
 {
 	struct epoch_record forgot = epoch_file_record();
@@ -183,9 +176,9 @@ int store_load(void (*table)(const char *name, uint64_t gen, const json_t *data,
 		json_t *data = NULL;
 		uint64_t gen;
 
-		if (name[0] == '.' || ends_with(name, ".damaged"))
+		if (name[0] == '.' || text_ends_with(name, ".damaged"))
 			continue;
-		if (ends_with(name, ".tmp") || ends_with(name, ".intent")) {
+		if (text_ends_with(name, ".tmp") || text_ends_with(name, ".intent")) {
 			(void)remove_file(name, "");    /* the write was interrupted before its success was reported, so undo it */
 			continue;
 		}

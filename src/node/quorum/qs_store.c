@@ -71,13 +71,6 @@ static int load_file(int dir_fd, const char *name, struct qs_state *ret, struct 
 	return r;
 }
 
-static bool ends_with(const char *text, const char *end)
-{
-	size_t len = strlen(text), n = strlen(end);
-
-	return len >= n && streq(text + len - n, end);
-}
-
 int qs_store_load(int dir_fd, const char *dir, void (*fn)(void *ctx, const struct qs_state *state), void *ctx, struct err *err)
 {
 	int copy = openat(dir_fd, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC), r = 0;
@@ -89,9 +82,9 @@ int qs_store_load(int dir_fd, const char *dir, void (*fn)(void *ctx, const struc
 	while (r == 0 && (entry = readdir(stream))) {
 		struct qs_state state;
 
-		if (ends_with(entry->d_name, TEMPORARY))
+		if (text_ends_with(entry->d_name, TEMPORARY))
 			(void)unlinkat(dir_fd, entry->d_name, 0);       /* of an unfinished write; the next one would replace it anyway */
-		if (!ends_with(entry->d_name, SUFFIX))
+		if (!text_ends_with(entry->d_name, SUFFIX))
 			continue;
 		r = load_file(dir_fd, entry->d_name, &state, err);
 		if (r < 0)

@@ -1,5 +1,6 @@
 #include "observe/events/undeclared.h"
 
+#include "base/buf.h"
 #include "base/disk_names.h"
 #include "base/plain.h"
 #include "observe/events/status.h"
@@ -9,10 +10,7 @@ static bool is_network_type(const char *type)
 	static const char *const types[] = { "nfs",  "nfs4",  "cifs",  "smb3", "ceph", "fuse.glusterfs",
 					     "gfs2", "ocfs2", "lustre" };
 
-	for (size_t i = 0; i < ARRAY_SIZE(types); i++)
-		if (streq(type, types[i]))
-			return true;
-	return false;
+	return IS_ONE_OF(type, types);
 }
 
 /* The disk itself, or one of its partitions: /dev/sdb1, /dev/nvme0n1p2. */

@@ -5,6 +5,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include "base/buf.h"
 #include "base/disk_names.h"
 #include "base/lines.h"
 #include "base/paths.h"
@@ -13,10 +14,7 @@ bool cfs_needs_server(const char *fstype)
 {
 	static const char *const types[] = { "", "ext4", "xfs", "btrfs", GLOBAL_DEVICE_TYPE };
 
-	for (size_t i = 0; i < ARRAY_SIZE(types); i++)
-		if (streq(types[i], fstype))
-			return true;
-	return false;
+	return IS_ONE_OF(fstype, types);
 }
 
 int cfs_connect(struct err *err)

@@ -10,6 +10,7 @@
 #include "base/disk_names.h"
 #include "base/control.h"
 #include "base/log.h"
+#include "base/record.h"
 #include "base/shapes/daemons.h"
 #include "storage/cfs/ask.h"
 #include "storage/cfs/device.h"
@@ -57,15 +58,6 @@ static void die(const char *text)
 
 /* ---- what the server decides ---- */
 
-static json_t *node_list(nodeset nodes)
-{
-	json_t *list = json_array();
-
-	FOR_EACH_NODE(node, nodes)
-		ju_push(list, json_integer(node));
-	return list;
-}
-
 static void report_state(void)
 {
 	enum server_state state = server_state(s.server);
@@ -73,7 +65,7 @@ static void report_state(void)
 	if (state != s.state) {
 		s.state = state;
 		control_say(ju_pack("{s:s, s:s, s:o}", "event", "state", "state", server_state_names[state], "missing",
-		                    node_list(server_missing(s.server))));
+		                    nodeset_to_json(server_missing(s.server))));
 	}
 	if (!server_is_drained(s.server))
 		return;

@@ -6,6 +6,7 @@
 #include <sys/statfs.h>
 #include <sys/wait.h>
 
+#include "base/buf.h"
 #include "base/log.h"
 #include "base/paths.h"
 #include "base/program.h"
@@ -18,10 +19,7 @@ const char *fs_check_option(const char *type)
 {
 	static const char *const types[] = { "ext2", "ext3", "ext4", "f2fs", "jfs", "vfat", "exfat" };
 
-	for (size_t i = 0; i < ARRAY_SIZE(types); i++)
-		if (streq(types[i], type))
-			return "-p";
-	return NULL;
+	return IS_ONE_OF(type, types) ? "-p" : NULL;
 }
 
 static int run_fsck(const struct mount_line *line, struct err *err)

@@ -35,10 +35,7 @@ static const struct family {
 
 static bool has_word(const char *words, const char *word)
 {
-	_cleanup_(strlist_done) struct strlist list = { 0 };
-
-	strlist_split(&list, words, " ");
-	return *word && strlist_has(&list, word);
+	return *word && text_has_word(words, " ", word);
 }
 
 /* ROLE_NONE: the manager does not run this command. */
