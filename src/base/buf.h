@@ -18,6 +18,8 @@ void buf_done(struct buf *b);
 /* snprintf() for UTF-8: a text that does not fit is truncated between two characters. */
 void text_printf(char *text, size_t size, const char *fmt, ...) _printf_(3, 4);
 void text_vprintf(char *text, size_t size, const char *fmt, va_list ap);
+/* The same into an array, in a function whose parameters end with "fmt, ...". */
+#define TEXT_FORMAT(array, fmt) ({ va_list _ap; va_start(_ap, fmt); text_vprintf(array, sizeof(array), fmt, _ap); va_end(_ap); })
 /* Removes an incomplete character from the end of a text. */
 void text_trim(char *text);
 

@@ -40,10 +40,7 @@ void core_send(struct core_update *u, const struct message_kind *kind, const voi
 void core_note(struct core_update *u, const char *level, const char *fmt, ...)
 {
 	char text[1024];
-	va_list ap;
 
-	va_start(ap, fmt);
-	text_vprintf(text, sizeof text, fmt, ap);
-	va_end(ap);
+	TEXT_FORMAT(text, fmt);
 	core_push(&u->notes, log_note_json(&(struct log_note) { .level = level, .text = text }));
 }

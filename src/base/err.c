@@ -6,30 +6,23 @@
 
 int err_set(struct err *err, int code, const char *fmt, ...)
 {
-	va_list ap;
-
 	assert(code < 0);
 	if (!err)
 		return code;
 	err->code = code;
-	va_start(ap, fmt);
-	text_vprintf(err->text, sizeof err->text, fmt, ap);    /* a longer sentence is truncated */
-	va_end(ap);
+	TEXT_FORMAT(err->text, fmt);    /* a longer sentence is truncated */
 	return code;
 }
 
 int err_prefix(struct err *err, int code, const char *fmt, ...)
 {
 	char text[sizeof err->text];
-	va_list ap;
 	size_t n;
 
 	assert(code < 0);
 	if (!err)
 		return code;
-	va_start(ap, fmt);
-	text_vprintf(text, sizeof text, fmt, ap);
-	va_end(ap);
+	TEXT_FORMAT(text, fmt);
 	n = strlen(text);
 	text_printf(text + n, sizeof text - n, ": %s", err->text);
 	memcpy(err->text, text, sizeof text);

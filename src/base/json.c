@@ -24,12 +24,8 @@ json_t *ju_get_nocase(const json_t *o, const char *name)
 
 const char *ju_strf(const json_t *o, const char *dflt, const char *key_fmt, ...)
 {
-	_cleanup_free_ char *key = NULL;
-	va_list ap;
+	_cleanup_free_ char *key = XFORMAT(key_fmt);
 
-	va_start(ap, key_fmt);
-	key = xvasprintf(key_fmt, ap);
-	va_end(ap);
 	return ju_str(o, key, dflt);
 }
 
@@ -97,12 +93,8 @@ void ju_set_str(json_t *o, const char *key, const char *value)
 
 void ju_set_strf(json_t *o, const char *value, const char *key_fmt, ...)
 {
-	_cleanup_free_ char *key = NULL;
-	va_list ap;
+	_cleanup_free_ char *key = XFORMAT(key_fmt);
 
-	va_start(ap, key_fmt);
-	key = xvasprintf(key_fmt, ap);
-	va_end(ap);
 	ju_set_str(o, key, value);
 }
 

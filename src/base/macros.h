@@ -41,6 +41,8 @@ char *xstrdup(const char *s);
 char *xstrndup(const char *s, size_t n);
 char *xasprintf(const char *fmt, ...) _printf_(1, 2);
 char *xvasprintf(const char *fmt, va_list ap) _printf_(1, 0);
+/* In a function whose parameters end with "fmt, ...": the formatted text.  Caller frees. */
+#define XFORMAT(fmt) ({ va_list _ap; va_start(_ap, fmt); char *_text = xvasprintf(fmt, _ap); va_end(_ap); _text; })
 
 /* FNV-1a, to recognise a text; not for security.  hash: HASH_START, or the hash of the text before this one. */
 #define HASH_START 1469598103934665603ULL

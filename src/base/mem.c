@@ -48,12 +48,9 @@ char *xvasprintf(const char *fmt, va_list ap)
 
 char *xasprintf(const char *fmt, ...)
 {
-	va_list ap;
 	char *p;
 
-	va_start(ap, fmt);
-	p = xvasprintf(fmt, ap);
-	va_end(ap);
+	p = XFORMAT(fmt);
 	return p;
 }
 

@@ -16,11 +16,8 @@ static const char *keep(struct agent *a, char *text)
 const char *agent_text(struct agent *a, const char *format, ...)
 {
 	const char *text;
-	va_list ap;
 
-	va_start(ap, format);
-	text = keep(a, xvasprintf(format, ap));
-	va_end(ap);
+	text = keep(a, XFORMAT(format));
 	return text;
 }
 

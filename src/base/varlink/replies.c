@@ -101,11 +101,8 @@ void vl_error(struct vl_call *call, const char *error, json_t *params)
 void vl_error_text(struct vl_call *call, const char *error, const char *fmt, ...)
 {
 	char text[1024];
-	va_list ap;
 
-	va_start(ap, fmt);
-	text_vprintf(text, sizeof text, fmt, ap); /* a longer text is truncated */
-	va_end(ap);
+	TEXT_FORMAT(text, fmt); /* a longer text is truncated */
 	vl_error(call, error, ju_pack("{ss}", "message", text));
 }
 

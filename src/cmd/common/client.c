@@ -164,16 +164,6 @@ int client_probe(const struct cmdline *line, const char *method, json_t *params,
 
 /* ---- several requests ---- */
 
-static char *vformat(const char *fmt, va_list ap) _printf_(1, 0);
-static char *vformat(const char *fmt, va_list ap)
-{
-	char *text;
-	int n = vasprintf(&text, fmt, ap);
-
-	assert(n >= 0);
-	return text;
-}
-
 static void requests_take(struct requests *requests, json_t *body, char *what)
 {
 	requests->v = xrealloc(requests->v, (requests->n + 1) * sizeof *requests->v);
@@ -182,11 +172,7 @@ static void requests_take(struct requests *requests, json_t *body, char *what)
 
 void requests_add(struct requests *requests, json_t *body, const char *what_fmt, ...)
 {
-	va_list ap;
-
-	va_start(ap, what_fmt);
-	requests_take(requests, body, vformat(what_fmt, ap));
-	va_end(ap);
+	requests_take(requests, body, XFORMAT(what_fmt));
 }
 
 void requests_done(struct requests *requests)
@@ -392,11 +378,8 @@ int requests_run(const struct cmdline *line, struct requests *requests)
 int request_run(const struct cmdline *line, json_t *body, const char *what_fmt, ...)
 {
 	_cleanup_(requests_done) struct requests one = { 0 };
-	va_list ap;
 
-	va_start(ap, what_fmt);
-	requests_take(&one, body, vformat(what_fmt, ap));
-	va_end(ap);
+	requests_take(&one, body, XFORMAT(what_fmt));
 	return requests_run(line, &one);
 }
 

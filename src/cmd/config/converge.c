@@ -36,12 +36,8 @@ void converge_failed(struct converge *c, int code, const char *what)
 
 void converge_refuse(struct converge *c, int code, const char *what, const char *reason_fmt, ...)
 {
-	_cleanup_free_ char *reason = NULL;
-	va_list ap;
+	_cleanup_free_ char *reason = XFORMAT(reason_fmt);
 
-	va_start(ap, reason_fmt);
-	reason = xvasprintf(reason_fmt, ap);
-	va_end(ap);
 	if (!strlist_has(&c->failures, what))
 		converge_failed(c, command_failed(c->line, (enum command_exit)code, what, reason), what);
 }
@@ -65,12 +61,9 @@ bool converge_step(struct converge *c, json_t *request, const char *what_fmt, ..
 {
 	_cleanup_json_ json_t *body = request;
 	_cleanup_free_ char *what = NULL;
-	va_list ap;
 	int r;
 
-	va_start(ap, what_fmt);
-	what = xvasprintf(what_fmt, ap);
-	va_end(ap);
+	what = XFORMAT(what_fmt);
 	if (converge_stopped(c))
 		return false;
 	if (c->planning) {

@@ -38,13 +38,10 @@ void keys_replace(json_t *data, const json_t *from, const char *prefix_fmt, ...)
 {
 	_cleanup_free_ char *prefix = NULL;
 	const char *key;
-	va_list ap;
 	json_t *v;
 	void *tmp;
 
-	va_start(ap, prefix_fmt);
-	prefix = xvasprintf(prefix_fmt, ap);
-	va_end(ap);
+	prefix = XFORMAT(prefix_fmt);
 	json_object_foreach_safe(data, tmp, key, v)
 		if (text_after(key, prefix))
 			json_object_del(data, key);

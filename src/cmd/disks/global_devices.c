@@ -31,11 +31,8 @@ static void target_done(struct target *t)
 static int _printf_(3, 4) refuse(const struct target *t, int code, const char *format, ...)
 {
 	struct err why;
-	va_list ap;
 
-	va_start(ap, format);
-	text_vprintf(why.text, sizeof why.text, format, ap);
-	va_end(ap);
+	TEXT_FORMAT(why.text, format);
 	return command_failed(t->line, code, t->what, why.text);
 }
 

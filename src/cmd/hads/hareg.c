@@ -41,14 +41,8 @@ static void registration_done(struct registration *reg)
 static int refuse(const struct cmdline *line, const char *service, enum command_exit code, const char *fmt, ...) _printf_(4, 5);
 static int refuse(const struct cmdline *line, const char *service, enum command_exit code, const char *fmt, ...)
 {
-	_cleanup_free_ char *what = xasprintf("register service %s", service), *why = NULL;
-	va_list ap;
-	int n;
+	_cleanup_free_ char *what = xasprintf("register service %s", service), *why = XFORMAT(fmt);
 
-	va_start(ap, fmt);
-	n = vasprintf(&why, fmt, ap);
-	va_end(ap);
-	assert(n >= 0);
 	return command_failed(line, code, what, why);
 }
 

@@ -19,12 +19,8 @@
 
 void rollout_say(const struct rollout *rollout, const char *format, ...)
 {
-	_cleanup_free_ char *text = NULL;
-	va_list ap;
+	_cleanup_free_ char *text = XFORMAT(format);
 
-	va_start(ap, format);
-	text = xvasprintf(format, ap);
-	va_end(ap);
 	if (!cmdline_has(rollout->line, OPT_JSON))
 		(void)fputs(text, stdout);
 	(void)fflush(stdout);
@@ -32,12 +28,8 @@ void rollout_say(const struct rollout *rollout, const char *format, ...)
 
 int rollout_fail(const struct rollout *rollout, const char *format, ...)
 {
-	_cleanup_free_ char *text = NULL;
-	va_list ap;
+	_cleanup_free_ char *text = XFORMAT(format);
 
-	va_start(ap, format);
-	text = xvasprintf(format, ap);
-	va_end(ap);
 	return command_failed(rollout->line, EXIT_REFUSED, rollout->what, text);
 }
 

@@ -48,14 +48,9 @@ static struct fact *fact_add(struct story *s, const char *kind, enum tone tone, 
 static struct fact *fact_add(struct story *s, const char *kind, enum tone tone, enum weight weight, const char *group,
 			     const char *node, const char *fmt, ...)
 {
-	va_list ap;
 	char *text;
-	int n;
 
-	va_start(ap, fmt);
-	n = vasprintf(&text, fmt, ap);
-	va_end(ap);
-	assert(n >= 0);
+	text = XFORMAT(fmt);
 	if ((s->n & (s->n - 1)) == 0)
 		s->facts = xrealloc(s->facts, MAX(s->n * 2, (size_t)1) * sizeof *s->facts);
 	s->facts[s->n] = (struct fact) { .at_ms = s->now_ms, .order = s->n, .kind = kind, .tone = tone, .weight = weight,

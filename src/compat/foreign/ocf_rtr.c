@@ -45,11 +45,7 @@ char *ocf_property_name(const char *parameter)
 /* The text of the first node that an XPath selects; "" if there is none.  Caller frees. */
 static _printf_(2, 3) char *query(xmlXPathContext *xml, const char *fmt, ...)
 {
-	va_list ap;
-
-	va_start(ap, fmt);
-	_cleanup_free_ char *path = xvasprintf(fmt, ap);
-	va_end(ap);
+	_cleanup_free_ char *path = XFORMAT(fmt);
 	xmlXPathObject *found = xmlXPathNodeEval(xmlDocGetRootElement(xml->doc), (const xmlChar *)path, xml);
 	xmlChar *value = xmlXPathCastToString(found);
 	char *text = xstrdup((const char *)value);

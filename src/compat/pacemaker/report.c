@@ -61,21 +61,15 @@ static void add_note(struct cib *cib, const xmlNode *e, bool lost, const char *w
 
 void cib_note(struct cib *cib, const xmlNode *e, const char *fmt, ...)
 {
-	va_list ap;
+	_cleanup_free_ char *why = XFORMAT(fmt);
 
-	va_start(ap, fmt);
-	_cleanup_free_ char *why = xvasprintf(fmt, ap);
-	va_end(ap);
 	add_note(cib, e, false, why);
 }
 
 void cib_lose(struct cib *cib, xmlNode *e, const char *fmt, ...)
 {
-	va_list ap;
+	_cleanup_free_ char *why = XFORMAT(fmt);
 
-	va_start(ap, fmt);
-	_cleanup_free_ char *why = xvasprintf(fmt, ap);
-	va_end(ap);
 	add_note(cib, e, true, why);
 	cib_take_all(e);
 }

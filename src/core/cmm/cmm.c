@@ -25,11 +25,8 @@
 void cmm_note_as(struct cmm_update *u, const char *code, const char *fmt, ...)
 {
 	char text[512];
-	va_list ap;
 
-	va_start(ap, fmt);
-	text_vprintf(text, sizeof text, fmt, ap);
-	va_end(ap);
+	TEXT_FORMAT(text, fmt);
 	u->notes = u->notes ?: json_array();
 	u->note_codes = u->note_codes ?: json_array();
 	ju_push(u->notes, ju_string(text));

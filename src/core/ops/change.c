@@ -28,13 +28,9 @@
 
 void change_refuse(struct change *r, int code, const char *fmt, ...)
 {
-	va_list ap;
-
 	if (r->error[0])
 		return;
-	va_start(ap, fmt);
-	text_vprintf(r->error, sizeof r->error, fmt, ap);
-	va_end(ap);
+	TEXT_FORMAT(r->error, fmt);
 	r->code = code;
 }
 

@@ -26,11 +26,8 @@
 int op_fail(struct op *op, scha_err_t code, const char *fmt, ...)
 {
 	char text[1200];
-	va_list ap;
 
-	va_start(ap, fmt);
-	text_vprintf(text, sizeof text, fmt, ap);
-	va_end(ap);
+	TEXT_FORMAT(text, fmt);
 	op->code = code;
 	set_text(&op->text, text);
 	op->phase = OP_DONE;

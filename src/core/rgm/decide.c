@@ -15,11 +15,7 @@
 static void why(struct rg_action *a, const char *fmt, ...) _printf_(2, 3);
 static void why(struct rg_action *a, const char *fmt, ...)
 {
-	va_list ap;
-
-	va_start(ap, fmt);
-	text_vprintf(a->why, sizeof a->why, fmt, ap);
-	va_end(ap);
+	TEXT_FORMAT(a->why, fmt);
 }
 
 static void because(struct rg_action *a, enum reason_kind kind, const struct reason *fields)

@@ -108,14 +108,9 @@ static json_t *about_node(const struct rgm *rgm, const struct rgm_rg *rg, uint32
 static void waits(json_t *list, const char *cure, const char *fmt, ...) _printf_(3, 4);
 static void waits(json_t *list, const char *cure, const char *fmt, ...)
 {
-	va_list ap;
-	char *what;
+	_cleanup_free_ char *what = XFORMAT(fmt);
 
-	va_start(ap, fmt);
-	what = xvasprintf(fmt, ap);
-	va_end(ap);
 	ju_push(list, ju_pack("{ss,ss}", "what", what, "cure", cure));
-	free(what);
 }
 
 static bool is_on_lost_node(const struct rgm *rgm, nodeset nodes)

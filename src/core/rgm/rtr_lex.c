@@ -11,11 +11,8 @@
 int rtr_error(const char *file, struct rtr_pos pos, struct err *err, const char *fmt, ...)
 {
 	char text[sizeof err->text];
-	va_list ap;
 
-	va_start(ap, fmt);
-	text_vprintf(text, sizeof text, fmt, ap);    /* a longer sentence is cut */
-	va_end(ap);
+	TEXT_FORMAT(text, fmt);    /* a longer sentence is cut */
 	return err_set(err, -EINVAL, "%s:%u:%u: %s", file, pos.line, pos.column, text);
 }
 
@@ -28,15 +25,10 @@ void rtr_token_done(struct rtr_token *token)
 static _printf_(3, 4) void warn(struct rtr_lexer *lexer, struct rtr_pos pos, const char *fmt, ...)
 {
 	_cleanup_free_ char *text = NULL;
-	va_list ap;
-	int n;
 
 	if (!lexer->warnings || lexer->warning_count++ >= RTR_WARNINGS_MAX)
 		return;
-	va_start(ap, fmt);
-	n = vasprintf(&text, fmt, ap);
-	va_end(ap);
-	assert(n >= 0);
+	text = XFORMAT(fmt);
 	strlist_take(lexer->warnings, xasprintf("%s:%u:%u: %s", lexer->file, pos.line, pos.column, text));
 }
 

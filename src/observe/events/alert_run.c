@@ -65,12 +65,8 @@ int alert_check(const char *path, char **ret_real, struct err *err)
 
 static _printf_(2, 3) void set(struct strlist *env, const char *fmt, ...)
 {
-	_cleanup_free_ char *text = NULL;
-	va_list ap;
+	_cleanup_free_ char *text = XFORMAT(fmt);
 
-	va_start(ap, fmt);
-	text = xvasprintf(fmt, ap);
-	va_end(ap);
 	strlist_take(env, plain_text(text));    /* one line, so that it cannot add a header to a mail */
 }
 

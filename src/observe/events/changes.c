@@ -82,11 +82,8 @@ static _printf_(3, 4) void add_event(json_t *events, struct event e, const char 
 {
 	_cleanup_free_ char *text = NULL;
 	json_t *event;
-	va_list ap;
 
-	va_start(ap, fmt);
-	e.text = text = xvasprintf(fmt, ap);
-	va_end(ap);
+	e.text = text = XFORMAT(fmt);
 	e.from = or_null(e.from);
 	e.why = or_null(e.why);
 	event = event_json(&e);

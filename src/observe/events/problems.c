@@ -34,11 +34,7 @@ struct search {
 /* The result lives as long as the search. */
 static _printf_(2, 3) char *text(struct search *s, const char *fmt, ...)
 {
-	va_list ap;
-
-	va_start(ap, fmt);
-	strlist_take(&s->texts, xvasprintf(fmt, ap));
-	va_end(ap);
+	strlist_take(&s->texts, XFORMAT(fmt));
 	return s->texts.v[s->texts.n - 1];
 }
 

@@ -82,11 +82,8 @@ json_t *route_arguments(const struct route *route)
 struct answer answer_error(unsigned status, const char *fmt, ...)
 {
 	char text[2048];
-	va_list ap;
 
-	va_start(ap, fmt);
-	text_vprintf(text, sizeof text, fmt, ap);
-	va_end(ap);
+	TEXT_FORMAT(text, fmt);
 	return (struct answer) { status, ju_pack("{ss}", "error", text) };
 }
 
