@@ -72,20 +72,30 @@ static int write_all(int fd, const char *data, size_t len)
 	return fsync(fd) < 0 && errno != EINVAL ? -errno : 0;   /* EINVAL: a pipe or a device has nothing to sync */
 }
 
-static int put_file(const char *dir, const char *path, const char *temporary, int fd, const void *data, size_t len, mode_t mode,
-	       bool replace)
+/* fd: of the temporary file, which is gone after an error. */
+static int put(int fd, const char *temporary, const void *data, size_t len, struct file_put *to)
 {
-	_cleanup_close_ int dir_fd = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	int r;
+	int r = to->durable ? write_all(fd, data, len) : file_write_fd(fd, data, len);
 
-	if (dir_fd < 0 || fchmod(fd, mode) < 0)
-		return -errno;
-	r = write_all(fd, data, len);
-	if (r < 0)
+	to->unsure = r == 0;
+	if (r == 0 && renameat2(to->dir_fd, temporary, to->dir_fd, to->name, to->only_new ? RENAME_NOREPLACE : 0) < 0)
+		r = -errno;
+	if (r < 0) {
+		(void)unlinkat(to->dir_fd, temporary, 0);
 		return r;
-	if (renameat2(AT_FDCWD, temporary, AT_FDCWD, path, replace ? 0 : RENAME_NOREPLACE) < 0)
+	}
+	if (to->durable && fsync(to->dir_fd) < 0)
 		return -errno;
-	return fsync(dir_fd) < 0 ? -errno : 0;
+	to->unsure = false;
+	return 0;
+}
+
+int file_put(struct file_put *to, const char *suffix, mode_t mode, const char *text)
+{
+	_cleanup_free_ char *temporary = xasprintf("%s%s", to->name, suffix);
+	_cleanup_close_ int fd = openat(to->dir_fd, temporary, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, mode);
+
+	return fd < 0 ? -errno : put(fd, temporary, text, strlen(text), to);
 }
 
 /* Creates the directory of a file.  *ret_dir is set also after an error; caller frees. */
@@ -102,37 +112,33 @@ static int make_parent(const char *path, char **ret_dir, struct err *err)
 int file_write(const char *path, const void *data, size_t len, mode_t mode, bool replace, struct err *err)
 {
 	_cleanup_free_ char *dir = NULL, *temporary = xasprintf("%s.XXXXXX", path);
-	_cleanup_close_ int fd = -1;
+	_cleanup_close_ int fd = -1, dir_fd = -1;
+	const char *slash = strrchr(path, '/'), *name = slash ? slash + 1 : path;
 	int r = make_parent(path, &dir, err);
 
 	if (r < 0)
 		return r;
-	fd = mkostemp(temporary, O_CLOEXEC);
+	dir_fd = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	fd = dir_fd < 0 ? -1 : mkostemp(temporary, O_CLOEXEC);
 	if (fd < 0)
 		return err_set(err, -errno, "cannot write in %s: %s", dir, strerror(errno));
-	r = put_file(dir, path, temporary, fd, data, len, mode, replace);
-	if (r < 0) {
-		(void)unlink(temporary);        /* the temporary file is gone already when only the last fsync failed */
-		return err_set(err, r, "cannot write %s: %s", path, strerror(-r));
+	if (fchmod(fd, mode) == 0) {
+		r = put(fd, temporary + (name - path), data, len, &(struct file_put) { dir_fd, name, .durable = true, .only_new = !replace });
+	} else {
+		r = -errno;
+		(void)unlink(temporary);
 	}
-	return 0;
+	return r < 0 ? err_set(err, r, "cannot write %s: %s", path, strerror(-r)) : 0;
 }
 
 int file_replace(const char *path, const char *text, struct err *err)
 {
-	_cleanup_free_ char *dir = NULL, *temporary = xasprintf("%s.new", path);
-	int fd, r = make_parent(path, &dir, err);
+	_cleanup_free_ char *dir = NULL;
+	int r = make_parent(path, &dir, err);
 
 	if (r < 0)
 		return r;
-	fd = open(temporary, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666);
-	if (fd < 0)
-		return err_set(err, -errno, "cannot write %s: %s", temporary, strerror(errno));
-	r = file_write_fd(fd, text, strlen(text));
-	if (close(fd) < 0 && r == 0)
-		r = -errno;
-	if (r == 0 && rename(temporary, path) < 0)
-		r = -errno;
+	r = file_put(&(struct file_put) { .dir_fd = AT_FDCWD, .name = path }, ".new", 0666, text);
 	return r < 0 ? err_set(err, r, "cannot write %s: %s", path, strerror(-r)) : 0;
 }
 

@@ -13,6 +13,16 @@ int file_read_given(const char *path, size_t limit, char **ret, size_t *ret_len,
 int file_write(const char *path, const void *data, size_t len, mode_t mode, bool replace, struct err *err);
 /* The same without fsync, for a file that a crash may lose.  The temporary file is PATH.new, so each path has one writer at a time. */
 int file_replace(const char *path, const char *text, struct err *err);
+
+struct file_put {
+	int         dir_fd;
+	const char *name;
+	bool        durable, only_new;
+	bool        unsure;     /* after an error: the file may have the new text */
+};
+/* For a program that knows its temporary files: writes NAME with this suffix, and renames it.  "": writes in place.  0, or a negative errno. */
+int file_put(struct file_put *to, const char *suffix, mode_t mode, const char *text);
+
 /* Writes all bytes, without fsync.  0, or a negative errno. */
 int file_write_fd(int fd, const char *data, size_t len);
 /* For a path that the user gave: follows symbolic links, replaces a regular file, and writes into anything else, such as a pipe or a device. */

@@ -28,20 +28,11 @@ static int sync_dir(const char *dir)
 	return 0;
 }
 
-/* On success the file is complete and on disk.  On an error there is no file. */
-static int write_file(const char *path, const char *text)
+static int put_file(const char *dir, const char *name, const char *suffix, const char *text)
 {
-	_cleanup_close_ int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-	int r;
+	_cleanup_close_ int fd = open(path_state(dir), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 
-	if (fd < 0)
-		return -errno;
-	r = file_write_fd(fd, text, strlen(text));
-	if (r == 0 && fsync(fd) < 0)
-		r = -errno;
-	if (r < 0)
-		(void)unlink(path);     /* do not leave an incomplete file */
-	return r;
+	return fd < 0 ? -errno : file_put(&(struct file_put) { fd, name, .durable = true }, suffix, 0600, text);
 }
 
 static char *table_path(const char *table, const char *suffix)
@@ -50,24 +41,13 @@ static char *table_path(const char *table, const char *suffix)
 }
 
 /* Not file_write(): after a crash, store_load() would take its temporary file for a table. */
-static int put_table(const char *table, const char *text)
-{
-	_cleanup_free_ char *tmp = table_path(table, ".tmp"), *path = table_path(table, "");
-	int r = write_file(tmp, text);
-
-	if (r < 0)
-		return r;
-	if (rename(tmp, path) < 0)
-		return -errno;
-	return sync_dir(path_state(PATH_CCR));
-}
+static int put_table(const char *table, const char *text) { return put_file(PATH_CCR, table, ".tmp", text); }
 
 static int put_intent(const char *table, const char *text)
 {
-	_cleanup_free_ char *path = table_path(table, ".intent");
-	int r = write_file(path, text);
+	_cleanup_free_ char *name = xasprintf("%s.intent", table);
 
-	return r < 0 ? r : sync_dir(path_state(PATH_CCR));
+	return put_file(PATH_CCR, name, "", text);
 }
 
 /* A member has written the intent when it voted, so it only renames that file.  A joiner has no intent and writes the whole table. */
@@ -219,17 +199,6 @@ static int append_history(const char *text)
 	return r;
 }
 
-static int replace_history(const char *text)
-{
-	int r = write_file(path_state(HISTORY_FILE ".new"), text);
-
-	if (r < 0)
-		return r;
-	if (rename(path_state(HISTORY_FILE ".new"), path_state(HISTORY_FILE)) < 0)
-		return -errno;
-	return sync_dir(path_state(HISTORY_DIR));
-}
-
 static bool take_history_line(const char *line, size_t len, void (*entry)(const json_t *entry, size_t bytes, void *ctx),
 			      void *ctx)
 {
@@ -295,7 +264,7 @@ static void write_requests(uv_work_t *w)
 	else if (streq(request->op, "forget"))
 		q->result = remove_file(request->table, "");
 	else if (streq(request->op, "history"))
-		q->result = request->whole ? replace_history(request->text) : append_history(request->text);
+		q->result = request->whole ? put_file(HISTORY_DIR, "history", ".new", request->text) : append_history(request->text);
 	else
 		q->result = 0;          /* a mark */
 }

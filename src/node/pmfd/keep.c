@@ -10,6 +10,7 @@
 #include <sys/un.h>
 
 #include "base/buf.h"
+#include "base/file.h"
 #include "base/json.h"
 #include "base/log.h"
 #include "base/paths.h"
@@ -65,27 +66,15 @@ int keep_connect(const char *id)
 	return TAKE_FD(fd);
 }
 
-static int write_all(const char *name, const char *text)
-{
-	_cleanup_close_ int fd = openat(dir_fd, name, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-	size_t n = strlen(text);
-
-	if (fd < 0)
-		return -errno;
-	return write(fd, text, n) == (ssize_t)n ? 0 : -EIO;     /* a short write: /run is full */
-}
-
 void keep_write(const char *id, json_t *state)
 {
-	_cleanup_free_ char *name = xasprintf("%s.json", id), *fresh = xasprintf("%s.new", id), *text = NULL;
+	_cleanup_free_ char *name = xasprintf("%s.json", id), *text = NULL;
 	int r;
 
 	ju_set_int(state, "version", KEEP_VERSION);
 	text = ju_dump(state);
-	r = write_all(fresh, text);
+	r = file_put(&(struct file_put) { .dir_fd = dir_fd, .name = name }, ".new", 0600, text);
 	json_decref(state);
-	if (r == 0 && renameat(dir_fd, fresh, dir_fd, name) < 0)
-		r = -errno;
 	if (r < 0)
 		log_err("cannot write %s in " KEEP_DIR ": %s", name, strerror(-r));
 }
@@ -112,7 +101,7 @@ int keep_read(const char *id, json_t **ret, struct err *err)
 
 void keep_remove(const char *id)
 {
-	static const char *const ends[] = { "json", "sock", "new" };
+	static const char *const ends[] = { "json", "sock", "json.new" };
 
 	for (size_t i = 0; i < ARRAY_SIZE(ends); i++) {
 		_cleanup_free_ char *name = xasprintf("%s.%s", id, ends[i]);

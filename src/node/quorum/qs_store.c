@@ -98,25 +98,11 @@ int qs_store_load(int dir_fd, const char *dir, void (*fn)(void *ctx, const struc
 
 int qs_store_save(int dir_fd, const struct qs_state *state, bool *ret_unsure, struct err *err)
 {
-	_cleanup_free_ char *name = file_name(state), *temporary = xasprintf("%s" TEMPORARY, name), *text = NULL;
-	json_t *o = qs_state_to_json(state);
-	_cleanup_close_ int fd = -1;
-	int r;
+	_cleanup_json_ json_t *o = qs_state_to_json(state);
+	_cleanup_free_ char *name = file_name(state), *text = ju_dump(o);
+	struct file_put to = { dir_fd, name, .durable = true };
+	int r = file_put(&to, TEMPORARY, 0600, text);
 
-	*ret_unsure = false;
-	text = ju_dump(o);
-	json_decref(o);
-	fd = openat(dir_fd, temporary, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-	r = fd < 0 ? -errno : file_write_fd(fd, text, strlen(text));
-	if (r == 0 && fsync(fd) < 0)
-		r = -errno;
-	if (r < 0) {
-		(void)unlinkat(dir_fd, temporary, 0);   /* if it fails, the next write replaces the file */
-		return err_set(err, r, "cannot write %s: %s", temporary, strerror(-r));
-	}
-	*ret_unsure = true;
-	if (renameat(dir_fd, temporary, dir_fd, name) < 0 || fsync(dir_fd) < 0)
-		return err_set(err, -errno, "cannot replace %s: %s", name, strerror(errno));
-	*ret_unsure = false;
-	return 0;
+	*ret_unsure = to.unsure;
+	return r < 0 ? err_set(err, r, to.unsure ? "cannot replace %s: %s" : "cannot write %s" TEMPORARY ": %s", name, strerror(-r)) : 0;
 }
