@@ -25,11 +25,13 @@ struct core_context {
 	nodeset  cut_off;               /* nodes without any public network, while another node has one; each member may know this at another time */
 };
 
+#define CAUSE_SIZE 224
+
 /* The actions that a core requests.  Cores append to it, so one update may hold the results of several events.  Empty arrays are NULL.
  * base/shapes/effects.varlink describes their items. */
 struct core_update {
 	char     panic[256];            /* not empty: this node must fail fast */
-	bool     expelled;              /* with panic: it is enough that this incarnation ends */
+	char     expelled[CAUSE_SIZE];  /* not empty: the cause of the panic; it is enough that this incarnation ends */
 	bool     exposed;               /* `isolate` has given up: the node may still write to a disk that should be fenced */
 	json_t  *send;                  /* messages for the log, in order */
 	json_t  *store;                 /* StoreRequest: for the disk */

@@ -62,6 +62,15 @@ static void cmm_fail_fast(struct cmm *cmm, struct cmm_update *u, const char *rea
 	(void)snprintf(u->panic, sizeof u->panic, "%s", reason);
 }
 
+static void expel(struct cmm *cmm, struct cmm_update *u, const char *cause)
+{
+	_cleanup_free_ char *reason = xasprintf("%s; aborting.", cause);
+
+	if (!cmm->panicked)
+		text_printf(u->expelled, sizeof u->expelled, "%s", cause);
+	cmm_fail_fast(cmm, u, reason);
+}
+
 void cmm_update_done(struct cmm_update *update)
 {
 	json_decref(update->send);
@@ -418,11 +427,10 @@ static void end_when_left_behind(struct cmm *cmm, struct cmm_update *u)
 		return;
 	if (m->went_on)
 		(void)snprintf(reason, sizeof reason, "CMM: The cluster went on without this node, whose epoch is %" PRIu64 " (node %u has epoch %"
-			       PRIu64 "); aborting.", cmm->membership.epoch, m->other, m->went_on);
+			       PRIu64 ")", cmm->membership.epoch, m->other, m->went_on);
 	else
-		(void)snprintf(reason, sizeof reason, "CMM: Node %u and this node have received different messages; aborting.", m->other);
-	u->expelled = true;
-	cmm_fail_fast(cmm, u, reason);
+		(void)snprintf(reason, sizeof reason, "CMM: Node %u and this node have received different messages", m->other);
+	expel(cmm, u, reason);
 }
 
 /* The member that has read the most sends the missing messages to the others, once in a view. */
@@ -806,10 +814,8 @@ static bool is_at_its_end(struct cmm *cmm, uint64_t now_ms, struct cmm_update *u
 
 	if (!cmm->panicked && cmm_lease_is_over(cmm, now_ms) && !cmm->lease.parks)
 		cmm_fail_fast(cmm, u, CMM_LEASE_OVER);
-	if (!cmm->panicked && parking_is_over(cmm, reason, sizeof reason)) {
-		u->expelled = true;
-		cmm_fail_fast(cmm, u, reason);
-	}
+	if (!cmm->panicked && parking_is_over(cmm, reason, sizeof reason))
+		expel(cmm, u, reason);
 	return cmm->panicked;
 }
 

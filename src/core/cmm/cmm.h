@@ -3,6 +3,7 @@
 #pragma once
 #include <jansson.h>
 
+#include "base/core.h"
 #include "base/err.h"
 #include "base/infrastructure.h"
 #include "base/nodeset.h"
@@ -133,7 +134,7 @@ struct cmm_event {
 /* What the caller has to do now, in this order: first panic, and store before send.  Release with cmm_update_done(). */
 struct cmm_update {
 	char     panic[256];            /* not empty: panic this node with this reason */
-	bool     expelled;              /* with panic: it is enough that this incarnation ends */
+	char     expelled[CAUSE_SIZE];  /* not empty: the cause of the panic; it is enough that this incarnation ends */
 	bool     store;                 /* make epoch and keys durable together, then CMM_EV_STORED */
 	uint64_t store_epoch, store_keys, store_synced, store_seen, store_seen_stamp;
 	nodeset  store_clean;

@@ -51,7 +51,7 @@ bool parking_is_over(struct cmm *cmm, char *reason, size_t size)
 	if (cmm->now_ms < own_deadline_ms(cmm))
 		return false;
 	(void)snprintf(reason, size,
-		       "CMM: No majority has confirmed this node within heartbeat_timeout (%u ms); aborting.",
+		       "CMM: No majority has confirmed this node within heartbeat_timeout (%u ms)",
 		       cmm_heartbeat_ms(cmm));
 	return true;
 }

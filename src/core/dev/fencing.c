@@ -233,9 +233,8 @@ static struct conflict *conflict_of(struct disk *d, const struct core_context *c
 
 static void panic_at_conflict(const struct disk *d, struct core_update *u)
 {
-	(void)snprintf(u->panic, sizeof u->panic, "Reservation Conflict on shared disk %.100s: other nodes have fenced this node; aborting.",
-		       d->name);
-	u->expelled = true;
+	text_printf(u->expelled, sizeof u->expelled, "Reservation Conflict on shared disk %.100s: other nodes have fenced this node", d->name);
+	text_printf(u->panic, sizeof u->panic, "%s; aborting.", u->expelled);
 }
 
 static void on_key(struct disk *d, const struct core_context *c, const struct message *message, struct core_update *u)

@@ -175,7 +175,7 @@ void engine_take(struct engine *e, struct engine_time now, const struct core *co
 		engine_note(u, note->has.tag ? note->tag : core->ops->tag, note->level, note->text);
 	if (c->panic[0] && !u->panic[0]) {
 		(void)snprintf(u->panic, sizeof u->panic, "%s", c->panic);
-		e->park.expelled = c->expelled;
+		memcpy(e->park.expelled, c->expelled, sizeof e->park.expelled);
 	}
 	engine_wake_at(u, c->due_ms);
 	e->confirmed |= c->confirmed;

@@ -94,7 +94,7 @@ static void take_cmm(struct engine *e, struct engine_time now, struct cmm_update
 		char *to = engine_is_ready(e) ? u->panic : u->stop;
 
 		(void)snprintf(to, sizeof u->panic, "%s", c->panic);
-		e->park.expelled = c->expelled;
+		memcpy(e->park.expelled, c->expelled, sizeof e->park.expelled);
 	}
 	if (c->store)
 		core_push(&u->store,

@@ -44,9 +44,9 @@ static void note_change(struct engine *e, struct engine_time now, bool parked, s
 
 static void end_incarnation(struct engine *e, struct engine_update *u)
 {
-	if (!e->park.expelled || !cmm_parks(e->cmm) || e->park.load != LEASE_LOAD_NONE)
+	if (!e->park.expelled[0] || !cmm_parks(e->cmm) || e->park.load != LEASE_LOAD_NONE)
 		return;
-	memcpy(u->rejoin, u->panic, sizeof u->rejoin);
+	text_printf(u->rejoin, sizeof u->rejoin, "%s.", e->park.expelled);
 	u->panic[0] = '\0';
 }
 

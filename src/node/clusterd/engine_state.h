@@ -51,7 +51,7 @@ struct engine {
 	struct {                        /* engine_park.c */
 		enum lease_load load;
 		bool     parked;
-		bool     expelled;      /* the panic of this event may become a rejoin */
+		char     expelled[CAUSE_SIZE];  /* not empty: the panic of this event may become a rejoin */
 		unsigned registers;     /* keys that are being put on devices */
 		json_t  *run, *kill;    /* held back */
 	} park;

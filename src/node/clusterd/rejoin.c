@@ -74,21 +74,13 @@ static void replace_process(uv_timer_t *timer)
 	give_up(node, strerror(errno));
 }
 
-/* The engine words its reasons for a panic.  The caller frees. */
-static char *without_aborting(const char *reason)
+void rejoin_begin(struct node *node, const char *reason)
 {
-	const char *end = strstr(reason, "; aborting");
-
-	return end ? xasprintf("%.*s.", (int)(end - reason), reason) : xstrdup(reason);
-}
-
-void rejoin_begin(struct node *node, const char *why)
-{
-	_cleanup_free_ char *new_mount = NULL, *reason = without_aborting(why);
+	_cleanup_free_ char *new_mount = NULL;
 	int r;
 
 	if (node->failfast_fd < 0)
-		node_panic_now(node, why);
+		node_panic_now(node, reason);
 	node->off = true;
 	leaselink_stop(node->lease);
 	log_tagged("Cluster.CMM", LOG_WARNING, "This node ends its services and joins again: %s", reason);
