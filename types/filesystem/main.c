@@ -183,7 +183,7 @@ static int run_server(scds_handle_t h, const struct method *m, struct err *err)
 	    scds_pmf_start(h, SCDS_PMF_TYPE_SVC, SCDS_PMF_SINGLE_INSTANCE, command, 0) != SCHA_ERR_NOERR)
 		r = err_set(err, -EIO, "the server does not start");
 	r = r < 0 ? r : cfs_answer(fd, &server, err);
-	if (r < 0 && strstr(err->text, strerror(EINVAL)))
+	if (r == -EINVAL)
 		(void)check_device(m, err);     /* a better reason, if it finds one: Validate cannot read a volume that is offline */
 	if (r < 0)
 		return r;

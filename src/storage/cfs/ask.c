@@ -61,7 +61,7 @@ int cfs_answer(int fd, const struct hub_answer **ret, struct err *err)
 	if (!json)
 		return err_set(err, -ECONNRESET, "cfsd has ended");
 	if (!streq(answer->result, "ok"))
-		return err_set(err, -EIO, "%s", answer->text);
+		return err_set(err, answer->error_number > 0 ? -(int)answer->error_number : -EIO, "%s", answer->text);
 	if (ret)
 		*ret = TAKE_PTR(answer);
 	return 0;

@@ -42,10 +42,9 @@ static struct {                 /* one file system in a process */
 	struct peer peer[NODE_ID_MAX + 1];
 } s;
 
-static void die(const char *text) __attribute__((noreturn));
-static void die(const char *text)
+static _Noreturn void die(int code, const char *text)
 {
-	json_t *event = ju_pack("{s:s, s:s}", "event", "failed", "text", text);
+	json_t *event = ju_pack("{s:s, s:s, s:i}", "event", "failed", "text", text, "error_number", -code);
 	_cleanup_free_ char *line = ju_dump(event);
 
 	log_err("%s: %s", *s.self.name ? s.self.name : "cfs_serve", text);
@@ -72,7 +71,7 @@ static void report_state(void)
 	int r = disk_close(s.disk);
 
 	if (r < 0)
-		die(strerror(-r));
+		die(-EIO, strerror(-r));
 	log_notice("%s: unmounted", s.self.name);
 	(void)!write(STDIN_FILENO, "{\"event\":\"drained\"}\n", 20);
 	log_flush(500);
@@ -103,12 +102,12 @@ static void on_disk(uint64_t tag, const struct cfs_message *result)
 	struct cfs_output out = { 0 };
 
 	if (result->error == -ESHUTDOWN)
-		die(s.is_device ? "this node has lost the disk; the kernel log has the reason"
+		die(-EIO, s.is_device ? "this node has lost the disk; the kernel log has the reason"
 		                : "the file system refuses all requests after an error; the kernel log has the reason");
 	if (result->error && (result->kind == CFS_SYNC || result->kind == CFS_LOG)) {
 		_cleanup_free_ char *text = xasprintf("cannot write to the disk: %s", strerror(-result->error));
 
-		die(text);
+		die(-EIO, text);
 	}
 	server_disk(s.server, tag, result, &out);
 	carry_out(&out);
@@ -209,7 +208,7 @@ static nodeset read_members(const struct intlist *ids)
 
 	for (size_t i = 0; i < ids->n; i++) {
 		if (ids->v[i] < 1 || ids->v[i] > NODE_ID_MAX)
-			die("clusterd has sent a node that does not exist");
+			die(-EIO, "clusterd has sent a node that does not exist");
 		members |= node_bit((uint32_t)ids->v[i]);
 	}
 	return members;
@@ -236,7 +235,7 @@ static void listen_on(const char *address, int port)
 	if (r < 0) {
 		_cleanup_free_ char *text = xasprintf("cannot listen on %s, TCP port %d: %s", address, port, uv_strerror(r));
 
-		die(text);
+		die(-EIO, text);
 	}
 	control_say(ju_pack("{s:s, s:i, s:i, s:I}", "event", "listening", "epoch", (int)s.self.epoch, "port", port, "life",
 			    (json_int_t)(uv_hrtime() / 1000)));
@@ -249,14 +248,14 @@ static void serve(const struct cfs_server_order *request)
 	struct err err = { 0 };
 
 	if (s.server)
-		die("clusterd has sent \"serve\" twice");
+		die(-EIO, "clusterd has sent \"serve\" twice");
 	text_printf(s.self.name, sizeof s.self.name, "%s", request->name);
 	s.self.node = (uint32_t)request->self;
 	s.members = read_members(&request->members);
 	if (!*s.self.name || !*setting.directory || !s.members)
-		die("\"serve\" needs name, directory and members");
+		die(-EIO, "\"serve\" needs name, directory and members");
 	if (pmf_key_read(&s.key, &err) < 0 || disk_open(&setting, &s.disk, &err) < 0)
-		die(err.text);
+		die(err.code, err.text);
 	s.is_device = streq(setting.fstype, GLOBAL_DEVICE_TYPE);
 	s.self.epoch = disk_epoch(s.disk);
 	s.server = server_new(s.self.epoch, s.members, disk_answers(s.disk));
@@ -291,7 +290,7 @@ static void on_request(const json_t *json)
 	if (streq(op, "serve")) {
 		serve(request);
 	} else if (!s.server) {
-		die("the first request must be \"serve\"");
+		die(-EIO, "the first request must be \"serve\"");
 	} else if (streq(op, "members")) {
 		change_members(read_members(&request->members));
 	} else if (streq(op, "drain")) {

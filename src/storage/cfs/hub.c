@@ -1,5 +1,6 @@
 #include "storage/cfs/hub.h"
 
+#include <errno.h>
 #include <stdio.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -50,10 +51,15 @@ static void say(struct caller *c, json_t *object)
 	json_decref(object);
 }
 
+static void answer_with(struct caller *c, const struct hub_answer *answer)
+{
+	say(c, hub_answer_json(answer));
+	c->wait = WAIT_COUNT;                   /* answered; the caller closes the connection */
+}
+
 static void answer(struct caller *c, const char *result, const char *text, json_t *values)
 {
-	say(c, hub_answer_json(&(struct hub_answer) { .result = result, .text = text, .values = values }));
-	c->wait = WAIT_COUNT;                   /* answered; the caller closes the connection */
+	answer_with(c, &(struct hub_answer) { .result = result, .text = text, .values = values });
 }
 
 /* ---- waiting ---- */
@@ -83,11 +89,11 @@ static void look_at_all(void)
 }
 
 /* Those that wait for this server need not wait any longer. */
-static void tell_failure(const char *name, const char *text)
+static void tell_failure(const char *name, const char *text, int64_t error_number)
 {
 	for (struct caller *c = hub.callers; c; c = c->next)
 		if (c->name && streq(c->name, name) && (c->wait == WAIT_LISTENING || c->wait == WAIT_OPEN))
-			answer(c, "error", text, NULL);
+			answer_with(c, &(struct hub_answer) { .result = "error", .text = text, .error_number = error_number });
 }
 
 /* ---- servers ---- */
@@ -126,7 +132,7 @@ static void on_event(struct caller *c, const json_t *json)
 	} else if (streq(event->event, "state")) {
 		c->open = streq(event->state, "open");
 	} else if (streq(event->event, "failed")) {
-		tell_failure(c->name, event->text);
+		tell_failure(c->name, event->text, event->error_number);
 	}
 	look_at_all();
 }
@@ -152,7 +158,7 @@ static void end_caller(struct caller *c)
 			break;
 		}
 	if (c->name && c->wait == SERVES)
-		tell_failure(c->name, "the server has ended");
+		tell_failure(c->name, "the server has ended", EIO);
 	uv_close((uv_handle_t *)&c->pipe, on_freed);
 }
 
