@@ -23,11 +23,11 @@ const struct command_entry *command_find(const char *name);     /* NULL: there i
 /* The purpose of the command, in a few words. */
 const char *command_summary(const struct command_entry *entry);
 
-#define FAMILY(word)           extern const struct command_family word##_family;
+#define FAMILY(word, file)           extern const struct command_family word##_family;
 #define SHORT(name, word)
-#define COMMAND(word)          extern const struct command_info word##_command;
-#define WITH_OLDER(word, then) COMMAND(word) COMMAND(then)
-#define OWN(word, text)        int cmd_##word(int argc, char **argv);
+#define COMMAND(word, file)          extern const struct command_info word##_command;
+#define WITH_OLDER(word, file, then) COMMAND(word, file) COMMAND(then, file)
+#define OWN(word, file, text)        int cmd_##word(int argc, char **argv);
 #include "cmd/commands.inc"
 #undef FAMILY
 #undef SHORT

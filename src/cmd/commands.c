@@ -3,11 +3,11 @@
 #include "cmd/cmd.h"
 #include "cmd/common/options.h"
 
-#define FAMILY(word)           { #word, .family = &word##_family },
-#define SHORT(name, word)      { #name, .family = &word##_family, .short_for = true },
-#define COMMAND(word)          { #word, .command = &word##_command },
-#define WITH_OLDER(word, then) { #word, .command = &word##_command, .older = &then##_command },
-#define OWN(word, text)        { #word, .fn = cmd_##word, .help = (text) },
+#define FAMILY(word, file)           { #word, .family = &word##_family },
+#define SHORT(name, word)            { #name, .family = &word##_family, .short_for = true },
+#define COMMAND(word, file)          { #word, .command = &word##_command },
+#define WITH_OLDER(word, file, then) { #word, .command = &word##_command, .older = &then##_command },
+#define OWN(word, file, text)        { #word, .fn = cmd_##word, .help = (text) },
 
 const struct command_entry command_entries[] = {
 #include "cmd/commands.inc"

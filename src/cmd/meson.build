@@ -1,15 +1,19 @@
 # name: [kind of its row, the second word of the row]
 command_rows = {}
+command_files = []
 foreach row : fs.read('commands.inc').split('*/')[1].strip().split('\n')
   words = row.replace('(', ' ').replace(',', '').replace(')', ' ').split() + ['']
   command_rows += {words[1]: [words[0], words[2]]}
+  if words[0] != 'SHORT' and row.split('"')[1] not in command_files
+    command_files += row.split('"')[1]
+  endif
 endforeach
 signame = static_library('signame', 'agents/signame.c', 'agents/pmfadm_options.c', include_directories: inc, dependencies: [base_dep])
 signame_dep = declare_dependency(link_with: signame, dependencies: [base_dep])
 cluster_dtd = custom_target('cluster_dtd.h', input: meson.project_source_root() / 'packaging/xml/cluster.dtd', output: 'cluster_dtd.h',
   command: [embed_text, 'cluster_dtd', '@INPUT@'], capture: true)
 commands_deps = [cfs_ask_dep, fence_dep, mirror_dep, foreign_dep, pacemaker_dep, signame_dep, pmf_wire_dep, scha_static_dep, varlink_dep, cmm_dep, ccr_dep, rgm_dep, ops_dep, hads_dep, mount_dep, pnm_dep, net_ip_dep, dependency('libxml-2.0')]
-command_sources = files('commands.c', '../node/clusterd/epoch_file.c')
+command_sources = files(command_files, 'commands.c', '../node/clusterd/epoch_file.c')
 foreach room : ['agents', 'cluster', 'common', 'config', 'disks', 'forecast', 'groups', 'hads', 'install', 'network', 'nodes', 'setup', 'status', 'timeline']
   subdir(room)
 endforeach

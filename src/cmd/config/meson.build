@@ -1,6 +1,5 @@
 command_sources += files(
   'apply.c',
-  'ccradm.c',
   'change.c',
   'config_text.c',
   'converge.c',

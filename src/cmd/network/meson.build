@@ -1,5 +1,3 @@
 command_sources += files(
   'cable.c',
-  'clinterconnect.c',
-  'pnm.c',
 )

@@ -1,6 +1,4 @@
 command_sources += files(
-  'clnode.c',
-  'clquorum.c',
   'fence_test.c',
   'force_quorum.c',
   'force_remove.c',

@@ -1,5 +1,4 @@
 command_sources += files(
-  'setup.c',
   'setup_menus.c',
   'setup_values.c',
 )

@@ -5,5 +5,4 @@ command_sources += files(
   'cluster_watch.c',
   'overview.c',
   'scconf_print.c',
-  'scstat.c',
 )
