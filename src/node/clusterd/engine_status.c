@@ -12,7 +12,7 @@ static int64_t wall_ahead(const struct engine *e, uint32_t id)
 	const struct net_report *report =
 		id <= CMM_NODE_ID_MAX && id != e->self ? netview_get(e->net, id) : &no_net_report;
 
-	return report->has.clock ? report->clock : e->wall_ahead_ms;
+	return report->json ? report->clock : e->wall_ahead_ms; /* a report leaves out a clock of 0 */
 }
 
 static json_t *add_cluster(const struct engine *e, json_t *status)

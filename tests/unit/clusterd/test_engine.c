@@ -83,6 +83,16 @@ static void test_wall_clocks_are_compared(void **state)
 	ahead = ju_int(json_array_get(ju_arr(status, "nodes"), 1), "clock_ms", 0);
 	assert_true(llabs(ahead + 5000) < 500);
 	json_decref(status);
+	/* The node with the wrong clock sees the difference, too. */
+	report = ju_pack("{s{},s[]}", "links", "adapters");
+	engine_net(w.engine[1], at(1), report, &u);
+	take(1, &u);
+	json_decref(report);
+	run_for(100);
+	status = engine_status(w.engine[2]);
+	ahead = ju_int(json_array_get(ju_arr(status, "nodes"), 0), "clock_ms", 0);
+	assert_true(llabs(ahead - 5000) < 500);
+	json_decref(status);
 }
 
 /* ---- a node ends or leaves ---- */
