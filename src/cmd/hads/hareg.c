@@ -307,7 +307,8 @@ static int register_service(const struct cmdline *line, const struct registratio
 		return r;
 	r = hads_fetch(line, "read the logical hosts", &hads);
 	for (size_t i = 0; r == EXIT_OK && i < reg->hosts.n; i++)
-		r = hads_attach(line, &hads, reg->name, reg->hosts.v[i]);
+		r = hads_need_host(line, &hads, "register a service", reg->hosts.v[i]) ? hads_attach(line, &hads, reg->name, reg->hosts.v[i])
+										       : EXIT_NO_OBJECT;
 	hads_done(&hads);
 	if (r != EXIT_OK && remove_from_hosts(line, reg->name) == EXIT_OK && unregister_type(line, reg->name) == EXIT_OK)
 		command_note(line, "Service %s is not registered; nothing was changed.", reg->name);
