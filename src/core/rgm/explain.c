@@ -113,6 +113,12 @@ static void waits(json_t *list, const char *cure, const char *fmt, ...)
 	ju_push(list, ju_pack("{ss,ss}", "what", what, "cure", cure));
 }
 
+/* The last step of the cure of this reason.  Caller frees. */
+static char *cure_command(enum reason_kind kind, const struct rgm_rg *rg)
+{
+	return xasprintf("clresourcegroup %s %s", reason_rows[kind].subcommand, rg->name);
+}
+
 static bool is_on_lost_node(const struct rgm *rgm, nodeset nodes)
 {
 	FOR_EACH_NODE(id, nodes)
@@ -202,9 +208,9 @@ static void nowhere(const struct rgm *rgm, const struct rgm_rg *rg, json_t *list
 {
 	const struct rgm_rg *target = missing_target(rgm, rg);
 	_cleanup_free_ char *elsewhere = target ? xasprintf("clresourcegroup explain %s", target->name) : NULL;
-	_cleanup_free_ char *online = xasprintf("clresourcegroup online %s", rg->name);
-	_cleanup_free_ char *anew = xasprintf("remove the cause of the failed start, then clresourcegroup online %s", rg->name);
-	_cleanup_free_ char *resume = xasprintf("clresourcegroup resume %s", rg->name);
+	_cleanup_free_ char *online = cure_command(REASON_QUIESCED, rg), *again = cure_command(REASON_GIVEN_UP, rg);
+	_cleanup_free_ char *anew = xasprintf("remove the cause of the failed start, then %s", again);
+	_cleanup_free_ char *resume = cure_command(REASON_SUSPENDED, rg);
 	_cleanup_free_ char *desired = xasprintf("clresourcegroup set -p Desired_primaries=1 %s", rg->name);
 
 	if (rg->all.admin_offline)
@@ -225,7 +231,7 @@ static void nowhere(const struct rgm *rgm, const struct rgm_rg *rg, json_t *list
 static void group_waits(const struct rgm *rgm, const struct rgm_rg *rg, json_t *list)
 {
 	_cleanup_free_ char *manage = xasprintf("clresourcegroup online -eM %s", rg->name);
-	_cleanup_free_ char *resume = xasprintf("clresourcegroup resume %s", rg->name);
+	_cleanup_free_ char *resume = cure_command(REASON_SUSPENDED, rg);
 	nodeset busy = rg_nodes_in(rg, RG_MASK_PENDING | RG_MASK_ONLINE | IN(RG_ERROR_STOP_FAILED));
 	struct rg_action a;
 
