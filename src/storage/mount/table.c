@@ -1,6 +1,7 @@
 #include "storage/mount/table.h"
 
 #include <errno.h>
+#include <libmount.h>
 
 void mount_line_done(struct mount_line *line)
 {
@@ -21,26 +22,14 @@ void mount_table_done(struct mount_table *table)
 
 bool mount_line_has(const struct mount_line *line, const char *option)
 {
-	size_t n = strlen(option);
+	char *value = NULL;
 
-	for (const char *s = line->options; s && *s; s += strcspn(s, ","), s += *s == ',')
-		if (strcspn(s, ",") == n && strncmp(s, option, n) == 0)
-			return true;
-	return false;
+	return line->options && mnt_optstr_get_option(line->options, option, &value, NULL) == 0 && !value;
 }
 
 bool mount_line_is_bind(const struct mount_line *line) { return mount_line_has(line, "bind") || mount_line_has(line, "rbind"); }
 bool mount_line_is_global(const struct mount_line *line) { return mount_line_has(line, "global") || streq(line->type, "cfs"); }
-
-bool mount_device_is_tag(const char *device)
-{
-	static const char *const tags[] = { "UUID=", "LABEL=", "PARTUUID=", "PARTLABEL=" };
-
-	for (size_t i = 0; i < ARRAY_SIZE(tags); i++)
-		if (strncmp(device, tags[i], strlen(tags[i])) == 0)
-			return true;
-	return false;
-}
+bool mount_device_is_tag(const char *device) { return mnt_tag_is_valid(device); }
 
 bool mount_line_has_disk(const struct mount_line *line)
 {
@@ -63,35 +52,15 @@ int mount_point_check(char *path, struct err *err)
 	while (n > 1 && path[n - 1] == '/')
 		path[--n] = '\0';
 	if (path[0] != '/' || n < 2 || strstr(path, "//") || strstr(path, "/./") || strstr(path, "/../") ||
-	    (n >= 2 && streq(path + n - 2, "/.")) || (n >= 3 && streq(path + n - 3, "/..")))
+	    text_ends_with(path, "/.") || text_ends_with(path, "/.."))
 		return err_set(err, -EINVAL, "the mount point \"%.100s\" is not a full path below /", path);
 	return 0;
 }
 
 /* ---- reading a line ---- */
 
-static bool is_octal(const char *s)
-{
-	return s[0] >= '0' && s[0] <= '3' && s[1] >= '0' && s[1] <= '7' && s[2] >= '0' && s[2] <= '7';
-}
-
-char *mount_unescape(char *text)
-{
-	char *to = text;
-
-	for (const char *s = text; *s; s++)
-		if (*s == '\\' && is_octal(s + 1)) {
-			*to++ = (char)((s[1] - '0') * 64 + (s[2] - '0') * 8 + (s[3] - '0'));
-			s += 3;
-		} else {
-			*to++ = *s;
-		}
-	*to = '\0';
-	return text;
-}
-
-static char *column(const char *text) { return streq(text, "-") ? NULL : mount_unescape(xstrdup(text)); }
-static char *needed(const char *text) { return mount_unescape(xstrdup(text)); }
+char *mount_unescape(const char *text) { return mnt_unmangle(text) ?: xstrdup(""); }
+static char *column(const char *text) { return streq(text, "-") ? NULL : mount_unescape(text); }
 
 /* Linux has bind mounts instead of lofs. */
 static void translate_lofs(struct mount_line *line)
@@ -109,24 +78,47 @@ static void translate_lofs(struct mount_line *line)
 
 static void read_vfstab(char **v, struct mount_line *ret)
 {
-	*ret = (struct mount_line) { .device = needed(v[0]), .check = streq(v[4], "-") ? NULL : column(v[1]), .point = needed(v[2]),
-				     .type = needed(v[3]), .options = column(v[6]), .at_boot = !streq(v[5], "no") };
+	*ret = (struct mount_line) { .device = mount_unescape(v[0]), .check = streq(v[4], "-") ? NULL : column(v[1]), .point = mount_unescape(v[2]),
+				     .type = mount_unescape(v[3]), .options = column(v[6]), .at_boot = !streq(v[5], "no") };
 	translate_lofs(ret);
 }
 
-static void read_fstab(char **v, size_t n, struct mount_line *ret)
+static void take_fs(struct libmnt_fs *fs, struct mount_line *ret)
 {
-	*ret = (struct mount_line) { .device = needed(v[0]), .check = n < 6 || streq(v[5], "0") ? NULL : needed(v[0]), .point = needed(v[1]),
-				     .type = needed(v[2]), .options = streq(v[3], "defaults") ? NULL : column(v[3]) };
+	const char *device = mnt_fs_get_source(fs), *options = mnt_fs_get_options(fs) ?: "-";
+
+	*ret = (struct mount_line) { .device = xstrdup(device), .check = mnt_fs_get_passno(fs) ? xstrdup(device) : NULL,
+				     .point = xstrdup(mnt_fs_get_target(fs)), .type = xstrdup(mnt_fs_get_fstype(fs)),
+				     .options = streq(options, "defaults") || streq(options, "-") ? NULL : xstrdup(options) };
 	ret->at_boot = !mount_line_has(ret, "noauto");
+}
+
+/* False: mount(8) cannot read the line. */
+static bool read_fstab(struct strlist *words, struct mount_line *ret)
+{
+	struct libmnt_table *table = mnt_new_table();
+	struct libmnt_fs *fs = NULL;
+
+	for (size_t i = 4; i < words->n; i++)
+		if (streq(words->v[i], "-"))
+			words->v[i][0] = '0';
+	_cleanup_free_ char *text = strlist_join(words, " ");
+	FILE *stream = fmemopen(text, strlen(text), "r");
+
+	assert(table && stream);
+	if (mnt_table_parse_stream(table, stream, "fstab") == 0 && mnt_table_first_fs(table, &fs) == 0)
+		take_fs(fs, ret);
+	(void)fclose(stream);
+	mnt_unref_table(table);
+	return fs;
 }
 
 static void split_words(const char *text, struct strlist *ret)
 {
 	_cleanup_(strlist_done) struct strlist all = { 0 };
 
-	strlist_split(&all, text, " \t");
-	for (size_t i = 0; i < all.n; i++)
+	strlist_split(&all, text, " \t\r");
+	for (size_t i = 0; i < all.n && (ret->n < 4 || all.v[i][0] != '#'); i++)       /* a comment may follow */
 		if (*all.v[i])
 			strlist_add(ret, all.v[i]);
 }
@@ -141,8 +133,8 @@ static int read_line(const char *text, struct mount_line *ret, struct err *err)
 		return err_set(err, -EINVAL, "\"%.100s\" has %zu columns; a line of vfstab has 7, a line of fstab has 4 to 6", text, words.n);
 	if (words.n == 7)
 		read_vfstab(words.v, ret);
-	else
-		read_fstab(words.v, words.n, ret);
+	else if (!read_fstab(&words, ret))
+		return err_set(err, -EINVAL, "\"%.100s\" is no line of fstab: its fifth and sixth column must be numbers", text);
 	r = mount_point_check(ret->point, err);
 	if (r < 0)
 		mount_line_done(ret);
@@ -228,9 +220,12 @@ static bool names(const char *line, const char *point)
 	_cleanup_(strlist_done) struct strlist words = { 0 };
 
 	split_words(line, &words);
-	for (size_t i = 1; i < words.n; i++)
-		if (path_is_in(mount_unescape(words.v[i]), point) && path_is_in(point, words.v[i]))
+	for (size_t i = 1; i < words.n; i++) {
+		_cleanup_free_ char *path = mount_unescape(words.v[i]);
+
+		if (path_is_in(path, point) && path_is_in(point, path))
 			return true;
+	}
 	return false;
 }
 

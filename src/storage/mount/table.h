@@ -1,7 +1,8 @@
 /* Lines of mount tables: of /etc/fstab, of /etc/vfstab, and of the properties that have the same form.  Pure.
  *
  * A line of vfstab has seven columns: device, device to check, mount point, type, pass of fsck, mount at boot, options.  One of fstab has four to
- * six: device, mount point, type, options, dump, pass of fsck.  "-" stands for an empty column.  Blanks inside a column are written as \040. */
+ * six: device, mount point, type, options, dump, pass of fsck.  "-" stands for an empty column.  Blanks inside a column are written as \040.
+ * libmount reads the lines of fstab, so they mean what they mean to mount(8). */
 #pragma once
 #include "base/buf.h"
 #include "base/err.h"
@@ -41,5 +42,5 @@ int  mount_table_find(const char *text, const char *name, const char *point, str
 int  mount_point_check(char *path, struct err *err);
 /* Is path in this directory, at any depth, or the directory itself? */
 bool path_is_in(const char *path, const char *directory);
-/* "a\040b" -> "a b", in place; returns text.  The kernel writes paths in the same form. */
-char *mount_unescape(char *text);
+/* "a\040b" -> "a b", up to the first blank; caller frees.  The kernel writes paths in the same form. */
+char *mount_unescape(const char *text);

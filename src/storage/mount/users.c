@@ -169,8 +169,10 @@ static void find_paths(const char *file, const char *what, const char *point, st
 
 	while (f && getline(&line, &size, f) > 0) {
 		line[strcspn(line, " \t\n")] = '\0';
-		if (path_is_in(mount_unescape(line), point))
-			strlist_take(ret, xasprintf("%s %s", what, line));
+		_cleanup_free_ char *path = mount_unescape(line);
+
+		if (path_is_in(path, point))
+			strlist_take(ret, xasprintf("%s %s", what, path));
 	}
 	if (f)
 		(void)fclose(f);
