@@ -7,6 +7,7 @@ foreach type, vendor : {'HAStoragePlus': 'SUNW', 'HAStorage': 'SUNW', 'LogicalHo
     subdir(type)
   endif
 endforeach
+install_data('postgresql/postgresql-server', install_dir: sc_dir, install_mode: 'rwxr-xr-x')
 subdir('hads')
 subdir('sample')
 subdir('servers')

@@ -204,6 +204,10 @@ def test_supplied_services(cluster):
     """nginx, NFS and PostgreSQL move with the logical host."""
     for service in ASK:
         do(cluster, f"hareg -s -r {service}", node="node2")
+    # An old lock of PostgreSQL names a process of its user.
+    do(cluster, "haswitch node2 app1", node="node2")
+    cluster.lab.exec("node2", "sh", "-ec", "cd /app1/postgresql; setpriv --reuid=postgres sleep 100 >/dev/null 2>&1 </dev/null & "
+                     "echo $! >postmaster.pid; chown postgres postmaster.pid")
     do(cluster, "hareg -Y", node="node2")
     for node in ("node2", "node3"):
         do(cluster, f"haswitch {node} app1", node="node2")

@@ -1,9 +1,8 @@
 /* PARHELION.postgresql.  After the crash of a node every start is a crash recovery, so the checks ask whether one can succeed.  All
  * programs run as the owner of the database. */
 #include <errno.h>
-#include <glob.h>
-#include <sys/stat.h>
 
+#include "base/paths.h"
 #include "servers/server.h"
 
 static const char *data_dir(struct agent *a)
@@ -11,12 +10,18 @@ static const char *data_dir(struct agent *a)
 	return agent_quote(a, agent_property(a, "Data_dir"));
 }
 
-static const char *postgres(struct agent *a, const char *options)
+static const char *server(struct agent *a, const char *action)
+{
+	return agent_text(a, PREFIX_SC "/postgresql-server %s %s %s %s", action, agent_quote(a, agent_property(a, "User")),
+			  agent_quote(a, agent_property(a, "Bin_dir")), data_dir(a));
+}
+
+/* The options that tell postgres where its files are. */
+static const char *places(struct agent *a)
 {
 	const char *config = agent_path(a, *agent_property(a, "Confdir_list") ? "Confdir_list" : "Data_dir", "postgresql.conf");
 
-	return agent_text(a, "%s %s -D %s -c data_directory=%s -c config_file=%s", agent_as_user(a, "postgres"), options, data_dir(a), data_dir(a),
-			  agent_quote(a, config));
+	return agent_text(a, "-c data_directory=%s -c config_file=%s", data_dir(a), agent_quote(a, config));
 }
 
 static int check_node(struct agent *a, struct err *err)
@@ -69,49 +74,16 @@ static int check_files(struct agent *a, struct err *err)
 	for (size_t i = 0; i < ARRAY_SIZE(needed) && r >= 0; i++) {
 		const char *value;
 
-		r = agent_run(a, postgres(a, agent_text(a, "-C %s", needed[i])), &value, err);
+		r = agent_run(a, agent_text(a, "%s -C %s -D %s %s", agent_as_user(a, "postgres"), needed[i], data_dir(a), places(a)), &value, err);
 		if (r == 0 && streq(value, "off"))
 			r = err_set(err, -EINVAL, "%s is off, so the crash of a node can destroy the database; turn it on", needed[i]);
 	}
 	return r;
 }
 
-static bool is_same_file(const char *one, const char *other)
-{
-	struct stat x, y;
-
-	return stat(one, &x) == 0 && stat(other, &y) == 0 && x.st_dev == y.st_dev && x.st_ino == y.st_ino;
-}
-
-/* All processes of a server work in its data directory. */
-static bool uses_data(const char *process, const char *data)
-{
-	_cleanup_free_ char *cwd = xasprintf("%s/cwd", process), *exe = xasprintf("%s/exe", process);
-	char program[PATH_MAX] = "";
-
-	return readlink(exe, program, sizeof program - 1) > 0 && strstr(program, "/postgres") && is_same_file(cwd, data);
-}
-
-/* After a crash, postmaster.pid names a process of another node.  The server would not start if its user has a process with that id here. */
-static int remove_stale_lock(struct agent *a, struct err *err)
-{
-	const char *lock = agent_path(a, "Data_dir", "postmaster.pid"), *data = agent_property(a, "Data_dir");
-	_cleanup_(globfree) glob_t processes = { 0 };
-
-	if (access(lock, F_OK) < 0)
-		return 0;
-	if (glob("/proc/[0-9]*", GLOB_NOSORT, NULL, &processes) != 0)
-		return err_set(err, -EIO, "cannot list the processes in /proc");
-	for (size_t i = 0; i < processes.gl_pathc; i++)
-		if (uses_data(processes.gl_pathv[i], data))
-			return err_set(err, -EBUSY, "a server that this resource has not started uses %s (process %s); stop it first", data,
-				       processes.gl_pathv[i] + strlen("/proc/"));
-	return unlink(lock) == 0 ? 0 : err_set(err, -errno, "cannot remove %s: %s", lock, strerror(errno));
-}
-
 static int prepare(struct agent *a, const char **ret_command, struct err *err)
 {
-	int crashed = check_data(a, err), r = crashed < 0 ? crashed : remove_stale_lock(a, err);
+	int crashed = check_data(a, err), r = crashed < 0 ? crashed : agent_run(a, server(a, "prepare"), NULL, err);
 
 	if (r < 0)
 		return r;
@@ -119,15 +91,15 @@ static int prepare(struct agent *a, const char **ret_command, struct err *err)
 		scds_syslog(LOG_NOTICE, "The database was not shut down. Waiting for its crash recovery.");
 		agent_set_status(a, SCHA_RSSTATUS_UNKNOWN, "Starting: crash recovery");
 	}
-	*ret_command = postgres(a, agent_text(a, "-h %s -p %d", agent_quote(a, agent_hosts(a)), agent_port(a)));
-	return agent_make_user_dir(a, "/run/postgresql", err);
+	*ret_command = agent_text(a, "%s -h %s -p %d %s", server(a, "run"), agent_quote(a, agent_hosts(a)), agent_port(a), places(a));
+	return 0;
 }
 
 /* Only the main process may get the signal for a fast shutdown; it stops the others in order.  pg_ctl fails if the server has not yet
  * written its process id. */
 static int begin_stop(struct agent *a, int timeout_s)
 {
-	const char *command = agent_text(a, "%s stop -s -W -m fast -D %s", agent_as_user(a, "pg_ctl"), data_dir(a));
+	const char *command = agent_text(a, "%s -W", server(a, "stop"));
 	int code;
 
 	return scds_timerun(a->h, command, timeout_s, SIGKILL, &code) == SCHA_ERR_NOERR && code == 0 ? SIGCONT : SIGTERM;

@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #define LOOK_AGAIN_MS 100
+#define SERVER "/usr/cluster/lib/sc/postgresql-server"  /* its first lines explain it; your agent runs your own server here */
 
 /* The settings that Start and Stop need. */
 struct server {
@@ -35,25 +36,20 @@ static int note_up(const struct agent *a)
 	return 0;
 }
 
-/* Starts the server directly, without pg_ctl, so that the process monitor monitors it and all its descendants.  The server must not run as
- * root, so setpriv changes the user first.  The server listens only on the logical host name, so that several servers can run on one node,
+/* Starts the server directly, without pg_ctl, so that the process monitor monitors it and all its descendants.
+ * The server listens only on the logical host name, so that several servers can run on one node,
  * and on a socket in its data directory, for the probe.  -n 0 -a: when the server has died, action() decides whether to restart it. */
 static int launch(const struct agent *a, const struct server *s)
 {
-	char program[TEXT_MAX + 16], act[4 * TEXT_MAX], uid[TEXT_MAX + 16], gid[TEXT_MAX + 16], number[16], names[TEXT_MAX];
-	char listen_on[TEXT_MAX + 32];
-	const char *words[] = { "-n", "0", "-a", act, "/usr/bin/setpriv", uid, gid, "--init-groups", program, "-D", s->data, "-p", number,
-				"-c", listen_on, "-k", s->data, NULL };
+	char act[4 * TEXT_MAX], number[16], names[TEXT_MAX], listen_on[TEXT_MAX + 32];
+	const char *words[] = { "-n", "0", "-a", act, SERVER, "run", s->user, s->bin, s->data, "-p", number, "-c", listen_on, "-k", s->data, NULL };
 
 	if (hosts(a, names, sizeof names) != 0)
 		return fail("there is no address resource in group %s: add a logical host name first", a->group);
 	snprintf(act, sizeof act, "%s/postgresql_action -R %s -G %s -T %s", a->bin, a->resource, a->group, a->type);
-	snprintf(program, sizeof program, "%s/postgres", s->bin);
-	snprintf(uid, sizeof uid, "--reuid=%s", s->user);
-	snprintf(gid, sizeof gid, "--regid=%s", s->user);
 	snprintf(number, sizeof number, "%d", port(a));
 	snprintf(listen_on, sizeof listen_on, "listen_addresses=%s", names);
-	return pmf("-c", a->svc, words) == 0 ? 0 : fail("cannot start %s", program);
+	return pmf("-c", a->svc, words) == 0 ? 0 : fail("cannot start %s/postgres", s->bin);
 }
 
 /* Returns 0 only when the server answers, because dependent resources start then.  There is no time limit here: recovery after a crash can
@@ -89,7 +85,7 @@ int svc_start(const struct agent *a)
 int svc_stop(const struct agent *a)
 {
 	int limit_s = number(a, "Stop_timeout", 60), rc;
-	char program[TEXT_MAX + 16], limit[16];
+	char limit[16];
 	struct server s;
 
 	(void)unlink(a->up);
@@ -97,9 +93,8 @@ int svc_stop(const struct agent *a)
 		return 0;
 	(void)pmf("-s", a->svc, (const char *[]) { "CONT", NULL });
 	if (server_read(a, &s) == 0) {
-		snprintf(program, sizeof program, "%s/pg_ctl", s.bin);
 		snprintf(limit, sizeof limit, "%d", limit_s * 8 / 10);
-		rc = run(s.user, limit_s * 8 / 10, (const char *[]) { program, "stop", "-s", "-D", s.data, "-m", "fast", "-w", "-t", limit, NULL });
+		rc = run(NULL, limit_s * 8 / 10, (const char *[]) { SERVER, "stop", s.user, s.bin, s.data, "-w", "-t", limit, NULL });
 		if (rc == 0 && (pmf("-s", a->svc, (const char *[]) { "-w", "1", NULL }) == 0 || !pmf_has(a->svc)))
 			return 0;
 		note(LOG_WARNING, "the server did not shut down in time (pg_ctl: %d): killing it", rc);
