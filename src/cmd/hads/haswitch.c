@@ -50,50 +50,36 @@ static int check_hosts(const struct cmdline *line, const struct hads *hads, cons
 	return EXIT_OK;
 }
 
-int hads_switch(const struct cmdline *impatient, const char *node, const struct strlist *hosts)
+/* node NULL: into maintenance mode. */
+static int move_hosts(const struct cmdline *impatient, const char *node, const struct strlist *hosts)
 {
 	const struct cmdline line = hads_patient(impatient);
 	_cleanup_(requests_done) struct requests moves = { 0 };
-	_cleanup_(strlist_done) struct strlist maintained = { 0 };
+	_cleanup_(strlist_done) struct strlist changing = { 0 };
 	struct hads hads;
-	int r = hads_fetch(&line, "switch logical hosts", &hads);
+	int r = hads_fetch(&line, node ? "switch logical hosts" : "put logical hosts into maintenance mode", &hads);
 
 	if (r == EXIT_OK)
 		r = check_hosts(&line, &hads, hosts);
 	if (r == EXIT_OK)
-		select_maintained(&hads, hosts, true, &maintained);
+		select_maintained(&hads, hosts, node != NULL, &changing);
 	hads_done(&hads);
 	if (r != EXIT_OK)
 		return r;
 	for (size_t i = 0; i < hosts->n; i++)
-		requests_add(&moves, ju_pack("{ss,ss,s[s]}", "op", "group_switch", "rg", hosts->v[i], "nodes", node),
-			     "switch logical host %s to %s", hosts->v[i], node);
-	r = change_all(&line, &maintained, false, &moves);
+		if (node)
+			requests_add(&moves, ju_pack("{ss,ss,s[s]}", "op", "group_switch", "rg", hosts->v[i], "nodes", node),
+				     "switch logical host %s to %s", hosts->v[i], node);
+		else
+			requests_add(&moves, ju_pack("{ss,ss}", "op", "group_offline", "rg", hosts->v[i]), "take logical host %s offline",
+				     hosts->v[i]);
+	r = change_all(&line, &changing, !node, &moves);
 	hads_tell_messages(&line, hosts);
 	return r;
 }
 
-int hads_maintain(const struct cmdline *impatient, const struct strlist *hosts)
-{
-	const struct cmdline line = hads_patient(impatient);
-	_cleanup_(requests_done) struct requests moves = { 0 };
-	_cleanup_(strlist_done) struct strlist others = { 0 };
-	struct hads hads;
-	int r = hads_fetch(&line, "put logical hosts into maintenance mode", &hads);
-
-	if (r == EXIT_OK)
-		r = check_hosts(&line, &hads, hosts);
-	if (r == EXIT_OK)
-		select_maintained(&hads, hosts, false, &others);
-	hads_done(&hads);
-	if (r != EXIT_OK)
-		return r;
-	for (size_t i = 0; i < hosts->n; i++)
-		requests_add(&moves, ju_pack("{ss,ss}", "op", "group_offline", "rg", hosts->v[i]), "take logical host %s offline", hosts->v[i]);
-	r = change_all(&line, &others, true, &moves);
-	hads_tell_messages(&line, hosts);
-	return r;
-}
+int hads_switch(const struct cmdline *line, const char *node, const struct strlist *hosts) { return move_hosts(line, node, hosts); }
+int hads_maintain(const struct cmdline *line, const struct strlist *hosts) { return move_hosts(line, NULL, hosts); }
 
 int hads_reconfigure(const struct cmdline *impatient)
 {
