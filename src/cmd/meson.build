@@ -14,8 +14,29 @@ cluster_dtd = custom_target('cluster_dtd.h', input: meson.project_source_root() 
   command: [embed_text, 'cluster_dtd', '@INPUT@'], capture: true)
 commands_deps = [cfs_ask_dep, fence_dep, mirror_dep, foreign_dep, pacemaker_dep, signame_dep, pmf_wire_dep, scha_static_dep, varlink_dep, cmm_dep, ccr_dep, rgm_dep, ops_dep, hads_dep, mount_dep, pnm_dep, net_ip_dep, dependency('libxml-2.0')]
 command_sources = files(command_files, 'commands.c', '../node/clusterd/epoch_file.c')
-foreach room : ['agents', 'cluster', 'common', 'config', 'disks', 'forecast', 'groups', 'hads', 'install', 'network', 'nodes', 'setup', 'status', 'timeline']
-  subdir(room)
+# The files that commands.inc does not name.
+foreach room, names : {
+  'agents': ['builder', 'builder_import', 'template'],
+  'cluster': ['cluster_manager', 'cluster_timers', 'measured_delays'],
+  'common': ['cl_print', 'client', 'dialogue', 'edits', 'objects', 'options', 'print', 'props', 'view'],
+  'config': ['apply', 'change', 'config_text', 'converge', 'converge_cluster', 'converge_devices', 'converge_groups', 'converge_wanted',
+    'export_file', 'history', 'import', 'show_schema', 'stages', 'tables', 'xml_export', 'xml_input', 'xml_tables'],
+  'disks': ['device_add', 'device_groups', 'disk_pair', 'disks', 'global_devices'],
+  'forecast': ['check_removal', 'check_stop', 'cluster_simulate', 'simulate'],
+  'groups': ['clrg_config', 'clrg_explain', 'clrg_switch', 'clrs_change', 'clrs_list', 'filesystem', 'node_list', 'removal', 'rgm_blocks',
+    'rtr_file', 'scrgadm_print', 'service', 'steps'],
+  'hads': ['hads_client', 'scconf_hads'],
+  'install': ['add_machine', 'cluster_create', 'create_nodes', 'difference', 'firewall', 'firewall_check', 'infrastructure', 'join',
+    'machine', 'networks', 'probe', 'remote', 'rollout', 'scinstall', 'serve'],
+  'network': ['cable'],
+  'nodes': ['fence_test', 'force_quorum', 'force_remove', 'quorum_type'],
+  'setup': ['setup_menus', 'setup_values'],
+  'status': ['cl_blocks', 'cluster_check', 'cluster_show', 'cluster_watch', 'overview', 'scconf_print'],
+  'timeline': ['timeline', 'timeline_interruptions', 'timeline_states', 'timeline_story'],
+}
+  foreach name : names
+    command_sources += files(room / name + '.c')
+  endforeach
 endforeach
 commands = static_library('commands', cluster_dtd, command_sources,
   include_directories: inc, dependencies: commands_deps)

@@ -1,5 +1,0 @@
-command_sources += files(
-  'builder.c',
-  'builder_import.c',
-  'template.c',
-)

@@ -1,4 +1,0 @@
-command_sources += files(
-  'hads_client.c',
-  'scconf_hads.c',
-)

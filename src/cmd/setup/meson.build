@@ -1,4 +1,0 @@
-command_sources += files(
-  'setup_menus.c',
-  'setup_values.c',
-)
