@@ -40,7 +40,7 @@ allowed = {
 # does not renew its lease.  MAY_BLOCK: file -> (calls that are allowed there, reason).
 BLOCKING = """getpwuid getpwnam getgrnam getgrgid getgrouplist initgroups getaddrinfo getnameinfo gethostbyname connect
 open openat fopen opendir fgets getline read write fsync fdatasync sync rename renameat unlink unlinkat mkdir mkdirat stat access
-path_mkdirs file_read file_write file_write_fd file_replace program_start program_run program_run_on program_do json_load_file json_loadfd json_dump_file uv_spawn posix_spawn execl execv execvp execve fork vfork waitpid wait poll
+path_mkdirs file_read file_write file_write_fd file_replace file_put program_start program_run program_run_on program_do json_load_file json_loadfd json_dump_file uv_spawn posix_spawn execl execv execvp execve fork vfork waitpid wait poll
 flock lockf vl_conn_open vl_conn_send vl_conn_recv vl_call_sync pthread_join pthread_cond_wait log_flush
 cpg_model_initialize cpg_local_get cpg_join cpg_leave cmap_initialize_map cmap_get cmap_get_uint8 cmap_get_uint32 corosync_cfg_initialize
 corosync_cfg_reload_config""".split()
@@ -66,11 +66,11 @@ MAY_BLOCK = {
     'src/node/clusterd/quarantine_file.c': ('open fsync rename unlink file_read file_write', 'on a worker, or this node is not a member then'),
     'src/node/clusterd/rejoin.c': ('open execv log_flush', 'after the loop, and before the next one'),
     'src/node/clusterd/shipped_types.c': ('file_read', 'before the loop'),
-    'src/node/clusterd/store.c': ('open opendir fopen getline read file_write_fd fsync fdatasync rename unlink path_mkdirs',
+    'src/node/clusterd/store.c': ('open opendir fopen getline read file_write_fd file_put fsync fdatasync rename unlink path_mkdirs',
                              'work() runs on a worker; loading is before the loop'),
     'src/node/failfastd/failfast_client.c': ('connect', 'before the loop'),
     'src/node/pmfd/caller.c': ('open read', 'on /proc, which is not on a disk'),
-    'src/node/pmfd/keep.c': ('connect open openat write renameat unlinkat path_mkdirs json_loadfd', 'on /run, which is in memory'),
+    'src/node/pmfd/keep.c': ('connect open openat file_put unlinkat path_mkdirs json_loadfd', 'on /run, which is in memory'),
     'src/node/pmfd/main.c': ('open execvp log_flush', 'before the loop, or after it'),
     'src/node/pmfd/parking.c': ('openat poll waitpid', 'on cgroups; WNOHANG; it waits only when the loop does not run again'),
     'src/node/pmfd/stale_owner.c': ('fopen fgets openat', 'on /proc and cgroups, which do not wait for a disk or process'),
@@ -344,6 +344,7 @@ def check_executable():
 def check_build():
     """Each source must be in the meson.build of its folder or of one above.  'test_' + name also counts."""
     builds = {f.parent: texts[f] for f in texts if f.name == 'meson.build'}
+    builds[Path('src/cmd')] += texts[Path('src/cmd/commands.inc')].replace('"', "'")
     for f in sources:
         if f.suffix != '.c':
             continue

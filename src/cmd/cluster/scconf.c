@@ -417,7 +417,8 @@ static int read_step(const struct cmdline *line, char action, char letter, const
 		    no_stranger(&operations[i], &sub))
 			found = &operations[i];
 	for (size_t i = 0; i < sub.keys.n; i++)
-		if (!*sub.keys.v[i] || (found && found->ask && text_has_word("node globaldev name type cluster", " ", sub.keys.v[i]) && !*sub.values.v[i]))
+		if (!*sub.keys.v[i] ||
+		    (found && found->ask && text_has_word("node globaldev name type cluster", " ", sub.keys.v[i]) && !*sub.values.v[i]))
 			found = NULL;
 	if (!found)
 		return no_operation(line, action, letter, text);

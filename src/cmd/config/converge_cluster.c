@@ -56,14 +56,10 @@ void converge_nodes(struct converge *c)
 
 static bool is_cluster_setting(const char *key)
 {
-	static const char *const others[] = { "cluster_id",
-					      "level",
-					      "forced_epoch",
-					      "installmode",
-					      "global_fencing",
-					      "takeover_time",
-					      "takeover_time_highest",
-					      "heartbeat_timeout_highest" };
+	static const char *const others[] = {
+		"cluster_id",	  "level",	   "forced_epoch",	    "installmode",
+		"global_fencing", "takeover_time", "takeover_time_highest", "heartbeat_timeout_highest"
+	};
 	const char *name = text_after(key, "cluster.properties.");
 
 	return name && !IS_ONE_OF(name, others);

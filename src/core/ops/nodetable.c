@@ -1,7 +1,6 @@
 #include "core/ops/nodetable.h"
 
 #include <arpa/inet.h>
-#include <ctype.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>

@@ -112,10 +112,7 @@ char *op_type_text(struct op *op, const struct rt *rt)
 
 /* ---- another version of the type ---- */
 
-static const char *version_in(const json_t *props)
-{
-	return ju_str_nocase(props, "Type_version");
-}
+static const char *version_in(const json_t *props) { return ju_str_nocase(props, "Type_version"); }
 
 static const char *asked_version(const struct op *op)
 {
