@@ -181,9 +181,10 @@ def test_planned_switch(cluster):
 
 def test_the_node_is_lost(cluster):
     assert sql(cluster, "INSERT INTO seen SELECT 'crash' || i FROM generate_series(1, 1000) i RETURNING 1") is not None
-    # The process id in the lock of the lost server belongs to another process of its user on node1.
+    # The process id in the locks of the lost server belongs to another process of its user on node1.
     other = cluster.cmd("node1", "sh", "-c", "setpriv --reuid=postgres sleep 100 >/dev/null 2>&1 & echo $!", check=True).stdout.strip()
-    cluster.cmd("node2", "sh", "-ec", f"sed -i '1s/.*/{other}/' {WHERE}/data/postmaster.pid; sync -f {WHERE}", check=True)
+    cluster.cmd("node2", "sh", "-ec", f"sed -i '1s/.*/{other}/' {WHERE}/data/postmaster.pid {WHERE}/data/.s.PGSQL.*.lock; sync -f {WHERE}",
+                check=True)
     cluster.lab.crash("node2")
     both_online(cluster, "node1")
     assert sql(cluster, "SELECT count(*) FROM seen WHERE what LIKE 'crash%'") == "1000"
