@@ -187,7 +187,7 @@ static void resource_waits(const struct rgm *rgm, const struct rgm_rs *rs, uint3
 	}
 }
 
-static bool quarantine_file_failed(const struct rgm *rgm, const struct rgm_rg *rg)
+static bool failed_too_often(const struct rgm *rgm, const struct rgm_rg *rg)
 {
 	for (size_t i = 0; i < rg->node_count; i++)
 		if (rg_recent_failures(rgm, rg, rg->nodelist[i]) >= FAILURES_PER_NODE)
@@ -224,7 +224,7 @@ static void nowhere(const struct rgm *rgm, const struct rgm_rg *rg, json_t *list
 	else if (target)
 		waits(list, elsewhere, "the group must run on the same node as %s, which is not online", target->name);
 	else
-		waits(list, quarantine_file_failed(rgm, rg) ? anew : "fix one of the problems above; the group then starts by itself",
+		waits(list, failed_too_often(rgm, rg) ? anew : "fix one of the problems above; the group then starts by itself",
 		      "no node can run the group now");
 }
 
