@@ -605,6 +605,15 @@ def test_timeline_since(since, back_s, root, run):
     assert abs(asked - want) < 5
 
 
+def read_terminal(fd):
+    """All that was written to a terminal whose other side is closed.  One read may give only a part."""
+    data = b""
+    with pytest.raises(OSError):        # EIO is the end
+        while part := os.read(fd, 65536):
+            data += part
+    return data.decode()
+
+
 def test_timeline_has_colour_only_on_a_terminal(root):
     import pty
     with ClusterdDouble(root, {"Status": TIMELINE_STATUS, "Journal": {"entries": JOURNAL}}):
@@ -613,7 +622,7 @@ def test_timeline_has_colour_only_on_a_terminal(root):
         env.pop("NO_COLOR", None)
         subprocess.run([PARHELION, "cluster", "timeline", "-g", "other-rg"], stdout=child, timeout=20, env=env, check=True)
         os.close(child)
-        text = os.read(parent, 65536).decode()
+        text = read_terminal(parent)
         os.close(parent)
     assert "\033[31mfailed: scswitch" in text
 

@@ -802,13 +802,13 @@ def test_timeline_fits_a_terminal(root):
     import struct
     import subprocess
     import termios
-    from test_commands import PARHELION
+    from test_commands import PARHELION, read_terminal
     parent, child = pty.openpty()
     fcntl.ioctl(child, termios.TIOCSWINSZ, struct.pack("HHHH", 24, 80, 0, 0))
     subprocess.run([PARHELION, "cluster", "timers", "--takeover-time", "640"], stdout=child, timeout=20, check=True,
                    env={**os.environ, "LC_ALL": "C"})
     os.close(child)
-    text = os.read(parent, 65536).decode()
+    text = read_terminal(parent)
     os.close(parent)
     lines = text[text.index("From the"):].splitlines()
     assert max(map(len, lines)) <= 80 and len(lines) > 10
