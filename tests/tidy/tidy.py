@@ -47,7 +47,8 @@ corosync_cfg_reload_config""".split()
 LOOPS = ['src/node/clusterd/', 'src/node/pmfd/', 'src/node/bus/', 'src/node/failfastd/failfast_client.', 'src/base/varlink/', 'src/base/door.',
          'src/base/names.', 'src/base/quota.']
 MAY_BLOCK = {
-    'src/node/bus/bus_cpg.c': ('cpg_model_initialize cpg_local_get cpg_join cpg_leave', 'this node has no lease at that time'),
+    'src/node/bus/bus_cpg.c': ('cpg_model_initialize cpg_local_get cpg_join cpg_leave poll',
+                               'this node has no lease at that time; poll does not wait'),
     'src/base/door.c': ('path_mkdirs stat unlink', 'on /run, which is in memory'),
     'src/base/names.c': ('open getpwuid getgrnam fork waitpid', 'in the helper process, or before the loop when it is started'),
     'src/node/clusterd/corosync_stats.c': ('cmap_initialize_map cmap_get', 'on a worker'),

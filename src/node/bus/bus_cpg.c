@@ -9,6 +9,7 @@
 
 #include <corosync/cpg.h>
 #include <errno.h>
+#include <poll.h>
 
 #include "base/buf.h"
 #include "base/nodeset.h"
@@ -25,6 +26,7 @@ struct cpg {
 	void *ctx;
 	cpg_handle_t handle;
 	struct cpg_name group;
+	int fd;                                         /* of the handle */
 	uv_poll_t poll;
 	uv_timer_t retry;
 	unsigned users;                                 /* open handles, and the worker that tests corosync */
@@ -115,12 +117,20 @@ static void came_back(struct cpg *c)
 
 static void on_retry(uv_timer_t *timer);
 
+/* libqb announces each frame with a byte on this socket, and spins while the socket is full: for ever, if corosync hangs. */
+static bool has_room(const struct cpg *c)
+{
+	struct pollfd p = { .fd = c->fd, .events = POLLOUT };
+
+	return poll(&p, 1, 0) != 0;
+}
+
 static void flush(struct cpg *c)
 {
 	while (c->first && !c->down) {
 		struct frame *f = c->first;
 		struct iovec iov = { .iov_base = f->data, .iov_len = f->len };
-		cs_error_t r = cpg_mcast_joined(c->handle, CPG_TYPE_AGREED, &iov, 1);
+		cs_error_t r = has_room(c) ? cpg_mcast_joined(c->handle, CPG_TYPE_AGREED, &iov, 1) : CS_ERR_TRY_AGAIN;
 
 		if (r == CS_ERR_TRY_AGAIN) {
 			if (!uv_is_active((uv_handle_t *)&c->retry))
@@ -339,6 +349,7 @@ int bus_cpg_new(uv_loop_t *loop, uint32_t self, const char *group_name, const st
 	c->ctx = ctx;
 	c->last = &c->first;
 	c->self = self;
+	c->fd = fd;
 	c->poll.data = c->retry.data = c->watch.data = c->question.data = c;
 	c->users = 3;
 	uv_poll_init(loop, &c->poll, fd);
