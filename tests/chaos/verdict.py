@@ -54,6 +54,7 @@ CAUSES = [
     (r'"failfastd" (hangs|has not ended it)|Cannot rejoin: failfastd does not answer', {"stop failfastd", "freeze"}, set()),
     (r'"pmfd" did not renew its lease', {"stop pmfd", "freeze"}, set()),
     (r'"clusterd" did not renew its lease', {"freeze", "stop clusterd"}, set()),
+    (r'"clusterd" has not ended the services of this node in time', {"stop corosync"}, set()),  # it hung while the node left the ring
     (r'The lease of this node ran out', {"freeze", "stop clusterd", "stop corosync"}, set()),    # noticed late, while the node joined
     (r'no majority of the cluster has confirmed this node', set(), NETWORK | OTHERS | DEVICE),
     (r'The cluster went on without this node|have received different messages', {"freeze"}, NETWORK | OTHERS),

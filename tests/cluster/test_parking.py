@@ -392,6 +392,14 @@ def test_the_gate_closes_without_failfastd(cluster):
 
 
 @pytest.mark.long
+def test_corosync_hangs_and_the_panic_says_so(cluster):
+    """clusterd goes on sending meanwhile, more than the socket to corosync holds."""
+    cluster.lab.sh("node3", "pkill -STOP -x corosync")
+    assert cluster.lab.wait_end("node3", 30).state == "panicked"
+    assert "corosync hangs" in cluster.log("node3", "failfastd").splitlines()[-1]
+
+
+@pytest.mark.long
 def test_failfastd_hangs_while_the_node_is_parked(cluster):
     parked = count(cluster, "node3", "this node is parked")
     with away(cluster, "cut", ["node3"]):

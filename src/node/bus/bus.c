@@ -9,6 +9,8 @@ int bus_send(struct bus *bus, const void *data, size_t len)
 	return bus->ops->send(bus, data, len);
 }
 
+bool bus_hangs(const struct bus *bus) { return bus && bus->ops->hangs && bus->ops->hangs(bus); }
+
 void bus_free(struct bus *bus, bool leave)
 {
 	if (bus)

@@ -30,6 +30,8 @@ int bus_local_new(uv_loop_t *loop, uint32_t self, const struct bus_callbacks *ca
 
 /* Queues the message; never blocks.  It is also delivered to this node, in the common order.  -EMSGSIZE. */
 int bus_send(struct bus *bus, const void *data, size_t len);
+/* Corosync has not answered for seconds, so leaving would block.  bus may be NULL. */
+bool bus_hangs(const struct bus *bus);
 /* leave: tell the other members first that this node leaves.  bus may be NULL. */
 void bus_free(struct bus *bus, bool leave);
 
@@ -37,5 +39,6 @@ void bus_free(struct bus *bus, bool leave);
 struct bus_ops {
 	int  (*send)(struct bus *bus, const void *data, size_t len);
 	void (*free)(struct bus *bus, bool leave);
+	bool (*hangs)(const struct bus *bus);   /* may be NULL */
 };
 struct bus { const struct bus_ops *ops; };

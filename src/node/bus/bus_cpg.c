@@ -98,6 +98,13 @@ static void on_watch(uv_timer_t *timer)
 	}
 }
 
+static bool cpg_hangs(const struct bus *bus)
+{
+	const struct cpg *c = (const struct cpg *)bus;
+
+	return c->asking && c->quiet_s > STANDS_S / 2;
+}
+
 static void went_out(struct cpg *c)
 {
 	if (c->outstanding++ == 0) {
@@ -315,7 +322,7 @@ static void cpg_free(struct bus *bus, bool leave)
 int bus_cpg_new(uv_loop_t *loop, uint32_t self, const char *group_name, const struct bus_callbacks *callbacks, void *ctx, struct bus **ret,
 		struct err *err)
 {
-	static const struct bus_ops ops = { cpg_send, cpg_free };
+	static const struct bus_ops ops = { cpg_send, cpg_free, cpg_hangs };
 	cpg_model_v1_data_t model = { .model = CPG_MODEL_V1, .cpg_deliver_fn = on_deliver, .cpg_confchg_fn = on_change,
 				      .cpg_totem_confchg_fn = on_ring, .flags = CPG_MODEL_V1_DELIVER_INITIAL_TOTEM_CONF };
 	struct cpg *c = xcalloc(1, sizeof *c);

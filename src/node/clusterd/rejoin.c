@@ -81,6 +81,8 @@ void rejoin_begin(struct node *node, const char *reason)
 
 	if (node->failfast_fd < 0)
 		node_panic_now(node, reason);
+	if (bus_hangs(node->bus))
+		node_panic_now(node, "The interconnect is lost on this node (corosync hangs); aborting.");
 	node->off = true;
 	leaselink_stop(node->lease);
 	log_tagged("Cluster.CMM", LOG_WARNING, "This node ends its services and joins again: %s", reason);
