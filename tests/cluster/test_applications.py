@@ -191,6 +191,17 @@ def test_probes_do_not_make_mariadb_block_the_host(cluster):
     sh(cluster, MARIADB.replace("app1", "10.88.0.201") + " 'select 1'")
 
 
+def test_probes_are_no_connect_errors_with_accounts_of_ed25519(cluster):
+    """The server asks an unknown user for the login of one of its accounts, chosen by the name."""
+    do(cluster, "clrs enable mariadb")
+    sh(cluster, "mariadb -e \"install soname 'auth_ed25519'; set global max_connect_errors = 1\"")
+    for n in range(40):
+        sh(cluster, f"mariadb -e \"create user ed{n} identified via ed25519 using password('x')\"")
+    sh(cluster, "mariadb -e 'flush status'")
+    until(cluster, "test $(mariadb -Ne \"show global status like 'Access_denied_errors'\" | cut -f2) -gt 3")
+    sh(cluster, MARIADB.replace("app1", "10.88.0.201") + " 'select 1'")
+
+
 def test_a_page_degrades_apache_with_503_and_restarts_it_with_500(cluster, damage):
     damage("/ha/apache/ports.conf", "for n in 500 503; do printf '<If \"-f \\047/run/%s\\047\">\\nRedirect %s\\n</If>\\n' $n $n; done >>$F")
     do(cluster, "clrs enable apache")

@@ -15,6 +15,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		enum health health = protocols[id].judge(data, size, &why);
 
 		assert(health <= HEALTH_GOOD || (why.text[0] && !strpbrk(why.text, "\r\n\033")));
+		if (protocols[id].reply)
+			assert(protocols[id].reply(data, size, (uint8_t[REPLY_MAX]) { 0 }) <= REPLY_MAX);
 	}
 	if (page_parse(text, &page, NULL) == 0)
 		assert(page.port > 0 && !strpbrk(text, " \r\n"));

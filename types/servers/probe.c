@@ -28,8 +28,10 @@ static enum health read_answer(int fd, const struct protocol *protocol, int64_t 
 	uint8_t answer[ANSWER_MAX];
 
 	for (size_t n = 0; n < sizeof answer;) {
+		uint8_t reply[REPLY_MAX];
 		enum health health;
 		ssize_t got;
+		size_t len;
 
 		if (!wait_ready(fd, POLLIN, end_ms))
 			return failure(ETIMEDOUT, why);
@@ -42,6 +44,9 @@ static enum health read_answer(int fd, const struct protocol *protocol, int64_t 
 		health = protocol->judge(answer, n, why);
 		if (health != HEALTH_INCOMPLETE)
 			return health;
+		len = protocol->reply ? protocol->reply(answer, n, reply) : 0;
+		if (len && send(fd, reply, len, MSG_NOSIGNAL) < 0)
+			return failure(errno, why);
 	}
 	err_set(why, -EPROTO, "the answer is incomplete");
 	return HEALTH_WRONG;

@@ -146,10 +146,13 @@ static enum health judge_postgresql(const uint8_t *a, size_t n, struct err *why)
  * max_connect_errors, and with it the applications on that host. */
 
 #define ZEROS_8 "\0\0\0\0\0\0\0\0"
-#define MARIADB_LOGIN "\x2f\0\0\1" /* protocol 4.1 */ "\1\x82\0\0" /* largest packet */ "\0\0\0\1" /* latin1 */ "\x08" \
-	ZEROS_8 ZEROS_8 "\0\0\0\0\0\0\0" "cluster-probe\0" /* no password */ "\0"
+#define MARIADB_LOGIN "\x45\0\0\1" /* protocol 4.1, plugins */ "\1\x82\x08\0" /* largest packet */ "\0\0\0\1" /* latin1 */ "\x08" \
+	ZEROS_8 ZEROS_8 "\0\0\0\0\0\0\0" "cluster-probe\0" /* no password */ "\0" "mysql_native_password\0"
 #define MARIADB_GREETING 10
+#define MARIADB_SWITCH   0xfe           /* asks for another kind of login */
 #define MARIADB_ERROR    0xff
+#define MARIADB_TURNS    16
+#define ED25519_BYTES    64
 
 static const struct { int code; enum health health; } mariadb_errors[] = {
 	{ 1040, HEALTH_BUSY },          /* too many connections */
@@ -176,20 +179,40 @@ static enum health judge_mariadb(const uint8_t *a, size_t n, struct err *why)
 	for (bool greeted = false; n >= 4; greeted = true) {
 		size_t len = little24(a);
 
-		if (len == 0 || len >= ANSWER_MAX || a[3] > 2)
+		if (len == 0 || len >= ANSWER_MAX || a[3] > (greeted ? MARIADB_TURNS : 2))
 			return foreign("from MariaDB", why);
 		if (n < 4 + len)
 			break;
 		if (a[4] == MARIADB_ERROR && len >= 3)
 			return judge_mariadb_error(a + 4, len, why);
-		if (greeted)            /* the reply to the login, so the server has read its accounts */
+		if (greeted && (a[4] != MARIADB_SWITCH || a[3] == MARIADB_TURNS))       /* the server has read its accounts */
 			return HEALTH_GOOD;
-		if (a[4] != MARIADB_GREETING)
+		if (!greeted && a[4] != MARIADB_GREETING)
 			return foreign("from MariaDB", why);
 		a += 4 + len;
 		n -= 4 + len;
 	}
 	return HEALTH_INCOMPLETE;
+}
+
+/* For an unknown user the server asks for the kind of login of some other account.  Only a wrong password of the right length is no
+ * connect error. */
+static size_t reply_mariadb(const uint8_t *a, size_t n, uint8_t reply[static REPLY_MAX])
+{
+	static const char ed25519[] = "client_ed25519";
+	size_t len;
+
+	while (n >= 4 && n > 4 + little24(a)) {
+		n -= 4 + little24(a);
+		a += 4 + little24(a);
+	}
+	if (n < 5 || n < 4 + little24(a) || a[4] != MARIADB_SWITCH)
+		return 0;
+	len = n >= 5 + sizeof ed25519 && memcmp(a + 5, ed25519, sizeof ed25519) == 0 ? ED25519_BYTES : 0;
+	memset(reply, 0, 4 + len);
+	reply[0] = (uint8_t)len;
+	reply[3] = (uint8_t)(a[3] + 1);
+	return 4 + len;
 }
 
 /* ---- SMB 2 (MS-SMB2 2.2.3): NEGOTIATE with the dialects 2.0.2 to 3.0.2 ---- */
@@ -242,7 +265,7 @@ const struct protocol protocols[PROTOCOL_COUNT] = {
 	[PROTOCOL_DNS_UDP]    = { BYTES(DNS_QUERY),          judge_dns },
 	[PROTOCOL_DNS_TCP]    = { BYTES("\0\x1e" DNS_QUERY), judge_dns_tcp },
 	[PROTOCOL_POSTGRESQL] = { BYTES(POSTGRESQL_STARTUP), judge_postgresql },
-	[PROTOCOL_MARIADB]    = { BYTES(MARIADB_LOGIN),      judge_mariadb },
+	[PROTOCOL_MARIADB]    = { BYTES(MARIADB_LOGIN),      judge_mariadb, reply_mariadb },
 	[PROTOCOL_SMB]        = { BYTES(SMB_NEGOTIATE),      judge_smb },
 	[PROTOCOL_NFS]        = { BYTES(NFS_NULL),           judge_nfs },
 };

@@ -4,6 +4,7 @@
 #include "base/err.h"
 
 #define ANSWER_MAX 4096                 /* bytes; an answer that is still incomplete at this length is wrong */
+#define REPLY_MAX  68
 
 enum health {
 	HEALTH_INCOMPLETE,              /* read more of the answer */
@@ -21,6 +22,8 @@ struct protocol {
 	size_t      request_len;
 	/* Judges the first n bytes of an answer, which may be hostile.  Sets why, to printable text, unless INCOMPLETE or GOOD. */
 	enum health (*judge)(const uint8_t *answer, size_t n, struct err *why);
+	/* Optional, for an incomplete answer that ends with a question.  Returns the length of the reply; 0: there is none. */
+	size_t (*reply)(const uint8_t *answer, size_t n, uint8_t reply[static REPLY_MAX]);
 };
 
 enum protocol_id {

@@ -32,6 +32,8 @@ static const struct { enum protocol_id id; const char *bytes; size_t n; enum hea
 	ROW(POSTGRESQL, "E\xff\xff\xff\xff", WRONG, "not from PostgreSQL"),
 	ROW(MARIADB, "\1\0\0\0\12", INCOMPLETE, ""),
 	ROW(MARIADB, "\1\0\0\0\12\3\0\0\2\xff\x15\4", GOOD, ""),
+	ROW(MARIADB, "\1\0\0\0\12\2\0\0\2\xfex", INCOMPLETE, ""),
+	ROW(MARIADB, "\1\0\0\0\12\2\0\0\2\xfex\3\0\0\4\xff\x15\4", GOOD, ""),
 	ROW(MARIADB, "\7\0\0\0\xff\x10\4many", BUSY, "many"),
 	ROW(MARIADB, "\3\0\0\0\xff\1\1", WRONG, ""),
 	ROW(MARIADB, "\1\0\0\0\xff", WRONG, "not from MariaDB"),
@@ -110,10 +112,26 @@ static void test_dfstab(void **state)
 	}
 }
 
+static void test_mariadb_gets_a_password_of_the_right_length(void **state)
+{
+	static const uint8_t asks[] = "\1\0\0\0\12" "\20\0\0\2\xfe" "client_ed25519\0" "\3\0\0\4\xfex\0";
+	uint8_t reply[REPLY_MAX];
+
+	(void)state;
+	for (size_t n = 0; n < sizeof asks; n++) {
+		size_t len = protocols[PROTOCOL_MARIADB].reply(asks, n, reply);
+
+		assert_int_equal(len, n == 25 ? 68 : n == 32 ? 4 : 0);
+		if (len)
+			assert_memory_equal(reply, n == 25 ? "\100\0\0\3" : "\0\0\0\5", 4);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_answers), cmocka_unit_test(test_an_echo_is_wrong), cmocka_unit_test(test_pages), cmocka_unit_test(test_dfstab),
+		cmocka_unit_test(test_mariadb_gets_a_password_of_the_right_length),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
