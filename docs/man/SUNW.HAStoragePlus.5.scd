@@ -13,7 +13,8 @@ Each file system has a line in _/etc/fstab_ of all nodes of the group, with the 
 equal on all nodes. Use _/dev/disk/by-id_ or UUID=, because _/dev/sdb_ can be another disk on another node. The cluster also compares the UUIDs of the file
 systems, and refuses the resource if they differ. If a node has _/etc/vfstab_, the line can be there instead; then the column "mount at boot" is _no_.
 
-A disk can belong to one resource only.
+A disk can belong to one resource only. A line is refused if the disk has another type of file system, or if the kernel of a node does not know the type or
+an option. Options are not checked for types that have a mount helper, nor for drivers that check them only when they mount.
 
 A mount point may also be that of a cluster file system (*mount.cfs*(1m)), with or without a line in _/etc/fstab_. Mount it before you create the resource. The
 resource waits until its node has the file system, and never unmounts it.

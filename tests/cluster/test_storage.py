@@ -38,7 +38,8 @@ def cluster(make_cluster):
         cluster.lab.exec("node1", "mkfs.ext4", "-q", f"/shared/{disk}")
     fstab(cluster, "/shared/d1 /data ext4 noauto 0 0", "/shared/d2 /data/more ext4 noauto 0 0", "/data/www /srv/www none bind,noauto 0 0",
           "/shared/pg /pgdata ext4 noauto 0 0", "filer:/x /global/x nfs defaults 0 0", "/shared/d2 /boot2 ext4 defaults 0 0",
-          "/shared/d2 /shared2 ext4 global,noauto 0 0")
+          "/shared/d2 /shared2 ext4 global,noauto 0 0", "/shared/d2 /typo ext4 noauto,noatme 0 0", "/shared/d2 /ext5 ext5 noauto 0 0",
+          "/shared/d2 /xfs xfs noauto 0 0")
     do(cluster, "clrt register SUNW.HAStoragePlus")
     do(cluster, "clrg create files")
     return cluster
@@ -73,6 +74,9 @@ REFUSED = [
     ("FilesystemMountPoints=/data:/data", "share its parent with containers"),
     ("FilesystemMountPoints=/boot2", "add the option noauto to its line in /etc/fstab"),
     ("FilesystemMountPoints=/shared2", "the cluster has not mounted it"),
+    ("FilesystemMountPoints=/typo", "the line of /typo: ext4 does not accept the option noatme"),
+    ("FilesystemMountPoints=/ext5", "the line of /ext5: the kernel of this node has no driver for ext5"),
+    ("FilesystemMountPoints=/xfs", "/shared/d2 contains ext4, not xfs"),
     ("FilesystemMountPoints=/data AffinityOn=FALSE", "AffinityOn must be TRUE"),
     ("GlobalDevicePaths=/dev/nix", "/dev/nix does not exist on this node"),
     ("GlobalDevicePaths=/dev/null", "/dev/null is not a block device"),
@@ -113,6 +117,8 @@ def test_live_change(cluster):
     do(cluster, "clrs create -g files -t SUNW.HAStoragePlus -p FilesystemMountPoints=/data -p FilesystemCheckCommand=/bin/true -p Retry_count=1 data")
     do(cluster, "clrg online -M files")
     assert mounts(cluster, "node1") == {"/data"}
+    assert "noatme" in do(cluster, "clrs set -p FilesystemMountPoints+=/typo data", 10)
+    assert "/typo" not in do(cluster, "clrs show -v data")
     cluster.cmd("node1", "mkdir", "/data/www", check=True)
     do(cluster, "clrs set -p FilesystemMountPoints=/srv/www,/data/more,/data data")
     assert mounts(cluster, "node1") == {"/data", "/data/more", "/srv/www"}

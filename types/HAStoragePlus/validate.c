@@ -7,6 +7,7 @@
 #include "HAStoragePlus/storage.h"
 #include "base/program.h"
 #include "api/lib/ask.h"
+#include "storage/mount/check.h"
 #include "storage/mount/disk.h"
 
 static int check_not_built(const struct method *m, struct err *err)
@@ -99,6 +100,8 @@ static int check_file_system(const struct method *m, const struct storage *stora
 		r = check_unused(line, err);
 	if (r == 0 && !is_old(m, line->point))
 		r = check_order(m, claims, line->point, err);
+	if (r == 0)
+		r = fs_check_line(line, err);
 	if (r == 0)
 		print_same(line);
 	return r;

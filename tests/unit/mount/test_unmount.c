@@ -17,6 +17,7 @@
 #include <sys/wait.h>
 
 #include "base/program.h"
+#include "storage/mount/check.h"
 #include "storage/mount/filesystem.h"
 #include "storage/mount/unmount.h"
 
@@ -167,6 +168,34 @@ static void test_check_command(void **state)
 	assert_int_equal(fs_unmount(&line, false, &options, &err), 0);
 }
 
+/* Each line is also mounted: the check must agree with mount(8). */
+static void test_check_line(void **state)
+{
+	static const struct { const char *type, *options, *why; } rows[] = {
+		{ "ext4", "noauto,nofail,_netdev,noatime,lazytime,nodev,defaults,x-systemd.device-timeout=5,comment=a,user,loop" },
+		{ "ext4", "errors=remount-ro,commit=7,barrier,barrier=1,acl,user_xattr,sync,dirsync,ro" },
+		{ "ext4", "context=\"system_u:object_r:tmp_t:s0:c1,c2\"" },
+		{ "auto", "noauto" },
+		{ "ext4", "noauto,noatme", "does not accept the option noatme" },
+		{ "ext4", "errors=ignore", "does not accept the option errors=ignore" },
+		{ "ext5", NULL, "no driver for ext5" },
+		{ "xfs", NULL, "contains ext4, not xfs" },
+		{ "ext3", NULL, "contains ext4, not ext3" },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		struct mount_line tried = { line.device, NULL, line.point, (char *)rows[i].type, (char *)rows[i].options };
+		struct err err = { 0 };
+
+		print_message("%s %s\n", tried.type, tried.options ?: "");
+		assert_int_equal(fs_check_line(&tried, &err), rows[i].why ? -EINVAL : 0);
+		assert_non_null(strstr(err.text, rows[i].why ?: ""));
+		assert_int_equal(fs_mount(&tried, "", &err), rows[i].why ? -EIO : 0);
+		assert_int_equal(fs_unmount(&tried, false, &options, &err), 0);
+	}
+}
+
 /* A file system below the mount point would not be visible any more. */
 static void test_hidden(void **state)
 {
@@ -281,7 +310,8 @@ int main(void)
 {
 	const struct CMUnitTest pure[] = { cmocka_unit_test(test_patience), cmocka_unit_test(test_check_option) };
 	const struct CMUnitTest real[] = { cmocka_unit_test(test_users), cmocka_unit_test(test_bind), cmocka_unit_test(test_zombie),
-					   cmocka_unit_test(test_check_command), cmocka_unit_test(test_no_disk), cmocka_unit_test(test_hidden) };
+					   cmocka_unit_test(test_check_command), cmocka_unit_test(test_no_disk), cmocka_unit_test(test_hidden),
+					   cmocka_unit_test(test_check_line) };
 	int r = cmocka_run_group_tests(pure, NULL, NULL);
 	pid_t pid;
 
