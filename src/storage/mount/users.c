@@ -3,16 +3,19 @@
 #include <dirent.h>
 #include <fcntl.h>
 #include <linux/loop.h>
+#include <linux/sockios.h>
 #include <stdio.h>
 #include <sys/ioctl.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/sysmacros.h>
+#include <sys/xattr.h>
 
 #include "base/paths.h"
 #include "storage/mount/table.h"
 
 #define NAMED_MAX 8             /* users that a text names */
+#define UNIX_FILE SIOCPROTOPRIVATE       /* SIOCUNIXFILE of linux/un.h, which cannot be included beside the C library */
 
 /* A link of /proc leads to the file without a search of its path, so a hung disk does not block this call. */
 static bool is_on(const char *path, const struct mount_scope *scope)
@@ -68,6 +71,39 @@ static bool task_uses(const char *process, const struct mount_scope *scope)
 	return false;
 }
 
+/* The link of a socket does not lead to its name.  The socket itself knows that, in any namespace, and also after the name was removed. */
+static bool is_socket_on(int pidfd, const char *link, int number, const struct mount_scope *scope)
+{
+	_cleanup_close_ int copy = -1, file = -1;
+	_cleanup_free_ char *path = NULL;
+	char text[32] = "";
+
+	if (readlink(link, text, sizeof text - 1) < 0 || !text_after(text, "socket:") ||
+	    getxattr(link, "system.sockprotoname", text, sizeof text - 1) < 0 || !text_after(text, "UNIX"))
+		return false;
+	copy = (int)syscall(SYS_pidfd_getfd, pidfd, number, 0);
+	file = copy < 0 ? -1 : ioctl(copy, UNIX_FILE);
+	path = xasprintf("/proc/self/fd/%d", file);
+	return file >= 0 && is_on(path, scope);
+}
+
+static bool has_socket_on(const struct mount_user *user, const struct mount_scope *scope)
+{
+	_cleanup_free_ char *dir = xasprintf("/proc/%d/fd", (int)user->pid);
+	DIR *d = opendir(dir);
+	bool found = false;
+	int number;
+
+	for (const struct dirent *e; d && !found && (e = readdir(d));) {
+		_cleanup_free_ char *link = xasprintf("%s/%s", dir, e->d_name);
+
+		found = number_parse(e->d_name, 0, INT32_MAX, &number) == 0 && is_socket_on(user->fd, link, number, scope);
+	}
+	if (d)
+		(void)closedir(d);
+	return found;
+}
+
 /* "12 (name) S 1 12 12 34816 ...": the state and the number of the terminal. */
 static bool read_stat(pid_t pid, char *ret_state, bool *ret_terminal)
 {
@@ -118,7 +154,7 @@ static void add_process(pid_t pid, const struct mount_scope *scope, struct mount
 	/* The pidfd comes first: if the process ends meanwhile, a later process with its number is not taken for it. */
 	if (user.fd < 0)
 		return;
-	if (!read_stat(pid, &state, &user.has_terminal) || !process_uses(pid, state, scope)) {
+	if (!read_stat(pid, &state, &user.has_terminal) || !(process_uses(pid, state, scope) || has_socket_on(&user, scope))) {
 		close(user.fd);
 		return;
 	}

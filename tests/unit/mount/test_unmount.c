@@ -101,6 +101,9 @@ static void mount_it(void)
 		fail_msg("%s", err.text);
 }
 
+#define BINDS "/usr/bin/python3 -c 'import os, socket, sys, time; s = socket.socket(socket.AF_UNIX); s.bind(sys.argv[1]); " \
+	      "sys.argv[1].endswith(\"gone\") and os.unlink(sys.argv[1]); os.write(9, b\"x\"); time.sleep(99)"
+
 /* Who uses the file system while it is unmounted; how that process ends; NULL or a part of err. */
 static const struct { const char *name, *script; int signal; const char *why; } users[] = {
 	{ "open file",              "exec 8>$0/point/f; echo >&9; exec sleep 99 9>&-", SIGTERM },
@@ -112,6 +115,8 @@ static const struct { const char *name, *script; int signal; const char *why; } 
 	{ "another namespace",      "exec unshare -m --propagation private sh -c 'echo >&9; exec sleep 1 9>&-'" },
 	{ "file there",             "exec unshare -m --propagation private sh -c 'exec 8>$0/point/f; echo >&9; exec sleep 99 9>&-' $0", SIGTERM },
 	{ "left the tree",          "cd $0/point; umount -l $0/point; echo >&9; exec sleep 99 9>&-", SIGTERM },
+	{ "unix socket",            "exec " BINDS "' $0/point/socket", SIGTERM },
+	{ "removed, other network", "exec unshare -n " BINDS "' $0/point/gone", SIGTERM },
 	{ "loop device",            "truncate -s 1M $0/point/img; losetup -f $0/point/img; echo >&9", 0, "loop device /dev/loop" },
 };
 
