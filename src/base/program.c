@@ -3,6 +3,8 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <spawn.h>
+#include <stdio.h>
+#include <sys/mman.h>
 #include <sys/wait.h>
 
 #include "base/buf.h"
@@ -24,7 +26,8 @@ static char *read_all(int fd)
 	return buf_take(&b);
 }
 
-pid_t program_start(const char *const argv[], int *ret_output, struct err *err)
+/* errors: its standard error; -1: ours. */
+static pid_t start(const char *const argv[], int errors, int *ret_output, struct err *err)
 {
 	posix_spawn_file_actions_t actions;
 	int pipe_fds[2] = { -1, -1 }, r;
@@ -35,6 +38,8 @@ pid_t program_start(const char *const argv[], int *ret_output, struct err *err)
 	posix_spawn_file_actions_init(&actions);
 	if (ret_output)
 		posix_spawn_file_actions_adddup2(&actions, pipe_fds[1], STDOUT_FILENO);
+	if (errors >= 0)
+		posix_spawn_file_actions_adddup2(&actions, errors, STDERR_FILENO);
 	r = posix_spawnp(&pid, argv[0], &actions, NULL, (char *const *)argv, environ);
 	posix_spawn_file_actions_destroy(&actions);
 	closep(&pipe_fds[1]);
@@ -44,6 +49,8 @@ pid_t program_start(const char *const argv[], int *ret_output, struct err *err)
 		closep(&pipe_fds[0]);
 	return r ? err_set(err, -r, "cannot run %s: %s", argv[0], strerror(r)) : pid;
 }
+
+pid_t program_start(const char *const argv[], int *ret_output, struct err *err) { return start(argv, -1, ret_output, err); }
 
 static int wait_for(const char *name, pid_t pid, int *ret_status, struct err *err)
 {
@@ -74,11 +81,11 @@ int program_run_on(const char *const argv[], int in, int out, int errors, int *r
 	return r ? err_set(err, -r, "cannot run %s: %s", argv[0], strerror(r)) : wait_for(argv[0], pid, ret_status, err);
 }
 
-int program_run(const char *const argv[], char **ret_output, int *ret_status, struct err *err)
+static int run(const char *const argv[], int errors, char **ret_output, int *ret_status, struct err *err)
 {
 	_cleanup_free_ char *output = NULL;
 	int fd = -1, r;
-	pid_t pid = program_start(argv, ret_output ? &fd : NULL, err);
+	pid_t pid = start(argv, errors, ret_output ? &fd : NULL, err);
 
 	if (pid < 0)
 		return pid;
@@ -91,18 +98,41 @@ int program_run(const char *const argv[], char **ret_output, int *ret_status, st
 	return r;
 }
 
+int program_run(const char *const argv[], char **ret_output, int *ret_status, struct err *err) { return run(argv, -1, ret_output, ret_status, err); }
+
+/* Adds what the program has said to err, in one line.  False: it does not fit. */
+static bool quote(const char *said, struct err *err)
+{
+	size_t at = strlen(err->text), n;
+	const char *gap = ": ";
+
+	for (; *(said += strspn(said, " \t\r\n")); said += n, gap = " ") {
+		n = strcspn(said, "\r\n");
+		text_printf(err->text + at, sizeof err->text - at, "%s%.*s", gap, (int)n, said);
+		at += strlen(gap) + n;
+		if (at >= sizeof err->text)
+			return false;
+	}
+	return true;
+}
+
 int program_do(const char *const argv[], char **ret_output, struct err *err)
 {
-	_cleanup_free_ char *output = NULL;
-	int status, r = program_run(argv, ret_output ? &output : NULL, &status, err);
+	/* Not a pipe: the program may leave a daemon behind that keeps it open. */
+	_cleanup_close_ int errors = err ? memfd_create("errors", MFD_CLOEXEC) : -1;
+	_cleanup_free_ char *output = NULL, *said = NULL;
+	int status, r = run(argv, errors, ret_output ? &output : NULL, &status, err);
 
 	if (r < 0)
 		return r;
 	if (WIFSIGNALED(status))
-		return err_set(err, -EIO, "%s was ended by signal %d", argv[0], WTERMSIG(status));
-	if (status)
-		return err_set(err, -EIO, "%s failed with exit status %d", argv[0], WEXITSTATUS(status));
-	if (ret_output)
+		r = err_set(err, -EIO, "%s was ended by signal %d", argv[0], WTERMSIG(status));
+	else if (status)
+		r = err_set(err, -EIO, "%s failed with exit status %d", argv[0], WEXITSTATUS(status));
+	else if (ret_output)
 		*ret_output = TAKE_PTR(output);
-	return 0;
+	said = errors >= 0 && lseek(errors, 0, SEEK_SET) == 0 ? read_all(errors) : NULL;
+	if (said && *said && (r == 0 || !quote(said, err)))
+		(void)fprintf(stderr, "%s\n", said);
+	return r;
 }

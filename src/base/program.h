@@ -11,7 +11,8 @@
 int program_run(const char *const argv[], char **ret_output, int *ret_status, struct err *err);
 /* As program_run(), but the program gets only these three descriptors, as standard input, output and error.  -1: /dev/null. */
 int program_run_on(const char *const argv[], int in, int out, int errors, int *ret_status, struct err *err);
-/* As program_run(), but another exit status than 0 is an error, too: -EIO. */
+/* As program_run(), but another exit status than 0 is an error, too: -EIO.  err then quotes the standard error of the program;
+ * what it does not quote in full goes to ours. */
 int program_do(const char *const argv[], char **ret_output, struct err *err);
 /* Only starts it, and returns its process id or a negative errno.  ret_output: a pipe with its standard output; caller closes; may be NULL. */
 pid_t program_start(const char *const argv[], int *ret_output, struct err *err);

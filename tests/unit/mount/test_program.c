@@ -13,6 +13,8 @@ static const struct { const char *script; int r; const char *want; } rows[] = {
 	{ "echo a; echo b; echo", 0, "a\nb" },
 	{ ":", 0, "" },
 	{ "exit 3", -EIO, "sh failed with exit status 3" },
+	{ "echo '  no such' >&2; echo >&2; printf '\\tdisk\\r\\n' >&2; exit 32", -EIO, "sh failed with exit status 32: no such disk" },
+	{ "echo warning >&2; echo a", 0, "a" },
 	{ "kill -9 $$", -EIO, "sh was ended by signal 9" },
 };
 
@@ -32,10 +34,13 @@ static void test_do(void **state)
 static void test_long_output(void **state)
 {
 	_cleanup_free_ char *output = NULL;
+	struct err err = { 0 };
 
 	(void)state;
 	assert_int_equal(program_do((const char *[]) { "head", "-c", "1000000", "/dev/zero", NULL }, &output, NULL), 0);
 	assert_int_equal(program_do((const char *[]) { "/nowhere/x", NULL }, NULL, NULL), -ENOENT);
+	assert_int_equal(program_do((const char *[]) { "sh", "-c", "seq -s ' ' 2000 >&2; exit 1", NULL }, NULL, &err), -EIO);
+	assert_int_equal(strlen(err.text), sizeof err.text - 1);
 }
 
 int main(void)
