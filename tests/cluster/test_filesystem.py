@@ -299,6 +299,7 @@ def test_glusterfs(cluster):
         cluster.wait_online(group, on="node3", timeout=60)
     read_everywhere(cluster, "/gluster/file", "one\n")
     cluster.wait_for(lambda _: "Faulted" not in do(cluster, "clrs status gluster"), why="the new status")
+    assert "Waiting until" not in do(cluster, "clrs status new-files old-files")
     do(cluster, "clrg delete -F new old")
     do(cluster, "cluster umount /gluster")
 

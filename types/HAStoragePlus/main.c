@@ -21,7 +21,7 @@ static int mount_all(const struct storage *storage, struct err *err)
 	return r;
 }
 
-static void tell_waiting(void *m, const char *text) { method_status(m, SCHA_RSSTATUS_DEGRADED, text); }
+static void tell_waiting(void *m, const char *text) { method_status(m, text ? SCHA_RSSTATUS_DEGRADED : SCHA_RSSTATUS_OK, text ?: ""); }
 
 /* The cluster mounts them.  A node that has just booted may not have them yet. */
 static int wait_for_shared(struct method *m, const struct strlist *points, struct err *err)

@@ -192,7 +192,7 @@ static int run_server(scds_handle_t h, const struct method *m, struct err *err)
 	return fd < 0 ? fd : cfs_answer(fd, NULL, err);
 }
 
-static void tell(void *m, const char *text) { method_status(m, SCHA_RSSTATUS_DEGRADED, text); }
+static void tell(void *m, const char *text) { method_status(m, text ? SCHA_RSSTATUS_DEGRADED : SCHA_RSSTATUS_OK, text ?: ""); }
 
 /* A file system without a server is online when this node has mounted it. */
 static int start(scds_handle_t h, struct method *m)

@@ -102,10 +102,12 @@ int fs_wait(const char *point, void (*told)(void *ctx, const char *text), void *
 
 	if (mounts < 0)
 		return err_set(err, -errno, "cannot read /proc/self/mountinfo: %s", strerror(errno));
-	for (bool first = true; !fs_is_ready(point); first = false) {
-		if (first)
-			told(ctx, text);
+	if (fs_is_ready(point))
+		return 0;
+	told(ctx, text);
+	do
 		(void)poll(&change, 1, LOOK_AGAIN_MS);
-	}
+	while (!fs_is_ready(point));
+	told(ctx, NULL);
 	return 0;
 }
