@@ -178,6 +178,20 @@ def test_one_line_makes_a_scalable_service(cluster):
     assert "shop" not in do(cluster, "clrg list")
 
 
+def test_later_filters_of_the_administrator_work(cluster):
+    node = cluster.wait_online("sa-rg")
+    ping = ("ping", "-c1", "-W1", node)
+    assert "from_clients" in cluster.lab.sh(node, "tc filter show dev eth0 ingress")
+    assert cluster.cmd("client1", *ping).returncode == 0
+    drops_icmp = "4,48 0 0 23,21 0 1 1,6 0 0 2,6 0 0 4294967295"
+    cluster.lab.sh(node, f"tc filter add dev eth0 ingress prio 40000 protocol ip bpf da bytecode '{drops_icmp}'")
+    try:
+        assert cluster.cmd("client1", *ping).returncode == 1
+        assert len(ask(cluster, "app1", "7000", 20)["7000"]) >= 2
+    finally:
+        cluster.lab.sh(node, "tc filter del dev eth0 ingress prio 40000")
+
+
 def test_a_node_that_leaves_cleans_up(cluster):
     def left(node):
         return cluster.lab.sh(node, "tc filter show dev eth0 ingress; ip -o address show dev lo to 10.88.0.201")

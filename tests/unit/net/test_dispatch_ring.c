@@ -171,7 +171,7 @@ static uint32_t travel(uint32_t client, uint16_t port, uint32_t acknowledges /* 
 	for (unsigned hops_left = 100; hops_left; hops_left--) {
 		int r = hops_left == 100 ? from_clients(&skb) : from_nodes(&skb);
 
-		if (r == TC_ACT_OK)
+		if (r == TC_ACT_UNSPEC)
 			return w.at;
 		assert(r == TC_ACT_REDIRECT);
 		w.at = w.next;

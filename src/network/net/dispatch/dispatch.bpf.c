@@ -324,6 +324,8 @@ static __always_inline __u32 next_node(struct __sk_buff *skb, struct packet *p, 
 	return seen < 2 * g->members + 2 ? g->next : 0;
 }
 
+#define STAYS TC_ACT_UNSPEC             /* on this node.  TC_ACT_OK would skip the filters of the administrator that follow ours */
+
 static __always_inline int dispatch(struct __sk_buff *skb, int from_client)
 {
 	struct packet p = { 0 };
@@ -334,23 +336,23 @@ static __always_inline int dispatch(struct __sk_buff *skb, int from_client)
 
 	me = bpf_map_lookup_elem(&self, &zero);
 	if (!me || read_packet(skb, &p) < 0)
-		return TC_ACT_OK;
+		return STAYS;
 	fragment = (struct dispatch_fragment) { .from = p.flow.from, .to = p.flow.to, .id = p.fragment_id, .protocol = p.flow.protocol };
 	if (p.later_fragment) {
 		found = bpf_map_lookup_elem(&fragments, &fragment);
-		return found && *found ? send_to(skb, &p, *found, TTL_OF_FIRST) : TC_ACT_OK;
+		return found && *found ? send_to(skb, &p, *found, TTL_OF_FIRST) : STAYS;
 	}
 	found = find_group(&p.flow);
 	if (!found)
-		return TC_ACT_OK;
+		return STAYS;
 	group = *found;
 	g = bpf_map_lookup_elem(&groups, &group);
 	if (!g)
-		return TC_ACT_OK;
+		return STAYS;
 	if (from_client) {
 		node = first_node(&p, g, group);
 		if (!node && p.opens)
-			return TC_ACT_OK;       /* no node takes new clients; old connections may go on */
+			return STAYS;       /* no node takes new clients; old connections may go on */
 		node = node ? node : me->node;
 	} else {
 		seen = p.ttl <= TTL_OF_FIRST ? TTL_OF_FIRST + 1 - p.ttl : 1;
@@ -364,20 +366,20 @@ static __always_inline int dispatch(struct __sk_buff *skb, int from_client)
 		node = 0;
 	if (p.fragmented)
 		(void)bpf_map_update_elem(&fragments, &fragment, &node, BPF_ANY);
-	return node ? send_to(skb, &p, node, TTL_OF_FIRST + 1 - seen) : TC_ACT_OK;
+	return node ? send_to(skb, &p, node, TTL_OF_FIRST + 1 - seen) : STAYS;
 }
 
 SEC("tc")
 int from_clients(struct __sk_buff *skb)
 {
 	/* A switch may flood packets that are for another machine. */
-	return skb->pkt_type == PACKET_HOST ? dispatch(skb, 1) : TC_ACT_OK;
+	return skb->pkt_type == PACKET_HOST ? dispatch(skb, 1) : STAYS;
 }
 
 SEC("tc")
 int from_nodes(struct __sk_buff *skb)
 {
-	return skb->pkt_type == PACKET_HOST ? dispatch(skb, 0) : TC_ACT_OK;
+	return skb->pkt_type == PACKET_HOST ? dispatch(skb, 0) : STAYS;
 }
 
 /* ---- clients with connections on this node ---- */
