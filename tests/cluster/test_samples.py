@@ -185,8 +185,12 @@ def test_the_node_is_lost(cluster):
     other = cluster.cmd("node1", "sh", "-c", "setpriv --reuid=postgres sleep 100 >/dev/null 2>&1 & echo $!", check=True).stdout.strip()
     cluster.cmd("node2", "sh", "-ec", f"sed -i '1s/.*/{other}/' {WHERE}/data/postmaster.pid {WHERE}/data/.s.PGSQL.*.lock; sync -f {WHERE}",
                 check=True)
+    settings = "keepalives_idle=2 keepalives_interval=1 keepalives_count=30 connect_timeout=5"     # of docs/applications.md
+    waiting = cluster.lab.popen("client1", f"{BIN}/psql", f"host=10.88.0.202 user=postgres {settings}", "-c", "SELECT pg_sleep(600)")
+    until(lambda: sql(cluster, "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep'") == "1")
     cluster.lab.crash("node2")
     both_online(cluster, "node1")
+    assert waiting.wait(10) == 2
     assert sql(cluster, "SELECT count(*) FROM seen WHERE what LIKE 'crash%'") == "1000"
 
 
