@@ -202,6 +202,19 @@ def test_probes_are_no_connect_errors_with_accounts_of_ed25519(cluster):
     sh(cluster, MARIADB.replace("app1", "10.88.0.201") + " 'select 1'")
 
 
+@pytest.mark.parametrize("kind", ["proxy_protocol", "http2", "http2 proxy_protocol"])
+def test_nginx_starts_with_a_listener_that_is_no_plain_http(cluster, kind):
+    def listen(words):
+        for node in cluster.nodes():
+            sh(cluster, f"sed -i 's/:80.*;/:80{words};/' /etc/proxy/nginx.conf", node)
+    listen(f" {kind}")
+    try:
+        do(cluster, "clrs enable nginx")
+        wait_status(cluster, "nginx", "Service is online")
+    finally:
+        listen("")
+
+
 def test_a_page_degrades_apache_with_503_and_restarts_it_with_500(cluster, damage):
     damage("/ha/apache/ports.conf", "for n in 500 503; do printf '<If \"-f \\047/run/%s\\047\">\\nRedirect %s\\n</If>\\n' $n $n; done >>$F")
     do(cluster, "clrs enable apache")

@@ -38,6 +38,10 @@ static enum health read_answer(int fd, const struct protocol *protocol, int64_t 
 		got = recv(fd, answer + n, sizeof answer - n, 0);
 		if (got < 0)
 			return failure(errno, why);
+		if (got == 0 && n == 0) {
+			err_set(why, -ENODATA, "the server hangs up without an answer");
+			return HEALTH_WRONG;
+		}
 		if (got == 0)
 			break;
 		n += (size_t)got;
@@ -80,6 +84,18 @@ static enum health exchange(const struct addrinfo *to, const struct protocol *pr
 	return health;
 }
 
+static enum health ask(const struct addrinfo *to, const struct protocol *protocol, int64_t end_ms, struct err *why)
+{
+	enum health health = exchange(to, protocol, end_ms, why);
+	struct protocol second = *protocol;
+
+	if (health < HEALTH_WRONG || !protocol->second_request || (why->code != -ENODATA && why->code != -ECONNRESET))
+		return health;
+	second.request = protocol->second_request;
+	second.request_len = strlen(second.request);
+	return exchange(to, &second, end_ms, why);
+}
+
 static void keep_worst(enum health *worst, struct err *why, enum health health, const struct err *reason)
 {
 	if (health > *worst) {
@@ -111,7 +127,7 @@ static enum health ask_host(const char *host, const scds_port_t *port, const str
 		only_ipv4 |= to->ai_family == AF_INET && (port->proto == SCDS_IPPROTO_TCP || port->proto == SCDS_IPPROTO_UDP);
 	for (const struct addrinfo *to = list; to; to = to->ai_next)
 		if (!only_ipv4 || to->ai_family == AF_INET)
-			keep_worst(&worst, why, exchange(to, protocol, end_ms, &reason), &reason);
+			keep_worst(&worst, why, ask(to, protocol, end_ms, &reason), &reason);
 	freeaddrinfo(list);
 	if (worst != HEALTH_GOOD)
 		err_prefix(why, why->code, "port %d of %s", port->port, host);

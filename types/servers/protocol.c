@@ -31,7 +31,7 @@ static enum health cite(enum health health, const void *text, size_t n, struct e
 #define HTTP_STATUS_AT  9
 #define HTTP_STATUS_END 12
 
-static enum health judge_http(const uint8_t *a, size_t n, struct err *why)
+static enum health judge_http_1(const uint8_t *a, size_t n, struct err *why)
 {
 	static const char form[] = "HTTP/1.# ###";
 
@@ -41,9 +41,20 @@ static enum health judge_http(const uint8_t *a, size_t n, struct err *why)
 	return n < HTTP_STATUS_END ? HEALTH_INCOMPLETE : HEALTH_GOOD;
 }
 
+/* A listener for HTTP/2 without TLS begins with a SETTINGS frame, whatever the request is (RFC 9113). */
+static enum health judge_http(const uint8_t *a, size_t n, struct err *why)
+{
+	static const uint8_t settings[] = { 0, 0, /* any length */ 0, 4, 0, 0, 0, 0, 0 };
+
+	for (size_t i = 0; i < MIN(n, sizeof settings); i++)
+		if (i != 2 && a[i] != settings[i])
+			return judge_http_1(a, n, why);
+	return n < sizeof settings ? HEALTH_INCOMPLETE : HEALTH_GOOD;
+}
+
 static enum health judge_page(const uint8_t *a, size_t n, struct err *why)
 {
-	enum health health = judge_http(a, n, why);
+	enum health health = judge_http_1(a, n, why);
 
 	if (health != HEALTH_GOOD || a[HTTP_STATUS_AT] != '5')
 		return health;
@@ -260,7 +271,7 @@ static enum health judge_nfs(const uint8_t *a, size_t n, struct err *why)
 #define BYTES(literal) literal, sizeof(literal) - 1
 
 const struct protocol protocols[PROTOCOL_COUNT] = {
-	[PROTOCOL_HTTP]       = { BYTES(HTTP_REQUEST),       judge_http },
+	[PROTOCOL_HTTP]       = { BYTES(HTTP_REQUEST),       judge_http, .second_request = "PROXY UNKNOWN\r\n" HTTP_REQUEST },
 	[PROTOCOL_HTTP_PAGE]  = { NULL, 0,                   judge_page },
 	[PROTOCOL_DNS_UDP]    = { BYTES(DNS_QUERY),          judge_dns },
 	[PROTOCOL_DNS_TCP]    = { BYTES("\0\x1e" DNS_QUERY), judge_dns_tcp },

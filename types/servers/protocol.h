@@ -24,6 +24,7 @@ struct protocol {
 	enum health (*judge)(const uint8_t *answer, size_t n, struct err *why);
 	/* Optional, for an incomplete answer that ends with a question.  Returns the length of the reply; 0: there is none. */
 	size_t (*reply)(const uint8_t *answer, size_t n, uint8_t reply[static REPLY_MAX]);
+	const char *second_request;     /* optional: for a server that hangs up without a word */
 };
 
 enum protocol_id {

@@ -15,6 +15,9 @@
 
 static const struct { enum protocol_id id; const char *bytes; size_t n; enum health want; const char *why; int line; } answers[] = {
 	ROW(HTTP, "HTTP/1.1 400", GOOD, ""),
+	ROW(HTTP, "\0\0\22\4\0\0\0\0\0", GOOD, ""),
+	ROW(HTTP, "\0\0\22\5", WRONG, "not HTTP"),
+	ROW(HTTP_PAGE, "\0\0\22\4\0\0\0\0\0", WRONG, "not HTTP"),
 	ROW(HTTP, "SSH-2.0", WRONG, "not HTTP"),
 	ROW(HTTP_PAGE, "HTTP/1.1 404", GOOD, ""),
 	ROW(HTTP_PAGE, "HTTP/1.1 500", WRONG, "500"),
