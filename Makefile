@@ -96,6 +96,7 @@ deb-check: deb
 	@packaging/deb-check $(BUILD)
 
 # How long a client gets no answer after a switch, a killed server and a lost machine, relative to the unavoidable minimum.
+# bench-failover [RUNS=5] [TAKEOVER_MS=220]
 bench-failover: stage
 	@$(PYTHON) bench/failover.py $(STAGE) $(RUNS)
 

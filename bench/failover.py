@@ -4,6 +4,8 @@ Then the crash is repeated with two nodes and a quorum device, and with a shared
 
     failover.py STAGE [RUNS]
 
+TAKEOVER_MS in the environment sets takeover_time of the clusters of three nodes.
+
 Prints min / median / max of each case, and the ratio of the median to the unavoidable minimum.  For a crash this is takeover_time, because
 until then the lost node may still run the service.  With an unfenced disk it is heartbeat_timeout.
 For a switch and a restart it is the time of the agent's methods.
@@ -41,6 +43,12 @@ def report(name, gaps, floor, what):
           f"{statistics.median(gaps) / floor:5.2f} x {what} ({floor:.0f} ms)", flush=True)
 
 
+def up_three(cluster):
+    cluster.up(nodes=3)
+    if os.environ.get("TAKEOVER_MS"):
+        cluster.cmd("node1", "cluster", "set", "-p", f"takeover_time={os.environ['TAKEOVER_MS']}", check=True)
+
+
 def crash_gaps(cluster, runs):
     """The gaps in ms when node2 crashes while it serves."""
     client, gaps = Client(cluster.lab, "app1:80"), []
@@ -72,7 +80,7 @@ def crash_with_disk(stage, runs, fenced):
     """(gaps, their minimum, its name) of three nodes whose server needs a file system on a shared disk."""
     cluster = Cluster(Lab(f"bench-disk-{os.getpid()}"), stage)
     try:
-        cluster.up(nodes=3)
+        up_three(cluster)
         cluster.web(GROUP, "app1")
         cluster.disk(GROUP)
         cluster.cmd("node1", "clrs", "set", "-p", "Resource_dependencies+=data", "web", check=True)
@@ -90,7 +98,7 @@ def three_blows(stage, runs):
     cluster = Cluster(Lab(f"bench-{os.getpid()}"), stage)
     results = {"switch": [], "kill": [], "crash": []}
     try:
-        cluster.up(nodes=3)
+        up_three(cluster)
         cluster.web(GROUP, "app1")
         takeover = cluster.status()["takeover_time_ms"]
         client = Client(cluster.lab, "app1:80")
