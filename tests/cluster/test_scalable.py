@@ -180,7 +180,7 @@ def test_one_line_makes_a_scalable_service(cluster):
 
 def test_later_filters_of_the_administrator_work(cluster):
     node = cluster.wait_online("sa-rg")
-    ping = ("ping", "-c1", "-W1", node)
+    ping = ("ping", "-4", "-c1", "-W1", node)
     assert "from_clients" in cluster.lab.sh(node, "tc filter show dev eth0 ingress")
     assert cluster.cmd("client1", *ping).returncode == 0
     drops_icmp = "4,48 0 0 23,21 0 1 1,6 0 0 2,6 0 0 4294967295"
