@@ -33,8 +33,7 @@ void node_panic_now(struct node *node, const char *reason)
  * the machine. */
 static void let_go(struct node *node)
 {
-	/* A corosync without a ring may not answer for seconds.  That must not end a node that runs nothing.
-	 */
+	/* A corosync without a ring may never answer a request to leave.  It notices our exit instead. */
 	bool is_outside =
 		node->bus && !engine_is_ready(node->engine) && !cmm_in_force(engine_cmm(node->engine));
 
@@ -44,7 +43,6 @@ static void let_go(struct node *node)
 		leaselink_stop(node->lease);
 	if (node->failfast_fd >= 0)
 		(void)failfast_goodbye(node->failfast_fd);
-	bus_free(TAKE_PTR(node->bus), true);
 	(void)unlink(path_state(INCARNATION_FILE));
 }
 
