@@ -72,9 +72,7 @@ def test_fork_bomb(node, tmp_path):
     leaves.touch()
     assert node.adm("-c", "bomb", "-n", "0", "python3", "-S", "-c", BOMB, marker, leaves).returncode == 0
     until(lambda: leaves.stat().st_size == 64, 30)
-    begun = time.monotonic()
-    assert node.adm("-s", "bomb", "-w", "20", "KILL").returncode == 0
-    assert time.monotonic() - begun < 10                        # pmfd does not hunt single pids
+    assert node.adm("-s", "bomb", "-w", "20", "KILL").returncode == 0       # a hunt for single pids would never end
     assert [marked(marker) for _ in range(5)] == [[]] * 5       # one look may miss a moving process
     assert node.adm("-q", "bomb").returncode == 1
 
