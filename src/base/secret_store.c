@@ -1,6 +1,5 @@
 #include "base/secret_store.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <nettle/base16.h>
 #include <stdio.h>
@@ -8,6 +7,7 @@
 
 #include "base/file.h"
 #include "base/paths.h"
+#include "base/scan.h"
 #include "base/secret.h"
 
 #define NAME_BYTES   16
@@ -55,19 +55,13 @@ static int write_secret(const char *path, const char *secret, struct err *err)
 /* NULL: no file has this secret. */
 static char *find_secret(const char *secret)
 {
-	DIR *dir = opendir(SECRET_STORE);
-	char *found = NULL;
-
-	if (!dir)
-		return NULL;
-	for (const struct dirent *e = readdir(dir); e && !found; e = readdir(dir)) {
-		_cleanup_free_ char *path = xasprintf(SECRET_STORE "/%s", e->d_name), *stored = NULL;
+	FOR_NAMES(name, SECRET_STORE) {
+		_cleanup_free_ char *path = xasprintf(SECRET_STORE "/%s", name), *stored = NULL;
 
 		if (secret_store_read(path, &stored, NULL) == 0 && stored && streq(stored, secret))
-			found = TAKE_PTR(path);
+			return TAKE_PTR(path);
 	}
-	(void)closedir(dir);
-	return found;
+	return NULL;
 }
 
 int secret_store_put(const char *secret, char **ret_path, struct err *err)

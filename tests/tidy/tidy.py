@@ -40,6 +40,7 @@ allowed = {
 # does not renew its lease.  MAY_BLOCK: file -> (calls that are allowed there, reason).
 BLOCKING = """getpwuid getpwnam getgrnam getgrgid getgrouplist initgroups getaddrinfo getnameinfo gethostbyname connect
 open openat fopen opendir fgets getline read write fsync fdatasync sync rename renameat unlink unlinkat mkdir mkdirat stat access
+scan_text scan_process SCAN_LINE FOR_NAMES FOR_LINES FOR_WORDS
 path_mkdirs file_read file_write file_write_fd file_replace file_put program_start program_run program_run_on program_do json_load_file json_loadfd json_dump_file uv_spawn posix_spawn execl execv execvp execve fork vfork waitpid wait poll
 flock lockf vl_conn_open vl_conn_send vl_conn_recv vl_call_sync pthread_join pthread_cond_wait log_flush
 cpg_model_initialize cpg_local_get cpg_join cpg_leave cmap_initialize_map cmap_get cmap_get_uint8 cmap_get_uint32 corosync_cfg_initialize
@@ -59,7 +60,7 @@ MAY_BLOCK = {
     'src/node/clusterd/journal.c': ('open write rename stat fopen getline path_mkdirs', 'write_out() runs on a worker; loading is before the loop'),
     'src/node/clusterd/launch.c': ('uv_spawn execv', 'uv_spawn() of a program that is in memory; execv() in the child'),
     'src/node/clusterd/leaselink.c': ('open read poll', 'before the loop; at most 12 ms, after the end of the lease, when this node must not act'),
-    'src/node/clusterd/leftovers.c': ('fopen poll waitpid vl_call_sync', 'before the loop'),
+    'src/node/clusterd/leftovers.c': ('poll waitpid vl_call_sync', 'before the loop'),
     'src/node/clusterd/main.c': ('fopen', 'before the loop'),
     'src/node/clusterd/node_end.c': ('open access path_mkdirs unlink poll execl log_flush', 'before the loop, on /run, or before a panic'),
     'src/node/clusterd/nodelist.c': ('open read file_write corosync_cfg_initialize corosync_cfg_reload_config',
@@ -70,17 +71,20 @@ MAY_BLOCK = {
     'src/node/clusterd/store.c': ('open opendir fopen getline read file_write_fd file_put fsync fdatasync rename unlink path_mkdirs',
                              'work() runs on a worker; loading is before the loop'),
     'src/node/failfastd/failfast_client.c': ('connect', 'before the loop'),
-    'src/node/pmfd/caller.c': ('open read', 'on /proc, which is not on a disk'),
-    'src/node/pmfd/keep.c': ('connect open openat file_put unlinkat path_mkdirs json_loadfd', 'on /run, which is in memory'),
+    'src/node/pmfd/caller.c': ('scan_text', 'on /proc, which is not on a disk'),
+    'src/node/pmfd/keep.c': ('connect open openat FOR_NAMES file_put unlinkat path_mkdirs json_loadfd', 'on /run, which is in memory'),
     'src/node/pmfd/main.c': ('open execvp log_flush', 'before the loop, or after it'),
-    'src/node/pmfd/parking.c': ('openat poll waitpid', 'on cgroups; WNOHANG; it waits only when the loop does not run again'),
-    'src/node/pmfd/stale_owner.c': ('fopen fgets openat', 'on /proc and cgroups, which do not wait for a disk or process'),
+    'src/node/pmfd/parking.c': ('openat scan_process poll waitpid', 'on cgroups and /proc; WNOHANG; it waits only when the loop does not run again'),
+    'src/node/pmfd/stale_owner.c': ('SCAN_LINE openat', 'on /proc and cgroups, which do not wait for a disk or process'),
     'src/node/pmfd/run.c': ('read write waitpid', 'non-blocking pipes, WNOHANG; the reaper is a separate process'),
     'src/node/pmfd/spawn.c': ('open write execvp', 'in the child'),
-    'src/node/pmfd/stuck.c': ('openat opendir read waitpid', 'calls that a stuck process can block run in a child; WNOHANG'),
-    'src/node/pmfd/super.c': ('getpwuid getgrouplist connect open openat read write mkdirat unlinkat poll waitpid', 'the supervisor is another process'),
+    'src/node/pmfd/stuck.c': ('scan_text scan_process FOR_NAMES read waitpid', 'calls that a stuck process can block run in a child; WNOHANG'),
+    'src/node/pmfd/super.c': ('getpwuid getgrouplist connect open openat read write mkdirat unlinkat poll waitpid scan_process',
+                              'the supervisor is another process'),
     'src/node/pmfd/tag.c': ('waitpid', 'WNOHANG'),
-    'src/node/pmfd/tree.c': ('fopen getline open openat opendir mkdir mkdirat unlinkat write', 'on /proc and cgroups, which are not on a disk'),
+    'src/node/pmfd/tag_calls.c': ('scan_process', 'on /proc'),
+    'src/node/pmfd/tag_status.c': ('scan_process', 'on /proc'),
+    'src/node/pmfd/tree.c': ('FOR_NAMES FOR_LINES FOR_WORDS open openat mkdir mkdirat unlinkat write', 'on /proc and cgroups, which are not on a disk'),
 }
 
 LAYERS = re.findall(r"'(.+?)'", re.search(r'^layers = \[(.*?)\]', (ROOT / 'meson.build').read_text(), re.S | re.M).group(1))
@@ -90,7 +94,7 @@ CORES = ['src/core/', 'src/api/hads/', 'src/node/clusterd/engine', 'src/node/clu
          'src/storage/cfs/map.', 'src/storage/cfs/message.', 'src/cmd/timeline/timeline_']
 # Headers and calls that a core must not use, because it has no access to the outside world.
 CORE_INCLUDES = re.compile(r'^\s*#\s*include\s*[<"](node/bus/bus|uv\.h|sys/socket|netdb|poll\.h|sys/epoll|sys/stat|'
-                           r'fcntl|pthread|signal\.h|time\.h|sys/time|base/clock|base/file|base/varlink|base/log|base/program)')
+                           r'fcntl|pthread|signal\.h|time\.h|sys/time|base/clock|base/file|base/scan|base/varlink|base/log|base/program)')
 CORE_CALLS = ['clock_gettime', 'gettimeofday', 'time', 'localtime_r', 'rand', 'random', 'getrandom', 'open', 'fopen', 'read',
               'write', 'socket', 'fork', 'getenv', 'printf', 'fprintf', 'syslog', 'exit', 'abort', 'getpid', 'connect', 'bind',
               'sendto', 'recv', 'recvfrom', 'path_state', 'path_mkdirs', 'path_hostname']

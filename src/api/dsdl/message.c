@@ -9,6 +9,7 @@
 #include "base/log.h"
 #include "api/dsdl/handle.h"
 #include "api/dsdl/net.h"
+#include "base/scan.h"
 
 #define MESSAGE_MAX 2048                /* bytes; a longer message is truncated */
 
@@ -29,16 +30,11 @@ int debug_level(void)
 
 void debug_level_read(const char *rt)
 {
-	_cleanup_free_ char *name = xstrndup(rt, strcspn(rt, ":")), *path = ask_path("/var/cluster/rgm/rt"),
-		       *file = xasprintf("%s/%s/loglevel", path, name);
-	FILE *f = fopen(file, "re");
-	char line[16] = "";
+	_cleanup_free_ char *path = ask_path("/var/cluster/rgm/rt");
+	char line[16];
 	long level;
 
-	if (f) {
-		(void)!fgets(line, sizeof line, f);
-		fclose(f);
-	}
+	scan_text(line, sizeof line, "%s/%.*s/loglevel", path, (int)strcspn(rt, ":"), rt);
 	level = strtol(line, NULL, 10);
 	current_level = (int)(level < 0 ? 0 : MIN(level, (long)SCDS_MAX_DEBUG_LEVEL));
 	if (current_level > 0)

@@ -5,7 +5,6 @@
  * contents.  When the cluster forms the next time, this copy is the newest, unless the other nodes have changed the table in the
  * meantime.  With -o the generation is so high that this copy wins in any case (CCR_OVERRIDE_STEP).  A running cluster ignores
  * the change: a node that joins takes over the tables of the cluster. */
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
@@ -16,6 +15,7 @@
 #include "base/file.h"
 #include "base/json.h"
 #include "base/paths.h"
+#include "base/scan.h"
 #include "base/varlink.h"
 #include "core/ccr/ccr.h"
 #include "core/ccr/history.h"
@@ -135,24 +135,20 @@ static int table_open(struct table *t, const struct cmdline *line, const char *v
 /* A generation above all that this node has seen, also in damaged tables. */
 static uint64_t next_generation(bool override)
 {
-	DIR *dir = opendir(path_state(PATH_CCR));
-	const struct dirent *d;
 	uint64_t last = 0;
 
-	while (dir && (d = readdir(dir))) {
-		_cleanup_free_ char *path = table_path(d->d_name), *text = NULL;
+	FOR_NAMES(name, "%s", path_state(PATH_CCR)) {
+		_cleanup_free_ char *path = table_path(name), *text = NULL;
 		json_t *data = NULL;
 		uint64_t gen = 0;
 		size_t len;
 
-		if (!ccr_table_name_ok(d->d_name) || file_read(path, CCR_TABLE_BYTES_MAX, &text, &len, NULL) < 0)
+		if (!ccr_table_name_ok(name) || file_read(path, CCR_TABLE_BYTES_MAX, &text, &len, NULL) < 0)
 			continue;
 		if (ccr_parse_lenient(text, len, &gen, &data, NULL) == 0 || gen)
 			last = MAX(last, gen);
 		json_decref(data);
 	}
-	if (dir)
-		closedir(dir);
 	return last + (override ? CCR_OVERRIDE_STEP : 1);
 }
 

@@ -1,6 +1,5 @@
 /* cluster check-removal: may a card, an adapter, a disk, a processor or memory of this machine go now?  If not, what has to be done first. */
 #include <ctype.h>
-#include <dirent.h>
 #include <errno.h>
 #include <glob.h>
 #include <stdio.h>
@@ -11,6 +10,7 @@
 #include "base/json.h"
 #include "base/paths.h"
 #include "base/program.h"
+#include "base/scan.h"
 #include "cmd/network/cable.h"
 #include "cmd/cluster/cluster.h"
 #include "cmd/disks/device_groups.h"
@@ -115,17 +115,11 @@ static char *mounted_on(const char *device)
 /* A volume group, DRBD or multipath on it. */
 static char *holder_of(const char *device)
 {
-	_cleanup_free_ char *real = realpath(device, NULL), *path = xasprintf("/sys/class/block/%s/holders", real ? strrchr(real, '/') + 1 : "");
-	DIR *dir = opendir(path);
-	const struct dirent *entry;
-	char *holder = NULL;
+	_cleanup_free_ char *real = realpath(device, NULL);
 
-	while (dir && !holder && (entry = readdir(dir)))
-		if (entry->d_name[0] != '.')
-			holder = xstrdup(entry->d_name);
-	if (dir)
-		(void)closedir(dir);
-	return holder;
+	FOR_NAMES(holder, "/sys/class/block/%s/holders", real ? strrchr(real, '/') + 1 : "")
+		return xstrdup(holder);
+	return NULL;
 }
 
 static const struct disk_path *path_here(const struct view *view, const struct disk_status *disk, const char *device, bool *ret_last)
@@ -252,14 +246,10 @@ static char *check_cpu(const struct view *view, const char *cpu)
 
 static char *check_memory(const struct view *view, const char *memory)
 {
-	_cleanup_free_ char *path = xasprintf("/sys/devices/system/memory/%s/removable", memory);
-	FILE *f = fopen(path, "re");
-	bool removable = f && fgetc(f) == '1';
+	char removable[2];
 
-	(void)view;
-	if (f)
-		(void)fclose(f);
-	return removable ? NULL : xstrdup("the kernel itself uses a part of it");
+	scan_text(removable, sizeof removable, "/sys/devices/system/memory/%s/removable", memory);
+	return *removable == '1' ? NULL : xstrdup("the kernel itself uses a part of it");
 }
 
 /* ---- cards: all that is on them ---- */
@@ -268,23 +258,15 @@ static char *check_device(const struct view *view, const char *device, bool *ret
 
 static char *check_class(const struct view *view, const char *card, const char *class, const char *prefix)
 {
-	_cleanup_free_ char *path = xasprintf("/sys/bus/pci/devices/%s/%s", card, class);
-	DIR *dir = opendir(path);
-	const struct dirent *entry;
-	char *why = NULL;
+	bool known;
 
-	while (dir && !why && (entry = readdir(dir))) {
-		_cleanup_free_ char *device = xasprintf("%s%s", prefix, entry->d_name), *inner = NULL;
-		bool known;
+	FOR_NAMES(name, "/sys/bus/pci/devices/%s/%s", card, class) {
+		_cleanup_free_ char *device = xasprintf("%s%s", prefix, name), *why = check_device(view, device, &known);
 
-		if (entry->d_name[0] == '.')
-			continue;
-		inner = check_device(view, device, &known);
-		why = inner ? xasprintf("%s: %s", device, inner) : NULL;
+		if (why)
+			return xasprintf("%s: %s", device, why);
 	}
-	if (dir)
-		(void)closedir(dir);
-	return why;
+	return NULL;
 }
 
 static char *check_card(const struct view *view, const char *card)

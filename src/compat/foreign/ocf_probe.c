@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <sys/syscall.h>
 
+#include "base/scan.h"
 #include "base/varlink.h"
 #include "api/dsdl/pmf_client.h"
 #include "compat/foreign/ocf_resource.h"
@@ -24,19 +25,12 @@ struct daemons { struct vl_conn *tag; struct pollfd fds[1 + DAEMONS_MAX]; size_t
 /* Workers come and go, and their parent takes care of them. */
 static bool is_worker(pid_t pid, const struct intlist *pids)
 {
-	_cleanup_free_ char *path = xasprintf("/proc/%d/status", (int)pid), *line = NULL;
-	FILE *file = fopen(path, "re");
-	long parent = 0;
-	size_t size = 0;
+	int parent;
 
-	while (file && !parent && getline(&line, &size, file) > 0)
-		if (strncmp(line, "PPid:", 5) == 0)
-			parent = strtol(line + 5, NULL, 10);
-	if (file)
-		(void)fclose(file);
-	for (size_t i = 0; i < pids->n; i++)
-		if (pids->v[i] == parent)
-			return true;
+	FOR_LINES(line, "/proc/%d/status", (int)pid)
+		for (size_t i = 0; i < pids->n && sscanf(line, "PPid: %d", &parent) == 1; i++)
+			if (pids->v[i] == parent)
+				return true;
 	return false;
 }
 

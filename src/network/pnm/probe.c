@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "base/scan.h"
 #include "network/net/announce.h"
 
 #define TARGETS_MAX 64
@@ -26,28 +27,19 @@ static void add_target(const struct net *net, const struct net_if *on, const cha
 /* The gateways of IPv4 routes.  A backup adapter has no routes, so the gateways of all adapters count. */
 static void add_routers(const struct net *net, const struct net_if *on, struct announce_target *targets, size_t *n)
 {
-	FILE *f = fopen("/proc/thread-self/net/route", "re");
-	char line[256], text[INET_ADDRSTRLEN];
+	char text[INET_ADDRSTRLEN];
 	struct in_addr gateway;
 
-	while (f && fgets(line, sizeof line, f))
+	FOR_LINES(line, "/proc/thread-self/net/route")
 		if (sscanf(line, "%*s %*s %x", &gateway.s_addr) == 1 && gateway.s_addr)
 			add_target(net, on, inet_ntop(AF_INET, &gateway, text, sizeof text), targets, n);
-	if (f)
-		(void)fclose(f);
 }
 
 /* Machines that this node has talked to. */
 static void add_neighbours(const struct net *net, const struct net_if *on, struct announce_target *targets, size_t *n)
 {
-	FILE *f = fopen("/proc/thread-self/net/arp", "re");
-	char line[256], text[64];
-
-	while (f && fgets(line, sizeof line, f))
-		if (sscanf(line, "%63s", text) == 1)
-			add_target(net, on, text, targets, n);
-	if (f)
-		(void)fclose(f);
+	FOR_LINES(line, "/proc/thread-self/net/arp")
+		add_target(net, on, strsep(&line, " "), targets, n);
 }
 
 static void ask_machines(enum pnm_ping ping, const char *adapter, const struct strlist *hosts)

@@ -10,6 +10,7 @@
 #include "base/json.h"
 #include "base/log.h"
 #include "base/paths.h"
+#include "base/scan.h"
 #include "network/net/guard.h"
 #include "network/net/move.h"
 #include "network/pnm/probe.h"
@@ -127,11 +128,9 @@ static struct pnm_adapter *find(struct publicnet *p, const char *name)
 
 static void read_adapters(struct publicnet *p)
 {
-	FILE *f = fopen("/proc/thread-self/net/dev", "re");
 	unsigned long long in, out;
-	char line[512];
 
-	while (f && fgets(line, sizeof line, f)) {
+	FOR_LINES(line, "/proc/thread-self/net/dev") {
 		char *name = line + strspn(line, " "), *colon = strchr(name, ':');
 		struct pnm_adapter *a;
 
@@ -144,8 +143,6 @@ static void read_adapters(struct publicnet *p)
 			a->out = out;
 		}
 	}
-	if (f)
-		(void)fclose(f);
 	for (size_t g = 0; g < p->groups.n; g++)
 		for (size_t i = 0; i < p->groups.group[g].n; i++)
 			pnm_carrier(&p->groups.group[g], i, has_carrier(p, p->groups.group[g].adapter[i].name));
@@ -254,18 +251,6 @@ static void step_all(struct publicnet *p)
 
 /* ---- groups ---- */
 
-static char *read_file(const char *path)
-{
-	FILE *f = fopen(path_state(path), "re");
-	char *text = f ? xcalloc(1, FILE_MAX) : NULL;
-
-	if (f) {
-		(void)!fread(text, 1, FILE_MAX - 1, f);
-		(void)fclose(f);
-	}
-	return text;
-}
-
 static bool has_same_adapters(const struct pnm_group *a, const struct pnm_group *b)
 {
 	bool same = a->n == b->n && streq(a->name, b->name);
@@ -277,16 +262,16 @@ static bool has_same_adapters(const struct pnm_group *a, const struct pnm_group 
 
 static void read_files(struct publicnet *p)
 {
-	_cleanup_free_ char *config = read_file(PNM_CONFIG), *params = read_file(PNM_PARAMS);
+	_cleanup_free_ char *text = xcalloc(1, FILE_MAX);
 	struct pnm_config *old = xcalloc(1, sizeof *old);
 	struct err err;
 
 	*old = p->groups;
 	p->params = (struct pnm_params)PNM_DEFAULTS;
 	p->groups.n = 0;
-	if (params && pnm_params_read(params, &p->params, &err) < 0)
+	if (scan_text(text, FILE_MAX, "%s", path_state(PNM_PARAMS)) >= 0 && pnm_params_read(text, &p->params, &err) < 0)
 		log_err(PNM_PARAMS ": %s", err.text);
-	if (config && pnm_config_read(config, &p->groups, &err) < 0)
+	if (scan_text(text, FILE_MAX, "%s", path_state(PNM_CONFIG)) >= 0 && pnm_config_read(text, &p->groups, &err) < 0)
 		log_err(PNM_CONFIG ": %s", err.text);
 	p->configured = p->groups.n;
 	for (size_t g = 0; g < p->groups.n; g++)

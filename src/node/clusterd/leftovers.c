@@ -8,6 +8,7 @@
 #include <sys/wait.h>
 
 #include "base/paths.h"
+#include "base/scan.h"
 #include "base/varlink.h"
 #include "network/net/dispatch/kernel.h"
 #include "network/net/guard.h"
@@ -23,22 +24,6 @@ static const char *const run_state[] = {
 	"/run/cluster/nfs",	      "/run/cluster/ocf",
 	"/run/resource-agents",
 };
-
-static void kill_children(void)
-{
-	_cleanup_free_ char *path = xasprintf("/proc/self/task/%d/children", (int)getpid()), *word = NULL;
-	FILE *f = fopen(path, "re");
-	size_t size = 0;
-
-	while (f && getdelim(&word, &size, ' ', f) > 0) {
-		pid_t child = (pid_t)strtol(word, NULL, 10);
-
-		if (child > 0)
-			(void)kill(child, SIGKILL);
-	}
-	if (f)
-		(void)fclose(f);
-}
 
 /* This process adopts their orphans, so it ends these, too. */
 static int end_children(struct err *err)

@@ -1,6 +1,5 @@
 #include "node/container/inspect.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/openat2.h>
@@ -10,6 +9,7 @@
 #include <sys/syscall.h>
 
 #include "base/paths.h"
+#include "base/scan.h"
 #include "base/varlink.h"
 
 static int open_proc(pid_t pid, const char *file, int flags)
@@ -31,18 +31,12 @@ static ino_t pid_namespace_of(pid_t pid)
 /* Deeper namespaces do not count: each user of a container can make one, and be its root. */
 static bool is_init(pid_t pid, uid_t *ret_uid)
 {
-	_cleanup_free_ char *path = xasprintf("/proc/%d/status", (int)pid), *line = NULL, *wanted = xasprintf("NSpid:\t%d\t1\n", (int)pid);
-	FILE *f = fopen(path, "re");
-	bool found = false;
-	size_t size = 0;
+	_cleanup_free_ char *wanted = xasprintf("NSpid:\t%d\t1", (int)pid);
 
-	while (f && !found && getline(&line, &size, f) > 0) {
-		(void)sscanf(line, "Uid: %u", ret_uid);
-		found = streq(line, wanted);
-	}
-	if (f)
-		(void)fclose(f);
-	return found;
+	FOR_LINES(line, "/proc/%d/status", (int)pid)
+		if (sscanf(line, "Uid: %u", ret_uid) != 1 && streq(line, wanted))
+			return true;
+	return false;
 }
 
 static int open_container(pid_t init, ino_t pid_namespace, struct container *ret)
@@ -72,14 +66,11 @@ int container_of_caller(pid_t pid, uid_t uid, struct container *ret, struct err 
 {
 	ino_t pid_namespace = pid_namespace_of(pid);
 	struct container c = { 0 };
-	DIR *proc = opendir("/proc");
 	int candidate;
 
-	for (const struct dirent *e; proc && pid_namespace && !c.init && (e = readdir(proc)); )
-		if (number_parse(e->d_name, 1, INT32_MAX, &candidate) == 0)
+	FOR_NAMES(name, "/proc")
+		if (pid_namespace && !c.init && number_parse(name, 1, INT32_MAX, &candidate) == 0)
 			(void)open_container(candidate, pid_namespace, &c);
-	if (proc)
-		(void)closedir(proc);
 	if (!c.init)
 		return err_set(err, -ESRCH, "a container needs a pid namespace of its own, directly below that of its machine");
 	if (uid != c.root) {

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "base/macros.h"
+#include "base/scan.h"
 
 /* Reads a number from a text like /proc/PID/status: the one in a column (from 0) after name. */
 static bool field(const char *status, const char *name, unsigned column, int base, unsigned long long *ret)
@@ -22,18 +23,6 @@ static bool field(const char *status, const char *name, unsigned column, int bas
 	return true;
 }
 
-static int read_text(pid_t pid, const char *name, char *text, size_t size)
-{
-	_cleanup_free_ char *path = xasprintf("/proc/%d/%s", (int)pid, name);
-	_cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC);
-	ssize_t n = fd >= 0 ? read(fd, text, size - 1) : -1;
-
-	if (n <= 0)
-		return -ESRCH;
-	text[n] = '\0';
-	return 0;
-}
-
 static rlim_t limit_parse(const char *text)
 {
 	return strncmp(text, "unlimited", strlen("unlimited")) == 0 ? RLIM_INFINITY : (rlim_t)strtoull(text, NULL, 10);
@@ -46,10 +35,9 @@ static int read_limits(pid_t pid, struct caller *caller)
 {
 	enum { SOFT = 26, HARD = 47 };          /* columns */
 	char text[4096], *line = text;
-	int r = read_text(pid, "limits", text, sizeof text);
 
-	if (r < 0)
-		return r;
+	if (scan_text(text, sizeof text, "/proc/%d/limits", (int)pid) <= 0)
+		return -ESRCH;
 	for (int i = 0; i < RLIM_NLIMITS; i++) {
 		line = strchr(line, '\n');
 		if (!line || strcspn(++line, "\n") <= HARD)
@@ -63,10 +51,9 @@ static int read_status(pid_t pid, uid_t uid, struct caller *caller)
 {
 	unsigned long long owner, no_new_privs, capabilities;
 	char status[8192];
-	int r = read_text(pid, "status", status, sizeof status);
 
-	if (r < 0)
-		return r;
+	if (scan_text(status, sizeof status, "/proc/%d/status", (int)pid) <= 0)
+		return -ESRCH;
 	if (!field(status, "\nUid:", 1, 10, &owner) ||                 /* the effective uid, as in the credentials of the call */
 	    !field(status, "\nNoNewPrivs:", 0, 10, &no_new_privs) || !field(status, "\nCapBnd:", 0, 16, &capabilities))
 		return -ENOTSUP;

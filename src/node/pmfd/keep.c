@@ -1,6 +1,5 @@
 #include "node/pmfd/keep.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
@@ -14,6 +13,7 @@
 #include "base/json.h"
 #include "base/log.h"
 #include "base/paths.h"
+#include "base/scan.h"
 
 /* File scope: there is one directory for the whole process, opened at start. */
 static int dir_fd = -1;
@@ -112,12 +112,7 @@ void keep_remove(const char *id)
 
 void keep_list(struct strlist *ids)
 {
-	int fd = openat(dir_fd, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	DIR *dir = fd >= 0 ? fdopendir(fd) : NULL;
-
-	for (struct dirent *e; dir && (e = readdir(dir));)
-		if (strlen(e->d_name) == KEEP_ID_LEN + 5 && streq(e->d_name + KEEP_ID_LEN, ".json"))
-			strlist_take(ids, xstrndup(e->d_name, KEEP_ID_LEN));
-	if (dir)
-		(void)closedir(dir);
+	FOR_NAMES(name, "/proc/self/fd/%d", dir_fd)
+		if (strlen(name) == KEEP_ID_LEN + 5 && streq(name + KEEP_ID_LEN, ".json"))
+			strlist_take(ids, xstrndup(name, KEEP_ID_LEN));
 }

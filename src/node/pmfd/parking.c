@@ -10,6 +10,7 @@
 #include <sys/wait.h>
 
 #include "base/log.h"
+#include "base/scan.h"
 #include "network/gate/cgroup.h"
 #include "node/failfastd/failfast.h"
 #include "node/pmfd/keep.h"
@@ -57,11 +58,9 @@ static size_t list_descendants(const struct pmf *pmf, pid_t pids[TREE_PIDS_MAX])
 	       n = tree_descendants(getpid(), pids, TREE_PIDS_MAX);
 
 	for (size_t i = 0; i < super_count; i++) {
-		unsigned long long start;
-		pid_t parent;
-		char state;
+		struct process_stat st;
 
-		if (tree_stat(supers[i], &parent, &state, &start) && parent != getpid())
+		if (scan_process(supers[i], &st) && st.parent != getpid())
 			n += tree_descendants(supers[i], pids + n, TREE_PIDS_MAX - n);
 	}
 	return n;
@@ -69,11 +68,9 @@ static size_t list_descendants(const struct pmf *pmf, pid_t pids[TREE_PIDS_MAX])
 
 static bool is_alive(pid_t pid)
 {
-	unsigned long long start;
-	pid_t parent;
-	char state;
+	struct process_stat st;
 
-	return tree_stat(pid, &parent, &state, &start) && state != 'Z' && state != 'X';
+	return scan_process(pid, &st) && st.state != 'Z' && st.state != 'X';
 }
 
 /* 0: there is none. */

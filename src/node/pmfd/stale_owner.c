@@ -15,6 +15,7 @@
 
 #include "base/log.h"
 #include "base/plain.h"
+#include "base/scan.h"
 #include "node/pmfd/tree.h"
 
 #define KILLED_WITHIN_MS 2000           /* then the call is answered in any case, because a process may be in uninterruptible sleep */
@@ -40,15 +41,9 @@ bool stale_owner_of_ok(const char *of)
 
 json_t *process_json(pid_t pid)
 {
-	_cleanup_free_ char *path = xasprintf("/proc/%d/comm", (int)pid);
-	char comm[32] = "", name[32];
-	FILE *f = fopen(path, "re");
+	char comm[32], name[32];
 
-	if (f) {
-		(void)!fgets(comm, sizeof comm, f);
-		(void)fclose(f);
-	}
-	comm[strcspn(comm, "\n")] = '\0';
+	SCAN_LINE(comm, sizeof comm, "/proc/%d/comm", (int)pid);
 	plain_copy(name, sizeof name, comm);
 	return ju_pack("{s:i, s:s}", "pid", (int)pid, "name", name);
 }

@@ -1,6 +1,5 @@
 #include "node/pmfd/stuck.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
@@ -12,6 +11,7 @@
 
 #include "base/buf.h"
 #include "base/json.h"
+#include "base/scan.h"
 #include "node/pmfd/spawn.h"
 
 #define THREADS_MAX  64                 /* threads of a process that are examined */
@@ -43,58 +43,22 @@ struct stuck {
 
 /* ---- reading data that never blocks ---- */
 
-/* Reads once and adds a NUL.  Returns the number of bytes; 0: none, or an error. */
-static size_t read_at(int dir, const char *path, char *buf, size_t size)
-{
-	int fd = openat(dir, path, O_RDONLY | O_CLOEXEC);
-	ssize_t n = fd >= 0 ? read(fd, buf, size - 1) : 0;
-
-	if (fd >= 0)
-		close(fd);
-	buf[MAX(n, 0)] = '\0';
-	return (size_t)MAX(n, 0);
-}
-
-/* "PID (NAME) STATE PARENT ...": the name may contain any character. */
-static bool read_stat(const char *path, struct process *p)
-{
-	char text[512], *open, *close;
-	int parent;
-
-	read_at(AT_FDCWD, path, text, sizeof text);
-	open = strchr(text, '(');
-	close = strrchr(text, ')');
-	if (!open || !close || sscanf(close + 1, " %c %d", &p->state, &parent) != 2)
-		return false;
-	p->parent = parent;
-	(void)snprintf(p->name, sizeof p->name, "%.*s", (int)(close - open - 1), open + 1);
-	return true;
-}
-
 /* Picks a thread in uninterruptible sleep, or else the first one. */
 static void pick_thread(struct process *p)
 {
-	char path[64];
-	DIR *tasks;
-	int n = 0;
+	struct process_stat st;
+	int n = 0, id;
 
 	p->thread = p->pid;
-	(void)snprintf(path, sizeof path, "/proc/%d/task", (int)p->pid);
-	tasks = p->state == 'D' ? NULL : opendir(path);
-	for (struct dirent *e; tasks && n < THREADS_MAX && (e = readdir(tasks)); n++) {
-		struct process one = { .pid = (pid_t)strtol(e->d_name, NULL, 10) };
-
-		(void)snprintf(path, sizeof path, "/proc/%d/task/%d/stat", (int)p->pid, (int)one.pid);
-		if (one.pid <= 0 || !read_stat(path, &one) || one.state != 'D')
-			continue;
-		p->thread = one.pid;
-		p->state = 'D';
-		break;
+	FOR_NAMES(task, "/proc/%d/task", (int)p->pid) {
+		if (p->state == 'D' || n++ == THREADS_MAX)
+			break;
+		if (number_parse(task, 1, INT32_MAX, &id) == 0 && scan_process(id, &st) && st.state == 'D') {
+			p->thread = id;
+			p->state = 'D';
+		}
 	}
-	if (tasks)
-		(void)closedir(tasks);
-	(void)snprintf(path, sizeof path, "/proc/%d/task/%d/wchan", (int)p->pid, (int)p->thread);
-	read_at(AT_FDCWD, path, p->wchan, sizeof p->wchan);
+	scan_text(p->wchan, sizeof p->wchan, "/proc/%d/task/%d/wchan", (int)p->pid, (int)p->thread);
 	if (streq(p->wchan, "0"))       /* the thread runs, or the kernel hides the function */
 		p->wchan[0] = '\0';
 }
@@ -142,12 +106,12 @@ static size_t look_at(const pid_t *pids, size_t count, pid_t root, struct proces
 	size_t n = 0;
 
 	for (size_t i = 0; i < count; i++) {
-		char path[32];
+		struct process_stat st;
 
-		all[n] = (struct process) { .pid = pids[i] };
-		(void)snprintf(path, sizeof path, "/proc/%d/stat", (int)pids[i]);
-		if (!read_stat(path, &all[n]))
+		if (!scan_process(pids[i], &st))
 			continue;
+		all[n] = (struct process) { .pid = pids[i], .parent = st.parent, .state = st.state };
+		text_printf(all[n].name, sizeof all[n].name, "%s", st.name);
 		pick_thread(&all[n]);
 		n++;
 	}
@@ -166,10 +130,9 @@ static json_t *pressure_of(const struct tree *tree)
 	json_t *all = json_object();
 
 	for (size_t i = 0; tree->fd >= 0 && i < ARRAY_SIZE(kinds); i++) {
-		_cleanup_free_ char *name = xasprintf("%s.pressure", kinds[i]);
 		char text[256];
 
-		if (read_at(tree->fd, name, text, sizeof text))
+		if (scan_text(text, sizeof text, "/proc/self/fd/%d/%s.pressure", tree->fd, kinds[i]) > 0)
 			ju_set_new(all, kinds[i], ju_text(text, strcspn(text, "\n")));
 	}
 	return all;
@@ -233,10 +196,9 @@ static _Noreturn void reader_main(const struct process *all, size_t n, int out)
 		for (size_t i = 0; i < n; i++) {
 			struct record record = { .index = (int)i, .what = (int)w };
 			size_t max = MIN(slow[w].max, left);
-			char path[64];
+			ssize_t len = scan_text(text, max + 1, "/proc/%d/task/%d/%s", (int)all[i].pid, (int)all[i].thread, slow[w].file);
 
-			(void)snprintf(path, sizeof path, "/proc/%d/task/%d/%s", (int)all[i].pid, (int)all[i].thread, slow[w].file);
-			record.len = read_at(AT_FDCWD, path, text, max + 1);
+			record.len = len < 0 ? 0 : (size_t)len;
 			left -= record.len;
 			struct iovec parts[] = { { &record, sizeof record }, { text, record.len } };
 

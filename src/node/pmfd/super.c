@@ -28,6 +28,7 @@
 
 #include "base/macros.h"
 #include "base/paths.h"
+#include "base/scan.h"
 
 #define KNOWN_MAX   1024                /* processes whose depth is remembered; further ones count as too deep */
 #define GROUPS_MAX  1024
@@ -154,11 +155,9 @@ static int known_sweep(struct super *s)
 
 	for (size_t i = 0; i < s->known_n;) {
 		struct known *k = &s->known[i];
-		unsigned long long start;
-		pid_t parent;
-		char state;
+		struct process_stat st;
 
-		if (tree_stat(k->pid, &parent, &state, &start) && start == k->start && state != 'Z') {
+		if (scan_process(k->pid, &st) && st.start == k->start && st.state != 'Z') {
 			i++;
 			continue;
 		}
@@ -178,15 +177,13 @@ static void look_at_tree(struct super *s)
 	size_t n = tree_descendants(getpid(), pids, ARRAY_SIZE(pids));
 
 	for (size_t i = 0; i < n; i++) {        /* parents come before their children */
-		unsigned long long start;
+		struct process_stat st;
 		struct known *up;
-		pid_t parent;
-		char state;
 
-		if (known_find(s, pids[i]) || !tree_stat(pids[i], &parent, &state, &start) || state == 'Z')
+		if (known_find(s, pids[i]) || !scan_process(pids[i], &st) || st.state == 'Z')
 			continue;
-		up = known_find(s, parent);
-		known_add(s, pids[i], start, up ? up->depth + 1 : MAX(gone, 0) + 1);
+		up = known_find(s, st.parent);
+		known_add(s, pids[i], st.start, up ? up->depth + 1 : MAX(gone, 0) + 1);
 	}
 }
 
@@ -231,7 +228,7 @@ static bool reap(struct super *s)
 		}
 	}
 	if (pid == 0 && s->killing)
-		tree_kill_children();           /* orphans have become our children */
+		kill_children();                /* orphans have become our children */
 	else
 		s->killing = false;
 	return pid == 0;
@@ -320,9 +317,8 @@ static pid_t start_program(struct super *s, char *const *argv, struct spawn_fail
 static void start_command(struct super *s)
 {
 	struct spawn_failure failure;
-	unsigned long long begun;
-	pid_t pid, parent;
-	char state;
+	struct process_stat st;
+	pid_t pid;
 
 	s->killing = false;
 	s->said_n = 0;
@@ -334,8 +330,8 @@ static void start_command(struct super *s)
 	s->command = pid;
 	s->running = true;
 	s->looks = 0;
-	if (s->spec.level > 0 && tree_stat(pid, &parent, &state, &begun))
-		known_add(s, pid, begun, 0);
+	if (s->spec.level > 0 && scan_process(pid, &st))
+		known_add(s, pid, st.start, 0);
 	report_event(s, &(struct super_event) { .type = SUPER_STARTED, .pid = pid });
 }
 
@@ -383,7 +379,7 @@ static void obey(struct super *s)
 		s->killing = order.signal == SIGKILL && s->spec.tree.fd < 0;
 		s->group_spoilt |= order.signal == SIGKILL && s->spec.tree.fd >= 0;
 		if (s->killing)
-			tree_kill_children();   /* reap() continues this; a walk through /proc is too slow for processes that keep forking */
+			kill_children();        /* reap() continues this; a walk through /proc is too slow for processes that keep forking */
 		else
 			(void)tree_signal(&s->spec.tree, getpid(), order.signal);
 		break;

@@ -2,6 +2,7 @@
 #include <fnmatch.h>
 
 #include "base/plain.h"
+#include "base/scan.h"
 #include "node/pmfd/pmf.h"
 #include "node/pmfd/retry.h"
 #include "node/pmfd/stale_owner.h"
@@ -36,11 +37,12 @@ struct tag *tag_find(struct pmf *pmf, const char *name, int64_t owner)
 /* Is this a method, a monitored process or an action, or a descendant of one? */
 static bool runs_under_pmfd(const struct pmf *pmf, pid_t pid)
 {
-	char tree[TREE_NAME_MAX], state;
-	unsigned long long start;
+	char tree[TREE_NAME_MAX];
+	struct process_stat st;
 
 	tree_name_of(pid, tree);
-	while (!*tree && pid > 1 && tree_stat(pid, &pid, &state, &start)) {
+	while (!*tree && pid > 1 && scan_process(pid, &st)) {
+		pid = st.parent;
 		if (pid == getpid())
 			return true;
 		for (const struct tag *tag = pmf->tags; tag; tag = tag->next)

@@ -1,5 +1,6 @@
 /* Listings of tags. */
 #include "base/clock.h"
+#include "base/scan.h"
 #include "node/pmfd/pmf.h"
 #include "node/pmfd/retry.h"
 #include "node/pmfd/tag.h"
@@ -11,11 +12,9 @@ json_t *tag_pids(const struct tag *tag)
 	json_t *list = json_array();
 
 	for (size_t i = 0; i < n; i++) {
-		unsigned long long start;
-		pid_t parent;
-		char state;
+		struct process_stat st;
 
-		if (tree_stat(pids[i], &parent, &state, &start) && state != 'Z')
+		if (scan_process(pids[i], &st) && st.state != 'Z')
 			ju_push(list, json_integer(pids[i]));
 	}
 	free(pids);

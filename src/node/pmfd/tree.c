@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 
 #include "base/macros.h"
+#include "base/scan.h"
 #include "storage/mount/mountinfo.h"
 
 #define ROUNDS_MAX 64                   /* limits the work for a tree that forks faster than we read */
@@ -24,17 +25,10 @@ static struct {
 
 static char *cgroup_of(const char *file)
 {
-	_cleanup_free_ char *line = NULL;
-	FILE *f = fopen(file, "re");
-	size_t cap = 0;
-	char *path = NULL;
-
-	while (f && !path && getline(&line, &cap, f) > 0)
-		if (strncmp(line, "0::", 3) == 0)
-			path = xstrndup(line + 3, strcspn(line + 3, "\n"));
-	if (f)
-		(void)fclose(f);
-	return path;
+	FOR_LINES(line, "%s", file)
+		if (text_after(line, "0::"))
+			return xstrdup(line + 3);
+	return NULL;
 }
 
 /* Takes over name. */
@@ -232,20 +226,12 @@ const char *tree_is_left(const char *name)
 /* A line "0::/.../pmf-0123/t7/..." */
 void tree_name_of(pid_t pid, char name[TREE_NAME_MAX])
 {
-	_cleanup_free_ char *line = NULL, *path = xasprintf("/proc/%d/cgroup", (int)pid);
-	const char *ours = place.name ? strrchr(place.name, '/') : NULL;
-	FILE *f = ours ? fopen(path, "re") : NULL;
-	size_t cap = 0;
+	_cleanup_free_ char *file = xasprintf("/proc/%d/cgroup", (int)pid), *path = place.name ? cgroup_of(file) : NULL;
+	const char *ours = path ? strrchr(place.name, '/') : NULL, *at = ours ? strstr(path, ours) : NULL;
 
 	*name = '\0';
-	while (f && !*name && getline(&line, &cap, f) > 0) {
-		const char *at = strncmp(line, "0::", 3) == 0 ? strstr(line, ours) : NULL;
-
-		if (at && at[strlen(ours)] == '/')
-			(void)snprintf(name, TREE_NAME_MAX, "%.*s", (int)strcspn(at + strlen(ours) + 1, "/\n"), at + strlen(ours) + 1);
-	}
-	if (f)
-		(void)fclose(f);
+	if (at && at[strlen(ours)] == '/')
+		(void)snprintf(name, TREE_NAME_MAX, "%.*s", (int)strcspn(at + strlen(ours) + 1, "/"), at + strlen(ours) + 1);
 }
 
 bool tree_has_left(pid_t pid)
@@ -258,27 +244,11 @@ bool tree_has_left(pid_t pid)
 /* Children of one process, from all its threads. */
 static size_t children(pid_t pid, pid_t *pids, size_t max)
 {
-	char path[64];
 	size_t n = 0;
-	DIR *tasks;
 
-	(void)snprintf(path, sizeof path, "/proc/%d/task", (int)pid);
-	tasks = opendir(path);
-	for (struct dirent *e; tasks && (e = readdir(tasks));) {
-		FILE *f;
-		int child;
-
-		if (e->d_name[0] == '.')
-			continue;
-		(void)snprintf(path, sizeof path, "/proc/%d/task/%.16s/children", (int)pid, e->d_name);
-		f = fopen(path, "re");
-		while (f && n < max && fscanf(f, "%d", &child) == 1)
-			pids[n++] = child;
-		if (f)
-			(void)fclose(f);
-	}
-	if (tasks)
-		(void)closedir(tasks);
+	FOR_NAMES(task, "/proc/%d/task", (int)pid)
+		FOR_WORDS(child, "/proc/%d/task/%s/children", (int)pid, task)
+			n += n < max && number_parse(child, 1, INT32_MAX, &pids[n]) == 0;
 	return n;
 }
 
@@ -289,28 +259,6 @@ size_t tree_descendants(pid_t root, pid_t *pids, size_t max)
 	for (size_t i = 0; i < n; i++)          /* breadth first: pids is also the queue */
 		n += children(pids[i], pids + n, max - n);
 	return n;
-}
-
-bool tree_stat(pid_t pid, pid_t *ret_parent, char *ret_state, unsigned long long *ret_start)
-{
-	char path[32], text[1024], *p;
-	int parent;
-	FILE *f;
-	size_t n;
-
-	(void)snprintf(path, sizeof path, "/proc/%d/stat", (int)pid);
-	f = fopen(path, "re");
-	if (!f)
-		return false;
-	n = fread(text, 1, sizeof text - 1, f);
-	(void)fclose(f);
-	text[n] = '\0';
-	p = strrchr(text, ')');                 /* the last ")": the process name before it may contain any character */
-	if (!p || sscanf(p + 1, " %c %d %*d %*d %*d %*d %*u %*u %*u %*u %*u %*u %*u %*d %*d %*d %*d %*d %*d %llu",
-			 ret_state, &parent, ret_start) != 3)
-		return false;
-	*ret_parent = parent;
-	return true;
 }
 
 static bool has(const pid_t *pids, size_t n, pid_t pid)
@@ -355,21 +303,6 @@ bool tree_remove_place(void)
 		return false;
 	(void)nftw(place.name, remove_group, 8, FTW_DEPTH | FTW_PHYS);
 	return faccessat(place.fd, "cgroup.procs", F_OK, 0) < 0 && errno == ENOENT;
-}
-
-/* Kills each child as soon as its pid is read, because a tree that forks quickly changes all the time. */
-void tree_kill_children(void)
-{
-	char path[64];
-	int child;
-	FILE *f;
-
-	(void)snprintf(path, sizeof path, "/proc/self/task/%d/children", (int)getpid());
-	f = fopen(path, "re");
-	while (f && fscanf(f, "%d", &child) == 1)
-		(void)kill(child, SIGKILL);
-	if (f)
-		(void)fclose(f);
 }
 
 size_t tree_pids(const struct tree *tree, pid_t root, pid_t *pids, size_t max)

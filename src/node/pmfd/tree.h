@@ -50,7 +50,3 @@ size_t tree_descendants(pid_t root, pid_t *pids, size_t max);
 /* Sends sig to every process of the tree, as tree_pids() finds them.  Repeats until there is no new process.  Returns the number of
  * processes. */
 size_t tree_signal(const struct tree *tree, pid_t root, int sig);
-/* Sends KILL to our own children as quickly as possible.  For a process that adopts the orphans of a tree that it kills. */
-void tree_kill_children(void);
-/* Parent pid, state letter and start time.  The pid and the start time together identify a process.  False: the process is gone. */
-bool tree_stat(pid_t pid, pid_t *ret_parent, char *ret_state, unsigned long long *ret_start);

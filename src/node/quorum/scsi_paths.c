@@ -1,10 +1,10 @@
 #include "node/quorum/scsi_paths.h"
 
-#include <dirent.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 
 #include "base/file.h"
+#include "base/scan.h"
 
 #define ATTRIBUTE_BYTES 4096
 
@@ -48,18 +48,12 @@ static void add_path(struct scsi_paths *paths, char *device /* taken */)
 
 static void add_running_paths(struct scsi_paths *paths, const char *dir)
 {
-	_cleanup_free_ char *below = xasprintf("%s/slaves", dir);
-	const struct dirent *entry;
-	DIR *list = opendir(below);
+	FOR_NAMES(name, "%s/slaves", dir) {
+		_cleanup_free_ char *state = xasprintf("slaves/%s/device/state", name);
 
-	while (list && paths->n < SCSI_PATHS_MAX && (entry = readdir(list))) {
-		_cleanup_free_ char *state = xasprintf("%s/device/state", entry->d_name);
-
-		if (attribute_begins(below, state, "running"))
-			add_path(paths, xasprintf("/dev/%s", entry->d_name));
+		if (paths->n < SCSI_PATHS_MAX && attribute_begins(dir, state, "running"))
+			add_path(paths, xasprintf("/dev/%s", name));
 	}
-	if (list)
-		(void)closedir(list);
 }
 
 void scsi_paths_find(const char *device, struct scsi_paths *ret)

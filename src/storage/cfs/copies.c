@@ -8,6 +8,7 @@
 #include <stdio.h>
 
 #include "base/clock.h"
+#include "base/scan.h"
 #include "storage/cfs/loans.h"
 
 #define LOOK_MS 5       /* the kernel has no event for the end of a loan, or for a thread that has run */
@@ -38,27 +39,15 @@ static uint64_t coarse_ms(void) { return clock_ms(CLOCK_MONOTONIC_COARSE); }
 
 /* ---- threads of programs ---- */
 
-static int read_proc(uint32_t thread, const char *file, char *text, size_t size)
-{
-	_cleanup_free_ char *path = xasprintf("/proc/%u/%s", thread, file);
-	_cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC);
-	ssize_t n = fd < 0 ? -1 : read(fd, text, size - 1);
-
-	if (n < 0)
-		return -errno;
-	text[n] = '\0';
-	return 0;
-}
-
 /* Does not read /proc/N/stat: that waits for an execve() of the program, which may wait for cfsd. */
 static enum loan_thread inspect_thread(uint32_t thread, uint64_t *ret_run_ns)
 {
 	char text[256];                 /* the state is in the third line */
-	int r = read_proc(thread, "status", text, sizeof text);
+	ssize_t r = scan_text(text, sizeof text, "/proc/%u/status", thread);
 
-	if (r == -ENOENT || r == -ESRCH || (r == 0 && !strstr(text, "\nState:\tR")))
+	if (r == -ENOENT || r == -ESRCH || (r >= 0 && !strstr(text, "\nState:\tR")))
 		return LOAN_THREAD_ASLEEP_OR_GONE;
-	if (r < 0 || read_proc(thread, "schedstat", text, sizeof text) < 0)
+	if (r < 0 || scan_text(text, sizeof text, "/proc/%u/schedstat", thread) < 0)
 		return LOAN_THREAD_UNKNOWN;
 	*ret_run_ns = strtoull(text, NULL, 10);
 	return LOAN_THREAD_RUNNABLE;

@@ -5,7 +5,6 @@
  *    another partition table. */
 #include "storage/cfs/device.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/fs.h>
@@ -15,6 +14,7 @@
 #include <sys/statvfs.h>
 
 #include "base/disk_names.h"
+#include "base/scan.h"
 #include "storage/cfs/fileop.h"
 
 #define ROOT_FILE    2
@@ -242,11 +242,10 @@ struct cfs_message device_message(const struct cfs_message *message)
 /* 0: the device has no such attribute. */
 static uint64_t read_sysfs_bytes(const char *device, const char *attribute)
 {
-	_cleanup_free_ char *path = xasprintf("/sys/class/block%s/%s", strrchr(device, '/'), attribute);
-	_cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC);
-	char text[24] = "";
+	char text[24];
 
-	return fd >= 0 && read(fd, text, sizeof text - 1) > 0 ? strtoull(text, NULL, 10) * SYSFS_SECTOR : 0;
+	scan_text(text, sizeof text, "/sys/class/block%s/%s", strrchr(device, '/'), attribute);
+	return strtoull(text, NULL, 10) * SYSFS_SECTOR;
 }
 
 static void add_part(struct device *d, const char *path, uint64_t file, struct extent extent)

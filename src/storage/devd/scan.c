@@ -1,10 +1,10 @@
 #include "storage/devd/scan.h"
 
-#include <dirent.h>
 #include <fcntl.h>
 #include <stdio.h>
 
 #include "base/buf.h"
+#include "base/scan.h"
 
 #define SYSFS   "/sys/class/block"
 #define BY_PATH "/dev/disk/by-path"
@@ -15,12 +15,7 @@
 /* "": the device does not have the attribute. */
 static void read_attribute(const char *name, const char *attribute, char *ret, size_t size)
 {
-	_cleanup_free_ char *path = xasprintf(SYSFS "/%s/%s", name, attribute);
-	_cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC);
-	ssize_t n = fd >= 0 ? read(fd, ret, size - 1) : -1;
-
-	ret[n > 0 ? n : 0] = '\0';
-	ret[strcspn(ret, "\n")] = '\0';
+	SCAN_LINE(ret, size, SYSFS "/%s/%s", name, attribute);
 }
 
 static uint64_t read_number(const char *name, const char *attribute)
@@ -43,20 +38,14 @@ static void device_path(const char *name, char *ret, size_t size)
 
 static bool has_multipath(const char *name)
 {
-	_cleanup_free_ char *dir = xasprintf(SYSFS "/%s/holders", name);
-	const struct dirent *e;
-	DIR *d = opendir(dir);
-	bool found = false;
+	char uuid[IDENTITY_MAX];
 
-	while (d && !found && (e = readdir(d))) {
-		char uuid[IDENTITY_MAX];
-
-		read_attribute(e->d_name, "dm/uuid", uuid, sizeof uuid);
-		found = e->d_name[0] != '.' && strncmp(uuid, "mpath-", 6) == 0;
+	FOR_NAMES(holder, SYSFS "/%s/holders", name) {
+		read_attribute(holder, "dm/uuid", uuid, sizeof uuid);
+		if (text_after(uuid, "mpath-"))
+			return true;
 	}
-	if (d)
-		(void)closedir(d);
-	return found;
+	return false;
 }
 
 /* ---- partitions ---- */
@@ -73,19 +62,13 @@ static void add_partition(struct scanned_disk *disk, const char *name, unsigned 
 
 static void find_partitions(struct scanned_disk *disk)
 {
-	_cleanup_free_ char *dir = xasprintf(SYSFS "/%s", disk->name);
-	const struct dirent *e;
-	DIR *d = opendir(dir);
-
-	while (d && (e = readdir(d))) {
-		_cleanup_free_ char *part = xasprintf("%s/%s", disk->name, e->d_name);
-		unsigned number = strncmp(e->d_name, disk->name, strlen(disk->name)) == 0 ? (unsigned)read_number(part, "partition") : 0;
+	FOR_NAMES(name, SYSFS "/%s", disk->name) {
+		_cleanup_free_ char *part = xasprintf("%s/%s", disk->name, name);
+		unsigned number = text_after(name, disk->name) ? (unsigned)read_number(part, "partition") : 0;
 
 		if (number)
-			add_partition(disk, e->d_name, number);
+			add_partition(disk, name, number);
 	}
-	if (d)
-		(void)closedir(d);
 }
 
 /* The partitions of a multipath device are devices of their own: "part1-mpath-36001405...". */
@@ -110,11 +93,8 @@ static void take_mapped_partition(struct scan *scan, const char *name, const cha
 /* Of several links to a disk the first one in alphabetical order counts, so that the result is always the same. */
 static void find_paths(struct scan *scan)
 {
-	const struct dirent *e;
-	DIR *d = opendir(BY_PATH);
-
-	while (d && (e = readdir(d))) {
-		_cleanup_free_ char *link = xasprintf(BY_PATH "/%s", e->d_name), *target = realpath(link, NULL);
+	FOR_NAMES(name, BY_PATH) {
+		_cleanup_free_ char *link = xasprintf(BY_PATH "/%s", name), *target = realpath(link, NULL);
 
 		for (size_t i = 0; target && i < scan->n; i++) {
 			struct scanned_disk *disk = &scan->v[i];
@@ -124,8 +104,6 @@ static void find_paths(struct scan *scan)
 				text_printf(disk->path, sizeof disk->path, "%s", link);
 		}
 	}
-	if (d)
-		(void)closedir(d);
 }
 
 /* ---- disks ---- */
@@ -164,15 +142,10 @@ static int by_name(const void *a, const void *b)
 void scan_disks(struct scan *ret)
 {
 	_cleanup_(strlist_done) struct strlist names = { 0 };
-	const struct dirent *e;
-	DIR *d = opendir(SYSFS);
 
 	*ret = (struct scan) { 0 };
-	while (d && (e = readdir(d)))
-		if (e->d_name[0] != '.')
-			strlist_add(&names, e->d_name);
-	if (d)
-		(void)closedir(d);
+	FOR_NAMES(name, SYSFS)
+		strlist_add(&names, name);
 	for (size_t i = 0; i < names.n; i++)
 		look_at(ret, names.v[i]);
 	for (size_t i = 0; i < names.n; i++) {

@@ -1,7 +1,6 @@
 #include "storage/mount/disk.h"
 
 #include <ctype.h>
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/loop.h>
@@ -9,6 +8,7 @@
 #include <sys/stat.h>
 
 #include "base/program.h"
+#include "base/scan.h"
 #include "storage/mount/table.h"
 
 char *disk_path(const char *device)
@@ -44,21 +44,14 @@ static bool read_loop(const char *node, struct disk *ret)
 /* The loop device of a disk image.  NULL: it has none. */
 static char *find_loop(const struct stat *image)
 {
-	DIR *d = opendir("/sys/block");
-	const struct dirent *e;
-	char *found = NULL;
-
-	while (d && !found && (e = readdir(d))) {
-		_cleanup_free_ char *node = xasprintf("/dev/%s", e->d_name);
+	FOR_NAMES(name, "/sys/block") {
+		_cleanup_free_ char *node = xasprintf("/dev/%s", name);
 		struct disk loop;
 
-		if (strncmp(e->d_name, "loop", 4) == 0 && read_loop(node, &loop) && loop.file_device == image->st_dev &&
-		    loop.file_inode == image->st_ino)
-			found = TAKE_PTR(node);
+		if (text_after(name, "loop") && read_loop(node, &loop) && loop.file_device == image->st_dev && loop.file_inode == image->st_ino)
+			return TAKE_PTR(node);
 	}
-	if (d)
-		(void)closedir(d);
-	return found;
+	return NULL;
 }
 
 void disk_find(const char *device, struct disk *ret)

@@ -1,6 +1,6 @@
+#include "base/scan.h"
 #include "storage/mount/namespaces.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <sched.h>
@@ -22,13 +22,11 @@ void namespaces_find(struct namespaces *ret)
 {
 	_cleanup_free_ ino_t *seen = NULL;
 	size_t seen_count = 0;
-	DIR *d = opendir("/proc");
-	const struct dirent *e;
 
 	*ret = (struct namespaces) { 0 };
-	while (d && (e = readdir(d))) {
-		pid_t pid = (pid_t)strtol(e->d_name, NULL, 10);
-		ino_t id = pid > 0 ? namespace_of(e->d_name) : 0;
+	FOR_NAMES(name, "/proc") {
+		pid_t pid = (pid_t)strtol(name, NULL, 10);
+		ino_t id = pid > 0 ? namespace_of(name) : 0;
 		bool known = id == 0 || id == namespace_of("self");
 
 		for (size_t i = 0; i < seen_count && !known; i++)
@@ -40,8 +38,6 @@ void namespaces_find(struct namespaces *ret)
 		ret->v = xrealloc(ret->v, (ret->n + 1) * sizeof *ret->v);
 		ret->v[ret->n++] = pid;
 	}
-	if (d)
-		(void)closedir(d);
 }
 
 void namespaces_done(struct namespaces *all)

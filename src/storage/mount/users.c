@@ -1,6 +1,5 @@
 #include "storage/mount/users.h"
 
-#include <dirent.h>
 #include <fcntl.h>
 #include <linux/loop.h>
 #include <linux/sockios.h>
@@ -12,6 +11,7 @@
 #include <sys/xattr.h>
 
 #include "base/paths.h"
+#include "base/scan.h"
 #include "storage/mount/table.h"
 
 #define NAMED_MAX 8             /* users that a text names */
@@ -32,47 +32,10 @@ static bool is_on(const char *path, const struct mount_scope *scope)
 	return false;
 }
 
-/* Calls fn for each entry of a directory until it returns true. */
-static bool any_entry(const char *dir, bool (*fn)(const char *path, const struct mount_scope *scope), const struct mount_scope *scope)
-{
-	DIR *d = opendir(dir);
-	const struct dirent *e;
-	bool found = false;
-
-	while (d && !found && (e = readdir(d))) {
-		_cleanup_free_ char *path = xasprintf("%s/%s", dir, e->d_name);
-
-		found = e->d_name[0] != '.' && fn(path, scope);
-	}
-	if (d)
-		(void)closedir(d);
-	return found;
-}
-
 /* ---- processes ---- */
 
-/* process: /proc/PID, or /proc/PID/task/TID */
-static bool task_uses(const char *process, const struct mount_scope *scope)
-{
-	static const char *const links[] = { "cwd", "root", "exe" }, *const dirs[] = { "fd", "map_files" };
-
-	for (size_t i = 0; i < ARRAY_SIZE(links); i++) {
-		_cleanup_free_ char *path = xasprintf("%s/%s", process, links[i]);
-
-		if (is_on(path, scope))
-			return true;
-	}
-	for (size_t i = 0; i < ARRAY_SIZE(dirs); i++) {
-		_cleanup_free_ char *path = xasprintf("%s/%s", process, dirs[i]);
-
-		if (any_entry(path, is_on, scope))
-			return true;
-	}
-	return false;
-}
-
 /* The link of a socket does not lead to its name.  The socket itself knows that, in any namespace, and also after the name was removed. */
-static bool is_socket_on(int pidfd, const char *link, int number, const struct mount_scope *scope)
+static bool is_socket_on(int pidfd, const char *link, const struct mount_scope *scope)
 {
 	_cleanup_close_ int copy = -1, file = -1;
 	_cleanup_free_ char *path = NULL;
@@ -81,137 +44,93 @@ static bool is_socket_on(int pidfd, const char *link, int number, const struct m
 	if (readlink(link, text, sizeof text - 1) < 0 || !text_after(text, "socket:") ||
 	    getxattr(link, "system.sockprotoname", text, sizeof text - 1) < 0 || !text_after(text, "UNIX"))
 		return false;
-	copy = (int)syscall(SYS_pidfd_getfd, pidfd, number, 0);
+	copy = (int)syscall(SYS_pidfd_getfd, pidfd, (int)strtol(basename(link), NULL, 10), 0);
 	file = copy < 0 ? -1 : ioctl(copy, UNIX_FILE);
 	path = xasprintf("/proc/self/fd/%d", file);
 	return file >= 0 && is_on(path, scope);
 }
 
-static bool has_socket_on(const struct mount_user *user, const struct mount_scope *scope)
+/* id: of the process, or of one of its threads */
+static bool task_uses(int pidfd, const char *id, const struct mount_scope *scope)
 {
-	_cleanup_free_ char *dir = xasprintf("/proc/%d/fd", (int)user->pid);
-	DIR *d = opendir(dir);
-	bool found = false;
-	int number;
+	static const char *const links[] = { "cwd", "root", "exe" }, *const dirs[] = { "fd", "map_files" };
 
-	for (const struct dirent *e; d && !found && (e = readdir(d));) {
-		_cleanup_free_ char *link = xasprintf("%s/%s", dir, e->d_name);
+	for (size_t i = 0; i < ARRAY_SIZE(links); i++) {
+		_cleanup_free_ char *path = xasprintf("/proc/%s/%s", id, links[i]);
 
-		found = number_parse(e->d_name, 0, INT32_MAX, &number) == 0 && is_socket_on(user->fd, link, number, scope);
+		if (is_on(path, scope))
+			return true;
 	}
-	if (d)
-		(void)closedir(d);
-	return found;
-}
+	for (size_t i = 0; i < ARRAY_SIZE(dirs); i++)
+		FOR_NAMES(name, "/proc/%s/%s", id, dirs[i]) {
+			_cleanup_free_ char *path = xasprintf("/proc/%s/%s/%s", id, dirs[i], name);
 
-/* "12 (name) S 1 12 12 34816 ...": the state and the number of the terminal. */
-static bool read_stat(pid_t pid, char *ret_state, bool *ret_terminal)
-{
-	_cleanup_free_ char *path = xasprintf("/proc/%d/stat", (int)pid);
-	char line[512] = "";
-	const char *end;
-	FILE *f = fopen(path, "re");
-	int terminal;
-
-	if (!f)
-		return false;
-	end = fgets(line, sizeof line, f) ? strrchr(line, ')') : NULL;  /* a name may contain blanks and parentheses */
-	(void)fclose(f);
-	if (!end || sscanf(end, ") %c %*d %*d %*d %d", ret_state, &terminal) != 2)
-		return false;
-	*ret_terminal = terminal != 0;
-	return true;
+			if (is_on(path, scope) || (i == 0 && is_socket_on(pidfd, path, scope)))
+				return true;
+		}
+	return false;
 }
 
 /* When the first thread of a process has ended, the process is a zombie.  Its other threads may still have files open. */
-static bool process_uses(pid_t pid, char state, const struct mount_scope *scope)
+static bool process_uses(int pidfd, const char *id, char state, const struct mount_scope *scope)
 {
-	_cleanup_free_ char *process = xasprintf("/proc/%d", (int)pid), *tasks = xasprintf("%s/task", process);
-
-	return state == 'Z' ? any_entry(tasks, task_uses, scope) : task_uses(process, scope);
-}
-
-static void read_name(struct mount_user *user)
-{
-	_cleanup_free_ char *path = xasprintf("/proc/%d/comm", (int)user->pid), *exe = xasprintf("/proc/%d/exe", (int)user->pid);
-	char program[4096];
-	ssize_t n = readlink(exe, program, sizeof program - 1);
-	FILE *f = fopen(path, "re");
-
-	if (f && fgets(user->name, sizeof user->name, f))
-		user->name[strcspn(user->name, "\n")] = '\0';
-	if (f)
-		(void)fclose(f);
-	program[MAX(n, (ssize_t)0)] = '\0';
-	user->is_cluster = path_is_in(program, PREFIX_SC);
+	if (state != 'Z')
+		return task_uses(pidfd, id, scope);
+	FOR_NAMES(thread, "/proc/%s/task", id)
+		if (task_uses(pidfd, thread, scope))
+			return true;
+	return false;
 }
 
 static void add_process(pid_t pid, const struct mount_scope *scope, struct mount_users *ret)
 {
-	struct mount_user user = { .pid = pid, .fd = (int)syscall(SYS_pidfd_open, pid, 0) };
-	char state;
-
 	/* The pidfd comes first: if the process ends meanwhile, a later process with its number is not taken for it. */
-	if (user.fd < 0)
+	_cleanup_close_ int fd = (int)syscall(SYS_pidfd_open, pid, 0);
+	_cleanup_free_ char *id = xasprintf("%d", (int)pid), *exe = xasprintf("/proc/%s/exe", id);
+	struct mount_user *user = &ret->v[ret->n];
+	struct process_stat st;
+	char program[4096] = "";
+
+	if (fd < 0 || !scan_process(pid, &st) || !process_uses(fd, id, st.state, scope))
 		return;
-	if (!read_stat(pid, &state, &user.has_terminal) || !(process_uses(pid, state, scope) || has_socket_on(&user, scope))) {
-		close(user.fd);
-		return;
-	}
-	read_name(&user);
-	ret->v[ret->n++] = user;
+	(void)!readlink(exe, program, sizeof program - 1);
+	*user = (struct mount_user) { .pid = pid, .fd = TAKE_FD(fd), .has_terminal = st.terminal, .is_cluster = path_is_in(program, PREFIX_SC) };
+	text_printf(user->name, sizeof user->name, "%s", st.name);
+	ret->n++;
 }
 
 static void find_processes(const struct mount_scope *scope, struct mount_users *ret)
 {
-	DIR *d = opendir("/proc");
-	const struct dirent *e;
+	int pid;
 
-	while (d && ret->n < MOUNT_USERS_MAX && (e = readdir(d))) {
-		pid_t pid = (pid_t)strtol(e->d_name, NULL, 10);
-
-		if (pid > 1 && pid != getpid() && pid != getppid())
+	FOR_NAMES(name, "/proc")
+		if (ret->n < MOUNT_USERS_MAX && number_parse(name, 2, INT32_MAX, &pid) == 0 && pid != getpid() && pid != getppid())
 			add_process(pid, scope, ret);
-	}
-	if (d)
-		(void)closedir(d);
 }
 
 /* ---- users inside the kernel ---- */
 
 static void find_loops(const struct mount_scope *scope, struct strlist *ret)
 {
-	DIR *d = opendir("/sys/block");
-	const struct dirent *e;
-
-	while (d && scope->device && (e = readdir(d))) {
-		_cleanup_free_ char *node = xasprintf("/dev/%s", e->d_name);
-		_cleanup_close_ int fd = strncmp(e->d_name, "loop", 4) == 0 ? open(node, O_RDONLY | O_CLOEXEC | O_NONBLOCK) : -1;
+	FOR_NAMES(name, "/sys/block") {
+		_cleanup_free_ char *node = xasprintf("/dev/%s", name);
+		_cleanup_close_ int fd = scope->device && text_after(name, "loop") ? open(node, O_RDONLY | O_CLOEXEC | O_NONBLOCK) : -1;
 		struct loop_info64 info;
 
 		if (fd >= 0 && ioctl(fd, LOOP_GET_STATUS64, &info) == 0 && info.lo_device == scope->device)
 			strlist_take(ret, xasprintf("loop device %s (%.63s)", node, (const char *)info.lo_file_name));
 	}
-	if (d)
-		(void)closedir(d);
 }
 
 /* A file of /proc whose lines begin with a path. */
 static void find_paths(const char *file, const char *what, const char *point, struct strlist *ret)
 {
-	_cleanup_free_ char *line = NULL;
-	FILE *f = fopen(file, "re");
-	size_t size = 0;
-
-	while (f && getline(&line, &size, f) > 0) {
-		line[strcspn(line, " \t\n")] = '\0';
-		_cleanup_free_ char *path = mount_unescape(line);
+	FOR_LINES(line, "%s", file) {
+		_cleanup_free_ char *path = mount_unescape(strsep(&line, " \t"));
 
 		if (path_is_in(path, point))
 			strlist_take(ret, xasprintf("%s %s", what, path));
 	}
-	if (f)
-		(void)fclose(f);
 }
 
 /* ---- all ---- */

@@ -10,6 +10,7 @@
 
 #include "base/buf.h"
 #include "base/clock.h"
+#include "base/scan.h"
 
 #define LOOK_MS 1000
 
@@ -37,15 +38,11 @@ static void work_in_child(int say, int (*work)(void *data, int say, struct err *
 /* The number of accesses that the disk has completed.  See Documentation/block/stat of the kernel. */
 static uint64_t completed(dev_t disk)
 {
-	_cleanup_free_ char *path = xasprintf("/sys/dev/block/%u:%u/stat", major(disk), minor(disk));
-	unsigned long long reads = 0, writes = 0;
-	FILE *f = fopen(path, "re");
+	unsigned long long reads, writes;
+	char text[256];
 
-	if (f && fscanf(f, "%llu %*u %*u %*u %llu", &reads, &writes) != 2)
-		reads = writes = 0;
-	if (f)
-		(void)fclose(f);
-	return reads + writes;
+	scan_text(text, sizeof text, "/sys/dev/block/%u:%u/stat", major(disk), minor(disk));
+	return sscanf(text, "%llu %*u %*u %*u %llu", &reads, &writes) == 2 ? reads + writes : 0;
 }
 
 /* 1: no result yet. */

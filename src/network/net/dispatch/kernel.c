@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "base/json.h"
+#include "base/scan.h"
 #include "dispatch_program.h"
 #include "network/net/guard.h"
 
@@ -377,23 +378,18 @@ static void proc_text(const struct net_ip *ip, bool mapped, char ret[33])
 /* Does a connection of this address still end?  A program that has stopped may have written more than its clients have read. */
 static bool has_connections(const struct net_ip *ip)
 {
-	static const char *const files[] = { "/proc/net/tcp", "/proc/net/tcp6" };
 	enum { TIME_WAIT = 6, LISTEN = 10 };
-	bool found = false;
+	char want[33], have[33];
+	unsigned state;
 
-	for (size_t i = 0; i < ARRAY_SIZE(files) && !found; i++) {
-		FILE *f = fopen(files[i], "re");
-		char line[512], want[33], have[33];
-		unsigned state;
-
-		proc_text(ip, i == 1, want);
-		while (f && !found && fgets(line, sizeof line, f))
-			found = sscanf(line, " %*u: %32[0-9A-F]:%*x %*[0-9A-F]:%*x %x", have, &state) == 2 && streq(have, want) &&
-				state != TIME_WAIT && state != LISTEN;
-		if (f)
-			(void)fclose(f);
+	for (int v6 = 0; v6 < 2; v6++) {
+		proc_text(ip, v6, want);
+		FOR_LINES(line, "/proc/net/tcp%s", v6 ? "6" : "")
+			if (sscanf(line, " %*u: %32[0-9A-F]:%*x %*[0-9A-F]:%*x %x", have, &state) == 2 && streq(have, want) &&
+			    state != TIME_WAIT && state != LISTEN)
+				return true;
 	}
-	return found;
+	return false;
 }
 
 bool dispatch_kernel_waits(const struct dispatch_kernel *k) { return k->waits; }
