@@ -100,8 +100,7 @@ static bool read_fstab(struct strlist *words, struct mount_line *ret)
 	struct libmnt_fs *fs = NULL;
 
 	for (size_t i = 4; i < words->n; i++)
-		if (streq(words->v[i], "-"))
-			words->v[i][0] = '0';
+		(void)snprintf(words->v[i], 2, "%d", !streq(words->v[i], "0") && !streq(words->v[i], "-"));     /* libmount takes only numbers */
 	_cleanup_free_ char *text = strlist_join(words, " ");
 	FILE *stream = fmemopen(text, strlen(text), "r");
 
@@ -134,7 +133,7 @@ static int read_line(const char *text, struct mount_line *ret, struct err *err)
 	if (words.n == 7)
 		read_vfstab(words.v, ret);
 	else if (!read_fstab(&words, ret))
-		return err_set(err, -EINVAL, "\"%.100s\" is no line of fstab: its fifth and sixth column must be numbers", text);
+		return err_set(err, -EINVAL, "\"%.100s\" is no line of fstab that mount(8) can read", text);
 	r = mount_point_check(ret->point, err);
 	if (r < 0)
 		mount_line_done(ret);

@@ -26,7 +26,7 @@ static const struct { const char *text, *want, *why; bool at_boot; } lines[] = {
 	{ "/dev/sdb1 - /data ext4 - no -\r", "/dev/sdb1 - /data ext4 - no -", NULL, false },
 	{ "/dev/sdb1 /data ext4 - - 2", "/dev/sdb1 /dev/sdb1 /data ext4 1 no -", NULL, true },
 	{ "none /data tmpfs size=1m,context=\"a,noauto,b\"", "none - /data tmpfs - no size=1m,context=\"a,noauto,b\"", NULL, true },
-	{ "/dev/sdb1 /data ext4 noauto, noatime 0", NULL, "must be numbers" },
+	{ "/dev/sdb1 /data ext4 noauto no yes", "/dev/sdb1 /dev/sdb1 /data ext4 1 no noauto", NULL, false },
 	{ "1 2 3 4 5 6", NULL, "" },
 	{ "/dev/sdb1 /data ext4", NULL, "has 3 columns" },
 	{ "/dev/sdb1 data ext4 noauto 0 0", NULL, "\"data\" is not a full path" },
