@@ -33,17 +33,30 @@ static const char *add_field(struct buf *text, const char *at, const struct reas
 	return at + lead + n + 1;
 }
 
-char *reason_sentence(enum reason_kind kind, const struct reason *fields)
+static char *fill(const char *sentence, const struct reason *fields)
 {
 	struct buf text = { 0 };
 
-	for (const char *at = reason_rows[kind].sentence; *at;) {
+	for (const char *at = sentence; *at;) {
 		size_t n = strcspn(at, "{");
 
 		buf_add(&text, at, n);
 		at = at[n] ? add_field(&text, at + n + 1, fields) : at + n;
 	}
 	return buf_take(&text);
+}
+
+char *reason_sentence(enum reason_kind kind, const struct reason *fields)
+{
+	return fill(reason_rows[kind].sentence, fields);
+}
+
+json_t *reason_wait(enum reason_kind kind, const struct reason *fields)
+{
+	_cleanup_free_ char *what = reason_sentence(kind, fields);
+	_cleanup_free_ char *cure = fill(reason_rows[kind].step, fields);
+
+	return ju_pack("{ss,ss,ss}", "what", what, "cure", cure, "code", reason_rows[kind].code);
 }
 
 json_t *reason_new(enum reason_kind kind, const struct reason *fields)

@@ -19,6 +19,7 @@ extern const struct reason_row {
 	const char *fault;	/* the cause of the interruption that it begins; NULL: it is no fault */
 	const char *cure;	/* whole sentences; NULL: there is none of its own */
 	const char *subcommand; /* of clresourcegroup: the last step of the cure */
+	const char *step;	/* of a wait: its cure in a few words, with fields */
 } reason_rows[REASON_COUNT];
 
 /* REASON_NONE: "" or a code of a later release. */
@@ -30,6 +31,7 @@ static inline const struct reason_row *reason_row(const char *code)
 
 #define FIELDS(...) (&(struct reason){ __VA_ARGS__ })
 char *reason_sentence(enum reason_kind kind, const struct reason *fields); /* caller frees */
+json_t *reason_wait(enum reason_kind kind, const struct reason *fields);   /* a GroupWait; caller decrefs */
 json_t *reason_new(enum reason_kind kind, const struct reason *fields);	   /* caller decrefs */
 
 /* Between the cause and the hindrances in the "why" of a group that stays offline. */

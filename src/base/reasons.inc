@@ -48,3 +48,41 @@ REASON(FAILED_STARTS, "failed_starts", "{count} failed starts within Pingpong_in
 REASON(NO_NETWORK, "no_network", "it has no public network")
 REASON(CHECK_REFUSED, "check_refused", "Monitor_check refused the node")
 REASON(GAVE_OVER_LATELY, "gave_over_lately", "a giveover moved the group off the node {count} s ago, within Pingpong_interval ({seconds} s)")
+
+/* It waits: what clresourcegroup explain says. */
+#define TO_ONLINE  "clresourcegroup online {group}"
+#define NO_ACTION  "no action needed"
+#define IF_ASKED   NO_ACTION ", unless cluster status asks for one" /* the fencing of a lost node may fail */
+#define DEPENDENCY "resource {resource} waits on {node} until {other} is {detail}"
+REASON(SWITCHED_OFF, "switched_off", "the group was switched off, and stays offline until you bring it online", .step = TO_ONLINE)
+REASON(WAITS_SUSPENDED, "waits_suspended", "automatic recovery is suspended: the group does not {detail} by itself",
+       .step = "clresourcegroup resume {group}")
+REASON(WAITS_QUIESCED, "waits_quiesced", "the group was quiesced: it does not start by itself until a node joins or leaves the cluster",
+       .step = TO_ONLINE)
+REASON(STAYS_QUIESCED, "stays_quiesced", "the group was quiesced: it does not move by itself",
+       .step = "ends with the next request for the group, or when a node joins or leaves the cluster")
+REASON(WAITS_DESIRED, "waits_desired", "Desired_primaries is 0", .step = "clresourcegroup set -p Desired_primaries=1 {group}")
+REASON(WAITS_TARGET, "waits_target", "the group must run on the same node as {other}, which is not online", .step = "clresourcegroup explain {other}")
+REASON(WAITS_NODE, "waits_node", "no node can run the group now", .step = "fix one of the problems above; the group then starts by itself")
+REASON(WAITS_GIVEN_UP, "waits_given_up", "no node can run the group now", .step = "remove the cause of the failed start, then " TO_ONLINE)
+REASON(UNMANAGED, "unmanaged", "the group is unmanaged", .step = "clresourcegroup online -eM {group}")
+REASON(NOT_MEMBER, "not_member", "this node is not a member of the cluster, so it cannot say more",
+       .step = "run clnode status to see what the node waits for")
+REASON(WAITS_TURN, "waits_turn", "{detail}", .step = NO_ACTION)
+REASON(WAITS_LOST_NODE, "waits_lost_node", "{detail}", .step = IF_ASKED)
+REASON(USER_STUCK, "user_stuck", "resource group {other} failed to stop, so its disks do not move", .step = "clear the error of that group")
+REASON(IN_PROGRESS, "in_progress", "resource {resource} is {detail} on {node}", .step = NO_ACTION)
+REASON(WAITS_STOP, "waits_stop", "resource {resource} waits to stop on {node} until {other} has stopped on {other_node}", .step = NO_ACTION)
+REASON(WAITS_FENCE, "waits_fence", "resource {resource} waits to stop on {node} until {other_node}, which may run {other}, is fenced or its lease has expired",
+       .step = IF_ASKED)
+REASON(WAITS_CLEAR, "waits_clear", "resource {resource} failed to stop on {node}: the group cannot move until this is cleared",
+       .step = "kill leftover processes of {resource} on {node} by hand, then clresource clear -n {node} {resource}")
+REASON(WAITS_RESTART, "waits_restart", "resource {resource} failed to start on {node}",
+       .step = "remove the cause, then clresourcegroup restart -n {node} {group}")
+REASON(MONITOR_FAILED, "monitor_failed", "the monitor of resource {resource} failed to start on {node}",
+       .step = "remove the cause, then clresource unmonitor {resource}, clresource monitor {resource}")
+REASON(DEPENDENCY_MISSING, "dependency_missing", DEPENDENCY,
+       .step = "resource {other} does not exist: create it, or remove it from the list of dependencies")
+REASON(DEPENDENCY_DISABLED, "dependency_disabled", DEPENDENCY, .step = "clresource enable {other}")
+REASON(DEPENDENCY_DISABLED_HERE, "dependency_disabled_here", DEPENDENCY, .step = "clresource enable -n {node} {other}")
+REASON(DEPENDENCY_OFFLINE, "dependency_offline", DEPENDENCY, .step = "clresourcegroup explain {group}")

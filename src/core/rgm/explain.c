@@ -102,22 +102,7 @@ static json_t *about_node(const struct rgm *rgm, const struct rgm_rg *rg, uint32
 
 /* ---- what it waits for ---- */
 
-#define NO_ACTION "no action needed"
-#define IF_ASKED  NO_ACTION ", unless cluster status asks for one"      /* for waits on a lost node, whose fencing may fail */
-
-static void waits(json_t *list, const char *cure, const char *fmt, ...) _printf_(3, 4);
-static void waits(json_t *list, const char *cure, const char *fmt, ...)
-{
-	_cleanup_free_ char *what = XFORMAT(fmt);
-
-	ju_push(list, ju_pack("{ss,ss}", "what", what, "cure", cure));
-}
-
-/* The last step of the cure of this reason.  Caller frees. */
-static char *cure_command(enum reason_kind kind, const struct rgm_rg *rg)
-{
-	return xasprintf("clresourcegroup %s %s", reason_rows[kind].subcommand, rg->name);
-}
+#define WAITS(list, kind, ...) ju_push(list, reason_wait(kind, FIELDS(__VA_ARGS__)))
 
 static bool is_on_lost_node(const struct rgm *rgm, nodeset nodes)
 {
@@ -127,64 +112,40 @@ static bool is_on_lost_node(const struct rgm *rgm, nodeset nodes)
 	return false;
 }
 
-static char *cure_of_dependency(const struct rgm_rs *rs, const struct rs_dep *dep, uint32_t id)
+static void dependency_waits(const struct rgm_rs *rs, const struct rs_dep *dep, uint32_t id, json_t *list)
 {
 	const struct rgm_rs *p = dep->target;
+	nodeset enabled = p ? switch_nodes(p, &p->enabled) : 0;
+	enum reason_kind kind = !p                                  ? REASON_DEPENDENCY_MISSING
+				: !enabled                          ? REASON_DEPENDENCY_DISABLED
+				: !(enabled & dep_scope(rs, dep, id)) ? REASON_DEPENDENCY_DISABLED_HERE
+								    : REASON_DEPENDENCY_OFFLINE;
+	_cleanup_free_ char *how = xasprintf("online%s (%s dependency)", nodeset_count(dep_nodes(rs, dep, id)) == 1 ? " there" : "",
+					     dep_kind_names[dep->kind]);
 
-	if (!p)
-		return xasprintf("resource %s does not exist: create it, or remove it from the list of dependencies", dep->name);
-	if (!switch_nodes(p, &p->enabled))
-		return xasprintf("clresource enable %s", p->name);
-	if (!(switch_nodes(p, &p->enabled) & dep_scope(rs, dep, id)))
-		return xasprintf("clresource enable -n %s %s", rgm_node_name(rs->rg->rgm, id), p->name);
-	return xasprintf("clresourcegroup explain %s", p->rg->name);
-}
-
-static const struct { enum rs_state state; const char *what; } stages[] = {
-	{ RS_STARTING, "is starting" }, { RS_STOPPING, "is stopping" },
-};
-
-/* True: the resource stops only after another one. */
-static bool stop_waits(const struct rgm *rgm, const struct rgm_rs *rs, uint32_t id, json_t *list)
-{
-	uint32_t at;
-	const struct rgm_rs *user = rs_stops_after(rs, id, false, &at);
-	const char *node = rgm_node_name(rgm, id), *there = user ? rgm_node_name(rgm, at) : "";
-
-	if (!user)
-		return false;
-	if (rgm->node[at].state == NODE_LOST)
-		waits(list, IF_ASKED, "resource %s waits to stop on %s until %s, which may run %s, is fenced or its lease has expired", rs->name,
-		      node, there, user->name);
-	else
-		waits(list, NO_ACTION, "resource %s waits to stop on %s until %s has stopped on %s", rs->name, node, user->name, there);
-	return true;
+	WAITS(list, kind, .resource = rs->name, .node = rgm_node_name(rs->rg->rgm, id), .other = dep->name, .group = p ? p->rg->name : "", .detail = how);
 }
 
 static void resource_waits(const struct rgm *rgm, const struct rgm_rs *rs, uint32_t id, json_t *list)
 {
-	const struct rs_dep *dep = rs_enabled(rs, id) && (RG_MASK_HERE & IN(rs->rg->all.on[id].state)) && rs->all.on[id].state == RS_OFFLINE ?
-					   rs_waits_for(rs, id) : NULL;
+	static const enum reason_kind of_state[RS_STATE_COUNT] = {
+		[RS_STARTING] = REASON_IN_PROGRESS, [RS_STOPPING] = REASON_IN_PROGRESS, [RS_STOP_FAILED] = REASON_WAITS_CLEAR,
+		[RS_START_FAILED] = REASON_WAITS_RESTART, [RS_MONITOR_FAILED] = REASON_MONITOR_FAILED,
+	};
+	enum rs_state state = rs->all.on[id].state;
+	const struct rs_dep *dep = rs_enabled(rs, id) && (RG_MASK_HERE & IN(rs->rg->all.on[id].state)) && state == RS_OFFLINE ? rs_waits_for(rs, id) : NULL;
 	const char *node = rgm_node_name(rgm, id);
-	_cleanup_free_ char *cure = NULL;
+	uint32_t at;
+	const struct rgm_rs *user = state == RS_STOPPING ? rs_stops_after(rs, id, false, &at) : NULL;
 
-	for (size_t i = 0; i < ARRAY_SIZE(stages); i++)
-		if (rs->all.on[id].state == stages[i].state && (rs->all.on[id].state != RS_STOPPING || !stop_waits(rgm, rs, id, list)))
-			waits(list, NO_ACTION, "resource %s %s on %s", rs->name, stages[i].what, node);
-	if (rs->all.on[id].state == RS_STOP_FAILED) {
-		cure = xasprintf("kill leftover processes of %s on %s by hand, then clresource clear -n %s %s", rs->name, node, node, rs->name);
-		waits(list, cure, "resource %s failed to stop on %s: the group cannot move until this is cleared", rs->name, node);
-	} else if (rs->all.on[id].state == RS_START_FAILED) {
-		cure = xasprintf("remove the cause, then clresourcegroup restart -n %s %s", node, rs->rg->name);
-		waits(list, cure, "resource %s failed to start on %s", rs->name, node);
-	} else if (rs->all.on[id].state == RS_MONITOR_FAILED) {
-		cure = xasprintf("remove the cause, then clresource unmonitor %s, clresource monitor %s", rs->name, rs->name);
-		waits(list, cure, "the monitor of resource %s failed to start on %s", rs->name, node);
-	} else if (dep) {
-		cure = cure_of_dependency(rs, dep, id);
-		waits(list, cure, "resource %s waits on %s until %s is online%s (%s dependency)", rs->name, node, dep->name,
-		      nodeset_count(dep_nodes(rs, dep, id)) == 1 ? " there" : "", dep_kind_names[dep->kind]);
-	}
+	if (user)
+		WAITS(list, rgm->node[at].state == NODE_LOST ? REASON_WAITS_FENCE : REASON_WAITS_STOP, .resource = rs->name, .node = node,
+		      .other = user->name, .other_node = rgm_node_name(rgm, at));
+	else if (of_state[state])
+		WAITS(list, of_state[state], .resource = rs->name, .node = node, .group = rs->rg->name,
+		      .detail = state == RS_STARTING ? "starting" : "stopping");
+	else if (dep)
+		dependency_waits(rs, dep, id, list);
 }
 
 static bool failed_too_often(const struct rgm *rgm, const struct rgm_rg *rg)
@@ -207,57 +168,44 @@ static const struct rgm_rg *missing_target(const struct rgm *rgm, const struct r
 static void nowhere(const struct rgm *rgm, const struct rgm_rg *rg, json_t *list)
 {
 	const struct rgm_rg *target = missing_target(rgm, rg);
-	_cleanup_free_ char *elsewhere = target ? xasprintf("clresourcegroup explain %s", target->name) : NULL;
-	_cleanup_free_ char *online = cure_command(REASON_QUIESCED, rg), *again = cure_command(REASON_GIVEN_UP, rg);
-	_cleanup_free_ char *anew = xasprintf("remove the cause of the failed start, then %s", again);
-	_cleanup_free_ char *resume = cure_command(REASON_SUSPENDED, rg);
-	_cleanup_free_ char *desired = xasprintf("clresourcegroup set -p Desired_primaries=1 %s", rg->name);
 
 	if (rg->all.admin_offline)
-		waits(list, online, "the group was switched off, and stays offline until you bring it online");
+		WAITS(list, REASON_SWITCHED_OFF, .group = rg->name);
 	else if (is_suspended(rg))
-		waits(list, resume, "automatic recovery is suspended: the group does not start by itself");
+		WAITS(list, REASON_WAITS_SUSPENDED, .group = rg->name, .detail = "start");
 	else if (rg->all.quiesced)
-		waits(list, online, "the group was quiesced: it does not start by itself until a node joins or leaves the cluster");
+		WAITS(list, REASON_WAITS_QUIESCED, .group = rg->name);
 	else if (!rg_prop_int(rg, "Desired_primaries"))
-		waits(list, desired, "Desired_primaries is 0");
+		WAITS(list, REASON_WAITS_DESIRED, .group = rg->name);
 	else if (target)
-		waits(list, elsewhere, "the group must run on the same node as %s, which is not online", target->name);
+		WAITS(list, REASON_WAITS_TARGET, .other = target->name);
 	else
-		waits(list, failed_too_often(rgm, rg) ? anew : "fix one of the problems above; the group then starts by itself",
-		      "no node can run the group now");
+		WAITS(list, failed_too_often(rgm, rg) ? REASON_WAITS_GIVEN_UP : REASON_WAITS_NODE, .group = rg->name);
 }
 
 static void group_waits(const struct rgm *rgm, const struct rgm_rg *rg, json_t *list)
 {
-	_cleanup_free_ char *manage = xasprintf("clresourcegroup online -eM %s", rg->name);
-	_cleanup_free_ char *resume = cure_command(REASON_SUSPENDED, rg);
 	nodeset busy = rg_nodes_in(rg, RG_MASK_PENDING | RG_MASK_ONLINE | IN(RG_ERROR_STOP_FAILED));
 	struct rg_action a;
 
-	if (!rg->managed) {
-		waits(list, manage, "the group is unmanaged");
-		return;
-	}
-	if (!rgm_up_nodes(rgm)) {
-		waits(list, "run clnode status to see what the node waits for", "this node is not a member of the cluster, so it cannot say more");
+	if (!rg->managed || !rgm_up_nodes(rgm)) {
+		WAITS(list, rg->managed ? REASON_NOT_MEMBER : REASON_UNMANAGED, .group = rg->name);
 		return;
 	}
 	rg_next_action(rgm, rg, &a);
 	if (a.what == ACTION_WAIT && !(busy & rg_nodes_in(rg, RG_MASK_PENDING)))
-		waits(list, is_on_lost_node(rgm, busy) ? IF_ASKED : NO_ACTION, "%s", a.why);
+		WAITS(list, is_on_lost_node(rgm, busy) ? REASON_WAITS_LOST_NODE : REASON_WAITS_TURN, .detail = a.why);
 	if (rg_stuck_user(rg))
-		waits(list, "clear the error of that group", "resource group %s failed to stop, so its disks do not move", rg_stuck_user(rg)->name);
+		WAITS(list, REASON_USER_STUCK, .other = rg_stuck_user(rg)->name);
 	for (uint32_t id = nodeset_next(busy, 0); id; id = nodeset_next(busy, id))
 		for (size_t i = 0; i < rg->rs_count; i++)
 			resource_waits(rgm, rg->rs[i], id, list);
 	if (!busy && a.what != ACTION_WAIT && a.what != ACTION_ONLINE)
 		nowhere(rgm, rg, list);
 	else if (is_suspended(rg))
-		waits(list, resume, "automatic recovery is suspended: the group does not move by itself");
+		WAITS(list, REASON_WAITS_SUSPENDED, .group = rg->name, .detail = "move");
 	else if (rg->all.quiesced)
-		waits(list, "ends with the next request for the group, or when a node joins or leaves the cluster",
-		      "the group was quiesced: it does not move by itself");
+		WAITS(list, REASON_STAYS_QUIESCED, .group = rg->name);
 }
 
 /* Resource -> the resources that it depends on -> the kind of the dependency. */

@@ -26,6 +26,8 @@ static void test_the_manual_has_each_row(void **state)
 
 		assert_int_equal(reason_kind(row->code), kind);
 		free(reason_sentence(kind, FIELDS(0))); /* it names only fields that exist */
+		if (row->step)
+			json_decref(reason_wait(kind, FIELDS(0)));
 		if (!strstr(manual, line))
 			fail_msg("%s lacks %s", manual_path, line);
 	}
