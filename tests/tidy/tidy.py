@@ -46,12 +46,13 @@ flock lockf vl_conn_open vl_conn_send vl_conn_recv vl_call_sync pthread_join pth
 cpg_model_initialize cpg_local_get cpg_join cpg_leave cmap_initialize_map cmap_get cmap_get_uint8 cmap_get_uint32 corosync_cfg_initialize
 corosync_cfg_reload_config""".split()
 LOOPS = ['src/node/clusterd/', 'src/node/pmfd/', 'src/node/bus/', 'src/node/failfastd/failfast_client.', 'src/base/varlink/', 'src/base/door.',
-         'src/base/names.', 'src/base/quota.']
+         'src/base/names.', 'src/base/quota.', 'src/network/pnm/publicnet.']
 MAY_BLOCK = {
     'src/node/bus/bus_cpg.c': ('cpg_model_initialize cpg_local_get cpg_join cpg_leave poll',
                                'this node has no lease at that time; poll does not wait'),
     'src/base/door.c': ('path_mkdirs stat unlink', 'on /run, which is in memory'),
     'src/base/names.c': ('open getpwuid getgrnam fork waitpid', 'in the helper process, or before the loop when it is started'),
+    'src/network/pnm/publicnet.c': ('FOR_LINES scan_text', 'on /proc; pnmconfig and pnmparams, before the loop and for pnmset'),
     'src/node/clusterd/corosync_stats.c': ('cmap_initialize_map cmap_get', 'on a worker'),
     'src/node/clusterd/delay_watch.c': ('file_read file_write rename', 'writing is on a worker; the rest is before the loop'),
     'src/node/clusterd/devices.c': ('access', 'before the loop'),
@@ -203,6 +204,15 @@ def check_blocking():
             find('blocking', 'tests/tidy/tidy.py', 1, f'MAY_BLOCK allows {name}() in {f}, which does not call it')
     for name in set(MAY_BLOCK) - {str(f) for f in sources}:
         find('blocking', 'tests/tidy/tidy.py', 1, f'MAY_BLOCK names {name}, which does not exist')
+
+
+def check_lease_clock():
+    main = Path('src/node/failfastd/main.c')
+    if main in texts and 'lease_now_ns(void) { return clock_ns(CLOCK_MONOTONIC_RAW); }' not in texts[main]:
+        find('clock', main, 1, 'lease_now_ns() must read CLOCK_MONOTONIC_RAW, which NTP does not slew')
+    for n, line in enumerate(code_only(texts.get(main, '')).split('\n'), 1):
+        if '&d->lease' in line and re.search(r'\bnow(_ns)?\b', line):
+            find('clock', main, n, 'the lease takes its time from lease_now_ns()')
 
 
 def is_pure(f):
@@ -360,7 +370,7 @@ def check_build():
 
 
 checks = [check_banned, check_blocking, check_cores, check_dependencies, check_headers, check_text, check_lines, check_sizes, check_readmes,
-          check_references, check_executable, check_build]
+          check_lease_clock, check_references, check_executable, check_build]
 for check in checks:
     check()
 for key in allowed:
