@@ -51,8 +51,8 @@ REASON(GAVE_OVER_LATELY, "gave_over_lately", "a giveover moved the group off the
 
 /* It waits: what clresourcegroup explain says. */
 #define TO_ONLINE  "clresourcegroup online {group}"
-#define NO_ACTION  "no action needed"
-#define IF_ASKED   NO_ACTION ", unless cluster status asks for one" /* the fencing of a lost node may fail */
+#define JUST_WAIT  "no action needed"
+#define IF_ASKED   JUST_WAIT ", unless cluster status asks for one" /* the fencing of a lost node may fail */
 #define DEPENDENCY "resource {resource} waits on {node} until {other} is {detail}"
 REASON(SWITCHED_OFF, "switched_off", "the group was switched off, and stays offline until you bring it online", .step = TO_ONLINE)
 REASON(WAITS_SUSPENDED, "waits_suspended", "automatic recovery is suspended: the group does not {detail} by itself",
@@ -68,11 +68,11 @@ REASON(WAITS_GIVEN_UP, "waits_given_up", "no node can run the group now", .step 
 REASON(UNMANAGED, "unmanaged", "the group is unmanaged", .step = "clresourcegroup online -eM {group}")
 REASON(NOT_MEMBER, "not_member", "this node is not a member of the cluster, so it cannot say more",
        .step = "run clnode status to see what the node waits for")
-REASON(WAITS_TURN, "waits_turn", "{detail}", .step = NO_ACTION)
+REASON(WAITS_TURN, "waits_turn", "{detail}", .step = JUST_WAIT)
 REASON(WAITS_LOST_NODE, "waits_lost_node", "{detail}", .step = IF_ASKED)
 REASON(USER_STUCK, "user_stuck", "resource group {other} failed to stop, so its disks do not move", .step = "clear the error of that group")
-REASON(IN_PROGRESS, "in_progress", "resource {resource} is {detail} on {node}", .step = NO_ACTION)
-REASON(WAITS_STOP, "waits_stop", "resource {resource} waits to stop on {node} until {other} has stopped on {other_node}", .step = NO_ACTION)
+REASON(IN_PROGRESS, "in_progress", "resource {resource} is {detail} on {node}", .step = JUST_WAIT)
+REASON(WAITS_STOP, "waits_stop", "resource {resource} waits to stop on {node} until {other} has stopped on {other_node}", .step = JUST_WAIT)
 REASON(WAITS_FENCE, "waits_fence", "resource {resource} waits to stop on {node} until {other_node}, which may run {other}, is fenced or its lease has expired",
        .step = IF_ASKED)
 REASON(WAITS_CLEAR, "waits_clear", "resource {resource} failed to stop on {node}: the group cannot move until this is cleared",

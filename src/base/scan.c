@@ -5,8 +5,6 @@
 #include <limits.h>
 #include <signal.h>
 
-#include "base/buf.h"
-
 ssize_t scan_text(char *text, size_t size, const char *fmt, ...)
 {
 	char path[PATH_MAX];

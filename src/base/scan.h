@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <sys/types.h>
 
-#include "base/macros.h"
+#include "base/buf.h"
 
 /* One read(); a NUL follows the text.  Returns its length, or a negative errno with an empty text. */
 ssize_t scan_text(char *text, size_t size, const char *fmt, ...) _printf_(3, 4);
@@ -23,8 +23,9 @@ struct scan_loop {
 struct scan_loop scan_open(int end, const char *fmt, ...) _printf_(2, 3);
 char *scan_next(struct scan_loop *loop);
 void scan_close(struct scan_loop *loop);
-#define SCAN_EACH(v, end, ...)                                                                               \
-	for (_cleanup_(scan_close) struct scan_loop v##_loop = scan_open(end, __VA_ARGS__); !v##_loop.begun;) \
+#define SCAN_EACH(v, end, ...)                                                              \
+	for (_cleanup_(scan_close) struct scan_loop v##_loop = scan_open(end, __VA_ARGS__); \
+	     !v##_loop.begun;)                                                              \
 		for (char *v; ((v) = scan_next(&v##_loop));) /* NOLINT(bugprone-macro-parentheses) */
 
 /* Loops that declare v, and that break or return may leave.  Names that begin with "." are left out. */

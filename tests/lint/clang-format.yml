@@ -18,6 +18,6 @@ ContinuationIndentWidth: 8
 AlignAfterOpenBracket: Align
 ForEachMacros: [json_array_foreach, json_object_foreach, json_object_foreach_safe, CIB_EACH, FOR_EACH, FOR_EACH_CHILD,
   FOR_EACH_DEVICE, FOR_EACH_DEVICE_IN, FOR_EACH_FIELD, FOR_EACH_GUEST, FOR_ALL, FOR_EACH_NODE, FOR_EACH_PROGRAM,
-  FOR_EACH_READ, FOR_EACH_TARGET, FOR_EACH_UP]
+  FOR_EACH_READ, FOR_EACH_TARGET, FOR_EACH_UP, FOR_LINES, FOR_NAMES, FOR_WORDS]
 SpaceBeforeParens: ControlStatementsExceptControlMacros
 Cpp11BracedListStyle: false

@@ -123,7 +123,8 @@ static void dependency_waits(const struct rgm_rs *rs, const struct rs_dep *dep, 
 	_cleanup_free_ char *how = xasprintf("online%s (%s dependency)", nodeset_count(dep_nodes(rs, dep, id)) == 1 ? " there" : "",
 					     dep_kind_names[dep->kind]);
 
-	WAITS(list, kind, .resource = rs->name, .node = rgm_node_name(rs->rg->rgm, id), .other = dep->name, .group = p ? p->rg->name : "", .detail = how);
+	WAITS(list, kind, .resource = rs->name, .node = rgm_node_name(rs->rg->rgm, id), .other = dep->name, .group = p ? p->rg->name : "",
+	      .detail = how);
 }
 
 static void resource_waits(const struct rgm *rgm, const struct rgm_rs *rs, uint32_t id, json_t *list)
@@ -133,7 +134,8 @@ static void resource_waits(const struct rgm *rgm, const struct rgm_rs *rs, uint3
 		[RS_START_FAILED] = REASON_WAITS_RESTART, [RS_MONITOR_FAILED] = REASON_MONITOR_FAILED,
 	};
 	enum rs_state state = rs->all.on[id].state;
-	const struct rs_dep *dep = rs_enabled(rs, id) && (RG_MASK_HERE & IN(rs->rg->all.on[id].state)) && state == RS_OFFLINE ? rs_waits_for(rs, id) : NULL;
+	bool is_due = state == RS_OFFLINE && rs_enabled(rs, id) && (RG_MASK_HERE & IN(rs->rg->all.on[id].state));
+	const struct rs_dep *dep = is_due ? rs_waits_for(rs, id) : NULL;
 	const char *node = rgm_node_name(rgm, id);
 	uint32_t at;
 	const struct rgm_rs *user = state == RS_STOPPING ? rs_stops_after(rs, id, false, &at) : NULL;
