@@ -31,7 +31,7 @@ struct core_context {
  * base/shapes/effects.varlink describes their items. */
 struct core_update {
 	char     panic[256];            /* not empty: this node must fail fast */
-	char     expelled[CAUSE_SIZE];  /* not empty: the cause of the panic; it is enough that this incarnation ends */
+	char     expelled[CAUSE_SIZE];  /* not empty: why the others expelled this node; a rejoin may replace the panic */
 	bool     exposed;               /* `isolate` has given up: the node may still write to a disk that should be fenced */
 	json_t  *send;                  /* messages for the log, in order */
 	json_t  *store;                 /* StoreRequest: for the disk */

@@ -42,3 +42,10 @@ void disk_name_partitions(const char *path, struct strlist *paths)
 		strlist_add(paths, found.gl_pathv[i]);
 	globfree(&found);
 }
+
+bool cfs_needs_server(const char *fstype)
+{
+	static const char *const types[] = { "", "ext4", "xfs", "btrfs", GLOBAL_DEVICE_TYPE };
+
+	return IS_ONE_OF(fstype, types);
+}

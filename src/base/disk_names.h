@@ -6,6 +6,9 @@
 #define PATH_GLOBAL_DEVICES PATH_GLOBAL "/.devices"     /* d4 in it: cfsd mounts the files of this shared disk there */
 #define GLOBAL_DEVICE_TYPE  "device"                    /* FilesystemType of the resource that shares a disk */
 
+/* ext4, xfs and btrfs know only one node, so cfs_serve must be between them and the others.  Every member can mount the other types by itself. */
+bool cfs_needs_server(const char *fstype);
+
 /* "/dev/global/rdsk/d4s1" -> "d4s1", a part of path.  NULL: it is another kind of path. */
 const char *disk_name_in(const char *path);
 bool disk_name_is_global(const char *path);

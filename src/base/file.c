@@ -72,7 +72,7 @@ static int write_all(int fd, const char *data, size_t len)
 	return fsync(fd) < 0 && errno != EINVAL ? -errno : 0;   /* EINVAL: a pipe or a device has nothing to sync */
 }
 
-/* fd: of the temporary file, which is gone after an error. */
+/* Writes to fd, the open temporary file, and renames it.  Removes it if that fails. */
 static int put(int fd, const char *temporary, const void *data, size_t len, struct file_put *to)
 {
 	int r = to->durable ? write_all(fd, data, len) : file_write_fd(fd, data, len);

@@ -174,7 +174,7 @@ static scha_err_t ready(int sock, short events, int64_t deadline)
 
 static bool again(void) { return errno == EINTR || errno == EAGAIN; }
 
-scha_err_t scds_fm_tcp_read(scds_handle_t handle, int sock, char *buffer, size_t *size, time_t timeout)
+static scha_err_t transfer(scds_handle_t handle, int sock, char *buffer, size_t *size, time_t timeout, short way)
 {
 	int64_t deadline;
 	size_t got = 0;
@@ -183,8 +183,9 @@ scha_err_t scds_fm_tcp_read(scds_handle_t handle, int sock, char *buffer, size_t
 	if (!scds_of(handle) || sock < 0 || !buffer || !size || timeout <= 0)
 		return SCHA_ERR_INVAL;
 	deadline = deadline_of(timeout);
-	while (got < *size && (e = ready(sock, POLLIN, deadline)) == SCHA_ERR_NOERR) {
-		ssize_t n = recv(sock, buffer + got, *size - got, MSG_DONTWAIT);
+	while (got < *size && (e = ready(sock, way, deadline)) == SCHA_ERR_NOERR) {
+		ssize_t n = way == POLLIN ? recv(sock, buffer + got, *size - got, MSG_DONTWAIT)
+					  : send(sock, buffer + got, *size - got, MSG_DONTWAIT | MSG_NOSIGNAL);
 
 		if (n == 0)
 			break;
@@ -198,26 +199,14 @@ scha_err_t scds_fm_tcp_read(scds_handle_t handle, int sock, char *buffer, size_t
 	return e;
 }
 
+scha_err_t scds_fm_tcp_read(scds_handle_t handle, int sock, char *buffer, size_t *size, time_t timeout)
+{
+	return transfer(handle, sock, buffer, size, timeout, POLLIN);
+}
+
 scha_err_t scds_fm_tcp_write(scds_handle_t handle, int sock, char *buffer, size_t *size, time_t timeout)
 {
-	int64_t deadline;
-	size_t sent = 0;
-	scha_err_t e = SCHA_ERR_NOERR;
-
-	if (!scds_of(handle) || sock < 0 || !buffer || !size || timeout <= 0)
-		return SCHA_ERR_INVAL;
-	deadline = deadline_of(timeout);
-	while (sent < *size && (e = ready(sock, POLLOUT, deadline)) == SCHA_ERR_NOERR) {
-		ssize_t n = send(sock, buffer + sent, *size - sent, MSG_DONTWAIT | MSG_NOSIGNAL);
-
-		if (n < 0 && !again()) {
-			e = SCHA_ERR_STATE;
-			break;
-		}
-		sent += n > 0 ? (size_t)n : 0;
-	}
-	*size = sent;
-	return e;
+	return transfer(handle, sock, buffer, size, timeout, POLLOUT);
 }
 
 scha_err_t scds_simple_probe(scds_handle_t handle, const char *hostname, int port, time_t timeout)

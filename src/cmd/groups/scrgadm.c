@@ -142,7 +142,7 @@ static json_t *resource_body(const struct cmdline *line, const char *name, const
 		       "props", props, "ext", ext, "enabled", false);
 }
 
-static int add_resource(const struct cmdline *line)
+static int edit_resource(const struct cmdline *line, bool add)
 {
 	json_t *props = json_object(), *ext = json_object();
 	const char *name = cmdline_get(line, 'j');
@@ -151,27 +151,16 @@ static int add_resource(const struct cmdline *line)
 	if (r == 0)
 		r = add_properties(line, 'x', ext);
 	if (r == 0)
-		r = request_run(line, resource_body(line, name, cmdline_get(line, 't'), props, ext), "create resource %s", name);
+		r = add ? request_run(line, resource_body(line, name, cmdline_get(line, 't'), props, ext), "create resource %s", name)
+			: request_run(line, ju_pack("{ss, ss, sO, sO}", "op", "resource_change", "rs", name, "props", props, "ext", ext),
+				      "change resource %s", name);
 	json_decref(props);
 	json_decref(ext);
 	return r;
 }
 
-static int change_resource(const struct cmdline *line)
-{
-	json_t *props = json_object(), *ext = json_object();
-	const char *name = cmdline_get(line, 'j');
-	int r = add_properties(line, 'y', props);
-
-	if (r == 0)
-		r = add_properties(line, 'x', ext);
-	if (r == 0)
-		r = request_run(line, ju_pack("{ss, ss, sO, sO}", "op", "resource_change", "rs", name, "props", props, "ext", ext),
-				"change resource %s", name);
-	json_decref(props);
-	json_decref(ext);
-	return r;
-}
+static int add_resource(const struct cmdline *line)    { return edit_resource(line, true); }
+static int change_resource(const struct cmdline *line) { return edit_resource(line, false); }
 
 static int remove_resource(const struct cmdline *line)
 {

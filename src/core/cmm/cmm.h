@@ -134,7 +134,7 @@ struct cmm_event {
 /* What the caller has to do now, in this order: first panic, and store before send.  Release with cmm_update_done(). */
 struct cmm_update {
 	char     panic[256];            /* not empty: panic this node with this reason */
-	char     expelled[CAUSE_SIZE];  /* not empty: the cause of the panic; it is enough that this incarnation ends */
+	char     expelled[CAUSE_SIZE];  /* not empty: why the others expelled this node; a rejoin may replace the panic */
 	bool     store;                 /* make epoch and keys durable together, then CMM_EV_STORED */
 	uint64_t store_epoch, store_keys, store_synced, store_seen, store_seen_stamp;
 	nodeset  store_clean;

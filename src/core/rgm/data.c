@@ -136,13 +136,6 @@ static enum data_kind of_device_group(const struct survey *s, const struct rgm_r
 
 /* ---- resources that use disks and file systems ---- */
 
-static bool is_mounted_by_each(const struct rgm_rs *rs)
-{
-	static const char *const served[] = { "", "ext4", "xfs", "btrfs", GLOBAL_DEVICE_TYPE };
-
-	return !IS_ONE_OF(prop(rs, "FilesystemType"), served);
-}
-
 /* DATA_NONE: its server or its device group has the disks, and is judged by itself. */
 static enum data_kind of_path(const struct survey *s, const char *path)
 {
@@ -199,7 +192,7 @@ static enum data_kind of_resource(const struct survey *s, struct rgm_rs *rs)
 {
 	if (rs->rt->is_device_group)
 		return of_device_group(s, rs);
-	if (rs->rt->is_filesystem && !is_mounted_by_each(rs)) {
+	if (rs->rt->is_filesystem && !!cfs_needs_server(prop(rs, "FilesystemType"))) {
 		rs->load = LEASE_LOAD_DATA;
 		return of_paths(s, prop(rs, *prop(rs, "GlobalDevicePaths") ? "GlobalDevicePaths" : "Device"));
 	}
@@ -250,7 +243,8 @@ static json_t *cluster_file_systems(const struct rgm *rgm)
 			const struct rgm_rs *rs = rgm->rgs[g]->rs[i];
 
 			if (rs->rt->is_filesystem)
-				ju_set_bool(points, prop(rs, "MountPoint"), is_mounted_by_each(rs));
+				ju_set_bool(points, prop(rs, "MountPoint"),
+					    !cfs_needs_server(prop(rs, "FilesystemType")));
 		}
 	return points;
 }

@@ -10,13 +10,6 @@
 #include "base/lines.h"
 #include "base/paths.h"
 
-bool cfs_needs_server(const char *fstype)
-{
-	static const char *const types[] = { "", "ext4", "xfs", "btrfs", GLOBAL_DEVICE_TYPE };
-
-	return IS_ONE_OF(fstype, types);
-}
-
 int cfs_connect(struct err *err)
 {
 	struct sockaddr_un to = { .sun_family = AF_UNIX };

@@ -1,10 +1,9 @@
 /* Asks cfsd of this node about a cluster file system, and waits for the answer (hub.h).  For methods; blocks. */
 #pragma once
+#include "base/disk_names.h"
 #include "base/err.h"
 #include "base/shapes/daemons.h"
 
-/* ext4, xfs and btrfs know only one node, so cfs_serve must be between them and the others.  Every member can mount the other types by itself. */
-bool cfs_needs_server(const char *fstype);
 
 /* A connection to the socket of cfsd, or -errno. */
 int cfs_connect(struct err *err);

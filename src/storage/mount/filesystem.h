@@ -11,5 +11,5 @@ const char *fs_check_option(const char *type);
 bool fs_is_mounted(const char *point);
 /* It is mounted and answers; may block.  GlusterFS, for example, is mounted for a moment even if the mount fails. */
 bool fs_is_ready(const char *point);
-/* Waits, without a time limit, until fs_is_ready().  If it has to wait, told runs before that, and with NULL after it. */
+/* Waits, without a time limit, until fs_is_ready().  A wait begins with told(ctx, sentence) and ends with told(ctx, NULL). */
 int fs_wait(const char *point, void (*told)(void *ctx, const char *text), void *ctx, struct err *err);

@@ -324,7 +324,8 @@ static __always_inline __u32 next_node(struct __sk_buff *skb, struct packet *p, 
 	return seen < 2 * g->members + 2 ? g->next : 0;
 }
 
-#define STAYS TC_ACT_UNSPEC             /* on this node.  TC_ACT_OK would skip the filters of the administrator that follow ours */
+/* The packet stays on this node.  TC_ACT_OK would also skip the administrator's own filters. */
+#define STAYS TC_ACT_UNSPEC
 
 static __always_inline int dispatch(struct __sk_buff *skb, int from_client)
 {
