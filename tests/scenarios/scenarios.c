@@ -36,9 +36,10 @@ static const struct { const char *name, *rtr; } types[] = {
 	{ "proxy", "PROXY = TRUE; PRENET_START = pre; POSTNET_STOP = post;" },
 	{ "storage", "GLOBAL_ZONE = TRUE; PRENET_START = mount; POSTNET_STOP = unmount;"
 		     "{ PROPERTY = GlobalDevicePaths; EXTENSION; STRINGARRAY; DEFAULT = \"\"; TUNABLE = ANYTIME; }"
+		     "{ PROPERTY = FilesystemMountPoints; EXTENSION; STRINGARRAY; DEFAULT = \"\"; }"
 		     "{ PROPERTY = AffinityOn; EXTENSION; BOOLEAN; DEFAULT = TRUE; TUNABLE = ANYTIME; }" },
 	{ "devicegroup", "PRENET_START = take; POSTNET_STOP = give_up; { PROPERTY = Preferenced; EXTENSION; BOOLEAN; DEFAULT = TRUE; }" },
-	{ "filesystem", "START = serve; STOP = drain;" },
+	{ "filesystem", "START = serve; STOP = drain; { PROPERTY = MountPoint; EXTENSION; STRING; DEFAULT = \"\"; }" },
 	{ "LogicalHostname", "FAILOVER = TRUE; PRENET_START = plumb; START = up; STOP = down; POSTNET_STOP = unplumb;" },
 };
 
@@ -489,6 +490,7 @@ static void load_tables(struct scenario *s)
 	uint64_t gen = 1;
 	json_t *v;
 
+	infra_set_cluster(s->infra, CLUSTER_LEVEL, "2");
 	simulation_table(s->r, "infrastructure", gen++, s->infra);
 	for (size_t i = 0; i < ARRAY_SIZE(types); i++) {
 		_cleanup_free_ char *full = xstrdup(type_name(types[i].name));

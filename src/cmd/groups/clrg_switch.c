@@ -150,15 +150,25 @@ static void add_request(const struct step *step, struct plan *plan, const struct
 	LIST_ADD(*asked, group);
 }
 
+/* A file server goes offline after the groups that use its files. */
+static bool comes_last(const struct step *step, const struct group_config *group)
+{
+	FOR_ALL(rs, group->resources)
+		if (streq(step->op, "group_offline") && text_after(rs->type, "DCS.filesystem"))
+			return true;
+	return false;
+}
+
 /* A group whose request failed is left out from now on. */
-static int run_step(const struct step *step, struct plan *plan, struct group_config_list *groups)
+static int run_step(const struct step *step, struct plan *plan, struct group_config_list *groups, bool last)
 {
 	_cleanup_(requests_done) struct requests requests = { 0 };
 	_cleanup_list_ struct group_config_list asked = { 0 };
 	int r;
 
 	FOR_ALL(group, *groups)
-		add_request(step, plan, group, &requests, &asked);
+		if (comes_last(step, group) == last)
+			add_request(step, plan, group, &requests, &asked);
 	r = requests_run(plan->line, &requests);
 	for (size_t i = 0; i < asked.n; i++)
 		LIST_DROP(group, *groups, group == asked.v[i] && requests.v[i].code != EXIT_OK);
@@ -180,9 +190,9 @@ static int run_steps(const struct cmdline *line, const struct step *steps, size_
 		LIST_DROP(group, groups, group_is_suspended(group));
 	for (size_t i = 0; r == EXIT_OK && i < n && !exit_is_hopeless(first); i++)
 		if (!steps[i].letter || cmdline_has(line, steps[i].letter)) {
-			int one = run_step(&steps[i], &plan, &groups);
+			int one = run_step(&steps[i], &plan, &groups, false), servers = run_step(&steps[i], &plan, &groups, true);
 
-			first = first ? first : one;
+			first = first ?: one ?: servers;
 		}
 	strlist_done(&plan.nodes);
 	objects_done(&objects);

@@ -234,6 +234,7 @@ static const struct { const char *what, *text; } decision_texts[] = {
 	{ "rs_restart", "has a resource restarted on" },
 	{ "giveover",   "is given over to" },
 	{ "failback",   "moves back to" },
+	{ "retry",      "is tried again on" },
 	{ "clear",      "has STOP_FAILED cleared on" },
 };
 

@@ -145,7 +145,8 @@ static int switch_one(struct rgm *rgm, struct switching *to, struct rgm_rs *rs)
 
 	if (need_steady(rgm, to->op, rs->rg) < 0 || (!to->value && need_not_system(to->op, rs->rg) < 0) ||
 	    parse_nodes(rgm, to->op, rs->rg, &to->nodes) < 0 ||
-	    (enabled && check_switchable(rgm, to, rs) < 0))
+	    (enabled && check_switchable(rgm, to, rs) < 0) ||
+	    (enabled && !to->value && !to->nodes && !to->op->args.force && need_no_file_user(to->op, rs) < 0))
 		return -EINVAL;
 	if (!to->op->data)
 		change_group(to->op, rs->rg);

@@ -158,6 +158,7 @@ bool runs_outside(const struct rgm *rgm, const struct rgm_rg *rg, const char *no
  * online. */
 static void tell_resources(struct op *op, const struct rgm_rg *rg)
 {
+	struct rgm_rg *after = rg_from_table(rg->rgm, rg->name, op->data); /* with the new Nodelist */
 	json_t *args = json_array();
 	const char *name;
 	json_t *v;
@@ -172,11 +173,12 @@ static void tell_resources(struct op *op, const struct rgm_rg *rg)
 		const struct rgm_rs *rs = rg->rs[i];
 
 		if (rs->rt->methods[METHOD_VALIDATE])
-			op_validate(op, rs->rt, rs, rs->name, rg, args);
+			op_validate(op, rs->rt, rs, rs->name, after ?: rg, args);
 		if (rs->rt->methods[METHOD_UPDATE])
 			op_update(op, rs->rt, rs);
 	}
 	json_decref(args);
+	rg_free(after);
 }
 
 static bool only_system_prop(const struct op *op)

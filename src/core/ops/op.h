@@ -157,6 +157,9 @@ void op_update(struct op *op, const struct rt *rt, const struct rgm_rs *rs);
 /* Moves the device groups that resources of `rg` use to these nodes; 0: only brings them online.  OP_LATER: they are not on their way yet. */
 int bring_device_groups(struct rgm *rgm, struct op *op, const struct rgm_rg *rg, nodeset nodes, struct core_update *u);
 struct rgm_decision by_hand(const struct rgm_rg *rg, const struct op *op, enum decision_kind what, const char *text);
+/* Switches the group to nodes that the cluster has chosen for a request. */
+void decide_best_nodes(struct op *op, const struct rgm_rg *rg, nodeset nodes, const char *text, struct core_update *u);
+int need_no_file_user(struct op *op, const struct rgm_rs *filesystem /* may be NULL */);
 
 /* The checks of single changes (config_*.c).  A change of a whole table must pass them, too. */
 bool rgm_name_ok(const char *name);

@@ -504,7 +504,7 @@ static void rebuild(struct rgm *rgm, struct op *op, struct core_update *u)
 		op->phase = OP_UPDATING;
 }
 
-/* After the commit, scswitch -Z brings the group online, and a suspended group is quiesced. */
+/* After the commit, scswitch -Z brings the group online.  A suspended group is quiesced until it is resumed. */
 static void after_commit(struct rgm *rgm, struct op *op, struct core_update *u)
 {
 	struct rgm_rg *rg = rg_find(rgm, op->rg);
@@ -519,6 +519,11 @@ static void after_commit(struct rgm *rgm, struct op *op, struct core_update *u)
 	}
 	if (rg && streq(op->kind->about.name, "group_suspend")) {
 		struct rgm_decision d = quiesce(rg, op, "suspended");
+
+		op_decide(op, &d, u);
+	}
+	if (rg && streq(op->kind->about.name, "group_resume") && rg->all.quiesced) {
+		struct rgm_decision d = by_hand(rg, op, rg->all.admin_offline ? DECIDE_OFF : DECIDE_AUTO, "resumed");
 
 		op_decide(op, &d, u);
 	}

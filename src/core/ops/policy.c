@@ -60,7 +60,6 @@ int start_group_quiesce(struct rgm *rgm, struct op *op, struct core_update *u)
 int start_group_remaster(struct rgm *rgm, struct op *op, struct core_update *u)
 {
 	struct rgm_rg *rg = need_rg(rgm, op);
-	struct rgm_decision d;
 	nodeset ideal;
 
 	if (!rg || need_steady(rgm, op, rg) < 0)
@@ -68,8 +67,6 @@ int start_group_remaster(struct rgm *rgm, struct op *op, struct core_update *u)
 	ideal = rg_ideal(rgm, rg);
 	if (!rg->managed || rg->all.admin_offline || !ideal)
 		return 0;
-	d = by_hand(rg, op, DECIDE_SWITCH, "remastered");
-	d.nodes = ideal;
-	op_decide(op, &d, u);
+	decide_best_nodes(op, rg, ideal, "remastered", u);
 	return 0;
 }

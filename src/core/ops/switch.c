@@ -3,6 +3,7 @@
 #include "core/cmm/cmm.h"
 #include "core/rgm/decide.h"
 #include "core/rgm/deps.h"
+#include "core/rgm/file_users.h"
 #include "core/rgm/links.h"
 #include "core/rgm/last_wishes.h"
 #include "core/rgm/load.h"
@@ -58,9 +59,32 @@ static int check_nodes(const struct rgm *rgm, struct op *op, const struct rgm_rg
 	return 0;
 }
 
+int need_no_file_user(struct op *op, const struct rgm_rs *filesystem)
+{
+	const struct rgm_rs *user = filesystem ? rs_file_user(filesystem) : NULL;
+
+	return user ? op_fail(op, SCHA_ERR_DEPEND, "resource group %s is online and uses the cluster file system %s: switch it off first",
+			      user->rg->name, rs_prop(filesystem, "MountPoint")) : 0;
+}
+
+void decide_best_nodes(struct op *op, const struct rgm_rg *rg, nodeset nodes, const char *text, struct core_update *u)
+{
+	bool too_few = nodes && nodeset_count(nodes) < rg_prop_int(rg, "Desired_primaries");
+	struct rgm_decision d;
+
+	if (too_few) {          /* the administrator has not chosen this number, so the group takes more nodes when it can */
+		d = by_hand(rg, op, DECIDE_AUTO, text);
+		op_decide(op, &d, u);
+	}
+	d = by_hand(rg, op, DECIDE_SWITCH, text);
+	d.by_hand = !too_few;
+	d.nodes = nodes;
+	op_decide(op, &d, u);
+}
+
 static int check_off(struct op *op, const struct rgm_rg *rg)
 {
-	if (need_not_system(op, rg) < 0)
+	if (need_not_system(op, rg) < 0 || need_no_file_user(op, rg_file_server(rg)) < 0)
 		return -EINVAL;
 	for (size_t i = 0; i < rg->linked_by_count; i++)
 		if (rg_has_link(rg->linked_by[i], rg, IN(LINK_DEPENDENCY)) && rg_nodes_in(rg->linked_by[i], RG_MASK_ONLINE | IN(RG_PENDING_ONLINE)))
@@ -165,6 +189,10 @@ int start_group_switch(struct rgm *rgm, struct op *op, struct core_update *u)
 	if (nodeset_count(nodes) > rg_prop_int(rg, "Maximum_primaries"))
 		return op_fail(op, SCHA_ERR_INVAL, "resource group %s may be online on %s at a time (Maximum_primaries is %lld)", rg->name,
 			       rg_is_scalable(rg) ? "no more nodes" : "one node", (long long)rg_prop_int(rg, "Maximum_primaries"));
+	if (nodes && preferred && !json_array_size(op->args.nodes)) {
+		decide_best_nodes(op, rg, nodes, "switched", u);
+		return 0;
+	}
 	if (!nodes && preferred)        /* no node of its Nodelist is up: the group starts when one joins */
 		d = by_hand(rg, op, DECIDE_AUTO, "brought online");
 	else

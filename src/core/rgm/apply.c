@@ -1,7 +1,9 @@
 /* state x event -> state, the same on every member.  Nothing here depends on which node is president, or on a clock: the messages
  * carry the time and all else that is needed (message.h). */
+#include "base/infrastructure.h"
 #include "base/old_texts.h"
 #include "base/plain.h"
+#include "core/dev/message.h"
 #include "core/rgm/boot.h"
 #include "core/rgm/containers.h"
 #include "core/rgm/decide.h"
@@ -10,6 +12,7 @@
 #include "core/rgm/load.h"
 #include "core/rgm/method_exec.h"
 #include "core/rgm/placement.h"
+#include "core/rgm/retry.h"
 #include "core/rgm/services.h"
 #include "scha_err.h"
 #include "core/ccr/ccr.h"
@@ -247,6 +250,14 @@ static void clear_failures(struct rgm_rg *rg)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(rg->all.on); i++)
 		memset(rg->all.on[i].failures, 0, sizeof rg->all.on[i].failures);
+	rg->all.retries = 0;
+}
+
+static void do_retry(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decision *d, struct core_update *u)
+{
+	FOR_EACH_NODE(id, d->nodes)
+		memset(rg->all.on[id].failures, 0, sizeof rg->all.on[id].failures);
+	rg->all.retries++;
 }
 
 static void asked_for(struct rgm_rg *rg)
@@ -416,6 +427,7 @@ static const struct {
 	[DECIDE_FAILBACK]     = { true,  false, do_switch },
 	[DECIDE_NO_FAILBACK]  = { true,  false, do_no_failback },
 	[DECIDE_REST]         = { true,  false, do_rest },
+	[DECIDE_RETRY]        = { true,  false, do_retry },
 	[DECIDE_PREEMPT]      = { true,  true,  do_preempt },
 	[DECIDE_QUIESCE]      = { false, false, do_quiesce },
 	[DECIDE_SWITCH]       = { false, false, do_switch },
@@ -604,8 +616,10 @@ static void on_report(struct rgm *rgm, const struct message *message, struct cor
 		note_failed_start(rgm, rg, from, report);
 	if (report->state != rg->all.on[from].state) {
 		rg->all.on[from].state = report->state;
-		if (report->state == RG_ONLINE && forgets_failures(rg))
+		if (report->state == RG_ONLINE && (forgets_failures(rg) || rg->all.retries))
 			clear_failures(rg);
+		if (report->state == RG_ONLINE)
+			retry_group_online(rg);
 		rg_states_changed(rg);
 		rg->all.ver++;
 		core_note(u, "notice", "resource group %s state on node %s change to RG_%s", rg->name, rgm_node_name(rgm, from),
@@ -788,6 +802,7 @@ static void on_cut_off(struct rgm *rgm, const struct message *message, struct co
 	(void)u;
 	for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++)
 		rgm->node[id].cut_off = nodeset_has(cut_off->nodes, id);
+	retry_nodes_changed(rgm, ~cut_off->nodes);
 	containers_follow_machines(rgm);
 	raise_all_versions(rgm);
 }
@@ -822,6 +837,7 @@ static struct rgm *at(void *core, const struct core_context *c)
 
 	rgm_set_ccr(rgm, c->ccr);
 	rgm_set_time(rgm, c->clock_ms);
+	rgm->level = c->cmm ? cmm_level(c->cmm) : (uint32_t)infra_cluster_number(ccr_table(c->ccr, "infrastructure"), CLUSTER_LEVEL);
 	if (c->cmm) {
 		rgm_set_spare(rgm, cmm_can_spare(c->cmm, c->self));
 		rgm_set_parked(rgm, cmm_membership(c->cmm)->parked, cmm_membership(c->cmm)->exposed);
@@ -859,6 +875,8 @@ static void apply_of_container(struct rgm *rgm, const struct message *message, s
 
 static void on_message(void *core, const struct core_context *c, const struct message *message, struct core_update *u)
 {
+	if (message->kind == &inventory_messages[DISK_REPORT])
+		retry_nodes_changed(at(core, c), node_bit(message->from));
 	if (!message_is_of(message, rgm_messages))
 		return;
 	count_change(core, rg_find(core, ju_str(message->json, "rg", "")));
@@ -940,6 +958,8 @@ static void on_preside(void *core, const struct core_context *c, bool president,
 	if (president)
 		tell_cut_off(rgm, c->cut_off, u);
 	left_ms = president ? wishes_end_cut_off(rgm, c->cmm, c->cut_off, u) : 0;
+	if (president && rgm->retry_ms)
+		core_wake(u, c->now_ms + (uint64_t)MAX(rgm->retry_ms - rgm->now_ms, (int64_t)1));
 	core_wake(u, left_ms ? c->now_ms + left_ms : 0);
 }
 

@@ -192,7 +192,7 @@ static enum data_kind of_resource(const struct survey *s, struct rgm_rs *rs)
 {
 	if (rs->rt->is_device_group)
 		return of_device_group(s, rs);
-	if (rs->rt->is_filesystem && !!cfs_needs_server(prop(rs, "FilesystemType"))) {
+	if (rs->rt->is_filesystem && cfs_needs_server(prop(rs, "FilesystemType"))) {
 		rs->load = LEASE_LOAD_DATA;
 		return of_paths(s, prop(rs, *prop(rs, "GlobalDevicePaths") ? "GlobalDevicePaths" : "Device"));
 	}

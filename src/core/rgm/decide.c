@@ -4,9 +4,11 @@
 #include "core/rgm/data.h"
 #include "core/rgm/decide.h"
 #include "core/rgm/deps.h"
+#include "core/rgm/file_users.h"
 #include "core/rgm/links.h"
 #include "core/rgm/load.h"
 #include "core/rgm/placement.h"
+#include "core/rgm/retry.h"
 
 #include <stdio.h>
 
@@ -74,17 +76,22 @@ static void wait_for(const struct rgm *rgm, const struct rgm_rg *other, uint32_t
 	why(a, "waiting until resource group %s is %s on %s", other->name, what, rgm_node_name(rgm, id));
 }
 
+/* The reason of the group, without the choice of a node or the hindrances that earlier decisions have added. */
+static const char *cause_of(const struct rgm_rg *rg) { return ju_str(rg->all.reason, "cause", rg->all.why ?: ""); }
+
 static void explain_start(const struct rgm *rgm, const struct rgm_rg *rg, nodeset want, uint32_t id, struct rg_action *a)
 {
 	_cleanup_(buf_done) struct buf others = { 0 };
+	const char *cause = cause_of(rg);
 
 	if (rg->all.intent == INTENT_SWITCH && nodeset_has(rg->all.intent_nodes, id)) {
 		why(a, "%s", rg->all.why ? rg->all.why : "switched");
 		return;
 	}
 	rg_tell_others(rgm, rg, want, NULL, &others);
-	why(a, "%.300s%s%s is the most preferred node that can run the group%s%s", rg->all.why ? rg->all.why : "", rg->all.why ? "; " : "",
-	    rgm_node_name(rgm, id), others.len ? "; " : "", others.len ? others.s : "");
+	a->cause_len = (int)strnlen(cause, 300);
+	why(a, "%.*s%s%s is the most preferred node that can run the group%s%s", a->cause_len, cause, *cause ? "; " : "", rgm_node_name(rgm, id),
+	    others.len ? "; " : "", others.len ? others.s : "");
 }
 
 /* The nodes that may still run the group, or hold its data. */
@@ -212,9 +219,11 @@ static void stop(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, co
 {
 	const struct rgm_rg *other = in_the_way(rgm, rg, id, false);
 	char excluded[WHY_NOT_SIZE];
+	uint32_t there = id;
 
+	a->waits_for_any = !other && (other = rg_stops_before_server(rg, &there));
 	if (other) {
-		wait_for(rgm, other, id, "offline", a);
+		wait_for(rgm, other, there, "offline", a);
 		return;
 	}
 	act(a, ACTION_OFFLINE, id);
@@ -232,8 +241,7 @@ static void rest(const struct rgm *rgm, const struct rgm_rg *rg, struct rg_actio
 	_cleanup_(buf_done) struct buf others = { 0 };
 	_cleanup_free_ char *cure = xasprintf("; remove the cause, then %s %s", rg_is_device_group(rg) ? "cldevicegroup online" : "scswitch -Z -g",
 					      rg->name);
-	_cleanup_shape_ const struct reason *last = reason_read(rg->all.reason);
-	const char *cause = last->has.cause ? last->cause : rg->all.why ?: "";  /* without the hindrances of the last time */
+	const char *cause = cause_of(rg);
 	bool failed = false;
 
 	for (size_t i = 0; i < rg->node_count; i++)
@@ -319,16 +327,17 @@ void decision_done(struct rgm_decision *d) { json_decref(TAKE_PTR(d->reason)); }
 static struct rgm_decision decision_of(const struct rgm_rg *rg, enum decision_kind what, const struct rg_action *a)
 {
 	struct rgm_decision d = decision(rg, what, a->kind, &a->fields);
+	_cleanup_free_ char *cause = xstrndup(a->why, (size_t)a->cause_len);
 
 	text_printf(d.why, sizeof d.why, "%s", a->why);
 	json_object_del(d.reason, "offline");
 	json_object_del(d.reason, "hindrances");
+	if (a->what == ACTION_REST || a->cause_len)
+		ju_set_str(d.reason, "cause", cause);
 	if (a->what == ACTION_REST) {
-		_cleanup_free_ char *cause = xstrndup(a->why, (size_t)a->cause_len);
 		_cleanup_free_ char *hindrances = xstrndup(a->why + a->cause_len + strlen(STAYS_OFFLINE), (size_t)a->hindrances_len);
 
 		ju_set_str(d.reason, "offline", reason_rows[a->offline].code);
-		ju_set_str(d.reason, "cause", cause);
 		ju_set_str(d.reason, "hindrances", hindrances);
 	}
 	return d;
@@ -382,6 +391,17 @@ static bool send_action(struct rgm_rg *rg, const struct rg_action *a, struct cor
 	return true;
 }
 
+static bool send_retry(struct rgm_rg *rg, struct core_update *u)
+{
+	struct rgm_decision d;
+
+	if (!retry_decide(rg, &d))
+		return false;
+	u_send(u, RGM_DECISION, &d);
+	decision_done(&d);
+	return true;
+}
+
 /* Moves the groups that must make room away from the node.  Their new nodes are chosen as usual.  `rg` waits meanwhile. */
 static void displace(struct rgm *rgm, struct rgm_rg *rg, uint32_t node, struct core_update *u)
 {
@@ -421,9 +441,9 @@ static void decide_group(struct rgm *rgm, struct rgm_rg *rg, struct core_update 
 	rg_next_action(rgm, rg, &a);
 	if (a.what == ACTION_PREEMPT)
 		displace(rgm, rg, a.node, u);
-	if (send_action(rg, &a, u))
+	if (send_action(rg, &a, u) || (a.what == ACTION_NONE && send_retry(rg, u)))
 		rg->president.decided_ver = rg->all.ver;
-	else            /* nothing to do until a version in the component rises */
+	else if (!a.waits_for_any)      /* nothing to do until a version in the component rises */
 		rg->president.idle_ver = rg_root(rg)->president.component_ver;
 }
 
@@ -469,6 +489,7 @@ void rgm_preside(struct rgm *rgm, bool is_president, struct core_update *u)
 	}
 	if (rgm->hold_ends_ms && rgm->hold_ends_ms <= rgm->now_ms)
 		end_holds(rgm, u);
+	retry_wake(rgm);
 	deps_index(rgm);
 	rgm_decide(rgm, u);
 }

@@ -4,8 +4,9 @@
 
 struct rg_action { enum { ACTION_NONE, ACTION_WAIT, ACTION_ONLINE, ACTION_OFFLINE, ACTION_FAILBACK, ACTION_REST, ACTION_PREEMPT } what;
 		   uint32_t node; nodeset nodes; char why[800];
+		   bool waits_for_any;                             /* ACTION_WAIT: the other group may have no link to this one */
 		   enum reason_kind kind; struct reason fields;    /* REASON_NONE: the group keeps its reason */
-		   enum reason_kind offline; int cause_len, hindrances_len; };     /* ACTION_REST: the parts of `why` */
+		   enum reason_kind offline; int cause_len, hindrances_len; };     /* the parts of `why` */
 void rg_next_action(const struct rgm *rgm, const struct rgm_rg *rg, struct rg_action *ret);
 /* The first node of the Nodelist that could run the group after it leaves `from`, except the nodes in `refused`.  0: there is none. */
 uint32_t rg_giveover_target(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t from, nodeset refused);

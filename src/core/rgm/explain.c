@@ -2,6 +2,7 @@
  * the answers, so the explanation always matches what the cluster does. */
 #include "core/rgm/decide.h"
 #include "core/rgm/deps.h"
+#include "core/rgm/file_users.h"
 #include "core/rgm/links.h"
 #include "core/rgm/method_order.h"
 #include "core/rgm/placement.h"
@@ -258,6 +259,7 @@ static json_t *switched_off(const struct rgm_rg *rg)
 json_t *rgm_explain(const struct rgm *rgm, const char *name)
 {
 	const struct rgm_rg *rg = rg_find(rgm, name);
+	const struct rgm_rs *server = rg ? rg_file_server(rg) : NULL;
 	json_t *nodes, *list;
 	nodeset listed = 0, want;
 
@@ -272,8 +274,9 @@ json_t *rgm_explain(const struct rgm *rgm, const char *name)
 		listed |= node_bit(rg->nodelist[i]);
 	}
 	group_waits(rgm, rg, list);
-	return ju_pack("{ss,sb,so,ss,sO*,so,so,so,so,so}", "group", rg->name, "managed", rg->managed, "online",
+	return ju_pack("{ss,sb,so,ss,sO*,so,so,so,so,so,ss*}", "group", rg->name, "managed", rg->managed, "online",
 		       rgm_node_names(rgm, rg_nodes_in(rg, RG_MASK_ONLINE)), "why", rg->all.why ? rg->all.why : "", "reason", rg->all.reason,
 		       "nodes", nodes, "outside", rgm_node_names(rgm, rgm->configured & ~listed), "waits", list, "dependencies", dependencies(rg),
-		       "switched_off", switched_off(rg));
+		       "switched_off", switched_off(rg), "serves",
+		       server && switch_nodes(server, &server->enabled) ? rs_prop(server, "MountPoint") : NULL);
 }

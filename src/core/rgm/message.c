@@ -4,7 +4,7 @@ static const char *const decision_names[DECISION_COUNT] = {
 	[DECIDE_ONLINE] = "online", [DECIDE_OFFLINE] = "offline", [DECIDE_FAILBACK] = "failback", [DECIDE_NO_FAILBACK] = "no_failback",
 	[DECIDE_REST] = "rest", [DECIDE_PREEMPT] = "preempt", [DECIDE_QUIESCE] = "quiesce", [DECIDE_SWITCH] = "switch", [DECIDE_AUTO] = "auto",
 	[DECIDE_OFF] = "off", [DECIDE_RESTART] = "restart", [DECIDE_GIVEOVER] = "giveover", [DECIDE_RS_RESTART] = "rs_restart",
-	[DECIDE_CLEAR] = "clear", [DECIDE_IGNORE_START] = "ignore_start", [DECIDE_PROXY_STATE] = "proxy_state",
+	[DECIDE_CLEAR] = "clear", [DECIDE_IGNORE_START] = "ignore_start", [DECIDE_PROXY_STATE] = "proxy_state", [DECIDE_RETRY] = "retry",
 };
 
 static const struct record_field decision[] = {

@@ -297,6 +297,11 @@ static bool may_move(struct rgm_rs *rs, enum phase goal)
 	return up || rs_may_stop_here(rs);
 }
 
+static bool has_nothing_to_stop(const struct rs_local *l, enum rt_method method)
+{
+	return l->unstarted && (method == METHOD_STOP || (method == METHOD_POSTNET_STOP && !l->ran));
+}
+
 /* One step of one resource.  True: something was done. */
 static bool advance(struct rgm *rgm, struct rgm_rs *rs, struct core_update *u)
 {
@@ -319,12 +324,13 @@ static bool advance(struct rgm *rgm, struct rgm_rs *rs, struct core_update *u)
 	if (!may_move(rs, goal))
 		return false;
 	method = goal > l->phase ? up_method[l->phase] : down_method[l->phase];
-	if (rs_declares(rs, method)) {
+	if (rs_declares(rs, method) && !has_nothing_to_stop(l, method)) {
 		if (!service_may_run(rs, method, u))
 			return false;
 		launch_method(rgm, rs, method, u);
 		return true;
 	}
+	l->unstarted &= goal < l->phase;
 	l->phase = goal > l->phase ? l->phase + 1 : l->phase - 1;
 	l->ran |= l->phase >= PHASE_UP;
 	if (l->phase < PHASE_UP)
@@ -666,8 +672,10 @@ static void take_result(struct rgm *rgm, uint64_t run, const struct method_resul
 			core_push(&rg->here.runs, ended_method_json(&(struct ended_method) {
 				  .rs = rs->name, .method = rt_method_names[method], .at = rs->here.run_started_ms, .ms = result->ms, .ok = ok,
 				  .timed_out = result->timed_out, .output = output, .stuck = failure_cause(result) }));
-			if (method == METHOD_PRENET_START || method == METHOD_START)
+			if (method == METHOD_PRENET_START || method == METHOD_START) {
 				rs->here.ran |= did_run(result);
+				rs->here.unstarted = result->unstarted;
+			}
 			method_done(rgm, rs, method, ok || gives_up_anyway(rs, method, u), u);
 			exec_run_next(rgm, rg, u);
 			service_ended(rgm, rs->rt, u);

@@ -59,6 +59,7 @@ struct rs_local {
 	bool           restart;                 /* stopping, to start again */
 	bool           killed;                  /* a request killed the running method: no panic by Failover_mode HARD */
 	bool           ran;                     /* a start method ran, or there is none: the resource may be running */
+	bool           unstarted;               /* its last start method could not be executed, so Stop has nothing to do */
 	bool           ignore_start;            /* scha_control IGNORE_FAILED_START: no relocation if this start fails */
 	bool           proxy_online;            /* proxy: the service that it represents is up */
 	bool           status_set;              /* the resource has set its status itself since its last change of state */
@@ -136,6 +137,7 @@ struct rgm_rg {
 	struct rgm_rg *component;               /* groups that are connected have the same root; by deps_index() */
 	unsigned       mark;                    /* scratch of a search */
 	struct rg_data data;                    /* by data_index() */
+	int64_t        online_ms;               /* when this member last saw it come online */
 	nodeset        data_left_on;            /* absent nodes that were in its Nodelist when they were lost */
 
 	struct rg_replicated {                /* the same on all members */
@@ -145,6 +147,7 @@ struct rgm_rg {
 		bool           fresh;                   /* not started yet since the cluster formed, or since it was brought online by hand */
 		/* an administrator put it on fewer nodes than Desired_primaries: respected until a node joins or leaves */
 		bool           fewer;
+		int64_t        retries;                 /* since it last came online or was asked for; retry.h */
 		int64_t        ended_ms;                /* when a node last panicked for it, by Failover_mode HARD; 0: never */
 		uint64_t       moved;                   /* the value of rgm.moves when the group last came to a node or left it */
 		int64_t        moved_ms;                /* and when */
@@ -172,6 +175,7 @@ struct rgm_rg {
 		uint64_t       decided_ver;             /* a decision based on this version is on its way */
 		uint64_t       component_ver;           /* in the root: sum of the versions of all groups in the component */
 		uint64_t       idle_ver;                /* component_ver when the group last needed no action */
+		bool           retries;                 /* it waits for its next try */
 		bool           alone;                   /* no links and no load factors at the last index: its own component */
 	} president;
 };
@@ -200,6 +204,7 @@ struct rgm_node {
 	bool     draining;              /* leaving the cluster: no group starts there, and its groups move away */
 	enum standby standby;           /* clnode standby; kept over boots */
 	uint32_t machine;               /* of a container */
+	int64_t  changed_ms;            /* when this member last saw its disks or networks change */
 	bool     stopped;               /* a container has ended, and its machine is cleaning up; then it is draining, too */
 };
 
@@ -226,6 +231,8 @@ struct rgm {
 	uint64_t epoch;
 	bool     node_drain_orphaned;   /* new president: must cancel the draining that the previous one began */
 	int64_t  hold_ends_ms;          /* when the next hold ends; 0: there is none */
+	int64_t  retry_ms;              /* on the president: when the next group is tried again; 0: none waits */
+	uint32_t level;                 /* of the cluster */
 	bool     forming;               /* a new cluster whose members are not all ready */
 	struct rgm_type *types;
 	size_t   type_count;

@@ -24,7 +24,7 @@ static const struct record_field rg_fields[] = {
 	FIELD(struct rg_replicated, moved_ms, OPTIONAL), FIELD(struct rg_replicated, ended_ms, OPTIONAL),
 	FIELD(struct rg_replicated, admin_offline, OPTIONAL),
 	FIELD(struct rg_replicated, failback_due, OPTIONAL), FIELD(struct rg_replicated, fresh, OPTIONAL),
-	FIELD(struct rg_replicated, quiesced, OPTIONAL),
+	FIELD(struct rg_replicated, quiesced, OPTIONAL), FIELD(struct rg_replicated, retries, OPTIONAL),
 	FIELD(struct rg_replicated, fewer, OPTIONAL), FIELD(struct rg_replicated, intent, OPTIONAL),
 	NODES_FIELD(struct rg_replicated, intent_nodes, OPTIONAL),
 	NODES_FIELD(struct rg_replicated, restart, OPTIONAL), FIELD(struct rg_replicated, why, OPTIONAL), { 0 }

@@ -87,9 +87,10 @@ static void finish_method(struct method *m, const json_t *result)
 }
 
 /* The method did not run, or its result is unknown. */
-static void finish_failed(struct method *m, const char *why)
+static void finish_failed(struct method *m, const char *why, bool unstarted)
 {
-	_cleanup_json_ json_t *failed = method_result_json(&(struct method_result) { .exit = -1, .output = why, .not_run = why });
+	_cleanup_json_ json_t *failed = method_result_json(&(struct method_result) { .exit = -1, .output = why, .not_run = why,
+										    .unstarted = unstarted });
 
 	log_err("%s of %s did not run: %s", m->run->method, m->run->rs, why);
 	finish_method(m, failed);
@@ -104,7 +105,7 @@ static void refused(struct method *m, const char *why)
 		step_soon(m->methods, RETRY_MS);
 		return;
 	}
-	finish_failed(m, why);
+	finish_failed(m, why, false);
 }
 
 /* "nginx[123], sh[130]"; the caller frees. */
@@ -165,7 +166,7 @@ static void on_reply(void *ctx, const char *error, json_t *params, bool continue
 	else if (streq(error, "org.parhelion.Disconnected"))
 		refused(m, "the process monitor refuses the connection");
 	else
-		finish_failed(m, failed->has.message ? failed->message : error);
+		finish_failed(m, failed->has.message ? failed->message : error, streq(error, "org.parhelion.Pmf.Failed"));
 }
 
 /* The id of the method at pmfd; caller frees. */
@@ -284,7 +285,7 @@ static void start_waiting(uv_timer_t *timer)
 	for (struct method *m = methods->running, *next; m; m = next) {
 		next = m->next;
 		if (m->kill && !m->client)
-			finish_failed(m, "it was killed before it started");
+			finish_failed(m, "it was killed before it started", false);
 		else if (!m->client && !is_held(m))
 			give_order(m);
 		else if (m->kill && !m->killer)

@@ -217,6 +217,8 @@ static void add_failed_start(struct search *s, const struct reason *reason, stru
 	p.output = reason->has.resource ? text(s, "%s", reason->detail) : NULL;
 	p.detail = join(s, sentence(s, cause), tried.n ? text(s, "The cluster has tried %s, and has given up.", listing(s, &tried))
 						       : "The cluster has given up.");
+	if (s->status->level >= 2 && reason_kind(reason->code) == REASON_START_FAILED)
+		p.detail = join(s, p.detail, "It tries again after a pause.");
 	add(s, DOWN, p);
 }
 
@@ -270,6 +272,10 @@ static void check_takeover(struct search *s, const struct group_status *group)
 						.command = group_command(s, group, "resume"), .group = name, .of_many = "would not fail over" });
 		return;
 	}
+	if (FIND(s->told->waits, code, reason_rows[REASON_STAYS_QUIESCED].code))
+		add(s, RISK, (struct draft) { text(s, "%s is quiesced", name), "If a start fails, it does not move to another node.",
+						"End that with any request for the group, such as this one.",
+						.command = group_command(s, group, "resume"), .group = name, .of_many = "are quiesced" });
 	FOR_ALL(on, group->nodes) {
 		const struct node_verdict *verdict = FIND(s->told->nodes, node, on->node) ?: &no_node_verdict;
 
@@ -313,6 +319,11 @@ static void check_group(struct search *s, const struct group_status *group)
 	unsigned primaries = group_primaries(s->status, group);
 
 	s->told = told;
+	if (group->managed && group->admin_offline && told->has.serves && !told->online.n)
+		add(s, DOWN, (struct draft) { text(s, "%s has no server", told->serves),
+						text(s, "Its group %s was switched off. Programs that use it wait.", group->name),
+						"Bring the group online. To unmount the file system instead, disable its resource.",
+						.command = group_command(s, group, "online"), .group = group->name });
 	if (!group->managed || check_resources(s, group) || check_motion(s, group) || !group_is_wanted(group))
 		return;
 	for (size_t i = 0; i < ARRAY_SIZE(switches) && primaries; i++)

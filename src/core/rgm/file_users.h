@@ -1,0 +1,11 @@
+/* Programs on all nodes wait while a cluster file system has no server.  So its server stops after them. */
+#pragma once
+#include "core/rgm/model.h"
+
+/* The resource that serves a cluster file system or a global device; NULL: the group has none. */
+const struct rgm_rs *rg_file_server(const struct rgm_rg *rg);
+/* A resource of another group that names the mount point of `filesystem`, and runs or starts; NULL: none. */
+const struct rgm_rs *rs_file_user(const struct rgm_rs *filesystem);
+/* For a server that no node will take over: a group that has yet to stop on *ret_node; NULL: none.  Any group
+ * may use the files, whether it says so or not. */
+const struct rgm_rg *rg_stops_before_server(const struct rgm_rg *server, uint32_t *ret_node);
