@@ -17,6 +17,9 @@ If an address is removed by hand or by a restarted network service, the fault mo
 fails for 2 seconds, the group moves to another node. That happens, for example, when another machine has taken the address, or when the node has lost
 its own address on the subnet.
 
+If the node has no interface for the IPv4 or IPv6 address of a name, although an earlier start had one, the resource starts with the others, and is
+degraded. The monitor adds the address when there is an interface.
+
 If clients cannot reach the addresses, because no adapter of their public network works on this node (see *pnmset*(1m)), the group moves to another node. If no node is better, it
 stays, and the status of the resource says why.
 
@@ -39,10 +42,17 @@ After each property, the parentheses show its default and when you can change it
 
 *NetIfList* (empty; anytime)
 	The interface to use on each node: adapter@node or group@node, such as eth0@node1, nafo0@node1 or sc_ipmp0@1. The address is on the active adapter of that group. A node that is not in the list uses
-	an interface on the subnet of the address. *scrgadm -L -n* sets the property.
+	an interface on the subnet of the address. *scrgadm -L -n* sets the property. A node that does not exist is refused.
 
 *CheckNameService* (TRUE; anytime)
 	FALSE: resolve names only by /etc/hosts.
+
+*Routed* (FALSE; when disabled)
+	TRUE: an address outside the subnets of the node goes on its first public adapter, or that of NetIfList, as /32 or /128.
+
+*Route_command* (empty; when disabled)
+	Full path of a program. It gets the arguments *up* and an address after the address is added; if it fails, so does the start. It gets *down* and the
+	address before the address is removed. _/usr/cluster/lib/rgm/types/LogicalHostname/announce-bird_ is a sample for BIRD 2.
 
 ## Standard properties
 

@@ -17,6 +17,8 @@ struct lh_addresses {
 	struct announce_target v[LH_ADDRESSES_MAX];
 	unsigned prefix[LH_ADDRESSES_MAX];
 	size_t   n;
+	struct net_ip lacking[LH_ADDRESSES_MAX];        /* of the same names, but without an interface here */
+	size_t   lacking_count;
 };
 
 /* The addresses of the HostnameList that have an interface here.  Asks the name service each time, because its answers may change.
@@ -49,10 +51,27 @@ int lh_update(int argc, char **argv);
 
 /* The addresses that this resource has added on this node since boot.  Written before an address is added.  So Stop needs no name
  * service, and never removes an address that another resource or an administrator has added. */
-struct lh_record { struct net_ip v[LH_ADDRESSES_MAX]; size_t n; };
+struct lh_record {
+	struct net_ip v[LH_ADDRESSES_MAX];
+	bool   lacking[LH_ADDRESSES_MAX];       /* Start found no interface for it; the monitor adds it when there is one */
+	size_t n;
+	bool   routed;
+	char   command[512];                    /* Route_command */
+};
 int  lh_record_read(const char *rs, struct lh_record *ret, struct err *err);    /* no file: ret is empty */
 int  lh_record_write(const char *rs, const struct lh_record *record, struct err *err);
 void lh_record_remove(const char *rs);
 bool lh_record_has(const struct lh_record *record, const struct net_ip *ip);
+bool lh_is_recorded(const struct net_ip *ip);           /* by any resource */
+
+/* subnet.c.  As net_choose(); a routed address outside the subnets gets the interface `name`, or the first public adapter. */
+int lh_choose(const struct net *net, const struct net_ip *ip, const char *name, bool routed, const struct net_if **ret, unsigned *ret_prefix,
+	      struct err *err);
+int lh_tell_routers(const struct lh_record *record, const struct net_ip *ip, bool up, struct err *err);
+/* -EHOSTUNREACH: the node has lost its own address in the subnet.  1: ours had taken its place, and was removed to give it back. */
+int lh_check_subnet(struct net *net, const struct net_assigned *ours, bool routed, struct err *err);
+/* Refuses a NetIfList with a node that does not exist, unless the entry is a harmless remnant of a removed node. */
+int lh_check_netiflist(const struct method *m, struct err *err);
+
 /* If the method runs for a container, moves this process into its network namespace.  -ENOENT: that namespace is gone. */
 int lh_enter_container(const struct method *m, struct err *err);

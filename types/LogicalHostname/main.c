@@ -82,8 +82,12 @@ static int remove_all(struct net *net, const struct lh_record *record, struct er
 
 	for (size_t i = 0; i < record->n; i++) {
 		char text[NET_IP_TEXT];
-		int n = net_remove(net, &record->v[i], err);
+		struct err why = { 0 };
+		int n;
 
+		if (net_find(net, &record->v[i]) && lh_tell_routers(record, &record->v[i], false, &why) < 0)
+			log_err("%s", why.text);        /* the address must go all the same */
+		n = net_remove(net, &record->v[i], err);
 		if (n > 0)
 			log_info("address %s is down", net_ip_text(&record->v[i], text));
 		if (n >= 0)
@@ -93,24 +97,60 @@ static int remove_all(struct net *net, const struct lh_record *record, struct er
 	return r;
 }
 
-static int add_all(struct net *net, const struct lh_addresses *wanted, struct err *err)
+static int add_all(struct net *net, const struct lh_addresses *wanted, const struct lh_record *record, struct err *err)
 {
 	for (size_t i = 0; i < wanted->n; i++) {
 		const struct announce_target *t = &wanted->v[i];
 		char text[NET_IP_TEXT];
 		int r = net_add(net, &t->ip, &t->on, wanted->prefix[i], err);
 
-		if (r < 0 && r != -EEXIST)
+		if (r == 0 || r == -EEXIST)
+			r = lh_tell_routers(record, &t->ip, true, err);
+		if (r < 0)
 			return r;
 		log_info("address %s is up on %s", net_ip_text(&t->ip, text), t->on.name);
 	}
 	return 0;
 }
 
+static const char *family_of(const struct net_ip *ip) { return ip->family == AF_INET ? "IPv4" : "IPv6"; }
+
+/* A name may have an address of a family that the cluster does not use.  So an address is lacking only if an earlier start had its family. */
+static void fill_record(const struct method *m, const struct lh_addresses *wanted, struct lh_record *ret, json_t *families)
+{
+	*ret = (struct lh_record) { .routed = method_bool(m, "Routed", false) };
+	text_printf(ret->command, sizeof ret->command, "%s", method_str(m, "Route_command", ""));
+	for (size_t i = 0; i < wanted->n; i++) {
+		ret->v[ret->n++] = wanted->v[i].ip;
+		ju_set_str(families, family_of(&wanted->v[i].ip), "up");
+	}
+	for (size_t i = 0; i < wanted->lacking_count && ret->n < LH_ADDRESSES_MAX; i++) {
+		const char *family = family_of(&wanted->lacking[i]);
+
+		if (streq(ju_str(families, family, ""), "up") || !json_object_get(m->resource->values, family))
+			continue;
+		ret->lacking[ret->n] = true;
+		ret->v[ret->n++] = wanted->lacking[i];
+		ju_set_str(families, family, "lacking");
+	}
+}
+
+static void publish(const struct method *m, const struct lh_record *record, const char *found, json_t *families)
+{
+	bool lacks = record->lacking[record->n - 1];
+	char ip[NET_IP_TEXT];
+	_cleanup_free_ char *text = lacks ? xasprintf("Clients cannot reach %s: no interface of this node is on its subnet.",
+						      net_ip_text(&record->v[record->n - 1], ip))
+					  : xasprintf("%s online.", is_shared(m) ? "SharedAddress" : "LogicalHostname");
+
+	method_publish(m, lacks ? SCHA_RSSTATUS_DEGRADED : SCHA_RSSTATUS_OK, text, found, families);
+}
+
 static int start(struct method *m, struct err *err)
 {
 	_cleanup_(net_freep) struct net *net = NULL;
 	_cleanup_(announce_freep) struct announce *announce = NULL;
+	_cleanup_json_ json_t *families = json_object();
 	_cleanup_free_ char *found = NULL;
 	struct lh_addresses wanted;
 	struct lh_record record;
@@ -124,20 +164,18 @@ static int start(struct method *m, struct err *err)
 	r = announce_probe(announce, ANNOUNCE_PROBE_WAIT_MS, err);
 	if (r < 0)
 		return r;
-	record.n = wanted.n;
-	for (size_t i = 0; i < wanted.n; i++)
-		record.v[i] = wanted.v[i].ip;
+	fill_record(m, &wanted, &record, families);
 	r = lh_record_write(m->rs, &record, err);
 	if (r == 0)
 		r = net_guard(GATE_ON_ADAPTER, record.v, record.n, err);
 	if (r == 0)
-		r = add_all(net, &wanted, err);
+		r = add_all(net, &wanted, &record, err);
 	if (r < 0) {
 		(void)remove_all(net, &record, NULL);   /* if this fails, Stop tries again */
 		return r;
 	}
 	announce_repeatedly(TAKE_PTR(announce));
-	method_publish(m, SCHA_RSSTATUS_OK, is_shared(m) ? "SharedAddress online." : "LogicalHostname online.", found, NULL);
+	publish(m, &record, found, families);
 	return 0;
 }
 
@@ -173,6 +211,13 @@ static int postnet_stop(struct method *m, struct err *err)
 	return r;
 }
 
+static int check_route_command(const char *path, struct err *err)
+{
+	if (*path && (*path != '/' || strlen(path) >= sizeof ((struct lh_record *)0)->command || access(path, X_OK) < 0))
+		return err_set(err, -EINVAL, "Route_command: %s is not the full path of a program on this node", path);
+	return 0;
+}
+
 static int validate(struct method *m, struct err *err)
 {
 	_cleanup_(net_freep) struct net *net = NULL;
@@ -181,9 +226,12 @@ static int validate(struct method *m, struct err *err)
 	struct lh_record record;
 	int r;
 
-	if (m->update && !method_given(m, "HostnameList") && !method_given(m, "NetIfList"))
+	if (m->update && !method_given(m, "HostnameList") && !method_given(m, "NetIfList") && !method_given(m, "Routed") &&
+	    !method_given(m, "Route_command"))
 		return 0;                       /* no relevant change */
 	r = survey(m, &net, &wanted, &record, &found, err);
+	if (r == 0)
+		r = lh_check_netiflist(m, err) ?: check_route_command(method_str(m, "Route_command", ""), err);
 	if (r == 0)
 		r = lh_check_unique(m, &wanted, err);
 	if (r == 0)

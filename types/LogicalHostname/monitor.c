@@ -19,6 +19,7 @@
 
 #define TRY_MS       100                /* delay before the next try to restore an address: the interface may be coming up again */
 #define TRY_MAX_MS   2000               /* the delay doubles after each try, up to this value */
+#define LACKING_MS   1000               /* between two looks for the interface of an address that Start could not add */
 #define PATIENCE_MS  2000               /* after this time, ask another node to take over the group */
 #define FLICKER_MS   500                /* a network that is down for a shorter time does not move the group */
 #define ASK_AGAIN_MS 10000              /* if no node could, ask again after this time */
@@ -29,6 +30,7 @@ struct guard {
 	struct lh_record  record;
 	char              on[LH_ADDRESSES_MAX][IF_NAMESIZE];    /* last known interface of each address; "": unknown */
 	int64_t           lost_ms, asked_ms;                    /* since when something is wrong; when another node was last asked; or 0 */
+	bool              lacks;                                /* an address has had no interface since the start */
 	struct vl_conn   *cluster;                              /* reports the state of the public networks */
 	const struct public_networks_reply *networks;           /* the last report; NULL: none yet */
 };
@@ -45,7 +47,7 @@ static void learn_places(struct guard *g, const struct net *net)
 }
 
 /* As in Start: if another machine uses the address now, it keeps it. */
-static int put_back(struct net *net, const struct net_ip *ip, const char *name, struct err *err)
+static int put_back(const struct guard *g, struct net *net, const struct net_ip *ip, const char *name, struct err *err)
 {
 	_cleanup_(announce_freep) struct announce *announce = NULL;
 	struct announce_target target = { .ip = *ip };
@@ -53,7 +55,7 @@ static int put_back(struct net *net, const struct net_ip *ip, const char *name, 
 	unsigned prefix;
 	int r;
 
-	r = net_choose(net, ip, net_if_named(net, name) ? name : NULL, &on, &prefix, err);
+	r = lh_choose(net, ip, net_if_named(net, name) ? name : NULL, g->record.routed, &on, &prefix, err);
 	if (r < 0)
 		return r;
 	target.on = *on;
@@ -69,7 +71,7 @@ static int put_back(struct net *net, const struct net_ip *ip, const char *name, 
 	if (r < 0 && r != -EEXIST)
 		return r;
 	announce_repeatedly(TAKE_PTR(announce));
-	return 0;
+	return lh_tell_routers(&g->record, ip, true, err);
 }
 
 static void tell(const struct guard *g, scha_rsstatus_t status, const char *text)
@@ -84,20 +86,24 @@ static int look(struct guard *g, struct err *err)
 	_cleanup_(net_freep) struct net *net = NULL;
 	int r = net_new(&net, err);
 
+	g->lacks = false;
 	for (size_t i = 0; net && i < g->record.n; i++) {
+		const struct net_assigned *a = net_find(net, &g->record.v[i]);
+		bool lacking = !a && g->record.lacking[i];
+		int gone = a ? lh_check_subnet(net, a, g->record.routed, err) : 1;
+		int back = gone > 0 ? put_back(g, net, &g->record.v[i], g->on[i], lacking ? NULL : err) : gone;
 		_cleanup_free_ char *text = NULL;
 		char ip[NET_IP_TEXT];
-		int back;
 
-		if (net_find(net, &g->record.v[i]))
+		g->lacks |= lacking && back < 0;        /* Start has reported it; another node may lack it, too */
+		r = back < 0 && !lacking ? back : r;
+		if (back < 0 || !gone)
 			continue;
-		back = put_back(net, &g->record.v[i], g->on[i], err);
-		if (back < 0) {
-			r = back;
-			continue;
-		}
-		text = xasprintf("%s online. Address %s was removed from %s; it is back.", g->kind,
-				 net_ip_text(&g->record.v[i], ip), *g->on[i] ? g->on[i] : "this node");
+		g->record.lacking[i] = false;
+		net_ip_text(&g->record.v[i], ip);
+		text = a ? xasprintf("%s online. Address %s had taken the place of the node's own address; that is repaired.", g->kind, ip)
+		     : lacking ? xasprintf("%s online.", g->kind)
+			       : xasprintf("%s online. Address %s was removed from %s; it is back.", g->kind, ip, *g->on[i] ? g->on[i] : "this node");
 		tell(g, SCHA_RSSTATUS_OK, text);
 	}
 	if (r == 0)
@@ -145,7 +151,7 @@ static void give_over(struct guard *g, int64_t now, const struct err *why)
 
 	if (now - g->lost_ms < (why->code == -ENETDOWN ? FLICKER_MS : PATIENCE_MS) || (g->asked_ms && now - g->asked_ms < ASK_AGAIN_MS))
 		return;
-	text = xasprintf(why->code == -ENETDOWN ? "%s." : "An address is gone and cannot be restored: %s.", why->text);
+	text = xasprintf(why->code == -ENETDOWN || why->code == -EHOSTUNREACH ? "%s." : "An address is gone and cannot be restored: %s.", why->text);
 	tell(g, SCHA_RSSTATUS_FAULTED, text);
 	g->asked_ms = now;
 	e = scha_control(SCHA_GIVEOVER, g->m->rg, g->m->rs);
@@ -193,15 +199,17 @@ int lh_monitor(struct method *m, const char *kind, struct err *err)
 			r = look_at_network(&g, &why);
 		if (r == 0) {
 			recover(&g);
-			pause_ms = -1;
+			pause_ms = g.lacks ? LACKING_MS : -1;
 		} else {
+			bool fresh = !g.lost_ms;
+
 			g.lost_ms = g.lost_ms ? g.lost_ms : service_clock_ms();
 			give_over(&g, service_clock_ms(), &why);
-			pause_ms = pause_ms < 0 ? TRY_MS : MIN(2 * pause_ms, TRY_MAX_MS);
+			pause_ms = fresh ? TRY_MS : MIN(2 * pause_ms, TRY_MAX_MS);
 		}
 		do {
 			(void)poll(p, ARRAY_SIZE(p), pause_ms);
-		} while (!net_removed(events, g.record.v, g.record.n) && r == 0 && !p[1].revents);
+		} while (!net_removed(events, g.record.v, g.record.n) && pause_ms < 0 && !p[1].revents);
 	}
 }
 

@@ -1,4 +1,4 @@
-/* /run/cluster/logical-hostname/RESOURCE: one address per line. */
+/* /run/cluster/logical-hostname/RESOURCE: one address per line; "?" before one that is lacking; "routed"; "command PATH". */
 #include <errno.h>
 #include <stdio.h>
 #include <sys/stat.h>
@@ -7,6 +7,7 @@
 #include "base/buf.h"
 #include "base/file.h"
 #include "api/lib/ask.h"
+#include "base/scan.h"
 
 #define RECORD_DIR "/run/cluster/logical-hostname"
 
@@ -27,17 +28,20 @@ int lh_record_read(const char *rs, struct lh_record *ret, struct err *err)
 {
 	_cleanup_free_ char *path = record_path(rs);
 	_cleanup_(fclosep) FILE *f = fopen(path, "re");
-	char line[128];
+	char line[sizeof ret->command + 16];
 
-	ret->n = 0;
+	*ret = (struct lh_record) { 0 };
 	if (!f && errno == ENOENT)
 		return 0;
 	if (!f)
 		return err_set(err, -errno, "cannot read %s: %s", path, strerror(errno));
-	while (ret->n < LH_ADDRESSES_MAX && fgets(line, sizeof line, f)) {
+	while (fgets(line, sizeof line, f)) {
 		line[strcspn(line, "\n")] = '\0';
-		if (net_ip_parse(line, &ret->v[ret->n]))
-			ret->n++;
+		ret->routed |= streq(line, "routed");
+		if (text_after(line, "command "))
+			text_printf(ret->command, sizeof ret->command, "%s", text_after(line, "command "));
+		else if (ret->n < LH_ADDRESSES_MAX && net_ip_parse(line + (*line == '?'), &ret->v[ret->n]))
+			ret->lacking[ret->n++] = *line == '?';
 	}
 	return 0;
 }
@@ -51,8 +55,12 @@ int lh_record_write(const char *rs, const struct lh_record *record, struct err *
 	for (size_t i = 0; i < record->n; i++) {
 		char text[NET_IP_TEXT];
 
-		buf_printf(&lines, "%s\n", net_ip_text(&record->v[i], text));
+		buf_printf(&lines, "%s%s\n", record->lacking[i] ? "?" : "", net_ip_text(&record->v[i], text));
 	}
+	if (record->routed)
+		buf_puts(&lines, "routed\n");
+	if (*record->command)
+		buf_printf(&lines, "command %s\n", record->command);
 	return file_replace(path, lines.len ? lines.s : "", err);
 }
 
@@ -67,6 +75,17 @@ bool lh_record_has(const struct lh_record *record, const struct net_ip *ip)
 {
 	for (size_t i = 0; i < record->n; i++)
 		if (net_ip_equal(&record->v[i], ip))
+			return true;
+	return false;
+}
+
+bool lh_is_recorded(const struct net_ip *ip)
+{
+	_cleanup_free_ char *dir = ask_path(RECORD_DIR);
+	struct lh_record record;
+
+	FOR_NAMES(rs, "%s", dir)
+		if (lh_record_read(rs, &record, NULL) == 0 && lh_record_has(&record, ip))
 			return true;
 	return false;
 }

@@ -38,6 +38,37 @@ static char *adapter_of_node(const struct method *m)
 	return NULL;
 }
 
+static bool is_node(const struct get_cluster_reply *cluster, const char *name)
+{
+	_cleanup_free_ char *machine = xstrndup(name, strcspn(name, ":"));
+	int id = 0;
+
+	(void)number_parse(machine, 1, INT32_MAX, &id);
+	FOR_ALL(node, cluster->nodes)
+		if (streq(node->name, machine) || (id && node->id == id))
+			return true;
+	return false;
+}
+
+int lh_check_netiflist(const struct method *m, struct err *err)
+{
+	_cleanup_(strlist_done) struct strlist list = { 0 };
+	_cleanup_shape_ const struct get_cluster_reply *cluster = NULL;
+	_cleanup_free_ char *own = adapter_of_node(m);
+
+	method_list(m, "NetIfList", &list);
+	if (list.n == 0 || ASK_READ("GetCluster", NULL, get_cluster_reply, &cluster, NULL) != SCHA_ERR_NOERR)
+		return 0;
+	for (size_t i = 0; i < list.n; i++) {
+		const char *at = strchr(list.v[i], '@');
+		bool remnant = m->create ? own != NULL : text_has_word(method_old(m, "NetIfList"), ",", list.v[i]);
+
+		if (!remnant && (!at || !is_node(cluster, at + 1)))
+			return err_set(err, -EINVAL, "NetIfList: %s names no node of the cluster; write ADAPTER@NODE, see clnode list", list.v[i]);
+	}
+	return 0;
+}
+
 static bool has_ip(const struct lh_addresses *list, const struct net_ip *ip)
 {
 	for (size_t i = 0; i < list->n; i++)
@@ -72,7 +103,7 @@ static char *addresses_text(const struct addrinfo *list)
 }
 
 /* All addresses of the name that have an interface.  If both IPv4 and IPv6 are in use, the name is reachable by both. */
-static int resolve_name(const char *name, const char *adapter, const struct net *net, struct lh_addresses *ret,
+static int resolve_name(const char *name, const char *adapter, bool routed, const struct net *net, struct lh_addresses *ret,
 			struct buf *found, struct err *err)
 {
 	_cleanup_free_ char *all = NULL;
@@ -95,7 +126,9 @@ static int resolve_name(const char *name, const char *adapter, const struct net 
 		if (ai->ai_family != AF_INET && ai->ai_family != AF_INET6)
 			continue;
 		net_ip_from_sockaddr(ai->ai_addr, &ip);
-		r = net_choose(net, &ip, adapter, &on, &prefix, &why);
+		r = lh_choose(net, &ip, adapter, routed, &on, &prefix, &why);
+		if (r < 0 && ret->lacking_count < LH_ADDRESSES_MAX)
+			ret->lacking[ret->lacking_count++] = ip;
 		if (r < 0)
 			continue;
 		usable = true;
@@ -117,7 +150,7 @@ int lh_resolve(const struct method *m, const struct net *net, struct lh_addresse
 	_cleanup_(strlist_done) struct strlist names = { 0 };
 	_cleanup_free_ char *adapter = NULL;
 
-	ret->n = 0;
+	ret->n = ret->lacking_count = 0;
 	method_list(m, "HostnameList", &names);
 	if (names.n == 0)
 		return err_set(err, -EINVAL, "HostnameList is empty");
@@ -127,7 +160,7 @@ int lh_resolve(const struct method *m, const struct net *net, struct lh_addresse
 	if (!method_bool(m, "CheckNameService", true))
 		(void)__nss_configure_lookup("hosts", "files"); /* only for this process; if it fails, the name service is asked */
 	for (size_t i = 0; i < names.n; i++) {
-		int r = resolve_name(names.v[i], adapter, net, ret, &found, err);
+		int r = resolve_name(names.v[i], adapter, method_bool(m, "Routed", false), net, ret, &found, err);
 
 		if (r < 0)
 			return r;

@@ -417,6 +417,8 @@ json_t *rgm_resource_json(const struct rgm *rgm, const char *name, const char *g
 	ju_set_new(o, "network_resources", rgm_network_resources(rgm, rs));
 	ju_set_int(o, "seq", (int64_t)rs->rg->gen);
 	ju_set_int(o, "type_seq", type_gen(rgm, rs->rt));
+	if (rs->all.values)
+		ju_set_new(o, "values", json_incref(rs->all.values));
 	ju_set_str(o, "self", rgm_node_name(rgm, rgm->self));
 	ju_set_int(o, "self_id", rgm->self);
 	return o;

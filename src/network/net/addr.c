@@ -54,7 +54,8 @@ static void read_address(struct nl_object *object, void *ctx)
 	if (!local || (family != AF_INET && family != AF_INET6) || (unsigned)rtnl_addr_get_ifindex(address) == net->loopback)
 		return;
 	*a = (struct net_assigned) { .ip.family = family, .prefix = (unsigned)rtnl_addr_get_prefixlen(address),
-				     .ifindex = (unsigned)rtnl_addr_get_ifindex(address) };
+				     .ifindex = (unsigned)rtnl_addr_get_ifindex(address), .secondary = rtnl_addr_get_flags(address) & IFA_F_SECONDARY,
+				     .has_route = !(rtnl_addr_get_flags(address) & IFA_F_NOPREFIXROUTE) };
 	memcpy(a->ip.bytes, nl_addr_get_binary_addr(local), MIN((size_t)nl_addr_get_len(local), net_ip_size(&a->ip)));
 	net->address_count++;
 }
@@ -144,9 +145,10 @@ const struct net_assigned *net_find(const struct net *net, const struct net_ip *
 
 /* ---- choosing the interface ---- */
 
-static bool in_subnet(const struct net_ip *ip, const struct net_assigned *of)
+bool net_in_subnet(const struct net_ip *ip, const struct net_assigned *of)
 {
-	if (ip->family != of->ip.family)
+	/* An address with a full prefix, such as one of net_add() for IPv6, does not show the subnet of the interface. */
+	if (ip->family != of->ip.family || of->prefix == net_ip_size(ip) * 8)
 		return false;
 	for (unsigned bit = 0; bit < of->prefix; bit += 8) {
 		unsigned n = MIN(of->prefix - bit, 8u);
@@ -168,8 +170,7 @@ int net_choose(const struct net *net, const struct net_ip *ip, const char *name,
 		const struct net_assigned *a = &net->addresses[i];
 		const struct net_if *on = net_if_find(net, a->ifindex);
 
-		/* Skip addresses with a full prefix, such as those of net_add() for IPv6: they do not show the subnet of the interface. */
-		if (!on || !on->up || a->prefix == net_ip_size(ip) * 8 || !in_subnet(ip, a))
+		if (!on || !on->up || !net_in_subnet(ip, a))
 			continue;
 		if ((!name || streq(on->name, name)) && (!best || a->prefix > best->prefix))
 			best = a;
@@ -290,7 +291,7 @@ static bool is_among(const struct nlmsghdr *h, const struct net_ip *ips, size_t 
 	for (size_t i = 0; i < n; i++)
 		if (net_ip_equal(&ips[i], &ip))
 			return true;
-	return false;
+	return a->ifa_prefixlen < net_ip_size(&ip) * 8 && (ip.family == AF_INET6 || !(a->ifa_flags & IFA_F_SECONDARY));
 }
 
 bool net_removed(int fd, const struct net_ip *ips, size_t n)

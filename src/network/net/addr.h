@@ -17,6 +17,8 @@ struct net_if {
 struct net_assigned {                   /* an address of an interface */
 	struct net_ip ip;
 	unsigned prefix, ifindex;
+	bool     secondary;             /* IPv4: another address of the interface is the first of this subnet */
+	bool     has_route;             /* the kernel adds the route to its subnet */
 };
 
 /* A snapshot of interfaces and addresses, and a socket for changes.  It has no addresses of the loopback interface: these do not count as
@@ -32,6 +34,7 @@ const struct net_if *net_if_find(const struct net *net, unsigned index);        
 const struct net_if *net_if_named(const struct net *net, const char *name);
 /* The entry of an address; NULL: this node does not have it. */
 const struct net_assigned *net_find(const struct net *net, const struct net_ip *ip);
+bool net_in_subnet(const struct net_ip *ip, const struct net_assigned *of);     /* false if `of` has a full prefix */
 
 /* Chooses the interface whose subnet contains the address.  It must be up and not the loopback.  If there are several, the one with the longest
  * prefix.  name: accept only this interface; NULL: any.  *ret_prefix: the prefix length for net_add(): that of the subnet for IPv4, 128 for
@@ -49,5 +52,5 @@ int net_remove_from(struct net *net, const struct net_ip *ip, unsigned ifindex, 
 
 /* Returns a descriptor that becomes readable when any address is removed from this node; the caller closes it. */
 int  net_removals_open(struct err *err);
-/* Reads the waiting events without blocking.  True: one of these addresses was removed, or events were lost. */
+/* Reads the waiting events without blocking.  True: one of these addresses or the first one of a subnet was removed, or events were lost. */
 bool net_removed(int fd, const struct net_ip *ips, size_t n);

@@ -59,34 +59,48 @@ static int add_to_new(struct move *m, struct rtnl_addr *a, const struct net_if *
 	return r < 0 ? err_set(err, -EIO, "cannot add an address to %s: %s", to->name, nl_geterror(r)) : 0;
 }
 
-/* The kernel makes the routes to the subnets by itself. */
-static bool is_own_route(const struct move *m, struct rtnl_route *route)
+/* False: no hop of the route uses the old interface.  The kernel refuses a route with the flags that it sets for a link without carrier. */
+static bool redirect(const struct move *m, struct rtnl_route *route)
 {
-	struct rtnl_nexthop *hop = rtnl_route_nexthop_n(route, 0);
+	bool found = false;
 
-	return rtnl_route_get_nnexthops(route) == 1 && rtnl_route_nh_get_ifindex(hop) == m->from && rtnl_route_get_protocol(route) != RTPROT_KERNEL &&
-	       rtnl_route_get_table(route) != RT_TABLE_LOCAL;
+	rtnl_route_unset_flags(route, RTNH_COMPARE_MASK);
+	for (int i = 0; i < rtnl_route_get_nnexthops(route); i++) {
+		struct rtnl_nexthop *hop = rtnl_route_nexthop_n(route, i);
+
+		rtnl_route_nh_unset_flags(hop, RTNH_COMPARE_MASK);
+		if (rtnl_route_nh_get_ifindex(hop) == m->from) {
+			rtnl_route_nh_set_ifindex(hop, m->to);
+			found = true;
+		}
+	}
+	return found;
 }
 
-static int move_routes(struct move *m, struct err *err)
+/* direct: those without a gateway.  The kernel makes the routes to the subnets by itself. */
+static int move_routes(struct move *m, bool direct, struct err *err)
 {
 	int r = 0;
 
 	for (struct nl_object *o = nl_cache_get_first(m->routes); o; o = nl_cache_get_next(o)) {
 		struct rtnl_route *route = (struct rtnl_route *)o, *copy;
-		int one;
+		char to[64];
+		int one = 0;
 
-		if (!is_own_route(m, route))
+		if (rtnl_route_get_protocol(route) == RTPROT_KERNEL || rtnl_route_get_table(route) == RT_TABLE_LOCAL ||
+		    !rtnl_route_get_nnexthops(route) || direct != !rtnl_route_nh_get_gateway(rtnl_route_nexthop_n(route, 0)))
 			continue;
 		copy = (struct rtnl_route *)nl_object_clone(o);
 		if (!copy)
 			return err_set(err, -ENOMEM, "no memory for a route");
-		rtnl_route_nh_set_ifindex(rtnl_route_nexthop_n(copy, 0), m->to);
-		(void)rtnl_route_delete(m->socket, route, 0);   /* it may be gone with its source address */
-		one = rtnl_route_add(m->socket, copy, NLM_F_CREATE | NLM_F_REPLACE);
+		if (redirect(m, copy)) {
+			(void)rtnl_route_delete(m->socket, route, 0);   /* it may be gone with its source address */
+			one = rtnl_route_add(m->socket, copy, NLM_F_CREATE | NLM_F_REPLACE);
+		}
 		rtnl_route_put(copy);
 		if (one < 0)
-			r = err_set(err, -EIO, "cannot move a route: %s", nl_geterror(one));
+			r = err_set(err, -EIO, "cannot move the route to %s: %s", nl_addr2str(rtnl_route_get_dst(route), to, sizeof to),
+				    nl_geterror(one));
 	}
 	return r;
 }
@@ -120,7 +134,8 @@ int net_move(const char *from, const char *to, struct err *err)
 	if (r < 0)
 		return r;
 	remove_from_old(&m);
-	return move_routes(&m, err);
+	r = move_routes(&m, true, err);         /* a gateway may need one of them */
+	return move_routes(&m, false, err) ?: r;
 }
 
 void net_announce(const char *name)

@@ -171,7 +171,7 @@ int private_apply(const struct private_net *old, const struct private_net *want,
 	_cleanup_(net_freep) struct net *net = NULL;
 	int r = net_new(&net, err);
 
-	if (r == 0 && want->host && want->host != old->host)
+	if (r == 0 && want->host)
 		r = check_free(net, want->host, err);
 	if (r < 0)
 		return r;

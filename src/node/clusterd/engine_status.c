@@ -32,6 +32,8 @@ static json_t *add_cluster(const struct engine *e, json_t *status)
 		if (nodeset_has(ms->lost, id) && e->lost_ms[id] &&
 		    e->context.now_ms > e->lost_ms[id] + cmm_timers(e->cmm)->takeover_ms + OVERDUE_MS)
 			ju_set_bool(v, "overdue", true);
+		if (id <= CMM_NODE_ID_MAX && netview_get(e->net, id)->has.dispatch_fault)
+			ju_set_str(v, "dispatch_fault", netview_get(e->net, id)->dispatch_fault);
 		ju_set_int(v, "clock_ms", wall_ahead(e, id) - wall_ahead(e, e->self));
 	}
 	ju_set_new(status, "quorum", status_quorum(e->cmm, infrastructure, e->rgm));

@@ -15,7 +15,12 @@ struct engine_snapshot { uint64_t epoch; int64_t clock; const json_t *cmm, *core
 struct engine_tail { nodeset view; uint64_t end; const json_t *log; };
 /* The network state of a node; see netview.h.  clock: how far the wall clock is ahead of the cluster's, in ms.
  * fence: see engine_fence_answers(). */
-struct engine_net { const json_t *links, *adapters, *measured, *fence; int64_t clock; uint64_t failing /* quorum devices, bit id */; };
+struct engine_net {
+	const json_t *links, *adapters, *measured, *fence;
+	const char *dispatch_fault;
+	int64_t clock;
+	uint64_t failing;       /* quorum devices, bit id */
+};
 
 /* From this position of the log on, a node is ready.  It is never sent: each engine makes it from CMM_READY. */
 struct engine_ready { uint32_t node; nodeset members, ready; };

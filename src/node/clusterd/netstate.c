@@ -42,6 +42,7 @@ struct netstate {
 	uint64_t down_until_ms[NET_LINKS_MAX];  /* because of the carrier; UINT64_MAX: there is none now */
 	json_t  *report;                        /* the last one reported */
 	struct routes *routes;
+	char     dispatch_fault[256];
 };
 
 /* ---- on the worker ---- */
@@ -140,8 +141,8 @@ static void tell(struct netstate *s)
 
 	if ((s->known & all) != all)
 		return;
-	report = ju_pack("{so,so,sO*}", "links", s->links ? json_incref(s->links) : json_object(), "adapters", adapters_json(s), "measured",
-			 s->measured);
+	report = ju_pack("{so,so,sO*,ss*}", "links", s->links ? json_incref(s->links) : json_object(), "adapters", adapters_json(s), "measured",
+			 s->measured, "dispatch_fault", *s->dispatch_fault ? s->dispatch_fault : NULL);
 	if (json_equal(report, s->report)) {
 		json_decref(report);
 		return;
@@ -251,13 +252,13 @@ static void on_gather(uv_timer_t *timer)
 static void on_news(uv_poll_t *poll, int status, int events)
 {
 	struct netstate *s = poll->data;
-	char message[4096];
+	struct nlmsghdr head = { 0 };
 
 	(void)status;
 	(void)events;
-	while (recv(nl_socket_get_fd(s->news), message, sizeof message, MSG_DONTWAIT | MSG_TRUNC) >= 0 || errno == ENOBUFS ||
-	       errno == EINTR)
-		;
+	while (recv(nl_socket_get_fd(s->news), &head, sizeof head, MSG_DONTWAIT | MSG_TRUNC) >= 0 || errno == ENOBUFS || errno == EINTR)
+		if (head.nlmsg_type != RTM_NEWADDR)     /* the repair itself sends these */
+			routes_doubt(s->routes);
 	if (!uv_is_active((uv_handle_t *)&s->gather))
 		uv_timer_start(&s->gather, on_gather, NETSTATE_GATHER_MS, 0);
 }
@@ -286,6 +287,12 @@ static void on_public_peers(void *ctx, struct strlist *ret)
 	struct netstate *s = ctx;
 
 	s->config.peers(s->config.ctx, ret);
+}
+
+void netstate_dispatch_fault(struct netstate *s, const char *text)
+{
+	text_printf(s->dispatch_fault, sizeof s->dispatch_fault, "%s", text);
+	tell(s);
 }
 
 struct publicnet *netstate_public(struct netstate *s) { return s->public; }

@@ -37,5 +37,7 @@ struct publicnet *netstate_public(struct netstate *state);      /* the public ne
 void netstate_configured(struct netstate *state);
 /* Call it when corosync's ring has changed: reads the links now, and then every second. */
 void netstate_links(struct netstate *state);
+/* Adds scaler_fault() to the report. */
+void netstate_dispatch_fault(struct netstate *state, const char *text);
 /* Removes the private addresses and their routes.  Blocks; the loop must not run after it. */
 void netstate_end(struct netstate *state);

@@ -293,6 +293,15 @@ static void on_paths(void *ctx, const struct dispatch_paths *paths)
 	scaler_paths(((struct node *)ctx)->scaler, paths);
 }
 
+static void on_scaled(void *ctx)
+{
+	struct node *node = ctx;
+
+	if (node->net)
+		netstate_dispatch_fault(node->net, scaler_fault(node->scaler));
+	methods_go_on(node);
+}
+
 static void on_peers(void *ctx, struct strlist *ret)
 {
 	engine_public_addresses(((struct node *)ctx)->engine, ret);
@@ -350,7 +359,7 @@ void node_connect_parts(struct node *node)
 	node->fence_watch = fence_watch_new(node->loop, node->self, on_fence_answers, node);
 	node->secrets = secrets_new(node->loop, node->self);
 	secrets_update(node->secrets, on_infrastructure(node));
-	node->scaler = scaler_new(node->loop, node->self, methods_go_on, node);
+	node->scaler = scaler_new(node->loop, node->self, on_scaled, node);
 	if (!node->local)
 		node->nodelist = nodelist_new(node->loop, on_infrastructure(node));
 	node->timer.data = node;

@@ -10,8 +10,8 @@ struct routes {
 	uv_loop_t *loop;
 	struct private_net in_force, wanted, on_worker;
 	uv_work_t work;
-	bool busy;
-	struct err err;
+	bool busy, doubted;
+	struct err err, told;
 };
 
 static uint32_t ip4(const char *text)
@@ -78,8 +78,9 @@ static void on_private_done(uv_work_t *w, int status)
 
 	(void)status;
 	routes->busy = false;
-	if (routes->err.code)
+	if (routes->err.code && !streq(routes->err.text, routes->told.text))
 		log_err("%s", routes->err.text);
+	routes->told = routes->err;
 	/* Also after an error: it is reported once, and tried again after the next change. */
 	routes->in_force = routes->on_worker;
 	begin_private(routes);
@@ -88,11 +89,19 @@ static void on_private_done(uv_work_t *w, int status)
 static void begin_private(struct routes *routes)
 {
 	/* NOLINTNEXTLINE(bugprone-suspicious-memory-comparison): want_private() clears the padding */
-	if (routes->busy || memcmp(&routes->in_force, &routes->wanted, sizeof routes->in_force) == 0)
+	bool same = memcmp(&routes->in_force, &routes->wanted, sizeof routes->in_force) == 0;
+
+	if (routes->busy || (same && !routes->doubted))
 		return;
+	routes->doubted = false;
 	routes->busy = true;
 	routes->on_worker = routes->wanted;
 	uv_queue_work(routes->loop, &routes->work, on_private_work, on_private_done);
+}
+
+void routes_doubt(struct routes *routes)
+{
+	routes->doubted = true;
 }
 
 void routes_end(struct routes *routes)

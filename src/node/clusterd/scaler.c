@@ -1,11 +1,14 @@
 #include "node/clusterd/scaler.h"
 
+#include <poll.h>
+#include <stdatomic.h>
 #include <stdio.h>
 
 #include "base/json.h"
 #include "base/log.h"
 
-#define LOOK_AGAIN_MS 2000              /* while an address is kept only for its last connections */
+#define SWEEP_MS 1000                   /* the kernel has no event for a changed setting or for the end of a connection */
+#define END_WAIT_MS 200                 /* for the worker, when the node leaves */
 
 struct scaler {
 	uv_loop_t *loop;
@@ -14,16 +17,18 @@ struct scaler {
 	void    *ctx;
 	json_t  *services, *applied;            /* as of rgm_scalable(): now, and given to the worker */
 	struct dispatch_paths paths;
-	bool     paths_changed, again;
+	bool     paths_changed, again, ended;
+	bool     sweeps;                        /* the plan of the worker is not new */
 	uv_timer_t timer;
 	/* the worker's; the loop does not touch them while busy */
 	bool     busy;
+	atomic_bool working;                    /* busy, and the worker has not finished */
 	uv_work_t work;
 	struct dispatch_kernel *kernel;
 	struct dispatch_plan *plan;
 	struct dispatch_paths plan_paths;
 	struct err err;
-	char     told[sizeof ((struct err *)0)->text];  /* the last error, which is logged once; the next change tries again */
+	char     told[sizeof ((struct err *)0)->text];  /* the last error, which is logged once */
 };
 
 static void begin(struct scaler *s);
@@ -34,9 +39,9 @@ static void on_work(uv_work_t *work)
 
 	s->err = (struct err) { 0 };
 	(void)dispatch_kernel_apply(s->kernel, s->plan, &s->plan_paths, &s->err);
+	s->working = false;
 }
 
-/* The kernel has no event for the end of a connection. */
 static void on_timer(uv_timer_t *timer)
 {
 	struct scaler *s = timer->data;
@@ -52,20 +57,23 @@ static void on_done(uv_work_t *work, int status)
 	(void)status;
 	if (s->err.code && !streq(s->err.text, s->told))
 		log_err("Scalable services: %s", s->err.text);
+	if (s->sweeps && *dispatch_kernel_repaired(s->kernel))
+		log_warn("Scalable services: %s was changed by other software; it is repaired", dispatch_kernel_repaired(s->kernel));
 	(void)snprintf(s->told, sizeof s->told, "%s", s->err.code ? s->err.text : "");
 	s->plan = dispatch_plan_free(s->plan);
 	s->busy = false;
-	if (dispatch_kernel_waits(s->kernel))
-		uv_timer_start(&s->timer, on_timer, LOOK_AGAIN_MS, 0);
+	if (json_array_size(s->applied) || dispatch_kernel_waits(s->kernel))
+		uv_timer_start(&s->timer, on_timer, SWEEP_MS, 0);
 	begin(s);
 	s->changed(s->ctx);
 }
 
 static void begin(struct scaler *s)
 {
-	if (s->busy || (!s->again && json_equal(s->services, s->applied) && (!s->paths_changed || !json_array_size(s->services))))
+	if (s->busy || s->ended || (!s->again && json_equal(s->services, s->applied) && (!s->paths_changed || !json_array_size(s->services))))
 		return;
-	s->busy = true;
+	s->busy = s->working = true;
+	s->sweeps = !s->paths_changed && json_equal(s->services, s->applied);
 	s->paths_changed = s->again = false;
 	json_decref(s->applied);
 	s->applied = json_incref(s->services);
@@ -92,9 +100,12 @@ void scaler_paths(struct scaler *s, const struct dispatch_paths *paths)
 	begin(s);
 }
 
+const char *scaler_fault(const struct scaler *s) { return s->told; }
+
 bool scaler_holds(const struct scaler *s, const char *resource)
 {
-	_cleanup_shape_ const struct scalable_service_list *services = s->busy ? scalable_service_list_read(s->services) : NULL;
+	_cleanup_shape_ const struct scalable_service_list *services = s->busy && !(s->sweeps && json_equal(s->services, s->applied)) ?
+		scalable_service_list_read(s->services) : NULL;
 
 	return services && FIND(*services, name, resource);
 }
@@ -103,7 +114,11 @@ void scaler_end(struct scaler *s)
 {
 	const struct dispatch_plan none = { 0 };
 
-	if (!s->busy && json_array_size(s->applied))
+	uv_timer_stop(&s->timer);
+	for (unsigned ms = 0; ms < END_WAIT_MS && s->working; ms++)
+		(void)poll(NULL, 0, 1);
+	s->ended = true;
+	if (!s->working && json_array_size(s->applied))
 		(void)dispatch_kernel_apply(s->kernel, &none, &s->paths, NULL);
 }
 

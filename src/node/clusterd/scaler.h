@@ -6,7 +6,7 @@
 #include "core/rgm/rgm.h"
 
 struct scaler;
-/* changed: called when scaler_holds() may have a new answer.  Never freed. */
+/* changed: called when scaler_holds() or scaler_fault() may have a new answer.  Never freed. */
 struct scaler *scaler_new(uv_loop_t *loop, uint32_t self, void (*changed)(void *ctx), void *ctx);
 /* Call it after each event, before methods run. */
 void scaler_look(struct scaler *s, const struct rgm *rgm);
@@ -14,5 +14,7 @@ void scaler_look(struct scaler *s, const struct rgm *rgm);
 void scaler_paths(struct scaler *s, const struct dispatch_paths *paths);
 /* This node leaves the cluster: it passes no packets on any more.  May take some milliseconds. */
 void scaler_end(struct scaler *s);
+/* Why the kernel of this node cannot be set up as the services need it; "": it is. */
+const char *scaler_fault(const struct scaler *s);
 /* Must a start method of this resource wait?  Its addresses are not on this node yet. */
 bool scaler_holds(const struct scaler *s, const char *resource);

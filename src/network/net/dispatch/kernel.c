@@ -27,6 +27,7 @@ struct dispatch_kernel {
 	size_t   own_count;
 	struct net_ip *guarded;         /* behind the gate: the addresses of all services, and `own` */
 	size_t   guarded_count;
+	char     repaired[128];         /* the last thing that dispatch_kernel_apply() had to set; "": nothing */
 	bool     waits;                 /* an address is not needed any more, but still has connections */
 };
 
@@ -212,22 +213,52 @@ static void fill_hops(struct dispatch_kernel *k, const struct net *net, const st
 
 /* ---- adapters ---- */
 
-static int set_adapter(const char *name, const char *setting, const char *value, struct err *err)
+static int setting_of(const char *name, const char *setting)
+{
+	char text[16];
+
+	scan_text(text, sizeof text, "/proc/sys/net/ipv4/conf/%s/%s", name, setting);
+	return (int)strtol(text, NULL, 10);
+}
+
+static void note_repair(struct dispatch_kernel *k, const char *what, const char *where)
+{
+	text_printf(k->repaired, sizeof k->repaired, "%s of %s", what, where);
+}
+
+static int set_adapter(struct dispatch_kernel *k, const char *name, const char *setting, char value, struct err *err)
 {
 	_cleanup_free_ char *path = xasprintf("/proc/sys/net/ipv4/conf/%s/%s", name, setting);
-	int fd = open(path, O_WRONLY | O_CLOEXEC);
-	bool ok = fd >= 0 && write(fd, value, strlen(value)) > 0;
+	_cleanup_close_ int fd = -1;
 
-	if (!ok)
-		err_set(err, -errno, "cannot set %s to %s: %s", path, value, strerror(errno));
-	if (fd >= 0)
-		close(fd);
-	return ok ? 0 : -EIO;
+	if (setting_of(name, setting) == value - '0')
+		return 0;
+	fd = open(path, O_WRONLY | O_CLOEXEC);
+	if (fd < 0 || write(fd, &value, 1) != 1)
+		return err_set(err, -errno, "cannot set %s to %c: %s", path, value, strerror(errno));
+	note_repair(k, setting, name);
+	return 0;
+}
+
+/* The clients' addresses are not behind the interconnect, so the strict filter (1) drops their packets.  The higher of both settings counts. */
+static int accept_clients(struct dispatch_kernel *k, const char *name, struct err *err)
+{
+	int r = set_adapter(k, name, "rp_filter", '2', err);
+
+	return MAX(setting_of("all", "rp_filter"), setting_of(name, "rp_filter")) == 1 ? r : 0;
 }
 
 static struct bpf_tc_hook hook_on(unsigned ifindex)
 {
 	return (struct bpf_tc_hook) { .sz = sizeof(struct bpf_tc_hook), .ifindex = (int)ifindex, .attach_point = BPF_TC_INGRESS };
+}
+
+static bool is_attached(unsigned ifindex)
+{
+	struct bpf_tc_hook hook = hook_on(ifindex);
+	struct bpf_tc_opts options = { .sz = sizeof options, .handle = 1, .priority = PRIORITY };
+
+	return bpf_tc_query(&hook, &options) == 0;
 }
 
 static int attach(struct dispatch_kernel *k, const struct net_if *on, bool public, struct err *err)
@@ -237,14 +268,14 @@ static int attach(struct dispatch_kernel *k, const struct net_if *on, bool publi
 	int r;
 
 	for (size_t i = 0; i < k->attached_count; i++)
-		if (k->attached[i].ifindex == on->index && k->attached[i].public == public)
-			return 0;
+		if (k->attached[i].ifindex == on->index) {
+			if (k->attached[i].public == public && is_attached(on->index))
+				return 0;
+			k->attached[i--] = k->attached[--k->attached_count];
+		}
 	if (k->attached_count == ARRAY_SIZE(k->attached))
 		return 0;
-	/* The clients' addresses are not behind the interconnect. */
-	r = public ? 0 : set_adapter(on->name, "rp_filter", "2", err);
-	if (r < 0)
-		return r;
+	note_repair(k, "the filter", on->name);
 	options.prog_fd = bpf_program__fd(bpf_object__find_program_by_name(k->object, public ? "from_clients" : "from_nodes"));
 	r = bpf_tc_hook_create(&hook);
 	if (r == 0 || r == -EEXIST)
@@ -293,27 +324,27 @@ static int attach_all(struct dispatch_kernel *k, struct net *net, const struct d
 
 	/* Only the node that has an address on an adapter answers for it, and replies of the others do not announce it.  This must be so for adapters
 	 * without address, too. */
-	r = set_adapter("all", "arp_ignore", "1", err);
-	if (r == 0)
-		r = set_adapter("all", "arp_announce", "2", err);
+	r = set_adapter(k, "all", "arp_ignore", '1', err);
+	r = set_adapter(k, "all", "arp_announce", '2', err) ?: r;
 	for (size_t i = 0; i < k->attached_count; i++)
 		if (k->attached[i].public && !is_public(net, paths, k->attached[i].ifindex)) {
 			detach(k->attached[i].ifindex);
 			k->attached[i--] = k->attached[--k->attached_count];
 		}
-	for (size_t i = 0; i < paths->public_count && r == 0; i++) {
+	for (size_t i = 0; i < paths->public_count; i++) {
 		const struct net_if *on = net_if_named(net, paths->public[i]);
 
-		r = on && on->ethernet ? attach(k, on, true, err) : 0;
+		r = (on && on->ethernet ? attach(k, on, true, err) : 0) ?: r;
 	}
-	for (size_t i = 0; i < paths->link_count && r == 0; i++) {
+	for (size_t i = 0; i < paths->link_count; i++) {
 		const struct net_assigned *at = net_find(net, &paths->links[i]);
 		const struct net_if *on = at ? net_if_find(net, at->ifindex) : NULL;
 
 		if (!on || !on->ethernet)
 			continue;
-		r = attach(k, on, false, err);
-		if (r == 0 && paths->links[i].family == AF_INET)
+		r = accept_clients(k, on->name, err) ?: r;
+		r = attach(k, on, false, err) ?: r;
+		if (paths->links[i].family == AF_INET)
 			(void)net_add(net, &own, on, 64, NULL);         /* only for IPv6 services; the adapter may have no IPv6 */
 	}
 	return r;
@@ -392,21 +423,26 @@ static bool has_connections(const struct net_ip *ip)
 	return false;
 }
 
+const char *dispatch_kernel_repaired(const struct dispatch_kernel *k) { return k->repaired; }
 bool dispatch_kernel_waits(const struct dispatch_kernel *k) { return k->waits; }
 
 static int set_own(struct dispatch_kernel *k, struct net *net, const struct dispatch_plan *plan, struct err *err)
 {
 	const struct net_if *lo = net_if_named(net, "lo");
-	int r;
+	int r = 0;
 
 	if (!lo)
 		return 0;
 	for (size_t i = 0; i < plan->own_count; i++) {
+		struct err why = { 0 };
+		int added = net_add(net, &plan->own[i], lo, (unsigned)net_ip_size(&plan->own[i]) * 8, &why);
+
+		if (added == 0)
+			note_repair(k, "an address", "lo");
+		else if (added != -EEXIST)
+			r = err_set(err, added, "%s", why.text);
 		if (has(k->own, k->own_count, &plan->own[i]))
 			continue;
-		r = net_add(net, &plan->own[i], lo, (unsigned)net_ip_size(&plan->own[i]) * 8, err);
-		if (r < 0 && r != -EEXIST)
-			return r;
 		k->own = xrealloc(k->own, (k->own_count + 1) * sizeof *k->own);
 		k->own[k->own_count++] = plan->own[i];
 	}
@@ -420,7 +456,7 @@ static int set_own(struct dispatch_kernel *k, struct net *net, const struct disp
 			(void)net_remove_from(net, &k->own[i], lo->index, (unsigned)net_ip_size(&k->own[i]) * 8, NULL);
 			k->own[i--] = k->own[--k->own_count];
 		}
-	return 0;
+	return r;
 }
 
 /* ---- the gate ---- */
@@ -494,14 +530,12 @@ static void remove_all(struct dispatch_kernel *k)
 int dispatch_kernel_apply(struct dispatch_kernel *k, const struct dispatch_plan *plan, const struct dispatch_paths *paths, struct err *err)
 {
 	_cleanup_(net_freep) struct net *net = NULL;
-	int r = net_new(&net, err);
+	int r = net_new(&net, err) ?: guard_all(k, plan, err), own;
 
-	if (r == 0)
-		r = guard_all(k, plan, err);
-	if (r == 0)
-		r = set_own(k, net, plan, err);
+	k->repaired[0] = '\0';
 	if (r < 0)
 		return r;
+	own = set_own(k, net, plan, err);       /* a node without IPv6 still passes packets on */
 	if (!plan->group_count) {
 		remove_all(k);
 		unguard_old(k, plan);
@@ -517,5 +551,5 @@ int dispatch_kernel_apply(struct dispatch_kernel *k, const struct dispatch_plan 
 		r = attach_all(k, net, paths, err);
 	if (r == 0)
 		r = count_clients(k, plan, err);
-	return r < 0 ? r : check_sizes(k, net, err);
+	return r ?: own ?: check_sizes(k, net, err);
 }

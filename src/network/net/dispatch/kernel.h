@@ -22,9 +22,12 @@ struct dispatch_paths {
 
 struct dispatch_kernel;                 /* what is in force */
 struct dispatch_kernel *dispatch_kernel_new(void);
-/* A plan without groups removes everything again.  On an error the rest of the plan is in force as far as possible. */
+/* Compares the kernel with the plan, and repairs it.  A plan without groups removes everything again.
+ * On an error the rest of the plan is in force as far as possible. */
 int dispatch_kernel_apply(struct dispatch_kernel *kernel, const struct dispatch_plan *plan, const struct dispatch_paths *paths, struct err *err);
 /* Removes the filters that an earlier process has attached. */
 int dispatch_kernel_detach_all(struct err *err);
+/* Something that the last call had to set, such as "rp_filter of eth1"; "": the kernel was as planned. */
+const char *dispatch_kernel_repaired(const struct dispatch_kernel *kernel);
 /* The last plan could not remove an address, because connections to it have not ended.  Apply the plan again after a while. */
 bool dispatch_kernel_waits(const struct dispatch_kernel *kernel);
