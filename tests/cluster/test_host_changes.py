@@ -39,6 +39,19 @@ def test_a_node_in_netiflist_must_exist(cluster):
     assert "eth1@node9 names no node" in do(cluster, "clrs set -p NetIfList=eth0@node1,eth1@node9 app1", 10)
 
 
+def test_a_node_without_the_agent(cluster):
+    rtr = 'RESOURCE_TYPE = t; VENDOR_ID = X; RT_BASEDIR = /opt/t; START = run; STOP = run; VALIDATE = run;'
+    for node in cluster.nodes():
+        cluster.lab.sh(node, f"mkdir /opt/t; ln -s /bin/true /opt/t/run; echo '{rtr}' >/opt/t/X.t")
+    for line in ("clrt register -f /opt/t/X.t X.t", "clrg create own", "clrg online -eM own",
+                 "clrs create -g own -t X.t -p Failover_mode=SOFT r"):
+        do(cluster, line)
+    cluster.lab.sh("node2", "rm /opt/t/run")
+    assert "instead" in do(cluster, "clrg switch -n node2 own", 37)
+    assert cluster.group_state(cluster.status(), "own", "node2") == "OFFLINE"
+    do(cluster, "clrg remove-node -n node2 own")
+
+
 def test_the_own_address_is_added_again(cluster):
     cluster.lab.sh("node1", "echo 1 >/proc/sys/net/ipv4/conf/eth0/promote_secondaries; "
                    "ip addr del 10.88.0.1/24 dev eth0; ip addr add 10.88.0.1/24 dev eth0")
@@ -102,6 +115,15 @@ def test_a_scalable_service_is_repaired(scalable, node, change, repaired):
     scalable.lab.sh(node, change)
     scalable.wait_for(lambda _: repaired in scalable.log(node), timeout=20, why=repaired)
     all_nodes_answer(scalable)
+
+
+def test_forecasts(scalable):
+    node = scalable.wait_online("shop-sa-rg")
+    groups = json.loads(do(scalable, f"cluster simulate --crash {node} --json"))["groups"]
+    assert [(g["interrupted"], g["back"]) for g in groups if g["group"] == "shop-rg"] == [(True, True)]
+    for port, program, text in (("99999", "/bin/true", "is not a port"), ("80", "/nix", "no program /nix")):
+        line = f"cluster service add x --dry-run --address app3 --port {port} --run {program}"
+        assert text in do(scalable, line, 3)
 
 
 def test_what_cannot_be_repaired_is_shown(scalable):

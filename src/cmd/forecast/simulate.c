@@ -20,6 +20,7 @@ struct simulate {
 	const struct status_reply *status;
 	json_t *history;                /* "resource.method" -> [[node id, ms], ...], oldest first */
 	json_t *names;                  /* id -> name */
+	json_t *address_groups;         /* rgm_address_groups() */
 	const struct status_reply *before;      /* of the simulation, at its beginning */
 	const struct forecast_step_list *steps; /* until the last simulate_settle() */
 	struct simulation *r;
@@ -101,6 +102,7 @@ struct simulate *simulate_free(struct simulate *f)
 	shape_free(f->status);
 	json_decref(f->history);
 	json_decref(f->names);
+	json_decref(f->address_groups);
 	shape_free(f->before);
 	shape_free(f->steps);
 	free(f->requests);
@@ -147,6 +149,7 @@ static int begin_simulation(const struct cmdline *line, struct simulate *f)
 	f->steps = forecast_step_list_read(simulation_facts(f->r));
 	status = rgm_status(simulation_rgm(f->r));
 	f->before = status_reply_read(status);
+	f->address_groups = rgm_address_groups(simulation_rgm(f->r));
 	FOR_ALL(container, f->before->containers) {
 		ju_set_strf(f->names, container->name, "%u", (uint32_t)container->id);
 		f->containers |= container->member ? node_bit((uint32_t)container->id) : 0;
@@ -282,21 +285,27 @@ static bool is_taken_over(const struct simulate *f, const struct strlist *nodes)
 /* Appends a struct group_forecast, if the group is affected. */
 static void add_story(const struct simulate *f, const struct group_status *group, json_t *stories)
 {
-	_cleanup_(strlist_done) struct strlist before = { 0 }, now = { 0 };
+	_cleanup_(strlist_done) struct strlist before = { 0 }, now = { 0 }, address = { 0 };
+	const struct group_status *of_address = FIND(f->before->groups, name, ju_str(f->address_groups, group->name, "")) ?: group;
 	_cleanup_shape_ const struct takeover *takeover = NULL;
 	int64_t down_since = -1, down_ms = 0;
-	bool moved;
+	bool moved, served;
 
 	FOR_ALL(on, group->nodes)
 		if (is_online(on->state)) {
 			strlist_add(&before, on->node);
 			strlist_add(&now, on->node);
 		}
+	FOR_ALL(on, of_address->nodes)
+		if (is_online(on->state))
+			strlist_add(&address, on->node);
+	served = before.n && address.n;
 	FOR_ALL(step, *f->steps) {
 		follow(&now, group->name, step);
-		if (before.n && !now.n && down_since < 0)
+		follow(&address, of_address->name, step);
+		if (served && !(now.n && address.n) && down_since < 0)
 			down_since = step->at;
-		if (now.n && down_since >= 0) {
+		if (now.n && address.n && down_since >= 0) {
 			down_ms += step->at - down_since;
 			down_since = -1;
 		}

@@ -1,11 +1,13 @@
 /* cluster service: creates a highly available service with one command line, and removes it again.  Runs the commands that an administrator would
  * use, and prints them. */
+#include <errno.h>
 #include <stdio.h>
 
 #include "cmd/cluster/cluster.h"
 #include "cmd/common/client.h"
 #include "cmd/common/objects.h"
 #include "cmd/groups/steps.h"
+#include "core/rgm/rt.h"
 
 #define GENERIC_TYPE "SUNW.gds"
 
@@ -129,6 +131,21 @@ static int make(const struct cmdline *line, const struct service *s, bool regist
 	return code;
 }
 
+/* A dry run asks no agent, and its steps need objects that do not exist.  So it checks here what it can. */
+static int check_dry_run(const struct cmdline *line, const char *what)
+{
+	const char *command = cmdline_has(line, '6') ? cmdline_get(line, '6') : "";
+	_cleanup_free_ char *ports = cmdline_has(line, '4') ? port_list(cmdline_get(line, '4')) : NULL, *canonical = NULL;
+	_cleanup_free_ char *program = xstrndup(command, strcspn(command, " \t;&|<>"));
+	struct err err = { 0 };
+
+	if (ports)
+		(void)prop_check(resource_prop_find("Port_list"), ports, &canonical, &err);
+	if (!err.code && *program == '/' && !strpbrk(program, "$%*\\'\"") && access(program, X_OK) < 0)
+		(void)err_set(&err, -ENOENT, "this node has no program %s", program);
+	return err.code ? command_failed(line, EXIT_INVALID, what, err.text) : EXIT_OK;
+}
+
 /* Checks the arguments before the first step runs. */
 static int check_service(const struct cmdline *line, const struct objects *objects, const struct service *s, bool adding)
 {
@@ -143,7 +160,7 @@ static int check_service(const struct cmdline *line, const struct objects *objec
 	}
 	if ((FIND(objects->config->groups, name, s->group) != NULL) == adding)
 		return command_failed(line, adding ? EXIT_EXISTS : EXIT_NO_OBJECT, what, why);
-	return EXIT_OK;
+	return adding && cmdline_has(line, '5') ? check_dry_run(line, what) : EXIT_OK;
 }
 
 static int add(const struct cmdline *line, const struct objects *objects, const struct service *s)

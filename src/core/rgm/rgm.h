@@ -80,6 +80,8 @@ void rgm_ran(struct rgm *rgm, uint64_t run, const json_t *result, struct core_up
 
 /* An array of ScalableService; caller decrefs.  Except for "here", the same on all members. */
 json_t *rgm_scalable(const struct rgm *rgm);
+/* For each group with a scalable service: the group of its shared address; of the last one, if it has several.  Caller decrefs. */
+json_t *rgm_address_groups(const struct rgm *rgm);
 /* An array of FilesystemConfig, the same on all members; caller decrefs.  Before the first server, node is 0 and found is "". */
 json_t *rgm_filesystems(const struct rgm *rgm, json_t *mount_points);   /* mount_points: NULL, or an array for the paths, also of disabled ones */
 /* The members, and lost nodes that are not known to be dead. */

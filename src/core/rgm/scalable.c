@@ -209,3 +209,23 @@ json_t *rgm_scalable(const struct rgm *rgm)
 				ju_push(services, service(rgm, rgm->rgs[g]->rs[i]));
 	return services;
 }
+
+json_t *rgm_address_groups(const struct rgm *rgm)
+{
+	json_t *all = json_object(), *name;
+	size_t k;
+
+	for (size_t g = 0; g < rgm->rg_count; g++)
+		for (size_t i = 0; rgm->rgs[g]->balances && i < rgm->rgs[g]->rs_count; i++) {
+			const struct rgm_rs *rs = rgm->rgs[g]->rs[i];
+			_cleanup_json_ json_t *names = is_true(rs, "Scalable") ? rgm_network_resources(rgm, rs) : NULL;
+
+			json_array_foreach(names, k, name) {
+				const struct rgm_rs *address = rs_find(rgm, json_string_value(name));
+
+				if (address && address->rt->is_shared_address)
+					ju_set_str(all, rs->rg->name, address->rg->name);
+			}
+		}
+	return all;
+}
