@@ -106,6 +106,7 @@ def test_required_means_required(cluster):
     wait_for_problem(cluster, "Fence device fence_note (fence.2) of node2 does not work")
 
 
+@pytest.mark.long
 def test_cold_start(cluster):
     with_agents(cluster)
     run(cluster, "cluster set -p fencing_policy=required -p fencing_startup_delay=0")
@@ -140,6 +141,7 @@ def lose_the_majority(cluster):
 
 
 @pytest.mark.parametrize("cluster", [4000], indirect=True)
+@pytest.mark.long
 def test_a_survivor_that_has_not_rebooted(cluster):
     cluster.lab.partition("1|2|3")
     for node in "node2", "node3":

@@ -222,6 +222,7 @@ def test_private_networks_come_and_go(cluster):
     assert [node["incarnation"] for node in cluster.status("node1")["nodes"]] == members, "no node was lost meanwhile"
 
 
+@pytest.mark.long
 def test_a_network_that_came_back_counts(cluster):
     """Nodes that booted while switch1 was disabled use it after it is enabled: no node may end when the other network fails."""
     def all_here():

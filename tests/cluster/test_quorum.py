@@ -190,6 +190,7 @@ def test_the_last_device_cannot_be_removed(cluster):
 
 
 @pytest.mark.parametrize("whole", [shared_disk], indirect=True)
+@pytest.mark.long
 def test_corosync_hangs_on_the_last_node(cluster):
     """No other node can take over.  clusterd notices the hang when it must send a message, and ends the node so that it can restart."""
     lab = cluster.lab

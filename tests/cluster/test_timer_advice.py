@@ -88,6 +88,7 @@ def test_a_damaged_file_is_reported(cluster):
     assert cluster.lab.sh("node3", f"cat {FILE}.damaged").startswith('{"version": 1')
 
 
+@pytest.mark.long
 def test_the_warning_comes_while_the_command_still_works(cluster):
     boots = [cluster.lab.pid(node) for node in cluster.nodes()]
     with Delay(cluster.lab, 30):

@@ -181,6 +181,7 @@ def test_takeover_time_is_in_force_at_once(cluster):
     assert serves(cluster)
 
 
+@pytest.mark.long
 def test_one_bad_agent_ends_one_node(cluster):
     """The methods of the agent always fail, and Failover_mode is HARD.  Must be the last test, because a node is ended."""
     cluster.lab.exec("node1", "sh", "-c", "cat >/tmp/bad.rtr", input=BAD_AGENT)
