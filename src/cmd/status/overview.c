@@ -255,8 +255,8 @@ static json_t *read_explanations(const struct cmdline *line, const struct view *
 	FOR_ALL(group, view->status->groups) {
 		_cleanup_json_ json_t *reply = NULL;
 
-		if (group_is_wanted(group) && vl_call_sync(path_state(PATH_CLUSTERD_SOCK), "org.parhelion.Cluster.Explain",
-							   ju_pack("{ss}", "group", group->name), client_time_left(line), &reply, NULL, NULL) == 0)
+		if (group->managed && vl_call_sync(path_state(PATH_CLUSTERD_SOCK), "org.parhelion.Cluster.Explain",
+						   ju_pack("{ss}", "group", group->name), client_time_left(line), &reply, NULL, NULL) == 0)
 			ju_set_new(explain, group->name, TAKE_PTR(reply));
 	}
 	return explain;
