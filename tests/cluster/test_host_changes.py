@@ -52,6 +52,22 @@ def test_a_node_without_the_agent(cluster):
     do(cluster, "clrg remove-node -n node2 own")
 
 
+@pytest.mark.long
+def test_a_group_comes_back_with_its_disk(cluster):
+    cluster.lab.disk_add("array", "16M", kind="scsi", wwid="naa.6001405aaaaaaaaa")
+    do(cluster, "cldevice populate")
+    do(cluster, "cldevicegroup create -t rawdisk -n node1,node2 -d d1 data")
+    do(cluster, "cldevicegroup offline data")
+    for node in cluster.nodes():
+        cluster.lab.disk_cable(node, "array", "pulled")
+    until(cluster, "node1", "test $(cldevice status | grep -c Fail) = 3")
+    assert cluster.cmd("node1", "cldevicegroup", "online", "data").returncode
+    for node in cluster.nodes():
+        cluster.lab.disk_cable(node, "array", "ok")
+    until(cluster, "node1", "cldevicegroup status data | grep Online")
+    assert "tries again" in do(cluster, "clrg explain data")
+
+
 def test_the_own_address_is_added_again(cluster):
     cluster.lab.sh("node1", "echo 1 >/proc/sys/net/ipv4/conf/eth0/promote_secondaries; "
                    "ip addr del 10.88.0.1/24 dev eth0; ip addr add 10.88.0.1/24 dev eth0")
