@@ -53,7 +53,7 @@ int lh_update(int argc, char **argv);
  * service, and never removes an address that another resource or an administrator has added. */
 struct lh_record {
 	struct net_ip v[LH_ADDRESSES_MAX];
-	bool   lacking[LH_ADDRESSES_MAX];       /* Start found no interface for it; the monitor adds it when there is one */
+	bool   lacking[LH_ADDRESSES_MAX];       /* Start found no interface for the address; the monitor adds it later */
 	size_t n;
 	bool   routed;
 	char   command[512];                    /* Route_command */
@@ -68,7 +68,8 @@ bool lh_is_recorded(const struct net_ip *ip);           /* by any resource */
 int lh_choose(const struct net *net, const struct net_ip *ip, const char *name, bool routed, const struct net_if **ret, unsigned *ret_prefix,
 	      struct err *err);
 int lh_tell_routers(const struct lh_record *record, const struct net_ip *ip, bool up, struct err *err);
-/* -EHOSTUNREACH: the node has lost its own address in the subnet.  1: ours had taken its place, and was removed to give it back. */
+/* -EHOSTUNREACH: the node has lost its own address in the subnet.
+ * 1: the kernel had promoted the logical address to primary.  It is removed now, and the caller adds it again as a secondary. */
 int lh_check_subnet(struct net *net, const struct net_assigned *ours, bool routed, struct err *err);
 /* Refuses a NetIfList with a node that does not exist, unless the entry is a harmless remnant of a removed node. */
 int lh_check_netiflist(const struct method *m, struct err *err);

@@ -137,7 +137,7 @@ struct rgm_rg {
 	struct rgm_rg *component;               /* groups that are connected have the same root; by deps_index() */
 	unsigned       mark;                    /* scratch of a search */
 	struct rg_data data;                    /* by data_index() */
-	int64_t        online_ms;               /* when this member last saw it come online */
+	int64_t        online_ms;               /* when this member last saw the group come online */
 	nodeset        data_left_on;            /* absent nodes that were in its Nodelist when they were lost */
 
 	struct rg_replicated {                /* the same on all members */
@@ -147,7 +147,7 @@ struct rgm_rg {
 		bool           fresh;                   /* not started yet since the cluster formed, or since it was brought online by hand */
 		/* an administrator put it on fewer nodes than Desired_primaries: respected until a node joins or leaves */
 		bool           fewer;
-		int64_t        retries;                 /* since it last came online or was asked for; retry.h */
+		int64_t        retries;                 /* rounds of retry.h since the failed starts of the group were last cleared */
 		int64_t        ended_ms;                /* when a node last panicked for it, by Failover_mode HARD; 0: never */
 		uint64_t       moved;                   /* the value of rgm.moves when the group last came to a node or left it */
 		int64_t        moved_ms;                /* and when */
@@ -175,7 +175,7 @@ struct rgm_rg {
 		uint64_t       decided_ver;             /* a decision based on this version is on its way */
 		uint64_t       component_ver;           /* in the root: sum of the versions of all groups in the component */
 		uint64_t       idle_ver;                /* component_ver when the group last needed no action */
-		bool           retries;                 /* it waits for its next try */
+		bool           awaits_retry;            /* retry_wake() must decide on the group again */
 		bool           alone;                   /* no links and no load factors at the last index: its own component */
 	} president;
 };
@@ -204,7 +204,7 @@ struct rgm_node {
 	bool     draining;              /* leaving the cluster: no group starts there, and its groups move away */
 	enum standby standby;           /* clnode standby; kept over boots */
 	uint32_t machine;               /* of a container */
-	int64_t  changed_ms;            /* when this member last saw its disks or networks change */
+	int64_t  changed_ms;            /* when the disks or networks of the node last changed; not replicated */
 	bool     stopped;               /* a container has ended, and its machine is cleaning up; then it is draining, too */
 };
 

@@ -89,8 +89,8 @@ bool retry_decide(struct rgm_rg *rg, struct rgm_decision *ret)
 	nodeset nodes = rgm->level >= 2 ? failed_nodes(rg) : 0;
 	int64_t due;
 
-	rg->president.retries = nodes && lacks_instances(rg);
-	if (!rg->president.retries)
+	rg->president.awaits_retry = nodes && lacks_instances(rg);
+	if (!rg->president.awaits_retry)
 		return false;
 	due = due_ms(rg, nodes);
 	if (due > rgm->now_ms) {
@@ -108,6 +108,6 @@ void retry_wake(struct rgm *rgm)
 		return;
 	rgm->retry_ms = 0;
 	for (size_t g = 0; g < rgm->rg_count; g++)
-		if (rgm->rgs[g]->president.retries)
+		if (rgm->rgs[g]->president.awaits_retry)
 			rgm->rgs[g]->president.idle_ver = 0;
 }

@@ -18,7 +18,7 @@ struct scaler {
 	json_t  *services, *applied;            /* as of rgm_scalable(): now, and given to the worker */
 	struct dispatch_paths paths;
 	bool     paths_changed, again, ended;
-	bool     sweeps;                        /* the plan of the worker is not new */
+	bool     sweeps;                        /* the worker only compares the kernel with an unchanged plan */
 	uv_timer_t timer;
 	/* the worker's; the loop does not touch them while busy */
 	bool     busy;
@@ -104,8 +104,8 @@ const char *scaler_fault(const struct scaler *s) { return s->told; }
 
 bool scaler_holds(const struct scaler *s, const char *resource)
 {
-	_cleanup_shape_ const struct scalable_service_list *services = s->busy && !(s->sweeps && json_equal(s->services, s->applied)) ?
-		scalable_service_list_read(s->services) : NULL;
+	bool pending = s->busy && !(s->sweeps && json_equal(s->services, s->applied));
+	_cleanup_shape_ const struct scalable_service_list *services = pending ? scalable_service_list_read(s->services) : NULL;
 
 	return services && FIND(*services, name, resource);
 }
