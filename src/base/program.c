@@ -5,6 +5,7 @@
 #include <spawn.h>
 #include <stdio.h>
 #include <sys/mman.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 
 #include "base/buf.h"
@@ -135,4 +136,20 @@ int program_do(const char *const argv[], char **ret_output, struct err *err)
 	if (said && *said && (r == 0 || !quote(said, err)))
 		(void)fprintf(stderr, "%s\n", said);
 	return r;
+}
+
+char *program_version(const char *path)
+{
+	_cleanup_close_ int fd = -1;
+	unsigned char block[65536];
+	uint32_t sum = 2166136261u;     /* FNV-1a */
+	struct stat st;
+	ssize_t n;
+
+	if (stat(path, &st) < 0 || !S_ISREG(st.st_mode) || !(st.st_mode & S_IXUSR) || (fd = open(path, O_RDONLY | O_CLOEXEC)) < 0)
+		return NULL;
+	while ((n = read(fd, block, sizeof block)) > 0)
+		for (ssize_t i = 0; i < n; i++)
+			sum = (sum ^ block[i]) * 16777619u;
+	return n < 0 ? NULL : xasprintf("has %lld bytes (checksum %08x)", (long long)st.st_size, sum);
 }

@@ -16,3 +16,5 @@ int program_run_on(const char *const argv[], int in, int out, int errors, int *r
 int program_do(const char *const argv[], char **ret_output, struct err *err);
 /* Only starts it, and returns its process id or a negative errno.  ret_output: a pipe with its standard output; caller closes; may be NULL. */
 pid_t program_start(const char *const argv[], int *ret_output, struct err *err);
+/* To compare the copies of a program on several nodes: "has 1234 bytes (checksum 89abcdef)"; caller frees.  NULL: it is no executable file. */
+char *program_version(const char *path);

@@ -226,7 +226,7 @@ WRONG = [
     ("scstat -W -v", USAGE, "-v has no effect with these options"),
     ("scstat -Divv", USAGE, "use it with -n, -q or -g"),
     ("cluster", USAGE, "usage: cluster SUBCOMMAND"),
-    ("cluster list-checks", REFUSED, "(C100037) Failed to run cluster list-checks - a list of the checks is not built yet"),
+    ("cluster monitor-heartbeat", REFUSED, "(C100037) Failed to run cluster monitor-heartbeat - switching heartbeat monitoring on and off"),
     ("cluster frob", USAGE, 'cluster:  (C100003) There is no subcommand "frob"'),
     ("cluster timeline --since yesterday", USAGE, "--since takes seconds or HH:MM:SS"),
     ("cluster create", USAGE, "--nodes is missing"),

@@ -497,7 +497,6 @@ WRONG = [
     ("cluster set", CL_EINVAL, "-p is missing"), ("cluster set -p frob=1", CL_EPROP, "Failed to set frob - there is no such property"),
     ("cluster set -p installmode=yes", CL_EPROP, 'its value is enabled or disabled, not "yes"'),
     ("cluster rename", CL_EINVAL, "-c is missing"),
-    ("cluster list-checks", CL_EOP, "not built yet"),
     ("cluster monitor-heartbeat", CL_EOP, "not built yet"),
     ("cluster set-netprops -p x=y", CL_EPROP, "there is no such property"), ("cluster set-netprops", CL_EINVAL, "-p is missing"),
     ("cluster set-netprops -p max_nodes=9", CL_EPROP, "the size of the private network is fixed"),

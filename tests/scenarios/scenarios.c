@@ -254,6 +254,10 @@ static int group_word(struct scenario *s, json_t *table, json_t *group, const ch
 		}
 		return 0;
 	}
+	if ((v = value_of(word, "unfit")) && node_of(s, v)) {
+		ju_set_new(group, "unfit", nodeset_to_json(node_bit(node_of(s, v))));
+		return 0;
+	}
 	if ((v = value_of(word, "gaveover")) && node_of(s, v)) {
 		ju_set_int(node_entry(group, node_of(s, v)), "gave_over", WALL_MS - RECENT_MS);
 		return 0;

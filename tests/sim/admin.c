@@ -193,7 +193,10 @@ void admin(bool again)
 		administer_cluster(id);
 		return;
 	}
-	switch (rnd_upto(14)) {
+	switch (rnd_upto(15)) {
+	case 14:
+		request(id, ju_pack("{ss,sb}", "op", "cluster_check", "again", (int)chance(30)), NULL);
+		break;
 	case 13:
 		body = named(policies[rnd_upto(ARRAY_SIZE(policies))], "rg", rg);
 		if (chance(30))

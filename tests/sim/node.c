@@ -1,4 +1,5 @@
 /* A simulated node: carries out the requests of its engine, runs methods, boots and crashes. */
+#include "core/rgm/message.h"
 #include "sim.h"
 
 uint64_t node_clock(const struct sim_node *n, uint64_t at)
@@ -409,7 +410,9 @@ void ran(uint32_t id, uint64_t run)
 	method = ju_str(r, "method", "");
 	rs = ju_bool(r, "round", false) || ju_bool(r, "last", false) ? "" : ju_str(r, "rs", "");
 	code = !w.calm && streq(method, "Start") && (chance(3) || ju_bool(r, "killed", false)) ? 1 : 0;
-	if (!end_storage_method(id, rs, method))
+	if (streq(method, NODECHECK))
+		code = chance(20);
+	else if (!end_storage_method(id, rs, method))
 		code = 1;
 	else if (streq(method, "Postnet_stop") || streq(method, "Stop"))
 		json_object_del(n->truth, rs);

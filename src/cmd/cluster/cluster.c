@@ -226,8 +226,18 @@ static const struct form umount_forms[] = {
 	{ "", "5", NULL, PRIVILEGE_CHANGE, "unmount it on all members", cluster_umount, NULL, { "PATH", 1, 1 } },
 };
 
+static const struct option_info check_options[] = {
+	{ 'C', "check", "CHECK[,..]", "only these checks; cluster list-checks lists them" },
+	{ 'E', "exclude", "CHECK[,..]", "not these checks" },
+	{ 'n', "node", "NODE[,..]", "show only the findings about these nodes" },
+	JSON,
+};
 static const struct form check_forms[] = {
-	{ "", "", NULL, PRIVILEGE_NONE, "show what the set-up does not guarantee, and the cure; exits with 1 if there is a finding", cluster_check },
+	{ "", "CEn2", NULL, PRIVILEGE_NONE, "would each group start on each of its nodes, and what does the set-up not guarantee?  Exits with 1 "
+	  "if there is a finding", cluster_check },
+};
+static const struct form list_checks_forms[] = {
+	{ "", "2", NULL, PRIVILEGE_NONE, "list the checks of cluster check", cluster_list_checks },
 };
 
 static const struct form removal_forms[] = {
@@ -242,7 +252,7 @@ static const struct form schema_forms[] = {
 #define TABLE(o, f) o, ARRAY_SIZE(o), f, ARRAY_SIZE(f)
 static const struct command_info subcommands[] = {
 	{ "cluster apply",         "apply a configuration file",          TABLE(apply_options, apply_forms) },
-	{ "cluster check",         "show what the set-up does not guarantee",   NULL, 0, check_forms, ARRAY_SIZE(check_forms) },
+	{ "cluster check",         "find what would strike at the next failover", TABLE(check_options, check_forms) },
 	{ "cluster check-removal", "check whether a device can be removed",     NULL, 0, removal_forms, ARRAY_SIZE(removal_forms) },
 	{ "cluster create",        "make machines a cluster, or this machine a node",      TABLE(create_options, create_forms) },
 	{ "cluster corosync-conf", "print the configuration of corosync",             TABLE(conf_options, conf_forms) },
@@ -252,6 +262,7 @@ static const struct command_info subcommands[] = {
 	{ "cluster history",       "list the changes of the configuration",               TABLE(history_options, history_forms) },
 	{ "cluster import",        "import a configuration of Pacemaker",                 TABLE(import_options, import_forms) },
 	{ "cluster list",          "print the name of the cluster",                        TABLE(list_options, list_forms) },
+	{ "cluster list-checks",   "list the checks of cluster check",    &check_options[3], 1, list_checks_forms, ARRAY_SIZE(list_checks_forms) },
 	{ "cluster list-cmds",     "list the commands of this family",                    TABLE(cmds_options, cmds_forms) },
 	{ "cluster manager",       "show or change the address of the web page", TABLE(manager_options, manager_forms) },
 	{ "cluster mount",         "mount a file system on all members",       TABLE(mount_options, mount_forms) },
@@ -280,7 +291,6 @@ static const struct command_info subcommands[] = {
 
 /* Documented, but not built yet. */
 static const struct unbuilt unbuilt[] = {
-	{ "list-checks",       "a list of the checks is not built yet" },
 	{ "monitor-heartbeat", "switching heartbeat monitoring on and off is not built yet; it is always on" },
 };
 

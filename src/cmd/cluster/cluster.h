@@ -21,6 +21,7 @@ int cluster_shutdown(const struct cmdline *line);
 bool cluster_ask_to_continue(void);     /* true: the user answers yes */
 int cluster_report(const struct cmdline *line);
 int cluster_check(const struct cmdline *line);
+int cluster_list_checks(const struct cmdline *line);
 int cluster_check_removal(const struct cmdline *line);
 int cluster_service_add(const struct cmdline *line);
 int cluster_service_remove(const struct cmdline *line);

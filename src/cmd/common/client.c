@@ -383,6 +383,14 @@ int request_run(const struct cmdline *line, json_t *body, const char *what_fmt, 
 	return requests_run(line, &one);
 }
 
+int request_if_allowed(const struct cmdline *line, json_t *body, const char *what)
+{
+	_cleanup_(requests_done) struct requests one = { 0 };
+
+	requests_take(&one, body, xstrdup(what));
+	return run_in_order(line, &one) ?: one.v[0].code == EXIT_PERMISSION ? EXIT_PERMISSION : report_requests(line, &one);
+}
+
 void client_finish_steps(void)
 {
 	sigset_t polite;

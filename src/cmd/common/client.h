@@ -40,3 +40,5 @@ void client_finish_steps(void);
 bool exit_is_hopeless(int code);
 /* A single request; body is taken. */
 int  request_run(const struct cmdline *line, json_t *body, const char *what_fmt, ...) _printf_(3, 4);
+/* The same, but EXIT_PERMISSION comes without a message. */
+int  request_if_allowed(const struct cmdline *line, json_t *body, const char *what);

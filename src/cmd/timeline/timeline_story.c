@@ -331,7 +331,7 @@ static void tell_ran(struct story *s, int64_t from, const struct journal_message
 {
 	const char *request = ju_str(s->request_texts, m->id, NULL), *output = m->timed_out ? m->stuck : m->output;
 
-	if (m->exit == 0 && !m->timed_out)
+	if ((m->exit == 0 && !m->timed_out) || (request && !*request))
 		return;
 	fact_add(s, "check", TONE_BAD, WEIGHT_PROBLEM, ju_str(s->request_groups, m->id, ""), node_name(s, from), "%s %s%s%s%s%.*s",
 		 node_name(s, from), m->timed_out ? "times out on" : "refuses", request ? " " : "", request ?: "", *output ? ": " : "",
@@ -353,7 +353,9 @@ static void tell_request(struct story *s, int64_t from, const struct journal_mes
 	_cleanup_free_ char *text = *q->cmd ? xstrdup(q->cmd) :
 		xasprintf("%s%s%s%s%s", q->op, q->has.tag ? " " : "", q->tag, *object ? " " : "", object);
 
-	ju_set_str(s->request_texts, q->id, text);
+	ju_set_str(s->request_texts, q->id, streq(q->op, "cluster_check") ? "" : text);
+	if (streq(q->op, "cluster_check"))      /* it changes nothing, and is repeated while a node is unfit */
+		return;
 	ju_set_str(s->request_groups, q->id, group);
 	fact_add(s, "request", TONE_PLAIN, WEIGHT_REQUEST, group, node_name(s, from), "%s: %s", q->has.by ? q->by : "somebody", text);
 }
@@ -363,6 +365,8 @@ static void tell_response(struct story *s, int64_t from, const struct journal_me
 	const char *what = ju_str(s->request_texts, m->id, "a request"), *group = ju_str(s->request_groups, m->id, "");
 
 	(void)from;
+	if (!*what)
+		return;
 	if (m->code == 0)
 		fact_add(s, "answer", TONE_GOOD, WEIGHT_DETAIL, group, "", "done: %s", what);
 	else

@@ -8,7 +8,7 @@
 
 #define COMMITS_KEPT 128                /* recent commits, to recognise a repeated request */
 
-enum op_phase { OP_NEW, OP_VALIDATING, OP_CHECKING, OP_WAITING_TO_COMMIT, OP_COMMITTING, OP_UPDATING, OP_SETTLING, OP_DONE };
+enum op_phase { OP_NEW, OP_VALIDATING, OP_CHECKING, OP_SURVEYING, OP_WAITING_TO_COMMIT, OP_COMMITTING, OP_UPDATING, OP_SETTLING, OP_DONE };
 
 /* The arguments of all requests.  An argument has the same meaning in every request.  A missing argument is NULL, false or 0.  table.c has the help
  * texts. */
@@ -18,12 +18,13 @@ struct op_args {
 	const char *rg, *rs, *type, *node, *name, *tag, *table, *text, *limit, *soft, *hard, *rtr, *path, *installed_nodes,
 		*status, *msg, *found, *address, *other;
 	json_t  *nodes, *names, *props, *ext, *any, *links, *data, *types, *groups, *values;
-	bool     enabled, monitor, force, preferred, kill, strict, yields, check;
+	bool     enabled, monitor, force, preferred, kill, strict, yields, check, again;
 	int64_t  seconds, base, node_id, link;
 };
 
 struct op_kind;
 struct change;
+struct survey;
 struct op {
 	struct op *next;
 	struct ops *ops;
@@ -58,6 +59,7 @@ struct op {
 	size_t     check_at;
 
 	struct change *change;          /* for a change of the cluster itself; cluster.c */
+	struct survey *survey;          /* for cluster_check; survey.c */
 };
 
 struct ops {
@@ -74,7 +76,7 @@ struct ops {
 /* A method that must run for the request. */
 struct run {
 	struct run *next;
-	enum rt_method method;
+	enum rt_method method;          /* METHOD_COUNT: NODECHECK */
 	char       *rs, *type, *rg;
 	const char *mode;               /* of Validate: "-c" or "-u" */
 	int64_t     timeout;
@@ -145,6 +147,8 @@ void op_send(struct op *op, enum rgm_message_type type, const void *body, struct
 struct rgm_rg *need_rg(struct rgm *rgm, struct op *op);
 struct rgm_rs *need_rs_named(struct rgm *rgm, struct op *op, const char *name);
 struct rgm_rs *need_rs(struct rgm *rgm, struct op *op);
+/* True: every node where the group is not offline has carried out the committed configuration, and nothing is left to decide. */
+bool is_settled(struct rgm *rgm, const struct op *op, const struct rgm_rg *rg);
 int need_steady(const struct rgm *rgm, struct op *op, const struct rgm_rg *rg);
 int parse_nodes(const struct rgm *rgm, struct op *op, const struct rgm_rg *rg, nodeset *ret);
 /* Appends a copy of `run` to the list.  Takes over run->args. */
@@ -200,7 +204,7 @@ op_start_fn start_type_add, start_type_remove, start_type_change, start_group_ad
 	start_group_unmanage, start_group_bring, start_group_switch, start_group_offline, start_group_restart, start_group_suspend,
 	start_group_resume, start_group_quiesce, start_group_remaster, start_evacuate, start_node_leave, start_reconfigure, start_cluster_shutdown,
 	start_cluster_notice, start_resource_add, start_resource_change, start_resource_remove, start_resource_enable, start_resource_disable,
-	start_resource_clear, start_table_change, start_control, start_type_refresh;
+	start_resource_clear, start_table_change, start_control, start_type_refresh, start_cluster_check;
 op_outcome_fn outcome_none, outcome_enable, outcome_online, outcome_offline, outcome_evacuate, outcome_node_leave, outcome_shutdown,
 	outcome_control;
 change_aim_fn aim_quorum_add, aim_quorum_remove, aim_quorum_enable, aim_quorum_disable, aim_quorum_reset, aim_node_add, aim_node_remove,

@@ -7,13 +7,14 @@
 #include "core/ops/op.h"
 
 #include <errno.h>
-#include <limits.h>
 #include <stdarg.h>
 #include <stdio.h>
 
 #include "core/ccr/ccr.h"
 #include "core/cmm/cmm.h"
 #include "core/dev/inventory.h"
+#include "core/ops/output.h"
+#include "core/ops/survey.h"
 #include "core/rgm/boot.h"
 #include "core/rgm/containers.h"
 #include "core/rgm/decide.h"
@@ -21,7 +22,6 @@
 #include "core/rgm/placement.h"
 
 #define OPS_MAX 512             /* open requests; a further one is refused */
-#define SAME_ON_ALL "same: "    /* begins a line of Validate's output; types/README.md */
 
 int op_fail(struct op *op, scha_err_t code, const char *fmt, ...)
 {
@@ -165,6 +165,7 @@ static void op_free(struct op *op)
 	op_runs_free(&op->validate);
 	op_runs_free(&op->update);
 	change_free(op->change);
+	survey_free(op->survey);
 	free(op);
 }
 
@@ -231,24 +232,10 @@ static void landed(struct ops *ops, const char *id)
 		op->in_flight--;
 }
 
-/* The texts after "same: " in the output of Validate, one a line; NULL: there are none.  Caller frees. */
-static char *same_lines(const char *output)
-{
-	struct buf b = { 0 };
-
-	for (const char *line = output; (line = strstr(line, SAME_ON_ALL)); line += strcspn(line, "\n")) {
-		line += strlen(SAME_ON_ALL);
-		buf_printf(&b, "%.*s\n", (int)strcspn(line, "\n"), line);
-	}
-	return b.len ? buf_take(&b) : NULL;
-}
-
 /* The lines "same: ..." of Validate must be equal on all nodes.  They contain what the agent has looked up, such as the address of a host name. */
 static void compare_same(const struct rgm *rgm, struct op *op, uint32_t from, const char *output)
 {
-	_cleanup_free_ char *text = same_lines(output);
-	const char *here, *there;
-	size_t n, m;
+	_cleanup_free_ char *text = output_lines(output, OUTPUT_SAME), *difference = NULL;
 
 	if (!text)
 		return;
@@ -257,32 +244,9 @@ static void compare_same(const struct rgm *rgm, struct op *op, uint32_t from, co
 		op->same_on = from;
 		return;
 	}
-	for (here = text, there = op->same; *here || *there; here += n + (here[n] == '\n'), there += m + (there[m] == '\n')) {
-		n = strcspn(here, "\n");
-		m = strcspn(there, "\n");
-		if (n == m && strncmp(here, there, n) == 0)
-			continue;
-		op_fail(op, SCHA_ERR_METHOD, "the nodes disagree: on %s %.*s, on %s %.*s", rgm_node_name(rgm, op->same_on),
-			m ? (int)m : INT_MAX, m ? there : "nothing", rgm_node_name(rgm, from), n ? (int)n : INT_MAX, n ? here : "nothing");
-		return;
-	}
-}
-
-/* The output of a method without the prefixes of the system log, the lines "same: ...", and a newline at the end.  Caller frees. */
-static char *without_heads(const char *output)
-{
-	struct buf b = { 0 };
-
-	for (const char *line = output; *line;) {
-		size_t n = strcspn(line, "\n");
-		const char *id = memmem(line, n, "[ID ", 4), *end = id ? memmem(id, (size_t)(line + n - id), "] ", 2) : NULL;
-		const char *text = end ? end + 2 : line;
-
-		if (line + n > text && strncmp(text, SAME_ON_ALL, strlen(SAME_ON_ALL)) != 0)
-			buf_printf(&b, "%s%.*s", b.len ? "\n" : "", (int)(line + n - text), text);
-		line += n + (line[n] == '\n');
-	}
-	return buf_take(&b);
+	difference = output_difference(rgm_node_name(rgm, op->same_on), op->same, rgm_node_name(rgm, from), text);
+	if (difference)
+		op_fail(op, SCHA_ERR_METHOD, "the nodes disagree: %s", difference);
 }
 
 static void on_ran(struct ops *ops, const struct message *message)
@@ -297,12 +261,16 @@ static void on_ran(struct ops *ops, const struct message *message)
 	if (!op || !nodeset_has(op->waiting, from))
 		return;
 	op->waiting &= ~node_bit(from);
+	if (op->phase == OP_SURVEYING) {
+		survey_ran(op->survey, from, ran);
+		return;
+	}
 	if (ran->exit == 0 && !ran->timed_out) {
 		if (op->phase == OP_VALIDATING)
 			compare_same(rgm, op, from, ran->output);
 		return;
 	}
-	output = without_heads(said);
+	output = output_for_people(said);
 	if (op->phase == OP_VALIDATING) {
 		op_fail(op, SCHA_ERR_METHOD, "Validate %s on %s%s%.900s", ran->timed_out ? "timed out" : "refused the change",
 			rgm_node_name(rgm, from), *output ? ": " : "", output);
@@ -384,8 +352,8 @@ static nodeset run_nodes(const struct rgm *rgm, const struct run *run)
 void op_run(struct rgm *rgm, struct op *op, const struct run *run, struct core_update *u)
 {
 	const struct rgm_run message = {
-		.id = op->id, .method = rt_method_names[run->method], .rs = run->rs, .type = run->type, .rg = run->rg, .mode = run->mode,
-		.timeout = run->timeout, .args = run->args, .nodes = run_nodes(rgm, run),
+		.id = op->id, .method = run->method == METHOD_COUNT ? NODECHECK : rt_method_names[run->method], .rs = run->rs, .type = run->type,
+		.rg = run->rg, .mode = run->mode, .timeout = run->timeout, .args = run->args, .nodes = run_nodes(rgm, run),
 	};
 
 	op->waiting = message.nodes;
@@ -416,8 +384,7 @@ static bool awaits_end_of_container(const struct rgm *rgm, const struct rgm_rg *
 	return false;
 }
 
-/* True: every node where the group is not offline has carried out the committed configuration, and nothing is left to decide. */
-static bool is_settled(struct rgm *rgm, const struct op *op, const struct rgm_rg *rg)
+bool is_settled(struct rgm *rgm, const struct op *op, const struct rgm_rg *rg)
 {
 	struct rg_action a;
 
@@ -551,6 +518,9 @@ static void op_step(struct rgm *rgm, struct op *op, struct core_update *u)
 			break;
 		case OP_CHECKING:
 			check_candidates(rgm, op, u);
+			break;
+		case OP_SURVEYING:
+			survey_step(rgm, op, u);
 			break;
 		case OP_WAITING_TO_COMMIT:
 			rebuild(rgm, op, u);
@@ -691,6 +661,7 @@ static void on_rgm_message(struct ops *ops, const struct message *message)
 	case RGM_DRAIN:    landed(ops, drain->op); break;
 	case RGM_HOLD:     landed(ops, hold->op); break;
 	case RGM_RECONFIGURE: landed(ops, ((const struct rgm_reconfigure *)message_body(message))->op); break;
+	case RGM_FITNESS:  landed(ops, ((const struct rgm_fitness *)message_body(message))->op); break;
 	case RGM_RAN:      on_ran(ops, message); break;
 	default:           break;
 	}

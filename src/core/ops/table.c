@@ -57,6 +57,7 @@ static const struct argument {
 	ARGUMENT(base,     "int", "generation of the table on which the change is based; 0: the table did not exist", .absent = -1),
 	ARGUMENT(data,     "?[string]string", "the complete new content; null: remove the table"),
 	ARGUMENT(check,    "bool", "only check whether the change would be accepted"),
+	ARGUMENT(again,    "bool", "check only the groups that have findings"),
 	ARGUMENT(types,    "[string]string", "with check: RTR texts of resource types that are registered together with this change"),
 	ARGUMENT(groups,   "[]string", "with check: resource groups that are changed together with this table"),
 	ARGUMENT(message,  "string", "why the request is made, for the history; every request may have it"),
@@ -161,6 +162,8 @@ static const struct op_kind kinds[] = {
 	  .aim = aim_cluster_set, .scrub = scrub_followers },
 	{ { "reconfigure", "", "calls the services of the 2.x API again on all nodes, with the present logical hosts", OPERATES }, start_reconfigure,
 	  outcome_none },
+	{ { "cluster_check", "again?", "checks whether each group would start on each of its nodes; Status has the findings; needs level 2",
+	    OPERATES }, start_cluster_check, outcome_none, .level = 2 },
 	{ { "cluster_notice", "text", "shows a text to all users who are logged in on a node", CONFIG }, start_cluster_notice, outcome_none },
 	{ { "cluster_shutdown", "", "takes all groups offline, then all nodes leave", CONFIG }, start_cluster_shutdown, outcome_shutdown },
 };

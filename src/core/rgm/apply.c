@@ -807,6 +807,23 @@ static void on_cut_off(struct rgm *rgm, const struct message *message, struct co
 	raise_all_versions(rgm);
 }
 
+static void on_fitness(struct rgm *rgm, const struct message *message, struct core_update *u)
+{
+	const struct rgm_fitness *fitness = message_body(message);
+	struct rgm_rg *rg = rg_find(rgm, fitness->rg);
+
+	if (!rg)
+		return;
+	json_decref(rg->all.findings);
+	rg->all.findings = json_array_size(fitness->findings) ? json_deep_copy(fitness->findings) : NULL;
+	FOR_EACH_NODE(id, rg->all.unfit ^ fitness->unfit)
+		core_note(u, nodeset_has(fitness->unfit, id) ? "warning" : "notice", "%s %s the checks for resource group %s", rgm_node_name(rgm, id),
+			  nodeset_has(fitness->unfit, id) ? "fails" : "passes", rg->name);
+	if (rg->all.unfit != fitness->unfit)
+		rg->all.ver++;
+	rg->all.unfit = fitness->unfit;
+}
+
 static void on_reconfigure(struct rgm *rgm, const struct message *message, struct core_update *u)
 {
 	(void)message;
@@ -821,7 +838,7 @@ static void rgm_apply(struct rgm *rgm, const struct message *message, struct cor
 		[RGM_DECISION] = on_decision, [RGM_DRAIN] = on_drain,       [RGM_HOLD] = on_hold,         [RGM_REPORT] = on_report,
 		[RGM_PREPARED] = on_prepared, [RGM_STATUS] = on_status,     [RGM_RUN] = exec_run_for_request, [RGM_RAN] = NULL,   /* is for ops */
 		[RGM_END] = on_end,           [RGM_RECONFIGURE] = on_reconfigure,
-		[RGM_CUT_OFF] = on_cut_off,   [RGM_CONTAINER] = on_container,
+		[RGM_CUT_OFF] = on_cut_off,   [RGM_CONTAINER] = on_container, [RGM_FITNESS] = on_fitness,
 	};
 
 	if (handlers[message->kind - rgm_messages])

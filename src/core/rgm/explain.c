@@ -59,6 +59,8 @@ static json_t *could(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id
 		return verdict("could", "but the group was switched off");
 	if (rgm->node[id].cut_off && rg_needs_network(rg))
 		return verdict("could", "but it has no public network, so clients would not reach the group");
+	if (nodeset_has(rg->all.unfit, id))
+		return verdict("could", "but it is not fit, so it comes last; cluster check says why");
 	if (rg->all.intent == INTENT_SWITCH)
 		text = xasprintf("but the group was switched to %s", rgm_node_name(rgm, chosen));
 	else if (!rg_recovers(rg))

@@ -1,4 +1,5 @@
 /* The model as JSON, for the daemon's socket: docs/api/org.parhelion.Cluster.varlink. */
+#include "base/shapes/cluster.h"
 #include "core/rgm/data.h"
 #include "core/rgm/boot.h"
 #include "core/rgm/links.h"
@@ -41,6 +42,28 @@ static json_t *rs_status_json(const struct rgm *rgm, const struct rgm_rs *rs)
 	return json;
 }
 
+/* Without those about a resource or node that has left the group since the check.  NULL: there are none. */
+static json_t *findings_json(const struct rgm *rgm, const struct rgm_rg *rg)
+{
+	json_t *found = json_array();
+
+	FOR_EACH_READ(group_finding, finding, rg->all.findings)
+		if (rg_rs_find(rg, finding->resource) && nodeset_has(rg_nodelist(rg), rgm_node_id(rgm, finding->node)))
+			json_array_append(found, finding->json);
+	if (json_array_size(found))
+		return found;
+	json_decref(found);
+	return NULL;
+}
+
+bool rgm_has_findings(const struct rgm *rgm)
+{
+	for (size_t g = 0; g < rgm->rg_count; g++)
+		if (rgm->rgs[g]->all.findings)
+			return true;
+	return false;
+}
+
 static json_t *rg_status_json(const struct rgm *rgm, const struct rgm_rg *rg)
 {
 	json_t *nodes = json_array(), *resources = json_array();
@@ -53,10 +76,10 @@ static json_t *rg_status_json(const struct rgm *rgm, const struct rgm_rg *rg)
 	}
 	for (size_t i = 0; i < rg->rs_count; i++)
 		ju_push(resources, rs_status_json(rgm, rg->rs[i]));
-	return ju_pack("{ss,sI,sI,sb,sb,sb,ss,sO*,so,so}", "name", rg->name, "moved", (json_int_t)rg->all.moved, "moved_at",
+	return ju_pack("{ss,sI,sI,sb,sb,sb,ss,sO*,so,so,so*}", "name", rg->name, "moved", (json_int_t)rg->all.moved, "moved_at",
 		       (json_int_t)rg->all.moved_ms, "managed", rg->managed, "admin_offline", rg->all.admin_offline, "suspended",
 		       rg_prop_bool(rg, "Suspend_automatic_recovery"), "why", rg->all.why ? rg->all.why : "", "reason", rg->all.reason,
-		       "nodes", nodes, "resources", resources);
+		       "nodes", nodes, "resources", resources, "findings", rg->all.findings ? findings_json(rgm, rg) : NULL);
 }
 
 /* ---- device groups ---- */
@@ -147,7 +170,8 @@ static uint64_t hash_number(uint64_t hash, uint64_t number) { return hash_text(h
 /* Must cover all that rg_status_json() reads; the simulator checks that. */
 static uint64_t rg_fingerprint(const struct rgm_rg *rg)
 {
-	uint64_t hash = hash_text(HASH_START, rg->all.why ? rg->all.why : "");
+	_cleanup_free_ char *findings = rg->all.findings ? ju_dump(rg->all.findings) : NULL;
+	uint64_t hash = hash_text(hash_text(HASH_START, findings ?: ""), rg->all.why ? rg->all.why : "");
 
 	hash = hash_number(hash_text(hash, ju_str(rg->all.reason, "code", "")), json_object_size(rg->all.reason));
 	hash = hash_number(hash_number(hash_number(hash, rg->gen), rg->all.moved), rg->all.admin_offline);

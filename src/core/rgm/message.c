@@ -77,6 +77,10 @@ static const struct record_field ran[] = {
 	FIELD(struct rgm_ran, stuck, .optional = true), { 0 }
 };
 
+static const struct record_field fitness[] = {
+	FIELD(struct rgm_fitness, rg), FIELD(struct rgm_fitness, op), FIELD(struct rgm_fitness, findings), NODES_FIELD(struct rgm_fitness, unfit),
+	{ 0 }
+};
 static const struct record_field end[] = { NODE_FIELD(struct rgm_end, node), FIELD(struct rgm_end, why), { 0 } };
 static const struct record_field cut_off[] = { NODES_FIELD(struct rgm_cut_off, nodes), { 0 } };
 static const struct record_field reconfigure[] = { FIELD(struct rgm_reconfigure, op), { 0 } };
@@ -100,4 +104,5 @@ const struct message_kind rgm_messages[RGM_MESSAGE_COUNT + 1] = {
 	[RGM_RECONFIGURE] = MESSAGE_KIND("rgm.reconfigure", struct rgm_reconfigure, reconfigure),
 	[RGM_CUT_OFF]  = MESSAGE_KIND("rgm.cut_off", struct rgm_cut_off, cut_off),
 	[RGM_CONTAINER] = MESSAGE_KIND("rgm.container", struct rgm_container, container),
+	[RGM_FITNESS]  = MESSAGE_KIND("rgm.fitness", struct rgm_fitness, fitness),
 };

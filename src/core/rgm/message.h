@@ -6,7 +6,7 @@
 
 enum rgm_message_type {
 	RGM_DECISION, RGM_DRAIN, RGM_HOLD, RGM_REPORT, RGM_PREPARED, RGM_STATUS, RGM_RUN, RGM_RAN, RGM_END, RGM_RECONFIGURE, RGM_CUT_OFF,
-	RGM_CONTAINER, RGM_MESSAGE_COUNT
+	RGM_CONTAINER, RGM_FITNESS, RGM_MESSAGE_COUNT
 };
 extern const struct message_kind rgm_messages[RGM_MESSAGE_COUNT + 1];
 
@@ -63,9 +63,14 @@ struct rgm_prepared { const char *rg; uint64_t n; };    /* from a node: how many
  * publishes; see types/README.md. */
 struct rgm_status { const char *id, *rg, *rs, *status, *msg, *found; const json_t *values; };
 
-/* From the president: these nodes run a method that is not part of a start or stop.  args: further arguments.  mode: -c or -u of Validate. */
+/* From the president: these nodes run a method that is not part of a start or stop.  args: further arguments.  mode: -c or -u of Validate.
+ * From level 2 on, the method may be NODECHECK: that program of the cluster runs in place of a method of the type. */
+#define NODECHECK "nodecheck"
 struct rgm_run { const char *id, *method, *rs, *type, *rg, *mode; int64_t timeout; const json_t *args; nodeset nodes; };
 struct rgm_ran { const char *id; int64_t exit; bool timed_out; const char *output, *stuck; };
+
+/* From the president, at level 2: all findings of a group, as GroupFinding, and the nodes that they call unfit. */
+struct rgm_fitness { const char *rg, *op; const json_t *findings; nodeset unfit; };
 
 /* From the machine of a container; containers.c. */
 enum container_event { CONTAINER_UP, CONTAINER_STOPPED, CONTAINER_DOWN, CONTAINER_EVENT_COUNT };

@@ -12,6 +12,7 @@
  * Invariants: 1 one method at a time per resource; 2 a resource is started only while its group's directive is ONLINE;
  * 3 after a failed start with Failover_mode SOFT or HARD the group only goes down; 4 a resource that failed to stop keeps its phase, and
  * so do the resources that must stop after it. */
+#include "base/paths.h"
 #include "base/plain.h"
 #include "core/rgm/boot.h"
 #include "core/rgm/containers.h"
@@ -690,7 +691,7 @@ struct ad_hoc {
 	struct ad_hoc *next;            /* a later request */
 	uint64_t run;
 	char    *id, *rs, *rg;
-	enum rt_method method;
+	enum rt_method method;          /* METHOD_COUNT: NODECHECK */
 	json_t  *waiting;               /* its arguments; NULL: the method runs */
 	int64_t  timeout;
 	bool     on_machine;
@@ -714,6 +715,8 @@ void exec_free(struct rgm *rgm)
 		ad_hoc_free(what);
 	}
 }
+
+static const char *ad_hoc_name(const struct ad_hoc *what) { return what->method == METHOD_COUNT ? NODECHECK : rt_method_names[what->method]; }
 
 /* A resource that is being created has its properties only in the arguments of Validate. */
 static bool has_argument(const json_t *argv, const char *text)
@@ -758,7 +761,7 @@ static void launch_ad_hoc(struct rgm *rgm, struct core_update *u)
 		}
 		if (is_due)
 			exec_launch(rgm, what->on_machine, (struct method_run) { .run = (int64_t)what->run, .rg = what->rg, .rs = what->rs,
-				    .method = rt_method_names[what->method], .timeout = what->timeout }, TAKE_PTR(what->waiting), u);
+				    .method = ad_hoc_name(what), .timeout = what->timeout }, TAKE_PTR(what->waiting), u);
 		at = &what->next;
 	}
 }
@@ -766,7 +769,7 @@ static void launch_ad_hoc(struct rgm *rgm, struct core_update *u)
 void exec_run_for_request(struct rgm *rgm, const struct message *message, struct core_update *u)
 {
 	const struct rgm_run *run = message_body(message);
-	int method = name_index(rt_method_names, METHOD_COUNT, run->method);
+	int method = streq(run->method, NODECHECK) ? METHOD_COUNT : name_index(rt_method_names, METHOD_COUNT, run->method);
 	const struct rt *rt = type_find(rgm, run->type);
 	struct ad_hoc *what, **tail = &rgm->ad_hoc;
 	json_t *argv, *extra;
@@ -774,11 +777,12 @@ void exec_run_for_request(struct rgm *rgm, const struct message *message, struct
 
 	if (!nodeset_has(run->nodes, rgm->self) || rgm->node[rgm->self].stopped)
 		return;
-	if (method < 0 || !rt || !rt->methods[method]) {
+	if (method < 0 || !rt || (method != METHOD_COUNT && !rt->methods[method])) {
 		u_send(u, RGM_RAN, &(struct rgm_ran) { .id = run->id, .exit = 1, .output = "this node does not know the method" });
 		return;
 	}
-	argv = method_argv(rgm, rt, (enum rt_method)method, run->rs, run->rg);
+	argv = method == METHOD_COUNT ? ju_pack("[s,s]", PREFIX_SC "/" NODECHECK, run->rs)
+				      : method_argv(rgm, rt, (enum rt_method)method, run->rs, run->rg);
 	if (method == METHOD_VALIDATE)          /* -c or -u comes before -R, the properties after -G */
 		json_array_insert_new(argv, 1, ju_string(run->mode ? run->mode : "-c"));
 	json_array_foreach(run->args, i, extra)
@@ -803,7 +807,7 @@ static bool ad_hoc_ran(struct rgm *rgm, uint64_t run, const struct method_result
 	what = *at;
 	if (!what)
 		return false;
-	note_stuck(rt_method_names[what->method], what->rs, result, u);
+	note_stuck(ad_hoc_name(what), what->rs, result, u);
 	u_send(u, RGM_RAN, &(struct rgm_ran) { .id = what->id, .exit = result_exit(result), .timed_out = result->timed_out,
 					       .output = result->output, .stuck = result_stuck(result) });
 	*at = what->next;

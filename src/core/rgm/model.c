@@ -472,6 +472,7 @@ struct rgm_rg *rg_free(struct rgm_rg *rg)
 	boot_forget(rg);
 	json_decref(rg->props);
 	json_decref(rg->here.runs);
+	json_decref(rg->all.findings);
 	rg_set_why(rg, NULL, NULL);
 	free(rg->here.hard);
 	free(rg->name);

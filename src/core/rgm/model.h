@@ -157,6 +157,8 @@ struct rgm_rg {
 		nodeset        restart;                 /* nodes where it stops to start again */
 		char          *why;                     /* why the group is where it is */
 		json_t        *reason;                  /* the same as a struct reason; never changed in place; NULL: it has no code */
+		json_t        *findings;                /* of the last check, as GroupFinding; NULL: none.  Not in the digest */
+		nodeset        unfit;                   /* by these findings */
 		struct rg_node on[CMM_NODE_ID_MAX + 1];
 	} all;
 	struct rg_local {                     /* of this node */
@@ -301,7 +303,6 @@ void switch_to_table(json_t *table, const char *rs, const char *what, const stru
 bool switch_in_table(const json_t *table, const char *rs, const char *what, uint32_t node);
 bool node_suffix(const char *text, uint32_t *ret_id);   /* is the text just "{2}"? */
 nodeset rgm_up_nodes(const struct rgm *rgm);
-nodeset rgm_running_nodes(const struct rgm *rgm);       /* the same without containers that have stopped */
 bool rgm_is_ending(const struct rgm *rgm, uint32_t id);        /* the node is about to panic, because the cluster has decided so */
 nodeset rgm_draining_nodes(const struct rgm *rgm);
 static inline int64_t nodeset_count(nodeset set) { return __builtin_popcountll(set); }

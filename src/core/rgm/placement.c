@@ -2,7 +2,8 @@
  *
  * The first check that fails rules a node out, and is the reason that people read: is the node up and open for groups, are the
  * resource types installed, do the strong affinities allow it, is there room (load.c), did starts fail there?  The other nodes are
- * ranked: where the group runs already, fewest failed starts, weak affinities, soft load limits, the users of a device group, order of the Nodelist.
+ * ranked: where the group runs already, fewest failed checks and starts, weak affinities, soft load limits, the users of a device group, order of
+ * the Nodelist.
  *
  * rg_goal() is where a group will be when all pending moves are done.  An affinity looks at the goal of its target.  So a group
  * leaves before its target does, and does not wait for a target that will not come.  graph.c refuses circles of strong affinities;
@@ -263,6 +264,26 @@ static int by_network(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a
 	return rg_needs_network(rg) ? (int)rgm->node[b].cut_off - (int)rgm->node[a].cut_off : 0;
 }
 
+/* A group also takes along those that must run beside it. */
+static int failed_checks(const struct rgm_rg *rg, uint32_t id)
+{
+	int n = nodeset_has(rg->all.unfit, id);
+
+	for (size_t i = 0; i < rg->linked_by_count; i++) {
+		const struct rgm_rg *follower = rg->linked_by[i];
+
+		n += (follower->all.unfit & link_sources(rg, id)) && rg_has_link(follower, rg, IN(LINK_POSITIVE) | IN(LINK_DELEGATED));
+	}
+	return n;
+}
+
+static int by_checks(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, nodeset here)
+{
+	(void)rgm;
+	(void)here;
+	return failed_checks(rg, b) - failed_checks(rg, a);
+}
+
 static int by_failures(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, nodeset here)
 {
 	(void)here;
@@ -325,6 +346,7 @@ static const struct {
 } criteria[] = {
 	{ by_place,        "the group already runs there" },
 	{ by_network,      "the other node has no public network" },
+	{ by_checks,       "cluster check has found that the other node is not fit" },
 	{ by_failures,     "fewer failed starts there within Pingpong_interval" },
 	{ by_last_failure, "the last failed start was on the other node" },
 	{ by_liking,       "it fits the weak affinities of the group better" },
@@ -482,14 +504,16 @@ static bool why_not_go(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t 
 uint32_t rg_giveover_target(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t from, nodeset refused)
 {
 	char why[WHY_NOT_SIZE];
+	uint32_t best = 0;
 
 	for (size_t i = 0; i < rg->node_count; i++) {
 		uint32_t id = rg->nodelist[i];
 
-		if (id != from && rg->all.on[id].state == RG_OFFLINE && !why_not_go(rgm, rg, id, &refused, why))
-			return id;
+		if (id != from && rg->all.on[id].state == RG_OFFLINE && !why_not_go(rgm, rg, id, &refused, why) &&
+		    (!best || failed_checks(rg, id) < failed_checks(rg, best)))
+			best = id;
 	}
-	return 0;
+	return best;
 }
 
 void rg_tell_others(const struct rgm *rgm, const struct rgm_rg *rg, nodeset chosen, const nodeset *refused, struct buf *text)

@@ -35,6 +35,7 @@ const char *rgm_node_name(const struct rgm *rgm, uint32_t id);          /* "?" w
 json_t *rgm_node_names(const struct rgm *rgm, nodeset set);             /* an array; caller decrefs */
 uint32_t rgm_node_id(const struct rgm *rgm, const char *name_or_id);    /* 0: unknown */
 
+nodeset rgm_running_nodes(const struct rgm *rgm);       /* members that are up, and containers that have not stopped */
 nodeset rgm_serving(const struct rgm *rgm);      /* machines where some group is not offline, also in a container */
 
 /* ---- containers: nodes with names like "node1:web" ---- */
@@ -105,6 +106,7 @@ json_t *rgm_group_config(const struct rgm *rgm, const char *name);
 uint64_t rgm_changes(const struct rgm *rgm);
 bool rgm_changed_groups(const struct rgm *rgm, uint64_t since, void (*fn)(void *ctx, const char *name, uint64_t fingerprint), void *ctx);
 uint64_t rgm_nodes_fingerprint(const struct rgm *rgm);  /* of the states of machines and containers */
+bool rgm_has_findings(const struct rgm *rgm);           /* of the request cluster_check, in any group */
 bool rgm_is_device_group(const struct rgm *rgm, const char *name);
 /* One object, with all data that libscha needs.  NULL: it does not exist.  group: NULL, or the group that must contain the resource. */
 json_t *rgm_resource_json(const struct rgm *rgm, const char *name, const char *group, int64_t now_ms);

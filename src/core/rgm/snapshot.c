@@ -27,7 +27,8 @@ static const struct record_field rg_fields[] = {
 	FIELD(struct rg_replicated, quiesced, OPTIONAL), FIELD(struct rg_replicated, retries, OPTIONAL),
 	FIELD(struct rg_replicated, fewer, OPTIONAL), FIELD(struct rg_replicated, intent, OPTIONAL),
 	NODES_FIELD(struct rg_replicated, intent_nodes, OPTIONAL),
-	NODES_FIELD(struct rg_replicated, restart, OPTIONAL), FIELD(struct rg_replicated, why, OPTIONAL), { 0 }
+	NODES_FIELD(struct rg_replicated, restart, OPTIONAL), FIELD(struct rg_replicated, why, OPTIONAL),
+	NODES_FIELD(struct rg_replicated, unfit, OPTIONAL), { 0 }
 };
 static const struct record_field rg_node_fields[] = {
 	FIELD(struct rg_node, state, OPTIONAL), TIMES_FIELD(struct rg_node, failures, OPTIONAL), FIELD(struct rg_node, gave_over, OPTIONAL),
@@ -85,6 +86,8 @@ static json_t *snapshot_of(const struct rgm *rgm, bool with_codes)
 		record_write(rg_fields, &rg->all, group);
 		if (with_codes && rg->all.reason)
 			ju_set_new(group, "reason", json_incref(rg->all.reason));
+		if (with_codes && rg->all.findings)
+			ju_set_new(group, "findings", json_incref(rg->all.findings));
 		write_by_node(group, rg_node_fields, rg->all.on, sizeof rg->all.on[0]);
 		for (size_t i = 0; i < rg->rs_count; i++) {
 			json_t *rs = json_object();
@@ -113,6 +116,8 @@ static int restore_group(struct rgm_rg *rg, const json_t *o, struct err *err)
 {
 	int r = record_read(rg_fields, MESSAGE_VERSION, o, &rg->all, err);
 
+	json_decref(rg->all.findings);
+	rg->all.findings = json_deep_copy(ju_arr(o, "findings"));
 	json_decref(rg->all.reason);
 	rg->all.reason = reason_or_old(ju_obj(o, "reason"), rg->all.why);
 	if (r == 0)

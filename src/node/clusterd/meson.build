@@ -1,4 +1,4 @@
-engine = static_library('engine', 'delay_meter.c', 'delay_status.c', 'delay_week.c', 'engine.c', 'engine_fence.c', 'engine_log.c', 'engine_members.c',
+engine = static_library('engine', 'check_schedule.c', 'delay_meter.c', 'delay_status.c', 'delay_week.c', 'engine.c', 'engine_fence.c', 'engine_log.c', 'engine_members.c',
   'engine_net.c', 'engine_park.c', 'engine_president.c', 'engine_requests.c', 'engine_status.c', 'joining.c', 'message.c', 'methodqueue.c', 'migration.c', 'netview.c', 'quarantine.c', 'readlog.c', 'status.c', 'tracker.c', include_directories: inc, dependencies: [base_dep, cmm_dep, ccr_dep, rgm_dep, ops_dep, events_dep])
 engine_dep = declare_dependency(link_with: engine, dependencies: [base_dep, cmm_dep, ccr_dep, rgm_dep, ops_dep, events_dep])
 

@@ -106,6 +106,27 @@ static void refresh_types(struct node *node)
 	node_take(node, &u);
 }
 
+static void check_groups(struct node *node)
+{
+	const struct cmm *cmm = engine_cmm(node->engine);
+	const struct rgm *rgm = engine_rgm(node->engine);
+	_cleanup_json_ json_t *request = NULL;
+	struct engine_update u;
+
+	if (!engine_is_ready(node->engine) || cmm_level(cmm) < 2 || node->stopping)
+		return;
+	request = check_schedule_request(
+		&node->checks, &(struct check_facts){ .now_ms = uv_now(node->loop),
+						      .commit = ccr_last_commit(engine_ccr(node->engine)),
+						      .nodes = rgm_running_nodes(rgm),
+						      .presides = cmm_is_president(cmm),
+						      .has_findings = rgm_has_findings(rgm) });
+	if (!request)
+		return;
+	engine_request(node->engine, node_time(node), CHECK_CLIENT, request, "clusterd", &u);
+	node_take(node, &u);
+}
+
 static void refresh_answered(const struct client_answer *answer)
 {
 	if (answer->code != 0)
@@ -260,6 +281,8 @@ void node_take(struct node *node, struct engine_update *u)
 			stop_answered(node, answer);
 		else if (answer->client == REFRESH_CLIENT)
 			refresh_answered(answer);
+		else if (answer->client == CHECK_CLIENT)
+			check_schedule_answered(&node->checks, uv_now(node->loop), answer->code == 0);
 		else
 			api_answer(node, answer);
 	}
@@ -271,6 +294,7 @@ void node_take(struct node *node, struct engine_update *u)
 	}
 	engine_update_done(&update);
 	refresh_types(node);
+	check_groups(node);
 }
 
 static const json_t *on_infrastructure(void *ctx)

@@ -4,6 +4,7 @@
 
 #include "base/varlink.h"
 #include "node/bus/bus.h"
+#include "node/clusterd/check_schedule.h"
 #include "node/clusterd/delay_watch.h"
 #include "node/clusterd/devices.h"
 #include "node/clusterd/engine.h"
@@ -37,6 +38,7 @@ struct node {
 	enum log_state log_state;
 	uint64_t ring;                  /* of the last view */
 	struct shipped_types *shipped;
+	struct check_schedule checks;
 	struct leaselink *lease;
 	struct meshlink *mesh;
 	struct store_queue *store;
@@ -106,5 +108,6 @@ void methods_go_on(void *ctx);          /* ctx: the node.  Starts those that sca
 
 extern const char source_commit[];      /* commit.c.in */
 
+#define CHECK_CLIENT (-3)               /* client token of the requests of check_schedule.h */
 #define REFRESH_CLIENT (-2)             /* client token of the requests of shipped_types.h */
 #define STOP_CLIENT (-1)                /* client token of clusterd's own request to evacuate this node before it stops */

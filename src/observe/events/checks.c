@@ -7,11 +7,50 @@
 #define NOT_GUARANTEED \
 	"If its kernel hangs and goes on, it may write to shared data after another node has taken over."
 
-/* Takes title and cure. */
-static void add(json_t *found, const struct node_status *node, char *title, const char *detail, char *cure)
+const struct check_row check_rows[] = {
+	{ "validate",
+	  "does Validate of each resource accept the node: its programs, files, adapters and disks?",
+	  "Remove the cause that Validate names.", true },
+	{ "lookups", "do host names, user ids, fstab lines and file systems mean the same on all nodes?",
+	  "Make it the same on all nodes of the group.", true },
+	{ "programs", "can the methods of each resource type run?",
+	  "Install the agent on that node, or remove the node from the Nodelist.", true },
+	{ "users", "do the users that the properties name exist, with the same ids?",
+	  "Create the user with the same ids on all nodes of the group.", true },
+	{ "versions", "are the agents and the programs of the applications the same?",
+	  "Install the same version on all nodes of the group.", true },
+	{ "ports", "is each port of Port_list free where the resource does not run?",
+	  "Stop and disable that server, or let it listen on an address of its own.", true },
+	{ "firewall", "do the rules of nftables treat each port of Port_list alike?",
+	  "Open the port on all nodes of the group.", true },
+	{ "adapters", "do all public adapters work?", "Check its cable and its switch port." },
+	{ "disks", "does each node reach its shared disks?",
+	  "Check the connection of this node to the storage." },
+	{ "clocks", "do the clocks differ by less than 2 s?",
+	  "Run chronyc makestep on the node with the wrong clock." },
+	{ "watchdog", "does a watchdog end a node whose kernel hangs, in time?" },
+	{ "parking", "can this node stop its services without a reboot when it loses the others?" },
+	{ 0 }
+};
+
+const struct check_row *check_row(const char *name)
 {
-	ju_push(found, finding_json(&(struct finding){
-			       .node = node->name, .title = title, .detail = detail, .cure = cure }));
+	const struct check_row *row = check_rows;
+
+	while (row->name && !streq(row->name, name))
+		row++;
+	return row;
+}
+
+/* Takes title and cure.  cure NULL: that of the check. */
+static void add(json_t *found, const char *check, const struct node_status *node, char *title,
+		const char *detail, char *cure)
+{
+	ju_push(found, finding_json(&(struct finding){ .check = check,
+						       .node = node->name,
+						       .title = title,
+						       .detail = detail,
+						       .cure = cure ?: check_row(check)->cure }));
 	free(title);
 	free(cure);
 }
@@ -29,16 +68,16 @@ static void check_watchdog(json_t *found, const struct status_reply *status, con
 	const char *name = node->name;
 
 	if (!node->has.watchdog_s)
-		add(found, node, xasprintf("The watchdog of %s was not checked", name),
+		add(found, "watchdog", node, xasprintf("The watchdog of %s was not checked", name),
 		    "The node does not answer, or runs an older release.",
 		    xasprintf("Start or upgrade %s.", name));
 	else if (watchdog_s == 0)
-		add(found, node, xasprintf("%s has no watchdog", name), NOT_GUARANTEED,
+		add(found, "watchdog", node, xasprintf("%s has no watchdog", name), NOT_GUARANTEED,
 		    xasprintf("Give %s a /dev/watchdog and boot it; if it has one, see the log of failfastd. "
 			      "Disks with reservations, and fencing_policy=required, need no watchdog.",
 			      name));
 	else if (status->heartbeat_timeout_ms < needed_ms)
-		add(found, node,
+		add(found, "watchdog", node,
 		    xasprintf("The watchdog of %s needs %lld s, too long for heartbeat_timeout", name,
 			      (long long)watchdog_s),
 		    NOT_GUARANTEED,
@@ -54,14 +93,59 @@ static void check_parking(json_t *found, const struct status_reply *status)
 	_cleanup_free_ char *why = takeover_why_unparkable(status);
 
 	if (self->json && why)
-		add(found, self, xasprintf("%s cannot park", self->name), why,
+		add(found, "parking", self, xasprintf("%s cannot park", self->name), why,
 		    xasprintf("Remove the cause. If this finding stays, boot %s.", self->name));
+}
+
+static void check_host(json_t *found, const struct status_reply *status, const struct node_status *node)
+{
+	const char *name = node->name;
+
+	FOR_ALL(adapter, status->ipmp)
+		if (streq(adapter->node, name) && streq(adapter->adapter_status, "Offline"))
+			add(found, "adapters", node,
+			    xasprintf("Public adapter %s of %s has failed", adapter->adapter, name),
+			    "It cannot carry the addresses of a group.", NULL);
+	FOR_ALL(disk, status->disks)
+		if (streq((FIND(disk->paths, node, name) ?: &no_disk_path)->status, "Fail"))
+			add(found, "disks", node, xasprintf("%s cannot use disk %s", name, disk->name),
+			    "Services that need this storage cannot run there.", NULL);
+	if (llabs(node->clock_ms) >= CLOCK_SHOWN_MS)
+		add(found, "clocks", node,
+		    xasprintf("The clock of %s differs from that of %s by %.1f s", name, status->self,
+			      (double)llabs(node->clock_ms) / 1000),
+		    "An application that moves sees the time jump.", NULL);
+}
+
+static void add_of_group(json_t *found, const struct group_status *group)
+{
+	FOR_ALL(f, group->findings) {
+		_cleanup_free_ char *title =
+			f->unfit ? xasprintf("%s is not fit for %s", f->node, group->name)
+				 : xasprintf("%s differs from the other nodes of %s", f->node, group->name);
+		_cleanup_free_ char *detail = xasprintf("Resource %s: %s%s", f->resource, f->text,
+							text_ends_with(f->text, ".") ? "" : ".");
+
+		ju_push(found, finding_json(&(struct finding){ .check = f->check,
+							       .node = f->node,
+							       .group = group->name,
+							       .title = title,
+							       .detail = detail,
+							       .cure = check_row(f->check)->cure ?: "" }));
+	}
 }
 
 json_t *checks_find(const struct status_reply *status)
 {
 	json_t *found = json_array();
 
+	FOR_ALL(group, status->device_groups)
+		add_of_group(found, group);
+	FOR_ALL(group, status->groups)
+		add_of_group(found, group);
+	FOR_ALL(node, status->nodes)
+		if (node->member)
+			check_host(found, status, node);
 	if (status->nodes.n < 2)
 		return found; /* no other node can take over */
 	FOR_ALL(node, status->nodes)

@@ -3,10 +3,10 @@
 #include <ctype.h>
 
 #include "base/nodeset.h"
+#include "observe/events/checks.h"
 #include "observe/events/status.h"
 #include "observe/events/timer_warning.h"
 
-#define CLOCK_SHOWN_MS 2000             /* a smaller difference between two nodes does no harm */
 #define NAMES_SHOWN    3                /* in a list; the others are counted */
 #define NO_ACTION      "No action is needed."
 #define RESUME         "Resume it when the maintenance is done."
@@ -313,6 +313,25 @@ static void check_switch(struct search *s, const struct group_status *group, con
 						sw->detail, sw->cure, .command = command, .group = group->name, .of_many = sw->of_many });
 }
 
+/* One problem for each node that cluster check has found unfit. */
+static void check_fitness(struct search *s, const struct group_status *group)
+{
+	_cleanup_(strlist_done) struct strlist nodes = { 0 };
+
+	FOR_ALL(finding, group->findings) {
+		const char *node = finding->node;
+
+		if (!finding->unfit || strlist_has(&nodes, node) || !status_machine(s->status, node)->member)
+			continue;
+		strlist_add(&nodes, node);
+		add(s, RISK, (struct draft) { text(s, "%s is not fit for %s", node, group->name),
+						text(s, "Resource %s fails the check \"%s\" there. The group goes there last.", finding->resource,
+						     finding->check),
+						join(s, check_row(finding->check)->cure ?: "", "Then check again."), finding->text,
+						"cluster check", node, group->name, text(s, "would hardly start on %s", node) });
+	}
+}
+
 static void check_group(struct search *s, const struct group_status *group)
 {
 	_cleanup_shape_ const struct explain_reply *told = explain_reply_read(ju_obj(s->explain, group->name));
@@ -324,6 +343,8 @@ static void check_group(struct search *s, const struct group_status *group)
 						text(s, "Its group %s was switched off. Programs that use it wait.", group->name),
 						"Bring the group online. To unmount the file system instead, disable its resource.",
 						.command = group_command(s, group, "online"), .group = group->name });
+	if (group_is_wanted(group))
+		check_fitness(s, group);
 	if (!group->managed || check_resources(s, group) || check_motion(s, group) || !group_is_wanted(group))
 		return;
 	for (size_t i = 0; i < ARRAY_SIZE(switches) && primaries; i++)

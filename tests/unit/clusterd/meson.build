@@ -20,3 +20,5 @@ test('upgrade', executable('test_upgrade', ['test_upgrade.c', 'engine_world.c', 
   suite: ['unit', 'clusterd'])
 test('parking', executable('test_parking', ['test_parking.c', 'engine_world.c', '../core/unit_wire.c'], include_directories: [inc, include_directories('../core')], dependencies: [engine_dep, cmocka]),
   suite: ['unit', 'clusterd'])
+test('checks', executable('test_checks', 'test_checks.c', include_directories: inc, dependencies: [engine_dep, ruleset_dep, cmocka]),
+  suite: ['unit', 'clusterd'])

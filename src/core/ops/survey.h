@@ -1,0 +1,11 @@
+/* The request cluster_check: runs nodecheck and Validate for each resource on each node of its group, one
+ * resource at a time.  Pure.
+ *
+ * A group is checked while it is at rest, because Validate may fail while a disk is on its way.  If the group
+ * changes meanwhile, its check begins again. */
+#pragma once
+#include "core/ops/op.h"
+
+void survey_step(struct rgm *rgm, struct op *op, struct core_update *u);
+void survey_ran(struct survey *survey, uint32_t node, const struct rgm_ran *ran);
+void survey_free(struct survey *survey); /* NULL is fine */
