@@ -101,8 +101,10 @@ int cluster_check(const struct cmdline *line)
 {
 	_cleanup_(choice_done) struct choice c = { 0 };
 	_cleanup_(view_done) struct view before = { 0 }, after = { 0 };
-	int checked, r = read_checks(line, 'C', &c.only) ?: read_checks(line, 'E', &c.without) ?: view_read(line, false, &before) ?: read_nodes(line, before.status, &c.nodes);
+	int checked, r = read_checks(line, 'C', &c.only) ?: read_checks(line, 'E', &c.without);
 
+	if (r == EXIT_OK)
+		r = view_read(line, false, &before) ?: read_nodes(line, before.status, &c.nodes);
 	if (r != EXIT_OK)
 		return r;
 	checked = check_groups(line, &c, before.status);

@@ -12,7 +12,8 @@ void results_add(struct results *results, uint32_t node, const struct rgm_ran *r
 	results->answered |= node_bit(node);
 	if (ran->exit != 0 || ran->timed_out)
 		results->failed |= node_bit(node);
-	set_text(&results->output[node], ran->timed_out ? "it has timed out" : ran->output);
+	free(results->output[node]);
+	results->output[node] = xstrdup(ran->timed_out ? "it has timed out" : ran->output);
 }
 
 void results_clear(struct results *results)
