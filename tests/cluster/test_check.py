@@ -1,4 +1,5 @@
 """cluster check finds what would strike at the next failover, and the placement heeds it."""
+import concurrent.futures
 import json
 
 import pytest
@@ -80,6 +81,18 @@ def test_options_and_rights(cluster):
     assert "those of the last check" in said and "node2 is not fit for shop-rg" in said
     assert findings(cluster) == []
     assert "check" not in do(cluster, "cluster timeline")
+
+
+def test_a_validate_that_hangs_delays_no_switch(cluster):
+    cluster.lab.sh("node2", "mkfifo /opt/shop/broken")
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        check = pool.submit(findings, cluster)
+        cluster.wait_for(lambda _: cluster.lab.exec("node2", "pgrep", "-f", "^cat /opt/shop/broken",
+                                                    check=False).returncode == 0)
+        cluster.lab.sh("node2", "rm /opt/shop/broken")
+        do(cluster, "clrg switch --deadline 30 -n node2 shop-rg")
+        assert check.result() == []
+    do(cluster, "clrg switch -n node1 shop-rg")
 
 
 @pytest.mark.long

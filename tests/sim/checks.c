@@ -192,7 +192,7 @@ static bool all_serve(uint32_t id, const char *hosts, const char *but)
 
 static bool of_service(const char *rs, const char *method)
 {
-	return strstr(rs, "-app") && shape_most(rs) == 1 && !streq(method, "Init") && !streq(method, "Boot");
+	return strstr(rs, "-app") && shape_most(rs) == 1 && !streq(method, "Init") && !streq(method, "Boot") && !streq(method, "nodecheck");
 }
 
 /* A method of a 2.x service is about to run: only one at a time, and the list of mastered logical hosts must be true. */
@@ -214,6 +214,14 @@ void check_service(uint32_t id, const json_t *run)
 		fail("node%u runs %s of %s with the logical hosts \"%s\", but not all of them serve here", id, method, rs, mastered);
 }
 
+/* nodecheck is no method of the agent.  The Validate of a change, which has properties after its eight words, runs at once. */
+static bool takes_turns(const json_t *run)
+{
+	const char *method = ju_str(run, "method", "");
+
+	return !streq(method, "nodecheck") && (!streq(method, "Validate") || json_array_size(ju_arr(run, "argv")) == 8);
+}
+
 /* A method is about to run.  The node must have a lease, no other method of the resource may run, and dependencies must be respected. */
 void check_start(uint32_t id, const char *rs, const char *method)
 {
@@ -225,7 +233,7 @@ void check_start(uint32_t id, const char *rs, const char *method)
 	if (strstr(method, "tart") && (!n->acts || lease_is_over(n)))
 		fail("node%u starts %s without a lease", id, rs);
 	json_object_foreach(n->running, key, v)
-		running += streq(ju_str(v, "rs", ""), rs);
+		running += streq(ju_str(v, "rs", ""), rs) && takes_turns(v);
 	if (running > 1)
 		fail("node%u runs %s of %s while another method of this resource runs", id, method, rs);
 	if (w.boots && streq(method, "Start") && !strstr(rs, "-ip") && !ju_bool(n->prepared, rs, false))

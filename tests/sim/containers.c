@@ -84,7 +84,7 @@ bool start_container_method(uint32_t id, const json_t *run)
 	for (size_t i = 0; i < PLACES && starts; i++)
 		if (&w.place[i] != p && can_act(places[i].machine) && (w.place[i].disk || w.place[i].app))
 			fail("group z starts on %s while it runs on %s", places[p - w.place].node, places[i].node);
-	if (of_disk && p->app)
+	if (of_disk && p->app && !streq(ju_str(run, "method", ""), "nodecheck"))
 		fail("node%u starts or stops z-disk while z-app runs", id);
 	if (!of_disk && starts && p->runs && !(p->booted && p->disk))
 		fail("node%u starts z-app before its Boot method or z-disk", id);
@@ -103,7 +103,7 @@ static void end_method(uint32_t id, const json_t *run, struct engine_update *u)
 
 	p->methods--;
 	p->booted |= ok && streq(ju_str(run, "method", ""), "Boot");
-	p->stuck |= !ok;
+	p->stuck |= !ok && !streq(ju_str(run, "method", ""), "nodecheck");
 	if (ok && stops)
 		*(of_disk ? &p->disk : &p->app) = false;
 	engine_ran(w.node[id].engine, clock_of(&w.node[id]), (uint64_t)ju_int(run, "run", 0), result, u);

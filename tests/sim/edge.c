@@ -191,7 +191,7 @@ void fence_ended(uint32_t id, json_t *request)
 /* ---- first content of the disks ---- */
 static const char type_rtr[] =
 	"RESOURCE_TYPE = app; VENDOR_ID = SIM; RT_BASEDIR = /opt/sim; FAILOVER = TRUE; API_VERSION = 2;\n"
-	"START = start; STOP = stop; MONITOR_START = mon_start; MONITOR_STOP = mon_stop;\n";
+	"START = start; STOP = stop; MONITOR_START = mon_start; MONITOR_STOP = mon_stop; VALIDATE = validate;\n";
 static const char many_rtr_head[] =
 	"RESOURCE_TYPE = many; VENDOR_ID = SIM; RT_BASEDIR = /opt/sim; API_VERSION = 2;\n"
 	"START = start; STOP = stop; MONITOR_START = mon_start; MONITOR_STOP = mon_stop;\n";

@@ -81,6 +81,7 @@ struct run {
 	const char *mode;               /* of Validate: "-c" or "-u" */
 	int64_t     timeout;
 	json_t     *args;               /* NULL: none */
+	bool        yields;             /* see struct rgm_run */
 	nodeset     nodes;              /* not used for Update, which runs where the resource is online */
 };
 

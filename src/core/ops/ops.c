@@ -353,7 +353,7 @@ void op_run(struct rgm *rgm, struct op *op, const struct run *run, struct core_u
 {
 	const struct rgm_run message = {
 		.id = op->id, .method = run->method == METHOD_COUNT ? NODECHECK : rt_method_names[run->method], .rs = run->rs, .type = run->type,
-		.rg = run->rg, .mode = run->mode, .timeout = run->timeout, .args = run->args, .nodes = run_nodes(rgm, run),
+		.rg = run->rg, .mode = run->mode, .timeout = run->timeout, .args = run->args, .nodes = run_nodes(rgm, run), .yields = run->yields,
 	};
 
 	op->waiting = message.nodes;

@@ -14,6 +14,7 @@ struct survey {
 	struct {
 		char *name; /* NULL: no group is being checked */
 		uint64_t ver, gen;
+		bool interrupted;
 		size_t step; /* that runs; each resource has two: nodecheck, then Validate */
 		json_t *found;
 	} group;
@@ -39,6 +40,7 @@ void survey_free(struct survey *survey)
 
 void survey_ran(struct survey *survey, uint32_t node, const struct rgm_ran *ran)
 {
+	survey->group.interrupted |= ran->yielded;
 	results_add(&survey->results, node, ran);
 }
 
@@ -100,6 +102,7 @@ static void run_step(struct op *op, const struct rgm_rg *rg, size_t step, struct
 	if (step % 2) {
 		run.method = METHOD_VALIDATE;
 		run.mode = "-u";
+		run.yields = true;
 		run.timeout = rs_method_timeout(rs, METHOD_VALIDATE);
 		run.nodes &= can_validate(rs) ? rs_init_nodes(rg, rs->rt) : 0;
 	}
@@ -160,7 +163,7 @@ static const struct rgm_rg *resume_group(struct rgm *rgm, struct survey *s)
 {
 	const struct rgm_rg *rg = s->group.name ? rg_find(rgm, s->group.name) : NULL;
 
-	if (!rg || rg->all.ver != s->group.ver || rg->gen != s->group.gen) {
+	if (!rg || s->group.interrupted || rg->all.ver != s->group.ver || rg->gen != s->group.gen) {
 		if (s->group.name) { /* the other groups come first */
 			json_object_del(s->left, s->group.name);
 			ju_set_bool(s->left, s->group.name, true);

@@ -238,7 +238,9 @@ void boot_advance(struct rgm *rgm, struct rgm_rg *rg, struct core_update *u)
 	if (!rg->here.job_count || waits_for_group(rg))
 		return;
 	for (size_t i = 0; i < rg->here.job_count && rg->here.jobs[i].batch == rg->here.jobs[0].batch; i++)
-		if (!rg->here.jobs[i].run && !exec_is_checking(rgm, rg->here.jobs[i].rs))
+		if (exec_is_checking(rgm, rg->here.jobs[i].rs))
+			exec_make_way(rgm, rg->here.jobs[i].rs, u);
+		else if (!rg->here.jobs[i].run)
 			launch_job(rgm, rg, &rg->here.jobs[i], u);
 }
 

@@ -70,11 +70,12 @@ static const struct record_field run[] = {
 	FIELD(struct rgm_run, timeout),
 	FIELD(struct rgm_run, args, .optional = true),
 	NODES_FIELD(struct rgm_run, nodes),
+	FIELD(struct rgm_run, yields, .optional = true),
 	{ 0 }
 };
 static const struct record_field ran[] = {
 	FIELD(struct rgm_ran, id), FIELD(struct rgm_ran, exit), FIELD(struct rgm_ran, timed_out, .optional = true), FIELD(struct rgm_ran, output),
-	FIELD(struct rgm_ran, stuck, .optional = true), { 0 }
+	FIELD(struct rgm_ran, stuck, .optional = true), FIELD(struct rgm_ran, yielded, .optional = true), { 0 }
 };
 
 static const struct record_field fitness[] = {

@@ -64,10 +64,11 @@ struct rgm_prepared { const char *rg; uint64_t n; };    /* from a node: how many
 struct rgm_status { const char *id, *rg, *rs, *status, *msg, *found; const json_t *values; };
 
 /* From the president: these nodes run a method that is not part of a start or stop.  args: further arguments.  mode: -c or -u of Validate.
- * From level 2 on, the method may be NODECHECK: that program of the cluster runs in place of a method of the type. */
+ * From level 2 on, the method may be NODECHECK: that program of the cluster runs in place of a method of the type.
+ * yields: the method is killed when another one of the resource must run; its result then has `yielded`. */
 #define NODECHECK "nodecheck"
-struct rgm_run { const char *id, *method, *rs, *type, *rg, *mode; int64_t timeout; const json_t *args; nodeset nodes; };
-struct rgm_ran { const char *id; int64_t exit; bool timed_out; const char *output, *stuck; };
+struct rgm_run { const char *id, *method, *rs, *type, *rg, *mode; int64_t timeout; const json_t *args; nodeset nodes; bool yields; };
+struct rgm_ran { const char *id; int64_t exit; bool timed_out, yielded; const char *output, *stuck; };
 
 /* From the president, at level 2: all findings of a group, as GroupFinding, and the nodes that they call unfit. */
 struct rgm_fitness { const char *rg, *op; const json_t *findings; nodeset unfit; };

@@ -310,6 +310,8 @@ static bool advance(struct rgm *rgm, struct rgm_rs *rs, struct core_update *u)
 	enum phase goal = rs_goal_here(rs);
 	enum rt_method method;
 
+	if (goal != l->phase || l->restart)
+		exec_make_way(rgm, rs->name, u);
 	if (l->running != METHOD_COUNT || exec_is_checking(rgm, rs->name))
 		return false;
 	if (rgm->container_ended && l->phase != PHASE_OFF && !runs_on_machine(rs->rt, rs)) {
@@ -694,7 +696,7 @@ struct ad_hoc {
 	enum rt_method method;          /* METHOD_COUNT: NODECHECK */
 	json_t  *waiting;               /* its arguments; NULL: the method runs */
 	int64_t  timeout;
-	bool     on_machine;
+	bool     on_machine, yields, yielded;
 };
 
 static void ad_hoc_free(struct ad_hoc *what)
@@ -729,7 +731,16 @@ static bool has_argument(const json_t *argv, const char *text)
 
 /* These wait for their turn on the node, because the president does not know which methods run here.  An Update beside Monitor_stop would start
  * the monitor again. */
-static bool takes_turns(const struct ad_hoc *what) { return what->method == METHOD_MONITOR_CHECK || what->method == METHOD_UPDATE; }
+static bool takes_turns(const struct ad_hoc *what) { return what->method == METHOD_MONITOR_CHECK || what->method == METHOD_UPDATE || what->yields; }
+
+void exec_make_way(struct rgm *rgm, const char *rs, struct core_update *u)
+{
+	for (struct ad_hoc *what = rgm->ad_hoc; what; what = what->next)
+		if (what->yields && !what->yielded && !what->waiting && streq(what->rs, rs)) {
+			what->yielded = true;
+			core_push(&u->kill, method_kill_json(&(struct method_kill) { .run = (int64_t)what->run }));
+		}
+}
 
 bool exec_is_checking(const struct rgm *rgm, const char *rs)
 {
@@ -759,6 +770,8 @@ static void launch_ad_hoc(struct rgm *rgm, struct core_update *u)
 			ad_hoc_free(what);
 			continue;
 		}
+		if (what->waiting && takes_turns(what) && !what->yields)
+			exec_make_way(rgm, what->rs, u);
 		if (is_due)
 			exec_launch(rgm, what->on_machine, (struct method_run) { .run = (int64_t)what->run, .rg = what->rg, .rs = what->rs,
 				    .method = ad_hoc_name(what), .timeout = what->timeout }, TAKE_PTR(what->waiting), u);
@@ -789,7 +802,7 @@ void exec_run_for_request(struct rgm *rgm, const struct message *message, struct
 		json_array_append(argv, extra);
 	what = xcalloc(1, sizeof *what);
 	*what = (struct ad_hoc) { .run = ++rgm->run_counter, .id = xstrdup(run->id), .method = (enum rt_method)method, .rs = xstrdup(run->rs),
-				  .rg = xstrdup(run->rg), .waiting = argv, .timeout = run->timeout };
+				  .rg = xstrdup(run->rg), .waiting = argv, .timeout = run->timeout, .yields = run->yields };
 	what->on_machine = runs_on_machine(rt, rs_find(rgm, run->rs)) && !has_argument(argv, "Global_zone_override=FALSE");
 	while (*tail)
 		tail = &(*tail)->next;
@@ -809,7 +822,7 @@ static bool ad_hoc_ran(struct rgm *rgm, uint64_t run, const struct method_result
 		return false;
 	note_stuck(ad_hoc_name(what), what->rs, result, u);
 	u_send(u, RGM_RAN, &(struct rgm_ran) { .id = what->id, .exit = result_exit(result), .timed_out = result->timed_out,
-					       .output = result->output, .stuck = result_stuck(result) });
+					       .output = result->output, .stuck = result_stuck(result), .yielded = what->yielded });
 	*at = what->next;
 	rg = takes_turns(what) ? rg_find(rgm, what->rg) : NULL;
 	if (rg) {
