@@ -4,9 +4,9 @@ import os
 
 import pytest
 
-# Files that take more than a minute.  They start first: a long file that starts last would run alone at the end.
-LONGEST = ["test_cluster", "test_pmf", "test_types", "test_agent_builder", "test_clrg", "test_quorum", "test_builder", "test_hostile_users",
-           "test_pmf_trees", "test_history", "test_agents", "test_disks"]
+# Files that take more than 40 s.  They start first: a long file that starts last would run alone at the end.
+LONGEST = ["test_cluster", "test_pmf", "test_types", "test_pages", "test_agents", "test_pmf_trees", "test_parking", "test_filesystem", "test_lab",
+           "test_scalable", "test_hads", "test_net", "test_quorum", "test_conformance"]
 
 
 def pytest_configure(config):

@@ -5,6 +5,7 @@
 
 --loaded: runs stress-ng on all processors at the same time.
 """
+import concurrent.futures
 import ctypes
 import json
 import os
@@ -18,9 +19,11 @@ ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 
 
 def meson_tests(build):
-    """Unit tests, simulator, tidy, fuzz corpus.  Returns (passed, failed)."""
+    """Unit tests, simulator, tidy, fuzz corpus.  They use the processor time that the cluster tests leave.  Returns (passed, failed)."""
     log = os.path.join(build, "meson-logs", "testlog.json")
-    done = subprocess.run(["meson", "test", "-C", build, "--no-rebuild", "--print-errorlogs", "--timeout-multiplier", "10"], cwd=ROOT, check=False)
+    done = subprocess.run(["nice", "meson", "test", "-C", build, "--no-rebuild", "--print-errorlogs", "--timeout-multiplier", "10"], cwd=ROOT,
+                          check=False, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, errors="replace")
+    print("\n" + done.stdout, flush=True)
     passed = failed = 0
     with open(log) as lines:
         for line in lines:
@@ -32,7 +35,7 @@ def meson_tests(build):
 
 
 TEMPORARY = "/dev/shm"   # in memory, like /run on a real machine: pmfd keeps its state there
-WORKERS = 3             # cluster tests mostly wait; each file has its own simulated machines and runs in one worker
+WORKERS = 4             # cluster tests mostly wait; each file has its own simulated machines and runs in one worker
 LONGEST = 900           # timeout of a test in seconds, long enough for the slowest machine; a test that hangs fails and shows its position
 
 
@@ -65,10 +68,9 @@ def main():
     build = os.path.abspath(sys.argv[1])
     began = time.monotonic()
     load = start_load() if "--loaded" in sys.argv else None
-    passed, failed = meson_tests(build)
-    if "--no-cluster" not in sys.argv:
-        more_passed, more_failed = python_tests(build)
-        passed, failed = passed + more_passed, failed + more_failed
+    parts = [meson_tests] if "--no-cluster" in sys.argv else [meson_tests, python_tests]
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        passed, failed = map(sum, zip(*pool.map(lambda part: part(build), parts)))
     if load:
         load.kill()
     print(f"all tests took {time.monotonic() - began:.0f} s")
