@@ -16,6 +16,10 @@ A file system whose line names a device to check is first checked with *fsck*(8)
 A process that still uses a file system when the logical host stops gets SIGTERM, and SIGKILL after 10 s. The log says which process that was. The file
 system is also unmounted in containers that have mounted it.
 
+A fault monitor reads from the disks and file systems. After an I/O error, or without an answer, the logical host moves to a node that can read the
+disks. If there is none, the status is Faulted. A file system that was unmounted or has become read-only restarts the logical host, Retry_count
+times in Retry_interval; then it moves. A cluster that is upgraded from release 0.1.0 has the monitor after *scversions -c*.
+
 Each node keeps a copy of the mount table in _/etc/opt/SUNWcluster/conf/hanfs/vfstab.NAME_, for services that read it. Do not edit the copy: the cluster
 writes it again.
 
@@ -33,7 +37,16 @@ After each property, the parentheses show its default and when you can change it
 	The file systems, as lines of vfstab or fstab, separated by ";". On the node where the logical host is, a change mounts new file systems and unmounts
 	those that are no longer in the table.
 
+*IOTimeout* (300; anytime)
+	Seconds in which a disk has to answer the fault monitor.
+
 ## Standard properties
+
+*Thorough_probe_interval* (10; anytime)
+	Seconds between two reads of the fault monitor.
+
+*Retry_count* (2; anytime), *Retry_interval* (300; anytime)
+	The limit of restarts, and the seconds in which they are counted.
 
 *Failover_mode* (HARD; anytime)
 	HARD: if a node cannot unmount a file system, it panics, because another node will mount it; see *failfastd*(1m).
@@ -41,7 +54,7 @@ After each property, the parentheses show its default and when you can change it
 *Prenet_start_timeout* (300; anytime), *Postnet_stop_timeout* (120; anytime)
 	Timeout in seconds of mounting and of unmounting all file systems.
 
-*Validate_timeout*, *Update_timeout*, *Init_timeout*, *Boot_timeout*, *Fini_timeout*, *Monitor_check_timeout* (60; anytime)
+*Validate_timeout*, *Update_timeout*, *Init_timeout*, *Boot_timeout*, *Fini_timeout*, *Monitor_start_timeout*, *Monitor_stop_timeout*, *Monitor_check_timeout* (60; anytime)
 	Timeout of each method in seconds.
 
 # FILES

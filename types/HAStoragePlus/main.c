@@ -143,21 +143,24 @@ static int monitor_check(struct method *m, struct err *err)
 	return r == 0 ? probe_disks(&storage, method_int(m, "Monitor_check_timeout", 300) * 1000 / 2, err) : r;
 }
 
+/* The file systems come from the record, not from the property: Update may not have mounted a new one yet. */
+static int read_mounted(const struct method *m, struct storage *ret, struct err *err)
+{
+	_cleanup_close_ _unused_ int lock = record_lock(m->rs, false);
+	struct record record;
+	int r = record_read(m->rs, &record, err);
+
+	*ret = (struct storage) { .files = record.files };
+	method_list(m, "GlobalDevicePaths", &ret->devices);
+	return r;
+}
+
+static int probe(struct method *m, struct err *err) { return storage_monitor(m, read_mounted, err); }
+
 static const struct method_row methods[] = {
 	{ "hastorageplus_prenet_start",  prenet_start },     { "hastorageplus_postnet_stop",  postnet_stop },
 	{ "hastorageplus_validate",      storage_validate }, { "hastorageplus_update",        update },
-	{ "hastorageplus_monitor_check", monitor_check },    { "hastorageplus_probe",         storage_monitor },
+	{ "hastorageplus_monitor_check", monitor_check },    { "hastorageplus_probe",         probe },
 };
 
-int main(int argc, char **argv)
-{
-	const char *slash = strrchr(argv[0], '/'), *name = slash ? slash + 1 : argv[0];
-	int r;
-
-	if (streq(name, "hastorageplus_monitor_start"))
-		return storage_monitor_start(argc, argv);
-	if (streq(name, "hastorageplus_monitor_stop"))
-		return storage_monitor_stop(argc, argv);
-	r = method_main(argc, argv, methods, ARRAY_SIZE(methods));
-	return r == 0 && streq(name, "hastorageplus_update") ? storage_monitor_restart(argc, argv) : r;
-}
+int main(int argc, char **argv) { return storage_main(argc, argv, "hastorageplus", methods, ARRAY_SIZE(methods)); }

@@ -1,10 +1,10 @@
 dir = types_dir / 'HAStoragePlus'
 # Also for the other types that mount disks.
-storage = static_library('storage', 'claims.c', 'devices.c', 'probe.c', 'reboot.c', 'storage.c', include_directories: [inc, types_inc, public_inc],
+storage = static_library('storage', 'claims.c', 'devices.c', 'monitor.c', 'probe.c', 'reboot.c', 'storage.c', include_directories: [inc, types_inc, public_inc],
   dependencies: [method_dep, hads_dep, mount_dep, failfast_client_dep])
-storage_dep = declare_dependency(link_with: storage, dependencies: [method_dep, hads_dep, mount_dep, failfast_client_dep])
+storage_dep = declare_dependency(link_with: [storage, dsdl_static], dependencies: [method_dep, hads_dep, mount_dep, failfast_client_dep])
 
-executable('hastorageplus', 'main.c', 'monitor.c', 'record.c', 'validate.c', include_directories: [inc, types_inc, public_inc],
+executable('hastorageplus', 'main.c', 'record.c', 'validate.c', include_directories: [inc, types_inc, public_inc],
   link_with: dsdl_static, dependencies: [storage_dep], install: true, install_dir: dir)
 foreach name : ['hastorageplus_prenet_start', 'hastorageplus_postnet_stop', 'hastorageplus_validate', 'hastorageplus_update',
                 'hastorageplus_monitor_start', 'hastorageplus_monitor_stop', 'hastorageplus_monitor_check', 'hastorageplus_probe']

@@ -21,23 +21,12 @@
 
 struct monitor {
 	struct method *m;
+	storage_read_fn *read;
 	struct probes  probes;
 	char          *told;            /* the status message about a fault; NULL: there is none */
 };
 
 /* ---- looking ---- */
-
-/* The file systems come from the record, not from the property: Update may not have mounted a new one yet. */
-static int read_storage(const struct method *m, struct storage *ret, struct err *err)
-{
-	_cleanup_close_ _unused_ int lock = record_lock(m->rs, false);
-	struct record record;
-	int r = record_read(m->rs, &record, err);
-
-	*ret = (struct storage) { .files = record.files };
-	method_list(m, "GlobalDevicePaths", &ret->devices);
-	return r;
-}
 
 static int find_unmounted(const struct storage *storage, struct err *why)
 {
@@ -130,7 +119,7 @@ static int look(struct monitor *monitor, bool probe, struct err *err)
 {
 	_cleanup_(storage_done) struct storage storage = { 0 };
 	struct err why = { 0 };
-	int result, r = read_storage(monitor->m, &storage, err);
+	int result, r = monitor->read(monitor->m, &storage, err);
 
 	if (r < 0)
 		return r;
@@ -150,9 +139,9 @@ static int look(struct monitor *monitor, bool probe, struct err *err)
 
 static int64_t now_ms(void) { return gethrtime() / 1000000; }
 
-int storage_monitor(struct method *m, struct err *err)
+int storage_monitor(struct method *m, storage_read_fn *read, struct err *err)
 {
-	struct monitor monitor = { .m = m };
+	struct monitor monitor = { .m = m, .read = read };
 	int r = method_load(m, err);
 	int64_t interval_ms = method_int(m, "Thorough_probe_interval", 60) * 1000, next_ms = 0;
 	_cleanup_close_ int mounts = open("/proc/self/mountinfo", O_RDONLY | O_CLOEXEC);
@@ -173,36 +162,41 @@ int storage_monitor(struct method *m, struct err *err)
 
 /* ---- the methods that start and stop it ---- */
 
-static int with_handle(int argc, char **argv, scha_err_t (*fn)(scds_handle_t h))
+/* Level 0: only the monitor itself counts.  A child that waits for a disk cannot be killed, and must not hold up Monitor_stop. */
+static scha_err_t start(scds_handle_t h, const char *program)
+{
+	scds_pmf_status_t status;
+	scha_err_t e = scds_pmf_get_status(h, SCDS_PMF_TYPE_MON, SCDS_PMF_SINGLE_INSTANCE, &status);
+
+	if (e == SCHA_ERR_NOERR && status != SCDS_PMF_MONITORED)
+		e = scds_pmf_start(h, SCDS_PMF_TYPE_MON, SCDS_PMF_SINGLE_INSTANCE, program, 0);
+	return e;
+}
+
+static int control(int argc, char **argv, const char *program, bool restart)
 {
 	scds_handle_t h;
 	scha_err_t e;
 
 	if (scds_initialize(&h, argc, argv) != SCHA_ERR_NOERR)
 		return 1;
-	e = fn(h);
+	e = restart ? scds_pmf_restart_fm(h, SCDS_PMF_SINGLE_INSTANCE)
+	  : program ? start(h, program)
+		    : scds_pmf_stop(h, SCDS_PMF_TYPE_MON, SCDS_PMF_SINGLE_INSTANCE, SIGKILL, scds_get_rs_monitor_stop_timeout(h));
 	scds_close(&h);
 	return e != SCHA_ERR_NOERR;
 }
 
-/* Level 0: only the monitor itself counts.  A child that waits for a disk cannot be killed, and must not hold up Monitor_stop. */
-static scha_err_t start(scds_handle_t h)
+int storage_main(int argc, char **argv, const char *type, const struct method_row *methods, size_t count)
 {
-	scds_pmf_status_t status;
-	scha_err_t e = scds_pmf_get_status(h, SCDS_PMF_TYPE_MON, SCDS_PMF_SINGLE_INSTANCE, &status);
+	const char *method = text_after(basename(argv[0]), type) ?: "";
+	_cleanup_free_ char *program = xasprintf("%s_probe", type);
+	int r;
 
-	if (e == SCHA_ERR_NOERR && status != SCDS_PMF_MONITORED)
-		e = scds_pmf_start(h, SCDS_PMF_TYPE_MON, SCDS_PMF_SINGLE_INSTANCE, "hastorageplus_probe", 0);
-	return e;
+	if (streq(method, "_monitor_start"))
+		return control(argc, argv, program, false);
+	if (streq(method, "_monitor_stop"))
+		return control(argc, argv, NULL, false);
+	r = method_main(argc, argv, methods, count);
+	return r == 0 && streq(method, "_update") ? control(argc, argv, NULL, true) : r;
 }
-
-static scha_err_t stop(scds_handle_t h)
-{
-	return scds_pmf_stop(h, SCDS_PMF_TYPE_MON, SCDS_PMF_SINGLE_INSTANCE, SIGKILL, scds_get_rs_monitor_stop_timeout(h));
-}
-
-static scha_err_t restart(scds_handle_t h) { return scds_pmf_restart_fm(h, SCDS_PMF_SINGLE_INSTANCE); }
-
-int storage_monitor_start(int argc, char **argv)   { return with_handle(argc, argv, start); }
-int storage_monitor_stop(int argc, char **argv)    { return with_handle(argc, argv, stop); }
-int storage_monitor_restart(int argc, char **argv) { return with_handle(argc, argv, restart); }

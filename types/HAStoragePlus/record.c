@@ -59,9 +59,11 @@ void record_remove(const char *rs)
 
 int record_lock(const char *rs, bool change)
 {
-	_cleanup_free_ char *path = record_path(rs, ".lock");
-	int fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+	_cleanup_free_ char *path = record_path(rs, ".lock"), *dir = ask_path(RECORD_DIR);
+	int fd;
 
+	(void)mkdir(dir, 0755);                 /* HADS.loghost has only the lock here */
+	fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
 	while (fd >= 0 && flock(fd, change ? LOCK_EX : LOCK_SH) < 0 && errno == EINTR)
 		;
 	return fd;

@@ -37,10 +37,11 @@ void record_done(struct record *record);
 int  record_lock(const char *rs, bool change);
 
 /* ---- monitor.c ---- */
-int storage_monitor_start(int argc, char **argv);
-int storage_monitor_stop(int argc, char **argv);
-int storage_monitor_restart(int argc, char **argv);     /* after a change */
-int storage_monitor(struct method *m, struct err *err);
+/* What the resource has mounted on this node now. */
+typedef int storage_read_fn(const struct method *m, struct storage *ret, struct err *err);
+int storage_monitor(struct method *m, storage_read_fn *read, struct err *err);
+/* method_main(), and the methods TYPE_monitor_start and TYPE_monitor_stop, which control TYPE_probe.  TYPE_update restarts it. */
+int storage_main(int argc, char **argv, const char *type, const struct method_row *methods, size_t count);
 
 /* What to do about a fault.  Pure. */
 enum storage_action { STORAGE_NOTHING, STORAGE_RESTART, STORAGE_FAILOVER, STORAGE_REBOOT };

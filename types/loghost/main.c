@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "HAStoragePlus/claims.h"
+#include "HAStoragePlus/probe.h"
 #include "base/file.h"
 #include "base/program.h"
 #include "api/hads/hads.h"
@@ -145,13 +146,42 @@ static int validate(struct method *m, struct err *err)
 	return r;
 }
 
+/* ---- the fault monitor is that of SUNW.HAStoragePlus ---- */
+
+/* A disk image is read through its file system. */
+static void add_block_devices(const struct method *m, struct strlist *ret)
+{
+	_cleanup_(strlist_done) struct strlist disks = { 0 };
+	struct stat st;
+
+	method_list(m, "Disk_groups", &disks);
+	for (size_t i = 0; i < disks.n; i++)
+		if (stat(disks.v[i], &st) < 0 || S_ISBLK(st.st_mode))
+			strlist_add(ret, disks.v[i]);
+}
+
 static int monitor_check(struct method *m, struct err *err)
 {
-	_cleanup_(mount_table_done) struct mount_table table = { 0 };
-	int r = load_table(m, &table, err);
+	_cleanup_(storage_done) struct storage storage = { 0 };
+	int r = load_table(m, &storage.files, err);
 
-	return r == 0 ? check_devices(m, &table, err) : r;
+	if (r == 0)
+		r = check_devices(m, &storage.files, err);
+	if (r < 0)
+		return r;
+	add_block_devices(m, &storage.devices);
+	return probe_disks(&storage, method_int(m, "Monitor_check_timeout", 60) * 1000 / 2, err);
 }
+
+static int read_mounted(const struct method *m, struct storage *ret, struct err *err)
+{
+	_cleanup_close_ _unused_ int lock = record_lock(m->rs, false);
+
+	add_block_devices(m, &ret->devices);
+	return read_copy(m, &ret->files, err);
+}
+
+static int probe(struct method *m, struct err *err) { return storage_monitor(m, read_mounted, err); }
 
 /* ---- services: the programs of hareg must exist on each node ---- */
 
@@ -217,6 +247,7 @@ static int fini(struct method *m, struct err *err)
 	_cleanup_free_ char *path = hads_vfstab(m->rg);
 	int r = read_copy(m, &table, err);
 
+	record_remove(m->rs);
 	for (size_t i = table.n; i-- > 0;)
 		(void)rmdir(table.v[i].point);          /* fails if it has files, which then stay */
 	if (unlink(path) < 0 && errno != ENOENT)
@@ -228,6 +259,7 @@ static int fini(struct method *m, struct err *err)
 static int update(struct method *m, struct err *err)
 {
 	_cleanup_(mount_table_done) struct mount_table table = { 0 }, old = { 0 };
+	_cleanup_close_ _unused_ int lock = record_lock(m->rs, true);
 	int r = load_table(m, &table, err);
 
 	if (r == 0)
@@ -244,7 +276,7 @@ static const struct method_row methods[] = {
 	{ "loghost_prenet_start", prenet_start }, { "loghost_postnet_stop",  postnet_stop }, { "loghost_validate", validate },
 	{ "service_validate",     validate_service },
 	{ "loghost_update",       update },         { "loghost_monitor_check", monitor_check }, { "loghost_init",     init },
-	{ "loghost_fini",         fini },
+	{ "loghost_fini",         fini },           { "loghost_probe",         probe },
 };
 
-int main(int argc, char **argv) { return method_main(argc, argv, methods, ARRAY_SIZE(methods)); }
+int main(int argc, char **argv) { return storage_main(argc, argv, "loghost", methods, ARRAY_SIZE(methods)); }
