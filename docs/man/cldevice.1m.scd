@@ -38,7 +38,7 @@ Both must have the same serial number and size. The device _-d_ remains.
 @more detach@
 Refused while the loop device is mounted.
 @more monitor@
-Each node reads a sector from its monitored disks every 10 s. All paths are monitored unless you end that.
+Each node reads a sector from its monitored disks every 10 s, and from a failed one each second. All paths are monitored unless you end that.
 @more populate@
 Prints the new device ids and paths. A disk that several nodes have, but that cannot be fenced, gets _default\_fencing=nofencing_, and the command says
 why. The lease of the nodes protects it then.

@@ -3,13 +3,20 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/fs.h>
+#include <poll.h>
 #include <sys/ioctl.h>
 #include <sys/stat.h>
 
+#include "HAStoragePlus/probe.h"
+#include "base/clock.h"
 #include "base/paths.h"
 #include "base/log.h"
 #include "devicegroup/devicegroup.h"
 #include "api/lib/ask.h"
+
+#define READ_MS    3000                 /* as long as devd waits for a disk */
+#define VERDICT_MS 3000                 /* for the status of a disk that answers again; devd reads a failed disk each second */
+#define ASK_MS     100
 
 static int open_disk(const char *disk, int *ret, struct err *err)
 {
@@ -35,7 +42,7 @@ static int check(const struct devices *d, struct err *err)
 }
 
 /* A fenced disk refuses the writes of a node without a key. */
-int rawdisk_check_path(const struct status_reply *status, const char *disk, struct err *err)
+static int read_verdict(const struct status_reply *status, const char *disk, struct err *err)
 {
 	const struct disk_status *found = FIND(status->disks, name, disk) ?: &no_disk_status;
 	const struct disk_path *path = FIND(found->paths, node, status->self);
@@ -43,6 +50,47 @@ int rawdisk_check_path(const struct status_reply *status, const char *disk, stru
 	if (path)
 		return streq(path->status, "Fail") ? err_set(err, -EIO, "this node cannot use disk %s: %s", disk, path->fault) : 0;
 	return err_set(err, -ENOENT, "disk %s has no path to this node; see cldevice list -v", disk);
+}
+
+/* 0 or an errno. */
+static int read_now(const char *disk)
+{
+	_cleanup_(storage_done) struct storage storage = { 0 };
+	_cleanup_(probes_done) struct probes probes = { 0 };
+
+	strlist_take(&storage.devices, xasprintf(PATH_DID "/dsk/%s", disk));
+	probes_new(&storage, NULL, &probes);
+	probes_run(&probes, READ_MS);
+	return probes.v[0].result;
+}
+
+/* Only the status knows about the key and the identity of the disk. */
+static int await_verdict(const char *disk, struct err *err)
+{
+	int64_t until_ms = monotonic_ms() + VERDICT_MS;
+
+	for (;;) {
+		_cleanup_shape_ const struct status_reply *status = NULL;
+		bool last = monotonic_ms() >= until_ms;
+		int r;
+
+		if (ASK_READ("Status", NULL, status_reply, &status, err) != SCHA_ERR_NOERR)
+			return -EIO;
+		r = read_verdict(status, disk, last ? err : NULL);
+		if (r == 0 || last)
+			return r;
+		(void)poll(NULL, 0, ASK_MS);
+	}
+}
+
+/* The status may be 10 s old, so this reads from the disk, too.  A disk that is only slow keeps a good status. */
+int rawdisk_check_path(const struct status_reply *status, const char *disk, struct err *err)
+{
+	int verdict = read_verdict(status, disk, NULL), result = verdict == -ENOENT ? ENOENT : read_now(disk);
+
+	if (verdict < 0)
+		return result ? read_verdict(status, disk, err) : await_verdict(disk, err);
+	return result && result != ETIMEDOUT ? err_set(err, -EIO, "this node cannot use disk %s: %s", disk, strerror(result)) : 0;
 }
 
 static int take(const struct devices *d, struct err *err)

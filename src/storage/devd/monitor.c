@@ -143,17 +143,20 @@ uint64_t monitor_run(struct monitor *m, uint64_t now_ms)
 	if (due)
 		m->due_ms = now_ms + MONITOR_INTERVAL_MS;
 	for (struct watched *w = m->first; w; w = w->next) {
+		uint64_t look_ms = m->due_ms;
+
 		if (!w->on)
 			continue;
-		if (due && !w->reading) {
+		if (!w->reading && (due || (*w->fault && now_ms >= w->began_ms + MONITOR_FAILED_MS))) {
 			w->reading = true;
 			w->began_ms = now_ms;
 			pthread_cond_signal(&w->go);
 		}
-		if (w->reading && now_ms < w->began_ms + MONITOR_PATIENCE_MS)
-			next_ms = now_ms + MONITOR_PATIENCE_MS;
-		else if (!next_ms)
-			next_ms = m->due_ms;
+		if (*w->fault || (w->reading && now_ms >= w->began_ms + MONITOR_PATIENCE_MS))
+			look_ms = now_ms + MONITOR_FAILED_MS;
+		else if (w->reading)
+			look_ms = w->began_ms + MONITOR_PATIENCE_MS;
+		next_ms = next_ms ? MIN(next_ms, look_ms) : look_ms;
 	}
 	pthread_mutex_unlock(&m->mutex);
 	return next_ms;

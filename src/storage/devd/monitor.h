@@ -1,10 +1,11 @@
-/* Reads a sector of each monitored disk every 10 s.  A disk that does not answer for 3 s has a fault.  Each disk has its own thread, because a read
- * from a broken disk may never return; such a read is never given up. */
+/* Reads a sector of each monitored disk every 10 s, and of a failed one each second.  A disk that does not answer for 3 s has a fault.  Each disk
+ * has its own thread, because a read from a broken disk may never return; such a read is never given up. */
 #pragma once
 #include "base/macros.h"
 
 #define MONITOR_INTERVAL_MS 10000u
 #define MONITOR_PATIENCE_MS 3000u
+#define MONITOR_FAILED_MS   1000u
 
 struct monitor;
 /* wake_fd: an eventfd, which gets an event when the result of a read differs from the last one. */
