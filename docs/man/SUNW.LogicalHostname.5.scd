@@ -15,7 +15,7 @@ only the addresses that the start has added, and needs no name service.
 
 If an address is removed by hand or by a restarted network service, the fault monitor adds it again, and reports that in the status of the resource. If this
 fails for 2 seconds, the group moves to another node. That happens, for example, when another machine has taken the address, or when the node has lost
-its own address on the subnet.
+its own address on the subnet. The monitor restores the route to the subnet in the same way.
 
 If the node has no interface for the IPv4 or IPv6 address of a name, although an earlier start had one, the resource starts with the others, and is
 degraded. The monitor adds the address when there is an interface.

@@ -68,6 +68,8 @@ bool lh_is_recorded(const struct net_ip *ip);           /* by any resource */
 int lh_choose(const struct net *net, const struct net_ip *ip, const char *name, bool routed, const struct net_if **ret, unsigned *ret_prefix,
 	      struct err *err);
 int lh_tell_routers(const struct lh_record *record, const struct net_ip *ip, bool up, struct err *err);
+/* The node's own address in the subnet of a logical one; NULL: none. */
+const struct net_assigned *lh_own_address(const struct net *net, const struct net_assigned *ours);
 /* -EHOSTUNREACH: the node has lost its own address in the subnet.
  * 1: the kernel had promoted the logical address to primary.  It is removed now, and the caller adds it again as a secondary. */
 int lh_check_subnet(struct net *net, const struct net_assigned *ours, bool routed, struct err *err);

@@ -1,9 +1,10 @@
 /* The fault monitor.  It restores addresses that Start has added and that are gone.  An address may be removed by hand, by a restart of the
- * network service, or by the kernel: when it removes the first address of a subnet, it also removes the others.
+ * network service, or by the kernel: when it removes the first address of a subnet, it also removes the others.  It restores the route to the
+ * subnet, too.
  *
  * If clients cannot reach an address because its public network is down on this node, the group moves, unless no other node is better.
  *
- * The kernel reports each change of an address, and clusterd each change of a network, so the monitor does not poll. */
+ * The kernel reports each removal of an address or a route, and clusterd each change of a network, so the monitor does not poll. */
 #include <errno.h>
 #include <poll.h>
 #include <rgm/libdsdev.h>
@@ -16,6 +17,7 @@
 #include "base/varlink.h"
 #include "api/lib/ask.h"
 #include "network/net/guard.h"
+#include "network/net/subnet_route.h"
 
 #define TRY_MS       100                /* delay before the next try to restore an address: the interface may be coming up again */
 #define TRY_MAX_MS   2000               /* the delay doubles after each try, up to this value */
@@ -29,6 +31,8 @@ struct guard {
 	const char       *kind;         /* "LogicalHostname" */
 	struct lh_record  record;
 	char              on[LH_ADDRESSES_MAX][IF_NAMESIZE];    /* last known interface of each address; "": unknown */
+	bool              had_route[LH_ADDRESSES_MAX];          /* its subnet has had a route */
+	int64_t           no_route_ms[LH_ADDRESSES_MAX];        /* since when it has none; or 0 */
 	int64_t           lost_ms, asked_ms;                    /* since when something is wrong; when another node was last asked; or 0 */
 	bool              lacks;                                /* an address has had no interface since the start */
 	struct vl_conn   *cluster;                              /* reports the state of the public networks */
@@ -80,34 +84,94 @@ static void tell(const struct guard *g, scha_rsstatus_t status, const char *text
 	method_status(g->m, status, text);
 }
 
+static void tell_repair(const struct guard *g, size_t i, const char *what)
+{
+	char ip[NET_IP_TEXT];
+	_cleanup_free_ char *text = xasprintf("%s online. Address %s %s.", g->kind, net_ip_text(&g->record.v[i], ip), what);
+
+	tell(g, SCHA_RSSTATUS_OK, text);
+}
+
+static void tell_online(const struct guard *g)
+{
+	_cleanup_free_ char *text = xasprintf("%s online.", g->kind);
+
+	tell(g, SCHA_RSSTATUS_OK, text);
+}
+
+/* An address that Start could not add is no fault: Start has reported it, and another node may lack it, too. */
+static int add_lacking(struct guard *g, struct net *net, size_t i)
+{
+	g->record.lacking[i] = put_back(g, net, &g->record.v[i], g->on[i], NULL) < 0;
+	g->lacks |= g->record.lacking[i];
+	if (!g->record.lacking[i])
+		tell_online(g);
+	return 0;
+}
+
+static int add_again(const struct guard *g, struct net *net, size_t i, const char *what, struct err *err)
+{
+	int r = put_back(g, net, &g->record.v[i], g->on[i], err);
+
+	if (r == 0)
+		tell_repair(g, i, what);
+	return r;
+}
+
+/* Routers decide about the route of an IPv6 address that expires.  A route that is gone for a moment may be on its way to another adapter. */
+static int keep_route(struct guard *g, const struct net *net, size_t i, const struct net_assigned *ours, struct err *err)
+{
+	const struct net_assigned *own = lh_own_address(net, ours);
+	const struct net_if *on = net_if_find(net, ours->ifindex);
+	int64_t now = service_clock_ms();
+	char ip[NET_IP_TEXT];
+	int r;
+
+	if (!own || !on || !on->running || (own->expires && own->ip.family == AF_INET6))
+		return 0;
+	r = net_subnet_route_exists(own, err);
+	g->had_route[i] |= r > 0;
+	if (r || !(own->has_route || g->had_route[i])) {
+		g->no_route_ms[i] = 0;
+		return MIN(r, 0);
+	}
+	g->no_route_ms[i] = g->no_route_ms[i] ?: now;
+	if (now - g->no_route_ms[i] < TRY_MS)
+		return err_set(err, -EHOSTUNREACH, "the route to the subnet of %s is gone", net_ip_text(&ours->ip, ip));
+	r = net_subnet_route_add(own, err);
+	if (r == 0) {
+		g->no_route_ms[i] = 0;
+		tell_repair(g, i, "had lost the route to its subnet; that is repaired");
+	}
+	return r;
+}
+
+static int keep_address(struct guard *g, struct net *net, size_t i, struct err *err)
+{
+	const struct net_assigned *a = net_find(net, &g->record.v[i]);
+	_cleanup_free_ char *removed = xasprintf("was removed from %s; it is back", *g->on[i] ? g->on[i] : "this node");
+	int r;
+
+	if (!a)
+		return g->record.lacking[i] ? add_lacking(g, net, i) : add_again(g, net, i, removed, err);
+	r = lh_check_subnet(net, a, g->record.routed, err);
+	if (r > 0)
+		return add_again(g, net, i, "had taken the place of the node's own address; that is repaired", err);
+	return r ?: keep_route(g, net, i, a, err);
+}
+
 /* 0: all addresses are up.  Otherwise err has the reason for the last address that is not. */
 static int look(struct guard *g, struct err *err)
 {
 	_cleanup_(net_freep) struct net *net = NULL;
 	int r = net_new(&net, err);
 
+	if (r < 0)
+		return r;
+	learn_places(g, net);
 	g->lacks = false;
-	for (size_t i = 0; net && i < g->record.n; i++) {
-		const struct net_assigned *a = net_find(net, &g->record.v[i]);
-		bool lacking = !a && g->record.lacking[i];
-		int gone = a ? lh_check_subnet(net, a, g->record.routed, err) : 1;
-		int back = gone > 0 ? put_back(g, net, &g->record.v[i], g->on[i], lacking ? NULL : err) : gone;
-		_cleanup_free_ char *text = NULL;
-		char ip[NET_IP_TEXT];
-
-		g->lacks |= lacking && back < 0;        /* Start has reported it; another node may lack it, too */
-		r = back < 0 && !lacking ? back : r;
-		if (back < 0 || !gone)
-			continue;
-		g->record.lacking[i] = false;
-		net_ip_text(&g->record.v[i], ip);
-		text = a ? xasprintf("%s online. Address %s had taken the place of the node's own address; that is repaired.", g->kind, ip)
-		     : lacking ? xasprintf("%s online.", g->kind)
-			       : xasprintf("%s online. Address %s was removed from %s; it is back.", g->kind, ip, *g->on[i] ? g->on[i] : "this node");
-		tell(g, SCHA_RSSTATUS_OK, text);
-	}
-	if (r == 0)
-		learn_places(g, net);
+	for (size_t i = 0; i < g->record.n; i++)
+		r = keep_address(g, net, i, err) ?: r;
 	return r;
 }
 
@@ -168,10 +232,8 @@ static int watch_networks(struct guard *g, struct err *err)
 
 static void recover(struct guard *g)
 {
-	_cleanup_free_ char *text = g->asked_ms ? xasprintf("%s online.", g->kind) : NULL;
-
-	if (text)
-		tell(g, SCHA_RSSTATUS_OK, text);
+	if (g->asked_ms)
+		tell_online(g);
 	g->lost_ms = g->asked_ms = 0;
 }
 

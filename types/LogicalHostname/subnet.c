@@ -4,7 +4,7 @@
 
 #include "LogicalHostname/lh.h"
 #include "base/program.h"
-#include "base/scan.h"
+#include "network/net/setting.h"
 
 int lh_choose(const struct net *net, const struct net_ip *ip, const char *name, bool routed,
 	      const struct net_if **ret, unsigned *ret_prefix, struct err *err)
@@ -31,25 +31,16 @@ int lh_tell_routers(const struct lh_record *record, const struct net_ip *ip, boo
 	return r < 0 ? err_prefix(err, r, "Route_command") : 0;
 }
 
-static bool has_own_address(const struct net *net, const struct net_assigned *ours)
+const struct net_assigned *lh_own_address(const struct net *net, const struct net_assigned *ours)
 {
 	for (size_t i = 0; i < net_address_count(net); i++) {
 		const struct net_assigned *a = net_address_at(net, i);
 
 		if (a->ifindex == ours->ifindex && net_in_subnet(&ours->ip, a) &&
 		    (a->has_route || !lh_is_recorded(&a->ip)))
-			return true;
+			return a;
 	}
-	return false;
-}
-
-static bool promotes_secondaries(const char *adapter)
-{
-	char all[2], one[2];
-
-	scan_text(all, sizeof all, "/proc/sys/net/ipv4/conf/all/promote_secondaries");
-	scan_text(one, sizeof one, "/proc/sys/net/ipv4/conf/%s/promote_secondaries", adapter);
-	return *all == '1' || *one == '1';
+	return NULL;
 }
 
 int lh_check_subnet(struct net *net, const struct net_assigned *ours, bool routed, struct err *err)
@@ -59,11 +50,11 @@ int lh_check_subnet(struct net *net, const struct net_assigned *ours, bool route
 
 	if (!on || (routed && ours->prefix == net_ip_size(&ours->ip) * 8))
 		return 0;
-	if (!has_own_address(net, ours))
+	if (!lh_own_address(net, ours))
 		return err_set(err, -EHOSTUNREACH, "%s has lost its own address in the subnet of %s",
 			       on->name, net_ip_text(&ours->ip, text));
 	/* Without promotion the kernel would remove the node's own address together with this one. */
-	if (ours->ip.family != AF_INET || ours->secondary || !promotes_secondaries(on->name))
+	if (ours->ip.family != AF_INET || ours->secondary || !net_setting_in_force(on->name, "promote_secondaries"))
 		return 0;
 	return net_remove_from(net, &ours->ip, ours->ifindex, ours->prefix, err) ?: 1;
 }

@@ -19,7 +19,6 @@ struct net {
 	unsigned             loopback;
 };
 
-static void nl_addr_putp(struct nl_addr **a) { nl_addr_put(*a); }
 static void rtnl_addr_putp(struct rtnl_addr **a) { rtnl_addr_put(*a); }
 
 /* ---- the snapshot ---- */
@@ -55,7 +54,8 @@ static void read_address(struct nl_object *object, void *ctx)
 		return;
 	*a = (struct net_assigned) { .ip.family = family, .prefix = (unsigned)rtnl_addr_get_prefixlen(address),
 				     .ifindex = (unsigned)rtnl_addr_get_ifindex(address), .secondary = rtnl_addr_get_flags(address) & IFA_F_SECONDARY,
-				     .has_route = !(rtnl_addr_get_flags(address) & IFA_F_NOPREFIXROUTE) };
+				     .has_route = !(rtnl_addr_get_flags(address) & IFA_F_NOPREFIXROUTE),
+				     .expires = !(rtnl_addr_get_flags(address) & IFA_F_PERMANENT) };
 	memcpy(a->ip.bytes, nl_addr_get_binary_addr(local), MIN((size_t)nl_addr_get_len(local), net_ip_size(&a->ip)));
 	net->address_count++;
 }
@@ -260,11 +260,13 @@ int net_remove(struct net *net, const struct net_ip *ip, struct err *err)
 
 int net_removals_open(struct err *err)
 {
-	struct sockaddr_nl groups = { .nl_family = AF_NETLINK, .nl_groups = RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR };
+	struct sockaddr_nl groups = { .nl_family = AF_NETLINK, .nl_groups = RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR |
+									     RTMGRP_IPV4_ROUTE | RTMGRP_IPV6_ROUTE };
 	/* The filter lets only removals through, so that other changes do not wake this process. */
 	struct sock_filter code[] = {
 		BPF_STMT(BPF_LD | BPF_H | BPF_ABS, offsetof(struct nlmsghdr, nlmsg_type)),
-		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, htons(RTM_DELADDR), 0, 1),
+		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, htons(RTM_DELADDR), 1, 0),
+		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, htons(RTM_DELROUTE), 0, 1),
 		BPF_STMT(BPF_RET | BPF_K, UINT32_MAX), BPF_STMT(BPF_RET | BPF_K, 0),
 	};
 	struct sock_fprog filter = { .len = ARRAY_SIZE(code), .filter = code };
@@ -294,6 +296,21 @@ static bool is_among(const struct nlmsghdr *h, const struct net_ip *ips, size_t 
 	return a->ifa_prefixlen < net_ip_size(&ip) * 8 && (ip.family == AF_INET6 || !(a->ifa_flags & IFA_F_SECONDARY));
 }
 
+static bool leads_to(const struct nlmsghdr *h, const struct net_ip *ips, size_t n)
+{
+	const struct rtmsg *route = NLMSG_DATA(h);
+	struct net_assigned subnet = { .ip.family = route->rtm_family, .prefix = route->rtm_dst_len };
+	int len = (int)RTM_PAYLOAD(h);
+
+	for (const struct rtattr *t = RTM_RTA(route); RTA_OK(t, len); t = RTA_NEXT(t, len))
+		if (t->rta_type == RTA_DST && RTA_PAYLOAD(t) <= sizeof subnet.ip.bytes)
+			memcpy(subnet.ip.bytes, RTA_DATA(t), RTA_PAYLOAD(t));
+	for (size_t i = 0; i < n; i++)
+		if (net_in_subnet(&ips[i], &subnet))
+			return true;
+	return false;
+}
+
 bool net_removed(int fd, const struct net_ip *ips, size_t n)
 {
 	_Alignas(struct nlmsghdr) char buffer[16384];
@@ -305,7 +322,7 @@ bool net_removed(int fd, const struct net_ip *ips, size_t n)
 
 		removed |= got < 0 && errno == ENOBUFS;
 		for (const struct nlmsghdr *h = (const struct nlmsghdr *)buffer; NLMSG_OK(h, len); h = NLMSG_NEXT(h, len))
-			removed |= h->nlmsg_type == RTM_DELADDR && is_among(h, ips, n);
+			removed |= h->nlmsg_type == RTM_DELADDR ? is_among(h, ips, n) : h->nlmsg_type == RTM_DELROUTE && leads_to(h, ips, n);
 	}
 	return removed;
 }

@@ -19,6 +19,7 @@ struct net_assigned {                   /* an address of an interface */
 	unsigned prefix, ifindex;
 	bool     secondary;             /* IPv4: another address of the interface is the first of this subnet */
 	bool     has_route;             /* the kernel adds the route to its subnet */
+	bool     expires;               /* it is from DHCP or from a router */
 };
 
 /* A snapshot of interfaces and addresses, and a socket for changes.  It has no addresses of the loopback interface: these do not count as
@@ -50,7 +51,8 @@ int net_remove(struct net *net, const struct net_ip *ip, struct err *err);
 /* The same from one interface, which may be the loopback.  0: also if it did not have the address. */
 int net_remove_from(struct net *net, const struct net_ip *ip, unsigned ifindex, unsigned prefix, struct err *err);
 
-/* Returns a descriptor that becomes readable when any address is removed from this node; the caller closes it. */
+/* Returns a descriptor that becomes readable when any address or route is removed from this node; the caller closes it. */
 int  net_removals_open(struct err *err);
-/* Reads the waiting events without blocking.  True: one of these addresses or the first one of a subnet was removed, or events were lost. */
+/* Reads the waiting events without blocking.  True: one of these addresses, a route to it or the first address of a subnet was removed,
+ * or events were lost. */
 bool net_removed(int fd, const struct net_ip *ips, size_t n);

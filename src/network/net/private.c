@@ -16,9 +16,7 @@
 #include "network/net/addr.h"
 #include "network/net/netlink.h"
 
-static void nl_addr_putp(struct nl_addr **a) { nl_addr_put(*a); }
 static void rtnl_addr_putp(struct rtnl_addr **a) { rtnl_addr_put(*a); }
-static void rtnl_route_putp(struct rtnl_route **r) { rtnl_route_put(*r); }
 
 /* ---- numbers ---- */
 

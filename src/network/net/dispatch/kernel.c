@@ -11,7 +11,9 @@
 #include "base/json.h"
 #include "base/scan.h"
 #include "dispatch_program.h"
+#include "network/net/dispatch/probe.h"
 #include "network/net/guard.h"
+#include "network/net/setting.h"
 
 #define PRIORITY 0x5043                 /* of our filters, so that those of others stay */
 
@@ -213,39 +215,26 @@ static void fill_hops(struct dispatch_kernel *k, const struct net *net, const st
 
 /* ---- adapters ---- */
 
-static int setting_of(const char *name, const char *setting)
-{
-	char text[16];
-
-	scan_text(text, sizeof text, "/proc/sys/net/ipv4/conf/%s/%s", name, setting);
-	return (int)strtol(text, NULL, 10);
-}
-
 static void note_repair(struct dispatch_kernel *k, const char *what, const char *where)
 {
 	text_printf(k->repaired, sizeof k->repaired, "%s of %s", what, where);
 }
 
-static int set_adapter(struct dispatch_kernel *k, const char *name, const char *setting, char value, struct err *err)
+static int set_adapter(struct dispatch_kernel *k, const char *name, const char *setting, int value, struct err *err)
 {
-	_cleanup_free_ char *path = xasprintf("/proc/sys/net/ipv4/conf/%s/%s", name, setting);
-	_cleanup_close_ int fd = -1;
+	int r = net_setting_set(name, setting, value, err);
 
-	if (setting_of(name, setting) == value - '0')
-		return 0;
-	fd = open(path, O_WRONLY | O_CLOEXEC);
-	if (fd < 0 || write(fd, &value, 1) != 1)
-		return err_set(err, -errno, "cannot set %s to %c: %s", path, value, strerror(errno));
-	note_repair(k, setting, name);
-	return 0;
+	if (r > 0)
+		note_repair(k, setting, name);
+	return MIN(r, 0);
 }
 
 /* The clients' addresses are not behind the interconnect, so the strict filter (1) drops their packets.  The higher of both settings counts. */
 static int accept_clients(struct dispatch_kernel *k, const char *name, struct err *err)
 {
-	int r = set_adapter(k, name, "rp_filter", '2', err);
+	int r = set_adapter(k, name, "rp_filter", 2, err);
 
-	return MAX(setting_of("all", "rp_filter"), setting_of(name, "rp_filter")) == 1 ? r : 0;
+	return net_setting_in_force(name, "rp_filter") == 1 ? r : 0;
 }
 
 static struct bpf_tc_hook hook_on(unsigned ifindex)
@@ -324,8 +313,8 @@ static int attach_all(struct dispatch_kernel *k, struct net *net, const struct d
 
 	/* Only the node that has an address on an adapter answers for it, and replies of the others do not announce it.  This must be so for adapters
 	 * without address, too. */
-	r = set_adapter(k, "all", "arp_ignore", '1', err);
-	r = set_adapter(k, "all", "arp_announce", '2', err) ?: r;
+	r = set_adapter(k, "all", "arp_ignore", 1, err);
+	r = set_adapter(k, "all", "arp_announce", 2, err) ?: r;
 	for (size_t i = 0; i < k->attached_count; i++)
 		if (k->attached[i].public && !is_public(net, paths, k->attached[i].ifindex)) {
 			detach(k->attached[i].ifindex);
