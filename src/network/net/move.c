@@ -15,6 +15,7 @@
 struct move {
 	struct nl_sock  *socket;
 	struct nl_cache *addresses, *routes;
+	struct net_lost_routes *lost;
 	int              from, to;      /* interface indexes */
 };
 
@@ -46,6 +47,7 @@ static bool is_to_move(const struct move *m, struct rtnl_addr *a)
 static int add_to_new(struct move *m, struct rtnl_addr *a, const struct net_if *to, struct err *err)
 {
 	struct rtnl_addr *copy = (struct rtnl_addr *)nl_object_clone((struct nl_object *)a);
+	char text[64];
 	int r;
 
 	if (!copy)
@@ -56,7 +58,8 @@ static int add_to_new(struct move *m, struct rtnl_addr *a, const struct net_if *
 		rtnl_addr_set_flags(copy, IFA_F_NODAD);
 	r = rtnl_addr_add(m->socket, copy, NLM_F_REPLACE);
 	rtnl_addr_put(copy);
-	return r < 0 ? err_set(err, -EIO, "cannot add an address to %s: %s", to->name, nl_geterror(r)) : 0;
+	return r < 0 ? err_set(err, -EIO, "cannot add %s to %s: %s", nl_addr2str(rtnl_addr_get_local(a), text, sizeof text), to->name,
+			       nl_geterror(r)) : 0;
 }
 
 /* False: no hop of the route uses the old interface.  The kernel refuses a route with the flags that it sets for a link without carrier. */
@@ -77,6 +80,52 @@ static bool redirect(const struct move *m, struct rtnl_route *route)
 	return found;
 }
 
+static bool uses(struct rtnl_route *route, int ifindex)
+{
+	for (int i = 0; i < rtnl_route_get_nnexthops(route); i++)
+		if (rtnl_route_nh_get_ifindex(rtnl_route_nexthop_n(route, i)) == ifindex)
+			return true;
+	return false;
+}
+
+static void keep_lost(struct net_lost_routes *lost, struct rtnl_route *route)
+{
+	lost->v = xrealloc(lost->v, (lost->n + 1) * sizeof(struct rtnl_route *));
+	lost->v[lost->n++] = route;
+}
+
+/* Takes the route, and keeps it if the kernel refuses it. */
+static int add_route(struct move *m, struct rtnl_route *route, int flags, struct err *err)
+{
+	int r = rtnl_route_add(m->socket, route, NLM_F_CREATE | flags);
+	struct nl_addr *to = rtnl_route_get_dst(route);
+	char text[64];
+
+	if (r == 0 || r == -NLE_EXIST) {
+		rtnl_route_put(route);
+		return 0;
+	}
+	keep_lost(m->lost, route);
+	return err_set(err, -EIO, "cannot move the route to %s: %s", nl_addr_get_prefixlen(to) ? nl_addr2str(to, text, sizeof text) : "default",
+		       nl_geterror(r));
+}
+
+/* A route that somebody has added meanwhile stays as it is. */
+static int add_lost_routes(struct move *m, struct err *err)
+{
+	struct net_lost_routes old = *m->lost;
+	int r = 0;
+
+	*m->lost = (struct net_lost_routes) { 0 };
+	for (size_t i = 0; i < old.n; i++)
+		if (redirect(m, old.v[i]) || uses(old.v[i], m->to))
+			r = add_route(m, old.v[i], NLM_F_EXCL, err) ?: r;
+		else
+			keep_lost(m->lost, old.v[i]);
+	free(old.v);
+	return r;
+}
+
 /* direct: those without a gateway.  The kernel makes the routes to the subnets by itself. */
 static int move_routes(struct move *m, bool direct, struct err *err)
 {
@@ -84,37 +133,41 @@ static int move_routes(struct move *m, bool direct, struct err *err)
 
 	for (struct nl_object *o = nl_cache_get_first(m->routes); o; o = nl_cache_get_next(o)) {
 		struct rtnl_route *route = (struct rtnl_route *)o, *copy;
-		char to[64];
-		int one = 0;
 
 		if (rtnl_route_get_protocol(route) == RTPROT_KERNEL || rtnl_route_get_table(route) == RT_TABLE_LOCAL ||
-		    !rtnl_route_get_nnexthops(route) || direct != !rtnl_route_nh_get_gateway(rtnl_route_nexthop_n(route, 0)))
+		    !uses(route, m->from) || direct != !rtnl_route_nh_get_gateway(rtnl_route_nexthop_n(route, 0)))
 			continue;
 		copy = (struct rtnl_route *)nl_object_clone(o);
 		if (!copy)
 			return err_set(err, -ENOMEM, "no memory for a route");
-		if (redirect(m, copy)) {
-			(void)rtnl_route_delete(m->socket, route, 0);   /* it may be gone with its source address */
-			one = rtnl_route_add(m->socket, copy, NLM_F_CREATE | NLM_F_REPLACE);
-		}
-		rtnl_route_put(copy);
-		if (one < 0)
-			r = err_set(err, -EIO, "cannot move the route to %s: %s", nl_addr2str(rtnl_route_get_dst(route), to, sizeof to),
-				    nl_geterror(one));
+		(void)redirect(m, copy);
+		(void)rtnl_route_delete(m->socket, route, 0);   /* it may be gone with its source address */
+		r = add_route(m, copy, NLM_F_REPLACE, err) ?: r;
 	}
 	return r;
 }
 
-static void remove_from_old(struct move *m)
+/* An address that the new interface refuses stays on the old one. */
+static int move_addresses(struct move *m, const struct net_if *to, struct err *err)
 {
+	int r = 0;
+
+	for (struct nl_object *o = nl_cache_get_first(m->addresses); o; o = nl_cache_get_next(o)) {
+		int one = is_to_move(m, (struct rtnl_addr *)o) ? add_to_new(m, (struct rtnl_addr *)o, to, err) : 1;
+
+		if (one == 0)
+			nl_object_mark(o);
+		r = one < 0 ? one : r;
+	}
 	for (struct nl_object *o = nl_cache_get_first(m->addresses); o; o = nl_cache_get_next(o))
-		if (is_to_move(m, (struct rtnl_addr *)o))
+		if (nl_object_is_marked(o))
 			(void)rtnl_addr_delete(m->socket, (struct rtnl_addr *)o, 0);
+	return r;
 }
 
-int net_move(const char *from, const char *to, struct err *err)
+int net_move(const char *from, const char *to, struct net_lost_routes *lost, struct err *err)
 {
-	_cleanup_(move_done) struct move m = { 0 };
+	_cleanup_(move_done) struct move m = { .lost = lost };
 	_cleanup_(net_freep) struct net *net = NULL;
 	const struct net_if *old, *new;
 	int r = net_new(&net, err);
@@ -128,14 +181,13 @@ int net_move(const char *from, const char *to, struct err *err)
 	m.from = (int)old->index;
 	m.to = (int)new->index;
 	r = read_all(&m, err);
-	for (struct nl_object *o = r == 0 ? nl_cache_get_first(m.addresses) : NULL; o && r == 0; o = nl_cache_get_next(o))
-		if (is_to_move(&m, (struct rtnl_addr *)o))
-			r = add_to_new(&m, (struct rtnl_addr *)o, new, err);
 	if (r < 0)
 		return r;
-	remove_from_old(&m);
-	r = move_routes(&m, true, err);         /* a gateway may need one of them */
-	return move_routes(&m, false, err) ?: r;
+	/* The first error is reported: it is the cause of the others.  A gateway may need a direct route. */
+	r = move_addresses(&m, new, err);
+	r = add_lost_routes(&m, r ? NULL : err) ?: r;
+	r = move_routes(&m, true, r ? NULL : err) ?: r;
+	return move_routes(&m, false, r ? NULL : err) ?: r;
 }
 
 void net_announce(const char *name)

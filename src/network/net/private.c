@@ -180,3 +180,25 @@ int private_apply(const struct private_net *old, const struct private_net *want,
 	r = add_new(socket, net, want);
 	return r < 0 ? err_set(err, -EIO, "cannot set the private addresses: %s", nl_geterror(r)) : write_hosts(want, err);
 }
+
+/* The source address that the kernel chooses shows both the route and our own address.  No packet is sent. */
+static bool has_source(uint32_t to, uint32_t source)
+{
+	_cleanup_close_ int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	struct sockaddr_in a = { .sin_family = AF_INET, .sin_port = htons(9), .sin_addr = { htonl(to) } };
+	socklen_t size = sizeof a;
+
+	return fd >= 0 && connect(fd, (struct sockaddr *)&a, size) == 0 && getsockname(fd, (struct sockaddr *)&a, &size) == 0 &&
+	       ntohl(a.sin_addr.s_addr) == source;
+}
+
+bool private_is_in_force(const struct private_net *want)
+{
+	for (size_t i = 0; i < want->n; i++) {
+		const struct private_peer *peer = &want->peer[i];
+
+		if (peer->via && !(has_source(peer->host, want->host) && has_source(peer->pair, peer->own_pair)))
+			return false;
+	}
+	return !want->host || has_source(want->host, want->host);
+}

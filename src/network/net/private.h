@@ -36,3 +36,5 @@ uint32_t private_pair(uint32_t network, uint32_t node, uint32_t other);        /
 /* Adds addresses and routes, and removes those of `old` that are not wanted any more.  Writes PRIVATE_HOSTS.  Blocks.  -EADDRINUSE: another
  * network of this node has these addresses; nothing has changed. */
 int private_apply(const struct private_net *old, const struct private_net *want, struct err *err);
+/* Does the kernel have these addresses and routes?  Cheap enough for each second. */
+bool private_is_in_force(const struct private_net *want);

@@ -16,6 +16,7 @@
 #include "network/pnm/probe.h"
 
 #define FILE_MAX 65536
+#define RETRY_MS 1000                   /* after a move that has failed */
 
 /* Work for the other thread.  One job runs at a time, in the order of the requests. */
 struct job {
@@ -33,18 +34,22 @@ struct publicnet {
 	struct pnm_config groups;               /* those of the file first */
 	size_t      configured;                 /* groups of the file */
 	struct strlist adapters;                /* public adapters */
-	uv_timer_t  timer, again;
+	uv_timer_t  timer, again, retry;
 	uv_work_t   work;
 	struct job *jobs;                       /* the first one is running */
 	unsigned    repetitions;                /* announcements that are still to come */
 	int         fd;                         /* a socket for ioctl() */
 	json_t     *told;
+	struct net_lost_routes lost;            /* the worker's */
+	bool        retries, failed;            /* since the jobs were last done: the moves were repeated; a move has failed */
+	char        fault[256];                 /* of the last move that has failed; "": all is in place */
 };
 
 /* After a move, the addresses are announced again at these times, because frames can be lost. */
 static const unsigned repeat_after_ms[] = { 2000, 700, 200, 100 };
 
 static void step_all(struct publicnet *p);
+static void on_retry(uv_timer_t *timer);
 
 /* ---- the other thread ---- */
 
@@ -62,16 +67,43 @@ static void set_up(const char *adapter)
 
 static void run_job(uv_work_t *work)
 {
-	struct job *job = ((struct publicnet *)work->data)->jobs;
+	struct publicnet *p = work->data;
+	struct job *job = p->jobs;
 
 	if (job->what == JOB_UP)
 		set_up(job->adapter);
 	else if (job->what == JOB_PING)
 		probe_send(job->ping, job->adapter, &job->hosts);
 	else if (job->what == JOB_MOVE && net_guard_adapters(&job->err) == 0)
-		(void)net_move(job->from, job->adapter, &job->err);
+		(void)net_move(job->from, job->adapter, &p->lost, &job->err);
 	if (job->what == JOB_MOVE || job->what == JOB_ANNOUNCE)
 		net_announce(job->adapter);
+}
+
+static void note_failure(struct publicnet *p, const struct job *job)
+{
+	char fault[sizeof p->fault];
+
+	text_printf(fault, sizeof fault, "adapter %s has not taken over everything from %s: %s", job->adapter, job->from, job->err.text);
+	if (!p->retries)
+		log_err("Public network: %s", fault);
+	memcpy(p->fault, fault, sizeof fault);
+	p->failed = true;
+}
+
+static void jobs_done(struct publicnet *p)
+{
+	bool news = p->retries || p->failed;
+
+	if (p->failed) {
+		uv_timer_start(&p->retry, on_retry, RETRY_MS, 0);
+	} else if (p->retries) {
+		log_info("Public network: all addresses and routes have moved now");
+		p->fault[0] = '\0';
+	}
+	p->retries = p->failed = false;
+	if (news)
+		p->config.changed(p->config.ctx);
 }
 
 static void job_done(uv_work_t *work, int status)
@@ -81,12 +113,14 @@ static void job_done(uv_work_t *work, int status)
 
 	(void)status;
 	if (*job->err.text)
-		log_err("Public network: moving the addresses of %s to %s: %s", job->from, job->adapter, job->err.text);
+		note_failure(p, job);
 	p->jobs = job->next;
 	strlist_done(&job->hosts);
 	free(job);
 	if (p->jobs)
 		uv_queue_work(p->config.loop, &p->work, run_job, job_done);
+	else
+		jobs_done(p);
 }
 
 static struct job *add_job(struct publicnet *p, int what, const char *adapter)
@@ -194,6 +228,33 @@ static void on_again(uv_timer_t *timer)
 		uv_timer_start(timer, on_again, repeat_after_ms[--p->repetitions], 0);
 }
 
+/* From all others: if an earlier move failed, addresses may be anywhere. */
+static void add_moves(struct publicnet *p, const struct pnm_group *g)
+{
+	for (size_t i = 0; i < g->n; i++)
+		if (i != g->active) {
+			struct job *job = add_job(p, JOB_MOVE, g->adapter[g->active].name);
+
+			(void)snprintf(job->from, sizeof job->from, "%s", g->adapter[i].name);
+		}
+}
+
+static void on_retry(uv_timer_t *timer)
+{
+	struct publicnet *p = timer->data;
+	bool idle = !p->jobs;
+
+	p->retries = true;
+	for (size_t g = 0; g < p->groups.n; g++)
+		if (p->groups.group[g].moved_ms)
+			add_moves(p, &p->groups.group[g]);
+	begin_jobs(p, idle);
+	if (!p->jobs)
+		jobs_done(p);
+}
+
+const char *publicnet_fault(const struct publicnet *p) { return *p->fault ? p->fault : NULL; }
+
 static void take(struct publicnet *p, struct pnm_group *g, const struct pnm_actions *a)
 {
 	if (a->ping != PNM_PING_NONE) {
@@ -203,13 +264,7 @@ static void take(struct publicnet *p, struct pnm_group *g, const struct pnm_acti
 		p->config.peers(p->config.ctx, &job->hosts);
 	}
 	if (a->move) {
-		/* From all others: if an earlier move failed, addresses may be anywhere. */
-		for (size_t i = 0; i < g->n; i++)
-			if (i != g->active) {
-				struct job *job = add_job(p, JOB_MOVE, g->adapter[g->active].name);
-
-				(void)snprintf(job->from, sizeof job->from, "%s", g->adapter[i].name);
-			}
+		add_moves(p, g);
 		log_warn("Public network group %s: adapter %s takes over from %s", g->name, g->adapter[g->active].name, g->adapter[a->from].name);
 		p->repetitions = ARRAY_SIZE(repeat_after_ms);
 		uv_timer_start(&p->again, on_again, repeat_after_ms[--p->repetitions], 0);
@@ -375,9 +430,10 @@ struct publicnet *publicnet_new(const struct publicnet_config *config)
 	struct publicnet *p = xcalloc(1, sizeof *p);
 
 	*p = (struct publicnet) { .config = *config, .params = PNM_DEFAULTS, .fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0) };
-	p->timer.data = p->again.data = p->work.data = p;
+	p->timer.data = p->again.data = p->retry.data = p->work.data = p;
 	uv_timer_init(config->loop, &p->timer);
 	uv_timer_init(config->loop, &p->again);
+	uv_timer_init(config->loop, &p->retry);
 	read_files(p);
 	begin_jobs(p, true);
 	return p;

@@ -27,6 +27,8 @@ void publicnet_adapters(struct publicnet *p, const struct strlist *names);
 /* [{"name":"eth0","group":"nafo0","status":"OK","active":true,"up":true,"moved":wall clock in ms}], one for each adapter.  status: of the group,
  * see pnm.h.  up: it has a carrier, and its group is not DOWN.  moved: 0 if the active adapter never changed.  Caller decrefs. */
 json_t *publicnet_state(const struct publicnet *p);
+/* Why an address or a route has not moved to the active adapter; it is tried each second.  NULL: all have. */
+const char *publicnet_fault(const struct publicnet *p);
 
 /* Reads /etc/cluster/pnmconfig and pnmparams again.  Groups that did not change go on. */
 void publicnet_reload(struct publicnet *p);

@@ -19,6 +19,7 @@ void engine_send_net(struct engine *e, struct engine_update *u)
 	const struct net_report *own = netview_get(e->net, e->self);
 	_cleanup_json_ json_t *adapters = own->has.adapters ? LIST_JSON(own->adapters) : NULL;
 	const char *fault = own->has.dispatch_fault ? own->dispatch_fault : NULL;
+	const char *lacks = own->has.network_fault ? own->network_fault : NULL;
 
 	if (own->json && cmm_view(e->cmm))
 		core_push(&u->send, message_write(&engine_messages[ENGINE_NET],
@@ -28,6 +29,7 @@ void engine_send_net(struct engine *e, struct engine_update *u)
 									.clock = e->wall_ahead_ms,
 									.fence = e->fence_answers,
 									.dispatch_fault = fault,
+									.network_fault = lacks,
 									.failing = e->failing }));
 }
 

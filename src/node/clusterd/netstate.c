@@ -141,8 +141,9 @@ static void tell(struct netstate *s)
 
 	if ((s->known & all) != all)
 		return;
-	report = ju_pack("{so,so,sO*,ss*}", "links", s->links ? json_incref(s->links) : json_object(), "adapters", adapters_json(s), "measured",
-			 s->measured, "dispatch_fault", *s->dispatch_fault ? s->dispatch_fault : NULL);
+	report = ju_pack("{so,so,sO*,ss*,ss*}", "links", s->links ? json_incref(s->links) : json_object(), "adapters", adapters_json(s), "measured",
+			 s->measured, "dispatch_fault", *s->dispatch_fault ? s->dispatch_fault : NULL, "network_fault",
+			 publicnet_fault(s->public) ?: routes_fault(s->routes));
 	if (json_equal(report, s->report)) {
 		json_decref(report);
 		return;
@@ -252,13 +253,12 @@ static void on_gather(uv_timer_t *timer)
 static void on_news(uv_poll_t *poll, int status, int events)
 {
 	struct netstate *s = poll->data;
-	struct nlmsghdr head = { 0 };
+	char ignored;
 
 	(void)status;
 	(void)events;
-	while (recv(nl_socket_get_fd(s->news), &head, sizeof head, MSG_DONTWAIT | MSG_TRUNC) >= 0 || errno == ENOBUFS || errno == EINTR)
-		if (head.nlmsg_type != RTM_NEWADDR)     /* the repair itself sends these */
-			routes_doubt(s->routes);
+	while (recv(nl_socket_get_fd(s->news), &ignored, 1, MSG_DONTWAIT | MSG_TRUNC) >= 0 || errno == ENOBUFS || errno == EINTR)
+		;
 	if (!uv_is_active((uv_handle_t *)&s->gather))
 		uv_timer_start(&s->gather, on_gather, NETSTATE_GATHER_MS, 0);
 }

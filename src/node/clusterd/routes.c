@@ -1,16 +1,21 @@
 #include "node/clusterd/routes.h"
 
+#include <errno.h>
 #include <stdio.h>
 
 #include "base/infrastructure.h"
 #include "base/log.h"
 #include "network/net/private.h"
 
+#define FAILURES_SHOWN 5 /* in a row; a link that has just failed causes some */
+
 struct routes {
 	uv_loop_t *loop;
 	struct private_net in_force, wanted, on_worker;
 	uv_work_t work;
-	bool busy, doubted;
+	bool busy, due;
+	bool sweeps, repaired; /* the worker only compares the kernel with in_force; it has repaired it */
+	unsigned failures;
 	struct err err, told;
 };
 
@@ -67,7 +72,14 @@ static void on_private_work(uv_work_t *w)
 	struct routes *routes = w->data;
 
 	routes->err = (struct err){ 0 };
-	(void)private_apply(&routes->in_force, &routes->on_worker, &routes->err);
+	routes->repaired = false;
+	if ((routes->sweeps && !routes->failures && private_is_in_force(&routes->on_worker)) ||
+	    private_apply(&routes->in_force, &routes->on_worker, &routes->err) < 0 || !routes->sweeps)
+		return;
+	routes->repaired = private_is_in_force(&routes->on_worker);
+	if (!routes->repaired)
+		(void)err_set(&routes->err, -ENETUNREACH,
+			      "the routes to the private addresses have no effect; see ip rule and ip route");
 }
 
 static void begin_private(struct routes *routes);
@@ -80,8 +92,11 @@ static void on_private_done(uv_work_t *w, int status)
 	routes->busy = false;
 	if (routes->err.code && !streq(routes->err.text, routes->told.text))
 		log_err("%s", routes->err.text);
+	if (routes->repaired)
+		log_warn("A private address or its route was gone; it is repaired");
 	routes->told = routes->err;
-	/* Also after an error: it is reported once, and tried again after the next change. */
+	routes->failures = routes->err.code ? MIN(routes->failures + 1, (unsigned)FAILURES_SHOWN) : 0;
+	/* Also after an error: the next sweep tries again. */
 	routes->in_force = routes->on_worker;
 	begin_private(routes);
 }
@@ -91,17 +106,18 @@ static void begin_private(struct routes *routes)
 	/* NOLINTNEXTLINE(bugprone-suspicious-memory-comparison): want_private() clears the padding */
 	bool same = memcmp(&routes->in_force, &routes->wanted, sizeof routes->in_force) == 0;
 
-	if (routes->busy || (same && !routes->doubted))
+	if (routes->busy || (same && !routes->due))
 		return;
-	routes->doubted = false;
+	routes->due = false;
+	routes->sweeps = same;
 	routes->busy = true;
 	routes->on_worker = routes->wanted;
 	uv_queue_work(routes->loop, &routes->work, on_private_work, on_private_done);
 }
 
-void routes_doubt(struct routes *routes)
+const char *routes_fault(const struct routes *routes)
 {
-	routes->doubted = true;
+	return routes->failures == FAILURES_SHOWN ? routes->told.text : NULL;
 }
 
 void routes_end(struct routes *routes)
@@ -124,6 +140,7 @@ struct routes *routes_new(uv_loop_t *loop)
 void routes_update(struct routes *routes, const json_t *table, const struct link_states *links)
 {
 	want_private(&routes->wanted, table, links);
+	routes->due = true;
 	begin_private(routes);
 }
 

@@ -15,10 +15,11 @@ struct link_states {
 
 struct routes;
 struct routes *routes_new(uv_loop_t *loop); /* never freed */
-/* Changes the private addresses and their routes, on a worker thread.  table: the infrastructure. */
+/* Changes the private addresses and their routes, or repairs them, on a worker thread.  Call it each second.
+ * table: the infrastructure. */
 void routes_update(struct routes *routes, const json_t *table, const struct link_states *links);
-/* Other software may have removed some of them: the next update sets them again. */
-void routes_doubt(struct routes *routes);
+/* Why they cannot be set, if that lasts; NULL: they are set. */
+const char *routes_fault(const struct routes *routes);
 /* Removes them.  Blocks; the loop must not run after it. */
 void routes_end(struct routes *routes);
 /* Fills in all but the public adapters. */

@@ -427,6 +427,9 @@ static void check_node(struct search *s, const struct node_status *node)
 		if (node->has.dispatch_fault)
 			add(s, RISK, (struct draft) { text(s, "Scalable services may lose clients on %s", name), sentence(s, node->dispatch_fault),
 							"Remove the cause. The cluster tries again each second.", .node = name });
+		if (node->has.network_fault)
+			add(s, RISK, (struct draft) { text(s, "%s lacks an address or a route", name), sentence(s, node->network_fault),
+							"Remove the cause. The cluster tries again each second.", .node = name });
 		if (llabs(ahead_ms) >= CLOCK_SHOWN_MS)
 			add(s, RISK, (struct draft) { text(s, "The clock of %s is %.1f s %s that of %s", name, (double)llabs(ahead_ms) / 1000,
 							     ahead_ms > 0 ? "ahead of" : "behind", s->status->self),
