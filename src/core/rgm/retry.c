@@ -11,6 +11,12 @@ void retry_nodes_changed(struct rgm *rgm, nodeset nodes)
 		rgm->retry_ms = rgm->now_ms;
 }
 
+void rgm_network_returned(struct rgm *rgm, uint32_t node, int64_t cluster_ms)
+{
+	rgm_set_time(rgm, cluster_ms);
+	retry_nodes_changed(rgm, node_bit(node));
+}
+
 void retry_group_online(struct rgm_rg *rg)
 {
 	rg->online_ms = rg->rgm->now_ms;

@@ -74,6 +74,8 @@ void rgm_check(const struct rgm *rgm, bool all);
 /* ---- president ---- */
 /* Call after each event.  When is_president becomes false, the node forgets what only the president needs. */
 void rgm_preside(struct rgm *rgm, bool is_president, struct core_update *u);
+/* A public adapter of the node works again, so groups that failed to start there are tried at once. */
+void rgm_network_returned(struct rgm *rgm, uint32_t node, int64_t cluster_ms);
 
 /* ---- this node ---- */
 /* A method run ended: result is a MethodResult. */

@@ -53,6 +53,15 @@ static void note_net(struct engine *e, const json_t *json, struct engine_update 
 	}
 }
 
+static void retry_groups(struct engine *e, uint32_t node, const json_t *json)
+{
+	_cleanup_shape_ const struct journal_entry *news = journal_entry_read(json);
+
+	FOR_ALL(adapter, news->adapters)
+		if (adapter->up)
+			rgm_network_returned(e->rgm, node, e->context.clock_ms);
+}
+
 void engine_on_net(struct engine *e, struct engine_time now, const struct message *message,
 		   struct engine_update *u)
 {
@@ -70,6 +79,7 @@ void engine_on_net(struct engine *e, struct engine_time now, const struct messag
 		return;
 	if (from == e->self)
 		note_net(e, news, u);
+	retry_groups(e, from, news);
 	engine_journal(u, now, news);
 }
 
