@@ -12,6 +12,7 @@
 #include "core/rgm/load.h"
 #include "core/rgm/method_exec.h"
 #include "core/rgm/placement.h"
+#include "core/rgm/reach.h"
 #include "core/rgm/retry.h"
 #include "core/rgm/services.h"
 #include "scha_err.h"
@@ -39,6 +40,7 @@ static void clear_node(struct rgm *rgm, uint32_t id)
 			struct rs_node *on = &rg->rs[i]->all.on[id];
 
 			free(on->message);
+			free(on->unreached);
 			*on = (struct rs_node) { .state = RS_OFFLINE, .status = STATUS_OFFLINE };
 		}
 	}
@@ -493,6 +495,7 @@ static void apply_resource(struct rgm *rgm, struct rgm_rs *rs, uint32_t from, co
 		rg_states_changed(rs->rg);
 	if (report->s != on->state) {
 		on->state = report->s;
+		reach_state_changed(on);
 		rg_states_changed(rs->rg);
 		core_note(u, "notice", "resource %s state on node %s change to R_%s", rs->name, rgm_node_name(rgm, from),
 		       rs_state_names[report->s]);
@@ -839,6 +842,7 @@ static void rgm_apply(struct rgm *rgm, const struct message *message, struct cor
 		[RGM_PREPARED] = on_prepared, [RGM_STATUS] = on_status,     [RGM_RUN] = exec_run_for_request, [RGM_RAN] = NULL,   /* is for ops */
 		[RGM_END] = on_end,           [RGM_RECONFIGURE] = on_reconfigure,
 		[RGM_CUT_OFF] = on_cut_off,   [RGM_CONTAINER] = on_container, [RGM_FITNESS] = on_fitness,
+		[RGM_REACH] = reach_on_message,
 	};
 
 	if (handlers[message->kind - rgm_messages])

@@ -26,6 +26,10 @@ static void add_switches(json_t *o, const struct rgm_rs *rs)
 	}
 }
 
+/* The monitor of an instance cannot know that clients do not reach it. */
+static enum rs_status shown_status(const struct rs_node *on) { return on->unreached ? STATUS_FAULTED : on->status; }
+static const char *shown_message(const struct rs_node *on) { return on->unreached ?: on->message ?: ""; }
+
 static json_t *rs_status_json(const struct rgm *rgm, const struct rgm_rs *rs)
 {
 	json_t *nodes = json_array(), *json;
@@ -35,7 +39,7 @@ static json_t *rs_status_json(const struct rgm *rgm, const struct rgm_rs *rs)
 		const struct rs_node *on = &rs->all.on[id];
 
 		ju_push(nodes, ju_pack("{ss,ss,ss,ss}", "node", rgm_node_name(rgm, id), "state", rs_state_names[on->state],
-				       "status", rs_status_names[on->status], "message", on->message ? on->message : ""));
+				       "status", rs_status_names[shown_status(on)], "message", shown_message(on)));
 	}
 	json = ju_pack("{ss,ss,so,sO*}", "name", rs->name, "type", rs->rt->name, "nodes", nodes, "values", rs->all.values);
 	add_switches(json, rs);
@@ -182,7 +186,7 @@ static uint64_t rg_fingerprint(const struct rgm_rg *rg)
 		for (size_t i = 0; i < rg->rs_count; i++) {
 			const struct rs_node *on = &rg->rs[i]->all.on[id];
 
-			hash = hash_text(hash_number(hash_number(hash, on->state), on->status), on->message ? on->message : "");
+			hash = hash_text(hash_number(hash_number(hash, on->state), shown_status(on)), shown_message(on));
 		}
 	}
 	for (size_t i = 0; i < rg->rs_count; i++) {
@@ -432,7 +436,7 @@ json_t *rgm_resource_json(const struct rgm *rgm, const char *name, const char *g
 		const struct rs_node *on = &rs->all.on[id];
 
 		ju_push(nodes, ju_pack("{ss,ss,ss,ss,sb,sb,si,si}", "node", rgm_node_name(rgm, id), "state", rs_state_names[on->state],
-				       "status", rs_status_names[on->status], "message", on->message ? on->message : "",
+				       "status", rs_status_names[shown_status(on)], "message", shown_message(on),
 				       "enabled", rs_enabled(rs, id), "monitored", rs_monitored(rs, id), "num_resource_restarts",
 				       (int)counted(rs, on->restarts, now_ms), "num_rg_restarts",
 				       (int)counted(rs, on->rg_restarts, now_ms)));

@@ -92,6 +92,10 @@ static const struct record_field container[] = {
 	NODE_FIELD(struct rgm_container, node), FIELD(struct rgm_container, name), NAME_FIELD(struct rgm_container, event, container_events), { 0 }
 };
 
+static const struct record_field reach[] = {
+	FIELD(struct rgm_reach, rg), FIELD(struct rgm_reach, rs), FIELD(struct rgm_reach, fault), NODE_FIELD(struct rgm_reach, node), { 0 }
+};
+
 const struct message_kind rgm_messages[RGM_MESSAGE_COUNT + 1] = {
 	[RGM_DECISION] = MESSAGE_KIND("rgm.dec", struct rgm_decision, decision),
 	[RGM_DRAIN]    = MESSAGE_KIND("rgm.drain", struct rgm_drain, drain),
@@ -106,4 +110,5 @@ const struct message_kind rgm_messages[RGM_MESSAGE_COUNT + 1] = {
 	[RGM_CUT_OFF]  = MESSAGE_KIND("rgm.cut_off", struct rgm_cut_off, cut_off),
 	[RGM_CONTAINER] = MESSAGE_KIND("rgm.container", struct rgm_container, container),
 	[RGM_FITNESS]  = MESSAGE_KIND("rgm.fitness", struct rgm_fitness, fitness),
+	[RGM_REACH]    = MESSAGE_KIND("rgm.reach", struct rgm_reach, reach),
 };

@@ -6,7 +6,7 @@
 
 enum rgm_message_type {
 	RGM_DECISION, RGM_DRAIN, RGM_HOLD, RGM_REPORT, RGM_PREPARED, RGM_STATUS, RGM_RUN, RGM_RAN, RGM_END, RGM_RECONFIGURE, RGM_CUT_OFF,
-	RGM_CONTAINER, RGM_FITNESS, RGM_MESSAGE_COUNT
+	RGM_CONTAINER, RGM_FITNESS, RGM_REACH, RGM_MESSAGE_COUNT
 };
 extern const struct message_kind rgm_messages[RGM_MESSAGE_COUNT + 1];
 
@@ -76,6 +76,9 @@ struct rgm_fitness { const char *rg, *op; const json_t *findings; nodeset unfit;
 /* From the machine of a container; containers.c. */
 enum container_event { CONTAINER_UP, CONTAINER_STOPPED, CONTAINER_DOWN, CONTAINER_EVENT_COUNT };
 struct rgm_container { uint32_t node; const char *name; enum container_event event; };
+
+/* From the node that probes an instance of a scalable service; reach.h.  fault "": the instance answers. */
+struct rgm_reach { const char *rg, *rs, *fault; uint32_t node; };
 
 struct rgm_end { uint32_t node; const char *why; };     /* from the president: this node must end itself */
 struct rgm_cut_off { nodeset nodes; };                  /* from the president: these nodes have no public network, and others have one */

@@ -447,8 +447,10 @@ static int load_type(struct rgm *rgm, const char *name, const json_t *data, stru
 
 static void rs_free(struct rgm_rs *rs)
 {
-	for (size_t i = 0; i < ARRAY_SIZE(rs->all.on); i++)
+	for (size_t i = 0; i < ARRAY_SIZE(rs->all.on); i++) {
 		free(rs->all.on[i].message);
+		free(rs->all.on[i].unreached);
+	}
 	json_decref(rs->props);
 	json_decref(rs->ext);
 	deps_done(rs);

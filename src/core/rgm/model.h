@@ -45,6 +45,7 @@ struct rs_node {
 	enum rs_state  state;
 	enum rs_status status;
 	char          *message;                 /* NULL: empty */
+	char          *unreached;               /* why clients do not reach this instance; NULL: not known.  See reach.h */
 	int64_t        restarts[RESTARTS_KEPT]; /* wall ms, newest first; 0: none */
 	int64_t        rg_restarts[RESTARTS_KEPT];
 };

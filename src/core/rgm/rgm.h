@@ -81,8 +81,11 @@ void rgm_network_returned(struct rgm *rgm, uint32_t node, int64_t cluster_ms);
 /* A method run ended: result is a MethodResult. */
 void rgm_ran(struct rgm *rgm, uint64_t run, const json_t *result, struct core_update *u);
 
-/* An array of ScalableService; caller decrefs.  Except for "here", the same on all members. */
+/* An array of ScalableService; caller decrefs.  Except for "here" and "probe", the same on all members. */
 json_t *rgm_scalable(const struct rgm *rgm);
+/* The result of this node's probe of a scalable service.  Returns the message that tells the members; NULL: they know it.
+ * node: the "probe" of the service.  fault "": none was found. */
+json_t *rgm_reach_message(const struct rgm *rgm, const char *resource, uint32_t node, const char *fault);
 /* For each group with a scalable service: the group of its shared address; of the last one, if it has several.  Caller decrefs. */
 json_t *rgm_address_groups(const struct rgm *rgm);
 /* An array of FilesystemConfig, the same on all members; caller decrefs.  Before the first server, node is 0 and found is "". */

@@ -1,9 +1,7 @@
 /* The services whose packets the cluster distributes: resources with Scalable=TRUE, and the shared addresses that they use. */
 #include <errno.h>
 
-#include "core/rgm/model.h"
-
-#define RS_MASK_SERVING (IN(RS_ONLINE) | IN(RS_ONLINE_NOT_MONITORED) | IN(RS_MONITOR_FAILED))
+#include "core/rgm/reach.h"
 
 static bool is_true(const struct rgm_rs *rs, const char *property)
 {
@@ -168,6 +166,21 @@ static json_t *addresses(const struct rgm *rgm, const struct rgm_rs *rs)
 	return list;
 }
 
+static bool addresses_are_online(const struct rgm *rgm, const struct rgm_rs *rs)
+{
+	_cleanup_json_ json_t *names = rgm_network_resources(rgm, rs);
+	json_t *name;
+	size_t i;
+
+	json_array_foreach(names, i, name) {
+		const struct rgm_rs *address = rs_find(rgm, json_string_value(name));
+
+		if (address && address->rt->is_shared_address && !nodes_in(address, RS_MASK_SERVING))
+			return false;
+	}
+	return true;
+}
+
 static json_t *service(const struct rgm *rgm, const struct rgm_rs *rs)
 {
 	/* A node without public network cannot answer the clients.  Its connections may go on when the network is back. */
@@ -175,6 +188,8 @@ static json_t *service(const struct rgm *rgm, const struct rgm_rs *rs)
 	const char *ports = rs_prop(rs, "Port_list"), *policy = rs_prop(rs, "Load_balancing_policy"), *timeout = rs_prop(rs, "Affinity_timeout"),
 		   *threshold = rs_prop(rs, "Conn_threshold");
 	json_t *weights = json_object();
+	uint32_t probed = reach_probed_node(rs);
+	bool probes = probed != rgm->self && nodeset_has(open, probed) && addresses_are_online(rgm, rs);
 
 	FOR_EACH_NODE(id, open) {
 		char key[12];
@@ -182,13 +197,13 @@ static json_t *service(const struct rgm *rgm, const struct rgm_rs *rs)
 		(void)snprintf(key, sizeof key, "%u", id);
 		ju_set_int(weights, key, weight_on(rs, id));
 	}
-	return ju_pack("{ss,sb,so,ss,ss,so,sI,sI,sI,sb,sb,sb,sb}", "name", rs->name, "here", rs->rg->here.directive != DIRECTIVE_NONE,
+	return ju_pack("{ss,sb,so,ss,ss,so,sI,sI,sI,sb,sb,sb,sb,si}", "name", rs->name, "here", rs->rg->here.directive != DIRECTIVE_NONE,
 		       "addresses", addresses(rgm, rs), "ports", ports ? ports : "", "policy", policy ? policy : "", "weights", weights,
 		       "members", (json_int_t)(rg_nodelist(rs->rg) & rgm_up_nodes(rgm)),
 		       "affinity_timeout", (json_int_t)(timeout ? strtoll(timeout, NULL, 10) : 0),
 		       "conn_threshold", (json_int_t)(threshold ? strtoll(threshold, NULL, 10) : 0),
 		       "weak", is_true(rs, "Weak_affinity"), "udp", is_true(rs, "UDP_affinity"), "generic", is_true(rs, "Generic_affinity"),
-		       "round_robin", is_true(rs, "Round_robin"));
+		       "round_robin", is_true(rs, "Round_robin"), "probe", probes ? (int)probed : 0);
 }
 
 bool rg_find_balanced(const struct rgm_rg *rg)

@@ -17,7 +17,8 @@ static const struct record_field rs_fields[] = {
 };
 static const struct record_field rs_node_fields[] = {
 	FIELD(struct rs_node, state, OPTIONAL), FIELD(struct rs_node, status, OPTIONAL), FIELD(struct rs_node, message, OPTIONAL),
-	TIMES_FIELD(struct rs_node, restarts, OPTIONAL), TIMES_FIELD(struct rs_node, rg_restarts, OPTIONAL), { 0 }
+	TIMES_FIELD(struct rs_node, restarts, OPTIONAL), TIMES_FIELD(struct rs_node, rg_restarts, OPTIONAL),
+	FIELD(struct rs_node, unreached, OPTIONAL), { 0 }
 };
 static const struct record_field rg_fields[] = {
 	FIELD(struct rg_replicated, ver), FIELD(struct rg_replicated, moved, OPTIONAL),

@@ -86,6 +86,8 @@ void engine_client_gone(struct engine *e, int64_t client);
 void engine_public_addresses(const struct engine *e, struct strlist *ret);      /* appends those of the other nodes */
 /* The network state of this node (netview.h), borrowed.  It is sent to the other nodes. */
 void engine_net(struct engine *e, struct engine_time now, const json_t *report, struct engine_update *u);
+/* Sends a message of rgm_reach_message(), and takes it.  It is dropped while the log stands still. */
+void engine_reach(struct engine *e, struct engine_time now, json_t *message, struct engine_update *u);
 /* Tells all members that an alert program has delivered an event.  The receipt appears in their update.journal. */
 void engine_receipt(struct engine *e, struct engine_time now, const char *program, const char *key, struct engine_update *u);
 void engine_timer(struct engine *e, struct engine_time now, struct engine_update *u);

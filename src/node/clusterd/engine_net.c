@@ -95,3 +95,13 @@ void engine_net(struct engine *e, struct engine_time now, const json_t *report, 
 	engine_send_net(e, u);
 	engine_finish_event(e, now, u);
 }
+
+void engine_reach(struct engine *e, struct engine_time now, json_t *message, struct engine_update *u)
+{
+	engine_begin_event(e, now, u);
+	if (engine_is_ready(e) && cmm_in_force(e->cmm))
+		engine_say_in_order(e, message);
+	else
+		json_decref(message);
+	engine_finish_event(e, now, u);
+}

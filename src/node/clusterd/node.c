@@ -326,6 +326,18 @@ static void on_scaled(void *ctx)
 	methods_go_on(node);
 }
 
+static void on_probed(void *ctx, const char *resource, uint32_t probed, const char *fault)
+{
+	struct node *node = ctx;
+	json_t *message = rgm_reach_message(engine_rgm(node->engine), resource, probed, fault);
+	struct engine_update u;
+
+	if (!message)
+		return;
+	engine_reach(node->engine, node_time(node), message, &u);
+	node_take(node, &u);
+}
+
 static void on_peers(void *ctx, struct strlist *ret)
 {
 	engine_public_addresses(((struct node *)ctx)->engine, ret);
@@ -383,7 +395,7 @@ void node_connect_parts(struct node *node)
 	node->fence_watch = fence_watch_new(node->loop, node->self, on_fence_answers, node);
 	node->secrets = secrets_new(node->loop, node->self);
 	secrets_update(node->secrets, on_infrastructure(node));
-	node->scaler = scaler_new(node->loop, node->self, on_scaled, node);
+	node->scaler = scaler_new(node->loop, node->self, on_scaled, on_probed, node);
 	if (!node->local)
 		node->nodelist = nodelist_new(node->loop, on_infrastructure(node));
 	node->timer.data = node;

@@ -14,6 +14,7 @@ struct scaler {
 	uv_loop_t *loop;
 	uint32_t self;
 	void   (*changed)(void *ctx);
+	scaler_probed_fn *probed;
 	void    *ctx;
 	json_t  *services, *applied;            /* as of rgm_scalable(): now, and given to the worker */
 	struct dispatch_paths paths;
@@ -27,6 +28,7 @@ struct scaler {
 	struct dispatch_kernel *kernel;
 	struct dispatch_plan *plan;
 	struct dispatch_paths plan_paths;
+	char    *unreached[DISPATCH_GROUPS];    /* for each group of the plan */
 	struct err err;
 	char     told[sizeof ((struct err *)0)->text];  /* the last error, which is logged once */
 };
@@ -39,6 +41,9 @@ static void on_work(uv_work_t *work)
 
 	s->err = (struct err) { 0 };
 	(void)dispatch_kernel_apply(s->kernel, s->plan, &s->plan_paths, &s->err);
+	/* A node that is not set up may miss the answers, and would blame another one. */
+	if (!s->err.code)
+		dispatch_kernel_probe(s->kernel, s->plan, s->unreached);
 	s->working = false;
 }
 
@@ -60,6 +65,12 @@ static void on_done(uv_work_t *work, int status)
 	if (s->sweeps && *dispatch_kernel_repaired(s->kernel))
 		log_warn("Scalable services: %s was changed by other software; it is repaired", dispatch_kernel_repaired(s->kernel));
 	(void)snprintf(s->told, sizeof s->told, "%s", s->err.code ? s->err.text : "");
+	for (size_t g = 0; g < s->plan->group_count; g++) {
+		_cleanup_free_ char *fault = TAKE_PTR(s->unreached[g]);
+
+		if (!s->ended)
+			s->probed(s->ctx, s->plan->groups[g].name, s->plan->groups[g].probe, fault ?: "");
+	}
 	s->plan = dispatch_plan_free(s->plan);
 	s->busy = false;
 	if (json_array_size(s->applied) || dispatch_kernel_waits(s->kernel))
@@ -122,13 +133,14 @@ void scaler_end(struct scaler *s)
 		(void)dispatch_kernel_apply(s->kernel, &none, &s->paths, NULL);
 }
 
-struct scaler *scaler_new(uv_loop_t *loop, uint32_t self, void (*changed)(void *ctx), void *ctx)
+struct scaler *scaler_new(uv_loop_t *loop, uint32_t self, void (*changed)(void *ctx), scaler_probed_fn *probed, void *ctx)
 {
 	struct scaler *s = xcalloc(1, sizeof *s);
 
 	s->loop = loop;
 	s->self = self;
 	s->changed = changed;
+	s->probed = probed;
 	s->ctx = ctx;
 	s->services = json_array();
 	s->applied = json_array();

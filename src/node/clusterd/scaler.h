@@ -6,8 +6,10 @@
 #include "core/rgm/rgm.h"
 
 struct scaler;
+/* Each second for each service: the result of the probe, as rgm_reach_message() takes it. */
+typedef void scaler_probed_fn(void *ctx, const char *resource, uint32_t node, const char *fault);
 /* changed: called when scaler_holds() or scaler_fault() may have a new answer.  Never freed. */
-struct scaler *scaler_new(uv_loop_t *loop, uint32_t self, void (*changed)(void *ctx), void *ctx);
+struct scaler *scaler_new(uv_loop_t *loop, uint32_t self, void (*changed)(void *ctx), scaler_probed_fn *probed, void *ctx);
 /* Call it after each event, before methods run. */
 void scaler_look(struct scaler *s, const struct rgm *rgm);
 /* The networks of this node have changed.  Copied. */

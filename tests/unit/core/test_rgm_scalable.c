@@ -7,6 +7,7 @@
 
 #include <cmocka.h>
 
+#include "base/infrastructure.h"
 #include "rgm_world.h"
 #include "scha_err.h"
 
@@ -210,10 +211,10 @@ static void test_services(void **state)
 {
 	static const struct { const char *request, *says; nodeset cut_off; } steps[] = {
 		{ "{'op':'resource_change','rs':'n','props':{'Load_balancing_weights':'3@node2,0@1'}}",
-		  "'members':7,'name':'n','policy':'LB_WEIGHTED','ports':'80/tcp','round_robin':false,'udp':false,'weak':false,"
+		  "'members':7,'name':'n','policy':'LB_WEIGHTED','ports':'80/tcp','probe':0,'round_robin':false,'udp':false,'weak':false,"
 		  "'weights':{'1':0,'2':3}}" },
 		{ "{'op':'group_switch','rg':'g','nodes':['node2','node3']}",
-		  "'here':false,'members':7,'name':'n','policy':'LB_WEIGHTED','ports':'80/tcp',"
+		  "'here':false,'members':7,'name':'n','policy':'LB_WEIGHTED','ports':'80/tcp','probe':0,"
 		  "'round_robin':false,'udp':false,'weak':false,'weights':{'2':3,'3':1}}" },
 		{ "{'op':'group_change','rg':'f','props':{'RG_description':'node3 has no public network'}}", "'weak':false,'weights':{'2':3}}",
 		  4 },
@@ -243,11 +244,70 @@ static void test_services(void **state)
 	}
 }
 
+static int64_t probed_by(uint32_t node)
+{
+	_cleanup_json_ json_t *services = rgm_scalable(world_rgm(node));
+
+	return ju_int(json_array_get(services, 0), "probe", -1);
+}
+
+static bool shows(uint32_t node, const char *text)
+{
+	_cleanup_json_ json_t *status = rgm_group_status(world_rgm(node), "g");
+	_cleanup_free_ char *all = ju_dump(status);
+
+	return strstr(all, text);
+}
+
+/* The instances are on node1 and node2. */
+static void test_reach(void **state)
+{
+	json_t *infrastructure;
+
+	(void)state;
+	world_new(3, "g " MANY " Desired_primaries=2: a svc\nf: b svc");
+	world_settle();
+	for (size_t i = 0; i < ARRAY_SIZE(services_setup); i++)
+		assert_int_equal(world_ask_text(1, services_setup[i]).code, 0);
+	assert_int_equal(world_ask_text(1, "{'op':'resource_enable','names':['sa']}").code, 0);
+	assert_null(rgm_reach_message(world_rgm(1), "n", 2, "a wall"));         /* level 1 */
+
+	infrastructure = json_deep_copy(world_table("infrastructure"));
+	infra_set_cluster(infrastructure, CLUSTER_LEVEL, "2");
+	world_load("infrastructure", infrastructure);
+	world_settle();
+	assert_true(probed_by(1) == 2 && probed_by(2) == 0 && probed_by(3) == 1);
+	assert_null(rgm_reach_message(world_rgm(1), "n", 2, ""));
+	assert_null(rgm_reach_message(world_rgm(3), "n", 2, "a wall"));         /* not its prober */
+	world_message(1, rgm_reach_message(world_rgm(1), "n", 2, "a wall"));
+	world_settle();
+	assert_true(shows(3, "a wall") && shows(3, "FAULTED"));
+	assert_null(rgm_reach_message(world_rgm(1), "n", 2, "a wall"));
+
+	/* A joiner gets the fault, and the next prober takes it over. */
+	world_crash(3);
+	world_dead(3);
+	world_boot(3);
+	world_settle();
+	world_check_equal();
+	world_cut_off(node_bit(1));
+	world_settle();
+	assert_true(shows(3, "a wall") && probed_by(1) == 0 && probed_by(3) == 2);
+	world_message(3, rgm_reach_message(world_rgm(3), "n", 2, ""));
+	world_settle();
+	assert_false(shows(1, "FAULTED"));
+
+	world_message(3, rgm_reach_message(world_rgm(3), "n", 2, "a wall"));
+	assert_int_equal(world_ask_text(1, OFF("g")).code, 0);
+	assert_false(shows(1, "a wall"));
+}
+
 int main(void)
 {
 #define T(fn) cmocka_unit_test_teardown(fn, world_done)
 	static const struct CMUnitTest tests[] = {
 		T(test_rows), T(test_lost_node), T(test_fewer), T(test_refusals), T(test_shared_addresses), T(test_services),
+		T(test_reach),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -38,6 +38,7 @@ struct MAP(BPF_MAP_TYPE_LRU_HASH, DISPATCH_CLIENTS, struct dispatch_client_key, 
 struct MAP(BPF_MAP_TYPE_LRU_HASH, FRAGMENTS, struct dispatch_fragment, __u32) fragments SEC(".maps");
 struct MAP(BPF_MAP_TYPE_LRU_HASH, 1, struct dispatch_flow, __u32) flows SEC(".maps");          /* its size is set when it is loaded */
 struct MAP(BPF_MAP_TYPE_ARRAY, DISPATCH_GROUPS, __u32, __u32) turns SEC(".maps");
+struct MAP(BPF_MAP_TYPE_LRU_HASH, DISPATCH_PROBES, struct dispatch_flow, struct dispatch_probe) probes SEC(".maps");
 
 /* from: the client; to: the service.  For an ICMP error both are those of the packet that it is about. */
 struct packet {
@@ -324,6 +325,31 @@ static __always_inline __u32 next_node(struct __sk_buff *skb, struct packet *p, 
 	return seen < 2 * g->members + 2 ? g->next : 0;
 }
 
+/* The node that a probe is for; 0: the packet is no probe. */
+static __always_inline __u32 probed_node(const struct packet *p)
+{
+	__u32 node = bpf_htons(p->flow.from_port) - DISPATCH_PROBE_PORT;
+
+	if (p->tcp.ack || !(p->tcp.syn || p->tcp.rst) || bpf_ntohl(p->tcp.seq) != DISPATCH_PROBE_SEQ + p->tcp.rst)
+		return 0;
+	return node <= DISPATCH_NODES ? node : 0;
+}
+
+/* True: the packet answers a probe of this node. */
+static __always_inline int take_answer(const struct packet *p)
+{
+	struct dispatch_flow sent = { p->flow.to, p->flow.from, p->flow.to_port, p->flow.from_port, IPPROTO_TCP };
+	struct dispatch_probe *probe;
+
+	if (p->tcp.ack_seq != bpf_htonl(DISPATCH_PROBE_SEQ + 1))
+		return 0;
+	probe = bpf_map_lookup_elem(&probes, &sent);
+	if (!probe)
+		return 0;
+	probe->answer = p->tcp.syn ? DISPATCH_ACCEPTED : DISPATCH_REFUSED;
+	return 1;
+}
+
 /* The packet stays on this node.  TC_ACT_OK would also skip the administrator's own filters. */
 #define STAYS TC_ACT_UNSPEC
 
@@ -343,6 +369,8 @@ static __always_inline int dispatch(struct __sk_buff *skb, int from_client)
 		found = bpf_map_lookup_elem(&fragments, &fragment);
 		return found && *found ? send_to(skb, &p, *found, TTL_OF_FIRST) : STAYS;
 	}
+	if (take_answer(&p))
+		return TC_ACT_SHOT;     /* its source may be an address of this node, which the kernel would log as a martian */
 	found = find_group(&p.flow);
 	if (!found)
 		return STAYS;
@@ -350,6 +378,9 @@ static __always_inline int dispatch(struct __sk_buff *skb, int from_client)
 	g = bpf_map_lookup_elem(&groups, &group);
 	if (!g)
 		return STAYS;
+	node = probed_node(&p);
+	if (node)
+		return from_client && node != me->node ? send_to(skb, &p, node, TTL_OF_FIRST) : STAYS;
 	if (from_client) {
 		node = first_node(&p, g, group);
 		if (!node && p.opens)

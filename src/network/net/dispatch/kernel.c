@@ -542,3 +542,12 @@ int dispatch_kernel_apply(struct dispatch_kernel *k, const struct dispatch_plan 
 		r = count_clients(k, plan, err);
 	return r ?: own ?: check_sizes(k, net, err);
 }
+
+void dispatch_kernel_probe(const struct dispatch_kernel *k, const struct dispatch_plan *plan, char *ret_faults[DISPATCH_GROUPS])
+{
+	_cleanup_(net_freep) struct net *net = NULL;
+	bool able = k->object && net_new(&net, NULL) == 0;
+
+	for (size_t g = 0; g < plan->group_count; g++)
+		ret_faults[g] = able ? probe_service(&(struct probe_maps) { map_fd(k, "hops"), map_fd(k, "probes") }, net, plan, g) : NULL;
+}

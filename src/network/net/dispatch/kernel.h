@@ -25,6 +25,8 @@ struct dispatch_kernel *dispatch_kernel_new(void);
 /* Compares the kernel with the plan, and repairs it.  A plan without groups removes everything again.
  * On an error the rest of the plan is in force as far as possible. */
 int dispatch_kernel_apply(struct dispatch_kernel *kernel, const struct dispatch_plan *plan, const struct dispatch_paths *paths, struct err *err);
+/* After dispatch_kernel_apply(): probe_service() for each group of the plan.  The caller frees the texts. */
+void dispatch_kernel_probe(const struct dispatch_kernel *kernel, const struct dispatch_plan *plan, char *ret_faults[DISPATCH_GROUPS]);
 /* Removes the filters that an earlier process has attached. */
 int dispatch_kernel_detach_all(struct err *err);
 /* Something that the last call had to set, such as "rp_filter of eth1"; "": the kernel was as planned. */

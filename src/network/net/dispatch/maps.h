@@ -47,3 +47,12 @@ struct dispatch_fragment { struct dispatch_ip from, to; __u32 id, protocol; };
 
 /* A connection that round robin has given to a node. */
 struct dispatch_flow { struct dispatch_ip from, to; __u16 from_port, to_port; __u32 protocol; };
+
+/* A probe is a SYN and a RST with these numbers; probe.h.  Its source port names the node that it is for. */
+#define DISPATCH_PROBE_SEQ   0x50437072u
+#define DISPATCH_PROBE_PORT  64900      /* plus the id of the node */
+#define DISPATCH_PROBES      8192
+
+enum { DISPATCH_SILENT, DISPATCH_ACCEPTED, DISPATCH_REFUSED };
+/* The kernel program writes only `answer`.  failures: in a row, before the last probe.  failure: the last of them. */
+struct dispatch_probe { __u64 sent_ms; __u32 answer; __u16 failures, failure; };

@@ -186,6 +186,7 @@ static void add_service(struct dispatch_plan *plan, const struct scalable_servic
 	int64_t threshold = service->conn_threshold;
 
 	group->name = xstrdup(service->name);
+	group->probe = service->probe > 0 && service->probe <= DISPATCH_NODES ? (uint32_t)service->probe : 0;
 	fill_group(&group->map, service, self);
 	plan->strong |= (group->map.flags & DISPATCH_STRONG) != 0;
 	if (group->map.flags & DISPATCH_ROUND_ROBIN)

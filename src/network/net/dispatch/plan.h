@@ -7,7 +7,11 @@
 #include "network/net/ip.h"
 
 struct dispatch_row { struct dispatch_service service; size_t group; };        /* group: index in dispatch_plan.groups */
-struct dispatch_named_group { char *name; struct dispatch_group map; };
+struct dispatch_named_group {
+	char    *name;
+	struct dispatch_group map;
+	uint32_t probe;                 /* the node whose instance this node probes; 0: none */
+};
 
 struct dispatch_plan {
 	struct dispatch_named_group *groups;
