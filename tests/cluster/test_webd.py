@@ -208,6 +208,15 @@ def test_the_output_of_an_application(manager, users):
     assert manager.login("admin", "node2").get(f"resources/{name}/output") == {"node": "node2", "lines": [], "elsewhere": ["node1"]}
 
 
+@pytest.mark.long
+@pytest.mark.parametrize("name, then", [("ends", "exit 1"), ("hangs", "exec sleep 999")])
+def test_the_output_of_an_application_that_did_not_start(manager, users, name, then):
+    users["admin"].post("commands", argv=["cluster", "service", "add", name, "-n", "node1", "-p", "Start_timeout=3", "-p", "Probe_command=/bin/false",
+                                          "--run", f"echo no licence >&2; {then}"])
+    manager.lab.sh("node1", f"/usr/cluster/bin/clrg offline {name}-rg")
+    assert "no licence" in users["admin"].get(f"resources/{name}/output")["lines"]
+
+
 def departures(value, schema, path):
     """Where a value is not as its schema says.  A member that is not described counts, too."""
     kind = {"object": dict, "array": list, "string": str, "integer": int, "boolean": bool}[schema["type"]]

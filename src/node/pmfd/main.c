@@ -24,12 +24,13 @@
 
 static void call_end_all(struct vl_call *call, json_t *params, void *ctx);
 
-/* Run, KillRun, Remains and EndAll need VL_ADMIN.  The others are open to all users, because a command runs with the rights of its caller, and
+/* The calls for methods and EndAll need VL_ADMIN.  The others are open to all users, because a command runs with the rights of its caller, and
  * tag_calls.c allows only root and the owner to change a tag. */
 static const struct vl_method methods[] = {
 	{ PMF_ERROR("Run"),    VL_ADMIN, pmf_call_run },
 	{ PMF_ERROR("KillRun"), VL_ADMIN, pmf_call_kill_run },
 	{ PMF_ERROR("Remains"), VL_ADMIN, pmf_call_remains },
+	{ PMF_ERROR("LastOutput"), VL_ADMIN, pmf_call_last_output },
 	{ PMF_ERROR("EndAll"), VL_ADMIN, call_end_all },
 	{ PMF_ERROR("Start"),  VL_READ,  pmf_call_start },
 	{ PMF_ERROR("Modify"), VL_READ,  pmf_call_modify },

@@ -29,6 +29,7 @@ struct pmf {
 	struct stale_owner *remains;        /* calls of Remains that wait */
 	struct parking *parking;        /* of parking.c; NULL: this node cannot park */
 	json_t     *dead;               /* tags of methods that died and were not restarted: {"of": ..., and the fields of Status} */
+	json_t     *outputs;            /* name of a tag that is gone -> its last output */
 	size_t      tag_count, run_count, linger_count;
 	void      (*no_runs)(void *ctx);        /* called once when no run is left; NULL: none */
 	void       *no_runs_ctx;
@@ -69,6 +70,8 @@ void pmf_forget_dead_of(struct pmf *pmf, const char *of);
 void pmf_tags_of_kill(struct pmf *pmf, const char *of); /* kills them without a restart */
 size_t pmf_supervisors(const struct pmf *pmf, pid_t ret[PMF_TAGS_MAX]);        /* returns their number */
 void pmf_kill_supervisors(const struct pmf *pmf);
+/* last_output.c */
+void pmf_call_last_output(struct vl_call *call, json_t *params, void *ctx);
 /* stale_owner.c */
 void pmf_call_remains(struct vl_call *call, json_t *params, void *ctx);
 

@@ -82,6 +82,7 @@ void tag_gone(struct tag *tag)
 {
 	assert(!tag->gone);
 	remember_death(tag);
+	last_output_keep(tag);
 	tag->gone = true;
 	for (struct tag **p = &tag->pmf->tags; *p; p = &(*p)->next)
 		if (*p == tag) {

@@ -51,6 +51,7 @@ void waiters_wake(struct tag *tag, enum waiter_type type);
 /* tag.c */
 void tag_free(struct tag *tag);
 /* key: "tag" or "of". */
+void last_output_keep(const struct tag *tag);
 void forget_dead(struct pmf *pmf, const char *key, const char *value);
 void tag_gone(struct tag *tag);
 void tag_order(struct tag *tag, enum super_order_type type, int signal);

@@ -33,11 +33,24 @@ static void add_tail(json_t *lines, const char *path)
 		add_lines(lines, from ? text + strcspn(text, "\n") : text);
 }
 
+/* False: pmfd is of release 0.1.0. */
+static bool add_ended_output(json_t *lines, const char *prefix)
+{
+	_cleanup_json_ json_t *reply = NULL;
+	int r = vl_call_sync(PATH_PMFD_SOCK, "org.parhelion.Pmf.LastOutput", ju_pack("{ss}", "prefix", prefix), PMFD_WAIT_MS, &reply, NULL, NULL);
+	_cleanup_shape_ const struct pmf_last_output_reply *ended = pmf_last_output_reply_read(r == 0 ? reply : NULL);
+
+	FOR_ALL(said, ended->said)
+		add_lines(lines, said);
+	return r == 0;
+}
+
 static void add_process_output(json_t *lines, const char *group, const char *resource)
 {
 	_cleanup_free_ char *prefix = xasprintf("%s,%s,", group, resource);
 	_cleanup_json_ json_t *reply = NULL;
-	int r = vl_call_sync(PATH_PMFD_SOCK, "org.parhelion.Pmf.Status", ju_pack("{ss,si,sb}", "prefix", prefix, "owner", 0, "dead", true),
+	bool dead = !add_ended_output(lines, prefix);
+	int r = vl_call_sync(PATH_PMFD_SOCK, "org.parhelion.Pmf.Status", ju_pack("{ss,si,sb}", "prefix", prefix, "owner", 0, "dead", dead),
 			     PMFD_WAIT_MS, &reply, NULL, NULL);
 	_cleanup_shape_ const struct pmf_status_reply *status = pmf_status_reply_read(r == 0 ? reply : NULL);
 
