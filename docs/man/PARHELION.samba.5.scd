@@ -9,6 +9,8 @@ PARHELION.samba - resource type: the file server of Samba
 Runs smbd, but not nmbd or winbindd. Validate runs testparm, and requires "netbios name" and "private dir", because the accounts must move with the server.
 The probe negotiates SMB 2. After a failover clients connect again; their open files and locks are lost.
 
+With its default settings, smbd runs once on a node. Keep several Samba groups apart with RG_affinities.
+
 # PROPERTIES
 
 *Confdir_list*

@@ -9,7 +9,11 @@ SUNW.apache - resource type: the Apache HTTP server
 Runs Apache by its script apachectl. Validate runs apachectl -t.
 
 The probe is an HTTP request without a host name, which the server itself answers with the status 400. So it does not depend on
-applications or back ends. Keep the file with the process id in /run, not on a shared disk.
+applications or back ends.
+
+Several resources can run on one node if each listens only on its own address or port. The process id is in /run/cluster/apache/RESOURCE.pid. The
+PidFile of the configuration becomes a link to that file, unless it names another running Apache. So give each configuration its own PidFile if you
+use apachectl or logrotate with it; on Debian that is APACHE_PID_FILE in envvars.
 
 # PROPERTIES
 
