@@ -8,7 +8,7 @@ SUNW.gds - resource type: any program, made highly available by naming its comma
 
 Start_command runs under *pmfd*(1m). The start succeeds when the service answers. This is checked by Probe_command or, without one, by a connection
 to every address and tcp port of the resource. If the resource has neither, the service counts as started when it has run for 100 ms. If the service dies
-Retry_count times during the start, the start has failed.
+Retry_count times during the start, the start has failed. If a port answers on only some of the addresses after half of Start_timeout, the status says so.
 
 An answer counts only while the started processes are alive. If another program already accepts connections on a port of a resource that is
 Network_aware and not Scalable, the start fails, and the log names that program.

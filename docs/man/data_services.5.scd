@@ -8,10 +8,13 @@ data_services - what the resource types for databases, file servers, web servers
 
 The server runs under *pmfd*(1m). The init system must not start it. The resource needs an address: a logical host name in its group, or a shared address.
 
+The server must listen on each address that the resource names in Resource_dependencies or Network_resources_used. If it names none, each port must be open
+on at least one address of the group. Name the addresses if two servers of a group have the same port.
+
 Validate checks programs, users and values on every node. The user of a server must have the same id on all nodes. If the resource depends on a
 SUNW.HAStoragePlus resource of its group, files are checked only where that is online.
 
-Start succeeds when the server answers the probe on each address and port. It fails if another program has the port, if the server ends, or after
+Start succeeds when the server answers the probe. It fails if another program has the port, if the server ends, or after
 90 % of Start_timeout. *clresource status* then shows the reason. The output of the server is in /var/cluster/logs/DS/GROUP/RESOURCE/server_log.txt.
 Each start begins a new file, and so does the fault monitor after 16 MB; one old file is kept.
 

@@ -50,6 +50,8 @@ int  probe_init(scds_handle_t h, struct probe *probe);
 void probe_done(struct probe *probe);
 bool probe_possible(const struct probe *probe);
 int  probe_run(scds_handle_t h, const struct probe *probe);     /* 0 (good) to 100 (failed), or 201 (fail over at once) */
+/* True: a port answers on one address but not on another.  The status and the log then say so. */
+bool probe_explain(scds_handle_t h, const struct probe *probe);
 
 /* log.c: writes to the log files of the resource, depending on Log_level, and to the system log. */
 enum gds_log_class { GDS_LOG_START, GDS_LOG_STOP, GDS_LOG_PROBE, GDS_LOG_VALIDATE, GDS_LOG_CLASS_COUNT };

@@ -1,5 +1,6 @@
 /* A probe of the application: runs Probe_command, or connects to each address and port.  The fault monitor repeats it.  The library
  * decides what to do after each result. */
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "gds/gds.h"
@@ -106,6 +107,27 @@ static int run_connect(scds_handle_t h, const struct probe *probe)
 int probe_run(scds_handle_t h, const struct probe *probe)
 {
 	return *probe->command ? run_command(h, probe) : run_connect(h, probe);
+}
+
+bool probe_explain(scds_handle_t h, const struct probe *probe)
+{
+	int n = probe->addresses ? probe->addresses->num_netaddrs : 0;
+	char text[SCDS_ARRAY_SIZE];
+
+	for (int i = 0; i < n; i++)
+		for (int k = 0; k < n; k++) {
+			const scds_netaddr_t *good = &probe->addresses->netaddrs[i], *bad = &probe->addresses->netaddrs[k];
+
+			if (i == k || !is_tcp(good) || !is_tcp(bad) || good->port_proto.port != bad->port_proto.port ||
+			    connect_one(h, good, 1) != 0 || connect_one(h, bad, 1) == 0)
+				continue;
+			(void)snprintf(text, sizeof text, "Port %d answers on %s, but not on %s: listen there too, or name only the addresses of "
+				       "the service in Network_resources_used", good->port_proto.port, good->hostname, bad->hostname);
+			gds_log(h, GDS_LOG_START, true, "%s", text);
+			(void)scha_resource_setstatus(scds_get_resource_name(h), scds_get_resource_group_name(h), SCHA_RSSTATUS_FAULTED, text);
+			return true;
+		}
+	return false;
 }
 
 /* ---- the fault monitor ---- */

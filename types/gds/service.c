@@ -14,6 +14,7 @@
 #define LOOK_MIN    (2 * MS)
 #define LOOK_MAX    (1000 * MS)
 #define ALIVE_WAIT  (100 * MS)          /* without a probe, the start is successful if the processes live this long */
+#define EXPLAIN_PCT 50                  /* share of Start_timeout after which the status names an address that does not answer */
 
 #define SMOOTH_PCT  80                  /* share of Stop_timeout for an orderly stop */
 #define HARD_PCT    15                  /* share of Stop_timeout for SIGKILL; the rest is for this program */
@@ -66,14 +67,19 @@ static bool answers(scds_handle_t h, const struct probe *probe)
 /* Waits until the application answers and its processes run.  The timeout of the method limits the wait. */
 static int wait_up(scds_handle_t h, const struct probe *probe)
 {
-	hrtime_t began = gethrtime();
+	hrtime_t began = gethrtime(), explain_at = began + 10 * MS * EXPLAIN_PCT * scds_get_rs_start_timeout(h);
+	bool explained = false;
 
 	for (;;) {
 		hrtime_t looked = gethrtime();
 		bool up = answers(h, probe);
 
+		if (up && explained)
+			(void)scha_resource_setstatus(scds_get_resource_name(h), scds_get_resource_group_name(h), SCHA_RSSTATUS_OK, "");
 		if (up && scds_svc_check_trees(h) == SCHA_ERR_NOERR)
 			return 0;
+		if (!up && !explained && looked > explain_at)
+			explained = probe_explain(h, probe);
 		if (!up)
 			pause_after_look(began, looked);
 		if (scds_svc_wait(h, 0) == SCHA_ERR_NOERR)

@@ -3,6 +3,7 @@
 #include <pwd.h>
 #include <sys/stat.h>
 
+#include "api/dsdl/handle.h"
 #include "base/program.h"
 #include "base/service_clock.h"
 #include "servers/server.h"
@@ -79,6 +80,13 @@ int agent_port(const struct agent *a)
 	return a->addresses->netaddrs[0].port_proto.port;
 }
 
+static bool names_addresses(const struct agent *a)
+{
+	_cleanup_(networks_done) struct networks networks = { 0 };
+
+	return method_networks(&scds_of(a->h)->m, &networks, NULL) == SCHA_ERR_NOERR && !networks.implied;
+}
+
 int agent_load_addresses(struct agent *a, struct err *err)
 {
 	scha_err_t e = scds_get_netaddr_list(a->h, &a->addresses);
@@ -88,6 +96,7 @@ int agent_load_addresses(struct agent *a, struct err *err)
 	if (!a->addresses || a->addresses->num_netaddrs == 0)
 		return err_set(err, -EINVAL, "the resource needs a Port_list and an address: create one in its group with clreslogicalhostname, "
 			       "or name a shared address in Resource_dependencies");
+	a->names_addresses = strchr(agent_hosts(a), ',') && names_addresses(a);
 	return 0;
 }
 

@@ -147,13 +147,29 @@ enum health probe_address(const struct agent *a, const scds_netaddr_t *address, 
 	return ask_host(address->hostname, &address->port_proto, &protocols[id], end_ms, why);
 }
 
+struct result { enum health health; struct err reason; };
+
+static bool listens_somewhere(const scds_netaddr_list_t *list, const struct result *results, const scds_port_t *port)
+{
+	for (int i = 0; i < list->num_netaddrs; i++)
+		if (list->netaddrs[i].port_proto.port == port->port && list->netaddrs[i].port_proto.proto == port->proto &&
+		    results[i].health != HEALTH_ABSENT)
+			return true;
+	return false;
+}
+
+/* An address of the group that the resource does not name may be there for another server. */
 enum health probe_server(const struct agent *a, int64_t end_ms, struct err *why)
 {
+	const scds_netaddr_list_t *list = a->addresses;
+	_cleanup_free_ struct result *results = xcalloc((size_t)list->num_netaddrs, sizeof *results);
 	enum health worst = HEALTH_GOOD;
-	struct err reason = { 0 };
 
-	for (int i = 0; i < a->addresses->num_netaddrs; i++)
-		keep_worst(&worst, why, probe_address(a, &a->addresses->netaddrs[i], end_ms, &reason), &reason);
+	for (int i = 0; i < list->num_netaddrs; i++)
+		results[i].health = probe_address(a, &list->netaddrs[i], end_ms, &results[i].reason);
+	for (int i = 0; i < list->num_netaddrs; i++)
+		if (results[i].health != HEALTH_ABSENT || a->names_addresses || !listens_somewhere(list, results, &list->netaddrs[i].port_proto))
+			keep_worst(&worst, why, results[i].health, &results[i].reason);
 	return worst;
 }
 

@@ -9,6 +9,7 @@ struct agent {
 	scds_handle_t        h;
 	const struct server *server;
 	scds_netaddr_list_t *addresses;         /* after agent_load_addresses(); never empty */
+	bool                 names_addresses;   /* it has several, and they are not just those of its group */
 	bool                 validating;        /* the cluster compares the lines "same: ..." of all nodes */
 	struct strlist       texts;             /* owns the strings that the functions below return */
 };

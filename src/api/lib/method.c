@@ -284,6 +284,7 @@ scha_err_t method_networks(const struct method *m, struct networks *ret, struct 
 		add_networks_of(m, dependency_props[i], ret);
 	if (ret->n > 0)
 		return SCHA_ERR_NOERR;
+	ret->implied = true;
 	e = group_networks(m->rg, m->rs, ret, err);
 	if (!m->create && !m->update)           /* not in Validate: the group may not be complete yet */
 		keep_enabled(ret);

@@ -43,7 +43,7 @@ bool        state_is_online(const char *state);
 
 /* An address resource and its host names. */
 struct network { char *resource; struct strlist hosts; bool enabled; /* on this node */ };
-struct networks { struct network *v; size_t n; };
+struct networks { struct network *v; size_t n; bool implied; /* the resource names none, so these are all of its group */ };
 void networks_done(struct networks *networks);
 /* All address resources of a group, except the resource `but` (may be NULL). */
 scha_err_t group_networks(const char *rg, const char *but, struct networks *ret, struct err *err);
