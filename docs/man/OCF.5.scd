@@ -67,6 +67,11 @@ You can change these properties at any time:
 *Retry_count* (2), *Retry_interval* (370 or more), *Failover_mode* (SOFT)
 	See *r_properties*(5).
 
+# ADDRESSES
+
+A resource of IPaddr, IPaddr2 or IPv6addr is the address of a resource that depends on it, for the types of *data_services*(5), SUNW.gds and other agents on the DSDL.
+If that resource also has a logical host name, in its group or among its dependencies, name the address in Network_resources_used, too.
+
 # ENVIRONMENT
 
 The agent gets OCF_ROOT, OCF_RA_VERSION_MAJOR, OCF_RA_VERSION_MINOR, OCF_RESOURCE_INSTANCE, OCF_RESOURCE_PROVIDER, OCF_RESOURCE_TYPE,

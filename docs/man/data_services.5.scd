@@ -6,7 +6,8 @@ data_services - what the resource types for databases, file servers, web servers
 
 # DESCRIPTION
 
-The server runs under *pmfd*(1m). The init system must not start it. The resource needs an address: a logical host name in its group, or a shared address.
+The server runs under *pmfd*(1m). The init system must not start it. The resource needs an address: a logical host name in its group, a shared address,
+or the address of an OCF agent; see *OCF*(5).
 
 The server must listen on each address that the resource names in Resource_dependencies or Network_resources_used. If it names none, each port must be open
 on at least one address of the group. Name the addresses if two servers of a group have the same port.

@@ -95,7 +95,7 @@ int agent_load_addresses(struct agent *a, struct err *err)
 		return err_set(err, -EINVAL, "cannot read the addresses and the Port_list of the resource: %s", scds_error_string(e));
 	if (!a->addresses || a->addresses->num_netaddrs == 0)
 		return err_set(err, -EINVAL, "the resource needs a Port_list and an address: create one in its group with clreslogicalhostname, "
-			       "or name a shared address in Resource_dependencies");
+			       "or name a shared address or that of an OCF agent in Resource_dependencies");
 	a->names_addresses = strchr(agent_hosts(a), ',') && names_addresses(a);
 	return 0;
 }

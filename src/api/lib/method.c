@@ -215,8 +215,21 @@ void networks_done(struct networks *networks)
 	*networks = (struct networks) { 0 };
 }
 
+/* NULL: the resource is of another type. */
+static const char *ocf_address(const struct get_resource_reply *resource)
+{
+	static const struct { const char *type, *property; } agents[] = {
+		{ "OCF.heartbeat.IPaddr", "ip" }, { "OCF.heartbeat.IPaddr2", "ip" }, { "OCF.heartbeat.IPv6addr", "ipv6addr" },
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(agents); i++)
+		if (streq(resource->type, agents[i].type))
+			return property_value(resource, agents[i].property);
+	return NULL;
+}
+
 /* Adds the resource if it is an address resource, that is, if it has a HostnameList.  Skips one that cannot be read: it may have been removed. */
-static void add_network(const char *rs, struct networks *ret)
+static void add_network(const char *rs, bool also_ocf, struct networks *ret)
 {
 	_cleanup_shape_ const struct get_resource_reply *resource = NULL;
 	const struct resource_instance *here;
@@ -225,7 +238,7 @@ static void add_network(const char *rs, struct networks *ret)
 
 	if (get_resource(rs, NULL, &resource, NULL) != SCHA_ERR_NOERR)
 		return;
-	names = property_value(resource, "HostnameList");
+	names = property_value(resource, "HostnameList") ?: also_ocf ? ocf_address(resource) : NULL;
 	if (!names)
 		return;
 	ret->v = xrealloc(ret->v, (ret->n + 1) * sizeof ret->v[0]);
@@ -240,13 +253,16 @@ void method_dependencies(const struct method *m, const char *prop, struct strlis
 	dependency_names_on(method_str(m, prop, ""), m->resource->self, (unsigned)m->resource->self_id, ret);
 }
 
-static void add_networks_of(const struct method *m, const char *prop, struct networks *ret)
+/* The address of an OCF agent counts only if the resource depends on it, because nothing else starts it first. */
+static void add_networks_of(const struct method *m, const char *prop, bool also_ocf, struct networks *ret)
 {
-	_cleanup_(strlist_done) struct strlist names = { 0 };
+	_cleanup_(strlist_done) struct strlist names = { 0 }, needed = { 0 };
 
+	for (size_t i = 0; i < ARRAY_SIZE(dependency_props) && also_ocf; i++)
+		method_dependencies(m, dependency_props[i], &needed);
 	method_dependencies(m, prop, &names);
 	for (size_t i = 0; i < names.n; i++)
-		add_network(names.v[i], ret);
+		add_network(names.v[i], strlist_has(&needed, names.v[i]), ret);
 }
 
 scha_err_t group_networks(const char *rg, const char *but, struct networks *ret, struct err *err)
@@ -258,7 +274,7 @@ scha_err_t group_networks(const char *rg, const char *but, struct networks *ret,
 		return e;
 	FOR_ALL(name, group->resources)
 		if (!but || !streq(name, but))
-			add_network(name, ret);
+			add_network(name, false, ret);
 	return SCHA_ERR_NOERR;
 }
 
@@ -279,15 +295,17 @@ scha_err_t method_networks(const struct method *m, struct networks *ret, struct 
 {
 	scha_err_t e;
 
-	add_networks_of(m, "Network_resources_used", ret);
+	add_networks_of(m, "Network_resources_used", true, ret);
 	for (size_t i = 0; i < ARRAY_SIZE(dependency_props) && ret->n == 0; i++)
-		add_networks_of(m, dependency_props[i], ret);
+		add_networks_of(m, dependency_props[i], false, ret);
 	if (ret->n > 0)
 		return SCHA_ERR_NOERR;
-	ret->implied = true;
 	e = group_networks(m->rg, m->rs, ret, err);
 	if (!m->create && !m->update)           /* not in Validate: the group may not be complete yet */
 		keep_enabled(ret);
+	ret->implied = ret->n > 0;
+	for (size_t i = 0; i < ARRAY_SIZE(dependency_props) && ret->n == 0; i++)
+		add_networks_of(m, dependency_props[i], true, ret);
 	return e;
 }
 

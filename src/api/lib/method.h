@@ -48,7 +48,7 @@ void networks_done(struct networks *networks);
 /* All address resources of a group, except the resource `but` (may be NULL). */
 scha_err_t group_networks(const char *rg, const char *but, struct networks *ret, struct err *err);
 /* The address resources that the resource uses: those in Network_resources_used; if there are none, those among its dependencies; else all of
- * its group. */
+ * its group; else the addresses of OCF agents among its dependencies. */
 scha_err_t method_networks(const struct method *m, struct networks *ret, struct err *err);
 /* The host names of these address resources. */
 int method_hostnames(const struct method *m, struct strlist *ret, struct err *err);
