@@ -11,7 +11,7 @@ to every address and tcp port of the resource. If the resource has neither, the 
 Retry_count times during the start, the start has failed. If a port answers on only some of the addresses after half of Start_timeout, the status says so.
 
 An answer counts only while the started processes are alive. If another program already accepts connections on a port of a resource that is
-Network_aware and not Scalable, the start fails, and the log names that program.
+Network_aware, the start fails, and the log names that program.
 
 Start_command can also be the name of a file that is readable but not executable. Then each line of the file is a separate command, with the tags
 GROUP,RESOURCE,0.svc, 1.svc and so on. There can be up to 100 lines, none of them empty. When one of these commands dies, only this one is started

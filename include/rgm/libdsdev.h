@@ -319,7 +319,7 @@ scha_err_t scds_svc_wait(scds_handle_t handle, time_t timeout);
 /* The next two are not in the DSDL of Sun Cluster.  Another program may use the port of the application and answer the probes.  So Start should
  * check this before and after it starts the application.  STATE: another program answers.
  * _ports, before the first tree is started: does a program already accept connections on a port of the resource?  Its name is logged.
- * Always success for a scalable resource, or if a tree already runs.
+ * For a scalable resource, only programs of this node count.  Always success if a tree already runs.
  * _trees, after the first successful probe: has a tree died?  Then another program has answered the probe.  A tree whose monitoring was
  * stopped on purpose does not count as dead. */
 scha_err_t scds_svc_check_ports(scds_handle_t handle);

@@ -15,7 +15,7 @@ static int check_ports_free(struct agent *a, struct err *err)
 {
 	if (scds_svc_check_ports(a->h) != SCHA_ERR_NOERR)       /* logs the name of the program */
 		return err_set(err, -EADDRINUSE, "the server was not started");
-	/* The DSDL leaves out UDP and scalable services. */
+	/* The DSDL leaves out UDP. */
 	for (int i = 0; i < a->addresses->num_netaddrs; i++) {
 		const scds_netaddr_t *at = &a->addresses->netaddrs[i];
 		struct err why = { 0 };

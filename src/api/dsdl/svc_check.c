@@ -1,4 +1,6 @@
 /* Checks for Start that the application itself answers a probe, and not another program that uses its port. */
+#include <errno.h>
+#include <netdb.h>
 #include <signal.h>
 #include <stdio.h>
 #include <sys/mman.h>
@@ -11,11 +13,31 @@
 #define CONNECT_S 1                     /* a connection to this node succeeds at once */
 #define LOOK_MS   2000                  /* limit for ss(8), which is only needed for the name in the message */
 
+static bool is_bound_here(const scds_netaddr_t *at)
+{
+	_cleanup_free_ char *port = xasprintf("%d", at->port_proto.port);
+	struct addrinfo *list;
+	bool bound = false;
+
+	if (getaddrinfo(at->hostname, port, &(struct addrinfo) { .ai_socktype = SOCK_STREAM }, &list) != 0)
+		return false;
+	for (const struct addrinfo *to = list; to && !bound; to = to->ai_next) {
+		_cleanup_close_ int fd = socket(to->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+
+		bound = fd >= 0 && setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &(int) { 1 }, sizeof(int)) == 0 &&
+			bind(fd, to->ai_addr, to->ai_addrlen) < 0 && errno == EADDRINUSE;
+	}
+	freeaddrinfo(list);
+	return bound;
+}
+
 static bool is_taken(scds_handle_t handle, const scds_netaddr_t *at)
 {
 	int sock;
 
 	if (at->port_proto.proto != SCDS_IPPROTO_TCP && at->port_proto.proto != SCDS_IPPROTO_TCP6)
+		return false;
+	if (scds_get_rs_scalable(handle) && !is_bound_here(at))         /* another node may answer */
 		return false;
 	if (scds_fm_tcp_connect(handle, &sock, at->hostname, at->port_proto.port, CONNECT_S) != SCHA_ERR_NOERR)
 		return false;
@@ -54,8 +76,8 @@ scha_err_t scds_svc_check_ports(scds_handle_t handle)
 
 	if (!s)
 		return SCHA_ERR_INVAL;
-	if (trees_refresh(s, &err) < 0 || trees_alive(s) || scds_get_rs_scalable(handle))
-		return SCHA_ERR_NOERR;          /* the application runs already; or it is scalable and another node may answer */
+	if (trees_refresh(s, &err) < 0 || trees_alive(s))
+		return SCHA_ERR_NOERR;          /* the application runs already */
 	(void)scds_get_netaddr_list(handle, &list);     /* on an error the list is empty, and there is nothing to check */
 	for (int i = 0; list && i < list->num_netaddrs && e == SCHA_ERR_NOERR; i++) {
 		const scds_netaddr_t *at = &list->netaddrs[i];
@@ -63,8 +85,8 @@ scha_err_t scds_svc_check_ports(scds_handle_t handle)
 		if (!is_taken(handle, at))
 			continue;
 		listener_of(at->port_proto.port, who, sizeof who);
-		log_err("Port %d of %s is used by a program that this resource has not started%s. Stop it first.", at->port_proto.port,
-			at->hostname, who);
+		log_err("Port %d of %s is used by a program that this resource has not started%s. Stop it first.%s", at->port_proto.port,
+			at->hostname, who, scds_get_rs_scalable(handle) ? " Or let each service listen only on its own address." : "");
 		e = SCHA_ERR_STATE;
 	}
 	scds_free_netaddr_list(list);

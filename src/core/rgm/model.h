@@ -336,6 +336,8 @@ json_t *rgm_network_resources(const struct rgm *rgm, const struct rgm_rs *rs);
 
 /* scalable.c: can the cluster distribute the packets of this resource?  0 also if Scalable is not TRUE. */
 int scalable_check(const struct rgm_rs *rs, struct err *err);
+/* Would a scalable service take a port from a resource that is not scalable?  old: the group before the change, or NULL. */
+int scalable_check_ports(const struct rgm_rg *old, const struct rgm_rg *rg, struct err *err);
 bool rg_find_balanced(const struct rgm_rg *rg);         /* does the cluster distribute the packets of a resource of this group? */
 
 /* modes.c */

@@ -141,5 +141,5 @@ int modes_check(const struct rgm_rg *old, const struct rgm_rg *rg, struct err *e
 		if (check_resource(rg->rs[i], err) < 0 ||
 		    (rg_is_scalable(rg) && (check_shared_addresses(rg->rs[i], err) < 0 || scalable_check(rg->rs[i], err) < 0)))
 			return -EINVAL;
-	return check_users(rg, err);
+	return scalable_check_ports(old, rg, err) ?: check_users(rg, err);
 }

@@ -148,6 +148,77 @@ int scalable_check(const struct rgm_rs *rs, struct err *err)
 	return r;
 }
 
+/* A resource that names no address has those of its group. */
+static bool listens_on(const struct rgm_rs *rs, const struct rgm_rs *address)
+{
+	_cleanup_json_ json_t *names = rgm_network_resources(rs->rg->rgm, rs);
+
+	return json_array_size(names) ? uses_address(rs, address->name) : streq(rs->rg->name, address->rg->name);
+}
+
+/* The shared address on which a scalable service takes a port of `plain`, which is not scalable; NULL: none. */
+static const char *contested_address(const struct rgm_rs *service, const struct rgm_rs *plain, char **ret_port)
+{
+	_cleanup_(strlist_done) struct strlist ports = { 0 };
+	_cleanup_json_ json_t *names = NULL;
+	const char *port;
+	json_t *name;
+	size_t i;
+
+	if (!service || !plain || !is_true(service, "Scalable") || is_true(plain, "Scalable"))
+		return NULL;
+	strlist_split(&ports, rs_prop(service, "Port_list") ?: "", ",");
+	port = common_port(&ports, plain);
+	names = port ? rgm_network_resources(service->rg->rgm, service) : NULL;
+	json_array_foreach(names, i, name) {
+		const struct rgm_rs *address = rs_find(service->rg->rgm, json_string_value(name));
+
+		if (address && address->rt->is_shared_address && listens_on(plain, address)) {
+			if (ret_port)
+				*ret_port = xstrdup(port);
+			return address->name;
+		}
+	}
+	return NULL;
+}
+
+static const struct rgm_rs *before_change(const struct rgm_rg *old, const struct rgm_rg *rg, const struct rgm_rs *rs)
+{
+	return rs->rg != rg ? rs : old ? rg_rs_find(old, rs->name) : NULL;
+}
+
+/* Release 0.1.0 has accepted such pairs, so one that exists already does not block other changes. */
+static int check_pair(const struct rgm_rg *old, const struct rgm_rg *rg, const struct rgm_rs *service, const struct rgm_rs *plain, struct err *err)
+{
+	_cleanup_free_ char *port = NULL;
+	const char *address = contested_address(service, plain, &port);
+
+	if (!address || contested_address(before_change(old, rg, service), before_change(old, rg, plain), NULL))
+		return 0;
+	return err_set(err, -EINVAL, "the scalable resource %s would get the clients of resource %s on port %s of the shared address %s; give one of "
+		       "them another port, or another address in Network_resources_used", service->name, plain->name, port, address);
+}
+
+int scalable_check_ports(const struct rgm_rg *old, const struct rgm_rg *rg, struct err *err)
+{
+	const struct rgm *rgm = rg->rgm;
+
+	for (size_t i = 0; i < rg->rs_count; i++) {
+		const struct rgm_rs *rs = rg->rs[i];
+		const char *ports = rs_prop(rs, "Port_list");
+		bool scalable = is_true(rs, "Scalable");
+
+		for (size_t g = 0; ports && *ports && g < rgm->rg_count; g++)
+			for (size_t k = 0; (scalable || rgm->rgs[g]->balances) && k < rgm->rgs[g]->rs_count; k++) {
+				const struct rgm_rs *other = rgm->rgs[g]->rs[k];
+
+				if (check_pair(old, rg, scalable ? rs : other, scalable ? other : rs, err) < 0)
+					return -EINVAL;
+			}
+	}
+	return 0;
+}
+
 /* ---- the services as they are now ---- */
 
 /* What the agent of each shared address has looked up, such as "host name www is 10.0.0.5". */

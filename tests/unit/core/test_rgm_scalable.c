@@ -183,6 +183,12 @@ static void test_shared_addresses(void **state)
 		  "" },
 		{ "{'op':'resource_change','rs':'m','props':{'Port_list':'80/tcp'}}", SCHA_ERR_INVAL, "belongs to resource n already" },
 		{ "{'op':'resource_add','rg':'g','rs':'n2','type':'sc','props':{'Network_resources_used':'ip'}}", 0, "" },
+		{ "{'op':'resource_add','rg':'f','rs':'p','type':'sc','props':{'Port_list':'80/tcp'}}", SCHA_ERR_INVAL,
+		  "resource n would get the clients of resource p on port 80/tcp of the shared address sa" },
+		{ "{'op':'resource_add','rg':'f','rs':'p','type':'sc','props':{'Port_list':'90/tcp'}}", 0, "" },
+		{ "{'op':'resource_change','rs':'m','props':{'Port_list':'90/tcp'}}", SCHA_ERR_INVAL, "m would get the clients of resource p" },
+		{ "{'op':'resource_add','rg':'l','rs':'q','type':'sc','props':{'Port_list':'80/tcp'}}", 0, "" },
+		{ "{'op':'resource_change','rs':'q','props':{'Resource_dependencies':'sa'}}", SCHA_ERR_INVAL, "the clients of resource q" },
 	};
 
 	(void)state;
