@@ -13,8 +13,8 @@ After the crash of a node, the database must recover on another one. So:
 - Validate refuses a configuration that turns off fsync or full_page_writes.
 - Validate and Start refuse a damaged pg_control, a standby, and a log or tablespace that this node does not have.
 - Start removes the old postmaster.pid, unless a server on this node still uses the directory.
-- Start waits for the end of the recovery. Make Start_timeout long enough.
-- When a running server recovers from the crash of a session, the fault monitor waits for up to Start_timeout.
+- Start waits for the end of the recovery. It fails only if the recovery reads and writes nothing for most of Start_timeout.
+- When a running server recovers from the crash of a session, the fault monitor waits in the same way.
 
 The probe begins a login as postgres. A request for a password or a refusal is a good answer. It runs no query.
 

@@ -151,8 +151,17 @@ int agent_run(struct agent *a, const char *command, const char **ret_output, str
 	return err_set(err, -EIO, "%s", keep(a, strlist_join(&lines, " ")));
 }
 
-void agent_set_status(const struct agent *a, scha_rsstatus_t status, const char *text)
+bool agent_recovery_advances(struct agent *a)
 {
+	uint64_t before = a->recovery_work;
+
+	a->recovery_work = a->server->recovery_work ? a->server->recovery_work(a) : 0;
+	return a->recovery_work != before;
+}
+
+void agent_set_status(struct agent *a, scha_rsstatus_t status, const char *text)
+{
+	a->status_set = true;
 	/* The status is only information, so an error changes nothing. */
 	(void)scha_resource_setstatus(scds_get_resource_name(a->h), scds_get_resource_group_name(a->h), status, text);
 }

@@ -12,7 +12,7 @@ static const int weights[HEALTH_COUNT] = {
 struct monitor {
 	struct strlist uris;
 	enum health    last;
-	int64_t        since_ms;                /* the probes have had the result `last` since then */
+	int64_t        since_ms;                /* the probes have had the result `last` since then, without progress */
 };
 
 static void probe_and_act(struct agent *a, struct monitor *m)
@@ -32,6 +32,8 @@ static void probe_and_act(struct agent *a, struct monitor *m)
 		m->last = health;
 		m->since_ms = now_ms;
 	}
+	if (health == HEALTH_RECOVERING && agent_recovery_advances(a))
+		m->since_ms = now_ms;
 	weight = weights[health];
 	if (health == HEALTH_RECOVERING && (now_ms - m->since_ms) / 1000 > scds_get_rs_start_timeout(a->h))
 		weight = SCDS_PROBE_COMPLETE_FAILURE;

@@ -3,6 +3,7 @@
 #include <errno.h>
 
 #include "base/paths.h"
+#include "base/scan.h"
 #include "servers/server.h"
 
 static const char *data_dir(struct agent *a)
@@ -95,6 +96,31 @@ static int prepare(struct agent *a, const char **ret_command, struct err *err)
 	return 0;
 }
 
+static uint64_t bytes_moved(const char *pid)
+{
+	uint64_t bytes = 0;
+
+	FOR_LINES(line, "/proc/%s/io", pid)
+		if (strncmp(line + 1, "char: ", strlen("char: ")) == 0)         /* rchar and wchar */
+			bytes += strtoull(line + strlen("rchar: "), NULL, 10);
+	return bytes;
+}
+
+/* The startup process replays the log, and the checkpointer writes the result.  The other processes also work for the probes. */
+static uint64_t recovery_work(struct agent *a)
+{
+	char main_pid[32], title[256];
+	uint64_t work = 0;
+
+	SCAN_LINE(main_pid, sizeof main_pid, "%s", agent_path(a, "Data_dir", "postmaster.pid"));
+	FOR_WORDS(pid, "/proc/%1$ld/task/%1$ld/children", strtol(main_pid, NULL, 10)) {
+		SCAN_LINE(title, sizeof title, "/proc/%s/cmdline", pid);
+		if (strstr(title, ": startup") || strstr(title, ": checkpointer"))
+			work += bytes_moved(pid);
+	}
+	return work;
+}
+
 /* Only the main process may get the signal for a fast shutdown; it stops the others in order.  pg_ctl fails if the server has not yet
  * written its process id. */
 static int begin_stop(struct agent *a, int timeout_s)
@@ -107,5 +133,6 @@ static int begin_stop(struct agent *a, int timeout_s)
 
 const struct server postgresql_server = {
 	.name = "postgresql", .tcp = PROTOCOL_POSTGRESQL, .one_port = true, .error_marks = { "FATAL:", "PANIC:" },
-	.check_node = check_node, .check_files = check_files, .prepare = prepare, .begin_stop = begin_stop,
+	.check_node = check_node, .check_files = check_files, .prepare = prepare, .recovery_work = recovery_work,
+	.begin_stop = begin_stop,
 };

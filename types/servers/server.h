@@ -11,6 +11,8 @@ struct agent {
 	scds_netaddr_list_t *addresses;         /* after agent_load_addresses(); never empty */
 	bool                 names_addresses;   /* it has several, and they are not just those of its group */
 	bool                 validating;        /* the cluster compares the lines "same: ..." of all nodes */
+	bool                 status_set;        /* the cluster then keeps that status, also after a failure */
+	uint64_t             recovery_work;     /* as of the last agent_recovery_advances() */
 	struct strlist       texts;             /* owns the strings that the functions below return */
 };
 
@@ -25,6 +27,8 @@ struct server {
 	int (*check_files)(struct agent *a, struct err *err);
 	/* Prepares a start.  *ret_command: for /bin/sh; it runs the server in the foreground. */
 	int (*prepare)(struct agent *a, const char **ret_command, struct err *err);
+	/* Optional: a number that changes as long as the recovery of the server makes progress. */
+	uint64_t (*recovery_work)(struct agent *a);
 	/* Optional: the last step of Start, when the server answers. */
 	int (*finish_start)(struct agent *a, struct err *err);
 	/* Optional: begins to stop a running server.  Returns the signal for all its processes.  Default: SIGTERM. */
@@ -54,7 +58,8 @@ int  agent_need_file(struct agent *a, const char *property, const char *file, st
 int  agent_make_user_dir(struct agent *a, const char *path, struct err *err);
 /* Runs a command of /bin/sh.  *ret_output (may be NULL) is its stdout and stderr, also after a failure; err then has the same in one line. */
 int  agent_run(struct agent *a, const char *command, const char **ret_output, struct err *err);
-void agent_set_status(const struct agent *a, scha_rsstatus_t status, const char *text);
+bool agent_recovery_advances(struct agent *a);                          /* since the last call */
+void agent_set_status(struct agent *a, scha_rsstatus_t status, const char *text);
 int64_t agent_now_ms(void);
 
 /* ---- output.c: the file with the stdout and stderr of the server ---- */

@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <poll.h>
 
+#include "api/dsdl/pmf_client.h"
 #include "base/paths.h"
 #include "servers/server.h"
 
@@ -56,9 +57,11 @@ static int explain_end(struct agent *a, struct err *err)
 	return r < 0 ? r : err_set(err, -ESRCH, "the server has ended: %s", *reason ? reason : "see its own log or the system log");
 }
 
+/* An aborted recovery would begin again, here or on another node.  So Start_timeout counts from its last progress. */
 static int wait_serving(struct agent *a, int64_t began_ms, struct err *err)
 {
-	int64_t end_ms = began_ms + (int64_t)scds_get_rs_start_timeout(a->h) * 10 * START_PCT;
+	int64_t timeout_ms = scds_get_rs_start_timeout(a->h) * INT64_C(1000), end_ms = began_ms + timeout_ms * START_PCT / 100;
+	bool extended = false;
 
 	for (;;) {
 		enum health health = probe_server(a, MIN(end_ms, agent_now_ms() + scds_get_ext_probe_timeout(a->h) * INT64_C(1000)), err);
@@ -68,9 +71,15 @@ static int wait_serving(struct agent *a, int64_t began_ms, struct err *err)
 			return explain_end(a, err);
 		if (health == HEALTH_GOOD || health == HEALTH_BUSY)
 			return a->server->finish_start ? a->server->finish_start(a, err) : 0;
+		if (health == HEALTH_RECOVERING && agent_recovery_advances(a) &&
+		    pmf_extend_run(scds_get_resource_group_name(a->h), scds_get_resource_name(a->h), timeout_ms, NULL) == 0) {
+			end_ms = agent_now_ms() + timeout_ms * START_PCT / 100;
+			extended = true;
+		}
 		pause_ms = MIN(pause_ms, (int64_t)PAUSE_MAX_MS);
 		if (agent_now_ms() + 2 * pause_ms >= end_ms)
-			return err_prefix(err, -ETIMEDOUT, "the server runs, but did not serve within Start_timeout");
+			return err_prefix(err, -ETIMEDOUT, "the server runs, but %s within Start_timeout",
+					  extended && health == HEALTH_RECOVERING ? "its recovery has made no progress" : "did not serve");
 		(void)poll(NULL, 0, (int)pause_ms);
 	}
 }
@@ -82,7 +91,11 @@ int service_start(struct agent *a, struct err *err)
 
 	if (r == 0 && !agent_server_runs(a))
 		r = launch(a, err);
-	return r < 0 ? r : wait_serving(a, began_ms, err);
+	if (r == 0)
+		r = wait_serving(a, began_ms, err);
+	if (a->status_set)
+		agent_set_status(a, r < 0 ? SCHA_RSSTATUS_FAULTED : SCHA_RSSTATUS_OK, r < 0 ? agent_text(a, "Start failed: %s", err->text) : "");
+	return r;
 }
 
 int service_stop(struct agent *a, struct err *err)

@@ -80,6 +80,12 @@ int pmf_kill(const char *tag, int signal, int wait_ms, struct err *err)
 	return has_expired(reply) ? err_set(err, -ETIMEDOUT, "%s still runs after %d ms", tag, wait_ms) : 0;
 }
 
+int pmf_extend_run(const char *rg, const char *rs, int64_t timeout_ms, struct err *err)
+{
+	return call(PMF("ExtendRun"), ju_pack("{s:o, s:I}", "of", json_sprintf("%s,%s", rg, rs), "timeout_ms", (json_int_t)timeout_ms),
+		    PMF_TIMEOUT_MS, NULL, NULL, NULL, err);
+}
+
 int pmf_list(const char *prefix, bool dead, const struct pmf_status_reply **ret, struct err *err)
 {
 	_cleanup_json_ json_t *reply = NULL;

@@ -19,6 +19,8 @@ int pmf_list(const char *prefix, bool dead, const struct pmf_status_reply **ret,
 int pmf_query(const char *tag, struct err *err);
 /* 1: the tag exists, but its command will not be restarted any more. */
 int pmf_is_stopping(const char *tag, struct err *err);
+/* Lets the method of a resource that is under way go on for at least timeout_ms from now. */
+int pmf_extend_run(const char *rg, const char *rs, int64_t timeout_ms, struct err *err);
 
 /* Events of a tag.  -ENOENT: it is gone already. */
 struct vl_conn;

@@ -41,6 +41,7 @@ struct pmf {
 /* run.c */
 void pmf_call_run(struct vl_call *call, json_t *params, void *ctx);
 void pmf_call_kill_run(struct vl_call *call, json_t *params, void *ctx);
+void pmf_call_extend_run(struct vl_call *call, json_t *params, void *ctx);
 /* The owner of a run, found by the name of its tree; NULL: no owner, or no such run. */
 const char *pmf_run_owner(const struct pmf *pmf, const char *tree);
 bool pmf_is_run(const struct pmf *pmf, pid_t pid);      /* is it the program of a run? */

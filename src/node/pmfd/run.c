@@ -17,6 +17,7 @@
 
 #include "base/clock.h"
 #include "base/log.h"
+#include "base/service_clock.h"
 #include "node/pmfd/parking.h"
 #include "node/pmfd/pmf.h"
 #include "node/pmfd/stale_owner.h"
@@ -450,4 +451,23 @@ void pmf_call_kill_run(struct vl_call *call, json_t *json, void *ctx)
 		n++;
 	}
 	vl_reply(call, ju_pack("{si}", "killed", n));
+}
+
+void pmf_call_extend_run(struct vl_call *call, json_t *json, void *ctx)
+{
+	_cleanup_shape_ const struct pmf_extend_run_params *params = pmf_extend_run_params_read(json);
+	struct pmf *pmf = ctx;
+	bool found = false;
+
+	for (struct run *run = pmf->runs; run; run = run->next) {
+		if (!run->of || !streq(run->of, params->of) || run->timed_out)
+			continue;
+		found = true;
+		if (run->limit.reached && params->timeout_ms > MAX(run->limit.end_ms - service_clock_ms(), (int64_t)0))
+			pmf_limit_start(&run->limit, run_took_too_long, (uint64_t)params->timeout_ms);
+	}
+	if (found)
+		vl_reply(call, NULL);
+	else
+		vl_error_text(call, PMF_ERROR("Failed"), "no method of this owner runs within its time limit");
 }
