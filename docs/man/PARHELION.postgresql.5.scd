@@ -6,7 +6,10 @@ PARHELION.postgresql - resource type: a PostgreSQL database on a shared disk
 
 # DESCRIPTION
 
-Runs postgres on the addresses and the port of the resource. Stop is a fast shutdown. If several resources can run on one node, give each its own port.
+Runs postgres on the addresses and the port of the resource. If several resources can run on one node, give each its own port.
+
+Stop is a fast shutdown. When the database is shut down, archive_command gets 5 more seconds. Then it is ended, and the server archives the rest after its
+next start. So the command must cope with a file that it has copied in part.
 
 After the crash of a node, the database must recover on another one. So:
 

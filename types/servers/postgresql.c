@@ -6,6 +6,8 @@
 #include "base/scan.h"
 #include "servers/server.h"
 
+#define LOOK_S 2                        /* limit of a look at the files of the server, whose disk may hang */
+
 static const char *data_dir(struct agent *a)
 {
 	return agent_quote(a, agent_property(a, "Data_dir"));
@@ -15,6 +17,13 @@ static const char *server(struct agent *a, const char *action)
 {
 	return agent_text(a, PREFIX_SC "/postgresql-server %s %s %s %s", action, agent_quote(a, agent_property(a, "User")),
 			  agent_quote(a, agent_property(a, "Bin_dir")), data_dir(a));
+}
+
+static bool succeeds(struct agent *a, const char *command, int timeout_s)
+{
+	int code;
+
+	return scds_timerun(a->h, command, timeout_s, SIGKILL, &code) == SCHA_ERR_NOERR && code == 0;
 }
 
 /* The options that tell postgres where its files are. */
@@ -125,14 +134,19 @@ static uint64_t recovery_work(struct agent *a)
  * written its process id. */
 static int begin_stop(struct agent *a, int timeout_s)
 {
-	const char *command = agent_text(a, "%s -W", server(a, "stop"));
-	int code;
+	return succeeds(a, agent_text(a, "%s -W", server(a, "stop")), timeout_s) ? SIGCONT : SIGTERM;
+}
 
-	return scds_timerun(a->h, command, timeout_s, SIGKILL, &code) == SCHA_ERR_NOERR && code == 0 ? SIGCONT : SIGTERM;
+static bool hurry_stop(struct agent *a)
+{
+	if (!succeeds(a, server(a, "hurry"), LOOK_S))
+		return false;
+	scds_syslog(LOG_WARNING, "The database is shut down. Ending the server, which still waits for its archive_command or a standby.");
+	return true;
 }
 
 const struct server postgresql_server = {
 	.name = "postgresql", .tcp = PROTOCOL_POSTGRESQL, .one_port = true, .error_marks = { "FATAL:", "PANIC:" },
 	.check_node = check_node, .check_files = check_files, .prepare = prepare, .recovery_work = recovery_work,
-	.begin_stop = begin_stop,
+	.begin_stop = begin_stop, .hurry_stop = hurry_stop,
 };

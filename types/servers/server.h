@@ -33,6 +33,8 @@ struct server {
 	int (*finish_start)(struct agent *a, struct err *err);
 	/* Optional: begins to stop a running server.  Returns the signal for all its processes.  Default: SIGTERM. */
 	int (*begin_stop)(struct agent *a, int timeout_s);
+	/* Optional: called each second while the server stops.  True: it has cut short a wait that the data does not need. */
+	bool (*hurry_stop)(struct agent *a);
 	/* Optional: releases what outlives the processes.  Also called if the server never ran. */
 	int (*clean_up)(struct agent *a, struct err *err);
 };

@@ -11,6 +11,8 @@
 #define STRANGER_MS    1000             /* time for another server on our port to answer */
 #define START_PCT      90               /* share of Start_timeout; the rest is for reporting the reason */
 #define BEGIN_STOP_PCT 20               /* share of Stop_timeout */
+#define ORDERLY_PCT    80               /* share of the rest before SIGKILL, as in scds_pmf_stop() */
+#define HURRY_MS       1000
 
 static int check_ports_free(struct agent *a, struct err *err)
 {
@@ -98,6 +100,21 @@ int service_start(struct agent *a, struct err *err)
 	return r;
 }
 
+/* Returns the seconds that are left for SIGKILL. */
+static int stop_and_hurry(struct agent *a, int signal, int timeout_s)
+{
+	_cleanup_free_ char *tag = pmf_tag_of(scds_get_resource_group_name(a->h), scds_get_resource_name(a->h), 0, "svc");
+	int64_t end_ms = agent_now_ms() + timeout_s * INT64_C(10) * ORDERLY_PCT;
+	bool hurried = false;
+
+	for (int64_t left_ms; (left_ms = end_ms - agent_now_ms()) > 0; signal = 0) {
+		if (pmf_stop(tag, signal, (int)MIN(left_ms, (int64_t)HURRY_MS), NULL) != -ETIMEDOUT)
+			break;
+		hurried = hurried || a->server->hurry_stop(a);
+	}
+	return timeout_s * (100 - ORDERLY_PCT) / 100;
+}
+
 int service_stop(struct agent *a, struct err *err)
 {
 	int timeout_s = scds_get_rs_stop_timeout(a->h), signal = SIGTERM;
@@ -108,6 +125,10 @@ int service_stop(struct agent *a, struct err *err)
 		(void)scds_pmf_stop_monitoring(a->h, SCDS_PMF_TYPE_SVC, 0);     /* after an error, scds_pmf_stop() fails, too */
 		signal = a->server->begin_stop(a, share_s);
 		timeout_s -= share_s;
+		if (a->server->hurry_stop) {
+			timeout_s = stop_and_hurry(a, signal, MAX(timeout_s, 1));
+			signal = SIGKILL;
+		}
 	}
 	if (scds_pmf_stop(a->h, SCDS_PMF_TYPE_SVC, 0, signal, timeout_s) != SCHA_ERR_NOERR)
 		return err_set(err, -EBUSY, "processes of the server are still running");
