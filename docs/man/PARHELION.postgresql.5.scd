@@ -19,6 +19,9 @@ After the crash of a node, the database must recover on another one. So:
 - Start waits for the end of the recovery. It fails only if the recovery reads and writes nothing for most of Start_timeout.
 - When a running server recovers from the crash of a session, the fault monitor waits in the same way.
 
+To restart the server, use *clresource disable* and *enable*. If you run pg_ctl restart instead, run *clresource unmonitor* before it. *clresource monitor* then takes
+the new server over. A server that does not listen on the address of the resource is shut down and started again.
+
 The probe begins a login as postgres. A request for a password or a refusal is a good answer. It runs no query.
 
 # PROPERTIES

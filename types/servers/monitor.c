@@ -79,6 +79,7 @@ int monitor_start(struct agent *a, struct err *err)
 	scds_pmf_status_t status;
 	scha_err_t e = scds_pmf_get_status(a->h, SCDS_PMF_TYPE_MON, 0, &status);
 
+	service_adopt(a, true);
 	if (e == SCHA_ERR_NOERR && status != SCDS_PMF_MONITORED)
 		e = scds_pmf_start(a->h, SCDS_PMF_TYPE_MON, 0, agent_text(a, "%s_probe", a->server->name), -1);
 	return result(e, "start", err);

@@ -105,6 +105,11 @@ static int prepare(struct agent *a, const char **ret_command, struct err *err)
 	return 0;
 }
 
+static const char *adopt(struct agent *a)
+{
+	return succeeds(a, agent_text(a, "%s >/dev/null", server(a, "find")), LOOK_S) ? server(a, "adopt") : NULL;
+}
+
 static uint64_t bytes_moved(const char *pid)
 {
 	uint64_t bytes = 0;
@@ -147,6 +152,6 @@ static bool hurry_stop(struct agent *a)
 
 const struct server postgresql_server = {
 	.name = "postgresql", .tcp = PROTOCOL_POSTGRESQL, .one_port = true, .error_marks = { "FATAL:", "PANIC:" },
-	.check_node = check_node, .check_files = check_files, .prepare = prepare, .recovery_work = recovery_work,
+	.check_node = check_node, .check_files = check_files, .prepare = prepare, .adopt = adopt, .recovery_work = recovery_work,
 	.begin_stop = begin_stop, .hurry_stop = hurry_stop,
 };

@@ -27,6 +27,8 @@ struct server {
 	int (*check_files)(struct agent *a, struct err *err);
 	/* Prepares a start.  *ret_command: for /bin/sh; it runs the server in the foreground. */
 	int (*prepare)(struct agent *a, const char **ret_command, struct err *err);
+	/* Optional: a command for /bin/sh that stands for a server that was restarted by hand, until that ends.  NULL: none runs. */
+	const char *(*adopt)(struct agent *a);
 	/* Optional: a number that changes as long as the recovery of the server makes progress. */
 	uint64_t (*recovery_work)(struct agent *a);
 	/* Optional: the last step of Start, when the server answers. */
@@ -85,6 +87,8 @@ int validate_node(struct agent *a, struct err *err);                    /* the c
 int validate_all(struct agent *a, struct err *err);
 int service_start(struct agent *a, struct err *err);
 int service_stop(struct agent *a, struct err *err);
+/* If the server of the resource has ended and another one runs in its place, puts that under the process monitor. */
+void service_adopt(struct agent *a, bool only_listening);
 int monitor_start(struct agent *a, struct err *err);
 int monitor_stop(struct agent *a, struct err *err);
 int monitor_update(struct agent *a, struct err *err);

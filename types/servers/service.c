@@ -30,6 +30,29 @@ static int check_ports_free(struct agent *a, struct err *err)
 	return 0;
 }
 
+/* Workers that outlive the main process would hide its death, so the shell kills them.  The SIGTERM of Stop ends the shell first. */
+static bool supervise(struct agent *a, const char *command)
+{
+	command = agent_text(a, "%s; exec " PREFIX_BIN "/pmfadm -k %s,%s,0.svc KILL", command, scds_get_resource_group_name(a->h),
+			     scds_get_resource_name(a->h));
+	return scds_pmf_start(a->h, SCDS_PMF_TYPE_SVC, 0, command, -1) == SCHA_ERR_NOERR;
+}
+
+static bool listens(struct agent *a)
+{
+	struct err why = { 0 };
+
+	return agent_load_addresses(a, &why) == 0 && probe_server(a, agent_now_ms() + STRANGER_MS, &why) != HEALTH_ABSENT;
+}
+
+void service_adopt(struct agent *a, bool only_listening)
+{
+	const char *command = a->server->adopt && scds_svc_check_trees(a->h) == SCHA_ERR_STATE ? a->server->adopt(a) : NULL;
+
+	if (command && (!only_listening || listens(a)) && supervise(a, command))
+		scds_syslog(LOG_NOTICE, "The server was restarted by hand. Taking it over.");
+}
+
 static int launch(struct agent *a, struct err *err)
 {
 	const char *command, *output = "/dev/null";
@@ -42,10 +65,7 @@ static int launch(struct agent *a, struct err *err)
 		return r;
 	if (output_begin(a, &output, &why) < 0)
 		scds_syslog(LOG_WARNING, "The output of the server is lost: %s.", why.text);
-	/* Workers that outlive the main process would hide its death, so the shell kills them.  The SIGTERM of Stop ends the shell first. */
-	command = agent_text(a, "exec >>%s 2>&1; %s; exec " PREFIX_BIN "/pmfadm -k %s,%s,0.svc KILL", agent_quote(a, output), command,
-			     scds_get_resource_group_name(a->h), scds_get_resource_name(a->h));
-	if (scds_pmf_start(a->h, SCDS_PMF_TYPE_SVC, 0, command, -1) != SCHA_ERR_NOERR)
+	if (!supervise(a, agent_text(a, "exec >>%s 2>&1; %s", agent_quote(a, output), command)))
 		return err_set(err, -EIO, "the process monitor did not start the server");
 	return 0;
 }
@@ -119,6 +139,7 @@ int service_stop(struct agent *a, struct err *err)
 {
 	int timeout_s = scds_get_rs_stop_timeout(a->h), signal = SIGTERM;
 
+	service_adopt(a, false);
 	if (a->server->begin_stop && agent_server_runs(a)) {
 		int share_s = MAX(timeout_s / (100 / BEGIN_STOP_PCT), 1);
 
