@@ -44,8 +44,11 @@ Messages contain the text after "ocf-exit-reason:", or else the last error messa
 # PROPERTIES
 
 Each parameter is an extension property of the same name. You can change it while the resource is disabled. It is an integer, a boolean or an enumeration if the metadata
-says so and has a default of that type; otherwise it is a string. The agent does not get an optional parameter that has its default value, because agents compute
-their defaults themselves.
+says so and has a default of that type; otherwise it is a string.
+
+The agent does not get an optional parameter that you have not set, because agents compute their defaults themselves. If you set a parameter to its default
+value, the cluster adds its name to the list *Pass_defaults*, and the agent gets it. To undo that, remove the name. In a file for *cluster apply*, write the list
+yourself. A type that release 0.1.0 has registered has no such list, and passes no default; register it again.
 
 A name that is taken or not valid gets the prefix ocf\_: type is *ocf_type*, and stop_timeout is *ocf_stop_timeout*.
 

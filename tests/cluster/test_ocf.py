@@ -181,6 +181,30 @@ def test_saved_configuration(cluster):
 
 
 @pytest.mark.long
+def test_a_parameter_that_is_set_to_its_default_is_passed(cluster):
+    def passed(action="start"):
+        do(cluster, "clrs enable same")
+        do(cluster, "clrs disable same")
+        return {k[11:]: v for k, v in environment(cluster, "same", action).items() if k.startswith("OCF_RESKEY_") and "CRM" not in k}
+
+    def create_from_export(edit):
+        cluster.lab.sh("node1", f"/usr/cluster/bin/clrs export same | sed '{edit}' >/tmp/same.xml")
+        do(cluster, "clrs delete same")
+        do(cluster, "clrs create -i /tmp/same.xml same")
+
+    online(cluster, "same", "-p port=80 -p ocf_type=")
+    assert passed() == passed("validate-all") == {"text": "a,b", "port": "80"}
+    do(cluster, "clrs set -p fast=false same")
+    assert passed() == {"text": "a,b", "port": "80", "fast": "no"}
+    do(cluster, "clrs set -p Pass_defaults-=port same")
+    assert "no parameter prot" in refused(cluster, "clrs set -p Pass_defaults+=prot same")
+    create_from_export("")
+    assert passed() == {"text": "a,b", "fast": "no"}
+    create_from_export("/name=.Pass_defaults/d")        # as release 0.1.0 has written it
+    assert passed() == {"text": "a,b"}
+
+
+@pytest.mark.long
 def test_restart_here_if_no_other_node_can(cluster):
     online(cluster, "alone", "-p Retry_count=0", group="-n node1")
     wait_status(cluster, "alone", "Service is online")

@@ -2,13 +2,13 @@
 #pragma once
 #include "base/buf.h"
 #include "base/err.h"
+#include "base/type_name.h"
 
 #define OCF_ROOT       "/usr/lib/ocf"
 #define OCF_OUTPUT_MAX (1 << 20)        /* bytes that are kept of each stream; older output is dropped */
 
 /* The description of a property ends with a note on how the agent gets the value: "[OCF_RESKEY_name]" or "[OCF_RESKEY_name, HOW]".  HOW is one
  * of the two texts below, or the agent's words for TRUE and FALSE: "yes/no".  So the methods need not ask the agent for its metadata. */
-#define OCF_RESKEY       "OCF_RESKEY_"
 #define OCF_HOW_FILE     "from this file"
 #define OCF_HOW_REQUIRED "required"
 

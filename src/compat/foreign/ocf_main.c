@@ -56,8 +56,8 @@ static int init_checked(struct ocf_resource *rs, const struct scds *s, struct er
 		r = ocf_agent_check_roles(&rs->agent, err);
 	if (r == 0)
 		r = ocf_agent_check_installed(&rs->agent, err);
-	if (r == 0 && rs->secret_error.code)
-		r = err_set(err, rs->secret_error.code, "%s", rs->secret_error.text);
+	if (r == 0 && rs->property_error.code)
+		r = err_set(err, rs->property_error.code, "%s", rs->property_error.text);
 	return r;
 }
 

@@ -20,14 +20,27 @@ static char *convert_value(struct ocf_resource *rs, const char *property, const 
 	if (!streq(how, OCF_HOW_FILE))
 		return xstrdup(value);
 	if (*value != '/')
-		err_set(&rs->secret_error, -EINVAL, "%s must be the full path of a file that contains the secret", property);
-	else if (secret_file_read(value, &secret, &rs->secret_error) == 0)
+		err_set(&rs->property_error, -EINVAL, "%s must be the full path of a file that contains the secret", property);
+	else if (secret_file_read(value, &secret, &rs->property_error) == 0)
 		strlist_add(&rs->agent.secrets, secret);
 	return secret;
 }
 
-/* A default is not passed, because many agents compute it from other parameters, or from the machine. */
-static void add_parameter(struct ocf_resource *rs, const struct method *m, const struct type_param *param)
+/* Removes the name from the list.  False: it was not there. */
+static bool take_name(struct strlist *names, const char *name)
+{
+	bool found = false;
+
+	for (size_t i = 0; i < names->n; i++)
+		if (strieq(names->v[i], name)) {
+			*names->v[i] = '\0';
+			found = true;
+		}
+	return found;
+}
+
+/* A default is passed only on request, because many agents compute it from other parameters, or from the machine. */
+static void add_parameter(struct ocf_resource *rs, const struct method *m, const struct type_param *param, struct strlist *defaults)
 {
 	const char *note = strrchr(param->description, '['), *property = param->name;
 	const char *dflt = param->value, *value = method_str(m, property, dflt), *how;
@@ -38,7 +51,7 @@ static void add_parameter(struct ocf_resource *rs, const struct method *m, const
 		return;
 	strlist_split(&words, note + 1, ",]");
 	how = words.n > 1 && *words.v[1] ? words.v[1] + 1 : "";
-	if (!streq(value, dflt) || streq(how, OCF_HOW_REQUIRED))
+	if ((take_name(defaults, property) && *value) || !streq(value, dflt) || streq(how, OCF_HOW_REQUIRED))
 		converted = convert_value(rs, property, value, how);
 	if (converted)
 		strlist_take(&rs->agent.env, xasprintf("%s=%s", words.v[0], converted));
@@ -66,6 +79,7 @@ int ocf_resource_init(struct ocf_resource *rs, const struct scds *s, struct err 
 {
 	const char *dir = path_state(STATE_DIR);
 	_cleanup_shape_ const struct get_type_reply *type = NULL;
+	_cleanup_(strlist_done) struct strlist defaults = { 0 };
 	int r;
 
 	*rs = (struct ocf_resource) { .tag = pmf_tag_of(s->m.rg, s->m.rs, 0, "svc"), .started_path = xasprintf("%s/%s.started", dir, s->m.rs),
@@ -75,8 +89,13 @@ int ocf_resource_init(struct ocf_resource *rs, const struct scds *s, struct err 
 		return r;
 	if (ASK_READ("GetType", ju_pack("{ss, sb}", "type", s->m.rt, "params", true), get_type_reply, &type, err) != SCHA_ERR_NOERR)
 		return err_prefix(err, -EIO, "resource type %s", s->m.rt);
+	method_list(&s->m, OCF_PASS_DEFAULTS, &defaults);
 	FOR_ALL(param, type->params)
-		add_parameter(rs, &s->m, param);
+		add_parameter(rs, &s->m, param, &defaults);
+	for (size_t i = 0; i < defaults.n; i++)
+		if (*defaults.v[i])
+			err_set(&rs->property_error, -EINVAL, OCF_PASS_DEFAULTS ": the agent has no parameter %s; see \"clrs list-props\"",
+				defaults.v[i]);
 	add_meta(&rs->agent.env, s);
 	(void)path_mkdirs(AGENTS_DIR, 0755);    /* the code that uses a directory reports the error */
 	(void)path_mkdirs(dir, 0700);

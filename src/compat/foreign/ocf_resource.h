@@ -8,7 +8,7 @@ struct ocf_resource {
 	char      *tag;                 /* of the process monitor: all processes that the action start has left */
 	char      *started_path;        /* this file exists while the agent may have started something on this node */
 	char      *result_path;         /* a FIFO for the result of the action start */
-	struct err secret_error;        /* a file with a secret cannot be read; the agent does not get that parameter */
+	struct err property_error;      /* Pass_defaults has a wrong name; or a file with a secret cannot be read, and the agent does not get it */
 };
 
 /* Call ocf_resource_done() also after an error. */

@@ -25,7 +25,7 @@ char *ocf_property_name(const char *parameter)
 {
 	/* Extension properties that the methods, the DSDL or the RGM read. */
 	static const char *const ours[] = { "Probe_timeout", "Check_level", "Failover_enabled", "Monitor_retry_count", "Monitor_retry_interval",
-					    "Confdir_list", "HostnameList", "Stop_leftovers", "Validate_all" };
+					    "Confdir_list", "HostnameList", "Stop_leftovers", "Validate_all", OCF_PASS_DEFAULTS };
 	const struct prop_info *of_type = type_prop_find(parameter);
 	bool rename = !isalpha((unsigned char)*parameter) || resource_prop_find(parameter) || (of_type && of_type->why_not);
 	_cleanup_free_ char *name = xstrdup(parameter);
@@ -196,6 +196,8 @@ static void print_rtr(struct buf *out, const char *type, xmlXPathContext *xml)
 	buf_printf(out, "{ PROPERTY = Validate_all; EXTENSION; BOOLEAN; DEFAULT = %s; TUNABLE = ANYTIME; "
 			"DESCRIPTION = \"Run the action validate-all before a change and before a failover\"; }\n",
 		   can_validate(type, xml) ? "TRUE" : "FALSE");
+	buf_puts(out, "{ PROPERTY = " OCF_PASS_DEFAULTS "; EXTENSION; STRINGARRAY; DEFAULT = \"\"; TUNABLE = WHEN_DISABLED; "
+		      "DESCRIPTION = \"Parameters that the agent gets although they have their default value\"; }\n");
 	print_parameters(out, xml);
 }
 

@@ -5,6 +5,7 @@
 #include "base/type_name.h"
 #include "compat/foreign/foreign.h"
 #include "compat/pacemaker/translation.h"
+#include "core/rgm/ocf_defaults.h"
 #include "core/rgm/rt.h"
 
 struct primitive {
@@ -41,6 +42,7 @@ static bool set_property(struct primitive *p, const char *name, const char *valu
 	if (!param || rt_param_check(param, value, &canonical, &(struct err) { 0 }) < 0)
 		return false;
 	ju_set_strf(p->keys, canonical, "rs.%s.%s.%s", p->rs->name, param->extension ? "ext" : "prop", param->name);
+	(void)ocf_default_note(p->keys, p->rs->name, p->rt, param, canonical);
 	return true;
 }
 

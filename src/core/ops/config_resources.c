@@ -1,7 +1,9 @@
 /* Requests that create, change and remove resources. */
+#include "base/type_name.h"
 #include "core/ops/op.h"
 #include "core/rgm/boot.h"
 #include "core/rgm/deps.h"
+#include "core/rgm/ocf_defaults.h"
 
 #include <errno.h>
 
@@ -59,6 +61,32 @@ void add_validate_arg(json_t *args, const char *option, const char *name, const 
 	ju_push(args, ju_string(pair));
 }
 
+/* An export has every property, so it does not show which ones a person has set.  That of release 0.1.0 lacks
+ * only Pass_defaults. */
+static bool comes_from_export(const struct op *op, const struct rt *rt)
+{
+	bool all = true;
+
+	for (const struct rt_param *p = rt->params; p < rt->params + rt->param_count; p++)
+		all &= !p->extension || streq(p->name, OCF_PASS_DEFAULTS) || ju_get_nocase(op->args.ext, p->name);
+	return all;
+}
+
+static void note_ocf_defaults(struct op *op, const struct rt *rt, const char *rs, json_t *args)
+{
+	bool noted = false;
+
+	if (ju_get_nocase(op->args.ext, OCF_PASS_DEFAULTS) || comes_from_export(op, rt))
+		return;
+	for (const struct rt_param *p = rt->params; p < rt->params + rt->param_count; p++)
+		if (ju_get_nocase(op->args.ext, p->name))
+			noted |= ocf_default_note(op->data, rs, rt, p,
+						  ju_strf(op->data, "", "rs.%s.ext.%s", rs, p->name));
+	if (noted)
+		add_validate_arg(args, "-x", OCF_PASS_DEFAULTS,
+				 ju_strf(op->data, "", "rs.%s.ext." OCF_PASS_DEFAULTS, rs));
+}
+
 static int set_resource_props(struct rgm *rgm, struct op *op, const struct rt *rt, const struct rgm_rg *rg,
 			      const char *rs, const struct rgm_rs *existing, json_t *args)
 {
@@ -84,6 +112,7 @@ static int set_resource_props(struct rgm *rgm, struct op *op, const struct rt *r
 				return -EINVAL;
 		}
 	}
+	note_ocf_defaults(op, rt, rs, args);
 	return check_graph(rgm, op, rg->name, true);
 }
 

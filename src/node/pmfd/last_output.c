@@ -1,4 +1,5 @@
-/* The last output of tags that are gone.  A resource that fails to start is stopped, and its output is needed after that. */
+/* The last output of tags that are gone.  A resource that fails to start is stopped, and its output is needed
+ * after that. */
 #include "node/pmfd/pmf.h"
 #include "node/pmfd/tag.h"
 
