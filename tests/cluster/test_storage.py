@@ -92,6 +92,20 @@ def test_refusals(cluster):
     assert do(cluster, "clrs list") == ""
 
 
+@pytest.mark.long
+def test_the_status_quotes_a_failed_mount(cluster):
+    """The line has become wrong after Validate."""
+    before = cluster.cmd("node1", "cat", "/etc/fstab").stdout.splitlines()
+    do(cluster, "clrg create -n node1 typo-rg")
+    do(cluster, "clrs create -g typo-rg -t SUNW.HAStoragePlus -p FilesystemMountPoints=/data -p Failover_mode=NONE typo")
+    fstab(cluster, "/shared/d1 /data ext4 noauto,journal_path=/none 0 0", nodes=["node1"])
+    cluster.cmd("node1", "clrg", "online", "-M", "typo-rg")
+    status = do(cluster, "clrs status typo")
+    fstab(cluster, *before)
+    do(cluster, "clrg delete -F typo-rg")
+    assert "exit status 32: mount: /data: " in status, status
+
+
 def test_nodes_must_agree(cluster):
     """The lines of fstab, and the disks behind equal lines."""
     before = cluster.cmd("node2", "cat", "/etc/fstab").stdout.splitlines()
