@@ -54,6 +54,7 @@ methods run to their end.
 @more --dry-run@
 Shows which groups move, where and why. Shows which methods run and how long they take, based on earlier runs. Shows which groups are interrupted, and for
 how long. If the cluster would refuse the command, so does the simulation. For its assumptions see *cluster simulate* in *cluster*(1m).
+With *--json* it prints the object of *cluster simulate --json*, without _event_, _nodes_ and _sides_.
 @options clresourcegroup@
 # EXAMPLES
 

@@ -131,7 +131,18 @@ def simulated(root, run, *line, **answers):
     return json.loads(got.stdout)
 
 
-SIMULATED = [line for line, _ in TEXTS] + ["clrg explain --json db-rg"]      # for the tests that search for each option
+DRY_RUNS = [line.replace("--dry-run", "--dry-run --json") for line, _ in TEXTS if "--dry-run" in line]
+SIMULATED = [line for line, _ in TEXTS] + DRY_RUNS + ["clrg explain --json db-rg"]      # for the tests that search for each option
+
+
+@pytest.mark.parametrize("line", DRY_RUNS)
+def test_dry_run_as_json(line, root, run):
+    with ClusterdDouble(root, ANSWERS) as clusterd:
+        got, alone = run(*words(line)), run(*words(line.replace("--dry-run ", "")))
+    moves = {story["group"]: story["after"] for story in json.loads(got.stdout)["groups"]}
+    assert got.returncode == OK and clusterd.requests == []
+    assert "switch" not in line or moves["db-rg"] == ["beta"]
+    assert alone.returncode == CL_EINVAL and "--json needs --dry-run" in alone.stderr
 
 
 def test_json(root, run):

@@ -516,6 +516,8 @@ static int line_run(struct cmdline *line, int argc, char **argv, int text_argc, 
 	r = find_form(line);
 	if (r)
 		return r;
+	if (strchr(line->form->may, OPT_DRY_RUN) && cmdline_has(line, OPT_JSON) && !cmdline_has(line, OPT_DRY_RUN))
+		return command_usage(line, "--json needs --dry-run");
 	if (!line->form->run)
 		return command_failed(line, EXIT_REFUSED, line->form->help, line->form->later);
 	if (getenv(ENV_NO_FILES) && names_file(line))
@@ -529,7 +531,7 @@ static int line_run(struct cmdline *line, int argc, char **argv, int text_argc, 
 	if (r == EXIT_OK)
 		r = line->form->run(line);
 	if (cmdline_has(line, OPT_DRY_RUN) && (simulate || r == EXIT_OK))
-		simulate_print(simulate);
+		(cmdline_has(line, OPT_JSON) ? simulate_print_json : simulate_print)(simulate);
 	simulate_free(simulate);
 	if (fflush(stdout) != 0 && r == EXIT_OK)
 		return command_failed(line, EXIT_IO, "write the output", strerror(errno));

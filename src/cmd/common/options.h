@@ -29,7 +29,8 @@ struct option_info {
 	const char *help;
 	bool        repeat;     /* may be given several times */
 };
-#define DRY_RUN { OPT_DRY_RUN, "dry-run", NULL, "change nothing; show what would happen" }
+#define DRY_RUN { OPT_DRY_RUN, "dry-run", NULL, "change nothing; show what would happen" }, \
+	{ OPT_JSON, "json", NULL, "with --dry-run: print as JSON" }
 
 struct cmdline;
 struct simulate;

@@ -240,17 +240,17 @@ static const struct form set_forms[] = {
 };
 static const struct option_info online_options[] = { { 'e', "enable", NULL, "also end the maintenance" }, NODE, VERBOSE, DRY_RUN };
 static const struct form online_forms[] = {
-	{ "", "nv7", NULL, PRIVILEGE_CHANGE, "bring device groups online", online_groups, .operands = GROUPS },
+	{ "", "nv72", NULL, PRIVILEGE_CHANGE, "bring device groups online", online_groups, .operands = GROUPS },
 	{ "e", "nv", NULL, PRIVILEGE_CHANGE, "end their maintenance, and bring them online", online_groups, .operands = GROUPS },
 };
 static const struct option_info switch_options[] = { NODE, VERBOSE, DRY_RUN };
 static const struct form switch_forms[] = {
-	{ "n", "v7", NULL, PRIVILEGE_CHANGE, "switch device groups to another node", switch_groups, .operands = GROUPS },
+	{ "n", "v72", NULL, PRIVILEGE_CHANGE, "switch device groups to another node", switch_groups, .operands = GROUPS },
 };
 static const struct option_info plain_options[] = { VERBOSE };
 static const struct option_info offline_options[] = { VERBOSE, DRY_RUN };
 static const struct form offline_forms[] = {
-	{ "", "v7", NULL, PRIVILEGE_CHANGE, "take device groups offline", offline_groups, .operands = GROUPS },
+	{ "", "v72", NULL, PRIVILEGE_CHANGE, "take device groups offline", offline_groups, .operands = GROUPS },
 };
 static const struct form enable_forms[] = {
 	{ "", "v", NULL, PRIVILEGE_CHANGE, "end the maintenance of device groups, and bring them online", enable_groups, .operands = GROUPS },

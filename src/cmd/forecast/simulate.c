@@ -448,3 +448,10 @@ void simulate_print(const struct simulate *f)
 	if (f->trouble[0])
 		(void)printf("%s\n", f->trouble);
 }
+
+void simulate_print_json(const struct simulate *f)
+{
+	_cleanup_json_ json_t *json = f ? simulate_json(f) : forecast_json(&(struct forecast) { 0 });
+
+	print_json(json);
+}

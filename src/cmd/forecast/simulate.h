@@ -26,3 +26,4 @@ const char *simulate_node_name(const struct simulate *f, uint32_t id);
 /* A struct forecast, as of the last simulate_settle(); caller decrefs. */
 json_t *simulate_json(const struct simulate *f);
 void simulate_print(const struct simulate *f);        /* NULL: nothing */
+void simulate_print_json(const struct simulate *f);   /* NULL: a forecast without steps */

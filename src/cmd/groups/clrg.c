@@ -134,7 +134,7 @@ static const struct option_info evacuate_options[] = {
 	NODES, { 'T', "time", "SECONDS", "seconds during which no group returns automatically (default 60)" }, VERBOSE, DRY_RUN,
 };
 static const struct form evacuate_forms[] = {
-	{ "n", "Tv7", NULL, PRIVILEGE_CHANGE, "move all groups away from nodes", clrg_evacuate, .operands = { OPERAND_ALL, 0, 1 } },
+	{ "n", "Tv72", NULL, PRIVILEGE_CHANGE, "move all groups away from nodes", clrg_evacuate, .operands = { OPERAND_ALL, 0, 1 } },
 };
 static const struct option_info explain_options[] = { JSON };
 static const struct form explain_forms[] = {
@@ -154,28 +154,28 @@ static const struct form show_forms[] = {
 static const struct option_info verbose_options[] = { VERBOSE };
 static const struct option_info dry_run_options[] = { VERBOSE, DRY_RUN };
 static const struct form manage_forms[] = {
-	{ "", "v7", NULL, PRIVILEGE_CHANGE, "manage groups", clrg_manage, SOME },
+	{ "", "v72", NULL, PRIVILEGE_CHANGE, "manage groups", clrg_manage, SOME },
 };
 static const struct form unmanage_forms[] = {
 	{ "", "v", NULL, PRIVILEGE_CHANGE, "unmanage groups that are offline, with all resources disabled", clrg_unmanage, SOME },
 };
 static const struct option_info offline_options[] = { NODES, SUSPENDED, VERBOSE, DRY_RUN };
 static const struct form offline_forms[] = {
-	{ "", "nuv7", NULL, PRIVILEGE_CHANGE, "take groups offline, on these nodes or on all", clrg_offline, SOME },
+	{ "", "nuv72", NULL, PRIVILEGE_CHANGE, "take groups offline, on these nodes or on all", clrg_offline, SOME },
 };
 static const struct option_info online_options[] = { READY, NODES, SUSPENDED, VERBOSE, DRY_RUN };
 static const struct form online_forms[] = {
-	{ "", "emMnuv7", NULL, PRIVILEGE_CHANGE, "bring groups online, on these nodes or on those they prefer", clrg_online, SOME },
+	{ "", "emMnuv72", NULL, PRIVILEGE_CHANGE, "bring groups online, on these nodes or on those they prefer", clrg_online, SOME },
 };
 static const struct form switch_forms[] = {
-	{ "n", "emMuv7", NULL, PRIVILEGE_CHANGE, "bring groups online on exactly these nodes", clrg_switch, SOME },
+	{ "n", "emMuv72", NULL, PRIVILEGE_CHANGE, "bring groups online on exactly these nodes", clrg_switch, SOME },
 };
 static const struct form restart_forms[] = {
-	{ "", "nuv7", NULL, PRIVILEGE_CHANGE, "stop and start groups where they are online", clrg_restart, SOME },
+	{ "", "nuv72", NULL, PRIVILEGE_CHANGE, "stop and start groups where they are online", clrg_restart, SOME },
 };
 static const struct option_info remaster_options[] = { SUSPENDED, VERBOSE, DRY_RUN };
 static const struct form remaster_forms[] = {
-	{ "", "uv7", NULL, PRIVILEGE_CHANGE, "move groups to their preferred nodes", clrg_remaster, SOME },
+	{ "", "uv72", NULL, PRIVILEGE_CHANGE, "move groups to their preferred nodes", clrg_remaster, SOME },
 };
 static const struct option_info kill_options[] = { KILL, VERBOSE };
 static const struct form quiesce_forms[] = {
@@ -184,11 +184,11 @@ static const struct form quiesce_forms[] = {
 };
 static const struct option_info suspend_options[] = { KILL, VERBOSE, DRY_RUN };
 static const struct form suspend_forms[] = {
-	{ "", "v7", NULL, PRIVILEGE_CHANGE, "suspend automatic recovery", clrg_suspend, SOME },
+	{ "", "v72", NULL, PRIVILEGE_CHANGE, "suspend automatic recovery", clrg_suspend, SOME },
 	{ "k", "v", NULL, PRIVILEGE_CHANGE, "suspend automatic recovery, and kill the methods", clrg_suspend, SOME },
 };
 static const struct form resume_forms[] = {
-	{ "", "v7", NULL, PRIVILEGE_CHANGE, "resume automatic recovery", clrg_resume, SOME },
+	{ "", "v72", NULL, PRIVILEGE_CHANGE, "resume automatic recovery", clrg_resume, SOME },
 };
 static const struct option_info set_options[] = { { 'n', "node", "NODE[,..]", "the Nodelist" }, PROPERTY, VERBOSE };
 static const struct form set_forms[] = {

@@ -55,7 +55,7 @@ static const struct option_info clear_options[] = {
 	{ 'n', "node", "NODE[,..]", "on these nodes (default: all where it is set)" }, VERBOSE, DRY_RUN,
 };
 static const struct form clear_forms[] = {
-	{ "", "fnv7", NULL, PRIVILEGE_CHANGE, "clear STOP_FAILED after you have killed the leftover processes", clrs_clear, SOME },
+	{ "", "fnv72", NULL, PRIVILEGE_CHANGE, "clear STOP_FAILED after you have killed the leftover processes", clrs_clear, SOME },
 };
 static const struct option_info monitor_options[] = { GROUP, TYPE, SINGLE, VERBOSE };
 static const struct form monitor_forms[] = {
@@ -108,12 +108,12 @@ static const struct option_info disable_options[] = {
 	{ 'r', "recursive", NULL, "also the resources that depend on them" }, GROUP, TYPE, SUSPENDED, SINGLE, VERBOSE, DRY_RUN,
 };
 static const struct form enable_forms[] = {
-	{ "", "rgtuv7", NULL, PRIVILEGE_CHANGE, "enable resources", clrs_enable, SOME },
-	{ "n", "rgtuv7", NULL, PRIVILEGE_CHANGE, "enable resources on single nodes", clrs_enable, SOME },
+	{ "", "rgtuv72", NULL, PRIVILEGE_CHANGE, "enable resources", clrs_enable, SOME },
+	{ "n", "rgtuv72", NULL, PRIVILEGE_CHANGE, "enable resources on single nodes", clrs_enable, SOME },
 };
 static const struct form disable_forms[] = {
-	{ "", "rgtuv7", NULL, PRIVILEGE_CHANGE, "disable resources", clrs_disable, SOME },
-	{ "n", "rgtuv7", NULL, PRIVILEGE_CHANGE, "disable resources on single nodes", clrs_disable, SOME },
+	{ "", "rgtuv72", NULL, PRIVILEGE_CHANGE, "disable resources", clrs_disable, SOME },
+	{ "n", "rgtuv72", NULL, PRIVILEGE_CHANGE, "disable resources on single nodes", clrs_disable, SOME },
 };
 static const struct command_info clrs_commands[] = {
 	{ "clresource clear",   "clear STOP_FAILED",    ROWS(clear_options, clear_forms) },
@@ -148,12 +148,12 @@ static const struct option_info address_enable_options[] = { { 'R', "recursive",
 static const struct option_info address_disable_options[] = { { 'R', "recursive", NULL, "also the resources that depend on them" }, GROUP, SINGLE,
 							      VERBOSE, DRY_RUN };
 static const struct form address_enable_forms[] = {
-	{ "", "Rgv7", NULL, PRIVILEGE_CHANGE, "enable resources", clrs_enable, SOME },
-	{ "n", "Rgv7", NULL, PRIVILEGE_CHANGE, "enable resources on single nodes", clrs_enable, SOME },
+	{ "", "Rgv72", NULL, PRIVILEGE_CHANGE, "enable resources", clrs_enable, SOME },
+	{ "n", "Rgv72", NULL, PRIVILEGE_CHANGE, "enable resources on single nodes", clrs_enable, SOME },
 };
 static const struct form address_disable_forms[] = {
-	{ "", "Rgv7", NULL, PRIVILEGE_CHANGE, "disable resources", clrs_disable, SOME },
-	{ "n", "Rgv7", NULL, PRIVILEGE_CHANGE, "disable resources on single nodes", clrs_disable, SOME },
+	{ "", "Rgv72", NULL, PRIVILEGE_CHANGE, "disable resources", clrs_disable, SOME },
+	{ "n", "Rgv72", NULL, PRIVILEGE_CHANGE, "disable resources on single nodes", clrs_disable, SOME },
 };
 
 #define ADDRESS_ROWS(family, create_options, create_forms) \

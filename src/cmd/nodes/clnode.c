@@ -463,7 +463,7 @@ static const struct option_info evacuate_options[] = { { 'T', "time", "SECONDS",
 	{ OPT_STRICT, "strict", NULL, "no group returns in this time, even if no other node is left" },
 	DRY_RUN };
 static const struct form evacuate_forms[] = {
-	{ "", "T8v7", NULL, PRIVILEGE_CHANGE, "move all groups away from nodes", evacuate_nodes, SOME },
+	{ "", "T8v72", NULL, PRIVILEGE_CHANGE, "move all groups away from nodes", evacuate_nodes, SOME },
 };
 static const struct option_info standby_options[] = { VERBOSE, { OPT_STRICT, "strict", NULL, "keep them free even if no other node is left" } };
 static const struct form standby_forms[] = {
