@@ -102,7 +102,8 @@ class Proxy:
 
 
 class FileSystem:
-    def __init__(self, build, nodes=(1, 2), fstype='ext4', megabytes=400, block=4096, folder='/dev/shm', name='fs', daemons=None, options=''):
+    def __init__(self, build, nodes=(1, 2), fstype='ext4', megabytes=400, block=4096, folder='/dev/shm', name='fs', daemons=None, options='',
+                 mkfs=()):
         """daemons: the cfsd of another FileSystem, which then have both."""
         self.name, self.daemons, self.build, self.fstype, self.members, self.epoch = name, daemons, Path(build), fstype, list(nodes), 0
         self.folder = Path(tempfile.mkdtemp(prefix='cfs.', dir=folder))
@@ -114,7 +115,8 @@ class FileSystem:
         image = self.folder / 'image'
         with open(image, 'wb') as f:
             f.truncate(megabytes << 20)
-        subprocess.run([f'mkfs.{fstype}', '-q', *(['-b', str(block)] if fstype == 'ext4' else []), image], check=True, capture_output=True)
+        subprocess.run([f'mkfs.{fstype}', '-q', *(['-b', str(block)] if fstype == 'ext4' else []), *mkfs, image], check=True,
+                       capture_output=True)
         self.device = subprocess.run(['losetup', '--find', '--show', image], check=True, capture_output=True, text=True).stdout.strip()
         self.server = None
         self.options = options

@@ -5,18 +5,17 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <linux/capability.h>
+#include <linux/magic.h>
 #include <linux/securebits.h>
 #include <pthread.h>
 #include <sched.h>
 #include <stdio.h>
 #include <sys/file.h>
-#include <sys/fsuid.h>
 #include <sys/mount.h>
 #include <sys/prctl.h>
 #include <sys/stat.h>
+#include <sys/statfs.h>
 #include <sys/statvfs.h>
-#include <sys/syscall.h>
 #include <sys/sysmacros.h>
 #include <sys/xattr.h>
 
@@ -26,6 +25,7 @@
 #include "storage/cfs/fileop.h"
 #include "storage/cfs/map.h"
 #include "storage/cfs/options.h"
+#include "storage/cfs/rights.h"
 #include "storage/mount/mountinfo.h"
 
 #define OWN_DIRECTORY ".parhelion"
@@ -33,7 +33,8 @@
 #define ANSWERS_XATTR "trusted.parhelion.answers"
 #define EPOCH_XATTR   "trusted.parhelion.epoch"
 #define VERSION_XATTR "trusted.parhelion.version"       /* of these attributes, as text; missing: 1 */
-#define PROBE_FILE    "probe"
+#define PADDING_XATTR "trusted.parhelion.padding"
+#define PADDING_BYTES 1000              /* too much for an inode; fits into one block together with the answers */
 #define LIST_BYTES    (32 * 1024)
 #define ROOM_BYTES    (64u << 20)       /* with less free space nobody gets a delegation, so that write() itself reports a full disk */
 #define STREAM_BYTES  (1u << 20)        /* after so much sequential data, the disk starts to write it */
@@ -63,6 +64,7 @@ struct disk {
 	char *directory;                /* mounted by us; NULL: it was mounted already */
 	int   root, own, open, nodes;   /* directories */
 	int   node[NODE_ID_MAX + 1];    /* files with the answers */
+	nodeset reserved;               /* those that have their space */
 	int   last;                     /* the one with the last answer.  Atomic: written by the thread of changes */
 	uint64_t root_file;
 	uint32_t epoch;
@@ -160,13 +162,15 @@ static int open_directory(int at, const char *name)
 
 static int open_directories(struct disk *d, const char *path, struct err *err)
 {
-	static const char largest[ANSWERS_SIZE_MAX];
+	struct statfs fs;
 	struct stat st;
-	int fd, r;
 
 	d->root = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	if (d->root < 0 || fstat(d->root, &st) < 0)
+	if (d->root < 0 || fstat(d->root, &st) < 0 || fstatfs(d->root, &fs) < 0)
 		return err_set(err, -errno, "cannot open %s: %s", path, strerror(errno));
+	if (fs.f_type == EXT4_SUPER_MAGIC && fs.f_bsize < BLOCK_BYTES)  /* the answers of a node must fit into one */
+		return err_set(err, -EINVAL, "the file system has blocks of %ld bytes, but needs 4096: save its files, then run mkfs.ext4 -b 4096",
+			       (long)fs.f_bsize);
 	d->root_file = st.st_ino;
 	d->own = open_directory(d->root, OWN_DIRECTORY);
 	d->open = d->own < 0 ? d->own : open_directory(d->own, "open");
@@ -176,15 +180,6 @@ static int open_directories(struct disk *d, const char *path, struct err *err)
 	if (d->nodes < 0)
 		return err_set(err, d->nodes, "cannot make %s/%s: %s", path, OWN_DIRECTORY, strerror(-d->nodes));
 	d->last = d->own;
-	fd = openat(d->own, PROBE_FILE, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
-	if (fd < 0)
-		return err_set(err, -errno, "cannot make %s/%s/%s: %s", path, OWN_DIRECTORY, PROBE_FILE, strerror(errno));
-	r = fsetxattr(fd, ANSWERS_XATTR, largest, sizeof largest, 0) < 0 ? -errno : 0;
-	(void)fremovexattr(fd, ANSWERS_XATTR);          /* harmless if it stays */
-	close(fd);
-	if (r < 0)
-		return err_set(err, r, "%s cannot store an extended attribute of %zu bytes (%s); ext4 needs blocks of 4 KiB: mkfs.ext4 -b 4096", path,
-		               sizeof largest, strerror(-r));
 	return 0;
 }
 
@@ -210,16 +205,40 @@ static int check_version(const struct disk *d, struct err *err)
 	return err_set(err, -EPROTO, "a newer release has served this file system; install that release");
 }
 
-static int store_answers(struct disk *d, uint32_t node)
+/* Makes the file for the answers of a node, with a block that it never gives back.  The padding differs between nodes, because ext4 shares equal
+ * blocks. */
+static int reserve_answers(struct disk *d, uint32_t node)
 {
-	struct cfs_bytes *bytes = answers_encode(d->answers, node);
-	char name[16];
-	int r;
+	char name[16], padding[PADDING_BYTES] = { (char)node };
 
+	if (nodeset_has(d->reserved, node))
+		return 0;
 	snprintf(name, sizeof name, "%u", node);
 	if (d->node[node] < 0)
 		d->node[node] = openat(d->nodes, name, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
-	r = d->node[node] < 0 || fsetxattr(d->node[node], ANSWERS_XATTR, bytes->data, bytes->length, 0) < 0 ? -errno : 0;
+	if (d->node[node] < 0 || (fsetxattr(d->node[node], PADDING_XATTR, padding, sizeof padding, XATTR_CREATE) < 0 && errno != EEXIST))
+		return -errno;
+	d->reserved |= node_bit(node);
+	return 0;
+}
+
+/* So a full file system can be served, and emptied.  If it is full already, each change tries again before it begins. */
+static void reserve(struct disk *d)
+{
+	static const struct stored_intent none;
+
+	(void)fsetxattr(d->own, INTENT_XATTR, &none, sizeof none, XATTR_CREATE);
+	for (uint32_t node = 1; node <= NODE_ID_MAX; node++)
+		(void)reserve_answers(d, node);
+}
+
+static int store_answers(struct disk *d, uint32_t node)
+{
+	struct cfs_bytes *bytes = answers_encode(d->answers, node);
+	int r = reserve_answers(d, node);
+
+	if (r == 0 && fsetxattr(d->node[node], ANSWERS_XATTR, bytes->data, bytes->length, 0) < 0)
+		r = -errno;
 	cfs_bytes_unref(bytes);
 	__atomic_store_n(&d->last, d->node[node] < 0 ? d->own : d->node[node], __ATOMIC_RELEASE);
 	return r;
@@ -260,6 +279,8 @@ static int complete_change(struct disk *d, struct err *err)
 		bytes = cfs_bytes_new(&now, sizeof now);
 	if (fd >= 0 && answers_complete(d->answers, &s.intent, now.file, bytes))
 		r = store_answers(d, s.intent.node);
+	if (r == -ENOSPC)                       /* release 0.1.0 has made a change without room for its answer; the intent still has it */
+		r = 0;
 	if (fd >= 0)
 		close(fd);
 	cfs_bytes_unref(bytes);
@@ -319,6 +340,8 @@ int disk_open(const struct disk_setting *setting, struct disk **ret, struct err 
 	}
 	r = r < 0 ? r : open_directories(d, setting->directory, err);
 	r = r < 0 ? r : check_version(d, err);
+	if (r == 0)
+		reserve(d);
 	r = r < 0 ? r : load_answers(d, d->answers, err);
 	r = r < 0 ? r : complete_change(d, err);
 	r = r < 0 ? r : begin_epoch(d, setting->epoch, err);
@@ -467,18 +490,6 @@ static struct cfs_message read_data(int fd, const struct cfs_message *m)
 	return (struct cfs_message){ .length = (uint64_t)st.st_size, .bytes = bytes };
 }
 
-/* CAP_FSETID of this thread: with it, a write leaves the setuid and setgid bits of the file. */
-static void set_fsetid(bool on)
-{
-	struct __user_cap_header_struct head = { .version = _LINUX_CAPABILITY_VERSION_3 };
-	struct __user_cap_data_struct caps[_LINUX_CAPABILITY_U32S_3];
-
-	if (syscall(SYS_capget, &head, caps) < 0)
-		return;
-	caps[0].effective = on ? caps[0].effective | 1u << CAP_FSETID : caps[0].effective & ~(1u << CAP_FSETID);
-	(void)syscall(SYS_capset, &head, caps);
-}
-
 static int write_bytes(int fd, const struct cfs_bytes *bytes, uint64_t offset)
 {
 	for (size_t done = 0; done < bytes->length; ) {
@@ -519,10 +530,10 @@ static int write_file(int fd, const struct cfs_message *m, bool is_idle)
 	has_bits = st.st_mode & (S_ISUID | S_ISGID);
 	is_log = m->early && m->sync_follows && m->offset == (uint64_t)st.st_size;
 	if (has_bits)
-		set_fsetid(false);
+		rights_keep_bits(false);
 	r = is_idle && is_log && write_direct(fd, m->bytes, m->offset) ? 0 : write_bytes(fd, m->bytes, m->offset);
 	if (has_bits)
-		set_fsetid(true);
+		rights_keep_bits(true);
 	return r;
 }
 
@@ -565,8 +576,9 @@ static int store_answer(struct disk *d, uint32_t node, const struct cfs_message 
 	return store_answers(d, node);
 }
 
-static struct cfs_message write_data(struct disk *d, uint32_t node, const struct cfs_message *m, const struct file_handle_wire *handle, bool is_idle)
+static struct cfs_message write_data(struct disk *d, uint32_t node, const struct cfs_message *m, const struct file_request *r, bool is_idle)
 {
+	const struct file_handle_wire *handle = &r->handle;
 	struct cfs_message answer = { .offset = m->offset };
 	int fd = open_current(d, handle);
 	struct stat st;
@@ -578,10 +590,13 @@ static struct cfs_message write_data(struct disk *d, uint32_t node, const struct
 			return failed(-errno);
 		if ((uint64_t)st.st_size != m->offset)
 			return (struct cfs_message){ .error = -EAGAIN, .offset = (uint64_t)st.st_size };
-		answer.error = store_answer(d, node, m, &answer);
+		answer.error = reserve_answers(d, node) ?: store_answer(d, node, m, &answer);
 	}
+	if (m->number >> CFS_NUMBER_BITS == d->epoch)   /* a write of an earlier server had its space */
+		rights_act_as(r->uid, r->gid);
 	if (answer.error == 0)
 		answer.error = m->kind == CFS_TRUNCATE ? (ftruncate(fd, (off_t)m->offset) < 0 ? -errno : 0) : write_file(fd, m, is_idle);
+	rights_act_as(0, 0);
 	remember_write(d, handle);
 	if (answer.error == 0 && m->bytes)
 		start_writeback(&d->current, m);
@@ -743,18 +758,13 @@ static int create(const struct change *c)
 	const struct file_request *r = c->request;
 	int e;
 
-	(void)setfsgid(r->gid);         /* their results are the old ids */
-	(void)setfsuid(r->uid);
 	if (S_ISDIR(r->mode))
 		e = mkdirat(c->directory, c->name, r->mode & 07777);
 	else if (S_ISLNK(r->mode))
 		e = symlinkat(c->text, c->directory, c->name);
 	else
 		e = mknodat(c->directory, c->name, r->mode, r->device);
-	e = e < 0 ? -errno : 0;
-	(void)setfsuid(0);
-	(void)setfsgid(0);
-	return e;
+	return e < 0 ? -errno : 0;
 }
 
 static int set_attributes(const struct file_request *r, int fd)
@@ -871,16 +881,23 @@ static struct cfs_message make_change(struct disk *d, uint32_t node, const struc
 		answer.error = -EAGAIN;
 		return answer;
 	}
+	answer.error = reserve_answers(d, node);
+	if (answer.error)
+		return failed(answer.error);
 	if (fsetxattr(d->own, INTENT_XATTR, &intent, sizeof intent, 0) < 0)
 		return failed(-errno);
+	if (r->action != FILE_SET && r->action != FILE_UNLINK && r->action != FILE_RENAME)
+		rights_act_as(r->uid, r->gid);
 	answer.error = carry_out(d, c, &answer.orphan);
+	rights_act_as(0, 0);
 	if (answer.error)
 		return answer;
 	if ((r->action == FILE_CREATE || r->action == FILE_LINK) && get_entry(d, c->directory, c->name, &entry) == 0) {
 		answer.bytes = cfs_bytes_new(&entry.handle, sizeof entry.handle);
 		answer.detail = cfs_bytes_new(&entry.attributes, sizeof entry.attributes);
 	}
-	answer.error = store_answer(d, node, m, &answer);
+	if (store_answer(d, node, m, &answer) < 0)      /* the change is made, so an error would be a lie; the next server finds the intent */
+		answer.error = -ESHUTDOWN;
 	return answer;
 }
 
@@ -926,7 +943,7 @@ static struct cfs_message execute(struct disk *d, uint32_t node, const struct cf
 	if (!r || ((m->kind == CFS_WRITE || m->kind == CFS_APPEND || m->kind == CFS_CHECK) && !m->bytes))
 		return failed(-EINVAL);
 	if (cfs_is_write(m->kind))
-		return write_data(d, node, m, &r->handle, is_idle);
+		return write_data(d, node, m, r, is_idle);
 	fd = open_handle(d, &r->handle, m->kind == CFS_READ || m->kind == CFS_CHECK || r->action == FILE_LIST ? O_RDONLY : O_PATH);
 	if (fd < 0)
 		return failed(fd);

@@ -5,7 +5,7 @@
  *     .parhelion/              xattr trusted.parhelion.intent: the change that is being made (struct cfs_intent)
  *                              xattr trusted.parhelion.epoch: the last epoch in which it was served
  *     .parhelion/nodes/N       xattr trusted.parhelion.answers: the answers of node N that may have to be repeated (answers.h)
- *     .parhelion/probe         an empty file, to try at the start whether the largest xattr fits
+ *                              xattr trusted.parhelion.padding: keeps their block, so that a full file system has room for them
  *     .parhelion/open/INO      an unlinked file that is still open somewhere */
 #pragma once
 #include "base/err.h"

@@ -44,7 +44,8 @@ enum file_set { FILE_SET_MODE = 1, FILE_SET_UID = 2, FILE_SET_GID = 4, FILE_SET_
 struct file_request {
 	uint32_t action;
 	uint32_t flags;                 /* FILE_SET: enum file_set.  FILE_RENAME, FILE_SETXATTR: as in the system call.  FILE_UNLINK: AT_REMOVEDIR */
-	uint32_t mode, uid, gid, zero;
+	uint32_t mode, uid, gid;        /* the ids of the program; FILE_SET: the new owner */
+	uint32_t zero;
 	uint64_t device;
 	uint64_t position;              /* FILE_LIST: where to go on */
 	struct file_time accessed, modified;

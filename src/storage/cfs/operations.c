@@ -304,7 +304,7 @@ static struct cfs_message message_for(fuse_req_t req, fuse_ino_t node, enum cfs_
 	r = r ? r : &none;
 	if (i)
 		r->handle = i->handle;
-	if (r->action == FILE_CREATE) {
+	if (r->action != FILE_SET) {
 		r->uid = context->uid;
 		r->gid = context->gid;
 	}
