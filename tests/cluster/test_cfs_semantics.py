@@ -1,4 +1,5 @@
 """Programs get from the cluster file system what they would get from ext4."""
+import concurrent.futures
 import errno
 import fcntl
 import os
@@ -49,3 +50,46 @@ def test_users_leave_the_reserve_of_root(fs):
     os.chmod(fs.path(1), 0o777)
     assert "No space" in sh(fs.path(1), "cat /dev/zero >big", NOBODY).stderr
     assert sh(fs.path(2), "head -c 4M /dev/zero >root").stderr == ""
+
+
+CHURN = """import os, sys, time
+for i in range(150):
+    if sys.argv[1] == 'unlink':
+        try:
+            os.unlink('name')
+        except FileNotFoundError:
+            time.sleep(0.002)
+        continue
+    os.symlink('file', 'new') if sys.argv[1] == 'link' else open('new', 'w').write('text')
+    os.rename('new', 'name')
+"""
+USES = {"file": lambda name: (name.read_text(), name.stat().st_size) == ("text", 4),
+        "link": lambda name: (os.readlink(name), name.read_text()) == ("file", "text"),
+        "unlink": lambda name: os.close(os.open(name, os.O_CREAT | os.O_WRONLY | os.O_TRUNC)) is None}
+
+
+@pytest.mark.parametrize("kind", USES)
+def test_a_name_that_another_node_replaces_is_always_there(fs, kind):
+    here = fs.path(2)
+    (here / "file").write_text("text")
+    (os.symlink if kind == "link" else os.link)("file" if kind == "link" else here / "file", here / "name")
+    with subprocess.Popen([sys.executable, "-c", CHURN, kind], cwd=fs.path(1)) as churn:
+        def use():
+            while churn.poll() is None:
+                assert USES[kind](here / "name")
+
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            for user in [pool.submit(use) for _ in range(3)]:
+                user.result()
+    assert churn.returncode == 0
+
+
+def test_what_is_open_and_removed_has_no_links(fs):
+    os.mkdir(fs.path(1) / "directory", 0o750)
+    (fs.path(1) / "file").write_text("text")
+    fds = [os.open(fs.path(1) / name, os.O_RDONLY) for name in ("directory", "file")]
+    assert sh(fs.path(2), "rm -r directory file").returncode == 0
+    directory, file = map(os.fstat, fds)
+    assert (directory.st_nlink, directory.st_mode & 0o777, file.st_nlink, file.st_size) == (0, 0o750, 0, 4)
+    for fd in fds:
+        os.close(fd)

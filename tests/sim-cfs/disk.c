@@ -197,6 +197,7 @@ static struct cfs_message change(uint32_t node, const struct cfs_message *m)
 		step->name[c.to] = step->name[c.name];
 		step->name[c.name] = 0;
 	}
+	answer.keep = answer.orphan % 2;
 	if (answer.orphan)
 		step->orphan[answer.orphan] = true;
 	store_answer(node, m, &answer);

@@ -450,6 +450,10 @@ static void node_event(const struct sim_event *e)
 			connect_node(e->node);
 		break;
 	case EV_COMMIT:
+		if (w.server) {
+			server_tick(w.server, &out);
+			server_carry_out(&out);
+		}
 		inflight_commit(node_inflight(e->node), &out);
 		if (!w.calm || inflight_waiting(node_inflight(e->node)) || inflight_kept(node_inflight(e->node)))
 			schedule(3000, *e);

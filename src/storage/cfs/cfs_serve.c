@@ -19,6 +19,7 @@
 #include "storage/cfs/port.h"
 #include "storage/cfs/server.h"
 
+#define TICK_MS 1000
 #define STRANGERS_MAX 128       /* connections that have not proved the key; more are closed at once.  link.c closes each after 3 s */
 
 struct peer {                   /* a node */
@@ -32,6 +33,7 @@ static struct {                 /* one file system in a process */
 	struct pmf_key key;
 	struct link_hello self;
 	uv_tcp_t listener;
+	uv_timer_t tick;
 	struct disk *disk;
 	bool     is_device;     /* a global device */
 	struct pool *pool;
@@ -241,6 +243,15 @@ static void listen_on(const char *address, int port)
 			    (json_int_t)(uv_hrtime() / 1000)));
 }
 
+static void on_tick(uv_timer_t *timer)
+{
+	struct cfs_output out = { 0 };
+
+	(void)timer;
+	server_tick(s.server, &out);
+	carry_out(&out);
+}
+
 static void serve(const struct cfs_server_order *request)
 {
 	struct disk_setting setting = { .device = request->device, .fstype = request->has.fstype ? request->fstype : "ext4",
@@ -261,6 +272,8 @@ static void serve(const struct cfs_server_order *request)
 	s.server = server_new(s.self.epoch, s.members, disk_answers(s.disk));
 	disk_orphans(s.disk, add_orphan, s.server);
 	s.pool = pool_new(s.loop, s.disk, on_disk);
+	(void)uv_timer_init(s.loop, &s.tick);           /* always succeed */
+	(void)uv_timer_start(&s.tick, on_tick, TICK_MS, TICK_MS);
 	log_notice("%s: mounted %s in epoch %u", s.self.name, setting.device, s.self.epoch);
 	listen_on(request->has.address ? request->address : "0.0.0.0", (int)request->port);
 }

@@ -37,6 +37,8 @@
 #define PADDING_BYTES 1000              /* too much for an inode; fits into one block together with the answers */
 #define LIST_BYTES    (32 * 1024)
 #define ROOM_BYTES    (64u << 20)       /* with less free space nobody gets a delegation, so that write() itself reports a full disk */
+#define ROOM_FILES   4096
+#define LINGER_BYTES (256 * 1024)       /* a larger file is seldom replaced twice during one system call */
 #define STREAM_BYTES  (1u << 20)        /* after so much sequential data, the disk starts to write it */
 #define BLOCK_BYTES   4096
 #define DIRECT_BYTES  (64 * 1024)       /* the largest write that bypasses the cache */
@@ -649,6 +651,15 @@ static int get_entry(const struct disk *d, int directory, const char *name, stru
 	return r;
 }
 
+static bool is_orphan(const struct disk *d, uint64_t file)
+{
+	struct stat st;
+	char name[24];
+
+	snprintf(name, sizeof name, "%lu", file);
+	return get_file(d->open, name, &st);
+}
+
 static bool is_name(const char *name) { return *name && !streq(name, ".") && !streq(name, "..") && !strchr(name, '/'); }
 
 static bool is_own(const struct disk *d, const struct file_request *r, const char *name)
@@ -704,6 +715,8 @@ static struct cfs_message look(struct disk *d, const struct file_request *r, con
 		return n < 0 ? failed((int)n) : (struct cfs_message){ .bytes = cfs_bytes_new(&entry, sizeof entry) };
 	case FILE_GET:
 		n = get_attributes(fd, &attributes);
+		if (n == 0 && attributes.links == 1 && is_orphan(d, attributes.file))
+			attributes.links = 0;
 		return n < 0 ? failed((int)n) : (struct cfs_message){ .bytes = cfs_bytes_new(&attributes, sizeof attributes) };
 	case FILE_STATFS:
 		return fstatvfs(d->root, &fs) < 0 ? failed(-errno) : (struct cfs_message){ .bytes = cfs_bytes_new(&fs, sizeof fs) };
@@ -751,7 +764,16 @@ static int keep_orphan(struct disk *d, int directory, const char *name, const st
 	return 0;
 }
 
-static bool loses_its_data(const struct stat *st) { return S_ISREG(st->st_mode) && st->st_nlink == 1; }
+static bool loses_its_data(const struct stat *st) { return (S_ISREG(st->st_mode) || S_ISLNK(st->st_mode)) && st->st_nlink == 1; }
+
+/* Where space is short, or the file is large, it must be free at once. */
+static bool may_linger(const struct disk *d, const struct stat *st)
+{
+	struct statvfs fs;
+
+	return st->st_blocks * S_BLKSIZE <= LINGER_BYTES && fstatvfs(d->root, &fs) == 0 && fs.f_bavail * fs.f_frsize >= ROOM_BYTES &&
+	       (!fs.f_files || fs.f_favail >= ROOM_FILES);
+}
 
 static int create(const struct change *c)
 {
@@ -892,6 +914,7 @@ static struct cfs_message make_change(struct disk *d, uint32_t node, const struc
 	rights_act_as(0, 0);
 	if (answer.error)
 		return answer;
+	answer.keep = answer.orphan && may_linger(d, r->action == FILE_RENAME ? &c->replaced_stat : &c->file_stat);
 	if ((r->action == FILE_CREATE || r->action == FILE_LINK) && get_entry(d, c->directory, c->name, &entry) == 0) {
 		answer.bytes = cfs_bytes_new(&entry.handle, sizeof entry.handle);
 		answer.detail = cfs_bytes_new(&entry.attributes, sizeof entry.attributes);

@@ -66,7 +66,7 @@ struct cfs_message {
 	uint64_t file[CFS_FILES_MAX];   /* inode numbers; unused ones are 0 */
 	uint64_t number;                /* the place of a change in the order of all changes */
 	uint64_t offset, length;
-	bool     keep;                  /* CFS_READ, CFS_LOOK: the node will keep a copy */
+	bool     keep;                  /* CFS_READ, CFS_LOOK: the node will keep a copy.  With `orphan`: see server_tick() */
 	bool     sync_follows;          /* a write: CFS_SYNC will probably follow, so the server starts the commit at once */
 	bool     delegate;              /* CFS_WRITE: it may be answered early.  Its answer: the node gets or keeps the delegation */
 	bool     early;                 /* CFS_WRITE: the program has its answer already; see "Write-behind" in README.md */

@@ -29,7 +29,7 @@ struct opening {                /* an open file of the kernel; its address is th
 struct inode {
 	struct map_entry map;           /* by node id of the kernel: the inode number; 1: the root */
 	struct file_handle_wire handle;
-	struct file_attributes attributes;      /* file 0: not known */
+	struct file_attributes attributes;      /* file 0: they are only the last that were known */
 	bool     has_pages, has_attributes;     /* the kernel may keep them */
 	uint64_t lookups;               /* that the kernel has not forgotten */
 	struct opening *openings;
@@ -48,6 +48,9 @@ struct call {                   /* a request of the kernel; its address is the t
 	off_t  position;
 	struct cfs_message then;        /* a second request, after the first */
 	double loan_s;                  /* how long the kernel may keep the name */
+	struct cfs_message create;      /* of open() with O_CREAT, to begin again */
+	enum cfs_kind asked;            /* the request that is on its way, */
+	uint64_t asked_file;            /* and its first file */
 	bool existed;                   /* the file that was to be created */
 };
 
@@ -60,6 +63,8 @@ static void ask(struct call *call, const struct cfs_message *message)
 	struct mount *m = call->mount;
 	struct cfs_output out = { 0 };
 
+	call->asked = message->kind;
+	call->asked_file = message->file[0];
 	inflight_request(m->inflight, (uint64_t)(uintptr_t)call, message, &out);
 	cfs_message_unref(message);
 	operations_carry_out(m, &out);
@@ -234,6 +239,7 @@ static void inode_add(struct mount *m, const struct file_handle_wire *handle)
 static struct fuse_entry_param entry_param(struct mount *m, const struct file_handle_wire *handle, const struct file_attributes *a)
 {
 	struct fuse_entry_param e = { .ino = handle->file == m->root ? FUSE_ROOT_ID : handle->file };
+	struct inode *i;
 
 	/* An inode number may be used again for another file; then the handle differs. */
 	e.generation = HASH_START;
@@ -241,6 +247,11 @@ static struct fuse_entry_param entry_param(struct mount *m, const struct file_ha
 		e.generation = (e.generation ^ handle->bytes[i]) * 1099511628211ULL;
 	file_fill_stat(&e.attr, a);
 	inode_add(m, handle);
+	i = inode_find(m, e.ino);
+	if (!i->attributes.file) {
+		i->attributes = *a;
+		i->attributes.file = 0;
+	}
 	return e;
 }
 
@@ -249,13 +260,17 @@ static struct fuse_entry_param entry_param(struct mount *m, const struct file_ha
 static void finish(struct call *call)
 {
 	cfs_message_unref(&call->then);
+	cfs_message_unref(&call->create);
 	free(call);
 }
 
+/* -ESTALE: another node has removed the file.  Its name may mean another file by now, and with this error the kernel looks it up again.  But a removed
+ * directory simply has no entries. */
 static void reply_error(struct call *call, const struct cfs_message *answer)
 {
-	/* A handle that is not valid any more: the file was removed by another node. */
-	(void)fuse_reply_err(call->req, answer->error == -ESTALE ? ENOENT : -answer->error);
+	const struct inode *i = answer->error == -ESTALE ? inode_find(call->mount, call->asked_file) : NULL;
+
+	(void)fuse_reply_err(call->req, i && S_ISDIR(i->attributes.mode) ? ENOENT : -answer->error);
 	finish(call);
 }
 
@@ -438,14 +453,20 @@ static void do_forget_multi(fuse_req_t req, size_t count, struct fuse_forget_dat
 	fuse_reply_none(req);
 }
 
+/* A removed directory keeps its last attributes for those who have it open. */
 static void got_attributes(struct call *call, const struct cfs_message *m)
 {
-	const struct file_attributes *a = take_attributes(call, m);
+	const struct inode *removed = m->error == -ESTALE ? inode_find(call->mount, call->asked_file) : NULL;
+	const struct file_attributes *a = removed ? &removed->attributes : take_attributes(call, m);
 	struct stat st;
 
 	if (!a)
 		return;
 	file_fill_stat(&st, a);
+	if (removed) {
+		st.st_ino = call->asked_file;
+		st.st_nlink = 0;
+	}
 	(void)fuse_reply_attr(call->req, &st, 0);
 	finish(call);
 }
@@ -573,8 +594,25 @@ static void get_created(struct call *call, const struct cfs_message *m)
 	ask(call, &get);
 }
 
+static void created(struct call *call, const struct cfs_message *m);
+
+/* Also after another node has removed the file between two steps. */
+static void create_file(struct call *call)
+{
+	struct cfs_message m = call->create;
+
+	call->done = created;
+	call->existed = false;
+	cfs_message_ref(&m);
+	ask(call, &m);
+}
+
 static void open_created(struct call *call, const struct cfs_message *m)
 {
+	if (m->error == -ESTALE) {
+		create_file(call);
+		return;
+	}
 	if (m->error || !call->existed || !(call->file.flags & O_TRUNC)) {
 		get_created(call, m);
 		return;
@@ -600,6 +638,10 @@ static bool may_open(const struct call *call, const struct file_attributes *a)
 
 static void found_existing(struct call *call, const struct cfs_message *m)
 {
+	if (m->error == -ENOENT) {
+		create_file(call);
+		return;
+	}
 	if (m->error || !m->bytes || m->bytes->length != sizeof(struct file_entry)) {
 		reply_error(call, m->error ? m : &(struct cfs_message){ .error = -EIO });
 		return;
@@ -619,7 +661,7 @@ static void created(struct call *call, const struct cfs_message *m)
 	struct cfs_message next = call->then;
 
 	if (m->error == -EEXIST && next.kind) {         /* another node was faster, and O_EXCL is not set */
-		call->then = (struct cfs_message){ 0 };
+		cfs_message_ref(&next);
 		call->done = found_existing;
 		ask(call, &next);
 		return;
@@ -656,14 +698,14 @@ static void do_symlink(fuse_req_t req, const char *target, fuse_ino_t parent, co
 static void do_create(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode, struct fuse_file_info *fi)
 {
 	struct file_request r = { .action = FILE_CREATE, .mode = S_IFREG | mode };
-	struct cfs_message m = message_for(req, parent, CFS_CHANGE, &r, name, NULL, 0);
 	struct call *call = call_new(req, created);
 
+	call->create = message_for(req, parent, CFS_CHANGE, &r, name, NULL, 0);
 	call->file = *fi;
 	call->file.flags |= O_CREAT;    /* not 0: reply_entry() replies to a create */
 	if (!(fi->flags & O_EXCL))
 		call->then = message_for(req, parent, CFS_LOOK, &(struct file_request){ .action = FILE_LOOKUP }, name, NULL, 0);
-	ask(call, &m);
+	create_file(call);
 }
 
 static void do_link(fuse_req_t req, fuse_ino_t node, fuse_ino_t parent, const char *name)

@@ -47,6 +47,7 @@ struct open_file {
 	struct map_entry map;
 	nodeset nodes;                  /* have it open */
 	bool    orphan;                 /* it has no name any more */
+	unsigned lingers;               /* calls of server_tick() until an orphan may be removed */
 	uint32_t holder;                /* the node with the delegation; 0: none */
 	bool    recalled;
 };
@@ -141,7 +142,7 @@ static void open_file_check(struct server *s, struct open_file *f, struct cfs_ou
 {
 	struct cfs_message purge = { .kind = CFS_PURGE, .file = { f->map.key } };
 
-	if (f->nodes || f->holder || (f->orphan && s->state != SERVER_OPEN))
+	if (f->nodes || f->holder || f->lingers || (f->orphan && s->state != SERVER_OPEN))
 		return;
 	if (f->orphan) {
 		s->purging++;
@@ -399,6 +400,7 @@ static void change_done(struct server *s, struct op *op, struct cfs_output *out)
 		struct open_file *f = open_file(s, answer->orphan);
 
 		f->orphan = true;
+		f->lingers = answer->keep ? 2 : 0;
 		open_file_check(s, f, out);
 	}
 }
@@ -761,6 +763,17 @@ void server_members(struct server *s, nodeset members, struct cfs_output *out)
 	FOR_EACH_NODE(node, gone)
 		remove_node(s, node, out);
 	work(s, out);
+}
+
+void server_tick(struct server *s, struct cfs_output *out)
+{
+	for (struct map_entry *e = map_next(&s->open, NULL), *next; e; e = next) {
+		struct open_file *f = MAP_OWNER(e, struct open_file, map);
+
+		next = map_next(&s->open, e);
+		if (f->lingers && !--f->lingers)
+			open_file_check(s, f, out);
+	}
 }
 
 void server_drain(struct server *s, struct cfs_output *out)

@@ -29,6 +29,9 @@ void server_add_orphan(struct server *server, uint64_t file);
 void server_members(struct server *server, nodeset members, struct cfs_output *out);
 void server_receive(struct server *server, uint32_t node, const struct cfs_message *message, struct cfs_output *out);
 void server_disk(struct server *server, uint64_t tag, const struct cfs_message *result, struct cfs_output *out);
+/* Call it once a second.  A program that has just looked up a name must still find its file, even if another node has replaced that since.  So an
+ * orphan whose result has `keep` stays until the second call. */
+void server_tick(struct server *server, struct cfs_output *out);
 
 /* Before a switch or an unmount: get the early writes of all nodes, finish what has begun, and write everything to the disk.  New requests are then
  * ignored; the nodes send them to the next server. */
