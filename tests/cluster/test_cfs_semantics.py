@@ -93,3 +93,18 @@ def test_what_is_open_and_removed_has_no_links(fs):
     assert (directory.st_nlink, directory.st_mode & 0o777, file.st_nlink, file.st_size) == (0, 0o750, 0, 4)
     for fd in fds:
         os.close(fd)
+
+
+def test_the_lock_of_an_open_file_ends_with_its_last_descriptor(fs):
+    def lock(fd, command):
+        fcntl.fcntl(fd, command, struct.pack("hhqqi4x", fcntl.F_WRLCK, 0, 0, 0, 0))
+
+    first, other = (os.open(fs.path(node) / "image", os.O_RDWR | os.O_CREAT) for node in (1, 2))
+    lock(first, fcntl.F_OFD_SETLK)
+    copy = os.dup(first)
+    os.close(first)
+    with pytest.raises(BlockingIOError):
+        lock(other, fcntl.F_OFD_SETLK)
+    os.close(copy)
+    lock(other, fcntl.F_OFD_SETLKW)
+    os.close(other)

@@ -9,56 +9,20 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
-#include <sys/file.h>
 #include <sys/statvfs.h>
 
 #include "base/buf.h"
 #include "base/log.h"
+#include "storage/cfs/call.h"
 #include "storage/cfs/fileop.h"
+#include "storage/cfs/lock_calls.h"
 
 #define ATTRIBUTES_S 1.0        /* the kernel keeps them until a drop, but asks again after this time, and so notices a dead cfsd */
 #define DROPS_AT_A_TIME 64      /* when this node parks */
 
-struct opening {                /* an open file of the kernel; its address is the `fh` */
-	struct opening *next;
-	bool cached;                    /* the kernel may keep what it reads */
-	bool has_written;
-	int  write_error, sync_error;   /* of an early write: for the next write; for the next fsync, and each close before it */
-};
-
-struct inode {
-	struct map_entry map;           /* by node id of the kernel: the inode number; 1: the root */
-	struct file_handle_wire handle;
-	struct file_attributes attributes;      /* file 0: they are only the last that were known */
-	bool     has_pages, has_attributes;     /* the kernel may keep them */
-	uint64_t lookups;               /* that the kernel has not forgotten */
-	struct opening *openings;
-	bool     has_locks;             /* fcntl locks were asked for */
-	uint64_t writes;                /* since the last fsync */
-	uint64_t writes_per_sync;       /* writes between the last two calls of fsync */
-};
-
-struct call {                   /* a request of the kernel; its address is the tag */
-	struct mount *mount;
-	fuse_req_t req;
-	void (*done)(struct call *call, const struct cfs_message *answer);      /* replies, or asks again */
-	struct fuse_file_info file;
-	struct file_handle_wire handle;
-	size_t size;
-	off_t  position;
-	struct cfs_message then;        /* a second request, after the first */
-	double loan_s;                  /* how long the kernel may keep the name */
-	struct cfs_message create;      /* of open() with O_CREAT, to begin again */
-	enum cfs_kind asked;            /* the request that is on its way, */
-	uint64_t asked_file;            /* and its first file */
-	bool existed;                   /* the file that was to be created */
-};
-
 /* ---- to and from the core ---- */
 
-static void reply_error(struct call *call, const struct cfs_message *answer);
-
-static void ask(struct call *call, const struct cfs_message *message)
+void ask(struct call *call, const struct cfs_message *message)
 {
 	struct mount *m = call->mount;
 	struct cfs_output out = { 0 };
@@ -70,7 +34,7 @@ static void ask(struct call *call, const struct cfs_message *message)
 	operations_carry_out(m, &out);
 }
 
-static struct inode *inode_find(const struct mount *m, fuse_ino_t node) { return MAP_OWNER(map_find(&m->inodes, node), struct inode, map); }
+struct inode *inode_find(const struct mount *m, fuse_ino_t node) { return MAP_OWNER(map_find(&m->inodes, node), struct inode, map); }
 
 /* What is kept here is gone at once; the kernel may need longer. */
 static void start_drop(struct mount *m, const struct cfs_item *item)
@@ -170,7 +134,7 @@ static void notice(struct mount *m, enum cfs_kind kind, uint64_t file)
 	operations_carry_out(m, &out);
 }
 
-static struct opening *opening_of(const struct fuse_file_info *fi) { return (struct opening *)(uintptr_t)fi->fh; }
+struct opening *opening_of(const struct fuse_file_info *fi) { return (struct opening *)(uintptr_t)fi->fh; }
 
 static void file_opened(const struct mount *m, struct inode *i, struct fuse_file_info *fi)
 {
@@ -184,13 +148,14 @@ static void file_opened(const struct mount *m, struct inode *i, struct fuse_file
 	fi->fh = (uint64_t)(uintptr_t)o;
 }
 
-static void file_closed(struct mount *m, struct inode *i, struct opening *o)
+void file_closed(struct mount *m, struct inode *i, struct opening *o)
 {
 	struct opening **at = &i->openings;
 
 	while (*at != o)
 		at = &(*at)->next;
 	*at = o->next;
+	free(o->owners);
 	free(o);
 	notice(m, CFS_CLOSE, i->handle.file);
 }
@@ -257,7 +222,7 @@ static struct fuse_entry_param entry_param(struct mount *m, const struct file_ha
 
 /* ---- requests ---- */
 
-static void finish(struct call *call)
+void finish(struct call *call)
 {
 	cfs_message_unref(&call->then);
 	cfs_message_unref(&call->create);
@@ -266,7 +231,7 @@ static void finish(struct call *call)
 
 /* -ESTALE: another node has removed the file.  Its name may mean another file by now, and with this error the kernel looks it up again.  But a removed
  * directory simply has no entries. */
-static void reply_error(struct call *call, const struct cfs_message *answer)
+void reply_error(struct call *call, const struct cfs_message *answer)
 {
 	const struct inode *i = answer->error == -ESTALE ? inode_find(call->mount, call->asked_file) : NULL;
 
@@ -274,7 +239,7 @@ static void reply_error(struct call *call, const struct cfs_message *answer)
 	finish(call);
 }
 
-static struct call *call_new(fuse_req_t req, void (*done)(struct call *call, const struct cfs_message *answer))
+struct call *call_new(fuse_req_t req, void (*done)(struct call *call, const struct cfs_message *answer))
 {
 	struct call *call = xcalloc(1, sizeof *call);
 
@@ -909,104 +874,6 @@ static void do_fsync(fuse_req_t req, fuse_ino_t node, int datasync, struct fuse_
 	i->writes = 0;
 	call->file = *fi;
 	ask(call, &(struct cfs_message){ .kind = CFS_SYNC, .file = { i->handle.file } });
-}
-
-/* ---- locks ---- */
-
-static void lock_replied(struct call *call, const struct cfs_message *m)
-{
-	fuse_req_interrupt_func(call->req, NULL, NULL);
-	reply_error(call, m);
-}
-
-static void interrupted(fuse_req_t req, void *data)
-{
-	struct call *call = data;
-	struct cfs_output out = { 0 };
-
-	inflight_cancel(call->mount->inflight, (uint64_t)(uintptr_t)call, &out);
-	operations_carry_out(call->mount, &out);
-}
-
-static void ask_lock(fuse_req_t req, fuse_ino_t node, const struct cfs_lock *lock)
-{
-	struct call *call = call_new(req, lock_replied);
-	struct inode *i = inode_find(call->mount, node);
-
-	i->has_locks |= !lock->flock;
-	if (lock->wait)
-		fuse_req_interrupt_func(req, interrupted, call);
-	ask(call, &(struct cfs_message){ .kind = CFS_LOCK, .file = { i->handle.file }, .lock = *lock });
-}
-
-static uint8_t lock_type(int type) { return type == F_WRLCK ? CFS_EXCLUSIVE : type == F_RDLCK ? CFS_SHARED : CFS_UNLOCK; }
-
-static struct cfs_lock lock_of(const struct fuse_file_info *fi, const struct flock *f, bool wait)
-{
-	return (struct cfs_lock){ .owner = fi->lock_owner, .start = (uint64_t)f->l_start, .pid = (uint32_t)f->l_pid, .type = lock_type(f->l_type),
-		                  .end = f->l_len ? (uint64_t)(f->l_start + f->l_len - 1) : UINT64_MAX, .wait = wait && f->l_type != F_UNLCK };
-}
-
-static void do_setlk(fuse_req_t req, fuse_ino_t node, struct fuse_file_info *fi, struct flock *f, int sleep)
-{
-	struct cfs_lock lock = lock_of(fi, f, sleep);
-
-	ask_lock(req, node, &lock);
-}
-
-static void tested(struct call *call, const struct cfs_message *m)
-{
-	const struct cfs_lock *l = &m->lock;
-	struct flock f = { .l_type = l->type == CFS_UNLOCK ? F_UNLCK : l->type == CFS_SHARED ? F_RDLCK : F_WRLCK, .l_whence = SEEK_SET,
-		           .l_start = (off_t)l->start, .l_len = l->end == UINT64_MAX ? 0 : (off_t)(l->end - l->start + 1), .l_pid = (pid_t)l->pid };
-
-	(void)fuse_reply_lock(call->req, &f);
-	finish(call);
-}
-
-static void do_getlk(fuse_req_t req, fuse_ino_t node, struct fuse_file_info *fi, struct flock *f)
-{
-	struct cfs_message m = { .kind = CFS_LOCK_TEST, .lock = lock_of(fi, f, false) };
-
-	m.file[0] = inode_find(fuse_req_userdata(req), node)->handle.file;
-	ask(call_new(req, tested), &m);
-}
-
-static void do_flock(fuse_req_t req, fuse_ino_t node, struct fuse_file_info *fi, int op)
-{
-	struct cfs_lock lock = { .owner = fi->lock_owner, .end = UINT64_MAX, .flock = true, .wait = !(op & LOCK_NB) && !(op & LOCK_UN),
-		                 .type = op & LOCK_EX ? CFS_EXCLUSIVE : op & LOCK_SH ? CFS_SHARED : CFS_UNLOCK };
-
-	ask_lock(req, node, &lock);
-}
-
-static void flushed(struct call *call, const struct cfs_message *m)
-{
-	const struct opening *o = opening_of(&call->file);
-
-	reply_error(call, o->has_written && o->sync_error ? &(struct cfs_message){ .error = o->sync_error } : m);
-}
-
-/* A process closes the file, and so gives up its fcntl locks.  Both kinds of request wait for the early writes. */
-static void do_flush(fuse_req_t req, fuse_ino_t node, struct fuse_file_info *fi)
-{
-	struct call *call = call_new(req, flushed);
-	const struct inode *i = inode_find(call->mount, node);
-
-	call->file = *fi;
-	ask(call, &(struct cfs_message){ .kind = i->has_locks ? CFS_LOCK : CFS_FLUSH, .file = { i->handle.file },
-		                         .lock = { .owner = fi->lock_owner, .end = UINT64_MAX } });
-}
-
-static void do_release(fuse_req_t req, fuse_ino_t node, struct fuse_file_info *fi)
-{
-	struct mount *m = fuse_req_userdata(req);
-
-	file_closed(m, inode_find(m, node), opening_of(fi));
-	if (fi->flock_release)
-		ask_lock(req, node, &(struct cfs_lock){ .owner = fi->lock_owner, .end = UINT64_MAX, .flock = true });
-	else
-		(void)fuse_reply_err(req, 0);
 }
 
 /* ---- the session ---- */

@@ -1,0 +1,51 @@
+/* A request of the kernel, and the files that it is about.  Only for the files that handle such requests. */
+#pragma once
+#include "storage/cfs/operations.h"
+
+struct opening { /* an open file of the kernel; its address is the `fh` */
+	struct opening *next;
+	bool cached; /* the kernel may keep what it reads */
+	bool has_written;
+	uint64_t *owners; /* that have asked for fcntl locks through it, and have not closed the file since */
+	size_t owner_count;
+	int write_error, sync_error; /* of an early write: for the next write; for the next fsync, and each
+					close before it */
+};
+
+struct inode {
+	struct map_entry map; /* by node id of the kernel: the inode number; 1: the root */
+	struct file_handle_wire handle;
+	struct file_attributes attributes; /* file 0: they are only the last that were known */
+	bool has_pages, has_attributes;	   /* the kernel may keep them */
+	uint64_t lookups;		   /* that the kernel has not forgotten */
+	struct opening *openings;
+	bool has_locks;		  /* fcntl locks were asked for */
+	uint64_t writes;	  /* since the last fsync */
+	uint64_t writes_per_sync; /* writes between the last two calls of fsync */
+};
+
+struct call { /* a request of the kernel; its address is the tag */
+	struct mount *mount;
+	fuse_req_t req;
+	void (*done)(struct call *call, const struct cfs_message *answer); /* replies, or asks again */
+	struct fuse_file_info file;
+	struct file_handle_wire handle;
+	size_t size;
+	off_t position;
+	struct cfs_message then;   /* a second request, after the first */
+	double loan_s;		   /* how long the kernel may keep the name */
+	struct cfs_message create; /* of open() with O_CREAT, to begin again */
+	enum cfs_kind asked;	   /* the request that is on its way, */
+	uint64_t asked_file;	   /* and its first file */
+	bool existed;		   /* the file that was to be created */
+};
+
+struct call *call_new(fuse_req_t req, void (*done)(struct call *call, const struct cfs_message *answer));
+/* Takes the references of the message.  The call may have ended when it returns. */
+void ask(struct call *call, const struct cfs_message *message);
+void finish(struct call *call);					       /* after the reply */
+void reply_error(struct call *call, const struct cfs_message *answer); /* also error 0; finishes the call */
+
+struct inode *inode_find(const struct mount *m, fuse_ino_t node);
+struct opening *opening_of(const struct fuse_file_info *fi);
+void file_closed(struct mount *m, struct inode *i, struct opening *o);
