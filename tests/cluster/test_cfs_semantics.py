@@ -108,3 +108,33 @@ def test_the_lock_of_an_open_file_ends_with_its_last_descriptor(fs):
     os.close(copy)
     lock(other, fcntl.F_OFD_SETLKW)
     os.close(other)
+
+
+def acl(*entries):
+    """Entries are (tag, permissions, id).  Tags: 1 owner, 2 user, 4 group, 16 mask, 32 others."""
+    return struct.pack("<I", 2) + b"".join(struct.pack("<HHi", *entry) for entry in entries)
+
+
+def for_nobody(permissions, others):
+    return acl((1, 7, -1), (2, permissions, 65534), (4, 0, -1), (16, 7, -1), (32, others, -1))
+
+
+def test_acls_are_enforced_on_all_nodes(fs):
+    def may_read():
+        return sh(fs.path(2), "for i in $(seq 20); do read x <file || exit; done", NOBODY).returncode == 0
+
+    (fs.path(1) / "file").write_text("text\n")
+    assert may_read()
+    for permissions, others, allowed in ((0, 4, False), (4, 0, True), (0, 0, False)):
+        os.setxattr(fs.path(1) / "file", "system.posix_acl_access", for_nobody(permissions, others))
+        assert may_read() == allowed
+    member = ["setpriv", "--reuid=1234", "--regid=0", "--clear-groups"]
+    assert "denied" in sh(fs.path(2), "cat file", member).stderr          # the mask is not for the group
+
+
+def test_a_default_acl_overrules_the_umask(fs):
+    os.mkdir(fs.path(1) / "team")
+    os.setxattr(fs.path(1) / "team", "system.posix_acl_default", for_nobody(7, 0))
+    modes = sh(fs.path(2), "umask 077; touch f team/f; mkdir d team/d; stat -c %a f d team/f team/d")
+    assert modes.stdout.split() == ["600", "700", "660", "770"]
+    assert sh(fs.path(1), "echo x >team/f && touch team/d/new", NOBODY).stderr == ""

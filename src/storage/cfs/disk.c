@@ -625,6 +625,14 @@ static struct cfs_message check_data(const struct cfs_message *m, int fd)
 
 static struct file_time time_of(struct timespec t) { return (struct file_time){ .seconds = t.tv_sec, .nanoseconds = (uint32_t)t.tv_nsec }; }
 
+static bool has_xattr(int fd, const char *name)
+{
+	char path[32];
+
+	snprintf(path, sizeof path, "/proc/self/fd/%d", fd);
+	return getxattr(path, name, NULL, 0) >= 0 || (errno != ENODATA && errno != EOPNOTSUPP);
+}
+
 static int get_attributes(int fd, struct file_attributes *ret)
 {
 	struct stat st;
@@ -717,6 +725,7 @@ static struct cfs_message look(struct disk *d, const struct file_request *r, con
 		n = get_attributes(fd, &attributes);
 		if (n == 0 && attributes.links == 1 && is_orphan(d, attributes.file))
 			attributes.links = 0;
+		attributes.no_acl = !has_xattr(fd, ACCESS_ACL);
 		return n < 0 ? failed((int)n) : (struct cfs_message){ .bytes = cfs_bytes_new(&attributes, sizeof attributes) };
 	case FILE_STATFS:
 		return fstatvfs(d->root, &fs) < 0 ? failed(-errno) : (struct cfs_message){ .bytes = cfs_bytes_new(&fs, sizeof fs) };
@@ -778,14 +787,15 @@ static bool may_linger(const struct disk *d, const struct stat *st)
 static int create(const struct change *c)
 {
 	const struct file_request *r = c->request;
+	mode_t mode = r->mode | (r->masked && has_xattr(c->directory, DEFAULT_ACL) ? r->masked & 0777 : 0);
 	int e;
 
 	if (S_ISDIR(r->mode))
-		e = mkdirat(c->directory, c->name, r->mode & 07777);
+		e = mkdirat(c->directory, c->name, mode & 07777);
 	else if (S_ISLNK(r->mode))
 		e = symlinkat(c->text, c->directory, c->name);
 	else
-		e = mknodat(c->directory, c->name, r->mode, r->device);
+		e = mknodat(c->directory, c->name, mode, r->device);
 	return e < 0 ? -errno : 0;
 }
 

@@ -11,6 +11,9 @@
 
 _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "the messages between nodes are little-endian");
 
+#define ACCESS_ACL  "system.posix_acl_access"
+#define DEFAULT_ACL "system.posix_acl_default"
+
 #define FILE_HANDLE_MAX 40              /* ext4 needs 8, xfs 12, btrfs 20.  A multiple of 8: no padding, so handles can be compared */
 #define FILE_TEXT_MAX   (70u * 1024)    /* names, the target of a link, an extended attribute (64 KiB) with its name */
 
@@ -27,7 +30,8 @@ struct file_time { int64_t seconds; uint32_t nanoseconds; uint32_t now; };      
 struct file_attributes {
 	uint64_t file, size, blocks, device;
 	struct file_time accessed, modified, changed;
-	uint32_t mode, links, uid, gid, block_size, zero;
+	uint32_t mode, links, uid, gid, block_size;
+	uint32_t no_acl;                /* 1: it has no access ACL; 0: ask */
 };
 
 enum file_action {
@@ -45,7 +49,7 @@ struct file_request {
 	uint32_t action;
 	uint32_t flags;                 /* FILE_SET: enum file_set.  FILE_RENAME, FILE_SETXATTR: as in the system call.  FILE_UNLINK: AT_REMOVEDIR */
 	uint32_t mode, uid, gid;        /* the ids of the program; FILE_SET: the new owner */
-	uint32_t zero;
+	uint32_t masked;                /* FILE_CREATE: what the umask has taken from the mode; a default ACL overrules that */
 	uint64_t device;
 	uint64_t position;              /* FILE_LIST: where to go on */
 	struct file_time accessed, modified;

@@ -288,6 +288,10 @@ static struct cfs_message message_for(fuse_req_t req, fuse_ino_t node, enum cfs_
 		r->uid = context->uid;
 		r->gid = context->gid;
 	}
+	if (r->action == FILE_CREATE) {
+		r->masked = r->mode & context->umask;
+		r->mode &= ~r->masked;
+	}
 	m.detail = file_request_new(r, name, text, length);
 	add_file(&m, r->handle.file);
 	add_file(&m, r->other.file);
@@ -530,7 +534,36 @@ static void ask_text(fuse_req_t req, fuse_ino_t node, enum file_action action, c
 
 static void do_readlink(fuse_req_t req, fuse_ino_t node) { ask_text(req, node, FILE_READLINK, NULL, SIZE_MAX); }
 static void do_listxattr(fuse_req_t req, fuse_ino_t node, size_t size) { ask_text(req, node, FILE_LISTXATTR, NULL, size); }
-static void do_getxattr(fuse_req_t req, fuse_ino_t node, const char *name, size_t size) { ask_text(req, node, FILE_GETXATTR, name, size); }
+
+static void got_acl(struct call *call, const struct cfs_message *m)
+{
+	struct inode *i = inode_find(call->mount, call->asked_file == call->mount->root ? FUSE_ROOT_ID : call->asked_file);
+
+	i->has_attributes = true;
+	/* That error would fail each check of permissions. */
+	got_text(call, m->error == -EOPNOTSUPP ? &(struct cfs_message){ .error = -ENODATA } : m);
+}
+
+/* The kernel keeps ACLs with the attributes, and drops them with those. */
+static void do_getxattr(fuse_req_t req, fuse_ino_t node, const char *name, size_t size)
+{
+	struct inode *i = inode_find(fuse_req_userdata(req), node);
+	struct cfs_message m;
+	struct call *call;
+
+	if (!streq(name, ACCESS_ACL) && !streq(name, DEFAULT_ACL)) {
+		ask_text(req, node, FILE_GETXATTR, name, size);
+	} else if (streq(name, ACCESS_ACL) && i->attributes.file && i->attributes.no_acl) {
+		i->has_attributes = true;
+		(void)fuse_reply_err(req, ENODATA);
+	} else {
+		m = message_for(req, node, CFS_LOOK, &(struct file_request){ .action = FILE_GETXATTR }, name, NULL, 0);
+		m.keep = true;
+		call = call_new(req, got_acl);
+		call->size = size;
+		ask(call, &m);
+	}
+}
 
 static void do_setxattr(fuse_req_t req, fuse_ino_t node, const char *name, const char *value, size_t size, int flags)
 {
@@ -880,7 +913,8 @@ static void do_fsync(fuse_req_t req, fuse_ino_t node, int datasync, struct fuse_
 
 static void do_init(void *data, struct fuse_conn_info *conn)
 {
-	unsigned wanted = FUSE_CAP_POSIX_LOCKS | FUSE_CAP_FLOCK_LOCKS | FUSE_CAP_ASYNC_READ | FUSE_CAP_PARALLEL_DIROPS | FUSE_CAP_EXPLICIT_INVAL_DATA;
+	unsigned wanted = FUSE_CAP_POSIX_LOCKS | FUSE_CAP_FLOCK_LOCKS | FUSE_CAP_ASYNC_READ | FUSE_CAP_PARALLEL_DIROPS | FUSE_CAP_EXPLICIT_INVAL_DATA |
+			  FUSE_CAP_POSIX_ACL | FUSE_CAP_DONT_MASK;
 
 	conn->want = conn->capable & wanted;
 	conn->max_write = conn->max_read = TRANSFER_BYTES;
