@@ -138,3 +138,26 @@ def test_a_default_acl_overrules_the_umask(fs):
     modes = sh(fs.path(2), "umask 077; touch f team/f; mkdir d team/d; stat -c %a f d team/f team/d")
     assert modes.stdout.split() == ["600", "700", "660", "770"]
     assert sh(fs.path(1), "echo x >team/f && touch team/d/new", NOBODY).stderr == ""
+
+
+def test_holes_and_allocated_space(fs):
+    a, b = fs.path(1) / "file", fs.path(2) / "file"
+    a.write_bytes(b"x" * 40000)
+    assert b.read_bytes() == b"x" * 40000
+    assert sh(fs.path(1), "fallocate -p -o 100 -l 20000 file; fallocate -l 8M other").stderr == ""
+    fs.crash()
+    assert b.read_bytes() == b"x" * 100 + bytes(20000) + b"x" * 19900
+    assert (fs.path(2) / "other").stat().st_blocks * 512 >= 8 << 20
+    with open(b) as f:
+        assert os.lseek(f.fileno(), 0, os.SEEK_HOLE) == 4096
+        assert os.lseek(f.fileno(), 4096, os.SEEK_DATA) == 16384
+        with pytest.raises(OSError) as end:
+            os.lseek(f.fileno(), 40000, os.SEEK_DATA)
+        assert end.value.errno == errno.ENXIO
+    assert "No space" in sh(fs.path(1), "fallocate -l 1G other").stderr
+
+
+@pytest.mark.parametrize("fs", [{"options": "ro"}], indirect=True)
+def test_read_only(fs):
+    assert os.listdir(fs.path(1)) == ["lost+found"]
+    assert "Read-only file system" in sh(fs.path(1), "touch file").stderr

@@ -235,7 +235,7 @@ def test_cfsd_has_no_real_time_priority(cluster):
 
 @pytest.mark.parametrize("words, why", [
     ("-t xfs d1", "/dev/did/dsk/d1 contains ext4, not xfs"), ("-t ext3 /dev/did/dsk/d1", 'cannot have the type "ext3"'),
-    ("-o nodev,data=fast d1", "ext4 does not accept the option data=fast"), ("-o ro d1", "remove the option ro"), ("d2", "d2 has no file system")])
+    ("-o nodev,data=fast d1", "ext4 does not accept the option data=fast"), ("d2", "d2 has no file system")])
 def test_what_cannot_be_mounted(cluster, free_disk, words, why):
     done = cluster.cmd("node2", "cluster", "mount", *words.split(), "/wrong")
     assert done.returncode != 0 and why in done.stderr, done.stderr

@@ -1,7 +1,6 @@
 #include "filesystem/check.h"
 
 #include <errno.h>
-#include <sys/mount.h>
 
 #include "base/program.h"
 #include "storage/cfs/options.h"
@@ -37,8 +36,7 @@ static int check_options(const char *fstype, const char *options, struct err *er
 {
 	_cleanup_(strlist_done) struct strlist rest = { 0 };
 
-	if (cfs_options_read(options, &rest).flags & MS_RDONLY)
-		return err_set(err, -EINVAL, "a cluster file system cannot be mounted read-only: remove the option ro");
+	(void)cfs_options_read(options, &rest);
 	return fs_check_driver(fstype, &rest, err);
 }
 

@@ -139,7 +139,7 @@ static int mount_device(const struct disk_setting *s, struct err *err)
 {
 	_cleanup_(strlist_done) struct strlist rest = { 0 };
 	_cleanup_free_ char *data = NULL;
-	unsigned long flags = MS_NOATIME | cfs_options_read(s->options, &rest).flags;
+	unsigned long flags = MS_NOATIME | (cfs_options_read(s->options, &rest).flags & ~(unsigned long)MS_RDONLY);    /* the server writes its epoch */
 
 	/* The tree log of btrfs writes the changes of one file before older ones of others. */
 	if (streq(s->fstype, "btrfs"))
@@ -731,6 +731,9 @@ static struct cfs_message look(struct disk *d, const struct file_request *r, con
 		return fstatvfs(d->root, &fs) < 0 ? failed(-errno) : (struct cfs_message){ .bytes = cfs_bytes_new(&fs, sizeof fs) };
 	case FILE_LIST:
 		return list(d, r, fd);
+	case FILE_SEEK:
+		n = lseek(fd, (off_t)r->position, (int)r->flags);
+		return n < 0 ? failed(-errno) : (struct cfs_message){ .offset = (uint64_t)n };
 	case FILE_READLINK:
 		data = xcalloc(1, PATH_MAX);
 		n = readlinkat(fd, "", data, PATH_MAX);
@@ -838,7 +841,21 @@ static int rename_entry(struct disk *d, const struct change *c, uint64_t *ret_or
 	return e;
 }
 
-static int carry_out(struct disk *d, const struct change *c, uint64_t *ret_orphan)
+/* The edges of a hole are data, which the journal does not have. */
+static int allocate(const struct disk *d, const struct file_request *r, const struct cfs_message *m)
+{
+	_cleanup_close_ int fd = open_handle(d, &r->handle, O_RDWR);
+	int e;
+
+	if (fd < 0)
+		return fd;
+	rights_keep_bits(false);
+	e = fallocate(fd, (int)r->flags, (off_t)m->offset, (off_t)m->length) < 0 ? -errno : 0;
+	rights_keep_bits(true);
+	return e == 0 && r->flags & ~(unsigned)FALLOC_FL_KEEP_SIZE && fdatasync(fd) < 0 ? -errno : e;
+}
+
+static int carry_out(struct disk *d, const struct change *c, const struct cfs_message *m, uint64_t *ret_orphan)
 {
 	const struct file_request *r = c->request;
 	char path[32];
@@ -858,6 +875,8 @@ static int carry_out(struct disk *d, const struct change *c, uint64_t *ret_orpha
 		return rename_entry(d, c, ret_orphan);
 	case FILE_SET:
 		return set_attributes(r, c->directory);
+	case FILE_ALLOCATE:
+		return allocate(d, r, m);
 	case FILE_SETXATTR:
 		return setxattr(path, c->name, c->text, r->text_length, (int)r->flags) < 0 ? -errno : 0;
 	case FILE_REMOVEXATTR:
@@ -920,7 +939,7 @@ static struct cfs_message make_change(struct disk *d, uint32_t node, const struc
 		return failed(-errno);
 	if (r->action != FILE_SET && r->action != FILE_UNLINK && r->action != FILE_RENAME)
 		rights_act_as(r->uid, r->gid);
-	answer.error = carry_out(d, c, &answer.orphan);
+	answer.error = carry_out(d, c, m, &answer.orphan);
 	rights_act_as(0, 0);
 	if (answer.error)
 		return answer;
@@ -977,7 +996,8 @@ static struct cfs_message execute(struct disk *d, uint32_t node, const struct cf
 		return failed(-EINVAL);
 	if (cfs_is_write(m->kind))
 		return write_data(d, node, m, r, is_idle);
-	fd = open_handle(d, &r->handle, m->kind == CFS_READ || m->kind == CFS_CHECK || r->action == FILE_LIST ? O_RDONLY : O_PATH);
+	fd = open_handle(d, &r->handle, m->kind == CFS_READ || m->kind == CFS_CHECK || r->action == FILE_LIST || r->action == FILE_SEEK ?
+			 O_RDONLY : O_PATH);
 	if (fd < 0)
 		return failed(fd);
 	if (m->kind == CFS_READ)

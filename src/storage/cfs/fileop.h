@@ -40,6 +40,8 @@ enum file_action {
 	FILE_ROOT, FILE_LOOKUP, FILE_GET, FILE_READLINK, FILE_LIST, FILE_STATFS, FILE_GETXATTR, FILE_LISTXATTR,
 	/* CFS_CHANGE */
 	FILE_CREATE, FILE_LINK, FILE_UNLINK, FILE_RENAME, FILE_SET, FILE_SETXATTR, FILE_REMOVEXATTR,
+	/* A look and a change.  A server of release 0.1.0 answers -EINVAL. */
+	FILE_SEEK, FILE_ALLOCATE,
 	FILE_ACTION_COUNT
 };
 
@@ -47,7 +49,7 @@ enum file_set { FILE_SET_MODE = 1, FILE_SET_UID = 2, FILE_SET_GID = 4, FILE_SET_
 
 struct file_request {
 	uint32_t action;
-	uint32_t flags;                 /* FILE_SET: enum file_set.  FILE_RENAME, FILE_SETXATTR: as in the system call.  FILE_UNLINK: AT_REMOVEDIR */
+	uint32_t flags;                 /* FILE_SET: enum file_set.  FILE_UNLINK: AT_REMOVEDIR.  Others: as in the system call */
 	uint32_t mode, uid, gid;        /* the ids of the program; FILE_SET: the new owner */
 	uint32_t masked;                /* FILE_CREATE: what the umask has taken from the mode; a default ACL overrules that */
 	uint64_t device;

@@ -103,8 +103,8 @@ void mount_park(struct mount *m, bool parked)
 static int add_flags(const struct mount *m, struct fuse_args *args)
 {
 	unsigned long flags = m->options.flags;
-	_cleanup_free_ char *text = xasprintf("-o%s,%s,%s", flags & MS_NOSUID ? "nosuid" : "suid", flags & MS_NODEV ? "nodev" : "dev",
-	                                      flags & MS_NOEXEC ? "noexec" : "exec");
+	_cleanup_free_ char *text = xasprintf("-o%s,%s,%s,%s", flags & MS_NOSUID ? "nosuid" : "suid", flags & MS_NODEV ? "nodev" : "dev",
+	                                      flags & MS_NOEXEC ? "noexec" : "exec", flags & MS_RDONLY ? "ro" : "rw");
 
 	return fuse_opt_add_arg(args, text);
 }

@@ -909,6 +909,39 @@ static void do_fsync(fuse_req_t req, fuse_ino_t node, int datasync, struct fuse_
 	ask(call, &(struct cfs_message){ .kind = CFS_SYNC, .file = { i->handle.file } });
 }
 
+static void allocated(struct call *call, const struct cfs_message *m)
+{
+	reply_error(call, m->error == -EINVAL ? &(struct cfs_message){ .error = -EOPNOTSUPP } : m);
+}
+
+/* The kernel passes on only modes that do the same when they are repeated. */
+static void do_fallocate(fuse_req_t req, fuse_ino_t node, int mode, off_t offset, off_t length, struct fuse_file_info *fi)
+{
+	struct file_request r = { .action = FILE_ALLOCATE, .flags = (uint32_t)mode };
+	struct cfs_message m = message_for(req, node, CFS_CHANGE, &r, NULL, NULL, 0);
+
+	m.offset = (uint64_t)offset;
+	m.length = (uint64_t)length;
+	ask(call_new(req, allocated), &m);
+}
+
+static void sought(struct call *call, const struct cfs_message *m)
+{
+	if (m->error) {                 /* after ENOSYS the kernel takes all files for dense */
+		reply_error(call, m->error == -EINVAL ? &(struct cfs_message){ .error = -ENOSYS } : m);
+		return;
+	}
+	(void)fuse_reply_lseek(call->req, (off_t)m->offset);
+	finish(call);
+}
+
+static void do_lseek(fuse_req_t req, fuse_ino_t node, off_t offset, int whence, struct fuse_file_info *fi)
+{
+	struct file_request r = { .action = FILE_SEEK, .flags = (uint32_t)whence, .position = (uint64_t)offset };
+
+	simple_request(req, node, CFS_LOOK, &r, NULL, NULL, 0, sought);
+}
+
 /* ---- the session ---- */
 
 static void do_init(void *data, struct fuse_conn_info *conn)
@@ -927,7 +960,7 @@ const struct fuse_lowlevel_ops operations_table = {
 	do_link, .unlink = do_unlink, .rmdir = do_rmdir, .rename = do_rename, .readdir = do_readdir, .fsyncdir = do_fsyncdir, .statfs =
 	do_statfs, .open = do_open, .read = do_read, .write = do_write, .fsync = do_fsync, .flush = do_flush, .release = do_release,
 	.getlk = do_getlk, .setlk = do_setlk, .flock = do_flock, .setxattr = do_setxattr, .getxattr = do_getxattr, .listxattr =
-	do_listxattr, .removexattr = do_removexattr,
+	do_listxattr, .removexattr = do_removexattr, .fallocate = do_fallocate, .lseek = do_lseek,
 };
 
 static void got_root(struct call *call, const struct cfs_message *answer)
