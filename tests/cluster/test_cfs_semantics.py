@@ -3,6 +3,7 @@ import concurrent.futures
 import errno
 import fcntl
 import os
+import shutil
 import signal
 import struct
 import subprocess
@@ -161,3 +162,27 @@ def test_holes_and_allocated_space(fs):
 def test_read_only(fs):
     assert os.listdir(fs.path(1)) == ["lost+found"]
     assert "Read-only file system" in sh(fs.path(1), "touch file").stderr
+
+
+def on_the_disk(fs, script):
+    """Runs the script while no server has the file system."""
+    fs.server.say(op="drain")
+    fs.server.wait_for("drained")
+    fs.server.process.wait(10)
+    subprocess.run(["sh", "-ec", script, fs.device], check=True, capture_output=True, cwd=fs.folder)
+    fs.serve()
+
+
+def test_recorded_errors_are_repaired_before_the_mount(fs):
+    (fs.path(1) / "file").write_text("text")
+    on_the_disk(fs, "printf 'sif file links_count 7\\nssv state 3\\n' | debugfs -w -f - $0")
+    assert (fs.path(2) / "file").stat().st_nlink == 1
+
+
+@pytest.mark.skipif("btrfs" not in open("/proc/filesystems").read() or not shutil.which("mkfs.btrfs"),
+                    reason="this machine has no btrfs")
+@pytest.mark.parametrize("fs", [{"fstype": "btrfs"}], indirect=True)
+def test_a_subvolume_is_not_taken_for_the_root(fs):
+    on_the_disk(fs, "mount $0 disk; btrfs subvolume create disk/sub; touch disk/sub/inner; umount disk")
+    assert "cross-device" in sh(fs.path(1), "ls sub").stderr
+    assert sh(fs.path(1), "touch new; ls").stdout.split() == ["new", "sub"]

@@ -242,6 +242,13 @@ def test_what_cannot_be_mounted(cluster, free_disk, words, why):
     assert "wrong" not in do(cluster, "clrg list")
 
 
+@pytest.mark.parametrize("feature, why", [("^has_journal", "has no journal"), ("fast_commit", "tune2fs -O ^fast_commit")])
+def test_an_ext4_that_is_not_safe(cluster, free_disk, feature, why):
+    cluster.lab.exec("node1", "mkfs.ext4", "-qF", "-b", "4096", "-O", feature, "/dev/did/dsk/d1")
+    done = cluster.cmd("node2", "cluster", "mount", "d1", "/wrong")
+    assert done.returncode != 0 and why in done.stderr, done.stderr
+
+
 ABILITIES = """cd /options; cp /usr/bin/id .; chmod 4755 id; mknod null c 1 3; echo data >file
 ./id >/dev/null && echo exec
 [ "$(setpriv --reuid=nobody ./id -u)" = 0 ] && echo suid

@@ -2,21 +2,9 @@
 
 #include <errno.h>
 
-#include "base/program.h"
+#include "storage/cfs/ext4.h"
 #include "storage/cfs/options.h"
 #include "storage/mount/check.h"
-
-/* The server needs an extended attribute that does not fit into a smaller block.  mkfs.ext4 chooses small blocks for small disks. */
-static int check_ext4_blocks(const char *device, struct err *err)
-{
-	_cleanup_free_ char *size = NULL;
-
-	if (program_do((const char *[]) { "blkid", "-p", "-o", "value", "-s", "BLOCK_SIZE", device, NULL }, &size, NULL) < 0 ||
-	    !(streq(size, "1024") || streq(size, "2048")))
-		return 0;
-	return err_set(err, -EINVAL, "%s has blocks of %s bytes, but a cluster file system needs 4096: save its files, then run mkfs.ext4 -b 4096",
-		       device, size);
-}
 
 static int check_contents(const char *device, const char *fstype, struct err *err)
 {
@@ -26,7 +14,7 @@ static int check_contents(const char *device, const char *fstype, struct err *er
 	if (r < 0)
 		return r == -ENODATA ? err_set(err, -EINVAL, "%s has no file system; mkfs.%s makes one", device, fstype) : 0;
 	if (streq(found, fstype) || (streq(found, "ext3") && streq(fstype, "ext4")))
-		return streq(fstype, "ext4") ? check_ext4_blocks(device, err) : 0;
+		return streq(fstype, "ext4") ? ext4_check_features(device, err) : 0;
 	if (!*found)
 		return err_set(err, -EINVAL, "%s has partitions: name the one with the file system", device);
 	return err_set(err, -EINVAL, "%s contains %s, not %s: correct the type (-t) or the device", device, found, fstype);

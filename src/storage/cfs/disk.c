@@ -21,7 +21,9 @@
 
 #include "base/buf.h"
 #include "base/disk_names.h"
+#include "base/log.h"
 #include "storage/cfs/device.h"
+#include "storage/cfs/ext4.h"
 #include "storage/cfs/fileop.h"
 #include "storage/cfs/map.h"
 #include "storage/cfs/options.h"
@@ -69,6 +71,7 @@ struct disk {
 	nodeset reserved;               /* those that have their space */
 	int   last;                     /* the one with the last answer.  Atomic: written by the thread of changes */
 	uint64_t root_file;
+	dev_t root_device;
 	uint32_t epoch;
 	struct answers *answers;
 	struct current current;         /* for the thread of changes, and for others while that is idle */
@@ -139,6 +142,7 @@ static int mount_device(const struct disk_setting *s, struct err *err)
 {
 	_cleanup_(strlist_done) struct strlist rest = { 0 };
 	_cleanup_free_ char *data = NULL;
+	struct err unsafe = { 0 };
 	unsigned long flags = MS_NOATIME | (cfs_options_read(s->options, &rest).flags & ~(unsigned long)MS_RDONLY);    /* the server writes its epoch */
 
 	/* The tree log of btrfs writes the changes of one file before older ones of others. */
@@ -149,6 +153,10 @@ static int mount_device(const struct disk_setting *s, struct err *err)
 	if (unshare(CLONE_NEWNS) < 0 || mount(NULL, "/", NULL, MS_REC | MS_PRIVATE, NULL) < 0)
 		return err_set(err, -errno, "cannot make a private mount: %s", strerror(errno));
 	leave_mounts(s);
+	if (streq(s->fstype, "ext4") && ext4_repair(s->device, err) < 0)
+		return -EIO;
+	if (streq(s->fstype, "ext4") && ext4_check_features(s->device, &unsafe) < 0)    /* Validate refuses only new ones */
+		log_warn("%s", unsafe.text);
 	if (mount(s->device, s->directory, s->fstype, flags, data) < 0)
 		return err_set(err, -errno, "cannot mount %s (%s) on %s: %s", s->device, s->fstype, s->directory, strerror(errno));
 	return 0;
@@ -174,6 +182,7 @@ static int open_directories(struct disk *d, const char *path, struct err *err)
 		return err_set(err, -EINVAL, "the file system has blocks of %ld bytes, but needs 4096: save its files, then run mkfs.ext4 -b 4096",
 			       (long)fs.f_bsize);
 	d->root_file = st.st_ino;
+	d->root_device = st.st_dev;
 	d->own = open_directory(d->root, OWN_DIRECTORY);
 	d->open = d->own < 0 ? d->own : open_directory(d->own, "open");
 	d->nodes = d->open < 0 ? d->open : open_directory(d->own, "nodes");
@@ -645,9 +654,17 @@ static int get_attributes(int fd, struct file_attributes *ret)
 	return 0;
 }
 
+/* A subvolume of btrfs has inode numbers of its own, so its files could not be told from others. */
+static bool is_subvolume(const struct disk *d, int directory, const char *name)
+{
+	struct stat st;
+
+	return get_file(directory, name, &st) && S_ISDIR(st.st_mode) && st.st_dev != d->root_device;
+}
+
 static int get_entry(const struct disk *d, int directory, const char *name, struct file_entry *ret)
 {
-	int r = get_handle(directory, name, &ret->handle), fd;
+	int r = is_subvolume(d, directory, name) ? -EXDEV : get_handle(directory, name, &ret->handle), fd;
 
 	if (r < 0)
 		return r;
