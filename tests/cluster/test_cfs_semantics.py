@@ -186,3 +186,23 @@ def test_a_subvolume_is_not_taken_for_the_root(fs):
     on_the_disk(fs, "mount $0 disk; btrfs subvolume create disk/sub; touch disk/sub/inner; umount disk")
     assert "cross-device" in sh(fs.path(1), "ls sub").stderr
     assert sh(fs.path(1), "touch new; ls").stdout.split() == ["new", "sub"]
+
+
+@pytest.mark.parametrize("script", ["exec df .", "exec cat file"])
+def test_a_program_that_waits_for_a_server_can_be_killed(fs, script):
+    (fs.path(2) / "file").write_text("text")
+    with subprocess.Popen(["sh", "-c", f"echo; read go; {script}"], cwd=fs.path(1), text=True,
+                          stdin=subprocess.PIPE, stdout=subprocess.PIPE) as program:
+        program.stdout.readline()
+        fs.power_cut()
+        program.stdin.close()
+        try:
+            while open(f"/proc/{program.pid}/wchan").read() != "request_wait_answer":
+                assert program.poll() is None
+            with pytest.raises(subprocess.TimeoutExpired):
+                program.wait(0.2)
+            program.terminate()
+            assert program.wait(20) == -signal.SIGTERM
+        finally:
+            fs.serve()
+    assert (fs.path(1) / "file").read_text() == "text"

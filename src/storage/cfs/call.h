@@ -25,6 +25,7 @@ struct inode {
 };
 
 struct call { /* a request of the kernel; its address is the tag */
+	struct call *next, **link; /* in the list of the mount */
 	struct mount *mount;
 	fuse_req_t req;
 	void (*done)(struct call *call, const struct cfs_message *answer); /* replies, or asks again */

@@ -221,6 +221,7 @@ static void on_commit(uv_timer_t *timer)
 
 	inflight_commit(m->inflight, &out);
 	operations_carry_out(m, &out);
+	operations_release_killed(m);
 }
 
 int mount_again(struct mount *m, const char *path)

@@ -8,11 +8,13 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <signal.h>
 #include <stdio.h>
 #include <sys/statvfs.h>
 
 #include "base/buf.h"
 #include "base/log.h"
+#include "base/scan.h"
 #include "storage/cfs/call.h"
 #include "storage/cfs/fileop.h"
 #include "storage/cfs/lock_calls.h"
@@ -116,7 +118,7 @@ void operations_carry_out(struct mount *m, struct cfs_output *out)
 		} else if (!m->poll && call->req) {
 			reply_error(call, &item->message);      /* only frees it: the kernel has ended the request */
 		} else if (!m->poll && m->retired) {
-			free(call);
+			finish(call);
 		} else {
 			call->done(call, &item->message);
 		}
@@ -224,6 +226,10 @@ static struct fuse_entry_param entry_param(struct mount *m, const struct file_ha
 
 void finish(struct call *call)
 {
+	if (call->link)
+		*call->link = call->next;
+	if (call->next)
+		call->next->link = call->link;
 	cfs_message_unref(&call->then);
 	cfs_message_unref(&call->create);
 	free(call);
@@ -246,7 +252,40 @@ struct call *call_new(fuse_req_t req, void (*done)(struct call *call, const stru
 	call->mount = fuse_req_userdata(req);
 	call->req = req;
 	call->done = done;
+	call->link = &call->mount->calls;
+	call->next = *call->link;
+	if (call->next)
+		call->next->link = &call->next;
+	*call->link = call;
 	return call;
+}
+
+static void end_released(struct call *call, const struct cfs_message *m)
+{
+	if (call->asked == CFS_OPEN && !m->error)
+		notice(call->mount, CFS_CLOSE, call->asked_file);
+	finish(call);
+}
+
+/* Each signal that ends a process is pending as SIGKILL in all its threads.  The others must not interrupt the access to a file. */
+static bool is_killed(pid_t thread)
+{
+	FOR_LINES(line, "/proc/%d/status", thread)
+		if (text_after(line, "SigPnd:"))
+			return strtoull(text_after(line, "SigPnd:"), NULL, 16) & 1u << (SIGKILL - 1);
+	return false;
+}
+
+void operations_release_killed(struct mount *m)
+{
+	for (struct call *call = m->poll ? m->calls : NULL; call; call = call->next) {
+		bool only_reads = call->asked == CFS_LOOK || call->asked == CFS_READ || call->asked == CFS_OPEN || call->asked == CFS_SYNC;
+
+		if (!call->req || !only_reads || !fuse_req_interrupted(call->req) || !is_killed(fuse_req_ctx(call->req)->pid))
+			continue;
+		(void)fuse_reply_err(TAKE_PTR(call->req), EINTR);
+		call->done = end_released;
+	}
 }
 
 static void add_file(struct cfs_message *m, uint64_t file)

@@ -34,6 +34,7 @@ struct mount {
 	uv_timer_t commit, retry;
 	unsigned failures;                      /* connections in a row that did not get ready */
 	struct fuse_buf buffer;
+	struct call *calls;             /* that have no reply yet */
 	struct map inodes;
 	struct names *names;
 	uint64_t   root;                /* inode number */
@@ -52,5 +53,8 @@ void operations_carry_out(struct mount *mount, struct cfs_output *out);
 #define DROP_OF_PARKING UINT64_MAX
 void operations_drop_all(struct mount *mount);
 void operations_drop_next(struct mount *mount);
+/* Ends the waiting requests of programs that were killed, unless they change something: such a request must not take effect after the end of its
+ * program, when another one may have taken over.  Call it once a second. */
+void operations_release_killed(struct mount *mount);
 /* After an unmount: closes and forgets all files. */
 void operations_forget_inodes(struct mount *mount);
