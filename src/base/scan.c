@@ -61,6 +61,16 @@ bool scan_process(pid_t id, struct process_stat *ret)
 		      &ret->state, &ret->parent, &ret->terminal, &ret->start) == 4;
 }
 
+bool scan_hangs(pid_t id, unsigned silent_s)
+{
+	enum { STOPPED_S = 3, BUSY_S = 20 };
+	struct process_stat process;
+
+	if (silent_s < STOPPED_S || !scan_process(id, &process))
+		return false;
+	return process.state == 'T' || (silent_s >= BUSY_S && (process.state == 'S' || process.state == 'R'));
+}
+
 void kill_children(void)
 {
 	int child;

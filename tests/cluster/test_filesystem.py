@@ -83,6 +83,16 @@ def test_cfsd_dies(cluster):
     cluster.wait_for(lambda _: cluster.lab.exec("node2", "cat", "/global/web/file", check=False).stdout == "one\n", why="the mount")
 
 
+@pytest.mark.long
+@pytest.mark.parametrize("daemon, node", [("cfs_serve", "node1"), ("cfsd", "node2"), ("cfsd", "node1")])
+def test_a_daemon_that_hangs_is_replaced(cluster, daemon, node):
+    do(cluster, "clrg switch -n node1 global-web-rg")
+    cluster.lab.sh("node3", "echo old >/global/web/shared")
+    cluster.lab.sh(node, f"cat /global/web/shared; pkill -STOP -x {daemon}")
+    cluster.lab.exec("node3", "timeout", "-s", "KILL", "30", "sh", "-c", "echo new >/global/web/shared")
+    cluster.wait_for(lambda _: cluster.lab.exec(node, "cat", "/global/web/shared", check=False).stdout == "new\n", why="the mount")
+
+
 def test_services_wait_for_it(cluster):
     """With SUNW.HAStoragePlus.  Its group may run on any node."""
     do(cluster, "clrt register SUNW.HAStoragePlus")

@@ -7,11 +7,13 @@
 #include "base/line_stream.h"
 #include "base/lines.h"
 #include "base/log.h"
+#include "base/scan.h"
 #include "base/shapes/effects.h"
 #include "node/clusterd/launch.h"
 
 #define LINE_MAX_BYTES  (1u << 20)
 #define RESTART_MS      1000
+#define PING_MS         1000
 
 struct child {
 	uv_loop_t *loop;
@@ -24,7 +26,8 @@ struct child {
 	int64_t  counter;
 	uv_process_t process;
 	uv_pipe_t pipe;
-	uv_timer_t restart;
+	uv_timer_t restart, ping;
+	unsigned silent_s;              /* pings without an answer */
 	bool     running, closing;      /* closing: waiting for libuv to close the handles of the last child */
 	unsigned open_handles;
 	struct buf in;
@@ -63,6 +66,7 @@ static void on_line(void *ctx, const char *line, size_t len)
 	_cleanup_shape_ const struct device_result *m = device_result_read(json);
 	char id[24];
 
+	c->silent_s = 0;
 	if (!m->json) {
 		log_err("%s sent something that is not a JSON object: %s", c->name, error.text);
 	} else {
@@ -136,6 +140,7 @@ static void start_child(struct child *c)
 	if (c->running || !c->config)
 		return;
 	c->running = true;
+	c->silent_s = 0;
 	c->open_handles = 2;
 	uv_pipe_init(c->loop, &c->pipe, 0);
 	c->pipe.data = c->process.data = c;
@@ -152,7 +157,30 @@ static void start_child(struct child *c)
 	line_stream_send((uv_stream_t *)&c->pipe, c->config);
 }
 
+static void on_ping(uv_timer_t *timer)
+{
+	struct child *c = timer->data;
+	_cleanup_json_ json_t *ping = NULL;
+
+	if (!c->running || c->closing)
+		return;
+	if (scan_hangs(c->process.pid, c->silent_s++)) {
+		log_err("%s has not answered for %u s, and is killed", c->name, c->silent_s - 1);
+		uv_process_kill(&c->process, SIGKILL);
+		return;
+	}
+	ping = ju_pack("{si,ss}", "id", 0, "op", "ping");
+	line_stream_send((uv_stream_t *)&c->pipe, ping);
+}
+
 /* ---- for the caller ---- */
+
+void child_watch(struct child *c)
+{
+	uv_timer_init(c->loop, &c->ping);
+	c->ping.data = c;
+	uv_timer_start(&c->ping, on_ping, PING_MS, PING_MS);
+}
 
 void child_configure(struct child *c, json_t *config)
 {

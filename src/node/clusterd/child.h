@@ -10,6 +10,7 @@
 struct child;
 /* path: absolute, borrowed for good.  ended runs in the loop, once for each request; request and result (DeviceResult) are borrowed. */
 struct child *child_new(uv_loop_t *loop, const char *path, void (*ended)(void *ctx, const json_t *request, const json_t *result), void *ctx);
+void child_watch(struct child *child);  /* sends it the request "ping" each second, and kills it if it hangs */
 /* Sends the configuration if it has changed.  The first one starts the child.  Takes config. */
 void child_configure(struct child *child, json_t *config);
 bool child_is_needed(const struct child *child);        /* it has a configuration */

@@ -230,5 +230,6 @@ struct devices *devices_new(uv_loop_t *loop, uint32_t self, void (*ended)(void *
 	d->devd = child_new(loop, PREFIX_SC "/devd", ended, ctx);
 	d->had_mount_points = access(path_state(PATH_MOUNT_POINTS), F_OK) == 0;
 	d->cfsd = child_new(loop, PREFIX_SC "/cfsd", ended, ctx);
+	child_watch(d->cfsd);
 	return d;
 }

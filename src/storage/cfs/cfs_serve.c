@@ -306,6 +306,8 @@ static void on_request(const json_t *json)
 		die(-EIO, "the first request must be \"serve\"");
 	} else if (streq(op, "members")) {
 		change_members(read_members(&request->members));
+	} else if (streq(op, "ping")) {
+		control_say(ju_pack("{s:s}", "event", "pong"));
 	} else if (streq(op, "drain")) {
 		drain();
 	} else {

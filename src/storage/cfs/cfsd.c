@@ -166,6 +166,8 @@ static void on_request(const json_t *json)
 
 	if (streq(op, "configure")) {
 		configure(json);
+	} else if (streq(op, "ping")) {
+		control_say(ju_pack("{s:s}", "event", "pong"));
 	} else if (streq(op, "mount")) {
 		add_mount(fs, request->self);
 	} else if (!mount) {

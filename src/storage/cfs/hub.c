@@ -1,6 +1,7 @@
 #include "storage/cfs/hub.h"
 
 #include <errno.h>
+#include <signal.h>
 #include <stdio.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -10,9 +11,11 @@
 #include "base/lines.h"
 #include "base/log.h"
 #include "base/paths.h"
+#include "base/scan.h"
 
 #define LINE_MAX_BYTES 65536
 #define BACKLOG 64
+#define PING_MS 1000
 
 enum wait { SERVES, WAIT_LISTENING, WAIT_OPEN, WAIT_COUNT };
 static const char *const wait_names[WAIT_COUNT] = { "", "listening", "open" };
@@ -25,6 +28,7 @@ struct caller {
 	enum wait wait;         /* SERVES: a server */
 	/* of a server: */
 	bool      open;
+	unsigned  silent_s;     /* pings without an answer */
 	char     *found;        /* what the other nodes must know; NULL: does not listen yet */
 	json_t   *values;       /* the same by name */
 };
@@ -39,6 +43,7 @@ static enum wait read_wait(const char *name)
 
 static struct {
 	uv_pipe_t listener;
+	uv_timer_t ping;
 	struct caller *callers;
 	const struct cfsd_request *config;
 } hub;
@@ -122,6 +127,7 @@ static void on_event(struct caller *c, const json_t *json)
 {
 	_cleanup_shape_ const struct cfs_server_event *event = cfs_server_event_read(json);
 
+	c->silent_s = 0;
 	if (streq(event->event, "listening")) {
 		free(c->found);
 		json_decref(c->values);
@@ -135,6 +141,25 @@ static void on_event(struct caller *c, const json_t *json)
 		tell_failure(c->name, event->text, event->error_number);
 	}
 	look_at_all();
+}
+
+/* The process monitor starts a new server.  Until a server listens, the time-out of its start method watches it.  On a parked node it is frozen. */
+static void ping_servers(uv_timer_t *timer)
+{
+	for (struct caller *c = hub.callers; c && !hub.config->parked; c = c->next) {
+		struct ucred peer;
+		int fd;
+
+		if (!c->found || uv_fileno((uv_handle_t *)&c->pipe, &fd) < 0 ||
+		    getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &(socklen_t){ sizeof peer }) < 0)
+			continue;
+		if (scan_hangs(peer.pid, c->silent_s++)) {
+			log_err("%s: the server has not answered for %u s, and is killed", c->name, c->silent_s - 1);
+			(void)kill(peer.pid, SIGKILL);
+		} else {
+			say(c, cfs_server_order_json(&(struct cfs_server_order) { .op = "ping" }));
+		}
+	}
 }
 
 /* ---- callers ---- */
@@ -229,6 +254,8 @@ static void open_socket(uv_loop_t *loop)
 	if (r == 0)
 		r = uv_listen((uv_stream_t *)&hub.listener, BACKLOG, on_connection);
 	(void)umask(old);
+	(void)uv_timer_init(loop, &hub.ping);
+	(void)uv_timer_start(&hub.ping, ping_servers, PING_MS, PING_MS);
 	if (r < 0)
 		log_err("cannot listen on %s: %s", path, uv_strerror(r));
 }
