@@ -12,7 +12,7 @@ JOBS     = $(shell nproc)
 MINUTES ?= 2
 export BUILD SUITE PARHELION_CACHE
 
-.PHONY: all build deps stage demo lint check check-release check-upgrade check-loaded check-long check-web screenshots check-import conformance install asan asan-check deb deb-check sim sim-long sim-cfs model mutants bench-failover bench-peers bench-agents bench-idle bench-manager bench-calm bench-scale bench-scale-lab bench-pmf bench-dispatch bench-cfs bench-storage bench-page chaos live vm clean
+.PHONY: all build deps stage demo lint check check-release check-upgrade check-loaded check-long check-web screenshots check-import conformance install asan asan-check deb deb-check sim sim-long sim-cfs model mutants bench-failover bench-peers bench-agents bench-idle bench-manager bench-calm bench-scale bench-scale-lab bench-pmf bench-dispatch bench-cfs bench-storage bench-page chaos chaos-storm live vm clean
 
 all: build
 
@@ -154,8 +154,13 @@ bench-page: stage
 bench-pmf: build
 	@$(PYTHON) bench/pmf.py $(BUILD) $(TAGS)
 
-# Random faults with real daemons: chaos MINUTES=10 [SEED=s] [NODES=n] [RESOURCES=300] [PARKING=no]; see tests/chaos/README.md.
+# Random faults in one cluster with all kinds of services: chaos MINUTES=60 [SEED=s] [FAULTS=a,b]; see tests/chaos/README.md.
 chaos: stage
+	@packaging/install-deps long-packages
+	@$(PYTHON) tests/chaos/whole_cluster.py $(BUILD) --minutes $(MINUTES) $(if $(SEED),--seed $(SEED)) $(if $(FAULTS),--faults $(FAULTS))
+
+# Fast, overlapping faults of the membership: chaos-storm MINUTES=10 [SEED=s] [NODES=n] [RESOURCES=300] [PARKING=no].
+chaos-storm: stage
 	@$(PYTHON) tests/chaos/chaos.py $(BUILD) --minutes $(MINUTES) $(if $(filter no,$(PARKING)),--no-parking) $(if $(SEED),--seed $(SEED)) $(if $(NODES),--nodes $(NODES)) \
 		$(if $(RESOURCES),--resources $(RESOURCES))
 

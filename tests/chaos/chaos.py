@@ -514,7 +514,7 @@ def main():
     in_own_namespace()
     seed = random.SystemRandom().randrange(1_000_000) if args.seed is None else args.seed
     shapes = [(args.nodes, args.nodes == 2)] if args.nodes else [(3, False), (2, True)]
-    again = f"make chaos MINUTES={args.minutes:g} SEED={seed}" + (f" NODES={args.nodes}" if args.nodes else "") + (
+    again = f"make chaos-storm MINUTES={args.minutes:g} SEED={seed}" + (f" NODES={args.nodes}" if args.nodes else "") + (
         f" RESOURCES={args.resources}" if args.resources else "") + (" PARKING=no" if args.no_parking else "")
     print(f"chaos, seed {seed}; again: {again}", flush=True)
     results, failures = [], []

@@ -58,7 +58,27 @@ def _process(pid):
     return None
 
 
-class ChaosLab(Lab):
+class ProcessLab(Lab):
+    def state(self, name):
+        """(state, time of the change in s), as written by the keeper of the node.  "up" stays until the keeper has noticed the end."""
+        data = json.loads((self.run / f"{name}.json").read_text())
+        return data["state"], data["mono_ns"] / 1e9
+
+    def pids(self, name, program):
+        """Host pids of the processes of a node that have this name, the oldest first."""
+        found = []
+        for folder, _, _ in os.walk(self._node_cgroup(name)):           # cgroups appear and disappear meanwhile
+            with contextlib.suppress(OSError):
+                pids = pathlib.Path(folder, "cgroup.procs").read_text().split()
+                found += [entry for entry in map(_process, pids) if entry and entry[2] == program]
+        return [pid for _, pid, _ in sorted(found)]
+
+    def daemon(self, name, daemon):
+        """Host pid of a daemon of a node, None when it does not run."""
+        return next(iter(self.pids(name, daemon)), None)        # the supervisors of pmfd have the same name, but started later
+
+
+class ChaosLab(ProcessLab):
     def _disk_of(self, name):
         return self.disks / "shared" / ".disks" / name
 
@@ -87,11 +107,6 @@ class ChaosLab(Lab):
     def shared(self, name):
         return self.disks / "shared" / name
 
-    def state(self, name):
-        """(state, time of the change in s), as written by the keeper of the node.  "up" stays until the keeper has noticed the end."""
-        data = json.loads((self.run / f"{name}.json").read_text())
-        return data["state"], data["mono_ns"] / 1e9
-
     def boot_id(self, name):
         with contextlib.suppress(OSError):
             return self.shared(f".boot-id.{name}").read_text().strip()
@@ -105,15 +120,6 @@ class ChaosLab(Lab):
         with contextlib.suppress(OSError), open(path, "wb", buffering=0) as filler:
             while True:
                 filler.write(bytes(1 << 16))
-
-    def daemon(self, name, daemon):
-        """Host pid of a daemon of a node, None when it does not run."""
-        found = []
-        for folder, _, _ in os.walk(self._node_cgroup(name)):           # cgroups appear and disappear meanwhile
-            with contextlib.suppress(OSError):
-                pids = pathlib.Path(folder, "cgroup.procs").read_text().split()
-                found += [entry for entry in map(_process, pids) if entry and entry[2] == daemon]
-        return min(found)[1] if found else None        # the supervisors of pmfd have the same name, but started later
 
 
 class Watcher:

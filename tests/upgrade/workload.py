@@ -96,34 +96,40 @@ class Writer:
         return [number for number, _ in self.told]
 
 
+def set_up(cluster, server=SERVER):
+    """The groups global-web-rg, web-sa-rg, web-rg and db-rg, on the disks "files" and "tables"."""
+    lab = cluster.lab
+    lab.disk_add("files", "64M", kind="scsi", wwid="naa.6001405aaaaaaaaa")
+    lab.disk_add("tables", "300M", kind="scsi", wwid="naa.6001405bbbbbbbbb")
+    for node in cluster.nodes():
+        lab.exec(node, "sh", "-c", "cat >/opt/server.py", input=server)
+        # 4e63efa does not guard a mount point, and at a boot the service may be faster than the mount.
+        lab.sh(node, "mkdir -p /global/web && chattr +i /global/web")
+        lab.sh(node, "echo '/dev/did/dsk/d2 /ha ext4 noauto 0 0' >>/etc/fstab")
+    lab.sh("node1", f"""set -e; exec 2>&1
+        cldevice populate
+        mkfs.ext4 -q -b 4096 /dev/did/dsk/d1
+        mkfs.ext4 -q /dev/did/dsk/d2
+        cluster mount d1 /global/web
+        cluster service add web --scalable --address app1 --port 7000 --run "python3 /opt/server.py"
+        clrt register SUNW.HAStoragePlus PARHELION.postgresql
+        clrg create db-rg
+        clrs create -g db-rg -t SUNW.HAStoragePlus -p FilesystemMountPoints=/ha disk
+        clrslh create -g db-rg app2
+        clrg online -eM -n node1 db-rg
+        install -d -o postgres -m 700 /ha/pg
+        cd /; runuser -u postgres -- {PG_BIN}/initdb -D /ha/pg -A trust
+        echo "host all all samenet trust" >>/ha/pg/pg_hba.conf
+        clrs create -g db-rg -t PARHELION.postgresql -p Resource_dependencies_offline_restart=disk \
+            -p Bin_dir={PG_BIN} -p Data_dir=/ha/pg postgresql""", timeout=300)
+
+
 class Workload:
     GROUPS = ("global-web-rg", "web-sa-rg", "db-rg")
 
     def __init__(self, cluster):
         self.cluster, lab = cluster, cluster.lab
-        lab.disk_add("files", "64M", kind="scsi", wwid="naa.6001405aaaaaaaaa")
-        lab.disk_add("tables", "300M", kind="scsi", wwid="naa.6001405bbbbbbbbb")
-        for node in cluster.nodes():
-            lab.exec(node, "sh", "-c", "cat >/opt/server.py", input=SERVER)
-            # 4e63efa does not guard a mount point, and at a boot the service may be faster than the mount.
-            lab.sh(node, "mkdir -p /global/web && chattr +i /global/web")
-            lab.sh(node, "echo '/dev/did/dsk/d2 /ha ext4 noauto 0 0' >>/etc/fstab")
-        lab.sh("node1", f"""set -e; exec 2>&1
-            cldevice populate
-            mkfs.ext4 -q -b 4096 /dev/did/dsk/d1
-            mkfs.ext4 -q /dev/did/dsk/d2
-            cluster mount d1 /global/web
-            cluster service add web --scalable --address app1 --port 7000 --run "python3 /opt/server.py"
-            clrt register SUNW.HAStoragePlus PARHELION.postgresql
-            clrg create db-rg
-            clrs create -g db-rg -t SUNW.HAStoragePlus -p FilesystemMountPoints=/ha disk
-            clrslh create -g db-rg app2
-            clrg online -eM -n node1 db-rg
-            install -d -o postgres -m 700 /ha/pg
-            cd /; runuser -u postgres -- {PG_BIN}/initdb -D /ha/pg -A trust
-            echo "host all all samenet trust" >>/ha/pg/pg_hba.conf
-            clrs create -g db-rg -t PARHELION.postgresql -p Resource_dependencies_offline_restart=disk \
-                -p Bin_dir={PG_BIN} -p Data_dir=/ha/pg postgresql""", timeout=300)
+        set_up(cluster)
         self.sql("create table t (n int)")
         self.steps = []         # when each one began
         self.writers = {"files": Writer(lab, FILE_CLIENT), "database": Writer(lab, DATABASE_CLIENT)}

@@ -1,0 +1,77 @@
+"""Builds the cluster of services.py in a lab."""
+import test_containers
+import workload
+
+from whole import services
+
+# As the server of the upgrade test, but it answers a probe without the file.
+SERVER = workload.SERVER.replace("        if line:\n", """\
+        if line == b"probe\\n":
+            self.wfile.write(line)
+        elif line:
+""")
+PROBE = """#!/bin/bash
+exec 3<>/dev/tcp/127.0.0.1/7000 && echo probe >&3 && read -r -u 3 || exit 100
+"""
+NGINX = """pid /run/nginx-ocf.pid;
+error_log /var/log/nginx-ocf.log;
+events {}
+http { access_log off; server { listen 8080; return 200 served; } }
+"""
+FILES = {"/opt/probe": PROBE, "/opt/box": test_containers.SERVER, "/etc/nginx-ocf.conf": NGINX}
+
+OFTEN = f"-p Thorough_probe_interval={services.PROBE_INTERVAL_S} -p Retry_interval={services.MEMORY_S}"
+SERVERS = f"{OFTEN} -p Probe_timeout={services.PROBE_TIMEOUT_S}"
+DISKS = f"{OFTEN} -p IOTimeout={services.PROBE_TIMEOUT_S} -p RebootOnFailure=TRUE"
+COMMANDS = f"""set -e; exec 2>&1
+    sync -f /ha
+    clrs set {DISKS} disk global-web
+    clrs set {SERVERS} -p Stop_timeout=30 postgresql
+
+    clrs disable web
+    clrs create -g web-rg -t SUNW.HAStoragePlus -p FilesystemMountPoints=/global/web {OFTEN} web-files
+    clrs set {SERVERS} -p Stop_timeout=30 -p Probe_command=/opt/probe \
+        -p Resource_dependencies_offline_restart=web-files web
+    clrs enable web
+
+    clrslh create -g box-rg -h 10.88.0.203 app3
+    clrs create -g box-rg -t SUNW.gds {SERVERS} -p Stop_timeout=10 -p Port_list=80/tcp \
+        -p Start_command=/opt/box -p Probe_command="wget -q -t1 -O/dev/null http://10.88.0.203/ || exit 100" box
+
+    clrt register ocf:heartbeat:nginx
+    clrg create ocf-rg
+    clrslh create -g ocf-rg app4
+    clrs create -g ocf-rg -t OCF.heartbeat.nginx {SERVERS} -p Stop_timeout=30 -p Check_level=10 \
+        -p configfile=/etc/nginx-ocf.conf -p status10url=http://127.0.0.1:8080/ -p status10regex=served www
+
+    clrg set -p Pingpong_interval={services.MEMORY_S} {" ".join(services.GROUPS)}
+    clrg online -eM box-rg ocf-rg"""
+
+
+def start_container(cluster, container):
+    test_containers.boot(cluster, container.partition(":")[2])
+
+
+def signal_container(cluster, container, signal):
+    machine, _, name = container.partition(":")
+    cluster.lab.sh(machine, f"kill -{signal} {test_containers.init(name)}")
+
+
+def sql(lab, query):
+    return lab.exec("client1", f"{workload.PG_BIN}/psql", "-h", "app2", "-U", "postgres", "-qAtc", query,
+                    timeout=60).stdout
+
+
+def build(cluster):
+    lab = cluster.lab
+    lab.variables["LAB_TAKEOVER_TIME"] = str(services.TAKEOVER_MS)
+    cluster.up(nodes=len(services.NODES), heartbeat_ms=services.HEARTBEAT_MS)
+    for node in services.NODES:
+        for path, text in FILES.items():
+            lab.exec(node, "install", "/dev/stdin", path, input=text)
+    workload.set_up(cluster, SERVER)
+    sql(lab, "create table t (id text)")
+    lab.exec("node1", "clrg", "create", "-n", ",".join(services.CONTAINERS), services.CONTAINER_GROUP)
+    for container in services.CONTAINERS:
+        start_container(cluster, container)
+    lab.sh("node1", COMMANDS, timeout=300)

@@ -1,0 +1,125 @@
+"""One fault after the other: strike, repair, wait for the recovery, check."""
+import collections
+import contextlib
+import subprocess
+import time
+import traceback
+
+from clusterlab_lib import LabError
+
+import verdict
+from whole import build, faults_of_nodes, faults_of_people, faults_of_software, judge, services, view
+from whole.clients import Client
+from whole.scene import NeedsPerson, Scene
+from whole.watcher import Watcher
+
+FAULTS = {**faults_of_nodes.FAULTS, **faults_of_software.FAULTS, **faults_of_people.FAULTS}
+FILES = {"web": "/global/web/lines", "files": "/global/web/log"}
+
+
+class Run:
+    def __init__(self, cluster, report):
+        self.cluster, self.lab, self.report = cluster, cluster.lab, report
+        self.clients = {name: Client(self.lab, name) for name in services.NEEDS}
+        self.watcher = Watcher(self.lab, self.clients, report)
+        self.scene = Scene(cluster, self.clients, self.watcher, report)
+        self.done = collections.Counter()
+        self.known = set()              # lost writes and ends that were reported
+
+    def stop(self):
+        self.watcher.stop()
+        for client in self.clients.values():
+            client.stop()
+
+    def play(self, kind, rng):
+        self.done[kind] += 1
+        self.report.fault = f"{self.done.total()} {kind}"
+        self.report.say(self.report.fault)
+        with self.reporting(), self.scene.repairs:
+            with self.reporting():              # before the repair, while the evidence is there
+                FAULTS[kind](self.scene, rng)
+        recovered = False
+        with self.reporting():
+            self.recover()
+            recovered = True
+        if not recovered:
+            self.rescue()
+        self.check_ends()
+        with self.reporting():
+            self.check_writes()
+
+    @contextlib.contextmanager
+    def reporting(self):
+        try:
+            yield
+        except (NeedsPerson, subprocess.TimeoutExpired) as error:
+            text = str(error) if isinstance(error, NeedsPerson) else f"a command hangs: {error.cmd[-6:]}"
+            self.report.violation(judge.PERSON, text, self.watcher.replies)
+        except Exception:
+            self.report.violation(judge.OTHER, traceback.format_exc(), self.watcher.replies)
+
+    def switch_on(self):
+        """Does what the machines of a site do by themselves: they boot, and start their programs."""
+        for node in services.NODES:
+            if self.lab.state(node)[0] != "up":
+                self.watcher.boot(node)
+        for client in self.clients.values():
+            with contextlib.suppress(LabError):         # its node has just ended
+                client.start()
+        for container in services.CONTAINERS:
+            machine = container.partition(":")[0]
+            if machine in self.watcher.live() and not self.lab.daemon(machine, "sc_ng_zones"):
+                with contextlib.suppress(LabError):     # then it is no member, which is a defect
+                    build.start_container(self.cluster, container)
+
+    def recover(self):
+        since = time.time()
+        self.scene.gone.clear()
+        self.scene.wait_status(lambda status: view.defects(status) + self.scene.unserved(since),
+                               meanwhile=self.switch_on)
+
+    def rescue(self):
+        """Acts as the person, so that the run can go on.  Raises NeedsPerson if not even that helps."""
+        self.report.say("  the test resets all nodes")
+        faults_of_nodes.cut_power(self.scene, *services.NODES)
+        self.scene.gone.clear()
+        self.scene.wait_status(view.motion, meanwhile=self.switch_on)
+        for line in ("clrg resume +", "clrg online -e -m +"):
+            self.scene.command(line, check=False)
+        self.recover()
+
+    def check_ends(self):
+        scene, watcher = self.scene, self.watcher
+        for node, when, majority in judge.healthy_ends(watcher.ends, scene.history, watcher.joined,
+                                                       scene.partings, scene.diskless):
+            if (node, when) not in self.known:
+                self.known.add((node, when))
+                path = self.lab.disk_path(node, "/var/cluster/logs/failfast.log")
+                texts = {"failfast": path.read_text(), "clusterd": self.cluster.log(node)}
+                text = verdict.obituary(node, when, majority, texts, scene.history)
+                self.report.violation(judge.ENDED, text)
+
+    def check_writes(self):
+        """Each node reads the lines of another one."""
+        for name, client in self.clients.items():
+            acknowledged = client.acknowledged[:]
+            if name == "database":
+                count, stored = judge.LOST_ROWS, build.sql(self.lab, "select id from t")
+            elif client.service in FILES:
+                reader = services.NODES[services.NODES.index(client.node or "node1") - 1]
+                count = judge.LOST_LINES
+                stored = self.lab.exec(reader, "cat", FILES[client.service], timeout=60).stdout
+            else:
+                continue
+            lost = [write for write in judge.lost_writes(acknowledged, stored) if write not in self.known]
+            if lost:
+                self.known.update(lost)
+                text = ", ".join(f"{write} of {verdict.clock(when)}" for write, when in lost[:5])
+                self.report.violation(count, text, number=len(lost))
+
+    def figures(self):
+        lines = [f"{self.done.total()} faults of {len(self.done)} kinds, {self.scene.forecasts} forecasts, "
+                 f"{len(self.watcher.ends)} ends of nodes"]
+        return lines + [f"{name}: {len(client.acknowledged)} requests served, {client.failed} failed; "
+                        f'failing while "Online" for at most {self.watcher.checks[name].longest:.1f} s'
+                        for name, client in self.clients.items()]

@@ -1,0 +1,33 @@
+"""What runs in the cluster, and its timers.  Data only."""
+from typing import NamedTuple
+
+NODES = ("node1", "node2", "node3")
+CONTAINERS = ("node1:one", "node2:three")       # the first has its own network, the second does not
+DISKS = {"files": "global-web-rg", "tables": "db-rg"}
+FAILOVER_GROUPS = ("db-rg", "web-sa-rg", "global-web-rg", "ocf-rg")
+SCALABLE_GROUP, CONTAINER_GROUP = "web-rg", "box-rg"
+GROUPS = (*FAILOVER_GROUPS, SCALABLE_GROUP, CONTAINER_GROUP)
+
+TAKEOVER_MS, HEARTBEAT_MS = 1500, 5000          # for two processors that other programs use, too
+PROBE_INTERVAL_S, PROBE_TIMEOUT_S = 2, 3
+TWO_PROBES_S = 2 * (PROBE_INTERVAL_S + PROBE_TIMEOUT_S)
+MEMORY_S = 30           # Retry_interval and Pingpong_interval: here faults are seconds apart, not months
+RECOVERY_S = 120        # a cluster that has not recovered by then needs a person
+
+# The groups that each client needs.  The writer on node1 is the client "files@node1".
+FILES = ("global-web-rg", "disk-d1")
+NEEDS = {"database": ("db-rg",), "web": ("web-rg", "web-sa-rg", *FILES), "container": ("box-rg",),
+         "ocf": ("ocf-rg",), **{f"files@{node}": FILES for node in NODES}}
+
+
+class Application(NamedTuple):
+    group: str
+    resource: str
+    program: str        # name of its main process
+    word: str           # in the command line of that process
+
+
+APPLICATIONS = (Application("db-rg", "postgresql", "postgres", "/ha/pg"),
+                Application("web-rg", "web", "python3", "/opt/server.py"),
+                Application("box-rg", "box", "nginx", "/tmp/nginx.conf"),
+                Application("ocf-rg", "www", "nginx", "/etc/nginx-ocf.conf"))

@@ -1,0 +1,69 @@
+"""Reads a reply of Status.  No side effects."""
+from whole import services
+
+
+def is_live(status):
+    return bool(status) and status["ready"] and not status["parked"]
+
+
+def members(status):
+    """Machines and containers."""
+    return {node["name"] for node in status["nodes"] + status["containers"] if node["member"]}
+
+
+def groups(status):
+    return {group["name"]: group for group in status["groups"] + status["device_groups"]}
+
+
+def placement(status):
+    """{group: the members where it is online}"""
+    up = members(status)
+    return {name: sorted(on["node"] for on in group["nodes"] if on["node"] in up and on["state"] in
+                         ("ONLINE", "ONLINE_FAULTED", "PENDING_ONLINE_BLOCKED"))
+            for name, group in groups(status).items()}
+
+
+def blemishes(status, name):
+    """What tells an administrator that a group does not serve; empty: it is shown as plainly Online."""
+    group, up = groups(status)[name], members(status)
+    active = {on["node"]: on["state"] for on in group["nodes"] if on["state"] != "OFFLINE"}
+    found = [] if active else [f"{name} is offline"]
+    found += [f"{name} is {state} on {node}" for node, state in active.items() if state != "ONLINE"]
+    found += [f"{name} is on the lost {node}" for node in active if node not in up]
+    found += [f"{resource['name']} is {on['state']}, {on['status']} on {on['node']}: {on['message']}"
+              for resource in group["resources"] for on in resource["nodes"]
+              if on["node"] in active and (on["state"], on["status"]) != ("ONLINE", "OK")]
+    if name == services.SCALABLE_GROUP:
+        found += [f"{node['name']}: {node['dispatch_fault']}" for node in status["nodes"]
+                  if node["member"] and node.get("dispatch_fault")]
+    return found
+
+
+def shows_online(status, client):
+    return is_live(status) and not any(blemishes(status, group) for group in services.NEEDS[client])
+
+
+def motion(status):
+    """What the cluster has not finished yet."""
+    return [f"{node['name']} is {node['state']}" for node in status["nodes"]
+            if node["state"] not in ("UP", "DOWN")] + [
+        f"{name} is {on['state']} on {on['node']}" for name, group in groups(status).items()
+        for on in group["nodes"] if on["state"] in ("PENDING_ONLINE", "PENDING_OFFLINE")]
+
+
+def defects(status):
+    """How the cluster differs from one that has recovered completely."""
+    found = [f"{node} is no member" for node in (*services.NODES, *services.CONTAINERS)
+             if node not in members(status)]
+    found += [f"{node['name']} is evacuated" for node in status["nodes"] if node["held_until"]]
+    found += [text for name in groups(status) for text in blemishes(status, name)]
+    found += [f"{path['node']} cannot use {disk['name']}" for disk in status["disks"]
+              for path in disk["paths"] if path["status"] != "Ok"]
+    found += [f"{path['a']} - {path['b']} is faulted" for path in status["paths"]
+              if path["status"] != "Path online"]
+    found += [f"{adapter['node']} has no public network" for adapter in status["ipmp"]
+              if adapter["adapter"] == "eth0" and adapter["status"] != "Online"]
+    instances = placement(status)[services.SCALABLE_GROUP]
+    if instances != list(services.NODES):
+        found.append(f"{services.SCALABLE_GROUP} runs only on {instances}")
+    return found

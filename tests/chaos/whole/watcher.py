@@ -1,0 +1,106 @@
+"""Asks each node for its status twice a second.  Notes ends and joins, and checks "Online"."""
+import json
+import socket
+import threading
+import time
+
+from clusterlab_lib import LabError
+
+import verdict
+from whole import judge, services, view
+
+PERIOD_S = 0.5
+STALE_S = 3             # an older reply is forgotten
+CALL = b'{"method": "org.parhelion.Cluster.Status"}\0'
+
+
+def ask(pid):
+    """The call of scstat, without the cost of a process."""
+    with socket.socket(socket.AF_UNIX) as link:
+        link.settimeout(STALE_S)
+        link.connect(f"/proc/{pid}/root/run/cluster/clusterd.sock")
+        link.sendall(CALL)
+        reply = b""
+        while not reply.endswith(b"\0"):
+            reply += link.recv(1 << 16) or b"\0"
+    reply = json.loads(reply[:-1])
+    return None if "error" in reply else reply["parameters"]
+
+
+class Watcher:
+    def __init__(self, lab, clients, report):
+        self.lab, self.clients, self.report = lab, clients, report
+        self.replies = dict.fromkeys(services.NODES, (0.0, None))       # (when it was asked for, status)
+        self.ends, self.joined = [], {node: [] for node in services.NODES}
+        self.noted = set()
+        self.lives = {}                 # node: (incarnation, when it was last a member)
+        self.checks = {name: judge.OnlineCheck() for name in clients}
+        self.done, self.lock = threading.Event(), threading.Lock()
+        self.threads = [threading.Thread(target=self._repeat, args=job, daemon=True) for job in
+                        [(self._check_online,), *((self._look, node) for node in services.NODES)]]
+        for thread in self.threads:
+            thread.start()
+
+    def stop(self):
+        self.done.set()
+        for thread in self.threads:
+            thread.join()
+
+    def live(self, since=0.0):
+        """{node: status} of the members that have answered lately."""
+        oldest = max(since, time.time() - STALE_S)
+        return {node: status for node, (when, status) in self.replies.items()
+                if when > oldest and view.is_live(status)}
+
+    def note_end(self, node):
+        with self.lock:
+            state, since = self.lab.state(node)
+            if state != "up" and since not in self.noted:
+                self.noted.add(since)
+                self.ends.append((node, state, since + time.time() - time.monotonic()))
+                self.lives.pop(node, None)
+                self.report.say(f"  {node}: {state}")
+
+    def boot(self, node):
+        """So that no end is missed."""
+        self.lab.wait_end(node)
+        self.note_end(node)
+        self.lab.boot(node)
+
+    def _repeat(self, job, *arguments):
+        while not self.done.wait(PERIOD_S):
+            try:
+                job(*arguments)
+            except Exception as error:          # a watcher that ends silently would find nothing
+                self.report.violation(judge.OTHER, f"the watcher: {error!r}")
+
+    def _look(self, node):
+        self.note_end(node)
+        now = time.time()
+        try:
+            status = ask(self.lab.pid(node))
+        except (LabError, OSError, ValueError):
+            status = None
+        self.replies[node] = now, status
+        if view.is_live(status):
+            self._note_life(node, next(n["incarnation"] for n in status["nodes"] if n["name"] == node), now)
+
+    def _note_life(self, node, incarnation, now):
+        with self.lock:
+            if any(end[0] == node and end[2] > now for end in self.ends):
+                return
+            before, last_seen = self.lives.get(node, (None, now))
+            if before not in (None, incarnation):
+                self.ends.append((node, "rejoined", last_seen + PERIOD_S))
+            if before != incarnation:
+                self.joined[node].append(now)
+            self.lives[node] = incarnation, now
+
+    def _check_online(self):
+        live = self.live()
+        for name, client in self.clients.items():
+            online = client.is_running() and any(
+                view.shows_online(status, name) for node, status in live.items() if client.node in ("", node))
+            begin = self.checks[name].look(time.time(), online, client.experience)
+            if begin:
+                self.report.violation(judge.FALSE_ONLINE, f"{name}, since {verdict.clock(begin)}", live)

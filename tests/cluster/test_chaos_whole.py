@@ -1,0 +1,148 @@
+"""The chaos test of a cluster with all kinds of services: its judge, and a short run."""
+import itertools
+import subprocess
+import sys
+
+import pytest
+
+from conftest import BUILD, SOURCE
+
+sys.path.insert(0, str(SOURCE / "tests/chaos"))
+
+import verdict                                          # noqa: E402
+from whole import judge, plan, services, view           # noqa: E402
+from whole.report import Report                         # noqa: E402
+
+NODES = list(services.NODES)
+
+
+def status(members=NODES, state="ONLINE", health="OK", fault=None, **places):
+    """places: db="node2" puts db-rg there.  state and health are those of db-rg."""
+    def group(name, nodes):
+        own = (state, health) if name == "db-rg" else ("ONLINE", "OK")
+        return {"name": name, "nodes": [{"node": node, "state": own[0]} for node in nodes], "resources": [
+            {"name": "r", "nodes": [{"node": node, "state": "ONLINE", "status": own[1], "message": ""}
+                                    for node in nodes]}]}
+    where = {**dict.fromkeys(services.GROUPS, "node1"), "web-rg": " ".join(members),
+             **{f"{name}-rg": nodes for name, nodes in places.items()}}
+    return {"ready": True, "parked": False, "disks": [], "paths": [], "ipmp": [],
+            "nodes": [{"name": node, "member": node in members, "held_until": 0, "dispatch_fault": fault}
+                      for node in NODES],
+            "containers": [{"name": name, "member": True} for name in services.CONTAINERS],
+            "groups": [group(name, nodes.split()) for name, nodes in where.items()],
+            "device_groups": [group("disk-d1", ["node1"])]}
+
+
+def test_lost_writes():
+    acknowledged = [("a.1", 1.0), ("a.2", 2.0), ("a.21", 3.0)]
+    assert judge.lost_writes(acknowledged, "a.1\na.2\na.3\na.21\n") == []
+    assert judge.lost_writes(acknowledged, "a.1\na.21\n") == [("a.2", 2.0)]
+
+
+@pytest.mark.parametrize("state, history, diskless, healthy", [
+    ("panicked", [], [], True), ("rejoined", [], [], True),
+    ("crashed", [], [], False),                                         # by the test
+    ("panicked", [("crash", "node2")], [], True),
+    ("panicked", [("crash", "node2"), ("crash", "node3")], [], False),
+    ("panicked", [("stop pmfd", "node1")], [], False),
+    ("panicked", [], [("node1", 95, 105)], False),
+    ("panicked", [], [("node2", 95, 105)], True),
+    ("panicked", [], [("node1", 50, 60)], True),
+])
+def test_healthy_nodes(state, history, diskless, healthy):
+    events = [verdict.Event(kind, node, 99.0) for kind, node in history]
+    assert len(judge.healthy_ends([("node1", state, 100.0)], events, {}, [], diskless)) == healthy
+
+
+@pytest.mark.parametrize("changes, defect", [
+    ({}, None), ({"db": ""}, "db-rg is offline"), ({"state": "ERROR_STOP_FAILED"}, "ERROR_STOP_FAILED"),
+    ({"health": "DEGRADED"}, "DEGRADED"), ({"web": "node1 node2"}, "runs only on"),
+    ({"members": NODES[:2]}, "node3 is no member"), ({"fault": "no route"}, "no route"),
+])
+def test_states_that_need_a_person(changes, defect):
+    found = view.defects(status(**changes))
+    assert defect in found[0] if defect else not found
+
+
+@pytest.mark.parametrize("changes, client, online", [
+    ({}, "database", True), ({"health": "FAULTED"}, "database", False), ({"health": "FAULTED"}, "web", True),
+    ({"state": "PENDING_OFFLINE"}, "database", False), ({"members": NODES[1:]}, "database", False),
+    ({"fault": "no route"}, "web", False), ({"global-web": ""}, "web", False),
+])
+def test_what_counts_as_online(changes, client, online):
+    assert view.shows_online(status(**changes), client) == online
+
+
+# Each function has the time.  answer: True, False, or None for a request that hangs.
+@pytest.mark.parametrize("answer, online, violations", [
+    (lambda t: True, lambda t: True, 0),
+    (lambda t: not 10 < t < 19, lambda t: True, 0),
+    (lambda t: not 10 < t < 22, lambda t: True, 1),
+    (lambda t: None if 10 < t < 22 else True, lambda t: True, 1),
+    (lambda t: None if t > 10 else True, lambda t: True, 1),
+    (lambda t: t % 0.75 > 0, lambda t: True, 1),                        # one instance of three
+    (lambda t: t % 5 > 0, lambda t: True, 0),
+    (lambda t: t < 10, lambda t: t < 19, 0),
+    (lambda t: t < 10, lambda t: not 15 < t < 30, 1),                   # Online again, but not served
+    (lambda t: not (10 < t < 22 or 40 < t < 52), lambda t: True, 2),
+])
+def test_online_while_clients_fail(answer, online, violations):
+    check, experience, found = judge.OnlineCheck(), judge.Experience(0), 0
+    for now in (tick / 4 for tick in range(1, 240)):
+        if answer(now) is not None:
+            experience = experience.after(experience.last, now, answer(now))
+        found += check.look(now, online(now), experience) is not None
+    assert found == violations
+
+
+def test_a_client_is_served_after_a_calm_time():
+    experience = judge.Experience(0).after(9, 10, False).after(10.9, 11, True)
+    assert not experience.is_served(0, 11)
+    experience = experience.after(11.9, 12, True)
+    assert experience.is_served(0, 12) and not experience.is_served(11, 12)
+    assert not experience.is_served(0, 15)                              # the next request hangs
+    assert judge.longest_wait([1, 2, 9, 10], 3, 11) == 6
+
+
+MOVES = {"groups": [{"group": "db-rg", "after": ["node2"], "interrupted": True}]}
+SIDES = {"groups": [], "sides": [{"nodes": NODES, "survives": True}]}
+
+
+@pytest.mark.parametrize("forecast, after, waits, error", [
+    (MOVES, status(db="node2"), {"database": 30, "web": 1}, None),
+    (MOVES, status(db="node3"), {}, "db-rg is online on ['node3']"),
+    (MOVES, status(db="node2", ocf="node2"), {}, "ocf-rg is online on ['node2']"),
+    (MOVES, status(db="node2"), {"web": 30}, "no interruption was forecast for web"),
+    (SIDES, status(), {}, None), (SIDES, status(NODES[:2]), {}, "the members are"),
+    (SIDES, None, {}, "the members are []"),
+])
+def test_forecasts(forecast, after, waits, error):
+    found = judge.forecast_errors(forecast, status(), after, waits)
+    assert len(found) == 1 and error in found[0] if error else not found
+
+
+@pytest.mark.parametrize("count", judge.COUNTS)
+def test_each_count_fails_the_run(count, tmp_path, capsys):
+    report = Report(tmp_path / "logs")
+    assert report.tally.is_clean()
+    report.violation(count, "why", number=2)
+    assert f"{count}: why" in capsys.readouterr().out
+    assert not report.tally.is_clean() and f"     2  {count}" in report.tally.lines()
+
+
+def test_a_seed_is_a_plan():
+    def first(seed):
+        return [(kind, rng.random()) for kind, rng in itertools.islice(plan.faults(seed, "abcdef"), 12)]
+    assert first(5) == first(5) != first(6)
+    assert sorted(kind for kind, _ in first(5)[:6]) == list("abcdef")
+
+
+@pytest.mark.long
+@pytest.mark.timeout(900)
+def test_a_short_run(lab_name):
+    faults = "crash-during-switch,evacuate,hang-www,kill-container,array-pulled,rp_filter,leave,shutdown"
+    done = subprocess.run([sys.executable, SOURCE / "tests/chaos/whole_cluster.py", BUILD, "--lab", lab_name,
+                           "--minutes", "10", "--count", "8", "--faults", faults], capture_output=True,
+                          text=True, check=False)
+    assert done.returncode == 0, done.stdout + done.stderr
+    assert "8 faults of 8 kinds, 3 forecasts" in done.stdout
