@@ -316,6 +316,7 @@ def test_table_that_was_changed_by_hand(cluster):
     def leave_and_change(value):
         on(cluster, "node3", "pkill", "-TERM", "-x", "clusterd")
         cluster.wait_members(["node1", "node2"])
+        cluster.wait_for(lambda _: cluster.cmd("node3", "pgrep", "-r", "D,R,S", "-x", "clusterd").returncode, why="the end of clusterd")
         on(cluster, "node3", ccradm, "changekey", "-v", value, "-k", "rg.prop.RG_description", "rgm_rg_hand", "--message", "alone")
 
     leave_and_change("lost")

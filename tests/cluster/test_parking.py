@@ -56,9 +56,9 @@ def service(cluster, group, name, command, *properties):
     cluster.cmd("node1", "clrs", "create", "-g", group, "-t", "SUNW.gds", *options, name, check=True)
 
 
-def run_method(cluster, node, *argv):
-    """pmfd runs it with a time limit of 2 s.  The output of the process is the answer of pmfd."""
-    call = {"method": "org.parhelion.Pmf.Run", "parameters": {"argv": argv, "timeout_ms": 2000}}
+def run_method(cluster, node, *argv, timeout_ms=2000):
+    """pmfd runs it.  The output of the process is the answer of pmfd."""
+    call = {"method": "org.parhelion.Pmf.Run", "parameters": {"argv": argv, "timeout_ms": timeout_ms}}
     return cluster.lab.popen(node, "python3", "-c", CALL_PMFD, json.dumps(call), **PIPES)
 
 
@@ -175,15 +175,15 @@ def test_parked_time_does_not_count(cluster):
                    input='#!/bin/sh\n[ ! -e /run/slow ] || { rm /run/slow; read -r _ </run/go; }\n')
     do(cluster, "clrg create -n node2 slow-rg")
     service(cluster, "slow-rg", "probed", "/bin/sleep 7001", "Network_aware=FALSE", "Probe_command=/opt/slow",
-            "Probe_timeout=2", "Thorough_probe_interval=1")
+            "Probe_timeout=5", "Thorough_probe_interval=1")
     do(cluster, "clrg online -eM slow-rg")
     probed = pids(cluster, "node2", "^/bin/sleep 7001")
     cluster.lab.sh("node2", "touch /run/slow")
     until(lambda: cluster.cmd("node2", "test", "-e", "/run/slow").returncode, "the probe")
     cluster.lab.sh("node2", "mkfifo /run/go2")
-    method = run_method(cluster, "node2", "/bin/cat", "/run/go2")
+    method = run_method(cluster, "node2", "/bin/cat", "/run/go2", timeout_ms=5000)
     until(lambda: pids(cluster, "node2", "^/bin/cat /run/go2"), "the method")
-    with away(cluster, "cut", NODES, 3):
+    with away(cluster, "cut", NODES, 6):
         pass
     cluster.lab.sh("node2", "echo >/run/go; echo done >/run/go2", timeout=10)   # hangs if one was killed
     result = json.loads(method.communicate("")[0])["parameters"]
