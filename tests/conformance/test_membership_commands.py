@@ -887,7 +887,8 @@ def test_every_option_is_tested(family, run):
     tried = [words(row[0]) for row in LISTINGS + REQUESTS + WRONG] + [["clnode", "list", "--json"], ["clnode", "show", "--json"]] + [
         words(line) for line in SIMULATED]
     for word in subcommands(run, family):
-        if word in ("corosync-conf", "create", "timeline", "history", "diff", "undo", "export", "apply", "restore", "import", "manager", "mount", "umount"):
+        if word in ("corosync-conf", "create", "timeline", "history", "diff", "undo", "export", "apply", "restore", "import", "manager", "mount", "umount") or (
+                family, word) == ("cluster", "check"):
             continue            # tested elsewhere
         used = {w.split("=")[0] for line in tried if line[1:2] == [word] and family.startswith(line[0]) for w in line}
         for names in re.findall(r"^  (-.*?)(?:  | [A-Z\[]|$)", run(family, word, "--help").stdout, re.M):
