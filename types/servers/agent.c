@@ -110,8 +110,13 @@ bool agent_server_runs(const struct agent *a)
 int agent_need_program(struct agent *a, const char *name, struct err *err)
 {
 	const char *path = agent_path(a, "Bin_dir", name);
+	_cleanup_free_ char *version = NULL;
 
-	return access(path, X_OK) == 0 ? 0 : err_set(err, -ENOENT, "cannot run %s: %s; install it, or correct Bin_dir", path, strerror(errno));
+	if (access(path, X_OK) < 0)
+		return err_set(err, -ENOENT, "cannot run %s: %s; install it, or correct Bin_dir", path, strerror(errno));
+	if (a->validating && (version = program_version(path)))
+		printf("compare: %s %s\n", path, version);
+	return 0;
 }
 
 int agent_need_file(struct agent *a, const char *property, const char *file, struct err *err)
