@@ -210,8 +210,8 @@ static struct fuse_entry_param entry_param(struct mount *m, const struct file_ha
 
 	/* An inode number may be used again for another file; then the handle differs. */
 	e.generation = HASH_START;
-	for (uint32_t i = 0; i < handle->length; i++)
-		e.generation = (e.generation ^ handle->bytes[i]) * 1099511628211ULL;
+	for (uint32_t k = 0; k < handle->length; k++)
+		e.generation = (e.generation ^ handle->bytes[k]) * 1099511628211ULL;
 	file_fill_stat(&e.attr, a);
 	inode_add(m, handle);
 	i = inode_find(m, e.ino);
