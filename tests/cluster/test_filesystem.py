@@ -45,6 +45,12 @@ def test_switch(cluster):
     assert cluster.lab.sh("node1", "cat /global/web/file") == "one\n"
 
 
+def test_a_lazy_unmount_is_repaired_while_a_file_is_open(cluster):
+    cluster.lab.sh("node3", """exec 3>/global/web/open; umount -l /global/web
+        until mountpoint -q /global/web; do sleep 0.1; done; echo still >&3""", timeout=30)
+    assert cluster.lab.sh("node3", "cat /global/web/open") == "still\n"
+
+
 def server(cluster, node="node1"):
     return cluster.wait_online("global-web-rg", node=node)
 

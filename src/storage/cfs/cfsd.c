@@ -15,7 +15,8 @@
 #include "storage/cfs/points.h"
 
 #define MOUNTS_MAX 256
-#define AGAIN_MS   5000
+#define RETRY_MS   5000		/* after a failed mount */
+#define REPAIR_MS  1000		/* after an umount by hand */
 
 static struct {
 	uv_loop_t *loop;
@@ -48,8 +49,7 @@ static void on_again(uv_timer_t *timer)
 		configure(d.config->json);
 }
 
-/* After a failed mount, or an umount by hand. */
-static void mount_later(void) { (void)uv_timer_start(&d.again, on_again, AGAIN_MS, 0); }
+static void mount_later(uint64_t ms) { (void)uv_timer_start(&d.again, on_again, ms, 0); }
 
 static void on_mounted(const char *name)
 {
@@ -61,14 +61,14 @@ static void on_unmounted(const char *name)
 {
 	log_notice("%s: unmounted", name);
 	say("unmounted", name, NULL);
-	mount_later();
+	mount_later(REPAIR_MS);
 }
 
 static void on_failed(const char *name, const char *text)
 {
 	log_err("%s: cannot mount it: %s", name, text);
 	say("failed", name, text);
-	mount_later();
+	mount_later(RETRY_MS);
 }
 
 static const struct mount_events events = { .mounted = on_mounted, .unmounted = on_unmounted, .failed = on_failed };

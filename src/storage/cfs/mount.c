@@ -10,6 +10,7 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "storage/cfs/operations.h"
+#include "storage/mount/filesystem.h"
 
 #define KEEP_BYTES   (64u << 20)        /* writes that are kept until they are on the disk */
 #define EARLY_BYTES  (4u << 20)         /* writes that only this node has.  Other requests wait behind them in the connection */
@@ -107,6 +108,18 @@ static int add_flags(const struct mount *m, struct fuse_args *args)
 	                                      flags & MS_NOEXEC ? "noexec" : "exec", flags & MS_RDONLY ? "ro" : "rw");
 
 	return fuse_opt_add_arg(args, text);
+}
+
+/* After "umount -l" the session lives as long as a program has a file open.  Linux 5.15 can mount it once more, so those programs go on, too. */
+static void attach_again(struct mount *m)
+{
+	_cleanup_free_ char *options = NULL;
+
+	if (!m->poll || m->retired || m->parked || fs_is_mounted(m->path))
+		return;
+	options = xasprintf("fd=%d", fuse_session_fd(m->session));
+	if (mount(m->end.self.name, m->path, "fuse.cfs", m->options.flags & (MS_NOSUID | MS_NODEV | MS_NOEXEC | MS_RDONLY), options) == 0)
+		log_warn("%s: another program has unmounted %s; it is mounted again", m->end.self.name, m->path);
 }
 
 static int mount_session(struct mount *m)
@@ -222,6 +235,7 @@ static void on_commit(uv_timer_t *timer)
 	inflight_commit(m->inflight, &out);
 	operations_carry_out(m, &out);
 	operations_release_killed(m);
+	attach_again(m);
 }
 
 int mount_again(struct mount *m, const char *path)
