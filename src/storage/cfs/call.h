@@ -24,7 +24,7 @@ struct inode {
 	uint64_t writes_per_sync; /* writes between the last two calls of fsync */
 };
 
-struct call { /* a request of the kernel; its address is the tag */
+struct call {			   /* a request of the kernel; its address is the tag */
 	struct call *next, **link; /* in the list of the mount */
 	struct mount *mount;
 	fuse_req_t req;

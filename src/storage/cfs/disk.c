@@ -143,7 +143,7 @@ static int mount_device(const struct disk_setting *s, struct err *err)
 	_cleanup_(strlist_done) struct strlist rest = { 0 };
 	_cleanup_free_ char *data = NULL;
 	struct err unsafe = { 0 };
-	unsigned long flags = MS_NOATIME | (cfs_options_read(s->options, &rest).flags & ~(unsigned long)MS_RDONLY);    /* the server writes its epoch */
+	unsigned long flags = MS_NOATIME | (cfs_options_read(s->options, &rest).flags & ~(unsigned long)MS_RDONLY); /* the server writes its epoch */
 
 	/* The tree log of btrfs writes the changes of one file before older ones of others. */
 	if (streq(s->fstype, "btrfs"))
@@ -1040,6 +1040,9 @@ struct cfs_message disk_execute(struct disk *d, uint32_t node, const struct cfs_
 	answer = execute(d, node, m, is_idle);
 	/* One bad sector is an error for one program.  But after a serious error the file system refuses everything. */
 	if (answer.error == -EIO && check_alive(d) < 0)
+		answer.error = -ESHUTDOWN;
+	/* ext4 also says ENOSPC if it cannot read its lists of free blocks and inodes. */
+	if (answer.error == -ENOSPC && ((fsync(d->own) < 0 && errno != ENOSPC) || check_alive(d) < 0))
 		answer.error = -ESHUTDOWN;
 	if (answer.error == -EROFS)
 		answer.error = -ESHUTDOWN;

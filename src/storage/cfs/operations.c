@@ -235,8 +235,8 @@ void finish(struct call *call)
 	free(call);
 }
 
-/* -ESTALE: another node has removed the file.  Its name may mean another file by now, and with this error the kernel looks it up again.  But a removed
- * directory simply has no entries. */
+/* -ESTALE: another node has removed the file.  Its name may mean another file by now, and with this error the kernel looks it up again.
+ * But a removed directory simply has no entries. */
 void reply_error(struct call *call, const struct cfs_message *answer)
 {
 	const struct inode *i = answer->error == -ESTALE ? inode_find(call->mount, call->asked_file) : NULL;
@@ -985,8 +985,8 @@ static void do_lseek(fuse_req_t req, fuse_ino_t node, off_t offset, int whence, 
 
 static void do_init(void *data, struct fuse_conn_info *conn)
 {
-	unsigned wanted = FUSE_CAP_POSIX_LOCKS | FUSE_CAP_FLOCK_LOCKS | FUSE_CAP_ASYNC_READ | FUSE_CAP_PARALLEL_DIROPS | FUSE_CAP_EXPLICIT_INVAL_DATA |
-			  FUSE_CAP_POSIX_ACL | FUSE_CAP_DONT_MASK;
+	unsigned wanted = FUSE_CAP_POSIX_LOCKS | FUSE_CAP_FLOCK_LOCKS | FUSE_CAP_ASYNC_READ | FUSE_CAP_PARALLEL_DIROPS |
+			  FUSE_CAP_EXPLICIT_INVAL_DATA | FUSE_CAP_POSIX_ACL | FUSE_CAP_DONT_MASK;
 
 	conn->want = conn->capable & wanted;
 	conn->max_write = conn->max_read = TRANSFER_BYTES;
