@@ -375,6 +375,28 @@ def test_changes_by_hand(cluster, free_disk):
 
 
 @pytest.mark.long
+def test_no_node_reboots_when_the_array_comes_back(cluster, free_disk):
+    """The other nodes pass their check at that moment, but the disk of the primary works, too."""
+    lab = cluster.lab
+    mount_new(cluster, "/array")
+    do(cluster, "clrg switch -n node1 array-rg")
+    for words in "unmonitor", "set -p IOTimeout=10 -p Thorough_probe_interval=1", "monitor":
+        do(cluster, f"clrs {words} array")
+    try:
+        for node in "node3", "node2", "node1":
+            lab.disk_cable(node, "shared", "hung")
+        cluster.wait_for(lambda _: any(cluster.cmd(node, "pgrep", "-f", "filesystem_monitor_[c]heck").stdout for node in ("node2", "node3")),
+                         why="the check")
+        assert "does not answer within 10 s" in do(cluster, "clrs status array")
+    finally:
+        for node in cluster.nodes():
+            lab.disk_cable(node, "shared", "ok")
+    cluster.wait_for(lambda _: "answers again" in cluster.log("node1"), why="the last read")
+    assert cluster.wait_online("array-rg") == "node1"
+    do(cluster, "cluster umount /array")
+
+
+@pytest.mark.long
 def test_the_disk_hangs(cluster, free_disk):
     """As long as it hangs on all nodes, a reboot gains nothing."""
     lab = cluster.lab

@@ -23,6 +23,7 @@ struct monitor {
 	struct method *m;
 	storage_read_fn *read;
 	struct probes  probes;
+	const char    *failed;          /* the device of the last probe that failed; may be NULL */
 	char          *told;            /* the status message about a fault; NULL: there is none */
 };
 
@@ -52,8 +53,10 @@ static int find_faulty(struct monitor *monitor, struct err *why)
 			(void)err_set(why, -p->result, "%s has become read-only after errors", p->what);
 		else if (p->result)
 			(void)err_set(why, -p->result, "%s: %s", p->what, strerror(p->result));
-		if (p->result)
+		if (p->result) {
+			monitor->failed = p->device;
 			return p->result;
+		}
 	}
 	return 0;
 }
@@ -95,7 +98,7 @@ static void act(struct monitor *monitor, int result, const char *why)
 		log_err("%s", err.text);
 	action = storage_decide(result, method_bool(m, "RebootOnFailure", false), method_group_restarts(m), method_int(m, "Retry_count", 2));
 	if (action == STORAGE_REBOOT) {
-		(void)storage_reboot(m, why, &err);
+		(void)storage_reboot(m, monitor->failed, why, &err);
 		log_err("RebootOnFailure is TRUE, but this node does not reboot: %s", err.text);
 		action = STORAGE_FAILOVER;
 	}
