@@ -93,6 +93,12 @@ resource type must take a password from a file, by a property such as Password\_
 For root, on a node that waits for a quorum because most nodes are gone for good. The command says the risk and asks. Then it restarts the cluster software of this
 node, which forms a cluster with its own configuration and the nodes that it reaches. The absent nodes and all quorum devices lose their votes, and the nodes are
 not fenced. *clquorum reset* gives the votes back.
+@more grow@
+Makes the ext4, xfs or btrfs on _PATH_ as large as its device, while programs use it. Run it on any node, as root. It fails if the device has no more room.
+
+Enlarge the device first. Each node with a path must see the new size, or it could not mount the file system any more. A SCSI disk is read again with
+*echo 1 >/sys/block/sdb/device/rescan*, a multipath disk then with *multipathd resize map* _NAME_, a partition with *partx -u*. The command refuses while
+the members see different sizes of the disk. It does not compare partitions, or the disks below LVM and DRBD.
 @more history@
 Shows the number, the time, the user and the table of each commit. Below the commits of one command it shows the command line, and the message
 if there is one. The cluster keeps the newest 512 commits, at most 1 MiB.
@@ -190,6 +196,9 @@ numbers. *--takeover-time* needs no running cluster. A value that leaves no safe
 
 Without *--takeover-time*, the delays of the last week follow for each node: round trip, scheduling delay, and what they leave of the present lease.
 The advised takeover\_time rests on the present round trip, and on delays that were reached in three different hours; outages do not count.
+@more trim@
+Does for _PATH_ what *fstrim*(8) does for a local file system: a thin volume or an SSD gets the free blocks back. Run it on any node, as root. *fstrim* and its
+timer do not reach a cluster file system. A switch of the file system ends the work early; the command then fails, and can be repeated.
 @more undo@
 *cluster history* shows the number _COMMIT_. All changes of that command are reverted, by the rules of *apply*. If a later commit has changed the same
 keys, *undo* refuses, and names that commit, its user and its time. *--dry-run* shows the changes and whether they would be accepted.

@@ -28,3 +28,15 @@ def test_changes_are_seen_at_once(cluster, request, fixture, point, number):
     for change, seen in STEPS:
         writer.sh(f"{there}; {change}")
         assert reader.sh(f"{there}; {LOOK}; {fill_cache}") == seen, change
+
+
+def test_ext4_grows(cluster, global_fs):
+    """The simulated machines may lack the capability for that."""
+    one, two = cluster.nodes
+    one.sh("clrg switch -n node1 global-x-rg")
+    assert "enlarge the device first" in two.sh("! cluster grow /global/x 2>&1")
+    one.sh("lvextend -L +8M vg1/data")
+    before = int(two.sh("stat -f -c %b /global/x"))
+    assert "has grown" in two.sh("cluster grow /global/x")
+    two.sh("clrg switch -n node2 global-x-rg")
+    assert int(one.sh("stat -f -c %b /global/x")) > before + 1900

@@ -225,6 +225,12 @@ static const struct form mount_forms[] = {
 static const struct form umount_forms[] = {
 	{ "", "5", NULL, PRIVILEGE_CHANGE, "unmount it on all members", cluster_umount, NULL, { "PATH", 1, 1 } },
 };
+static const struct form grow_forms[] = {
+	{ "", "", NULL, PRIVILEGE_CHANGE, "make a mounted cluster file system as large as its device", cluster_grow, NULL, { "PATH", 1, 1 } },
+};
+static const struct form trim_forms[] = {
+	{ "", "", NULL, PRIVILEGE_CHANGE, "give its free blocks back to the device, as fstrim does", cluster_trim, NULL, { "PATH", 1, 1 } },
+};
 
 static const struct option_info check_options[] = {
 	{ 'C', "check", "CHECK[,..]", "only these checks; cluster list-checks lists them" },
@@ -259,6 +265,7 @@ static const struct command_info subcommands[] = {
 	{ "cluster diff",          "show the changes between two commits",               NULL, 0, diff_forms, ARRAY_SIZE(diff_forms) },
 	{ "cluster export",        "export the configuration as XML or text",     TABLE(export_options, export_forms) },
 	{ "cluster force-quorum",  "go on without a majority that is gone for good",  TABLE(force_options, force_forms) },
+	{ "cluster grow",          "enlarge a cluster file system while it is in use", NULL, 0, grow_forms, ARRAY_SIZE(grow_forms) },
 	{ "cluster history",       "list the changes of the configuration",               TABLE(history_options, history_forms) },
 	{ "cluster import",        "import a configuration of Pacemaker",                 TABLE(import_options, import_forms) },
 	{ "cluster list",          "print the name of the cluster",                        TABLE(list_options, list_forms) },
@@ -283,6 +290,7 @@ static const struct command_info subcommands[] = {
 	{ "cluster status",        "show the state of the cluster",                       TABLE(status_options, status_forms) },
 	{ "cluster timeline",      "show past events and the duration of each step",     TABLE(timeline_options, timeline_forms) },
 	{ "cluster timers",        "show the timers of the cluster",                      TABLE(timers_options, timers_forms) },
+	{ "cluster trim",          "discard the free blocks of a cluster file system", NULL, 0, trim_forms, ARRAY_SIZE(trim_forms) },
 	{ "cluster umount",        "unmount a file system on all members",      &mount_options[3], 1, umount_forms, ARRAY_SIZE(umount_forms) },
 	{ "cluster undo",          "revert the changes of a command",                             apply_options, 1, undo_forms,
 	  ARRAY_SIZE(undo_forms) },

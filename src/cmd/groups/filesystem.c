@@ -263,8 +263,7 @@ const struct resource_config *filesystem_find(const struct objects *objects, con
 	return NULL;
 }
 
-/* "/global/web/" -> "/global/web"; caller frees. */
-static char *path_without_slash(const char *given)
+char *filesystem_path(const char *given)
 {
 	char *path = xstrdup(given);
 
@@ -275,7 +274,7 @@ static char *path_without_slash(const char *given)
 
 int cluster_mount(const struct cmdline *line)
 {
-	_cleanup_free_ char *path = path_without_slash(line->operands.v[1]), *what = xasprintf("mount %s", path);
+	_cleanup_free_ char *path = filesystem_path(line->operands.v[1]), *what = xasprintf("mount %s", path);
 	_cleanup_(filesystem_done) struct filesystem fs = { .path = path, .name = name_of(path) };
 	_cleanup_(objects_done) struct objects objects = { 0 };
 	struct err err = { 0 };
@@ -357,7 +356,7 @@ int filesystem_remove(const struct cmdline *line, const struct objects *objects,
 
 int cluster_umount(const struct cmdline *line)
 {
-	_cleanup_free_ char *path = path_without_slash(line->operands.v[0]), *what = xasprintf("unmount %s", path);
+	_cleanup_free_ char *path = filesystem_path(line->operands.v[0]), *what = xasprintf("unmount %s", path);
 	_cleanup_(objects_done) struct objects objects = { 0 };
 	int r = objects_read(line, &objects);
 

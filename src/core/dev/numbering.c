@@ -90,6 +90,17 @@ static void follow_moves(json_t *table, const struct numbering *n, uint32_t node
 	}
 }
 
+/* The size is part of the identity, so a disk that has grown would get a second id on a new path. */
+static void follow_growth(json_t *table, const struct numbering *n, uint32_t node)
+{
+	FOR_ALL(f, disks_of(n, node)) {
+		unsigned id = *f->id ? find_disk(table, name_of(n, node), f) : 0;
+
+		if (id && strtoull(f->size, NULL, 10) > strtoull(disktable_get(table, id, DISK_SIZE), NULL, 10))
+			disktable_set(table, id, DISK_SIZE, f->size);
+	}
+}
+
 /* A known path that leads to another disk now is left to numbering_repair(). */
 static bool add_new(json_t *table, const struct numbering *n, uint32_t node, const char *by)
 {
@@ -115,6 +126,8 @@ int numbering_add(json_t *table, const struct numbering *n, const char *by, stru
 {
 	bool fits = true;
 
+	FOR_EACH_NODE(node, nodes_of(n))
+		follow_growth(table, n, node);
 	FOR_EACH_NODE(node, nodes_of(n)) {
 		follow_moves(table, n, node);
 		fits &= add_new(table, n, node, by);

@@ -235,8 +235,10 @@ static json_t *paths_json(const struct disk_view *d, const struct cmm *cmm, cons
 	FOR_EACH_NODE(node, d->nodes) {
 		const char *name = rgm_node_name(rgm, node), *why, *status = path_status(d, cmm, inventory, node, name, &why);
 		_cleanup_free_ char *path = path_text(d, inventory, node, name);
+		json_int_t size = strtoll(found_disk(d, inventory, node, name)->size, NULL, 10);
 
-		ju_push(paths, ju_pack("{ss,ss,ss*,ss*}", "node", name, "status", status, "path", *path ? path : NULL, "fault", *why ? why : NULL));
+		ju_push(paths, ju_pack("{ss,ss,ss*,ss*,so*}", "node", name, "status", status, "path", *path ? path : NULL, "fault", *why ? why : NULL,
+				       "size", size ? json_integer(size) : NULL));
 		for (size_t i = 0; i < worst; i++)
 			if (streq(order[i], status))
 				worst = i;

@@ -18,6 +18,7 @@
 #include "storage/cfs/pool.h"
 #include "storage/cfs/port.h"
 #include "storage/cfs/server.h"
+#include "storage/cfs/upkeep.h"
 
 #define TICK_MS 1000
 #define STRANGERS_MAX 128       /* connections that have not proved the key; more are closed at once.  link.c closes each after 3 s */
@@ -70,7 +71,7 @@ static void report_state(void)
 	}
 	if (!server_is_drained(s.server))
 		return;
-	int r = disk_close(s.disk);
+	int r = upkeep_is_busy() ? 0 : disk_close(s.disk);      /* the end of the process stops a trim, and unmounts */
 
 	if (r < 0)
 		die(-EIO, strerror(-r));
@@ -140,9 +141,12 @@ static void change_members(nodeset members)
 static struct link_end *on_hello(void *owner, const struct link_hello *other)
 {
 	struct peer *p = nodeset_has(s.members, other->node) ? &s.peer[other->node] : NULL;
+	bool is_for_me = streq(other->name, s.self.name) && other->epoch == s.self.epoch;
 
 	(void)owner;
-	if (!p || !streq(other->name, s.self.name) || other->epoch != s.self.epoch) {
+	if (is_for_me && other->node == UPKEEP_NODE && !s.is_device)
+		return upkeep_hello(&s.key, &s.self, other);
+	if (!p || !is_for_me) {
 		log_warn("%s: refused node %u, which asks for %s in epoch %u", s.self.name, other->node, other->name, other->epoch);
 		return NULL;
 	}
@@ -165,6 +169,10 @@ static void on_message(void *owner, const struct link_hello *other, const struct
 	struct cfs_output out = { 0 };
 
 	(void)owner;
+	if (other->node == UPKEEP_NODE) {
+		upkeep_message(other, message);
+		return;
+	}
 	server_receive(s.server, other->node, &m, &out);
 	carry_out(&out);
 }
@@ -178,14 +186,18 @@ static void on_link_closed(void *owner, struct link *link, const char *why)
 			log_info("%s: no connection to node %u: %s", s.self.name, node, why);
 			return;
 		}
-	s.strangers--;
+	if (!upkeep_closed(link))
+		s.strangers--;
 }
 
 static void on_link_ready(void *owner, struct link *link, const struct link_hello *other)
 {
 	(void)owner;
 	s.strangers--;
-	s.peer[other->node].link = link;
+	if (other->node == UPKEEP_NODE)
+		upkeep_ready(link, other);
+	else
+		s.peer[other->node].link = link;
 }
 
 static const struct link_events link_events = { .hello = on_hello, .ready = on_link_ready, .message = on_message, .closed = on_link_closed };
@@ -272,6 +284,7 @@ static void serve(const struct cfs_server_order *request)
 	s.server = server_new(s.self.epoch, s.members, disk_answers(s.disk));
 	disk_orphans(s.disk, add_orphan, s.server);
 	s.pool = pool_new(s.loop, s.disk, on_disk);
+	upkeep_start(s.loop, &setting);
 	(void)uv_timer_init(s.loop, &s.tick);           /* always succeed */
 	(void)uv_timer_start(&s.tick, on_tick, TICK_MS, TICK_MS);
 	log_notice("%s: mounted %s in epoch %u", s.self.name, setting.device, s.self.epoch);

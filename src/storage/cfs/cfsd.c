@@ -9,6 +9,7 @@
 #include "base/control.h"
 #include "base/log.h"
 #include "base/paths.h"
+#include "storage/cfs/errand.h"
 #include "storage/cfs/hub.h"
 #include "storage/cfs/mount.h"
 #include "storage/cfs/native.h"
@@ -94,13 +95,9 @@ static void add_mount(const struct cfsd_filesystem *fs, int64_t node)
 
 static void set_server(struct mount *mount, const struct cfsd_filesystem *fs)
 {
-	struct sockaddr_storage a[8];
-	size_t n = 0;
+	struct sockaddr_storage a[ERRAND_ADDRESSES_MAX];
+	size_t n = errand_addresses(fs, a);
 
-	FOR_ALL(address, fs->addresses)
-		if (n < ARRAY_SIZE(a) && (uv_ip4_addr(address, (int)fs->port, (struct sockaddr_in *)&a[n]) == 0 ||
-		                          uv_ip6_addr(address, (int)fs->port, (struct sockaddr_in6 *)&a[n]) == 0))
-			n++;
 	if (n)
 		mount_set_server(mount, (uint32_t)fs->epoch, a, n);
 	else
@@ -131,7 +128,7 @@ static void configure(const json_t *json)
 {
 	const struct cfsd_request *config = cfsd_request_read(json);
 
-	hub_configure(d.loop, config);
+	hub_configure(d.loop, &d.key, config);
 	if (config->has.mount_points)
 		points_configure(&config->mount_points);
 	retire_others(config);

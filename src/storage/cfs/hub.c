@@ -12,13 +12,14 @@
 #include "base/log.h"
 #include "base/paths.h"
 #include "base/scan.h"
+#include "storage/cfs/errand.h"
 
 #define LINE_MAX_BYTES 65536
 #define BACKLOG 64
 #define PING_MS 1000
 
-enum wait { SERVES, WAIT_LISTENING, WAIT_OPEN, WAIT_COUNT };
-static const char *const wait_names[WAIT_COUNT] = { "", "listening", "open" };
+enum wait { SERVES, WAIT_LISTENING, WAIT_OPEN, WAIT_GROW, WAIT_TRIM, WAIT_COUNT };
+static const char *const wait_names[WAIT_COUNT] = { "", "listening", "open", "grow", "trim" };
 
 struct caller {
 	struct caller *next;
@@ -26,6 +27,7 @@ struct caller {
 	struct buf input;
 	char     *name;         /* of the file system; NULL: has not said it */
 	enum wait wait;         /* SERVES: a server */
+	struct errand *errand;  /* to a server, for WAIT_GROW and WAIT_TRIM */
 	/* of a server: */
 	bool      open;
 	unsigned  silent_s;     /* pings without an answer */
@@ -45,6 +47,7 @@ static struct {
 	uv_pipe_t listener;
 	uv_timer_t ping;
 	struct caller *callers;
+	const struct pmf_key *key;
 	const struct cfsd_request *config;
 } hub;
 
@@ -99,6 +102,21 @@ static void tell_failure(const char *name, const char *text, int64_t error_numbe
 	for (struct caller *c = hub.callers; c; c = c->next)
 		if (c->name && streq(c->name, name) && (c->wait == WAIT_LISTENING || c->wait == WAIT_OPEN))
 			answer_with(c, &(struct hub_answer) { .result = "error", .text = text, .error_number = error_number });
+}
+
+static void on_errand_done(void *owner, int error, const char *text)
+{
+	struct caller *c = owner;
+
+	c->errand = NULL;
+	answer_with(c, &(struct hub_answer) { .result = error ? "error" : "ok", .text = text, .error_number = -error });
+}
+
+static void begin_errand(struct caller *c, const struct cfsd_filesystem *fs)
+{
+	c->errand = errand_start(c->pipe.loop, hub.key, fs, wait_names[c->wait], on_errand_done, c);
+	if (!c->errand)
+		answer(c, "error", "it has no server yet: try again when its group is online", NULL);
 }
 
 /* ---- servers ---- */
@@ -184,12 +202,15 @@ static void end_caller(struct caller *c)
 		}
 	if (c->name && c->wait == SERVES)
 		tell_failure(c->name, "the server has ended", EIO);
+	if (c->errand)
+		errand_cancel(c->errand);
 	uv_close((uv_handle_t *)&c->pipe, on_freed);
 }
 
 static void on_first(struct caller *c, const json_t *json)
 {
 	_cleanup_shape_ const struct hub_greeting *request = hub_greeting_read(json);
+	const struct cfsd_filesystem *fs = FIND(hub.config->filesystems, name, request->name);
 
 	c->name = xstrdup(request->name);
 	if (streq(request->op, "serve")) {
@@ -198,9 +219,11 @@ static void on_first(struct caller *c, const json_t *json)
 	}
 	c->wait = read_wait(request->for_);
 	if (c->wait == WAIT_COUNT)
-		answer(c, "error", "\"for\" must be listening or open", NULL);
-	else if (!FIND(hub.config->filesystems, name, c->name))
+		answer(c, "error", "\"for\" must be listening, open, grow or trim", NULL);
+	else if (!fs)
 		answer(c, "error", "there is no cluster file system of this name", NULL);
+	else if (c->wait == WAIT_GROW || c->wait == WAIT_TRIM)
+		begin_errand(c, fs);
 	else
 		look(c);
 }
@@ -262,12 +285,13 @@ static void open_socket(uv_loop_t *loop)
 
 static bool is_same_list(struct intlist a, struct intlist b) { return a.n == b.n && (!a.n || memcmp(a.v, b.v, a.n * sizeof *a.v) == 0); }
 
-void hub_configure(uv_loop_t *loop, const struct cfsd_request *config)
+void hub_configure(uv_loop_t *loop, const struct pmf_key *key, const struct cfsd_request *config)
 {
 	bool changed = !hub.config || !is_same_list(hub.config->members, config->members);
 
 	if (!hub.config)
 		open_socket(loop);
+	hub.key = key;
 	hub.config = config;
 	for (struct caller *c = hub.callers; c && changed; c = c->next)
 		if (c->name && c->wait == SERVES)
