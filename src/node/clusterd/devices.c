@@ -12,6 +12,7 @@
 #include "base/shapes/cluster.h"
 #include "base/shapes/daemons.h"
 #include "core/ccr/ccr.h"
+#include "node/clusterd/cfs_links.h"
 #include "node/clusterd/child.h"
 #include "core/dev/disktable.h"
 #include "core/dev/inventory.h"
@@ -23,6 +24,7 @@ struct devices {
 	struct child *quorumd, *devd, *cfsd;
 	bool had_mount_points;  /* when this node was up last; cfsd may have to end their guards */
 	bool parked;
+	json_t *links;          /* of the last NetReport; NULL: none yet */
 	json_t *shared;         /* the last result of shared_names() */
 	struct child *zonesd[NODE_ID_MAX + 1];  /* by the id of the container; NULL: this node has never had it */
 	uv_loop_t *loop;
@@ -126,22 +128,11 @@ static json_t *devd_config(const struct devices *d, const json_t *table, const j
 
 /* ---- the configuration of cfsd ---- */
 
-/* On all private networks, also disabled ones: they may be the last that work. */
-static json_t *addresses_of(const json_t *table, uint32_t node)
-{
-	json_t *list = json_array();
-
-	for (size_t link = 0; link < LINKS_MAX; link++)
-		if (*infra_link(table, node, link, LINK_ADDRESS))
-			ju_push(list, ju_string(infra_link(table, node, link, LINK_ADDRESS)));
-	return list;
-}
-
 /* The start method has published epoch and port of the server. */
-static void add_server(const struct filesystem_config *filesystem, const json_t *table, uint32_t self)
+static void add_server(const struct devices *d, const struct filesystem_config *filesystem, const json_t *table, size_t place)
 {
 	_cleanup_json_ json_t *values = server_values_or_old(filesystem);
-	uint32_t node = (uint32_t)filesystem->node;
+	struct cfs_route route = { .self = d->self, .server = (uint32_t)filesystem->node, .filesystem = place };
 	int epoch, port;
 
 	json_object_del(filesystem->json, "values");    /* cfsd mounts a file system without a server again if any member changes */
@@ -149,15 +140,19 @@ static void add_server(const struct filesystem_config *filesystem, const json_t 
 		return;
 	ju_set_int(filesystem->json, "epoch", epoch);
 	ju_set_int(filesystem->json, "port", port);
-	json_object_set_new(filesystem->json, "addresses", node == self ? ju_pack("[s]", "127.0.0.1") : addresses_of(table, node));
+	json_object_set_new(filesystem->json, "addresses",
+			    route.server == d->self ? ju_pack("[s]", "127.0.0.1") : cfs_links_addresses(table, d->links, route));
 }
 
 static json_t *cfsd_config(const struct devices *d, const json_t *table, const struct rgm *rgm, json_t *list, json_t *points)
 {
 	json_t *members = json_array();
+	size_t place = 0;
 
-	FOR_EACH_READ(filesystem_config, filesystem, list)
-		add_server(filesystem, table, d->self);
+	FOR_EACH_READ(filesystem_config, filesystem, list) {
+		add_server(d, filesystem, table, place);
+		place += cfs_needs_server(filesystem->fstype);
+	}
 	FOR_EACH_NODE(node, rgm_not_dead(rgm))
 		ju_push(members, json_integer(node));
 	return ju_pack("{sb,si,ss,sI,so,sO,sO}", "parked", d->parked, "id", 0, "op", "configure", "self", (json_int_t)d->self, "members", members,
@@ -182,6 +177,12 @@ static void configure_containers(struct devices *d, const json_t *table)
 /* ---- for the shell ---- */
 
 void devices_park(struct devices *d, bool parked) { d->parked = parked; }
+
+void devices_links(struct devices *d, const json_t *report)
+{
+	json_decref(d->links);
+	d->links = json_deep_copy(json_object_get(report, "links"));
+}
 
 void devices_filesystems(struct devices *d, const struct ccr *ccr, const struct rgm *rgm)
 {

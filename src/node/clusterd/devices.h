@@ -14,7 +14,8 @@ struct devices *devices_new(uv_loop_t *loop, uint32_t self,
 			    void (*ended)(void *ctx, const json_t *request, const json_t *result), void *ctx);
 /* Sends the tables of quorum devices and shared disks to quorumd, if they have changed. */
 void devices_configure(struct devices *devices, const struct ccr *ccr);
-/* For the next devices_filesystems(). */
+/* Both are for the next devices_filesystems().  report: the NetReport of this node. */
+void devices_links(struct devices *devices, const json_t *report);
 void devices_park(struct devices *devices, bool parked);
 /* Sends the cluster file systems and the members to cfsd, if they have changed. */
 void devices_filesystems(struct devices *devices, const struct ccr *ccr, const struct rgm *rgm);

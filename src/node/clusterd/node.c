@@ -307,6 +307,7 @@ static void on_net(void *ctx, const json_t *report)
 	struct node *node = ctx;
 	struct engine_update u;
 
+	devices_links(node->devices, report);
 	engine_net(node->engine, node_time(node), report, &u);
 	node_take(node, &u);
 	api_networks_changed(node);

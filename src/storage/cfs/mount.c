@@ -211,9 +211,12 @@ static void connect_server(struct mount *m)
 void mount_set_server(struct mount *m, uint32_t epoch, const struct sockaddr_storage *addresses, size_t n)
 {
 	struct cfs_output out = { 0 };
+	bool moves = memcmp(m->address, addresses, sizeof *addresses) != 0;
 
 	m->addresses = MIN(n, (size_t)ADDRESSES_MAX);
 	memcpy(m->address, addresses, m->addresses * sizeof *addresses);
+	if (moves || epoch != m->end.self.epoch)
+		m->next_address = 0;
 	if (epoch != m->end.self.epoch) {
 		if (m->connecting)
 			link_close(m->connecting, "there is a new server");
@@ -222,6 +225,8 @@ void mount_set_server(struct mount *m, uint32_t epoch, const struct sockaddr_sto
 		inflight_server(m->inflight, epoch, &out);
 		operations_carry_out(m, &out);
 	}
+	if (moves && m->connecting)
+		link_close(m->connecting, "another link of the interconnect is preferred");
 	(void)uv_timer_stop(&m->retry);
 	if (!m->connecting)
 		connect_server(m);

@@ -18,7 +18,8 @@ struct mount *mount_new(uv_loop_t *loop, const struct pmf_key *key, const struct
 	struct cfs_options options, const struct mount_events *events);
 /* After it was unmounted.  -EBUSY: it is mounted. */
 int mount_again(struct mount *mount, const char *path);
-/* Who serves the file system from now on.  addresses: tried one after the other, until one works. */
+/* Who serves the file system from now on.  addresses: tried one after the other, until one works.  When another one
+ * becomes the first, the connection moves there. */
 void mount_set_server(struct mount *mount, uint32_t epoch, const struct sockaddr_storage *addresses, size_t n);
 /* While this node is parked, other nodes may change any file.  So programs wait, and the kernel drops its copies. */
 void mount_park(struct mount *mount, bool parked);
