@@ -1,4 +1,7 @@
-"""The jobs of "cluster grow" and "cluster trim", asked of cfsd as the commands do.  The server has a loop device, which can discard."""
+"""The jobs of "cluster grow" and "cluster trim", asked of cfsd as the commands do.
+
+The server has a loop device, which can discard.
+"""
 import fcntl
 import json
 import os
@@ -21,7 +24,8 @@ def fs(tmp_path, request):
         fs.start()
         (fs.folder / "root/run/cluster").mkdir(parents=True)
         fs.node[2].say(op="configure", self=2, members=[1, 2], filesystems=[
-            {"name": fs.name, "path": str(fs.path(2)), "epoch": fs.epoch, "port": fs.port, "addresses": ["127.0.0.1"]}])
+            {"name": fs.name, "path": str(fs.path(2)), "epoch": fs.epoch, "port": fs.port,
+             "addresses": ["127.0.0.1"]}])
         fs.node[2].wait_for("mounted")
         yield fs
     finally:
@@ -30,7 +34,7 @@ def fs(tmp_path, request):
 
 def ask(fs, job):
     connection = socket.socket(socket.AF_UNIX)
-    folder = os.open(fs.folder / "root/run/cluster", os.O_PATH)         # the whole path is too long for a socket
+    folder = os.open(fs.folder / "root/run/cluster", os.O_PATH)     # the whole path is too long for a socket
     connection.connect(f"/proc/self/fd/{folder}/cfsd.sock")
     os.close(folder)
     connection.sendall(json.dumps({"op": "wait", "name": fs.name, "for": job}).encode() + b"\n")
@@ -42,8 +46,8 @@ def answer(connection):
         return json.loads(lines.readline())["text"]
 
 
-@pytest.mark.parametrize("fs", ["ext4", pytest.param("xfs", marks=pytest.mark.long), pytest.param("btrfs", marks=pytest.mark.long)],
-                         indirect=True)
+@pytest.mark.parametrize("fs", ["ext4", pytest.param("xfs", marks=pytest.mark.long),
+                                pytest.param("btrfs", marks=pytest.mark.long)], indirect=True)
 def test_trim(fs):
     def used():
         return (fs.folder / "image").stat().st_blocks * 512

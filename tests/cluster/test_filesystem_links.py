@@ -33,8 +33,8 @@ def links(cluster, node):
 
 
 def wait_links(cluster, nodes, wanted):
-    cluster.wait_for(lambda _: sorted(link for node in nodes for link in links(cluster, node)) == wanted, timeout=20,
-                     why=f"connections of {nodes} on the links {wanted}")
+    cluster.wait_for(lambda _: sorted(link for node in nodes for link in links(cluster, node)) == wanted,
+                     timeout=20, why=f"connections of {nodes} on the links {wanted}")
 
 
 @pytest.mark.parametrize("primary", ["node3", "node2", "node1"])
@@ -65,7 +65,8 @@ def test_a_link_that_drops_only_these_connections(cluster):
     """The cluster takes the link for good, so cfsd has to find the other one by itself."""
     do(cluster, "clrg switch -n node1 global-web-rg")
     wait_links(cluster, ["node2"], [0])
-    cluster.lab.exec("node1", "nft", "-f", "-", input="""table ip wall { chain in { type filter hook input priority 0
+    cluster.lab.exec("node1", "nft", "-f", "-", input="""table ip wall { chain in {
+        type filter hook input priority 0
         ip daddr 10.88.1.1 tcp dport 7500-7699 drop; }; }""")
     try:
         cluster.lab.sh("node2", "touch /global/web/through", timeout=30)

@@ -1,4 +1,7 @@
-"""cluster grow and cluster trim, from a node that is not the primary.  test_cfs_upkeep.py has a disk that can discard."""
+"""cluster grow and cluster trim, from a node that is not the primary.
+
+The disks of a lab cannot discard; test_cfs_upkeep.py has one that can.
+"""
 import os
 from pathlib import Path
 
@@ -71,7 +74,8 @@ def test_grow(cluster, fstype):
     assert "on node2, which could not take over" in refusal(cluster, "cluster grow /global/web")
     read_size(cluster, "node2")
     do(cluster, "cldevice populate")
-    cluster.wait_for(lambda s: [int(d["size"]) for d in s["disks"]] == [image(cluster).stat().st_size], why="one disk with the new size")
+    cluster.wait_for(lambda s: [int(d["size"]) for d in s["disks"]] == [image(cluster).stat().st_size],
+                     why="one disk with the new size")
     if fstype == "ext4" and not EXT4_CAN_GROW:
         assert "CAP_SYS_RESOURCE" in refusal(cluster, "cluster grow /global/web")
         pytest.skip("ext4 grows online only with CAP_SYS_RESOURCE")
@@ -89,10 +93,11 @@ def test_with_a_cut_link(cluster, fstype):
     for link in "priv0", "priv1":
         cluster.lab.cut("node3", link, silent=True)
         try:
-            assert "cannot discard blocks" in refusal(cluster, "cluster trim /global/web")      # the disks of a lab
+            assert "cannot discard blocks" in refusal(cluster, "cluster trim /global/web")
         finally:
             cluster.lab.heal()
-        cluster.wait_for(lambda s: {path["status"] for path in s["paths"]} == {"Path online"}, why="both links")
+        cluster.wait_for(lambda s: {path["status"] for path in s["paths"]} == {"Path online"},
+                         why="both links")
 
 
 @pytest.mark.parametrize("fstype", ["xfs -f"], indirect=True)

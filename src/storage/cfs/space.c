@@ -88,7 +88,7 @@ static unsigned long long mib(uint64_t bytes)
 int space_grow(const struct space *s, char **ret, struct err *err)
 {
 	_cleanup_close_ int root = open(s->directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	struct statvfs before, after;
+	struct statvfs before, after = { 0 };
 	uint64_t bytes = 0;
 	int r;
 
