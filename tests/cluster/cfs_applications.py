@@ -28,7 +28,7 @@ def value(*key):
 
 
 def run(*argv):
-    return subprocess.run(argv, check=True, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True).stdout
+    return subprocess.check_output(argv, stdin=subprocess.DEVNULL, text=True)
 
 
 def records(done):
@@ -104,7 +104,8 @@ class Qemu:
     def work(self):
         run('qemu-img', 'create', '-f', 'qcow2', 'image', '64M')
         with subprocess.Popen(['qemu-io', '-f', 'qcow2', '-t', 'writeback', 'image'], text=True, bufsize=1,
-                              stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as qemu:
+                              stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+                              stderr=subprocess.STDOUT) as qemu:
             assert self.answer(qemu) == ''
             for n in rounds():
                 for command in (f'write -q {self.place(n)}', 'flush', f'read -q {self.place(n)}'):
@@ -168,7 +169,7 @@ class Git:
 
 
 class Rsync:
-    """Copies a changing tree from a local disk.  After each copy, a comparison by checksums must find nothing."""
+    """Copies a changing tree from a local disk.  Then a comparison by checksums must find nothing."""
 
     def work(self):
         with tempfile.TemporaryDirectory() as source:

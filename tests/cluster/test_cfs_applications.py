@@ -1,4 +1,4 @@
-"""Real programs work on the cluster file system through three power cuts of its server.  Another node checks their data."""
+"""Real programs work through three power cuts of the file server.  Another node checks their data."""
 import contextlib
 import os
 import signal
@@ -31,8 +31,8 @@ class Worker:
     """An application on node 1."""
 
     def __init__(self, fs, name):
-        self.process = subprocess.Popen([*PROGRAM, name], cwd=fs.path(1), stdin=subprocess.PIPE, stdout=subprocess.PIPE,
-                                        bufsize=0, start_new_session=True)
+        self.process = subprocess.Popen([*PROGRAM, name], cwd=fs.path(1), bufsize=0, start_new_session=True,
+                                        stdin=subprocess.PIPE, stdout=subprocess.PIPE)
         self.done = 0
 
     def work(self, rounds, part):
@@ -76,7 +76,7 @@ def worker(fs, name):
 
 
 def verify(fs, name, worker):
-    return subprocess.run([*PROGRAM, name, str(worker.done)], cwd=fs.path(2), timeout=120, check=False).returncode
+    return subprocess.call([*PROGRAM, name, str(worker.done)], cwd=fs.path(2), timeout=120)
 
 
 @pytest.mark.parametrize('name', NAMES)
