@@ -1,148 +1,332 @@
-"""Random file operations on two nodes, compared with a model in memory, while the server dies now and then.
+"""Random file operations on two nodes and on plain ext4, while the server dies now and then.
 
-cfs_model.py SEED [OPERATIONS] runs one seed; test_cfs.py runs some.  One operation at a time: the simulator tests concurrent ones.
+All results must be equal.  Each node has one program (cfs_actor.py), and that has a twin on ext4.
+One operation at a time: the simulator tests concurrent ones.
+cfs_model.py SEED [STEPS] runs one seed; test_cfs.py runs some.  JOURNAL=N shows N operations of a failure.
 """
+import collections
+import contextlib
+import fcntl
 import os
+import pickle
 import random
-import shutil
+import struct
+import subprocess
 import sys
 from pathlib import Path
 
+import cfs_actor
+from cfs_tools import FileSystem
+
+DISK = {'megabytes': 100, 'mkfs': ['-N', '400', '-m', '1']}         # write-behind needs 64 MiB of free space
+NODES = (1, 2)
+SLOTS = range(4)
+ACCESS_ACL, DEFAULT_ACL = 'system.posix_acl_access', 'system.posix_acl_default'
+KEEP_SIZE, PUNCH_HOLE, ZERO_RANGE = 1, 2, 16
+NO_REPLACE, EXCHANGE = 1, 2
+WRITES = ('replace', 'append', 'write')                             # their last argument is the data
+NEED_SPACE = ('replace', 'open', 'mkdir', 'symlink', 'link', 'set_xattr')
+
+
+class Program:
+    def __init__(self, directory):
+        self.process = subprocess.Popen([sys.executable, '-B', '-S', os.path.abspath(cfs_actor.__file__)], cwd=directory,
+                                        stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+
+    def call(self, user, operation, *args):
+        pickle.dump((user, operation, args), self.process.stdin)
+        self.process.stdin.flush()
+        return pickle.load(self.process.stdout)
+
+    def end(self):
+        self.process.kill()
+        self.process.communicate()
+
+
+def tree(top):
+    """All that is to be known about the files below top."""
+    found, first_name = {}, {}
+    for path in sorted(top.rglob('*')):
+        st, name = path.lstat(), str(path.relative_to(top))
+        contents = os.readlink(path) if path.is_symlink() else path.is_file() and cfs_actor.digest(path.read_bytes())
+        xattrs = {key: os.getxattr(path, key) for key in os.listxattr(path, follow_symlinks=False)}
+        found[name] = cfs_actor.attributes(st), first_name.setdefault(st.st_ino, name), contents, xattrs
+    return found
+
 
 class Model:
-    """The same operations on an ordinary directory; its behaviour is the expected one."""
-
-    def __init__(self, seed, paths, model):
-        self.random, self.paths, self.model = random.Random(seed), paths, model
-        self.open = []                                          # pairs of descriptors: (of the cluster file system, of the model)
+    def __init__(self, fs, plain, seed):
+        self.fs, self.random, self.top = fs, random.Random(seed), plain / 'top'
+        for root in (plain, fs.path(1)):
+            (root / 'top').mkdir()
+            (root / 'top').chmod(0o777)
+        self.ours = {node: Program(fs.path(node) / 'top') for node in NODES}
+        self.twins = {node: Program(self.top) for node in NODES}
+        self.slots = {node: {} for node in NODES}       # slot: the inode number on ext4
+        self.directories = set()                        # (node, slot)
+        self.vague = set()          # inodes with preallocated blocks, which ext4 calls holes unless they are cached
+        self.full = False
+        self.node, self.user = 1, 0
         self.journal = []
+        self.seen = collections.Counter()               # (operation, "ok" or its error)
 
-    def name(self):
-        folder = self.random.choice(['', '', 'd1/', 'd2/', 'd1/d3/'])
-        return folder + self.random.choice(['d1', 'd2', 'd3', 'f1', 'f2', 'f3', 'f4'])
+    def end(self):
+        for program in (*self.ours.values(), *self.twins.values()):
+            program.end()
 
-    def both(self, text, operation):
-        """Carries it out on a random node and on the model; results and errors must be equal."""
-        root = self.random.choice(self.paths)
-        got = []
-        for at in (root, self.model):
-            try:
-                got.append(operation(Path(at)))
-            except OSError as e:
-                got.append(f'errno {e.errno}')
-        self.journal.append(f'{Path(root).name}: {text}: {got[1]!r:.60}')
-        assert got[0] == got[1], f'{self.journal[-1]}, but got {got[0]!r:.200}'
+    def do(self, operation, *args):
+        """Carries it out on the node and on ext4.  Returns whether it succeeded."""
+        shown = ', '.join(f'{len(a)} bytes' if isinstance(a, bytes) and len(a) > 60 else repr(a) for a in args)
+        self.journal.append(f'node {self.node}, user {self.user}: {operation}({shown})')
+        got = self.ours[self.node].call(self.user, operation, *args)
+        self.journal[-1] += f' = {got!r:.200}'
+        failed = isinstance(got, str) and got.startswith('E')
+        self.seen[operation, got if failed else 'ok'] += 1
+        # No two disks are full at the same byte.  So ext4 has room, and leaves out what found none here.
+        if self.full and got == 'ENOSPC' and (operation in NEED_SPACE or self.renames_to_a_new_name(operation, args)):
+            return False
+        if self.full and operation in WRITES and not failed:
+            args = (*args[:-1], args[-1][:got])
+        want = self.twins[self.node].call(self.user, operation, *args)
+        assert got == want, f'{self.journal[-1]}\ncluster: {got!r}\next4:    {want!r}'
+        return not failed
+
+    def renames_to_a_new_name(self, operation, args):
+        return operation == 'rename' and not os.path.lexists(self.top / args[1])
+
+    def compare(self):
+        want = tree(self.top)
+        for node in NODES:
+            got = tree(self.fs.path(node) / 'top')
+            wrong = [f'{name}\ncluster: {got.get(name)}\next4:    {want.get(name)}'
+                     for name in sorted({*got, *want}) if got.get(name) != want.get(name)]
+            assert not wrong, f'node {node} sees: ' + '\n'.join(wrong)
+
+    # ---- arguments ----
+
+    def name(self, fits=os.path.lexists):
+        """Most often one that fits."""
+        r = self.random
+        for _ in range(r.choice([1, 20, 20, 20, 20])):
+            name = r.choice(['', '', 'd1/', 'd2/', 'd1/d3/']) + r.choice(['d1', 'd2', 'd3', 'f1', 'f2', 'f3', 'f4'])
+            if fits(self.top / name):
+                break
+        return name
+
+    def new_name(self, letter='f'):
+        return self.name(lambda p: p.name[0] == letter and os.path.isdir(p.parent) and not os.path.lexists(p))
+
+    def file_name(self):
+        return self.name(os.path.isfile)
+
+    def directory(self):
+        return self.random.choice(['.', self.name(os.path.isdir), self.name(os.path.isdir)])
+
+    def slot_or(self, name):
+        slots = sorted(self.slots[self.node])
+        return self.random.choice(slots) if slots and self.random.random() < 0.5 else name
+
+    def inode(self, file):
+        with contextlib.suppress(OSError):
+            return self.slots[self.node].get(file) or os.stat(self.top / file).st_ino
+        return None
+
+    def offset(self):
+        return self.random.choice([0, self.random.randrange(30000), self.random.randrange(40) * 4096])
+
+    def data(self):
+        return self.random.randbytes(self.random.choice([1, 100, 4096, 5000, 70000, 140000]))
+
+    def mode(self):
+        return self.random.choice([0o600, 0o644, 0o666, 0o755, 0o770, 0o777, 0o777, 0o1777, 0o2777, 0o6777])
+
+    def acl(self):
+        """Entries are (tag, id).  Tags: 1 owner, 2 user, 4 group, 8 another group, 16 mask, 32 others."""
+        r = self.random
+        named = [(1, -1), (2, r.choice([1001, 1003])), (4, -1), (8, 2000), (16, -1), (32, -1)]
+        entries = r.choice([named, named, [(1, -1), (4, -1), (32, -1)]])
+        return struct.pack('<I', 2) + b''.join(struct.pack('<HHi', tag, r.choice([0, 4, 5, 6, 7, 7]), who)
+                                               for tag, who in entries)
+
+    # ---- steps ----
+
+    def change_names(self):
+        r = self.random
+        self.do(*r.choice([
+            ('mkdir', self.new_name('d'), self.mode()),
+            ('mkdir', self.new_name('d'), 0o777),
+            ('rmdir', self.name(os.path.isdir)),
+            ('unlink', self.name()),
+            ('unlink', self.name()),
+            ('rename', self.name(), self.name(), r.choice([0, 0, NO_REPLACE, EXCHANGE])),
+            ('rename', self.name(), self.new_name(r.choice('df')), r.choice([0, 0, NO_REPLACE])),
+            ('link', self.file_name(), self.new_name()),
+            ('symlink', r.choice(['f1', '../f2', 'nowhere', 'long' * 30]), self.new_name())]))
+
+    def change_attributes(self):
+        r, file = self.random, self.slot_or(self.name())
+        self.do(*r.choice([
+            ('chmod', file, self.mode()),
+            ('chown', file, r.choice([-1, *cfs_actor.USERS]), r.choice([-1, 1001, 2000])),
+            ('utime', file, r.choice([None, r.randrange(cfs_actor.OLD)])),
+            ('set_xattr', file, 'user.x', r.randbytes(r.choice([0, 50, 1000]))),
+            ('set_xattr', file, ACCESS_ACL, self.acl()),
+            ('set_xattr', self.directory(), DEFAULT_ACL, self.acl()),
+            ('remove_xattr', file, r.choice(['user.x', ACCESS_ACL, DEFAULT_ACL]))]))
+
+    def look(self):
+        self.do(*self.random.choice([
+            ('stat', self.slot_or(self.name())),
+            ('stat', self.slot_or(self.new_name())),
+            ('access', self.name()),
+            ('readlink', self.name(os.path.islink)),
+            ('xattrs', self.slot_or(self.name())),
+            ('list', self.directory()),
+            ('list_long', self.directory())]))
+
+    def read(self):
+        file = self.slot_or(self.file_name())
+        self.do(*self.random.choice([
+            ('read', file, 0, 1 << 22),
+            ('read', file, self.offset(), 5000),
+            ('holes', file, self.inode(file) not in self.vague)]))
+
+    def write(self):
+        r, file = self.random, self.slot_or(self.file_name())
+        if self.full:
+            self.user = 0           # also a write that finds no room takes away the set-user-ID bit of a user's file
+        kind = r.choice(['replace', 'replace', 'append', 'write', 'write', 'truncate', 'fsync'])
+        if kind == 'replace':
+            name = r.choice([self.file_name(), self.new_name()])
+            if self.do('replace', name, self.data()):
+                self.vague.discard(self.inode(name))
+        elif kind == 'append':
+            self.do('append', self.file_name(), self.data())
+        elif kind == 'write':
+            for _ in range(r.choice([1, 4])):           # from the second one on, writes can be early
+                self.do('write', file, self.offset(), self.data())
+        elif kind == 'truncate':
+            self.do('truncate', file, self.offset())
+        else:
+            self.do('fsync', file)
+
+    def allocate(self):
+        if self.full:
+            return                  # it may be done in part, and does not say how far
+        file = self.slot_or(self.file_name())
+        mode = self.random.choice([0, KEEP_SIZE, PUNCH_HOLE | KEEP_SIZE, PUNCH_HOLE | KEEP_SIZE, ZERO_RANGE])
+        if self.do('fallocate', file, mode, self.offset(), self.offset() + 1) and not mode & PUNCH_HOLE:
+            self.vague.add(self.inode(file))
+
+    def open_or_close(self):
+        """Files stay open while others rename and remove them."""
+        r, slots = self.random, self.slots[self.node]
+        slot = r.choice(SLOTS)
+        if slot in slots:
+            self.do('stat', slot)
+            self.do('close', slot)
+            del slots[slot]
+        in_use = [inode for node in NODES for inode in self.slots[node].values()]
+        name, flags = r.choice([
+            (self.name(lambda p: self.inode(p) in in_use and p.is_file()), os.O_RDWR),       # so that locks meet
+            (self.name(lambda p: self.inode(p) in in_use and p.is_file()), r.choice([os.O_RDWR, os.O_RDONLY])),
+            (self.name(), r.choice([os.O_RDONLY, os.O_RDWR, os.O_WRONLY | os.O_APPEND, os.O_RDWR | os.O_TRUNC])),
+            (self.new_name(), os.O_RDWR | os.O_CREAT | r.choice([0, os.O_EXCL, os.O_SYNC]))])
+        if self.do('open', slot, name, flags, self.mode()):
+            slots[slot] = self.inode(name)
+            if (self.top / name).is_dir():
+                self.directories.add((self.node, slot))
+            else:
+                self.directories.discard((self.node, slot))
+
+    def lock(self):
+        """Not on directories: such locks connect only the programs of one node."""
+        r = self.random
+        slots = [slot for slot in sorted(self.slots[self.node]) if (self.node, slot) not in self.directories]
+        if not slots:
+            return
+        slot, span = r.choice(slots), (r.randrange(10), r.randrange(10))
+        kinds = [fcntl.F_RDLCK, fcntl.F_WRLCK]
+        self.do(*r.choice([
+            ('lock', slot, fcntl.F_SETLK, r.choice([*kinds, fcntl.F_UNLCK]), *span),
+            ('lock', slot, fcntl.F_OFD_SETLK, r.choice([*kinds, fcntl.F_UNLCK]), *span),
+            ('test_lock', slot, r.choice([fcntl.F_GETLK, fcntl.F_OFD_GETLK]), r.choice(kinds), *span),
+            ('flock', slot, r.choice([fcntl.LOCK_SH, fcntl.LOCK_EX, fcntl.LOCK_UN]))]))
 
     def step(self):
         r = self.random
-        a, b, n = self.name(), self.name(), r.randrange(30000)
-        data = bytes([r.randrange(1, 256)]) * r.choice([1, 100, 5000, 70000])
-        link_target = r.choice(['f1', '../f2', 'nowhere'])
-        mode = r.choice([0o600, 0o644, 0o755])
-        operations = {
-            'write': (5, lambda p: (p / a).write_bytes(data)),
-            'read': (5, lambda p: (p / a).read_bytes()),
-            'mkdir': (2, lambda p: os.mkdir(p / a)),
-            'rmdir': (1, lambda p: os.rmdir(p / a)),
-            'unlink': (2, lambda p: os.unlink(p / a)),
-            'rename': (4, lambda p: self.rename(p / a, p / b)),
-            'link': (2, lambda p: os.link(p / a, p / b, follow_symlinks=False)),
-            'symlink': (1, lambda p: os.symlink(link_target, p / a)),
-            'readlink': (1, lambda p: os.readlink(p / a)),
-            'truncate': (2, lambda p: os.truncate(p / a, n)),
-            'append': (3, lambda p: self.append(p / a, data)),
-            'write at': (4, lambda p: self.write_at(p / a, data, n)),
-            'chmod': (1, lambda p: os.chmod(p / a, mode)),
-            'utime': (1, lambda p: os.utime(p / a, (n, n))),
-            'list': (3, lambda p: sorted(x for x in os.listdir((p / a).parent) if x != 'lost+found')),
-            'stat': (3, lambda p: self.stat(p / a)),
-            'set xattr': (1, lambda p: os.setxattr(p / a, 'user.x', data[:50])),
-            'get xattr': (1, lambda p: os.getxattr(p / a, 'user.x')),
-        }
-        name = r.choices(list(operations), [weight for weight, _ in operations.values()])[0]
-        self.both(f'{name} {a} {b} {n} {len(data)}', operations[name][1])
-        if r.random() < 0.1:
-            self.open_or_close(a)
+        if r.random() < 0.3:        # a node that works alone for a while gets delegations
+            self.node = r.choice(NODES)
+        self.user = r.choice([0, 0, 0, *cfs_actor.USERS])
+        steps = {self.change_names: 5, self.change_attributes: 3, self.look: 5, self.read: 3, self.write: 4,
+                 self.allocate: 1, self.open_or_close: 2, self.lock: 5}
+        r.choices(list(steps), steps.values())[0]()
 
-    @staticmethod
-    def rename(a, b):
-        """Like mv(1), which looks at both names first.  See the limits in src/storage/cfs/README.md."""
-        return os.path.lexists(a), os.path.lexists(b), os.rename(a, b)
+    # ---- events ----
 
-    @staticmethod
-    def append(path, data):
-        fd = os.open(path, os.O_WRONLY | os.O_APPEND)
-        try:
-            return os.write(fd, data)
-        finally:
-            os.close(fd)
+    def fail_over(self, how):
+        self.journal.append(how)
+        getattr(self.fs, how)()
 
-    @staticmethod
-    def write_at(path, data, offset):
-        fd = os.open(path, os.O_WRONLY)
-        try:
-            return os.pwrite(fd, data, offset)
-        finally:
-            os.close(fd)
+    def fill(self, what):
+        self.user = 0
+        assert not self.do('fill', '../ballast', what) and self.journal[-1].endswith("'ENOSPC'"), self.journal[-1]
+        assert self.twins[1].call(0, 'empty', '../ballast') is None
+        self.full = True
 
-    @staticmethod
-    def stat(path):
-        st = os.lstat(path)
-        return oct(st.st_mode), st.st_nlink, None if path.is_dir() and not path.is_symlink() else st.st_size
+    def empty(self):
+        self.journal.append('the ballast is removed')
+        assert self.ours[self.node].call(0, 'empty', '../ballast') is None
+        self.full = False
 
-    def open_or_close(self, name):
-        """Files stay open while others rename and remove them."""
-        if len(self.open) > 3:
-            fds = self.open.pop(self.random.randrange(len(self.open)))
-            data = [os.pread(fd, 1 << 20, 0) for fd in fds]
-            assert data[0] == data[1], 'an open file has other contents'
-            for fd in fds:
-                os.close(fd)
-            return
-        root = self.random.choice(self.paths)
-        if (self.model / name).is_file():
-            self.open.append(tuple(os.open(Path(at) / name, os.O_RDWR) for at in (root, self.model)))
-            for fd in self.open[-1]:
-                os.pwrite(fd, b'open', 100)
-
-    def compare(self):
-        """The whole tree, seen from each node."""
-        def tree(root):
-            return {str(p.relative_to(root)): (self.stat(p), p.read_bytes() if p.is_file() else None)
-                    for p in sorted(Path(root).rglob('*')) if p.name != 'lost+found'}
-        want = tree(self.model)
-        for path in self.paths:
-            got = tree(path)
-            assert got == want, f'{path}: ' + ', '.join(k for k in set(got) | set(want) if got.get(k) != want.get(k))
+    def play(self, steps):
+        """Rounds of 500 steps.  The disk is full in a fifth of each."""
+        r = self.random
+        for i in range(steps):
+            self.step()
+            if i % 500 in (150, 350):
+                self.fail_over(r.choice(['crash', 'crash', 'switch']))
+            elif i % 500 == 300:
+                self.fill(r.choice(['blocks', 'blocks', 'inodes']))
+            elif i % 500 == 400:
+                self.empty()
+            if i % 100 == 99:
+                self.compare()
+        self.fail_over('crash')
+        self.compare()
 
 
-def run(fs, seed, operations=1500):
-    model = fs.folder / 'model'
-    shutil.rmtree(model, ignore_errors=True)
-    model.mkdir()
-    m = Model(seed, [fs.path(1), fs.path(2)], model)
+@contextlib.contextmanager
+def plain_ext4(folder):
+    image, point = folder / 'plain.img', folder / 'plain'
+    point.mkdir()
+    subprocess.run(['mkfs.ext4', '-q', '-b', '4096', *DISK['mkfs'], image, f'{DISK["megabytes"]}M'], check=True,
+                   capture_output=True)
+    subprocess.run(['mount', '-o', 'loop', image, point], check=True)
     try:
-        for i in range(operations):
-            m.step()
-            if i % 300 == 150:
-                m.random.choice([fs.crash, fs.crash, fs.switch])()
-            if i % 300 == 299:
-                m.compare()
-        for fds in m.open:
-            for fd in fds:
-                os.close(fd)
-        m.compare()
-    except BaseException:
-        print('\n'.join(m.journal[-25:]))
-        raise
+        yield point
+    finally:
+        subprocess.run(['umount', '-l', point], check=True)
+
+
+def run(build, folder, seed, steps):
+    """Returns how often each operation had which outcome."""
+    with contextlib.ExitStack() as stack:
+        fs = FileSystem(build, folder=folder, **DISK)
+        stack.callback(fs.stop)
+        fs.start()
+        model = Model(fs, stack.enter_context(plain_ext4(fs.folder)), seed)
+        stack.callback(model.end)
+        try:
+            model.play(steps)
+        except BaseException:
+            print(f'seed {seed}, the last operations:', *model.journal[-int(os.environ.get('JOURNAL', 40)):], sep='\n')
+            raise
+        return model.seen
 
 
 if __name__ == '__main__':
-    from cfs_tools import FileSystem
-    file_system = FileSystem(os.environ.get('BUILD', 'build'))
-    try:
-        file_system.start()
-        run(file_system, int(sys.argv[1]), int(sys.argv[2]) if len(sys.argv) > 2 else 1500)
-        print('seed', sys.argv[1], 'passed')
-    finally:
-        file_system.stop()
+    outcomes = run(os.environ.get('BUILD', 'build'), Path('/dev/shm'), int(sys.argv[1]),
+                   int(sys.argv[2]) if len(sys.argv) > 2 else 1500)
+    print(*(f'{operation} {outcome}: {n}' for (operation, outcome), n in sorted(outcomes.items())), sep=', ')
+    print('seed', sys.argv[1], 'passed')

@@ -457,9 +457,10 @@ def test_power_cuts(fs, cuts):
     check_writers(fs, writers)
 
 
-@pytest.mark.parametrize('seed', [pytest.param(n, marks=pytest.mark.long) for n in range(1, 12)])
-def test_random_operations(fs, seed):
-    cfs_model.run(fs, seed)
+@pytest.mark.parametrize('seed, steps', [(1, 500)])
+def test_random_operations_give_the_results_of_ext4(tmp_path, seed, steps):
+    seen = cfs_model.run(BUILD, tmp_path, seed, steps)
+    assert {'EACCES', 'EAGAIN', 'ENOSPC'} <= {outcome for operation, outcome in seen if operation != 'fill'}
 
 
 STRESSORS = ['lockf', 'fcntl', 'flock', 'rename', 'hdd', 'chmod', 'utime', 'seek', 'link', 'symlink', 'dir']
