@@ -128,6 +128,8 @@ Creates the group _NAME_-rg with a resource of the type _DCS.filesystem_, and br
 a device group (_/dev/vg1/web_), or with *-t nfs* and the like what *mount*(8) needs. If the disk has no device group yet, it gets one. PATH is created on
 each node. ext4, xfs and btrfs are mounted on one node, which serves the others; when it dies, another one takes over, and programs go on.
 *mount.cfs*(1m) lists the types and options. If a step fails, the command deletes the resource group and the device group that it has created.
+
+Each node runs *--all* after its boot. *mount.cfs*(1m) says which lines it takes. A line that fails does not stop the others.
 @more restore@
 _FILE_ is an export, as text or as XML. First create the cluster, and install the applications and their resource types on its nodes. The command then puts back
 the name and the properties of the cluster, the properties, load limits and fence settings of the nodes, containers, disks, quorum devices, types, device

@@ -8,23 +8,39 @@ mount.cfs - mount a file system on all members of the cluster
 
 */usr/cluster/bin/mount* *-g* [*-fnrvw*] [*-t* _TYPE_] [*-o* _OPTIONS_] [_DEVICE_] _PATH_
 
+*/usr/cluster/bin/mount* *-g* *-a* [*-fv*]
+
 *mount -t cfs* [*-o* _OPTIONS_] _DEVICE_ _PATH_
 
 # DESCRIPTION
 
-Both forms run *cluster mount*. Run one of them once, on one node. The cluster remembers the file system, and each node mounts it when it joins, until
+All forms run *cluster mount*. Run one of them once, on one node. The cluster remembers the file system, and each node mounts it when it joins, until
 *cluster umount*.
 
 The *mount*(8) of Linux knows neither *-g* nor the option _global_, so these need _/usr/cluster/bin/mount_. That command passes all other command lines to
 *mount*(8).
 
-Without _DEVICE_, the line of _PATH_ in _/etc/fstab_ is used. It has the type _cfs_ or the option _global_. It also needs _noauto_ or _nofail_, because
-the system mounts its file systems before the node is a member.
+Without _DEVICE_, the line of _PATH_ in _/etc/fstab_ or _/etc/vfstab_ is used. It has the option _global_, or in _/etc/fstab_ the type _cfs_. There it also
+needs _noauto_ or _nofail_, because the system mounts its file systems before the node is a member.
+
+# AT BOOT
+
+When a node has joined for the first time after its boot, it runs *cluster mount --all*, and logs the output. That mounts these global lines:
+
+- of _/etc/vfstab_: those with _yes_ in the sixth column;
+- of _/etc/fstab_: those without _noauto_. They need _nofail_, and 0 in the last column, so that the system does not run *fsck* on a disk that another node
+  uses. The system also tries to mount such a line before the node is a member, which fails and does no harm.
+
+A line on one node is enough. If the cluster has a file system at that path, the line has no effect, also if it differs. After *cluster umount*, remove the
+line on all nodes, or the next boot mounts it again.
 
 # OPTIONS
 
 *-g*, *-o global*
 	Mount on all members.
+
+*-a*
+	With *-g*: mount the lines that a boot would mount.
 
 *-t* _TYPE_, *-F* _TYPE_, *-o fstype=*_TYPE_
 	ext4 (the default), xfs, btrfs: one node mounts the device, and serves the others. nfs, nfs4, cifs, smb3, ceph, glusterfs, gfs2, ocfs2, lustre, beegfs,
@@ -48,6 +64,13 @@ the system mounts its file systems before the node is a member.
 *-o logging*, *noatime*
 	Always in force with ext4, xfs and btrfs. _ro_ is refused for these types. Other options go to the file system on the device.
 
+*-o log*, *largefiles*, *intr*, *xattr*, *dfratime*, *nodfratime*
+	Options of Solaris that ask for what ext4, xfs and btrfs do here anyway.
+
+*-o setuid*, *nosetuid*, *devices*, *nodevices*, *onerror=panic*
+	Options of Solaris. They become _suid_, _nosuid_, _dev_, _nodev_, and _errors=panic_ (ext4) or _fatal\_errors=panic_ (btrfs). xfs has no such option.
+	_nologging_, _nolargefiles_, _nointr_, _noxattr_ and other values of _onerror_ are refused.
+
 *-f*, *-n*, *-r*, *-v*, *-w*
 	As in *mount*(8). *-fv* prints the commands, and changes nothing.
 
@@ -65,6 +88,12 @@ A line of _/etc/fstab_ for *mount /global/web*:
 
 ```
 /dev/did/dsk/d4 /global/web cfs noauto,fstype=xfs,nosuid 0 0
+```
+
+A line of _/etc/vfstab_ that is mounted at boot:
+
+```
+/dev/global/dsk/d4 /dev/global/rdsk/d4 /global/web ext4 2 yes global,logging
 ```
 
 # EXIT STATUS

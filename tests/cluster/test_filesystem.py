@@ -334,6 +334,7 @@ FSTAB = """/dev/did/dsk/d1 /typed cfs noauto,fstype=ext4,nosuid 0 0
 
 
 def test_the_command_mount(cluster, free_disk):
+    cluster.lab.exec("node1", "mkfs.ext4", "-qF", "-b", "4096", "/dev/did/dsk/d1")
     cluster.lab.exec("node2", "sh", "-c", "cat >/etc/fstab", input=FSTAB)
     for words, code, said in [
             ("-gfv /dev/did/dsk/d1 /x", 0, "MountPoint=/x -p Device=/dev/did/dsk/d1 "), ("-fv -o global,logging d1 /x", 0, "MountOptions=logging x"),
@@ -344,6 +345,7 @@ def test_the_command_mount(cluster, free_disk):
     assert "nosuid" in cluster.lab.sh("node2", "/bin/mount /typed && echo one >/typed/file && findmnt /typed")
     read_everywhere(cluster, "/typed/file", "one\n")
     do(cluster, "cluster umount /typed")
+    cluster.lab.sh("node2", ": >/etc/fstab")
 
 
 @pytest.mark.long

@@ -53,6 +53,7 @@ MAY_BLOCK = {
     'src/base/door.c': ('path_mkdirs stat unlink', 'on /run, which is in memory'),
     'src/base/names.c': ('open getpwuid getgrnam fork waitpid', 'in the helper process, or before the loop when it is started'),
     'src/network/pnm/publicnet.c': ('FOR_LINES scan_text', 'on /proc; pnmconfig and pnmparams, before the loop and for pnmset'),
+    'src/node/clusterd/boot_mounts.c': ('open access', 'on a worker'),
     'src/node/clusterd/corosync_stats.c': ('cmap_initialize_map cmap_get', 'on a worker'),
     'src/node/clusterd/delay_watch.c': ('file_read file_write rename', 'writing is on a worker; the rest is before the loop'),
     'src/node/clusterd/devices.c': ('access', 'before the loop'),

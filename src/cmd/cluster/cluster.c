@@ -217,10 +217,12 @@ static const struct option_info mount_options[] = {
 	{ 'o', "options", "OPTION[,..]", "options of mount(8) for the device" },
 	{ 'g', "devicegroup", "GROUP", "device group with the device; not needed for d4 and /dev/GROUP/VOLUME" },
 	{ '5', "dry-run", NULL, "only print the commands" },
+	{ 'a', "all", NULL, "the global lines of /etc/fstab and /etc/vfstab" },
 };
 static const struct form mount_forms[] = {
 	{ "", "tog5", NULL, PRIVILEGE_CHANGE, "mount a file system on all members: d4 /global/web; prints the commands it runs", cluster_mount, NULL,
 	  { "DEVICE PATH", 2, 2 } },
+	{ "a", "5", NULL, PRIVILEGE_CHANGE, "mount those that are marked for the boot, unless the cluster has them", cluster_mount_all },
 };
 static const struct form umount_forms[] = {
 	{ "", "5", NULL, PRIVILEGE_CHANGE, "unmount it on all members", cluster_umount, NULL, { "PATH", 1, 1 } },

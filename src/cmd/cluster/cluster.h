@@ -29,6 +29,8 @@ int cluster_manager_show(const struct cmdline *line);
 int cluster_manager_set(const struct cmdline *line);
 int cluster_mount(const struct cmdline *line);
 int cluster_umount(const struct cmdline *line);
+/* filesystem_tables.c */
+int cluster_mount_all(const struct cmdline *line);
 /* filesystem_space.c */
 int cluster_grow(const struct cmdline *line);
 int cluster_trim(const struct cmdline *line);

@@ -5,6 +5,7 @@
 #include "base/disk_names.h"
 #include "storage/cfs/ask.h"
 #include "storage/cfs/options.h"
+#include "storage/cfs/solaris.h"
 #include "cmd/cluster/cluster.h"
 #include "cmd/disks/device_groups.h"
 #include "cmd/disks/disks.h"
@@ -23,6 +24,7 @@ struct filesystem {
 	const char *path;
 	char *name, *group;             /* "global-web", "global-web-rg" */
 	char *device;                   /* "/dev/did/dsk/d4" */
+	char *options;                  /* NULL or "": none */
 	char *disks;                    /* the device group; NULL: the members mount it without one */
 	char *nodes;                    /* "n1,n2": those of the device group; NULL: all */
 	const char *disk;               /* "d4": it needs a new device group; NULL: there is one */
@@ -34,6 +36,7 @@ static void filesystem_done(struct filesystem *fs)
 	free(fs->name);
 	free(fs->group);
 	free(fs->device);
+	free(fs->options);
 	free(fs->disks);
 	free(fs->nodes);
 }
@@ -47,6 +50,13 @@ static char *name_of(const char *path)
 		if (*s == '/')
 			*s = '-';
 	return name;
+}
+
+char *filesystem_group_name(const char *path)
+{
+	_cleanup_free_ char *name = name_of(path);
+
+	return xasprintf("%s-rg", name);
 }
 
 /* ---- the device ---- */
@@ -92,7 +102,7 @@ static char *device_path(const struct objects *objects, const char *given)
 static int find_device(const struct cmdline *line, const struct objects *objects, const char *given, const char *what, struct filesystem *fs)
 {
 	const struct group_status_list *groups = &objects->status->device_groups;
-	const struct disk_status *disk = disk_find(&objects->status->disks, given);
+	const struct disk_status *disk = disk_find_part(&objects->status->disks, given, &(const char *){ NULL });
 	_cleanup_free_ char *volumes = disk ? NULL : volume_group(given);
 	const char *wanted = cmdline_has(line, 'g') ? cmdline_get(line, 'g') : volumes;
 	const struct group_status *group = wanted ? FIND(*groups, name, wanted) : disk ? group_with_disk(groups, disk->name) : NULL;
@@ -148,8 +158,8 @@ static int make_resource(const struct cmdline *line, const struct filesystem *fs
 		step_property(&words, "GlobalDevicePaths", fs->disks);
 	if (cmdline_has(line, 't'))
 		step_property(&words, "FilesystemType", cmdline_get(line, 't'));
-	if (cmdline_has(line, 'o'))
-		step_property(&words, "MountOptions", cmdline_get(line, 'o'));
+	if (fs->options && *fs->options)
+		step_property(&words, "MountOptions", fs->options);
 	if (fs->is_device)
 		step_words(&words, "-p FilesystemType=" GLOBAL_DEVICE_TYPE " -p MountOptions=forcedirectio");
 	strlist_add(&words, fs->name);
@@ -204,41 +214,37 @@ static int wait_for_this_node(const struct cmdline *line, const struct filesyste
 static bool has_device_group(const struct objects *objects, const char *name) { return FIND(objects->status->device_groups, name, name); }
 
 /* A failed "cldevicegroup create" leaves its group if no node could take the disk, so this looks at what exists now. */
-static void undo(const struct cmdline *line, const struct objects *before, const struct filesystem *fs, bool made_group)
+static void undo(const struct cmdline *line, const struct objects *before, const struct filesystem *fs)
 {
 	_cleanup_(objects_done) struct objects now = { 0 };
 	bool made_disks = fs->disk && !has_device_group(before, fs->disks) && objects_read(line, &now) == EXIT_OK &&
 			  has_device_group(&now, fs->disks);
-	int code = 0;
+	int code;
 
-	if (!made_group && !made_disks)
-		return;
 	(void)printf("This step failed, so the earlier ones are undone:\n");
-	if (made_group)
-		code = step_on(line, "clresourcegroup delete -F", fs->group);
+	code = step_on(line, "clresourcegroup delete -F", fs->group);
 	if (made_disks)
 		code |= step_on(line, "cldevicegroup delete", fs->disks);
 	(void)puts(code ? "Not all steps could be undone.  Remove the cause, then repeat the delete commands that failed."
 			: "No new group is left to bring online.  Remove the cause, then repeat the command that you typed.");
 }
 
-/* When a step fails, the earlier ones are undone.  Types stay registered. */
+/* When a step fails, the earlier ones are undone.  Types stay registered.  The group comes first: if two nodes mount the same path at a time, only
+ * one of them gets further, and the other has nothing to undo. */
 static int add(const struct cmdline *line, const struct objects *objects, const struct filesystem *fs)
 {
-	int code = 0, r = EXIT_OK;
+	int code, r = EXIT_OK;
 
 	client_finish_steps();
+	code = make_group(line, fs);
+	if (code)
+		return EXIT_NUMBER + code;
 	if (fs->disk)
 		code = make_device_group(line, fs);
 	if (code == 0 && !FIND(objects->config->types, name, TYPE))
 		code = step_on(line, "clresourcetype register", TYPE);
 	if (code == 0)
-		code = make_group(line, fs);
-	if (code) {
-		undo(line, objects, fs, false);
-		return EXIT_NUMBER + code;
-	}
-	code = make_resource(line, fs);
+		code = make_resource(line, fs);
 	if (code == 0 && !fs->disks)
 		code = step_on(line, "clresourcegroup manage", fs->group);
 	if (code == 0 && !fs->disks && !cmdline_has(line, '5'))
@@ -248,7 +254,7 @@ static int add(const struct cmdline *line, const struct objects *objects, const 
 	if (code == 0 && r == EXIT_OK && !cmdline_has(line, '5'))
 		r = wait_for_this_node(line, fs);
 	if (code || r != EXIT_OK)
-		undo(line, objects, fs, true);
+		undo(line, objects, fs);
 	return r != EXIT_OK ? r : EXIT_NUMBER + code;
 }
 
@@ -278,20 +284,25 @@ int cluster_mount(const struct cmdline *line)
 	_cleanup_(filesystem_done) struct filesystem fs = { .path = path, .name = name_of(path) };
 	_cleanup_(objects_done) struct objects objects = { 0 };
 	struct err err = { 0 };
+	const char *type = cmdline_has(line, 't') ? cmdline_get(line, 't') : "ext4";
 	const struct group_config *group;
 	int r;
 
 	if (path[0] != '/' || !path[1])
 		return command_usage(line, "the second operand is the full path of a directory, such as /global/web");
-	if (cmdline_has(line, 't') && cfs_check_type(cmdline_get(line, 't'), &err) < 0)
+	if (cfs_check_type(type, &err) < 0)
 		return command_usage(line, "%s", err.text);
-	fs.group = xasprintf("%s-rg", fs.name);
+	if (cmdline_has(line, 'o') && !cfs_needs_server(type))
+		fs.options = xstrdup(cmdline_get(line, 'o'));
+	else if (cmdline_has(line, 'o') && solaris_options(cmdline_get(line, 'o'), type, &fs.options, &err) < 0)
+		return command_failed(line, EXIT_INVALID, what, err.text);
+	fs.group = filesystem_group_name(path);
 	r = objects_read(line, &objects);
 	if (r == EXIT_OK && filesystem_find(&objects, path, &group))
 		r = command_failed(line, EXIT_EXISTS, what, "the cluster mounts a file system there already");
 	else if (r == EXIT_OK && FIND(objects.config->groups, name, fs.group))
 		r = command_failed(line, EXIT_EXISTS, what, "there is a resource group with the name that it would get; choose another path");
-	if (r == EXIT_OK && cmdline_has(line, 't') && !cfs_needs_server(cmdline_get(line, 't')))
+	if (r == EXIT_OK && !cfs_needs_server(type))
 		fs.device = device_path(&objects, line->operands.v[0]);
 	else if (r == EXIT_OK)
 		r = find_device(line, &objects, line->operands.v[0], what, &fs);

@@ -4,6 +4,8 @@
 
 /* "/global/web/" -> "/global/web"; caller frees. */
 char *filesystem_path(const char *given);
+/* "/global/web" -> "global-web-rg"; caller frees. */
+char *filesystem_group_name(const char *path);
 /* The resource that mounts something on `path`; NULL: none. */
 const struct resource_config *filesystem_find(const struct objects *objects, const char *path, const struct group_config **ret_group);
 /* Makes the resource that shares the disk "d4", and brings it online.  what: for messages, such as "share d4". */

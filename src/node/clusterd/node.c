@@ -7,6 +7,7 @@
 #include "base/json.h"
 #include "base/log.h"
 #include "core/dev/disktable.h"
+#include "node/clusterd/boot_mounts.h"
 #include "node/clusterd/quarantine_file.h"
 #include "node/clusterd/rejoin.h"
 
@@ -295,6 +296,8 @@ void node_take(struct node *node, struct engine_update *u)
 	engine_update_done(&update);
 	refresh_types(node);
 	check_groups(node);
+	if (engine_is_ready(node->engine) && !node->stopping)
+		boot_mounts_start(node->loop);
 }
 
 static const json_t *on_infrastructure(void *ctx)

@@ -4,7 +4,7 @@ cfs_core = static_library('cfs_core', 'answers.c', 'callers.c', 'commits.c', 'in
 cfs_core_dep = declare_dependency(link_with: cfs_core, dependencies: [base_dep])
 
 # For methods and commands.
-cfs_ask = static_library('cfs_ask', 'ask.c', 'ext4.c', 'options.c', include_directories: inc, dependencies: [base_dep])
+cfs_ask = static_library('cfs_ask', 'ask.c', 'ext4.c', 'options.c', 'solaris.c', include_directories: inc, dependencies: [base_dep])
 cfs_ask_dep = declare_dependency(link_with: cfs_ask, dependencies: [base_dep])
 
 # The server: libuv and threads.

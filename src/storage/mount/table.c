@@ -147,6 +147,29 @@ static const char *line_start(const char *line)
 	return !*line || *line == '#' ? NULL : line;
 }
 
+static bool looks_global(const char *text)
+{
+	_cleanup_(strlist_done) struct strlist words = { 0 };
+
+	split_words(text, &words);
+	for (size_t i = 2; i < words.n; i++)
+		if (mount_line_is_global(&(struct mount_line) { .type = words.v[i], .options = words.v[i] }))
+			return true;
+	return false;
+}
+
+int mount_line_read_global(const char *text, struct mount_line *ret, struct err *err)
+{
+	int r;
+
+	if (!line_start(text) || !looks_global(text))
+		return 0;
+	r = read_line(text, ret, err);
+	if (r == 0 && !mount_line_is_global(ret))
+		r = err_set(err, -EINVAL, "global or cfs is in the wrong column; a line of vfstab has 7 columns, a line of fstab 4 to 6");
+	return r < 0 ? r : 1;
+}
+
 /* ---- the order ---- */
 
 static bool must_follow(const struct mount_line *line, const struct mount_line *other)

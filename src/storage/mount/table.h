@@ -34,6 +34,9 @@ int  mount_table_sort(struct mount_table *table, struct err *err);
 /* In the form of /etc/vfstab, with this text after each line; caller frees. */
 char *mount_table_text(const struct mount_table *table, const char *separator);
 
+/* 1: the line has the option global or the type cfs, and is now in *ret.  0: it is another line, of any kind.  -EINVAL: it is global, but wrong. */
+int  mount_line_read_global(const char *text, struct mount_line *ret, struct err *err);
+
 /* Finds the line of a mount point in the text of a file, and ignores the others, which may be of any kind (swap, proc).  name: of the file, for err.
  * -ENOENT: there is none; -EEXIST: there are two; -EINVAL: the line is wrong. */
 int  mount_table_find(const char *text, const char *name, const char *point, struct mount_line *ret, struct err *err);
