@@ -228,10 +228,10 @@ static const struct form umount_forms[] = {
 	{ "", "5", NULL, PRIVILEGE_CHANGE, "unmount it on all members", cluster_umount, NULL, { "PATH", 1, 1 } },
 };
 static const struct form grow_forms[] = {
-	{ "", "", NULL, PRIVILEGE_CHANGE, "make a mounted cluster file system as large as its device", cluster_grow, NULL, { "PATH", 1, 1 } },
+	{ "", "", NULL, PRIVILEGE_NONE, "make a mounted cluster file system as large as its device, as root", cluster_grow, NULL, { "PATH", 1, 1 } },
 };
 static const struct form trim_forms[] = {
-	{ "", "", NULL, PRIVILEGE_CHANGE, "give its free blocks back to the device, as fstrim does", cluster_trim, NULL, { "PATH", 1, 1 } },
+	{ "", "", NULL, PRIVILEGE_NONE, "give its free blocks back to the device, as root", cluster_trim, NULL, { "PATH", 1, 1 } },
 };
 
 static const struct option_info check_options[] = {
