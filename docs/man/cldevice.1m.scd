@@ -42,6 +42,8 @@ Each node reads a sector from its monitored disks every 10 s, and from a failed 
 @more populate@
 Prints the new device ids and paths. A disk that several nodes have, but that cannot be fenced, gets _default\_fencing=nofencing_, and the command says
 why. The lease of the nodes protects it then.
+
+It also records the new size of a disk that has grown. Without that, the disk would get a second id on a node that is added later.
 @more remove@
 The keys of this cluster are removed from the disks. If that fails, the disk is still removed from the configuration, and the command reports the
 error and fails. *populate* adds a disk again that is still there.

@@ -87,3 +87,25 @@ def test_a_job_that_waits_for_the_disk(fs):
     assert os.statvfs(fs.path(1)).f_blocks * 4096 > 500 << 20
     fs.server.kill()
     assert "does not take the request" in answer(ask(fs, "grow"))
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("fs", ["xfs"], indirect=True)
+def test_a_switch_during_a_job(fs):
+    os.truncate(fs.folder / "image", 600 << 20)
+    subprocess.run(["losetup", "--set-capacity", fs.device], check=True)
+    root = os.open(f"/proc/{fs.server.process.pid}/root{fs.folder}/disk", os.O_RDONLY)
+    fcntl.ioctl(root, FIFREEZE)
+    try:
+        askers = [ask(fs, "grow"), ask(fs, "grow")]
+        askers.remove(select.select(askers, [], [], 20)[0][0])
+        fs.server.say(op="drain")
+        fs.server.wait_for("drained")
+        assert fs.server.process.poll() is None     # so the stop method waits, and no other node mounts it
+    finally:
+        fcntl.ioctl(root, FITHAW)
+        os.close(root)
+    assert fs.server.process.wait(20) == 0
+    assert "repeat the command" in answer(askers[0])
+    fs.serve()
+    (fs.path(1) / "file").write_text("one")
