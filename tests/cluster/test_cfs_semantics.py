@@ -53,6 +53,19 @@ def test_users_leave_the_reserve_of_root(fs):
     assert sh(fs.path(2), "head -c 4M /dev/zero >root").stderr == ""
 
 
+@pytest.mark.parametrize("fs", [{"megabytes": 16}], indirect=True)
+def test_a_write_that_does_not_fit_changes_nothing(fs):
+    (fs.path(1) / "file").write_text("old")
+    assert "No space" in sh(fs.path(1), "cat /dev/zero >big; dd if=/dev/zero of=file bs=512K conv=notrunc").stderr
+    assert (fs.path(2) / "file").read_text() == "old"
+
+
+def test_only_root_keeps_the_setuid_bit_of_a_file_that_it_writes(fs):
+    change = "echo x >>file; stat -c %a file; fallocate -l 100 file; stat -c %a file"
+    assert sh(fs.path(1), f"touch file; chmod 4777 file; {change}").stdout == "4777\n4777\n"
+    assert sh(fs.path(1), change, NOBODY).stdout == "777\n777\n"
+
+
 CHURN = """import os, sys, time
 for i in range(150):
     if sys.argv[1] == 'unlink':

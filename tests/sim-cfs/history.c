@@ -8,7 +8,7 @@
  * - without an answer, because their node has died;
  * - writes whose node has died before the server, and that nobody has synced.  But if a living node has seen one, only an order with it fits;
  * - reads of such a node, because they may have seen such writes;
- * - the last early writes of a node that has died. */
+ * - the last early writes of a node that has died, and its stores that were not written back. */
 #include "sim.h"
 
 enum { EVENTS_MAX = 2048, PART_MAX = 256, SEEN_MIN = 1 << 10, SEEN_MAX = 1 << 22 };
@@ -31,10 +31,41 @@ static bool is_read(const struct event *e) { return e->what == READ_CELL || e->w
 
 static bool is_synced(const struct event *write)
 {
-	for (size_t i = 0; i < n_events; i++)
-		if (events[i].what == SYNC_FILE && events[i].file == write->file && events[i].begin > write->end && events[i].end)
+	uint64_t end = write->stored ? write->written : write->end;
+
+	for (size_t i = 0; end && i < n_events; i++)
+		if (events[i].what == SYNC_FILE && events[i].file == write->file && events[i].begin > end && events[i].end)
 			return true;
 	return false;
+}
+
+/* The node may have seen the write. */
+static void may_lose(struct event *w)
+{
+	w->optional = w->end;
+	for (size_t k = 0; k < n_events; k++)
+		if (events[k].node == w->node && events[k].life == w->life && events[k].file == w->file && is_read(&events[k]) &&
+		    events[k].end > w->begin)
+			events[k].ignored = true;
+}
+
+void history_written_back(uint32_t node, uint64_t file, uint64_t cell, uint64_t moment)
+{
+	for (struct event *e = events; e < events + n_events; e++)
+		if (e->dirty && e->node == node && e->file == file && e->cell == cell && e->end < moment) {
+			e->dirty = false;
+			e->written = sim_stamp();
+		}
+}
+
+void history_lose_stores(uint32_t node, uint32_t life)
+{
+	for (struct event *e = events; e < events + n_events; e++)
+		if (e->dirty && e->node == node && e->life == life) {
+			e->dirty = false;
+			e->end = 0;             /* its page may still be on its way */
+			may_lose(e);
+		}
 }
 
 void history_crash(uint32_t node, uint32_t life)
@@ -42,13 +73,8 @@ void history_crash(uint32_t node, uint32_t life)
 	for (size_t i = 0; i < n_events; i++) {
 		struct event *w = &events[i];
 
-		if (w->node != node || w->life != life || !is_write(w) || (w->end && is_synced(w)))
-			continue;
-		w->optional = w->end;
-		for (size_t k = 0; k < n_events; k++)
-			if (events[k].node == node && events[k].life == life && events[k].file == w->file && is_read(&events[k]) &&
-			    events[k].end > w->begin)
-				events[k].ignored = true;
+		if (w->node == node && w->life == life && is_write(w) && !(w->end && is_synced(w)))
+			may_lose(w);
 	}
 }
 

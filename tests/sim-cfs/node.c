@@ -10,8 +10,17 @@ struct process {
 	bool     busy;
 	struct event *event;            /* in the history; NULL: a lock, an open */
 	struct cfs_message request;
+	bool     is_fault;              /* its read only fills a page */
+	bool     is_void;               /* and the kernel removes that page at once */
+	bool     maps;                  /* the open file */
 	uint64_t open;                  /* file; 0: none */
 	struct cfs_lock lock;           /* held */
+};
+
+struct page {
+	bool     valid, dirty;
+	uint64_t value;
+	uint64_t writing;               /* since when the kernel writes it back; 0: it does not */
 };
 
 struct node {
@@ -19,10 +28,11 @@ struct node {
 	uint32_t life, unmounts;
 	struct inflight *inflight;
 	struct process process[PROCESSES];
-	struct { bool valid; uint64_t value; } cell[FILES_MAX][CELLS];
+	struct page cell[FILES_MAX][CELLS];
 	bool     names_valid, log_valid;
 	uint64_t names[NAMES], log[LOG_MAX];
 	size_t   n_log;
+	unsigned changing;              /* changes of names that the kernel makes in its copy; meanwhile it asks */
 };
 
 static struct node nodes[NODES_MAX + 1];
@@ -56,6 +66,7 @@ void node_boot(uint32_t node)
 
 void node_crash(uint32_t node)
 {
+	history_lose_stores(node, nodes[node].life);
 	history_node_died(node, nodes[node].life);
 	nodes[node].up = false;
 	nodes[node].inflight = inflight_free(nodes[node].inflight);
@@ -113,6 +124,94 @@ static void choose_lock(uint32_t node, uint32_t process, struct cfs_message *m)
 		sim_signal_later(node, process, below(3000));
 }
 
+/* ---- shared mappings ---- */
+
+enum { PAGE_TAGS = PROCESSES + 1 };     /* the first tag of a page that is written back */
+
+/* Meanwhile the kernel writes no page back, and the test uses none. */
+static bool is_truncating(const struct node *n, uint64_t file)
+{
+	for (const struct process *p = n->process; p < n->process + PROCESSES; p++)
+		if (p->busy && p->request.kind == CFS_TRUNCATE && p->request.file[0] == file)
+			return true;
+	return false;
+}
+
+/* True: one of these pages is not on the server yet. */
+static bool write_back(uint32_t node, uint64_t file, uint64_t first, uint64_t count)
+{
+	bool any = false;
+
+	for (uint64_t cell = first; cell < first + count; cell++) {
+		struct page *page = &nodes[node].cell[file][cell];
+		struct cfs_message m = { .kind = CFS_WRITE, .file = { file }, .offset = cell * 8, .is_page = true };
+		struct cfs_output out = { 0 };
+
+		any |= page->dirty || page->writing;
+		if (!page->dirty || page->writing || is_truncating(&nodes[node], file))
+			continue;
+		page->dirty = false;
+		page->writing = sim_stamp();
+		m.bytes = cfs_bytes_new(&page->value, 8);
+		inflight_request(nodes[node].inflight, PAGE_TAGS + file * CELLS + cell, &m, &out);
+		cfs_bytes_unref(m.bytes);
+		sim_carry_out(node, &out);
+	}
+	return any;
+}
+
+static void page_written(uint32_t node, uint64_t index, const struct cfs_message *answer)
+{
+	struct page *page = &nodes[node].cell[index / CELLS][index % CELLS];
+
+	if (!answer->error)
+		history_written_back(node, index / CELLS, index % CELLS, page->writing);
+	else if (answer->error != -ENOTCONN)
+		sim_fail("a page cannot be written back: %s", strerror(-answer->error));
+	page->writing = 0;
+}
+
+static bool takes_pages(const struct cfs_message *drop, uint64_t file)
+{
+	for (size_t i = 0; i < CFS_FILES_MAX; i++)
+		if (file && drop->file[i] == file)
+			return !(drop->spared >> i & 1);
+	return false;
+}
+
+bool node_writes_back(uint32_t node, const struct cfs_message *drop)
+{
+	bool any = false;
+
+	for (uint64_t file = 0; file < FILES_MAX; file++)
+		if (takes_pages(drop, file))
+			any |= write_back(node, file, drop->offset / 8, drop->length ? 1 : CELLS);
+	return any;
+}
+
+/* What the kernel does before a system call.  False: the call has to wait for that. */
+static bool prepare(uint32_t node, const struct event *e, const struct cfs_message *m)
+{
+	const struct node *n = &nodes[node];
+
+	if (e->what == SYNC_FILE || e->what == FLUSH_FILE)
+		return !write_back(node, e->file, 0, CELLS);
+	if (e->what == READ_CELL && m->keep)
+		return !is_truncating(n, e->file);
+	for (size_t i = 0; e->what == TRUNCATE_ALL && i < CELLS; i++)
+		if (n->cell[e->file][i].writing)
+			return false;
+	return (e->what != READ_CELL && e->what != WRITE_CELL) || !write_back(node, e->file, e->cell, 1);
+}
+
+static void remove_pages(struct node *n, uint64_t file)
+{
+	for (size_t i = 0; i < CELLS; i++)
+		n->cell[file][i].valid = n->cell[file][i].dirty = false;
+	for (struct process *p = n->process; p < n->process + PROCESSES; p++)
+		p->is_void |= p->busy && p->request.file[0] == file;
+}
+
 /* ---- programs ---- */
 
 static void send(uint32_t node, uint32_t process, const struct cfs_message *m)
@@ -122,6 +221,7 @@ static void send(uint32_t node, uint32_t process, const struct cfs_message *m)
 
 	p->busy = true;
 	p->request = *m;
+	p->is_void = false;
 	inflight_request(nodes[node].inflight, process + 1, m, &out);
 	cfs_bytes_unref(m->bytes);
 	p->request.bytes = NULL;
@@ -138,7 +238,7 @@ static bool read_from_cache(const struct node *n, struct event *e, const struct 
 	} else if (e->what == READ_LOG && n->log_valid) {
 		memcpy(e->seen, n->log, sizeof e->seen);
 		e->n_seen = n->n_log;
-	} else if (e->what == LOOK_NAMES && n->names_valid) {
+	} else if (e->what == LOOK_NAMES && n->names_valid && !n->changing) {
 		memcpy(e->seen, n->names, sizeof n->names);
 		e->n_seen = NAMES;
 	} else {
@@ -159,7 +259,7 @@ static void choose_change(const struct node *n, struct event *e, struct cfs_mess
 		e->value = c->file = (uint8_t)next_file++;
 	m->kind = CFS_CHANGE;
 	m->file[0] = DIRECTORY;
-	m->keep = false;
+	m->keep = chance(50);
 	/* The files that the node thinks it touches; it may be wrong. */
 	if (n->names_valid && n->names[c->name])
 		m->file[1] = n->names[c->name];
@@ -173,6 +273,8 @@ static void choose_data(const struct process *p, struct event *e, struct cfs_mes
 	e->file = p->open && chance(60) ? p->open : FILE_A + (focus == FOCUS_CELL ? 0 : below(2));
 	if (focus == FOCUS_WRITER && chance(90))        /* two nodes mostly write to a file of their own, and so get delegations */
 		e->file = p->open ? p->open : FILE_A + e->node % 2;
+	if (focus == FOCUS_MAPPING && chance(70))
+		e->file = FILE_A;
 	if (focus == FOCUS_WRITER && chance(70))
 		dice = 50 + below(50);
 	e->cell = focus == FOCUS_CELL ? 0 : below(CELLS);
@@ -231,7 +333,8 @@ static void operate(uint32_t node, uint32_t process)
 	uint32_t dice = below(100);
 
 	if (focus != FOCUS_NOTHING && chance(80))
-		dice = (uint32_t[]){ [FOCUS_CELL] = 0, [FOCUS_LOG] = 50, [FOCUS_NAMES] = 75, [FOCUS_WRITER] = node <= 2 ? 0 : 75 }[focus];
+		dice = (uint32_t[]){ [FOCUS_CELL] = 0, [FOCUS_LOG] = 50, [FOCUS_NAMES] = 75, [FOCUS_WRITER] = node <= 2 ? 0 : 75,
+				     [FOCUS_MAPPING] = 0 }[focus];
 	if (dice < 50) {
 		choose_data(p, &e, &m);
 	} else if (dice < 75) {
@@ -244,6 +347,12 @@ static void operate(uint32_t node, uint32_t process)
 		if (e.what == CHANGE_NAMES)
 			choose_change(n, &e, &m);
 	}
+	if (!prepare(node, &e, &m)) {
+		cfs_bytes_unref(m.bytes);
+		sim_run_later(node, process, 1 + below(200));
+		return;
+	}
+	n->changing += e.what == CHANGE_NAMES && m.keep;
 	e.begin = sim_stamp();
 	in_history = history_add(&e);
 	if (read_from_cache(n, in_history, &m)) {
@@ -254,12 +363,44 @@ static void operate(uint32_t node, uint32_t process)
 	send(node, process, &m);
 }
 
+/* A store into the mapping, or the fault before it. */
+static void store(uint32_t node, uint32_t process)
+{
+	struct node *n = &nodes[node];
+	struct process *p = &n->process[process];
+	struct event e = { .what = WRITE_CELL, .node = node, .life = n->life, .file = p->open, .cell = below(CELLS), .stored = true, .dirty = true };
+	struct page *page = &n->cell[e.file][e.cell];
+
+	if (!page->valid) {
+		p->is_fault = true;
+		send(node, process, &(struct cfs_message){ .kind = CFS_READ, .file = { e.file }, .offset = e.cell * 8, .length = 8, .keep = true });
+		return;
+	}
+	if (!is_truncating(n, e.file)) {
+		e.value = page->value = next_value++;
+		page->dirty = true;
+		e.begin = sim_stamp();
+		e.end = sim_stamp();
+		(void)history_add(&e);
+	}
+	if (chance(10))
+		(void)write_back(node, e.file, 0, CELLS);
+	sim_run_later(node, process, 1 + below(200));
+}
+
+/* The kernel closes a mapped file after its last page is read and written. */
+static bool may_close(uint32_t node, const struct process *p)
+{
+	return !p->maps || !(write_back(node, p->open, 0, CELLS) || node_is_reading(node, &(struct cfs_message){ .file = { p->open } }));
+}
+
 static void close_file(uint32_t node, struct process *p)
 {
 	struct cfs_output out = { 0 };
 
 	inflight_request(nodes[node].inflight, 0, &(struct cfs_message){ .kind = CFS_CLOSE, .file = { p->open } }, &out);
 	p->open = 0;
+	p->maps = false;
 	sim_carry_out(node, &out);
 }
 
@@ -270,6 +411,10 @@ void node_unmount(uint32_t node)
 
 	sim_trace("node %u: umount -f", node);
 	n->unmounts++;
+	history_lose_stores(node, n->life);
+	for (uint64_t file = 0; file < FILES_MAX; file++)
+		remove_pages(n, file);
+	n->names_valid = false;
 	inflight_abort(n->inflight, &out);
 	sim_carry_out(node, &out);
 	for (struct process *p = n->process; p < n->process + PROCESSES; p++) {
@@ -285,7 +430,7 @@ static void forget_file(uint32_t node, uint64_t file)
 	struct cfs_output out = { 0 };
 
 	for (uint32_t p = 0; p < PROCESSES; p++)
-		if (nodes[node].process[p].busy)
+		if (nodes[node].process[p].busy || nodes[node].process[p].open == file)
 			return;
 	node_drop(node, &(struct cfs_message){ .file = { file } });
 	inflight_request(nodes[node].inflight, 0, &(struct cfs_message){ .kind = CFS_FORGET, .file = { file } }, &out);
@@ -305,14 +450,25 @@ void node_run(uint32_t node, uint32_t process)
 		send(node, process, &m);
 		return;
 	}
-	if (p->open && (sim_is_calm() || chance(10)))
+	if (p->open && (sim_is_calm() || chance(10)) && may_close(node, p))
 		close_file(node, p);
+	if (sim_is_calm() && p->open)
+		sim_run_later(node, process, 100);
 	if (sim_is_calm())
 		return;
 	if (chance(3))
 		forget_file(node, FILE_A + below(2));
+	if (p->maps && chance(50)) {
+		store(node, process);
+		return;
+	}
+	if (!p->open && focus == FOCUS_MAPPING && chance(20)) {
+		send(node, process, &(struct cfs_message){ .kind = CFS_OPEN, .file = { FILE_A + chance(20) }, .delegate = true });
+		return;
+	}
 	if (!p->open && n->names_valid && chance(30) && (m.file[0] = n->names[below(NAMES)])) {
 		m.kind = CFS_OPEN;
+		m.delegate = chance(30);
 		send(node, process, &m);
 		return;
 	}
@@ -330,6 +486,34 @@ void node_signal(uint32_t node, uint32_t process)
 
 /* ---- answers ---- */
 
+static uint64_t value_in(const struct cfs_message *answer)
+{
+	uint64_t value = 0;
+
+	memcpy(&value, answer->bytes->data, MIN(answer->bytes->length, 8u));
+	return value;
+}
+
+/* Two programs may have asked for the page; the kernel takes the first answer. */
+static void fill_page(struct node *n, const struct process *p, const struct cfs_message *answer)
+{
+	struct page *page = &n->cell[p->request.file[0]][p->request.offset / 8];
+
+	if (p->is_void || page->valid)
+		return;
+	page->valid = true;
+	page->value = value_in(answer);
+}
+
+static void change_names(struct node *n, const struct change_request *c)
+{
+	uint64_t file = n->names[c->name];
+
+	n->names[c->name] = c->change == CREATE ? c->file : 0;
+	if (c->change == RENAME)
+		n->names[c->to] = file;
+}
+
 static void finish_event(struct node *n, const struct process *p, const struct cfs_message *answer)
 {
 	struct event *e = p->event;
@@ -344,12 +528,18 @@ static void finish_event(struct node *n, const struct process *p, const struct c
 		sim_fail("an operation on file %lu fails: %s", e->file, strerror(-answer->error));
 	switch (e->what) {
 	case READ_CELL:
-		e->value = 0;
-		memcpy(&e->value, answer->bytes->data, MIN(answer->bytes->length, 8u));
-		if (keep) {
-			n->cell[e->file][e->cell].valid = true;
-			n->cell[e->file][e->cell].value = e->value;
-		}
+		e->value = value_in(answer);
+		if (keep)
+			fill_page(n, p, answer);
+		break;
+	case TRUNCATE_ALL:
+		remove_pages(n, e->file);
+		for (size_t i = 0; i < CELLS; i++)
+			history_written_back(e->node, e->file, i, e->end);
+		break;
+	case CHANGE_NAMES:
+		if (keep && !answer->error)
+			change_names(n, &e->change);
 		break;
 	case READ_LOG:
 		e->n_seen = answer->bytes->length / 8;
@@ -374,23 +564,33 @@ static void finish_event(struct node *n, const struct process *p, const struct c
 void node_answer(uint32_t node, uint64_t tag, const struct cfs_message *answer)
 {
 	struct node *n = &nodes[node];
-	struct process *p = &n->process[tag - 1];
+	struct process *p;
 
+	if (tag >= PAGE_TAGS) {
+		page_written(node, tag - PAGE_TAGS, answer);
+		return;
+	}
+	p = &n->process[tag - 1];
 	assert(p->busy);
 	p->busy = false;
+	n->changing -= p->request.kind == CFS_CHANGE && p->request.keep;
 	if (answer->error == -ENOTCONN) {
 		p->event = NULL;        /* it may still happen */
 	} else if (p->event) {
 		finish_event(n, p, answer);
 		p->event = NULL;
+	} else if (p->is_fault) {
+		fill_page(n, p, answer);
 	} else if (p->request.kind == CFS_OPEN) {
 		p->open = answer->error ? 0 : p->request.file[0];
+		p->maps = p->open && p->request.delegate;
 	} else if (!answer->error) {
 		p->lock = p->request.lock;
 		check_lock(node, (uint32_t)tag - 1);
 	} else if (answer->error != -EAGAIN && answer->error != -EDEADLK && answer->error != -EINTR) {
 		sim_fail("a lock fails: %s", strerror(-answer->error));
 	}
+	p->is_fault = false;
 	sim_run_later(node, (uint32_t)tag - 1, 1 + below(200));
 }
 
@@ -401,7 +601,7 @@ bool node_is_reading(uint32_t node, const struct cfs_message *drop)
 		const struct process *process = &nodes[node].process[p];
 
 		if (process->busy && process->request.kind == CFS_READ && process->request.keep &&
-		    cfs_touches(drop, process->request.file[0]))
+		    takes_pages(drop, process->request.file[0]) && (!drop->length || drop->offset == process->request.offset))
 			return true;
 	}
 	return false;
@@ -413,11 +613,11 @@ void node_drop(uint32_t node, const struct cfs_message *drop)
 
 	for (uint64_t file = 0; file < FILES_MAX; file++)
 		for (size_t i = 0; i < CELLS; i++)
-			if (file && cfs_touches(drop, file))
+			if (takes_pages(drop, file) && (!drop->length || drop->offset == i * 8))
 				n->cell[file][i].valid = false;
 	if (cfs_touches(drop, FILE_LOG))
 		n->log_valid = false;
-	if (cfs_touches(drop, DIRECTORY))
+	if (cfs_touches(drop, DIRECTORY) && !drop->keep)
 		n->names_valid = false;
 }
 

@@ -15,7 +15,7 @@
 enum { DETECTION = 400, CALM_EVENTS_MAX = 50000 };     /* times are microseconds, roughly */
 
 enum type {
-	EV_RUN, EV_SIGNAL, EV_DROP, EV_DROPPED, EV_FRAME, EV_DISK, EV_RESULT, EV_BREAK, EV_CONNECT, EV_FAULT, EV_VIEW, EV_BOOT, EV_SERVER,
+	EV_RUN, EV_SIGNAL, EV_DROP, EV_DROPPED, EV_NUDGE, EV_FRAME, EV_DISK, EV_RESULT, EV_BREAK, EV_CONNECT, EV_FAULT, EV_VIEW, EV_BOOT, EV_SERVER,
 	EV_COMMIT,
 };
 
@@ -52,6 +52,7 @@ static struct {
 	uint64_t disk_done, disk_told;  /* when the last ordered operation of the disk ends, and its result arrives */
 	unsigned disk_jobs;             /* of this server, without a result so far */
 	struct link link[NODES_MAX + 1];
+	uint64_t last_frame;            /* the server needs two ticks after it, for orphans that linger */
 } w;
 
 /* ---- random numbers, failures ---- */
@@ -376,6 +377,8 @@ void sim_carry_out(uint32_t node, struct cfs_output *out)
 			sim_fail("an answered write of node %u fails: %s", node, strerror(-item->message.error));
 		else
 			node_answer(node, item->tag, &item->message);
+		if (item->to == CFS_TO_KERNEL && item->message.delegate)
+			schedule(below(200), (struct sim_event){ .type = EV_NUDGE, .node = node, .life = node_life(node) });
 	}
 	cfs_output_done(&items);
 }
@@ -387,6 +390,7 @@ static void frame(const struct sim_event *e)
 
 	if (e->life != l->connection || (e->to_server && (!w.server || l->epoch != w.epoch)))
 		return;
+	w.last_frame = w.now;
 	stream_confirm(e->to_server ? &l->server : &l->node, e->confirms);
 	if (stream_receive(e->to_server ? &l->server : &l->node, e->number) <= 0)
 		return;
@@ -435,12 +439,17 @@ static void node_event(const struct sim_event *e)
 		node_signal(e->node, (uint32_t)e->arg);
 		break;
 	case EV_DROP:
-		if (e->arg && node_is_reading(e->node, &e->message)) {
+		if (node_writes_back(e->node, &e->message) || (e->arg && node_is_reading(e->node, &e->message))) {
+			if (chance(20))
+				inflight_nudge(node_inflight(e->node), &out);
 			schedule(20, *e);
 			break;
 		}
 		node_drop(e->node, &e->message);
 		schedule(below(60), (struct sim_event){ .type = EV_DROPPED, .node = e->node, .life = e->life, .tag = e->tag });
+		break;
+	case EV_NUDGE:
+		inflight_nudge(node_inflight(e->node), &out);
 		break;
 	case EV_DROPPED:
 		inflight_dropped(node_inflight(e->node), e->tag, &out);
@@ -455,7 +464,9 @@ static void node_event(const struct sim_event *e)
 			server_carry_out(&out);
 		}
 		inflight_commit(node_inflight(e->node), &out);
-		if (!w.calm || inflight_waiting(node_inflight(e->node)) || inflight_kept(node_inflight(e->node)))
+		inflight_nudge(node_inflight(e->node), &out);
+		if (!w.calm || w.now < w.last_frame + 7000 || inflight_waiting(node_inflight(e->node)) ||
+		    inflight_kept(node_inflight(e->node)))
 			schedule(3000, *e);
 		break;
 	default:
@@ -487,6 +498,7 @@ static void handle(const struct sim_event *e)
 	case EV_SIGNAL:
 	case EV_DROP:
 	case EV_DROPPED:
+	case EV_NUDGE:
 	case EV_CONNECT:
 	case EV_COMMIT:
 		node_event(e);
@@ -541,7 +553,7 @@ static void run_seed(uint64_t seed)
 	w.server = server_free(w.server);
 	w.random = seed * 0x2545f4914f6cdd1dULL;
 	w.seed = seed;
-	w.now = w.order = w.stamp = w.epoch = 0;
+	w.now = w.last_frame = w.order = w.stamp = w.epoch = 0;
 	w.calm = false;
 	w.members = 0;
 	w.nodes = 2 + below(NODES_MAX - 1);

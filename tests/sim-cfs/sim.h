@@ -59,6 +59,9 @@ struct event {
 	uint64_t seen[LOG_MAX];
 	size_t   n_seen;
 	bool     early;                 /* a write that its node has answered itself */
+	bool     stored;                /* a write into a mapping */
+	bool     dirty;                 /* that is not written back yet */
+	uint64_t written;               /* when it was */
 	bool     optional;              /* it may be lost */
 	bool     ignored;
 };
@@ -68,11 +71,15 @@ struct event *history_add(const struct event *event);
 void history_crash(uint32_t node, uint32_t life);
 /* This life of a node has ended: its early writes may be lost, unless another operation on the file has followed them. */
 void history_node_died(uint32_t node, uint32_t life);
+/* The stores of this node into a page, up to this moment, have reached the server; or they are lost. */
+void history_written_back(uint32_t node, uint64_t file, uint64_t cell, uint64_t moment);
+void history_lose_stores(uint32_t node, uint32_t life);
 void history_check(void);
 
 /* ---- nodes: programs, the caches of the kernel, the core (node.c) ---- */
 
-enum focus { FOCUS_NOTHING, FOCUS_CELL, FOCUS_LOG, FOCUS_NAMES, FOCUS_WRITER, FOCUS_COUNT };  /* what most operations are about */
+/* What most operations are about. */
+enum focus { FOCUS_NOTHING, FOCUS_CELL, FOCUS_LOG, FOCUS_NAMES, FOCUS_WRITER, FOCUS_MAPPING, FOCUS_COUNT };
 void nodes_new(enum focus focus);
 void node_boot(uint32_t node);
 void node_crash(uint32_t node);
@@ -85,6 +92,7 @@ void node_signal(uint32_t node, uint32_t process);      /* interrupts a program 
 void node_answer(uint32_t node, uint64_t tag, const struct cfs_message *answer);
 bool node_is_reading(uint32_t node, const struct cfs_message *drop);
 void node_drop(uint32_t node, const struct cfs_message *drop);          /* the kernel drops its copies */
+bool node_writes_back(uint32_t node, const struct cfs_message *drop);  /* it has to do so first, and has begun if it can */
 bool node_has_open(uint64_t file);
 void node_check_end(uint32_t node);
 

@@ -155,8 +155,8 @@ static json_t *cfsd_config(const struct devices *d, const json_t *table, const s
 	}
 	FOR_EACH_NODE(node, rgm_not_dead(rgm))
 		ju_push(members, json_integer(node));
-	return ju_pack("{sb,si,ss,sI,so,sO,sO}", "parked", d->parked, "id", 0, "op", "configure", "self", (json_int_t)d->self, "members", members,
-		       "filesystems", list, "mount_points", points);
+	return ju_pack("{sb,si,ss,sI,so,sO,sO,sb}", "parked", d->parked, "id", 0, "op", "configure", "self", (json_int_t)d->self, "members", members,
+		       "filesystems", list, "mount_points", points, "upgrading", infra_cluster_number(table, CLUSTER_LEVEL) < 2);
 }
 
 /* ---- containers ---- */

@@ -4,7 +4,6 @@
 
 struct opening { /* an open file of the kernel; its address is the `fh` */
 	struct opening *next;
-	bool cached; /* the kernel may keep what it reads */
 	bool has_written;
 	uint64_t *owners; /* that have asked for fcntl locks through it, and have not closed the file since */
 	size_t owner_count;
@@ -19,6 +18,8 @@ struct inode {
 	bool has_pages, has_attributes;	   /* the kernel may keep them */
 	uint64_t lookups;		   /* that the kernel has not forgotten */
 	struct opening *openings;
+	bool knows_birth;
+	struct file_time birth;	  /* 0: the file system has none */
 	bool has_locks;		  /* fcntl locks were asked for */
 	uint64_t writes;	  /* since the last fsync */
 	uint64_t writes_per_sync; /* writes between the last two calls of fsync */
@@ -35,6 +36,11 @@ struct call {			   /* a request of the kernel; its address is the tag */
 	off_t position;
 	struct cfs_message then;   /* a second request, after the first */
 	double loan_s;		   /* how long the kernel may keep the name */
+	bool lends_attributes;	   /* with that name */
+	bool fills_pages;	   /* a read */
+	fuse_ino_t node;	   /* of a getattr; the second directory of a rename */
+	uint64_t statx;		   /* the id of the request, if it is one */
+	bool is_waiting;	   /* a getattr, until the kernel has made a change of the directory */
 	struct cfs_message create; /* of open() with O_CREAT, to begin again */
 	enum cfs_kind asked;	   /* the request that is on its way, */
 	uint64_t asked_file;	   /* and its first file */
@@ -44,6 +50,9 @@ struct call {			   /* a request of the kernel; its address is the tag */
 struct call *call_new(fuse_req_t req, void (*done)(struct call *call, const struct cfs_message *answer));
 /* Takes the references of the message.  The call may have ended when it returns. */
 void ask(struct call *call, const struct cfs_message *message);
+/* A message about a file that the kernel knows. */
+struct cfs_message message_for(fuse_req_t req, fuse_ino_t node, enum cfs_kind kind, struct file_request *r,
+			       const char *name, const void *text, size_t length);
 void finish(struct call *call);					       /* after the reply */
 void reply_error(struct call *call, const struct cfs_message *answer); /* also error 0; finishes the call */
 

@@ -149,8 +149,10 @@ static void configure(const json_t *json)
 		if (mount)
 			set_server(mount, fs);
 	}
-	for (size_t i = 0; i < d.mounts; i++)
+	for (size_t i = 0; i < d.mounts; i++) {
+		mount_set_upgrading(d.mount[i], config->upgrading);
 		mount_park(d.mount[i], config->parked);
+	}
 }
 
 static void on_request(const json_t *json)

@@ -532,20 +532,12 @@ static bool write_direct(int fd, const struct cfs_bytes *bytes, uint64_t offset)
 static int write_file(int fd, const struct cfs_message *m, bool is_idle)
 {
 	struct stat st;
-	bool has_bits, is_log;
-	int r;
+	bool is_log;
 
 	if (fstat(fd, &st) < 0)
 		return -errno;
-	/* Like the kernel: if others than root can write to a program, it must not keep the rights of its owner. */
-	has_bits = st.st_mode & (S_ISUID | S_ISGID);
 	is_log = m->early && m->sync_follows && m->offset == (uint64_t)st.st_size;
-	if (has_bits)
-		rights_keep_bits(false);
-	r = is_idle && is_log && write_direct(fd, m->bytes, m->offset) ? 0 : write_bytes(fd, m->bytes, m->offset);
-	if (has_bits)
-		rights_keep_bits(true);
-	return r;
+	return is_idle && is_log && write_direct(fd, m->bytes, m->offset) ? 0 : write_bytes(fd, m->bytes, m->offset);
 }
 
 /* Returns a borrowed descriptor, or a negative errno. */
@@ -577,6 +569,14 @@ static bool has_room(const struct disk *d)
 	return fstatvfs(d->root, &fs) == 0 && fs.f_bavail * fs.f_frsize >= ROOM_BYTES;
 }
 
+/* On a disk that is nearly full: a write must not fail after it has changed a part of its range. */
+static int make_room(const struct disk *d, int fd, const struct cfs_message *m)
+{
+	if (!m->bytes || m->early || has_room(d) || fallocate(fd, FALLOC_FL_KEEP_SIZE, (off_t)m->offset, m->bytes->length) == 0)
+		return 0;
+	return errno == ENOSPC ? -ENOSPC : 0;
+}
+
 static int store_answer(struct disk *d, uint32_t node, const struct cfs_message *m, struct cfs_message *answer)
 {
 	struct cfs_message stored = *answer;
@@ -585,6 +585,17 @@ static int store_answer(struct disk *d, uint32_t node, const struct cfs_message 
 	stored.number = m->number;
 	answers_add(d->answers, node, m->oldest, &stored);
 	return store_answers(d, node);
+}
+
+/* As root, so that the reserve has room for it. */
+static int store_append(struct disk *d, uint32_t node, const struct cfs_message *m, const struct file_request *r)
+{
+	int e;
+
+	rights_act_as(0, 0);
+	e = reserve_answers(d, node) ?: store_answer(d, node, m, &(struct cfs_message){ .offset = m->offset });
+	rights_act_as(r->uid, r->gid);
+	return e;
 }
 
 static struct cfs_message write_data(struct disk *d, uint32_t node, const struct cfs_message *m, const struct file_request *r, bool is_idle)
@@ -601,12 +612,16 @@ static struct cfs_message write_data(struct disk *d, uint32_t node, const struct
 			return failed(-errno);
 		if ((uint64_t)st.st_size != m->offset)
 			return (struct cfs_message){ .error = -EAGAIN, .offset = (uint64_t)st.st_size };
-		answer.error = reserve_answers(d, node) ?: store_answer(d, node, m, &answer);
 	}
 	if (m->number >> CFS_NUMBER_BITS == d->epoch)   /* a write of an earlier server had its space */
 		rights_act_as(r->uid, r->gid);
+	rights_keep_bits(r->flags & FILE_KEEP_BITS);
+	answer.error = make_room(d, fd, m);
+	if (answer.error == 0 && m->kind == CFS_APPEND)
+		answer.error = store_append(d, node, m, r);
 	if (answer.error == 0)
 		answer.error = m->kind == CFS_TRUNCATE ? (ftruncate(fd, (off_t)m->offset) < 0 ? -errno : 0) : write_file(fd, m, is_idle);
+	rights_keep_bits(true);
 	rights_act_as(0, 0);
 	remember_write(d, handle);
 	if (answer.error == 0 && m->bytes)
@@ -640,6 +655,28 @@ static bool has_xattr(int fd, const char *name)
 
 	snprintf(path, sizeof path, "/proc/self/fd/%d", fd);
 	return getxattr(path, name, NULL, 0) >= 0 || (errno != ENODATA && errno != EOPNOTSUPP);
+}
+
+static uint32_t find_lacks(int fd)
+{
+	char path[32];
+
+	snprintf(path, sizeof path, "/proc/self/fd/%d", fd);
+	if (listxattr(path, NULL, 0) == 0)
+		return FILE_LACKS_XATTRS | FILE_LACKS_ACL;
+	return has_xattr(fd, ACCESS_ACL) ? 0 : FILE_LACKS_ACL;
+}
+
+static struct cfs_message get_birth(int fd)
+{
+	struct file_time birth = { 0 };
+	struct statx st;
+
+	if (statx(fd, "", AT_EMPTY_PATH, STATX_BTIME, &st) < 0)
+		return failed(-errno);
+	if (st.stx_mask & STATX_BTIME)
+		birth = (struct file_time){ .seconds = st.stx_btime.tv_sec, .nanoseconds = st.stx_btime.tv_nsec };
+	return (struct cfs_message){ .bytes = cfs_bytes_new(&birth, sizeof birth) };
 }
 
 static int get_attributes(int fd, struct file_attributes *ret)
@@ -676,13 +713,20 @@ static int get_entry(const struct disk *d, int directory, const char *name, stru
 	return r;
 }
 
+/* In the directory `open`. */
+static struct orphan_name { char s[24]; } orphan_name(uint64_t file)
+{
+	struct orphan_name name;
+
+	snprintf(name.s, sizeof name.s, "%lu", file);
+	return name;
+}
+
 static bool is_orphan(const struct disk *d, uint64_t file)
 {
 	struct stat st;
-	char name[24];
 
-	snprintf(name, sizeof name, "%lu", file);
-	return get_file(d->open, name, &st);
+	return get_file(d->open, orphan_name(file).s, &st);
 }
 
 static bool is_name(const char *name) { return *name && !streq(name, ".") && !streq(name, "..") && !strchr(name, '/'); }
@@ -721,6 +765,16 @@ static struct cfs_message list(const struct disk *d, const struct file_request *
 	return answer;
 }
 
+static struct cfs_message seek(const struct file_request *r, int fd)
+{
+	bool is_dense = r->flags & FILE_SEEK_DENSE;
+	off_t at = is_dense ? lseek(fd, 0, SEEK_END) : lseek(fd, (off_t)r->position, (int)r->flags);
+
+	if (at < 0 || (is_dense && r->position >= (uint64_t)at))
+		return failed(at < 0 ? -errno : -ENXIO);
+	return (struct cfs_message){ .offset = r->flags == (FILE_SEEK_DENSE | SEEK_DATA) ? r->position : (uint64_t)at };
+}
+
 static struct cfs_message look(struct disk *d, const struct file_request *r, const char *name, int fd)
 {
 	_cleanup_free_ char *data = NULL;
@@ -742,15 +796,16 @@ static struct cfs_message look(struct disk *d, const struct file_request *r, con
 		n = get_attributes(fd, &attributes);
 		if (n == 0 && attributes.links == 1 && is_orphan(d, attributes.file))
 			attributes.links = 0;
-		attributes.no_acl = !has_xattr(fd, ACCESS_ACL);
+		attributes.lacks = find_lacks(fd);
 		return n < 0 ? failed((int)n) : (struct cfs_message){ .bytes = cfs_bytes_new(&attributes, sizeof attributes) };
+	case FILE_BIRTH:
+		return get_birth(fd);
 	case FILE_STATFS:
 		return fstatvfs(d->root, &fs) < 0 ? failed(-errno) : (struct cfs_message){ .bytes = cfs_bytes_new(&fs, sizeof fs) };
 	case FILE_LIST:
 		return list(d, r, fd);
 	case FILE_SEEK:
-		n = lseek(fd, (off_t)r->position, (int)r->flags);
-		return n < 0 ? failed(-errno) : (struct cfs_message){ .offset = (uint64_t)n };
+		return seek(r, fd);
 	case FILE_READLINK:
 		data = xcalloc(1, PATH_MAX);
 		n = readlinkat(fd, "", data, PATH_MAX);
@@ -782,11 +837,9 @@ struct change {
 /* Keeps the data of a file that loses its last name: another name in our own directory. */
 static int keep_orphan(struct disk *d, int directory, const char *name, const struct stat *st, bool move, uint64_t *ret_orphan)
 {
-	char own_name[24];
-	int r;
+	struct orphan_name own = orphan_name(st->st_ino);
+	int r = move ? renameat(directory, name, d->open, own.s) : linkat(directory, name, d->open, own.s, 0);
 
-	snprintf(own_name, sizeof own_name, "%lu", st->st_ino);
-	r = move ? renameat(directory, name, d->open, own_name) : linkat(directory, name, d->open, own_name, 0);
 	if (r < 0 && errno != EEXIST)
 		return -errno;
 	*ret_orphan = st->st_ino;
@@ -804,10 +857,17 @@ static bool may_linger(const struct disk *d, const struct stat *st)
 	       (!fs.f_files || fs.f_favail >= ROOM_FILES);
 }
 
+static mode_t mode_of(const struct change *c)
+{
+	const struct file_request *r = c->request;
+
+	return r->mode | (r->masked && has_xattr(c->directory, DEFAULT_ACL) ? r->masked & 0777 : 0);
+}
+
 static int create(const struct change *c)
 {
 	const struct file_request *r = c->request;
-	mode_t mode = r->mode | (r->masked && has_xattr(c->directory, DEFAULT_ACL) ? r->masked & 0777 : 0);
+	mode_t mode = mode_of(c);
 	int e;
 
 	if (S_ISDIR(r->mode))
@@ -817,6 +877,31 @@ static int create(const struct change *c)
 	else
 		e = mknodat(c->directory, c->name, mode, r->device);
 	return e < 0 ? -errno : 0;
+}
+
+/* O_TMPFILE: an orphan from the start. */
+static int create_unnamed(const struct disk *d, const struct change *c, uint64_t *ret_orphan)
+{
+	_cleanup_close_ int fd = openat(c->directory, ".", O_TMPFILE | O_RDWR | O_CLOEXEC, mode_of(c) & 07777);
+	char path[32];
+	struct stat st;
+
+	snprintf(path, sizeof path, "/proc/self/fd/%d", fd);
+	if (fd < 0 || fstat(fd, &st) < 0 || linkat(AT_FDCWD, path, d->open, orphan_name(st.st_ino).s, AT_SYMLINK_FOLLOW) < 0)
+		return -errno;
+	*ret_orphan = st.st_ino;
+	return 0;
+}
+
+static int add_name(const struct disk *d, const struct change *c)
+{
+	char path[32];
+
+	snprintf(path, sizeof path, "/proc/self/fd/%d", c->other);
+	if (linkat(AT_FDCWD, path, c->directory, c->name, AT_SYMLINK_FOLLOW) < 0)
+		return -errno;
+	(void)unlinkat(d->open, orphan_name(c->request->other.file).s, 0);      /* if it was an orphan */
+	return 0;
 }
 
 static int set_attributes(const struct file_request *r, int fd)
@@ -848,10 +933,7 @@ static int rename_entry(struct disk *d, const struct change *c, uint64_t *ret_or
 	if (e == 0 && renameat2(c->directory, c->name, c->other, c->text, r->flags) < 0) {
 		e = -errno;
 		if (*ret_orphan) {
-			char own_name[24];
-
-			snprintf(own_name, sizeof own_name, "%lu", *ret_orphan);
-			(void)unlinkat(d->open, own_name, 0);   /* it has its old name; at worst the next mount removes this one */
+			(void)unlinkat(d->open, orphan_name(*ret_orphan).s, 0); /* it has its old name; at worst the next mount removes this one */
 			*ret_orphan = 0;
 		}
 	}
@@ -862,14 +944,15 @@ static int rename_entry(struct disk *d, const struct change *c, uint64_t *ret_or
 static int allocate(const struct disk *d, const struct file_request *r, const struct cfs_message *m)
 {
 	_cleanup_close_ int fd = open_handle(d, &r->handle, O_RDWR);
+	uint32_t mode = r->flags & ~FILE_KEEP_BITS;
 	int e;
 
 	if (fd < 0)
 		return fd;
-	rights_keep_bits(false);
-	e = fallocate(fd, (int)r->flags, (off_t)m->offset, (off_t)m->length) < 0 ? -errno : 0;
+	rights_keep_bits(r->flags & FILE_KEEP_BITS);
+	e = fallocate(fd, (int)mode, (off_t)m->offset, (off_t)m->length) < 0 ? -errno : 0;
 	rights_keep_bits(true);
-	return e == 0 && r->flags & ~(unsigned)FALLOC_FL_KEEP_SIZE && fdatasync(fd) < 0 ? -errno : e;
+	return e == 0 && mode & ~(unsigned)FALLOC_FL_KEEP_SIZE && fdatasync(fd) < 0 ? -errno : e;
 }
 
 static int carry_out(struct disk *d, const struct change *c, const struct cfs_message *m, uint64_t *ret_orphan)
@@ -882,8 +965,9 @@ static int carry_out(struct disk *d, const struct change *c, const struct cfs_me
 	case FILE_CREATE:
 		return create(c);
 	case FILE_LINK:
-		snprintf(path, sizeof path, "/proc/self/fd/%d", c->other);
-		return linkat(AT_FDCWD, path, c->directory, c->name, AT_SYMLINK_FOLLOW) < 0 ? -errno : 0;
+		return add_name(d, c);
+	case FILE_CREATE_UNNAMED:
+		return create_unnamed(d, c, ret_orphan);
 	case FILE_UNLINK:
 		if (!(r->flags & AT_REMOVEDIR) && loses_its_data(&c->file_stat))
 			return keep_orphan(d, c->directory, c->name, &c->file_stat, true, ret_orphan);
@@ -929,6 +1013,7 @@ static struct cfs_message make_change(struct disk *d, uint32_t node, const struc
 {
 	const struct file_request *r = c->request;
 	struct stored_intent intent = { .intent = { .node = node, .id = m->id, .oldest = m->oldest, .number = m->number }, .directory = r->handle };
+	bool is_unnamed = r->action == FILE_CREATE_UNNAMED;
 	struct cfs_message answer = { 0 };
 	struct file_entry entry;
 
@@ -960,8 +1045,10 @@ static struct cfs_message make_change(struct disk *d, uint32_t node, const struc
 	rights_act_as(0, 0);
 	if (answer.error)
 		return answer;
-	answer.keep = answer.orphan && may_linger(d, r->action == FILE_RENAME ? &c->replaced_stat : &c->file_stat);
-	if ((r->action == FILE_CREATE || r->action == FILE_LINK) && get_entry(d, c->directory, c->name, &entry) == 0) {
+	/* An unnamed file lingers until its node opens it. */
+	answer.keep = answer.orphan && (is_unnamed || may_linger(d, r->action == FILE_RENAME ? &c->replaced_stat : &c->file_stat));
+	if (is_unnamed ? get_entry(d, d->open, orphan_name(answer.orphan).s, &entry) == 0 :
+	    (r->action == FILE_CREATE || r->action == FILE_LINK) && get_entry(d, c->directory, c->name, &entry) == 0) {
 		answer.bytes = cfs_bytes_new(&entry.handle, sizeof entry.handle);
 		answer.detail = cfs_bytes_new(&entry.attributes, sizeof entry.attributes);
 	}
@@ -993,7 +1080,6 @@ static struct cfs_message execute(struct disk *d, uint32_t node, const struct cf
 	const struct file_request *r;
 	const char *name, *text;
 	struct cfs_message answer;
-	char own_name[24];
 	int fd;
 
 	if (m->kind == CFS_SYNC)
@@ -1005,8 +1091,7 @@ static struct cfs_message execute(struct disk *d, uint32_t node, const struct cf
 			closep(&d->current.fd);
 			d->current.fd = -1;
 		}
-		snprintf(own_name, sizeof own_name, "%lu", m->file[0]);
-		return failed(unlinkat(d->open, own_name, 0) < 0 ? -errno : 0);
+		return failed(unlinkat(d->open, orphan_name(m->file[0]).s, 0) < 0 ? -errno : 0);
 	}
 	r = file_request_check(m->detail, &name, &text);
 	if (!r || ((m->kind == CFS_WRITE || m->kind == CFS_APPEND || m->kind == CFS_CHECK) && !m->bytes))

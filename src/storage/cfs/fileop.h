@@ -31,8 +31,10 @@ struct file_attributes {
 	uint64_t file, size, blocks, device;
 	struct file_time accessed, modified, changed;
 	uint32_t mode, links, uid, gid, block_size;
-	uint32_t no_acl;                /* 1: it has no access ACL; 0: ask */
+	uint32_t lacks;                 /* enum file_lacks; 0: ask */
 };
+
+enum file_lacks { FILE_LACKS_ACL = 1, FILE_LACKS_XATTRS = 2 };  /* the access ACL; all extended attributes */
 
 enum file_action {
 	FILE_NO_ACTION,                 /* READ, WRITE, TRUNCATE, APPEND, OPEN, SYNC: the kind of the message says all */
@@ -40,12 +42,15 @@ enum file_action {
 	FILE_ROOT, FILE_LOOKUP, FILE_GET, FILE_READLINK, FILE_LIST, FILE_STATFS, FILE_GETXATTR, FILE_LISTXATTR,
 	/* CFS_CHANGE */
 	FILE_CREATE, FILE_LINK, FILE_UNLINK, FILE_RENAME, FILE_SET, FILE_SETXATTR, FILE_REMOVEXATTR,
-	/* A look and a change.  A server of release 0.1.0 answers -EINVAL. */
-	FILE_SEEK, FILE_ALLOCATE,
+	/* Two looks and two changes.  A server of release 0.1.0 answers -EINVAL. */
+	FILE_SEEK, FILE_BIRTH, FILE_ALLOCATE, FILE_CREATE_UNNAMED,
 	FILE_ACTION_COUNT
 };
 
 enum file_set { FILE_SET_MODE = 1, FILE_SET_UID = 2, FILE_SET_GID = 4, FILE_SET_ACCESSED = 8, FILE_SET_MODIFIED = 16 };
+
+#define FILE_SEEK_DENSE 0x100u          /* in the flags of FILE_SEEK: as if the file had no holes */
+#define FILE_KEEP_BITS  0x10000u        /* in those of a write, a truncate and FILE_ALLOCATE: setuid and setgid stay */
 
 struct file_request {
 	uint32_t action;

@@ -9,7 +9,9 @@
  *    that could be lost.
  * 4. Kept writes are in the order of their numbers.  That is the order in which their answers come, because a server answers a write as soon as
  *    it was carried out.  Writes that a new server has repeated keep their numbers, and its own numbers are higher.
- * 5. While early writes to a file have no answer of the server, this node has the delegation, and no other request for that file is on its way. */
+ * 5. While early writes to a file have no answer of the server, this node has the delegation, and no other request for that file is on its way.
+ * 6. A file that programs may store into has pages in the kernel only while this node has the delegation.  Only the return of that, and a write of
+ *    this node, drop them: a claim keeps its page locked while it waits for other nodes. */
 #include "storage/cfs/inflight.h"
 
 #include <errno.h>
@@ -20,7 +22,7 @@
 #define EARLY_MAX 64    /* early writes without an answer, however small: both sides search their lists of requests */
 
 enum state { QUEUED, DROPPING, SENT, KEPT };
-enum delegation { NO_DELEGATION, DELEGATED, RETURNING };        /* RETURNING: as soon as all early writes are answered */
+enum delegation { NO_DELEGATION, DELEGATED, RETURNING };        /* RETURNING: after the early writes, or the claimed pages */
 
 struct flight {
 	struct flight *next;            /* requests without an answer, by id; or kept writes of a file */
@@ -30,6 +32,7 @@ struct flight {
 	bool     was_sent;              /* to this server or an earlier one */
 	bool     overtaken;             /* a read: it may bring old data */
 	bool     cancelled;
+	bool     nudged;                /* a claim that the return of the delegation waits for */
 	bool     counted;               /* a write: in `bytes` */
 };
 
@@ -38,6 +41,10 @@ struct file {
 	struct flight *first, **last;   /* kept writes */
 	unsigned opened;                /* including requests without an answer */
 	bool     cached;                /* the kernel may have a copy */
+	bool     paged;                 /* and pages among it, that it has got without a claim */
+	bool     writable;              /* programs may store into its pages, until the last close */
+	bool     mapped;                /* the kernel may have claimed pages, and changed them */
+	bool     writes_back;           /* it has sent such a page since the last inflight_nudge() */
 	uint64_t committed;             /* all writes of all nodes up to this number are on the disk; only if it is above that of all files */
 	enum delegation delegation;
 	unsigned early;                 /* early writes without an answer */
@@ -48,7 +55,14 @@ struct drop {                           /* the kernel is dropping copies */
 	struct drop *next;
 	uint64_t tag;
 	struct cfs_message message;
+	bool     takes_claimed;         /* also claimed pages */
 	bool     again;                 /* it got an answer to a read since */
+};
+
+struct turn {                           /* a file that was claimed since the last inflight_nudge().  Its programs get time to use the pages */
+	struct turn *next;
+	uint64_t file;
+	bool     recalled;
 };
 
 struct inflight {
@@ -64,6 +78,7 @@ struct inflight {
 	size_t   marks;                 /* files with a number of their own */
 	struct flight *first, **last;
 	struct drop *drops;
+	struct turn *turns;
 	uint64_t recorded[ANSWERS_MAX]; /* requests whose answers the disk may still have to remember */
 	size_t   n_recorded;
 	struct map files;               /* that are open, in the kernel, or have kept writes */
@@ -129,6 +144,10 @@ struct inflight *inflight_free(struct inflight *c)
 		c->first = r->next;
 		flight_free(c, r);
 	}
+	for (struct turn *t; (t = c->turns); ) {
+		c->turns = t->next;
+		free(t);
+	}
 	for (struct drop *d; (d = c->drops); ) {
 		c->drops = d->next;
 		free(d);
@@ -189,24 +208,56 @@ static void end(struct inflight *c, struct flight *r, const struct cfs_message *
 /* ---- copies in the kernel ---- */
 
 /* The tag of a drop says what to do when the kernel has finished. */
-enum purpose { FOR_SERVER, FOR_REQUEST, PURPOSE_COUNT };
+enum purpose { FOR_SERVER, FOR_REQUEST, FOR_RETURN, PURPOSE_COUNT };
 #define CALL_BITS 40    /* of the id of a call; above it is the epoch, so that a late drop does not confirm a call of the next server */
 
 static uint64_t drop_tag(const struct inflight *c, enum purpose purpose, uint64_t id)
 {
-	return (purpose == FOR_REQUEST ? id : (uint64_t)c->epoch << CALL_BITS | id) * PURPOSE_COUNT + purpose;
+	return (purpose == FOR_SERVER ? (uint64_t)c->epoch << CALL_BITS | id : id) * PURPOSE_COUNT + purpose;
 }
 
-static void drop(struct inflight *c, uint64_t tag, const uint64_t file[CFS_FILES_MAX], struct cfs_output *out)
+static void send_drop(const struct inflight *c, struct drop *d, struct cfs_output *out)
+{
+	struct cfs_message m = d->message;
+
+	for (size_t i = 0; i < CFS_FILES_MAX && m.file[i]; i++) {
+		const struct file *f = file_find(c, m.file[i]);
+
+		if (!f || !f->writable)
+			m.offset = m.length = 0;
+		else if (!d->takes_claimed || !f->mapped)
+			m.spared |= (uint8_t)(1u << i);
+	}
+	cfs_output_add(out, CFS_TO_KERNEL, 0, d->tag, &m);
+}
+
+/* Does the request write data past the pages of the kernel? */
+static bool passes_pages(const struct cfs_message *m) { return (m->kind == CFS_WRITE && !m->is_page) || m->kind == CFS_APPEND; }
+
+/* why: a request of this node, CFS_DROP or CFS_RETURN. */
+static void drop(struct inflight *c, uint64_t tag, const struct cfs_message *why, struct cfs_output *out)
 {
 	struct drop *d = xcalloc(1, sizeof *d);
 
 	d->tag = tag;
-	d->message.kind = CFS_DROP;
-	memcpy(d->message.file, file, sizeof d->message.file);
+	d->message = (struct cfs_message){ .kind = CFS_DROP, .keep = why->keep };
+	memcpy(d->message.file, why->file, sizeof why->file);
+	d->takes_claimed = why->kind == CFS_RETURN || passes_pages(why);
+	if (passes_pages(why) && why->bytes) {
+		d->message.offset = why->offset;
+		d->message.length = why->bytes->length;
+	}
 	d->next = c->drops;
 	c->drops = d;
-	cfs_output_add(out, CFS_TO_KERNEL, 0, tag, &d->message);
+	send_drop(c, d, out);
+}
+
+static bool is_dropping(const struct inflight *c, uint64_t file)
+{
+	for (const struct drop *d = c->drops; d; d = d->next)
+		if (cfs_touches(&d->message, file))
+			return true;
+	return false;
 }
 
 static bool shares_file(const struct cfs_message *drop, const struct cfs_message *read)
@@ -218,14 +269,15 @@ static bool shares_file(const struct cfs_message *drop, const struct cfs_message
 static void forget_copies(struct inflight *c, const struct cfs_message *dropped)
 {
 	for (struct flight *r = c->first; r; r = r->next)
-		if (r->request.keep && shares_file(dropped, &r->request))
+		if (cfs_makes_copy(&r->request) && shares_file(dropped, &r->request))
 			r->overtaken = true;
 	for (size_t i = 0; i < CFS_FILES_MAX && dropped->file[i]; i++) {
 		struct file *f = file_find(c, dropped->file[i]);
 
 		if (!f)
 			continue;
-		f->cached = false;
+		f->cached &= dropped->keep;
+		f->paged = false;
 		file_check(c, f);
 	}
 }
@@ -235,7 +287,7 @@ static bool is_cached(const struct inflight *c, const struct cfs_message *m)
 	for (size_t i = 0; i < CFS_FILES_MAX && m->file[i]; i++) {
 		const struct file *f = file_find(c, m->file[i]);
 
-		if (f && f->cached)
+		if (f && (f->cached || (f->mapped && passes_pages(m))))
 			return true;
 	}
 	return false;
@@ -272,7 +324,7 @@ static bool is_exclusive(const struct inflight *c, const struct flight *r)
 static bool may_answer_early(const struct inflight *c, const struct flight *r)
 {
 	return r->request.kind == CFS_WRITE && r->request.delegate && r->tag && c->early < EARLY_MAX && c->early_bytes < c->window &&
-	       is_exclusive(c, r);
+	       is_exclusive(c, r) && !file_find(c, r->request.file[0])->mapped;
 }
 
 static void answer_early(struct inflight *c, struct flight *w, struct cfs_output *out)
@@ -284,14 +336,20 @@ static void answer_early(struct inflight *c, struct flight *w, struct cfs_output
 	w->tag = 0;
 }
 
-/* Now, or after the last early write.  Frees `f` if nothing else is known of it. */
+/* Now, or after the last early write, or when the kernel has written back and dropped its pages.  May free `f`. */
 static void return_delegation(struct inflight *c, struct file *f, struct cfs_output *out)
 {
-	if (f->early) {
+	struct cfs_message notice = { .kind = CFS_RETURN, .file = { f->map.key } };
+
+	if (f->mapped && f->delegation == DELEGATED)
+		drop(c, drop_tag(c, FOR_RETURN, c->next_id++), &notice, out);
+	if (f->early || f->mapped) {
 		f->delegation = RETURNING;
 	} else if (f->delegation) {
 		f->delegation = NO_DELEGATION;
-		to_server(&(struct cfs_message){ .kind = CFS_RETURN, .file = { f->map.key } }, out);
+		for (struct flight *r = c->first; r; r = r->next)
+			r->overtaken |= cfs_is_claim(&r->request) && shares_file(&notice, &r->request);
+		to_server(&notice, out);
 	}
 	file_check(c, f);
 }
@@ -337,6 +395,72 @@ static bool ack_can_wait(const struct inflight *c, uint64_t file)
 	const struct file *f = file_find(c, file);
 
 	return f && f->delegation == DELEGATED && !f->first && !c->first;
+}
+
+/* ---- shared mappings ---- */
+
+/* The kernel has the answer to a claim. */
+static void take_claimed(struct inflight *c, uint64_t file, struct cfs_output *out)
+{
+	struct file *f = file_get(c, file);
+
+	if (!f->mapped) {
+		struct turn *t = xcalloc(1, sizeof *t);
+
+		*t = (struct turn){ .next = c->turns, .file = file };
+		c->turns = t;
+		f->delegation = DELEGATED;
+	}
+	f->mapped = true;
+	if (!f->writable)       /* after inflight_abort(), no close will follow */
+		return_delegation(c, f, out);
+}
+
+static void recall(struct inflight *c, uint64_t file, struct cfs_output *out)
+{
+	struct file *f = file_find(c, file);
+	struct turn *t = c->turns;
+
+	while (t && t->file != file)
+		t = t->next;
+	if (t)
+		t->recalled = true;
+	else if (f)
+		return_delegation(c, f, out);
+}
+
+static void end_turns(struct inflight *c, struct cfs_output *out)
+{
+	for (struct turn *t; (t = c->turns); ) {
+		c->turns = t->next;
+		if (t->recalled)
+			recall(c, t->file, out);
+		free(t);
+	}
+}
+
+/* Programs that get their pages back while the kernel drops the others would keep the delegation for ever.  See inflight_nudge(). */
+static bool is_held_back(const struct inflight *c, const struct flight *r)
+{
+	const struct file *f = r->request.kind == CFS_READ && r->request.keep ? file_find(c, r->request.file[0]) : NULL;
+
+	return f && f->mapped && f->delegation == RETURNING && !r->nudged;
+}
+
+/* An open that allows stores.  False: it has to wait until the kernel has no pages. */
+static bool make_writable(struct inflight *c, struct flight *r, struct cfs_output *out)
+{
+	struct file *f = file_find(c, r->request.file[0]);
+
+	if (!f->writable && is_dropping(c, f->map.key))
+		return false;
+	if (!f->writable && f->paged) {
+		r->state = DROPPING;
+		drop(c, drop_tag(c, FOR_REQUEST, r->request.id), &r->request, out);
+		return false;
+	}
+	f->writable = true;
+	return true;
 }
 
 /* ---- sending ---- */
@@ -386,8 +510,14 @@ static void send(struct inflight *c, struct flight *r, struct cfs_output *out)
 	r->was_sent = true;
 	r->overtaken = false;
 	r->request.oldest = oldest_recorded(c);
-	if (r->request.keep)
-		file_get(c, r->request.file[0])->cached = true;
+	for (size_t i = 0; r->request.keep && i < CFS_FILES_MAX && r->request.file[i]; i++)
+		file_get(c, r->request.file[i])->cached = true;
+	if (r->request.kind == CFS_READ && r->request.keep) {
+		struct file *f = file_find(c, r->request.file[0]);
+
+		r->request.delegate |= f->writable;
+		f->paged |= !r->request.delegate;
+	}
 	/* Answer first, so that the program can make its next write.  Before an fsync send first, so that the disk can start. */
 	if (early && !r->request.sync_follows)
 		answer_early(c, r, out);
@@ -411,6 +541,8 @@ static void pump(struct inflight *c, struct cfs_output *out)
 		next = r->next;
 		if (r->state != QUEUED || (!m->early && has_early_writes(c, m) && !may_answer_early(c, r)))
 			continue;
+		if (is_held_back(c, r) || (m->kind == CFS_OPEN && m->delegate && !make_writable(c, r, out)))
+			continue;
 		if ((answers_needed(m->kind) && !may_record(c, m->id)) || (m->kind == CFS_SYNC && sync_here(c, r, out)))
 			continue;
 		if (m->kind == CFS_FLUSH) {
@@ -419,7 +551,7 @@ static void pump(struct inflight *c, struct cfs_output *out)
 			full = true;
 		} else if ((cfs_is_write(m->kind) || m->kind == CFS_CHANGE) && is_cached(c, m)) {
 			r->state = DROPPING;
-			drop(c, drop_tag(c, FOR_REQUEST, m->id), m->file, out);
+			drop(c, drop_tag(c, FOR_REQUEST, m->id), m, out);
 		} else {
 			send(c, r, out);
 		}
@@ -438,7 +570,9 @@ void inflight_request(struct inflight *c, uint64_t tag, const struct cfs_message
 		if (request->kind == CFS_CLOSE && --f->opened)
 			return;
 		if (f && request->kind == CFS_FORGET)
-			f->cached = false;
+			f->cached = f->paged = false;
+		if (f && !f->opened)
+			f->writable = false;
 		if (f)
 			return_delegation(c, f, out);
 		if (c->told)
@@ -459,6 +593,8 @@ void inflight_request(struct inflight *c, uint64_t tag, const struct cfs_message
 	c->waiting++;
 	if (request->kind == CFS_OPEN)
 		file_get(c, request->file[0])->opened++;
+	if (request->is_page)
+		file_get(c, request->file[0])->writes_back = true;
 	if (request->kind == CFS_LOCK)
 		locks_weaken(c->locks, SELF, request->file[0], &request->lock);
 	pump(c, out);
@@ -470,6 +606,29 @@ void inflight_commit(struct inflight *c, struct cfs_output *out)
 		return;
 	c->committing = true;
 	inflight_request(c, 0, &(struct cfs_message){ .kind = CFS_SYNC }, out);
+}
+
+static bool is_writing_back(const struct inflight *c, uint64_t file)
+{
+	for (const struct flight *r = c->first; r; r = r->next)
+		if (r->request.is_page && r->request.file[0] == file)
+			return true;
+	return file_find(c, file)->writes_back;
+}
+
+void inflight_nudge(struct inflight *c, struct cfs_output *out)
+{
+	for (struct flight *r = c->first; r; r = r->next)
+		if (r->state == QUEUED && is_held_back(c, r) && !is_writing_back(c, r->request.file[0]))
+			r->nudged = true;
+	for (const struct drop *d = c->drops; d; d = d->next) {
+		struct file *f = file_find(c, d->message.file[0]);
+
+		if (f)
+			f->writes_back = false;
+	}
+	end_turns(c, out);
+	pump(c, out);
 }
 
 void inflight_cancel(struct inflight *c, uint64_t tag, struct cfs_output *out)
@@ -507,7 +666,13 @@ void inflight_abort(struct inflight *c, struct cfs_output *out)
 		inflight_cancel(c, r->tag, out);
 		cfs_output_add(out, CFS_TO_KERNEL, 0, r->tag, &(struct cfs_message){ .kind = CFS_ANSWER, .error = -ENOTCONN });
 		r->tag = 0;
+		r->request.delegate &= r->request.kind != CFS_OPEN;
+		r->request.keep &= r->request.kind != CFS_CHANGE;       /* the kernel will not hear of it */
 	}
+	for (struct drop *d = c->drops; d; d = d->next)
+		d->message.keep = false;
+	for (struct file *f = file_next(c, NULL); f; f = file_next(c, f))
+		f->writable = false;
 	locks_each(c->locks, add_lock, &held);
 	for (size_t i = 0; i < held.n; i++)
 		unlock(c, held.item[i].message, out);
@@ -526,23 +691,25 @@ static void answer(struct inflight *c, struct flight *r, const struct cfs_messag
 {
 	struct cfs_lock lock = r->request.lock;
 	struct locks_waiter none;
+	bool is_claim = cfs_is_claim(&r->request);
+	uint64_t file = r->request.file[0];
 
-	if (r->overtaken || (r->request.kind == CFS_APPEND && m->error == -EAGAIN)) {
+	if (r->overtaken || (is_claim && !m->delegate) || (r->request.kind == CFS_APPEND && m->error == -EAGAIN)) {
 		if (r->request.kind == CFS_APPEND)
 			r->request.offset = m->offset;          /* the file ends elsewhere */
 		again(c, r, out);
 		return;
 	}
-	if (r->request.keep)
+	if (cfs_makes_copy(&r->request))
 		for (struct drop *d = c->drops; d; d = d->next)
-			d->again |= shares_file(&d->message, &r->request);
+			d->again |= shares_file(&d->message, &r->request) && (!is_claim || d->takes_claimed);
 	if (cfs_is_write(r->request.kind))
 		r->request.number = m->number;
 	if (r->request.kind == CFS_APPEND)
 		r->request.offset = m->offset;
 	if (r->request.early)
 		end_early_write(c, r, m, out);
-	else if (m->delegate)
+	else if (m->delegate && !is_claim)
 		take_delegation(c, r, out);
 	if (r->request.kind == CFS_LOCK && !m->error) {
 		lock.wait = false;
@@ -555,6 +722,8 @@ static void answer(struct inflight *c, struct flight *r, const struct cfs_messag
 	if (r->request.kind == CFS_OPEN && (m->error || !r->tag))
 		inflight_request(c, 0, &(struct cfs_message){ .kind = CFS_CLOSE, .file = { r->request.file[0] } }, out);
 	end(c, r, m, out);
+	if (is_claim)
+		take_claimed(c, file, out);
 	pump(c, out);
 }
 
@@ -603,7 +772,7 @@ static void tell(struct inflight *c, struct cfs_output *out)
 			to_server(&(struct cfs_message){ .kind = CFS_OPEN, .file = { f->map.key } }, out);
 		if (f->cached)
 			to_server(&(struct cfs_message){ .kind = CFS_READ, .file = { f->map.key } }, out);
-		if (f->early)
+		if (f->early || f->mapped)
 			to_server(&(struct cfs_message){ .kind = CFS_RECLAIM, .file = { f->map.key } }, out);
 		if (f->committed)
 			to_server(&(struct cfs_message){ .kind = CFS_COMMITTED, .file = { f->map.key }, .number = f->committed }, out);
@@ -630,7 +799,8 @@ void inflight_server(struct inflight *c, uint32_t epoch, struct cfs_output *out)
 			r->state = QUEUED;
 	for (struct file *f = file_next(c, NULL), *next; f; f = next) {
 		next = file_next(c, f);
-		f->delegation = f->early ? RETURNING : NO_DELEGATION;
+		if (!f->mapped)
+			f->delegation = f->early ? RETURNING : NO_DELEGATION;
 		file_check(c, f);
 	}
 	tell(c, out);
@@ -639,7 +809,6 @@ void inflight_server(struct inflight *c, uint32_t epoch, struct cfs_output *out)
 void inflight_receive(struct inflight *c, const struct cfs_message *m, struct cfs_output *out)
 {
 	struct flight *r;
-	struct file *f;
 
 	switch (m->kind) {
 	case CFS_READY:
@@ -652,7 +821,7 @@ void inflight_receive(struct inflight *c, const struct cfs_message *m, struct cf
 			answer(c, r, m, out);
 		break;
 	case CFS_DROP:
-		drop(c, drop_tag(c, FOR_SERVER, m->id), m->file, out);
+		drop(c, drop_tag(c, FOR_SERVER, m->id), m, out);
 		break;
 	case CFS_COMMITTED:
 		committed(c, m->file[0], m->number);
@@ -663,9 +832,7 @@ void inflight_receive(struct inflight *c, const struct cfs_message *m, struct cf
 		cfs_output_add(out, CFS_TO_KERNEL, 0, 0, m);
 		break;
 	case CFS_RECALL:
-		f = file_find(c, m->file[0]);
-		if (f)
-			return_delegation(c, f, out);
+		recall(c, m->file[0], out);
 		break;
 	default:
 		break;
@@ -684,22 +851,33 @@ void inflight_dropped(struct inflight *c, uint64_t tag, struct cfs_output *out)
 	assert(d);
 	if (d->again) {
 		d->again = false;
-		cfs_output_add(out, CFS_TO_KERNEL, 0, tag, &d->message);
+		send_drop(c, d, out);
 		return;
 	}
 	*at = d->next;
 	forget_copies(c, &d->message);
-	free(d);
-	if (tag % PURPOSE_COUNT == FOR_REQUEST) {
-		r = flight_find(c, id);
-		if (!r || r->state != DROPPING)         /* a new server has taken it over */
-			return;
+	r = tag % PURPOSE_COUNT == FOR_REQUEST ? flight_find(c, id) : NULL;
+	if (r && r->state == DROPPING) {                /* else a new server has taken it over */
 		r->state = QUEUED;
-		if (c->ready)
+		if (c->ready && r->request.kind != CFS_OPEN)
 			send(c, r, out);
+	} else if (tag % PURPOSE_COUNT == FOR_RETURN) {
+		struct file *f = file_find(c, d->message.file[0]);
+
+		f->mapped = false;
+		return_delegation(c, f, out);
 	} else if (tag == drop_tag(c, FOR_SERVER, call)) {
 		to_server(&(struct cfs_message){ .kind = CFS_ACK, .id = call }, out);
 	}
+	free(d);
+	pump(c, out);
+}
+
+bool inflight_is_mapped(const struct inflight *c, uint64_t file)
+{
+	const struct file *f = file_find(c, file);
+
+	return f && f->mapped;
 }
 
 size_t inflight_kept(const struct inflight *c) { return c->bytes; }

@@ -5,8 +5,9 @@
  * kernel, so the read is sent again.
  *
  * Items of the output with CFS_TO_KERNEL: CFS_ANSWER ends the request with this tag.  CFS_DROP: remove all copies of the files,
- * after the answers before it have reached the kernel; then call inflight_dropped().  This may wait for reads of this node, but for nothing
- * else.  CFS_FAILED: the programs that have the file open for writing must get this error. */
+ * after the answers before it have reached the kernel; then call inflight_dropped().  With a `length`, only these pages go.  The
+ * kernel may first wait for its reads, and write changed pages back.  CFS_FAILED: the programs that have the file open for writing must get
+ * this error. */
 #pragma once
 #include "storage/cfs/answers.h"
 
@@ -29,8 +30,13 @@ void inflight_cancel(struct inflight *inflight, uint64_t tag, struct cfs_output 
 /* The file system was unmounted, perhaps by force.  Answers all requests with -ENOTCONN, and gives up all locks.  Changes are still carried out. */
 void inflight_abort(struct inflight *inflight, struct cfs_output *out);
 void inflight_dropped(struct inflight *inflight, uint64_t tag, struct cfs_output *out);
+/* Call it a few milliseconds after the kernel has got a page, and as often while it drops pages: a drop without progress waits for a read that was
+ * held back.  Also call it once a second. */
+void inflight_nudge(struct inflight *inflight, struct cfs_output *out);
 /* Asks the server to write everything to the disk, if writes are kept here.  Call it once a second, so that a crash costs little time. */
 void inflight_commit(struct inflight *inflight, struct cfs_output *out);
 
+/* The kernel may have changed pages of the file. */
+bool inflight_is_mapped(const struct inflight *inflight, uint64_t file);
 size_t inflight_kept(const struct inflight *inflight);         /* bytes */
 size_t inflight_waiting(const struct inflight *inflight);      /* requests without an answer */

@@ -2,16 +2,25 @@
 
 #include "storage/cfs/map.h"
 
+struct lent {
+	struct lent *next;
+	uint64_t number, end_ms;
+	char name[];
+};
+
 struct directory {
 	struct map_entry map;
-	unsigned lookups;               /* since its last change */
+	unsigned lookups;               /* since the last recall */
+	uint64_t calm_ms;               /* no long loans before this time */
 	unsigned borrowers;
-	uint64_t end_ms;                /* of the confirmed loans */
+	struct lent *first, **last;     /* the confirmed loans */
 };
 
 struct borrower {                       /* a thread that may not have taken its answer yet */
 	struct directory *directory;
 	uint64_t file;
+	struct lent *lent;              /* NULL: the thread changes the directory */
+	bool     has_moved;             /* the name may be in any directory by now */
 	uint32_t thread;
 	unsigned length_ms;
 	uint64_t enough_ns;             /* with this processor time it has taken the answer; 0: not inspected yet */
@@ -19,8 +28,9 @@ struct borrower {                       /* a thread that may not have taken its 
 
 struct loans {
 	struct map directories;
-	struct borrower borrower[LOAN_THREADS_MAX];
+	struct borrower borrower[2 * LOAN_THREADS_MAX];        /* the second half is for changes */
 	size_t borrowers;
+	uint64_t number;                /* of the last confirmed loan */
 };
 
 struct loans *loans_new(void) { return xcalloc(1, sizeof(struct loans)); }
@@ -41,10 +51,51 @@ static struct directory *directory_find(const struct loans *l, uint64_t id)
 	return MAP_OWNER(map_find(&l->directories, id), struct directory, map);
 }
 
+static struct directory *directory_get(struct loans *l, uint64_t id)
+{
+	struct directory *d = directory_find(l, id);
+
+	if (!d) {
+		d = xcalloc(1, sizeof *d);
+		d->last = &d->first;
+		map_add(&l->directories, &d->map, id);
+	}
+	return d;
+}
+
+static struct lent *lent_new(const char *name)
+{
+	struct lent *lent = xcalloc(1, sizeof *lent + strlen(name) + 1);
+
+	memcpy(lent->name, name, strlen(name));
+	return lent;
+}
+
+/* Removes the first loans, as far as they have ended or have at most this number. */
+static void prune(struct directory *d, uint64_t now_ms, uint64_t number)
+{
+	for (struct lent *lent; (lent = d->first) && (lent->end_ms <= now_ms || lent->number <= number); ) {
+		d->first = lent->next;
+		free(lent);
+	}
+	if (!d->first)
+		d->last = &d->first;
+}
+
+static void add_loan(struct loans *l, struct directory *d, struct lent *lent, unsigned length_ms, uint64_t now_ms)
+{
+	prune(d, now_ms, 0);
+	lent->number = ++l->number;
+	lent->end_ms = now_ms + length_ms + LOAN_ROUNDING_MS;
+	*d->last = lent;
+	d->last = &lent->next;
+}
+
 /* The last borrower takes the place of `b`. */
 static void start_loan(struct loans *l, struct borrower *b, uint64_t now_ms)
 {
-	b->directory->end_ms = MAX(b->directory->end_ms, now_ms + b->length_ms + LOAN_ROUNDING_MS);
+	if (b->lent)
+		add_loan(l, b->directory, b->lent, b->length_ms, now_ms);
 	b->directory->borrowers--;
 	*b = l->borrower[--l->borrowers];
 }
@@ -56,23 +107,20 @@ void loans_confirm(struct loans *l, uint32_t thread, uint64_t now_ms)
 			start_loan(l, &l->borrower[i], now_ms);
 }
 
-unsigned loans_lend(struct loans *l, uint64_t directory, uint64_t file, uint32_t thread, uint64_t now_ms)
+unsigned loans_lend(struct loans *l, const struct loan *loan, uint64_t now_ms)
 {
-	struct directory *d = directory_find(l, directory);
+	struct directory *d = directory_get(l, loan->directory);
 	unsigned length_ms;
 
-	loans_confirm(l, thread, now_ms);
-	if (!d) {
-		d = xcalloc(1, sizeof *d);
-		map_add(&l->directories, &d->map, directory);
-	}
+	loans_confirm(l, loan->thread, now_ms);
 	if (d->lookups < LOAN_MAX_MS * LOAN_LOOKUPS_PER_MS)
 		d->lookups++;
-	length_ms = d->lookups / LOAN_LOOKUPS_PER_MS;
-	if (length_ms < LOAN_MIN_MS || l->borrowers == LOAN_THREADS_MAX)
+	length_ms = loan->may_be_long && now_ms >= d->calm_ms ? LOAN_LONG_MS : d->lookups / LOAN_LOOKUPS_PER_MS;
+	if (length_ms < LOAN_MIN_MS || l->borrowers >= LOAN_THREADS_MAX)
 		return 0;
 	d->borrowers++;
-	l->borrower[l->borrowers++] = (struct borrower){ .directory = d, .file = file, .thread = thread, .length_ms = length_ms };
+	l->borrower[l->borrowers++] = (struct borrower){ .directory = d, .file = loan->file, .lent = lent_new(loan->name), .thread = loan->thread,
+							 .length_ms = length_ms };
 	return length_ms;
 }
 
@@ -100,14 +148,43 @@ bool loans_inspect(struct loans *l, enum loan_thread (*inspect)(uint32_t thread,
 	return l->borrowers;
 }
 
+static bool has_borrowers(const struct loans *l, const struct directory *d)
+{
+	for (size_t i = 0; i < l->borrowers; i++)
+		if (l->borrower[i].has_moved)
+			return true;
+	return d->borrowers;
+}
+
 bool loans_recall(struct loans *l, uint64_t directory, uint64_t now_ms)
+{
+	struct directory *d = directory_find(l, directory);
+
+	if (!d)
+		return true;
+	d->lookups = 0;
+	d->calm_ms = now_ms + LOAN_CALM_MS;
+	prune(d, now_ms, 0);
+	return !d->first && !has_borrowers(l, d);
+}
+
+uint64_t loans_names(const struct loans *l, uint64_t directory, struct strlist *ret)
 {
 	const struct directory *d = directory_find(l, directory);
 
-	if (d && (d->borrowers || now_ms < d->end_ms))
-		return false;
-	loans_forget(l, directory);
-	return true;
+	if (!d || !d->first || has_borrowers(l, d))
+		return 0;
+	for (const struct lent *lent = d->first; lent; lent = lent->next)
+		strlist_add(ret, lent->name);
+	return l->number;
+}
+
+void loans_taken_back(struct loans *l, uint64_t directory, uint64_t number)
+{
+	struct directory *d = directory_find(l, directory);
+
+	if (d)
+		prune(d, 0, number);
 }
 
 void loans_forget(struct loans *l, uint64_t directory)
@@ -118,7 +195,39 @@ void loans_forget(struct loans *l, uint64_t directory)
 		return;
 	for (size_t i = l->borrowers; i-- > 0; )
 		if (l->borrower[i].directory == d)
-			l->borrower[i] = l->borrower[--l->borrowers];
+			start_loan(l, &l->borrower[i], 0);
+	prune(d, 0, UINT64_MAX);
 	map_remove(&l->directories, &d->map);
 	free(d);
+}
+
+static bool has_loans(const struct directory *d) { return d && (d->first || d->borrowers); }
+
+void loans_move(struct loans *l, uint64_t from, uint64_t to, const char *name, uint64_t now_ms)
+{
+	const struct directory *d = directory_find(l, from);
+
+	if (!has_loans(d))
+		return;
+	for (size_t i = 0; i < l->borrowers; i++)
+		l->borrower[i].has_moved |= l->borrower[i].directory == d;
+	add_loan(l, directory_get(l, to), lent_new(name), LOAN_LONG_MS, now_ms);
+}
+
+void loans_change(struct loans *l, uint64_t directory, uint32_t thread)
+{
+	struct directory *d = directory_find(l, directory);
+
+	if (!has_loans(d) || l->borrowers == ARRAY_SIZE(l->borrower))
+		return;
+	d->borrowers++;
+	l->borrower[l->borrowers++] = (struct borrower){ .directory = d, .file = directory, .thread = thread };
+}
+
+bool loans_is_changing(const struct loans *l, uint64_t directory)
+{
+	for (size_t i = 0; i < l->borrowers; i++)
+		if (!l->borrower[i].lent && l->borrower[i].file == directory)
+			return true;
+	return false;
 }

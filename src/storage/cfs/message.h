@@ -66,9 +66,13 @@ struct cfs_message {
 	uint64_t file[CFS_FILES_MAX];   /* inode numbers; unused ones are 0 */
 	uint64_t number;                /* the place of a change in the order of all changes */
 	uint64_t offset, length;
-	bool     keep;                  /* CFS_READ, CFS_LOOK: the node will keep a copy.  With `orphan`: see server_tick() */
+	bool     keep;                  /* CFS_READ, CFS_LOOK: the node will keep a copy.  CFS_CHANGE, and the CFS_DROP before it: the kernel keeps
+					   the names in these files, because it changes them itself.  With `orphan`: see server_tick() */
 	bool     sync_follows;          /* a write: CFS_SYNC will probably follow, so the server starts the commit at once */
-	bool     delegate;              /* CFS_WRITE: it may be answered early.  Its answer: the node gets or keeps the delegation */
+	bool     delegate;              /* CFS_WRITE: it may be answered early.  CFS_OPEN: programs may store into the pages of the file.  CFS_READ:
+					   a claim, for such a page.  An answer: the node gets or keeps the delegation */
+	bool     is_page;               /* CFS_WRITE from the kernel: it writes a changed page back */
+	uint8_t  spared;                /* CFS_DROP to the kernel: bit i means that the pages of file[i] stay */
 	bool     early;                 /* CFS_WRITE: the program has its answer already; see "Write-behind" in README.md */
 	bool     can_wait;              /* it may travel together with the next message; that saves the other side a wakeup */
 	uint64_t orphan;                /* answer to a change: this file has no name any more; 0: none */
@@ -108,6 +112,8 @@ void cfs_output_done(struct cfs_output *out);   /* drops all items; out can be u
 
 /* Does the request change data, so that its node keeps a copy until it is on the disk? */
 static inline bool cfs_is_write(enum cfs_kind kind) { return kind == CFS_WRITE || kind == CFS_TRUNCATE || kind == CFS_APPEND; }
+static inline bool cfs_is_claim(const struct cfs_message *m) { return m->kind == CFS_READ && m->delegate; }
+static inline bool cfs_makes_copy(const struct cfs_message *m) { return m->keep && (m->kind == CFS_READ || m->kind == CFS_LOOK); }
 /* Does it touch this file? */
 static inline bool cfs_touches(const struct cfs_message *m, uint64_t file)
 {

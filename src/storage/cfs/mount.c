@@ -44,6 +44,14 @@ static void on_dropped(void *owner, uint64_t tag)
 	check_ended(m);
 }
 
+static void on_tick(void *owner)
+{
+	operations_go_on(owner);
+	check_ended(owner);
+}
+
+static const struct copies_events copies_events = { .dropped = on_dropped, .tick = on_tick };
+
 static void on_poll_closed(uv_handle_t *handle) { free(handle); }
 
 static void on_kernel(uv_poll_t *poll, int status, int events)
@@ -67,6 +75,7 @@ static void on_kernel(uv_poll_t *poll, int status, int events)
 	uv_close((uv_handle_t *)TAKE_PTR(m->poll), on_poll_closed);
 	inflight_abort(m->inflight, &out);
 	operations_carry_out(m, &out);
+	operations_go_on(m);
 	operations_forget_inodes(m);
 	m->ended = true;
 	check_ended(m);
@@ -76,7 +85,7 @@ static int watch_session(struct mount *m)
 {
 	int fd = fuse_session_fd(m->session), r;
 
-	if (fcntl(fd, F_SETFL, O_NONBLOCK) < 0)
+	if (fcntl(fd, F_SETFL, O_NONBLOCK) < 0 || extensions_attach(m->session) < 0)
 		return -errno;
 	m->poll = xcalloc(1, sizeof *m->poll);
 	r = uv_poll_init(m->loop, m->poll, fd);
@@ -134,6 +143,7 @@ static int mount_session(struct mount *m)
 		(void)umount2(m->path, MNT_DETACH);             /* its cfsd has died */
 	if (fuse_opt_add_arg(&args, "cfsd") < 0 || fuse_opt_add_arg(&args, options) < 0 || add_flags(m, &args) < 0)
 		return -ENOMEM;
+	m->extensions = (struct extensions){ .are_allowed = !m->is_upgrading };
 	m->session = fuse_session_new(&args, &operations_table, sizeof operations_table, m);
 	fuse_opt_free_args(&args);
 	if (!m->session)
@@ -240,6 +250,7 @@ static void on_commit(uv_timer_t *timer)
 	inflight_commit(m->inflight, &out);
 	operations_carry_out(m, &out);
 	operations_release_killed(m);
+	operations_go_on(m);
 	attach_again(m);
 }
 
@@ -269,7 +280,7 @@ struct mount *mount_new(uv_loop_t *loop, const struct pmf_key *key, const struct
 	/* Microseconds: higher than the ids of an earlier cfsd. */
 	m->inflight = inflight_new(clock_ns(CLOCK_REALTIME) / 1000, KEEP_BYTES, EARLY_BYTES);
 	m->names = names_new();
-	m->copies = copies_new(loop, on_dropped, m);
+	m->copies = copies_new(loop, &copies_events, m);
 	(void)uv_timer_init(loop, &m->commit);          /* always succeed */
 	(void)uv_timer_init(loop, &m->retry);
 	m->commit.data = m->retry.data = m;
@@ -278,6 +289,8 @@ struct mount *mount_new(uv_loop_t *loop, const struct pmf_key *key, const struct
 	assert(r == 0);
 	return m;
 }
+
+void mount_set_upgrading(struct mount *m, bool is_upgrading) { m->is_upgrading = is_upgrading; }
 
 const char *mount_name(const struct mount *m) { return m->end.self.name; }
 

@@ -23,6 +23,8 @@ int mount_again(struct mount *mount, const char *path);
 void mount_set_server(struct mount *mount, uint32_t epoch, const struct sockaddr_storage *addresses, size_t n);
 /* While this node is parked, other nodes may change any file.  So programs wait, and the kernel drops its copies. */
 void mount_park(struct mount *mount, bool parked);
+/* A server may be of release 0.1.0.  A mount that begins meanwhile does without what such a server does not know. */
+void mount_set_upgrading(struct mount *mount, bool is_upgrading);
 const char *mount_name(const struct mount *mount);
 /* -EBUSY: a program uses it. */
 int mount_end(struct mount *mount);

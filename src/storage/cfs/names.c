@@ -8,9 +8,16 @@ struct entry {
 	char name[];
 };
 
+#define NAME_BYTES 64                   /* of a listing count as one name */
+
+struct part {
+	struct map_entry map;           /* by position */
+	struct listing listing;
+};
+
 struct directory {
 	struct map_entry map;
-	struct map entries;
+	struct map entries, parts;
 };
 
 struct names {
@@ -37,8 +44,17 @@ static void entry_free(struct names *n, struct directory *d, struct entry *e)
 	n->n--;
 }
 
+static size_t weight(struct listing listing) { return 1 + (listing.at ? 0 : listing.bytes->length / NAME_BYTES); }
+
 static void directory_free(struct names *n, struct directory *d)
 {
+	for (struct part *p; (p = MAP_OWNER(map_any(&d->parts), struct part, map)); ) {
+		map_remove(&d->parts, &p->map);
+		n->n -= weight(p->listing);
+		cfs_bytes_unref(p->listing.bytes);
+		free(p);
+	}
+	map_done(&d->parts);
 	for (struct map_entry *e; (e = map_any(&d->entries)); )
 		entry_free(n, d, MAP_OWNER(e, struct entry, map));
 	map_done(&d->entries);
@@ -62,19 +78,46 @@ struct names *names_free(struct names *n)
 	return NULL;
 }
 
-void names_put(struct names *n, uint64_t directory, const char *name, const struct file_handle_wire *handle)
+/* Makes room for one more. */
+static struct directory *directory_get(struct names *n, uint64_t id)
 {
 	struct directory *d;
-	struct entry *e;
 
-	if (n->n == NAMES_MAX)
+	if (n->n >= NAMES_MAX)
 		forget_all(n);
-	d = directory_find(n, directory);
+	d = directory_find(n, id);
 	if (!d) {
 		d = xcalloc(1, sizeof *d);
-		map_add(&n->directories, &d->map, directory);
+		map_add(&n->directories, &d->map, id);
 	}
-	e = entry_find(d, name);
+	return d;
+}
+
+void names_put_listing(struct names *n, uint64_t directory, uint64_t position, struct listing listing)
+{
+	struct part *p;
+
+	if (names_find_listing(n, directory, position).bytes)
+		return;
+	p = xcalloc(1, sizeof *p);
+	p->listing = (struct listing){ cfs_bytes_ref(listing.bytes), listing.at };
+	map_add(&directory_get(n, directory)->parts, &p->map, position);
+	n->n += weight(p->listing);
+}
+
+struct listing names_find_listing(const struct names *n, uint64_t directory, uint64_t position)
+{
+	const struct directory *d = directory_find(n, directory);
+	const struct part *p = d ? MAP_OWNER(map_find(&d->parts, position), struct part, map) : NULL;
+
+	return p ? p->listing : (struct listing){ 0 };
+}
+
+void names_put(struct names *n, uint64_t directory, const char *name, const struct file_handle_wire *handle)
+{
+	struct directory *d = directory_get(n, directory);
+	struct entry *e = entry_find(d, name);
+
 	if (e)                          /* or another name with the same hash */
 		entry_free(n, d, e);
 	e = xcalloc(1, sizeof *e + strlen(name) + 1);

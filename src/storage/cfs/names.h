@@ -1,4 +1,4 @@
-/* Names that a node has looked up: the kernel asks for them again and again.  Pure.
+/* Names that a node has looked up or listed: the kernel asks for them again and again.  Pure.
  *
  * The names of a directory are valid as long as the node has a copy of the directory; see CFS_DROP. */
 #pragma once
@@ -16,4 +16,14 @@ struct names *names_free(struct names *names);
 void names_put(struct names *names, uint64_t directory, const char *name, const struct file_handle_wire *handle);
 /* ret_handle is set for NAMES_PRESENT. */
 enum names_result names_find(const struct names *names, uint64_t directory, const char *name, struct file_handle_wire *ret_handle);
+/* A part of a listing: the entries from `at` on in an answer to FILE_LIST. */
+struct listing {
+	struct cfs_bytes *bytes;
+	size_t at;
+};
+
+/* position: in the directory, where this part begins. */
+void names_put_listing(struct names *names, uint64_t directory, uint64_t position, struct listing listing);
+/* bytes NULL: it is not known.  They are borrowed. */
+struct listing names_find_listing(const struct names *names, uint64_t directory, uint64_t position);
 void names_forget(struct names *names, uint64_t directory);

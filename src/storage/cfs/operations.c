@@ -1,11 +1,10 @@
-/* The kernel may keep the data of files that are open only for reading.  Files that are open for writing use FOPEN_DIRECT_IO: all reads and writes go
- * to the server.  A cached write would lock its page until the answer, and the answer may need another node to drop its copies; that node could be
- * locked in the same way.
+/* Files that are open for writing use FOPEN_DIRECT_IO: their reads and writes pass the pages of the kernel.  A cached write would lock its page until
+ * the answer, and the answer may need another node to drop its copies; that node could be locked in the same way.  Pages serve the files that are
+ * open only for reading, and mappings.
  *
- * Names and attributes are kept here.  The kernel may keep those that it asks for again and again; see copies.h. */
+ * Names and attributes are kept here.  The kernel may keep them, too; see copies.h. */
 #include "storage/cfs/operations.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
@@ -17,9 +16,10 @@
 #include "base/scan.h"
 #include "storage/cfs/call.h"
 #include "storage/cfs/fileop.h"
+#include "storage/cfs/listing.h"
 #include "storage/cfs/lock_calls.h"
 
-#define ATTRIBUTES_S 1.0        /* the kernel keeps them until a drop, but asks again after this time, and so notices a dead cfsd */
+#define ATTRIBUTES_S 1          /* the kernel keeps them until a drop, but asks again after this time, and so notices a dead cfsd */
 #define DROPS_AT_A_TIME 64      /* when this node parks */
 
 /* ---- to and from the core ---- */
@@ -38,21 +38,26 @@ void ask(struct call *call, const struct cfs_message *message)
 
 struct inode *inode_find(const struct mount *m, fuse_ino_t node) { return MAP_OWNER(map_find(&m->inodes, node), struct inode, map); }
 
+static fuse_ino_t node_of(const struct mount *m, uint64_t file) { return file == m->root ? FUSE_ROOT_ID : file; }
+
 /* What is kept here is gone at once; the kernel may need longer. */
 static void start_drop(struct mount *m, const struct cfs_item *item)
 {
+	const struct cfs_message *drop = &item->message;
 	struct copy copy[CFS_FILES_MAX] = { 0 };
 
-	for (size_t i = 0; i < CFS_FILES_MAX && item->message.file[i]; i++) {
-		uint64_t file = item->message.file[i], node = file == m->root ? FUSE_ROOT_ID : file;
-		struct inode *inode = inode_find(m, node);
+	for (size_t i = 0; i < CFS_FILES_MAX && drop->file[i]; i++) {
+		struct inode *inode = inode_find(m, node_of(m, drop->file[i]));
+		bool is_spared = drop->spared >> i & 1;
 
-		names_forget(m->names, file);
+		names_forget(m->names, drop->file[i]);
 		if (!inode)
 			continue;
+		copy[i] = (struct copy){ .file = inode->map.key, .attributes = inode->has_attributes, .pages = inode->has_pages && !is_spared,
+					 .keeps_pages = is_spared, .keeps_names = drop->keep, .offset = drop->offset, .length = drop->length };
 		inode->attributes.file = 0;
-		copy[i] = (struct copy){ .file = node, .attributes = inode->has_attributes, .pages = inode->has_pages };
-		inode->has_attributes = inode->has_pages = false;
+		inode->has_attributes = false;
+		inode->has_pages &= is_spared || drop->length;
 	}
 	copies_drop(m->copies, m->session, item->tag, copy);
 }
@@ -142,11 +147,10 @@ static void file_opened(const struct mount *m, struct inode *i, struct fuse_file
 {
 	struct opening *o = xcalloc(1, sizeof *o);
 
-	o->cached = !m->options.direct && (fi->flags & O_ACCMODE) == O_RDONLY;
 	o->next = i->openings;
 	i->openings = o;
-	fi->direct_io = !o->cached;
-	fi->keep_cache = o->cached;
+	fi->direct_io = m->options.direct || (fi->flags & O_ACCMODE) != O_RDONLY;
+	fi->keep_cache = !m->options.direct;
 	fi->fh = (uint64_t)(uintptr_t)o;
 }
 
@@ -190,22 +194,24 @@ static void inode_forget(struct mount *m, fuse_ino_t node, uint64_t n)
 /* The kernel learns of a file. */
 static void inode_add(struct mount *m, const struct file_handle_wire *handle)
 {
-	uint64_t node = handle->file == m->root ? FUSE_ROOT_ID : handle->file;
+	uint64_t node = node_of(m, handle->file);
 	struct inode *i = inode_find(m, node);
 
 	if (!i) {
 		i = xcalloc(1, sizeof *i);
 		map_add(&m->inodes, &i->map, node);
 	}
-	if (memcmp(&i->handle, handle, sizeof *handle) != 0)    /* another file with the same number */
+	if (memcmp(&i->handle, handle, sizeof *handle) != 0) {  /* another file with the same number */
 		i->attributes.file = 0;
+		i->knows_birth = false;
+	}
 	i->handle = *handle;
 	i->lookups++;
 }
 
 static struct fuse_entry_param entry_param(struct mount *m, const struct file_handle_wire *handle, const struct file_attributes *a)
 {
-	struct fuse_entry_param e = { .ino = handle->file == m->root ? FUSE_ROOT_ID : handle->file };
+	struct fuse_entry_param e = { .ino = node_of(m, handle->file) };
 	struct inode *i;
 
 	/* An inode number may be used again for another file; then the handle differs. */
@@ -281,7 +287,7 @@ void operations_release_killed(struct mount *m)
 	for (struct call *call = m->poll ? m->calls : NULL; call; call = call->next) {
 		bool only_reads = call->asked == CFS_LOOK || call->asked == CFS_READ || call->asked == CFS_OPEN || call->asked == CFS_SYNC;
 
-		if (!call->req || !only_reads || !fuse_req_interrupted(call->req) || !is_killed(fuse_req_ctx(call->req)->pid))
+		if (!call->req || !only_reads || call->is_waiting || !fuse_req_interrupted(call->req) || !is_killed(fuse_req_ctx(call->req)->pid))
 			continue;
 		(void)fuse_reply_err(TAKE_PTR(call->req), EINTR);
 		call->done = end_released;
@@ -308,8 +314,7 @@ static void add_named(const struct mount *mount, struct cfs_message *m, const st
 		add_file(m, handle.file);
 }
 
-/* A message about a file that the kernel knows. */
-static struct cfs_message message_for(fuse_req_t req, fuse_ino_t node, enum cfs_kind kind, struct file_request *r, const char *name, const void *text,
+struct cfs_message message_for(fuse_req_t req, fuse_ino_t node, enum cfs_kind kind, struct file_request *r, const char *name, const void *text,
 	size_t length)
 {
 	const struct mount *mount = fuse_req_userdata(req);
@@ -327,10 +332,14 @@ static struct cfs_message message_for(fuse_req_t req, fuse_ino_t node, enum cfs_
 		r->uid = context->uid;
 		r->gid = context->gid;
 	}
-	if (r->action == FILE_CREATE) {
+	if (context->uid == 0 && (cfs_is_write(kind) || r->action == FILE_ALLOCATE))    /* also for pages */
+		r->flags |= FILE_KEEP_BITS;
+	if (r->action == FILE_CREATE || r->action == FILE_CREATE_UNNAMED) {
 		r->masked = r->mode & context->umask;
 		r->mode &= ~r->masked;
 	}
+	/* The program holds the lock of the directory, so its names cannot be taken back now. */
+	m.keep = kind == CFS_CHANGE && mount->extensions.can_expire && i && (i->map.key == FUSE_ROOT_ID || S_ISDIR(i->attributes.mode));
 	m.detail = file_request_new(r, name, text, length);
 	add_file(&m, r->handle.file);
 	add_file(&m, r->other.file);
@@ -356,7 +365,7 @@ static void reply_entry(struct call *call, const struct file_handle_wire *handle
 	struct fuse_entry_param e = entry_param(call->mount, handle, attributes);
 
 	e.entry_timeout = call->loan_s;
-	e.attr_timeout = call->loan_s > 0 ? ATTRIBUTES_S : 0;
+	e.attr_timeout = call->lends_attributes ? ATTRIBUTES_S : 0;
 	if (call->file.flags) {         /* create */
 		struct inode *i = inode_find(call->mount, e.ino);
 
@@ -388,7 +397,7 @@ static const struct file_attributes *take_attributes(struct call *call, const st
 		reply_error(call, m->error ? m : &(struct cfs_message){ .error = -EIO });
 		return NULL;
 	}
-	i = inode_find(call->mount, a->file == call->mount->root ? FUSE_ROOT_ID : a->file);
+	i = inode_find(call->mount, node_of(call->mount, a->file));
 	if (i)
 		i->attributes = *a;
 	return a;
@@ -402,6 +411,13 @@ static void got_entry_attributes(struct call *call, const struct cfs_message *m)
 		reply_entry(call, &call->handle, a);
 }
 
+static double lend(const struct call *call, uint64_t directory, const char *name, uint64_t file)
+{
+	struct mount *m = call->mount;
+
+	return copies_lend_name(m->copies, (struct loan){ node_of(m, directory), node_of(m, file), name, (uint32_t)fuse_req_ctx(call->req)->pid });
+}
+
 static void looked_up(struct call *call, const struct cfs_message *m)
 {
 	const struct file_entry *e = m->error || !m->bytes || m->bytes->length != sizeof *e ? NULL : (const struct file_entry *)m->bytes->data;
@@ -410,10 +426,12 @@ static void looked_up(struct call *call, const struct cfs_message *m)
 
 	if (e || m->error == -ENOENT)
 		names_put(call->mount->names, r->handle.file, name, e ? &e->handle : NULL);
-	if (e)
-		reply_entry(call, &e->handle, &e->attributes);
-	else
+	if (!e) {
 		reply_error(call, m->error ? m : &(struct cfs_message){ .error = -EIO });
+		return;
+	}
+	call->loan_s = lend(call, r->handle.file, name, e->handle.file);
+	reply_entry(call, &e->handle, &e->attributes);
 }
 
 static void do_lookup(fuse_req_t req, fuse_ino_t parent, const char *name)
@@ -424,17 +442,19 @@ static void do_lookup(fuse_req_t req, fuse_ino_t parent, const char *name)
 	enum names_result known = names_find(mount->names, directory->handle.file, name, &call->handle);
 	struct cfs_message m;
 
+	copies_note_request(mount->copies, fuse_req_ctx(req)->pid);
 	if (known == NAMES_ABSENT) {
 		reply_error(call, &(struct cfs_message){ .error = -ENOENT });
 		return;
 	}
 	if (known == NAMES_PRESENT) {
-		child = inode_find(mount, call->handle.file == mount->root ? FUSE_ROOT_ID : call->handle.file);
+		child = inode_find(mount, node_of(mount, call->handle.file));
 		if (child && child->attributes.file) {
 			struct file_attributes attributes = child->attributes;
 
-			call->loan_s = copies_lend_name(mount->copies, parent, child->map.key, fuse_req_ctx(req)->pid);
-			child->has_attributes |= call->loan_s > 0;
+			call->loan_s = lend(call, directory->handle.file, name, call->handle.file);
+			call->lends_attributes = call->loan_s > 0 && !copies_is_changing(mount->copies, child->map.key);
+			child->has_attributes |= call->lends_attributes;
 			reply_entry(call, &call->handle, &attributes);
 			return;
 		}
@@ -461,6 +481,23 @@ static void do_forget_multi(fuse_req_t req, size_t count, struct fuse_forget_dat
 	fuse_reply_none(req);
 }
 
+/* The kernel checks the permissions of a directory before it uses a name in it.  So no program finds a name that an answered change has removed. */
+static void reply_attributes(struct call *call, const struct stat *st, unsigned valid_s)
+{
+	const struct inode *i = inode_find(call->mount, call->node);
+
+	call->is_waiting = copies_is_changing(call->mount->copies, call->node);
+	if (call->is_waiting)
+		return;
+	if (call->statx) {
+		extensions_reply_statx(call->mount->session, call->statx, st, i->birth.seconds ? &i->birth : NULL, valid_s);
+		fuse_reply_none(call->req);
+	} else {
+		(void)fuse_reply_attr(call->req, st, valid_s);
+	}
+	finish(call);
+}
+
 /* A removed directory keeps its last attributes for those who have it open. */
 static void got_attributes(struct call *call, const struct cfs_message *m)
 {
@@ -475,27 +512,66 @@ static void got_attributes(struct call *call, const struct cfs_message *m)
 		st.st_ino = call->asked_file;
 		st.st_nlink = 0;
 	}
-	(void)fuse_reply_attr(call->req, &st, 0);
-	finish(call);
+	reply_attributes(call, &st, 0);
 }
 
 /* The kernel may keep the attributes in this answer: it notices if a drop overtakes it.  With the answer to a lookup it does not; see loans.h. */
-static void do_getattr(fuse_req_t req, fuse_ino_t node, struct fuse_file_info *fi)
+static void get_attributes(struct call *call)
 {
-	struct mount *mount = fuse_req_userdata(req);
-	struct inode *i = inode_find(mount, node);
+	struct inode *i = inode_find(call->mount, call->node);
 	struct cfs_message m;
 	struct stat st;
 
-	copies_note_request(mount->copies, fuse_req_ctx(req)->pid);
+	call->is_waiting = false;
 	if (i->attributes.file) {
 		i->has_attributes = true;
 		file_fill_stat(&st, &i->attributes);
-		(void)fuse_reply_attr(req, &st, ATTRIBUTES_S);
+		reply_attributes(call, &st, ATTRIBUTES_S);
 		return;
 	}
 	m = get_message(&i->handle);
-	ask(call_new(req, got_attributes), &m);
+	call->done = got_attributes;
+	ask(call, &m);
+}
+
+static void got_birth(struct call *call, const struct cfs_message *m)
+{
+	struct inode *i = inode_find(call->mount, call->node);
+
+	i->knows_birth = !m->error && m->bytes && m->bytes->length == sizeof i->birth;
+	i->birth = i->knows_birth ? *(const struct file_time *)m->bytes->data : (struct file_time){ 0 };
+	get_attributes(call);
+}
+
+static void do_getattr(fuse_req_t req, fuse_ino_t node, struct fuse_file_info *fi)
+{
+	struct call *call = call_new(req, got_birth);
+	struct cfs_message m;
+
+	call->node = node;
+	call->statx = call->mount->extensions.statx;
+	copies_note_request(call->mount->copies, fuse_req_ctx(req)->pid);
+	if (!call->statx || inode_find(call->mount, node)->knows_birth) {
+		get_attributes(call);
+		return;
+	}
+	m = message_for(req, node, CFS_LOOK, &(struct file_request){ .action = FILE_BIRTH }, NULL, NULL, 0);
+	ask(call, &m);
+}
+
+void operations_go_on(struct mount *m)
+{
+	struct cfs_output out = { 0 };
+
+	for (struct call *call = m->calls, *next; call; call = next) {
+		next = call->next;
+		if (call->is_waiting && !m->poll)
+			reply_error(call, &(struct cfs_message){ .error = -ENOTCONN });
+		else if (call->is_waiting && !m->parked)
+			get_attributes(call);
+	}
+	inflight_nudge(m->inflight, &out);
+	operations_carry_out(m, &out);
 }
 
 static void attributes_set(struct call *call, const struct cfs_message *m)
@@ -527,6 +603,7 @@ static void do_setattr(fuse_req_t req, fuse_ino_t node, struct stat *st, int set
 	r.accessed = (struct file_time){ st->st_atim.tv_sec, (uint32_t)st->st_atim.tv_nsec, !!(set & FUSE_SET_ATTR_ATIME_NOW) };
 	r.modified = (struct file_time){ st->st_mtim.tv_sec, (uint32_t)st->st_mtim.tv_nsec, !!(set & FUSE_SET_ATTR_MTIME_NOW) };
 	call->handle = i->handle;
+	call->node = node;
 	change = message_for(req, node, CFS_CHANGE, &r, NULL, NULL, 0);
 	if (!(set & FUSE_SET_ATTR_SIZE)) {
 		ask(call, &change);
@@ -576,7 +653,7 @@ static void do_listxattr(fuse_req_t req, fuse_ino_t node, size_t size) { ask_tex
 
 static void got_acl(struct call *call, const struct cfs_message *m)
 {
-	struct inode *i = inode_find(call->mount, call->asked_file == call->mount->root ? FUSE_ROOT_ID : call->asked_file);
+	struct inode *i = inode_find(call->mount, node_of(call->mount, call->asked_file));
 
 	i->has_attributes = true;
 	/* That error would fail each check of permissions. */
@@ -587,14 +664,17 @@ static void got_acl(struct call *call, const struct cfs_message *m)
 static void do_getxattr(fuse_req_t req, fuse_ino_t node, const char *name, size_t size)
 {
 	struct inode *i = inode_find(fuse_req_userdata(req), node);
+	uint32_t lacks = i->attributes.file ? i->attributes.lacks : 0;
+	bool is_acl = streq(name, ACCESS_ACL) || streq(name, DEFAULT_ACL);
 	struct cfs_message m;
 	struct call *call;
 
-	if (!streq(name, ACCESS_ACL) && !streq(name, DEFAULT_ACL)) {
+	if (lacks & FILE_LACKS_XATTRS || (lacks & FILE_LACKS_ACL && streq(name, ACCESS_ACL))) {
+		i->has_attributes |= is_acl;
+		/* SELinux does not label the files of FUSE.  With this error, ls stops asking for each file. */
+		(void)fuse_reply_err(req, streq(name, "security.selinux") ? EOPNOTSUPP : ENODATA);
+	} else if (!is_acl) {
 		ask_text(req, node, FILE_GETXATTR, name, size);
-	} else if (streq(name, ACCESS_ACL) && i->attributes.file && i->attributes.no_acl) {
-		i->has_attributes = true;
-		(void)fuse_reply_err(req, ENODATA);
 	} else {
 		m = message_for(req, node, CFS_LOOK, &(struct file_request){ .action = FILE_GETXATTR }, name, NULL, 0);
 		m.keep = true;
@@ -617,6 +697,8 @@ static void do_removexattr(fuse_req_t req, fuse_ino_t node, const char *name)
 }
 
 /* ---- new and removed names ---- */
+
+static bool may_map(const struct call *call) { return call->mount->extensions.can_map && (call->file.flags & O_ACCMODE) == O_RDWR; }
 
 static void get_created(struct call *call, const struct cfs_message *m)
 {
@@ -663,7 +745,7 @@ static void open_created(struct call *call, const struct cfs_message *m)
 static void open_new(struct call *call)
 {
 	call->done = open_created;
-	ask(call, &(struct cfs_message){ .kind = CFS_OPEN, .file = { call->handle.file },
+	ask(call, &(struct cfs_message){ .kind = CFS_OPEN, .file = { call->handle.file }, .delegate = may_map(call),
 		                         .detail = file_request_new(&(struct file_request){ .handle = call->handle }, NULL, NULL, 0) });
 }
 
@@ -734,13 +816,18 @@ static void do_symlink(fuse_req_t req, const char *target, fuse_ino_t parent, co
 
 static void do_create(fuse_req_t req, fuse_ino_t parent, const char *name, mode_t mode, struct fuse_file_info *fi)
 {
-	struct file_request r = { .action = FILE_CREATE, .mode = S_IFREG | mode };
+	bool is_unnamed = streq(name, TMPFILE_NAME);
+	struct file_request r = { .action = is_unnamed ? FILE_CREATE_UNNAMED : FILE_CREATE, .mode = S_IFREG | mode };
 	struct call *call = call_new(req, created);
 
-	call->create = message_for(req, parent, CFS_CHANGE, &r, name, NULL, 0);
+	if (is_unnamed && !call->mount->extensions.are_allowed) {
+		reply_error(call, &(struct cfs_message){ .error = -EOPNOTSUPP });
+		return;
+	}
+	call->create = message_for(req, parent, CFS_CHANGE, &r, is_unnamed ? NULL : name, NULL, 0);
 	call->file = *fi;
 	call->file.flags |= O_CREAT;    /* not 0: reply_entry() replies to a create */
-	if (!(fi->flags & O_EXCL))
+	if (!(fi->flags & O_EXCL) && !is_unnamed)
 		call->then = message_for(req, parent, CFS_LOOK, &(struct file_request){ .action = FILE_LOOKUP }, name, NULL, 0);
 	create_file(call);
 }
@@ -752,65 +839,47 @@ static void do_link(fuse_req_t req, fuse_ino_t node, fuse_ino_t parent, const ch
 	simple_request(req, parent, CFS_CHANGE, &r, name, NULL, 0, created);
 }
 
+static void removed(struct call *call, const struct cfs_message *m)
+{
+	struct mount *mount = call->mount;
+
+	copies_note_change(mount->copies, node_of(mount, call->asked_file), fuse_req_ctx(call->req)->pid);
+	copies_note_change(mount->copies, call->node, fuse_req_ctx(call->req)->pid);
+	reply_error(call, m);
+}
+
 static void do_unlink(fuse_req_t req, fuse_ino_t parent, const char *name)
 {
-	simple_request(req, parent, CFS_CHANGE, &(struct file_request){ .action = FILE_UNLINK }, name, NULL, 0, reply_error);
+	simple_request(req, parent, CFS_CHANGE, &(struct file_request){ .action = FILE_UNLINK }, name, NULL, 0, removed);
 }
 
 static void do_rmdir(fuse_req_t req, fuse_ino_t parent, const char *name)
 {
 	struct file_request r = { .action = FILE_UNLINK, .flags = AT_REMOVEDIR };
 
-	simple_request(req, parent, CFS_CHANGE, &r, name, NULL, 0, reply_error);
+	simple_request(req, parent, CFS_CHANGE, &r, name, NULL, 0, removed);
 }
 
 static void do_rename(fuse_req_t req, fuse_ino_t parent, const char *name, fuse_ino_t to, const char *new_name, unsigned flags)
 {
-	struct file_request r = { .action = FILE_RENAME, .flags = flags, .other = inode_find(fuse_req_userdata(req), to)->handle };
+	struct call *call = call_new(req, removed);
+	struct file_request r = { .action = FILE_RENAME, .flags = flags, .other = inode_find(call->mount, to)->handle };
+	struct cfs_message m;
 
-	if (flags & ~(unsigned)(RENAME_NOREPLACE | RENAME_EXCHANGE))
-		(void)fuse_reply_err(req, EINVAL);
-	else
-		simple_request(req, parent, CFS_CHANGE, &r, name, new_name, strlen(new_name), reply_error);
+	if (flags & ~(unsigned)(RENAME_NOREPLACE | RENAME_EXCHANGE)) {
+		reply_error(call, &(struct cfs_message){ .error = -EINVAL });
+		return;
+	}
+	m = message_for(req, parent, CFS_CHANGE, &r, name, new_name, strlen(new_name));
+	if (m.keep)
+		copies_move_name(call->mount->copies, parent, to, new_name);
+	if (m.keep && flags & RENAME_EXCHANGE)
+		copies_move_name(call->mount->copies, to, parent, name);
+	call->node = to;
+	ask(call, &m);
 }
 
 /* ---- directories ---- */
-
-static void listed(struct call *call, const struct cfs_message *m)
-{
-	_cleanup_free_ char *out = xcalloc(1, call->size);
-	size_t used = 0;
-
-	if (m->error) {
-		reply_error(call, m);
-		return;
-	}
-	for (size_t at = 0; m->bytes && at + sizeof(struct file_listed) <= m->bytes->length; ) {
-		const struct file_listed *l = (const struct file_listed *)(m->bytes->data + at);
-		struct stat st = { .st_ino = l->file, .st_mode = DTTOIF(l->type) };
-		size_t n;
-
-		at += sizeof *l + l->length;
-		if (at > m->bytes->length || !memchr(l->name, 0, l->length))
-			break;
-		n = fuse_add_direntry(call->req, out + used, call->size - used, l->name, &st, (off_t)l->next);
-		if (n > call->size - used)
-			break;
-		used += n;
-	}
-	(void)fuse_reply_buf(call->req, out, used);
-	finish(call);
-}
-
-static void do_readdir(fuse_req_t req, fuse_ino_t node, size_t size, off_t position, struct fuse_file_info *fi)
-{
-	struct file_request r = { .action = FILE_LIST, .position = (uint64_t)position };
-	struct cfs_message m = message_for(req, node, CFS_LOOK, &r, NULL, NULL, 0);
-	struct call *call = call_new(req, listed);
-
-	call->size = size;
-	ask(call, &m);
-}
 
 /* Names are on the disk before anybody sees them. */
 static void do_fsyncdir(fuse_req_t req, fuse_ino_t node, int datasync, struct fuse_file_info *fi) { (void)fuse_reply_err(req, 0); }
@@ -853,15 +922,19 @@ static void do_open(fuse_req_t req, fuse_ino_t node, struct fuse_file_info *fi)
 
 	call->file = *fi;
 	call->handle.file = m.file[0];
+	m.delegate = may_map(call);
 	ask(call, &m);
 }
 
 static void has_read(struct call *call, const struct cfs_message *m)
 {
+	if (m->delegate)
+		copies_tick_soon(call->mount->copies);
 	if (m->error) {
 		reply_error(call, m);
 		return;
 	}
+	inode_find(call->mount, call->asked_file)->has_pages |= call->fills_pages;      /* again, because a drop may have begun since */
 	(void)fuse_reply_buf(call->req, m->bytes ? (const char *)m->bytes->data : NULL, m->bytes ? m->bytes->length : 0);
 	finish(call);
 }
@@ -869,12 +942,13 @@ static void has_read(struct call *call, const struct cfs_message *m)
 static void do_read(fuse_req_t req, fuse_ino_t node, size_t size, off_t offset, struct fuse_file_info *fi)
 {
 	struct cfs_message m = message_for(req, node, CFS_READ, NULL, NULL, NULL, 0);
+	struct call *call = call_new(req, has_read);
 
 	m.offset = (uint64_t)offset;
 	m.length = size;
-	m.keep = opening_of(fi)->cached;
-	inode_find(fuse_req_userdata(req), node)->has_pages |= m.keep;
-	ask(call_new(req, has_read), &m);
+	m.keep = call->fills_pages = !call->mount->options.direct && !fi->lock_owner;   /* only a read past the pages has an owner */
+	inode_find(call->mount, node)->has_pages |= m.keep;
+	ask(call, &m);
 }
 
 static void written(struct call *call, const struct cfs_message *m)
@@ -911,7 +985,20 @@ static void sync_written(struct call *call, const struct cfs_message *m)
 	ask(call, &(struct cfs_message){ .kind = CFS_SYNC, .file = { call->handle.file } });
 }
 
-static void do_write(fuse_req_t req, fuse_ino_t node, const char *data, size_t size, off_t offset, struct fuse_file_info *fi)
+/* A page of a shared mapping.  The kernel reports an error to msync(). */
+static void write_page(fuse_req_t req, fuse_ino_t node, const char *data, size_t size, off_t offset)
+{
+	struct cfs_message m = message_for(req, node, CFS_WRITE, NULL, NULL, NULL, 0);
+	struct call *call = call_new(req, written);
+
+	m.is_page = true;
+	m.offset = (uint64_t)offset;
+	m.bytes = cfs_bytes_new(data, size);
+	call->size = size;
+	ask(call, &m);
+}
+
+static void write_direct(fuse_req_t req, fuse_ino_t node, const char *data, size_t size, off_t offset, struct fuse_file_info *fi)
 {
 	struct call *call = call_new(req, fi->flags & O_DSYNC ? sync_written : written);
 	struct inode *i = inode_find(call->mount, node);
@@ -935,6 +1022,14 @@ static void do_write(fuse_req_t req, fuse_ino_t node, const char *data, size_t s
 	m.bytes = cfs_bytes_new(data, size);
 	call->size = size;
 	ask(call, &m);
+}
+
+static void do_write(fuse_req_t req, fuse_ino_t node, const char *data, size_t size, off_t offset, struct fuse_file_info *fi)
+{
+	if (fi->writepage)
+		write_page(req, node, data, size, offset);
+	else
+		write_direct(req, node, data, size, offset, fi);
 }
 
 static void do_fsync(fuse_req_t req, fuse_ino_t node, int datasync, struct fuse_file_info *fi)
@@ -977,7 +1072,11 @@ static void sought(struct call *call, const struct cfs_message *m)
 static void do_lseek(fuse_req_t req, fuse_ino_t node, off_t offset, int whence, struct fuse_file_info *fi)
 {
 	struct file_request r = { .action = FILE_SEEK, .flags = (uint32_t)whence, .position = (uint64_t)offset };
+	const struct mount *m = fuse_req_userdata(req);
 
+	/* The server does not know the changed pages, so the whole file counts as data. */
+	if (inflight_is_mapped(m->inflight, inode_find(m, node)->handle.file))
+		r.flags |= FILE_SEEK_DENSE;
 	simple_request(req, node, CFS_LOOK, &r, NULL, NULL, 0, sought);
 }
 
@@ -985,12 +1084,14 @@ static void do_lseek(fuse_req_t req, fuse_ino_t node, off_t offset, int whence, 
 
 static void do_init(void *data, struct fuse_conn_info *conn)
 {
+	const struct mount *m = data;
 	unsigned wanted = FUSE_CAP_POSIX_LOCKS | FUSE_CAP_FLOCK_LOCKS | FUSE_CAP_ASYNC_READ | FUSE_CAP_PARALLEL_DIROPS |
 			  FUSE_CAP_EXPLICIT_INVAL_DATA | FUSE_CAP_POSIX_ACL | FUSE_CAP_DONT_MASK;
 
 	conn->want = conn->capable & wanted;
 	conn->max_write = conn->max_read = TRANSFER_BYTES;
-	conn->max_background = 64;
+	conn->max_background = 1024;    /* pages that are written back must not wait behind reads that wait for other nodes */
+	copies_allow_expiry(m->copies, m->extensions.can_expire);
 }
 
 const struct fuse_lowlevel_ops operations_table = {

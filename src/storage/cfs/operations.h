@@ -4,6 +4,7 @@
 #include <fuse3/fuse_lowlevel.h>
 
 #include "storage/cfs/copies.h"
+#include "storage/cfs/extensions.h"
 #include "storage/cfs/inflight.h"
 #include "storage/cfs/map.h"
 #include "storage/cfs/mount.h"
@@ -18,6 +19,7 @@ struct mount {
 	char      *path;
 	struct cfs_options options;
 	bool       retired;             /* see mount_retire() */
+	bool       is_upgrading;        /* see mount_set_upgrading() */
 	bool       parked;              /* see mount_park() */
 	uint64_t  *stale;               /* node ids whose copies in the kernel are still to be dropped, because of that */
 	size_t     stale_count;
@@ -28,6 +30,7 @@ struct mount {
 	size_t     addresses, next_address;
 	struct inflight *inflight;
 	struct fuse_session *session;   /* NULL: not mounted */
+	struct extensions extensions;
 	uv_poll_t *poll;
 	bool       mounting;            /* waits for the first answer of a server */
 	bool       ended;               /* the file system was unmounted; the session is freed after the last drop */
@@ -53,6 +56,8 @@ void operations_carry_out(struct mount *mount, struct cfs_output *out);
 #define DROP_OF_PARKING UINT64_MAX
 void operations_drop_all(struct mount *mount);
 void operations_drop_next(struct mount *mount);
+/* Goes on with the requests that wait for the kernel.  Call it at each tick of `copies`. */
+void operations_go_on(struct mount *mount);
 /* Ends the waiting requests of programs that were killed, unless they change something: such a request must not take effect after the end of its
  * program, when another one may have taken over.  Call it once a second. */
 void operations_release_killed(struct mount *mount);

@@ -32,5 +32,9 @@ void rights_act_as(uint32_t uid, uint32_t gid)
 
 void rights_keep_bits(bool keep)
 {
-	set_capability(CAP_FSETID, keep);
+	static _Thread_local bool clears;
+
+	if (clears == keep)
+		set_capability(CAP_FSETID, keep);
+	clears = !keep;
 }

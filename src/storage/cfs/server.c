@@ -2,10 +2,10 @@
  *
  *     HELD ── may start ──> DROPPING ── no node has a copy ──> RUNNING ── result of the disk ──> DONE ── nothing to wait for ──> CFS_ANSWER
  *
- * Only changes are DROPPING.
+ * Only changes and claims are DROPPING.  A claim is the read of a page that programs may store into; it gives its node the delegation.
  *
  * 1. Changes get their numbers in the order in which they go to the disk, and the disk carries them out in that order.
- * 2. While a change of a file is RUNNING, no node has a copy of the file, and none gets one.
+ * 2. While a change of a file is RUNNING, no node has a copy of the file, and none gets one.  Only its own node may keep names.
  * 3. A node sees data of other nodes only when it is on the disk (commits.h), and names and attributes of any node, too.
  * 4. An append starts only when the data of all other nodes in that file is on the disk.  Otherwise that data could be lost together with its node,
  *    and the append would stand behind a hole.  A truncate or a change of attributes waits for the data of its own node, too.  Otherwise a new server
@@ -13,8 +13,8 @@
  * 5. What was answered by an earlier server is never done again: its answer is in `answers`.
  * 6. A node that drops its copies may have to finish a read first, because the kernel has locked the page.  So a read of such a node never waits
  *    for another node, except for the return of a delegation.
- * 7. While a node has the delegation of a file, no request of another node for it starts, and no other node has a copy or unsynced data.  Early
- *    writes wait for nothing but the disk, so a delegation always comes back. */
+ * 7. While a node has the delegation of a file, no request of another node for it starts, and no other node has a copy or unsynced data.  That
+ *    node needs no other node for its requests about this file alone, so a delegation always comes back. */
 #include "storage/cfs/server.h"
 
 #include <errno.h>
@@ -37,6 +37,7 @@ struct op {
 	bool     uncertain;             /* an earlier server may have carried it out; CFS_CHECK runs */
 	uint64_t tag;
 	struct cfs_message request, answer;
+	struct cfs_message kept;        /* its files: those in which the node keeps its names */
 	uint64_t drops;                 /* DROPPING: until this call is confirmed */
 	uint64_t after;                 /* DONE: a read may have seen the changes up to this one, so their answers go first */
 	uint64_t log;                   /* then until the journal contains this change */
@@ -237,6 +238,20 @@ static void changed_logged(struct server *s)
 
 static bool is_change(enum cfs_kind kind) { return cfs_is_write(kind) || kind == CFS_CHANGE; }
 
+static bool writes(const struct op *op) { return cfs_is_write(op->request.kind); }
+static bool changes(const struct op *op) { return is_change(op->request.kind); }
+static bool claims(const struct op *op) { return cfs_is_claim(&op->request) && op->state == DROPPING; }
+static bool keeps_names(const struct op *op) { return op->kept.file[0]; }
+static bool excludes(const struct op *op) { return changes(op) || claims(op); }
+
+/* Is the request about one file, and does its node have the delegation of that? */
+static bool is_of_holder(const struct server *s, const struct op *op)
+{
+	const struct open_file *f = open_file_find(s, op->request.file[0]);
+
+	return f && f->holder && f->holder == op->node && !op->request.file[1];
+}
+
 static struct op *op_new(struct server *s, uint32_t node, const struct cfs_message *request)
 {
 	struct op *op = xcalloc(1, sizeof *op);
@@ -244,6 +259,8 @@ static struct op *op_new(struct server *s, uint32_t node, const struct cfs_messa
 	op->node = node;
 	op->tag = ++s->tag;
 	op->request = *request;
+	if (request->kind == CFS_CHANGE && request->keep)
+		memcpy(op->kept.file, request->file, sizeof request->file);
 	cfs_message_ref(request);
 	*s->last = op;
 	s->last = &op->next;
@@ -259,20 +276,30 @@ static bool shares_file(const struct cfs_message *a, const struct cfs_message *b
 }
 
 /* Does another request change a file of this one now?  counts: which kinds of request.  except: a node that does not count, or 0. */
-static bool is_changing(const struct server *s, const struct op *op, bool (*counts)(enum cfs_kind), uint32_t except)
+static bool is_changing(const struct server *s, const struct op *op, bool (*counts)(const struct op *), uint32_t except)
 {
 	for (const struct op *other = s->first; other; other = other->next)
-		if (other != op && (other->state == DROPPING || other->state == RUNNING) && counts(other->request.kind) &&
+		if (other != op && (other->state == DROPPING || other->state == RUNNING) && counts(other) &&
 		    (!except || other->node != except) && shares_file(&other->request, &op->request))
 			return true;
 	return false;
 }
 
-/* Requests for a file start in their order, so that none waits for ever. */
+/* Requests for a file start in their order, so that none waits for ever.  But a holder passes those that may wait for its delegation. */
 static bool is_behind(const struct server *s, const struct op *op)
 {
+	bool passes = is_of_holder(s, op);
+
 	for (const struct op *before = s->first; before != op; before = before->next)
-		if (before->state == HELD && shares_file(&before->request, &op->request))
+		if (before->state == HELD && shares_file(&before->request, &op->request) && (!passes || is_of_holder(s, before)))
+			return true;
+	return false;
+}
+
+static bool is_behind_own(const struct server *s, const struct op *op, bool (*counts)(const struct op *))
+{
+	for (const struct op *before = s->first; before != op; before = before->next)
+		if (before->state != DONE && before->node == op->node && counts(before) && shares_file(&before->request, &op->request))
 			return true;
 	return false;
 }
@@ -310,23 +337,67 @@ static bool delegate(struct server *s, const struct op *op)
 	return true;
 }
 
+/* Is data of the file not on the disk yet?  except: a node whose data does not count, or 0. */
+static bool has_unsynced_data(struct server *s, struct op *op, uint32_t except)
+{
+	uint64_t file = op->request.file[0];
+
+	if (is_changing(s, op, writes, except) || !commits_done(s->commits, s->callers, file, op->commit, except))
+		return true;
+	op->commit = commits_need(s->commits, file, op->node, !except);
+	return op->commit;
+}
+
+/* Is another node getting a copy of the file? */
+static bool is_being_copied(const struct server *s, const struct op *op)
+{
+	for (const struct op *other = s->first; other; other = other->next)
+		if (other->state != HELD && other->node != op->node && cfs_makes_copy(&other->request) && shares_file(&other->request, &op->request))
+			return true;
+	return false;
+}
+
+/* The holder cannot return the delegation while its claim locks a page, so it waits only for its own writes.  Any other claim lets the reads
+ * before it get their answers; its drop would make them begin again, perhaps for ever. */
+static bool claim_must_wait(struct server *s, struct op *op)
+{
+	if (is_of_holder(s, op))
+		return is_behind_own(s, op, writes);
+	return s->must_drain || is_behind(s, op) || is_being_copied(s, op) || is_changing(s, op, excludes, 0) || has_unsynced_data(s, op, op->node);
+}
+
 static bool must_wait(struct server *s, struct op *op)
 {
 	const struct cfs_message *m = &op->request;
-	uint32_t except = m->kind == CFS_APPEND ? op->node : 0;
 
+	if (cfs_is_claim(m))
+		return claim_must_wait(s, op);
+	if (m->kind == CFS_LOOK && m->keep && is_behind_own(s, op, keeps_names))         /* no drop would follow the change */
+		return true;
 	if (m->kind == CFS_READ || m->kind == CFS_LOOK)
-		return m->keep && !callers_is_dropping(s->callers, m->file[0], op->node) && (is_behind(s, op) || is_changing(s, op, is_change, 0));
+		return m->keep && !callers_is_dropping(s->callers, m->file[0], op->node) && (is_behind(s, op) || is_changing(s, op, excludes, 0));
 	if (!is_change(m->kind))
 		return false;
-	if (is_behind(s, op))
+	if (is_behind(s, op) || is_changing(s, op, claims, 0))
 		return true;
-	if (m->kind == CFS_WRITE)
-		return false;
-	if (is_changing(s, op, cfs_is_write, except) || !commits_done(s->commits, s->callers, m->file[0], op->commit, except))
+	if (keeps_names(op) && is_changing(s, op, changes, 0))       /* those would not ask for the names that it keeps */
 		return true;
-	op->commit = commits_need(s->commits, m->file[0], op->node, !except);
-	return op->commit;
+	return m->kind != CFS_WRITE && has_unsynced_data(s, op, m->kind == CFS_APPEND ? op->node : 0);
+}
+
+static void drop_copies(struct server *s, struct op *op, struct cfs_output *out)
+{
+	op->state = DROPPING;
+	for (size_t i = 0; i < CFS_FILES_MAX && op->request.file[i]; i++) {
+		uint64_t file = op->request.file[i];
+		bool keeps = cfs_is_claim(&op->request) || cfs_touches(&op->kept, file);
+
+		if (keeps)
+			callers_forget(s->callers, file, op->node);
+		op->drops = callers_drop(s->callers, file, out);
+		if (keeps)
+			callers_cache(s->callers, file, op->node);
+	}
 }
 
 static void start(struct server *s, struct op *op, struct cfs_output *out)
@@ -334,10 +405,8 @@ static void start(struct server *s, struct op *op, struct cfs_output *out)
 	struct cfs_message *m = &op->request;
 
 	op->commit = 0;
-	if (is_change(m->kind)) {
-		op->state = DROPPING;
-		for (size_t i = 0; i < CFS_FILES_MAX && m->file[i]; i++)
-			op->drops = callers_drop(s->callers, m->file[i], out);
+	if (is_change(m->kind) || (cfs_is_claim(m) && !is_of_holder(s, op))) {
+		drop_copies(s, op, out);
 		return;
 	}
 	if (m->kind == CFS_SYNC) {
@@ -349,7 +418,7 @@ static void start(struct server *s, struct op *op, struct cfs_output *out)
 	if (m->kind == CFS_OPEN)
 		open_file(s, m->file[0])->nodes |= node_bit(op->node);
 	/* A node that is dropping its copies will not keep this one either; see inflight.c. */
-	if (m->keep && !callers_is_dropping(s->callers, m->file[0], op->node))
+	if (m->keep && !cfs_is_claim(m) && !callers_is_dropping(s->callers, m->file[0], op->node))
 		callers_cache(s->callers, m->file[0], op->node);
 	op->state = RUNNING;
 	cfs_output_add(out, CFS_TO_DISK, op->node, op->tag, m);
@@ -367,6 +436,13 @@ static void run_change(struct server *s, struct op *op, struct cfs_output *out)
 {
 	op->state = RUNNING;
 	op->request.number = ++s->number;
+	cfs_output_add(out, CFS_TO_DISK, op->node, op->tag, &op->request);
+}
+
+static void run_claim(struct server *s, struct op *op, struct cfs_output *out)
+{
+	open_file(s, op->request.file[0])->holder = op->node;
+	op->state = RUNNING;
 	cfs_output_add(out, CFS_TO_DISK, op->node, op->tag, &op->request);
 }
 
@@ -433,7 +509,7 @@ static void write_repeated(struct server *s, const struct op *op, struct cfs_out
 /* The disk has carried out a read. */
 static void read_done(struct server *s, struct op *op)
 {
-	op->after = is_changing(s, op, is_change, 0) ? s->number : s->executed;
+	op->after = is_changing(s, op, changes, 0) ? s->number : s->executed;
 }
 
 static bool is_ready(struct server *s, struct op *op)
@@ -450,16 +526,21 @@ static bool is_ready(struct server *s, struct op *op)
 	return op->log <= s->logged && commits_done(s->commits, s->callers, m->file[0], op->commit, op->node);
 }
 
-static void answer(struct op *op, struct cfs_output *out)
+static void answer(struct server *s, struct op *op, struct cfs_output *out)
 {
+	bool grants = cfs_is_claim(&op->request) && is_of_holder(s, op);
 	struct cfs_message m = op->answer;
 
 	m.kind = CFS_ANSWER;
 	m.id = op->request.id;
 	m.number = op->request.number;
 	m.can_wait = op->request.early && op->request.sync_follows && m.delegate;       /* CFS_COMMITTED follows */
+	m.delegate |= grants;
 	if (op->node && !op->repeated)
 		cfs_output_add(out, CFS_TO_NODE, op->node, 0, &m);
+	/* An earlier recall may have come before the node knew of its delegation. */
+	if (grants && open_file_find(s, op->request.file[0])->recalled)
+		cfs_output_add(out, CFS_TO_NODE, op->node, 0, &(struct cfs_message){ .kind = CFS_RECALL, .file = { op->request.file[0] } });
 }
 
 static void open_server(struct server *s, struct cfs_output *out)
@@ -467,8 +548,13 @@ static void open_server(struct server *s, struct cfs_output *out)
 	s->state = SERVER_OPEN;
 	s->settle = settle_free(s->settle);
 	for (struct map_entry *e = map_next(&s->open, NULL), *next; e; e = next) {
+		struct open_file *f = MAP_OWNER(e, struct open_file, map);
+
+		/* Beside a delegation, a copy is only a read without an answer.  Its node could not drop it before that answer. */
+		FOR_EACH_NODE(node, f->holder ? s->told & ~node_bit(f->holder) : 0)
+			callers_forget(s->callers, e->key, node);
 		next = map_next(&s->open, e);
-		open_file_check(s, MAP_OWNER(e, struct open_file, map), out);
+		open_file_check(s, f, out);
 	}
 	FOR_EACH_NODE(node, s->told)
 		cfs_output_add(out, CFS_TO_NODE, node, 0, &(struct cfs_message){ .kind = CFS_READY });
@@ -529,7 +615,7 @@ static bool start_requests(struct server *s, struct cfs_output *out)
 			any = true;
 		}
 		if (op->state == DROPPING && is_dropped(s, op)) {
-			run_change(s, op, out);
+			(claims(op) ? run_claim : run_change)(s, op, out);
 			any = true;
 		}
 	}
@@ -537,13 +623,13 @@ static bool start_requests(struct server *s, struct cfs_output *out)
 }
 
 /* Sends the answers of changes, or of all other requests; true: at least one. */
-static bool answer_requests(struct server *s, bool changes, struct cfs_output *out)
+static bool answer_requests(struct server *s, bool of_changes, struct cfs_output *out)
 {
 	bool any = false;
 
 	for (struct op **at = &s->first; *at; )
-		if (is_change((*at)->request.kind) == changes && is_ready(s, *at)) {
-			answer(*at, out);
+		if (changes(*at) == of_changes && is_ready(s, *at)) {
+			answer(s, *at, out);
 			op_remove(s, at);
 			any = true;
 		} else {
@@ -672,7 +758,7 @@ static void request(struct server *s, uint32_t node, const struct cfs_message *m
 			break;
 		}
 		/* The node has dropped its own copies before it has sent a change. */
-		for (size_t i = 0; is_change(m->kind) && i < CFS_FILES_MAX && m->file[i]; i++)
+		for (size_t i = 0; is_change(m->kind) && !m->keep && i < CFS_FILES_MAX && m->file[i]; i++)
 			callers_forget(s->callers, m->file[i], node);
 		(void)op_new(s, node, m);               /* work() starts it */
 	}
@@ -806,8 +892,9 @@ static void check_running_change(const struct server *s, const struct op *op)
 	assert(!answers_needed(op->request.kind) || !op->node || !answers_find(s->answers, op->node, op->request.id));  /* 5 */
 	for (size_t i = 0; i < CFS_FILES_MAX && op->request.file[i]; i++) {
 		const struct open_file *f = open_file_find(s, op->request.file[i]);
+		nodeset others = callers_with_copy(s->callers, op->request.file[i]) & ~(op->request.keep && op->node ? node_bit(op->node) : 0);
 
-		assert(op->request.early || !callers_with_copy(s->callers, op->request.file[i]));       /* 2 */
+		assert(op->request.early || !others);                                                   /* 2 */
 		assert(!f || !f->holder || f->holder == op->node);                                      /* 7 */
 	}
 }

@@ -16,7 +16,7 @@ static void test_lengths(void **state)
 		unsigned length_ms = 0;
 
 		for (unsigned n = 0; n < rows[i].lookups; n++)
-			length_ms = loans_lend(loans, 1, 9, 7, 1000);
+			length_ms = loans_lend(loans, &(struct loan){ 1, 9, "a", 7 }, 1000);
 		assert_int_equal(length_ms, rows[i].length_ms);
 		assert_true(loans_recall(loans, 2, 1000));
 		assert_int_equal(loans_recall(loans, 1, 5000), !length_ms);
@@ -26,6 +26,57 @@ static void test_lengths(void **state)
 		assert_int_equal(loans_recall(loans, 1, 5000 + length_ms), !length_ms);
 		assert_true(loans_recall(loans, 1, 5000 + length_ms + LOAN_ROUNDING_MS));
 	}
+	loans_free(loans);
+}
+
+static unsigned lend_long(struct loans *loans, uint64_t directory, const char *name, uint32_t thread, uint64_t now_ms)
+{
+	return loans_lend(loans, &(struct loan){ directory, 9, name, thread, .may_be_long = true }, now_ms);
+}
+
+/* Takes the names back, and returns them. */
+static const char *take_back(struct loans *loans, uint64_t directory)
+{
+	_cleanup_(strlist_done) struct strlist names = { 0 };
+	static char text[32];
+
+	loans_taken_back(loans, directory, loans_names(loans, directory, &names));
+	for (size_t i = 0; i <= names.n; i++)
+		text[i] = i < names.n ? *names.v[i] : '\0';
+	return text;
+}
+
+static void test_long_loans(void **state)
+{
+	struct loans *loans = loans_new();
+
+	assert_int_equal(lend_long(loans, 1, "a", 7, 1000), LOAN_LONG_MS);
+	assert_int_equal(lend_long(loans, 1, "b", 7, 1000), LOAN_LONG_MS);
+	assert_false(loans_recall(loans, 1, 1001));
+	assert_string_equal(take_back(loans, 1), "");           /* the thread may still take "b" */
+	loans_confirm(loans, 7, 1002);
+	assert_string_equal(take_back(loans, 1), "ab");
+	assert_true(loans_recall(loans, 1, 1003));
+	assert_int_equal(lend_long(loans, 1, "a", 7, 1002 + LOAN_CALM_MS), 0);
+	assert_int_equal(lend_long(loans, 1, "a", 7, 1003 + LOAN_CALM_MS), LOAN_LONG_MS);
+	loans_free(loans);
+}
+
+static void test_a_rename_moves_the_loan(void **state)
+{
+	struct loans *loans = loans_new();
+
+	assert_int_equal(lend_long(loans, 1, "a", 7, 1000), LOAN_LONG_MS);
+	loans_move(loans, 1, 2, "b", 1001);
+	assert_false(loans_recall(loans, 2, 9000));             /* the thread can start the time at any moment */
+	loans_confirm(loans, 7, 9000);
+	loans_move(loans, 1, 3, "c", 9001);
+	loans_change(loans, 3, 8);
+	assert_true(loans_is_changing(loans, 3) && !loans_is_changing(loans, 1));
+	loans_confirm(loans, 8, 9002);
+	assert_false(loans_is_changing(loans, 3) || loans_recall(loans, 3, 9003));
+	assert_string_equal(take_back(loans, 3), "c");
+	assert_true(loans_recall(loans, 3, 9004));
 	loans_free(loans);
 }
 
@@ -59,7 +110,7 @@ static void run_thread(struct loans *loans, uint32_t id)
 		t->length_ms = 0;
 		t->sleeps = pick(2);
 	} else if (!kernel.recalled_ms[t->directory = id % DIRECTORIES]) {
-		t->length_ms = loans_lend(loans, t->directory, FILE_OF(id), id, kernel.now_ms);
+		t->length_ms = loans_lend(loans, &(struct loan){ t->directory, FILE_OF(id), "a", id }, kernel.now_ms);
 		t->runs_ms = kernel.now_ms + (pick(50) ? 0 : pick(500));
 		t->sleeps = false;
 	}
@@ -97,7 +148,8 @@ static void test_late_threads(void **state)
 
 int main(void)
 {
-	const struct CMUnitTest tests[] = { cmocka_unit_test(test_lengths), cmocka_unit_test(test_late_threads) };
+	const struct CMUnitTest tests[] = { cmocka_unit_test(test_lengths), cmocka_unit_test(test_long_loans),
+					    cmocka_unit_test(test_a_rename_moves_the_loan), cmocka_unit_test(test_late_threads) };
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
