@@ -13,8 +13,7 @@ from conftest import BUILD
 
 pytestmark = pytest.mark.long
 PROGRAM = [sys.executable, '-B', cfs_applications.__file__]
-NAMES = ['qemu-io', 'git', 'rsync']
-DATABASES = ['qemu-io']         # they sync each round
+DATABASES = ['sqlite', 'lmdb', 'lmdb-writemap', 'qemu-io']          # they sync each round
 
 
 @pytest.fixture
@@ -79,7 +78,7 @@ def verify(fs, name, worker):
     return subprocess.call([*PROGRAM, name, str(worker.done)], cwd=fs.path(2), timeout=120)
 
 
-@pytest.mark.parametrize('name', NAMES)
+@pytest.mark.parametrize('name', cfs_applications.APPLICATIONS)
 def test_a_program_notices_nothing(fs, name, worker):
     assert worker.finish() == 0
     fs.crash()
