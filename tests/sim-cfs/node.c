@@ -458,6 +458,10 @@ void node_run(uint32_t node, uint32_t process)
 		return;
 	if (chance(3))
 		forget_file(node, FILE_A + below(2));
+	if (p->maps && chance(3)) {     /* SEEK_DATA */
+		send(node, process, &(struct cfs_message){ .kind = CFS_LOOK, .file = { p->open }, .delegate = true });
+		return;
+	}
 	if (p->maps && chance(50)) {
 		store(node, process);
 		return;
@@ -581,6 +585,8 @@ void node_answer(uint32_t node, uint64_t tag, const struct cfs_message *answer)
 		p->event = NULL;
 	} else if (p->is_fault) {
 		fill_page(n, p, answer);
+	} else if (p->request.kind == CFS_LOOK) {
+		assert(!answer->error);
 	} else if (p->request.kind == CFS_OPEN) {
 		p->open = answer->error ? 0 : p->request.file[0];
 		p->maps = p->open && p->request.delegate;

@@ -765,16 +765,6 @@ static struct cfs_message list(const struct disk *d, const struct file_request *
 	return answer;
 }
 
-static struct cfs_message seek(const struct file_request *r, int fd)
-{
-	bool is_dense = r->flags & FILE_SEEK_DENSE;
-	off_t at = is_dense ? lseek(fd, 0, SEEK_END) : lseek(fd, (off_t)r->position, (int)r->flags);
-
-	if (at < 0 || (is_dense && r->position >= (uint64_t)at))
-		return failed(at < 0 ? -errno : -ENXIO);
-	return (struct cfs_message){ .offset = r->flags == (FILE_SEEK_DENSE | SEEK_DATA) ? r->position : (uint64_t)at };
-}
-
 static struct cfs_message look(struct disk *d, const struct file_request *r, const char *name, int fd)
 {
 	_cleanup_free_ char *data = NULL;
@@ -805,7 +795,8 @@ static struct cfs_message look(struct disk *d, const struct file_request *r, con
 	case FILE_LIST:
 		return list(d, r, fd);
 	case FILE_SEEK:
-		return seek(r, fd);
+		n = lseek(fd, (off_t)r->position, (int)r->flags);
+		return n < 0 ? failed(-errno) : (struct cfs_message){ .offset = (uint64_t)n };
 	case FILE_READLINK:
 		data = xcalloc(1, PATH_MAX);
 		n = readlinkat(fd, "", data, PATH_MAX);

@@ -49,8 +49,7 @@ enum file_action {
 
 enum file_set { FILE_SET_MODE = 1, FILE_SET_UID = 2, FILE_SET_GID = 4, FILE_SET_ACCESSED = 8, FILE_SET_MODIFIED = 16 };
 
-#define FILE_SEEK_DENSE 0x100u          /* in the flags of FILE_SEEK: as if the file had no holes */
-#define FILE_KEEP_BITS  0x10000u        /* in those of a write, a truncate and FILE_ALLOCATE: setuid and setgid stay */
+#define FILE_KEEP_BITS 0x10000u         /* in the flags of a write, a truncate and FILE_ALLOCATE: setuid and setgid stay */
 
 struct file_request {
 	uint32_t action;

@@ -447,6 +447,17 @@ static bool is_held_back(const struct inflight *c, const struct flight *r)
 	return f && f->mapped && f->delegation == RETURNING && !r->nudged;
 }
 
+/* A look at the holes of a file waits until the kernel has written its pages back. */
+static bool waits_for_pages(struct inflight *c, const struct cfs_message *m, struct cfs_output *out)
+{
+	struct file *f = m->kind == CFS_LOOK && m->delegate ? file_find(c, m->file[0]) : NULL;
+
+	if (!f || !f->mapped)
+		return false;
+	return_delegation(c, f, out);
+	return true;
+}
+
 /* An open that allows stores.  False: it has to wait until the kernel has no pages. */
 static bool make_writable(struct inflight *c, struct flight *r, struct cfs_output *out)
 {
@@ -541,7 +552,7 @@ static void pump(struct inflight *c, struct cfs_output *out)
 		next = r->next;
 		if (r->state != QUEUED || (!m->early && has_early_writes(c, m) && !may_answer_early(c, r)))
 			continue;
-		if (is_held_back(c, r) || (m->kind == CFS_OPEN && m->delegate && !make_writable(c, r, out)))
+		if (is_held_back(c, r) || waits_for_pages(c, m, out) || (m->kind == CFS_OPEN && m->delegate && !make_writable(c, r, out)))
 			continue;
 		if ((answers_needed(m->kind) && !may_record(c, m->id)) || (m->kind == CFS_SYNC && sync_here(c, r, out)))
 			continue;
@@ -871,13 +882,6 @@ void inflight_dropped(struct inflight *c, uint64_t tag, struct cfs_output *out)
 	}
 	free(d);
 	pump(c, out);
-}
-
-bool inflight_is_mapped(const struct inflight *c, uint64_t file)
-{
-	const struct file *f = file_find(c, file);
-
-	return f && f->mapped;
 }
 
 size_t inflight_kept(const struct inflight *c) { return c->bytes; }

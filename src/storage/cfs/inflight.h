@@ -36,7 +36,5 @@ void inflight_nudge(struct inflight *inflight, struct cfs_output *out);
 /* Asks the server to write everything to the disk, if writes are kept here.  Call it once a second, so that a crash costs little time. */
 void inflight_commit(struct inflight *inflight, struct cfs_output *out);
 
-/* The kernel may have changed pages of the file. */
-bool inflight_is_mapped(const struct inflight *inflight, uint64_t file);
 size_t inflight_kept(const struct inflight *inflight);         /* bytes */
 size_t inflight_waiting(const struct inflight *inflight);      /* requests without an answer */

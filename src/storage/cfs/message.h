@@ -70,7 +70,8 @@ struct cfs_message {
 					   the names in these files, because it changes them itself.  With `orphan`: see server_tick() */
 	bool     sync_follows;          /* a write: CFS_SYNC will probably follow, so the server starts the commit at once */
 	bool     delegate;              /* CFS_WRITE: it may be answered early.  CFS_OPEN: programs may store into the pages of the file.  CFS_READ:
-					   a claim, for such a page.  An answer: the node gets or keeps the delegation */
+					   a claim, for such a page.  CFS_LOOK: such pages go to the server first.  An answer: the node gets or
+					   keeps the delegation */
 	bool     is_page;               /* CFS_WRITE from the kernel: it writes a changed page back */
 	uint8_t  spared;                /* CFS_DROP to the kernel: bit i means that the pages of file[i] stay */
 	bool     early;                 /* CFS_WRITE: the program has its answer already; see "Write-behind" in README.md */

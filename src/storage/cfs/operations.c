@@ -1072,12 +1072,10 @@ static void sought(struct call *call, const struct cfs_message *m)
 static void do_lseek(fuse_req_t req, fuse_ino_t node, off_t offset, int whence, struct fuse_file_info *fi)
 {
 	struct file_request r = { .action = FILE_SEEK, .flags = (uint32_t)whence, .position = (uint64_t)offset };
-	const struct mount *m = fuse_req_userdata(req);
+	struct cfs_message m = message_for(req, node, CFS_LOOK, &r, NULL, NULL, 0);
 
-	/* The server does not know the changed pages, so the whole file counts as data. */
-	if (inflight_is_mapped(m->inflight, inode_find(m, node)->handle.file))
-		r.flags |= FILE_SEEK_DENSE;
-	simple_request(req, node, CFS_LOOK, &r, NULL, NULL, 0, sought);
+	m.delegate = true;
+	ask(call_new(req, sought), &m);
 }
 
 /* ---- the session ---- */
