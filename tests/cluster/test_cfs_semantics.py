@@ -66,6 +66,12 @@ def test_only_root_keeps_the_setuid_bit_of_a_file_that_it_writes(fs):
     assert sh(fs.path(1), change, NOBODY).stdout == "777\n777\n"
 
 
+def test_fstrim_is_for_root(fs):
+    fitrim = "import fcntl, os; fcntl.ioctl(os.open('.', 0), 0xc0185879, bytes(24))"
+    assert "not permitted" in sh(fs.path(1), f'/usr/bin/python3 -c "{fitrim}"', NOBODY).stderr
+    assert int(sh(fs.path(1), "/sbin/fstrim -v .").stdout.partition("(")[2].split()[0]) > 1 << 20
+
+
 CHURN = """import os, sys, time
 for i in range(150):
     if sys.argv[1] == 'unlink':

@@ -5,12 +5,14 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/fs.h>
 #include <linux/magic.h>
 #include <linux/securebits.h>
 #include <pthread.h>
 #include <sched.h>
 #include <stdio.h>
 #include <sys/file.h>
+#include <sys/ioctl.h>
 #include <sys/mount.h>
 #include <sys/prctl.h>
 #include <sys/stat.h>
@@ -765,6 +767,16 @@ static struct cfs_message list(const struct disk *d, const struct file_request *
 	return answer;
 }
 
+static struct cfs_message trim(const struct disk *d, const struct file_request *r)
+{
+	struct fstrim_range range;
+
+	if (r->text_length != sizeof range)
+		return failed(-EINVAL);
+	memcpy(&range, r->text + r->name_length + 1, sizeof range);
+	return ioctl(d->root, FITRIM, &range) < 0 ? failed(-errno) : (struct cfs_message){ .bytes = cfs_bytes_new(&range, sizeof range) };
+}
+
 static struct cfs_message look(struct disk *d, const struct file_request *r, const char *name, int fd)
 {
 	_cleanup_free_ char *data = NULL;
@@ -788,6 +800,8 @@ static struct cfs_message look(struct disk *d, const struct file_request *r, con
 			attributes.links = 0;
 		attributes.lacks = find_lacks(fd);
 		return n < 0 ? failed((int)n) : (struct cfs_message){ .bytes = cfs_bytes_new(&attributes, sizeof attributes) };
+	case FILE_TRIM:
+		return trim(d, r);
 	case FILE_BIRTH:
 		return get_birth(fd);
 	case FILE_STATFS:

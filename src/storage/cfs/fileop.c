@@ -30,6 +30,11 @@ const struct file_request *file_request_check(const struct cfs_bytes *bytes, con
 	return r;
 }
 
+bool file_request_is_slow(const struct cfs_bytes *bytes)
+{
+	return bytes && bytes->length >= sizeof(struct file_request) && ((const struct file_request *)bytes->data)->action == FILE_TRIM;
+}
+
 void file_fill_stat(struct stat *st, const struct file_attributes *a)
 {
 	*st = (struct stat){ .st_ino = a->file, .st_mode = a->mode, .st_nlink = a->links, .st_uid = a->uid, .st_gid = a->gid, .st_rdev = a->device,

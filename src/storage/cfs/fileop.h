@@ -42,8 +42,8 @@ enum file_action {
 	FILE_ROOT, FILE_LOOKUP, FILE_GET, FILE_READLINK, FILE_LIST, FILE_STATFS, FILE_GETXATTR, FILE_LISTXATTR,
 	/* CFS_CHANGE */
 	FILE_CREATE, FILE_LINK, FILE_UNLINK, FILE_RENAME, FILE_SET, FILE_SETXATTR, FILE_REMOVEXATTR,
-	/* Two looks and two changes.  A server of release 0.1.0 answers -EINVAL. */
-	FILE_SEEK, FILE_BIRTH, FILE_ALLOCATE, FILE_CREATE_UNNAMED,
+	/* Three looks and two changes.  A server of release 0.1.0 answers -EINVAL. */
+	FILE_SEEK, FILE_BIRTH, FILE_TRIM, FILE_ALLOCATE, FILE_CREATE_UNNAMED,
 	FILE_ACTION_COUNT
 };
 
@@ -74,4 +74,6 @@ struct file_listed { uint64_t file, next; uint32_t type, length; char name[]; };
 struct cfs_bytes *file_request_new(const struct file_request *request, const char *name, const void *text, size_t length);
 /* NULL: the bytes are not a valid request.  Then name is the first text, text the second; both are terminated by 0. */
 const struct file_request *file_request_check(const struct cfs_bytes *bytes, const char **ret_name, const char **ret_text);
+/* It may keep the disk busy for minutes. */
+bool file_request_is_slow(const struct cfs_bytes *bytes);
 void file_fill_stat(struct stat *st, const struct file_attributes *attributes);

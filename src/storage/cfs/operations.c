@@ -7,6 +7,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/fs.h>
 #include <signal.h>
 #include <stdio.h>
 #include <sys/statvfs.h>
@@ -899,6 +900,27 @@ static void do_statfs(fuse_req_t req, fuse_ino_t node)
 	simple_request(req, node, CFS_LOOK, &(struct file_request){ .action = FILE_STATFS }, NULL, NULL, 0, got_statfs);
 }
 
+static void trimmed(struct call *call, const struct cfs_message *m)
+{
+	if (m->error || !m->bytes) {
+		reply_error(call, m->error ? m : &(struct cfs_message){ .error = -EIO });
+		return;
+	}
+	(void)fuse_reply_ioctl(call->req, 0, m->bytes->data, m->bytes->length);
+	finish(call);
+}
+
+static void do_ioctl(fuse_req_t req, fuse_ino_t node, unsigned command, void *arg, struct fuse_file_info *fi, unsigned flags, const void *in,
+	size_t in_size, size_t out_size)
+{
+	if (command != FITRIM)
+		(void)fuse_reply_err(req, ENOTTY);
+	else if (fuse_req_ctx(req)->uid != 0)
+		(void)fuse_reply_err(req, EPERM);
+	else
+		simple_request(req, node, CFS_LOOK, &(struct file_request){ .action = FILE_TRIM }, NULL, in, in_size, trimmed);
+}
+
 /* ---- data ---- */
 
 static void opened(struct call *call, const struct cfs_message *m)
@@ -1084,7 +1106,7 @@ static void do_init(void *data, struct fuse_conn_info *conn)
 {
 	const struct mount *m = data;
 	unsigned wanted = FUSE_CAP_POSIX_LOCKS | FUSE_CAP_FLOCK_LOCKS | FUSE_CAP_ASYNC_READ | FUSE_CAP_PARALLEL_DIROPS |
-			  FUSE_CAP_EXPLICIT_INVAL_DATA | FUSE_CAP_POSIX_ACL | FUSE_CAP_DONT_MASK;
+			  FUSE_CAP_EXPLICIT_INVAL_DATA | FUSE_CAP_POSIX_ACL | FUSE_CAP_DONT_MASK | FUSE_CAP_IOCTL_DIR;
 
 	conn->want = conn->capable & wanted;
 	conn->max_write = conn->max_read = TRANSFER_BYTES;
@@ -1098,7 +1120,7 @@ const struct fuse_lowlevel_ops operations_table = {
 	do_link, .unlink = do_unlink, .rmdir = do_rmdir, .rename = do_rename, .readdir = do_readdir, .fsyncdir = do_fsyncdir, .statfs =
 	do_statfs, .open = do_open, .read = do_read, .write = do_write, .fsync = do_fsync, .flush = do_flush, .release = do_release,
 	.getlk = do_getlk, .setlk = do_setlk, .flock = do_flock, .setxattr = do_setxattr, .getxattr = do_getxattr, .listxattr =
-	do_listxattr, .removexattr = do_removexattr, .fallocate = do_fallocate, .lseek = do_lseek,
+	do_listxattr, .removexattr = do_removexattr, .fallocate = do_fallocate, .lseek = do_lseek, .ioctl = do_ioctl,
 };
 
 static void got_root(struct call *call, const struct cfs_message *answer)

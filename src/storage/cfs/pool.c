@@ -1,3 +1,4 @@
+#include "storage/cfs/fileop.h"
 #include "storage/cfs/pool.h"
 
 #include <pthread.h>
@@ -5,8 +6,8 @@
 #define QUICK_NS   1000000      /* a job that takes less is quick */
 #define QUICK_JOBS 8            /* in a row, before the loop does such jobs itself */
 
-enum queue { CHANGES, READS, SYNCS, FULL_SYNCS, QUEUE_COUNT };
-static const unsigned threads[QUEUE_COUNT] = { [CHANGES] = 1, [READS] = 4, [SYNCS] = 2, [FULL_SYNCS] = 1 };
+enum queue { CHANGES, READS, SYNCS, FULL_SYNCS, SLOW, QUEUE_COUNT };
+static const unsigned threads[QUEUE_COUNT] = { [CHANGES] = 1, [READS] = 4, [SYNCS] = 2, [FULL_SYNCS] = 1, [SLOW] = 1 };
 
 struct job {
 	struct job *next;
@@ -56,7 +57,7 @@ static void execute(struct pool *p, struct job *job, bool is_idle)
 
 	job->result = disk_execute(p->disk, job->item.node, &job->item.message, is_idle);
 	job->result.kind = job->item.message.kind;
-	job->was_quick = job->queue != FULL_SYNCS && uv_hrtime() - began_ns < QUICK_NS;
+	job->was_quick = job->queue != FULL_SYNCS && job->queue != SLOW && uv_hrtime() - began_ns < QUICK_NS;
 }
 
 static void finish(struct pool *p, struct job *job)
@@ -162,7 +163,7 @@ struct pool *pool_new(uv_loop_t *loop, struct disk *disk, void (*done)(uint64_t 
 static enum queue queue_for(const struct cfs_message *m)
 {
 	if (m->kind == CFS_READ || m->kind == CFS_LOOK)
-		return READS;
+		return file_request_is_slow(m->detail) ? SLOW : READS;
 	if (m->kind == CFS_SYNC)
 		return m->file[0] ? SYNCS : FULL_SYNCS;
 	return m->kind == CFS_LOG ? SYNCS : CHANGES;
