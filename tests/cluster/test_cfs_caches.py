@@ -107,7 +107,7 @@ while not numbers[0]:
 
 @pytest.mark.parametrize("nodes", [(1,), (1, 2)])
 def test_busy_mappings_lose_no_store_and_let_others_in(fs, nodes):
-    (fs.path(1) / "file").write_bytes(bytes(32 * PAGE))
+    (fs.path(1) / "file").write_bytes(bytes(8 * PAGE))
     programs = [subprocess.Popen([sys.executable, "-c", COUNT, str(n)], cwd=fs.path(n), stdout=subprocess.PIPE)
                 for n in nodes]
     try:
@@ -115,8 +115,8 @@ def test_busy_mappings_lose_no_store_and_let_others_in(fs, nodes):
             program.stdout.readline()
         with open(fs.path(2) / "file", "r+b", buffering=0) as file:
             seen = set()
-            while len(seen) < 10:
-                seen.add(os.pread(file.fileno(), 24, 31 * PAGE))
+            while len(seen) < 5:
+                seen.add(os.pread(file.fileno(), 24, 7 * PAGE))
         fs.crash()
         with open(fs.path(2) / "file", "r+b", buffering=0) as file:
             file.write(b"\1")

@@ -441,7 +441,7 @@ static void node_event(const struct sim_event *e)
 	case EV_DROP:
 		if (node_writes_back(e->node, &e->message) || (e->arg && node_is_reading(e->node, &e->message))) {
 			if (chance(20))
-				inflight_nudge(node_inflight(e->node), &out);
+				(void)inflight_nudge(node_inflight(e->node), &out);
 			schedule(20, *e);
 			break;
 		}
@@ -449,7 +449,8 @@ static void node_event(const struct sim_event *e)
 		schedule(below(60), (struct sim_event){ .type = EV_DROPPED, .node = e->node, .life = e->life, .tag = e->tag });
 		break;
 	case EV_NUDGE:
-		inflight_nudge(node_inflight(e->node), &out);
+		if (inflight_nudge(node_inflight(e->node), &out))
+			schedule(below(50), *e);
 		break;
 	case EV_DROPPED:
 		inflight_dropped(node_inflight(e->node), e->tag, &out);
@@ -464,7 +465,7 @@ static void node_event(const struct sim_event *e)
 			server_carry_out(&out);
 		}
 		inflight_commit(node_inflight(e->node), &out);
-		inflight_nudge(node_inflight(e->node), &out);
+		schedule(0, (struct sim_event){ .type = EV_NUDGE, .node = e->node, .life = e->life });
 		if (!w.calm || w.now < w.last_frame + 7000 || inflight_waiting(node_inflight(e->node)) ||
 		    inflight_kept(node_inflight(e->node)))
 			schedule(3000, *e);

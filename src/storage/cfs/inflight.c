@@ -19,6 +19,7 @@
 #include "storage/cfs/map.h"
 
 #define SELF 1          /* this node in its own table of locks */
+#define TURN_NUDGES 4
 #define EARLY_MAX 64    /* early writes without an answer, however small: both sides search their lists of requests */
 
 enum state { QUEUED, DROPPING, SENT, KEPT };
@@ -59,9 +60,10 @@ struct drop {                           /* the kernel is dropping copies */
 	bool     again;                 /* it got an answer to a read since */
 };
 
-struct turn {                           /* a file that was claimed since the last inflight_nudge().  Its programs get time to use the pages */
+struct turn {                           /* a file that was just claimed.  Its programs get time to use the pages */
 	struct turn *next;
 	uint64_t file;
+	unsigned nudges;                /* until the end */
 	bool     recalled;
 };
 
@@ -407,7 +409,7 @@ static void take_claimed(struct inflight *c, uint64_t file, struct cfs_output *o
 	if (!f->mapped) {
 		struct turn *t = xcalloc(1, sizeof *t);
 
-		*t = (struct turn){ .next = c->turns, .file = file };
+		*t = (struct turn){ .next = c->turns, .file = file, .nudges = TURN_NUDGES };
 		c->turns = t;
 		f->delegation = DELEGATED;
 	}
@@ -431,8 +433,12 @@ static void recall(struct inflight *c, uint64_t file, struct cfs_output *out)
 
 static void end_turns(struct inflight *c, struct cfs_output *out)
 {
-	for (struct turn *t; (t = c->turns); ) {
-		c->turns = t->next;
+	for (struct turn **at = &c->turns, *t; (t = *at); ) {
+		if (--t->nudges) {
+			at = &t->next;
+			continue;
+		}
+		*at = t->next;
 		if (t->recalled)
 			recall(c, t->file, out);
 		free(t);
@@ -627,7 +633,7 @@ static bool is_writing_back(const struct inflight *c, uint64_t file)
 	return file_find(c, file)->writes_back;
 }
 
-void inflight_nudge(struct inflight *c, struct cfs_output *out)
+bool inflight_nudge(struct inflight *c, struct cfs_output *out)
 {
 	for (struct flight *r = c->first; r; r = r->next)
 		if (r->state == QUEUED && is_held_back(c, r) && !is_writing_back(c, r->request.file[0]))
@@ -640,6 +646,7 @@ void inflight_nudge(struct inflight *c, struct cfs_output *out)
 	}
 	end_turns(c, out);
 	pump(c, out);
+	return c->turns;
 }
 
 void inflight_cancel(struct inflight *c, uint64_t tag, struct cfs_output *out)

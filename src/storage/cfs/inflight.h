@@ -31,8 +31,8 @@ void inflight_cancel(struct inflight *inflight, uint64_t tag, struct cfs_output 
 void inflight_abort(struct inflight *inflight, struct cfs_output *out);
 void inflight_dropped(struct inflight *inflight, uint64_t tag, struct cfs_output *out);
 /* Call it a few milliseconds after the kernel has got a page, and as often while it drops pages: a drop without progress waits for a read that was
- * held back.  Also call it once a second. */
-void inflight_nudge(struct inflight *inflight, struct cfs_output *out);
+ * held back.  Also call it once a second.  True: call it again as soon. */
+bool inflight_nudge(struct inflight *inflight, struct cfs_output *out);
 /* Asks the server to write everything to the disk, if writes are kept here.  Call it once a second, so that a crash costs little time. */
 void inflight_commit(struct inflight *inflight, struct cfs_output *out);
 

@@ -571,7 +571,8 @@ void operations_go_on(struct mount *m)
 		else if (call->is_waiting && !m->parked)
 			get_attributes(call);
 	}
-	inflight_nudge(m->inflight, &out);
+	if (inflight_nudge(m->inflight, &out))
+		copies_tick_soon(m->copies);
 	operations_carry_out(m, &out);
 }
 
