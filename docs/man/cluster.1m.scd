@@ -199,8 +199,8 @@ numbers. *--takeover-time* needs no running cluster. A value that leaves no safe
 Without *--takeover-time*, the delays of the last week follow for each node: round trip, scheduling delay, and what they leave of the present lease.
 The advised takeover\_time rests on the present round trip, and on delays that were reached in three different hours; outages do not count.
 @more trim@
-Does for _PATH_ what *fstrim*(8) does for a local file system: a thin volume or an SSD gets the free blocks back. Run it on any node, as root. *fstrim* and its
-timer do not reach a cluster file system. A switch of the file system ends the work early; the command then fails, and can be repeated.
+Does for _PATH_ what *fstrim*(8) does for a local file system: a thin volume or an SSD gets the free blocks back. Run it on any node, as root. The timer of
+*fstrim* does not reach a cluster file system. A switch of the file system ends the work early; the command then fails, and can be repeated.
 @more undo@
 *cluster history* shows the number _COMMIT_. All changes of that command are reverted, by the rules of *apply*. If a later commit has changed the same
 keys, *undo* refuses, and names that commit, its user and its time. *--dry-run* shows the changes and whether they would be accepted.

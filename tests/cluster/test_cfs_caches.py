@@ -4,6 +4,7 @@ import mmap
 import os
 import platform
 import re
+import signal
 import subprocess
 import sys
 
@@ -91,6 +92,23 @@ def test_a_mapping_survives_its_server(fs):
         fs.crash()
         data = (fs.path(2) / "file").read_bytes()
     assert (data[:6], data[PAGE:PAGE + 5]) == (b"synced", b"dirty")
+
+
+def test_cfsd_can_be_killed_while_it_drops_changed_pages(fs):
+    """Its thread waits in the kernel for an answer of cfsd itself."""
+    (fs.path(1) / "file").write_bytes(bytes(2 * PAGE))
+    cfsd, server = fs.node[1].process, fs.server.process
+    code = STORE + "os.lseek(3, 0, os.SEEK_DATA)"
+    with subprocess.Popen([sys.executable, "-c", code], cwd=fs.path(1), stdin=subprocess.PIPE,
+                          stdout=subprocess.PIPE) as program:
+        program.stdout.readline()
+        server.send_signal(signal.SIGSTOP)
+        program.stdin.close()
+        while len(os.listdir(f"/proc/{cfsd.pid}/task")) == 1:
+            os.sched_yield()
+        cfsd.kill()
+        server.send_signal(signal.SIGCONT)
+        assert (cfsd.wait(30), program.wait(30)) == (-signal.SIGKILL, 1)
 
 
 COUNT = """import mmap, os, sys

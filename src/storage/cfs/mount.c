@@ -10,6 +10,7 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "storage/cfs/operations.h"
+#include "storage/cfs/undertaker.h"
 #include "storage/mount/filesystem.h"
 
 #define KEEP_BYTES   (64u << 20)        /* writes that are kept until they are on the disk */
@@ -73,6 +74,7 @@ static void on_kernel(uv_poll_t *poll, int status, int events)
 	if (!fuse_session_exited(m->session))
 		return;
 	uv_close((uv_handle_t *)TAKE_PTR(m->poll), on_poll_closed);
+	undertaker_stop(m->undertaker);
 	inflight_abort(m->inflight, &out);
 	operations_carry_out(m, &out);
 	operations_go_on(m);
@@ -87,6 +89,9 @@ static int watch_session(struct mount *m)
 
 	if (fcntl(fd, F_SETFL, O_NONBLOCK) < 0 || extensions_attach(m->session) < 0)
 		return -errno;
+	m->undertaker = undertaker_start(m->path, fd);
+	if (m->undertaker < 0)
+		return m->undertaker;
 	m->poll = xcalloc(1, sizeof *m->poll);
 	r = uv_poll_init(m->loop, m->poll, fd);
 	assert(r == 0);

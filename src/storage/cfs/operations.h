@@ -32,6 +32,7 @@ struct mount {
 	struct fuse_session *session;   /* NULL: not mounted */
 	struct extensions extensions;
 	uv_poll_t *poll;
+	pid_t      undertaker;          /* while there is `poll` */
 	bool       mounting;            /* waits for the first answer of a server */
 	bool       ended;               /* the file system was unmounted; the session is freed after the last drop */
 	uv_timer_t commit, retry;
