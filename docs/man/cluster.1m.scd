@@ -114,8 +114,12 @@ The archive has the state, the configuration, the history, the journal and the l
 *ssh* without a password. The command reports which nodes are missing. Passwords and keys are left out, but check the archive before you send it to
 others.
 @more check@
-It reports each node that has no watchdog, or one whose timeout is too long for heartbeat\_timeout. With fencing\_policy=required no node needs one.
-It also reports if this node cannot park, and exits with 1 if there is a finding. See *failfastd*(1m).
+It asks whether each managed group would start on each of its nodes: it runs Validate there, and compares the nodes. *list-checks* lists the checks. It also
+runs by itself after a node has joined, and once a day. A node that is not fit comes last in the placement of that group; *clresourcegroup switch* and
+*simulate* warn of it. Users without the right to operate get the findings of the last check.
+
+It also reports each node that has no watchdog, or one whose timeout is too long for heartbeat\_timeout. With fencing\_policy=required no node needs one.
+It reports if this node cannot park, and exits with 1 if there is a finding. See *failfastd*(1m).
 @more check-removal@
 Run it on the machine that will lose the device. DEVICE is a network adapter (_eth0_), a disk (_/dev/sdb_), a PCI card (_0000:03:00.0_), a processor (_cpu1_) or a
 block of memory (_memory8_). The exit status is 0 if all of them can be removed.

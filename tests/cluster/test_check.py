@@ -68,11 +68,40 @@ def test_each_check(cluster, check, damage, cure, says, is_unfit):
     assert findings(cluster) == []
 
 
+def test_the_shipped_types_take_part(cluster):
+    """Their Validate skips what a change does not concern, but a check concerns everything."""
+    lab = cluster.lab
+    lab.disk_add("data", "16M", kind="scsi")
+    lab.sh("node1", "cldevice populate; mkfs.ext4 -q /dev/did/dsk/d1")
+    for node in cluster.nodes():
+        lab.sh(node, "mkdir /data; echo /dev/did/dsk/d1 /data ext4 noauto 0 0 >>/etc/fstab; "
+                     "printf '#!/bin/sh\\nexec sleep 1000' >/opt/run; chmod +x /opt/run; cp /etc/hosts /run/hosts")
+    lab.sh("node1", """set -e; clrt register SUNW.HAStoragePlus SUNW.gds; clrg create used-rg
+        clrslh create -g used-rg app1
+        clrs create -g used-rg -t SUNW.HAStoragePlus -p FilesystemMountPoints=/data data
+        clrs create -g used-rg -t SUNW.gds -p Network_aware=FALSE -p Start_command=/opt/run run
+        clrg online -M used-rg""")
+    try:
+        assert findings(cluster) == []
+        lab.sh("node2", """(echo 10.88.0.209 app1; grep -v app1 /run/hosts) >/etc/hosts
+            sed -i 's/ext4 noauto/ext4 noauto,ro/' /etc/fstab; chmod -x /opt/run""")
+        said = " ".join(detail for _, node, detail in findings(cluster) if node == "node2")
+        assert "10.88.0.209" in said and "noauto,ro" in said and "/opt/run is not executable" in said
+    finally:
+        lab.sh("node2", "cat /run/hosts >/etc/hosts; sed -i s/noauto,ro/noauto/ /etc/fstab")
+        do(cluster, "clrg delete -F used-rg")
+
+
 def test_options_and_rights(cluster):
     cluster.lab.sh("node2", r"printf 'bad \033[2J' >/opt/shop/broken")
     assert r"Resource shop: Validate fails: bad \x1b[2J." in do(cluster, "cluster check -C validate -n 2", 1)
     assert do(cluster, "cluster check -C validate -n node1,node3") == "No findings.\n"
+    warning = 'node2 has failed the check "validate"'
+    assert warning in do(cluster, "clrg switch --dry-run -n node2 shop-rg")
+    assert warning in do(cluster, "clrg switch -n node2 shop-rg")
+    do(cluster, "clrg switch -n node1 shop-rg")
     assert "list-checks" in do(cluster, "cluster check -C valid", 3)
+    assert "leave no check" in do(cluster, "cluster check -C ports -E ports", 3)
     assert "node9" in do(cluster, "cluster check -n node9", 36)
     assert "firewall" in do(cluster, "cluster list-checks")
     cluster.lab.sh("node2", INSTALL)
@@ -98,7 +127,11 @@ def test_a_validate_that_hangs_delays_no_switch(cluster):
 @pytest.mark.long
 def test_a_node_that_joins_is_checked_and_comes_last(cluster):
     cluster.lab.sh("node2", "rm -r /opt/shop")
-    cluster.boot_again("node2")
+    cluster.lab.crash("node2")
+    cluster.wait_members(["node1", "node3"])
+    assert "node2 is not a member and was not checked" in do(cluster, "cluster check -C clocks")
+    cluster.lab.boot("node2")
+    cluster.wait_members()
     cluster.wait_for(lambda status: set(unfit(status)) == {"node2"})
     assert "node2 is not fit for shop-rg" in do(cluster, "cluster status --short")
     do(cluster, "clnode evacuate node1")

@@ -129,7 +129,7 @@ static bool concerns_disks(const struct method *m)
 	for (size_t i = 0; i < ARRAY_SIZE(names); i++)
 		if (method_given(m, names[i]))
 			return true;
-	return m->create || json_object_size(m->given_group) > 0;
+	return m->create || method_is_check(m) || json_object_size(m->given_group) > 0;
 }
 
 int storage_validate(struct method *m, struct err *err)

@@ -42,6 +42,8 @@ static int survey(struct method *m, struct net **ret_net, struct lh_addresses *r
 		r = lh_resolve(m, *ret_net, ret, ret_found, err);
 	if (r == 0)
 		r = lh_record_read(m->rs, ret_record, err);
+	if (r == 0 && is_shared(m) && method_is_check(m))       /* each node of a scalable service has the address */
+		return 0;
 	return r < 0 ? r : check_not_foreign(*ret_net, ret, ret_record, err);
 }
 
@@ -227,7 +229,7 @@ static int validate(struct method *m, struct err *err)
 	int r;
 
 	if (m->update && !method_given(m, "HostnameList") && !method_given(m, "NetIfList") && !method_given(m, "Routed") &&
-	    !method_given(m, "Route_command"))
+	    !method_given(m, "Route_command") && !method_is_check(m))
 		return 0;                       /* no relevant change */
 	r = survey(m, &net, &wanted, &record, &found, err);
 	if (r == 0)

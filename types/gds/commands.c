@@ -242,6 +242,10 @@ static int read_list(scds_handle_t h, const char *path, struct gds_commands *ret
 	}
 	while (ret->n >= 0 && (n = getline(&line, &cap, f)) >= 0) {
 		line[strcspn(line, "\n")] = '\0';
+		if (ret->n == 0 && strncmp(line, "#!", 2) == 0) {
+			scds_syslog(LOG_ERR, "Start_command: the script %s is not executable: use chmod +x", path);
+			break;
+		}
 		if (!line[strspn(line, " \t")]) {
 			scds_syslog(LOG_ERR, "Start_command: line %d of %s is empty: each line must be a command", ret->n + 1, path);
 			break;

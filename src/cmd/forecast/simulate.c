@@ -8,6 +8,7 @@
 #include "cmd/common/client.h"
 #include "cmd/common/print.h"
 #include "cmd/common/view.h"
+#include "observe/events/checks.h"
 #include "observe/events/takeover.h"
 #include "core/rgm/rgm.h"
 #include "scha_err.h"
@@ -382,7 +383,7 @@ static char *step_text(const struct forecast_step *step)
 	return NULL;
 }
 
-static void print_group(const struct group_forecast *story)
+static void print_group(const struct simulate *f, const struct group_forecast *story)
 {
 	_cleanup_free_ char *before = names_text(&story->before), *after = names_text(&story->after);
 	double seconds = (double)story->interrupted_ms / 1000;
@@ -394,6 +395,10 @@ static void print_group(const struct group_forecast *story)
 		(void)printf("; interrupted for %.3f s\n", seconds);
 	else
 		(void)printf("; interrupted, and not online again\n");
+	FOR_ALL(node, story->after)
+		if (!strlist_has(&story->before, node) && checks_unfit(f->status, story->group, node))
+			(void)printf("    but %s has failed the check \"%s\", so the group may not start there\n", node,
+				     checks_unfit(f->status, story->group, node));
 	if (story->has.takeover) {
 		_cleanup_free_ char *text = takeover_text(&story->takeover);
 
@@ -443,7 +448,7 @@ void simulate_print(const struct simulate *f)
 	if (sum->groups.n)
 		(void)printf("Groups:\n");
 	FOR_ALL(v, sum->groups)
-		print_group(v);
+		print_group(f, v);
 	print_sum(sum);
 	if (f->trouble[0])
 		(void)printf("%s\n", f->trouble);

@@ -5,6 +5,7 @@
 #include "cmd/common/client.h"
 #include "cmd/common/props.h"
 #include "cmd/common/view.h"
+#include "observe/events/checks.h"
 
 #define HOLD_MOST_S 65535       /* documented */
 
@@ -96,7 +97,13 @@ static json_t *more_masters(const struct plan *plan, const struct group_config *
 
 static json_t *these_masters(const struct plan *plan, const struct group_config *group)
 {
-	(void)group;
+	FOR_ALL(node, plan->nodes) {
+		const char *check = is_master(plan, node) ? NULL : checks_unfit(plan->objects->status, group->name, node);
+
+		if (check)
+			command_note(plan->line, "%s has failed the check \"%s\", so %s may not start there; cluster check has the cause",
+				     node, check, group->name);
+	}
 	return switch_to(strings_json(&plan->nodes), false);
 }
 

@@ -53,6 +53,28 @@ static int read_nodes(const struct cmdline *line, const struct status_reply *sta
 	return EXIT_OK;
 }
 
+static int check_choice(const struct cmdline *line, const struct choice *c)
+{
+	const struct check_row *row = check_rows;
+
+	while (row->name && !wants(c, row->name))
+		row++;
+	if (!row->name || (cmdline_has(line, 'C') && !c->only.n))
+		return command_usage(line, "These options leave no check; cluster list-checks lists them");
+	return EXIT_OK;
+}
+
+static void note_absent_nodes(const struct cmdline *line, const struct choice *c,
+			      const struct status_reply *status)
+{
+	FOR_ALL(node, status->nodes)
+		if (!*status->waiting_for && !node->member &&
+		    (!c->nodes.n || strlist_has(&c->nodes, node->name)))
+			command_note(line,
+				     "%s is not a member and was not checked; findings about it are older",
+				     node->name);
+}
+
 static int check_groups(const struct cmdline *line, const struct choice *c, const struct status_reply *status)
 {
 	const struct check_row *row = check_rows;
@@ -104,13 +126,14 @@ int cluster_check(const struct cmdline *line)
 	int checked, r = read_checks(line, 'C', &c.only) ?: read_checks(line, 'E', &c.without);
 
 	if (r == EXIT_OK)
-		r = view_read(line, false, &before) ?: read_nodes(line, before.status, &c.nodes);
+		r = check_choice(line, &c) ?: view_read(line, false, &before) ?: read_nodes(line, before.status, &c.nodes);
 	if (r != EXIT_OK)
 		return r;
 	checked = check_groups(line, &c, before.status);
 	r = exit_is_hopeless(checked) ? checked : view_read(line, false, &after);
 	if (r != EXIT_OK)
 		return r;
+	note_absent_nodes(line, &c, after.status);
 	if (print_findings(line, &c, after.status))
 		return EXIT_NUMBER + 1;
 	if (checked == EXIT_OK && !cmdline_has(line, OPT_JSON))

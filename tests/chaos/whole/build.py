@@ -45,7 +45,8 @@ COMMANDS = f"""set -e; exec 2>&1
         -p configfile=/etc/nginx-ocf.conf -p status10url=http://127.0.0.1:8080/ -p status10regex=served www
 
     clrg set -p Pingpong_interval={services.MEMORY_S} {" ".join(services.GROUPS)}
-    clrg online -eM box-rg ocf-rg"""
+    clrg online -eM box-rg ocf-rg
+    cluster check -E watchdog,parking"""
 
 
 def start_container(cluster, container):
