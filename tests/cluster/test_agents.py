@@ -51,6 +51,7 @@ def test_excerpts_are_the_source():
             assert text in (SOURCE / EXCERPTS[kind]).read_text(), text
 
 
+@pytest.mark.long
 def test_the_page_does_what_it_says(cluster):
     assert Reader(cluster).read(PAGE) > 10
 

@@ -9,6 +9,7 @@ constant, the command accepts the form, or the RGM accepts the value, in the ins
 the name.  A name that is not present or not tested is missing.  known-missing lists the known ones; test_conformance.py fails when
 another one appears.
 """
+import functools
 import os
 import pathlib
 import re
@@ -358,10 +359,14 @@ class Sources:
                       if p.suffix in (".py", ".c", ".cpp", ".scenario") and p.name not in NO_TEST}
         self.lines = self.command_lines()
 
-    def find(self, pattern, *folders, flags=0):
-        for path, text in self.texts.items():
-            name = str(path.relative_to(TESTS))
-            if (not folders or name.startswith(folders)) and re.search(pattern, text, flags):
+    @functools.cached_property
+    def named_texts(self):
+        return [(str(path.relative_to(TESTS)), text, text.lower()) for path, text in self.texts.items()]
+
+    def find(self, pattern, *folders, flags=0, part=""):
+        """part: text that each match contains, in any case.  It makes the search much faster."""
+        for name, text, lower in self.named_texts:
+            if (not folders or name.startswith(folders)) and part.lower() in lower and re.search(pattern, text, flags):
                 return name
         return None
 
@@ -382,14 +387,20 @@ class Sources:
                       re.findall(r"^    \(\[(.*?)\], ", text, re.M) if path.name == "test_scha_commands.py"]
         return found
 
+    @functools.cached_property
+    def lines_by_command(self):
+        found = {}
+        for name, line in self.lines:
+            parts = line.split()
+            called = {p.rsplit("/", 1)[-1] for p in parts[:2]}
+            for command in called | {SHORT.get(c) for c in called}:
+                found.setdefault(command, []).append((name, parts))
+        return found
+
     def find_line(self, command, letters, words=()):
         """A test with a line that has the command, each of these option letters (grouped or not) and these words."""
         command = command.rsplit("/", 1)[-1]
-        for name, line in self.lines:
-            parts = line.split()
-            called = [p.rsplit("/", 1)[-1] for p in parts[:2]]
-            if command not in called and command not in [SHORT.get(c) for c in called]:
-                continue
+        for name, parts in self.lines_by_command.get(command, ()):
             given = "".join(p[1:] if len(p) > 1 and p[0] == "-" and p[1] != "-" else "" for p in parts)
             if all(letter in given for letter in letters) and all(word in parts for word in words):
                 return name
@@ -422,7 +433,7 @@ def tested_tag(i, sources):
 
 
 def word(*folders):
-    return lambda i, sources: sources.find(rf"\b{re.escape(i.name)}\b", *folders)
+    return lambda i, sources: sources.find(rf"\b{re.escape(i.name)}\b", *folders, part=i.name)
 
 
 def tested_error(i, sources):
@@ -433,7 +444,7 @@ def tested_error(i, sources):
 def tested_property(i, sources):
     name = i.name.split(":")[0]
     upper = name.upper() if i.subject != "type" else name
-    return sources.find(rf"\b({re.escape(name)}|{re.escape(upper)})\b", "unit/", "sim/", "cluster/", flags=re.I)
+    return sources.find(rf"\b({re.escape(name)}|{re.escape(upper)})\b", "unit/", "sim/", "cluster/", flags=re.I, part=name)
 
 
 def tested_value(i, sources):
@@ -449,7 +460,7 @@ def tested_value(i, sources):
         pattern = rf"{re.escape(sign)}[A-Za-z][\w-]*" + (r"@\d+" if tail.startswith("@") else re.escape(tail))
     else:
         pattern = re.escape(value) + r"\b" if value else r"(?=['\"])"
-    return sources.find(rf"\b{name}['\"]?\s*[:=]\s*['\"]?{pattern}", "unit/core/", "scenarios/", "sim/", "cluster/", flags=re.I)
+    return sources.find(rf"\b{name}['\"]?\s*[:=]\s*['\"]?{pattern}", "unit/core/", "scenarios/", "sim/", "cluster/", flags=re.I, part=name)
 
 
 TESTED = {
