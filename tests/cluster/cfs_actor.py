@@ -3,11 +3,13 @@
 It reads pickled (user, operation, arguments) and writes the pickled result, or the name of the error.
 A result has nothing in it that may differ between two correct file systems, such as an inode number.
 A file is a name, or the number of a slot that holds an open file.
+"Limits" marks what avoids one of the limits in src/storage/cfs/README.md.
 """
 import contextlib
 import ctypes
 import errno
 import fcntl
+import mmap
 import os
 import pickle
 import stat
@@ -46,7 +48,7 @@ def flock_struct(kind, start, length):
 
 class Actor:
     def __init__(self):
-        self.slots = {}
+        self.slots, self.mappings = {}, {}
 
     @contextlib.contextmanager
     def opened(self, file, flags):
@@ -70,15 +72,19 @@ class Actor:
         os.link(old, new, follow_symlinks=False)
 
     def rename(self, old, new, flags):
-        """Like mv(1), which looks at both names first.  See the limits in src/storage/cfs/README.md."""
-        there = os.path.lexists(old), os.path.lexists(new)
+        there = os.path.lexists(old), os.path.lexists(new)          # Limits: look first, like mv(1)
         at_cwd = -100
         if LIBC.renameat2(at_cwd, old.encode(), at_cwd, new.encode(), flags):
             raise OSError(ctypes.get_errno(), 'rename')
         return there
 
+    def give_name(self, slot, name):
+        at_cwd, follow = -100, 0x400
+        if LIBC.linkat(at_cwd, b'/proc/self/fd/%d' % self.slots[slot], at_cwd, name.encode(), follow):
+            raise OSError(ctypes.get_errno(), 'linkat')
+
     def list(self, directory):
-        return sorted(os.listdir(directory))
+        return sorted(os.listdir(self.target(directory)))
 
     def list_long(self, directory):
         with os.scandir(directory) as entries:
@@ -89,6 +95,16 @@ class Actor:
 
     def stat(self, file):
         return attributes(os.fstat(self.slots[file]) if file in self.slots else os.lstat(file))
+
+    def birth(self, name):
+        """Whether it has a birth time, and that is not after its last change."""
+        at_cwd, no_follow, ctime, btime = -100, 0x100, 0x80, 0x800
+        found = ctypes.create_string_buffer(256)
+        if LIBC.statx(at_cwd, name.encode(), no_follow, ctime | btime, found):
+            raise OSError(ctypes.get_errno(), 'statx')
+        mask = struct.unpack_from('I', found)[0]
+        born, changed = (struct.unpack_from('qI', found, at) for at in (80, 96))
+        return bool(mask & btime), (OLD, 0) < born <= changed
 
     def access(self, name):
         return [os.access(name, how, effective_ids=True) for how in (os.R_OK, os.W_OK, os.X_OK)]
@@ -118,6 +134,7 @@ class Actor:
 
     def close(self, slot):
         os.close(self.slots.pop(slot))
+        os.statvfs('.')         # Limits: its locks end in the background.  This call goes the same way
 
     def replace(self, name, data):
         with self.opened(name, os.O_WRONLY | os.O_CREAT | os.O_TRUNC) as fd:
@@ -161,6 +178,24 @@ class Actor:
                 assert at > start
                 holes.append((start, at))
             return not any(data[a:b].strip(b'\0') for a, b in holes), holes if exact else None
+
+    # ---- shared mappings ----
+
+    def map(self, slot, writable):
+        self.mappings[slot] = mmap.mmap(self.slots[slot], 0, prot=mmap.PROT_READ | mmap.PROT_WRITE * writable)
+        return len(self.mappings[slot])
+
+    def unmap(self, slot):
+        self.mappings.pop(slot).close()
+
+    def load(self, slot, start, end):
+        return digest(self.mappings[slot][start:end])
+
+    def store(self, slot, start, data):
+        self.mappings[slot][start:start + len(data)] = data
+
+    def msync(self, slot):
+        self.mappings[slot].flush()
 
     # ---- locks ----
 

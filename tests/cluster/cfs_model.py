@@ -3,13 +3,16 @@
 All results must be equal.  Each node has one program (cfs_actor.py), and that has a twin on ext4.
 One operation at a time: the simulator tests concurrent ones.
 cfs_model.py SEED [STEPS] runs one seed; test_cfs.py runs some.  JOURNAL=N shows N operations of a failure.
+"Limits" marks what avoids one of the limits in src/storage/cfs/README.md.
 """
 import collections
 import contextlib
+import dataclasses
 import fcntl
 import os
 import pickle
 import random
+import stat
 import struct
 import subprocess
 import sys
@@ -25,7 +28,7 @@ ACCESS_ACL, DEFAULT_ACL = 'system.posix_acl_access', 'system.posix_acl_default'
 KEEP_SIZE, PUNCH_HOLE, ZERO_RANGE = 1, 2, 16
 NO_REPLACE, EXCHANGE = 1, 2
 WRITES = ('replace', 'append', 'write')                             # their last argument is the data
-NEED_SPACE = ('replace', 'open', 'mkdir', 'symlink', 'link', 'set_xattr')
+NEED_SPACE = ('replace', 'open', 'mkdir', 'symlink', 'link', 'give_name', 'set_xattr')
 
 
 class Program:
@@ -41,6 +44,14 @@ class Program:
     def end(self):
         self.process.kill()
         self.process.communicate()
+
+
+@dataclasses.dataclass
+class Mapping:
+    length: int
+    writable: bool
+    size: int                   # of the file, after the last step
+    was_extended: bool = False  # by another node
 
 
 def tree(top):
@@ -63,8 +74,8 @@ class Model:
         self.ours = {node: Program(fs.path(node) / 'top') for node in NODES}
         self.twins = {node: Program(self.top) for node in NODES}
         self.slots = {node: {} for node in NODES}       # slot: the inode number on ext4
-        self.directories = set()                        # (node, slot)
-        self.vague = set()          # inodes with preallocated blocks, which ext4 calls holes unless they are cached
+        self.mapped = {}                                # (node, slot): Mapping
+        self.vague = set()          # inodes, preallocated or mapped, whose holes on ext4 depend on the page cache
         self.full = False
         self.node, self.user = 1, 0
         self.journal = []
@@ -83,7 +94,7 @@ class Model:
         failed = isinstance(got, str) and got.startswith('E')
         self.seen[operation, got if failed else 'ok'] += 1
         # No two disks are full at the same byte.  So ext4 has room, and leaves out what found none here.
-        if self.full and got == 'ENOSPC' and (operation in NEED_SPACE or self.renames_to_a_new_name(operation, args)):
+        if self.full and got == 'ENOSPC' and self.may_need_space(operation, args):
             return False
         if self.full and operation in WRITES and not failed:
             args = (*args[:-1], args[-1][:got])
@@ -91,8 +102,10 @@ class Model:
         assert got == want, f'{self.journal[-1]}\ncluster: {got!r}\next4:    {want!r}'
         return not failed
 
-    def renames_to_a_new_name(self, operation, args):
-        return operation == 'rename' and not os.path.lexists(self.top / args[1])
+    def may_need_space(self, operation, args):
+        if operation == 'remove_xattr':                 # ext4 shares equal blocks of extended attributes
+            return bool(self.twins[self.node].call(0, 'xattrs', args[0]))
+        return operation in NEED_SPACE or (operation == 'rename' and not os.path.lexists(self.top / args[1]))
 
     def compare(self):
         want = tree(self.top)
@@ -126,10 +139,21 @@ class Model:
         slots = sorted(self.slots[self.node])
         return self.random.choice(slots) if slots and self.random.random() < 0.5 else name
 
+    def with_attributes(self):
+        """Limits: a removed directory has none."""
+        name = self.name()
+        file = self.slot_or(name)
+        if file != name and stat.S_ISDIR((st := self.twin_of(file)).st_mode) and not st.st_nlink:
+            return name
+        return file
+
     def inode(self, file):
         with contextlib.suppress(OSError):
             return self.slots[self.node].get(file) or os.stat(self.top / file).st_ino
         return None
+
+    def is_mapped(self, file):
+        return any(self.slots[node][slot] == self.inode(file) for node, slot in self.mapped)
 
     def offset(self):
         return self.random.choice([0, self.random.randrange(30000), self.random.randrange(40) * 4096])
@@ -164,25 +188,31 @@ class Model:
             ('symlink', r.choice(['f1', '../f2', 'nowhere', 'long' * 30]), self.new_name())]))
 
     def change_attributes(self):
-        r, file = self.random, self.slot_or(self.name())
-        self.do(*r.choice([
+        r, file = self.random, self.with_attributes()
+        change = r.choice([
             ('chmod', file, self.mode()),
             ('chown', file, r.choice([-1, *cfs_actor.USERS]), r.choice([-1, 1001, 2000])),
-            ('utime', file, r.choice([None, r.randrange(cfs_actor.OLD)])),
+            ('utime', file, None if self.is_mapped(file) else r.choice([None, r.randrange(cfs_actor.OLD)])),
             ('set_xattr', file, 'user.x', r.randbytes(r.choice([0, 50, 1000]))),
             ('set_xattr', file, ACCESS_ACL, self.acl()),
             ('set_xattr', self.directory(), DEFAULT_ACL, self.acl()),
-            ('remove_xattr', file, r.choice(['user.x', ACCESS_ACL, DEFAULT_ACL]))]))
+            ('remove_xattr', file, r.choice(['user.x', ACCESS_ACL, DEFAULT_ACL]))])
+        if self.full and change[0] == 'chmod' and ACCESS_ACL in self.twins[self.node].call(0, 'xattrs', file):
+            return                  # without room for the new ACL, ext4 fails and has changed the mode
+        self.do(*change)
 
     def look(self):
-        self.do(*self.random.choice([
+        question = self.random.choice([
             ('stat', self.slot_or(self.name())),
             ('stat', self.slot_or(self.new_name())),
             ('access', self.name()),
+            ('birth', self.name()),
             ('readlink', self.name(os.path.islink)),
-            ('xattrs', self.slot_or(self.name())),
-            ('list', self.directory()),
-            ('list_long', self.directory())]))
+            ('xattrs', self.with_attributes()),
+            ('list', self.slot_or(self.directory())),
+            ('list_long', self.directory())])
+        for _ in range(self.random.choice([1, 3])):     # the kernel keeps what is asked for again
+            self.do(*question)
 
     def read(self):
         file = self.slot_or(self.file_name())
@@ -198,7 +228,7 @@ class Model:
         kind = r.choice(['replace', 'replace', 'append', 'write', 'write', 'truncate', 'fsync'])
         if kind == 'replace':
             name = r.choice([self.file_name(), self.new_name()])
-            if self.do('replace', name, self.data()):
+            if self.do('replace', name, self.data()) and not self.is_mapped(name):
                 self.vague.discard(self.inode(name))
         elif kind == 'append':
             self.do('append', self.file_name(), self.data())
@@ -222,6 +252,8 @@ class Model:
         """Files stay open while others rename and remove them."""
         r, slots = self.random, self.slots[self.node]
         slot = r.choice(SLOTS)
+        if self.mapped.pop((self.node, slot), None):
+            self.do('unmap', slot)
         if slot in slots:
             self.do('stat', slot)
             self.do('close', slot)
@@ -231,21 +263,51 @@ class Model:
             (self.name(lambda p: self.inode(p) in in_use and p.is_file()), os.O_RDWR),       # so that locks meet
             (self.name(lambda p: self.inode(p) in in_use and p.is_file()), r.choice([os.O_RDWR, os.O_RDONLY])),
             (self.name(), r.choice([os.O_RDONLY, os.O_RDWR, os.O_WRONLY | os.O_APPEND, os.O_RDWR | os.O_TRUNC])),
+            (self.directory(), os.O_RDWR | os.O_TMPFILE | r.choice([0, 0, os.O_EXCL])),
             (self.new_name(), os.O_RDWR | os.O_CREAT | r.choice([0, os.O_EXCL, os.O_SYNC]))])
         if self.do('open', slot, name, flags, self.mode()):
-            slots[slot] = self.inode(name)
-            if (self.top / name).is_dir():
-                self.directories.add((self.node, slot))
-            else:
-                self.directories.discard((self.node, slot))
+            slots[slot] = self.twin_of(slot).st_ino
+
+    def twin_of(self, slot, node=None):
+        twin = self.twins[node or self.node]
+        return os.stat(f'/proc/{twin.process.pid}/fd/{twin.call(0, "target", slot)}')
+
+    def file_slot(self):
+        slots = [slot for slot in sorted(self.slots[self.node]) if stat.S_ISREG(self.twin_of(slot).st_mode)]
+        return self.random.choice(slots) if slots else None
+
+    def give_name(self):
+        if (slot := self.file_slot()) is not None:
+            self.do('give_name', slot, self.new_name())
+
+    def use_mapping(self):
+        r = self.random
+        if (slot := self.file_slot()) is None or not (size := self.twin_of(slot).st_size):
+            return
+        if (self.node, slot) not in self.mapped:
+            writable, self.user = r.random() < 0.8, 0
+            self.do('utime', slot, None)        # POSIX leaves open when a store changes the time
+            if not self.do('map', slot, writable):
+                return
+            self.mapped[self.node, slot] = Mapping(size, writable, size)
+        mapping = self.mapped[self.node, slot]
+        if mapping.was_extended:                # Limits: only stat tells the kernel the new size
+            self.do('stat', slot)
+            mapping.was_extended = False
+        end = min(size, mapping.length)         # behind the end of the file there is SIGBUS
+        start = r.randrange(end)
+        if mapping.writable and not self.full and r.random() < 0.6:
+            self.do('store', slot, start, self.data()[:end - start])
+            self.vague.add(self.inode(slot))
+        else:
+            self.do(*r.choice([('load', slot, 0, end), ('load', slot, start, end), ('msync', slot)]))
 
     def lock(self):
-        """Not on directories: such locks connect only the programs of one node."""
+        """Limits: locks on directories connect only the programs of one node."""
         r = self.random
-        slots = [slot for slot in sorted(self.slots[self.node]) if (self.node, slot) not in self.directories]
-        if not slots:
+        if (slot := self.file_slot()) is None:
             return
-        slot, span = r.choice(slots), (r.randrange(10), r.randrange(10))
+        span = r.randrange(10), r.randrange(10)
         kinds = [fcntl.F_RDLCK, fcntl.F_WRLCK]
         self.do(*r.choice([
             ('lock', slot, fcntl.F_SETLK, r.choice([*kinds, fcntl.F_UNLCK]), *span),
@@ -259,8 +321,12 @@ class Model:
             self.node = r.choice(NODES)
         self.user = r.choice([0, 0, 0, *cfs_actor.USERS])
         steps = {self.change_names: 5, self.change_attributes: 3, self.look: 5, self.read: 3, self.write: 4,
-                 self.allocate: 1, self.open_or_close: 2, self.lock: 5}
+                 self.allocate: 1, self.open_or_close: 2, self.lock: 5, self.use_mapping: 5, self.give_name: 0.5}
         r.choices(list(steps), steps.values())[0]()
+        for (node, slot), mapping in self.mapped.items():
+            size = self.twin_of(slot, node).st_size
+            mapping.was_extended |= size > mapping.size and node != self.node
+            mapping.size = size
 
     # ---- events ----
 
@@ -270,6 +336,9 @@ class Model:
 
     def fill(self, what):
         self.user = 0
+        for node, slot in self.mapped:          # Limits: a store reserves no space
+            self.node = node
+            self.do('msync', slot)
         assert not self.do('fill', '../ballast', what) and self.journal[-1].endswith("'ENOSPC'"), self.journal[-1]
         assert self.twins[1].call(0, 'empty', '../ballast') is None
         self.full = True

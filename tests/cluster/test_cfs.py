@@ -461,6 +461,7 @@ def test_power_cuts(fs, cuts):
 def test_random_operations_give_the_results_of_ext4(tmp_path, seed, steps):
     seen = cfs_model.run(BUILD, tmp_path, seed, steps)
     assert {'EACCES', 'EAGAIN', 'ENOSPC'} <= {outcome for operation, outcome in seen if operation != 'fill'}
+    assert seen['store', 'ok'] and seen['load', 'ok']
 
 
 STRESSORS = ['lockf', 'fcntl', 'flock', 'rename', 'hdd', 'chmod', 'utime', 'seek', 'link', 'symlink', 'dir']
