@@ -588,20 +588,21 @@ class Lab:
 
     # ---- a hung machine ----
 
-    def freeze(self, name):
-        """Stops all processes of the node.  Its kernel still answers pings."""
+    def freeze(self, name, wait=True):
+        """Stops all processes of the node.  Its kernel still answers pings.  A process that waits for a frozen FUSE daemon never counts as
+        frozen; then use wait=False."""
         with self._changing():
-            self._freeze(name, True)
+            self._freeze(name, True, wait)
 
     def thaw(self, name):
         with self._changing():
             self._freeze(name, False)
 
-    def _freeze(self, name, on):
+    def _freeze(self, name, on, wait=True):
         pid = self.pid(name)
         if self.cgroup:
             (self._node_cgroup(name) / "cgroup.freeze").write_text("1" if on else "0")
-            if not _wait_cgroup(self._node_cgroup(name), "frozen", int(on)):
+            if wait and not _wait_cgroup(self._node_cgroup(name), "frozen", int(on)):
                 raise LabError(f"{name}: a process does not {'freeze' if on else 'thaw'}; clusterlab ps {name}")
             return
         self._labnode(name, "signal", pid, int(signal.SIGSTOP if on else signal.SIGCONT))

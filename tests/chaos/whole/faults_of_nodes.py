@@ -88,7 +88,7 @@ def shutdown(scene, rng):
 def pause(scene, rng):
     """Much shorter than the lease, so it is no excuse for an end."""
     node = busy_node(scene, rng)
-    scene.lab.freeze(node)
+    scene.lab.freeze(node, wait=False)
     scene.repairs.callback(scene.lab.thaw, node)
     scene.hold(services.TAKEOVER_MS / 1000 / 5)
 
@@ -170,8 +170,10 @@ def path_fault(state, scene, rng):
 
 
 def array_fault(state, scene, rng):
-    """All nodes lose all disks.  Ending a node would not help."""
-    set_cables(scene, NODES, sorted(services.DISKS), state)
+    """All nodes lose all disks.  Ending a node would not help.  The lab pulls one cable after the other, so
+    the user of a disk is the last to lose it, and the first to get it back."""
+    for disk, group in services.DISKS.items():
+        set_cables(scene, sorted(NODES, key=scene.where(group).__contains__), [disk], state)
     scene.hold(rng.uniform(*OUTAGE_S))
 
 
