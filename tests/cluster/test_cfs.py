@@ -457,7 +457,7 @@ def test_power_cuts(fs, cuts):
     check_writers(fs, writers)
 
 
-@pytest.mark.parametrize('seed, steps', [(1, 500)])
+@pytest.mark.parametrize('seed, steps', [(1, 500), *(pytest.param(n, 2000, marks=pytest.mark.long) for n in range(2, 14))])
 def test_random_operations_give_the_results_of_ext4(tmp_path, seed, steps):
     seen = cfs_model.run(BUILD, tmp_path, seed, steps)
     assert {'EACCES', 'EAGAIN', 'ENOSPC'} <= {outcome for operation, outcome in seen if operation != 'fill'}
