@@ -139,14 +139,6 @@ class Model:
         slots = sorted(self.slots[self.node])
         return self.random.choice(slots) if slots and self.random.random() < 0.5 else name
 
-    def with_attributes(self):
-        """Limits: a removed directory has none."""
-        name = self.name()
-        file = self.slot_or(name)
-        if file != name and stat.S_ISDIR((st := self.twin_of(file)).st_mode) and not st.st_nlink:
-            return name
-        return file
-
     def inode(self, file):
         with contextlib.suppress(OSError):
             return self.slots[self.node].get(file) or os.stat(self.top / file).st_ino
@@ -188,7 +180,7 @@ class Model:
             ('symlink', r.choice(['f1', '../f2', 'nowhere', 'long' * 30]), self.new_name())]))
 
     def change_attributes(self):
-        r, file = self.random, self.with_attributes()
+        r, file = self.random, self.slot_or(self.name())
         change = r.choice([
             ('chmod', file, self.mode()),
             ('chown', file, r.choice([-1, *cfs_actor.USERS]), r.choice([-1, 1001, 2000])),
@@ -199,7 +191,16 @@ class Model:
             ('remove_xattr', file, r.choice(['user.x', ACCESS_ACL, DEFAULT_ACL]))])
         if self.full and change[0] == 'chmod' and ACCESS_ACL in self.twins[self.node].call(0, 'xattrs', file):
             return                  # without room for the new ACL, ext4 fails and has changed the mode
+        if change[0] == 'chown' and self.user and self.has_idle_setgid_bit(file):
+            return
         self.do(*change)
+
+    def has_idle_setgid_bit(self, file):
+        """Limits: it stays after a chown."""
+        with contextlib.suppress(OSError):
+            st = self.twin_of(file) if file in self.slots[self.node] else os.stat(self.top / file)
+            return st.st_mode & (stat.S_ISGID | stat.S_IXGRP) == stat.S_ISGID
+        return False
 
     def look(self):
         question = self.random.choice([
@@ -208,7 +209,7 @@ class Model:
             ('access', self.name()),
             ('birth', self.name()),
             ('readlink', self.name(os.path.islink)),
-            ('xattrs', self.with_attributes()),
+            ('xattrs', self.slot_or(self.name())),
             ('list', self.slot_or(self.directory())),
             ('list_long', self.directory())])
         for _ in range(self.random.choice([1, 3])):     # the kernel keeps what is asked for again
@@ -327,6 +328,18 @@ class Model:
             size = self.twin_of(slot, node).st_size
             mapping.was_extended |= size > mapping.size and node != self.node
             mapping.size = size
+        self.close_removed_directories()
+
+    def close_removed_directories(self):
+        """Limits: they give EIO once their inode number is used again."""
+        acting = self.node
+        for self.node in NODES:
+            for slot in list(self.slots[self.node]):
+                if stat.S_ISDIR((st := self.twin_of(slot)).st_mode) and not st.st_nlink:
+                    for operation in ('stat', 'list', 'close'):
+                        self.do(operation, slot)
+                    del self.slots[self.node][slot]
+        self.node = acting
 
     # ---- events ----
 

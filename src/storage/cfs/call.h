@@ -18,6 +18,7 @@ struct inode {
 	bool has_pages, has_attributes;	   /* the kernel may keep them */
 	uint64_t lookups;		   /* that the kernel has not forgotten */
 	struct opening *openings;
+	bool is_unnamed; /* made by O_TMPFILE */
 	bool knows_birth;
 	struct file_time birth;	  /* 0: the file system has none */
 	bool has_locks;		  /* fcntl locks were asked for */

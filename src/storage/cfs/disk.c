@@ -901,7 +901,10 @@ static int create_unnamed(const struct disk *d, const struct change *c, uint64_t
 static int add_name(const struct disk *d, const struct change *c)
 {
 	char path[32];
+	struct stat st;
 
+	if (!(c->request->flags & FILE_IS_UNNAMED) && get_file(d->open, orphan_name(c->request->other.file).s, &st) && st.st_nlink == 1)
+		return -ENOENT;
 	snprintf(path, sizeof path, "/proc/self/fd/%d", c->other);
 	if (linkat(AT_FDCWD, path, c->directory, c->name, AT_SYMLINK_FOLLOW) < 0)
 		return -errno;

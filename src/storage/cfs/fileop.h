@@ -49,6 +49,7 @@ enum file_action {
 
 enum file_set { FILE_SET_MODE = 1, FILE_SET_UID = 2, FILE_SET_GID = 4, FILE_SET_ACCESSED = 8, FILE_SET_MODIFIED = 16 };
 
+#define FILE_IS_UNNAMED 1u              /* in the flags of FILE_LINK: the file is of O_TMPFILE, and so may get a first name */
 #define FILE_KEEP_BITS 0x10000u         /* in the flags of a write, a truncate and FILE_ALLOCATE: setuid and setgid stay */
 
 struct file_request {

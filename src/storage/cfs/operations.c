@@ -204,7 +204,7 @@ static void inode_add(struct mount *m, const struct file_handle_wire *handle)
 	}
 	if (memcmp(&i->handle, handle, sizeof *handle) != 0) {  /* another file with the same number */
 		i->attributes.file = 0;
-		i->knows_birth = false;
+		i->knows_birth = i->is_unnamed = false;
 	}
 	i->handle = *handle;
 	i->lookups++;
@@ -370,6 +370,7 @@ static void reply_entry(struct call *call, const struct file_handle_wire *handle
 	if (call->file.flags) {         /* create */
 		struct inode *i = inode_find(call->mount, e.ino);
 
+		i->is_unnamed = (call->file.flags & O_TMPFILE) == O_TMPFILE;
 		file_opened(call->mount, i, &call->file);
 		if (fuse_reply_create(call->req, &e, &call->file) < 0) {
 			file_closed(call->mount, i, opening_of(&call->file));
@@ -828,7 +829,7 @@ static void do_create(fuse_req_t req, fuse_ino_t parent, const char *name, mode_
 	}
 	call->create = message_for(req, parent, CFS_CHANGE, &r, is_unnamed ? NULL : name, NULL, 0);
 	call->file = *fi;
-	call->file.flags |= O_CREAT;    /* not 0: reply_entry() replies to a create */
+	call->file.flags |= is_unnamed ? O_TMPFILE : O_CREAT;   /* not 0: reply_entry() replies to a create */
 	if (!(fi->flags & O_EXCL) && !is_unnamed)
 		call->then = message_for(req, parent, CFS_LOOK, &(struct file_request){ .action = FILE_LOOKUP }, name, NULL, 0);
 	create_file(call);
@@ -836,7 +837,8 @@ static void do_create(fuse_req_t req, fuse_ino_t parent, const char *name, mode_
 
 static void do_link(fuse_req_t req, fuse_ino_t node, fuse_ino_t parent, const char *name)
 {
-	struct file_request r = { .action = FILE_LINK, .other = inode_find(fuse_req_userdata(req), node)->handle };
+	const struct inode *i = inode_find(fuse_req_userdata(req), node);
+	struct file_request r = { .action = FILE_LINK, .flags = i->is_unnamed ? FILE_IS_UNNAMED : 0, .other = i->handle };
 
 	simple_request(req, parent, CFS_CHANGE, &r, name, NULL, 0, created);
 }
