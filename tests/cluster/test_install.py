@@ -62,6 +62,7 @@ def machines(request, lab_name):
         machines.lab.down()
 
 
+@pytest.mark.long
 def test_create_repeat_and_add(machines):
     bare = machines.files()
     plan = machines.run(f"{CREATE} --dry-run demo").stdout

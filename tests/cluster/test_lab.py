@@ -455,6 +455,7 @@ $CLI down
 """
 
 
+@pytest.mark.long
 def test_host_without_cgroup2(lab_name):
     name = lab_name[:28] + "-h"
     before = remains(name)

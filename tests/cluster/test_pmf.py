@@ -748,6 +748,7 @@ def test_tags_of_one_name_belong_to_their_users(node):
 
 
 @pytest.mark.parametrize("node", ["cgroup"], indirect=True)
+@pytest.mark.long
 def test_users_leave_tags_for_root(node):
     """An ordinary user may have at most 256 tags."""
     assert as_nobody(node, "-c", "t", "sleep", "1000").returncode == 0

@@ -159,6 +159,7 @@ def test_commands_reach_the_shell_unchanged(options, file, run, tmp_path):
 
 
 @TOOLS
+@pytest.mark.long
 def test_commands_reach_c_unchanged(run, tmp_path):
     good(run("scdscreate -V ACME -T web"))
     good(run("scdsconfig", "-s", NASTY))
