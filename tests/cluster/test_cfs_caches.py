@@ -126,8 +126,8 @@ while not numbers[0]:
 @pytest.mark.parametrize("nodes", [(1,), (1, 2)])
 def test_busy_mappings_lose_no_store_and_let_others_in(fs, nodes):
     (fs.path(1) / "file").write_bytes(bytes(8 * PAGE))
-    programs = [subprocess.Popen([sys.executable, "-c", COUNT, str(n)], cwd=fs.path(n), stdout=subprocess.PIPE)
-                for n in nodes]
+    programs = [subprocess.Popen([sys.executable, "-c", COUNT, str(n)], cwd=fs.path(n),
+                                 stdout=subprocess.PIPE) for n in nodes]
     try:
         for program in programs:
             program.stdout.readline()
@@ -193,7 +193,8 @@ def test_an_unnamed_file_survives_its_server_and_gets_a_name(fs):
         fs.crash()
         assert (os.fstat(file.fileno()).st_nlink, os.listdir(fs.path(2))) == (0, ["lost+found"])
         at_fdcwd, at_empty_path = -100, 0x1000
-        assert ctypes.CDLL(None).linkat(file.fileno(), b"", at_fdcwd, bytes(fs.path(1) / "named"), at_empty_path) == 0
+        name = bytes(fs.path(1) / "named")
+        assert ctypes.CDLL(None).linkat(file.fileno(), b"", at_fdcwd, name, at_empty_path) == 0
         assert os.stat(fs.path(2) / "named").st_nlink == 1
     fs.crash()
     assert (fs.path(2) / "named").read_bytes() == b"data"

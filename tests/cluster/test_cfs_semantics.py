@@ -56,7 +56,8 @@ def test_users_leave_the_reserve_of_root(fs):
 @pytest.mark.parametrize("fs", [{"megabytes": 16}], indirect=True)
 def test_a_write_that_does_not_fit_changes_nothing(fs):
     (fs.path(1) / "file").write_text("old")
-    assert "No space" in sh(fs.path(1), "cat /dev/zero >big; dd if=/dev/zero of=file bs=512K conv=notrunc").stderr
+    done = sh(fs.path(1), "cat /dev/zero >big 2>&-; dd if=/dev/zero of=file bs=512K conv=notrunc")
+    assert "No space" in done.stderr
     assert (fs.path(2) / "file").read_text() == "old"
 
 

@@ -75,7 +75,8 @@ def test_the_shipped_types_take_part(cluster):
     lab.sh("node1", "cldevice populate; mkfs.ext4 -q /dev/did/dsk/d1")
     for node in cluster.nodes():
         lab.sh(node, "mkdir /data; echo /dev/did/dsk/d1 /data ext4 noauto 0 0 >>/etc/fstab; "
-                     "printf '#!/bin/sh\\nexec sleep 1000' >/opt/run; chmod +x /opt/run; cp /etc/hosts /run/hosts")
+                     "printf '#!/bin/sh\\nexec sleep 1000' >/opt/run; chmod +x /opt/run; "
+                     "cp /etc/hosts /run/hosts")
     lab.sh("node1", """set -e; clrt register SUNW.HAStoragePlus SUNW.gds; clrg create used-rg
         clrslh create -g used-rg app1
         clrs create -g used-rg -t SUNW.HAStoragePlus -p FilesystemMountPoints=/data data

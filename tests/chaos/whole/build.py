@@ -36,7 +36,8 @@ COMMANDS = f"""set -e; exec 2>&1
 
     clrslh create -g box-rg -h 10.88.0.203 app3
     clrs create -g box-rg -t SUNW.gds {SERVERS} -p Stop_timeout=10 -p Port_list=80/tcp \
-        -p Start_command=/opt/box -p Probe_command="wget -q -t1 -O/dev/null http://10.88.0.203/ || exit 100" box
+        -p Start_command=/opt/box \
+        -p Probe_command="wget -q -t1 -O/dev/null http://10.88.0.203/ || exit 100" box
 
     clrt register ocf:heartbeat:nginx
     clrg create ocf-rg
