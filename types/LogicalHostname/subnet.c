@@ -54,7 +54,8 @@ int lh_check_subnet(struct net *net, const struct net_assigned *ours, bool route
 		return err_set(err, -EHOSTUNREACH, "%s has lost its own address in the subnet of %s",
 			       on->name, net_ip_text(&ours->ip, text));
 	/* Without promotion the kernel would remove the node's own address together with this one. */
-	if (ours->ip.family != AF_INET || ours->secondary || !net_setting_in_force(on->name, "promote_secondaries"))
+	if (ours->ip.family != AF_INET || ours->secondary ||
+	    !net_setting_in_force(on->name, "promote_secondaries"))
 		return 0;
 	return net_remove_from(net, &ours->ip, ours->ifindex, ours->prefix, err) ?: 1;
 }

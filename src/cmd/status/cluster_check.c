@@ -130,7 +130,9 @@ int cluster_check(const struct cmdline *line)
 	if (r != EXIT_OK)
 		return r;
 	checked = check_groups(line, &c, before.status);
-	r = exit_is_hopeless(checked) ? checked : view_read(line, false, &after);
+	if (checked != EXIT_OK && exit_is_hopeless(checked))
+		return checked;
+	r = view_read(line, false, &after);
 	if (r != EXIT_OK)
 		return r;
 	note_absent_nodes(line, &c, after.status);

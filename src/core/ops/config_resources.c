@@ -68,7 +68,8 @@ static bool comes_from_export(const struct op *op, const struct rt *rt)
 	bool all = true;
 
 	for (const struct rt_param *p = rt->params; p < rt->params + rt->param_count; p++)
-		all &= !p->extension || streq(p->name, OCF_PASS_DEFAULTS) || ju_get_nocase(op->args.ext, p->name);
+		all &= !p->extension || streq(p->name, OCF_PASS_DEFAULTS) ||
+		       ju_get_nocase(op->args.ext, p->name);
 	return all;
 }
 

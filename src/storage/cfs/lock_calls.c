@@ -66,9 +66,10 @@ void do_setlk(fuse_req_t req, fuse_ino_t node, struct fuse_file_info *fi, struct
 static void tested(struct call *call, const struct cfs_message *m)
 {
 	const struct cfs_lock *l = &m->lock;
-	struct flock f = { .l_type = l->type == CFS_UNLOCK   ? F_UNLCK
-				     : l->type == CFS_SHARED ? F_RDLCK
-							     : F_WRLCK,
+	static const short types[] = {
+		[CFS_UNLOCK] = F_UNLCK, [CFS_SHARED] = F_RDLCK, [CFS_EXCLUSIVE] = F_WRLCK
+	};
+	struct flock f = { .l_type = types[MIN(l->type, (uint8_t)CFS_EXCLUSIVE)],
 			   .l_whence = SEEK_SET,
 			   .l_start = (off_t)l->start,
 			   .l_len = l->end == UINT64_MAX ? 0 : (off_t)(l->end - l->start + 1),
