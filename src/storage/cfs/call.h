@@ -59,4 +59,5 @@ void reply_error(struct call *call, const struct cfs_message *answer); /* also e
 
 struct inode *inode_find(const struct mount *m, fuse_ino_t node);
 struct opening *opening_of(const struct fuse_file_info *fi);
+void file_opened(const struct mount *m, struct inode *i, struct fuse_file_info *fi);
 void file_closed(struct mount *m, struct inode *i, struct opening *o);
