@@ -1,4 +1,4 @@
-/* Files that are open for writing use FOPEN_DIRECT_IO: their reads and writes pass the pages of the kernel.
+/* Files that are open for writing use FOPEN_DIRECT_IO: their reads and writes bypass the page cache.
  * A cached write would lock its page until the answer, and the answer may need another node to drop its
  * copies; that node could be locked in the same way.  Pages serve the files that are open only for reading,
  * and mappings. */

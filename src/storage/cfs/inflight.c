@@ -234,7 +234,7 @@ static void send_drop(const struct inflight *c, struct drop *d, struct cfs_outpu
 }
 
 /* Does the request write data past the pages of the kernel? */
-static bool passes_pages(const struct cfs_message *m) { return (m->kind == CFS_WRITE && !m->is_page) || m->kind == CFS_APPEND; }
+static bool bypasses_pages(const struct cfs_message *m) { return (m->kind == CFS_WRITE && !m->is_page) || m->kind == CFS_APPEND; }
 
 /* why: a request of this node, CFS_DROP or CFS_RETURN. */
 static void drop(struct inflight *c, uint64_t tag, const struct cfs_message *why, struct cfs_output *out)
@@ -244,8 +244,8 @@ static void drop(struct inflight *c, uint64_t tag, const struct cfs_message *why
 	d->tag = tag;
 	d->message = (struct cfs_message){ .kind = CFS_DROP, .keep = why->keep };
 	memcpy(d->message.file, why->file, sizeof why->file);
-	d->takes_claimed = why->kind == CFS_RETURN || passes_pages(why);
-	if (passes_pages(why) && why->bytes) {
+	d->takes_claimed = why->kind == CFS_RETURN || bypasses_pages(why);
+	if (bypasses_pages(why) && why->bytes) {
 		d->message.offset = why->offset;
 		d->message.length = why->bytes->length;
 	}
@@ -289,7 +289,7 @@ static bool is_cached(const struct inflight *c, const struct cfs_message *m)
 	for (size_t i = 0; i < CFS_FILES_MAX && m->file[i]; i++) {
 		const struct file *f = file_find(c, m->file[i]);
 
-		if (f && (f->cached || (f->mapped && passes_pages(m))))
+		if (f && (f->cached || (f->mapped && bypasses_pages(m))))
 			return true;
 	}
 	return false;
