@@ -136,6 +136,27 @@ static void test_a_change_is_in_the_journal(void **state)
 	assert_string_equal(disk(0, MESSAGE(LOG)), "node1 answer 5; node2 answer -17");
 }
 
+/* Node 1 keeps the names, so no drop would take an old answer away after its change. */
+static void test_a_look_waits_for_the_change_of_its_node(void **state)
+{
+	(void)state;
+	assert_string_equal(receive(1, MESSAGE(CHANGE, FILE_5, .keep = true)), "disk change 5");
+	assert_string_equal(receive(2, MESSAGE(CHANGE, FILE_5)), "node1 drop 5");
+	assert_string_equal(receive(1, MESSAGE(LOOK, FILE_5, .keep = true)), "");
+}
+
+static void test_a_claim_gets_the_delegation(void **state)
+{
+	(void)state;
+	(void)receive(2, MESSAGE(READ, FILE_5, .keep = true));
+	(void)disk(last_tag, MESSAGE(READ));
+	assert_string_equal(receive(1, MESSAGE(READ, FILE_5, .keep = true, .delegate = true)), "node2 drop 5");
+	assert_string_equal(receive(2, MESSAGE(ACK, .id = last_id)), "disk read 5");
+	(void)disk(last_tag, MESSAGE(READ));
+	assert_string_equal(receive(2, MESSAGE(READ, FILE_5)), "node1 recall 5");
+	assert_string_equal(receive(1, MESSAGE(WRITE, FILE_5)), "disk write 5");        /* a page passes the read that waits for it */
+}
+
 static void test_other_files_than_expected(void **state)
 {
 	(void)state;
@@ -235,6 +256,8 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_no_old_copy_after_a_write, setup_open, teardown),
 		cmocka_unit_test_setup_teardown(test_read_beside_a_write, setup_open, teardown),
 		cmocka_unit_test_setup_teardown(test_a_change_is_in_the_journal, setup_open, teardown),
+		cmocka_unit_test_setup_teardown(test_a_look_waits_for_the_change_of_its_node, setup_open, teardown),
+		cmocka_unit_test_setup_teardown(test_a_claim_gets_the_delegation, setup_open, teardown),
 		cmocka_unit_test_setup_teardown(test_other_files_than_expected, setup_open, teardown),
 		cmocka_unit_test_setup_teardown(test_unlinked_open_file, setup_open, teardown),
 		cmocka_unit_test_setup_teardown(test_locks_of_a_dead_node, setup_open, teardown),
