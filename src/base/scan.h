@@ -41,7 +41,8 @@ struct process_stat {
 };
 /* Of a process or a thread.  False: it is gone. */
 bool scan_process(pid_t id, struct process_stat *ret);
-/* Does a daemon hang that has not answered for so many seconds?  One that waits for a disk does not: another one would wait, too. */
+/* Does a daemon hang that has not answered for so many seconds?  One that waits for a disk does not: another
+ * one would wait, too. */
 bool scan_hangs(pid_t id, unsigned silent_s);
 /* Sends KILL to the children of our first thread, as quickly as possible. */
 void kill_children(void);
