@@ -72,6 +72,18 @@ def manager(lab_name):
         made.lab.down()
 
 
+@pytest.fixture
+def fs(tmp_path, request):
+    """A cluster file system without a cluster.  An indirect parameter has the options of FileSystem."""
+    from cfs_tools import FileSystem
+    made = FileSystem(BUILD, folder=tmp_path, **getattr(request, "param", {}))
+    try:
+        made.start()
+        yield made
+    finally:
+        made.stop()
+
+
 def do(cluster, line, code=0, node="node1"):
     """Run a command line on a node, check its exit code, and return its output."""
     got = cluster.cmd(node, *line.split())

@@ -22,16 +22,6 @@ from conftest import BUILD
 WRITER = os.path.join(os.path.dirname(__file__), 'cfs_writer.py')
 
 
-@pytest.fixture
-def fs(tmp_path, request):
-    fs = FileSystem(BUILD, folder=tmp_path, **getattr(request, 'param', {}))
-    try:
-        fs.start()
-        yield fs
-    finally:
-        fs.stop()
-
-
 def test_both_nodes_see_the_same(fs):
     a, b = fs.path(1), fs.path(2)
     assert os.listdir(a) == ['lost+found']              # not the directory of the server

@@ -8,22 +8,10 @@ import time
 
 import cfs_applications
 import pytest
-from cfs_tools import FileSystem
-from conftest import BUILD
 
 pytestmark = pytest.mark.long
 PROGRAM = [sys.executable, '-B', cfs_applications.__file__]
 DATABASES = ['sqlite', 'lmdb', 'lmdb-writemap', 'qemu-io']          # they sync each round
-
-
-@pytest.fixture
-def fs(tmp_path):
-    made = FileSystem(BUILD, folder=tmp_path)
-    try:
-        made.start()
-        yield made
-    finally:
-        made.stop()
 
 
 class Worker:

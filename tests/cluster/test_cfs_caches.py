@@ -9,22 +9,10 @@ import subprocess
 import sys
 
 import pytest
-from cfs_tools import FileSystem
-from conftest import BUILD
 
 PAGE = mmap.PAGESIZE
 pytestmark = pytest.mark.skipif([int(n) for n in re.findall(r"\d+", platform.release())[:2]] < [6, 6],
                                 reason="needs Linux 6.6")
-
-
-@pytest.fixture
-def fs(tmp_path):
-    made = FileSystem(BUILD, folder=tmp_path)
-    try:
-        made.start()
-        yield made
-    finally:
-        made.stop()
 
 
 @pytest.fixture

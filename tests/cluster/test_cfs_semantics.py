@@ -10,20 +10,8 @@ import subprocess
 import sys
 
 import pytest
-from cfs_tools import FileSystem
-from conftest import BUILD
 
 NOBODY = ["setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"]
-
-
-@pytest.fixture
-def fs(tmp_path, request):
-    made = FileSystem(BUILD, folder=tmp_path, **getattr(request, "param", {}))
-    try:
-        made.start()
-        yield made
-    finally:
-        made.stop()
 
 
 def sh(directory, script, user=()):
