@@ -10,7 +10,7 @@ struct process {
 	bool     busy;
 	struct event *event;            /* in the history; NULL: a lock, an open */
 	struct cfs_message request;
-	bool     is_fault;              /* its read only fills a page */
+	bool     is_fault;              /* a page fault: the read is not part of the history */
 	bool     is_void;               /* and the kernel removes that page at once */
 	bool     maps;                  /* the open file */
 	uint64_t open;                  /* file; 0: none */

@@ -55,7 +55,7 @@ static char *check_server(const struct objects *objects, const struct resource_c
 		return xstrdup("it is a global device, not a file system");
 	if (!cfs_needs_server(fstype))
 		return xasprintf(
-			"the cluster does that for ext4, xfs and btrfs; use the tools of its type, %s",
+			"the cluster grows and trims only ext4, xfs and btrfs; use the tools of its type, %s",
 			fstype);
 	FOR_ALL(on, resource_status(objects, rs->name)->nodes)
 		if (text_after(on->state, "ONLINE"))

@@ -24,7 +24,7 @@ struct copy {
 /* Both are called from the loop. */
 struct copies_events {
 	void (*dropped)(void *owner, uint64_t tag);     /* once for each copies_drop() */
-	void (*tick)(void *owner);                      /* every few ms while something is unfinished, and once after that */
+	void (*tick)(void *owner);                      /* every 5 ms while a drop or a loan is pending; see copies_tick_soon() */
 };
 
 struct copies *copies_new(uv_loop_t *loop, const struct copies_events *events, void *owner);

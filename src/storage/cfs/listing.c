@@ -1,4 +1,4 @@
-/* A listing is kept here, not in the kernel.  The kernel would not notice a drop that overtakes an answer. */
+/* cfsd caches listings itself.  The kernel could cache an old listing that arrives just after a drop. */
 #include "storage/cfs/listing.h"
 
 #include <dirent.h>

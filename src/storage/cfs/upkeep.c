@@ -79,7 +79,7 @@ void upkeep_message(const struct link_hello *other, const struct cfs_message *me
 	const struct job *job = job_named(message->bytes);
 
 	if (!job) {
-		answer(other->life, -EOPNOTSUPP, "the release of the primary cannot do that: upgrade it");
+		answer(other->life, -EOPNOTSUPP, "the release of the primary lacks this command: upgrade it");
 	} else if (u.job) {
 		answer(other->life, -EBUSY, "it is being grown or trimmed: try again when that has ended");
 	} else {

@@ -86,7 +86,7 @@ def shutdown(scene, rng):
 
 
 def pause(scene, rng):
-    """Much shorter than the lease, so it is no excuse for an end."""
+    """The pause is much shorter than the lease, so the node must survive it."""
     node = busy_node(scene, rng)
     scene.lab.freeze(node, wait=False)
     scene.repairs.callback(scene.lab.thaw, node)

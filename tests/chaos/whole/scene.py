@@ -1,4 +1,4 @@
-"""What a fault can do with the cluster: look at it, give commands, wait, and check a forecast."""
+"""Tools for the faults: read the status, run commands, wait, and check a forecast."""
 import contextlib
 import json
 import time
