@@ -24,6 +24,7 @@ class Daemon:
     """One JSON object per line, both ways, over descriptor 0."""
 
     def __init__(self, program, root, log):
+        self.root = root
         self.ours, theirs = socket.socketpair()
         env = dict(os.environ, PARHELION_ROOT=str(root))
         self.process = subprocess.Popen([program], stdin=theirs, stdout=log, stderr=log, env=env)
@@ -101,6 +102,14 @@ class Proxy:
                     pass
 
 
+def make_root(root):
+    """With a key of its own: a cfsd without a server tries its old port, which a server of another test may have by now."""
+    key = root / 'etc/corosync/authkey'
+    key.parent.mkdir(parents=True)
+    key.write_bytes(os.urandom(128))
+    return root
+
+
 class FileSystem:
     def __init__(self, build, nodes=(1, 2), fstype='ext4', megabytes=400, block=4096, folder='/dev/shm', name='fs', daemons=None, options='',
                  mkfs=()):
@@ -108,9 +117,7 @@ class FileSystem:
         self.name, self.daemons, self.build, self.fstype, self.members, self.epoch = name, daemons, Path(build), fstype, list(nodes), 0
         self.folder = Path(tempfile.mkdtemp(prefix='cfs.', dir=folder))
         self.log = open(self.folder / 'log', 'w')
-        key = self.folder / 'root/etc/corosync/authkey'
-        key.parent.mkdir(parents=True)
-        key.write_bytes(b'k' * 128)
+        self.root = daemons[nodes[0]].root if daemons else make_root(self.folder / 'root')
         (self.folder / 'disk').mkdir()
         image = self.folder / 'image'
         with open(image, 'wb') as f:
@@ -130,7 +137,7 @@ class FileSystem:
 
     def add_node(self, node):
         self.path(node).mkdir(exist_ok=True)
-        self.node[node] = self.daemons[node] if self.daemons else Daemon(self.build / 'src/storage/cfs/cfsd', self.folder / 'root', self.log)
+        self.node[node] = self.daemons[node] if self.daemons else Daemon(self.build / 'src/storage/cfs/cfsd', self.root, self.log)
         self.node[node].say(op='mount', name=self.name, self=node, path=str(self.path(node)), options=self.options)
 
     def tell_server(self, node):
@@ -138,7 +145,7 @@ class FileSystem:
 
     def serve(self):
         self.epoch += 1
-        self.server = Daemon(self.build / 'src/storage/cfs/cfs_serve', self.folder / 'root', self.log)
+        self.server = Daemon(self.build / 'src/storage/cfs/cfs_serve', self.root, self.log)
         self.server.say(op='serve', name=self.name, epoch=self.epoch, self=1, device=self.device, fstype=self.fstype, options=self.options,
                         directory=str(self.folder / 'disk'), members=self.members, address='127.0.0.1', port=0)
         self.port = self.server.wait_for('listening')['port']

@@ -92,10 +92,12 @@ def test_cfsd_can_be_killed_while_it_drops_changed_pages(fs):
         program.stdout.readline()
         server.send_signal(signal.SIGSTOP)
         program.stdin.close()
-        while len(os.listdir(f"/proc/{cfsd.pid}/task")) == 1:
-            os.sched_yield()
-        cfsd.kill()
-        server.send_signal(signal.SIGCONT)
+        try:
+            while len(os.listdir(f"/proc/{cfsd.pid}/task")) == 1:
+                os.sched_yield()
+        finally:
+            cfsd.kill()
+            server.send_signal(signal.SIGCONT)
         assert (cfsd.wait(30), program.wait(30)) == (-signal.SIGKILL, 1)
 
 
