@@ -1,6 +1,8 @@
 """Settings for all Python tests."""
 
 import os
+import subprocess
+import sys
 
 import pytest
 
@@ -11,6 +13,25 @@ LONGEST = ["test_cluster", "test_pmf", "test_types", "test_pages", "test_agents"
 
 def pytest_configure(config):
     config.addinivalue_line("markers", "long: runs only in `make check-long`, because it takes too long for the quick suite")
+
+
+GUARD = pytest.StashKey()
+GRACE = 30      # seconds between the timeout of a test and the end of its process
+
+
+def pytest_sessionstart(session):
+    guard = os.path.join(os.path.dirname(__file__), "hang_guard.py")
+    session.stash[GUARD] = subprocess.Popen([sys.executable, guard], stdin=subprocess.PIPE, stdout=subprocess.DEVNULL, bufsize=0)
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_protocol(item):
+    marker = item.get_closest_marker("timeout")
+    limit = marker.args[0] if marker else item.config.getoption("timeout", None)
+    guard = item.session.stash[GUARD].stdin
+    guard.write(f"{limit + GRACE if limit else 0} {item.nodeid[:500]}\n".encode())
+    yield
+    guard.write(b"0\n")
 
 
 def pytest_collection_modifyitems(config, items):

@@ -36,7 +36,7 @@ def meson_tests(build):
 
 TEMPORARY = "/dev/shm"   # in memory, like /run on a real machine: pmfd keeps its state there
 WORKERS = 4             # cluster tests mostly wait; each file has its own simulated machines and runs in one worker
-LONGEST = 900           # timeout of a test in seconds, long enough for the slowest machine; a test that hangs fails and shows its position
+LONGEST = 900 if os.environ.get("LONG") else 300        # timeout of a test in seconds, long enough for the slowest machine
 
 
 def python_tests(build):
