@@ -46,6 +46,13 @@ With *-v* also the reason for the last move.
 	on the disks which node owns the group, and refuses it on the others. Set _system_id_source = "uname"_ in the section _global_ of /etc/lvm/lvm.conf
 	on all nodes. Without that the group moves as well, but commands such as *lvextend* refuse it on its own node, too.
 
+	A group with RAID volumes still moves when it has lost a disk. LVM cannot change its owner then, so LVM commands on the primary take it for a
+	foreign group; see *lvmsystemid*(7). The first switch after the repair sets the owner again.
+
+	A node does not take the group if it lacks a disk that, as far as the other disks know, still worked: that disk may have newer data. This also
+	happens when the primary and a disk fail together. If the disk is lost for good, run *vgchange -ay* _name_ on the owner while the group is
+	offline, then *online -n* with that node. *vgs --foreign -o +systemid* shows the owner.
+
 *md*
 	A software RAID on shared disks, such as a mirror over two storage systems. *-d* gives the device ids of its disks. The primary has the array as
 	/dev/md/_name_, with the name of the device group; use that path in /etc/fstab. md has no lock of its own, so each disk must be fenced by SCSI-3
