@@ -137,11 +137,15 @@ def test_setuid_bits_go_with_a_write(cluster):
     assert lab.sh("node2", "stat -c %a /global/web/program") == "777\n"
 
 
-def test_the_primary_loses_the_disk(cluster):
+@pytest.mark.parametrize("script", ["echo two >two; sync two", "grep cold deep/down/file"])
+def test_the_primary_loses_the_disk(cluster, script):
+    """A new server has nothing in its caches, so its first failure is a read."""
+    do(cluster, "clrg switch -n node3 global-web-rg")
+    cluster.lab.sh("node3", "mkdir -p /global/web/deep/down; echo cold >/global/web/deep/down/file")
     do(cluster, "clrg switch -n node1 global-web-rg")
     cluster.lab.disk_cable("node1", "shared", "pulled")
     try:
-        cluster.lab.exec("node2", "timeout", "60", "sh", "-c", "echo two >/global/web/two; sync /global/web/two")
+        cluster.lab.exec("node2", "timeout", "60", "sh", "-ec", f"cd /global/web; {script}")
         assert cluster.wait_online("global-web-rg") != "node1"
     finally:
         cluster.lab.disk_cable("node1", "shared", "ok")

@@ -1124,6 +1124,15 @@ static struct cfs_message execute(struct disk *d, uint32_t node, const struct cf
 	return answer;
 }
 
+/* What a file system says when it cannot read a block: of data, of its lists of free space, or with the inode of a handle. */
+static bool may_hide_lost_disk(int error) { return error == -EIO || error == -ENOSPC || error == -ESTALE; }
+
+/* Tells one bad sector from a lost disk.  The file system itself notices the loss only when it writes its journal. */
+static bool can_commit(const struct disk *d)
+{
+	return ((futimens(d->own, NULL) == 0 && fsync(d->own) == 0) || errno == ENOSPC) && check_alive(d) == 0;
+}
+
 struct cfs_message disk_execute(struct disk *d, uint32_t node, const struct cfs_message *m, bool is_idle)
 {
 	struct cfs_message answer;
@@ -1131,13 +1140,7 @@ struct cfs_message disk_execute(struct disk *d, uint32_t node, const struct cfs_
 	if (d->device)
 		return device_execute(d->device, m);
 	answer = execute(d, node, m, is_idle);
-	/* One bad sector is an error for one program.  But after a serious error the file system refuses everything. */
-	if (answer.error == -EIO && check_alive(d) < 0)
-		answer.error = -ESHUTDOWN;
-	/* ext4 also says ENOSPC if it cannot read its lists of free blocks and inodes. */
-	if (answer.error == -ENOSPC && ((fsync(d->own) < 0 && errno != ENOSPC) || check_alive(d) < 0))
-		answer.error = -ESHUTDOWN;
-	if (answer.error == -EROFS)
+	if (answer.error == -EROFS || (may_hide_lost_disk(answer.error) && !can_commit(d)))
 		answer.error = -ESHUTDOWN;
 	return answer;
 }
