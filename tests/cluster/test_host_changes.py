@@ -289,6 +289,10 @@ def test_forecasts(scalable):
     for port, program, text in (("99999", "/bin/true", "is not a port"), ("80", "/nix", "no program /nix")):
         line = f"cluster service add x --dry-run --address app3 --port {port} --run {program}"
         assert text in do(scalable, line, 3)
+    line = "cluster service add x --dry-run --port 80 --run /bin/true --address"
+    for address, text in (("node1", "is already up"), ("192.0.2.1", "on the subnet of 192.0.2.1")):
+        assert text in do(scalable, f"{line} {address}", 3)
+    assert "clreslogicalhostname create" in do(scalable, f"{line} app3")
 
 
 def test_what_cannot_be_repaired_is_shown(scalable):

@@ -6,6 +6,7 @@
 #include "cmd/cluster/cluster.h"
 #include "cmd/common/client.h"
 #include "cmd/common/objects.h"
+#include "cmd/groups/address_check.h"
 #include "cmd/groups/steps.h"
 #include "core/rgm/rt.h"
 
@@ -137,12 +138,17 @@ static int check_dry_run(const struct cmdline *line, const char *what)
 	const char *command = cmdline_has(line, '6') ? cmdline_get(line, '6') : "";
 	_cleanup_free_ char *ports = cmdline_has(line, '4') ? port_list(cmdline_get(line, '4')) : NULL, *canonical = NULL;
 	_cleanup_free_ char *program = xstrndup(command, strcspn(command, " \t;&|<>"));
+	_cleanup_(strlist_done) struct strlist hosts = { 0 };
 	struct err err = { 0 };
 
 	if (ports)
 		(void)prop_check(resource_prop_find("Port_list"), ports, &canonical, &err);
 	if (!err.code && *program == '/' && !strpbrk(program, "$%*\\'\"") && access(program, X_OK) < 0)
 		(void)err_set(&err, -ENOENT, "this node has no program %s", program);
+	if (cmdline_has(line, '3'))
+		strlist_split(&hosts, cmdline_get(line, '3'), ",");
+	for (size_t i = 0; i < hosts.n && !err.code; i++)
+		(void)address_check(hosts.v[i], !cmdline_has(line, 'n'), &err);
 	return err.code ? command_failed(line, EXIT_INVALID, what, err.text) : EXIT_OK;
 }
 
