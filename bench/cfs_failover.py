@@ -15,13 +15,13 @@ SOURCE = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 sys.path.insert(0, os.path.join(SOURCE, os.environ.get("BUILD", "build"), "tools/lab"))
 
 from clusterlab_lib import Lab
-from cluster_lab import Cluster
+from cluster_lab import NO_PARKING, Cluster
 
 PATH, GROUP = "/global/bench", "global-bench-rg"
 
 
 def set_up(cluster):
-    cluster.up(nodes=3, clients=0)
+    cluster.up(nodes=3, clients=0, heartbeat_ms=NO_PARKING)      # the disk is not fenced, so the takeover waits for heartbeat_timeout
     cluster.lab.disk_add("shared", "200M", kind="scsi")       # a nearly full disk has no write-behind
     cluster.lab.sh("node1", f"cldevice populate && mkfs.ext4 -q -b 4096 /dev/did/dsk/d1 && cluster mount d1 {PATH}")
 

@@ -1,0 +1,67 @@
+#!/usr/bin/python3
+"""Where the time goes when tar makes a small file on the cluster file system.
+
+    cfs_profile.py BUILD
+
+Makes the calls of tar, and prints the time of each, relative to the time of a whole file on ext4.
+The last two rows are the cost of one request that does no work.
+"""
+import collections
+import os
+import subprocess
+import sys
+import time
+from collections.abc import Callable
+from typing import Any, TypeVar
+
+import cfs
+
+FILES, ROUNDS = 500, 5
+DATA = b"x" * 8192
+Result = TypeVar("Result")
+
+
+def measure(directory: str, spent: dict[str, float]) -> None:
+    def timed(name: str, call: Callable[..., Result], *arguments: Any) -> Result:
+        began = time.perf_counter()
+        result = call(*arguments)
+        spent[name] += time.perf_counter() - began
+        return result
+
+    os.mkdir(directory)
+    for n in range(FILES):
+        fd = timed("create", os.open, f"{directory}/{n}", os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600)
+        timed("write", os.write, fd, DATA)
+        timed("set the times", os.utime, fd, (1, 1))
+        timed("set the owner", os.fchown, fd, 0, 0)
+        timed("set the mode", os.fchmod, fd, 0o644)
+        timed("close", os.close, fd)
+    spent["the whole file"] = sum(spent[name] for name in list(spent)[:6])
+    fd = os.open(directory, os.O_RDONLY)
+    for _ in range(FILES):
+        timed("a request that cfsd answers", os.fsync, fd)
+    for _ in range(FILES):
+        timed("a request that the server answers", os.fstatvfs, fd)
+    os.close(fd)
+
+
+def main() -> None:
+    ours = cfs.FileSystem(sys.argv[1])
+    disk: dict[str, float] = collections.defaultdict(float)
+    cluster: dict[str, float] = collections.defaultdict(float)
+    try:
+        ours.start()
+        plain = cfs.ext4("disk")
+        for n in range(ROUNDS):
+            measure(f"{plain}/{n}", disk)
+            measure(f"{ours.path(2)}/{n}", cluster)
+    finally:
+        ours.stop()
+        subprocess.run(["sh", "-c", f"umount {cfs.FOLDER}/disk; rm -rf --one-file-system {cfs.FOLDER}"],
+                       check=False)
+    for name, seconds in cluster.items():
+        print(f"{name:36}{seconds / disk['the whole file']:6.1f}")
+
+
+if __name__ == "__main__":
+    main()
