@@ -1,15 +1,13 @@
 #!/usr/bin/python3
-"""Compares the build with the names in the documents of the original system.  Prints a row for each name (kind, subject, name, mark, present,
-tested by which test), then the missing ones with the reason, and "N checked, M missing" as the last line.
+"""Compares the build with the names in the documents of the original system.  Prints a row for each name (kind, subject, name, mark, present),
+then the missing ones with the reason, and "N checked, M missing" as the last line.  statements.py tests what the names do.
 
     conformance.py BUILD [--missing-only] [--write-missing]
 
 The names come from reference.names, which was written from the documents.  Present: the library has the symbol, the compiler knows the
-constant, the command accepts the form, or the RGM accepts the value, in the installation in BUILD/stage.  Tested: another test file uses
-the name.  A name that is not present or not tested is missing.  known-missing lists the known ones; test_conformance.py fails when
-another one appears.
+constant, the command accepts the form, or the RGM accepts the value, in the installation in BUILD/stage.  known-missing lists the names that are
+known to be missing; test_conformance.py fails when another one appears.
 """
-import functools
 import os
 import pathlib
 import re
@@ -39,7 +37,6 @@ class Item:
     def __init__(self, kind, subject, mark, name):
         self.kind, self.subject, self.mark, self.name = kind, subject, mark, name
         self.why = None         # the reason why it is not present
-        self.test = None        # the first test that uses it
 
     @property
     def id(self):
@@ -336,168 +333,12 @@ PRESENT = {
 }
 
 
-# ---- which names are tested ----
-
-# These files do not test names: this script, the files that it reads, and a list that only takes addresses.
-NO_TEST = {"conformance.py", "facts.c", "test_conformance.py", "scha_shared.c", "rmapi_samples.py", "command_samples.py"}
-
-
-def strip(path, text):
-    """Removes comments, because a name in a comment is not a test."""
-    if path.suffix == ".py":
-        return re.sub(r"^\s*#.*$", "", text, flags=re.M)
-    return re.sub(r"/\*.*?\*/", "", text, flags=re.S)
-
-
-SHORT = {"cln": "clnode", "clq": "clquorum", "clrt": "clresourcetype", "clrg": "clresourcegroup", "clrs": "clresource",
-         "clrslh": "clreslogicalhostname", "clrssa": "clressharedaddress"}
-
-
-class Sources:
-    def __init__(self):
-        self.texts = {p: strip(p, p.read_text(errors="replace")) for p in sorted(TESTS.rglob("*"))
-                      if p.suffix in (".py", ".c", ".cpp", ".scenario") and p.name not in NO_TEST}
-        self.lines = self.command_lines()
-
-    @functools.cached_property
-    def named_texts(self):
-        return [(str(path.relative_to(TESTS)), text, text.lower()) for path, text in self.texts.items()]
-
-    def find(self, pattern, *folders, flags=0, part=""):
-        """part: text that each match contains, in any case.  It makes the search much faster."""
-        for name, text, lower in self.named_texts:
-            if (not folders or name.startswith(folders)) and part.lower() in lower and re.search(pattern, text, flags):
-                return name
-        return None
-
-    def command_lines(self):
-        """All command lines that a conformance or cluster test runs: (test file, line)."""
-        import test_scha_commands as scha
-        names = {"RS": scha.RS, "RG": scha.RG, "RT": scha.RT}
-        found = [("conformance/test_scha_commands.py", f"{line} {operands}") for line, operands, _ in scha.OUTPUT]
-        for path, text in self.texts.items():
-            name = str(path.relative_to(TESTS))
-            if not name.startswith(("conformance/", "cluster/")):
-                continue
-            for quoted in re.findall(r'f?"((?:[^"\\\n]|\\.)*)"', text):
-                found.append((name, re.sub(r"\{(R[SGT])\}", lambda m: names[m.group(1)], quoted)))
-            for call in re.findall(r'(?:run|sh|cluster\.\w+)\(\*?((?:[^()]|\([^()]*\))*)\)', text):
-                found.append((name, " ".join(re.findall(r'"((?:[^"\\\n]|\\.)*)"', call))))
-            found += [(name, "scds_syslog " + " ".join(re.findall(r'"([^"]*)"', argv))) for argv in
-                      re.findall(r"^    \(\[(.*?)\], ", text, re.M) if path.name == "test_scha_commands.py"]
-        return found
-
-    @functools.cached_property
-    def lines_by_command(self):
-        found = {}
-        for name, line in self.lines:
-            parts = line.split()
-            called = {p.rsplit("/", 1)[-1] for p in parts[:2]}
-            for command in called | {SHORT.get(c) for c in called}:
-                found.setdefault(command, []).append((name, parts))
-        return found
-
-    def find_line(self, command, letters, words=()):
-        """A test with a line that has the command, each of these option letters (grouped or not) and these words."""
-        command = command.rsplit("/", 1)[-1]
-        for name, parts in self.lines_by_command.get(command, ()):
-            given = "".join(p[1:] if len(p) > 1 and p[0] == "-" and p[1] != "-" else "" for p in parts)
-            if all(letter in given for letter in letters) and all(word in parts for word in words):
-                return name
-        return None
-
-
-def option_letters(text):
-    return [p[1] for p in shlex.split(text.replace("{", "").replace("}", "")) if re.fullmatch(r"-[A-Za-z?].*", p)]
-
-
-def tested_option(i, sources):
-    """A test function that runs the command with the option."""
-    call = {"pmfadm": "adm("}.get(i.subject, f'"{i.subject}"')
-    for path, text in sources.texts.items():
-        if path.parent.name != "cluster":
-            continue
-        for block in text.split("\n\n\n"):
-            if call in block and re.search(rf'"{i.name}"', block):
-                return str(path.relative_to(TESTS))
-    return None
-
-
-def tested_tag(i, sources):
-    command = {"cluster": "scha_cluster_get", "resource": "scha_resource_get", "group": "scha_resourcegroup_get",
-               "type": "scha_resourcetype_get"}[i.subject.split(":")[0]]
-    for name, line in sources.lines:
-        if re.match(rf"{command} .*-O {i.name}\b", line):
-            return name
-    return None
-
-
-def word(*folders):
-    return lambda i, sources: sources.find(rf"\b{re.escape(i.name)}\b", *folders, part=i.name)
-
-
-def tested_error(i, sources):
-    name = i.name.split("=")[0]
-    return sources.find(rf"\bSCHA_ERR_{name}\b") or sources.find(rf'"{name}"', "conformance/test_scha_commands.py")
-
-
-def tested_property(i, sources):
-    name = i.name.split(":")[0]
-    upper = name.upper() if i.subject != "type" else name
-    return sources.find(rf"\b({re.escape(name)}|{re.escape(upper)})\b", "unit/", "sim/", "cluster/", flags=re.I, part=name)
-
-
-def tested_value(i, sources):
-    """A test that sets the property to this value.  If the value contains the name of another group or resource, any other name is accepted.
-    For Failover_mode, the value alone is enough, because the unit tests use it without the name of the property."""
-    name, _, value = i.name.partition("=")
-    if name == "Failover_mode":
-        return sources.find(rf"\b{value}\b", "unit/core/", "cluster/")
-    other = re.fullmatch(r"([+-]*)([A-Za-z][\w-]*)(\{\w+\}|@\d+)?", value) if "dependencies" in name or name in (
-        "RG_affinities", "Load_factors") else None
-    if other:
-        sign, _, tail = other.groups(default="")
-        pattern = rf"{re.escape(sign)}[A-Za-z][\w-]*" + (r"@\d+" if tail.startswith("@") else re.escape(tail))
-    else:
-        pattern = re.escape(value) + r"\b" if value else r"(?=['\"])"
-    return sources.find(rf"\b{name}['\"]?\s*[:=]\s*['\"]?{pattern}", "unit/core/", "scenarios/", "sim/", "cluster/", flags=re.I, part=name)
-
-
-TESTED = {
-    "header": lambda i, s: s.find(rf"[<\"']{re.escape(i.name)}[>\"']"),
-    "library": lambda i, s: s.find(re.escape(i.name) + r"\b(?!\.)"),
-    "function": lambda i, s: s.find(rf"\b{i.name}\("),
-    "ctype": lambda i, s: s.find(rf"\b{i.name}\b"),
-    "member": lambda i, s: s.find(rf"(\.|->){re.escape(i.name)}\b"),
-    "constant": lambda i, s: s.find(rf"\b{i.name}\b") or s.find(rf"\b{i.name.split('_', 2)[-1]}\b", "conformance/test_scha_commands.py"),
-    "number": lambda i, s: s.find(rf"\b{i.name.split('=')[0]}\b"),
-    "error": tested_error,
-    "tag": tested_tag,
-    "control": word("unit/core/", "sim/", "cluster/"),
-    "property": tested_property,
-    "value": tested_value,
-    "state": lambda i, s: s.find(rf"[\"' ]{i.name}[\"' ,]", "unit/core/", "unit/clusterd/", "cluster/"),
-    "callback": word("unit/core/", "cluster/"),
-    "attribute": word("unit/rgm/"), "tunable": word("unit/rgm/"), "condition": word("unit/rgm/", "unit/core/"),
-    "directive": lambda i, s: s.find(re.escape(i.name) + r"\b", "unit/rgm/", "unit/core/"),
-    "form": lambda i, s: s.find_line(i.subject, option_letters(i.name)),
-    "command": lambda i, s: s.find_line(i.name, ()),
-    "family": lambda i, s: s.find_line(i.subject, option_letters(" ".join(i.name.split()[1:])), (i.name.split()[0],)),
-    "extension": word("cluster/", "unit/"),
-    "option": tested_option,
-    "operation": lambda i, s: s.find_line(i.subject, (), (i.name,)),
-}
-
-
 # ---- the table ----
 
 def check(build):
     items = read_names()
-    sources = Sources()
     for kind, present in PRESENT.items():
         present(build, [i for i in items if i.kind == kind])
-    for i in items:
-        i.test = TESTED[i.kind](i, sources)
     return items
 
 
@@ -508,16 +349,15 @@ def not_here():
 
 
 def missing(items):
-    return [i for i in items if (i.why or not i.test) and i.id not in not_here()]
+    return [i for i in items if i.why and i.id not in not_here()]
 
 
 def print_table(items, only_missing):
-    rows = [("KIND", "SUBJECT", "NAME", "MARK", "PRESENT", "TESTED")]
-    rows += [(i.kind, i.subject, i.name, i.mark, "MISSING" if i.why else "yes", i.test or "NO") for i in items
-             if not only_missing or i.why or not i.test]
-    widths = [min(max(len(r[c]) for r in rows), 60) for c in range(5)]
+    rows = [("KIND", "SUBJECT", "NAME", "MARK", "PRESENT")]
+    rows += [(i.kind, i.subject, i.name, i.mark, "MISSING" if i.why else "yes") for i in items if not only_missing or i.why]
+    widths = [min(max(len(r[c]) for r in rows), 60) for c in range(4)]
     for r in rows:
-        print("  ".join(f"{cell:{width}}" for cell, width in zip(r, widths)) + "  " + r[5])
+        print("  ".join(f"{cell:{width}}" for cell, width in zip(r, widths)) + "  " + r[4])
 
 
 def main():
@@ -529,12 +369,12 @@ def main():
     print_table(items, "--missing-only" in sys.argv)
     print()
     for i in bad:
-        print(f"missing: {i.id}: {i.why or 'no test uses it'}{'' if i.id in known else '   <- NEW'}")
+        print(f"missing: {i.id}: {i.why}{'' if i.id in known else '   <- NEW'}")
     for name in sorted(known - {i.id for i in bad}):
         print(f"no longer missing: {name} (--write-missing removes it from known-missing)")
     for name, reason in not_here().items():
         print(f"not here: {name}: {reason}")
-    print(f"\nnot present {sum(bool(i.why) for i in items)}, not tested {sum(not i.test for i in items)}, not here {len(not_here())}")
+    print(f"\nnot present {sum(bool(i.why) for i in items)}, not here {len(not_here())}")
     print(f"{len(items)} checked, {len(bad)} missing")
     return 0
 

@@ -15,17 +15,17 @@ def items():
 
 def test_nothing_new_is_missing(items):
     known = set(conformance.KNOWN.read_text().splitlines())
-    new = [f"{i.id}: {i.why or 'no test uses it'}" for i in conformance.missing(items) if i.id not in known]
-    assert new == [], "build it, test it, or say so in known-missing (conformance.py BUILD --write-missing)"
+    new = [f"{i.id}: {i.why}" for i in conformance.missing(items) if i.id not in known]
+    assert new == [], "build it, or say so in known-missing (conformance.py BUILD --write-missing)"
 
 
 def test_names_in_not_here_are_in_the_documents(items):
-    ids = {i.id for i in items if i.why or not i.test}
+    ids = {i.id for i in items if i.why}
     assert set(conformance.not_here()) - ids == set(), "it is here now: take it out of not-here"
 
 
 def test_every_kind_is_checked(items):
-    assert {i.kind for i in items} == set(conformance.PRESENT) == set(conformance.TESTED)
+    assert {i.kind for i in items} == set(conformance.PRESENT)
     assert len(items) > 800
 
 
@@ -50,10 +50,3 @@ def test_missing_names_are_found(kind, subject, name):
     item = conformance.Item(kind, subject, "K", name)
     conformance.PRESENT[kind](conformance.Build(BUILD), [item])
     assert item.why
-
-
-def test_untested_names_are_found():
-    sources = conformance.Sources()
-    for kind, subject, name in (("function", "libscha", "scha_noth" "ing"), ("tag", "cluster:string", "NOTH" "ING"),
-                                ("form", "scrgadm", "-K 1"), ("option", "pmfadm", "-Y" ""), ("error", "scha_err_t", "NOTHING_AT" "_ALL=1")):
-        assert conformance.TESTED[kind](conformance.Item(kind, subject, "K", name), sources) is None
