@@ -56,6 +56,12 @@ connections of the removed node to quorum devices are removed, too.
 
 *-F* does all that first: it declares the node off, as *confirm-off* does, and takes it out of groups, device groups and types. It removes its containers, and
 quorum devices that would keep only one node. It is refused if a group or a type has no other node, or a DRBD pair or a disk that was added by hand needs this one.
+@more rename@
+Run *cluster shutdown* while all nodes are members, and boot them outside the cluster (_/etc/cluster/off_, or *cluster=off* on the kernel's command line).
+Run the command on each node. Then change the host name, and start the cluster. The command changes node lists, disks, containers, NetIfList,
+weights and dependencies, but no other properties of resources. After a failure, repeat it. A node with a disk of a DRBD pair is refused.
+
+A fence agent without a *plug* gets the new name, so run *fence-test* afterwards.
 @more set@
 *fence.*_LEVEL_*.agent* is the name of a fence agent, such as fence\_ipmilan. It can come from the package fence-agents, or from
 _/opt/cluster/lib/fence_, the directory for your own agents. Each *fence.*_LEVEL_*.*_NAME_ is an option of the agent. *fence.*_LEVEL_*.timeout* is in

@@ -18,7 +18,7 @@ command_sources = files(command_files, 'commands.c', '../node/clusterd/epoch_fil
 foreach room, names : {
   'agents': ['builder', 'builder_import', 'template'],
   'cluster': ['cluster_manager', 'cluster_timers', 'measured_delays'],
-  'common': ['cl_print', 'client', 'dialogue', 'edits', 'objects', 'options', 'print', 'props', 'view'],
+  'common': ['by_name', 'cl_print', 'client', 'dialogue', 'edits', 'objects', 'options', 'print', 'props', 'view'],
   'config': ['apply', 'change', 'config_text', 'converge', 'converge_cluster', 'converge_devices', 'converge_groups', 'converge_wanted',
     'export_file', 'history', 'import', 'show_schema', 'stages', 'tables', 'xml_export', 'xml_input', 'xml_tables'],
   'disks': ['device_add', 'device_groups', 'disk_pair', 'disks', 'global_devices'],
@@ -29,7 +29,7 @@ foreach room, names : {
   'install': ['add_machine', 'cluster_create', 'create_nodes', 'difference', 'firewall', 'firewall_check', 'infrastructure', 'join',
     'machine', 'networks', 'probe', 'remote', 'rollout', 'scinstall', 'serve'],
   'network': ['cable'],
-  'nodes': ['fence_test', 'force_quorum', 'force_remove', 'quorum_type'],
+  'nodes': ['fence_test', 'force_quorum', 'force_remove', 'node_rename', 'quorum_type'],
   'setup': ['setup_menus', 'setup_values'],
   'status': ['cl_blocks', 'cluster_check', 'cluster_show', 'cluster_watch', 'overview', 'scconf_print'],
   'timeline': ['timeline', 'timeline_interruptions', 'timeline_states', 'timeline_story'],

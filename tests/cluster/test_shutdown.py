@@ -120,3 +120,26 @@ def test_a_stop_that_would_cost_the_quorum_waits(cluster):
     assert cluster.wait_online(GROUP) != "node2"
     cluster.lab.reboot("node2")
     cluster.wait_members()
+
+
+def test_the_paths_that_other_software_looks_for(cluster):
+    assert "cluster.nodes.1.name" in cluster.lab.sh("node2", "test -d /var/run/scrpc && cat /etc/cluster/ccr/infrastructure")
+
+
+@pytest.mark.long
+def test_a_node_gets_another_name(cluster):
+    lab = cluster.lab
+    do(cluster, "clrg set -n node3,node1 web-rg")
+    assert "the cluster runs here" in do(cluster, "clnode rename -n third node3", 9)
+    for node in cluster.nodes():
+        lab.sh(node, "touch /etc/cluster/off")
+    cluster.cmd("node2", "cluster", "shutdown", "-y", "-g", "0")
+    for node in cluster.nodes():
+        lab.wait_end(node, 30)
+        lab.boot(node)
+        do(cluster, "clnode rename -n third node3", node=node)
+    for node in cluster.nodes():
+        lab.sh(node, "rm /etc/cluster/off; /usr/cluster/lib/sc/node-service start")
+    cluster.wait_members(["node1", "node2", "third"])
+    assert cluster.wait_online(GROUP) == "third"
+    do(cluster, "clrg switch -n node1 web-rg")

@@ -53,7 +53,7 @@ static int fail(const struct table *t, const char *why)
 	return command_failed(t->line, EXIT_REFUSED, t->what, why);
 }
 
-static bool clusterd_runs(void)
+bool ccradm_clusterd_runs(void)
 {
 	struct vl_conn *conn = NULL;
 	bool runs = vl_conn_open(path_state(PATH_CLUSTERD_SOCK), ASK_MS, &conn, NULL) == 0;
@@ -122,7 +122,7 @@ static int table_open(struct table *t, const struct cmdline *line, const char *v
 		return fail(t, "zone clusters are not built yet");
 	if (!ccr_table_name_ok(t->name))
 		return fail(t, "this is not a valid table name");
-	t->online = clusterd_runs();
+	t->online = ccradm_clusterd_runs();
 	path = table_path(t->name);
 	r = t->online ? read_online(t) : read_here(t, path, false);
 	if (r == EXIT_OK)
@@ -182,7 +182,7 @@ static int write_here(const struct table *t, const char *path, bool override)
 	_cleanup_free_ char *text = ccr_format(gen, t->data);
 	struct err err = { 0 };
 
-	if (clusterd_runs())            /* since the check at the beginning */
+	if (ccradm_clusterd_runs())            /* since the check at the beginning */
 		return fail(t, "clusterd was started in the meantime; nothing was changed");
 	if (file_write(path, text, strlen(text), 0600, true, &err) < 0)
 		return fail(t, err.text);
@@ -297,14 +297,14 @@ static int replace_table(const struct cmdline *line)
 /* ---- a file that was edited or damaged ---- */
 
 /* Keeps the lines as they are and corrects the first two (generation and checksum). */
-static int repair(struct table *t, const char *path, bool override, bool any_key)
+static int repair(struct table *t, const char *from, const char *path, bool override, bool any_key)
 {
 	struct err err = { 0 };
 	int r;
 
-	if (clusterd_runs())
+	if (ccradm_clusterd_runs())
 		return fail(t, "clusterd runs on this node and has its own copy: stop the cluster here first, or use \"ccradm replace\"");
-	r = read_here(t, path, true);
+	r = read_here(t, from, true);
 	if (r != EXIT_OK)
 		return r;
 	if (!t->there)
@@ -329,6 +329,38 @@ int ccradm_override(const struct cmdline *line, const char *table, const json_t 
 	return write_here(&t, path, true);
 }
 
+static int by_name(const void *a, const void *b) { return strcmp(*(char *const *)a, *(char *const *)b); }
+
+int ccradm_read_all_here(const struct cmdline *line, json_t **ret)
+{
+	_cleanup_(strlist_done) struct strlist names = { 0 };
+	int r = EXIT_OK;
+
+	FOR_NAMES(name, "%s", path_state(PATH_CCR))
+		if (ccr_table_name_ok(name) && !text_ends_with(name, ".damaged") && !text_ends_with(name, ".tmp") && !text_ends_with(name, ".intent"))
+			strlist_add(&names, name);
+	if (names.n)
+		qsort(names.v, names.n, sizeof *names.v, by_name);
+	*ret = json_object();
+	for (size_t i = 0; i < names.n && r == EXIT_OK; i++) {
+		_cleanup_(table_done) struct table t = { .line = line, .name = names.v[i], .what = xasprintf("read table %s", names.v[i]) };
+		_cleanup_free_ char *path = table_path(t.name);
+
+		r = read_here(&t, path, false);
+		if (t.before)
+			ju_set_new(*ret, t.name, TAKE_PTR(t.before));
+	}
+	return r;
+}
+
+int ccradm_write_here(const struct cmdline *line, const char *table, json_t *data)
+{
+	_cleanup_(table_done) struct table t = { .line = line, .name = table, .what = xasprintf("change table %s", table), .data = json_incref(data) };
+	_cleanup_free_ char *path = table_path(table);
+
+	return read_here(&t, path, false) ?: write_here(&t, path, false);
+}
+
 static int recover(const struct cmdline *line)
 {
 	_cleanup_(table_done) struct table t = { .line = line, .name = table_name(line->operands.v[0]) };
@@ -340,7 +372,18 @@ static int recover(const struct cmdline *line)
 	if (!ccr_table_name_ok(t.name))
 		return fail(&t, "this is not a valid table name");
 	path = table_path(t.name);
-	return repair(&t, path, true, cmdline_has(line, 'f'));
+	return repair(&t, path, path, true, cmdline_has(line, 'f'));
+}
+
+/* The path of Sun Cluster 3.0 is a link, but an editor may have replaced it by a file. */
+static int repair_linked(struct table *t, const char *link)
+{
+	_cleanup_free_ char *path = table_path(t->name);
+	int r = repair(t, link, path, cmdline_has(t->line, 'o'), false);
+
+	if (r == EXIT_OK && (unlink(link) < 0 || symlink("global/infrastructure", link) < 0))
+		return fail(t, strerror(errno));
+	return r;
 }
 
 static int repair_file(const struct cmdline *line)
@@ -352,7 +395,9 @@ static int repair_file(const struct cmdline *line)
 	t.what = xasprintf("recover %s", path);
 	if (!ccr_table_name_ok(t.name))
 		return fail(&t, "the name of the file is not a valid table name");
-	return repair(&t, path, cmdline_has(line, 'o'), false);
+	if (streq(path, path_state("/etc/cluster/ccr/infrastructure")))
+		return repair_linked(&t, path);
+	return repair(&t, path, path, cmdline_has(line, 'o'), false);
 }
 
 /* ---- the table of commands ---- */

@@ -10,6 +10,7 @@
 #include "cmd/common/client.h"
 #include "cmd/cmd.h"
 #include "cmd/nodes/emergency.h"
+#include "cmd/nodes/node_rename.h"
 #include "cmd/nodes/fence_test.h"
 #include "cmd/install/commands.h"
 #include "cmd/install/join.h"
@@ -453,6 +454,11 @@ static const struct form remove_forms[] = {
 	{ "F", "v", NULL, PRIVILEGE_CHANGE, "declare nodes off, take them out of all node lists, and remove them",
 	  clnode_remove_by_force, .operands = { "node", 1, OPERANDS_MANY } },
 };
+static const struct option_info rename_options[] = { { 'n', "newnodename", "NAME", "the new name" }, VERBOSE };
+static const struct form rename_forms[] = {
+	{ "n", "v", NULL, PRIVILEGE_CHANGE, "change the name of a node (default: this one) while the cluster is down", clnode_rename,
+	  .operands = { "node", 0, 1 } },
+};
 static const struct option_info clear_options[] = { FORCE, VERBOSE };
 static const struct form clear_forms[] = {
 	{ "", "v", NULL, PRIVILEGE_CHANGE, "remove all traces of nodes that are gone for good", remove_nodes, SOME },
@@ -511,6 +517,7 @@ static const struct command_info subcommands[] = {
 	{ "clnode list",         "list the nodes",                        ROWS(list_options, list_forms) },
 	{ "clnode remove",       "remove nodes from the configuration",           ROWS(remove_options, remove_forms) },
 	{ "clnode remove-container", "remove containers from the configuration",  ROWS(verbose_options, remove_container_forms) },
+	{ "clnode rename",       "change the name of a node",                     ROWS(rename_options, rename_forms) },
 	{ "clnode set",          "set properties of nodes",                       ROWS(set_options, set_forms) },
 	{ "clnode set-loadlimit", "change a load limit of nodes",             ROWS(limit_options, set_limit_forms) },
 	{ "clnode show",         "show the configuration of the nodes",                ROWS(list_options, show_forms) },
@@ -521,10 +528,6 @@ static const struct command_info subcommands[] = {
 	{ "clnode unstandby",    "allow groups on nodes again",                ROWS(verbose_options, unstandby_forms) },
 };
 
-static const struct unbuilt unbuilt[] = {
-	{ "rename",           "renaming a node is not built yet" },
-};
-
 const struct command_family clnode_family = {
-	"clnode", "manage the nodes of the cluster", subcommands, ARRAY_SIZE(subcommands), unbuilt, ARRAY_SIZE(unbuilt),
+	"clnode", "manage the nodes of the cluster", subcommands, ARRAY_SIZE(subcommands),
 };

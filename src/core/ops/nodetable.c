@@ -26,7 +26,7 @@ static const char *link_address(const json_t *table, uint32_t id, size_t k)
 /* A name of digits only would look like an id. */
 static bool is_number(const char *name) { return name[strspn(name, "0123456789")] == '\0'; }
 
-static int check_name(const json_t *table, const char *name, struct err *err)
+int nodetable_check_name(const json_t *table, const char *name, struct err *err)
 {
 	if (!infra_name_ok(name) || is_number(name))
 		return err_set(err, -EINVAL, "\"%s\" is not a valid node name: use letters, digits, -, _ and dots, at most %d, and not only "
@@ -160,7 +160,7 @@ int nodetable_add(json_t *table, const struct node_wanted *wanted, struct err *e
 {
 	size_t needed[LINKS_MAX], links = links_needed(table, needed), k;
 	uint32_t id = 0;
-	int r = check_name(table, wanted->name, err);
+	int r = nodetable_check_name(table, wanted->name, err);
 	json_t *link;
 
 	if (r == 0)

@@ -12,6 +12,8 @@ struct node_wanted {
 	const char   *added_by;         /* id of the request, so that a new president recognises it as done */
 };
 
+/* -EINVAL; -EEXIST: a node has this name already. */
+int nodetable_check_name(const json_t *table, const char *name, struct err *err);
 /* Adds a node without a vote, and returns its id.  -EINVAL: an argument is invalid; -EEXIST: the name, the id or an address is used
  * already; -ENOSPC: there are 64 nodes.  After a failure the caller must discard the table. */
 int nodetable_add(json_t *table, const struct node_wanted *wanted, struct err *err);

@@ -119,6 +119,13 @@ static void usage(FILE *to)
 		    "  -h, --help          this text\n");
 }
 
+/* Software for Sun Cluster looks at these to find out whether the machine is a node, and whether the cluster runs. */
+static void add_old_paths(void)
+{
+	(void)symlink("global/infrastructure", path_state("/etc/cluster/ccr/infrastructure"));
+	(void)path_mkdirs(path_state("/run/scrpc"), 0755);
+}
+
 int main(int argc, char **argv)
 {
 	static const struct option options[] = { { "no-failfast", no_argument, NULL, 'n' }, { "help", no_argument, NULL, 'h' }, { 0 } };
@@ -174,6 +181,7 @@ int main(int argc, char **argv)
 		log_err("cannot open the socket: %s", err.text);
 		node_exit(&node, 1);
 	}
+	add_old_paths();
 	node_watch_networks(&node);
 	child_configure(child_new(node.loop, PREFIX_SC "/alertd", NULL, NULL), json_object());  /* it gets no requests */
 	uv_timer_init(node.loop, &node.connect);
