@@ -79,9 +79,11 @@ check-import: stage
 	@tests/pacemaker/from-scratch $(BUILD)/from-scratch
 	@$(PYTHON) tests/pacemaker/compare.py $(STAGE) $(BUILD)/from-scratch $(CIBS)
 
-# For each item that the documentation names: whether it exists, and which test covers it.  The last line is "N checked, M missing".
+# Whether each name of the Sun Cluster documents exists; then the test of each of their statements.  The last line is "N checked, M missing".
 conformance: stage
-	@$(PYTHON) tests/conformance/conformance.py $(BUILD)
+	@packaging/install-deps long-packages
+	@$(PYTHON) -B tests/conformance/conformance.py $(BUILD) --missing-only
+	@$(PYTHON) -B tests/conformance/statements.py $(BUILD)
 
 install: build
 	@DESTDIR=$(if $(DESTDIR),$(abspath $(DESTDIR))) meson install -C $(BUILD) --quiet
@@ -126,9 +128,13 @@ bench-calm: stage
 bench-scale: build
 	@$(BUILD)/bench/bench-scale $(or $(GROUPS),1000) $(or $(NODES),8)
 
-# The same with real daemons on three simulated machines, and methods that do nothing: bench-scale-lab [GROUPS=500].
+# The same with real daemons on three simulated machines, and methods that do nothing; then each command, and a cluster of 16 nodes.
+# bench-scale-lab [GROUPS=n]
 bench-scale-lab: stage
+	@packaging/install-deps long-packages
 	@$(PYTHON) bench/scale_lab.py $(STAGE) $(GROUPS)
+	@$(PYTHON) -B bench/scale_commands.py $(STAGE) $(GROUPS)
+	@$(PYTHON) -B bench/scale_nodes.py $(STAGE)
 
 # The speed of a scalable service, relative to a direct connection, and to HAProxy if it is installed; then the cost of the gate.
 # bench-dispatch [ROUNDS=5].
@@ -139,6 +145,7 @@ bench-dispatch: stage
 # bench-cfs [ROUNDS=3] [CRASHES=10]
 bench-cfs: stage
 	@$(PYTHON) bench/cfs.py $(BUILD) $(ROUNDS)
+	@$(PYTHON) -B bench/cfs_profile.py $(BUILD)
 	@$(PYTHON) bench/cfs_failover.py $(STAGE) $(CRASHES)
 
 # PostgreSQL on a file system of SUNW.HAStoragePlus, relative to the same one without a cluster: bench-storage [ROUNDS=20].

@@ -27,7 +27,7 @@ the host.
 ## The lab
 
 *up* [*-n* _NODES_] [*--clients* _N_] [*--boot-hook* _CMD_ | *--no-boot-hook*] [*--prefix-from* _DIR_] [*--setup* _SCRIPT_]
-	Create a lab and boot it. *-n*, *--nodes*: 1 to 8 nodes (default 3). *--clients*: number of machines that are only on the public network
+	Create a lab and boot it. *-n*, *--nodes*: 1 to 16 nodes (default 3). *--clients*: number of machines that are only on the public network
 	(default 1). The boot hook is a shell command that runs in each node at every boot. Its default is
 	/usr/cluster/lib/sc/node-boot, if it exists. *--prefix-from* mounts DIR/usr/cluster as /usr/cluster in the nodes.
 	*--setup* runs once in each node, before its boot hook.

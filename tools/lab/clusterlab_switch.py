@@ -11,7 +11,7 @@ import re
 NETWORKS = ("pub0", "priv0", "priv1")   # each is a bridge
 SPARE = "pub1"                          # a second cable to the public network, whose interface has no address
 LINKS = NETWORKS + (SPARE,)
-MAX_NODES = 8
+MAX_NODES = 16
 MTU_MIN = 68                    # RFC 791
 MAX_CLIENTS = 50
 MAX_APPS = 8

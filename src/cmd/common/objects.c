@@ -14,7 +14,7 @@ int objects_read(const struct cmdline *line, struct objects *ret)
 	if (r == EXIT_OK)
 		r = CLIENT_READ(line, "read the state of the cluster", "Status", NULL, status_reply, &objects.status);
 	if (r == EXIT_OK)
-		*ret = objects;
+		*ret = objects_index(objects.config, objects.status);
 	else
 		objects_done(&objects);
 	return r;
@@ -22,8 +22,31 @@ int objects_read(const struct cmdline *line, struct objects *ret)
 
 void objects_done(struct objects *objects)
 {
+	objects_unindex(objects);
 	shape_free(objects->config);
 	shape_free(objects->status);
+}
+
+struct objects objects_index(const struct config_reply *config, const struct status_reply *status)
+{
+	struct objects objects = { config, status, NAME_INDEX(config->groups), NAME_INDEX(status->groups) };
+	_cleanup_list_ struct resource_config_list configs = objects_resources(&objects);
+	_cleanup_list_ struct resource_status_list states = { 0 };
+
+	FOR_ALL(group, status->groups)
+		FOR_ALL(rs, group->resources)
+			LIST_ADD(states, rs);
+	objects.resource_configs = NAME_INDEX(configs);
+	objects.resource_states = NAME_INDEX(states);
+	return objects;
+}
+
+void objects_unindex(struct objects *objects)
+{
+	name_index_done(&objects->group_configs);
+	name_index_done(&objects->group_states);
+	name_index_done(&objects->resource_configs);
+	name_index_done(&objects->resource_states);
 }
 
 struct resource_config_list objects_resources(const struct objects *objects)
@@ -38,30 +61,22 @@ struct resource_config_list objects_resources(const struct objects *objects)
 
 const struct group_config *group_config(const struct objects *objects, const char *group)
 {
-	return FIND(objects->config->groups, name, group) ?: &no_group_config;
+	return name_index_find(&objects->group_configs, group) ?: &no_group_config;
 }
 
 const struct group_status *group_status(const struct objects *objects, const char *group)
 {
-	return FIND(objects->status->groups, name, group) ?: &no_group_status;
+	return name_index_find(&objects->group_states, group) ?: &no_group_status;
 }
 
 const struct resource_config *resource_config(const struct objects *objects, const char *resource)
 {
-	FOR_ALL(group, objects->config->groups)
-		FOR_ALL(rs, group->resources)
-			if (streq(rs->name, resource))
-				return rs;
-	return &no_resource_config;
+	return name_index_find(&objects->resource_configs, resource) ?: &no_resource_config;
 }
 
 const struct resource_status *resource_status(const struct objects *objects, const char *resource)
 {
-	FOR_ALL(group, objects->status->groups)
-		FOR_ALL(rs, group->resources)
-			if (streq(rs->name, resource))
-				return rs;
-	return &no_resource_status;
+	return name_index_find(&objects->resource_states, resource) ?: &no_resource_status;
 }
 
 void group_masters(const struct objects *objects, const char *group, struct strlist *ret)
@@ -246,59 +261,54 @@ const char *const dependency_lists[] = {
 	"Resource_dependencies_offline_restart", NULL,
 };
 
-bool depends_on(const struct resource_config *resource, const char *name)
+static void add_needed(const void *index, const char *name, struct strlist *ret)
 {
-	for (size_t i = 0; dependency_lists[i]; i++) {
-		_cleanup_(strlist_done) struct strlist names = { 0 };
+	const struct resource_config *resource = name_index_find(index, name) ?: &no_resource_config;
 
-		dependency_names(resource_prop(resource, dependency_lists[i])->value, &names);
-		if (strlist_has(&names, name))
-			return true;
-	}
-	return false;
+	for (size_t i = 0; dependency_lists[i]; i++)
+		dependency_names(resource_prop(resource, dependency_lists[i])->value, ret);
 }
 
-static bool is_related(const struct resource_config_list *all, bool users, const struct resource_config *resource, const char *to)
+/* A name -> the names of the resources that it needs, or of its users. */
+static json_t *relations(const struct resource_config_list *all, bool users)
 {
-	return users ? depends_on(resource, to) : depends_on(FIND(*all, name, to) ?: &no_resource_config, resource->name);
+	_cleanup_(name_index_done) struct name_index index = NAME_INDEX(*all);
+	json_t *related = json_object();
+
+	FOR_ALL(rs, *all)
+		ju_set_new(related, rs->name, json_array());
+	FOR_ALL(rs, *all) {
+		_cleanup_(strlist_done) struct strlist needed = { 0 };
+
+		add_needed(&index, rs->name, &needed);
+		FOR_ALL(name, needed)
+			if (json_object_get(related, name))
+				ju_push(json_object_get(related, users ? name : rs->name), ju_string(users ? rs->name : name));
+	}
+	return related;
 }
 
 void resources_add_related(const struct resource_config_list *all, bool users, struct strlist *names)
 {
-	for (size_t i = 0; i < names->n; i++)           /* it grows */
-		FOR_ALL(rs, *all)
-			if (is_related(all, users, rs, names->v[i]) && !strlist_has(names, rs->name))
-				strlist_add(names, rs->name);
-}
+	_cleanup_json_ json_t *related = relations(all, users), *named = json_object();
+	json_t *v;
+	size_t k;
 
-/* True if no remaining object has to come before it. */
-static bool is_free(const struct resource_config_list *all, bool users_first, const struct strlist *names, const bool *done, size_t at)
-{
-	for (size_t i = 0; i < names->n; i++)
-		if (i != at && !done[i] && is_related(all, users_first, FIND(*all, name, names->v[i]) ?: &no_resource_config, names->v[at]))
-			return false;
-	return true;
+	FOR_ALL(name, *names)
+		ju_set_bool(named, name, true);
+	for (size_t i = 0; i < names->n; i++)           /* it grows */
+		json_array_foreach(json_object_get(related, names->v[i]), k, v)
+			if (!json_object_get(named, json_string_value(v))) {
+				ju_set_bool(named, json_string_value(v), true);
+				strlist_add(names, json_string_value(v));
+			}
 }
 
 void resources_sort(const struct resource_config_list *all, bool users_first, struct strlist *names)
 {
-	_cleanup_free_ bool *done = xcalloc(names->n, sizeof *done);
-	struct strlist sorted = { 0 };
+	_cleanup_(name_index_done) struct name_index index = NAME_INDEX(*all);
 
-	for (size_t round = 0; round < names->n; round++) {
-		size_t pick = names->n;
-
-		for (size_t i = 0; i < names->n && pick == names->n; i++)
-			if (!done[i] && is_free(all, users_first, names, done, i))
-				pick = i;
-		for (size_t i = 0; i < names->n && pick == names->n; i++)
-			if (!done[i])           /* a dependency cycle, which the cluster does not allow */
-				pick = i;
-		done[pick] = true;
-		strlist_add(&sorted, names->v[pick]);
-	}
-	strlist_done(names);
-	*names = sorted;
+	names_sort_by_needs(names, add_needed, &index, users_first);
 }
 
 json_t *on_nodes(const json_t *status, const struct strlist *nodes)

@@ -2,14 +2,22 @@
  * as the struct objects. */
 #pragma once
 #include "base/shapes/cluster.h"
+#include "cmd/common/by_name.h"
 #include "cmd/common/options.h"
 #include "cmd/common/print.h"
 
-struct objects { const struct config_reply *config; const struct status_reply *status; };
+struct objects {
+	const struct config_reply *config;
+	const struct status_reply *status;
+	struct name_index group_configs, group_states, resource_configs, resource_states;
+};
 
 /* EXIT_OK, or the exit code after an error message. */
 int  objects_read(const struct cmdline *line, struct objects *ret);
 void objects_done(struct objects *objects);
+/* Of replies that the caller keeps; objects_unindex() frees the rest. */
+struct objects objects_index(const struct config_reply *config, const struct status_reply *status);
+void objects_unindex(struct objects *objects);
 
 struct resource_config_list objects_resources(const struct objects *objects);   /* of all groups; for _cleanup_list_ */
 /* These give an empty record if there is none. */
@@ -48,7 +56,6 @@ bool filter_resource(const struct filter *filter, const struct objects *objects,
 /* ---- what depends on what ---- */
 
 extern const char *const dependency_lists[];    /* ends with NULL */
-bool depends_on(const struct resource_config *resource, const char *name);
 /* Adds the resources that these depend on, directly or not; with users: the resources that depend on these. */
 void resources_add_related(const struct resource_config_list *all, bool users, struct strlist *names);
 /* Sorts them so that each follows the resources it depends on; with users_first: precedes them. */

@@ -151,42 +151,43 @@ int clrg_remove_nodes(const struct cmdline *line) { return each_group(line, fewe
 /* ---- deleting ---- */
 
 /* An empty group that is offline is unmanaged automatically. */
-static int delete_one(const struct cmdline *line, const struct objects *objects, const struct group_config *group)
+static int delete_one(const struct cmdline *line, const struct group_config *group)
 {
 	const char *name = group->name;
 	int r = EXIT_OK;
 
-	(void)objects;
 	if (group->managed && !group->resources.n)
 		r = request_run(line, ju_pack("{ss, ss}", "op", "group_unmanage", "rg", name), "unmanage resource group %s", name);
 	return r ? r : request_run(line, ju_pack("{ss, ss}", "op", "group_remove", "rg", name), "delete resource group %s", name);
 }
 
-/* Keeps names only: deleting a group by force may change the next one. */
-static int delete_each(const struct cmdline *line,
-		       int (*delete)(const struct cmdline *line, const struct objects *objects, const struct group_config *group))
+static int delete_each(const struct cmdline *line, const struct objects *objects, const struct group_config_list *groups)
 {
-	_cleanup_(strlist_done) struct strlist names = { 0 };
-	struct objects objects = { 0 };
-	int missing = EXIT_OK, first = EXIT_OK, r = objects_read(line, &objects);
+	int first = EXIT_OK, r = EXIT_OK;
 
-	if (r == EXIT_OK)
-		missing = VIEW_PICK_NAMES(line, objects.config->groups, "resource group", &names);
-	for (size_t i = 0; r == EXIT_OK && i < names.n; i++) {
-		const struct group_config *group = FIND(objects.config->groups, name, names.v[i]);
-		int one = group ? delete(line, &objects, group) : EXIT_OK;
-
-		first = first ? first : one;
-		objects_done(&objects);
-		objects = (struct objects) { 0 };
-		if (exit_is_hopeless(one))
-			break;
-		if (i + 1 < names.n)
-			r = objects_read(line, &objects);
+	for (size_t i = 0; i < groups->n && !exit_is_hopeless(r); i++) {
+		r = delete_one(line, groups->v[i]);
+		first = first ? first : r;
 	}
-	objects_done(&objects);
-	return r ? r : missing ? missing : first;
+	return first;
 }
 
-int clrg_delete(const struct cmdline *line)        { return delete_each(line, delete_one); }
-int clrg_delete_forced(const struct cmdline *line) { return delete_each(line, group_remove_forced); }
+static int delete_picked(const struct cmdline *line,
+			 int (*delete)(const struct cmdline *line, const struct objects *objects, const struct group_config_list *groups))
+{
+	_cleanup_(objects_done) struct objects objects = { 0 };
+	_cleanup_list_ struct group_config_list groups = { 0 };
+	_cleanup_json_ json_t *seen = json_object();
+	int missing, r = objects_read(line, &objects);
+
+	if (r != EXIT_OK)
+		return r;
+	groups = groups_picked(line, &objects, &missing);
+	/* An operand may be given twice. */
+	LIST_DROP(group, groups, json_object_get(seen, group->name) || json_object_set_new(seen, group->name, json_true()) < 0);
+	r = delete(line, &objects, &groups);
+	return missing ? missing : r;
+}
+
+int clrg_delete(const struct cmdline *line)        { return delete_picked(line, delete_each); }
+int clrg_delete_forced(const struct cmdline *line) { return delete_picked(line, groups_remove_forced); }

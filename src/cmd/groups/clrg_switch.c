@@ -178,7 +178,8 @@ static int run_step(const struct step *step, struct plan *plan, struct group_con
 			add_request(step, plan, group, &requests, &asked);
 	r = requests_run(plan->line, &requests);
 	for (size_t i = 0; i < asked.n; i++)
-		LIST_DROP(group, *groups, group == asked.v[i] && requests.v[i].code != EXIT_OK);
+		if (requests.v[i].code != EXIT_OK)
+			LIST_DROP(group, *groups, group == asked.v[i]);
 	return r;
 }
 

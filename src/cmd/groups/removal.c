@@ -5,8 +5,9 @@
 #include "cmd/common/client.h"
 #include "cmd/common/props.h"
 
-/* The list without the items that name one of these objects; NULL: it names none.  skip: characters before a name. */
-static char *stripped(const char *list, const struct strlist *names, const char *skip)
+/* The list without the items that name an object in `gone`; NULL: it names none.  skip: characters before a name.
+ * gone: the name of each object -> its group.  The objects of the group `own` stay, because they go in the right order. */
+static char *stripped(const char *list, const json_t *gone, const char *own, const char *skip)
 {
 	_cleanup_(strlist_done) struct strlist items = { 0 }, left = { 0 };
 
@@ -15,7 +16,7 @@ static char *stripped(const char *list, const struct strlist *names, const char 
 		_cleanup_(strlist_done) struct strlist named = { 0 };
 
 		dependency_names(items.v[i] + strspn(items.v[i], skip), &named);
-		if (!named.n || !strlist_has(names, named.v[0]))
+		if (!named.n || streq(ju_str(gone, named.v[0], own), own))
 			strlist_add(&left, items.v[i]);
 	}
 	return left.n < items.n ? strlist_join(&left, ",") : NULL;
@@ -23,13 +24,13 @@ static char *stripped(const char *list, const struct strlist *names, const char 
 
 /* ---- resources ---- */
 
-static int forget_resources(const struct cmdline *line, const struct resource_config *user, const struct strlist *names)
+static int forget_resources(const struct cmdline *line, const struct resource_config *user, const json_t *gone)
 {
 	json_t *props = json_object();
 	int r = EXIT_OK;
 
 	for (size_t i = 0; dependency_lists[i]; i++) {
-		_cleanup_free_ char *left = stripped(resource_prop(user, dependency_lists[i])->value, names, "");
+		_cleanup_free_ char *left = stripped(resource_prop(user, dependency_lists[i])->value, gone, user->group, "");
 
 		if (left)
 			ju_set_str(props, dependency_lists[i], left);
@@ -51,30 +52,41 @@ static int remove_one(const struct cmdline *line, const struct resource_config *
 	return r ? r : request_run(line, ju_pack("{ss, ss}", "op", "resource_remove", "rs", name), "delete resource %s", name);
 }
 
-int resources_remove_forced(const struct cmdline *line, const struct objects *objects, struct strlist *names)
+static int remove_in_order(const struct cmdline *line, const struct objects *objects, const struct resource_config_list *among,
+			   struct strlist *names)
 {
-	_cleanup_list_ struct resource_config_list all = objects_resources(objects);
 	int r = EXIT_OK;
 
-	FOR_ALL(rs, all)
-		if (r == EXIT_OK && !strlist_has(names, rs->name))
-			r = forget_resources(line, rs, names);
-	resources_sort(&all, true, names);
+	resources_sort(among, true, names);
 	for (size_t i = 0; r == EXIT_OK && i < names->n; i++)
 		r = remove_one(line, resource_config(objects, names->v[i]), names->v[i]);
 	return r;
 }
 
+int resources_remove_forced(const struct cmdline *line, const struct objects *objects, struct strlist *names)
+{
+	_cleanup_list_ struct resource_config_list all = objects_resources(objects);
+	_cleanup_json_ json_t *gone = json_object();
+	int r = EXIT_OK;
+
+	FOR_ALL(name, *names)
+		ju_set_str(gone, name, "");
+	FOR_ALL(rs, all)
+		if (r == EXIT_OK && !json_object_get(gone, rs->name))
+			r = forget_resources(line, rs, gone);
+	return r ? r : remove_in_order(line, objects, &all, names);
+}
+
 /* ---- groups ---- */
 
-static int forget_group(const struct cmdline *line, const struct group_config *user, const struct strlist *names)
+static int forget_group(const struct cmdline *line, const struct group_config *user, const json_t *gone)
 {
 	static const char *const lists[] = { "RG_dependencies", "RG_affinities" };
 	json_t *props = json_object();
 	int r = EXIT_OK;
 
 	for (size_t i = 0; i < ARRAY_SIZE(lists); i++) {
-		_cleanup_free_ char *left = stripped(group_prop(user, lists[i]), names, "+-");
+		_cleanup_free_ char *left = stripped(group_prop(user, lists[i]), gone, user->name, "+-");
 
 		if (left)
 			ju_set_str(props, lists[i], left);
@@ -86,26 +98,76 @@ static int forget_group(const struct cmdline *line, const struct group_config *u
 	return r;
 }
 
-int group_remove_forced(const struct cmdline *line, const struct objects *objects, const struct group_config *group)
+static int forget_groups(const struct cmdline *line, const struct objects *objects, const struct group_config_list *groups)
 {
-	static const struct { const char *op, *what; bool managed; } steps[] = {
-		{ "group_offline", "take offline", true }, { "group_unmanage", "unmanage", true }, { "group_remove", "delete", false },
-	};
-	_cleanup_(strlist_done) struct strlist resources = { 0 }, self = { 0 };
+	_cleanup_json_ json_t *gone = json_object();
 	int r = EXIT_OK;
 
-	strlist_add(&self, group->name);
-	FOR_ALL(other, objects->config->groups)
-		if (r == EXIT_OK && other != group)
-			r = forget_group(line, other, &self);
+	FOR_ALL(group, *groups)
+		ju_set_str(gone, group->name, group->name);
+	FOR_ALL(user, objects->config->groups)
+		r = r ? r : forget_group(line, user, gone);
+	return r;
+}
+
+static int forget_their_resources(const struct cmdline *line, const struct objects *objects, const struct group_config_list *groups)
+{
+	_cleanup_json_ json_t *gone = json_object();
+	int r = EXIT_OK;
+
+	FOR_ALL(group, *groups)
+		FOR_ALL(rs, group->resources)
+			ju_set_str(gone, rs->name, group->name);
+	FOR_ALL(user, objects->config->groups)
+		FOR_ALL(rs, user->resources)
+			r = r ? r : forget_resources(line, rs, gone);
+	return r;
+}
+
+static int group_step(const struct cmdline *line, const struct group_config *group, const char *op, const char *what)
+{
+	return request_run(line, ju_pack("{ss, ss}", "op", op, "rg", group->name), "%s resource group %s", what, group->name);
+}
+
+static int remove_offline_group(const struct cmdline *line, const struct objects *objects, const struct group_config *group)
+{
+	_cleanup_(strlist_done) struct strlist resources = { 0 };
+	int r;
+
 	FOR_ALL(rs, group->resources)
 		strlist_add(&resources, rs->name);
-	for (size_t i = 0; i < ARRAY_SIZE(steps); i++) {
-		if (i == 1 && r == EXIT_OK)             /* the group is offline: now delete its resources */
-			r = resources_remove_forced(line, objects, &resources);
-		if (r == EXIT_OK && (!steps[i].managed || group->managed))
-			r = request_run(line, ju_pack("{ss, ss}", "op", steps[i].op, "rg", self.v[0]), "%s resource group %s",
-					steps[i].what, self.v[0]);
+	r = remove_in_order(line, objects, &group->resources, &resources);
+	if (r == EXIT_OK && group->managed)
+		r = group_step(line, group, "group_unmanage", "unmanage");
+	return r ? r : group_step(line, group, "group_remove", "delete");
+}
+
+int groups_remove_forced(const struct cmdline *line, const struct objects *objects, const struct group_config_list *groups)
+{
+	_cleanup_list_ struct group_config_list offline = { 0 };
+	int first = EXIT_OK, r = forget_groups(line, objects, groups);
+
+	if (r != EXIT_OK)
+		return r;
+	FOR_ALL(group, *groups) {
+		r = group->managed ? group_step(line, group, "group_offline", "take offline") : EXIT_OK;
+		first = first ? first : r;
+		if (exit_is_hopeless(r))
+			return first;
+		if (r == EXIT_OK)
+			LIST_ADD(offline, group);
 	}
-	return r;
+	r = forget_their_resources(line, objects, &offline);
+	if (r != EXIT_OK)
+		return first ? first : r;
+	for (size_t i = 0; i < offline.n && !exit_is_hopeless(r); i++) {
+		r = remove_offline_group(line, objects, offline.v[i]);
+		first = first ? first : r;
+	}
+	return first;
+}
+
+int group_remove_forced(const struct cmdline *line, const struct objects *objects, const struct group_config *group)
+{
+	return groups_remove_forced(line, objects, &(struct group_config_list) { (const struct group_config *[]) { group, NULL }, 1 });
 }

@@ -84,7 +84,7 @@ static void show_rg(const struct view *view, bool verbose)
 /* type NULL: of all types. */
 static void show_resources(const struct view *view, const char *type, bool verbose)
 {
-	struct objects objects = { .config = view->config, .status = view->status };
+	_cleanup_(objects_unindex) struct objects objects = objects_index(view->config, view->status);
 	_cleanup_list_ struct resource_config_list kept = { 0 };
 
 	FOR_ALL(group, view->config->groups)

@@ -1,0 +1,47 @@
+#!/usr/bin/python3
+"""Forms a large cluster, and cuts the power of the node with a web server.
+
+    scale_nodes.py STAGE [NODES]        16 nodes
+
+Prints the time until another node has the group online, relative to takeover_time.
+"""
+import os
+import sys
+import time
+
+from scale_lab import Cluster, Lab
+
+TAKEOVER_MS = 2000              # all nodes share the processors of one machine
+CRASHES = 3
+
+
+def fail_over(cluster: Cluster, watcher: str) -> float:
+    victim = cluster.wait_online("web-rg", node=watcher)
+    began = time.monotonic()
+    cluster.lab.crash(victim)
+    cluster.wait_for(lambda status: any(cluster.group_state(status, "web-rg", node) == "ONLINE"
+                                        for node in cluster.nodes() if node != victim), watcher)
+    return time.monotonic() - began
+
+
+def main() -> None:
+    nodes = int(sys.argv[2]) if len(sys.argv) > 2 else 16
+    cluster = Cluster(Lab(f"bench-{os.getpid()}"), os.path.abspath(sys.argv[1]))
+    cluster.lab.variables["LAB_TAKEOVER_TIME"] = str(TAKEOVER_MS)
+    try:
+        began = time.monotonic()
+        cluster.up(nodes=nodes, clients=0, timeout=300)
+        print(f"{nodes} nodes have booted and formed a cluster in {time.monotonic() - began:.1f} s")
+        cluster.web("web-rg", "app1")
+        for _ in range(CRASHES):
+            ratio = fail_over(cluster, f"node{nodes}") * 1000 / TAKEOVER_MS
+            print(f"a failover takes {ratio:.2f} x takeover_time ({TAKEOVER_MS} ms)")
+        members = sum(node["member"] for node in cluster.status(f"node{nodes}")["nodes"])
+        if members != nodes - CRASHES:
+            sys.exit(f"scale_nodes: {members} members are left, not {nodes - CRASHES}")
+    finally:
+        cluster.lab.down()
+
+
+if __name__ == "__main__":
+    main()
