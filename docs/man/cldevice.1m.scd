@@ -48,7 +48,7 @@ It also records the new size of a disk that has grown. Without that, the disk wo
 The keys of this cluster are removed from the disks. If that fails, the disk is still removed from the configuration, and the command reports the
 error and fails. *populate* adds a disk again that is still there.
 @more repair@
-A replaced disk does not get the name of the old one before you accept it. It must not be smaller.
+A replaced disk does not get the name of the old one before you accept it. It must not be smaller. Without an operand, all replaced disks are accepted.
 @more set@
 The property is _default\_fencing_, see below.
 @more share@

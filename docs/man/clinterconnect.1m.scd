@@ -22,10 +22,12 @@ The adapter must have an IP address. The command finds it, or you name it: _node
 @more disable@
 Concerns all nodes, also when you name a single adapter. Private host names and scalable services then use other networks; the messages of the cluster
 still use this one, too, as long as it works. The command refuses to cut the last path that works between two nodes.
+@more export@
+Writes adapters, switches and cables; see *clconfiguration*(5cl).
 @more remove@
 The other nodes cannot use this private network either, until the node has an adapter there again.
 @more status@
-*Path online*: it works. *Path faulted*: no packets arrive. *Path waiting*: not all nodes have an enabled adapter on this network.
+*Path online*: it works. *faulted*: no packets arrive. *waiting*: not all nodes have an enabled adapter on this network.
 @subcommands clinterconnect@
 # OPTIONS
 

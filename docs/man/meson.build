@@ -17,7 +17,7 @@ filled = {
   '3ha': ['scha_calls'],
   '5': ['r_properties', 'rg_properties', 'rt_properties'],
 }
-other_names = {'parhelion': 'cluster', 'scsetup': 'clsetup'}
+other_names = {'didadm': 'scdidadm', 'parhelion': 'cluster', 'scsetup': 'clsetup'}
 foreach name, row : command_rows
   if row[0] == 'SHORT'
     other_names += {name: row[1]}

@@ -2,14 +2,15 @@ scdidadm(1m)
 
 # NAME
 
-scdidadm - manage device ids
+scdidadm, didadm - manage device ids
 
 # SYNOPSIS
 
 @synopsis scdidadm@
+@synopsis didadm@
 # DESCRIPTION
 
-*cldevice*(1m) does the same, and explains device ids. This is the older command.
+*cldevice*(1m) does the same, and explains device ids. This is the older command. *didadm* is another name of it.
 
 A disk is given by its instance number (_4_), its name (_d4_, _/dev/did/rdsk/d4_) or a path (_/dev/sdb_, _node1:/dev/sdb_). _all_ means all disks; with *-R* all
 disks that have been replaced.

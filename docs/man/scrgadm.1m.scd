@@ -47,7 +47,7 @@ With *-p* it prints the configuration as one JSON object.
 # EXIT STATUS
 
 0: success. 1: the cluster refused the request, or a file is missing. 2: the command line is wrong. 3: the deadline has passed.
-4: clusterd is not running on this node. 5: permission denied.
+4: clusterd is not running on this node. 5: permission denied. 13: *-a -t* names a type that is registered already.
 
 # EXAMPLES
 

@@ -17,7 +17,7 @@ def parhelion(*args):
 
 LISTED = dict(re.findall(r"^  (\S+) +(.+)", parhelion("--help"), re.M))
 SHORT = {name: text.removeprefix("short for ") for name, text in LISTED.items() if text.startswith("short for ")}
-PAGES = {name: {"scsetup": "clsetup"}.get(name, name) for name in LISTED if name not in OWN and name not in SHORT}
+PAGES = {name: {"scsetup": "clsetup", "didadm": "scdidadm"}.get(name, name) for name in LISTED if name not in OWN and name not in SHORT}
 
 
 def page_of(command):
@@ -39,7 +39,7 @@ def subcommands(command):
 
 def test_each_command_is_listed_once():
     assert len(PAGES) > 25 and len(SHORT) == 10 and set(SHORT.values()) <= set(PAGES)
-    for short, name in [*SHORT.items(), ("scsetup", "clsetup")]:
+    for short, name in [*SHORT.items(), ("scsetup", "clsetup"), ("didadm", "scdidadm")]:
         assert re.search(rf"^{name}, {short} - ", page_of(name), re.M)
         assert (BUILD / f"stage/usr/cluster/share/man/man1m/{short}.1m").readlink().name == f"{name}.1m"
 

@@ -410,7 +410,7 @@ WRONG = [
     ("clnode", CL_EINVAL, "usage: clnode SUBCOMMAND"),
     ("clnode frob", CL_EINVAL, 'There is no subcommand "frob"'),
     ("clnode export -v -o /proc/x", CL_EIO, "Failed to write /proc/x"),
-    ("clnode rename -n x", CL_EOP, "renaming a node is not built yet"),
+    ("clnode rename -n x", 9, "the cluster runs here"),
     ("clnode create-loadlimit -p limitname=a", CL_EINVAL, 'node is missing; "+" stands for all'),
     ("clnode create-loadlimit -p softlimit=1 alpha", CL_EINVAL, "-p limitname=NAME is missing"),
     ("clnode create-loadlimit -p limitname= alpha", CL_EINVAL, "-p limitname=NAME is missing"),
@@ -535,7 +535,7 @@ WRONG = [
     ("clinterconnect disable alpha:hme1,switch1", CL_EOP, "alpha:hme1 - beta:hme1 is the last path that works between these nodes"),
     ("clinterconnect remove beta:hme1", CL_EOP, "is the last path that works"),
     ("scconf -c -m endpoint=alpha:hme1,state=disabled", SC_REFUSED, "is the last path that works"),
-    ("clintr show -n gamma", CL_ENOENT, "there is no node of this name"), ("clintr export", CL_EOP, "use cluster export"),
+    ("clintr show -n gamma", CL_ENOENT, "there is no node of this name"),
     ("scconf -a -D type=svm,name=dg,nodelist=alpha:beta", SC_REFUSED, "there is no Solaris Volume Manager or VxVM on Linux"),
     ("scconf -a -T node=gamma", SC_REFUSED, "authentication settings for new nodes are not built yet"),
     ("scconf -r -T all", SC_REFUSED, "authentication settings for new nodes are not built yet"),
@@ -821,7 +821,7 @@ COMMON = {"--help", "--deadline", "--json", "-v", "--verbose", "--message"}
 
 @pytest.mark.parametrize("line, want", [
     ("clnode ", {"add", "check-stop", "clear", "confirm-off", "create-loadlimit", "delete-loadlimit", "evacuate", "export", "fence-test", "list", "remove",
-                 "set", "set-loadlimit",
+                 "rename", "set", "set-loadlimit",
                  "show", "show-rev", "standby", "status", "unquarantine", "unstandby", "add-container", "remove-container"}),
     ("clnode sh", {"show", "show-rev"}), ("cluster shut", {"shutdown"}), ("cluster frob", set()),
     ("clnode evacuate ", {"alpha", "beta"}), ("clq disable d", {"d4"}), ("cldev remove d", {"d6"}), ("cldevice show lun", {"lun1"}),

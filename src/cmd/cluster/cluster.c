@@ -44,8 +44,9 @@ static const struct form watch_forms[] = {
 #define CLUSTER .operands = { OPERAND_CLUSTER, 0, 1, .all = true }
 
 static const struct option_info list_options[] = { JSON };
+static const struct option_info name_options[] = { { 'v', "verbose", NULL, "the same: there are no details" }, JSON };
 static const struct form list_forms[] = {
-	{ "", "2", NULL, PRIVILEGE_NONE, "print the name of the cluster", cluster_list, CLUSTER },
+	{ "", "v2", NULL, PRIVILEGE_NONE, "print the name of the cluster", cluster_list, CLUSTER },
 };
 static const struct option_info cmds_options[] = { { 'v', "verbose", NULL, "with a description" } };
 static const struct form cmds_forms[] = {
@@ -270,7 +271,7 @@ static const struct command_info subcommands[] = {
 	{ "cluster grow",          "enlarge a cluster file system while it is in use", NULL, 0, grow_forms, ARRAY_SIZE(grow_forms) },
 	{ "cluster history",       "list the changes of the configuration",               TABLE(history_options, history_forms) },
 	{ "cluster import",        "import a configuration of Pacemaker",                 TABLE(import_options, import_forms) },
-	{ "cluster list",          "print the name of the cluster",                        TABLE(list_options, list_forms) },
+	{ "cluster list",          "print the name of the cluster",                        TABLE(name_options, list_forms) },
 	{ "cluster list-checks",   "list the checks of cluster check",    &check_options[3], 1, list_checks_forms, ARRAY_SIZE(list_checks_forms) },
 	{ "cluster list-cmds",     "list the commands of this family",                    TABLE(cmds_options, cmds_forms) },
 	{ "cluster manager",       "show or change the address of the web page", TABLE(manager_options, manager_forms) },

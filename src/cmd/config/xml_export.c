@@ -95,6 +95,57 @@ static int export_nodes(const struct cmdline *line, xmlNode *root)
 	return code;
 }
 
+/* ---- the interconnect ---- */
+
+static void add_cables(xmlNode *switches, xmlNode *cables, const struct view *view, const struct node_status_list *nodes, size_t link)
+{
+	_cleanup_free_ char *box = xasprintf("switch%zu", link + 1);
+	bool is_first = true;
+
+	FOR_ALL(node, *nodes) {
+		const char *adapter = infra_link(view->table, (unsigned)node->id, link, LINK_ADAPTER);
+		const char *state = infra_link(view->table, (unsigned)node->id, link, LINK_STATE);
+		xmlNode *cable, *end;
+
+		if (!*adapter)
+			continue;
+		if (is_first)
+			add_with(switches, "transportSwitch", "name", box);
+		is_first = false;
+		cable = add(cables, "transportCable");
+		add_with(cable, "state", "value", streq(state, "disabled") ? state : "enabled");
+		end = add_with(cable, "endpoint", "name", adapter);
+		set(end, "nodeRef", node->name);
+		set(end, "type", "adapter");
+		set(add_with(cable, "endpoint", "name", box), "type", "switch");
+	}
+}
+
+static int export_interconnect(const struct cmdline *line, xmlNode *root)
+{
+	xmlNode *transport = add(root, "clusterTransport"), *nodes = add(transport, "transportNodeList");
+	xmlNode *switches = add(transport, "transportSwitchList"), *cables = add(transport, "transportCableList");
+	_cleanup_(view_done) struct view view = { 0 };
+	_cleanup_list_ struct node_status_list picked = { 0 };
+	_cleanup_(strlist_done) struct strlist names = { 0 };
+	int r = cmdline_list(line, 'n', &names) < 0 ? EXIT_USAGE : view_read(line, true, &view);
+
+	if (r != EXIT_OK)
+		return r;
+	FOR_ALL(wanted, names)
+		if (!FIND(view.status->nodes, name, wanted))
+			return command_failed(line, EXIT_NO_OBJECT, "export the interconnect", "there is no node of this name");
+	set(root, "name", view.status->cluster);
+	FOR_ALL(node, view.status->nodes)
+		if (!names.n || strlist_has(&names, node->name))
+			LIST_ADD(picked, node);
+	FOR_ALL(node, picked)
+		add_adapters(nodes, &view, node);
+	for (size_t link = 0; link < LINKS_MAX; link++)
+		add_cables(switches, cables, &view, &picked, link);
+	return EXIT_OK;
+}
+
 /* ---- quorum ---- */
 
 /* Properties that have an element or attribute of their own, or concern the cluster alone. */
@@ -258,41 +309,26 @@ static void export_types(const struct cmdline *line, const struct objects *objec
 		add_type(list, v);
 }
 
-/* "+++x", "--x" -> "x" */
-static const char *link_name(const char *text)
-{
-	return text + strspn(text, "+-");
-}
-
-/* True if a list of this group names a group that is not written yet. */
-static bool waits(const struct group_config *group, const char *property, const struct group_config_list *rest)
+static void add_linked(const void *objects, const char *group, struct strlist *ret)
 {
 	_cleanup_(strlist_done) struct strlist links = { 0 };
-	bool found = false;
 
-	strlist_split(&links, group_prop(group, property), ",");
-	for (size_t i = 0; i < links.n; i++)
-		found |= !streq(link_name(links.v[i]), group->name) && FIND(*rest, name, link_name(links.v[i]));
-	return found;
+	strlist_split(&links, group_prop(group_config(objects, group), "RG_dependencies"), ",");
+	strlist_split(&links, group_prop(group_config(objects, group), "RG_affinities"), ",");
+	FOR_ALL(link, links)
+		strlist_add(ret, link + strspn(link, "+-"));
 }
 
 /* Dependencies come first, so the file can be read from top to bottom. */
 static void export_groups(const struct cmdline *line, const struct objects *objects, xmlNode *root, int *ret_code)
 {
 	xmlNode *list = add(root, "resourcegroupList");
-	_cleanup_list_ struct group_config_list rest = VIEW_PICK(line, objects->config->groups, "resource group", ret_code);
+	_cleanup_(strlist_done) struct strlist names = { 0 };
 
-	while (rest.n) {
-		size_t next = 0;
-
-		for (size_t i = 0; i < rest.n; i++)
-			if (!waits(rest.v[i], "RG_dependencies", &rest) && !waits(rest.v[i], "RG_affinities", &rest)) {
-				next = i;
-				break;
-			}
-		add_group(list, rest.v[next]);
-		memmove(&rest.v[next], &rest.v[next + 1], (rest.n-- - next) * sizeof(void *));
-	}
+	*ret_code = VIEW_PICK_NAMES(line, objects->config->groups, "resource group", &names);
+	names_sort_by_needs(&names, add_linked, objects, false);
+	FOR_ALL(name, names)
+		add_group(list, group_config(objects, name));
 }
 
 static void export_resources(const struct cmdline *line, const struct objects *objects, xmlNode *root, int *ret_code)
@@ -315,6 +351,7 @@ static const struct kind {
 } kinds[] = {
 	{ "clnode",               "node",          NULL, export_nodes, NULL },
 	{ "clquorum",             "quorum",        NULL, export_quorum, NULL },
+	{ "clinterconnect",       NULL,            NULL, export_interconnect, NULL },
 	{ "clresourcetype",       "resourcetype",  "rt", NULL, export_types },
 	{ "clresourcegroup",      "resourcegroup", "rg", NULL, export_groups },
 	{ "clresource",           "resource",      "rs", NULL, export_resources },

@@ -229,6 +229,20 @@ static int unmonitor_disks(const struct cmdline *line)
 	return each_on_nodes(line, "disk_monitor", ju_pack("{sb}", "enabled", false), "end the monitoring of disk");
 }
 
+static int repair_replaced(const struct cmdline *line, const json_t *extra)
+{
+	_cleanup_(strlist_done) struct strlist names = { 0 };
+	_cleanup_(view_done) struct view view = { 0 };
+	int r = view_read(line, false, &view);
+
+	if (r != EXIT_OK)
+		return r;
+	FOR_ALL(disk, view.status->disks)
+		if (disk_is_replaced(disk))
+			strlist_add(&names, disk->name);
+	return requests_each(line, &names, "disk_repair", "name", extra, "accept the new disk of");
+}
+
 static int repair_disks(const struct cmdline *line)
 {
 	json_t *extra = json_object();
@@ -236,7 +250,7 @@ static int repair_disks(const struct cmdline *line)
 
 	if (cmdline_has(line, 'n'))
 		ju_set_str(extra, "node", cmdline_get(line, 'n'));
-	r = each(line, "disk_repair", extra, "accept the new disk of", NULL);
+	r = line->operands.n ? each(line, "disk_repair", extra, "accept the new disk of", NULL) : repair_replaced(line, extra);
 	json_decref(extra);
 	return r;
 }
@@ -346,7 +360,8 @@ static const struct form unmonitor_forms[] = {
 };
 static const struct option_info repair_options[] = { { 'n', "node", "NODE", "read the new disk on this node" }, VERBOSE };
 static const struct form repair_forms[] = {
-	{ "", "nv", NULL, PRIVILEGE_CHANGE, "accept disks that have been replaced", repair_disks, .operands = DISKS },
+	{ "", "nv", NULL, PRIVILEGE_CHANGE, "accept disks that have been replaced (default: all of them)", repair_disks,
+	  .operands = { "device", 0, OPERANDS_MANY, .all = true } },
 };
 static const struct option_info rename_options[] = { TO, VERBOSE };
 static const struct form rename_forms[] = {

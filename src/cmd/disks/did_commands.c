@@ -127,17 +127,9 @@ static int each(const struct cmdline *line, const char *op, json_t *extra /* tak
 	return missing ? missing : r;
 }
 
-static bool is_replaced(const struct disk_status *disk)
-{
-	FOR_ALL(path, disk->paths)
-		if (streq(path->fault, "this is another disk"))
-			return true;
-	return false;
-}
-
 static int repair(const struct cmdline *line)
 {
-	return each(line, "disk_repair", NULL, is_replaced, "accept the new disk of");
+	return each(line, "disk_repair", NULL, disk_is_replaced, "accept the new disk of");
 }
 
 static int clear(const struct cmdline *line)
@@ -201,6 +193,9 @@ static const struct form scdidadm_forms[] = {
 };
 const struct command_info scdidadm_command = {
 	"scdidadm", "manage device ids", scdidadm_options, ARRAY_SIZE(scdidadm_options), scdidadm_forms, ARRAY_SIZE(scdidadm_forms),
+};
+const struct command_info didadm_command = {
+	"didadm", "manage device ids", scdidadm_options, ARRAY_SIZE(scdidadm_options), scdidadm_forms, ARRAY_SIZE(scdidadm_forms),
 };
 
 /* ---- scgdevs ---- */

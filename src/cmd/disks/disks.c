@@ -77,6 +77,14 @@ struct disk_status_list disks_pick(const struct cmdline *line, const struct view
 	return ret;
 }
 
+bool disk_is_replaced(const struct disk_status *disk)
+{
+	FOR_ALL(path, disk->paths)
+		if (streq(path->fault, "this is another disk"))
+			return true;
+	return false;
+}
+
 /* ---- device ids ---- */
 
 static bool has_path(const struct disk_status *disk, const char *text)

@@ -20,3 +20,5 @@ const char *disk_instance(const struct disk_status *disk);
 int disks_populate(const struct cmdline *line);
 /* Prints what is wrong with the device ids.  EXIT_STATE: there was something. */
 int disks_check(const struct cmdline *line);
+/* A path leads to another disk than the one that has the device id. */
+bool disk_is_replaced(const struct disk_status *disk);

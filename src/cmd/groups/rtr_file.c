@@ -122,6 +122,17 @@ int rtr_table(const char *type, char **ret_table, json_t **ret_data, struct err 
 	return 0;
 }
 
+/* The refusal of the cluster has no code of its own for this. */
+static bool is_registered(const struct cmdline *line, const char *type, const char *text)
+{
+	_cleanup_(rt_freep) struct rt *rt = NULL;
+	struct err err = { 0 };
+	bool missing;
+
+	return rtr_parse(text, strlen(text), type, &rt, NULL, &err) == 0 && rt_name_matches(rt->name, type) &&
+	       client_probe(line, GET_TYPE, ju_pack("{ss}", "type", rt->name), &missing) == EXIT_OK;
+}
+
 int rtr_register(const struct cmdline *line, const char *type, const char *file, const char *nodes)
 {
 	_cleanup_free_ char *path = NULL, *text = NULL;
@@ -129,8 +140,9 @@ int rtr_register(const struct cmdline *line, const char *type, const char *file,
 
 	if (r != EXIT_OK)
 		return r;
-	return request_run(line, ju_pack("{ss, ss, ss, ss, ss}", "op", "type_add", "type", type, "rtr", text, "path", path,
-				   "installed_nodes", nodes), "register resource type %s", type);
+	r = request_run(line, ju_pack("{ss, ss, ss, ss, ss}", "op", "type_add", "type", type, "rtr", text, "path", path,
+				"installed_nodes", nodes), "register resource type %s", type);
+	return r == EXIT_INVALID && is_registered(line, type, text) ? EXIT_EXISTS : r;
 }
 
 int rtr_register_once(const struct cmdline *line, const char *type)

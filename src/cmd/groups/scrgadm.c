@@ -1,6 +1,7 @@
 /* scrgadm: registers, creates, changes and removes resource types, groups and resources.  scrgadm_print.c prints them. */
 #include "cmd/groups/scrgadm.h"
 
+#include <scha_err.h>
 #include <stdio.h>
 
 #include "base/json.h"
@@ -79,7 +80,8 @@ static int add_type(const struct cmdline *line)
 	_cleanup_free_ char *nodes = NULL;
 	int r = installed_nodes(line, &nodes);
 
-	return r ? r : rtr_register(line, cmdline_get(line, 't'), cmdline_get(line, 'f'), nodes);
+	r = r ? r : rtr_register(line, cmdline_get(line, 't'), cmdline_get(line, 'f'), nodes);
+	return r == EXIT_EXISTS ? EXIT_NUMBER + SCHA_ERR_RT : r;        /* installation scripts go on after this one */
 }
 
 static int change_type(const struct cmdline *line)

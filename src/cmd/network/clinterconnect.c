@@ -10,6 +10,7 @@
 #include "cmd/common/cl_print.h"
 #include "cmd/common/client.h"
 #include "cmd/common/print.h"
+#include "cmd/config/xml.h"
 
 /* ---- changes ---- */
 
@@ -85,18 +86,22 @@ ROW(disable, disable_cables, "take a private network out of use, for example for
 static const struct option_info list_options[] = { { 'n', "node", "NODE[,..]", "only adapters of these nodes" } };
 static const struct form show_forms[] = { { "", "n", NULL, PRIVILEGE_NONE, "show the cables", show_cables } };
 static const struct form status_forms[] = { { "", "n", NULL, PRIVILEGE_NONE, "show the state of the paths", status_of_paths } };
+static const struct option_info export_options[] = {
+	{ 'o', "output", "FILE", "output file (default and \"-\": standard output)" }, { 'n', "node", "NODE[,..]", "only adapters of these nodes" },
+};
+static const struct form export_forms[] = { { "", "on", NULL, PRIVILEGE_NONE, "write the configuration as XML", xml_export } };
 
 #define FORMS(f) NULL, 0, f, ARRAY_SIZE(f)
 static const struct command_info subcommands[] = {
 	{ "clinterconnect add",     "connect an adapter to a private network",          add_options, 1, add_forms, 1 },
 	{ "clinterconnect disable", "take a private network out of use",                FORMS(disable_forms) },
 	{ "clinterconnect enable",  "bring a private network into use",                 FORMS(enable_forms) },
+	{ "clinterconnect export",  "the configuration as XML",                         export_options, 2, export_forms, 1 },
 	{ "clinterconnect remove",  "take an adapter out of the interconnect",          FORMS(remove_forms) },
 	{ "clinterconnect show",    "show the cables",                                  list_options, 1, show_forms, 1 },
 	{ "clinterconnect status",  "show the state of the paths between the nodes",    list_options, 1, status_forms, 1 },
 };
-static const struct unbuilt unbuilt[] = { { "export", "use cluster export, which contains the interconnect" } };
 
 const struct command_family clinterconnect_family = {
-	"clinterconnect", "manage the private networks between the nodes", subcommands, ARRAY_SIZE(subcommands), unbuilt, ARRAY_SIZE(unbuilt),
+	"clinterconnect", "manage the private networks between the nodes", subcommands, ARRAY_SIZE(subcommands),
 };

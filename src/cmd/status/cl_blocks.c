@@ -70,7 +70,7 @@ void block_path_status(const struct view *view, const struct strlist *nodes)
 			continue;
 		cl_cell(&table, path->a);
 		cl_cell(&table, path->b);
-		cl_cell(&table, path->status);
+		cl_cell(&table, streq(path->status, "Path online") ? path->status : text_after(path->status, "Path ") ?: path->status);
 	}
 	cl_table_print(&table);
 }
@@ -158,8 +158,10 @@ void block_devicegroups(const struct group_status_list *groups, bool verbose)
 {
 	cl_title("Device Groups");
 	FOR_ALL(group, *groups) {
-		const char *devices = device_group_property(group, "Devices");
+		_cleanup_free_ char *devices = xstrdup(device_group_property(group, "Devices"));
 
+		for (char *comma = devices; (comma = strchr(comma, ',')); )
+			*comma = ' ';
 		cl_object(0, "Device Group Name", group->name);
 		cl_row(2, "Type", device_group_property(group, "Kind"));
 		cl_row(2, "failback", streq(device_group_property(group, "Failback"), "TRUE") ? "true" : "false");
@@ -242,7 +244,7 @@ void block_group_status(const struct group_status_list *groups)
 static void add_resource(struct cl_table *table, const struct resource_status *rs)
 {
 	FOR_ALL(on, rs->nodes) {
-		_cleanup_free_ char *state = state_words(on->state);
+		_cleanup_free_ char *state = word_capitalised(on->state);       /* one word: scripts split the line at blanks */
 		_cleanup_free_ char *keyword = streq(on->status, "OK") ? xstrdup("Online") : word_capitalised(on->status);
 		_cleanup_free_ char *text = xasprintf("%s%s%s", keyword, *on->message ? " - " : "", on->message);
 
