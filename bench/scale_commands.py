@@ -66,6 +66,7 @@ def run(cluster: Cluster, line: str) -> Cost:
 
 def measure(stage: str, groups: int, words: list[str]) -> dict[str, Cost]:
     cluster = Cluster(Lab(f"bench-{os.getpid()}"), stage)
+    cluster.lab.variables["LAB_TAKEOVER_TIME"] = "2000"        # long timers cost the idle nodes less
     try:
         cluster.up(nodes=NODES, clients=0)
         for node in cluster.nodes():

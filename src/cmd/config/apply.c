@@ -162,22 +162,27 @@ static void sort_changes(const struct wanted_tables *wanted, struct wanted_table
 
 /* ---- asking and doing ---- */
 
-/* Other tables of the same file that the check of this table needs. */
-static json_t *neighbours(const struct apply *a)
-{
-	json_t *types = json_object(), *groups = json_array();
+/* What the check of one table must know about the others of the same file. */
+struct neighbours {
+	json_t *types;          /* the RTR text of each type that changes */
+	const char *group;      /* one of the groups that change; NULL: none does */
+};
 
-	FOR_ALL(v, a->wanted)
-		if (rank(v) == 1)
-			ju_set_str(types, v->table + strlen("rgm_rt_"), ju_str(v->data, "rtr", ""));
-		else if (rank(v) > 1 && rank(v) < 4)
-			ju_push(groups, ju_string(v->table));
-	return ju_pack("{so,so}", "types", types, "groups", groups);
+static json_t *neighbours_of(const struct neighbours *all, const struct wanted_table *v)
+{
+	json_t *types = json_object(), *value;
+	const char *key;
+
+	json_object_foreach(v->data, key, value)
+		if (text_ends_with(key, ".type") && json_object_get(all->types, json_string_value(value)))
+			json_object_set(types, json_string_value(value), json_object_get(all->types, json_string_value(value)));
+	return ju_pack("{so,so}", "types", types, "groups", all->group ? ju_pack("[s]", all->group) : json_array());
 }
 
-static int send(const struct apply *a, const struct wanted_table *v, bool check)
+/* check: NULL to commit the table. */
+static int send(const struct apply *a, const struct wanted_table *v, const struct neighbours *check)
 {
-	json_t *request = change_request(v->table, v->base, v->data, check, check ? neighbours(a) : NULL);
+	json_t *request = change_request(v->table, v->base, v->data, check, check ? neighbours_of(check, v) : NULL);
 
 	if (a->why)
 		ju_set_str(request, "message", a->why);
@@ -186,10 +191,17 @@ static int send(const struct apply *a, const struct wanted_table *v, bool check)
 
 static int check_all(const struct apply *a)
 {
+	_cleanup_json_ json_t *types = json_object();
+	struct neighbours neighbours = { types };
 	int first = EXIT_OK;
 
+	FOR_ALL(v, a->wanted)
+		if (rank(v) == 1)
+			ju_set_str(types, v->table + strlen("rgm_rt_"), ju_str(v->data, "rtr", ""));
+		else if (rank(v) > 1 && rank(v) < 4)
+			neighbours.group = v->table;
 	FOR_ALL(v, a->wanted) {
-		int r = send(a, v, true);
+		int r = send(a, v, &neighbours);
 
 		first = first == EXIT_OK ? r : first;
 		if (r == EXIT_NO_DAEMON || r == EXIT_PERMISSION || r == EXIT_DEADLINE)
@@ -205,7 +217,7 @@ static int send_step(const struct apply *a, struct wanted_table *v, struct wante
 	int r = v->begun ? change_table(a->line, v->table, &now) : EXIT_OK;
 
 	step->base = now ? now->generation : 0;
-	r = r == EXIT_OK ? send(a, step, false) : r;
+	r = r == EXIT_OK ? send(a, step, NULL) : r;
 	v->begun |= r == EXIT_OK;
 	return r;
 }
@@ -343,7 +355,7 @@ static int commit_all(const struct apply *a)
 			staged = true;
 		}
 		if (r == EXIT_OK)
-			r = is_new_group(v) ? send_step(a, v, v) : send(a, v, false);
+			r = is_new_group(v) ? send_step(a, v, v) : send(a, v, NULL);
 		if (r == EXIT_OK)
 			continue;
 		give_up(a, i, deferred.n ? 0 : i);

@@ -7,7 +7,11 @@
 #define GROUP "rgm_rg_"
 
 struct part { const char *table; json_t *data; char *name; bool placed, is_new; };      /* a resource; it has a reference to data */
-struct parts { struct part *v; size_t n; };
+struct parts {
+	struct part *v;                 /* those of one table stand together */
+	size_t n, first_open;           /* all before first_open are placed */
+	json_t *places;                 /* name -> index */
+};
 
 static bool is_new_group(const struct wanted_table *v)
 {
@@ -32,6 +36,8 @@ static void parts_add(struct parts *parts, const struct wanted_table *v)
 
 		if (!name)
 			continue;
+		parts->places = parts->places ?: json_object();
+		ju_set_int(parts->places, name, (int64_t)parts->n);
 		parts->v = xrealloc(parts->v, (parts->n + 1) * sizeof *parts->v);
 		parts->v[parts->n++] = (struct part) { v->table, json_incref(v->data), name, false, is_new_group(v) };
 	}
@@ -44,6 +50,7 @@ static void parts_done(struct parts *parts)
 		json_decref(parts->v[i].data);
 	}
 	free(parts->v);
+	json_decref(parts->places);
 }
 
 static bool is_address(const struct part *p)
@@ -53,45 +60,59 @@ static bool is_address(const struct part *p)
 	return type_fits(type, "SUNW.LogicalHostname") || type_fits(type, "SUNW.SharedAddress");
 }
 
-static bool needs(const struct part *p, const char *name)
+/* NULL: the file has no such resource. */
+static const struct part *part_named(const struct parts *parts, const char *name)
 {
-	for (size_t i = 0; dependency_lists[i]; i++) {
-		_cleanup_(strlist_done) struct strlist names = { 0 };
+	int64_t at = ju_int(parts->places, name, -1);
 
-		dependency_names(ju_strf(p->data, "", "rs.%s.prop.%s", p->name, dependency_lists[i]), &names);
-		if (strlist_has(&names, name))
+	return at < 0 ? NULL : &parts->v[at];
+}
+
+static void add_needed(const struct part *p, struct strlist *ret)
+{
+	for (size_t i = 0; dependency_lists[i]; i++)
+		dependency_names(ju_strf(p->data, "", "rs.%s.prop.%s", p->name, dependency_lists[i]), ret);
+}
+
+static bool waits_for_address(const struct parts *parts, const struct part *p)
+{
+	const struct part *other = p;
+
+	if (is_address(p))
+		return false;
+	while (other > parts->v && streq(other[-1].table, p->table))
+		other--;
+	for (; other < parts->v + parts->n && streq(other->table, p->table); other++)
+		if (!other->placed && is_address(other))
 			return true;
-	}
 	return false;
 }
 
 /* True if another resource has to come first.  Applications need the addresses of their group, also without a declared dependency. */
 static bool must_wait(const struct parts *parts, const struct part *p, bool for_addresses)
 {
-	for (size_t i = 0; i < parts->n; i++) {
-		const struct part *other = &parts->v[i];
+	_cleanup_(strlist_done) struct strlist needed = { 0 };
 
-		if (!other->placed && other != p &&
-		    (needs(p, other->name) || (for_addresses && streq(other->table, p->table) && is_address(other) && !is_address(p))))
+	add_needed(p, &needed);
+	FOR_ALL(name, needed) {
+		const struct part *other = part_named(parts, name);
+
+		if (other && other != p && !other->placed)
 			return true;
 	}
-	return false;
+	return for_addresses && waits_for_address(parts, p);
 }
 
 /* Returns NULL when all resources are placed.  A cycle is broken at any place; the cluster then refuses it with a reason. */
-static struct part *next_part(const struct parts *parts)
+static struct part *next_part(struct parts *parts)
 {
-	struct part *any = NULL;
-
+	while (parts->first_open < parts->n && parts->v[parts->first_open].placed)
+		parts->first_open++;
 	for (int for_addresses = 1; for_addresses >= 0; for_addresses--)
-		for (size_t i = 0; i < parts->n; i++) {
-			if (parts->v[i].placed)
-				continue;
-			if (!must_wait(parts, &parts->v[i], for_addresses))
+		for (size_t i = parts->first_open; i < parts->n; i++)
+			if (!parts->v[i].placed && !must_wait(parts, &parts->v[i], for_addresses))
 				return &parts->v[i];
-			any = any ? any : &parts->v[i];
-		}
-	return any;
+	return parts->first_open < parts->n ? &parts->v[parts->first_open] : NULL;
 }
 
 /* The table with the resources placed so far; caller decrefs. */
@@ -101,17 +122,14 @@ static json_t *placed_table(const struct parts *parts, const char *table, const 
 	const char *key;
 	void *tmp;
 
-	json_object_foreach_safe(so_far, tmp, key, v)
-		for (size_t i = 0; i < parts->n; i++) {
-			const struct part *p = &parts->v[i];
-			size_t n = strlen(p->name);
+	json_object_foreach_safe(so_far, tmp, key, v) {
+		const char *rest = text_after(key, "rs.") ?: "";
+		_cleanup_free_ char *name = xstrndup(rest, strcspn(rest, "."));
+		const struct part *p = part_named(parts, name);
 
-			if (!p->placed && streq(p->table, table) && strncmp(key, "rs.", 3) == 0 && strncmp(key + 3, p->name, n) == 0 &&
-			    key[3 + n] == '.') {
-				json_object_del(so_far, key);
-				break;
-			}
-		}
+		if (p && !p->placed && streq(p->table, table))
+			json_object_del(so_far, key);
+	}
 	return so_far;
 }
 
@@ -156,12 +174,15 @@ bool stages_group_starts(const json_t *data)
 
 static bool is_storage(const json_t *data, const char *rs) { return type_fits(ju_strf(data, "", "rs.%s.type", rs), "SUNW.HAStoragePlus"); }
 
-static bool needs_storage(const struct parts *parts, const struct part *p)
+static bool needs_storage(const struct part *p)
 {
+	_cleanup_(strlist_done) struct strlist needed = { 0 };
+
 	if (!p->is_new || !stages_group_starts(p->data) || is_storage(p->data, p->name))
 		return false;
-	for (size_t i = 0; i < parts->n; i++)
-		if (is_storage(p->data, parts->v[i].name) && needs(p, parts->v[i].name))
+	add_needed(p, &needed);
+	FOR_ALL(name, needed)
+		if (is_storage(p->data, name))
 			return true;
 	return false;
 }
@@ -172,13 +193,13 @@ static bool place_early(struct parts *parts)
 	bool waits = false;
 
 	for (size_t i = 0; i < parts->n; i++)
-		waits |= needs_storage(parts, &parts->v[i]);
+		waits |= needs_storage(&parts->v[i]);
 	for (bool more = waits; more;) {
 		more = false;
 		for (size_t i = 0; i < parts->n; i++) {
 			struct part *p = &parts->v[i];
 
-			if (!p->placed && !must_wait(parts, p, p->is_new) && !needs_storage(parts, p))
+			if (!p->placed && !must_wait(parts, p, p->is_new) && !needs_storage(p))
 				p->placed = more = true;
 		}
 	}

@@ -900,7 +900,8 @@ static void on_message(void *core, const struct core_context *c, const struct me
 		retry_nodes_changed(at(core, c), node_bit(message->from));
 	if (!message_is_of(message, rgm_messages))
 		return;
-	count_change(core, rg_find(core, ju_str(message->json, "rg", "")));
+	if (message->kind != &rgm_messages[RGM_RAN])
+		count_change(core, rg_find(core, ju_str(message->json, "rg", "")));
 	if (message_sender(core, message) == message->from)
 		rgm_apply(at(core, c), message, u);
 	else
