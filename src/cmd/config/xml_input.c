@@ -17,7 +17,7 @@
 #include "cmd/groups/clrs.h"
 #include "cmd/groups/clrt.h"
 
-#define FILE_MAX ((size_t)16 << 20)
+#define FILE_MAX ((size_t)64 << 20)
 
 /* ---- reading ---- */
 
