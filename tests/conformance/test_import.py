@@ -28,8 +28,8 @@ def cib(resources, constraints="", more=""):
             f"<resources>{resources}</resources>\n<constraints>{constraints}</constraints>\n{more}</configuration></cib>")
 
 
-def run(text, *options):
-    done = subprocess.run([CLUSTER, "import", "--from-pacemaker", "-", "--dry-run", *options], input=text, capture_output=True, text=True)
+def run(text, *more):
+    done = subprocess.run([CLUSTER, "import", "--from-pacemaker", "-", "--dry-run", *more], input=text, capture_output=True, text=True)
     assert "hunter2" not in done.stdout + done.stderr
     return done
 
@@ -38,6 +38,10 @@ def settings(output):
     """Keys of a group begin with its name instead of "rg.prop"."""
     return {key.replace("rg.prop", table.split()[0].removeprefix("rgm_rg_")): value for table in re.split("^table ", output, flags=re.M)[1:]
             for key, value in re.findall(r'  (\S+): \(not set\) -> "(.*)"', table)}
+
+
+def options(text):
+    return "<crm_config>" + pairs("x", text).replace("x_attributes", "cluster_property_set") + "</crm_config>"
 
 
 AB = unit("a") + unit("b")
@@ -62,6 +66,19 @@ WHOLE = {
     "times": (cib(unit("a", "migration-threshold=3", '<operations><op name="start" timeout="PT1M30S"/></operations>'), "",
                   f'<op_defaults>{pairs("meta", "timeout=1500ms")}</op_defaults>'),
               {"rs.a.prop.Start_timeout": "90", "rs.a.prop.Stop_timeout": "2", "rs.a.prop.Retry_count": "2", "rs.a.monitored": "FALSE"}),
+    "UTF-8": (cib(f'<group id="g" description="Bücher">{AB}</group>'), {"g.RG_description": "Bücher"}),
+    "fencing-enabled": (cib(AB + device("ilo", "pcmk_host_list=n1"), "", options("stonith-enabled=true fencing-enabled=false fencing-timeout=9")),
+                        {"rs.a.prop.Failover_mode": None, "cluster.nodes.1.fence.1.agent": None}),
+    "Pacemaker 3": (cib(AB + device("ilo", "pcmk_host_list=n1"), "",
+                        options("fencing-enabled=true fencing-timeout=2min stonith-timeout=9 fencing-action=off fencing-reaction=panic "
+                                "fencing-max-attempts=5 fencing-watchdog-timeout=9 stop-removed-resources=true cancel-removed-actions=true")),
+                    {"rs.a.prop.Failover_mode": "HARD", "cluster.nodes.1.fence.1.timeout": "120"}),
+    "on-fail=fence": (cib(unit("a", "migration-threshold=3", '<operations><op name="monitor" interval="9" on-fail="fence"/></operations>') +
+                          unit("b", "", '<operations><op name="start" on-fail="fence"/></operations>')),
+                      {"rs.a.prop.Retry_count": "0", "rs.a.prop.Failover_mode": "HARD", "rs.b.prop.Retry_count": None}),
+    "sbd": (cib(AB + device("sbd", "pcmk_delay_max=30").replace("fence_sbd", "external/sbd") + device("ilo", ""), "",
+                '<fencing-topology><fencing-level target="n1" index="1" devices="sbd"/><fencing-level target="n1" index="2" devices="ilo"/>'
+                '</fencing-topology>'), {"cluster.nodes.1.fence.1.agent": "fence_ilo", "rs.a.enabled": "TRUE"}),
     "names": (cib(unit("a_b") + unit("a.b")), {"rs.a_b-2.type": "systemd.a.b"}),
     "fencing": (cib(device("apc", "pcmk_host_map=n1:7;n2:8 passwd=hunter2") + device("ilo", "pcmk_host_list=n1"), "",
                     '<fencing-topology><fencing-level target="n1" index="5" devices="apc"/><fencing-level target="n1" index="2" devices="ilo"/>'

@@ -51,7 +51,8 @@ def simplify(path):
     ids = {e.get("id") for device in devices for e in device.iter()} - {None}
     for parent in list(cib.iter()):
         for e in list(parent):
-            if (e in devices or e.tag in ("status", "operations", "op_defaults", "fencing-topology") or e.get("name") == "stonith-enabled"
+            if (e in devices or e.tag in ("status", "operations", "op_defaults", "fencing-topology")
+                    or e.get("name") in ("stonith-enabled", "fencing-enabled")
                     or (e.tag == "instance_attributes" and parent.tag != "node") or (parent.tag == "constraints" and ids & set(e.attrib.values()))):
                 parent.remove(e)
             elif e.get("class") and e.get("type") != "remote":

@@ -159,6 +159,14 @@ void pairs_take(const struct elements *pairs, const char *name)
 			cib_take_all(pairs->v[i]);
 }
 
+const char *pairs_choose(const struct elements *pairs, const char *name, const char *old_name)
+{
+	if (!pairs_find(pairs, name))
+		return old_name;
+	pairs_take(pairs, old_name);
+	return name;
+}
+
 const char *pairs_text(const struct elements *pairs, const char *name, const char *dflt)
 {
 	pairs_take(pairs, name);

@@ -36,6 +36,8 @@ void        cib_take_all(xmlNode *e);                                           
 bool cib_pairs(const struct cib *cib, const xmlNode *owner, const char *kind, struct elements *pairs);
 xmlNode    *pairs_find(const struct elements *pairs, const char *name);
 void        pairs_take(const struct elements *pairs, const char *name);         /* also the overridden ones */
+/* For an option that Pacemaker has renamed: the name that counts.  The new one overrides the old one. */
+const char *pairs_choose(const struct elements *pairs, const char *name, const char *old_name);
 /* These take the pair.  A value that is not valid gives dflt, and stays for the report. */
 const char *pairs_text(const struct elements *pairs, const char *name, const char *dflt);
 bool        pairs_bool(const struct elements *pairs, const char *name, bool dflt);

@@ -7,8 +7,6 @@
 static const struct { const char *agent, *why; } unusable[] = {
 	{ "fence_scsi",     "the cluster fences shared disks by itself; see cldevice(1m)" },
 	{ "fence_mpath",    "the cluster fences shared disks by itself; see cldevice(1m)" },
-	{ "fence_sbd",      "it needs the daemon sbd; here a node that loses its lease stops itself" },
-	{ "fence_watchdog", "it needs the daemon sbd; here a node that loses its lease stops itself" },
 };
 
 struct device {                         /* with the same index as in t->devices */
@@ -55,16 +53,29 @@ static const char *check_agent(const char *agent)
 	return fence_agent_name_ok(agent) ? NULL : "only agents with the interface of the package fence-agents (fence_*) are supported";
 }
 
-static void read_device(struct translation *t, xmlNode *e, struct device *ret)
+/* With these agents a node ends itself, through the daemon sbd and a watchdog. */
+static bool is_sbd(const struct translation *t, xmlNode *e)
+{
+	static const char *const agents[] = { "external/sbd", "fence_sbd", "fence_watchdog" };
+
+	return cib_is(e, "primitive") && IS_ONE_OF(cib_peek(primitive_agent(t, e), "type", ""), agents);
+}
+
+static void read_device(struct translation *t, xmlNode *e, int timeout_s, struct device *ret)
 {
 	_cleanup_(elements_done) struct elements params = { 0 }, meta = { 0 };
 	const char *agent = cib_take(primitive_agent(t, e), "type", ""), *why = check_agent(agent);
-	int timeout_s = pairs_seconds(&t->options, "stonith-timeout", 0);
 
 	(void)cib_take(primitive_agent(t, e), "class", NULL);
 	resource_collect_meta(t, e, &meta);
 	if (!t->fencing || strieq(pairs_text(&meta, "target-role", ""), "Stopped")) {
-		cib_note(&t->cib, e, "not imported, because %s", t->fencing ? "the device is stopped" : "stonith-enabled is false");
+		cib_note(&t->cib, e, "not imported, because %s", t->fencing ? "the device is stopped" : "fencing is disabled");
+		cib_take_all(e);
+		return;
+	}
+	if (is_sbd(t, e)) {
+		cib_note(&t->cib, e, "sbd is not needed: a node that loses its lease stops itself.  Give each node a watchdog (failfastd(1m)); "
+			 "a disk of sbd can become a quorum device (clquorum(1m))");
 		cib_take_all(e);
 		return;
 	}
@@ -146,6 +157,8 @@ static bool add_topology(struct translation *t, const struct cib_node *node, str
 			cib_take_all(e);
 			if (device)
 				add_level(t, node, ++level, device, e);
+			else if (is_sbd(t, cib_find(&t->cib, cib_peek(e, "devices", ""))))
+				cib_note(&t->cib, e, "not needed, because its device is sbd");
 			else
 				cib_lose(&t->cib, e, "a fence level must have exactly one device, and that device must be imported");
 		}
@@ -155,9 +168,10 @@ static bool add_topology(struct translation *t, const struct cib_node *node, str
 void translate_fencing(struct translation *t)
 {
 	_cleanup_free_ struct device *devices = xcalloc(t->device_count, sizeof *devices);
+	int timeout_s = pairs_seconds(&t->options, pairs_choose(&t->options, "fencing-timeout", "stonith-timeout"), 0);
 
 	for (size_t i = 0; i < t->device_count; i++)
-		read_device(t, t->devices[i], &devices[i]);
+		read_device(t, t->devices[i], timeout_s, &devices[i]);
 	for (size_t n = 0; n < t->node_count; n++) {
 		unsigned level = 0;
 

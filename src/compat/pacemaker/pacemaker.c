@@ -58,7 +58,7 @@ static int translate(struct translation *t, json_t **ret, struct err *err)
 	if (count_primitives(resources) > CIB_PRIMITIVES_MAX || xmlChildElementCount(resources) > CIB_PRIMITIVES_MAX)
 		return err_set(err, -EINVAL, "it has more than %d resources; import it in parts", CIB_PRIMITIVES_MAX);
 	(void)cib_pairs(&t->cib, cib_child(t->cib.configuration, "crm_config"), "cluster_property_set", &t->options);
-	t->fencing = pairs_bool(&t->options, "stonith-enabled", true);
+	t->fencing = pairs_bool(&t->options, pairs_choose(&t->options, "fencing-enabled", "stonith-enabled"), true);
 	translate_resources(t);
 	translate_constraints(t);
 	translate_fencing(t);

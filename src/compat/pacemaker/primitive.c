@@ -138,7 +138,10 @@ static void read_on_fail(struct primitive *p, xmlNode *op, const char *action, c
 		if (streq(action, modes[i].action) && streq(on_fail, modes[i].on_fail) &&
 		    (!modes[i].mode || set_property(p, "Failover_mode", modes[i].mode)))
 			return;
-	if (on_fail)
+	if (on_fail && streq(on_fail, "fence") && (streq(action, "start") || set_property(p, "Retry_count", "0")))
+		cib_note(&p->t->cib, op ? op : pair, "on-fail=fence for %s: the group moves at the first failure%s", action,
+			 p->t->fencing ? "; the node panics only if the stop fails, too" : "");
+	else if (on_fail)
 		cib_lose(&p->t->cib, op ? op : pair, "on-fail=%s for %s has no counterpart; see Failover_mode in r_properties(5)", on_fail, action);
 }
 

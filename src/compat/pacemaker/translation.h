@@ -40,7 +40,7 @@ struct translation {
 	json_t         *tables, *infrastructure /* one of the tables */;
 	json_t         *types;          /* name -> {"rtr"} or {"error"} */
 	json_t         *names;          /* the names given so far, as keys */
-	bool            fencing;        /* stonith-enabled */
+	bool            fencing;        /* fencing-enabled */
 	struct cib_node     nodes[CIB_NODES_MAX];
 	struct cib_group    groups[CIB_PRIMITIVES_MAX];
 	struct cib_resource resources[CIB_PRIMITIVES_MAX];
