@@ -5,6 +5,7 @@
 #include "base/macros.h"
 #include "cmd/cmd.h"
 #include "cmd/common/options.h"
+#include "cmd/common/output.h"
 
 static int usage(FILE *to)
 {
@@ -20,6 +21,8 @@ static int usage(FILE *to)
 
 static int run_command(const struct command_entry *entry, int argc, char **argv)
 {
+	if (entry->family || (entry->command && !entry->command->api))  /* agents read exact values */
+		output_escape_controls();
 	if (entry->family)
 		return family_main(entry->family, argc, argv);
 	if (entry->older && argc > 1 && argv[1][0] != '-')

@@ -18,7 +18,7 @@ command_sources = files(command_files, 'commands.c', '../node/clusterd/epoch_fil
 foreach room, names : {
   'agents': ['builder', 'builder_import', 'template'],
   'cluster': ['cluster_manager', 'cluster_timers', 'measured_delays'],
-  'common': ['cl_print', 'client', 'dialogue', 'edits', 'objects', 'options', 'print', 'props', 'view'],
+  'common': ['cl_print', 'client', 'dialogue', 'edits', 'objects', 'options', 'output', 'print', 'props', 'view'],
   'config': ['apply', 'change', 'config_text', 'converge', 'converge_cluster', 'converge_devices', 'converge_groups', 'converge_wanted',
     'export_file', 'history', 'import', 'show_schema', 'stages', 'tables', 'xml_export', 'xml_input', 'xml_tables'],
   'disks': ['device_add', 'device_groups', 'disk_pair', 'disks', 'global_devices'],

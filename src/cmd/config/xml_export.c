@@ -33,6 +33,8 @@ static void set(xmlNode *node, const char *name, const char *value)
 	for (char *s = text; *s; s++)
 		if ((unsigned char)*s < ' ' && !strchr("\n\r\t", *s))
 			*s = ' ';
+		else if (text_after(s, "\uFFFE") || text_after(s, "\uFFFF"))
+			memcpy(s, "\uFFFD", strlen("\uFFFD"));
 	xmlSetProp(node, BAD_CAST name, BAD_CAST text);
 }
 

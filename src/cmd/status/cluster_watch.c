@@ -5,6 +5,7 @@
 
 #include "base/plain.h"
 #include "cmd/cluster/cluster.h"
+#include "cmd/common/output.h"
 #include "cmd/status/overview.h"
 #include "cmd/common/cl_print.h"
 #include "cmd/common/client.h"
@@ -176,6 +177,8 @@ int cluster_watch(const struct cmdline *line)
 
 	if (r != EXIT_OK)
 		return r;
+	if (w.mode == IN_PLACE)
+		output_allow_controls();
 	(void)setvbuf(stdout, picture, _IOFBF, sizeof picture);
 	w.mirror = mirror_new(&(struct mirror_config) { uv_default_loop(), on_event, on_state, on_reset, .ctx = &w });
 	if (w.mode == IN_PLACE) {

@@ -10,6 +10,7 @@
 #include "base/varlink.h"
 #include "cmd/common/cl_print.h"
 #include "cmd/common/client.h"
+#include "cmd/common/output.h"
 #include "observe/events/last_panic.h"
 #include "observe/events/problems.h"
 #include "observe/events/status.h"
@@ -272,5 +273,7 @@ void overview_print(const struct cmdline *line, const struct view *view)
 	overview_write(&out, &screen, view, problems);
 	if (!*view->status->waiting_for)
 		add_takeovers(&out, view);
+	if (screen.colour)
+		output_allow_controls();
 	(void)fputs(out.s, stdout);
 }

@@ -1,4 +1,5 @@
 /* cluster timeline: prints past events, one line each. */
+#include "cmd/common/output.h"
 #include "cmd/timeline/timeline_story.h"
 
 #include <errno.h>
@@ -81,6 +82,8 @@ static void print_story(const json_t *story)
 	_cleanup_shape_ const struct timeline *timeline = timeline_read(story);
 	bool colour = isatty(STDOUT_FILENO) && !getenv("NO_COLOR");
 
+	if (colour)
+		output_allow_controls();
 	FOR_ALL(incident, timeline->incidents) {
 		(void)printf("%s", incident == timeline->incidents.v[0] ? "" : "\n");
 		print_incident(incident, colour);
