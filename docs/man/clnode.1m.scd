@@ -75,6 +75,7 @@ Every user can read these properties, so they hold no password. *fence.*_LEVEL_*
 _/etc/cluster/secrets_ that only root can read, and sets *fence.*_LEVEL_*.passwd\_file* to its path. The other nodes fetch the file; copy it yourself to a
 node that runs release 0.1.0. You can also write the password into the first line of such a file on every node, and set *passwd\_file* yourself. In both
 cases the agent gets the option *passwd*. The same holds for tokens and other secrets, unless the agent has an option such as *token\_file* itself.
+Blanks and # in that line belong to the password; a byte order mark and the line end do not.
 
 The file of a password that you replace or remove stays on every node, because *cluster undo* and older exports refer to it. To destroy an old password,
 delete its file on each node. *cluster export --text* has the paths of the files that are in use.

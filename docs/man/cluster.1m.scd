@@ -237,6 +237,8 @@ rtr |
 The value begins after " = " and ends at the end of the line. Write \\n, \\t, \\r and \\\\ for these characters, and \\s for a
 blank at the end. For a value with several lines, begin each line with "|". To create a table, write *new* instead of the generation.
 
+The file is UTF-8 or UTF-16. A comment needs a line of its own: in a value, # is text. *apply* warns of a new value that has a #, or begins with a blank.
+
 # IMPORT FROM PACEMAKER
 
 *primitive*, *template*
@@ -248,6 +250,10 @@ blank at the end. For a value with several lines, begin each line with "|". To c
 *op*, *op_defaults*
 	Start\_timeout and Stop\_timeout; from the first monitor Thorough\_probe\_interval, Probe\_timeout and Check\_level. A resource without a monitor is
 	not monitored. A timeout that the file does not have is the default of the type, not 20 seconds.
+
+*on-fail*
+	For stop, fence is Failover\_mode HARD, and block is SOFT. With fence for start or monitor, the group moves at the first failure (for monitor,
+	Retry\_count is 0); the node panics only if the stop fails, too.
 
 *migration-threshold*, *failure-timeout*, *priority*
 	Retry\_count is one less than the threshold; without one it is 2, not unlimited. Retry\_interval. Priority is 500 more.
@@ -266,7 +272,9 @@ blank at the end. For a value with several lines, begin each line with "|". To c
 	only compare #uname. Failback is TRUE if the best node leads by more than the stickiness.
 
 *stonith*, *fencing-topology*
-	The fence levels (*clnode*(1m)) of the nodes in pcmk\_host\_list, pcmk\_host\_map or the topology. Unless stonith-enabled is false, Failover\_mode is HARD.
+	The fence levels (*clnode*(1m)) of the nodes in pcmk\_host\_list, pcmk\_host\_map or the topology. Unless fencing-enabled is false, Failover\_mode is HARD.
+	Both names of an option are known, such as stonith-enabled and fencing-enabled; the one of Pacemaker 3 wins. The devices external/sbd, fence\_sbd and
+	fence\_watchdog are not needed, because a node that loses its lease stops itself. Give each node a watchdog (*failfastd*(1m)).
 
 A password is neither copied nor printed. Its property names the file /etc/cluster/secrets/_ID_._PARAMETER_, which you create on each node before the import.
 The command knows a secret by the name of the parameter, or by a text such as "password=" in the value. Check the dry run for others.

@@ -8,7 +8,7 @@ r_properties - properties of resources
 
 Some properties exist for every resource. The others exist only if the type declares them in
 its RTR file. The declaration can restrict the values below by DEFAULT, MIN, MAX, MINLENGTH, MAXLENGTH, ARRAY\_MINSIZE, ARRAY\_MAXSIZE
-and TUNABLE. A value is a line of ASCII text. The elements of a list are separated by commas without blanks. Integers have 32 bits.
+and TUNABLE. A value is a line of UTF-8 text. The elements of a list are separated by commas without blanks. Integers have 32 bits.
 
 A type can also declare extension properties, of type BOOLEAN, INT, STRING, STRINGARRAY or ENUM. A property that is declared PER\_NODE
 can have a separate value for each node. name{node}=value sets it for one node or for several, separated by commas; a node is a name or a number.

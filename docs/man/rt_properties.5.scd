@@ -7,7 +7,8 @@ rt_properties - properties of resource types
 # DESCRIPTION
 
 The RTR file of a resource type declares its properties. The administrator can change a few of them after the registration. Names and
-keywords can be in upper or lower case. A method is the path of a program: an absolute path, or a path below RT\_basedir.
+keywords can be in upper or lower case. Text that is not ASCII must be UTF-8, and stand in quotes or in a comment.
+A method is the path of a program: an absolute path, or a path below RT\_basedir.
 
 A type needs a start method (Start or Prenet\_start) and a stop method (Stop or Postnet\_stop). Its full name is vendor.name. If the RTR file has a
 line #$upgrade, the full name includes the version: vendor.name:version. A line #$upgrade\_from has a version and a condition (ANYTIME,

@@ -8,6 +8,7 @@
 
 #include "base/buf.h"
 #include "base/paths.h"
+#include "base/text.h"
 
 static int read_all(int fd, const char *path, size_t limit, char **ret, size_t *ret_len, struct err *err)
 {
@@ -46,6 +47,15 @@ int file_read_given(const char *path, size_t limit, char **ret, size_t *ret_len,
 	if (streq(path, "-"))
 		return read_all(STDIN_FILENO, "standard input", limit, ret, ret_len, err);
 	return file_read(path, limit, ret, ret_len, err);
+}
+
+int file_read_text(const char *path, size_t limit, char **ret, struct err *err)
+{
+	_cleanup_free_ char *bytes = NULL;
+	size_t len = 0;
+	int r = file_read(path, limit, &bytes, &len, err);
+
+	return r < 0 ? r : text_decode(bytes, len, path, ret, err);
 }
 
 int file_write_fd(int fd, const char *data, size_t len)

@@ -8,6 +8,8 @@
 int file_read(const char *path, size_t limit, char **ret, size_t *ret_len, struct err *err);
 /* The same; "-" means standard input. */
 int file_read_given(const char *path, size_t limit, char **ret, size_t *ret_len, struct err *err);
+/* For a file that people write: file_read(), then text_decode() of text.h. */
+int file_read_text(const char *path, size_t limit, char **ret, struct err *err);
 /* Writes a temporary file, then fsync, rename, and fsync of the directory, which is created if missing.  replace false: -EEXIST when the file exists.
  */
 int file_write(const char *path, const void *data, size_t len, mode_t mode, bool replace, struct err *err);

@@ -2,19 +2,20 @@
 
 #include <stdio.h>
 
-/* Length of the character at s in bytes; 0: the byte must be escaped. */
-static size_t plain_length(const unsigned char *s)
+#include "base/text.h"
+
+size_t plain_length(const char *text)
 {
-	size_t n = *s < 0x80 ? 1 : *s >= 0xc2 && *s < 0xe0 ? 2 : *s >= 0xe0 && *s < 0xf0 ? 3 : *s >= 0xf0 && *s < 0xf5 ? 4 : 0;
+	const unsigned char *s = (const unsigned char *)text;
+	size_t n = utf8_length(text);
 
 	if (n == 1)
 		return *s >= ' ' && *s != 0x7f;
-	for (size_t i = 1; i < n; i++)
-		if ((s[i] & 0xc0) != 0x80)
-			return 0;
 	if (n == 2 && *s == 0xc2 && s[1] < 0xa0)                        /* U+0080 to U+009F are control characters */
 		return 0;
 	if (n == 3 && *s == 0xe2 && s[1] == 0x80 && (s[2] == 0xa8 || s[2] == 0xa9))     /* line and paragraph separators */
+		return 0;
+	if (n == 3 && *s == 0xef && s[1] == 0xbf && s[2] >= 0xbe)       /* XML cannot have U+FFFE and U+FFFF */
 		return 0;
 	return n;
 }
@@ -25,8 +26,8 @@ void plain_copy(char *to, size_t size, const char *from)
 	char code[5];
 
 	while (*s) {
-		size_t n = plain_length(s), len = n;
 		const char *text = (const char *)s;
+		size_t n = plain_length(text), len = n;
 
 		if (n == 0) {
 			(void)snprintf(code, sizeof code, *s == '\n' ? "\\n" : *s == '\t' ? "\\t" : "\\x%02x", *s);

@@ -6,6 +6,9 @@
 #include <unistd.h>
 
 #include "base/buf.h"
+#include "base/text.h"
+
+#define SECRET_BYTES_MAX (2 * (SECRET_LINE_MAX + 2))    /* the longest line in UTF-16, with byte order mark and line end */
 
 static bool ends_in(const char *s, size_t n, const char *end)
 {
@@ -153,9 +156,30 @@ int secret_file_check(int fd, const char *path, struct err *err)
 	return 0;
 }
 
+/* What follows the first line need not be text. */
+static int take_first_line(const char *bytes, size_t len, const char *path, char *ret_line, struct err *err)
+{
+	char text[TEXT_DECODED_SIZE(SECRET_BYTES_MAX)];
+	struct err why;
+	bool is_text = text_decode_into(bytes, len, text, &why) == 0;
+	size_t n = strcspn(text, "\r\n");
+	int r = 0;
+
+	if (!is_text && !text[n])
+		r = err_set(err, -EINVAL, "%s: %s", path, why.text);
+	else if (!n || n > SECRET_LINE_MAX)
+		r = err_set(err, -EINVAL, "%s must begin with a line of 1 to %d bytes", path, SECRET_LINE_MAX);
+	n = r < 0 ? 0 : n;
+	memcpy(ret_line, text, n);
+	ret_line[n] = '\0';
+	explicit_bzero(text, sizeof text);
+	return r;
+}
+
 int secret_file_line(const char *path, char ret_line[static SECRET_LINE_MAX + 2], struct err *err)
 {
 	_cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK);
+	char bytes[SECRET_BYTES_MAX];
 	ssize_t n;
 	int r;
 
@@ -164,14 +188,19 @@ int secret_file_line(const char *path, char ret_line[static SECRET_LINE_MAX + 2]
 	r = secret_file_check(fd, path, err);
 	if (r < 0)
 		return r;
-	n = read(fd, ret_line, SECRET_LINE_MAX + 1);
+	n = read(fd, bytes, sizeof bytes);
 	if (n < 0)
 		return err_set(err, -errno, "cannot read %s: %s", path, strerror(errno));
-	ret_line[n] = '\0';
-	ret_line[strcspn(ret_line, "\r\n")] = '\0';
-	if (!*ret_line || strlen(ret_line) > SECRET_LINE_MAX)
-		return err_set(err, -EINVAL, "%s must begin with a line of 1 to %d bytes", path, SECRET_LINE_MAX);
-	return 0;
+	r = take_first_line(bytes, (size_t)n, path, ret_line, err);
+	explicit_bzero(bytes, sizeof bytes);
+	return r;
+}
+
+const char *secret_doubt(const char *line)
+{
+	if (strchr(TEXT_BLANKS, *line) || strchr(TEXT_BLANKS, line[strlen(line) - 1]))
+		return "begins or ends with a blank";
+	return text_after(line, "# ") || strstr(line, " # ") ? "seems to have a comment" : NULL;
 }
 
 int secret_file_read(const char *path, char **ret_line, struct err *err)

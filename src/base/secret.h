@@ -32,3 +32,5 @@ int  secret_file_check(int fd, const char *path, struct err *err);
 int  secret_file_read(const char *path, char **ret_line, struct err *err);
 /* The same without allocating memory. */
 int  secret_file_line(const char *path, char ret_line[static SECRET_LINE_MAX + 2], struct err *err);
+/* Why the line of such a file may be more than the secret that its author meant; NULL: no reason. */
+const char *secret_doubt(const char *line);

@@ -144,6 +144,15 @@ def test_an_agent_that_needs_its_password_for_every_action(bench):
     assert bench.run("fence", settings) == {"by": "fence_a"}
 
 
+def test_the_agent_gets_the_bytes_of_the_password(bench):
+    bench.agent()
+    settings = {"1.agent": "fence_a", "1.passwd_file": bench.secret("")}
+    for saved, given in (b"p\xe4ss\n", b"p\xe4ss"), ("päss\r\n".encode("utf-16"), "päss".encode()):
+        (bench.root / "secret").write_bytes(saved)
+        assert bench.run("fence", settings) == {"by": "fence_a"}
+        assert b"passwd=" + given in (bench.root / "input").read_bytes().split(b"\n")
+
+
 def test_only_fabric_devices_unfence(bench):
     bench.agent()
     bench.agent("fence_b", actions=FABRIC)

@@ -156,6 +156,17 @@ def test_wrong_settings_change_nothing(manager):
     manager.wait_alive("node3")
 
 
+def test_settings_as_people_save_them(manager):
+    def save(change):
+        manager.lab.sh("node3", f"{change} </tmp/settings >/etc/cluster/web/settings.json")
+    manager.lab.sh("node3", "cp /etc/cluster/web/settings.json /tmp/settings")
+    save("(echo; sed 's/^/# /')")
+    assert "settings.json: it is not a JSON object: line 2" in do(manager.cluster, "cluster manager --port 3000", 37, "node3")
+    save(r"sed 's/$/ \r/; 1s/^/\xef\xbb\xbf/'")
+    do(manager.cluster, "cluster manager --port 3000", node="node3")
+    manager.wait_alive("node3")
+
+
 def test_it_listens_on_loopback_without_settings(manager):
     def listens_on(address):
         return address in manager.lab.sh("node3", "ss -Hltn sport = 3000")

@@ -197,7 +197,7 @@ def test_commit_that_fails_in_the_middle(root, run):    # noqa: F811
     ("[rgm_rg_a] old\n", 'line 1: the name of the table is followed by "generation NUMBER" or "new"'),
     ("[rgm_rg_a] new\n[rgm_rg_a] new\n", "line 2: the table has two sections"),
     ("[rgm_rg_a] new\n\n# x\nrg.managed\n", "line 4: this is neither"),
-    ("[rgm_rg_a] new\nrg.managed=TRUE\n", "line 2: this is neither"),
+    ("[rgm_rg_a] new\nrg.managed: TRUE\n", "line 2: this is neither"),
     ("[rgm_rg_a] new\nrg.managed = TRUE\nrg.managed = TRUE\n", "line 3: the key appears twice"),
     ("[rgm_rg_a] new\nrg.prop.x = \\q\n", "line 2: the value has a broken escape"),
     ("[rgm_rg_a] new\nrg.prop.x |\nrg.managed = TRUE\n", 'line 3: a line that begins with "|" was expected'),

@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "base/json.h"
+#include "base/text.h"
 #include "cmd/config/config_text.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
@@ -20,21 +21,20 @@ static char *print(const json_t *tables)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	/* The buffer has exactly the size of the input, so that a read beyond its end is noticed. */
-	_cleanup_free_ char *text = xcalloc(size, 1);
+	_cleanup_free_ char *text = NULL;
 	json_t *tables = NULL, *again = NULL;
 	struct err err = { 0 };
 	int r;
 
-	if (size)
-		memcpy(text, data, size);
-	r = config_text_parse(text, size, &tables, &err);
+	if (text_decode(size ? (const char *)data : "", size, "input", &text, NULL) < 0)
+		return 0;
+	r = config_text_parse(text, &tables, NULL, &err);
 	assert(r == 0 || (r == -22 && !tables && err.text[0] && !strchr(err.text, '\n')));
 	if (r < 0)
 		return 0;
 	_cleanup_free_ char *printed = print(tables);
 
-	if (config_text_parse(printed, strlen(printed), &again, &err) < 0)
+	if (config_text_parse(printed, &again, NULL, &err) < 0)
 		(void)fprintf(stderr, "%s\n%s", err.text, printed);     /* the assertion below aborts */
 	assert(again);
 	_cleanup_free_ char *printed_again = print(again);

@@ -40,8 +40,8 @@ allowed = {
 # does not renew its lease.  MAY_BLOCK: file -> (calls that are allowed there, reason).
 BLOCKING = """getpwuid getpwnam getgrnam getgrgid getgrouplist initgroups getaddrinfo getnameinfo gethostbyname connect
 open openat fopen opendir fgets getline read write fsync fdatasync sync rename renameat unlink unlinkat mkdir mkdirat stat access
-scan_text scan_process SCAN_LINE FOR_NAMES FOR_LINES FOR_WORDS
-path_mkdirs file_read file_write file_write_fd file_replace file_put program_start program_run program_run_on program_do json_load_file json_loadfd json_dump_file uv_spawn posix_spawn execl execv execvp execve fork vfork waitpid wait poll
+pnm_files_read scan_text scan_process SCAN_LINE FOR_NAMES FOR_LINES FOR_WORDS
+path_mkdirs file_read file_read_text file_write file_write_fd file_replace file_put program_start program_run program_run_on program_do json_load_file json_loadfd json_dump_file uv_spawn posix_spawn execl execv execvp execve fork vfork waitpid wait poll
 flock lockf vl_conn_open vl_conn_send vl_conn_recv vl_call_sync pthread_join pthread_cond_wait log_flush
 cpg_model_initialize cpg_local_get cpg_join cpg_leave cmap_initialize_map cmap_get cmap_get_uint8 cmap_get_uint32 corosync_cfg_initialize
 corosync_cfg_reload_config""".split()
@@ -52,8 +52,8 @@ MAY_BLOCK = {
                                'this node has no lease at that time; poll does not wait'),
     'src/base/door.c': ('path_mkdirs stat unlink', 'on /run, which is in memory'),
     'src/base/names.c': ('open getpwuid getgrnam fork waitpid', 'in the helper process, or before the loop when it is started'),
-    'src/network/pnm/publicnet.c': ('FOR_LINES scan_text', 'on /proc; pnmconfig and pnmparams, before the loop and for pnmset'),
-    'src/node/clusterd/boot_mounts.c': ('open access', 'on a worker'),
+    'src/network/pnm/publicnet.c': ('FOR_LINES pnm_files_read', 'on /proc; the files before the loop, for pnmset, or on a worker'),
+    'src/node/clusterd/boot_mounts.c': ('open access scan_text', 'on a worker; scan_text on /run, which is in memory'),
     'src/node/clusterd/corosync_stats.c': ('cmap_initialize_map cmap_get', 'on a worker'),
     'src/node/clusterd/delay_watch.c': ('file_read file_write rename', 'writing is on a worker; the rest is before the loop'),
     'src/node/clusterd/devices.c': ('access', 'before the loop'),

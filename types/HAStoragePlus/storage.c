@@ -4,8 +4,11 @@
 #include <stdio.h>
 
 #include "base/disk_names.h"
+#include "base/file.h"
 #include "base/paths.h"
 #include "api/lib/ask.h"
+
+#define TABLE_BYTES_MAX (16u << 20)
 
 static const char *const tables[] = { "/etc/fstab", "/etc/vfstab" };
 
@@ -39,20 +42,15 @@ enum storage_action storage_decide(int result, bool reboot, int64_t restarts, in
 	return reboot ? STORAGE_REBOOT : STORAGE_FAILOVER;
 }
 
-/* "": the node has no such file. */
-static char *read_file(const char *path)
+/* -ENOENT: the node has no such file, or the file has no such line. */
+static int find_in_file(const char *path, const char *point, struct mount_line *ret, struct err *err)
 {
-	FILE *f = fopen(path, "re");
-	char *text = NULL;
-	size_t size = 0;
+	_cleanup_free_ char *text = NULL;
+	int r = file_read_text(path, TABLE_BYTES_MAX, &text, err);
 
-	if (f && getdelim(&text, &size, '\0', f) < 0) {
-		free(text);
-		text = NULL;
-	}
-	if (f)
-		(void)fclose(f);
-	return text ? text : xstrdup("");
+	if (r == -EINVAL)       /* such as a link to /dev/null */
+		return -ENOENT;
+	return r < 0 ? r : mount_table_find(text, path, point, ret, err);
 }
 
 /* A file system that one node mounts is on the node that has the disk, so it needs no server in between. */
@@ -69,9 +67,8 @@ int storage_line(const char *point, struct mount_line *ret, const char **ret_fil
 	int found = -ENOENT;
 
 	for (size_t i = 0; i < ARRAY_SIZE(tables); i++) {
-		_cleanup_free_ char *text = read_file(tables[i]);
 		_cleanup_(mount_line_done) struct mount_line line = { 0 };
-		int r = mount_table_find(text, tables[i], point, &line, err);
+		int r = find_in_file(tables[i], point, &line, err);
 
 		if (r == -ENOENT)
 			continue;

@@ -241,7 +241,9 @@ static int read_list(scds_handle_t h, const char *path, struct gds_commands *ret
 		return 1;
 	}
 	while (ret->n >= 0 && (n = getline(&line, &cap, f)) >= 0) {
-		line[strcspn(line, "\n")] = '\0';
+		line[strcspn(line, "\r\n")] = '\0';
+		if (ret->n == 0 && strncmp(line, "\xEF\xBB\xBF", 3) == 0)       /* a byte order mark */
+			memmove(line, line + 3, strlen(line + 3) + 1);
 		if (ret->n == 0 && strncmp(line, "#!", 2) == 0) {
 			scds_syslog(LOG_ERR, "Start_command: the script %s is not executable: use chmod +x", path);
 			break;

@@ -44,17 +44,12 @@ static int write_copy(const struct method *m, const struct mount_table *table, s
 static int read_copy(const struct method *m, struct mount_table *ret, struct err *err)
 {
 	_cleanup_free_ char *path = hads_vfstab(m->rg), *text = NULL;
-	size_t size = 0;
-	FILE *f = fopen(path, "re");
-	ssize_t n;
-	int r;
+	int r = file_read_text(path, 1u << 20, &text, err);
 
 	ret->n = 0;
-	if (!f)
-		return errno == ENOENT ? 0 : err_set(err, -errno, "cannot read %s: %s", path, strerror(errno));
-	n = getdelim(&text, &size, '\0', f);
-	(void)fclose(f);
-	r = n > 0 ? mount_table_read(text, "\n", ret, err) : 0;
+	if (r < 0)
+		return r == -ENOENT ? 0 : r;
+	r = mount_table_read(text, "\n", ret, err);
 	return r < 0 ? err_prefix(err, r, "%s", path) : 0;
 }
 

@@ -3,8 +3,10 @@
 #include <errno.h>
 #include <inttypes.h>
 
+#include "base/plain.h"
+#include "base/text.h"
+
 #define ALNUM    "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
-#define BLANKS   " \t\r"
 #define EVERYONE "*"
 #define NOBODY   65534
 
@@ -26,11 +28,20 @@ static bool consists_of(const char *text, const char *allowed)
 	return *text && !text[strspn(text, allowed)];
 }
 
+/* Other characters of ASCII mean something to exportfs or Ganesha. */
+static bool is_path(const char *path)
+{
+	for (const char *s = path; *s; s += plain_length(s))
+		if (plain_length(s) < 2 && !strchr(ALNUM "/-_.+", *s))
+			return false;
+	return *path == '/';
+}
+
 static int split_words(const char *p, struct strlist *words, struct err *err)
 {
-	while (*(p += strspn(p, BLANKS)) && *p != '#') {
+	while (*(p += strspn(p, TEXT_BLANKS)) && *p != '#') {
 		bool quoted = *p == '"' || *p == '\'';
-		const char *end = quoted ? strchr(p + 1, *p) : p + strcspn(p, BLANKS);
+		const char *end = quoted ? strchr(p + 1, *p) : p + strcspn(p, TEXT_BLANKS);
 
 		if (!end)
 			return err_set(err, -EINVAL, "a closing quote is missing");
@@ -101,8 +112,8 @@ static int parse_share(const struct strlist *words, struct share *share, struct 
 	if ((!streq(words->v[0], "share") && !streq(words->v[0], "/usr/sbin/share")) || i + 1 != words->n)
 		return err_set(err, -EINVAL, "write share [-F nfs] [-o OPTIONS] [-d TEXT] PATH");
 	share->path = words->v[i];
-	if (*share->path != '/' || !consists_of(share->path, ALNUM "/-_.+"))
-		return err_set(err, -EINVAL, "the path must be absolute, and consist of letters, digits and /-_.+");
+	if (!is_path(share->path))
+		return err_set(err, -EINVAL, "the path must be absolute, and consist of letters, digits and /-_.+, in UTF-8");
 	for (i = 0; i < options.n; i++)
 		if (parse_option(options.v[i], share, err) < 0)
 			return -EINVAL;
@@ -191,12 +202,9 @@ static int translate_line(const char *line, struct exports *exports, struct err 
 
 int dfstab_translate(const char *text, struct exports *exports, struct err *err)
 {
-	_cleanup_(strlist_done) struct strlist lines = { 0 };
-
-	strlist_split(&lines, text, "\n");
-	for (size_t i = 0; i < lines.n; i++)
-		if (translate_line(lines.v[i], exports, err) < 0)
-			return err_prefix(err, -EINVAL, "line %zu", i + 1);
+	FOR_TEXT_LINES(line, text)
+		if (translate_line(line.text, exports, err) < 0)
+			return err_prefix(err, -EINVAL, "line %u", line.number);
 	return exports->paths.n ? 0 : err_set(err, -EINVAL, "there is no share command; add one");
 }
 

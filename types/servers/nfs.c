@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <sys/stat.h>
 
+#include "base/file.h"
 #include "base/paths.h"
 #include "servers/dfstab.h"
 #include "servers/server.h"
@@ -69,22 +70,23 @@ static int check_share(const char *path, struct err *err)
 	return streq(real, path) ? 0 : err_set(err, -EINVAL, "write the real path %s instead of %s", real, path);
 }
 
+#define DFSTAB_BYTES_MAX (16u << 20)
+
 static int read_dfstab(struct agent *a, struct exports *exports, struct err *err)
 {
 	const char *path = admin_path(a, "dfstab");
 	_cleanup_free_ char *text = NULL;
-	FILE *file = fopen(path, "re");
 	struct stat st;
-	size_t size = 0;
 	int r;
 
-	if (!file)
+	if (stat(path, &st) < 0)
 		return err_set(err, -errno, "cannot read %s: %s; create it, or make the resource depend on its storage", path, strerror(errno));
-	if (fstat(fileno(file), &st) < 0 || st.st_uid != 0 || (st.st_mode & S_IWOTH))
-		r = err_set(err, -EPERM, "it must belong to root, and other users must not be able to write it");
-	else
-		r = dfstab_translate(getdelim(&text, &size, '\0', file) > 0 ? text : "", exports, err);
-	fclose(file);
+	if (st.st_uid != 0 || (st.st_mode & S_IWOTH))
+		return err_set(err, -EPERM, "%s: it must belong to root, and other users must not be able to write it", path);
+	r = file_read_text(path, DFSTAB_BYTES_MAX, &text, err);
+	if (r < 0)
+		return r;
+	r = dfstab_translate(text, exports, err);
 	for (size_t i = 0; i < exports->paths.n && r == 0; i++)
 		r = check_share(exports->paths.v[i], err);
 	return r < 0 ? err_prefix(err, r, "%s", path) : 0;

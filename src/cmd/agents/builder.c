@@ -11,6 +11,7 @@
 #include "base/file.h"
 #include "base/paths.h"
 #include "base/program.h"
+#include "base/text.h"
 #include "cmd/agents/template.h"
 
 #define CONFIG_FILE   "rtconfig"
@@ -178,39 +179,36 @@ static char *config_text(const struct agent *agent)
 	return buf_take(&b);
 }
 
-static int config_line(struct agent *agent, const char *path, size_t number, const char *line, struct err *err)
+static int config_line(struct agent *agent, const char *path, size_t number, char *line, struct err *err)
 {
 	_cleanup_(strlist_done) struct strlist words = { 0 };
-	size_t key = strcspn(line, "=");
+	const char *value;
 	int r;
 
-	if (!*line || *line == '#')
-		return 0;
+	text_cut_comment(line);
+	value = text_cut_value(line);
 	for (size_t i = 0; i < SET_COUNT; i++) {
-		if (strlen(settings[i].key) != key || strncmp(line, settings[i].key, key) != 0 || !line[key])
+		if (!value || !strieq(line, settings[i].key))
 			continue;
-		r = words_split(line + key + 1, &words, err);
+		r = words_split(value, &words, err);
 		if (r == 0 && words.n > 1)
 			r = err_set(err, -EINVAL, "more than one word; quote the value");
 		if (r == 0)
 			r = agent_set(agent, (enum setting)i, words.n ? words.v[0] : "", err);
 		return r < 0 ? err_prefix(err, r, "%s:%zu: %s", path, number, settings[i].key) : 0;
 	}
-	return err_set(err, -EINVAL, "%s:%zu: unknown setting \"%.*s\"", path, number, (int)key, line);
+	return err_set(err, -EINVAL, "%s:%zu: unknown setting \"%s\"", path, number, line);
 }
 
 static int config_read(struct agent *agent, const char *dir, struct err *err)
 {
 	_cleanup_free_ char *path = xasprintf("%s/" CONFIG_FILE, dir), *text = NULL;
-	_cleanup_(strlist_done) struct strlist lines = { 0 };
-	size_t len;
-	int r = file_read(path, CONFIG_MAX, &text, &len, err);
+	int r = file_read_text(path, CONFIG_MAX, &text, err);
 
 	if (r < 0)
 		return r;
-	strlist_split(&lines, text, "\n");
-	for (size_t i = 0; i < lines.n && r == 0; i++)
-		r = config_line(agent, path, i + 1, lines.v[i], err);
+	FOR_TEXT_LINES(line, text)
+		r = r ?: config_line(agent, path, line.number, line.text, err);
 	if (r == 0 && (agent_is(agent, SET_VENDOR, "") || agent_is(agent, SET_NAME, "")))
 		r = err_set(err, -EINVAL, "%s: RT_VENDOR and RT_NAME are missing", path);
 	return r;

@@ -38,14 +38,13 @@ static int read_wrapper(const struct cmdline *line, struct agent *agent, struct 
 {
 	_cleanup_free_ char *text = NULL, *copy = NULL;
 	const char *path = cmdline_get(line, OPT_UNIT);
-	size_t len;
 	int r;
 
 	if (cmdline_has(line, OPT_CONTAINER))
 		return agent_from_container(agent, cmdline_get(line, OPT_CONTAINER), &w->run, &w->stop, &w->notes, err);
 	if (!path)
 		return 0;
-	r = file_read(path, UNIT_MAX, &text, &len, err);
+	r = file_read_text(path, UNIT_MAX, &text, err);
 	if (r < 0)
 		return r;
 	copy = xstrdup(path);

@@ -83,13 +83,13 @@ static int read_here(struct table *t, const char *path, bool lenient)
 	_cleanup_free_ char *text = NULL;
 	struct err err = { 0 };
 	size_t len;
-	int r = file_read(path, CCR_TABLE_BYTES_MAX, &text, &len, &err);
+	int r = lenient ? file_read_text(path, CCR_TABLE_BYTES_MAX, &text, &err) : file_read(path, CCR_TABLE_BYTES_MAX, &text, &len, &err);
 
 	if (r == -ENOENT)
 		return EXIT_OK;
 	t->there = true;
 	if (r == 0)
-		r = lenient ? ccr_parse_lenient(text, len, &t->gen, &t->before, &err) : ccr_parse(text, len, &t->gen, &t->before, &err);
+		r = lenient ? ccr_parse_lenient(text, strlen(text), &t->gen, &t->before, &err) : ccr_parse(text, len, &t->gen, &t->before, &err);
 	if (r == 0)
 		return EXIT_OK;
 	_cleanup_free_ char *said = xasprintf("%.800s", err.text);
@@ -279,7 +279,6 @@ static int replace_table(const struct cmdline *line)
 	_cleanup_free_ char *text = NULL;
 	struct err err = { 0 };
 	uint64_t gen;
-	size_t len;
 	int r = table_open(&t, line, "replace");
 
 	if (r != EXIT_OK)
@@ -287,9 +286,9 @@ static int replace_table(const struct cmdline *line)
 	if (!t.data)
 		return fail(&t, "there is no such table; \"ccradm addtab\" creates it");
 	json_decref(TAKE_PTR(t.data));
-	if (file_read(cmdline_get(line, 'i'), CCR_TABLE_BYTES_MAX, &text, &len, &err) < 0)
+	if (file_read_text(cmdline_get(line, 'i'), CCR_TABLE_BYTES_MAX, &text, &err) < 0)
 		return fail(&t, err.text);
-	if (ccr_parse_lenient(text, len, &gen, &t.data, &err) < 0 || !t.data)
+	if (ccr_parse_lenient(text, strlen(text), &gen, &t.data, &err) < 0 || !t.data)
 		return fail(&t, err.text[0] ? err.text : "the file says that the table is removed; use remtab");
 	return table_write(&t);
 }

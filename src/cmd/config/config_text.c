@@ -6,6 +6,7 @@
 #include <stdio.h>
 
 #include "base/json.h"
+#include "base/text.h"
 
 static const struct { char plain, letter; } escapes[] = { { '\n', 'n' }, { '\t', 't' }, { '\r', 'r' }, { '\\', '\\' } };
 
@@ -110,11 +111,21 @@ struct parser {
 	struct buf value;
 	bool    any_line;
 	unsigned line;
+	json_t *warnings;
 };
 
 static int wrong(const struct parser *p, struct err *err, const char *what)
 {
 	return err_set(err, -EINVAL, "line %u: %s", p->line, what);
+}
+
+static void warn(const struct parser *p, const char *what)
+{
+	const char *table = ju_str(json_array_get(p->tables, json_array_size(p->tables) - 1), "table", "");
+	_cleanup_free_ char *text = xasprintf("line %u: %s", p->line, what);
+
+	if (p->warnings)
+		ju_push(p->warnings, ju_pack("{ss,ss,ss}", "table", table, "key", p->key, "text", text));
 }
 
 static int end_of_value(struct parser *p, struct err *err)
@@ -133,25 +144,27 @@ static int end_of_value(struct parser *p, struct err *err)
 	return r;
 }
 
-static int take_section(struct parser *p, const char *s, size_t len, struct err *err)
+static int take_section(struct parser *p, char *s, struct err *err)
 {
-	static const char generation[] = "generation ";
-	const char *close = memchr(s, ']', len), *rest = close ? close + 1 : NULL;
-	_cleanup_free_ char *table = close ? xstrndup(s + 1, (size_t)(close - s - 1)) : NULL, *text = NULL;
+	static const char generation[] = "generation";
+	char *close = strchr(s, ']'), *text;
+	const char *table = s + 1;
 	int64_t base = 0;
 	json_t *v;
 	size_t i;
 
-	if (!close || rest == s + len || *rest != ' ')
+	if (!close || !strspn(close + 1, TEXT_BLANKS))
 		return wrong(p, err, "a section begins with \"[TABLE] generation NUMBER\" or \"[TABLE] new\"");
-	text = xstrndup(rest + 1, (size_t)(s + len - rest - 1));
-	if (strncmp(text, generation, strlen(generation)) == 0) {
+	*close = '\0';
+	text = close + 1 + strspn(close + 1, TEXT_BLANKS);
+	if (strncasecmp(text, generation, strlen(generation)) == 0 && strspn(text + strlen(generation), TEXT_BLANKS)) {
 		char *end = NULL;
 
-		base = strtoll(text + strlen(generation), &end, 10);
-		if (*end || base <= 0 || !isdigit((unsigned char)text[strlen(generation)]))
+		text += strlen(generation) + strspn(text + strlen(generation), TEXT_BLANKS);
+		base = strtoll(text, &end, 10);
+		if (*end || base <= 0 || !isdigit((unsigned char)*text))
 			return wrong(p, err, "the generation is not a number");
-	} else if (!streq(text, "new")) {
+	} else if (!strieq(text, "new")) {
 		return wrong(p, err, "the name of the table is followed by \"generation NUMBER\" or \"new\"");
 	}
 	json_array_foreach(p->tables, i, v)
@@ -175,69 +188,82 @@ static bool has_key(const json_t *data, const char *key)
 	return json_object_get(data, key);
 }
 
-static int take_pair(struct parser *p, const char *s, size_t len, struct err *err)
+/* The first word, if "=" or "|" follows it; else what comes before the first "=". */
+static size_t key_length(const char *s)
 {
-	size_t n = 0;
+	size_t n = strcspn(s, " \t");
+	char next = s[n + strspn(s + n, " \t")];
 
-	while (n < len && s[n] != ' ')
-		n++;
+	return next == '=' || next == '|' ? n : strcspn(s, " \t=");
+}
+
+/* An export writes the blanks at the beginning of a value, and "#", as they are.  So both belong to the value. */
+static int take_value(struct parser *p, const char *s, struct err *err)
+{
+	s += *s == ' ';
+	s += *s == '\t' ? strspn(s, " \t") : 0;
+	if (*s == ' ')
+		warn(p, "the value begins with a blank; if it should not, write only one blank behind \"=\"");
+	else if (*s == '#' || text_find_comment(s))
+		warn(p, "\"#\" and the rest of the line belong to the value; a comment needs a line of its own");
+	if (unescape(s, strlen(s), &p->value) < 0)
+		return wrong(p, err, "the value has a broken escape");
+	return end_of_value(p, err);
+}
+
+static int take_pair(struct parser *p, char *s, struct err *err)
+{
 	_cleanup_(buf_done) struct buf key = { 0 };
-	const char *op = s + n;
-	size_t rest = len - n;
+	size_t n = key_length(s);
+	char *op = s + n + strspn(s + n, " \t");
 
 	if (!p->now)
 		return wrong(p, err, "this line is before the first section, which begins with \"[TABLE] generation NUMBER\"");
-	if (n == 0 || s[0] == '|' || rest < 2 || (op[1] != '=' && op[1] != '|') || (rest > 2 && op[2] != ' ') || (op[1] == '|' && rest > 2))
+	if (*op == '|')
+		text_cut_comment(op);
+	if (n == 0 || s[0] == '|' || (*op != '=' && !streq(op, "|")))
 		return wrong(p, err, "this is neither \"key = value\" nor \"key |\"");
 	if (unescape(s, n, &key) < 0)
 		return wrong(p, err, "the key has a broken escape");
 	if (has_key(p->now, key.s))
 		return wrong(p, err, "the key appears twice");
 	p->key = buf_take(&key);
-	p->any_line = op[1] == '=';
-	if (op[1] == '|')
-		return 0;
-	if (rest > 3 && unescape(op + 3, rest - 3, &p->value) < 0)
-		return wrong(p, err, "the value has a broken escape");
-	return end_of_value(p, err);
+	p->any_line = *op == '=';
+	return *op == '|' ? 0 : take_value(p, op + 1, err);
 }
 
-static int take_line(struct parser *p, const char *s, size_t len, struct err *err)
+static int take_line(struct parser *p, char *s, struct err *err)
 {
 	int r;
 
-	p->line++;
-	if (p->key && len && s[0] == '|') {
-		if (len > 1 && s[1] != ' ')
+	if (s[0] == '[')
+		text_cut_comment(s);
+	if (!text_is_utf8(s))
+		return wrong(p, err, "this is not UTF-8 text; save the file as UTF-8");
+	if (p->key && s[0] == '|') {
+		if (s[1] && s[1] != ' ' && s[1] != '\t')
 			return wrong(p, err, "\"|\" must be followed by a blank");
 		if (p->any_line)
 			buf_puts(&p->value, "\n");
 		p->any_line = true;
-		return len > 2 && unescape(s + 2, len - 2, &p->value) < 0 ? wrong(p, err, "the value has a broken escape") : 0;
+		return s[1] && unescape(s + 2, strlen(s + 2), &p->value) < 0 ? wrong(p, err, "the value has a broken escape") : 0;
 	}
 	r = end_of_value(p, err);
-	if (r < 0 || len == 0 || s[0] == '#')
+	if (r < 0)
 		return r;
-	return s[0] == '[' ? take_section(p, s, len, err) : take_pair(p, s, len, err);
+	return s[0] == '[' ? take_section(p, s, err) : take_pair(p, s, err);
 }
 
-int config_text_parse(const char *text, size_t len, json_t **ret, struct err *err)
+int config_text_parse(const char *text, json_t **ret, json_t *warnings, struct err *err)
 {
-	struct parser p = { .tables = json_array() };
-	json_t *whole = json_stringn(text, len);        /* only UTF-8 without NUL can be a value */
-	int r = whole && !(len && memchr(text, 0, len)) ? 0 : err_set(err, -EINVAL, "this is not text");
+	struct parser p = { .tables = json_array(), .warnings = warnings };
+	int r = 0;
 
-	json_decref(whole);
-	for (const char *end = text + len; r == 0 && text < end;) {
-		const char *eol = memchr(text, '\n', (size_t)(end - text));
-		size_t n = (size_t)((eol ? eol : end) - text);
-
-		while (n && strchr(" \t\r", text[n - 1]))
-			n--;
-		for (; n && strchr(" \t", *text); n--)
-			text++;
-		r = take_line(&p, text, n, err);
-		text = eol ? eol + 1 : end;
+	FOR_TEXT_LINES(line, text) {
+		p.line = line.number;
+		r = take_line(&p, line.text, err);
+		if (r < 0)
+			break;
 	}
 	if (r == 0)
 		r = end_of_value(&p, err);

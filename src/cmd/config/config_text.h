@@ -21,7 +21,8 @@
 
 /* One section, keys sorted. */
 void config_text_add(struct buf *b, const char *table, int64_t generation, const json_t *data);
-/* *ret: array of ConfigSection (base/shapes/commands.varlink), in the order of the text.  -EINVAL: "line 7: ...". */
-int  config_text_parse(const char *text, size_t len, json_t **ret, struct err *err);
+/* *ret: array of ConfigSection (base/shapes/commands.varlink), in the order of the text.  -EINVAL: "line 7: ...".
+ * The array warnings (may be NULL) gets {table, key, text} for each value that may not be meant as it is read. */
+int  config_text_parse(const char *text, json_t **ret, json_t *warnings, struct err *err);
 /* A value on one line; caller frees. */
 char *config_text_escape(const char *value);

@@ -8,16 +8,17 @@
 #include "base/paths.h"
 #include "base/secret.h"
 #include "base/shapes/commands.h"
+#include "base/text.h"
+#include "cmd/common/output.h"
 #include "cmd/common/view.h"
 #include "cmd/config/config_text.h"
 #include "cmd/config/xml.h"
 #include "core/ccr/schema.h"
 
-#define HEAD		"# The configuration of a cluster: \"cluster apply FILE\" makes it so again."
-#define VERSION_LINE	"# export version "
-#define END_LINE	"# end of export"
-#define BYTE_ORDER_MARK "\xEF\xBB\xBF"
-#define OPT_TEXT	'5'
+#define HEAD	     "# The configuration of a cluster: \"cluster apply FILE\" makes it so again."
+#define VERSION_LINE "# export version "
+#define END_LINE     "# end of export"
+#define OPT_TEXT     '5'
 
 /* ---- writing ---- */
 
@@ -32,6 +33,8 @@ json_t *export_data(const char *table, const json_t *data)
 
 int export_print(const struct cmdline *line, const void *text, size_t len)
 {
+	if (!isatty(STDOUT_FILENO))
+		output_allow_controls();
 	if (fwrite(text, 1, len, stdout) == len && fflush(stdout) == 0)
 		return EXIT_OK;
 	return command_failed(line, EXIT_IO, "write the output", strerror(errno));
@@ -101,13 +104,18 @@ bool export_lacked(const char *key)
 /* What follows these words at the beginning of a line; NULL: no line begins so. */
 static const char *line_after(const char *text, const char *words)
 {
-	for (const char *at = strstr(text, words); at; at = strstr(at + 1, words))
-		if (at == text || at[-1] == '\n')
+	for (const char *at = strstr(text, words); at; at = strstr(at + 1, words)) {
+		const char *start = at;
+
+		while (start > text && strchr(TEXT_BLANKS, start[-1]))
+			start--;
+		if (start == text || start[-1] == '\n')
 			return at + strlen(words);
+	}
 	return NULL;
 }
 
-static int read_version(const char *text, size_t len, struct export_file *file, struct err *err)
+static int read_version(const char *text, struct export_file *file, struct err *err)
 {
 	const char *number = line_after(text, VERSION_LINE);
 	_cleanup_free_ char *word = number ? xstrndup(number, strcspn(number, " \t\r\n")) : xstrdup("1");
@@ -119,20 +127,20 @@ static int read_version(const char *text, size_t len, struct export_file *file, 
 			       word, EXPORT_VERSION);
 	file->is_old_text = !number && line_after(text, HEAD);
 	file->is_cut = number && !line_after(text, END_LINE);
-	if (file->is_cut && text[len - 1] != '\n')
+	if (file->is_cut && !text_ends_with(text, "\n"))
 		return err_set(err, -EBADMSG,
 			       "the export is cut off in the middle of a line; use a whole copy");
 	return 0;
 }
 
-static int read_text(const char *text, size_t len, struct export_file *file, struct err *err)
+static int read_text(const char *text, struct export_file *file, json_t *warnings, struct err *err)
 {
 	_cleanup_json_ json_t *parsed = NULL;
 	_cleanup_shape_ const struct config_section_list *sections = NULL;
-	int r = read_version(text, len, file, err);
+	int r = read_version(text, file, err);
 
 	if (r == 0)
-		r = config_text_parse(text, len, &parsed, err);
+		r = config_text_parse(text, &parsed, warnings, err);
 	sections = config_section_list_read(parsed);
 	FOR_ALL(v, *sections) {
 		if (schema_check_table(v->table, v->data, err) < 0)
@@ -141,6 +149,22 @@ static int read_text(const char *text, size_t len, struct export_file *file, str
 		ju_set_int(file->generations, v->table, v->base);
 	}
 	return r;
+}
+
+/* A value that the cluster has already is meant as it is. */
+static void print_warnings(const struct cmdline *line, const struct export_file *file, const json_t *warnings,
+			   const json_t *present)
+{
+	const json_t *v;
+	size_t i;
+
+	json_array_foreach(warnings, i, v) {
+		const char *table = ju_str(v, "table", ""), *key = ju_str(v, "key", "");
+
+		if (!json_equal(json_object_get(ju_obj(file->tables, table), key),
+				json_object_get(ju_obj(present, table), key)))
+			command_note(line, "%s: %s", file->name, ju_str(v, "text", ""));
+	}
 }
 
 /* A value that the cluster has already may stay. */
@@ -168,42 +192,32 @@ static void take_from_release(const char *table, json_t *data, const json_t *pre
 		keys_replace(data, present, "cluster.properties.level");
 }
 
-/* Some editors end lines with CR alone. */
-static void mend_line_ends(char *text, size_t len)
-{
-	if (memchr(text, '\n', len))
-		return;
-	for (size_t i = 0; i < len; i++)
-		if (text[i] == '\r')
-			text[i] = '\n';
-}
-
 int export_file_read(const struct cmdline *line, struct export_file *ret, json_t **ret_present)
 {
-	_cleanup_json_ json_t *present = NULL, *generations = NULL;
-	const char *path = line->operands.v[0], *table, *text;
-	_cleanup_free_ char *whole = NULL;
+	_cleanup_json_ json_t *present = NULL, *generations = NULL, *warnings = json_array();
+	const char *path = line->operands.v[0], *table;
+	_cleanup_free_ char *bytes = NULL, *text = NULL;
 	struct err err = { 0 };
 	size_t len = 0;
 	json_t *data;
-	int code, r = file_read_given(path, CONFIG_TEXT_MAX, &whole, &len, &err);
+	int code, r = file_read_given(path, CONFIG_TEXT_MAX, &bytes, &len, &err);
 
 	*ret = (struct export_file){ .name = streq(path, "-") ? "standard input" : path,
 				     .tables = json_object(),
 				     .generations = json_object(),
 				     .version = 1 };
+	text = xcalloc(1, TEXT_DECODED_SIZE(len));
 	if (r == 0)
-		mend_line_ends(whole, len);
-	text = r < 0 ? "" : text_after(whole, BYTE_ORDER_MARK) ?: whole;
-	len -= r < 0 ? 0 : (size_t)(text - whole);
+		r = text_decode_into(bytes, len, text, &err);
 	ret->is_xml = text[strspn(text, " \t\r\n")] == '<';
 	if (r == 0 && !ret->is_xml)
-		r = read_text(text, len, ret, &err);
+		r = read_text(text, ret, warnings, &err);
 	code = r == 0 ? tables_read(line, &present, &generations) : EXIT_OK;
 	if (code != EXIT_OK)
 		return code;
-	if (r == 0 && ret->is_xml)
-		r = xml_tables(text, len, present, generations, ret, &err);
+	print_warnings(line, ret, warnings, present);
+	if (r == 0 && ret->is_xml) /* XML names its own encoding */
+		r = xml_tables(bytes, len, present, generations, ret, &err);
 	if (r == 0 && !json_object_size(ret->tables))
 		r = err_set(&err, -EINVAL, "the file has no table");
 	json_object_foreach(ret->tables, table, data) {

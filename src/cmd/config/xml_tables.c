@@ -2,14 +2,11 @@
  * each table begins as a copy of the present one, and gets a key only where the XML has another value. */
 #include <errno.h>
 
-#include "base/file.h"
 #include "base/infrastructure.h"
 #include "cmd/config/export_file.h"
 #include "cmd/config/xml_read.h"
 #include "cmd/groups/rtr_file.h"
 #include "core/ccr/schema.h"
-
-#define RTR_MAX ((size_t)1 << 20)
 
 struct reading {
 	const xmlNode *root;
@@ -194,9 +191,8 @@ static int find_type_text(struct reading *r, const char *name, const char *path,
 {
 	_cleanup_free_ char *text = NULL, *table = NULL;
 	_cleanup_json_ json_t *installed = NULL;
-	size_t len;
 
-	if (file_read(path, RTR_MAX, &text, &len, r->err) == 0)
+	if (rtr_file_read(path, &text, r->err) == 0)
 		ju_set_str(data, "rtr", text);
 	else if (rtr_table(name, &table, &installed, NULL) == 0)
 		ju_set_str(data, "rtr", ju_str(installed, "rtr", ""));

@@ -5,6 +5,7 @@
 #include "base/file.h"
 #include "base/json.h"
 #include "base/paths.h"
+#include "base/text.h"
 #include "cmd/disks/disks.h"
 #include "cmd/cmd.h"
 #include "cmd/common/client.h"
@@ -324,24 +325,19 @@ static int unmonitor(const struct cmdline *line) { return monitor_all(line, fals
 static int monitor_file(const struct cmdline *line)
 {
 	_cleanup_free_ char *text = NULL;
-	_cleanup_(strlist_done) struct strlist lines = { 0 };
 	struct view view = { 0 };
 	struct err err = { 0 };
 	int first = EXIT_OK, r;
-	size_t len;
 
-	if (file_read(cmdline_get(line, 'f'), FILE_MAX, &text, &len, &err) < 0)
+	if (file_read_text(cmdline_get(line, 'f'), FILE_MAX, &text, &err) < 0)
 		return command_failed(line, EXIT_NO_OBJECT, "read the list of disk paths", err.text);
 	r = view_read(line, false, &view);
-	strlist_split(&lines, text, "\n");
-	for (size_t i = 0; r == EXIT_OK && i < lines.n; i++) {
-		const char *l = lines.v[i];
-		int one;
+	FOR_TEXT_LINES(row, r == EXIT_OK ? text : "") {
+		text_cut_comment(row.text);
+		const char *l = row.text, *path = l + 1 + strspn(l + 1, TEXT_BLANKS);
+		int one = strchr("mMuU", *l) && path > l + 1 ? monitor_path(line, &view, path, *l == 'm' || *l == 'M')
+			  : command_usage(line, "Line %u is neither \"m NODE:DISK\" nor \"u NODE:DISK\"", row.number);
 
-		if (!*l || *l == '#')
-			continue;
-		one = (*l == 'm' || *l == 'u') && l[1] == ' ' ? monitor_path(line, &view, l + 2, *l == 'm')
-		      : command_usage(line, "Line %zu is neither \"m NODE:DISK\" nor \"u NODE:DISK\"", i + 1);
 		first = first ? first : one;
 	}
 	view_done(&view);

@@ -6,6 +6,8 @@
 
 #include "base/file.h"
 #include "base/paths.h"
+#include "base/secret.h"
+#include "base/text.h"
 #include "cmd/cluster/cluster.h"
 #include "cmd/common/client.h"
 #include "cmd/groups/filesystem.h"
@@ -93,35 +95,56 @@ static int check_for_system(const struct mount_line *entry, struct err *err)
 	return 0;
 }
 
-/* A line that fails does not stop the others. */
-static int mount_file(const struct cmdline *line, const char *file)
+/* A line that fails does not stop the others.  fault gets the first error in the file, unless it has one. */
+static int mount_file(const struct cmdline *line, const char *file, struct err *fault)
 {
 	_cleanup_free_ char *text = NULL;
 	struct err err = { 0 };
-	int first = EXIT_OK, r = file_read(path_state(file), TABLE_BYTES_MAX, &text, &(size_t){ 0 }, &err);
-	size_t number = 0;
+	int first = EXIT_OK, r = file_read_text(path_state(file), TABLE_BYTES_MAX, &text, &err);
 
+	if (r == -ENOENT)
+		return EXIT_OK;
+	if (r < 0 && !fault->code)
+		*fault = err;
 	if (r < 0)
-		return r == -ENOENT ? EXIT_OK
-				    : command_failed(line, EXIT_IO, "read the mount table", err.text);
-	for (char *rest = text, *row; (row = strsep(&rest, "\n"));) {
-		_cleanup_free_ char *what = xasprintf("mount line %zu of %s", ++number, file);
+		return command_failed(line, EXIT_IO, "read the mount table", err.text);
+	FOR_TEXT_LINES(row, text)
+	{
+		_cleanup_free_ char *what = xasprintf("mount line %u of %s", row.number, file);
 		_cleanup_(mount_line_done) struct mount_line entry = { 0 };
 
-		r = mount_line_read_global(row, &entry, &err);
+		r = mount_line_read_global(row.text, &entry, &err);
 		if (r == 0 || (r > 0 && !entry.at_boot))
 			continue;
 		if (r > 0 && streq(file, "/etc/fstab"))
 			r = check_for_system(&entry, &err);
+		if (r < 0 && !fault->code)
+			(void)err_set(fault, r, "%s: line %u: %s", file, row.number, err.text);
 		r = r < 0 ? command_failed(line, EXIT_INVALID, what, err.text) : mount_entry(line, &entry);
 		first = first ?: r;
 	}
 	return first;
 }
 
+/* If this fails, the caller is not root, or the machine is not a node. */
+static void tell_clusterd(struct err *fault)
+{
+	const char *secret = secret_in_command(fault->text); /* the text may quote the options of a line */
+
+	if (secret)
+		fault->text[secret - fault->text] = '\0';
+	if (fault->code)
+		(void)file_replace(path_state(PATH_MOUNT_FAULT), fault->text, NULL);
+	else
+		(void)unlink(path_state(PATH_MOUNT_FAULT));
+}
+
 int cluster_mount_all(const struct cmdline *line)
 {
-	int first = mount_file(line, "/etc/fstab"), second = mount_file(line, "/etc/vfstab");
+	struct err fault = { 0 };
+	int first = mount_file(line, "/etc/fstab", &fault), second = mount_file(line, "/etc/vfstab", &fault);
 
+	if (!cmdline_has(line, OPT_DRY_RUN))
+		tell_clusterd(&fault);
 	return first ?: second;
 }

@@ -8,6 +8,7 @@
 #include "base/file.h"
 #include "base/json.h"
 #include "base/paths.h"
+#include "base/text.h"
 #include "base/type_name.h"
 #include "cmd/common/client.h"
 #include "compat/foreign/foreign.h"
@@ -17,22 +18,48 @@
 #define OPT_RTREG     "/opt/cluster/lib/rgm/rtreg"
 #define GET_TYPE      "org.parhelion.Cluster.GetType"
 
-/* Reads an RTR file.  -EINVAL: it is not a text file. */
-static int read_text(const char *path, char **ret, struct err *err)
+/* For the parser a directive begins in column 1.  That must stay so, or a stored type would change its name. */
+static char *unindent_directives(const char *text)
 {
-	_cleanup_free_ char *text = NULL;
-	json_t *as_json;
-	size_t len;
-	int r = file_read(path, RTR_BYTES_MAX, &text, &len, err);
+	struct buf out = { 0 };
+
+	for (size_t n; *text; text += n) {
+		const char *start = text + strspn(text, TEXT_BLANKS);
+
+		if (strncasecmp(start, "#$upgrade", strlen("#$upgrade")) == 0)
+			text = start;
+		n = strcspn(text, "\n");
+		n += text[n] == '\n';
+		buf_add(&out, text, n);
+	}
+	return buf_take(&out);
+}
+
+/* The cluster reports the errors in the text.  But it gets "?" for each byte that is not UTF-8, so it cannot tell whether such a byte was in a
+ * comment. */
+int rtr_file_read(const char *path, char **ret_text, struct err *err)
+{
+	_cleanup_free_ char *saved = NULL, *text = NULL;
+	_cleanup_(rt_freep) struct rt *rt = NULL;
+	int r = file_read_text(path, RTR_BYTES_MAX, &saved, err);
 
 	if (r < 0)
 		return r;
-	as_json = strlen(text) == len ? json_stringn(text, len) : NULL;
-	json_decref(as_json);
-	if (!as_json)
-		return err_set(err, -EINVAL, "%s is not an RTR file: it is not a text file", path);
-	*ret = TAKE_PTR(text);
+	text = unindent_directives(saved);
+	if (!text_is_utf8(text) && rtr_parse(text, strlen(text), path, &rt, NULL, err) < 0)
+		return -EINVAL;
+	*ret_text = TAKE_PTR(text);
 	return 0;
+}
+
+static void print_warnings(const struct cmdline *line, const char *path, const char *text)
+{
+	_cleanup_(strlist_done) struct strlist warnings = { 0 };
+	_cleanup_(rt_freep) struct rt *rt = NULL;
+
+	(void)rtr_parse(text, strlen(text), path, &rt, &warnings, NULL);        /* the cluster reports an error */
+	for (size_t i = 0; i < warnings.n; i++)
+		command_note(line, "%s", warnings.v[i]);
 }
 
 /* Types that came with Sun Cluster, or that its documents mention. */
@@ -74,7 +101,7 @@ static int find_rtr(const char *type, char **ret_path, char **ret_text, struct e
 	for (size_t d = 0; d < ARRAY_SIZE(dirs); d++)
 		for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
 			_cleanup_free_ char *path = xasprintf("%s/%s", dirs[d], names[i]);
-			int r = read_text(path, ret_text, err);
+			int r = rtr_file_read(path, ret_text, err);
 
 			if (r == -ENOENT)
 				continue;
@@ -95,7 +122,7 @@ static int read_rtr(const struct cmdline *line, const char *type, const char *fi
 	int r;
 
 	if (file) {
-		r = read_text(file, ret_text, &err);
+		r = rtr_file_read(file, ret_text, &err);
 		if (r == 0)
 			*ret_path = *file == '/' ? xstrdup(file) : realpath(file, NULL);
 		if (r == 0 && !*ret_path)
@@ -129,6 +156,7 @@ int rtr_register(const struct cmdline *line, const char *type, const char *file,
 
 	if (r != EXIT_OK)
 		return r;
+	print_warnings(line, path, text);
 	return request_run(line, ju_pack("{ss, ss, ss, ss, ss}", "op", "type_add", "type", type, "rtr", text, "path", path,
 				   "installed_nodes", nodes), "register resource type %s", type);
 }

@@ -2,6 +2,7 @@
 #pragma once
 #include <jansson.h>
 
+#include "base/err.h"
 #include "cmd/common/options.h"
 
 /* Registers a type from the file, or (file NULL) from the file with its name in the directories of types.  nodes: "n1,n2"; "": all.  Returns the exit
@@ -13,3 +14,5 @@ int rtr_register_once(const struct cmdline *line, const char *type);
 int rtr_table(const char *type, char **ret_table, json_t **ret_data, struct err *err);
 /* The names of all registration files, sorted by directory. */
 void rtr_names(struct strlist *ret);
+/* The text of an RTR file as the cluster stores it; caller frees. */
+int rtr_file_read(const char *path, char **ret_text, struct err *err);

@@ -2,11 +2,13 @@
  *
  * A service becomes a resource type (rgm/services.c), with a resource in each logical host that uses it.  If a step of the registration fails, the
  * earlier ones are undone. */
+#include <errno.h>
 #include <stdio.h>
 
 #include "base/file.h"
 #include "base/json.h"
 #include "base/paths.h"
+#include "base/text.h"
 #include "cmd/cmd.h"
 #include "cmd/hads/actions.h"
 #include "cmd/hads/hads_client.h"
@@ -25,7 +27,7 @@ struct registration {
 	struct strlist methods;         /* "start_net=/opt/x/start" */
 	struct strlist timeouts;        /* "start_net=60" */
 	struct strlist depends, packages, hosts;
-	char       *supplied;           /* the file of a service that comes with the product */
+	struct strlist supplied;        /* owns basedir and version of a service that comes with the product */
 };
 
 static void registration_done(struct registration *reg)
@@ -35,7 +37,7 @@ static void registration_done(struct registration *reg)
 	strlist_done(&reg->depends);
 	strlist_done(&reg->packages);
 	strlist_done(&reg->hosts);
-	free(reg->supplied);
+	strlist_done(&reg->supplied);
 }
 
 static int refuse(const struct cmdline *line, const char *service, enum command_exit code, const char *fmt, ...) _printf_(4, 5);
@@ -362,32 +364,51 @@ static int register_given(const struct cmdline *line)
 	return r == EXIT_OK ? check_and_register(line, &reg) : r;
 }
 
+static const char *keep_supplied(struct registration *reg, const char *value)
+{
+	strlist_add(&reg->supplied, value);
+	return reg->supplied.v[reg->supplied.n - 1];
+}
+
+/* False: the key is unknown. */
+static bool take_supplied(struct registration *reg, const char *key, const char *value)
+{
+	if (strncasecmp(key, "method.", 7) == 0)
+		strlist_take(&reg->methods, xasprintf("%s=%s", key + 7, value));
+	else if (strncasecmp(key, "timeout.", 8) == 0)
+		strlist_take(&reg->timeouts, xasprintf("%s=%s", key + 8, value));
+	else if (strieq(key, "basedir"))
+		reg->basedir = keep_supplied(reg, value);
+	else if (strieq(key, "version"))
+		reg->version = keep_supplied(reg, value);
+	else if (strieq(key, "depends"))
+		strlist_split(&reg->depends, value, ",");
+	else
+		return false;
+	return true;
+}
+
 /* The services that come with the product.  Each has a file with lines "KEY=VALUE"; the keys are the words in the output of hareg -q. */
 static int read_supplied(const struct cmdline *line, struct registration *reg)
 {
 	_cleanup_free_ char *name = xasprintf("/%s.conf", name_fits(reg->name) ? reg->name : "-");
 	_cleanup_free_ char *own = xasprintf("%s%s", path_state(OWN_DIR), name), *path = xasprintf("%s%s", SUPPLIED_DIR, name);
-	size_t len;
+	const char *file = access(own, F_OK) == 0 ? own : path;
+	_cleanup_free_ char *text = NULL;
+	struct err err = { 0 };
+	int r = file_read_text(file, 65536, &text, &err);
 
-	if (file_read(own, 65536, &reg->supplied, &len, NULL) < 0 && file_read(path, 65536, &reg->supplied, &len, NULL) < 0)
+	if (r == -ENOENT)
 		return refuse(line, reg->name, EXIT_NO_OBJECT, "no service of this name comes with the product; see " SUPPLIED_DIR);
-	for (char *at = reg->supplied, *next; *at; at = next) {
-		char *end = at + strcspn(at, "\n"), *equals = strchr(at, '=');
+	if (r < 0)
+		return refuse(line, reg->name, EXIT_IO, "%s", err.text);
+	FOR_TEXT_LINES(row, text) {
+		text_cut_comment(row.text);
+		const char *value = text_cut_value(row.text);
 
-		next = *end ? end + 1 : end;
-		*end = '\0';
-		if (*at == '#' || !equals || equals > end)
-			continue;
-		if (strncmp(at, "method.", 7) == 0)
-			strlist_add(&reg->methods, at + 7);
-		else if (strncmp(at, "timeout.", 8) == 0)
-			strlist_add(&reg->timeouts, at + 8);
-		else if (strncmp(at, "basedir=", 8) == 0)
-			reg->basedir = equals + 1;
-		else if (strncmp(at, "version=", 8) == 0)
-			reg->version = equals + 1;
-		else if (strncmp(at, "depends=", 8) == 0)
-			strlist_split(&reg->depends, equals + 1, ",");
+		if (!value || !take_supplied(reg, row.text, value))
+			command_note(line, "%s: line %u is ignored; write method.NAME, timeout.NAME, basedir, version or depends, \"=\", and a value",
+				     file, row.number);
 	}
 	return EXIT_OK;
 }

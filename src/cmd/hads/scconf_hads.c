@@ -201,9 +201,8 @@ static char *table_of_old_cluster(const char *host)
 {
 	_cleanup_free_ char *path = hads_vfstab(host), *text = NULL;
 	_cleanup_(mount_table_done) struct mount_table table = { 0 };
-	size_t len;
 
-	if (file_read(path, 65536, &text, &len, NULL) < 0 || mount_table_read(text, "\n", &table, NULL) < 0 || !table.n)
+	if (file_read_text(path, 65536, &text, NULL) < 0 || mount_table_read(text, "\n", &table, NULL) < 0 || !table.n)
 		return NULL;
 	return mount_table_text(&table, ";");
 }

@@ -10,11 +10,11 @@
 #include "base/infrastructure.h"
 #include "base/json.h"
 #include "base/paths.h"
+#include "base/text.h"
 #include "cmd/install/infrastructure.h"
 #include "cmd/common/client.h"
 
 #define DESCRIPTION_MAX (1u << 20)
-#define BYTE_ORDER_MARK "\xEF\xBB\xBF"
 #define JOIN_DIR        "/var/cluster"
 
 /* ---- the key ---- */
@@ -144,18 +144,17 @@ int share_read_key(struct share *s, struct err *err)
 
 int share_read(const char *file, const char *node, struct share *ret, struct err *err)
 {
-	_cleanup_free_ char *text = NULL;
+	_cleanup_free_ char *bytes = NULL, *text = NULL;
 	json_t *description;
 	json_error_t where;
-	size_t len, skip;
+	size_t len;
 	int r;
 
 	*ret = (struct share) { 0 };
-	r = file_read_given(file, DESCRIPTION_MAX, &text, &len, err);
+	r = file_read_given(file, DESCRIPTION_MAX, &bytes, &len, err) ?: text_decode(bytes, len, file, &text, err);
 	if (r < 0)
 		return r;
-	skip = strncmp(text, BYTE_ORDER_MARK, strlen(BYTE_ORDER_MARK)) == 0 ? strlen(BYTE_ORDER_MARK) : 0;
-	description = json_loadb(text + skip, len - skip, JSON_REJECT_DUPLICATES, &where);
+	description = json_loads(text, JSON_REJECT_DUPLICATES, &where);
 	if (!description)
 		return err_set(err, -EINVAL, "%s:%d:%d: %s", file, where.line, where.column, where.text);
 	r = take_description(description, node, ret, err);

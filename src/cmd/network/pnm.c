@@ -112,13 +112,12 @@ static int read_config(const struct cmdline *line, struct pnm_config *ret)
 {
 	_cleanup_free_ char *text = NULL;
 	struct err err = { 0 };
-	size_t len;
-	int r = file_read(path_state(PNM_CONFIG), FILE_MAX, &text, &len, &err);
+	int r = file_read_text(path_state(PNM_CONFIG), FILE_MAX, &text, &err);
 
 	ret->n = 0;
-	if (r == 0)
-		r = pnm_config_read(text, ret, &err);
-	return r < 0 && r != -ENOENT ? refuse(line, EXIT_INVALID, xasprintf(PNM_CONFIG ": %s", err.text)) : EXIT_OK;
+	if (r == 0 && pnm_config_read(text, ret, &err) < 0)
+		r = err_prefix(&err, -EINVAL, PNM_CONFIG);
+	return r < 0 && r != -ENOENT ? refuse(line, EXIT_INVALID, xstrdup(err.text)) : EXIT_OK;
 }
 
 static struct pnm_group *find(struct pnm_config *config, const char *name)

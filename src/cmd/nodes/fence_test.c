@@ -154,6 +154,8 @@ static int check_device(const struct cmdline *line, struct agent *agent, const j
 			(void)secret_file_read(json_string_value(v), &secret, &err);
 		if (err.code)
 			return command_failed(line, EXIT_PROPERTY, "set properties", err.text);
+		if (secret && secret_doubt(secret))
+			command_note(line, "%s: line 1 %s; the whole line is the password", json_string_value(v), secret_doubt(secret));
 	}
 	return EXIT_OK;
 }

@@ -73,6 +73,8 @@ int set_group_prop(struct rgm *rgm, struct op *op, json_t *data, const char *nam
 		return op_fail(op, SCHA_ERR_PROP, "property %s is set by the cluster itself", info->name);
 	if (prop_check(info, value, &canonical, &err) < 0)
 		return op_fail(op, SCHA_ERR_INVAL, "%s", err.text);
+	if (op_check_ascii(op, info->name, canonical) < 0)
+		return -EINVAL;
 	if (!group_prop_works(info->name, canonical))
 		return op_fail(op, SCHA_ERR_PROP,
 			       "property %s: the value %s is not supported by this version yet", info->name,

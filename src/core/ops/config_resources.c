@@ -49,6 +49,8 @@ int check_resource_prop(struct op *op, const struct rt *rt, const struct rgm_rs 
 	if (!value || rt_param_check(p, value, &canonical, &err) < 0)
 		return op_fail(op, SCHA_ERR_INVAL, "resource %s: %s", rs,
 			       value ? err.text : "a value is not a string");
+	if (op_check_ascii(op, p->name, canonical) < 0)
+		return -EINVAL;
 	*ret_canonical = TAKE_PTR(canonical);
 	return 0;
 }

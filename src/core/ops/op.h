@@ -223,3 +223,5 @@ int control_mode(struct rgm *rgm, struct op *op, const struct rgm_rs *rs, const 
 bool control_resource(struct rgm *rgm, struct op *op, struct rgm_rs *rs, struct core_update *u, int *ret);
 /* The next step of a giveover: Monitor_check on a candidate, or the decision. */
 void check_candidates(struct rgm *rgm, struct op *op, struct core_update *u);
+/* Fails the request if the text is more than ASCII, and the cluster may have nodes that refuse that. */
+int op_check_ascii(struct op *op, const char *what, const char *text);

@@ -1,4 +1,5 @@
 /* Requests of an upgrade: a higher level of the cluster, and the new declaration of a resource type. */
+#include "base/text.h"
 #include "core/ops/change.h"
 
 #include <errno.h>
@@ -25,6 +26,17 @@ int ops_need_level(const char *op, uint32_t level, struct err *err)
 int ops_need_level_2(const char *what, const json_t *infrastructure, struct err *err)
 {
 	return need_level(what, 2, infra_cluster_number(infrastructure, CLUSTER_LEVEL), err);
+}
+
+int op_check_ascii(struct op *op, const char *what, const char *text)
+{
+	const struct ccr *ccr = op->ops->rgm->ccr;
+	struct err err = { 0 };
+
+	if (text_is_ascii(text) || !ccr ||
+	    ops_need_level_2("text that is not ASCII", ccr_table(ccr, "infrastructure"), &err) == 0)
+		return 0;
+	return op_fail(op, SCHA_ERR_INVAL, "%s: %s", what, err.text);
 }
 
 void aim_level_commit(struct change *r, context *c, json_t *goal)

@@ -6,6 +6,7 @@
 #include <strings.h>
 
 #include "base/dependency.h"
+#include "base/plain.h"
 #include "core/rgm/rt_impl.h"
 
 const char *const prop_type_names[PROP_TYPE_COUNT] = {
@@ -372,10 +373,15 @@ bool int_parse(const char *text, int64_t *ret)
 const char *value_shown(char buf[static SHOWN_SIZE], const char *value, size_t len)
 {
 	size_t n = MIN(len, (size_t)SHOWN_MAX), i = 0;
+	char start[SHOWN_MAX + 1] = "";
 
 	buf[i++] = '"';
-	for (size_t k = 0; k < n; k++)
-		buf[i++] = value[k] >= ' ' && value[k] <= '~' ? value[k] : '?';
+	memcpy(start, value, n);
+	for (size_t k = 0, size; k < n; k += size, i += size) {
+		size = plain_length(start + k);
+		memcpy(buf + i, size ? start + k : "?", size ?: 1);
+		size = size ?: 1;
+	}
 	for (size_t k = 0; k < 3 && len > n; k++)
 		buf[i++] = '.';
 	buf[i++] = '"';
@@ -483,16 +489,17 @@ static int check_length(const struct piece *piece, struct err *err)
 	return what ? bad(piece, err, what) : 0;
 }
 
-/* Values must be single lines of ASCII, because they are stored in text tables and passed on command lines. */
+/* Values must be single lines of UTF-8, because they are stored in text tables and passed on command lines.  Control characters of ASCII
+ * are allowed, because releases have stored them. */
 static int check_bytes(const struct piece *piece, struct err *err)
 {
-	for (size_t i = 0; i < piece->len; i++) {
+	for (size_t i = 0; i < piece->len; i += plain_length(piece->text + i) ?: 1) {
 		char c = piece->text[i];
 
 		if (c == '\n')
 			return bad(piece, err, "contains a newline, which is not allowed");
-		if ((unsigned char)c >= 0x80)
-			return bad(piece, err, "contains a byte that is not ASCII");
+		if ((unsigned char)c >= 0x80 && !plain_length(piece->text + i))
+			return bad(piece, err, "contains a character that is not printable UTF-8");
 		if (piece->element && c == ';')
 			return bad(piece, err, "contains ';', which is not allowed in an array element");
 	}

@@ -6,6 +6,7 @@
 #include <strings.h>
 
 #include "base/buf.h"
+#include "base/plain.h"
 #include "core/rgm/rt_impl.h"
 
 int rtr_error(const char *file, struct rtr_pos pos, struct err *err, const char *fmt, ...)
@@ -83,6 +84,15 @@ static void skip_to_line_end(struct rtr_lexer *lexer)
 		advance(lexer);
 }
 
+/* 0: the next character is not printable.  The text need not end with a NUL. */
+static size_t printable_length(const struct rtr_lexer *lexer)
+{
+	char next[5] = "";
+
+	memcpy(next, lexer->s, MIN((size_t)(lexer->end - lexer->s), sizeof next - 1));
+	return plain_length(next);
+}
+
 static int lex_string(struct rtr_lexer *lexer, char **ret, struct err *err)
 {
 	_cleanup_(buf_done) struct buf text = { 0 };
@@ -96,11 +106,13 @@ static int lex_string(struct rtr_lexer *lexer, char **ret, struct err *err)
 			advance(lexer);
 			c = *lexer->s;
 		}
-		if ((c < ' ' && c != '\t') || c > '~')
-			return rtr_error(lexer->file, lexer->pos, err, "byte 0x%02x in a string; only printable ASCII is allowed",
-					 (unsigned char)c);
-		buf_add(&text, &c, 1);
-		advance(lexer);
+		size_t n = c == '\t' ? 1 : printable_length(lexer);
+
+		if (!n)
+			return rtr_error(lexer->file, lexer->pos, err,
+					 "byte 0x%02x in a string; remove control characters, and save the file as UTF-8", (unsigned char)c);
+		buf_add(&text, lexer->s, n);
+		advance_by(lexer, n);
 	}
 	if (at_line_end(lexer->s, lexer->end))
 		return rtr_error(lexer->file, start, err, "this string has no closing '\"' on its line; add it");
@@ -242,7 +254,7 @@ static int lex_word(struct rtr_lexer *lexer, struct rtr_token *ret, struct err *
 	size_t n = word_length(lexer);
 
 	if (n == 0)
-		return rtr_error(lexer->file, lexer->pos, err, "byte 0x%02x; outside comments only ASCII text is allowed",
+		return rtr_error(lexer->file, lexer->pos, err, "byte 0x%02x; outside of comments and \"quotes\" only printable ASCII is allowed",
 				 (unsigned char)*lexer->s);
 	if (n > PROP_VALUE_MAX)
 		return rtr_error(lexer->file, lexer->pos, err, "word of %zu bytes; at most %d are allowed", n, PROP_VALUE_MAX);

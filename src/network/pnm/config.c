@@ -1,11 +1,14 @@
 #include "network/pnm/config.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <stdio.h>
 
 #include "base/buf.h"
+#include "base/text.h"
 
-#define GROUP "nafo"
+#define GROUP     "nafo"
+#define PARAM_MAX 3600
 
 bool pnm_name_ok(const char *name)
 {
@@ -23,69 +26,78 @@ static bool has_adapter(const struct pnm_config *config, const char *name)
 	return false;
 }
 
-static int read_group(const char *line, struct pnm_config *ret, struct err *err)
+static int read_adapters(char *list, struct pnm_config *config, struct pnm_group *g, struct err *err)
 {
-	_cleanup_(strlist_done) struct strlist words = { 0 }, adapters = { 0 };
-	struct pnm_group *g = &ret->group[ret->n];
-
-	strlist_split(&words, line, " \t");
-	if (words.n != 2 || !pnm_name_ok(words.v[0]))
-		return err_set(err, -EINVAL, "\"%.80s\" is no group; a line has a name and adapters, such as nafo0 eth0:eth2", line);
-	if (ret->n == PNM_GROUPS_MAX)
-		return err_set(err, -EINVAL, "more than %d groups", PNM_GROUPS_MAX);
-	for (size_t i = 0; i < ret->n; i++)
-		if (streq(ret->group[i].name, words.v[0]))
-			return err_set(err, -EINVAL, "there are two groups %s", words.v[0]);
-	pnm_init(g, words.v[0]);
-	ret->n++;
-	strlist_split(&adapters, words.v[1], ":");
-	for (size_t i = 0; i < adapters.n; i++) {
-		if (!*adapters.v[i] || strlen(adapters.v[i]) >= IF_NAMESIZE || has_adapter(ret, adapters.v[i]))
-			return err_set(err, -EINVAL, "adapter \"%.20s\" of group %s: the name is not valid, or the adapter is in two groups",
-				       adapters.v[i], g->name);
-		if (pnm_add(g, adapters.v[i]) == PNM_ADAPTERS_MAX)
+	for (const char *name; (name = strsep(&list, TEXT_BLANKS ":,"));) {
+		if (!*name)
+			continue;
+		if (strlen(name) >= IF_NAMESIZE || !text_is_ascii(name) || strchr(name, '#') || has_adapter(config, name))
+			return err_set(err, -EINVAL, "adapter \"%.20s\" of group %s: the name is not valid, or the adapter is in two groups", name,
+				       g->name);
+		if (pnm_add(g, name) == PNM_ADAPTERS_MAX)
 			return err_set(err, -EINVAL, "group %s has more than %d adapters", g->name, PNM_ADAPTERS_MAX);
 	}
-	return 0;
+	return g->n ? 0 : err_set(err, -EINVAL, "group %s has no adapters; write them as in nafo0 eth0:eth2", g->name);
 }
 
-int pnm_config_read(const char *text, struct pnm_config *ret, struct err *err)
+static int read_group(char *line, void *ctx, struct err *err)
 {
-	_cleanup_(strlist_done) struct strlist lines = { 0 };
-	int r = 0;
+	struct pnm_config *config = ctx;
+	char *name = strsep(&line, TEXT_BLANKS);
+	int r;
 
-	ret->n = 0;
-	strlist_split(&lines, text, "\n");
-	for (size_t i = 0; i < lines.n && r == 0; i++)
-		if (*lines.v[i] && *lines.v[i] != '#')
-			r = read_group(lines.v[i], ret, err);
+	for (char *s = name; *s; s++)
+		*s = (char)tolower((unsigned char)*s);
+	if (!pnm_name_ok(name))
+		return err_set(err, -EINVAL, "\"%.80s\" is no group; a line has a name and adapters, such as nafo0 eth0:eth2", name);
+	if (config->n == PNM_GROUPS_MAX)
+		return err_set(err, -EINVAL, "more than %d groups", PNM_GROUPS_MAX);
+	for (size_t i = 0; i < config->n; i++)
+		if (streq(config->group[i].name, name))
+			return err_set(err, -EINVAL, "there are two groups %s", name);
+	pnm_init(&config->group[config->n++], name);
+	r = read_adapters(line, config, &config->group[config->n - 1], err);
+	config->n -= r < 0;
 	return r;
 }
 
-int pnm_params_read(const char *text, struct pnm_params *ret, struct err *err)
+static int read_param(char *line, void *ctx, struct err *err)
 {
+	struct pnm_params *ret = ctx;
 	const struct { const char *name; int *value, min; } rows[] = {
 		{ "inactive_time", &ret->inactive_time, 1 }, { "ping_timeout", &ret->ping_timeout, 1 }, { "repeat_test", &ret->repeat_test, 1 },
 		{ "slow_network",  &ret->slow_network,  0 }, { "warmup_time",  &ret->warmup_time,  0 },
 	};
-	_cleanup_(strlist_done) struct strlist lines = { 0 };
+	const char *value = text_cut_value(line);
 
-	strlist_split(&lines, text, "\n");
-	for (size_t i = 0; i < lines.n; i++) {
-		const char *equals = strchr(lines.v[i], '=');
-		size_t row = 0;
-
-		if (!*lines.v[i] || *lines.v[i] == '#')
-			continue;
-		while (row < ARRAY_SIZE(rows) && !(equals && strlen(rows[row].name) == (size_t)(equals - lines.v[i]) &&
-						   strncmp(lines.v[i], rows[row].name, strlen(rows[row].name)) == 0))
-			row++;
-		if (row == ARRAY_SIZE(rows) || number_parse(equals + 1, rows[row].min, 3600, rows[row].value) < 0)
-			return err_set(err, -EINVAL, "\"%.80s\" is not valid; write one of inactive_time, ping_timeout, repeat_test, slow_network "
-				       "and warmup_time, \"=\", and a number", lines.v[i]);
-	}
-	return 0;
+	for (size_t i = 0; value && i < ARRAY_SIZE(rows); i++)
+		if (strieq(line, rows[i].name))
+			return number_parse(value, rows[i].min, PARAM_MAX, rows[i].value) == 0 ? 0 :
+			       err_set(err, -EINVAL, "%s is a number from %d to %d, not \"%.80s\"", rows[i].name, rows[i].min, PARAM_MAX, value);
+	return err_set(err, -EINVAL, "\"%.80s\" is not valid; write one of inactive_time, ping_timeout, repeat_test, slow_network "
+		       "and warmup_time, \"=\", and a number", line);
 }
+
+/* A wrong line does not cost the node its other groups and settings. */
+static int read_lines(const char *text, int (*read_line)(char *line, void *ctx, struct err *err), void *ctx, struct err *err)
+{
+	int first = 0;
+
+	FOR_TEXT_LINES(line, text) {
+		text_cut_comment(line.text);
+		if (read_line(line.text, ctx, first ? NULL : err) < 0 && !first)
+			first = err_prefix(err, -EINVAL, "line %u", line.number);
+	}
+	return first;
+}
+
+int pnm_config_read(const char *text, struct pnm_config *ret, struct err *err)
+{
+	ret->n = 0;
+	return read_lines(text, read_group, ret, err);
+}
+
+int pnm_params_read(const char *text, struct pnm_params *ret, struct err *err) { return read_lines(text, read_param, ret, err); }
 
 char *pnm_config_text(const struct pnm_config *config)
 {

@@ -12,7 +12,7 @@
 
 struct pnm_config { struct pnm_group group[PNM_GROUPS_MAX]; size_t n; };
 
-/* Text of the files to structs.  -EINVAL: err names the line.  What was not read keeps its value. */
+/* Text of the files to structs.  -EINVAL: err names the first wrong line; the other lines count.  What was not read keeps its value. */
 int pnm_config_read(const char *text, struct pnm_config *ret, struct err *err);
 int pnm_params_read(const char *text, struct pnm_params *ret, struct err *err);
 char *pnm_config_text(const struct pnm_config *config);         /* caller frees */

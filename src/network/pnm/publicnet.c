@@ -9,14 +9,14 @@
 #include "base/clock.h"
 #include "base/json.h"
 #include "base/log.h"
-#include "base/paths.h"
 #include "base/scan.h"
 #include "network/net/guard.h"
 #include "network/net/move.h"
+#include "network/pnm/files.h"
 #include "network/pnm/probe.h"
 
-#define FILE_MAX 65536
 #define RETRY_MS 1000                   /* after a move that has failed */
+#define REREAD_MS 1000                  /* while a file has an error */
 
 /* Work for the other thread.  One job runs at a time, in the order of the requests. */
 struct job {
@@ -43,6 +43,8 @@ struct publicnet {
 	struct net_lost_routes lost;            /* the worker's */
 	bool        retries, failed;            /* since the jobs were last done: the moves were repeated; a move has failed */
 	char        fault[256];                 /* of the last move that has failed; "": all is in place */
+	struct err  file_error;                 /* of the files in force */
+	struct { uv_timer_t timer; uv_work_t work; struct pnm_files *files; bool busy, stale; } reread;       /* stale: a reload was faster */
 };
 
 /* After a move, the addresses are announced again at these times, because frames can be lost. */
@@ -50,6 +52,7 @@ static const unsigned repeat_after_ms[] = { 2000, 700, 200, 100 };
 
 static void step_all(struct publicnet *p);
 static void on_retry(uv_timer_t *timer);
+static void on_reread(uv_timer_t *timer);
 
 /* ---- the other thread ---- */
 
@@ -315,19 +318,20 @@ static bool has_same_adapters(const struct pnm_group *a, const struct pnm_group 
 	return same;
 }
 
-static void read_files(struct publicnet *p)
+static void use_files(struct publicnet *p, const struct pnm_files *files)
 {
-	_cleanup_free_ char *text = xcalloc(1, FILE_MAX);
 	struct pnm_config *old = xcalloc(1, sizeof *old);
-	struct err err;
 
 	*old = p->groups;
-	p->params = (struct pnm_params)PNM_DEFAULTS;
-	p->groups.n = 0;
-	if (scan_text(text, FILE_MAX, "%s", path_state(PNM_PARAMS)) >= 0 && pnm_params_read(text, &p->params, &err) < 0)
-		log_err(PNM_PARAMS ": %s", err.text);
-	if (scan_text(text, FILE_MAX, "%s", path_state(PNM_CONFIG)) >= 0 && pnm_config_read(text, &p->groups, &err) < 0)
-		log_err(PNM_CONFIG ": %s", err.text);
+	p->params = files->params;
+	p->groups = files->groups;
+	p->file_error = files->error;
+	if (files->error.code) {
+		log_err("%s", files->error.text);
+		uv_timer_start(&p->reread.timer, on_reread, REREAD_MS, REREAD_MS);
+	} else {
+		uv_timer_stop(&p->reread.timer);
+	}
 	p->configured = p->groups.n;
 	for (size_t g = 0; g < p->groups.n; g++)
 		for (size_t i = 0; i < old->n; i++)
@@ -392,15 +396,49 @@ void publicnet_adapters(struct publicnet *p, const struct strlist *names)
 	step_all(p);
 }
 
-void publicnet_reload(struct publicnet *p)
+static void change_files(struct publicnet *p, const struct pnm_files *files)
 {
 	bool idle = !p->jobs;
 
-	read_files(p);
+	use_files(p, files);
 	make_groups(p);
 	begin_jobs(p, idle);
 	step_all(p);
+	p->config.changed(p->config.ctx);
 }
+
+void publicnet_reload(struct publicnet *p)
+{
+	_cleanup_free_ struct pnm_files *files = pnm_files_new();
+
+	pnm_files_read(files);
+	p->reread.stale = true;
+	change_files(p, files);
+}
+
+static void reread_files(uv_work_t *work) { pnm_files_read(((struct publicnet *)work->data)->reread.files); }
+
+static void reread_done(uv_work_t *work, int status)
+{
+	struct publicnet *p = work->data;
+
+	p->reread.busy = false;
+	if (!p->reread.stale && !streq(p->reread.files->error.text, p->file_error.text))
+		change_files(p, p->reread.files);
+}
+
+static void on_reread(uv_timer_t *timer)
+{
+	struct publicnet *p = timer->data;
+
+	if (p->reread.busy)
+		return;
+	p->reread.busy = true;
+	p->reread.stale = false;
+	uv_queue_work(p->config.loop, &p->reread.work, reread_files, reread_done);
+}
+
+const char *publicnet_file_fault(const struct publicnet *p) { return p->file_error.code ? p->file_error.text : NULL; }
 
 int publicnet_switch(struct publicnet *p, const char *group, const char *adapter, struct err *err)
 {
@@ -430,11 +468,14 @@ struct publicnet *publicnet_new(const struct publicnet_config *config)
 	struct publicnet *p = xcalloc(1, sizeof *p);
 
 	*p = (struct publicnet) { .config = *config, .params = PNM_DEFAULTS, .fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0) };
-	p->timer.data = p->again.data = p->retry.data = p->work.data = p;
+	p->timer.data = p->again.data = p->retry.data = p->work.data = p->reread.timer.data = p->reread.work.data = p;
 	uv_timer_init(config->loop, &p->timer);
 	uv_timer_init(config->loop, &p->again);
 	uv_timer_init(config->loop, &p->retry);
-	read_files(p);
+	uv_timer_init(config->loop, &p->reread.timer);
+	p->reread.files = pnm_files_new();
+	pnm_files_read(p->reread.files);
+	use_files(p, p->reread.files);
 	begin_jobs(p, true);
 	return p;
 }

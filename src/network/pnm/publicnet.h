@@ -29,6 +29,8 @@ void publicnet_adapters(struct publicnet *p, const struct strlist *names);
 json_t *publicnet_state(const struct publicnet *p);
 /* Why an address or a route has not moved to the active adapter; it is tried each second.  NULL: all have. */
 const char *publicnet_fault(const struct publicnet *p);
+/* The first error in pnmconfig or pnmparams; then they are read each second.  NULL: none. */
+const char *publicnet_file_fault(const struct publicnet *p);
 
 /* Reads /etc/cluster/pnmconfig and pnmparams again.  Groups that did not change go on. */
 void publicnet_reload(struct publicnet *p);

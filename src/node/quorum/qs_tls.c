@@ -4,6 +4,7 @@
 #include <fcntl.h>
 
 #include "base/secret.h"
+#include "base/text.h"
 
 /* Only TLS 1.3, and only key exchanges with forward secrecy: recorded traffic stays secret even if the PSK is stolen later. */
 #define PRIORITY "NONE:+VERS-TLS1.3:+AES-256-GCM:+CHACHA20-POLY1305:+AES-128-GCM:+AEAD:+SHA384:+SHA256:+SIGN-ALL:" \
@@ -48,8 +49,6 @@ static int parse_line(char *line, const char *path, size_t number, struct qs_sec
 	char *colon = strrchr(line, ':');       /* the last one: the name of a cluster may contain colons */
 	struct qs_secret *s = &secrets->v[secrets->n];
 
-	if (!*line || *line == '#')
-		return 0;
 	if (secrets->n == QS_SECRETS_MAX)
 		return err_set(err, -EINVAL, "%s has more than %d secrets", path, QS_SECRETS_MAX);
 	if (!colon || colon == line || parse_key(colon + 1, s) < 0)
@@ -63,11 +62,20 @@ static int parse_line(char *line, const char *path, size_t number, struct qs_sec
 	return 0;
 }
 
+static int parse_text(const char *text, const char *path, struct qs_secrets *secrets, struct err *err)
+{
+	FOR_TEXT_LINES(line, text) {
+		text_cut_comment(line.text);
+		if (parse_line(line.text, path, line.number, secrets, err) < 0)
+			return -EINVAL;
+	}
+	return secrets->n ? 0 : err_set(err, -EINVAL, "%s has no secret", path);
+}
+
 int qs_secrets_load(const char *path, struct qs_secrets *secrets, struct err *err)
 {
 	_cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK);
-	_cleanup_free_ char *text = xcalloc(1, SECRET_FILE_MAX + 1);
-	char *rest = text, *line;
+	_cleanup_free_ char *bytes = xcalloc(1, SECRET_FILE_MAX), *text = xcalloc(1, TEXT_DECODED_SIZE(SECRET_FILE_MAX));
 	ssize_t n;
 	int r;
 
@@ -76,14 +84,12 @@ int qs_secrets_load(const char *path, struct qs_secrets *secrets, struct err *er
 	r = secret_file_check(fd, path, err);
 	if (r < 0)
 		return r;
-	n = read(fd, text, SECRET_FILE_MAX);
+	n = read(fd, bytes, SECRET_FILE_MAX);
 	if (n < 0)
 		return err_set(err, -errno, "cannot read %s: %s", path, strerror(errno));
-	for (size_t number = 1; r == 0 && (line = strsep(&rest, "\n")); number++)
-		r = parse_line(line, path, number, secrets, err);
-	explicit_bzero(text, (size_t)n);
-	if (r == 0 && secrets->n == 0)
-		r = err_set(err, -EINVAL, "%s has no secret", path);
+	r = text_decode_into(bytes, (size_t)n, text, err) < 0 ? err_prefix(err, -EINVAL, "%s", path) : parse_text(text, path, secrets, err);
+	explicit_bzero(bytes, (size_t)n);
+	explicit_bzero(text, TEXT_DECODED_SIZE((size_t)n));
 	return r;
 }
 

@@ -3,6 +3,8 @@
 #include <errno.h>
 #include <libmount.h>
 
+#include "base/text.h"
+
 void mount_line_done(struct mount_line *line)
 {
 	free(line->device);
@@ -116,7 +118,7 @@ static void split_words(const char *text, struct strlist *ret)
 {
 	_cleanup_(strlist_done) struct strlist all = { 0 };
 
-	strlist_split(&all, text, " \t\r");
+	strlist_split(&all, text, TEXT_BLANKS);
 	for (size_t i = 0; i < all.n && (ret->n < 4 || all.v[i][0] != '#'); i++)       /* a comment may follow */
 		if (*all.v[i])
 			strlist_add(ret, all.v[i]);
@@ -140,13 +142,6 @@ static int read_line(const char *text, struct mount_line *ret, struct err *err)
 	return r;
 }
 
-/* NULL: the line is empty or a comment. */
-static const char *line_start(const char *line)
-{
-	line += strspn(line, " \t\r");
-	return !*line || *line == '#' ? NULL : line;
-}
-
 static bool looks_global(const char *text)
 {
 	_cleanup_(strlist_done) struct strlist words = { 0 };
@@ -162,7 +157,7 @@ int mount_line_read_global(const char *text, struct mount_line *ret, struct err 
 {
 	int r;
 
-	if (!line_start(text) || !looks_global(text))
+	if (text[strspn(text, TEXT_BLANKS)] == '#' || !looks_global(text))
 		return 0;
 	r = read_line(text, ret, err);
 	if (r == 0 && !mount_line_is_global(ret))
@@ -213,21 +208,22 @@ int mount_table_sort(struct mount_table *table, struct err *err)
 
 int mount_table_read(const char *text, const char *separator, struct mount_table *ret, struct err *err)
 {
-	_cleanup_(strlist_done) struct strlist lines = { 0 };
+	_cleanup_free_ char *lines = xstrdup(text);
 	int r = 0;
 
 	ret->n = 0;
-	strlist_split(&lines, text, separator);
-	for (size_t i = 0; i < lines.n && r == 0; i++) {
-		const char *line = line_start(lines.v[i]);
-
-		if (!line)
-			continue;
+	for (char *s = lines; (s = strpbrk(s, separator)); s++)
+		*s = '\n';
+	FOR_TEXT_LINES(line, lines) {
 		if (ret->n == MOUNTS_MAX)
 			r = err_set(err, -EINVAL, "more than %d file systems", MOUNTS_MAX);
 		else
-			r = read_line(line, &ret->v[ret->n], err);
-		ret->n += r == 0;
+			r = read_line(line.text, &ret->v[ret->n], err);
+		if (r < 0 && streq(separator, "\n"))
+			(void)err_prefix(err, r, "line %u", line.number);
+		if (r < 0)
+			break;
+		ret->n++;
 	}
 	if (r == 0)
 		r = mount_table_sort(ret, err);
@@ -254,13 +250,12 @@ static bool names(const char *line, const char *point)
 /* 1: this is the line of the mount point, now in *ret; 0: it is not. */
 static int match_line(const char *text, const char *point, struct mount_line *ret, struct err *err)
 {
-	const char *start = line_start(text);
 	struct mount_line line = { 0 };
 	int r;
 
-	if (!start || !names(start, point))
+	if (!names(text, point))
 		return 0;
-	r = read_line(start, &line, err);
+	r = read_line(text, &line, err);
 	if (r < 0)
 		return r;
 	if (!streq(line.point, point)) {        /* the path is in another column, such as the source of a bind mount */
@@ -273,18 +268,16 @@ static int match_line(const char *text, const char *point, struct mount_line *re
 
 int mount_table_find(const char *text, const char *name, const char *point, struct mount_line *ret, struct err *err)
 {
-	_cleanup_(strlist_done) struct strlist lines = { 0 };
 	_cleanup_(mount_line_done) struct mount_line found = { 0 };
 
-	strlist_split(&lines, text, "\n");
-	for (size_t i = 0; i < lines.n; i++) {
+	FOR_TEXT_LINES(row, text) {
 		_cleanup_(mount_line_done) struct mount_line line = { 0 };
-		int r = match_line(lines.v[i], point, &line, err);
+		int r = match_line(row.text, point, &line, err);
 
 		if (r < 0)
-			return err_prefix(err, r, "line %zu of %s", i + 1, name);
+			return err_prefix(err, r, "line %u of %s", row.number, name);
 		if (r && found.point)
-			return err_set(err, -EEXIST, "%s has two lines for %s", name, point);
+			return err_set(err, -EEXIST, "%s has two lines for %s; the second is line %u", name, point, row.number);
 		if (r) {
 			found = line;
 			line = (struct mount_line) { 0 };

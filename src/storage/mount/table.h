@@ -7,6 +7,7 @@
 #include "base/buf.h"
 #include "base/err.h"
 
+#define PATH_MOUNT_FAULT "/run/cluster/mount-fault"     /* from "cluster mount --all" for clusterd: the first error in a table */
 #define MOUNTS_MAX 64
 
 struct mount_line {

@@ -76,6 +76,29 @@ static void test_a_type_is_refreshed_only_at_level_2(void **state)
 		assert_true(engine_digest(w.engine[id]) == engine_digest(w.engine[1]));
 }
 
+/* Release 0.1.0 refuses such values, and cannot load such a type. */
+static void test_utf8_needs_level_2(void **state)
+{
+	_cleanup_json_ json_t *requests =
+		ju_pack("[{ss,ss,s{ss}},{ss,ss,s{ss}},{ss,ss}]", "op", "resource_change", "rs", "a", "props",
+			"R_description", "Bücher", "op", "group_add", "rg", "books", "props", "Pathprefix",
+			"/srv/bücher", "op", "type_add", "rtr",
+			"RESOURCE_TYPE = new; RT_DESCRIPTION = \"Bücher\"; START = /a; STOP = /b;");
+	json_t *v;
+	size_t i;
+
+	(void)state;
+	third_joins();
+	json_array_foreach(requests, i, v)
+		expect_text(ask(json_deep_copy(v)), "text that is not ASCII needs level 2");
+	expect_text(ask(ju_pack("{ss,ss}", "op", "type_add", "rtr",
+				"RESOURCE_TYPE = old; START = /a; STOP = /b; # Jürgen")),
+		    "");
+	expect_text(commit_level(), "");
+	json_array_foreach(requests, i, v)
+		expect_text(ask(json_deep_copy(v)), "");
+}
+
 static const char *set_takeover(const char *ms)
 {
 	return ask(ju_pack("{ss,s{ss}}", "op", "cluster_set", "props", "takeover_time", ms));
@@ -216,6 +239,7 @@ int main(void)
 						world_done),
 		cmocka_unit_test_setup_teardown(test_a_short_takeover_time_needs_level_2, world_of_three,
 						world_done),
+		cmocka_unit_test_setup_teardown(test_utf8_needs_level_2, world_of_three, world_done),
 		cmocka_unit_test(test_takeover_time_neither_ends_nor_begins_the_parking),
 		cmocka_unit_test_setup_teardown(test_a_stop_waits_for_the_absent_node, world_of_three,
 						world_done),

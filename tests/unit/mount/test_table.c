@@ -101,7 +101,7 @@ static const struct { const char *point; int r; const char *want; } searches[] =
 	{ "/data", 0, "/dev/sdb1" },
 	{ "/srv/www", 0, "/data/www" },
 	{ "/data/www", -ENOENT, "fstab has no line for /data/www" },
-	{ "/twice", -EEXIST, "fstab has two lines for /twice" },
+	{ "/twice", -EEXIST, "fstab has two lines for /twice; the second is line 8" },
 	{ "/short", -EINVAL, "line 9 of fstab: \"/dev/sde1 /short\" has 2 columns; a line of vfstab has 7, a line of fstab has 4 to 6" },
 	{ "/nix", -ENOENT, "fstab has no line for /nix" },
 };

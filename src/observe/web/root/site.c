@@ -45,12 +45,16 @@ static int merge_stored(json_t *settings, struct err *err)
 {
 	_cleanup_json_ json_t *stored = NULL;
 	_cleanup_free_ char *text = NULL;
-	int r = read_text(WEB_SETTINGS, &text, err);
+	json_error_t where;
+	int r = file_read_text(WEB_SETTINGS, CCR_TABLE_BYTES_MAX, &text, err);
 
 	if (r < 0)
 		return r == -ENOENT ? 0 : r;
-	stored = json_loads(text, 0, NULL);
-	r = json_is_object(stored) ? merge_settings(settings, stored, err) : err_set(err, -EINVAL, "it is not a JSON object");
+	stored = json_loads(text, 0, &where);
+	if (!stored)
+		r = err_set(err, -EINVAL, "it is not a JSON object: line %d: %s", where.line, where.text);
+	else
+		r = json_is_object(stored) ? merge_settings(settings, stored, err) : err_set(err, -EINVAL, "it is not a JSON object");
 	return r < 0 ? err_prefix(err, r, "repair or remove " WEB_SETTINGS) : 0;
 }
 
