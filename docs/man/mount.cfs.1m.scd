@@ -32,7 +32,8 @@ When a node has joined for the first time after its boot, it runs *cluster mount
   uses. The system also tries to mount such a line before the node is a member, which fails and does no harm.
 
 A line on one node is enough. If the cluster has a file system at that path, the line has no effect, also if it differs. After *cluster umount*, remove the
-line on all nodes, or the next boot mounts it again.
+line on all nodes, or the next boot mounts it again. *cluster status* names a global line that the boot could not read, until *cluster mount --all* finds
+no such line on that node.
 
 # OPTIONS
 

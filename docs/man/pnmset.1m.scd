@@ -56,6 +56,11 @@ node, from the next start of the node or the next *pnmset -o*.
 :  0
 :  seconds to wait after a backup has taken over
 
+# FILES
+
+A line of _pnmconfig_ has a group and its adapters: nafo0 eth0:eth2. In both files # begins a comment. A wrong line is skipped, and *cluster status*
+names it. The node then reads the files each second until they are right.
+
 # EXAMPLES
 
 A backup for eth0:

@@ -8,18 +8,34 @@
 #include "base/lines.h"
 #include "base/log.h"
 #include "base/paths.h"
+#include "base/scan.h"
 #include "node/clusterd/launch.h"
+#include "storage/mount/table.h"
 
 #define PATH_DONE "/run/cluster/boot-mounts" /* outlives a rejoin */
+#define LOOK_MS	  1000			     /* while there is a fault */
 
 static struct {
-	const char *done, *fstab, *vfstab; /* paths; NULL: not started */
+	const char *done, *fstab, *vfstab, *fault; /* paths; NULL: not started */
 	bool is_due;
 	uv_work_t work;
 	uv_process_t process;
 	uv_pipe_t output;
 	struct buf text;
+	uv_timer_t timer;
+	void (*on_fault)(void *ctx, const char *text);
+	void *ctx;
 } b;
+
+static void look_at_fault(uv_timer_t *timer)
+{
+	char text[1024];
+
+	(void)scan_text(text, sizeof text, "%s", b.fault); /* no file: no fault */
+	b.on_fault(b.ctx, text);
+	if (*text)
+		(void)uv_timer_start(timer, look_at_fault, LOOK_MS, 0);
+}
 
 static void on_line(void *ctx, const char *line, size_t length)
 {
@@ -46,6 +62,7 @@ static void on_end(uv_process_t *process, int64_t status, int signal)
 			"then "
 			"run cluster mount --all");
 	uv_close((uv_handle_t *)process, NULL);
+	look_at_fault(&b.timer);
 }
 
 static void look_at_files(uv_work_t *work)
@@ -69,8 +86,10 @@ static void run_command(uv_work_t *work, int status)
 					       .stdio = stdio,
 					       .stdio_count = ARRAY_SIZE(stdio) };
 
-	if (!b.is_due)
+	if (!b.is_due) {
+		look_at_fault(&b.timer);
 		return;
+	}
 	(void)uv_pipe_init(work->loop, &b.output, 0); /* always succeeds */
 	if (launch(work->loop, &b.process, &options) < 0) {
 		on_end(&b.process, LAUNCH_FAILED, 0);
@@ -80,12 +99,16 @@ static void run_command(uv_work_t *work, int status)
 	(void)uv_read_start((uv_stream_t *)&b.output, line_stream_alloc, on_read);
 }
 
-void boot_mounts_start(uv_loop_t *loop)
+void boot_mounts_start(uv_loop_t *loop, void (*on_fault)(void *ctx, const char *text), void *ctx)
 {
 	if (b.done)
 		return;
 	b.done = path_state(PATH_DONE);
 	b.fstab = path_state("/etc/fstab");
 	b.vfstab = path_state("/etc/vfstab");
+	b.fault = path_state(PATH_MOUNT_FAULT);
+	b.on_fault = on_fault;
+	b.ctx = ctx;
+	(void)uv_timer_init(loop, &b.timer);
 	(void)uv_queue_work(loop, &b.work, look_at_files, run_command); /* always succeeds */
 }

@@ -20,6 +20,7 @@ void engine_send_net(struct engine *e, struct engine_update *u)
 	_cleanup_json_ json_t *adapters = own->has.adapters ? LIST_JSON(own->adapters) : NULL;
 	const char *fault = own->has.dispatch_fault ? own->dispatch_fault : NULL;
 	const char *lacks = own->has.network_fault ? own->network_fault : NULL;
+	const char *file = own->has.file_fault ? own->file_fault : NULL;
 
 	if (own->json && cmm_view(e->cmm))
 		core_push(&u->send, message_write(&engine_messages[ENGINE_NET],
@@ -30,6 +31,7 @@ void engine_send_net(struct engine *e, struct engine_update *u)
 									.fence = e->fence_answers,
 									.dispatch_fault = fault,
 									.network_fault = lacks,
+									.file_fault = file,
 									.failing = e->failing }));
 }
 

@@ -42,7 +42,7 @@ struct netstate {
 	uint64_t down_until_ms[NET_LINKS_MAX];  /* because of the carrier; UINT64_MAX: there is none now */
 	json_t  *report;                        /* the last one reported */
 	struct routes *routes;
-	char     dispatch_fault[256];
+	char     dispatch_fault[256], mount_fault[256];
 };
 
 /* ---- on the worker ---- */
@@ -141,9 +141,10 @@ static void tell(struct netstate *s)
 
 	if ((s->known & all) != all)
 		return;
-	report = ju_pack("{so,so,sO*,ss*,ss*}", "links", s->links ? json_incref(s->links) : json_object(), "adapters", adapters_json(s), "measured",
-			 s->measured, "dispatch_fault", *s->dispatch_fault ? s->dispatch_fault : NULL, "network_fault",
-			 publicnet_fault(s->public) ?: routes_fault(s->routes));
+	report = ju_pack("{so,so,sO*,ss*,ss*,ss*}", "links", s->links ? json_incref(s->links) : json_object(), "adapters", adapters_json(s),
+			 "measured", s->measured, "dispatch_fault", *s->dispatch_fault ? s->dispatch_fault : NULL, "network_fault",
+			 publicnet_fault(s->public) ?: routes_fault(s->routes), "file_fault",
+			 publicnet_file_fault(s->public) ?: *s->mount_fault ? s->mount_fault : NULL);
 	if (json_equal(report, s->report)) {
 		json_decref(report);
 		return;
@@ -292,6 +293,12 @@ static void on_public_peers(void *ctx, struct strlist *ret)
 void netstate_dispatch_fault(struct netstate *s, const char *text)
 {
 	text_printf(s->dispatch_fault, sizeof s->dispatch_fault, "%s", text);
+	tell(s);
+}
+
+void netstate_mount_fault(struct netstate *s, const char *text)
+{
+	text_printf(s->mount_fault, sizeof s->mount_fault, "%s", text);
 	tell(s);
 }
 

@@ -39,5 +39,7 @@ void netstate_configured(struct netstate *state);
 void netstate_links(struct netstate *state);
 /* Adds scaler_fault() to the report. */
 void netstate_dispatch_fault(struct netstate *state, const char *text);
+/* The same for an error in a mount table; "": none. */
+void netstate_mount_fault(struct netstate *state, const char *text);
 /* Removes the private addresses and their routes.  Blocks; the loop must not run after it. */
 void netstate_end(struct netstate *state);

@@ -230,6 +230,14 @@ static void touch_devices(struct node *node, const json_t *requests, const json_
 			 !engine_is_ready(node->engine) || cmm_membership(engine_cmm(node->engine))->lost);
 }
 
+static void on_mount_fault(void *ctx, const char *text)
+{
+	struct node *node = ctx;
+
+	if (node->net)
+		netstate_mount_fault(node->net, text);
+}
+
 void node_take(struct node *node, struct engine_update *u)
 {
 	struct engine_update update = *u; /* a copy, because the calls below may lead to further updates */
@@ -297,7 +305,7 @@ void node_take(struct node *node, struct engine_update *u)
 	refresh_types(node);
 	check_groups(node);
 	if (engine_is_ready(node->engine) && !node->stopping)
-		boot_mounts_start(node->loop);
+		boot_mounts_start(node->loop, on_mount_fault, node);
 }
 
 static const json_t *on_infrastructure(void *ctx)

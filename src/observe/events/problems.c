@@ -430,6 +430,10 @@ static void check_node(struct search *s, const struct node_status *node)
 		if (node->has.network_fault)
 			add(s, RISK, (struct draft) { text(s, "%s lacks an address or a route", name), sentence(s, node->network_fault),
 							"Remove the cause. The cluster tries again each second.", .node = name });
+		if (node->has.file_fault)
+			add(s, RISK, (struct draft) { text(s, "A file on %s has an error", name), text(s, "%s.", node->file_fault),
+							"Correct the file. After a change of a mount table, run cluster mount --all there.",
+							.node = name });
 		if (llabs(ahead_ms) >= CLOCK_SHOWN_MS)
 			add(s, RISK, (struct draft) { text(s, "The clock of %s is %.1f s %s that of %s", name, (double)llabs(ahead_ms) / 1000,
 							     ahead_ms > 0 ? "ahead of" : "behind", s->status->self),
