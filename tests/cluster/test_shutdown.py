@@ -141,5 +141,6 @@ def test_a_node_gets_another_name(cluster):
     for node in cluster.nodes():
         lab.sh(node, "rm /etc/cluster/off; /usr/cluster/lib/sc/node-service start")
     cluster.wait_members(["node1", "node2", "third"])
-    assert cluster.wait_online(GROUP) == "third"
-    do(cluster, "clrg switch -n node1 web-rg")
+    assert "third node1" in do(cluster, "clrg show -p Nodelist web-rg")
+    do(cluster, "clrg switch -n third web-rg")
+    assert cluster.group_state(cluster.status(), GROUP, "third") == "ONLINE"
