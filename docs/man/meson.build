@@ -3,7 +3,7 @@ pages = {
   '1': ['clusterlab'],
   '1ha': ['agentcheck'],
   '1m': ['alertd', 'clusterd', 'failfastd', 'halockrun', 'hatimerun', 'mount.cfs', 'pmfadm', 'pmfd', 'quorumd', 'scqsd', 'webd'],
-  '3ha': ['hads', 'scds_calls'],
+  '3ha': ['hads', 'scds_calls', 'scds_get_ext_property', 'scds_property_functions'],
   '5': ['HADS.loghost', 'SUNW.HAStorage', 'SUNW.HAStoragePlus', 'SUNW.LogicalHostname', 'SUNW.SharedAddress', 'SUNW.gds',
         'SUNW.apache', 'SUNW.dns', 'SUNW.nfs', 'PARHELION.mariadb', 'PARHELION.nginx', 'PARHELION.postgresql', 'PARHELION.samba', 'data_services'],
   '5cl': ['clconfiguration'],
@@ -17,7 +17,7 @@ filled = {
   '3ha': ['scha_calls'],
   '5': ['r_properties', 'rg_properties', 'rt_properties'],
 }
-other_names = {'parhelion': 'cluster', 'scsetup': 'clsetup'}
+other_names = {'parhelion': 'cluster', 'scsetup': 'clsetup', 'rpc.pmfd': 'pmfd'}
 foreach name, row : command_rows
   if row[0] == 'SHORT'
     other_names += {name: row[1]}
@@ -38,8 +38,14 @@ if scdoc.found()
   foreach name, page : other_names
     install_symlink(name + '.1m', install_dir: get_option('mandir') / 'man1m', pointing_to: page + '.1m')
   endforeach
-  foreach name : ['ha_open', 'ha_close', 'ha_get_calls']
-    install_symlink(name + '.3ha', install_dir: get_option('mandir') / 'man3ha', pointing_to: 'hads.3ha')
+  foreach page, names : {
+    'hads': ['ha_open', 'ha_close', 'ha_get_calls'],
+    'scds_get_ext_property': ['scds_free_ext_property'],
+    'scha_calls': ['scha_cluster_get', 'scha_control', 'scha_resource_get', 'scha_resource_setstatus', 'scha_resourcegroup_get', 'scha_resourcetype_get'],
+  }
+    foreach name : names
+      install_symlink(name + '.3ha', install_dir: get_option('mandir') / 'man3ha', pointing_to: page + '.3ha')
+    endforeach
   endforeach
   foreach section, names : filled
     foreach name : names

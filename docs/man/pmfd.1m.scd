@@ -2,7 +2,7 @@ pmfd(1m)
 
 # NAME
 
-pmfd - the process monitor daemon
+pmfd, rpc.pmfd - the process monitor daemon
 
 # SYNOPSIS
 
@@ -15,6 +15,10 @@ tree gets the signal ABRT and, 5 seconds later, KILL. It also monitors the comma
 
 Before it aborts a method, pmfd finds out which process waits, and in which kernel function. The status of the resource and *cluster timeline*
 show this. The log also has the state, the system call and the kernel stack of the processes, and the pressure on the machine.
+
+While the group of a method is frozen, its time limit stands still, for at most 10 minutes; see *rg_properties*(5).
+
+*rpc.pmfd*, the name in Sun Cluster, is a link to pmfd. The node runs the daemon as pmfd, and it speaks Varlink, not ONC RPC.
 
 pmfd tracks all descendants of a process, even if they detach themselves. It uses cgroup2 for that, or /proc where cgroup2 is not
 available.

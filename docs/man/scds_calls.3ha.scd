@@ -6,7 +6,7 @@ scds_calls - data service development library
 
 # SYNOPSIS
 
-cc -I /usr/cluster/include ... -L /usr/cluster/lib -Wl,-rpath,/usr/cluster/lib -ldsdev [-lscha]
+cc -I /usr/cluster/include ... -L /usr/cluster/lib -ldsdev [-lscha]
 
 \#include \<rgm/libdsdev.h\>
 
@@ -16,7 +16,7 @@ This library has functions for the methods and fault monitors of resource types.
 program first calls *scds_initialize*() with the arguments of *main*(), then any function below, and last *scds_close*().
 
 _/usr/cluster/lib/pkgconfig_ has the files of *pkg-config*(1) for libdsdev and libscha. Makefiles may link with *-lsocket -lnsl*; these libraries
-are empty.
+are empty. A program needs no run path, because _/usr/lib_ has links to the libraries. gcc ignores *-R /usr/cluster/lib*; with clang, leave it out.
 
 *Begin, end, errors*
 	*scds_initialize*, *scds_close*, *scds_error_string*, *scds_error_string_i18n*
@@ -89,4 +89,4 @@ _/var/cluster/rgm/rt/TYPE/loglevel_
 
 # SEE ALSO
 
-*scha_calls*(3ha), *pmfadm*(1m), *scds_syslog*(1ha), *SUNW.gds*(5)
+*scds_property_functions*(3ha), *scds_get_ext_property*(3ha), *scha_calls*(3ha), *pmfadm*(1m), *scds_syslog*(1ha), *SUNW.gds*(5)

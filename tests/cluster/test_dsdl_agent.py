@@ -21,12 +21,12 @@ GROUP = "echo-rg"
 
 @pytest.fixture(scope="module")
 def program(tmp_path_factory):
-    if not shutil.which("cc"):
-        pytest.skip("there is no cc")
+    if not shutil.which("gcc"):
+        pytest.skip("there is no gcc")
     stage = BUILD / "stage/usr/cluster"
     out = tmp_path_factory.mktemp("agent") / "echo"
-    # the documented command; the lab has the library at its final path
-    subprocess.run(["cc", "-I", f"{stage}/include", "-L", f"{stage}/lib", "-Wl,-rpath,/usr/cluster/lib", "-o", out, AGENT / "echo.c",
+    # the options of the developer's guide; gcc ignores -R
+    subprocess.run(["gcc", "-I", f"{stage}/include", "-L", f"{stage}/lib", "-R", "/usr/cluster/lib", "-o", out, AGENT / "echo.c",
                     "-ldsdev", "-lscha"], check=True)
     return base64.b64encode(out.read_bytes()).decode()
 

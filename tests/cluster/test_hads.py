@@ -187,7 +187,7 @@ def test_library(cluster):
     """A program of 2.x compiles in a node with the old paths, and reads the same as haget."""
     shutil.copy(SOURCE / "tests/conformance/hads_program.c", cluster.lab.disks / "shared/p.c")
     cluster.lab.exec("node1", "sh", "-ec", "cc -I/opt/SUNWcluster/include /shared/p.c -o /shared/p -L/opt/SUNWcluster/lib -lthread -lhads "
-                     "-lintl -ldl -lnsl -lccd -lclustm -lcdb -lcluster -Wl,-rpath,/opt/SUNWcluster/lib", timeout=60)
+                     "-lintl -ldl -lnsl -lccd -lclustm -lcdb -lcluster", timeout=60)
     text = cluster.cmd("node1", "/shared/p", "rec", check=True).stdout
     assert "mastered: app1 on node1\n" in text and "not mastered:\n" in text and "rec: on\n" in text
 

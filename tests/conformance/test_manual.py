@@ -83,6 +83,30 @@ def test_every_page_is_built():
         path.name for path in (BUILD / "docs/man").iterdir() if re.search(r"\.\d\w*$", path.name)}
 
 
+NAMED_IN_THE_GUIDES = """hareg.1m haget.1m hactl.1m hatimerun.1m halockrun.1m haswitch.1m hastat.1m scconf.1m scadmin.1m pmfadm.1m rpc.pmfd.1m scrgadm.1m
+    hads.3ha ha_open.3ha ha_close.3ha ha_get_calls.3ha scha_resource_get.1ha scha_resource_get.3ha scds_property_functions.3ha scds_get_ext_property.3ha
+    r_properties.5 rt_properties.5""".split()
+
+
+def test_the_pages_that_the_guides_name_are_installed():
+    for page in NAMED_IN_THE_GUIDES:
+        name, section = page.rsplit(".", 1)
+        text = (BUILD / f"stage/usr/cluster/share/man/man{section}" / page).read_text().replace("\\&", "")
+        assert name in text, page
+
+
+def test_the_page_of_property_functions_has_them_all():
+    header = (SOURCE / "include/rgm/libdsdev.h").read_text()
+    page = (SOURCE / "docs/man/scds_property_functions.3ha.scd").read_text()
+    assert set(re.findall(r"\*(scds_get_\w+)\*\(handle\)", page)) == set(re.findall(r"(scds_get_(?:rs|rg|rt|ext)_\w+)\(scds_handle_t handle\)", header))
+
+
+def test_the_dynamic_linker_finds_the_libraries():
+    """Without a run path in the program.  /usr/lib is in its fixed search path."""
+    for name in "libscha.so.1", "libdsdev.so.1", "libhads.so.1":
+        assert (BUILD / "stage/usr/lib" / name).samefile(BUILD / "stage/usr/cluster/lib" / name)
+
+
 WRITTEN = sorted((SOURCE / "docs/man").glob("*.scd"))
 EXAMPLES = [(page.name, line) for page in WRITTEN
             for block in re.findall(r"^```\n(.*?)^```$", page.read_text().partition("# EXAMPLES")[2].partition("\n# ")[0], re.M | re.S)

@@ -34,6 +34,11 @@ install_symlink('bin', install_dir: old_prefix, pointing_to: '../../bin')
 # These links are relative: meson cannot install an absolute one twice below DESTDIR, and then skips all further links.
 install_symlink('SUNWcluster', install_dir: '/opt', pointing_to: '..' + old_prefix)
 
+# Makefiles of agents give no run path, or give it with -R, which gcc ignores on Linux.  The dynamic linker always looks in /usr/lib.
+foreach name : ['libscha.so.1', 'libdsdev.so.1', 'libhads.so.1']
+  install_symlink(name, install_dir: '/usr/lib', pointing_to: '../..' + prefix / 'lib' / name)
+endforeach
+
 # The C library looks for it in /usr/lib.
 shared_library('nss_cluster', 'nss_cluster.c', soversion: '2', gnu_symbol_visibility: 'hidden', link_args: ['-Wl,--as-needed', '-Wl,--no-undefined'],
   install: true, install_dir: prefix / 'lib')

@@ -10,3 +10,4 @@ executable('pmfd', 'main.c', 'caller.c', 'keep.c', 'last_output.c', 'limit.c', '
   'tag_adopt.c', 'tag_calls.c', 'tag_status.c', 'tag_waiters.c', 'tree.c', pmf_varlink,
   include_directories: [inc, include_directories('..')],
   dependencies: [pmf_retry_dep, pmf_wire_dep, varlink_dep, failfast_client_dep, gate_page_dep, mount_dep], install: true, install_dir: sc_dir)
+install_symlink('rpc.pmfd', install_dir: sc_dir, pointing_to: 'pmfd')
