@@ -96,6 +96,7 @@ def test_package_start_kill_stop_remove(cluster, packages, kind):
     assert done.returncode == 0, done.stdout + done.stderr
     node = cluster.wait_online(group)
     assert letter(cluster, host, port) == "...##..."
+    assert " -t 7 " in cluster.cmd(node, "pmfadm", "-l", f"{group},{name}-hars,0.svc").stdout       # Retry_interval is 370 s
     again = cluster.cmd("node1", f"{util}/start{name}", "-h", host, "-p", f"{port}/tcp")
     assert again.returncode == 0 and "scrgadm" not in again.stdout          # existing objects are not changed
     cluster.cmd("node1", "scrgadm", "-c", "-j", f"{name}-hars", "-y", "Thorough_probe_interval=1", check=True)
