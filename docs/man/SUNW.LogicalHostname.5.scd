@@ -13,6 +13,10 @@ To activate an address, the node needs an interface on its subnet with a carrier
 has it, the start fails, unless that machine is a dead node. Then the node announces the address to its neighbours. A stop removes
 only the addresses that the start has added, and needs no name service.
 
+While the methods Prenet_start and Postnet_stop of other resources run, the addresses are _plumbed_, but down: a server can bind them, and the node
+does not answer for them. Linux has no such state for one address. So *ip address* does not list them, and the setting ip_nonlocal_bind of IPv4 or IPv6
+is 1 during that time, for all programs. If it was 1 before, it stays 1.
+
 If an address is removed by hand or by a restarted network service, the fault monitor adds it again, and reports that in the status of the resource. If this
 fails for 2 seconds, the group moves to another node. That happens, for example, when another machine has taken the address, or when the node has lost
 its own address on the subnet. The monitor restores the route to the subnet in the same way.
@@ -76,6 +80,9 @@ _/usr/cluster/lib/rgm/rtreg/SUNW.LogicalHostname_
 
 _/run/cluster/logical-hostname/RESOURCE_
 	The addresses that the resource has activated on this node.
+
+_/run/cluster/plumbed_
+	The resources whose addresses are plumbed.
 
 # EXAMPLES
 

@@ -193,6 +193,43 @@ def test_address_comes_and_goes(lab, agent):
     agent.lh("stop")
 
 
+def can_bind(lab, address):
+    family = "AF_INET6" if ":" in address else "AF_INET"
+    return lab.exec("node1", "python3", "-Sc", f"import _socket as s; s.socket(s.{family}).bind(('{address}', 0))", check=False).returncode == 0
+
+
+def nonlocal_bind(lab):
+    return lab.sh("node1", "cat /proc/sys/net/ipv[46]/ip_nonlocal_bind").split()
+
+
+def test_an_address_is_plumbed_while_it_is_down(lab, agent):
+    assert not can_bind(lab, V4)
+    agent.lh("prenet_start")
+    assert can_bind(lab, V4) and can_bind(lab, V6) and "local" not in lab.sh("node1", f"ip route get {V4}; ip route get {V6}")
+    agent.lh("start")
+    assert nonlocal_bind(lab) == ["0", "0"]
+    agent.lh("stop")
+    assert can_bind(lab, V4) and f"{V4}/24" not in agent.addresses()
+    agent.lh("postnet_stop")
+    assert nonlocal_bind(lab) == ["0", "0"]
+
+
+def test_plumbing_respects_others(lab, agent):
+    """The administrator has set IPv6.  A second resource is plumbed at the same time, and never starts."""
+    agent.set("ip2", resource("ip2", "SUNW.LogicalHostname:3", {}, {"HostnameList": "app2"}))
+    lab.sh("node1", "echo 1 >/proc/sys/net/ipv6/ip_nonlocal_bind")
+    try:
+        agent.lh("prenet_start")
+        agent.call(LH + "lh_prenet_start", "ip2", "SUNW.LogicalHostname:3")
+        agent.lh("start")
+        assert nonlocal_bind(lab) == ["1", "1"]
+        agent.call(LH + "lh_postnet_stop", "ip2", "SUNW.LogicalHostname:3")
+        assert nonlocal_bind(lab) == ["0", "1"]
+    finally:
+        del agent.config["resources"]["ip2"]
+        lab.sh("node1", "echo 0 >/proc/sys/net/ipv6/ip_nonlocal_bind")
+
+
 def test_start_does_not_wait_for_its_announcements(lab, agent):
     """Run the method like the RGM: through the process monitor, which waits for the method and its output."""
     program = """import json, socket

@@ -1,11 +1,10 @@
 /* SUNW.LogicalHostname: addresses that move with their group.
  *
-  * Linux cannot keep an address configured but down ("plumbed").  So the methods do this:
-  *
-  * - Prenet_start checks whether this node can have the addresses, before other resources mount disks.
+  * - Prenet_start checks whether this node can have the addresses, before other resources mount disks.  Then it plumbs them: servers can
+  *   bind them, but the node does not have them yet (network/net/plumb.h).
   * - Start asks the neighbours whether the addresses are in use, and adds them.  It asks immediately before, because an earlier answer
   *   could be outdated.
-  * - Stop removes the addresses.  Postnet_stop repeats that if necessary. */
+  * - Stop removes the addresses, and leaves them plumbed.  Postnet_stop repeats the removal if necessary, and unplumbs them. */
 #pragma once
 #include "base/err.h"
 #include "api/lib/method.h"

@@ -5,6 +5,7 @@
 #include "LogicalHostname/lh.h"
 #include "base/log.h"
 #include "network/net/guard.h"
+#include "network/net/plumb.h"
 
 /* An address that is up but not in the record was not added by this resource: it belongs to the node, or was added by hand. */
 static int check_not_foreign(const struct net *net, const struct lh_addresses *wanted, const struct lh_record *record,
@@ -47,35 +48,62 @@ static int survey(struct method *m, struct net **ret_net, struct lh_addresses *r
 	return r < 0 ? r : check_not_foreign(*ret_net, ret, ret_record, err);
 }
 
+/* Only a server that binds an address before it is up needs this, so a failure is only logged. */
+static void plumb(const struct method *m, const struct net_ip *ip)
+{
+	char text[NET_IP_TEXT];
+	struct err why = { 0 };
+
+	if (net_plumb(m->rs, ip->family, &why) < 0)
+		log_warn("servers cannot bind %s while it is down: %s", net_ip_text(ip, text), why.text);
+}
+
+static void unplumb(const struct method *m)
+{
+	struct err why = { 0 };
+
+	if (net_unplumb(m->rs, &why) < 0)
+		log_warn("%s", why.text);
+}
+
 /* networks: what the cluster says about the public networks of this node; NULL: only the carriers count. */
-static int check_interfaces(struct method *m, const struct public_networks_reply *networks, struct err *err)
+static int check_interfaces(struct method *m, const struct public_networks_reply *networks, struct lh_addresses *ret, struct err *err)
 {
 	_cleanup_(net_freep) struct net *net = NULL;
 	_cleanup_free_ char *found = NULL;
-	struct lh_addresses wanted;
 	struct lh_record record;
-	int r = survey(m, &net, &wanted, &record, &found, err);
+	int r = survey(m, &net, ret, &record, &found, err);
 
-	for (size_t i = 0; r == 0 && i < wanted.n; i++) {
-		const char *on = wanted.v[i].on.name, *down = lh_network_down(networks, on);
+	for (size_t i = 0; r == 0 && i < ret->n; i++) {
+		const char *on = ret->v[i].on.name, *down = lh_network_down(networks, on);
 		char text[NET_IP_TEXT];
 
-		if (!wanted.v[i].on.running)
-			r = err_set(err, -ENETDOWN, "interface %s has no carrier for %s", on, net_ip_text(&wanted.v[i].ip, text));
+		if (!ret->v[i].on.running)
+			r = err_set(err, -ENETDOWN, "interface %s has no carrier for %s", on, net_ip_text(&ret->v[i].ip, text));
 		else if (down)
 			r = err_set(err, -ENETDOWN, "the public network of %s (%s) is down on this node", on, down);
 	}
 	return r;
 }
 
-static int prenet_start(struct method *m, struct err *err) { return check_interfaces(m, NULL, err); }
+static int prenet_start(struct method *m, struct err *err)
+{
+	struct lh_addresses wanted;
+	int r = check_interfaces(m, NULL, &wanted, err);
+
+	for (size_t i = 0; r == 0 && i < wanted.n; i++)
+		plumb(m, &wanted.v[i].ip);
+	return r;
+}
+
+static int check_carriers(struct method *m, struct err *err) { return check_interfaces(m, NULL, &(struct lh_addresses) { 0 }, err); }
 
 /* Another node wants to give the group away.  An interface with a carrier may still reach nobody. */
 static int monitor_check(struct method *m, struct err *err)
 {
 	_cleanup_shape_ const struct public_networks_reply *networks = lh_networks();
 
-	return check_interfaces(m, networks, err);
+	return check_interfaces(m, networks, &(struct lh_addresses) { 0 }, err);
 }
 
 static int remove_all(struct net *net, const struct lh_record *record, struct err *err)
@@ -177,11 +205,12 @@ static int start(struct method *m, struct err *err)
 		return r;
 	}
 	announce_repeatedly(TAKE_PTR(announce));
+	unplumb(m);
 	publish(m, &record, found, families);
 	return 0;
 }
 
-static int give_up(const struct method *m, struct err *err)
+static int give_up(const struct method *m, bool stay_plumbed, struct err *err)
 {
 	_cleanup_(net_freep) struct net *net = NULL;
 	struct lh_record record;
@@ -190,6 +219,8 @@ static int give_up(const struct method *m, struct err *err)
 	if (r < 0 || record.n == 0)
 		return r;
 	r = lh_enter_container(m, err);
+	for (size_t i = 0; r == 0 && stay_plumbed && i < record.n; i++)
+		plumb(m, &record.v[i]);
 	if (r == 0 || r == -ENOENT)             /* the container may have shared the network of the machine */
 		r = net_new(&net, err);
 	return r < 0 ? r : remove_all(net, &record, err);
@@ -197,7 +228,7 @@ static int give_up(const struct method *m, struct err *err)
 
 static int stop(struct method *m, struct err *err)
 {
-	int r = give_up(m, err);
+	int r = give_up(m, true, err);
 
 	if (r == 0)
 		method_status(m, SCHA_RSSTATUS_OFFLINE, is_shared(m) ? "SharedAddress offline." : "LogicalHostname offline.");
@@ -206,8 +237,10 @@ static int stop(struct method *m, struct err *err)
 
 static int postnet_stop(struct method *m, struct err *err)
 {
-	int r = give_up(m, err);
+	int r = give_up(m, false, err);
 
+	(void)lh_enter_container(m, NULL);      /* give_up() does not, if Start has never run; a container that is gone needs nothing */
+	unplumb(m);
 	if (r == 0)
 		lh_record_remove(m->rs);
 	return r;
@@ -261,7 +294,7 @@ static const struct method_row methods[] = {
 	{ "sa_stop",         stop },
 	{ "sa_postnet_stop", postnet_stop },
 	{ "sa_validate",     validate },
-	{ "sa_monitor_check", prenet_start },
+	{ "sa_monitor_check", check_carriers },
 	{ "sa_probe",        monitor },
 };
 

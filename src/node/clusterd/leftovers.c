@@ -12,6 +12,7 @@
 #include "base/varlink.h"
 #include "network/net/dispatch/kernel.h"
 #include "network/net/guard.h"
+#include "network/net/plumb.h"
 
 #define CHILDREN_END_MS 2000
 #define PMFD_ANSWER_MS	5000
@@ -74,6 +75,7 @@ int leftovers_remove(struct err *err)
 		r = end_services(err);
 	if (r == 0)
 		r = net_guarded_remove(err);
+	(void)net_unplumb(NULL, NULL); /* no packet depends on it */
 	if (r == 0)
 		r = dispatch_kernel_detach_all(err);
 	for (size_t i = 0; r == 0 && i < ARRAY_SIZE(run_state); i++)
