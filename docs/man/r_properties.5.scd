@@ -31,9 +31,12 @@ A group is Pending\_online\_blocked while an enabled resource waits for another 
 With Failover\_mode HARD a failed stop panics the node, but at most one node for a group within Pingpong\_interval. No node panics if the others
 would lose the quorum, or if the start method could not be executed. The group then stays in ERROR\_STOP\_FAILED.
 
-If processes that the methods of a resource have started still run 5 seconds after a successful stop method, the cluster kills them,
-and logs their names. A type can change this by the extension property Stop\_leftovers, an ENUM of KILL, FAIL and
+If processes that the methods of a resource have started still run 5 seconds after its last stop method has succeeded, the cluster kills them,
+and logs their names. That method is Postnet\_stop if the type has it, else Stop. A type can change this by the extension property Stop\_leftovers, an ENUM of KILL, FAIL and
 KEEP. With FAIL the stop method counts as failed, with KEEP the processes continue. This works only where cgroup2 can be used.
+
+A command that changes a group returns when the methods of that group have ended. So a method must not run such a command for its own group: it would
+wait until its time limit.
 
 For Retry\_count, Retry\_interval, Cheap\_probe\_interval and Thorough\_probe\_interval a type can allow changes at other times than "while disabled".
 Setting Type\_version moves the resource to another registered version of its type, if that version allows it.

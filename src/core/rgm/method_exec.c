@@ -221,13 +221,16 @@ json_t *method_argv(const struct rgm *rgm, const struct rt *rt, enum rt_method m
 }
 
 /* What to do with processes that still run after a stop method: Stop_leftovers.  NULL: this is no stop method.  For an address always "keep":
- * its only leftovers are its last announcements.  For a 2.x service, too: its processes may serve other logical hosts. */
+ * its only leftovers are its last announcements.  For a 2.x service, too: its processes may serve other logical hosts.  And after
+ * Stop if the type has Postnet_stop, which may be the method that ends the server. */
 static const char *leftovers(const struct rgm_rs *rs, enum rt_method method)
 {
 	const char *value = rs_prop(rs, "Stop_leftovers");
 
 	if (method != METHOD_STOP && method != METHOD_POSTNET_STOP)
 		return NULL;
+	if (method == METHOD_STOP && rs_declares(rs, METHOD_POSTNET_STOP))
+		return "keep";
 	if (rs_is_address(rs) || rt_is_service(rs->rt) || (value && strieq(value, "KEEP")))
 		return "keep";
 	return value && strieq(value, "FAIL") ? "fail" : "kill";

@@ -330,7 +330,7 @@ static void end_method(const json_t *r)
 						    "mount.nfs a b", "syscall", "165 0x1", "stack", "rpc_wait", "nfs4_x", "more", 0, "pressure",
 						    "io", "some avg10=9.00"));
 
-	if (w.left && strstr(ju_str(r, "name", ""), ".Stop"))
+	if (w.left && (strstr(ju_str(r, "name", ""), ".Stop") || strstr(ju_str(r, "name", ""), ".Postnet_stop")))
 		ju_set_str(result, "left", w.left);
 	members_ran(&w.m, id, (uint64_t)ju_int(r, "run", 0), result);
 	json_decref(result);

@@ -1001,6 +1001,18 @@ static void test_processes_left_after_a_stop(void **state)
 	assert_true(world_noted("still running: nginx[12]"));
 }
 
+/* Postnet_stop may be the method that ends the server. */
+static void test_processes_stay_until_postnet_stop(void **state)
+{
+	(void)state;
+	world_new(1, "g: a full");
+	world_settle();
+	world_left("nginx[12]");
+	assert_int_equal(world_ask_text(1, OFF("g")).code, 0);
+	assert_false(world_noted("<stop> of resource <a> succeeded, but processes that its methods started are still running: nginx[12]; killing"));
+	assert_true(world_noted("<post> of resource <a> succeeded, but processes that its methods started are still running: nginx[12]; killing"));
+}
+
 int main(void)
 {
 #define T(fn) cmocka_unit_test_teardown(fn, world_done)
@@ -1022,7 +1034,7 @@ int main(void)
 		T(test_a_joiner_knows_what_is_to_be_restarted), T(test_a_joiner_knows_who_is_about_to_leave),
 		T(test_stale_decisions_are_dropped), T(test_second_of_two_decisions_is_stale), T(test_unknown_messages),
 		T(test_status), T(test_snapshot_is_complete), T(test_bad_tables_change_nothing),
-		T(test_long_output_of_methods),
+		T(test_long_output_of_methods), T(test_processes_stay_until_postnet_stop),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
