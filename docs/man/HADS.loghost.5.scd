@@ -30,8 +30,9 @@ After each property, the parentheses show its default and when you can change it
 ## Extension properties
 
 *Disk_groups* (empty; when disabled)
-	The disks of the logical host: full paths of block devices or disk images. The first has the administrative file system, _/NAME_. A disk can belong to
-	one logical host only.
+	The disks of the logical host: names of device groups, or full paths of block devices or disk images. The first has the administrative file system,
+	_/NAME_. A disk can belong to one logical host only. A device group is the _disk set_ of 2.x: it moves with the logical host, and is on the node before
+	the file systems are mounted. A cluster that is upgraded from release 0.1.0 accepts device groups after *scversions -c*.
 
 *Mount_table* (empty; anytime)
 	The file systems, as lines of vfstab or fstab, separated by ";". On the node where the logical host is, a change mounts new file systems and unmounts
@@ -71,4 +72,4 @@ clrs set -p Mount_table="/dev/sdb1 /dev/sdb1 /hahost1 ext4 1 no -" hahost1-disks
 
 # SEE ALSO
 
-*scconf*(1m), *hareg*(1m), *haswitch*(1m), *clresource*(1m)
+*scconf*(1m), *hareg*(1m), *haswitch*(1m), *cldevicegroup*(1m), *clresource*(1m)

@@ -12,7 +12,7 @@ hactl - requests of fault monitors
 This command belongs to the 2.x API. The fault monitor of a service calls it when a logical host should move to another node. The cluster checks the request:
 
 - giving up (*-g*): another potential master is up, and its fm_check methods succeed. The logical host has not left that node within *Pingpong_interval* (300 seconds).
-- taking over (*-t*): this node has a public network, and its own services pass fm_check. The logical host has not moved within that time.
+- taking over (*-t*): this node has a public network, and its own services pass fm_check, each within its time limit (*hareg -t*). The logical host has not moved within that time.
 
 The cluster key stands for the state of the cluster. Read it before a probe, and pass it with *-k*. If the logical host has moved since, the fault may be cured, and the
 request is refused.

@@ -25,7 +25,7 @@ foreach room, names : {
   'forecast': ['check_removal', 'check_stop', 'cluster_simulate', 'simulate'],
   'groups': ['address_check', 'clrg_config', 'clrg_explain', 'clrg_switch', 'clrs_change', 'clrs_list', 'filesystem', 'filesystem_space', 'filesystem_tables',
     'node_list', 'removal', 'rgm_blocks', 'rtr_file', 'scrgadm_print', 'service', 'steps'],
-  'hads': ['hads_client', 'scconf_hads'],
+  'hads': ['disk_sets', 'hads_client', 'scconf_hads'],
   'install': ['add_machine', 'cluster_create', 'create_nodes', 'difference', 'firewall', 'firewall_check', 'infrastructure', 'join',
     'machine', 'networks', 'probe', 'remote', 'rollout', 'scinstall', 'serve'],
   'network': ['cable'],

@@ -14,6 +14,7 @@ RECORDER = r"""#!/bin/sh
 # METHOD MASTERED NOT_MASTERED SECONDS
 ip addr show dev eth0 | grep -q 10.88.0.201 && net=up || net=down
 [ -e /app1/here ] && disk=mounted || disk=gone
+echo "$(hostname) ${0##*/} [$1] [$(haget -f mastered)]" >>/shared/asked
 echo "$(hostname) ${0##*/} [$1] [$2] $3 $net $disk" >>/shared/calls
 [ ! -e /shared/fails-"${0##*/}" ]
 """
@@ -134,9 +135,14 @@ def test_on(cluster):
 
 
 def test_switch(cluster):
-    """The documented places relative to disks and addresses."""
+    """The documented places relative to disks and addresses.  In a method, haget agrees with the first argument."""
+    asked = cluster.lab.disks / "shared/asked"
+    asked.write_text("")
     do(cluster, "haswitch node2 app1")
     wait_calls(cluster, "node1", "fm_start")
+    answers = asked.read_text().splitlines()
+    assert of(answers, "node1")[:3] == [f"{method} [] []" for method in ("fm_stop", "stop_net", "stop")]
+    assert of(answers, "node2")[-3:] == [f"{method} [app1] [app1]" for method in ("start", "start_net", "fm_start")]
     lines = calls(cluster)
     assert of(lines, "node1")[:3] == ["fm_stop [] [app1] 90 up mounted", "stop_net [] [app1] 90 up mounted", "stop [] [app1] 90 down mounted"]
     assert [line for line in of(lines, "node2") if "[app1] []" in line] == \
@@ -156,6 +162,7 @@ def test_failed_stop_blocks_nothing(cluster):
 
 def test_fault_monitor_requests(cluster):
     """hactl: the key, the checks, giving up and taking over."""
+    do(cluster, "haswitch node1 app1")
     key = do(cluster, "hactl -f cluster_key").strip()
     assert do(cluster, "hactl -f min_probe_timeout_secs") == "60\n"
     assert "does not master it" in do(cluster, "hactl -g -s rec -l app1", 2, "node2")

@@ -41,6 +41,8 @@ def status(name, moved, states, resources):
 STATUS = {"cluster": "demo", "self": "alpha", "ready": True, "waiting_for": "", "moves": 41, "nodes": [node("alpha", 1), node("beta", 2)],
           "paths": [{"a": "alpha:priv0", "b": "beta:priv0", "status": "Path online"}, {"a": "alpha:priv1", "b": "beta:priv1", "status": "Path faulted"}],
           "ipmp": [{"node": "alpha", "group": "g", "adapter": "eth0", "adapter_status": "Online"}],
+          "device_groups": [{**status("dg1", 1, {"beta": "ONLINE", "alpha": "OFFLINE"}, [{"name": "dg1-disks", "enabled": True, "nodes": []}]),
+                             "properties": {"Kind": "lvm", "Nodelist": "beta,alpha", "Failback": "FALSE", "Preferenced": "TRUE"}}],
           "groups": [status("hahost1", 40, {"alpha": "ONLINE", "beta": "OFFLINE"},
                             [{"name": "hainnamed-hahost1", "enabled": True, "nodes": [{"node": "alpha", "state": "ONLINE", "message": ""}]}]),
                      status("hahost2", 12, {"beta": "OFFLINE", "alpha": "OFFLINE"}, [{"name": "web-hahost2", "enabled": False, "nodes": []}]),

@@ -94,6 +94,13 @@ def test_requests(line, requests, root, run):  # noqa: F811
         assert sorted(map(str, clusterd.requests)) == sorted(map(str, requests))
 
 
+def test_this_node_knows_what_it_masters(root, run):  # noqa: F811
+    """hahost1 is still ONLINE here by the replicated state, and hahost2 not yet."""
+    with ClusterdDouble(root, {**ANSWERS, "Status": {**STATUS, "mastered": ["hahost2"]}}):
+        got = [run(*words("haget -S -f " + field)).stdout for field in ("mastered", "not_mastered", "master hahost1", "master hahost2", "master hahost3")]
+    assert got == ["hahost2\n", "hahost1 hahost3\n", "", "alpha\n", "beta\n"]
+
+
 def test_register(root, run):  # noqa: F811
     """All options end in the declaration of the type."""
     with ClusterdDouble(root, ANSWERS) as clusterd:
@@ -147,6 +154,14 @@ def test_create_a_logical_host(root, run):  # noqa: F811
     assert sent["group_bring"] == {"op": "group_bring", "rg": "lh"}
 
 
+def test_a_disk_set_gets_the_preferences_of_its_logical_host(root, run):  # noqa: F811
+    with ClusterdDouble(root, ANSWERS) as clusterd:
+        got = run(*words("scconf demo -L lh -n alpha,beta -g dg1 -i eth0,eth0,lh"))
+        assert (got.returncode, got.stderr) == (0, "")
+        assert sorted((r for r in clusterd.requests if r.get("rg") == "dg1"), key=lambda r: r["op"]) == \
+            [change("dg1", Nodelist="alpha,beta", Failback="TRUE"), switch("dg1", "alpha")]
+
+
 REFUSALS = [
     ("haget -f nix", USAGE, "there is no field"), ("haget -f master", USAGE, "needs -h"), ("haget -f master nix", REFUSED, "there is no logical host"),
     ("haget -f private_links -h hahost1", REFUSED, "there is no physical host"), ("haget -f service_is_on", USAGE, "needs -s"),
@@ -163,6 +178,7 @@ REFUSALS = [
     ("scadmin resdisks", REFUSED, "reserves its shared disks"), ("scadmin reserve", REFUSED, "reserves its shared disks"), ("scadmin -a stopnode", REFUSED, "on each node"),
     ("scconf other -p", REFUSED, 'this cluster has the name "demo"'), ("scconf demo -L hahost1 -n alpha -i eth0,x", REFUSED, "already"),
     ("scconf demo -L hahost1 -r", REFUSED, "service hainnamed uses it"), ("scconf demo -F hahost1", REFUSED, "has a mount table already"),
+    ("scconf demo -L lh -n alpha -g nix -i eth0,lh", REFUSED, "there is no device group nix"),
     ("scconf demo -L lh -n alpha,beta -i eth0,lh", USAGE, "an interface for each of the 2 nodes"), ("scconf demo -l x", USAGE, "takes seconds"),
     ("scconf demo -H alpha -d x -t y", REFUSED, "terminal concentrators"), ("hastat -m x", USAGE, "a number of lines"), ("hastat -i 0", USAGE, "takes seconds"),
 ]

@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "HAStoragePlus/claims.h"
+#include "HAStoragePlus/devices.h"
 #include "HAStoragePlus/probe.h"
 #include "base/file.h"
 #include "base/program.h"
@@ -69,6 +70,33 @@ static void add_disks(const char *disk_groups, const struct mount_table *table, 
 			strlist_add(ret, table->v[i].device);
 }
 
+/* A node of the last release would not move the device group with the logical host. */
+static int check_disk_set(const char *name, struct err *err)
+{
+	_cleanup_shape_ const struct status_reply *status = NULL;
+
+	if (ASK_READ("Status", NULL, status_reply, &status, err) != SCHA_ERR_NOERR)
+		return -EIO;
+	if (!FIND(status->device_groups, name, name))
+		return err_set(err, -ENOENT, "there is no device group %s", name);
+	if (status->level < 2)
+		return err_set(err, -ENOTSUP, "a logical host can have the device group %s only after the upgrade is committed: scversions -c", name);
+	return 0;
+}
+
+/* The volumes of a device group exist only on the node that has it. */
+static int check_disk(const char *disk, const struct strlist *disks, struct err *err)
+{
+	_cleanup_free_ char *group = NULL;
+
+	if (hads_is_device_group(disk))
+		return check_disk_set(disk, err);
+	if (access(disk, F_OK) == 0)
+		return 0;
+	group = devices_group_of(disk);
+	return group && strlist_has(disks, group) ? 0 : err_set(err, -ENOENT, "%s does not exist on this node", disk);
+}
+
 static int check_devices(const struct method *m, const struct mount_table *table, struct err *err)
 {
 	_cleanup_(strlist_done) struct strlist disks = { 0 };
@@ -76,10 +104,9 @@ static int check_devices(const struct method *m, const struct mount_table *table
 	int r = 0;
 
 	add_disks(method_str(m, "Disk_groups", ""), table, &disks);
-	for (size_t i = 0; i < disks.n; i++)
-		if (disks.v[i][0] != '/' || access(disks.v[i], F_OK) < 0)
-			return err_set(err, -ENOENT, "%s does not exist on this node", disks.v[i]);
-	if (disks.n)
+	for (size_t i = 0; i < disks.n && r == 0; i++)
+		r = check_disk(disks.v[i], &disks, err);
+	if (disks.n && r == 0)
 		r = claims_read(m->rs, &claims, err);
 	for (size_t i = 0; i < disks.n && r == 0; i++)
 		r = claims_check(&claims, disks.v[i], err);
@@ -148,7 +175,7 @@ static int validate(struct method *m, struct err *err)
 
 /* ---- the fault monitor is that of SUNW.HAStoragePlus ---- */
 
-/* A disk image is read through its file system. */
+/* A disk image is read through its file system.  A device group has its own fault monitor. */
 static void add_block_devices(const struct method *m, struct strlist *ret)
 {
 	_cleanup_(strlist_done) struct strlist disks = { 0 };
@@ -156,7 +183,7 @@ static void add_block_devices(const struct method *m, struct strlist *ret)
 
 	method_list(m, "Disk_groups", &disks);
 	for (size_t i = 0; i < disks.n; i++)
-		if (stat(disks.v[i], &st) < 0 || S_ISBLK(st.st_mode))
+		if (!hads_is_device_group(disks.v[i]) && (stat(disks.v[i], &st) < 0 || S_ISBLK(st.st_mode)))
 			strlist_add(ret, disks.v[i]);
 }
 

@@ -34,14 +34,20 @@ static void add_names(const struct group_config *group, struct strlist *names)
 			strlist_split(names, hads_property(rs, "HostnameList"), ",");
 }
 
-/* While a logical host moves, its old master counts until the new one is online. */
-static const char *master_of(const struct group_status *status)
+/* This node masters a logical host while the arguments of its methods say so.  Another node does from the end of the start to the end of the stop.
+ * A node that could not give it up remains its master. */
+static const char *master_of(const struct status_reply *cluster, const struct group_status *status)
 {
-	static const char *const online[] = { "ONLINE", "ONLINE_FAULTED", "PENDING_ONLINE_BLOCKED", "PENDING_OFFLINE", "ERROR_STOP_FAILED" };
+	static const char *const online[] = { "ONLINE", "ONLINE_FAULTED", "PENDING_ONLINE_BLOCKED", "PENDING_OFFLINE" };
 
-	FOR_ALL(node, status->nodes)
-		if (IS_ONE_OF(node->state, online))
+	if (strlist_has(&cluster->mastered, status->name))
+		return cluster->self;
+	FOR_ALL(node, status->nodes) {
+		bool known = cluster->has.mastered && streq(node->node, cluster->self);
+
+		if (streq(node->state, "ERROR_STOP_FAILED") || (!known && IS_ONE_OF(node->state, online)))
 			return node->node;
+	}
 	return NULL;
 }
 
@@ -53,7 +59,7 @@ static void read_host(struct hads *hads, const struct group_config *group)
 
 	hads->hosts = xrealloc(hads->hosts, (hads->host_count + 1) * sizeof *hads->hosts);
 	host = &hads->hosts[hads->host_count++];
-	*host = (struct logical_host) { .name = group->name, .prefix = ju_str(props, "Pathprefix", ""), .master = master_of(status),
+	*host = (struct logical_host) { .name = group->name, .prefix = ju_str(props, "Pathprefix", ""), .master = master_of(hads->status, status),
 					.moved = status->moved, .group = group };
 	host->maintenance = !host->master && strieq(ju_str(props, "Auto_start_on_new_cluster", "TRUE"), "FALSE");
 	strlist_split(&host->nodes, ju_str(props, "Nodelist", ""), ",");

@@ -52,6 +52,7 @@ const struct data_service *hads_service(const struct hads *hads, const char *nam
 /* The resource of the service in the logical host; borrowed; NULL: the service does not use it. */
 const struct resource_config *hads_resource(const struct hads *hads, const char *service, const char *host);
 const struct resource_status *hads_resource_status(const struct hads *hads, const char *service, const char *host);     /* or an empty record */
+static inline bool hads_is_device_group(const char *disk_group) { return *disk_group != '/'; }         /* an entry of Disk_groups */
 const char *hads_property(const struct resource_config *resource, const char *name);    /* "": it has none */
 char *hads_vfstab(const char *host);    /* path of its mount table; caller frees */
 

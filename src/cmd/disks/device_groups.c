@@ -108,7 +108,8 @@ static bool uses(const struct resource_config *rs, const char *name)
 		_cleanup_(strlist_done) struct strlist values = { 0 };
 
 		strlist_split(&values, property->value, ",");
-		if ((strieq(property->name, "GlobalDevicePaths") || strieq(property->name, "ServicePaths")) && strlist_has(&values, name))
+		if ((strieq(property->name, "GlobalDevicePaths") || strieq(property->name, "ServicePaths") ||
+		     strieq(property->name, "Disk_groups")) && strlist_has(&values, name))
 			return true;
 	}
 	return false;

@@ -99,7 +99,8 @@ static bool service_is_well(const struct hads *hads, const struct data_service *
 		return true;
 	_cleanup_free_ char *full = *path == '/' ? xstrdup(path) : xasprintf("%s/%s", basedir, path), *mastered = strlist_join(&here, ","),
 			    *others = strlist_join(&elsewhere, ",");
-	const char *const argv[] = { PREFIX_BIN "/hatimerun", "-t", "60", full, mastered, others, "60", NULL };
+	const char *seconds = hads_property(hads_resource(hads, service->name, here.v[0]), "Monitor_check_timeout");
+	const char *const argv[] = { PREFIX_BIN "/hatimerun", "-t", seconds, full, mastered, others, seconds, NULL };
 
 	return program_do(argv, NULL, NULL) == 0;
 }

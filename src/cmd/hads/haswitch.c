@@ -3,8 +3,9 @@
 
 #include "base/json.h"
 #include "cmd/cmd.h"
+#include "cmd/disks/device_groups.h"
 #include "cmd/hads/actions.h"
-#include "cmd/hads/hads_client.h"
+#include "cmd/hads/disk_sets.h"
 
 static json_t *automatic(const char *host, const char *value)
 {
@@ -55,7 +56,7 @@ static int move_hosts(const struct cmdline *impatient, const char *node, const s
 {
 	const struct cmdline line = hads_patient(impatient);
 	_cleanup_(requests_done) struct requests moves = { 0 };
-	_cleanup_(strlist_done) struct strlist changing = { 0 };
+	_cleanup_(strlist_done) struct strlist changing = { 0 }, released = { 0 };
 	struct hads hads;
 	int r = hads_fetch(&line, node ? "switch logical hosts" : "put logical hosts into maintenance mode", &hads);
 
@@ -63,6 +64,8 @@ static int move_hosts(const struct cmdline *impatient, const char *node, const s
 		r = check_hosts(&line, &hads, hosts);
 	if (r == EXIT_OK)
 		select_maintained(&hads, hosts, node != NULL, &changing);
+	for (size_t i = 0; i < hosts->n && r == EXIT_OK && !node; i++)
+		disk_sets_of(hads_host(&hads, hosts->v[i]), &released);
 	hads_done(&hads);
 	if (r != EXIT_OK)
 		return r;
@@ -74,6 +77,8 @@ static int move_hosts(const struct cmdline *impatient, const char *node, const s
 			requests_add(&moves, ju_pack("{ss,ss}", "op", "group_offline", "rg", hosts->v[i]), "take logical host %s offline",
 				     hosts->v[i]);
 	r = change_all(&line, &changing, !node, &moves);
+	for (size_t i = 0; i < released.n && r == EXIT_OK; i++)
+		r = device_group_do(&line, DG_OFFLINE, released.v[i], NULL);
 	hads_tell_messages(&line, hosts);
 	return r;
 }

@@ -15,6 +15,7 @@
 #include "cmd/groups/removal.h"
 #include "cmd/groups/rtr_file.h"
 #include "cmd/hads/actions.h"
+#include "cmd/hads/disk_sets.h"
 #include "cmd/hads/hads_client.h"
 #include "storage/mount/table.h"
 
@@ -131,7 +132,7 @@ static int make_host(const struct cmdline *line, const char *host, const struct 
 
 static int create_host(const struct cmdline *line)
 {
-	const char *host = cmdline_get(line, 'L');
+	const char *host = cmdline_get(line, 'L'), *disks = cmdline_has(line, 'g') ? cmdline_get(line, 'g') : "";
 	_cleanup_(strlist_done) struct strlist nodes = { 0 };
 	struct hads hads;
 	int r = cmdline_list(line, 'n', &nodes) < 0 ? EXIT_USAGE : begin(line, &hads);
@@ -140,13 +141,19 @@ static int create_host(const struct cmdline *line)
 		return r;
 	if (r == EXIT_OK)
 		r = check_new_host(line, &hads, host, &nodes);
-	hads_done(&hads);
+	if (r == EXIT_OK)
+		r = disk_sets_check(line, &hads, disks, &nodes);
 	client_finish_steps();
 	if (r == EXIT_OK)
 		r = make_host(line, host, &nodes);
-	if (r != EXIT_OK)
+	if (r != EXIT_OK) {
+		hads_done(&hads);
 		return r;
-	r = request_run(line, ju_pack("{ss,ss}", "op", "group_bring", "rg", host), "bring logical host %s online", host);
+	}
+	r = disk_sets_adopt(line, &hads, disks, &nodes, !cmdline_has(line, 'm'));
+	hads_done(&hads);
+	if (r == EXIT_OK)
+		r = request_run(line, ju_pack("{ss,ss}", "op", "group_bring", "rg", host), "bring logical host %s online", host);
 	if (r != EXIT_OK)
 		command_note(line, "Logical host %s is configured, but not online.  Remove the cause, then run: haswitch %s %s; or remove the "
 			     "logical host: scconf %s -L %s -r.", host, nodes.v[0], host, line->lead, host);
@@ -208,10 +215,12 @@ static char *table_of_old_cluster(const char *host)
 	return mount_table_text(&table, ";");
 }
 
-static int make_table(const struct cmdline *line, const char *host, const struct resource_config *resource, char **ret)
+static int make_table(const struct cmdline *line, const struct hads *hads, const char *host, const struct resource_config *resource, char **ret)
 {
 	_cleanup_(strlist_done) struct strlist disks = { 0 };
+	_cleanup_free_ char *volume = NULL;
 	const char *disk;
+	int r;
 
 	*ret = table_of_old_cluster(host);
 	if (*ret)
@@ -220,6 +229,12 @@ static int make_table(const struct cmdline *line, const char *host, const struct
 	disk = line->operands.n ? line->operands.v[0] : disks.n ? disks.v[0] : NULL;
 	if (!disk)
 		return command_usage(line, "logical host %s has no disk; name one after -F %s", host, host);
+	if (hads_is_device_group(disk) && strlist_has(&disks, disk)) {
+		r = disk_set_volume(line, hads, hads_host(hads, host), disk, &volume);
+		if (r != EXIT_OK)
+			return r;
+		disk = volume;
+	}
 	*ret = xasprintf("%s - /%s ext4 - no -", disk, host);
 	return make_file_system(line, disk);
 }
@@ -241,7 +256,7 @@ static int create_file_system(const struct cmdline *line)
 	if (r == EXIT_OK && *hads_property(resource, "Mount_table"))
 		r = command_failed(line, EXIT_EXISTS, "create the administrative file system", "the logical host has a mount table already");
 	if (r == EXIT_OK)
-		r = make_table(line, host, resource, &table);
+		r = make_table(line, &hads, host, resource, &table);
 	if (r == EXIT_OK)
 		r = request_run(line, ju_pack("{ss,ss,s{ss}}", "op", "resource_change", "rs", resource->name, "ext", "Mount_table", table),
 				"set the mount table of logical host %s", host);
@@ -316,7 +331,7 @@ static int print(const struct cmdline *line)
 static const struct option_info options[] = {
 	{ 'L', NULL, "logicalhost", "a logical host" },
 	{ 'n', NULL, "node,node",   "its potential masters; the first one is the default master" },
-	{ 'g', NULL, "disk[,..]",   "its disks: full paths of block devices or disk images" },
+	{ 'g', NULL, "disk[,..]",   "its disks: device groups, or full paths of block devices or disk images" },
 	{ 'i', NULL, "if,if,name",  "for each public network: the interface of each node, then the host name", true },
 	{ 'm', NULL, NULL,          "manual mode: the logical host does not return to its default master by itself" },
 	{ 'r', NULL, NULL,          "remove" },

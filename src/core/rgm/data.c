@@ -180,6 +180,16 @@ static enum data_kind of_storage(const struct survey *s, struct rgm_rs *rs)
 	return kind;
 }
 
+static enum data_kind of_logical_host(const struct survey *s, struct rgm_rs *rs)
+{
+	const char *disks = prop(rs, "Disk_groups");
+	bool mounts = *prop(rs, "Mount_table");
+
+	if (mounts)
+		rs->load = LEASE_LOAD_DATA;
+	return *disks || !mounts ? of_paths(s, disks) : DATA_UNKNOWN_DISK;
+}
+
 static bool is_kernel_agent(const struct rgm_rs *rs)
 {
 	const char *dot = strrchr(rs->rt->base, '.');
@@ -200,10 +210,8 @@ static enum data_kind of_resource(const struct survey *s, struct rgm_rs *rs)
 		return of_storage(s, rs);
 	if (is_type(rs, "SUNW", "HAStorage"))
 		return of_paths(s, prop(rs, "ServicePaths"));
-	if (is_type(rs, "HADS", "loghost"))
-		return *prop(rs, "Disk_groups") || !*prop(rs, "Mount_table")
-			       ? of_paths(s, prop(rs, "Disk_groups"))
-			       : DATA_UNKNOWN_DISK;
+	if (rs->rt->is_loghost)
+		return of_logical_host(s, rs);
 	if (is_type(rs, "SUNW", "nfs")) /* the gate stops the packets of the kernel's server */
 		rs->load = LEASE_LOAD_DATA;
 	if (streq(rs->rt->vendor, VENDOR_SYSTEMD))

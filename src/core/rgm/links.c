@@ -76,6 +76,19 @@ static void add_device_groups(struct rgm_rg *rg, const struct rgm_rs *rs)
 	}
 }
 
+/* The disk sets of a logical host: all entries that are no paths. */
+static void add_disk_sets(struct rgm_rg *rg, const struct rgm_rs *rs)
+{
+	_cleanup_(strlist_done) struct strlist names = { 0 };
+
+	strlist_split(&names, rs->rt->is_loghost ? rs_prop(rs, "Disk_groups") ?: "" : "", ",");
+	for (size_t i = 0; i < names.n; i++)
+		if (*names.v[i] && *names.v[i] != '/') {
+			add_link(rg, LINK_DELEGATED, names.v[i], true);
+			add_link(rg, LINK_DEPENDENCY, names.v[i], true);
+		}
+}
+
 void links_read(struct rgm_rg *rg)
 {
 	struct strlist names = { 0 }, affinities = { 0 };
@@ -92,8 +105,10 @@ void links_read(struct rgm_rg *rg)
 			add_link(rg, kind, name, false);
 	strlist_done(&names);
 	strlist_done(&affinities);
-	for (size_t i = 0; i < rg->rs_count; i++)
+	for (size_t i = 0; i < rg->rs_count; i++) {
 		add_device_groups(rg, rg->rs[i]);
+		add_disk_sets(rg, rg->rs[i]);
+	}
 }
 
 struct rgm_rg *rg_root(struct rgm_rg *rg)

@@ -81,6 +81,13 @@ void rgm_network_returned(struct rgm *rgm, uint32_t node, int64_t cluster_ms);
 /* A method run ended: result is a MethodResult. */
 void rgm_ran(struct rgm *rgm, uint64_t run, const json_t *result, struct core_update *u);
 
+/* The logical hosts of the 2.x API that this node masters: from the mount of their file systems until they begin to leave.  An array of names; caller
+ * decrefs.  NULL: the cluster has no logical host. */
+json_t *rgm_mastered(const struct rgm *rgm);
+/* Are the time limits of the methods of this group to stand still, because a cluster file system or global device is between two servers?
+ * group NULL: may that be true for any group? */
+bool rgm_is_frozen(const struct rgm *rgm, const char *group);
+
 /* An array of ScalableService; caller decrefs.  Except for "here" and "probe", the same on all members. */
 json_t *rgm_scalable(const struct rgm *rgm);
 /* The result of this node's probe of a scalable service.  Returns the message that tells the members; NULL: they know it.

@@ -67,7 +67,7 @@ struct rt {
 	struct rt_param *params;        /* every property that can be set on resources of this type, system ones first in the
 					 * order of the table; Type_version and the query-only ones are not among them */
 	size_t param_count;
-	bool   is_logical_hostname, is_shared_address, is_device_group, is_filesystem;
+	bool   is_logical_hostname, is_shared_address, is_device_group, is_filesystem, is_loghost;
 	struct strlist installed_nodes; /* empty: all */
 };
 

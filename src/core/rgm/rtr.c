@@ -510,6 +510,7 @@ static void set_name(struct rt *rt)
 			     rt->has_upgrade ? rt->version : "");
 	rt->is_logical_hostname = sun && streq(rt->base, "LogicalHostname");
 	rt->is_shared_address = sun && streq(rt->base, "SharedAddress");
+	rt->is_loghost = streq(rt->vendor, "HADS") && streq(rt->base, "loghost");
 	rt->is_device_group = streq(rt->vendor, "DCS") && streq(rt->base, "devicegroup");
 	rt->is_filesystem = streq(rt->vendor, "DCS") && streq(rt->base, "filesystem");
 }

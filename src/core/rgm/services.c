@@ -72,6 +72,25 @@ json_t *service_argv(const struct rgm *rgm, const struct rt *rt, enum rt_method 
 	return ju_pack("[s,s,s,s]", path, here, elsewhere, timeout);
 }
 
+/* The replicated states would not do: a method runs before the state that it belongs to has come back through the log. */
+json_t *rgm_mastered(const struct rgm *rgm)
+{
+	json_t *hosts = NULL;
+
+	for (size_t g = 0; g < rgm->rg_count; g++)
+		for (size_t i = 0; i < rgm->rgs[g]->rs_count; i++) {
+			const struct rgm_rs *disks = rgm->rgs[g]->rs[i];
+			bool mounted = disks->here.phase >= PHASE_PRENET || !rs_enabled(disks, rgm->self);
+
+			if (!disks->rt->is_loghost)
+				continue;
+			hosts = hosts ?: json_array();
+			if (disks->rg->here.directive == DIRECTIVE_ONLINE && mounted && !rgm->end.why)
+				ju_push(hosts, ju_string(disks->rg->name));
+		}
+	return hosts;
+}
+
 /* ---- one method at a time ---- */
 
 static struct service_round *round_of(struct rgm *rgm, const struct rt *rt)

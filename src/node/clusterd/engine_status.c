@@ -20,6 +20,7 @@ static json_t *add_cluster(const struct engine *e, json_t *status)
 	const json_t *infrastructure = ccr_table(e->ccr, "infrastructure");
 	const struct cmm_membership *ms = cmm_membership(e->cmm);
 	_cleanup_free_ char *waiting = cmm_waiting_for(e->cmm);
+	json_t *mastered = rgm_mastered(e->rgm);
 
 	FOR_EACH_READ(node_status, node, ju_arr(status, "nodes")) {
 		uint32_t id = (uint32_t)node->id;
@@ -54,6 +55,8 @@ static json_t *add_cluster(const struct engine *e, json_t *status)
 	ju_set_str(status, "waiting_for", waiting ? waiting : "");
 	ju_set_int(status, "takeover_time_ms", cmm_timers(e->cmm)->takeover_ms);
 	ju_set_int(status, "heartbeat_timeout_ms", cmm_heartbeat_ms(e->cmm));
+	if (mastered)
+		ju_set_new(status, "mastered", mastered);
 	ju_set_bool(status, "parked", e->park.parked);
 	ju_set_bool(status, "device_race", cmm_has_race(cmm_config_votes(e->cmm)));
 	return status;

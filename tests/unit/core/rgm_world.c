@@ -47,6 +47,9 @@ static const struct { const char *shorthand, *name, *rtr; } types[] = {
 	  "START = sn; STOP = pn; POSTNET_STOP = p; MONITOR_START = fs; MONITOR_STOP = fp; ABORT_NET = an; ABORT = a; INIT = fi; BOOT = fi;"
 	  "{ PROPERTY = Start_timeout; DEFAULT = 60; }" },
 	{ "web", "HADS.web", "RESOURCE_TYPE = web; VENDOR_ID = HADS; RT_BASEDIR = /opt; CALLING_CONVENTION = LOGICAL_HOSTS; START = sn; STOP = pn;" },
+	{ "host", "HADS.loghost", "RESOURCE_TYPE = loghost; VENDOR_ID = HADS; RT_BASEDIR = /opt; PRENET_START = mount; POSTNET_STOP = unmount;" },
+	{ "cfs", "DCS.filesystem", "RESOURCE_TYPE = filesystem; VENDOR_ID = DCS; RT_BASEDIR = /opt; START = start; STOP = stop;"
+	  "{ PROPERTY = FilesystemType; EXTENSION; STRING; DEFAULT = ext4; }" },
 	{ "hard", "SIM.hard", "RESOURCE_TYPE = hard; VENDOR_ID = SIM; RT_BASEDIR = /opt; START = start; STOP = stop; ABORT_NET = an; ABORT = a;"
 	  "{ PROPERTY = Failover_mode; DEFAULT = HARD; TUNABLE = ANYTIME; }" },
 	{ "lh", "SUNW.LogicalHostname", "RESOURCE_TYPE = LogicalHostname; VENDOR_ID = SUNW; RT_BASEDIR = /opt; API_VERSION = 2;"

@@ -125,6 +125,7 @@ static const struct {
 	{ PLUS, "GlobalDevicePaths=/dev/did/dsk/d2", "Auto", DATA_UNFENCED_DISK, DATA },
 	{ PLUS, "FilesystemMountPoints=/global/a", "Auto", DATA_NONE, FREE },
 	{ PLUS, "FilesystemMountPoints=/global/n GlobalDevicePaths=dg", "Auto", DATA_NETWORK_FS, DATA },
+	{ "HADS.loghost", "Disk_groups=dg Mount_table=x", "Auto", DATA_NONE, DATA },
 	{ "HADS.loghost", "", "Auto", DATA_NONE, FREE },
 	{ "HADS.loghost", "Disk_groups=/dev/sdc", "Auto", DATA_UNKNOWN_DISK, DATA },
 };

@@ -37,6 +37,33 @@ static void test_one_logical_host_at_a_time(void **state)
 	world_expect("stop", NULL, world_trace(), "a.Stop(lh2/lh1,lh3)");
 }
 
+/* What node 1 masters during each wave of methods. */
+static void expect_mastered(const char *what, const char *want)
+{
+	_cleanup_(buf_done) struct buf seen = { 0 };
+
+	do {
+		world_deliver();
+		_cleanup_json_ json_t *hosts = rgm_mastered(world_rgm(1));
+
+		buf_printf(&seen, "%s[%zu] ", world_trace(), json_array_size(hosts));
+	} while (world_wave());
+	world_expect(what, NULL, seen.s, want);
+}
+
+/* haget and libhads agree with the arguments. */
+static void test_mastered(void **state)
+{
+	(void)state;
+	world_new(1, "lh1: disks host; a web disks");
+	expect_mastered("start", "disks.Prenet_start[0] a.Start(lh1/)[1] [1] ");
+	(void)world_request(1, world_json(OFF("lh1")));
+	expect_mastered("stop", "a.Stop(/lh1)[0] disks.Postnet_stop[0] a.Stop(/lh1)[0] a.Start(/lh1)[0] [0] ");
+	world_done(NULL);
+	world_new(1, "g: a svc");
+	assert_null(rgm_mastered(world_rgm(1)));
+}
+
 /* The service is switched off.  The node that masters the logical host stops it, and the other node is told. */
 static void test_off(void **state)
 {
@@ -167,7 +194,8 @@ int main(void)
 {
 #define T(test) cmocka_unit_test_teardown(test, world_done)
 	static const struct CMUnitTest tests[] = {
-		T(test_order), T(test_one_logical_host_at_a_time), T(test_off), T(test_a_failed_stop_does_not_block), T(test_rounds),
+		T(test_order), T(test_one_logical_host_at_a_time), T(test_mastered), T(test_off),
+		T(test_a_failed_stop_does_not_block), T(test_rounds),
 		T(test_takeover_ends_a_round), T(test_last_wishes), T(test_last_wishes_are_bounded),
 		T(test_a_node_without_public_network_ends),
 	};
