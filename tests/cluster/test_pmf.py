@@ -505,6 +505,20 @@ def test_run_is_killed_by_its_id(node, tmp_path):
     assert other.call("KillRun", id="y") == {"killed": 1}
 
 
+def test_the_limit_of_a_frozen_run_stands_still(node):
+    """The run that is not frozen is the clock: it began later, and has the same limit."""
+    frozen, other = Client(node.root), Client(node.root)
+    frozen.send("Run", argv=["sleep", "100"], env=ENV, timeout_ms=1000, id="x")
+    until(lambda: other.call("FreezeRun", id="x", frozen=True) == {"found": 1})
+    assert other.run("sleep", "100", timeout_ms=1000)["timed_out"]
+    assert other.call("FreezeRun", id="x", frozen=False) == {"found": 1}
+    with pytest.raises(Call, match="BadArgument"):
+        other.call("FreezeRun", id="x")
+    assert other.call("FreezeRun", id="y", frozen=True) == {"found": 0}
+    reply = frozen.recv()
+    assert reply["timed_out"] and reply["ms"] > 1950
+
+
 def test_run_is_for_admins(node):
     code = ("import os, sys; sys.path.insert(0, %r); from test_pmf import *\nc = None\n"
             "import pathlib\nos.setgroups([]); os.setegid(65534); os.seteuid(65534)\n"

@@ -451,7 +451,7 @@ static const struct optag table[] = {
 	GPROP("IMPLICIT_NETWORK_DEPENDENCIES", BOOLEAN, "Implicit_network_dependencies"),
 	GPROP("AUTO_START_ON_NEW_CLUSTER", BOOLEAN, "Auto_start_on_new_cluster"),
 	GPROP("RG_SYSTEM", BOOLEAN, "RG_system"),
-	GPROP("RG_IS_FROZEN", BOOLEAN, "RG_is_frozen"),
+	{ "RG_IS_FROZEN", GROUP, .out = OPTAG_BOOLEAN, .value = group_property, .key = "RG_is_frozen", .dynamic = true },
 	GPROP("SUSPEND_AUTOMATIC_RECOVERY", BOOLEAN, "Suspend_automatic_recovery"),
 	GPROP("RG_MODE", RGMODE, "RG_mode"),
 	{ "RG_STATE",      GROUP, .out = OPTAG_RGSTATE, .value = rg_state, .dynamic = true },

@@ -6,6 +6,7 @@
 #include "core/ccr/ccr.h"
 #include "core/dev/disktable.h"
 #include "core/rgm/deps.h"
+#include "core/rgm/file_users.h"
 #include "core/rgm/links.h"
 
 static const char *const kind_names[DATA_KIND_COUNT] = {
@@ -271,8 +272,13 @@ void data_index(const struct rgm *constant)
 	s.cluster_fs = cluster_file_systems(rgm);
 	rgm->data.indexed = rgm->layout + 1;
 	rgm->data.heaviest = LEASE_LOAD_NONE;
+	rgm->data.servers = NULL;
 	for (size_t g = 0; g < rgm->rg_count; g++) {
 		index_group(&s, rgm->rgs[g]);
+		if (rg_file_server(rgm->rgs[g])) {
+			rgm->rgs[g]->next_server = rgm->data.servers;
+			rgm->data.servers = rgm->rgs[g];
+		}
 		for (size_t i = 0; i < rgm->rgs[g]->rs_count; i++)
 			rgm->data.heaviest = MIN(rgm->data.heaviest, rgm->rgs[g]->rs[i]->load);
 	}

@@ -304,6 +304,7 @@ static json_t *rg_config_json(const struct rgm *rgm, const struct rgm_rg *rg)
 	ju_set_str(props, "RG_name", rg->name);
 	ju_set_str(props, "RG_mode", rg_is_scalable(rg) ? "SCALABLE" : "FAILOVER");
 	ju_set_str(props, "Nodelist", nodelist);
+	ju_set_str(props, "RG_is_frozen", rgm_is_frozen(rgm, rg->name) ? "TRUE" : "FALSE");
 	for (size_t i = 0; i < rg->rs_count; i++)
 		ju_push(resources, rs_config_json(rgm, rg->rs[i]));
 	return ju_pack("{ss,sb,so,so}", "name", rg->name, "managed", rg->managed, "properties", props, "resources", resources);

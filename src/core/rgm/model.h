@@ -138,6 +138,7 @@ struct rgm_rg {
 	struct rgm_rg *component;               /* groups that are connected have the same root; by deps_index() */
 	unsigned       mark;                    /* scratch of a search */
 	struct rg_data data;                    /* by data_index() */
+	struct rgm_rg *next_server;             /* in rgm.data.servers */
 	int64_t        online_ms;               /* when this member last saw the group come online */
 	nodeset        data_left_on;            /* absent nodes that were in its Nodelist when they were lost */
 
@@ -251,6 +252,7 @@ struct rgm {
 	struct {                        /* data.c */
 		uint64_t indexed;       /* layout + 1 at the last index; 0: another table has changed */
 		enum lease_load heaviest;
+		struct rgm_rg *servers; /* list of the groups that serve a cluster file system or global device */
 		nodeset  parked, exposed;       /* see struct cmm_membership */
 	} data;
 	bool     presiding;

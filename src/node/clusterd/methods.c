@@ -29,6 +29,9 @@ struct method {
 	const struct method_run *run;
 	struct vl_client *client;       /* closing it kills the method; NULL: pmfd does not have the order */
 	struct vl_client *killer;       /* NULL: no kill order is in progress */
+	struct vl_client *freezer;      /* NULL: no order to freeze or thaw is in progress */
+	bool              frozen;       /* its group is frozen */
+	bool              freeze_due;   /* pmfd still has to learn that this has changed */
 	uint64_t          since_ms;     /* when pmfd was first asked to run the method */
 	bool              kill;         /* the method still has to be killed */
 	json_t           *result;       /* result of a successful stop method, kept while we ask pmfd for leftover processes */
@@ -79,6 +82,7 @@ static void finish_method(struct method *m, const json_t *result)
 	engine_ran(methods->node->engine, node_time(methods->node), (uint64_t)m->run->run, result, &u);
 	vl_client_free(m->client);
 	vl_client_free(m->killer);
+	vl_client_free(m->freezer);
 	shape_free(m->run);
 	json_decref(m->result);
 	free(m);
@@ -233,6 +237,32 @@ static void give_order_to_kill(struct method *m)
 		vl_client_call(m->killer, "org.parhelion.Pmf.KillRun", ju_pack("{ss}", "id", id), false, on_killed, m);
 }
 
+/* 0 found: pmfd has not read the order to run the method yet, so retry.  The pmfd of an older release does not know the call. */
+static void on_frozen(void *ctx, const char *error, json_t *params, bool continues)
+{
+	_cleanup_shape_ const struct pmf_freeze_run_reply *reply = pmf_freeze_run_reply_read(params);
+	struct method *m = ctx;
+
+	(void)continues;
+	m->freeze_due |= error ? streq(error, "org.parhelion.Disconnected") : reply->found == 0 && !m->result;
+	vl_client_free(m->freezer);
+	m->freezer = NULL;
+	if (m->freeze_due)
+		step_soon(m->methods, RETRY_MS);
+}
+
+static void give_order_to_freeze(struct method *m)
+{
+	_cleanup_free_ char *id = run_id(m);
+
+	if (connect_pmfd(m, &m->freezer, NULL) < 0) {
+		step_soon(m->methods, RETRY_MS);
+		return;
+	}
+	m->freeze_due = false;
+	vl_client_call(m->freezer, "org.parhelion.Pmf.FreezeRun", ju_pack("{ss,sb}", "id", id, "frozen", m->frozen), false, on_frozen, m);
+}
+
 static void method_begin(struct methods *methods, json_t *run /* taken */, bool kill)
 {
 	struct method *m = xcalloc(1, sizeof *m);
@@ -282,8 +312,13 @@ static void start_waiting(uv_timer_t *timer)
 	struct methods *methods = timer->data;
 
 	begin_waiting(methods);
+	methods_follow_freeze(methods->node);
 	for (struct method *m = methods->running, *next; m; m = next) {
 		next = m->next;
+		if (m->client && m->freeze_due && !m->freezer)
+			give_order_to_freeze(m);
+		else if (m->freeze_due && !m->client)
+			step_soon(methods, RETRY_MS);
 		if (m->kill && !m->client)
 			finish_failed(m, "it was killed before it started", false);
 		else if (!m->client && !is_held(m))
@@ -299,6 +334,25 @@ void methods_run(struct node *node, const json_t *run)
 
 	method_queue_add(&methods->queue, run);
 	step_soon(methods, 0);
+}
+
+void methods_follow_freeze(struct node *node)
+{
+	const struct rgm *rgm = engine_rgm(node->engine);
+	struct method *first = node->methods ? node->methods->running : NULL;
+	bool any = first && rgm_is_frozen(rgm, NULL);
+
+	for (struct method *m = first; m; m = m->next) {
+		bool frozen = any && !m->run->last && rgm_is_frozen(rgm, m->run->rg);
+
+		if (frozen == m->frozen)
+			continue;
+		log_info("the time limit of %s of %s %s", m->run->method, m->run->rs,
+			 frozen ? "stands still, because a cluster file system or global device fails over" : "runs again");
+		m->frozen = frozen;
+		m->freeze_due = true;
+		step_soon(node->methods, 0);
+	}
 }
 
 void methods_go_on(void *ctx)

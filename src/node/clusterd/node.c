@@ -275,6 +275,7 @@ void node_take(struct node *node, struct engine_update *u)
 		methods_run(node, v);
 	FOR_EACH_READ(method_kill, order, update.kill)
 		methods_kill(node, order);
+	methods_follow_freeze(node);
 	set_timer(node, update.timer_ms);
 	watch_look(node->watch, update.journal);
 	FOR_EACH_READ(client_answer, answer, update.answer) {

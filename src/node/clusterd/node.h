@@ -104,6 +104,7 @@ void api_networks_changed(struct node *node);
 /* methods.c: each method given to methods_run() ends with engine_ran(), also if it fails or is killed. */
 void methods_run(struct node *node, const json_t *run);
 void methods_kill(struct node *node, const struct method_kill *kill);
+void methods_follow_freeze(struct node *node); /* call it after each event: see rgm_is_frozen() */
 void methods_go_on(void *ctx);          /* ctx: the node.  Starts those that scaler_holds() held */
 
 extern const char source_commit[];      /* commit.c.in */

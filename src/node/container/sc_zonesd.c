@@ -271,7 +271,8 @@ static const struct vl_method container_methods[] = {
 	{ CLUSTER("Snapshot"), VL_READ, method_not_here },   { CLUSTER("PublicNetworks"), VL_READ, method_not_here },
 };
 static const struct vl_method clusterd_methods[] = {
-	{ PMF("Run"), VL_ADMIN, method_to_pmfd }, { PMF("KillRun"), VL_ADMIN, method_to_pmfd }, { PMF("Remains"), VL_ADMIN, method_to_pmfd },
+	{ PMF("Run"), VL_ADMIN, method_to_pmfd }, { PMF("KillRun"), VL_ADMIN, method_to_pmfd }, { PMF("FreezeRun"), VL_ADMIN, method_to_pmfd },
+	{ PMF("Remains"), VL_ADMIN, method_to_pmfd },
 };
 
 /* Users of the machine cannot reach the socket, because `directory` belongs to root alone. */

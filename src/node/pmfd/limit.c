@@ -1,13 +1,30 @@
-/* Time limits that stand still while the node is parked. */
+/* Time limits that stand still while the node is parked, or the group of the method is frozen. */
 #include "base/service_clock.h"
 #include "node/pmfd/pmf.h"
 
 #define LIMIT_LOOK_MS 5 /* shortest wait for a limit whose clock stands still */
 
+int64_t pmf_limit_left_ms(struct pmf_limit *limit)
+{
+	int64_t now = service_clock_ms();
+	int64_t gain = limit->frozen ? MIN(now - limit->looked_ms, PMF_FROZEN_MAX_MS - limit->gained_ms) : 0;
+
+	limit->looked_ms = now;
+	limit->gained_ms += gain;
+	limit->end_ms += gain;
+	return MAX(limit->end_ms - now, (int64_t)0);
+}
+
+void pmf_limit_freeze(struct pmf_limit *limit, bool frozen)
+{
+	(void)pmf_limit_left_ms(limit); /* counts the time until now */
+	limit->frozen = frozen;
+}
+
 static void limit_look(uv_timer_t *timer)
 {
 	struct pmf_limit *limit = (struct pmf_limit *)timer;
-	int64_t left_ms = limit->end_ms - service_clock_ms();
+	int64_t left_ms = pmf_limit_left_ms(limit);
 
 	if (left_ms > 0)
 		(void)uv_timer_start(timer, limit_look, (uint64_t)MAX(left_ms, (int64_t)LIMIT_LOOK_MS), 0);
@@ -17,7 +34,8 @@ static void limit_look(uv_timer_t *timer)
 
 void pmf_limit_start(struct pmf_limit *limit, uv_timer_cb reached, uint64_t ms)
 {
-	limit->end_ms = service_clock_ms() + (int64_t)MIN(ms, (uint64_t)INT64_MAX / 2);
+	(void)pmf_limit_left_ms(limit); /* counts the time until now */
+	limit->end_ms = limit->looked_ms + (int64_t)MIN(ms, (uint64_t)INT64_MAX / 2);
 	limit->reached = reached;
 	(void)uv_timer_start(&limit->timer, limit_look, ms, 0); /* cannot fail */
 }

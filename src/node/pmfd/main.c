@@ -29,6 +29,7 @@ static void call_end_all(struct vl_call *call, json_t *params, void *ctx);
 static const struct vl_method methods[] = {
 	{ PMF_ERROR("Run"),    VL_ADMIN, pmf_call_run },
 	{ PMF_ERROR("KillRun"), VL_ADMIN, pmf_call_kill_run },
+	{ PMF_ERROR("FreezeRun"), VL_ADMIN, pmf_call_freeze_run },
 	{ PMF_ERROR("ExtendRun"), VL_ADMIN, pmf_call_extend_run },
 	{ PMF_ERROR("Remains"), VL_ADMIN, pmf_call_remains },
 	{ PMF_ERROR("LastOutput"), VL_ADMIN, pmf_call_last_output },

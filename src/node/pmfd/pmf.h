@@ -10,6 +10,7 @@
 #define PMF_USER_TAGS_MAX   256         /* of one user other than root */
 #define PMF_TAG_LEN    255
 #define PMF_RUNS_MAX   1024
+#define PMF_FROZEN_MAX_MS 600000        /* frozen methods may fill all places of clusterd, and so keep the server from starting */
 #define PMF_DEAD_MAX   1024             /* dead tags that are remembered; then the oldest is dropped */
 #define PMF_LINGER_MAX 512              /* output pipes held open for daemons that a run left behind */
 
@@ -41,6 +42,7 @@ struct pmf {
 /* run.c */
 void pmf_call_run(struct vl_call *call, json_t *params, void *ctx);
 void pmf_call_kill_run(struct vl_call *call, json_t *params, void *ctx);
+void pmf_call_freeze_run(struct vl_call *call, json_t *params, void *ctx);
 void pmf_call_extend_run(struct vl_call *call, json_t *params, void *ctx);
 /* The owner of a run, found by the name of its tree; NULL: no owner, or no such run. */
 const char *pmf_run_owner(const struct pmf *pmf, const char *tree);
@@ -78,7 +80,9 @@ void pmf_call_remains(struct vl_call *call, json_t *params, void *ctx);
 
 /* Appends the strings of params[key].  False: it is not a list of strings.  A missing key is an empty list. */
 bool pmf_strings(json_t *params, const char *key, struct strlist *list);
-/* A time limit that does not count the time in which the node is parked. */
-struct pmf_limit { uv_timer_t timer; int64_t end_ms; uv_timer_cb reached; };
+/* A time limit that does not count the time in which the node is parked, nor up to PMF_FROZEN_MAX_MS in which it is frozen.  It begins as zeros. */
+struct pmf_limit { uv_timer_t timer; int64_t end_ms, looked_ms, gained_ms; bool frozen; uv_timer_cb reached; };
+int64_t pmf_limit_left_ms(struct pmf_limit *limit);
+void pmf_limit_freeze(struct pmf_limit *limit, bool frozen);
 void pmf_limit_start(struct pmf_limit *limit, uv_timer_cb reached, uint64_t ms);        /* the timer must be initialised */
 json_t *process_json(pid_t pid);        /* {"pid","name"}, with the name that the kernel has; the caller decrefs */

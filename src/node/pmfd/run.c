@@ -17,7 +17,6 @@
 
 #include "base/clock.h"
 #include "base/log.h"
-#include "base/service_clock.h"
 #include "node/pmfd/parking.h"
 #include "node/pmfd/pmf.h"
 #include "node/pmfd/stale_owner.h"
@@ -33,7 +32,7 @@ struct run {
 	struct pmf    *pmf;
 	struct run    *next;            /* in pmf->runs */
 	struct vl_call *call;
-	char          *name, *id;       /* id: for KillRun; NULL: none */
+	char          *name, *id;       /* id: for KillRun and FreezeRun; NULL: none */
 	char          *of;              /* resource that the method belongs to (stale_owner.h); NULL: none */
 	struct tree    tree;
 	pid_t          pid;             /* the program, or its reaper */
@@ -242,6 +241,7 @@ static void run_took_too_long(uv_timer_t *timer)
 		return;
 	}
 	run->timed_out = true;
+	pmf_limit_freeze(&run->limit, false);
 	run->stuck = stuck_look(run->pmf->loop, &run->tree, run->pid, was_seen, run);
 }
 
@@ -453,6 +453,25 @@ void pmf_call_kill_run(struct vl_call *call, json_t *json, void *ctx)
 	vl_reply(call, ju_pack("{si}", "killed", n));
 }
 
+void pmf_call_freeze_run(struct vl_call *call, json_t *json, void *ctx)
+{
+	_cleanup_shape_ const struct pmf_freeze_run_params *params = pmf_freeze_run_params_read(json);
+	struct pmf *pmf = ctx;
+	int n = 0;
+
+	if (!params->has.id || !params->has.frozen) {
+		vl_error_text(call, PMF_ERROR("BadArgument"), "id must be a string, and frozen true or false");
+		return;
+	}
+	for (struct run *run = pmf->runs; run; run = run->next) {
+		if (!run->id || !streq(run->id, params->id))
+			continue;
+		pmf_limit_freeze(&run->limit, params->frozen && !run->timed_out);
+		n++;
+	}
+	vl_reply(call, ju_pack("{si}", "found", n));
+}
+
 void pmf_call_extend_run(struct vl_call *call, json_t *json, void *ctx)
 {
 	_cleanup_shape_ const struct pmf_extend_run_params *params = pmf_extend_run_params_read(json);
@@ -463,7 +482,7 @@ void pmf_call_extend_run(struct vl_call *call, json_t *json, void *ctx)
 		if (!run->of || !streq(run->of, params->of) || run->timed_out)
 			continue;
 		found = true;
-		if (run->limit.reached && params->timeout_ms > MAX(run->limit.end_ms - service_clock_ms(), (int64_t)0))
+		if (run->limit.reached && params->timeout_ms > pmf_limit_left_ms(&run->limit))
 			pmf_limit_start(&run->limit, run_took_too_long, (uint64_t)params->timeout_ms);
 	}
 	if (found)
