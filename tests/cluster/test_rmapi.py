@@ -169,6 +169,7 @@ def test_only_where_the_group_is_online(cluster):
 # The monitor is stopped while its request is carried out, so it cannot record the answer.
 def test_monitor_gives_over(cluster):
     at_home(cluster)
+    do(cluster, "scrgadm -c -j t -x Word{node3}=tack")
     cluster.lab.sh("node2", "touch /etc/ticker-unfit")
     cluster.lab.sh("node1", "echo CHECK_GIVEOVER >/run/ticker-probe")
     logged(cluster, "node1", "CHECK_GIVEOVER 0")
