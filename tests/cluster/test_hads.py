@@ -14,6 +14,7 @@ RECORDER = r"""#!/bin/sh
 # METHOD MASTERED NOT_MASTERED SECONDS
 ip addr show dev eth0 | grep -q 10.88.0.201 && net=up || net=down
 [ -e /app1/here ] && disk=mounted || disk=gone
+echo "$(hostname) ${0##*/} [$1] [$(haget -f mastered)]" >>/shared/asked
 echo "$(hostname) ${0##*/} [$1] [$2] $3 $net $disk" >>/shared/calls
 [ ! -e /shared/fails-"${0##*/}" ]
 """
@@ -134,9 +135,14 @@ def test_on(cluster):
 
 
 def test_switch(cluster):
-    """The documented places relative to disks and addresses."""
+    """The documented places relative to disks and addresses.  In a method, haget agrees with the first argument."""
+    asked = cluster.lab.disks / "shared/asked"
+    asked.write_text("")
     do(cluster, "haswitch node2 app1")
     wait_calls(cluster, "node1", "fm_start")
+    answers = asked.read_text().splitlines()
+    assert of(answers, "node1")[:3] == [f"{method} [] []" for method in ("fm_stop", "stop_net", "stop")]
+    assert of(answers, "node2")[-3:] == [f"{method} [app1] [app1]" for method in ("start", "start_net", "fm_start")]
     lines = calls(cluster)
     assert of(lines, "node1")[:3] == ["fm_stop [] [app1] 90 up mounted", "stop_net [] [app1] 90 up mounted", "stop [] [app1] 90 down mounted"]
     assert [line for line in of(lines, "node2") if "[app1] []" in line] == \
@@ -156,6 +162,7 @@ def test_failed_stop_blocks_nothing(cluster):
 
 def test_fault_monitor_requests(cluster):
     """hactl: the key, the checks, giving up and taking over."""
+    do(cluster, "haswitch node1 app1")
     key = do(cluster, "hactl -f cluster_key").strip()
     assert do(cluster, "hactl -f min_probe_timeout_secs") == "60\n"
     assert "does not master it" in do(cluster, "hactl -g -s rec -l app1", 2, "node2")
@@ -187,7 +194,7 @@ def test_library(cluster):
     """A program of 2.x compiles in a node with the old paths, and reads the same as haget."""
     shutil.copy(SOURCE / "tests/conformance/hads_program.c", cluster.lab.disks / "shared/p.c")
     cluster.lab.exec("node1", "sh", "-ec", "cc -I/opt/SUNWcluster/include /shared/p.c -o /shared/p -L/opt/SUNWcluster/lib -lthread -lhads "
-                     "-lintl -ldl -lnsl -lccd -lclustm -lcdb -lcluster -Wl,-rpath,/opt/SUNWcluster/lib", timeout=60)
+                     "-lintl -ldl -lnsl -lccd -lclustm -lcdb -lcluster", timeout=60)
     text = cluster.cmd("node1", "/shared/p", "rec", check=True).stdout
     assert "mastered: app1 on node1\n" in text and "not mastered:\n" in text and "rec: on\n" in text
 

@@ -6,6 +6,7 @@
 #include "core/ccr/ccr.h"
 #include "core/dev/disktable.h"
 #include "core/rgm/deps.h"
+#include "core/rgm/file_users.h"
 #include "core/rgm/links.h"
 
 static const char *const kind_names[DATA_KIND_COUNT] = {
@@ -180,6 +181,16 @@ static enum data_kind of_storage(const struct survey *s, struct rgm_rs *rs)
 	return kind;
 }
 
+static enum data_kind of_logical_host(const struct survey *s, struct rgm_rs *rs)
+{
+	const char *disks = prop(rs, "Disk_groups");
+	bool mounts = *prop(rs, "Mount_table");
+
+	if (mounts)
+		rs->load = LEASE_LOAD_DATA;
+	return *disks || !mounts ? of_paths(s, disks) : DATA_UNKNOWN_DISK;
+}
+
 static bool is_kernel_agent(const struct rgm_rs *rs)
 {
 	const char *dot = strrchr(rs->rt->base, '.');
@@ -200,10 +211,8 @@ static enum data_kind of_resource(const struct survey *s, struct rgm_rs *rs)
 		return of_storage(s, rs);
 	if (is_type(rs, "SUNW", "HAStorage"))
 		return of_paths(s, prop(rs, "ServicePaths"));
-	if (is_type(rs, "HADS", "loghost"))
-		return *prop(rs, "Disk_groups") || !*prop(rs, "Mount_table")
-			       ? of_paths(s, prop(rs, "Disk_groups"))
-			       : DATA_UNKNOWN_DISK;
+	if (rs->rt->is_loghost)
+		return of_logical_host(s, rs);
 	if (is_type(rs, "SUNW", "nfs")) /* the gate stops the packets of the kernel's server */
 		rs->load = LEASE_LOAD_DATA;
 	if (streq(rs->rt->vendor, VENDOR_SYSTEMD))
@@ -263,8 +272,13 @@ void data_index(const struct rgm *constant)
 	s.cluster_fs = cluster_file_systems(rgm);
 	rgm->data.indexed = rgm->layout + 1;
 	rgm->data.heaviest = LEASE_LOAD_NONE;
+	rgm->data.servers = NULL;
 	for (size_t g = 0; g < rgm->rg_count; g++) {
 		index_group(&s, rgm->rgs[g]);
+		if (rg_file_server(rgm->rgs[g])) {
+			rgm->rgs[g]->next_server = rgm->data.servers;
+			rgm->data.servers = rgm->rgs[g];
+		}
 		for (size_t i = 0; i < rgm->rgs[g]->rs_count; i++)
 			rgm->data.heaviest = MIN(rgm->data.heaviest, rgm->rgs[g]->rs[i]->load);
 	}

@@ -47,6 +47,9 @@ static const struct { const char *shorthand, *name, *rtr; } types[] = {
 	  "START = sn; STOP = pn; POSTNET_STOP = p; MONITOR_START = fs; MONITOR_STOP = fp; ABORT_NET = an; ABORT = a; INIT = fi; BOOT = fi;"
 	  "{ PROPERTY = Start_timeout; DEFAULT = 60; }" },
 	{ "web", "HADS.web", "RESOURCE_TYPE = web; VENDOR_ID = HADS; RT_BASEDIR = /opt; CALLING_CONVENTION = LOGICAL_HOSTS; START = sn; STOP = pn;" },
+	{ "host", "HADS.loghost", "RESOURCE_TYPE = loghost; VENDOR_ID = HADS; RT_BASEDIR = /opt; PRENET_START = mount; POSTNET_STOP = unmount;" },
+	{ "cfs", "DCS.filesystem", "RESOURCE_TYPE = filesystem; VENDOR_ID = DCS; RT_BASEDIR = /opt; START = start; STOP = stop;"
+	  "{ PROPERTY = FilesystemType; EXTENSION; STRING; DEFAULT = ext4; }" },
 	{ "hard", "SIM.hard", "RESOURCE_TYPE = hard; VENDOR_ID = SIM; RT_BASEDIR = /opt; START = start; STOP = stop; ABORT_NET = an; ABORT = a;"
 	  "{ PROPERTY = Failover_mode; DEFAULT = HARD; TUNABLE = ANYTIME; }" },
 	{ "lh", "SUNW.LogicalHostname", "RESOURCE_TYPE = LogicalHostname; VENDOR_ID = SUNW; RT_BASEDIR = /opt; API_VERSION = 2;"
@@ -330,7 +333,7 @@ static void end_method(const json_t *r)
 						    "mount.nfs a b", "syscall", "165 0x1", "stack", "rpc_wait", "nfs4_x", "more", 0, "pressure",
 						    "io", "some avg10=9.00"));
 
-	if (w.left && strstr(ju_str(r, "name", ""), ".Stop"))
+	if (w.left && (strstr(ju_str(r, "name", ""), ".Stop") || strstr(ju_str(r, "name", ""), ".Postnet_stop")))
 		ju_set_str(result, "left", w.left);
 	members_ran(&w.m, id, (uint64_t)ju_int(r, "run", 0), result);
 	json_decref(result);
