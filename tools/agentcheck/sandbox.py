@@ -255,10 +255,10 @@ class Sandbox:
             try:
                 program = os.readlink(f"/proc/{name}/exe")
                 with open(f"/proc/{name}/stat", encoding="utf-8", errors="replace") as stat:
-                    state = stat.read().rpartition(")")[2].split()[0]
+                    state, parent = stat.read().rpartition(")")[2].split()[:2]
             except OSError:
                 continue                # it has ended
-            if program != own and state != "Z":
+            if program != own and state != "Z" and int(parent) != self.cfsd:
                 found[int(name)] = program
         return found
 
