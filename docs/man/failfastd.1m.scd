@@ -118,6 +118,10 @@ If both clusterd and failfastd hang, the watchdog resets the node, if there is o
 		The default. An emergency restart: write to /proc/sysrq-trigger, which must be possible when failfastd starts. With PARHELION\_ROOT failfastd writes to a
 		plain file below that directory instead, and then only exits with status 3.
 
+	*crash*
+		As *sysrq*, but a panic of the kernel. The sysctl kernel.panic then decides whether the machine reboots or stays halted, as _auto-boot?_ does in Sun Cluster.
+		A watchdog still resets it. Set the variable for clusterd, too.
+
 	*log*
 		Only exit, with status 3. For tests.
 

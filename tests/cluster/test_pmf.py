@@ -217,15 +217,16 @@ def test_panic_on_request_and_name_in_use(bare):
 
 # ---- ways to end the machine: a file replaces sysrq, and a named pipe replaces the watchdog ----
 
-def test_sysrq(tmp_path):
+@pytest.mark.parametrize("how, key", [("sysrq", "b"), ("crash", "c")])
+def test_sysrq(tmp_path, how, key):
     (tmp_path / "proc").mkdir()
     trigger = tmp_path / "proc/sysrq-trigger"
     trigger.touch()
-    node = Node(tmp_path, pmfd=False, PARHELION_PANIC="sysrq")
+    node = Node(tmp_path, pmfd=False, PARHELION_PANIC=how)
     try:
         Failfast(node.root, "clusterd", 0).sock.close()
         assert node.panic_reason() == 'Failfast: Aborting because "clusterd" died 0 seconds ago.'
-        assert trigger.read_text() == "b"       # reboot at once, without sync
+        assert trigger.read_text() == key       # reboot at once, without sync
     finally:
         node.stop()
 

@@ -68,15 +68,18 @@ static int init_sysrq(struct err *err)
 	return 0;
 }
 
-static void fire_sysrq(void)
+static void press_sysrq(const char *key)
 {
-	bool written = write(panic_state.sysrq_fd, "b", 1) == 1;
+	bool written = write(panic_state.sysrq_fd, key, 1) == 1;
 
 	if (panic_state.sysrq_is_test)
 		_exit(3);               /* a plain file in a test: the next steps of node_panic() would reset the tester's machine */
 	if (written)
 		(void)poll(NULL, 0, 1000);      /* the kernel resets the machine a little later */
 }
+
+static void fire_sysrq(void) { press_sysrq("b"); }
+static void fire_crash(void) { press_sysrq("c"); }      /* kernel.panic decides whether the machine boots again */
 
 static void fire_log(void)
 {
@@ -86,6 +89,7 @@ static void fire_log(void)
 static const struct back_end back_ends[] = {
 	{ "reboot", NULL, fire_reboot },
 	{ "sysrq", init_sysrq, fire_sysrq },
+	{ "crash", init_sysrq, fire_crash },
 	{ "log", init_log, fire_log },
 };
 
@@ -173,7 +177,7 @@ int node_panic_init(const char *name, struct err *err)
 		if (streq(back_ends[i].name, name))
 			panic_state.chosen = &back_ends[i];
 	if (!panic_state.chosen)
-		return err_set(err, -EINVAL, "PARHELION_PANIC must be reboot, sysrq or log, not \"%s\"", name);
+		return err_set(err, -EINVAL, "PARHELION_PANIC must be reboot, sysrq, crash or log, not \"%s\"", name);
 	if (panic_state.chosen->init) {
 		int r = panic_state.chosen->init(err);
 

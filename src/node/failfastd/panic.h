@@ -9,7 +9,7 @@ struct err;
 
 #define PANIC_WRITE_MS 20
 
-/* back_end: "sysrq", "reboot", or "log" (for tests: the process exits with status 3); NULL: sysrq, but reboot in a container.  Opens all
+/* back_end: "sysrq", "crash", "reboot", or "log" (for tests: the process exits with status 3); NULL: sysrq, but reboot in a container.  Opens all
  * files that a panic needs.  -EINVAL: no such back end; other errors: it cannot work here.  Call it once at start. */
 int node_panic_init(const char *back_end, struct err *err);
 /* Tries the chosen back end, then reboot(2), then kills every process. */
