@@ -9,6 +9,7 @@
 #include "cmd/common/objects.h"
 #include "cmd/config/change.h"
 #include "cmd/groups/rtr_file.h"
+#include "core/dev/unclaimed.h"
 
 int tables_read(const struct cmdline *line, json_t **ret_tables, json_t **ret_generations)
 {
@@ -21,6 +22,8 @@ int tables_read(const struct cmdline *line, json_t **ret_tables, json_t **ret_ge
 	FOR_ALL(entry, list->tables) {
 		_cleanup_shape_ const struct get_table_reply *table = NULL;
 
+		if (streq(entry->table, UNCLAIMED_TABLE)) /* the cluster finds these disks again */
+			continue;
 		r = change_table(line, entry->table, &table);
 		if (r != EXIT_OK)
 			return r;

@@ -9,6 +9,7 @@
 #include "base/scan.h"
 #include "cmd/config/ccradm.h"
 #include "core/dev/disktable.h"
+#include "core/dev/unclaimed.h"
 #include "core/ops/nodetable.h"
 
 #define INFRASTRUCTURE "infrastructure"
@@ -62,7 +63,8 @@ static char *renamed_value(const struct rename *r, const char *table, const char
 static char *renamed_key(const struct rename *r, const char *table, const char *key)
 {
 	int digits = (int)strspn(key, "0123456789");
-	const char *node = streq(table, DISKTABLE) ? text_after(key + digits, ".path.") : NULL;
+	bool of_disks = streq(table, DISKTABLE) || streq(table, UNCLAIMED_TABLE);
+	const char *node = of_disks ? text_after(key + digits, ".path.") : NULL;
 
 	return node && streq(node, r->from) ? xasprintf("%.*s.path.%s", digits, key, r->to) : xstrdup(key);
 }

@@ -78,6 +78,8 @@ static const struct schema_row rows[] = {
 	{ DISKS, "<n>.unmonitored",                    SCHEMA_TEXT, 0, 0, NULL, "n1,n2: nodes that do not monitor their path" },
 	{ DISKS, "<n>.added_by",                       SCHEMA_TEXT, 0, 0, NULL, "the request that added it" },
 	{ DISKS, "<n>.place.<property>",               SCHEMA_TEXT, 0, 0, NULL, "its location: path, or portal, target, lun" },
+	{ "did_unclaimed", "<n>.<property>",           SCHEMA_TEXT, 0, 0, NULL, "a disk that was found but not claimed; keys as in " DISKS },
+	{ "did_unclaimed", "<n>.path.<node>",          SCHEMA_TEXT, 0, 0, NULL, "its path on a node" },
 	{ "rgm_rt_*", "rtr",                           SCHEMA_TEXT, 0, 0, NULL, "the text of the registration file" },
 	{ "rgm_rt_*", "path",                          SCHEMA_TEXT, 0, 0, NULL, "path of the registration file" },
 	{ "rgm_rt_*", "installed_nodes",               SCHEMA_TEXT, 0, 0, NULL, "n1,n2; empty: all" },

@@ -92,7 +92,12 @@ bool disktable_is_monitored(const json_t *table, unsigned id, const char *node)
 	_cleanup_(strlist_done) struct strlist off = { 0 };
 
 	strlist_split(&off, disktable_get(table, id, DISK_UNMONITORED), ",");
-	return !strlist_has(&off, node);
+	return !strlist_has(&off, node) && !disktable_is_unclaimed(table, id);
+}
+
+bool disktable_is_unclaimed(const json_t *table, unsigned id)
+{
+	return streq(disktable_get(table, id, DISK_STATE), DISK_UNCLAIMED);
 }
 
 const char *disktable_fencing(const json_t *table, const json_t *infrastructure, unsigned id)
@@ -143,13 +148,25 @@ unsigned disktable_find(const json_t *table, const char *name)
 	return id;
 }
 
+static bool is_free(const json_t *table, const json_t *infrastructure, unsigned id, char ret_name[static 16])
+{
+	(void)snprintf(ret_name, 16, "d%u", id);
+	return !*disktable_get(table, id, DISK_NAME) && !disktable_find(table, ret_name) && !infra_find_device(infrastructure, ret_name);
+}
+
 unsigned disktable_free(const json_t *table, const json_t *infrastructure, char ret_name[static 16])
 {
-	for (unsigned id = 1; id <= DISKS_MAX; id++) {
-		(void)snprintf(ret_name, 16, "d%u", id);
-		if (!*disktable_get(table, id, DISK_NAME) && !disktable_find(table, ret_name) && !infra_find_device(infrastructure, ret_name))
+	for (unsigned id = 1; id <= DISKS_MAX; id++)
+		if (is_free(table, infrastructure, id, ret_name))
 			return id;
-	}
+	return 0;
+}
+
+unsigned disktable_last_free(const json_t *table, const json_t *infrastructure, char ret_name[static 16])
+{
+	for (unsigned id = DISKS_MAX; id; id--)
+		if (is_free(table, infrastructure, id, ret_name))
+			return id;
 	return 0;
 }
 

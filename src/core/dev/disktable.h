@@ -11,6 +11,7 @@
 
 #define DISKTABLE "did_instances"
 #define DISKS_MAX 1024          /* the highest id */
+#define DISK_UNCLAIMED "unclaimed"      /* a DISK_STATE that the table of disks never has; see unclaimed.h */
 
 enum disk_field {
 	DISK_NAME, DISK_STATE, DISK_TYPE, DISK_FENCING, DISK_ADDED_BY,
@@ -30,6 +31,7 @@ const char *disktable_path(const json_t *table, unsigned id, const char *node);
 /* Appends the names of the nodes where it was found, also of nodes that were removed from the cluster. */
 void        disktable_path_nodes(const json_t *table, unsigned id, struct strlist *ret);
 bool        disktable_is_monitored(const json_t *table, unsigned id, const char *node);
+bool        disktable_is_unclaimed(const json_t *table, unsigned id);
 /* The nodes that are connected to it, without those that were removed from the cluster. */
 nodeset     disktable_nodes(const json_t *table, const json_t *infrastructure, unsigned id);
 /* "prefer3", "nofencing" ...: default_fencing of the disk; if that is "global", global_fencing of the cluster. */
@@ -46,6 +48,8 @@ unsigned disktable_next(const json_t *table, unsigned after);
 unsigned disktable_find(const json_t *table, const char *name);         /* 0: no such disk */
 /* The lowest unused id for a new disk; *ret_name is "d" and this number, which no quorum device has as its name.  0: the table is full. */
 unsigned disktable_free(const json_t *table, const json_t *infrastructure, char ret_name[static 16]);
+/* The highest such id.  Drives get these, so that they do not change the numbers of the disks. */
+unsigned disktable_last_free(const json_t *table, const json_t *infrastructure, char ret_name[static 16]);
 
 /* An empty value removes the field. */
 void disktable_set(json_t *table, unsigned id, enum disk_field field, const char *value);

@@ -13,7 +13,7 @@ static bool begins(const char *text, const char *with) { return strncmp(text, wi
 /* ---- which devices are disks ---- */
 
 static const struct { const char *prefix, *type; } types[] = {
-	{ "sd", "scsi3" }, { "nvme", "nvme" }, { "vd", "virtio" }, { "xvd", "xen" }, { "dasd", "dasd" },
+	{ "sd", "scsi3" }, { "nvme", "nvme" }, { "vd", "virtio" }, { "xvd", "xen" }, { "dasd", "dasd" }, { "sr", "cdrom" },
 };
 
 const char *identity_type(const struct disk_facts *f)
@@ -23,8 +23,11 @@ const char *identity_type(const struct disk_facts *f)
 	for (size_t i = 0; i < ARRAY_SIZE(types); i++)
 		if (begins(f->name, types[i].prefix))
 			return types[i].type;
-	return NULL;
+	/* st0a, st0l and st0m are other modes of the tape drive st0. */
+	return begins(f->name, "st") && f->name[2] && !f->name[2 + strspn(f->name + 2, "0123456789")] ? "tape" : NULL;
 }
+
+bool identity_is_drive(const char *type) { return streq(type, "cdrom") || streq(type, "tape"); }
 
 /* ---- identities ---- */
 

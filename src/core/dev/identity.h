@@ -20,8 +20,10 @@ struct disk_facts {
 };
 
 /* The type of the disk in the table of disks (disktable.h): "scsi3", "nvme" ...  NULL: it gets no device id, because it is not a disk of its own,
- * such as a partition, a logical volume or a CD-ROM drive. */
+ * such as a partition or a logical volume. */
 const char *identity_type(const struct disk_facts *facts);
+/* The type is "cdrom" or "tape". */
+bool identity_is_drive(const char *type);
 /* "": the disk has no identity. */
 void identity_make(const struct disk_facts *facts, char ret[static IDENTITY_MAX]);
 bool identity_is_strong(const char *id);

@@ -12,8 +12,10 @@
 #include "base/json.h"
 #include "core/ccr/ccr.h"
 #include "core/cmm/cmm.h"
+#include "core/dev/discovery.h"
 #include "core/dev/disktable.h"
 #include "core/dev/message.h"
+#include "core/dev/unclaimed.h"
 
 #define RETRY_MS     1000u              /* after devd has failed */
 #define LOST_WAIT_MS 15000u             /* devd reads each disk every 10 s, and waits 3 s for an answer */
@@ -26,6 +28,7 @@ struct inventory {
 	uint64_t retry_ms;
 	uint64_t lost_ms;                       /* since when this node has lost its disks; 0: it has not */
 	bool     had_disks;                     /* a path has worked since the node booted */
+	struct discovery discovery;
 };
 
 const struct reported_disk_list *inventory_report(const struct inventory *inventory, uint32_t node) { return inventory->disks[node]; }
@@ -54,17 +57,42 @@ static void on_message(void *core, const struct core_context *c, const struct me
 		return;
 	set_report(inventory, message->from, ((const struct disk_report *)message_body(message))->disks);
 	inventory->saying &= message->from != c->self;
+	discovery_touch(&inventory->discovery, c->now_ms);
 }
 
 static void on_members(void *core, const struct core_context *c, const struct cmm_membership *members, struct core_update *u)
 {
 	struct inventory *inventory = core;
 
-	(void)c;
 	(void)u;
 	for (uint32_t node = 1; node <= NODE_ID_MAX; node++)
 		if (!nodeset_has(members->members, node))
 			set_report(inventory, node, NULL);
+	discovery_touch(&inventory->discovery, c->now_ms);
+}
+
+static void on_table(void *core, const struct core_context *c, const char *table, const char *tx, struct core_update *u)
+{
+	struct inventory *inventory = core;
+
+	(void)tx;
+	(void)u;
+	if (streq(table, "infrastructure") || streq(table, DISKTABLE) || streq(table, UNCLAIMED_TABLE))
+		discovery_touch(&inventory->discovery, c->now_ms);
+}
+
+static void on_preside(void *core, const struct core_context *c, bool president, struct core_update *u)
+{
+	struct inventory *inventory = core;
+
+	discovery_preside(&inventory->discovery, inventory, c, president, u);
+}
+
+static void on_committed(void *core, const struct core_context *c, const struct core_commit *commit)
+{
+	struct inventory *inventory = core;
+
+	discovery_committed(&inventory->discovery, c, commit);
 }
 
 static void on_worked(void *core, const struct core_context *c, const struct core_worked *worked, struct core_update *u)
@@ -223,6 +251,7 @@ static uint64_t digest(const void *core)
 
 const struct core_ops inventory_core = {
 	.name = "inventory", .tag = "Cluster.devices", .messages = inventory_messages, .message = on_message, .members = on_members,
+	.table = on_table, .preside = on_preside, .committed = on_committed,
 	.worked = on_worked, .work = on_work, .snapshot = snapshot, .restore = restore, .digest = digest,
 };
 

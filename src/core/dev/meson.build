@@ -1,2 +1,3 @@
-dev = static_library('dev', 'disktable.c', 'fencing.c', 'identity.c', 'inventory.c', 'message.c', 'numbering.c', include_directories: inc, dependencies: [base_dep, cmm_dep, ccr_dep])
+dev = static_library('dev', 'discovery.c', 'disktable.c', 'fencing.c', 'identity.c', 'inventory.c', 'message.c', 'numbering.c', 'unclaimed.c',
+  include_directories: inc, dependencies: [base_dep, cmm_dep, ccr_dep])
 dev_dep = declare_dependency(link_with: dev, dependencies: [base_dep, cmm_dep, ccr_dep])

@@ -8,7 +8,7 @@
 
 static struct reported_disk_list disks_of(const struct numbering *n, uint32_t node)
 {
-	return *(inventory_report(n->inventory, node) ?: &(struct reported_disk_list) { 0 });
+	return *(n->only ?: inventory_report(n->inventory, node) ?: &(struct reported_disk_list) { 0 });
 }
 
 /* ---- finding the entry of a disk ---- */
@@ -63,7 +63,7 @@ static bool leads_to(const struct numbering *n, uint32_t node, const char *path,
 static unsigned add_disk(json_t *table, const struct numbering *n, const struct reported_disk *f, const char *by)
 {
 	char name[16];
-	unsigned id = disktable_free(table, n->infrastructure, name);
+	unsigned id = (identity_is_drive(f->type) ? disktable_last_free : disktable_free)(table, n->infrastructure, name);
 
 	if (!id)
 		return 0;
@@ -101,17 +101,19 @@ static void follow_growth(json_t *table, const struct numbering *n, uint32_t nod
 	}
 }
 
-/* A known path that leads to another disk now is left to numbering_repair(). */
+/* A path of a claimed disk that leads to another disk now is left to numbering_repair(). */
 static bool add_new(json_t *table, const struct numbering *n, uint32_t node, const char *by)
 {
 	const char *name = name_of(n, node);
 	bool fits = true;
 
 	FOR_ALL(f, disks_of(n, node)) {
-		unsigned id;
+		unsigned id = find_disk(table, name, f), at = id ? 0 : find_by_path(table, name, f->path);
 
-		if (find_disk(table, name, f) || find_by_path(table, name, f->path))
+		if (id || (at && !disktable_is_unclaimed(table, at)))
 			continue;
+		if (at)
+			disktable_set_path(table, at, name, "");
 		id = identity_is_strong(f->id) ? find_by_identity(table, NULL, f) : 0;
 		if (!id)
 			id = add_disk(table, n, f, by);
@@ -230,7 +232,7 @@ static void check_found(const json_t *table, const struct numbering *n, uint32_t
 	unsigned id = find_disk(table, name, f), at = find_by_path(table, name, f->path);
 	const char *disk = disktable_get(table, id ? id : at, DISK_NAME);
 
-	if (!id && is_named_before(table, n, node, f))
+	if (identity_is_drive(f->type) || (!id && is_named_before(table, n, node, f)))
 		return;
 	if (!id && at)
 		strlist_take(ret, xasprintf("%s: the disk was replaced, /dev/%s on %s is another one; cldevice repair %s accepts it", disk, f->name,
@@ -275,6 +277,13 @@ void numbering_check(const json_t *table, const struct numbering *n, struct strl
 		FOR_ALL(f, disks_of(n, node))
 			check_found(table, n, node, f, ret);
 	for (unsigned id = disktable_next(table, 0); id; id = disktable_next(table, id)) {
+		const char *disk = disktable_get(table, id, DISK_NAME);
+
+		if (identity_is_drive(disktable_get(table, id, DISK_TYPE)))
+			continue;
+		if (disktable_is_unclaimed(table, id) && (disktable_nodes(table, n->infrastructure, id) & n->nodes))
+			strlist_take(ret, xasprintf("%s is not claimed, so it is neither fenced nor monitored; cldevice populate %s claims it", disk,
+						    disk));
 		check_gone(table, n, id, ret);
 		check_twins(table, id, ret);
 	}

@@ -6,10 +6,11 @@
 #include "base/buf.h"
 #include "core/dev/inventory.h"
 
-/* What the functions compare.  nodes: only paths of these nodes. */
-struct numbering { const struct inventory *inventory; const json_t *infrastructure; nodeset nodes; };
+/* What the functions compare.  nodes: only paths of these nodes.  only: a part of the report of the one node; NULL: the whole reports. */
+struct numbering { const struct inventory *inventory; const json_t *infrastructure; nodeset nodes; const struct reported_disk_list *only; };
 
-/* Adds new disks, and new paths of known disks, to the table.  It removes nothing.  by: the value of DISK_ADDED_BY for new disks.
+/* Adds new disks, and new paths of known disks, to the table.  It removes only the path of an unclaimed disk that another disk has now.
+ * by: the value of DISK_ADDED_BY for new disks.
  * -ENOSPC: the table is full; it has the disks that fitted. */
 int numbering_add(json_t *table, const struct numbering *n, const char *by, struct err *err);
 

@@ -3,8 +3,25 @@
 
 #include <stdio.h>
 
-#include "core/dev/numbering.h"
+#include "core/dev/identity.h"
+#include "core/dev/unclaimed.h"
 #include "core/ops/devicetable.h"
+
+/* Refuses the request for a name that no claimed disk has. */
+static void refuse_name(struct change *r, context *c, const char *name)
+{
+	_cleanup_json_ json_t *all = unclaimed_merge(disk_tables_of(c->ccr));
+	unsigned id = disktable_find(all, name);
+
+	if (!id)
+		change_refuse(r, SCHA_ERR_INVAL, "disk %s is not in the configuration", name);
+	else if (identity_is_drive(disktable_get(all, id, DISK_TYPE)))
+		change_refuse(r, SCHA_ERR_INVAL, "%s is a %s drive, which has only a name; give a disk", name, disktable_get(all, id, DISK_TYPE));
+	else if (r->op->kind->aim == aim_disk_populate)
+		change_refuse(r, SCHA_ERR_STATE, "none of the nodes has disk %s now; see cldevice list -v", name);
+	else
+		change_refuse(r, SCHA_ERR_STATE, "disk %s is not claimed; first: cldevice populate %s", name, name);
+}
 
 static unsigned need_disk(struct change *r, context *c)
 {
@@ -14,7 +31,7 @@ static unsigned need_disk(struct change *r, context *c)
 	if (!id && infra_find_device(c->table, name))
 		change_refuse(r, SCHA_ERR_INVAL, "%s is a quorum device, not a disk; see clquorum", name);
 	else if (!id)
-		change_refuse(r, SCHA_ERR_INVAL, "disk %s is not in the configuration", name);
+		refuse_name(r, c, name);
 	return id;
 }
 
@@ -175,8 +192,10 @@ void aim_disk_populate(struct change *r, context *c, json_t *goal)
 	struct numbering n = compared(r, c);
 	struct err err = { 0 };
 
-	if (numbering_add(goal, &n, r->op->id, &err) < 0 && !r->warning[0])
+	if (unclaimed_claim(goal, disk_tables_of(c->ccr), &n, r->op->args.name, r->op->id, &err) < 0 && !r->warning[0])
 		text_printf(r->warning, sizeof r->warning, "%s", err.text);
+	if (r->op->args.name && !disktable_find(goal, r->op->args.name))
+		refuse_name(r, c, r->op->args.name);
 	enable_prepared(r, c, goal);
 }
 
@@ -279,7 +298,7 @@ void aim_disk_combine(struct change *r, context *c, json_t *goal)
 	}
 	from = need_disk(r, c);
 	if (!to)
-		change_refuse(r, SCHA_ERR_INVAL, "disk %s is not in the configuration", r->op->args.other);
+		refuse_name(r, c, r->op->args.other);
 	if (!from || !to)
 		return;
 	check_combine(r, c, from, to);

@@ -142,7 +142,7 @@ static const struct op_kind kinds[] = {
 	  .aim = aim_disk_add, .of_disks = true },
 	{ { "disk_set", "name props", "sets default_fencing of a shared disk", CONFIG }, .aim = aim_disk_set, .scrub = scrub_set, .of_disks = true },
 	{ { "disk_remove", "name", "removes a shared disk", CONFIG }, .aim = aim_disk_remove, .scrub = scrub_removed, .of_disks = true },
-	{ { "disk_populate", "nodes?", "gives device ids to new disks of the members, and adds new paths of known ones", CONFIG },
+	{ { "disk_populate", "name? nodes?", "claims the disks of the members, or one of them, and adds new paths of known ones", CONFIG },
 	  .aim = aim_disk_populate, .of_disks = true, .scans = true, .may_stay_unfenced = true },
 	{ { "disk_clear", "name? nodes?", "removes the paths that do not exist any more, and disks without a path", CONFIG },
 	  .aim = aim_disk_clear, .scrub = scrub_cleared, .of_disks = true, .scans = true },

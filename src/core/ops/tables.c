@@ -7,6 +7,7 @@
  *             "types":{name: RTR text}, "groups":[names]    with check: other tables of the same change: types that will be
  *                              registered, and groups that change
  */
+#include "core/dev/unclaimed.h"
 #include "core/ops/op.h"
 #include "core/ops/heartbeat.h"
 
@@ -143,6 +144,11 @@ static int change_disks(struct change *c)
 		return op_fail(c->op, SCHA_ERR_INVAL, "changes of this table add or remove keys on the disks: use cldevice");
 	c->op->data = json_deep_copy(c->after);
 	return 0;
+}
+
+static int change_unclaimed(struct change *c)
+{
+	return op_fail(c->op, SCHA_ERR_INVAL, "the cluster keeps this table itself, from the disks that it finds: use cldevice");
 }
 
 /* ---- types: runs type_add or type_remove ---- */
@@ -496,7 +502,8 @@ static int change_group_table(struct change *c)
 /* ---- the request ---- */
 
 static const struct { const char *prefix; int (*change)(struct change *c); } kinds[] = {
-	{ "infrastructure", change_infrastructure }, { DISKTABLE, change_disks }, { TABLE_RT, change_type }, { TABLE_RG, change_group_table },
+	{ "infrastructure", change_infrastructure }, { DISKTABLE, change_disks }, { UNCLAIMED_TABLE, change_unclaimed },
+	{ TABLE_RT, change_type }, { TABLE_RG, change_group_table },
 };
 
 static int change(struct change *c)

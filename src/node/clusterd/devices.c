@@ -15,7 +15,7 @@
 #include "node/clusterd/cfs_links.h"
 #include "node/clusterd/child.h"
 #include "core/dev/disktable.h"
-#include "core/dev/inventory.h"
+#include "core/dev/unclaimed.h"
 #include "core/ops/devicetable.h"
 #include "core/rgm/rgm.h"
 
@@ -113,8 +113,26 @@ static json_t *shared_names(const json_t *filesystems)
 	return list;
 }
 
-static json_t *devd_config(const struct devices *d, const json_t *table, const json_t *disks)
+static json_t *disks_by_node(const json_t *table, const json_t *disks)
 {
+	json_t *nodes = json_array();
+
+	for (unsigned node = infra_next_node(table, 0); node; node = infra_next_node(table, node)) {
+		json_t *names = json_array();
+
+		for (unsigned id = disktable_next(disks, 0); id; id = disktable_next(disks, id))
+			if (*disktable_path(disks, id, infra_node(table, node, NODE_NAME)))
+				ju_push(names, ju_string(disktable_get(disks, id, DISK_NAME)));
+		ju_push(nodes, ju_pack("{si,so}", "node", (int)node, "disks", names));
+	}
+	return nodes;
+}
+
+/* A president of level 1 would take a drive for a disk. */
+static json_t *devd_config(const struct devices *d, const struct ccr *ccr)
+{
+	const json_t *table = ccr_table(ccr, "infrastructure");
+	_cleanup_json_ json_t *disks = unclaimed_merge(disk_tables_of(ccr));
 	const char *node = infra_node(table, d->self, NODE_NAME);
 	json_t *list = json_array();
 
@@ -123,7 +141,8 @@ static json_t *devd_config(const struct devices *d, const json_t *table, const j
 			ju_push(list, named_disk_json(&(struct named_disk) {
 				.name = disktable_get(disks, id, DISK_NAME), .id = disktable_get(disks, id, DISK_IDENTITY),
 				.path = disktable_path(disks, id, node), .monitored = disktable_is_monitored(disks, id, node) }));
-	return ju_pack("{si,ss,so,sO}", "id", 0, "op", "configure", "disks", list, "shared", d->shared);
+	return ju_pack("{si,ss,so,sO,si,so,sb}", "id", 0, "op", "configure", "disks", list, "shared", d->shared, "self", (int)d->self, "nodes",
+		       disks_by_node(table, disks), "drives", infra_cluster_number(table, CLUSTER_LEVEL) >= 2);
 }
 
 /* ---- the configuration of cfsd ---- */
@@ -205,7 +224,7 @@ void devices_configure(struct devices *d, const struct ccr *ccr)
 	if (json_array_size(ju_arr(config, "devices")) || child_is_needed(d->quorumd))
 		child_configure(d->quorumd, json_incref(config));
 	json_decref(config);
-	child_configure(d->devd, devd_config(d, table, disks));
+	child_configure(d->devd, devd_config(d, ccr));
 	configure_containers(d, table);
 }
 

@@ -7,6 +7,7 @@
 #include "base/json.h"
 #include "base/log.h"
 #include "core/dev/disktable.h"
+#include "core/dev/unclaimed.h"
 #include "node/clusterd/boot_mounts.h"
 #include "node/clusterd/quarantine_file.h"
 #include "node/clusterd/rejoin.h"
@@ -214,7 +215,8 @@ static bool fence_is_wanted(void *ctx, const struct fence_order *order)
 static void touch_devices(struct node *node, const json_t *requests, const json_t *orders)
 {
 	const struct ccr *ccr = engine_ccr(node->engine);
-	uint64_t gen = ccr_table_gen(ccr, "infrastructure") + ccr_table_gen(ccr, DISKTABLE);
+	uint64_t gen = ccr_table_gen(ccr, "infrastructure") + ccr_table_gen(ccr, DISKTABLE) +
+		       ccr_table_gen(ccr, UNCLAIMED_TABLE);
 	json_t *v;
 	size_t i;
 

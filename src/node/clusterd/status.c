@@ -6,7 +6,7 @@
 #include "base/json.h"
 #include "core/cmm/config.h"
 #include "core/dev/disktable.h"
-#include "core/dev/numbering.h"
+#include "core/dev/unclaimed.h"
 
 void status_add_votes(json_t *node, const struct cmm *cmm, const json_t *infrastructure, uint32_t id)
 {
@@ -247,10 +247,18 @@ static json_t *paths_json(const struct disk_view *d, const struct cmm *cmm, cons
 	return paths;
 }
 
+static json_t *present_disks(const struct ccr *ccr, const struct inventory *inventory)
+{
+	json_t *table = unclaimed_merge(disk_tables_of(ccr));
+
+	unclaimed_drop_gone(table, &(struct numbering) { inventory, ccr_table(ccr, "infrastructure") });
+	return table;
+}
+
 json_t *status_disks(const struct cmm *cmm, const struct ccr *ccr, const struct fencing *fencing, const struct inventory *inventory,
 		     const struct rgm *rgm, uint32_t self)
 {
-	const json_t *table = ccr_table(ccr, DISKTABLE);
+	_cleanup_json_ json_t *table = present_disks(ccr, inventory);
 	json_t *disks = json_array();
 
 	for (unsigned id = disktable_next(table, 0); id; id = disktable_next(table, id)) {
@@ -258,12 +266,13 @@ json_t *status_disks(const struct cmm *cmm, const struct ccr *ccr, const struct 
 		const struct disk_view d = { table, id, fencing_disk(fencing, name), disktable_nodes(table, ccr_table(ccr, "infrastructure"), id) };
 		json_t *paths = paths_json(&d, cmm, inventory, rgm, &status);
 
-		ju_push(disks, ju_pack("{ss,ss,so,ss,ss,ss,ss,so,so,ss,so,sI,ss}", "name", name, "type", disktable_get(table, id, DISK_TYPE), "path",
-				       disk_path(table, id), "identity", disktable_get(table, id, DISK_IDENTITY), "size",
+		ju_push(disks, ju_pack("{ss,ss,so,ss,ss,ss,ss,so,so,ss,so,sI,ss,so*}", "name", name, "type", disktable_get(table, id, DISK_TYPE),
+				       "path", disk_path(table, id), "identity", disktable_get(table, id, DISK_IDENTITY), "size",
 				       disktable_get(table, id, DISK_SIZE), "default_fencing", disktable_get(table, id, DISK_FENCING), "fencing",
 				       d.keys.fenced ? "scsi3" : "nofencing", "nodes", rgm_node_names(rgm, d.nodes), "keys",
 				       rgm_node_names(rgm, nodeset_has(d.nodes, self) ? d.keys.keys : d.keys.good), "status", status, "paths", paths,
-				       "proved_ms", (json_int_t)d.keys.proved_ms, "message", d.keys.why));
+				       "proved_ms", (json_int_t)d.keys.proved_ms, "message", d.keys.why,
+				       "unclaimed", disktable_is_unclaimed(table, id) ? json_true() : NULL));
 	}
 	return disks;
 }
@@ -272,9 +281,10 @@ json_t *status_disk_notes(const struct ccr *ccr, const struct inventory *invento
 {
 	const struct numbering n = { inventory, ccr_table(ccr, "infrastructure"), nodes };
 	_cleanup_(strlist_done) struct strlist notes = { 0 };
+	_cleanup_json_ json_t *table = present_disks(ccr, inventory);
 	json_t *list = json_array();
 
-	numbering_check(ccr_table(ccr, DISKTABLE), &n, &notes);
+	numbering_check(table, &n, &notes);
 	for (size_t i = 0; i < notes.n; i++)
 		ju_push(list, ju_string(notes.v[i]));
 	return ju_pack("{so}", "notes", list);

@@ -55,6 +55,8 @@ static json_t *report_of(const struct devd *d)
 		_cleanup_free_ char *bytes = xasprintf("%llu", (unsigned long long)s->bytes);
 		char fault[200];
 
+		if (identity_is_drive(s->type) && !d->config->drives)
+			continue;
 		monitor_fault(d->monitor, s->device, now, fault, sizeof fault);
 		ju_push(disks, reported_disk_json(&(struct reported_disk) { .name = s->device + strlen("/dev/"), .path = s->path, .type = s->type,
 									    .id = s->id, .size = bytes, .fault = *fault ? fault : NULL }));
@@ -182,7 +184,8 @@ static void read_uevents(struct devd *d, int fd)
 	ssize_t n;
 
 	while ((n = recv(fd, event, sizeof event, 0)) > 0)
-		if (memmem(event, (size_t)n, "SUBSYSTEM=block", sizeof "SUBSYSTEM=block") && !d->scan_ms)
+		if ((memmem(event, (size_t)n, "SUBSYSTEM=block", sizeof "SUBSYSTEM=block") ||
+		     memmem(event, (size_t)n, "SUBSYSTEM=scsi_tape", sizeof "SUBSYSTEM=scsi_tape")) && !d->scan_ms)
 			d->scan_ms = clock_ms(CLOCK_MONOTONIC) + GATHER_MS;
 	if (n < 0 && errno == ENOBUFS && !d->scan_ms)
 		d->scan_ms = clock_ms(CLOCK_MONOTONIC) + GATHER_MS;      /* some events are lost */

@@ -1,6 +1,5 @@
 #include "storage/devd/names.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
@@ -11,6 +10,7 @@
 #include "base/json.h"
 #include "base/log.h"
 #include "base/paths.h"
+#include "storage/devd/node_names.h"
 
 #define LIST        "/var/cluster/did"
 #define UDEV_SOCKET "/run/udev/control"
@@ -32,84 +32,44 @@ const struct named_disk *names_find(const struct named_disk_list *disks, const s
 
 /* ---- links ---- */
 
-struct link { char *name, *target; };
-struct links { struct link *v; size_t n; };
-
-static void add_link(struct links *links, char *name /* taken */, const char *target)
+static void make_global_links(const struct links *direct, const struct devd_request *config)
 {
-	links->v = xrealloc(links->v, (links->n + 1) * sizeof *links->v);
-	links->v[links->n++] = (struct link) { name, xstrdup(target) };
-}
-
-static void links_done(struct links *links)
-{
-	for (size_t i = 0; i < links->n; i++) {
-		free(links->v[i].name);
-		free(links->v[i].target);
-	}
-	free(links->v);
-}
-
-static void make_link(const char *dir, const struct link *link)
-{
-	_cleanup_free_ char *path = xasprintf("%s/%s", dir, link->name), *new = xasprintf("%s/.%s", dir, link->name);
-	char now[256];
-	ssize_t n = readlink(path, now, sizeof now - 1);
-
-	now[n > 0 ? n : 0] = '\0';
-	if (streq(now, link->target))
-		return;
-	(void)unlink(new);
-	if (symlink(link->target, new) < 0 || rename(new, path) < 0)
-		log_err("cannot make the link %s: %s", path, strerror(errno));
-}
-
-static bool is_wanted(const struct links *links, const char *name)
-{
-	for (size_t i = 0; i < links->n; i++)
-		if (streq(links->v[i].name, name))
-			return true;
-	return false;
-}
-
-static void make_links(const char *dir, const struct links *links)
-{
-	const struct dirent *e;
-	int r = links->n ? path_mkdirs(dir, 0755) : 0;
-	DIR *d = r < 0 ? NULL : opendir(dir);
-
-	if (!d && !links->n)
-		return;                 /* there never was a link */
-
-	if (!d) {
-		log_err("cannot use %s: %s", dir, strerror(r < 0 ? -r : errno));
-		return;
-	}
-	for (size_t i = 0; i < links->n; i++)
-		make_link(dir, &links->v[i]);
-	while ((e = readdir(d)))
-		if (e->d_name[0] != '.' && !is_wanted(links, e->d_name))
-			(void)unlinkat(dirfd(d), e->d_name, 0);
-	(void)closedir(d);
-}
-
-static void make_global_links(const struct links *direct, const struct strlist *shared)
-{
+	const struct strlist *shared = &config->shared;
 	_cleanup_(links_done) struct links links = { 0 };
 
 	FOR_ALL(name, *shared) {
 		_cleanup_free_ char *point = disk_name_mount_point(name), *file = xasprintf("%s/%s", point, name);
 
-		add_link(&links, xstrdup(name), file);
+		links_add(&links, xstrdup(name), file);
 	}
 	for (size_t i = 0; i < direct->n; i++) {
 		_cleanup_free_ char *disk = disk_name_whole(direct->v[i].name);
 
 		if (!strlist_has(shared, disk))
-			add_link(&links, xstrdup(direct->v[i].name), direct->v[i].target);
+			links_add(&links, xstrdup(direct->v[i].name), direct->v[i].target);
 	}
-	make_links(PATH_GLOBAL "/dsk", &links);
-	make_links(PATH_GLOBAL "/rdsk", &links);
+	links_make(PATH_GLOBAL "/dsk", &links);
+	links_make(PATH_GLOBAL "/rdsk", &links);
+	node_names_apply(config, &links);
+}
+
+/* The tape drive d1024 is rmt/1024.  rmt/1024n does not rewind. */
+static void make_tape_links(const struct named_disk_list *disks, const struct scan *scan)
+{
+	_cleanup_(links_done) struct links links = { 0 };
+
+	for (size_t i = 0; i < scan->n; i++) {
+		const struct scanned_disk *s = &scan->v[i];
+		const char *number = streq(s->type, "tape") ? text_after(names_find(disks, s)->name, "d") : NULL;
+		_cleanup_free_ char *no_rewind = number ? xasprintf("/dev/n%s", s->name) : NULL;
+
+		if (!number)
+			continue;
+		links_add(&links, xstrdup(number), s->device);
+		links_add(&links, xasprintf("%sn", number), no_rewind);
+	}
+	links_make(PATH_DID "/rmt", &links);
+	links_make(PATH_GLOBAL "/rmt", &links);
 }
 
 /* ---- udevd ---- */
@@ -137,6 +97,8 @@ static void trigger(const struct scan *scan)
 		_cleanup_free_ char *path = xasprintf("/sys/class/block/%s/uevent", scan->v[i].name);
 		_cleanup_close_ int fd = open(path, O_WRONLY | O_CLOEXEC);
 
+		if (streq(scan->v[i].type, "tape"))
+			continue;
 		if (fd < 0 || write(fd, "change", 6) < 0)
 			log_warn("cannot tell udevd that %s has another name: %s", scan->v[i].name, strerror(errno));
 	}
@@ -152,17 +114,18 @@ void names_apply(const struct devd_request *config, const struct scan *scan)
 		const struct scanned_disk *s = &scan->v[i];
 		const char *name = names_find(disks, s)->name;
 
-		if (!*name)
+		if (!*name || streq(s->type, "tape"))
 			continue;
-		add_link(&links, xstrdup(name), s->device);
+		links_add(&links, xstrdup(name), s->device);
 		if (!s->part_count)             /* "slice 2" is the whole disk, as configurations of Sun Cluster name it */
-			add_link(&links, xasprintf("%ss2", name), s->device);
+			links_add(&links, xasprintf("%ss2", name), s->device);
 		for (size_t k = 0; k < s->part_count; k++)
-			add_link(&links, xasprintf("%ss%u", name, s->part[k].number), s->part[k].device);
+			links_add(&links, xasprintf("%ss%u", name, s->part[k].number), s->part[k].device);
 	}
-	make_links(PATH_DID "/dsk", &links);
-	make_links(PATH_DID "/rdsk", &links);
-	make_global_links(&links, &config->shared);
+	links_make(PATH_DID "/dsk", &links);
+	links_make(PATH_DID "/rdsk", &links);
+	make_global_links(&links, config);
+	make_tape_links(disks, scan);
 	links_done(&links);
 	if (json_equal(list, config->disks))
 		return;

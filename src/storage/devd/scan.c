@@ -7,6 +7,7 @@
 #include "base/scan.h"
 
 #define SYSFS   "/sys/class/block"
+#define TAPES   "/sys/class/scsi_tape"
 #define BY_PATH "/dev/disk/by-path"
 #define SECTOR  512u                    /* the unit of `size` in sysfs, whatever the disk has */
 
@@ -112,6 +113,7 @@ static void look_at(struct scan *scan, const char *name)
 {
 	char wwid[IDENTITY_MAX], serial[IDENTITY_MAX], uuid[IDENTITY_MAX], mapped[128];
 	struct scanned_disk disk = { 0 };
+	bool drive;
 
 	read_attribute(name, "dm/uuid", uuid, sizeof uuid);
 	read_attribute(name, "device/wwid", wwid, sizeof wwid);
@@ -119,8 +121,9 @@ static void look_at(struct scan *scan, const char *name)
 		read_attribute(name, "wwid", wwid, sizeof wwid);
 	read_attribute(name, "serial", serial, sizeof serial);
 	disk.type = identity_type(&(struct disk_facts) { name, wwid, serial, uuid });
-	disk.bytes = read_number(name, "size") * SECTOR;
-	if (!disk.type || !disk.bytes || read_number(name, "partition") || read_number(name, "hidden") || has_multipath(name))
+	drive = disk.type && identity_is_drive(disk.type);
+	disk.bytes = drive ? 0 : read_number(name, "size") * SECTOR;    /* a drive stays the same with another medium */
+	if (!disk.type || (!disk.bytes && !drive) || read_number(name, "partition") || read_number(name, "hidden") || has_multipath(name))
 		return;
 	text_printf(disk.name, sizeof disk.name, "%s", name);
 	device_path(name, disk.device, sizeof disk.device);
@@ -130,6 +133,24 @@ static void look_at(struct scan *scan, const char *name)
 	find_partitions(&disk);
 	scan->v = xrealloc(scan->v, (scan->n + 1) * sizeof *scan->v);
 	scan->v[scan->n++] = disk;
+}
+
+static void look_at_tape(struct scan *scan, const char *name)
+{
+	char wwid[IDENTITY_MAX];
+	const struct disk_facts facts = { name, wwid, "", "" };
+	struct scanned_disk tape = { 0 };
+
+	SCAN_LINE(wwid, sizeof wwid, TAPES "/%s/device/wwid", name);
+	tape.type = identity_type(&facts);
+	if (!tape.type)
+		return;
+	identity_make(&facts, tape.id);
+	text_printf(tape.name, sizeof tape.name, "%s", name);
+	device_path(name, tape.device, sizeof tape.device);
+	device_path(name, tape.path, sizeof tape.path);
+	scan->v = xrealloc(scan->v, (scan->n + 1) * sizeof *scan->v);
+	scan->v[scan->n++] = tape;
 }
 
 static int by_name(const void *a, const void *b)
@@ -154,6 +175,8 @@ void scan_disks(struct scan *ret)
 		read_attribute(names.v[i], "dm/uuid", uuid, sizeof uuid);
 		take_mapped_partition(ret, names.v[i], uuid);
 	}
+	FOR_NAMES(name, TAPES)
+		look_at_tape(ret, name);
 	find_paths(ret);
 	if (ret->n)
 		qsort(ret->v, ret->n, sizeof *ret->v, by_name);

@@ -1,4 +1,4 @@
-/* Finds the disks of this machine in sysfs.  Does no I/O on the disks. */
+/* Finds the disks, CD-ROM drives and tape drives of this machine in sysfs.  Does no I/O on the disks. */
 #pragma once
 #include "base/macros.h"
 #include "core/dev/identity.h"

@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "core/dev/disktable.h"
-#include "core/dev/inventory.h"
+#include "core/dev/unclaimed.h"
 #include "engine_world.h"
 
 #define WAIT_MS 15000
@@ -67,6 +67,39 @@ static void test_all_members_know_all_disks(void **state)
 	view(N12);
 	run_for(2000);
 	assert_null(inventory_report(engine_inventory(w.engine[1]), 3));
+}
+
+static void report_everywhere(void)
+{
+	for (uint32_t id = 1; id <= 3; id++)
+		report(id, "");
+	run_for(3000);
+}
+
+/* With fencing_policy=required, an unfenced disk in the table of disks would stop each takeover. */
+static void test_a_new_disk_gets_only_a_name(void **state)
+{
+	uint64_t generation;
+
+	(void)state;
+	world_with_a_policy(3, "required");
+	generation = ccr_table_gen(engine_ccr(w.engine[1]), DISKTABLE);
+	report_everywhere();
+	FOR_EACH_UP(id) {
+		struct disk_tables tables = disk_tables_of(engine_ccr(w.engine[id]));
+
+		assert_int_equal(disktable_nodes(tables.unclaimed, tables.infrastructure, disktable_find(tables.unclaimed, "d2")), ALL);
+		assert_int_equal(ccr_table_gen(engine_ccr(w.engine[id]), DISKTABLE), generation);
+	}
+	assert_string_equal(ask(ju_pack("{ss,ss}", "op", "disk_remove", "name", "d2")), "disk d2 is not claimed; first: cldevice populate d2");
+}
+
+static void test_no_names_at_level_1(void **state)
+{
+	(void)state;
+	world_with_a_disk(3);
+	report_everywhere();
+	assert_null(ccr_table(engine_ccr(w.engine[1]), UNCLAIMED_TABLE));
 }
 
 static void test_a_node_without_its_disks_reboots(void **state)
@@ -140,6 +173,7 @@ int main(void)
 	static const struct CMUnitTest tests[] = {
 		T(test_all_members_know_all_disks), T(test_a_node_without_its_disks_reboots), T(test_a_short_fault_does_not_matter),
 		T(test_no_node_reboots_when_all_have_lost_the_disk), T(test_the_rest_keeps_its_quorum), T(test_no_second_reboot),
+		T(test_a_new_disk_gets_only_a_name), T(test_no_names_at_level_1),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

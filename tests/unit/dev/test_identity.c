@@ -32,7 +32,9 @@ static const struct { struct disk_facts facts; const char *type, *id; bool stron
 	{ { "dm-5", "", "", "LVM-abcdef" }, NULL, "", false },
 	{ { "dm-6", "", "", "part1-mpath-36001405b2c3d4e5f6071829301a2b3c4" }, NULL, "", false },
 	{ { "loop0", "", "", "" }, NULL, "", false },
-	{ { "sr0", "t10.ATA QEMU DVD-ROM QM00003", "", "" }, NULL, "t10.ATA_QEMU_DVD-ROM_QM00003", false },
+	{ { "sr0", "t10.ATA QEMU DVD-ROM QM00003", "", "" }, "cdrom", "t10.ATA_QEMU_DVD-ROM_QM00003", false },
+	{ { "st12", "naa.500104f000123456", "", "" }, "tape", "naa.500104f000123456", true },
+	{ { "st0a", "", "", "" }, NULL, "", false }, { { "nst0", "", "", "" }, NULL, "", false },
 	/* text from outside cannot break a listing */
 	{ { "sdh", "t10.evil\tname\x1b[2J\xff of a disk", "", "" },        "scsi3",     "t10.evil_name?[2J?_of_a_disk", true },
 };

@@ -1,7 +1,7 @@
 /* Device ids: what the nodes report, and what becomes of the table.  Each case is a story of reports and requests.
  *
  *   report  "n1 sda=ID/SIZE sdb=ID"         the disks that a node has now; the path of sda is /dev/sda unless "@PATH" follows
- *   table   "d1 n1:/dev/sda n2:/dev/sdb"    all disks, in order */
+ *   table   "d1 n1:/dev/sda n2:/dev/sdb"    all disks, in order; "d1?" is unclaimed */
 #include <errno.h>
 #include <setjmp.h>
 #include <stdarg.h>
@@ -17,19 +17,37 @@
 #include "core/cmm/cmm.h"
 #include "core/dev/disktable.h"
 #include "core/dev/message.h"
-#include "core/dev/numbering.h"
+#include "core/dev/unclaimed.h"
 
 #define A "naa.6001405aaaaaaaaa"
 #define B "naa.6001405bbbbbbbbb"
 #define C "naa.6001405ccccccccc"
 
-enum action { END, REPORT, ADD, CLEAR, REPAIR, CHECK };
+enum action { END, REPORT, ADD, CLEAR, REPAIR, CHECK, DISCOVER, CLAIM, BY_HAND };
 struct step { enum action action; const char *what, *want; };
 
 static const struct { const char *name; struct step steps[12]; } stories[] = {
 	{ "local disks and a shared one", {
 		{ REPORT, "n1 sda=naa.5000c50000000001 sdb=" A, "" }, { REPORT, "n2 sda=naa.5000c50000000002 sdc=" A, "" },
 		{ ADD, "", "d1 n1:/dev/sda | d2 n1:/dev/sdb n2:/dev/sdc | d3 n2:/dev/sda" }, { CHECK, "", "" } } },
+	{ "disks get names by themselves, and keep them when they are claimed", {
+		{ REPORT, "n2 sdc=" A, "" }, { DISCOVER, "", "d1? n2:/dev/sdc" }, { REPORT, "n1 sda=" B " sdb=" A, "" },
+		{ DISCOVER, "", "d1? n1:/dev/sdb n2:/dev/sdc | d2? n1:/dev/sda" }, { CLAIM, "d2", "d1? n1:/dev/sdb n2:/dev/sdc | d2 n1:/dev/sda" },
+		{ CLAIM, "", "d1 n1:/dev/sdb n2:/dev/sdc | d2 n1:/dev/sda" }, { DISCOVER, "", "d1 n1:/dev/sdb n2:/dev/sdc | d2 n1:/dev/sda" } } },
+	{ "a claimed disk gets no new path by itself, because it would be fenced then", {
+		{ REPORT, "n1 sda=" A, "" }, { CLAIM, "", "d1 n1:/dev/sda" }, { REPORT, "n2 sdb=" A, "" }, { DISCOVER, "", "d1 n1:/dev/sda" },
+		{ REPORT, "n1 sda=" B, "" }, { DISCOVER, "", "d1 n1:/dev/sda" } } },
+	{ "the name of an unclaimed disk does not pass to another one", {
+		{ REPORT, "n1 sda=" A, "" }, { DISCOVER, "", "d1? n1:/dev/sda" }, { REPORT, "n1 sda=" B, "" }, { DISCOVER, "", "d2? n1:/dev/sda" },
+		{ REPORT, "n1 sda=" B " sdb=" A, "" }, { DISCOVER, "", "d1? n1:/dev/sdb | d2? n1:/dev/sda" },
+		{ REPORT, "n1 sda=" A, "" }, { CLAIM, "", "d1 n1:/dev/sda" } } },
+	{ "unclaimed disks swap their paths", {
+		{ REPORT, "n1 vda=serial.a vdb=serial.b", "" }, { DISCOVER, "", "d1? n1:/dev/vda | d2? n1:/dev/vdb" },
+		{ REPORT, "n1 vda=serial.b vdb=serial.a", "" }, { DISCOVER, "", "d1? n1:/dev/vdb | d2? n1:/dev/vda" } } },
+	{ "a disk that is added by hand", {
+		{ REPORT, "n1 sda=" A " sdb=" B, "" }, { DISCOVER, "", "d1? n1:/dev/sda | d2? n1:/dev/sdb" },
+		{ BY_HAND, "far", "far | d2? n1:/dev/sdb | d1? n1:/dev/sda" }, { DISCOVER, "", "far | d2? n1:/dev/sdb | d1? n1:/dev/sda" },
+		{ BY_HAND, "d1", "far | d1 | d2? n1:/dev/sdb" }, { DISCOVER, "", "far | d1 | d3? n1:/dev/sda | d2? n1:/dev/sdb" } } },
 	{ "a disk of another size is another disk", {
 		{ REPORT, "n1 sda=" A "/1000", "" }, { REPORT, "n2 sda=" A "/2000", "" }, { ADD, "", "d1 n1:/dev/sda | d2 n2:/dev/sda" } } },
 	{ "cloned machines", {
@@ -108,19 +126,48 @@ static void report(const char *text)
 	}
 }
 
-static char *table_text(void)
+static char *table_text(const json_t *table)
 {
 	struct buf b = { 0 };
 
-	for (unsigned id = disktable_next(w.table, 0); id; id = disktable_next(w.table, id)) {
-		buf_printf(&b, "%s%s", b.len ? " | " : "", disktable_get(w.table, id, DISK_NAME));
-		FOR_EACH_NODE(node, disktable_nodes(w.table, w.infrastructure, id)) {
+	for (unsigned id = disktable_next(table, 0); id; id = disktable_next(table, id)) {
+		buf_printf(&b, "%s%s%s", b.len ? " | " : "", disktable_get(table, id, DISK_NAME), disktable_is_unclaimed(table, id) ? "?" : "");
+		FOR_EACH_NODE(node, disktable_nodes(table, w.infrastructure, id)) {
 			const char *name = infra_node(w.infrastructure, node, NODE_NAME);
 
-			buf_printf(&b, " %s:%s", name, disktable_path(w.table, id, name));
+			buf_printf(&b, " %s:%s", name, disktable_path(table, id, name));
 		}
 	}
 	return buf_take(&b);
+}
+
+static json_t *unclaimed;
+
+static struct disk_tables tables(void) { return (struct disk_tables) { w.table, unclaimed, w.infrastructure }; }
+
+static char *present_text(const struct numbering *n)
+{
+	_cleanup_json_ json_t *all = unclaimed_merge(tables());
+
+	unclaimed_drop_gone(all, n);
+	return table_text(all);
+}
+
+static void discover(void)
+{
+	json_t *next = unclaimed_discover(tables(), w.inventory);
+
+	json_decref(unclaimed);
+	unclaimed = next;
+}
+
+static void claim(const struct numbering *n, const char *only)
+{
+	json_t *goal = json_deep_copy(w.table);
+
+	assert_int_equal(unclaimed_claim(goal, tables(), n, only, "me", NULL), 0);
+	json_decref(w.table);
+	w.table = goal;
 }
 
 /* Returns what is compared with the expectation; caller frees. */
@@ -136,16 +183,25 @@ static char *carry_out(const struct step *step)
 		return xstrdup("");
 	case ADD:
 		assert_int_equal(numbering_add(w.table, &n, "me", &err), 0);
-		return table_text();
+		return table_text(w.table);
 	case CLEAR:
 		numbering_clear(w.table, &n, *step->what ? step->what : NULL);
-		return table_text();
+		return table_text(w.table);
 	case REPAIR:
 		(void)numbering_repair(w.table, &n, (unsigned)(step->what[0] - '0'), (uint32_t)(step->what[3] - '0'), &err);
 		return xstrdup(err.text);
 	case CHECK:
 		numbering_check(w.table, &n, &notes);
 		return strlist_join(&notes, "; ");
+	case DISCOVER:
+		discover();
+		return present_text(&n);
+	case CLAIM:
+		claim(&n, *step->what ? step->what : NULL);
+		return present_text(&n);
+	case BY_HAND:
+		disktable_set(w.table, disktable_free(w.table, w.infrastructure, (char[16]) { 0 }), DISK_NAME, step->what);
+		return present_text(&n);
 	case END:
 		break;
 	}
@@ -168,6 +224,7 @@ static void test_stories(void **state)
 		}
 		inventory_free(w.inventory);
 		json_decref(w.table);
+		json_decref(TAKE_PTR(unclaimed));
 		json_decref(w.infrastructure);
 	}
 }
@@ -195,9 +252,41 @@ static void test_many_disks(void **state)
 	inventory_free(w.inventory);
 }
 
+/* Discovery comes to an end at its limit, and goes on when disks are gone. */
+static void test_many_unclaimed_disks(void **state)
+{
+	struct buf text = { 0 };
+	unsigned rounds = 0;
+
+	(void)state;
+	w.inventory = inventory_new();
+	w.table = json_object();
+	w.infrastructure = ju_pack("{ss}", "cluster.nodes.1.name", "n1");
+	buf_puts(&text, "n1");
+	for (unsigned i = 0; i < UNCLAIMED_MAX + 5; i++)
+		buf_printf(&text, " sd%u=naa.6001405000%06u", i, i);
+	report(text.s);
+	for (size_t before = SIZE_MAX; json_object_size(unclaimed) != before; rounds++) {
+		before = json_object_size(unclaimed);
+		discover();
+	}
+	assert_int_equal(rounds, UNCLAIMED_MAX / UNCLAIMED_BATCH + 1);
+	assert_int_equal(disktable_next(unclaimed, UNCLAIMED_MAX - 1), UNCLAIMED_MAX);
+	assert_int_equal(disktable_next(unclaimed, UNCLAIMED_MAX), 0);
+	report("n1 sdx=" A);
+	discover();
+	assert_string_equal(disktable_path(unclaimed, 1, "n1"), "/dev/sdx");
+	buf_done(&text);
+	json_decref(TAKE_PTR(unclaimed));
+	json_decref(w.table);
+	json_decref(w.infrastructure);
+	inventory_free(w.inventory);
+}
+
 int main(void)
 {
-	const struct CMUnitTest tests[] = { cmocka_unit_test(test_stories), cmocka_unit_test(test_many_disks) };
+	const struct CMUnitTest tests[] = { cmocka_unit_test(test_stories), cmocka_unit_test(test_many_disks),
+					    cmocka_unit_test(test_many_unclaimed_disks) };
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,0 +1,16 @@
+/* Directories that hold only symbolic links. */
+#pragma once
+#include "base/macros.h"
+
+struct link {
+	char *name, *target;
+};
+struct links {
+	struct link *v;
+	size_t n;
+};
+
+void links_add(struct links *links, char *name /* taken */, const char *target);
+void links_done(struct links *links);
+/* Makes these links in the directory, and removes all others.  Logs errors. */
+void links_make(const char *dir, const struct links *links);
