@@ -23,6 +23,12 @@ A file may contain all elements or only some. Each command reads only its own el
 |  *quorumNode*, *quorumDevice*
 :  clquorum
 :  *name*, *type*, the nodes that are connected in *quorumDevicePath*, properties. Votes are written, but ignored when read
+|  *device*
+:  cldevice
+:  *name*, its first path as *ctd*, the nodes in *devicePath*, properties. Only written
+|  *devicegroup*
+:  cldevicegroup
+:  *name*, *type*, *memberDevice*, the nodes in their order, properties
 |  *resourcetype*
 :  clresourcetype
 :  *resourcetypeRTRFile*, the nodes (or *allNodes*), methods (ignored when read), properties
@@ -36,6 +42,7 @@ A file may contain all elements or only some. Each command reads only its own el
 
 *cluster export* also writes properties of the element *cluster*: export\_version, the generation of each table, and the keys that no element has
 ("table/TABLE/KEY"): settings of the cluster and the nodes, disks, device groups, and the texts of the types. Only *cluster apply* and *cluster restore* read them.
+It writes the elements *device* and *devicegroup* only if *-t* names them.
 
 A *property* has a *name* and a *value*. The name "NAME{NODE}" sets the value for one node. A property with *readonly* "true" is ignored when read.
 

@@ -9,19 +9,29 @@ cldevice, cldev - disks: device ids, paths, fencing
 @synopsis cldevice@
 # DESCRIPTION
 
-Each disk of the nodes can have a *device id*: a name such as _d4_, which is the same on all nodes, whatever path leads to the disk. The name stands for
+Each disk of the nodes has a *device id*: a name such as _d4_, which is the same on all nodes, whatever path leads to the disk. The name stands for
 the links _/dev/did/dsk/d4_ and _/dev/did/rdsk/d4_. Partition 1 is _/dev/did/dsk/d4s1_. A disk without partitions is also
 _/dev/did/dsk/d4s2_.
 
-*populate* gives device ids to all disks that have none. If two nodes report the same identity, such as _naa.6001405b2c3d4e5f_, it is one disk with two
-paths. Serial numbers of virtual disks do not count, because cloned virtual machines have the same one on different disks; use *combine* then.
-All members look for disks first. When the command ends, they have the new names in _/dev/did_.
+A new disk gets its device id by itself, about a second after it appears. It is *unclaimed* then: the cluster does not fence, monitor or export it, because it
+may belong to another cluster. *populate* claims disks. So does a command that puts a disk to use: *share*, *cluster mount*, *clquorum add*, and
+*cldevicegroup* for the types rawdisk and md. The disk stays claimed if that command fails later. Until *scversions -c* has committed an upgrade from release
+0.1.0, only *populate* gives device ids.
 
-A disk with paths to several nodes is fenced by SCSI-3 persistent reservations, if it has them. Every member of the cluster has a key on the disk, and only
+An unclaimed disk that is gone is not listed, but its name stays reserved. It gets another name if *add*, *rename* or a quorum device takes its name.
+
+CD-ROM and tape drives get the ids from _d1024_ downwards, and are never claimed. The tape drive _d1023_ is _/dev/did/rmt/1023_, and _1023n_ does not rewind.
+Only a node that has a drive can use it.
+
+If two nodes report the same identity, such as _naa.6001405b2c3d4e5f_, it is one disk with two
+paths. Serial numbers of virtual disks do not count, because cloned virtual machines have the same one on different disks; use *combine* then.
+
+A claimed disk with paths to several nodes is fenced by SCSI-3 persistent reservations, if it has them. Every member of the cluster has a key on the disk, and only
 nodes with a key can write. When a node is lost, the cluster removes its key from all its disks. It does so after the lease of the node is over, and before
 the services of the node start elsewhere. *clquorum add* makes such a disk a quorum device, too; it stays fenced, and can hold data.
 
-A device is given by its name (_d4_, _/dev/did/rdsk/d4_) or by a path (_/dev/sdb_, _node1:/dev/sdb_). _+_ means all disks.
+A device is given by its name (_d4_, _/dev/did/rdsk/d4_) or by a path (_/dev/sdb_, _node1:/dev/sdb_). _+_ means all disks; for a change other than *populate*,
+all claimed ones.
 
 @more add@
 For a disk that has no device id because the operating system does not see it, such as a target that the cluster reaches by iSCSI itself. Give the path of
@@ -37,16 +47,21 @@ Use it after disks were removed for good. A node that is down keeps its paths.
 Both must have the same serial number and size. The device _-d_ remains.
 @more detach@
 Refused while the loop device is mounted.
+@more export@
+See *clconfiguration*(5cl). No command reads this file, because the nodes find their disks.
 @more monitor@
 Each node reads a sector from its monitored disks every 10 s, and from a failed one each second. All paths are monitored unless you end that.
 @more populate@
-Prints the new device ids and paths. A disk that several nodes have, but that cannot be fenced, gets _default\_fencing=nofencing_, and the command says
+All members look for disks first. Without an operand it claims all disks. It also adds the new paths of claimed disks. When the command ends, the members have
+the names in _/dev/did_.
+
+Prints the device ids and paths that it has claimed. A disk that several nodes have, but that cannot be fenced, gets _default\_fencing=nofencing_, and the command says
 why. The lease of the nodes protects it then.
 
 It also records the new size of a disk that has grown. Without that, the disk would get a second id on a node that is added later.
 @more remove@
 The keys of this cluster are removed from the disks. If that fails, the disk is still removed from the configuration, and the command reports the
-error and fails. *populate* adds a disk again that is still there.
+error and fails. A disk that is still there becomes unclaimed, and may get another device id.
 @more repair@
 A replaced disk does not get the name of the old one before you accept it. It must not be smaller. Without an operand, all replaced disks are accepted.
 @more set@
@@ -66,6 +81,9 @@ With *-v* also shows the type, the identity, the fencing method in use, and the 
 Each name in _/dev/did_ is also in _/dev/global_, and leads to the same device. After *share*, the names in _/dev/global_ exist on all members, and lead to
 regular files that only root can open. The primary of the device group carries out their reads and writes, which need no alignment. When it dies, is switched
 or loses its path, programs wait until another node has taken over. *share*, *unshare*, *attach* and *detach* are extensions of the documented command.
+
+_/global/.devices/node@_ID_/dev_ has the devices of each node. For this node it is _/dev_. For another node it has _did/dsk_ and _did/rdsk_, with those of its
+disks that this node can use. If _/global_ is a mount point, the tree is only in _/dev/global/.nodes_.
 
 Nothing is cached, and a write is on the disk when it returns. So programs can use _/dev/did_ at the same time, if they use O_DIRECT. They must not write to a
 sector while a write to it over _/dev/global_ has not returned. A loop device has a cache of its own, like any block device.

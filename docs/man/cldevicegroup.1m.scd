@@ -16,6 +16,11 @@ The cluster gives the disks to another node only when the last primary has given
 
 The disks stay on their node while a resource group that uses them has failed to stop. They avoid and leave a node where such a group cannot run.
 
+A disk that is in no other device group has an automatic one of the type rawdisk: _dsk/d4_, or _rmt/1023_ for a tape drive. Listings show it with *-v* or when you
+name it, and _+_ leaves it out. It is offline until its first use, which creates the device group _disk-d4_; from then on both names mean that group. The first use
+is *online*, *switch*, *disable* or a change of the group, *cldevice share*, *cluster mount*, or its name in _GlobalDevicePaths_ or _ServicePaths_. The group of a
+drive stays offline.
+
 @more add-node@
 The new nodes come at the end of the list.
 @more create@
@@ -26,6 +31,8 @@ Refused while a resource uses the group. For a pair, the members remove its conf
 keeps its copy of the data.
 @more disable@
 The group stays offline until *enable* or *online -e*, also after a boot of the whole cluster.
+@more export@
+*create -i* reads this file; see *clconfiguration*(5cl). It does not have the mount point of a pair. To save a whole cluster, use *cluster export*.
 @more offline@
 If the disks are still in use, they stay on their node, and the state of the group is Error. End the use, and repeat the command.
 @more status@

@@ -15,6 +15,13 @@ connected to it. _+_ means all devices; for *list*, *show* and *status* also all
 @more add@
 Give a disk by its path, or by a DID name such as d4. The data on the disk is not changed. A fenced disk that you give by its DID name gets the type
 _scsi3_ and stays fenced, so it can hold data. All nodes must be members for that.
+
+On a disk that is not fenced, the keys need 516 KiB. If you give the DID name on a node that has the disk, and no partition begins in the first MiB, the keys go
+to the end of that MiB. The partitions can hold data then; create none in that space. Otherwise the keys go to the start of the device, which must be empty and
+stay unused. For a DID name that is partition 2, if there is one.
+
+*-a* chooses among the claimed disks that all nodes can use: a fenced one, else a partitioned one, else an empty one that is in no device group; of several the
+smallest. It does nothing if the cluster has a quorum device.
 @more disable@
 They stay in the configuration. A fenced disk that was added by its DID name cannot be disabled; remove it instead.
 @more export@

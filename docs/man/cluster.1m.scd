@@ -124,6 +124,9 @@ It reports if this node cannot park, and exits with 1 if there is a finding. See
 Run it on the machine that will lose the device. DEVICE is a network adapter (_eth0_), a disk (_/dev/sdb_), a PCI card (_0000:03:00.0_), a processor (_cpu1_) or a
 block of memory (_memory8_). The exit status is 0 if all of them can be removed.
 For a disk with a device id, the command asks LVM whether it belongs to a device group. Only root can do that.
+@more remove-device@
+Refuses a DEVICE that *check-removal* says must stay. Otherwise it deletes the SCSI disk, unbinds the adapter from its driver, removes the PCI card, or takes the
+processor or memory offline. Then you can pull the hardware. Linux does not prevent a removal by other means.
 @more manager@
 The manager is the web page of the cluster; see *webd*(1m). The command changes only this node, at once, and needs no quorum. Give the same *--port* and
 *--url* options on all nodes. Wrong settings change nothing.

@@ -35,7 +35,7 @@ which only the first node has a vote.
 
 Remove: globaldev=_device_ or name=_name_.
 
-autoconfig[,noop] is not built yet.
+autoconfig chooses a disk and adds it, as *clquorum add -a* does. With noop it only prints its choice.
 @more -w@
 The heartbeat values follow from takeover\_time, so the cluster may refuse to change them.
 @more --json@

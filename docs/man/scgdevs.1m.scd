@@ -9,7 +9,7 @@ scgdevs - give device ids to the disks of all nodes
 @synopsis scgdevs@
 # DESCRIPTION
 
-*scgdevs* gives device ids to all disks that have none, and prints them. It does the same as *cldevice* *populate*, see *cldevice*(1m).
+*scgdevs* claims all disks for the cluster, and prints the new ones. It does the same as *cldevice* *populate*, see *cldevice*(1m).
 
 # OPTIONS
 

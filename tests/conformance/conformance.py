@@ -23,7 +23,7 @@ sys.path.insert(0, str(HERE))
 from clusterd_double import ClusterdDouble                                      # noqa: E402
 from command_samples import CONFIG, STATUS                                      # noqa: E402
 from hads_samples import ANSWERS as HADS                                        # noqa: E402
-from membership_samples import TABLE                                            # noqa: E402
+from membership_samples import TABLE, WELL                                      # noqa: E402
 from rmapi_samples import ANSWERS as RMAPI                                      # noqa: E402
 
 ANSWERS = {**RMAPI, "Status": STATUS, "Config": CONFIG, "GetTable": {"table": "infrastructure", "generation": 1, "data": TABLE}}
@@ -252,8 +252,25 @@ def present_form(build, items):
     rtr = build.tmp / "T.rtr"
     rtr.write_text("RESOURCE_TYPE = x;\n")
     old = [i for i in items if i.subject in HADS_COMMANDS or i.name.startswith("demo ")]
-    for answers, part in ((ANSWERS, [i for i in items if i not in old]), (HADS, old)):
+    disks = [i for i in items if i.subject in ("scdidadm", "scdpm") or (i not in old and re.search("-D |autoconfig", i.name))]
+    for answers, part in ((ANSWERS, [i for i in items if i not in old + disks]), (HADS, old)):
         run_forms(build, part, answers, rtr, agents)
+    run_disk_forms(build, disks, rtr, agents)
+
+
+def run_disk_forms(build, items, rtr, agents):
+    """The device group "new" exists once it has been added."""
+    def group(name):
+        return {"name": name, "managed": True, "nodes": [{"node": "alpha", "state": "OFFLINE"}], "resources": [{"name": f"{name}-devices"}]}
+    groups = [group("nfs-dg")]
+    disk = {"name": "d4", "identity": "naa.1", "nodes": ["alpha"], "paths": [{"node": "alpha", "path": "/dev/sdb", "status": "Ok"}]}
+
+    def request(parameters):
+        if parameters["request"]["op"] == "group_add":
+            groups.append(group(parameters["request"]["rg"]))
+        return {}
+    run_forms(build, items, {**ANSWERS, "CheckDisks": {"notes": []}, "Request": request, "GetType": {"name": "DCS.devicegroup"},
+                             "Status": lambda _: {**WELL, "disks": [disk], "device_groups": groups}}, rtr, agents)
 
 
 def run_forms(build, items, answers, rtr, agents):

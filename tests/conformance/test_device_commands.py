@@ -325,7 +325,7 @@ def test_create_a_device_group(line, root, run):
     ("cldg status none", 36, "Failed to find device group none"), ("cldg set -p failback=true old-dg", 3, "failback needs a preferred node"),
     ("scconf -a -D type=lvm,name=x,nodelist=alpha,preferenced=false,failback=enabled", USAGE, "failback needs a preferred node"),
     ("cldg set -p failback=maybe nfs-dg", 3, 'failback takes true or false, not "maybe"'), ("cldg set -p x=1 nfs-dg", 15, "no such property"),
-    ("cldg sync nfs-dg", 37, "nothing to synchronise"), ("cldg export", 37, "the export as XML is not built yet"),
+    ("cldg sync nfs-dg", 37, "nothing to synchronise"),
     ("scconf -c -D name=nfs-dg,failback=maybe", REFUSED, 'failback takes enabled or disabled, not "maybe"'),
     ("scconf -a -D name=x", USAGE, "-a -D takes type,name,nodelist"),
 ])

@@ -249,6 +249,10 @@ static const struct form list_checks_forms[] = {
 	{ "", "2", NULL, PRIVILEGE_NONE, "list the checks of cluster check", cluster_list_checks },
 };
 
+static const struct form remove_device_forms[] = {
+	{ "", "", NULL, PRIVILEGE_CHANGE, "take a device of this machine away from the kernel, unless the cluster needs it", cluster_remove_device,
+	  NULL, { "DEVICE", 1, 1 } },
+};
 static const struct form removal_forms[] = {
 	{ "", "", NULL, PRIVILEGE_CHANGE, "may a device of this machine be removed now, and what has to be done first", cluster_check_removal, NULL,
 	  { "DEVICE", 1, OPERANDS_MANY } },
@@ -276,6 +280,7 @@ static const struct command_info subcommands[] = {
 	{ "cluster list-cmds",     "list the commands of this family",                    TABLE(cmds_options, cmds_forms) },
 	{ "cluster manager",       "show or change the address of the web page", TABLE(manager_options, manager_forms) },
 	{ "cluster mount",         "mount a file system on all members",       TABLE(mount_options, mount_forms) },
+	{ "cluster remove-device", "remove a device that the cluster does not need", NULL, 0, remove_device_forms, ARRAY_SIZE(remove_device_forms) },
 	{ "cluster rename",        "change the name of the cluster",                 TABLE(rename_options, rename_forms) },
 	{ "cluster report",        "collect data for a bug report",                   NULL, 0, report_forms, ARRAY_SIZE(report_forms) },
 	{ "cluster restore",       "put an exported configuration back",               TABLE(restore_options, restore_forms) },

@@ -23,6 +23,7 @@ int cluster_report(const struct cmdline *line);
 int cluster_check(const struct cmdline *line);
 int cluster_list_checks(const struct cmdline *line);
 int cluster_check_removal(const struct cmdline *line);
+int cluster_remove_device(const struct cmdline *line);
 int cluster_service_add(const struct cmdline *line);
 int cluster_service_remove(const struct cmdline *line);
 int cluster_manager_show(const struct cmdline *line);

@@ -10,6 +10,7 @@
 #include "cmd/common/client.h"
 #include "cmd/cmd.h"
 #include "cmd/common/props.h"
+#include "cmd/nodes/quorum_disk.h"
 #include "cmd/nodes/quorum_type.h"
 
 #define STEPS_MAX 256           /* of one command line */
@@ -156,6 +157,13 @@ static int add_device(const struct suboptions *sub, struct asked *ret, struct er
 	return 0;
 }
 
+static int choose_device(const struct suboptions *sub, struct asked *ret, struct err *err)
+{
+	(void)err;
+	ret->body = ju_pack("{sb,sb}", "autoconfig", true, "noop", sub_get(sub, "noop") != NULL);
+	return 0;
+}
+
 static int remove_device(const struct suboptions *sub, struct asked *ret, struct err *err)
 {
 	_cleanup_free_ char *name = device_name(sub);
@@ -292,7 +300,6 @@ static int remove_from_device_group(const struct suboptions *sub, struct asked *
 #define NO_TRANSPORT "adapters and switches are in the configuration when a cable connects them: scconf -a -m endpoint=NODE:ADAPTER,endpoint=switch2"
 #define NO_AUTH      \
 	"authentication settings for new nodes are not built yet; a node can join when it is in the configuration and has the key of the interconnect"
-#define NO_CHOICE    "the list of shared disks is not built yet, so name the device: globaldev= or name="
 
 static const struct operation {
 	char action, letter;
@@ -311,8 +318,8 @@ static const struct operation {
 	{ 'c', 'w', "", ANY, NULL, "heartbeat_quantum follows from the takeover time; set that with cluster set -p takeover_time=MILLISECONDS" },
 	{ 'a', 'q', "globaldev", "node path type", add_device },
 	{ 'a', 'q', "name type", ANY, add_device },
-	{ 'a', 'q', "autoconfig", "noop", NULL, NO_CHOICE },
-	{ 'c', 'q', "autoconfig", "noop", NULL, NO_CHOICE },
+	{ 'a', 'q', "autoconfig", "noop", choose_device },
+	{ 'c', 'q', "autoconfig", "noop", choose_device },
 	{ 'c', 'q', "node maintstate", "", maintain_node },
 	{ 'c', 'q', "node reset", "", reset_node },
 	{ 'c', 'q', "globaldev maintstate", "", maintain_device },
@@ -460,6 +467,8 @@ static int run_step(const struct cmdline *line, const struct asked *step)
 
 	if (json_object_get(step->body, "device_group"))
 		return device_group_change(line, ju_obj(step->body, "device_group"));
+	if (json_object_get(step->body, "autoconfig"))
+		return quorum_disk_autoconfig(line, json_is_true(json_object_get(step->body, "noop")));
 	if (streq(ju_str(step->body, "op", ""), "quorum_add"))
 		return quorum_device_add(line, json_incref(step->body), step->what);
 	if (json_is_object(step->body))

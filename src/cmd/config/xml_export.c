@@ -10,6 +10,7 @@
 #include "base/json.h"
 #include "cmd/common/view.h"
 #include "cmd/config/export_file.h"
+#include "cmd/config/xml_devices.h"
 #include "cmd/config/xml_read.h"
 #include "cmd/groups/clrs.h"
 
@@ -350,10 +351,13 @@ static const struct kind {
 	const char *family, *type, *alias;      /* type, alias: arguments of -t of "cluster export"; NULL: another row has them */
 	int  (*of_cluster)(const struct cmdline *line, xmlNode *root);
 	void (*of_rgm)(const struct cmdline *line, const struct objects *objects, xmlNode *root, int *ret_code);
+	bool only_named;        /* by -t; the whole cluster has these objects as tables, and older releases refuse their elements */
 } kinds[] = {
 	{ "clnode",               "node",          NULL, export_nodes, NULL },
+	{ "cldevice",             "device",        "dev", xml_export_devices, NULL, true },
 	{ "clquorum",             "quorum",        NULL, export_quorum, NULL },
 	{ "clinterconnect",       NULL,            NULL, export_interconnect, NULL },
+	{ "cldevicegroup",        "devicegroup",   "dg", xml_export_device_groups, NULL, true },
 	{ "clresourcetype",       "resourcetype",  "rt", NULL, export_types },
 	{ "clresourcegroup",      "resourcegroup", "rg", NULL, export_groups },
 	{ "clresource",           "resource",      "rs", NULL, export_resources },
@@ -457,12 +461,12 @@ static int fill_cluster(const struct cmdline *line, xmlNode *root)
 		bool chosen = kinds[i].type && (strlist_has(&types, kinds[i].type) || (kinds[i].alias && strlist_has(&types, kinds[i].alias)));
 
 		found += chosen;
-		if (chosen || (kinds[i].type && !types.n))
+		if (chosen || (kinds[i].type && !types.n && !kinds[i].only_named))
 			r = fill(&all, &kinds[i], root);
 	}
 	return r != EXIT_OK || found == types.n ? r :
 	       command_failed(line, EXIT_TYPE, "export the configuration",
-			      "-t takes node, quorum, resourcetype (rt), resourcegroup (rg) and resource (rs)");
+			      "-t takes node, device (dev), quorum, devicegroup (dg), resourcetype (rt), resourcegroup (rg) and resource (rs)");
 }
 
 static int export(const struct cmdline *line, int (*fill_root)(const struct cmdline *line, xmlNode *root))

@@ -294,6 +294,20 @@ static void quorum_options(const xmlNode *node, const struct cmdline *line, stru
 	add_properties(node, line, sub);
 }
 
+static void device_group_options(const xmlNode *node, const struct cmdline *line, struct cmdline *sub)
+{
+	_cleanup_free_ char *type = attribute(node, "type"), *joined = NULL;
+	_cleanup_(strlist_done) struct strlist devices = { 0 };
+
+	FOR_EACH_CHILD(member, child(node, "memberDeviceList"), "memberDevice")
+		strlist_take(&devices, attribute(member, "name"));
+	joined = strlist_join(&devices, ",");
+	add_single(sub, 't', type);
+	add_single(sub, 'd', joined);
+	add_nodes(child(node, "devicegroupNodeList"), "devicegroupNode", sub);
+	add_properties(node, line, sub);
+}
+
 /* Adapters of the interconnect: NAME=ADDRESS. */
 static void node_options(const xmlNode *node, const struct cmdline *line, struct cmdline *sub)
 {
@@ -331,6 +345,7 @@ static const struct kind {
 } kinds[] = {
 	{ "clnode", "node", { "nodeList" }, "node", node_options, NULL },
 	{ "clquorum", "quorum device", { "clusterQuorum", "quorumDeviceList" }, "quorumDevice", quorum_options, NULL },
+	{ "cldevicegroup", "device group", { "devicegroupList" }, "devicegroup", device_group_options, NULL },
 	{ "clresourcetype", "resource type", { "resourcetypeList" }, "resourcetype", type_options, NULL },
 	{ "clresourcegroup", "resource group", { "resourcegroupList" }, "resourcegroup", group_options, NULL },
 	{ "clresource", "resource", { "resourceList" }, "resource", resource_options, resource_after },

@@ -13,6 +13,7 @@
 #include "cmd/disks/disks.h"
 #include "cmd/common/objects.h"
 #include "cmd/common/props.h"
+#include "cmd/config/xml.h"
 
 /* ---- what is meant ---- */
 
@@ -175,7 +176,8 @@ static int each(const struct cmdline *line, const char *op, const json_t *extra,
 		return r;
 	disks = disks_pick(line, &view, &missing);
 	FOR_ALL(disk, disks)
-		strlist_add(&names, disk->name);
+		if (!disk->unclaimed || !cmdline_all(line))
+			strlist_add(&names, disk->name);
 	r = check ? check(line, &view, &names) : EXIT_OK;
 	if (r == EXIT_OK)
 		r = requests_each(line, &names, op, "name", extra, what);
@@ -284,7 +286,9 @@ static void complete_disk(const char *given, const char *type, json_t *props)
 
 static const char *disk_taken(const struct view *view, const char *name)
 {
-	if (FIND(view->status->disks, name, name))
+	const struct disk_status *disk = FIND(view->status->disks, name, name);
+
+	if (disk && !disk->unclaimed)
 		return "there is a disk of this name already";
 	return FIND(view->status->quorum.devices, name, name) ? "there is a quorum device of this name" : NULL;
 }
@@ -347,7 +351,7 @@ static const struct form check_forms[] = {
 	{ "", "nv", NULL, PRIVILEGE_NONE, "compare the device ids with the disks that the nodes have", disks_check, .operands = ALL },
 };
 static const struct form populate_forms[] = {
-	{ "", "nv", NULL, PRIVILEGE_CHANGE, "give device ids to new disks, and add new paths of known ones", disks_populate, .operands = ALL },
+	{ "", "nv", NULL, PRIVILEGE_CHANGE, "claim disks for the cluster, and add new paths of known ones", disks_populate, .operands = ANY },
 };
 static const struct form clear_forms[] = {
 	{ "", "nv", NULL, PRIVILEGE_CHANGE, "remove paths that do not exist any more, and disks without a path", clear_disks, .operands = ANY },
@@ -397,9 +401,10 @@ static const struct command_info subcommands[] = {
 	{ "cldevice clear",     "remove paths that do not exist any more",              ROWS(path_options, clear_forms) },
 	{ "cldevice combine",   "declare that two device ids are one disk",             ROWS(combine_options, combine_forms) },
 	{ "cldevice detach",    "remove the loop device of a shared disk",              NULL, 0, detach_forms, ARRAY_SIZE(detach_forms) },
+	XML_EXPORT("cldevice", "device"),
 	{ "cldevice list",      "list the disks",                                       ROWS(list_options, list_forms) },
 	{ "cldevice monitor",   "monitor paths",                                        ROWS(path_options, monitor_forms) },
-	{ "cldevice populate",  "give device ids to new disks",                         ROWS(path_options, populate_forms) },
+	{ "cldevice populate",  "claim disks: fence and monitor them",                  ROWS(path_options, populate_forms) },
 	{ "cldevice refresh",   "the same as populate",                                 ROWS(path_options, populate_forms) },
 	{ "cldevice remove",    "remove disks",                                         ROWS(remove_options, remove_forms) },
 	{ "cldevice rename",    "change the name of a disk",                            ROWS(rename_options, rename_forms) },
@@ -413,7 +418,6 @@ static const struct command_info subcommands[] = {
 };
 
 static const struct unbuilt unbuilt[] = {
-	{ "export",    "the export as XML is not built yet; use cldevice show --json" },
 	{ "replicate", "replicated disks are not built yet" },
 };
 

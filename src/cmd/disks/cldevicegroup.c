@@ -3,6 +3,8 @@
 
 #include "base/json.h"
 #include "cmd/status/cl_blocks.h"
+#include "cmd/config/xml.h"
+#include "cmd/disks/automatic_groups.h"
 #include "cmd/disks/device_groups.h"
 #include "cmd/cmd.h"
 #include "cmd/common/cl_print.h"
@@ -65,6 +67,7 @@ static int listing(const struct cmdline *line, void (*print)(const struct view *
 
 	if (r != EXIT_OK)
 		return r;
+	automatic_groups_add(&view, &line->operands, cmdline_has(line, 'v') && !cmdline_has(line, OPT_JSON));
 	groups = pick(line, &view, &r);
 	if (r != EXIT_USAGE && cmdline_has(line, OPT_JSON))
 		PRINT_LIST_JSON(groups);
@@ -156,6 +159,7 @@ static int act_on_each(const struct cmdline *line, enum device_group_action acti
 
 	if (r != EXIT_OK)
 		return r;
+	automatic_groups_add(&view, &line->operands, false);
 	first = VIEW_PICK_NAMES(line, view.status->device_groups, "device group", &names);
 	view_done(&view);
 	for (size_t i = 0; i < names.n && !exit_is_hopeless(r); i++) {
@@ -181,8 +185,10 @@ static int change_named(const struct cmdline *line, const char *verb)
 
 	if (r == EXIT_OK)
 		r = view_read(line, false, &view);
-	if (r == EXIT_OK)
+	if (r == EXIT_OK) {
+		automatic_groups_add(&view, &line->operands, false);
 		first = VIEW_PICK_NAMES(line, view.status->device_groups, "device group", &names);
+	}
 	view_done(&view);
 	for (size_t i = 0; r == EXIT_OK && i < names.n; i++) {
 		int one;
@@ -229,10 +235,12 @@ static const struct form status_forms[] = {
 };
 static const struct option_info create_options[] = {
 	{ 't', "type", "TYPE", "rawdisk, lvm, md or drbd" }, NODES, DEVICES, PROPS, VERBOSE,
+	{ 'i', "input", "FILE", "configuration as XML" },
 	{ OPT_MOUNT, "mount", "DIRECTORY", "with -t drbd -d NODE:DISK,NODE:DISK: make a file system, and a resource group that mounts it there" },
 };
 static const struct form create_forms[] = {
 	{ "t", "ndpv3", NULL, PRIVILEGE_CHANGE, "create a device group, and bring it online", create_group, .operands = GROUP },
+	{ "i", "tndpv", NULL, PRIVILEGE_CHANGE, "create device groups from a file", xml_input, .operands = ANY },
 };
 static const struct option_info set_options[] = { NODES, DEVICES, PROPS, VERBOSE };
 static const struct form set_forms[] = {
@@ -285,6 +293,7 @@ static const struct command_info subcommands[] = {
 	{ "cldevicegroup delete",        "delete device groups",                  ROWS(plain_options, delete_forms) },
 	{ "cldevicegroup disable",       "take device groups into maintenance",   ROWS(plain_options, disable_forms) },
 	{ "cldevicegroup enable",        "end the maintenance of device groups",  ROWS(plain_options, enable_forms) },
+	XML_EXPORT("cldevicegroup", "devicegroup"),
 	{ "cldevicegroup list",          "list the device groups",                ROWS(list_options, list_forms) },
 	{ "cldevicegroup offline",       "take device groups offline",            ROWS(offline_options, offline_forms) },
 	{ "cldevicegroup online",        "bring device groups online",            ROWS(online_options, online_forms) },
@@ -297,8 +306,7 @@ static const struct command_info subcommands[] = {
 };
 
 static const struct unbuilt unbuilt[] = {
-	{ "export", "the export as XML is not built yet; use cldevicegroup show --json" },
-	{ "sync",   "the cluster reads the volume groups itself, so there is nothing to synchronise" },
+	{ "sync", "the cluster reads the volume groups itself, so there is nothing to synchronise" },
 };
 
 const struct command_family cldevicegroup_family = {

@@ -5,7 +5,9 @@
 #include "base/buf.h"
 #include "base/json.h"
 #include "base/old_texts.h"
+#include "cmd/disks/automatic_groups.h"
 #include "cmd/disks/disk_pair.h"
+#include "cmd/disks/disks.h"
 #include "cmd/common/client.h"
 #include "cmd/groups/rtr_file.h"
 
@@ -156,6 +158,21 @@ static json_t *properties(const json_t *change, const char *const *names)
 static const char *const of_group[] = { "Nodelist", "Failback", "Takeover_after", NULL };
 static const char *const of_resource[] = { "Kind", "Devices", "Preferenced", "Numsecondaries", "Minor", "MountPoint", "Format", NULL };
 
+/* An administrator who names a disk for a device group gives it to the cluster. */
+static int claim_disks(const struct cmdline *line, const struct view *view, const char *kind, const char *devices)
+{
+	int r = EXIT_OK;
+
+	FOR_ALL(disk, view->status->disks) {
+		if (r == EXIT_OK && (streq(kind, "rawdisk") || streq(kind, "md")) && text_has_word(devices, ",", disk->name))
+			r = disk_claim(line, disk);
+		if (streq(kind, "lvm") && disk->unclaimed && disk->nodes.n > 1)
+			command_note(line, "Disk %s is not claimed, so it is not fenced.  If the volume group has it, run cldevice populate %s",
+				     disk->name, disk->name);
+	}
+	return r;
+}
+
 static int start_pair(const struct cmdline *line, const json_t *plan, const char *what)
 {
 	_cleanup_shape_ const struct device_group_change *change = device_group_change_read(plan);
@@ -183,7 +200,7 @@ static int create(const struct cmdline *line, struct view *view, const struct de
 		return command_usage(line, "--mount needs two empty disks: -t drbd -d NODE:DISK,NODE:DISK");
 	if (!pair && !change->has.Nodelist)
 		return command_usage(line, "give the nodes of the device group with -n");
-	r = pair ? disk_pair_plan(line, view, change, plan, what) : EXIT_OK;
+	r = pair ? disk_pair_plan(line, view, change, plan, what) : claim_disks(line, view, kind, change->Devices);
 	if (r == EXIT_OK)
 		r = rtr_register_once(line, TYPE);
 	if (r != EXIT_OK)
@@ -278,7 +295,7 @@ static bool lacks_preference(const struct device_group_change *change, const str
 	       streq(change->has.Preferenced ? change->Preferenced : device_group_property(group, "Preferenced"), "FALSE");
 }
 
-int device_group_change(const struct cmdline *line, const json_t *json)
+static int change_stored(const struct cmdline *line, const json_t *json)
 {
 	_cleanup_shape_ const struct device_group_change *change = device_group_change_read(json);
 	const char *name = change->name, *verb = change->do_;
@@ -289,6 +306,8 @@ int device_group_change(const struct cmdline *line, const json_t *json)
 	int r = view_read(line, false, &view);
 
 	group = r == EXIT_OK ? FIND(view.status->device_groups, name, name) : NULL;
+	if (group && (extends || streq(verb, "set")) && change->has.Devices)
+		r = claim_disks(line, &view, device_group_property(group, "Kind"), change->Devices);
 	if (r == EXIT_OK && !deletes && lacks_preference(change, group ?: &no_group_status))
 		r = command_usage(line, "failback needs a preferred node: give preferenced=true or failback=false for device group %s", name);
 	else if (r == EXIT_OK && streq(verb, "create"))
@@ -302,6 +321,25 @@ int device_group_change(const struct cmdline *line, const json_t *json)
 		r = deletes ? delete(line, &view, group, what) : set(line, json, group, what);
 	view_done(&view);
 	return r;
+}
+
+int device_group_change(const struct cmdline *line, const json_t *json)
+{
+	_cleanup_shape_ const struct device_group_change *change = device_group_change_read(json);
+	_cleanup_json_ json_t *renamed = NULL;
+	_cleanup_free_ char *stored = NULL;
+	int r;
+
+	if (!automatic_group_is_name(change->name))
+		return change_stored(line, json);
+	if (streq(change->do_, "create"))
+		return command_usage(line, "each disk has its group dsk/dN by itself; choose another name than %s", change->name);
+	r = automatic_group_stored(line, change->name, !streq(change->do_, "delete"), &stored);
+	if (!stored)
+		return r;
+	renamed = json_deep_copy(json);
+	ju_set_str(renamed, "name", stored);
+	return change_stored(line, renamed);
 }
 
 /* ---- actions ---- */
@@ -330,7 +368,7 @@ static int disable(const struct cmdline *line, const struct group_status *group,
 	return r == EXIT_OK ? ask(line, "group_unmanage", "rg", name, NULL, what) : r;
 }
 
-int device_group_do(const struct cmdline *line, enum device_group_action action, const char *name, const char *node)
+static int act_on_stored(const struct cmdline *line, enum device_group_action action, const char *name, const char *node)
 {
 	static const struct { const char *verb, *after; } words[] = {
 		[DG_ONLINE] = { "bring", " online" }, [DG_SWITCH] = { "switch", "" }, [DG_OFFLINE] = { "take", " offline" },
@@ -361,4 +399,15 @@ int device_group_do(const struct cmdline *line, enum device_group_action action,
 out:
 	view_done(&view);
 	return r;
+}
+
+int device_group_do(const struct cmdline *line, enum device_group_action action, const char *name, const char *node)
+{
+	_cleanup_free_ char *stored = NULL;
+	int r;
+
+	if (!automatic_group_is_name(name))
+		return act_on_stored(line, action, name, node);
+	r = automatic_group_stored(line, name, action != DG_OFFLINE, &stored);
+	return stored ? act_on_stored(line, action, stored, node) : r;
 }

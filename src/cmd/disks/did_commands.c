@@ -21,11 +21,15 @@ static char *column_path(const struct row *r)      { return xstrdup(r->path->has
 static char *column_fullpath(const struct row *r)  { return disk_path_text(r->disk, r->path); }
 static char *column_host(const struct row *r)      { return xstrdup(r->path->node); }
 static char *column_name(const struct row *r)      { return xstrdup(r->disk->name); }
-static char *column_fullname(const struct row *r)  { return xasprintf(PATH_DID "/rdsk/%s", r->disk->name); }
 static char *column_identity(const struct row *r)  { return xstrdup(r->disk->identity); }
 static char *column_default(const struct row *r)   { return xstrdup(r->disk->default_fencing); }
 static char *column_detected(const struct row *r)  { return xstrdup(r->disk->fencing); }
 static char *column_none(const struct row *r)      { (void)r; return xstrdup("none"); }
+
+static char *column_fullname(const struct row *r)
+{
+	return streq(r->disk->type, "tape") ? xasprintf(PATH_DID "/rmt/%s", disk_instance(r->disk)) : xasprintf(PATH_DID "/rdsk/%s", r->disk->name);
+}
 
 static const struct column { const char *name, *title; int width; char *(*text)(const struct row *row); } columns[] = {
 	{ "instance",         "Instance",         8,  column_instance }, { "fullpath",        "Physical Path",    30, column_fullpath },
@@ -119,7 +123,7 @@ static int each(const struct cmdline *line, const char *op, json_t *extra /* tak
 	if (r == EXIT_OK && !all)
 		picked = disks_pick(line, &view, &missing);
 	FOR_ALL(disk, r == EXIT_OK && all ? view.status->disks : picked)
-		if (!all || !only || only(disk))
+		if (!all || (!disk->unclaimed && (!only || only(disk))))
 			strlist_add(&names, disk->name);
 	if (r == EXIT_OK)
 		r = requests_each(line, &names, op, "name", extra, what);
@@ -287,7 +291,7 @@ static int monitor_path(const struct cmdline *line, const struct view *view, con
 		return command_failed(line, EXIT_NO_OBJECT, what, "there is no object of this name");
 	FOR_ALL(disk, view->status->disks)
 		FOR_ALL(path, disk->paths)
-			if (is_meant(disk, path, node, only) && !strlist_has(&names, disk->name))
+			if (is_meant(disk, path, node, only) && (only || !disk->unclaimed) && !strlist_has(&names, disk->name))
 				strlist_add(&names, disk->name);
 	if (!names.n)
 		return command_failed(line, EXIT_NO_OBJECT, what, "no node has it");

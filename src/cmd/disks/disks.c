@@ -108,8 +108,10 @@ const char *disk_instance(const struct disk_status *disk)
 static void print_new(const struct disk_status_list *before, const struct disk_status_list *after)
 {
 	FOR_ALL(disk, *after) {
-		const struct disk_status *old = FIND(*before, name, disk->name);
+		const struct disk_status *known = FIND(*before, name, disk->name), *old = known && !known->unclaimed ? known : NULL;
 
+		if (disk->unclaimed)
+			continue;
 		if (!old)
 			(void)printf("did instance %s created.\n", disk_instance(disk));
 		FOR_ALL(path, disk->paths) {
@@ -126,13 +128,27 @@ static json_t *option_nodes(const struct cmdline *line)
 {
 	_cleanup_(strlist_done) struct strlist nodes = { 0 };
 
-	if (line->operands.n && !cmdline_all(line)) {
-		(void)command_usage(line, "It looks at all disks, so \"%s\" is not expected here", line->operands.v[0]);
-		return NULL;
-	}
 	if (cmdline_list(line, 'n', &nodes) < 0)
 		return NULL;
 	return nodes.n ? ju_pack("{so}", "nodes", strings_json(&nodes)) : json_object();
+}
+
+int disk_claim(const struct cmdline *line, const struct disk_status *disk)
+{
+	if (!disk->unclaimed)
+		return EXIT_OK;
+	return request_run(line, ju_pack("{ss,ss}", "op", "disk_populate", "name", disk->name), "claim disk %s", disk->name);
+}
+
+static int claim_named(const struct cmdline *line, const struct view *view, const json_t *nodes)
+{
+	_cleanup_(strlist_done) struct strlist names = { 0 };
+	int r;
+	_cleanup_list_ struct disk_status_list disks = disks_pick(line, view, &r);
+
+	FOR_ALL(disk, disks)
+		strlist_add(&names, disk->name);
+	return r == EXIT_OK ? requests_each(line, &names, "disk_populate", "name", nodes, "claim disk") : r;
 }
 
 int disks_populate(const struct cmdline *line)
@@ -141,7 +157,9 @@ int disks_populate(const struct cmdline *line)
 	json_t *body = option_nodes(line);
 	int r = body ? view_read(line, false, &before) : EXIT_USAGE;
 
-	if (r == EXIT_OK) {
+	if (r == EXIT_OK && !cmdline_all(line)) {
+		r = claim_named(line, &before, body);
+	} else if (r == EXIT_OK) {
 		ju_set_str(body, "op", "disk_populate");
 		r = request_run(line, json_incref(body), "give device ids to the disks");
 	}
@@ -158,9 +176,13 @@ int disks_populate(const struct cmdline *line)
 int disks_check(const struct cmdline *line)
 {
 	_cleanup_shape_ const struct check_disks_reply *reply = NULL;
-	json_t *params = option_nodes(line);
-	int r = params ? CLIENT_READ(line, "check the device ids", "CheckDisks", params, check_disks_reply, &reply) : EXIT_USAGE;
+	json_t *params;
+	int r;
 
+	if (!cmdline_all(line))
+		return command_usage(line, "It looks at all disks, so \"%s\" is not expected here", line->operands.v[0]);
+	params = option_nodes(line);
+	r = params ? CLIENT_READ(line, "check the device ids", "CheckDisks", params, check_disks_reply, &reply) : EXIT_USAGE;
 	if (r != EXIT_OK)
 		return r;
 	FOR_ALL(note, reply->notes)

@@ -16,7 +16,9 @@ char *disk_path_text(const struct disk_status *disk, const struct disk_path *pat
 /* The instance number of "d4" is "4".  Another name is its own number. */
 const char *disk_instance(const struct disk_status *disk);
 
-/* Gives device ids to new disks, and prints them.  Both use the nodes of -n. */
+/* Claims the disk if it is unclaimed (core/dev/unclaimed.h). */
+int disk_claim(const struct cmdline *line, const struct disk_status *disk);
+/* Claims the disks of the operands, or all, and prints the new ones.  Both use the nodes of -n. */
 int disks_populate(const struct cmdline *line);
 /* Prints what is wrong with the device ids.  EXIT_STATE: there was something. */
 int disks_check(const struct cmdline *line);

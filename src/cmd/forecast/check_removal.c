@@ -1,4 +1,6 @@
 /* cluster check-removal: may a card, an adapter, a disk, a processor or memory of this machine go now?  If not, what has to be done first. */
+#include "cmd/forecast/check_removal.h"
+
 #include <ctype.h>
 #include <errno.h>
 #include <glob.h>
@@ -254,14 +256,15 @@ static char *check_memory(const struct view *view, const char *memory)
 
 /* ---- cards: all that is on them ---- */
 
-static char *check_device(const struct view *view, const char *device, bool *ret_known);
-
-static char *check_class(const struct view *view, const char *card, const char *class, const char *prefix)
+/* Disks are several levels below their card: host0/target0:0:0/0:0:0:1/block/sda. */
+static char *check_class(const struct view *view, const char *dir, const char *class, const char *prefix, check_fn *check)
 {
-	bool known;
+	_cleanup_free_ char *top = realpath(dir, NULL);
 
-	FOR_NAMES(name, "/sys/bus/pci/devices/%s/%s", card, class) {
-		_cleanup_free_ char *device = xasprintf("%s%s", prefix, name), *why = check_device(view, device, &known);
+	FOR_NAMES(name, "/sys/class/%s", class) {
+		_cleanup_free_ char *link = xasprintf("/sys/class/%s/%s", class, name), *place = realpath(link, NULL);
+		const char *rest = top && place ? text_after(place, top) : NULL;
+		_cleanup_free_ char *device = xasprintf("%s%s", prefix, name), *why = rest && *rest == '/' ? check(view, device) : NULL;
 
 		if (why)
 			return xasprintf("%s: %s", device, why);
@@ -269,11 +272,18 @@ static char *check_class(const struct view *view, const char *card, const char *
 	return NULL;
 }
 
+char *removal_check_below(const struct view *view, const char *dir)
+{
+	char *why = check_class(view, dir, "net", "", check_adapter);
+
+	return why ? why : check_class(view, dir, "block", "/dev/", check_disk);
+}
+
 static char *check_card(const struct view *view, const char *card)
 {
-	char *why = check_class(view, card, "net", "");
+	_cleanup_free_ char *dir = xasprintf("/sys/bus/pci/devices/%s", card);
 
-	return why ? why : check_class(view, card, "block", "/dev/");
+	return removal_check_below(view, dir);
 }
 
 /* ---- all ---- */
@@ -285,7 +295,7 @@ static const struct { const char *place; check_fn *check; bool numbered; } kinds
 	{ "/sys/bus/pci/devices/",       check_card },
 };
 
-static char *check_device(const struct view *view, const char *device, bool *ret_known)
+char *removal_check(const struct view *view, const char *device, bool *ret_known)
 {
 	_cleanup_free_ char *disk = xasprintf("%s%s", *device == '/' ? "" : PATH_DID "/dsk/", device);
 	struct stat st;
@@ -316,7 +326,7 @@ int cluster_check_removal(const struct cmdline *line)
 
 	for (size_t i = 0; r == EXIT_OK && i < line->operands.n; i++) {
 		bool known;
-		_cleanup_free_ char *why = check_device(&view, line->operands.v[i], &known);
+		_cleanup_free_ char *why = removal_check(&view, line->operands.v[i], &known);
 
 		(void)printf("%s: %s%s\n", line->operands.v[i], why ? "must stay: " : "can be removed", why ? why : "");
 		worst = worst ? worst : !why ? EXIT_OK : known ? EXIT_STATE : EXIT_NO_OBJECT;

@@ -1,6 +1,7 @@
 /* clresource, clreslogicalhostname, clressharedaddress: changes. */
 #include "base/json.h"
 #include "cmd/common/client.h"
+#include "cmd/disks/automatic_groups.h"
 #include "cmd/groups/clrs.h"
 #include "cmd/common/edits.h"
 #include "cmd/common/props.h"
@@ -27,6 +28,11 @@ static int add_props(const struct cmdline *line, edit_current_fn *current, const
 	return r;
 }
 
+static int resolve_device_groups(const struct cmdline *line, json_t *body)
+{
+	return automatic_groups_resolve(line, ju_obj(body, "any")) ?: automatic_groups_resolve(line, ju_obj(body, "ext"));
+}
+
 static int create(const struct cmdline *line, const char *type, json_t *ext /* taken */)
 {
 	const char *name = line->operands.v[0], *group = cmdline_get(line, 'g');
@@ -40,7 +46,9 @@ static int create(const struct cmdline *line, const char *type, json_t *ext /* t
 		r = objects_read(line, &objects);
 	if (r == EXIT_OK && resource_config(&objects, name)->json)
 		r = command_failed(line, EXIT_EXISTS, what, "there is a resource of this name already");
-	if (r == EXIT_OK && family_type(line))
+	if (r == EXIT_OK)
+		r = resolve_device_groups(line, body);
+	if (r == EXIT_OK && (family_type(line) || rtr_is_preregistered(type)))
 		r = rtr_register_once(line, type);
 	if (r == EXIT_OK)
 		r = request_run(line, json_incref(body), "%s", what);
@@ -93,6 +101,8 @@ static int set_one(const struct cmdline *line, const struct resource_config *res
 	json_t *body = ju_pack("{ss, ss}", "op", "resource_change", "rs", resource->name);
 	int r = add_props(line, resource_value, resource, body);
 
+	if (r == EXIT_OK)
+		r = resolve_device_groups(line, body);
 	if (r == EXIT_OK)
 		return request_run(line, body, "change resource %s", resource->name);
 	json_decref(body);

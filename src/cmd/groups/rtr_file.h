@@ -16,3 +16,5 @@ int rtr_table(const char *type, char **ret_table, json_t **ret_data, struct err 
 void rtr_names(struct strlist *ret);
 /* The text of an RTR file as the cluster stores it; caller frees. */
 int rtr_file_read(const char *path, char **ret_text, struct err *err);
+/* Sun Cluster has this type from the start, so scripts do not register it. */
+bool rtr_is_preregistered(const char *type);

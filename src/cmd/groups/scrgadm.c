@@ -8,6 +8,7 @@
 #include "cmd/common/client.h"
 #include "cmd/common/props.h"
 #include "cmd/cmd.h"
+#include "cmd/disks/automatic_groups.h"
 #include "cmd/groups/rtr_file.h"
 #include "cmd/groups/node_list.h"
 
@@ -152,6 +153,10 @@ static int edit_resource(const struct cmdline *line, bool add)
 
 	if (r == 0)
 		r = add_properties(line, 'x', ext);
+	if (r == 0 && add && rtr_is_preregistered(cmdline_get(line, 't')))
+		r = rtr_register_once(line, cmdline_get(line, 't'));
+	if (r == 0)
+		r = automatic_groups_resolve(line, ext);
 	if (r == 0)
 		r = add ? request_run(line, resource_body(line, name, cmdline_get(line, 't'), props, ext), "create resource %s", name)
 			: request_run(line, ju_pack("{ss, ss, sO, sO}", "op", "resource_change", "rs", name, "props", props, "ext", ext),

@@ -9,6 +9,7 @@
 #include "cmd/disks/device_add.h"
 #include "cmd/common/print.h"
 #include "cmd/common/props.h"
+#include "cmd/nodes/quorum_disk.h"
 #include "cmd/nodes/quorum_type.h"
 #include "cmd/config/xml.h"
 
@@ -236,6 +237,8 @@ static int add_quorum(const struct cmdline *line)
 	return device_add(line, &device);
 }
 
+static int choose_quorum(const struct cmdline *line) { return quorum_disk_autoconfig(line, false); }
+
 /* ---- the tables ---- */
 
 #define VERBOSE { 'v', "verbose", NULL, "print more details" }
@@ -263,13 +266,12 @@ static const struct option_info add_options[] = {
 	{ 'p', "property", "NAME=VALUE", "path, or of a quorum server qshost and port", true },
 	{ 'n', "node", "NODE[,..]", "nodes connected to it (default: all)" },
 	{ 'F', "force", NULL, "add it even if it holds keys of another cluster" },
-	{ 'a', "autoconfig", NULL, "choose a device" },
+	{ 'a', "autoconfig", NULL, "choose a shared disk" },
 	INPUT, VERBOSE,
 };
 static const struct form add_forms[] = {
 	{ "", "tpnFv", NULL, PRIVILEGE_CHANGE, "add quorum devices", add_quorum, .operands = NEW },
-	{ "a", "v", NULL, PRIVILEGE_CHANGE, "choose a quorum device", NULL,
-	  "the list of shared disks is not built yet, so name the device", .operands = { "device", 0, 1 } },
+	{ "a", "v", NULL, PRIVILEGE_CHANGE, "choose a shared disk, and add it", choose_quorum },
 	{ "i", "tpnFv", NULL, PRIVILEGE_CHANGE, "add quorum devices from a file", xml_input, .operands = ANY },
 };
 static const struct option_info change_options[] = { { 't', "type", "TYPE[,..]", "if the operand is +: only devices of these types" }, VERBOSE };

@@ -4,6 +4,8 @@
 
 #include "base/json.h"
 #include "cmd/common/client.h"
+#include "cmd/disks/disks.h"
+#include "cmd/nodes/quorum_disk.h"
 
 static const struct { const char *given, *type, *documented; } types[] = {
 	{ "shared_disk",   "shared_disk",   "shared_disk" },
@@ -65,24 +67,29 @@ void quorum_device_props(const char *given, const char *type, json_t *props)
 		ju_set_str(props, "path", did);
 }
 
+/* The disk that the request names by its device id, and by no other path; NULL: none. */
+static const struct disk_status *disk_of(const struct view *view, const json_t *request)
+{
+	const char *name = ju_str(request, "name", ""), *path = ju_str(ju_obj(request, "props"), "path", "");
+	_cleanup_free_ char *whole = xasprintf("/dev/did/rdsk/%s", name), *slice = xasprintf("%ss2", whole);
+
+	return streq(path, whole) || streq(path, slice) ? FIND(view->status->disks, name, name) : NULL;
+}
+
 int quorum_device_add(const struct cmdline *line, json_t *request, const char *what)
 {
-	json_t *props = ju_obj(request, "props");
-	const char *name = ju_str(request, "name", ""), *path = ju_str(props, "path", "");
-	_cleanup_free_ char *whole = xasprintf("/dev/did/rdsk/%s", name), *slice = xasprintf("%ss2", whole);
-	struct view view = { 0 };
-	int r = view_read(line, false, &view);
-	const struct disk_status *disk = r == EXIT_OK ? FIND(view.status->disks, name, name) : NULL;
-	bool fenced = disk && *disk->identity && !streq(disk->fencing, "nofencing");
+	_cleanup_json_ json_t *body = request;
+	_cleanup_(view_done) struct view before = { 0 }, after = { 0 };
+	int r = view_read(line, false, &before);
+	const struct disk_status *disk = r == EXIT_OK ? disk_of(&before, body) : NULL;
 
-	if (fenced && (streq(path, whole) || streq(path, slice))) {
-		ju_set_str(request, "type", "scsi3");
-		ju_set_str(props, "path", whole);
+	if (disk && disk->unclaimed) {          /* only then is it known whether the disk is fenced */
+		r = disk_claim(line, disk);
+		if (r == EXIT_OK)
+			r = view_read(line, false, &after);
+		disk = r == EXIT_OK ? disk_of(&after, body) : NULL;
 	}
-	if (r == EXIT_OK)
-		r = request_run(line, request, "%s", what);
-	else
-		json_decref(request);
-	view_done(&view);
-	return r;
+	if (disk)
+		quorum_disk_place(disk, body);
+	return r == EXIT_OK ? request_run(line, json_incref(body), "%s", what) : r;
 }

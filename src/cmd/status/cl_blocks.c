@@ -560,6 +560,8 @@ void block_disks(const struct disk_status_list *disks, bool verbose)
 		cl_row(2, "Replication", "none");
 		cl_row(2, "default_fencing", disk->has.default_fencing ? disk->default_fencing : "global");
 		cl_row(2, "Type", disk->type);
+		if (disk->unclaimed)
+			cl_row(2, "Claimed", "no");
 		if (verbose) {
 			_cleanup_free_ char *story = disk_story(disk);
 

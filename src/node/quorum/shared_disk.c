@@ -330,7 +330,8 @@ static int run_prepare(struct shared_disk *d, const struct quorum_request *reque
 	if (r < 0 && !request->force) {
 		_cleanup_free_ char *why = xstrdup(ret->err.text);
 
-		return err_set(&ret->err, r, "%.900s; --force overwrites it", why);
+		return err_set(&ret->err, r, "%.800s; take a disk that is fenced, partitioned or empty, or else clquorum add --force overwrites it",
+			       why);
 	}
 	if (r <= 0 || request->force)
 		r = format_area(d, &ret->err);
