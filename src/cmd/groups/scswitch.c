@@ -144,6 +144,8 @@ static int resources_by_group(const struct cmdline *line, const char *verb, json
 	if (!names.n)
 		return command_usage(line, "-j is empty");
 	r = CLIENT_READ(line, "read the configuration", "Config", NULL, config_reply, &objects.config);
+	if (r == 0)
+		objects = objects_index(objects.config, status_reply_read(NULL));
 	for (size_t i = 0; r == 0 && i < names.n; i++) {
 		const char *group = resource_config(&objects, names.v[i])->group;
 
