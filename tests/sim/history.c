@@ -1,5 +1,6 @@
 /* The configuration history: its file on each disk, and the final check of its content. */
 #include "core/dev/disktable.h"
+#include "core/dev/unclaimed.h"
 #include "sim.h"
 
 #define FILE_NAME "/history"            /* on the simulated disk, beside the tables */
@@ -68,7 +69,8 @@ static char *check_chains(void)
 
 	json_array_foreach(ccr_history(engine_ccr(w.node[1].engine)), i, e) {
 		const char *table = ju_str(e, "table", "");
-		int64_t first = streq(table, DISKTABLE) && !w.disk ? 0 : 1;     /* each other table exists from the beginning */
+		bool is_new = streq(table, UNCLAIMED_TABLE) || (streq(table, DISKTABLE) && !w.disk);
+		int64_t first = is_new ? 0 : 1;         /* each other table exists from the beginning */
 
 		if (!found && ju_int(e, "was", 0) != ju_int(next, table, first))
 			found = xasprintf("history of %s: commit %" PRId64 " follows %" PRId64 ", which is missing", table,

@@ -113,7 +113,7 @@ static void report(const char *text)
 
 	strlist_split(&words, text, " ");
 	if (streq(words.v[1], "down")) {
-		inventory_core.members(w.inventory, NULL, &(struct cmm_membership) { .members = ~node_bit(node) }, &u);
+		inventory_core.members(w.inventory, &(struct core_context) { 0 }, &(struct cmm_membership) { .members = ~node_bit(node) }, &u);
 	} else {
 		json_t *disks = read_report(&words), *json = message_write(&inventory_messages[DISK_REPORT], &(struct disk_report) { disks });
 		const struct core_context c = { .self = 1 };
