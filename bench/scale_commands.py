@@ -9,7 +9,10 @@ import os
 import sys
 from typing import NamedTuple
 
-from scale_lab import INSTALL, NODES, RTR, Cluster, Lab
+from scale_lab import INSTALL, NODES, RTR  # first: it adds the lab to the path
+
+from cluster_lab import Cluster
+from clusterlab_lib import Lab
 
 GOAL = 12
 ROUNDS = 3                      # of a command that changes nothing; the fastest one counts
@@ -27,7 +30,8 @@ CHANGES = [
     "clrg remaster +", "clrs disable +", "clrs enable +", "clrg offline +", "clrg delete -F +",
 ]
 FIRST = ["cluster apply /tmp/groups", "clrg online -eM +"]
-TIMED = 'date +%s%N; /usr/bin/time -o /tmp/memory -f %M "$@" >/dev/null; echo $?; date +%s%N; tail -n1 /tmp/memory'
+TIMED = """date +%s%N; /usr/bin/time -o /tmp/memory -f %M "$@" >/dev/null; echo $?
+date +%s%N; tail -n1 /tmp/memory"""
 
 
 class Cost(NamedTuple):
@@ -42,7 +46,8 @@ def tables(groups: int) -> str:
         keys = {"rg.managed": "FALSE", "rg.prop.Nodelist": nodes,
                 f"rs.g{g}-b.prop.Resource_dependencies": f"g{g}-a"}
         for rs in f"g{g}-a", f"g{g}-b":
-            keys |= {f"rs.{rs}.type": "BENCH.nothing", f"rs.{rs}.enabled": "FALSE", f"rs.{rs}.monitored": "TRUE"}
+            keys |= {f"rs.{rs}.type": "BENCH.nothing", f"rs.{rs}.enabled": "FALSE",
+                     f"rs.{rs}.monitored": "TRUE"}
         text += f"[rgm_rg_g{g}] new\n" + "".join(f"{key} = {value}\n" for key, value in keys.items())
     return text
 
@@ -71,7 +76,7 @@ def measure(stage: str, groups: int, words: list[str]) -> dict[str, Cost]:
         cluster.up(nodes=NODES, clients=0)
         for node in cluster.nodes():
             cluster.lab.exec(node, "sh", "-ec", INSTALL, input=RTR)
-        cluster.cmd("node1", "scrgadm", "-a", "-t", "BENCH.nothing", "-f", "/opt/BENCHnothing/rtr", check=True)
+        cluster.lab.sh("node1", "scrgadm -a -t BENCH.nothing -f /opt/BENCHnothing/rtr")
         cluster.lab.exec("node1", "sh", "-c", "cat >/tmp/groups", input=tables(groups))
         cluster.lab.exec("node1", "sh", "-c", "cat >/tmp/cib", input=cib(groups))
         costs = {line: run(cluster, line) for line in FIRST}

@@ -9,7 +9,10 @@ import os
 import sys
 import time
 
-from scale_lab import Cluster, Lab
+import scale_lab  # noqa: F401 (it adds the lab to the path)
+
+from cluster_lab import Cluster
+from clusterlab_lib import Lab
 
 TAKEOVER_MS = 2000              # all nodes share the processors of one machine
 CRASHES = 3

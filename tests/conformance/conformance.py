@@ -23,13 +23,14 @@ sys.path.insert(0, str(HERE))
 from clusterd_double import ClusterdDouble                                      # noqa: E402
 from command_samples import CONFIG, STATUS                                      # noqa: E402
 from hads_samples import ANSWERS as HADS                                        # noqa: E402
-from membership_samples import TABLE                                            # noqa: E402
+from membership_samples import TABLE, WELL                                      # noqa: E402
 from rmapi_samples import ANSWERS as RMAPI                                      # noqa: E402
 
 ANSWERS = {**RMAPI, "Status": STATUS, "Config": CONFIG, "GetTable": {"table": "infrastructure", "generation": 1, "data": TABLE}}
 HADS_COMMANDS = ("hactl", "haget", "hareg", "hastat", "haswitch", "scadmin")
 KNOWN = HERE / "known-missing"
 NOT_HERE = KNOWN.with_name("not-here")
+STORED_ONLY = ("Pre_evict", "Resource_project_name", "RG_project_name", "RG_slm_cpu", "RG_slm_pset_type", "RG_slm_pset_min")
 MARKS = ("S", "V", "K", "K?", "D")
 
 
@@ -189,8 +190,8 @@ def present_control(build, items):
 def present_property(build, items):
     for i, answer in zip(items, build.ask([f"property {i.subject} {i.name.split(':')[0]}" for i in items])):
         _, *want = i.name.split(":")
-        if answer.startswith("no such"):
-            i.why = answer
+        if answer.startswith("no such") or i.name.split(":")[0] in STORED_ONLY:
+            i.why = answer if answer.startswith("no such") else "is stored, but has no effect"
             continue
         type_, _, rest = answer.partition(" ")
         default, _, tunable = rest.rpartition(" ")
@@ -252,8 +253,25 @@ def present_form(build, items):
     rtr = build.tmp / "T.rtr"
     rtr.write_text("RESOURCE_TYPE = x;\n")
     old = [i for i in items if i.subject in HADS_COMMANDS or i.name.startswith("demo ")]
-    for answers, part in ((ANSWERS, [i for i in items if i not in old]), (HADS, old)):
+    disks = [i for i in items if i.subject in ("scdidadm", "scdpm") or (i not in old and re.search("-D |autoconfig", i.name))]
+    for answers, part in ((ANSWERS, [i for i in items if i not in old + disks]), (HADS, old)):
         run_forms(build, part, answers, rtr, agents)
+    run_disk_forms(build, disks, rtr, agents)
+
+
+def run_disk_forms(build, items, rtr, agents):
+    """The device group "new" exists once it has been added."""
+    def group(name):
+        return {"name": name, "managed": True, "nodes": [{"node": "alpha", "state": "OFFLINE"}], "resources": [{"name": f"{name}-devices"}]}
+    groups = [group("nfs-dg")]
+    disk = {"name": "d4", "identity": "naa.1", "nodes": ["alpha"], "paths": [{"node": "alpha", "path": "/dev/sdb", "status": "Ok"}]}
+
+    def request(parameters):
+        if parameters["request"]["op"] == "group_add":
+            groups.append(group(parameters["request"]["rg"]))
+        return {}
+    run_forms(build, items, {**ANSWERS, "CheckDisks": {"notes": []}, "Request": request, "GetType": {"name": "DCS.devicegroup"},
+                             "Status": lambda _: {**WELL, "disks": [disk], "device_groups": groups}}, rtr, agents)
 
 
 def run_forms(build, items, answers, rtr, agents):

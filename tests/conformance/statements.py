@@ -19,6 +19,7 @@ import xml.etree.ElementTree
 
 HERE = pathlib.Path(__file__).resolve().parent
 SOURCE = HERE.parents[1]
+TEST = re.compile(r"[^\s\[]+(?:\[.*?\](?=\s|$))?")        # the id of a parameter may have blanks
 EXCUSES = ("impossible", "missing")
 
 
@@ -45,7 +46,7 @@ def read_rows(path: pathlib.Path) -> list[Row]:
             if excuse in EXCUSES:
                 rows.append(Row(path.stem, section, words, [], excuse, reason))
             else:
-                rows.append(Row(path.stem, section, words, re.findall(r"[^\s\[]+(?:\[.*?\](?=\s|$))?", proof)))
+                rows.append(Row(path.stem, section, words, TEST.findall(proof)))
     return rows
 
 
@@ -61,10 +62,11 @@ def run_pytest(build: pathlib.Path, tests: set[str]) -> set[str]:
     if not tests:
         return set()
     with tempfile.NamedTemporaryFile(suffix=".xml") as report:
-        subprocess.run([sys.executable, "-B", "-m", "pytest", "-q", "-p", "no:cacheprovider", "-n", "4", "--dist",
-                        "loadfile", "--timeout=900", f"--rootdir={SOURCE}", f"--junitxml={report.name}",
-                        *sorted(tests, key=place_of)], cwd=SOURCE, check=False,
-                       env={**os.environ, "BUILD": str(build), "LONG": "1", "PYTEST_DEBUG_TEMPROOT": "/dev/shm"})
+        options = ["-q", "-p", "no:cacheprovider", "-n", "4", "--dist", "loadfile", "--timeout=900",
+                   f"--rootdir={SOURCE}", f"--junitxml={report.name}"]
+        settings = {"BUILD": str(build), "LONG": "1", "PYTEST_DEBUG_TEMPROOT": "/dev/shm"}
+        subprocess.run([sys.executable, "-B", "-m", "pytest", *options, *sorted(tests, key=place_of)],
+                       cwd=SOURCE, check=False, env={**os.environ, **settings})
         return passed_in_report(pathlib.Path(report.name).read_text())
 
 
@@ -119,8 +121,8 @@ def report(rows: list[Row], passed: set[str]) -> str:
 
 def main() -> int:
     build = pathlib.Path(sys.argv[1]).resolve()
-    files = [HERE / f"statements/{name}.txt" for name in sys.argv[2:]] or sorted(HERE.glob("statements/*.txt"))
-    rows = [row for file in files for row in read_rows(file)]
+    files = [HERE / f"statements/{name}.txt" for name in sys.argv[2:]]
+    rows = [row for file in files or sorted(HERE.glob("statements/*.txt")) for row in read_rows(file)]
     tests = {test for row in rows for test in row.tests}
     of_pytest = {test for test in tests if "::" in test}
     passed = run_meson(build, tests - of_pytest) | run_pytest(build, of_pytest)

@@ -20,6 +20,16 @@ int objects_read(const struct cmdline *line, struct objects *ret)
 	return r;
 }
 
+int objects_read_config(const struct cmdline *line, struct objects *ret)
+{
+	const struct config_reply *config = NULL;
+	int r = CLIENT_READ(line, "read the configuration", "Config", NULL, config_reply, &config);
+
+	if (r == EXIT_OK)
+		*ret = objects_index(config, status_reply_read(NULL));
+	return r;
+}
+
 void objects_done(struct objects *objects)
 {
 	objects_unindex(objects);

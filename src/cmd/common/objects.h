@@ -14,6 +14,7 @@ struct objects {
 
 /* EXIT_OK, or the exit code after an error message. */
 int  objects_read(const struct cmdline *line, struct objects *ret);
+int  objects_read_config(const struct cmdline *line, struct objects *ret);      /* the status stays empty */
 void objects_done(struct objects *objects);
 /* Of replies that the caller keeps; objects_unindex() frees the rest. */
 struct objects objects_index(const struct config_reply *config, const struct status_reply *status);

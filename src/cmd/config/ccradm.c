@@ -354,7 +354,8 @@ int ccradm_read_all_here(const struct cmdline *line, json_t **ret)
 
 int ccradm_write_here(const struct cmdline *line, const char *table, json_t *data)
 {
-	_cleanup_(table_done) struct table t = { .line = line, .name = table, .what = xasprintf("change table %s", table), .data = json_incref(data) };
+	_cleanup_(table_done) struct table t = { .line = line, .name = table, .what = xasprintf("change table %s", table),
+						 .data = json_incref(data) };
 	_cleanup_free_ char *path = table_path(table);
 
 	return read_here(&t, path, false) ?: write_here(&t, path, false);

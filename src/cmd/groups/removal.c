@@ -5,9 +5,11 @@
 #include "cmd/common/client.h"
 #include "cmd/common/props.h"
 
-/* The list without the items that name an object in `gone`; NULL: it names none.  skip: characters before a name.
- * gone: the name of each object -> its group.  The objects of the group `own` stay, because they go in the right order. */
-static char *stripped(const char *list, const json_t *gone, const char *own, const char *skip)
+#define STAYS INT64_MAX         /* the turn of an object that does not go */
+
+/* The list without the items that name an object which goes before `turn`; NULL: it names none.  skip: characters before a name.
+ * gone: the name of each object that goes -> its turn. */
+static char *stripped(const char *list, const json_t *gone, int64_t turn, const char *skip)
 {
 	_cleanup_(strlist_done) struct strlist items = { 0 }, left = { 0 };
 
@@ -16,7 +18,7 @@ static char *stripped(const char *list, const json_t *gone, const char *own, con
 		_cleanup_(strlist_done) struct strlist named = { 0 };
 
 		dependency_names(items.v[i] + strspn(items.v[i], skip), &named);
-		if (!named.n || streq(ju_str(gone, named.v[0], own), own))
+		if (!named.n || ju_int(gone, named.v[0], STAYS) >= turn)
 			strlist_add(&left, items.v[i]);
 	}
 	return left.n < items.n ? strlist_join(&left, ",") : NULL;
@@ -30,7 +32,7 @@ static int forget_resources(const struct cmdline *line, const struct resource_co
 	int r = EXIT_OK;
 
 	for (size_t i = 0; dependency_lists[i]; i++) {
-		_cleanup_free_ char *left = stripped(resource_prop(user, dependency_lists[i])->value, gone, user->group, "");
+		_cleanup_free_ char *left = stripped(resource_prop(user, dependency_lists[i])->value, gone, ju_int(gone, user->name, STAYS), "");
 
 		if (left)
 			ju_set_str(props, dependency_lists[i], left);
@@ -70,10 +72,9 @@ int resources_remove_forced(const struct cmdline *line, const struct objects *ob
 	int r = EXIT_OK;
 
 	FOR_ALL(name, *names)
-		ju_set_str(gone, name, "");
+		ju_set_int(gone, name, 0);
 	FOR_ALL(rs, all)
-		if (r == EXIT_OK && !json_object_get(gone, rs->name))
-			r = forget_resources(line, rs, gone);
+		r = r ? r : forget_resources(line, rs, gone);
 	return r ? r : remove_in_order(line, objects, &all, names);
 }
 
@@ -86,7 +87,7 @@ static int forget_group(const struct cmdline *line, const struct group_config *u
 	int r = EXIT_OK;
 
 	for (size_t i = 0; i < ARRAY_SIZE(lists); i++) {
-		_cleanup_free_ char *left = stripped(group_prop(user, lists[i]), gone, user->name, "+-");
+		_cleanup_free_ char *left = stripped(group_prop(user, lists[i]), gone, ju_int(gone, user->name, STAYS), "+-");
 
 		if (left)
 			ju_set_str(props, lists[i], left);
@@ -103,8 +104,8 @@ static int forget_groups(const struct cmdline *line, const struct objects *objec
 	_cleanup_json_ json_t *gone = json_object();
 	int r = EXIT_OK;
 
-	FOR_ALL(group, *groups)
-		ju_set_str(gone, group->name, group->name);
+	for (size_t i = 0; i < groups->n; i++)
+		ju_set_int(gone, groups->v[i]->name, (int64_t)i);
 	FOR_ALL(user, objects->config->groups)
 		r = r ? r : forget_group(line, user, gone);
 	return r;
@@ -115,9 +116,9 @@ static int forget_their_resources(const struct cmdline *line, const struct objec
 	_cleanup_json_ json_t *gone = json_object();
 	int r = EXIT_OK;
 
-	FOR_ALL(group, *groups)
-		FOR_ALL(rs, group->resources)
-			ju_set_str(gone, rs->name, group->name);
+	for (size_t i = 0; i < groups->n; i++)
+		FOR_ALL(rs, groups->v[i]->resources)
+			ju_set_int(gone, rs->name, (int64_t)i);
 	FOR_ALL(user, objects->config->groups)
 		FOR_ALL(rs, user->resources)
 			r = r ? r : forget_resources(line, rs, gone);

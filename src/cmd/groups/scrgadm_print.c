@@ -311,7 +311,7 @@ int scrgadm_print(const struct cmdline *line)
 {
 	_cleanup_(objects_done) struct objects objects = { 0 };
 	_cleanup_shape_ const struct config_selection *selected = NULL;
-	int r = CLIENT_READ(line, "read the configuration", "Config", NULL, config_reply, &objects.config);
+	int r = objects_read_config(line, &objects);
 
 	if (r == EXIT_OK)
 		r = select_objects(line, &objects, &selected);

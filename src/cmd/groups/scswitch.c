@@ -143,7 +143,7 @@ static int resources_by_group(const struct cmdline *line, const char *verb, json
 		return EXIT_USAGE;
 	if (!names.n)
 		return command_usage(line, "-j is empty");
-	r = CLIENT_READ(line, "read the configuration", "Config", NULL, config_reply, &objects.config);
+	r = objects_read_config(line, &objects);
 	for (size_t i = 0; r == 0 && i < names.n; i++) {
 		const char *group = resource_config(&objects, names.v[i])->group;
 

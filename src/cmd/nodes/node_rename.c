@@ -9,6 +9,7 @@
 #include "base/scan.h"
 #include "cmd/config/ccradm.h"
 #include "core/dev/disktable.h"
+#include "core/dev/unclaimed.h"
 #include "core/ops/nodetable.h"
 
 #define INFRASTRUCTURE "infrastructure"
@@ -62,7 +63,8 @@ static char *renamed_value(const struct rename *r, const char *table, const char
 static char *renamed_key(const struct rename *r, const char *table, const char *key)
 {
 	int digits = (int)strspn(key, "0123456789");
-	const char *node = streq(table, DISKTABLE) ? text_after(key + digits, ".path.") : NULL;
+	bool of_disks = streq(table, DISKTABLE) || streq(table, UNCLAIMED_TABLE);
+	const char *node = of_disks ? text_after(key + digits, ".path.") : NULL;
 
 	return node && streq(node, r->from) ? xasprintf("%.*s.path.%s", digits, key, r->to) : xstrdup(key);
 }
@@ -98,8 +100,9 @@ static int check_no_pair(const struct rename *r, json_t *tables)
 			if (fnmatch("rs.*.ext.Devices", key, 0) != 0 || !strchr(renamed, ':') ||
 			    streq(renamed, json_string_value(v)))
 				continue;
-			why = xasprintf("the DRBD pair %s has one of its disks; delete that device group first",
-					text_after(table, "rgm_rg_") ?: table);
+			why = xasprintf(
+				"the DRBD pair %s has one of its disks; delete that device group first",
+				text_after(table, "rgm_rg_") ?: table);
 			return command_failed(r->line, EXIT_STATE, r->what, why);
 		}
 	}
@@ -158,13 +161,15 @@ int clnode_rename(const struct cmdline *line)
 	infrastructure = json_object_get(tables, INFRASTRUCTURE);
 	id = infrastructure ? find_node(infrastructure, given) : 0;
 	if (!id)
-		return command_failed(line, EXIT_NO_OBJECT, what, "the tables of this machine have no such node");
+		return command_failed(line, EXIT_NO_OBJECT, what,
+				      "the tables of this machine have no such node");
 	if (nodetable_check_name(infrastructure, r.to, &err) < 0)
 		return command_failed(line, EXIT_INVALID, what, err.text);
 	r.from = from = xstrdup(infra_node(infrastructure, id, NODE_NAME));
 	code = check_no_pair(&r, tables) ?: write_tables(&r, tables, id);
 	if (code == EXIT_OK)
-		command_note(line, "Node %s is now called %s.  On each other node run: clnode rename -n %s %s",
+		command_note(line,
+			     "Node %s is now called %s.  On each other node run: clnode rename -n %s %s",
 			     from, r.to, r.to, from);
 	return code;
 }

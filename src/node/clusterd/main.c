@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <getopt.h>
 #include <stdio.h>
+#include <sys/stat.h>
 #include <sys/mman.h>
 
 #include "base/infrastructure.h"
@@ -122,8 +123,8 @@ static void usage(FILE *to)
 /* Software for Sun Cluster looks at these to find out whether the machine is a node, and whether the cluster runs. */
 static void add_old_paths(void)
 {
-	(void)symlink("global/infrastructure", path_state("/etc/cluster/ccr/infrastructure"));
-	(void)path_mkdirs(path_state("/run/scrpc"), 0755);
+	(void)!symlink("global/infrastructure", path_state("/etc/cluster/ccr/infrastructure"));
+	(void)mkdir(path_state("/run/scrpc"), 0755);
 }
 
 int main(int argc, char **argv)
