@@ -15,7 +15,6 @@ from collections.abc import Callable
 from typing import Any, TypeVar
 
 import cfs
-from cfs_tools import FileSystem  # cfs has added its folder to the path
 
 FILES, ROUNDS = 500, 5
 DATA = b"x" * 8192
@@ -47,7 +46,7 @@ def measure(directory: str, spent: dict[str, float]) -> None:
 
 
 def main() -> None:
-    ours = FileSystem(sys.argv[1])
+    ours = cfs.FileSystem(sys.argv[1])  # type: ignore[attr-defined]
     disk: dict[str, float] = collections.defaultdict(float)
     cluster: dict[str, float] = collections.defaultdict(float)
     try:

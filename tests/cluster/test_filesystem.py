@@ -286,6 +286,15 @@ def test_options_are_in_force_on_the_members(cluster, free_disk, options, works)
     assert found.split() == works.split()
 
 
+@pytest.mark.long
+def test_it_can_be_mounted_on_global_itself(cluster, free_disk):
+    for node in cluster.nodes():
+        cluster.wait_for(lambda _, n=node: cluster.cmd(n, "sh", "-c", "rm -rf /global/*; test -L /global/.devices -a ! -e /global/web").returncode == 0,
+                         why="a directory with nothing but our link")
+    mount_new(cluster, "/global")
+    do(cluster, "cluster umount /global")
+
+
 def test_names_of_devices(cluster):
     for words, device in ("/dev/did/rdsk/d2s3", "d2s3"), ("-t gfs2 d2", "d2"):
         assert f" Device=/dev/did/dsk/{device} " in do(cluster, f"cluster mount --dry-run {words} /x")

@@ -76,7 +76,7 @@ static int check_directory(const char *point, struct err *err)
 	if (!dir)
 		return errno == ENOENT ? 0 : err_set(err, -errno, "%s cannot be a mount point: %s", point, strerror(errno));
 	while (r == 0 && (e = readdir(dir)))
-		if (!streq(e->d_name, ".") && !streq(e->d_name, ".."))
+		if (!streq(e->d_name, ".") && !streq(e->d_name, "..") && !streq(e->d_name, ".devices")) /* our link in /global */
 			r = err_set(err, -ENOTEMPTY, "%s has files on this node: choose an empty or new directory", point);
 	(void)closedir(dir);
 	return r;

@@ -147,7 +147,7 @@ static int check_point(const char *point, struct err *err)
 	DIR *d = fs_is_mounted(point) ? NULL : opendir(point);
 
 	while (d && empty && (e = readdir(d)))
-		empty = streq(e->d_name, ".") || streq(e->d_name, "..");
+		empty = streq(e->d_name, ".") || streq(e->d_name, "..") || streq(e->d_name, ".devices");     /* our link in /global */
 	if (d)
 		(void)closedir(d);
 	return empty ? 0 : err_set(err, -ENOTEMPTY, "the directory %s has files on this node, which a mounted file system would hide", point);
