@@ -63,7 +63,7 @@ MAY_BLOCK = {
     'src/node/clusterd/launch.c': ('uv_spawn execv', 'uv_spawn() of a program that is in memory; execv() in the child'),
     'src/node/clusterd/leaselink.c': ('open read poll', 'before the loop; at most 12 ms, after the end of the lease, when this node must not act'),
     'src/node/clusterd/leftovers.c': ('poll waitpid vl_call_sync', 'before the loop'),
-    'src/node/clusterd/main.c': ('fopen', 'before the loop'),
+    'src/node/clusterd/main.c': ('fopen mkdir', 'before the loop'),
     'src/node/clusterd/node_end.c': ('open access path_mkdirs unlink poll execl log_flush', 'before the loop, on /run, or before a panic'),
     'src/node/clusterd/nodelist.c': ('open read file_write corosync_cfg_initialize corosync_cfg_reload_config',
                                 'work() runs on a worker; reading is before the loop'),

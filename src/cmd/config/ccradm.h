@@ -8,7 +8,8 @@
 int ccradm_override(const struct cmdline *line, const char *table, const json_t *changes);
 
 bool ccradm_clusterd_runs(void);
-/* *ret: the data of each table, in the order of their names; caller decrefs, also after a failure.  Returns the exit code. */
+/* *ret: the data of each table, in the order of their names; caller decrefs, also after a failure.  Returns
+ * the exit code. */
 int ccradm_read_all_here(const struct cmdline *line, json_t **ret);
 /* Replaces the data of a table, with a new generation.  Returns the exit code. */
 int ccradm_write_here(const struct cmdline *line, const char *table, json_t *data);
