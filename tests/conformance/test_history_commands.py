@@ -144,10 +144,17 @@ def test_apply_checks_all_then_commits_types_before_groups(root, clusterd, run):
     sent = [p["request"] for m, p in clusterd.calls if m == "Request"]
     assert [(s["table"], s.get("check", False), s["base"]) for s in sent] == [
         (t, check, base) for check in (True, False) for t, base in (("rgm_rt_N", 0), ("rgm_rg_web", 12), ("rgm_rg_new", 0))]
-    assert sent[0]["types"] == {"N": "a\n"} and sent[0]["groups"] == ["rgm_rg_web", "rgm_rg_new"]
     assert sent[3]["data"] == {"rtr": "a\n"} and sent[3]["message"] == "why"
     assert got.stdout == ('table rgm_rt_N\n  rtr: (not set) -> "a\\n"\ntable rgm_rg_web\n'
                           '  rg.prop.Failback: "TRUE" -> "FALSE"\ntable rgm_rg_new\n  rg.managed: (not set) -> "FALSE"\n')
+
+
+def test_apply_checks_a_group_with_the_new_types_that_it_uses(root, clusterd, run):     # noqa: F811
+    text = "[rgm_rg_new] new\nrs.r.type = N\n\n[rgm_rt_N] new\nrtr |\n| a\n|\n\n[rgm_rt_M] new\nrtr |\n| b\n|\n"
+    assert apply(run, root, text, "--dry-run").returncode == OK
+    checks = {r["table"]: r for r in clusterd.requests}
+    assert checks["rgm_rg_new"]["types"] == {"N": "a\n"}
+    assert all(r["groups"] == ["rgm_rg_new"] for r in checks.values())
 
 
 def test_apply_dry_run_and_prune(root, clusterd, run):  # noqa: F811
