@@ -87,6 +87,7 @@ def server(cluster, node):
     return cluster.cmd(node, "pgrep", "-x", "glyphd").stdout.split()
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("kind", KINDS)
 def test_package_start_kill_stop_remove(cluster, packages, kind):
     _, host, port = KINDS[kind]
@@ -120,6 +121,7 @@ def tree(cluster, node, instance):
     return done.stdout.partition("pids:")[2].split() if done.returncode == 0 else []
 
 
+@pytest.mark.long
 def test_several_trees_and_property_variables(cluster):
     commands = [START % 7104, "sh -c 'echo \"$0\" >/run/variables; exec sleep 1000' '" + "|".join(VARIABLES) + "'"]
     for node in cluster.nodes():

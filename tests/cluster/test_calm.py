@@ -49,6 +49,7 @@ def test_two_nodes_die_one_after_the_other(cluster, pause):
     all_five(cluster)
 
 
+@pytest.mark.long
 def test_the_interconnect_drops_large_frames(cluster):
     """A later change of several KB must not block the messages of the ring, and must not end a node."""
     for node in cluster.nodes():

@@ -303,6 +303,7 @@ def test_history_survives_power_off(cluster):
     assert "1 damaged lines were left out" in cluster.log("node2")
 
 
+@pytest.mark.long
 def test_table_that_was_changed_by_hand(cluster):
     """ccradm changes a table on a node that has left.  The change wins only with ccradm recover -o and a restart of all nodes."""
     ccradm = "/usr/cluster/lib/sc/ccradm"

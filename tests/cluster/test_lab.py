@@ -81,6 +81,7 @@ def test_exec_passes_exit_code_and_streams(lab):
     assert cli(lab, "exec", "node1", "false").returncode == 1
 
 
+@pytest.mark.long
 def test_errors_are_one_line(lab):
     for args in (["exec", "node9", "true"], ["cut", "node1", "priv7"], ["boot", "node1"], ["partition", "1|9"],
                  ["disk", "remove", "none"], ["up"], ["loss", "node1", "all", "101"], ["mtu", "node1", "all", "67"],
@@ -467,7 +468,7 @@ def test_host_without_cgroup2(lab_name):
     assert remains(name) == before
 
 
-@pytest.mark.parametrize("moment", range(24))
+@pytest.mark.parametrize("moment", [pytest.param(n, marks=pytest.mark.long) if n % 4 else n for n in range(24)])
 def test_down_after_a_killed_up(lab_name, moment):
     name = lab_name[:28] + "-g"
     before = remains(name)

@@ -175,6 +175,7 @@ def test_private_network_can_change(cluster):
     assert "172.16" not in cluster.lab.exec("node1", "ip", "addr").stdout + cluster.lab.exec("node1", "ip", "route").stdout
 
 
+@pytest.mark.long
 def test_private_networks_come_and_go(cluster):
     """A third one is added while the cluster runs, and the first one is taken away.  The last one that works cannot be removed."""
     members = [node["incarnation"] for node in cluster.status("node1")["nodes"]]

@@ -169,6 +169,7 @@ def test_all_nodes_go_on(cluster, how, seconds):
     assert (boots(cluster), services(cluster), [rejoins(cluster, node) for node in NODES]) == before
 
 
+@pytest.mark.long
 def test_parked_time_does_not_count(cluster):
     """A method and a probe are under way, and the node is parked for longer than their time limits."""
     cluster.lab.sh("node2", "mkfifo /run/go; cat >/opt/slow; chmod +x /opt/slow",

@@ -70,6 +70,7 @@ def test_an_operator_moves_services_and_changes_no_configuration(cluster):
     assert cluster.wait_online(GROUP, timeout=15) == "node2"
 
 
+@pytest.mark.long
 def test_a_name_service_that_takes_seconds(cluster):
     """A member of the group cluster-admin changes a property.  The history must show the user, by name or by number."""
     change = ["setpriv", "--reuid=4711", "--regid=4711", "--groups=4712", "/usr/cluster/bin/scrgadm", "-c", "-g", GROUP, "-y"]
