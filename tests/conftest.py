@@ -6,9 +6,10 @@ import sys
 
 import pytest
 
-# Files that take more than 40 s.  They start first: a long file that starts last would run alone at the end.
+# Files that take more than 30 s.  They start first: a long file that starts last would run alone at the end.
 LONGEST = ["test_cluster", "test_pmf", "test_types", "test_pages", "test_agents", "test_pmf_trees", "test_parking", "test_filesystem", "test_lab",
-           "test_scalable", "test_hads", "test_net", "test_quorum", "test_conformance"]
+           "test_scalable", "test_hads", "test_net", "test_quorum", "test_fence", "test_history", "test_restore", "test_releases",
+           "test_true_status"]
 
 
 def pytest_configure(config):

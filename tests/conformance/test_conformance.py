@@ -13,17 +13,20 @@ def items():
     return conformance.check(conformance.Build(BUILD))
 
 
+@pytest.mark.long
 def test_nothing_new_is_missing(items):
     known = set(conformance.KNOWN.read_text().splitlines())
     new = [f"{i.id}: {i.why}" for i in conformance.missing(items) if i.id not in known]
     assert new == [], "build it, or say so in known-missing (conformance.py BUILD --write-missing)"
 
 
+@pytest.mark.long
 def test_names_in_not_here_are_in_the_documents(items):
     ids = {i.id for i in items if i.why}
     assert set(conformance.not_here()) - ids == set(), "it is here now: take it out of not-here"
 
 
+@pytest.mark.long
 def test_every_kind_is_checked(items):
     assert {i.kind for i in items} == set(conformance.PRESENT)
     assert len(items) > 800
