@@ -39,7 +39,7 @@ static uint32_t unit_at(const char *s, enum encoding encoding)
 	return (uint32_t)(unsigned char)s[high] << 8 | (unsigned char)s[1 - high];
 }
 
-/* These two stop at a NUL or at damage, and return how many bytes they have read. */
+/* copy_utf16() and copy_bytes() stop at a NUL or an invalid character.  They return the bytes read. */
 static size_t copy_utf16(const char *s, size_t len, enum encoding encoding, char *to)
 {
 	size_t i = 0;

@@ -103,7 +103,7 @@ class Proxy:
 
 
 def make_root(root):
-    """With a key of its own: a cfsd without a server tries its old port, which a server of another test may have by now."""
+    """Each test has its own key, so that its cfsd cannot join the server of another test that reuses the port."""
     key = root / 'etc/corosync/authkey'
     key.parent.mkdir(parents=True)
     key.write_bytes(os.urandom(128))

@@ -193,7 +193,7 @@ def test_removal_of_adapters_processors_and_memory(cluster):
 
 
 def test_what_linux_does_not_refuse_is_noticed(cluster):
-    """The disk is not monitored, so only the event of the kernel can tell."""
+    """The disk is not monitored, so only the uevent shows that it is gone."""
     disk = plug(cluster, "pulled")
     do(cluster, f"cldevice populate {disk}")
     do(cluster, f"cldevice unmonitor {disk}")

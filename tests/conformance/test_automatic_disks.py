@@ -27,7 +27,7 @@ CLAIM = {"op": "disk_populate", "name": "d7"}
 
 @pytest.fixture
 def command(root, run):     # noqa: F811
-    """Runs a line; returns the result and the requests.  The group disk-d7 exists once it was added."""
+    """Runs a command; returns its result and requests.  The status has disk-d7 after a request adds it."""
     def carry_out(line, status=STATUS):
         def requests():
             return [p["request"] for m, p in clusterd.calls

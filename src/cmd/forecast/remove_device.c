@@ -88,7 +88,7 @@ static int carry_out(const struct cmdline *line, const char *device)
 	int r = fd < 0 ? -errno : file_write_fd(fd, removal.text, strlen(removal.text));
 
 	if (r < 0) {
-		why = xasprintf("the kernel refuses it: %s: %s; see dmesg", removal.file, strerror(-r));
+		why = xasprintf("cannot write to %s: %s; see dmesg", removal.file, strerror(-r));
 		return command_failed(line, EXIT_IO, what, why);
 	}
 	(void)printf("%s: removed\n", device);

@@ -57,7 +57,8 @@ static void print_warnings(const struct cmdline *line, const char *path, const c
 	_cleanup_(strlist_done) struct strlist warnings = { 0 };
 	_cleanup_(rt_freep) struct rt *rt = NULL;
 
-	(void)rtr_parse(text, strlen(text), path, &rt, &warnings, NULL);        /* the cluster reports an error */
+	/* Only the warnings are printed here; clusterd reports errors when it parses the text. */
+	(void)rtr_parse(text, strlen(text), path, &rt, &warnings, NULL);
 	for (size_t i = 0; i < warnings.n; i++)
 		command_note(line, "%s", warnings.v[i]);
 }

@@ -18,7 +18,7 @@ void discovery_touch(struct discovery *d, uint64_t now_ms)
 	d->first_ms = d->first_ms ?: d->last_ms;
 }
 
-/* 0: no member has a disk. */
+/* When the next discovery is due, or 0 if no member has a disk. */
 static uint64_t due_ms(const struct discovery *d, const struct inventory *inventory,
 		       const struct core_context *c)
 {

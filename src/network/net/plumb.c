@@ -35,7 +35,7 @@ static char *owners_dir(const char *family)
 	return xasprintf("%s/%" PRIu64 ".%s", path_state(PLUMBED_DIR), cookie, family);
 }
 
-/* Returns a descriptor; closing it unlocks. */
+/* Returns the descriptor that holds the lock; close it to unlock. */
 static int lock_owners(struct err *err)
 {
 	const char *dir = path_state(PLUMBED_DIR);

@@ -12,5 +12,5 @@ struct links {
 
 void links_add(struct links *links, char *name /* taken */, const char *target);
 void links_done(struct links *links);
-/* Makes these links in the directory, and removes all others.  Logs errors. */
+/* Creates the links in dir, and removes every other link from dir.  Logs errors. */
 void links_make(const char *dir, const struct links *links);
