@@ -125,7 +125,7 @@ static int check_switchable(struct rgm *rgm, const struct switching *to, const s
 		if (check_needs(rgm, to, rs, id) < 0)
 			return -EINVAL;
 	for (size_t g = 0; !to->value && g < rgm->rg_count; g++)
-		for (size_t i = 0; i < rgm->rgs[g]->rs_count; i++) {
+		for (size_t i = 0; may_have_user_in(rs, rgm->rgs[g]) && i < rgm->rgs[g]->rs_count; i++) {
 			const struct rgm_rs *user = rgm->rgs[g]->rs[i];
 
 			if (declared_dependency(user, rs) == DEP_NONE && !needs_address(user, rs))

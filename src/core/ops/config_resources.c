@@ -272,11 +272,16 @@ bool uses_by_name(const struct rgm_rs *user, const struct rgm_rs *address)
 	return strlist_has(&names, address->name);
 }
 
+bool may_have_user_in(const struct rgm_rs *rs, const struct rgm_rg *rg)
+{
+	return rg == rs->rg || rs->user_count || rs_is_address(rs);
+}
+
 static const struct rgm_rs *find_user(struct rgm *rgm, const struct rgm_rs *rs)
 {
 	deps_index(rgm);
 	for (size_t g = 0; g < rgm->rg_count; g++)
-		for (size_t i = 0; i < rgm->rgs[g]->rs_count; i++)
+		for (size_t i = 0; may_have_user_in(rs, rgm->rgs[g]) && i < rgm->rgs[g]->rs_count; i++)
 			if (declared_dependency(rgm->rgs[g]->rs[i], rs) != DEP_NONE ||
 			    uses_by_name(rgm->rgs[g]->rs[i], rs))
 				return rgm->rgs[g]->rs[i];

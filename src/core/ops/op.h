@@ -176,6 +176,7 @@ int check_resource_prop(struct op *op, const struct rt *rt, const struct rgm_rs 
 			const char *name, const char *value, char **ret_canonical);
 int check_graph(struct rgm *rgm, struct op *op, const char *rg, bool complete);        /* checks all of op->data */
 enum dep_kind declared_dependency(const struct rgm_rs *user, const struct rgm_rs *rs);   /* on any node */
+bool may_have_user_in(const struct rgm_rs *rs, const struct rgm_rg *rg);        /* a cheap first look */
 bool uses_by_name(const struct rgm_rs *user, const struct rgm_rs *address);     /* in Network_resources_used */
 /* props.c: properties with a value per node, and the change to another version of the type. */
 int op_store_prop(const struct rgm *rgm, struct op *op, const struct rt_param *p, const char *rs, const char *name,

@@ -574,7 +574,7 @@ static bool left_out(const struct rgm *rgm, struct op *op, const struct rgm_rg *
 {
 	nodeset blocked = rg_nodes_in(rg, IN(RG_PENDING_ONLINE_BLOCKED));
 
-	deps_index((struct rgm *)rgm);  /* a cache, no state */
+	deps_index(rgm);
 	for (uint32_t id = nodeset_next(blocked, 0); id; id = nodeset_next(blocked, id))
 		for (size_t i = 0; i < rg->rs_count; i++) {
 			const struct rgm_rs *rs = rg->rs[i];

@@ -30,7 +30,7 @@ static void clear_node(struct rgm *rgm, uint32_t id)
 		struct rgm_rg *rg = rgm->rgs[g];
 
 		if (rg->all.on[id].state != RG_OFFLINE || nodeset_has(rg->all.intent_nodes, id))
-			rg->all.ver++;
+			rg_raise_version(rg);
 		rg->all.on[id] = (struct rg_node) { .state = RG_OFFLINE };
 		rg->all.restart &= ~node_bit(id);
 		rg->all.intent_nodes &= ~node_bit(id);
@@ -83,7 +83,7 @@ static void maybe_formed(struct rgm *rgm, struct core_update *u)
 		struct rgm_rg *rg = rgm->rgs[g];
 
 		rg->all.admin_offline = !rg->managed || !rg_prop_bool(rg, "Auto_start_on_new_cluster");
-		rg->all.ver++;
+		rg_raise_version(rg);
 		if (!rg->all.admin_offline)
 			rg_because(rg, REASON_STARTED, FIELDS(0));
 		rg->all.fresh = !rg->all.admin_offline;
@@ -132,7 +132,7 @@ static void rgm_node_ready(struct rgm *rgm, uint32_t id, struct core_update *u)
 	for (size_t g = 0; g < rgm->rg_count; g++) {
 		struct rgm_rg *rg = rgm->rgs[g];
 
-		rg->all.ver++;
+		rg_raise_version(rg);
 		rg->data_left_on &= ~node_bit(id);
 		if (nodeset_has(rgm->containers & ~rg_nodelist(rg), id))
 			continue;
@@ -475,11 +475,12 @@ static void on_decision(struct rgm *rgm, const struct message *message, struct c
 		return;
 	if ((decisions[d->what].versioned && others_moved(rgm, d)) || (decisions[d->what].takes_room && is_overtaken(rgm, rg, d->node))) {
 		rg->president.decided_ver = 0;    /* the president decides again */
+		rg_reconsider(rg);
 		return;
 	}
 	if (decisions[d->what].names_node && (!d->node || rgm->node[d->node].state != NODE_UP))
 		return;
-	rg->all.ver++;
+	rg_raise_version(rg);
 	rg_set_why(rg, d->why, reason_or_old(json_is_object(d->reason) ? d->reason : NULL, d->why));
 	rg_states_changed(rg);
 	decisions[d->what].fn(rgm, rg, d, u);
@@ -525,7 +526,7 @@ static void intent_progress(struct rgm_rg *rg, uint32_t from, bool failed)
 	if (online == rg->all.intent_nodes || !rg->all.intent_nodes) {
 		rg->all.intent = INTENT_NONE;
 		rg->all.intent_nodes = 0;
-		rg->all.ver++;              /* Failback may have waited for the end of the switch */
+		rg_raise_version(rg);       /* Failback may have waited for the end of the switch */
 	}
 }
 
@@ -587,7 +588,7 @@ static void note_failed_start(struct rgm *rgm, struct rgm_rg *rg, uint32_t from,
 
 	push_time(rg->all.on[from].failures, FAILURES_PER_NODE, report->at);
 	rg_because(rg, REASON_START_FAILED, FIELDS(.resource = report->failed, .node = rgm_node_name(rgm, from), .detail = said));
-	rg->all.ver++;
+	rg_raise_version(rg);
 }
 
 /* The server of a cluster file system fails to start where the path to its disk is broken.  Once it runs again, these failures say nothing about
@@ -624,7 +625,7 @@ static void on_report(struct rgm *rgm, const struct message *message, struct cor
 		if (report->state == RG_ONLINE)
 			retry_group_online(rg);
 		rg_states_changed(rg);
-		rg->all.ver++;
+		rg_raise_version(rg);
 		core_note(u, "notice", "resource group %s state on node %s change to RG_%s", rg->name, rgm_node_name(rgm, from),
 		       rg_state_names[report->state]);
 	}
@@ -640,7 +641,7 @@ static void on_prepared(struct rgm *rgm, const struct message *message, struct c
 	if (!rg)
 		return;
 	rg->all.on[message->from].prepared = prepared->n;
-	rg->all.ver++;
+	rg_raise_version(rg);
 }
 
 static int status_code(const struct rgm_rg *rg, const struct rgm_rs *rs, int status)
@@ -817,13 +818,12 @@ static void on_fitness(struct rgm *rgm, const struct message *message, struct co
 
 	if (!rg)
 		return;
-	json_decref(rg->all.findings);
-	rg->all.findings = json_array_size(fitness->findings) ? json_deep_copy(fitness->findings) : NULL;
+	rg_set_findings(rg, fitness->findings);
 	FOR_EACH_NODE(id, rg->all.unfit ^ fitness->unfit)
 		core_note(u, nodeset_has(fitness->unfit, id) ? "warning" : "notice", "%s %s the checks for resource group %s", rgm_node_name(rgm, id),
 			  nodeset_has(fitness->unfit, id) ? "fails" : "passes", rg->name);
 	if (rg->all.unfit != fitness->unfit)
-		rg->all.ver++;
+		rg_raise_version(rg);
 	rg->all.unfit = fitness->unfit;
 }
 

@@ -129,7 +129,7 @@ static void count(struct rgm_rg *rg, nodeset owing)
 	for (uint32_t id = nodeset_next(owing, 0); id; id = nodeset_next(owing, id))
 		rg->all.on[id].owed++;
 	if (owing)
-		rg->all.ver++;
+		rg_raise_version(rg);
 	rg->here.job_batch++;
 }
 

@@ -258,31 +258,37 @@ static json_t *cluster_file_systems(const struct rgm *rgm)
 	return points;
 }
 
+void data_follow(struct rgm_rg *rg)
+{
+	struct rgm *rgm = rg->rgm;
+	const struct survey s = { .rgm = rgm,
+				  .disks = rgm->ccr ? ccr_table(rgm->ccr, DISKTABLE) : NULL,
+				  .infrastructure = rgm->ccr ? ccr_table(rgm->ccr, "infrastructure") : NULL,
+				  .cluster_fs = rgm->data.cluster_fs };
+
+	index_group(&s, rg);
+	for (size_t i = 0; i < rg->rs_count; i++)
+		rgm->data.heaviest = MIN(rgm->data.heaviest, rg->rs[i]->load);
+}
+
 void data_index(const struct rgm *constant)
 {
 	struct rgm *rgm = (struct rgm *)constant; /* a cache, no state */
-	struct survey s = { .rgm = rgm };
 
 	if (rgm->data.indexed == rgm->layout + 1)
 		return;
-	if (rgm->ccr) {
-		s.disks = ccr_table(rgm->ccr, DISKTABLE);
-		s.infrastructure = ccr_table(rgm->ccr, "infrastructure");
-	}
-	s.cluster_fs = cluster_file_systems(rgm);
+	json_decref(rgm->data.cluster_fs);
+	rgm->data.cluster_fs = cluster_file_systems(rgm);
 	rgm->data.indexed = rgm->layout + 1;
 	rgm->data.heaviest = LEASE_LOAD_NONE;
 	rgm->data.servers = NULL;
 	for (size_t g = 0; g < rgm->rg_count; g++) {
-		index_group(&s, rgm->rgs[g]);
+		data_follow(rgm->rgs[g]);
 		if (rg_file_server(rgm->rgs[g])) {
 			rgm->rgs[g]->next_server = rgm->data.servers;
 			rgm->data.servers = rgm->rgs[g];
 		}
-		for (size_t i = 0; i < rgm->rgs[g]->rs_count; i++)
-			rgm->data.heaviest = MIN(rgm->data.heaviest, rgm->rgs[g]->rs[i]->load);
 	}
-	json_decref(s.cluster_fs);
 }
 
 static nodeset machines_of(const struct rgm_rg *rg)
@@ -379,7 +385,7 @@ json_t *data_json(const struct rgm *rgm)
 {
 	json_t *all = json_object();
 
-	deps_index((struct rgm *)rgm);
+	deps_index(rgm);
 	data_index(rgm);
 	for (size_t g = 0; g < rgm->rg_count; g++) {
 		struct rg_data data = with_targets(rgm->rgs[g]);

@@ -12,3 +12,5 @@ json_t *data_json(const struct rgm *rgm);
 json_t *data_paths(const struct rgm *rgm);
 /* Reads the tables again, if they have changed. */
 void data_index(const struct rgm *rgm);
+/* Reads the table of one group again; index.h says when that is enough. */
+void data_follow(struct rgm_rg *rg);

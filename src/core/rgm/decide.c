@@ -5,6 +5,7 @@
 #include "core/rgm/decide.h"
 #include "core/rgm/deps.h"
 #include "core/rgm/file_users.h"
+#include "core/rgm/index.h"
 #include "core/rgm/links.h"
 #include "core/rgm/load.h"
 #include "core/rgm/placement.h"
@@ -443,13 +444,27 @@ static void decide_group(struct rgm *rgm, struct rgm_rg *rg, struct core_update 
 		displace(rgm, rg, a.node, u);
 	if (send_action(rg, &a, u) || (a.what == ACTION_NONE && send_retry(rg, u)))
 		rg->president.decided_ver = rg->all.ver;
-	else if (!a.waits_for_any)      /* nothing to do until a version in the component rises */
+	else if (a.waits_for_any)
+		rgm->undecided.any = true;
+	else                            /* nothing to do until a version in the component rises */
 		rg->president.idle_ver = rg_root(rg)->president.component_ver;
 }
 
 void rgm_decide(struct rgm *rgm, struct core_update *u)
 {
+	struct rgm_rg *one = TAKE_PTR(rgm->undecided.one);
+
 	deps_index(rgm);
+	if (!rgm->undecided.any && rg_stands_alone(one)) {
+		if (!one)
+			return;
+		one->mark = 0;
+		one->president.component_ver = one->all.ver;
+		decide_group(rgm, one, u);
+		return;
+	}
+	rgm->undecided.any = false;
+	sort_by_priority(rgm);
 	for (size_t g = 0; g < rgm->rg_count; g++)
 		rgm->rgs[g]->mark = rgm->rgs[g]->president.component_ver = 0;
 	for (size_t g = 0; g < rgm->rg_count; g++)
@@ -476,6 +491,7 @@ void rgm_preside(struct rgm *rgm, bool is_president, struct core_update *u)
 {
 	if (is_president != rgm->presiding) {
 		rgm->presiding = is_president;
+		rgm->undecided.any = true;
 		rgm->node_drain_orphaned = true;        /* a node that still wants to leave repeats its request */
 		for (size_t g = 0; g < rgm->rg_count; g++)
 			rgm->rgs[g]->president.decided_ver = rgm->rgs[g]->president.idle_ver = 0;

@@ -166,12 +166,12 @@ static void index_group(struct rgm *rgm, struct rgm_rg *rg, struct by_name *all)
 		}
 }
 
-void deps_index(struct rgm *rgm)
+void deps_find_own_targets(struct rgm_rg *rg) { index_group(rg->rgm, rg, &(struct by_name) { 0 }); }
+
+void deps_find_targets(struct rgm *rgm)
 {
 	struct by_name all = { 0 };
 
-	if (rgm->indexed == rgm->layout)
-		return;
 	for (size_t g = 0; g < rgm->rg_count; g++) {
 		rgm->rgs[g]->linked = false;
 		for (size_t i = 0; i < rgm->rgs[g]->rs_count; i++)
@@ -180,8 +180,6 @@ void deps_index(struct rgm *rgm)
 	for (size_t g = 0; g < rgm->rg_count; g++)
 		index_group(rgm, rgm->rgs[g], &all);
 	free(all.v);
-	links_index(rgm);
-	rgm->indexed = rgm->layout;
 }
 
 /* ---- asking ---- */

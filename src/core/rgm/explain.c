@@ -267,7 +267,7 @@ json_t *rgm_explain(const struct rgm *rgm, const char *name)
 
 	if (!rg)
 		return NULL;
-	deps_index((struct rgm *)rgm);  /* a cache, no state */
+	deps_index(rgm);
 	want = rg->managed ? rg_want(rgm, rg) : 0;
 	nodes = json_array();
 	list = json_array();

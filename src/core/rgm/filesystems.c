@@ -1,5 +1,5 @@
 /* The cluster file systems: resources of the type DCS.filesystem, as the daemons of src/storage/cfs need them. */
-#include "core/rgm/model.h"
+#include "core/rgm/index.h"
 
 /* Disabled everywhere: nobody needs it, so the nodes unmount it. */
 static bool is_wanted(const struct rgm_rs *rs)
@@ -27,23 +27,13 @@ static json_t *filesystem(const struct rgm_rs *rs)
 	return o;
 }
 
-static bool has_type(const struct rgm *rgm)
-{
-	for (size_t i = 0; i < rgm->type_count; i++)
-		if (rgm->types[i].rt->is_filesystem)
-			return true;
-	return false;
-}
-
 json_t *rgm_filesystems(const struct rgm *rgm, json_t *mount_points)
 {
 	json_t *list = json_array();
 
-	if (!has_type(rgm))
-		return list;                    /* clusterd asks after each event, so this must be cheap */
-	for (size_t g = 0; g < rgm->rg_count; g++)
-		for (size_t i = 0; i < rgm->rgs[g]->rs_count; i++) {
-			const struct rgm_rs *rs = rgm->rgs[g]->rs[i];
+	FOR_EACH_SPECIAL(rg, rgm)
+		for (size_t i = 0; i < rg->rs_count; i++) {
+			const struct rgm_rs *rs = rg->rs[i];
 			const char *point;
 
 			if (!rs->rt->is_filesystem)

@@ -42,7 +42,7 @@ bool rgm_is_frozen(const struct rgm *rgm, const char *group)
 		return false;
 	data_index(rgm);
 	if (rgm->data.servers)
-		deps_index((struct rgm *)rgm); /* a cache, no state */
+		deps_index(rgm);
 	for (const struct rgm_rg *of = rgm->data.servers; of; of = of->next_server) {
 		const struct rgm_rs *server = rg_file_server(of);
 

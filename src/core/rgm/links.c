@@ -139,10 +139,13 @@ static int compare_priority(const void *a, const void *b)
 }
 
 /* The groups are sorted by name already.  If all have the same Priority, that order stays. */
-static void sort_by_priority(struct rgm *rgm)
+void sort_by_priority(struct rgm *rgm)
 {
 	bool sorted = true;
 
+	if (!rgm->by_priority_stale)
+		return;
+	rgm->by_priority_stale = false;
 	free(rgm->by_priority);
 	rgm->by_priority = xcalloc(rgm->rg_count + 1, sizeof *rgm->by_priority);
 	for (size_t g = 0; g < rgm->rg_count; g++) {
@@ -170,7 +173,6 @@ static void forget_sums(struct rgm *rgm)
 
 void links_index(struct rgm *rgm)
 {
-	sort_by_priority(rgm);
 	for (size_t g = 0; g < rgm->rg_count; g++) {
 		rgm->rgs[g]->linked_by_count = 0;
 		rgm->rgs[g]->component = rgm->rgs[g];

@@ -60,13 +60,7 @@ static json_t *findings_json(const struct rgm *rgm, const struct rgm_rg *rg)
 	return NULL;
 }
 
-bool rgm_has_findings(const struct rgm *rgm)
-{
-	for (size_t g = 0; g < rgm->rg_count; g++)
-		if (rgm->rgs[g]->all.findings)
-			return true;
-	return false;
-}
+bool rgm_has_findings(const struct rgm *rgm) { return rgm->with_findings; }
 
 static json_t *rg_status_json(const struct rgm *rgm, const struct rgm_rg *rg)
 {

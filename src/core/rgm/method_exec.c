@@ -17,6 +17,7 @@
 #include "core/rgm/boot.h"
 #include "core/rgm/containers.h"
 #include "core/rgm/deps.h"
+#include "core/rgm/index.h"
 #include "core/rgm/last_wishes.h"
 #include "core/rgm/links.h"
 #include "core/rgm/method_order.h"
@@ -397,13 +398,12 @@ void exec_wake_waiting(struct rgm *rgm, struct core_update *u)
 
 	if (!rgm->states_changed && !all)
 		return;
-	deps_index(rgm);
-	for (size_t g = 0; g < rgm->rg_count; g++)
-		if (rgm->rgs[g]->linked && rgm->rgs[g]->here.directive != DIRECTIVE_NONE && (all || is_touched(rgm->rgs[g])))
-			exec_run_next(rgm, rgm->rgs[g], u);
+	FOR_EACH_SPECIAL(rg, rgm)
+		if (rg->linked && rg->here.directive != DIRECTIVE_NONE && (all || is_touched(rg)))
+			exec_run_next(rgm, rg, u);
 	rgm->states_changed = rgm->all_states_changed = false;
-	for (size_t g = 0; g < rgm->rg_count; g++)
-		rgm->rgs[g]->states_changed = false;
+	FOR_EACH_SPECIAL(rg, rgm)
+		rg->states_changed = false;
 }
 
 void exec_direct(struct rgm *rgm, struct rgm_rg *rg, enum directive directive, struct core_update *u)

@@ -3,6 +3,7 @@
 #include "core/rgm/boot.h"
 #include "core/rgm/containers.h"
 #include "core/rgm/deps.h"
+#include "core/rgm/index.h"
 #include "core/rgm/links.h"
 #include "core/rgm/load.h"
 #include "core/rgm/method_exec.h"
@@ -50,20 +51,27 @@ int name_index(const char *const *names, size_t n, const char *name)
 
 /* ---- lookups ---- */
 
-struct rgm_rg *rg_find(const struct rgm *rgm, const char *name)
+/* Where the group of that name is in rgm->rgs, or would be. */
+static size_t rg_position(const struct rgm *rgm, const char *name)
 {
-	for (size_t lo = 0, hi = rgm->rg_count; lo < hi;) {
-		size_t mid = (lo + hi) / 2;
-		int c = strcmp(name, rgm->rgs[mid]->name);
+	size_t lo = 0;
 
-		if (c == 0)
-			return rgm->rgs[mid];
-		if (c < 0)
+	for (size_t hi = rgm->rg_count; lo < hi;) {
+		size_t mid = (lo + hi) / 2;
+
+		if (strcmp(name, rgm->rgs[mid]->name) <= 0)
 			hi = mid;
 		else
 			lo = mid + 1;
 	}
-	return NULL;
+	return lo;
+}
+
+struct rgm_rg *rg_find(const struct rgm *rgm, const char *name)
+{
+	size_t at = rg_position(rgm, name);
+
+	return at < rgm->rg_count && streq(rgm->rgs[at]->name, name) ? rgm->rgs[at] : NULL;
 }
 
 struct rgm_rs *rg_rs_find(const struct rgm_rg *rg, const char *name)
@@ -341,8 +349,10 @@ nodeset rgm_serving(const struct rgm *rgm)
 {
 	nodeset set = 0;
 
-	for (size_t g = 0; g < rgm->rg_count; g++)
-		set |= rg_nodes_in(rgm->rgs[g], RG_MASK_ONLINE | RG_MASK_PENDING);
+	FOR_EACH_NODE(id, rgm->configured | rgm->containers)
+		for (size_t g = 0; g < rgm->rg_count && !nodeset_has(set, id); g++)
+			if ((RG_MASK_ONLINE | RG_MASK_PENDING) & IN(rgm->rgs[g]->all.on[id].state))
+				set |= node_bit(id);
 	FOR_EACH_NODE(id, set & rgm->containers)
 		set |= node_bit(rgm->node[id].machine);
 	return set & ~rgm->containers;
@@ -405,6 +415,7 @@ static void replace_type(struct rgm *rgm, struct rt *type, struct rt *new /* tak
 	*type = *new;
 	*new = old;
 	rt_free(new);
+	rgm->layout++;
 	boot_after(rgm, NULL, before, u);
 	for (size_t g = 0; redeclared && u && g < rgm->rg_count; g++)
 		exec_run_next(rgm, rgm->rgs[g], u);
@@ -474,7 +485,7 @@ struct rgm_rg *rg_free(struct rgm_rg *rg)
 	boot_forget(rg);
 	json_decref(rg->props);
 	json_decref(rg->here.runs);
-	json_decref(rg->all.findings);
+	rg_set_findings(rg, NULL);
 	rg_set_why(rg, NULL, NULL);
 	free(rg->here.hard);
 	free(rg->name);
@@ -608,11 +619,6 @@ static void load_nodelist(const struct rgm *rgm, struct rgm_rg *rg)
 	strlist_done(&names);
 }
 
-static int compare_rg(const void *a, const void *b)
-{
-	return strcmp((*(struct rgm_rg *const *)a)->name, (*(struct rgm_rg *const *)b)->name);
-}
-
 static struct rgm_rg *rg_new(struct rgm *rgm, const char *name)
 {
 	struct rgm_rg *rg = xcalloc(1, sizeof *rg);
@@ -626,20 +632,20 @@ static struct rgm_rg *rg_new(struct rgm *rgm, const char *name)
 struct rgm_rg *rg_swap(struct rgm *rgm, const char *name, struct rgm_rg *rg)
 {
 	struct rgm_rg *old = rg_find(rgm, name);
-	size_t at = 0;
+	size_t at = rg_position(rgm, name);
 
-	rgm->layout++;
-	while (at < rgm->rg_count && rgm->rgs[at] != old)
-		at++;
+	if (old && rgm->undecided.one == old)
+		rgm->undecided = (__typeof__(rgm->undecided)) { .any = true };
 	if (rg && !old) {
 		rgm->rgs = xrealloc(rgm->rgs, (rgm->rg_count + 1) * sizeof *rgm->rgs);
-		rgm->rgs[rgm->rg_count++] = rg;
-		qsort(rgm->rgs, rgm->rg_count, sizeof(struct rgm_rg *), compare_rg);
+		memmove(rgm->rgs + at + 1, rgm->rgs + at, (rgm->rg_count++ - at) * sizeof *rgm->rgs);
+		rgm->rgs[at] = rg;
 	} else if (rg) {
 		rgm->rgs[at] = rg;
 	} else if (old) {
 		memmove(rgm->rgs + at, rgm->rgs + at + 1, (--rgm->rg_count - at) * sizeof *rgm->rgs);
 	}
+	index_follow(rgm, rg_stands_alone(old), rg);
 	return old;
 }
 
@@ -677,7 +683,7 @@ static int load_group(struct rgm *rgm, const char *name, uint64_t gen, const jso
 {
 	struct rgm_rg *rg = rg_find(rgm, name);
 	struct managed_list *before;
-	bool was_managed;
+	bool was_managed, was_alone;
 	int r;
 
 	if (!data) {
@@ -692,21 +698,21 @@ static int load_group(struct rgm *rgm, const char *name, uint64_t gen, const jso
 		(void)rg_swap(rgm, name, rg);
 	}
 	was_managed = rg->managed;
+	was_alone = rg_stands_alone(rg);
 	before = boot_before(rgm, rg);
 	rg_take_table(rgm, rg, data);
+	index_follow(rgm, was_alone, rg);
 	if (!rg->managed && was_managed) {
 		rg->all.admin_offline = true;
 		rg->all.intent = INTENT_NONE;
 		rg->all.restart = 0;
 	}
 	rg->gen = gen;
-	rg->all.ver++;
-	rgm->layout++;
+	rg_raise_version(rg);
 	boot_after(rgm, rg, before, u);
 	return 0;
 }
 
-/* Makes all earlier decisions stale, so that the president decides on every group again. */
 void rg_set_why(struct rgm_rg *rg, const char *why, json_t *reason)
 {
 	set_text(&rg->all.why, why);
@@ -721,8 +727,30 @@ void rg_because(struct rgm_rg *rg, enum reason_kind kind, const struct reason *f
 	rg_set_why(rg, why, reason_new(kind, fields));
 }
 
+void rg_set_findings(struct rgm_rg *rg, const json_t *findings)
+{
+	rg->rgm->with_findings -= rg->all.findings != NULL;
+	json_decref(rg->all.findings);
+	rg->all.findings = json_array_size(findings) ? json_deep_copy(findings) : NULL;
+	rg->rgm->with_findings += rg->all.findings != NULL;
+}
+
+void rg_reconsider(struct rgm_rg *rg)
+{
+	rg->rgm->undecided.any |= rg->rgm->undecided.one && rg->rgm->undecided.one != rg;
+	rg->rgm->undecided.one = rg;
+}
+
+void rg_raise_version(struct rgm_rg *rg)
+{
+	rg->all.ver++;
+	rg_reconsider(rg);
+}
+
+/* Makes all earlier decisions stale, so that the president decides on every group again. */
 void raise_all_versions(struct rgm *rgm)
 {
+	rgm->undecided.any = true;
 	for (size_t g = 0; g < rgm->rg_count; g++)
 		rgm->rgs[g]->all.ver++;
 }
@@ -732,7 +760,8 @@ int rgm_load_table(struct rgm *rgm, const char *table, uint64_t gen, const json_
 {
 	int r = 0;
 
-	rgm->data.indexed = 0;
+	if (strncmp(table, TABLE_RG, strlen(TABLE_RG)) != 0)
+		rgm->data.indexed = 0;
 	if (streq(table, "infrastructure") && data) {
 		load_infrastructure(rgm, data);
 		for (size_t i = 0; i < rgm->rg_count; i++)
@@ -789,6 +818,8 @@ static void rgm_clear(struct rgm *rgm)
 		rg_free(rgm->rgs[i]);
 	free(rgm->rgs);
 	free(rgm->by_priority);
+	free(rgm->special);
+	json_decref(rgm->data.cluster_fs);
 	for (size_t i = 0; i < rgm->type_count; i++) {
 		rt_free(rgm->types[i].rt);
 		free(rgm->types[i].path);

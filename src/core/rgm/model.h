@@ -242,8 +242,13 @@ struct rgm {
 	size_t   type_count;
 	struct rgm_rg **rgs;            /* by name */
 	size_t   rg_count;
-	struct rgm_rg **by_priority;    /* the same, higher Priority first, then by name; by deps_index() */
-	uint64_t layout, indexed;       /* layout rises when a group's table changes; indexed: the layout at the last index */
+	struct rgm_rg **by_priority;    /* the same, higher Priority first, then by name; by sort_by_priority() */
+	bool     by_priority_stale;
+	uint64_t layout, indexed;       /* layout rises when the index must be made again; indexed: the layout at the last index */
+	struct rgm_rg **special;        /* index.h */
+	bool     lacks_targets;         /* a group names a group or resource that does not exist */
+	struct { struct rgm_rg *one; bool any; } undecided;     /* the president must look at this group; at all groups */
+	size_t   with_findings;         /* number of such groups */
 	bool     states_changed, all_states_changed;  /* states of some group, of all groups have changed */
 	uint64_t changes;               /* number of events that may have changed a listing */
 	const struct rgm_rg *changed_group;     /* the last of them has changed only this group; NULL: any */
@@ -251,7 +256,8 @@ struct rgm {
 	struct ad_hoc *ad_hoc;          /* methods that are not part of a start or stop (Validate ...); method_exec.c */
 	struct {                        /* data.c */
 		uint64_t indexed;       /* layout + 1 at the last index; 0: another table has changed */
-		enum lease_load heaviest;
+		enum lease_load heaviest;       /* no resource is heavier */
+		json_t  *cluster_fs;    /* mount point -> true if each member mounts it by itself */
 		struct rgm_rg *servers; /* list of the groups that serve a cluster file system or global device */
 		nodeset  parked, exposed;       /* see struct cmm_membership */
 	} data;
@@ -283,6 +289,9 @@ const char *rs_prop(const struct rgm_rs *rs, const char *name);         /* value
 const char *rg_prop(const struct rgm_rg *rg, const char *name);         /* value in force; "" when it has none */
 void rg_set_why(struct rgm_rg *rg, const char *why, json_t *reason /* taken */);
 void rg_because(struct rgm_rg *rg, enum reason_kind kind, const struct reason *fields);
+void rg_set_findings(struct rgm_rg *rg, const json_t *findings /* copied; may be NULL */);
+void rg_reconsider(struct rgm_rg *rg);                  /* the president decides on it again */
+void rg_raise_version(struct rgm_rg *rg);
 void raise_all_versions(struct rgm *rgm);
 bool rg_prop_bool(const struct rgm_rg *rg, const char *name);
 bool rg_recovers(const struct rgm_rg *rg);              /* neither suspended nor quiesced */

@@ -113,6 +113,7 @@ void retry_wake(struct rgm *rgm)
 	if (!rgm->retry_ms || rgm->retry_ms > rgm->now_ms)
 		return;
 	rgm->retry_ms = 0;
+	rgm->undecided.any = true;
 	for (size_t g = 0; g < rgm->rg_count; g++)
 		if (rgm->rgs[g]->president.awaits_retry)
 			rgm->rgs[g]->president.idle_ver = 0;

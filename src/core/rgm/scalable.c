@@ -1,6 +1,7 @@
 /* The services whose packets the cluster distributes: resources with Scalable=TRUE, and the shared addresses that they use. */
 #include <errno.h>
 
+#include "core/rgm/index.h"
 #include "core/rgm/reach.h"
 
 static bool is_true(const struct rgm_rs *rs, const char *property)
@@ -289,10 +290,10 @@ json_t *rgm_scalable(const struct rgm *rgm)
 {
 	json_t *services = json_array();
 
-	for (size_t g = 0; g < rgm->rg_count; g++)
-		for (size_t i = 0; rgm->rgs[g]->balances && i < rgm->rgs[g]->rs_count; i++)
-			if (is_true(rgm->rgs[g]->rs[i], "Scalable"))
-				ju_push(services, service(rgm, rgm->rgs[g]->rs[i]));
+	FOR_EACH_SPECIAL(rg, rgm)
+		for (size_t i = 0; rg->balances && i < rg->rs_count; i++)
+			if (is_true(rg->rs[i], "Scalable"))
+				ju_push(services, service(rgm, rg->rs[i]));
 	return services;
 }
 

@@ -11,6 +11,7 @@
  *     fm_stop, stop_net, stop, start, start_net, fm_start
  *
  * A round is no part of the replicated state, and nobody waits for it.  It ends early when this node has to start the service. */
+#include "core/rgm/index.h"
 #include "core/rgm/method_exec.h"
 #include "core/rgm/method_order.h"
 #include "core/rgm/services.h"
@@ -77,9 +78,9 @@ json_t *rgm_mastered(const struct rgm *rgm)
 {
 	json_t *hosts = NULL;
 
-	for (size_t g = 0; g < rgm->rg_count; g++)
-		for (size_t i = 0; i < rgm->rgs[g]->rs_count; i++) {
-			const struct rgm_rs *disks = rgm->rgs[g]->rs[i];
+	FOR_EACH_SPECIAL(rg, rgm)
+		for (size_t i = 0; i < rg->rs_count; i++) {
+			const struct rgm_rs *disks = rg->rs[i];
 			bool mounted = disks->here.phase >= PHASE_PRENET || !rs_enabled(disks, rgm->self);
 
 			if (!disks->rt->is_loghost)

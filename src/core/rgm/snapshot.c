@@ -117,8 +117,7 @@ static int restore_group(struct rgm_rg *rg, const json_t *o, struct err *err)
 {
 	int r = record_read(rg_fields, MESSAGE_VERSION, o, &rg->all, err);
 
-	json_decref(rg->all.findings);
-	rg->all.findings = json_deep_copy(ju_arr(o, "findings"));
+	rg_set_findings(rg, ju_arr(o, "findings"));
 	json_decref(rg->all.reason);
 	rg->all.reason = reason_or_old(ju_obj(o, "reason"), rg->all.why);
 	if (r == 0)
@@ -149,6 +148,7 @@ int rgm_restore(struct rgm *rgm, const json_t *snapshot, struct err *err)
 		if (group)
 			r = restore_group(rgm->rgs[g], group, err);
 	}
+	rgm->undecided.any = true;
 	rgm->hold_ends_ms = next_hold_end(rgm, 0);
 	return r;
 }

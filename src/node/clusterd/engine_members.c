@@ -190,7 +190,7 @@ void engine_cmm_event(struct engine *e, struct engine_time now, struct cmm_event
 	struct cmm_update c;
 
 	cmm_set_place(e->cmm, &e->read.place);
-	if (e->hello_stale && event->type != CMM_EV_TIMER) {
+	if (e->hello_stale && event->type != CMM_EV_TIMER && event->type != CMM_EV_REPORT) {
 		json_t *summary = ccr_hello(e->ccr);
 
 		cmm_set_hello_tables(e->cmm, summary);
