@@ -84,14 +84,14 @@ static int column_width(const struct cl_table *table, size_t column)
 }
 
 /* cell: text of a column; blanks at the end of a line are left out. */
-static void print_line(const struct cl_table *table, const char *(*cell)(const struct cl_table *table, size_t row, size_t column),
-		       size_t row)
+static void print_line(const struct cl_table *table, const int *widths,
+		       const char *(*cell)(const struct cl_table *table, size_t row, size_t column), size_t row)
 {
 	struct buf line = { 0 };
 
 	buf_printf(&line, "%*s", table->indent, "");
 	for (size_t i = 0; i < table->n; i++)
-		buf_printf(&line, "%-*s", i + 1 < table->n ? column_width(table, i) : 0, cell(table, row, i));
+		buf_printf(&line, "%-*s", widths[i], cell(table, row, i));
 	while (line.len && line.s[line.len - 1] == ' ')
 		line.s[--line.len] = '\0';
 	(void)printf("%s\n", line.s);
@@ -120,11 +120,15 @@ static const char *body_cell(const struct cl_table *table, size_t row, size_t co
 
 void cl_table_print(struct cl_table *table)
 {
+	_cleanup_free_ int *widths = xcalloc(table->n, sizeof *widths);
+
 	assert(table->cells.n % table->n == 0);
-	print_line(table, title_cell, 0);
-	print_line(table, rule_cell, 0);
+	for (size_t i = 0; i + 1 < table->n; i++)
+		widths[i] = column_width(table, i);
+	print_line(table, widths, title_cell, 0);
+	print_line(table, widths, rule_cell, 0);
 	for (size_t row = 0; row < table->cells.n / table->n; row++)
-		print_line(table, body_cell, row);
+		print_line(table, widths, body_cell, row);
 	(void)printf("\n");
 	strlist_done(&table->cells);
 	table->cells = (struct strlist) { 0 };

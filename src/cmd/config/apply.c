@@ -8,6 +8,7 @@
 
 #include "base/json.h"
 #include "base/secret.h"
+#include "cmd/common/by_name.h"
 #include "cmd/common/client.h"
 #include "cmd/common/print.h"
 #include "cmd/config/change.h"
@@ -297,10 +298,11 @@ static int start_new(const struct apply *a)
 
 static int send_steps(const struct apply *a, const struct wanted_tables *steps)
 {
+	_cleanup_(name_index_done) struct name_index tables = name_index_new(a->wanted.v, a->wanted.n, offsetof(struct wanted_table, table));
 	int r = EXIT_OK;
 
 	FOR_ALL(step, *steps)
-		r = r == EXIT_OK ? send_step(a, FIND(a->wanted, table, step->table), step) : r;
+		r = r == EXIT_OK ? send_step(a, (struct wanted_table *)name_index_find(&tables, step->table), step) : r;
 	return r;
 }
 

@@ -48,21 +48,37 @@ static const char *name_of_node(const struct node_status_list *nodes, int64_t id
 	return "a node that is gone";
 }
 
+/* Group -> the places of its decisions in the journal. */
+static json_t *decisions_by_group(const struct decision_entry_list *entries)
+{
+	json_t *places = json_object();
+
+	for (size_t i = 0; i < entries->n; i++) {
+		const struct group_decision *m = &entries->v[i]->msg;
+
+		if (!streq(m->t, "rgm.dec"))
+			continue;
+		if (!ju_arr(places, m->rg))
+			ju_set_new(places, m->rg, json_array());
+		ju_push(ju_arr(places, m->rg), json_integer((json_int_t)i));
+	}
+	return places;
+}
+
 /* The decisions that moved the group, newest first.  The journal also has stale decisions, which all members dropped and the president repeated.
  * Of two equal decisions in a row only the newer one counts. */
-static json_t *moves_of(const struct objects *objects, const struct decision_entry_list *entries, const char *group)
+static json_t *moves_of(const struct objects *objects, const struct decision_entry_list *entries, const json_t *places)
 {
 	_cleanup_shape_ const struct node_status_list *nodes = status_all_nodes(objects->status);
 	json_t *moves = json_array();
 	const char *last_what = "";
 	int64_t last_node = 0;
 
-	for (size_t i = entries->n; i-- > 0 && json_array_size(moves) < MOVES_SHOWN;) {
-		const struct group_decision *m = &entries->v[i]->msg;
+	for (size_t i = json_array_size(places); i-- > 0 && json_array_size(moves) < MOVES_SHOWN;) {
+		const struct group_decision *m = &entries->v[json_integer_value(json_array_get(places, i))]->msg;
 		const char *what = ju_str(m->json, "do", "");
 
-		if (!streq(m->t, "rgm.dec") || !streq(m->rg, group) || (!streq(what, "online") && !streq(what, "offline")) ||
-		    (streq(what, last_what) && m->node == last_node))
+		if ((!streq(what, "online") && !streq(what, "offline")) || (streq(what, last_what) && m->node == last_node))
 			continue;
 		ju_push(moves, ju_pack("{sI,ss,ss,ss}", "at", (json_int_t)m->at, "do", what, "why", m->why, "node", name_of_node(nodes, m->node)));
 		last_what = what;
@@ -129,6 +145,7 @@ static int explain_groups(const struct cmdline *line, const struct objects *obje
 	_cleanup_shape_ const struct decision_entry_list *entries = decision_entry_list_read(journal->entries);
 	_cleanup_shape_ const struct group_status_list *known = explainable(line, objects);
 	_cleanup_list_ struct group_status_list groups = VIEW_PICK(line, *known, "resource group", ret_missing);
+	_cleanup_json_ json_t *places = decisions_by_group(entries);
 
 	FOR_ALL(group, groups) {
 		_cleanup_shape_ const struct takeover *takeover = takeover_of(objects->status, group);
@@ -137,7 +154,7 @@ static int explain_groups(const struct cmdline *line, const struct objects *obje
 
 		if (r != EXIT_OK)
 			return r;
-		ju_set_new(e, "moves", moves_of(objects, entries, group->name));
+		ju_set_new(e, "moves", moves_of(objects, entries, ju_arr(places, group->name)));
 		ju_set_new(e, "takeover", json_incref(takeover->json));
 		ju_push(all, e);
 	}
