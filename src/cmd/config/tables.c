@@ -22,7 +22,8 @@ int tables_read(const struct cmdline *line, json_t **ret_tables, json_t **ret_ge
 	FOR_ALL(entry, list->tables) {
 		_cleanup_shape_ const struct get_table_reply *table = NULL;
 
-		if (streq(entry->table, UNCLAIMED_TABLE)) /* the cluster finds these disks again */
+		/* The cluster finds these disks again, and an old record would name the wrong nodes. */
+		if (streq(entry->table, UNCLAIMED_TABLE) || text_after(entry->table, "rgm_el_"))
 			continue;
 		r = change_table(line, entry->table, &table);
 		if (r != EXIT_OK)

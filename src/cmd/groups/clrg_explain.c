@@ -38,6 +38,12 @@ static void print_node(const struct node_verdict *node)
 					     node->gave_over ? "; it was given over from here, so a giveover does not return to this node yet" : "");
 
 	print_line(node->node, all);
+	if (node->has.position || node->has.no_position) {
+		_cleanup_free_ char *answer = xasprintf("in the last election: %s%s", node->has.position ? "position " : "no position: ",
+							node->has.position ? node->position : node->no_position);
+
+		print_line("", answer);
+	}
 }
 
 static const char *name_of_node(const struct node_status_list *nodes, int64_t id)

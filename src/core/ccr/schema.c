@@ -92,6 +92,15 @@ static const struct schema_row rows[] = {
 	{ "rgm_rg_*", "rs.<resource>.monitored{<id>}", SCHEMA_WORD, 0, 0, "TRUE,FALSE", "a different value for one node" },
 	{ "rgm_rg_*", "rs.<resource>.prop.<property>", SCHEMA_TEXT, 0, 0, NULL, "a standard property of the resource" },
 	{ "rgm_rg_*", "rs.<resource>.ext.<property>",  SCHEMA_TEXT, 0, 0, NULL, "an extension property of the resource" },
+	{ "rgm_el_*", "term",                           SCHEMA_TEXT, 0, 0, NULL, "the last election of a resource" },
+	{ "rgm_el_*", "holder",                         SCHEMA_TEXT, 0, 0, NULL, "id of the node that has won it" },
+	{ "rgm_el_*", "members",                        SCHEMA_TEXT, 0, 0, NULL, "1,2: ids of the replicas that the holder waits for" },
+	{ "rgm_el_*", "acks",                           SCHEMA_TEXT, 0, 0, NULL, "every acknowledged commit is on so many members" },
+	{ "rgm_el_*", "at",                             SCHEMA_TEXT, 0, 0, NULL, "time of the last change, in ms" },
+	{ "rgm_el_*", "forced",                         SCHEMA_TEXT, 0, 0, NULL, "the last term that began with an accepted loss" },
+	{ "rgm_el_*", "major",                          SCHEMA_TEXT, 0, 0, NULL, "position of the holder at the election" },
+	{ "rgm_el_*", "minor",                          SCHEMA_TEXT, 0, 0, NULL, "its second part" },
+	{ "rgm_el_*", "position",                       SCHEMA_TEXT, 0, 0, NULL, "the same for people" },
 };
 
 size_t schema_count(void)                        { return ARRAY_SIZE(rows); }

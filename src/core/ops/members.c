@@ -124,6 +124,7 @@ void members_committed(struct members *m, const struct core_commit *commit)
 		const struct core_context context = context_of(m, id);
 
 		ops_core.committed(m->ops[id], &context, commit);
+		rgm_core.committed(m->rgm[id], &context, commit);
 		ops_core.check(m->ops[id], true);
 	}
 }

@@ -19,7 +19,7 @@ struct op_args {
 		*status, *msg, *found, *address, *other;
 	json_t  *nodes, *names, *props, *ext, *any, *links, *data, *types, *groups, *values;
 	bool     enabled, monitor, force, preferred, kill, strict, yields, check, again;
-	int64_t  seconds, base, node_id, link;
+	int64_t  seconds, base, node_id, link, term, acks;
 };
 
 struct op_kind;
@@ -206,7 +206,8 @@ op_start_fn start_type_add, start_type_remove, start_type_change, start_group_ad
 	start_group_unmanage, start_group_bring, start_group_switch, start_group_offline, start_group_restart, start_group_suspend,
 	start_group_resume, start_group_quiesce, start_group_remaster, start_evacuate, start_node_leave, start_reconfigure, start_cluster_shutdown,
 	start_cluster_notice, start_resource_add, start_resource_change, start_resource_remove, start_resource_enable, start_resource_disable,
-	start_resource_clear, start_table_change, start_control, start_type_refresh, start_cluster_check;
+	start_resource_clear, start_table_change, start_control, start_type_refresh, start_cluster_check, start_record_write,
+	start_accept_loss;
 op_outcome_fn outcome_none, outcome_enable, outcome_online, outcome_offline, outcome_evacuate, outcome_node_leave, outcome_shutdown,
 	outcome_control;
 change_aim_fn aim_quorum_add, aim_quorum_remove, aim_quorum_enable, aim_quorum_disable, aim_quorum_reset, aim_node_add, aim_node_remove,

@@ -11,7 +11,7 @@
 #include "core/ccr/ccr.h"
 #include "core/ops/members.h"
 #include "core/ops/message.h"
-#include "core/rgm/model.h"
+#include "core/rgm/election.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -592,7 +592,9 @@ static void pass(struct simulation *r, int64_t until_ms)
 
 static void end_method(struct simulation *r, struct due *due)
 {
-	_cleanup_json_ json_t *result = ju_pack("{si,sb,ss,sf}", "exit", due->end.exit, "timed_out", due->end.timed_out, "output", "",
+	_cleanup_free_ char *position = xasprintf(POSITION_LINE "0 %" PRIu64 " (assumed)", due->end.position);
+	const char *output = !due->end.exit && streq(ju_str(due->fact, "method", ""), rt_method_names[METHOD_POSITION]) ? position : "";
+	_cleanup_json_ json_t *result = ju_pack("{si,sb,ss,sf}", "exit", due->end.exit, "timed_out", due->end.timed_out, "output", output,
 						"ms", (double)due->end.ms);
 
 	ju_push(r->facts, TAKE_PTR(due->fact));

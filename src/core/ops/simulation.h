@@ -18,6 +18,7 @@ struct simulation_end {
 	bool    measured;       /* ms is a measured time, not an assumption; copied into the facts */
 	int     exit;
 	bool    timed_out;
+	uint64_t position;      /* that the method Position reports */
 };
 
 struct simulation_config {

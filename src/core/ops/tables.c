@@ -20,6 +20,7 @@
 #include "core/ccr/schema.h"
 #include "core/ops/fence_settings.h"
 #include "core/rgm/deps.h"
+#include "core/rgm/record.h"
 
 #define TABLE_RT "rgm_rt_"
 #define TABLE_RG "rgm_rg_"
@@ -149,6 +150,11 @@ static int change_disks(struct change *c)
 static int change_unclaimed(struct change *c)
 {
 	return op_fail(c->op, SCHA_ERR_INVAL, "the cluster keeps this table itself, from the disks that it finds: use cldevice");
+}
+
+static int change_record(struct change *c)
+{
+	return op_fail(c->op, SCHA_ERR_INVAL, "the cluster keeps this table itself: it says which nodes have the data of resource %s", c->name);
 }
 
 /* ---- types: runs type_add or type_remove ---- */
@@ -503,7 +509,7 @@ static int change_group_table(struct change *c)
 
 static const struct { const char *prefix; int (*change)(struct change *c); } kinds[] = {
 	{ "infrastructure", change_infrastructure }, { DISKTABLE, change_disks }, { UNCLAIMED_TABLE, change_unclaimed },
-	{ TABLE_RT, change_type }, { TABLE_RG, change_group_table },
+	{ TABLE_RT, change_type }, { TABLE_RG, change_group_table }, { RECORD_TABLE, change_record },
 };
 
 static int change(struct change *c)

@@ -8,6 +8,7 @@
 #include "core/rgm/containers.h"
 #include "core/rgm/decide.h"
 #include "core/rgm/deps.h"
+#include "core/rgm/election.h"
 #include "core/rgm/last_wishes.h"
 #include "core/rgm/load.h"
 #include "core/rgm/method_exec.h"
@@ -31,6 +32,7 @@ static void clear_node(struct rgm *rgm, uint32_t id)
 
 		if (rg->all.on[id].state != RG_OFFLINE || nodeset_has(rg->all.intent_nodes, id))
 			rg_raise_version(rg);
+		election_forget_node(rg, id);
 		rg->all.on[id] = (struct rg_node) { .state = RG_OFFLINE };
 		rg->all.restart &= ~node_bit(id);
 		rg->all.intent_nodes &= ~node_bit(id);
@@ -41,6 +43,7 @@ static void clear_node(struct rgm *rgm, uint32_t id)
 
 			free(on->message);
 			free(on->unreached);
+			json_decref(on->values);
 			*on = (struct rs_node) { .state = RS_OFFLINE, .status = STATUS_OFFLINE };
 		}
 	}
@@ -231,6 +234,7 @@ static void do_online(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decis
 	rg->all.moved_ms = d->at;
 	rg->all.on[d->node].held_until = 0;    /* end a hold that was ignored: else the group would leave when another node joins */
 	rg->all.fresh = false;
+	election_close(rg, d->node);
 	if (rg->all.intent == INTENT_SWITCH && !nodeset_has(rg->all.intent_nodes, d->node)) {
 		rg->all.intent = INTENT_NONE;       /* the group could not go where it was switched to */
 		rg->all.intent_nodes = 0;
@@ -310,6 +314,7 @@ static void do_off(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decision
 	rg->all.intent = INTENT_NONE;
 	rg->all.restart = 0;
 	rg->all.admin_offline = true;
+	rg->all.forced = false;
 }
 
 static void do_restart(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decision *d, struct core_update *u)
@@ -441,6 +446,8 @@ static const struct {
 	[DECIDE_CLEAR]        = { false, false, do_clear },
 	[DECIDE_IGNORE_START] = { false, true,  do_ignore_start },
 	[DECIDE_PROXY_STATE]  = { false, true,  do_proxy_state },
+	[DECIDE_ASK]          = { true,  false, election_ask },
+	[DECIDE_ACCEPT_LOSS]  = { false, false, election_force },
 };
 
 /* Has another group changed that the decision depends on? */
@@ -497,6 +504,8 @@ static void apply_resource(struct rgm *rgm, struct rgm_rs *rs, uint32_t from, co
 	if (report->s != on->state) {
 		on->state = report->s;
 		reach_state_changed(on);
+		if (on->state == RS_OFFLINE)
+			json_decref(TAKE_PTR(on->values));
 		rg_states_changed(rs->rg);
 		core_note(u, "notice", "resource %s state on node %s change to R_%s", rs->name, rgm_node_name(rgm, from),
 		       rs_state_names[report->s]);
@@ -620,6 +629,8 @@ static void on_report(struct rgm *rgm, const struct message *message, struct cor
 		note_failed_start(rgm, rg, from, report);
 	if (report->state != rg->all.on[from].state) {
 		rg->all.on[from].state = report->state;
+		if (report->state == RG_OFFLINE && rg->all.elected == from)
+			rg->all.elected = 0;
 		if (report->state == RG_ONLINE && (forgets_failures(rg) || rg->all.retries))
 			clear_failures(rg);
 		if (report->state == RG_ONLINE)
@@ -666,10 +677,14 @@ static char *other_than_before(const struct rgm *rgm, struct rgm_rs *rs, uint32_
 }
 
 /* Release 0.1.0 sends only `found`; the values of an earlier start would contradict it. */
-static void keep_values(struct rgm_rs *rs, const struct rgm_status *said)
+static void keep_values(struct rgm_rs *rs, uint32_t from, const struct rgm_status *said)
 {
 	if (!said->values && !said->found)
 		return;
+	if (rg_is_scalable(rs->rg)) {
+		json_decref(rs->all.on[from].values);
+		rs->all.on[from].values = json_object_size(said->values) ? json_deep_copy(said->values) : NULL;
+	}
 	json_decref(rs->all.values);
 	rs->all.values = json_object_size(said->values) ? json_deep_copy(said->values) : NULL;
 }
@@ -692,11 +707,12 @@ static void on_status(struct rgm *rgm, const struct message *m, struct core_upda
 		const char *text = warning ? warning : message;
 
 		status = warning ? STATUS_DEGRADED : status;
+		if (!said->values || (int)rs->all.on[m->from].status != status || !streq(rs->all.on[m->from].message ?: "", text))
+			core_note(u, "notice", "resource %s status on node %s change to R_FM_%s <%s>", rs->name, rgm_node_name(rgm, m->from),
+				  rs_status_names[status], text);
 		rs->all.on[m->from].status = (enum rs_status)status;
 		set_text(&rs->all.on[m->from].message, text);
-		keep_values(rs, said);
-		core_note(u, "notice", "resource %s status on node %s change to R_FM_%s <%s>", rs->name, rgm_node_name(rgm, m->from),
-		       rs_status_names[status], text);
+		keep_values(rs, m->from, said);
 		if (m->from == rgm->self)
 			rs->here.status_set = true;
 	}
@@ -842,7 +858,7 @@ static void rgm_apply(struct rgm *rgm, const struct message *message, struct cor
 		[RGM_PREPARED] = on_prepared, [RGM_STATUS] = on_status,     [RGM_RUN] = exec_run_for_request, [RGM_RAN] = NULL,   /* is for ops */
 		[RGM_END] = on_end,           [RGM_RECONFIGURE] = on_reconfigure,
 		[RGM_CUT_OFF] = on_cut_off,   [RGM_CONTAINER] = on_container, [RGM_FITNESS] = on_fitness,
-		[RGM_REACH] = reach_on_message,
+		[RGM_REACH] = reach_on_message, [RGM_POSITION] = election_on_position,
 	};
 
 	if (handlers[message->kind - rgm_messages])
@@ -947,6 +963,8 @@ static void on_table(void *core, const struct core_context *c, const char *table
 	TELL_GUESTS(core, u, on_table, c, table, tx);
 }
 
+static void on_committed(void *core, const struct core_context *c, const struct core_commit *commit) { election_committed(at(core, c), commit); }
+
 static void on_ran(void *core, const struct core_context *c, uint64_t run, const json_t *result, struct core_update *u)
 {
 	rgm_ran(at(core, c), run, result, u);
@@ -1015,7 +1033,7 @@ static void load_kind(const char *table, const json_t *data, void *ctx)
 
 static int restore(void *core, const struct core_context *c, const json_t *snapshot, struct core_update *u, struct err *err)
 {
-	static const char *const prefixes[] = { "infrastructure", "rgm_rt_", "rgm_rg_" };       /* types before the groups that use them */
+	static const char *const prefixes[] = { "infrastructure", "rgm_rt_", "rgm_rg_", RECORD_TABLE }; /* types before the groups that use them */
 	struct rgm *rgm = at(core, c);
 
 	rgm_reset(rgm);
@@ -1031,7 +1049,7 @@ static void check(const void *core, bool all) { rgm_check(core, all); }
 
 const struct core_ops rgm_core = {
 	.check = check, .name = "rgm", .tag = "Cluster.RGM.rgmd", .messages = rgm_messages, .message = on_message, .members = on_members,
-	.ready = on_ready, .worked = on_worked,
+	.ready = on_ready, .worked = on_worked, .committed = on_committed,
 	.dead = on_dead, .ended = on_ended, .table = on_table, .ran = on_ran, .work = on_work, .preside = on_preside,
 	.snapshot = snapshot_of, .restore = restore, .digest = digest_of,
 };

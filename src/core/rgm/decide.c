@@ -4,6 +4,7 @@
 #include "core/rgm/data.h"
 #include "core/rgm/decide.h"
 #include "core/rgm/deps.h"
+#include "core/rgm/election.h"
 #include "core/rgm/file_users.h"
 #include "core/rgm/index.h"
 #include "core/rgm/links.h"
@@ -80,11 +81,49 @@ static void wait_for(const struct rgm *rgm, const struct rgm_rg *other, uint32_t
 /* The reason of the group, without the choice of a node or the hindrances that earlier decisions have added. */
 static const char *cause_of(const struct rgm_rg *rg) { return ju_str(rg->all.reason, "cause", rg->all.why ?: ""); }
 
+static bool elects(const struct rgm_rg *rg)
+{
+	const struct rgm_rs *rs = rg_elected_resource(rg);
+
+	return rs && switch_nodes(rs, &rs->enabled);
+}
+
+static void stays_offline(const struct rgm_rg *rg, const char *hindrances, const char *cure, struct rg_action *a)
+{
+	const char *cause = cause_of(rg);
+
+	a->cause_len = (int)strnlen(cause, 300);
+	a->hindrances_len = (int)strlen(hindrances);
+	why(a, "%.*s" STAYS_OFFLINE "%s%s", a->cause_len, cause, hindrances, cure);
+	a->hindrances_len = (int)strnlen(a->why + a->cause_len + strlen(STAYS_OFFLINE), (size_t)a->hindrances_len);
+	if (!rg->all.why || !streq(rg->all.why, a->why))
+		act(a, ACTION_REST, 0);
+}
+
+/* An election need not wait for lost nodes: it takes from them the replicas that they would need. */
+static uint32_t elected_node(const struct rgm_rg *rg, struct rg_action *a)
+{
+	_cleanup_(buf_done) struct buf stuck = { 0 };
+	uint32_t id = election_next(rg_elected_resource(rg), a, &stuck);
+
+	if (stuck.len) {
+		a->offline = REASON_ELECTION;
+		stays_offline(rg, stuck.s, "", a);
+	}
+	return id;
+}
+
 static void explain_start(const struct rgm *rgm, const struct rgm_rg *rg, nodeset want, uint32_t id, struct rg_action *a)
 {
 	_cleanup_(buf_done) struct buf others = { 0 };
 	const char *cause = cause_of(rg);
 
+	if (elects(rg)) {
+		election_tell_result(rg_elected_resource(rg), &others);
+		a->cause_len = (int)strnlen(cause, 300);
+		why(a, "%.*s%s%s", a->cause_len, cause, *cause ? "; " : "", others.s);
+		return;
+	}
 	if (rg->all.intent == INTENT_SWITCH && nodeset_has(rg->all.intent_nodes, id)) {
 		why(a, "%s", rg->all.why ? rg->all.why : "switched");
 		return;
@@ -105,6 +144,8 @@ static void next_start(const struct rgm *rgm, const struct rgm_rg *rg, nodeset w
 	char limit[WHY_NOT_SIZE];
 	const struct rgm_rg *other;
 
+	if (id && elects(rg))
+		id = elected_node(rg, a);
 	if (!id)
 		return;
 	/* The lost nodes may still run the group.  With them, would a start here exceed Maximum_primaries? */
@@ -242,7 +283,6 @@ static void rest(const struct rgm *rgm, const struct rgm_rg *rg, struct rg_actio
 	_cleanup_(buf_done) struct buf others = { 0 };
 	_cleanup_free_ char *cure = xasprintf("; remove the cause, then %s %s", rg_is_device_group(rg) ? "cldevicegroup online" : "scswitch -Z -g",
 					      rg->name);
-	const char *cause = cause_of(rg);
 	bool failed = false;
 
 	for (size_t i = 0; i < rg->node_count; i++)
@@ -254,11 +294,7 @@ static void rest(const struct rgm *rgm, const struct rgm_rg *rg, struct rg_actio
 		buf_puts(&others, reason_rows[a->offline].sentence);
 	if (failed && a->offline != REASON_NOT_DESIRED)
 		a->offline = REASON_GIVEN_UP;
-	a->cause_len = (int)strnlen(cause, 300);
-	a->hindrances_len = (int)others.len;
-	why(a, "%.*s" STAYS_OFFLINE "%s%s", a->cause_len, cause, others.s, failed ? cure : "");
-	if (!rg->all.why || !streq(rg->all.why, a->why))
-		act(a, ACTION_REST, 0);
+	stays_offline(rg, others.s, failed ? cure : "", a);
 }
 
 /* No node has room for the group, but others could be displaced. */
@@ -372,14 +408,17 @@ static bool target_moves(const struct rgm_rg *rg)
 static bool send_action(struct rgm_rg *rg, const struct rg_action *a, struct core_update *u)
 {
 	static const int kinds[] = { [ACTION_ONLINE] = DECIDE_ONLINE, [ACTION_OFFLINE] = DECIDE_OFFLINE, [ACTION_FAILBACK] = DECIDE_FAILBACK,
-				     [ACTION_REST] = DECIDE_REST };
+				     [ACTION_REST] = DECIDE_REST, [ACTION_ASK] = DECIDE_ASK };
 	bool stays = a->what == ACTION_FAILBACK && !a->nodes;
 	struct rgm_decision d;
 	json_t *seen;
 
-	if (a->what != ACTION_ONLINE && a->what != ACTION_OFFLINE && a->what != ACTION_FAILBACK && a->what != ACTION_REST)
+	if (a->what != ACTION_ONLINE && a->what != ACTION_OFFLINE && a->what != ACTION_FAILBACK && a->what != ACTION_REST && a->what != ACTION_ASK)
 		return false;
-	d = stays ? decision(rg, DECIDE_NO_FAILBACK, REASON_NONE, NULL) : decision_of(rg, (enum decision_kind)kinds[a->what], a);
+	if (stays || a->what == ACTION_ASK)
+		d = decision(rg, stays ? DECIDE_NO_FAILBACK : DECIDE_ASK, REASON_NONE, NULL);
+	else
+		d = decision_of(rg, (enum decision_kind)kinds[a->what], a);
 	d.node = a->node;
 	d.nodes = a->nodes;
 	seen = json_object();
@@ -442,12 +481,18 @@ static void decide_group(struct rgm *rgm, struct rgm_rg *rg, struct core_update 
 	rg_next_action(rgm, rg, &a);
 	if (a.what == ACTION_PREEMPT)
 		displace(rgm, rg, a.node, u);
+	if (a.what == ACTION_CHOOSE)
+		election_commit(rg, a.node, u);
 	if (send_action(rg, &a, u) || (a.what == ACTION_NONE && send_retry(rg, u)))
 		rg->president.decided_ver = rg->all.ver;
 	else if (a.waits_for_any)
 		rgm->undecided.any = true;
 	else                            /* nothing to do until a version in the component rises */
 		rg->president.idle_ver = rg_root(rg)->president.component_ver;
+	if (a.wake_ms) {
+		rg->president.awaits_retry = true;
+		rgm->retry_ms = rgm->retry_ms ? MIN(rgm->retry_ms, a.wake_ms) : a.wake_ms;
+	}
 }
 
 void rgm_decide(struct rgm *rgm, struct core_update *u)
@@ -493,8 +538,9 @@ void rgm_preside(struct rgm *rgm, bool is_president, struct core_update *u)
 		rgm->presiding = is_president;
 		rgm->undecided.any = true;
 		rgm->node_drain_orphaned = true;        /* a node that still wants to leave repeats its request */
+		rgm->records.pruned = false;
 		for (size_t g = 0; g < rgm->rg_count; g++)
-			rgm->rgs[g]->president.decided_ver = rgm->rgs[g]->president.idle_ver = 0;
+			rgm->rgs[g]->president = (struct rg_presided) { .alone = rgm->rgs[g]->president.alone };
 	}
 	if (!is_president)
 		return;
@@ -506,6 +552,7 @@ void rgm_preside(struct rgm *rgm, bool is_president, struct core_update *u)
 	if (rgm->hold_ends_ms && rgm->hold_ends_ms <= rgm->now_ms)
 		end_holds(rgm, u);
 	retry_wake(rgm);
+	records_prune(rgm, u);
 	deps_index(rgm);
 	rgm_decide(rgm, u);
 }

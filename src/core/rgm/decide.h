@@ -2,8 +2,10 @@
 #pragma once
 #include "core/rgm/model.h"
 
-struct rg_action { enum { ACTION_NONE, ACTION_WAIT, ACTION_ONLINE, ACTION_OFFLINE, ACTION_FAILBACK, ACTION_REST, ACTION_PREEMPT } what;
+struct rg_action { enum { ACTION_NONE, ACTION_WAIT, ACTION_ONLINE, ACTION_OFFLINE, ACTION_FAILBACK, ACTION_REST, ACTION_PREEMPT, ACTION_ASK,
+			  ACTION_CHOOSE } what;
 		   uint32_t node; nodeset nodes; char why[800];
+		   int64_t wake_ms;                                /* the action may be another one then; 0: time changes nothing */
 		   bool waits_for_any;                             /* ACTION_WAIT: the other group may have no link to this one */
 		   enum reason_kind kind; struct reason fields;    /* REASON_NONE: the group keeps its reason */
 		   enum reason_kind offline; int cause_len, hindrances_len; };     /* the parts of `why` */

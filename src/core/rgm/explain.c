@@ -2,6 +2,7 @@
  * the answers, so the explanation always matches what the cluster does. */
 #include "core/rgm/decide.h"
 #include "core/rgm/deps.h"
+#include "core/rgm/election.h"
 #include "core/rgm/file_users.h"
 #include "core/rgm/links.h"
 #include "core/rgm/method_order.h"
@@ -88,6 +89,8 @@ static json_t *about_node(const struct rgm *rgm, const struct rgm_rg *rg, uint32
 		o = verdict("here", "the group is going offline");
 	else if ((kind = rg_why_not(rgm, rg, id, why)))
 		o = ju_pack("{ss,ss,ss}", "verdict", "not", "why", why, "code", reason_rows[kind].code);
+	else if (rg->all.term && rg_elected_resource(rg))
+		o = verdict("could", "if it wins the election");
 	else if (nodeset_has(want, id))
 		o = verdict("next", rg->all.intent == INTENT_SWITCH ? "the group was switched here" : "best node that can run the group");
 	else
@@ -96,6 +99,8 @@ static json_t *about_node(const struct rgm *rgm, const struct rgm_rg *rg, uint32
 		ju_set_str(o, "no_takeover", why);
 		ju_set_str(o, "no_takeover_code", reason_rows[kind].code);
 	}
+	if (rg->all.on[id].said)
+		ju_set_str(o, rg->all.on[id].answer == ANSWER_GIVEN ? "position" : "no_position", rg->all.on[id].said);
 	ju_set_str(o, "node", rgm_node_name(rgm, id));
 	ju_set_str(o, "state", rg_state_names[rg->managed ? rg->all.on[id].state : RG_UNMANAGED]);
 	ju_set_int(o, "failed_starts", rg_recent_failures(rgm, rg, id));
@@ -188,6 +193,11 @@ static void nowhere(const struct rgm *rgm, const struct rgm_rg *rg, json_t *list
 		WAITS(list, failed_too_often(rgm, rg) ? REASON_WAITS_GIVEN_UP : REASON_WAITS_NODE, .group = rg->name);
 }
 
+static void election_waits(const struct rgm_rg *rg, const struct rg_action *a, json_t *list)
+{
+	WAITS(list, REASON_WAITS_ELECTION, .detail = a->why + a->cause_len + strlen(STAYS_OFFLINE), .resource = rg_elected_resource(rg)->name);
+}
+
 static void group_waits(const struct rgm *rgm, const struct rgm_rg *rg, json_t *list)
 {
 	nodeset busy = rg_nodes_in(rg, RG_MASK_PENDING | RG_MASK_ONLINE | IN(RG_ERROR_STOP_FAILED));
@@ -205,7 +215,9 @@ static void group_waits(const struct rgm *rgm, const struct rgm_rg *rg, json_t *
 	for (uint32_t id = nodeset_next(busy, 0); id; id = nodeset_next(busy, id))
 		for (size_t i = 0; i < rg->rs_count; i++)
 			resource_waits(rgm, rg->rs[i], id, list);
-	if (!busy && a.what != ACTION_WAIT && a.what != ACTION_ONLINE)
+	if (a.offline == REASON_ELECTION)
+		election_waits(rg, &a, list);
+	else if (!busy && (a.what == ACTION_NONE || a.what == ACTION_REST || a.what == ACTION_PREEMPT || a.what == ACTION_FAILBACK))
 		nowhere(rgm, rg, list);
 	else if (is_suspended(rg))
 		WAITS(list, REASON_WAITS_SUSPENDED, .group = rg->name, .detail = "move");

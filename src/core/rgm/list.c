@@ -2,6 +2,7 @@
 #include "base/shapes/cluster.h"
 #include "core/rgm/data.h"
 #include "core/rgm/boot.h"
+#include "core/rgm/election.h"
 #include "core/rgm/links.h"
 
 #include <stdio.h>
@@ -38,10 +39,11 @@ static json_t *rs_status_json(const struct rgm *rgm, const struct rgm_rs *rs)
 		uint32_t id = rs->rg->nodelist[i];
 		const struct rs_node *on = &rs->all.on[id];
 
-		ju_push(nodes, ju_pack("{ss,ss,ss,ss}", "node", rgm_node_name(rgm, id), "state", rs_state_names[on->state],
-				       "status", rs_status_names[shown_status(on)], "message", shown_message(on)));
+		ju_push(nodes, ju_pack("{ss,ss,ss,ss,sO*}", "node", rgm_node_name(rgm, id), "state", rs_state_names[on->state],
+				       "status", rs_status_names[shown_status(on)], "message", shown_message(on), "values", on->values));
 	}
-	json = ju_pack("{ss,ss,so,sO*}", "name", rs->name, "type", rs->rt->name, "nodes", nodes, "values", rs->all.values);
+	json = ju_pack("{ss,ss,so,sO*,so*}", "name", rs->name, "type", rs->rt->name, "nodes", nodes, "values", rs->all.values, "election",
+		       election_status(rs));
 	add_switches(json, rs);
 	return json;
 }
@@ -165,6 +167,13 @@ json_t *rgm_group_status(const struct rgm *rgm, const char *name)
 
 static uint64_t hash_number(uint64_t hash, uint64_t number) { return hash_text(hash ^ number, ","); }
 
+static uint64_t hash_json(uint64_t hash, const json_t *json /* may be NULL */)
+{
+	_cleanup_free_ char *text = json ? ju_dump(json) : NULL;
+
+	return hash_text(hash, text ?: "-");
+}
+
 /* Must cover all that rg_status_json() reads; the simulator checks that. */
 static uint64_t rg_fingerprint(const struct rgm_rg *rg)
 {
@@ -181,12 +190,13 @@ static uint64_t rg_fingerprint(const struct rgm_rg *rg)
 			const struct rs_node *on = &rg->rs[i]->all.on[id];
 
 			hash = hash_text(hash_number(hash_number(hash, on->state), shown_status(on)), shown_message(on));
+			hash = hash_json(hash, on->values);
 		}
 	}
 	for (size_t i = 0; i < rg->rs_count; i++) {
-		_cleanup_free_ char *values = rg->rs[i]->all.values ? ju_dump(rg->rs[i]->all.values) : NULL;
+		_cleanup_json_ json_t *election = election_status(rg->rs[i]);
 
-		hash = values ? hash_text(hash_number(hash, i), values) : hash;
+		hash = hash_json(hash_json(hash, rg->rs[i]->all.values), election);
 	}
 	return hash;
 }
@@ -430,11 +440,11 @@ json_t *rgm_resource_json(const struct rgm *rgm, const char *name, const char *g
 		uint32_t id = rs->rg->nodelist[i];
 		const struct rs_node *on = &rs->all.on[id];
 
-		ju_push(nodes, ju_pack("{ss,ss,ss,ss,sb,sb,si,si}", "node", rgm_node_name(rgm, id), "state", rs_state_names[on->state],
+		ju_push(nodes, ju_pack("{ss,ss,ss,ss,sb,sb,si,si,sO*}", "node", rgm_node_name(rgm, id), "state", rs_state_names[on->state],
 				       "status", rs_status_names[shown_status(on)], "message", shown_message(on),
 				       "enabled", rs_enabled(rs, id), "monitored", rs_monitored(rs, id), "num_resource_restarts",
 				       (int)counted(rs, on->restarts, now_ms), "num_rg_restarts",
-				       (int)counted(rs, on->rg_restarts, now_ms)));
+				       (int)counted(rs, on->rg_restarts, now_ms), "values", on->values));
 	}
 	ju_set_new(o, "nodes", nodes);
 	ju_set_new(o, "network_resources", rgm_network_resources(rgm, rs));
@@ -442,6 +452,8 @@ json_t *rgm_resource_json(const struct rgm *rgm, const char *name, const char *g
 	ju_set_int(o, "type_seq", type_gen(rgm, rs->rt));
 	if (rs->all.values)
 		ju_set_new(o, "values", json_incref(rs->all.values));
+	if (rs_is_elected(rs))
+		ju_set_new(o, "election", election_status(rs));
 	ju_set_str(o, "self", rgm_node_name(rgm, rgm->self));
 	ju_set_int(o, "self_id", rgm->self);
 	return o;

@@ -5,6 +5,7 @@ static const char *const decision_names[DECISION_COUNT] = {
 	[DECIDE_REST] = "rest", [DECIDE_PREEMPT] = "preempt", [DECIDE_QUIESCE] = "quiesce", [DECIDE_SWITCH] = "switch", [DECIDE_AUTO] = "auto",
 	[DECIDE_OFF] = "off", [DECIDE_RESTART] = "restart", [DECIDE_GIVEOVER] = "giveover", [DECIDE_RS_RESTART] = "rs_restart",
 	[DECIDE_CLEAR] = "clear", [DECIDE_IGNORE_START] = "ignore_start", [DECIDE_PROXY_STATE] = "proxy_state", [DECIDE_RETRY] = "retry",
+	[DECIDE_ASK] = "ask", [DECIDE_ACCEPT_LOSS] = "accept_loss",
 };
 
 static const struct record_field decision[] = {
@@ -96,6 +97,11 @@ static const struct record_field reach[] = {
 	FIELD(struct rgm_reach, rg), FIELD(struct rgm_reach, rs), FIELD(struct rgm_reach, fault), NODE_FIELD(struct rgm_reach, node), { 0 }
 };
 
+static const struct record_field position[] = {
+	FIELD(struct rgm_position, rg), FIELD(struct rgm_position, asked), FIELD(struct rgm_position, given), FIELD(struct rgm_position, major),
+	FIELD(struct rgm_position, minor), FIELD(struct rgm_position, text), { 0 }
+};
+
 const struct message_kind rgm_messages[RGM_MESSAGE_COUNT + 1] = {
 	[RGM_DECISION] = MESSAGE_KIND("rgm.dec", struct rgm_decision, decision),
 	[RGM_DRAIN]    = MESSAGE_KIND("rgm.drain", struct rgm_drain, drain),
@@ -111,4 +117,5 @@ const struct message_kind rgm_messages[RGM_MESSAGE_COUNT + 1] = {
 	[RGM_CONTAINER] = MESSAGE_KIND("rgm.container", struct rgm_container, container),
 	[RGM_FITNESS]  = MESSAGE_KIND("rgm.fitness", struct rgm_fitness, fitness),
 	[RGM_REACH]    = MESSAGE_KIND("rgm.reach", struct rgm_reach, reach),
+	[RGM_POSITION] = MESSAGE_KIND("rgm.position", struct rgm_position, position),
 };

@@ -6,7 +6,7 @@
 
 enum rgm_message_type {
 	RGM_DECISION, RGM_DRAIN, RGM_HOLD, RGM_REPORT, RGM_PREPARED, RGM_STATUS, RGM_RUN, RGM_RAN, RGM_END, RGM_RECONFIGURE, RGM_CUT_OFF,
-	RGM_CONTAINER, RGM_FITNESS, RGM_REACH, RGM_MESSAGE_COUNT
+	RGM_CONTAINER, RGM_FITNESS, RGM_REACH, RGM_POSITION, RGM_MESSAGE_COUNT
 };
 extern const struct message_kind rgm_messages[RGM_MESSAGE_COUNT + 1];
 
@@ -16,7 +16,7 @@ extern const struct message_kind rgm_messages[RGM_MESSAGE_COUNT + 1];
 enum decision_kind {
 	DECIDE_ONLINE, DECIDE_OFFLINE, DECIDE_FAILBACK, DECIDE_NO_FAILBACK, DECIDE_REST, DECIDE_PREEMPT, DECIDE_QUIESCE, DECIDE_SWITCH,
 	DECIDE_AUTO, DECIDE_OFF, DECIDE_RESTART, DECIDE_GIVEOVER, DECIDE_RS_RESTART, DECIDE_CLEAR, DECIDE_IGNORE_START, DECIDE_PROXY_STATE,
-	DECIDE_RETRY, DECISION_COUNT
+	DECIDE_RETRY, DECIDE_ASK, DECIDE_ACCEPT_LOSS, DECISION_COUNT
 };
 struct rgm_decision {
 	const char *rg;
@@ -79,6 +79,9 @@ struct rgm_container { uint32_t node; const char *name; enum container_event eve
 
 /* From the node that probes an instance of a scalable service; reach.h.  fault "": the instance answers. */
 struct rgm_reach { const char *rg, *rs, *fault; uint32_t node; };
+
+/* From a node, at level 2: the result of its method Position.  text: the position for people, or why none is given. */
+struct rgm_position { const char *rg, *text; uint64_t asked, major, minor; bool given; };
 
 struct rgm_end { uint32_t node; const char *why; };     /* from the president: this node must end itself */
 struct rgm_cut_off { nodeset nodes; };                  /* from the president: these nodes have no public network, and others have one */

@@ -17,6 +17,7 @@
 #include "core/rgm/boot.h"
 #include "core/rgm/containers.h"
 #include "core/rgm/deps.h"
+#include "core/rgm/election.h"
 #include "core/rgm/index.h"
 #include "core/rgm/last_wishes.h"
 #include "core/rgm/links.h"
@@ -307,6 +308,14 @@ static bool has_nothing_to_stop(const struct rs_local *l, enum rt_method method)
 	return l->unstarted && (method == METHOD_STOP || (method == METHOD_POSTNET_STOP && !l->ran));
 }
 
+static void start_failed(struct rgm *rgm, struct rgm_rs *rs, struct core_update *u);
+
+/* The resource was created or enabled while its group was online. */
+static bool lacks_election(const struct rgm_rs *rs, enum rt_method method)
+{
+	return rs_is_elected(rs) && (method == METHOD_PRENET_START || method == METHOD_START) && rs->rg->all.elected != rs->rg->rgm->self;
+}
+
 /* One step of one resource.  True: something was done. */
 static bool advance(struct rgm *rgm, struct rgm_rs *rs, struct core_update *u)
 {
@@ -331,6 +340,12 @@ static bool advance(struct rgm *rgm, struct rgm_rs *rs, struct core_update *u)
 	if (!may_move(rs, goal))
 		return false;
 	method = goal > l->phase ? up_method[l->phase] : down_method[l->phase];
+	if (lacks_election(rs, method)) {
+		set_text(&l->cause, "this node was not elected: restart the group");
+		l->unstarted = true;
+		start_failed(rgm, rs, u);
+		return true;
+	}
 	if (rs_declares(rs, method) && !has_nothing_to_stop(l, method)) {
 		if (!service_may_run(rs, method, u))
 			return false;
@@ -699,6 +714,7 @@ struct ad_hoc {
 	enum rt_method method;          /* METHOD_COUNT: NODECHECK */
 	json_t  *waiting;               /* its arguments; NULL: the method runs */
 	int64_t  timeout;
+	uint64_t asked;                 /* of Position; see struct rg_node */
 	bool     on_machine, yields, yielded;
 };
 
@@ -734,7 +750,10 @@ static bool has_argument(const json_t *argv, const char *text)
 
 /* These wait for their turn on the node, because the president does not know which methods run here.  An Update beside Monitor_stop would start
  * the monitor again. */
-static bool takes_turns(const struct ad_hoc *what) { return what->method == METHOD_MONITOR_CHECK || what->method == METHOD_UPDATE || what->yields; }
+static bool takes_turns(const struct ad_hoc *what)
+{
+	return what->method == METHOD_MONITOR_CHECK || what->method == METHOD_UPDATE || what->method == METHOD_POSITION || what->yields;
+}
 
 void exec_make_way(struct rgm *rgm, const char *rs, struct core_update *u)
 {
@@ -782,12 +801,22 @@ static void launch_ad_hoc(struct rgm *rgm, struct core_update *u)
 	}
 }
 
+static void add_ad_hoc(struct rgm *rgm, struct ad_hoc *what, struct core_update *u)
+{
+	struct ad_hoc **tail = &rgm->ad_hoc;
+
+	while (*tail)
+		tail = &(*tail)->next;
+	*tail = what;
+	launch_ad_hoc(rgm, u);
+}
+
 void exec_run_for_request(struct rgm *rgm, const struct message *message, struct core_update *u)
 {
 	const struct rgm_run *run = message_body(message);
 	int method = streq(run->method, NODECHECK) ? METHOD_COUNT : name_index(rt_method_names, METHOD_COUNT, run->method);
 	const struct rt *rt = type_find(rgm, run->type);
-	struct ad_hoc *what, **tail = &rgm->ad_hoc;
+	struct ad_hoc *what;
 	json_t *argv, *extra;
 	size_t i;
 
@@ -807,15 +836,23 @@ void exec_run_for_request(struct rgm *rgm, const struct message *message, struct
 	*what = (struct ad_hoc) { .run = ++rgm->run_counter, .id = xstrdup(run->id), .method = (enum rt_method)method, .rs = xstrdup(run->rs),
 				  .rg = xstrdup(run->rg), .waiting = argv, .timeout = run->timeout, .yields = run->yields };
 	what->on_machine = runs_on_machine(rt, rs_find(rgm, run->rs)) && !has_argument(argv, "Global_zone_override=FALSE");
-	while (*tail)
-		tail = &(*tail)->next;
-	*tail = what;
-	launch_ad_hoc(rgm, u);
+	add_ad_hoc(rgm, what, u);
+}
+
+void exec_position(struct rgm *rgm, const struct rgm_rs *rs, uint64_t asked, struct core_update *u)
+{
+	struct ad_hoc *what = xcalloc(1, sizeof *what);
+
+	*what = (struct ad_hoc) { .run = ++rgm->run_counter, .method = METHOD_POSITION, .rs = xstrdup(rs->name), .rg = xstrdup(rs->rg->name),
+				  .waiting = method_argv(rgm, rs->rt, METHOD_POSITION, rs->name, rs->rg->name), .asked = asked,
+				  .timeout = rs_method_timeout(rs, METHOD_POSITION) };
+	add_ad_hoc(rgm, what, u);
 }
 
 static bool ad_hoc_ran(struct rgm *rgm, uint64_t run, const struct method_result *result, struct core_update *u)
 {
 	struct ad_hoc **at = &rgm->ad_hoc, *what;
+	char said[OUTPUT_IN_REPORT];
 	struct rgm_rg *rg;
 
 	while (*at && (*at)->run != run)
@@ -824,8 +861,12 @@ static bool ad_hoc_ran(struct rgm *rgm, uint64_t run, const struct method_result
 	if (!what)
 		return false;
 	note_stuck(ad_hoc_name(what), what->rs, result, u);
-	u_send(u, RGM_RAN, &(struct rgm_ran) { .id = what->id, .exit = result_exit(result), .timed_out = result->timed_out,
-					       .output = result->output, .stuck = result_stuck(result), .yielded = what->yielded });
+	last_words(result, said);
+	if (what->asked)
+		election_ran(what->rg, what->asked, result, failure_cause(result) ?: said, u);
+	else
+		u_send(u, RGM_RAN, &(struct rgm_ran) { .id = what->id, .exit = result_exit(result), .timed_out = result->timed_out,
+						       .output = result->output, .stuck = result_stuck(result), .yielded = what->yielded });
 	*at = what->next;
 	rg = takes_turns(what) ? rg_find(rgm, what->rg) : NULL;
 	if (rg) {

@@ -14,7 +14,8 @@ void exec_set_proxy_state(struct rgm *rgm, struct rgm_rs *rs, bool online, struc
 void exec_clear_failed_stop(struct rgm *rgm, struct rgm_rs *rs, struct core_update *u);
 void exec_run_next(struct rgm *rgm, struct rgm_rg *rg, struct core_update *u);
 void exec_run_for_request(struct rgm *rgm, const struct message *message, struct core_update *u);
-/* Monitor_check, Update or a method that yields runs here for this resource, so its other methods must wait. */
+void exec_position(struct rgm *rgm, const struct rgm_rs *rs, uint64_t asked, struct core_update *u);
+/* Monitor_check, Update, Position or a method that yields runs here for this resource, so its other methods must wait. */
 bool exec_is_checking(const struct rgm *rgm, const char *rs);
 void exec_make_way(struct rgm *rgm, const char *rs, struct core_update *u);     /* kills its method that yields */
 /* Requests a method run; takes argv.  In a guest the method runs in the container, or with the argument -Z on its machine. */

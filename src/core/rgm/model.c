@@ -7,6 +7,7 @@
 #include "core/rgm/links.h"
 #include "core/rgm/load.h"
 #include "core/rgm/method_exec.h"
+#include "core/rgm/record.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -461,6 +462,7 @@ static void rs_free(struct rgm_rs *rs)
 	for (size_t i = 0; i < ARRAY_SIZE(rs->all.on); i++) {
 		free(rs->all.on[i].message);
 		free(rs->all.on[i].unreached);
+		json_decref(rs->all.on[i].values);
 	}
 	json_decref(rs->props);
 	json_decref(rs->ext);
@@ -487,6 +489,8 @@ struct rgm_rg *rg_free(struct rgm_rg *rg)
 	json_decref(rg->here.runs);
 	rg_set_findings(rg, NULL);
 	rg_set_why(rg, NULL, NULL);
+	for (size_t i = 0; i < ARRAY_SIZE(rg->all.on); i++)
+		free(rg->all.on[i].said);
 	free(rg->here.hard);
 	free(rg->name);
 	free(rg);
@@ -760,7 +764,7 @@ int rgm_load_table(struct rgm *rgm, const char *table, uint64_t gen, const json_
 {
 	int r = 0;
 
-	if (strncmp(table, TABLE_RG, strlen(TABLE_RG)) != 0)
+	if (!text_after(table, TABLE_RG) && !text_after(table, RECORD_TABLE))
 		rgm->data.indexed = 0;
 	if (streq(table, "infrastructure") && data) {
 		load_infrastructure(rgm, data);
@@ -779,6 +783,10 @@ int rgm_load_table(struct rgm *rgm, const char *table, uint64_t gen, const json_
 		if (r == 0 && rg && u)
 			exec_run_next(rgm, rg, u);
 		rgm->all_states_changed = true;
+		rgm->records.pruned = false;
+	} else if (text_after(table, RECORD_TABLE)) {
+		record_loaded(rgm, text_after(table, RECORD_TABLE), data);
+		rgm->records.pruned = false;
 	}
 	if (u)
 		exec_wake_waiting(rgm, u);
@@ -819,6 +827,7 @@ static void rgm_clear(struct rgm *rgm)
 	free(rgm->rgs);
 	free(rgm->by_priority);
 	free(rgm->special);
+	json_decref(rgm->records.names);
 	json_decref(rgm->data.cluster_fs);
 	for (size_t i = 0; i < rgm->type_count; i++) {
 		rt_free(rgm->types[i].rt);

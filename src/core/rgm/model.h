@@ -45,6 +45,7 @@ struct rs_node {
 	enum rs_state  state;
 	enum rs_status status;
 	char          *message;                 /* NULL: empty */
+	json_t        *values;                  /* in a scalable group: as the instance has published them; NULL: none.  Not in the digest */
 	char          *unreached;               /* why clients do not reach this instance; NULL: not known.  See reach.h */
 	int64_t        restarts[RESTARTS_KEPT]; /* wall ms, newest first; 0: none */
 	int64_t        rg_restarts[RESTARTS_KEPT];
@@ -105,8 +106,16 @@ enum { LIMIT_NAME = 64 };
 struct load_factor { char name[LIMIT_NAME]; int64_t value; };                   /* of a group: Load_factors */
 struct load_limit  { char name[LIMIT_NAME]; int64_t soft, hard; };              /* of a node; soft 0, hard -1: none */
 
+enum answer_kind { ANSWER_NONE, ANSWER_GIVEN, ANSWER_REFUSED, ANSWER_COUNT };
+extern const char *const answer_names[ANSWER_COUNT];
+
 struct rg_node {
 	enum rg_state state;
+	enum answer_kind answer;                        /* in the last election; election.c */
+	uint64_t      major, minor;                     /* the position that was given */
+	char         *said;                             /* the same for people, or why there is none; NULL: nothing */
+	uint64_t      asked;                            /* version of the group at the open question; 0: none is open */
+	int64_t       asked_ms, refusals;
 	int64_t       failures[FAILURES_PER_NODE];      /* when it failed to start, newest first */
 	int64_t       gave_over;                        /* last giveover away from the node */
 	int64_t       held_until;                       /* evacuated or displaced: until then the group does not come back by itself */
@@ -161,6 +170,11 @@ struct rgm_rg {
 		json_t        *reason;                  /* the same as a struct reason; never changed in place; NULL: it has no code */
 		json_t        *findings;                /* of the last check, as GroupFinding; NULL: none.  Not in the digest */
 		nodeset        unfit;                   /* by these findings */
+		uint64_t       term;                    /* of the open election; 0: none is open */
+		uint64_t       election_base;           /* serial of the record when it was opened */
+		int64_t        election_ms;             /* and the time */
+		bool           forced;                  /* an administrator accepts a loss in it */
+		uint32_t       elected;                 /* the node that has won, until the group is offline there; 0: none */
 		struct rg_node on[CMM_NODE_ID_MAX + 1];
 	} all;
 	struct rg_local {                     /* of this node */
@@ -181,6 +195,9 @@ struct rgm_rg {
 		uint64_t       idle_ver;                /* component_ver when the group last needed no action */
 		bool           awaits_retry;            /* retry_wake() must decide on the group again */
 		bool           alone;                   /* no links and no load factors at the last index: its own component */
+		char           election_tx[64];         /* the commit of a record that is under way; "": none */
+		uint64_t       stored_term;             /* of the last such commit that has not failed */
+		int64_t        commit_after_ms;
 	} president;
 };
 
@@ -248,6 +265,7 @@ struct rgm {
 	struct rgm_rg **special;        /* index.h */
 	bool     lacks_targets;         /* a group names a group or resource that does not exist */
 	struct { struct rgm_rg *one; bool any; } undecided;     /* the president must look at this group; at all groups */
+	struct { json_t *names; bool pruned; } records;         /* the resources that have one; record.c */
 	size_t   with_findings;         /* number of such groups */
 	bool     states_changed, all_states_changed;  /* states of some group, of all groups have changed */
 	uint64_t changes;               /* number of events that may have changed a listing */

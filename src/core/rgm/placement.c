@@ -376,6 +376,13 @@ const char *rg_preferred_because(const struct rgm *rgm, const struct rgm_rg *rg,
 	return text;
 }
 
+bool rg_is_preferred(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t node, uint32_t other)
+{
+	const char *text;
+
+	return compare_nodes(rgm, rg, node, other, 0, &text) > 0;
+}
+
 static uint32_t best_node(const struct rgm *rgm, const struct rgm_rg *rg, nodeset taken, nodeset here, unsigned depth)
 {
 	char why[WHY_NOT_SIZE];

@@ -11,6 +11,7 @@ enum reason_kind rg_excluded(const struct rgm *rgm, const struct rgm_rg *rg, uin
 bool rg_must_leave(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why);    /* the group is there, and may not stay */
 /* Why `node` is preferred to `other`, if both can run the group; borrowed. */
 const char *rg_preferred_because(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t node, uint32_t other);
+bool rg_is_preferred(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t node, uint32_t other);  /* but for the order of the Nodelist */
 unsigned rg_recent_failures(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id);
 nodeset rg_ideal(const struct rgm *rgm, const struct rgm_rg *rg);       /* the best nodes if the group were offline */
 nodeset rg_want(const struct rgm *rgm, const struct rgm_rg *rg);

@@ -84,6 +84,7 @@ static const struct prop_info type_props[] = {
 	CALLBACK("Boot", METHOD_BOOT, "a node has joined"),
 	CALLBACK("Abort_net", METHOD_ABORT_NET, "this node is about to end, but the addresses are still up"),
 	CALLBACK("Abort", METHOD_ABORT, "this node is about to end, and the addresses are down"),
+	CALLBACK("Position", METHOD_POSITION, "stop receiving data, and print how much this node has, for an election"),
 	{ .name = "Installed_nodes", .type = PROP_STRINGARRAY, .dflt = "*", .member = offsetof(struct rt, installed_nodes), ANY,
 	  .why_not = "only the administrator sets it, after registration", .help = "Nodes where the type may run" },
 	/* Not a member: the resources are in the tables of the groups. */
@@ -148,6 +149,9 @@ static const struct prop_info resource_props[] = {
 	TIMEOUT("Boot_timeout", "Boot"),
 	TIMEOUT("Abort_net_timeout", "Abort_net"),
 	TIMEOUT("Abort_timeout", "Abort"),
+	TIMEOUT("Position_timeout", "Position"),
+	{ .name = "Election_needs", .type = PROP_ENUM, .dflt = "RECORD", .enums = "RECORD,ANY_ANSWER", CREATE,
+	  .help = "The answers that an election needs: those that the record asks for, or any one, which may lose data" },
 
 	{ .name = "Cheap_probe_interval", .type = PROP_INT, FROM(0), DIS_OR_ANY, .help = "Seconds between quick probes" },
 	{ .name = "Thorough_probe_interval", .type = PROP_INT, FROM(0), DIS_OR_ANY, .help = "Seconds between full probes" },

@@ -12,6 +12,7 @@ const char *const rt_method_names[METHOD_COUNT] = {
 	[METHOD_UPDATE]        = "Update",        [METHOD_INIT]         = "Init",
 	[METHOD_FINI]          = "Fini",          [METHOD_BOOT]         = "Boot",
 	[METHOD_ABORT_NET]     = "Abort_net",     [METHOD_ABORT]        = "Abort",
+	[METHOD_POSITION]      = "Position",
 };
 
 const char *const init_nodes_names[INIT_NODES_COUNT] = {

@@ -253,10 +253,24 @@ static bool addresses_are_online(const struct rgm *rgm, const struct rgm_rs *rs)
 	return true;
 }
 
+/* An instance may publish the value "serves": "no", or "last" to get clients only while no other instance takes them. */
+static nodeset willing(const struct rgm_rs *rs, nodeset nodes)
+{
+	nodeset first = 0, last = 0;
+
+	FOR_EACH_NODE(id, nodes) {
+		const char *serves = ju_str(rs->all.on[id].values, "serves", "");
+
+		if (!streq(serves, "no"))
+			*(streq(serves, "last") ? &last : &first) |= node_bit(id);
+	}
+	return first ?: last;
+}
+
 static json_t *service(const struct rgm *rgm, const struct rgm_rs *rs)
 {
 	/* A node without public network cannot answer the clients.  Its connections may go on when the network is back. */
-	nodeset serving = nodes_in(rs, RS_MASK_SERVING), open = serving & ~rgm_cut_off(rgm);
+	nodeset open = willing(rs, nodes_in(rs, RS_MASK_SERVING) & ~rgm_cut_off(rgm));
 	const char *ports = rs_prop(rs, "Port_list"), *policy = rs_prop(rs, "Load_balancing_policy"), *timeout = rs_prop(rs, "Affinity_timeout"),
 		   *threshold = rs_prop(rs, "Conn_threshold");
 	json_t *weights = json_object();

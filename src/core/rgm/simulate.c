@@ -63,8 +63,10 @@ static enum directive directive_of(const struct rgm_rg *rg, uint32_t self)
 static void continue_group(struct rgm_rg *rg, uint32_t self)
 {
 	boot_forget(rg);
-	for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++)
+	for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++) {
 		rg->all.on[id].prepared = rg->all.on[id].owed;
+		rg->all.on[id].asked = 0;
+	}
 	rg->here.directive = directive_of(rg, self);
 	rg->here.told_state = rg->all.on[self].state;
 	rg->here.told_settled = rg->all.on[self].settled;

@@ -29,12 +29,17 @@ static const struct record_field rg_fields[] = {
 	FIELD(struct rg_replicated, fewer, OPTIONAL), FIELD(struct rg_replicated, intent, OPTIONAL),
 	NODES_FIELD(struct rg_replicated, intent_nodes, OPTIONAL),
 	NODES_FIELD(struct rg_replicated, restart, OPTIONAL), FIELD(struct rg_replicated, why, OPTIONAL),
-	NODES_FIELD(struct rg_replicated, unfit, OPTIONAL), { 0 }
+	NODES_FIELD(struct rg_replicated, unfit, OPTIONAL), FIELD(struct rg_replicated, term, OPTIONAL),
+	FIELD(struct rg_replicated, election_base, OPTIONAL), FIELD(struct rg_replicated, election_ms, OPTIONAL),
+	FIELD(struct rg_replicated, forced, OPTIONAL), NODE_FIELD(struct rg_replicated, elected, OPTIONAL), { 0 }
 };
 static const struct record_field rg_node_fields[] = {
 	FIELD(struct rg_node, state, OPTIONAL), TIMES_FIELD(struct rg_node, failures, OPTIONAL), FIELD(struct rg_node, gave_over, OPTIONAL),
 	FIELD(struct rg_node, held_until, OPTIONAL), FIELD(struct rg_node, held_strictly, OPTIONAL), FIELD(struct rg_node, owed, OPTIONAL),
-	FIELD(struct rg_node, prepared, OPTIONAL), FIELD(struct rg_node, settled, OPTIONAL), { 0 }
+	FIELD(struct rg_node, prepared, OPTIONAL), FIELD(struct rg_node, settled, OPTIONAL),
+	NAME_FIELD(struct rg_node, answer, answer_names, OPTIONAL), FIELD(struct rg_node, major, OPTIONAL), FIELD(struct rg_node, minor, OPTIONAL),
+	FIELD(struct rg_node, said, OPTIONAL), FIELD(struct rg_node, asked, OPTIONAL), FIELD(struct rg_node, asked_ms, OPTIONAL),
+	FIELD(struct rg_node, refusals, OPTIONAL), { 0 }
 };
 
 /* An array with a member for each node id, as an object: {"2":{...}}.  Members that are all 0 are left out. */
@@ -72,6 +77,29 @@ static int read_by_node(const json_t *from, const struct record_field *fields, v
 	return r;
 }
 
+static void write_instance_values(json_t *to, const struct rgm_rs *rs)
+{
+	for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++)
+		if (rs->all.on[id].values) {
+			_cleanup_free_ char *key = xasprintf("values{%u}", id);
+
+			json_object_set(to, key, rs->all.on[id].values);
+		}
+}
+
+static void read_instance_values(const json_t *from, struct rgm_rs *rs)
+{
+	const char *key;
+	json_t *values;
+	uint32_t id;
+
+	json_object_foreach((json_t *)from, key, values)
+		if (text_after(key, "values") && node_suffix(text_after(key, "values"), &id) && json_is_object(values)) {
+			json_decref(rs->all.on[id].values);
+			rs->all.on[id].values = json_deep_copy(values);
+		}
+}
+
 /* with_codes: also what release 0.1.0 does not have. */
 static json_t *snapshot_of(const struct rgm *rgm, bool with_codes)
 {
@@ -96,6 +124,8 @@ static json_t *snapshot_of(const struct rgm *rgm, bool with_codes)
 			record_write(rs_fields, &rg->rs[i]->all, rs);
 			if (with_codes && rg->rs[i]->all.values)
 				ju_set_new(rs, "values", json_incref(rg->rs[i]->all.values));
+			if (with_codes)
+				write_instance_values(rs, rg->rs[i]);
 			write_by_node(rs, rs_node_fields, rg->rs[i]->all.on, sizeof rg->rs[i]->all.on[0]);
 			ju_set_new(resources, rg->rs[i]->name, rs);
 		}
@@ -127,6 +157,7 @@ static int restore_group(struct rgm_rg *rg, const json_t *o, struct err *err)
 
 		json_decref(rg->rs[i]->all.values);
 		rg->rs[i]->all.values = json_deep_copy(ju_obj(rs, "values"));
+		read_instance_values(rs, rg->rs[i]);
 		r = record_read(rs_fields, MESSAGE_VERSION, rs, &rg->rs[i]->all, err);
 		if (r == 0)
 			r = read_by_node(rs, rs_node_fields, rg->rs[i]->all.on, sizeof rg->rs[i]->all.on[0], err);

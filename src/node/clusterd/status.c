@@ -113,7 +113,7 @@ static void add_table(const char *table, const json_t *data, void *ctx)
 	struct snapshot_tables *t = ctx;
 	bool infrastructure = streq(table, "infrastructure");
 
-	if (infrastructure || strncmp(table, "rgm_rt_", strlen("rgm_rt_")) == 0 || strncmp(table, "rgm_rg_", strlen("rgm_rg_")) == 0)
+	if (infrastructure || text_after(table, "rgm_"))
 		ju_push(t->list, ju_pack("{ss,sI,so}", "table", table, "generation", (json_int_t)ccr_table_gen(t->ccr, table), "data",
 					 infrastructure ? placement_facts(data) : json_incref((json_t *)(uintptr_t)data)));
 }

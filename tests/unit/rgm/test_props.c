@@ -70,7 +70,7 @@ static void test_type_values(void **state)
 		"RT_BASEDIR = /opt/web; INIT_NODES = rt_installed_nodes; PKGLIST = a, b; SINGLE_INSTANCE; FAILOVER = true;"
 		"RT_SYSTEM = TRUE; GLOBAL_ZONE; PROXY; SYSDEFINED_TYPE; START = s; STOP = /t; PRENET_START = p; POSTNET_STOP = q;"
 		"MONITOR_START = u; MONITOR_STOP = v; MONITOR_CHECK = w; VALIDATE = x; UPDATE = y; INIT = i; FINI = f; BOOT = b;"
-		"ABORT_NET = m; ABORT = n; CALLING_CONVENTION = logical_hosts;";
+		"ABORT_NET = m; ABORT = n; Position = o; CALLING_CONVENTION = logical_hosts;";
 	static const struct { const char *name, *want; } rows[] = {
 		{ "Resource_type", "web" }, { "Vendor_id", "ACME" }, { "RT_description", "a b" }, { "RT_version", "2" },
 		{ "API_version", "7" }, { "RT_basedir", "/opt/web" }, { "Init_nodes", "RT_INSTALLED_NODES" }, { "Pkglist", "a,b" },
@@ -78,7 +78,7 @@ static void test_type_values(void **state)
 		{ "Proxy", "TRUE" }, { "Sysdefined_type", "TRUE" }, { "Start", "s" }, { "Stop", "/t" }, { "Prenet_start", "p" },
 		{ "Postnet_stop", "q" }, { "Monitor_start", "u" }, { "Monitor_stop", "v" }, { "Monitor_check", "w" },
 		{ "Validate", "x" }, { "Update", "y" }, { "Init", "i" }, { "Fini", "f" }, { "Boot", "b" },
-		{ "Abort_net", "m" }, { "Abort", "n" }, { "Calling_convention", "LOGICAL_HOSTS" },
+		{ "Abort_net", "m" }, { "Abort", "n" }, { "Position", "o" }, { "Calling_convention", "LOGICAL_HOSTS" },
 		{ "Installed_nodes", "*" }, { "Resource_list", "" }, { "Is_logical_hostname", "FALSE" },
 		{ "Is_shared_address", "FALSE" },
 	};
@@ -188,6 +188,8 @@ static void test_group_facts(void **state)
 static void test_resource_facts(void **state)
 {
 	static const struct { const char *name; enum prop_type type; const char *dflt; enum tunable tunable; } rows[] = {
+		{ "Position_timeout",                      PROP_INT,         "3600",        TUNE_ANYTIME       },
+		{ "Election_needs",                        PROP_ENUM,        "RECORD",      TUNE_AT_CREATION   },
 		{ "Abort_net_timeout",                     PROP_INT,         "3600",        TUNE_ANYTIME       },
 		{ "Abort_timeout",                         PROP_INT,         "3600",        TUNE_ANYTIME       },
 		{ "Affinity_timeout",                      PROP_INT,         "0",           TUNE_ANYTIME       },

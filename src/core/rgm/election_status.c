@@ -1,0 +1,99 @@
+/* An election and its record, for agents and for people. */
+#include <inttypes.h>
+
+#include "core/rgm/election.h"
+#include "core/rgm/placement.h"
+
+const char *const answer_names[ANSWER_COUNT] = { "none", "given", "refused" };
+
+static json_t *record_json(const struct rgm *rgm, const struct replica_record *r)
+{
+	if (!r->term)
+		return NULL;
+	return ju_pack("{sI,sI,ss,so,sI,sI,sI,sI,sI,ss}", "serial", (json_int_t)r->serial, "term",
+		       (json_int_t)r->term, "holder", rgm_node_name(rgm, r->holder), "members",
+		       rgm_node_names(rgm, r->members), "acks", (json_int_t)r->acks, "at", (json_int_t)r->at,
+		       "forced", (json_int_t)r->forced, "major", (json_int_t)r->position.major, "minor",
+		       (json_int_t)r->position.minor, "position", r->text);
+}
+
+json_t *election_status(const struct rgm_rs *rs)
+{
+	const struct rgm_rg *rg = rs->rg;
+	struct replica_record record;
+	json_t *nodes;
+
+	if (!rs_is_elected(rs))
+		return NULL;
+	record = record_of(rs);
+	nodes = json_array();
+	for (size_t i = 0; i < rg->node_count; i++) {
+		const struct rg_node *on = &rg->all.on[rg->nodelist[i]];
+
+		ju_push(nodes, ju_pack("{ss,ss,sI,sI,ss}", "node", rgm_node_name(rg->rgm, rg->nodelist[i]),
+				       "answer", answer_names[on->answer], "major", (json_int_t)on->major, "minor",
+				       (json_int_t)on->minor, "text", on->said ?: ""));
+	}
+	return ju_pack("{sI,sb,ss*,so*,so}", "term", (json_int_t)(rg->all.term ?: record.term), "open",
+		       rg->all.term != 0, "primary",
+		       rg->all.elected ? rgm_node_name(rg->rgm, rg->all.elected) : NULL, "record",
+		       record_json(rg->rgm, &record), "answers", nodes);
+}
+
+static void tell_names(const struct rgm *rgm, nodeset nodes, struct buf *text)
+{
+	FOR_EACH_NODE(id, nodes) {
+		nodeset later = nodes & ~(node_bit(id) | (node_bit(id) - 1));
+
+		buf_printf(text, "%s%s", rgm_node_name(rgm, id),
+			   !later ? "" : nodeset_count(later) > 1 ? ", " : " and ");
+	}
+}
+
+static void tell_needed(const struct rgm_rg *rg, const struct replica_record *record, struct buf *text)
+{
+	nodeset answered = election_nodes(rg, ANSWER_GIVEN), missing = record->members & ~answered;
+
+	buf_puts(text, "the election waits for ");
+	if (!record->term) {
+		tell_names(rg->rgm, rg_nodelist(rg) & ~answered, text);
+		buf_puts(text, ", because the first one needs all nodes");
+		return;
+	}
+	buf_puts(text, rgm_node_name(rg->rgm, record->holder));
+	if (record->acks) {
+		buf_puts(text, ", or for ");
+		if (record->acks > 1)
+			buf_printf(text, "%" PRId64 " of ", nodeset_count(missing) - record->acks + 1);
+		tell_names(rg->rgm, missing, text);
+	}
+	buf_puts(text, ": the others may lack commits");
+}
+
+void election_tell_missing(const struct rgm_rs *rs, struct buf *text)
+{
+	const struct rgm_rg *rg = rs->rg;
+	const struct replica_record record = record_of(rs);
+	char why[WHY_NOT_SIZE];
+
+	FOR_EACH_NODE(id, rg_nodelist(rg))
+		if (election_is_safe(rs, &record, id))
+			buf_printf(text, "%s%s has all commits, but: %s", text->len ? "; " : "",
+				   rgm_node_name(rg->rgm, id),
+				   rg_why_not(rg->rgm, rg, id, why) ? why : "the group does not move by itself");
+	if (!text->len && !election_nodes(rg, ANSWER_GIVEN))
+		buf_puts(text, "no node has reported a position");
+	else if (!text->len)
+		tell_needed(rg, &record, text);
+	FOR_EACH_NODE(id, election_nodes(rg, ANSWER_REFUSED))
+		buf_printf(text, "; %s: %s", rgm_node_name(rg->rgm, id), rg->all.on[id].said ?: "");
+}
+
+void election_tell_result(const struct rgm_rs *rs, struct buf *text)
+{
+	const struct replica_record record = record_of(rs);
+
+	buf_printf(text, "%s has won the election for term %" PRIu64 " at position %s%s",
+		   rgm_node_name(rs->rg->rgm, record.holder), record.term, record.text,
+		   record.forced == record.term ? ", with an accepted loss" : "");
+}

@@ -1,0 +1,131 @@
+#include "core/rgm/record.h"
+
+#include <inttypes.h>
+
+#include "core/ccr/ccr.h"
+
+char *record_table(const char *resource)
+{
+	return xasprintf(RECORD_TABLE "%s", resource);
+}
+
+static uint64_t get_number(const json_t *table, const char *key)
+{
+	return strtoull(ju_str(table, key, "0"), NULL, 10) & INT64_MAX;
+}
+
+static void set_number(json_t *table, const char *key, uint64_t value)
+{
+	_cleanup_free_ char *text = xasprintf("%" PRIu64, value);
+
+	ju_set_str(table, key, text);
+}
+
+static uint32_t node_id(const char *text)
+{
+	int id;
+
+	return number_parse(text, 1, CMM_NODE_ID_MAX, &id) == 0 ? (uint32_t)id : 0;
+}
+
+struct replica_record record_of(const struct rgm_rs *rs)
+{
+	const struct ccr *ccr = rs->rg->rgm->ccr;
+	_cleanup_free_ char *name = record_table(rs->name);
+	_cleanup_(strlist_done) struct strlist ids = { 0 };
+	const json_t *table = ccr ? ccr_table(ccr, name) : NULL;
+	struct replica_record record = {
+		.serial = ccr ? ccr_table_gen(ccr, name) : 0,
+		.term = get_number(table, "term"),
+		.holder = node_id(ju_str(table, "holder", "")),
+		.acks = (int64_t)get_number(table, "acks"),
+		.at = (int64_t)get_number(table, "at"),
+		.forced = get_number(table, "forced"),
+		.position = { get_number(table, "major"), get_number(table, "minor") },
+		.text = ju_str(table, "position", ""),
+	};
+
+	strlist_split(&ids, ju_str(table, "members", ""), ",");
+	FOR_ALL(id, ids)
+		record.members |= node_id(id) ? node_bit(node_id(id)) : 0;
+	return record;
+}
+
+json_t *record_to_table(const struct replica_record *record)
+{
+	_cleanup_(buf_done) struct buf members = { 0 };
+	json_t *table = json_object();
+
+	FOR_EACH_NODE(id, record->members)
+		buf_printf(&members, "%s%u", members.len ? "," : "", id);
+	set_number(table, "term", record->term);
+	set_number(table, "holder", record->holder);
+	ju_set_str(table, "members", members.s ?: "");
+	set_number(table, "acks", (uint64_t)record->acks);
+	set_number(table, "at", (uint64_t)record->at);
+	set_number(table, "forced", record->forced);
+	set_number(table, "major", record->position.major);
+	set_number(table, "minor", record->position.minor);
+	ju_set_str(table, "position", record->text ?: "");
+	return table;
+}
+
+bool record_is_covered(const struct replica_record *record, nodeset nodes, nodeset nodelist)
+{
+	if (!record->term)
+		return !(nodelist & ~nodes);
+	return (record->holder && nodeset_has(nodes, record->holder)) ||
+	       nodeset_count(record->members & ~nodes) < record->acks;
+}
+
+struct replica_record record_handed_over(const struct replica_record *record, uint32_t winner, bool forced)
+{
+	struct replica_record next = { .holder = winner, .forced = record->forced };
+
+	if (record->acks && record->holder && !forced) {
+		next.members = (record->members | node_bit(record->holder)) & ~node_bit(winner);
+		next.acks = record->acks;
+	}
+	return next;
+}
+
+void record_loaded(struct rgm *rgm, const char *resource, bool exists)
+{
+	struct rgm_rs *rs = rs_find(rgm, resource);
+
+	rgm->records.names = rgm->records.names ?: json_object();
+	if (exists)
+		ju_set_bool(rgm->records.names, resource, true);
+	else
+		json_object_del(rgm->records.names, resource);
+	if (rs)
+		rg_raise_version(rs->rg);
+}
+
+void record_commit(const struct rgm *rgm, const char *resource, const char *tx, const char *what, json_t *data,
+		   struct core_update *u)
+{
+	_cleanup_free_ char *table = record_table(resource);
+
+	core_push(&u->commit, ju_pack("{ss,ss,so,ss,ss,si,sI,s[]}", "tx", tx, "table", table, "data", data, "by",
+				      "clusterd", "cmd", what, "run", 0, "base",
+				      (json_int_t)ccr_table_gen(rgm->ccr, table), "among"));
+}
+
+void records_prune(struct rgm *rgm, struct core_update *u)
+{
+	const char *name;
+	json_t *kept;
+
+	if (rgm->records.pruned || rgm->forming)
+		return;
+	rgm->records.pruned = true;
+	json_object_foreach(rgm->records.names, name, kept) {
+		_cleanup_free_ char *tx = NULL;
+
+		if (rs_find(rgm, name))
+			continue;
+		tx = xasprintf("prune-%u-%" PRId64 "-%" PRIu64, rgm->self, rgm->now_ms, ++rgm->run_counter);
+		record_commit(rgm, name, tx, "remove the record of a deleted resource", json_null(), u);
+	}
+}

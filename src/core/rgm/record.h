@@ -1,0 +1,38 @@
+/* The record of an elected resource says which nodes have its data.  It promises: every acknowledged commit is
+ * on the holder, and on at least `acks` of `members`.  It is a table of the repository.  README.md, "Elections". */
+#pragma once
+#include "core/rgm/model.h"
+
+#define RECORD_TABLE "rgm_el_"
+
+struct position {
+	uint64_t major, minor;
+};
+
+struct replica_record {
+	uint64_t serial; /* generation of the table */
+	uint64_t term;	 /* 0: there is no record */
+	uint32_t holder;
+	nodeset members;
+	int64_t acks;
+	int64_t at;		  /* of the last change */
+	uint64_t forced;	  /* the last term that began with an accepted loss */
+	struct position position; /* of the holder, when it was elected */
+	const char *text;	  /* the same for people; borrowed */
+};
+
+char *record_table(const char *resource); /* its name; caller frees */
+struct replica_record record_of(const struct rgm_rs *rs);
+json_t *record_to_table(const struct replica_record *record); /* caller decrefs */
+/* Is every acknowledged commit on one of these nodes?  Without a record that takes all of `nodelist`. */
+bool record_is_covered(const struct replica_record *record, nodeset nodes, nodeset nodelist);
+/* The record of a new term.  It keeps the promise, so the winner may fail before it has a replica. */
+struct replica_record record_handed_over(const struct replica_record *record, uint32_t winner, bool forced);
+
+/* A table with RECORD_TABLE has come, changed or gone. */
+void record_loaded(struct rgm *rgm, const char *resource, bool exists);
+/* On the president: removes the records of resources that are gone. */
+void records_prune(struct rgm *rgm, struct core_update *u);
+/* Takes `data`; JSON null removes the table. */
+void record_commit(const struct rgm *rgm, const char *resource, const char *tx, const char *what, json_t *data,
+		   struct core_update *u);
