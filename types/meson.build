@@ -11,3 +11,4 @@ install_data('postgresql/postgresql-server', install_dir: sc_dir, install_mode: 
 subdir('hads')
 subdir('sample')
 subdir('servers')
+subdir('replicas')

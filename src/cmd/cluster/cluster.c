@@ -7,6 +7,7 @@
 #include "cmd/config/converge.h"
 #include "cmd/config/history.h"
 #include "cmd/config/xml.h"
+#include "cmd/databases/database.h"
 #include "cmd/install/create_forms.h"
 
 /* ---- the tables ---- */
@@ -120,6 +121,47 @@ static const struct form service_add_forms[] = {
 };
 static const struct form service_remove_forms[] = {
 	{ "", "5", NULL, PRIVILEGE_CHANGE, "stop a service and remove it from the configuration", cluster_service_remove, NULL, { "SERVICE", 1, 1 } },
+};
+#define DATABASE       { "DATABASE", 1, 1 }
+#define ONLY_PRINT     { '5', "dry-run", NULL, "only print the commands" }
+#define SETTING        { 's', "setting", "NAME=VALUE", "a setting of all servers, such as work_mem=64MB", true }
+#define OF_INSTANCES   { 'p', "property", "NAME=VALUE", "a property of the instances, such as Durability=ALWAYS", true }
+static const struct option_info database_create_options[] = {
+	{ '3', "address", "HOST", "host name for writers; its address moves with the primary" },
+	{ '6', "readers", "HOST", "host name for readers; the cluster distributes them to the replicas" },
+	{ '4', "port", "PORT", "port of the servers (default: that of the database)" },
+	{ '8', "adopt", "NODE", "take over the database that this node has; its server must be stopped" },
+	{ 'd', "data-dir", "DIRECTORY", "directory of the data on each node" },
+	{ 't', "type", "KIND", "postgresql (the default)" },
+	{ 'n', "node", "NODE[,..]", "nodes in order of preference (default: all nodes)" },
+	SETTING, OF_INSTANCES, ONLY_PRINT,
+};
+static const struct form database_create_forms[] = {
+	{ "3", "648dtnsp5", NULL, PRIVILEGE_CHANGE, "make a primary and its replicas; prints the commands it runs", cluster_database_create, NULL,
+	  DATABASE },
+};
+static const struct option_info database_set_options[] = {
+	SETTING, { 'u', "unset", "NAME", "remove such a setting", true }, OF_INSTANCES, ONLY_PRINT,
+};
+static const struct form database_set_forms[] = {
+	{ "", "sup5", "sup", PRIVILEGE_CHANGE, "change all instances at once", cluster_database_set, NULL, DATABASE },
+};
+static const struct option_info database_switch_options[] = {
+	ONLY_PRINT, { 'n', "node", "NODE", "the new primary (default: the replica with the least lag)" },
+};
+static const struct form database_switch_forms[] = {
+	{ "", "n5", NULL, PRIVILEGE_CHANGE, "make a replica the primary; nothing is lost", cluster_database_switch, NULL, DATABASE },
+};
+static const struct form database_restart_forms[] = {
+	{ "", "5", NULL, PRIVILEGE_CHANGE, "restart the replicas one by one, then switch", cluster_database_restart, NULL, DATABASE },
+};
+static const struct form database_remove_forms[] = {
+	{ "", "5", NULL, PRIVILEGE_CHANGE, "stop it and remove it from the configuration; its data stay", cluster_database_remove, NULL, DATABASE },
+};
+static const struct option_info database_status_options[] = { { OPT_JSON, "json", NULL, "print as JSON" } };
+static const struct form database_status_forms[] = {
+	{ "", "2", NULL, PRIVILEGE_NONE, "roles, timelines, lag, and what a failure would cost", cluster_database_status, NULL,
+	  { "DATABASE", 0, 1 } },
 };
 static const struct option_info simulate_options[] = {
 	{ '3', "crash", "NODE[,..]", "these nodes crash at the same time" },
@@ -269,6 +311,12 @@ static const struct command_info subcommands[] = {
 	{ "cluster check-removal", "check whether a device can be removed",     NULL, 0, removal_forms, ARRAY_SIZE(removal_forms) },
 	{ "cluster create",        "make machines a cluster, or this machine a node",      TABLE(create_options, create_forms) },
 	{ "cluster corosync-conf", "print the configuration of corosync",             TABLE(conf_options, conf_forms) },
+	{ "cluster database create", "make a replicated database", TABLE(database_create_options, database_create_forms) },
+	{ "cluster database remove", "stop a database and remove it from the configuration", database_switch_options, 1, database_remove_forms, 1 },
+	{ "cluster database restart", "restart the servers of a database in turn", database_switch_options, 1, database_restart_forms, 1 },
+	{ "cluster database set", "change settings of a database", TABLE(database_set_options, database_set_forms) },
+	{ "cluster database status", "show the primary and the replicas", TABLE(database_status_options, database_status_forms) },
+	{ "cluster database switch", "move the primary of a database", TABLE(database_switch_options, database_switch_forms) },
 	{ "cluster diff",          "show the changes between two commits",               NULL, 0, diff_forms, ARRAY_SIZE(diff_forms) },
 	{ "cluster export",        "export the configuration as XML or text",     TABLE(export_options, export_forms) },
 	{ "cluster force-quorum",  "go on without a majority that is gone for good",  TABLE(force_options, force_forms) },

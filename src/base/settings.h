@@ -1,0 +1,11 @@
+/* The settings of a database as one property: "name=value;name=value".  A backslash protects the next
+ * character of a value.  Pure. */
+#pragma once
+#include "base/err.h"
+#include "base/json.h"
+
+/* Names become lower case.  *ret: an object of texts; caller decrefs. */
+int settings_parse(const char *text, json_t **ret, struct err *err);
+/* Sets one that is given as "name=value", where a backslash is an ordinary character. */
+int settings_set(json_t *settings, const char *assignment, struct err *err);
+char *settings_format(const json_t *settings); /* caller frees */

@@ -1,0 +1,31 @@
+/* cluster database: a replicated database as one object.  It consists of ordinary groups and resources. */
+#pragma once
+#include "cmd/common/objects.h"
+
+#define PRIMARY_TYPE "PARHELION.primary"
+
+/* Borrowed from struct objects. */
+struct database {
+	const struct resource_config *config, *role_config; /* of the instances, of the role */
+	const struct resource_status *instances, *role;
+	const char *primary; /* node; NULL: there is none */
+};
+
+/* False: there is no database of this name. */
+bool database_find(const struct objects *objects, const char *name, struct database *ret);
+/* Reads the objects anew, and finds the database of the operand. */
+int database_read(const struct cmdline *line, const char *verb, struct objects *objects, struct database *ret);
+const char *instance_value(const struct resource_on_node *on, const char *name); /* "": none */
+/* Prints the progress until each running instance, or that of one node, is the primary or a replica. */
+int database_await_replicas(const struct cmdline *line, const char *node);
+/* The same until the node has made or adopted the data. */
+int database_await_data(const struct cmdline *line, const char *node);
+/* Applies the options -s and -u; *ret: the value of Settings, which the caller frees. */
+int database_settings(const struct cmdline *line, const char *before, char **ret);
+
+int cluster_database_create(const struct cmdline *line);
+int cluster_database_remove(const struct cmdline *line);
+int cluster_database_restart(const struct cmdline *line);
+int cluster_database_set(const struct cmdline *line);
+int cluster_database_status(const struct cmdline *line);
+int cluster_database_switch(const struct cmdline *line);

@@ -1,0 +1,298 @@
+/* cluster database create and remove: run the commands that an administrator would use, and print them. */
+#include <signal.h>
+#include <stdio.h>
+
+#include "cmd/common/client.h"
+#include "cmd/common/view.h"
+#include "cmd/databases/database.h"
+#include "cmd/groups/address_check.h"
+#include "cmd/groups/steps.h"
+
+enum { OPT_ADDRESS = '3', OPT_PORT = '4', OPT_ONLY_PRINT = '5', OPT_READERS = '6', OPT_ADOPT = '8' };
+
+static const struct engine {
+	const char *name, *type, *data_dir; /* the name of the database follows data_dir */
+} engines[] = {
+	{ "postgresql", "PARHELION.postgresql_replica", "/var/lib/postgresql/cluster/" },
+};
+
+struct plan {
+	const struct cmdline *line;
+	const struct engine *engine;
+	const char *name, *first;
+	char *group, *instances_group, *readers_group, *role, *address, *readers_address;
+	char *nodes, *settings;
+	size_t node_count;
+	struct strlist made; /* groups, in the order of their creation */
+};
+
+static void plan_init(struct plan *p, const struct cmdline *line)
+{
+	const char *name = line->operands.v[0];
+
+	*p = (struct plan){ .line = line, .name = name, .group = xasprintf("%s-rg", name),
+			    .instances_group = xasprintf("%s-instances-rg", name),
+			    .readers_group = xasprintf("%s-readers-rg", name), .role = xasprintf("%s-primary", name),
+			    .address = xasprintf("%s-ip", name), .readers_address = xasprintf("%s-readers-ip", name) };
+}
+
+static void plan_done(struct plan *p)
+{
+	free(p->group);
+	free(p->instances_group);
+	free(p->readers_group);
+	free(p->role);
+	free(p->address);
+	free(p->readers_address);
+	free(p->nodes);
+	free(p->settings);
+	strlist_done(&p->made);
+}
+
+/* ---- checks before the first step ---- */
+
+static int choose_nodes(struct plan *p, const struct status_reply *status, const char *what)
+{
+	_cleanup_(strlist_done) struct strlist given = { 0 }, nodes = { 0 };
+	const char *adopted = cmdline_get(p->line, OPT_ADOPT);
+
+	if (cmdline_has(p->line, 'n') && cmdline_list(p->line, 'n', &given) < 0)
+		return EXIT_USAGE;
+	FOR_ALL(node, status->nodes)
+		if (!cmdline_has(p->line, 'n'))
+			strlist_add(&given, node->name);
+	FOR_ALL(name, given) {
+		const struct node_status *node = node_find(&status->nodes, name);
+		_cleanup_free_ char *why = xasprintf(node ? "%s is not a member now; start it, or leave it out with -n"
+							  : "there is no node %s",
+						     name);
+
+		if (!node || !node->member)
+			return command_failed(p->line, node ? EXIT_STATE : EXIT_NO_OBJECT, what, why);
+		if (adopted ? node == node_find(&status->nodes, adopted) : !p->first)
+			p->first = node->name;
+		strlist_add(&nodes, node->name);
+	}
+	p->nodes = strlist_join(&nodes, ",");
+	p->node_count = nodes.n;
+	if (nodes.n < 2)
+		return command_failed(p->line, EXIT_INVALID, what, "a replicated database needs two nodes at least");
+	return p->first ? EXIT_OK : command_failed(p->line, EXIT_INVALID, what, "--adopt must name one of its nodes");
+}
+
+static int check_plan(struct plan *p, const struct objects *objects)
+{
+	const char *const groups[] = { p->group, p->instances_group, p->readers_group };
+	const char *const hosts[] = { cmdline_get(p->line, OPT_ADDRESS), cmdline_get(p->line, OPT_READERS) };
+	_cleanup_free_ char *what = xasprintf("create database %s", p->name);
+	struct err err = { 0 };
+
+	for (size_t i = 0; i < ARRAY_SIZE(engines); i++)
+		if (strieq(engines[i].name, cmdline_get(p->line, 't') ?: engines[0].name))
+			p->engine = &engines[i];
+	if (!p->engine)
+		return command_usage(p->line, "there is no kind of database \"%s\"", cmdline_get(p->line, 't'));
+	if (cmdline_has(p->line, OPT_ADOPT) && !cmdline_has(p->line, 'd'))
+		return command_usage(p->line, "--adopt needs --data-dir, the directory of the database");
+	for (size_t i = 0; i < ARRAY_SIZE(groups); i++) {
+		_cleanup_free_ char *why = xasprintf("there is already a resource group %s", groups[i]);
+
+		if (*group_config(objects, groups[i])->name)
+			return command_failed(p->line, EXIT_EXISTS, what, why);
+	}
+	for (size_t i = 0; i < ARRAY_SIZE(hosts) && cmdline_has(p->line, OPT_ONLY_PRINT); i++)
+		if (hosts[i] && address_check(hosts[i], !cmdline_has(p->line, 'n'), &err) < 0)
+			return command_failed(p->line, EXIT_INVALID, what, err.text);
+	return choose_nodes(p, objects->status, what) ?: database_settings(p->line, "", &p->settings);
+}
+
+/* ---- the steps; each returns the exit code of its command ---- */
+
+static int run_words(const struct plan *p, struct strlist *words, const char *name)
+{
+	strlist_add(words, name);
+	return step_run(p->line, words);
+}
+
+static void add_option(struct strlist *words, const char *option, const char *value)
+{
+	strlist_add(words, option);
+	strlist_add(words, value);
+}
+
+static int make_group(struct plan *p, struct strlist *words, const char *name)
+{
+	int code;
+
+	add_option(words, "-n", p->nodes);
+	code = run_words(p, words, name);
+	if (code == 0)
+		strlist_add(&p->made, name);
+	return code;
+}
+
+static int make_address(const struct plan *p, const char *command, const char *group, char option, const char *name)
+{
+	struct strlist words = { 0 };
+
+	step_words(&words, command);
+	add_option(&words, "-g", group);
+	add_option(&words, "-h", cmdline_get(p->line, option));
+	return run_words(p, &words, name);
+}
+
+static int make_readers(struct plan *p)
+{
+	struct strlist words = { 0 };
+
+	if (!cmdline_has(p->line, OPT_READERS))
+		return 0;
+	step_words(&words, "clresourcegroup create");
+	return make_group(p, &words, p->readers_group)
+		       ?: make_address(p, "clressharedaddress create", p->readers_group, OPT_READERS, p->readers_address);
+}
+
+static int make_instances_group(struct plan *p)
+{
+	_cleanup_free_ char *count = xasprintf("%zu", p->node_count);
+	struct strlist words = { 0 };
+
+	step_words(&words, "clresourcegroup create");
+	step_property(&words, "RG_mode", "Scalable");
+	step_property(&words, "Maximum_primaries", count);
+	step_property(&words, "Desired_primaries", count);
+	if (cmdline_has(p->line, OPT_READERS))
+		step_property(&words, "RG_dependencies", p->readers_group);
+	return make_group(p, &words, p->instances_group);
+}
+
+static int make_instances(struct plan *p)
+{
+	const struct cmdline *line = p->line;
+	_cleanup_free_ char *dir = cmdline_has(line, 'd') ? xstrdup(cmdline_get(line, 'd'))
+							  : xasprintf("%s%s", p->engine->data_dir, p->name);
+	_cleanup_free_ char *port = xasprintf("%s/tcp", cmdline_get(line, OPT_PORT) ?: "");
+	struct strlist words = { 0 };
+
+	while (strlen(dir) > 1 && text_ends_with(dir, "/"))
+		dir[strlen(dir) - 1] = '\0';
+	step_words(&words, "clresource create");
+	add_option(&words, "-g", p->instances_group);
+	add_option(&words, "-t", p->engine->type);
+	step_property(&words, "Role", p->role);
+	step_property(&words, "Data_dir", dir);
+	step_property(&words, "First_node", p->first);
+	if (cmdline_has(line, OPT_ADOPT))
+		step_property(&words, "Adopt", "TRUE");
+	if (cmdline_has(line, OPT_PORT))
+		step_property(&words, "Port_list", port);
+	if (*p->settings)
+		step_property(&words, "Settings", p->settings);
+	if (cmdline_has(line, OPT_READERS)) {
+		step_property(&words, "Scalable", "TRUE");
+		step_property(&words, "Network_resources_used", p->readers_address);
+	}
+	FOR_ALL(property, line->values['p'])
+		add_option(&words, "-p", property);
+	return run_words(p, &words, p->name);
+}
+
+static int make_role(struct plan *p)
+{
+	_cleanup_free_ char *affinity = xasprintf("++%s", p->instances_group);
+	struct strlist words = { 0 };
+	int code;
+
+	step_words(&words, "clresourcegroup create -p Pingpong_interval=60");
+	step_property(&words, "RG_affinities", affinity);
+	code = make_group(p, &words, p->group)
+		       ?: make_address(p, "clreslogicalhostname create", p->group, OPT_ADDRESS, p->address);
+	if (code)
+		return code;
+	step_words(&words, "clresource create -t " PRIMARY_TYPE);
+	add_option(&words, "-g", p->group);
+	step_property(&words, "Instances", p->name);
+	step_property(&words, "Resource_dependencies", p->name);
+	return run_words(p, &words, p->role);
+}
+
+static int configure(struct plan *p, const struct objects *objects)
+{
+	const char *const types[] = { p->engine->type, PRIMARY_TYPE };
+	sigset_t before;
+	int code = 0;
+
+	(void)sigprocmask(SIG_BLOCK, NULL, &before);
+	client_finish_steps();
+	for (size_t i = 0; i < ARRAY_SIZE(types); i++)
+		if (code == 0 && !types_fitting(objects, types[i]))
+			code = step_on(p->line, "clresourcetype register", types[i]);
+	code = code ?: make_readers(p) ?: make_instances_group(p) ?: make_instances(p) ?: make_role(p);
+	if (code && p->made.n)
+		(void)printf("This step failed, so the earlier ones are undone:\n");
+	for (size_t i = p->made.n; code && i-- > 0;)
+		(void)step_on(p->line, "clresourcegroup delete -F", p->made.v[i]);
+	(void)sigprocmask(SIG_SETMASK, &before, NULL);
+	return code;
+}
+
+/* The first election waits until the first node has made the database. */
+static int start(const struct plan *p)
+{
+	int code = 0;
+
+	for (size_t i = 0; i + 1 < p->made.n && code == 0; i++)
+		code = step_on(p->line, "clresourcegroup online -eM", p->made.v[i]);
+	if (code == 0 && !cmdline_has(p->line, OPT_ONLY_PRINT))
+		code = database_await_data(p->line, p->first) ? 1 : 0;
+	return code ?: step_on(p->line, "clresourcegroup online -eM", p->group)
+			       ?: step_on(p->line, "clresource set -p First_node= -p Adopt=FALSE", p->name);
+}
+
+int cluster_database_create(const struct cmdline *line)
+{
+	_cleanup_(objects_done) struct objects objects = { 0 };
+	_cleanup_(plan_done) struct plan p;
+	int code, r = objects_read(line, &objects);
+
+	plan_init(&p, line);
+	r = r ?: check_plan(&p, &objects);
+	if (r != EXIT_OK)
+		return r;
+	code = configure(&p, &objects);
+	if (code)
+		return EXIT_NUMBER + code;
+	code = start(&p);
+	if (code)
+		(void)fprintf(stderr,
+			      "The database is configured, but it has no primary.  See: cluster database status %s.  Fix "
+			      "the problem, then run: clresourcegroup online -eM %s; or: cluster database remove %s.\n",
+			      p.name, p.group, p.name);
+	if (code || cmdline_has(line, OPT_ONLY_PRINT))
+		return EXIT_NUMBER + code;
+	r = database_await_replicas(line, NULL);
+	if (r == EXIT_OK)
+		(void)printf("Database %s is ready at %s; its primary is %s.\n", p.name, cmdline_get(line, OPT_ADDRESS),
+			     p.first);
+	return r;
+}
+
+int cluster_database_remove(const struct cmdline *line)
+{
+	_cleanup_(objects_done) struct objects objects = { 0 };
+	_cleanup_(plan_done) struct plan p;
+	struct database db;
+	int code, r = database_read(line, "remove", &objects, &db);
+
+	plan_init(&p, line);
+	if (r != EXIT_OK)
+		return r;
+	code = step_on(line, "clresourcegroup delete -F", db.role_config->group)
+		       ?: step_on(line, "clresourcegroup delete -F", db.config->group);
+	if (code == 0 && *resource_config(&objects, p.readers_address)->name)
+		code = step_on(line, "clresourcegroup delete -F", p.readers_group);
+	if (code == 0 && !cmdline_has(line, OPT_ONLY_PRINT))
+		(void)printf("The data stay in %s on each node%s%s.\n", resource_prop(db.config, "Data_dir")->value,
+			     db.primary ? "; the last primary was " : "", db.primary ?: "");
+	return EXIT_NUMBER + code;
+}

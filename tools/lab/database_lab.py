@@ -1,0 +1,131 @@
+"""A replicated PostgreSQL in a lab, and clients that commit all the time; for the demo, tests and benchmarks."""
+import json
+import os
+import subprocess
+import threading
+import time
+from typing import Any, Callable, NamedTuple, TypeVar
+
+from cluster_lab import Cluster
+from clusterlab_lib import Lab, LabError
+
+T = TypeVar("T")
+WRITER = os.path.join(os.path.dirname(os.path.abspath(__file__)), "database_writer.py")
+NO_DEBIAN_SERVER = 'for f in /etc/postgresql/*/*/start.conf; do [ ! -e "$f" ] || echo disabled >"$f"; done'
+SCHEMA = ("create role writer login password 'secret'; create table rows (n bigint primary key);"
+          "grant all on rows to writer; grant create on schema public to writer")
+SMALL = ("-s", "shared_buffers=32MB", "-s", "wal_keep_size=128MB")
+
+
+def until(what: Callable[[], T | None], why: Callable[[], str], timeout: float = 60.0) -> T:
+    deadline = time.monotonic() + timeout
+    while not (result := what()):
+        if time.monotonic() > deadline:
+            raise LabError(f"not within {timeout:.0f} s: {why()}")
+        time.sleep(0.05)
+    return result
+
+
+def client_sql(lab: Lab, host: str, sql: str) -> str:
+    done = lab.exec("client1", "env", "PGPASSWORD=secret", "PGCONNECT_TIMEOUT=5", "psql", "-XAtq", "-h", host,
+                    "-U", "writer", "postgres", "-c", sql, check=True)
+    return str(done.stdout).strip()
+
+
+class Commit(NamedTuple):
+    number: int
+    timeline: int
+    began: float
+    ended: float
+
+
+class Writer:
+    """Runs database_writer.py on the client of the lab."""
+    count = 0
+
+    def __init__(self, lab: Lab, host: str, retry_ms: int = 10, pause_ms: int = 2) -> None:
+        Writer.count += 1
+        self.commits: list[Commit] = []
+        with open(WRITER, encoding="utf-8") as program:
+            self.process = lab.popen("client1", "/usr/bin/python3", "-c", program.read(), host,
+                                     str(Writer.count * 10**9), str(retry_ms), str(pause_ms),
+                                     stdout=subprocess.PIPE, text=True)
+        self.reader = threading.Thread(target=self.read, daemon=True)
+        self.reader.start()
+
+    def read(self) -> None:
+        for words in (line.split() for line in self.process.stdout if line.endswith("\n")):
+            self.commits.append(Commit(int(words[0]), int(words[1]), float(words[2]), float(words[3])))
+
+    def commit_after(self, moment: float, timeline: int = 0, timeout: float = 60.0) -> Commit:
+        """The first one that began after the moment, on a later timeline than the given one."""
+        def first() -> Commit | None:
+            found = None
+            for commit in reversed(self.commits):
+                if commit.ended <= moment:
+                    break
+                found = commit if commit.began > moment and commit.timeline > timeline else found
+            return found
+        return until(first, lambda: "a commit", timeout)
+
+    def gap_before(self, commit: Commit) -> float:
+        """Seconds since the last commit of an earlier timeline."""
+        return commit.ended - max(c.ended for c in self.commits if c.timeline < commit.timeline)
+
+    def stop(self) -> None:
+        self.process.terminate()
+        self.process.wait()
+        self.reader.join()
+
+
+class Database:
+    def __init__(self, cluster: Cluster, name: str = "db", address: str = "app1") -> None:
+        self.cluster, self.lab, self.name, self.address = cluster, cluster.lab, name, address
+        self.data_dir = f"/var/lib/postgresql/cluster/{name}"
+
+    def create(self, *options: str) -> str:
+        for node in self.cluster.nodes():
+            self.lab.sh(node, NO_DEBIAN_SERVER)
+        done = self.command("create", "--address", self.address, *SMALL, *options)
+        self.sql(self.settle(), SCHEMA)
+        return str(done.stdout)
+
+    def member(self) -> str:
+        return next(n for n in self.cluster.nodes() if self.lab.status(n).state == "up")
+
+    def command(self, *words: str, check: bool = True) -> Any:
+        return self.cluster.cmd(self.member(), "cluster", "database", *words, self.name, check=check, timeout=300)
+
+    def sql(self, node: str, sql: str) -> str:
+        return str(self.lab.exec(node, "runuser", "-u", "postgres", "--", "env", "-C", "/", "psql", "-XAtq",
+                                 "-v", "ON_ERROR_STOP=1", "-c", sql, check=True).stdout).strip()
+
+    def status(self) -> dict[str, Any]:
+        done = self.command("status", "--json", check=False)
+        return dict(json.loads(done.stdout)[0]) if done.returncode == 0 else {}
+
+    def values(self, node: str) -> dict[str, str]:
+        return next((dict(i.get("values", {})) for i in self.status().get("instances", []) if i["node"] == node), {})
+
+    def story(self) -> str:
+        return str(self.command("status", check=False).stdout +
+                   self.cluster.cmd(self.member(), "clrg", "explain", f"{self.name}-rg").stdout)
+
+    def settled_primary(self, nodes: list[str]) -> str | None:
+        status = self.status()
+        election, primary = status.get("election", {}), status.get("primary")
+        values = {i["node"]: i.get("values", {}) for i in status.get("instances", [])}
+        if primary not in nodes or election.get("primary") != primary:
+            return None
+        roles = all(values[n].get("role") == ("primary" if n == primary else "replica") and
+                    values[n].get("term") == str(election["term"]) for n in nodes)
+        return primary if roles and set(election["record"]["members"]) == set(nodes) - {primary} else None
+
+    def settle(self, nodes: list[str] | None = None, timeout: float = 90.0) -> str:
+        """Waits until one of the nodes is the primary, and its record has just the others.  Returns it."""
+        return until(lambda: self.settled_primary(nodes or self.cluster.nodes()), self.story, timeout)
+
+    def lost(self, *writers: Writer) -> set[int]:
+        """The acknowledged rows that the database does not have."""
+        acknowledged = {commit.number for writer in writers for commit in list(writer.commits)}
+        return acknowledged - set(map(int, client_sql(self.lab, self.address, "select n from rows").split()))

@@ -1,0 +1,100 @@
+#!/usr/bin/python3
+"""Commits numbered rows to PostgreSQL without a pause, and prints each one that was acknowledged.
+
+    database_writer.py HOST FIRST_NUMBER RETRY_MS [PAUSE_MS]
+
+A line has: number, timeline, and when the commit began and ended (CLOCK_MONOTONIC).  A dead machine closes no
+connection, so after RETRY_MS without an answer the writer opens another one.  Old connections stay open: a
+primary that should be dead gets its chance to answer.
+"""
+import itertools
+import select
+import sys
+import time
+from typing import Any
+
+import psycopg2
+import psycopg2.extensions as pq
+
+INSERT = "insert into rows values (%s) returning substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8)"
+SESSIONS_MAX = 30
+PATIENCE_S = 0.3        # for a server that has taken the connection
+
+
+class Session:
+    def __init__(self, host: str) -> None:
+        self.connection: Any = psycopg2.connect(host=host, user="writer", password="secret", dbname="postgres",
+                                                sslmode="disable", gssencmode="disable", async_=True)
+        self.waits_for = pq.POLL_WRITE
+        self.reached = False
+        self.cursor: Any = None
+        self.number, self.began = 0, 0.0
+
+    def fileno(self) -> int:
+        return int(self.connection.fileno())
+
+
+class Writer:
+    def __init__(self, host: str, first: int, retry_s: float, pause_s: float) -> None:
+        self.host, self.numbers, self.retry_s, self.pause_s = host, itertools.count(first), retry_s, pause_s
+        self.sessions: list[Session] = []
+        self.retry_at = 0.0
+
+    def drop(self, session: Session) -> None:
+        self.sessions.remove(session)
+        session.connection.close()
+
+    def acknowledged(self, session: Session) -> None:
+        now = time.monotonic()
+        print(session.number, int(session.cursor.fetchone()[0], 16), session.began, now, flush=True)
+        self.retry_at = now + self.pause_s + 3 * self.retry_s
+        for other in [s for s in self.sessions if not s.cursor]:
+            self.drop(other)
+        time.sleep(self.pause_s)
+
+    def advance(self, session: Session) -> None:
+        session.waits_for = session.connection.poll()
+        if not session.reached:
+            session.reached, self.retry_at = True, time.monotonic() + PATIENCE_S
+        if session.waits_for != pq.POLL_OK:
+            return
+        if session.cursor:
+            self.acknowledged(session)
+            if session is not self.sessions[-1]:
+                self.drop(session)
+                return
+        session.cursor, session.number = session.connection.cursor(), next(self.numbers)
+        session.began = time.monotonic()
+        session.cursor.execute(INSERT, (session.number,))
+        session.waits_for = pq.POLL_READ
+
+    def step(self) -> None:
+        if time.monotonic() >= self.retry_at:
+            self.retry_at = time.monotonic() + self.retry_s
+            if len(self.sessions) >= SESSIONS_MAX:
+                self.drop(next((s for s in self.sessions if not s.cursor), self.sessions[0]))
+            try:
+                self.sessions.append(Session(self.host))
+            except psycopg2.Error:
+                pass
+        ready = select.select([s for s in self.sessions if s.waits_for == pq.POLL_READ],
+                              [s for s in self.sessions if s.waits_for == pq.POLL_WRITE], [],
+                              max(0.0, self.retry_at - time.monotonic()))
+        for session in ready[0] + ready[1]:
+            try:
+                if session in self.sessions:
+                    self.advance(session)
+            except psycopg2.Error:
+                self.drop(session)
+                self.retry_at = min(self.retry_at, time.monotonic() + self.retry_s)
+
+
+def main() -> None:
+    pause_ms = float(sys.argv[4]) if len(sys.argv) > 4 else 0.0
+    writer = Writer(sys.argv[1], int(sys.argv[2]), float(sys.argv[3]) / 1000, pause_ms / 1000)
+    while True:
+        writer.step()
+
+
+if __name__ == "__main__":
+    main()

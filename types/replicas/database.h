@@ -1,0 +1,155 @@
+/* What the keeper needs from a database, and what it offers.  README.md has the design.
+ * Functions that return int: 0 or more, or a negative errno with the reason in err. */
+#pragma once
+#include <sys/types.h>
+
+#include "api/lib/method.h"
+#include "base/buf.h"
+#include "base/json.h"
+#include "base/nodeset.h"
+
+#define REPLICATION_USER "parhelion"
+
+/* The end of the log of an instance.  Of two positions with the same `major`, the lower one is a part of the
+ * higher one.  A later term writes a higher `major`.  `minor` rises with the log, also from term to term. */
+struct log_position {
+	uint64_t major, minor;
+	char text[96]; /* for people */
+};
+
+/* The data directory, whether the server runs or not. */
+struct data_facts {
+	bool exists;	   /* the directory is not empty */
+	char identity[64]; /* the same in all copies of a database; "": there is none */
+	uint64_t progress; /* never falls, unless older files are put back; it is on the disk */
+	bool is_backup;
+};
+
+/* What a node knows about its data beyond a reboot.  It is not in the data directory, which a backup replaces. */
+struct memory {
+	enum { DATA_BROKEN, DATA_BEHIND, DATA_COMPLETE } state; /* only complete data count in elections */
+	char identity[64];
+	uint64_t progress;
+	int64_t major_offset; /* `major` of a term, less that term */
+};
+
+/* A resource of the instances, on this node. */
+struct instance {
+	struct method *m;
+	const struct database *db;
+	char *run_dir, *data_dir, *user, *log_path;
+	uid_t uid;
+	gid_t gid;
+	int port;
+	uint32_t self;
+	char *names[NODE_ID_MAX + 1], *private_names[NODE_ID_MAX + 1];
+	char secret[65]; /* password of REPLICATION_USER */
+	struct memory memory;
+	pid_t server;	  /* 0: none runs */
+	int interrupt_fd; /* a wait for a database ends with -EINTR when this is readable; -1: it does not */
+	bool needs_restart;
+};
+
+/* As the primary sees them. */
+struct replicas {
+	uint64_t major, flushed; /* its own log */
+	nodeset streaming;	 /* complete, and able to acknowledge */
+	uint64_t has[NODE_ID_MAX + 1];
+	bool waits_as_told; /* false: somebody has changed that setting, and it is being put back */
+};
+
+/* As a replica sees its primary. */
+struct upstream {
+	bool ready, streaming; /* it answers clients; it gets the log */
+	uint64_t major, flushed;
+	uint64_t lag; /* bytes that it has not applied */
+};
+
+enum fit { FIT_FOLLOWS, FIT_DIVERGED, FIT_DIVERGED_FAR, FIT_TOO_OLD };
+struct comparison {
+	enum fit fit; /* DIVERGED: a rewind may help; DIVERGED_FAR, TOO_OLD: only a new copy does */
+	struct log_position primary, own;
+	uint64_t fork; /* `minor` of the last common position */
+	char identity[64]; /* of the database of the primary */
+};
+
+/* Child processes; exit status 0 means success.  KEEP saves the diverged part of the log. */
+enum job { JOB_NONE, JOB_CREATE, JOB_KEEP, JOB_REWIND, JOB_COPY };
+
+struct database {
+	const char *error_marks[3]; /* a line of the log with one of these explains a failure */
+	int (*validate)(struct instance *in, struct err *err);
+	int (*inspect)(struct instance *in, struct data_facts *ret, struct err *err);
+	/* JOB_CREATE also takes over data that exist.  For the other jobs `with` is the last comparison. */
+	pid_t (*begin_job)(struct instance *in, enum job job, uint32_t primary, const struct comparison *with,
+			   struct err *err);
+	int (*copied_percent)(struct instance *in, uint32_t primary); /* -1: unknown */
+
+	/* Always as a replica that follows nobody.  failed: the last start has. */
+	pid_t (*start)(struct instance *in, bool failed, struct err *err);
+	/* Called until the server has ended.  A primary first sends its log to the replicas. */
+	void (*stop)(struct instance *in, int64_t waited_ms);
+	void (*ended)(struct instance *in);
+	/* Makes changed properties and files known to the server, and sets needs_restart.  Called often. */
+	int (*configure)(struct instance *in, struct err *err);
+
+	/* When it returns, the server gets and acknowledges nothing until the next follow(). */
+	int (*disconnect)(struct instance *in, struct err *err);
+	/* After disconnect(), or without a server.  All of that log is on the disk, and promote() keeps it. */
+	int (*position)(struct instance *in, struct log_position *ret, struct err *err);
+	/* own false: the data are not compared.  Fails unless the other node is a primary. */
+	int (*compare)(struct instance *in, uint32_t primary, bool own, struct comparison *ret, struct err *err);
+	/* Unless the data are complete, the primary must not count this replica. */
+	int (*follow)(struct instance *in, uint32_t primary, struct err *err);
+	int (*look_upstream)(struct instance *in, struct upstream *ret, struct err *err);
+
+	/* From the first commit on it waits for one of `set`.  -ENODATA: a part of the log up to `from` is lost. */
+	int (*promote)(struct instance *in, const struct log_position *from, uint64_t major, nodeset set,
+		       int64_t end_ms, struct err *err);
+	/* Commits shall wait for one of these nodes; 0: for none. */
+	int (*wait_for)(struct instance *in, nodeset set, struct err *err);
+	/* 1: no commit is acknowledged any more by an earlier setting; 0: not yet. */
+	int (*waits_for)(struct instance *in, nodeset set, struct err *err);
+	int (*look_at_replicas)(struct instance *in, struct replicas *ret, struct err *err);
+	/* Makes the next stop short, while clients are still served. */
+	void (*prepare_stop)(struct instance *in, int64_t end_ms);
+};
+
+/* The main() of a database: its methods, and the keeper. */
+int replica_main(const struct database *db, int argc, char **argv);
+
+/* ---- instance.c ---- */
+
+int instance_init(struct instance *in, struct method *m, const struct database *db, struct err *err);
+void instance_done(struct instance *in);
+int instance_load_nodes(struct instance *in, struct err *err);
+uint32_t instance_node(const struct instance *in, const char *name); /* 0: unknown */
+char *instance_host(const struct instance *in, uint32_t node);	     /* for replication; caller frees */
+/* The property Settings, "name=value;name=value", as an object; caller decrefs. */
+int instance_settings(const struct instance *in, json_t **ret, struct err *err);
+/* Writes a file of run_dir that only the user of the database can read.  1: its text is new. */
+int instance_write(const struct instance *in, const char *name, const char *text, struct err *err);
+
+/* Until the end of the block, this process has the rights of the user of the database, who can put links into
+ * its directories. */
+#define AS_USER(in) _cleanup_(instance_as_root) _unused_ bool was_root_ = instance_as_user(in)
+bool instance_as_user(const struct instance *in);
+void instance_as_root(const bool *was_root);
+
+/* Starts a program as that user, with its output in the log.  It gets `death_signal` when the keeper ends.
+ * env: more variables, or NULL. */
+pid_t instance_spawn(const struct instance *in, const char *const argv[], const char *const env[],
+		     int death_signal, struct err *err);
+/* Runs a program as that user.  Returns its exit status; *ret_output has stdout and stderr; caller frees. */
+int instance_run(const struct instance *in, const char *const argv[], char **ret_output, struct err *err);
+
+/* ---- server.c ---- */
+
+int server_start(struct instance *in, bool failed, struct err *err);
+/* Kills it at end_ms. */
+void server_stop(struct instance *in, int64_t end_ms);
+/* Waits at most so long for its end.  Then no process of it is left. */
+bool server_has_ended(struct instance *in, int wait_ms);
+/* The last line of the log that explains a failure; caller frees. */
+char *server_last_error(const struct instance *in);
+void server_limit_log(const struct instance *in);

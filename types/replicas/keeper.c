@@ -1,0 +1,256 @@
+/* The loop of the keeper, and the life of its server. */
+#include "replicas/keeper.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <poll.h>
+#include <signal.h>
+#include <sys/pidfd.h>
+#include <sys/prctl.h>
+
+#include "api/lib/ask.h"
+#include "base/clock.h"
+#include "base/log.h"
+#include "replicas/control.h"
+
+#define LOOK_MS		  250
+#define HURRY_LOOK_MS	  5
+#define HURRY_MS	  1500
+#define CHORES_MS	  2000
+#define GOOD_RUN_MS	  10000 /* a server that ends earlier has failed to start */
+#define LONGEST_PAUSE_MS  30000
+#define CLUSTER_ANSWER_MS 2000
+
+void keeper_hurry(struct keeper *k)
+{
+	k->hurry_until_ms = monotonic_ms() + HURRY_MS;
+}
+
+int keeper_look(struct keeper *k, struct err *err)
+{
+	struct instance *in = k->in;
+	_cleanup_json_ json_t *role = NULL;
+	json_t *params = ju_pack("{ss}", "resource", method_str(in->m, "Role", ""));
+	scha_err_t e = ask_cluster(ASK_CLUSTER("GetResource"), params, CLUSTER_ANSWER_MS, &role, err);
+	int r = e == SCHA_ERR_NOERR || e == SCHA_ERR_RSRC ? method_load(in->m, err) : -EIO;
+
+	if (r < 0)
+		return r;
+	shape_free(k->role);
+	k->role = get_resource_reply_read(role);
+	k->nodes = k->online = 0;
+	FOR_ALL(node, in->m->resource->nodes) {
+		uint32_t id = instance_node(in, node->node);
+
+		if (!id && instance_load_nodes(in, err) == 0)
+			id = instance_node(in, node->node);
+		k->nodes |= id ? node_bit(id) : 0;
+		k->online |= id && state_is_online(node->state) ? node_bit(id) : 0;
+	}
+	return 0;
+}
+
+bool keeper_is_first(const struct keeper *k)
+{
+	return !k->role->election.record.term &&
+	       instance_node(k->in, method_str(k->in->m, "First_node", "")) == k->in->self;
+}
+
+/* ---- elections ---- */
+
+/* The first election needs an answer of each node.  But an empty node must not win it. */
+static bool may_answer_empty(const struct keeper *k)
+{
+	bool other_has_data = *method_str(k->in->m, "First_node", "") && !keeper_is_first(k);
+
+	FOR_ALL(answer, k->role->election.answers)
+		other_has_data |= answer->major != 0;
+	return !k->role->election.record.term && other_has_data;
+}
+
+int keeper_position(struct keeper *k, char **ret_line, struct err *err)
+{
+	int r = keeper_look(k, err) ?: replica_disconnect(k, err);
+
+	if (r < 0)
+		return r;
+	k->promised = MAX(k->promised, k->role->election.term);
+	k->answer = (struct log_position){ 0 };
+	if (k->job.kind != JOB_NONE && k->job.kind != JOB_CREATE)
+		replica_end_job(k);
+	if (k->job.kind != JOB_NONE)
+		return err_set(err, -EBUSY, "the database is being created");
+	k->standing = memory_judge(k->in, err);
+	if (k->standing == STANDING_EMPTY && may_answer_empty(k)) {
+		*ret_line = xstrdup("position: 0 0 none (no data yet)");
+		return 0;
+	}
+	r = k->standing == STANDING_COMPLETE ? k->in->db->position(k->in, &k->answer, err) : -ENODATA;
+	if (r < 0) {
+		k->answer = (struct log_position){ 0 };
+		return r;
+	}
+	*ret_line = xasprintf("position: %" PRIu64 " %" PRIu64 " %s", k->answer.major, k->answer.minor,
+			      k->answer.text);
+	return 0;
+}
+
+/* ---- the server ---- */
+
+static void forget_server(struct keeper *k)
+{
+	k->primary.term = 0;
+	k->replica.node = 0;
+	k->replica.look = (struct upstream){ 0 };
+}
+
+void keeper_stop_server(struct keeper *k, int64_t end_ms)
+{
+	server_stop(k->in, end_ms);
+	forget_server(k);
+	k->started_ms = k->start_after_ms = 0;
+}
+
+static void pause_starts(struct keeper *k)
+{
+	int64_t pause_ms = k->failed_starts < 2 ? 0 : INT64_C(250) << MIN(k->failed_starts - 2, 8U);
+
+	k->start_after_ms = k->now_ms + MIN(pause_ms, (int64_t)LONGEST_PAUSE_MS);
+}
+
+static void notice_end(struct keeper *k)
+{
+	_cleanup_free_ char *why = NULL;
+
+	if (!k->started_ms || !server_has_ended(k->in, 0))
+		return;
+	why = server_last_error(k->in);
+	(void)err_set(&k->trouble, -ECHILD, "the server has ended: %s", why);
+	log_err("%s", k->trouble.text);
+	k->failed_starts = k->now_ms - k->started_ms < GOOD_RUN_MS ? k->failed_starts + 1 : 0;
+	k->started_ms = k->chores_ms = 0;
+	forget_server(k);
+	pause_starts(k);
+}
+
+static void start_server(struct keeper *k)
+{
+	if (k->in->server || k->job.kind != JOB_NONE || k->standing < STANDING_BEHIND ||
+	    k->now_ms < k->start_after_ms)
+		return;
+	if (server_start(k->in, k->failed_starts, &k->trouble) == 0) {
+		k->started_ms = k->now_ms;
+		return;
+	}
+	log_err("%s", k->trouble.text);
+	k->failed_starts++;
+	pause_starts(k);
+}
+
+static void do_chores(struct keeper *k)
+{
+	struct err err = { 0 };
+
+	if ((k->now_ms < k->chores_ms && k->configured == k->in->m->resource->seq) || k->job.kind != JOB_NONE)
+		return;
+	k->chores_ms = k->now_ms + CHORES_MS;
+	k->standing = memory_judge(k->in, &err);
+	if (k->standing < STANDING_BEHIND && k->standing != STANDING_EMPTY && !k->trouble.code)
+		k->trouble = err;
+	if (k->in->server && k->standing < (k->primary.term ? STANDING_COMPLETE : STANDING_BEHIND)) {
+		log_err("the server is killed: %s", err.text);
+		keeper_stop_server(k, 0);
+	}
+	err.code = 0;
+	if (k->in->server)
+		(void)k->in->db->configure(k->in, &err);
+	if (err.code != -EINTR) {
+		k->bad_settings = err;
+		k->configured = k->in->m->resource->seq;
+	}
+	server_limit_log(k->in);
+}
+
+/* ---- the loop ---- */
+
+static void step(struct keeper *k)
+{
+	struct err err = { 0 };
+
+	k->now_ms = monotonic_ms();
+	notice_end(k);
+	if (keeper_look(k, &err) < 0)
+		return;
+	do_chores(k);
+	primary_watch_role(k);
+	start_server(k);
+	if (k->primary.term)
+		primary_step(k);
+	else
+		replica_step(k);
+	status_publish(k);
+}
+
+/* False: the keeper ends. */
+static bool serve(struct keeper *k, struct control_request *request)
+{
+	_cleanup_free_ char *text = NULL;
+	bool stops = streq(request->what, "stop");
+	struct err err = { 0 };
+	int r = 0;
+
+	k->now_ms = monotonic_ms();
+	notice_end(k);
+	if (stops || streq(request->what, "demote") || streq(request->what, "position"))
+		primary_demote(k, request->end_ms);
+	if (streq(request->what, "position"))
+		r = keeper_position(k, &text, &err);
+	if (streq(request->what, "promote"))
+		r = primary_promote(k, request->end_ms, &err);
+	if (stops) {
+		replica_end_job(k);
+		keeper_stop_server(k, request->end_ms);
+		(void)memory_judge(k->in, NULL);
+	}
+	control_answer(request, r >= 0, r < 0 ? err.text : text ?: "");
+	if (r >= 0)
+		keeper_hurry(k);
+	return !stops;
+}
+
+static void wait_for_work(const struct keeper *k, int listener)
+{
+	pid_t child = k->in->server ?: k->job.pid;
+	_cleanup_close_ int ended = child ? pidfd_open(child, 0) : -1;
+	struct pollfd fds[] = { { .fd = listener, .events = POLLIN }, { .fd = ended, .events = POLLIN } };
+
+	(void)poll(fds, ARRAY_SIZE(fds), monotonic_ms() < k->hurry_until_ms ? HURRY_LOOK_MS : LOOK_MS);
+}
+
+int keeper_run(struct instance *in, struct err *err)
+{
+	const char *role = method_str(in->m, "Role", "");
+	struct keeper k = { .in = in, .role = get_resource_reply_read(NULL) };
+	_cleanup_close_ int lock = control_lock(role, true, err);
+	_cleanup_close_ int listener = lock < 0 ? lock : control_listen(role, err);
+	struct control_request request;
+
+	if (listener < 0)
+		return listener;
+	(void)signal(SIGPIPE, SIG_IGN);
+	(void)prctl(PR_SET_CHILD_SUBREAPER, 1);
+	memory_load(in);
+	keeper_hurry(&k);
+	for (bool runs = true; runs;) {
+		in->interrupt_fd = listener;
+		step(&k);
+		in->interrupt_fd = -1;
+		wait_for_work(&k, listener);
+		while (runs && control_accept(listener, &request))
+			runs = serve(&k, &request);
+	}
+	shape_free(k.role);
+	json_decref(k.told.values);
+	free(k.told.text);
+	return 0;
+}

@@ -1,0 +1,87 @@
+/* The keeper runs the database of one node, as the cluster says.  Private to this folder. */
+#pragma once
+#include "replicas/database.h"
+#include "replicas/memory.h"
+#include "replicas/waited_set.h"
+
+enum durability { DURABILITY_ALWAYS, DURABILITY_WHILE_POSSIBLE, DURABILITY_ASYNC };
+
+struct keeper {
+	struct instance *in;
+	const struct get_resource_reply *role; /* as of the last look at the cluster */
+	nodeset nodes, online;		       /* of the instances */
+	int standing;			       /* enum standing, or a negative errno */
+	struct err trouble;		       /* why the instance does not do its work; code 0: it does */
+	struct err bad_settings;
+	int64_t now_ms, chores_ms;
+	int64_t configured; /* generation of the properties that the server has */
+	int64_t hurry_until_ms; /* the cluster is changing, so the keeper looks often */
+
+	int64_t started_ms, start_after_ms;
+	unsigned failed_starts;
+
+	/* The last election that this node has answered.  It follows no primary of an earlier term. */
+	int64_t promised;
+	struct log_position answer; /* major 0: none, or the log has changed since */
+
+	struct {
+		enum job kind;
+		pid_t pid;
+		int percent;
+		int64_t term, after_ms;
+	} job;
+
+	struct {
+		uint32_t node; /* that the server follows; 0: none */
+		int64_t term;
+		int64_t copied_in; /* the term whose primary the data have come from; 0: not known */
+		int64_t seen_ms;   /* when it last got the log, or began to follow */
+		int64_t close_ms;  /* when it was last close enough for readers */
+		int64_t try_ms;
+		struct comparison compared;
+		struct upstream look;
+	} replica;
+
+	struct {
+		int64_t term; /* 0: this is not the primary */
+		int64_t last_term, answered_ms;
+		pid_t asker; /* asks the cluster to move the role */
+		int64_t ask_after_ms;
+		struct waited_set waited;
+		struct replicas look;
+		uint64_t had[NODE_ID_MAX + 1];
+		int64_t good_ms[NODE_ID_MAX + 1], dropped_ms[NODE_ID_MAX + 1];
+	} primary;
+
+	struct {
+		json_t *values;
+		char *text;
+		int64_t at_ms, differs_ms;
+		bool passing; /* the status is UNKNOWN, because the primary changes */
+	} told;
+};
+
+/* keeper.c */
+int keeper_run(struct instance *in, struct err *err); /* until the request "stop" */
+int keeper_look(struct keeper *k, struct err *err);   /* at the cluster */
+/* The line that the method Position prints; caller frees. */
+int keeper_position(struct keeper *k, char **ret_line, struct err *err);
+bool keeper_is_first(const struct keeper *k); /* this node brings the data, and has not been elected yet */
+void keeper_hurry(struct keeper *k);
+void keeper_stop_server(struct keeper *k, int64_t end_ms);
+
+/* keeper_replica.c */
+void replica_step(struct keeper *k);
+int replica_disconnect(struct keeper *k, struct err *err);
+void replica_end_job(struct keeper *k);
+
+/* keeper_primary.c */
+enum durability keeper_durability(const struct keeper *k);
+int primary_promote(struct keeper *k, int64_t end_ms, struct err *err);
+void primary_demote(struct keeper *k, int64_t end_ms);
+void primary_step(struct keeper *k);
+/* Asks the cluster to move the role if it is online here without a primary. */
+void primary_watch_role(struct keeper *k);
+
+/* keeper_status.c */
+void status_publish(struct keeper *k);

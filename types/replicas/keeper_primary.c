@@ -1,0 +1,324 @@
+/* The primary: its promotion, the replicas that its commits wait for, and its record. */
+#include <errno.h>
+#include <inttypes.h>
+#include <sys/wait.h>
+
+#include "api/lib/ask.h"
+#include "api/lib/scha_act.h"
+#include "base/clock.h"
+#include "base/log.h"
+#include "replicas/keeper.h"
+
+#define RECORD_MS	 5000 /* for a write of the record */
+#define ASYNC_RETURN_MS	 5000 /* a replica that lagged stays out of the record so long */
+#define ASK_AGAIN_MS	 3000 /* after the cluster has refused to move the role */
+#define STEPS_AT_A_TIME	 4
+#define MIB		 (UINT64_C(1) << 20)
+
+enum durability keeper_durability(const struct keeper *k)
+{
+	const char *word = method_str(k->in->m, "Durability", "");
+
+	return strieq(word, "ALWAYS")  ? DURABILITY_ALWAYS
+	       : strieq(word, "ASYNC") ? DURABILITY_ASYNC
+				       : DURABILITY_WHILE_POSSIBLE;
+}
+
+static nodeset others(const struct keeper *k)
+{
+	return k->nodes & ~node_bit(k->in->self);
+}
+
+/* ---- the record ---- */
+
+static void read_record(struct keeper *k)
+{
+	const struct election_record *record = &k->role->election.record;
+	struct waited_set *waited = &k->primary.waited;
+
+	waited->record = 0;
+	FOR_ALL(name, record->members) {
+		uint32_t id = instance_node(k->in, name);
+
+		waited->record |= id ? node_bit(id) : 0;
+		waited->unsure |= !id;
+	}
+	waited->unsure |= record->acks > 1;
+}
+
+static int write_record(struct keeper *k, nodeset members)
+{
+	json_t *nodes = json_array(), *request;
+	struct err err = { 0 };
+
+	FOR_EACH_NODE(id, members)
+		ju_push(nodes, ju_string(k->in->names[id]));
+	request = ju_pack("{ss,ss,sI,sI,so,si}", "op", "record_write", "rs", k->role->name, "term",
+			  (json_int_t)k->primary.term, "base", (json_int_t)k->role->election.record.serial,
+			  "nodes", nodes, "acks", members ? 1 : 0);
+	k->primary.waited.unsure = true;
+	if (ask_cluster(ASK_CLUSTER("Request"),
+			ju_pack("{so,ss}", "request", request, "cmd", "change the replicas of the primary"),
+			RECORD_MS, NULL, &err) != SCHA_ERR_NOERR ||
+	    keeper_look(k, &err) < 0) {
+		k->hurry_until_ms = 0;
+		return err_set(&k->trouble, -EIO, "cannot change the record of the replicas: %s", err.text);
+	}
+	k->primary.waited.unsure = false;
+	read_record(k);
+	return 0;
+}
+
+/* ---- which replicas count ---- */
+
+/* A replica is good while it has all of the log, or gets more of it. */
+static void judge_replicas(struct keeper *k)
+{
+	const struct replicas *look = &k->primary.look;
+
+	FOR_EACH_NODE(id, look->streaming) {
+		if (look->has[id] >= look->flushed || look->has[id] > k->primary.had[id])
+			k->primary.good_ms[id] = k->now_ms;
+		k->primary.had[id] = look->has[id];
+	}
+}
+
+static nodeset good_replicas(const struct keeper *k)
+{
+	int64_t timeout_ms = method_int(k->in->m, "Replica_timeout", 0) * 1000;
+	nodeset good = 0;
+
+	FOR_EACH_NODE(id, others(k) & k->online & (k->primary.look.streaming | k->primary.waited.database))
+		good |= k->now_ms - k->primary.good_ms[id] < timeout_ms ? node_bit(id) : 0;
+	return good;
+}
+
+static nodeset wanted_set(const struct keeper *k)
+{
+	nodeset good = good_replicas(k);
+
+	if (good || keeper_durability(k) != DURABILITY_ALWAYS)
+		return good;
+	return k->primary.waited.database ?: others(k) ?: node_bit(k->in->self);
+}
+
+static int tell_database(struct keeper *k, nodeset set)
+{
+	int r = k->in->db->wait_for(k->in, set, &k->trouble);
+
+	k->primary.waited.marked = false;
+	if (r == 0)
+		k->primary.waited.database = set;
+	return r;
+}
+
+/* Commits that did not wait for the new set were in the log before it came into force. */
+static int read_mark(struct keeper *k, nodeset set)
+{
+	struct instance *in = k->in;
+	struct err err = { 0 };
+
+	if (in->db->waits_for(in, set, &err) <= 0 || in->db->look_at_replicas(in, &k->primary.look, &err) < 0)
+		return -EAGAIN;
+	k->primary.waited.mark = k->primary.look.flushed;
+	k->primary.waited.marked = true;
+	return 0;
+}
+
+static void approach(struct keeper *k, nodeset wanted)
+{
+	int r = 0;
+
+	for (int i = 0; i < STEPS_AT_A_TIME && r == 0; i++) {
+		nodeset set;
+
+		switch (waited_next(&k->primary.waited, wanted, k->primary.look.has, &set)) {
+		case WAITED_WRITE_RECORD:
+			r = write_record(k, set);
+			break;
+		case WAITED_TELL_DATABASE:
+			r = tell_database(k, set);
+			if (k->primary.look.waits_as_told)
+				keeper_hurry(k);
+			break;
+		case WAITED_READ_MARK:
+			r = read_mark(k, set);
+			break;
+		case WAITED_NOTHING:
+			return;
+		}
+	}
+}
+
+/* Without waiting, the record names the replicas that lack at most Max_loss. */
+static void record_close_replicas(struct keeper *k)
+{
+	uint64_t limit = (uint64_t)method_int(k->in->m, "Max_loss", 0) * MIB;
+	const struct replicas *look = &k->primary.look;
+	struct waited_set *waited = &k->primary.waited;
+	nodeset close = 0;
+
+	FOR_EACH_NODE(id, others(k) & k->online & look->streaming)
+		if (look->has[id] + limit >= look->flushed &&
+		    (!k->primary.dropped_ms[id] || k->now_ms - k->primary.dropped_ms[id] > ASYNC_RETURN_MS))
+			close |= node_bit(id);
+		else if (nodeset_has(waited->record, id))
+			k->primary.dropped_ms[id] = k->now_ms;
+	if (waited->database)
+		(void)tell_database(k, 0);
+	if (waited->unsure || close != waited->record)
+		(void)write_record(k, close);
+}
+
+void primary_step(struct keeper *k)
+{
+	struct instance *in = k->in;
+	struct err err = { 0 };
+	int r = in->db->look_at_replicas(in, &k->primary.look, &err);
+
+	if (r == -EINTR)
+		return;
+	if (r < 0) {
+		k->trouble = err;
+		if (k->now_ms - k->primary.answered_ms > method_int(in->m, "Probe_timeout", 0) * 1000) {
+			log_err("the primary is killed, because it does not answer: %s", err.text);
+			keeper_stop_server(k, 0);
+		}
+		return;
+	}
+	k->trouble.code = 0;
+	k->primary.answered_ms = k->now_ms;
+	read_record(k);
+	judge_replicas(k);
+	if (!k->primary.look.waits_as_told) {
+		k->primary.waited.database = 0;
+		k->primary.waited.marked = false;
+	}
+	if (keeper_durability(k) == DURABILITY_ASYNC)
+		record_close_replicas(k);
+	else
+		approach(k, wanted_set(k));
+}
+
+/* ---- the role comes and goes ---- */
+
+static nodeset first_set(const struct keeper *k)
+{
+	nodeset answered = 0;
+
+	if (keeper_durability(k) == DURABILITY_ASYNC)
+		return 0;
+	if (k->primary.waited.record)
+		return k->primary.waited.record;
+	if (keeper_durability(k) == DURABILITY_ALWAYS)
+		return others(k) ?: node_bit(k->in->self);
+	FOR_ALL(answer, k->role->election.answers)
+		if (answer->major && instance_node(k->in, answer->node))
+			answered |= node_bit(instance_node(k->in, answer->node));
+	return answered & others(k) & k->online;
+}
+
+static int check_elected(struct keeper *k, struct err *err)
+{
+	const struct election *election = &k->role->election;
+
+	if (instance_node(k->in, election->primary) != k->in->self || election->term < k->promised)
+		return err_set(err, -EPERM, "this node was not elected");
+	if (election->term == k->primary.last_term)
+		return err_set(err, -EPERM, "each promotion needs an election of its own");
+	k->standing = memory_judge(k->in, err);
+	return k->standing == STANDING_COMPLETE && k->job.kind == JOB_NONE ? 0 : -ENODATA;
+}
+
+/* `major` follows from the term.  So it is new even if the last winner has left no trace on this node. */
+static int promote(struct keeper *k, int64_t end_ms, struct err *err)
+{
+	const struct election_record *record = &k->role->election.record;
+	const struct log_position from = { .major = (uint64_t)record->major, .minor = (uint64_t)record->minor };
+	struct instance *in = k->in;
+	struct memory memory = in->memory;
+	int r = 0;
+
+	if (record->term == 1 || memory.major_offset + record->term <= record->major) {
+		memory.major_offset = record->major + 1 - record->term;
+		r = memory_save(in, &memory, err);
+	}
+	if (r == 0 && !in->server) {
+		r = server_start(in, k->failed_starts, err);
+		k->started_ms = r == 0 ? k->now_ms : 0;
+	}
+	if (r < 0)
+		return r;
+	r = in->db->promote(in, &from, (uint64_t)(memory.major_offset + record->term), k->primary.waited.database,
+			    end_ms, err);
+	if (r < 0)
+		keeper_stop_server(k, 0);
+	if (r == -ENODATA)
+		(void)memory_set_state(in, DATA_BEHIND, NULL);
+	return r;
+}
+
+int primary_promote(struct keeper *k, int64_t end_ms, struct err *err)
+{
+	int r = keeper_look(k, err) ?: check_elected(k, err) ?: replica_disconnect(k, err);
+
+	if (r < 0)
+		return r;
+	memset(&k->primary, 0, sizeof k->primary);
+	k->primary.last_term = k->role->election.term;
+	k->answer = (struct log_position){ 0 };
+	read_record(k);
+	k->primary.waited.database = first_set(k);
+	r = promote(k, end_ms, err);
+	if (r < 0)
+		return r;
+	k->primary.term = k->primary.last_term;
+	k->primary.answered_ms = k->now_ms = monotonic_ms();
+	FOR_EACH_NODE(id, k->primary.waited.database)
+		k->primary.good_ms[id] = k->now_ms;
+	log_notice("this node is the primary of term %" PRId64, k->primary.term);
+	return 0;
+}
+
+/* If commits do not wait, only this node has them all.  Then the next election must ask it. */
+void primary_demote(struct keeper *k, int64_t end_ms)
+{
+	struct err err = { 0 };
+
+	if (!k->primary.term)
+		return;
+	k->in->db->prepare_stop(k->in, k->now_ms + (end_ms - k->now_ms) / 2);
+	if (keeper_durability(k) == DURABILITY_ASYNC && keeper_look(k, &err) == 0 && write_record(k, 0) < 0)
+		log_warn("%s", k->trouble.text);
+	keeper_stop_server(k, end_ms);
+	k->chores_ms = 0;
+	k->primary.ask_after_ms = monotonic_ms() + ASK_AGAIN_MS; /* the cluster knows */
+	log_notice("this node is not the primary any more");
+}
+
+/* The request returns only when the keeper has served the methods, so a child makes it. */
+void primary_watch_role(struct keeper *k)
+{
+	const struct resource_instance *here = FIND(k->role->nodes, node, k->in->names[k->in->self]);
+	struct err err = { 0 };
+
+	if (k->primary.asker && waitpid(k->primary.asker, NULL, WNOHANG) != 0)
+		k->primary.asker = 0;
+	if (k->primary.term || !here || !state_is_online(here->state) || k->primary.asker ||
+	    k->now_ms < k->primary.ask_after_ms)
+		return;
+	k->primary.ask_after_ms = k->now_ms + ASK_AGAIN_MS;
+	k->primary.asker = fork();
+	if (k->primary.asker) {
+		k->primary.asker = MAX(k->primary.asker, 0);
+		return;
+	}
+	closefrom(STDERR_FILENO + 1);
+	(void)act_setstatus(k->role->name, k->role->group, NULL, SCHA_RSSTATUS_FAULTED,
+			    k->trouble.code ? k->trouble.text : "the server is not the primary any more", NULL, NULL);
+	if ((keeper_durability(k) == DURABILITY_ASYNC && k->standing == STANDING_COMPLETE) ||
+	    act_control("GIVEOVER", k->role->group, k->role->name, NULL, &err) != SCHA_ERR_NOERR)
+		if (act_control("RESTART", k->role->group, k->role->name, NULL, &err) != SCHA_ERR_NOERR)
+			log_err("the role of the primary stays without a server: %s", err.text);
+	_exit(0);
+}

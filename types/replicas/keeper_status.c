@@ -1,0 +1,176 @@
+/* The status of an instance, and its values for programs.  docs/databases.md lists them. */
+#include <inttypes.h>
+
+#include "api/lib/ask.h"
+#include "api/lib/optag.h"
+#include "replicas/keeper.h"
+
+/* Each change goes into the journal of every member.  So numbers are rounded, and passing states left out. */
+#define BYTES_STEP   (UINT64_C(1) << 16)
+#define NUMBERS_MS   5000
+#define SETTLE_MS    1500
+#define PROGRESS_MS  1000
+#define READERS_MS   3000 /* a replica without a primary serves readers so long */
+#define PUBLISH_MS   1000
+
+struct status {
+	const char *level;
+	struct buf text;
+	json_t *values;
+};
+
+static void set_number(json_t *values, const char *name, uint64_t number)
+{
+	_cleanup_free_ char *text = xasprintf("%" PRIu64, number);
+
+	ju_set_str(values, name, text);
+}
+
+static void add_names(struct buf *text, const struct instance *in, nodeset nodes)
+{
+	const char *before = "";
+
+	FOR_EACH_NODE(id, nodes) {
+		buf_printf(text, "%s%s", before, in->names[id] ?: "?");
+		before = " or ";
+	}
+}
+
+/* What no replica has, as far as the primary knows. */
+static uint64_t only_here(const struct keeper *k)
+{
+	uint64_t best = 0;
+
+	FOR_EACH_NODE(id, k->nodes)
+		best = MAX(best, k->primary.had[id]);
+	best = best ?: (uint64_t)k->role->election.record.minor;
+	return k->primary.look.flushed - MIN(best, k->primary.look.flushed);
+}
+
+static void of_primary(const struct keeper *k, struct status *s)
+{
+	const struct waited_set *waited = &k->primary.waited;
+	bool async = keeper_durability(k) == DURABILITY_ASYNC;
+	nodeset present = waited->record & k->primary.look.streaming;
+
+	ju_set_str(s->values, "role", "primary");
+	ju_set_str(s->values, "serves", "last");
+	ju_set_str(s->values, "protected", present ? "yes" : "no");
+	set_number(s->values, "timeline", k->primary.look.major);
+	set_number(s->values, "loss_bytes",
+		   waited->record && waited->database ? 0 : (only_here(k) + BYTES_STEP - 1) / BYTES_STEP * BYTES_STEP);
+	s->level = present && !k->trouble.code ? "OK" : "DEGRADED";
+	if (k->trouble.code) {
+		buf_printf(&s->text, "Primary: %s", k->trouble.text);
+	} else if (present) {
+		buf_puts(&s->text, async ? "Primary; can fail over to " : "Primary; commits wait for ");
+		add_names(&s->text, k->in, waited->record);
+	} else if (keeper_durability(k) == DURABILITY_ALWAYS) {
+		s->level = "FAULTED";
+		buf_puts(&s->text, "Primary without a replica: commits wait until one is back");
+	} else {
+		buf_puts(&s->text, "Primary without a replica: new commits are only on this node, so it cannot fail over");
+	}
+}
+
+static void of_job(const struct keeper *k, struct status *s)
+{
+	ju_set_str(s->values, "role", k->job.kind == JOB_CREATE ? "creating" : k->job.kind == JOB_COPY ? "copying"
+													: "rewinding");
+	buf_puts(&s->text, k->job.kind == JOB_CREATE ? "Preparing the database"
+			   : k->job.kind == JOB_COPY ? "Copying the data of the primary"
+						     : "Rewinding to the history of the primary");
+	if (k->job.kind == JOB_COPY && k->job.percent >= 0)
+		set_number(s->values, "copied_percent", (uint64_t)k->job.percent);
+}
+
+static void of_replica(struct keeper *k, struct status *s)
+{
+	const struct upstream *look = &k->replica.look;
+	bool follows = k->replica.node && look->streaming && k->standing == STANDING_COMPLETE;
+	bool close = follows && look->lag <= (uint64_t)method_int(k->in->m, "Max_reader_lag", 0) << 20;
+
+	if (close)
+		k->replica.close_ms = k->now_ms;
+	if (close || (!follows && look->ready && k->replica.close_ms && k->now_ms - k->replica.close_ms < READERS_MS))
+		ju_set_str(s->values, "serves", "yes");
+	ju_set_str(s->values, "role", follows ? "replica" : look->streaming ? "catching_up" : "waiting");
+	if (look->streaming && k->replica.node) {
+		ju_set_str(s->values, "upstream", k->in->names[k->replica.node]);
+		set_number(s->values, "timeline", look->major);
+		set_number(s->values, "lag_bytes", look->lag / BYTES_STEP * BYTES_STEP);
+		buf_printf(&s->text, "Replica of %s%s", k->in->names[k->replica.node],
+			   close ? "" : follows ? "; it lags by more than Max_reader_lag" : "; it is catching up");
+		s->level = close ? "OK" : "DEGRADED";
+	} else if (k->trouble.code) {
+		buf_printf(&s->text, "No replica: %s", k->trouble.text);
+		s->level = "FAULTED";
+	} else {
+		buf_puts(&s->text, look->ready || !k->in->server ? "Waiting for a primary" : "The server is starting");
+	}
+}
+
+static bool differs(const json_t *a, const json_t *b, const char *name)
+{
+	return !streq(ju_str(a, name, ""), ju_str(b, name, ""));
+}
+
+static bool is_due(struct keeper *k, const struct status *s)
+{
+	bool new_text = !k->told.text || !streq(k->told.text, s->text.s), good = streq(s->level, "OK");
+
+	if (!new_text && json_equal(s->values, k->told.values)) {
+		k->told.differs_ms = 0;
+		return false;
+	}
+	k->told.differs_ms = k->told.differs_ms ?: k->now_ms;
+	if (differs(s->values, k->told.values, "serves") || differs(s->values, k->told.values, "restart") ||
+	    differs(s->values, k->told.values, "configured") || differs(s->values, k->told.values, "complete"))
+		return true;
+	if (new_text || differs(s->values, k->told.values, "timeline") || differs(s->values, k->told.values, "term"))
+		return good || k->job.kind != JOB_NONE || k->now_ms - k->told.differs_ms >= SETTLE_MS;
+	return k->now_ms - k->told.at_ms >= (k->job.kind == JOB_COPY ? PROGRESS_MS : NUMBERS_MS);
+}
+
+void status_publish(struct keeper *k)
+{
+	_cleanup_json_ json_t *values = ju_pack("{ss}", "serves", "no");
+	struct status s = { .level = "DEGRADED", .values = values };
+	const struct method *m = k->in->m;
+
+	if (k->primary.term)
+		of_primary(k, &s);
+	else if (k->job.kind != JOB_NONE)
+		of_job(k, &s);
+	else
+		of_replica(k, &s);
+	if (k->in->needs_restart && k->in->server) {
+		ju_set_str(values, "restart", "needed");
+		buf_puts(&s.text, "; needs a restart");
+	}
+	if (k->bad_settings.code) {
+		buf_printf(&s.text, "; %s", k->bad_settings.text);
+		s.level = streq(s.level, "OK") ? "DEGRADED" : s.level;
+	}
+	ju_set_str(values, "complete", k->standing == STANDING_COMPLETE ? "yes" : "no");
+	set_number(values, "term", (uint64_t)(k->primary.term ?: k->replica.term));
+	set_number(values, "configured", (uint64_t)k->configured);
+	if (!streq(s.level, "OK") && k->now_ms < k->hurry_until_ms && k->job.kind == JOB_NONE)
+		s.level = "UNKNOWN"; /* a change of the primary is no fault of an instance */
+	if (is_due(k, &s) || (k->told.passing && !streq(s.level, "UNKNOWN"))) {
+		json_t *request = ju_pack("{ss,ss,ss,ss,ss,sO}", "op", "status", "rg", m->rg, "rs", m->rs, "status",
+					  s.level, "msg", s.text.s, "values", values);
+
+		if (ask_cluster(ASK_CLUSTER("Request"), ju_pack("{so}", "request", request), PUBLISH_MS, NULL, NULL) ==
+		    SCHA_ERR_NOERR) {
+			free(k->told.text);
+			json_decref(k->told.values);
+			k->told.text = buf_take(&s.text);
+			k->told.values = json_incref(values);
+			k->told.passing = streq(s.level, "UNKNOWN");
+			k->told.at_ms = k->now_ms;
+			k->told.differs_ms = 0;
+		}
+	}
+	buf_done(&s.text);
+}

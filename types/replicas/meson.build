@@ -1,0 +1,31 @@
+dir = types_dir / 'replicas'
+replicas_inc = [inc, types_inc, public_inc]
+
+configure_file(input: 'PARHELION.primary.in', output: 'PARHELION.primary', configuration: {'DIR': dir}, install: true, install_dir: rtreg_dir)
+executable('primary', 'primary_methods.c', 'control.c', include_directories: replicas_inc, link_with: dsdl_static, dependencies: method_dep,
+  install: true, install_dir: dir)
+foreach method : ['position', 'promote', 'demote', 'validate']
+  install_symlink('primary_' + method, install_dir: dir, pointing_to: 'primary')
+endforeach
+
+keeper = static_library('keeper', 'control.c', 'instance.c', 'instance_methods.c', 'keeper.c', 'keeper_primary.c', 'keeper_replica.c',
+  'keeper_status.c', 'memory.c', 'server.c', 'waited_set.c', include_directories: replicas_inc, dependencies: [method_dep, pmf_wire_dep])
+replicas_pure = files('waited_set.c')
+
+foreach name, row : {
+  #              title         port    user        library              sources
+  'postgresql': ['PostgreSQL', '5432', 'postgres', dependency('libpq'), ['config', 'main', 'primary', 'replica', 'server', 'sql', 'validate', 'wal']],
+}
+  configure_file(input: 'instances.in', output: 'PARHELION.' + name + '_replica', install: true, install_dir: rtreg_dir,
+    configuration: {'NAME': name, 'TITLE': row[0], 'PORT': row[1], 'USER': row[2], 'DIR': dir, 'PROPERTIES': fs.read(name / 'properties')})
+  sources = []
+  foreach source : row[4]
+    sources += name / source + '.c'
+  endforeach
+  executable(name + '_replica', sources, include_directories: replicas_inc, link_with: [keeper, dsdl_static],
+    dependencies: [method_dep, pmf_wire_dep, row[3]], install: true, install_dir: dir)
+  foreach method : ['start', 'stop', 'validate', 'position', 'keeper']
+    install_symlink(name + '_replica_' + method, install_dir: dir, pointing_to: name + '_replica')
+  endforeach
+  install_data(name / name + '_data', install_dir: dir, install_mode: 'rwxr-xr-x')
+endforeach

@@ -1,0 +1,211 @@
+/* The configuration that the server reads is in run_dir, and includes that of the data directory.  So a backup
+ * has nothing of the cluster in it. */
+#include <errno.h>
+#include <signal.h>
+
+#include "base/file.h"
+#include "base/scan.h"
+#include "replicas/postgresql/pg.h"
+
+#define DEBIAN_DIR    "/usr/lib/postgresql"
+#define USER_FILE_MAX (1 << 20)
+
+/* The keeper sets these; so does pg_add_fixed_settings(). */
+static const char *const own_names[] = { "primary_conninfo", "primary_slot_name", "synchronous_standby_names",
+					 "include", "include_dir", "include_if_exists", "hot_standby" };
+static const char *const fixed[][2] = {
+	{ "listen_addresses", "*" },
+	{ "fsync", "on" },
+	{ "full_page_writes", "on" },
+	{ "wal_log_hints", "on" },	  /* for pg_rewind */
+	{ "restart_after_crash", "off" }, /* it would come back as a primary */
+	{ "restore_command", "" },	  /* a replica gets its log only from its primary */
+	{ "recovery_target", "" },
+	{ "recovery_target_lsn", "" },
+	{ "recovery_target_name", "" },
+	{ "recovery_target_time", "" },
+	{ "recovery_target_xid", "" },
+	{ "recovery_target_timeline", "latest" },
+	{ "port" },
+	{ "data_directory" },
+	{ "config_file" },
+	{ "hba_file" },
+	{ "ident_file" },
+};
+
+/* The version of the data; for new data the newest one. */
+static long debian_version(const struct instance *in)
+{
+	char text[16];
+	long version;
+	AS_USER(in);
+
+	(void)scan_text(text, sizeof text, "%s/PG_VERSION", in->data_dir);
+	if ((version = strtol(text, NULL, 10)))
+		return version;
+	FOR_NAMES(name, DEBIAN_DIR) {
+		_cleanup_free_ char *path = xasprintf(DEBIAN_DIR "/%s/bin/postgres", name);
+
+		if (access(path, X_OK) == 0)
+			version = MAX(version, strtol(name, NULL, 10));
+	}
+	return version;
+}
+
+char *pg_program(const struct instance *in, const char *name)
+{
+	const char *dir = method_str(in->m, "Bin_dir", "");
+
+	return *dir ? xasprintf("%s/%s", dir, name) : xasprintf(DEBIAN_DIR "/%ld/bin/%s", debian_version(in), name);
+}
+
+char *pg_conninfo(const struct instance *in, uint32_t node, const char *password_file, const char *application)
+{
+	_cleanup_free_ char *host = instance_host(in, node);
+
+	return xasprintf("host=%s port=%d user=" REPLICATION_USER " dbname=postgres passfile=%s/%s gssencmode=disable "
+			 "connect_timeout=5 application_name=%s%s",
+			 host, in->port, in->run_dir, password_file, in->names[in->self], application);
+}
+
+/* The password is valid for one host, so a server with an old setting cannot return to an old primary. */
+int pg_write_password(const struct instance *in, const char *file, uint32_t node, struct err *err)
+{
+	_cleanup_free_ char *host = instance_host(in, node);
+	_cleanup_free_ char *line = xasprintf("%s:*:*:" REPLICATION_USER ":%s\n", host, in->secret);
+
+	return instance_write(in, file, line, err);
+}
+
+char *pg_standby_names(const struct instance *in, nodeset set)
+{
+	struct buf text = { 0 };
+
+	FOR_EACH_NODE(id, set)
+		buf_printf(&text, "%s\"%s\"", text.len ? ", " : "ANY 1 (", in->names[id] ?: "?");
+	buf_puts(&text, set ? ")" : "");
+	return buf_take(&text);
+}
+
+static void add_line(struct buf *text, const char *name, const char *value)
+{
+	buf_printf(text, "%s = '", name);
+	for (; *value; value++)
+		buf_printf(text, "%s%c", strchr("'\\", *value) ? "\\" : "", *value);
+	buf_puts(text, "'\n");
+}
+
+static int check_setting(const char *name, const char *value, struct err *err)
+{
+	static const char *const durable[] = { "on", "remote_apply" };
+	bool is_own = IS_ONE_OF(name, own_names);
+
+	for (size_t i = 0; i < ARRAY_SIZE(fixed); i++)
+		is_own |= streq(fixed[i][0], name);
+	if (is_own)
+		return err_set(err, -EINVAL, "the cluster sets %s itself; leave it out", name);
+	if (streq(name, "synchronous_commit") && !IS_ONE_OF(value, durable))
+		return err_set(err, -EINVAL,
+			       "synchronous_commit must be on or remote_apply; to commit without a replica, set "
+			       "Durability=ASYNC");
+	if ((streq(name, "wal_level") && strieq(value, "minimal")) ||
+	    (streq(name, "max_wal_senders") && strtol(value, NULL, 10) < 4))
+		return err_set(err, -EINVAL, "replication does not work with %s=%s; choose a higher value", name, value);
+	if (streq(name, "unix_socket_directories") && *value != '/')
+		return err_set(err, -EINVAL, "the cluster needs a socket: begin %s with a directory", name);
+	return 0;
+}
+
+/* A value may be in quotes, as in postgresql.conf. */
+int pg_add_settings(const struct instance *in, struct buf *text, struct err *err)
+{
+	_cleanup_json_ json_t *settings = NULL;
+	int r = instance_settings(in, &settings, err);
+	const char *name;
+	json_t *json;
+
+	json_object_foreach(settings, name, json) {
+		const char *given = json_string_value(json);
+		size_t quoted = *given == '\'' && text_ends_with(given + 1, "'");
+		_cleanup_free_ char *value = xstrndup(given + quoted, strlen(given) - 2 * quoted);
+
+		r = r ?: check_setting(name, value, err);
+		add_line(text, name, value);
+	}
+	return r;
+}
+
+/* On the command line, they win over ALTER SYSTEM. */
+void pg_add_fixed_settings(const struct instance *in, struct strlist *argv)
+{
+	for (size_t i = 0; fixed[i][1]; i++)
+		strlist_take(argv, xasprintf("--%s=%s", fixed[i][0], fixed[i][1]));
+	strlist_take(argv, xasprintf("--port=%d", in->port));
+	strlist_take(argv, xasprintf("--data_directory=%s", in->data_dir));
+	strlist_take(argv, xasprintf("--config_file=%s/postgresql.conf", in->run_dir));
+	strlist_take(argv, xasprintf("--hba_file=%s/pg_hba.conf", in->run_dir));
+	strlist_take(argv, xasprintf("--ident_file=%s/pg_ident.conf", in->data_dir));
+}
+
+static int write_settings(struct instance *in, struct err *err)
+{
+	_cleanup_free_ char *theirs = xasprintf("%s/postgresql.conf", in->data_dir);
+	_cleanup_free_ char *names = pg_standby_names(in, pg.waited), *conninfo = NULL;
+	_cleanup_(buf_done) struct buf text = { 0 };
+	int r;
+
+	buf_puts(&text, "# Written by the cluster.  To change a setting: cluster database set\n"
+			"wal_keep_size = 1GB\nwal_sender_timeout = 10s\nwal_receiver_timeout = 10s\n");
+	add_line(&text, "include_if_exists", theirs);
+	buf_puts(&text, "synchronous_commit = on\n");
+	r = pg_add_settings(in, &text, err);
+	if (pg.upstream)
+		conninfo = pg_conninfo(in, pg.upstream, PG_RECEIVER_PASSWORD,
+				       in->memory.state == DATA_COMPLETE ? "" : ":behind");
+	add_line(&text, "primary_conninfo", conninfo ?: "");
+	add_line(&text, "primary_slot_name", "");
+	add_line(&text, "synchronous_standby_names", names);
+	add_line(&text, "wal_retrieve_retry_interval", pg.upstream ? "10ms" : "5s");
+	return r < 0 ? r : instance_write(in, "postgresql.conf", text.s, err);
+}
+
+static int write_access(struct instance *in, struct err *err)
+{
+	_cleanup_free_ char *path = xasprintf("%s/pg_hba.conf", in->data_dir), *theirs = NULL;
+	_cleanup_(strlist_done) struct strlist clients = { 0 };
+	_cleanup_(buf_done) struct buf text = { 0 };
+	size_t len;
+
+	buf_printf(&text,
+		   "# Written by the cluster, with a copy of the file in the data directory.\n"
+		   "local postgres \"%s\" peer\n"
+		   "host replication,postgres " REPLICATION_USER " all scram-sha-256\n"
+		   "local all " REPLICATION_USER " reject\nhost all " REPLICATION_USER " all reject\n",
+		   in->user);
+	{
+		AS_USER(in);
+
+		(void)file_read(path, USER_FILE_MAX, &theirs, &len, NULL);
+	}
+	buf_printf(&text, "%s\n", theirs ?: "");
+	method_list(in->m, "Clients", &clients);
+	FOR_ALL(network, clients)
+		buf_printf(&text, "host all all %s scram-sha-256\n", network);
+	return instance_write(in, "pg_hba.conf", text.s, err);
+}
+
+int pg_write_files(struct instance *in, struct err *err)
+{
+	int settings = write_settings(in, err), access = settings < 0 ? settings : write_access(in, err);
+
+	return access < 0 ? access : settings || access;
+}
+
+int pg_reload(struct instance *in, struct err *err)
+{
+	int r = pg_write_files(in, err);
+
+	if (r > 0 && in->server)
+		(void)kill(in->server, SIGHUP);
+	return MIN(r, 0);
+}

@@ -1,0 +1,31 @@
+/* PARHELION.postgresql_replica. */
+#include "replicas/postgresql/pg.h"
+
+struct pg pg;
+
+int main(int argc, char **argv)
+{
+	static const struct database postgresql = {
+		.error_marks = { "FATAL:", "PANIC:", "error:" },
+		.validate = pg_validate,
+		.inspect = pg_inspect,
+		.begin_job = pg_begin_job,
+		.copied_percent = pg_copied_percent,
+		.start = pg_start,
+		.stop = pg_stop,
+		.ended = pg_ended,
+		.configure = pg_configure,
+		.disconnect = pg_disconnect,
+		.position = pg_position,
+		.compare = pg_compare,
+		.follow = pg_follow,
+		.look_upstream = pg_look_upstream,
+		.promote = pg_promote,
+		.wait_for = pg_wait_for,
+		.waits_for = pg_waits_for,
+		.look_at_replicas = pg_look_at_replicas,
+		.prepare_stop = pg_prepare_stop,
+	};
+
+	return replica_main(&postgresql, argc, argv);
+}

@@ -1,0 +1,88 @@
+/* PostgreSQL for the keeper.  main.c has the table of these functions. */
+#pragma once
+#include <libpq-fe.h>
+
+#include "replicas/database.h"
+#include "replicas/postgresql/wal.h"
+
+#define PG_RECEIVER_PASSWORD "receiver.pgpass"
+#define PG_JOB_PASSWORD	     "job.pgpass"
+#define PG_ANSWER_MS	     2000
+
+/* A process keeps one server. */
+extern struct pg {
+	PGconn *own;	    /* to this server */
+	PGconn *background; /* the same, for checkpoints */
+	PGconn *remote;	    /* to the primary */
+	uint32_t remote_node;
+	uint32_t upstream; /* 0: the server follows nobody */
+	nodeset waited;
+	bool raised;	   /* some limits are above their settings, as a replica needs them */
+	bool cold;	   /* it has started without hot_standby */
+	bool set_up;	   /* the primary has its user for replication, and a checkpoint in its timeline */
+	int64_t set_up_ms; /* when that is due */
+	int64_t shut_down_ms;
+	unsigned checkpoints; /* that must still end before the setting is in force */
+} pg;
+
+static inline void pg_clear(PGresult **result)
+{
+	PQclear(*result);
+}
+#define _cleanup_rows_ _cleanup_(pg_clear)
+
+/* ---- sql.c: each call ends after timeout_ms, and closes a connection that has failed ---- */
+
+int pg_connect_own(struct instance *in, PGconn **conn, struct err *err);
+int pg_connect_remote(struct instance *in, uint32_t node, struct err *err);
+void pg_close(PGconn **conn);
+/* *ret (may be NULL): the result of the last statement. */
+int pg_query(struct instance *in, PGconn **conn, const char *sql, int64_t timeout_ms, PGresult **ret,
+	     struct err *err);
+int pg_ask(struct instance *in, const char *sql, PGresult **ret, struct err *err); /* this server */
+/* 1: the statement that was sent on the connection has ended; 0: not yet. */
+int pg_has_ended(PGconn **conn, struct err *err);
+char *pg_pid_file_line(const struct instance *in, int number); /* "": none; caller frees */
+
+/* ---- config.c: the files in run_dir ---- */
+
+char *pg_program(const struct instance *in, const char *name); /* its path; caller frees */
+char *pg_conninfo(const struct instance *in, uint32_t node, const char *password_file, const char *application);
+char *pg_standby_names(const struct instance *in, nodeset set);
+int pg_write_password(const struct instance *in, const char *file, uint32_t node, struct err *err);
+int pg_add_settings(const struct instance *in, struct buf *text, struct err *err); /* as lines of a file */
+void pg_add_fixed_settings(const struct instance *in, struct strlist *argv);
+int pg_write_files(struct instance *in, struct err *err); /* 1: one has changed */
+int pg_reload(struct instance *in, struct err *err);	  /* writes them, and tells the server */
+
+/* ---- server.c ---- */
+
+int pg_inspect(struct instance *in, struct data_facts *ret, struct err *err);
+pid_t pg_start(struct instance *in, bool failed, struct err *err);
+void pg_stop(struct instance *in, int64_t waited_ms);
+void pg_ended(struct instance *in);
+int pg_configure(struct instance *in, struct err *err);
+pid_t pg_find_process(const struct instance *in, const char *title); /* a child of the server; 0: none */
+int pg_put_file(const struct instance *in, const char *name, const char *text, struct err *err); /* in data_dir */
+
+/* ---- replica.c ---- */
+
+pid_t pg_begin_job(struct instance *in, enum job job, uint32_t primary, const struct comparison *with,
+		   struct err *err);
+int pg_copied_percent(struct instance *in, uint32_t primary);
+int pg_disconnect(struct instance *in, struct err *err);
+int pg_position(struct instance *in, struct log_position *ret, struct err *err);
+int pg_compare(struct instance *in, uint32_t primary, bool own, struct comparison *ret, struct err *err);
+int pg_follow(struct instance *in, uint32_t primary, struct err *err);
+int pg_look_upstream(struct instance *in, struct upstream *ret, struct err *err);
+
+/* ---- primary.c ---- */
+
+int pg_promote(struct instance *in, const struct log_position *from, uint64_t major, nodeset set, int64_t end_ms,
+	       struct err *err);
+int pg_wait_for(struct instance *in, nodeset set, struct err *err);
+int pg_waits_for(struct instance *in, nodeset set, struct err *err);
+int pg_look_at_replicas(struct instance *in, struct replicas *ret, struct err *err);
+void pg_prepare_stop(struct instance *in, int64_t end_ms);
+
+int pg_validate(struct instance *in, struct err *err);

@@ -1,0 +1,261 @@
+/* The server as the primary. */
+#include <errno.h>
+#include <signal.h>
+
+#include "base/clock.h"
+#include "base/file.h"
+#include "base/log.h"
+#include "replicas/postgresql/pg.h"
+
+#define SET_UP_AFTER_MS 500 /* the first commits of a new primary come first */
+#define SIGNAL_EVERY_MS 20
+#define ASK_EVERY_MS	1
+
+/* ---- promotion ---- */
+
+/* The server takes the first number for which it finds no history.  A lower one may be in use on a node that was
+ * promoted and lost before anybody heard of it. */
+static int reserve_timelines(const struct instance *in, uint32_t from, uint32_t wanted, struct err *err)
+{
+	AS_USER(in);
+
+	for (uint32_t timeline = from + 1; timeline < wanted; timeline++) {
+		static const char text[] = "# This number is not used.\n";
+		_cleanup_free_ char *path = xasprintf("%s/pg_wal/%08X.history", in->data_dir, timeline);
+		int r = file_write(path, text, strlen(text), 0600, false, err);
+
+		if (r < 0 && r != -EEXIST)
+			return r;
+	}
+	return 0;
+}
+
+static bool is_promoted(struct instance *in)
+{
+	_cleanup_rows_ PGresult *row = NULL;
+
+	return pg_ask(in, "select pg_is_in_recovery()", &row, NULL) == 0 && *PQgetvalue(row, 0, 0) == 'f';
+}
+
+/* A server that is starting removes the file, so the request is repeated. */
+static int await_promotion(struct instance *in, int64_t end_ms, struct err *err)
+{
+	for (int64_t signal_ms = 0; !is_promoted(in);) {
+		int64_t now_ms = monotonic_ms();
+
+		if (now_ms >= signal_ms) {
+			int r = pg_put_file(in, "promote", "", err);
+
+			if (r < 0)
+				return r;
+			(void)kill(in->server, SIGUSR1);
+			signal_ms = now_ms + SIGNAL_EVERY_MS;
+		}
+		if (server_has_ended(in, ASK_EVERY_MS)) {
+			_cleanup_free_ char *why = server_last_error(in);
+
+			return err_set(err, -ECHILD, "the server has ended: %s", why);
+		}
+		if (now_ms > end_ms)
+			return err_set(err, -ETIMEDOUT, "the server is still replaying its log");
+	}
+	return 0;
+}
+
+static int check_promotion(const struct instance *in, const struct log_position *from, uint32_t timeline,
+			   struct err *err)
+{
+	_cleanup_free_ char *promote = xasprintf("%s/promote", in->data_dir), *history = NULL;
+	uint64_t end;
+	AS_USER(in);
+
+	(void)unlink(promote);
+	history = history_read(in->data_dir, timeline);
+	end = history ? history_end_of(history, (uint32_t)from->major) : 0;
+	if (wal_newest_timeline(in->data_dir) != timeline || !end)
+		return err_set(err, -EIO, "the server has not begun timeline %u", timeline);
+	if (end < from->minor)
+		return err_set(err, -ENODATA, "the server has replayed its log only to " LSN_FORMAT ", not to " LSN_FORMAT,
+			       LSN(end), LSN(from->minor));
+	return 0;
+}
+
+/* Without hot_standby a server may have lower limits than the last primary. */
+static int start_cold(struct instance *in, int64_t end_ms, struct err *err)
+{
+	server_stop(in, end_ms);
+	pg.cold = true;
+	return server_start(in, false, err);
+}
+
+static int promote_server(struct instance *in, const struct log_position *from, uint32_t timeline, nodeset set,
+			  int64_t end_ms, struct err *err)
+{
+	pg.waited = set;
+	return pg_reload(in, err)
+		       ?: reserve_timelines(in, (uint32_t)from->major, timeline, err)
+				  ?: await_promotion(in, end_ms, err);
+}
+
+int pg_promote(struct instance *in, const struct log_position *from, uint64_t major, nodeset set, int64_t end_ms,
+	       struct err *err)
+{
+	int r = pg.raised ? -ECHILD : promote_server(in, from, (uint32_t)major, set, end_ms, err);
+	_cleanup_free_ char *begun = NULL;
+
+	{
+		AS_USER(in);
+
+		begun = r == -ECHILD ? history_read(in->data_dir, (uint32_t)major) : NULL;
+	}
+	if (r == -ECHILD && !begun)
+		r = start_cold(in, end_ms, err) ?: promote_server(in, from, (uint32_t)major, set, end_ms, err);
+	r = r ?: check_promotion(in, from, (uint32_t)major, err);
+	pg.set_up_ms = monotonic_ms() + SET_UP_AFTER_MS;
+	return r;
+}
+
+/* ---- the user for replication ---- */
+
+static int set_up_user(struct instance *in, struct err *err)
+{
+	static const char grants[] =
+		"grant execute on function pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean),"
+		" pg_read_binary_file(text), pg_read_binary_file(text, bigint, bigint, boolean), pg_ls_waldir(),"
+		" pg_control_system(), pg_control_checkpoint() to " REPLICATION_USER ";"
+		"grant connect on database postgres to " REPLICATION_USER;
+	_cleanup_rows_ PGresult *row = NULL;
+	_cleanup_free_ char *sql = NULL;
+	int r = pg_ask(in, "select from pg_roles where rolname = '" REPLICATION_USER "'", &row, err);
+	char *verifier = r < 0 ? NULL : PQencryptPasswordConn(pg.own, in->secret, REPLICATION_USER, "scram-sha-256");
+
+	if (!verifier)
+		return r ?: err_set(err, -EIO, "cannot encrypt the password for replication");
+	sql = xasprintf("%s role " REPLICATION_USER " login replication password '%s'; %s",
+			PQntuples(row) ? "alter" : "create", verifier, grants);
+	PQfreemem(verifier);
+	return pg_ask(in, sql, NULL, err);
+}
+
+/* 1: the last checkpoint that was asked for has ended. */
+static int run_checkpoints(struct instance *in, struct err *err)
+{
+	int r = pg.background ? pg_has_ended(&pg.background, err) : 1;
+
+	if (r != 1)
+		return r;
+	if (pg.background && pg.checkpoints)
+		pg.checkpoints--;
+	if (!pg.checkpoints) {
+		pg_close(&pg.background);
+		return 1;
+	}
+	r = pg_connect_own(in, &pg.background, err);
+	if (r == 0 && !PQsendQuery(pg.background, "checkpoint"))
+		pg_close(&pg.background);
+	return r;
+}
+
+/* ---- the replicas that commits wait for ---- */
+
+/* Whether commits wait at all is set by the checkpointer, which reads its settings between two checkpoints.  The
+ * one that runs may have begun just before the signal. */
+int pg_wait_for(struct instance *in, nodeset set, struct err *err)
+{
+	bool begins = set && !pg.waited;
+	pid_t checkpointer;
+	int r;
+
+	pg.waited = set;
+	r = pg_reload(in, err);
+	if (r < 0 || !begins)
+		return r;
+	checkpointer = pg_find_process(in, "checkpointer");
+	if (!checkpointer || kill(checkpointer, SIGHUP) < 0) {
+		pg.waited = 0;
+		return err_set(err, -ESRCH, "the server has no checkpointer");
+	}
+	pg_close(&pg.background);
+	pg.checkpoints = 2;
+	return 0;
+}
+
+/* Each sender takes a new setting in its own time. */
+int pg_waits_for(struct instance *in, nodeset set, struct err *err)
+{
+	static const char sql[] = "select current_setting('synchronous_standby_names') union all"
+				  " select application_name from pg_stat_replication where sync_priority > 0";
+	_cleanup_free_ char *names = pg_standby_names(in, set);
+	_cleanup_rows_ PGresult *rows = NULL;
+	bool in_force = false, stranger = false;
+	int r = run_checkpoints(in, err);
+
+	if (r != 1 || (r = pg_ask(in, sql, &rows, err)) < 0)
+		return r;
+	for (int i = 0; i < PQntuples(rows); i++) {
+		uint32_t id = instance_node(in, PQgetvalue(rows, i, 0));
+
+		if (streq(PQgetvalue(rows, i, 0), names))
+			in_force = true;
+		else
+			stranger |= !id || !nodeset_has(set, id);
+	}
+	return in_force && !stranger;
+}
+
+static void set_up(struct instance *in)
+{
+	struct err err = { 0 };
+
+	if (!pg.set_up && monotonic_ms() >= pg.set_up_ms) {
+		pg.set_up = set_up_user(in, &err) == 0;
+		pg.set_up_ms = monotonic_ms() + PG_ANSWER_MS;
+		pg.checkpoints += pg.set_up && !pg.checkpoints;
+		if (!pg.set_up && err.code != -EINTR)
+			log_err("cannot set up the user " REPLICATION_USER ": %s", err.text);
+	}
+	(void)run_checkpoints(in, NULL);
+}
+
+int pg_look_at_replicas(struct instance *in, struct replicas *ret, struct err *err)
+{
+	static const char sql[] =
+		"select substr(pg_walfile_name(pg_current_wal_flush_lsn()), 1, 8), pg_current_wal_flush_lsn(),"
+		" current_setting('synchronous_standby_names'), application_name, flush_lsn"
+		" from (select) as server left join pg_stat_replication"
+		" on state = 'streaming' and usename = '" REPLICATION_USER "'";
+	_cleanup_free_ char *names = pg_standby_names(in, pg.waited);
+	_cleanup_rows_ PGresult *rows = NULL;
+	int r = pg_ask(in, sql, &rows, err);
+
+	/* The server may not have read our last change yet.  A new session has what the server has. */
+	if (r == 0 && !streq(PQgetvalue(rows, 0, 2), names)) {
+		PQclear(TAKE_PTR(rows));
+		pg_close(&pg.own);
+		r = pg_ask(in, sql, &rows, err);
+	}
+	if (r < 0)
+		return r;
+	*ret = (struct replicas){ .major = strtoull(PQgetvalue(rows, 0, 0), NULL, 16),
+				  .flushed = lsn_parse(PQgetvalue(rows, 0, 1)),
+				  .waits_as_told = streq(PQgetvalue(rows, 0, 2), names) };
+	if (!ret->waits_as_told)
+		pg.waited = 0; /* so the next set comes into force with all precautions */
+	for (int i = 0; i < PQntuples(rows); i++) {
+		uint32_t id = instance_node(in, PQgetvalue(rows, i, 3));
+
+		if (!id)
+			continue;
+		ret->streaming |= node_bit(id);
+		ret->has[id] = MAX(ret->has[id], lsn_parse(PQgetvalue(rows, i, 4)));
+	}
+	set_up(in);
+	return 0;
+}
+
+/* The checkpoint of the shutdown then has little to write. */
+void pg_prepare_stop(struct instance *in, int64_t end_ms)
+{
+	if (pg_connect_own(in, &pg.own, NULL) == 0)
+		(void)pg_query(in, &pg.own, "checkpoint", end_ms - monotonic_ms(), NULL, NULL);
+}

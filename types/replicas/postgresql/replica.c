@@ -1,0 +1,226 @@
+/* The server as a replica. */
+#include <errno.h>
+#include <inttypes.h>
+#include <poll.h>
+#include <signal.h>
+#include <sys/pidfd.h>
+#include <sys/stat.h>
+
+#include "replicas/postgresql/pg.h"
+
+#define DISCONNECT_MS 10000
+
+/* Without the password no new receiver gets in, whenever the server reads its new setting. */
+int pg_disconnect(struct instance *in, struct err *err)
+{
+	_cleanup_free_ char *password = xasprintf("%s/" PG_RECEIVER_PASSWORD, in->run_dir);
+	_cleanup_close_ int fd = -1;
+	pid_t receiver;
+	int r;
+
+	if (unlink(password) < 0 && errno != ENOENT)
+		return err_set(err, -errno, "cannot remove %s: %s", password, strerror(errno));
+	receiver = pg_find_process(in, "walreceiver");
+	fd = receiver ? pidfd_open(receiver, 0) : -1;
+	pg.upstream = 0;
+	r = pg_reload(in, err);
+	if (fd < 0)
+		return r;
+	(void)pidfd_send_signal(fd, SIGTERM, NULL, 0);
+	if (poll(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1, DISCONNECT_MS) <= 0)
+		return err_set(err, -ETIMEDOUT, "the process that receives the log does not end");
+	return r;
+}
+
+static void set_position(struct log_position *position, uint64_t timeline, uint64_t lsn)
+{
+	*position = (struct log_position){ .major = timeline, .minor = lsn };
+	text_printf(position->text, sizeof position->text, LSN_FORMAT " on timeline %" PRIu64, LSN(lsn), timeline);
+}
+
+/* What a server has replayed need not be read. */
+int pg_position(struct instance *in, struct log_position *ret, struct err *err)
+{
+	_cleanup_rows_ PGresult *row = NULL;
+	uint64_t replayed = 0;
+	struct wal_end end;
+	int r;
+
+	if (pg.own && pg_query(in, &pg.own, "select pg_last_wal_replay_lsn()", 100, &row, NULL) == 0)
+		replayed = lsn_parse(PQgetvalue(row, 0, 0));
+	AS_USER(in);
+
+	if (!in->server)
+		wal_drop_empty_timelines(in->data_dir);
+	r = wal_find_end(in->data_dir, replayed, &end, err);
+	if (r == 0)
+		set_position(ret, end.timeline, end.lsn);
+	return r;
+}
+
+/* The name of a segment without its timeline. */
+static char *segment_of(const struct instance *in, uint64_t lsn)
+{
+	AS_USER(in);
+	uint64_t size = wal_segment_size(in->data_dir) ?: 1;
+
+	return xasprintf("%08X%08X", (unsigned)(lsn >> 32), (unsigned)((lsn & UINT32_MAX) / size));
+}
+
+static int read_history(struct instance *in, uint64_t timeline, PGresult **ret, struct err *err)
+{
+	_cleanup_free_ char *sql =
+		xasprintf("select encode(pg_read_binary_file('pg_wal/%08X.history'), 'escape')", (unsigned)timeline);
+
+	return pg_query(in, &pg.remote, sql, PG_ANSWER_MS, ret, err);
+}
+
+/* oldest: the first segment that the primary has.  checkpointed: pg_rewind would see its timeline. */
+static int find_fit(struct instance *in, const char *oldest, bool checkpointed, struct comparison *c,
+		    struct err *err)
+{
+	_cleanup_rows_ PGresult *history = NULL;
+	_cleanup_free_ char *needed = NULL;
+	int r = pg_position(in, &c->own, err);
+
+	if (r == -ENODATA && in->memory.state != DATA_COMPLETE) {
+		c->fit = FIT_TOO_OLD;
+		return 0;
+	}
+	r = r ?: read_history(in, c->primary.major, &history, err);
+	if (r < 0)
+		return r;
+	c->fork = c->own.major == c->primary.major ? c->primary.minor
+						   : history_end_of(PQgetvalue(history, 0, 0), (uint32_t)c->own.major);
+	needed = segment_of(in, c->own.minor);
+	if (c->own.minor <= c->fork)
+		c->fit = strcmp(needed, oldest) < 0 ? FIT_TOO_OLD : FIT_FOLLOWS;
+	else
+		c->fit = c->fork && c->own.major != c->primary.major ? FIT_DIVERGED : FIT_DIVERGED_FAR;
+	if (c->fit == FIT_DIVERGED && !checkpointed)
+		return err_set(err, -EAGAIN, "the rewind waits for the first checkpoint of the new primary");
+	return 0;
+}
+
+/* The server would notice a diverged log by itself, but only after it had reported its position to the primary,
+ * which may take that for an acknowledgement. */
+int pg_compare(struct instance *in, uint32_t primary, bool own, struct comparison *ret, struct err *err)
+{
+	static const char sql[] =
+		"select substr(pg_walfile_name(pg_current_wal_flush_lsn()), 1, 8), pg_current_wal_flush_lsn(),"
+		" (select system_identifier from pg_control_system()),"
+		" (select timeline_id from pg_control_checkpoint()),"
+		" (select min(substr(name, 9) collate \"C\") from pg_ls_waldir() where length(name) = 24)"
+		" where not pg_is_in_recovery()";
+	_cleanup_rows_ PGresult *row = NULL;
+	int r = pg_connect_remote(in, primary, err) ?: pg_query(in, &pg.remote, sql, PG_ANSWER_MS, &row, err);
+
+	if (r < 0)
+		return r;
+	if (!PQntuples(row))
+		return err_set(err, -EAGAIN, "%s is not the primary yet", in->names[primary]);
+	*ret = (struct comparison){ .fit = FIT_FOLLOWS };
+	set_position(&ret->primary, strtoull(PQgetvalue(row, 0, 0), NULL, 16), lsn_parse(PQgetvalue(row, 0, 1)));
+	text_printf(ret->identity, sizeof ret->identity, "%llu", strtoull(PQgetvalue(row, 0, 2), NULL, 10));
+	if (own && !streq(ret->identity, in->memory.identity))
+		return err_set(err, -EEXIST, "%s has another database than the primary; move it away", in->data_dir);
+	return own ? find_fit(in, PQgetvalue(row, 0, 4), strtoull(PQgetvalue(row, 0, 3), NULL, 10) == ret->primary.major,
+			      ret, err)
+		   : 0;
+}
+
+int pg_follow(struct instance *in, uint32_t primary, struct err *err)
+{
+	int r = pg_write_password(in, PG_RECEIVER_PASSWORD, primary, err);
+
+	pg_close(&pg.remote);
+	pg.upstream = primary;
+	return r < 0 ? r : pg_reload(in, err);
+}
+
+int pg_look_upstream(struct instance *in, struct upstream *ret, struct err *err)
+{
+	static const char sql[] = "select received_tli, flushed_lsn, greatest(latest_end_lsn, flushed_lsn),"
+				  " pg_last_wal_replay_lsn() from pg_stat_wal_receiver where status = 'streaming'";
+	_cleanup_rows_ PGresult *row = NULL;
+	uint64_t sent, replayed;
+	int r = pg_ask(in, sql, &row, err);
+
+	if (r < 0)
+		return r;
+	ret->ready = true;
+	ret->streaming = PQntuples(row);
+	if (!ret->streaming)
+		return 0;
+	sent = lsn_parse(PQgetvalue(row, 0, 2));
+	replayed = lsn_parse(PQgetvalue(row, 0, 3));
+	ret->major = strtoull(PQgetvalue(row, 0, 0), NULL, 10);
+	ret->flushed = MAX(lsn_parse(PQgetvalue(row, 0, 1)), replayed);
+	ret->lag = sent - MIN(sent, replayed);
+	return 0;
+}
+
+/* ---- jobs: postgresql_data does them ---- */
+
+/* The user may not write the directory above. */
+static int make_dir(const struct instance *in, const char *path, struct err *err)
+{
+	for (const char *slash = path; (slash = strchr(slash + 1, '/'));) {
+		_cleanup_free_ char *above = xstrndup(path, (size_t)(slash - path));
+
+		(void)mkdir(above, 0755);
+	}
+	if (mkdir(path, 0700) == 0 ? lchown(path, in->uid, in->gid) < 0 : errno != EEXIST)
+		return err_set(err, -errno, "cannot create %s: %s", path, strerror(errno));
+	return 0;
+}
+
+pid_t pg_begin_job(struct instance *in, enum job job, uint32_t primary, const struct comparison *with,
+		   struct err *err)
+{
+	static const char *const actions[] = {
+		[JOB_CREATE] = "create", [JOB_KEEP] = "keep", [JOB_REWIND] = "rewind", [JOB_COPY] = "copy"
+	};
+	_cleanup_free_ char *script = xasprintf("%s/postgresql_data", in->m->bin_dir), *bin = pg_program(in, "");
+	_cleanup_free_ char *kept = xasprintf("%s.diverged", in->data_dir);
+	_cleanup_(strlist_done) struct strlist argv = { 0 };
+	int r = make_dir(in, job == JOB_KEEP ? kept : in->data_dir, err);
+
+	strlist_add(&argv, script);
+	strlist_add(&argv, actions[job]);
+	strlist_add(&argv, bin);
+	strlist_add(&argv, in->data_dir);
+	if (job == JOB_KEEP) {
+		struct control control = { 0 };
+		uint64_t from = with->fork;
+
+		if (!from || from > with->own.minor) {
+			AS_USER(in);
+
+			(void)control_read(in->data_dir, false, &control, NULL);
+			from = control.redo;
+		}
+		strlist_take(&argv, segment_of(in, from));
+		strlist_take(&argv, segment_of(in, with->own.minor));
+		strlist_take(&argv, xasprintf("--timeline=%" PRIu64 " --start=" LSN_FORMAT " --end=" LSN_FORMAT,
+					      with->own.major, LSN(from), LSN(with->own.minor)));
+	} else if (job != JOB_CREATE) {
+		strlist_take(&argv, pg_conninfo(in, primary, PG_JOB_PASSWORD, ":copy"));
+		r = r ?: pg_write_password(in, PG_JOB_PASSWORD, primary, err);
+	}
+	return r < 0 ? r : instance_spawn(in, (const char *const *)argv.v, NULL, SIGKILL, err);
+}
+
+int pg_copied_percent(struct instance *in, uint32_t primary)
+{
+	_cleanup_free_ char *sql = xasprintf("select 100 * backup_streamed / backup_total"
+					     " from pg_stat_progress_basebackup join pg_stat_activity using (pid)"
+					     " where backup_total > 0 and application_name = '%s:copy'",
+					     in->names[in->self]);
+	_cleanup_rows_ PGresult *row = NULL;
+
+	if (pg_connect_remote(in, primary, NULL) < 0 || pg_query(in, &pg.remote, sql, PG_ANSWER_MS, &row, NULL) < 0 ||
+	    !PQntuples(row))
+		return -1;
+	return (int)strtol(PQgetvalue(row, 0, 0), NULL, 10);
+}

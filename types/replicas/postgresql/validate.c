@@ -1,0 +1,126 @@
+/* Validate: whether this node can run the server with these properties. */
+#include <arpa/inet.h>
+#include <errno.h>
+#include <stdio.h>
+
+#include "base/file.h"
+#include "base/scan.h"
+#include "replicas/postgresql/pg.h"
+
+#define DEBIAN_CLUSTERS "/etc/postgresql"
+#define OLDEST_VERSION	13
+
+static int check_programs(const struct instance *in, struct err *err)
+{
+	static const char *const names[] = { "postgres", "initdb", "pg_basebackup", "pg_rewind", "pg_controldata" };
+	_cleanup_free_ char *server = pg_program(in, "postgres"), *output = NULL;
+	long version;
+
+	for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
+		_cleanup_free_ char *path = pg_program(in, names[i]);
+
+		if (access(path, X_OK) < 0)
+			return err_set(err, -ENOENT, "this node has no %s; install PostgreSQL, or set Bin_dir", path);
+	}
+	if (instance_run(in, (const char *const[]){ server, "--version", NULL }, &output, err) != 0)
+		return err_set(err, -EIO, "%s does not run: %s", server, output ?: "");
+	version = strtol(output + strcspn(output, "0123456789"), NULL, 10);
+	if (version < OLDEST_VERSION)
+		return err_set(err, -ENOTSUP, "PostgreSQL %ld is too old; install version %d or later", version,
+			       OLDEST_VERSION);
+	(void)printf("same: PostgreSQL has the version %ld\ncompare: the server is %s\n", version, output);
+	return 0;
+}
+
+/* The server judges the settings.  It needs no data for that. */
+static int check_settings(const struct instance *in, struct err *err)
+{
+	_cleanup_free_ char *server = pg_program(in, "postgres"), *output = NULL, *file = NULL;
+	_cleanup_(buf_done) struct buf text = { 0 };
+	char path[] = "/run/cluster/settings-XXXXXX";
+	_cleanup_close_ int fd = -1;
+	int r = pg_add_settings(in, &text, err);
+	const char *said;
+
+	if (r < 0 || !text.len)
+		return r;
+	fd = mkstemp(path);
+	if (fd < 0)
+		return err_set(err, -errno, "cannot write %s: %s", path, strerror(errno));
+	file = xasprintf("--config_file=%s", path);
+	r = file_write_fd(fd, text.s, text.len) < 0 || fchown(fd, in->uid, in->gid) < 0
+		    ? err_set(err, -EIO, "cannot write %s: %s", path, strerror(errno))
+		    : instance_run(in, (const char *const[]){ server, "-C", "port", "-D", "/", file, NULL }, &output, err);
+	(void)unlink(path);
+	if (r <= 0)
+		return r;
+	said = strstr(output, "LOG:  ") ? strstr(output, "LOG:  ") + strlen("LOG:  ") : output;
+	return err_set(err, -EINVAL, "PostgreSQL refuses a setting: %.*s",
+		       (int)MIN(strcspn(said, "\n"), (size_t)((strstr(said, " in file ") ?: said + strlen(said)) - said)),
+		       said);
+}
+
+static bool is_network(const char *text)
+{
+	static const char *const words[] = { "samehost", "samenet", "all" };
+	_cleanup_free_ char *address = xstrndup(text, strcspn(text, "/"));
+	bool six = strchr(text, ':');
+	struct in6_addr unused;
+	int bits;
+
+	return IS_ONE_OF(text, words) || (strchr(text, '/') && inet_pton(six ? AF_INET6 : AF_INET, address, &unused) &&
+					  number_parse(strchr(text, '/') + 1, 0, six ? 128 : 32, &bits) == 0);
+}
+
+static int check_clients(const struct instance *in, struct err *err)
+{
+	_cleanup_(strlist_done) struct strlist clients = { 0 };
+
+	method_list(in->m, "Clients", &clients);
+	FOR_ALL(network, clients)
+		if (!is_network(network))
+			return err_set(err, -EINVAL, "Clients: %s is no network; write 10.0.0.0/8, samenet or all", network);
+	return 0;
+}
+
+/* The value of a setting in a file of postgresql-common; caller frees. */
+static char *debian_setting(const char *cluster, const char *name)
+{
+	FOR_LINES(line, "%s/postgresql.conf", cluster) {
+		const char *value = text_after(line, name);
+
+		if (value && strchr(" =", *value)) {
+			value += strspn(value, " \t='");
+			return xstrndup(value, strcspn(value, "'#\t"));
+		}
+	}
+	return xstrdup("");
+}
+
+/* The packages of Debian make a server of their own, and start it at each boot. */
+static int check_debian_cluster(const struct instance *in, const char *version, const char *name, struct err *err)
+{
+	_cleanup_free_ char *dir = xasprintf(DEBIAN_CLUSTERS "/%s/%s", version, name);
+	_cleanup_free_ char *port = debian_setting(dir, "port"), *data = debian_setting(dir, "data_directory");
+
+	if (strtol(port, NULL, 10) != in->port && !streq(data, in->data_dir))
+		return 0;
+	FOR_LINES(line, "%s/start.conf", dir)
+		if (text_after(line, "auto"))
+			return err_set(err, -EADDRINUSE,
+				       "Debian starts its server %s/%s at each boot, with the same %s: run pg_ctlcluster %s "
+				       "%s stop, and write \"disabled\" into %s/start.conf",
+				       version, name, streq(data, in->data_dir) ? "data" : "port", version, name, dir);
+	return 0;
+}
+
+int pg_validate(struct instance *in, struct err *err)
+{
+	int r = check_programs(in, err) ?: check_clients(in, err) ?: check_settings(in, err);
+
+	if (in->m->create || method_is_check(in->m))
+		FOR_NAMES(version, DEBIAN_CLUSTERS)
+			FOR_NAMES(name, DEBIAN_CLUSTERS "/%s", version)
+				r = r ?: check_debian_cluster(in, version, name, err);
+	return r;
+}
