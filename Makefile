@@ -12,7 +12,7 @@ JOBS     = $(shell nproc)
 MINUTES ?= 2
 export BUILD SUITE PARHELION_CACHE
 
-.PHONY: all build deps stage demo lint check check-release check-upgrade check-loaded check-long check-web screenshots check-import conformance install asan asan-check deb deb-check sim sim-long sim-cfs model mutants bench-failover bench-peers bench-agents bench-idle bench-manager bench-calm bench-scale bench-scale-lab bench-pmf bench-dispatch bench-cfs bench-storage bench-page chaos chaos-storm live vm clean
+.PHONY: all build deps stage demo lint check check-release check-upgrade check-loaded check-long check-web screenshots check-import conformance install asan asan-check deb deb-check sim sim-long sim-cfs model mutants bench-failover bench-peers bench-agents bench-idle bench-manager bench-calm bench-scale bench-scale-lab bench-pmf bench-dispatch bench-cfs bench-storage bench-replicas bench-page chaos chaos-storm chaos-replicas live vm clean
 
 all: build
 
@@ -152,6 +152,11 @@ bench-cfs: stage
 bench-storage: stage
 	@$(PYTHON) bench/storage.py $(STAGE) $(ROUNDS)
 
+# A replicated PostgreSQL, relative to Patroni and to replication without a manager: bench-replicas [ROUNDS=7].
+bench-replicas: stage
+	@packaging/install-deps peer-packages
+	@$(PYTHON) -B bench/replicas.py $(STAGE) $(ROUNDS)
+
 # The size and the delays of the page of the manager, relative to their budgets: bench-page [ROUNDS=9].
 bench-page: stage
 	@packaging/install-deps web-packages
@@ -170,6 +175,11 @@ chaos: stage
 chaos-storm: stage
 	@$(PYTHON) tests/chaos/chaos.py $(BUILD) --minutes $(MINUTES) $(if $(filter no,$(PARKING)),--no-parking) $(if $(SEED),--seed $(SEED)) $(if $(NODES),--nodes $(NODES)) \
 		$(if $(RESOURCES),--resources $(RESOURCES))
+
+# Random faults in a replicated PostgreSQL while clients commit: chaos-replicas [COUNT=1000] [SEED=s] [DURABILITY=ALWAYS].
+chaos-replicas: stage
+	@$(PYTHON) -B tests/chaos/replicas.py $(BUILD) $(if $(COUNT),--faults $(COUNT)) $(if $(SEED),--seed $(SEED)) \
+		$(if $(DURABILITY),--durability $(DURABILITY))
 
 # Installs the packages on fresh systems that boot with systemd, types the manual, and upgrades the last release: live [SUITE=trixie] [STORIES=upgrade].
 live: deb

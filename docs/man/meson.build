@@ -5,7 +5,8 @@ pages = {
   '1m': ['alertd', 'clusterd', 'failfastd', 'halockrun', 'hatimerun', 'mount.cfs', 'pmfadm', 'pmfd', 'quorumd', 'scqsd', 'webd'],
   '3ha': ['hads', 'scds_calls', 'scds_get_ext_property', 'scds_property_functions'],
   '5': ['HADS.loghost', 'SUNW.HAStorage', 'SUNW.HAStoragePlus', 'SUNW.LogicalHostname', 'SUNW.SharedAddress', 'SUNW.gds',
-        'SUNW.apache', 'SUNW.dns', 'SUNW.nfs', 'PARHELION.mariadb', 'PARHELION.nginx', 'PARHELION.postgresql', 'PARHELION.samba', 'data_services'],
+        'SUNW.apache', 'SUNW.dns', 'SUNW.nfs', 'PARHELION.mariadb', 'PARHELION.nginx', 'PARHELION.postgresql',
+        'PARHELION.postgresql_replica', 'PARHELION.primary', 'PARHELION.samba', 'data_services'],
   '5cl': ['clconfiguration'],
 }
 # Types that have no registration file.

@@ -91,7 +91,7 @@ class Database:
         return str(done.stdout)
 
     def member(self) -> str:
-        return next(n for n in self.cluster.nodes() if self.lab.status(n).state == "up")
+        return next((n for n in self.cluster.nodes() if self.lab.status(n).state == "up"), "node1")
 
     def command(self, *words: str, check: bool = True) -> Any:
         return self.cluster.cmd(self.member(), "cluster", "database", *words, self.name, check=check, timeout=300)

@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 """The demo: three simulated machines with real daemons run nginx behind a logical host name.  A client sends a request every 5 ms.
-The server is moved, then killed, then its machine loses power, and the next one its network cable.
+The server is moved, then killed, then its machine loses power, and the next one its network cable.  Then a database loses its primary.
 
     demo.py STAGE [--keep] [--log]       STAGE: staged installation (DESTDIR); --keep: the lab stays up; --log: shows how long each step
                                          took, and what the cluster logged
@@ -18,6 +18,7 @@ import time
 
 from clusterlab_lib import Lab, LabError
 from cluster_lab import Client, Cluster
+from demo_database import play_database
 from manager_lab import USERS, Manager
 
 GROUP, ADDRESS, NODES = "web-rg", "app1", 3
@@ -302,6 +303,7 @@ def main():
     try:
         client = play(demo, picture, lab)
         picture.end()
+        play_database(demo)
         farewell(demo, args)
         show_manager(demo, args.keep)
     except LabError as error:

@@ -6,7 +6,8 @@ labprobe = executable('labprobe', 'probe.c',
 executable('labfence', 'fence.c', include_directories: inc, install: true, install_dir: sc_dir)
 
 fs.copyfile('clusterlab', install: true, install_dir: prefix / 'bin', install_mode: 'rwxr-xr-x')
-foreach module : ['demo.py', 'cluster_lab.py', 'database_lab.py', 'database_writer.py', 'clusterlab_delay.py', 'clusterlab_disks.py', 'clusterlab_lib.py', 'clusterlab_power.py',
+foreach module : ['demo.py', 'cluster_lab.py', 'database_lab.py', 'database_writer.py', 'demo_database.py',
+    'clusterlab_delay.py', 'clusterlab_disks.py', 'clusterlab_lib.py', 'clusterlab_power.py',
     'clusterlab_switch.py', 'manager_lab.py']
   fs.copyfile(module, install: true, install_dir: sc_dir)
 endforeach

@@ -74,7 +74,7 @@ int keeper_position(struct keeper *k, char **ret_line, struct err *err)
 
 	if (r < 0)
 		return r;
-	k->promised = MAX(k->promised, k->role->election.term);
+	k->promised = k->role->election.term;
 	k->answer = (struct log_position){ 0 };
 	if (k->job.kind != JOB_NONE && k->job.kind != JOB_CREATE)
 		replica_end_job(k);

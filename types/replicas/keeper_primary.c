@@ -239,7 +239,7 @@ static int promote(struct keeper *k, int64_t end_ms, struct err *err)
 	struct memory memory = in->memory;
 	int r = 0;
 
-	if (record->term == 1 || memory.major_offset + record->term <= record->major) {
+	if (memory.major_offset + record->term <= record->major) {
 		memory.major_offset = record->major + 1 - record->term;
 		r = memory_save(in, &memory, err);
 	}

@@ -81,7 +81,7 @@ static void begin_job(struct keeper *k, enum job job)
 
 static int remember_data(struct instance *in, int state, struct err *err)
 {
-	struct memory memory = { .state = state };
+	struct memory memory = { .state = state, .major_offset = INT32_MIN }; /* the first promotion sets it */
 	struct data_facts facts = { 0 };
 	int r = in->db->inspect(in, &facts, err);
 

@@ -152,6 +152,7 @@ void status_publish(struct keeper *k)
 		buf_printf(&s.text, "; %s", k->bad_settings.text);
 		s.level = streq(s.level, "OK") ? "DEGRADED" : s.level;
 	}
+	ju_set_str(values, "elected_by", method_str(m, "Role", ""));
 	ju_set_str(values, "complete", k->standing == STANDING_COMPLETE ? "yes" : "no");
 	set_number(values, "term", (uint64_t)(k->primary.term ?: k->replica.term));
 	set_number(values, "configured", (uint64_t)k->configured);

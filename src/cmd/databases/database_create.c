@@ -166,6 +166,14 @@ static int make_instances_group(struct plan *p)
 	return make_group(p, &words, p->instances_group);
 }
 
+static bool has_property(const struct cmdline *line, const char *beginning)
+{
+	FOR_ALL(property, line->values['p'])
+		if (strncasecmp(property, beginning, strlen(beginning)) == 0)
+			return true;
+	return false;
+}
+
 static int make_instances(struct plan *p)
 {
 	const struct cmdline *line = p->line;
@@ -184,6 +192,8 @@ static int make_instances(struct plan *p)
 	step_property(&words, "First_node", p->first);
 	if (cmdline_has(line, OPT_ADOPT))
 		step_property(&words, "Adopt", "TRUE");
+	if (cmdline_has(line, OPT_ADOPT) && p->engine == engines && !has_property(line, "Clients="))
+		step_property(&words, "Clients", ""); /* its pg_hba.conf says who may log in */
 	if (cmdline_has(line, OPT_PORT))
 		step_property(&words, "Port_list", port);
 	if (*p->settings)

@@ -50,6 +50,7 @@ void metrics_event(struct metrics *m, const struct event *event)
 enum family {
 	MEMBER, PROBLEMS, COMMIT, LEASE, TAKEOVER, VOTES, NODE_UP, NODE_VOTES, NODE_CLOCK, DEVICE_UP, LINK_UP, LINK_RTT, LINK_MTU, ADAPTER_UP,
 	DISK_UP, GROUP_WANTED, GROUP_PRIMARIES, GROUP_SPARES, GROUP_STATE, GROUP_GAP, RESOURCE_STATE, GAPS, DURATIONS, FAILURES,
+	DATABASE_ROLE, DATABASE_TIMELINE, DATABASE_LAG, DATABASE_LOSS, DATABASE_PROTECTED,
 	HA_QUORATE, HA_VOTES, HA_MEMBER_VOTES, HA_RING_ERRORS, HA_NODES, HA_RESOURCES, HA_SCRAPE, FAMILY_COUNT
 };
 
@@ -79,6 +80,11 @@ static const struct { const char *name, *help, *type; } families[FAMILY_COUNT] =
 	[GAPS]            = { "parhelion_failover_gap_seconds", "Time for which a group was online nowhere, or restarted a resource.", "histogram" },
 	[DURATIONS]       = { "parhelion_method_duration_seconds", "Run time of start and stop methods on all nodes.", "histogram" },
 	[FAILURES]        = { "parhelion_method_failures_total", "Start and stop methods that failed or timed out, on all nodes.", "counter" },
+	[DATABASE_ROLE]   = { "parhelion_database_role", "1 for the role of each instance of a replicated database." },
+	[DATABASE_TIMELINE] = { "parhelion_database_timeline", "The timeline that the instance writes or receives." },
+	[DATABASE_LAG]    = { "parhelion_database_lag_bytes", "The log that the replica has not applied." },
+	[DATABASE_LOSS]   = { "parhelion_database_loss_bytes", "The log with acknowledged commits that only the primary has." },
+	[DATABASE_PROTECTED] = { "parhelion_database_protected", "1 if a replica could take over from the primary." },
 	[HA_QUORATE]      = { "ha_cluster_corosync_quorate", "1 if this node is in a cluster with quorum." },
 	[HA_VOTES]        = { "ha_cluster_corosync_quorum_votes", "Votes, by the names that corosync has for them." },
 	[HA_MEMBER_VOTES] = { "ha_cluster_corosync_member_votes", "Votes of each member." },
@@ -207,6 +213,23 @@ static void add_pacemaker_resource(struct page *p, const struct group_status *gr
 		       managed ? "true" : "false", "node", on->node, "resource", resource->name, "role", role, "status", flags[i].name);
 }
 
+static void add_instance(struct page *p, const char *name, const struct resource_on_node *on)
+{
+	static const struct { const char *value; enum family family; } numbers[] = {
+		{ "timeline", DATABASE_TIMELINE }, { "lag_bytes", DATABASE_LAG }, { "loss_bytes", DATABASE_LOSS },
+	};
+	const char *protected = ju_str(on->values, "protected", NULL);
+
+	if (!ju_str(on->values, "elected_by", NULL))
+		return;
+	SAMPLE(p, DATABASE_ROLE, 1, "database", name, "node", on->node, "role", ju_str(on->values, "role", ""));
+	for (size_t i = 0; i < ARRAY_SIZE(numbers); i++)
+		if (ju_str(on->values, numbers[i].value, NULL))
+			SAMPLE(p, numbers[i].family, strtod(ju_str(on->values, numbers[i].value, ""), NULL), "database", name, "node", on->node);
+	if (protected)
+		SAMPLE(p, DATABASE_PROTECTED, streq(protected, "yes"), "database", name, "node", on->node);
+}
+
 static void add_resource(struct page *p, const struct group_status *group, const struct resource_status *resource)
 {
 	bool somewhere = false;
@@ -217,6 +240,7 @@ static void add_resource(struct page *p, const struct group_status *group, const
 		SAMPLE(p, RESOURCE_STATE, 1, "group", group->name, "node", on->node, "resource", resource->name, "state",
 		       on->state, "status", on->status);
 		add_pacemaker_resource(p, group, resource, on);
+		add_instance(p, resource->name, on);
 		somewhere = true;
 	}
 	if (!somewhere)

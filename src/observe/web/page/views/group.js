@@ -8,6 +8,7 @@ import { clock, list } from '../core/words.js';
 import { arcs } from '../parts/arcs.js';
 import { actionButton, roleNote } from '../parts/command.js';
 import { propertyEditor } from '../parts/properties.js';
+import { replicas } from '../parts/replicas.js';
 import { badge, loaded, mark, output, table } from '../parts/widgets.js';
 
 const VERDICTS = { here: ['run', 'is here'], next: ['motion', 'goes here'], could: ['rest', 'could take it'], not: ['down', 'may not'] };
@@ -142,6 +143,7 @@ function details(group, groups, { explain, problems }, resourceName) {
           ${group.why && `Last decision: ${group.why}`}</p>` : ''}
       ${waits.map(({ what, cure }) => html`<p><b>Waits:</b> ${what}<br><span class="dim">Cure: ${cure}</span></p>`)}
     </div>
+    ${replicas(group, groups)}
     ${group.isDeviceGroup ? '' : graph(group, dependencies, groups)}
     <div class="halves">
       ${explained && reasons(group, explained, config.value)}

@@ -1,0 +1,152 @@
+#!/usr/bin/python3
+"""A replicated PostgreSQL under Parhelion and under Patroni, on the same simulated machines.
+
+    replicas.py STAGE [ROUNDS [PART ...]]       PART: failover, patroni, pgbench
+
+Prints medians, and ratios within this run.  Patroni has its shortest documented timers and synchronous_mode.  It
+has no address, so its client tries all nodes.
+"""
+import os
+import re
+import statistics
+import sys
+import time
+from typing import Callable
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..",
+                                os.environ.get("BUILD", "build"), "tools/lab"))
+
+from cluster_lab import Cluster  # noqa: E402
+from clusterlab_lib import Lab  # noqa: E402
+from database_lab import Database, Writer  # noqa: E402
+from replicas_peers import ByHand, Patroni  # noqa: E402
+
+Times = dict[str, list[float]]
+PATRONI_ROUNDS = 3
+PGBENCH = ("env", "PGPASSWORD=secret", "pgbench", "-U", "writer")
+LOAD_TPS = "200"        # during a switch; the lab has the processors of one machine
+PGBENCH_S = "8"
+
+
+def gap(writers: list[Writer], blow: Callable[[], object]) -> float:
+    """From the last commit of the old primary to the first of the new one."""
+    timeline, began = max(c.timeline for w in writers for c in w.commits[-1:]), time.monotonic()
+    blow()
+    while not (new := [c.ended for w in writers for c in w.commits[-2000:] if c.timeline > timeline]):
+        if time.monotonic() > began + 120:
+            sys.exit("replicas: no new primary")
+        time.sleep(0.2)
+    return min(new) - max(c.ended for w in writers for c in w.commits if c.timeline <= timeline)
+
+
+def switch_gap(lab: Lab, host: str, writers: list[Writer], switch: Callable[[], object]) -> float:
+    load = lab.popen("client1", "sh", "-c",
+                     f"{' '.join(PGBENCH)} -n -h {host} -c4 -R{LOAD_TPS} -T60 postgres >/dev/null 2>&1")
+    time.sleep(3)
+    try:
+        return gap(writers, switch)
+    finally:
+        load.terminate()
+        load.wait()
+
+
+def measure_ours(db: Database, rounds: int) -> Times:
+    lab, times = db.lab, Times(lost=[], switch=[], back=[])
+    writer = Writer(lab, db.address)
+    for _ in range(rounds):
+        primary = db.settle()
+        time.sleep(2)
+        times["lost"].append(gap([writer], lambda: lab.crash(primary)))
+        time.sleep(1.5)
+        began = time.monotonic()
+        lab.boot(primary)
+        db.settle()
+        times["back"].append(time.monotonic() - began)
+        times["switch"].append(switch_gap(lab, db.address, [writer], lambda: db.command("switch")))
+    writer.stop()
+    if db.lost(writer):
+        sys.exit("replicas: acknowledged rows are missing")
+    return times
+
+
+def measure_patroni(lab: Lab, rounds: int) -> Times:
+    patroni, times = Patroni(lab), Times(lost=[], switch=[])
+    lab.exec("client1", *PGBENCH, "-i", "-s2", "-h", patroni.settle(), "postgres")
+    writers = [Writer(lab, node, retry_ms=100) for node in patroni.nodes]
+    for _ in range(rounds):
+        leader = patroni.settle()
+        time.sleep(2)
+        times["lost"].append(gap(writers, lambda: lab.crash(leader)))
+        lab.boot(leader)
+        patroni.start(leader)
+        times["switch"].append(switch_gap(lab, patroni.settle(), writers, patroni.switch))
+    for writer in writers:
+        writer.stop()
+    return times
+
+
+def tps(lab: Lab, host: str, port: int) -> float:
+    done = lab.exec("client1", *PGBENCH, "-h", host, "-p", str(port), "-c4", "-T", PGBENCH_S, "postgres")
+    return float(re.findall(r"tps = ([\d.]+)", done.stdout)[0])
+
+
+def compare_pgbench(db: Database, rounds: int) -> None:
+    """Both databases are on the same nodes, so the idle cluster is a load for both."""
+    primary = db.settle()
+    other = ByHand(db, primary)
+    db.lab.exec("client1", *PGBENCH, "-i", "-s2", "-h", primary, "-p", str(other.port), "postgres")
+    db.lab.exec("client1", *PGBENCH, "-i", "-s2", "-h", db.address, "postgres")
+    ratios = []
+    for i in range(rounds):
+        order = [(db.address, 5432), (primary, other.port)][::1 if i % 2 else -1]
+        rates = {port: tps(db.lab, host, port) for host, port in order}
+        ratios.append(rates[5432] / rates[other.port])
+    print(f"pgbench, relative to the same replication by hand: {statistics.median(ratios):.3f} "
+          f"({min(ratios):.2f} to {max(ratios):.2f}; goal 0.97)")
+
+
+def print_memory(db: Database) -> None:
+    text = db.lab.sh(db.settle(), "cat /proc/$(pgrep -f '[r]eplica_keeper')/smaps_rollup").stdout
+    kib = {name: int(value) for name, value in re.findall(r"(\w+): +(\d+) kB", text)}
+    print(f"memory of the keeper: {kib['Pss'] / 1024:.1f} MB with its share of libraries (goal 5), "
+          f"{kib['Rss'] / 1024:.1f} MB resident, {kib['Anonymous'] / 1024:.1f} MB its own")
+
+
+def print_times(ours: Times, theirs: Times, takeover_ms: int) -> None:
+    for key, what, goal in (("lost", "machine of the primary lost", f"{takeover_ms + 200} ms, 30 x"),
+                            ("switch", "planned switch under load", "500 ms, 8 x"),
+                            ("back", "from the boot of the former primary to a replica", "5000 ms")):
+        median = statistics.median(ours[key])
+        line = f"{what}: {median * 1000:.0f} ms ({min(ours[key]) * 1000:.0f} to {max(ours[key]) * 1000:.0f})"
+        if theirs.get(key):
+            other = statistics.median(theirs[key])
+            line += f"; Patroni {other * 1000:.0f} ms, {other / median:.1f} x"
+        print(f"{line}; goal {goal}", flush=True)
+
+
+def main() -> None:
+    stage, rounds = os.path.abspath(sys.argv[1]), int(sys.argv[2]) if len(sys.argv) > 2 else 7
+    parts = sys.argv[3:] or ["failover", "patroni", "pgbench"]
+    lab, theirs = Lab(f"bench-{os.getpid()}"), Times()
+    try:
+        if "patroni" in parts:
+            lab.up(nodes=3, clients=1)
+            theirs = measure_patroni(lab, min(rounds, PATRONI_ROUNDS))
+            print("Patroni:", {key: [round(s, 1) for s in times] for key, times in theirs.items()}, flush=True)
+            lab.down()
+        if parts != ["patroni"]:
+            db = Database(Cluster(lab, stage))
+            db.cluster.up(nodes=3)
+            db.create()
+            lab.exec("client1", *PGBENCH, "-i", "-s2", "-h", db.address, "postgres")
+        if "failover" in parts:
+            print_times(measure_ours(db, rounds), theirs, db.cluster.status()["timers"]["takeover_ms"])
+            print_memory(db)
+        if "pgbench" in parts:
+            compare_pgbench(db, rounds)
+    finally:
+        lab.down()
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,60 @@
+PARHELION.postgresql_replica(5)
+
+# NAME
+
+PARHELION.postgresql_replica - resource type: the instances of a replicated PostgreSQL
+
+# DESCRIPTION
+
+The resource is in a scalable group. On each node a keeper runs the server as a replica, until a resource of the type *PARHELION.primary*(5) promotes it.
+The keeper also restarts the server, so the type has no fault monitor of its own. The output of the server is in /var/cluster/logs/RESOURCE.log.
+
+# PROPERTIES
+
+*Role*
+	The resource of the type PARHELION.primary. Required.
+
+*Data_dir*
+	Directory of the database, on a disk of each node. It must not be a mount point. Required.
+
+*Bin_dir*
+	Directory of the programs. Default: that of Debian for the version of the data, or for the newest version.
+
+*User*
+	The server runs as this user, who is also its superuser. Default: postgres.
+
+*Port_list*
+	One port; the server listens on all addresses. Default: 5432/tcp.
+
+*First_node*, *Adopt*
+	Before the first election: the node that creates the database or, with Adopt, has it already.
+
+*Durability*
+	ALWAYS: each commit waits for a replica. WHILE_POSSIBLE, the default: it waits while there is one. ASYNC: it does not wait.
+
+*Max_loss*
+	With ASYNC, a replica that lacks more MiB of the log does not take over. Default: 16.
+
+*Max_reader_lag*
+	A replica that has more MiB of the log to apply gets no new readers. Default: 16.
+
+*Replica_timeout*
+	Seconds that commits wait for a silent replica. Default: 2.
+
+*Probe_timeout*
+	Seconds after which a primary that does not answer is killed and replaced. Default: 30.
+
+*Network*
+	INTERCONNECT, the default, or PUBLIC: the network of the replication. A change counts from the next connection.
+
+*Clients*
+	Networks whose users may log in with a password, after the lines of pg_hba.conf: 10.0.0.0/8, samenet, all. Default: samenet.
+
+*Settings*
+	Settings of all servers, as name=value;name=value. A backslash protects the next character. *cluster database set* edits them.
+
+# SEE ALSO
+
+*PARHELION.primary*(5), *cluster*(1m)
+
+Examples: /usr/share/doc/parhelion/databases.md

@@ -1,0 +1,187 @@
+#!/usr/bin/python3
+"""Random faults in a replicated PostgreSQL while clients commit.
+
+    replicas.py BUILD [--faults N] [--minutes M] [--seed S] [--durability D] [--only KIND,...]
+
+A round has one to three faults.  Then the machines and cables are mended, and the database must return to one
+primary and two replicas by itself.  Each node has its data on a disk that loses unsynced writes at a power cut.
+Clients write through the address, and to each node directly.
+"""
+import argparse
+import collections
+import os
+import random
+import sys
+import time
+from typing import Callable
+
+sys.path.insert(0, os.path.join(sys.argv[1] if len(sys.argv) > 1 else "build", "tools/lab"))
+
+from cluster_lab import Cluster  # noqa: E402
+from clusterlab_lib import Lab, LabError  # noqa: E402
+from database_lab import Commit, Database, Writer  # noqa: E402
+
+DISK = "/var/lib/postgresql/cluster"
+MOUNT = f"mkdir -p {DISK}; [ ! -e /dev/vda ] || mount /dev/vda {DISK}"
+SETTINGS = ("wal_keep_size=48MB", "min_wal_size=32MB", "max_wal_size=64MB", "max_connections=200")
+CHECK_EVERY = 10        # rounds
+
+
+def two_histories(commits: list[Commit]) -> list[Commit]:
+    """Commits of a primary that began after a later primary had acknowledged one."""
+    first: dict[int, float] = {}
+    for commit in commits:
+        first[commit.timeline] = min(commit.ended, first.get(commit.timeline, commit.ended))
+    over = {t: min((at for later, at in first.items() if later > t), default=float("inf")) for t in first}
+    return [commit for commit in commits if commit.began > over[commit.timeline]]
+
+
+class Faults:
+    """Each fault gets the node that was the primary when the round began, or a replica."""
+
+    def __init__(self, db: Database, rng: random.Random) -> None:
+        self.db, self.lab, self.rng = db, db.lab, rng
+        self.kinds: dict[str, Callable[[str], None]] = {
+            "crash": self.crash, "pause": self.pause, "partition": self.partition, "power_cut": self.power_cut,
+            "kill_server": lambda node: self.sh(node, f"kill -9 $(head -1 {db.data_dir}/postmaster.pid)"),
+            "kill_keeper": lambda node: self.sh(node, "pkill -9 -f '[r]eplica_keeper'"),
+            "pause_server": self.pause_server, "switch": self.switch, "full_disk": self.fill_disk,
+            "wipe": self.wipe,
+        }
+
+    def runs(self, node: str) -> bool:
+        return bool(self.lab.status(node).state == "up")
+
+    def sh(self, node: str, script: str) -> None:
+        try:
+            self.lab.sh(node, script, check=False, timeout=20)
+        except (LabError, TimeoutError):
+            pass        # the node has gone meanwhile
+
+    def length(self) -> float:
+        return float(0.02 * 200 ** self.rng.random())          # up to 4 s
+
+    def crash(self, node: str) -> None:
+        if self.lab.status(node).state in ("up", "frozen"):
+            self.lab.crash(node)
+
+    def power_cut(self, _: str) -> None:
+        for node in self.rng.sample(self.db.cluster.nodes(), 3):
+            self.crash(node)
+
+    def pause(self, node: str) -> None:
+        if self.runs(node):
+            self.lab.freeze(node)
+            time.sleep(self.length())
+            self.lab.thaw(node)
+
+    def pause_server(self, node: str) -> None:
+        self.sh(node, "pkill -STOP -x postgres")
+        time.sleep(self.length())
+        self.sh(node, "pkill -CONT -x postgres")
+
+    def partition(self, node: str) -> None:
+        others = ",".join(n[4:] for n in self.db.cluster.nodes() if n != node)
+        self.lab.partition(f"{node[4:]}|{others}")
+
+    def switch(self, node: str) -> None:
+        self.sh(node, "timeout 0.1 clrg switch -n $(hostname) db-rg")
+
+    def fill_disk(self, node: str) -> None:
+        self.sh(node, f"fallocate -l $(df --output=avail -B1 {DISK} | tail -1) {DISK}/ballast;"
+                      f"cat /dev/zero >>{DISK}/ballast")
+        self.sh(self.db.member(), "PGPASSWORD=secret timeout 1 psql -h app1 -U writer postgres"
+                                  " -c 'create table if not exists more as select generate_series(1, 50000)'"
+                                  " -c 'drop table more'")
+
+    def wipe(self, node: str) -> None:
+        self.sh(node, f"pkill -9 -x postgres; rm -rf {self.db.data_dir}/* || rm -rf {self.db.data_dir}/*")
+
+
+def set_up(cluster: Cluster, durability: str) -> Database:
+    lab, db = cluster.lab, Database(cluster)
+    lab.up(nodes=3, clients=1, stage=cluster.stage, setup=f"{cluster.stage}/usr/cluster/lib/sc/lab-setup",
+           boot_hook=f"{MOUNT}; exec /usr/cluster/lib/sc/node-boot")
+    cluster.wait_members()
+    for number, node in enumerate(cluster.nodes(), 1):
+        lab.disk_add(f"d{number}", "1G", nodes=str(number), kind="virtio")
+        lab.sh(node, f"mkfs.ext4 -q -m0 /dev/vda; {MOUNT}")
+    db.create("-p", f"Durability={durability}", *(word for s in SETTINGS for word in ("-s", s)))
+    return db
+
+
+def strike(faults: Faults, primary: str, kinds: list[str], counts: collections.Counter[str]) -> str:
+    """Only the first fault wipes a disk, and that of a replica: otherwise the last copy might go."""
+    rng, story = faults.rng, []
+    replicas = [node for node in faults.db.cluster.nodes() if node != primary]
+    for i in range(rng.choice((1, 2, 3, 3))):
+        kind = rng.choice([k for k in kinds if k != "wipe" or i == 0] or ["crash"])
+        node = rng.choice(replicas) if kind in ("wipe", "switch") or rng.random() < (0.6 if i else 0.2) else primary
+        faults.kinds[kind](node)
+        counts[kind] += 1
+        story.append(f"{kind} {node}")
+        time.sleep(rng.uniform(0.2, 0.45) if rng.random() < 0.7 else rng.uniform(0, 1.2))   # an election is due
+    return ", ".join(story)
+
+
+def mend(db: Database) -> str:
+    db.cluster.mend(timeout=90)
+    for node in db.cluster.nodes():
+        db.lab.sh(node, f"rm -f {DISK}/ballast")
+    return db.settle(timeout=120)
+
+
+def run(db: Database, args: argparse.Namespace) -> bool:
+    faults = Faults(db, random.Random(args.seed))
+    counts: collections.Counter[str] = collections.Counter()
+    kinds = args.only.split(",") if args.only else list(faults.kinds) + ["crash", "crash", "pause"]
+    writers = [Writer(db.lab, db.address, 100, 20), *(Writer(db.lab, n, 1000, 40) for n in db.cluster.nodes())]
+    primary, rounds, end = db.settle(), 0, time.monotonic() + 60 * args.minutes
+    lost: set[int] = set()
+    while counts.total() < args.faults and time.monotonic() < end and not lost:
+        began = time.monotonic()
+        print(f"{counts.total():4} primary {primary}: {strike(faults, primary, kinds, counts)}", end="", flush=True)
+        primary = mend(db)
+        writers[0].commit_after(time.monotonic())
+        print(f"; whole after {time.monotonic() - began:.1f} s", flush=True)
+        faults.sh(primary, "runuser -u postgres -- psql -c 'select pg_switch_wal()'")     # old timelines can go
+        rounds += 1
+        lost = db.lost(*writers) if rounds % CHECK_EVERY == 0 else lost
+    for writer in writers:
+        writer.stop()
+    commits = [commit for writer in writers for commit in writer.commits]
+    lost, late = db.lost(*writers), two_histories(commits)
+    print(", ".join(f"{n} {kind}" for kind, n in sorted(counts.items())))
+    print(f"{counts.total()} faults in {rounds} rounds, {len({c.timeline for c in commits})} primaries, "
+          f"{len(commits)} commits: {len(lost)} lost, {len(late)} acknowledged by a replaced primary")
+    return not lost and not late
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description="Random faults in a replicated PostgreSQL.")
+    parser.add_argument("build")
+    parser.add_argument("--faults", type=int, default=1000)
+    parser.add_argument("--minutes", type=float, default=600, help="stop after this time, too")
+    parser.add_argument("--seed", type=int, default=random.randrange(10**6))
+    parser.add_argument("--durability", choices=("WHILE_POSSIBLE", "ALWAYS"), default="WHILE_POSSIBLE")
+    parser.add_argument("--only", help="kinds of faults")
+    args = parser.parse_args()
+    cluster = Cluster(Lab(f"replicas-{os.getpid()}"), os.path.abspath(os.path.join(args.build, "stage")))
+    print(f"seed {args.seed}", flush=True)
+    try:
+        good = run(set_up(cluster, args.durability), args)
+    except LabError as error:
+        print(f"\n{error}")
+        good = False
+    except BaseException:
+        cluster.lab.down()
+        raise
+    if good:
+        cluster.lab.down()
+    else:
+        print(f"The lab stays up for a look.  To remove it: clusterlab --lab {cluster.lab.name} down")
+    return not good
+
+
+if __name__ == "__main__":
+    sys.exit(main())

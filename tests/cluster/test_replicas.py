@@ -1,0 +1,280 @@
+"""A replicated PostgreSQL on three nodes.  Each test begins with a whole database, and a client that commits."""
+import time
+
+import pytest
+from database_lab import Database, Writer, client_sql, until
+
+long = pytest.mark.long
+AS_POSTGRES = "runuser -u postgres -- env -C / PATH=$(echo /usr/lib/postgresql/*/bin):$PATH"
+
+
+@pytest.fixture(scope="module")
+def made(make_cluster):
+    db = Database(make_cluster(nodes=3))
+    db.create("--readers", "app2")
+    return db
+
+
+@pytest.fixture
+def db(made):
+    made.cluster.mend()
+    made.primary = made.settle()
+    made.replicas = [node for node in made.cluster.nodes() if node != made.primary]
+    made.writer = Writer(made.lab, made.address, retry_ms=100, pause_ms=10)
+    made.timeline = made.writer.commit_after(time.monotonic()).timeline
+    yield made
+    made.cluster.mend()
+    made.settle()
+    made.writer.commit_after(time.monotonic())
+    made.writer.stop()
+    assert made.lost(made.writer) == set()
+
+
+def run(db, *command):
+    return db.cluster.cmd(db.member(), *command, check=True).stdout
+
+
+def new_primary(db):
+    db.writer.commit_after(time.monotonic(), db.timeline)
+    return until(lambda: db.status().get("primary"), db.story)
+
+
+def await_value(db, node, name, value):
+    until(lambda: db.values(node).get(name) == value, db.story)
+
+
+def instances(db, verb, nodes):
+    run(db, "clresource", verb, "-n", ",".join(nodes), "db")
+
+
+def reader_nodes(db):
+    return {client_sql(db.lab, "app2", "select current_setting('app.node')") for _ in range(12)}
+
+
+def log(db, node):
+    return db.lab.sh(node, "cat /var/cluster/logs/db.log").stdout
+
+
+def test_a_replica_takes_over_and_the_old_primary_returns(db):
+    db.lab.crash(db.primary)
+    winner = new_primary(db)
+    assert winner in db.replicas
+    assert f"{winner} has won the election for term" in run(db, "clrg", "explain", "db-rg")
+
+
+def test_a_switch_goes_to_the_named_node(db):
+    db.command("switch", "-n", db.replicas[1])
+    assert new_primary(db) == db.replicas[1]
+
+
+def test_the_secret_stays_secret(db):
+    secret = db.lab.sh(db.replicas[0], "cut -d: -f5 /run/cluster/replicas/*/receiver.pgpass").stdout.strip()
+    assert len(secret) == 64
+    for node in db.cluster.nodes():
+        places = "/var/cluster /var/log/cluster /etc/cluster /proc/[0-9]*/cmdline /proc/[0-9]*/environ"
+        assert db.lab.exec(node, "sh", "-c", f"grep -rlsFf - {places}", input=secret, check=False).stdout == ""
+    stranger = db.lab.exec("client1", "psql", "-w", "host=app1 user=parhelion replication=1", check=False)
+    assert "no password supplied" in stranger.stderr
+
+
+@pytest.mark.parametrize("words, says", [
+    (("set", "-s", "work_mem=much"), 'invalid value for parameter "work_mem"'),
+    (("set", "-s", "no_such=1"), 'unrecognized configuration parameter "no_such"'),
+    (("set", "-s", "fsync=off"), "the cluster sets fsync itself"),
+    (("set", "-s", "synchronous_commit=off"), "Durability=ASYNC"),
+    (("set", "-s", "work_mem"), "write NAME=VALUE"),
+    (("set", "-u", "work_mem"), "work_mem is not set"),
+    (("set", "-p", "Clients=everybody"), "everybody is no network"),
+    (("switch", "-n", "node9"), "node9 has no replica"),
+    (("create", "--address", "app3"), "there is already a resource group db-rg"),
+])
+def test_wrong_input_changes_nothing(made, words, says):
+    before = run(made, "cluster", "export", "--text")
+    done = made.command(*words, check=False)
+    assert done.returncode != 0 and says in done.stderr
+    assert run(made, "cluster", "export", "--text").partition("[")[2] == before.partition("[")[2]
+
+
+def test_a_failed_creation_leaves_nothing(made):
+    done = made.cluster.cmd("node1", "cluster", "database", "create", "--address", "app3", "second")
+    assert done.returncode != 0 and "a server uses port 5432 already" in done.stderr
+    assert "second" not in run(made, "clrg", "list")
+
+
+@long
+def test_a_diverged_log_is_kept_and_rewound(db):
+    db.lab.sh(db.primary, f"rm -rf {db.data_dir}.diverged")
+    db.command("set", "-p", "Durability=ALWAYS")
+    instances(db, "disable", db.replicas)
+    db.sql(db.primary, "set synchronous_commit=local; create table never_promised as select 1")
+    db.sql(db.primary, "checkpoint")
+    db.lab.crash(db.primary)
+    instances(db, "enable", db.replicas)
+    db.command("set", "-p", "Durability=WHILE_POSSIBLE")
+    new_primary(db)
+    db.cluster.mend()
+    db.settle()
+    assert db.sql(db.primary, "select to_regclass('never_promised')") == ""
+    assert "pg_rewind: Done" in log(db, db.primary)
+    how = db.lab.sh(db.primary, f"tail -1 {db.data_dir}.diverged/*/README").stdout
+    assert "CREATE base/" in db.lab.sh(db.primary, how, check=False).stdout
+
+
+@long
+def test_a_lone_primary_is_waited_for_and_a_loss_can_be_accepted(db):
+    instances(db, "disable", db.replicas)
+    db.writer.commit_after(time.monotonic())
+    await_value(db, db.primary, "protected", "no")
+    until(lambda: "Primary without a replica" in db.story(), db.story)
+    db.lab.crash(db.primary)
+    instances(db, "enable", db.replicas)
+    until(lambda: f"the election waits for {db.primary}" in db.story(), db.story)
+    db.writer.stop()
+    until(lambda: not db.cluster.cmd(db.member(), "clresource", "accept-loss", "-y", "db-primary").returncode,
+          db.story)
+    db.settle(db.replicas)
+    assert db.lost(db.writer)
+    db.writer = Writer(db.lab, db.address, retry_ms=100, pause_ms=10)
+
+
+@long
+def test_always_waits_for_a_replica(db):
+    db.command("set", "-p", "Durability=ALWAYS")
+    instances(db, "disable", db.replicas)
+    since = time.monotonic()
+    until(lambda: "commits wait until one is back" in db.story(), db.story)
+    time.sleep(3)       # longer than Replica_timeout
+    assert not [commit for commit in db.writer.commits if commit.began > since]
+    instances(db, "enable", db.replicas)
+    db.command("set", "-p", "Durability=WHILE_POSSIBLE")
+
+
+@long
+def test_async_does_not_wait_and_a_switch_loses_nothing(db):
+    db.command("set", "-p", "Durability=ASYNC")
+    until(lambda: db.sql(db.primary, "show synchronous_standby_names") == "", db.story)
+    db.command("switch")
+    assert new_primary(db) in db.replicas
+    db.command("set", "-p", "Durability=WHILE_POSSIBLE")
+
+
+@long
+def test_async_does_not_take_a_replica_beyond_the_greatest_loss(db):
+    db.command("set", "-p", "Durability=ASYNC", "-p", "Max_loss=1")
+    for node in db.replicas:
+        db.lab.sh(node, "pkill -STOP -f '[w]alreceiver'")
+    db.sql(db.primary, "create table bulk as select generate_series(1, 200000); drop table bulk")
+    until(lambda: db.status()["election"]["record"]["members"] == [], db.story)
+    until(lambda: int(db.values(db.primary)["loss_bytes"]) > 1 << 20, db.story)
+    for node in db.replicas:
+        db.lab.sh(node, "pkill -CONT -f '[w]alreceiver'")
+    db.command("set", "-p", "Durability=WHILE_POSSIBLE", "-p", "Max_loss=16")
+
+
+@long
+def test_readers_get_only_replicas_that_are_close(db):
+    for node in db.cluster.nodes():
+        db.lab.sh(node, f"echo \"app.node = '{node}'\" >>{db.data_dir}/postgresql.conf")
+        db.sql(node, "select pg_reload_conf()")
+    db.command("set", "-p", "Max_reader_lag=1")
+    until(lambda: reader_nodes(db) == set(db.replicas), db.story)
+    db.sql(db.replicas[0], "select pg_wal_replay_pause()")
+    db.sql(db.primary, "create table bulk as select generate_series(1, 200000); drop table bulk")
+    await_value(db, db.replicas[0], "serves", "no")
+    until(lambda: reader_nodes(db) == {db.replicas[1]}, db.story)
+    instances(db, "disable", db.replicas[1:])
+    until(lambda: reader_nodes(db) == {db.primary}, db.story)
+    db.lab.crash(db.primary)        # the replica has the log, although it has not applied it
+    instances(db, "enable", db.replicas[1:])
+    db.command("set", "-p", "Max_reader_lag=16")
+
+
+@long
+def test_an_absent_replica_does_not_fill_the_disk_and_is_copied_anew(db):
+    instances(db, "disable", db.replicas[:1])
+    db.command("set", "-s", "wal_keep_size=32MB", "-s", "max_wal_size=64MB", "-s", "min_wal_size=32MB")
+    for _ in range(16):
+        db.sql(db.primary, "create table t (); drop table t; select pg_switch_wal()")
+        db.sql(db.primary, "checkpoint")
+    assert int(db.sql(db.primary, "select sum(size) from pg_ls_waldir()")) < 200 << 20
+    db.lab.sh(db.replicas[0], f"touch {db.data_dir}/old")
+    instances(db, "enable", db.replicas[:1])
+    db.settle()
+    db.lab.sh(db.replicas[0], f"test ! -e {db.data_dir}/old")
+    db.command("set", "-s", "wal_keep_size=128MB")
+
+
+@long
+def test_a_restored_replica_does_not_answer_until_it_has_caught_up(db):
+    restored, other = db.replicas
+    db.lab.sh(db.primary, f"{AS_POSTGRES} pg_basebackup -c fast -D /var/tmp/backup; mv /var/tmp/backup /shared/")
+    db.writer.commit_after(time.monotonic())
+    db.command("set", "-p", "Durability=ALWAYS")
+    instances(db, "disable", db.replicas)
+    db.lab.sh(restored, f"rm -rf {db.data_dir}; mv /shared/backup {db.data_dir}")
+    db.lab.crash(db.primary)
+    instances(db, "enable", db.replicas)
+    until(lambda: "has not caught up with a primary" in db.story() or db.status().get("primary") == other, db.story)
+    assert db.status().get("primary") != restored
+    db.cluster.mend()
+    db.command("set", "-p", "Durability=WHILE_POSSIBLE")
+
+
+@long
+def test_pgbackrest_archives_and_backs_up_across_a_switch(db):
+    conf = ("[global]\nrepo1-path=/shared/backrest\nlock-path=/tmp\nlog-level-file=off\nstart-fast=y\n"
+            f"compress-type=lz4\n[db]\npg1-path={db.data_dir}\n")
+    for node in db.cluster.nodes():
+        db.lab.exec(node, "sh", "-c", "cat >/etc/pgbackrest.conf; chmod 644 /etc/pgbackrest.conf", input=conf)
+    db.lab.sh(db.primary, f"install -d -o postgres /shared/backrest; {AS_POSTGRES} pgbackrest --stanza=db stanza-create")
+    db.command("set", "-s", "archive_mode=on", "-s", "archive_command=pgbackrest --stanza=db archive-push %p")
+    db.command("restart")
+    for kind in "full", "incr":
+        db.lab.sh(db.settle(), f"{AS_POSTGRES} pgbackrest --stanza=db --type={kind} backup")
+        db.command("switch")
+    assert "incr backup" in db.lab.sh(db.primary, f"{AS_POSTGRES} pgbackrest info").stdout
+    db.command("set", "-s", "archive_command=true")
+
+
+@long
+@pytest.mark.parametrize("limit", [150, 60])
+def test_a_restart_raises_and_lowers_a_limit(db, limit):
+    text = "it's; a\\b"
+    done = db.command("set", "-s", f"max_connections={limit}", "-s", f"app.text={text}")
+    assert "cluster database restart db" in done.stdout
+    assert {db.sql(node, "show app.text") for node in db.cluster.nodes()} == {text}
+    db.command("restart")
+    db.settle()
+    assert {db.sql(node, "show max_connections") for node in db.cluster.nodes()} == {str(limit)}
+
+
+@long
+@pytest.mark.parametrize("victim", ["postgres -D", "replica_keeper"])
+def test_a_killed_process_of_the_primary(db, victim):
+    db.lab.sh(db.primary, f"pkill -9 -f '[{victim[0]}]{victim[1:]}'")
+    new_primary(db)
+
+
+@long
+def test_alter_system_cannot_switch_the_waiting_off(db):
+    db.sql(db.primary, "alter system set synchronous_standby_names = ''")
+    db.sql(db.primary, "select pg_reload_conf()")
+    until(lambda: "ANY 1" in db.sql(db.primary, "show synchronous_standby_names") and
+          "synchronous" not in db.lab.sh(db.primary, f"cat {db.data_dir}/postgresql.auto.conf").stdout, db.story)
+
+
+@long
+def test_the_role_can_be_disabled_and_enabled(db):
+    run(db, "clresource", "disable", "db-primary")
+    assert db.sql(until(lambda: db.values(db.primary).get("role") == "waiting" and db.replicas[0], db.story),
+                  "select pg_is_in_recovery()") == "t"
+    db.cluster.cmd(db.member(), "clresource", "enable", "db-primary")
+    new_primary(db)
+
+
+@long
+def test_all_nodes_lose_their_power(db):
+    for node in db.cluster.nodes():
+        db.lab.crash(node)
+    db.cluster.mend()
+    new_primary(db)

@@ -1,0 +1,43 @@
+"""Two nodes with a quorum device adopt the database that Debian has made."""
+import time
+
+import pytest
+from database_lab import NO_DEBIAN_SERVER, SCHEMA, Database, Writer
+
+pytestmark = pytest.mark.long
+DATA = "/var/lib/postgresql/15/adopted"
+
+
+def test_adopt_fail_over_remove_and_create_again(make_cluster):
+    cluster = make_cluster(nodes=2)
+    lab, db = cluster.lab, Database(cluster)
+    lab.disk_add("q", "16M")
+    cluster.cmd("node1", "clquorum", "add", "-p", "path=/shared/q", "q", check=True)
+    for node in cluster.nodes():
+        lab.sh(node, NO_DEBIAN_SERVER)
+    lab.sh("node2", "pg_createcluster 15 adopted -p 5432 -o work_mem=7MB --start")
+    lab.sh("node2", "echo 'host all all samenet scram-sha-256' >>/etc/postgresql/15/adopted/pg_hba.conf")
+    db.sql("node2", f"{SCHEMA}; insert into rows values (7)")
+    adopt = ("create", "--address", "app1", "--adopt", "node2", "--data-dir", DATA)
+    assert "pg_ctlcluster 15 adopted stop" in db.command(*adopt, check=False).stderr
+    lab.sh("node2", f"pg_ctlcluster 15 adopted stop; {NO_DEBIAN_SERVER}")
+    assert "is not empty" in db.command(*adopt[:3], *adopt[5:], check=False).stderr
+    db.command(*adopt)
+    assert db.settle() == "node2"
+    assert db.sql("node1", "select n, current_setting('work_mem') from rows") == "7|7MB"
+
+    writer = Writer(lab, "app1", retry_ms=100, pause_ms=10)
+    for node in "node2", "node1":
+        timeline = writer.commit_after(time.monotonic()).timeline
+        lab.crash(node)
+        writer.commit_after(time.monotonic(), timeline)
+        cluster.mend()
+        assert db.settle() != node
+    writer.stop()
+
+    assert "the last primary was node2" in db.command("remove").stdout
+    assert cluster.cmd("node1", "clrg", "list").stdout == ""
+    lab.sh("node1", f"mv {DATA} {DATA}.old")
+    db.command(*adopt)
+    assert db.settle() == "node2"
+    assert db.lost(writer) == set()
