@@ -106,7 +106,7 @@ def compare_pgbench(db: Database, rounds: int) -> None:
 
 
 def print_memory(db: Database) -> None:
-    text = db.lab.sh(db.settle(), "cat /proc/$(pgrep -f '[r]eplica_keeper')/smaps_rollup").stdout
+    text = db.lab.sh(db.settle(), "cat /proc/$(pgrep -f '[r]eplica_keeper')/smaps_rollup")
     kib = {name: int(value) for name, value in re.findall(r"(\w+): +(\d+) kB", text)}
     print(f"memory of the keeper: {kib['Pss'] / 1024:.1f} MB with its share of libraries (goal 5), "
           f"{kib['Rss'] / 1024:.1f} MB resident, {kib['Anonymous'] / 1024:.1f} MB its own")
@@ -140,7 +140,7 @@ def main() -> None:
             db.create()
             lab.exec("client1", *PGBENCH, "-i", "-s2", "-h", db.address, "postgres")
         if "failover" in parts:
-            print_times(measure_ours(db, rounds), theirs, db.cluster.status()["timers"]["takeover_ms"])
+            print_times(measure_ours(db, rounds), theirs, db.cluster.status()["takeover_time_ms"])
             print_memory(db)
         if "pgbench" in parts:
             compare_pgbench(db, rounds)

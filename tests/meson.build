@@ -1,4 +1,4 @@
-foreach d : ['unit/pmf', 'unit/rgm', 'unit/core', 'unit/dev', 'unit/ops', 'unit/lease', 'unit/mesh', 'unit/gate', 'unit/clusterd', 'unit/events', 'unit/lib', 'unit/quorum', 'unit/net', 'unit/mount', 'unit/cmd', 'unit/cfs', 'unit/servers', 'unit/web', 'scenarios', 'sim', 'sim-cfs', 'model', 'mutants', 'fuzz', 'tidy', 'chaos', 'conformance',
+foreach d : ['unit/pmf', 'unit/rgm', 'unit/core', 'unit/dev', 'unit/ops', 'unit/lease', 'unit/mesh', 'unit/gate', 'unit/clusterd', 'unit/events', 'unit/lib', 'unit/quorum', 'unit/net', 'unit/mount', 'unit/cmd', 'unit/cfs', 'unit/servers', 'unit/replicas', 'unit/web', 'scenarios', 'sim', 'sim-cfs', 'model', 'mutants', 'fuzz', 'tidy', 'chaos', 'conformance',
              'cluster/agent']
   if fs.exists(d / 'meson.build')
     subdir(d)

@@ -8,9 +8,11 @@ primary and two replicas by itself.  Each node has its data on a disk that loses
 Clients write through the address, and to each node directly.
 """
 import argparse
+import atexit
 import collections
 import os
 import random
+import subprocess
 import sys
 import time
 from typing import Callable
@@ -55,7 +57,7 @@ class Faults:
     def sh(self, node: str, script: str) -> None:
         try:
             self.lab.sh(node, script, check=False, timeout=20)
-        except (LabError, TimeoutError):
+        except (LabError, subprocess.TimeoutExpired):
             pass        # the node has gone meanwhile
 
     def length(self) -> float:
@@ -138,6 +140,8 @@ def run(db: Database, args: argparse.Namespace) -> bool:
     writers = [Writer(db.lab, db.address, 100, 20), *(Writer(db.lab, n, 1000, 40) for n in db.cluster.nodes())]
     primary, rounds, end = db.settle(), 0, time.monotonic() + 60 * args.minutes
     lost: set[int] = set()
+    for writer in writers:
+        atexit.register(writer.stop)
     while counts.total() < args.faults and time.monotonic() < end and not lost:
         began = time.monotonic()
         print(f"{counts.total():4} primary {primary}: {strike(faults, primary, kinds, counts)}", end="", flush=True)

@@ -12,7 +12,7 @@ def test_adopt_fail_over_remove_and_create_again(make_cluster):
     cluster = make_cluster(nodes=2)
     lab, db = cluster.lab, Database(cluster)
     lab.disk_add("q", "16M")
-    cluster.cmd("node1", "clquorum", "add", "-p", "path=/shared/q", "q", check=True)
+    lab.sh("node1", "clquorum add -p path=/shared/q q")
     for node in cluster.nodes():
         lab.sh(node, NO_DEBIAN_SERVER)
     lab.sh("node2", "pg_createcluster 15 adopted -p 5432 -o work_mem=7MB --start")

@@ -24,9 +24,14 @@ enum durability keeper_durability(const struct keeper *k)
 				       : DURABILITY_WHILE_POSSIBLE;
 }
 
+/* An election asks only the nodes of the role. */
 static nodeset others(const struct keeper *k)
 {
-	return k->nodes & ~node_bit(k->in->self);
+	nodeset nodes = 0;
+
+	FOR_ALL(node, k->role->nodes)
+		nodes |= instance_node(k->in, node->node) ? node_bit(instance_node(k->in, node->node)) : 0;
+	return nodes & k->nodes & ~node_bit(k->in->self);
 }
 
 /* ---- the record ---- */

@@ -68,6 +68,8 @@ static void begin_job(struct keeper *k, enum job job)
 		pid = in->db->begin_job(in, job, primary_node(k), &k->replica.compared, &k->trouble);
 	if (pid < 0) {
 		log_err("%s", k->trouble.text);
+		k->job.after_ms = job == JOB_REWIND ? 0 : k->job.after_ms; /* a copy follows */
+		k->chores_ms = 0;
 		return;
 	}
 	log_notice("%s", names[job]);
@@ -94,7 +96,8 @@ static void job_succeeded(struct keeper *k, enum job job)
 	k->trouble.code = 0;
 	k->job.after_ms = 0;
 	if (job == JOB_KEEP) {
-		begin_job(k, k->replica.compared.fit == FIT_DIVERGED ? JOB_REWIND : JOB_COPY);
+		begin_job(k, k->replica.compared.fit == FIT_DIVERGED && k->standing == STANDING_COMPLETE ? JOB_REWIND
+												       : JOB_COPY);
 		return;
 	}
 	if (remember_data(k->in, job == JOB_CREATE ? DATA_COMPLETE : DATA_BEHIND, &k->trouble) == 0)
@@ -137,6 +140,7 @@ static void follow(struct keeper *k, uint32_t primary)
 	k->replica.node = primary; /* also after a failure, so that the next election disconnects */
 	k->replica.term = k->role->election.term;
 	k->replica.seen_ms = k->now_ms;
+	k->replica.look.flushed = 0;
 	(void)k->in->db->follow(k->in, primary, &k->trouble);
 }
 
@@ -244,6 +248,10 @@ static void watch_upstream(struct keeper *k)
 
 	if (k->in->db->look_upstream(k->in, &look, &err) == -EINTR)
 		return;
+	/* A replica that has diverged asks for the end of an old history again and again. */
+	look.streaming &= look.major > (uint64_t)k->role->election.record.major ||
+			  look.flushed > k->replica.look.flushed;
+	look.flushed = MAX(look.flushed, k->replica.look.flushed);
 	k->replica.look = look;
 	if (look.ready && k->now_ms - k->started_ms > SILENCE_MS)
 		k->failed_starts = 0;

@@ -175,6 +175,15 @@ static int make_dir(const struct instance *in, const char *path, struct err *err
 	return 0;
 }
 
+static struct control read_control(const struct instance *in)
+{
+	struct control control = { 0 };
+	AS_USER(in);
+
+	(void)control_read(in->data_dir, false, &control, NULL);
+	return control;
+}
+
 pid_t pg_begin_job(struct instance *in, enum job job, uint32_t primary, const struct comparison *with,
 		   struct err *err)
 {
@@ -191,19 +200,14 @@ pid_t pg_begin_job(struct instance *in, enum job job, uint32_t primary, const st
 	strlist_add(&argv, bin);
 	strlist_add(&argv, in->data_dir);
 	if (job == JOB_KEEP) {
-		struct control control = { 0 };
-		uint64_t from = with->fork;
+		uint64_t from = with->fork && with->fork <= with->own.minor ? with->fork : read_control(in).redo;
 
-		if (!from || from > with->own.minor) {
-			AS_USER(in);
-
-			(void)control_read(in->data_dir, false, &control, NULL);
-			from = control.redo;
-		}
 		strlist_take(&argv, segment_of(in, from));
 		strlist_take(&argv, segment_of(in, with->own.minor));
 		strlist_take(&argv, xasprintf("--timeline=%" PRIu64 " --start=" LSN_FORMAT " --end=" LSN_FORMAT,
 					      with->own.major, LSN(from), LSN(with->own.minor)));
+	} else if (job == JOB_REWIND && read_control(in).timeline != with->own.major) {
+		return err_set(err, -ENOTSUP, "pg_rewind would miss the last timeline, which has no checkpoint");
 	} else if (job != JOB_CREATE) {
 		strlist_take(&argv, pg_conninfo(in, primary, PG_JOB_PASSWORD, ":copy"));
 		r = r ?: pg_write_password(in, PG_JOB_PASSWORD, primary, err);

@@ -19,7 +19,8 @@ static const struct family {
 	const char *for_all;    /* subcommands that only talk to clusterd, so every role may try them, and may see their dry runs */
 	const char *for_admin;  /* those that configure; some look at files or devices, or run agents */
 } families[] = {
-	{ "cluster", LISTINGS "diff history show-netprops show-schema simulate timeline timers", "service set undo" },
+	{ "cluster", LISTINGS "diff history show-netprops show-schema simulate timeline timers database-status database-switch",
+	  "service set undo database-create database-remove database-restart database-set" },
 	{ "clresourcegroup clrg", LISTINGS "evacuate explain manage offline online quiesce remaster restart resume suspend switch unmanage",
 	  "add-node create delete remove-node set" },
 	{ "clresource clrs", LISTINGS "clear disable enable list-props monitor unmonitor", "create delete set" },
@@ -39,8 +40,12 @@ static bool has_word(const char *words, const char *word)
 }
 
 /* ROLE_NONE: the manager does not run this command. */
-static enum role needed_role(const char *command, const char *subcommand)
+static enum role needed_role(const struct strlist *argv)
 {
+	bool two_words = streq(argv->v[1], "database") && argv->n > 2;
+	_cleanup_free_ char *subcommand = two_words ? xasprintf("database-%s", argv->v[2]) : xstrdup(argv->v[1]);
+	const char *command = argv->v[0];
+
 	for (const struct family *f = families; f < families + ARRAY_SIZE(families); f++)
 		if (has_word(f->names, command))
 			return has_word(f->for_all, subcommand) ? ROLE_READ : has_word(f->for_admin, subcommand) ? ROLE_ADMIN : ROLE_NONE;
@@ -82,7 +87,7 @@ struct answer job_command(const struct job *job)
 		strlist_add(&argv, json_string_value(json_array_get(words, argv.n)));
 	if (argv.n < 2 || argv.n != json_array_size(words))
 		return answer_error(400, "\"argv\" must be a list of texts: a command, its subcommand, and arguments.");
-	needed = needed_role(argv.v[0], argv.v[1]);
+	needed = needed_role(&argv);
 	if (needed == ROLE_NONE)
 		return answer_error(403, "The manager does not run \"%s %s\". Run it in a shell on a node.", argv.v[0], argv.v[1]);
 	if (job->role < needed)

@@ -1,0 +1,92 @@
+/* The pure parts of the keeper: the steps of rules 1 and 2, and the text of the settings. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+
+#include <cmocka.h>
+
+#include "base/settings.h"
+#include "replicas/waited_set.h"
+
+enum { SETS = 8 }; /* of the nodes 1 to 3 */
+
+static nodeset set_of(unsigned bits)
+{
+	return (bits & 1 ? node_bit(1) : 0) | (bits & 2 ? node_bit(2) : 0) | (bits & 4 ? node_bit(3) : 0);
+}
+
+static bool keeps_promise(nodeset database, nodeset record)
+{
+	return !record || (database && !(database & ~record));
+}
+
+/* Carries out the steps; the replicas have the mark or not.  Returns the state at the end. */
+static struct waited_set walk(struct waited_set w, nodeset wanted, bool caught_up)
+{
+	const uint64_t has[NODE_ID_MAX + 1] = { 0, caught_up ? 9 : 8, caught_up ? 9 : 8, caught_up ? 9 : 8 };
+	enum waited_step step;
+	nodeset set;
+
+	for (int steps = 0; (step = waited_next(&w, wanted, has, &set)) != WAITED_NOTHING; steps++) {
+		assert_in_range(steps, 0, 3);
+		assert_true(step == WAITED_WRITE_RECORD || !w.unsure);
+		if (step == WAITED_WRITE_RECORD && !keeps_promise(w.record, set))
+			assert_true(caught_up && w.marked); /* rule 2 */
+		if (step == WAITED_WRITE_RECORD)
+			w = (struct waited_set){ w.database, set, false, w.marked, w.mark };
+		else if (step == WAITED_TELL_DATABASE)
+			w = (struct waited_set){ set, w.record };
+		else
+			w = (struct waited_set){ w.database, w.record, false, true, 9 };
+		assert_true(keeps_promise(w.database, w.record)); /* rule 1 */
+	}
+	return w;
+}
+
+static void test_each_change_keeps_the_promise_and_ends(void **state)
+{
+	for (unsigned i = 0; i < SETS * SETS * SETS * 4; i++) {
+		const struct waited_set before = { set_of(i % SETS), set_of(i / SETS % SETS), i >> 9 & 1 };
+		nodeset wanted = set_of(i / SETS / SETS % SETS);
+		bool caught_up = i >> 10;
+		struct waited_set after = walk(before, wanted, caught_up);
+
+		assert_int_equal(after.database, wanted);
+		assert_true(!caught_up || after.record == wanted);
+	}
+}
+
+static void test_settings(void **state)
+{
+	static const struct {
+		const char *text, *again; /* NULL: it is refused */
+	} rows[] = {
+		{ "", "" },
+		{ " Work_Mem = 4MB ;; a=b, c ; ", "a=b, c;work_mem=4MB" },
+		{ "a=x\\;y\\\\;b=", "a=x\\;y\\\\;b=" },
+		{ "a=1;a=2", "a=2" },
+		{ "a", NULL },
+		{ "=1", NULL },
+		{ "a b=1", NULL },
+		{ "a=1\nb=2", NULL },
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		_cleanup_json_ json_t *settings = NULL;
+		_cleanup_free_ char *again =
+			settings_parse(rows[i].text, &settings, NULL) < 0 ? NULL : settings_format(settings);
+
+		if (!streq(again ?: "(refused)", rows[i].again ?: "(refused)"))
+			fail_msg("%s: %s", rows[i].text, again ?: "(refused)");
+	}
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_each_change_keeps_the_promise_and_ends),
+		cmocka_unit_test(test_settings),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
