@@ -6,7 +6,7 @@ then the missing ones with the reason, and "N checked, M missing" as the last li
 
 The names come from reference.names, which was written from the documents.  Present: the library has the symbol, the compiler knows the
 constant, the command accepts the form, or the RGM accepts the value, in the installation in BUILD/stage.  known-missing lists the names that are
-known to be missing; test_conformance.py fails when another one appears.
+known to be missing; the exit status is 1 if another one is.
 """
 import os
 import pathlib
@@ -383,6 +383,7 @@ def main():
     bad = missing(items)
     known = set(KNOWN.read_text().splitlines()) if KNOWN.exists() else set()
     if "--write-missing" in sys.argv:
+        known = {i.id for i in bad}
         KNOWN.write_text("".join(f"{i.id}\n" for i in bad))
     print_table(items, "--missing-only" in sys.argv)
     print()
@@ -394,7 +395,7 @@ def main():
         print(f"not here: {name}: {reason}")
     print(f"\nnot present {sum(bool(i.why) for i in items)}, not here {len(not_here())}")
     print(f"{len(items)} checked, {len(bad)} missing")
-    return 0
+    return int(any(i.id not in known for i in bad))
 
 
 if __name__ == "__main__":

@@ -32,6 +32,16 @@ def test_every_kind_is_checked(items):
     assert len(items) > 800
 
 
+@pytest.mark.parametrize("known, code", [("", 1), ("command bin clnothing\n", 0)])
+def test_an_unknown_missing_name_is_a_failure(known, code, tmp_path, monkeypatch):
+    (tmp_path / "known").write_text(known)
+    monkeypatch.setattr(conformance, "KNOWN", tmp_path / "known")
+    monkeypatch.setattr(conformance, "read_names", lambda: [conformance.Item("command", "bin", "K", "clnothing")])
+    monkeypatch.setattr(conformance, "PRESENT", {"command": conformance.present_command})
+    monkeypatch.setattr("sys.argv", ["conformance.py", str(BUILD)])
+    assert conformance.main() == code
+
+
 # Names that do not exist.  The script must notice each kind.
 NOBODY = [
     ("header", "include", "nothing.h"), ("library", "lib", "libnothing.so"), ("function", "libscha", "scha_nothing"),
