@@ -20,6 +20,7 @@ static const char *const fixed[][2] = {
 	{ "wal_log_hints", "on" },	  /* for pg_rewind */
 	{ "restart_after_crash", "off" }, /* it would come back as a primary */
 	{ "restore_command", "" },	  /* a replica gets its log only from its primary */
+	{ "update_process_title", "on" }, /* the keeper finds processes by it */
 	{ "recovery_target", "" },
 	{ "recovery_target_lsn", "" },
 	{ "recovery_target_name", "" },

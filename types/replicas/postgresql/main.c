@@ -6,7 +6,7 @@ struct pg pg;
 int main(int argc, char **argv)
 {
 	static const struct database postgresql = {
-		.error_marks = { "FATAL:", "PANIC:", "error:" },
+		.error_marks = { "PANIC:", "FATAL:", "error:" },
 		.validate = pg_validate,
 		.inspect = pg_inspect,
 		.begin_job = pg_begin_job,

@@ -8,7 +8,6 @@
 #include "replicas/postgresql/pg.h"
 
 #define SET_UP_AFTER_MS 500 /* the first commits of a new primary come first */
-#define SIGNAL_EVERY_MS 20
 #define ASK_EVERY_MS	1
 
 /* ---- promotion ---- */
@@ -37,26 +36,21 @@ static bool is_promoted(struct instance *in)
 	return pg_ask(in, "select pg_is_in_recovery()", &row, NULL) == 0 && *PQgetvalue(row, 0, 0) == 'f';
 }
 
-/* A server that is starting removes the file, so the request is repeated. */
-static int await_promotion(struct instance *in, int64_t end_ms, struct err *err)
+/* Before that, the server would take a reserved timeline for its own, or give up looking for its checkpoint. */
+static bool reads_its_log(struct instance *in)
 {
-	for (int64_t signal_ms = 0; !is_promoted(in);) {
-		int64_t now_ms = monotonic_ms();
+	return pg.own || pg_find_process(in, "startup recovering");
+}
 
-		if (now_ms >= signal_ms) {
-			int r = pg_put_file(in, "promote", "", err);
-
-			if (r < 0)
-				return r;
-			(void)kill(in->server, SIGUSR1);
-			signal_ms = now_ms + SIGNAL_EVERY_MS;
-		}
+static int await(struct instance *in, bool (*is_done)(struct instance *in), int64_t end_ms, struct err *err)
+{
+	while (!is_done(in)) {
 		if (server_has_ended(in, ASK_EVERY_MS)) {
 			_cleanup_free_ char *why = server_last_error(in);
 
 			return err_set(err, -ECHILD, "the server has ended: %s", why);
 		}
-		if (now_ms > end_ms)
+		if (monotonic_ms() > end_ms)
 			return err_set(err, -ETIMEDOUT, "the server is still replaying its log");
 	}
 	return 0;
@@ -91,10 +85,16 @@ static int start_cold(struct instance *in, int64_t end_ms, struct err *err)
 static int promote_server(struct instance *in, const struct log_position *from, uint32_t timeline, nodeset set,
 			  int64_t end_ms, struct err *err)
 {
+	int r;
+
 	pg.waited = set;
-	return pg_reload(in, err)
-		       ?: reserve_timelines(in, (uint32_t)from->major, timeline, err)
-				  ?: await_promotion(in, end_ms, err);
+	r = pg_reload(in, err) ?: await(in, reads_its_log, end_ms, err);
+	r = r ?: reserve_timelines(in, (uint32_t)from->major, timeline, err);
+	r = r ?: pg_put_file(in, "promote", "", err);
+	if (r < 0)
+		return r;
+	(void)kill(in->server, SIGUSR1);
+	return await(in, is_promoted, end_ms, err);
 }
 
 int pg_promote(struct instance *in, const struct log_position *from, uint64_t major, nodeset set, int64_t end_ms,

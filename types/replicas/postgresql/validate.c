@@ -54,7 +54,9 @@ static int check_settings(const struct instance *in, struct err *err)
 	(void)unlink(path);
 	if (r <= 0)
 		return r;
-	said = strstr(output, "LOG:  ") ? strstr(output, "LOG:  ") + strlen("LOG:  ") : output;
+	said = output;
+	for (const char *line = output; (line = strstr(line, "LOG:  ")); line++)
+		said = line + strlen("LOG:  ");
 	return err_set(err, -EINVAL, "PostgreSQL refuses a setting: %.*s",
 		       (int)MIN(strcspn(said, "\n"), (size_t)((strstr(said, " in file ") ?: said + strlen(said)) - said)),
 		       said);
