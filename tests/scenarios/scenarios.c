@@ -12,10 +12,12 @@
 #include "base/json.h"
 #include "base/buf.h"
 #include "core/ops/simulation.h"
+#include "core/rgm/record.h"
 #include "core/rgm/rgm.h"
 #include "scha_err.h"
 
 #define METHOD_MS   1000        /* duration of a method, unless the scenario sets another one */
+#define POSITION_MS 100         /* the same for the method Position */
 #define DETECT_MS   400
 #define TAKEOVER_MS 640
 #define WALL_MS     1700000000000
@@ -33,6 +35,7 @@ static const struct { const char *name, *rtr; } types[] = {
 	{ "full",  "PRENET_START = pre; START = start; STOP = stop; POSTNET_STOP = post; MONITOR_START = mstart; MONITOR_STOP = mstop;" },
 	{ "boot",  "START = start; STOP = stop; INIT = init; FINI = fini; BOOT = boot;" },
 	{ "single", "FAILOVER = TRUE; START = start; STOP = stop;" },
+	{ "role",  "FAILOVER = TRUE; POSITION = position; START = promote; STOP = demote; { PROPERTY = Election_needs; DEFAULT = RECORD; }" },
 	{ "proxy", "PROXY = TRUE; PRENET_START = pre; POSTNET_STOP = post;" },
 	{ "storage", "GLOBAL_ZONE = TRUE; PRENET_START = mount; POSTNET_STOP = unmount;"
 		     "{ PROPERTY = GlobalDevicePaths; EXTENSION; STRINGARRAY; DEFAULT = \"\"; TUNABLE = ANYTIME; }"
@@ -63,6 +66,7 @@ struct scenario {
 	json_t  *infra, *tables, *groups;       /* tables: in the order of the file; groups: part of the snapshot */
 	struct outcome outcomes[32];
 	size_t   outcome_count;
+	uint64_t position[NODES_MAX + 1];
 	struct simulation *r;
 	bool     begun;
 	size_t   told;                          /* number of facts already compared */
@@ -166,7 +170,8 @@ static void end_method(void *ctx, const struct simulation_run *run, struct simul
 {
 	struct scenario *s = ctx;
 
-	ret->ms = METHOD_MS;
+	ret->ms = streq(run->method, "Position") ? POSITION_MS : METHOD_MS;
+	ret->position = s->position[run->node];
 	for (size_t i = 0; i < s->outcome_count; i++) {
 		struct outcome *o = &s->outcomes[i];
 		_cleanup_free_ char *name = xasprintf("%s.%s", run->rs, run->method);
@@ -486,6 +491,42 @@ static int read_limit(struct scenario *s, const char *text)
 	return 0;
 }
 
+/* "a=30 b=20" */
+static int read_positions(struct scenario *s, const char *text)
+{
+	_cleanup_(strlist_done) struct strlist w = { 0 };
+
+	words_of(text, &w);
+	FOR_ALL(word, w) {
+		_cleanup_free_ char *node = xstrndup(word, strcspn(word, "="));
+
+		if (!node_of(s, node) || !value_of(word, node))
+			return bad(s, "\"%s\" is not NODE=POSITION", word);
+		s->position[node_of(s, node)] = strtoull(value_of(word, node), NULL, 10);
+	}
+	return 0;
+}
+
+/* "r a b,c 1": the record of term 1, for a resource of the group above.  If the group is online on the holder, that node is elected. */
+static int read_record(struct scenario *s, const char *text)
+{
+	_cleanup_(strlist_done) struct strlist w = { 0 };
+	struct replica_record record = { .term = 1, .at = WALL_MS - 2 * RECENT_MS };
+	const char *name = NULL;
+	json_t *group = last_value(s->groups, &name);
+
+	words_of(text, &w);
+	if (!group || (w.n != 2 && w.n != 4) || !(record.holder = node_of(s, w.v[1])) || (w.n == 4 && nodes_of(s, w.v[2], &record.members) < 0))
+		return bad(s, "not \"record: RESOURCE HOLDER [MEMBERS ACKS]\" below a group");
+	record.acks = w.n == 4 ? strtoll(w.v[3], NULL, 10) : 0;
+	_cleanup_free_ char *table = record_table(w.v[0]);
+
+	ju_set_new(s->tables, table, record_to_table(&record));
+	if (ju_int(node_entry(group, record.holder), "state", 0) == RG_ONLINE)
+		ju_set_int(group, "elected", record.holder);
+	return 0;
+}
+
 /* ---- events ---- */
 
 static void load_tables(struct scenario *s)
@@ -537,7 +578,7 @@ static int begin(struct scenario *s, bool form)
 }
 
 /* Events that are requests, and the meaning of their arguments: r group, s resource, S list of resources, N list of nodes, n node,
- * v NAME=VALUE, t a word, f the node that asks, O optional list of nodes. */
+ * v NAME=VALUE, t a word, f the node that asks, O optional list of nodes, e the term of an election. */
 static const struct {
 	const char *word, *args, *op, *more;
 } asked[] = {
@@ -553,7 +594,7 @@ static const struct {
 	{ "enable",   "SO",  "resource_enable", NULL },  { "disable",  "SO",  "resource_disable", NULL },
 	{ "monitor",  "SO",  "resource_enable", "monitor" }, { "unmonitor", "SO", "resource_disable", "monitor" },
 	{ "clear",    "sN",  "resource_clear", NULL },   { "control",  "trsf", "control", NULL },
-	{ "delete-resource", "s", "resource_remove", NULL },
+	{ "delete-resource", "s", "resource_remove", NULL }, { "accept-loss", "se", "accept_loss", NULL },
 };
 
 static json_t *names_json(const char *text)
@@ -587,6 +628,7 @@ static int ask(struct scenario *s, const struct strlist *w, size_t row)
 		case 'r': ju_set_str(q, "rg", word); break;
 		case 's': ju_set_str(q, "rs", word); break;
 		case 't': ju_set_str(q, "tag", word); break;
+		case 'e': ju_set_int(q, "term", strtoll(word, NULL, 10)); break;
 		case 'n': ju_set_str(q, "node", word); break;
 		case 'N': case 'O': ju_set_new(q, "nodes", names_json(word)); break;
 		case 'S': ju_set_new(q, "names", names_json(word)); break;
@@ -924,6 +966,10 @@ static int read_line(struct scenario *s, const char *line)
 		return read_limit(s, rest);
 	if (streq(key, "group"))
 		return read_group(s, rest);
+	if (streq(key, "record"))
+		return read_record(s, rest);
+	if (streq(key, "positions"))
+		return read_positions(s, rest);
 	if (streq(key, "fails") || streq(key, "takes"))
 		return read_outcome(s, rest, streq(key, "takes"));
 	if (streq(key, "when") || streq(key, "and")) {

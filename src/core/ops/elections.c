@@ -34,9 +34,10 @@ int start_record_write(struct rgm *rgm, struct op *op, struct core_update *u)
 			       rs->name);
 	if (nodeset_has(members, op->from) || op->args.acks > nodeset_count(members) ||
 	    op->args.acks < (members ? 1 : 0))
-		return op_fail(op, SCHA_ERR_INVAL,
-			       "the members of a record are other nodes than the primary, and acks is between 1 "
-			       "and their number, or 0 without members");
+		return op_fail(
+			op, SCHA_ERR_INVAL,
+			"the members of a record are other nodes than the primary, and acks is between 1 "
+			"and their number, or 0 without members");
 	record.members = members;
 	record.acks = op->args.acks;
 	record.at = rgm->now_ms;
@@ -55,15 +56,20 @@ int start_accept_loss(struct rgm *rgm, struct op *op, struct core_update *u)
 		return -EINVAL;
 	record = record_of(rs);
 	if (!rs->rg->all.term || rs->rg->all.admin_offline || (int64_t)rs->rg->all.term != op->args.term)
-		return op_fail(op, SCHA_ERR_STATE, "no election of resource %s waits in term %" PRId64, rs->name,
-			       op->args.term);
+		return op_fail(op, SCHA_ERR_STATE, "no election of resource %s waits in term %" PRId64,
+			       rs->name, op->args.term);
+	if (election_nodes(rs->rg, ANSWER_NONE))
+		return op_fail(op, SCHA_ERR_RECONF,
+			       "%s is still reading its position; try again when it has answered",
+			       rgm_node_name(rgm, nodeset_next(election_nodes(rs->rg, ANSWER_NONE), 0)));
 	if (!election_nodes(rs->rg, ANSWER_GIVEN))
 		return op_fail(op, SCHA_ERR_STATE, "no node has usable data of resource %s", rs->name);
 	FOR_EACH_NODE(id, rg_nodelist(rs->rg))
 		if (election_is_safe(rs, &record, id))
-			return op_fail(op, SCHA_ERR_STATE,
-				       "%s has all commits, so no loss is needed; see clresourcegroup explain %s",
-				       rgm_node_name(rgm, id), rs->rg->name);
+			return op_fail(
+				op, SCHA_ERR_STATE,
+				"%s has all commits, so no loss is needed; see clresourcegroup explain %s",
+				rgm_node_name(rgm, id), rs->rg->name);
 	d = by_hand(rs->rg, op, DECIDE_ACCEPT_LOSS, "a loss of data was accepted");
 	op_decide(op, &d, u);
 	return 0;

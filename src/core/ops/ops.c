@@ -330,7 +330,7 @@ static bool resumed(const struct rgm *rgm, struct op *op)
 
 		if (!streq(ops->commits[i].tx, op->id))
 			continue;
-		found = rs ? rs_find(rgm, rs) : NULL;
+		found = rs && op->kind->start != start_record_write ? rs_find(rgm, rs) : NULL;  /* a method of the group may wait for it */
 		op->committed = ops->commits[i].n;
 		op->phase = ops->commits[i].durable ? OP_UPDATING : OP_COMMITTING;
 		(void)snprintf(op->rg, sizeof op->rg, "%s", found ? found->rg->name : op->args.rg ? op->args.rg : "");
@@ -423,6 +423,8 @@ static void settle(struct rgm *rgm, struct op *op, struct core_update *u)
 	for (size_t g = 0; g < rgm->rg_count && streq(op->kind->about.name, "cluster_shutdown"); g++)
 		if (!is_settled(rgm, op, rgm->rgs[g]))
 			return;
+	if (op->committed && rgm->records.tx[0])        /* the next request may create a deleted resource again */
+		return;
 	if ((rg && !is_settled(rgm, op, rg)) || !resource_restart_done(rgm, op))
 		return;
 	op->kind->outcome(rgm, op, u);

@@ -604,10 +604,16 @@ static void end_method(struct simulation *r, struct due *due)
 /* Runs the next event, and all events that follow from it at the same moment.  False: no event is left. */
 static bool simulation_step(struct simulation *r)
 {
+	int64_t wakes_ms = simulation_rgm(r) ? simulation_rgm(r)->retry_ms - r->config.wall_ms : 0;
 	struct due *due = r->due;
 
 	if (!due)
 		return false;
+	if (wakes_ms > r->now_ms && wakes_ms < due->at_ms) {    /* the timer of the president runs only while something else is under way */
+		pass(r, wakes_ms);
+		pump(r);
+		return true;
+	}
 	r->due = due->next;
 	pass(r, MAX(r->now_ms, due->at_ms));
 	if (due->kind == DUE_METHOD)

@@ -137,6 +137,7 @@ static void rgm_node_ready(struct rgm *rgm, uint32_t id, struct core_update *u)
 
 		rg_raise_version(rg);
 		rg->data_left_on &= ~node_bit(id);
+		election_forget_node(rg, id);
 		if (nodeset_has(rgm->containers & ~rg_nodelist(rg), id))
 			continue;
 		if (rg->managed && !rgm->forming && rg_prop_bool(rg, "Failback"))
@@ -314,7 +315,8 @@ static void do_off(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decision
 	rg->all.intent = INTENT_NONE;
 	rg->all.restart = 0;
 	rg->all.admin_offline = true;
-	rg->all.forced = false;
+	if (rg->all.term)
+		election_forget(rg);
 }
 
 static void do_restart(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decision *d, struct core_update *u)
@@ -522,9 +524,12 @@ static void intent_progress(struct rgm_rg *rg, uint32_t from, bool failed)
 	nodeset online = rg_nodes_in(rg, RG_MASK_ONLINE);
 
 	if (nodeset_has(rg->all.restart, from) && rg->all.on[from].state == RG_OFFLINE) {
+		nodeset nodes = online | node_bit(from) | (rg->all.intent == INTENT_SWITCH ? rg->all.intent_nodes : 0);
+
 		rg->all.restart &= ~node_bit(from);
-		if (!failed) {
-			rg->all.intent_nodes = online | node_bit(from) | (rg->all.intent == INTENT_SWITCH ? rg->all.intent_nodes : 0);
+		/* A switch that is under way wins, if there is no room for both.  At level 1 the state must be that of release 0.1.0. */
+		if (!failed && (rg->rgm->level < 2 || rg->all.intent != INTENT_SWITCH || nodeset_count(nodes) <= rg_prop_int(rg, "Maximum_primaries"))) {
+			rg->all.intent_nodes = nodes;
 			rg->all.intent = INTENT_SWITCH;
 		}
 	}
@@ -631,6 +636,8 @@ static void on_report(struct rgm *rgm, const struct message *message, struct cor
 		rg->all.on[from].state = report->state;
 		if (report->state == RG_OFFLINE && rg->all.elected == from)
 			rg->all.elected = 0;
+		if (report->state == RG_ONLINE)
+			election_target_online(rg, from);
 		if (report->state == RG_ONLINE && (forgets_failures(rg) || rg->all.retries))
 			clear_failures(rg);
 		if (report->state == RG_ONLINE)
@@ -963,7 +970,11 @@ static void on_table(void *core, const struct core_context *c, const char *table
 	TELL_GUESTS(core, u, on_table, c, table, tx);
 }
 
-static void on_committed(void *core, const struct core_context *c, const struct core_commit *commit) { election_committed(at(core, c), commit); }
+static void on_committed(void *core, const struct core_context *c, const struct core_commit *commit)
+{
+	election_committed(at(core, c), commit);
+	records_committed(at(core, c), commit);
+}
 
 static void on_ran(void *core, const struct core_context *c, uint64_t run, const json_t *result, struct core_update *u)
 {

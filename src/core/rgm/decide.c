@@ -144,6 +144,8 @@ static void next_start(const struct rgm *rgm, const struct rgm_rg *rg, nodeset w
 	char limit[WHY_NOT_SIZE];
 	const struct rgm_rg *other;
 
+	if (id && nodeset_count(online) >= rg_prop_int(rg, "Maximum_primaries"))       /* at level 1, after a restart during a switch */
+		return;
 	if (id && elects(rg))
 		id = elected_node(rg, a);
 	if (!id)
@@ -539,6 +541,7 @@ void rgm_preside(struct rgm *rgm, bool is_president, struct core_update *u)
 		rgm->undecided.any = true;
 		rgm->node_drain_orphaned = true;        /* a node that still wants to leave repeats its request */
 		rgm->records.pruned = false;
+		rgm->records.tx[0] = '\0';
 		for (size_t g = 0; g < rgm->rg_count; g++)
 			rgm->rgs[g]->president = (struct rg_presided) { .alone = rgm->rgs[g]->president.alone };
 	}

@@ -2,9 +2,9 @@
  *
  *   ask ──> each node runs Position ──> the president commits the record of the new term ──> online
  *
- * The open election is replicated, but on no disk: a cluster that forms begins it again.  The group starts only
- * when the president has seen the record reach every disk.  A new president has not, so it opens the next term.
- * tests/model/replicas.c searches these rules. */
+ * The open election is replicated, but on no disk: a cluster that forms begins it again.  The group starts
+ * only when the president has seen the record reach every disk.  A new president has not, so it opens the
+ * next term. tests/model/replicas.c searches these rules. */
 #include "core/rgm/election.h"
 
 #include <errno.h>
@@ -12,14 +12,14 @@
 
 #include "base/plain.h"
 #include "core/rgm/boot.h"
+#include "core/rgm/deps.h"
 #include "core/rgm/method_exec.h"
 #include "core/rgm/placement.h"
 
-#define TX_PREFIX	 "election-"
-#define PATIENCE_MS	 500 /* for further answers, once there is a safe choice */
-#define FIRST_PAUSE_MS	 INT64_C(250) /* before a node without a position is asked again; it doubles */
-#define PAUSE_DOUBLINGS	 7
-#define COMMIT_PAUSE_MS	 1000 /* after the repository has refused the record */
+#define TX_PREFIX	  "election-"
+#define PATIENCE_MS	  500	       /* for further answers, once there is a safe choice */
+#define FIRST_PAUSE_MS	  INT64_C(250) /* before a node without a position is asked again; it doubles */
+#define PAUSE_DOUBLINGS	  7
 #define POSITION_TEXT_MAX 200
 
 const struct rgm_rs *rg_elected_resource(const struct rgm_rg *rg)
@@ -37,8 +37,8 @@ int election_check(const struct rgm_rg *rg, struct err *err)
 	for (size_t i = 0; rs && i < rg->rs_count; i++)
 		if (rg->rs[i] != rs && rs_is_elected(rg->rs[i]))
 			return err_set(err, -EINVAL,
-				       "resources %s and %s each elect their node: give them a group each", rs->name,
-				       rg->rs[i]->name);
+				       "resources %s and %s each elect their node: give them a group each",
+				       rs->name, rg->rs[i]->name);
 	if (rs && (rg_is_scalable(rg) || (rg_nodelist(rg) & rg->rgm->containers)))
 		return err_set(err, -EINVAL,
 			       "resource %s elects its node, so it needs a failover group without containers",
@@ -75,7 +75,8 @@ bool election_is_safe(const struct rgm_rs *rs, const struct replica_record *reco
 	if (rg->all.forced || strieq(rs_prop(rs, "Election_needs") ?: "", "ANY_ANSWER"))
 		return true;
 	FOR_EACH_NODE(other, answered)
-		not_ahead |= compare_positions(&rg->all.on[other], &rg->all.on[id]) <= 0 ? node_bit(other) : 0;
+		not_ahead |=
+			compare_positions(&rg->all.on[other], &rg->all.on[id]) <= 0 ? node_bit(other) : 0;
 	return record_is_covered(record, not_ahead, rg_nodelist(rg));
 }
 
@@ -130,13 +131,20 @@ static void wake_at(struct rg_action *a, int64_t at_ms)
 	a->wake_ms = a->wake_ms ? MIN(a->wake_ms, at_ms) : at_ms;
 }
 
-/* A node is asked again at once when a group that this one follows has come online. */
-static int64_t next_question_ms(const struct rgm_rg *rg, const struct rg_node *on)
+static int64_t next_question_ms(const struct rg_node *on)
 {
-	for (size_t i = 0; i < rg->link_count; i++)
-		if (rg->links[i].target && rg->links[i].target->online_ms > on->asked_ms)
-			return 0;
 	return on->asked_ms + (FIRST_PAUSE_MS << MIN(on->refusals, (int64_t)PAUSE_DOUBLINGS));
+}
+
+/* Nodes without a position whose instance is still starting. */
+static nodeset starting_nodes(const struct rgm_rg *rg)
+{
+	nodeset nodes = 0;
+
+	for (size_t i = 0; i < rg->link_count; i++)
+		if (rg->links[i].target && rg->links[i].kind == LINK_POSITIVE)
+			nodes |= rg_nodes_in(rg->links[i].target, IN(RG_PENDING_ONLINE));
+	return nodes & election_nodes(rg, ANSWER_REFUSED);
 }
 
 static nodeset nodes_to_ask(const struct rgm_rg *rg, struct rg_action *a)
@@ -148,10 +156,10 @@ static nodeset nodes_to_ask(const struct rgm_rg *rg, struct rg_action *a)
 
 		if (on->asked || rg_unprepared(rg, id))
 			continue;
-		if (on->answer == ANSWER_NONE || next_question_ms(rg, on) <= rg->rgm->now_ms)
+		if (on->answer == ANSWER_NONE || next_question_ms(on) <= rg->rgm->now_ms)
 			nodes |= node_bit(id);
 		else
-			wake_at(a, next_question_ms(rg, on));
+			wake_at(a, next_question_ms(on));
 	}
 	return nodes;
 }
@@ -163,12 +171,12 @@ static uint32_t wait_because(struct rg_action *a, const char *why)
 	return 0;
 }
 
-static uint32_t count_answers(const struct rgm_rs *rs, const struct replica_record *record, struct rg_action *a,
-			      struct buf *stuck)
+static uint32_t count_answers(const struct rgm_rs *rs, const struct replica_record *record,
+			      struct rg_action *a, struct buf *stuck)
 {
 	const struct rgm_rg *rg = rs->rg;
 	int64_t patient_until = rg->all.election_ms + PATIENCE_MS, now_ms = rg->rgm->now_ms;
-	nodeset silent = election_nodes(rg, ANSWER_NONE);
+	nodeset silent = election_nodes(rg, ANSWER_NONE) | starting_nodes(rg);
 	uint32_t best = best_choice(rs, record);
 
 	/* The node that an administrator has named gets all the time that its method has. */
@@ -244,7 +252,7 @@ void election_committed(struct rgm *rgm, const struct core_commit *commit)
 		if (commit->error)
 			rg->president.stored_term = 0;
 		if (commit->error && !commit->stale)
-			rg->president.commit_after_ms = rgm->now_ms + COMMIT_PAUSE_MS;
+			rg->president.commit_after_ms = rgm->now_ms + RECORD_PAUSE_MS;
 		rg->president.idle_ver = 0;
 		rg_reconsider(rg);
 	}
@@ -267,6 +275,27 @@ void election_forget_node(struct rgm_rg *rg, uint32_t id)
 		rg->all.elected = 0;
 }
 
+void election_forget(struct rgm_rg *rg)
+{
+	for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++)
+		forget_answer(&rg->all.on[id]);
+	election_close(rg, 0);
+}
+
+void election_target_online(struct rgm_rg *target, uint32_t id)
+{
+	deps_index(target->rgm);
+	for (size_t i = 0; i < target->linked_by_count; i++) {
+		struct rgm_rg *rg = target->linked_by[i];
+
+		if (!rg->all.term || rg->all.on[id].answer == ANSWER_GIVEN)
+			continue;
+		forget_answer(&rg->all.on[id]);
+		rg_raise_version(rg);
+		rg->rgm->changed_group = NULL; /* this event has changed two */
+	}
+}
+
 /* Without nodes, the decision opens a new election. */
 void election_ask(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decision *d, struct core_update *u)
 {
@@ -281,7 +310,7 @@ void election_ask(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decision 
 		for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++)
 			forget_answer(&rg->all.on[id]);
 		rg->all.forced &= record.term < rg->all.term;
-		rg->all.term = record.term + 1;
+		rg->all.term = record_next_term(&record);
 		rg->all.election_base = record.serial;
 		rg->all.election_ms = d->at;
 		rg->all.elected = 0;
@@ -370,7 +399,7 @@ void election_ran(const char *rg, uint64_t asked, const struct method_result *re
 	if (!position.given) {
 		position.major = position.minor = 0;
 		plain_copy(text, sizeof text,
-			   ok		       ? "its method Position printed no line \"" POSITION_LINE "MAJOR MINOR\""
+			   ok ? "its method Position printed no line \"" POSITION_LINE "MAJOR MINOR\""
 			   : result->timed_out ? "its method Position timed out"
 			   : *failure	       ? failure
 					       : "its method Position failed");

@@ -16,8 +16,8 @@ int election_check(const struct rgm_rg *rg, struct err *err); /* of a changed gr
 
 /* ---- the president ---- */
 
-/* The node where the group may start now.  0: `a` has the next step of the election, or `stuck` says why there
- * is none. */
+/* The node where the group may start now.  0: `a` has the next step of the election, or `stuck` says why
+ * there is none. */
 uint32_t election_next(const struct rgm_rs *rs, struct rg_action *a, struct buf *stuck);
 void election_commit(struct rgm_rg *rg, uint32_t winner, struct core_update *u);
 void election_committed(struct rgm *rgm, const struct core_commit *commit);
@@ -28,7 +28,10 @@ void election_ask(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decision 
 void election_force(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decision *d, struct core_update *u);
 void election_on_position(struct rgm *rgm, const struct message *message, struct core_update *u);
 void election_close(struct rgm_rg *rg, uint32_t starts_on);
+void election_forget(struct rgm_rg *rg); /* with its answers and its winner */
 void election_forget_node(struct rgm_rg *rg, uint32_t id);
+/* A group has come online on the node.  The elections of the groups that follow it ask that node anew. */
+void election_target_online(struct rgm_rg *target, uint32_t id);
 
 /* ---- this node ---- */
 

@@ -31,8 +31,8 @@ json_t *election_status(const struct rgm_rs *rs)
 		const struct rg_node *on = &rg->all.on[rg->nodelist[i]];
 
 		ju_push(nodes, ju_pack("{ss,ss,sI,sI,ss}", "node", rgm_node_name(rg->rgm, rg->nodelist[i]),
-				       "answer", answer_names[on->answer], "major", (json_int_t)on->major, "minor",
-				       (json_int_t)on->minor, "text", on->said ?: ""));
+				       "answer", answer_names[on->answer], "major", (json_int_t)on->major,
+				       "minor", (json_int_t)on->minor, "text", on->said ?: ""));
 	}
 	return ju_pack("{sI,sb,ss*,so*,so}", "term", (json_int_t)(rg->all.term ?: record.term), "open",
 		       rg->all.term != 0, "primary",
@@ -46,7 +46,9 @@ static void tell_names(const struct rgm *rgm, nodeset nodes, struct buf *text)
 		nodeset later = nodes & ~(node_bit(id) | (node_bit(id) - 1));
 
 		buf_printf(text, "%s%s", rgm_node_name(rgm, id),
-			   !later ? "" : nodeset_count(later) > 1 ? ", " : " and ");
+			   !later		      ? ""
+			   : nodeset_count(later) > 1 ? ", "
+						      : " and ");
 	}
 }
 
@@ -80,7 +82,8 @@ void election_tell_missing(const struct rgm_rs *rs, struct buf *text)
 		if (election_is_safe(rs, &record, id))
 			buf_printf(text, "%s%s has all commits, but: %s", text->len ? "; " : "",
 				   rgm_node_name(rg->rgm, id),
-				   rg_why_not(rg->rgm, rg, id, why) ? why : "the group does not move by itself");
+				   rg_why_not(rg->rgm, rg, id, why) ? why
+								    : "the group does not move by itself");
 	if (!text->len && !election_nodes(rg, ANSWER_GIVEN))
 		buf_puts(text, "no node has reported a position");
 	else if (!text->len)

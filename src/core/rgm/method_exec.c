@@ -332,6 +332,11 @@ static bool advance(struct rgm *rgm, struct rgm_rs *rs, struct core_update *u)
 		l->start_failed = l->stop_failed = l->monitor_failed = l->ran = l->proxy_online = false;
 		return true;
 	}
+	if (l->promoted && l->phase == PHASE_PRENET && goal == PHASE_OFF) {
+		l->phase = PHASE_UP;    /* the start is called off, but Stop must demote it */
+		return true;
+	}
+	l->promoted &= l->phase == PHASE_PRENET;
 	if (l->restart && l->phase <= goal) {
 		l->restart = false;     /* stopped; now start it again */
 		l->start_failed = l->monitor_failed = false;
@@ -546,6 +551,7 @@ static void method_done(struct rgm *rgm, struct rgm_rs *rs, enum rt_method metho
 
 	switch (method) {
 	case METHOD_PRENET_START: case METHOD_START:
+		l->promoted = method == METHOD_PRENET_START && rs_is_elected(rs);
 		if (ok)
 			l->phase++;
 		else

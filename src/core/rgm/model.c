@@ -3,11 +3,11 @@
 #include "core/rgm/boot.h"
 #include "core/rgm/containers.h"
 #include "core/rgm/deps.h"
+#include "core/rgm/election.h"
 #include "core/rgm/index.h"
 #include "core/rgm/links.h"
 #include "core/rgm/load.h"
 #include "core/rgm/method_exec.h"
-#include "core/rgm/record.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -683,9 +683,12 @@ struct rgm_rg *rg_from_table(struct rgm *rgm, const char *name, const json_t *da
 	return rg;
 }
 
+static const char *elected_name(const struct rgm_rg *rg) { return rg_elected_resource(rg) ? rg_elected_resource(rg)->name : ""; }
+
 static int load_group(struct rgm *rgm, const char *name, uint64_t gen, const json_t *data, struct core_update *u, struct err *err)
 {
 	struct rgm_rg *rg = rg_find(rgm, name);
+	_cleanup_free_ char *was_elected = NULL;
 	struct managed_list *before;
 	bool was_managed, was_alone;
 	int r;
@@ -704,8 +707,11 @@ static int load_group(struct rgm *rgm, const char *name, uint64_t gen, const jso
 	was_managed = rg->managed;
 	was_alone = rg_stands_alone(rg);
 	before = boot_before(rgm, rg);
+	was_elected = xstrdup(elected_name(rg));
 	rg_take_table(rgm, rg, data);
 	index_follow(rgm, was_alone, rg);
+	if (!streq(was_elected, elected_name(rg)))
+		election_forget(rg);
 	if (!rg->managed && was_managed) {
 		rg->all.admin_offline = true;
 		rg->all.intent = INTENT_NONE;

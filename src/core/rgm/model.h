@@ -61,6 +61,7 @@ struct rs_local {
 	bool           restart;                 /* stopping, to start again */
 	bool           killed;                  /* a request killed the running method: no panic by Failover_mode HARD */
 	bool           ran;                     /* a start method ran, or there is none: the resource may be running */
+	bool           promoted;                /* it is elected, and has run Prenet_start but has not been up since */
 	bool           unstarted;               /* its last start method could not be executed, so Stop has nothing to do */
 	bool           ignore_start;            /* scha_control IGNORE_FAILED_START: no relocation if this start fails */
 	bool           proxy_online;            /* proxy: the service that it represents is up */
@@ -265,7 +266,12 @@ struct rgm {
 	struct rgm_rg **special;        /* index.h */
 	bool     lacks_targets;         /* a group names a group or resource that does not exist */
 	struct { struct rgm_rg *one; bool any; } undecided;     /* the president must look at this group; at all groups */
-	struct { json_t *names; bool pruned; } records;         /* the resources that have one; record.c */
+	struct {                        /* record.c */
+		json_t *names;          /* the resources that have one */
+		bool    pruned;         /* all of them exist */
+		char    tx[64];         /* the president removes one; "": it does not */
+		int64_t after_ms;       /* it tries again then */
+	} records;
 	size_t   with_findings;         /* number of such groups */
 	bool     states_changed, all_states_changed;  /* states of some group, of all groups have changed */
 	uint64_t changes;               /* number of events that may have changed a listing */

@@ -46,8 +46,11 @@ struct replica_record record_of(const struct rgm_rs *rs)
 	};
 
 	strlist_split(&ids, ju_str(table, "members", ""), ",");
-	FOR_ALL(id, ids)
-		record.members |= node_id(id) ? node_bit(node_id(id)) : 0;
+	FOR_ALL(text, ids) {
+		uint32_t id = node_id(text);
+
+		record.members |= id ? node_bit(id) : 0;
+	}
 	return record;
 }
 
@@ -68,6 +71,13 @@ json_t *record_to_table(const struct replica_record *record)
 	set_number(table, "minor", record->position.minor);
 	ju_set_str(table, "position", record->text ?: "");
 	return table;
+}
+
+/* Replicas may remember the terms of a deleted resource of this name.  Each of those took a commit, so the
+ * number of the commit that removed its record is higher. */
+uint64_t record_next_term(const struct replica_record *record)
+{
+	return (record->term ?: record->serial) + 1;
 }
 
 bool record_is_covered(const struct replica_record *record, nodeset nodes, nodeset nodelist)
@@ -102,13 +112,13 @@ void record_loaded(struct rgm *rgm, const char *resource, bool exists)
 		rg_raise_version(rs->rg);
 }
 
-void record_commit(const struct rgm *rgm, const char *resource, const char *tx, const char *what, json_t *data,
-		   struct core_update *u)
+void record_commit(const struct rgm *rgm, const char *resource, const char *tx, const char *what,
+		   json_t *data, struct core_update *u)
 {
 	_cleanup_free_ char *table = record_table(resource);
 
-	core_push(&u->commit, ju_pack("{ss,ss,so,ss,ss,si,sI,s[]}", "tx", tx, "table", table, "data", data, "by",
-				      "clusterd", "cmd", what, "run", 0, "base",
+	core_push(&u->commit, ju_pack("{ss,ss,so,ss,ss,si,sI,s[]}", "tx", tx, "table", table, "data", data,
+				      "by", "clusterd", "cmd", what, "run", 0, "base",
 				      (json_int_t)ccr_table_gen(rgm->ccr, table), "among"));
 }
 
@@ -117,15 +127,29 @@ void records_prune(struct rgm *rgm, struct core_update *u)
 	const char *name;
 	json_t *kept;
 
-	if (rgm->records.pruned || rgm->forming)
+	if (rgm->records.pruned || rgm->forming || rgm->records.tx[0])
 		return;
-	rgm->records.pruned = true;
+	if (rgm->now_ms < rgm->records.after_ms) {
+		rgm->retry_ms = MIN(rgm->retry_ms ?: INT64_MAX, rgm->records.after_ms);
+		return;
+	}
 	json_object_foreach(rgm->records.names, name, kept) {
-		_cleanup_free_ char *tx = NULL;
-
 		if (rs_find(rgm, name))
 			continue;
-		tx = xasprintf("prune-%u-%" PRId64 "-%" PRIu64, rgm->self, rgm->now_ms, ++rgm->run_counter);
-		record_commit(rgm, name, tx, "remove the record of a deleted resource", json_null(), u);
+		text_printf(rgm->records.tx, sizeof rgm->records.tx, "prune-%u-%" PRId64 "-%" PRIu64,
+			    rgm->self, rgm->now_ms, ++rgm->run_counter);
+		record_commit(rgm, name, rgm->records.tx, "remove the record of a deleted resource",
+			      json_null(), u);
+		return;
 	}
+	rgm->records.pruned = true;
+}
+
+void records_committed(struct rgm *rgm, const struct core_commit *commit)
+{
+	if (!streq(rgm->records.tx, commit->tx))
+		return;
+	rgm->records.tx[0] = '\0';
+	if (commit->error && !commit->stale)
+		rgm->records.after_ms = rgm->now_ms + RECORD_PAUSE_MS;
 }

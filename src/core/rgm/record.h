@@ -1,9 +1,11 @@
-/* The record of an elected resource says which nodes have its data.  It promises: every acknowledged commit is
- * on the holder, and on at least `acks` of `members`.  It is a table of the repository.  README.md, "Elections". */
+/* The record of an elected resource says which nodes have its data.  It promises: every acknowledged commit
+ * is on the holder, and on at least `acks` of `members`.  It is a table of the repository.  README.md,
+ * "Elections". */
 #pragma once
 #include "core/rgm/model.h"
 
-#define RECORD_TABLE "rgm_el_"
+#define RECORD_TABLE	"rgm_el_"
+#define RECORD_PAUSE_MS 1000 /* after the repository has refused a change of a record */
 
 struct position {
 	uint64_t major, minor;
@@ -24,6 +26,7 @@ struct replica_record {
 char *record_table(const char *resource); /* its name; caller frees */
 struct replica_record record_of(const struct rgm_rs *rs);
 json_t *record_to_table(const struct replica_record *record); /* caller decrefs */
+uint64_t record_next_term(const struct replica_record *record);
 /* Is every acknowledged commit on one of these nodes?  Without a record that takes all of `nodelist`. */
 bool record_is_covered(const struct replica_record *record, nodeset nodes, nodeset nodelist);
 /* The record of a new term.  It keeps the promise, so the winner may fail before it has a replica. */
@@ -33,6 +36,7 @@ struct replica_record record_handed_over(const struct replica_record *record, ui
 void record_loaded(struct rgm *rgm, const char *resource, bool exists);
 /* On the president: removes the records of resources that are gone. */
 void records_prune(struct rgm *rgm, struct core_update *u);
+void records_committed(struct rgm *rgm, const struct core_commit *commit);
 /* Takes `data`; JSON null removes the table. */
-void record_commit(const struct rgm *rgm, const char *resource, const char *tx, const char *what, json_t *data,
-		   struct core_update *u);
+void record_commit(const struct rgm *rgm, const char *resource, const char *tx, const char *what,
+		   json_t *data, struct core_update *u);

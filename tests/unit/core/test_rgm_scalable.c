@@ -96,6 +96,18 @@ static void test_lost_node(void **state)
 	world_expect("dead", "trace", world_trace(), "3:b.Start");
 }
 
+/* At level 1 the group is then meant for both nodes.  tests/scenarios has level 2. */
+static void test_restart_during_a_switch(void **state)
+{
+	(void)state;
+	world_new(2, "g: a svc\nh RG_affinities=++g: b svc");
+	world_settle();
+	(void)world_request(1, world_json(SWITCH("g", "node2")));
+	world_deliver();
+	(void)world_ask_text(1, CONTROL("RESTART"));
+	world_expect("restart", "states", world_group_states("g"), "ONLINE OFFLINE");
+}
+
 /* An administrator set fewer nodes than desired: no node is added until a node joins or leaves. */
 static void test_fewer(void **state)
 {
@@ -250,6 +262,35 @@ static void test_services(void **state)
 	}
 }
 
+/* Each instance says with its value "serves" whether it takes clients. */
+static void test_serves(void **state)
+{
+	static const struct { uint32_t node; const char *serves, *weights; } steps[] = {
+		{ 1, "no", "{'2':1}" }, { 1, "last", "{'2':1}" }, { 2, "no", "{'1':1}" }, { 2, "last", "{'1':1,'2':1}" },
+		{ 1, "yes", "{'1':1}" }, { 2, "no", "{'1':1}" }, { 1, "no", "{}" },
+		{ 2, NULL, "{'2':1}" },         /* a restart forgets the value */
+	};
+
+	(void)state;
+	world_new(3, "g " MANY " Desired_primaries=2: a svc\nf: b svc");
+	world_settle();
+	for (size_t i = 0; i < ARRAY_SIZE(services_setup); i++)
+		assert_int_equal(world_ask_text(1, services_setup[i]).code, 0);
+	for (size_t i = 0; i < ARRAY_SIZE(steps); i++) {
+		_cleanup_json_ json_t *services = NULL, *want = world_json(steps[i].weights);
+		json_t *request = !steps[i].serves ? world_json("{'op':'group_restart','rg':'g','nodes':['node2']}") :
+				  ju_pack("{ss,ss,ss,ss,ss,s{ss}}", "op", "status", "rg", "g", "rs", "n", "status", "OK", "msg", "", "values",
+					  "serves", steps[i].serves);
+
+		assert_int_equal(world_ask(steps[i].node, request).code, 0);
+		world_reboot(3);                /* it gets the values with the snapshot */
+		world_settle();
+		services = rgm_scalable(world_rgm(3));
+		if (!json_equal(ju_obj(json_array_get(services, 0), "weights"), want))
+			fail_msg("step %zu: %s", i, ju_dump(services));
+	}
+}
+
 static int64_t probed_by(uint32_t node)
 {
 	_cleanup_json_ json_t *services = rgm_scalable(world_rgm(node));
@@ -313,7 +354,7 @@ int main(void)
 #define T(fn) cmocka_unit_test_teardown(fn, world_done)
 	static const struct CMUnitTest tests[] = {
 		T(test_rows), T(test_lost_node), T(test_fewer), T(test_refusals), T(test_shared_addresses), T(test_services),
-		T(test_reach),
+		T(test_serves), T(test_restart_during_a_switch), T(test_reach),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
