@@ -31,10 +31,11 @@ UNIT_TESTS = {
             'core/test_fence_orders', 'core/test_cmm_parking', 'core/test_greeting', 'clusterd/test_fencing'],
     'ccr': ['core/test_ccr', 'core/test_ccr_format'],
     'dev': ['clusterd/test_fencing', 'ops/test_ops_cluster'],
-    'rgm': ['core/test_rgm', 'core/test_rgm_services', 'core/test_rgm_deps', 'core/test_rgm_links', 'core/test_rgm_boot', 'core/test_rgm_policy',
+    'rgm': ['core/test_rgm_election',
+            'core/test_rgm', 'core/test_rgm_services', 'core/test_rgm_deps', 'core/test_rgm_links', 'core/test_rgm_boot', 'core/test_rgm_policy',
             'core/test_rgm_scalable', 'core/test_rgm_ops', 'core/test_rgm_api', 'core/test_rgm_explain', 'core/test_rgm_data',
             '../scenarios/scenarios', 'ops/test_ops_table_change', 'clusterd/test_engine', 'clusterd/test_parking'],
-    'ops': ['core/test_rgm_ops', 'ops/test_ops_cluster', 'ops/test_ops_table_change', 'core/test_rgm',
+    'ops': ['core/test_rgm_election', 'core/test_rgm_ops', 'ops/test_ops_cluster', 'ops/test_ops_table_change', 'core/test_rgm',
             'core/test_rgm_policy', 'core/test_rgm_scalable', 'core/test_rgm_api', '../scenarios/scenarios', 'clusterd/test_engine'],
     'clusterd': ['clusterd/test_engine', 'clusterd/test_parking', 'ops/test_ops_cluster', 'ops/test_ops_table_change'],
     'failfastd': ['pmf/test_failfast_core'],
@@ -42,6 +43,7 @@ UNIT_TESTS = {
     'net': ['net/test_dispatch_ring', 'net/test_dispatch_plan'],
 }
 UNIT_SECONDS = 60
+SEEDS_OF = {'election.mut': ['-s', '4', '-e', '8']}     # table -> the only seeds that run its code
 
 
 class Mutant:
@@ -171,7 +173,8 @@ def check_baseline(build):
 
 def sim_verdict(build, mutant, folder, args):
     program = build.program(SIMS.get(mutant.file.split('/')[2], SIM), folder)
-    command = ['timeout', '-k', '5', str(args.seconds + 30), program, '-j', '1', '-1', '-n', str(args.seeds), '-w', str(args.seconds)]
+    command = ['timeout', '-k', '5', str(args.seconds + 30), program, '-j', '1', '-1', '-n', str(args.seeds), '-w', str(args.seconds),
+               *SEEDS_OF.get(mutant.line.split(':')[0], [])]
     done = subprocess.run([str(w) for w in command], cwd=folder, check=False, capture_output=True)
     for line in done.stdout.decode(errors='replace').splitlines():
         if line.startswith('seed '):

@@ -27,6 +27,8 @@ static void request(uint32_t id, json_t *r, json_t *remember)
 	take(id, &u);
 }
 
+void admin_request(uint32_t id, json_t *r, json_t *remember) { request(id, r, remember); }
+
 static uint32_t random_up_node(void)
 {
 	uint32_t id = (uint32_t)rnd_range(1, w.nodes);
@@ -180,7 +182,7 @@ void admin(bool again)
 	say_net(id);
 	if (!w.node[id].up)
 		return;
-	body = has_device_group() ? storage_request(id, node) : container_request(id);
+	body = has_device_group() ? storage_request(id, node) : has_database() ? database_request(id, node) : container_request(id);
 	if (body) {
 		request(id, body, NULL);
 		return;
@@ -271,6 +273,9 @@ void acknowledge(uint32_t id, const json_t *answer)
 		check_disabled(id, ju_int(a, "group", 0), (uint64_t)ju_int(answer, "client", 0));
 	if (a && ju_int(answer, "code", 1) == 0 && streq(ju_str(a, "then", ""), "leave"))
 		schedule(w.now, EV_LEAVE, id, 0, NULL);
+	if (ju_int(answer, "code", 1) == 0 && ju_bool(a, "forbidden", false))
+		fail("request %s at node%u has succeeded, but had to be refused", key, id);
+	database_answered(id, (uint64_t)ju_int(answer, "client", 0), ju_int(answer, "code", 1));
 	w.confirmed |= ju_int(answer, "code", 1) == 0 && ju_bool(a, "confirms", false);
 	if (a && ju_int(answer, "code", 1) == SCHA_ERR_SEQID && json_object_get(a, "value"))
 		ju_push(w.denied, ju_pack("[I,I]", (json_int_t)ju_int(a, "group", 0), (json_int_t)ju_int(a, "value", 0)));

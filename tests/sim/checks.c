@@ -588,6 +588,7 @@ static void check_converged(void)
 		else if (i < GROUPS)
 			check_group(ju_arr(status, "groups"), rg);
 	check_storage_converged();
+	check_database_converged();
 	json_decref(status);
 }
 

@@ -69,7 +69,7 @@ static char *check_chains(void)
 
 	json_array_foreach(ccr_history(engine_ccr(w.node[1].engine)), i, e) {
 		const char *table = ju_str(e, "table", "");
-		bool is_new = streq(table, UNCLAIMED_TABLE) || (streq(table, DISKTABLE) && !w.disk);
+		bool is_new = streq(table, UNCLAIMED_TABLE) || (streq(table, DISKTABLE) && !w.disk) || text_after(table, "rgm_el_");
 		int64_t first = is_new ? 0 : 1;         /* each other table exists from the beginning */
 
 		if (!found && ju_int(e, "was", 0) != ju_int(next, table, first))

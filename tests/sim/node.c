@@ -241,6 +241,7 @@ void node_off(struct sim_node *n)
 	n->load = LEASE_LOAD_UNPARKABLE;
 	n->life++;
 	containers_off((uint32_t)(n - w.node));
+	database_off((uint32_t)(n - w.node));
 	n->watcher = watcher_free(n->watcher);
 	n->engine = engine_free(n->engine);
 	ring_forget(n);
@@ -369,6 +370,7 @@ void boot(uint32_t id)
 		schedule(w.absent_until, EV_BOOT, id, 0, NULL);
 		return;
 	}
+	database_boots(id);
 	n->up = true;
 	n->life++;
 	n->level = !w.mixed_levels || w.calm || chance(65) ? CMM_LEVEL : chance(75) ? 1 : CMM_LEVEL + 1;
@@ -399,6 +401,7 @@ void ran(uint32_t id, uint64_t run)
 	struct sim_node *n = &w.node[id];
 	char key[24];
 	json_t *r, *result;
+	_cleanup_free_ char *output = NULL;
 	const char *method, *rs;
 	struct engine_update u;
 	int code;
@@ -422,8 +425,9 @@ void ran(uint32_t id, uint64_t run)
 		ju_set_bool(n->prepared, rs, true);
 		code = chance(10);
 	}
+	output = end_database_method(id, rs, method, &code);
 	json_object_del(n->running, key);
-	result = ju_pack("{si,sb,ss,sf}", "exit", code, "timed_out", 0, "output", "", "ms", 5.0);
+	result = ju_pack("{si,sb,ss,sf}", "exit", code, "timed_out", 0, "output", output ?: "", "ms", 5.0);
 	engine_ran(n->engine, clock_of(n), run, result, &u);
 	json_decref(result);
 	take(id, &u);

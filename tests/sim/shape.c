@@ -209,6 +209,8 @@ unsigned shape_most(const char *rs)
 {
 	int g = 0;
 
+	if (is_database_instance(rs))
+		return w.nodes;
 	return sscanf(rs, "g%d", &g) == 1 && g >= 0 && g < GROUPS ? w.shape[g].primaries : 1;
 }
 

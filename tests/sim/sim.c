@@ -1,7 +1,8 @@
 /* sim: whole clusters in one process, with the object code of the daemons, under seeded faults.
  *
- *   sim [-n SEEDS] [-s FIRST] [-j JOBS] [-t SECONDS] [-w SECONDS] [-1] [-v]    every seed is one run; a failure prints the command
- *   that repeats it.  -t: duration of the faults; -w: start no new seed after this time; -1: stop at the first failure; -v: trace all events
+ *   sim [-n SEEDS] [-s FIRST] [-e STEP] [-j JOBS] [-t SECONDS] [-w SECONDS] [-1] [-v]    every seed is one run; a failure prints the command
+ *   that repeats it.  -e: from one seed to the next;
+ *   -t: duration of the faults; -w: start no new seed after this time; -1: stop at the first failure; -v: trace all events
  *
  * What is simulated: the ordered log with views (bus), disks, quorum devices, fence agents, method runs, clocks.
  * What is real: engine, cmm, ccr, rgm, the core of failfastd.  Fault model and checks: README.md. */
@@ -84,6 +85,7 @@ static void handle(struct ev *e)
 	case EV_DEVICE:     device_op_ended(e->node, e->life, (uint32_t)e->arg, TAKE_PTR(e->json)); break;
 	case EV_FENCED:     fence_ended(e->node, e->json); break;
 	case EV_CONTAINER:  container_event(e->node, e->json); break;
+	case EV_DATABASE:   database_step(); break;
 	case EV_TIMER:      timer(e->node, e->arg); break;
 	case EV_RAN:        ran(e->node, e->arg); break;
 	case EV_FAILFAST:   failfast(e->node); break;
@@ -162,7 +164,7 @@ static void world_done(void)
 
 #define SEED_SECONDS_MAX 60u    /* no seed needs this long */
 
-enum total { SEEDS, DELIVERIES, DEATHS, ACKS, SIMULATED_MS, TAKES, FENCED, PARKINGS, REJOINS, TOTALS };
+enum total { SEEDS, DELIVERIES, DEATHS, ACKS, SIMULATED_MS, TAKES, FENCED, PARKINGS, REJOINS, COMMITS, PROMOTIONS, RECORDS, LOSSES, TOTALS };
 
 static void choose_timers(void)
 {
@@ -215,11 +217,11 @@ static void make_node(uint32_t id)
 }
 
 struct options {
-	uint64_t n, first, faults_ms, wall_s;
+	uint64_t n, first, step, faults_ms, wall_s;
 	unsigned jobs, failures_max;
 	bool verbose;
 };
-static struct options options = { .n = 1000, .first = 1, .faults_ms = 15000, .jobs = 2, .failures_max = 5 };
+static struct options options = { .n = 1000, .first = 1, .step = 1, .faults_ms = 15000, .jobs = 2, .failures_max = 5 };
 
 /* Returns true if all checks passed. */
 static bool run_seed(uint64_t seed, uint64_t faults_ms, bool verbose, char failure[600], uint64_t totals[TOTALS])
@@ -241,6 +243,7 @@ static bool run_seed(uint64_t seed, uint64_t faults_ms, bool verbose, char failu
 	connect_all();
 	for (uint32_t id = 1; id <= w.nodes; id++)
 		make_node(id);
+	database_begin();
 	schedule(6000, EV_ADMIN, 0, 0, NULL);
 	schedule(rnd_range(3000, 9000), EV_FAULT, 0, 0, NULL);
 	run_until(faults_ms);
@@ -270,6 +273,10 @@ static bool run_seed(uint64_t seed, uint64_t faults_ms, bool verbose, char failu
 	totals[FENCED] += w.fenced;
 	totals[PARKINGS] += w.parkings;
 	totals[REJOINS] += w.rejoins;
+	totals[COMMITS] += w.commits;
+	totals[PROMOTIONS] += w.promotions;
+	totals[RECORDS] += w.records;
+	totals[LOSSES] += w.losses;
 	world_done();
 	return !failure[0];
 }
@@ -303,7 +310,9 @@ static unsigned run_share(unsigned job, const struct timespec *begin, uint64_t t
 	char failure[600];
 	unsigned bad = 0;
 
-	for (uint64_t s = options.first + job; s < options.first + options.n && bad < options.failures_max; s += options.jobs) {
+	for (uint64_t i = job; i < options.n && bad < options.failures_max; i += options.jobs) {
+		uint64_t s = options.first + i * options.step;
+
 		if (options.wall_s && seconds_since(begin) > (double)options.wall_s)
 			break;
 		seed_now = s;
@@ -322,17 +331,19 @@ static bool read_options(int argc, char **argv)
 {
 	int opt;
 
-	while ((opt = getopt(argc, argv, "1n:s:j:t:w:v")) != -1) {
+	while ((opt = getopt(argc, argv, "1n:s:e:j:t:w:v")) != -1) {
 		switch (opt) {
 		case '1': options.failures_max = 1; break;
 		case 'n': options.n = strtoull(optarg, NULL, 10); break;
 		case 's': options.first = strtoull(optarg, NULL, 10); break;
+		case 'e': options.step = strtoull(optarg, NULL, 10); break;
 		case 'j': options.jobs = (unsigned)strtoul(optarg, NULL, 10); break;
 		case 't': options.faults_ms = strtoull(optarg, NULL, 10) * 1000; break;
 		case 'w': options.wall_s = strtoull(optarg, NULL, 10); break;
 		case 'v': options.verbose = true; break;
 		default:
-			fprintf(stderr, "usage: sim [-n SEEDS] [-s FIRST] [-j JOBS] [-t SECONDS OF FAULTS] [-w SECONDS TO STOP AFTER] [-1] [-v]\n");
+			fprintf(stderr, "usage: sim [-n SEEDS] [-s FIRST] [-e STEP] [-j JOBS] [-t SECONDS OF FAULTS] [-w SECONDS TO STOP AFTER] "
+				"[-1] [-v]\n");
 			return false;
 		}
 	}
@@ -373,6 +384,8 @@ int main(int argc, char **argv)
 			totals[i] += part[i];
 	for (int status; wait(&status) > 0;)
 		failed += !WIFEXITED(status) || WEXITSTATUS(status) != 0;
+	printf("databases: %" PRIu64 " commits, %" PRIu64 " promotions, %" PRIu64 " changes of the record, %" PRIu64 " accepted losses\n",
+	       totals[COMMITS], totals[PROMOTIONS], totals[RECORDS], totals[LOSSES]);
 	printf("sim: %" PRIu64 " seeds, %.0f seeds/s, %.0f simulated hours, %" PRIu64 " deliveries, %" PRIu64 " node deaths, %" PRIu64
 	       " parkings, %" PRIu64 " rejoins, %" PRIu64
 	       " device takes, %" PRIu64 " fencings, %" PRIu64 " acknowledged changes: %s\n", totals[SEEDS],

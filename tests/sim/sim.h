@@ -15,7 +15,7 @@ enum { HANG_MS = 5000 };        /* failfastd ends a node whose clusterd has hung
 
 enum ev_type { EV_DELIVER, EV_REFORM, EV_SWITCH, EV_STORED, EV_DEVICE, EV_FENCED, EV_TIMER, EV_RAN, EV_FAILFAST, EV_FAULT, EV_TOKEN_LOST,
 	       EV_BOOT, EV_THAW, EV_RESUME, EV_ADMIN, EV_LEAVE, EV_HEAL, EV_FLAP, EV_DEVICE_BACK, EV_WIRE, EV_DATAGRAM, EV_REPORT, EV_WATCH,
-	       EV_UNSTALL, EV_CONTAINER };
+	       EV_UNSTALL, EV_CONTAINER, EV_DATABASE };
 struct ev {
 	uint64_t at, seq;
 	enum ev_type type;
@@ -176,6 +176,7 @@ struct world {
 	json_t  *epochs;                /* epoch number -> members, as seen by the first node where it came into force */
 	int64_t  newest_epoch;          /* the highest number in epochs */
 	uint64_t deliveries, deaths, acks, fenced, takes, parkings, rejoins;
+	uint64_t commits, promotions, records, losses;  /* of the database */
 	bool     verbose;
 	uint64_t seed;
 	char     failure[600];
@@ -280,6 +281,19 @@ json_t *storage_request(uint32_t id, const char *node);         /* of an adminis
 json_t *storage_repair(uint32_t id);                            /* the request that clears a failed stop on this node; NULL: there is none */
 void check_storage_converged(void);
 
+/* database.h */
+bool has_database(void);
+bool is_database_instance(const char *rs);
+void put_database(json_t *disk);
+void database_begin(void);
+void database_step(void);
+void database_off(uint32_t id);
+void database_boots(uint32_t id);
+char *end_database_method(uint32_t id, const char *rs, const char *method, int *code);  /* any method ends; its output, or NULL */
+void database_answered(uint32_t id, uint64_t request, int64_t code);                    /* any request */
+json_t *database_request(uint32_t id, const char *node);                                /* of an administrator; may be NULL */
+void check_database_converged(void);
+
 /* faults.c */
 void fault(void);
 void thaw(uint32_t id);
@@ -290,6 +304,7 @@ void calm_down(void);
 
 /* admin.c */
 void admin(bool again);
+void admin_request(uint32_t id, json_t *r, json_t *remember);   /* takes both; remember: for acknowledge(), or NULL */
 void admin_confirm_absent(void);
 void admin_leave(uint32_t id);
 void acknowledge(uint32_t id, const json_t *answer);

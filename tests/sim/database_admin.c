@@ -1,0 +1,173 @@
+/* The configuration of the database, its administrator, and the checks after the faults. */
+#include "database.h"
+
+static bool accepts_losses(void)
+{
+	return w.seed / 8 % 3 == 0;
+}
+
+static void put_type(json_t *disk, const char *name, const char *methods)
+{
+	_cleanup_free_ char *table = xasprintf("rgm_rt_SIM.%s", name);
+	_cleanup_free_ char *rtr =
+		xasprintf("RESOURCE_TYPE = %s; VENDOR_ID = SIM; RT_BASEDIR = /opt/sim; %s %s"
+			  "{ PROPERTY = Failover_mode; DEFAULT = SOFT; }",
+			  name, methods, w.boots ? "INIT = init; BOOT = boot;" : "");
+
+	put_table(disk, table, ju_pack("{ss}", "rtr", rtr));
+}
+
+void put_database(json_t *disk)
+{
+	_cleanup_free_ char *nodes = xasprintf("%u", w.nodes);
+
+	if (!has_database())
+		return;
+	put_type(disk, "instance", "START = start; STOP = stop;");
+	put_type(disk, "role",
+		 "FAILOVER = TRUE; POSITION = position; PRENET_START = promote; STOP = demote;");
+	put_table(disk, "rgm_rg_" INSTANCES,
+		  ju_pack("{ss,ss,ss,ss,ss,ss}", "rg.managed", "TRUE", "rg.prop.RG_mode", "SCALABLE",
+			  "rg.prop.Maximum_primaries", nodes, "rg.prop.Desired_primaries", nodes,
+			  "rs." INSTANCE ".type", "SIM.instance", "rs." INSTANCE ".enabled", "TRUE"));
+	put_table(disk, "rgm_rg_" ROLES,
+		  ju_pack("{ss,ss,ss,ss,ss}", "rg.managed", "TRUE", "rg.prop.RG_affinities", "++" INSTANCES,
+			  "rg.prop.Failback", w.seed / 8 % 4 ? "FALSE" : "TRUE", "rs." ROLE ".type",
+			  "SIM.role", "rs." ROLE ".enabled", "TRUE"));
+}
+
+static json_t *of_group(const char *op, const char *rg, const char *node)
+{
+	return ju_pack("{ss,ss,so*}", "op", op, "rg", rg, "nodes", node ? ju_pack("[s]", node) : NULL);
+}
+
+static json_t *add_role(void)
+{
+	return ju_pack("{ss,ss,ss,ss,sb}", "op", "resource_add", "rg", ROLES, "rs", ROLE, "type", "SIM.role",
+		       "enabled", true);
+}
+
+static json_t *accept_loss(const struct rgm_rs *rs)
+{
+	db.loss_asked = true;
+	return ju_pack("{ss,ss,sI}", "op", "accept_loss", "rs", ROLE, "term", (json_int_t)rs->rg->all.term);
+}
+
+json_t *database_request(uint32_t id, const char *node)
+{
+	const struct rgm_rs *rs = db_role(id);
+
+	if (!engine_is_ready(w.node[id].engine) || !chance(60))
+		return NULL;
+	if (!rs)
+		return add_role();
+	if (!switch_nodes(rs, &rs->enabled))
+		return chance(70) ? ju_pack("{ss,ss}", "op", "resource_remove", "rs", ROLE)
+				  : of_group("group_bring", ROLES, NULL);
+	if (rs->rg->all.term && accepts_losses() && chance(50))
+		return accept_loss(rs);
+	if (w.seed / 8 % 5 == 0 && chance(25))
+		return ju_pack("{ss,s[s]}", "op", "resource_disable", "names", ROLE);
+	switch (rnd_upto(10)) {
+	case 0:
+		return of_group("group_offline", ROLES, NULL);
+	case 1:
+		return of_group("group_bring", chance(50) ? ROLES : INSTANCES, NULL);
+	case 2:
+	case 3:
+		return of_group("group_restart", chance(50) ? ROLES : INSTANCES, node);
+	case 4:
+	case 5:
+		return ju_pack("{ss,ss,ss,ss}", "op", "control", "tag",
+			       chance(50) ? "GIVEOVER" : "RESOURCE_RESTART", "rg", ROLES, "rs", ROLE);
+	default:
+		return of_group("group_switch", ROLES, node);
+	}
+}
+
+/* ---- after the faults ---- */
+
+/* Undoes what administrators have switched off.  Only an accepted loss helps an election along. */
+void db_repair(void)
+{
+	uint32_t id = (uint32_t)rnd_range(1, w.nodes);
+	const struct rgm_rs *rs = db_role(id);
+
+	if (w.now < db.next_repair || !w.node[id].up || !engine_is_ready(w.node[id].engine) ||
+	    w.now < w.absent_until)
+		return;
+	db.next_repair = w.now + 1500;
+	if (!rs)
+		admin_request(id, add_role(), NULL);
+	else if (rs->rg->all.admin_offline || !switch_nodes(rs, &rs->enabled))
+		admin_request(id, of_group("group_bring", ROLES, NULL), NULL);
+	else if (rs->rg->all.term && accepts_losses())
+		admin_request(id, accept_loss(rs), NULL);
+}
+
+static bool can_answer(uint32_t id)
+{
+	return db.node[id].runs && !db.node[id].blank;
+}
+
+/* Rule 3, by the real logs. */
+static bool is_safe_choice(uint32_t id, const struct replica_record *record)
+{
+	const struct position own = db_position(&db.node[id]);
+	int64_t members = 0, all = 0;
+
+	for (uint32_t k = 1; k <= w.nodes; k++) {
+		const struct position other = db_position(&db.node[k]);
+
+		if (!can_answer(k) || other.major > own.major ||
+		    (other.major == own.major && other.minor > own.minor))
+			continue;
+		if (k == record->holder)
+			return true;
+		members += nodeset_has(record->members, k);
+		all++;
+	}
+	return record->term ? record->acks && members > nodeset_count(record->members) - record->acks
+			    : all == w.nodes;
+}
+
+static bool may_take_role(const struct rgm_rg *rg, uint32_t id)
+{
+	const struct rg_node *on = &rg->all.on[id];
+
+	return can_answer(id) && !rg->rgm->node[id].standby && !(w.stepped && on->held_until) &&
+	       !on->failures[FAILURES_PER_NODE - 1];
+}
+
+static void check_replicas(uint32_t primary, const struct replica_record *record)
+{
+	if (!db.node[primary].promoted || record->holder != primary || record->term != db.node[primary].term)
+		missing("the role is online on node%u, which is not the primary of the record", primary);
+	for (uint32_t id = 1; id <= w.nodes; id++)
+		if (id != primary && db.node[id].runs &&
+		    (db.node[id].upstream != primary || db.node[id].blank))
+			missing("node%u is no replica of node%u", id, primary);
+}
+
+void check_database_converged(void)
+{
+	const struct rgm_rs *rs = db_role(1);
+	struct replica_record record;
+	uint32_t primary;
+
+	if (!has_database())
+		return;
+	if (!rs || rs->rg->all.admin_offline || !switch_nodes(rs, &rs->enabled)) {
+		missing("the role could not be created or switched on again");
+		return;
+	}
+	record = record_of(rs);
+	primary = nodeset_next(rg_nodes_in(rs->rg, IN(RG_ONLINE)), 0);
+	if (rg_nodes_in(rs->rg, ~IN(RG_ONLINE) & ~IN(RG_OFFLINE)))
+		missing("the role is neither online nor offline");
+	if (primary)
+		check_replicas(primary, &record);
+	for (uint32_t id = 1; id <= w.nodes && !primary; id++)
+		if (may_take_role(rs->rg, id) && (accepts_losses() || is_safe_choice(id, &record)))
+			missing("node%u can take the role, but it is offline: %s", id, rs->rg->all.why ?: "");
+}
