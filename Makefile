@@ -201,9 +201,10 @@ sim-long: build
 sim-cfs: build
 	@$(BUILD)/tests/sim-cfs/sim-cfs -n $(SEEDS) -j $(JOBS)
 
-# Searches all possible runs of small clusters for an error in the lease protocol; see tests/model/README.md.  Needs up to 5 GB.
+# Searches all possible runs of small clusters for an error in the lease protocol or in elections; see tests/model/README.md.  Needs up to 5 GB.
 model: build
 	@$(BUILD)/tests/model/clean-model --long
+	@GLIBC_TUNABLES=glibc.malloc.hugetlb=1 $(BUILD)/tests/model/replicas-model --long
 	@GLIBC_TUNABLES=glibc.malloc.hugetlb=1 $(BUILD)/tests/model/lease-model --long
 
 # Inserts one error at a time into the cores, and checks whether the unit tests or the simulator notice it.  Takes up to an hour.

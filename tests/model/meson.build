@@ -5,3 +5,5 @@ lease_model = executable('lease-model', 'main.c', 'rules.c', 'lease.c', 'epochs.
   include_directories: inc, dependencies: base_dep, c_args: bounds, override_options: ['optimization=3'])
 test('lease-model', lease_model, timeout: 300)
 test('clean-model', executable('clean-model', 'clean.c', include_directories: inc, dependencies: base_dep, override_options: ['optimization=3']))
+test('replicas-model', executable('replicas-model', 'replicas.c', include_directories: inc, dependencies: base_dep, c_args: bounds,
+  override_options: ['optimization=3']))

@@ -1,0 +1,494 @@
+/* replicas-model: searches all runs of a replicated database for a lost commit.
+ *
+ * The rules are in src/core/rgm/README.md, "Elections".  There is no time here: a primary that the cluster
+ * has replaced may go on writing and acknowledging.  An election for the next term is always open, and its
+ * answers can be forgotten at any moment.  That covers each way in which the real one begins, ends or begins
+ * again. */
+#include <stdio.h>
+
+#include "base/macros.h"
+
+enum { NODES_MAX = 4, LOG_MAX = 3, TERMS_MAX = 4 };
+
+/* The rule that is switched off. */
+enum rule {
+	ALL_RULES,
+	LOOSEN_FIRST,
+	TIGHTEN_LAST,
+	ASK_ENOUGH,
+	STOP_RECEIVING,
+	OLD_ORDERS,
+	LOST_DATA,
+	UNIQUE_MAJOR,
+	WRITE_AGAIN,
+	HAND_OVER
+};
+
+struct log {
+	uint8_t len, term[LOG_MAX];
+};
+
+/* Every commit is on at least `acks` of `members`. */
+struct set {
+	uint8_t members, acks;
+};
+
+/* Other nodes are named by masks. */
+struct node {
+	struct log log;
+	uint8_t elected; /* the term that it has won, as far as it knows; 0: none */
+	uint8_t promoted;
+	uint8_t blank;	  /* it has lost data */
+	uint8_t promised; /* the last term in which it has answered */
+	uint8_t answer;	  /* 1 + its position in the open election; 0: none */
+	uint8_t order;	  /* the term of an order to follow that is on its way */
+	uint8_t mark;	  /* 1 + its log length after the last change of config; 0: not read yet */
+	uint8_t upstream, order_names;
+	struct set config, recorded; /* what the database waits for; the record, as far as it knows */
+	uint8_t known[NODES_MAX];    /* the log length that each replica has reported */
+};
+
+struct state {
+	struct node node[NODES_MAX];
+	uint8_t term, holder; /* with `set`: the record */
+	struct set set;
+	struct set late; /* a write of the record that has outlived its writer; acks 0: none */
+	uint8_t timeline[TERMS_MAX + 1]; /* without UNIQUE_MAJOR: the major position of each term */
+	uint8_t writes;
+	struct log acked;
+};
+
+struct bounds {
+	unsigned nodes, terms, writes;
+	bool wipes;
+	enum rule without;
+	const char *name;
+};
+
+static struct search {
+	struct bounds bounds;
+	uint64_t *seen; /* hashes, with open addressing */
+	size_t places, count;
+	struct state *stack;
+	size_t depth, room;
+	const char *loss;
+} search;
+
+/* Visits the state that the statements make of `s`.  They change `t`, in which `me` is node i. */
+#define STEP(...)                                 \
+	do {                                      \
+		struct state t = *s;              \
+		struct node *me = &t.node[i];     \
+		__VA_ARGS__;                      \
+		(void)me;                         \
+		if (memcmp(&t, s, sizeof t) != 0) \
+			visit(&t);                \
+	} while (0)
+
+static bool holds(enum rule rule)
+{
+	return search.bounds.without != rule;
+}
+
+static uint8_t bit(unsigned node)
+{
+	return (uint8_t)(1U << node);
+}
+
+static unsigned node_of(unsigned mask)
+{
+	return (unsigned)__builtin_ctz(mask);
+}
+
+static int count(unsigned mask)
+{
+	return (int)(0x4332322132212110 >> 4 * (mask & 15) & 15);
+}
+
+static bool implies(struct set a, struct set b)
+{
+	return !b.acks || a.acks - count(a.members & ~b.members) >= b.acks;
+}
+
+static unsigned common_length(const struct log *a, const struct log *b)
+{
+	unsigned len = 0;
+
+	while (len < LOG_MAX && len < a->len && a->term[len] == b->term[len])
+		len++;
+	return len;
+}
+
+static bool is_prefix(const struct log *a, const struct log *b)
+{
+	return common_length(a, b) == a->len;
+}
+
+static struct log first_of(struct log log, unsigned len)
+{
+	for (unsigned i = len; i < LOG_MAX; i++)
+		log.term[i] = 0;
+	log.len = (uint8_t)len;
+	return log;
+}
+
+static void append(struct log *log, uint8_t term)
+{
+	if (log->len < LOG_MAX)
+		log->term[log->len++] = term;
+}
+
+static uint8_t major_of(const struct state *s, const struct log *log)
+{
+	uint8_t term = log->len ? log->term[log->len - 1] : 0;
+
+	return holds(UNIQUE_MAJOR) ? term : s->timeline[term];
+}
+
+/* ---- the search ---- */
+
+static uint64_t hash_bytes(const void *bytes, size_t size)
+{
+	uint64_t hash = 0;
+
+	for (size_t at = 0; at < size; at += sizeof hash) {
+		uint64_t word = 0;
+
+		memcpy(&word, (const char *)bytes + at, MIN(sizeof word, size - at));
+		hash = (hash ^ word) * 0x9e3779b97f4a7c15;
+		hash = (hash ^ hash >> 32) * 0xbf58476d1ce4e5b9;
+		hash ^= hash >> 29;
+	}
+	return hash;
+}
+
+static uint8_t renamed(uint8_t mask, const unsigned place[NODES_MAX])
+{
+	unsigned to = 0;
+
+	for (unsigned i = 0; i < NODES_MAX; i++)
+		to |= (mask >> i & 1U) << place[i];
+	return (uint8_t)to;
+}
+
+/* Sorts the nodes by what does not name other nodes.  So most states that differ only in names become one. */
+static struct state sorted(const struct state *s)
+{
+	unsigned place[NODES_MAX] = { 0 };
+	uint64_t key[NODES_MAX];
+	struct state t = *s;
+
+	for (unsigned i = 0; i < search.bounds.nodes; i++)
+		key[i] = hash_bytes(&s->node[i], offsetof(struct node, upstream)) +
+			 4UL * !s->node[i].upstream + 2UL * !(s->set.members & bit(i)) +
+			 !(s->node[node_of(s->holder)].config.members & bit(i));
+	for (unsigned i = 0; i < search.bounds.nodes; i++)
+		for (unsigned k = 0; k < search.bounds.nodes; k++)
+			place[i] += key[k] < key[i] || (key[k] == key[i] && k < i);
+	for (unsigned i = 0; i < search.bounds.nodes; i++) {
+		struct node *n = &t.node[place[i]];
+
+		*n = s->node[i];
+		n->upstream = renamed(n->upstream, place);
+		n->order_names = renamed(n->order_names, place);
+		n->config.members = renamed(n->config.members, place);
+		n->recorded.members = renamed(n->recorded.members, place);
+		for (unsigned k = 0; k < search.bounds.nodes; k++)
+			n->known[place[k]] = s->node[i].known[k];
+	}
+	t.holder = renamed(t.holder, place);
+	t.set.members = renamed(t.set.members, place);
+	t.late.members = renamed(t.late.members, place);
+	return t;
+}
+
+static bool is_new(const struct state *s)
+{
+	uint64_t hash = hash_bytes(s, sizeof *s) ?: 1;
+	size_t at = hash & (search.places - 1);
+
+	for (; search.seen[at]; at = (at + 1) & (search.places - 1))
+		if (search.seen[at] == hash)
+			return false;
+	search.seen[at] = hash;
+	search.count++;
+	return true;
+}
+
+static void visit(const struct state *unsorted)
+{
+	const struct state s = sorted(unsorted);
+	const struct node *holder = &s.node[node_of(s.holder)];
+
+	if (!holder->blank && !is_prefix(&s.acked, &holder->log))
+		search.loss = "the holder lacks an acknowledged commit";
+	if (!is_new(&s))
+		return;
+	if (search.depth == search.room) {
+		search.room = 2 * search.room + 1024;
+		search.stack = xrealloc(search.stack, search.room * sizeof s);
+	}
+	search.stack[search.depth++] = s;
+}
+
+/* ---- a primary ---- */
+
+static bool have(const struct node *primary, struct set set, unsigned len)
+{
+	int n = 0;
+
+	for (unsigned i = 0; i < search.bounds.nodes; i++)
+		n += (set.members & bit(i)) && primary->known[i] >= len;
+	return n >= set.acks;
+}
+
+static void demote(struct node *n)
+{
+	n->promoted = n->mark = 0;
+	n->config = (struct set){ 0 };
+	memset(n->known, 0, sizeof n->known);
+}
+
+static void forget_answers(struct state *s)
+{
+	for (unsigned i = 0; i < NODES_MAX; i++)
+		s->node[i].answer = 0;
+}
+
+static void change_record(struct state *s, struct set set)
+{
+	s->set = s->node[node_of(s->holder)].recorded = set;
+	s->late = (struct set){ 0 };
+	forget_answers(s);
+}
+
+static void acknowledge(const struct state *s, unsigned i)
+{
+	const struct node *p = &s->node[i];
+
+	for (unsigned len = 1; len <= p->log.len; len++) {
+		struct log commit = first_of(p->log, len);
+
+		if (commit.term[len - 1] != p->elected || !have(p, p->config, len) ||
+		    is_prefix(&commit, &s->acked))
+			continue;
+		if (is_prefix(&s->acked, &commit))
+			STEP(t.acked = commit);
+		else
+			search.loss = "two histories were acknowledged";
+	}
+}
+
+static void change_to(const struct state *s, unsigned i, struct set set)
+{
+	const struct node *p = &s->node[i];
+	bool caught_up = p->mark && have(p, set, p->mark - 1U);
+
+	if (implies(set, p->recorded) || !holds(LOOSEN_FIRST))
+		STEP(me->config = set; me->mark = 0);
+	if (s->term != p->elected || !implies(p->config, set))
+		return;
+	if (!implies(p->recorded, set) && !caught_up && holds(TIGHTEN_LAST))
+		return;
+	STEP(change_record(&t, set));
+	if (!holds(WRITE_AGAIN)) /* with the rule, it arrives before the next promotion or never */
+		STEP(demote(me); t.late = set);
+}
+
+/* No election follows the last term, so its primary cannot lose its own commits, and needs no set. */
+static void primary_steps(const struct state *s, unsigned i)
+{
+	STEP(demote(me));
+	if (s->node[i].elected == search.bounds.terms)
+		return;
+	if (s->writes < search.bounds.writes)
+		STEP(append(&me->log, me->elected); t.writes++);
+	acknowledge(s, i);
+	if (!s->node[i].mark)
+		STEP(me->mark = 1 + me->log.len);
+	for (uint8_t members = 0; members < bit(search.bounds.nodes); members++)
+		for (uint8_t acks = members != 0; !(members & bit(i)) && acks <= count(members); acks++)
+			change_to(s, i, (struct set){ members, acks });
+}
+
+/* ---- a replica ---- */
+
+static void resign(struct node *n)
+{
+	n->elected = 0;
+	n->recorded = (struct set){ 0 };
+}
+
+static void follow(const struct state *s, unsigned i)
+{
+	const struct node *r = &s->node[i], *named = &s->node[node_of(r->order_names)];
+
+	if (r->order < r->promised && holds(OLD_ORDERS))
+		return;
+	/* Only a promoted node is a reason to give up a part of the log. */
+	if (is_prefix(&r->log, &named->log) || (named->promoted && named->elected == r->order))
+		STEP(me->log = first_of(me->log, common_length(&me->log, &named->log));
+		     me->upstream = me->order_names; me->order = me->order_names = 0; resign(me));
+}
+
+static void receive(const struct state *s, unsigned i)
+{
+	const struct node *r = &s->node[i], *from = &s->node[node_of(r->upstream)];
+
+	if (!is_prefix(&r->log, &from->log))
+		return;
+	if (r->log.len < from->log.len)
+		STEP(append(&me->log, from->log.term[me->log.len]));
+	else if (r->blank && from->promoted)
+		STEP(me->blank = 0);
+	if (from->promoted && from->known[i] != r->log.len)
+		STEP(t.node[node_of(r->upstream)].known[i] = me->log.len);
+}
+
+static void answer(struct state *s, struct node *n)
+{
+	if (holds(STOP_RECEIVING))
+		n->upstream = 0;
+	resign(n);
+	n->promised = s->term + 1;
+	n->answer = (uint8_t)(1 + major_of(s, &n->log) * (LOG_MAX + 1) + n->log.len);
+	if (n->order < n->promised && holds(OLD_ORDERS))
+		n->order = n->order_names = 0;
+}
+
+static void promote(struct state *s, struct node *n)
+{
+	n->promoted = true;
+	n->upstream = n->order = n->order_names = 0;
+	if (holds(HAND_OVER))
+		n->config = n->recorded;
+	if (!holds(UNIQUE_MAJOR) && !s->timeline[n->elected])
+		s->timeline[n->elected] = 1 + major_of(s, &n->log);
+}
+
+static void replica_steps(const struct state *s, unsigned i)
+{
+	const struct node *r = &s->node[i];
+
+	if (s->holder != bit(i) && r->order != s->term && (s->term >= r->promised || !holds(OLD_ORDERS)))
+		STEP(me->order = s->term; me->order_names = s->holder);
+	if (r->order)
+		follow(s, i);
+	if (r->upstream)
+		receive(s, i);
+	if (s->term < search.bounds.terms && !r->answer && (!r->blank || !holds(LOST_DATA)))
+		STEP(answer(&t, me));
+	if (r->elected && !r->blank)
+		STEP(promote(&t, me));
+	if (search.bounds.wipes)
+		STEP(me->log = (struct log){ 0 }; me->blank = 1; me->upstream = 0; resign(me));
+}
+
+/* ---- the cluster ---- */
+
+static bool may_win(const struct state *s, unsigned i)
+{
+	unsigned not_ahead = 0;
+
+	for (unsigned k = 0; k < search.bounds.nodes; k++)
+		not_ahead |= s->node[k].answer && s->node[k].answer <= s->node[i].answer ? bit(k) : 0;
+	return s->node[i].answer &&
+	       ((not_ahead & s->holder) ||
+		count(s->set.members & ~not_ahead) < s->set.acks + !holds(ASK_ENOUGH) * !!s->set.acks);
+}
+
+static void elect(struct state *s, unsigned i)
+{
+	struct set set = { s->set.acks ? (s->set.members | s->holder) & ~bit(i) : 0, s->set.acks };
+
+	s->holder = bit(i);
+	s->node[i].elected = ++s->term;
+	change_record(s, s->term < search.bounds.terms ? set : (struct set){ 0 });
+}
+
+static void steps(const struct state *s)
+{
+	for (unsigned i = 0; i < search.bounds.nodes; i++) {
+		(s->node[i].promoted ? primary_steps : replica_steps)(s, i);
+		if (may_win(s, i))
+			STEP(elect(&t, i));
+		if (s->node[i].answer)
+			STEP(me->answer = 0);
+		if (s->late.acks && s->holder == bit(i))
+			STEP(change_record(&t, s->late));
+	}
+}
+
+static bool ends_as_expected(const struct bounds *bounds, unsigned table_bits)
+{
+	const struct state first = { .term = 1, .holder = 1, .node[0].elected = 1 };
+	size_t places = (size_t)1 << table_bits;
+
+	search = (struct search){ .bounds = *bounds,
+				  .places = places,
+				  .seen = xcalloc(places, sizeof(uint64_t)) };
+	for (visit(&first); search.depth && !search.loss && search.count < places / 8 * 7;) {
+		const struct state s = search.stack[--search.depth];
+
+		steps(&s);
+	}
+	printf("%10zu states  %u nodes, %u terms, %u writes, %s, %s: %s\n", search.count, bounds->nodes,
+	       bounds->terms, bounds->writes, bounds->wipes ? "wipes" : "no wipes",
+	       bounds->name ?: "all rules",
+	       search.loss
+		       ?: search.depth ? "NOT EXHAUSTIVE"
+				       : "no loss");
+	(void)fflush(stdout);
+	free(search.seen);
+	free(search.stack);
+	return bounds->without ? search.loss != NULL : !search.loss && !search.depth;
+}
+
+static const struct bounds short_searches[] = {
+	{ 3, 2, 1, false, LOOSEN_FIRST, "without rule 1" },
+	{ 3, 2, 1, false, TIGHTEN_LAST, "without rule 2" },
+	{ 3, 2, 1, false, ASK_ENOUGH, "without rule 3" },
+	{ 3, 2, 1, false, STOP_RECEIVING, "without rule 4" },
+	{ 3, 2, 1, false, OLD_ORDERS, "without rule 5" },
+	{ 2, 2, 1, true, LOST_DATA, "without rule 6" },
+	{ 2, 3, 2, false, UNIQUE_MAJOR, "without rule 7" },
+	{ 2, 2, 1, false, WRITE_AGAIN, "without rule 8" },
+	{ 2, 3, 1, false, HAND_OVER, "a new primary ignores the record" },
+	{ 2, 3, 2, true },
+	{ 3, 2, 1, true },
+};
+
+static const struct bounds long_searches[] = {
+	{ 2, 4, 3, true },
+	{ 3, 3, 2, true },
+	{ 4, 2, 1, true },
+};
+
+static bool read_bounds(char **argv, struct bounds *ret)
+{
+	*ret = (struct bounds){ (unsigned)strtoul(argv[1], NULL, 10), (unsigned)strtoul(argv[2], NULL, 10),
+				(unsigned)strtoul(argv[3], NULL, 10), streq(argv[4], "wipes") };
+	return ret->nodes >= 2 && ret->nodes <= NODES_MAX && ret->terms >= 1 && ret->terms <= TERMS_MAX &&
+	       ret->writes <= LOG_MAX && (ret->wipes || streq(argv[4], "no-wipes"));
+}
+
+int main(int argc, char **argv)
+{
+	bool is_long = argc == 2 && streq(argv[1], "--long"), good = true;
+	struct bounds own;
+
+	if (argc == 5 && read_bounds(argv, &own))
+		return !ends_as_expected(&own, 28);
+	if (argc > 1 && !is_long) {
+		(void)fprintf(stderr,
+			      "usage: replicas-model [--long | NODES TERMS WRITES wipes|no-wipes]\n"
+			      "at most %d nodes, %d terms and %d writes\n",
+			      NODES_MAX, TERMS_MAX, LOG_MAX);
+		return 2;
+	}
+	for (size_t i = 0; i < ARRAY_SIZE(short_searches); i++)
+		good &= ends_as_expected(&short_searches[i], 21);
+	for (size_t i = 0; is_long && i < ARRAY_SIZE(long_searches); i++)
+		good &= ends_as_expected(&long_searches[i], 26);
+	return !good;
+}
