@@ -41,6 +41,13 @@ scha_err_t scha_resourcetype_close(scha_resourcetype_t handle);
 scha_err_t scha_control(const char *tag, const char *rgname, const char *rname);
 scha_err_t scha_control_zone(const char *tag, const char *rgname, const char *rname, const char *zonename);
 
+/* For a resource whose type has the method Position; scha_election_get(3ha).  All values are of one moment. */
+scha_err_t scha_election_get(const char *rname, scha_election_t **election);
+void       scha_election_free(scha_election_t *election);
+/* Only for the primary.  It succeeds if the record is still `base`, and when the new one is on the disk of every member of the cluster.
+ * members: names of nodes, ended by NULL. */
+scha_err_t scha_record_set(const char *rname, const scha_record_t *base, const char *const *members, uint_t acks);
+
 /* The same for a container of this machine: the handle answers as in that container.
  * There are no zone clusters, so cluster must be such a container, NULL, "global" or the name of this cluster.  Else they return
  * SCHA_ERR_CLUSTER. */

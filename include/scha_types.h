@@ -94,4 +94,23 @@ typedef struct scha_extprop_value {
 	} val;
 } scha_extprop_value_t;
 
+/* Every acknowledged commit is on the holder, and on at least acks of the members. */
+typedef struct scha_record {
+	longlong_t       serial;        /* rises with each change */
+	longlong_t       term;          /* 0: there is no record yet */
+	char            *holder;
+	scha_str_array_t members;
+	uint_t           acks;
+	longlong_t       forced;        /* the last term that began with an accepted loss; 0: none */
+} scha_record_t;
+
+/* Only the library makes these, so later releases may add members at the end. */
+typedef struct scha_election {
+	longlong_t     term;            /* of the open election, else of the record */
+	boolean_t      open;
+	char          *self;            /* name of this node */
+	char          *primary;         /* the node that replicas may follow; NULL: none */
+	scha_record_t *record;          /* never NULL */
+} scha_election_t;
+
 #endif

@@ -19,7 +19,7 @@ install_data('xml/cluster.dtd', install_dir: prefix / 'lib/xml')
 completions = prefix / 'share/bash-completion/completions'
 install_data('bash-completion', install_dir: completions, rename: 'cluster')
 foreach name : ['agentcheck', 'cldevice', 'cldev', 'cldevicegroup', 'cldg', 'clnode', 'cln', 'clquorum', 'clq', 'clreslogicalhostname', 'clresource', 'clresourcegroup', 'clresourcetype',
-  'clressharedaddress', 'clrg', 'clrs', 'clrslh', 'clrssa', 'clrt', 'clsetup', 'hactl', 'haget', 'hareg', 'hastat', 'haswitch', 'pnmptor', 'pnmrtop', 'pnmset', 'pnmstat', 'scadmin', 'scconf', 'scdidadm', 'scdpm', 'scdsbuilder', 'scdsconfig', 'scdscreate', 'scgdevs', 'scha_cluster_get', 'scha_control', 'scha_resource_get', 'scha_resource_setstatus',
+  'clressharedaddress', 'clrg', 'clrs', 'clrslh', 'clrssa', 'clrt', 'clsetup', 'hactl', 'haget', 'hareg', 'hastat', 'haswitch', 'pnmptor', 'pnmrtop', 'pnmset', 'pnmstat', 'scadmin', 'scconf', 'scdidadm', 'scdpm', 'scdsbuilder', 'scdsconfig', 'scdscreate', 'scgdevs', 'scha_cluster_get', 'scha_control', 'scha_election_get', 'scha_record_set', 'scha_resource_get', 'scha_resource_setstatus',
   'scha_resourcegroup_get', 'scha_resourcetype_get', 'scrgadm', 'scsetup', 'scshutdown', 'scstat', 'scswitch', 'scversions']
   install_symlink(name, install_dir: completions, pointing_to: 'cluster')
 endforeach

@@ -12,6 +12,10 @@ clresource, clrs - resources
 A resource is an instance of a resource type in a resource group. _+_ means all resources. The order of the operands does not matter: resources are
 enabled, disabled and deleted in the order of their dependencies.
 
+@more accept-loss@
+For the primary role of a replicated service, when the nodes that may have the last commits are gone for good. The command prints the record and the
+positions of the nodes, and asks before it goes on. It is refused while a node has all commits or is still answering. The missing nodes must be off.
+See *scha_election_get*(3ha).
 @more delete@
 *-F* removes them from the dependencies of other resources, and disables them first.
 @more export@

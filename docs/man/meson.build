@@ -3,7 +3,7 @@ pages = {
   '1': ['clusterlab'],
   '1ha': ['agentcheck'],
   '1m': ['alertd', 'clusterd', 'failfastd', 'halockrun', 'hatimerun', 'mount.cfs', 'pmfadm', 'pmfd', 'quorumd', 'scqsd', 'webd'],
-  '3ha': ['hads', 'scds_calls', 'scds_get_ext_property', 'scds_property_functions'],
+  '3ha': ['hads', 'scds_calls', 'scds_get_ext_property', 'scds_property_functions', 'scha_election_get'],
   '5': ['HADS.loghost', 'SUNW.HAStorage', 'SUNW.HAStoragePlus', 'SUNW.LogicalHostname', 'SUNW.SharedAddress', 'SUNW.gds',
         'SUNW.apache', 'SUNW.dns', 'SUNW.nfs', 'PARHELION.mariadb', 'PARHELION.nginx', 'PARHELION.postgresql', 'PARHELION.samba', 'data_services'],
   '5cl': ['clconfiguration'],
@@ -41,6 +41,7 @@ if scdoc.found()
   foreach page, names : {
     'hads': ['ha_open', 'ha_close', 'ha_get_calls'],
     'scds_get_ext_property': ['scds_free_ext_property'],
+    'scha_election_get': ['scha_election_free', 'scha_record_set'],
     'scha_calls': ['scha_cluster_get', 'scha_control', 'scha_resource_get', 'scha_resource_setstatus', 'scha_resourcegroup_get', 'scha_resourcetype_get'],
   }
     foreach name : names

@@ -49,6 +49,9 @@ are empty. A program needs no run path, because _/usr/lib_ has links to the libr
 	*scds_failover_rg*, *scds_hasp_check*. Only Parhelion has the following functions: Start calls *scds_svc_check_ports* and *scds_svc_check_trees* to
 	check that the answer comes from the application. Validate calls *scds_check_command* to check that the program exists.
 
+*Replicated services*
+	Only in Parhelion: *scds_get_election*, *scds_free_election*, *scds_set_record*, *scds_print_position*. See *scha_election_get*(3ha).
+
 *Log*
 	*scds_syslog*, *scds_syslog_debug*
 

@@ -80,4 +80,4 @@ int main(void)
 
 # SEE ALSO
 
-*scha_cmds*(1ha), *scha_control*(1ha), *r_properties*(5), *rg_properties*(5), *rt_properties*(5)
+*scha_cmds*(1ha), *scha_control*(1ha), *scha_election_get*(3ha), *r_properties*(5), *rg_properties*(5), *rt_properties*(5)

@@ -331,6 +331,16 @@ scha_err_t scds_restart_resource(scds_handle_t handle);
 scha_err_t scds_restart_rg(scds_handle_t handle);
 scha_err_t scds_failover_rg(scds_handle_t handle);
 
+/* ---- replicated services (only in Parhelion); scha_election_get(3ha) has the details ---- */
+
+/* rname: the resource whose type has the method Position; NULL: that of the handle.  They log why they fail. */
+scha_err_t scds_get_election(scds_handle_t handle, const char *rname, scha_election_t **election);
+void scds_free_election(scha_election_t *election);
+scha_err_t scds_set_record(scds_handle_t handle, const char *rname, const scha_record_t *base, const char *const *members, uint_t acks);
+/* The answer of the method Position, on standard output.  text: the position for people, one line; may be NULL.
+ * SCHA_ERR_INVAL: a number is negative, or text has several lines. */
+scha_err_t scds_print_position(longlong_t major_part, longlong_t minor_part, const char *text);
+
 /* ---- storage ---- */
 
 /* Checks the SUNW.HAStoragePlus resources among the dependencies of all four kinds.  *hasp_status is undefined after an error. */

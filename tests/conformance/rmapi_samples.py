@@ -6,7 +6,7 @@ def prop(name, value, type_="STRING", extension=False, **more):
 
 
 METHODS = ["Start", "Stop", "Prenet_start", "Postnet_stop", "Monitor_start", "Monitor_stop", "Monitor_check", "Validate",
-           "Update", "Init", "Fini", "Boot"]
+           "Update", "Init", "Fini", "Boot", "Position"]
 DEPENDENCIES = {"": "db{LOCAL_NODE},web-ip,log@alpha,cache@beta,stor{ANY_NODE}@1,other@2", "_weak": "log", "_restart": "cache{ANY_NODE}", "_offline_restart": "stor"}
 BOOLEANS = ["Scalable", "UDP_affinity", "Weak_affinity", "Generic_affinity", "Round_robin", "Global_zone_override", "Pre_evict"]
 NUMBERS = {"Retry_count": "2", "Retry_interval": "370", "Cheap_probe_interval": "20", "Thorough_probe_interval": "60",
@@ -17,7 +17,7 @@ RESOURCE = {
     "self": "alpha", "self_id": 1, "seq": 5, "type_seq": 3, "network_resources": ["web-ip"],
     "properties": [
         prop("R_description", "two  words"), prop("Resource_project_name", ""), prop("Load_balancing_policy", "LB_STICKY"),
-        prop("Failover_mode", "SOFT", "ENUM"),
+        prop("Failover_mode", "SOFT", "ENUM"), prop("Election_needs", "RECORD", "ENUM"),
         *[prop(n, v, "INT") for n, v in NUMBERS.items()],
         *[prop(n, "TRUE" if n == "Scalable" else "FALSE", "BOOLEAN") for n in BOOLEANS],
         prop("Port_list", "80/tcp,443/tcp", "STRINGARRAY"), prop("Load_balancing_weights", "", "STRINGARRAY"),

@@ -8,7 +8,7 @@ import subprocess
 import abi
 import pytest
 from clusterd_double import ClusterdDouble
-from rmapi_samples import ANSWERS
+from rmapi_samples import ANSWERS, RESOURCE
 from test_scha_api import BUILD, C, CXX, HERE, PREFIX, WARNINGS
 
 HEADER = "rgm/libdsdev.h"
@@ -129,6 +129,44 @@ def test_property_functions(tmp_path):
         done = subprocess.run([tmp_path / "a", "-R", "web", "-T", "ACME.web", "-G", "web-rg"], capture_output=True, text=True,
                               timeout=60, check=False, env={**os.environ, "PARHELION_ROOT": str(tmp_path)})
     assert done.stdout == SAID
+
+
+ELECTION = r"""
+#include <rgm/libdsdev.h>
+#include <scha.h>
+
+int main(int argc, char *argv[])
+{
+    const char *members[] = { "beta", NULL };
+    scha_election_t *own, *other;
+    scds_handle_t h;
+
+    if (scds_initialize(&h, argc, argv) || scds_get_election(h, NULL, &own) || scha_election_get("db", &other))
+        return 1;
+    printf("%lld %s %s", own->term, own->primary, own->record->members.str_array[0]);
+    if (scds_set_record(h, NULL, own->record, members, 1) || scha_record_set("db", other->record, NULL, 0))
+        return 2;
+    scds_free_election(own);
+    scha_election_free(other);
+    if (scds_print_position(-1, 0, NULL) != SCHA_ERR_INVAL || scds_print_position(1, 0, "a\nb") != SCHA_ERR_INVAL ||
+        scha_record_set("db", NULL, NULL, 0) != SCHA_ERR_INVAL || scds_get_election(NULL, NULL, &own) != SCHA_ERR_INVAL)
+        return 3;
+    return scds_print_position(3, 1LL << 40, "far");
+}
+"""
+
+
+def test_elections(tmp_path):
+    (tmp_path / "a.c").write_text(ELECTION)
+    got = compiled(["gcc", "-std=gnu17"], tmp_path / "a.c", tmp_path / "a", "-ldsdev", "-lscha")
+    assert (got.returncode, got.stderr) == (0, "")
+    election = {"term": 3, "open": False, "primary": "alpha", "record": {"serial": 9, "term": 3, "members": ["gamma"], "acks": 1}}
+    with ClusterdDouble(tmp_path, {**ANSWERS, "GetResource": {**RESOURCE, "election": election}}) as clusterd:
+        done = subprocess.run([tmp_path / "a", "-R", "web", "-T", "ACME.web", "-G", "web-rg"], capture_output=True, text=True,
+                              timeout=60, check=False, env={**os.environ, "PARHELION_ROOT": str(tmp_path)})
+    assert (done.returncode, done.stdout) == (0, f"3 alpha gamma\nposition: 3 {2**40} far\n")
+    assert clusterd.requests == [{"op": "record_write", "rs": rs, "term": 3, "base": 9, "nodes": nodes, "acks": len(nodes)}
+                                 for rs, nodes in (("db", []), ("web", ["beta"]))]
 
 
 @pytest.mark.skipif(not shutil.which("pkg-config"), reason="needs pkg-config")

@@ -476,6 +476,7 @@ WRONG = [
     ("clrs enable -n gamma nfs-ip", CL_ENOENT, "Failed to find node gamma"), ("clrs monitor -n , nfs-ip", CL_EINVAL, "a name is empty"),
     ("clrs clear -f INIT_FAILED nfs-ip", CL_EINVAL, "only STOP_FAILED can be cleared"),
     ("clrs clear nfs-ip", CL_ESTATE, "it is not in this state on any node"),
+    ("clrs accept-loss -y", CL_EINVAL, "resource is missing"),
     ("clrs list-props -l some", CL_EINVAL, "-l takes all, extension or standard"),
     ("clrs delete", CL_EINVAL, "resource is missing"),
     ("clrslh list nfs-res", CL_ENOENT, "Failed to find resource nfs-res"), ("clrslh create www", CL_EINVAL, "-g is missing"),
@@ -496,6 +497,26 @@ def test_wrong(line, code, text, root, run):
     assert text in got.stderr
     assert re.match(rf"cl\w+:  \(C{100000 + code}\) [^ ]|usage: ", got.stderr)
     assert clusterd.requests == []
+
+
+ALONE = {"serial": 9, "term": 4, "holder": "alpha", "members": [], "acks": 0, "at": 1700000000000, "forced": 0, "major": 4, "minor": 1,
+         "position": "0/100"}
+POSITIONS = [{"node": "alpha", "answer": "none", "major": 0, "minor": 0, "text": ""},
+             {"node": "beta", "answer": "given", "major": 4, "minor": 7, "text": "0/700"}]
+
+
+@pytest.mark.parametrize("change, typed, code, text", [
+    ({}, "yes\n", OK, "Since 2023-11-14 22:13:20 it has held the record alone"), ({}, "no\n", CL_EOP, "beta: position 0/700"),
+    ({}, "", CL_EOP, "it was not confirmed"), ({"record": None}, "y\n", OK, "no election yet"),
+    ({"record": {**ALONE, "members": ["beta", "gamma"], "acks": 1}}, "y\n", OK, "on 1 of: beta, gamma"),
+    (None, "y\n", CL_EOP, "it has no elections"), ({"open": False}, "y\n", CL_EOP, "no election waits"),
+    ({"answers": POSITIONS[:1]}, "y\n", CL_EOP, "no node has reported a position")])
+def test_accept_loss(change, typed, code, text, root, run):
+    election = None if change is None else {"term": 5, "open": True, "record": ALONE, "answers": POSITIONS, **change}
+    with ClusterdDouble(root, {**ANSWERS, "GetResource": {"name": "db", "election": election}}) as clusterd:
+        got = run("clrs", "accept-loss", "db", stdin=typed)
+    assert got.returncode == code and text in got.stdout + got.stderr
+    assert clusterd.requests == ([{"op": "accept_loss", "rs": "db", "term": 5}] if code == OK else [])
 
 
 @pytest.mark.parametrize("scha, code", CODES)

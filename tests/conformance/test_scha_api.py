@@ -238,7 +238,9 @@ def test_pkg_config(tmp_path):
 # ---- the ABI ----
 
 STRUCTS = {"scha_str_array_t": ["array_cnt", "is_ALL_value", "str_array"], "scha_uint_array_t": ["array_cnt", "uint_array"],
-           "scha_status_value_t": ["status", "status_msg"], "scha_extprop_value_t": ["prop_type", "val"]}
+           "scha_status_value_t": ["status", "status_msg"], "scha_extprop_value_t": ["prop_type", "val"],
+           "scha_record_t": ["serial", "term", "holder", "members", "acks", "forced"],
+           "scha_election_t": ["term", "open", "self", "primary", "record"]}
 
 
 def constants():

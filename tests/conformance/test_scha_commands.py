@@ -64,6 +64,7 @@ OUTPUT = [
     (f"scha_resource_get -O STATUS {RS}", "", "DEGRADED\none of two disks\n"),
     (f"scha_resource_get -O STATUS_NODE {RS}", "beta", "FAULTED\n\n"),
     (f"scha_resource_get -O FAILOVER_MODE {RS}", "", "SOFT\n"),
+    (f"scha_resource_get -O ELECTION_NEEDS {RS}", "", "RECORD\n"),
     (f"scha_resource_get -O NUM_RG_RESTARTS {RS}", "", "1\n"),
     (f"scha_resource_get -O NUM_RESOURCE_RESTARTS {RS}", "", "3\n"),
     (f"scha_resource_get -O NUM_RG_RESTARTS_ZONE {RS}", "global", "1\n"),
@@ -336,6 +337,35 @@ def test_setstatus_publishes_values(tmp_path, run):
         assert run(*line, "role=a=b", "-v", b"caf\xe9=").returncode == 0
         assert run(*line, "role").returncode and run(*line, "=x").returncode
     assert [request["values"] for request in clusterd.requests] == [{"role": "a=b", "caf?": ""}]
+
+
+RECORD = {"serial": 2**40, "term": 6, "holder": "beta", "members": ["alpha", "gamma"], "acks": 1, "at": 5, "forced": 3, "major": 1, "minor": 2,
+          "position": "$(x)"}
+
+
+@pytest.mark.parametrize("election, output", [
+    ({"term": 6, "open": False, "primary": "beta", "record": RECORD}, f"6 FALSE alpha beta {2**40} 6 beta alpha,gamma 1 3"),
+    ({"term": 1, "open": True}, "1 TRUE alpha  0 0   0 0")])
+def test_election_get(election, output, tmp_path, run):
+    names = "term open self primary record_serial record_term record_holder record_members record_acks record_forced".split()
+    with ClusterdDouble(tmp_path, {"GetResource": {**RESOURCE, "election": {**election, "answers": []}}}):
+        got = run("scha_election_get", "-R", "web")
+    assert got.stdout.decode().splitlines() == [f"{name}={value}" for name, value in zip(names, output.split(" "))]
+
+
+def test_election_get_of_another_resource(tmp_path, run):
+    with ClusterdDouble(tmp_path, ANSWERS):
+        got = run("scha_election_get", "-R", "web")
+    assert (got.returncode, got.stdout) == (ERRORS["RSRC"], b"") and b"no method Position" in got.stderr
+
+
+def test_record_set(tmp_path, run):
+    line = f"scha_record_set -R web -t 6 -s {2**40} -a".split()
+    with ClusterdDouble(tmp_path) as clusterd:
+        assert [run(*line, *more).returncode for more in (["1", "-m", "beta,gamma"], ["0"], ["0", "-m", ""])] == [0, 0, 0]
+        assert all(run(*line, acks).returncode == ERRORS["INVAL"] for acks in ("-1", "", "1x", str(2**32)))
+    assert clusterd.requests == [{"op": "record_write", "rs": "web", "term": 6, "base": 2**40, "nodes": nodes, "acks": acks}
+                                 for nodes, acks in ((["beta", "gamma"], 1), ([], 0), ([], 0))]
 
 
 def test_setstatus_takes_any_bytes(tmp_path, run):

@@ -28,3 +28,10 @@ foreach name : ['start_net', 'stop_net', 'fm_start', 'fm_stop', 'fmprobe']
   install_data('hainnamed/hainnamed_' + name, install_dir: dir / 'hainnamed', install_mode: 'rwxr-xr-x')
 endforeach
 install_data('hainnamed/hainnamed_common', 'hainnamed/README.md', install_dir: dir / 'hainnamed')
+
+# A replicated counter, for elections and records.
+install_data('ticket/ticket', install_dir: dir / 'ticket', install_mode: 'rwxr-xr-x')
+install_data('ticket/SAMPLE.ticket', 'ticket/SAMPLE.ticket_primary', install_dir: dir / 'ticket')
+foreach name : ['start', 'stop', 'replicate', 'position', 'promote', 'demote']
+  install_symlink('ticket_' + name, install_dir: dir / 'ticket', pointing_to: 'ticket')
+endforeach

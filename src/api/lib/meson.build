@@ -1,5 +1,5 @@
 # libscha: the library for agents.  The static variant is for the methods that we ship, because they start faster with it.
-scha_sources = files('ask.c', 'optag.c', 'optag_convert.c', 'scha.c', 'scha_act.c')
+scha_sources = files('ask.c', 'optag.c', 'optag_convert.c', 'scha.c', 'scha_act.c', 'scha_election.c')
 scha_static = static_library('scha_static', scha_sources,
   include_directories: inc, dependencies: [varlink_dep], pic: true)
 scha_static_dep = declare_dependency(link_with: scha_static, dependencies: [varlink_dep])

@@ -14,6 +14,7 @@
 #include "cmd/config/config_text.h"
 #include "cmd/config/xml.h"
 #include "core/ccr/schema.h"
+#include "core/rgm/record.h"
 
 #define HEAD	     "# The configuration of a cluster: \"cluster apply FILE\" makes it so again."
 #define VERSION_LINE "# export version "
@@ -40,6 +41,21 @@ int export_print(const struct cmdline *line, const void *text, size_t len)
 	return command_failed(line, EXIT_IO, "write the output", strerror(errno));
 }
 
+static bool has_elections(const json_t *tables)
+{
+	const char *table;
+	json_t *data;
+
+	json_object_foreach((json_t *)tables, table, data) {
+		const char *name = text_after(table, TYPE_TABLE);
+		_cleanup_(rt_freep) struct rt *rt = name ? tables_type(tables, name) : NULL;
+
+		if (rt && rt->methods[METHOD_POSITION])
+			return true;
+	}
+	return false;
+}
+
 /* The text has no time and no node name, so equal configurations give equal texts. */
 static int export_text(const struct cmdline *line, const char *path)
 {
@@ -60,6 +76,9 @@ static int export_text(const struct cmdline *line, const char *path)
 		buf_puts(&b, "\n");
 		config_text_add(&b, table, ju_int(generations, table, 0), shown);
 	}
+	if (has_elections(tables))
+		buf_puts(&b, "\n# The tables " RECORD_TABLE "* are left out: only the running cluster knows which nodes "
+			     "have the data.\n");
 	buf_puts(&b, "\n" END_LINE "\n");
 	if (streq(path, "-"))
 		return export_print(line, b.s, b.len);
@@ -221,6 +240,11 @@ int export_file_read(const struct cmdline *line, struct export_file *ret, json_t
 	if (r == 0 && !json_object_size(ret->tables))
 		r = err_set(&err, -EINVAL, "the file has no table");
 	json_object_foreach(ret->tables, table, data) {
+		if (r == 0 && text_after(table, RECORD_TABLE))
+			r = err_set(&err, -EINVAL,
+				    "the cluster keeps table %s itself, because it says which nodes have the data now: "
+				    "remove it from the file",
+				    table);
 		r = r == 0 ? check_characters(table, data, ju_obj(present, table), &err) : r;
 		take_from_release(table, data, ju_obj(present, table));
 	}

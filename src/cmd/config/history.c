@@ -9,6 +9,7 @@
 #include "cmd/config/change.h"
 #include "cmd/common/client.h"
 #include "cmd/common/print.h"
+#include "core/rgm/record.h"
 
 #define COUNT_DEFAULT 20
 
@@ -194,6 +195,8 @@ static const char *shared_key(const struct history_entry *undone, const struct h
 /* Why this commit cannot be undone; NULL: it can.  Caller frees. */
 static char *in_the_way(const struct history_entry_list *entries, const struct history_entry *undone)
 {
+	if (text_after(undone->table, RECORD_TABLE))
+		return xasprintf("the cluster keeps table %s itself: an older record would name nodes that lack commits", undone->table);
 	if (undone->large)
 		return xstrdup("it changed more than the history keeps");
 	FOR_ALL(e, *entries) {

@@ -10,6 +10,7 @@
 #include "cmd/config/change.h"
 #include "cmd/groups/rtr_file.h"
 #include "core/dev/unclaimed.h"
+#include "core/rgm/record.h"
 
 int tables_read(const struct cmdline *line, json_t **ret_tables, json_t **ret_generations)
 {
@@ -23,7 +24,7 @@ int tables_read(const struct cmdline *line, json_t **ret_tables, json_t **ret_ge
 		_cleanup_shape_ const struct get_table_reply *table = NULL;
 
 		/* The cluster finds these disks again, and an old record would name the wrong nodes. */
-		if (streq(entry->table, UNCLAIMED_TABLE) || text_after(entry->table, "rgm_el_"))
+		if (streq(entry->table, UNCLAIMED_TABLE) || text_after(entry->table, RECORD_TABLE))
 			continue;
 		r = change_table(line, entry->table, &table);
 		if (r != EXIT_OK)

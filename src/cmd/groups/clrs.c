@@ -115,7 +115,12 @@ static const struct form disable_forms[] = {
 	{ "", "rgtuv72", NULL, PRIVILEGE_CHANGE, "disable resources", clrs_disable, SOME },
 	{ "n", "rgtuv72", NULL, PRIVILEGE_CHANGE, "disable resources on single nodes", clrs_disable, SOME },
 };
+static const struct option_info loss_options[] = { { 'y', "yes", NULL, "do not ask" } };
+static const struct form loss_forms[] = {
+	{ "", "y", NULL, PRIVILEGE_CHANGE, "let an election end without the nodes that it waits for; commits may be lost", clrs_accept_loss, ONE },
+};
 static const struct command_info clrs_commands[] = {
+	{ "clresource accept-loss", "elect a node that may lack commits", ROWS(loss_options, loss_forms) },
 	{ "clresource clear",   "clear STOP_FAILED",    ROWS(clear_options, clear_forms) },
 	{ "clresource create",  "make a resource",      ROWS(create_options, create_forms) },
 	{ "clresource disable", "disable resources",    ROWS(disable_options, disable_forms) },

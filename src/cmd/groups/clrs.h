@@ -23,3 +23,4 @@ int clrs_disable(const struct cmdline *line);
 int clrs_monitor(const struct cmdline *line);
 int clrs_unmonitor(const struct cmdline *line);
 int clrs_clear(const struct cmdline *line);
+int clrs_accept_loss(const struct cmdline *line);
