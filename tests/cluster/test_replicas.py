@@ -44,7 +44,7 @@ def await_value(db, node, name, value):
 
 
 def instances(db, verb, nodes):
-    run(db, "clrg", verb, "-n", ",".join(nodes), "db-instances-rg")
+    run(db, "clresource", verb, "-n", ",".join(nodes), "db", "db-primary")
 
 
 def reader_nodes(db):
@@ -105,11 +105,11 @@ def test_a_failed_creation_leaves_nothing(made):
 def test_a_diverged_log_is_kept_and_rewound(db):
     db.lab.sh(db.primary, f"rm -rf {db.data_dir}.diverged")
     db.command("set", "-p", "Durability=ALWAYS")
-    instances(db, "offline", db.replicas)
+    instances(db, "disable", db.replicas)
     db.sql(db.primary, "set synchronous_commit=local; create table never_promised as select 1")
     db.sql(db.primary, "checkpoint")
     db.lab.crash(db.primary)
-    instances(db, "online", db.replicas)
+    instances(db, "enable", db.replicas)
     db.command("set", "-p", "Durability=WHILE_POSSIBLE")
     new_primary(db)
     db.cluster.mend()
@@ -122,12 +122,12 @@ def test_a_diverged_log_is_kept_and_rewound(db):
 
 @long
 def test_a_lone_primary_is_waited_for_and_a_loss_can_be_accepted(db):
-    instances(db, "offline", db.replicas)
+    instances(db, "disable", db.replicas)
     db.writer.commit_after(time.monotonic())
     await_value(db, db.primary, "protected", "no")
     until(lambda: "Primary without a replica" in db.story(), db.story)
     db.lab.crash(db.primary)
-    instances(db, "online", db.replicas)
+    instances(db, "enable", db.replicas)
     until(lambda: f"the election waits for {db.primary}" in db.story(), db.story)
     db.writer.stop()
     until(lambda: not db.cluster.cmd(db.member(), "clresource", "accept-loss", "-y", "db-primary").returncode,
@@ -140,12 +140,12 @@ def test_a_lone_primary_is_waited_for_and_a_loss_can_be_accepted(db):
 @long
 def test_always_waits_for_a_replica(db):
     db.command("set", "-p", "Durability=ALWAYS")
-    instances(db, "offline", db.replicas)
+    instances(db, "disable", db.replicas)
     since = time.monotonic()
     until(lambda: "commits wait until one is back" in db.story(), db.story)
     time.sleep(3)       # longer than Replica_timeout
     assert not [commit for commit in db.writer.commits if commit.began > since]
-    instances(db, "online", db.replicas)
+    instances(db, "enable", db.replicas)
     db.command("set", "-p", "Durability=WHILE_POSSIBLE")
 
 
@@ -182,23 +182,23 @@ def test_readers_get_only_replicas_that_are_close(db):
     db.sql(db.primary, "create table bulk as select generate_series(1, 200000); drop table bulk")
     await_value(db, db.replicas[0], "serves", "no")
     until(lambda: reader_nodes(db) == {db.replicas[1]}, db.story)
-    instances(db, "offline", db.replicas[1:])
+    instances(db, "disable", db.replicas[1:])
     until(lambda: reader_nodes(db) == {db.primary}, db.story)
     db.lab.crash(db.primary)        # the replica has the log, although it has not applied it
-    instances(db, "online", db.replicas[1:])
+    instances(db, "enable", db.replicas[1:])
     db.command("set", "-p", "Max_reader_lag=16")
 
 
 @long
 def test_an_absent_replica_does_not_fill_the_disk_and_is_copied_anew(db):
-    instances(db, "offline", db.replicas[:1])
+    instances(db, "disable", db.replicas[:1])
     db.command("set", "-s", "wal_keep_size=32MB", "-s", "max_wal_size=64MB", "-s", "min_wal_size=32MB")
     for _ in range(16):
         db.sql(db.primary, "create table t (); drop table t; select pg_switch_wal()")
         db.sql(db.primary, "checkpoint")
     assert int(db.sql(db.primary, "select sum(size) from pg_ls_waldir()")) < 200 << 20
     db.lab.sh(db.replicas[0], f"touch {db.data_dir}/old")
-    instances(db, "online", db.replicas[:1])
+    instances(db, "enable", db.replicas[:1])
     db.settle()
     db.lab.sh(db.replicas[0], f"test ! -e {db.data_dir}/old")
     db.command("set", "-s", "wal_keep_size=128MB")
@@ -210,10 +210,10 @@ def test_a_restored_replica_does_not_answer_until_it_has_caught_up(db):
     db.lab.sh(db.primary, f"{AS_POSTGRES} pg_basebackup -c fast -D /var/tmp/backup; mv /var/tmp/backup /shared/")
     db.writer.commit_after(time.monotonic())
     db.command("set", "-p", "Durability=ALWAYS")
-    instances(db, "offline", db.replicas)
+    instances(db, "disable", db.replicas)
     db.lab.sh(restored, f"rm -rf {db.data_dir}; mv /shared/backup {db.data_dir}")
     db.lab.crash(db.primary)
-    instances(db, "online", db.replicas)
+    instances(db, "enable", db.replicas)
     until(lambda: "has not caught up with a primary" in db.story() or db.status().get("primary") == other, db.story)
     assert db.status().get("primary") != restored
     db.cluster.mend()

@@ -104,6 +104,8 @@ static bool may_start(const struct rgm_rg *rg, uint32_t id)
 {
 	char why[WHY_NOT_SIZE];
 
+	if (!rs_enabled(rg_elected_resource(rg), id))
+		return false;
 	if (is_switched_to(rg, id) && nodeset_has(rg_want(rg->rgm, rg), id))
 		return true;
 	return rg_recovers(rg) && nodeset_has(rg_nodelist(rg), id) && !rg_why_not(rg->rgm, rg, id, why);

@@ -494,24 +494,30 @@ json_t *rgm_group_json(const struct rgm *rgm, const char *name)
 	return o;
 }
 
-json_t *rgm_type_json(const struct rgm *rgm, const char *name)
+json_t *rgm_type_brief(const struct rgm *rgm, const char *name)
 {
 	const struct rt *rt = type_find(rgm, name);
-	json_t *o = NULL, *resources = json_array();
+	json_t *o = NULL;
 
 	for (size_t i = 0; rt && i < rgm->type_count; i++)
 		if (rgm->types[i].rt == rt)
 			o = rt_config_json(rt, rgm->types[i].path);
+	if (!o)
+		return NULL;
+	ju_set_new(o, "resources", json_array());
+	ju_set_int(o, "seq", type_gen(rgm, rt));
+	return o;
+}
+
+json_t *rgm_type_json(const struct rgm *rgm, const char *name)
+{
+	const struct rt *rt = type_find(rgm, name);
+	json_t *o = rgm_type_brief(rgm, name);
+
 	for (size_t g = 0; o && g < rgm->rg_count; g++)
 		for (size_t i = 0; i < rgm->rgs[g]->rs_count; i++)
 			if (rgm->rgs[g]->rs[i]->rt == rt)
-				ju_push(resources, ju_string(rgm->rgs[g]->rs[i]->name));
-	if (!o) {
-		json_decref(resources);
-		return NULL;
-	}
-	ju_set_new(o, "resources", resources);
-	ju_set_int(o, "seq", type_gen(rgm, rt));
+				ju_push(ju_arr(o, "resources"), ju_string(rgm->rgs[g]->rs[i]->name));
 	return o;
 }
 

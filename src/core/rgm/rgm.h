@@ -125,6 +125,7 @@ json_t *rgm_resource_json(const struct rgm *rgm, const char *name, const char *g
 json_t *rgm_group_json(const struct rgm *rgm, const char *name);
 json_t *rgm_group_params(void);         /* declarations of the properties of a group that an administrator can set */
 json_t *rgm_type_json(const struct rgm *rgm, const char *name);
+json_t *rgm_type_brief(const struct rgm *rgm, const char *name);        /* the same with an empty list of resources */
 json_t *rgm_type_params(const struct rgm *rgm, const char *name);       /* "params" of rgm_rt_json(); the type must exist */
 json_t *rgm_cluster_json(const struct rgm *rgm);
 /* Why a group is where it is, why not elsewhere, what it waits for, and the cure (explain.c); NULL: there is no such group. */

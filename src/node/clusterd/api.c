@@ -205,7 +205,7 @@ static void method_get_type(struct vl_call *call, json_t *json, void *ctx)
 {
 	_cleanup_shape_ const struct get_type_params *params = get_type_params_read(json);
 	struct node *node = ctx;
-	json_t *type = rgm_type_json(engine_rgm(node->engine), params->type);
+	json_t *type = (params->brief ? rgm_type_brief : rgm_type_json)(engine_rgm(node->engine), params->type);
 
 	if (type && params->params)
 		ju_set_new(type, "params", rgm_type_params(engine_rgm(node->engine), params->type));
