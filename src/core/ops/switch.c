@@ -3,6 +3,7 @@
 #include "core/cmm/cmm.h"
 #include "core/rgm/decide.h"
 #include "core/rgm/deps.h"
+#include "core/rgm/election.h"
 #include "core/rgm/file_users.h"
 #include "core/rgm/links.h"
 #include "core/rgm/last_wishes.h"
@@ -165,7 +166,8 @@ int start_group_switch(struct rgm *rgm, struct op *op, struct core_update *u)
 	if (!rg->managed)
 		return op_fail(op, SCHA_ERR_STATE, "resource group %s is unmanaged: scswitch -o -g %s first", rg->name,
 			       rg->name);
-	if (!nodes && preferred)
+	/* A node that is named here would win the election, whatever its position. */
+	if (!nodes && preferred && !(rg_elected_resource(rg) && !rg_nodes_in(rg, ~IN(RG_OFFLINE))))
 		nodes = preferred_nodes(rgm, rg);
 	down = nodes & rgm->containers & ~rgm_running_nodes(rgm);
 	if (down && !preferred)
@@ -193,7 +195,7 @@ int start_group_switch(struct rgm *rgm, struct op *op, struct core_update *u)
 		decide_best_nodes(op, rg, nodes, "switched", u);
 		return 0;
 	}
-	if (!nodes && preferred)        /* no node of its Nodelist is up: the group starts when one joins */
+	if (!nodes && preferred)        /* an election decides; or no node of its Nodelist is up, and the group starts when one joins */
 		d = by_hand(rg, op, DECIDE_AUTO, "brought online");
 	else
 		d = by_hand(rg, op, nodes ? DECIDE_SWITCH : DECIDE_OFF, nodes ? "switched" : "switched off");
