@@ -41,6 +41,9 @@ If no other node can take the group, the resource is restarted on this one.
 
 Messages contain the text after "ocf-exit-reason:", or else the last error message of the agent.
 
+In a promotable clone the code must fit the role: 8 or 191 for the promoted instance, and 0 or 190 for the others. The code of the other role is a failure, and so is 9.
+An instance that is promoted, or says so, is demoted before it is stopped.
+
 # PROPERTIES
 
 Each parameter is an extension property of the same name. You can change it while the resource is disabled. It is an integer, a boolean or an enumeration if the metadata
@@ -83,9 +86,73 @@ OCF_EXIT_REASON_PREFIX, and its parameters.
 With the prefix OCF_RESKEY_CRM_meta\_ it gets name, timeout, interval, on_node and globally_unique. In a scalable group it also gets clone (the node id minus 1),
 clone_max, clone_node_max and notify.
 
+The agent of a promotable clone also gets promotable, promoted_max, promoted_node_max, master_max, master_node_max, and for the probes of the fault monitor role. It gets
+OCF_RESKEY_crm_feature_set, and HA_SBIN_DIR and PATH lead to the tools below.
+
+With Clone_notify, the actions start, stop, promote, demote and notify get notify_LIST_uname and notify_LIST_resource for the lists start, stop, promote,
+demote, active, promoted, unpromoted, master and slave; and notify_inactive_resource, notify_all_uname and notify_available_uname. The lists show the state before the
+action. The action notify also gets notify_type and notify_operation.
+
+# PROMOTABLE CLONES
+
+The type of an agent that has the action promote has further properties. A type that release 0.1.0 has registered lacks them; register it again.
+
+*Promoted_by*
+	The name of a resource of the type *OCF.promoted*. It makes this resource a promotable clone. The group must be scalable, with at most 32 instances.
+
+*Promoted_probe_interval*
+	Takes the place of Thorough_probe_interval for the promoted instance.
+
+*Clone_notify* (TRUE), *Clone_notify_timeout*
+	If the agent has the action notify: it runs on each running instance before and after each start, stop, promotion and demotion. The method that acts waits
+	for that, for a third of its remaining time at most. A notification that fails is only logged.
+
+*clresourcetype register ocf:promoted* registers the type of the role. Its resource names the clone in Resource_dependencies_offline_restart. It is in a failover group
+with the affinity ++ to the group of the clone. The timeouts of its methods are 300 seconds.
+
+*Position*
+	Answers the election with the promotion score. An instance that does not run, has failed, or has no score or a negative one cannot win. If no instance has seen
+	a promoted one since its start, the method first waits until all instances have started.
+
+*Start*
+	Runs promote. If that fails, the instance is demoted, and the group fails over.
+
+*Stop*
+	Runs demote. If that fails, or has used 60 % of the time, the instance is stopped instead, and its fault monitor starts it again.
+
+The fault monitor of the clone watches both roles. When the promoted instance fails, it restarts the group of the role, which is a new election, and then the instance.
+If the Failover_mode of the clone is RESTART_ONLY or LOG_ONLY, the role does not move.
+
+# TOOLS OF PACEMAKER
+
+Only the agent of a promotable clone finds these stand-ins, and they know only its clone. They have the long forms of their options, too. Any other option gives
+the exit code 64, and an attribute that is not set gives 105.
+
+*crm_attribute* -n _NAME_ | -p [-G [-d _DEFAULT_] | -v _VALUE_ | -D] [-N _NODE_] [-l reboot|forever] [-t status|nodes|crm_config] [-s _SET_] [-q | -Q]
+	With -p it is about the promotion score. The set is a part of the name.
+
+*crm_master*
+	The same as *crm_attribute -p*.
+
+*attrd_updater* -n _NAME_ [-Q [-A] | -U _VALUE_ | -v _VALUE_ | -D] [-N _NODE_] [-p]
+	For transient attributes, all of which are private.
+
+*crm_node* -n | -i | -l | -p
+	The name or the id of this node; all nodes; the members.
+
+*crm_mon* [-1] --output-as=xml | --as-xml
+	The nodes, and the role of each instance.
+
+*cibadmin* -Q
+	Only the nodes.
+
+The score and other transient attributes (-l reboot) end with their instance, and only its node can change them. A node has at most 6, besides the score.
+A clone has at most 4 lasting ones, deleted ones included. They are in /var/cluster/ocf until the resource is deleted or unmanaged. Name and value together may have
+about 240 bytes. Every user can read attributes, so a value that contains a secret parameter is refused.
+
 # LIMITS
 
-The actions promote, demote, notify, reload, migrate_to and migrate_from are never run. Agents that need the tools of Pacemaker, such as crm_attribute, do not work.
+The actions reload, migrate_to and migrate_from are never run. Agents that need the tools of Pacemaker work only as promotable clones, and only with the tools above.
 
 The cluster does not probe nodes where the resource is offline. Make sure that the system does not start the service at boot.
 

@@ -2,6 +2,13 @@
 #pragma once
 #include "base/err.h"
 
+/* The type of the promoted role of a clone, and the properties of an agent that has the action promote. */
+#define OCF_PROMOTED_TYPE     "OCF.promoted"
+#define OCF_PROMOTED_BY       "Promoted_by"
+#define OCF_PROMOTED_INTERVAL "Promoted_probe_interval"
+#define OCF_NOTIFY            "Clone_notify"
+#define OCF_NOTIFY_TIMEOUT    "Clone_notify_timeout"
+
 /* Is this the name of a type that is made from an OCF agent or a systemd unit? */
 bool foreign_is_type(const char *type);
 /* The text of the RTR file; runs the action meta-data of an OCF agent.  *ret_note: a sentence for the administrator, or NULL.  The caller

@@ -1,4 +1,5 @@
-foreign_methods = static_library('foreign_methods', 'methods.c', 'ocf_agent.c', include_directories: inc, dependencies: [dsdl_static_dep])
+foreign_methods = static_library('foreign_methods', 'methods.c', 'ocf_agent.c', 'clone_state.c', 'clone_attributes.c',
+  include_directories: inc, dependencies: [dsdl_static_dep])
 
 # For commands.  The methods do not load libxml2, because that takes longer than they run.
 foreign_deps = [rgm_dep, dependency('libxml-2.0')]
@@ -6,11 +7,16 @@ foreign = static_library('foreign', 'ocf_rtr.c', 'rtr_text.c', include_directori
 foreign_dep = declare_dependency(link_with: foreign, dependencies: foreign_deps)
 
 dir = types_dir / 'foreign'
-executable('ocf', 'ocf_main.c', 'ocf_probe.c', 'ocf_resource.c', include_directories: inc, link_with: foreign_methods,
+executable('ocf', 'ocf_main.c', 'ocf_probe.c', 'ocf_resource.c', 'clone_instance.c', 'clone_notify.c', 'promoted.c', include_directories: inc,
+  link_with: foreign_methods, dependencies: [dsdl_static_dep], install: true, install_dir: dir)
+executable('crm', 'crm_main.c', 'crm_attribute.c', 'crm_status.c', include_directories: inc, link_with: foreign_methods,
   dependencies: [dsdl_static_dep], install: true, install_dir: dir)
+foreach name : ['attrd_updater', 'cibadmin', 'crm_attribute', 'crm_master', 'crm_mon', 'crm_node']
+  install_symlink(name, install_dir: dir / 'pacemaker', pointing_to: '../crm')
+endforeach
 executable('unit', 'unit.c', 'unit_main.c', include_directories: inc, link_with: foreign_methods,
   dependencies: [dsdl_static_dep, dependency('libsystemd')], install: true, install_dir: dir)
-foreach program, own : {'ocf': ['launch'], 'unit': ['fini']}
+foreach program, own : {'ocf': ['launch', 'listen', 'fini', 'promote', 'demote', 'position', 'check_role'], 'unit': ['fini']}
   foreach name : own + ['start', 'stop', 'validate', 'update', 'monitor_start', 'monitor_stop', 'probe']
     install_symlink(program + '_' + name, install_dir: dir, pointing_to: program)
   endforeach

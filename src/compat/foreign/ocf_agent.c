@@ -15,6 +15,7 @@
 #include "base/secret.h"
 #include "base/type_name.h"
 #include "api/dsdl/command.h"
+#include "compat/foreign/foreign.h"
 
 #define REASON_PREFIX "ocf-exit-reason:"
 #define REASON_MAX    400               /* bytes */
@@ -37,22 +38,22 @@ static const struct { int code; enum ocf_state state; const char *text; } codes[
 	{ OCF_DEGRADED_PROMOTED, OCF_IS_DEGRADED, "promoted and degraded" },
 };
 
-/* The metadata does not tell these from agents such as pgsql, for which roles are optional. */
-static const struct { const char *agent, *instead; } need_roles[] = {
+/* The metadata does not tell these from agents such as pgsql, for which roles are optional.  Most also need more of Pacemaker than there is. */
+static const struct { const char *agent, *instead; bool promotable; } need_roles[] = {
 	{ "drbd",               "a device group (cldg create -t drbd) with SUNW.HAStoragePlus" },
 	{ "galera",             "systemd:mariadb in a scalable group, or ocf:heartbeat:mysql with SUNW.HAStoragePlus" },
 	{ "mariadb",            "ocf:heartbeat:mysql with SUNW.HAStoragePlus" },
 	{ "rabbitmq-server-ha", "systemd:rabbitmq-server in a scalable group" },
-	{ "conntrackd",         "systemd:conntrackd in a scalable group" },
+	{ "conntrackd",         "systemd:conntrackd in a scalable group", true },
 	{ "sg_persist",         "a device group (cldg create); the cluster itself fences shared disks" },
 	{ "mpathpersist",       "a device group (cldg create); the cluster itself fences shared disks" },
-	{ "Stateful",           "ocf:heartbeat:Dummy" },
+	{ "Stateful",           "ocf:heartbeat:Dummy", true },
 };
 
 int ocf_agent_init(struct ocf_agent *agent, const char *type, struct err *err)
 {
 	static const char *const env[] = {
-		"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:" PREFIX_BIN, "LC_ALL=C", "HOME=/", "OCF_ROOT=" OCF_ROOT,
+		"PATH=" OCF_PATH, "LC_ALL=C", "HOME=/", "OCF_ROOT=" OCF_ROOT,
 		"OCF_RA_VERSION_MAJOR=1", "OCF_RA_VERSION_MINOR=1", "OCF_EXIT_REASON_PREFIX=" REASON_PREFIX,
 	};
 	const char *name = type_name_after(type, VENDOR_OCF), *dot = name ? strchr(name, '.') : NULL;
@@ -87,13 +88,32 @@ int ocf_agent_check_installed(const struct ocf_agent *agent, struct err *err)
 		       agent->path);
 }
 
-int ocf_agent_check_roles(const struct ocf_agent *agent, struct err *err)
+int ocf_agent_check_roles(const struct ocf_agent *agent, bool promotable, struct err *err)
 {
-	for (size_t i = 0; i < ARRAY_SIZE(need_roles); i++)
-		if (streq(agent->name, need_roles[i].agent))
-			return err_set(err, -ENOTSUP, "the agent %s works only as a promotable clone, which this cluster does not have; use %s",
-				       agent->name, need_roles[i].instead);
+	for (size_t i = 0; i < ARRAY_SIZE(need_roles); i++) {
+		if (!streq(agent->name, need_roles[i].agent))
+			continue;
+		if (!need_roles[i].promotable)
+			return err_set(err, -ENOTSUP, "the agent %s works only as a promotable clone of Pacemaker itself; use %s", agent->name,
+				       need_roles[i].instead);
+		if (!promotable)
+			return err_set(err, -ENOTSUP, "the agent %s works only as a promotable clone, so set " OCF_PROMOTED_BY " as in OCF(5); "
+				       "use %s for a plain resource", agent->name, need_roles[i].instead);
+	}
 	return 0;
+}
+
+void ocf_agent_set(struct ocf_agent *agent, const char *name, const char *value)
+{
+	char *entry = xasprintf("%s=%s", name, value);
+
+	for (size_t i = 0; i < agent->env.n; i++)
+		if (strncmp(agent->env.v[i], entry, strlen(name) + 1) == 0) {
+			free(agent->env.v[i]);
+			agent->env.v[i] = entry;
+			return;
+		}
+	strlist_take(&agent->env, entry);
 }
 
 /* ---- the process ---- */

@@ -2,9 +2,12 @@
 #pragma once
 #include "base/buf.h"
 #include "base/err.h"
+#include "base/paths.h"
 #include "base/type_name.h"
 
+#define OCF_PATH       "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:" PREFIX_BIN
 #define OCF_ROOT       "/usr/lib/ocf"
+#define OCF_STATE_DIR  "/run/cluster/ocf"
 #define OCF_OUTPUT_MAX (1 << 20)        /* bytes that are kept of each stream; older output is dropped */
 
 /* The description of a property ends with a note on how the agent gets the value: "[OCF_RESKEY_name]" or "[OCF_RESKEY_name, HOW]".  HOW is one
@@ -17,6 +20,10 @@ enum ocf_code {
 	OCF_SUCCESS, OCF_ERR_GENERIC, OCF_ERR_ARGS, OCF_ERR_UNIMPLEMENTED, OCF_ERR_PERM, OCF_ERR_INSTALLED, OCF_ERR_CONFIGURED,
 	OCF_NOT_RUNNING, OCF_RUNNING_PROMOTED, OCF_FAILED_PROMOTED, OCF_DEGRADED = 190, OCF_DEGRADED_PROMOTED,
 };
+static inline bool ocf_code_is_promoted(int code)
+{
+	return code == OCF_RUNNING_PROMOTED || code == OCF_FAILED_PROMOTED || code == OCF_DEGRADED_PROMOTED;
+}
 /* What an exit code says about the service.  UNUSABLE: another try on this node would give the same result. */
 enum ocf_state { OCF_IS_FAILED, OCF_IS_RUNNING, OCF_IS_DEGRADED, OCF_IS_STOPPED, OCF_IS_UNUSABLE, OCF_STATE_COUNT };
 
@@ -46,7 +53,9 @@ struct ocf_result {
 int  ocf_agent_init(struct ocf_agent *agent, const char *type, struct err *err);
 void ocf_agent_done(struct ocf_agent *agent);
 int  ocf_agent_check_installed(const struct ocf_agent *agent, struct err *err);         /* -ENOENT */
-/* -ENOTSUP: the agent is known to work only with promoted instances; err says what to use instead. */
-int  ocf_agent_check_roles(const struct ocf_agent *agent, struct err *err);
+/* -ENOTSUP: the agent is known not to work as a promotable clone, or not without being one; err says what to use instead. */
+int  ocf_agent_check_roles(const struct ocf_agent *agent, bool promotable, struct err *err);
+/* Adds a variable to the environment, or replaces it. */
+void ocf_agent_set(struct ocf_agent *agent, const char *name, const char *value);
 /* Returns when the agent has ended, also if its children keep the output open.  An agent that cannot be run gives OCF_ERR_INSTALLED. */
 struct ocf_result ocf_agent_run(const struct ocf_agent *agent, const struct ocf_call *call);

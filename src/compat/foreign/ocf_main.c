@@ -10,23 +10,18 @@
 #include "base/service_clock.h"
 #include "api/dsdl/command.h"
 #include "api/dsdl/pmf_client.h"
-#include "compat/foreign/ocf_resource.h"
+#include "compat/foreign/clone_attributes.h"
+#include "compat/foreign/clone_instance.h"
+#include "compat/foreign/clone_notify.h"
+#include "compat/foreign/promoted.h"
 
-#define ACTION_PCT    95                /* share of a method's timeout for the agent; the rest is needed to report why it failed */
 #define ORDERLY_PCT   75                /* share of Stop_timeout before the processes are killed */
 #define GRACE_MS      5000              /* between SIGTERM and SIGKILL for processes that the action stop has left */
 #define LOOK_AGAIN_MS 100               /* between two probes of a daemon that is still starting */
 
-static int left_ms(int64_t end)
-{
-	int64_t left = MAX(end - clock_ms(), INT64_C(1));
-
-	return (int)MIN(left, (int64_t)INT32_MAX);
-}
-
 static struct ocf_result run_until(const struct ocf_resource *rs, const char *action, int64_t end)
 {
-	return ocf_agent_run(&rs->agent, &(struct ocf_call) { .action = action, .timeout_ms = left_ms(end), .log = streq(action, "stop") });
+	return ocf_agent_run(&rs->agent, &(struct ocf_call) { .action = action, .timeout_ms = ocf_left_ms(end), .log = streq(action, "stop") });
 }
 
 static bool is_up(const struct ocf_result *result) { return result->state == OCF_IS_RUNNING || result->state == OCF_IS_DEGRADED; }
@@ -53,7 +48,9 @@ static int init_checked(struct ocf_resource *rs, const struct scds *s, struct er
 	if (r == 0)
 		r = refuse_address_in_container(&rs->agent, err);
 	if (r == 0)
-		r = ocf_agent_check_roles(&rs->agent, err);
+		r = ocf_agent_check_roles(&rs->agent, rs->promoted_by, err);
+	if (r == 0 && rs->promoted_by)
+		r = clone_check(s, err);
 	if (r == 0)
 		r = ocf_agent_check_installed(&rs->agent, err);
 	if (r == 0 && rs->property_error.code)
@@ -82,7 +79,7 @@ static char *find_absent_dependency(const struct method *m)
 
 static int ocf_validate(struct scds *s, struct err *err)
 {
-	int64_t end = foreign_deadline(s, s->m.create || s->m.update ? "Validate_timeout" : "Monitor_check_timeout", ACTION_PCT);
+	int64_t end = foreign_deadline(s, s->m.create || s->m.update ? "Validate_timeout" : "Monitor_check_timeout", OCF_ACTION_PCT);
 	_cleanup_(ocf_resource_done) struct ocf_resource rs;
 	_cleanup_free_ char *absent = NULL;
 	struct ocf_result result;
@@ -105,10 +102,10 @@ static int ocf_validate(struct scds *s, struct err *err)
 /* gently: some agents only send a signal, and do not wait for the end of their daemon. */
 static int kill_processes(const struct ocf_resource *rs, bool gently, int64_t end, struct err *err)
 {
-	int r = gently ? pmf_stop(rs->tag, SIGTERM, MIN(left_ms(end) / 2, GRACE_MS), NULL) : -ETIMEDOUT;
+	int r = gently ? pmf_stop(rs->tag, SIGTERM, MIN(ocf_left_ms(end) / 2, GRACE_MS), NULL) : -ETIMEDOUT;
 
 	if (r < 0)
-		r = pmf_stop(rs->tag, SIGKILL, left_ms(end), NULL);
+		r = pmf_stop(rs->tag, SIGKILL, ocf_left_ms(end), NULL);
 	return r < 0 ? err_set(err, r, "cannot end the processes of the resource; \"pmfadm -l %s\" lists them", rs->tag) : 0;
 }
 
@@ -120,10 +117,10 @@ static bool has_stopped(const struct ocf_resource *rs, const struct ocf_result *
 }
 
 /* Only the agent can say that the resource is stopped, because it may consist of more than processes. */
-static int stop_service(const struct ocf_resource *rs, int64_t end, struct err *err)
+int ocf_stop_service(const struct ocf_resource *rs, int64_t end, struct err *err)
 {
 	bool can_kill = has_processes(rs);
-	struct ocf_result result = run_until(rs, "stop", can_kill ? clock_ms() + (int64_t)left_ms(end) * ORDERLY_PCT / ACTION_PCT : end);
+	struct ocf_result result = run_until(rs, "stop", can_kill ? clock_ms() + (int64_t)ocf_left_ms(end) * ORDERLY_PCT / OCF_ACTION_PCT : end);
 	int r = kill_processes(rs, has_stopped(rs, &result), end, err);
 
 	if (r < 0)
@@ -140,12 +137,20 @@ static int stop_service(const struct ocf_resource *rs, int64_t end, struct err *
 
 static int ocf_stop(struct scds *s, struct err *err)
 {
-	int64_t end = foreign_deadline(s, "Stop_timeout", ACTION_PCT);
+	int64_t end = foreign_deadline(s, "Stop_timeout", OCF_ACTION_PCT);
 	_cleanup_(ocf_resource_done) struct ocf_resource rs;
 	int r = ocf_resource_init(&rs, s, err);
 
-	return r < 0 ? r : stop_service(&rs, end, err);
+	if (r == 0 && rs.promoted_by)
+		clone_before_stop(&rs, end);
+	if (r == 0)
+		r = ocf_stop_service(&rs, end, err);
+	if (r == 0 && rs.promoted_by)
+		clone_after_stop(&rs, end);
+	return r;
 }
+
+static int ocf_fini(struct scds *s, struct err *err) { return attributes_forget(s->m.rs, err); }
 
 /* ---- Start ---- */
 
@@ -157,12 +162,14 @@ static int ocf_launch(struct scds *s, struct err *err)
 	_cleanup_close_ int fd = open(rs.result_path, O_WRONLY | O_NONBLOCK | O_CLOEXEC);
 	struct ocf_result result;
 
+	if (r == 0 && rs.promoted_by)
+		r = clone_describe(&rs, "start", err);
 	if (r < 0)
 		return r;
 	if (fd < 0)
 		return err_set(err, -errno, "Start does not wait any more");
 	result = ocf_agent_run(&rs.agent, &(struct ocf_call) { .action = "start", .cancel_fd = fd, .log = true,
-							       .timeout_ms = left_ms(foreign_deadline(s, "Start_timeout", ACTION_PCT)) });
+							       .timeout_ms = ocf_left_ms(foreign_deadline(s, "Start_timeout", OCF_ACTION_PCT)) });
 	return write(fd, &result, sizeof result) < 0 ? err_set(err, -errno, "Start does not wait any more") : 0;
 }
 
@@ -195,13 +202,13 @@ static int wait_until_up(const struct ocf_resource *rs, const struct scds *s, in
 	for (struct ocf_call call = ocf_monitor_call(s);; (void)poll(NULL, 0, LOOK_AGAIN_MS)) {
 		struct ocf_result result;
 
-		call.timeout_ms = MIN(call.timeout_ms, (int64_t)left_ms(end));
+		call.timeout_ms = MIN(call.timeout_ms, (int64_t)ocf_left_ms(end));
 		result = ocf_agent_run(&rs->agent, &call);
 		if (is_up(&result))
 			return 0;
 		if (result.code != OCF_TIMED_OUT || !err->code)         /* the last probe is cut short, and has no reason */
 			err_set(err, -EIO, "the action start succeeded, but the service does not work: %s", result.text);
-		if (result.state == OCF_IS_UNUSABLE || left_ms(end) <= LOOK_AGAIN_MS || !has_processes(rs))
+		if (result.state == OCF_IS_UNUSABLE || ocf_left_ms(end) <= LOOK_AGAIN_MS || !has_processes(rs))
 			return -EIO;
 	}
 }
@@ -213,35 +220,51 @@ static int mark_started(const struct ocf_resource *rs, struct err *err)
 	return fd < 0 ? err_set(err, -errno, "cannot create %s: %s", rs->started_path, strerror(errno)) : 0;
 }
 
-static int ocf_start(struct scds *s, struct err *err)
+static int start_service(const struct ocf_resource *rs, const struct scds *s, int64_t end, struct err *err)
 {
-	int64_t end = foreign_deadline(s, "Start_timeout", ACTION_PCT);
-	_cleanup_(ocf_resource_done) struct ocf_resource rs;
-	struct ocf_result probe;
-	int r = init_checked(&rs, s, err);
+	struct ocf_result probe = run_until(rs, "monitor", MIN(end, foreign_deadline(s, "Probe_timeout", 100)));
+	int r = 0;
 
-	if (r < 0)
-		return r;
-	probe = run_until(&rs, "monitor", MIN(end, foreign_deadline(s, "Probe_timeout", 100)));
+	if (rs->promoted_by && ocf_code_is_promoted(probe.code)) {
+		log_notice("The service is promoted, but was not elected: demoting it.");
+		(void)run_until(rs, "demote", end);     /* the probe tells the result */
+		probe = run_until(rs, "monitor", MIN(end, foreign_deadline(s, "Probe_timeout", 100)));
+		probe.state = ocf_code_is_promoted(probe.code) ? OCF_IS_FAILED : probe.state;
+	}
 	if (is_up(&probe)) {
 		log_notice("The service runs already, so it is not started again.");
-		return mark_started(&rs, err);
+		return mark_started(rs, err);
 	}
-	if (probe.state == OCF_IS_FAILED || has_processes(&rs)) {
+	if (probe.state == OCF_IS_FAILED || has_processes(rs)) {
 		log_notice("%s; stopping the remains of the service before the start", probe.text);
-		r = stop_service(&rs, end, err);
+		r = ocf_stop_service(rs, end, err);
 	}
 	if (r == 0)
-		r = mark_started(&rs, err);
+		r = mark_started(rs, err);
 	if (r == 0)
-		r = launch_and_wait(&rs, &s->m, end, err);
-	return r < 0 ? r : wait_until_up(&rs, s, end, err);
+		r = launch_and_wait(rs, &s->m, end, err);
+	return r < 0 ? r : wait_until_up(rs, s, end, err);
+}
+
+static int ocf_start(struct scds *s, struct err *err)
+{
+	int64_t end = foreign_deadline(s, "Start_timeout", OCF_ACTION_PCT);
+	_cleanup_(ocf_resource_done) struct ocf_resource rs;
+	int r = init_checked(&rs, s, err);
+
+	if (r == 0 && rs.promoted_by)
+		r = clone_before_start(&rs, end, err);
+	if (r == 0)
+		r = start_service(&rs, s, end, err);
+	return r == 0 && rs.promoted_by ? clone_after_start(&rs, end, err) : r;
 }
 
 int main(int argc, char **argv)
 {
 	static const struct foreign_method methods[] = {
 		{ "start", ocf_start }, { "launch", ocf_launch }, { "stop", ocf_stop }, { "validate", ocf_validate }, { "probe", ocf_probe },
+		{ "listen", clone_listen }, { "fini", ocf_fini }, { "promote", promoted_start }, { "demote", promoted_stop },
+		{ "position", promoted_position }, { "check_role", promoted_validate },
 	};
 
 	return foreign_main(argc, argv, methods, ARRAY_SIZE(methods));

@@ -7,7 +7,7 @@
 #include "base/scan.h"
 #include "base/varlink.h"
 #include "api/dsdl/pmf_client.h"
-#include "compat/foreign/ocf_resource.h"
+#include "compat/foreign/clone_instance.h"
 
 #define DAEMONS_MAX 64                  /* the end of further ones is noticed by the next regular probe */
 
@@ -19,8 +19,8 @@ static const struct { scha_rsstatus_t status; int failure; } verdicts[OCF_STATE_
 	[OCF_IS_UNUSABLE] = { SCHA_RSSTATUS_FAULTED, SCDS_PROBE_IMMEDIATE_FAILOVER },
 };
 
-/* fds[0] reports the end of the whole tag; the others are pidfds. */
-struct daemons { struct vl_conn *tag; struct pollfd fds[1 + DAEMONS_MAX]; size_t n; };
+/* fds[0] reports the end of the whole tag; the others are pidfds.  There is room for one more. */
+struct daemons { struct vl_conn *tag; struct pollfd fds[2 + DAEMONS_MAX]; size_t n; };
 
 /* Workers come and go, and their parent takes care of them. */
 static bool is_worker(pid_t pid, const struct intlist *pids)
@@ -45,7 +45,7 @@ static void daemons_watch(struct daemons *daemons, const char *tag)
 	if (pmf_watch(tag, &daemons->tag, NULL) == 0)
 		daemons->fds[0].fd = vl_conn_fd(daemons->tag);
 	for (size_t i = 0; i < pids->n; i++)
-		if (daemons->n < ARRAY_SIZE(daemons->fds) && !is_worker((pid_t)pids->v[i], pids))
+		if (daemons->n <= DAEMONS_MAX && !is_worker((pid_t)pids->v[i], pids))
 			daemons->fds[daemons->n++] = (struct pollfd) { (int)syscall(SYS_pidfd_open, (pid_t)pids->v[i], 0), POLLIN };
 }
 
@@ -59,19 +59,21 @@ static void daemons_done(struct daemons *daemons)
 int ocf_probe(struct scds *s, struct err *err)
 {
 	_cleanup_(ocf_resource_done) struct ocf_resource rs;
-	const struct ocf_call call = ocf_monitor_call(s);
 	struct verdict verdict = { 0 };
 	int r = ocf_resource_init(&rs, s, err);
 
 	while (r == 0) {
 		_cleanup_(daemons_done) struct daemons daemons;
+		struct ocf_call call = ocf_monitor_call(s);
 		struct ocf_result result;
 		int64_t pause_ms;
 
 		daemons_watch(&daemons, rs.tag);        /* before the probe, so that no death falls between the two */
-		result = ocf_agent_run(&rs.agent, &call);
+		if (rs.promoted_by)
+			daemons.fds[daemons.n++] = (struct pollfd) { clone_open_wakeup(&rs), POLLIN };
+		result = rs.promoted_by ? clone_probe(&rs, &call, &verdict) : ocf_agent_run(&rs.agent, &call);
 		verdict_report(&verdict, s, verdicts[result.state].status, verdicts[result.state].failure,
-			       result.state == OCF_IS_RUNNING ? "Service is online." : result.text);
+			       result.state == OCF_IS_RUNNING && !rs.promoted_by ? "Service is online." : result.text);
 		pause_ms = MIN(call.interval_ms, verdict.retry_ms ? verdict.retry_ms : INT32_MAX);
 		(void)poll(daemons.fds, daemons.n, (int)pause_ms);
 	}

@@ -4,9 +4,11 @@
 
 #include "base/paths.h"
 #include "base/secret.h"
+#include "api/dsdl/command.h"
 #include "api/dsdl/pmf_client.h"
+#include "compat/foreign/clone_state.h"
 
-#define STATE_DIR  "/run/cluster/ocf"
+#define FEATURE_SET "3.16.2"                   /* agents choose by it how they call the tools: as those of Pacemaker 2.1 */
 #define AGENTS_DIR "/run/resource-agents"       /* agents expect it; without systemd nothing else creates it */
 
 /* The value as the agent expects it; NULL: none.  Caller frees. */
@@ -75,15 +77,33 @@ static void add_meta(struct strlist *env, const struct scds *s)
 	strlist_add(env, OCF_RESKEY "CRM_meta_notify=false");
 }
 
+/* Only the agent of a promotable clone sees the stand-ins for the tools of Pacemaker.  Its shell library calls them through $SHELL. */
+static void add_promotable(struct ocf_agent *agent, const struct method *m)
+{
+	static const char *const ones[] = { "promoted_max", "promoted_node_max", "master_max", "master_node_max" };
+	_cleanup_free_ char *tools = xasprintf("%s/pacemaker", m->bin_dir), *path = xasprintf("%s:" OCF_PATH, tools);
+
+	for (size_t i = 0; i < ARRAY_SIZE(ones); i++)
+		strlist_take(&agent->env, xasprintf(OCF_RESKEY "CRM_meta_%s=1", ones[i]));
+	ocf_agent_set(agent, OCF_RESKEY "CRM_meta_promotable", "true");
+	ocf_agent_set(agent, OCF_RESKEY "CRM_meta_notify", method_bool(m, OCF_NOTIFY, false) ? "true" : "false");
+	ocf_agent_set(agent, OCF_RESKEY "crm_feature_set", FEATURE_SET);
+	ocf_agent_set(agent, "PATH", path);
+	ocf_agent_set(agent, "HA_SBIN_DIR", tools);
+	ocf_agent_set(agent, "SHELL", "/bin/bash");
+	ocf_agent_set(agent, CLONE_ENV, m->rs);
+}
+
 int ocf_resource_init(struct ocf_resource *rs, const struct scds *s, struct err *err)
 {
-	const char *dir = path_state(STATE_DIR);
+	const char *dir = path_state(OCF_STATE_DIR), *promoted_by = method_str(&s->m, OCF_PROMOTED_BY, "");
 	_cleanup_shape_ const struct get_type_reply *type = NULL;
 	_cleanup_(strlist_done) struct strlist defaults = { 0 };
 	int r;
 
 	*rs = (struct ocf_resource) { .tag = pmf_tag_of(s->m.rg, s->m.rs, 0, "svc"), .started_path = xasprintf("%s/%s.started", dir, s->m.rs),
-				      .result_path = xasprintf("%s/%s.result", dir, s->m.rs) };
+				      .result_path = xasprintf("%s/%s.result", dir, s->m.rs), .m = &s->m,
+				      .promoted_by = *promoted_by ? xstrdup(promoted_by) : NULL };
 	r = ocf_agent_init(&rs->agent, s->m.rt, err);
 	if (r < 0)
 		return r;
@@ -97,6 +117,8 @@ int ocf_resource_init(struct ocf_resource *rs, const struct scds *s, struct err 
 			err_set(&rs->property_error, -EINVAL, OCF_PASS_DEFAULTS ": the agent has no parameter %s; see \"clrs list-props\"",
 				defaults.v[i]);
 	add_meta(&rs->agent.env, s);
+	if (rs->promoted_by)
+		add_promotable(&rs->agent, &s->m);
 	(void)path_mkdirs(AGENTS_DIR, 0755);    /* the code that uses a directory reports the error */
 	(void)path_mkdirs(dir, 0700);
 	return 0;
@@ -105,9 +127,17 @@ int ocf_resource_init(struct ocf_resource *rs, const struct scds *s, struct err 
 void ocf_resource_done(struct ocf_resource *rs)
 {
 	ocf_agent_done(&rs->agent);
+	free(rs->promoted_by);
 	free(rs->tag);
 	free(rs->started_path);
 	free(rs->result_path);
+}
+
+int ocf_left_ms(int64_t end)
+{
+	int64_t left = MAX(end - clock_ms(), INT64_C(1));
+
+	return (int)MIN(left, (int64_t)INT32_MAX);
 }
 
 struct ocf_call ocf_monitor_call(const struct scds *s)

@@ -25,7 +25,8 @@ char *ocf_property_name(const char *parameter)
 {
 	/* Extension properties that the methods, the DSDL or the RGM read. */
 	static const char *const ours[] = { "Probe_timeout", "Check_level", "Failover_enabled", "Monitor_retry_count", "Monitor_retry_interval",
-					    "Confdir_list", "HostnameList", "Stop_leftovers", "Validate_all", OCF_PASS_DEFAULTS };
+					    "Confdir_list", "HostnameList", "Stop_leftovers", "Validate_all", OCF_PASS_DEFAULTS,
+					    OCF_PROMOTED_BY, OCF_PROMOTED_INTERVAL, OCF_NOTIFY, OCF_NOTIFY_TIMEOUT };
 	const struct prop_info *of_type = type_prop_find(parameter);
 	bool rename = !isalpha((unsigned char)*parameter) || resource_prop_find(parameter) || (of_type && of_type->why_not);
 	_cleanup_free_ char *name = xstrdup(parameter);
@@ -63,13 +64,11 @@ static bool has_action(xmlXPathContext *xml, const char *action)
 }
 
 /* "20", "20s", "2min" or "500ms" in whole seconds. */
-static int action_seconds(xmlXPathContext *xml, const char *action, const char *attribute, int dflt)
+static int parse_seconds(const char *text, int dflt)
 {
 	static const struct { const char *unit; long long ms; } units[] = {
 		{ "", 1000 }, { "s", 1000 }, { "sec", 1000 }, { "ms", 1 }, { "msec", 1 }, { "m", 60000 }, { "min", 60000 }, { "h", 3600000 },
 	};
-	_cleanup_free_ char *text = query(xml, "actions/action[@name='%s' and not(@depth>0 or @role='Master' or @role='Promoted')]/@%s",
-					  action, attribute);
 	char *unit;
 	long long n = strtoll(text, &unit, 10);
 
@@ -77,6 +76,14 @@ static int action_seconds(xmlXPathContext *xml, const char *action, const char *
 		if (n > 0 && n <= INT32_MAX && streq(unit, units[i].unit))
 			return (int)MIN((n * units[i].ms + 999) / 1000, (long long)TIME_MAX_S);
 	return dflt;
+}
+
+static int action_seconds(xmlXPathContext *xml, const char *action, const char *attribute, int dflt)
+{
+	_cleanup_free_ char *text = query(xml, "actions/action[@name='%s' and not(@depth>0 or @role='Master' or @role='Promoted')]/@%s",
+					  action, attribute);
+
+	return parse_seconds(text, dflt);
 }
 
 /* ---- parameters ---- */
@@ -177,6 +184,22 @@ static bool can_validate(const char *type, xmlXPathContext *xml)
 	return has_action(xml, "validate-all") && !streq(type, "OCF.heartbeat.nginx") && !streq(type, "OCF.heartbeat.rsyncd");
 }
 
+static void print_roles(struct buf *out, xmlXPathContext *xml, int interval_s)
+{
+	_cleanup_free_ char *interval = query(xml, "actions/action[@name='monitor' and (@role='Master' or @role='Promoted')]/@interval");
+
+	buf_printf(out, "{ PROPERTY = " OCF_PROMOTED_BY "; EXTENSION; STRING; DEFAULT = \"\"; TUNABLE = WHEN_DISABLED; "
+			"DESCRIPTION = \"The resource of the type " OCF_PROMOTED_TYPE " that promotes one instance of this one\"; }\n"
+			"{ PROPERTY = " OCF_PROMOTED_INTERVAL "; EXTENSION; INT; MIN = 1; DEFAULT = %d; TUNABLE = ANYTIME; "
+			"DESCRIPTION = \"Seconds between the probes of the promoted instance\"; }\n", parse_seconds(interval, interval_s));
+	if (has_action(xml, "notify"))
+		buf_printf(out, "{ PROPERTY = " OCF_NOTIFY "; EXTENSION; BOOLEAN; DEFAULT = TRUE; TUNABLE = WHEN_DISABLED; "
+				"DESCRIPTION = \"In a promotable clone, run the action notify before and after each change\"; }\n"
+				"{ PROPERTY = " OCF_NOTIFY_TIMEOUT "; EXTENSION; INT; MIN = 1; DEFAULT = %d; TUNABLE = ANYTIME; "
+				"DESCRIPTION = \"Timeout of the action notify, in seconds\"; }\n",
+			   action_seconds(xml, "notify", "timeout", TIMEOUT_S));
+}
+
 static void print_rtr(struct buf *out, const char *type, xmlXPathContext *xml)
 {
 	_cleanup_free_ char *description = query(xml, "shortdesc"), *version = query(xml, "@version");
@@ -184,7 +207,7 @@ static void print_rtr(struct buf *out, const char *type, xmlXPathContext *xml)
 
 	rtr_text_head(out, &(struct rtr_head) {
 		.vendor = VENDOR_OCF, .base = type_name_after(type, VENDOR_OCF), .description = description, .version = *version ? version : "1",
-		.program = "ocf",
+		.program = "ocf", .more = has_action(xml, "promote") ? "fini = ocf_fini;\n" : NULL,
 		.start_s = action_seconds(xml, "start", "timeout", TIMEOUT_S), .stop_s = action_seconds(xml, "stop", "timeout", TIMEOUT_S),
 		.validate_s = MAX(action_seconds(xml, "validate-all", "timeout", TIMEOUT_S), TIMEOUT_S),
 		.retry_interval_s = MAX(370, 4 * (interval_s + probe_s) + 10) });       /* long enough for all retries of a service that hangs */
@@ -198,6 +221,8 @@ static void print_rtr(struct buf *out, const char *type, xmlXPathContext *xml)
 		   can_validate(type, xml) ? "TRUE" : "FALSE");
 	buf_puts(out, "{ PROPERTY = " OCF_PASS_DEFAULTS "; EXTENSION; STRINGARRAY; DEFAULT = \"\"; TUNABLE = WHEN_DISABLED; "
 		      "DESCRIPTION = \"Parameters that the agent gets although they have their default value\"; }\n");
+	if (has_action(xml, "promote"))
+		print_roles(out, xml, interval_s);
 	print_parameters(out, xml);
 }
 
@@ -205,12 +230,11 @@ static char *note_on_roles(const struct ocf_agent *agent, xmlXPathContext *xml)
 {
 	struct err why;
 
-	if (ocf_agent_check_roles(agent, &why) < 0)
+	if (ocf_agent_check_roles(agent, false, &why) < 0)
 		return xstrdup(why.text);
 	if (!has_action(xml, "promote"))
 		return NULL;
-	return xasprintf("the agent %s runs as a plain resource and is never promoted; instead of its replication, use SUNW.HAStoragePlus with "
-			 "a shared disk or DRBD", agent->name);
+	return xasprintf("the agent %s runs as a plain resource, unless you set " OCF_PROMOTED_BY "; see OCF(5)", agent->name);
 }
 
 static int read_metadata(struct ocf_agent *agent, xmlDoc **ret, struct err *err)

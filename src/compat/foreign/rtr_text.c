@@ -65,6 +65,18 @@ static int unit_rtr(const char *unit, struct buf *out, struct err *err)
 	return 0;
 }
 
+/* One type serves all agents, because its resource has nothing of the agent but the timeouts. */
+static const char promoted_rtr[] =
+	"RESOURCE_TYPE = promoted;\nVENDOR_ID = " VENDOR_OCF ";\nRT_DESCRIPTION = \"The promoted role of a clone of an OCF agent\";\n"
+	"RT_VERSION = \"1\";\nAPI_VERSION = 7;\nFAILOVER = TRUE;\nRT_BASEDIR = \"" PREFIX_LIB "/rgm/types/foreign\";\n"
+	"start = ocf_promote;\nstop = ocf_demote;\nposition = ocf_position;\nvalidate = ocf_check_role;\n"
+	"{ PROPERTY = Start_timeout; DEFAULT = 300; TUNABLE = ANYTIME; }\n"
+	"{ PROPERTY = Stop_timeout; DEFAULT = 300; TUNABLE = ANYTIME; }\n"
+	"{ PROPERTY = Validate_timeout; DEFAULT = 60; TUNABLE = ANYTIME; }\n"
+	"{ PROPERTY = Position_timeout; DEFAULT = 300; TUNABLE = ANYTIME; }\n"
+	"{ PROPERTY = Failover_mode; DEFAULT = SOFT; TUNABLE = ANYTIME; }\n"
+	"{ PROPERTY = Election_needs; DEFAULT = ANY_ANSWER; TUNABLE = NONE; }\n";
+
 bool foreign_is_type(const char *type)
 {
 	return type_name_after(type, VENDOR_OCF) || type_name_after(type, VENDOR_SYSTEMD);
@@ -75,8 +87,12 @@ int foreign_rtr(const char *type, char **ret_text, char **ret_note, struct err *
 	_cleanup_(buf_done) struct buf out = { 0 };
 	const char *unit = type_name_after(type, VENDOR_SYSTEMD);
 	char *note = NULL;
-	int r = unit ? unit_rtr(unit, &out, err) : ocf_rtr(type, &out, &note, err);
+	int r = 0;
 
+	if (streq(type, OCF_PROMOTED_TYPE))
+		buf_puts(&out, promoted_rtr);
+	else
+		r = unit ? unit_rtr(unit, &out, err) : ocf_rtr(type, &out, &note, err);
 	if (r < 0)
 		return r;
 	*ret_text = buf_take(&out);
