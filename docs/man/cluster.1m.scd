@@ -250,6 +250,11 @@ The file is UTF-8 or UTF-16. A comment needs a line of its own: in a value, # is
 *group*, *clone*
 	A group in which each resource depends on the one before. A clone is a scalable group with clone-max primaries.
 
+promotable *clone*, *master*
+	The scalable group, and the group _ID_-promoted with the resource _PRIMITIVE_-promoted; see *OCF*(5). Constraints on the role Promoted, and on the actions
+	promote and demote, go to these. The timeouts of promote and demote are its Start\_timeout and Stop\_timeout. A location of the role is not added to the
+	promotion score. For pgsql, pgsqlms and drbd the report proposes a type of the cluster instead.
+
 *op*, *op_defaults*
 	Start\_timeout and Stop\_timeout; from the first monitor Thorough\_probe\_interval, Probe\_timeout and Check\_level. A resource without a monitor is
 	not monitored. A timeout that the file does not have is the default of the type, not 20 seconds.
@@ -282,7 +287,8 @@ The file is UTF-8 or UTF-16. A comment needs a line of its own: in a value, # is
 A password is neither copied nor printed. Its property names the file /etc/cluster/secrets/_ID_._PARAMETER_, which you create on each node before the import.
 The command knows a secret by the name of the parameter, or by a text such as "password=" in the value. Check the dry run for others.
 
-Left out are promotable and unique clones, bundles, remote nodes, node attributes, other rules, tickets, utilization, alerts, access lists, constraints on tags
+Left out are unique clones, promotable clones of a group or with promoted-max above 1, constraints on the role Unpromoted,
+bundles, remote nodes, node attributes, other rules, tickets, utilization, alerts, access lists, constraints on tags
 and templates, fence levels with several devices, the classes lsb and service, and agents that are not installed or need Pacemaker. A resource that loses a
 parameter, a mandatory constraint or a resource that it needs is created disabled.
 

@@ -27,7 +27,7 @@ static int edges_score(const struct edges *edges, size_t from, size_t to)
 
 bool edges_lead(const struct edges *edges, size_t from, size_t to)
 {
-	bool reached[CIB_PRIMITIVES_MAX] = { false }, grown = true;
+	bool reached[CIB_OBJECTS_MAX] = { false }, grown = true;
 
 	reached[from] = true;
 	while (grown) {
@@ -52,11 +52,34 @@ static struct span find_span(const struct translation *t, const char *id)
 	struct span span = { 0 };
 
 	for (size_t i = 0; i < t->resource_count; i++)
-		if (is_within(t->resources[i].xml, named))
+		if (is_within(t->resources[i].xml, named) && !t->groups[t->resources[i].group].is_role)
 			span = (struct span) { span.found ? span.first : i, i, t->resources[i].group, true };
 	for (size_t i = 0; i < t->device_count; i++)
 		span.device |= !span.found && is_within(t->devices[i], named);
 	return span;
+}
+
+/* If the span is a promotable clone, makes it that of its promoted role. */
+static bool to_role(const struct translation *t, struct span *span)
+{
+	if (!span->found || span->group + 1 >= t->group_count || !t->groups[span->group + 1].is_role)
+		return false;
+	*span = (struct span) { span->last + 1, span->last + 1, span->group + 1, true };
+	return true;
+}
+
+/* False: there is no group for this role of the resources. */
+static bool choose_role(const struct translation *t, struct span *span, const char *role)
+{
+	return strieq(role, "Started") || (role_is_promoted(role) && to_role(t, span));
+}
+
+/* To promote a clone is to start its role, and to demote it is to stop that. */
+static const char *choose_action(const struct translation *t, struct span *span, const char *action)
+{
+	if (streq(action, "promote") && to_role(t, span))
+		return "start";
+	return streq(action, "demote") && to_role(t, span) ? "stop" : action;
 }
 
 static bool is_imported(const struct translation *t, struct span span) { return span.found && t->groups[span.group].size; }
@@ -124,6 +147,9 @@ static const char *add_affinity(struct translation *t, xmlNode *e, size_t from, 
 		return "strong affinities must not form a circle";
 	if (score == SCORE_INFINITY && influence && !t->groups[from].clone && !t->groups[to].clone)
 		sign = "+++";
+	if (strong && t->groups[from].is_role)
+		cib_note(&t->cib, e, "the promotion score does not move %s; it is better to place that group with the promoted role",
+			 t->groups[to].name);
 	if (!strong)
 		cib_note(&t->cib, e, "becomes a weak affinity, which has no score and counts more than the order of Nodelist");
 	edges_add(strong ? &t->strong : &t->weak, from, to, score);
@@ -142,8 +168,8 @@ static void colocate(struct translation *t, xmlNode *e, struct side with, struct
 		return;
 	if (!has_score)
 		why = "it has no score";
-	else if (!strieq(rsc.detail, "Started") || !strieq(with.detail, "Started"))
-		why = "resources have no roles";
+	else if (!choose_role(t, &from, rsc.detail) || !choose_role(t, &to, with.detail))
+		why = "the only role that a constraint can name is Promoted, of a promotable clone";
 	else if (!streq(cib_take(e, "node-attribute", "#uname"), "#uname"))
 		why = "nodes have no attributes";
 	else if (score)
@@ -186,16 +212,18 @@ static const char *order_kind(xmlNode *e) { return cib_take(e, "kind", streq(cib
 static void order(struct translation *t, xmlNode *e, struct side first, struct side then)
 {
 	bool mandatory = streq(order_kind(e), "Mandatory"), symmetrical = cib_truth(cib_take(e, "symmetrical", "true")) != 0;
-	bool restricts = mandatory && streq(then.detail, "start");
 	struct span from = find_span(t, then.id), to = find_span(t, first.id);
+	const char *first_action = choose_action(t, &to, first.detail), *then_action = choose_action(t, &from, then.detail);
+	bool restricts = mandatory && streq(then_action, "start");
 
-	if (symmetrical && streq(first.detail, "stop") && streq(then.detail, "stop")) {
-		order(t, e, (struct side) { then.id, "start" }, (struct side) { first.id, "start" });
+	if (symmetrical && streq(first_action, "stop") && streq(then_action, "stop")) {
+		order(t, e, (struct side) { then.id, streq(then.detail, "stop") ? "start" : "promote" },
+		      (struct side) { first.id, streq(first.detail, "stop") ? "start" : "promote" });
 		return;
 	}
 	if (!check_id(t, e, then.id, then.id, restricts) || !check_id(t, e, first.id, then.id, restricts))
 		return;
-	if (!streq(first.detail, "start") || !streq(then.detail, "start") || (!mandatory && !streq(order_kind(e), "Optional"))) {
+	if (!streq(first_action, "start") || !streq(then_action, "start") || (!mandatory && !streq(order_kind(e), "Optional"))) {
 		lose_constraint(t, e, then.id, restricts, "a dependency can only start one resource after another, and stop them in reverse");
 		return;
 	}
@@ -282,17 +310,23 @@ static int evaluate_rule(xmlNode *e, const char *uname)
 /* scored: the constraint itself, or one of its rules. */
 static void add_scores(struct translation *t, xmlNode *e, xmlNode *scored, const char *id)
 {
-	struct cib_group *group = &t->groups[find_span(t, id).group];
+	struct span span = find_span(t, id);
 	int score = 0;
 	bool has_score = cib_score(cib_take(scored, "score", ""), &score), matched = false;
 
 	if (!check_id(t, e, id, id, score < 0))
 		return;
 	if (!has_score || (scored != e && evaluate_rule(scored, "") < 0) ||
-	    !strieq(cib_take(scored, "role", cib_take(e, "role", "Started")), "Started")) {
-		lose_constraint(t, scored, id, score == -SCORE_INFINITY, "a node list cannot depend on attributes, roles or the time");
+	    !choose_role(t, &span, cib_take(scored, "role", cib_take(e, "role", "Started")))) {
+		lose_constraint(t, scored, id, score == -SCORE_INFINITY,
+				"a node list cannot depend on attributes, the time, or another role than Promoted");
 		return;
 	}
+	struct cib_group *group = &t->groups[span.group];
+
+	if (group->is_role && score > -SCORE_INFINITY)
+		cib_note(&t->cib, scored, "is not added to the promotion score: %s",
+			 score < 0 ? "the node is never promoted" : "it only decides between equal scores");
 	for (size_t i = 0; i < t->node_count; i++)
 		if (scored == e ? strieq(cib_take(e, "node", ""), t->nodes[i].uname) : evaluate_rule(scored, t->nodes[i].uname) == 1) {
 			group->score[i] = score_add(group->score[i], score);
@@ -322,7 +356,7 @@ static void locate_by_pattern(struct translation *t, xmlNode *e, const char *tex
 	for (size_t i = 0; i < t->group_count; i++) {
 		const char *id = cib_peek(t->groups[i].xml, "id", "");
 
-		if ((regexec(&pattern, id, 0, NULL, 0) == 0) != inverted)
+		if (!t->groups[i].is_role && (regexec(&pattern, id, 0, NULL, 0) == 0) != inverted)
 			locate(t, e, id);
 	}
 	regfree(&pattern);

@@ -5,9 +5,9 @@
 
 struct ranking {
 	struct edges waits;                             /* a group is placed after another one; no circle */
-	size_t order[CIB_PRIMITIVES_MAX], count;        /* the groups, sorted by that */
-	bool   seen[CIB_PRIMITIVES_MAX];
-	bool   runs[CIB_PRIMITIVES_MAX];                /* it has an enabled resource */
+	size_t order[CIB_OBJECTS_MAX], count;        /* the groups, sorted by that */
+	bool   seen[CIB_OBJECTS_MAX];
+	bool   runs[CIB_OBJECTS_MAX];                /* it has an enabled resource */
 	size_t load[CIB_NODES_MAX];                     /* resources that prefer the node */
 };
 
@@ -53,7 +53,7 @@ static void ban_unnamed_nodes(struct translation *t)
 {
 	for (size_t g = 0; g < t->group_count; g++)
 		for (size_t n = 0; n < t->node_count; n++)
-			if (!t->groups[g].located[n])
+			if (!t->groups[g].located[n] && !t->groups[g].is_role)
 				t->groups[g].score[n] = -SCORE_INFINITY;
 }
 
@@ -92,7 +92,7 @@ static void pass_wishes(struct translation *t, size_t from)
 		const struct edge *edge = &t->strong.v[i];
 		struct cib_group *target = &t->groups[edge->to];
 
-		if (edge->from != from)
+		if (edge->from != from || (group->is_role && edge->to == from - 1))
 			continue;
 		for (size_t n = 0; n < t->node_count; n++)
 			if (edge->score > 0)
@@ -150,7 +150,7 @@ static void write_group(struct translation *t, struct ranking *r, size_t index)
 			r->load[nodes[i]] += group->size;
 	}
 	ju_set_str(group->table, "rg.prop.Nodelist", list.s);
-	if (count > primaries && !is_follower(t, index) &&
+	if (count > primaries && !is_follower(t, index) && !group->is_role &&
 	    preference(group, nodes[0]) > score_add(preference(group, nodes[primaries]), group->stickiness))
 		ju_set_str(group->table, "rg.prop.Failback", "TRUE");
 	if (group->priority)
@@ -170,6 +170,7 @@ json_t *translate_placement(struct translation *t)
 
 	if (!pairs_bool(&t->options, "symmetric-cluster", true))
 		ban_unnamed_nodes(t);
+	promotable_limit_nodes(t);
 	disable_unrunnable(t);
 	collect_waits(t, r);
 	for (size_t i = 0; i < t->resource_count; i++) {

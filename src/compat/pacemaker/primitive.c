@@ -13,7 +13,7 @@ struct primitive {
 	struct cib_resource *rs;
 	const struct rt     *rt;
 	json_t              *keys;      /* for the table of the group */
-	bool                 monitored;
+	bool                 monitored, promotable;
 };
 
 xmlNode *primitive_agent(const struct translation *t, xmlNode *primitive)
@@ -130,6 +130,7 @@ static void read_on_fail(struct primitive *p, xmlNode *op, const char *action, c
 {
 	static const struct { const char *action, *on_fail, *mode; } modes[] = {
 		{ "start", "restart", NULL }, { "monitor", "restart", NULL }, { "stop", "fence", "HARD" }, { "stop", "block", "SOFT" },
+		{ "promote", "restart", NULL }, { "demote", "restart", NULL },
 	};
 	xmlNode *pair = pairs_find(meta, "on-fail");
 	const char *on_fail = cib_take(op, "on-fail", pairs_text(meta, "on-fail", NULL));
@@ -145,8 +146,8 @@ static void read_on_fail(struct primitive *p, xmlNode *op, const char *action, c
 		cib_lose(&p->t->cib, op ? op : pair, "on-fail=%s for %s has no counterpart; see Failover_mode in r_properties(5)", on_fail, action);
 }
 
-/* op NULL: the file has no such operation, so only the defaults count. */
-static void read_operation(struct primitive *p, xmlNode *op, const char *action, const char *property)
+/* op NULL: the file has no such operation, so only the defaults count.  property: for the timeout; may be NULL.  Returns the timeout, or 0. */
+static int read_operation(struct primitive *p, xmlNode *op, const char *action, const char *property)
 {
 	_cleanup_(elements_done) struct elements meta = { 0 };
 	struct cib *cib = &p->t->cib;
@@ -157,9 +158,10 @@ static void read_operation(struct primitive *p, xmlNode *op, const char *action,
 
 	if (cib_seconds(cib_peek(op, "timeout", "")) > 0)
 		timeout_s = cib_seconds(cib_take(op, "timeout", ""));
-	if (timeout_s && rt_param_find(p->rt, property))
+	if (timeout_s && property && rt_param_find(p->rt, property))
 		set_number(p, op ? op : p->rs->xml, property, timeout_s);
 	read_on_fail(p, op, action, &meta);
+	return timeout_s;
 }
 
 static void read_monitor(struct primitive *p, xmlNode *op)
@@ -167,7 +169,7 @@ static void read_monitor(struct primitive *p, xmlNode *op)
 	_cleanup_(elements_done) struct elements params = { 0 };
 
 	p->monitored = true;
-	read_operation(p, op, "monitor", "Probe_timeout");
+	(void)read_operation(p, op, "monitor", "Probe_timeout");
 	if (type_name_after(p->rt->name, VENDOR_SYSTEMD)) {
 		cib_note(&p->t->cib, op, "systemd reports each change of the unit, so there is no interval and no timeout");
 		return;
@@ -178,16 +180,63 @@ static void read_monitor(struct primitive *p, xmlNode *op)
 		set_number(p, op, "Check_level", pairs_score(&params, "OCF_CHECK_LEVEL", 0));
 }
 
+/* Both roles have one Probe_timeout: that of the other monitor, if there is one. */
+static void read_promoted_monitor(struct primitive *p, xmlNode *op)
+{
+	int timeout_s = read_operation(p, op, "monitor", p->monitored ? NULL : "Probe_timeout");
+
+	set_number(p, op, OCF_PROMOTED_INTERVAL, cib_seconds(cib_peek(op, "interval", "")));
+	if (!p->monitored)
+		cib_note(&p->t->cib, op, "the instances that are not promoted are monitored, too");
+	else if (timeout_s && timeout_s != strtol(ju_strf(p->keys, "0", "rs.%s.ext.Probe_timeout", p->rs->name), NULL, 10))
+		cib_note(&p->t->cib, op, "its timeout is not used; the monitors of both roles have one Probe_timeout");
+	p->monitored = true;
+}
+
+enum { OP_PROMOTE, OP_DEMOTE, OP_NOTIFY, OP_PROMOTED_MONITOR, OP_COUNT };
+
+/* True: it is the first of its kind among the operations that only a promotable clone has. */
+static bool keep_role_operation(xmlNode *ops[OP_COUNT], xmlNode *op, int interval_s)
+{
+	static const char *const actions[OP_COUNT] = { "promote", "demote", "notify", "monitor" };
+
+	for (int i = 0; i < OP_COUNT; i++)
+		if (!ops[i] && streq(cib_peek(op, "name", ""), actions[i]) &&
+		    (i != OP_PROMOTED_MONITOR || (interval_s > 0 && role_is_promoted(cib_peek(op, "role", ""))))) {
+			ops[i] = op;
+			return true;
+		}
+	return false;
+}
+
+static void read_role_operations(struct primitive *p, xmlNode *const ops[OP_COUNT])
+{
+	bool notify = p->t->groups[p->rs->group].notify;
+
+	p->rs->promote_s = read_operation(p, ops[OP_PROMOTE], "promote", NULL);
+	p->rs->demote_s = read_operation(p, ops[OP_DEMOTE], "demote", NULL);
+	if (ops[OP_NOTIFY] || notify)
+		(void)read_operation(p, ops[OP_NOTIFY], "notify", OCF_NOTIFY_TIMEOUT);
+	if (!set_property(p, OCF_NOTIFY, notify ? "TRUE" : "FALSE") && notify)
+		cib_note(&p->t->cib, p->rs->xml, "gets no notifications, because its agent declares no action notify");
+	if (ops[OP_PROMOTED_MONITOR])
+		read_promoted_monitor(p, ops[OP_PROMOTED_MONITOR]);
+}
+
 static void read_operations(struct primitive *p)
 {
-	xmlNode *owners[] = { p->rs->xml, primitive_agent(p->t, p->rs->xml) }, *start = NULL, *stop = NULL;
+	xmlNode *owners[] = { p->rs->xml, primitive_agent(p->t, p->rs->xml) }, *start = NULL, *stop = NULL, *role_ops[OP_COUNT] = { NULL };
 
 	for (size_t i = 0; i < (owners[0] == owners[1] ? 1u : 2u); i++)
 		CIB_EACH(op, cib_child(owners[i], "operations"), "op") {
 			const char *action = cib_take(op, "name", "");
 			int interval_s = cib_seconds(cib_take(op, "interval", "0"));
-			bool active = cib_truth(cib_take(op, "enabled", "true")) != 0 && strieq(cib_take(op, "role", "Started"), "Started");
+			bool enabled = cib_truth(cib_take(op, "enabled", "true")) != 0;
+			const char *role = cib_take(op, "role", "Started");
+			bool active = enabled && (strieq(role, "Started") || (p->promotable && role_is_unpromoted(role)));
 
+			if (enabled && p->promotable && keep_role_operation(role_ops, op, interval_s))
+				continue;
 			if (active && streq(action, "start") && !start) {
 				start = op;
 			} else if (active && streq(action, "stop") && !stop) {
@@ -202,8 +251,10 @@ static void read_operations(struct primitive *p)
 				cib_take_all(op);
 			}
 		}
-	read_operation(p, start, "start", "Start_timeout");
-	read_operation(p, stop, "stop", "Stop_timeout");
+	(void)read_operation(p, start, "start", "Start_timeout");
+	(void)read_operation(p, stop, "stop", "Stop_timeout");
+	if (p->promotable)
+		read_role_operations(p, role_ops);
 	ju_set_strf(p->keys, p->monitored ? "TRUE" : "FALSE", "rs.%s.monitored", p->rs->name);
 }
 
@@ -232,6 +283,15 @@ static const json_t *look_up_type(struct translation *t, const char *type)
 	return ju_obj(t->types, type);
 }
 
+const char *primitive_type_text(struct translation *t, xmlNode *e, const char *type)
+{
+	const json_t *found = look_up_type(t, type);
+
+	if (!ju_str(found, "rtr", NULL))
+		cib_lose(&t->cib, e, "%s", ju_str(found, "error", ""));
+	return ju_str(found, "rtr", NULL);
+}
+
 /* NULL: the primitive is left out. */
 static struct rt *load_type(struct translation *t, xmlNode *primitive, const char **ret_text)
 {
@@ -247,11 +307,9 @@ static struct rt *load_type(struct translation *t, xmlNode *primitive, const cha
 	} else if (ocf && streq(provider, "pacemaker") && !streq(name, "Dummy")) {
 		cib_lose(&t->cib, primitive, "the agent ocf:pacemaker:%s needs the daemons of Pacemaker", name);
 	} else {
-		const json_t *found = look_up_type(t, type);
-
-		*ret_text = ju_str(found, "rtr", NULL);
-		if (!*ret_text || rtr_parse(*ret_text, strlen(*ret_text), type, &rt, NULL, &err) < 0)
-			cib_lose(&t->cib, primitive, "%s", ju_str(found, "error", err.text));
+		*ret_text = primitive_type_text(t, primitive, type);
+		if (*ret_text && rtr_parse(*ret_text, strlen(*ret_text), type, &rt, NULL, &err) < 0)
+			cib_lose(&t->cib, primitive, "%s", err.text);
 	}
 	return rt;
 }
@@ -261,8 +319,13 @@ bool translate_primitive(struct translation *t, struct cib_resource *rs, const s
 	const char *text = NULL, *description = cib_peek(rs->xml, "description", NULL);
 	_cleanup_(rt_freep) struct rt *rt = load_type(t, rs->xml, &text);
 	_cleanup_json_ json_t *keys = json_object();
-	struct primitive p = { .t = t, .rs = rs, .rt = rt, .keys = keys };
+	struct primitive p = { .t = t, .rs = rs, .rt = rt, .keys = keys, .promotable = t->groups[rs->group].promotable };
 
+	if (rt && p.promotable && !rt_param_find(rt, OCF_PROMOTED_BY)) {
+		cib_lose(&t->cib, rs->xml, "the type %s cannot be promoted; if its agent has the action promote, unregister the type first",
+			 rt->name);
+		return false;
+	}
 	if (!rt || !read_parameters(&p))
 		return false;
 	_cleanup_free_ char *table = xasprintf("rgm_rt_%s", rt->name);

@@ -28,7 +28,7 @@ static const struct { const char *names; bool lost; const char *why; } reasons[]
 	{ "require-all clone-min", true, "a resource waits for all its dependencies, and for one instance of a clone" },
 	{ "node-health-strategy node-health-red node-health-yellow node-health-green", true, "nodes have no health scores" },
 	{ "allow-migrate", true, "there is no live migration; a resource is stopped and started" },
-	{ "notify", true, "agents get no notifications" },
+	{ "notify", true, "only the agent of a promotable clone gets notifications" },
 	{ "ordered", true, "members of a group start in order, and instances of a clone at the same time" },
 	{ "standby maintenance", true, "the state of a node is not imported; see \"clnode standby\"" },
 	{ "utilization placement-strategy", true, "capacities are not translated; see Load_factors and \"clnode create-loadlimit\"" },
@@ -97,9 +97,10 @@ static bool is_built_in(const xmlNode *pair)
 {
 	const char *value = cib_peek(pair, "value", "");
 	int truth = cib_truth(value);
+	bool is_clone = cib_is(pair->parent->parent, "clone") || cib_is(pair->parent->parent, "master");
 	_cleanup_free_ char *setting = xasprintf("%s=%s", cib_peek(pair, "name", ""), truth < 0 ? value : truth ? "true" : "false");
 
-	return is_among(setting, BUILT_IN) || streq(setting, cib_is(pair->parent->parent, "clone") ? "ordered=false" : "ordered=true");
+	return is_among(setting, BUILT_IN) || streq(setting, is_clone ? "ordered=false" : "ordered=true");
 }
 
 static void report_unread(struct cib *cib, xmlNode *e)

@@ -1,6 +1,7 @@
 /* Each child of <resources> becomes a resource group: a group, a single primitive, or a clone of one of them. */
 #include <ctype.h>
 
+#include "compat/foreign/foreign.h"
 #include "compat/pacemaker/translation.h"
 
 #define NAME_MAX_CHARS 100
@@ -15,8 +16,7 @@ char *name_make_valid(const char *id)
 	return name;
 }
 
-/* A valid name that nothing else has. */
-static char *choose_name(struct translation *t, xmlNode *e, const char *suffix)
+char *name_choose(struct translation *t, xmlNode *e, const char *suffix)
 {
 	_cleanup_free_ char *wanted = xasprintf("%s%s", cib_take(e, "id", ""), suffix), *valid = name_make_valid(wanted);
 	char *name = xstrdup(valid);
@@ -54,7 +54,7 @@ static bool is_stopped(const struct elements *meta)
 	for (size_t i = 0; i < meta->n; i++) {
 		const xmlNode *pair = meta->v[i], *owner = pair->parent->parent;
 
-		if (streq(cib_peek(pair, "name", ""), "target-role") && (cib_is(owner, "group") || cib_is(owner, "clone")))
+		if (streq(cib_peek(pair, "name", ""), "target-role") && (cib_is(owner, "group") || cib_is(owner, "clone") || cib_is(owner, "master")))
 			stopped |= strieq(cib_peek(pair, "value", ""), "Stopped");
 	}
 	return stopped;
@@ -91,7 +91,7 @@ static void add_primitive(struct translation *t, xmlNode *e, bool lost)
 	*rs = (struct cib_resource) { .xml = e, .group = t->group_count };
 	if (lost)
 		return;
-	rs->name = choose_name(t, e, "");
+	rs->name = name_choose(t, e, "");
 	rs->enabled = true;
 	resource_collect_meta(t, e, &meta);
 	if (!translate_primitive(t, rs, &meta)) {
@@ -127,8 +127,12 @@ static const char *read_clone(struct translation *t, struct cib_group *group)
 	_cleanup_(elements_done) struct elements meta = { 0 };
 
 	resource_collect_meta(t, group->xml, &meta);
-	if (cib_is(group->xml, "master") || pairs_bool(&meta, "promotable", false))
-		return "there are no promotable clones; for DRBD and shared disks see cldevicegroup(1m) and SUNW.HAStoragePlus(5)";
+	group->promotable = pairs_bool(&meta, "promotable", false) || cib_is(group->xml, "master");
+	const char *why = group->promotable ? promotable_why_not(t, group->xml, &meta) : NULL;
+
+	if (why)
+		return why;
+	group->notify = group->promotable && pairs_bool(&meta, "notify", false);
 	if (pairs_bool(&meta, "globally-unique", false) || pairs_score(&meta, "clone-node-max", 1) != 1)
 		return "the instances of a scalable group are all alike, and a node runs one of them";
 	group->clone = true;
@@ -151,13 +155,17 @@ static void add_group(struct translation *t, xmlNode *e)
 		cib_lose(&t->cib, e, "%s", why_lost);
 	add_members(t, e, why_lost);
 	if (group->size) {
-		group->name = choose_name(t, e, cib_is(e, "primitive") ? "-rg" : "");
+		group->name = name_choose(t, e, cib_is(e, "primitive") ? "-rg" : "");
 		if (cib_take(e, "description", NULL))
 			ju_set_str(group->table, "rg.prop.RG_description", cib_peek(e, "description", ""));
 	} else if (!why_lost && !cib_is(e, "primitive")) {
 		cib_note(&t->cib, e, "no group is created, because it would have no resources");
 	}
 	t->group_count++;
+	const char *rtr = group->promotable && group->size ? primitive_type_text(t, e, OCF_PROMOTED_TYPE) : NULL;
+
+	if (rtr)
+		promotable_add_role(t, t->resource_count - 1, rtr);
 }
 
 void translate_resources(struct translation *t)

@@ -6,6 +6,7 @@
 
 #define CIB_NODES_MAX      64           /* a file with more nodes is refused */
 #define CIB_PRIMITIVES_MAX 2000         /* the same */
+#define CIB_OBJECTS_MAX    4000         /* groups, or resources: a promotable clone has two of each */
 #define SECRETS_DIR        "/etc/cluster/secrets"
 #define OFFLINE_RESTART    "Resource_dependencies_offline_restart"
 
@@ -16,7 +17,9 @@ struct cib_group {                      /* a child of <resources> */
 	char    *name;
 	json_t  *table;
 	size_t   size;                  /* imported resources; 0: the group is not created */
-	bool     clone, interleave;
+	bool     clone, interleave, promotable;
+	bool     notify;                /* of a promotable clone */
+	bool     is_role;               /* the promoted role of the group before it, with the same xml */
 	int      instances, stickiness, priority;
 	bool     located[CIB_NODES_MAX];        /* a location constraint names the node */
 	int      score[CIB_NODES_MAX];          /* from its location constraints */
@@ -28,6 +31,7 @@ struct cib_resource {                   /* a primitive that is not a fence devic
 	char    *name;                  /* NULL: it is left out */
 	size_t   group;
 	bool     enabled;
+	int      promote_s, demote_s;   /* timeouts; 0: the file has none */
 };
 
 struct edge  { size_t from, to; int score; };
@@ -42,8 +46,8 @@ struct translation {
 	json_t         *names;          /* the names given so far, as keys */
 	bool            fencing;        /* fencing-enabled */
 	struct cib_node     nodes[CIB_NODES_MAX];
-	struct cib_group    groups[CIB_PRIMITIVES_MAX];
-	struct cib_resource resources[CIB_PRIMITIVES_MAX];
+	struct cib_group    groups[CIB_OBJECTS_MAX];
+	struct cib_resource resources[CIB_OBJECTS_MAX];
 	xmlNode            *devices[CIB_PRIMITIVES_MAX];
 	size_t          node_count, group_count, resource_count, device_count;
 	struct edges    strong, weak;   /* affinities of groups; strong has no circle */
@@ -67,7 +71,19 @@ bool primitive_pairs(const struct translation *t, xmlNode *primitive, const char
 char *parameter_secret_file(struct translation *t, const xmlNode *primitive, const xmlNode *pair);
 bool parameter_hides_secret(const char *value);         /* "user=a,password=b", "https://a:b@host" */
 
+/* The RTR text of a type, borrowed.  NULL: there is none, and the report says that e is left out. */
+const char *primitive_type_text(struct translation *t, xmlNode *e, const char *type);
+
+/* promotable.c */
+bool role_is_promoted(const char *role);                /* by the new name or the old one */
+bool role_is_unpromoted(const char *role);
+const char *promotable_why_not(struct translation *t, xmlNode *clone, const struct elements *meta);     /* NULL: it can be translated */
+/* Adds the group and the resource for the role of the clone that was added last.  rtr: of the type of the role. */
+void promotable_add_role(struct translation *t, size_t instance, const char *rtr);
+void promotable_limit_nodes(struct translation *t);     /* a role cannot be where its instances may not */
+
 /* resources.c */
+char *name_choose(struct translation *t, xmlNode *e, const char *suffix);       /* a valid name that nothing else has; caller frees */
 char *name_make_valid(const char *id);                  /* caller frees */
 void resource_disable(struct translation *t, struct cib_resource *rs, const char *why);
 void resource_collect_meta(const struct translation *t, xmlNode *e, struct elements *meta);     /* its own, inherited ones, defaults */
