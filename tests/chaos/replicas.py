@@ -90,8 +90,9 @@ class Faults:
         self.sh(node, "timeout 0.1 clrg switch -n $(hostname) db-rg")
 
     def fill_disk(self, node: str) -> None:
-        self.sh(node, f"fallocate -l $(df --output=avail -B1 {DISK} | tail -1) {DISK}/ballast;"
-                      f"cat /dev/zero >>{DISK}/ballast")
+        """A node that is just booting has not mounted its disk: the directory is on the host's then."""
+        self.sh(node, f"mountpoint -q {DISK} || exit; fallocate -l $(df --output=avail -B1 {DISK} | tail -1)"
+                      f" {DISK}/ballast; cat /dev/zero >>{DISK}/ballast")
         self.sh(self.db.member(), "PGPASSWORD=secret timeout 1 psql -h app1 -U writer postgres"
                                   " -c 'create table if not exists more as select generate_series(1, 50000)'"
                                   " -c 'drop table more'")
