@@ -157,18 +157,12 @@ void instance_as_root(const bool *was_root)
 	errno = saved;
 }
 
-/* A server gets signals before it has set its handlers, so these stay blocked until it has. */
 static void become(const struct instance *in, const char *const argv[], const char *const env[], int output,
 		   int death_signal, pid_t parent)
 {
 	int nothing = open("/dev/null", O_RDONLY | O_CLOEXEC);
 	const struct passwd *user = getpwuid(in->uid);
-	sigset_t early;
 
-	sigemptyset(&early);
-	sigaddset(&early, SIGHUP);
-	sigaddset(&early, SIGUSR1);
-	(void)sigprocmask(SIG_SETMASK, &early, NULL);
 	(void)signal(SIGPIPE, SIG_DFL);
 	if (dup2(nothing, STDIN_FILENO) < 0 || dup2(output, STDOUT_FILENO) < 0 ||
 	    dup2(output, STDERR_FILENO) < 0 || seteuid(0) < 0 || setsid() < 0 ||
@@ -184,11 +178,19 @@ static void become(const struct instance *in, const char *const argv[], const ch
 	_exit(127);
 }
 
+/* A server gets signals before it has set its handlers.  So they are blocked from before the fork. */
 static pid_t spawn_to(const struct instance *in, const char *const argv[], const char *const env[], int output,
 		      int death_signal, struct err *err)
 {
-	pid_t parent = getpid(), pid = fork();
+	pid_t parent = getpid(), pid;
+	sigset_t early, ours;
 
+	sigemptyset(&early);
+	sigaddset(&early, SIGHUP);
+	sigaddset(&early, SIGUSR1);
+	(void)sigprocmask(SIG_BLOCK, &early, &ours);
+	pid = fork();
+	(void)sigprocmask(SIG_SETMASK, pid == 0 ? &early : &ours, NULL);
 	if (pid == 0)
 		become(in, argv, env, output, death_signal, parent);
 	return pid < 0 ? err_set(err, -errno, "cannot start %s: %s", argv[0], strerror(errno)) : pid;

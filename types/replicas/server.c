@@ -56,6 +56,15 @@ void server_stop(struct instance *in, int64_t end_ms)
 	}
 }
 
+static const char *find_mark(const char *line, const char *const marks[], size_t n)
+{
+	const char *found = NULL;
+
+	for (size_t i = 0; i < n && marks[i] && !found; i++)
+		found = strstr(line, marks[i]);
+	return found;
+}
+
 char *server_last_error(const struct instance *in)
 {
 	_cleanup_close_ int fd = open(in->log_path, O_RDONLY | O_CLOEXEC);
@@ -67,8 +76,8 @@ char *server_last_error(const struct instance *in)
 		return xasprintf("see %s", in->log_path);
 	for (char *line = strtok_r(tail, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest)) {
 		last = line;
-		for (size_t i = 0; i < ARRAY_SIZE(in->db->error_marks) && in->db->error_marks[i]; i++)
-			marked = strstr(line, in->db->error_marks[i]) ?: marked;
+		if (!find_mark(line, in->db->noise_marks, ARRAY_SIZE(in->db->noise_marks)))
+			marked = find_mark(line, in->db->error_marks, ARRAY_SIZE(in->db->error_marks)) ?: marked;
 	}
 	return xasprintf("%.200s (%s)", marked ?: last, in->log_path);
 }
