@@ -149,6 +149,10 @@ The command goes on after a failure, lists what it could not do, and exits with 
 lists the secrets whose files are missing on this node. With *--json* these lists are _failed_ and _secrets_.
 
 A quorum device or a disk may still have the keys of the old cluster. *--force* removes them. Use it only if the old cluster is gone.
+@more database create@
+Creates the groups _DATABASE_-instances-rg and _DATABASE_-rg, and waits until the replicas have their copies. *PARHELION.postgresql\_replica*(5) has the properties.
+@more database restart@
+Restarts the replicas one by one. Then one of them becomes the primary.
 @more service add@
 Registers _TYPE_ or *SUNW.gds*(5) if necessary, creates the group _SERVICE_-rg with the address and the program, and brings it online.
 If a step is refused, the command undoes the steps before. If the service is created but does not start, it stays in the configuration, so that you can
