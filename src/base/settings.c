@@ -28,7 +28,8 @@ int settings_set(json_t *settings, const char *assignment, struct err *err)
 	value = trimmed(assignment + len + 1, strlen(assignment + len + 1));
 	for (const char *c = value; *c; c++)
 		if (iscntrl((unsigned char)*c))
-			return err_set(err, -EINVAL, "the value of %s has a control character; remove it", name);
+			return err_set(err, -EINVAL, "the value of %s has a control character; remove it",
+				       name);
 	ju_set_str(settings, name, value);
 	return 0;
 }

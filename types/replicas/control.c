@@ -42,8 +42,9 @@ static json_t *receive_json(int fd, int64_t timeout_ms)
 {
 	struct pollfd readable = { .fd = fd, .events = POLLIN };
 	char text[MESSAGE_MAX];
-	ssize_t n = poll(&readable, 1, (int)MIN(timeout_ms, (int64_t)INT32_MAX)) > 0 ? recv(fd, text, sizeof text, 0)
-										       : 0;
+	ssize_t n = poll(&readable, 1, (int)MIN(timeout_ms, (int64_t)INT32_MAX)) > 0
+			    ? recv(fd, text, sizeof text, 0)
+			    : 0;
 
 	return n > 0 ? json_loadb(text, (size_t)n, 0, NULL) : NULL;
 }
@@ -56,7 +57,8 @@ int control_ask(const char *role, const char *what, int64_t timeout_s, char **re
 
 	if (connect(fd, (const struct sockaddr *)&address, sizeof address) < 0)
 		return err_set(err, -ECONNREFUSED, "the instance of the database does not run on this node");
-	send_json(fd, ju_pack("{ss,sI}", "do", what, "end_ms", (json_int_t)(monotonic_ms() + timeout_s * 800)));
+	send_json(fd,
+		  ju_pack("{ss,sI}", "do", what, "end_ms", (json_int_t)(monotonic_ms() + timeout_s * 800)));
 	answer = receive_json(fd, timeout_s * 900);
 	if (!answer)
 		return err_set(err, -ETIMEDOUT, "the keeper of the database on this node has not answered");
@@ -87,13 +89,14 @@ int control_listen(const char *role, struct err *err)
 	const struct sockaddr_un address = address_of(role);
 
 	(void)unlink(address.sun_path);
-	if (bind(fd, (const struct sockaddr *)&address, sizeof address) < 0 || chmod(address.sun_path, 0600) < 0 ||
-	    listen(fd, 16) < 0)
+	if (bind(fd, (const struct sockaddr *)&address, sizeof address) < 0 ||
+	    chmod(address.sun_path, 0600) < 0 || listen(fd, 16) < 0)
 		return err_set(err, -errno, "cannot listen on %s: %s", address.sun_path, strerror(errno));
 	return TAKE_FD(fd);
 }
 
-/* A request whose method has been killed meanwhile is dropped: a late promotion would come after its demotion. */
+/* A request whose method has been killed meanwhile is dropped: a late promotion would come after its
+ * demotion. */
 bool control_accept(int listener, struct control_request *ret)
 {
 	_cleanup_close_ int fd = accept4(listener, NULL, NULL, SOCK_CLOEXEC);

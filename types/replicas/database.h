@@ -25,7 +25,8 @@ struct data_facts {
 	bool is_backup;
 };
 
-/* What a node knows about its data beyond a reboot.  It is not in the data directory, which a backup replaces. */
+/* What a node knows about its data beyond a reboot.  It is not in the data directory, which a backup
+ * replaces. */
 struct memory {
 	enum { DATA_BROKEN, DATA_BEHIND, DATA_COMPLETE } state; /* only complete data count in elections */
 	char identity[64];
@@ -69,7 +70,7 @@ enum fit { FIT_FOLLOWS, FIT_DIVERGED, FIT_DIVERGED_FAR, FIT_TOO_OLD };
 struct comparison {
 	enum fit fit; /* DIVERGED: a rewind may help; DIVERGED_FAR, TOO_OLD: only a new copy does */
 	struct log_position primary, own;
-	uint64_t fork; /* `minor` of the last common position */
+	uint64_t fork;	   /* `minor` of the last common position */
 	char identity[64]; /* of the database of the primary */
 };
 
@@ -96,15 +97,18 @@ struct database {
 
 	/* When it returns, the server gets and acknowledges nothing until the next follow(). */
 	int (*disconnect)(struct instance *in, struct err *err);
-	/* After disconnect(), or without a server.  All of that log is on the disk, and promote() keeps it. */
+	/* After disconnect(), or without a server.  All of that log is on the disk, and promote() keeps it.
+	 */
 	int (*position)(struct instance *in, struct log_position *ret, struct err *err);
 	/* own false: the data are not compared.  Fails unless the other node is a primary. */
-	int (*compare)(struct instance *in, uint32_t primary, bool own, struct comparison *ret, struct err *err);
+	int (*compare)(struct instance *in, uint32_t primary, bool own, struct comparison *ret,
+		       struct err *err);
 	/* Unless the data are complete, the primary must not count this replica. */
 	int (*follow)(struct instance *in, uint32_t primary, struct err *err);
 	int (*look_upstream)(struct instance *in, struct upstream *ret, struct err *err);
 
-	/* From the first commit on it waits for one of `set`.  -ENODATA: a part of the log up to `from` is lost. */
+	/* From the first commit on it waits for one of `set`.  -ENODATA: a part of the log up to `from` is
+	 * lost. */
 	int (*promote)(struct instance *in, const struct log_position *from, uint64_t major, nodeset set,
 		       int64_t end_ms, struct err *err);
 	/* Commits shall wait for one of these nodes; 0: for none. */

@@ -76,7 +76,8 @@ int instance_init(struct instance *in, struct method *m, const struct database *
 	in->port = (int)strtol(method_str(m, "Port_list", ""), NULL, 10);
 	user = getpwnam(in->user);
 	if (!user || !user->pw_uid)
-		return err_set(err, -ENOENT, "this node has no unprivileged user %s; install the database server",
+		return err_set(err, -ENOENT,
+			       "this node has no unprivileged user %s; install the database server",
 			       in->user);
 	in->uid = user->pw_uid;
 	in->gid = user->pw_gid;
@@ -166,8 +167,8 @@ static void become(const struct instance *in, const char *const argv[], const ch
 	(void)signal(SIGPIPE, SIG_DFL);
 	if (dup2(nothing, STDIN_FILENO) < 0 || dup2(output, STDOUT_FILENO) < 0 ||
 	    dup2(output, STDERR_FILENO) < 0 || seteuid(0) < 0 || setsid() < 0 ||
-	    initgroups(in->user, in->gid) < 0 || setgid(in->gid) < 0 || setuid(in->uid) < 0 || chdir("/") < 0 ||
-	    prctl(PR_SET_PDEATHSIG, death_signal) < 0 || getppid() != parent)
+	    initgroups(in->user, in->gid) < 0 || setgid(in->gid) < 0 || setuid(in->uid) < 0 ||
+	    chdir("/") < 0 || prctl(PR_SET_PDEATHSIG, death_signal) < 0 || getppid() != parent)
 		_exit(126);
 	(void)setenv("HOME", user ? user->pw_dir : "/", 1);
 	(void)setenv("USER", in->user, 1);
@@ -179,8 +180,8 @@ static void become(const struct instance *in, const char *const argv[], const ch
 }
 
 /* A server gets signals before it has set its handlers.  So they are blocked from before the fork. */
-static pid_t spawn_to(const struct instance *in, const char *const argv[], const char *const env[], int output,
-		      int death_signal, struct err *err)
+static pid_t spawn_to(const struct instance *in, const char *const argv[], const char *const env[],
+		      int output, int death_signal, struct err *err)
 {
 	pid_t parent = getpid(), pid;
 	sigset_t early, ours;

@@ -21,14 +21,15 @@ static int start(struct instance *in, const char *prefix, struct err *err)
 	const struct method *m = in->m;
 	_cleanup_free_ char *tag = pmf_tag_of(m->rg, m->rs, 0, "svc");
 	_cleanup_free_ char *keeper = xasprintf("%s/%skeeper", m->bin_dir, prefix);
-	_cleanup_json_ json_t *spec = ju_pack("{ss,s[sssssss],si}", "tag", tag, "argv", keeper, "-R", m->rs, "-T",
-					      m->rt, "-G", m->rg, "retries", -1);
+	_cleanup_json_ json_t *spec = ju_pack("{ss,s[sssssss],si}", "tag", tag, "argv", keeper, "-R", m->rs,
+					      "-T", m->rt, "-G", m->rg, "retries", -1);
 	int64_t timeout_s = method_int(m, "Start_timeout", 0), end_ms = monotonic_ms() + timeout_s * 500;
 	int r = pmf_start_tag(spec, err);
 
 	if (r < 0 && r != -EEXIST)
 		return r;
-	while ((r = control_ask(method_str(m, "Role", ""), "ping", timeout_s / 2, NULL, err)) == -ECONNREFUSED &&
+	while ((r = control_ask(method_str(m, "Role", ""), "ping", timeout_s / 2, NULL, err)) ==
+		       -ECONNREFUSED &&
 	       monotonic_ms() < end_ms)
 		(void)poll(NULL, 0, LOOK_MS);
 	return r;
@@ -41,7 +42,8 @@ static int stop(struct method *m, struct err *err)
 	int r = pmf_stop(tag, 0, 0, err);
 
 	if (r == 0 && method_load(m, NULL) == 0)
-		(void)control_ask(method_str(m, "Role", ""), "stop", method_int(m, "Stop_timeout", 0), NULL, NULL);
+		(void)control_ask(method_str(m, "Role", ""), "stop", method_int(m, "Stop_timeout", 0), NULL,
+				  NULL);
 	return r < 0 ? r : pmf_stop(tag, SIGKILL, -1, err);
 }
 
@@ -69,8 +71,8 @@ static int check_port(const struct instance *in, struct err *err)
 
 	(void)setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &(int){ 1 }, sizeof(int));
 	if (bind(fd, (const struct sockaddr *)&any, sizeof any) < 0 && errno == EADDRINUSE)
-		return err_set(err, -EADDRINUSE, "a server uses port %d already; stop it, or choose another port",
-			       in->port);
+		return err_set(err, -EADDRINUSE,
+			       "a server uses port %d already; stop it, or choose another port", in->port);
 	return 0;
 }
 
@@ -85,12 +87,16 @@ static int check_new_data(struct instance *in, struct err *err)
 		return r;
 	memory_load(in);
 	if (adopts && !*facts.identity)
-		return err_set(err, -ENOENT, "%s has no database to adopt; name its data directory", in->data_dir);
-	if (adopts && facts.is_backup)
-		return err_set(err, -EINVAL, "%s has a backup that is not recovered; start and stop its server once",
+		return err_set(err, -ENOENT, "%s has no database to adopt; name its data directory",
 			       in->data_dir);
-	if (!adopts && facts.exists && (*first || !*facts.identity || !streq(facts.identity, in->memory.identity)))
-		return err_set(err, -EEXIST, "%s is not empty; move its data away, or adopt them", in->data_dir);
+	if (adopts && facts.is_backup)
+		return err_set(err, -EINVAL,
+			       "%s has a backup that is not recovered; start and stop its server once",
+			       in->data_dir);
+	if (!adopts && facts.exists &&
+	    (*first || !*facts.identity || !streq(facts.identity, in->memory.identity)))
+		return err_set(err, -EEXIST, "%s is not empty; move its data away, or adopt them",
+			       in->data_dir);
 	return 0;
 }
 
@@ -106,7 +112,8 @@ static int validate(struct instance *in, struct err *err)
 	if (*first && !instance_node(in, first))
 		return err_set(err, -EINVAL, "First_node %s is no node of the cluster", first);
 	if (strlen(in->names[in->self]) > NODE_NAME_MAX)
-		return err_set(err, -EINVAL, "the name of this node has more than %d bytes; rename it", NODE_NAME_MAX);
+		return err_set(err, -EINVAL, "the name of this node has more than %d bytes; rename it",
+			       NODE_NAME_MAX);
 	r = in->db->validate(in, err);
 	if (r == 0 && in->m->create)
 		r = check_port(in, err) ?: check_new_data(in, err);

@@ -14,7 +14,7 @@ struct keeper {
 	struct err trouble;		       /* why the instance does not do its work; code 0: it does */
 	struct err bad_settings;
 	int64_t now_ms, chores_ms;
-	int64_t configured; /* generation of the properties that the server has */
+	int64_t configured;	/* generation of the properties that the server has */
 	int64_t hurry_until_ms; /* the cluster is changing, so the keeper looks often */
 
 	int64_t started_ms, start_after_ms;

@@ -9,11 +9,11 @@
 #include "base/log.h"
 #include "replicas/keeper.h"
 
-#define RECORD_MS	 5000 /* for a write of the record */
-#define ASYNC_RETURN_MS	 5000 /* a replica that lagged stays out of the record so long */
-#define ASK_AGAIN_MS	 3000 /* after the cluster has refused to move the role */
-#define STEPS_AT_A_TIME	 4
-#define MIB		 (UINT64_C(1) << 20)
+#define RECORD_MS	5000 /* for a write of the record */
+#define ASYNC_RETURN_MS 5000 /* a replica that lagged stays out of the record so long */
+#define ASK_AGAIN_MS	3000 /* after the cluster has refused to move the role */
+#define STEPS_AT_A_TIME 4
+#define MIB		(UINT64_C(1) << 20)
 
 enum durability keeper_durability(const struct keeper *k)
 {
@@ -239,7 +239,8 @@ static int check_elected(struct keeper *k, struct err *err)
 static int promote(struct keeper *k, int64_t end_ms, struct err *err)
 {
 	const struct election_record *record = &k->role->election.record;
-	const struct log_position from = { .major = (uint64_t)record->major, .minor = (uint64_t)record->minor };
+	const struct log_position from = { .major = (uint64_t)record->major,
+					   .minor = (uint64_t)record->minor };
 	struct instance *in = k->in;
 	struct memory memory = in->memory;
 	int r = 0;
@@ -254,8 +255,8 @@ static int promote(struct keeper *k, int64_t end_ms, struct err *err)
 	}
 	if (r < 0)
 		return r;
-	r = in->db->promote(in, &from, (uint64_t)(memory.major_offset + record->term), k->primary.waited.database,
-			    end_ms, err);
+	r = in->db->promote(in, &from, (uint64_t)(memory.major_offset + record->term),
+			    k->primary.waited.database, end_ms, err);
 	if (r < 0)
 		keeper_stop_server(k, 0);
 	if (r == -ENODATA)
@@ -320,7 +321,8 @@ void primary_watch_role(struct keeper *k)
 	}
 	closefrom(STDERR_FILENO + 1);
 	(void)act_setstatus(k->role->name, k->role->group, NULL, SCHA_RSSTATUS_FAULTED,
-			    k->trouble.code ? k->trouble.text : "the server is not the primary any more", NULL, NULL);
+			    k->trouble.code ? k->trouble.text : "the server is not the primary any more",
+			    NULL, NULL);
 	if ((keeper_durability(k) == DURABILITY_ASYNC && k->standing == STANDING_COMPLETE) ||
 	    act_control("GIVEOVER", k->role->group, k->role->name, NULL, &err) != SCHA_ERR_NOERR)
 		if (act_control("RESTART", k->role->group, k->role->name, NULL, &err) != SCHA_ERR_NOERR)

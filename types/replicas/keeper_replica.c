@@ -83,7 +83,8 @@ static void begin_job(struct keeper *k, enum job job)
 
 static int remember_data(struct instance *in, int state, struct err *err)
 {
-	struct memory memory = { .state = state, .major_offset = INT32_MIN }; /* the first promotion sets it */
+	struct memory memory = { .state = state,
+				 .major_offset = INT32_MIN }; /* the first promotion sets it */
 	struct data_facts facts = { 0 };
 	int r = in->db->inspect(in, &facts, err);
 
@@ -96,8 +97,9 @@ static void job_succeeded(struct keeper *k, enum job job)
 	k->trouble.code = 0;
 	k->job.after_ms = 0;
 	if (job == JOB_KEEP) {
-		begin_job(k, k->replica.compared.fit == FIT_DIVERGED && k->standing == STANDING_COMPLETE ? JOB_REWIND
-												       : JOB_COPY);
+		begin_job(k, k->replica.compared.fit == FIT_DIVERGED && k->standing == STANDING_COMPLETE
+				     ? JOB_REWIND
+				     : JOB_COPY);
 		return;
 	}
 	if (remember_data(k->in, job == JOB_CREATE ? DATA_COMPLETE : DATA_BEHIND, &k->trouble) == 0)

@@ -6,12 +6,12 @@
 #include "replicas/keeper.h"
 
 /* Each change goes into the journal of every member.  So numbers are rounded, and passing states left out. */
-#define BYTES_STEP   (UINT64_C(1) << 16)
-#define NUMBERS_MS   5000
-#define SETTLE_MS    1500
-#define PROGRESS_MS  1000
-#define READERS_MS   3000 /* a replica without a primary serves readers so long */
-#define PUBLISH_MS   1000
+#define BYTES_STEP  (UINT64_C(1) << 16)
+#define NUMBERS_MS  5000
+#define SETTLE_MS   1500
+#define PROGRESS_MS 1000
+#define READERS_MS  3000 /* a replica without a primary serves readers so long */
+#define PUBLISH_MS  1000
 
 struct status {
 	const char *level;
@@ -58,7 +58,9 @@ static void of_primary(const struct keeper *k, struct status *s)
 	ju_set_str(s->values, "protected", present ? "yes" : "no");
 	set_number(s->values, "timeline", k->primary.look.major);
 	set_number(s->values, "loss_bytes",
-		   waited->record && waited->database ? 0 : (only_here(k) + BYTES_STEP - 1) / BYTES_STEP * BYTES_STEP);
+		   waited->record && waited->database
+			   ? 0
+			   : (only_here(k) + BYTES_STEP - 1) / BYTES_STEP * BYTES_STEP);
 	s->level = present && !k->trouble.code ? "OK" : "DEGRADED";
 	if (k->trouble.code) {
 		buf_printf(&s->text, "Primary: %s", k->trouble.text);
@@ -69,14 +71,17 @@ static void of_primary(const struct keeper *k, struct status *s)
 		s->level = "FAULTED";
 		buf_puts(&s->text, "Primary without a replica: commits wait until one is back");
 	} else {
-		buf_puts(&s->text, "Primary without a replica: new commits are only on this node, so it cannot fail over");
+		buf_puts(&s->text, "Primary without a replica: new commits are only on this node, so it "
+				   "cannot fail over");
 	}
 }
 
 static void of_job(const struct keeper *k, struct status *s)
 {
-	ju_set_str(s->values, "role", k->job.kind == JOB_CREATE ? "creating" : k->job.kind == JOB_COPY ? "copying"
-													: "rewinding");
+	ju_set_str(s->values, "role",
+		   k->job.kind == JOB_CREATE ? "creating"
+		   : k->job.kind == JOB_COPY ? "copying"
+					     : "rewinding");
 	buf_puts(&s->text, k->job.kind == JOB_CREATE ? "Preparing the database"
 			   : k->job.kind == JOB_COPY ? "Copying the data of the primary"
 						     : "Rewinding to the history of the primary");
@@ -92,7 +97,8 @@ static void of_replica(struct keeper *k, struct status *s)
 
 	if (close)
 		k->replica.close_ms = k->now_ms;
-	if (close || (!follows && look->ready && k->replica.close_ms && k->now_ms - k->replica.close_ms < READERS_MS))
+	if (close ||
+	    (!follows && look->ready && k->replica.close_ms && k->now_ms - k->replica.close_ms < READERS_MS))
 		ju_set_str(s->values, "serves", "yes");
 	ju_set_str(s->values, "role", follows ? "replica" : look->streaming ? "catching_up" : "waiting");
 	if (look->streaming && k->replica.node) {
@@ -100,13 +106,16 @@ static void of_replica(struct keeper *k, struct status *s)
 		set_number(s->values, "timeline", look->major);
 		set_number(s->values, "lag_bytes", look->lag / BYTES_STEP * BYTES_STEP);
 		buf_printf(&s->text, "Replica of %s%s", k->in->names[k->replica.node],
-			   close ? "" : follows ? "; it lags by more than Max_reader_lag" : "; it is catching up");
+			   close     ? ""
+			   : follows ? "; it lags by more than Max_reader_lag"
+				     : "; it is catching up");
 		s->level = close ? "OK" : "DEGRADED";
 	} else if (k->trouble.code) {
 		buf_printf(&s->text, "No replica: %s", k->trouble.text);
 		s->level = "FAULTED";
 	} else {
-		buf_puts(&s->text, look->ready || !k->in->server ? "Waiting for a primary" : "The server is starting");
+		buf_puts(&s->text,
+			 look->ready || !k->in->server ? "Waiting for a primary" : "The server is starting");
 	}
 }
 
@@ -125,9 +134,11 @@ static bool is_due(struct keeper *k, const struct status *s)
 	}
 	k->told.differs_ms = k->told.differs_ms ?: k->now_ms;
 	if (differs(s->values, k->told.values, "serves") || differs(s->values, k->told.values, "restart") ||
-	    differs(s->values, k->told.values, "configured") || differs(s->values, k->told.values, "complete"))
+	    differs(s->values, k->told.values, "configured") ||
+	    differs(s->values, k->told.values, "complete"))
 		return true;
-	if (new_text || differs(s->values, k->told.values, "timeline") || differs(s->values, k->told.values, "term"))
+	if (new_text || differs(s->values, k->told.values, "timeline") ||
+	    differs(s->values, k->told.values, "term"))
 		return good || k->job.kind != JOB_NONE || k->now_ms - k->told.differs_ms >= SETTLE_MS;
 	return k->now_ms - k->told.at_ms >= (k->job.kind == JOB_COPY ? PROGRESS_MS : NUMBERS_MS);
 }
@@ -159,11 +170,11 @@ void status_publish(struct keeper *k)
 	if (!streq(s.level, "OK") && k->now_ms < k->hurry_until_ms && k->job.kind == JOB_NONE)
 		s.level = "UNKNOWN"; /* a change of the primary is no fault of an instance */
 	if (is_due(k, &s) || (k->told.passing && !streq(s.level, "UNKNOWN"))) {
-		json_t *request = ju_pack("{ss,ss,ss,ss,ss,sO}", "op", "status", "rg", m->rg, "rs", m->rs, "status",
-					  s.level, "msg", s.text.s, "values", values);
+		json_t *request = ju_pack("{ss,ss,ss,ss,ss,sO}", "op", "status", "rg", m->rg, "rs", m->rs,
+					  "status", s.level, "msg", s.text.s, "values", values);
 
-		if (ask_cluster(ASK_CLUSTER("Request"), ju_pack("{so}", "request", request), PUBLISH_MS, NULL, NULL) ==
-		    SCHA_ERR_NOERR) {
+		if (ask_cluster(ASK_CLUSTER("Request"), ju_pack("{so}", "request", request), PUBLISH_MS, NULL,
+				NULL) == SCHA_ERR_NOERR) {
 			free(k->told.text);
 			json_decref(k->told.values);
 			k->told.text = buf_take(&s.text);

@@ -24,11 +24,13 @@ void memory_load(struct instance *in)
 	_cleanup_free_ char *path = xasprintf(MEMORY_DIR "/%s", in->m->rs);
 	_cleanup_json_ json_t *json = json_load_file(path, 0, NULL);
 
-	if (ju_int(json, "version", 0) == MEMORY_VERSION && record_read(fields, 0, json, &in->memory, NULL) == 0)
+	if (ju_int(json, "version", 0) == MEMORY_VERSION &&
+	    record_read(fields, 0, json, &in->memory, NULL) == 0)
 		return;
 	in->memory = (struct memory){ 0 };
 	if (access(path, F_OK) == 0)
-		log_warn("%s is damaged or of a newer release; this node must catch up before it counts", path);
+		log_warn("%s is damaged or of a newer release; this node must catch up before it counts",
+			 path);
 }
 
 int memory_save(struct instance *in, const struct memory *memory, struct err *err)
@@ -68,8 +70,8 @@ int memory_judge(struct instance *in, struct err *err)
 
 	if (r < 0)
 		return r;
-	if (memory.state == DATA_COMPLETE &&
-	    (!streq(facts.identity, memory.identity) || facts.is_backup || facts.progress < memory.progress)) {
+	if (memory.state == DATA_COMPLETE && (!streq(facts.identity, memory.identity) || facts.is_backup ||
+					      facts.progress < memory.progress)) {
 		log_warn("the data in %s are gone, or were replaced by older ones", in->data_dir);
 		r = memory_set_state(in, DATA_BEHIND, err);
 		if (r < 0)

@@ -53,7 +53,8 @@ static int position(struct method *m, struct err *err)
 	_cleanup_free_ char *line = NULL;
 	int r;
 
-	while ((r = control_ask(m->rs, "position", limit_s, &line, err)) == -ECONNREFUSED || r == -ETIMEDOUT) {
+	while ((r = control_ask(m->rs, "position", limit_s, &line, err)) == -ECONNREFUSED ||
+	       r == -ETIMEDOUT) {
 		_cleanup_close_ int lock = control_lock(m->rs, false, NULL);
 
 		if (lock >= 0)
@@ -99,7 +100,8 @@ static int validate(struct method *m, struct err *err)
 		return err_prefix(err, r, "Instances");
 	role = FIND(instances->properties, name, "Role");
 	if (!role || !streq(role->value, m->rs))
-		return err_set(err, -EINVAL, "Instances must name a resource whose property Role is %s", m->rs);
+		return err_set(err, -EINVAL, "Instances must name a resource whose property Role is %s",
+			       m->rs);
 	return 0;
 }
 

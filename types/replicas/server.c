@@ -77,7 +77,8 @@ char *server_last_error(const struct instance *in)
 	for (char *line = strtok_r(tail, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest)) {
 		last = line;
 		if (!find_mark(line, in->db->noise_marks, ARRAY_SIZE(in->db->noise_marks)))
-			marked = find_mark(line, in->db->error_marks, ARRAY_SIZE(in->db->error_marks)) ?: marked;
+			marked = find_mark(line, in->db->error_marks, ARRAY_SIZE(in->db->error_marks))
+					 ?: marked;
 	}
 	return xasprintf("%.200s (%s)", marked ?: last, in->log_path);
 }

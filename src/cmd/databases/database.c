@@ -10,9 +10,9 @@
 #include "cmd/common/client.h"
 #include "cmd/common/print.h"
 
-#define LOOK_MS	    100
-#define TROUBLE_MS  15000 /* an instance that is faulted so long will not mend by itself */
-#define LAST_LOOK_MS 2000 /* before the deadline */
+#define LOOK_MS	     100
+#define TROUBLE_MS   15000 /* an instance that is faulted so long will not mend by itself */
+#define LAST_LOOK_MS 2000  /* before the deadline */
 
 bool database_find(const struct objects *objects, const char *name, struct database *ret)
 {
@@ -36,7 +36,8 @@ int database_read(const struct cmdline *line, const char *verb, struct objects *
 	*objects = (struct objects){ 0 };
 	r = objects_read(line, objects);
 	if (r == EXIT_OK && !database_find(objects, line->operands.v[0], ret))
-		return command_failed(line, EXIT_NO_OBJECT, what, "there is none of this name; see cluster database status");
+		return command_failed(line, EXIT_NO_OBJECT, what,
+				      "there is none of this name; see cluster database status");
 	return r;
 }
 
@@ -49,7 +50,8 @@ const char *instance_value(const struct resource_on_node *on, const char *name)
 
 static bool is_in_service(const struct database *db, const struct resource_on_node *on)
 {
-	return streq(instance_value(on, "role"), streq(on->node, db->primary ?: "") ? "primary" : "replica") &&
+	return streq(instance_value(on, "role"),
+		     streq(on->node, db->primary ?: "") ? "primary" : "replica") &&
 	       strtoll(instance_value(on, "term"), NULL, 10) == db->role->election.term;
 }
 
@@ -61,16 +63,19 @@ static bool has_data(const struct database *db, const struct resource_on_node *o
 static void print_progress(json_t *said, const struct resource_on_node *on)
 {
 	const char *percent = instance_value(on, "copied_percent");
-	_cleanup_free_ char *text = xasprintf("%s%s%s%s", on->message, *percent ? ": " : "", percent, *percent ? " %" : "");
+	_cleanup_free_ char *text =
+		xasprintf("%s%s%s%s", on->message, *percent ? ": " : "", percent, *percent ? " %" : "");
 
-	if (!*on->message || streq(ju_str(said, on->node, ""), text) || streq(instance_value(on, "role"), "primary"))
+	if (!*on->message || streq(ju_str(said, on->node, ""), text) ||
+	    streq(instance_value(on, "role"), "primary"))
 		return;
 	(void)printf("  %s: %s\n", on->node, text);
 	(void)fflush(stdout);
 	ju_set_str(said, on->node, text);
 }
 
-static int await(const struct cmdline *line, const char *node, bool (*is_ready)(const struct database *db, const struct resource_on_node *on))
+static int await(const struct cmdline *line, const char *node,
+		 bool (*is_ready)(const struct database *db, const struct resource_on_node *on))
 {
 	_cleanup_(objects_done) struct objects objects = { 0 };
 	_cleanup_json_ json_t *said = json_object();
@@ -97,8 +102,9 @@ static int await(const struct cmdline *line, const char *node, bool (*is_ready)(
 		if (faulted && monotonic_ms() - good_ms > TROUBLE_MS)
 			return command_failed(line, EXIT_STATE, what, faulted->message);
 		if (client_time_left(line) < LAST_LOOK_MS)
-			return command_failed(line, EXIT_TIMEOUT, what,
-					      "it is not ready yet; the cluster goes on, see cluster database status");
+			return command_failed(
+				line, EXIT_TIMEOUT, what,
+				"it is not ready yet; the cluster goes on, see cluster database status");
 	}
 }
 
@@ -120,28 +126,31 @@ static char *bytes_text(const char *number)
 
 	if (!*number || bytes == 0)
 		return xstrdup(*number ? "0" : "-");
-	return bytes < 1 << 20 ? xasprintf("%.0f KiB", bytes / 1024) : xasprintf("%.1f MiB", bytes / (1 << 20));
+	return bytes < 1 << 20 ? xasprintf("%.0f KiB", bytes / 1024)
+			       : xasprintf("%.1f MiB", bytes / (1 << 20));
 }
 
 static void print_risk(const struct objects *objects, const struct database *db)
 {
-	const struct resource_on_node *on = db->primary ? FIND(db->instances->nodes, node, db->primary) : NULL;
+	const struct resource_on_node *on =
+		db->primary ? FIND(db->instances->nodes, node, db->primary) : NULL;
 	_cleanup_free_ char *loss = bytes_text(on ? instance_value(on, "loss_bytes") : "");
 
 	if (!on)
 		(void)printf("No primary: %s\n", group_status(objects, db->role_config->group)->why);
 	else if (streq(instance_value(on, "protected"), "yes"))
-		(void)printf("If %s failed now, a replica would take over, and %s%s would be lost.\n", on->node,
-			     streq(loss, "0") ? "nothing" : "about ", streq(loss, "0") ? "" : loss);
+		(void)printf("If %s failed now, a replica would take over, and %s%s would be lost.\n",
+			     on->node, streq(loss, "0") ? "nothing" : "about ", streq(loss, "0") ? "" : loss);
 	else
-		(void)printf("If %s failed now, the database would wait for it. Only it has %s of the log.\n", on->node,
-			     streq(loss, "0") || streq(loss, "-") ? "the end" : loss);
+		(void)printf("If %s failed now, the database would wait for it. Only it has %s of the log.\n",
+			     on->node, streq(loss, "0") || streq(loss, "-") ? "the end" : loss);
 }
 
 static void print_database(const struct objects *objects, const struct database *db)
 {
-	static const struct cl_column columns[] = { { "Node", 10 }, { "Role", 13 },   { "Timeline", 10 },
-						    { "Lag", 11 },  { "Status", 6 } };
+	static const struct cl_column columns[] = {
+		{ "Node", 10 }, { "Role", 13 }, { "Timeline", 10 }, { "Lag", 11 }, { "Status", 6 }
+	};
 	_cleanup_free_ char *title = xasprintf("Database %s, durability %s", db->config->name,
 					       resource_prop(db->config, "Durability")->value);
 	struct cl_table table = { columns, ARRAY_SIZE(columns) };
@@ -162,9 +171,9 @@ static void print_database(const struct objects *objects, const struct database 
 
 static json_t *database_json(const struct database *db)
 {
-	return ju_pack("{ss,ss,ss,ss?,sO?,so}", "name", db->config->name, "type", db->config->type, "durability",
-		       resource_prop(db->config, "Durability")->value, "primary", db->primary, "election",
-		       db->role->election.json, "instances", LIST_JSON(db->instances->nodes));
+	return ju_pack("{ss,ss,ss,ss?,sO?,so}", "name", db->config->name, "type", db->config->type,
+		       "durability", resource_prop(db->config, "Durability")->value, "primary", db->primary,
+		       "election", db->role->election.json, "instances", LIST_JSON(db->instances->nodes));
 }
 
 int cluster_database_status(const struct cmdline *line)
@@ -179,7 +188,8 @@ int cluster_database_status(const struct cmdline *line)
 		return r;
 	resources = objects_resources(&objects);
 	FOR_ALL(rs, resources) {
-		if ((line->operands.n && !streq(rs->name, line->operands.v[0])) || !database_find(&objects, rs->name, &db))
+		if ((line->operands.n && !streq(rs->name, line->operands.v[0])) ||
+		    !database_find(&objects, rs->name, &db))
 			continue;
 		ju_push(all, database_json(&db));
 		if (!cmdline_has(line, OPT_JSON))
@@ -188,6 +198,7 @@ int cluster_database_status(const struct cmdline *line)
 	if (cmdline_has(line, OPT_JSON))
 		print_json(all);
 	else if (!json_array_size(all))
-		(void)printf("There is no database. To make one: cluster database create --address HOST NAME\n");
+		(void)printf(
+			"There is no database. To make one: cluster database create --address HOST NAME\n");
 	return EXIT_OK;
 }

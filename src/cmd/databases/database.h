@@ -14,7 +14,8 @@ struct database {
 /* False: there is no database of this name. */
 bool database_find(const struct objects *objects, const char *name, struct database *ret);
 /* Reads the objects anew, and finds the database of the operand. */
-int database_read(const struct cmdline *line, const char *verb, struct objects *objects, struct database *ret);
+int database_read(const struct cmdline *line, const char *verb, struct objects *objects,
+		  struct database *ret);
 const char *instance_value(const struct resource_on_node *on, const char *name); /* "": none */
 /* Prints the progress until each running instance, or that of one node, is the primary or a replica. */
 int database_await_replicas(const struct cmdline *line, const char *node);

@@ -24,7 +24,8 @@ int database_settings(const struct cmdline *line, const char *before, char **ret
 			(void)settings_set(settings, assignment, &err);
 	FOR_ALL(name, line->values['u'])
 		if (!err.code && json_object_del(settings, name) < 0)
-			(void)err_set(&err, -1, "%s is not set; the settings are: %s", name, *before ? before : "none");
+			(void)err_set(&err, -1, "%s is not set; the settings are: %s", name,
+				      *before ? before : "none");
 	if (err.code)
 		return command_failed(line, EXIT_INVALID, "change the settings", err.text);
 	*ret = settings_format(settings);
@@ -43,8 +44,8 @@ static int await_configured(const struct cmdline *line, struct objects *objects)
 	int64_t end_ms = monotonic_ms() + CONFIGURE_MS;
 	bool open = true, restart = false;
 	struct database db;
-	int r = CLIENT_READ(line, "read the database", "GetResource", ju_pack("{ss}", "resource", line->operands.v[0]),
-			    get_resource_reply, &now);
+	int r = CLIENT_READ(line, "read the database", "GetResource",
+			    ju_pack("{ss}", "resource", line->operands.v[0]), get_resource_reply, &now);
 
 	while (r == EXIT_OK && open && monotonic_ms() < end_ms) {
 		(void)poll(NULL, 0, LOOK_MS);
@@ -58,7 +59,8 @@ static int await_configured(const struct cmdline *line, struct objects *objects)
 		}
 	}
 	if (restart)
-		(void)printf("This needs a restart of the servers: cluster database restart %s\n", line->operands.v[0]);
+		(void)printf("This needs a restart of the servers: cluster database restart %s\n",
+			     line->operands.v[0]);
 	return r;
 }
 
@@ -82,7 +84,8 @@ int cluster_database_set(const struct cmdline *line)
 	}
 	strlist_add(&words, db.config->name);
 	code = step_run(line, &words);
-	return code || cmdline_has(line, OPT_ONLY_PRINT) ? EXIT_NUMBER + code : await_configured(line, &objects);
+	return code || cmdline_has(line, OPT_ONLY_PRINT) ? EXIT_NUMBER + code
+							 : await_configured(line, &objects);
 }
 
 /* ---- switch and restart ---- */
@@ -130,7 +133,8 @@ int cluster_database_switch(const struct cmdline *line)
 		return r;
 	node = cmdline_get(line, 'n') ?: best_replica(&objects, &db);
 	if (!node)
-		return command_failed(line, EXIT_STATE, what, "it has no replica now; see cluster database status");
+		return command_failed(line, EXIT_STATE, what,
+				      "it has no replica now; see cluster database status");
 	named = node_find(&objects.status->nodes, node);
 	on = named ? FIND(db.instances->nodes, node, named->name) : NULL;
 	if (on && db.primary && streq(on->node, db.primary))
@@ -164,7 +168,8 @@ int cluster_database_restart(const struct cmdline *line)
 	int r = database_read(line, "restart", &objects, &db);
 
 	if (r == EXIT_OK && !db.primary)
-		return command_failed(line, EXIT_STATE, "restart the database", "it has no primary; see cluster database status");
+		return command_failed(line, EXIT_STATE, "restart the database",
+				      "it has no primary; see cluster database status");
 	r = r ?: restart_replicas(line, &db, true) ?: database_read(line, "restart", &objects, &db);
 	if (r != EXIT_OK || !db.primary)
 		return r;

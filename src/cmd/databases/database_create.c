@@ -30,10 +30,14 @@ static void plan_init(struct plan *p, const struct cmdline *line)
 {
 	const char *name = line->operands.v[0];
 
-	*p = (struct plan){ .line = line, .name = name, .group = xasprintf("%s-rg", name),
+	*p = (struct plan){ .line = line,
+			    .name = name,
+			    .group = xasprintf("%s-rg", name),
 			    .instances_group = xasprintf("%s-instances-rg", name),
-			    .readers_group = xasprintf("%s-readers-rg", name), .role = xasprintf("%s-primary", name),
-			    .address = xasprintf("%s-ip", name), .readers_address = xasprintf("%s-readers-ip", name) };
+			    .readers_group = xasprintf("%s-readers-rg", name),
+			    .role = xasprintf("%s-primary", name),
+			    .address = xasprintf("%s-ip", name),
+			    .readers_address = xasprintf("%s-readers-ip", name) };
 }
 
 static void plan_done(struct plan *p)
@@ -63,9 +67,10 @@ static int choose_nodes(struct plan *p, const struct status_reply *status, const
 			strlist_add(&given, node->name);
 	FOR_ALL(name, given) {
 		const struct node_status *node = node_find(&status->nodes, name);
-		_cleanup_free_ char *why = xasprintf(node ? "%s is not a member now; start it, or leave it out with -n"
-							  : "there is no node %s",
-						     name);
+		_cleanup_free_ char *why =
+			xasprintf(node ? "%s is not a member now; start it, or leave it out with -n"
+				       : "there is no node %s",
+				  name);
 
 		if (!node || !node->member)
 			return command_failed(p->line, node ? EXIT_STATE : EXIT_NO_OBJECT, what, why);
@@ -76,8 +81,10 @@ static int choose_nodes(struct plan *p, const struct status_reply *status, const
 	p->nodes = strlist_join(&nodes, ",");
 	p->node_count = nodes.n;
 	if (nodes.n < 2)
-		return command_failed(p->line, EXIT_INVALID, what, "a replicated database needs two nodes at least");
-	return p->first ? EXIT_OK : command_failed(p->line, EXIT_INVALID, what, "--adopt must name one of its nodes");
+		return command_failed(p->line, EXIT_INVALID, what,
+				      "a replicated database needs two nodes at least");
+	return p->first ? EXIT_OK
+			: command_failed(p->line, EXIT_INVALID, what, "--adopt must name one of its nodes");
 }
 
 static int check_plan(struct plan *p, const struct objects *objects)
@@ -91,7 +98,8 @@ static int check_plan(struct plan *p, const struct objects *objects)
 		if (strieq(engines[i].name, cmdline_get(p->line, 't') ?: engines[0].name))
 			p->engine = &engines[i];
 	if (!p->engine)
-		return command_usage(p->line, "there is no kind of database \"%s\"", cmdline_get(p->line, 't'));
+		return command_usage(p->line, "there is no kind of database \"%s\"",
+				     cmdline_get(p->line, 't'));
 	if (cmdline_has(p->line, OPT_ADOPT) && !cmdline_has(p->line, 'd'))
 		return command_usage(p->line, "--adopt needs --data-dir, the directory of the database");
 	for (size_t i = 0; i < ARRAY_SIZE(groups); i++) {
@@ -131,7 +139,8 @@ static int make_group(struct plan *p, struct strlist *words, const char *name)
 	return code;
 }
 
-static int make_address(const struct plan *p, const char *command, const char *group, char option, const char *name)
+static int make_address(const struct plan *p, const char *command, const char *group, char option,
+			const char *name)
 {
 	struct strlist words = { 0 };
 
@@ -149,7 +158,8 @@ static int make_readers(struct plan *p)
 		return 0;
 	step_words(&words, "clresourcegroup create");
 	return make_group(p, &words, p->readers_group)
-		       ?: make_address(p, "clressharedaddress create", p->readers_group, OPT_READERS, p->readers_address);
+		       ?: make_address(p, "clressharedaddress create", p->readers_group, OPT_READERS,
+				       p->readers_address);
 }
 
 static int make_instances_group(struct plan *p)
@@ -275,15 +285,17 @@ int cluster_database_create(const struct cmdline *line)
 	code = start(&p);
 	if (code)
 		(void)fprintf(stderr,
-			      "The database is configured, but it has no primary.  See: cluster database status %s.  Fix "
-			      "the problem, then run: clresourcegroup online -eM %s; or: cluster database remove %s.\n",
+			      "The database is configured, but it has no primary.  See: cluster database "
+			      "status %s.  Fix "
+			      "the problem, then run: clresourcegroup online -eM %s; or: cluster database "
+			      "remove %s.\n",
 			      p.name, p.group, p.name);
 	if (code || cmdline_has(line, OPT_ONLY_PRINT))
 		return EXIT_NUMBER + code;
 	r = database_await_replicas(line, NULL);
 	if (r == EXIT_OK)
-		(void)printf("Database %s is ready at %s; its primary is %s.\n", p.name, cmdline_get(line, OPT_ADDRESS),
-			     p.first);
+		(void)printf("Database %s is ready at %s; its primary is %s.\n", p.name,
+			     cmdline_get(line, OPT_ADDRESS), p.first);
 	return r;
 }
 
@@ -302,7 +314,8 @@ int cluster_database_remove(const struct cmdline *line)
 	if (code == 0 && *resource_config(&objects, p.readers_address)->name)
 		code = step_on(line, "clresourcegroup delete -F", p.readers_group);
 	if (code == 0 && !cmdline_has(line, OPT_ONLY_PRINT))
-		(void)printf("The data stay in %s on each node%s%s.\n", resource_prop(db.config, "Data_dir")->value,
+		(void)printf("The data stay in %s on each node%s%s.\n",
+			     resource_prop(db.config, "Data_dir")->value,
 			     db.primary ? "; the last primary was " : "", db.primary ?: "");
 	return EXIT_NUMBER + code;
 }

@@ -82,7 +82,9 @@ void election_tell_missing(const struct rgm_rs *rs, struct buf *text)
 		if (election_is_safe(rs, &record, id))
 			buf_printf(text, "%s%s has all commits, but: %s", text->len ? "; " : "",
 				   rgm_node_name(rg->rgm, id),
-				   rg_why_not(rg->rgm, rg, id, why) ? why : rs_enabled(rs, id) ? "the group does not move by itself" : "the resource is disabled there");
+				   rg_why_not(rg->rgm, rg, id, why) ? why
+				   : rs_enabled(rs, id)		    ? "the group does not move by itself"
+								    : "the resource is disabled there");
 	if (!text->len && !election_nodes(rg, ANSWER_GIVEN))
 		buf_puts(text, "no node has reported a position");
 	else if (!text->len)

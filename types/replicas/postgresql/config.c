@@ -1,5 +1,5 @@
-/* The configuration that the server reads is in run_dir, and includes that of the data directory.  So a backup
- * has nothing of the cluster in it. */
+/* The configuration that the server reads is in run_dir, and includes that of the data directory.  So a
+ * backup has nothing of the cluster in it. */
 #include <errno.h>
 #include <signal.h>
 
@@ -12,7 +12,8 @@
 
 /* The keeper sets these; so does pg_add_fixed_settings(). */
 static const char *const own_names[] = { "primary_conninfo", "primary_slot_name", "synchronous_standby_names",
-					 "include", "include_dir", "include_if_exists", "hot_standby" };
+					 "include",	     "include_dir",	  "include_if_exists",
+					 "hot_standby" };
 static const char *const fixed[][2] = {
 	{ "listen_addresses", "*" },
 	{ "fsync", "on" },
@@ -57,14 +58,17 @@ char *pg_program(const struct instance *in, const char *name)
 {
 	const char *dir = method_str(in->m, "Bin_dir", "");
 
-	return *dir ? xasprintf("%s/%s", dir, name) : xasprintf(DEBIAN_DIR "/%ld/bin/%s", debian_version(in), name);
+	return *dir ? xasprintf("%s/%s", dir, name)
+		    : xasprintf(DEBIAN_DIR "/%ld/bin/%s", debian_version(in), name);
 }
 
-char *pg_conninfo(const struct instance *in, uint32_t node, const char *password_file, const char *application)
+char *pg_conninfo(const struct instance *in, uint32_t node, const char *password_file,
+		  const char *application)
 {
 	_cleanup_free_ char *host = instance_host(in, node);
 
-	return xasprintf("host=%s port=%d user=" REPLICATION_USER " dbname=postgres passfile=%s/%s gssencmode=disable "
+	return xasprintf("host=%s port=%d user=" REPLICATION_USER
+			 " dbname=postgres passfile=%s/%s gssencmode=disable "
 			 "connect_timeout=5 application_name=%s%s",
 			 host, in->port, in->run_dir, password_file, in->names[in->self], application);
 }
@@ -106,12 +110,14 @@ static int check_setting(const char *name, const char *value, struct err *err)
 	if (is_own)
 		return err_set(err, -EINVAL, "the cluster sets %s itself; leave it out", name);
 	if (streq(name, "synchronous_commit") && !IS_ONE_OF(value, durable))
-		return err_set(err, -EINVAL,
-			       "synchronous_commit must be on or remote_apply; to commit without a replica, set "
-			       "Durability=ASYNC");
+		return err_set(
+			err, -EINVAL,
+			"synchronous_commit must be on or remote_apply; to commit without a replica, set "
+			"Durability=ASYNC");
 	if ((streq(name, "wal_level") && strieq(value, "minimal")) ||
 	    (streq(name, "max_wal_senders") && strtol(value, NULL, 10) < 4))
-		return err_set(err, -EINVAL, "replication does not work with %s=%s; choose a higher value", name, value);
+		return err_set(err, -EINVAL, "replication does not work with %s=%s; choose a higher value",
+			       name, value);
 	if (streq(name, "unix_socket_directories") && *value != '/')
 		return err_set(err, -EINVAL, "the cluster needs a socket: begin %s with a directory", name);
 	return 0;

@@ -7,7 +7,8 @@ int main(int argc, char **argv)
 {
 	static const struct database postgresql = {
 		.error_marks = { "PANIC:", "FATAL:", "error:" },
-		.noise_marks = { "FATAL:  the database system is ", "FATAL:  could not connect to the primary" },
+		.noise_marks = { "FATAL:  the database system is ",
+				 "FATAL:  could not connect to the primary" },
 		.validate = pg_validate,
 		.inspect = pg_inspect,
 		.begin_job = pg_begin_job,

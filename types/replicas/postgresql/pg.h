@@ -47,7 +47,8 @@ char *pg_pid_file_line(const struct instance *in, int number); /* "": none; call
 /* ---- config.c: the files in run_dir ---- */
 
 char *pg_program(const struct instance *in, const char *name); /* its path; caller frees */
-char *pg_conninfo(const struct instance *in, uint32_t node, const char *password_file, const char *application);
+char *pg_conninfo(const struct instance *in, uint32_t node, const char *password_file,
+		  const char *application);
 char *pg_standby_names(const struct instance *in, nodeset set);
 int pg_write_password(const struct instance *in, const char *file, uint32_t node, struct err *err);
 int pg_add_settings(const struct instance *in, struct buf *text, struct err *err); /* as lines of a file */
@@ -63,7 +64,8 @@ void pg_stop(struct instance *in, int64_t waited_ms);
 void pg_ended(struct instance *in);
 int pg_configure(struct instance *in, struct err *err);
 pid_t pg_find_process(const struct instance *in, const char *title); /* a child of the server; 0: none */
-int pg_put_file(const struct instance *in, const char *name, const char *text, struct err *err); /* in data_dir */
+int pg_put_file(const struct instance *in, const char *name, const char *text,
+		struct err *err); /* in data_dir */
 
 /* ---- replica.c ---- */
 
@@ -78,8 +80,8 @@ int pg_look_upstream(struct instance *in, struct upstream *ret, struct err *err)
 
 /* ---- primary.c ---- */
 
-int pg_promote(struct instance *in, const struct log_position *from, uint64_t major, nodeset set, int64_t end_ms,
-	       struct err *err);
+int pg_promote(struct instance *in, const struct log_position *from, uint64_t major, nodeset set,
+	       int64_t end_ms, struct err *err);
 int pg_wait_for(struct instance *in, nodeset set, struct err *err);
 int pg_waits_for(struct instance *in, nodeset set, struct err *err);
 int pg_look_at_replicas(struct instance *in, struct replicas *ret, struct err *err);

@@ -12,8 +12,8 @@
 
 /* ---- promotion ---- */
 
-/* The server takes the first number for which it finds no history.  A lower one may be in use on a node that was
- * promoted and lost before anybody heard of it. */
+/* The server takes the first number for which it finds no history.  A lower one may be in use on a node that
+ * was promoted and lost before anybody heard of it. */
 static int reserve_timelines(const struct instance *in, uint32_t from, uint32_t wanted, struct err *err)
 {
 	AS_USER(in);
@@ -36,7 +36,8 @@ static bool is_promoted(struct instance *in)
 	return pg_ask(in, "select pg_is_in_recovery()", &row, NULL) == 0 && *PQgetvalue(row, 0, 0) == 'f';
 }
 
-/* Before that, the server would take a reserved timeline for its own, or give up looking for its checkpoint. */
+/* Before that, the server would take a reserved timeline for its own, or give up looking for its checkpoint.
+ */
 static bool reads_its_log(struct instance *in)
 {
 	return pg.own || pg_find_process(in, "startup recovering");
@@ -69,7 +70,8 @@ static int check_promotion(const struct instance *in, const struct log_position 
 	if (wal_newest_timeline(in->data_dir) != timeline || !end)
 		return err_set(err, -EIO, "the server has not begun timeline %u", timeline);
 	if (end < from->minor)
-		return err_set(err, -ENODATA, "the server has replayed its log only to " LSN_FORMAT ", not to " LSN_FORMAT,
+		return err_set(err, -ENODATA,
+			       "the server has replayed its log only to " LSN_FORMAT ", not to " LSN_FORMAT,
 			       LSN(end), LSN(from->minor));
 	return 0;
 }
@@ -82,8 +84,8 @@ static int start_cold(struct instance *in, int64_t end_ms, struct err *err)
 	return server_start(in, false, err);
 }
 
-static int promote_server(struct instance *in, const struct log_position *from, uint32_t timeline, nodeset set,
-			  int64_t end_ms, struct err *err)
+static int promote_server(struct instance *in, const struct log_position *from, uint32_t timeline,
+			  nodeset set, int64_t end_ms, struct err *err)
 {
 	int r;
 
@@ -97,8 +99,8 @@ static int promote_server(struct instance *in, const struct log_position *from, 
 	return await(in, is_promoted, end_ms, err);
 }
 
-int pg_promote(struct instance *in, const struct log_position *from, uint64_t major, nodeset set, int64_t end_ms,
-	       struct err *err)
+int pg_promote(struct instance *in, const struct log_position *from, uint64_t major, nodeset set,
+	       int64_t end_ms, struct err *err)
 {
 	int r = pg.raised ? -ECHILD : promote_server(in, from, (uint32_t)major, set, end_ms, err);
 	_cleanup_free_ char *begun = NULL;
@@ -109,7 +111,8 @@ int pg_promote(struct instance *in, const struct log_position *from, uint64_t ma
 		begun = r == -ECHILD ? history_read(in->data_dir, (uint32_t)major) : NULL;
 	}
 	if (r == -ECHILD && !begun)
-		r = start_cold(in, end_ms, err) ?: promote_server(in, from, (uint32_t)major, set, end_ms, err);
+		r = start_cold(in, end_ms, err)
+			    ?: promote_server(in, from, (uint32_t)major, set, end_ms, err);
 	r = r ?: check_promotion(in, from, (uint32_t)major, err);
 	pg.set_up_ms = monotonic_ms() + SET_UP_AFTER_MS;
 	return r;
@@ -121,13 +124,15 @@ static int set_up_user(struct instance *in, struct err *err)
 {
 	static const char grants[] =
 		"grant execute on function pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean),"
-		" pg_read_binary_file(text), pg_read_binary_file(text, bigint, bigint, boolean), pg_ls_waldir(),"
+		" pg_read_binary_file(text), pg_read_binary_file(text, bigint, bigint, boolean), "
+		"pg_ls_waldir(),"
 		" pg_control_system(), pg_control_checkpoint() to " REPLICATION_USER ";"
 		"grant connect on database postgres to " REPLICATION_USER;
 	_cleanup_rows_ PGresult *row = NULL;
 	_cleanup_free_ char *sql = NULL;
 	int r = pg_ask(in, "select from pg_roles where rolname = '" REPLICATION_USER "'", &row, err);
-	char *verifier = r < 0 ? NULL : PQencryptPasswordConn(pg.own, in->secret, REPLICATION_USER, "scram-sha-256");
+	char *verifier =
+		r < 0 ? NULL : PQencryptPasswordConn(pg.own, in->secret, REPLICATION_USER, "scram-sha-256");
 
 	if (!verifier)
 		return r ?: err_set(err, -EIO, "cannot encrypt the password for replication");
@@ -158,8 +163,8 @@ static int run_checkpoints(struct instance *in, struct err *err)
 
 /* ---- the replicas that commits wait for ---- */
 
-/* Whether commits wait at all is set by the checkpointer, which reads its settings between two checkpoints.  The
- * one that runs may have begun just before the signal. */
+/* Whether commits wait at all is set by the checkpointer, which reads its settings between two checkpoints.
+ * The one that runs may have begun just before the signal. */
 int pg_wait_for(struct instance *in, nodeset set, struct err *err)
 {
 	bool begins = set && !pg.waited;
@@ -219,11 +224,11 @@ static void set_up(struct instance *in)
 
 int pg_look_at_replicas(struct instance *in, struct replicas *ret, struct err *err)
 {
-	static const char sql[] =
-		"select substr(pg_walfile_name(pg_current_wal_flush_lsn()), 1, 8), pg_current_wal_flush_lsn(),"
-		" current_setting('synchronous_standby_names'), application_name, flush_lsn"
-		" from (select) as server left join pg_stat_replication"
-		" on state = 'streaming' and usename = '" REPLICATION_USER "'";
+	static const char sql[] = "select substr(pg_walfile_name(pg_current_wal_flush_lsn()), 1, 8), "
+				  "pg_current_wal_flush_lsn(),"
+				  " current_setting('synchronous_standby_names'), application_name, flush_lsn"
+				  " from (select) as server left join pg_stat_replication"
+				  " on state = 'streaming' and usename = '" REPLICATION_USER "'";
 	_cleanup_free_ char *names = pg_standby_names(in, pg.waited);
 	_cleanup_rows_ PGresult *rows = NULL;
 	int r = pg_ask(in, sql, &rows, err);

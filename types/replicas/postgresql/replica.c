@@ -35,7 +35,8 @@ int pg_disconnect(struct instance *in, struct err *err)
 static void set_position(struct log_position *position, uint64_t timeline, uint64_t lsn)
 {
 	*position = (struct log_position){ .major = timeline, .minor = lsn };
-	text_printf(position->text, sizeof position->text, LSN_FORMAT " on timeline %" PRIu64, LSN(lsn), timeline);
+	text_printf(position->text, sizeof position->text, LSN_FORMAT " on timeline %" PRIu64, LSN(lsn),
+		    timeline);
 }
 
 /* What a server has replayed need not be read. */
@@ -69,8 +70,8 @@ static char *segment_of(const struct instance *in, uint64_t lsn)
 
 static int read_history(struct instance *in, uint64_t timeline, PGresult **ret, struct err *err)
 {
-	_cleanup_free_ char *sql =
-		xasprintf("select encode(pg_read_binary_file('pg_wal/%08X.history'), 'escape')", (unsigned)timeline);
+	_cleanup_free_ char *sql = xasprintf(
+		"select encode(pg_read_binary_file('pg_wal/%08X.history'), 'escape')", (unsigned)timeline);
 
 	return pg_query(in, &pg.remote, sql, PG_ANSWER_MS, ret, err);
 }
@@ -90,8 +91,9 @@ static int find_fit(struct instance *in, const char *oldest, bool checkpointed, 
 	r = r ?: read_history(in, c->primary.major, &history, err);
 	if (r < 0)
 		return r;
-	c->fork = c->own.major == c->primary.major ? c->primary.minor
-						   : history_end_of(PQgetvalue(history, 0, 0), (uint32_t)c->own.major);
+	c->fork = c->own.major == c->primary.major
+			  ? c->primary.minor
+			  : history_end_of(PQgetvalue(history, 0, 0), (uint32_t)c->own.major);
 	needed = segment_of(in, c->own.minor);
 	if (c->own.minor <= c->fork)
 		c->fit = strcmp(needed, oldest) < 0 ? FIT_TOO_OLD : FIT_FOLLOWS;
@@ -102,12 +104,13 @@ static int find_fit(struct instance *in, const char *oldest, bool checkpointed, 
 	return 0;
 }
 
-/* The server would notice a diverged log by itself, but only after it had reported its position to the primary,
- * which may take that for an acknowledgement. */
+/* The server would notice a diverged log by itself, but only after it had reported its position to the
+ * primary, which may take that for an acknowledgement. */
 int pg_compare(struct instance *in, uint32_t primary, bool own, struct comparison *ret, struct err *err)
 {
 	static const char sql[] =
-		"select substr(pg_walfile_name(pg_current_wal_flush_lsn()), 1, 8), pg_current_wal_flush_lsn(),"
+		"select substr(pg_walfile_name(pg_current_wal_flush_lsn()), 1, 8), "
+		"pg_current_wal_flush_lsn(),"
 		" (select system_identifier from pg_control_system()),"
 		" (select timeline_id from pg_control_checkpoint()),"
 		" (select min(substr(name, 9) collate \"C\") from pg_ls_waldir() where length(name) = 24)"
@@ -120,12 +123,14 @@ int pg_compare(struct instance *in, uint32_t primary, bool own, struct compariso
 	if (!PQntuples(row))
 		return err_set(err, -EAGAIN, "%s is not the primary yet", in->names[primary]);
 	*ret = (struct comparison){ .fit = FIT_FOLLOWS };
-	set_position(&ret->primary, strtoull(PQgetvalue(row, 0, 0), NULL, 16), lsn_parse(PQgetvalue(row, 0, 1)));
+	set_position(&ret->primary, strtoull(PQgetvalue(row, 0, 0), NULL, 16),
+		     lsn_parse(PQgetvalue(row, 0, 1)));
 	text_printf(ret->identity, sizeof ret->identity, "%llu", strtoull(PQgetvalue(row, 0, 2), NULL, 10));
 	if (own && !streq(ret->identity, in->memory.identity))
-		return err_set(err, -EEXIST, "%s has another database than the primary; move it away", in->data_dir);
-	return own ? find_fit(in, PQgetvalue(row, 0, 4), strtoull(PQgetvalue(row, 0, 3), NULL, 10) == ret->primary.major,
-			      ret, err)
+		return err_set(err, -EEXIST, "%s has another database than the primary; move it away",
+			       in->data_dir);
+	return own ? find_fit(in, PQgetvalue(row, 0, 4),
+			      strtoull(PQgetvalue(row, 0, 3), NULL, 10) == ret->primary.major, ret, err)
 		   : 0;
 }
 
@@ -140,8 +145,9 @@ int pg_follow(struct instance *in, uint32_t primary, struct err *err)
 
 int pg_look_upstream(struct instance *in, struct upstream *ret, struct err *err)
 {
-	static const char sql[] = "select received_tli, flushed_lsn, greatest(latest_end_lsn, flushed_lsn),"
-				  " pg_last_wal_replay_lsn() from pg_stat_wal_receiver where status = 'streaming'";
+	static const char sql[] =
+		"select received_tli, flushed_lsn, greatest(latest_end_lsn, flushed_lsn),"
+		" pg_last_wal_replay_lsn() from pg_stat_wal_receiver where status = 'streaming'";
 	_cleanup_rows_ PGresult *row = NULL;
 	uint64_t sent, replayed;
 	int r = pg_ask(in, sql, &row, err);
@@ -190,7 +196,8 @@ pid_t pg_begin_job(struct instance *in, enum job job, uint32_t primary, const st
 	static const char *const actions[] = {
 		[JOB_CREATE] = "create", [JOB_KEEP] = "keep", [JOB_REWIND] = "rewind", [JOB_COPY] = "copy"
 	};
-	_cleanup_free_ char *script = xasprintf("%s/postgresql_data", in->m->bin_dir), *bin = pg_program(in, "");
+	_cleanup_free_ char *script = xasprintf("%s/postgresql_data", in->m->bin_dir),
+			    *bin = pg_program(in, "");
 	_cleanup_free_ char *kept = xasprintf("%s.diverged", in->data_dir);
 	_cleanup_(strlist_done) struct strlist argv = { 0 };
 	int r = make_dir(in, job == JOB_KEEP ? kept : in->data_dir, err);
@@ -200,14 +207,17 @@ pid_t pg_begin_job(struct instance *in, enum job job, uint32_t primary, const st
 	strlist_add(&argv, bin);
 	strlist_add(&argv, in->data_dir);
 	if (job == JOB_KEEP) {
-		uint64_t from = with->fork && with->fork <= with->own.minor ? with->fork : read_control(in).redo;
+		uint64_t from =
+			with->fork && with->fork <= with->own.minor ? with->fork : read_control(in).redo;
 
 		strlist_take(&argv, segment_of(in, from));
 		strlist_take(&argv, segment_of(in, with->own.minor));
-		strlist_take(&argv, xasprintf("--timeline=%" PRIu64 " --start=" LSN_FORMAT " --end=" LSN_FORMAT,
-					      with->own.major, LSN(from), LSN(with->own.minor)));
+		strlist_take(&argv,
+			     xasprintf("--timeline=%" PRIu64 " --start=" LSN_FORMAT " --end=" LSN_FORMAT,
+				       with->own.major, LSN(from), LSN(with->own.minor)));
 	} else if (job == JOB_REWIND && read_control(in).timeline != with->own.major) {
-		return err_set(err, -ENOTSUP, "pg_rewind would miss the last timeline, which has no checkpoint");
+		return err_set(err, -ENOTSUP,
+			       "pg_rewind would miss the last timeline, which has no checkpoint");
 	} else if (job != JOB_CREATE) {
 		strlist_take(&argv, pg_conninfo(in, primary, PG_JOB_PASSWORD, ":copy"));
 		r = r ?: pg_write_password(in, PG_JOB_PASSWORD, primary, err);
@@ -217,14 +227,15 @@ pid_t pg_begin_job(struct instance *in, enum job job, uint32_t primary, const st
 
 int pg_copied_percent(struct instance *in, uint32_t primary)
 {
-	_cleanup_free_ char *sql = xasprintf("select 100 * backup_streamed / backup_total"
-					     " from pg_stat_progress_basebackup join pg_stat_activity using (pid)"
-					     " where backup_total > 0 and application_name = '%s:copy'",
-					     in->names[in->self]);
+	_cleanup_free_ char *sql =
+		xasprintf("select 100 * backup_streamed / backup_total"
+			  " from pg_stat_progress_basebackup join pg_stat_activity using (pid)"
+			  " where backup_total > 0 and application_name = '%s:copy'",
+			  in->names[in->self]);
 	_cleanup_rows_ PGresult *row = NULL;
 
-	if (pg_connect_remote(in, primary, NULL) < 0 || pg_query(in, &pg.remote, sql, PG_ANSWER_MS, &row, NULL) < 0 ||
-	    !PQntuples(row))
+	if (pg_connect_remote(in, primary, NULL) < 0 ||
+	    pg_query(in, &pg.remote, sql, PG_ANSWER_MS, &row, NULL) < 0 || !PQntuples(row))
 		return -1;
 	return (int)strtol(PQgetvalue(row, 0, 0), NULL, 10);
 }

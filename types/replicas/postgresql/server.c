@@ -9,11 +9,13 @@
 #include "base/scan.h"
 #include "replicas/postgresql/pg.h"
 
-#define SOCKET_DIR	"/run/postgresql"
-#define LINGER_MS	2000 /* after its last checkpoint, the server may wait so long for its archive and replicas */
-#define AUTO_CONF_MAX	(1 << 20)
+#define SOCKET_DIR "/run/postgresql"
+#define LINGER_MS \
+	2000 /* after its last checkpoint, the server may wait so long for its archive and replicas */
+#define AUTO_CONF_MAX (1 << 20)
 
-static const char *const role_settings[] = { "primary_conninfo", "primary_slot_name", "synchronous_standby_names" };
+static const char *const role_settings[] = { "primary_conninfo", "primary_slot_name",
+					     "synchronous_standby_names" };
 
 static bool has_file(const struct instance *in, const char *name)
 {
@@ -82,7 +84,8 @@ static int clean_auto_conf(const struct instance *in, struct err *err)
 		bool is_ours = false;
 
 		for (size_t i = 0; i < ARRAY_SIZE(role_settings); i++)
-			is_ours |= strncasecmp(line + strspn(line, " \t"), role_settings[i], strlen(role_settings[i])) == 0;
+			is_ours |= strncasecmp(line + strspn(line, " \t"), role_settings[i],
+					       strlen(role_settings[i])) == 0;
 		changed |= is_ours;
 		if (!is_ours && *line)
 			buf_printf(&kept, "%s\n", line);
@@ -101,7 +104,8 @@ static int remove_old_lock(const struct instance *in, struct err *err)
 	cwd = xasprintf("/proc/%ld/cwd", strtol(pid, NULL, 10));
 	if (stat(cwd, &theirs) == 0 && stat(in->data_dir, &ours) == 0 && theirs.st_dev == ours.st_dev &&
 	    theirs.st_ino == ours.st_ino)
-		return err_set(err, -EBUSY, "a server that the cluster has not started uses %s (process %ld); stop it",
+		return err_set(err, -EBUSY,
+			       "a server that the cluster has not started uses %s (process %ld); stop it",
 			       in->data_dir, strtol(pid, NULL, 10));
 	if (*pid) {
 		AS_USER(in);
@@ -136,7 +140,9 @@ static void raise_limits(const struct instance *in, struct strlist *argv)
 		long needed = number_after(control, limits[i][1]);
 		_cleanup_free_ char *value = NULL;
 
-		if (instance_run(in, (const char *const[]){ argv->v[0], "-C", limits[i][0], "-D", in->data_dir, file, NULL },
+		if (instance_run(in,
+				 (const char *const[]){ argv->v[0], "-C", limits[i][0], "-D", in->data_dir,
+							file, NULL },
 				 &value, NULL) != 0 ||
 		    strtol(value, NULL, 10) >= needed)
 			continue;
@@ -203,20 +209,22 @@ void pg_ended(struct instance *in)
 
 static bool program_is_replaced(const struct instance *in)
 {
-	_cleanup_free_ char *running = xasprintf("/proc/%d/exe", in->server), *wanted = pg_program(in, "postgres");
+	_cleanup_free_ char *running = xasprintf("/proc/%d/exe", in->server),
+			    *wanted = pg_program(in, "postgres");
 	struct stat a, b;
 
 	return stat(running, &a) == 0 && stat(wanted, &b) == 0 && a.st_ino != b.st_ino;
 }
 
-/* The server reloads in its own time, but a new session has the result.  A wrong line in a file makes it ignore
- * all changes, also those of the keeper. */
+/* The server reloads in its own time, but a new session has the result.  A wrong line in a file makes it
+ * ignore all changes, also those of the keeper. */
 int pg_configure(struct instance *in, struct err *err)
 {
-	static const char sql[] = "select exists (select from pg_settings where pending_restart),"
-				  " (select format('%s, line %s: %s', sourcefile, sourceline, error) from pg_file_settings"
-				  "  where error is not null and (name is null or name not in"
-				  "   (select name from pg_settings)) limit 1)";
+	static const char sql[] =
+		"select exists (select from pg_settings where pending_restart),"
+		" (select format('%s, line %s: %s', sourcefile, sourceline, error) from pg_file_settings"
+		"  where error is not null and (name is null or name not in"
+		"   (select name from pg_settings)) limit 1)";
 	_cleanup_rows_ PGresult *row = NULL;
 	int cleaned = clean_auto_conf(in, err), r = cleaned < 0 ? cleaned : pg_write_files(in, err);
 

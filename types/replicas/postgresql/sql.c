@@ -7,9 +7,9 @@
 #include "replicas/postgresql/pg.h"
 
 /* The keeper's own commits must not wait for a replica, and its statements may have a password. */
-#define OWN_OPTIONS                                                                                     \
-	"-c synchronous_commit=local -c log_statement=none -c log_min_error_statement=panic "           \
-	"-c log_min_duration_statement=-1 -c statement_timeout=0 -c search_path=pg_catalog "            \
+#define OWN_OPTIONS                                                                           \
+	"-c synchronous_commit=local -c log_statement=none -c log_min_error_statement=panic " \
+	"-c log_min_duration_statement=-1 -c statement_timeout=0 -c search_path=pg_catalog "  \
 	"-c default_transaction_read_only=off -c default_transaction_isolation=read\\ committed"
 #define REMOTE_OPTIONS "-c search_path=pg_catalog"
 
@@ -40,14 +40,12 @@ static int await(const struct instance *in, const PGconn *conn, short events, in
 	return fds[0].revents ? 0 : -EINTR;
 }
 
-static void ignore_notice(void *ctx, const char *message)
-{
-}
+static void ignore_notice(void *ctx, const char *message) {}
 
 static int finish_connecting(const struct instance *in, PGconn **conn, struct err *err)
 {
-	PostgresPollingStatusType state = PQstatus(*conn) == CONNECTION_BAD ? PGRES_POLLING_FAILED
-									    : PGRES_POLLING_WRITING;
+	PostgresPollingStatusType state =
+		PQstatus(*conn) == CONNECTION_BAD ? PGRES_POLLING_FAILED : PGRES_POLLING_WRITING;
 	int64_t end_ms = monotonic_ms() + PG_ANSWER_MS;
 
 	(void)PQsetNoticeProcessor(*conn, ignore_notice, NULL);
@@ -70,7 +68,8 @@ char *pg_pid_file_line(const struct instance *in, int number)
 	size_t len;
 	AS_USER(in);
 
-	if (!in->server || file_read(path, 8192, &text, &len, NULL) < 0 || strtol(text, NULL, 10) != in->server)
+	if (!in->server || file_read(path, 8192, &text, &len, NULL) < 0 ||
+	    strtol(text, NULL, 10) != in->server)
 		return xstrdup("");
 	for (line = text; --number && *line; line += *line == '\n')
 		line += strcspn(line, "\n");
@@ -80,8 +79,8 @@ char *pg_pid_file_line(const struct instance *in, int number)
 /* The server asks the kernel who has connected, so the keeper needs no password. */
 int pg_connect_own(struct instance *in, PGconn **conn, struct err *err)
 {
-	static const char *const keys[] = { "host",    "port",		   "user", "dbname",
-					    "options", "application_name", NULL };
+	static const char *const keys[] = { "host", "port", "user", "dbname", "options", "application_name",
+					    NULL };
 	_cleanup_free_ char *status = *conn ? NULL : pg_pid_file_line(in, PID_FILE_STATUS);
 	_cleanup_free_ char *dir = NULL, *port = NULL;
 
@@ -95,15 +94,17 @@ int pg_connect_own(struct instance *in, PGconn **conn, struct err *err)
 		AS_USER(in);
 
 		*conn = PQconnectStartParams(
-			keys, (const char *const[]){ dir, port, in->user, "postgres", OWN_OPTIONS, "parhelion" }, 0);
+			keys,
+			(const char *const[]){ dir, port, in->user, "postgres", OWN_OPTIONS, "parhelion" },
+			0);
 	}
 	return finish_connecting(in, conn, err);
 }
 
 int pg_connect_remote(struct instance *in, uint32_t node, struct err *err)
 {
-	static const char *const keys[] = { "host", "port", "user", "password", "dbname", "options", "gssencmode",
-					    NULL };
+	static const char *const keys[] = { "host",   "port",	 "user",       "password",
+					    "dbname", "options", "gssencmode", NULL };
 	_cleanup_free_ char *host = instance_host(in, node), *port = xasprintf("%d", in->port);
 	int r;
 
@@ -112,8 +113,8 @@ int pg_connect_remote(struct instance *in, uint32_t node, struct err *err)
 	pg_close(&pg.remote);
 	pg.remote_node = node;
 	pg.remote = PQconnectStartParams(keys,
-					 (const char *const[]){ host, port, REPLICATION_USER, in->secret, "postgres",
-								REMOTE_OPTIONS, "disable" },
+					 (const char *const[]){ host, port, REPLICATION_USER, in->secret,
+								"postgres", REMOTE_OPTIONS, "disable" },
 					 0);
 	r = finish_connecting(in, &pg.remote, err);
 	return r < 0 ? err_prefix(err, r, "cannot reach the primary %s", in->names[node]) : 0;

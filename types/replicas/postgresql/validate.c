@@ -12,7 +12,8 @@
 
 static int check_programs(const struct instance *in, struct err *err)
 {
-	static const char *const names[] = { "postgres", "initdb", "pg_basebackup", "pg_rewind", "pg_controldata" };
+	static const char *const names[] = { "postgres", "initdb", "pg_basebackup", "pg_rewind",
+					     "pg_controldata" };
 	_cleanup_free_ char *server = pg_program(in, "postgres"), *output = NULL;
 	long version;
 
@@ -20,14 +21,15 @@ static int check_programs(const struct instance *in, struct err *err)
 		_cleanup_free_ char *path = pg_program(in, names[i]);
 
 		if (access(path, X_OK) < 0)
-			return err_set(err, -ENOENT, "this node has no %s; install PostgreSQL, or set Bin_dir", path);
+			return err_set(err, -ENOENT,
+				       "this node has no %s; install PostgreSQL, or set Bin_dir", path);
 	}
 	if (instance_run(in, (const char *const[]){ server, "--version", NULL }, &output, err) != 0)
 		return err_set(err, -EIO, "%s does not run: %s", server, output ?: "");
 	version = strtol(output + strcspn(output, "0123456789"), NULL, 10);
 	if (version < OLDEST_VERSION)
-		return err_set(err, -ENOTSUP, "PostgreSQL %ld is too old; install version %d or later", version,
-			       OLDEST_VERSION);
+		return err_set(err, -ENOTSUP, "PostgreSQL %ld is too old; install version %d or later",
+			       version, OLDEST_VERSION);
 	(void)printf("same: PostgreSQL has the version %ld\ncompare: the server is %s\n", version, output);
 	return 0;
 }
@@ -50,7 +52,8 @@ static int check_settings(const struct instance *in, struct err *err)
 	file = xasprintf("--config_file=%s", path);
 	r = file_write_fd(fd, text.s, text.len) < 0 || fchown(fd, in->uid, in->gid) < 0
 		    ? err_set(err, -EIO, "cannot write %s: %s", path, strerror(errno))
-		    : instance_run(in, (const char *const[]){ server, "-C", "port", "-D", "/", file, NULL }, &output, err);
+		    : instance_run(in, (const char *const[]){ server, "-C", "port", "-D", "/", file, NULL },
+				   &output, err);
 	(void)unlink(path);
 	if (r <= 0)
 		return r;
@@ -58,7 +61,8 @@ static int check_settings(const struct instance *in, struct err *err)
 	for (const char *line = output; (line = strstr(line, "LOG:  ")); line++)
 		said = line + strlen("LOG:  ");
 	return err_set(err, -EINVAL, "PostgreSQL refuses a setting: %.*s",
-		       (int)MIN(strcspn(said, "\n"), (size_t)((strstr(said, " in file ") ?: said + strlen(said)) - said)),
+		       (int)MIN(strcspn(said, "\n"),
+				(size_t)((strstr(said, " in file ") ?: said + strlen(said)) - said)),
 		       said);
 }
 
@@ -70,8 +74,9 @@ static bool is_network(const char *text)
 	struct in6_addr unused;
 	int bits;
 
-	return IS_ONE_OF(text, words) || (strchr(text, '/') && inet_pton(six ? AF_INET6 : AF_INET, address, &unused) &&
-					  number_parse(strchr(text, '/') + 1, 0, six ? 128 : 32, &bits) == 0);
+	return IS_ONE_OF(text, words) ||
+	       (strchr(text, '/') && inet_pton(six ? AF_INET6 : AF_INET, address, &unused) &&
+		number_parse(strchr(text, '/') + 1, 0, six ? 128 : 32, &bits) == 0);
 }
 
 static int check_clients(const struct instance *in, struct err *err)
@@ -81,7 +86,9 @@ static int check_clients(const struct instance *in, struct err *err)
 	method_list(in->m, "Clients", &clients);
 	FOR_ALL(network, clients)
 		if (!is_network(network))
-			return err_set(err, -EINVAL, "Clients: %s is no network; write 10.0.0.0/8, samenet or all", network);
+			return err_set(err, -EINVAL,
+				       "Clients: %s is no network; write 10.0.0.0/8, samenet or all",
+				       network);
 	return 0;
 }
 
@@ -100,19 +107,23 @@ static char *debian_setting(const char *cluster, const char *name)
 }
 
 /* The packages of Debian make a server of their own, and start it at each boot. */
-static int check_debian_cluster(const struct instance *in, const char *version, const char *name, struct err *err)
+static int check_debian_cluster(const struct instance *in, const char *version, const char *name,
+				struct err *err)
 {
 	_cleanup_free_ char *dir = xasprintf(DEBIAN_CLUSTERS "/%s/%s", version, name);
-	_cleanup_free_ char *port = debian_setting(dir, "port"), *data = debian_setting(dir, "data_directory");
+	_cleanup_free_ char *port = debian_setting(dir, "port"),
+			    *data = debian_setting(dir, "data_directory");
 
 	if (strtol(port, NULL, 10) != in->port && !streq(data, in->data_dir))
 		return 0;
 	FOR_LINES(line, "%s/start.conf", dir)
 		if (text_after(line, "auto"))
 			return err_set(err, -EADDRINUSE,
-				       "Debian starts its server %s/%s at each boot, with the same %s: run pg_ctlcluster %s "
+				       "Debian starts its server %s/%s at each boot, with the same %s: run "
+				       "pg_ctlcluster %s "
 				       "%s stop, and write \"disabled\" into %s/start.conf",
-				       version, name, streq(data, in->data_dir) ? "data" : "port", version, name, dir);
+				       version, name, streq(data, in->data_dir) ? "data" : "port", version,
+				       name, dir);
 	return 0;
 }
 

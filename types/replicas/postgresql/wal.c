@@ -95,7 +95,8 @@ static uint32_t timeline_in(const char *name)
 {
 	char digits[9] = "";
 
-	return strspn(name, "0123456789ABCDEF") >= 8 ? (uint32_t)strtoul(memcpy(digits, name, 8), NULL, 16) : 0;
+	return strspn(name, "0123456789ABCDEF") >= 8 ? (uint32_t)strtoul(memcpy(digits, name, 8), NULL, 16)
+						     : 0;
 }
 
 uint32_t wal_newest_timeline(const char *data_dir)
@@ -132,13 +133,19 @@ uint64_t wal_segment_size(const char *data_dir)
 struct reader {
 	const char *data_dir;
 	uint64_t segment_size;
-	struct { uint32_t timeline; uint64_t begin; } line[ANCESTORS_MAX]; /* the newest first */
+	struct {
+		uint32_t timeline;
+		uint64_t begin;
+	} line[ANCESTORS_MAX]; /* the newest first */
 	size_t line_count;
 	int fd, error;
 	uint64_t segment, page_at;
 	size_t opened; /* index in `line` of the timeline of that file */
 	uint64_t at;   /* the next byte */
-	union { struct page_header header; char bytes[PAGE]; } page;
+	union {
+		struct page_header header;
+		char bytes[PAGE];
+	} page;
 };
 
 static void reader_done(struct reader *r)
@@ -155,8 +162,9 @@ static void reader_init(struct reader *r, const char *data_dir, uint32_t timelin
 	const char *text = history ?: "";
 	struct wal_end end;
 
-	*r = (struct reader){ .data_dir = data_dir, .segment_size = wal_segment_size(data_dir), .fd = -1,
-			      .line_count = 1 };
+	*r = (struct reader){
+		.data_dir = data_dir, .segment_size = wal_segment_size(data_dir), .fd = -1, .line_count = 1
+	};
 	while (history_next(&text, &end)) {
 		r->line[0].timeline = end.timeline;
 		r->line_count = MIN(r->line_count + 1, (size_t)ANCESTORS_MAX);
@@ -198,7 +206,8 @@ static bool load_page(struct reader *r)
 	ssize_t n = PAGE;
 
 	if (page_at != r->page_at)
-		n = open_segment(r, page_at / r->segment_size) ? pread(r->fd, &r->page, PAGE, (off_t)offset) : 0;
+		n = open_segment(r, page_at / r->segment_size) ? pread(r->fd, &r->page, PAGE, (off_t)offset)
+							       : 0;
 	if (n < 0)
 		r->error = errno;
 	r->page_at = page_at;
@@ -261,7 +270,8 @@ static enum found read_record(struct reader *r, uint64_t *previous)
 	found = read_part(r, sizeof header, (char *)&header, NULL);
 	if (found != FOUND)
 		return found;
-	if (header.length < sizeof header || (*previous ? header.previous != *previous : header.previous >= begin))
+	if (header.length < sizeof header ||
+	    (*previous ? header.previous != *previous : header.previous >= begin))
 		return TORN;
 	found = read_part(r, header.length - sizeof header, NULL, &crc);
 	if (found != FOUND)
@@ -309,7 +319,8 @@ int wal_find_end(const char *data_dir, uint64_t from, struct wal_end *ret, struc
 		for (;; timeline--) {
 			_cleanup_free_ char *history = history_read(data_dir, timeline);
 
-			if (timeline == before.timeline || (history && history_end_of(history, before.timeline)))
+			if (timeline == before.timeline ||
+			    (history && history_end_of(history, before.timeline)))
 				break;
 		}
 		found = scan(data_dir, &before, timeline, from > before.checkpoint ? from : 0, ret);

@@ -1,5 +1,6 @@
-/* Reads the control file and the write-ahead log of PostgreSQL.  The server cannot say where its log ends while
- * it is down or replays it, and an election must not wait for that.  The caller has the rights of its user. */
+/* Reads the control file and the write-ahead log of PostgreSQL.  The server cannot say where its log ends
+ * while it is down or replays it, and an election must not wait for that.  The caller has the rights of its
+ * user. */
 #pragma once
 #include "base/err.h"
 
@@ -31,7 +32,8 @@ struct wal_end {
 	uint32_t timeline; /* of the last record */
 	uint64_t lsn;
 };
-/* The end of the last whole record, which is on the disk afterwards.  from: the end of some record; 0: unknown. */
+/* The end of the last whole record, which is on the disk afterwards.  from: the end of some record; 0:
+ * unknown. */
 int wal_find_end(const char *data_dir, uint64_t from, struct wal_end *ret, struct err *err);
 /* Removes the timelines of which this node has no record.  No server may run. */
 void wal_drop_empty_timelines(const char *data_dir);
