@@ -528,7 +528,8 @@ static void intent_progress(struct rgm_rg *rg, uint32_t from, bool failed)
 
 		rg->all.restart &= ~node_bit(from);
 		/* A switch that is under way wins, if there is no room for both.  At level 1 the state must be that of release 0.1.0. */
-		if (!failed && (rg->rgm->level < 2 || rg->all.intent != INTENT_SWITCH || nodeset_count(nodes) <= rg_prop_int(rg, "Maximum_primaries"))) {
+		if (!failed &&
+		    (rg->rgm->level < 2 || rg->all.intent != INTENT_SWITCH || nodeset_count(nodes) <= rg_prop_int(rg, "Maximum_primaries"))) {
 			rg->all.intent_nodes = nodes;
 			rg->all.intent = INTENT_SWITCH;
 		}

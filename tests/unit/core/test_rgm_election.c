@@ -122,6 +122,23 @@ static void test_a_failed_method_gives_no_position(void **state)
 	world_expect("asked again", NULL, world_group_states("g"), "ONLINE OFFLINE OFFLINE");
 }
 
+/* node1 still reads its position for an election that was called off, when the next one asks it. */
+static void test_a_late_answer_does_not_count(void **state)
+{
+	begin();
+	must(OFF("g"));
+	(void)world_request(1, world_json(BRING("g")));
+	world_deliver();
+	(void)world_request(1, world_json(OFF("g")));
+	world_deliver();
+	(void)world_request(1, world_json(BRING("g")));
+	world_deliver();
+	assert_true(world_wave());
+	assert_int_equal(election_nodes(rg_find(world_rgm(2), "g"), ANSWER_GIVEN), 0);
+	world_settle();
+	world_expect("then", NULL, world_group_states("g"), "ONLINE OFFLINE OFFLINE");
+}
+
 static void test_record_write(void **state)
 {
 	static const struct {
@@ -306,6 +323,7 @@ int main(void)
 	static const struct CMUnitTest tests[] = {
 		T(test_the_line_of_position),
 		T(test_a_failed_method_gives_no_position),
+		T(test_a_late_answer_does_not_count),
 		T(test_record_write),
 		T(test_a_method_can_write_while_the_president_changes),
 		T(test_stop_follows_a_promotion),
