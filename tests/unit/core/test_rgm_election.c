@@ -240,6 +240,19 @@ static void test_the_group_waits_for_the_disks(void **state)
 	assert_int_equal(record().term, 3);
 }
 
+static void test_a_loss_is_accepted_for_one_term(void **state)
+{
+	begin();
+	world_outcome("1:r.Position", 1);
+	refused(SWITCH("g", "node2"), SCHA_ERR_FAIL, "the election waits for node1");
+	world_commits(COMMIT_IN_FORCE);
+	(void)world_ask_text(1, "{'op':'accept_loss','rs':'r','term':2}");
+	world_abrupt_president(3);
+	world_commits(COMMIT_DURABLE);
+	world_settle();
+	assert_true(record().term == 3 && record().forced == 2 && record().holder == 2);
+}
+
 static void test_a_late_write_begins_the_election_again(void **state)
 {
 	begin();
@@ -329,6 +342,7 @@ int main(void)
 		T(test_stop_follows_a_promotion),
 		T(test_the_next_record_keeps_the_promise),
 		T(test_the_group_waits_for_the_disks),
+		T(test_a_loss_is_accepted_for_one_term),
 		T(test_a_late_write_begins_the_election_again),
 		T(test_a_deleted_resource_leaves_nothing),
 		T(test_the_removal_of_a_record_is_repeated),
