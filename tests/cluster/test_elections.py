@@ -60,7 +60,8 @@ def test_a_replicated_counter(cluster: Cluster) -> None:
     sh(cluster, "node1", "scha_election_get -R desk >/tmp/was; cluster restore /tmp/export; "
        "scha_election_get -R desk | cmp - /tmp/was")
     assert "keeps table rgm_el_desk itself" in refusal(
-        cluster, "node1", "sed 's/^# end of export/[rgm_el_desk] new\\nterm = 1\\n&/' /tmp/export | cluster restore -")
+        cluster, "node1",
+        "sed 's/^# end of export/[rgm_el_desk] new\\nterm = 1\\n&/' /tmp/export | cluster restore -")
     assert "won the election" in sh(cluster, "node1", "cluster simulate --crash node1")
 
     # node2 falls behind, so node3 wins although it is the last of the Nodelist.
