@@ -791,7 +791,7 @@ int rgm_load_table(struct rgm *rgm, const char *table, uint64_t gen, const json_
 		rgm->all_states_changed = true;
 		rgm->records.pruned = false;
 	} else if (text_after(table, RECORD_TABLE)) {
-		record_loaded(rgm, text_after(table, RECORD_TABLE), data);
+		record_loaded(rgm, text_after(table, RECORD_TABLE), gen, data);
 		rgm->records.pruned = false;
 	}
 	if (u)

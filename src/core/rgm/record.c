@@ -33,9 +33,9 @@ struct replica_record record_of(const struct rgm_rs *rs)
 	const struct ccr *ccr = rs->rg->rgm->ccr;
 	_cleanup_free_ char *name = record_table(rs->name);
 	_cleanup_(strlist_done) struct strlist ids = { 0 };
-	const json_t *table = ccr ? ccr_table(ccr, name) : NULL;
+	const json_t *loaded = ju_obj(rs->rg->rgm->records.names, rs->name), *table = ju_obj(loaded, "data");
 	struct replica_record record = {
-		.serial = ccr ? ccr_table_gen(ccr, name) : 0,
+		.serial = (uint64_t)ju_int(loaded, "gen", ccr ? (int64_t)ccr_table_gen(ccr, name) : 0),
 		.term = get_number(table, "term"),
 		.holder = node_id(ju_str(table, "holder", "")),
 		.acks = (int64_t)get_number(table, "acks"),
@@ -99,13 +99,15 @@ struct replica_record record_handed_over(const struct replica_record *record, ui
 	return next;
 }
 
-void record_loaded(struct rgm *rgm, const char *resource, bool exists)
+/* Keeps a copy: while a cluster forms, the repository gathers newer tables without an event. */
+void record_loaded(struct rgm *rgm, const char *resource, uint64_t gen, const json_t *data)
 {
 	struct rgm_rs *rs = rs_find(rgm, resource);
 
 	rgm->records.names = rgm->records.names ?: json_object();
-	if (exists)
-		ju_set_bool(rgm->records.names, resource, true);
+	if (data)
+		ju_set_new(rgm->records.names, resource,
+			   ju_pack("{sI,so}", "gen", (json_int_t)gen, "data", json_deep_copy(data)));
 	else
 		json_object_del(rgm->records.names, resource);
 	if (rs)

@@ -33,7 +33,7 @@ bool record_is_covered(const struct replica_record *record, nodeset nodes, nodes
 struct replica_record record_handed_over(const struct replica_record *record, uint32_t winner, bool forced);
 
 /* A table with RECORD_TABLE has come, changed or gone. */
-void record_loaded(struct rgm *rgm, const char *resource, bool exists);
+void record_loaded(struct rgm *rgm, const char *resource, uint64_t gen, const json_t *data /* or NULL */);
 /* On the president: removes the records of resources that are gone. */
 void records_prune(struct rgm *rgm, struct core_update *u);
 void records_committed(struct rgm *rgm, const struct core_commit *commit);
