@@ -122,6 +122,23 @@ static void test_a_failed_method_gives_no_position(void **state)
 	world_expect("asked again", NULL, world_group_states("g"), "ONLINE OFFLINE OFFLINE");
 }
 
+/* node1 still reads its position for an election that was called off, when the next one asks it. */
+static void test_a_late_answer_does_not_count(void **state)
+{
+	begin();
+	must(OFF("g"));
+	(void)world_request(1, world_json(BRING("g")));
+	world_deliver();
+	(void)world_request(1, world_json(OFF("g")));
+	world_deliver();
+	(void)world_request(1, world_json(BRING("g")));
+	world_deliver();
+	assert_true(world_wave());
+	assert_int_equal(election_nodes(rg_find(world_rgm(2), "g"), ANSWER_GIVEN), 0);
+	world_settle();
+	world_expect("then", NULL, world_group_states("g"), "ONLINE OFFLINE OFFLINE");
+}
+
 static void test_record_write(void **state)
 {
 	static const struct {
@@ -223,6 +240,19 @@ static void test_the_group_waits_for_the_disks(void **state)
 	assert_int_equal(record().term, 3);
 }
 
+static void test_a_loss_is_accepted_for_one_term(void **state)
+{
+	begin();
+	world_outcome("1:r.Position", 1);
+	refused(SWITCH("g", "node2"), SCHA_ERR_FAIL, "the election waits for node1");
+	world_commits(COMMIT_IN_FORCE);
+	(void)world_ask_text(1, "{'op':'accept_loss','rs':'r','term':2}");
+	world_abrupt_president(3);
+	world_commits(COMMIT_DURABLE);
+	world_settle();
+	assert_true(record().term == 3 && record().forced == 2 && record().holder == 2);
+}
+
 static void test_a_late_write_begins_the_election_again(void **state)
 {
 	begin();
@@ -306,11 +336,13 @@ int main(void)
 	static const struct CMUnitTest tests[] = {
 		T(test_the_line_of_position),
 		T(test_a_failed_method_gives_no_position),
+		T(test_a_late_answer_does_not_count),
 		T(test_record_write),
 		T(test_a_method_can_write_while_the_president_changes),
 		T(test_stop_follows_a_promotion),
 		T(test_the_next_record_keeps_the_promise),
 		T(test_the_group_waits_for_the_disks),
+		T(test_a_loss_is_accepted_for_one_term),
 		T(test_a_late_write_begins_the_election_again),
 		T(test_a_deleted_resource_leaves_nothing),
 		T(test_the_removal_of_a_record_is_repeated),
