@@ -256,6 +256,17 @@ def test_a_killed_process_of_the_primary(db, victim):
 
 
 @long
+def test_a_replica_forgets_a_timeline_of_which_it_has_no_record(db):
+    misled, winner = db.replicas
+    history = f"{db.data_dir}/pg_wal/%08X.history"
+    db.lab.sh(misled, f"(cat {history % db.timeline}; printf '{db.timeline}\\tFF/0\\tlost\\n')"
+                      f" >{history % (db.timeline + 1)}")
+    db.command("switch", "-n", winner)
+    assert db.settle() == winner
+    assert "FF/0" not in db.lab.sh(misled, f"cat {history % (db.timeline + 1)}")
+
+
+@long
 def test_alter_system_cannot_switch_the_waiting_off(db):
     db.sql(db.primary, "alter system set synchronous_standby_names = ''")
     db.sql(db.primary, "select pg_reload_conf()")

@@ -19,10 +19,12 @@ static int load_instances(struct method *m, const struct get_resource_reply **re
 {
 	int r = method_load(m, err);
 
-	if (r == 0 && ASK_READ("GetResource", ju_pack("{ss}", "resource", method_str(m, "Instances", "")),
-			       get_resource_reply, ret, err) != SCHA_ERR_NOERR)
+	if (r < 0)
+		return r;
+	if (ASK_READ("GetResource", ju_pack("{ss}", "resource", method_str(m, "Instances", "")),
+		     get_resource_reply, ret, err) != SCHA_ERR_NOERR)
 		return -ENOENT;
-	return r;
+	return 0;
 }
 
 static int64_t timeout_s(struct method *m, const char *property)

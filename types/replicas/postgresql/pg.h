@@ -17,10 +17,11 @@ extern struct pg {
 	uint32_t remote_node;
 	uint32_t upstream; /* 0: the server follows nobody */
 	nodeset waited;
-	bool raised;	   /* some limits are above their settings, as a replica needs them */
-	bool cold;	   /* it has started without hot_standby */
-	bool set_up;	   /* the primary has its user for replication, and a checkpoint in its timeline */
-	int64_t set_up_ms; /* when that is due */
+	bool raised;	     /* some limits are above their settings, as a replica needs them */
+	bool cold;	     /* it has started without hot_standby */
+	bool empty_timeline; /* at the last position, the server had the history of a later timeline */
+	bool set_up;	     /* the primary has its user for replication, and a checkpoint in its timeline */
+	int64_t set_up_ms;   /* when that is due */
 	int64_t shut_down_ms;
 	unsigned checkpoints; /* that must still end before the setting is in force */
 } pg;

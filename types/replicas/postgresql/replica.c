@@ -6,6 +6,7 @@
 #include <sys/pidfd.h>
 #include <sys/stat.h>
 
+#include "base/clock.h"
 #include "replicas/postgresql/pg.h"
 
 #define DISCONNECT_MS 10000
@@ -54,9 +55,11 @@ int pg_position(struct instance *in, struct log_position *ret, struct err *err)
 	if (!in->server)
 		wal_drop_empty_timelines(in->data_dir);
 	r = wal_find_end(in->data_dir, replayed, &end, err);
-	if (r == 0)
-		set_position(ret, end.timeline, end.lsn);
-	return r;
+	if (r < 0)
+		return r;
+	set_position(ret, end.timeline, end.lsn);
+	pg.empty_timeline = in->server && wal_newest_timeline(in->data_dir) > end.timeline;
+	return 0;
 }
 
 /* The name of a segment without its timeline. */
@@ -134,10 +137,17 @@ int pg_compare(struct instance *in, uint32_t primary, bool own, struct compariso
 		   : 0;
 }
 
+/* A server that has heard of a timeline insists on it, even if that primary was lost before it sent a record.
+ */
 int pg_follow(struct instance *in, uint32_t primary, struct err *err)
 {
-	int r = pg_write_password(in, PG_RECEIVER_PASSWORD, primary, err);
+	int r = 0;
 
+	if (pg.empty_timeline) {
+		server_stop(in, monotonic_ms() + DISCONNECT_MS);
+		r = server_start(in, false, err);
+	}
+	r = r ?: pg_write_password(in, PG_RECEIVER_PASSWORD, primary, err);
 	pg_close(&pg.remote);
 	pg.upstream = primary;
 	return r < 0 ? r : pg_reload(in, err);

@@ -142,6 +142,7 @@ struct reader {
 	uint64_t segment, page_at;
 	size_t opened; /* index in `line` of the timeline of that file */
 	uint64_t at;   /* the next byte */
+	uint64_t link; /* where the record before the last one began */
 	union {
 		struct page_header header;
 		char bytes[PAGE];
@@ -279,10 +280,28 @@ static enum found read_record(struct reader *r, uint64_t *previous)
 	if (~crc32c(crc, &header, offsetof(struct record_header, crc)) != header.crc)
 		return TORN;
 	*previous = begin;
+	r->link = header.previous;
 	r->at = ALIGNED(r->at);
 	if (header.manager == XLOG_MANAGER && (header.info & 0xF0) == XLOG_SWITCH)
 		r->at = (r->at + r->segment_size - 1) / r->segment_size * r->segment_size;
 	return FOUND;
+}
+
+/* A replica writes into recycled files, so an old record with a good checksum may follow the end of its log.
+ * Only the link back to the record that ends at `lsn` tells a new one from it. */
+static bool log_goes_on(struct reader *r, uint64_t lsn)
+{
+	uint64_t previous = 0;
+	enum found found;
+
+	r->at = lsn;
+	while ((found = read_record(r, &previous)) == OVERWRITTEN)
+		;
+	if (found != FOUND)
+		return false;
+	r->at = r->link;
+	previous = 0;
+	return read_record(r, &previous) == FOUND && r->at == lsn;
 }
 
 /* from 0: from the last checkpoint, which must be there.  -ENODATA: it is not. */
@@ -291,11 +310,13 @@ static int scan(const char *data_dir, const struct control *control, uint32_t ti
 {
 	_cleanup_(reader_done) struct reader r;
 	uint64_t previous = 0, end = from;
+	bool reads;
 	size_t i;
 
 	reader_init(&r, data_dir, timeline);
+	reads = r.segment_size && (!from || log_goes_on(&r, from));
 	r.at = from ?: control->checkpoint;
-	for (enum found found; r.segment_size && (found = read_record(&r, &previous)) != TORN;)
+	for (enum found found; reads && (found = read_record(&r, &previous)) != TORN;)
 		end = found == FOUND ? r.at : end;
 	if (!end || !r.segment_size || !open_segment(&r, (end - 1) / r.segment_size))
 		return r.error ? -r.error : -ENODATA;
