@@ -5,13 +5,14 @@
 
 A round has one to three faults.  Then the machines and cables are mended, and the database must return to one
 primary and two replicas by itself.  Each node has its data on a disk that loses unsynced writes at a power cut.
-Clients write through the address, and to each node directly.
+Clients write through the address, and to each node directly.  SIGTERM ends the run after its round.
 """
 import argparse
 import atexit
 import collections
 import os
 import random
+import signal
 import subprocess
 import sys
 import time
@@ -141,6 +142,7 @@ def run(db: Database, args: argparse.Namespace) -> bool:
     writers = [Writer(db.lab, db.address, 100, 20), *(Writer(db.lab, n, 1000, 40) for n in db.cluster.nodes())]
     primary, rounds, end = db.settle(), 0, time.monotonic() + 60 * args.minutes
     lost: set[int] = set()
+    signal.signal(signal.SIGTERM, lambda *_: setattr(args, "faults", 0))
     for writer in writers:
         atexit.register(writer.stop)
     while counts.total() < args.faults and time.monotonic() < end and not lost:
