@@ -3,8 +3,8 @@
 
     replicas.py STAGE [ROUNDS [PART ...]]       PART: failover, patroni, pgbench
 
-Prints medians, and ratios within this run.  Patroni has its shortest documented timers and synchronous_mode.  It
-has no address, so its client tries all nodes.
+Prints medians, and their ratios.  Patroni has its shortest documented timers and synchronous_mode.
+It has no address, so its client tries all nodes.
 """
 import os
 import re
@@ -51,7 +51,8 @@ def switch_gap(lab: Lab, host: str, writers: list[Writer], switch: Callable[[], 
 
 
 def measure_ours(db: Database, rounds: int) -> Times:
-    lab, times = db.lab, Times(lost=[], switch=[], back=[])
+    lab = db.lab
+    times: Times = {"lost": [], "switch": [], "back": []}
     writer = Writer(lab, db.address)
     for _ in range(rounds):
         primary = db.settle()
@@ -70,7 +71,8 @@ def measure_ours(db: Database, rounds: int) -> Times:
 
 
 def measure_patroni(lab: Lab, rounds: int) -> Times:
-    patroni, times = Patroni(lab), Times(lost=[], switch=[])
+    patroni = Patroni(lab)
+    times: Times = {"lost": [], "switch": []}
     lab.exec("client1", *PGBENCH, "-i", "-s2", "-h", patroni.settle(), "postgres")
     writers = [Writer(lab, node, retry_ms=100) for node in patroni.nodes]
     for _ in range(rounds):
@@ -132,7 +134,7 @@ def main() -> None:
         if "patroni" in parts:
             lab.up(nodes=3, clients=1)
             theirs = measure_patroni(lab, min(rounds, PATRONI_ROUNDS))
-            print("Patroni:", {key: [round(s, 1) for s in times] for key, times in theirs.items()}, flush=True)
+            print("Patroni:", {key: [round(s, 1) for s in v] for key, v in theirs.items()}, flush=True)
             lab.down()
         if parts != ["patroni"]:
             db = Database(Cluster(lab, stage))

@@ -63,21 +63,24 @@ class Patroni:
 
     def switch(self) -> None:
         roles = self.roles()
-        self.ask("switchover", "-d", json.dumps({"leader": roles["leader"], "candidate": roles["sync_standby"]}))
+        wish = {"leader": roles["leader"], "candidate": roles["sync_standby"]}
+        self.ask("switchover", "-d", json.dumps(wish))
 
 
 class ByHand:
-    """A second database on the nodes of a cluster, with the same settings, of which the cluster knows nothing."""
+    """A second database on the same nodes, with the same settings, of which the cluster knows nothing."""
     port = 5433
     data = "/var/lib/postgresql/by-hand"
 
     def __init__(self, db: Database, primary: str) -> None:
-        settings = SETTINGS | {"port": self.port, "listen_addresses": "*", "synchronous_standby_names": "ANY 1 (*)"}
+        settings = SETTINGS | {"port": self.port, "listen_addresses": "*",
+                               "synchronous_standby_names": "ANY 1 (*)"}
         lines = "".join(f"{name} = '{value}'\n" for name, value in settings.items())
         start = f"{BIN}/pg_ctl -s -D {self.data} -l {self.data}/log start"
         db.lab.exec(primary, *AS_POSTGRES, "sh", "-ec",
                     f"{BIN}/initdb -k {self.data}; cat >>{self.data}/postgresql.conf;"
-                    f"echo 'host all,replication all samenet trust' >>{self.data}/pg_hba.conf; {start}", input=lines)
+                    f"echo 'host all,replication all samenet trust' >>{self.data}/pg_hba.conf; {start}",
+                    input=lines)
         for node in set(db.cluster.nodes()) - {primary}:
             db.lab.exec(node, *AS_POSTGRES, "sh", "-ec",
                         f"pg_basebackup -R -c fast -h {primary}-priv0 -p {self.port} -D {self.data}; {start}")
