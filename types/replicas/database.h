@@ -78,6 +78,7 @@ enum job { JOB_NONE, JOB_CREATE, JOB_KEEP, JOB_REWIND, JOB_COPY };
 
 struct database {
 	const char *error_marks[3]; /* a line of the log with one of these explains a failure */
+	bool counts_transactions;   /* `minor` does, not bytes; so validate() must refuse Durability=ASYNC */
 	int (*validate)(struct instance *in, struct err *err);
 	int (*inspect)(struct instance *in, struct data_facts *ret, struct err *err);
 	/* JOB_CREATE also takes over data that exist.  For the other jobs `with` is the last comparison. */

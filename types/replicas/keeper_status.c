@@ -57,8 +57,10 @@ static void of_primary(const struct keeper *k, struct status *s)
 	ju_set_str(s->values, "serves", "last");
 	ju_set_str(s->values, "protected", present ? "yes" : "no");
 	set_number(s->values, "timeline", k->primary.look.major);
-	set_number(s->values, "loss_bytes",
-		   waited->record && waited->database ? 0 : (only_here(k) + BYTES_STEP - 1) / BYTES_STEP * BYTES_STEP);
+	if (waited->record && waited->database)
+		set_number(s->values, "loss_bytes", 0);
+	else if (!k->in->db->counts_transactions)
+		set_number(s->values, "loss_bytes", (only_here(k) + BYTES_STEP - 1) / BYTES_STEP * BYTES_STEP);
 	s->level = present && !k->trouble.code ? "OK" : "DEGRADED";
 	if (k->trouble.code) {
 		buf_printf(&s->text, "Primary: %s", k->trouble.text);
