@@ -24,6 +24,6 @@ Each promotion needs an election. So if the resource alone is enabled again, its
 
 # SEE ALSO
 
-*PARHELION.postgresql_replica*(5), *cluster*(1m), *clresource*(1m)
+*PARHELION.mariadb_replica*(5), *PARHELION.postgresql_replica*(5), *cluster*(1m), *clresource*(1m)
 
 Examples: /usr/share/doc/parhelion/databases.md

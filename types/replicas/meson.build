@@ -15,6 +15,8 @@ replicas_pure = files('waited_set.c')
 foreach name, row : {
   #              title         port    user        library              sources
   'postgresql': ['PostgreSQL', '5432', 'postgres', dependency('libpq'), ['config', 'main', 'primary', 'replica', 'server', 'sql', 'validate', 'wal']],
+  'mariadb':    ['MariaDB',    '3306', 'mysql',    dependency('libmariadb', include_type: 'system'),
+    ['config', 'main', 'position', 'primary', 'replica', 'server', 'sql', 'validate']],
 }
   configure_file(input: 'instances.in', output: 'PARHELION.' + name + '_replica', install: true, install_dir: rtreg_dir,
     configuration: {'NAME': name, 'TITLE': row[0], 'PORT': row[1], 'USER': row[2], 'DIR': dir, 'PROPERTIES': fs.read(name / 'properties')})

@@ -132,7 +132,7 @@ static const struct option_info database_create_options[] = {
 	{ '4', "port", "PORT", "port of the servers (default: that of the database)" },
 	{ '8', "adopt", "NODE", "take over the database that this node has; its server must be stopped" },
 	{ 'd', "data-dir", "DIRECTORY", "directory of the data on each node" },
-	{ 't', "type", "KIND", "postgresql (the default)" },
+	{ 't', "type", "KIND", "postgresql (the default) or mariadb" },
 	{ 'n', "node", "NODE[,..]", "nodes in order of preference (default: all nodes)" },
 	SETTING, OF_INSTANCES, ONLY_PRINT,
 };

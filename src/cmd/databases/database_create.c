@@ -14,6 +14,7 @@ static const struct engine {
 	const char *name, *type, *data_dir; /* the name of the database follows data_dir */
 } engines[] = {
 	{ "postgresql", "PARHELION.postgresql_replica", "/var/lib/postgresql/cluster/" },
+	{ "mariadb", "PARHELION.mariadb_replica", "/var/lib/mariadb-cluster/" },
 };
 
 struct plan {

@@ -1,0 +1,36 @@
+PARHELION.mariadb_replica(5)
+
+# NAME
+
+PARHELION.mariadb_replica - resource type: the instances of a replicated MariaDB
+
+# DESCRIPTION
+
+The resource is in a scalable group. On each node a keeper runs the server as a replica, until a resource of the type *PARHELION.primary*(5) promotes it.
+Replication uses GTIDs and is semi-synchronous. The server reads nothing from /etc/mysql. Its output is in /var/cluster/logs/RESOURCE.log.
+
+# PROPERTIES
+
+*Role*, *Data_dir*, *First_node*, *Adopt*, *Max_reader_lag*, *Replica_timeout*, *Probe_timeout*, *Network*
+	As in *PARHELION.postgresql_replica*(5).
+
+*Bin_dir*
+	Directory of mariadbd, mariadb, mariadb-dump and mariadb-install-db. Default: those of Debian.
+
+*User*
+	The server runs as this user. The account USER@localhost needs all privileges, by unix_socket. Default: mysql.
+
+*Port_list*
+	One port; the server listens on all addresses. Default: 3306/tcp. With another port, the socket is /run/mysqld/mysqld-PORT.sock.
+
+*Durability*
+	ALWAYS: each commit waits for a replica. WHILE_POSSIBLE, the default: it waits while there is one. ASYNC is refused, and so is a change of *Max_loss*.
+
+*Settings*
+	Options of all servers, as name=value;name=value. A backslash protects the next character. *cluster database set* edits them. They count from the next start.
+
+# SEE ALSO
+
+*PARHELION.primary*(5), *cluster*(1m)
+
+Guarantees and examples: /usr/share/doc/parhelion/databases.md

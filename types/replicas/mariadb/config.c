@@ -1,0 +1,137 @@
+/* The options of the server.  It reads nothing from /etc/mysql. */
+#include <errno.h>
+#include <sys/random.h>
+
+#include "base/file.h"
+#include "replicas/mariadb/maria.h"
+
+#define DEFAULT_PORT 3306
+#define SETTINGS_MAX (1 << 20)
+
+static const char *const fixed[] = {
+	"log_bin=binlog",
+	"relay_log=relay",
+	"binlog_format=ROW",
+	"sync_binlog=1",
+	"innodb_flush_log_at_trx_commit=1",
+	"log_slave_updates=ON",
+	"gtid_strict_mode=ON",
+	"read_only=ON",
+	"event_scheduler=OFF", /* an event could write on a replica */
+	"skip_slave_start=ON",
+	"slave_parallel_threads=0", /* all logs have one order, also across domains */
+	"slave_net_timeout=10",
+	"rpl_semi_sync_slave_kill_conn_timeout=1", /* a replica tries so long to take leave of a dead primary
+						    */
+	/* Otherwise the recovery from a crash cuts the log, with commits that were acknowledged. */
+	"rpl_semi_sync_slave_enabled=OFF",
+	"init_rpl_role=MASTER",
+};
+
+/* Beginnings of further names that replication or the keeper depend on. */
+static const char *const reserved[] = {
+	"rpl_",		"gtid_",	   "replicate_",   "binlog_do_db", "binlog_ignore_db",
+	"slave_skip",	"slave_exec",	   "relay_log_",   "master_",	   "log_bin_index",
+	"log_basename", "log_error",	   "server_id",	   "datadir",	   "port",
+	"socket",	"pid_file",	   "bind_address", "wsrep",	   "init_file",
+	"init_slave",	"skip_networking", "skip_grant",   "skip_log_bin", "defaults_",
+	"no_defaults",	"loose_",	   "help",	   "bootstrap",	   "binlog_alter_two",
+};
+
+char *maria_program(const struct instance *in, const char *name)
+{
+	const char *dir = method_str(in->m, "Bin_dir", "");
+
+	return xasprintf("%s/%s", *dir ? dir : streq(name, "mariadbd") ? "/usr/sbin" : "/usr/bin", name);
+}
+
+char *maria_socket(const struct instance *in)
+{
+	return in->port == DEFAULT_PORT ? xstrdup("/run/mysqld/mysqld.sock")
+					: xasprintf("/run/mysqld/mysqld-%d.sock", in->port);
+}
+
+/* The server also takes the beginning of a name. */
+static bool is_reserved(const char *name)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(fixed); i++)
+		if (text_after(fixed[i], name))
+			return true;
+	for (size_t i = 0; i < ARRAY_SIZE(reserved); i++)
+		if (text_after(name, reserved[i]) || text_after(reserved[i], name))
+			return true;
+	return streq(name, "user");
+}
+
+int maria_add_settings(const struct instance *in, struct strlist *argv, struct err *err)
+{
+	_cleanup_json_ json_t *settings = NULL;
+	int r = instance_settings(in, &settings, err);
+	const char *name;
+	json_t *value;
+
+	json_object_foreach(settings, name, value) {
+		if (is_reserved(name))
+			return err_set(err, -EINVAL, "the cluster sets %s itself; leave it out", name);
+		strlist_take(argv, xasprintf("--%s=%s", name, json_string_value(value)));
+	}
+	return r;
+}
+
+static int settings_text(const struct instance *in, struct buf *text, struct err *err)
+{
+	_cleanup_(strlist_done) struct strlist options = { 0 };
+	int r = maria_add_settings(in, &options, err);
+
+	buf_puts(text,
+		 "# Written by the cluster.  To change a setting: cluster database set\n[mariadbd]\n"
+		 "character_set_server=utf8mb4\nskip_name_resolve=ON\nbinlog_expire_logs_seconds=259200\n");
+	FOR_ALL(option, options) {
+		const char *value = strchr(option, '=') + 1;
+
+		buf_printf(text, "%.*s\"", (int)(value - option - 2), option + 2);
+		for (; *value; value++)
+			buf_printf(text, "%s%c", strchr("\"\\\n", *value) ? "\\" : "",
+				   *value == '\n' ? 'n' : *value);
+		buf_puts(text, "\"\n");
+	}
+	return r;
+}
+
+int maria_write_settings(const struct instance *in, struct err *err)
+{
+	_cleanup_(buf_done) struct buf text = { 0 };
+
+	return settings_text(in, &text, err) ?: instance_write(in, "my.cnf", text.s, err);
+}
+
+bool maria_settings_differ(const struct instance *in)
+{
+	_cleanup_free_ char *path = xasprintf("%s/my.cnf", in->run_dir), *written = NULL;
+	_cleanup_(buf_done) struct buf text = { 0 };
+	size_t len;
+
+	return settings_text(in, &text, NULL) < 0 ||
+	       file_read(path, SETTINGS_MAX, &written, &len, NULL) < 0 || !streq(written, text.s);
+}
+
+/* A replica skips transactions with its own id, also those that it has lost.  So each start takes a new id.
+ */
+void maria_add_fixed_settings(const struct instance *in, struct strlist *argv)
+{
+	_cleanup_free_ char *socket = maria_socket(in);
+	uint32_t id;
+
+	if (getrandom(&id, sizeof id, 0) != sizeof id)
+		abort();
+	for (size_t i = 0; i < ARRAY_SIZE(fixed); i++)
+		strlist_take(argv, xasprintf("--%s", fixed[i]));
+	strlist_take(argv, xasprintf("--server_id=%u", id ?: 1));
+	strlist_take(argv, xasprintf("--port=%d", in->port));
+	strlist_take(argv, xasprintf("--socket=%s", socket));
+	strlist_take(argv, xasprintf("--datadir=%s", in->data_dir));
+	strlist_take(argv, xasprintf("--pid_file=%s/server/pid", in->run_dir));
+	strlist_take(argv,
+		     xasprintf("--master_info_file=%s/server/master.info", in->run_dir)); /* the password */
+	strlist_take(argv, xasprintf("--relay_log_info_file=%s/server/relay.info", in->run_dir));
+}

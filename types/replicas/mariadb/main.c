@@ -1,0 +1,38 @@
+/* PARHELION.mariadb_replica. */
+#include "replicas/mariadb/maria.h"
+
+struct maria maria;
+
+/* A dump does not know its size. */
+static int copied_percent(struct instance *in, uint32_t primary)
+{
+	return -1;
+}
+
+int main(int argc, char **argv)
+{
+	static const struct database mariadb = {
+		.error_marks = { "ERROR", "error:", "FATAL:" },
+		.counts_transactions = true,
+		.validate = maria_validate,
+		.inspect = maria_inspect,
+		.begin_job = maria_begin_job,
+		.copied_percent = copied_percent,
+		.start = maria_start,
+		.stop = maria_stop,
+		.ended = maria_ended,
+		.configure = maria_configure,
+		.disconnect = maria_disconnect,
+		.position = maria_position,
+		.compare = maria_compare,
+		.follow = maria_follow,
+		.look_upstream = maria_look_upstream,
+		.promote = maria_promote,
+		.wait_for = maria_wait_for,
+		.waits_for = maria_waits_for,
+		.look_at_replicas = maria_look_at_replicas,
+		.prepare_stop = maria_prepare_stop,
+	};
+
+	return replica_main(&mariadb, argc, argv);
+}
