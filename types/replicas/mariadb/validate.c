@@ -12,7 +12,7 @@
 
 static int check_programs(const struct instance *in, struct err *err)
 {
-	static const char *const names[] = { "mariadbd", "mariadb", "mariadb-install-db", "mariadb-dump" };
+	static const char *const names[] = {"mariadbd", "mariadb", "mariadb-install-db", "mariadb-dump"};
 	_cleanup_free_ char *server = maria_program(in, "mariadbd"), *output = NULL;
 	long major, minor;
 	char *rest;
@@ -21,29 +21,26 @@ static int check_programs(const struct instance *in, struct err *err)
 		_cleanup_free_ char *path = maria_program(in, names[i]);
 
 		if (access(path, X_OK) < 0)
-			return err_set(err, -ENOENT, "this node has no %s; install MariaDB, or set Bin_dir",
-				       path);
+			return err_set(err, -ENOENT, "this node has no %s; install MariaDB, or set Bin_dir", path);
 	}
-	if (instance_run(in, (const char *const[]){ server, "--no-defaults", "--version", NULL }, &output,
-			 err) != 0 ||
-	    !strstr(output, " Ver "))
+	if (instance_run(in, (const char *const[]){server, "--no-defaults", "--version", NULL}, &output, err) != 0 || !strstr(output, " Ver "))
 		return err_set(err, -EIO, "%s does not run: %s", server, output ?: "");
 	major = strtol(strstr(output, " Ver ") + strlen(" Ver "), &rest, 10);
 	minor = *rest ? strtol(rest + 1, NULL, 10) : 0;
 	if (major * 100 + minor < OLDEST_VERSION)
-		return err_set(err, -ENOTSUP, "MariaDB %ld.%ld is too old; install version 10.11", major,
-			       minor);
-	(void)printf("same: MariaDB has the version %ld.%ld\ncompare: the server is %s\n", major, minor,
-		     output);
+		return err_set(err, -ENOTSUP, "MariaDB %ld.%ld is too old; install version 10.11", major, minor);
+	(void)printf("same: MariaDB has the version %ld.%ld\ncompare: the server is %s\n", major, minor, output);
 	return 0;
 }
 
-/* The server judges the settings before it prints its help.  It needs no data for that. */
+/* The server judges the settings before it prints its help.  It needs no data for that.  It does not
+ * fail for a value that it replaces, or that keeps InnoDB from starting. */
 static int check_settings(const struct instance *in, struct err *err)
 {
-	_cleanup_(strlist_done) struct strlist argv = { 0 };
+	static const char *const marks[] = {"[ERROR] ", "[Warning] option '", "warning: option '"};
+	_cleanup_(strlist_done) struct strlist argv = {0};
 	_cleanup_free_ char *output = NULL;
-	const char *said;
+	const char *said = NULL;
 	size_t own;
 	int r;
 
@@ -54,20 +51,22 @@ static int check_settings(const struct instance *in, struct err *err)
 	if (r < 0 || argv.n == own)
 		return r;
 	r = instance_run(in, (const char *const *)argv.v, &output, err);
-	if (r <= 0)
+	if (r < 0)
 		return r;
-	said = strstr(output, "[ERROR] ") ? strstr(output, "[ERROR] ") + strlen("[ERROR] ") : output;
+	for (size_t i = 0; i < ARRAY_SIZE(marks) && !said; i++)
+		said = strstr(output, marks[i]) ? strchr(strstr(output, marks[i]), ' ') + 1 : NULL;
+	if (r == 0 && !said)
+		return 0;
+	said = said ?: output;
 	return err_set(err, -EINVAL, "MariaDB refuses a setting: %.*s", (int)strcspn(said, "\n"), said);
 }
 
 int maria_validate(struct instance *in, struct err *err)
 {
-	if (strieq(method_str(in->m, "Durability", ""), "ASYNC") ||
-	    method_int(in->m, "Max_loss", DEFAULT_MAX_LOSS) != DEFAULT_MAX_LOSS)
-		return err_set(
-			err, -ENOTSUP,
-			"MariaDB has no Durability=ASYNC and no Max_loss, because its positions count no "
-			"bytes; use WHILE_POSSIBLE or ALWAYS");
+	if (strieq(method_str(in->m, "Durability", ""), "ASYNC") || method_int(in->m, "Max_loss", DEFAULT_MAX_LOSS) != DEFAULT_MAX_LOSS)
+		return err_set(err, -ENOTSUP,
+			       "MariaDB has no Durability=ASYNC and no Max_loss, because its positions count no "
+			       "bytes; use WHILE_POSSIBLE or ALWAYS");
 	if ((in->m->create || method_is_check(in->m)) && access(DEBIAN_ENABLED, F_OK) == 0 &&
 	    (in->port == DEBIAN_PORT || streq(in->data_dir, DEBIAN_DATA)))
 		return err_set(err, -EADDRINUSE,
