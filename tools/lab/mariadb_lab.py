@@ -1,0 +1,45 @@
+"""A replicated MariaDB in a lab, and a client that commits all the time."""
+import os
+import subprocess
+import threading
+
+from cluster_lab import Cluster
+from clusterlab_lib import Lab
+from database_lab import Database, Writer
+
+WRITER = os.path.join(os.path.dirname(os.path.abspath(__file__)), "mariadb_writer.py")
+SCHEMA = ("create database shop; create table shop.numbers (n bigint primary key);"
+          "create user writer identified by 'secret'; grant all on shop.* to writer;"
+          "grant select on mysql.* to writer")
+SMALL = ("-s", "innodb_buffer_pool_size=16M", "-s", "innodb_log_file_size=8M", "-s", "key_buffer_size=1M",
+         "-s", "aria_pagecache_buffer_size=4M")
+
+
+class MariaWriter(Writer):
+    def __init__(self, lab: Lab, host: str, node: str = "client1") -> None:
+        Writer.count += 1
+        self.commits = []
+        with open(WRITER, encoding="utf-8") as program:
+            self.process = lab.popen(node, "/usr/bin/python3", "-c", program.read(), host,
+                                     str(Writer.count * 10**9), stdout=subprocess.PIPE, text=True)
+        self.reader = threading.Thread(target=self.read, daemon=True)
+        self.reader.start()
+
+
+class MariaDatabase(Database):
+    def __init__(self, cluster: Cluster) -> None:
+        super().__init__(cluster)
+        self.data_dir = f"/var/lib/mariadb-cluster/{self.name}"
+
+    def create(self, *options: str) -> str:
+        for node in self.cluster.nodes():
+            self.lab.sh(node, "rm -f /etc/systemd/system/multi-user.target.wants/mariadb.service")
+        done = self.command("create", "-t", "mariadb", "--address", self.address, *SMALL, *options)
+        return str(done.stdout)
+
+    def sql(self, node: str, sql: str) -> str:
+        return str(self.lab.exec(node, "mariadb", "-Ne", sql, check=True).stdout).strip()
+
+    def lost(self, *writers: Writer) -> set[int]:
+        acknowledged = {commit.number for writer in writers for commit in list(writer.commits)}
+        return acknowledged - set(map(int, self.sql(self.settle(), "select n from shop.numbers").split()))
