@@ -30,10 +30,12 @@ static const char *const fixed[] = {
 
 /* Beginnings of further names that replication or the keeper depend on. */
 static const char *const reserved[] = {
-	"rpl_",	     "gtid_",	      "replicate_",   "binlog_do_db", "binlog_ignore_db", "slave_skip",	      "slave_exec", "relay_log_",
-	"master_",   "log_bin_index", "log_basename", "log_error",    "server_id",	  "datadir",	      "port",	    "socket",
-	"pid_file",  "bind_address",  "wsrep",	      "init_file",    "init_slave",	  "skip_networking",  "skip_grant", "skip_log_bin",
-	"defaults_", "no_defaults",   "loose_",	      "help",	      "bootstrap",	  "binlog_alter_two",
+	"rpl_",		"gtid_",	   "replicate_",   "binlog_do_db", "binlog_ignore_db",
+	"slave_skip",	"slave_exec",	   "relay_log_",   "master_",	   "log_bin_index",
+	"log_basename", "log_error",	   "server_id",	   "datadir",	   "port",
+	"socket",	"pid_file",	   "bind_address", "wsrep",	   "init_file",
+	"init_slave",	"skip_networking", "skip_grant",   "skip_log_bin", "defaults_",
+	"no_defaults",	"loose_",	   "help",	   "bootstrap",	   "binlog_alter_two",
 };
 
 char *maria_program(const struct instance *in, const char *name)
@@ -45,7 +47,8 @@ char *maria_program(const struct instance *in, const char *name)
 
 char *maria_socket(const struct instance *in)
 {
-	return in->port == DEFAULT_PORT ? xstrdup("/run/mysqld/mysqld.sock") : xasprintf("/run/mysqld/mysqld-%d.sock", in->port);
+	return in->port == DEFAULT_PORT ? xstrdup("/run/mysqld/mysqld.sock")
+					: xasprintf("/run/mysqld/mysqld-%d.sock", in->port);
 }
 
 /* The server also takes the beginning of a name. */
@@ -67,8 +70,7 @@ int maria_add_settings(const struct instance *in, struct strlist *argv, struct e
 	const char *name;
 	json_t *value;
 
-	json_object_foreach(settings, name, value)
-	{
+	json_object_foreach(settings, name, value) {
 		if (is_reserved(name))
 			return err_set(err, -EINVAL, "the cluster sets %s itself; leave it out", name);
 		strlist_take(argv, xasprintf("--%s=%s", name, json_string_value(value)));
@@ -78,18 +80,19 @@ int maria_add_settings(const struct instance *in, struct strlist *argv, struct e
 
 static int settings_text(const struct instance *in, struct buf *text, struct err *err)
 {
-	_cleanup_(strlist_done) struct strlist options = {0};
+	_cleanup_(strlist_done) struct strlist options = { 0 };
 	int r = maria_add_settings(in, &options, err);
 
-	buf_puts(text, "# Written by the cluster.  To change a setting: cluster database set\n[mariadbd]\n"
-		       "character_set_server=utf8mb4\nskip_name_resolve=ON\nbinlog_expire_logs_seconds=259200\n");
-	FOR_ALL(option, options)
-	{
+	buf_puts(text,
+		 "# Written by the cluster.  To change a setting: cluster database set\n[mariadbd]\n"
+		 "character_set_server=utf8mb4\nskip_name_resolve=ON\nbinlog_expire_logs_seconds=259200\n");
+	FOR_ALL(option, options) {
 		const char *value = strchr(option, '=') + 1;
 
 		buf_printf(text, "%.*s\"", (int)(value - option - 2), option + 2);
 		for (; *value; value++)
-			buf_printf(text, "%s%c", strchr("\"\\\n", *value) ? "\\" : "", *value == '\n' ? 'n' : *value);
+			buf_printf(text, "%s%c", strchr("\"\\\n", *value) ? "\\" : "",
+				   *value == '\n' ? 'n' : *value);
 		buf_puts(text, "\"\n");
 	}
 	return r;
@@ -97,7 +100,7 @@ static int settings_text(const struct instance *in, struct buf *text, struct err
 
 int maria_write_settings(const struct instance *in, struct err *err)
 {
-	_cleanup_(buf_done) struct buf text = {0};
+	_cleanup_(buf_done) struct buf text = { 0 };
 
 	return settings_text(in, &text, err) ?: instance_write(in, "my.cnf", text.s, err);
 }
@@ -105,10 +108,11 @@ int maria_write_settings(const struct instance *in, struct err *err)
 bool maria_settings_differ(const struct instance *in)
 {
 	_cleanup_free_ char *path = xasprintf("%s/my.cnf", in->run_dir), *written = NULL;
-	_cleanup_(buf_done) struct buf text = {0};
+	_cleanup_(buf_done) struct buf text = { 0 };
 	size_t len;
 
-	return settings_text(in, &text, NULL) < 0 || file_read(path, SETTINGS_MAX, &written, &len, NULL) < 0 || !streq(written, text.s);
+	return settings_text(in, &text, NULL) < 0 ||
+	       file_read(path, SETTINGS_MAX, &written, &len, NULL) < 0 || !streq(written, text.s);
 }
 
 /* A replica skips transactions with its own id, also those that it has lost.  So each start takes a new id.
@@ -127,6 +131,7 @@ void maria_add_fixed_settings(const struct instance *in, struct strlist *argv)
 	strlist_take(argv, xasprintf("--socket=%s", socket));
 	strlist_take(argv, xasprintf("--datadir=%s", in->data_dir));
 	strlist_take(argv, xasprintf("--pid_file=%s/server/pid", in->run_dir));
-	strlist_take(argv, xasprintf("--master_info_file=%s/server/master.info", in->run_dir)); /* the password */
+	strlist_take(argv,
+		     xasprintf("--master_info_file=%s/server/master.info", in->run_dir)); /* the password */
 	strlist_take(argv, xasprintf("--relay_log_info_file=%s/server/relay.info", in->run_dir));
 }

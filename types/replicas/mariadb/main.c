@@ -12,7 +12,7 @@ static int copied_percent(struct instance *in, uint32_t primary)
 int main(int argc, char **argv)
 {
 	static const struct database mariadb = {
-		.error_marks = {"ERROR", "error:", "FATAL:"},
+		.error_marks = { "ERROR", "error:", "FATAL:" },
 		.counts_transactions = true,
 		.validate = maria_validate,
 		.inspect = maria_inspect,

@@ -6,7 +6,7 @@
 
 #define MARIA_ANSWER_MS	  2000
 #define MARIA_CHANGE_MS	  30000
-#define MARIA_PASSWORD	  32			  /* characters of the secret; every version takes so many in MASTER_PASSWORD */
+#define MARIA_PASSWORD	  32 /* characters of the secret; every version takes so many in MASTER_PASSWORD */
 #define MARIA_TERM_DOMAIN 2000000000U		  /* its sequence number is `major` */
 #define MARIA_ACK_USER	  REPLICATION_USER "_ack" /* the id of a node follows */
 #define MARIA_TERMS	  "mysql.parhelion_terms"
@@ -62,7 +62,8 @@ void maria_add_fixed_settings(const struct instance *in, struct strlist *argv);
 /* ---- server.c ---- */
 
 int maria_inspect(struct instance *in, struct data_facts *ret, struct err *err);
-pid_t maria_begin_job(struct instance *in, enum job job, uint32_t primary, const struct comparison *with, struct err *err);
+pid_t maria_begin_job(struct instance *in, enum job job, uint32_t primary, const struct comparison *with,
+		      struct err *err);
 pid_t maria_start(struct instance *in, bool failed, struct err *err);
 void maria_stop(struct instance *in, int64_t waited_ms);
 void maria_ended(struct instance *in);
@@ -85,7 +86,8 @@ int maria_look_upstream(struct instance *in, struct upstream *ret, struct err *e
 
 /* ---- primary.c ---- */
 
-int maria_promote(struct instance *in, const struct log_position *from, uint64_t major, nodeset set, int64_t end_ms, struct err *err);
+int maria_promote(struct instance *in, const struct log_position *from, uint64_t major, nodeset set,
+		  int64_t end_ms, struct err *err);
 int maria_wait_for(struct instance *in, nodeset set, struct err *err);
 int maria_waits_for(struct instance *in, nodeset set, struct err *err);
 int maria_look_at_replicas(struct instance *in, struct replicas *ret, struct err *err);

@@ -14,12 +14,11 @@
 /* A list of domain-server-number.  Each transaction raises the number of one domain, and so their sum. */
 struct log_position maria_parse_position(const char *gtids)
 {
-	_cleanup_(strlist_done) struct strlist list = {0};
-	struct log_position position = {.major = 1};
+	_cleanup_(strlist_done) struct strlist list = { 0 };
+	struct log_position position = { .major = 1 };
 
 	strlist_split(&list, gtids, ",");
-	FOR_ALL(gtid, list)
-	{
+	FOR_ALL(gtid, list) {
 		uint64_t number = strrchr(gtid, '-') ? strtoull(strrchr(gtid, '-') + 1, NULL, 10) : 0;
 
 		position.minor += number;
@@ -43,7 +42,7 @@ static int read_position(struct instance *in, struct log_position *ret, struct e
 static int check_applied(struct instance *in, struct err *err)
 {
 	_cleanup_rows_ MYSQL_RES *status = NULL;
-	struct log_position applied = {0};
+	struct log_position applied = { 0 };
 	int r = maria_ask(in, "show slave status", &status, err) ?: read_position(in, &applied, err);
 
 	if (r < 0 || applied.minor >= maria_parse_position(maria_text(status, "Gtid_IO_Pos")).minor)
@@ -51,7 +50,8 @@ static int check_applied(struct instance *in, struct err *err)
 	if (streq(maria_text(status, "Slave_SQL_Running"), "Yes"))
 		return err_set(err, -EAGAIN, "the server is still applying its relay log");
 	return err_set(err, -ENODATA, "the server cannot apply its relay log: %s",
-		       *maria_text(status, "Last_SQL_Error") ? maria_text(status, "Last_SQL_Error") : "replication was stopped");
+		       *maria_text(status, "Last_SQL_Error") ? maria_text(status, "Last_SQL_Error")
+							     : "replication was stopped");
 }
 
 int maria_settle(struct instance *in, int64_t timeout_ms, struct err *err)
@@ -90,7 +90,7 @@ static int find_fit(struct instance *in, struct comparison *c, struct err *err)
 {
 	_cleanup_rows_ MYSQL_RES *row = NULL;
 	_cleanup_free_ char *sql = NULL;
-	struct err why = {0};
+	struct err why = { 0 };
 	int settled = maria_settle(in, MARIA_ANSWER_MS, &why), r;
 
 	if (settled < 0 && settled != -ENODATA)
@@ -113,8 +113,8 @@ static int find_fit(struct instance *in, struct comparison *c, struct err *err)
 
 int maria_compare(struct instance *in, uint32_t primary, bool own, struct comparison *ret, struct err *err)
 {
-	static const char sql[] =
-		"select @@gtid_binlog_pos as gtids, identity from " MARIA_TERMS " where not @@read_only order by major desc limit 1";
+	static const char sql[] = "select @@gtid_binlog_pos as gtids, identity from " MARIA_TERMS
+				  " where not @@read_only order by major desc limit 1";
 	_cleanup_rows_ MYSQL_RES *row = NULL;
 	int r = maria_connect_remote(in, primary, err) ?: maria_query(in, &maria.remote, sql, &row, err);
 
@@ -122,9 +122,11 @@ int maria_compare(struct instance *in, uint32_t primary, bool own, struct compar
 		return r;
 	if (!mysql_num_rows(row))
 		return err_set(err, -EAGAIN, "%s is not the primary yet", in->names[primary]);
-	*ret = (struct comparison){.fit = FIT_FOLLOWS, .primary = maria_parse_position(maria_text(row, "gtids"))};
+	*ret = (struct comparison){ .fit = FIT_FOLLOWS,
+				    .primary = maria_parse_position(maria_text(row, "gtids")) };
 	text_printf(ret->identity, sizeof ret->identity, "%s", maria_text(row, "identity"));
 	if (own && !streq(ret->identity, in->memory.identity))
-		return err_set(err, -EEXIST, "%s has another database than the primary; move it away", in->data_dir);
+		return err_set(err, -EEXIST, "%s has another database than the primary; move it away",
+			       in->data_dir);
 	return own ? find_fit(in, ret, err) : 0;
 }

@@ -57,7 +57,8 @@ static int end_strangers(struct instance *in, nodeset set, struct err *err)
 			none = false;
 			(void)maria_ask(in, sql, NULL, NULL); /* it may have ended meanwhile */
 		}
-		if (streq(row[1] ?: "", "unauthenticated user") && strtoull(row[0], NULL, 10) <= maria.last_login)
+		if (streq(row[1] ?: "", "unauthenticated user") &&
+		    strtoull(row[0], NULL, 10) <= maria.last_login)
 			none = false;
 	}
 	return none;
@@ -65,7 +66,7 @@ static int end_strangers(struct instance *in, nodeset set, struct err *err)
 
 static int set_accounts(struct instance *in, nodeset set, struct err *err)
 {
-	_cleanup_(buf_done) struct buf sql = {0};
+	_cleanup_(buf_done) struct buf sql = { 0 };
 	_cleanup_rows_ MYSQL_RES *rows = NULL, *newest = NULL;
 	int r = maria_ask(in, "select user from mysql.global_priv where host = '%'", &rows, err);
 
@@ -74,17 +75,16 @@ static int set_accounts(struct instance *in, nodeset set, struct err *err)
 	for (MYSQL_ROW row; (row = mysql_fetch_row(rows));)
 		if (node_of_account(row[0]) && !nodeset_has(set, node_of_account(row[0])))
 			buf_printf(&sql, "drop user %s;", row[0]);
-	FOR_EACH_NODE(id, set)
-	{
+	FOR_EACH_NODE(id, set) {
 		buf_printf(&sql, "grant replication slave on *.* to " MARIA_ACK_USER "%u", id);
 		add_identified(in, &sql);
 	}
 	buf_puts(&sql, "begin; update " MARIA_REPORTS " set may_ack = 0;");
 	FOR_EACH_NODE(id, set)
-	buf_printf(&sql,
-		   "insert into " MARIA_REPORTS " (node, may_ack) values (%u, 1)"
-		   " on duplicate key update may_ack = 1;",
-		   id);
+		buf_printf(&sql,
+			   "insert into " MARIA_REPORTS " (node, may_ack) values (%u, 1)"
+			   " on duplicate key update may_ack = 1;",
+			   id);
 	buf_puts(&sql, "commit");
 	r = maria_change(in, sql.s, MARIA_CHANGE_MS, err);
 	r = r ?: maria_ask(in, "select max(id) as id from information_schema.processlist", &newest, err);
@@ -124,11 +124,12 @@ int maria_waits_for(struct instance *in, nodeset set, struct err *err)
 
 int maria_look_at_replicas(struct instance *in, struct replicas *ret, struct err *err)
 {
-	static const char sql[] = "select node, has, @@gtid_binlog_pos as gtids, @@rpl_semi_sync_master_enabled as waits,"
-				  " @@rpl_semi_sync_master_timeout = " FOR_EVER " and @@rpl_semi_sync_master_wait_no_slave and"
-				  " @@rpl_semi_sync_master_wait_point = 'AFTER_SYNC' as strictly"
-				  " from (select 1) as one left join " MARIA_REPORTS " on session in"
-				  " (select id from information_schema.processlist where user = '" REPLICATION_USER "')";
+	static const char sql[] =
+		"select node, has, @@gtid_binlog_pos as gtids, @@rpl_semi_sync_master_enabled as waits,"
+		" @@rpl_semi_sync_master_timeout = " FOR_EVER " and @@rpl_semi_sync_master_wait_no_slave and"
+		" @@rpl_semi_sync_master_wait_point = 'AFTER_SYNC' as strictly"
+		" from (select 1) as one left join " MARIA_REPORTS " on session in"
+		" (select id from information_schema.processlist where user = '" REPLICATION_USER "')";
 	_cleanup_rows_ MYSQL_RES *rows = NULL;
 	int r = maria_ask(in, sql, &rows, err), id;
 	struct log_position end;
@@ -136,8 +137,9 @@ int maria_look_at_replicas(struct instance *in, struct replicas *ret, struct err
 	if (r < 0)
 		return r;
 	end = maria_parse_position(maria_text(rows, "gtids"));
-	*ret = (struct replicas){.major = end.major, .flushed = end.minor};
-	ret->waits_as_told = maria.waited ? maria_number(rows, "waits") && maria_number(rows, "strictly") : !maria_number(rows, "waits");
+	*ret = (struct replicas){ .major = end.major, .flushed = end.minor };
+	ret->waits_as_told = maria.waited ? maria_number(rows, "waits") && maria_number(rows, "strictly")
+					  : !maria_number(rows, "waits");
 	if (!ret->waits_as_told && !maria.waited)
 		r = set_waiting(in, false, err);
 	if (!ret->waits_as_told)
@@ -156,17 +158,19 @@ int maria_look_at_replicas(struct instance *in, struct replicas *ret, struct err
 /* Nothing of this is in the log.  The replicas get the tables with their copy. */
 static int set_up(struct instance *in, struct err *err)
 {
-	_cleanup_(buf_done) struct buf sql = {0};
+	_cleanup_(buf_done) struct buf sql = { 0 };
 
-	buf_puts(&sql, "stop slave; reset slave all; set global rpl_semi_sync_slave_enabled = off;"
-		       "create table if not exists " MARIA_TERMS " (major bigint unsigned primary key,"
-		       " from_major bigint unsigned, from_minor bigint unsigned, identity varchar(64)) engine = "
-		       "InnoDB;"
-		       "create table if not exists " MARIA_REPORTS " (node int primary key, session bigint unsigned,"
-		       " has bigint unsigned not null default 0, may_ack bool not null default 0) engine = InnoDB;"
-		       "delete from " MARIA_REPORTS ";"
-		       "grant select, show view, trigger, event, reload, binlog monitor, binlog admin,"
-		       " replication slave on *.* to " REPLICATION_USER);
+	buf_puts(&sql,
+		 "stop slave; reset slave all; set global rpl_semi_sync_slave_enabled = off;"
+		 "create table if not exists " MARIA_TERMS " (major bigint unsigned primary key,"
+		 " from_major bigint unsigned, from_minor bigint unsigned, identity varchar(64)) engine = "
+		 "InnoDB;"
+		 "create table if not exists " MARIA_REPORTS
+		 " (node int primary key, session bigint unsigned,"
+		 " has bigint unsigned not null default 0, may_ack bool not null default 0) engine = InnoDB;"
+		 "delete from " MARIA_REPORTS ";"
+		 "grant select, show view, trigger, event, reload, binlog monitor, binlog admin,"
+		 " replication slave on *.* to " REPLICATION_USER);
 	add_identified(in, &sql);
 	buf_puts(&sql, "grant insert, update on " MARIA_REPORTS " to " REPLICATION_USER);
 	return maria_change(in, sql.s, MARIA_CHANGE_MS, err);
@@ -175,10 +179,12 @@ static int set_up(struct instance *in, struct err *err)
 /* The first transaction of a term.  No client depends on it, so it waits for no replica. */
 static int begin_term(struct instance *in, const struct log_position *from, uint64_t major, struct err *err)
 {
-	_cleanup_free_ char *sql = xasprintf("delete from " MARIA_TERMS " where major >= %" PRIu64 ";" /* of a dump that was adopted */
-					     "set sql_log_bin = 1, gtid_domain_id = %u; set gtid_seq_no = %" PRIu64 ";"
-					     "insert into " MARIA_TERMS " values (%" PRIu64 ", %" PRIu64 ", %" PRIu64 ", '%s'); set sql_log_bin = 0",
-					     major, MARIA_TERM_DOMAIN, major, major, from->major, from->minor, in->memory.identity);
+	_cleanup_free_ char *sql = xasprintf(
+		"delete from " MARIA_TERMS " where major >= %" PRIu64 ";" /* of a dump that was adopted */
+		"set sql_log_bin = 1, gtid_domain_id = %u; set gtid_seq_no = %" PRIu64 ";"
+		"insert into " MARIA_TERMS " values (%" PRIu64 ", %" PRIu64 ", %" PRIu64
+		", '%s'); set sql_log_bin = 0",
+		major, MARIA_TERM_DOMAIN, major, major, from->major, from->minor, in->memory.identity);
 
 	return maria_change(in, sql, MARIA_CHANGE_MS, err);
 }
@@ -193,7 +199,8 @@ static int await_position(struct instance *in, int64_t end_ms, struct log_positi
 	return r;
 }
 
-int maria_promote(struct instance *in, const struct log_position *from, uint64_t major, nodeset set, int64_t end_ms, struct err *err)
+int maria_promote(struct instance *in, const struct log_position *from, uint64_t major, nodeset set,
+		  int64_t end_ms, struct err *err)
 {
 	struct log_position own;
 	int r = await_position(in, end_ms, &own, err);
@@ -201,7 +208,8 @@ int maria_promote(struct instance *in, const struct log_position *from, uint64_t
 	if (r < 0)
 		return r;
 	if (own.major < from->major || own.minor < from->minor)
-		return err_set(err, -ENODATA, "the log ends at %s, before the position that was elected", own.text);
+		return err_set(err, -ENODATA, "the log ends at %s, before the position that was elected",
+			       own.text);
 	maria.primary = true;
 	r = set_up(in, err) ?: begin_term(in, &own, major, err) ?: maria_wait_for(in, set, err);
 	while (r == 0 && set && (r = end_strangers(in, set, err)) == 0 && monotonic_ms() < end_ms)
@@ -218,8 +226,8 @@ static bool replicas_lack_log(struct instance *in)
 	if (maria_look_at_replicas(in, &look, NULL) < 0)
 		return false;
 	FOR_EACH_NODE(id, look.streaming)
-	if (look.has[id] < look.flushed)
-		return true;
+		if (look.has[id] < look.flushed)
+			return true;
 	return false;
 }
 

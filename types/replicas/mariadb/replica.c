@@ -60,13 +60,16 @@ int maria_follow(struct instance *in, uint32_t primary, struct err *err)
 static int report(struct instance *in, bool streaming, uint64_t has, struct err *err)
 {
 	_cleanup_rows_ MYSQL_RES *row = NULL;
-	_cleanup_free_ char *read = xasprintf(
-		"select session = connection_id() as ours, has, may_ack from " MARIA_REPORTS " where node = %u and not @@read_only", in->self);
+	_cleanup_free_ char *read =
+		xasprintf("select session = connection_id() as ours, has, may_ack from " MARIA_REPORTS
+			  " where node = %u and not @@read_only",
+			  in->self);
 	_cleanup_free_ char *write = xasprintf("insert into " MARIA_REPORTS " (node, session, has)"
 					       " values (%u, connection_id(), %" PRIu64 ") on duplicate key"
 					       " update session = values(session), has = values(has)",
 					       in->self, has);
-	int r = maria_connect_remote(in, maria.upstream, err) ?: maria_query(in, &maria.remote, read, &row, err);
+	int r = maria_connect_remote(in, maria.upstream, err)
+			?: maria_query(in, &maria.remote, read, &row, err);
 
 	if (r == 0 && streaming && (!maria_number(row, "ours") || maria_number(row, "has") != has))
 		r = maria_query(in, &maria.remote, write, NULL, err);
@@ -75,12 +78,14 @@ static int report(struct instance *in, bool streaming, uint64_t has, struct err 
 
 /* A request for the log from a file and an offset acknowledges all before them.  The client library has no
  * call for it that can be interrupted.  Files and offsets are those of one start of the primary. */
-static int acknowledge(struct instance *in, uint64_t server_id, const char *file, uint32_t offset, struct err *err)
+static int acknowledge(struct instance *in, uint64_t server_id, const char *file, uint32_t offset,
+		       struct err *err)
 {
 	static const char sql[] = "set @rpl_semi_sync_slave = 1, @mariadb_slave_capability = 4,"
 				  " @master_binlog_checksum = @@binlog_checksum; select @@server_id as id";
 	_cleanup_rows_ MYSQL_RES *row = NULL;
-	uint8_t packet[DUMP_HEADER + sizeof maria.read_at] = {[4] = COM_BINLOG_DUMP, [9] = 1 /* do not wait */};
+	uint8_t packet[DUMP_HEADER +
+		       sizeof maria.read_at] = { [4] = COM_BINLOG_DUMP, [9] = 1 /* do not wait */ };
 	size_t len = strnlen(file, sizeof maria.read_at);
 	_cleanup_free_ char *user = ack_user(in);
 	_cleanup_(maria_close) MYSQL *conn = NULL;
@@ -94,8 +99,9 @@ static int acknowledge(struct instance *in, uint64_t server_id, const char *file
 	memcpy(packet + DUMP_HEADER, file, len);
 	r = file_write_fd(mysql_get_socket(conn), (const char *)packet, DUMP_HEADER + len);
 	if (r >= 0)
-		(void)poll((struct pollfd[]){{.fd = mysql_get_socket(conn), .events = POLLIN}, {.fd = in->interrupt_fd, .events = POLLIN}}, 2,
-			   MARIA_ANSWER_MS);
+		(void)poll((struct pollfd[]){ { .fd = mysql_get_socket(conn), .events = POLLIN },
+					      { .fd = in->interrupt_fd, .events = POLLIN } },
+			   2, MARIA_ANSWER_MS);
 	return r;
 }
 
@@ -111,8 +117,8 @@ static void release_commits(struct instance *in, MYSQL_RES *status)
 
 	if (streq(at, maria.read_at) && monotonic_ms() - maria.read_ms < STUCK_MS)
 		return;
-	if (streq(at, maria.read_at) && *file && offset <= UINT32_MAX && maria_query(in, &maria.remote, sql, &row, NULL) == 0 &&
-	    maria_number(row, "Value"))
+	if (streq(at, maria.read_at) && *file && offset <= UINT32_MAX &&
+	    maria_query(in, &maria.remote, sql, &row, NULL) == 0 && maria_number(row, "Value"))
 		(void)acknowledge(in, maria_number(status, "Master_Server_Id"), file, (uint32_t)offset, NULL);
 	text_printf(maria.read_at, sizeof maria.read_at, "%s", at);
 	maria.read_ms = monotonic_ms();
@@ -156,10 +162,11 @@ int maria_look_upstream(struct instance *in, struct upstream *ret, struct err *e
 	if (r < 0)
 		return r;
 	applied = maria_parse_position(maria_text(row, "gtids"));
-	*ret = (struct upstream){.ready = true, .major = applied.major, .flushed = applied.minor};
+	*ret = (struct upstream){ .ready = true, .major = applied.major, .flushed = applied.minor };
 	if (!maria.upstream)
 		return 0;
-	ret->streaming = streq(maria_text(status, "Slave_IO_Running"), "Yes") && streq(maria_text(status, "Slave_SQL_Running"), "Yes");
+	ret->streaming = streq(maria_text(status, "Slave_IO_Running"), "Yes") &&
+			 streq(maria_text(status, "Slave_SQL_Running"), "Yes");
 	ret->lag = lag_of(status);
 	maria.refused = maria_number(status, "Last_IO_Errno") == ER_MASTER_FATAL_ERROR_READING_BINLOG;
 	return in->memory.state == DATA_COMPLETE && !maria.refused ? serve_primary(in, status, ret, err) : 0;

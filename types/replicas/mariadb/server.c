@@ -32,7 +32,8 @@ int maria_note_receiving(struct instance *in, bool receives, struct err *err)
 	if (receives)
 		return file_write(path, "", 0, 0644, true, err);
 	if (unlink(path) < 0)
-		return errno == ENOENT ? 0 : err_set(err, -errno, "cannot remove %s: %s", path, strerror(errno));
+		return errno == ENOENT ? 0
+				       : err_set(err, -errno, "cannot remove %s: %s", path, strerror(errno));
 	*strrchr(path, '/') = '\0';
 	dir = open(path, O_RDONLY | O_CLOEXEC);
 	return fsync(dir) < 0 ? err_set(err, -errno, "cannot sync %s: %s", path, strerror(errno)) : 0;
@@ -45,15 +46,16 @@ int maria_inspect(struct instance *in, struct data_facts *ret, struct err *err)
 
 	ret->is_backup = has_lost_relay_log(in);
 	FOR_NAMES(name, "%s", in->data_dir)
-	ret->exists |= !streq(name, "lost+found");
+		ret->exists |= !streq(name, "lost+found");
 	AS_USER(in);
 
 	SCAN_LINE(ret->identity, sizeof ret->identity, "%s/parhelion_identity", in->data_dir);
 	if (!*ret->identity && access(system, F_OK) == 0)
 		text_printf(ret->identity, sizeof ret->identity, "not adopted");
 	FOR_LINES(line, "%s/binlog.index", in->data_dir)
-	if (strrchr(line, '.'))
-		ret->progress = MAX(ret->progress, (uint64_t)strtoull(strrchr(line, '.') + 1, NULL, 10));
+		if (strrchr(line, '.'))
+			ret->progress =
+				MAX(ret->progress, (uint64_t)strtoull(strrchr(line, '.') + 1, NULL, 10));
 	return 0;
 }
 
@@ -80,17 +82,21 @@ static int prepare_run_dir(const struct instance *in, struct err *err)
 static int write_login(const struct instance *in, uint32_t primary, struct err *err)
 {
 	_cleanup_free_ char *host = instance_host(in, primary);
-	_cleanup_free_ char *text = xasprintf("[client]\nprotocol=tcp\nhost=%s\nport=%d\nuser=%s\npassword=%.*s\n", host, in->port, REPLICATION_USER,
-					      MARIA_PASSWORD, in->secret);
+	_cleanup_free_ char *text =
+		xasprintf("[client]\nprotocol=tcp\nhost=%s\nport=%d\nuser=%s\npassword=%.*s\n", host,
+			  in->port, REPLICATION_USER, MARIA_PASSWORD, in->secret);
 
 	return MIN(instance_write(in, "copy.cnf", text, err), 0);
 }
 
 /* maria_compare() never asks for a rewind. */
-pid_t maria_begin_job(struct instance *in, enum job job, uint32_t primary, const struct comparison *with, struct err *err)
+pid_t maria_begin_job(struct instance *in, enum job job, uint32_t primary, const struct comparison *with,
+		      struct err *err)
 {
-	_cleanup_free_ char *script = xasprintf("%s/mariadb_data", in->m->bin_dir), *bin = maria_program(in, "");
-	_cleanup_free_ char *kept = xasprintf("%s.diverged", in->data_dir), *server = maria_program(in, "mariadbd");
+	_cleanup_free_ char *script = xasprintf("%s/mariadb_data", in->m->bin_dir),
+			    *bin = maria_program(in, "");
+	_cleanup_free_ char *kept = xasprintf("%s.diverged", in->data_dir),
+			    *server = maria_program(in, "mariadbd");
 	const char *action = job == JOB_CREATE ? "create" : job == JOB_KEEP ? "keep" : "copy";
 	const char *argument = job == JOB_CREATE ? "" : job == JOB_KEEP ? with->own.text : with->identity;
 	int r = prepare_run_dir(in, err) ?: make_dir(in, job == JOB_KEEP ? kept : in->data_dir, 0700, err);
@@ -101,7 +107,10 @@ pid_t maria_begin_job(struct instance *in, enum job job, uint32_t primary, const
 		r = maria_note_receiving(in, false, err);
 	if (r < 0)
 		return r;
-	return instance_spawn(in, (const char *const[]){script, action, server, bin, in->data_dir, in->run_dir, argument, NULL}, NULL, SIGKILL, err);
+	return instance_spawn(in,
+			      (const char *const[]){ script, action, server, bin, in->data_dir, in->run_dir,
+						     argument, NULL },
+			      NULL, SIGKILL, err);
 }
 
 static int forget_relay_log(struct instance *in, struct err *err)
@@ -115,7 +124,7 @@ static int forget_relay_log(struct instance *in, struct err *err)
 
 pid_t maria_start(struct instance *in, bool failed, struct err *err)
 {
-	_cleanup_(strlist_done) struct strlist argv = {0};
+	_cleanup_(strlist_done) struct strlist argv = { 0 };
 	int r = forget_relay_log(in, err) ?: prepare_run_dir(in, err);
 
 	if (r < 0)
@@ -147,15 +156,17 @@ void maria_ended(struct instance *in)
 {
 	maria_close(&maria.own);
 	maria_close(&maria.remote);
-	maria = (struct maria){0};
+	maria = (struct maria){ 0 };
 }
 
 /* The server reads its settings only when it starts. */
 int maria_configure(struct instance *in, struct err *err)
 {
-	_cleanup_free_ char *running = xasprintf("/proc/%d/exe", in->server), *wanted = maria_program(in, "mariadbd");
+	_cleanup_free_ char *running = xasprintf("/proc/%d/exe", in->server),
+			    *wanted = maria_program(in, "mariadbd");
 	struct stat a, b;
 
-	in->needs_restart = maria_settings_differ(in) || (maria.own && stat(running, &a) == 0 && stat(wanted, &b) == 0 && a.st_ino != b.st_ino);
+	in->needs_restart = maria_settings_differ(in) || (maria.own && stat(running, &a) == 0 &&
+							  stat(wanted, &b) == 0 && a.st_ino != b.st_ino);
 	return 0;
 }

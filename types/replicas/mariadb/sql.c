@@ -28,8 +28,9 @@ void maria_close(MYSQL **conn)
 static int await(struct call *call, int status)
 {
 	struct pollfd fds[] = {
-		{.fd = mysql_get_socket(call->conn), .events = status & MYSQL_WAIT_WRITE ? POLLOUT : POLLIN},
-		{.fd = call->interrupt_fd, .events = POLLIN},
+		{ .fd = mysql_get_socket(call->conn),
+		  .events = status & MYSQL_WAIT_WRITE ? POLLOUT : POLLIN },
+		{ .fd = call->interrupt_fd, .events = POLLIN },
 	};
 	int64_t left_ms = MIN(call->end_ms - monotonic_ms(), (int64_t)INT32_MAX);
 
@@ -44,15 +45,17 @@ static int await(struct call *call, int status)
 
 static int fail(const struct call *call, MYSQL **conn, struct err *err)
 {
-	int r = err_set(err, call->code ?: -EIO, "%s", call->code ? "the server does not answer" : mysql_error(*conn));
+	int r = err_set(err, call->code ?: -EIO, "%s",
+			call->code ? "the server does not answer" : mysql_error(*conn));
 
 	maria_close(conn);
 	return r;
 }
 
-static int run(MYSQL **conn, const char *sql, int64_t timeout_ms, int interrupt_fd, MYSQL_RES **ret, struct err *err)
+static int run(MYSQL **conn, const char *sql, int64_t timeout_ms, int interrupt_fd, MYSQL_RES **ret,
+	       struct err *err)
 {
-	struct call call = {*conn, monotonic_ms() + timeout_ms, interrupt_fd, 0};
+	struct call call = { *conn, monotonic_ms() + timeout_ms, interrupt_fd, 0 };
 	_cleanup_rows_ MYSQL_RES *last = NULL;
 	int failed = 0;
 
@@ -80,7 +83,7 @@ int maria_connect(struct instance *in, MYSQL **conn, uint32_t node, const char *
 {
 	_cleanup_free_ char *host = node ? instance_host(in, node) : NULL, *socket = maria_socket(in);
 	_cleanup_free_ char *password = node ? xstrndup(in->secret, MARIA_PASSWORD) : NULL;
-	struct call call = {mysql_init(NULL), monotonic_ms() + MARIA_ANSWER_MS, in->interrupt_fd, 0};
+	struct call call = { mysql_init(NULL), monotonic_ms() + MARIA_ANSWER_MS, in->interrupt_fd, 0 };
 	unsigned protocol = node ? MYSQL_PROTOCOL_TCP : MYSQL_PROTOCOL_SOCKET, no = 0;
 	MYSQL *connected = NULL;
 	int status;
@@ -93,7 +96,8 @@ int maria_connect(struct instance *in, MYSQL **conn, uint32_t node, const char *
 	{
 		AS_USER(in);
 
-		status = mysql_real_connect_start(&connected, *conn, host, user, password, NULL, (unsigned)in->port, socket, CLIENT_MULTI_STATEMENTS);
+		status = mysql_real_connect_start(&connected, *conn, host, user, password, NULL,
+						  (unsigned)in->port, socket, CLIENT_MULTI_STATEMENTS);
 	}
 	while (status)
 		status = mysql_real_connect_cont(&connected, *conn, await(&call, status));
@@ -108,7 +112,8 @@ static int connect_own(struct instance *in, struct err *err)
 		return err_set(err, -EAGAIN, "the server does not run");
 	if (maria.own)
 		return 0;
-	return maria_connect(in, &maria.own, 0, in->user, err) ?: maria_query(in, &maria.own, OWN_SESSION, NULL, err);
+	return maria_connect(in, &maria.own, 0, in->user, err)
+		       ?: maria_query(in, &maria.own, OWN_SESSION, NULL, err);
 }
 
 int maria_connect_remote(struct instance *in, uint32_t node, struct err *err)

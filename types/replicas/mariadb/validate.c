@@ -12,7 +12,7 @@
 
 static int check_programs(const struct instance *in, struct err *err)
 {
-	static const char *const names[] = {"mariadbd", "mariadb", "mariadb-install-db", "mariadb-dump"};
+	static const char *const names[] = { "mariadbd", "mariadb", "mariadb-install-db", "mariadb-dump" };
 	_cleanup_free_ char *server = maria_program(in, "mariadbd"), *output = NULL;
 	long major, minor;
 	char *rest;
@@ -21,15 +21,20 @@ static int check_programs(const struct instance *in, struct err *err)
 		_cleanup_free_ char *path = maria_program(in, names[i]);
 
 		if (access(path, X_OK) < 0)
-			return err_set(err, -ENOENT, "this node has no %s; install MariaDB, or set Bin_dir", path);
+			return err_set(err, -ENOENT, "this node has no %s; install MariaDB, or set Bin_dir",
+				       path);
 	}
-	if (instance_run(in, (const char *const[]){server, "--no-defaults", "--version", NULL}, &output, err) != 0 || !strstr(output, " Ver "))
+	if (instance_run(in, (const char *const[]){ server, "--no-defaults", "--version", NULL }, &output,
+			 err) != 0 ||
+	    !strstr(output, " Ver "))
 		return err_set(err, -EIO, "%s does not run: %s", server, output ?: "");
 	major = strtol(strstr(output, " Ver ") + strlen(" Ver "), &rest, 10);
 	minor = *rest ? strtol(rest + 1, NULL, 10) : 0;
 	if (major * 100 + minor < OLDEST_VERSION)
-		return err_set(err, -ENOTSUP, "MariaDB %ld.%ld is too old; install version 10.11", major, minor);
-	(void)printf("same: MariaDB has the version %ld.%ld\ncompare: the server is %s\n", major, minor, output);
+		return err_set(err, -ENOTSUP, "MariaDB %ld.%ld is too old; install version 10.11", major,
+			       minor);
+	(void)printf("same: MariaDB has the version %ld.%ld\ncompare: the server is %s\n", major, minor,
+		     output);
 	return 0;
 }
 
@@ -37,8 +42,8 @@ static int check_programs(const struct instance *in, struct err *err)
  * fail for a value that it replaces, or that keeps InnoDB from starting. */
 static int check_settings(const struct instance *in, struct err *err)
 {
-	static const char *const marks[] = {"[ERROR] ", "[Warning] option '", "warning: option '"};
-	_cleanup_(strlist_done) struct strlist argv = {0};
+	static const char *const marks[] = { "[ERROR] ", "[Warning] option '", "warning: option '" };
+	_cleanup_(strlist_done) struct strlist argv = { 0 };
 	_cleanup_free_ char *output = NULL;
 	const char *said = NULL;
 	size_t own;
@@ -63,10 +68,12 @@ static int check_settings(const struct instance *in, struct err *err)
 
 int maria_validate(struct instance *in, struct err *err)
 {
-	if (strieq(method_str(in->m, "Durability", ""), "ASYNC") || method_int(in->m, "Max_loss", DEFAULT_MAX_LOSS) != DEFAULT_MAX_LOSS)
-		return err_set(err, -ENOTSUP,
-			       "MariaDB has no Durability=ASYNC and no Max_loss, because its positions count no "
-			       "bytes; use WHILE_POSSIBLE or ALWAYS");
+	if (strieq(method_str(in->m, "Durability", ""), "ASYNC") ||
+	    method_int(in->m, "Max_loss", DEFAULT_MAX_LOSS) != DEFAULT_MAX_LOSS)
+		return err_set(
+			err, -ENOTSUP,
+			"MariaDB has no Durability=ASYNC and no Max_loss, because its positions count no "
+			"bytes; use WHILE_POSSIBLE or ALWAYS");
 	if ((in->m->create || method_is_check(in->m)) && access(DEBIAN_ENABLED, F_OK) == 0 &&
 	    (in->port == DEBIAN_PORT || streq(in->data_dir, DEBIAN_DATA)))
 		return err_set(err, -EADDRINUSE,
