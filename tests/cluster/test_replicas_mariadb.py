@@ -1,4 +1,5 @@
 """A replicated MariaDB on three nodes.  Each test begins with a whole database, and a client that commits."""
+import re
 import subprocess
 import time
 
@@ -133,8 +134,9 @@ def test_a_crashed_replica_keeps_the_election_waiting(db):
     db.lab.sh(db.primary, "kill -STOP $(cat /run/cluster/replicas/*/server/pid)")
     db.lab.sh(db.replicas[0], "kill -KILL $(cat /run/cluster/replicas/*/server/pid)")
     db.lab.crash(db.primary)
-    until(lambda: "has not caught up with a primary" in db.story(), db.story)
-    assert "the election waits for" in db.story() and not db.status().get("primary")
+    until(lambda: not db.status().get("primary"), db.story)
+    until(lambda: re.search("the election waits for.*has not caught up with a primary", db.story()), db.story)
+    assert db.values(db.replicas[0])["complete"] == "no" and not db.status().get("primary")
 
 
 def test_the_waiting_is_restored_and_a_restart_takes_a_setting(db):
