@@ -101,8 +101,9 @@ static int settings_text(const struct instance *in, struct buf *text, struct err
 int maria_write_settings(const struct instance *in, struct err *err)
 {
 	_cleanup_(buf_done) struct buf text = { 0 };
+	int r = settings_text(in, &text, err) ?: instance_write(in, "my.cnf", text.s, err);
 
-	return settings_text(in, &text, err) ?: instance_write(in, "my.cnf", text.s, err);
+	return MIN(r, 0);
 }
 
 bool maria_settings_differ(const struct instance *in)

@@ -6,7 +6,7 @@
 
 #define MARIA_ANSWER_MS	  2000
 #define MARIA_CHANGE_MS	  30000
-#define MARIA_PASSWORD	  32 /* characters of the secret; every version takes so many in MASTER_PASSWORD */
+#define MARIA_PASSWORD	  32			  /* characters of the secret; MASTER_PASSWORD is limited */
 #define MARIA_TERM_DOMAIN 2000000000U		  /* its sequence number is `major` */
 #define MARIA_ACK_USER	  REPLICATION_USER "_ack" /* the id of a node follows */
 #define MARIA_TERMS	  "mysql.parhelion_terms"
@@ -55,8 +55,8 @@ uint64_t maria_number(MYSQL_RES *rows, const char *column);
 char *maria_program(const struct instance *in, const char *name); /* its path; caller frees */
 char *maria_socket(const struct instance *in);			  /* caller frees */
 int maria_add_settings(const struct instance *in, struct strlist *argv, struct err *err);
-int maria_write_settings(const struct instance *in, struct err *err); /* 1: they have changed */
-bool maria_settings_differ(const struct instance *in);		      /* from those that were written */
+int maria_write_settings(const struct instance *in, struct err *err);
+bool maria_settings_differ(const struct instance *in); /* from those that were written */
 void maria_add_fixed_settings(const struct instance *in, struct strlist *argv);
 
 /* ---- server.c ---- */

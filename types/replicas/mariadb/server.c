@@ -75,8 +75,9 @@ static int make_dir(const struct instance *in, const char *path, mode_t mode, st
 static int prepare_run_dir(const struct instance *in, struct err *err)
 {
 	_cleanup_free_ char *own = xasprintf("%s/server", in->run_dir);
+	int r = make_dir(in, own, 0700, err) ?: make_dir(in, "/run/mysqld", 0755, err);
 
-	return make_dir(in, own, 0700, err) ?: make_dir(in, "/run/mysqld", 0755, err) ?: MIN(maria_write_settings(in, err), 0);
+	return r < 0 ? r : maria_write_settings(in, err);
 }
 
 static int write_login(const struct instance *in, uint32_t primary, struct err *err)
@@ -136,20 +137,18 @@ pid_t maria_start(struct instance *in, bool failed, struct err *err)
 	return instance_spawn(in, (const char *const *)argv.v, NULL, SIGKILL, err);
 }
 
-/* An orderly end wakes the commits that wait for a replica, and their clients might see them succeed. */
+/* An orderly end wakes the commits that wait for a replica, and their clients might see them succeed.  And a
+ * server that gets SIGTERM while it starts can hang. */
 void maria_stop(struct instance *in, int64_t waited_ms)
 {
-	if (maria.primary && !maria.quiet) {
-		(void)kill(in->server, SIGKILL);
-		return;
-	}
-	if (!maria.stopping) {
-		maria.stopping = true;
+	bool in_order = !maria.primary || maria.quiet;
+
+	if (in_order && !maria.stopping) {
 		(void)maria_settle(in, SETTLE_AT_STOP_MS, NULL);
-		(void)maria_change(in, "flush local binary logs", MARIA_CHANGE_MS, NULL);
+		maria.stopping = maria_change(in, "flush local binary logs", MARIA_CHANGE_MS, NULL) == 0;
 		maria_close(&maria.own);
 	}
-	(void)kill(in->server, SIGTERM);
+	(void)kill(in->server, maria.stopping ? SIGTERM : SIGKILL);
 }
 
 void maria_ended(struct instance *in)
