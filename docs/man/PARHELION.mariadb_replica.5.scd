@@ -29,6 +29,12 @@ Replication uses GTIDs and is semi-synchronous. The server reads nothing from /e
 *Settings*
 	Options of all servers, as name=value;name=value. A backslash protects the next character. *cluster database set* edits them. They count from the next start.
 
+# EXAMPLES
+
+```
+cluster database create -t mariadb --address db-rw shop
+```
+
 # SEE ALSO
 
 *PARHELION.primary*(5), *cluster*(1m)

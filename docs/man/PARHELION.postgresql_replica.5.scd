@@ -53,6 +53,12 @@ The keeper also restarts the server, so the type has no fault monitor of its own
 *Settings*
 	Settings of all servers, as name=value;name=value. A backslash protects the next character. *cluster database set* edits them.
 
+# EXAMPLES
+
+```
+cluster database create --address db-rw --readers db-ro -p Durability=ALWAYS shop
+```
+
 # SEE ALSO
 
 *PARHELION.primary*(5), *cluster*(1m)

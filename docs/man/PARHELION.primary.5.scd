@@ -22,6 +22,13 @@ Each promotion needs an election. So if the resource alone is enabled again, its
 *Prenet_start_timeout*
 	How long the elected server may replay its log. Default: 3600.
 
+# EXAMPLES
+
+```
+clresourcegroup explain shop-rg
+clresourcegroup switch -n node2 shop-rg
+```
+
 # SEE ALSO
 
 *PARHELION.mariadb_replica*(5), *PARHELION.postgresql_replica*(5), *cluster*(1m), *clresource*(1m)

@@ -4,7 +4,7 @@
     replicas.py BUILD [--faults N] [--minutes M] [--seed S] [--durability D] [--only KIND,...]
 
 A round has one to three faults.  Then the machines and cables are mended, and the database must return to one
-primary and two replicas by itself.  Each node has its data on a disk that loses unsynced writes at a power cut.
+primary and two replicas by itself.  The disk of each node loses unsynced writes at a power cut.
 Clients write through the address, and to each node directly.  SIGTERM ends the run after its round.
 """
 import argparse
@@ -45,7 +45,8 @@ class Faults:
     def __init__(self, db: Database, rng: random.Random) -> None:
         self.db, self.lab, self.rng = db, db.lab, rng
         self.kinds: dict[str, Callable[[str], None]] = {
-            "crash": self.crash, "pause": self.pause, "partition": self.partition, "power_cut": self.power_cut,
+            "crash": self.crash, "pause": self.pause, "partition": self.partition,
+            "power_cut": self.power_cut,
             "kill_server": lambda node: self.sh(node, f"kill -9 $(head -1 {db.data_dir}/postmaster.pid)"),
             "kill_keeper": lambda node: self.sh(node, "pkill -9 -f '[r]eplica_keeper'"),
             "pause_server": self.pause_server, "switch": self.switch, "full_disk": self.fill_disk,
@@ -120,11 +121,12 @@ def strike(faults: Faults, primary: str, kinds: list[str], counts: collections.C
     replicas = [node for node in faults.db.cluster.nodes() if node != primary]
     for i in range(rng.choice((1, 2, 3, 3))):
         kind = rng.choice([k for k in kinds if k != "wipe" or i == 0] or ["crash"])
-        node = rng.choice(replicas) if kind in ("wipe", "switch") or rng.random() < (0.6 if i else 0.2) else primary
+        hits_replica = kind in ("wipe", "switch") or rng.random() < (0.6 if i else 0.2)
+        node = rng.choice(replicas) if hits_replica else primary
         faults.kinds[kind](node)
         counts[kind] += 1
         story.append(f"{kind} {node}")
-        time.sleep(rng.uniform(0.2, 0.45) if rng.random() < 0.7 else rng.uniform(0, 1.2))   # an election is due
+        time.sleep(rng.uniform(0.2, 0.45) if rng.random() < 0.7 else rng.uniform(0, 1.2))  # in an election
     return ", ".join(story)
 
 
@@ -139,7 +141,8 @@ def run(db: Database, args: argparse.Namespace) -> bool:
     faults = Faults(db, random.Random(args.seed))
     counts: collections.Counter[str] = collections.Counter()
     kinds = args.only.split(",") if args.only else list(faults.kinds) + ["crash", "crash", "pause"]
-    writers = [Writer(db.lab, db.address, 100, 20), *(Writer(db.lab, n, 1000, 40) for n in db.cluster.nodes())]
+    writers = [Writer(db.lab, db.address, 100, 20)]
+    writers += [Writer(db.lab, node, 1000, 40) for node in db.cluster.nodes()]
     primary, rounds, end = db.settle(), 0, time.monotonic() + 60 * args.minutes
     lost: set[int] = set()
     signal.signal(signal.SIGTERM, lambda *_: setattr(args, "faults", 0))
@@ -147,11 +150,12 @@ def run(db: Database, args: argparse.Namespace) -> bool:
         atexit.register(writer.stop)
     while counts.total() < args.faults and time.monotonic() < end and not lost:
         began = time.monotonic()
-        print(f"{counts.total():4} primary {primary}: {strike(faults, primary, kinds, counts)}", end="", flush=True)
+        print(f"{counts.total():4} primary {primary}: ", end="")
+        print(strike(faults, primary, kinds, counts), end="", flush=True)
         primary = mend(db)
         writers[0].commit_after(time.monotonic())
         print(f"; whole after {time.monotonic() - began:.1f} s", flush=True)
-        faults.sh(primary, "runuser -u postgres -- psql -c 'select pg_switch_wal()'")     # old timelines can go
+        faults.sh(primary, "runuser -u postgres -- psql -c 'select pg_switch_wal()'")     # old logs can go
         rounds += 1
         lost = db.lost(*writers) if rounds % CHECK_EVERY == 0 else lost
     for writer in writers:

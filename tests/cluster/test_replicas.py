@@ -1,4 +1,4 @@
-"""A replicated PostgreSQL on three nodes.  Each test begins with a whole database, and a client that commits."""
+"""A replicated PostgreSQL on three nodes.  Each test begins with a whole database and a writer."""
 import time
 
 import pytest
@@ -72,7 +72,8 @@ def test_the_secret_stays_secret(db):
     assert len(secret) == 64
     for node in db.cluster.nodes():
         places = "/var/cluster /var/log/cluster /etc/cluster /proc/[0-9]*/cmdline /proc/[0-9]*/environ"
-        assert db.lab.exec(node, "sh", "-c", f"grep -rlsFf - {places}", input=secret, check=False).stdout == ""
+        found = db.lab.exec(node, "sh", "-c", f"grep -rlsFf - {places}", input=secret, check=False)
+        assert found.stdout == ""
     stranger = db.lab.exec("client1", "psql", "-w", "host=app1 user=parhelion replication=1", check=False)
     assert "no password supplied" in stranger.stderr
 
@@ -207,14 +208,16 @@ def test_an_absent_replica_does_not_fill_the_disk_and_is_copied_anew(db):
 @long
 def test_a_restored_replica_does_not_answer_until_it_has_caught_up(db):
     restored, other = db.replicas
-    db.lab.sh(db.primary, f"{AS_POSTGRES} pg_basebackup -c fast -D /var/tmp/backup; mv /var/tmp/backup /shared/")
+    db.lab.sh(db.primary, f"{AS_POSTGRES} pg_basebackup -c fast -D /var/tmp/backup")
+    db.lab.sh(db.primary, "mv /var/tmp/backup /shared/")
     db.writer.commit_after(time.monotonic())
     db.command("set", "-p", "Durability=ALWAYS")
     instances(db, "disable", db.replicas)
     db.lab.sh(restored, f"rm -rf {db.data_dir}; mv /shared/backup {db.data_dir}")
     db.lab.crash(db.primary)
     instances(db, "enable", db.replicas)
-    until(lambda: "has not caught up with a primary" in db.story() or db.status().get("primary") == other, db.story)
+    until(lambda: "has not caught up with a primary" in db.story() or db.status().get("primary") == other,
+          db.story)
     assert db.status().get("primary") != restored
     db.cluster.mend()
     db.command("set", "-p", "Durability=WHILE_POSSIBLE")
@@ -226,7 +229,8 @@ def test_pgbackrest_archives_and_backs_up_across_a_switch(db):
             f"compress-type=lz4\n[db]\npg1-path={db.data_dir}\n")
     for node in db.cluster.nodes():
         db.lab.exec(node, "sh", "-c", "cat >/etc/pgbackrest.conf; chmod 644 /etc/pgbackrest.conf", input=conf)
-    db.lab.sh(db.primary, f"install -d -o postgres /shared/backrest; {AS_POSTGRES} pgbackrest --stanza=db stanza-create")
+    db.lab.sh(db.primary, "install -d -o postgres /shared/backrest")
+    db.lab.sh(db.primary, f"{AS_POSTGRES} pgbackrest --stanza=db stanza-create")
     db.command("set", "-s", "archive_mode=on", "-s", "archive_command=pgbackrest --stanza=db archive-push %p")
     db.command("restart")
     for kind in "full", "incr":

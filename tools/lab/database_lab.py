@@ -1,4 +1,4 @@
-"""A replicated PostgreSQL in a lab, and clients that commit all the time; for the demo, tests and benchmarks."""
+"""A replicated PostgreSQL in a lab, and clients that commit all the time."""
 import json
 import os
 import subprocess
@@ -94,7 +94,8 @@ class Database:
         return next((n for n in self.cluster.nodes() if self.lab.status(n).state == "up"), "node1")
 
     def command(self, *words: str, check: bool = True) -> Any:
-        return self.cluster.cmd(self.member(), "cluster", "database", *words, self.name, check=check, timeout=300)
+        return self.cluster.cmd(self.member(), "cluster", "database", *words, self.name, check=check,
+                                timeout=300)
 
     def sql(self, node: str, sql: str) -> str:
         return str(self.lab.exec(node, "runuser", "-u", "postgres", "--", "env", "-C", "/", "psql", "-XAtq",
@@ -105,7 +106,8 @@ class Database:
         return dict(json.loads(done.stdout)[0]) if done.returncode == 0 else {}
 
     def values(self, node: str) -> dict[str, str]:
-        return next((dict(i.get("values", {})) for i in self.status().get("instances", []) if i["node"] == node), {})
+        instances = self.status().get("instances", [])
+        return next((dict(i.get("values", {})) for i in instances if i["node"] == node), {})
 
     def story(self) -> str:
         return str(self.command("status", check=False).stdout +

@@ -13,8 +13,8 @@ import sys
 import time
 from typing import Any
 
-import psycopg2
-import psycopg2.extensions as pq
+import psycopg2  # type: ignore[import]
+import psycopg2.extensions as pq  # type: ignore[import]
 
 INSERT = "insert into rows values (%s) returning substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8)"
 SESSIONS_MAX = 30
@@ -23,8 +23,8 @@ PATIENCE_S = 0.3        # for a server that has taken the connection
 
 class Session:
     def __init__(self, host: str) -> None:
-        self.connection: Any = psycopg2.connect(host=host, user="writer", password="secret", dbname="postgres",
-                                                sslmode="disable", gssencmode="disable", async_=True)
+        self.connection: Any = psycopg2.connect(host=host, user="writer", password="secret", async_=True,
+                                                dbname="postgres", sslmode="disable", gssencmode="disable")
         self.waits_for = pq.POLL_WRITE
         self.reached = False
         self.cursor: Any = None

@@ -565,8 +565,12 @@ static int family_usage(const struct command_family *family, FILE *to)
 		(void)fprintf(to, "       %s\n", usage);
 	}
 	(void)fprintf(to, "\n");
-	for (size_t i = 0; i < family->command_count; i++)
-		(void)fprintf(to, "  %-16s %s\n", command_subword(family, &family->commands[i]), family->commands[i].summary);
+	for (size_t i = 0; i < family->command_count; i++) {
+		const char *word = command_subword(family, &family->commands[i]);
+
+		/* Two blanks end a subcommand of two words. */
+		(void)fprintf(to, strchr(word, ' ') ? "  %-15s  %s\n" : "  %-16s %s\n", word, family->commands[i].summary);
+	}
 	for (size_t i = 0; i < family->unbuilt_count; i++)
 		(void)fprintf(to, "  %-16s (not built yet)\n", family->unbuilt[i].word);
 	(void)fprintf(to, "\n%s SUBCOMMAND --help tells more.\n", family->name);

@@ -32,6 +32,7 @@ static void plan_init(struct plan *p, const struct cmdline *line)
 	const char *name = line->operands.v[0];
 
 	*p = (struct plan){ .line = line,
+			    .engine = engines,
 			    .name = name,
 			    .group = xasprintf("%s-rg", name),
 			    .instances_group = xasprintf("%s-instances-rg", name),
@@ -93,14 +94,14 @@ static int check_plan(struct plan *p, const struct objects *objects)
 	const char *const groups[] = { p->group, p->instances_group, p->readers_group };
 	const char *const hosts[] = { cmdline_get(p->line, OPT_ADDRESS), cmdline_get(p->line, OPT_READERS) };
 	_cleanup_free_ char *what = xasprintf("create database %s", p->name);
+	const char *kind = cmdline_get(p->line, 't') ?: engines[0].name;
 	struct err err = { 0 };
 
 	for (size_t i = 0; i < ARRAY_SIZE(engines); i++)
-		if (strieq(engines[i].name, cmdline_get(p->line, 't') ?: engines[0].name))
+		if (strieq(engines[i].name, kind))
 			p->engine = &engines[i];
-	if (!p->engine)
-		return command_usage(p->line, "there is no kind of database \"%s\"",
-				     cmdline_get(p->line, 't'));
+	if (!strieq(p->engine->name, kind))
+		return command_usage(p->line, "there is no kind of database \"%s\"", kind);
 	if (cmdline_has(p->line, OPT_ADOPT) && !cmdline_has(p->line, 'd'))
 		return command_usage(p->line, "--adopt needs --data-dir, the directory of the database");
 	for (size_t i = 0; i < ARRAY_SIZE(groups); i++) {

@@ -43,7 +43,7 @@ void deps_index(const struct rgm *constant)
 		return;
 	deps_find_targets(rgm);
 	links_index(rgm);
-	rgm->special = xrealloc(rgm->special, (rgm->rg_count + 1) * sizeof *rgm->special);
+	rgm->special = xrealloc(rgm->special, (rgm->rg_count + 1) * sizeof(struct rgm_rg *));
 	rgm->lacks_targets = false;
 	for (size_t g = 0; g < rgm->rg_count; g++)
 		if (!rg_stands_alone(rgm->rgs[g])) {

@@ -11,5 +11,7 @@ bool rg_stands_alone(const struct rgm_rg *rg);
 void index_follow(struct rgm *rgm, bool was_alone, struct rgm_rg *rg);
 /* The groups that do not stand alone, by name.  Ends with NULL; valid until a table changes. */
 struct rgm_rg *const *rgm_special_groups(const struct rgm *rgm);
+/* NOLINTBEGIN(bugprone-macro-parentheses): rg is the name of a variable */
 #define FOR_EACH_SPECIAL(rg, rgm) \
 	for (struct rgm_rg *const *rg##_at = rgm_special_groups(rgm), *rg; (rg = *rg##_at); rg##_at++)
+/* NOLINTEND(bugprone-macro-parentheses) */
