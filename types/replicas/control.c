@@ -57,8 +57,7 @@ int control_ask(const char *role, const char *what, int64_t timeout_s, char **re
 
 	if (connect(fd, (const struct sockaddr *)&address, sizeof address) < 0)
 		return err_set(err, -ECONNREFUSED, "the instance of the database does not run on this node");
-	send_json(fd,
-		  ju_pack("{ss,sI}", "do", what, "end_ms", (json_int_t)monotonic_ms() + timeout_s * 800));
+	send_json(fd, ju_pack("{ss,sI}", "do", what, "end_ms", (json_int_t)monotonic_ms() + timeout_s * 800));
 	answer = receive_json(fd, timeout_s * 900);
 	if (!answer)
 		return err_set(err, -ETIMEDOUT, "the keeper of the database on this node has not answered");

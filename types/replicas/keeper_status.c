@@ -60,7 +60,8 @@ static void of_primary(const struct keeper *k, struct status *s)
 	if (waited->record && waited->database)
 		set_number(s->values, "loss_bytes", 0);
 	else if (!k->in->db->counts_transactions)
-		set_number(s->values, "loss_bytes", (only_here(k) + BYTES_STEP - 1) / BYTES_STEP * BYTES_STEP);
+		set_number(s->values, "loss_bytes",
+			   (only_here(k) + BYTES_STEP - 1) / BYTES_STEP * BYTES_STEP);
 	s->level = present && !k->trouble.code ? "OK" : "DEGRADED";
 	if (k->trouble.code) {
 		buf_printf(&s->text, "Primary: %s", k->trouble.text);
