@@ -122,6 +122,49 @@ def test_a_diverged_log_is_kept_and_rewound(db):
 
 
 @long
+def test_a_rewind_takes_back_what_was_written_after_the_last_checkpoint(db):
+    """The rows are more than the buffers hold, so their pages reach the disk before the crash."""
+    db.sql(db.primary, "create table wide as select repeat('x', 200) v from generate_series(1, 200000)")
+    db.sql(db.primary, "checkpoint")
+    db.writer.commit_after(time.monotonic())
+    db.command("set", "-p", "Durability=ALWAYS")
+    instances(db, "disable", db.replicas)
+    rewinds = log(db, db.primary).count("pg_rewind: Done")
+    db.sql(db.primary, "checkpoint")
+    db.sql(db.primary, "set synchronous_commit=local; update wide set v = 'lost'")
+    db.lab.sh(db.primary, "sync")
+    db.lab.crash(db.primary)
+    instances(db, "enable", db.replicas)
+    db.command("set", "-p", "Durability=WHILE_POSSIBLE")
+    winner = new_primary(db)
+    db.cluster.mend()
+    db.settle()
+    assert db.sql(db.primary, "select count(*) from wide where xmax = 0 and v <> 'lost'") == "200000"
+    assert log(db, db.primary).count("pg_rewind: Done") == rewinds + 1
+    db.sql(winner, "drop table wide")
+
+
+@long
+def test_a_winner_whose_log_ends_with_a_segment_is_promoted(db):
+    """The keepers lose their sessions, so only the title of a process says how far the server is."""
+    db.writer.stop()
+    end = db.sql(db.primary, "select pg_switch_wal(); select pg_current_wal_lsn()").split()[-1]
+    for node in db.replicas:
+        until(lambda node=node: db.sql(node, f"select pg_last_wal_replay_lsn() >= '{end}'") == "t", db.story)
+    sessions = {node: db.sql(node, "select pid from pg_stat_activity where application_name = 'parhelion'")
+                for node in db.replicas}
+    for node, pid in sessions.items():
+        db.lab.sh(node, f"kill -STOP {pid}")
+    db.lab.crash(db.primary)
+    try:
+        until(lambda: db.status().get("primary") in db.replicas, db.story, timeout=30)
+    finally:
+        for node, pid in sessions.items():
+            db.lab.sh(node, f"kill -CONT {pid}", check=False)
+    db.writer = Writer(db.lab, db.address, retry_ms=100, pause_ms=10)
+
+
+@long
 def test_a_lone_primary_is_waited_for_and_a_loss_can_be_accepted(db):
     instances(db, "disable", db.replicas)
     db.writer.commit_after(time.monotonic())

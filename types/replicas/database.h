@@ -101,7 +101,8 @@ struct database {
 	/* After disconnect(), or without a server.  All of that log is on the disk, and promote() keeps it.
 	 */
 	int (*position)(struct instance *in, struct log_position *ret, struct err *err);
-	/* own false: the data are not compared.  Fails unless the other node is a primary. */
+	/* own false: the data are not compared.  Fails unless the other node is a primary.
+	 * -EINPROGRESS: the log has diverged, and the server must recover before it can be rewound. */
 	int (*compare)(struct instance *in, uint32_t primary, bool own, struct comparison *ret,
 		       struct err *err);
 	/* Unless the data are complete, the primary must not count this replica. */

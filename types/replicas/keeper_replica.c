@@ -12,7 +12,7 @@
 #define RETRY_MS	 200
 #define JOB_PAUSE_MS	 3000
 #define STOP_MS		 60000
-#define FAILURES_TO_COPY 3 /* starts of a server whose data are not complete */
+#define FAILURES_TO_COPY 3 /* starts of a server whose data are incomplete or diverged */
 
 int replica_disconnect(struct keeper *k, struct err *err)
 {
@@ -190,6 +190,7 @@ static void attach(struct keeper *k, uint32_t primary)
 	bool hopeless = k->standing == STANDING_BEHIND && k->failed_starts >= FAILURES_TO_COPY;
 	bool compares = k->standing >= STANDING_BEHIND && !fresh && !hopeless;
 	struct err err = { 0 };
+	int r;
 
 	if (in->server && k->standing == STANDING_COMPLETE && is_known_to_fit(k)) {
 		follow(k, primary);
@@ -199,7 +200,10 @@ static void attach(struct keeper *k, uint32_t primary)
 	    (k->standing >= STANDING_BEHIND && !hopeless && !in->server))
 		return;
 	k->replica.try_ms = k->now_ms + (k->now_ms < k->hurry_until_ms ? RETRY_MS / 4 : RETRY_MS);
-	if (in->db->compare(in, primary, compares, &k->replica.compared, &err) < 0) {
+	r = in->db->compare(in, primary, compares, &k->replica.compared, &err);
+	if (r == -EINPROGRESS && k->failed_starts >= FAILURES_TO_COPY) {
+		k->replica.compared.fit = FIT_DIVERGED_FAR;
+	} else if (r < 0) {
 		if (err.code != -EINTR && !k->failed_starts)
 			k->trouble = err;
 		return;

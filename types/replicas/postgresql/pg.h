@@ -64,7 +64,8 @@ pid_t pg_start(struct instance *in, bool failed, struct err *err);
 void pg_stop(struct instance *in, int64_t waited_ms);
 void pg_ended(struct instance *in);
 int pg_configure(struct instance *in, struct err *err);
-pid_t pg_find_process(const struct instance *in, const char *title); /* a child of the server; 0: none */
+/* A child of the server; 0: none.  *rest (may be NULL): what follows in its title; caller frees. */
+pid_t pg_find_process(const struct instance *in, const char *title, char **rest);
 int pg_put_file(const struct instance *in, const char *name, const char *text,
 		struct err *err); /* in data_dir */
 
@@ -72,6 +73,8 @@ int pg_put_file(const struct instance *in, const char *name, const char *text,
 
 pid_t pg_begin_job(struct instance *in, enum job job, uint32_t primary, const struct comparison *with,
 		   struct err *err);
+char *pg_segment_of(const struct instance *in,
+		    uint64_t lsn); /* its name without the timeline; caller frees */
 int pg_copied_percent(struct instance *in, uint32_t primary);
 int pg_disconnect(struct instance *in, struct err *err);
 int pg_position(struct instance *in, struct log_position *ret, struct err *err);

@@ -29,7 +29,7 @@ static int reserve_timelines(const struct instance *in, uint32_t from, uint32_t 
 	return 0;
 }
 
-static bool is_promoted(struct instance *in)
+static bool is_promoted(struct instance *in, const struct log_position *from)
 {
 	_cleanup_rows_ PGresult *row = NULL;
 
@@ -37,15 +37,24 @@ static bool is_promoted(struct instance *in)
 }
 
 /* Before that, the server would take a reserved timeline for its own, or give up looking for its checkpoint.
- */
-static bool reads_its_log(struct instance *in)
+ * If the log ends with a segment, the title of the process names the next one, which is missing. */
+static bool reads_its_log(struct instance *in, const struct log_position *from)
 {
-	return pg.own || pg_find_process(in, "startup recovering");
+	_cleanup_free_ char *file = NULL, *last = NULL;
+	char wanted[17];
+
+	if (pg.own || pg_find_process(in, "startup recovering", NULL))
+		return true;
+	if (!pg_find_process(in, "startup waiting for", &file) || sscanf(file, "%*8s%16s", wanted) != 1)
+		return false;
+	last = pg_segment_of(in, from->minor - 1);
+	return strspn(wanted, "0123456789ABCDEF") == strlen(last) && strcmp(wanted, last) > 0;
 }
 
-static int await(struct instance *in, bool (*is_done)(struct instance *in), int64_t end_ms, struct err *err)
+static int await(struct instance *in, bool (*is_done)(struct instance *in, const struct log_position *from),
+		 const struct log_position *from, int64_t end_ms, struct err *err)
 {
-	while (!is_done(in)) {
+	while (!is_done(in, from)) {
 		if (server_has_ended(in, ASK_EVERY_MS)) {
 			_cleanup_free_ char *why = server_last_error(in);
 
@@ -90,13 +99,13 @@ static int promote_server(struct instance *in, const struct log_position *from, 
 	int r;
 
 	pg.waited = set;
-	r = pg_reload(in, err) ?: await(in, reads_its_log, end_ms, err);
+	r = pg_reload(in, err) ?: await(in, reads_its_log, from, end_ms, err);
 	r = r ?: reserve_timelines(in, (uint32_t)from->major, timeline, err);
 	r = r ?: pg_put_file(in, "promote", "", err);
 	if (r < 0)
 		return r;
 	(void)kill(in->server, SIGUSR1);
-	return await(in, is_promoted, end_ms, err);
+	return await(in, is_promoted, from, end_ms, err);
 }
 
 int pg_promote(struct instance *in, const struct log_position *from, uint64_t major, nodeset set,
@@ -175,7 +184,7 @@ int pg_wait_for(struct instance *in, nodeset set, struct err *err)
 	r = pg_reload(in, err);
 	if (r < 0 || !begins)
 		return r;
-	checkpointer = pg_find_process(in, "checkpointer");
+	checkpointer = pg_find_process(in, "checkpointer", NULL);
 	if (!checkpointer || kill(checkpointer, SIGHUP) < 0) {
 		pg.waited = 0;
 		return err_set(err, -ESRCH, "the server has no checkpointer");

@@ -21,7 +21,7 @@ int pg_disconnect(struct instance *in, struct err *err)
 
 	if (unlink(password) < 0 && errno != ENOENT)
 		return err_set(err, -errno, "cannot remove %s: %s", password, strerror(errno));
-	receiver = pg_find_process(in, "walreceiver");
+	receiver = pg_find_process(in, "walreceiver", NULL);
 	fd = receiver ? pidfd_open(receiver, 0) : -1;
 	pg.upstream = 0;
 	r = pg_reload(in, err);
@@ -62,8 +62,7 @@ int pg_position(struct instance *in, struct log_position *ret, struct err *err)
 	return 0;
 }
 
-/* The name of a segment without its timeline. */
-static char *segment_of(const struct instance *in, uint64_t lsn)
+char *pg_segment_of(const struct instance *in, uint64_t lsn)
 {
 	AS_USER(in);
 	uint64_t size = wal_segment_size(in->data_dir) ?: 1;
@@ -77,6 +76,15 @@ static int read_history(struct instance *in, uint64_t timeline, PGresult **ret, 
 		"select encode(pg_read_binary_file('pg_wal/%08X.history'), 'escape')", (unsigned)timeline);
 
 	return pg_query(in, &pg.remote, sql, PG_ANSWER_MS, ret, err);
+}
+
+static struct control read_control(const struct instance *in)
+{
+	struct control control = { 0 };
+	AS_USER(in);
+
+	(void)control_read(in->data_dir, false, &control, NULL);
+	return control;
 }
 
 /* oldest: the first segment that the primary has.  checkpointed: pg_rewind would see its timeline. */
@@ -97,13 +105,17 @@ static int find_fit(struct instance *in, const char *oldest, bool checkpointed, 
 	c->fork = c->own.major == c->primary.major
 			  ? c->primary.minor
 			  : history_end_of(PQgetvalue(history, 0, 0), (uint32_t)c->own.major);
-	needed = segment_of(in, c->own.minor);
+	needed = pg_segment_of(in, c->own.minor);
 	if (c->own.minor <= c->fork)
 		c->fit = strcmp(needed, oldest) < 0 ? FIT_TOO_OLD : FIT_FOLLOWS;
 	else
 		c->fit = c->fork && c->own.major != c->primary.major ? FIT_DIVERGED : FIT_DIVERGED_FAR;
 	if (c->fit == FIT_DIVERGED && !checkpointed)
 		return err_set(err, -EAGAIN, "the rewind waits for the first checkpoint of the new primary");
+	/* pg_rewind takes back only the part of the log that the control file knows of. */
+	if (c->fit == FIT_DIVERGED && read_control(in).state != CONTROL_IN_ARCHIVE_RECOVERY)
+		return err_set(err, -EINPROGRESS,
+			       "the rewind waits until the server has recovered from its crash");
 	return 0;
 }
 
@@ -191,15 +203,6 @@ static int make_dir(const struct instance *in, const char *path, struct err *err
 	return 0;
 }
 
-static struct control read_control(const struct instance *in)
-{
-	struct control control = { 0 };
-	AS_USER(in);
-
-	(void)control_read(in->data_dir, false, &control, NULL);
-	return control;
-}
-
 pid_t pg_begin_job(struct instance *in, enum job job, uint32_t primary, const struct comparison *with,
 		   struct err *err)
 {
@@ -220,8 +223,8 @@ pid_t pg_begin_job(struct instance *in, enum job job, uint32_t primary, const st
 		uint64_t from =
 			with->fork && with->fork <= with->own.minor ? with->fork : read_control(in).redo;
 
-		strlist_take(&argv, segment_of(in, from));
-		strlist_take(&argv, segment_of(in, with->own.minor));
+		strlist_take(&argv, pg_segment_of(in, from));
+		strlist_take(&argv, pg_segment_of(in, with->own.minor));
 		strlist_take(&argv,
 			     xasprintf("--timeline=%" PRIu64 " --start=" LSN_FORMAT " --end=" LSN_FORMAT,
 				       with->own.major, LSN(from), LSN(with->own.minor)));

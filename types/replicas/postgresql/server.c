@@ -46,7 +46,7 @@ int pg_inspect(struct instance *in, struct data_facts *ret, struct err *err)
 	return 0;
 }
 
-pid_t pg_find_process(const struct instance *in, const char *title)
+pid_t pg_find_process(const struct instance *in, const char *title, char **rest)
 {
 	FOR_WORDS(pid, "/proc/%1$d/task/%1$d/children", in->server) {
 		char text[256];
@@ -54,8 +54,11 @@ pid_t pg_find_process(const struct instance *in, const char *title)
 
 		SCAN_LINE(text, sizeof text, "/proc/%s/cmdline", pid);
 		at = strstr(text, title);
-		if (at && at > text + 1 && at[-2] == ':' && strchr(" ", at[strlen(title)]))
-			return (pid_t)strtol(pid, NULL, 10);
+		if (!at || at <= text + 1 || at[-2] != ':' || !strchr(" ", at[strlen(title)]))
+			continue;
+		if (rest)
+			*rest = xstrdup(at + strlen(title));
+		return (pid_t)strtol(pid, NULL, 10);
 	}
 	return 0;
 }

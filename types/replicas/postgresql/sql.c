@@ -7,10 +7,10 @@
 #include "replicas/postgresql/pg.h"
 
 /* The keeper's own commits must not wait for a replica, and its statements may have a password. */
-#define OWN_OPTIONS                                                                           \
-	"-c synchronous_commit=local -c log_statement=none -c log_min_error_statement=panic " \
-	"-c log_min_duration_statement=-1 -c statement_timeout=0 -c search_path=pg_catalog "  \
-	"-c default_transaction_read_only=off -c default_transaction_isolation=read\\ committed"
+static const char own_options[] =
+	"-c synchronous_commit=local -c log_statement=none -c log_min_error_statement=panic "
+	"-c log_min_duration_statement=-1 -c statement_timeout=0 -c search_path=pg_catalog "
+	"-c default_transaction_read_only=off -c default_transaction_isolation=read\\ committed";
 #define REMOTE_OPTIONS "-c search_path=pg_catalog"
 
 enum { PID_FILE_SOCKET_DIR = 5, PID_FILE_STATUS = 8 };
@@ -95,7 +95,7 @@ int pg_connect_own(struct instance *in, PGconn **conn, struct err *err)
 
 		*conn = PQconnectStartParams(
 			keys,
-			(const char *const[]){ dir, port, in->user, "postgres", OWN_OPTIONS, "parhelion" },
+			(const char *const[]){ dir, port, in->user, "postgres", own_options, "parhelion" },
 			0);
 	}
 	return finish_connecting(in, conn, err);

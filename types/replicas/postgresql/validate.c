@@ -57,8 +57,8 @@ static int check_settings(const struct instance *in, struct err *err)
 	(void)unlink(path);
 	if (r <= 0)
 		return r;
-	said = output;
-	for (const char *line = output; (line = strstr(line, "LOG:  ")); line++)
+	said = output ?: "";
+	for (const char *line = said; (line = strstr(line, "LOG:  ")); line++)
 		said = line + strlen("LOG:  ");
 	return err_set(err, -EINVAL, "PostgreSQL refuses a setting: %.*s",
 		       (int)MIN(strcspn(said, "\n"),

@@ -356,8 +356,8 @@ int wal_find_end(const char *data_dir, uint64_t from, struct wal_end *ret, struc
 /* The server would look for the end of its log in a segment that it had only begun to receive. */
 void wal_drop_empty_timelines(const char *data_dir)
 {
-	struct control control;
-	struct wal_end end;
+	struct control control = { 0 };
+	struct wal_end end = { 0 };
 	uint32_t newest;
 
 	if (control_read(data_dir, false, &control, NULL) < 0)
