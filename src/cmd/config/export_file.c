@@ -77,7 +77,8 @@ static int export_text(const struct cmdline *line, const char *path)
 		config_text_add(&b, table, ju_int(generations, table, 0), shown);
 	}
 	if (has_elections(tables))
-		buf_puts(&b, "\n# The tables " RECORD_TABLE "* are left out: only the running cluster knows which nodes "
+		buf_puts(&b, "\n# The tables " RECORD_TABLE
+			     "* are left out: only the running cluster knows which nodes "
 			     "have the data.\n");
 	buf_puts(&b, "\n" END_LINE "\n");
 	if (streq(path, "-"))
@@ -242,7 +243,8 @@ int export_file_read(const struct cmdline *line, struct export_file *ret, json_t
 	json_object_foreach(ret->tables, table, data) {
 		if (r == 0 && text_after(table, RECORD_TABLE))
 			r = err_set(&err, -EINVAL,
-				    "the cluster keeps table %s itself, because it says which nodes have the data now: "
+				    "the cluster keeps table %s itself, because it says which nodes have the "
+				    "data now: "
 				    "remove it from the file",
 				    table);
 		r = r == 0 ? check_characters(table, data, ju_obj(present, table), &err) : r;

@@ -215,10 +215,11 @@ int start_resource_add(struct rgm *rgm, struct op *op, struct core_update *u)
 	if (check_new_resource(rgm, op, rt, name) < 0 || need_steady(rgm, op, rg) < 0)
 		return -EINVAL;
 	if (json_object_get(rgm->records.names, name))
-		return op_fail(op, SCHA_ERR_RECONF,
-			       "the members have not removed the record of the deleted resource %s yet; see whether "
-			       "a disk is full, and try again",
-			       name);
+		return op_fail(
+			op, SCHA_ERR_RECONF,
+			"the members have not removed the record of the deleted resource %s yet; see whether "
+			"a disk is full, and try again",
+			name);
 	change_group(op, rg);
 	ju_set_strf(op->data, rt->name, "rs.%s.type", name);
 	ju_set_strf(op->data, op->args.enabled ? "TRUE" : "FALSE", "rs.%s.enabled", name);

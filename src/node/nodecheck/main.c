@@ -186,8 +186,8 @@ int main(int argc, char **argv)
 	if (ASK_READ("GetResource",
 		     ju_pack("{ss,ss*}", "resource", argv[1], "zone", argc == 4 ? argv[3] : NULL),
 		     get_resource_reply, &rs, &err) != SCHA_ERR_NOERR ||
-	    ASK_READ("GetType", ju_pack("{ss,sb}", "type", rs->type, "brief", true), get_type_reply, &type, &err) !=
-		    SCHA_ERR_NOERR) {
+	    ASK_READ("GetType", ju_pack("{ss,sb}", "type", rs->type, "brief", true), get_type_reply, &type,
+		     &err) != SCHA_ERR_NOERR) {
 		(void)fprintf(stderr, "cannot read the resource %s: %s\n", argv[1], err.text);
 		return 1;
 	}
