@@ -22,7 +22,7 @@ sys.path.insert(0, os.path.join(sys.argv[1] if len(sys.argv) > 1 else "build", "
 
 from cluster_lab import Cluster  # noqa: E402
 from clusterlab_lib import Lab, LabError  # noqa: E402
-from database_lab import Commit, Database, Writer  # noqa: E402
+from database_lab import Commit, Database, Writer, until  # noqa: E402
 
 DISK = "/var/lib/postgresql/cluster"
 MOUNT = f"mkdir -p {DISK}; [ ! -e /dev/vda ] || mount /dev/vda {DISK}"
@@ -112,6 +112,7 @@ def set_up(cluster: Cluster, durability: str) -> Database:
         lab.disk_add(f"d{number}", "1G", nodes=str(number), kind="virtio")
         lab.sh(node, f"mkfs.ext4 -q -m0 /dev/vda; {MOUNT}")
     db.create("-p", f"Durability={durability}", *(word for s in SETTINGS for word in ("-s", s)))
+    db.sql(db.settle(), "create extension amcheck")
     return db
 
 
@@ -137,6 +138,28 @@ def mend(db: Database) -> str:
     return db.settle(timeout=120)
 
 
+def compare_copies(db: Database, primary: str) -> None:
+    """A wrong rewind would show only when that replica is elected.  amcheck compares table and index."""
+    def rows(node: str) -> set[str]:
+        db.sql(node, "select bt_index_check('rows_pkey', true)")
+        return set(db.sql(node, "select n from rows").split())
+
+    def await_replay(node: str, lsn: str) -> None:
+        until(lambda: db.sql(node, f"select pg_last_wal_replay_lsn() >= '{lsn}'") == "t", db.story)
+
+    def await_on_primary(node: str, copy: set[str]) -> None:
+        """A replica may show a row before the primary has ended its commit."""
+        until(lambda: copy <= rows(primary), lambda: f"{node} has rows that the primary lacks", 10)
+
+    before, lsn = rows(primary), db.sql(primary, "select pg_current_wal_flush_lsn()")
+    for node in set(db.cluster.nodes()) - {primary}:
+        await_replay(node, lsn)
+        copy = rows(node)
+        if not before <= copy:
+            raise LabError(f"{node} lacks {len(before - copy)} rows of the primary")
+        await_on_primary(node, copy)
+
+
 def run(db: Database, args: argparse.Namespace) -> bool:
     faults = Faults(db, random.Random(args.seed))
     counts: collections.Counter[str] = collections.Counter()
@@ -157,10 +180,13 @@ def run(db: Database, args: argparse.Namespace) -> bool:
         print(f"; whole after {time.monotonic() - began:.1f} s", flush=True)
         faults.sh(primary, "runuser -u postgres -- psql -c 'select pg_switch_wal()'")     # old logs can go
         rounds += 1
-        lost = db.lost(*writers) if rounds % CHECK_EVERY == 0 else lost
+        if rounds % CHECK_EVERY == 0:
+            lost = db.lost(*writers)
+            compare_copies(db, primary)
     for writer in writers:
         writer.stop()
     commits = [commit for writer in writers for commit in writer.commits]
+    compare_copies(db, primary)
     lost, late = db.lost(*writers), two_histories(commits)
     print(", ".join(f"{n} {kind}" for kind, n in sorted(counts.items())))
     print(f"{counts.total()} faults in {rounds} rounds, {len({c.timeline for c in commits})} primaries, "
