@@ -16,6 +16,7 @@ static void check_group(const struct rgm_rg *rg)
 	assert(rg->president.decided_ver <= rg->all.ver);
 	for (size_t i = 0; i < rg->rs_count; i++) {
 		assert(rg->rs[i]->rg == rg);
+		assert(rs_find(rg->rgm, rg->rs[i]->name));
 		check_resource(rg->rs[i]);
 	}
 }

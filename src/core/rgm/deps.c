@@ -107,16 +107,6 @@ void deps_read(struct rgm_rs *rs)
 
 /* ---- the index ---- */
 
-static int compare_name(const void *a, const void *b)
-{
-	return strcmp((*(struct rgm_rs *const *)a)->name, (*(struct rgm_rs *const *)b)->name);
-}
-
-static int compare_key(const void *key, const void *b)
-{
-	return strcmp(key, (*(struct rgm_rs *const *)b)->name);
-}
-
 static void add_user(struct rgm_rs *target, struct rgm_rs *user)
 {
 	if (target->user_count && target->users[target->user_count - 1] == user)
@@ -126,33 +116,7 @@ static void add_user(struct rgm_rs *target, struct rgm_rs *user)
 	target->rg->linked = user->rg->linked = true;
 }
 
-/* All resources, by name.  Only built when a dependency leads to another group: sorting all resources at each change of a table is too slow
- * with many groups. */
-struct by_name {
-	struct rgm_rs **v;
-	size_t n;
-};
-
-static struct rgm_rs *find_anywhere(struct by_name *all, const struct rgm *rgm, const char *name)
-{
-	struct rgm_rs **found;
-
-	for (size_t g = 0; !all->v && g < rgm->rg_count; g++)
-		all->n += rgm->rgs[g]->rs_count;
-	if (!all->v) {
-		size_t n = 0;
-
-		all->v = xcalloc(all->n, sizeof *all->v);
-		for (size_t g = 0; g < rgm->rg_count; g++)
-			for (size_t i = 0; i < rgm->rgs[g]->rs_count; i++)
-				all->v[n++] = rgm->rgs[g]->rs[i];
-		qsort(all->v, all->n, sizeof *all->v, compare_name);
-	}
-	found = bsearch(name, all->v, all->n, sizeof *all->v, compare_key);
-	return found ? *found : NULL;
-}
-
-static void index_group(struct rgm *rgm, struct rgm_rg *rg, struct by_name *all)
+void deps_find_own_targets(struct rgm_rg *rg)
 {
 	for (size_t i = 0; i < rg->rs_count; i++)
 		for (size_t k = 0; k < rg->rs[i]->dep_count; k++) {
@@ -160,26 +124,21 @@ static void index_group(struct rgm *rgm, struct rgm_rg *rg, struct by_name *all)
 
 			dep->target = rg_rs_find(rg, dep->name);
 			if (!dep->target)
-				dep->target = find_anywhere(all, rgm, dep->name);
+				dep->target = rs_find(rg->rgm, dep->name);
 			if (dep->target && dep->target->rg != rg)
 				add_user(dep->target, rg->rs[i]);
 		}
 }
 
-void deps_find_own_targets(struct rgm_rg *rg) { index_group(rg->rgm, rg, &(struct by_name) { 0 }); }
-
 void deps_find_targets(struct rgm *rgm)
 {
-	struct by_name all = { 0 };
-
 	for (size_t g = 0; g < rgm->rg_count; g++) {
 		rgm->rgs[g]->linked = false;
 		for (size_t i = 0; i < rgm->rgs[g]->rs_count; i++)
 			rgm->rgs[g]->rs[i]->user_count = 0;
 	}
 	for (size_t g = 0; g < rgm->rg_count; g++)
-		index_group(rgm, rgm->rgs[g], &all);
-	free(all.v);
+		deps_find_own_targets(rgm->rgs[g]);
 }
 
 /* ---- asking ---- */

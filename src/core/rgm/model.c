@@ -83,15 +83,48 @@ struct rgm_rs *rg_rs_find(const struct rgm_rg *rg, const char *name)
 	return NULL;
 }
 
+/* Where that resource is in rgm->resources, or would be.  Tables from a disk may have one name in several groups. */
+static size_t rs_position(const struct rgm *rgm, const char *name, const char *group)
+{
+	size_t lo = 0;
+
+	for (size_t hi = rgm->resource_count; lo < hi;) {
+		size_t mid = (lo + hi) / 2;
+
+		if ((strcmp(name, rgm->resources[mid]->name) ?: strcmp(group, rgm->resources[mid]->rg->name)) <= 0)
+			hi = mid;
+		else
+			lo = mid + 1;
+	}
+	return lo;
+}
+
 struct rgm_rs *rs_find(const struct rgm *rgm, const char *name)
 {
-	for (size_t i = 0; i < rgm->rg_count; i++) {
-		struct rgm_rs *rs = rg_rs_find(rgm->rgs[i], name);
+	size_t at = rs_position(rgm, name, "");
 
-		if (rs)
-			return rs;
+	return at < rgm->resource_count && streq(rgm->resources[at]->name, name) ? rgm->resources[at] : NULL;
+}
+
+static void list_resources(struct rgm *rgm, const struct rgm_rg *rg /* may be NULL */)
+{
+	for (size_t i = 0; rg && i < rg->rs_count; i++) {
+		size_t at = rs_position(rgm, rg->rs[i]->name, rg->name);
+
+		rgm->resources = xrealloc(rgm->resources, (rgm->resource_count + 1) * sizeof(struct rgm_rs *));
+		memmove(rgm->resources + at + 1, rgm->resources + at, (rgm->resource_count++ - at) * sizeof(struct rgm_rs *));
+		rgm->resources[at] = rg->rs[i];
 	}
-	return NULL;
+}
+
+static void unlist_resources(struct rgm *rgm, const struct rgm_rg *rg /* may be NULL */)
+{
+	for (size_t i = 0; rg && i < rg->rs_count; i++) {
+		size_t at = rs_position(rgm, rg->rs[i]->name, rg->name);
+
+		assert(at < rgm->resource_count && rgm->resources[at] == rg->rs[i]);
+		memmove(rgm->resources + at, rgm->resources + at + 1, (--rgm->resource_count - at) * sizeof(struct rgm_rs *));
+	}
 }
 
 const struct rt *type_find(const struct rgm *rgm, const char *name)
@@ -649,6 +682,8 @@ struct rgm_rg *rg_swap(struct rgm *rgm, const char *name, struct rgm_rg *rg)
 	} else if (old) {
 		memmove(rgm->rgs + at, rgm->rgs + at + 1, (--rgm->rg_count - at) * sizeof *rgm->rgs);
 	}
+	unlist_resources(rgm, old);
+	list_resources(rgm, rg);
 	index_follow(rgm, rg_stands_alone(old), rg);
 	return old;
 }
@@ -708,7 +743,9 @@ static int load_group(struct rgm *rgm, const char *name, uint64_t gen, const jso
 	was_alone = rg_stands_alone(rg);
 	before = boot_before(rgm, rg);
 	was_elected = xstrdup(elected_name(rg));
+	unlist_resources(rgm, rg);
 	rg_take_table(rgm, rg, data);
+	list_resources(rgm, rg);
 	index_follow(rgm, was_alone, rg);
 	if (!streq(was_elected, elected_name(rg)))
 		election_forget(rg);
@@ -831,6 +868,7 @@ static void rgm_clear(struct rgm *rgm)
 	for (size_t i = 0; i < rgm->rg_count; i++)
 		rg_free(rgm->rgs[i]);
 	free(rgm->rgs);
+	free(rgm->resources);
 	free(rgm->by_priority);
 	free(rgm->special);
 	json_decref(rgm->records.names);

@@ -260,6 +260,8 @@ struct rgm {
 	size_t   type_count;
 	struct rgm_rg **rgs;            /* by name */
 	size_t   rg_count;
+	struct rgm_rs **resources;      /* of all these groups, by name, then by the name of the group */
+	size_t   resource_count;
 	struct rgm_rg **by_priority;    /* the same, higher Priority first, then by name; by sort_by_priority() */
 	bool     by_priority_stale;
 	uint64_t layout, indexed;       /* layout rises when the index must be made again; indexed: the layout at the last index */
