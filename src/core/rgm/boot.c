@@ -218,7 +218,7 @@ static bool waits_for_group(const struct rgm_rg *rg)
 
 static void launch_job(struct rgm *rgm, struct rgm_rg *rg, struct rg_job *job, struct core_update *u)
 {
-	job->run = ++rgm->run_counter;
+	job->run = exec_begin_run(rg);
 	job->started_ms = rgm->now_ms;
 	core_note(u, "notice", "launching method <%s> for resource <%s>, resource group <%s>, timeout <%lld> seconds",
 	       rt_method_names[job->method], job->rs, rg->name, (long long)job->timeout);
@@ -267,14 +267,13 @@ static void end_job(struct rgm *rgm, struct rgm_rg *rg, size_t at, const struct 
 	exec_run_next(rgm, rg, u);
 }
 
-bool boot_ran(struct rgm *rgm, uint64_t run, const struct method_result *result, struct core_update *u)
+bool boot_ran(struct rgm_rg *rg, uint64_t run, const struct method_result *result, struct core_update *u)
 {
-	for (size_t g = 0; g < rgm->rg_count; g++)
-		for (size_t i = 0; i < rgm->rgs[g]->here.job_count; i++)
-			if (rgm->rgs[g]->here.jobs[i].run == run) {
-				end_job(rgm, rgm->rgs[g], i, result, u);
-				return true;
-			}
+	for (size_t i = 0; i < rg->here.job_count; i++)
+		if (rg->here.jobs[i].run == run) {
+			end_job(rg->rgm, rg, i, result, u);
+			return true;
+		}
 	return false;
 }
 

@@ -7,7 +7,7 @@ struct managed_list *boot_before(struct rgm *rgm, struct rgm_rg *rg);   /* rg NU
 void boot_after(struct rgm *rgm, struct rgm_rg *rg, struct managed_list *before /* taken */, struct core_update *u);
 void boot_joined(struct rgm *rgm, uint32_t id, struct core_update *u);
 void boot_advance(struct rgm *rgm, struct rgm_rg *rg, struct core_update *u);
-bool boot_ran(struct rgm *rgm, uint64_t run, const struct method_result *result, struct core_update *u);
+bool boot_ran(struct rgm_rg *rg, uint64_t run, const struct method_result *result, struct core_update *u);
 void boot_forget(struct rgm_rg *rg);
 nodeset rs_init_nodes(const struct rgm_rg *rg, const struct rt *rt);
 bool rg_unprepared(const struct rgm_rg *rg, uint32_t id);

@@ -253,6 +253,15 @@ void exec_launch(const struct rgm *rgm, bool on_machine, struct method_run run, 
 	core_push(&u->run, order);
 }
 
+uint64_t exec_begin_run(struct rgm_rg *rg)
+{
+	struct rgm *rgm = rg->rgm;
+
+	rgm->run_groups = rgm->run_groups ?: json_object();
+	ju_set_strf(rgm->run_groups, rg->name, "%" PRIu64, ++rgm->run_counter);
+	return rgm->run_counter;
+}
+
 static void launch_method(struct rgm *rgm, struct rgm_rs *rs, enum rt_method method, struct core_update *u)
 {
 	_cleanup_free_ char *of = xasprintf("%s,%s", rs->rg->name, rs->name);
@@ -264,7 +273,7 @@ static void launch_method(struct rgm *rgm, struct rgm_rs *rs, enum rt_method met
 	l->running = method;
 	l->killed = false;
 	l->ignore_start = false;        /* it was requested for an earlier method */
-	l->run = ++rgm->run_counter;
+	l->run = exec_begin_run(rs->rg);
 	l->run_started_ms = rgm->now_ms;
 	core_note(u, "notice", "launching method <%s> for resource <%s>, resource group <%s>, timeout <%lld> seconds",
 	       rs->rt->methods[method], rs->name, rs->rg->name, (long long)rs_method_timeout(rs, method));
@@ -673,41 +682,48 @@ static bool gives_up_anyway(struct rgm_rs *rs, enum rt_method method, struct cor
 	return true;
 }
 
+/* NULL: the run is of another kind, or its group is gone. */
+static struct rgm_rg *end_run(struct rgm *rgm, uint64_t run)
+{
+	_cleanup_free_ char *key = xasprintf("%" PRIu64, run);
+	struct rgm_rg *rg = rg_find(rgm, ju_str(rgm->run_groups, key, ""));
+
+	json_object_del(rgm->run_groups, key);
+	return rg;
+}
+
 static void take_result(struct rgm *rgm, uint64_t run, const struct method_result *result, struct core_update *u)
 {
 	_cleanup_free_ char *output = NULL;
 	bool ok = result_exit(result) == 0 && !result->timed_out;
+	struct rgm_rg *rg = end_run(rgm, run);
 
 	deps_index(rgm);
-	if (ad_hoc_ran(rgm, run, result, u) || boot_ran(rgm, run, result, u) || services_ran(rgm, run, result, u) || wishes_ran(rgm, run, u))
+	if (ad_hoc_ran(rgm, run, result, u) || services_ran(rgm, run, result, u) || wishes_ran(rgm, run, u) || !rg || boot_ran(rg, run, result, u))
 		return;
-	for (size_t g = 0; g < rgm->rg_count; g++) {
-		struct rgm_rg *rg = rgm->rgs[g];
+	for (size_t i = 0; i < rg->rs_count; i++) {
+		struct rgm_rs *rs = rg->rs[i];
+		enum rt_method method = rs->here.running;
 
-		for (size_t i = 0; i < rg->rs_count; i++) {
-			struct rgm_rs *rs = rg->rs[i];
-			enum rt_method method = rs->here.running;
-
-			if (method == METHOD_COUNT || rs->here.run != run)
-				continue;
-			if (ok && result->has.left)
-				ok = !streq(leftovers(rs, method) ? leftovers(rs, method) : "", "fail");
-			rs->here.running = METHOD_COUNT;
-			note_result(rs, method, result, u);
-			keep_cause(rs, method, result, ok);
-			output = xstrndup(ok ? "" : result->output, OUTPUT_IN_REPORT);
-			core_push(&rg->here.runs, ended_method_json(&(struct ended_method) {
-				  .rs = rs->name, .method = rt_method_names[method], .at = rs->here.run_started_ms, .ms = result->ms, .ok = ok,
-				  .timed_out = result->timed_out, .output = output, .stuck = failure_cause(result) }));
-			if (method == METHOD_PRENET_START || method == METHOD_START) {
-				rs->here.ran |= did_run(result);
-				rs->here.unstarted = result->unstarted;
-			}
-			method_done(rgm, rs, method, ok || gives_up_anyway(rs, method, u), u);
-			exec_run_next(rgm, rg, u);
-			service_ended(rgm, rs->rt, u);
-			return;
+		if (method == METHOD_COUNT || rs->here.run != run)
+			continue;
+		if (ok && result->has.left)
+			ok = !streq(leftovers(rs, method) ? leftovers(rs, method) : "", "fail");
+		rs->here.running = METHOD_COUNT;
+		note_result(rs, method, result, u);
+		keep_cause(rs, method, result, ok);
+		output = xstrndup(ok ? "" : result->output, OUTPUT_IN_REPORT);
+		core_push(&rg->here.runs, ended_method_json(&(struct ended_method) {
+			  .rs = rs->name, .method = rt_method_names[method], .at = rs->here.run_started_ms, .ms = result->ms, .ok = ok,
+			  .timed_out = result->timed_out, .output = output, .stuck = failure_cause(result) }));
+		if (method == METHOD_PRENET_START || method == METHOD_START) {
+			rs->here.ran |= did_run(result);
+			rs->here.unstarted = result->unstarted;
 		}
+		method_done(rgm, rs, method, ok || gives_up_anyway(rs, method, u), u);
+		exec_run_next(rgm, rg, u);
+		service_ended(rgm, rs->rt, u);
+		return;
 	}
 }
 
@@ -735,6 +751,7 @@ static void ad_hoc_free(struct ad_hoc *what)
 
 void exec_free(struct rgm *rgm)
 {
+	json_decref(TAKE_PTR(rgm->run_groups));
 	while (rgm->ad_hoc) {
 		struct ad_hoc *what = rgm->ad_hoc;
 

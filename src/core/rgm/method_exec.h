@@ -18,6 +18,7 @@ void exec_position(struct rgm *rgm, const struct rgm_rs *rs, uint64_t asked, str
 /* Monitor_check, Update, Position or a method that yields runs here for this resource, so its other methods must wait. */
 bool exec_is_checking(const struct rgm *rgm, const char *rs);
 void exec_make_way(struct rgm *rgm, const char *rs, struct core_update *u);     /* kills its method that yields */
+uint64_t exec_begin_run(struct rgm_rg *rg);     /* the number of a new run, by which its result finds the group */
 /* Requests a method run; takes argv.  In a guest the method runs in the container, or with the argument -Z on its machine. */
 void exec_launch(const struct rgm *rgm, bool on_machine, struct method_run run, json_t *argv, struct core_update *u);
 /* In a guest: no process of the container runs any more.  Takes all groups offline. */
