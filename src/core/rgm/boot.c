@@ -11,6 +11,7 @@
 #include "core/rgm/boot.h"
 #include "core/rgm/containers.h"
 #include "core/rgm/deps.h"
+#include "core/rgm/index.h"
 #include "core/rgm/method_exec.h"
 
 #include <stdio.h>
@@ -167,19 +168,30 @@ static void managed_free(struct managed_list *list)
 	free(list);
 }
 
+static void advance_jobs(struct rgm_rg *rg, struct core_update *u)
+{
+	if (rg->here.job_count)
+		boot_advance(rg->rgm, rg, u);
+}
+
 /* rg: the group that has a new table; NULL: any may have changed. */
 void boot_after(struct rgm *rgm, struct rgm_rg *rg, struct managed_list *before, struct core_update *u)
 {
 	struct managed_list *after = boot_before(rgm, rg);
 
-	for (size_t g = 0; g < rgm->rg_count && (before->n || after->n); g++)
-		if (!rg || rgm->rgs[g] == rg)
-			compare_group(rgm->rgs[g], before, after);
+	if (rg && (before->n || after->n))
+		compare_group(rg, before, after);
+	for (size_t g = 0; !rg && g < rgm->rg_count && (before->n || after->n); g++)
+		compare_group(rgm->rgs[g], before, after);
 	managed_free(before);
 	managed_free(after);
-	for (size_t g = 0; u && g < rgm->rg_count; g++)
-		if (rgm->rgs[g]->here.job_count)
-			boot_advance(rgm, rgm->rgs[g], u);
+	if (u && rg) {          /* a group that stands alone waits for no other one */
+		FOR_EACH_SPECIAL(other, rgm)
+			advance_jobs(other, u);
+		advance_jobs(rg, u);
+	}
+	for (size_t g = 0; u && !rg && g < rgm->rg_count; g++)
+		advance_jobs(rgm->rgs[g], u);
 }
 
 void boot_joined(struct rgm *rgm, uint32_t id, struct core_update *u)
