@@ -409,20 +409,30 @@ static bool resource_restart_done(const struct rgm *rgm, const struct op *op)
 	return !rs || (rs->all.on[op->from].state != RS_STARTING && rs->all.on[op->from].state != RS_STOPPING);
 }
 
+/* Begins with the group that was not settled at the last event.  So an event seldom costs a pass over those that are. */
+static bool all_are_settled(struct rgm *rgm, struct op *op)
+{
+	for (size_t i = 0; i < rgm->rg_count; i++, op->unsettled++) {
+		op->unsettled %= rgm->rg_count;
+		if (!is_settled(rgm, op, rgm->rgs[op->unsettled]))
+			return false;
+	}
+	return true;
+}
+
+static bool waits_for_all_groups(const struct rgm *rgm, const struct op *op)
+{
+	if (streq(op->kind->about.name, "evacuate") || streq(op->kind->about.name, "node_leave"))
+		return rgm->node[rgm_node_id(rgm, op->args.node)].state == NODE_UP;
+	return streq(op->kind->about.name, "cluster_shutdown");
+}
+
 static void settle(struct rgm *rgm, struct op *op, struct core_update *u)
 {
 	const struct rgm_rg *rg = op->rg[0] ? rg_find(rgm, op->rg) : NULL;
 
-	if (streq(op->kind->about.name, "evacuate") || streq(op->kind->about.name, "node_leave")) {
-		uint32_t node = rgm_node_id(rgm, op->args.node);
-
-		for (size_t g = 0; g < rgm->rg_count; g++)
-			if (rgm->node[node].state == NODE_UP && !is_settled(rgm, op, rgm->rgs[g]))
-				return;
-	}
-	for (size_t g = 0; g < rgm->rg_count && streq(op->kind->about.name, "cluster_shutdown"); g++)
-		if (!is_settled(rgm, op, rgm->rgs[g]))
-			return;
+	if (waits_for_all_groups(rgm, op) && !all_are_settled(rgm, op))
+		return;
 	if (op->committed && rgm->records.tx[0])        /* the next request may create a deleted resource again */
 		return;
 	if ((rg && !is_settled(rgm, op, rg)) || !resource_restart_done(rgm, op))
