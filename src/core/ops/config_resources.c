@@ -160,12 +160,11 @@ int check_new_resource(const struct rgm *rgm, struct op *op, const struct rt *rt
 	if (other)
 		return op_fail(op, SCHA_ERR_RSRC, "resource %s exists already, in group %s", name,
 			       other->rg->name);
-	for (size_t g = 0; rt->single_instance && g < rgm->rg_count; g++)
-		for (size_t i = 0; i < rgm->rgs[g]->rs_count; i++)
-			if (rgm->rgs[g]->rs[i]->rt == rt)
-				return op_fail(op, SCHA_ERR_STATE,
-					       "resource type %s allows one resource only, and %s exists",
-					       rt->name, rgm->rgs[g]->rs[i]->name);
+	for (size_t i = 0; rt->single_instance && i < rgm->resource_count; i++)
+		if (rgm->resources[i]->rt == rt)
+			return op_fail(op, SCHA_ERR_STATE,
+				       "resource type %s allows one resource only, and %s exists", rt->name,
+				       rgm->resources[i]->name);
 	return 0;
 }
 
