@@ -890,11 +890,11 @@ static struct rgm *at(void *core, const struct core_context *c)
 	return rgm;
 }
 
-/* only: NULL if the event may change any group. */
-static void count_change(struct rgm *rgm, const struct rgm_rg *only)
+/* only: the name of a group; NULL if the event may change any group. */
+static void count_change(struct rgm *rgm, const char *only)
 {
 	rgm->changes++;
-	rgm->changed_group = only;
+	set_text(&rgm->changed_group, only);
 }
 
 /* Gives the event that the machine has just handled to the guests of its containers. */
@@ -920,12 +920,14 @@ static void apply_of_container(struct rgm *rgm, const struct message *message, s
 
 static void on_message(void *core, const struct core_context *c, const struct message *message, struct core_update *u)
 {
+	const struct rgm_rg *rg = rg_find(core, ju_str(message->json, "rg", ""));
+
 	if (message->kind == &inventory_messages[DISK_REPORT])
 		retry_nodes_changed(at(core, c), node_bit(message->from));
 	if (!message_is_of(message, rgm_messages))
 		return;
 	if (message->kind != &rgm_messages[RGM_RAN])
-		count_change(core, rg_find(core, ju_str(message->json, "rg", "")));
+		count_change(core, rg ? rg->name : NULL);
 	if (message_sender(core, message) == message->from)
 		rgm_apply(at(core, c), message, u);
 	else
@@ -967,7 +969,7 @@ static void on_table(void *core, const struct core_context *c, const char *table
 
 	if (rgm_load_table(at(core, c), table, ccr_table_gen(c->ccr, table), ccr_table(c->ccr, table), u, &err) < 0)
 		core_note(u, "error", "%s", err.text);
-	count_change(core, strncmp(table, "rgm_rg_", strlen("rgm_rg_")) == 0 ? rg_find(core, table + strlen("rgm_rg_")) : NULL);
+	count_change(core, text_after(table, "rgm_rg_"));
 	TELL_GUESTS(core, u, on_table, c, table, tx);
 }
 

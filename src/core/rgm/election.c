@@ -294,7 +294,7 @@ void election_target_online(struct rgm_rg *target, uint32_t id)
 			continue;
 		forget_answer(&rg->all.on[id]);
 		rg_raise_version(rg);
-		rg->rgm->changed_group = NULL; /* this event has changed two */
+		set_text(&rg->rgm->changed_group, NULL); /* this event has changed two */
 	}
 }
 

@@ -206,7 +206,9 @@ uint64_t rgm_changes(const struct rgm *rgm) { return rgm->changes; }
 bool rgm_changed_groups(const struct rgm *rgm, uint64_t since, void (*fn)(void *ctx, const char *name, uint64_t fingerprint), void *ctx)
 {
 	if (rgm->changes == since + 1 && rgm->changed_group) {
-		fn(ctx, rgm->changed_group->name, rg_fingerprint(rgm->changed_group));
+		const struct rgm_rg *rg = rg_find(rgm, rgm->changed_group);
+
+		fn(ctx, rgm->changed_group, rg ? rg_fingerprint(rg) : 0);
 		return false;
 	}
 	for (size_t i = 0; i < rgm->rg_count; i++)

@@ -871,6 +871,7 @@ static void rgm_clear(struct rgm *rgm)
 	free(rgm->resources);
 	free(rgm->by_priority);
 	free(rgm->special);
+	free(rgm->changed_group);
 	json_decref(rgm->records.names);
 	json_decref(rgm->data.cluster_fs);
 	for (size_t i = 0; i < rgm->type_count; i++) {

@@ -277,7 +277,7 @@ struct rgm {
 	size_t   with_findings;         /* number of such groups */
 	bool     states_changed, all_states_changed;  /* states of some group, of all groups have changed */
 	uint64_t changes;               /* number of events that may have changed a listing */
-	const struct rgm_rg *changed_group;     /* the last of them has changed only this group; NULL: any */
+	char    *changed_group;         /* the last of them has changed or removed only this group; NULL: any */
 	uint64_t run_counter;
 	json_t  *run_groups;            /* number of an open run of a resource or a job -> name of its group; by exec_begin_run() */
 	struct ad_hoc *ad_hoc;          /* methods that are not part of a start or stop (Validate ...); method_exec.c */

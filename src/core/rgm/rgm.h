@@ -114,7 +114,7 @@ json_t *rgm_group_config(const struct rgm *rgm, const char *name);
 /* To find changes without making listings.  A fingerprint is a hash that changes when the listing does.
  * rgm_changes(): a number that rises when a listing may have changed.
  * rgm_changed_groups(): calls fn for each group or device group whose status may have changed since that number was `since`.  True: those were
- * all that exist. */
+ * all that exist.  False: the fingerprint 0 stands for a group that is gone. */
 uint64_t rgm_changes(const struct rgm *rgm);
 bool rgm_changed_groups(const struct rgm *rgm, uint64_t since, void (*fn)(void *ctx, const char *name, uint64_t fingerprint), void *ctx);
 uint64_t rgm_nodes_fingerprint(const struct rgm *rgm);  /* of the states of machines and containers */

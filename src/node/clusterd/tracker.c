@@ -177,6 +177,12 @@ void tracker_look_at_head(struct tracker *t, struct engine_time now)
 	add_copy(t, work_on_head, "", head);
 }
 
+static void note_removal(struct tracker *t, const char *name)
+{
+	json_object_del(t->fingerprints, name);
+	add_copy(t, work_on_removal, name, NULL);
+}
+
 static void look_at_group(void *ctx, const char *name, uint64_t fingerprint)
 {
 	struct tracker *t = ctx;
@@ -184,6 +190,10 @@ static void look_at_group(void *ctx, const char *name, uint64_t fingerprint)
 	t->groups_seen++;
 	if (ju_int(t->fingerprints, name, 0) == (int64_t)fingerprint)
 		return;
+	if (!fingerprint) {
+		note_removal(t, name);
+		return;
+	}
 	ju_set_int(t->fingerprints, name, (int64_t)fingerprint);
 	add_copy(t, work_on_group, name, rgm_group_status(engine_rgm(t->engine), name));
 }
@@ -201,10 +211,8 @@ static void look_at_groups(struct tracker *t, const struct rgm *rgm)
 		return;
 	gone = json_copy(t->fingerprints);
 	(void)rgm_changed_groups(rgm, t->rgm_changes, cross_off, gone);
-	json_object_foreach(gone, name, v) {
-		json_object_del(t->fingerprints, name);
-		add_copy(t, work_on_removal, name, NULL);
-	}
+	json_object_foreach(gone, name, v)
+		note_removal(t, name);
 }
 
 /* Reads the history, because ccr_last_commit() rises before the change takes effect. */
