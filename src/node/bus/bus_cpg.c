@@ -39,6 +39,7 @@ struct cpg {
 	uint64_t ring;
 	nodeset  ring_nodes;                            /* 0: not known yet */
 	bool     changed;                               /* report a new view before the next message */
+	bool     ring_follows;                          /* nodes are down, and on_ring() has not been called since */
 	size_t outstanding;                             /* frames of this node that have not come back */
 	uv_timer_t watch;                               /* runs each second while frames are outstanding */
 	unsigned quiet_s;                               /* time since the last frame came back */
@@ -242,9 +243,11 @@ static void on_change(cpg_handle_t handle, const struct cpg_name *group, const s
 	(void)joined_count;
 	if (!c || c->down)
 		return;
-	for (size_t i = 0; i < left_count; i++)
+	for (size_t i = 0; i < left_count; i++) {
 		if (left[i].nodeid <= CPG_MEMBERS_MAX)
 			c->partial[left[i].nodeid].len = 0;
+		c->ring_follows |= left[i].reason == CPG_REASON_NODEDOWN;
+	}
 	c->member_count = MIN(member_count, (size_t)CPG_MEMBERS_MAX);
 	for (size_t i = 0; i < c->member_count; i++)
 		c->members[i] = members[i].nodeid;
@@ -263,6 +266,7 @@ static void on_ring(cpg_handle_t handle, struct cpg_ring_id ring, uint32_t membe
 	for (size_t i = 0; i < member_count; i++)
 		c->ring_nodes |= members[i] >= 1 && members[i] <= NODE_ID_MAX ? node_bit(members[i]) : 0;
 	c->ring = ring.seq << 8 | (ring.nodeid & 0xff);
+	c->ring_follows = false;
 	c->changed = true;
 }
 
@@ -281,7 +285,8 @@ static void on_readable(uv_poll_t *poll, int status, int events)
 		go_down(c, r == CS_ERR_LIBRARY || r == CS_ERR_BAD_HANDLE ? "corosync has ended" : cs_strerror(r));
 		return;
 	}
-	tell_view(c);
+	if (!c->ring_follows)   /* otherwise one loss would be two views, and each node would send its hello twice */
+		tell_view(c);
 	flush(c);
 }
 
