@@ -37,6 +37,7 @@ struct node {
 	struct bus *bus;
 	enum log_state log_state;
 	uint64_t ring;                  /* of the last view */
+	bool     links_stale;           /* no message has arrived in that view, so its links have not been read */
 	struct shipped_types *shipped;
 	struct check_schedule checks;
 	struct leaselink *lease;

@@ -39,8 +39,7 @@ static void on_view(void *ctx, const uint32_t *nodes, size_t n, uint64_t ring)
 			view |= node_bit(nodes[i]);
 	engine_view(node->engine, node_time(node), view, ring, &u);
 	node_take(node, &u);
-	if (node->net)
-		netstate_links(node->net);
+	node->links_stale = true;
 }
 
 static void on_deliver(void *ctx, uint32_t from, const char *data, size_t len)
@@ -61,6 +60,11 @@ static void on_deliver(void *ctx, uint32_t from, const char *data, size_t len)
 	engine_deliver(node->engine, node_time(node), from, m, &u);
 	json_decref(m);
 	node_take(node, &u);
+	/* Not at the view: corosync still synchronizes then, and would spin on the request (corosync_stats.h). */
+	if (node->links_stale && node->net) {
+		node->links_stale = false;
+		netstate_links(node->net);
+	}
 }
 
 /* Panics also while this node is joining.  Else the machine would stay up outside the cluster until a person
