@@ -109,18 +109,17 @@ static bool changes(json_t *before, bool up)
 	return json_is_boolean(before) && json_is_true(before) != up;
 }
 
-static void link_news(struct netview *view, uint32_t node, uint32_t to, const struct net_report *report, const json_t *table, unsigned used,
-		      json_t *paths)
+static void link_news(struct netview *view, uint32_t node, uint32_t to, const struct net_report *report, const json_t *table, json_t *paths)
 {
 	char key[12];
 	json_t *before = ju_arr(view->told[node], id_key(key, to)), *told = json_array();
 
 	for (size_t link = 0; link < NET_LINKS_MAX; link++) {
-		const char *adapter = net_link_adapter(table, node, link);
 		bool up = link_up(report, to, link);
 		json_t *old = json_array_get(before, link);
+		const char *adapter = changes(old, up) ? net_link_adapter(table, node, link) : NULL;
 
-		if (adapter && (used >> link & 1) && changes(old, up))
+		if (adapter && infra_link_used(table, link))
 			ju_push(paths, journal_path_json(&(struct journal_path) { .to = to, .adapter = adapter, .up = up }));
 		ju_push(told, up || json_is_boolean(old) ? json_boolean(up) : json_null());
 	}
@@ -142,13 +141,12 @@ json_t *netview_news(struct netview *view, uint32_t node, nodeset peers, const j
 {
 	_cleanup_shape_ const struct net_report *report = net_report_read(json);
 	json_t *paths = json_array(), *adapters = json_array(), *news = NULL;
-	unsigned used = infra_used_links(table);
 
 	if (!view->told[node])
 		view->told[node] = json_object();
 	for (uint32_t to = nodeset_next(peers, 0); to; to = nodeset_next(peers, to))
 		if (to != node)
-			link_news(view, node, to, report, table, used, paths);
+			link_news(view, node, to, report, table, paths);
 	adapter_news(view, node, report, adapters);
 	if (json_array_size(paths) || json_array_size(adapters))
 		news = ju_pack("{ss,sI,sO,sO}", "e", "net", "node", (json_int_t)node, "paths", paths, "adapters", adapters);
