@@ -21,7 +21,7 @@ may belong to another cluster. *populate* claims disks. So does a command that p
 An unclaimed disk that is gone is not listed, but its name stays reserved. It gets another name if *add*, *rename* or a quorum device takes its name.
 
 CD-ROM and tape drives get the ids from _d1024_ downwards, and are never claimed. The tape drive _d1023_ is _/dev/did/rmt/1023_, and _1023n_ does not rewind.
-Only a node that has a drive can use it.
+Only a node that has a tape drive can use it. *share* lets the other nodes read a CD-ROM.
 
 If two nodes report the same identity, such as _naa.6001405b2c3d4e5f_, it is one disk with two
 paths. Serial numbers of virtual disks do not count, because cloned virtual machines have the same one on different disks; use *combine* then.
@@ -67,7 +67,8 @@ A replaced disk does not get the name of the old one before you accept it. It mu
 @more set@
 The property is _default\_fencing_, see below.
 @more share@
-Creates the resource group _global-d4-rg_ with the server, and the device group _disk-d4_ if the disk is in none. See GLOBAL DEVICES.
+Creates the resource group _global-d4-rg_ with the server, and the device group _disk-d4_ if the disk is in none. The operand may also be a volume or a CD-ROM
+drive. See GLOBAL DEVICES.
 @more unshare@
 Refused while a resource names the global device. Unmount and *detach* it on all nodes first: programs and loop devices that still use it get errors. The
 device group stays.
@@ -92,7 +93,14 @@ If no node has a working path, programs wait. Repair a path. When *status* shows
 Unmount file systems on global devices before you shut the cluster down.
 
 After a change of the size or the partitions, run *partx -u* on all nodes with a path, then *unshare* and *share*. The files cannot be mapped with MAP_SHARED.
-Do not swap to them. Volumes of LVM and DRBD cannot be shared.
+Do not swap to them.
+
+A volume of a device group is shared by its path, and without partitions. _/dev/vg1/data_ gets the name _vg1-data_ in _/dev/global/dsk_, _/dev/md/mirror_ gets
+_md-mirror_, and _/dev/drbd/by-res/r0/0_ gets _drbd-r0-0_. The path itself still works only on the primary. After an upgrade from release 0.1.0, run
+*scversions -c* first.
+
+A CD-ROM drive must have a disc, and is shared read-only. It has no device group, and programs wait while its node is down. Run *unshare* before you change
+the disc.
 
 # FENCING
 

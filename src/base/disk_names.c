@@ -1,5 +1,6 @@
 #include "base/disk_names.h"
 
+#include <fnmatch.h>
 #include <glob.h>
 
 #include "base/paths.h"
@@ -22,6 +23,21 @@ char *disk_name_whole(const char *name)
 	bool is_partition = *part == 's' && part[1] && strspn(part + 1, "0123456789") == strlen(part + 1);
 
 	return is_partition ? xstrndup(name, (size_t)(part - name)) : xstrdup(name);
+}
+
+char *disk_name_shared(const char *device)
+{
+	const char *drbd = text_after(device, "/dev/drbd/by-res/"), *rest = drbd ?: text_after(device, "/dev/");
+	char *name;
+
+	if (disk_name_in(device))
+		return xstrdup(disk_name_in(device));
+	/* A volume has only one name, so the paths in /dev/mapper do not count. */
+	if (!rest || fnmatch("?*/?*", rest, FNM_PATHNAME | FNM_PERIOD) != 0 || text_after(device, "/dev/mapper/"))
+		return NULL;
+	name = xasprintf("%s%s", drbd ? "drbd-" : "", rest);
+	*strchr(name, '/') = '-';
+	return name;
 }
 
 char *disk_name_mount_point(const char *name)

@@ -1,7 +1,11 @@
 #include "filesystem/check.h"
 
 #include <errno.h>
+#include <fcntl.h>
+#include <sys/stat.h>
 
+#include "api/lib/ask.h"
+#include "base/disk_names.h"
 #include "storage/cfs/ext4.h"
 #include "storage/cfs/options.h"
 #include "storage/mount/check.h"
@@ -33,4 +37,39 @@ int check_mountable(const char *device, const char *fstype, const char *options,
 	int r = check_contents(device, fstype, err);
 
 	return r < 0 ? r : check_options(fstype, options, err);
+}
+
+int check_cdrom(const char *device, struct err *err)
+{
+	_cleanup_shape_ const struct status_reply *status = NULL;
+	_cleanup_close_ int fd = -1;
+	const struct disk_status *drive;
+
+	if (ASK_READ("Status", NULL, status_reply, &status, err) != SCHA_ERR_NOERR)
+		return -EIO;
+	drive = FIND(status->disks, name, disk_name_in(device) ?: "");
+	if (!drive || !streq(drive->type, "cdrom"))
+		return err_set(err, -EINVAL, "%s is not a CD-ROM drive: use cldevice share", device);
+	fd = open(device, O_RDONLY | O_CLOEXEC);
+	if (fd < 0)
+		return err_set(err, -errno, "%s cannot be read (%s): insert a disc", device, strerror(errno));
+	return 0;
+}
+
+int check_volume(const char *device, const char *group_name, struct err *err)
+{
+	_cleanup_shape_ const struct status_reply *status = NULL;
+	const struct group_status *group;
+	struct stat st;
+
+	if (stat(device, &st) == 0 && S_ISBLK(st.st_mode))
+		return 0;
+	if (ASK_READ("Status", NULL, status_reply, &status, err) != SCHA_ERR_NOERR)
+		return -EIO;
+	group = FIND(status->device_groups, name, group_name) ?: &no_group_status;
+	FOR_ALL(on, group->nodes)
+		if (streq(on->node, status->self) && streq(on->state, "ONLINE"))
+			return err_set(err, -ENOENT, "device group %s has no volume %s: correct the path",
+				       group_name, device);
+	return 0;
 }

@@ -29,6 +29,8 @@ static bool is_native(const struct method *m) { return !cfs_needs_server(method_
 
 static bool is_device(const struct method *m) { return streq(method_str(m, "FilesystemType", ""), GLOBAL_DEVICE_TYPE); }
 
+static bool is_cdrom(const struct method *m) { return is_device(m) && streq(method_str(m, "MountOptions", ""), GLOBAL_CDROM_OPTIONS); }
+
 static bool is_below(const char *path, const char *other) { return strncmp(path, other, strlen(other)) == 0 && path[strlen(other)] == '/'; }
 
 /* Two servers of one file system would destroy it. */
@@ -102,10 +104,12 @@ static int check_device(const struct method *m, struct err *err)
 /* The names in /dev/global lead to a fixed place, and no node may cache the data. */
 static int check_global_device(const struct method *m, const char *point, const char *device, struct err *err)
 {
-	_cleanup_free_ char *disk = disk_name_whole(disk_name_in(device) ? disk_name_in(device) : "");
+	_cleanup_free_ char *name = disk_name_shared(device), *disk = disk_name_whole(name ?: "");
 	_cleanup_free_ char *direct = xasprintf(PATH_DID "/dsk/%s", disk), *place = disk_name_mount_point(disk);
+	bool is_volume = name && !disk_name_in(device);
 
-	if (streq(device, direct) && streq(point, place) && streq(method_str(m, "MountOptions", ""), "forcedirectio"))
+	if ((is_volume || streq(device, direct)) && streq(point, place) &&
+	    (is_cdrom(m) || streq(method_str(m, "MountOptions", ""), GLOBAL_DEVICE_OPTIONS)))
 		return 0;
 	return err_set(err, -EINVAL, "the type " GLOBAL_DEVICE_TYPE " is for global devices: use cldevice share");
 }
@@ -132,10 +136,14 @@ static int validate(struct method *m, struct err *err)
 		    disks.n ? err_set(err, -EINVAL, "GlobalDevicePaths must be empty, because each member mounts %s by itself", device) : 0;
 	else if (r == 0 && *device != '/')
 		r = err_set(err, -EINVAL, "Device must be the path of a block device, such as /dev/did/dsk/d4, not \"%s\"", device);
+	else if (r == 0 && is_cdrom(m))         /* a drive stays on its node, so it has no device group */
+		r = m->create ? check_cdrom(device, err) : 0;
 	else if (r == 0)
 		r = check_device_group(device, &disks, err);
 	if (r == 0 && is_device(m))
 		r = check_global_device(m, point, device, err);
+	if (r == 0 && m->create && is_device(m) && disks.n && !disk_name_in(device))
+		r = check_volume(device, disks.v[0], err);
 	if (r == 0)
 		r = check_others(m, point, device, err);
 	if (r == 0 && m->create && !is_device(m))       /* a shared disk is not mounted */
@@ -163,7 +171,7 @@ static void publish_server(const struct method *m, const struct hub_answer *serv
 	_cleanup_(buf_done) struct buf names = { 0 };
 	_cleanup_free_ char *found = NULL;
 
-	if (is_device(m))
+	if (is_device(m) && disk_name_in(method_str(m, "Device", "")))
 		disk_name_partitions(method_str(m, "Device", ""), &paths);
 	FOR_ALL(path, paths)
 		buf_printf(&names, " %s", disk_name_in(path));

@@ -381,7 +381,7 @@ static const struct form combine_forms[] = {
 
 static const struct option_info share_options[] = { { '5', "dry-run", NULL, "only print the commands" } };
 static const struct form share_forms[] = {
-	{ "", "5", NULL, PRIVILEGE_CHANGE, "let all members use a disk; prints the commands it runs", global_device_share, .operands = ONE },
+	{ "", "5", NULL, PRIVILEGE_CHANGE, "let all members use a device; prints the commands it runs", global_device_share, .operands = ONE },
 };
 static const struct form unshare_forms[] = {
 	{ "", "5", NULL, PRIVILEGE_CHANGE, "end the sharing of a disk", global_device_unshare, .operands = ONE },

@@ -15,8 +15,10 @@
 struct target {                         /* what the operand names */
 	const struct cmdline *line;
 	struct objects objects;
-	const char *disk, *name;        /* "d4"; "d4" or "d4s1" */
-	char *what, *point, *file;
+	const char *disk, *name;        /* "d4"; "d4" or "d4s1".  Both "vg1-data" for a volume */
+	const char *device;             /* what share takes: "d4", "/dev/vg1/data" */
+	const char *type;               /* of the disk; "volume" */
+	char *what, *point, *file, *volume;
 	const char *group;              /* of its server; NULL: the disk is not shared */
 };
 
@@ -26,6 +28,7 @@ static void target_done(struct target *t)
 	free(t->what);
 	free(t->point);
 	free(t->file);
+	free(t->volume);
 }
 
 static int _printf_(3, 4) refuse(const struct target *t, int code, const char *format, ...)
@@ -34,6 +37,30 @@ static int _printf_(3, 4) refuse(const struct target *t, int code, const char *f
 
 	TEXT_FORMAT(why.text, format);
 	return command_failed(t->line, code, t->what, why.text);
+}
+
+/* A volume is given by its path.  While it is shared, its global name works, too. */
+static int find_volume(struct target *t, const char *given)
+{
+	bool by_path = *given == '/' && !disk_name_in(given);
+	_cleanup_free_ char *point = NULL;
+	const struct group_config *group;
+	const struct resource_config *server;
+
+	t->volume = *given == '/' ? disk_name_shared(given) : xstrdup(given);
+	point = disk_name_mount_point(t->volume ?: "");
+	server = filesystem_find(&t->objects, point, &group);
+	if (by_path && !t->volume)
+		return refuse(t, EXIT_NO_OBJECT, "it is no disk of this cluster; cldevice list shows them, and a volume is "
+			      "/dev/GROUP/VOLUME, /dev/md/GROUP or /dev/drbd/by-res/GROUP/0");
+	if (!by_path && !server)
+		return refuse(t, EXIT_NO_OBJECT, "it is no disk of this cluster; cldevice list shows them");
+	t->disk = t->name = t->volume;
+	t->device = server ? resource_prop(server, "Device")->value : given;
+	t->type = "volume";
+	if (by_path && (!streq(t->device, given) || FIND(t->objects.status->disks, name, t->volume)))
+		return refuse(t, EXIT_EXISTS, "another device has the global name %s; rename the volume", t->volume);
+	return EXIT_OK;
 }
 
 static int with_target(const struct cmdline *line, const char *verb, int (*act)(const struct target *t))
@@ -47,9 +74,12 @@ static int with_target(const struct cmdline *line, const char *verb, int (*act)(
 	if (r != EXIT_OK)
 		return r;
 	disk = disk_find_part(&t.objects.status->disks, given, &t.name);
-	if (!disk)
-		return refuse(&t, EXIT_NO_OBJECT, "it is no disk of this cluster; cldevice list shows them");
-	t.disk = disk->name;
+	if (disk) {
+		t.disk = t.device = disk->name;
+		t.type = disk->type;
+	} else if ((r = find_volume(&t, given)) != EXIT_OK) {
+		return r;
+	}
 	t.point = disk_name_mount_point(t.disk);
 	t.file = xasprintf("%s/%s", t.point, t.name);
 	t.group = filesystem_find(&t.objects, t.point, &group) ? group->name : NULL;
@@ -72,7 +102,7 @@ static int check_file(const struct target *t)
 	if (geteuid() != 0)
 		return refuse(t, EXIT_PERMISSION, "only root may do that");
 	if (!t->group)
-		return refuse(t, EXIT_STATE, "the disk is not shared; first: cldevice share %s", t->disk);
+		return refuse(t, EXIT_STATE, "the disk is not shared; first: cldevice share %s", t->device);
 	if (!is_served(t))
 		return refuse(t, EXIT_STATE, "no node serves the disk; first: clresourcegroup online -e %s", t->group);
 	if (access(t->file, F_OK) < 0)
@@ -129,11 +159,22 @@ static int check_whole(const struct target *t)
 	return streq(t->name, t->disk) ? EXIT_OK : refuse(t, EXIT_STATE, "a disk is shared with all its partitions: give %s", t->disk);
 }
 
+static int check_type(const struct target *t)
+{
+	if (streq(t->type, "tape"))
+		return refuse(t, EXIT_STATE, "sharing a tape drive is not built yet; use it on a node that has it");
+	if (t->volume && t->objects.status->level < 2)
+		return refuse(t, EXIT_STATE, "release 0.1.0 cannot share a volume; commit the upgrade first: scversions -c");
+	return EXIT_OK;
+}
+
 static int share(const struct target *t)
 {
 	int r = t->group ? refuse(t, EXIT_EXISTS, "resource group %s shares the disk already", t->group) : check_whole(t);
 
-	return r == EXIT_OK ? filesystem_add_disk(t->line, &t->objects, t->disk, t->what) : r;
+	if (r == EXIT_OK)
+		r = check_type(t);
+	return r == EXIT_OK ? filesystem_add_disk(t->line, &t->objects, t->device, t->what) : r;
 }
 
 static int unshare_disk(const struct target *t)

@@ -29,6 +29,7 @@ struct filesystem {
 	char *nodes;                    /* "n1,n2": those of the device group; NULL: all */
 	const char *disk;               /* "d4": it needs a new device group; NULL: there is one */
 	bool is_device;                 /* the disk itself is shared */
+	bool is_cdrom;                  /* it has a server, but no device group */
 };
 
 static void filesystem_done(struct filesystem *fs)
@@ -160,8 +161,10 @@ static int make_resource(const struct cmdline *line, const struct filesystem *fs
 		step_property(&words, "FilesystemType", cmdline_get(line, 't'));
 	if (fs->options && *fs->options)
 		step_property(&words, "MountOptions", fs->options);
-	if (fs->is_device)
-		step_words(&words, "-p FilesystemType=" GLOBAL_DEVICE_TYPE " -p MountOptions=forcedirectio");
+	if (fs->is_device) {
+		step_property(&words, "FilesystemType", GLOBAL_DEVICE_TYPE);
+		step_property(&words, "MountOptions", fs->is_cdrom ? GLOBAL_CDROM_OPTIONS : GLOBAL_DEVICE_OPTIONS);
+	}
 	strlist_add(&words, fs->name);
 	return step_run(line, &words);
 }
@@ -233,6 +236,7 @@ static void undo(const struct cmdline *line, const struct objects *before, const
  * one of them gets further, and the other has nothing to undo. */
 static int add(const struct cmdline *line, const struct objects *objects, const struct filesystem *fs)
 {
+	bool has_server = fs->disks || fs->is_cdrom;
 	int code, r = EXIT_OK;
 
 	client_finish_steps();
@@ -245,9 +249,9 @@ static int add(const struct cmdline *line, const struct objects *objects, const 
 		code = step_on(line, "clresourcetype register", TYPE);
 	if (code == 0)
 		code = make_resource(line, fs);
-	if (code == 0 && !fs->disks)
+	if (code == 0 && !has_server)
 		code = step_on(line, "clresourcegroup manage", fs->group);
-	if (code == 0 && !fs->disks && !cmdline_has(line, '5'))
+	if (code == 0 && !has_server && !cmdline_has(line, '5'))
 		r = wait_for_members(line, fs);
 	if (code == 0 && r == EXIT_OK)
 		code = step_on(line, "clresourcegroup online -eM", fs->group);
@@ -309,12 +313,20 @@ int cluster_mount(const struct cmdline *line)
 	return r == EXIT_OK ? add(line, &objects, &fs) : r;
 }
 
-int filesystem_add_disk(const struct cmdline *line, const struct objects *objects, const char *disk, const char *what)
+int filesystem_add_disk(const struct cmdline *line, const struct objects *objects, const char *device, const char *what)
 {
-	_cleanup_free_ char *path = disk_name_mount_point(disk);
-	_cleanup_(filesystem_done) struct filesystem fs = { .path = path, .name = xasprintf("global-%s", disk), .is_device = true };
-	int r = find_device(line, objects, disk, what, &fs);
+	const struct disk_status *disk = FIND(objects->status->disks, name, device);
+	_cleanup_free_ char *name = disk ? xstrdup(device) : disk_name_shared(device), *path = disk_name_mount_point(name);
+	_cleanup_(filesystem_done) struct filesystem fs = { .path = path, .name = xasprintf("global-%s", name), .is_device = true };
+	int r = EXIT_OK;
 
+	fs.is_cdrom = disk && streq(disk->type, "cdrom");
+	if (fs.is_cdrom) {
+		fs.device = device_path(objects, device);
+		fs.nodes = nodes_with(disk);
+	} else {
+		r = find_device(line, objects, device, what, &fs);
+	}
 	fs.group = xasprintf("%s-rg", fs.name);
 	return r == EXIT_OK ? add(line, objects, &fs) : r;
 }

@@ -8,7 +8,8 @@ char *filesystem_path(const char *given);
 char *filesystem_group_name(const char *path);
 /* The resource that mounts something on `path`; NULL: none. */
 const struct resource_config *filesystem_find(const struct objects *objects, const char *path, const struct group_config **ret_group);
-/* Makes the resource that shares the disk "d4", and brings it online.  what: for messages, such as "share d4". */
-int filesystem_add_disk(const struct cmdline *line, const struct objects *objects, const char *disk, const char *what);
+/* Makes the resource that shares the disk or CD-ROM drive "d4" or the volume "/dev/vg1/data", and brings it online.
+ * what: for messages, such as "share d4". */
+int filesystem_add_disk(const struct cmdline *line, const struct objects *objects, const char *device, const char *what);
 /* Removes the resource with its group, unless another resource needs it. */
 int filesystem_remove(const struct cmdline *line, const struct objects *objects, const char *path, const char *what);

@@ -98,7 +98,7 @@ static json_t *shared_names(const json_t *filesystems)
 	json_t *list = json_array();
 
 	FOR_EACH_READ(filesystem_config, fs, filesystems) {
-		const char *disk = disk_name_in(fs->device);
+		_cleanup_free_ char *disk = disk_name_shared(fs->device);
 		_cleanup_json_ json_t *values = server_values_or_old(fs);
 		_cleanup_(strlist_done) struct strlist names = { 0 };
 

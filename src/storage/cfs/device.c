@@ -251,8 +251,9 @@ static uint64_t read_sysfs_bytes(const char *device, const char *attribute)
 static void add_part(struct device *d, const char *path, uint64_t file, struct extent extent)
 {
 	struct part *part = &d->part[d->parts++];
+	_cleanup_free_ char *name = disk_name_shared(path);
 
-	text_printf(part->name, sizeof part->name, "%s", strrchr(path, '/') + 1);
+	text_printf(part->name, sizeof part->name, "%s", name ?: strrchr(path, '/') + 1);
 	part->handle = handle_of(file, extent);
 }
 
@@ -261,7 +262,8 @@ static void find_parts(struct device *d, const char *path, struct extent whole)
 	_cleanup_(strlist_done) struct strlist paths = { 0 };
 	_cleanup_free_ char *disk = realpath(path, NULL);
 
-	disk_name_partitions(path, &paths);
+	if (disk_name_in(path))         /* /dev/vg1/logs1 is no partition of /dev/vg1/log */
+		disk_name_partitions(path, &paths);
 	d->part = xcalloc(paths.n + 1, sizeof *d->part);
 	add_part(d, path, DISK_FILE, whole);
 	for (size_t i = 0; disk && i < paths.n; i++) {
@@ -275,14 +277,14 @@ static void find_parts(struct device *d, const char *path, struct extent whole)
 	}
 }
 
-int device_open(const char *path, uint32_t epoch, struct device **ret, struct err *err)
+int device_open(const char *path, bool read_only, uint32_t epoch, struct device **ret, struct err *err)
 {
 	struct device *d = xcalloc(1, sizeof *d);
 	struct extent whole = { 0 };
 	int r;
 
 	d->epoch = epoch;
-	d->fd = open(path, O_RDWR | O_DIRECT | O_DSYNC | O_CLOEXEC);
+	d->fd = open(path, (read_only ? O_RDONLY : O_RDWR | O_DSYNC) | O_DIRECT | O_CLOEXEC);
 	r = d->fd < 0 || ioctl(d->fd, BLKGETSIZE64, &whole.size) < 0 || ioctl(d->fd, BLKSSZGET, &d->sector) < 0 ? -errno : check_path(d);
 	if (r < 0) {
 		device_close(d);

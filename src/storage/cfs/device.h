@@ -5,8 +5,8 @@
 
 struct device;
 
-/* path: "/dev/did/dsk/d4".  epoch: of this server; the disk cannot remember the last one.  Fails if the disk cannot be read. */
-int  device_open(const char *path, uint32_t epoch, struct device **ret, struct err *err);
+/* path: "/dev/did/dsk/d4", or a volume.  epoch: of this server; the disk cannot remember the last one.  Fails if the disk cannot be read. */
+int  device_open(const char *path, bool read_only, uint32_t epoch, struct device **ret, struct err *err);
 void device_close(struct device *device);       /* NULL is fine */
 /* Like disk_execute().  -ESHUTDOWN: this node has lost the disk. */
 struct cfs_message device_execute(const struct device *device, const struct cfs_message *request);

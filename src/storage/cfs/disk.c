@@ -321,7 +321,7 @@ uint32_t disk_epoch(const struct disk *d) { return d->epoch; }
 
 static int open_device(struct disk *d, const struct disk_setting *setting, struct disk **ret, struct err *err)
 {
-	int r = device_open(setting->device, setting->epoch, &d->device, err);
+	int r = device_open(setting->device, cfs_options_read(setting->options, NULL).flags & MS_RDONLY, setting->epoch, &d->device, err);
 
 	if (r < 0) {
 		(void)disk_close(d);
