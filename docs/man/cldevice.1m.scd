@@ -81,7 +81,7 @@ With *-v* also shows the type, the identity, the fencing method in use, and the 
 
 Each name in _/dev/did_ is also in _/dev/global_, and leads to the same device. After *share*, the names in _/dev/global_ exist on all members, and lead to
 regular files that only root can open. The primary of the device group carries out their reads and writes, which need no alignment. When it dies, is switched
-or loses its path, programs wait until another node has taken over. *share*, *unshare*, *attach* and *detach* are extensions of the documented command.
+or loses its path, programs wait until another node has taken over. Only *ls*, *stat* and the like never wait, so LVM and mdadm can search _/dev_. *share*, *unshare*, *attach* and *detach* are extensions of the documented command.
 
 _/global/.devices/node@_ID_/dev_ has the devices of each node. For this node it is _/dev_. For another node it has _did/dsk_ and _did/rdsk_, with those of its
 disks that this node can use. If _/global_ is a mount point, the tree is only in _/dev/global/.nodes_.

@@ -99,6 +99,18 @@ def test_switch(cluster):
 
 
 @pytest.mark.long
+def test_the_names_need_no_server(cluster):
+    """LVM and mdadm look at each name in /dev, also while a device group moves."""
+    do(cluster, f"clrg offline {GROUP}")
+    try:
+        for node in cluster.nodes():
+            sizes = cluster.lab.sh(node, f"timeout 20 sh -c 'stat -Lc %s {DISK}s2 /dev/global/.devices/d1/*'")
+            assert sizes.split() == [str(size * MIB) for size in (8, 32, 15, 8)]
+    finally:
+        do(cluster, f"clrg online {GROUP}")
+
+
+@pytest.mark.long
 def test_an_answered_write_is_not_repeated(cluster):
     """A node keeps a write for up to a second, and tells it to the next server."""
     primary = primary_and_other(cluster)[0]

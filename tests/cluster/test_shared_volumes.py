@@ -1,6 +1,6 @@
 """cldevice share for volumes and CD-ROM drives.
 
-The lab has neither, so its disks stand in for them.  tests/vm/test_global_devices.py has the real drivers."""
+The lab has neither, so its disks stand in for them."""
 import pytest
 
 from conftest import do
@@ -10,7 +10,9 @@ from writer import Writer
 pytestmark = pytest.mark.long
 
 # The programs of LVM.  The volumes of vg1 are links to two disks, and exist only while the group is active.
+# Like LVM and mdadm, they look at each name in /dev.
 LVM = """#!/bin/sh
+stat -L /dev/global/dsk/* /dev/global/.devices/*/* >/dev/null 2>&1
 case "${0##*/} $*" in
 vgs*) echo "  0,,$(hostname)";;
 vgchange*'--activate y'*) mkdir -p /dev/vg1; ln -sf %s /dev/vg1/log; ln -sf %s /dev/vg1/logs1;;

@@ -7,6 +7,7 @@
 
 #include "base/buf.h"
 #include "base/control.h"
+#include "base/disk_names.h"
 #include "base/log.h"
 #include "base/paths.h"
 #include "storage/cfs/errand.h"
@@ -78,6 +79,7 @@ static void add_mount(const struct cfsd_filesystem *fs, int64_t node)
 {
 	struct link_hello self = { .node = (uint32_t)node, .life = d.life += 2 };
 	const char *name = fs->name, *path = fs->path;
+	struct cfs_options options = cfs_options_read(fs->options, NULL);
 	struct mount *old = find(name);
 
 	if (!*name || strlen(name) >= sizeof self.name || !self.node || !*path || (!old && d.mounts == MOUNTS_MAX)) {
@@ -90,7 +92,8 @@ static void add_mount(const struct cfsd_filesystem *fs, int64_t node)
 		return;
 	}
 	text_printf(self.name, sizeof self.name, "%s", name);
-	d.mount[d.mounts++] = mount_new(d.loop, &d.key, &self, path, cfs_options_read(fs->options, NULL), &events);
+	options.is_device = streq(fs->fstype, GLOBAL_DEVICE_TYPE);
+	d.mount[d.mounts++] = mount_new(d.loop, &d.key, &self, path, options, &events);
 }
 
 static void set_server(struct mount *mount, const struct cfsd_filesystem *fs)

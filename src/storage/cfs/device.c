@@ -11,49 +11,21 @@
 #include <stdio.h>
 #include <sys/ioctl.h>
 #include <sys/stat.h>
-#include <sys/statvfs.h>
 
 #include "base/disk_names.h"
 #include "base/scan.h"
-#include "storage/cfs/fileop.h"
+#include "storage/cfs/parts.h"
 
-#define ROOT_FILE    2
 #define DISK_FILE    3          /* partition N is the file DISK_FILE + N */
 #define SYSFS_SECTOR 512        /* the unit of "start" and "size" for all disks */
-#define PAGE_BYTES   4096
-
-struct extent { uint64_t start, size; };        /* bytes */
-
-struct part {
-	char name[64];                  /* a multiple of 8, for FILE_LIST */
-	struct file_handle_wire handle;
-};
 
 struct device {
 	int      fd;
 	uint32_t epoch, sector;
-	struct part *part;
-	size_t   parts;
+	struct parts parts;
 };
 
 static struct cfs_message with_error(int error) { return (struct cfs_message){ .error = error }; }
-static struct cfs_message with_bytes(const void *data, size_t length) { return (struct cfs_message){ .bytes = cfs_bytes_new(data, length) }; }
-
-static struct file_handle_wire handle_of(uint64_t file, struct extent extent)
-{
-	struct file_handle_wire handle = { .file = file, .length = sizeof extent };
-
-	memcpy(handle.bytes, &extent, sizeof extent);
-	return handle;
-}
-
-static struct extent extent_of(const struct file_handle_wire *handle)
-{
-	struct extent extent;
-
-	memcpy(&extent, handle->bytes, sizeof extent);
-	return extent;
-}
 
 /* ---- data ---- */
 
@@ -111,7 +83,7 @@ static struct extent clip(struct extent file, uint64_t offset, uint64_t length)
 static struct cfs_message read_file(const struct device *d, struct extent file, uint64_t offset, uint64_t length)
 {
 	struct extent e = clip(file, offset, length);
-	struct cfs_message answer = with_bytes(NULL, e.size);
+	struct cfs_message answer = { .bytes = cfs_bytes_new(NULL, e.size) };
 
 	answer.length = file.size;
 	answer.error = transfer(d, false, answer.bytes->data, e);
@@ -140,61 +112,6 @@ static int check_file(const struct device *d, struct extent file, const struct c
 	return now.error ? now.error : same && fdatasync(d->fd) == 0 ? 0 : -EAGAIN;
 }
 
-/* ---- names and attributes: they never change ---- */
-
-static struct file_entry entry_of(struct file_handle_wire handle)
-{
-	uint64_t size = extent_of(&handle).size;
-
-	return (struct file_entry){ handle, { .file = handle.file, .size = size, .blocks = size / S_BLKSIZE, .links = 1, .block_size = PAGE_BYTES,
-		                              .mode = handle.file == ROOT_FILE ? S_IFDIR | 0555 : S_IFREG | 0600 } };
-}
-
-static struct cfs_message list_parts(const struct device *d, uint64_t position)
-{
-	_cleanup_(buf_done) struct buf out = { 0 };
-
-	for (uint64_t i = position; i < d->parts; i++) {
-		struct file_listed listed = { .file = d->part[i].handle.file, .next = i + 1, .type = DT_REG, .length = sizeof d->part[i].name };
-
-		buf_add(&out, &listed, sizeof listed);
-		buf_add(&out, d->part[i].name, listed.length);
-	}
-	return with_bytes(out.s, out.len);
-}
-
-static struct cfs_message find_part(const struct device *d, const char *name)
-{
-	for (size_t i = 0; i < d->parts; i++)
-		if (streq(d->part[i].name, name)) {
-			struct file_entry entry = entry_of(d->part[i].handle);
-
-			return with_bytes(&entry, sizeof entry);
-		}
-	return with_error(-ENOENT);
-}
-
-static struct cfs_message look(const struct device *d, const struct file_request *r, const char *name)
-{
-	static const struct statvfs empty = { .f_bsize = PAGE_BYTES, .f_frsize = PAGE_BYTES, .f_namemax = NAME_MAX };
-	struct file_entry entry = entry_of(r->action == FILE_ROOT ? handle_of(ROOT_FILE, (struct extent){ 0 }) : r->handle);
-
-	switch (r->action) {
-	case FILE_ROOT:
-		return with_bytes(&entry, sizeof entry);
-	case FILE_GET:
-		return with_bytes(&entry.attributes, sizeof entry.attributes);
-	case FILE_LOOKUP:
-		return find_part(d, name);
-	case FILE_LIST:
-		return list_parts(d, r->position);
-	case FILE_STATFS:
-		return with_bytes(&empty, sizeof empty);
-	default:
-		return with_error(-ENOSYS);     /* extended attributes: the kernel tells programs "not supported", and does not ask again */
-	}
-}
-
 /* ---- all requests ---- */
 
 struct cfs_message device_execute(const struct device *d, const struct cfs_message *m)
@@ -208,7 +125,7 @@ struct cfs_message device_execute(const struct device *d, const struct cfs_messa
 		return with_error(-EINVAL);
 	switch (m->kind) {
 	case CFS_LOOK:
-		return look(d, r, name);
+		return parts_look(&d->parts, r, name);
 	case CFS_READ:
 		return read_file(d, extent_of(&r->handle), m->offset, m->length);
 	case CFS_WRITE:
@@ -250,11 +167,9 @@ static uint64_t read_sysfs_bytes(const char *device, const char *attribute)
 
 static void add_part(struct device *d, const char *path, uint64_t file, struct extent extent)
 {
-	struct part *part = &d->part[d->parts++];
 	_cleanup_free_ char *name = disk_name_shared(path);
 
-	text_printf(part->name, sizeof part->name, "%s", name ?: strrchr(path, '/') + 1);
-	part->handle = handle_of(file, extent);
+	parts_add(&d->parts, name ?: strrchr(path, '/') + 1, handle_of(file, extent));
 }
 
 static void find_parts(struct device *d, const char *path, struct extent whole)
@@ -264,7 +179,6 @@ static void find_parts(struct device *d, const char *path, struct extent whole)
 
 	if (disk_name_in(path))         /* /dev/vg1/logs1 is no partition of /dev/vg1/log */
 		disk_name_partitions(path, &paths);
-	d->part = xcalloc(paths.n + 1, sizeof *d->part);
 	add_part(d, path, DISK_FILE, whole);
 	for (size_t i = 0; disk && i < paths.n; i++) {
 		_cleanup_free_ char *device = realpath(paths.v[i], NULL);
@@ -300,6 +214,6 @@ void device_close(struct device *d)
 	if (!d)
 		return;
 	closep(&d->fd);
-	free(d->part);
+	free(d->parts.v);
 	free(d);
 }

@@ -239,6 +239,8 @@ void mount_set_server(struct mount *m, uint32_t epoch, const struct sockaddr_sto
 		m->end.self.epoch = epoch;
 		inflight_server(m->inflight, epoch, &out);
 		operations_carry_out(m, &out);
+		if (m->options.is_device && (m->poll || m->catalog.is_reading))
+			catalog_read(m);        /* the kernel of the new primary may know other partitions */
 	}
 	if (moves && m->connecting)
 		link_close(m->connecting, "another link of the interconnect is preferred");
@@ -315,6 +317,7 @@ static void on_handle_closed(uv_handle_t *handle)
 	copies_free(m->copies);
 	inflight_free(m->inflight);
 	names_free(m->names);
+	catalog_done(&m->catalog);
 	stream_done(&m->end.stream);
 	free(m->buffer.mem);
 	free(m->stale);

@@ -22,6 +22,17 @@
 
 /* ---- to and from the core ---- */
 
+static void answer_from_catalog(struct call *call, const struct cfs_message *message)
+{
+	const char *name, *text;
+	const struct file_request *r = file_request_check(message->detail, &name, &text);
+	struct cfs_message answer = r ? parts_look(&call->mount->catalog.known, r, name) : (struct cfs_message){ .error = -EINVAL };
+
+	cfs_message_unref(message);
+	call->done(call, &answer);
+	cfs_message_unref(&answer);
+}
+
 void ask(struct call *call, const struct cfs_message *message)
 {
 	struct mount *m = call->mount;
@@ -29,6 +40,10 @@ void ask(struct call *call, const struct cfs_message *message)
 
 	call->asked = message->kind;
 	call->asked_file = message->file[0];
+	if (m->options.is_device && message->kind == CFS_LOOK && call->req) {
+		answer_from_catalog(call, message);
+		return;
+	}
 	inflight_request(m->inflight, (uint64_t)(uintptr_t)call, message, &out);
 	cfs_message_unref(message);
 	operations_carry_out(m, &out);
@@ -953,7 +968,10 @@ static void got_root(struct call *call, const struct cfs_message *answer)
 		inode_add(m, &e->handle);
 	}
 	free(call);
-	m->found_root(m, e ? 0 : answer->error ? answer->error : -EIO);
+	if (e && m->options.is_device)
+		catalog_read(m);
+	else
+		m->found_root(m, e ? 0 : answer->error ? answer->error : -EIO);
 }
 
 void operations_find_root(struct mount *m)

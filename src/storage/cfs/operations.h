@@ -3,6 +3,7 @@
 #define FUSE_USE_VERSION 314
 #include <fuse3/fuse_lowlevel.h>
 
+#include "storage/cfs/catalog.h"
 #include "storage/cfs/copies.h"
 #include "storage/cfs/extensions.h"
 #include "storage/cfs/inflight.h"
@@ -41,6 +42,7 @@ struct mount {
 	struct call *calls;             /* that have no reply yet */
 	struct map inodes;
 	struct names *names;
+	struct catalog catalog;         /* only of a global device */
 	uint64_t   root;                /* inode number */
 	struct copies *copies;
 	void (*found_root)(struct mount *mount, int error);     /* error: 0 or a negative errno */
