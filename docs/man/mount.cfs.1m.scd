@@ -62,6 +62,11 @@ no such line on that node.
 
 	Writes always wait with O_APPEND, O_DIRECT, O_SYNC and *-o sync*. They also wait once a write has found less than 64 MiB free.
 
+*-o stripelinks*
+	With ext4, xfs and btrfs: each member connects to the primary over all links of the interconnect that work, and messages with 4 KiB of data or more take
+	turns on them. So one program can use the bandwidth of all links. Use it only with links of the same speed, because the slowest one sets the pace. The loss
+	of any link makes all members pause. After an upgrade from release 0.1.0, run *scversions -c* first.
+
 *-o logging*, *noatime*
 	Always in force with ext4, xfs and btrfs. _ro_ is refused for these types. Other options go to the file system on the device.
 

@@ -43,7 +43,7 @@ static void on_message(void *owner, const struct link_hello *other, const struct
 
 static void on_connection(uv_stream_t *listener, int status)
 {
-	static const struct link_events events = { on_hello, on_ready, on_message, on_closed };
+	static const struct link_events events = { on_hello, on_ready, on_message, on_closed, NULL };
 
 	(void)link_accept(listener, &key, &events, NULL);
 }

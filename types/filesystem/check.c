@@ -39,6 +39,19 @@ int check_mountable(const char *device, const char *fstype, const char *options,
 	return r < 0 ? r : check_options(fstype, options, err);
 }
 
+int check_level(const char *options, struct err *err)
+{
+	_cleanup_shape_ const struct status_reply *status = NULL;
+
+	if (!cfs_options_read(options, NULL).stripe)
+		return 0;
+	if (ASK_READ("Status", NULL, status_reply, &status, err) != SCHA_ERR_NOERR)
+		return -EIO;
+	if (status->level < 2)
+		return err_set(err, -EINVAL, "release 0.1.0 does not know the option stripelinks; commit the upgrade first: scversions -c");
+	return 0;
+}
+
 int check_cdrom(const char *device, struct err *err)
 {
 	_cleanup_shape_ const struct status_reply *status = NULL;

@@ -140,6 +140,8 @@ static int validate(struct method *m, struct err *err)
 		r = m->create ? check_cdrom(device, err) : 0;
 	else if (r == 0)
 		r = check_device_group(device, &disks, err);
+	if (r == 0)
+		r = check_level(method_str(m, "MountOptions", ""), err);
 	if (r == 0 && is_device(m))
 		r = check_global_device(m, point, device, err);
 	if (r == 0 && m->create && is_device(m) && disks.n && !disk_name_in(device))

@@ -14,7 +14,7 @@ static size_t turn_of(const json_t *table, struct cfs_route route)
 	return turn;
 }
 
-json_t *cfs_links_addresses(const json_t *table, const json_t *links, struct cfs_route route)
+json_t *cfs_links_addresses(const json_t *table, const json_t *links, struct cfs_route route, size_t *ret_working)
 {
 	const char *good[LINKS_MAX], *others[LINKS_MAX];
 	size_t good_count = 0, other_count = 0, turn = turn_of(table, route);
@@ -35,5 +35,6 @@ json_t *cfs_links_addresses(const json_t *table, const json_t *links, struct cfs
 		ju_push(list, ju_string(good[(turn + i) % good_count]));
 	for (size_t i = 0; i < other_count; i++)
 		ju_push(list, ju_string(others[i]));
+	*ret_working = good_count;
 	return list;
 }

@@ -152,6 +152,7 @@ static void add_server(const struct devices *d, const struct filesystem_config *
 {
 	_cleanup_json_ json_t *values = server_values_or_old(filesystem);
 	struct cfs_route route = { .self = d->self, .server = (uint32_t)filesystem->node, .filesystem = place };
+	size_t working = 0;
 	int epoch, port;
 
 	json_object_del(filesystem->json, "values");    /* cfsd mounts a file system without a server again if any member changes */
@@ -160,7 +161,8 @@ static void add_server(const struct devices *d, const struct filesystem_config *
 	ju_set_int(filesystem->json, "epoch", epoch);
 	ju_set_int(filesystem->json, "port", port);
 	json_object_set_new(filesystem->json, "addresses",
-			    route.server == d->self ? ju_pack("[s]", "127.0.0.1") : cfs_links_addresses(table, d->links, route));
+			    route.server == d->self ? ju_pack("[s]", "127.0.0.1") : cfs_links_addresses(table, d->links, route, &working));
+	ju_set_int(filesystem->json, "working", (int64_t)working);
 }
 
 static json_t *cfsd_config(const struct devices *d, const json_t *table, const struct rgm *rgm, json_t *list, json_t *points)

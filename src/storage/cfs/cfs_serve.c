@@ -200,7 +200,13 @@ static void on_link_ready(void *owner, struct link *link, const struct link_hell
 		s.peer[other->node].link = link;
 }
 
-static const struct link_events link_events = { .hello = on_hello, .ready = on_link_ready, .message = on_message, .closed = on_link_closed };
+static struct link *on_lane(void *owner, const struct link_hello *other)
+{
+	return nodeset_has(s.members, other->node) ? s.peer[other->node].link : NULL;
+}
+
+static const struct link_events link_events = { .hello = on_hello, .ready = on_link_ready, .message = on_message, .closed = on_link_closed,
+						.lane = on_lane };
 
 static void on_connection(uv_stream_t *listener, int status)
 {

@@ -102,7 +102,7 @@ static void set_server(struct mount *mount, const struct cfsd_filesystem *fs)
 	size_t n = errand_addresses(fs, a);
 
 	if (n)
-		mount_set_server(mount, (uint32_t)fs->epoch, a, n);
+		mount_set_server(mount, (uint32_t)fs->epoch, a, n, (size_t)fs->working);
 	else
 		say("failed", mount_name(mount), "\"server\" needs addresses");
 }

@@ -15,6 +15,7 @@
 #define SILENT_MAX    4         /* such times without a byte from the other side: the path is broken, so make a new connection */
 #define INPUT_BYTES   8192      /* one read() brings several small parts; larger parts are read to their place */
 #define HELD_MAX      7         /* frames that wait for the next one */
+#define STRIPE_BYTES  4096      /* smaller messages use no lane: they gain nothing, and could wait behind large ones */
 #define NOTHING       UINT32_MAX
 
 /* Little-endian; all fields are aligned, so there is no padding. */
@@ -45,6 +46,9 @@ struct link {
 	struct link_hello other;
 	struct link_frame held[HELD_MAX];
 	size_t     n_held;
+	struct link *main;              /* of a lane */
+	struct link *lane[LINK_LANES_MAX];
+	size_t     turn;                /* the lane that has had the last large message; LINK_LANES_MAX: the link itself */
 	/* What is being read: the place, and how much of it is there. */
 	char      *to;
 	size_t     want, have;
@@ -95,14 +99,27 @@ static void on_closed(uv_handle_t *handle)
 	free(l);
 }
 
-void link_close(struct link *l, const char *why)
+static void close_handles(struct link *l)
 {
-	if (l->state == CLOSED)
-		return;
 	l->state = CLOSED;
 	uv_close((uv_handle_t *)&l->tcp, on_closed);
 	uv_close((uv_handle_t *)&l->timer, on_closed);
-	l->events->closed(l->owner, l, why);
+}
+
+void link_close(struct link *l, const char *why)
+{
+	struct link *main = l->main ?: l;
+	bool ends_all = l == main || l->state == READY;         /* a lane that never got ready has carried nothing */
+
+	if (l->state == CLOSED)
+		return;
+	for (size_t i = 0; i < LINK_LANES_MAX; i++)
+		if (main->lane[i] && (ends_all || main->lane[i] == l))
+			close_handles(TAKE_PTR(main->lane[i]));
+	if (!ends_all)
+		return;
+	close_handles(main);
+	main->events->closed(main->owner, main, why);
 }
 
 static void on_silence(uv_timer_t *timer) { link_close(timer->data, "the other side did not say who it is"); }
@@ -145,6 +162,19 @@ static struct link_frame frame_of(const struct link *l, uint64_t number, const s
 	return frame;
 }
 
+static struct link *choose_lane(struct link *l, const struct cfs_message *m)
+{
+	if (!m->bytes || m->bytes->length < STRIPE_BYTES)
+		return l;
+	for (;;) {
+		l->turn = (l->turn + 1) % (LINK_LANES_MAX + 1);
+		if (l->turn == LINK_LANES_MAX)
+			return l;
+		if (l->lane[l->turn] && l->lane[l->turn]->state == READY)
+			return l->lane[l->turn];
+	}
+}
+
 static void write_frame(struct link *l, uint64_t number, const struct cfs_message *m)
 {
 	size_t size = (l->n_held + 1) * sizeof(struct link_frame);
@@ -163,7 +193,7 @@ static void write_frame(struct link *l, uint64_t number, const struct cfs_messag
 		parts[n++] = uv_buf_init((char *)m->bytes->data, m->bytes->length);
 	if (m->detail && m->detail->length)
 		parts[n++] = uv_buf_init((char *)m->detail->data, m->detail->length);
-	send_parts(l, s, parts, n);
+	send_parts(choose_lane(l, m), s, parts, n);
 }
 
 void link_send(struct link *l, const struct stream_message *m)
@@ -193,6 +223,7 @@ static void send_hello(struct link *l)
 	s->write.data = s;
 	*h = l->end->self;
 	h->version = VERSION;
+	h->lanes = l->main || l->events->lane;
 	h->received = l->end->stream.received;
 	if (l->is_server) {
 		prove(l, h, l->other.nonce, true, h->proof);
@@ -217,15 +248,45 @@ static void expect(struct link *l, void *to, size_t want)
 	l->have = 0;
 }
 
-static void begin(struct link *l)
+static void begin_frames(struct link *l)
 {
 	l->state = READY;
+	(void)uv_timer_start(&l->timer, on_time, ALIVE_MS, ALIVE_MS);
+	expect(l, &l->frame, sizeof l->frame);
+}
+
+static void begin(struct link *l)
+{
+	begin_frames(l);
 	stream_confirm(&l->end->stream, l->other.received);
 	for (const struct stream_message *m = l->end->stream.first; m; m = m->next)
 		link_send(l, m);
-	(void)uv_timer_start(&l->timer, on_time, ALIVE_MS, ALIVE_MS);
-	expect(l, &l->frame, sizeof l->frame);
 	l->events->ready(l->owner, l, &l->other);
+}
+
+/* The numbers of the messages count only between the same two processes. */
+static bool is_same_side(const struct link_hello *a, const struct link_hello *b)
+{
+	return streq(a->name, b->name) && a->node == b->node && a->epoch == b->epoch && a->life == b->life;
+}
+
+static void accept_lane(struct link *l)
+{
+	struct link *main = l->events->lane ? l->events->lane(l->owner, &l->other) : NULL;
+	size_t i = 0;
+
+	while (main && i < LINK_LANES_MAX && main->lane[i])
+		i++;
+	if (!main || i == LINK_LANES_MAX || !is_same_side(&l->other, &main->other)) {
+		link_close(l, "refused");
+		return;
+	}
+	l->events->closed(l->owner, l, "it has become a lane");
+	main->lane[i] = l;
+	l->main = main;
+	l->end = main->end;
+	send_hello(l);
+	begin_frames(l);
 }
 
 /* The other side tries again ten times a second, so the log has each node once. */
@@ -252,6 +313,17 @@ static void handle_hello(struct link *l)
 		refuse_version(l);
 		return;
 	}
+	if (l->is_server && l->other.lanes) {
+		accept_lane(l);
+		return;
+	}
+	if (l->main) {
+		if (is_same_side(&l->other, &l->main->other))
+			begin_frames(l);
+		else
+			link_close(l, "refused");
+		return;
+	}
 	struct link_end *end = l->events->hello(l->owner, &l->other);
 
 	if (l->state == CLOSED)
@@ -264,6 +336,26 @@ static void handle_hello(struct link *l)
 	if (l->is_server)
 		send_hello(l);
 	begin(l);
+}
+
+static bool is_striped(const struct link *l)
+{
+	for (size_t i = 0; i < LINK_LANES_MAX; i++)
+		if (l->lane[i])
+			return true;
+	return l->main;
+}
+
+/* Also the messages that have overtaken this one. */
+static void deliver(struct link *l, const struct cfs_message *m)
+{
+	struct cfs_message early;
+
+	l->events->message(l->owner, &l->other, m);
+	while (l->state != CLOSED && stream_take_early(&l->end->stream, &early)) {
+		l->events->message(l->owner, &l->other, &early);
+		cfs_message_unref(&early);
+	}
 }
 
 static void handle_frame(struct link *l)
@@ -279,10 +371,12 @@ static void handle_frame(struct link *l)
 	memcpy(m.file, f->file, sizeof m.file);
 	stream_confirm(&l->end->stream, f->received);
 	expect(l, &l->frame, sizeof l->frame);
-	if (r < 0 || m.kind >= CFS_KIND_COUNT || m.lock.type > CFS_EXCLUSIVE || m.lock.start > m.lock.end)
+	if ((r < 0 && !is_striped(l)) || m.kind >= CFS_KIND_COUNT || m.lock.type > CFS_EXCLUSIVE || m.lock.start > m.lock.end)
 		link_close(l, "an invalid message");
+	else if (r < 0)
+		stream_keep_early(&l->end->stream, f->number, &m);
 	else if (r > 0)
-		l->events->message(l->owner, &l->other, &m);
+		deliver(l, &m);
 	cfs_message_unref(&m);
 }
 
@@ -400,4 +494,13 @@ struct link *link_connect(uv_loop_t *loop, const struct sockaddr *address, struc
 	if (uv_tcp_connect(&l->connect, &l->tcp, address, on_connected) < 0)
 		(void)uv_timer_start(&l->timer, on_silence, 0, 0);
 	return l;
+}
+
+void link_add_lane(struct link *l, size_t number, const struct sockaddr *address)
+{
+	assert(number < LINK_LANES_MAX);
+	if (l->lane[number] || !l->other.lanes)
+		return;
+	l->lane[number] = link_connect(l->tcp.loop, address, l->end, l->events, l->owner);
+	l->lane[number]->main = l;
 }

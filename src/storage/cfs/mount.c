@@ -186,7 +186,21 @@ static struct link_end *on_hello(void *owner, const struct link_hello *other)
 	return streq(other->name, m->end.self.name) && other->epoch == m->end.self.epoch ? &m->end : NULL;
 }
 
-static void on_ready(void *owner, struct link *link, const struct link_hello *other) { ((struct mount *)owner)->link = link; }
+/* One for each link of the interconnect that works, but the one that the connection uses. */
+static void add_lanes(const struct mount *m)
+{
+	for (size_t i = 0; m->link && i < m->stripes; i++)
+		if (i != (m->next_address - 1) % m->addresses)
+			link_add_lane(m->link, i, (const struct sockaddr *)&m->address[i]);
+}
+
+static void on_ready(void *owner, struct link *link, const struct link_hello *other)
+{
+	struct mount *m = owner;
+
+	m->link = link;
+	add_lanes(m);
+}
 
 static void on_message(void *owner, const struct link_hello *other, const struct cfs_message *message)
 {
@@ -223,12 +237,15 @@ static void connect_server(struct mount *m)
 	m->connecting = link_connect(m->loop, (const struct sockaddr *)address, &m->end, &link_events, m);
 }
 
-void mount_set_server(struct mount *m, uint32_t epoch, const struct sockaddr_storage *addresses, size_t n)
+void mount_set_server(struct mount *m, uint32_t epoch, const struct sockaddr_storage *addresses, size_t n, size_t working)
 {
+	size_t count = MIN(n, (size_t)ADDRESSES_MAX);
+	size_t stripes = m->options.stripe ? MIN(working, count) : 0;
+	bool moves = stripes != m->stripes || memcmp(m->address, addresses, MAX(stripes, (size_t)1) * sizeof *addresses) != 0;
 	struct cfs_output out = { 0 };
-	bool moves = memcmp(m->address, addresses, sizeof *addresses) != 0;
 
-	m->addresses = MIN(n, (size_t)ADDRESSES_MAX);
+	m->stripes = stripes;
+	m->addresses = count;
 	memcpy(m->address, addresses, m->addresses * sizeof *addresses);
 	if (moves || epoch != m->end.self.epoch)
 		m->next_address = 0;
@@ -259,6 +276,7 @@ static void on_commit(uv_timer_t *timer)
 	operations_release_killed(m);
 	operations_go_on(m);
 	attach_again(m);
+	add_lanes(m);
 }
 
 int mount_again(struct mount *m, const char *path)

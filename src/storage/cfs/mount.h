@@ -19,8 +19,8 @@ struct mount *mount_new(uv_loop_t *loop, const struct pmf_key *key, const struct
 /* After it was unmounted.  -EBUSY: it is mounted. */
 int mount_again(struct mount *mount, const char *path);
 /* Who serves the file system from now on.  addresses: tried one after the other, until one works.  When another one
- * becomes the first, the connection moves there. */
-void mount_set_server(struct mount *mount, uint32_t epoch, const struct sockaddr_storage *addresses, size_t n);
+ * becomes the first, the connection moves there.  working: how many of the first ones are on links that work. */
+void mount_set_server(struct mount *mount, uint32_t epoch, const struct sockaddr_storage *addresses, size_t n, size_t working);
 /* While this node is parked, other nodes may change any file.  So programs wait, and the kernel drops its copies. */
 void mount_park(struct mount *mount, bool parked);
 /* A server may be of release 0.1.0.  A mount that begins meanwhile does without what such a server does not know. */

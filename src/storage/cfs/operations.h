@@ -12,7 +12,7 @@
 #include "storage/cfs/names.h"
 
 #define TRANSFER_BYTES (1u << 20)       /* of one read or write */
-#define ADDRESSES_MAX  8
+#define ADDRESSES_MAX  LINK_LANES_MAX
 
 struct mount {
 	uv_loop_t *loop;
@@ -29,6 +29,7 @@ struct mount {
 	struct link *connecting, *link; /* the connection; the same when it is ready */
 	struct sockaddr_storage address[ADDRESSES_MAX];
 	size_t     addresses, next_address;
+	size_t     stripes;             /* how many of the first addresses are used at a time; 0: no striping */
 	struct inflight *inflight;
 	struct fuse_session *session;   /* NULL: not mounted */
 	struct extensions extensions;

@@ -9,6 +9,7 @@
 /* Not passed to the kernel. */
 #define DIRECT  (1ul << 31)
 #define SYNCDIR (1ul << 30)
+#define STRIPE  (1ul << 29)
 
 static const struct { const char *name; unsigned long set, clear; } known[] = {
 	{ "nosuid", MS_NOSUID },     { "suid", 0, MS_NOSUID },
@@ -18,6 +19,7 @@ static const struct { const char *name; unsigned long set, clear; } known[] = {
 	{ "ro", MS_RDONLY },         { "rw", 0, MS_RDONLY },
 	{ "forcedirectio", DIRECT }, { "noforcedirectio", 0, DIRECT },
 	{ "syncdir", SYNCDIR },      { "nosyncdir", 0, SYNCDIR },
+	{ "stripelinks", STRIPE },
 	/* Always in force. */
 	{ "" }, { "defaults" }, { "noatime" }, { "nodiratime" }, { "global" }, { "logging" },
 };
@@ -38,7 +40,7 @@ struct cfs_options cfs_options_read(const char *text, struct strlist *rest)
 		else if (rest)
 			strlist_add(rest, given.v[i]);
 	}
-	return (struct cfs_options){ .flags = flags & ~(DIRECT | SYNCDIR), .direct = flags & DIRECT,
+	return (struct cfs_options){ .flags = flags & ~(DIRECT | SYNCDIR | STRIPE), .direct = flags & DIRECT, .stripe = flags & STRIPE,
 		                     .write_through = flags & (DIRECT | SYNCDIR | MS_SYNCHRONOUS) };
 }
 

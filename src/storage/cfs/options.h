@@ -7,6 +7,7 @@ struct cfs_options {
 	unsigned long flags;            /* MS_NOSUID and the like */
 	bool direct;                    /* forcedirectio: the members keep no data in their caches */
 	bool write_through;             /* syncdir, sync, forcedirectio: each write waits for the server */
+	bool stripe;                    /* stripelinks: large messages take turns on the links of the interconnect */
 	bool is_device;                 /* a global device; the type says so, not an option */
 };
 

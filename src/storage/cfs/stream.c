@@ -27,6 +27,35 @@ int stream_receive(struct stream *s, uint64_t number)
 	return 1;
 }
 
+void stream_keep_early(struct stream *s, uint64_t number, const struct cfs_message *message)
+{
+	struct stream_message **at = &s->early, *m;
+
+	while (*at && (*at)->number < number)
+		at = &(*at)->next;
+	if (*at && (*at)->number == number)
+		return;
+	m = xcalloc(1, sizeof *m);
+	*m = (struct stream_message){ .next = *at, .number = number, .message = *message };
+	cfs_message_ref(message);
+	*at = m;
+}
+
+bool stream_take_early(struct stream *s, struct cfs_message *ret)
+{
+	while (s->early && s->early->number <= s->received + 1) {
+		_cleanup_free_ struct stream_message *m = s->early;
+
+		s->early = m->next;
+		if (stream_receive(s, m->number) > 0) {
+			*ret = m->message;
+			return true;
+		}
+		cfs_message_unref(&m->message);         /* a new connection has brought it again */
+	}
+	return false;
+}
+
 void stream_confirm(struct stream *s, uint64_t received)
 {
 	for (struct stream_message *m; (m = s->first) && m->number <= received; ) {
@@ -40,6 +69,8 @@ void stream_confirm(struct stream *s, uint64_t received)
 
 void stream_done(struct stream *s)
 {
+	stream_confirm(s, UINT64_MAX);
+	s->first = s->early;            /* frees these, too */
 	stream_confirm(s, UINT64_MAX);
 	*s = (struct stream){ 0 };
 }

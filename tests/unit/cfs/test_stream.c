@@ -26,9 +26,77 @@ static void test_lost_connection(void **state)
 	assert_int_equal(a.sent, 0);
 }
 
+/* A model of a link with its lanes (link.c): each lane keeps its order, but has its own speed. */
+enum { LANES = 3, MESSAGES = 60 };
+
+struct wires {
+	struct stream from, to;
+	uint64_t queue[LANES][MESSAGES];
+	size_t first[LANES], end[LANES];
+	uint64_t delivered;
+};
+
+static void put(struct wires *w, size_t lane, uint64_t number) { w->queue[lane][w->end[lane]++] = number; }
+
+/* stop: the receiver closes the link while it handles this message. */
+static void arrive(struct wires *w, size_t lane, bool stop)
+{
+	uint64_t number = w->queue[lane][w->first[lane]++];
+	struct cfs_message m = { .id = number, .bytes = cfs_bytes_new("x", 1) }, early;
+	int r = stream_receive(&w->to, number);
+
+	if (r < 0)
+		stream_keep_early(&w->to, number, &m);
+	if (r > 0)
+		assert_int_equal(m.id, ++w->delivered);
+	while (r > 0 && !stop && stream_take_early(&w->to, &early)) {
+		assert_int_equal(early.id, ++w->delivered);
+		cfs_message_unref(&early);
+	}
+	cfs_message_unref(&m);
+}
+
+static void connect_again(struct wires *w)
+{
+	memset(w->first, 0, sizeof w->first);
+	memset(w->end, 0, sizeof w->end);
+	stream_confirm(&w->from, w->to.received);
+	for (const struct stream_message *m = w->from.first; m; m = m->next)
+		put(w, 0, m->number);
+}
+
+static void test_lanes_overtake_each_other_and_break(void **state)
+{
+	(void)state;
+	for (unsigned seed = 0; seed < 2000; seed++) {
+		struct wires w = { 0 };
+		unsigned random = seed;
+
+		while (w.from.sent < MESSAGES) {
+			size_t lane = (size_t)rand_r(&random) % LANES;
+			int dice = rand_r(&random) % 40;
+
+			if (dice % 2)
+				put(&w, lane, stream_send(&w.from, &(struct cfs_message){ 0 })->number);
+			else if (w.first[lane] < w.end[lane])
+				arrive(&w, lane, dice == 0);
+			if (dice == 0)
+				connect_again(&w);
+		}
+		for (size_t lane = 0; lane < LANES; lane++)
+			while (w.first[lane] < w.end[lane])
+				arrive(&w, lane, false);
+		assert_int_equal(w.delivered, MESSAGES);
+		assert_null(w.to.early);
+		stream_keep_early(&w.to, MESSAGES + 2, &(struct cfs_message){ 0 });     /* stream_done() must free it */
+		stream_done(&w.from);
+		stream_done(&w.to);
+	}
+}
+
 int main(void)
 {
-	const struct CMUnitTest tests[] = { cmocka_unit_test(test_lost_connection) };
+	const struct CMUnitTest tests[] = { cmocka_unit_test(test_lost_connection), cmocka_unit_test(test_lanes_overtake_each_other_and_break) };
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
