@@ -58,10 +58,14 @@ def test_a_volume_is_used_from_any_node(cluster):
     for node in cluster.nodes():
         wait(cluster, node, f"head -c5 {VOLUME} | grep -q hello")
     assert cluster.lab.sh("node3", "ls /dev/global/.devices/vg1-log") == "vg1-log\n"
+    for node in cluster.nodes():
+        wait(cluster, node, "head -c5 /dev/vg1/log | grep -q hello")
     assert "shares the disk already" in refused(cluster, "cldevice share /dev/vg1/log")
-    writer = Writer(cluster, "node3", VOLUME, append=False)
+    writer = Writer(cluster, "node3", "/dev/vg1/log", append=False)
     do(cluster, "cldg switch -n node2 vg1")
     cluster.wait_online("global-vg1-log-rg", on="node2")
+    wait(cluster, "node1", "test -f /dev/vg1/log")
+    cluster.lab.sh("node2", "test -b /dev/vg1/log")
     writer.wait_for_more()
     cluster.lab.crash("node2")
     cluster.wait_online("global-vg1-log-rg", on="node1")
@@ -70,7 +74,8 @@ def test_a_volume_is_used_from_any_node(cluster):
     cluster.lab.boot("node2")
     cluster.wait_members()
     do(cluster, "cldevice unshare vg1-log")
-    wait(cluster, "node3", f"! test -L {VOLUME}")
+    wait(cluster, "node3", f"! test -L {VOLUME} && ! test -e /dev/vg1")
+    cluster.lab.sh("node1", "test -b /dev/vg1/log")
 
 
 def test_a_cdrom_is_read_from_any_node(cluster):

@@ -26,6 +26,7 @@ struct devices {
 	bool parked;
 	json_t *links;          /* of the last NetReport; NULL: none yet */
 	json_t *shared;         /* the last result of shared_names() */
+	json_t *volumes;        /* and of volumes_elsewhere() */
 	struct child *zonesd[NODE_ID_MAX + 1];  /* by the id of the container; NULL: this node has never had it */
 	uv_loop_t *loop;
 	void (*ended)(void *ctx, const json_t *request, const json_t *result);
@@ -113,6 +114,18 @@ static json_t *shared_names(const json_t *filesystems)
 	return list;
 }
 
+/* Only those of LVM: the path of an array shows that it runs on this node, and DRBD has its path on each of its nodes. */
+static json_t *volumes_elsewhere(const json_t *filesystems, uint32_t self)
+{
+	json_t *list = json_array();
+
+	FOR_EACH_READ(filesystem_config, fs, filesystems)
+		if (streq(fs->fstype, GLOBAL_DEVICE_TYPE) && fs->node && fs->node != self && !disk_name_in(fs->device) &&
+		    !text_after(fs->device, "/dev/md/") && !text_after(fs->device, "/dev/drbd/"))
+			ju_push(list, ju_string(fs->device));
+	return list;
+}
+
 static json_t *disks_by_node(const json_t *table, const json_t *disks)
 {
 	json_t *nodes = json_array();
@@ -141,8 +154,8 @@ static json_t *devd_config(const struct devices *d, const struct ccr *ccr)
 			ju_push(list, named_disk_json(&(struct named_disk) {
 				.name = disktable_get(disks, id, DISK_NAME), .id = disktable_get(disks, id, DISK_IDENTITY),
 				.path = disktable_path(disks, id, node), .monitored = disktable_is_monitored(disks, id, node) }));
-	return ju_pack("{si,ss,so,sO,si,so,sb}", "id", 0, "op", "configure", "disks", list, "shared", d->shared, "self", (int)d->self, "nodes",
-		       disks_by_node(table, disks), "drives", infra_cluster_number(table, CLUSTER_LEVEL) >= 2);
+	return ju_pack("{si,ss,so,sO,sO*,si,so,sb}", "id", 0, "op", "configure", "disks", list, "shared", d->shared, "volumes", d->volumes,
+		       "self", (int)d->self, "nodes", disks_by_node(table, disks), "drives", infra_cluster_number(table, CLUSTER_LEVEL) >= 2);
 }
 
 /* ---- the configuration of cfsd ---- */
@@ -208,10 +221,11 @@ void devices_links(struct devices *d, const json_t *report)
 void devices_filesystems(struct devices *d, const struct ccr *ccr, const struct rgm *rgm)
 {
 	_cleanup_json_ json_t *points = json_array(), *list = rgm_filesystems(rgm, points);
-	_cleanup_json_ json_t *before = d->shared;
+	_cleanup_json_ json_t *before = d->shared, *volumes_before = d->volumes;
 
 	d->shared = shared_names(list);
-	if (!json_equal(before, d->shared))
+	d->volumes = volumes_elsewhere(list, d->self);
+	if (!json_equal(before, d->shared) || !json_equal(volumes_before, d->volumes))
 		devices_configure(d, ccr);
 	if (json_array_size(points) || d->had_mount_points || child_is_needed(d->cfsd))
 		child_configure(d->cfsd, cfsd_config(d, ccr_table(ccr, "infrastructure"), rgm, list, points));

@@ -1,2 +1,3 @@
-executable('devd', 'devd.c', 'links.c', 'monitor.c', 'names.c', 'node_names.c', 'scan.c', include_directories: inc, dependencies: [dev_dep, dependency('threads')],
+executable('devd', 'devd.c', 'links.c', 'monitor.c', 'names.c', 'node_names.c', 'scan.c', 'volumes.c',
+  include_directories: inc, dependencies: [dev_dep, dependency('threads')],
   install: true, install_dir: sc_dir)

@@ -11,6 +11,7 @@
 #include "base/log.h"
 #include "base/paths.h"
 #include "storage/devd/node_names.h"
+#include "storage/devd/volumes.h"
 
 #define LIST        "/var/cluster/did"
 #define UDEV_SOCKET "/run/udev/control"
@@ -125,6 +126,7 @@ void names_apply(const struct devd_request *config, const struct scan *scan)
 	links_make(PATH_DID "/dsk", &links);
 	links_make(PATH_DID "/rdsk", &links);
 	make_global_links(&links, config);
+	volumes_apply(config);
 	make_tape_links(disks, scan);
 	links_done(&links);
 	if (json_equal(list, config->disks))
