@@ -66,6 +66,9 @@ WHOLE = {
     "times": (cib(unit("a", "migration-threshold=3", '<operations><op name="start" timeout="PT1M30S"/></operations>'), "",
                   f'<op_defaults>{pairs("meta", "timeout=1500ms")}</op_defaults>'),
               {"rs.a.prop.Start_timeout": "90", "rs.a.prop.Stop_timeout": "2", "rs.a.prop.Retry_count": "2", "rs.a.monitored": "FALSE"}),
+    "a time without T": (cib(unit("a", "", '<operations><op name="start" timeout="P40S"/></operations>')), {"rs.a.prop.Start_timeout": "40"}),
+    "restarts of a fence device": (cib(device("ilo", "pcmk_host_list=n1").replace("</primitive>", pairs("meta", "migration-threshold=5") + "</primitive>"),
+                                       "", options("maintenance-mode=false")), {"cluster.nodes.1.fence.1.agent": "fence_ilo"}),
     "UTF-8": (cib(f'<group id="g" description="Bücher">{AB}</group>'), {"g.RG_description": "Bücher"}),
     "fencing-enabled": (cib(AB + device("ilo", "pcmk_host_list=n1"), "", options("stonith-enabled=true fencing-enabled=false fencing-timeout=9")),
                         {"rs.a.prop.Failover_mode": None, "cluster.nodes.1.fence.1.agent": None}),
@@ -89,6 +92,7 @@ WHOLE = {
 PARTIAL = {     # the report, and whether the resource b is enabled
     "line 4: future": (cib(AB, "", "<future/>"), "TRUE"),
     "line 3: rsc_order: future": (cib(AB, '<rsc_order first="a" then="b" future="1"/>'), "TRUE"),
+    "line 2: op": (cib(unit("b", "", '<operations><op name="monitor" interval="P1M"/></operations>')), "TRUE"),
     "line 2: priority": (cib(unit("b", "priority=high")), "TRUE"),
     "line 2: master m: only an OCF agent": (cib(f'<master id="m">{unit("a")}</master>{unit("b")}', '<rsc_order first="m" then="b"/>'), "FALSE"),
     'line 2: primitive a: the class "lsb"': (cib(f'<group id="g"><primitive id="a" class="lsb" type="a"/>{unit("b")}</group>'), "FALSE"),

@@ -226,7 +226,10 @@ int cib_seconds(const char *text)
 	};
 	long long ms = 0;
 
-	text += strncmp(text, "PT", 2) == 0 ? 2 : 0;
+	if (*text == 'P' && text[1] == 'T')
+		text += 2;
+	else if (*text == 'P' && !strpbrk(text, "Mm"))  /* Pacemaker accepts P10S, but P1M is a month */
+		text++;
 	do {
 		char *unit;
 		long long n = strtoll(text, &unit, 10);

@@ -61,6 +61,17 @@ static bool is_sbd(const struct translation *t, xmlNode *e)
 	return cib_is(e, "primitive") && IS_ONE_OF(cib_peek(primitive_agent(t, e), "type", ""), agents);
 }
 
+#define NEVER_STARTED "fence devices are not started; each member asks them for their status once a day"
+
+/* A pair that the device inherits is left to the other resources. */
+static void note_restarts(struct translation *t, const xmlNode *device, xmlNode *pair)
+{
+	if (!pair || pair->parent->parent != device)
+		return;
+	cib_note(&t->cib, pair, NEVER_STARTED);
+	cib_take_all(pair);
+}
+
 static void read_device(struct translation *t, xmlNode *e, int timeout_s, struct device *ret)
 {
 	_cleanup_(elements_done) struct elements params = { 0 }, meta = { 0 };
@@ -99,9 +110,11 @@ static void read_device(struct translation *t, xmlNode *e, int timeout_s, struct
 	for (size_t i = 0; i < params.n; i++)
 		read_option(t, e, params.v[i], options);
 	CIB_EACH(op, cib_child(e, "operations"), "op") {
-		cib_note(&t->cib, op, "fence devices are not started; each member asks them for their status once a day");
+		cib_note(&t->cib, op, NEVER_STARTED);
 		cib_take_all(op);
 	}
+	note_restarts(t, e, pairs_find(&meta, "migration-threshold"));
+	note_restarts(t, e, pairs_find(&meta, "failure-timeout"));
 	*ret = (struct device) { .id = cib_peek(e, "id", ""), .options = options, .hosts = hosts,
 				 .argument = pairs_text(&params, "pcmk_host_argument", pairs_find(&params, "plug") ? "plug" : "port") };
 }
