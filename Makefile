@@ -79,10 +79,9 @@ check-import: stage
 	@tests/pacemaker/from-scratch $(BUILD)/from-scratch
 	@$(PYTHON) tests/pacemaker/compare.py $(STAGE) $(BUILD)/from-scratch $(CIBS)
 
-# Whether each name of the Sun Cluster documents exists; then the test of each of their statements.  The last line is "N checked, M missing".
+# Runs the test of each statement of the Sun Cluster documents.  The last line is "N checked, M missing".
 conformance: stage
 	@packaging/install-deps long-packages
-	@$(PYTHON) -B tests/conformance/conformance.py $(BUILD) --missing-only
 	@$(PYTHON) -B tests/conformance/statements.py $(BUILD)
 
 install: build

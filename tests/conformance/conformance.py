@@ -1,12 +1,6 @@
-#!/usr/bin/python3
-"""Compares the build with the names in the documents of the original system.  Prints a row for each name (kind, subject, name, mark, present),
-then the missing ones with the reason, and "N checked, M missing" as the last line.  statements.py tests what the names do.
+"""Finds the names of reference.names that the installation in BUILD/stage lacks, for test_conformance.py.
 
-    conformance.py BUILD [--missing-only] [--write-missing]
-
-The names come from reference.names, which was written from the documents.  Present: the library has the symbol, the compiler knows the
-constant, the command accepts the form, or the RGM accepts the value, in the installation in BUILD/stage.  known-missing lists the names that are
-known to be missing; the exit status is 1 if another one is.
+Present: the command accepts the form, or the RGM accepts the value.  statements.py tests what the names do.
 """
 import os
 import pathlib
@@ -28,9 +22,6 @@ from rmapi_samples import ANSWERS as RMAPI                                      
 
 ANSWERS = {**RMAPI, "Status": STATUS, "Config": CONFIG, "GetTable": {"table": "infrastructure", "generation": 1, "data": TABLE}}
 HADS_COMMANDS = ("hactl", "haget", "hareg", "hastat", "haswitch", "scadmin")
-KNOWN = HERE / "known-missing"
-NOT_HERE = KNOWN.with_name("not-here")
-STORED_ONLY = ("Pre_evict", "Resource_project_name", "RG_project_name", "RG_slm_cpu", "RG_slm_pset_type", "RG_slm_pset_min")
 MARKS = ("S", "V", "K", "K?", "D")
 
 
@@ -46,16 +37,6 @@ class Item:
 
 # ---- the names ----
 
-def families(kind, subject, mark, text):
-    """ "create: -n -p | delete: -F" means each subcommand, and each option of it."""
-    for part in text.split(" | "):
-        word, _, options = part.strip().partition(":")
-        yield Item(kind, subject, mark, word)
-        for option in options.split():
-            if option != "-":
-                yield Item(kind, subject, mark, f"{word} {option}")
-
-
 def read_names():
     items = []
     for line in (HERE / "reference.names").read_text().splitlines():
@@ -63,9 +44,7 @@ def read_names():
             continue
         kind, subject, mark, text = line.split(None, 3)
         assert mark in MARKS, line
-        if kind == "family":
-            items += families(kind, subject, mark, text)
-        elif kind == "form":
+        if kind == "form":
             items += [Item(kind, subject, mark, form.strip()) for form in text.split(" | ")]
         else:
             items += [Item(kind, subject, mark, name) for name in text.split()]
@@ -82,24 +61,6 @@ class Build:
         self.prefix = self.build / "stage/usr/cluster"
         self.folder = tempfile.TemporaryDirectory(prefix="conformance.")
         self.tmp = pathlib.Path(self.folder.name)
-        self.symbols = {name: self.symbols_of(name) for name in ("libscha", "libdsdev", "libhads")}
-        self.helps = {}
-
-    def symbols_of(self, library):
-        done = subprocess.run(["nm", "-D", "--defined-only", self.prefix / f"lib/{library}.so.1"], capture_output=True, text=True,
-                              check=True)
-        return {line.split()[-1].split("@")[0] for line in done.stdout.splitlines()}
-
-    def compile_each(self, items, line_of):
-        """Compiles all items at once.  The line number of an error shows the item."""
-        source = self.tmp / "names.c"
-        head = "#include <rgm/libdsdev.h>\n#include <hads.h>\n#include <stddef.h>\n"          # includes scha.h
-        source.write_text(head + "".join(line_of(i, n) + "\n" for n, i in enumerate(items)))
-        done = subprocess.run(["gcc", "-std=c99", "-fsyntax-only", "-fmax-errors=0", f"-I{self.prefix}/include", source],
-                              capture_output=True, text=True, check=False)
-        for line, text in re.findall(r"names\.c:(\d+):\d+: error: (.*)", done.stderr):
-            if int(line) > head.count("\n"):
-                items[int(line) - head.count("\n") - 1].why = text
 
     def ask(self, questions):
         """Sends the questions to facts.c, and returns its answers."""
@@ -113,57 +74,11 @@ class Build:
     def command(self, name):
         return self.prefix / name if "/" in name else self.prefix / "bin" / name
 
-    def help_of(self, *words):
-        if words not in self.helps:
-            path = self.command(words[0])
-            done = subprocess.run([path, *words[1:], "--help"], capture_output=True, text=True, check=False) if path.exists() else None
-            self.helps[words] = done.stdout if done and done.returncode == 0 else None
-        return self.helps[words]
-
-
-def present_header(build, items):
-    for i in items:
-        if not (build.prefix / "include" / i.name).exists():
-            i.why = "is not installed"
-
 
 def present_library(build, items):
     for i in items:
         if not (build.prefix / "lib" / i.name).exists():
             i.why = "is not installed"
-
-
-def present_function(build, items):
-    for i in items:
-        if i.name not in build.symbols[i.subject]:
-            i.why = f"{i.subject}.so.1 does not export it"
-    build.compile_each([i for i in items if not i.why], lambda i, n: f"void (*f{n})(void) = (void (*)(void)){i.name};")
-
-
-def present_ctype(build, items):
-    build.compile_each(items, lambda i, n: f"static {i.name} *t{n};")
-
-
-def present_member(build, items):
-    build.compile_each(items, lambda i, n: f"enum {{ M{n} = (int)offsetof({i.subject}, {i.name}) }};")
-
-
-def present_constant(build, items):
-    build.compile_each(items, lambda i, n: f"static {i.subject} c{n} = {i.name};")
-
-
-def present_number(build, items):
-    def check(i, n):
-        name, number = i.name.split("=")
-        return f"static char n{n}[{name} == {number} ? 1 : -1];"
-    build.compile_each(items, check)
-
-
-def present_error(build, items):
-    def check(i, n):
-        name, number = i.name.split("=")
-        return f"static char e{n}[SCHA_ERR_{name} == {number} ? 1 : -1];"
-    build.compile_each(items, check)
 
 
 def present_tag(build, items):
@@ -190,8 +105,8 @@ def present_control(build, items):
 def present_property(build, items):
     for i, answer in zip(items, build.ask([f"property {i.subject} {i.name.split(':')[0]}" for i in items])):
         _, *want = i.name.split(":")
-        if answer.startswith("no such") or i.name.split(":")[0] in STORED_ONLY:
-            i.why = answer if answer.startswith("no such") else "is stored, but has no effect"
+        if answer.startswith("no such"):
+            i.why = answer
             continue
         type_, _, rest = answer.partition(" ")
         default, _, tunable = rest.rpartition(" ")
@@ -301,25 +216,6 @@ def present_command(build, items):
             i.why = "the command does not exist"
 
 
-def built_forms(text):
-    """The usage lines of the forms that are implemented."""
-    forms = re.findall(r"^(?:usage:|      ) (\S.*)\n +(.*)$", text, re.M)
-    return "\n".join(usage for usage, what in forms if "(not built yet)" not in what)
-
-
-def present_family(build, items):
-    for i in items:
-        word, _, option = i.name.partition(" ")
-        if not build.command(i.subject).exists():
-            i.why = "the command does not exist"
-        elif build.help_of(i.subject, word) is None:
-            i.why = "the subcommand does not exist or is not implemented"
-        elif not built_forms(build.help_of(i.subject, word)):
-            i.why = "the subcommand only prints why it is not supported"
-        elif option and not re.search(rf"(?<![\w-]){option}\b", built_forms(build.help_of(i.subject, word))):
-            i.why = "the subcommand does not have the option, or only prints why it is not supported"
-
-
 def present_extension(build, items):
     for i in items:
         path = build.prefix / "lib/rgm/rtreg" / i.subject
@@ -329,74 +225,17 @@ def present_extension(build, items):
             i.why = "its RTR file does not declare it"
 
 
-def present_option(build, items):
-    for i in items:
-        path = build.command(i.subject)
-        if not path.exists():
-            i.why = "the command does not exist"
-            continue
-        usage = subprocess.run([path, "--no-such-option"], capture_output=True, text=True, timeout=60, check=False).stderr
-        if not re.search(rf"(?<![\w-])({i.name}\b|-\w*{i.name[1:]}\w*\])", usage):
-            i.why = "its usage does not have it"
-
-
 PRESENT = {
-    "header": present_header, "library": present_library, "function": present_function, "ctype": present_ctype,
-    "member": present_member, "constant": present_constant,
-    "number": present_number, "error": present_error, "tag": present_tag,
+    "library": present_library, "tag": present_tag,
     "control": present_control, "property": present_property, "value": asked("value"), "state": asked("state"),
     "callback": asked("callback"), "attribute": present_rtr, "tunable": present_rtr, "directive": present_rtr,
-    "condition": present_rtr, "form": present_form, "command": present_command, "family": present_family,
-    "extension": present_extension, "option": present_option, "operation": present_operation,
+    "condition": present_rtr, "form": present_form, "command": present_command,
+    "extension": present_extension, "operation": present_operation,
 }
 
-
-# ---- the table ----
 
 def check(build):
     items = read_names()
     for kind, present in PRESENT.items():
         present(build, [i for i in items if i.kind == kind])
     return items
-
-
-def not_here():
-    """id -> reason."""
-    rows = [line.rpartition(": ") for line in NOT_HERE.read_text().splitlines() if line and line[0] != "#"]
-    return {name: reason for name, _, reason in rows}
-
-
-def missing(items):
-    return [i for i in items if i.why and i.id not in not_here()]
-
-
-def print_table(items, only_missing):
-    rows = [("KIND", "SUBJECT", "NAME", "MARK", "PRESENT")]
-    rows += [(i.kind, i.subject, i.name, i.mark, "MISSING" if i.why else "yes") for i in items if not only_missing or i.why]
-    widths = [min(max(len(r[c]) for r in rows), 60) for c in range(4)]
-    for r in rows:
-        print("  ".join(f"{cell:{width}}" for cell, width in zip(r, widths)) + "  " + r[4])
-
-
-def main():
-    items = check(Build(sys.argv[1]))
-    bad = missing(items)
-    known = set(KNOWN.read_text().splitlines()) if KNOWN.exists() else set()
-    if "--write-missing" in sys.argv:
-        known = {i.id for i in bad}
-        KNOWN.write_text("".join(f"{i.id}\n" for i in bad))
-    print_table(items, "--missing-only" in sys.argv)
-    print()
-    for i in bad:
-        print(f"missing: {i.id}: {i.why}{'' if i.id in known else '   <- NEW'}")
-    for name in sorted(known - {i.id for i in bad}):
-        print(f"no longer missing: {name} (--write-missing removes it from known-missing)")
-    for name, reason in not_here().items():
-        print(f"not here: {name}: {reason}")
-    print(f"\nnot present {sum(bool(i.why) for i in items)}, not here {len(not_here())}")
-    print(f"{len(items)} checked, {len(bad)} missing")
-    return int(any(i.id not in known for i in bad))
-
-
-if __name__ == "__main__":
-    sys.exit(main())
