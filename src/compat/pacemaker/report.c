@@ -40,7 +40,8 @@ static const struct { const char *names; bool lost; const char *why; } reasons[]
 };
 /* Options with the value that describes what this cluster does anyway. */
 #define BUILT_IN   "allow-migrate=false collocated=true enable-acl=false maintenance=false maintenance-mode=false " \
-		   "node-health-strategy=none notify=false placement-strategy=default remove-after-stop=false standby=false start-failure-is-fatal=true"
+		   "node-health-strategy=none notify=false placement-strategy=default remove-after-stop=false standby=false " \
+		   "start-failure-is-fatal=true"
 /* Elements that say nothing by themselves. */
 #define CONTAINERS "configuration crm_config nodes resources constraints rsc_defaults op_defaults operations fencing-topology " \
 		   "cluster_property_set meta_attributes instance_attributes"

@@ -14,7 +14,8 @@ static size_t turn_of(const json_t *table, struct cfs_route route)
 	return turn;
 }
 
-json_t *cfs_links_addresses(const json_t *table, const json_t *links, struct cfs_route route, size_t *ret_working)
+json_t *cfs_links_addresses(const json_t *table, const json_t *links, struct cfs_route route,
+			    size_t *ret_working)
 {
 	const char *good[LINKS_MAX], *others[LINKS_MAX];
 	size_t good_count = 0, other_count = 0, turn = turn_of(table, route);

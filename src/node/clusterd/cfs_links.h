@@ -13,4 +13,5 @@ struct cfs_route {
  * take turns on the links that work.  The other links follow, also disabled ones: they may be the last that
  * work.  table: the infrastructure.  links: as in NetReport; NULL: not known yet.
  * ret_working: the number of links that work. */
-json_t *cfs_links_addresses(const json_t *table, const json_t *links, struct cfs_route route, size_t *ret_working);
+json_t *cfs_links_addresses(const json_t *table, const json_t *links, struct cfs_route route,
+			    size_t *ret_working);

@@ -11,7 +11,8 @@ static void ask_server(struct mount *m, enum file_action action, const char *nam
 	struct call *call = xcalloc(1, sizeof *call);
 
 	*call = (struct call){ .mount = m, .done = done };
-	ask(call, &(struct cfs_message){ .kind = CFS_LOOK, .file = { m->root },
+	ask(call, &(struct cfs_message){ .kind = CFS_LOOK,
+					 .file = { m->root },
 					 .detail = file_request_new(&r, name, NULL, 0) });
 }
 
@@ -53,14 +54,16 @@ static void got_handle(struct call *call, const struct cfs_message *answer)
 		end_reading(m, answer->error ?: -EIO);
 		return;
 	}
-	m->catalog.next.v[m->catalog.found++].handle = ((const struct file_entry *)answer->bytes->data)->handle;
+	m->catalog.next.v[m->catalog.found++].handle =
+		((const struct file_entry *)answer->bytes->data)->handle;
 	find_next(m);
 }
 
 /* The server of a global device lists all names in one answer, and each entry has the same size. */
 static void got_names(struct call *call, const struct cfs_message *answer)
 {
-	const size_t name_bytes = sizeof((struct part){ 0 }.name), size = sizeof(struct file_listed) + name_bytes;
+	const size_t name_bytes = sizeof((struct part){ 0 }.name),
+		     size = sizeof(struct file_listed) + name_bytes;
 	const struct cfs_bytes *bytes = answer->bytes;
 	struct mount *m = call->mount;
 
@@ -70,7 +73,8 @@ static void got_names(struct call *call, const struct cfs_message *answer)
 		return;
 	}
 	for (size_t at = 0; at < bytes->length; at += size) {
-		_cleanup_free_ char *name = xstrndup(((const struct file_listed *)(bytes->data + at))->name, name_bytes);
+		_cleanup_free_ char *name =
+			xstrndup(((const struct file_listed *)(bytes->data + at))->name, name_bytes);
 
 		parts_add(&m->catalog.next, name, (struct file_handle_wire){ 0 });
 	}

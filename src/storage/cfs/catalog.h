@@ -1,7 +1,8 @@
-/* A node's copy of the directory of a global device, from which it answers stat() and readdir() without a server.
+/* A node's copy of the directory of a global device, from which it answers stat() and readdir() without a
+ * server.
  *
- * LVM and mdadm look at each name in /dev.  If they had to wait for a server, a device group could never move:
- * its methods run them, and the server of a shared volume waits for these methods. */
+ * LVM and mdadm look at each name in /dev.  If they had to wait for a server, a device group could never
+ * move: its methods run them, and the server of a shared volume waits for these methods. */
 #pragma once
 #include "storage/cfs/parts.h"
 

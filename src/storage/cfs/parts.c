@@ -9,8 +9,14 @@
 
 #define ROOT_FILE 2
 
-static struct cfs_message with_error(int error) { return (struct cfs_message){ .error = error }; }
-static struct cfs_message with_bytes(const void *data, size_t length) { return (struct cfs_message){ .bytes = cfs_bytes_new(data, length) }; }
+static struct cfs_message with_error(int error)
+{
+	return (struct cfs_message){ .error = error };
+}
+static struct cfs_message with_bytes(const void *data, size_t length)
+{
+	return (struct cfs_message){ .bytes = cfs_bytes_new(data, length) };
+}
 
 struct file_handle_wire handle_of(uint64_t file, struct extent extent)
 {
@@ -41,8 +47,13 @@ static struct file_entry entry_of(struct file_handle_wire handle)
 {
 	uint64_t size = extent_of(&handle).size;
 
-	return (struct file_entry){ handle, { .file = handle.file, .size = size, .blocks = size / S_BLKSIZE, .links = 1, .block_size = PAGE_BYTES,
-		                              .mode = handle.file == ROOT_FILE ? S_IFDIR | 0555 : S_IFREG | 0600 } };
+	return (struct file_entry){ handle,
+				    { .file = handle.file,
+				      .size = size,
+				      .blocks = size / S_BLKSIZE,
+				      .links = 1,
+				      .block_size = PAGE_BYTES,
+				      .mode = handle.file == ROOT_FILE ? S_IFDIR | 0555 : S_IFREG | 0600 } };
 }
 
 static struct cfs_message list_parts(const struct parts *parts, uint64_t position)
@@ -50,7 +61,10 @@ static struct cfs_message list_parts(const struct parts *parts, uint64_t positio
 	_cleanup_(buf_done) struct buf out = { 0 };
 
 	for (uint64_t i = position; i < parts->n; i++) {
-		struct file_listed listed = { .file = parts->v[i].handle.file, .next = i + 1, .type = DT_REG, .length = sizeof parts->v[i].name };
+		struct file_listed listed = { .file = parts->v[i].handle.file,
+					      .next = i + 1,
+					      .type = DT_REG,
+					      .length = sizeof parts->v[i].name };
 
 		buf_add(&out, &listed, sizeof listed);
 		buf_add(&out, parts->v[i].name, listed.length);
@@ -71,8 +85,11 @@ static struct cfs_message find_part(const struct parts *parts, const char *name)
 
 struct cfs_message parts_look(const struct parts *parts, const struct file_request *r, const char *name)
 {
-	static const struct statvfs empty = { .f_bsize = PAGE_BYTES, .f_frsize = PAGE_BYTES, .f_namemax = NAME_MAX };
-	struct file_entry entry = entry_of(r->action == FILE_ROOT ? handle_of(ROOT_FILE, (struct extent){ 0 }) : r->handle);
+	static const struct statvfs empty = { .f_bsize = PAGE_BYTES,
+					      .f_frsize = PAGE_BYTES,
+					      .f_namemax = NAME_MAX };
+	struct file_entry entry =
+		entry_of(r->action == FILE_ROOT ? handle_of(ROOT_FILE, (struct extent){ 0 }) : r->handle);
 
 	switch (r->action) {
 	case FILE_ROOT:
@@ -86,6 +103,7 @@ struct cfs_message parts_look(const struct parts *parts, const struct file_reque
 	case FILE_STATFS:
 		return with_bytes(&empty, sizeof empty);
 	default:
-		return with_error(-ENOSYS);     /* extended attributes: the kernel tells programs "not supported", and does not ask again */
+		return with_error(-ENOSYS); /* extended attributes: the kernel tells programs "not supported",
+					       and does not ask again */
 	}
 }

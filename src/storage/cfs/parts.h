@@ -1,13 +1,16 @@
-/* The directory of a global device: a file for the disk, and one for each partition.  A server never changes it.  Pure. */
+/* The directory of a global device: a file for the disk, and one for each partition.  A server never changes
+ * it. */
 #pragma once
 #include "storage/cfs/fileop.h"
 
 #define PAGE_BYTES 4096
 
-struct extent { uint64_t start, size; };        /* bytes */
+struct extent {
+	uint64_t start, size;
+}; /* bytes */
 
 struct part {
-	char name[64];                  /* a multiple of 8, for FILE_LIST */
+	char name[64]; /* a multiple of 8, for FILE_LIST */
 	struct file_handle_wire handle;
 };
 
