@@ -346,6 +346,7 @@ static bool advance(struct rgm *rgm, struct rgm_rs *rs, struct core_update *u)
 		return true;
 	}
 	l->promoted &= l->phase == PHASE_PRENET;
+	l->undone &= l->phase == PHASE_PRENET;
 	if (l->restart && l->phase <= goal) {
 		l->restart = false;     /* stopped; now start it again */
 		l->start_failed = l->monitor_failed = false;
@@ -578,6 +579,7 @@ static void method_done(struct rgm *rgm, struct rgm_rs *rs, enum rt_method metho
 			break;
 		}
 		l->phase--;
+		l->undone = method == METHOD_STOP && rs_declares(rs, METHOD_PRENET_START) && (rs_is_elected(rs) || !rs_declares(rs, METHOD_START));
 		if (l->phase < PHASE_UP)
 			l->proxy_online = false;
 		if (l->phase == PHASE_OFF)

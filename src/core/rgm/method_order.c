@@ -54,7 +54,7 @@ static enum phase goal_at(const struct rgm_rs *rs, size_t depth)
 	/* Disabled disks stay until the president takes their group offline, after its users. */
 	if (rs->rg->here.directive != DIRECTIVE_ONLINE || (!rs_enabled(rs, rs->rg->rgm->self) && !rs->rt->is_device_group))
 		return PHASE_OFF;
-	if (l->phase > PHASE_OFF && pulled_down(rs, depth))
+	if (l->phase > PHASE_OFF && (l->undone || pulled_down(rs, depth)))
 		return PHASE_OFF;
 	if (l->restart)
 		return rs_declares(rs, METHOD_START) && rs_declares(rs, METHOD_STOP) ? PHASE_PRENET : PHASE_OFF;

@@ -62,6 +62,7 @@ struct rs_local {
 	bool           killed;                  /* a request killed the running method: no panic by Failover_mode HARD */
 	bool           ran;                     /* a start method ran, or there is none: the resource may be running */
 	bool           promoted;                /* it is elected, and has run Prenet_start but has not been up since */
+	bool           undone;                  /* Stop has undone its Prenet_start: the next start begins with that method */
 	bool           unstarted;               /* its last start method could not be executed, so Stop has nothing to do */
 	bool           ignore_start;            /* scha_control IGNORE_FAILED_START: no relocation if this start fails */
 	bool           proxy_online;            /* proxy: the service that it represents is up */

@@ -215,6 +215,17 @@ static void test_stop_follows_a_promotion(void **state)
 	assert_non_null(strstr(world_trace(), "2:r.Prenet_start | 2:r.Stop"));
 }
 
+static void test_a_promotion_follows_each_stop(void **state)
+{
+	begin();
+	(void)world_request(1, world_json(DISABLE));
+	world_deliver();
+	must("{'op':'resource_enable','names':['r']}");
+	world_expect("enabled during Stop", NULL, world_trace(), "r.Stop | r.Prenet_start | r.Start");
+	must("{'op':'control','tag':'RESOURCE_RESTART','rg':'g','rs':'r'}");
+	world_expect("restarted", NULL, world_trace(), "r.Stop | r.Prenet_start | r.Start");
+}
+
 static void test_the_next_record_keeps_the_promise(void **state)
 {
 	begin();
@@ -340,6 +351,7 @@ int main(void)
 		T(test_record_write),
 		T(test_a_method_can_write_while_the_president_changes),
 		T(test_stop_follows_a_promotion),
+		T(test_a_promotion_follows_each_stop),
 		T(test_the_next_record_keeps_the_promise),
 		T(test_the_group_waits_for_the_disks),
 		T(test_a_loss_is_accepted_for_one_term),
