@@ -60,7 +60,8 @@ static void on_deliver(void *ctx, uint32_t from, const char *data, size_t len)
 	engine_deliver(node->engine, node_time(node), from, m, &u);
 	json_decref(m);
 	node_take(node, &u);
-	/* Not at the view: corosync still synchronizes then, and would spin on the request (corosync_stats.h). */
+	/* Not at the view: corosync still synchronizes then, and would spin on the request
+	 * (corosync_stats.h). */
 	if (node->links_stale && node->net) {
 		node->links_stale = false;
 		netstate_links(node->net);
