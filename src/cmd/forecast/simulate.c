@@ -273,10 +273,53 @@ static void follow(struct strlist *online, const char *group, const struct forec
 
 static int64_t last_ms(const struct simulate *f) { return f->steps->n ? f->steps->v[f->steps->n - 1]->at : 0; }
 
-/* Is a node of the group lost in this simulation? */
-static bool is_taken_over(const struct simulate *f, const struct strlist *nodes)
+/* The name of a group -> the numbers of the steps that change its state.  "" has the steps of nodes. */
+static json_t *index_steps(const struct simulate *f)
 {
-	FOR_ALL(step, *f->steps)
+	json_t *index = json_object();
+
+	for (size_t i = 0; i < f->steps->n; i++) {
+		const struct forecast_step *step = f->steps->v[i];
+		const char *key = streq(step->e, "group") ? step->rg : streq(step->e, "node") ? "" : NULL;
+
+		if (!key)
+			continue;
+		if (!ju_arr(index, key))
+			ju_set_new(index, key, json_array());
+		ju_push(ju_arr(index, key), json_integer((json_int_t)i));
+	}
+	return index;
+}
+
+/* The steps of the nodes, of the group and of the group of its address, in their order. */
+static struct forecast_step_list steps_of(const struct simulate *f, const json_t *index, const char *group, const char *of_address)
+{
+	const json_t *lists[] = { ju_arr(index, ""), ju_arr(index, group), streq(group, of_address) ? NULL : ju_arr(index, of_address) };
+	struct forecast_step_list steps = { 0 };
+	size_t at[ARRAY_SIZE(lists)] = { 0 };
+
+	for (;;) {
+		size_t first = f->steps->n, from = 0;
+
+		for (size_t k = 0; k < ARRAY_SIZE(lists); k++) {
+			const json_t *next = json_array_get(lists[k], at[k]);
+
+			if (next && (size_t)json_integer_value(next) < first) {
+				first = (size_t)json_integer_value(next);
+				from = k;
+			}
+		}
+		if (first == f->steps->n)
+			return steps;
+		LIST_ADD(steps, f->steps->v[first]);
+		at[from]++;
+	}
+}
+
+/* Is a node of the group lost in these steps? */
+static bool is_taken_over(const struct forecast_step_list *steps, const struct strlist *nodes)
+{
+	FOR_ALL(step, *steps)
 		FOR_ALL(node, *nodes)
 			if (streq(step->e, "node") && streq(step->state, "dead") && timeline_is_on(node, step->node))
 				return true;
@@ -284,10 +327,12 @@ static bool is_taken_over(const struct simulate *f, const struct strlist *nodes)
 }
 
 /* Appends a struct group_forecast, if the group is affected. */
-static void add_story(const struct simulate *f, const struct group_status *group, json_t *stories)
+static void add_story(const struct simulate *f, const json_t *index, const struct group_status *group, json_t *stories)
 {
 	_cleanup_(strlist_done) struct strlist before = { 0 }, now = { 0 }, address = { 0 };
-	const struct group_status *of_address = FIND(f->before->groups, name, ju_str(f->address_groups, group->name, "")) ?: group;
+	const char *address_group = ju_str(f->address_groups, group->name, NULL);
+	const struct group_status *of_address = (address_group ? FIND(f->before->groups, name, address_group) : NULL) ?: group;
+	_cleanup_list_ struct forecast_step_list steps = steps_of(f, index, group->name, of_address->name);
 	_cleanup_shape_ const struct takeover *takeover = NULL;
 	int64_t down_since = -1, down_ms = 0;
 	bool moved, served;
@@ -301,7 +346,7 @@ static void add_story(const struct simulate *f, const struct group_status *group
 		if (is_online(on->state))
 			strlist_add(&address, on->node);
 	served = before.n && address.n;
-	FOR_ALL(step, *f->steps) {
+	FOR_ALL(step, steps) {
 		follow(&now, group->name, step);
 		follow(&address, of_address->name, step);
 		if (served && !(now.n && address.n) && down_since < 0)
@@ -316,7 +361,7 @@ static void add_story(const struct simulate *f, const struct group_status *group
 		moved = !streq(before.v[i], now.v[i]);
 	if (!moved && !down_ms && down_since < 0)
 		return;
-	if (is_taken_over(f, &before))
+	if (is_taken_over(&steps, &before))
 		takeover = takeover_of(f->status, group);
 	ju_push(stories, group_forecast_json(&(struct group_forecast) {
 		.group = group->name, .before = before, .after = now, .interrupted = down_ms > 0 || down_since >= 0, .back = down_since < 0,
@@ -324,24 +369,33 @@ static void add_story(const struct simulate *f, const struct group_status *group
 		.takeover = *(takeover ?: &no_takeover), .has.takeover = takeover != NULL }));
 }
 
+/* seen: the names that the list has. */
+static void add_once(struct strlist *names, json_t *seen, const char *name)
+{
+	if (!json_object_get(seen, name))
+		strlist_add(names, name);
+	ju_set_bool(seen, name, true);
+}
+
 json_t *simulate_json(const struct simulate *f)
 {
 	_cleanup_(strlist_done) struct strlist restarted = { 0 }, unknown = { 0 };
+	_cleanup_json_ json_t *index = index_steps(f), *seen_restarted = json_object(), *seen_unknown = json_object();
 	json_t *groups = json_array(), *ret;
 
 	FOR_ALL(group, f->before->groups)
-		add_story(f, group, groups);
+		add_story(f, index, group, groups);
 	FOR_ALL(group, f->before->device_groups)
-		add_story(f, group, groups);
+		add_story(f, index, group, groups);
 	FOR_ALL(step, *f->steps) {
 		_cleanup_free_ char *name = xasprintf("%s.%s", step->rs, step->method);
 
 		if (!streq(step->e, "run"))
 			continue;
-		if ((streq(step->method, "Start") || streq(step->method, "Prenet_start")) && !strlist_has(&restarted, step->rs))
-			strlist_add(&restarted, step->rs);
-		if (!step->measured && !strlist_has(&unknown, name))
-			strlist_add(&unknown, name);
+		if (streq(step->method, "Start") || streq(step->method, "Prenet_start"))
+			add_once(&restarted, seen_restarted, step->rs);
+		if (!step->measured)
+			add_once(&unknown, seen_unknown, name);
 	}
 	ret = forecast_json(&(struct forecast) { .steps = *f->steps, .resources_restarted = restarted, .seconds = (double)last_ms(f) / 1000,
 						 .no_history = unknown });
