@@ -242,14 +242,15 @@ static void request_receive(const struct cmdline *line, struct request *q)
 	json_decref(reply);
 }
 
-static size_t collect(struct requests *requests, struct pollfd *fds, struct request **owner)
+/* Drops the requests that have ended from the `count` of `owner`.  Returns how many are left. */
+static size_t collect(struct request **owner, size_t count, struct pollfd *fds)
 {
 	size_t n = 0;
 
-	for (size_t i = 0; i < requests->n; i++)
-		if (requests->v[i].conn) {
-			fds[n] = (struct pollfd) { .fd = vl_conn_fd(requests->v[i].conn), .events = POLLIN };
-			owner[n++] = &requests->v[i];
+	for (size_t i = 0; i < count; i++)
+		if (owner[i]->conn) {
+			fds[n] = (struct pollfd) { .fd = vl_conn_fd(owner[i]->conn), .events = POLLIN };
+			owner[n++] = owner[i];
 		}
 	return n;
 }
@@ -309,15 +310,16 @@ static int run_together(const struct cmdline *line, struct requests *requests)
 {
 	_cleanup_free_ struct pollfd *fds = xcalloc(PARALLEL_MAX, sizeof *fds);
 	_cleanup_free_ struct request **owner = xcalloc(PARALLEL_MAX, sizeof *owner);
-	size_t next = 0, open;
+	size_t next = 0, open = 0;
 
 	if (cmdline_has(line, OPT_DRY_RUN))
 		return simulate_event(line, requests);
 	for (;;) {
-		while ((open = collect(requests, fds, owner)) < PARALLEL_MAX && next < requests->n) {
+		while ((open = collect(owner, open, fds)) < PARALLEL_MAX && next < requests->n) {
 			struct request *q = &requests->v[next++];
 
 			request_send(line, q);
+			owner[open++] = q;
 			if (q->code == EXIT_NO_DAEMON)
 				next = requests->n;
 		}
