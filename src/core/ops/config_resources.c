@@ -160,7 +160,9 @@ int check_new_resource(const struct rgm *rgm, struct op *op, const struct rt *rt
 	if (other)
 		return op_fail(op, SCHA_ERR_RSRC, "resource %s exists already, in group %s", name,
 			       other->rg->name);
-	for (size_t i = 0; rt->single_instance && i < rgm->resource_count; i++)
+	if (!rt->single_instance || !type_resource_count(rgm, rt))
+		return 0;
+	for (size_t i = 0; i < rgm->resource_count; i++)
 		if (rgm->resources[i]->rt == rt)
 			return op_fail(op, SCHA_ERR_STATE,
 				       "resource type %s allows one resource only, and %s exists", rt->name,

@@ -17,6 +17,7 @@ static void check_group(const struct rgm_rg *rg)
 	for (size_t i = 0; i < rg->rs_count; i++) {
 		assert(rg->rs[i]->rg == rg);
 		assert(rs_find(rg->rgm, rg->rs[i]->name));
+		assert(type_resource_count(rg->rgm, rg->rs[i]->rt));
 		check_resource(rg->rs[i]);
 	}
 }

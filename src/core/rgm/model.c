@@ -106,6 +106,23 @@ struct rgm_rs *rs_find(const struct rgm *rgm, const char *name)
 	return at < rgm->resource_count && streq(rgm->resources[at]->name, name) ? rgm->resources[at] : NULL;
 }
 
+size_t type_resource_count(const struct rgm *rgm, const struct rt *rt)
+{
+	return (size_t)ju_int(rgm->type_uses, rt->name, 0);
+}
+
+static void count_use(struct rgm *rgm, const struct rt *rt, int change)
+{
+	int64_t uses = ju_int(rgm->type_uses, rt->name, 0) + change;
+
+	if (!rgm->type_uses)
+		rgm->type_uses = json_object();
+	if (uses)
+		ju_set_int(rgm->type_uses, rt->name, uses);
+	else
+		json_object_del(rgm->type_uses, rt->name);
+}
+
 static void list_resources(struct rgm *rgm, const struct rgm_rg *rg /* may be NULL */)
 {
 	for (size_t i = 0; rg && i < rg->rs_count; i++) {
@@ -114,6 +131,7 @@ static void list_resources(struct rgm *rgm, const struct rgm_rg *rg /* may be NU
 		rgm->resources = xrealloc(rgm->resources, (rgm->resource_count + 1) * sizeof(struct rgm_rs *));
 		memmove(rgm->resources + at + 1, rgm->resources + at, (rgm->resource_count++ - at) * sizeof(struct rgm_rs *));
 		rgm->resources[at] = rg->rs[i];
+		count_use(rgm, rg->rs[i]->rt, 1);
 	}
 }
 
@@ -124,6 +142,7 @@ static void unlist_resources(struct rgm *rgm, const struct rgm_rg *rg /* may be 
 
 		assert(at < rgm->resource_count && rgm->resources[at] == rg->rs[i]);
 		memmove(rgm->resources + at, rgm->resources + at + 1, (--rgm->resource_count - at) * sizeof(struct rgm_rs *));
+		count_use(rgm, rg->rs[i]->rt, -1);
 	}
 }
 
@@ -869,6 +888,7 @@ static void rgm_clear(struct rgm *rgm)
 		rg_free(rgm->rgs[i]);
 	free(rgm->rgs);
 	free(rgm->resources);
+	json_decref(rgm->type_uses);
 	free(rgm->by_priority);
 	free(rgm->special);
 	free(rgm->changed_group);

@@ -263,6 +263,7 @@ struct rgm {
 	size_t   rg_count;
 	struct rgm_rs **resources;      /* of all these groups, by name, then by the name of the group */
 	size_t   resource_count;
+	json_t  *type_uses;             /* name of a type -> number of these resources that have it */
 	struct rgm_rg **by_priority;    /* the same, higher Priority first, then by name; by sort_by_priority() */
 	bool     by_priority_stale;
 	uint64_t layout, indexed;       /* layout rises when the index must be made again; indexed: the layout at the last index */
@@ -313,6 +314,7 @@ struct rgm_rg *rg_find(const struct rgm *rgm, const char *name);
 struct rgm_rs *rs_find(const struct rgm *rgm, const char *name);
 struct rgm_rs *rg_rs_find(const struct rgm_rg *rg, const char *name);
 const struct rt *type_find(const struct rgm *rgm, const char *name);    /* full or abbreviated; NULL: none or ambiguous */
+size_t type_resource_count(const struct rgm *rgm, const struct rt *rt);
 const char *rs_prop(const struct rgm_rs *rs, const char *name);         /* value in force; NULL: the type does not have it */
 const char *rg_prop(const struct rgm_rg *rg, const char *name);         /* value in force; "" when it has none */
 void rg_set_why(struct rgm_rg *rg, const char *why, json_t *reason /* taken */);
