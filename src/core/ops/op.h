@@ -48,6 +48,7 @@ struct op {
 	unsigned   in_flight;           /* decisions of this request that have not come back through the log */
 	char       rg[256];             /* the answer waits until this group has settled; "": none */
 	size_t     unsettled;           /* if it waits for all groups: the index of the one that it waited for last */
+	struct { size_t at; uint64_t ver; } busy;       /* index and version of `rg` when its methods were last seen running; 0: never */
 	bool       was_online;          /* the group, before the change; false after a change of president */
 
 	uint64_t   patient_until_ms;    /* node_leave: end of the wait for absent nodes; 0: it has not waited */

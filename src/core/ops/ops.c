@@ -19,6 +19,7 @@
 #include "core/rgm/containers.h"
 #include "core/rgm/decide.h"
 #include "core/rgm/deps.h"
+#include "core/rgm/index.h"
 #include "core/rgm/placement.h"
 
 #define OPS_MAX 512             /* open requests; a further one is refused */
@@ -427,10 +428,33 @@ static bool waits_for_all_groups(const struct rgm *rgm, const struct op *op)
 	return streq(op->kind->about.name, "cluster_shutdown");
 }
 
+/* A command has many requests open, and an event changes one group.  A group that stands alone and runs methods cannot settle before its
+ * version rises, so the other requests need not look at theirs. */
+static void note_busy(const struct rgm *rgm, struct op *op, const struct rgm_rg *rg)
+{
+	if (!rg->managed || !(rg_nodes_in(rg, RG_MASK_PENDING) & rgm_up_nodes(rgm)) || rg_nodes_in(rg, IN(RG_ERROR_STOP_FAILED)) ||
+	    !rg_stands_alone(rg))
+		return;
+	op->busy.at = rg_position(rgm, rg->name);
+	op->busy.ver = rg->all.ver;
+}
+
+static bool is_still_busy(const struct rgm *rgm, const struct op *op)
+{
+	const struct rgm_rg *rg = op->busy.ver && op->busy.at < rgm->rg_count ? rgm->rgs[op->busy.at] : NULL;
+
+	return rg && rg->all.ver == op->busy.ver && streq(rg->name, op->rg);
+}
+
 static void settle(struct rgm *rgm, struct op *op, struct core_update *u)
 {
-	const struct rgm_rg *rg = op->rg[0] ? rg_find(rgm, op->rg) : NULL;
+	const struct rgm_rg *rg;
 
+	if (is_still_busy(rgm, op))
+		return;
+	rg = op->rg[0] ? rg_find(rgm, op->rg) : NULL;
+	if (rg)
+		note_busy(rgm, op, rg);
 	if (waits_for_all_groups(rgm, op) && !all_are_settled(rgm, op))
 		return;
 	if (op->committed && rgm->records.tx[0])        /* the next request may create a deleted resource again */
@@ -562,19 +586,28 @@ static bool is_its_turn(const struct op *op)
 	return true;
 }
 
+static void step_change(struct op *op, const struct core_context *c, struct core_update *u)
+{
+	const struct ops *ops = op->ops;
+	const struct cluster cluster = {
+		.cmm = c->cmm, .ccr = c->ccr, .fencing = ops->fencing, .inventory = ops->inventory, .now_ms = c->now_ms,
+		.table = ccr_table(c->ccr, "infrastructure"), .generation = ccr_table_gen(c->ccr, "infrastructure"),
+		.disks = ccr_table(c->ccr, DISKTABLE), .disks_generation = ccr_table_gen(c->ccr, DISKTABLE),
+	};
+
+	change_step(op, &cluster, u);
+}
+
 static void advance(struct ops *ops, const struct core_context *c, struct core_update *u)
 {
+	nodeset running = ops->first ? rgm_running_nodes(ops->rgm) : 0;
+
 	for (struct op **at = &ops->first; *at;) {
-		const struct cluster cluster = {
-			.cmm = c->cmm, .ccr = c->ccr, .fencing = ops->fencing, .inventory = ops->inventory, .now_ms = c->now_ms,
-			.table = ccr_table(c->ccr, "infrastructure"), .generation = ccr_table_gen(c->ccr, "infrastructure"),
-			.disks = ccr_table(c->ccr, DISKTABLE), .disks_generation = ccr_table_gen(c->ccr, DISKTABLE),
-		};
 		struct op *op = *at;
 
-		op->waiting &= rgm_running_nodes(ops->rgm);
+		op->waiting &= running;
 		if (op->phase != OP_DONE && op->kind->aim && is_its_turn(op))
-			change_step(op, &cluster, u);
+			step_change(op, c, u);
 		else if (op->phase != OP_DONE && !op->kind->aim)
 			op_step(ops->rgm, op, u);
 		if (op->phase != OP_DONE) {
@@ -709,6 +742,7 @@ static void check(const void *core, bool all)
 	assert(ops->presiding || !ops->first);
 	for (const struct op *op = all ? ops->first : NULL; op; op = op->next) {
 		assert(op->phase != OP_COMMITTING || op->kind);
+		assert(!is_still_busy(ops->rgm, op) || !is_settled(ops->rgm, op, rg_find(ops->rgm, op->rg)));
 		for (const struct op *later = op->next; later; later = later->next) {
 			assert(!streq(op->id, later->id));                      /* 1 */
 			assert(!op->change || !later->change || op->phase == OP_DONE);  /* 4: and one such change at a time */

@@ -52,8 +52,7 @@ int name_index(const char *const *names, size_t n, const char *name)
 
 /* ---- lookups ---- */
 
-/* Where the group of that name is in rgm->rgs, or would be. */
-static size_t rg_position(const struct rgm *rgm, const char *name)
+size_t rg_position(const struct rgm *rgm, const char *name)
 {
 	size_t lo = 0;
 

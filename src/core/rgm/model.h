@@ -311,6 +311,7 @@ struct rgm {
 
 /* model.c */
 struct rgm_rg *rg_find(const struct rgm *rgm, const char *name);
+size_t rg_position(const struct rgm *rgm, const char *name);            /* where that group is in rgm->rgs, or would be */
 struct rgm_rs *rs_find(const struct rgm *rgm, const char *name);
 struct rgm_rs *rg_rs_find(const struct rgm_rg *rg, const char *name);
 const struct rt *type_find(const struct rgm *rgm, const char *name);    /* full or abbreviated; NULL: none or ambiguous */
