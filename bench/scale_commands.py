@@ -3,10 +3,13 @@
 
     scale_commands.py STAGE [GROUPS [WORD ...]]         2000 groups of two resources; WORD selects commands
 
-Prints the ratios to a tenth of the groups.  The goal is at most 12.
+Prints the duration, the processor time of all processes of the lab, and the memory of the command.  Each has
+its ratio to a tenth of the groups; the goal is at most 12.  The tenth is measured before and after the
+whole, and the mean counts, because the speed of a shared machine drifts.
 """
 import os
 import sys
+import time
 from typing import NamedTuple
 
 from scale_lab import INSTALL, NODES, RTR  # first: it adds the lab to the path
@@ -16,6 +19,8 @@ from clusterlab_lib import Lab
 
 GOAL = 12
 ROUNDS = 3                      # of a command that changes nothing; the fastest one counts
+CALM_S, CALM_TRIES = 0.2, 100
+CALM_SHARE = 0.2                # of a processor; an idle lab needs less
 READERS = [
     "scstat", "scstat --json", "scrgadm -pvv", "scconf -p", "hastat", "cluster status", "cluster show -v",
     "cluster export", "cluster export --text", "cluster apply --dry-run /tmp/groups", "cluster history",
@@ -24,9 +29,10 @@ READERS = [
     "clrt list -v", "clrg list -v", "clrg status", "clrg show -v", "clrg export", "clrg explain +",
     "clrs list -v", "clrs status", "clrs show -v", "clrs export",
 ]
+EVACUATE = "clnode evacuate -T 3600 node3"      # a group that stops after the hold starts on node3 again
 CHANGES = [
     "cluster check", "clrg set -p RG_description=x +", "clrs set -p R_description=x +", "clrs unmonitor +",
-    "clrs monitor +", "clrg suspend +", "clrg resume +", "clrg restart +", "clnode evacuate -T 0 node3",
+    "clrs monitor +", "clrg suspend +", "clrg resume +", "clrg restart +", EVACUATE,
     "clrg remaster +", "clrs disable +", "clrs enable +", "clrg offline +", "clrg delete -F +",
 ]
 FIRST = ["cluster apply /tmp/groups", "clrg online -eM +"]
@@ -36,6 +42,7 @@ date +%s%N; tail -n1 /tmp/memory"""
 
 class Cost(NamedTuple):
     seconds: float
+    cpu_seconds: float
     megabytes: float
 
 
@@ -60,13 +67,44 @@ def cib(groups: int) -> str:
             f"<nodes>{nodes}</nodes><resources>{primitives}</resources><constraints/></configuration></cib>")
 
 
+def lab_cpu_seconds(cluster: Cluster) -> float:
+    if not cluster.lab.cgroup:
+        sys.exit("scale_commands: this host has no cgroup2, which counts the processor time of the lab")
+    stat = dict(line.split() for line in (cluster.lab.cgroup / "cpu.stat").read_text().splitlines())
+    return int(stat["usage_usec"]) / 1e6
+
+
+def end_evacuation(cluster: Cluster) -> None:
+    status = cluster.status()
+    if any(on["node"] == "node3" and on["state"] != "OFFLINE" for g in status["groups"] for on in g["nodes"]):
+        sys.exit(f"scale_commands: {EVACUATE}: node3 still has groups")
+    cluster.lab.sh("node1", "clnode evacuate -T 0 node3")
+    cluster.wait_for(lambda s: not any(node["held_until"] for node in s["nodes"]), why="the end of the hold")
+
+
+def await_calm(cluster: Cluster) -> None:
+    """clusterd writes the events of a change after it has answered.  The next command must not pay for it."""
+    for _ in range(CALM_TRIES):
+        before = lab_cpu_seconds(cluster)
+        time.sleep(CALM_S)
+        if lab_cpu_seconds(cluster) - before < CALM_S * CALM_SHARE:
+            return
+
+
 def run(cluster: Cluster, line: str) -> Cost:
+    cpu = lab_cpu_seconds(cluster)
     done = cluster.cmd("node1", "sh", "-c", TIMED, "sh", *line.split(), timeout=3600)
+    if line not in READERS:
+        await_calm(cluster)
+    cpu = lab_cpu_seconds(cluster) - cpu
     began, code, ended, kilobytes = map(int, done.stdout.split())
     if code and line != "cluster check":        # the lab has no watchdog, so that one has findings
         sys.exit(f"scale_commands: {line}: exit status {code}: {done.stderr[-500:]}")
-    print(f"{line}: {(ended - began) / 1e9:.2f} s", file=sys.stderr, flush=True)
-    return Cost((ended - began) / 1e9, kilobytes / 1024)
+    if line == EVACUATE:
+        end_evacuation(cluster)
+        await_calm(cluster)
+    print(f"{line}: {(ended - began) / 1e9:.2f} s, processors {cpu:.2f} s", file=sys.stderr, flush=True)
+    return Cost((ended - began) / 1e9, cpu, kilobytes / 1024)
 
 
 def measure(stage: str, groups: int, words: list[str]) -> dict[str, Cost]:
@@ -91,12 +129,15 @@ def measure(stage: str, groups: int, words: list[str]) -> dict[str, Cost]:
 
 def main() -> None:
     stage, groups = os.path.abspath(sys.argv[1]), int(sys.argv[2]) if len(sys.argv) > 2 else 2000
-    few, many = (measure(stage, count, sys.argv[3:]) for count in (groups // 10, groups))
-    print(f"{groups} groups; in brackets: ratio to {groups // 10} groups")
+    counts = groups // 10, groups, groups // 10
+    before, many, after = (measure(stage, count, sys.argv[3:]) for count in counts)
+    print(f"{groups} groups: duration, processor time, memory; in brackets: ratio to {groups // 10} groups")
     for line, cost in many.items():
-        time, memory = cost.seconds / few[line].seconds, cost.megabytes / few[line].megabytes
-        print(f"{line:52}{cost.seconds:8.2f} s ({time:5.1f} x){cost.megabytes:7.0f} MB ({memory:4.1f} x)"
-              f"{'   above the goal' if max(time, memory) > GOAL else ''}")
+        ratio = Cost(*(2 * whole / (a + b) for whole, a, b in zip(cost, before[line], after[line])))
+        print(f"{line:52}{cost.seconds:8.2f} s ({ratio.seconds:4.1f} x)"
+              f"{cost.cpu_seconds:8.2f} s ({ratio.cpu_seconds:4.1f} x)"
+              f"{cost.megabytes:6.0f} MB ({ratio.megabytes:4.1f} x)"
+              f"{'   above the goal' if max(ratio) > GOAL else ''}")
 
 
 if __name__ == "__main__":
