@@ -51,6 +51,7 @@ struct disk {
 	bool     saying;                /* disk.key was sent, but is not delivered yet */
 	enum work busy;                 /* the operation in progress; a disk does one at a time */
 	uint64_t take, taking;          /* number of the disk.take to answer, and of the one in progress; 0: none */
+	bool     taking_is_old;         /* it is of an earlier epoch, whose president had its own numbers */
 	uint64_t retry_ms, check_due_ms;
 	int64_t  proved_ms;
 	nodeset  keys;
@@ -174,6 +175,7 @@ static void on_members(void *core, const struct core_context *c, const struct cm
 	for (struct disk *d = ((struct fencing *)core)->first; d; d = d->next) {
 		d->good &= members->ready;
 		d->take = d->asked_for = 0;     /* these requests belong to the last epoch */
+		d->taking_is_old = true;
 	}
 }
 
@@ -386,7 +388,7 @@ static void on_worked(void *core, const struct core_context *c, const struct cor
 		look_for_key(d, c, worked->keys, u);
 	else                            /* preempted: another node has removed the key.  Put it on again, then take the disk */
 		d->has_key = !worked->preempted;
-	if (work == WORK_TAKE && d->take == d->taking && d->take && !worked->preempted)
+	if (work == WORK_TAKE && d->take == d->taking && !d->taking_is_old && d->take && !worked->preempted)
 		say_taken(d, d->take, c, worked->error, u);
 	else if (work == WORK_REGISTER && d->take && d->why[0])
 		say_taken(d, d->take, c, d->why, u);
@@ -430,6 +432,7 @@ static void work_on(struct disk *d, const struct core_context *c, struct core_up
 		begin_work(d, c, WORK_REGISTER, u);
 	} else if (member && d->has_key && d->take) {
 		d->taking = d->take;
+		d->taking_is_old = false;
 		begin_work(d, c, WORK_TAKE, u);
 	} else if (c->now_ms >= d->check_due_ms) {
 		d->check_due_ms = c->now_ms + CHECK_MS;

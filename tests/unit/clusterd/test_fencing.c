@@ -130,6 +130,32 @@ static void test_request_lost_with_its_ring(void **state)
 	assert_int_equal(w.keys, N12);
 }
 
+/* Each president numbers its requests from 1.  The late answer to the first request of node 1 is none to the first request of node 2. */
+static void test_take_of_an_earlier_president(void **state)
+{
+	const nodeset rest = node_bit(2) | node_bit(3) | node_bit(4);
+
+	(void)state;
+	world_with_a_disk(5);
+	power_off(5);
+	w.held = node_bit(2);
+	view(rest | node_bit(1));
+	run_for(lease_ms() + 100);
+	assert_int_equal(w.keys, rest | node_bit(1));
+	power_off(1);
+	w.held = rest;
+	view(rest);
+	run_for(lease_ms() + 100);
+	disk_acts(2);
+	run_for(20);
+	assert_int_equal(w.keys, rest | node_bit(1));
+	assert_int_equal(lost_for(2), node_bit(1));
+	disk_acts(2);
+	run_for(20);
+	assert_int_equal(w.keys, rest);
+	assert_int_equal(lost_for(2), 0);
+}
+
 /* The request to take the disk is not delivered yet, so the time-out of the disk must not run. */
 static void test_timeout_begins_with_the_request(void **state)
 {
@@ -274,6 +300,7 @@ int main(void)
 		T(test_a_disk_is_taken_before_a_node_is_dead), T(test_a_disk_is_taken_for_each_node),
 		T(test_a_member_without_a_key_takes_the_disk), T(test_the_disk_is_named), T(test_hanging_disk_times_out),
 		T(test_request_lost_with_its_ring), T(test_timeout_begins_with_the_request),
+		T(test_take_of_an_earlier_president),
 		T(test_reservation_conflict), T(test_booted_node_registers_its_key_again),
 		T(test_required_waits_for_a_hanging_disk), T(test_required_keeps_the_disk_fenced), T(test_a_member_whose_key_is_removed_panics),
 		T(test_a_disk_that_loses_all_keys_ends_no_node), T(test_a_late_take_ends_no_node),
