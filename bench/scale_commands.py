@@ -29,7 +29,7 @@ READERS = [
     "clrt list -v", "clrg list -v", "clrg status", "clrg show -v", "clrg export", "clrg explain +",
     "clrs list -v", "clrs status", "clrs show -v", "clrs export",
 ]
-EVACUATE = "clnode evacuate -T 3600 node3"      # a group that stops after the hold starts on node3 again
+EVACUATE = "clnode evacuate node3"
 CHANGES = [
     "cluster check", "clrg set -p RG_description=x +", "clrs set -p R_description=x +", "clrs unmonitor +",
     "clrs monitor +", "clrg suspend +", "clrg resume +", "clrg restart +", EVACUATE,

@@ -40,7 +40,7 @@ run on the node stay there when you create a limit.
 The exit status is 0 if the other members keep the quorum and can take all groups of these nodes, else 9. Nodes that are being stopped count as
 absent. A node that is no member may always be stopped. Nothing is changed.
 @more evacuate@
-For 60 seconds, or for the time of *-T*, no group returns automatically. To end this time early, run the command again with *-T 0*.
+For 60 seconds, or for the time of *-T*, and at least until the groups have left, no group returns automatically. To end this time early, run the command again with *-T 0*.
 Without *--strict*, a group that loses its last other node returns earlier. A group that has no other node at the evacuation goes offline.
 To keep a node free without a time limit, use *standby*.
 @more export@

@@ -520,24 +520,47 @@ void rgm_decide(struct rgm *rgm, struct core_update *u)
 		decide_group(rgm, rgm->by_priority[g], u);
 }
 
-/* The end of a hold moves no group back, but a group that has no other node may be waiting for it. */
-static void end_holds(struct rgm *rgm, struct core_update *u)
+static nodeset holds_due(const struct rgm *rgm)
 {
-	nodeset ended = 0;
+	nodeset due = 0;
 
 	for (size_t g = 0; g < rgm->rg_count; g++)
 		for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++)
 			if (rgm->rgs[g]->all.on[id].held_until && rgm->rgs[g]->all.on[id].held_until <= rgm->now_ms)
-				ended |= node_bit(id);
-	FOR_EACH_NODE(id, ended)
-		u_send(u, RGM_HOLD, &(struct rgm_hold) { .node = id, .ended = rgm->now_ms });
-	rgm->hold_ends_ms = next_hold_end(rgm, rgm->now_ms);
+				due |= node_bit(id);
+	return due;
+}
+
+/* Is a group that must leave the node still on it, or not yet given to another node?  The last groups leave last. */
+static bool is_being_left(const struct rgm *rgm, uint32_t id)
+{
+	for (size_t g = rgm->rg_count; g-- > 0;) {
+		const struct rgm_rg *rg = rgm->rgs[g];
+		const struct rg_node *on = &rg->all.on[id];
+
+		if (on->held_until && (on->state == RG_PENDING_OFFLINE || rg->president.decided_ver == rg->all.ver ||
+				       (on->state == RG_PENDING_ONLINE && !nodeset_has(rg_goal(rgm, rg), id))))
+			return true;
+	}
+	return false;
+}
+
+/* The end of a hold moves no group back, but a group that has no other node may be waiting for it. */
+static void end_holds(struct rgm *rgm, struct core_update *u)
+{
+	FOR_EACH_NODE(id, rgm->holds_overdue)
+		if (!is_being_left(rgm, id)) {
+			u_send(u, RGM_HOLD, &(struct rgm_hold) { .node = id, .ended = rgm->now_ms });
+			rgm->holds_overdue &= ~node_bit(id);
+		}
 }
 
 void rgm_preside(struct rgm *rgm, bool is_president, struct core_update *u)
 {
 	if (is_president != rgm->presiding) {
 		rgm->presiding = is_president;
+		rgm->holds_overdue = 0;
+		rgm->hold_ends_ms = next_hold_end(rgm, 0);
 		rgm->undecided.any = true;
 		rgm->node_drain_orphaned = true;        /* a node that still wants to leave repeats its request */
 		rgm->records.pruned = false;
@@ -552,10 +575,13 @@ void rgm_preside(struct rgm *rgm, bool is_president, struct core_update *u)
 		if (rgm_draining_nodes(rgm))
 			u_send(u, RGM_DRAIN, &(struct rgm_drain) { .nodes = rgm_draining_nodes(rgm) });
 	}
-	if (rgm->hold_ends_ms && rgm->hold_ends_ms <= rgm->now_ms)
-		end_holds(rgm, u);
+	if (rgm->hold_ends_ms && rgm->hold_ends_ms <= rgm->now_ms) {
+		rgm->holds_overdue = holds_due(rgm);
+		rgm->hold_ends_ms = next_hold_end(rgm, rgm->now_ms);
+	}
 	retry_wake(rgm);
 	records_prune(rgm, u);
 	deps_index(rgm);
 	rgm_decide(rgm, u);
+	end_holds(rgm, u);
 }

@@ -254,6 +254,7 @@ struct rgm {
 	uint64_t epoch;
 	bool     node_drain_orphaned;   /* new president: must cancel the draining that the previous one began */
 	int64_t  hold_ends_ms;          /* when the next hold ends; 0: there is none */
+	nodeset  holds_overdue;         /* on the president: their time is over, but they last until the groups have left */
 	int64_t  retry_ms;              /* on the president: when the next group is tried again; 0: none waits */
 	uint32_t level;                 /* of the cluster */
 	bool     forming;               /* a new cluster whose members are not all ready */

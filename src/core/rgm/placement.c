@@ -76,7 +76,7 @@ static enum reason_kind is_unable(const struct rgm *rgm, const struct rgm_rg *rg
 static int64_t kept_free(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, bool *ret_strictly)
 {
 	const struct rg_node *on = &rg->all.on[id];
-	bool held = on->held_until > rgm->now_ms;
+	bool held = on->held_until > rgm->now_ms || (on->held_until && nodeset_has(rgm->holds_overdue, id));
 
 	*ret_strictly = rgm->node[id].standby == STANDBY_STRICT || (held && on->held_strictly);
 	return rgm->node[id].standby ? INT64_MAX : held ? on->held_until : 0;
