@@ -124,11 +124,11 @@ static const struct form create_forms[] = {
 	{ "i", "npSv", NULL, PRIVILEGE_CHANGE, "create groups from a file", xml_input, ANY },
 };
 static const struct option_info delete_options[] = {
-	{ 'F', "force", NULL, "also delete their resources, and references to them" }, VERBOSE,
+	{ 'F', "force", NULL, "also delete their resources, and references to them" }, VERBOSE, DRY_RUN,
 };
 static const struct form delete_forms[] = {
-	{ "", "v", NULL, PRIVILEGE_CHANGE, "delete groups that are offline and empty", clrg_delete, SOME },
-	{ "F", "v", NULL, PRIVILEGE_CHANGE, "delete groups with their resources", clrg_delete_forced, SOME },
+	{ "", "v72", NULL, PRIVILEGE_CHANGE, "delete groups that are offline and empty", clrg_delete, SOME },
+	{ "F", "v72", NULL, PRIVILEGE_CHANGE, "delete groups with their resources", clrg_delete_forced, SOME },
 };
 static const struct option_info evacuate_options[] = {
 	NODES, { 'T', "time", "SECONDS", "seconds during which no group returns automatically (default 60)" }, VERBOSE, DRY_RUN,

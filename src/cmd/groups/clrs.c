@@ -44,11 +44,11 @@ static const struct form props_forms[] = {
 	{ "", "lpxyv2", NULL, PRIVILEGE_NONE, "list the properties of resources", clrs_list_props, ANY },
 };
 static const struct option_info delete_options[] = {
-	{ 'F', "force", NULL, "even if they are enabled, or others depend on them" }, VERBOSE,
+	{ 'F', "force", NULL, "even if they are enabled, or others depend on them" }, VERBOSE, DRY_RUN,
 };
 static const struct form delete_forms[] = {
-	{ "", "v", NULL, PRIVILEGE_CHANGE, "delete resources that are disabled", clrs_delete, SOME },
-	{ "F", "v", NULL, PRIVILEGE_CHANGE, "delete resources by force", clrs_delete_forced, SOME },
+	{ "", "v72", NULL, PRIVILEGE_CHANGE, "delete resources that are disabled", clrs_delete, SOME },
+	{ "F", "v72", NULL, PRIVILEGE_CHANGE, "delete resources by force", clrs_delete_forced, SOME },
 };
 static const struct option_info clear_options[] = {
 	{ 'f', "flag", "FLAG", "STOP_FAILED (the default)" },

@@ -471,9 +471,11 @@ static const struct option_info evacuate_options[] = { { 'T', "time", "SECONDS",
 static const struct form evacuate_forms[] = {
 	{ "", "T8v72", NULL, PRIVILEGE_CHANGE, "move all groups away from nodes", evacuate_nodes, SOME },
 };
-static const struct option_info standby_options[] = { VERBOSE, { OPT_STRICT, "strict", NULL, "keep them free even if no other node is left" } };
+static const struct option_info standby_options[] = {
+	VERBOSE, { OPT_STRICT, "strict", NULL, "keep them free even if no other node is left" }, DRY_RUN,
+};
 static const struct form standby_forms[] = {
-	{ "", "8v", NULL, PRIVILEGE_CHANGE, "move all groups away, and start none on these nodes until unstandby", standby_nodes, SOME },
+	{ "", "8v72", NULL, PRIVILEGE_CHANGE, "move all groups away, and start none on these nodes until unstandby", standby_nodes, SOME },
 };
 static const struct option_info verbose_options[] = { VERBOSE };
 static const struct form fence_test_forms[] = {
@@ -488,8 +490,9 @@ static const struct form confirm_forms[] = {
 	{ "", "v", NULL, PRIVILEGE_CHANGE, "say that absent nodes are off, so that others take over; if one still runs, data may be destroyed",
 	  confirm_nodes, .operands = { "node", 1, OPERANDS_MANY } },
 };
+static const struct option_info unstandby_options[] = { VERBOSE, DRY_RUN };
 static const struct form unstandby_forms[] = {
-	{ "", "v", NULL, PRIVILEGE_CHANGE, "allow groups on nodes again", unstandby_nodes, SOME },
+	{ "", "v72", NULL, PRIVILEGE_CHANGE, "allow groups on nodes again", unstandby_nodes, SOME },
 };
 static const struct form unquarantine_forms[] = {
 	{ "", "v", NULL, PRIVILEGE_CHANGE, "let quarantined nodes join again", unquarantine_nodes, SOME },
@@ -525,7 +528,7 @@ static const struct command_info subcommands[] = {
 	{ "clnode standby",     "keep groups off nodes until unstandby",      ROWS(standby_options, standby_forms) },
 	{ "clnode status",       "show the state of the nodes",                        ROWS(status_options, status_forms) },
 	{ "clnode unquarantine", "let quarantined nodes join again",    ROWS(verbose_options, unquarantine_forms) },
-	{ "clnode unstandby",    "allow groups on nodes again",                ROWS(verbose_options, unstandby_forms) },
+	{ "clnode unstandby",    "allow groups on nodes again",                ROWS(unstandby_options, unstandby_forms) },
 };
 
 const struct command_family clnode_family = {
