@@ -45,3 +45,5 @@ void daemon_ready(void);
 #define PATH_ALERTS         "/etc/cluster/alerts.d"
 #define PATH_JOURNAL        "/var/cluster/journal"
 #define PATH_LOGS           "/var/cluster/logs"
+#define PATH_PANIC_LOG      PATH_LOGS "/failfast.log"
+#define PATH_REJOIN_LOG     PATH_LOGS "/rejoin.log"

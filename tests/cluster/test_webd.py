@@ -303,6 +303,24 @@ def test_commands_give_no_access_to_programs_and_files(manager, users):
         assert reader.call("POST", "commands", {"argv": argv})[0] == 400, argv
 
 
+SHELL_ONLY = {
+    "need root or ssh": "cluster create, cluster force-quorum, cluster grow, cluster manager, cluster remove-device, cluster report, cluster trim, "
+                        "clnode add, clnode rename, cldevice attach, cldevice detach",
+    "read or write files": "cluster apply, cluster corosync-conf, cluster import, cluster restore",
+    "does not end": "cluster watch",
+}
+
+
+def test_the_manager_runs_each_subcommand_that_needs_no_shell(manager, users):
+    refused = set()
+    for family in ("cluster clnode clquorum cldevice cldevicegroup clinterconnect clresourcetype clresourcegroup clresource "
+                   "clreslogicalhostname clressharedaddress").split():
+        for words in re.findall(r"^  ((?:database |service )?[a-z-]+) +(?! |\(not built)", do(manager.cluster, f"{family} --help"), re.M):
+            if run(users["admin"], f"{family} {words} --help")[0] != 200:
+                refused.add(f"{family} {words}")
+    assert refused == {name for names in SHELL_ONLY.values() for name in names.split(", ")}
+
+
 def test_an_operator_cannot_stop_machines_or_forge_the_history(manager, users):
     operator = users["operate"]
     for op, body in ("cluster_shutdown", {}), ("node_leave", {"node": "node3"}), ("cluster_notice", {"text": "x"}):

@@ -29,3 +29,19 @@ def test_one_problem_for_many_groups(cluster, page):
     page.see("are down", "h1")
     for group in groups:
         page.card(group, "", "down")
+
+
+def test_many_groups_are_found_and_keep_the_page_short(cluster, page, inspect):
+    groups = [f"many{i}-rg" for i in range(100)]
+    do(cluster, "clresourcegroup create -n node2,node3", *groups)
+    do(cluster, "clresourcegroup online -M", *groups)
+    page.see("89 more", ".lane")
+    page.see("If node2 dies: node3", "[data-group=many0-rg]")
+    assert len(page.texts(".card[data-node=node2]")) == 12
+    inspect("many-groups")
+    page.type("[type=search]", "MANY77")
+    page.card("many77-rg", "node2")
+    assert len(page.texts(".card")) == 1
+    page.go("overview")
+    page.click("89 more")
+    page.see("101 of", "[role=search]")

@@ -116,9 +116,7 @@ def test_wrong_role(cluster, page):
     page.visit("read")
     page.go("groups/shop-rg")
     page.find("#field-Nodelist[readonly]")
-    page.click("Move to node1")
-    page.see("This needs the role operate. rita has the role read.", "dialog")
-    assert "Run it" not in page.text("dialog")
+    page.see("Move to node1", 'button:disabled[title="This needs the role operate. rita has the role read."]')
     around_the_page = page.script("return import('/core/api.js').then((api) => api.run(['clrg', 'switch', '-n', 'node1', 'shop-rg']))")
     assert not around_the_page["ok"] and cluster.wait_online("shop-rg") == "node2"
     page.visit("operate")
@@ -126,8 +124,7 @@ def test_wrong_role(cluster, page):
     page.click("Move to node1")
     page.confirm()
     page.click("Configuration")
-    page.click("Undo")
-    page.see("This needs the role admin", "dialog")
+    page.see("Undo", 'button:disabled[title^="This needs the role admin"]')
 
 
 def test_validate_answers_beside_the_field(cluster, page, inspect):

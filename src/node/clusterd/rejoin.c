@@ -18,7 +18,6 @@
 
 #define FD_VARIABLE	"PARHELION_REJOIN_FD"
 #define REASON_VARIABLE "PARHELION_REJOIN_REASON"
-#define REJOIN_LOG	PATH_LOGS "/rejoin.log"
 #define LAST_WRITES_MS	10 /* for the journal, and for answers to clients */
 #define LOG_FLUSH_MS	200
 
@@ -107,7 +106,7 @@ void rejoin_begin(struct node *node, const char *reason)
 static void note_reason(const char *reason)
 {
 	_cleanup_close_ int fd =
-		open(path_state(REJOIN_LOG), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
+		open(path_state(PATH_REJOIN_LOG), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
 	time_t now = time(NULL);
 	char when[32] = "";
 	struct tm tm;

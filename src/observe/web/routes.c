@@ -28,6 +28,8 @@ const struct route routes[] = {
 	QUERY("groups/{group}/explain", "Explain",     NULL,           "why the group runs where it runs"),
 	QUERY("resources/{resource}",   "GetResource", NULL,           "a resource"),
 	QUERY("types/{type}",           "GetType",     NULL,           "a resource type with the declarations of its properties"),
+	{ "GET",  WEB_API "node",  ROLE_READ, DO_NODE,  "the last panic of this node, and when it last ended its services to join again" },
+	{ "GET",  WEB_API "space", ROLE_READ, DO_SPACE, "size and use of the file systems of the cluster that are mounted on this node" },
 	{ "GET",  WEB_API "resources/{resource}/output", ROLE_ADMIN, DO_OUTPUT, "the last output of the application on this node" },
 	{ "POST", WEB_API "requests/{op}", ROLE_OPERATE, DO_REQUEST, "sends a request to the cluster" },
 	{ "POST", WEB_API "commands",      ROLE_READ,    DO_COMMAND,

@@ -19,19 +19,24 @@ static const struct family {
 	const char *for_all;    /* subcommands that only talk to clusterd, so every role may try them, and may see their dry runs */
 	const char *for_admin;  /* those that configure; some look at files or devices, or run agents */
 } families[] = {
-	{ "cluster", LISTINGS "diff history show-netprops show-schema simulate timeline timers database-status database-switch",
-	  "service set undo database-create database-remove database-restart database-set" },
+	{ "cluster",
+	  LISTINGS "check diff history list-checks list-cmds show-netprops show-schema simulate timeline timers database-status database-switch",
+	  "check-removal mount rename restore-netprops service set set-netprops shutdown umount undo database-create database-remove "
+	  "database-restart database-set" },
 	{ "clresourcegroup clrg", LISTINGS "evacuate explain manage offline online quiesce remaster restart resume suspend switch unmanage",
 	  "add-node create delete remove-node set" },
-	{ "clresource clrs", LISTINGS "clear disable enable list-props monitor unmonitor", "create delete set" },
+	{ "clresource clrs", LISTINGS "clear disable enable list-props monitor unmonitor", "accept-loss create delete set" },
 	{ "clreslogicalhostname clrslh clressharedaddress clrssa", LISTINGS "disable enable list-props monitor reset unmonitor",
 	  "create delete set" },
-	{ "clresourcetype clrt",   LISTINGS "list-props",                    "add-node register remove-node set unregister" },
-	{ "clnode cln",            LISTINGS "evacuate unquarantine",         "set standby unstandby" },
-	{ "clquorum clq",          LISTINGS,                                 "disable enable reset" },
-	{ "cldevice cldev",        "list show status",                       "monitor populate unmonitor" },
-	{ "cldevicegroup cldg",    "list show status offline online switch", "disable enable" },
-	{ "clinterconnect clintr", "show status",                            "disable enable" },
+	{ "clresourcetype clrt", LISTINGS "list-props", "add-node register remove-node set unregister" },
+	{ "clnode cln", LISTINGS "check-stop evacuate show-rev unquarantine",
+	  "add-container clear confirm-off create-loadlimit delete-loadlimit fence-test remove remove-container set set-loadlimit standby "
+	  "unstandby" },
+	{ "clquorum clq", LISTINGS, "add disable enable remove reset" },
+	{ "cldevice cldev", LISTINGS "check", "add clear combine monitor populate refresh remove rename repair set share unmonitor unshare" },
+	{ "cldevicegroup cldg", LISTINGS "offline online switch", "add-device add-node create delete disable enable remove-device remove-node set" },
+	{ "clinterconnect clintr", "export show status", "add disable enable remove" },
+	{ "scversions", "--json -v", "-c" },
 };
 
 static bool has_word(const char *words, const char *word)

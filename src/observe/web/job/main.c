@@ -8,6 +8,7 @@
 
 static struct answer (*const actions[DO_COUNT])(const struct job *job) = {
 	[DO_QUERY] = job_query, [DO_REQUEST] = job_request, [DO_COMMAND] = job_command, [DO_FIELDS] = job_fields, [DO_BUILD] = job_build,
+	[DO_NODE] = job_node, [DO_SPACE] = job_space,
 };
 
 /* All failures look the same, so nobody can guess the password of a user without a role.  For such a user PAM is called only for its delay. */

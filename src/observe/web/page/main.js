@@ -14,6 +14,10 @@ import overview, { headline } from './views/overview.js';
 const VIEWS = [
   { id: 'overview', title: 'Overview', draw: overview },
   { id: 'groups', title: 'Groups', load: () => import('./views/group.js') },
+  { id: 'databases', title: 'Databases', load: () => import('./views/databases.js') },
+  { id: 'nodes', title: 'Nodes', load: () => import('./views/nodes.js') },
+  { id: 'storage', title: 'Storage', load: () => import('./views/storage.js') },
+  { id: 'networks', title: 'Networks', load: () => import('./views/networks.js') },
   { id: 'timeline', title: 'Timeline', load: () => import('./views/timeline.js') },
   { id: 'whatif', title: 'What if', load: () => import('./views/whatif.js') },
   { id: 'configuration', title: 'Configuration', load: () => import('./views/configuration.js') },
@@ -22,6 +26,7 @@ const VIEWS = [
   { id: 'new', title: 'New service', under: 'configuration', load: () => import('./views/wizard.js') },
 ];
 const TABS = VIEWS.filter((view) => !view.under);
+const KEYS = [...'1234567890'];
 
 const prefersDark = matchMedia('(prefers-color-scheme: dark)');
 const isDark = () => (localStorage.theme ? localStorage.theme === 'dark' : prefersDark.matches);
@@ -42,7 +47,7 @@ function header(view) {
       <a class="brand" href=${link('overview')}><img src="icon.svg" alt="" width="32" height="32">${clusterName()}</a>
       <nav aria-label="Views">
         ${TABS.map(({ id, title }, i) => html`
-          <a href=${link(id)} title="Key ${i + 1}" aria-current=${id === (view.under ?? view.id) ? 'page' : 'false'}>${title}</a>`)}
+          <a href=${link(id)} title="Key ${KEYS[i]}" aria-current=${id === (view.under ?? view.id) ? 'page' : 'false'}>${title}</a>`)}
       </nav>
       <div class="row account">
         ${store.state && badge(isLive() ? ['run', `Live from ${node}`] : ['risk', 'Not live'])}
@@ -95,7 +100,7 @@ function onNavigation({ oldURL }) {
 }
 
 function onKey(event) {
-  const tab = TABS[event.key - 1];
+  const tab = TABS[KEYS.indexOf(event.key)];
   const isTyping = event.target.closest('input, textarea, select, dialog[open]');
   if (tab && !isTyping && !event.ctrlKey && !event.altKey && !event.metaKey) location.hash = link(tab.id);
 }

@@ -28,7 +28,8 @@ export const get = (path) => call('GET', path, undefined, reading());
 export async function run(argv, options) {
   try {
     const { exit, stdout, stderr, no_dry_run: hasNoDryRun } = await call('POST', 'commands', { argv }, options);
-    return { ok: exit === 0, hasNoDryRun, stdout, text: (stdout + stderr).trimEnd() };
+    const hasFindings = exit === 1 && argv[0] === 'cluster' && argv[1] === 'check' && stdout !== '';
+    return { ok: exit === 0 || hasFindings, hasNoDryRun, stdout, text: (stdout + stderr).trimEnd() };
   } catch (error) {
     return { ok: false, unanswered: !error.status, text: error.message };
   }

@@ -19,6 +19,13 @@ export function clock(ms) {
   return `${day === new Date().toDateString() ? '' : `${day.slice(4)}, `}${date.toTimeString().slice(0, 8)}`;
 }
 
+// 1536 gives "1.5 KiB". A number that is not known gives "".
+export function size(bytes) {
+  if (bytes === undefined || bytes === '') return '';
+  const step = Math.min(Math.floor(Math.log2(Math.max(bytes, 1)) / 10), 4);
+  return `${Number((bytes / 1024 ** step).toFixed(1))}\u00a0${['B', 'KiB', 'MiB', 'GiB', 'TiB'][step]}`;
+}
+
 export const count = (n, noun) => `${n} ${noun}${n === 1 ? '' : 's'}`;
 export const list = (names) => (names.length > 1 ? `${names.slice(0, -1).join(', ')} and ${names.at(-1)}` : names.join(''));
 

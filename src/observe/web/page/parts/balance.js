@@ -29,8 +29,11 @@ function verdict(spare) {
 
 export function balance({ nodes, quorum }) {
   const voters = [...nodes, ...quorum.devices].filter((voter) => voter.votes);
-  const present = voters.filter((voter) => voter.votes_present);
-  const missing = voters.filter((voter) => !voter.votes_present);
+  const counted = voters.filter((voter) => voter.votes_present);
+  // A dead quorum device still counts until the members change, but it would not help then.
+  const present = counted.filter((voter) => voter.status !== 'Offline');
+  const missing = voters.filter((voter) => !present.includes(voter));
+  const spare = sum(counted) < quorum.needed ? sum(counted) - quorum.needed : Math.max(sum(present) - quorum.needed, 0);
   const unit = Math.min(52, (ARM - 10) / Math.max(sum(present), sum(missing)));
   const tilt = (8 * (sum(missing) - sum(present))) / (sum(voters) || 1);
   return html`
@@ -45,7 +48,7 @@ export function balance({ nodes, quorum }) {
       </svg>
       <figcaption>
         <p class="row apart"><span>${count(sum(present), 'vote')} present</span> <span>${sum(missing)} missing</span></p>
-        <p>${verdict(sum(present) - quorum.needed)}</p>
+        <p>${verdict(spare)}</p>
       </figcaption>
     </figure>`;
 }

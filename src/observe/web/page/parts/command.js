@@ -10,7 +10,6 @@ const STEPS = {
   tried: ['rest', 'Dry run. Nothing has been done yet.'],
   untried: ['rest', 'This command has no dry run.'],
   refused: ['down', 'The dry run failed. Nothing has been done.'],
-  forbidden: ['down', 'You may not do this.'],
   running: ['motion', 'Running. It goes on if you close this window.'],
   done: ['run', 'Done.'],
   failed: ['down', 'The command failed.'],
@@ -22,13 +21,12 @@ let action = { title: '', argv: [], step: 'trying' };
 export const commandBox = (argv) => html`<div class="command"><code>${commandLine(argv)}</code>${copyButton(commandLine(argv))}</div>`;
 export const roleNote = (role) => `This needs the role ${role}. ${store.session.user} has the role ${store.session.role}.`;
 
-// role: the least role that may run the command; the server checks it, too. onDone is called after a success.
-export async function propose({ title, argv, role = 'operate', onDone }) {
+// onDone is called after a success.
+export async function propose({ title, argv, onDone }) {
   const proposed = { title, argv, onDone };
   action = proposed;
-  update(proposed, hasRole(role) ? { step: 'trying' } : { step: 'forbidden', text: roleNote(role) });
+  update(proposed, { step: 'trying' });
   queueMicrotask(() => document.querySelector('dialog').showModal());
-  if (!hasRole(role)) return;
   const { ok, hasNoDryRun, text } = await run([...argv, '--dry-run']);
   update(proposed, hasNoDryRun ? { step: 'untried' } : { step: ok ? 'tried' : 'refused', text });
 }
@@ -42,10 +40,12 @@ async function carryOut(confirmed) {
   if (ok) confirmed.onDone?.();
 }
 
+// proposal.role: the least role that may run the command; the server checks it, too.
 export function actionButton(label, proposal) {
+  const { primary, title, role = 'operate' } = proposal;
   return html`
-    <button type="button" class=${proposal.primary ? 'primary' : ''} title=${proposal.title} aria-haspopup="dialog" ?disabled=${store.silentSince}
-            @click=${() => propose(proposal)}>${label}</button>`;
+    <button type="button" class=${primary ? 'primary' : ''} title=${hasRole(role) ? title : roleNote(role)} aria-haspopup="dialog"
+            ?disabled=${store.silentSince || !hasRole(role)} @click=${() => propose(proposal)}>${label}</button>`;
 }
 
 export function commandDialog() {

@@ -1,20 +1,18 @@
 // A replicated database: the role, timeline and lag of each instance, and what a failure would cost now.
 import { html } from '../vendor/lit-html.js';
+import { size } from '../core/words.js';
 import { actionButton } from './command.js';
 import { badge, table } from './widgets.js';
 
-const KIB = 1024;
 const ROLES = {
   primary: ['run', 'primary'], replica: ['rest', 'replica'], catching_up: ['motion', 'catching up'],
   copying: ['motion', 'copying'], rewinding: ['motion', 'rewinding'], creating: ['motion', 'creating'],
   waiting: ['motion', 'waiting'],
 };
 
-function size(text) {
-  const bytes = Number(text);
-  if (!bytes) return text === undefined ? '' : '0';
-  return bytes < KIB * KIB ? `${Math.round(bytes / KIB)} KiB` : `${(bytes / KIB / KIB).toFixed(1)} MiB`;
-}
+export const isDatabase = ({ type }) => /^PARHELION\.\w+_replica\b/.test(type);
+export const roleLook = ({ values }) => ROLES[values?.role] ?? ['down', 'offline'];
+export const primaryOf = ({ nodes }) => nodes.find(({ values }) => values?.role === 'primary');
 
 // The resources of instances whose role is in the group, or that are in it themselves.
 function databasesOf(group, groups) {
@@ -23,27 +21,28 @@ function databasesOf(group, groups) {
     nodes.some(({ values }) => values?.elected_by && (holds(name) || holds(values.elected_by))));
 }
 
-function risk(primary) {
+export function risk(database) {
+  const primary = primaryOf(database);
   if (!primary) return 'There is no primary now.';
-  const loss = size(primary.values.loss_bytes);
+  const loss = Number(primary.values.loss_bytes);
   const failed = `If ${primary.node} failed now,`;
   if (primary.values.protected !== 'yes') return `${failed} the database would wait for it.`;
-  return `${failed} a replica would take over, and ${loss === '0' ? 'nothing' : `about ${loss}`} would be lost.`;
+  return `${failed} a replica would take over, and ${loss ? `about ${size(loss)}` : 'nothing'} would be lost.`;
 }
 
-function row(name, { node, message, values = {} }) {
+export function switchButton(name, { node, values }) {
   const label = `Make ${node} the primary`;
-  const argv = ['cluster', 'database', 'switch', '-n', node, name];
-  return [
-    html`<b>${node}</b>`, badge(ROLES[values.role] ?? ['down', 'offline']), values.timeline ?? '',
-    size(values.lag_bytes), `${message}${values.copied_percent ? `: ${values.copied_percent} %` : ''}`,
-    values.role === 'replica' ? actionButton(label, { title: label, argv }) : '',
-  ];
+  return values?.role === 'replica' ? actionButton(label, { title: label, argv: ['cluster', 'database', 'switch', '-n', node, name] }) : '';
 }
 
-export const replicas = (group, groups) => databasesOf(group, groups).map(({ name, nodes }) => html`
+function row(name, on) {
+  const { timeline = '', lag_bytes: lag, copied_percent: copied } = on.values ?? {};
+  return [html`<b>${on.node}</b>`, badge(roleLook(on)), timeline, size(lag), `${on.message}${copied ? `: ${copied} %` : ''}`, switchButton(name, on)];
+}
+
+export const replicas = (group, groups) => databasesOf(group, groups).map((database) => html`
   <section class="reasons replicas">
-    <h2>Database ${name}</h2>
-    <p class="lead">${risk(nodes.find(({ values }) => values?.role === 'primary'))}</p>
-    ${table(['Node', 'Role', 'Timeline', 'Lag', 'Status', 'Action'], nodes.map((on) => row(name, on)))}
+    <h2>Database ${database.name}</h2>
+    <p class="lead">${risk(database)}</p>
+    ${table(['Node', 'Role', 'Timeline', 'Lag', 'Status', 'Action'], database.nodes.map((on) => row(database.name, on)))}
   </section>`);

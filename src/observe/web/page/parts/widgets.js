@@ -1,6 +1,6 @@
 // Small pieces that several views use.
 import { html } from '../vendor/lit-html.js';
-import { store, update } from '../core/store.js';
+import { link, store, update } from '../core/store.js';
 import { durationParts } from '../core/words.js';
 
 const COPIED_MS = 1500;
@@ -29,11 +29,15 @@ export function loaded({ value, error }, draw) {
 
 export const output = (text, ok = true) => html`<pre class="output ${ok ? '' : 'failed'}" tabindex="0">${text}</pre>`;
 
-export function table(headings, rows) {
-  return html`
+export const groupLink = (name) => html`<a class="name" href=${link('groups', name)}>${name}</a>`;
+export const section = (title, ...content) => html`<section class="stack listing"><h2>${title}</h2>${content}</section>`;
+
+// ifEmpty: a sentence instead of a table without rows.
+export function table(headings, rows, ifEmpty) {
+  return ifEmpty && !rows.length ? html`<p class="dim">${ifEmpty}</p>` : html`
     <table>
       <thead><tr>${headings.map((heading) => html`<th scope="col">${heading}</th>`)}</tr></thead>
-      <tbody>${rows.map((cells) => html`<tr>${cells.map((cell) => html`<td>${cell}</td>`)}</tr>`)}</tbody>
+      <tbody>${rows.map((cells) => html`<tr>${cells.map((cell, i) => html`<td data-label=${headings[i]}>${cell}</td>`)}</tr>`)}</tbody>
     </table>`;
 }
 

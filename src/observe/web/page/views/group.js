@@ -7,8 +7,10 @@ import { hasRole, link, store, update } from '../core/store.js';
 import { clock, list } from '../core/words.js';
 import { arcs } from '../parts/arcs.js';
 import { actionButton, roleNote } from '../parts/command.js';
+import { commandForm, eachLine } from '../parts/form.js';
 import { propertyEditor } from '../parts/properties.js';
 import { replicas } from '../parts/replicas.js';
+import { matching, searchBar } from '../parts/search.js';
 import { badge, loaded, mark, output, table } from '../parts/widgets.js';
 
 const VERDICTS = { here: ['run', 'is here'], next: ['motion', 'goes here'], could: ['rest', 'could take it'], not: ['down', 'may not'] };
@@ -24,6 +26,12 @@ function groupActions(group) {
   return [
     runs ? [button('Restart', 'restart'), button('Take offline', 'offline')] : button('Bring online', 'online', ...(group.managed ? [] : ['-eM'])),
     group.suspended ? button('Resume recovery', 'resume') : button('Suspend recovery', 'suspend'),
+    actionButton('Delete', {
+      title: `Stop and delete ${group.name}, with all its resources`,
+      argv: ['clresourcegroup', 'delete', '-F', group.name],
+      role: 'admin',
+      onDone: () => location.assign(link('groups')),
+    }),
   ];
 }
 
@@ -97,12 +105,29 @@ function lastOutput({ name }) {
 }
 
 function resourceActions({ name, enabled, nodes }) {
-  const button = (label, verb) => actionButton(label, { title: label, argv: ['clresource', verb, name] });
+  const button = (label, verb, role) => actionButton(label, { title: label, argv: ['clresource', verb, name], role });
   return [
     nodes.some((on) => on.state === 'STOP_FAILED') ? button(`Clear the failed stop of ${name}`, 'clear') : '',
-    enabled ? button(`Disable ${name}`, 'disable') : button(`Enable ${name}`, 'enable'),
+    enabled ? button(`Disable ${name}`, 'disable') : [button(`Enable ${name}`, 'enable'), button(`Delete ${name}`, 'delete', 'admin')],
   ];
 }
+
+const newResource = (group, groups) => commandForm({
+  id: 'resource',
+  title: 'Add a resource',
+  fields: [
+    { name: 'name', label: 'Name', required: true },
+    {
+      name: 'type',
+      label: 'Resource type',
+      required: true,
+      suggestions: [...new Set(groups.flatMap((other) => other.resources.map(({ type }) => type)))].sort(),
+      help: 'It must be registered.',
+    },
+    { name: 'lines', label: 'Properties', lines: 2, help: 'One NAME=VALUE on each line.' },
+  ],
+  argv: ({ name, type, lines }) => ['clresource', 'create', '-g', group.name, '-t', type || 'TYPE', ...eachLine('-p', lines), name || 'NAME'],
+});
 
 function properties(group, config, resource) {
   const ofGroup = (reply) => reply.params.map((param) => ({ ...param, value: reply.properties[param.name] }));
@@ -151,15 +176,19 @@ function details(group, groups, { explain, problems }, resourceName) {
         ? html`<section><h2>Device group</h2>${table(['Property', 'Value'], Object.entries(group.properties))}</section>`
         : application && lastOutput(application)}
     </div>
-    ${group.isDeviceGroup ? '' : properties(group, config, chosen)}`;
+    ${group.isDeviceGroup ? '' : [newResource(group, groups), properties(group, config, chosen)]}`;
 }
 
 export default function groupView(state, { name, params }) {
   const groups = allGroups(state.status);
-  const group = name ? groups.find((candidate) => candidate.name === name) : groups[0];
+  const found = matching(groups, state.problems);
+  const group = name ? groups.find((candidate) => candidate.name === name) : found[0] ?? groups[0];
+  const search = Object.fromEntries(Object.entries(params).filter(([key]) => key !== 'resource'));
+  const look = (other) => mark(groupLook(other, state.problems));
   return html`
+    ${searchBar(found.length, groups.length)}
     <nav class="row group-list" aria-label="Groups">
-      ${groups.map((other) => chip(link('groups', other.name), other === group, html`${mark(groupLook(other, state.problems))} ${other.name}`))}
+      ${found.map((other) => chip(link('groups', other.name, search), other === group, html`${look(other)} ${other.name}`))}
       ${chip(link('new'), false, '+ New service')}
     </nav>
     ${group ? details(group, groups, state, params.resource) : html`<h1>${name ? `There is no group ${name}` : 'No groups yet'}</h1>`}`;

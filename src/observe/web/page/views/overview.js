@@ -7,11 +7,10 @@ import { isLive, link } from '../core/store.js';
 import { clock, count, duration, fewNames, lengthOf, list } from '../core/words.js';
 import { balance } from '../parts/balance.js';
 import { actionButton, commandBox } from '../parts/command.js';
-import { clusterMap, linksOf, roundTrip } from '../parts/map.js';
-import { badge, table } from '../parts/widgets.js';
+import { clusterMap, linkTable } from '../parts/map.js';
+import { badge } from '../parts/widgets.js';
 
 const LEVELS = { down: 'Down', risk: 'At risk', motion: 'In motion' };
-const LINKS = { up: ['run', 'up'], lost: ['risk', 'lost'], idle: ['rest', 'node is down'] };
 const RECENT = 5; // interruptions
 const PROBLEMS_OPEN = 4; // more are folded, so that the picture stays in sight
 
@@ -115,14 +114,8 @@ function recent() {
     </section>`;
 }
 
-function linkTable(status) {
-  const rows = linksOf(status).map(({ a, b, kind, rtt_us: us, mtu }) => [a, b, badge(LINKS[kind]), us ? roundTrip(us) : '–', mtu || '–']);
-  return !rows.length ? '' : html`
-    <details>
-      <summary>${count(rows.length, 'link')} of the interconnect</summary>
-      ${table(['From', 'To', 'State', 'Round trip', 'MTU'], rows)}
-    </details>`;
-}
+const links = (status) => (!status.paths.length ? '' : html`
+  <details><summary>${count(status.paths.length, 'link')} of the interconnect</summary>${linkTable(status)}</details>`);
 
 export default function overview(state) {
   const { status, problems } = state;
@@ -131,5 +124,5 @@ export default function overview(state) {
     ${isLive() ? '' : html`<p><strong class="stamp">The last known state</strong></p>`}
     ${clusterMap({ status, problems, cardNote: forecast, laneEnd: (node) => (node.member ? nodeActions(node, status) : departures(node)) })}
     ${recent()}
-    ${linkTable(status)}`;
+    ${links(status)}`;
 }

@@ -1,6 +1,6 @@
 // New service: a form for "cluster service add". Its dry run prints the commands that create the service.
 import { html } from '../vendor/lit-html.js';
-import { isLive, link, update } from '../core/store.js';
+import { hasRole, isLive, link, update } from '../core/store.js';
 import { commandBox, propose } from '../parts/command.js';
 import { field } from '../parts/field.js';
 import { onSubmit } from '../parts/widgets.js';
@@ -33,7 +33,7 @@ function submit() {
     update(form, EMPTY);
     location.hash = link('groups', `${name}-rg`);
   };
-  propose({ title: `Add the service ${name}`, argv: command(), role: 'admin', onDone });
+  propose({ title: `Add the service ${name}`, argv: command(), onDone });
 }
 
 function nodeChip({ name }) {
@@ -46,6 +46,7 @@ export default function wizard({ status }) {
   const needsAddress = Boolean(form.address || form.port) || form.mode === SCALABLE;
   return html`
     <h1>A new service</h1>
+    <p>For PostgreSQL or MariaDB with replicas, <a href=${link('databases')}>make a database</a>.</p>
     <form class="with-result" @submit=${onSubmit(submit)}>
       <div class="stack">
         <fieldset class="fields">
@@ -76,7 +77,7 @@ export default function wizard({ status }) {
         <h2>The same in a terminal</h2>
         ${commandBox(command())}
         <p class="dim">You see each step before anything is done. If the cluster refuses a step, the earlier ones are undone.</p>
-        <p><button class="primary" ?disabled=${!isLive()}>Show the steps</button></p>
+        <p><button class="primary" ?disabled=${!isLive() || !hasRole('admin')}>Show the steps</button></p>
       </div>
     </form>`;
 }

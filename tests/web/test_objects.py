@@ -1,0 +1,158 @@
+"""The views of nodes, storage, networks and databases, and making and deleting resources."""
+import harbour
+import pytest
+from database_lab import NO_DEBIAN_SERVER
+from harbour import do
+
+pytestmark = pytest.mark.long
+
+NODES = 3
+
+
+def submit(page, form, **values):
+    page.script("document.getElementById(arguments[0]).open = true", page.find(f"#form-{form}").get_attribute("id"))
+    for name, value in values.items():
+        page.type(f"#field-{form}-{name}", value)
+    page.click("Continue", f"#form-{form}")
+
+
+def run_it(page):
+    """For a command without a dry run."""
+    page.see("This command has no dry run.", "dialog[open]")
+    page.click("Run it", "dialog")
+    page.see("Done.", "dialog")
+    page.click("Close", "dialog")
+
+
+def test_standby_and_back(page):
+    page.click("Nodes", "nav")
+    page.see("All 3 nodes are members", "h1")
+    page.click("Standby", "tr:nth-child(2)")
+    page.confirm()
+    page.see("node2 up standby", "tr")
+    page.click("End standby")
+    page.confirm()
+    page.wait(lambda: "End standby" not in page.text("main"), "the end of the standby")
+
+
+def test_fitness_and_the_last_panic(cluster, page, inspect):
+    cluster.lab.sh("node1", "echo '2026-03-01T10:15:00.123Z <b>the lease has ended' >>/var/cluster/logs/failfast.log")
+    page.visit("admin")
+    page.go("nodes")
+    page.see("<b>the lease has ended", "td")
+    page.see("has no watchdog", "td")
+    page.see(f"takeover_time is {cluster.status()['takeover_time_ms']} ms")
+    page.click("Check now")
+    run_it(page)
+    inspect("nodes")
+
+
+def test_a_dead_quorum_device_is_missing(cluster, page, inspect):
+    cluster.lab.disk_add("vote", "32M", kind="scsi")
+    page.go("storage")
+    page.click("Claim all disks")
+    run_it(page)
+    page.see("1 disk, and no path fails", "h1")
+    page.go("nodes")
+    submit(page, "quorum", name="d1")
+    run_it(page)
+    page.see("5 votes present 0 missing")
+    for node in cluster.nodes():
+        cluster.lab.disk_cable(node, "vote", "pulled")
+    try:
+        page.see("3 votes present 2 missing Quorum holds, with no vote to spare")
+        inspect("dead-quorum-device")
+        page.go("storage")
+        page.see("A path to d1 fails", "h1")
+    finally:
+        for node in cluster.nodes():
+            cluster.lab.disk_cable(node, "vote", "ok")
+    page.go("nodes")
+    page.see("5 votes present")
+    page.click("Remove", "section:has(#form-quorum)")
+    run_it(page)
+    page.see("3 votes present 0 missing")
+
+
+def test_an_absent_node_can_be_confirmed_off(cluster, page):
+    cluster.lab.crash("node3")
+    page.go("nodes")
+    page.see("node3 is not a member", "h1")
+    page.click("Confirm that it is off")
+    run_it(page)
+
+
+def test_device_groups_and_file_systems(cluster, page, inspect):
+    for name in "raw", "files":
+        cluster.lab.disk_add(name, "64M", kind="scsi")
+    do(cluster, "cldevice populate")
+    raw, files = do(cluster, "cldevice list").split()[-2:]
+    do(cluster, f"mkfs.ext4 -q /dev/did/dsk/{files}")
+    page.go("storage")
+    submit(page, "devices", name="data", devices=raw, nodes="node1,node2")
+    run_it(page)
+    page.click("Move to node2")
+    page.confirm("data goes online on node2")
+    page.see("data running node2", "tr")
+    submit(page, "mount", device=files, path="/global/web")
+    page.confirm("clresourcegroup create")
+    page.see("MiB free", "tr")
+    page.see("Takeover after", "tr")
+    inspect("storage")
+    page.click("Unmount")
+    page.confirm()
+    page.wait(lambda: "/global/web" not in page.text("table"), "the end of the file system")
+
+
+def test_addresses_and_weights(cluster, page, inspect):
+    do(cluster, "cluster service add front --scalable --address app2 --port 81 -p Load_balancing_weights=3@node2 --run",
+       harbour.server(cluster, "front", 81))
+    page.see("app2", "[data-group=front-sa-rg] .address")
+    page.click("Networks", "nav")
+    page.see("app2 online node", "tr")
+    page.see("node2 online 3", "tr")
+    page.see("node3 online 1", "tr")
+    cluster.lab.cut("node3", "priv1")
+    page.see("The interconnect has lost 2 links", "h1")
+    inspect("networks")
+
+
+def test_add_and_delete_a_resource_and_its_group(cluster, page):
+    do(cluster, "clresourcegroup create short-rg")
+    do(cluster, "clresourcegroup online -M short-rg")
+    page.go("groups/short-rg")
+    submit(page, "resource", name="short-ip", type="SUNW.LogicalHostname", lines="HostnameList=app3")
+    run_it(page)
+    page.go("groups/short-rg?resource=short-ip")
+    page.click("Disable short-ip")
+    page.confirm()
+    page.click("Delete short-ip")
+    page.confirm()
+    page.see("The group has no resources")
+    page.click("Delete")
+    page.confirm()
+    assert "short-rg" not in do(cluster, "clresourcegroup list")
+
+
+def test_make_and_switch_a_database(cluster, page, inspect):
+    for node in cluster.nodes():
+        cluster.lab.sh(node, NO_DEBIAN_SERVER)
+    page.click("Databases", "nav")
+    page.see("No databases yet", "h1")
+    submit(page, "database", name="shop", address="app1", nodes="node1,node2,node3", settings="shared_buffers=32MB")
+    page.confirm("clresource create")
+    page.see("If node1 failed now, a replica would take over, and nothing would be lost.")
+    page.click("Make node3 the primary")
+    page.confirm()
+    page.see("If node3 failed now, a replica would take over")
+    page.wait(lambda: len(page.texts(".arcs .up")) == 2, "two replicas")
+    inspect("databases")
+
+
+@pytest.mark.parametrize("view", ["overview", "groups", "databases", "nodes", "storage", "configuration", "new"])
+def test_a_reader_has_no_enabled_action(page, view):
+    page.visit("read")
+    page.go(view)
+    page.find("main :is([aria-haspopup], form .primary)")
+    page.settle()
+    assert page.texts("main :is([aria-haspopup], form .primary):enabled") == []
