@@ -167,8 +167,8 @@ def test_too_many_restarts(cluster, dns):
     """The process monitor gives up.  The fault monitor asks for another node: hactl -g."""
     began = time.monotonic()
     cluster.lab.exec("node2", "sh", "-c", "while pmfadm -q hainnamed; do pkill -KILL -x named; sleep 0.2; done", timeout=90)
-    cluster.wait_for(lambda s: master(cluster, "node1") not in ("node2", ""), "node1", 60, "another master")
-    assert dns.gap(began) and master(cluster) != "node2"
+    cluster.wait_for(lambda s: master(cluster) not in ("node2", ""), "node1", 60, "another master")
+    assert dns.gap(began)
 
 
 def test_crash(cluster, dns):

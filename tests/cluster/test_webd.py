@@ -304,7 +304,8 @@ def test_commands_give_no_access_to_programs_and_files(manager, users):
 
 
 SHELL_ONLY = {
-    "need root or ssh": "cluster create, cluster force-quorum, cluster grow, cluster manager, cluster remove-device, cluster report, cluster trim, "
+    "has its own route": "cluster grow",
+    "need root or ssh": "cluster create, cluster force-quorum, cluster manager, cluster remove-device, cluster report, cluster trim, "
                         "clnode add, clnode rename, cldevice attach, cldevice detach",
     "read or write files": "cluster apply, cluster corosync-conf, cluster import, cluster restore",
     "does not end": "cluster watch",
@@ -319,6 +320,14 @@ def test_the_manager_runs_each_subcommand_that_needs_no_shell(manager, users):
             if run(users["admin"], f"{family} {words} --help")[0] != 200:
                 refused.add(f"{family} {words}")
     assert refused == {name for names in SHELL_ONLY.values() for name in names.split(", ")}
+
+
+def test_only_an_admin_runs_the_commands_of_root(users):
+    for path in "nodes/node2/fence-test", "resources/none/grow":
+        assert [users[role].call("POST", path, {})[0] for role in ("read", "operate")] == [403, 403]
+    assert users["admin"].call("POST", "resources/none/grow", {})[0] == 404
+    assert "it has no fence agent" in users["admin"].post("nodes/node2/fence-test")["stderr"]
+    assert users["admin"].post("nodes/--help/fence-test")["exit"] != 0
 
 
 def test_an_operator_cannot_stop_machines_or_forge_the_history(manager, users):

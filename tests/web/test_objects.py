@@ -31,7 +31,7 @@ def test_standby_and_back(page):
     page.confirm()
     page.see("node2 up standby", "tr")
     page.click("End standby")
-    page.confirm()
+    run_it(page)
     page.wait(lambda: "End standby" not in page.text("main"), "the end of the standby")
 
 
@@ -74,6 +74,15 @@ def test_a_dead_quorum_device_is_missing(cluster, page, inspect):
     page.see("3 votes present 0 missing")
 
 
+def test_a_fence_agent_is_tested(cluster, page):
+    cluster.fence_agents()
+    page.go("nodes")
+    page.click("Test fencing", "tr:nth-child(2)")
+    run_it(page)
+    for node in cluster.nodes():
+        do(cluster, f"clnode set -p fence.1.agent= {node}")
+
+
 def test_an_absent_node_can_be_confirmed_off(cluster, page):
     cluster.lab.crash("node3")
     page.go("nodes")
@@ -87,7 +96,7 @@ def test_device_groups_and_file_systems(cluster, page, inspect):
         cluster.lab.disk_add(name, "64M", kind="scsi")
     do(cluster, "cldevice populate")
     raw, files = do(cluster, "cldevice list").split()[-2:]
-    do(cluster, f"mkfs.ext4 -q /dev/did/dsk/{files}")
+    do(cluster, f"mkfs.ext4 -q -b 4096 /dev/did/dsk/{files}")
     page.go("storage")
     submit(page, "devices", name="data", devices=raw, nodes="node1,node2")
     run_it(page)
@@ -99,6 +108,8 @@ def test_device_groups_and_file_systems(cluster, page, inspect):
     page.see("MiB free", "tr")
     page.see("Takeover after", "tr")
     inspect("storage")
+    page.click("Grow")
+    run_it(page)
     page.click("Unmount")
     page.confirm()
     page.wait(lambda: "/global/web" not in page.text("table"), "the end of the file system")

@@ -217,13 +217,14 @@ static int evacuate_nodes(const struct cmdline *line)
 	return r;
 }
 
-/* First stops new groups from starting there, then moves the groups away.  The second answer comes when they have left. */
+/* First stops new groups from starting there, then moves the groups away.  The second answer comes when they have left.  A dry run cannot change
+ * the node, so its groups are only held off. */
 static int standby_nodes(const struct cmdline *line)
 {
-	bool strict = cmdline_has(line, OPT_STRICT);
+	bool strict = cmdline_has(line, OPT_STRICT), dry_run = cmdline_has(line, OPT_DRY_RUN);
 	json_t *set = ju_pack("{s{ss}}", "props", "standby", strict ? "strict" : "yes");
-	json_t *leave = ju_pack("{si,sb,sb}", "seconds", 1, "strict", strict, "yields", !strict);
-	int r = each_node(line, "node_set", set, "put on standby node");
+	json_t *leave = ju_pack("{si,sb,sb}", "seconds", dry_run ? HOLD_MOST_S : 1, "strict", strict, "yields", !strict);
+	int r = dry_run ? EXIT_OK : each_node(line, "node_set", set, "put on standby node");
 
 	if (r == EXIT_OK)
 		r = each_node(line, "evacuate", leave, "move the groups away from node");
@@ -490,9 +491,8 @@ static const struct form confirm_forms[] = {
 	{ "", "v", NULL, PRIVILEGE_CHANGE, "say that absent nodes are off, so that others take over; if one still runs, data may be destroyed",
 	  confirm_nodes, .operands = { "node", 1, OPERANDS_MANY } },
 };
-static const struct option_info unstandby_options[] = { VERBOSE, DRY_RUN };
 static const struct form unstandby_forms[] = {
-	{ "", "v72", NULL, PRIVILEGE_CHANGE, "allow groups on nodes again", unstandby_nodes, SOME },
+	{ "", "v", NULL, PRIVILEGE_CHANGE, "allow groups on nodes again", unstandby_nodes, SOME },
 };
 static const struct form unquarantine_forms[] = {
 	{ "", "v", NULL, PRIVILEGE_CHANGE, "let quarantined nodes join again", unquarantine_nodes, SOME },
@@ -528,7 +528,7 @@ static const struct command_info subcommands[] = {
 	{ "clnode standby",     "keep groups off nodes until unstandby",      ROWS(standby_options, standby_forms) },
 	{ "clnode status",       "show the state of the nodes",                        ROWS(status_options, status_forms) },
 	{ "clnode unquarantine", "let quarantined nodes join again",    ROWS(verbose_options, unquarantine_forms) },
-	{ "clnode unstandby",    "allow groups on nodes again",                ROWS(unstandby_options, unstandby_forms) },
+	{ "clnode unstandby",    "allow groups on nodes again",                ROWS(verbose_options, unstandby_forms) },
 };
 
 const struct command_family clnode_family = {

@@ -19,6 +19,7 @@ if not cc.has_header('security/pam_appl.h')
   pam_args = ['-isystem', meson.project_build_root() / 'pam/usr/include']
 endif
 executable('webd-job', 'job/account.c', 'job/builder.c', 'job/calls.c', 'job/commands.c', 'job/main.c', 'job/node.c', 'job/output.c',
+  'job/root_commands.c',
   dependencies: [web_dep, events_dep, varlink_dep, nettle], c_args: pam_args, link_args: '-l:libpam.so.0', install: true, install_dir: sc_dir)
 
 subdir('page')

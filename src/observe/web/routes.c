@@ -31,6 +31,8 @@ const struct route routes[] = {
 	{ "GET",  WEB_API "node",  ROLE_READ, DO_NODE,  "the last panic of this node, and when it last ended its services to join again" },
 	{ "GET",  WEB_API "space", ROLE_READ, DO_SPACE, "size and use of the file systems of the cluster that are mounted on this node" },
 	{ "GET",  WEB_API "resources/{resource}/output", ROLE_ADMIN, DO_OUTPUT, "the last output of the application on this node" },
+	{ "POST", WEB_API "resources/{resource}/grow", ROLE_ADMIN, DO_GROW, "runs cluster grow as root; answers like commands" },
+	{ "POST", WEB_API "nodes/{node}/fence-test", ROLE_ADMIN, DO_FENCE_TEST, "runs clnode fence-test as root; answers like commands" },
 	{ "POST", WEB_API "requests/{op}", ROLE_OPERATE, DO_REQUEST, "sends a request to the cluster" },
 	{ "POST", WEB_API "commands",      ROLE_READ,    DO_COMMAND,
 	  "runs a cluster command as the user, without a shell; no_dry_run in the answer: it does not have --dry-run", "argv:[]string" },

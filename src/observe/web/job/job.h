@@ -14,6 +14,8 @@ struct answer job_query(const struct job *job);
 struct answer job_request(const struct job *job);
 struct answer job_command(const struct job *job);
 struct answer job_output(const struct job *job);
+struct answer job_grow(const struct job *job);
+struct answer job_fence_test(const struct job *job);
 struct answer job_node(const struct job *job);
 struct answer job_space(const struct job *job);
 struct answer job_fields(const struct job *job);

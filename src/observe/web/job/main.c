@@ -10,6 +10,9 @@ static struct answer (*const actions[DO_COUNT])(const struct job *job) = {
 	[DO_QUERY] = job_query, [DO_REQUEST] = job_request, [DO_COMMAND] = job_command, [DO_FIELDS] = job_fields, [DO_BUILD] = job_build,
 	[DO_NODE] = job_node, [DO_SPACE] = job_space,
 };
+static struct answer (*const root_actions[DO_COUNT])(const struct job *job) = {
+	[DO_OUTPUT] = job_output, [DO_GROW] = job_grow, [DO_FENCE_TEST] = job_fence_test,
+};
 
 /* All failures look the same, so nobody can guess the password of a user without a role.  For such a user PAM is called only for its delay. */
 static struct answer log_in(const struct web_order *order, const struct account *account)
@@ -43,7 +46,7 @@ static struct answer act_for_user(const struct web_order *order, const struct ac
 		return answer_error(401, "Your account or your role has changed. Log in again.");
 	if (job->route->action == DO_SESSION)
 		return answer_ok(json_object());
-	return job->route->action == DO_OUTPUT ? job_output(job) : act_as(order, account, job);
+	return root_actions[job->route->action] ? root_actions[job->route->action](job) : act_as(order, account, job);
 }
 
 /* Other users get this answer, too.  So it is not made by a process of the asking user, who could manipulate it. */

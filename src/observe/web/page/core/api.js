@@ -25,9 +25,10 @@ const reading = () => ({ signal: AbortSignal.timeout(QUERY_MS), shared: true });
 export const get = (path) => call('GET', path, undefined, reading());
 
 // Runs a cluster command. Never throws. text has all that the command or the server said.
+// options.route: the request for a command that needs root.
 export async function run(argv, options) {
   try {
-    const { exit, stdout, stderr, no_dry_run: hasNoDryRun } = await call('POST', 'commands', { argv }, options);
+    const { exit, stdout, stderr, no_dry_run: hasNoDryRun } = await call('POST', options?.route ?? 'commands', { argv }, options);
     const hasFindings = exit === 1 && argv[0] === 'cluster' && argv[1] === 'check' && stdout !== '';
     return { ok: exit === 0 || hasFindings, hasNoDryRun, stdout, text: (stdout + stderr).trimEnd() };
   } catch (error) {

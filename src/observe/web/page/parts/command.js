@@ -21,20 +21,20 @@ let action = { title: '', argv: [], step: 'trying' };
 export const commandBox = (argv) => html`<div class="command"><code>${commandLine(argv)}</code>${copyButton(commandLine(argv))}</div>`;
 export const roleNote = (role) => `This needs the role ${role}. ${store.session.user} has the role ${store.session.role}.`;
 
-// onDone is called after a success.
-export async function propose({ title, argv, onDone }) {
-  const proposed = { title, argv, onDone };
+// onDone is called after a success. route: see run(); such a command has no dry run.
+export async function propose({ title, argv, route, onDone }) {
+  const proposed = { title, argv, route, onDone };
   action = proposed;
   update(proposed, { step: 'trying' });
   queueMicrotask(() => document.querySelector('dialog').showModal());
-  const { ok, hasNoDryRun, text } = await run([...argv, '--dry-run']);
+  const { ok, hasNoDryRun, text } = route ? { hasNoDryRun: true } : await run([...argv, '--dry-run']);
   update(proposed, hasNoDryRun ? { step: 'untried' } : { step: ok ? 'tried' : 'refused', text });
 }
 
 async function carryOut(confirmed) {
   document.querySelector('dialog [autofocus]').focus();
   update(confirmed, { step: 'running' });
-  const { ok, unanswered, text } = await run(confirmed.argv);
+  const { ok, unanswered, text } = await run(confirmed.argv, { route: confirmed.route });
   const failure = unanswered ? 'unanswered' : 'failed';
   update(confirmed, { step: ok ? 'done' : failure, text });
   if (ok) confirmed.onDone?.();

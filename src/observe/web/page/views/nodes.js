@@ -35,12 +35,12 @@ function watchdog({ watchdog_s: seconds }) {
 }
 
 function nodeActions({ name, member, standby, state, quarantined, fence_devices: fenceDevices }) {
-  const button = (label, verb, role = 'admin') => actionButton(label, { title: `${label}: ${name}`, argv: ['clnode', verb, name], role });
+  const button = (label, verb, role = 'admin', route = null) => actionButton(label, { title: `${label}: ${name}`, argv: ['clnode', verb, name], role, route });
   return html`
     <div class="row">
       ${standby ? button('End standby', 'unstandby') : member ? button('Standby', 'standby') : ''}
       ${member ? [button('Evacuate', 'evacuate', 'operate'), button('May it stop?', 'check-stop', 'operate')] : ''}
-      ${fenceDevices?.length ? button('Test fencing', 'fence-test') : ''}
+      ${fenceDevices?.length ? button('Test fencing', 'fence-test', 'admin', `nodes/${name}/fence-test`) : ''}
       ${quarantined ? button('End quarantine', 'unquarantine', 'operate') : ''}
       ${member || state === 'JOINING' ? '' : [button('Confirm that it is off', 'confirm-off'), button('Remove', 'remove')]}
     </div>`;

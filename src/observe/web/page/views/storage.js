@@ -5,7 +5,7 @@ import { allResources, listOf, valueOf } from '../core/config.js';
 import { groupLook, placesOf } from '../core/states.js';
 import { store } from '../core/store.js';
 import { count, fewNames, list, size } from '../core/words.js';
-import { actionButton, commandBox } from '../parts/command.js';
+import { actionButton } from '../parts/command.js';
 import { commandForm, option } from '../parts/form.js';
 import { badge, groupLink, loaded, section, table } from '../parts/widgets.js';
 
@@ -95,7 +95,9 @@ function fileSystems({ status, problems, explain }) {
       group ? html`${groupLink(group.name)} ${whereOf(group, problems)}` : '', use(path), list(users) || 'none', protection(owner.group),
       !isShared ? '' : html`
         ${adminButton('Unmount', path, 'cluster', 'umount')}
-        <details><summary>Grow</summary><small>Enlarge its device. Then, as root:</small>${commandBox(['cluster', 'grow', path])}</details>`,
+        ${actionButton('Grow', {
+          title: `Make ${path} as large as its device`, argv: ['cluster', 'grow', path], route: `resources/${owner.name}/grow`, role: 'admin',
+        })}`,
     ];
   };
   const draw = (resources) =>
@@ -104,7 +106,7 @@ function fileSystems({ status, problems, explain }) {
     id: 'mount',
     title: 'Mount a file system on all nodes',
     fields: [
-      { name: 'device', label: 'Device', required: true, suggestions: status.disks.map(({ name }) => name), help: 'It must have a file system.' },
+      { name: 'device', label: 'Device', required: true, suggestions: status.disks.map(({ name }) => name), help: 'It must have a file system with blocks of 4096 bytes.' },
       { name: 'path', label: 'Mount point', required: true, help: 'Such as /global/web.' },
       { name: 'type', label: 'Type', choices: ['ext4', 'xfs', 'btrfs', 'nfs', 'ceph', 'glusterfs', 'gfs2', 'ocfs2'] },
       { name: 'options', label: 'Options', help: 'As for mount(8).' },
