@@ -7,7 +7,7 @@ first view       from the navigation until the cards are painted; the user is lo
 event to pixel   from the time of an event in clusterd until its result is painted
 cable to pixel   from pulling a cable of the interconnect until the lost link is painted
 
-The browser and the nodes share the clock and the processors of the host.
+Then the same with 500 more groups, without resources.  The browser and the nodes share the clock and the processors of the host.
 """
 import contextlib
 import os
@@ -15,6 +15,7 @@ import pathlib
 import statistics
 import sys
 import time
+import zlib
 
 SOURCE = pathlib.Path(__file__).resolve().parents[1]
 sys.path[:0] = [str(SOURCE / os.environ.get("BUILD", "build") / "tools/lab"), str(SOURCE / "tests/web")]
@@ -25,6 +26,7 @@ from cluster_lab import Cluster
 from clusterlab_lib import Lab
 from manager_lab import Manager
 
+MANY = 500
 # painted(selector) gives the time after the first frame that has such an element.
 PAINTED = """
 window.painted = (selector) => new Promise((done) => {
@@ -36,12 +38,12 @@ window.painted = (selector) => new Promise((done) => {
 });
 window.result = painted('.card');
 """
-# A second stream gives the size of the first state, and the time of the first event after it.
+# A second stream gives the first state, and the time of the first event after it.
 LISTEN = """
 window.stream?.close();
-window.stream = new EventSource('/api/v1/events');
+window.stream = new EventSource('/api/v1/events?encoding=gzip');
 window.eventTime = new Promise((done) => stream.addEventListener('change', ({ data }) => done(JSON.parse(data).at)));
-return new Promise((done) => stream.addEventListener('state', ({ data }) => done(data.length)));
+return new Promise((done) => stream.addEventListener('state', ({ data }) => done(data)));
 """
 
 
@@ -56,7 +58,8 @@ def first_view_ms(cluster, browser):
 def first_view_kb(cluster, browser):
     first_view_ms(cluster, browser)
     browser.see("If node3 dies")
-    return (browser.script("return performance.getEntries().reduce((sum, e) => sum + (e.transferSize ?? 0), 0)") + browser.script(LISTEN)) / 1000
+    state = len(zlib.compress(browser.script(LISTEN).encode(), zlib.Z_BEST_SPEED))     # as the server does it
+    return (browser.script("return performance.getEntries().reduce((sum, e) => sum + (e.transferSize ?? 0), 0)") + state) / 1000
 
 
 def event_ms(cluster, browser):
@@ -82,7 +85,6 @@ BUDGETS = [("first view", first_view_kb, 200, "kB"), ("first view", first_view_m
 
 
 def report(cluster, browser, rounds):
-    browser.devtools("Page.addScriptToEvaluateOnNewDocument", source=PAINTED)
     browser.visit("admin")
     for name, measure, budget, unit in BUDGETS:
         values = []
@@ -94,6 +96,13 @@ def report(cluster, browser, rounds):
         print(f"{name:15} {median / budget:5.2f} of the budget of {budget} {unit}: median {median:.0f} {unit}, worst {max(values):.0f} {unit}", flush=True)
 
 
+def add_groups(cluster):
+    groups = [f"x{i}-rg" for i in range(MANY)]
+    for i, nodes in enumerate(["node1,node2", "node2,node3", "node3,node1"]):
+        cluster.cmd("node1", "clresourcegroup", "create", "-n", nodes, *groups[i::3], check=True, timeout=300)
+    cluster.cmd("node1", "clresourcegroup", "online", "-M", *groups, check=True, timeout=300)
+
+
 def main(stage, rounds=9):
     cluster = Cluster(Lab(f"bench-page-{os.getpid()}"), stage)
     try:
@@ -101,7 +110,12 @@ def main(stage, rounds=9):
         manager.up(3)
         harbour.add_services(cluster)
         with contextlib.closing(Browser(manager)) as browser:
+            browser.devtools("Page.addScriptToEvaluateOnNewDocument", source=PAINTED)
             report(cluster, browser, int(rounds))
+            add_groups(cluster)
+            print(f"with {MANY} more groups:")
+            report(cluster, browser, int(rounds))
+            print("the overview is", browser.script("return document.documentElement.scrollHeight"), "px high")
     finally:
         cluster.lab.down()
 

@@ -59,7 +59,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	if (!http || socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0, pair) < 0 ||
 	    MHD_add_connection(http_daemon(http), pair[1], (const struct sockaddr *)&address, sizeof address) != MHD_YES)
 		abort();
-	sse_set_state(&sse, names);
+	sse_set_state(&sse, "{}");
 	size = MIN(size, (size_t)INPUT_MAX);
 	for (size_t piece = 0; size && piece < PIECES; piece++) {
 		size_t from = size * piece / PIECES, to = size * (piece + 1) / PIECES;

@@ -1,4 +1,6 @@
 """The views of nodes, storage, networks and databases, and making and deleting resources."""
+import ctypes
+
 import harbour
 import pytest
 from database_lab import NO_DEBIAN_SERVER
@@ -7,6 +9,8 @@ from harbour import do
 pytestmark = pytest.mark.long
 
 NODES = 3
+CAP_SYS_RESOURCE = 24
+EXT4_CAN_GROW = ctypes.CDLL(None).prctl(23, CAP_SYS_RESOURCE, 0, 0, 0) == 1    # PR_CAPBSET_READ
 
 
 def submit(page, form, **values):
@@ -109,7 +113,9 @@ def test_device_groups_and_file_systems(cluster, page, inspect):
     page.see("Takeover after", "tr")
     inspect("storage")
     page.click("Grow")
-    run_it(page)
+    page.click("Run it", "dialog[open]")
+    page.see("Done." if EXT4_CAN_GROW else "with the capability CAP_SYS_RESOURCE", "dialog")
+    page.click("Close", "dialog")
     page.click("Unmount")
     page.confirm()
     page.wait(lambda: "/global/web" not in page.text("table"), "the end of the file system")
@@ -122,7 +128,7 @@ def test_addresses_and_weights(cluster, page, inspect):
     page.click("Networks", "nav")
     page.see("app2 online node", "tr")
     page.see("node2 online 3", "tr")
-    page.see("node3 online 1", "tr")
+    page.see("node3 online 1 0", "tr")
     cluster.lab.cut("node3", "priv1")
     page.see("The interconnect has lost 2 links", "h1")
     inspect("networks")

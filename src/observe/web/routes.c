@@ -19,7 +19,7 @@ const struct route routes[] = {
 	{ "DELETE", WEB_API "session", ROLE_READ, DO_LOGOUT,  "logs out" },
 	{ "POST",   WEB_API "ticket",  ROLE_READ, DO_TICKET,  "makes a short-lived ticket that logs the same user in on another node" },
 	{ "GET",    WEB_API "state",   ROLE_READ, DO_STATE,   "status, reasons and problems; the last known ones if this node is not a member" },
-	{ "GET",    WEB_API "events",  ROLE_READ, DO_EVENTS,  "Server-Sent Events: state, change, reset, beat" },
+	{ "GET",    WEB_API "events",  ROLE_READ, DO_EVENTS,  "Server-Sent Events: state, change, reset, beat; compressed with encoding=gzip", "encoding:string" },
 	QUERY("status",                 "Status",      NULL,           "the state of nodes, quorum, groups and resources"),
 	QUERY("config",                 "Config",      NULL,           "resource types, groups and resources with their properties"),
 	QUERY("history",                "History",     "table:string after:int limit:int", "the changes of the configuration, newest first"),

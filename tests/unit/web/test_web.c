@@ -101,10 +101,10 @@ static void test_slow_reader(void **state)
 	_cleanup_(sse_done) struct sse sse = { .epoch = 7 };
 	_cleanup_(sse_reader_done) struct sse_reader reader;
 
-	sse_set_state(&sse, old);
+	sse_set_state(&sse, "[1]");
 	sse_reader_init(&reader, &sse, NULL);
 	expect_text(&sse, &reader, "retry: 1000\nid: 7-0\n\nevent: state\nda");
-	sse_set_state(&sse, new);
+	sse_set_state(&sse, "[2]");
 	for (int i = 0; i < SSE_CHANGES; i++)
 		sse_add_change(&sse, i ? new : old);
 	expect_text(&sse, &reader, "ta: [1]\n\nevent: change\nid: 7-1\ndata: [1]\n\n");

@@ -1,14 +1,13 @@
 #include "observe/web/http/files.h"
 
 #include <fts.h>
-#include <zlib.h>
 
 #include "base/buf.h"
 #include "base/file.h"
 #include "base/log.h"
+#include "observe/web/http/gzip.h"
 
 #define FILE_MAX    (4u << 20)
-#define GZIP_WINDOW (MAX_WBITS + 16)    /* 16 asks zlib for a gzip header */
 
 static const struct { const char *suffix, *type; } types[] = {
 	{ ".html", "text/html; charset=utf-8" },
@@ -16,21 +15,6 @@ static const struct { const char *suffix, *type; } types[] = {
 	{ ".css",  "text/css; charset=utf-8" },
 	{ ".svg",  "image/svg+xml" },
 };
-
-static void compress_file(struct file *file)
-{
-	z_stream z = { .next_in = (Bytef *)file->plain, .avail_in = (uInt)file->plain_size };
-	int r = deflateInit2(&z, Z_BEST_COMPRESSION, Z_DEFLATED, GZIP_WINDOW, MAX_MEM_LEVEL, Z_DEFAULT_STRATEGY);
-
-	assert(r == Z_OK);
-	z.avail_out = (uInt)deflateBound(&z, z.avail_in);
-	file->gzip = xcalloc(1, z.avail_out);
-	z.next_out = (Bytef *)file->gzip;
-	r = deflate(&z, Z_FINISH);
-	assert(r == Z_STREAM_END);
-	file->gzip_size = z.total_out;
-	deflateEnd(&z);
-}
 
 static void add_file(struct files *files, const char *source, const char *path, const char *type)
 {
@@ -43,7 +27,7 @@ static void add_file(struct files *files, const char *source, const char *path, 
 	}
 	file.path = xstrdup(path);
 	text_printf(file.etag, sizeof file.etag, "W/\"%016llx\"", (unsigned long long)hash_text(HASH_START, file.plain));
-	compress_file(&file);
+	file.gzip = gzip_whole(file.plain, file.plain_size, true, &file.gzip_size);
 	files->v = xrealloc(files->v, (files->n + 1) * sizeof file);
 	files->v[files->n++] = file;
 }

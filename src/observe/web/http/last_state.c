@@ -29,11 +29,9 @@ static void write_next(uv_work_t *work, int status)
 	struct last_state *last = work->data;
 
 	free(TAKE_PTR(last->writing));
-	if (!last->changed)
-		return;
-	last->changed = false;
-	last->writing = ju_dump(last->state->json);
-	uv_queue_work(last->loop, work, write_file, write_next);
+	last->writing = TAKE_PTR(last->next);
+	if (last->writing)
+		uv_queue_work(last->loop, work, write_file, write_next);
 }
 
 static bool is_worth_saving(const struct mirror_state *state, const struct saved_state *saved)
@@ -41,19 +39,22 @@ static bool is_worth_saving(const struct mirror_state *state, const struct saved
 	return !saved->has.n || state->n != saved->n || llabs(state->since - saved->since) >= SAVE_MS;
 }
 
-json_t *last_state_merge(struct last_state *last, const struct mirror_state *state)
+char *last_state_merge(struct last_state *last, const struct mirror_state *state)
 {
-	json_t *shown = json_copy(state->json);
+	_cleanup_json_ json_t *shown = json_copy(state->json);
+	char *text;
 
-	if (state->live && is_worth_saving(state, last->state)) {
-		shape_free(last->state);
-		last->state = saved_state_read(state->json);
-		last->changed = true;
-		if (!last->writing)
-			write_next(&last->work, 0);
-	}
 	if (!state->since && last->state->has.status)
 		json_object_update_new(shown, ju_pack("{sI,sO,sO*}", "since", (json_int_t)last->state->since, "status", last->state->status,
 						      "explain", last->state->explain));
-	return shown;
+	text = ju_dump(shown);
+	if (state->live && is_worth_saving(state, last->state)) {
+		shape_free(last->state);
+		last->state = saved_state_read(state->json);
+		free(last->next);
+		last->next = xstrdup(text);
+		if (!last->writing)
+			write_next(&last->work, 0);
+	}
+	return text;
 }

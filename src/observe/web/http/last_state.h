@@ -9,10 +9,10 @@ struct last_state {
 	uv_loop_t *loop;
 	const struct saved_state *state;        /* empty: none is known */
 	char      *writing;     /* the text that a worker is writing; NULL: none */
-	bool       changed;     /* since that text was made */
+	char      *next;        /* the text to write after that; NULL: none */
 	uv_work_t  work;
 };
 
 void last_state_init(struct last_state *last, uv_loop_t *loop);
-/* Takes note of a state of the mirror.  Returns the state to show; caller decrefs. */
-json_t *last_state_merge(struct last_state *last, const struct mirror_state *state);
+/* Takes note of a state of the mirror.  Returns the text of the state to show; caller frees. */
+char *last_state_merge(struct last_state *last, const struct mirror_state *state);

@@ -21,7 +21,7 @@ struct app {
 	struct http    *http;
 	struct mirror  *mirror;
 	struct metrics *metrics;
-	json_t         *state;          /* as it is shown */
+	char           *state;          /* as it is shown */
 	struct last_state last;
 	struct files    files;
 	struct sse      sse;
@@ -42,7 +42,7 @@ static void on_state(void *ctx, const struct mirror_state *state)
 {
 	struct app *app = ctx;
 
-	json_decref(app->state);
+	free(app->state);
 	app->state = last_state_merge(&app->last, state);
 	sse_set_state(&app->sse, app->state);
 	http_wake_streams(app->http);
@@ -68,7 +68,7 @@ static char *make_state_text(void *ctx)
 {
 	const struct app *app = ctx;
 
-	return ju_dump(app->state ?: mirror_state(app->mirror)->json);
+	return app->state ? xstrdup(app->state) : ju_dump(mirror_state(app->mirror)->json);
 }
 
 static char *make_metrics_text(void *ctx)

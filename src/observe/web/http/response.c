@@ -2,10 +2,12 @@
 #include "observe/events/metrics.h"
 #include "observe/web/host.h"
 #include "observe/web/http/client.h"
+#include "observe/web/http/gzip.h"
 #include "observe/web/http/openapi.h"
 
 #define JSON_TYPE    "application/json"
 #define STREAM_BLOCK 16384      /* bytes */
+#define LONG_TEXT    16384      /* is compressed; answers with a token are shorter, so their size tells nothing about it */
 
 static const struct { const char *name, *value; } fixed_headers[] = {
 	{ "X-Content-Type-Options",     "nosniff" },
@@ -49,10 +51,31 @@ static enum MHD_Result send_response(struct client *client, unsigned status, con
 	return result;
 }
 
+static bool accepts_gzip(const struct client *client)
+{
+	return strstr(client_header(client, "Accept-Encoding") ?: "", "gzip");
+}
+
+/* Takes over the text. */
+static struct MHD_Response *text_response(const struct client *client, char *text)
+{
+	struct MHD_Response *response;
+	size_t size = strlen(text);
+	char *bytes;
+
+	if (size < LONG_TEXT || !accepts_gzip(client))
+		return MHD_create_response_from_buffer(size, text, MHD_RESPMEM_MUST_FREE);
+	bytes = gzip_whole(text, size, false, &size);
+	free(text);
+	response = MHD_create_response_from_buffer(size, bytes, MHD_RESPMEM_MUST_FREE);
+	MHD_add_response_header(response, "Content-Encoding", "gzip");
+	return response;
+}
+
 /* Takes over the text. */
 static enum MHD_Result send_text(struct client *client, unsigned status, const char *type, char *text)
 {
-	struct MHD_Response *response = MHD_create_response_from_buffer(strlen(text), text, MHD_RESPMEM_MUST_FREE);
+	struct MHD_Response *response = text_response(client, text);
 	const struct web_verdict *verdict = client->now.verdict ?: &no_web_verdict;
 
 	if (verdict->has.cookie) {
@@ -78,7 +101,7 @@ enum MHD_Result respond_json(struct client *client, struct answer answer)
 
 enum MHD_Result respond_file(struct client *client, const struct file *file)
 {
-	bool gzip = strstr(client_header(client, "Accept-Encoding") ?: "", "gzip");
+	bool gzip = accepts_gzip(client);
 	bool cached = strstr(client_header(client, "If-None-Match") ?: "", file->etag);
 	struct MHD_Response *response = MHD_create_response_from_buffer(gzip ? file->gzip_size : file->plain_size, gzip ? file->gzip : file->plain,
 									MHD_RESPMEM_PERSISTENT);
@@ -109,6 +132,7 @@ static ssize_t on_stream_read(void *ctx, uint64_t position, char *to, size_t siz
 static enum MHD_Result respond_stream(struct client *client)
 {
 	const struct client *other;
+	struct MHD_Response *response;
 	unsigned all = 0, own = 0;
 
 	LIST_FOREACH(other, &client->http->clients, link)
@@ -120,8 +144,13 @@ static enum MHD_Result respond_stream(struct client *client)
 		return respond_json(client, answer_error(429, "Too many pages watch this node. Close some, or use another node."));
 	sse_reader_init(&client->now.reader, client->http->config.sse, client_header(client, "Last-Event-ID"));
 	client_enter(client, STREAMING);
-	return send_response(client, MHD_HTTP_OK, "text/event-stream",
-			     MHD_create_response_from_callback(MHD_SIZE_UNKNOWN, STREAM_BLOCK, on_stream_read, client, NULL));
+	response = MHD_create_response_from_callback(MHD_SIZE_UNKNOWN, STREAM_BLOCK, on_stream_read, client, NULL);
+	/* Accept-Encoding alone is not enough: many libraries send it, and then hold back what they have unpacked. */
+	if (streq(MHD_lookup_connection_value(client->connection, MHD_GET_ARGUMENT_KIND, "encoding") ?: "", "gzip")) {
+		sse_reader_compress(&client->now.reader);
+		MHD_add_response_header(response, "Content-Encoding", "gzip");
+	}
+	return send_response(client, MHD_HTTP_OK, "text/event-stream", response);
 }
 
 enum MHD_Result respond_verdict(struct client *client)

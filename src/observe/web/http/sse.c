@@ -2,6 +2,8 @@
 
 #include <inttypes.h>
 
+#include "observe/web/http/gzip.h"
+
 #define ID "id: %" PRIu64 "-%" PRIu64 "\n"      /* the epoch, and the number of changes up to here */
 
 void sse_add_change(struct sse *sse, const json_t *event)
@@ -13,12 +15,12 @@ void sse_add_change(struct sse *sse, const json_t *event)
 	*place = json_sprintf("event: change\n" ID "data: %s\n\n", sse->epoch, sse->changes, data);
 }
 
-void sse_set_state(struct sse *sse, const json_t *state)
+void sse_set_state(struct sse *sse, const char *data)
 {
-	_cleanup_free_ char *data = ju_dump(state);
-
 	json_decref(sse->state);
 	sse->state = json_sprintf("event: state\ndata: %s\n\n", data);
+	json_decref(sse->state_gzip);
+	sse->state_gzip = gzip_piece(sse->state);
 	sse->states++;
 }
 
@@ -30,6 +32,7 @@ void sse_done(struct sse *sse)
 	for (size_t i = 0; i < SSE_CHANGES; i++)
 		json_decref(sse->change[i]);
 	json_decref(sse->state);
+	json_decref(sse->state_gzip);
 }
 
 void sse_reader_init(struct sse_reader *reader, const struct sse *sse, const char *last_id)
@@ -45,6 +48,14 @@ void sse_reader_init(struct sse_reader *reader, const struct sse *sse, const cha
 	reader->text = json_sprintf("retry: 1000\n" ID "\n", reader->epoch, reader->changes);
 }
 
+void sse_reader_compress(struct sse_reader *reader)
+{
+	_cleanup_json_ json_t *text = reader->text;
+
+	reader->text = gzip_start(text);
+	reader->gzip = true;
+}
+
 void sse_reader_done(struct sse_reader *reader)
 {
 	json_decref(TAKE_PTR(reader->text));
@@ -55,7 +66,7 @@ void sse_reader_done(struct sse_reader *reader)
 static json_t *next_text(const struct sse *sse, struct sse_reader *reader)
 {
 	if (reader->epoch != sse->epoch || reader->changes > sse->changes || sse->changes - reader->changes > SSE_CHANGES) {
-		*reader = (struct sse_reader) { .epoch = sse->epoch, .changes = sse->changes, .beats = sse->beats };
+		*reader = (struct sse_reader) { .epoch = sse->epoch, .changes = sse->changes, .beats = sse->beats, .gzip = reader->gzip };
 		return json_sprintf("event: reset\n" ID "data: {}\n\n", sse->epoch, sse->changes);
 	}
 	if (reader->states && reader->changes < sse->changes)
@@ -71,11 +82,20 @@ static json_t *next_text(const struct sse *sse, struct sse_reader *reader)
 	return NULL;
 }
 
+static json_t *next_piece(const struct sse *sse, struct sse_reader *reader)
+{
+	_cleanup_json_ json_t *text = next_text(sse, reader);
+
+	if (!text || !reader->gzip)
+		return TAKE_PTR(text);
+	return text == sse->state ? json_incref(sse->state_gzip) : gzip_piece(text);
+}
+
 size_t sse_read(const struct sse *sse, struct sse_reader *reader, char *to, size_t size)
 {
 	size_t done = 0;
 
-	while (done < size && (reader->text || (reader->text = next_text(sse, reader)))) {
+	while (done < size && (reader->text || (reader->text = next_piece(sse, reader)))) {
 		size_t n = MIN(size - done, json_string_length(reader->text) - reader->offset);
 
 		memcpy(to + done, json_string_value(reader->text) + reader->offset, n);

@@ -88,7 +88,7 @@ function listen(patienceMs) {
   clearTimeout(silenceTimer);
   redraw();
   if (document.hidden || !store.session) return;
-  stream = new EventSource('/api/v1/events');
+  stream = new EventSource('/api/v1/events?encoding=gzip');
   stream.addEventListener('state', onState);
   stream.addEventListener('beat', onBeat);
   expectBeat(patienceMs);

@@ -28,12 +28,15 @@ function addresses(resources, states) {
 // Load_balancing_weights is a list of WEIGHT@NODE, by name or id. A node that it does not name has the weight 1.
 function scalableService(resource, state, nodes) {
   const weights = new Map(listOf(resource, 'Load_balancing_weights').map((entry) => entry.split('@').reverse()));
-  const weightOf = (node) => weights.get(node) ?? weights.get(String(nodes.find(({ name }) => name === node)?.id)) ?? '1';
-  const rows = state.nodes.map(({ node, message }) => [html`<b>${node}</b>`, badge(resourceLook(state, node)), weightOf(node), message]);
+  const rows = state.nodes.map(({ node, message }) => {
+    const { id, connections } = nodes.find(({ name }) => name === node) ?? {};
+    const weight = weights.get(node) ?? weights.get(String(id)) ?? '1';
+    return [html`<b>${node}</b>`, badge(resourceLook(state, node)), weight, String(connections?.[resource.name] ?? 'not known'), message];
+  });
   return section(
     `Scalable service ${resource.name}`,
     html`<p>${valueOf(resource, 'Port_list')}, ${valueOf(resource, 'Load_balancing_policy')}, in ${groupLink(resource.group)}</p>`,
-    table(['Node', 'Instance', 'Weight', 'Status'], rows),
+    table(['Node', 'Instance', 'Weight', 'Connections', 'Status'], rows),
   );
 }
 
