@@ -50,6 +50,7 @@ HUP: restart with the currently installed program as soon as no method is runnin
 *PMF_LISTEN*
 	The numeric address on which TCP port 6487 is open for *pmfadm -h* of other nodes. Default: all addresses. With _none_ no port is
 	opened. pmfd tells other nodes only its tags and their commands, and only if they have the key of the cluster.
+	The manager needs the port, too: without it a logout on another node does not end a ticket here.
 
 *PARHELION_NO_FAILFAST*
 	If set, do not register with failfastd (for tests).

@@ -8,6 +8,7 @@
 #include <sys/random.h>
 
 #include "base/json.h"
+#include "base/logout_list.h"
 #include "base/paths.h"
 #include "base/pmf_wire.h"
 #include "base/secret.h"
@@ -123,7 +124,10 @@ static void answer_visitor(struct visitor *v)
 		(void)uv_queue_work(v->remote->pmf->loop, &v->reading, read_secret, on_secret_read);    /* fails only without a callback */
 		return;
 	}
-	o = ju_pack("{s:o}", "tags", pmf_look(v->remote->pmf, v->question.tag, *owner ? strtoll(owner, NULL, 10) : -1));
+	if (streq(owner, LOGOUT_QUESTION))
+		o = ju_pack("{s:b}", "logout", logout_list_add(v->question.tag) == 0);  /* in /run, which is not on a disk */
+	else
+		o = ju_pack("{s:o}", "tags", pmf_look(v->remote->pmf, v->question.tag, *owner ? strtoll(owner, NULL, 10) : -1));
 	v->text = ju_dump(o);
 	send_text(v);
 }

@@ -5,7 +5,7 @@ web_sessions = files('root/sessions.c', 'root/token.c')
 manager_varlink = custom_target('manager_varlink.h', output: 'manager_varlink.h', capture: true,
   input: meson.project_source_root() / 'docs/api/org.parhelion.Manager.varlink',
   command: [embed_text, 'manager_varlink', '@INPUT@'])
-executable('webd', 'root/broker.c', 'root/certificate.c', 'root/jobs.c', 'root/main.c', 'root/server.c', 'root/site.c', web_sessions, manager_varlink,
+executable('webd', 'root/broker.c', 'root/certificate.c', 'root/jobs.c', 'root/logouts.c', 'root/main.c', 'root/server.c', 'root/site.c', web_sessions, manager_varlink,
   dependencies: [web_dep, varlink_dep, ccr_dep, pmf_wire_dep, gnutls, dependency('hogweed'), dependency('gmp')], install: true, install_dir: sc_dir)
 
 web_http_sources = files('http/sse.c', 'http/gzip.c', 'http/files.c', 'http/http.c', 'http/openapi.c', 'http/request.c', 'http/response.c')
@@ -19,7 +19,7 @@ if not cc.has_header('security/pam_appl.h')
   pam_args = ['-isystem', meson.project_build_root() / 'pam/usr/include']
 endif
 executable('webd-job', 'job/account.c', 'job/builder.c', 'job/calls.c', 'job/commands.c', 'job/main.c', 'job/node.c', 'job/output.c',
-  'job/root_commands.c',
-  dependencies: [web_dep, events_dep, varlink_dep, nettle], c_args: pam_args, link_args: '-l:libpam.so.0', install: true, install_dir: sc_dir)
+  'job/logout.c', 'job/peers.c', 'job/root_commands.c',
+  dependencies: [web_dep, events_dep, varlink_dep, ccr_dep, pmf_wire_dep], c_args: pam_args, link_args: '-l:libpam.so.0', install: true, install_dir: sc_dir)
 
 subdir('page')

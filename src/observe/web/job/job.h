@@ -20,6 +20,8 @@ struct answer job_node(const struct job *job);
 struct answer job_space(const struct job *job);
 struct answer job_fields(const struct job *job);
 struct answer job_build(const struct job *job);
+/* Stays root.  ids: the text of a JSON object whose keys are the ids of logout_list.h.  Status 200: all nodes have them. */
+struct answer job_logout(const char *ids);
 
 /* Calls a method of clusterd, and translates its errors.  Takes over params. */
 struct answer job_call(const char *method, json_t *params);

@@ -70,8 +70,11 @@ int main(int argc, char **argv)
 		return 2;
 	}
 	(void)setrlimit(RLIMIT_CORE, &(struct rlimit) { 0, 0 });        /* a core file would contain the password */
-	account_look_up(order->shared ? WEB_USER : order->user, &account);
-	if (job.route->action == DO_LOGIN)
+	if (job.route->action != DO_LOGOUT)             /* a logout does not wait for the name service */
+		account_look_up(order->shared ? WEB_USER : order->user, &account);
+	if (job.route->action == DO_LOGOUT)
+		answer = job_logout(order->body);
+	else if (job.route->action == DO_LOGIN)
 		answer = log_in(order, &account);
 	else
 		answer = order->shared ? act_for_all(order, &account, &job) : act_for_user(order, &account, &job);

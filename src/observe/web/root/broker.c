@@ -1,9 +1,11 @@
 #include "observe/web/root/broker.h"
 
 #include "base/log.h"
+#include "base/logout_list.h"
 #include "base/secret.h"
 #include "observe/web/rate.h"
 #include "observe/web/root/jobs.h"
+#include "observe/web/root/logouts.h"
 #include "observe/web/root/sessions.h"
 #include "observe/web/web.h"
 
@@ -28,6 +30,7 @@ struct broker {
 	struct channel *channel;
 	unsigned generation;            /* counts the channels */
 	struct sessions sessions;
+	struct logouts *logouts;
 	struct rate logins[BY_COUNT];
 	struct task *tasks[JOBS_MAX];   /* those with a running job */
 	json_t *shared;                 /* key -> {status, body}: answers for all users, kept for EXPIRE_MS at most */
@@ -41,6 +44,7 @@ struct task {
 	int64_t  id;
 	char     user[USER_MAX + 1], address[INET6_ADDRSTRLEN];
 	struct token cookie;
+	struct token came_by;           /* of a login with a ticket: its nonce */
 	bool     by_password;           /* a login whose user is not proven yet */
 	bool     is_check;              /* of an account; the user cannot prevent it by running many jobs */
 	int64_t  ends;                  /* of the session that a login begins; 0: this is not a login */
@@ -165,6 +169,7 @@ static void finish_login(const struct task *task, const char *body)
 	struct session *session = session_begin(&task->broker->sessions, account->user, account->has.role ? account->role : ROLE_READ, task->ends);
 
 	memcpy(session->address, task->address, sizeof session->address);
+	session->came_by = task->came_by;
 	session->checked_ms = uv_now(task->broker->loop);
 	count_login(task, -1);
 	log_notice("%s has logged in from %s with a %s, role %s", session->user, task->address, task->by_password ? "password" : "ticket",
@@ -244,11 +249,12 @@ static void login_by_ticket(struct task *task, const struct web_request *request
 	struct broker *broker = task->broker;
 	_cleanup_shape_ const struct web_ticket *ticket = ticket_redeem(&broker->sessions, &broker->site->key, request->ticket, time(NULL));
 
-	if (!ticket) {
+	if (!ticket || logout_list_has(ticket->session) || logout_list_has(ticket->nonce)) {
 		reply(task, answer_error(401, "The ticket is not valid any more. Log in with your password."));
 		return;
 	}
 	text_printf(task->user, sizeof task->user, "%s", ticket->user);
+	text_printf(task->came_by.text, sizeof task->came_by.text, "%s", ticket->nonce);
 	task->ends = ticket->ends;
 	start_job(task, request, ROLE_NONE, NULL);
 }
@@ -294,6 +300,30 @@ static void serve_shared(struct task *task, const struct web_request *request)
 	task->key = NULL;
 }
 
+static void finish_logout(void *ctx, const json_t *request)
+{
+	const struct task task = { .broker = ctx, .generation = (unsigned)ju_int(request, "generation", 0), .id = ju_int(request, "id", 0) };
+
+	reply_with(&task, answer_ok(json_object()), ju_pack("{ss}", "cookie", ""));
+}
+
+/* The ticket that the session came by works once on each node, so it ends, too.  The answer waits until the other nodes know. */
+static void log_out(const struct task *task, struct session *session)
+{
+	_cleanup_json_ json_t *request = ju_pack("{sI,sI}", "generation", (json_int_t)task->generation, "id", (json_int_t)task->id);
+	_cleanup_(strlist_done) struct strlist ids = { 0 };
+
+	if (session->has_tickets)
+		strlist_add(&ids, session->id.text);
+	if (*session->came_by.text)
+		strlist_add(&ids, session->came_by.text);
+	session_end(&task->broker->sessions, session);
+	if (ids.n)
+		logouts_add(task->broker->logouts, &ids, json_incref(request));
+	else
+		finish_logout(task->broker, request);
+}
+
 static void serve_user(struct task *task, const struct route *route, struct session *session, const struct web_request *request)
 {
 	_cleanup_free_ char *ticket = NULL;
@@ -311,10 +341,10 @@ static void serve_user(struct task *task, const struct route *route, struct sess
 		reply(task, describe_session(task->broker, session));
 		break;
 	case DO_LOGOUT:
-		session_end(&task->broker->sessions, session);
-		reply_with(task, answer_ok(json_object()), ju_pack("{ss}", "cookie", ""));
+		log_out(task, session);
 		break;
 	case DO_TICKET:
+		session->has_tickets = true;
 		ticket = ticket_make(&task->broker->site->key, session, time(NULL));
 		reply(task, answer_ok(ju_pack("{ss,si}", "ticket", ticket, "seconds", TICKET_S)));
 		break;
@@ -385,6 +415,7 @@ static void on_expiry(uv_timer_t *timer)
 	struct broker *broker = timer->data;
 
 	sessions_expire(&broker->sessions, time(NULL));
+	logouts_expire();
 	forget_shared(broker);
 	for (int i = 0; i < CHECKS_MAX; i++)
 		check_next_account(broker);
@@ -397,6 +428,7 @@ struct broker *broker_new(uv_loop_t *loop, const struct site *site)
 	broker->loop = loop;
 	broker->site = site;
 	broker->shared = json_object();
+	broker->logouts = logouts_new(loop, finish_logout, broker);
 	broker->sessions.started = time(NULL);
 	broker->sessions.on_end = on_session_end;
 	broker->sessions.ctx = broker;

@@ -40,7 +40,7 @@ struct session *session_begin(struct sessions *sessions, const char *user, enum 
 	struct session *session = choose_place(sessions, user);
 
 	session_end(sessions, session);
-	*session = (struct session) { .cookie = token_random(), .csrf = token_random(), .role = role, .ends = ends };
+	*session = (struct session) { .cookie = token_random(), .csrf = token_random(), .id = token_random(), .role = role, .ends = ends };
 	text_printf(session->user, sizeof session->user, "%s", user);
 	return session;
 }
@@ -70,7 +70,7 @@ void sessions_expire(struct sessions *sessions, int64_t now)
 char *ticket_make(const struct pmf_key *key, const struct session *session, int64_t now)
 {
 	_cleanup_json_ json_t *content = web_ticket_json(&(struct web_ticket) { .user = session->user, .ends = session->ends, .made = now,
-										.nonce = token_random().text });
+										.nonce = token_random().text, .session = session->id.text });
 	_cleanup_free_ char *text = ju_dump(content), *hex = xcalloc(2, strlen(text) + 1);
 
 	base16_encode_update(hex, strlen(text), (const uint8_t *)text);

@@ -15,6 +15,9 @@
 
 struct session {
 	struct token cookie, csrf;
+	struct token id;                /* in its tickets; no secret */
+	struct token came_by;           /* the nonce of the ticket of its login; "": a password */
+	bool      has_tickets;          /* it has made one */
 	char      user[USER_MAX + 1];   /* "": this place is free */
 	enum role role;
 	int64_t   ends;
