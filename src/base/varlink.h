@@ -21,7 +21,8 @@
 /* ---- server ---- */
 enum vl_role { VL_READ, VL_OPERATE, VL_ADMIN, VL_ROLE_COUNT };
 
-struct vl_peer { uid_t uid; gid_t gid; pid_t pid; enum vl_role role; };
+/* has_role: it is root, the manager, or in the group of a role.  That includes "cluster-read", which gives no more than VL_READ. */
+struct vl_peer { uid_t uid; gid_t gid; pid_t pid; enum vl_role role; bool has_role; };
 
 struct vl_server;
 struct vl_call;                         /* one request that waits for its reply; owned by the server */
@@ -83,6 +84,8 @@ void vl_reply_list(struct vl_call *call, json_t *params, const char *key, const 
 void vl_reply_stream(struct vl_call *call, const struct vl_list *list, void *ctx);
 void vl_stream_wake(struct vl_call *call);
 const struct vl_peer *vl_call_peer(const struct vl_call *call);
+/* has_role of the peer.  A long call may have begun before the name service told the ids of the groups, so this looks again. */
+bool vl_call_has_role(const struct vl_call *call);
 const char *vl_call_method(const struct vl_call *call);         /* the name in the table of methods */
 bool vl_call_more(const struct vl_call *call);
 /* fn runs if the client disconnects before the final reply; the call is invalid after fn. */

@@ -67,6 +67,8 @@ def test_there_and_back_and_there_again(start, capsys):
     assert refusal.returncode and "320" in refusal.stderr      # the old release could not read the table
     step("upgrade", "node3", replace, "new")
     assert cluster.do("node2", "scversions") == "Upgrade commit is needed.\n"
+    refusal = cluster.cmd("node1", "cluster", "set", "-p", "restrict_output=enabled")
+    assert refusal.returncode and "scversions -c" in refusal.stderr
 
     for node in ("node2", "node1", "node3"):
         step("upgrade", node, replace, OLD)
@@ -78,6 +80,8 @@ def test_there_and_back_and_there_again(start, capsys):
     gaps["upgrade"].append(load.gaps_of(lambda: cluster.do("node3", "scversions -c")))
     assert json.loads(cluster.do("node1", "scversions --json"))["level"] == 2
     cluster.do("node1", "cluster set -p takeover_time=220")
+    assert "restrict_output" not in cluster.do("node1", "cluster show -t global")
+    cluster.do("node1", "cluster set -p restrict_output=enabled")
     step("mixed crash", "node3", crash)
     written = load.check_nothing_lost()
 

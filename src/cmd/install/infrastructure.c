@@ -222,6 +222,7 @@ static int put_cluster(struct making *m, const struct cluster_description *descr
 	infra_set_cluster(m->table, CLUSTER_STATE, "enabled");
 	infra_set_cluster(m->table, CLUSTER_LEVEL, level_text);
 	infra_set_cluster(m->table, CLUSTER_FENCING_ACTION, "reboot");
+	infra_set_cluster(m->table, CLUSTER_RESTRICT_OUTPUT, "enabled");
 	infra_set_cluster(m->table, CLUSTER_ID, id_text);
 	infra_set_cluster(m->table, CLUSTER_TAKEOVER_MS, takeover_text);
 	infra_set_cluster(m->table, CLUSTER_INSTALL_MODE, "disabled");

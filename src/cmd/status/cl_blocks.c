@@ -341,6 +341,7 @@ static const struct property_row { const char *label, *key, *dflt; } net_rows[] 
 	{ "takeover_time",    "takeover_time", "<NULL>" },
 	{ "fencing_action",   "fencing_action", NULL },
 	{ "fencing_startup_delay", "fencing_startup_delay", NULL },
+	{ "restrict_output",  "restrict_output", NULL },
 };
 
 static void print_property_rows(const struct view *view, const struct property_row *rows, size_t n)

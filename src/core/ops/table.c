@@ -164,7 +164,8 @@ static const struct op_kind kinds[] = {
 	{ { "level_commit", "", "raises the cluster to the highest level that all nodes support; all have to be members", CONFIG },
 	  .aim = aim_level_commit },
 	{ { "cluster_set", "props", "sets name, takeover_time, heartbeat_timeout, fencing_policy, fencing_action, fencing_startup_delay, "
-	  "global_fencing, quarantine_deaths, quarantine_minutes, loghost_timeout, transition_timeout, min_probe_timeout, private_netaddr", CONFIG },
+	  "global_fencing, quarantine_deaths, quarantine_minutes, loghost_timeout, transition_timeout, min_probe_timeout, private_netaddr, "
+	  "restrict_output", CONFIG },
 	  .aim = aim_cluster_set, .scrub = scrub_followers },
 	{ { "reconfigure", "", "calls the services of the 2.x API again on all nodes, with the present logical hosts", OPERATES }, start_reconfigure,
 	  outcome_none },

@@ -10,6 +10,7 @@
 #include "core/dev/unclaimed.h"
 #include "core/ops/op.h"
 #include "core/ops/heartbeat.h"
+#include "core/ops/ops.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -122,6 +123,16 @@ static int check_deadlines(struct change *c)
 	return 0;
 }
 
+/* A node of release 0.1.0 would show the output. */
+static int check_output_level(struct change *c)
+{
+	struct err err = { 0 };
+
+	if (streq(new_value(c, CLUSTER_RESTRICT_OUTPUT) ?: "", "enabled") && ops_need_level_2("restrict_output", c->after, &err) < 0)
+		return op_fail(c->op, SCHA_ERR_STATE, "%s", err.text);
+	return 0;
+}
+
 static int change_infrastructure(struct change *c)
 {
 	const json_t *disks = ccr_table(c->rgm->ccr, DISKTABLE);
@@ -129,7 +140,7 @@ static int change_infrastructure(struct change *c)
 
 	if (!c->after)
 		return op_fail(c->op, SCHA_ERR_INVAL, "the infrastructure table cannot be removed: it defines the cluster");
-	if (check_guards(c, c->before) < 0 || check_guards(c, c->after) < 0 || check_deadlines(c) < 0)
+	if (check_guards(c, c->before) < 0 || check_guards(c, c->after) < 0 || check_deadlines(c) < 0 || check_output_level(c) < 0)
 		return -EINVAL;
 	if (fence_settings_check((struct fence_tables) { c->before, disks }, (struct fence_tables) { c->after, disks }, &err) < 0)
 		return op_fail(c->op, SCHA_ERR_STATE, "%s", err.text);

@@ -2,12 +2,14 @@
  * Requests that change something go into the log, and are answered when they are done. */
 #include "base/type_name.h"
 #include "node/clusterd/node.h"
+#include "node/clusterd/output_filter.h"
 #include "node/clusterd/quarantine_file.h"
 #include "node/clusterd/status.h"
 
 #include <errno.h>
 #include <stdio.h>
 
+#include "base/infrastructure.h"
 #include "base/log.h"
 #include "base/paths.h"
 #include "base/plain.h"
@@ -23,6 +25,19 @@
 #define MESSAGE_MAX 2000        /* bytes */
 
 struct client { struct client *next; int64_t token; struct vl_call *call; };
+
+/* sc_zonesd runs as root, so it says with the parameter "without_role" whether its own caller has no role. */
+bool api_hides_output(const struct node *node, const struct vl_call *call, const json_t *params)
+{
+	return streq(infra_cluster(ccr_table(engine_ccr(node->engine), "infrastructure"), CLUSTER_RESTRICT_OUTPUT), "enabled") &&
+	       (ju_bool(params, "without_role", false) || !vl_call_has_role(call));
+}
+
+/* Takes over reply. */
+static json_t *for_caller(const struct node *node, const struct vl_call *call, const json_t *params, json_t *reply)
+{
+	return api_hides_output(node, call, params) ? output_filter(reply) : reply;
+}
 
 /* ---- long lists, one item at a time ---- */
 
@@ -139,10 +154,12 @@ json_t *api_status_head(struct node *node)
 	return status;
 }
 
+static json_t *group_status_without_output(const struct rgm *rgm, const char *name) { return output_filter(rgm_group_status(rgm, name)); }
+
 static void method_status(struct vl_call *call, json_t *params, void *ctx)
 {
-	(void)params;
-	reply_groups(ctx, call, api_status_head(ctx), rgm_group_status);
+	reply_groups(ctx, call, for_caller(ctx, call, params, api_status_head(ctx)),
+		     api_hides_output(ctx, call, params) ? group_status_without_output : rgm_group_status);
 }
 
 static void method_config(struct vl_call *call, json_t *params, void *ctx)
@@ -186,7 +203,8 @@ static void method_get_resource(struct vl_call *call, json_t *json, void *ctx)
 	const struct rgm *rgm = rgm_of_call(node, call, params->zone, name);
 
 	if (rgm)
-		found(call, rgm_resource_json(rgm, name, group, engine_clock(node->engine, node_now())), SCHA_ERR_RSRC, "resource", name);
+		found(call, for_caller(node, call, json, rgm_resource_json(rgm, name, group, engine_clock(node->engine, node_now()))), SCHA_ERR_RSRC,
+		      "resource", name);
 }
 
 static void method_get_group(struct vl_call *call, json_t *json, void *ctx)
@@ -231,7 +249,7 @@ static void method_explain(struct vl_call *call, json_t *json, void *ctx)
 	_cleanup_shape_ const struct explain_params *params = explain_params_read(json);
 	struct node *node = ctx;
 
-	found(call, rgm_explain(engine_rgm(node->engine), params->group), SCHA_ERR_RG, "resource group", params->group);
+	found(call, for_caller(node, call, json, rgm_explain(engine_rgm(node->engine), params->group)), SCHA_ERR_RG, "resource group", params->group);
 }
 
 /* Only a member knows the state of the groups. */
@@ -248,14 +266,13 @@ static void method_snapshot(struct vl_call *call, json_t *params, void *ctx)
 	struct node *node = ctx;
 	json_t *snapshot, *tables;
 
-	(void)params;
 	if (!is_member(call, node))
 		return;
 	snapshot = status_snapshot(engine_cmm(node->engine), engine_ccr(node->engine), engine_rgm(node->engine), node->self,
 				   engine_clock(node->engine, node_now()));
 	tables = json_incref(json_object_get(snapshot, "tables"));
 	json_object_del(snapshot, "tables");
-	reply_array(call, snapshot, "tables", tables);
+	reply_array(call, for_caller(node, call, params, snapshot), "tables", tables);
 }
 
 /* -EINVAL: a name is unknown, and the call has been answered with an error. */
@@ -360,15 +377,24 @@ static bool next_event(void *ctx, struct buf *out)
 	return more;
 }
 
+static bool next_event_without_output(void *ctx, struct buf *out)
+{
+	size_t from = out->len;
+	bool more = next_event(ctx, out);
+
+	output_filter_text(out, from);
+	return more;
+}
+
 static void journal_is_read(void *ctx) { journal_read_done(ctx); }
 
 static void method_journal(struct vl_call *call, json_t *json, void *ctx)
 {
-	static const struct vl_list list = { next_event, journal_is_read };
+	static const struct vl_list list = { next_event, journal_is_read }, filtered = { next_event_without_output, journal_is_read };
 	_cleanup_shape_ const struct journal_params *params = journal_params_read(json);
 	struct node *node = ctx;
 
-	vl_reply_list(call, NULL, "entries", &list, journal_read(node->journal, params->since_ms));
+	vl_reply_list(call, NULL, "entries", api_hides_output(node, call, json) ? &filtered : &list, journal_read(node->journal, params->since_ms));
 }
 
 /* ---- events ---- */

@@ -99,6 +99,8 @@ void node_load(struct node *node);
 
 /* api.c */
 int  api_start(struct node *node, struct err *err);
+/* Must the replies to this call pass output_filter()?  params may be NULL. */
+bool api_hides_output(const struct node *node, const struct vl_call *call, const json_t *params);
 json_t *api_status_head(struct node *node);     /* the reply of Status without "groups"; caller decrefs */
 void api_answer(struct node *node, const struct client_answer *answer);
 void api_networks_changed(struct node *node);

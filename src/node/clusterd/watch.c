@@ -4,6 +4,7 @@
 
 #include "base/json.h"
 #include "node/clusterd/node.h"
+#include "node/clusterd/output_filter.h"
 #include "node/clusterd/tracker.h"
 
 /* clusterd has real-time priority, so the tracker must leave the processor to others, too. */
@@ -124,8 +125,13 @@ struct watch *watch_new(struct node *node)
 static bool next_reply(void *ctx, struct buf *out)
 {
 	struct watcher *watcher = ctx;
+	size_t from = out->len;
 
-	return feed_next(watcher->reader, out);
+	if (!feed_next(watcher->reader, out))
+		return false;
+	if (api_hides_output(watcher->watch->node, watcher->call, NULL))
+		output_filter_text(out, from);
+	return true;
 }
 
 static void watcher_gone(void *ctx)

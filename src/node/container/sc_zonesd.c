@@ -219,6 +219,7 @@ static void to_clusterd(struct vl_call *call, const char *method, json_t *params
 	struct err err = { 0 };
 
 	ju_set_str(params, "zone", z.name);
+	ju_set_bool(params, "without_role", !is_root(call));    /* the groups of a container give no role */
 	if (json_dumpb(params, NULL, 0, JSON_COMPACT) > VL_REQUEST_MAX)
 		deny(call, "the request is too long");
 	else if (vl_client_new(z.loop, path_state(PATH_CLUSTERD_SOCK), &client, &err) < 0)

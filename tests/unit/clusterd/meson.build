@@ -22,3 +22,5 @@ test('parking', executable('test_parking', ['test_parking.c', 'engine_world.c', 
   suite: ['unit', 'clusterd'])
 test('checks', executable('test_checks', 'test_checks.c', include_directories: inc, dependencies: [engine_dep, ruleset_dep, cmocka]),
   suite: ['unit', 'clusterd'])
+test('output-filter', executable('test_output_filter', 'test_output_filter.c', include_directories: inc, dependencies: [engine_dep, cmocka]),
+  suite: ['unit', 'clusterd'])

@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <pwd.h>
+#include <sys/stat.h>
 
 #include "base/log.h"
 #include "base/paths.h"
@@ -83,7 +84,8 @@ int server_start(struct server *server, const struct site *site, struct err *err
 
 	if (!user || user->pw_uid == 0)
 		return err_set(err, -ENOENT, "the manager needs a user of its own: useradd --system --user-group " WEB_USER);
-	if (path_mkdirs(WEB_STATE_DIR, 0755) < 0 || lchown(WEB_STATE_DIR, user->pw_uid, user->pw_gid) < 0)
+	if (path_mkdirs(WEB_STATE_DIR, 0755) < 0 || lchown(WEB_STATE_DIR, user->pw_uid, user->pw_gid) < 0 ||
+	    chmod(WEB_STATE_DIR, 0700) < 0)     /* the saved state has output of applications */
 		log_warn("cannot prepare " WEB_STATE_DIR ": %s; the manager forgets the last state at a reboot", strerror(errno));
 	listener = site_listen(site, err);
 	if (listener < 0)
