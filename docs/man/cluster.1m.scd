@@ -192,7 +192,7 @@ With *--deadline* it ends after that time, with exit code 0. Without it, there i
 leaves the cluster, and, with *missed* true, when the reader was too slow and has missed events.
 @more timeline@
 Shows lost and returned nodes, decisions with their reasons, states, and each method with its node, duration and result. Events that follow each
-other within two seconds form one incident. The time after the plus sign counts from the first line of the incident.
+other within two seconds form one incident. So does the loss of a node with the takeover of all its groups, up to five minutes. The time after the plus sign counts from the first line of the incident.
 
 *--short* and *--at* also show the interruptions. An interruption begins with the last sign of life of the only node of a group, or with the decision to
 stop the group or to restart one of its resources. It ends with the last start method. Its phases are *detection*, *lease*, *stop*, *failed* (starts that

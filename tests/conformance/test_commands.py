@@ -549,9 +549,29 @@ def test_timeline_of_interruptions(root, run):
             "  nfs-rg stopped (by root); the journal has no later start"]
         story = json.loads(run("cluster", "timeline", "--json", "--at", f"@{T0 - 300}").stdout)
         assert story["before"]["gamma"] == {"node": "UP", "group nfs-rg": "ONLINE"}
-        assert [incident["at"] - T0 for incident in story["incidents"]] == [0, 5309]
+        assert [incident["at"] - T0 for incident in story["incidents"]] == [0]
         assert "has none at that time" in run("cluster", "timeline", "--at", "@5").stderr
         assert "--at takes seconds" in run("cluster", "timeline", "--at", "@x").stderr
+
+
+def test_timeline_has_one_incident_for_a_death(root, run):
+    """Half of the groups wait for heartbeat_timeout, and the starts end 3 s apart.  What follows the takeover is another incident."""
+    journal = [e for e in JOURNAL if e["w"] < T0 + 210]
+    for i in range(10):
+        decided, ms = 210 if i < 5 else 10000, 3000 * (i + 1)
+        journal += [msg(decided, 1, t="rgm.dec", rg=f"g{i}", do="online", node=2, why="gamma died (lease)"),
+                    msg(decided + 1, 2, t="rgm.rep", rg=f"g{i}", state="PENDING_ONLINE"),
+                    msg(decided + ms + 2, 2, t="rgm.rep", rg=f"g{i}", state="ONLINE",
+                        runs=[{"rs": f"r{i}", "method": "Start", "at": T0 + decided + 1, "ms": ms, "ok": True}])]
+    journal += [msg(50000, 1, t="rgm.dec", rg="g0", do="offline", node=2, why="by root"), msg(53000, 2, t="rgm.rep", rg="g0", state="OFFLINE"),
+                msg(53001, 1, t="rgm.dec", rg="g0", do="online", node=1, why="by root"),
+                msg(53100, 1, t="rgm.rep", rg="g0", state="ONLINE", runs=[{"rs": "r0", "method": "Start", "at": T0 + 53002, "ms": 90}])]
+    with ClusterdDouble(root, {"Status": {**TIMELINE_STATUS, "groups": []}, "Journal": {"entries": sorted(journal, key=lambda e: e["w"])}}):
+        incidents = [i for i in json.loads(run("cluster", "timeline", "--short", "--json").stdout)["incidents"] if i["at"] >= T0]
+        assert [(i["at"] - T0, len(i["interruptions"])) for i in incidents] == [(0, 10), (50000, 1), (53000, 0)]
+        assert incidents[0]["title"].startswith("gamma lost")
+        switch = json.loads(run("cluster", "timeline", "--json", "--at", f"@{T0 + 50000}").stdout)
+        assert [incident["at"] - T0 for incident in switch["incidents"]] == [50000, 53000]
 
 
 @pytest.mark.parametrize("on_alpha, interrupted", [("ONLINE", False), ("OFFLINE", True)])

@@ -1,5 +1,5 @@
 /* An entry of the journal gives zero, one or several events.  For example, the report of a node has all methods since its last
- * report, with their start times.  Events are sorted by time; a gap of TIMELINE_GAP_MS ends an incident. */
+ * report, with their start times.  Events are sorted by time; a gap of TIMELINE_GAP_MS ends an incident, but not during a takeover. */
 #include "cmd/timeline/timeline_story.h"
 
 #include <stdarg.h>
@@ -10,6 +10,7 @@
 #include "cmd/common/view.h"
 
 #define CLOCK_SLACK_MS 2000     /* a time stamp of another node is accepted if it differs by no more than this */
+#define TAKEOVER_MAX_MS 300000  /* later events are not part of the incident of a lost node; the default of Start_timeout */
 
 enum tone { TONE_PLAIN, TONE_GOOD, TONE_BAD, TONE_DIM, TONE_COUNT };
 static const char *const tone_names[TONE_COUNT] = { "plain", "good", "bad", "dim" };
@@ -482,6 +483,51 @@ static json_t *incident(const struct fact *facts, size_t n, const char *group)
 		       (json_int_t)(facts[n - 1].at_ms - facts[0].at_ms), "title", title->text, "facts", list);
 }
 
+/* facts[first] is the loss of a node, or its death.  Returns the index of the last event of the takeover: each group of the node has gone
+ * online elsewhere, or has stopped trying.  Deadlines and slow methods leave long gaps between these events. */
+static size_t takeover_end(const struct story *s, size_t first)
+{
+	const char *node = s->facts[first].node;
+	_cleanup_json_ json_t *starting = json_object();
+	bool is_back = false;
+	size_t last = first;
+
+	for (size_t i = first + 1; i < s->n && s->facts[i].at_ms - s->facts[first].at_ms <= TAKEOVER_MAX_MS; i++) {
+		const struct fact *f = &s->facts[i];
+		const json_t *reason = ju_obj(f->details, "reason");
+
+		if (streq(f->kind, "outage") || (is_back && !json_object_size(starting)))
+			break;
+		if (streq(f->kind, "reachable") || streq(f->kind, "ready")) {
+			is_back |= streq(f->node, node);
+		} else if (streq(f->kind, "dead")) {
+			last = !is_back && streq(f->node, node) ? i : last;
+		} else if (!is_back && reason_kind(ju_str(reason, "code", "")) == REASON_NODE_DIED && streq(ju_str(reason, "node", ""), node)) {
+			ju_set_bool(starting, f->group, true);
+			last = i;
+		} else if (streq(f->kind, "group") && json_object_get(starting, f->group)) {
+			if (text_after(ju_str(f->details, "state", ""), "ONLINE"))
+				(void)json_object_del(starting, f->group);
+			last = i;
+		}
+	}
+	return last;
+}
+
+/* The index after the incident that begins with facts[begin]. */
+static size_t incident_end(const struct story *s, size_t begin)
+{
+	size_t i = begin;
+
+	for (size_t held = begin; i <= held || (i < s->n && s->facts[i].at_ms - s->facts[i - 1].at_ms <= TIMELINE_GAP_MS); i++)
+		if (streq(s->facts[i].kind, "lost") || streq(s->facts[i].kind, "dead")) {
+			size_t last = takeover_end(s, i);
+
+			held = MAX(held, last);
+		}
+	return i;
+}
+
 static json_t *split(const struct story *s, const char *group)
 {
 	json_t *incidents = json_array();
@@ -489,8 +535,7 @@ static json_t *split(const struct story *s, const char *group)
 	for (size_t begin = 0, end; begin < s->n; begin = end) {
 		json_t *one;
 
-		for (end = begin + 1; end < s->n && s->facts[end].at_ms - s->facts[end - 1].at_ms <= TIMELINE_GAP_MS;)
-			end++;
+		end = incident_end(s, begin);
 		one = incident(s->facts + begin, end - begin, group);
 		if (one)
 			ju_push(incidents, one);

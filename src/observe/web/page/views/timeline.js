@@ -2,7 +2,7 @@
 import { html } from '../vendor/lit-html.js';
 import { incidentAt, incidents } from '../core/api.js';
 import { link, store, update } from '../core/store.js';
-import { clock, count, duration, lengthOf } from '../core/words.js';
+import { clock, count, duration, fewNames, lengthOf } from '../core/words.js';
 import '../parts/chart.js';
 import { bigTime, loaded, table } from '../parts/widgets.js';
 
@@ -12,12 +12,23 @@ const menu = { length: PAGE_LENGTH, showsAll: false };
 const nearest = (items, timeOf, at) => [...items].sort((a, b) => Math.abs(timeOf(a) - at) - Math.abs(timeOf(b) - at))[0];
 const countedFrom = (begin, items) => items.map((item) => ({ ...item, at: item.at - begin }));
 
-// One entry for each interruption, and one for each incident without any. The group '' is the whole cluster.
+const lengthOrStop = (gap) => (gap.to ? lengthOf(gap) : 'stopped');
+const worstFirst = (gaps) => gaps.toSorted((a, b) => Boolean(a.to) - Boolean(b.to) || b.ms - a.ms);
+
+// The interruptions of an incident, in one list for each cause. The latest cause is first, and in each list the worst interruption.
+export function byCause({ interruptions }) {
+  const causes = [...new Set(interruptions.map((gap) => gap.cause))].reverse();
+  return causes.map((cause) => worstFirst(interruptions.filter((gap) => gap.cause === cause)));
+}
+
+// One entry for each cause of interruptions, and one for each incident without any. The group '' is the whole cluster.
 function entriesOf(incident) {
-  if (!incident.interruptions.length) return [{ time: incident.at, group: '', text: incident.title }];
-  return incident.interruptions
-    .map((gap) => ({ time: gap.decided_at, group: gap.group, text: gap.cause, length: gap.to ? lengthOf(gap) : 'stopped' }))
-    .reverse();
+  if (!incident.interruptions.length) return [{ time: incident.at, group: '', groups: [''], text: incident.title }];
+  return byCause(incident).map((gaps) => {
+    const [worst] = gaps;
+    const groups = [...new Set(gaps.map((gap) => gap.group))];
+    return { time: worst.decided_at, group: worst.group, groups, text: worst.cause, length: lengthOrStop(worst) };
+  });
 }
 
 function incidentMenu(all, current) {
@@ -32,7 +43,7 @@ function incidentMenu(all, current) {
       ${entries.slice(0, menu.length).map((entry) => html`
         <a href=${link('timeline', entry.time, entry.group ? { group: entry.group } : {})} aria-current=${entry === current}>
           <small>${clock(entry.time)}</small>
-          ${entry.length && html`<span class="row apart"><b>${entry.group || 'All groups'}</b> ${entry.length}</span>`}
+          ${entry.length && html`<span class="row apart"><b>${fewNames(entry.groups, 'group') || 'All groups'}</b> ${entry.length}</span>`}
           <small class="two-lines">${entry.text}</small>
         </a>`)}
       ${entries.length > menu.length ? html`
@@ -77,6 +88,17 @@ function otherIncident({ at, title }, facts) {
     ${methods.length ? html`<time-chart .chart=${{ title, ms, methods, phases: [], marks: [] }}></time-chart>` : ''}`;
 }
 
+function sameCause(gaps, current) {
+  if (gaps.length < 2) return '';
+  const name = (gap) => (gap === current ? html`<b>${gap.group}</b>`
+    : html`<a href=${link('timeline', gap.decided_at, { group: gap.group })}>${gap.group}</a>`);
+  return html`
+    <details class="same-cause" ?open=${gaps.length <= PAGE_LENGTH}>
+      <summary>${count(gaps.length, 'interruption')} with this cause</summary>
+      ${table(['Group', 'Interrupted for', 'Then on'], gaps.map((gap) => [name(gap), lengthOrStop(gap), gap.to ?? '']))}
+    </details>`;
+}
+
 function story(reply, at, group) {
   const facts = reply.incidents.flatMap((incident) => incident.facts);
   const gaps = reply.incidents.flatMap((incident) => incident.interruptions).filter((gap) => gap.group === group);
@@ -84,6 +106,7 @@ function story(reply, at, group) {
   const rows = facts.map((fact) => [((fact.at - (gap ?? facts[0]).at) / 1000).toFixed(3), html`<span class=${fact.tone}>${fact.text}</span>`]);
   return html`
     ${gap ? interruption(gap) : otherIncident(reply.incidents[0], facts)}
+    ${sameCause(reply.incidents.flatMap(byCause).find((all) => all.includes(gap)) ?? [], gap)}
     <p><a class="button primary" href=${link('replay', at)}>Replay on the overview</a></p>
     <details class="facts" ?open=${!gap}><summary>${count(facts.length, 'event')}</summary>${table(['Second', 'Event'], rows)}</details>`;
 }
@@ -98,7 +121,7 @@ export default function timeline(state, { name, params }) {
     return html`
       <div class="with-menu">
         <div class="stack">${loaded(incidentAt(time), (reply) => story(reply, time, group))}</div>
-        ${incidentMenu(entries, nearest(entries.filter((entry) => entry.group === group), (entry) => entry.time, time))}
+        ${incidentMenu(entries, nearest(entries.filter((entry) => entry.groups.includes(group)), (entry) => entry.time, time))}
       </div>`;
   });
 }
