@@ -151,12 +151,17 @@ lists the secrets whose files are missing on this node. With *--json* these list
 A quorum device or a disk may still have the keys of the old cluster. *--force* removes them. Use it only if the old cluster is gone.
 @more database create@
 Creates the groups _DATABASE_-instances-rg and _DATABASE_-rg, and waits until the replicas have their copies. *PARHELION.postgresql\_replica*(5) has the properties.
+*--dry-run* checks the steps as that of *service add* does.
 @more database restart@
 Restarts the replicas one by one. Then one of them becomes the primary.
 @more service add@
 Registers _TYPE_ or *SUNW.gds*(5) if necessary, creates the group _SERVICE_-rg with the address and the program, and brings it online.
 If a step is refused, the command undoes the steps before. If the service is created but does not start, it stays in the configuration, so that you can
 fix the cause.
+
+*--dry-run* prints the steps, and runs them in a simulation of the cluster. It refuses names, nodes, types and properties with the message and the exit code of
+the real run. If the service may run on this node, it also looks for the program and for the subnet of the address here. Only the real run asks the Validate
+method of the type on each node; so only that finds a wrong configuration file, or a program that another node lacks.
 @more service remove@
 Its group is removed with all resources.
 @more show@

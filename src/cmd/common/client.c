@@ -139,6 +139,8 @@ int client_call(const struct cmdline *line, const char *what, const char *method
 
 	r = vl_call_sync(path_state(PATH_CLUSTERD_SOCK), method, params, client_time_left(line), &reply, &error, &err);
 	if (r == 0) {
+		if (line->rehearsal)
+			simulate_amend(*line->simulate, method, reply);
 		*ret = reply;
 		return EXIT_OK;
 	}
@@ -156,6 +158,11 @@ int client_probe(const struct cmdline *line, const char *method, json_t *params,
 	json_t *reply = NULL;
 	int r;
 
+	if (line->rehearsal && streq(method, "org.parhelion.Cluster.GetType")) {
+		*ret_missing = !simulate_has_type(*line->simulate, ju_str(params, "type", ""));
+		json_decref(params);
+		return *ret_missing ? EXIT_REFUSED : EXIT_OK;
+	}
 	r = vl_call_sync(path_state(PATH_CLUSTERD_SOCK), method, params, client_time_left(line), &reply, &error, NULL);
 	json_decref(reply);
 	*ret_missing = r == -EREMOTEIO && error && streq(error, "org.parhelion.Cluster.NotFound");

@@ -526,11 +526,14 @@ static int line_run(struct cmdline *line, int argc, char **argv, int text_argc, 
 	line->text = line_text(text_argc, text_argv);
 	wipe_fence_passwords(argc, argv);
 	line->run = (int64_t)clock_ns(CLOCK_REALTIME);
-	line->simulate = &simulate;
+	if (line->rehearsal)
+		line->count[OPT_DRY_RUN] = 1;
+	else
+		line->simulate = &simulate;
 	r = check_cluster_name(line);
 	if (r == EXIT_OK)
 		r = line->form->run(line);
-	if (cmdline_has(line, OPT_DRY_RUN) && (simulate || r == EXIT_OK))
+	if (cmdline_has(line, OPT_DRY_RUN) && !line->rehearsal && (simulate || r == EXIT_OK))
 		(cmdline_has(line, OPT_JSON) ? simulate_print_json : simulate_print)(simulate);
 	simulate_free(simulate);
 	if (fflush(stdout) != 0 && r == EXIT_OK)
@@ -616,9 +619,12 @@ static int unknown_subcommand(const struct command_family *family, struct cmdlin
 
 static bool asks_for_help(const char *word) { return streq(word, "--help") || streq(word, "-?") || streq(word, "help"); }
 
-int family_main(const struct command_family *family, int argc, char **argv)
+int family_main(const struct command_family *family, int argc, char **argv) { return family_rehearse(family, argc, argv, NULL); }
+
+int family_rehearse(const struct command_family *family, int argc, char **argv, struct simulate **simulate)
 {
-	_cleanup_(cmdline_done) struct cmdline line = { .family = family, .deadline_s = DEADLINE_DEFAULT_S };
+	_cleanup_(cmdline_done) struct cmdline line = { .family = family, .deadline_s = DEADLINE_DEFAULT_S, .simulate = simulate,
+							.rehearsal = simulate != NULL };
 	const char *word = argc < 2 ? NULL : argv[1];
 	_cleanup_free_ char *two_words = argc > 2 ? xasprintf("%s %s", argv[1], argv[2]) : NULL;        /* "service add" */
 

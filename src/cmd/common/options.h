@@ -94,11 +94,14 @@ struct cmdline {
 	char          *text;            /* the whole line, for the history of the cluster */
 	int64_t        run;             /* identifies this run of the command in all its requests: its start, in ns of the wall clock */
 	struct simulate **simulate;   /* --dry-run: the simulation of its requests, created by the first one */
+	bool           rehearsal;       /* a step in the dry run of another command: it reads groups and types from that simulation, too */
 };
 
 /* Parses, finds the form, runs it; the result is the exit code. */
 int command_main(const struct command_info *command, int argc, char **argv);
 int family_main(const struct command_family *family, int argc, char **argv);
+/* The same, but its requests go to this simulation, and no forecast is printed.  Only for subcommands that change nothing but by requests. */
+int family_rehearse(const struct command_family *family, int argc, char **argv, struct simulate **simulate);
 int command_help(const struct cmdline *line);
 
 /* The prefix of messages: "scconf", "clnode". */

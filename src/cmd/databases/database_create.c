@@ -95,6 +95,7 @@ static int check_plan(struct plan *p, const struct objects *objects)
 	const char *const hosts[] = { cmdline_get(p->line, OPT_ADDRESS), cmdline_get(p->line, OPT_READERS) };
 	_cleanup_free_ char *what = xasprintf("create database %s", p->name);
 	const char *kind = cmdline_get(p->line, 't') ?: engines[0].name;
+	bool runs_here = steps_use_node(p->line, objects->status->self);
 	struct err err = { 0 };
 
 	for (size_t i = 0; i < ARRAY_SIZE(engines); i++)
@@ -111,7 +112,7 @@ static int check_plan(struct plan *p, const struct objects *objects)
 			return command_failed(p->line, EXIT_EXISTS, what, why);
 	}
 	for (size_t i = 0; i < ARRAY_SIZE(hosts) && cmdline_has(p->line, OPT_ONLY_PRINT); i++)
-		if (hosts[i] && address_check(hosts[i], !cmdline_has(p->line, 'n'), &err) < 0)
+		if (hosts[i] && address_check(hosts[i], runs_here, &err) < 0)
 			return command_failed(p->line, EXIT_INVALID, what, err.text);
 	return choose_nodes(p, objects->status, what) ?: database_settings(p->line, "", &p->settings);
 }
@@ -250,6 +251,8 @@ static int configure(struct plan *p, const struct objects *objects)
 		if (code == 0 && !types_fitting(objects, types[i]))
 			code = step_on(p->line, "clresourcetype register", types[i]);
 	code = code ?: make_readers(p) ?: make_instances_group(p) ?: make_instances(p) ?: make_role(p);
+	if (code && cmdline_has(p->line, OPT_ONLY_PRINT))
+		strlist_done(&p->made); /* there is nothing to undo */
 	if (code && p->made.n)
 		(void)printf("This step failed, so the earlier ones are undone:\n");
 	for (size_t i = p->made.n; code && i-- > 0;)
@@ -278,14 +281,14 @@ int cluster_database_create(const struct cmdline *line)
 	int code, r = objects_read(line, &objects);
 
 	plan_init(&p, line);
-	r = r ?: check_plan(&p, &objects);
+	r = r ?: check_plan(&p, &objects) ?: steps_rehearse(line);
 	if (r != EXIT_OK)
 		return r;
 	code = configure(&p, &objects);
 	if (code)
 		return EXIT_NUMBER + code;
 	code = start(&p);
-	if (code)
+	if (code && !cmdline_has(line, OPT_ONLY_PRINT))
 		(void)fprintf(stderr,
 			      "The database is configured, but it has no primary.  See: cluster database "
 			      "status %s.  Fix "

@@ -30,6 +30,7 @@ struct simulate {
 	int64_t *requests;              /* request numbers since the last simulate_settle() */
 	size_t  request_count;
 	bool    settled;
+	bool    knows_level;
 	char    trouble[200];           /* why the simulation failed; "": it did not */
 };
 
@@ -114,8 +115,13 @@ struct simulate *simulate_free(struct simulate *f)
 static void load_tables(struct simulate *f)
 {
 	FOR_ALL(v, f->snapshot->tables) {
+		bool is_infrastructure = streq(v->table, "infrastructure");
+		_cleanup_free_ char *level = is_infrastructure && f->knows_level ? xasprintf("%d", (int)f->status->level) : NULL;
+
+		if (level)
+			infra_set_cluster(v->data, CLUSTER_LEVEL, level);
 		simulation_table(f->r, v->table, (uint64_t)v->generation, v->data);
-		if (!streq(v->table, "infrastructure"))
+		if (!is_infrastructure)
 			continue;
 		for (unsigned id = infra_next_node(v->data, 0); id; id = infra_next_node(v->data, id))
 			ju_set_strf(f->names, infra_node(v->data, id, NODE_NAME), "%u", id);
@@ -158,12 +164,13 @@ static int begin_simulation(const struct cmdline *line, struct simulate *f)
 	return EXIT_OK;
 }
 
-int simulate_new(const struct cmdline *line, struct simulate **ret)
+static int simulate_open(const struct cmdline *line, bool knows_level, struct simulate **ret)
 {
 	struct simulate *f = xcalloc(1, sizeof *f);
 	_cleanup_shape_ const struct journal_reply *journal = NULL;
 	int r;
 
+	f->knows_level = knows_level;
 	f->history = json_object();
 	f->names = json_object();
 	r = CLIENT_READ(line, "read the state of the cluster", "Snapshot", NULL, snapshot_reply, &f->snapshot);
@@ -185,6 +192,9 @@ int simulate_new(const struct cmdline *line, struct simulate **ret)
 	*ret = f;
 	return EXIT_OK;
 }
+
+int simulate_new(const struct cmdline *line, struct simulate **ret)          { return simulate_open(line, false, ret); }
+int simulate_new_at_level(const struct cmdline *line, struct simulate **ret) { return simulate_open(line, true, ret); }
 
 struct simulation *simulate_simulation(struct simulate *f) { return f->r; }
 nodeset simulate_members(const struct simulate *f) { return f->members; }
@@ -240,6 +250,31 @@ int64_t simulate_answer(const struct simulate *f, size_t i, char **ret_reason)
 		}
 	*ret_reason = xstrdup("the simulation does not end: it waits for something that does not happen by itself");
 	return SCHA_ERR_TIMEOUT;
+}
+
+void simulate_amend(const struct simulate *f, const char *method, json_t *reply)
+{
+	const struct rgm *rgm = simulation_rgm(f->r);
+	bool is_config = streq(method, "org.parhelion.Cluster.Config");
+	_cleanup_(strlist_done) struct strlist names = { 0 };
+	json_t *groups;
+
+	if (!rgm || (!is_config && !streq(method, "org.parhelion.Cluster.Status")))
+		return;
+	if (is_config)
+		(void)json_object_update_new(reply, rgm_config_head(rgm));
+	groups = json_array();
+	rgm_group_names(rgm, &names);
+	FOR_ALL(name, names)
+		ju_push(groups, (is_config ? rgm_group_config : rgm_group_status)(rgm, name));
+	ju_set_new(reply, "groups", groups);
+}
+
+bool simulate_has_type(const struct simulate *f, const char *type)
+{
+	_cleanup_json_ json_t *found = simulation_rgm(f->r) ? rgm_type_brief(simulation_rgm(f->r), type) : NULL;
+
+	return found != NULL;
 }
 
 /* ---- what it means for each group ---- */

@@ -122,6 +122,8 @@ static int make(const struct cmdline *line, const struct service *s, bool regist
 		return code;
 	for (size_t i = 1; code == 0 && steps[i]; i++) {
 		code = steps[i](line, s);
+		if (cmdline_has(line, '5'))
+			continue;
 		if (code)
 			(void)printf("This step failed, so the earlier ones are undone:\n");
 		if (code && (!s->scalable || steps[i] == make_application))
@@ -132,24 +134,25 @@ static int make(const struct cmdline *line, const struct service *s, bool regist
 	return code;
 }
 
-/* A dry run asks no agent, and its steps need objects that do not exist.  So it checks here what it can. */
-static int check_dry_run(const struct cmdline *line, const char *what)
+/* A dry run asks no agent, because an agent would not find the new group.  So it checks here what this node can tell. */
+static int check_dry_run(const struct cmdline *line, const char *self, const char *what)
 {
 	const char *command = cmdline_has(line, '6') ? cmdline_get(line, '6') : "";
 	_cleanup_free_ char *ports = cmdline_has(line, '4') ? port_list(cmdline_get(line, '4')) : NULL, *canonical = NULL;
 	_cleanup_free_ char *program = xstrndup(command, strcspn(command, " \t;&|<>"));
 	_cleanup_(strlist_done) struct strlist hosts = { 0 };
+	bool runs_here = steps_use_node(line, self);
 	struct err err = { 0 };
 
 	if (ports)
 		(void)prop_check(resource_prop_find("Port_list"), ports, &canonical, &err);
-	if (!err.code && *program == '/' && !strpbrk(program, "$%*\\'\"") && access(program, X_OK) < 0)
+	if (!err.code && runs_here && *program == '/' && !strpbrk(program, "$%*\\'\"") && access(program, X_OK) < 0)
 		(void)err_set(&err, -ENOENT, "this node has no program %s", program);
 	if (cmdline_has(line, '3'))
 		strlist_split(&hosts, cmdline_get(line, '3'), ",");
 	for (size_t i = 0; i < hosts.n && !err.code; i++)
-		(void)address_check(hosts.v[i], !cmdline_has(line, 'n'), &err);
-	return err.code ? command_failed(line, EXIT_INVALID, what, err.text) : EXIT_OK;
+		(void)address_check(hosts.v[i], runs_here, &err);
+	return err.code ? command_failed(line, EXIT_INVALID, what, err.text) : steps_rehearse(line);
 }
 
 /* Checks the arguments before the first step runs. */
@@ -166,7 +169,7 @@ static int check_service(const struct cmdline *line, const struct objects *objec
 	}
 	if ((FIND(objects->config->groups, name, s->group) != NULL) == adding)
 		return command_failed(line, adding ? EXIT_EXISTS : EXIT_NO_OBJECT, what, why);
-	return adding && cmdline_has(line, '5') ? check_dry_run(line, what) : EXIT_OK;
+	return adding && cmdline_has(line, '5') ? check_dry_run(line, objects->status->self, what) : EXIT_OK;
 }
 
 static int add(const struct cmdline *line, const struct objects *objects, const struct service *s)
@@ -176,8 +179,8 @@ static int add(const struct cmdline *line, const struct objects *objects, const 
 	if (code)
 		return EXIT_NUMBER + code;
 	code = step_on(line, "clresourcegroup online -eM", s->group);
-	if (code == 0)
-		return EXIT_OK;
+	if (code == 0 || cmdline_has(line, '5'))
+		return code ? EXIT_NUMBER + code : EXIT_OK;
 	(void)fprintf(stderr, "The service is configured, but it does not run.  See: clresource status -v -g %s.  "
 			      "Fix the problem, then run: clresourcegroup online %s; or remove the service: cluster service remove %s.\n",
 		      s->group, s->group, s->name);

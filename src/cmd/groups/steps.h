@@ -3,9 +3,14 @@
 #include "base/buf.h"
 #include "cmd/common/options.h"
 
+/* With --dry-run, the following steps run against one simulation of the cluster, so they are refused as in the real run.  Validate methods
+ * do not run.  The steps must be subcommands that fit family_rehearse().  EXIT_OK, or the exit code after an error message. */
+int  steps_rehearse(const struct cmdline *line);
 /* Prints the command, and runs it unless --dry-run was given.  Returns its exit code.  Empties words. */
 int  step_run(const struct cmdline *line, struct strlist *words);
 /* Runs "command name". */
 int  step_on(const struct cmdline *line, const char *command, const char *name);
+/* Is this node in the list of -n, or is there no list? */
+bool steps_use_node(const struct cmdline *line, const char *node);
 void step_words(struct strlist *words, const char *text);       /* appends the words of a text without quotes */
 void step_property(struct strlist *words, const char *name, const char *value);         /* -p NAME=VALUE */

@@ -1,0 +1,58 @@
+"""The dry run of a command with several steps is refused where the real run is."""
+
+import pytest
+
+from conftest import do
+
+SERVICE = "cluster service add x --run /bin/true"
+DATABASE = "cluster database create x --address app1"
+
+
+@pytest.fixture(scope="module")
+def cluster(manager):
+    do(manager.cluster, "clresourcegroup create other-rg")
+    do(manager.cluster, "clreslogicalhostname create -g other-rg -h app2 taken")
+    return manager.cluster
+
+
+def run(cluster, line):
+    return cluster.cmd("node1", *line.split())
+
+
+@pytest.mark.parametrize("line", [
+    "cluster service add 1.x --run /bin/true",
+    "cluster service add taken --run /bin/true",
+    "cluster service add x --type ACME.none",
+    "cluster service add x --type SUNW.gds",
+    f"{SERVICE} -n node1,node9",
+    f"{SERVICE} -p No_such=1",
+    f"{SERVICE} -p Retry_count=many",
+    f"{SERVICE} -p Resource_dependencies=none",
+    f"{SERVICE} --address app1 --port 80 --scalable -p Load_balancing_policy=none",
+    f"{DATABASE} -p No_such=1",
+    "cluster database create 1.x --address app1"])
+def test_both_are_refused_alike(cluster, line):
+    before = do(cluster, "cluster export")
+    dry = run(cluster, line + " --dry-run")
+    assert do(cluster, "cluster export") == before
+    real = run(cluster, line)
+    assert real.returncode and (dry.returncode, dry.stderr) == (real.returncode, real.stderr)
+    assert real.stdout.startswith(dry.stdout) and "undone" not in dry.stdout
+
+
+def test_a_list_of_nodes_does_not_hide_a_foreign_subnet(cluster):
+    line = f"{SERVICE} --address 192.0.2.1 --port 80 -n node2,node1"
+    for words in line + " --dry-run", line:
+        result = run(cluster, words)
+        assert result.returncode and "on the subnet of 192.0.2.1" in result.stderr
+
+
+@pytest.mark.parametrize("line", [
+    SERVICE, f"{SERVICE} --address app1 --port 80", f"{SERVICE} --address app1 --port 80 --scalable",
+    "cluster service add x --run /nix -n node2",
+    DATABASE, f"{DATABASE} --readers app3", f"{DATABASE} -t mariadb"])
+def test_a_good_dry_run_changes_nothing(cluster, line):
+    before = do(cluster, "cluster export")
+    dry = run(cluster, line + " --dry-run")
+    assert (dry.returncode, dry.stderr) == (0, "") and "  clresourcegroup online -eM x-rg\n" in dry.stdout
+    assert do(cluster, "cluster export") == before
