@@ -24,6 +24,8 @@ See *scha_election_get*(3ha).
 With *-v* also type and group.
 @more list-props@
 Without *-l* only the extension properties.
+@more monitor@
+A monitor that has failed to start is started again.
 @more status@
 With *-v* also the type, the group, and whether the resource is enabled and monitored.
 @subcommands clresource@

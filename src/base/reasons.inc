@@ -85,7 +85,7 @@ REASON(WAITS_CLEAR, "waits_clear", "resource {resource} failed to stop on {node}
 REASON(WAITS_RESTART, "waits_restart", "resource {resource} failed to start on {node}",
        .step = "remove the cause, then clresourcegroup restart -n {node} {group}")
 REASON(MONITOR_FAILED, "monitor_failed", "the monitor of resource {resource} failed to start on {node}",
-       .step = "remove the cause, then clresource unmonitor {resource}, clresource monitor {resource}")
+       .step = "remove the cause, then clresource monitor {resource}")
 REASON(DEPENDENCY_MISSING, "dependency_missing", DEPENDENCY,
        .step = "resource {other} does not exist: create it, or remove it from the list of dependencies")
 REASON(DEPENDENCY_DISABLED, "dependency_disabled", DEPENDENCY, .step = "clresource enable {other}")

@@ -155,6 +155,25 @@ static int switch_group(const struct cmdline *line, const struct switching *how,
 			   how->monitor ? "the monitor of " : "", names->n > 1 ? "s" : "", joined, nodes->n ? " on " : "", on);
 }
 
+/* A monitor that failed to start is still switched on.  It starts again only if it is switched off first.  nodes empty: all. */
+static int reset_failed_monitors(const struct cmdline *line, const struct objects *objects, const struct strlist *names,
+				 const struct strlist *nodes)
+{
+	static const struct switching off = { "resource_disable", "disable", true, true };
+	int r = EXIT_OK;
+
+	for (size_t i = 0; i < names->n && r == EXIT_OK; i++) {
+		_cleanup_(strlist_done) struct strlist failed = { 0 };
+
+		FOR_ALL(on, resource_status(objects, names->v[i])->nodes)
+			if (streq(on->state, "MONITOR_FAILED") && (!nodes->n || strlist_has(nodes, on->node)))
+				strlist_add(&failed, on->node);
+		if (failed.n)
+			r = switch_group(line, &off, &(struct strlist) { .v = names->v + i, .n = 1 }, &failed);
+	}
+	return r;
+}
+
 /* Consecutive resources of one group go into one request. */
 static int switch_sorted(const struct cmdline *line, const struct switching *how, const struct objects *objects, const struct strlist *names,
 			 const struct strlist *given)
@@ -171,8 +190,11 @@ static int switch_sorted(const struct cmdline *line, const struct switching *how
 		struct strlist part = { .v = names->v + i, .n = end - i };
 
 		nodes_for_group(line, objects, group, given, &nodes);
-		if (nodes.n || !given->n)
-			r = switch_group(line, how, &part, &nodes);
+		if (!nodes.n && given->n)
+			continue;
+		if (how->monitor && streq(how->op, "resource_enable"))
+			r = reset_failed_monitors(line, objects, &part, &nodes);
+		r = r ?: switch_group(line, how, &part, &nodes);
 		first = first ? first : r;
 	}
 	return first;

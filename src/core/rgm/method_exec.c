@@ -345,6 +345,10 @@ static bool advance(struct rgm *rgm, struct rgm_rs *rs, struct core_update *u)
 		l->phase = PHASE_UP;    /* the start is called off, but Stop must demote it */
 		return true;
 	}
+	if (l->monitor_failed && !rs_monitored(rs, rgm->self)) {
+		l->monitor_failed = false;      /* so that it starts when it is switched on again */
+		return true;
+	}
 	l->promoted &= l->phase == PHASE_PRENET;
 	l->undone &= l->phase == PHASE_PRENET;
 	if (l->restart && l->phase <= goal) {

@@ -150,7 +150,8 @@ static bool check_resource(struct search *s, const struct group_status *group, c
 		level = RISK;
 		p.title = text(s, "%s of %s is not monitored", r, g);
 		p.detail = text(s, "Its monitor failed to start on %s. If the application fails, the cluster will not notice.", node);
-		p.cure = text(s, "Remove the cause. Then run clresource unmonitor %s, and clresource monitor %s.", r, r);
+		p.cure = "Remove the cause. Then start the monitor again.";
+		p.command = text(s, "clresource monitor %s", r);
 	} else if (settled && resource_runs_on(on)) {
 		level = streq(on->status, "FAULTED") ? level : RISK;
 		p.title = text(s, "%s of %s is %s", r, g, streq(on->status, "FAULTED") ? "faulted" : "degraded");
@@ -396,6 +397,8 @@ static void add_down_node(struct search *s, const struct node_status *node)
 			      "second cluster.", name);
 	if (node->may_hold_data && json_object_size(s->status->group_data))
 		p.detail = join(s, p.detail, "It may be parked, so groups with unfenced data wait until heartbeat_timeout is over.");
+	else if (streq(node->fencing, "PENDING") && !node->may_hold_data && (quarantined || node->has.forced_out))
+		p.detail = join(s, p.detail, "Its fence agents have not worked yet.");          /* the cure has a command already */
 	else if (streq(node->fencing, "PENDING") && !node->may_hold_data)
 		p.detail = join(s, p.detail, text(s, "Its fence agents have not worked yet. If you know that it is off: clnode confirm-off %s.",
 						  name));
@@ -451,13 +454,13 @@ static void check_node(struct search *s, const struct node_status *node)
 	} else if (node->overdue || streq(node->fencing, "IMPOSSIBLE")) {
 		add(s, DOWN, (struct draft) { text(s, "%s cannot be fenced", name),
 						text(s, "It does not answer, and may still run %s. So no other node takes over.", services),
-						text(s, "Repair the fencing; cluster timeline says why it fails. Or switch %s off yourself, "
+						text(s, "Repair the fencing; the timeline says why it fails. Or switch %s off yourself, "
 						     "then run: clnode confirm-off %s", name, name), .node = name });
 	} else if (streq(node->fencing, "PENDING") && s->status->fencing_required) {
 		add(s, MOTION, (struct draft) { text(s, "%s is not fenced yet", name),
 						  text(s, "It does not answer, and may still run %s. So no other node takes over yet.",
 						       services),
-						  text(s, "cluster timeline shows each attempt to fence it. If you know that it is off: "
+						  text(s, "The timeline shows each attempt to fence it. If you know that it is off: "
 						       "clnode confirm-off %s",
 						       name), .node = name });
 	} else {

@@ -100,7 +100,7 @@ static void test_waits(void **state)
 		  "stop on node1: the group cannot move until this is cleared -> kill leftover processes of a on node1 by hand, then "
 		  "clresource clear -n node1 a" },
 		{ "a monitor failed", "g: a app", "1:a.Monitor_start", NULL, "g", "node1 here; node2 could | the monitor of resource a failed to "
-		  "start on node1 -> remove the cause, then clresource unmonitor a, clresource monitor a" },
+		  "start on node1 -> remove the cause, then clresource monitor a" },
 		{ "blocked by another group", "g: a svc b\nh: b svc", NULL, "{'op':'group_offline','rg':'h'}", "h",
 		  "node1 could; node2 could | the group was switched off, and stays offline until you bring it online -> clresourcegroup online h" },
 		{ "target of an affinity is off", "g RG_affinities=++h: a svc\nh: b svc", NULL, "{'op':'group_offline','rg':'h'}", "g",

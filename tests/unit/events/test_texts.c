@@ -155,6 +155,30 @@ static void test_many_groups_give_one_problem(void **unused)
 	expect_list(problems, "level", "title", "risk: web, web, web and 7 more would not fail over");
 }
 
+static void test_a_problem_names_one_command(void **unused)
+{
+	static const char *const commands[] = { "clnode ", "clresource", "clquorum ", "cluster timeline" };
+	static const char *const cases[] = {
+		APP "state=MONITOR_FAILED", N1_LOST "nodes.0.overdue=true", N1_LOST "nodes.0.fencing=PENDING|fencing_required=true",
+		DOWN("1") "nodes.1.fencing=PENDING", DOWN("1") "nodes.1.fencing=PENDING|nodes.1.quarantined=true",
+		DOWN("1") "nodes.1.fencing=PENDING|nodes.1.forced_out=ABSENT",
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		_cleanup_json_ json_t *status = status_with(cases[i]);
+		_cleanup_shape_ const struct status_reply *read = status_reply_read(status);
+		_cleanup_json_ json_t *problems = problems_find(read, ju_obj(status, "explain"));
+		_cleanup_free_ char *text = ju_dump(problems);
+		unsigned count = 0;
+
+		for (size_t k = 0; k < ARRAY_SIZE(commands); k++)
+			for (const char *at = text; (at = strstr(at, commands[k])); at++)
+				count++;
+		if (count != 1)
+			fail_msg("%u commands in %s", count, text);
+	}
+}
+
 /* n1 was last heard at 0.8 s.  The group is offline from 1 s to 2 s. */
 static void test_gaps(void **unused)
 {
@@ -222,6 +246,7 @@ int main(void)
 		cmocka_unit_test(test_rows),
 		cmocka_unit_test(test_many_groups_give_one_problem),
 		cmocka_unit_test(test_gaps),
+		cmocka_unit_test(test_a_problem_names_one_command),
 		cmocka_unit_test(test_all_clear),
 	};
 
