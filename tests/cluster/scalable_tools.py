@@ -161,3 +161,11 @@ for s in clients:
     good += size == 500000
 print(good)
 """
+
+# PORT HOST...: opens one connection to each host, prints how many each node has got, and holds them until the end of its input.
+IDLE = r"""
+import collections, json, socket, sys
+held = [socket.create_connection((host, int(sys.argv[1])), 10) for host in sys.argv[2:]]
+print(json.dumps(collections.Counter(peer.makefile().readline().strip() for peer in held)), flush=True)
+sys.stdin.read()
+"""

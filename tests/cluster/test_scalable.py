@@ -5,7 +5,7 @@ import subprocess
 import pytest
 
 from conftest import do
-from scalable_tools import ASK, HOLD, SAME_PORTS, SENDER, SERVER, SLOW_READER
+from scalable_tools import ASK, HOLD, IDLE, SAME_PORTS, SENDER, SERVER, SLOW_READER
 
 SOURCES = [f"10.88.0.{n}" for n in range(150, 180)]
 HELD = 100
@@ -63,6 +63,22 @@ def test_packets_are_distributed_by_weight(cluster):
     shares = ask(cluster, "app1", "7000", 400)["7000"]
     assert "node2" not in shares and 0.16 < shares["node1"] / 400 < 0.34, shares
     do(cluster, "clrs set -p Load_balancing_weights= web")
+
+
+def test_the_status_counts_the_connections_of_each_instance(cluster):
+    def wait_counts(wanted):
+        cluster.wait_for(lambda status: {node["name"]: node.get("connections") for node in status["nodes"]} ==
+                         {node: {"web": wanted.get(node, 0)} for node in cluster.nodes()}, why=f"the connections {wanted}")
+
+    client = cluster.lab.popen("client1", "python3", "-c", IDLE, "7000", *["app1", "fd88::201"] * 20, stdin=subprocess.PIPE,
+                               stdout=subprocess.PIPE, text=True)
+    try:
+        held = json.loads(client.stdout.readline())
+        assert sum(held.values()) == 40
+        wait_counts(held)
+    finally:
+        client.communicate("")
+    wait_counts({})
 
 
 def test_no_connection_breaks_when_others_change(cluster):

@@ -32,6 +32,7 @@ void engine_send_net(struct engine *e, struct engine_update *u)
 									.dispatch_fault = fault,
 									.network_fault = lacks,
 									.file_fault = file,
+									.connections = own->connections,
 									.failing = e->failing }));
 }
 

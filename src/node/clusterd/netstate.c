@@ -41,6 +41,7 @@ struct netstate {
 	uint64_t measure_due_ms;
 	uint64_t down_until_ms[NET_LINKS_MAX];  /* because of the carrier; UINT64_MAX: there is none now */
 	json_t  *report;                        /* the last one reported */
+	json_t  *connections;                   /* of scalable services; NULL: none */
 	struct routes *routes;
 	char     dispatch_fault[256], mount_fault[256];
 };
@@ -141,10 +142,10 @@ static void tell(struct netstate *s)
 
 	if ((s->known & all) != all)
 		return;
-	report = ju_pack("{so,so,sO*,ss*,ss*,ss*}", "links", s->links ? json_incref(s->links) : json_object(), "adapters", adapters_json(s),
+	report = ju_pack("{so,so,sO*,ss*,ss*,ss*,sO*}", "links", s->links ? json_incref(s->links) : json_object(), "adapters", adapters_json(s),
 			 "measured", s->measured, "dispatch_fault", *s->dispatch_fault ? s->dispatch_fault : NULL, "network_fault",
 			 publicnet_fault(s->public) ?: routes_fault(s->routes), "file_fault",
-			 publicnet_file_fault(s->public) ?: *s->mount_fault ? s->mount_fault : NULL);
+			 publicnet_file_fault(s->public) ?: *s->mount_fault ? s->mount_fault : NULL, "connections", s->connections);
 	if (json_equal(report, s->report)) {
 		json_decref(report);
 		return;
@@ -290,9 +291,11 @@ static void on_public_peers(void *ctx, struct strlist *ret)
 	s->config.peers(s->config.ctx, ret);
 }
 
-void netstate_dispatch_fault(struct netstate *s, const char *text)
+void netstate_scaled(struct netstate *s, const char *fault, json_t *connections)
 {
-	text_printf(s->dispatch_fault, sizeof s->dispatch_fault, "%s", text);
+	text_printf(s->dispatch_fault, sizeof s->dispatch_fault, "%s", fault);
+	json_decref(s->connections);
+	s->connections = json_incref(connections);
 	tell(s);
 }
 

@@ -37,8 +37,8 @@ struct publicnet *netstate_public(struct netstate *state);      /* the public ne
 void netstate_configured(struct netstate *state);
 /* Call it when corosync's ring has changed: reads the links now, and then every second. */
 void netstate_links(struct netstate *state);
-/* Adds scaler_fault() to the report. */
-void netstate_dispatch_fault(struct netstate *state, const char *text);
+/* Adds scaler_fault() and scaler_connections() to the report. */
+void netstate_scaled(struct netstate *state, const char *fault, json_t *connections);
 /* The same for an error in a mount table; "": none. */
 void netstate_mount_fault(struct netstate *state, const char *text);
 /* Removes the private addresses and their routes.  Blocks; the loop must not run after it. */

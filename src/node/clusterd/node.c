@@ -337,7 +337,7 @@ static void on_scaled(void *ctx)
 	struct node *node = ctx;
 
 	if (node->net)
-		netstate_dispatch_fault(node->net, scaler_fault(node->scaler));
+		netstate_scaled(node->net, scaler_fault(node->scaler), scaler_connections(node->scaler));
 	methods_go_on(node);
 }
 

@@ -6,8 +6,10 @@
 
 #include "base/json.h"
 #include "base/log.h"
+#include "network/net/dispatch/connections.h"
 
 #define SWEEP_MS 1000                   /* the kernel has no event for a changed setting or for the end of a connection */
+#define COUNT_MS 5000                   /* between two counts of the connections; each change is a message to all nodes */
 #define END_WAIT_MS 200                 /* for the worker, when the node leaves */
 
 struct scaler {
@@ -21,6 +23,8 @@ struct scaler {
 	bool     paths_changed, again, ended;
 	bool     sweeps;                        /* the worker only compares the kernel with an unchanged plan */
 	uv_timer_t timer;
+	json_t  *connections;                   /* scaler_connections() */
+	uint64_t count_due_ms;
 	/* the worker's; the loop does not touch them while busy */
 	bool     busy;
 	atomic_bool working;                    /* busy, and the worker has not finished */
@@ -29,6 +33,8 @@ struct scaler {
 	struct dispatch_plan *plan;
 	struct dispatch_paths plan_paths;
 	char    *unreached[DISPATCH_GROUPS];    /* for each group of the plan */
+	bool     counts, counted;               /* the worker shall count the connections; it has */
+	uint32_t connection_counts[DISPATCH_GROUPS];
 	struct err err;
 	char     told[sizeof ((struct err *)0)->text];  /* the last error, which is logged once */
 };
@@ -44,7 +50,27 @@ static void on_work(uv_work_t *work)
 	/* A node that is not set up may miss the answers, and would blame another one. */
 	if (!s->err.code)
 		dispatch_kernel_probe(s->kernel, s->plan, s->unreached);
+	s->counted = s->counts && connections_count(s->plan, s->connection_counts) == 0;
 	s->working = false;
+}
+
+/* Only sweeps count, so that no start of an instance waits for it.  Until then, new services have no number. */
+static void keep_connections(struct scaler *s)
+{
+	json_t *kept = json_object();
+
+	for (size_t g = 0; g < s->plan->group_count; g++) {
+		const char *name = s->plan->groups[g].name;
+
+		if (s->counted)
+			ju_set_int(kept, name, s->connection_counts[g]);
+		else if (!s->counts && json_object_get(s->connections, name))
+			ju_set_int(kept, name, ju_int(s->connections, name, 0));
+	}
+	json_decref(s->connections);
+	s->connections = kept;
+	if (s->counts)
+		s->count_due_ms = uv_now(s->loop) + COUNT_MS;
 }
 
 static void on_timer(uv_timer_t *timer)
@@ -71,6 +97,7 @@ static void on_done(uv_work_t *work, int status)
 		if (!s->ended)
 			s->probed(s->ctx, s->plan->groups[g].name, s->plan->groups[g].probe, fault ?: "");
 	}
+	keep_connections(s);
 	s->plan = dispatch_plan_free(s->plan);
 	s->busy = false;
 	if (json_array_size(s->applied) || dispatch_kernel_waits(s->kernel))
@@ -85,6 +112,7 @@ static void begin(struct scaler *s)
 		return;
 	s->busy = s->working = true;
 	s->sweeps = !s->paths_changed && json_equal(s->services, s->applied);
+	s->counts = s->sweeps && json_array_size(s->services) && uv_now(s->loop) >= s->count_due_ms;
 	s->paths_changed = s->again = false;
 	json_decref(s->applied);
 	s->applied = json_incref(s->services);
@@ -112,6 +140,7 @@ void scaler_paths(struct scaler *s, const struct dispatch_paths *paths)
 }
 
 const char *scaler_fault(const struct scaler *s) { return s->told; }
+json_t *scaler_connections(const struct scaler *s) { return json_object_size(s->connections) ? s->connections : NULL; }
 
 bool scaler_holds(const struct scaler *s, const char *resource)
 {
