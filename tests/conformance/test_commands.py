@@ -554,6 +554,15 @@ def test_timeline_of_interruptions(root, run):
         assert "--at takes seconds" in run("cluster", "timeline", "--at", "@x").stderr
 
 
+def test_timeline_of_a_restart_that_is_faster_than_its_decision(root, run):
+    """This node has read the decision only after the other one has begun both methods."""
+    runs = [{"rs": "r", "method": "Stop", "at": T0 + 80, "ms": 10, "ok": True}, {"rs": "r", "method": "Start", "at": T0 + 90, "ms": 60, "ok": True}]
+    journal = [JOURNAL[0], msg(0, 2, t="rgm.rep", rg="g", state="ONLINE"), msg(100, 1, t="rgm.dec", rg="g", do="rs_restart", rs="r", node=2),
+               msg(160, 2, t="rgm.rep", rg="g", state="ONLINE", runs=runs)]
+    with ClusterdDouble(root, {"Status": {**TIMELINE_STATUS, "groups": []}, "Journal": {"entries": journal}}):
+        assert "g was interrupted for 0.070 s" in run("cluster", "timeline", "--short").stdout
+
+
 def test_timeline_has_one_incident_for_a_death(root, run):
     """Half of the groups wait for heartbeat_timeout, and the starts end 3 s apart.  What follows the takeover is another incident."""
     journal = [e for e in JOURNAL if e["w"] < T0 + 210]

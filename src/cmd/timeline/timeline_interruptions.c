@@ -166,7 +166,14 @@ static void begin_by_decision(struct search *s, const struct timeline_fact *fact
 	/* A monitor has noticed a fault, which began at an unknown time. */
 	if (gap && (fact->reason.has.resource || reason_kind(fact->reason.code) == REASON_FOLLOWER_FAILED))
 		gap->bound = "at least";
-	if (gap && streq(fact->do_, "rs_restart"))
+	if (!gap || !streq(fact->do_, "rs_restart"))
+		return;
+	FOR_ALL(run, gap->methods)              /* even its Start may be sorted before the decision */
+		if (streq(run->method, "Start") && run->ok && streq(run->resource, fact->resource))
+			gap->to = run->node;
+	if (gap->to)
+		(void)json_object_del(s->open, fact->group);
+	else
 		gap->restarting = ju_pack("{sb}", fact->resource, true);
 }
 
