@@ -10,6 +10,7 @@ import re
 import socket
 import ssl
 import tarfile
+import zlib
 
 import pytest
 
@@ -338,6 +339,22 @@ def test_an_operator_cannot_stop_machines_or_forge_the_history(manager, users):
     operator.post("requests/group_suspend", rg="rg", message="\x1b]0;x\n99 root")
     operator.post("requests/group_resume", rg="rg")
     assert r"\x1b]0;x\n99 root" in do(manager.cluster, "cluster history")
+
+
+def test_compression(users):
+    with users["read"].open("GET", "events?encoding=gzip") as stream:
+        unpack, text = zlib.decompressobj(zlib.MAX_WBITS + 16), b""
+        while b"event: beat" not in text:
+            text += unpack.decompress(stream.read1())
+    assert json.loads(re.search(rb"event: state\ndata: (.*)", text)[1])["live"]
+    with users["read"].open("GET", "openapi.json", headers={"Accept-Encoding": "gzip"}) as answer:
+        assert json.loads(zlib.decompress(answer.read(), zlib.MAX_WBITS + 16)) == users["read"].get("openapi.json")
+
+
+def test_what_only_this_node_knows(manager, users):
+    manager.lab.sh("node1", "echo '2026-03-01T10:15:00.000Z the lease has ended' >>/var/cluster/logs/failfast.log")
+    assert users["read"].get("node") == {"panic": {"at": 1772360100000, "reason": "the lease has ended"}}
+    assert users["read"].get("space") == {}
 
 
 def test_headers(manager, stranger):
