@@ -22,6 +22,7 @@ AXE = """return axe.run({resultTypes: ['violations']}).then(({violations}) =>
 def manager(request):
     manager = Manager(Cluster(Lab(f"page-{os.getpid()}"), str(BUILD / "stage")))
     request.addfinalizer(manager.lab.down)
+    manager.lab.variables.update(getattr(request.module, "LAB_VARIABLES", {}))
     manager.up(request.module.NODES)
     harbour.do(manager.cluster, "cluster rename -c harbour")
     return manager
