@@ -57,14 +57,14 @@ def resident_mb(cluster, node, program="clusterd"):
 
 
 def runs(cluster, since_ms):
-    """[(end in ms, duration in ms)] of the methods that have ended since then, on all nodes.  A report that came between two epochs is in the journal again."""
-    found = {}
+    """[(end in ms, duration in ms)] of the methods that have ended since then, on all nodes."""
+    found = []
     with open(cluster.lab.disk_path("node1", "/var/cluster/journal/journal"), encoding="utf-8") as lines:
         for line in lines:
             if '"rgm.rep"' in line and line.endswith("\n"):
                 msg = json.loads(line)["msg"]
-                found |= {(run["rs"], run["at"]): (run["at"] + run["ms"], run["ms"]) for run in msg.get("runs", []) if run["at"] >= since_ms}
-    return list(found.values())
+                found += [(run["at"] + run["ms"], run["ms"]) for run in msg.get("runs", []) if run["at"] >= since_ms]
+    return found
 
 
 class Steps:

@@ -257,10 +257,11 @@ static void on_unordered(struct engine *e, struct engine_time now, const struct 
 		engine_on_net(e, now, message, u);
 }
 
-/* The journal does not record other messages: they are large, or of no interest to people. */
-static bool is_for_journal(const struct message *message)
+/* The journal does not record other messages: they are large, or of no interest to people.  Nor those that
+ * the cores ignore between two epochs: they come again. */
+static bool is_for_journal(const struct engine *e, const struct message *message)
 {
-	return is_ordered(message) || message_is_of(message, cmm_messages);
+	return message_is_of(message, cmm_messages) || (is_ordered(message) && cmm_in_force(e->cmm));
 }
 
 void engine_deliver(struct engine *e, struct engine_time now, uint32_t from, const json_t *m,
@@ -275,7 +276,7 @@ void engine_deliver(struct engine *e, struct engine_time now, uint32_t from, con
 		return;
 	}
 	known = read_message(e, from, m, &message, u);
-	if (known && is_for_journal(&message))
+	if (known && is_for_journal(e, &message))
 		engine_journal(
 			u, now,
 			ju_pack("{ss,sI,sO}", "e", "msg", "from", (json_int_t)from, "msg", (json_t *)m));

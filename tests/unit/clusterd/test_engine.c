@@ -300,6 +300,30 @@ static void test_ready_by_the_snapshot_of_this_epoch(void **state)
 	check_equal();
 }
 
+static size_t journal_entries_of_a_message(void)
+{
+	_cleanup_json_ json_t *m = message_write(&rgm_messages[RGM_DRAIN], &(struct rgm_drain) { .nodes = node_bit(2) });
+	struct engine_update u;
+	size_t entries;
+
+	engine_deliver(w.engine[1], at(1), 2, m, &u);
+	entries = json_array_size(u.journal);
+	engine_update_done(&u);
+	return entries;
+}
+
+/* Its sender repeats it in the next epoch, so the timeline would have it twice. */
+static void test_a_message_between_epochs_is_not_in_the_journal(void **state)
+{
+	(void)state;
+	w.log_stands = true;
+	view(N12);
+	assert_int_equal(journal_entries_of_a_message(), 0);
+	w.log_stands = false;
+	run_for(500);
+	assert_int_equal(journal_entries_of_a_message(), 1);
+}
+
 /* ---- waiting for joining nodes; requests that outlive a president ---- */
 
 /* Node 2 votes for a change and crashes before it has stored it.  Node 3 joins at that moment and must store the change instead.  Otherwise the
@@ -474,6 +498,7 @@ int main(void)
 		T3(test_a_table_that_cannot_be_written_ends_the_member), T3(test_what_comes_before_the_snapshot_counts),
 		T3(test_ready_when_the_snapshot_is_on_the_disk), T3(test_joiner_needs_a_snapshot_of_each_epoch),
 		T3(test_a_snapshot_of_another_epoch_is_not_taken), T3(test_ready_by_the_snapshot_of_this_epoch),
+		T3(test_a_message_between_epochs_is_not_in_the_journal),
 		T3(test_a_joiner_is_awaited_for_what_waits),
 		T3(test_a_joiner_does_not_speak_for_what_comes_later), T3(test_requests_outlive_the_president),
 		T3(test_late_request_to_a_crashed_president), T3(test_a_request_ends_two_presidents_at_most),
