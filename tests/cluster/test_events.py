@@ -277,9 +277,9 @@ def test_failed_starts_are_cleared_without_a_restart(cluster):
         cluster.lab.cut(node, "pub0")
     cluster.lab.crash("node1")
     shown(cluster, "has given up", "node2")
-    cluster.lab.heal()
     cluster.lab.boot("node1")
-    shown(cluster, "online on node1")
+    cluster.wait_online("web-rg", on="node1")
+    cluster.lab.heal()
     before = do(cluster, "pgrep -o nginx")
     follow_advice(cluster, "2 failed starts")
     assert do(cluster, "pgrep -o nginx") == before

@@ -89,3 +89,11 @@ export function withStates(status, stateOf) {
   copy.paths = copy.paths.map(({ a, b }) => ({ a, b, status: isLost(a, b) || isLost(b, a) ? 'Path faulted' : 'Path online' }));
   return copy;
 }
+
+const worstFirst = (gaps) => gaps.toSorted((a, b) => Boolean(a.to) - Boolean(b.to) || b.ms - a.ms);
+
+// The interruptions of an incident, in one list for each cause. The latest cause is first, and in each list the worst interruption.
+export function byCause({ interruptions }) {
+  const causes = [...new Set(interruptions.map((gap) => gap.cause))].reverse();
+  return causes.map((cause) => worstFirst(interruptions.filter((gap) => gap.cause === cause)));
+}

@@ -2,7 +2,7 @@
 import { html } from '../vendor/lit-html.js';
 import { incidents, simulation } from '../core/api.js';
 import { inBurst } from '../core/connection.js';
-import { allGroups, machineOf, placesOf } from '../core/states.js';
+import { allGroups, byCause, machineOf, placesOf } from '../core/states.js';
 import { isLive, link } from '../core/store.js';
 import { clock, count, duration, fewNames, lengthOf, list } from '../core/words.js';
 import { balance } from '../parts/balance.js';
@@ -100,14 +100,15 @@ function nodeActions({ name }, status) {
 }
 
 function recent() {
-  const gaps = interruptions().slice(0, RECENT);
-  return !gaps.length ? '' : html`
+  const causes = (incidents().value ?? []).flatMap(byCause).slice(0, RECENT);
+  const groupsOf = (gaps) => fewNames([...new Set(gaps.map(({ group }) => group || 'All groups'))], 'group');
+  return !causes.length ? '' : html`
     <section>
       <h2>Latest interruptions</h2>
       <div class="recent">
-        ${gaps.map((gap) => html`
+        ${causes.map(([gap, ...others]) => html`
           <a href=${timelineLink(gap)}>
-            <span class="time">${gap.to ? lengthOf(gap) : 'stopped'}</span> <b>${gap.group || 'All groups'}</b>
+            <span class="time">${gap.to ? lengthOf(gap) : 'stopped'}</span> <b>${groupsOf([gap, ...others])}</b>
             <small>${clock(gap.at)} · ${gap.cause}</small>
           </a>`)}
       </div>

@@ -1,6 +1,7 @@
 // Timeline: how long was a group interrupted, and what took the time? All numbers come from "cluster timeline".
 import { html } from '../vendor/lit-html.js';
 import { incidentAt, incidents } from '../core/api.js';
+import { byCause } from '../core/states.js';
 import { link, store, update } from '../core/store.js';
 import { clock, count, duration, fewNames, lengthOf } from '../core/words.js';
 import '../parts/chart.js';
@@ -13,13 +14,6 @@ const nearest = (items, timeOf, at) => [...items].sort((a, b) => Math.abs(timeOf
 const countedFrom = (begin, items) => items.map((item) => ({ ...item, at: item.at - begin }));
 
 const lengthOrStop = (gap) => (gap.to ? lengthOf(gap) : 'stopped');
-const worstFirst = (gaps) => gaps.toSorted((a, b) => Boolean(a.to) - Boolean(b.to) || b.ms - a.ms);
-
-// The interruptions of an incident, in one list for each cause. The latest cause is first, and in each list the worst interruption.
-export function byCause({ interruptions }) {
-  const causes = [...new Set(interruptions.map((gap) => gap.cause))].reverse();
-  return causes.map((cause) => worstFirst(interruptions.filter((gap) => gap.cause === cause)));
-}
 
 // One entry for each cause of interruptions, and one for each incident without any. The group '' is the whole cluster.
 function entriesOf(incident) {
