@@ -14,7 +14,7 @@ EXT4_CAN_GROW = ctypes.CDLL(None).prctl(23, CAP_SYS_RESOURCE, 0, 0, 0) == 1    #
 
 
 def submit(page, form, **values):
-    page.script("document.getElementById(arguments[0]).open = true", page.find(f"#form-{form}").get_attribute("id"))
+    page.script("arguments[0].open = true", page.find(f"#form-{form}"))
     for name, value in values.items():
         page.type(f"#field-{form}-{name}", value)
     page.click("Continue", f"#form-{form}")
@@ -40,7 +40,8 @@ def test_standby_and_back(page):
 
 
 def test_fitness_and_the_last_panic(cluster, page, inspect):
-    cluster.lab.sh("node1", "echo '2026-03-01T10:15:00.123Z <b>the lease has ended' >>/var/cluster/logs/failfast.log")
+    entry = "2026-03-01T10:15:00.123Z <b>the lease has ended"
+    cluster.lab.sh("node1", f"echo '{entry}' >>/var/cluster/logs/failfast.log")
     page.visit("admin")
     page.go("nodes")
     page.see("<b>the lease has ended", "td")
@@ -122,8 +123,8 @@ def test_device_groups_and_file_systems(cluster, page, inspect):
 
 
 def test_addresses_and_weights(cluster, page, inspect):
-    do(cluster, "cluster service add front --scalable --address app2 --port 81 -p Load_balancing_weights=3@node2 --run",
-       harbour.server(cluster, "front", 81))
+    do(cluster, "cluster service add front --scalable --address app2 --port 81",
+       "-p", "Load_balancing_weights=3@node2", "--run", harbour.server(cluster, "front", 81))
     page.see("app2", "[data-group=front-sa-rg] .address")
     page.click("Networks", "nav")
     page.see("app2 online node", "tr")
@@ -156,7 +157,8 @@ def test_make_and_switch_a_database(cluster, page, inspect):
         cluster.lab.sh(node, NO_DEBIAN_SERVER)
     page.click("Databases", "nav")
     page.see("No databases yet", "h1")
-    submit(page, "database", name="shop", address="app1", nodes="node1,node2,node3", settings="shared_buffers=32MB")
+    submit(page, "database", name="shop", address="app1", nodes="node1,node2,node3",
+           settings="shared_buffers=32MB")
     page.confirm("clresource create")
     page.see("If node1 failed now, a replica would take over, and nothing would be lost.")
     page.click("Make node3 the primary")
@@ -166,7 +168,7 @@ def test_make_and_switch_a_database(cluster, page, inspect):
     inspect("databases")
 
 
-@pytest.mark.parametrize("view", ["overview", "groups", "databases", "nodes", "storage", "configuration", "new"])
+@pytest.mark.parametrize("view", "overview groups databases nodes storage configuration new".split())
 def test_a_reader_has_no_enabled_action(page, view):
     page.visit("read")
     page.go(view)

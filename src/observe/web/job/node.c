@@ -31,12 +31,14 @@ static json_t *space_of(const char *path)
 {
 	struct statvfs fs;
 	struct statx st;
+	json_int_t block;
 
 	if (statx(AT_FDCWD, path, AT_STATX_DONT_SYNC, 0, &st) < 0 ||
 	    !(st.stx_attributes & STATX_ATTR_MOUNT_ROOT) || statvfs(path, &fs) < 0)
 		return NULL;
-	return ju_pack("{sI,sI}", "used", (json_int_t)((fs.f_blocks - fs.f_bfree) * fs.f_frsize), "available",
-		       (json_int_t)(fs.f_bavail * fs.f_frsize));
+	block = (json_int_t)fs.f_frsize;
+	return ju_pack("{sI,sI}", "used", (json_int_t)(fs.f_blocks - fs.f_bfree) * block, "available",
+		       (json_int_t)fs.f_bavail * block);
 }
 
 struct answer job_space(const struct job *job)
