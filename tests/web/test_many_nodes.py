@@ -33,8 +33,10 @@ def test_one_problem_for_many_groups(cluster, page):
 
 def test_many_groups_are_found_and_keep_the_page_short(cluster, page, inspect):
     groups = [f"many{i}-rg" for i in range(100)]
-    do(cluster, "clresourcegroup create -n node2,node3", *groups)
-    do(cluster, "clresourcegroup online -M", *groups)
+    page.driver.get("about:blank")      # its forecasts would take the processors from the eight nodes
+    for words in "create -n node2,node3", "online -M":
+        cluster.cmd("node1", "clresourcegroup", *words.split(), *groups, check=True, timeout=200)
+    page.visit("admin")
     page.see("89 more", ".lane")
     page.see("If node2 dies: node3", "[data-group=many0-rg]")
     assert len(page.texts(".card[data-node=node2]")) == 12
