@@ -43,6 +43,20 @@ def test_the_nodes_take_turns(cluster, primary):
     wait_links(cluster, cluster.nodes(), [0, 1])
 
 
+def test_a_connection_that_was_silent_returns_to_its_link(cluster):
+    do(cluster, "clrg switch -n node1 global-web-rg")
+    wait_links(cluster, ["node3"], [1])
+    connections = "ss -Htn state established"
+    port = re.findall(r":(\d+) +10\.88\.2\.1:7[56]", cluster.lab.sh("node3", connections))[0]
+    cluster.lab.exec("node3", "nft", "add table inet t; add chain inet t c { type filter hook input "
+                     f"priority 0; }}; add rule inet t c tcp dport {port} drop", check=True)
+    try:
+        cluster.wait_for(lambda _: f":{port} " not in cluster.lab.sh("node3", connections))
+        wait_links(cluster, ["node3"], [1])
+    finally:
+        cluster.lab.sh("node3", "nft delete table inet t")
+
+
 @pytest.mark.parametrize("silent", [False, True])
 @pytest.mark.parametrize("link", [0, 1])
 def test_a_connection_leaves_a_cut_link_and_returns(cluster, link, silent):

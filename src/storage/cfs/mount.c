@@ -219,6 +219,8 @@ static void on_link_closed(void *owner, struct link *link, const char *why)
 
 	if (was_ready)
 		log_notice("%s: the connection to the server has ended: %s", m->end.self.name, why);
+	if (was_ready)          /* the preferred link comes first again: nothing else would bring the connection back to it */
+		m->next_address = 0;
 	m->failures = was_ready ? 0 : m->failures + 1;
 	if (m->failures == FAILURES_TOLD)
 		log_err("%s: no connection to the server after %d tries (%s); programs on this node cannot use the file system.  If its group "
