@@ -111,7 +111,9 @@ TEXTS = [
     ("clrssa disable --dry-run +", "nothing-dry-run"), ("clrs clear --dry-run +", "nothing-dry-run"),
     ("clrslh reset --dry-run +", "nothing-dry-run"), ("clrssa reset --dry-run +", "nothing-dry-run"),
     ("clrg manage --dry-run db-rg", "clrg-online-dry-run"), ("clrg suspend --dry-run db-rg", "clrg-online-dry-run"),
-    ("clrg resume --dry-run db-rg", "clrg-online-dry-run"),
+    ("clrg resume --dry-run db-rg", "clrg-online-dry-run"), ("clnode standby --dry-run alpha", "clnode-standby-dry-run"),
+    ("clrs delete -F --dry-run web", "clrs-delete-dry-run"), ("clrg delete -F --dry-run web-rg", "clrg-delete-dry-run"),
+    ("clrslh delete --dry-run +", "nothing-dry-run"), ("clrssa delete --dry-run +", "nothing-dry-run"),
 ]
 
 

@@ -241,6 +241,8 @@ static void test_hold(void **state)
 	assert_int_equal(world_ask_text(1, EVACUATE("node1")).code, 0);
 	world_expect("alone", "states", world_group_states("s"), "OFFLINE OFFLINE");
 	world_time(60 * 1000 + 1);
+	world_settle();
+	world_expect("ended", "states", world_group_states("s"), "ONLINE OFFLINE");
 	world_boot(2);
 	world_settle();
 	world_expect("over", "states", world_group_states("s"), "ONLINE OFFLINE");
