@@ -336,3 +336,13 @@ def test_all_nodes_lose_their_power(db):
         db.lab.crash(node)
     db.cluster.mend()
     new_primary(db)
+
+
+def test_the_status_of_a_suspended_database_promises_no_takeover(db):
+    db.settle()
+    db.cluster.cmd("node1", "clrg", "suspend", f"{db.name}-rg", check=True)
+    try:
+        assert f"no replica would take over until: clrg resume {db.name}-rg" in db.story()
+    finally:
+        db.cluster.cmd("node1", "clrg", "resume", f"{db.name}-rg", check=True)
+    assert "no replica would take over" not in db.story()

@@ -138,6 +138,9 @@ static void print_risk(const struct objects *objects, const struct database *db)
 
 	if (!on)
 		(void)printf("No primary: %s\n", group_status(objects, db->role_config->group)->why);
+	else if (group_status(objects, db->role_config->group)->suspended)
+		(void)printf("If %s failed now, no replica would take over until: clrg resume %s\n", on->node,
+			     db->role_config->group);
 	else if (streq(instance_value(on, "protected"), "yes"))
 		(void)printf("If %s failed now, a replica would take over, and %s%s would be lost.\n",
 			     on->node, streq(loss, "0") ? "nothing" : "about ", streq(loss, "0") ? "" : loss);

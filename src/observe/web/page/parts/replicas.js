@@ -1,5 +1,6 @@
 // A replicated database: the role, timeline and lag of each instance, and what a failure would cost now.
 import { html } from '../vendor/lit-html.js';
+import { store } from '../core/store.js';
 import { size } from '../core/words.js';
 import { actionButton } from './command.js';
 import { badge, table } from './widgets.js';
@@ -26,6 +27,9 @@ export function risk(database) {
   if (!primary) return 'There is no primary now.';
   const loss = Number(primary.values.loss_bytes);
   const failed = `If ${primary.node} failed now,`;
+  const hasRole = ({ resources }) => resources.some(({ name }) => name === primary.values.elected_by);
+  const group = store.state.status.groups.find(hasRole);
+  if (group?.suspended) return `${failed} no replica would take over, because ${group.name} is suspended.`;
   if (primary.values.protected !== 'yes') return `${failed} the database would wait for it.`;
   return `${failed} a replica would take over, and ${loss ? `about ${size(loss)}` : 'nothing'} would be lost.`;
 }
