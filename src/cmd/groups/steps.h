@@ -10,7 +10,7 @@ int  steps_rehearse(const struct cmdline *line);
 int  step_run(const struct cmdline *line, struct strlist *words);
 /* Runs "command name". */
 int  step_on(const struct cmdline *line, const char *command, const char *name);
-/* Is this node in the list of -n, or is there no list? */
+/* True if the option -n names the node, or is not given. */
 bool steps_use_node(const struct cmdline *line, const char *node);
 void step_words(struct strlist *words, const char *text);       /* appends the words of a text without quotes */
 void step_property(struct strlist *words, const char *name, const char *value);         /* -p NAME=VALUE */

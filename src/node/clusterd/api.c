@@ -33,7 +33,7 @@ bool api_hides_output(const struct node *node, const struct vl_call *call, const
 	       (ju_bool(params, "without_role", false) || !vl_call_has_role(call));
 }
 
-/* Takes over reply. */
+/* Returns the reply without the output that the caller may not see.  Takes over `reply`. */
 static json_t *for_caller(const struct node *node, const struct vl_call *call, const json_t *params, json_t *reply)
 {
 	return api_hides_output(node, call, params) ? output_filter(reply) : reply;

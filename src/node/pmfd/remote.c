@@ -125,7 +125,7 @@ static void answer_visitor(struct visitor *v)
 		return;
 	}
 	if (streq(owner, LOGOUT_QUESTION))
-		o = ju_pack("{s:b}", "logout", logout_list_add(v->question.tag) == 0);  /* in /run, which is not on a disk */
+		o = ju_pack("{s:b}", "logout", logout_list_add(v->question.tag) == 0);  /* the list is in /run: no disk can block */
 	else
 		o = ju_pack("{s:o}", "tags", pmf_look(v->remote->pmf, v->question.tag, *owner ? strtoll(owner, NULL, 10) : -1));
 	v->text = ju_dump(o);

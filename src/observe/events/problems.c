@@ -398,7 +398,7 @@ static void add_down_node(struct search *s, const struct node_status *node)
 	if (node->may_hold_data && json_object_size(s->status->group_data))
 		p.detail = join(s, p.detail, "It may be parked, so groups with unfenced data wait until heartbeat_timeout is over.");
 	else if (streq(node->fencing, "PENDING") && !node->may_hold_data && (quarantined || node->has.forced_out))
-		p.detail = join(s, p.detail, "Its fence agents have not worked yet.");          /* the cure has a command already */
+		p.detail = join(s, p.detail, "Its fence agents have not worked yet.");          /* the cure names the command */
 	else if (streq(node->fencing, "PENDING") && !node->may_hold_data)
 		p.detail = join(s, p.detail, text(s, "Its fence agents have not worked yet. If you know that it is off: clnode confirm-off %s.",
 						  name));

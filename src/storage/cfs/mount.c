@@ -219,7 +219,7 @@ static void on_link_closed(void *owner, struct link *link, const char *why)
 
 	if (was_ready)
 		log_notice("%s: the connection to the server has ended: %s", m->end.self.name, why);
-	if (was_ready)          /* the preferred link comes first again: nothing else would bring the connection back to it */
+	if (was_ready)          /* try the preferred link first, or the node would stay on the next link */
 		m->next_address = 0;
 	m->failures = was_ready ? 0 : m->failures + 1;
 	if (m->failures == FAILURES_TOLD)

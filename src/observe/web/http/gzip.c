@@ -2,7 +2,7 @@
 
 #include <zlib.h>
 
-#define SHORT_TEXT  4096 /* is stored as it is */
+#define SHORT_TEXT  4096 /* bytes; a piece up to this size is not compressed */
 #define FLUSH_BYTES 16	 /* deflateBound() does not count a flush */
 
 /* Z_FINISH: with header and trailer. */

@@ -7,7 +7,7 @@
 
 #define JSON_TYPE    "application/json"
 #define STREAM_BLOCK 16384      /* bytes */
-#define LONG_TEXT    16384      /* is compressed; answers with a token are shorter, so their size tells nothing about it */
+#define LONG_TEXT    16384      /* bytes; shorter answers are not compressed, so the size cannot reveal a token in them */
 
 static const struct { const char *name, *value; } fixed_headers[] = {
 	{ "X-Content-Type-Options",     "nosniff" },

@@ -4,7 +4,7 @@
 #include "observe/web/job/job.h"
 #include "observe/web/job/peers.h"
 
-/* Release 0.1.0 keeps no list, and answers with its tags.  To ask it again would not help. */
+/* A node of release 0.1.0 has no list of logouts.  Its answer counts, so that it is not asked again. */
 static unsigned count_listed(json_t *answers)
 {
 	unsigned listed = 0;

@@ -5,7 +5,7 @@
 #include "base/pmf_wire.h"
 
 struct peers {
-	json_t *table; /* infrastructure */
+	json_t *table; /* the table "infrastructure" */
 	struct pmf_key key;
 	unsigned self;
 	nodeset nodes; /* those to ask; at first all */
