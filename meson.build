@@ -42,7 +42,7 @@ types_dir = prefix / 'lib/rgm/types'
 layers = [
   'base',
   'core/lease', 'core/mesh', 'core/cmm', 'core/ccr', 'core/dev', 'core/rgm', 'core/ops',
-  'storage/mount', 'storage/devd', 'storage/cfs',
+  'storage/mount', 'storage/devd', 'storage/cfs', 'storage/globald',
   'network/gate', 'network/net', 'network/pnm',
   'api/hads', 'api/lib', 'api/dsdl',
   'compat/foreign', 'compat/pacemaker',

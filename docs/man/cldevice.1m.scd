@@ -21,7 +21,6 @@ may belong to another cluster. *populate* claims disks. So does a command that p
 An unclaimed disk that is gone is not listed, but its name stays reserved. It gets another name if *add*, *rename* or a quorum device takes its name.
 
 CD-ROM and tape drives get the ids from _d1024_ downwards, and are never claimed. The tape drive _d1023_ is _/dev/did/rmt/1023_, and _1023n_ does not rewind.
-Only a node that has a tape drive can use it. *share* lets the other nodes read a CD-ROM.
 
 If two nodes report the same identity, such as _naa.6001405b2c3d4e5f_, it is one disk with two
 paths. Serial numbers of virtual disks do not count, because cloned virtual machines have the same one on different disks; use *combine* then.
@@ -83,6 +82,10 @@ Each name in _/dev/did_ is also in _/dev/global_, and leads to the same device. 
 regular files that only root can open. The primary of the device group carries out their reads and writes, which need no alignment. When it dies, is switched
 or loses its path, programs wait until another node has taken over. Only *ls*, *stat* and the like never wait, so LVM and mdadm can search _/dev_. *share*, *unshare*, *attach* and *detach* are extensions of the documented command.
 
+A node without a path has the name of each whole disk and CD-ROM before *share*, too. The first program that opens it there runs *share*, and waits for it; so do
+not let *blkid* or *file* read all these names. If *share* fails, the program gets ENXIO, and the system log has the reason. It also gets ENXIO for an
+unclaimed disk that several nodes reach: run *populate* first. The names of partitions appear with *share*.
+
 _/global/.devices/node@_ID_/dev_ has the devices of each node. For this node it is _/dev_. For another node it has _did/dsk_ and _did/rdsk_, with those of its
 disks that this node can use. If _/global_ is a mount point, the tree is only in _/dev/global/.nodes_.
 
@@ -103,6 +106,17 @@ program that uses it there needs O_DIRECT, and prevents a switch. *mount* accept
 
 A CD-ROM drive must have a disc, and is shared read-only. It has no device group, and programs wait while its node is down. Run *unshare* before you change
 the disc.
+
+# TAPE DRIVES
+
+On a node without the drive, _/dev/global/rmt/1023_ and _1023n_ are regular files that only root can open. Each read or write is one record of at most
+512 KiB, and the ioctls MTIOCTOP, MTIOCGET and MTIOCPOS work. Use *mt-st*: the *mt* of GNU cpio accepts only character devices. The data crosses the
+interconnect without encryption.
+
+*close* waits until the records are on the tape, and reports errors. The last file mark and the rewind follow a moment later. Their errors go to the system
+log of the node with the drive, and a program on that node may find the drive busy meanwhile.
+
+A tape drive is not highly available. If its node or the link in use fails, a program gets EIO within about 20 s, and must begin again.
 
 # FENCING
 

@@ -37,7 +37,8 @@ void daemon_ready(void);
 #define PATH_CONTAINERS_RUN "/run/cluster/containers"   /* NAME/pmfd.sock runs methods in it; NAME/net is its network namespace */
 #define PORT_PMFD           6487        /* TCP, for pmfadm -h */
 #define PORT_CFS_FIRST      7500        /* TCP, one port for each cluster file system that a node serves */
-#define PORT_CFS_LAST       7699
+#define PORT_CFS_LAST       7698
+#define PORT_TAPES          7699        /* TCP, on a node with a tape drive */
 #define PATH_FAILFAST_SOCK  "/run/cluster/failfastd.sock"
 #define PATH_JOURNAL_STDOUT "/run/systemd/journal/stdout"        /* of systemd-journald */
 #define PATH_CCR            "/etc/cluster/ccr/global"

@@ -85,7 +85,7 @@ def test_a_cdrom_is_read_from_any_node(cluster):
     cluster.lab.exec("node3", "sh", "-ec", DRIVES)
     do(cluster, "cldevice populate")
     wait(cluster, "node3", "test -L /dev/did/dsk/d1024")
-    assert "tape drive is not built yet" in refused(cluster, "cldevice share d1023")
+    assert "tape drive needs no sharing" in refused(cluster, "cldevice share d1023")
     assert "insert a disc" in refused(cluster, "cldevice share d1024")
     cluster.lab.sh("node3", f"ln -s {disc} /dev/sr0")
     do(cluster, "cldevice share d1024")

@@ -15,12 +15,13 @@
 /* Opens the device, because its file may exist while the disk does not answer any more. */
 static int check_block_device(const char *path, struct err *err)
 {
+	_cleanup_free_ char *real = realpath(path, NULL);
 	_cleanup_close_ int fd = -1;
 	uint64_t size = 0;
 	struct stat st;
 
-	if (disk_name_is_global(path) && stat(path, &st) < 0)
-		return err_set(err, -errno, "%s does not exist on this node; a node without a path needs cldevice share", path);
+	if (disk_name_is_global(path) && (!real || text_after(real, PATH_GLOBAL_REMOTE "/")))
+		return err_set(err, -ENOENT, "%s does not exist on this node; a node without a path needs cldevice share", path);
 	if (stat(path, &st) < 0)
 		return err_set(err, -errno, errno == ENOENT ? "%s does not exist on this node" : "%s: %m", path);
 	if (disk_name_is_global(path) && S_ISREG(st.st_mode))   /* a shared disk */

@@ -162,7 +162,7 @@ static int check_whole(const struct target *t)
 static int check_type(const struct target *t)
 {
 	if (streq(t->type, "tape"))
-		return refuse(t, EXIT_STATE, "sharing a tape drive is not built yet; use it on a node that has it");
+		return refuse(t, EXIT_STATE, "a tape drive needs no sharing; each node has it as " PATH_GLOBAL "/rmt/%s", t->disk + 1);
 	if (t->volume && t->objects.status->level < 2)
 		return refuse(t, EXIT_STATE, "release 0.1.0 cannot share a volume; commit the upgrade first: scversions -c");
 	return EXIT_OK;

@@ -94,7 +94,7 @@ char *firewall_command(enum firewall kind, const struct firewall_needs *needs)
 	assert(kind > FIREWALL_NONE && kind < FIREWALL_COUNT);
 	allow_ports(&b, kind, "udp", INTERCONNECT_PORT, INTERCONNECT_PORT + MAX(needs->links, 1u));
 	allow_ports(&b, kind, "tcp", PORT_PMFD, PORT_PMFD);
-	allow_ports(&b, kind, "tcp", PORT_CFS_FIRST, PORT_CFS_LAST);
+	allow_ports(&b, kind, "tcp", PORT_CFS_FIRST, PORT_TAPES);
 	buf_printf(&b, " && %s%s/16%s", words[kind].source[0], needs->private_net, words[kind].source[1]);
 	for (size_t i = 0; i < needs->adapters->n; i++)
 		buf_printf(&b, " && %s%s%s", words[kind].adapter[0], needs->adapters->v[i], words[kind].adapter[1]);

@@ -1,6 +1,6 @@
 /* Passes the engine's requests for quorum devices and disks to two child processes: quorumd (node/quorum) works on the keys, devd finds
- * and watches disks.  A third one, cfsd (src/storage/cfs), mounts the cluster file systems.  Each container has an sc_zonesd (src/node/container).
- * Makes no decisions. */
+ * and watches disks.  A third one, cfsd (src/storage/cfs), mounts the cluster file systems, and globald has the devices of other nodes.
+ * Each container has an sc_zonesd (src/node/container).  Makes no decisions. */
 #include "node/clusterd/devices.h"
 
 #include <limits.h>
@@ -14,6 +14,7 @@
 #include "core/ccr/ccr.h"
 #include "node/clusterd/cfs_links.h"
 #include "node/clusterd/child.h"
+#include "node/clusterd/remote_devices.h"
 #include "core/dev/disktable.h"
 #include "core/dev/unclaimed.h"
 #include "core/ops/devicetable.h"
@@ -21,7 +22,7 @@
 
 struct devices {
 	uint32_t self;
-	struct child *quorumd, *devd, *cfsd;
+	struct child *quorumd, *devd, *cfsd, *globald;
 	bool had_mount_points;  /* when this node was up last; cfsd may have to end their guards */
 	bool parked;
 	json_t *links;          /* of the last NetReport; NULL: none yet */
@@ -142,10 +143,8 @@ static json_t *disks_by_node(const json_t *table, const json_t *disks)
 }
 
 /* A president of level 1 would take a drive for a disk. */
-static json_t *devd_config(const struct devices *d, const struct ccr *ccr)
+static json_t *devd_config(const struct devices *d, const json_t *table, const json_t *disks, json_t *remote)
 {
-	const json_t *table = ccr_table(ccr, "infrastructure");
-	_cleanup_json_ json_t *disks = unclaimed_merge(disk_tables_of(ccr));
 	const char *node = infra_node(table, d->self, NODE_NAME);
 	json_t *list = json_array();
 
@@ -154,8 +153,20 @@ static json_t *devd_config(const struct devices *d, const struct ccr *ccr)
 			ju_push(list, named_disk_json(&(struct named_disk) {
 				.name = disktable_get(disks, id, DISK_NAME), .id = disktable_get(disks, id, DISK_IDENTITY),
 				.path = disktable_path(disks, id, node), .monitored = disktable_is_monitored(disks, id, node) }));
-	return ju_pack("{si,ss,so,sO,sO*,si,so,sb}", "id", 0, "op", "configure", "disks", list, "shared", d->shared, "volumes", d->volumes,
-		       "self", (int)d->self, "nodes", disks_by_node(table, disks), "drives", infra_cluster_number(table, CLUSTER_LEVEL) >= 2);
+	return ju_pack("{si,ss,so,sO,sO,sO*,si,so,sb}", "id", 0, "op", "configure", "disks", list, "remote", remote, "shared", d->shared,
+		       "volumes", d->volumes, "self", (int)d->self, "nodes", disks_by_node(table, disks),
+		       "drives", infra_cluster_number(table, CLUSTER_LEVEL) >= 2);
+}
+
+static void configure_names(struct devices *d, const struct ccr *ccr)
+{
+	const json_t *table = ccr_table(ccr, "infrastructure");
+	_cleanup_json_ json_t *disks = unclaimed_merge(disk_tables_of(ccr)), *remote = remote_devices(table, disks, d->links, d->self);
+	bool has_tape = remote_devices_has_tape(disks, infra_node(table, d->self, NODE_NAME));
+
+	if (json_array_size(remote) || has_tape || child_is_needed(d->globald))
+		child_configure(d->globald, ju_pack("{si,ss,sO,sb}", "id", 0, "op", "configure", "devices", remote, "serves_tapes", has_tape));
+	child_configure(d->devd, devd_config(d, table, disks, remote));
 }
 
 /* ---- the configuration of cfsd ---- */
@@ -240,7 +251,7 @@ void devices_configure(struct devices *d, const struct ccr *ccr)
 	if (json_array_size(ju_arr(config, "devices")) || child_is_needed(d->quorumd))
 		child_configure(d->quorumd, json_incref(config));
 	json_decref(config);
-	child_configure(d->devd, devd_config(d, ccr));
+	configure_names(d, ccr);
 	configure_containers(d, table);
 }
 
@@ -264,6 +275,7 @@ struct devices *devices_new(uv_loop_t *loop, uint32_t self, void (*ended)(void *
 	*d = (struct devices) { .self = self, .shared = json_array(), .loop = loop, .ended = ended, .ctx = ctx };
 	d->quorumd = child_new(loop, PREFIX_SC "/quorumd", ended, ctx);
 	d->devd = child_new(loop, PREFIX_SC "/devd", ended, ctx);
+	d->globald = child_new(loop, PREFIX_SC "/globald", ended, ctx);
 	d->had_mount_points = access(path_state(PATH_MOUNT_POINTS), F_OK) == 0;
 	d->cfsd = child_new(loop, PREFIX_SC "/cfsd", ended, ctx);
 	child_watch(d->cfsd);

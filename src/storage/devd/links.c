@@ -39,7 +39,7 @@ static void make_link(const char *dir, const struct link *link)
 		log_err("cannot make the link %s: %s", path, strerror(errno));
 }
 
-static bool is_wanted(const struct links *links, const char *name)
+bool links_has(const struct links *links, const char *name)
 {
 	for (size_t i = 0; i < links->n; i++)
 		if (streq(links->v[i].name, name))
@@ -63,7 +63,7 @@ void links_make(const char *dir, const struct links *links)
 	for (size_t i = 0; i < links->n; i++)
 		make_link(dir, &links->v[i]);
 	while ((e = readdir(d)))
-		if (e->d_name[0] != '.' && !is_wanted(links, e->d_name))
+		if (e->d_name[0] != '.' && !links_has(links, e->d_name))
 			(void)unlinkat(dirfd(d), e->d_name, 0);
 	(void)closedir(d);
 }

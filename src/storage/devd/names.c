@@ -33,6 +33,16 @@ const struct named_disk *names_find(const struct named_disk_list *disks, const s
 
 /* ---- links ---- */
 
+static void add_remote_links(struct links *links, const struct devd_request *config, bool tapes)
+{
+	FOR_ALL(device, config->remote) {
+		_cleanup_free_ char *file = xasprintf(PATH_GLOBAL_REMOTE "/%s", device->name);
+
+		if (device->tape == tapes && !links_has(links, device->name))
+			links_add(links, xstrdup(device->name), file);
+	}
+}
+
 static void make_global_links(const struct links *direct, const struct devd_request *config)
 {
 	const struct strlist *shared = &config->shared;
@@ -49,13 +59,14 @@ static void make_global_links(const struct links *direct, const struct devd_requ
 		if (!strlist_has(shared, disk))
 			links_add(&links, xstrdup(direct->v[i].name), direct->v[i].target);
 	}
+	add_remote_links(&links, config, false);
 	links_make(PATH_GLOBAL "/dsk", &links);
 	links_make(PATH_GLOBAL "/rdsk", &links);
 	node_names_apply(config, &links);
 }
 
 /* The tape drive d1024 is rmt/1024.  rmt/1024n does not rewind. */
-static void make_tape_links(const struct named_disk_list *disks, const struct scan *scan)
+static void make_tape_links(const struct devd_request *config, const struct named_disk_list *disks, const struct scan *scan)
 {
 	_cleanup_(links_done) struct links links = { 0 };
 
@@ -70,6 +81,7 @@ static void make_tape_links(const struct named_disk_list *disks, const struct sc
 		links_add(&links, xasprintf("%sn", number), no_rewind);
 	}
 	links_make(PATH_DID "/rmt", &links);
+	add_remote_links(&links, config, true);
 	links_make(PATH_GLOBAL "/rmt", &links);
 }
 
@@ -127,7 +139,7 @@ void names_apply(const struct devd_request *config, const struct scan *scan)
 	links_make(PATH_DID "/rdsk", &links);
 	make_global_links(&links, config);
 	volumes_apply(config);
-	make_tape_links(disks, scan);
+	make_tape_links(config, disks, scan);
 	links_done(&links);
 	if (json_equal(list, config->disks))
 		return;

@@ -2,6 +2,7 @@
  * devices for disks, so both names lead to the same device.
  *
  * The same names in /dev/global lead to the files of cfsd if the disk is shared (src/storage/cfs/device.h), else to the device.
+ * For a device that only other nodes have, they lead to the files of globald.
  *
  * devd makes the links.  Where udevd runs, udevd makes them, too, so that systemd knows devices by these names: the rule
  * packaging/udev/60-parhelion.rules asks `devd --name`, which reads the list that devd has left in /var/cluster/did. */
