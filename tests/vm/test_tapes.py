@@ -50,7 +50,7 @@ def test_a_program_rewinds_after_a_flush(cluster, tape):
     """The end of dd flushes the file, and the shell keeps it open."""
     one, two = cluster.nodes
     rewind = "import fcntl, struct; fcntl.ioctl(0, 0x40086D01, struct.pack('hi', 6, 1))"
-    one.sh(f"exec <>{tape}n; echo only | dd >&0; /usr/bin/python3 -c \"{rewind}\"")
+    one.sh(f"exec 3<>{tape}n; echo only | dd >&3; /usr/bin/python3 -c \"{rewind}\" <&3")
     assert one.sh(f"cat {tape}") == "only\n"
     assert "File number=1," in one.sh(f"mt-st -f {tape}n eod; mt-st -f {tape} status")
 
