@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <signal.h>
 
+#include "base/clock.h"
 #include "base/file.h"
 #include "base/scan.h"
 #include "replicas/postgresql/pg.h"
@@ -172,7 +173,10 @@ static int write_settings(struct instance *in, struct err *err)
 	add_line(&text, "primary_conninfo", conninfo ?: "");
 	add_line(&text, "primary_slot_name", "");
 	add_line(&text, "synchronous_standby_names", names);
-	add_line(&text, "wal_retrieve_retry_interval", pg.upstream ? "10ms" : "5s");
+	add_line(&text, "wal_retrieve_retry_interval",
+		 !pg.upstream			      ? "5s"
+		 : monotonic_ms() < pg.eager_until_ms ? "10ms"
+						      : "500ms");
 	return r < 0 ? r : instance_write(in, "postgresql.conf", text.s, err);
 }
 

@@ -22,6 +22,7 @@ extern struct pg {
 	bool empty_timeline; /* at the last position, the server had the history of a later timeline */
 	bool set_up;	     /* the primary has its user for replication, and a checkpoint in its timeline */
 	int64_t set_up_ms;   /* when that is due */
+	int64_t eager_until_ms; /* so long it tries often to reach a primary that is being promoted */
 	int64_t shut_down_ms;
 	unsigned checkpoints; /* that must still end before the setting is in force */
 } pg;
@@ -91,4 +92,5 @@ int pg_waits_for(struct instance *in, nodeset set, struct err *err);
 int pg_look_at_replicas(struct instance *in, struct replicas *ret, struct err *err);
 void pg_prepare_stop(struct instance *in, int64_t end_ms);
 
+char *pg_scram_verifier(const char *secret); /* caller frees; NULL: no random numbers */
 int pg_validate(struct instance *in, struct err *err);

@@ -140,14 +140,12 @@ static int set_up_user(struct instance *in, struct err *err)
 	_cleanup_rows_ PGresult *row = NULL;
 	_cleanup_free_ char *sql = NULL;
 	int r = pg_ask(in, "select from pg_roles where rolname = '" REPLICATION_USER "'", &row, err);
-	char *verifier =
-		r < 0 ? NULL : PQencryptPasswordConn(pg.own, in->secret, REPLICATION_USER, "scram-sha-256");
+	_cleanup_free_ char *verifier = r < 0 ? NULL : pg_scram_verifier(in->secret);
 
 	if (!verifier)
 		return r ?: err_set(err, -EIO, "cannot encrypt the password for replication");
 	sql = xasprintf("%s role " REPLICATION_USER " login replication password '%s'; %s",
 			PQntuples(row) ? "alter" : "create", verifier, grants);
-	PQfreemem(verifier);
 	return pg_ask(in, sql, NULL, err);
 }
 
@@ -267,9 +265,11 @@ int pg_look_at_replicas(struct instance *in, struct replicas *ret, struct err *e
 	return 0;
 }
 
-/* The checkpoint of the shutdown then has little to write. */
+/* The checkpoint of the shutdown then has little to write.  And the last segment is nearly empty, which each
+ * replica fetches twice from the next primary. */
 void pg_prepare_stop(struct instance *in, int64_t end_ms)
 {
 	if (pg_connect_own(in, &pg.own, NULL) == 0)
-		(void)pg_query(in, &pg.own, "checkpoint", end_ms - monotonic_ms(), NULL, NULL);
+		(void)pg_query(in, &pg.own, "checkpoint; select pg_switch_wal(); checkpoint",
+			       end_ms - monotonic_ms(), NULL, NULL);
 }

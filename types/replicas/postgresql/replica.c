@@ -10,6 +10,7 @@
 #include "replicas/postgresql/pg.h"
 
 #define DISCONNECT_MS 10000
+#define EAGER_MS      1000
 
 /* Without the password no new receiver gets in, whenever the server reads its new setting. */
 int pg_disconnect(struct instance *in, struct err *err)
@@ -162,6 +163,7 @@ int pg_follow(struct instance *in, uint32_t primary, struct err *err)
 	r = r ?: pg_write_password(in, PG_RECEIVER_PASSWORD, primary, err);
 	pg_close(&pg.remote);
 	pg.upstream = primary;
+	pg.eager_until_ms = monotonic_ms() + EAGER_MS;
 	return r < 0 ? r : pg_reload(in, err);
 }
 
