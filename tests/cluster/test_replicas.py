@@ -11,7 +11,7 @@ AS_POSTGRES = "runuser -u postgres -- env -C / PATH=$(echo /usr/lib/postgresql/*
 @pytest.fixture(scope="module")
 def made(make_cluster):
     db = Database(make_cluster(nodes=3))
-    db.create("--readers", "app2")
+    db.said = db.create("--readers", "app2")
     return db
 
 
@@ -86,7 +86,10 @@ def test_the_secret_stays_secret(db):
     (("set", "-s", "work_mem"), "write NAME=VALUE"),
     (("set", "-u", "work_mem"), "work_mem is not set"),
     (("set", "-p", "Clients=everybody"), "everybody is no network"),
-    (("switch", "-n", "node9"), "node9 has no replica"),
+    (("switch", "-n", "node9"), "node9 is none of its nodes: node1,node2,node3"),
+    (("set", "-s", "shared_preload_libraries=auto_explain,pg_stat_statement"), "/pg_stat_statement.so;"),
+    (("create", "--address", "app3", "-t", "postgres"), "use postgresql or mariadb"),
+    (("swich",), 'no subcommand "database swich"'),
     (("create", "--address", "app3"), "there is already a resource group db-rg"),
 ])
 def test_wrong_input_changes_nothing(made, words, says):
@@ -94,6 +97,42 @@ def test_wrong_input_changes_nothing(made, words, says):
     done = made.command(*words, check=False)
     assert done.returncode != 0 and says in done.stderr
     assert run(made, "cluster", "export", "--text").partition("[")[2] == before.partition("[")[2]
+
+
+def test_a_creation_reports_no_passing_fault(made):
+    assert "is ready" in made.said and "FATAL" not in made.said and "No replica" not in made.said
+
+
+@pytest.mark.parametrize("group", ["db-instances-rg", "db-readers-rg"])
+@pytest.mark.parametrize("options", [["-F"], ["-F", "--dry-run"]])
+def test_a_part_of_a_database_is_not_deleted(made, group, options):
+    before = run(made, "clrg", "show", "-v")
+    done = made.cluster.cmd("node1", "clrg", "delete", *options, group)
+    assert done.returncode == 9 and "cluster database remove db" in done.stderr
+    assert run(made, "clrg", "show", "-v") == before
+
+
+def test_a_switch_to_the_primary_says_so(made):
+    assert "is the primary already" in made.command("switch", "-n", made.settle()).stdout
+
+
+@long
+def test_a_node_in_standby_is_explained_and_left_out(db):
+    run(db, "clnode", "standby", db.replicas[0])
+    try:
+        until(lambda: "The node is in standby" in db.command("status").stdout, db.story)
+        assert f"{db.replicas[0]} is left out" in db.command("restart").stdout
+    finally:
+        run(db, "clnode", "unstandby", db.replicas[0])
+
+
+@long
+def test_a_removed_setting_needs_only_a_restart(db):
+    db.command("set", "-s", "shared_preload_libraries=auto_explain")
+    db.command("restart")
+    assert "database restart" in db.command("set", "-u", "shared_preload_libraries").stdout
+    assert "correct" not in db.command("status").stdout
+    assert "FATAL" not in db.command("restart").stdout
 
 
 def test_a_failed_creation_leaves_nothing(made):

@@ -22,7 +22,8 @@ def test_adopt_fail_over_remove_and_create_again(make_cluster):
     assert "pg_ctlcluster 15 adopted stop" in db.command(*adopt, check=False).stderr
     lab.sh("node2", f"pg_ctlcluster 15 adopted stop; {NO_DEBIAN_SERVER}")
     assert "is not empty" in db.command(*adopt[:3], *adopt[5:], check=False).stderr
-    db.command(*adopt)
+    assert "Only its own pg_hba.conf" in db.command(*adopt).stdout
+    assert db.values("node2")["protected"] == "yes"
     assert db.settle() == "node2"
     assert db.sql("node1", "select n, current_setting('work_mem') from rows") == "7|7MB"
 
@@ -35,9 +36,14 @@ def test_adopt_fail_over_remove_and_create_again(make_cluster):
         assert db.settle() != node
     writer.stop()
 
-    assert "the last primary was node2" in db.command("remove").stdout
-    assert cluster.cmd("node1", "clrg", "list").stdout == ""
+    db.command("set", "-s", "app.text=it's; so", "-p", "Clients=192.0.2.0/24", "-p", "Durability=ALWAYS")
+    said = db.command("remove").stdout
+    assert "the last primary was node2" in said and cluster.cmd("node1", "clrg", "list").stdout == ""
+    again = ("sh", "-c", f"PATH=/usr/cluster/bin:$PATH; {said.splitlines()[-1]}")
+    assert "so that it can get a copy" in cluster.cmd("node1", *again).stderr
     lab.sh("node1", f"mv {DATA} {DATA}.old")
-    db.command(*adopt)
-    assert db.settle() == "node2"
+    cluster.cmd("node1", *again, check=True, timeout=120)
+    assert db.settle() == "node2" and db.status()["durability"] == "ALWAYS"
+    assert db.sql("node1", "show app.text") == "it's; so"
+    assert db.sql("node1", "select count(*) from pg_hba_file_rules where address = '192.0.2.0'") == "1"
     assert db.lost(writer) == set()

@@ -95,8 +95,9 @@ static int check_new_data(struct instance *in, struct err *err)
 			       in->data_dir);
 	if (!adopts && facts.exists &&
 	    (*first || !*facts.identity || !streq(facts.identity, in->memory.identity)))
-		return err_set(err, -EEXIST, "%s is not empty; move its data away, or adopt them",
-			       in->data_dir);
+		return err_set(err, -EEXIST, "%s is not empty; move its data away%s", in->data_dir,
+			       method_bool(in->m, "Adopt", false) ? ", so that it can get a copy"
+								  : ", or adopt them");
 	return 0;
 }
 

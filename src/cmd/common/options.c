@@ -580,7 +580,7 @@ static int family_usage(const struct command_family *family, FILE *to)
 	return to == stdout ? EXIT_OK : EXIT_USAGE;
 }
 
-/* Prints the usage of each subcommand that begins with this word, such as "cluster service".  False: there is none. */
+/* Prints the usage of each subcommand that begins with this word, such as "cluster service".  False: there is none.  to may be NULL. */
 static bool group_usage(const struct command_family *family, const char *word, FILE *to)
 {
 	const char *head = "usage:";
@@ -593,7 +593,8 @@ static bool group_usage(const struct command_family *family, const char *word, F
 		for (size_t k = 0; k < command->form_count && strncmp(subword, word, n) == 0 && subword[n] == ' '; k++) {
 			_cleanup_free_ char *usage = form_usage(command, &command->forms[k]);
 
-			(void)fprintf(to, "%6s %s\n            %s\n", head, usage, command->forms[k].help);
+			if (to)
+				(void)fprintf(to, "%6s %s\n            %s\n", head, usage, command->forms[k].help);
 			head = "";
 		}
 	}
@@ -647,6 +648,8 @@ int family_rehearse(const struct command_family *family, int argc, char **argv, 
 			return exit_number(&line, line_run(&line, argc - words, argv + words, argc, argv));
 		}
 	}
+	if (argc > 2 && !asks_for_help(argv[2]) && group_usage(family, word, NULL))
+		(void)fprintf(stderr, "%s:  There is no subcommand \"%s\".\n", family->name, two_words);
 	if (group_usage(family, word, argc > 2 && asks_for_help(argv[2]) ? stdout : stderr))
 		return exit_number(&line, argc > 2 && asks_for_help(argv[2]) ? EXIT_OK : EXIT_USAGE);
 	return exit_number(&line, unknown_subcommand(family, &line, word));

@@ -9,9 +9,11 @@
 #include "cmd/common/cl_print.h"
 #include "cmd/common/client.h"
 #include "cmd/common/print.h"
+#include "cmd/common/view.h"
 
 #define LOOK_MS	     100
 #define TROUBLE_MS   15000 /* an instance that is faulted so long will not mend by itself */
+#define PASSING_MS   3000  /* a fault is printed when it has lasted so long */
 #define LAST_LOOK_MS 2000  /* before the deadline */
 
 bool database_find(const struct objects *objects, const char *name, struct database *ret)
@@ -41,6 +43,38 @@ int database_read(const struct cmdline *line, const char *verb, struct objects *
 	return r;
 }
 
+static bool has_group(const struct group_config_list *groups, const char *name)
+{
+	return FIND(*groups, name, name);
+}
+
+int database_check_removal(const struct cmdline *line, const struct objects *objects,
+			   const struct group_config_list *groups)
+{
+	_cleanup_list_ struct resource_config_list resources = objects_resources(objects);
+	struct database db;
+
+	FOR_ALL(rs, resources) {
+		_cleanup_free_ char *what = NULL, *why = NULL;
+		const char *readers, *needed;
+
+		if (!*resource_prop(rs, "Role")->value || !database_find(objects, rs->name, &db))
+			continue;
+		readers = resource_config(objects, resource_prop(rs, "Network_resources_used")->value)->group;
+		needed = has_group(groups, rs->group)
+				 ? (has_group(groups, db.role_config->group) ? NULL : rs->group)
+			 : has_group(groups, readers) ? readers
+						      : NULL;
+		if (!needed)
+			continue;
+		what = xasprintf("delete resource group %s", needed);
+		why = xasprintf("database %s needs it; to remove all of that: cluster database remove %s",
+				rs->name, rs->name);
+		return command_failed(line, EXIT_STATE, what, why);
+	}
+	return EXIT_OK;
+}
+
 const char *instance_value(const struct resource_on_node *on, const char *name)
 {
 	return ju_str(on->values, name, "");
@@ -53,6 +87,12 @@ static bool is_in_service(const struct database *db, const struct resource_on_no
 	return streq(instance_value(on, "role"),
 		     streq(on->node, db->primary ?: "") ? "primary" : "replica") &&
 	       strtoll(instance_value(on, "term"), NULL, 10) == db->role->election.term;
+}
+
+static bool is_protected(const struct database *db, const struct resource_on_node *on)
+{
+	return is_in_service(db, on) && (!streq(instance_value(on, "role"), "primary") ||
+					 streq(instance_value(on, "protected"), "yes"));
 }
 
 static bool has_data(const struct database *db, const struct resource_on_node *on)
@@ -91,7 +131,9 @@ static int await(const struct cmdline *line, const char *node,
 		FOR_ALL(on, db.instances->nodes) {
 			if (node ? !streq(on->node, node) : streq(on->state, "OFFLINE"))
 				continue;
-			print_progress(said, on);
+			if (!streq(on->status, "UNKNOWN") &&
+			    (!streq(on->status, "FAULTED") || monotonic_ms() - good_ms > PASSING_MS))
+				print_progress(said, on);
 			open = is_ready(&db, on) ? open : on;
 			faulted = !is_ready(&db, on) && streq(on->status, "FAULTED") ? on : faulted;
 		}
@@ -111,6 +153,11 @@ static int await(const struct cmdline *line, const char *node,
 int database_await_replicas(const struct cmdline *line, const char *node)
 {
 	return await(line, node, is_in_service);
+}
+
+int database_await_protection(const struct cmdline *line)
+{
+	return await(line, NULL, is_protected);
 }
 
 int database_await_data(const struct cmdline *line, const char *node)
@@ -149,6 +196,19 @@ static void print_risk(const struct objects *objects, const struct database *db)
 			     on->node, streq(loss, "0") || streq(loss, "-") ? "the end" : loss);
 }
 
+static const char *status_text(const struct objects *objects, const struct resource_on_node *on)
+{
+	const struct node_status *node = node_find(&objects->status->nodes, on->node) ?: &no_node_status;
+
+	if (*instance_value(on, "role") || !streq(on->state, "OFFLINE"))
+		return *on->message ? on->message : "-";
+	return !node->member	  ? "The node is not a member"
+	       : *node->standby	  ? "The node is in standby"
+	       : node->held_until ? "The node was evacuated"
+	       : *on->message	  ? on->message
+				  : "-";
+}
+
 static void print_database(const struct objects *objects, const struct database *db)
 {
 	static const struct cl_column columns[] = {
@@ -166,7 +226,7 @@ static void print_database(const struct objects *objects, const struct database 
 		cl_cell(&table, *instance_value(on, "role") ? instance_value(on, "role") : "offline");
 		cl_cell(&table, *instance_value(on, "timeline") ? instance_value(on, "timeline") : "-");
 		cl_cell(&table, lag);
-		cl_cell(&table, *on->message ? on->message : "-");
+		cl_cell(&table, status_text(objects, on));
 	}
 	cl_table_print(&table);
 	print_risk(objects, db);

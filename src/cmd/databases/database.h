@@ -16,9 +16,14 @@ bool database_find(const struct objects *objects, const char *name, struct datab
 /* Reads the objects anew, and finds the database of the operand. */
 int database_read(const struct cmdline *line, const char *verb, struct objects *objects,
 		  struct database *ret);
+/* Refuses to delete these groups if the rest of a database would stay without them. */
+int database_check_removal(const struct cmdline *line, const struct objects *objects,
+			   const struct group_config_list *groups);
 const char *instance_value(const struct resource_on_node *on, const char *name); /* "": none */
 /* Prints the progress until each running instance, or that of one node, is the primary or a replica. */
 int database_await_replicas(const struct cmdline *line, const char *node);
+/* The same, and until a replica could take over. */
+int database_await_protection(const struct cmdline *line);
 /* The same until the node has made or adopted the data. */
 int database_await_data(const struct cmdline *line, const char *node);
 /* Applies the options -s and -u; *ret: the value of Settings, which the caller frees. */

@@ -137,9 +137,13 @@ int cluster_database_switch(const struct cmdline *line)
 				      "it has no replica now; see cluster database status");
 	named = node_find(&objects.status->nodes, node);
 	on = named ? FIND(db.instances->nodes, node, named->name) : NULL;
-	if (on && db.primary && streq(on->node, db.primary))
+	if (on && db.primary && streq(on->node, db.primary)) {
+		(void)printf("%s is the primary already.\n", db.primary);
 		return EXIT_OK;
-	why = xasprintf("%s has no replica of it now; see cluster database status", node);
+	}
+	why = on ? xasprintf("%s has no replica of it now; see cluster database status", node)
+		 : xasprintf("%s is none of its nodes: %s", node,
+			     group_prop(group_config(&objects, db.config->group), "Nodelist"));
 	if (!on || (db.primary && !is_replica(on)))
 		return command_failed(line, on ? EXIT_STATE : EXIT_NO_OBJECT, what, why);
 	return on_node(line, "switch", on->node, db.role_config->group);
@@ -150,6 +154,8 @@ static int restart_replicas(const struct cmdline *line, const struct database *d
 	int r = EXIT_OK;
 
 	FOR_ALL(on, db->instances->nodes) {
+		if (r == EXIT_OK && all && !is_replica(on) && !streq(on->node, db->primary))
+			(void)printf("%s is left out, because it has no replica now.\n", on->node);
 		if (r != EXIT_OK || !is_replica(on) || !(all || needs_restart(on)))
 			continue;
 		r = on_node(line, "restart", on->node, db->config->group);

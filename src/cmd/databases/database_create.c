@@ -2,11 +2,14 @@
 #include <signal.h>
 #include <stdio.h>
 
+#include "base/settings.h"
 #include "cmd/common/client.h"
+#include "cmd/common/dialogue.h"
 #include "cmd/common/view.h"
 #include "cmd/databases/database.h"
 #include "cmd/groups/address_check.h"
 #include "cmd/groups/steps.h"
+#include "core/rgm/rt_impl.h"
 
 enum { OPT_ADDRESS = '3', OPT_PORT = '4', OPT_ONLY_PRINT = '5', OPT_READERS = '6', OPT_ADOPT = '8' };
 
@@ -61,6 +64,7 @@ static int choose_nodes(struct plan *p, const struct status_reply *status, const
 {
 	_cleanup_(strlist_done) struct strlist given = { 0 }, nodes = { 0 };
 	const char *adopted = cmdline_get(p->line, OPT_ADOPT);
+	struct err err = { 0 };
 
 	if (cmdline_has(p->line, 'n') && cmdline_list(p->line, 'n', &given) < 0)
 		return EXIT_USAGE;
@@ -71,7 +75,7 @@ static int choose_nodes(struct plan *p, const struct status_reply *status, const
 		const struct node_status *node = node_find(&status->nodes, name);
 		_cleanup_free_ char *why =
 			xasprintf(node ? "%s is not a member now; start it, or leave it out with -n"
-				       : "there is no node %s",
+				       : "there is no node %s; clnode list shows them",
 				  name);
 
 		if (!node || !node->member)
@@ -85,8 +89,10 @@ static int choose_nodes(struct plan *p, const struct status_reply *status, const
 	if (nodes.n < 2)
 		return command_failed(p->line, EXIT_INVALID, what,
 				      "a replicated database needs two nodes at least");
-	return p->first ? EXIT_OK
-			: command_failed(p->line, EXIT_INVALID, what, "--adopt must name one of its nodes");
+	if (p->first)
+		return EXIT_OK;
+	text_printf(err.text, sizeof err.text, "--adopt %s is none of its nodes: %s", adopted, p->nodes);
+	return command_failed(p->line, EXIT_INVALID, what, err.text);
 }
 
 static int check_plan(struct plan *p, const struct objects *objects)
@@ -102,7 +108,11 @@ static int check_plan(struct plan *p, const struct objects *objects)
 		if (strieq(engines[i].name, kind))
 			p->engine = &engines[i];
 	if (!strieq(p->engine->name, kind))
-		return command_usage(p->line, "there is no kind of database \"%s\"", kind);
+		return command_usage(p->line, "there is no kind of database \"%s\"; use %s or %s", kind,
+				     engines[0].name, engines[1].name);
+	if (!object_name_valid(p->name))
+		return command_failed(p->line, EXIT_INVALID, what,
+				      "a name has letters, digits, - and _, and begins with a letter");
 	if (cmdline_has(p->line, OPT_ADOPT) && !cmdline_has(p->line, 'd'))
 		return command_usage(p->line, "--adopt needs --data-dir, the directory of the database");
 	for (size_t i = 0; i < ARRAY_SIZE(groups); i++) {
@@ -187,6 +197,12 @@ static bool has_property(const struct cmdline *line, const char *beginning)
 	return false;
 }
 
+/* An adopted pg_hba.conf says who may log in. */
+static bool leaves_clients_to_data(const struct plan *p)
+{
+	return cmdline_has(p->line, OPT_ADOPT) && p->engine == engines && !has_property(p->line, "Clients=");
+}
+
 static int make_instances(struct plan *p)
 {
 	const struct cmdline *line = p->line;
@@ -205,8 +221,8 @@ static int make_instances(struct plan *p)
 	step_property(&words, "First_node", p->first);
 	if (cmdline_has(line, OPT_ADOPT))
 		step_property(&words, "Adopt", "TRUE");
-	if (cmdline_has(line, OPT_ADOPT) && p->engine == engines && !has_property(line, "Clients="))
-		step_property(&words, "Clients", ""); /* its pg_hba.conf says who may log in */
+	if (leaves_clients_to_data(p))
+		step_property(&words, "Clients", "");
 	if (cmdline_has(line, OPT_PORT))
 		step_property(&words, "Port_list", port);
 	if (*p->settings)
@@ -297,11 +313,56 @@ int cluster_database_create(const struct cmdline *line)
 			      p.name, p.group, p.name);
 	if (code || cmdline_has(line, OPT_ONLY_PRINT))
 		return EXIT_NUMBER + code;
-	r = database_await_replicas(line, NULL);
+	r = database_await_protection(line);
 	if (r == EXIT_OK)
 		(void)printf("Database %s is ready at %s; its primary is %s.\n", p.name,
 			     cmdline_get(line, OPT_ADDRESS), p.first);
+	if (r == EXIT_OK && leaves_clients_to_data(&p))
+		(void)printf(
+			"Only its own pg_hba.conf says who may log in.  To admit the networks of the nodes: "
+			"cluster database set -p Clients=samenet %s\n",
+			p.name);
 	return r;
+}
+
+/* Its properties and settings are in the configuration of the cluster, not in the data. */
+static void print_adoption(const struct objects *objects, const struct database *db, const struct plan *p)
+{
+	static const char *const kept[] = { "Clients", "Durability" };
+	const char *const options[][2] = {
+		{ "--address", resource_prop(resource_config(objects, p->address), "HostnameList")->value },
+		{ "--readers",
+		  resource_prop(resource_config(objects, p->readers_address), "HostnameList")->value },
+		{ "--adopt", db->primary ?: "NODE" },
+		{ "--data-dir", resource_prop(db->config, "Data_dir")->value },
+		{ "-n", group_prop(group_config(objects, db->config->group), "Nodelist") },
+	};
+	const char *ports = resource_prop(db->config, "Port_list")->value, *name;
+	_cleanup_(strlist_done) struct strlist words = { 0 };
+	_cleanup_json_ json_t *settings = NULL;
+	json_t *value;
+
+	step_words(&words, "cluster database create");
+	for (size_t i = 1; i < ARRAY_SIZE(engines); i++)
+		if (type_fits(db->config->type, engines[i].type))
+			add_option(&words, "-t", engines[i].name);
+	for (size_t i = 0; i < ARRAY_SIZE(options); i++)
+		if (*options[i][1])
+			add_option(&words, options[i][0], options[i][1]);
+	strlist_add(&words, "--port");
+	strlist_take(&words, xstrndup(ports, strcspn(ports, "/")));
+	FOR_ALL(property, db->config->properties)
+		if (IS_ONE_OF(property->name, kept))
+			step_property(&words, property->name, property->value);
+	(void)settings_parse(resource_prop(db->config, "Settings")->value, &settings, NULL);
+	json_object_foreach(settings, name, value) {
+		strlist_add(&words, "-s");
+		strlist_take(&words, xasprintf("%s=%s", name, json_string_value(value)));
+	}
+	strlist_add(&words, p->name);
+	(void)printf("To use them again with the same clients and settings, empty that directory on the "
+		     "other nodes, and run:\n  ");
+	dialogue_print(stdout, &words);
 }
 
 int cluster_database_remove(const struct cmdline *line)
@@ -318,9 +379,10 @@ int cluster_database_remove(const struct cmdline *line)
 		       ?: step_on(line, "clresourcegroup delete -F", db.config->group);
 	if (code == 0 && *resource_config(&objects, p.readers_address)->name)
 		code = step_on(line, "clresourcegroup delete -F", p.readers_group);
-	if (code == 0 && !cmdline_has(line, OPT_ONLY_PRINT))
-		(void)printf("The data stay in %s on each node%s%s.\n",
-			     resource_prop(db.config, "Data_dir")->value,
-			     db.primary ? "; the last primary was " : "", db.primary ?: "");
-	return EXIT_NUMBER + code;
+	if (code || cmdline_has(line, OPT_ONLY_PRINT))
+		return EXIT_NUMBER + code;
+	(void)printf("The data stay in %s on each node%s%s.\n", resource_prop(db.config, "Data_dir")->value,
+		     db.primary ? "; the last primary was " : "", db.primary ?: "");
+	print_adoption(&objects, &db, &p);
+	return EXIT_OK;
 }

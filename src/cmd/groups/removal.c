@@ -4,6 +4,7 @@
 #include "base/json.h"
 #include "cmd/common/client.h"
 #include "cmd/common/props.h"
+#include "cmd/databases/database.h"
 
 #define STAYS INT64_MAX         /* the turn of an object that does not go */
 
@@ -146,7 +147,7 @@ static int remove_offline_group(const struct cmdline *line, const struct objects
 int groups_remove_forced(const struct cmdline *line, const struct objects *objects, const struct group_config_list *groups)
 {
 	_cleanup_list_ struct group_config_list offline = { 0 };
-	int first = EXIT_OK, r = forget_groups(line, objects, groups);
+	int first = EXIT_OK, r = database_check_removal(line, objects, groups) ?: forget_groups(line, objects, groups);
 
 	if (r != EXIT_OK)
 		return r;

@@ -226,7 +226,7 @@ int pg_configure(struct instance *in, struct err *err)
 	static const char sql[] =
 		"select exists (select from pg_settings where pending_restart),"
 		" (select format('%s, line %s: %s', sourcefile, sourceline, error) from pg_file_settings"
-		"  where error is not null and (name is null or name not in"
+		"  where error is not null and sourcefile is not null and (name is null or name not in"
 		"   (select name from pg_settings)) limit 1)";
 	_cleanup_rows_ PGresult *row = NULL;
 	int cleaned = clean_auto_conf(in, err), r = cleaned < 0 ? cleaned : pg_write_files(in, err);

@@ -66,6 +66,33 @@ static int check_settings(const struct instance *in, struct err *err)
 		       said);
 }
 
+/* The server loads them only when it starts, so a wrong name would show at the next failover. */
+static int check_libraries(const struct instance *in, struct err *err)
+{
+	_cleanup_free_ char *pg_config = pg_program(in, "pg_config"), *dir = NULL;
+	_cleanup_(strlist_done) struct strlist names = { 0 };
+	_cleanup_json_ json_t *settings = NULL;
+	int r = instance_settings(in, &settings, err);
+
+	strlist_split(&names, ju_str(settings, "shared_preload_libraries", ""), ", '\"");
+	if (r < 0 || !names.n || json_object_get(settings, "dynamic_library_path") ||
+	    instance_run(in, (const char *const[]){ pg_config, "--pkglibdir", NULL }, &dir, NULL) != 0)
+		return r;
+	FOR_ALL(name, names) {
+		_cleanup_free_ char *path =
+			*name == '/' ? xstrdup(name)
+				     : xasprintf("%s/%s", dir, text_after(name, "$libdir/") ?: name);
+		_cleanup_free_ char *with_suffix = xasprintf("%s.so", path);
+
+		if (*name && access(path, R_OK) < 0 && access(with_suffix, R_OK) < 0)
+			return err_set(err, -ENOENT,
+				       "shared_preload_libraries: this node has no %s; install it, or "
+				       "correct the name",
+				       with_suffix);
+	}
+	return 0;
+}
+
 static bool is_network(const char *text)
 {
 	static const char *const words[] = { "samehost", "samenet", "all" };
@@ -129,7 +156,7 @@ static int check_debian_cluster(const struct instance *in, const char *version, 
 
 int pg_validate(struct instance *in, struct err *err)
 {
-	int r = check_programs(in, err) ?: check_clients(in, err) ?: check_settings(in, err);
+	int r = check_programs(in, err) ?: check_clients(in, err) ?: check_settings(in, err) ?: check_libraries(in, err);
 
 	if (in->m->create || method_is_check(in->m))
 		FOR_NAMES(version, DEBIAN_CLUSTERS)
