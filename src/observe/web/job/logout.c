@@ -27,7 +27,6 @@ struct answer job_logout(const char *body)
 
 	if (peers_init(&peers, &err) < 0)
 		return answer_error(500, "%s", err.text);
-	peers.nodes &= ~node_bit(peers.self);
 	FOR_EACH_NODE(node, peers.nodes)
 		others++;
 	json_object_foreach(ids, id, until) {

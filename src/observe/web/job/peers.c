@@ -41,7 +41,7 @@ int peers_init(struct peers *peers, struct err *err)
 		return r;
 	peers->self = (unsigned)strtoul(id, NULL, 10);
 	for (unsigned n = infra_next_node(peers->table, 0); n; n = infra_next_node(peers->table, n))
-		peers->nodes |= node_bit(n);
+		peers->nodes |= n == peers->self ? 0 : node_bit(n);
 	return 0;
 }
 
@@ -60,11 +60,9 @@ static void *ask(void *ctx)
 	return NULL;
 }
 
-/* "": the node is not asked over this link.  A cluster of one node may have no link. */
+/* "": the node is not asked over this link. */
 static const char *address_of(const struct peers *peers, unsigned node, size_t link)
 {
-	if (node == peers->self)
-		return link == 0 ? "127.0.0.1" : "";
 	return infra_link_used(peers->table, link) ? infra_link(peers->table, node, link, LINK_ADDRESS) : "";
 }
 

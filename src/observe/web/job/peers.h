@@ -8,7 +8,7 @@ struct peers {
 	json_t *table; /* the table "infrastructure" */
 	struct pmf_key key;
 	unsigned self;
-	nodeset nodes; /* those to ask; at first all */
+	nodeset nodes; /* those to ask; at first all others */
 };
 
 int peers_init(struct peers *peers, struct err *err);
