@@ -8,7 +8,8 @@ manager_varlink = custom_target('manager_varlink.h', output: 'manager_varlink.h'
 executable('webd', 'root/broker.c', 'root/certificate.c', 'root/jobs.c', 'root/logouts.c', 'root/main.c', 'root/server.c', 'root/site.c', web_sessions, manager_varlink,
   dependencies: [web_dep, varlink_dep, ccr_dep, pmf_wire_dep, gnutls, dependency('hogweed'), dependency('gmp')], install: true, install_dir: sc_dir)
 
-web_http_sources = files('http/sse.c', 'http/gzip.c', 'http/files.c', 'http/http.c', 'http/openapi.c', 'http/request.c', 'http/response.c')
+web_http_sources = files('http/sse.c', 'http/gzip.c', 'http/files.c', 'http/http.c', 'http/openapi.c', 'http/request.c', 'http/response.c',
+  'http/state_text.c')
 web_http_deps = [web_dep, ops_dep, dependency('libmicrohttpd'), dependency('zlib')]
 web_http_dep = declare_dependency(dependencies: web_http_deps, link_with: static_library('web_http', web_http_sources, dependencies: web_http_deps))
 executable('webd-http', 'http/last_state.c', 'http/main.c', dependencies: [web_http_dep, mirror_dep], install: true, install_dir: sc_dir)

@@ -5,8 +5,10 @@
 
 #include <cmocka.h>
 
+#include "base/json.h"
 #include "observe/web/host.h"
 #include "observe/web/http/sse.h"
+#include "observe/web/http/state_text.h"
 #include "observe/web/rate.h"
 #include "observe/web/root/sessions.h"
 
@@ -114,11 +116,27 @@ static void test_slow_reader(void **state)
 	assert_int_equal(sse_read(&sse, &reader, &(char) { 0 }, 1), 0);
 }
 
+/* Each round frees a group, so a new one may get its address. */
+static void test_state_text(void **state)
+{
+	_cleanup_json_ json_t *stays = ju_pack("{ss}", "name", "b\"\u00fc"), *known = NULL;
+
+	for (int i = 0; i < 20; i++) {
+		_cleanup_json_ json_t *json = i == 10 ? ju_pack("{s{},sb}", "status", "live", false)
+			: ju_pack("{si,s{s[{si}O],s[]},s{sO,s{si}}}", "n", i, "status", "groups", "moved", i, stays, "nodes",
+				  "explain", "z\"", stays, "a", "round", i);
+		_cleanup_free_ char *text = state_text(json, &known), *wanted = ju_dump(json);
+
+		assert_string_equal(text, wanted);
+		assert_true(json_object_size(known) <= 3);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_hosts), cmocka_unit_test(test_rate), cmocka_unit_test(test_sessions), cmocka_unit_test(test_tickets),
-		cmocka_unit_test(test_slow_reader),
+		cmocka_unit_test(test_slow_reader), cmocka_unit_test(test_state_text),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -2,6 +2,7 @@
 
 #include "base/file.h"
 #include "base/log.h"
+#include "observe/web/http/state_text.h"
 #include "observe/web/web.h"
 
 #define STATE_FILE WEB_STATE_DIR "/state.json"
@@ -47,7 +48,7 @@ char *last_state_merge(struct last_state *last, const struct mirror_state *state
 	if (!state->since && last->state->has.status)
 		json_object_update_new(shown, ju_pack("{sI,sO,sO*}", "since", (json_int_t)last->state->since, "status", last->state->status,
 						      "explain", last->state->explain));
-	text = ju_dump(shown);
+	text = state_text(shown, &last->known);
 	if (state->live && is_worth_saving(state, last->state)) {
 		shape_free(last->state);
 		last->state = saved_state_read(state->json);

@@ -10,6 +10,7 @@ struct last_state {
 	const struct saved_state *state;        /* empty: none is known */
 	char      *writing;     /* the text that a worker is writing; NULL: none */
 	char      *next;        /* the text to write after that; NULL: none */
+	json_t    *known;       /* for state_text() */
 	uv_work_t  work;
 };
 
