@@ -126,18 +126,25 @@ _global_
 	Use _global\_fencing_ of the cluster, which is _prefer3_ by default. This is the default.
 
 _prefer3_, _scsi3_, _pathcount_
-	Use SCSI-3 persistent reservations. In Sun Cluster, _pathcount_ uses SCSI-2 reservations for a disk with two paths; these are not built.
+	Use SCSI-3 persistent reservations. In Sun Cluster, _pathcount_ uses SCSI-2 reservations for a disk with two paths; here only _scsi2_ does.
+
+_scsi2_
+	Use SCSI-2 reservations. The disk must have exactly two nodes, and be neither a multipath disk nor a quorum device; *populate* refuses a third node.
+	While both nodes are members, it has no reservation. Otherwise the member reserves it, after a reset if the other node has done so. A reset or a reboot
+	of the holder ends the reservation; a member renews it every 2 s. *status* shows the nodes that the disk lets in as its keys.
+
+	To change between SCSI-2 and SCSI-3, set _nofencing_ first. After an upgrade from release 0.1.0, run *scversions -c* first.
 
 _nofencing_
 	Do not fence the disk. The keys of this cluster are removed from it.
 
 _nofencing-noscrub_
-	Do not fence the disk. Existing keys stay on it.
+	Do not fence the disk. Existing keys stay on it; a SCSI-2 reservation is released.
 
 # OPTIONS
 
 @more -F@
-The foreign keys are removed.
+The foreign keys are removed. With _scsi2_, a foreign reservation is ended by a reset.
 @more -n@
 At least two nodes are necessary.
 @more -p@
@@ -149,7 +156,7 @@ With *-s* only the disks with a path in this state.
 @options cldevice@
 # NOTES
 
-A key is valid only for one path: an initiator and its session. For the type _iscsi_ this is the session of *quorumd*(1m), not that of the operating
+A key or a SCSI-2 reservation is valid only for one path: an initiator and its session. For the type _iscsi_ this is the session of *quorumd*(1m), not that of the operating
 system. If the kernel of the nodes writes to the disk, use its device id, or add it as _scsi3_ with the path that the kernel uses. Otherwise the disk also
 refuses the writes of the kernel.
 

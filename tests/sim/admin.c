@@ -62,9 +62,10 @@ void admin_confirm_absent(void)
 static void administer_disk(uint32_t id)
 {
 	static const char *const values[] = { "nofencing", "nofencing-noscrub", "global", "scsi3" };
+	size_t value = rnd_upto(ARRAY_SIZE(values));
 
 	request(id, ju_pack("{ss,ss,s{ss}}", "op", "disk_set", "name", w.disk == DISK ? "d3" : "d1", "props", "default_fencing",
-			    values[rnd_upto(ARRAY_SIZE(values))]), NULL);
+			    w.scsi2 && value >= 2 ? "scsi2" : values[value]), NULL);
 }
 
 /* Changes votes, devices or properties, or shuts down one node or the cluster. */

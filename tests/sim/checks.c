@@ -281,7 +281,8 @@ void check_dead(uint32_t id, const json_t *message)
 	/* Incarnation 0 means unknown: the message then means a life of the node that became a member before the current epoch. */
 	if (can_act(target) && engine_is_ready(n->engine) && (incarnation ? incarnation == n->incarnation : since(target) < since_epoch(id)))
 		fail("node%u declares node%u dead (%s), which can still act", id, target, how);
-	if (w.disk && shared_disk(id).fenced && (!w.device[w.disk].worsened || required) &&
+	if (w.disk && shared_disk(id).fenced && (shared_disk(id).nodes & cmm_membership(engine_cmm(w.node[id].engine))->ready) &&
+	    (!w.device[w.disk].worsened || required) &&
 	    streq(how, "lease") && (!incarnation || incarnation == n->incarnation) &&
 	    nodeset_has(w.device[w.disk].keys & ~w.device[w.disk].late, target))
 		fail("node%u declares node%u dead, but the key of that node is still on the shared disk", id, target);
@@ -505,8 +506,11 @@ static void check_leftovers(uint32_t id)
 			missing("node%u has no key on device %u", id, q);
 	if (cmm_votes_present(cmm) != cmm_votes_possible(cmm))
 		missing("node%u counts only %u of %u votes", id, cmm_votes_present(cmm), cmm_votes_possible(cmm));
-	if (w.disk && shared_disk(id).fenced && !nodeset_has(shared_disk(id).good, id))
+	if (w.disk && shared_disk(id).fenced && nodeset_has(shared_disk(id).nodes & ~shared_disk(id).good, id))
 		missing("node%u has no key on the shared disk", id);
+	if (w.scsi2 && shared_disk(id).fenced && nodeset_has(SCSI2_NODES, id) &&
+	    w.device[DISK].keys != (SCSI2_NODES & cmm_membership(cmm)->members))
+		missing("the SCSI-2 disk does not let in exactly the members");
 	if (votes->generation != ccr_table_gen(engine_ccr(w.node[id].engine), "infrastructure"))
 		missing("node%u counts by the votes of generation %" PRIu64, id, votes->generation);
 	if (rgm_draining_nodes(engine_rgm(w.node[id].engine)))

@@ -58,9 +58,11 @@ static void check_import(uint32_t id)
 	w.primary.incarnation = w.node[id].incarnation;
 }
 
-/* A parked kernel can write until its key is removed. */
+/* A parked kernel can write until its key is removed.  A lost SCSI-2 reservation lets it in again: a limit that docs/safety.md names. */
 static bool writes_disks(uint32_t id)
 {
+	if (w.scsi2 && nodeset_has(w.device[DISK].late, id) && !can_act(id))
+		return false;
 	return can_write(id) && is_up(id, DEVICES) && (!w.disk || nodeset_has(w.device[w.disk].keys, id));
 }
 

@@ -38,6 +38,40 @@ static uint32_t device_of(const json_t *request)
 	return q;
 }
 
+static void set_holder(uint32_t id)
+{
+	w.device[DISK].holder = id;
+	w.device[DISK].keys = id ? node_bit(id) : SCSI2_NODES;
+}
+
+void lose_reservation(uint32_t id)
+{
+	if (!w.scsi2 || w.device[DISK].holder != id)
+		return;
+	set_holder(0);
+	w.device[DISK].late |= SCSI2_NODES & ~node_bit(id);
+}
+
+/* As src/node/quorum/reserve.c. */
+static json_t *scsi2_act(uint32_t id, const char *op, const json_t *request)
+{
+	struct sim_device *d = &w.device[DISK];
+	bool reserves = ju_bool(request, "protect", false), check = streq(op, "check");
+	bool resets = ju_bool(request, "force", false) || (reserves && !check);
+
+	if (resets && d->holder && d->holder != id) {
+		if (can_act(d->holder))
+			d->late |= node_bit(id);
+		set_holder(0);
+	}
+	if (d->holder && d->holder != id)
+		return device_result(check ? "ok" : streq(op, "prepare") ? "error" : "preempted", "it is reserved", 0);
+	if (reserves || !(check || streq(op, "take")))
+		set_holder(reserves ? id : 0);
+	w.takes += reserves && !check;
+	return device_result("ok", "", node_bit(id));
+}
+
 /* Carries out a device operation.  It is atomic. */
 static json_t *device_act(uint32_t id, const json_t *request)
 {
@@ -55,6 +89,10 @@ static json_t *device_act(uint32_t id, const json_t *request)
 		return device_result("error", "block 7 is damaged", 0);
 	if (chance(d->errors))
 		return device_result("error", "Input/output error", 0);
+	if (text_after(op, SCSI2_OP))
+		return scsi2_act(id, text_after(op, SCSI2_OP), request);
+	if (w.scsi2 && d == &w.device[DISK])
+		return device_result("error", "no persistent reservations", 0);
 	if (streq(op, "scrub")) {
 		d->keys = 0;
 	} else if (streq(op, "prepare")) {
@@ -95,6 +133,9 @@ void start_device_op(uint32_t id, const json_t *request)
 	struct sim_node *n = &w.node[id];
 	uint32_t q = device_of(request);
 
+	if (text_after(ju_str(request, "op", ""), SCSI2_OP) && (ju_bool(request, "protect", false) || ju_bool(request, "force", false)) &&
+	    (!cmm_in_force(engine_cmm(n->engine)) || cmm_is_parked(engine_cmm(n->engine), clock_of(n).mono_ms)))
+		fail("node%u reserves or resets the disk, but is no member", id);
 	if (!n->device_ops[q])
 		n->device_ops[q] = json_array();
 	if (!ju_str(request, "id", NULL) && has_op_of(n->device_ops[q], ju_str(request, "core", "cmm"))) {
@@ -116,6 +157,8 @@ void device_op_ended(uint32_t id, uint64_t life, uint32_t q, json_t *request /* 
 		if (chance(50)) {
 			json_decref(device_act(id, request));
 			w.device[q].late |= node_bit(id);
+			if (q == DISK)
+				lose_reservation(id);
 		}
 		json_decref(request);
 		return;
@@ -247,7 +290,7 @@ static void put_device(json_t *infra, uint32_t q)
 	w.device[q].keys = ports;
 }
 
-/* All nodes share it. */
+/* All nodes share it, or two if it has SCSI-2 reservations. */
 static void put_shared_disk(json_t *disk)
 {
 	_cleanup_free_ char *name = xasprintf("d%u", w.disk);
@@ -255,9 +298,10 @@ static void put_shared_disk(json_t *disk)
 
 	disktable_set(table, 1, DISK_NAME, name);
 	disktable_set(table, 1, DISK_TYPE, "scsi3");
-	disktable_set(table, 1, DISK_NODES, "node1,node2,node3,node4,node5");
+	disktable_set(table, 1, DISK_NODES, w.scsi2 ? "node1,node2" : "node1,node2,node3,node4,node5");
+	disktable_set(table, 1, DISK_FENCING, w.scsi2 ? "scsi2" : "");
 	put_table(disk, DISKTABLE, table);
-	w.device[w.disk].keys = ((nodeset)1 << w.nodes) - 1;
+	w.device[w.disk].keys = w.scsi2 ? SCSI2_NODES : ((nodeset)1 << w.nodes) - 1;
 }
 
 void initial_disk(json_t *disk)

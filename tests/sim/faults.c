@@ -237,6 +237,8 @@ static void worsen_device(uint32_t id)
 	if (!d)
 		return;
 	d->worsened = true;
+	if (d->holder)
+		lose_reservation(d->holder);
 	d->slow = chance(50) ? 60 : 5;
 	d->errors = chance(50) ? 30 : 0;
 	d->lie_once = chance(50);

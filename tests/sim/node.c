@@ -280,6 +280,8 @@ void crash(uint32_t id, const char *why)
 	if (n->platter)
 		disk_forgets(id);
 	node_off(n);
+	if (w.scsi2 && chance(50))              /* some disks do not notice that the holder is gone */
+		lose_reservation(id);
 	component_changed();
 	schedule(w.now + (chance(85) || w.calm ? rnd_range(800, 6000) : rnd_range(6000, 15000)), EV_BOOT, id, 0, NULL);
 	w.deaths++;

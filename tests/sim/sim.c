@@ -197,6 +197,7 @@ static void choose_cluster(void)
 	w.mixed_levels = chance(20);
 	w.disk = !chance(25) ? 0 : w.devices && w.seed / 8 % 2 ? 1 : DISK;
 	w.fence_required |= w.disk && !w.mixed_levels && w.seed % 4 == 1;      /* mostly without agents */
+	w.scsi2 = w.disk == DISK && !w.mixed_levels && w.seed % 7 < 3;
 	w.rot = w.nodes >= 3 && w.devices == 0 && chance(30);
 	w.lies = w.nodes >= 3 && w.devices == 0 && !w.rot && w.seed % 2 == 0;
 }

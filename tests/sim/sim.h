@@ -121,10 +121,15 @@ struct shape {
 
 #define SHARED_DISK "eui.0025380000000099"      /* identity of a disk that several nodes have */
 
+#define SCSI2_NODES ((nodeset)3)
+/* The reservation of this node ends without its will: by a reset, or with its session. */
+void lose_reservation(uint32_t id);
+
 struct sim_device {
 	nodeset  keys;          /* keys that are really on the device */
 	nodeset  lost_to;       /* nodes that cannot reach it */
 	unsigned slow, errors;  /* percentage of the operations */
+	uint32_t holder;        /* of the SCSI-2 reservation; 0: none.  keys: the nodes that the disk lets in */
 	bool     lie_once;
 	bool     worsened;      /* the device has had a fault at any time */
 	nodeset  late;          /* nodes whose key was written after they had died */
@@ -149,6 +154,7 @@ struct world {
 	struct sim_device device[QUEUES];
 	uint32_t takeover_ms, heartbeat_ms;     /* heartbeat_ms 0: nodes do not park */
 	bool     lossy;         /* a quarter of the lease's datagrams are lost, and many are late */
+	bool     scsi2;         /* the shared disk has SCSI-2 reservations, and the nodes SCSI2_NODES */
 	bool     fencing, fence_required, mixed_levels, rot, lies;
 	struct shape shape[GROUPS];
 	bool     stepped;               /* a wall clock was stepped by up to an hour; timeouts by wall clock may end that much later */

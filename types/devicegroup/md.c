@@ -46,9 +46,9 @@ static int find_members(const struct devices *d, struct strlist *ret, struct err
 	if (ASK_READ("Status", NULL, status_reply, &status, err) != SCHA_ERR_NOERR)
 		return -EIO;
 	FOR_ALL(disk, status->disks)
-		if (strlist_has(&d->disks, disk->name) && streq(disk->fencing, "nofencing"))
-			return err_set(err, -EINVAL, "disk %s is not fenced, but md needs SCSI-3 reservations: see cldevice show, or use lvm",
-				       disk->name);
+		if (strlist_has(&d->disks, disk->name) && !streq(disk->fencing, "scsi3"))
+			return err_set(err, -EINVAL, "disk %s %s, but md needs SCSI-3 reservations: see cldevice show, or use lvm",
+				       disk->name, streq(disk->fencing, "scsi2") ? "has SCSI-2 reservations" : "is not fenced");
 	for (size_t i = 0; i < d->disks.n; i++) {
 		int r = rawdisk_check_path(status, d->disks.v[i], err);
 

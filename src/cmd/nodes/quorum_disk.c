@@ -100,6 +100,8 @@ static enum fitness fitness_of(const struct view *view, const struct disk_status
 
 	if (disk->unclaimed || disk->nodes.n < 2 || disk->nodes.n < view->status->nodes.n)
 		return UNFIT;
+	if (streq(disk->default_fencing, "scsi2"))
+		return UNFIT;
 	FOR_ALL(path, disk->paths)
 		if (streq(path->status, "Fail") || streq(path->status, "Unknown"))
 			return UNFIT;

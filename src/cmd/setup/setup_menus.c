@@ -174,7 +174,7 @@ static const struct setup_entry interconnect_entries[] = {
 };
 static const struct setup_menu interconnect = MENU("Cluster Interconnect Menu", interconnect_entries);
 
-#define FENCING { SETUP_CHOICE, "-p", "Fencing", "default_fencing=", "global,prefer3,scsi3,pathcount,nofencing,nofencing-noscrub", \
+#define FENCING { SETUP_CHOICE, "-p", "Fencing", "default_fencing=", "global,prefer3,scsi3,pathcount,nofencing,nofencing-noscrub,scsi2", \
 		  "global: use the property global_fencing of the cluster." }
 static const struct setup_entry device_entries[] = {
 	RUN("Add a fenced disk", "A shared data disk. Nodes that leave the cluster cannot write to it.", "cldevice add -t scsi3",

@@ -71,7 +71,7 @@ static const struct schema_row rows[] = {
 	{ DISKS, "<n>.state",                          SCHEMA_WORD, 0, 0, STATE, "state of the disk" },
 	{ DISKS, "<n>.type",                           SCHEMA_WORD, 0, 0, "scsi3,iscsi,multipath,nvme,virtio,xen,dasd",
 	  "how it is attached; the first three can be fenced" },
-	{ DISKS, "<n>.default_fencing",                SCHEMA_WORD, 0, 0, "global,scsi3," GLOBAL_FENCING, "global: use global_fencing" },
+	{ DISKS, "<n>.default_fencing",                SCHEMA_WORD, 0, 0, "global,scsi2,scsi3," GLOBAL_FENCING, "global: use global_fencing" },
 	{ DISKS, "<n>.nodes",                          SCHEMA_TEXT, 0, 0, NULL, "n1,n2: the nodes that are connected to it" },
 	{ DISKS, "<n>.id",                             SCHEMA_TEXT, 0, 0, NULL, "what identifies the disk on all nodes" },
 	{ DISKS, "<n>.size",                           SCHEMA_TEXT, 0, 0, NULL, "in bytes" },

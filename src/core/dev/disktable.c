@@ -107,6 +107,11 @@ const char *disktable_fencing(const json_t *table, const json_t *infrastructure,
 	return streq(own, "global") ? infra_cluster(infrastructure, CLUSTER_GLOBAL_FENCING) : own;
 }
 
+bool disktable_is_scsi2(const json_t *table, unsigned id)
+{
+	return streq(disktable_get(table, id, DISK_FENCING), "scsi2");
+}
+
 bool disktable_can_have_keys(const json_t *table, unsigned id)
 {
 	const char *type = disktable_get(table, id, DISK_TYPE);

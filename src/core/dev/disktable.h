@@ -36,6 +36,8 @@ bool        disktable_is_unclaimed(const json_t *table, unsigned id);
 nodeset     disktable_nodes(const json_t *table, const json_t *infrastructure, unsigned id);
 /* "prefer3", "nofencing" ...: default_fencing of the disk; if that is "global", global_fencing of the cluster. */
 const char *disktable_fencing(const json_t *table, const json_t *infrastructure, unsigned id);
+/* If it is fenced, then by RESERVE and RELEASE of SCSI-2. */
+bool        disktable_is_scsi2(const json_t *table, unsigned id);
 /* Its type has reservations. */
 bool        disktable_can_have_keys(const json_t *table, unsigned id);
 /* The id of the quorum device that is this disk, by its name and path, and uses reservations.  The two share their keys.  0: there is none. */

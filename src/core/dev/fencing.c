@@ -13,7 +13,10 @@
  * own report comes back: by then it has read that one.
  *
  * On a disk that is also a quorum device, a key is the right to win a split.  So only the cmm puts it on (src/core/cmm/quorum.c), and decides what a
- * missing key means.  This core waits for the key, and removes those of lost nodes as on other disks. */
+ * missing key means.  This core waits for the key, and removes those of lost nodes as on other disks.
+ *
+ * A disk with SCSI-2 reservations has two nodes and no keys (src/node/quorum/reserve.c).  There a node "has its key" if the disk lets it in.
+ * Register releases the reservation, and take makes it.  The disk forgets it at a reset, so each check renews it while the other node is gone. */
 #include "core/dev/fencing.h"
 
 #include <errno.h>
@@ -30,9 +33,12 @@
 
 #define RETRY_MS 1000u                  /* after an error of the disk */
 #define CHECK_MS 2000u
+#define RELEASE_POLL_MS 200u            /* SCSI-2: while the other node has not released the disk */
+#define RELEASE_POLLS   10u             /* then the disk is reset, which also aborts the commands of that node */
 
 enum work { WORK_NONE, WORK_REGISTER, WORK_TAKE, WORK_CHECK };
 static const char *const work_names[] = { "nothing", "register", "take", "check" };     /* the names that quorumd uses */
+static const char *const scsi2_names[] = { "nothing", SCSI2_OP "register", SCSI2_OP "take", SCSI2_OP "check" };
 
 enum loss { LOSS_NONE, LOSS_REMOVED, LOSS_WIPED };
 
@@ -40,11 +46,13 @@ struct disk {
 	struct disk *next;
 	char    *name;
 	nodeset  nodes;
-	bool     fenced;
+	bool     fenced, scsi2;
 	unsigned quorum_device;         /* its id; 0: the disk is none */
 	nodeset  good;                  /* the same on all members; the fields below differ from node to node */
 
 	bool     has_key;
+	bool     reserved;              /* SCSI-2: this node has asked for the reservation, and has not released it since */
+	unsigned refusals;              /* SCSI-2: registers in a row that have met a reservation */
 	enum loss loss;                 /* of the key, until the log has the report */
 	struct conflict conflict;
 	int64_t  cmm_saw_key_ms;        /* wall clock of the last operation of the cmm on the disk, if that has shown the key; else 0 */
@@ -141,11 +149,12 @@ static void read_tables(struct fencing *f, const struct ccr *ccr)
 		d->nodes = disktable_nodes(table, infrastructure, id);
 		d->fenced = disktable_is_fenced(table, infrastructure, id);
 		d->quorum_device = disktable_quorum_device(infrastructure, name);
-		if (!d->fenced) {
+		if (!d->fenced)
 			d->good = d->keys = d->take = d->asked_for = 0;
-			d->has_key = false;
-		}
-		if (!d->fenced || d->quorum_device)
+		if (!d->fenced || d->scsi2 != disktable_is_scsi2(table, id))
+			d->has_key = d->reserved = d->conflict.settled = false;
+		d->scsi2 = disktable_is_scsi2(table, id);
+		if (d->quorum_device)
 			d->conflict.settled = false;
 		*tail = d;
 		tail = &d->next;
@@ -176,6 +185,8 @@ static void on_members(void *core, const struct core_context *c, const struct cm
 		d->good &= members->ready;
 		d->take = d->asked_for = 0;     /* these requests belong to the last epoch */
 		d->taking_is_old = true;
+		if (d->scsi2 && (d->nodes & ~members->ready))
+			d->conflict.settled = false;    /* the disk does not refuse a late take of the other node */
 	}
 }
 
@@ -367,18 +378,39 @@ static void look_for_conflict(struct disk *d, const struct core_context *c, node
 {
 	if (d->has_key && !nodeset_has(keys, c->self))
 		d->loss = keys ? LOSS_REMOVED : LOSS_WIPED;
-	else if (d->has_key)
-		conflict_worked(conflict_of(d, c), c->self, keys & ~cmm_clean(c->cmm));
+	else if (d->has_key && !d->reserved)
+		conflict_worked(conflict_of(d, c), c->self, d->scsi2 ? d->nodes : keys & ~cmm_clean(c->cmm));
 }
 
-static void on_worked(void *core, const struct core_context *c, const struct core_worked *worked, struct core_update *u)
+/* quorumd only knows whether a SCSI-2 disk lets this node in.  Returns the nodes that can use the disk. */
+static nodeset follow_reservation(struct disk *d, const struct core_context *c, enum work work, const struct core_worked *worked)
 {
-	struct disk *d = find_disk(core, worked->request->name);
-	enum work work = d ? d->busy : WORK_NONE;
+	if (worked->error && !worked->preempted)
+		return 0;
+	if (work == WORK_REGISTER)
+		d->reserved = false;
+	d->refusals = nodeset_has(worked->keys, c->self) ? 0 : d->refusals + (work == WORK_REGISTER);
+	if (worked->preempted)
+		d->retry_ms = c->now_ms + (d->refusals > RELEASE_POLLS ? RETRY_MS : RELEASE_POLL_MS);
+	if (!nodeset_has(worked->keys, c->self))
+		return d->nodes & ~node_bit(c->self);
+	return d->reserved ? node_bit(c->self) : d->nodes;
+}
 
-	if (work == WORK_NONE || !streq(work_names[work], worked->request->op))
+static void on_worked(void *core, const struct core_context *c, const struct core_worked *answer, struct core_update *u)
+{
+	struct disk *d = find_disk(core, answer->request->name);
+	enum work work = d ? d->busy : WORK_NONE;
+	const char *scsi2_op = text_after(answer->request->op, SCSI2_OP);
+	struct core_worked copy = *answer, *worked = &copy;
+
+	if (work == WORK_NONE || !streq(work_names[work], scsi2_op ?: worked->request->op))
 		return;                 /* the disk was removed meanwhile */
 	d->busy = WORK_NONE;
+	if (d->scsi2 != (scsi2_op != NULL))
+		return;                 /* it has the other kind of reservations now */
+	if (d->scsi2)
+		worked->keys = follow_reservation(d, c, work, answer);
 	note_health(d, worked, u);
 	if (!d->why[0] && watches_conflicts(d, c))
 		look_for_conflict(d, c, worked->keys);
@@ -394,15 +426,40 @@ static void on_worked(void *core, const struct core_context *c, const struct cor
 		say_taken(d, d->take, c, d->why, u);
 }
 
+static bool is_member(const struct core_context *c)
+{
+	return cmm_in_force(c->cmm) && !cmm_is_parked(c->cmm, c->now_ms);
+}
+
+/* SCSI-2: the other node is no member.  While it is lost, its lease may still run, so the president says when to begin. */
+static bool must_reserve(const struct disk *d, const struct core_context *c)
+{
+	const struct cmm_membership *members = cmm_membership(c->cmm);
+	nodeset other = d->nodes & ~node_bit(c->self);
+
+	return d->scsi2 && is_member(c) && !(other & members->members) && (d->take || d->reserved || !(other & members->lost));
+}
+
 static void begin_work(struct disk *d, const struct core_context *c, enum work work, struct core_update *u)
 {
+	/* After a conflict a check does not reserve: this node may have been fenced. */
+	bool reserves = must_reserve(d, c) && (work == WORK_TAKE || d->has_key);
+	bool resets = d->scsi2 && work == WORK_REGISTER && d->refusals >= RELEASE_POLLS;
+
 	d->busy = work;
+	d->reserved |= reserves;
+	if (work == WORK_TAKE) {
+		d->taking = d->take;
+		d->taking_is_old = false;
+	}
 	if (cmm_in_force(c->cmm))
 		conflict_begin(conflict_of(d, c));
 	else
 		d->conflict.began = false;
-	core_push(&u->device, device_work_json(&(struct device_work) { .core = fencing_core.name, .name = d->name, .op = work_names[work],
-								       .keep = NODESET_INTS(cmm_view(c->cmm)), .has.keep = true, .protect = true }));
+	core_push(&u->device, device_work_json(&(struct device_work) { .core = fencing_core.name, .name = d->name,
+								       .op = (d->scsi2 ? scsi2_names : work_names)[work],
+								       .keep = NODESET_INTS(cmm_view(c->cmm)), .has.keep = true,
+								       .protect = !d->scsi2 || reserves, .force = resets }));
 }
 
 static void say_key(struct disk *d, const struct core_context *c, struct core_update *u)
@@ -419,8 +476,8 @@ static void say_key(struct disk *d, const struct core_context *c, struct core_up
 /* Without an epoch in force, or parked, this node only checks the disk: a missing key may mean that other nodes have gone on without it. */
 static void work_on(struct disk *d, const struct core_context *c, struct core_update *u)
 {
-	bool member = cmm_in_force(c->cmm) && !cmm_is_parked(c->cmm, c->now_ms);
-	bool registers = member && !d->has_key && !cmm_owns_key(d, c) && d->loss == LOSS_NONE;
+	bool member = is_member(c), reserves = must_reserve(d, c);
+	bool registers = member && (!d->has_key || (d->reserved && !reserves)) && !cmm_owns_key(d, c) && d->loss == LOSS_NONE;
 
 	if (member && !d->saying)
 		say_key(d, c, u);
@@ -429,10 +486,8 @@ static void work_on(struct disk *d, const struct core_context *c, struct core_up
 	if (cmm_owns_key(d, c))
 		follow_cmm(d, c);
 	if (registers && (d->take || c->now_ms >= d->retry_ms)) {
-		begin_work(d, c, WORK_REGISTER, u);
+		begin_work(d, c, reserves ? WORK_TAKE : WORK_REGISTER, u);
 	} else if (member && d->has_key && d->take) {
-		d->taking = d->take;
-		d->taking_is_old = false;
 		begin_work(d, c, WORK_TAKE, u);
 	} else if (c->now_ms >= d->check_due_ms) {
 		d->check_due_ms = c->now_ms + CHECK_MS;
@@ -494,7 +549,7 @@ static void check(const void *core, bool all)
 
 	for (const struct disk *d = all ? f->first : NULL; d; d = d->next) {
 		assert((d->good & ~d->nodes) == 0 && (d->fenced || !d->good));
-		assert(d->busy != WORK_TAKE || d->taking);
+		assert(d->scsi2 || !d->reserved);
 	}
 }
 

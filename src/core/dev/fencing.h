@@ -8,6 +8,9 @@ struct fencing *fencing_new(void);
 struct fencing *fencing_free(struct fencing *fencing);
 extern const struct core_ops fencing_core;
 
+/* For a disk with SCSI-2 reservations, the name of each operation of quorumd begins with this. */
+#define SCSI2_OP "scsi2_"
+
 /* The node has a fence agent; or it has shared disks, and all of them are fenced; or there is no other node. */
 bool fencing_is_possible(const json_t *infrastructure, const json_t *disks, uint32_t node);
 

@@ -195,23 +195,26 @@ static void say_what_is_missing(struct change *r, context *c, const json_t *step
 
 /* ---- work on a device, by a member that is connected to it ---- */
 
-struct target { const char *what, *name; nodeset nodes; };              /* nodes: members that are connected to it */
+struct target { const char *what, *name; nodeset nodes; bool scsi2; };  /* nodes: members that are connected to it */
 
 static struct target quorum_target(context *c, uint32_t id)
 {
 	return (struct target) { "quorum device", devicetable_name(c->table, id),
-				 cmm_config_votes(c->cmm)->device[id].ports & cmm_membership(c->cmm)->ready };
+				 cmm_config_votes(c->cmm)->device[id].ports & cmm_membership(c->cmm)->ready, false };
 }
 
 static struct target disk_target(context *c, unsigned id)
 {
 	return (struct target) { "disk", disktable_get(c->disks, id, DISK_NAME),
-				 disktable_nodes(c->disks, c->table, id) & cmm_membership(c->cmm)->ready };
+				 disktable_nodes(c->disks, c->table, id) & cmm_membership(c->cmm)->ready, disktable_is_scsi2(c->disks, id) };
 }
 
 static void ask_device(struct change *r, context *c, const struct target *t, uint32_t node, const char *op, struct core_update *u)
 {
-	core_send(u, &ops_messages[OPS_PREPARE], &(struct ops_prepare) { .id = r->op->id, .op = op, .node = node, .name = t->name,
+	char name[32];
+
+	text_printf(name, sizeof name, "%s%s", t->scsi2 ? SCSI2_OP : "", op);
+	core_send(u, &ops_messages[OPS_PREPARE], &(struct ops_prepare) { .id = r->op->id, .op = name, .node = node, .name = t->name,
 									 .force = r->op->args.force });
 	text_printf(r->asked.name, sizeof r->asked.name, "%s", t->name);
 	r->asked.what = t->what;
@@ -234,6 +237,7 @@ static bool to_prepare(const struct change *r, context *c, const json_t *goal, s
 	}
 	for (unsigned id = disktable_next(c->disks, 0); id; id = disktable_next(c->disks, id)) {
 		*ret = disk_target(c, id);
+		ret->scsi2 = disktable_is_scsi2(disks, id);
 		if (disktable_is_fenced(disks, table, id) && !disktable_is_fenced(c->disks, c->table, id) && !strlist_has(&r->prepared, ret->name))
 			return true;
 	}
@@ -254,6 +258,7 @@ static bool to_scrub(const struct change *r, context *c, struct target *ret)
 {
 	for (unsigned id = disktable_next(c->disks, 0); id && r->op->kind->scrub; id = disktable_next(c->disks, id)) {
 		*ret = disk_target(c, id);
+		ret->scsi2 |= r->ends_scsi2;
 		if (!strlist_has(&r->scrubbed, ret->name) && r->op->kind->scrub(r, c, id))
 			return true;
 	}
@@ -339,8 +344,9 @@ static void give_up_work(struct change *r, context *c, struct core_update *u)
 void change_worked(struct op *op, const struct ops_prepared *done)
 {
 	struct change *r = op->change;
+	const char *work = text_after(done->op, SCSI2_OP) ?: done->op;
 
-	if (r->progress == CHANGE_WORKING && streq(done->name, r->asked.name) && done->node == r->asked.node && streq(done->op, r->asked.op))
+	if (r->progress == CHANGE_WORKING && streq(done->name, r->asked.name) && done->node == r->asked.node && streq(work, r->asked.op))
 		device_worked(r, done->error);
 }
 

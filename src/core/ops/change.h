@@ -17,6 +17,7 @@ struct change {
 	enum progress after_scan;
 	nodeset    scrubbers;           /* nodes that must still remove the keys from the device */
 	char       scrub_error[300];    /* error of the last node that tried; "": success */
+	bool       ends_scsi2;          /* the disk had SCSI-2 reservations when the request began */
 	struct strlist prepared, scrubbed;      /* names of devices */
 	struct strlist unfenced;        /* disks that could not be prepared, and stay without keys */
 	struct strlist cleared;         /* disks that have only one node left, so their keys must be removed */

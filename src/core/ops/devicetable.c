@@ -35,7 +35,7 @@ bool devicetable_name_fits(const char *name)
 
 bool devicetable_fencing_fits(const char *value)
 {
-	static const char *const values[] = { "global", "prefer3", "scsi3", "pathcount", "nofencing", "nofencing-noscrub" };
+	static const char *const values[] = { "global", "prefer3", "scsi2", "scsi3", "pathcount", "nofencing", "nofencing-noscrub" };
 
 	return IS_ONE_OF(value, values);
 }

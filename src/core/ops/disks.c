@@ -44,8 +44,8 @@ static void put_fencing(struct change *r, context *c, json_t *goal, unsigned id,
 		change_refuse(r, SCHA_ERR_STATE, "%s is a quorum device without reservations, so it cannot be fenced; first: "
 			      "clquorum remove %s", name, name);
 	if (!devicetable_fencing_fits(value))
-		change_refuse(r, SCHA_ERR_PROP, "default_fencing is global, prefer3, scsi3, pathcount, nofencing or nofencing-noscrub, not \"%s\"",
-			      value);
+		change_refuse(r, SCHA_ERR_PROP, "default_fencing is global, prefer3, scsi2, scsi3, pathcount, nofencing or nofencing-noscrub, "
+			      "not \"%s\"", value);
 	else if (id)
 		disktable_set(goal, id, DISK_FENCING, value);
 }
@@ -148,12 +148,14 @@ void aim_disk_set(struct change *r, context *c, json_t *goal)
 			put_fencing(r, c, goal, id, json_string_value(v));
 		else
 			change_refuse(r, SCHA_ERR_PROP, "disks have no property %s that can be set", key);
+	r->ends_scsi2 |= disktable_is_scsi2(c->disks, id) && !disktable_is_scsi2(goal, id);
 }
 
-/* Removes keys even if the disk was not fenced before: "nofencing" means that there are none. */
+/* Removes keys even if the disk was not fenced before: "nofencing" means that there are none.  A SCSI-2 reservation never stays, because no node
+ * would release it later. */
 bool scrub_set(const struct change *r, context *c, unsigned id)
 {
-	return is_named(r, c, id) && streq(disktable_fencing(c->disks, c->table, id), "nofencing");
+	return is_named(r, c, id) && (r->ends_scsi2 || streq(disktable_fencing(c->disks, c->table, id), "nofencing"));
 }
 
 /* True if the request sets global_fencing to "nofencing", and disk `id` follows that setting. */

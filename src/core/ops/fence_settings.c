@@ -5,6 +5,7 @@
 #include "base/buf.h"
 #include "base/fence_agent.h"
 #include "base/infrastructure.h"
+#include "core/dev/disktable.h"
 #include "core/dev/fencing.h"
 #include "core/ops/ops.h"
 
@@ -120,11 +121,76 @@ static int check_node(struct fence_tables before, struct fence_tables after, uns
 		name);
 }
 
+static int node_count(struct fence_tables t, unsigned disk)
+{
+	return __builtin_popcountll(disktable_nodes(t.disks, t.infrastructure, disk));
+}
+
+/* A disk may lose one of its two nodes later.  Then it is not fenced, like any disk of one node. */
+static int check_scsi2(struct fence_tables before, struct fence_tables after, unsigned id, struct err *err)
+{
+	const char *name = disktable_get(after.disks, id, DISK_NAME);
+	const char *type = disktable_get(after.disks, id, DISK_TYPE);
+	bool is_new = !disktable_is_scsi2(before.disks, id);
+	int nodes = node_count(after, id);
+
+	if (is_new && level_of(after) < 2)
+		return ops_need_level_2("default_fencing=scsi2", after.infrastructure, err);
+	if (streq(type, "multipath"))
+		return err_set(err, -EINVAL,
+			       "%s is a multipath disk, but a SCSI-2 reservation admits only one path; use "
+			       "default_fencing=scsi3, or fence agents",
+			       name);
+	if (!disktable_can_have_keys(after.disks, id))
+		return err_set(
+			err, -EINVAL,
+			"%s is not a SCSI disk, so it has no SCSI-2 reservations; give the nodes fence "
+			"agents (clnode set)",
+			name);
+	if (is_new && nodes != 2)
+		return err_set(err, -EINVAL,
+			       "SCSI-2 reservations need a disk of exactly two nodes, but %s has %d; connect "
+			       "it to two nodes, or use default_fencing=scsi3",
+			       name, nodes);
+	if (nodes > 2 && nodes > node_count(before, id))
+		return err_set(
+			err, -EINVAL,
+			"%s would have paths from %d nodes, but its SCSI-2 reservations work only for two; "
+			"disconnect the new path, or first: cldevice set -p default_fencing=nofencing %s",
+			name, nodes, name);
+	if (infra_find_device(after.infrastructure, name))
+		return err_set(
+			err, -EINVAL,
+			"%s cannot be a quorum device and have SCSI-2 reservations, which a reset ends; "
+			"use another quorum device",
+			name);
+	return 0;
+}
+
+/* A disk refuses each kind of reservation while it has the other one. */
+static int check_disk(struct fence_tables before, struct fence_tables after, unsigned id, struct err *err)
+{
+	const char *name = disktable_get(after.disks, id, DISK_NAME);
+	bool scsi2 = disktable_is_scsi2(after.disks, id);
+	int r = scsi2 ? check_scsi2(before, after, id, err) : 0;
+
+	if (r < 0 || scsi2 == disktable_is_scsi2(before.disks, id) ||
+	    !disktable_is_fenced(before.disks, before.infrastructure, id) ||
+	    !disktable_is_fenced(after.disks, after.infrastructure, id))
+		return r;
+	return err_set(err, -EINVAL,
+		       "%s is fenced by SCSI-%d reservations, which exclude the other kind; first: cldevice "
+		       "set -p default_fencing=nofencing %s",
+		       name, scsi2 ? 3 : 2, name);
+}
+
 int fence_settings_check(struct fence_tables before, struct fence_tables after, struct err *err)
 {
 	int r = check_level(before, after, err);
 
 	for (unsigned id = 0; r == 0 && (id = infra_next_node(after.infrastructure, id));)
 		r = check_node(before, after, id, err);
+	for (unsigned id = 0; r == 0 && (id = disktable_next(after.disks, id));)
+		r = check_disk(before, after, id, err);
 	return r;
 }

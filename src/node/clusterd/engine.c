@@ -337,7 +337,7 @@ void engine_device(struct engine *e, struct engine_time now, const json_t *reque
 		if (streq(results[i], result->result))
 			event.result = (enum cmm_device_result)i;
 	for (int op = 0; op < DEVICE_OP_COUNT; op++)
-		if (streq(cmm_device_op_names[op], request->op))
+		if (streq(cmm_device_op_names[op], text_after(request->op, SCSI2_OP) ?: request->op))
 			event.op = (enum cmm_device_op)op;
 	const struct core_worked worked = { .request = request, .disks = result->disks, .identity = result->identity, .keys = event.keys_seen,
 					    .error = event.result == DEVICE_OK ? NULL : event.error, .preempted = event.result == DEVICE_PREEMPTED,

@@ -22,9 +22,11 @@ void engine_park_await(struct engine *e, struct engine_time now, struct engine_u
 	engine_wake_at(u, due_ms);
 }
 
+/* The take of a SCSI-2 disk lets this node in again, too: it needs no key. */
 static bool is_register(const struct device_work *request)
 {
-	return streq(request->op, cmm_device_op_names[DEVICE_REGISTER]);
+	return streq(request->op, cmm_device_op_names[DEVICE_REGISTER]) ||
+	       streq(request->op, SCSI2_OP "register") || streq(request->op, SCSI2_OP "take");
 }
 
 void engine_park_worked(struct engine *e, const struct device_work *request)

@@ -269,7 +269,8 @@ json_t *status_disks(const struct cmm *cmm, const struct ccr *ccr, const struct 
 		ju_push(disks, ju_pack("{ss,ss,so,ss,ss,ss,ss,so,so,ss,so,sI,ss,so*}", "name", name, "type", disktable_get(table, id, DISK_TYPE),
 				       "path", disk_path(table, id), "identity", disktable_get(table, id, DISK_IDENTITY), "size",
 				       disktable_get(table, id, DISK_SIZE), "default_fencing", disktable_get(table, id, DISK_FENCING), "fencing",
-				       d.keys.fenced ? "scsi3" : "nofencing", "nodes", rgm_node_names(rgm, d.nodes), "keys",
+				       !d.keys.fenced ? "nofencing" : disktable_is_scsi2(table, id) ? "scsi2" : "scsi3",
+				       "nodes", rgm_node_names(rgm, d.nodes), "keys",
 				       rgm_node_names(rgm, nodeset_has(d.nodes, self) ? d.keys.keys : d.keys.good), "status", status, "paths", paths,
 				       "proved_ms", (json_int_t)d.keys.proved_ms, "message", d.keys.why,
 				       "unclaimed", disktable_is_unclaimed(table, id) ? json_true() : NULL));

@@ -27,6 +27,7 @@ struct quorum_request {
 	nodeset        keep;                    /* take: nodes whose keys stay; must contain self */
 	bool           force;                   /* prepare: overwrite other data */
 	bool           protect;                 /* take, check: the device has data, so the keys are not enough without the reservation */
+	bool           scsi2;                   /* by RESERVE and RELEASE; reserve.h says what op, force and protect mean then */
 };
 
 struct quorum_answer {
@@ -49,6 +50,7 @@ struct quorum_setup {
  * for each device.  After it has returned, the operation has no further effect, unless err says that it may still take effect. */
 struct quorum_device_ops {
 	const char *type;
+	bool        scsi;       /* it takes requests with scsi2 */
 	int  (*open)(const struct quorum_setup *setup, void **ret_device, struct err *err);    /* checks the properties; does no I/O */
 	void (*close)(void *device);
 	void (*run)(void *device, const struct quorum_request *request, struct quorum_answer *ret);

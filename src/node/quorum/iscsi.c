@@ -8,7 +8,8 @@
  *
  * If a command that changes something gets no answer, it may still take effect until the next login.  So we log in again and repeat the
  * operation, until there is an answer or the device is removed from the configuration.  A check, or a change that sent no command, fails
- * at once. */
+ * at once.  So does an operation with SCSI-2 reservations, after at most one new login: the disk would accept it also from a node that has been
+ * fenced meanwhile. */
 #include <iscsi/iscsi.h>
 #include <iscsi/scsi-lowlevel.h>
 
@@ -17,6 +18,7 @@
 
 #include "base/secret.h"
 #include "node/quorum/pr.h"
+#include "node/quorum/reserve.h"
 
 #define TIMEOUT_DEFAULT_S 10
 #define PAUSE_MAX_MS      1000
@@ -118,7 +120,7 @@ static int iscsi_pr_command(void *ctx, struct pr_command *c, struct err *err)
 	struct scsi_task *task;
 	int r = 0;
 
-	task = scsi_create_task(sizeof c->cdb, c->cdb, c->out ? SCSI_XFER_WRITE : SCSI_XFER_READ, (int)c->len);
+	task = scsi_create_task(pr_cdb_bytes(c), c->cdb, !c->len ? SCSI_XFER_NONE : c->out ? SCSI_XFER_WRITE : SCSI_XFER_READ, (int)c->len);
 	if (!task)
 		return err_set(err, -ENOMEM, "no memory for a command");
 	d->sent = d->sent || c->out;
@@ -133,10 +135,22 @@ static int iscsi_pr_command(void *ctx, struct pr_command *c, struct err *err)
 	return r;
 }
 
+static int iscsi_reset(void *ctx, struct err *err)
+{
+	struct iscsi_disk *d = ctx;
+	int r = 0;
+
+	if (iscsi_task_mgmt_lun_reset_sync(d->session, (uint32_t)d->lun) != 0) {
+		r = library_error(d, -ECONNRESET, "cannot reset it", err);
+		log_out(d);
+	}
+	return r;
+}
+
 /* One attempt; false: the target did not answer. */
 static bool attempt(struct iscsi_disk *d, const struct quorum_request *request, struct quorum_answer *ret)
 {
-	struct pr_device pr = { .cluster = &d->cluster, .name = d->name, .command = iscsi_pr_command, .ctx = d };
+	struct pr_device pr = { .cluster = &d->cluster, .name = d->name, .command = iscsi_pr_command, .ctx = d, .reset = iscsi_reset };
 	int r = 0;
 
 	*ret = (struct quorum_answer) { .result = QUORUM_ERROR };
@@ -147,7 +161,7 @@ static bool attempt(struct iscsi_disk *d, const struct quorum_request *request, 
 		log_out(d);
 		return false;
 	}
-	pr_run(&pr, request, ret);
+	(request->scsi2 ? reserve_run : pr_run)(&pr, request, ret);
 	return d->session;
 }
 
@@ -231,5 +245,5 @@ static int iscsi_open(const struct quorum_setup *setup, void **ret, struct err *
 }
 
 const struct quorum_device_ops iscsi_ops = {
-	.type = "iscsi", .open = iscsi_open, .close = iscsi_close, .run = iscsi_run,
+	.type = "iscsi", .scsi = true, .open = iscsi_open, .close = iscsi_close, .run = iscsi_run,
 };

@@ -4,7 +4,7 @@ quorum_core = static_library('quorum_core', 'block.c', 'paxos.c', include_direct
 quorum_core_dep = declare_dependency(link_with: quorum_core, dependencies: [base_dep, cmm_dep])
 
 quorum_devices = static_library('quorum_devices', 'device.c', 'disk_io.c', 'iscsi.c', 'pr.c', 'qs_client.c', 'qs_message.c', 'qs_state.c',
-  'qs_tls.c', 'request.c', 'scsi3.c', 'scsi_paths.c', 'shared_disk.c', 'worker.c',
+  'qs_tls.c', 'request.c', 'reserve.c', 'scsi3.c', 'scsi_paths.c', 'shared_disk.c', 'worker.c',
   include_directories: inc, dependencies: [quorum_core_dep, gnutls, iscsi, dependency('threads')])
 quorum_devices_dep = declare_dependency(link_with: quorum_devices,
   dependencies: [quorum_core_dep, gnutls, iscsi, dependency('threads')])

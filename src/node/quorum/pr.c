@@ -314,6 +314,21 @@ static int adopt(const struct pr_device *d, redeem_fn *redeem, struct err *err)
 	return r;
 }
 
+int pr_send(const struct pr_device *device, struct pr_command *c, struct err *err) { return command(device, c, err); }
+
+int pr_refused(const struct pr_device *device, const struct pr_command *c, const char *what, struct err *err)
+{
+	return refused(device, c, what, err);
+}
+
+int pr_count_keys(const struct pr_device *device, struct err *err)
+{
+	struct keys keys;
+	int r = read_keys(device, &keys, err);
+
+	return r < 0 ? r : (int)keys.n;
+}
+
 int pr_add_path(const struct pr_device *device, struct err *err)
 {
 	int r = adopt(device, duplicate, err);

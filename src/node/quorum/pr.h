@@ -20,12 +20,23 @@ struct pr_command {
  * most until the transport connects again. */
 typedef int (*pr_transport_fn)(void *ctx, struct pr_command *command, struct err *err);
 
+/* Commands of group 0 have 6 bytes. */
+static inline uint8_t pr_cdb_bytes(const struct pr_command *c) { return c->cdb[0] < 0x20 ? 6 : 10; }
+
 struct pr_device {
 	const struct quorum_cluster *cluster;
 	const char                  *name;      /* for errors */
 	pr_transport_fn              command;
 	void                        *ctx;
+	int                        (*reset)(void *ctx, struct err *err);        /* of the logical unit; only for reserve.h */
 };
+
+/* Repeats the command while the device is busy or reports a unit attention. */
+int pr_send(const struct pr_device *device, struct pr_command *command, struct err *err);
+/* Sets err for a command that has ended with a bad status.  -EOPNOTSUPP: the device does not know it. */
+int pr_refused(const struct pr_device *device, const struct pr_command *command, const char *what, struct err *err);
+/* The number of keys on the device, of any cluster. */
+int pr_count_keys(const struct pr_device *device, struct err *err);
 
 /* Fails when the transport fails.  It may be repeated, with the same result. */
 void pr_run(const struct pr_device *device, const struct quorum_request *request, struct quorum_answer *ret);

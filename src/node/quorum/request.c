@@ -86,9 +86,11 @@ static int parse_configure(const struct quorumd_request *o, struct quorum_messag
 
 static int parse_operation(const struct quorumd_request *o, struct quorum_message *m, struct err *err)
 {
+	const char *scsi2_op = text_after(o->op, "scsi2_");
 	int r;
 
-	while (m->request.op < QOP_COUNT && !streq(quorum_op_names[m->request.op], o->op))
+	m->request.scsi2 = scsi2_op;
+	while (m->request.op < QOP_COUNT && !streq(quorum_op_names[m->request.op], scsi2_op ?: o->op))
 		m->request.op++;
 	if (m->request.op == QOP_COUNT)
 		return err_set(err, -EINVAL, "there is no operation %.50s", o->op);

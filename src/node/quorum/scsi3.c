@@ -11,9 +11,13 @@
 
 #include "base/log.h"
 #include "node/quorum/pr.h"
+#include "node/quorum/reserve.h"
 #include "node/quorum/scsi_paths.h"
 
 #define COMMAND_MS 60000
+#ifndef SG_SCSI_RESET_NO_ESCALATE               /* of the kernel; the header of glibc lacks it */
+#define SG_SCSI_RESET_NO_ESCALATE 0x100
+#endif
 
 struct scsi_disk {
 	struct quorum_cluster cluster;
@@ -47,7 +51,8 @@ static int sg_command(void *ctx, struct pr_command *c, struct err *err)
 	_cleanup_close_ int fd = open(path->device, O_RDONLY | O_NONBLOCK | O_CLOEXEC | O_NOCTTY);     /* O_RDWR would wake udev */
 	uint8_t sense[64] = { 0 };
 	struct sg_io_hdr io = {
-		.interface_id = 'S', .dxfer_direction = c->out ? SG_DXFER_TO_DEV : SG_DXFER_FROM_DEV, .cmd_len = sizeof c->cdb,
+		.interface_id = 'S', .dxfer_direction = !c->len ? SG_DXFER_NONE : c->out ? SG_DXFER_TO_DEV : SG_DXFER_FROM_DEV,
+		.cmd_len = pr_cdb_bytes(c),
 		.mx_sb_len = sizeof sense, .dxfer_len = (unsigned)c->len, .dxferp = c->data, .cmdp = c->cdb, .sbp = sense,
 		.timeout = COMMAND_MS,
 	};
@@ -62,6 +67,18 @@ static int sg_command(void *ctx, struct pr_command *c, struct err *err)
 		return err_set(err, -EIO, "a command did not reach the device (host status %u, driver status %u)", io.host_status, io.driver_status);
 	c->got = io.resid >= 0 && (size_t)io.resid <= c->len ? c->len - (size_t)io.resid : 0;
 	read_sense(sense, io.sb_len_wr, c);
+	return 0;
+}
+
+/* If it fails, the kernel must not go on to the target or the bus: that would end the reservations of other disks. */
+static int sg_reset(void *ctx, struct err *err)
+{
+	const struct scsi_path *path = ctx;
+	_cleanup_close_ int fd = open(path->device, O_RDONLY | O_NONBLOCK | O_CLOEXEC | O_NOCTTY);
+	int what = SG_SCSI_RESET_DEVICE | SG_SCSI_RESET_NO_ESCALATE;
+
+	if (fd < 0 || ioctl(fd, SG_SCSI_RESET, &what) < 0)
+		return err_set(err, -errno, "cannot reset it: %s", strerror(errno));
 	return 0;
 }
 
@@ -96,7 +113,7 @@ static int scsi3_open(const struct quorum_setup *setup, void **ret, struct err *
 
 static struct pr_device over(const struct scsi_disk *d, struct scsi_path *path)
 {
-	return (struct pr_device) { .cluster = &d->cluster, .name = path->device, .command = sg_command, .ctx = path };
+	return (struct pr_device) { .cluster = &d->cluster, .name = path->device, .command = sg_command, .ctx = path, .reset = sg_reset };
 }
 
 static bool is_keyed(const struct scsi_disk *d, const struct scsi_path *path)
@@ -166,11 +183,31 @@ static void run_beside_quorum(struct scsi_disk *d, struct scsi_paths *paths, con
 	}
 }
 
+/* The tables do not show these two cases for a device that was added by its path.  A scrub only releases, so it is always allowed. */
+static void run_scsi2(const struct scsi_disk *d, const struct quorum_request *request, struct quorum_answer *ret)
+{
+	const struct pr_device pr = over(d, &(struct scsi_path) { .device = d->path });
+
+	*ret = (struct quorum_answer) { .result = QUORUM_ERROR };
+	if (request->op != QOP_SCRUB && scsi_is_multipath(d->path))
+		(void)err_set(&ret->err, -EINVAL, "%s is a multipath disk, but a SCSI-2 reservation admits only one path; use "
+			      "default_fencing=scsi3, or fence agents", d->path);
+	else if (request->op != QOP_SCRUB && is_quorum_device_too(d))
+		(void)err_set(&ret->err, -EINVAL, "%s cannot be a quorum device and have SCSI-2 reservations, which a reset ends; use another "
+			      "quorum device", d->path);
+	else
+		reserve_run(&pr, request, ret);
+}
+
 static void scsi3_run(void *device, const struct quorum_request *request, struct quorum_answer *ret)
 {
 	_cleanup_(scsi_paths_done) struct scsi_paths paths = { 0 };
 	struct scsi_disk *d = device;
 
+	if (request->scsi2) {
+		run_scsi2(d, request, ret);
+		return;
+	}
 	scsi_paths_find(d->path, &paths);
 	if (is_quorum_device_too(d)) {
 		run_beside_quorum(d, &paths, request, ret);
@@ -184,5 +221,5 @@ static void scsi3_run(void *device, const struct quorum_request *request, struct
 }
 
 const struct quorum_device_ops scsi3_ops = {
-	.type = "scsi3", .open = scsi3_open, .close = scsi3_close, .run = scsi3_run,
+	.type = "scsi3", .scsi = true, .open = scsi3_open, .close = scsi3_close, .run = scsi3_run,
 };

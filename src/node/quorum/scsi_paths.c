@@ -56,6 +56,13 @@ static void add_running_paths(struct scsi_paths *paths, const char *dir)
 	}
 }
 
+bool scsi_is_multipath(const char *device)
+{
+	_cleanup_free_ char *dir = disk_directory(device);
+
+	return dir && attribute_begins(dir, "dm/uuid", "mpath-");
+}
+
 void scsi_paths_find(const char *device, struct scsi_paths *ret)
 {
 	_cleanup_free_ char *dir = disk_directory(device);

@@ -96,7 +96,9 @@ static void carry_out(struct worker *w, const struct job *job)
 {
 	struct quorum_answer answer = { .result = QUORUM_ERROR };
 
-	if (w->ops)
+	if (w->ops && job->request.scsi2 && !w->ops->scsi)
+		(void)err_set(&answer.err, -EOPNOTSUPP, "a device of type %s has no SCSI-2 reservations", w->ops->type);
+	else if (w->ops)
 		w->ops->run(w->device, &job->request, &answer);
 	else
 		answer.err = w->why;

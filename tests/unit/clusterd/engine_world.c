@@ -59,6 +59,20 @@ void unstick(uint32_t id)
 	work_disk(id);
 }
 
+/* As src/node/quorum/reserve.c.  False: the disk does not let the node in. */
+static bool scsi2_acts(uint32_t id, const char *op, const json_t *request)
+{
+	bool reserves = ju_bool(request, "protect", false);
+
+	if (!nodeset_has(w.keys, id) && (ju_bool(request, "force", false) || (reserves && streq(op, "take")))) {
+		w.keys = N23;
+		w.resets++;
+	}
+	if (nodeset_has(w.keys, id) && (reserves || streq(op, "register") || streq(op, "scrub")))
+		w.keys = reserves ? node_bit(id) : N23;
+	return nodeset_has(w.keys, id);
+}
+
 void disk_acts(uint32_t id)
 {
 	json_t *work = w.held_work[id], *request, *result;
@@ -70,11 +84,14 @@ void disk_acts(uint32_t id)
 		const char *op = ju_str(request, "op", "");
 		bool preempted = streq(op, "take") && !nodeset_has(w.keys, id);
 
-		if (streq(op, "register"))
+		if (text_after(op, "scsi2_"))
+			preempted = !scsi2_acts(id, text_after(op, "scsi2_"), request) && !streq(op, "scsi2_check");
+		else if (streq(op, "register"))
 			w.keys |= node_bit(id);
 		else if (streq(op, "take") && !preempted)
 			w.keys &= nodeset_from_json(ju_arr(request, "keep"));
-		result = ju_pack("{ss,ss,so}", "result", preempted ? "preempted" : "ok", "text", "", "keys", nodeset_to_json(w.keys));
+		result = ju_pack("{ss,ss,so}", "result", preempted ? "preempted" : "ok", "text", "", "keys",
+				 nodeset_to_json(w.scsi2 ? w.keys & node_bit(id) : w.keys));
 		engine_device(w.engine[id], at(id), request, result, &u);
 		json_decref(result);
 		take(id, &u);
@@ -257,7 +274,10 @@ void boot(uint32_t id)
 	w.engine[id] = engine_new(&config);
 	wire_boot(id, w.now);
 	load(id, "infrastructure", 1, infrastructure());
-	if (w.shared_disk)
+	if (w.scsi2)
+		load(id, DISKTABLE, 1, ju_pack("{ss,ss,ss,ss,ss}", "1.name", "d1", "1.type", "scsi3", "1.nodes", "n2,n3", "1.place.path", "/d1",
+					       "1.default_fencing", "scsi2"));
+	else if (w.shared_disk)
 		load(id, DISKTABLE, 1, ju_pack("{ss,ss,ss,ss}", "1.name", "d1", "1.type", "scsi3", "1.nodes", "n1,n2,n3,n4,n5", "1.place.path",
 					       "/d1"));
 	load(id, "rgm_rt_T.app", 1, ju_pack("{ss,ss,ss}", "rtr", rtr, "path", "/x", "installed_nodes", ""));
@@ -276,7 +296,7 @@ static void make_disks(void)
 	}
 }
 
-static void form_with_a_disk(unsigned nodes, const char *policy, unsigned heartbeat_ms)
+static void form_with_a_disk(unsigned nodes, const char *policy, unsigned heartbeat_ms, bool scsi2)
 {
 	nodeset all = ((nodeset)1 << nodes) - 1;
 
@@ -286,6 +306,8 @@ static void form_with_a_disk(unsigned nodes, const char *policy, unsigned heartb
 	w.log = json_array();
 	w.nodes = nodes;
 	w.shared_disk = true;
+	w.scsi2 = scsi2;
+	w.keys = scsi2 ? N23 : 0;
 	w.policy = policy;
 	w.heartbeat_ms = heartbeat_ms;
 	make_disks();
@@ -293,12 +315,13 @@ static void form_with_a_disk(unsigned nodes, const char *policy, unsigned heartb
 		boot(id);
 	view(all);
 	run_for(6000);
-	assert_int_equal(w.keys, all);
+	assert_int_equal(w.keys, scsi2 ? N23 : all);
 }
 
-void world_with_a_disk(unsigned nodes) { form_with_a_disk(nodes, NULL, 0); }
-void world_with_a_policy(unsigned nodes, const char *policy) { form_with_a_disk(nodes, policy, 0); }
-void world_that_parks(unsigned heartbeat_ms) { form_with_a_disk(3, "lease", heartbeat_ms); }
+void world_with_a_disk(unsigned nodes) { form_with_a_disk(nodes, NULL, 0, false); }
+void world_with_a_policy(unsigned nodes, const char *policy) { form_with_a_disk(nodes, policy, 0, false); }
+void world_that_parks(unsigned heartbeat_ms) { form_with_a_disk(3, "lease", heartbeat_ms, false); }
+void world_with_scsi2(unsigned heartbeat_ms) { form_with_a_disk(3, "lease", heartbeat_ms, true); }
 
 void make_world(const char *votes_of_3, nodeset newer)
 {

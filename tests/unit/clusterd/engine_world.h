@@ -7,6 +7,7 @@
 enum { NODES = 5 };
 #define FOR_EACH_UP(id) for (uint32_t id = 1; id <= NODES; id++) if (w.engine[id] && !w.panic[id][0] && !nodeset_has(w.rejoined, id))
 #define N12 (node_bit(1) | node_bit(2))
+#define N23 (node_bit(2) | node_bit(3))
 #define ALL (node_bit(1) | node_bit(2) | node_bit(3))
 
 extern struct engine_world {
@@ -26,6 +27,8 @@ extern struct engine_world {
 	json_t  *answer;                /* the last one */
 	unsigned nodes;                 /* number of configured nodes */
 	bool     shared_disk;           /* all nodes share the disk d1 */
+	bool     scsi2;                 /* only nodes 2 and 3 do, with SCSI-2 reservations; keys: the nodes that it lets in */
+	unsigned resets;                /* of that disk */
 	const char *policy;             /* fencing_policy, at level 2; NULL: level 1 */
 	unsigned heartbeat_ms;          /* heartbeat_timeout; 0: nodes do not park */
 	nodeset  unheard;               /* beats from and to these nodes are lost */
@@ -63,6 +66,7 @@ int  world_done(void **state);
 /* All `nodes` are members and share a disk. */
 void world_with_a_disk(unsigned nodes);
 void world_with_a_policy(unsigned nodes, const char *policy);
+void world_with_scsi2(unsigned heartbeat_ms);   /* three nodes */
 void world_that_parks(unsigned heartbeat_ms);   /* three nodes */
 
 void request(uint32_t id, json_t *request /* taken */);

@@ -293,6 +293,124 @@ static void test_a_late_take_ends_no_node(void **state)
 	assert_int_equal(w.keys, ALL);
 }
 
+/* ---- SCSI-2: nodes 2 and 3 have the disk ---- */
+
+static void lose_node_3(void)
+{
+	world_with_scsi2(0);
+	power_off(3);
+	view(N12);
+	run_for(TAKEOVER + 100);
+	assert_int_equal(lost_for(1), 0);
+	assert_int_equal(w.keys, node_bit(2));
+}
+
+static void test_scsi2_is_reserved_between_lease_and_death(void **state)
+{
+	(void)state;
+	world_with_scsi2(0);
+	power_off(3);
+	view(N12);
+	run_for(lease_ms() / 2);
+	assert_int_equal(w.keys, N23);
+	w.held = node_bit(2);
+	run_for(lease_ms() / 2 + 100);
+	assert_int_equal(lost_for(1), node_bit(3));
+	w.held = 0;
+	disk_acts(2);
+	run_for(20);
+	assert_int_equal(w.keys, node_bit(2));
+	assert_int_equal(lost_for(1), 0);
+}
+
+static void test_scsi2_is_released_for_a_member(void **state)
+{
+	(void)state;
+	lose_node_3();
+	boot(3);
+	view(ALL);
+	run_for(TAKEOVER);
+	assert_int_equal(w.keys, N23);
+	assert_int_equal(fencing_disk(engine_fencing(w.engine[1]), "d1").good, N23);
+	run_for(10000);
+	assert_int_equal(w.keys, N23);
+	assert_int_equal(w.resets, 0);
+}
+
+static void test_scsi2_is_reset_if_the_holder_does_not_release(void **state)
+{
+	(void)state;
+	lose_node_3();
+	w.held = node_bit(2);
+	boot(3);
+	view(ALL);
+	run_for(1500);
+	assert_int_equal(w.keys, node_bit(2));
+	run_for(2000);
+	assert_int_equal(w.keys, N23);
+	assert_int_equal(w.resets, 1);
+}
+
+static void test_scsi2_is_reserved_again_after_a_reset(void **state)
+{
+	(void)state;
+	lose_node_3();
+	w.keys = N23;
+	run_for(2100);
+	assert_int_equal(w.keys, node_bit(2));
+	assert_int_equal(w.resets, 0);
+}
+
+/* The disk accepts a late take of the dead node.  That must not end the survivor. */
+static void test_scsi2_is_taken_back_from_a_dead_node(void **state)
+{
+	(void)state;
+	lose_node_3();
+	run_for(10000);
+	w.keys = node_bit(3);
+	run_for(2500);
+	assert_string_equal(w.panic[2], "");
+	assert_int_equal(w.keys, node_bit(2));
+}
+
+static void test_scsi2_conflict_ends_a_member(void **state)
+{
+	(void)state;
+	world_with_scsi2(0);
+	w.held = node_bit(2);
+	w.keys = node_bit(2);
+	run_for(2500);
+	assert_non_null(strstr(w.panic[3], "Reservation Conflict on shared disk d1"));
+	assert_int_equal(w.resets, 0);
+}
+
+static void test_scsi2_needs_quorum(void **state)
+{
+	(void)state;
+	world_with_scsi2(0);
+	power_off(1);
+	power_off(2);
+	power_off(3);
+	w.keys = node_bit(2);
+	boot(3);
+	view(node_bit(3));
+	run_for(10000);
+	assert_int_equal(w.keys, node_bit(2));
+	boot(1);
+	view(node_bit(1) | node_bit(3));
+	run_for(5000);
+	assert_int_equal(w.keys, node_bit(3));
+}
+
+static void test_scsi2_is_released_when_fencing_ends(void **state)
+{
+	(void)state;
+	lose_node_3();
+	(void)ask(ju_pack("{ss,ss,s{ss}}", "op", "disk_set", "name", "d1", "props", "default_fencing", "nofencing-noscrub"));
+	run_for(5000);
+	assert_int_equal(w.keys, N23);
+}
+
 int main(void)
 {
 #define T(fn) cmocka_unit_test_teardown(fn, world_done)
@@ -304,6 +422,10 @@ int main(void)
 		T(test_reservation_conflict), T(test_booted_node_registers_its_key_again),
 		T(test_required_waits_for_a_hanging_disk), T(test_required_keeps_the_disk_fenced), T(test_a_member_whose_key_is_removed_panics),
 		T(test_a_disk_that_loses_all_keys_ends_no_node), T(test_a_late_take_ends_no_node),
+		T(test_scsi2_is_reserved_between_lease_and_death), T(test_scsi2_is_released_for_a_member),
+		T(test_scsi2_is_reset_if_the_holder_does_not_release), T(test_scsi2_is_reserved_again_after_a_reset),
+		T(test_scsi2_is_taken_back_from_a_dead_node), T(test_scsi2_conflict_ends_a_member), T(test_scsi2_needs_quorum),
+		T(test_scsi2_is_released_when_fencing_ends),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -92,6 +92,29 @@ static void test_methods_wait_for_the_lease(void **state)
 	assert_int_equal(w.runs, 2);
 }
 
+/* The take could reach the disk after node 2 has reserved it, and the disk would obey. */
+static void test_it_panics_while_it_takes_a_scsi2_disk(void **state)
+{
+	(void)state;
+	world_with_scsi2(HEARTBEAT);
+	assert_string_equal(ask(ju_pack("{ss, ss, s{ss}}", "op", "group_change", "rg", "g", "props",
+					"Takeover_after", "Heartbeat_timeout")),
+			    "");
+	assert_string_equal(ask(switch_to("n3")), "");
+	power_off(2);
+	view(node_bit(1) | node_bit(3));
+	for (unsigned ms = 0; !streq(ju_str(json_array_get(w.held_work[3], 0), "op", ""), "scsi2_take");
+	     ms += 10) {
+		assert_true(ms < HEARTBEAT);
+		disk_acts(3);
+		w.held = node_bit(3);
+		run_for(10);
+	}
+	w.unheard = node_bit(3);
+	run_for(TAKEOVER + 100);
+	assert_non_null(strstr(w.panic[3], "the lease ended while this node put its key on a disk"));
+}
+
 int main(void)
 {
 #define T(fn) cmocka_unit_test_teardown(fn, world_done)
@@ -100,6 +123,7 @@ int main(void)
 		T(test_with_data_it_panics),
 		T(test_data_is_taken_over_after_the_second_deadline),
 		T(test_methods_wait_for_the_lease),
+		T(test_it_panics_while_it_takes_a_scsi2_disk),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -25,7 +25,7 @@ static const struct { const char *table, *key, *value, *says; } pairs[] = {
 	{ "did_instances", "1.type", "scsi3", NULL },
 	{ "did_instances", "1.type", "disk", "must be one of scsi3,iscsi" },
 	{ "did_instances", "1.default_fencing", "nofencing-noscrub", NULL },
-	{ "did_instances", "1.default_fencing", "no", "must be one of global,scsi3,prefer3," },
+	{ "did_instances", "1.default_fencing", "no", "must be one of global,scsi2,scsi3,prefer3," },
 	{ "infrastructure", "cluster.nodes.1.properties.quorum_vote", "2", "must be a number from 0 to 1, not \"2\"" },
 	{ "infrastructure", "cluster.properties.takeover_time", "10", "a number from 220 to 60000" },
 	{ "infrastructure", "cluster.properties.takeover_time", "640 ", "a number from 220 to 60000" },

@@ -100,7 +100,7 @@ static void work_disk(uint32_t node, const json_t *json)
 	const char *op = request->op;
 	bool broken = nodeset_has(w.broken, node), preempted = streq(op, "take") && !nodeset_has(w.keys[0], node);
 
-	if (!broken && streq(op, "register"))
+	if (!broken && (streq(op, "register") || streq(op, "scsi2_register")))
 		w.keys[0] |= node_bit(node);
 	else if (!broken && !preempted && streq(op, "take"))
 		w.keys[0] &= nodeset_from_ints(request->keep);
@@ -569,6 +569,9 @@ static void load(const char *table, const char *text)
 #define DA(name, more) "{\"op\":\"disk_add\",\"name\":\"" name "\",\"type\":\"scsi3\",\"props\":{\"path\":\"/dev/" name "\"" more "}}"
 #define DF(value) ",\"default_fencing\":\"" value "\""
 #define DS(name, value) "{\"op\":\"disk_set\",\"name\":\"" name "\",\"props\":{\"default_fencing\":\"" value "\"}}"
+#define D2(name, fencing) \
+	"{\"op\":\"disk_add\",\"name\":\"" name "\",\"nodes\":[\"n1\",\"n2\"],\"props\":{\"path\":\"/dev/did/rdsk/" name "\"" DF(fencing) "}}"
+#define COMMIT "{\"op\":\"level_commit\"}"
 #define DR(name) "{\"op\":\"disk_remove\",\"name\":\"" name "\"}"
 #define GF(value) "{\"op\":\"cluster_set\",\"props\":{\"global_fencing\":\"" value "\"}}"
 #define LA(node, name, address, link) \
@@ -689,6 +692,18 @@ static const struct { unsigned nodes; const char *before, *up, *request, *steps,
 	{ 3, DA("d", ""), "", DR("d"), "111~d scrub@1 scrub@2 scrub@3 111", NULL },
 	{ 3, DA("d", ""), "12", DR("d"), "111~d scrub@1 scrub@2 111", NULL },
 	{ 3, DA("d", DF("nofencing")), "", DR("d"), "111", NULL },
+
+	{ 3, "", "", D2("d", "scsi2"), "", "scversions -c" },
+	{ 3, COMMIT, "", D2("d", "scsi2"), "111~d scsi2_prepare@1 111~D", NULL },
+	{ 3, COMMIT, "", DA("d", DF("scsi2")), "", "exactly two nodes, but d has 3" },
+	{ 3, COMMIT, "", GF("scsi2"), "", "global_fencing is" },
+	{ 3, COMMIT "\n" D2("d", "nofencing"), "", DS("d", "scsi2"), " scsi2_prepare@1 111~D", NULL },
+	{ 3, COMMIT "\n" D2("d", "global"), "", DS("d", "scsi2"), "", "d is fenced by SCSI-3 reservations, which exclude the other kind; first:" },
+	{ 3, COMMIT "\n" D2("d", "scsi2"), "", DS("d", "global"), "", "d is fenced by SCSI-2 reservations, which exclude the other kind; first:" },
+	{ 3, COMMIT "\n" D2("d", "scsi2"), "", DS("d", "scsi2"), "", NULL },
+	{ 3, COMMIT "\n" D2("d", "scsi2"), "", DS("d", "nofencing"), "111~d scsi2_scrub@1 scsi2_scrub@2", NULL },
+	{ 3, COMMIT "\n" D2("d", "scsi2"), "", DS("d", "nofencing-noscrub"), "111~d scsi2_scrub@1 scsi2_scrub@2", NULL },
+	{ 3, COMMIT "\n" D2("d", "scsi2"), "", DR("d"), "111~d scsi2_scrub@1 scsi2_scrub@2 111", NULL },
 };
 
 static void ask_each_line(const char *requests)
@@ -1024,8 +1039,9 @@ static void report_disks(uint32_t node, const char *text)
 	strlist_split(&words, text, " ");
 	for (size_t i = 0; i < words.n; i++) {
 		_cleanup_free_ char *name = xstrndup(words.v[i], strcspn(words.v[i], "=")), *path = xasprintf("/dev/%s", name);
+		const char *type = text_after(name, "dm-") ? "multipath" : text_after(name, "nvme") ? "nvme" : "scsi3";
 
-		ju_push(disks, ju_pack("{ss,ss,ss,ss,ss}", "name", name, "path", path, "type", "scsi3", "id", strchr(words.v[i], '=') + 1,
+		ju_push(disks, ju_pack("{ss,ss,ss,ss,ss}", "name", name, "path", path, "type", type, "id", strchr(words.v[i], '=') + 1,
 				       "size", "1"));
 	}
 	json = message_write(&inventory_messages[DISK_REPORT], &(struct disk_report) { disks });
@@ -1063,6 +1079,30 @@ static const struct {
 	{ "{\"op\":\"disk_combine\",\"name\":\"d9\",\"other\":\"d4\"}", "", "!disk d9 is not in the configuration", 0, { NULL } },
 	{ "{\"op\":\"disk_combine\",\"name\":\"d5\",\"other\":\"d4\"}", "111~d~d~d~d prepare@2 111~d~d~d~D", "", 0, { NULL } },
 };
+
+static void expect_refusal(const char *request, const char *why)
+{
+	ask(request);
+	assert_int_not_equal(ju_int(w.answer, "code", 0), 0);
+	if (!strstr(ju_str(w.answer, "text", ""), why))
+		fail_msg("%s: %s", request, ju_str(w.answer, "text", ""));
+	assert_int_equal(w.steps.len, 0);
+}
+
+static void test_disks_that_scsi2_cannot_fence(void **state)
+{
+	(void)state;
+	world(3);
+	for (uint32_t node = 1; node <= 2; node++)
+		report_disks(node, "sda=" S " dm-0=naa.6001405bbbbbbbbb nvme0n1=eui.0025380000000001");
+	ask_each_line(COMMIT "\n" GF("nofencing") "\n{\"op\":\"disk_populate\"}\n" DS("d1", "scsi2"));
+	expect_refusal(DS("d2", "scsi2"), "d2 is a multipath disk");
+	expect_refusal(DS("d3", "scsi2"), "d3 is not a SCSI disk");
+	expect_refusal("{\"op\":\"quorum_add\",\"name\":\"d1\",\"type\":\"scsi3\",\"props\":{\"path\":\"/dev/did/rdsk/d1\"}}",
+		       "d1 cannot be a quorum device and have SCSI-2 reservations");
+	report_disks(3, "sda=" S);
+	expect_refusal("{\"op\":\"disk_populate\"}", "d1 would have paths from 3 nodes");
+}
 
 static void test_device_ids(void **state)
 {
@@ -1200,6 +1240,7 @@ int main(void)
 		cmocka_unit_test_teardown(test_status_of_a_disk, world_done),
 		cmocka_unit_test_teardown(test_fencing_puts_no_key_on_a_quorum_disk, world_done),
 		cmocka_unit_test_teardown(test_device_ids, world_done),
+		cmocka_unit_test_teardown(test_disks_that_scsi2_cannot_fence, world_done),
 		cmocka_unit_test_teardown(test_populate_goes_on_without_a_silent_node, world_done),
 		cmocka_unit_test_teardown(test_topologies, world_done),
 	};

@@ -4,6 +4,7 @@ quorum_tests = {
   'shared_disk': [[quorum_devices_dep], []],
   'iscsi': [[quorum_devices_dep], []],
   'pr': [[quorum_devices_dep], []],
+  'reserve': [[quorum_devices_dep], []],
   'quorumd': [[base_dep], [quorumd]],
   'scqsd': [[quorum_devices_dep], [scqsd]],
 }
