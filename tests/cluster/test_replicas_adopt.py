@@ -36,7 +36,8 @@ def test_adopt_fail_over_remove_and_create_again(make_cluster):
         assert db.settle() != node
     writer.stop()
 
-    db.command("set", "-s", "app.text=it's; so", "-p", "Clients=192.0.2.0/24", "-p", "Durability=ALWAYS")
+    db.command("set", "-s", "app.text=it's; so", "-p", "Clients=192.0.2.0/24", "-p", "Durability=ALWAYS",
+               "-p", "Max_loss=3")
     said = db.command("remove").stdout
     assert "the last primary was node2" in said and cluster.cmd("node1", "clrg", "list").stdout == ""
     again = ("sh", "-c", f"PATH=/usr/cluster/bin:$PATH; {said.splitlines()[-1]}")
@@ -47,3 +48,8 @@ def test_adopt_fail_over_remove_and_create_again(make_cluster):
     assert db.sql("node1", "show app.text") == "it's; so"
     assert db.sql("node1", "select count(*) from pg_hba_file_rules where address = '192.0.2.0'") == "1"
     assert db.lost(writer) == set()
+    assert "3" in cluster.cmd("node1", "clrs", "show", "-p", "Max_loss", "db").stdout.split()
+
+    cluster.cmd("node1", "clrs", "delete", "-F", "db-primary", check=True)        # as far as a failed removal gets
+    db.command("remove")
+    assert cluster.cmd("node1", "clrg", "list").stdout == ""

@@ -328,7 +328,8 @@ int cluster_database_create(const struct cmdline *line)
 /* Its properties and settings are in the configuration of the cluster, not in the data. */
 static void print_adoption(const struct objects *objects, const struct database *db, const struct plan *p)
 {
-	static const char *const kept[] = { "Clients", "Durability" };
+	static const char *const given_otherwise[] = { "Role", "Data_dir", "First_node", "Adopt",
+						       "Settings" };
 	const char *const options[][2] = {
 		{ "--address", resource_prop(resource_config(objects, p->address), "HostnameList")->value },
 		{ "--readers",
@@ -352,7 +353,7 @@ static void print_adoption(const struct objects *objects, const struct database 
 	strlist_add(&words, "--port");
 	strlist_take(&words, xstrndup(ports, strcspn(ports, "/")));
 	FOR_ALL(property, db->config->properties)
-		if (IS_ONE_OF(property->name, kept))
+		if (property->extension && !IS_ONE_OF(property->name, given_otherwise))
 			step_property(&words, property->name, property->value);
 	(void)settings_parse(resource_prop(db->config, "Settings")->value, &settings, NULL);
 	json_object_foreach(settings, name, value) {
@@ -360,29 +361,48 @@ static void print_adoption(const struct objects *objects, const struct database 
 		strlist_take(&words, xasprintf("%s=%s", name, json_string_value(value)));
 	}
 	strlist_add(&words, p->name);
-	(void)printf("To use them again with the same clients and settings, empty that directory on the "
+	(void)printf("To use them again with the same properties and settings, empty that directory on the "
 		     "other nodes, and run:\n  ");
 	dialogue_print(stdout, &words);
+}
+
+/* A removal that has failed may have left the instances without their role. */
+static int find_remains(const struct cmdline *line, struct objects *objects, struct database *db)
+{
+	int r = objects_read(line, objects);
+
+	if (r != EXIT_OK || database_find(objects, line->operands.v[0], db))
+		return r;
+	for (size_t i = 0; i < ARRAY_SIZE(engines); i++)
+		if (type_fits(db->config->type, engines[i].type))
+			return EXIT_OK;
+	return database_read(line, "remove", objects, db);
 }
 
 int cluster_database_remove(const struct cmdline *line)
 {
 	_cleanup_(objects_done) struct objects objects = { 0 };
 	_cleanup_(plan_done) struct plan p;
+	const char *role_group;
 	struct database db;
-	int code, r = database_read(line, "remove", &objects, &db);
+	int code = 0, r = find_remains(line, &objects, &db);
 
 	plan_init(&p, line);
 	if (r != EXIT_OK)
 		return r;
-	code = step_on(line, "clresourcegroup delete -F", db.role_config->group)
-		       ?: step_on(line, "clresourcegroup delete -F", db.config->group);
+	role_group = *db.role_config->group ? db.role_config->group : group_config(&objects, p.group)->name;
+	if (*role_group)
+		code = step_on(line, "clresourcegroup delete -F", role_group);
+	code = code ?: step_on(line, "clresourcegroup delete -F", db.config->group);
 	if (code == 0 && *resource_config(&objects, p.readers_address)->name)
 		code = step_on(line, "clresourcegroup delete -F", p.readers_group);
-	if (code || cmdline_has(line, OPT_ONLY_PRINT))
+	if (cmdline_has(line, OPT_ONLY_PRINT))
 		return EXIT_NUMBER + code;
 	(void)printf("The data stay in %s on each node%s%s.\n", resource_prop(db.config, "Data_dir")->value,
 		     db.primary ? "; the last primary was " : "", db.primary ?: "");
-	print_adoption(&objects, &db, &p);
-	return EXIT_OK;
+	if (*db.role_config->group)
+		print_adoption(&objects, &db, &p);
+	if (code)
+		command_note(line, "The removal is not complete.  Keep the lines above, and repeat it.");
+	return EXIT_NUMBER + code;
 }

@@ -34,10 +34,25 @@ static int check_programs(const struct instance *in, struct err *err)
 	return 0;
 }
 
-/* The server judges the settings.  It needs no data for that. */
+static int try_settings(const struct instance *in, const char *path, char **ret_output, struct err *err)
+{
+	_cleanup_free_ char *server = pg_program(in, "postgres"), *file = xasprintf("--config_file=%s", path);
+	_cleanup_free_ char *script = xasprintf("%s/postgresql_data", in->m->bin_dir),
+			    *bin = pg_program(in, "");
+	int r = instance_run(in, (const char *const[]){ server, "-C", "port", "-D", "/", file, NULL },
+			     ret_output, err);
+
+	if (r != 0)
+		return r;
+	free(TAKE_PTR(*ret_output));
+	return instance_run(in, (const char *const[]){ script, "check", bin, in->data_dir, path, NULL },
+			    ret_output, err);
+}
+
+/* The server judges the settings: each alone, and, if this node has data, all together. */
 static int check_settings(const struct instance *in, struct err *err)
 {
-	_cleanup_free_ char *server = pg_program(in, "postgres"), *output = NULL, *file = NULL;
+	_cleanup_free_ char *output = NULL;
 	_cleanup_(buf_done) struct buf text = { 0 };
 	char path[] = "/run/cluster/settings-XXXXXX";
 	_cleanup_close_ int fd = -1;
@@ -49,17 +64,17 @@ static int check_settings(const struct instance *in, struct err *err)
 	fd = mkstemp(path);
 	if (fd < 0)
 		return err_set(err, -errno, "cannot write %s: %s", path, strerror(errno));
-	file = xasprintf("--config_file=%s", path);
 	r = file_write_fd(fd, text.s, text.len) < 0 || fchown(fd, in->uid, in->gid) < 0
 		    ? err_set(err, -EIO, "cannot write %s: %s", path, strerror(errno))
-		    : instance_run(in, (const char *const[]){ server, "-C", "port", "-D", "/", file, NULL },
-				   &output, err);
+		    : try_settings(in, path, &output, err);
 	(void)unlink(path);
 	if (r <= 0)
 		return r;
 	said = output ?: "";
 	for (const char *line = said; (line = strstr(line, "LOG:  ")); line++)
 		said = line + strlen("LOG:  ");
+	if (said == output && strstr(said, "FATAL:  "))
+		said = strstr(said, "FATAL:  ") + strlen("FATAL:  ");
 	return err_set(err, -EINVAL, "PostgreSQL refuses a setting: %.*s",
 		       (int)MIN(strcspn(said, "\n"),
 				(size_t)((strstr(said, " in file ") ?: said + strlen(said)) - said)),
@@ -156,7 +171,7 @@ static int check_debian_cluster(const struct instance *in, const char *version, 
 
 int pg_validate(struct instance *in, struct err *err)
 {
-	int r = check_programs(in, err) ?: check_clients(in, err) ?: check_settings(in, err) ?: check_libraries(in, err);
+	int r = check_programs(in, err) ?: check_clients(in, err) ?: check_libraries(in, err) ?: check_settings(in, err);
 
 	if (in->m->create || method_is_check(in->m))
 		FOR_NAMES(version, DEBIAN_CLUSTERS)
