@@ -17,12 +17,14 @@
 #include "storage/cfs/parts.h"
 
 #define DISK_FILE    3          /* partition N is the file DISK_FILE + N */
+#define SLICE_FILE   (DISK_FILE + 2)
 #define SYSFS_SECTOR 512        /* the unit of "start" and "size" for all disks */
 
 struct device {
 	int      fd;
 	uint32_t epoch, sector;
 	struct parts parts;
+	char    *slice;         /* /dev/did/dsk/d4s2, if that was the whole disk at the start */
 };
 
 static struct cfs_message with_error(int error) { return (struct cfs_message){ .error = error }; }
@@ -112,6 +114,16 @@ static int check_file(const struct device *d, struct extent file, const struct c
 	return now.error ? now.error : same && fdatasync(d->fd) == 0 ? 0 : -EAGAIN;
 }
 
+/* Once the disk has partitions, a program that opens d4s2 means one of them. */
+static int check_slice(const struct device *d, const struct file_handle_wire *handle)
+{
+	struct stat disk, slice;
+
+	if (!d->slice || handle->file != SLICE_FILE || extent_of(handle).start)
+		return 0;
+	return fstat(d->fd, &disk) == 0 && stat(d->slice, &slice) == 0 && disk.st_rdev == slice.st_rdev ? 0 : -ENXIO;
+}
+
 /* ---- all requests ---- */
 
 struct cfs_message device_execute(const struct device *d, const struct cfs_message *m)
@@ -135,6 +147,7 @@ struct cfs_message device_execute(const struct device *d, const struct cfs_messa
 	case CFS_APPEND:
 		return with_error(-ENOSPC);
 	case CFS_OPEN:
+		return with_error(check_slice(d, &r->handle));
 	case CFS_TRUNCATE:                      /* O_TRUNC has no effect on a disk */
 	case CFS_CHECK_SIZE:
 		return with_error(0);
@@ -184,10 +197,12 @@ static void find_parts(struct device *d, const char *path, struct extent whole)
 		_cleanup_free_ char *device = realpath(paths.v[i], NULL);
 		uint64_t number = strtoull(paths.v[i] + strlen(path) + 1, NULL, 10), start = device ? read_sysfs_bytes(device, "start") : 0;
 
-		if (start)
+		if (start) {
 			add_part(d, paths.v[i], DISK_FILE + number, (struct extent){ start, read_sysfs_bytes(device, "size") });
-		else if (device && streq(device, disk))         /* d4s2 of a disk without partitions */
-			add_part(d, paths.v[i], DISK_FILE, whole);
+		} else if (device && streq(device, disk) && !d->slice) {        /* d4s2 of a disk without partitions */
+			add_part(d, paths.v[i], SLICE_FILE, whole);
+			d->slice = xstrdup(paths.v[i]);
+		}
 	}
 }
 
@@ -215,5 +230,6 @@ void device_close(struct device *d)
 		return;
 	closep(&d->fd);
 	free(d->parts.v);
+	free(d->slice);
 	free(d);
 }
