@@ -203,7 +203,7 @@ static int set_disks(const struct cmdline *line)
 }
 
 /* With the nodes of -n. */
-static int each_on_nodes(const struct cmdline *line, const char *op, json_t *extra /* taken */, const char *what)
+static int each_on_nodes(const struct cmdline *line, const char *op, json_t *extra /* taken */, const char *what, check_fn *check)
 {
 	_cleanup_(strlist_done) struct strlist nodes = { 0 };
 	int r = cmdline_list(line, 'n', &nodes) < 0 ? EXIT_USAGE : EXIT_OK;
@@ -211,24 +211,24 @@ static int each_on_nodes(const struct cmdline *line, const char *op, json_t *ext
 	if (nodes.n)
 		ju_set_new(extra, "nodes", strings_json(&nodes));
 	if (r == EXIT_OK)
-		r = each(line, op, extra, what, NULL);
+		r = each(line, op, extra, what, check);
 	json_decref(extra);
 	return r;
 }
 
 static int clear_disks(const struct cmdline *line)
 {
-	return each_on_nodes(line, "disk_clear", json_object(), "remove the old paths of disk");
+	return each_on_nodes(line, "disk_clear", json_object(), "remove the old paths of disk", disks_check_clear);
 }
 
 static int monitor_disks(const struct cmdline *line)
 {
-	return each_on_nodes(line, "disk_monitor", ju_pack("{sb}", "enabled", true), "monitor disk");
+	return each_on_nodes(line, "disk_monitor", ju_pack("{sb}", "enabled", true), "monitor disk", NULL);
 }
 
 static int unmonitor_disks(const struct cmdline *line)
 {
-	return each_on_nodes(line, "disk_monitor", ju_pack("{sb}", "enabled", false), "end the monitoring of disk");
+	return each_on_nodes(line, "disk_monitor", ju_pack("{sb}", "enabled", false), "end the monitoring of disk", NULL);
 }
 
 static int repair_replaced(const struct cmdline *line, const json_t *extra)

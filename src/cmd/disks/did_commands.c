@@ -139,7 +139,10 @@ static int repair(const struct cmdline *line)
 
 static int clear(const struct cmdline *line)
 {
-	return request_run(line, ju_pack("{ss}", "op", "disk_clear"), "remove the paths that do not exist any more");
+	_cleanup_(view_done) struct view view = { 0 };
+	int r = view_read(line, false, &view) ?: disks_check_clear(line, &view, NULL);
+
+	return r ?: request_run(line, ju_pack("{ss}", "op", "disk_clear"), "remove the paths that do not exist any more");
 }
 
 static int set_fencing(const struct cmdline *line)

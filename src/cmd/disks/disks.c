@@ -7,6 +7,7 @@
 #include "base/paths.h"
 #include "cmd/common/client.h"
 #include "cmd/common/props.h"
+#include "cmd/disks/device_groups.h"
 
 /* ---- names ---- */
 
@@ -131,6 +132,28 @@ static json_t *option_nodes(const struct cmdline *line)
 	if (cmdline_list(line, 'n', &nodes) < 0)
 		return NULL;
 	return nodes.n ? ju_pack("{so}", "nodes", strings_json(&nodes)) : json_object();
+}
+
+/* Nodes of release 0.1.0 do not report the size. */
+static bool is_gone(const struct view *view, const struct disk_status *disk)
+{
+	FOR_ALL(path, disk->paths)
+		if (path->has.size || !(FIND(view->status->nodes, name, path->node) ?: &no_node_status)->member)
+			return false;
+	return *disk->identity && view->status->level >= 2;
+}
+
+int disks_check_clear(const struct cmdline *line, const struct view *view, const struct strlist *names)
+{
+	FOR_ALL(disk, view->status->disks)
+		FOR_ALL(group, view->status->device_groups)
+			if ((!names || strlist_has(names, disk->name)) && is_gone(view, disk) && device_group_has(group, disk->name)) {
+				_cleanup_free_ char *what = xasprintf("clear disk %s", disk->name);
+				_cleanup_free_ char *why = xasprintf("device group %s has it; remove it there, or delete that group", group->name);
+
+				return command_failed(line, EXIT_STATE, what, why);
+			}
+	return EXIT_OK;
 }
 
 int disk_claim(const struct cmdline *line, const struct disk_status *disk)

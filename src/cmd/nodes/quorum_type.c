@@ -4,6 +4,7 @@
 
 #include "base/json.h"
 #include "cmd/common/client.h"
+#include "cmd/common/props.h"
 #include "cmd/disks/disks.h"
 #include "cmd/nodes/quorum_disk.h"
 
@@ -89,6 +90,8 @@ int quorum_device_add(const struct cmdline *line, json_t *request, const char *w
 			r = view_read(line, false, &after);
 		disk = r == EXIT_OK ? disk_of(&after, body) : NULL;
 	}
+	if (disk && *disk->identity && !json_object_get(body, "nodes") && disk->nodes.n < before.status->nodes.n)
+		ju_set_new(body, "nodes", strings_json(&disk->nodes));
 	if (disk)
 		quorum_disk_place(disk, body);
 	return r == EXIT_OK ? request_run(line, json_incref(body), "%s", what) : r;
