@@ -82,9 +82,10 @@ Each name in _/dev/did_ is also in _/dev/global_, and leads to the same device. 
 regular files that only root can open. The primary of the device group carries out their reads and writes, which need no alignment. When it dies, is switched
 or loses its path, programs wait until another node has taken over. Only *ls*, *stat* and the like never wait, so LVM and mdadm can search _/dev_. *share*, *unshare*, *attach* and *detach* are extensions of the documented command.
 
-A node without a path has the name of each whole disk and CD-ROM before *share*, too. The first program that opens it there runs *share*, and waits for it; so do
-not let *blkid* or *file* read all these names. If *share* fails, the program gets ENXIO, and the system log has the reason. It also gets ENXIO for an
-unclaimed disk that several nodes reach: run *populate* first. The names of partitions appear with *share*.
+A node without a path has the name of each disk and CD-ROM before *share*, too, and _d4s1_ to _d4s7_, whatever partitions the disk has. The first program
+that opens one of them runs *share*, and waits for it; so do not let *blkid* or *file* read all these names. If *share* fails, the program gets ENXIO, and the
+system log has the reason. It also gets ENXIO for a quorum device that is not fenced, and for an unclaimed disk that several nodes reach: run *populate* first.
+*unshare* keeps the device group _disk-d4_; *cldevicegroup delete* removes it.
 
 _/global/.devices/node@_ID_/dev_ has the devices of each node. For this node it is _/dev_. For another node it has _did/dsk_ and _did/rdsk_, with those of its
 disks that this node can use. If _/global_ is a mount point, the tree is only in _/dev/global/.nodes_.
@@ -95,7 +96,8 @@ sector while a write to it over _/dev/global_ has not returned. A loop device ha
 If no node has a working path, programs wait. Repair a path. When *status* shows it as Ok, run *clresourcegroup online -n* _node_ _global-d4-rg_.
 Unmount file systems on global devices before you shut the cluster down.
 
-After a change of the size or the partitions, run *partx -u* on all nodes with a path, then *unshare* and *share*. The files cannot be mapped with MAP_SHARED.
+After a change of the size or the partitions, run *partx -u* on all nodes with a path, then *unshare* and *share*. Until then, _d4s2_ of a disk
+that had no partitions refuses to open if the primary knows of them, and is the whole disk if it does not. The files cannot be mapped with MAP_SHARED.
 Do not swap to them.
 
 A volume of a device group is shared by its path, and without partitions. _/dev/vg1/data_ gets the name _vg1-data_ in _/dev/global/dsk_, _/dev/md/mirror_ gets
@@ -109,12 +111,13 @@ the disc.
 
 # TAPE DRIVES
 
-On a node without the drive, _/dev/global/rmt/1023_ and _1023n_ are regular files that only root can open. Each read or write is one record of at most
-512 KiB, and the ioctls MTIOCTOP, MTIOCGET and MTIOCPOS work. Use *mt-st*: the *mt* of GNU cpio accepts only character devices. The data crosses the
+*list -v* shows each drive with its node. On another node, _/dev/global/rmt/1023_ and _1023n_ are regular files that only root can open. While a program has
+the drive, others get EBUSY. Each read or write is one record of at most 512 KiB; a larger write gets EINVAL, and the ioctls MTIOCTOP, MTIOCGET and MTIOCPOS work. Use *mt-st*: the *mt* of GNU cpio accepts only character devices. The data crosses the
 interconnect without encryption.
 
 *close* waits until the records are on the tape, and reports errors. The last file mark and the rewind follow a moment later. Their errors go to the system
-log of the node with the drive, and a program on that node may find the drive busy meanwhile.
+log of the node with the drive, and a program on that node may find the drive busy meanwhile. Programs on other nodes wait for it, so a script
+can go on at once, and check the file number with *mt-st status*.
 
 A tape drive is not highly available. If its node or the link in use fails, a program gets EIO within about 20 s, and must begin again.
 

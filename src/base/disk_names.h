@@ -5,6 +5,7 @@
 #define PATH_GLOBAL         "/dev/global"
 #define PATH_GLOBAL_DEVICES PATH_GLOBAL "/.devices"     /* d4 in it: cfsd mounts the files of this shared disk there */
 #define PATH_GLOBAL_REMOTE  PATH_GLOBAL "/.remote"      /* globald has the other devices of other nodes there */
+#define REMOTE_SLICES       7                           /* such a disk has the names d4s1 to d4s7, because its partitions are not known */
 #define GLOBAL_DEVICE_TYPE  "device"                    /* FilesystemType of the resource that shares a disk */
 #define GLOBAL_DEVICE_OPTIONS "forcedirectio"           /* its MountOptions */
 #define GLOBAL_CDROM_OPTIONS  GLOBAL_DEVICE_OPTIONS ",ro"

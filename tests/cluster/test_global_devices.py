@@ -224,7 +224,7 @@ def test_unshare_and_share_again(cluster):
         cluster.lab.sh("node3", f"printf old >{DISK}s1")
         do(cluster, "cldevice unshare d1")
         wait_until(cluster, "node1", f"test -b {DISK}")
-        wait_until(cluster, "node3", f"! test -L {DISK}")
+        wait_until(cluster, "node3", f"readlink {DISK} | grep -q remote")
         assert "first: cldevice share d1" in refused(cluster, "cldevice attach d1")
         write_direct(cluster, "node1", MIB, text)
         share(cluster)

@@ -5,7 +5,7 @@ import concurrent.futures
 import pytest
 
 from conftest import do
-from test_new_disks import DRIVES, claimed, plug, wait
+from test_new_disks import DRIVES, claimed, partition, plug, wait
 
 pytestmark = pytest.mark.long
 
@@ -63,6 +63,45 @@ def test_an_open_fences_no_disk_of_another_cluster(cluster):
     assert not claimed(cluster, disk)
     do(cluster, f"cldevice populate {disk}")
     wait(cluster, "node3", f"head -n1 /dev/global/dsk/{disk} | grep -q foreign")
+
+
+def test_a_partition_is_the_first(cluster):
+    disk = far_disk(cluster, "parted", "1,2")
+    partition(cluster, "parted", disk)
+    do(cluster, f"cldevice populate {disk}")
+    wait(cluster, "node3", f"echo precious | dd of=/dev/global/dsk/{disk}s1 conv=sync")
+    assert cluster.lab.sh("node1", f"dd if=/dev/did/dsk/{disk}s1 count=1 iflag=direct | head -n1") == "precious\n"
+    wait(cluster, "node3", f"! test -L /dev/global/dsk/{disk}s3")
+
+
+def test_slice_2_is_the_whole_disk_only_without_partitions(cluster):
+    disk = far_disk(cluster, "sliced", "1,2")
+    do(cluster, f"cldevice share {disk}")
+    wait(cluster, "node3", f"head -n1 /dev/global/dsk/{disk}s2 | grep -q sliced")
+    partition(cluster, "sliced", disk)
+    assert "No such device" in failure(cluster, "node3", f"dd if=/dev/zero of=/dev/global/dsk/{disk}s2 count=1")
+
+
+def test_an_open_shares_no_quorum_device(cluster):
+    disk = plug(cluster, "votes")
+    do(cluster, f"clquorum add {disk}")
+    assert "node3" not in do(cluster, f"clquorum show {disk}")
+    cluster.wait_for(lambda _: "keys on it" in cluster.lab.sh(
+        "node3", f"! head -c1 /dev/global/dsk/{disk} 2>&1 && cat /var/log/cluster/*"), why="the refusal")
+    do(cluster, f"clquorum remove {disk}")
+
+
+def test_a_disk_that_is_gone_keeps_its_id_while_a_group_has_it(cluster):
+    disk = far_disk(cluster, "gone")
+    cluster.lab.sh("node3", f"head -c1 /dev/global/dsk/{disk}")
+    do(cluster, f"cldevice unshare {disk}")
+    cluster.lab.disk_remove("gone")
+    cluster.wait_for(lambda s: all(d["status"] == "Fail" for d in s["disks"] if d["name"] == disk), why="its loss")
+    assert f"device group disk-{disk} has it" in do(cluster, "cldevice clear", code=9)
+    assert f"device group disk-{disk} has it" in do(cluster, "scdidadm -C", code=1)
+    for line in f"cldg offline disk-{disk}", f"cldg delete disk-{disk}", "cldevice clear":
+        do(cluster, line)
+    assert disk not in do(cluster, "cldevice list").split()
 
 
 def test_only_root_opens_it(cluster):

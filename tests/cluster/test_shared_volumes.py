@@ -93,5 +93,5 @@ def test_a_cdrom_is_read_from_any_node(cluster):
         wait(cluster, node, "debugfs -R 'cat file' /dev/global/dsk/d1024 | grep -q hello")
     assert "Read-only" in refused(cluster, "dd if=/dev/zero of=/dev/global/dsk/d1024 count=1", "node1")
     do(cluster, "cldevice unshare d1024")
-    wait(cluster, "node1", "! test -L /dev/global/dsk/d1024")
+    wait(cluster, "node1", "readlink /dev/global/dsk/d1024 | grep -q remote")
     wait(cluster, "node3", "test -b /dev/global/dsk/d1024")

@@ -35,6 +35,17 @@ static json_t *addresses_of(const json_t *infrastructure, const json_t *links, u
 	return all;
 }
 
+static const char *refusal_of(const json_t *infrastructure, const json_t *disks, unsigned id, nodeset nodes)
+{
+	const char *name = disktable_get(disks, id, DISK_NAME);
+
+	if (disktable_is_unclaimed(disks, id) && __builtin_popcountll(nodes) > 1)
+		return "it may belong to another cluster; if it does not, claim it with cldevice populate";
+	if (infra_find_device(infrastructure, name) && !disktable_quorum_device(infrastructure, name))
+		return "the quorum keeps its keys on it; to use its partitions, run cldevice share";
+	return NULL;
+}
+
 json_t *remote_devices(const json_t *infrastructure, const json_t *disks, const json_t *links, uint32_t self)
 {
 	json_t *list = json_array();
@@ -42,15 +53,15 @@ json_t *remote_devices(const json_t *infrastructure, const json_t *disks, const 
 	for (unsigned id = disktable_next(disks, 0); id; id = disktable_next(disks, id)) {
 		const char *name = disktable_get(disks, id, DISK_NAME);
 		nodeset nodes = nodes_with_path(infrastructure, disks, id);
-		bool needs_claim = disktable_is_unclaimed(disks, id) && __builtin_popcountll(nodes) > 1 &&
-				   !identity_is_drive(disktable_get(disks, id, DISK_TYPE));
+		bool is_drive = identity_is_drive(disktable_get(disks, id, DISK_TYPE));
 
 		if (!nodes || nodeset_has(nodes, self))
 			continue;
 		if (!is_tape(disks, id)) {
 			ju_push(list,
-				ju_pack("{ss,ss,sb}", "name", name, "size",
-					disktable_get(disks, id, DISK_SIZE), "needs_claim", needs_claim));
+				ju_pack("{ss,ss,sb,ss*}", "name", name, "size",
+					disktable_get(disks, id, DISK_SIZE), "slices", !is_drive, "refusal",
+					is_drive ? NULL : refusal_of(infrastructure, disks, id, nodes)));
 			continue;
 		}
 		for (int rewinds = 0; rewinds < 2; rewinds++) {

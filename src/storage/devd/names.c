@@ -33,13 +33,21 @@ const struct named_disk *names_find(const struct named_disk_list *disks, const s
 
 /* ---- links ---- */
 
+static void add_remote_link(struct links *links, char *name /* taken */)
+{
+	_cleanup_free_ char *file = xasprintf(PATH_GLOBAL_REMOTE "/%s", name);
+
+	links_add(links, name, file);
+}
+
 static void add_remote_links(struct links *links, const struct devd_request *config, bool tapes)
 {
 	FOR_ALL(device, config->remote) {
-		_cleanup_free_ char *file = xasprintf(PATH_GLOBAL_REMOTE "/%s", device->name);
-
-		if (device->tape == tapes && !links_has(links, device->name))
-			links_add(links, xstrdup(device->name), file);
+		if (device->tape != tapes || links_has(links, device->name))
+			continue;
+		add_remote_link(links, xstrdup(device->name));
+		for (int slice = 1; device->slices && slice <= REMOTE_SLICES; slice++)
+			add_remote_link(links, xasprintf("%ss%d", device->name, slice));
 	}
 }
 

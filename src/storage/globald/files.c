@@ -22,11 +22,12 @@ static const struct globald_request *config;
 /* A copy, which outlasts the configuration; caller frees with shape_free().  NULL: no such device. */
 static const struct remote_device *device_at(const char *path)
 {
+	_cleanup_free_ char *name = disk_name_whole(path + 1);
 	const struct remote_device *found;
 	_cleanup_json_ json_t *copy = NULL;
 
 	pthread_mutex_lock(&config_lock);
-	found = FIND(config->devices, name, path + 1);
+	found = FIND(config->devices, name, name);
 	copy = found ? json_deep_copy(found->json) : NULL;
 	pthread_mutex_unlock(&config_lock);
 	return copy ? remote_device_read(copy) : NULL;
@@ -51,14 +52,16 @@ static int get_attributes(const char *path, struct stat *st, struct fuse_file_in
 		return -ENOENT;
 	else if (!device->tape && first_use_is_over(device->name))
 		st->st_mode = S_IFLNK | 0777;
-	else if (!device->tape)
+	else if (!device->tape && streq(device->name, path + 1))
 		st->st_size = strtoll(device->size, NULL, 10);
 	return 0;
 }
 
 static int read_link(const char *path, char *target, size_t size)
 {
-	text_printf(target, size, PATH_GLOBAL_DEVICES "%s%s", path, path);
+	_cleanup_free_ char *point = disk_name_mount_point(path + 1);
+
+	text_printf(target, size, "%s%s", point, path);
 	return 0;
 }
 

@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <pthread.h>
+#include <sys/mman.h>
 #include <sys/wait.h>
 
 #include "base/clock.h"
@@ -43,14 +44,13 @@ static bool wait_for_mount(const char *disk)
 static int run_share(const char *disk)
 {
 	const char *const argv[] = { PREFIX_BIN "/cldevice", "share", disk, NULL };
+	_cleanup_close_ int errors = memfd_create("errors", MFD_CLOEXEC);
 	struct err err = { 0 };
-	int status = 0;
+	int status = 0, r = program_run_on(argv, -1, -1, errors, &status, &err);
 
-	if (program_run_on(argv, -1, -1, STDERR_FILENO, &status, &err) < 0) {
-		log_err("%s", err.text);
-		return -1;
-	}
-	return WIFEXITED(status) ? WEXITSTATUS(status) : -1;
+	if (r < 0 || (status && pread(errors, err.text, sizeof err.text - 1, 0) > 0))
+		log_warn("%.*s", (int)strcspn(err.text, "\n"), err.text);
+	return r == 0 && WIFEXITED(status) ? WEXITSTATUS(status) : -1;
 }
 
 /* If two nodes create the group at one moment, one of them gets CL_ENOENT, and from then on CL_EEXIST. */
@@ -70,10 +70,8 @@ int first_use(const struct remote_device *disk, pid_t user)
 	static pthread_mutex_t one_command = PTHREAD_MUTEX_INITIALIZER;
 	bool shared;
 
-	if (disk->needs_claim) {
-		log_warn("process %d cannot open disk %s, which may belong to another cluster; "
-			 "if it does not, run cldevice populate %s",
-			 (int)user, disk->name, disk->name);
+	if (disk->has.refusal) {
+		log_warn("process %d cannot open disk %s: %s", (int)user, disk->name, disk->refusal);
 		return -ENXIO;
 	}
 	pthread_mutex_lock(&one_command);
@@ -81,7 +79,6 @@ int first_use(const struct remote_device *disk, pid_t user)
 	pthread_mutex_unlock(&one_command);
 	if (shared && wait_for_mount(disk->name))
 		return 0;
-	log_warn("process %d cannot open disk %s, because no node serves it; cldevice share %s says why",
-		 (int)user, disk->name, disk->name);
+	log_warn("process %d cannot open disk %s, because no node serves it", (int)user, disk->name);
 	return -ENXIO;
 }
