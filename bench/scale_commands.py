@@ -4,9 +4,11 @@
     scale_commands.py STAGE [GROUPS [WORD ...]]         2000 groups of two resources; WORD selects commands
 
 Prints the duration, the processor time of all processes of the lab, and the memory of the command.  Each has
-its ratio to a tenth of the groups; the goal is at most 12.  The tenth is measured before and after the
-whole, and the mean counts, because the speed of a shared machine drifts.
+its ratio to a tenth of the groups; the goal is at most 12.  The speed of a shared machine drifts from
+minute to minute.  So there are three clusters: each command runs with a tenth, with all, and with a tenth
+again, and the mean of the two counts.
 """
+import contextlib
 import os
 import sys
 import time
@@ -103,41 +105,45 @@ def run(cluster: Cluster, line: str) -> Cost:
     if line == EVACUATE:
         end_evacuation(cluster)
         await_calm(cluster)
-    print(f"{line}: {(ended - began) / 1e9:.2f} s, processors {cpu:.2f} s", file=sys.stderr, flush=True)
     return Cost((ended - began) / 1e9, cpu, kilobytes / 1024)
 
 
-def measure(stage: str, groups: int, words: list[str]) -> dict[str, Cost]:
-    cluster = Cluster(Lab(f"bench-{os.getpid()}"), stage)
+def prepare(cluster: Cluster, groups: int) -> None:
     cluster.lab.variables["LAB_TAKEOVER_TIME"] = "2000"        # long timers cost the idle nodes less
-    try:
-        cluster.up(nodes=NODES, clients=0)
-        for node in cluster.nodes():
-            cluster.lab.exec(node, "sh", "-ec", INSTALL, input=RTR)
-        cluster.lab.sh("node1", "scrgadm -a -t BENCH.nothing -f /opt/BENCHnothing/rtr")
-        cluster.lab.exec("node1", "sh", "-c", "cat >/tmp/groups", input=tables(groups))
-        cluster.lab.exec("node1", "sh", "-c", "cat >/tmp/cib", input=cib(groups))
-        costs = {line: run(cluster, line) for line in FIRST}
-        cluster.lab.sh("node1", "cluster export --text >/tmp/groups")
-        for line in READERS + CHANGES:
-            if not words or any(word in line for word in words):
-                costs[line] = min(run(cluster, line) for _ in range(ROUNDS if line in READERS else 1))
-        return costs
-    finally:
-        cluster.lab.down()
+    cluster.up(nodes=NODES, clients=0)
+    for node in cluster.nodes():
+        cluster.lab.exec(node, "sh", "-ec", INSTALL, input=RTR)
+    cluster.lab.sh("node1", "scrgadm -a -t BENCH.nothing -f /opt/BENCHnothing/rtr")
+    cluster.lab.exec("node1", "sh", "-c", "cat >/tmp/groups", input=tables(groups))
+    cluster.lab.exec("node1", "sh", "-c", "cat >/tmp/cib", input=cib(groups))
+
+
+def compare(clusters: list[Cluster], line: str) -> None:
+    rounds = [[run(cluster, line) for cluster in clusters] for _ in range(ROUNDS if line in READERS else 1)]
+    before, cost, after = (min(costs) for costs in zip(*rounds))
+    ratio = Cost(*(2 * whole / (a + b) for whole, a, b in zip(cost, before, after)))
+    print(f"{line:52}{cost.seconds:8.2f} s ({ratio.seconds:4.1f} x)"
+          f"{cost.cpu_seconds:8.2f} s ({ratio.cpu_seconds:4.1f} x)"
+          f"{cost.megabytes:6.0f} MB ({ratio.megabytes:4.1f} x)"
+          f"{'   above the goal' if max(ratio) > GOAL else ''}", flush=True)
 
 
 def main() -> None:
     stage, groups = os.path.abspath(sys.argv[1]), int(sys.argv[2]) if len(sys.argv) > 2 else 2000
-    counts = groups // 10, groups, groups // 10
-    before, many, after = (measure(stage, count, sys.argv[3:]) for count in counts)
+    words = sys.argv[3:]
+    clusters = [Cluster(Lab(f"bench-{os.getpid()}-{i}"), stage) for i in range(3)]
     print(f"{groups} groups: duration, processor time, memory; in brackets: ratio to {groups // 10} groups")
-    for line, cost in many.items():
-        ratio = Cost(*(2 * whole / (a + b) for whole, a, b in zip(cost, before[line], after[line])))
-        print(f"{line:52}{cost.seconds:8.2f} s ({ratio.seconds:4.1f} x)"
-              f"{cost.cpu_seconds:8.2f} s ({ratio.cpu_seconds:4.1f} x)"
-              f"{cost.megabytes:6.0f} MB ({ratio.megabytes:4.1f} x)"
-              f"{'   above the goal' if max(ratio) > GOAL else ''}")
+    with contextlib.ExitStack() as labs:
+        for cluster, count in zip(clusters, (groups // 10, groups, groups // 10)):
+            labs.callback(cluster.lab.down)
+            prepare(cluster, count)
+        for line in FIRST:
+            compare(clusters, line)
+        for cluster in clusters:
+            cluster.lab.sh("node1", "cluster export --text >/tmp/groups")
+        for line in READERS + CHANGES:
+            if not words or any(word in line for word in words):
+                compare(clusters, line)
 
 
 if __name__ == "__main__":

@@ -82,7 +82,7 @@ class Steps:
             self._step("bring online", self._online)
             self.memory = resident_mb(self.cluster, "node1")
             began = time.monotonic()
-            self.cluster.status()
+            self.takeover_s = self.cluster.status()["takeover_time_ms"] / 1000
             self.status_ms = (time.monotonic() - began) * 1000
             self._step("fail over", self._fail_over)
         finally:
@@ -97,6 +97,8 @@ class Steps:
         cpu, wall = cpu_seconds(self.cluster, "node1"), time.time() * 1000
         moved, until_ms, expected = act()
         cpu = cpu_seconds(self.cluster, "node1") - cpu
+        if expected:
+            self._all_online(5)
         done = runs(self.cluster, wall)
         if len(done) != expected:
             sys.exit(f"scale_lab: {name}: {expected} methods should have run, the journal has {len(done)}")
@@ -115,16 +117,18 @@ class Steps:
 
     def _online(self):
         self.cluster.cmd("node1", "clrg", "online", "-eM", "+", check=True, timeout=3600)
-        self._all_online(5)
         return self.groups, None, 2 * self.groups
+
+    def _wait_for_quiet_journal(self):
+        """Polling the status would cost clusterd more than the failover, and more with each group."""
+        path, size = self.cluster.lab.disk_path("node1", "/var/cluster/journal/journal"), None
+        while size != (size := os.path.getsize(path)):
+            time.sleep(self.takeover_s + 1)
 
     def _fail_over(self):
         share = len([g for g in range(self.groups) if g % NODES == 2])
-        self.takeover_s = self.cluster.status()["takeover_time_ms"] / 1000
         self.cluster.lab.crash("node3")
-        time.sleep(self.takeover_s)             # polling would cost clusterd more than the failover
-        self.cluster.wait_for(lambda s: not any(n["member"] for n in s["nodes"] if n["name"] == "node3"), why="that node3 is gone")
-        self._all_online(3600)
+        self._wait_for_quiet_journal()
         return share, None, 2 * share
 
 
