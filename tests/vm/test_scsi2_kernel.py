@@ -10,6 +10,7 @@ from vm_iscsi import MULTIPATH, SCSI2
 pytestmark = pytest.mark.long
 
 WRITES = WRITE.format(SCSI2)
+RAW_WRITE = f"sg_raw -s 512 -i /dev/zero {SCSI2} 2a 0 0 0 0 8 0 0 1 0"  # the kernel may not know the size
 RESERVE = f"for try in 1 2 3; do sg_raw {SCSI2} 16 0 0 0 0 0 && exit; done; false"
 QUORUMD = """import socket, subprocess, sys
 ours, its = socket.socketpair()
@@ -39,19 +40,20 @@ def test_a_multipath_disk_is_refused(cluster, disk):
 
 def test_a_lost_node_cannot_write_until_it_joins(cluster, disk):
     def cannot_write(node):
-        assert "Invalid exchange" in node.sh(f"! {WRITES} 2>&1")        # a reservation conflict
+        assert "reservation conflict" in node.sh(f"! {RAW_WRITE} 2>&1; ! {RAW_WRITE} 2>&1").lower()
 
     one, two = cluster.nodes
     two.crash()
     cluster.wait_for("cldevicegroup status old | grep -E 'old +node1'", [one])
     one.sh(WRITES)
-    cluster.wait_for(WRITES, cluster.boot(before_start=cannot_write))
+    cluster.wait_for(WRITE.format(f"/dev/did/dsk/{disk}"), cluster.boot(before_start=cannot_write))
 
 
 def test_a_take_resets_a_disk_that_the_other_node_has_reserved(cluster, disk):
     """The cluster would take such a reservation for a conflict, so the test asks a quorumd of its own."""
     one, two = cluster.nodes
-    one.sh(f"cldevicegroup offline old; cldevicegroup delete old; cldevice set -p default_fencing=nofencing {disk}")
+    one.sh("cldevicegroup offline old; cldevicegroup delete old")
+    one.sh(f"cldevice set -p default_fencing=nofencing {disk}")
     two.sh(RESERVE)
     assert "Invalid exchange" in one.sh(f"! {WRITES} 2>&1")
     requests = [{"id": 1, "op": "configure", "cluster": "own", "cluster_id": "0x1", "self": 1,

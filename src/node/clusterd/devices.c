@@ -152,7 +152,8 @@ static json_t *devd_config(const struct devices *d, const json_t *table, const j
 		if (*disktable_path(disks, id, node))
 			ju_push(list, named_disk_json(&(struct named_disk) {
 				.name = disktable_get(disks, id, DISK_NAME), .id = disktable_get(disks, id, DISK_IDENTITY),
-				.path = disktable_path(disks, id, node), .monitored = disktable_is_monitored(disks, id, node) }));
+				.path = disktable_path(disks, id, node), .monitored = disktable_is_monitored(disks, id, node),
+				.scsi2 = disktable_is_scsi2(disks, id) }));
 	return ju_pack("{si,ss,so,sO,sO,sO*,si,so,sb}", "id", 0, "op", "configure", "disks", list, "remote", remote, "shared", d->shared,
 		       "volumes", d->volumes, "self", (int)d->self, "nodes", disks_by_node(table, disks),
 		       "drives", infra_cluster_number(table, CLUSTER_LEVEL) >= 2);

@@ -19,6 +19,7 @@
 #include "base/shapes/effects.h"
 #include "storage/devd/monitor.h"
 #include "storage/devd/names.h"
+#include "storage/devd/rescan.h"
 
 #define CHANNEL   STDIN_FILENO
 #define LINE_MAX_BYTES (1u << 20)
@@ -92,6 +93,8 @@ static void apply(struct devd *d)
 	names_apply(d->config, &d->scan);
 	for (size_t i = 0; i < d->scan.n; i++)
 		monitor_set(d->monitor, d->scan.v[i].device, names_find(disks, &d->scan.v[i])->monitored);
+	if (rescan_reserved(disks, &d->scan) && !d->scan_ms)
+		d->scan_ms = clock_ms(CLOCK_MONOTONIC) + RESCAN_MS;
 }
 
 static bool is_there(const struct scan *scan, const char *device)

@@ -123,11 +123,15 @@ static void look_at(struct scan *scan, const char *name)
 	disk.type = identity_type(&(struct disk_facts) { name, wwid, serial, uuid });
 	drive = disk.type && identity_is_drive(disk.type);
 	disk.bytes = drive ? 0 : read_number(name, "size") * SECTOR;    /* a drive stays the same with another medium */
-	if (!disk.type || (!disk.bytes && !drive) || read_number(name, "partition") || read_number(name, "hidden") || has_multipath(name))
+	if (!disk.type || read_number(name, "partition") || read_number(name, "hidden") || has_multipath(name))
 		return;
 	text_printf(disk.name, sizeof disk.name, "%s", name);
 	device_path(name, disk.device, sizeof disk.device);
 	identity_make(&(struct disk_facts) { name, wwid, serial, uuid }, disk.id);
+	if (!disk.bytes && !drive) {
+		ju_set_str(scan->empty, name, disk.id);
+		return;
+	}
 	read_attribute(name, "dm/name", mapped, sizeof mapped);
 	text_printf(disk.path, sizeof disk.path, "%s%s", *mapped ? "/dev/mapper/" : "", *mapped ? mapped : disk.device);
 	find_partitions(&disk);
@@ -164,7 +168,7 @@ void scan_disks(struct scan *ret)
 {
 	_cleanup_(strlist_done) struct strlist names = { 0 };
 
-	*ret = (struct scan) { 0 };
+	*ret = (struct scan) { .empty = json_object() };
 	FOR_NAMES(name, SYSFS)
 		strlist_add(&names, name);
 	for (size_t i = 0; i < names.n; i++)
@@ -187,5 +191,6 @@ void scan_done(struct scan *scan)
 	for (size_t i = 0; i < scan->n; i++)
 		free(scan->v[i].part);
 	free(scan->v);
+	json_decref(scan->empty);
 	*scan = (struct scan) { 0 };
 }

@@ -1,5 +1,6 @@
 /* Finds the disks, CD-ROM drives and tape drives of this machine in sysfs.  Does no I/O on the disks. */
 #pragma once
+#include "base/json.h"
 #include "base/macros.h"
 #include "core/dev/identity.h"
 
@@ -15,7 +16,11 @@ struct scanned_disk {
 	struct scanned_partition *part;
 	size_t part_count;
 };
-struct scan { struct scanned_disk *v; size_t n; };      /* sorted by name */
+struct scan {
+	struct scanned_disk *v;         /* sorted by name */
+	size_t n;
+	json_t *empty;                  /* name -> identity, of the disks of size 0; they are not in v */
+};
 
 /* Leaves out disks that are only a path of a multipath device. */
 void scan_disks(struct scan *ret);
