@@ -33,7 +33,8 @@ def failure(cluster, node, script):
 def test_the_first_open_brings_the_group_online(cluster):
     disk = far_disk(cluster, "first")
     assert cluster.lab.sh("node3", f"stat -Lc %s /dev/global/rdsk/{disk}") == f"{32 << 20}\n"
-    cluster.lab.sh("node3", "ls -lLR /dev/global/dsk /global/.devices/node@1; ! grep -r . /dev/global/.remote")
+    cluster.lab.sh("node3", "ls -lLR /dev/global/dsk /global/.devices/node@1")
+    cluster.lab.sh("node3", "! grep -r . /dev/global/.remote")
     assert "Offline" in do(cluster, f"cldg status dsk/{disk}") and not claimed(cluster, disk)
     assert cluster.lab.sh("node3", f"head -n1 /global/.devices/node@1/dev/did/dsk/{disk}") == "first\n"
     assert " Online" in do(cluster, f"cldg status dsk/{disk}")
@@ -53,7 +54,7 @@ def test_many_programs_are_the_first(cluster):
     disk = far_disk(cluster, "many")
     wait(cluster, "node2", f"test -f /dev/global/dsk/{disk}")
     with concurrent.futures.ThreadPoolExecutor(6) as pool:
-        read = pool.map(lambda n: cluster.lab.sh(n, f"head -n1 /dev/global/dsk/{disk}"), ["node2", "node3"] * 3)
+        read = pool.map(cluster.lab.sh, ["node2", "node3"] * 3, [f"head -n1 /dev/global/dsk/{disk}"] * 6)
     assert set(read) == {"many\n"}
 
 
@@ -70,7 +71,7 @@ def test_a_partition_is_the_first(cluster):
     partition(cluster, "parted", disk)
     do(cluster, f"cldevice populate {disk}")
     wait(cluster, "node3", f"echo precious | dd of=/dev/global/dsk/{disk}s1 conv=sync")
-    assert cluster.lab.sh("node1", f"dd if=/dev/did/dsk/{disk}s1 count=1 iflag=direct | head -n1") == "precious\n"
+    cluster.lab.sh("node1", f"dd if=/dev/did/dsk/{disk}s1 count=1 iflag=direct | grep -q precious")
     wait(cluster, "node3", f"! test -L /dev/global/dsk/{disk}s3")
 
 
@@ -79,7 +80,7 @@ def test_slice_2_is_the_whole_disk_only_without_partitions(cluster):
     do(cluster, f"cldevice share {disk}")
     wait(cluster, "node3", f"head -n1 /dev/global/dsk/{disk}s2 | grep -q sliced")
     partition(cluster, "sliced", disk)
-    assert "No such device" in failure(cluster, "node3", f"dd if=/dev/zero of=/dev/global/dsk/{disk}s2 count=1")
+    assert "No such device" in failure(cluster, "node3", f"echo | dd of=/dev/global/dsk/{disk}s2")
 
 
 def test_an_open_shares_no_quorum_device(cluster):
@@ -96,7 +97,8 @@ def test_a_disk_that_is_gone_keeps_its_id_while_a_group_has_it(cluster):
     cluster.lab.sh("node3", f"head -c1 /dev/global/dsk/{disk}")
     do(cluster, f"cldevice unshare {disk}")
     cluster.lab.disk_remove("gone")
-    cluster.wait_for(lambda s: all(d["status"] == "Fail" for d in s["disks"] if d["name"] == disk), why="its loss")
+    cluster.wait_for(lambda s: all(d["status"] == "Fail" for d in s["disks"] if d["name"] == disk),
+                     why="its loss")
     assert f"device group disk-{disk} has it" in do(cluster, "cldevice clear", code=9)
     assert f"device group disk-{disk} has it" in do(cluster, "scdidadm -C", code=1)
     for line in f"cldg offline disk-{disk}", f"cldg delete disk-{disk}", "cldevice clear":

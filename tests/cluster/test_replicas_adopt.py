@@ -50,6 +50,6 @@ def test_adopt_fail_over_remove_and_create_again(make_cluster):
     assert db.lost(writer) == set()
     assert "3" in cluster.cmd("node1", "clrs", "show", "-p", "Max_loss", "db").stdout.split()
 
-    cluster.cmd("node1", "clrs", "delete", "-F", "db-primary", check=True)        # as far as a failed removal gets
+    cluster.cmd("node1", "clrs", "delete", "-F", "db-primary", check=True)  # as far as a failed removal gets
     db.command("remove")
     assert cluster.cmd("node1", "clrg", "list").stdout == ""

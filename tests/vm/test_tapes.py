@@ -5,7 +5,7 @@ import pytest
 pytestmark = pytest.mark.long
 
 TARGET = "iqn.2026-12.vm:tape"
-DRIVE = f"""tgtimg --op new --device-type tape --barcode T1 --size 16 --type data --file /var/tape
+DRIVE = """tgtimg --op new --device-type tape --barcode T1 --size 16 --type data --file /var/tape
 tgtd --iscsi portal=127.0.0.1:3262 >/dev/null 2>&1
 """
 LOGIN = f"""tgtadm --lld iscsi --mode target --op new --tid 1 -T {TARGET}
@@ -52,7 +52,8 @@ def test_a_program_rewinds_after_a_flush(cluster, tape):
     rewind = "import fcntl, struct; fcntl.ioctl(0, 0x40086D01, struct.pack('hi', 6, 1))"
     one.sh(f"exec 3<>{tape}n; echo only | dd >&3; /usr/bin/python3 -c \"{rewind}\" <&3")
     assert one.sh(f"cat {tape}") == "only\n"
-    assert "File number=1," in one.sh(f"mt-st -f {tape}n eod; mt-st -f {tape} status")
+    one.sh(f"mt-st -f {tape}n fsf 1")
+    one.sh(f"! mt-st -f {tape} fsf 1")
 
 
 def test_one_program_at_a_time(cluster, tape):

@@ -12,8 +12,8 @@
 static _Noreturn void end(int signal)
 {
 	(void)signal;
-	files_unmount();
-	_exit(0); /* not exit(): threads may still wait for a tape */
+	files_unmount(); /* NOLINT(bugprone-signal-handler): it is one system call */
+	_exit(0);	 /* not exit(): threads may still wait for a tape */
 }
 
 static void on_request(const json_t *json)

@@ -11,7 +11,7 @@
 
 #define TAPE_TAG	"tape "
 #define TAPE_VERSION	"tape 1"
-#define TAPE_RECORD_MAX (512u * 1024) /* the kernel may split a write of twice this size */
+#define TAPE_RECORD_MAX 0x80000U /* 512 KiB; the kernel may split a write of twice this size */
 #define TAPE_HELLO_S	3
 
 enum tape_op {
