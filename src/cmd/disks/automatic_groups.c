@@ -92,8 +92,9 @@ static int store(const struct cmdline *line, const struct disk_status *disk, con
 	int r;
 
 	if (identity_is_drive(disk->type))
-		return command_failed(line, EXIT_STATE, what,
-				      "a drive does not move between nodes; use it by its name in /dev/global");
+		return command_failed(
+			line, EXIT_STATE, what,
+			"a drive does not move between nodes; use it by its name in /dev/global");
 	if (cmdline_has(line, OPT_DRY_RUN))
 		return command_failed(
 			line, EXIT_STATE, what,
