@@ -204,6 +204,7 @@ def test_private_networks_come_and_go(cluster):
     wait_link("priv1", "Path online")
     run("clinterconnect remove node1:eth1 node2:eth1")
     run("scconf -r -m endpoint=node3:eth1")
+    cluster.wait_for(lambda s: sum(v["adapter"] == "eth1" for v in s["ipmp"]) == 3, "node2", 10, "eth1 is public again")
     run("clintr add node1:eth1=255.255.255.255,switch3", "has the address 10.77.0.1, not 255.255.255.255")
     for node in NODES:
         cluster.lab.sh(node, "ip address flush dev eth1 scope global")
