@@ -87,7 +87,7 @@ function listen(patienceMs) {
   stream?.close();
   clearTimeout(silenceTimer);
   redraw();
-  if (document.hidden || store.session === null) return;
+  if (document.hidden || !store.session) return;
   stream = new EventSource('/api/v1/events?encoding=gzip');
   stream.addEventListener('state', onState);
   stream.addEventListener('beat', onBeat);
@@ -106,19 +106,6 @@ function begin(session) {
   renewTicket();
 }
 
-// Most visits have a login already, so the state is asked for at the same time.
-function resume(notice = '') {
-  listen(SLOW_STATE_MS);
-  return get('session').then((session) => {
-    update(store, { session });
-    if (stream?.readyState !== EventSource.OPEN && stream?.readyState !== EventSource.CONNECTING) listen();
-    renewTicket();
-  }, () => {
-    update(store, { session: null, notice });
-    listen();
-  });
-}
-
 export const logIn = (credentials) => call('POST', 'session', credentials).then(begin);
 
 // The reload removes all data of the user from the page.
@@ -126,6 +113,7 @@ export const logOut = () => call('DELETE', 'session').finally(() => location.rel
 
 export function connect() {
   const arrival = new URLSearchParams(location.hash.slice(1));
+  const resume = (notice = '') => get('session').then(begin, () => update(store, { session: null, notice }));
   document.addEventListener('visibilitychange', onVisibility);
   setInterval(renewTicket, TICKET_MS);
   if (!arrival.has('ticket')) return resume();
