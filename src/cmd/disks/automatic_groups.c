@@ -16,14 +16,6 @@ static char *automatic_name(const struct disk_status *disk)
 					 : xasprintf("dsk/%s", disk->name);
 }
 
-static const struct group_status *owner_of(const struct view *view, const struct disk_status *disk)
-{
-	FOR_ALL(group, view->status->device_groups)
-		if (device_group_has(group, disk->name))
-			return group;
-	return NULL;
-}
-
 static char *stored_name(const struct disk_status *disk)
 {
 	return xasprintf("disk-%s", disk->name);
@@ -52,7 +44,8 @@ void automatic_groups_add(struct view *view, const struct strlist *names, bool a
 
 	FOR_ALL(disk, view->status->disks) {
 		_cleanup_free_ char *name = automatic_name(disk), *stored = stored_name(disk);
-		const struct group_status *owner = owner_of(view, disk);
+		const struct group_status *owner =
+			device_group_with_disk(&view->status->device_groups, disk->name);
 		bool named = strlist_has(names, name);
 
 		if (!owner && (all || named)) {
@@ -117,7 +110,7 @@ int automatic_group_stored(const struct cmdline *line, const char *name, bool cr
 	if (!disk)
 		return command_failed(line, EXIT_NO_OBJECT, what, "there is no such disk; see cldevice list");
 	stored = stored_name(disk);
-	owner = owner_of(&view, disk);
+	owner = device_group_with_disk(&view.status->device_groups, disk->name);
 	if (owner && !streq(owner->name, stored)) {
 		why = xasprintf("disk %s is in device group %s; use that one", disk->name, owner->name);
 		return command_failed(line, EXIT_NO_OBJECT, what, why);

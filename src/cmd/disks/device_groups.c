@@ -24,6 +24,14 @@ bool device_group_has(const struct group_status *group, const char *disk)
 	return text_has_word(device_group_property(group, "Devices"), ",", disk);
 }
 
+const struct group_status *device_group_with_disk(const struct group_status_list *groups, const char *disk)
+{
+	FOR_ALL(group, *groups)
+		if (device_group_has(group, disk))
+			return group;
+	return NULL;
+}
+
 static const struct resource_status *resource_of(const struct group_status *group)
 {
 	return group->resources.n ? group->resources.v[0] : &no_resource_status;

@@ -7,6 +7,7 @@
 const char *device_group_property(const struct group_status *group, const char *name);  /* Kind, Devices, Nodelist, Failback, Numsecondaries, Minor */
 bool device_group_is_preferenced(const struct group_status *group);
 bool device_group_has(const struct group_status *group, const char *disk);      /* "d4" is one of its Devices */
+const struct group_status *device_group_with_disk(const struct group_status_list *groups, const char *disk);    /* NULL: none */
 
 /* The nodes of a device group by their roles, each as "n1, n2"; "--": none. */
 struct device_group_roles {

@@ -145,14 +145,16 @@ static bool is_gone(const struct view *view, const struct disk_status *disk)
 
 int disks_check_clear(const struct cmdline *line, const struct view *view, const struct strlist *names)
 {
-	FOR_ALL(disk, view->status->disks)
-		FOR_ALL(group, view->status->device_groups)
-			if ((!names || strlist_has(names, disk->name)) && is_gone(view, disk) && device_group_has(group, disk->name)) {
-				_cleanup_free_ char *what = xasprintf("clear disk %s", disk->name);
-				_cleanup_free_ char *why = xasprintf("device group %s has it; remove it there, or delete that group", group->name);
+	FOR_ALL(disk, view->status->disks) {
+		const struct group_status *group = device_group_with_disk(&view->status->device_groups, disk->name);
+		_cleanup_free_ char *what = NULL, *why = NULL;
 
-				return command_failed(line, EXIT_STATE, what, why);
-			}
+		if (!group || !is_gone(view, disk) || (names && !strlist_has(names, disk->name)))
+			continue;
+		what = xasprintf("clear disk %s", disk->name);
+		why = xasprintf("device group %s has it; remove it there, or delete that group", group->name);
+		return command_failed(line, EXIT_STATE, what, why);
+	}
 	return EXIT_OK;
 }
 

@@ -62,14 +62,6 @@ char *filesystem_group_name(const char *path)
 
 /* ---- the device ---- */
 
-static const struct group_status *group_with_disk(const struct group_status_list *groups, const char *disk)
-{
-	FOR_ALL(group, *groups)
-		if (device_group_has(group, disk))
-			return group;
-	return NULL;
-}
-
 /* /dev/GROUP/VOLUME, /dev/md/GROUP, /dev/drbd/by-res/GROUP/0 -> GROUP */
 static char *volume_group(const char *device)
 {
@@ -106,7 +98,7 @@ static int find_device(const struct cmdline *line, const struct objects *objects
 	const struct disk_status *disk = disk_find_part(&objects->status->disks, given, &(const char *){ NULL });
 	_cleanup_free_ char *volumes = disk ? NULL : volume_group(given);
 	const char *wanted = cmdline_has(line, 'g') ? cmdline_get(line, 'g') : volumes;
-	const struct group_status *group = wanted ? FIND(*groups, name, wanted) : disk ? group_with_disk(groups, disk->name) : NULL;
+	const struct group_status *group = wanted ? FIND(*groups, name, wanted) : disk ? device_group_with_disk(groups, disk->name) : NULL;
 
 	if (!group && (wanted || !disk)) {
 		_cleanup_free_ char *why = wanted ? xasprintf("there is no device group %s; cldevicegroup create makes one", wanted)

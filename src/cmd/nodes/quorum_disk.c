@@ -86,14 +86,6 @@ void quorum_disk_place(const struct disk_status *disk, json_t *request)
 
 enum fitness { UNFIT, EMPTY, PARTITIONED, FENCED };
 
-static bool is_in_a_group(const struct view *view, const struct disk_status *disk)
-{
-	FOR_ALL(group, view->status->device_groups)
-		if (device_group_has(group, disk->name))
-			return true;
-	return false;
-}
-
 static enum fitness fitness_of(const struct view *view, const struct disk_status *disk)
 {
 	_cleanup_free_ char *whole = path_of(disk, ""), *slice = path_of(disk, "s2");
@@ -109,7 +101,9 @@ static enum fitness fitness_of(const struct view *view, const struct disk_status
 		return FENCED;
 	if (has_gap(whole))
 		return is_blank(whole, GAP_OFFSET) ? PARTITIONED : UNFIT;
-	return !is_in_a_group(view, disk) && is_blank(whole, 0) && is_blank(slice, 0) ? EMPTY : UNFIT;
+	if (device_group_with_disk(&view->status->device_groups, disk->name))
+		return UNFIT;
+	return is_blank(whole, 0) && is_blank(slice, 0) ? EMPTY : UNFIT;
 }
 
 /* Of equally fit disks the smallest one. */
