@@ -120,7 +120,7 @@ class Steps:
         return self.groups, None, 2 * self.groups
 
     def _wait_for_quiet_journal(self):
-        """Polling the status would cost clusterd more than the failover, and more with each group."""
+        """Watches the journal, because a status request costs clusterd time that grows with the groups."""
         path, size = self.cluster.lab.disk_path("node1", "/var/cluster/journal/journal"), None
         while size != (size := os.path.getsize(path)):
             time.sleep(self.takeover_s + 1)

@@ -96,8 +96,8 @@ sector while a write to it over _/dev/global_ has not returned. A loop device ha
 If no node has a working path, programs wait. Repair a path. When *status* shows it as Ok, run *clresourcegroup online -n* _node_ _global-d4-rg_.
 Unmount file systems on global devices before you shut the cluster down.
 
-After a change of the size or the partitions, run *partx -u* on all nodes with a path, then *unshare* and *share*. Until then, _d4s2_ of a disk
-that had no partitions refuses to open if the primary knows of them, and is the whole disk if it does not. The files cannot be mapped with MAP_SHARED.
+After a change of the size or the partitions, run *partx -u* on all nodes with a path, then *unshare* and *share*. On a disk without partitions,
+_d4s2_ is the whole disk. It stays so until *partx -u* has run on the primary; from then until the next *share*, it cannot be opened. The files cannot be mapped with MAP_SHARED.
 Do not swap to them.
 
 A volume of a device group is shared by its path, and without partitions. _/dev/vg1/data_ gets the name _vg1-data_ in _/dev/global/dsk_, _/dev/md/mirror_ gets
@@ -112,11 +112,12 @@ the disc.
 # TAPE DRIVES
 
 *list -v* shows each drive with its node. On another node, _/dev/global/rmt/1023_ and _1023n_ are regular files that only root can open. While a program has
-the drive, others get EBUSY. Each read or write is one record of at most 512 KiB; a larger write gets EINVAL, and the ioctls MTIOCTOP, MTIOCGET and MTIOCPOS work. Use *mt-st*: the *mt* of GNU cpio accepts only character devices. The data crosses the
+the drive, others get EBUSY. Each read or write is one record of at most 512 KiB; a larger write gets EINVAL.
+The ioctls MTIOCTOP, MTIOCGET and MTIOCPOS work. Use *mt-st*: the *mt* of GNU cpio accepts only character devices. The data crosses the
 interconnect without encryption.
 
 *close* waits until the records are on the tape, and reports errors. The last file mark and the rewind follow a moment later. Their errors go to the system
-log of the node with the drive, and a program on that node may find the drive busy meanwhile. Programs on other nodes wait for it, so a script
+log of the node with the drive, and a program on that node may find the drive busy meanwhile. Programs on other nodes wait for the drive, so a script
 can go on at once, and check the file number with *mt-st status*.
 
 A tape drive is not highly available. If its node or the link in use fails, a program gets EIO within about 20 s, and must begin again.

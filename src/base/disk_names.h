@@ -4,8 +4,8 @@
 
 #define PATH_GLOBAL         "/dev/global"
 #define PATH_GLOBAL_DEVICES PATH_GLOBAL "/.devices"     /* d4 in it: cfsd mounts the files of this shared disk there */
-#define PATH_GLOBAL_REMOTE  PATH_GLOBAL "/.remote"      /* globald has the other devices of other nodes there */
-#define REMOTE_SLICES       7                           /* such a disk has the names d4s1 to d4s7, because its partitions are not known */
+#define PATH_GLOBAL_REMOTE  PATH_GLOBAL "/.remote"      /* globald mounts the tapes and unshared disks of other nodes there */
+#define REMOTE_SLICES       7                           /* a disk of another node gets the names d4s1 to d4s7 until it is shared */
 #define GLOBAL_DEVICE_TYPE  "device"                    /* FilesystemType of the resource that shares a disk */
 #define GLOBAL_DEVICE_OPTIONS "forcedirectio"           /* its MountOptions */
 #define GLOBAL_CDROM_OPTIONS  GLOBAL_DEVICE_OPTIONS ",ro"

@@ -403,6 +403,7 @@ int cluster_database_remove(const struct cmdline *line)
 	if (*db.role_config->group)
 		print_adoption(&objects, &db, &p);
 	if (code)
-		command_note(line, "The removal is not complete.  Keep the lines above, and repeat it.");
+		command_note(line,
+			     "The removal is not complete.  Save the lines above, then repeat the command.");
 	return EXIT_NUMBER + code;
 }

@@ -134,7 +134,7 @@ static json_t *option_nodes(const struct cmdline *line)
 	return nodes.n ? ju_pack("{so}", "nodes", strings_json(&nodes)) : json_object();
 }
 
-/* Nodes of release 0.1.0 do not report the size. */
+/* All nodes of the disk are members, and none reports its size.  Level 1 cannot tell: release 0.1.0 reports no sizes. */
 static bool is_gone(const struct view *view, const struct disk_status *disk)
 {
 	FOR_ALL(path, disk->paths)
@@ -152,7 +152,7 @@ int disks_check_clear(const struct cmdline *line, const struct view *view, const
 		if (!group || !is_gone(view, disk) || (names && !strlist_has(names, disk->name)))
 			continue;
 		what = xasprintf("clear disk %s", disk->name);
-		why = xasprintf("device group %s has it; remove it there, or delete that group", group->name);
+		why = xasprintf("device group %s has it; remove the disk from the device group, or delete the group", group->name);
 		return command_failed(line, EXIT_STATE, what, why);
 	}
 	return EXIT_OK;

@@ -16,7 +16,7 @@ char *disk_path_text(const struct disk_status *disk, const struct disk_path *pat
 /* The instance number of "d4" is "4".  Another name is its own number. */
 const char *disk_instance(const struct disk_status *disk);
 
-/* Refuses to clear the paths of these disks (NULL: all) if that would take one from its device group. */
+/* Refuses if one of these disks (NULL: all) is gone, but still in a device group.  The next new disk would get its id, and so join the group. */
 int disks_check_clear(const struct cmdline *line, const struct view *view, const struct strlist *names);
 /* Claims the disk if it is unclaimed (core/dev/unclaimed.h). */
 int disk_claim(const struct cmdline *line, const struct disk_status *disk);

@@ -40,9 +40,9 @@ static const char *refusal_of(const json_t *infrastructure, const json_t *disks,
 	const char *name = disktable_get(disks, id, DISK_NAME);
 
 	if (disktable_is_unclaimed(disks, id) && __builtin_popcountll(nodes) > 1)
-		return "it may belong to another cluster; if it does not, claim it with cldevice populate";
+		return "the disk may belong to another cluster; if it is yours, run cldevice populate";
 	if (infra_find_device(infrastructure, name) && !disktable_quorum_device(infrastructure, name))
-		return "the quorum keeps its keys on it; to use its partitions, run cldevice share";
+		return "this quorum device has its keys on it; to use its partitions, run cldevice share";
 	return NULL;
 }
 

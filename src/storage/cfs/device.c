@@ -24,7 +24,7 @@ struct device {
 	int      fd;
 	uint32_t epoch, sector;
 	struct parts parts;
-	char    *slice;         /* /dev/did/dsk/d4s2, if that was the whole disk at the start */
+	char    *slice;         /* "/dev/did/dsk/d4s2" if the disk had no partitions at the start; else NULL */
 };
 
 static struct cfs_message with_error(int error) { return (struct cfs_message){ .error = error }; }
@@ -114,7 +114,7 @@ static int check_file(const struct device *d, struct extent file, const struct c
 	return now.error ? now.error : same && fdatasync(d->fd) == 0 ? 0 : -EAGAIN;
 }
 
-/* Once the disk has partitions, a program that opens d4s2 means one of them. */
+/* d4s2 is the whole disk only while the disk has no partitions.  Afterwards an open fails: a write would destroy the partition table. */
 static int check_slice(const struct device *d, const struct file_handle_wire *handle)
 {
 	struct stat disk, slice;

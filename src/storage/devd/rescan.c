@@ -8,7 +8,7 @@
 
 static atomic_bool running;
 
-/* A failure leaves the size at 0, so it is tried again. */
+/* Errors are ignored: the size stays 0, so devd repeats the rescan. */
 static void *rescan(void *list)
 {
 	struct strlist *names = list;

@@ -1,10 +1,11 @@
-/* A node that boots while the other one holds a SCSI-2 reservation may not read the size of that disk.  Linux
- * then takes it for empty, and does not ask again. */
+/* A SCSI-2 reservation can keep a booting node from reading the size of a disk.  Linux then records size 0,
+ * and does not read the size again. */
 #pragma once
 #include "base/shapes/daemons.h"
 #include "storage/devd/scan.h"
 
 #define RESCAN_MS 2000U
 
-/* Lets the kernel read size and partitions of such disks again, in a thread.  False: there is none. */
+/* Starts a thread that makes the kernel read size and partitions of each SCSI-2 disk of size 0.
+ * False: no such disk exists. */
 bool rescan_reserved(const struct named_disk_list *disks, const struct scan *scan);

@@ -19,7 +19,7 @@ struct scanned_disk {
 struct scan {
 	struct scanned_disk *v;         /* sorted by name */
 	size_t n;
-	json_t *empty;                  /* name -> identity, of the disks of size 0; they are not in v */
+	json_t *empty;                  /* the disks of size 0, which v leaves out: {"sdb": identity} */
 };
 
 /* Leaves out disks that are only a path of a multipath device. */

@@ -1,5 +1,5 @@
-/* The file system at PATH_GLOBAL_REMOTE.  It has a file for each device of another node: d4 and d4s1 for a
- * disk, 1023 and 1023n for a tape drive.  The links in /dev/global lead there. */
+/* The file system at PATH_GLOBAL_REMOTE, with files for the devices of other nodes.  Disk d4 has the files d4
+ * and d4s1 to d4s7.  Tape drive d1023 has 1023 and 1023n.  The links in /dev/global lead to these files. */
 #pragma once
 #include "base/shapes/daemons.h"
 

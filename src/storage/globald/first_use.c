@@ -79,6 +79,7 @@ int first_use(const struct remote_device *disk, pid_t user)
 	pthread_mutex_unlock(&one_command);
 	if (shared && wait_for_mount(disk->name))
 		return 0;
-	log_warn("process %d cannot open disk %s, because no node serves it", (int)user, disk->name);
+	log_warn("process %d cannot open disk %s, because sharing the disk has failed", (int)user,
+		 disk->name);
 	return -ENXIO;
 }

@@ -49,7 +49,7 @@ static int try_settings(const struct instance *in, const char *path, char **ret_
 			    ret_output, err);
 }
 
-/* The server judges the settings: each alone, and, if this node has data, all together. */
+/* The server checks each setting.  If this node has data, the server also checks their combination. */
 static int check_settings(const struct instance *in, struct err *err)
 {
 	_cleanup_free_ char *output = NULL;
