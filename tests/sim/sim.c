@@ -9,6 +9,7 @@
 #include <errno.h>
 #include <getopt.h>
 #include <signal.h>
+#include <sys/time.h>
 #include <sys/wait.h>
 #include <time.h>
 
@@ -162,7 +163,7 @@ static void world_done(void)
 	free(w.heap);
 }
 
-#define SEED_SECONDS_MAX 60u    /* no seed needs this long */
+#define SEED_SECONDS_MAX 60u    /* of processor time; no seed needs this much */
 
 enum total { SEEDS, DELIVERIES, DEATHS, ACKS, SIMULATED_MS, TAKES, FENCED, PARKINGS, REJOINS, COMMITS, PROMOTIONS, RECORDS, LOSSES, TOTALS };
 
@@ -294,7 +295,7 @@ static void say_failure(uint64_t seed, const char *failure)
 /* An assertion failed, or the seed runs in an endless loop.  Print the seed, then exit at once. */
 static void on_signal(int signal)
 {
-	say_failure(seed_now, signal == SIGALRM ? "this seed timed out" : strsignal(signal));
+	say_failure(seed_now, signal == SIGPROF ? "this seed timed out" : strsignal(signal));
 	_exit(1);
 }
 
@@ -317,14 +318,14 @@ static unsigned run_share(unsigned job, const struct timespec *begin, uint64_t t
 		if (options.wall_s && seconds_since(begin) > (double)options.wall_s)
 			break;
 		seed_now = s;
-		alarm(SEED_SECONDS_MAX);
+		setitimer(ITIMER_PROF, &(struct itimerval) { .it_value.tv_sec = SEED_SECONDS_MAX }, NULL);
 		totals[SEEDS]++;
 		if (run_seed(s, options.faults_ms, options.verbose, failure, totals))
 			continue;
 		bad++;
 		say_failure(s, failure);
 	}
-	alarm(0);
+	setitimer(ITIMER_PROF, &(struct itimerval) { 0 }, NULL);
 	return bad;
 }
 
@@ -371,7 +372,7 @@ int main(int argc, char **argv)
 		if (pid == 0) {
 			signal(SIGABRT, on_signal);
 			signal(SIGSEGV, on_signal);
-			signal(SIGALRM, on_signal);
+			signal(SIGPROF, on_signal);
 			unsigned bad = run_share(j, &begin, totals);
 
 			if (write(fds[1], totals, sizeof totals) != sizeof totals)
