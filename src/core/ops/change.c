@@ -269,7 +269,9 @@ static bool to_scrub(const struct change *r, context *c, struct target *ret)
  * after its own scrub it no longer does.  The result of the last member counts. */
 static bool scrub(struct change *r, context *c, const struct target *t, struct core_update *u)
 {
-	if (infra_find_device(c->table, t->name)) {     /* the quorum needs these keys */
+	bool quorum_needs_keys = infra_find_device(c->table, t->name);
+
+	if (quorum_needs_keys || !disktable_can_have_keys(c->disks, disktable_find(c->disks, t->name))) {
 		strlist_add(&r->scrubbed, t->name);
 		return true;
 	}

@@ -1089,6 +1089,21 @@ static void expect_refusal(const char *request, const char *why)
 	assert_int_equal(w.steps.len, 0);
 }
 
+static void test_only_scsi_disks_are_scrubbed(void **state)
+{
+	static const char *const requests[] = { DR("d1"), DS("d1", "nofencing"), GF("nofencing") };
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(requests); i++) {
+		world(3);
+		report_disks(1, "nvme0n1=eui.0025380000000001");
+		ask_each_line("{\"op\":\"disk_populate\"}");
+		ask(requests[i]);
+		assert_int_equal(ju_int(w.answer, "code", -1), 0);
+		assert_null(strstr(w.steps.s, "scrub"));
+	}
+}
+
 static void test_disks_that_scsi2_cannot_fence(void **state)
 {
 	(void)state;
@@ -1241,6 +1256,7 @@ int main(void)
 		cmocka_unit_test_teardown(test_fencing_puts_no_key_on_a_quorum_disk, world_done),
 		cmocka_unit_test_teardown(test_device_ids, world_done),
 		cmocka_unit_test_teardown(test_disks_that_scsi2_cannot_fence, world_done),
+		cmocka_unit_test_teardown(test_only_scsi_disks_are_scrubbed, world_done),
 		cmocka_unit_test_teardown(test_populate_goes_on_without_a_silent_node, world_done),
 		cmocka_unit_test_teardown(test_topologies, world_done),
 	};
