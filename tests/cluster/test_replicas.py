@@ -85,6 +85,7 @@ def test_the_secret_stays_secret(db):
     (("set", "-s", "synchronous_commit=off"), "Durability=ASYNC"),
     (("set", "-s", "work_mem"), "write NAME=VALUE"),
     (("set", "-u", "work_mem"), "work_mem is not set"),
+    (("set", "-s", "work_mem=8MB", "-u", "work_mem"), "work_mem is both set and removed"),
     (("set", "-p", "Clients=everybody"), "everybody is no network"),
     (("switch", "-n", "node9"), "node9 is none of its nodes: node1,node2,node3"),
     (("set", "-s", "shared_preload_libraries=auto_explain,pg_stat_statement"), "/pg_stat_statement.so;"),

@@ -15,19 +15,22 @@
 
 int database_settings(const struct cmdline *line, const char *before, char **ret)
 {
-	_cleanup_json_ json_t *settings = NULL;
+	_cleanup_json_ json_t *settings = NULL, *given = json_object();
 	struct err err = { 0 };
 
 	(void)settings_parse(before, &settings, &err);
 	FOR_ALL(assignment, line->values['s'])
 		if (!err.code)
-			(void)settings_set(settings, assignment, &err);
+			(void)settings_set(given, assignment, &err);
 	FOR_ALL(name, line->values['u'])
-		if (!err.code && json_object_del(settings, name) < 0)
+		if (!err.code && ju_get_nocase(given, name))
+			(void)err_set(&err, -1, "%s is both set and removed; leave out -s or -u", name);
+		else if (!err.code && json_object_del(settings, name) < 0)
 			(void)err_set(&err, -1, "%s is not set; the settings are: %s", name,
 				      *before ? before : "none");
 	if (err.code)
 		return command_failed(line, EXIT_INVALID, "change the settings", err.text);
+	(void)json_object_update(settings, given);
 	*ret = settings_format(settings);
 	return EXIT_OK;
 }
