@@ -160,8 +160,9 @@ If a step is refused, the command undoes the steps before. If the service is cre
 fix the cause.
 
 *--dry-run* prints the steps, and runs them in a simulation of the cluster. It refuses names, nodes, types and properties with the message and the exit code of
-the real run. If the service may run on this node, it also looks for the program and for the subnet of the address here. Only the real run asks the Validate
-method of the type on each node; so only that finds a wrong configuration file, or a program that another node lacks.
+the real run. If the service may run on this node, it also looks for the program and for the subnet of the address here. Then the Validate
+methods run on each machine, and find a wrong configuration file or a missing program. They see the planned objects through *scha\_resource\_get* and its
+relatives, but not through other commands. Validate is left out for containers, for users without the role admin, and until an upgrade from 0.1.0 is committed.
 @more service remove@
 Its group is removed with all resources.
 @more show@

@@ -3,8 +3,10 @@
 import pytest
 
 from conftest import do
+from database_lab import NO_DEBIAN_SERVER
 
 SERVICE = "cluster service add x --run /bin/true"
+NGINX = "cluster service add x --address app1 --port 80 -t PARHELION.nginx"
 DATABASE = "cluster database create x --address app1"
 
 
@@ -12,6 +14,10 @@ DATABASE = "cluster database create x --address app1"
 def cluster(manager):
     do(manager.cluster, "clresourcegroup create other-rg")
     do(manager.cluster, "clreslogicalhostname create -g other-rg -h app2 taken")
+    for node in manager.cluster.nodes():
+        manager.cluster.lab.sh(node, NO_DEBIAN_SERVER + "; rm -f /etc/systemd/system/*.wants/mariadb.*")
+        manager.cluster.lab.sh(node, "mkdir -p /opt/full-on-node2/x" if node == "node2" else
+                               "cp /bin/true /opt/not-on-node2")
     return manager.cluster
 
 
@@ -30,6 +36,11 @@ def run(cluster, line):
     f"{SERVICE} -p Resource_dependencies=none",
     f"{SERVICE} --address app1 --port 80 --scalable -p Load_balancing_policy=none",
     f"{DATABASE} -p No_such=1",
+    "cluster service add x --run /nix -n node2",
+    "cluster service add x --run /opt/not-on-node2",
+    f"{SERVICE} --address 192.0.2.1 --port 80 -n node2",
+    f"{NGINX} -p Confdir_list=/nix -n node2",
+    f"{DATABASE} -d /opt/full-on-node2",
     "cluster database create 1.x --address app1"])
 def test_both_are_refused_alike(cluster, line):
     before = do(cluster, "cluster export")
@@ -49,10 +60,15 @@ def test_a_list_of_nodes_does_not_hide_a_foreign_subnet(cluster):
 
 @pytest.mark.parametrize("line", [
     SERVICE, f"{SERVICE} --address app1 --port 80", f"{SERVICE} --address app1 --port 80 --scalable",
-    "cluster service add x --run /nix -n node2",
-    DATABASE, f"{DATABASE} --readers app3", f"{DATABASE} -t mariadb"])
+    "cluster service add x --run /opt/not-on-node2 -n node1", f"{NGINX} -p Confdir_list=/etc/nginx",
+    DATABASE, f"{DATABASE} --readers app3", pytest.param(f"{DATABASE} -t mariadb", marks=pytest.mark.long)])
 def test_a_good_dry_run_changes_nothing(cluster, line):
     before = do(cluster, "cluster export")
     dry = run(cluster, line + " --dry-run")
     assert (dry.returncode, dry.stderr) == (0, "") and "  clresourcegroup online -eM x-rg\n" in dry.stdout
     assert do(cluster, "cluster export") == before
+
+
+def test_a_user_without_the_role_learns_what_was_not_checked(cluster):
+    dry = run(cluster, "runuser -u nobody -- cluster service add x --run /opt/not-on-node2 --dry-run")
+    assert dry.returncode == 0 and "Validate has not run" in dry.stderr

@@ -198,7 +198,10 @@ void admin(bool again)
 	}
 	switch (rnd_upto(15)) {
 	case 14:
-		request(id, ju_pack("{ss,sb}", "op", "cluster_check", "again", (int)chance(30)), NULL);
+		body = chance(75) ? ju_pack("{ss,sb}", "op", "cluster_check", "again", (int)chance(30)) :
+			ju_pack("{ss,s[s],s[{ss,ss,ss,ss}]}", "op", "rehearse", "nodes", node, "steps", "op", "resource_add", "rg", "planned",
+				"rs", "planned", "type", "SIM.planned");
+		request(id, body, NULL);
 		break;
 	case 13:
 		body = named(policies[rnd_upto(ARRAY_SIZE(policies))], "rg", rg);

@@ -214,12 +214,13 @@ void check_service(uint32_t id, const json_t *run)
 		fail("node%u runs %s of %s with the logical hosts \"%s\", but not all of them serve here", id, method, rs, mastered);
 }
 
-/* nodecheck is no method of the agent.  The Validate of a change, which has properties after its eight words, runs at once. */
+/* nodecheck and rehearse are no methods of the agent.  The Validate of a change, which has properties after its eight words, runs at once. */
 static bool takes_turns(const json_t *run)
 {
 	const char *method = ju_str(run, "method", "");
 
-	return !streq(method, "nodecheck") && (!streq(method, "Validate") || json_array_size(ju_arr(run, "argv")) == 8);
+	return !streq(method, "nodecheck") && !streq(method, "rehearse") &&
+	       (!streq(method, "Validate") || json_array_size(ju_arr(run, "argv")) == 8);
 }
 
 /* A method is about to run.  The node must have a lease, no other method of the resource may run, and dependencies must be respected. */

@@ -415,7 +415,7 @@ void ran(uint32_t id, uint64_t run)
 	method = ju_str(r, "method", "");
 	rs = ju_bool(r, "round", false) || ju_bool(r, "last", false) ? "" : ju_str(r, "rs", "");
 	code = !w.calm && streq(method, "Start") && (chance(3) || ju_bool(r, "killed", false)) ? 1 : 0;
-	if (streq(method, NODECHECK))
+	if (streq(method, NODECHECK) || streq(method, REHEARSE))
 		code = chance(20);
 	else if (!end_storage_method(id, rs, method))
 		code = 1;

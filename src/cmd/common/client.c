@@ -294,7 +294,32 @@ static int report_requests(const struct cmdline *line, const struct requests *re
 	return code;
 }
 
-/* Nothing is sent; simulated answers are reported like real ones. */
+/* A simulation cannot know what an agent would say, so the nodes are asked. */
+static void validate_for_real(const struct cmdline *line, struct request *step)
+{
+	_cleanup_json_ json_t *body = simulate_rehearsal(*line->simulate);
+	struct request q = { .body = body };
+
+	if (!body)
+		return;
+	request_send(line, &q);
+	while (q.conn)
+		if (poll(&(struct pollfd) { .fd = vl_conn_fd(q.conn), .events = POLLIN }, 1, client_time_left(line)) == 0)
+			request_end(line, &q, -ETIMEDOUT, NULL, NULL, &(struct err) { 0 });
+		else
+			request_receive(line, &q);
+	if (q.code == EXIT_PERMISSION) {
+		command_note(line, "Validate has not run; that needs root or the group cluster-admin.");
+	} else if (q.code != EXIT_OK) {
+		step->code = q.code;
+		step->refusal = q.refusal;
+		free(step->reason);
+		step->reason = TAKE_PTR(q.reason);
+	}
+	free(q.reason);
+}
+
+/* Nothing is changed; simulated answers are reported like real ones. */
 static int simulate_event(const struct cmdline *line, struct requests *requests)
 {
 	int r = *line->simulate ? EXIT_OK : simulate_new(line, line->simulate);
@@ -310,6 +335,8 @@ static int simulate_event(const struct cmdline *line, struct requests *requests)
 		q->refusal = simulate_answer(*line->simulate, i, &q->reason);
 		q->code = q->refusal ? refusal_code(q->refusal) : EXIT_OK;
 	}
+	if (line->rehearsal && requests->n == 1 && !requests->v[0].refusal)
+		validate_for_real(line, requests->v);
 	return EXIT_OK;
 }
 

@@ -29,6 +29,9 @@ struct simulate {
 	nodeset containers;            /* that run */
 	int64_t *requests;              /* request numbers since the last simulate_settle() */
 	size_t  request_count;
+	json_t *asked;                  /* all requests */
+	nodeset validating;             /* machines that have run Validate since the last request */
+	int64_t validate_timeout_s;
 	bool    settled;
 	bool    knows_level;
 	char    trouble[200];           /* why the simulation failed; "": it did not */
@@ -91,6 +94,10 @@ static void end_method(void *ctx, const struct simulation_run *run, struct simul
 		ms = median_ms(runs, 0);
 	ret->measured = ms >= 0;
 	ret->ms = ret->measured ? (int64_t)(ms + 0.5) : 0;
+	if (streq(run->method, "Validate")) {
+		f->validating |= node_bit(run->node) & f->members;
+		f->validate_timeout_s = run->timeout_s;
+	}
 }
 
 /* ---- life ---- */
@@ -108,6 +115,7 @@ struct simulate *simulate_free(struct simulate *f)
 	shape_free(f->before);
 	shape_free(f->steps);
 	free(f->requests);
+	json_decref(f->asked);
 	free(f);
 	return NULL;
 }
@@ -173,6 +181,7 @@ static int simulate_open(const struct cmdline *line, bool knows_level, struct si
 	f->knows_level = knows_level;
 	f->history = json_object();
 	f->names = json_object();
+	f->asked = json_array();
 	r = CLIENT_READ(line, "read the state of the cluster", "Snapshot", NULL, snapshot_reply, &f->snapshot);
 	if (r == EXIT_OK)
 		r = CLIENT_READ(line, "read the status", "Status", NULL, status_reply, &f->status);
@@ -226,6 +235,8 @@ void simulate_ask(struct simulate *f, const json_t *request)
 	if (f->settled)
 		f->request_count = 0;
 	f->settled = false;
+	f->validating = 0;
+	ju_push(f->asked, json_deep_copy(request));
 	f->requests = xrealloc(f->requests, (f->request_count + 1) * sizeof *f->requests);
 	f->requests[f->request_count++] = simulation_request(f->r, self ? self : nodeset_next(f->members, 0), request, by);
 }
@@ -250,6 +261,19 @@ int64_t simulate_answer(const struct simulate *f, size_t i, char **ret_reason)
 		}
 	*ret_reason = xstrdup("the simulation does not end: it waits for something that does not happen by itself");
 	return SCHA_ERR_TIMEOUT;
+}
+
+json_t *simulate_rehearsal(const struct simulate *f)
+{
+	const json_t *last = json_array_get(f->asked, json_array_size(f->asked) - 1);
+	json_t *nodes;
+
+	if (!f->validating || f->status->level < 2 || !streq(ju_str(last, "op", ""), "resource_add"))
+		return NULL;
+	nodes = json_array();
+	FOR_EACH_NODE(id, f->validating)
+		ju_push(nodes, ju_string(simulate_node_name(f, id)));
+	return ju_pack("{ss,sO,so,sI}", "op", "rehearse", "steps", f->asked, "nodes", nodes, "seconds", (json_int_t)f->validate_timeout_s);
 }
 
 void simulate_amend(const struct simulate *f, const char *method, json_t *reply)

@@ -134,7 +134,7 @@ static int make(const struct cmdline *line, const struct service *s, bool regist
 	return code;
 }
 
-/* A dry run asks no agent, because an agent would not find the new group.  So it checks here what this node can tell. */
+/* What this node can tell without Validate, which not every user may run. */
 static int check_dry_run(const struct cmdline *line, const char *self, const char *what)
 {
 	const char *command = cmdline_has(line, '6') ? cmdline_get(line, '6') : "";
@@ -146,7 +146,8 @@ static int check_dry_run(const struct cmdline *line, const char *self, const cha
 
 	if (ports)
 		(void)prop_check(resource_prop_find("Port_list"), ports, &canonical, &err);
-	if (!err.code && runs_here && *program == '/' && !strpbrk(program, "$%*\\'\"") && access(program, X_OK) < 0)
+	if (!err.code && runs_here && *program == '/' && !strpbrk(program, "$%*\\'\"") && access(program, X_OK) < 0 &&
+	    (errno != EACCES || geteuid() == 0))         /* root will run it */
 		(void)err_set(&err, -ENOENT, "this node has no program %s", program);
 	if (cmdline_has(line, '3'))
 		strlist_split(&hosts, cmdline_get(line, '3'), ",");

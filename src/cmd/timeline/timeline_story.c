@@ -353,9 +353,10 @@ static void tell_request(struct story *s, int64_t from, const struct journal_mes
 	const char *group = request_group(s, q), *object = *q->rs ? q->rs : *q->rg ? q->rg : *q->type ? q->type : q->node;
 	_cleanup_free_ char *text = *q->cmd ? xstrdup(q->cmd) :
 		xasprintf("%s%s%s%s%s", q->op, q->has.tag ? " " : "", q->tag, *object ? " " : "", object);
+	bool changes_nothing = streq(q->op, "cluster_check") || streq(q->op, "rehearse");
 
-	ju_set_str(s->request_texts, q->id, streq(q->op, "cluster_check") ? "" : text);
-	if (streq(q->op, "cluster_check"))      /* it changes nothing, and is repeated while a node is unfit */
+	ju_set_str(s->request_texts, q->id, changes_nothing ? "" : text);
+	if (changes_nothing)
 		return;
 	ju_set_str(s->request_groups, q->id, group);
 	fact_add(s, "request", TONE_PLAIN, WEIGHT_REQUEST, group, node_name(s, from), "%s: %s", q->has.by ? q->by : "somebody", text);

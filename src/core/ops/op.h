@@ -17,7 +17,7 @@ struct op_args {
 	int64_t  run;
 	const char *rg, *rs, *type, *node, *name, *tag, *table, *text, *limit, *soft, *hard, *rtr, *path, *installed_nodes,
 		*status, *msg, *found, *address, *other;
-	json_t  *nodes, *names, *props, *ext, *any, *links, *data, *types, *groups, *values;
+	json_t  *nodes, *names, *props, *ext, *any, *links, *data, *types, *groups, *values, *steps;
 	bool     enabled, monitor, force, preferred, kill, strict, yields, check, again;
 	int64_t  seconds, base, node_id, link, term, acks;
 };
@@ -78,7 +78,8 @@ struct ops {
 /* A method that must run for the request. */
 struct run {
 	struct run *next;
-	enum rt_method method;          /* METHOD_COUNT: NODECHECK */
+	enum rt_method method;          /* METHOD_COUNT: `program` runs */
+	const char *program;            /* NODECHECK or REHEARSE */
 	char       *rs, *type, *rg;
 	const char *mode;               /* of Validate: "-c" or "-u" */
 	int64_t     timeout;
@@ -209,7 +210,7 @@ op_start_fn start_type_add, start_type_remove, start_type_change, start_group_ad
 	start_group_resume, start_group_quiesce, start_group_remaster, start_evacuate, start_node_leave, start_reconfigure, start_cluster_shutdown,
 	start_cluster_notice, start_resource_add, start_resource_change, start_resource_remove, start_resource_enable, start_resource_disable,
 	start_resource_clear, start_table_change, start_control, start_type_refresh, start_cluster_check, start_record_write,
-	start_accept_loss;
+	start_accept_loss, start_rehearse;
 op_outcome_fn outcome_none, outcome_enable, outcome_online, outcome_offline, outcome_evacuate, outcome_node_leave, outcome_shutdown,
 	outcome_control;
 change_aim_fn aim_quorum_add, aim_quorum_remove, aim_quorum_enable, aim_quorum_disable, aim_quorum_reset, aim_node_add, aim_node_remove,

@@ -353,7 +353,7 @@ static nodeset run_nodes(const struct rgm *rgm, const struct run *run)
 void op_run(struct rgm *rgm, struct op *op, const struct run *run, struct core_update *u)
 {
 	const struct rgm_run message = {
-		.id = op->id, .method = run->method == METHOD_COUNT ? NODECHECK : rt_method_names[run->method], .rs = run->rs, .type = run->type,
+		.id = op->id, .method = run->method == METHOD_COUNT ? run->program : rt_method_names[run->method], .rs = run->rs, .type = run->type,
 		.rg = run->rg, .mode = run->mode, .timeout = run->timeout, .args = run->args, .nodes = run_nodes(rgm, run), .yields = run->yields,
 	};
 

@@ -206,7 +206,8 @@ static void launch_method(struct simulation *r, uint32_t id, const json_t *json)
 	_cleanup_shape_ const struct method_run *run = method_run_read(json);
 	const struct rgm *place = rgm_for_caller(r->members.rgm[id], run->has.container ? run->container : NULL, NULL);
 	struct simulation_run what = { .node = place->self, .node_name = name_of(r, place->self),
-				      .rg = run->rg, .rs = run->rs, .method = run->method, .timeout_s = run->timeout };
+				      .rg = run->rg, .rs = run->rs, .method = run->method, .timeout_s = run->timeout, .argv = &run->argv,
+				      .rgm = place };
 	struct simulation_end end = { 0 };
 	struct due *due;
 	json_t *f;

@@ -11,8 +11,15 @@
 
 struct rgm;
 struct simulation;
+struct strlist;
 
-struct simulation_run { uint32_t node; const char *node_name, *rg, *rs, *method; int64_t timeout_s; };
+struct simulation_run {
+	uint32_t    node;
+	const char *node_name, *rg, *rs, *method;
+	int64_t     timeout_s;
+	const struct strlist *argv;
+	const struct rgm     *rgm;      /* of that node */
+};
 struct simulation_end {
 	int64_t ms;             /* how long it takes */
 	bool    measured;       /* ms is a measured time, not an assumption; copied into the facts */

@@ -93,6 +93,7 @@ static void run_step(struct op *op, const struct rgm_rg *rg, size_t step, struct
 {
 	const struct rgm_rs *rs = rg->rs[step / 2];
 	struct run run = { .method = METHOD_COUNT,
+			   .program = NODECHECK,
 			   .rs = rs->name,
 			   .type = rs->rt->name,
 			   .rg = rg->name,

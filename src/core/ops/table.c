@@ -62,6 +62,7 @@ static const struct argument {
 	ARGUMENT(again,    "bool", "check only the groups that have findings"),
 	ARGUMENT(types,    "[string]string", "with check: RTR texts of resource types that are registered together with this change"),
 	ARGUMENT(groups,   "[]string", "with check: resource groups that are changed together with this table"),
+	ARGUMENT(steps,    "[]object", "requests about types, groups and resources, in their order; the last one is a resource_add"),
 	ARGUMENT(message,  "string", "why the request is made, for the history; every request may have it"),
 	ARGUMENT(cmd,      "string", NULL),     /* these two are set by clusterd */
 	ARGUMENT(run,      "int", NULL),
@@ -171,6 +172,8 @@ static const struct op_kind kinds[] = {
 	  outcome_none },
 	{ { "cluster_check", "again?", "checks whether each group would start on each of its nodes; Status has the findings; needs level 2",
 	    OPERATES }, start_cluster_check, outcome_none, .level = 2 },
+	{ { "rehearse", "steps nodes seconds?", "changes nothing, but runs Validate of the last step on these machines, as if the other steps were "
+	    "done; seconds: its timeout; needs level 2", CONFIG }, start_rehearse, outcome_none, .level = 2 },
 	{ { "cluster_notice", "text", "shows a text to all users who are logged in on a node", CONFIG }, start_cluster_notice, outcome_none },
 	{ { "cluster_shutdown", "", "takes all groups offline, then all nodes leave", CONFIG }, start_cluster_shutdown, outcome_shutdown },
 };

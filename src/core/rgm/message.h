@@ -64,9 +64,10 @@ struct rgm_prepared { const char *rg; uint64_t n; };    /* from a node: how many
 struct rgm_status { const char *id, *rg, *rs, *status, *msg, *found; const json_t *values; };
 
 /* From the president: these nodes run a method that is not part of a start or stop.  args: further arguments.  mode: -c or -u of Validate.
- * From level 2 on, the method may be NODECHECK: that program of the cluster runs in place of a method of the type.
+ * From level 2 on, the method may be NODECHECK or REHEARSE: that program of the cluster runs in place of a method of the type.
  * yields: the method is killed when another one of the resource must run; its result then has `yielded`. */
 #define NODECHECK "nodecheck"
+#define REHEARSE  "rehearse"
 struct rgm_run { const char *id, *method, *rs, *type, *rg, *mode; int64_t timeout; const json_t *args; nodeset nodes; bool yields; };
 struct rgm_ran { const char *id; int64_t exit; bool timed_out, yielded; const char *output, *stuck; };
 

@@ -739,7 +739,8 @@ struct ad_hoc {
 	struct ad_hoc *next;            /* a later request */
 	uint64_t run;
 	char    *id, *rs, *rg;
-	enum rt_method method;          /* METHOD_COUNT: NODECHECK */
+	enum rt_method method;          /* METHOD_COUNT: `program` runs */
+	const char *program;
 	json_t  *waiting;               /* its arguments; NULL: the method runs */
 	int64_t  timeout;
 	uint64_t asked;                 /* of Position; see struct rg_node */
@@ -766,7 +767,7 @@ void exec_free(struct rgm *rgm)
 	}
 }
 
-static const char *ad_hoc_name(const struct ad_hoc *what) { return what->method == METHOD_COUNT ? NODECHECK : rt_method_names[what->method]; }
+static const char *ad_hoc_name(const struct ad_hoc *what) { return what->program ?: rt_method_names[what->method]; }
 
 /* A resource that is being created has its properties only in the arguments of Validate. */
 static bool has_argument(const json_t *argv, const char *text)
@@ -843,7 +844,8 @@ static void add_ad_hoc(struct rgm *rgm, struct ad_hoc *what, struct core_update 
 void exec_run_for_request(struct rgm *rgm, const struct message *message, struct core_update *u)
 {
 	const struct rgm_run *run = message_body(message);
-	int method = streq(run->method, NODECHECK) ? METHOD_COUNT : name_index(rt_method_names, METHOD_COUNT, run->method);
+	const char *program = streq(run->method, NODECHECK) ? NODECHECK : streq(run->method, REHEARSE) ? REHEARSE : NULL;
+	int method = program ? METHOD_COUNT : name_index(rt_method_names, METHOD_COUNT, run->method);
 	const struct rt *rt = type_find(rgm, run->type);
 	struct ad_hoc *what;
 	json_t *argv, *extra;
@@ -851,20 +853,20 @@ void exec_run_for_request(struct rgm *rgm, const struct message *message, struct
 
 	if (!nodeset_has(run->nodes, rgm->self) || rgm->node[rgm->self].stopped)
 		return;
-	if (method < 0 || !rt || (method != METHOD_COUNT && !rt->methods[method])) {
+	if (!program && (method < 0 || !rt || !rt->methods[method])) {
 		u_send(u, RGM_RAN, &(struct rgm_ran) { .id = run->id, .exit = 1, .output = "this node does not know the method" });
 		return;
 	}
-	argv = method == METHOD_COUNT ? ju_pack("[s,s]", PREFIX_SC "/" NODECHECK, run->rs)
-				      : method_argv(rgm, rt, (enum rt_method)method, run->rs, run->rg);
+	argv = program ? ju_pack("[o,s]", json_sprintf(PREFIX_SC "/%s", program), run->rs)
+		       : method_argv(rgm, rt, (enum rt_method)method, run->rs, run->rg);
 	if (method == METHOD_VALIDATE)          /* -c or -u comes before -R, the properties after -G */
 		json_array_insert_new(argv, 1, ju_string(run->mode ? run->mode : "-c"));
 	json_array_foreach(run->args, i, extra)
 		json_array_append(argv, extra);
 	what = xcalloc(1, sizeof *what);
 	*what = (struct ad_hoc) { .run = ++rgm->run_counter, .id = xstrdup(run->id), .method = (enum rt_method)method, .rs = xstrdup(run->rs),
-				  .rg = xstrdup(run->rg), .waiting = argv, .timeout = run->timeout, .yields = run->yields };
-	what->on_machine = runs_on_machine(rt, rs_find(rgm, run->rs)) && !has_argument(argv, "Global_zone_override=FALSE");
+				  .rg = xstrdup(run->rg), .waiting = argv, .timeout = run->timeout, .yields = run->yields, .program = program };
+	what->on_machine = rt && runs_on_machine(rt, rs_find(rgm, run->rs)) && !has_argument(argv, "Global_zone_override=FALSE");
 	add_ad_hoc(rgm, what, u);
 }
 
