@@ -387,30 +387,30 @@ static int write_out(const struct cmdline *line, xmlDoc *doc)
 	return r < 0 ? command_failed(line, EXIT_IO, what, err.text) : EXIT_OK;
 }
 
-static int fill(const struct cmdline *line, const struct kind *kind, xmlNode *root)
+/* The objects are read once, so that types, groups and resources fit together. */
+static int fill(const struct cmdline *line, const struct kind *kind, struct objects *objects, xmlNode *root)
 {
-	struct objects objects = { 0 };
 	int code = EXIT_OK, r;
 
 	if (kind->of_cluster)
 		return kind->of_cluster(line, root);
-	r = objects_read(line, &objects);
+	r = objects->config ? EXIT_OK : objects_read(line, objects);
 	if (r != EXIT_OK)
 		return r;
-	set(root, "name", objects.config->cluster);
-	kind->of_rgm(line, &objects, root, &code);
-	objects_done(&objects);
+	set(root, "name", objects->config->cluster);
+	kind->of_rgm(line, objects, root, &code);
 	return code;
 }
 
 static int fill_family(const struct cmdline *line, xmlNode *root)
 {
+	_cleanup_(objects_done) struct objects objects = { 0 };
 	size_t i = 0;
 
 	while (i < ARRAY_SIZE(kinds) && !streq(kinds[i].family, line->family->name))
 		i++;
 	assert(i < ARRAY_SIZE(kinds));
-	return fill(line, &kinds[i], root);
+	return fill(line, &kinds[i], &objects, root);
 }
 
 /* What the documented elements cannot say, as properties of the cluster.  Older releases ignore them.  whole: no kind is left out. */
@@ -449,6 +449,7 @@ static int add_cluster_properties(const struct cmdline *line, xmlNode *root, boo
 static int fill_cluster(const struct cmdline *line, xmlNode *root)
 {
 	_cleanup_(strlist_done) struct strlist types = { 0 };
+	_cleanup_(objects_done) struct objects objects = { 0 };
 	struct cmdline all = *line;
 	size_t found = 0;
 	int r = EXIT_OK;
@@ -462,7 +463,7 @@ static int fill_cluster(const struct cmdline *line, xmlNode *root)
 
 		found += chosen;
 		if (chosen || (kinds[i].type && !types.n && !kinds[i].only_named))
-			r = fill(&all, &kinds[i], root);
+			r = fill(&all, &kinds[i], &objects, root);
 	}
 	return r != EXIT_OK || found == types.n ? r :
 	       command_failed(line, EXIT_TYPE, "export the configuration",
@@ -475,6 +476,7 @@ static int export(const struct cmdline *line, int (*fill_root)(const struct cmdl
 	xmlNode *root = xmlNewNode(NULL, BAD_CAST "cluster");
 	int r;
 
+	doc->dict = xmlDictCreate();            /* one copy of each name */
 	xmlDocSetRootElement(doc, root);
 	xmlCreateIntSubset(doc, BAD_CAST "cluster", NULL, BAD_CAST XML_DTD);
 	r = fill_root(line, root);
