@@ -131,6 +131,7 @@ def test_no_adapter_works(cluster):
     assert cluster.group_state(cluster.status("node2"), "g", "node2") == "ONLINE"
     cluster.lab.heal("node2")
     cluster.lab.heal("node3")
+    cluster.wait_for(lambda s: {v["node"] for v in s["ipmp"] if v["status"] == "Online"} == {"node2", "node3"}, "node2", 30, "the networks back")
 
 
 def test_failback_waits_for_the_network(cluster):

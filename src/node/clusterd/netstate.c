@@ -134,13 +134,12 @@ static json_t *adapters_json(const struct netstate *s)
 	return adapters;
 }
 
-/* Reports only when both links and adapters have been read.  Else "not known yet" would look like "faulted". */
+/* Does not wait for the links: corosync may answer only after the node has joined, and by then Failback must know about the adapters. */
 static void tell(struct netstate *s)
 {
-	unsigned all = s->config.corosync ? LOOK_LINKS | LOOK_ADAPTERS : LOOK_ADAPTERS;
 	json_t *report;
 
-	if ((s->known & all) != all)
+	if (!(s->known & LOOK_ADAPTERS))
 		return;
 	report = ju_pack("{so,so,sO*,ss*,ss*,ss*,sO*}", "links", s->links ? json_incref(s->links) : json_object(), "adapters", adapters_json(s),
 			 "measured", s->measured, "dispatch_fault", *s->dispatch_fault ? s->dispatch_fault : NULL, "network_fault",

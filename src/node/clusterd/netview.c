@@ -157,9 +157,15 @@ json_t *netview_news(struct netview *view, uint32_t node, nodeset peers, const j
 
 /* ---- listings ---- */
 
+/* NULL: the node has not reported its links yet. */
+static const struct net_report *link_report(const struct netview *view, uint32_t node)
+{
+	return json_object_size(netview_get(view, node)->links) ? view->report[node] : NULL;
+}
+
 static bool path_online(const struct netview *view, uint32_t a, uint32_t b, size_t link)
 {
-	const struct net_report *of_a = view->report[a], *of_b = view->report[b];
+	const struct net_report *of_a = link_report(view, a), *of_b = link_report(view, b);
 
 	return (of_a || of_b) && (!of_a || link_up(of_a, b, link)) && (!of_b || link_up(of_b, a, link));
 }

@@ -30,7 +30,7 @@ nodeset netview_cut_off(const struct netview *view);
 /* Appends the public addresses of all nodes but this one. */
 void netview_addresses(const struct netview *view, uint32_t self, struct strlist *ret);
 
-/* For Status.  One entry for each link of each pair of nodes.  A path is online if every end that has sent a report receives packets from
+/* For Status.  One entry for each link of each pair of nodes.  A path is online if every end that has reported its links receives packets from
  * the other. */
 json_t *netview_paths(const struct netview *view, const json_t *infrastructure);
 json_t *netview_ipmp(const struct netview *view, const json_t *infrastructure);

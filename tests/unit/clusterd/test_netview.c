@@ -61,10 +61,11 @@ static void test_paths(void **state)
 		/* a node without a report does not count */
 		{ { UP(2, 3), NULL, NULL }, "TTTTFF" },
 		{ { UP(2, 3), UP(1, 3), NULL }, "TTTTTT" },
+		/* nor does one that has read only its adapters */
+		{ { UP(2, 3), "{\"links\":{},\"adapters\":[]}", UP(1, 2) }, "TTTTTT" },
 		/* a path is faulted if one end reports it as down */
 		{ { "{\"links\":{\"2\":[false,true],\"3\":[true,true]}}", UP(1, 3), UP(1, 2) }, "FTTTTT" },
 		{ { UP(2, 3), "{\"links\":{\"1\":[true,false],\"3\":[true]}}", UP(1, 2) }, "TFTTTF" },
-		{ { UP(2, 3), "{}", UP(1, 2) }, "FFTTFF" },
 		{ { UP(2, 3), "{\"links\":{\"1\":7,\"3\":[1,\"x\"]},\"adapters\":7}", UP(1, 2) }, "FFTTFF" },
 	};
 	json_t *table = infrastructure();
