@@ -132,7 +132,7 @@ def compare(clusters: list[Cluster], line: str) -> None:
             run(cluster, UNDO[line])
         for _ in range(ROUNDS if line in READERS else 1):
             rounds.append([run(cluster, line) for cluster in clusters])
-        before, cost, after = (Cost(*map(min, zip(*costs))) for costs in zip(*rounds))
+        before, cost, after = (Cost(*(min(part) for part in zip(*costs))) for costs in zip(*rounds))
         ratio = Cost(*(2 * whole / (a + b) for whole, a, b in zip(cost, before, after)))
         if max(ratio) <= GOAL:
             break

@@ -12,11 +12,11 @@ int start_rehearse(struct rgm *rgm, struct op *op, struct core_update *u)
 {
 	const json_t *last = json_array_get(op->args.steps, json_array_size(op->args.steps) - 1);
 	_cleanup_free_ char *steps = ju_dump(op->args.steps);
-	struct run run = {.method = METHOD_COUNT,
-			  .program = REHEARSE,
-			  .rs = (char *)ju_str(last, "rs", ""),
-			  .type = (char *)ju_str(last, "type", ""),
-			  .rg = (char *)ju_str(last, "rg", "")};
+	struct run run = { .method = METHOD_COUNT,
+			   .program = REHEARSE,
+			   .rs = (char *)ju_str(last, "rs", ""),
+			   .type = (char *)ju_str(last, "type", ""),
+			   .rg = (char *)ju_str(last, "rg", "") };
 
 	if (!streq(ju_str(last, "op", ""), "resource_add") || !rgm_name_ok(run.rs) || !rgm_name_ok(run.rg))
 		return op_fail(op, SCHA_ERR_INVAL, "the last step must be a resource_add with valid names");

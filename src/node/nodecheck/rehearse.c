@@ -39,7 +39,8 @@ static void plan_group(const struct rgm *rgm, const char *name, int64_t now_ms, 
 	ju_set_new(json, "params", rgm_group_params());
 	ju_set_new(ju_obj(plan, "group"), name, json);
 	FOR_ALL(resource, group->resources)
-	ju_set_new(ju_obj(plan, "resource"), resource, rgm_resource_json(rgm, resource, name, now_ms));
+		ju_set_new(ju_obj(plan, "resource"), resource,
+			   rgm_resource_json(rgm, resource, name, now_ms));
 }
 
 /* Agents name a type with or without its version. */
@@ -73,15 +74,18 @@ static void export_plan(const struct rehearsal *r, const struct rgm *rgm)
 static void on_method(void *ctx, const struct simulation_run *run, struct simulation_end *ret)
 {
 	const struct rehearsal *r = ctx;
-	_cleanup_(strlist_done) struct strlist argv = {0};
+	_cleanup_(strlist_done) struct strlist argv = { 0 };
 
-	if (!streq(run->method, "Validate") || !streq(run->rs, r->resource) || !streq(run->node_name, r->snapshot->self))
+	if (!streq(run->method, "Validate") || !streq(run->rs, r->resource) ||
+	    !streq(run->node_name, r->snapshot->self))
 		return;
 	FOR_ALL(word, *run->argv)
-	strlist_add(&argv, word);
+		strlist_add(&argv, word);
+	assert(argv.v);
 	export_plan(r, run->rgm);
 	/* As for every method, the programs beside it need no path. */
-	_cleanup_free_ char *path = xasprintf("%s:%.*s", getenv("PATH") ?: "/usr/bin", (int)(basename(argv.v[0]) - argv.v[0]), argv.v[0]);
+	_cleanup_free_ char *path = xasprintf("%s:%.*s", getenv("PATH") ?: "/usr/bin",
+					      (int)(basename(argv.v[0]) - argv.v[0]), argv.v[0]);
 
 	if (setenv("PATH", path, 1) == 0)
 		execvp(argv.v[0], argv.v);
@@ -90,16 +94,16 @@ static void on_method(void *ctx, const struct simulation_run *run, struct simula
 
 static struct simulation *begin_simulation(struct rehearsal *r, int64_t level)
 {
-	struct simulation *simulation = simulation_new(&(struct simulation_config){.wall_ms = r->snapshot->at,
-										   .detect_ms = (uint32_t)r->snapshot->detect_ms,
-										   .takeover_ms = (uint32_t)r->snapshot->takeover_ms,
-										   .method = on_method,
-										   .ctx = r});
+	struct simulation *simulation =
+		simulation_new(&(struct simulation_config){ .wall_ms = r->snapshot->at,
+							    .detect_ms = (uint32_t)r->snapshot->detect_ms,
+							    .takeover_ms = (uint32_t)r->snapshot->takeover_ms,
+							    .method = on_method,
+							    .ctx = r });
 	_cleanup_free_ char *level_text = xasprintf("%d", (int)level);
-	struct err err = {0};
+	struct err err = { 0 };
 
-	FOR_ALL(entry, r->snapshot->tables)
-	{
+	FOR_ALL(entry, r->snapshot->tables) {
 		if (streq(entry->table, "infrastructure"))
 			infra_set_cluster(entry->data, CLUSTER_LEVEL, level_text);
 		simulation_table(simulation, entry->table, (uint64_t)entry->generation, entry->data);
@@ -112,7 +116,7 @@ static struct simulation *begin_simulation(struct rehearsal *r, int64_t level)
 static void run_step(struct simulation *simulation, const json_t *step)
 {
 	uint32_t from = nodeset_next(simulation_members(simulation), 0);
-	struct err err = {0};
+	struct err err = { 0 };
 	enum op_right right;
 
 	if (ops_check(step, &right, &err) < 0)
@@ -123,8 +127,8 @@ static void run_step(struct simulation *simulation, const json_t *step)
 	if (simulation_settle(simulation, &err) < 0)
 		fail("cannot simulate the steps", err.text);
 	FOR_EACH_READ(forecast_step, fact, simulation_facts(simulation))
-	if (streq(fact->e, "answer") && fact->code)
-		fail("a step is refused", fact->text);
+		if (streq(fact->e, "answer") && fact->code)
+			fail("a step is refused", fact->text);
 }
 
 int main(int argc, char **argv)
@@ -133,7 +137,7 @@ int main(int argc, char **argv)
 	_cleanup_shape_ const struct snapshot_reply *snapshot = NULL;
 	_cleanup_shape_ const struct status_reply *status = NULL;
 	struct simulation *simulation;
-	struct err err = {0};
+	struct err err = { 0 };
 	struct rehearsal r;
 
 	if (!json_is_array(steps)) {
@@ -143,7 +147,7 @@ int main(int argc, char **argv)
 	if (ASK_READ("Snapshot", NULL, snapshot_reply, &snapshot, &err) != SCHA_ERR_NOERR ||
 	    ASK_READ("Status", NULL, status_reply, &status, &err) != SCHA_ERR_NOERR)
 		fail("cannot read the state of the cluster", err.text);
-	r = (struct rehearsal){.resource = argv[1], .steps = steps, .snapshot = snapshot};
+	r = (struct rehearsal){ .resource = argv[1], .steps = steps, .snapshot = snapshot };
 	simulation = begin_simulation(&r, status->level);
 	for (size_t i = 0; i < json_array_size(steps); i++)
 		run_step(simulation, json_array_get(steps, i));

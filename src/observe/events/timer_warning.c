@@ -8,17 +8,20 @@
 static const struct cause {
 	const char *name, *before_node, *after_node, *effect, *remedy;
 } causes[] = {
-	{"round_trip", "The round trip from", "to another node reaches", "The ring of corosync may break again and again, or stop.",
-	 "Make the interconnect faster"},
-	{"scheduling", "Again and again", "stands still for", "A slightly longer pause ends its lease.", "Find out what holds up that machine"},
-	{"renewal", "Again and again the lease of", "is renewed late, by", "A slightly longer delay ends it.",
-	 "Look for lost packets on the interconnect and for pauses of the nodes"},
+	{ "round_trip", "The round trip from", "to another node reaches",
+	  "The ring of corosync may break again and again, or stop.", "Make the interconnect faster" },
+	{ "scheduling", "Again and again", "stands still for", "A slightly longer pause ends its lease.",
+	  "Find out what holds up that machine" },
+	{ "renewal", "Again and again the lease of", "is renewed late, by",
+	  "A slightly longer delay ends it.",
+	  "Look for lost packets on the interconnect and for pauses of the nodes" },
 };
 
 /* advice NULL: no command. */
-static const struct problem *problem(const char *level, const char *title, const char *detail, const char *cure, const struct timer_advice *advice)
+static const struct problem *problem(const char *level, const char *title, const char *detail,
+				     const char *cure, const struct timer_advice *advice)
 {
-	_cleanup_(strlist_done) struct strlist command = {0};
+	_cleanup_(strlist_done) struct strlist command = { 0 };
 	_cleanup_json_ json_t *json = NULL;
 
 	if (advice) {
@@ -27,9 +30,11 @@ static const struct problem *problem(const char *level, const char *title, const
 	}
 	if (advice && advice->heartbeat_timeout_ms) {
 		strlist_add(&command, "-p");
-		strlist_take(&command, xasprintf("heartbeat_timeout=%lld", (long long)advice->heartbeat_timeout_ms));
+		strlist_take(&command,
+			     xasprintf("heartbeat_timeout=%lld", (long long)advice->heartbeat_timeout_ms));
 	}
-	json = problem_json(&(struct problem){.level = level, .title = title, .detail = detail, .cure = cure, .command = command});
+	json = problem_json(&(struct problem){
+		.level = level, .title = title, .detail = detail, .cure = cure, .command = command });
 	return problem_read(json);
 }
 
@@ -37,10 +42,11 @@ static const struct problem *problem(const char *level, const char *title, const
  * the lease. */
 static char *cure_by_corosync(const struct ring_timers *timers)
 {
-	return xasprintf("Make the interconnect faster. Or run this on all nodes at the same time: "
-			 "corosync-cmapctl -s totem.consensus u32 %d; corosync-cmapctl -s totem.token u32 %d. "
-			 "Then raise takeover_time on one node.",
-			 (int)timers->consensus_ms, (int)timers->token_ms);
+	return xasprintf(
+		"Make the interconnect faster. Or run this on all nodes at the same time: "
+		"corosync-cmapctl -s totem.consensus u32 %d; corosync-cmapctl -s totem.token u32 %d. "
+		"Then raise takeover_time on one node.",
+		(int)timers->consensus_ms, (int)timers->token_ms);
 }
 
 #define CHANGE_KEY SC "/ccradm changekey -k cluster.properties.%s -v %d infrastructure"
@@ -49,12 +55,13 @@ static char *cure_by_corosync(const struct ring_timers *timers)
 static char *cure_by_table(const struct timer_advice *advice, bool parked)
 {
 	int heartbeat_ms = (int)advice->heartbeat_timeout_ms;
-	struct buf cure = {0};
+	struct buf cure = { 0 };
 
 	buf_puts(&cure, "Make the interconnect faster. Or raise takeover_time on a node that has a majority. "
 			"If none has: ");
-	buf_puts(&cure, parked ? "touch /etc/cluster/off on each node, and reset it. Then run this on each node: "
-			       : "run this on each node: " SC "/node-service stop; ");
+	buf_puts(&cure,
+		 parked ? "touch /etc/cluster/off on each node, and reset it. Then run this on each node: "
+			: "run this on each node: " SC "/node-service stop; ");
 	buf_printf(&cure, CHANGE_KEY, "takeover_time", (int)advice->takeover_time_ms);
 	if (heartbeat_ms)
 		buf_printf(&cure, "; " CHANGE_KEY, "transport_heartbeat_timeout", heartbeat_ms);
@@ -74,16 +81,21 @@ static const struct problem *no_ring(const struct status_reply *status, const st
 						: parked ? "and this node is parked: its services stand still"
 							 : "so this node cannot become a member");
 
-	return problem("down", "The interconnect is too slow for the timers", detail, cure, acts ? advice : NULL);
+	return problem("down", "The interconnect is too slow for the timers", detail, cure,
+		       acts ? advice : NULL);
 }
 
-static const struct problem *too_short(const struct status_reply *status, const struct timer_advice *advice, const struct cause *cause)
+static const struct problem *too_short(const struct status_reply *status, const struct timer_advice *advice,
+				       const struct cause *cause)
 {
 	int present_ms = (int)status->takeover_time_ms, ms = (int)advice->takeover_time_ms;
-	_cleanup_free_ char *title = xasprintf("takeover_time %d ms is too short for the measured delays", present_ms);
+	_cleanup_free_ char *title =
+		xasprintf("takeover_time %d ms is too short for the measured delays", present_ms);
 	_cleanup_free_ char *detail =
-		xasprintf("%s %s %s %lld ms. %s", cause->before_node, advice->node, cause->after_node, (long long)advice->delay_ms, cause->effect);
-	_cleanup_free_ char *cure = xasprintf("%s%s.", cause->remedy, ms > present_ms ? ", or raise takeover_time" : "");
+		xasprintf("%s %s %s %lld ms. %s", cause->before_node, advice->node, cause->after_node,
+			  (long long)advice->delay_ms, cause->effect);
+	_cleanup_free_ char *cure =
+		xasprintf("%s%s.", cause->remedy, ms > present_ms ? ", or raise takeover_time" : "");
 
 	return problem("risk", title, detail, cure, ms > present_ms ? advice : NULL);
 }
@@ -107,5 +119,7 @@ char *timer_warning_text(const struct status_reply *status)
 	_cleanup_shape_ const struct problem *p = timer_warning(status);
 	_cleanup_free_ char *command = p ? strlist_join(&p->command, " ") : NULL;
 
-	return p ? xasprintf("%s. %s %s%s%s", p->title, p->detail, p->cure, *command ? " The command: " : "", command) : NULL;
+	return p ? xasprintf("%s. %s %s%s%s", p->title, p->detail, p->cure, *command ? " The command: " : "",
+			     command)
+		 : NULL;
 }
