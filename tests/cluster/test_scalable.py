@@ -219,6 +219,13 @@ def test_a_node_that_leaves_cleans_up(cluster):
     cluster.wait_for(lambda s: cluster.group_state(s, "web-rg", "node2") == "ONLINE", "node1", 60, "the instance is back")
 
 
+def test_a_node_that_booted_with_the_service_takes_the_address(cluster):
+    """node2 has rebooted in the test before."""
+    do(cluster, "clrg switch -n node2 sa-rg")
+    for host in "app1", "fd88::201":
+        assert set(ask(cluster, host, "7000", 60)["7000"]) == {"node1", "node2", "node3"}, host
+
+
 def test_the_node_with_the_address_dies(cluster):
     node = cluster.wait_online("sa-rg")
     with Held(cluster) as held:

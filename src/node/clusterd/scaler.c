@@ -167,7 +167,7 @@ struct scaler *scaler_new(uv_loop_t *loop, uint32_t self, void (*changed)(void *
 	struct scaler *s = xcalloc(1, sizeof *s);
 
 	s->loop = loop;
-	s->self = self;
+	s->self = s->paths.self = self;         /* after a boot the services are known before the paths */
 	s->changed = changed;
 	s->probed = probed;
 	s->ctx = ctx;
