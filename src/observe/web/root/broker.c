@@ -17,6 +17,7 @@
 #define CHECK_MS       50000    /* between two checks of the account of a session */
 #define CHECKS_MAX     8        /* such checks in EXPIRE_MS; the others come later */
 #define SHARED_BYTES   (16u << 20)      /* of the kept answers; above that they are all forgotten */
+#define DELIVERY_MS    500      /* for webd-http to send an answer */
 #define TOKEN_MIN      16       /* bytes; a shorter token for metrics is never accepted */
 
 /* Limits of wrong passwords.  The strict one is for a user at one address, so that a single attacker cannot lock the user out everywhere. */
@@ -35,6 +36,7 @@ struct broker {
 	struct task *tasks[JOBS_MAX];   /* those with a running job */
 	json_t *shared;                 /* key -> {status, body}: answers for all users, kept for EXPIRE_MS at most */
 	size_t  shared_bytes;
+	uint64_t delivered_ms;          /* by then webd-http has sent the last answer of a job that may have changed something */
 };
 
 /* One request. */
@@ -47,6 +49,7 @@ struct task {
 	struct token came_by;           /* of a login with a ticket: its nonce */
 	bool     by_password;           /* a login whose user is not proven yet */
 	bool     is_check;              /* of an account; the user cannot prevent it by running many jobs */
+	bool     changes;               /* it must not run twice */
 	int64_t  ends;                  /* of the session that a login begins; 0: this is not a login */
 	char    *key;                   /* of a shared answer; NULL: the answer is for this user only */
 	json_t  *followers;             /* ids of later requests with the same key */
@@ -195,6 +198,8 @@ static void on_job_done(void *ctx, unsigned status, const char *body)
 		body = "{\"error\":\"The request took too long, its answer is too large, or it has crashed. See the log of the node.\"}";
 	answer = ju_pack("{si,ss}", "status", (int)status ?: 502, "body", body);
 	send_message(task, json_copy(answer));
+	if (task->changes)
+		task->broker->delivered_ms = uv_now(task->broker->loop) + DELIVERY_MS;
 	if (task->key)
 		share_answer(task, answer);
 	free(task->key);
@@ -349,10 +354,12 @@ static void serve_user(struct task *task, const struct route *route, struct sess
 		reply(task, answer_ok(ju_pack("{ss,si}", "ticket", ticket, "seconds", TICKET_S)));
 		break;
 	default:
-		if (request->has.shared && route->role == ROLE_READ)
+		if (request->has.shared && route->role == ROLE_READ) {
 			serve_shared(task, request);
-		else
+		} else {
+			task->changes = route_changes(route);
 			start_job(task, request, session->role, NULL);
+		}
 	}
 }
 
@@ -437,6 +444,14 @@ struct broker *broker_new(uv_loop_t *loop, const struct site *site)
 	broker->expiry.data = broker;
 	uv_timer_start(&broker->expiry, on_expiry, EXPIRE_MS, EXPIRE_MS);
 	return broker;
+}
+
+bool broker_owes_answer(const struct broker *broker)
+{
+	for (size_t i = 0; i < JOBS_MAX; i++)
+		if (broker->tasks[i] && broker->tasks[i]->changes)
+			return true;
+	return uv_now(broker->loop) < broker->delivered_ms;
 }
 
 void broker_connect(struct broker *broker, struct channel *channel)

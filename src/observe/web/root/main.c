@@ -15,6 +15,7 @@
 #define INTERFACE  "org.parhelion.Manager"
 #define RESTART_MS 500                  /* after the death of webd-http */
 #define RETRY_MS   5000                 /* after a failed start */
+#define DEFER_MS   100                  /* between two looks, while a refresh waits for answers */
 #define REFRESH_MS (3600 * 1000)        /* between two checks of the certificate */
 
 struct webd {
@@ -22,6 +23,7 @@ struct webd {
 	struct server server;
 	struct err    problem;          /* why the files are not in force; code 0: they are */
 	uv_timer_t    refresh;
+	unsigned      deferred_ms;
 	uv_fs_event_t tables;
 	uv_signal_t   hangup;
 };
@@ -56,6 +58,8 @@ static int apply(struct webd *webd, const struct manager_settings *changes, stru
 	return 0;
 }
 
+static void on_refresh_due(uv_timer_t *timer);
+
 static void on_refresh(uv_timer_t *timer)
 {
 	struct webd *webd = timer->data;
@@ -68,7 +72,21 @@ static void on_refresh(uv_timer_t *timer)
 	webd->problem = err;
 	if (!webd->server.process && webd->site.pem)
 		(void)server_start(&webd->server, &webd->site, NULL);   /* the first error is logged */
-	uv_timer_start(timer, on_refresh, webd->server.process ? REFRESH_MS : RETRY_MS, 0);
+	webd->deferred_ms = 0;
+	uv_timer_start(timer, on_refresh_due, webd->server.process ? REFRESH_MS : RETRY_MS, 0);
+}
+
+/* A restart of webd-http closes all connections.  A browser then repeats its open request, so a command would run twice. */
+static void on_refresh_due(uv_timer_t *timer)
+{
+	struct webd *webd = timer->data;
+
+	if (webd->server.process && broker_owes_answer(webd->server.broker) && webd->deferred_ms < WEB_WAIT_S * 1000) {
+		webd->deferred_ms += DEFER_MS;
+		uv_timer_start(timer, on_refresh_due, DEFER_MS, 0);
+	} else {
+		on_refresh(timer);
+	}
 }
 
 static void on_server_death(void *ctx)
@@ -81,7 +99,7 @@ static void on_server_death(void *ctx)
 static void on_table(uv_fs_event_t *watch, const char *name, int events, int status)
 {
 	if (name && streq(name, "infrastructure"))
-		on_refresh(watch->data);
+		on_refresh_due(watch->data);
 }
 
 static void on_hangup(uv_signal_t *handle, int signal) { on_refresh(handle->data); }
