@@ -135,7 +135,7 @@ int fence_test(const struct cmdline *line, const struct view *view, const char *
 
 /* ---- new settings ---- */
 
-/* Other nodes have their own files; the status shows it when they fail. */
+/* Only root can read the password, and other nodes have their own files.  The status shows it when one is wrong. */
 static int check_device(const struct cmdline *line, struct agent *agent, const json_t *props)
 {
 	bool described = agent_describe(agent, NULL) == 0;      /* if not, the test after the change says why */
@@ -150,7 +150,7 @@ static int check_device(const struct cmdline *line, struct agent *agent, const j
 			continue;
 		if (described && !agent_takes(agent, name))
 			(void)err_set(&err, -EINVAL, "%s has no parameter %s; \"%s -o metadata\" lists them", agent->device.agent, name, agent->path);
-		else if (agent_needs_secret(agent, name, json_string_value(v)))
+		else if (geteuid() == 0 && agent_needs_secret(agent, name, json_string_value(v)))
 			(void)secret_file_read(json_string_value(v), &secret, &err);
 		if (err.code)
 			return command_failed(line, EXIT_PROPERTY, "set properties", err.text);
