@@ -67,6 +67,19 @@ def test_a_switch_goes_to_the_named_node(db):
     assert new_primary(db) == db.replicas[1]
 
 
+def test_a_silent_client_does_not_hold_up_a_switch(db):
+    """PostgreSQL would wait for it longer than this test may run."""
+    db.command("set", "-s", "authentication_timeout=600")
+    stalled = db.sql(db.primary, "select pid from pg_stat_activity where backend_type ~ '^logical'")
+    db.lab.sh(db.primary, f"kill -STOP {stalled}")      # keeps the shutdown open
+    db.lab.spawn(db.primary, "clrg", "switch", "-n", db.replicas[0], "db-rg")
+    until(lambda: "stopping" in db.lab.sh(db.primary, f"cat {db.data_dir}/postmaster.pid"), db.story)
+    db.lab.spawn(db.primary, "bash", "-c", "exec 3<>/dev/tcp/127.0.0.1/5432; pg_isready -h 127.0.0.1;"
+                 f"kill -CONT {stalled}; cat <&3")
+    assert new_primary(db) == db.replicas[0]
+    db.command("set", "-u", "authentication_timeout")
+
+
 def test_the_secret_stays_secret(db):
     secret = db.lab.sh(db.replicas[0], "cut -d: -f5 /run/cluster/replicas/*/receiver.pgpass").strip()
     assert len(secret) == 64

@@ -120,6 +120,8 @@ struct database {
 	int (*look_at_replicas)(struct instance *in, struct replicas *ret, struct err *err);
 	/* Makes the next stop short, while clients are still served. */
 	void (*prepare_stop)(struct instance *in, int64_t end_ms);
+	/* Begins the stop.  True: no client has a session or gets one.  May be NULL. */
+	bool (*end_sessions)(struct instance *in, int64_t end_ms);
 };
 
 /* The main() of a database: its methods, and the keeper. */

@@ -14,7 +14,8 @@
 #include "replicas/control.h"
 
 #define LOOK_MS		  250
-#define HURRY_LOOK_MS	  5
+#define HURRY_LOOK_MS	  100
+#define ELECTION_LOOK_MS  10
 #define HURRY_MS	  1500
 #define CHORES_MS	  2000
 #define GOOD_RUN_MS	  10000 /* a server that ends earlier has failed to start */
@@ -26,18 +27,26 @@ void keeper_hurry(struct keeper *k)
 	k->hurry_until_ms = monotonic_ms() + HURRY_MS;
 }
 
+static int look_at_role(struct keeper *k, struct err *err)
+{
+	_cleanup_json_ json_t *role = NULL;
+	json_t *params = ju_pack("{ss}", "resource", method_str(k->in->m, "Role", ""));
+	scha_err_t e = ask_cluster(ASK_CLUSTER("GetResource"), params, CLUSTER_ANSWER_MS, &role, err);
+
+	if (e != SCHA_ERR_NOERR && e != SCHA_ERR_RSRC)
+		return -EIO;
+	shape_free(k->role);
+	k->role = get_resource_reply_read(role);
+	return 0;
+}
+
 int keeper_look(struct keeper *k, struct err *err)
 {
 	struct instance *in = k->in;
-	_cleanup_json_ json_t *role = NULL;
-	json_t *params = ju_pack("{ss}", "resource", method_str(in->m, "Role", ""));
-	scha_err_t e = ask_cluster(ASK_CLUSTER("GetResource"), params, CLUSTER_ANSWER_MS, &role, err);
-	int r = e == SCHA_ERR_NOERR || e == SCHA_ERR_RSRC ? method_load(in->m, err) : -EIO;
+	int r = look_at_role(k, err) ?: method_load(in->m, err);
 
 	if (r < 0)
 		return r;
-	shape_free(k->role);
-	k->role = get_resource_reply_read(role);
 	k->nodes = k->online = 0;
 	FOR_ALL(node, in->m->resource->nodes) {
 		uint32_t id = instance_node(in, node->node);
@@ -201,8 +210,12 @@ static bool serve(struct keeper *k, struct control_request *request)
 
 	k->now_ms = monotonic_ms();
 	notice_end(k);
-	if (stops || streq(request->what, "demote") || streq(request->what, "position"))
+	if (k->primary.term && !streq(request->what, "promote")) {
+		/* The address goes while the server shuts down.  Postnet_stop waits for its end. */
+		if (primary_end_sessions(k, request->end_ms) && streq(request->what, "demote"))
+			control_answer(request, true, "");
 		primary_demote(k, request->end_ms);
+	}
 	if (streq(request->what, "position"))
 		r = keeper_position(k, &text, &err);
 	if (streq(request->what, "promote"))
@@ -212,19 +225,48 @@ static bool serve(struct keeper *k, struct control_request *request)
 		keeper_stop_server(k, request->end_ms);
 		(void)memory_judge(k->in, NULL);
 	}
-	control_answer(request, r >= 0, r < 0 ? err.text : text ?: "");
+	if (request->fd >= 0)
+		control_answer(request, r >= 0, r < 0 ? err.text : text ?: "");
 	if (r >= 0)
 		keeper_hurry(k);
 	return !stops;
 }
 
-static void wait_for_work(const struct keeper *k, int listener)
+/* The first commit of a new primary waits until a replica follows it. */
+static bool awaits_winner(const struct keeper *k)
 {
-	pid_t child = k->in->server ?: k->job.pid;
-	_cleanup_close_ int ended = child ? pidfd_open(child, 0) : -1;
-	struct pollfd fds[] = { { .fd = listener, .events = POLLIN }, { .fd = ended, .events = POLLIN } };
+	return k->answer.major && k->in->server && monotonic_ms() < k->hurry_until_ms &&
+	       !*k->role->election.primary;
+}
 
-	(void)poll(fds, ARRAY_SIZE(fds), monotonic_ms() < k->hurry_until_ms ? HURRY_LOOK_MS : LOOK_MS);
+/* Serves the methods until the next step is due.  A step costs clusterd and the server some milliseconds,
+ * which a change of the primary would wait for.  False: the keeper ends. */
+static bool serve_until_step(struct keeper *k, int listener)
+{
+	int64_t now_ms = monotonic_ms(), latest_ms = now_ms + LOOK_MS;
+	int64_t due_ms = now_ms < k->hurry_until_ms ? now_ms + HURRY_LOOK_MS : latest_ms;
+
+	while ((now_ms = monotonic_ms()) < due_ms) {
+		pid_t child = k->in->server ?: k->job.pid;
+		_cleanup_close_ int ended = child ? pidfd_open(child, 0) : -1;
+		struct pollfd fds[] = { { .fd = listener, .events = POLLIN },
+					{ .fd = ended, .events = POLLIN } };
+		struct control_request request;
+
+		(void)poll(fds, ARRAY_SIZE(fds),
+			   awaits_winner(k) ? ELECTION_LOOK_MS : (int)(due_ms - now_ms));
+		if (fds[0].revents && control_accept(listener, &request)) {
+			if (!serve(k, &request))
+				return false;
+			due_ms = MIN(monotonic_ms() + HURRY_LOOK_MS, latest_ms + LOOK_MS);
+			start_server(k);
+		} else if (fds[1].revents) {
+			break;
+		} else if (awaits_winner(k) && look_at_role(k, NULL) == 0 && replica_follow_winner(k)) {
+			due_ms = monotonic_ms() + HURRY_LOOK_MS;
+		}
+	}
+	return true;
 }
 
 int keeper_run(struct instance *in, struct err *err)
@@ -233,7 +275,6 @@ int keeper_run(struct instance *in, struct err *err)
 	struct keeper k = { .in = in, .role = get_resource_reply_read(NULL) };
 	_cleanup_close_ int lock = control_lock(role, true, err);
 	_cleanup_close_ int listener = lock < 0 ? lock : control_listen(role, err);
-	struct control_request request;
 
 	if (listener < 0)
 		return listener;
@@ -241,14 +282,11 @@ int keeper_run(struct instance *in, struct err *err)
 	(void)prctl(PR_SET_CHILD_SUBREAPER, 1);
 	memory_load(in);
 	keeper_hurry(&k);
-	for (bool runs = true; runs;) {
+	do {
 		in->interrupt_fd = listener;
 		step(&k);
 		in->interrupt_fd = -1;
-		wait_for_work(&k, listener);
-		while (runs && control_accept(listener, &request))
-			runs = serve(&k, &request);
-	}
+	} while (serve_until_step(&k, listener));
 	shape_free(k.role);
 	json_decref(k.told.values);
 	free(k.told.text);

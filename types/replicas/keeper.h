@@ -72,12 +72,15 @@ void keeper_stop_server(struct keeper *k, int64_t end_ms);
 
 /* keeper_replica.c */
 void replica_step(struct keeper *k);
+bool replica_follow_winner(struct keeper *k); /* false: there is none, or the logs must be compared first */
 int replica_disconnect(struct keeper *k, struct err *err);
 void replica_end_job(struct keeper *k);
 
 /* keeper_primary.c */
 enum durability keeper_durability(const struct keeper *k);
 int primary_promote(struct keeper *k, int64_t end_ms, struct err *err);
+/* The two halves of a demotion.  False: the sessions end only with the server. */
+bool primary_end_sessions(struct keeper *k, int64_t end_ms);
 void primary_demote(struct keeper *k, int64_t end_ms);
 void primary_step(struct keeper *k);
 /* Asks the cluster to move the role if it is online here without a primary. */

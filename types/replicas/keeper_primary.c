@@ -12,6 +12,7 @@
 #define RECORD_MS	5000 /* for a write of the record */
 #define ASYNC_RETURN_MS 5000 /* a replica that lagged stays out of the record so long */
 #define ASK_AGAIN_MS	3000 /* after the cluster has refused to move the role */
+#define STAND_BACK_MS	300
 #define STEPS_AT_A_TIME 4
 #define MIB		(UINT64_C(1) << 20)
 
@@ -287,16 +288,22 @@ int primary_promote(struct keeper *k, int64_t end_ms, struct err *err)
 }
 
 /* If commits do not wait, only this node has them all.  Then the next election must ask it. */
-void primary_demote(struct keeper *k, int64_t end_ms)
+bool primary_end_sessions(struct keeper *k, int64_t end_ms)
 {
 	struct err err = { 0 };
 
-	if (!k->primary.term)
-		return;
 	k->in->db->prepare_stop(k->in, k->now_ms + (end_ms - k->now_ms) / 2);
 	if (keeper_durability(k) == DURABILITY_ASYNC && keeper_look(k, &err) == 0 && write_record(k, 0) < 0)
 		log_warn("%s", k->trouble.text);
+	return k->in->db->end_sessions && k->in->db->end_sessions(k->in, end_ms);
+}
+
+/* If the next primary has another replica, this one would only delay the first commits. */
+void primary_demote(struct keeper *k, int64_t end_ms)
+{
 	keeper_stop_server(k, end_ms);
+	if (__builtin_popcountll(k->primary.look.streaming & others(k)) > 1)
+		k->start_after_ms = monotonic_ms() + STAND_BACK_MS;
 	k->chores_ms = 0;
 	k->primary.ask_after_ms = monotonic_ms() + ASK_AGAIN_MS; /* the cluster knows */
 	log_notice("this node is not the primary any more");

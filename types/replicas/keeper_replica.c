@@ -155,6 +155,14 @@ static bool is_known_to_fit(const struct keeper *k)
 	       k->answer.minor <= (uint64_t)record->minor;
 }
 
+bool replica_follow_winner(struct keeper *k)
+{
+	if (!primary_node(k) || !k->in->server || k->standing != STANDING_COMPLETE || !is_known_to_fit(k))
+		return false;
+	follow(k, primary_node(k));
+	return true;
+}
+
 static void act_on_comparison(struct keeper *k, uint32_t primary)
 {
 	struct instance *in = k->in;
@@ -192,10 +200,8 @@ static void attach(struct keeper *k, uint32_t primary)
 	struct err err = { 0 };
 	int r;
 
-	if (in->server && k->standing == STANDING_COMPLETE && is_known_to_fit(k)) {
-		follow(k, primary);
+	if (replica_follow_winner(k))
 		return;
-	}
 	if (k->standing < 0 || k->now_ms < MAX(k->replica.try_ms, k->job.after_ms) ||
 	    (k->standing >= STANDING_BEHIND && !hopeless && !in->server))
 		return;

@@ -15,7 +15,7 @@
 
 #define LOG_MAX_BYTES  (16L << 20)
 #define LOG_TAIL_BYTES 4096
-#define STOP_LOOK_MS   100
+#define STOP_LOOK_MS   10
 
 int server_start(struct instance *in, bool failed, struct err *err)
 {

@@ -27,6 +27,7 @@ int main(int argc, char **argv)
 		.waits_for = pg_waits_for,
 		.look_at_replicas = pg_look_at_replicas,
 		.prepare_stop = pg_prepare_stop,
+		.end_sessions = pg_end_sessions,
 	};
 
 	return replica_main(&postgresql, argc, argv);

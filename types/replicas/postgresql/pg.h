@@ -91,6 +91,7 @@ int pg_wait_for(struct instance *in, nodeset set, struct err *err);
 int pg_waits_for(struct instance *in, nodeset set, struct err *err);
 int pg_look_at_replicas(struct instance *in, struct replicas *ret, struct err *err);
 void pg_prepare_stop(struct instance *in, int64_t end_ms);
+bool pg_end_sessions(struct instance *in, int64_t end_ms);
 
 char *pg_scram_verifier(const char *secret); /* caller frees; NULL: no random numbers */
 int pg_validate(struct instance *in, struct err *err);

@@ -273,3 +273,21 @@ void pg_prepare_stop(struct instance *in, int64_t end_ms)
 		(void)pg_query(in, &pg.own, "checkpoint; select pg_switch_wal(); checkpoint",
 			       end_ms - monotonic_ms(), NULL, NULL);
 }
+
+/* The last checkpoint begins when all sessions have ended. */
+static bool shuts_down(struct instance *in, const struct log_position *from)
+{
+	struct control control;
+	AS_USER(in);
+
+	return control_read(in->data_dir, false, &control, NULL) == 0 &&
+	       (control.state == CONTROL_SHUTTING_DOWN || control.state == CONTROL_SHUT_DOWN);
+}
+
+bool pg_end_sessions(struct instance *in, int64_t end_ms)
+{
+	if (!in->server)
+		return true;
+	pg_stop(in, 0);
+	return await(in, shuts_down, NULL, end_ms, NULL) == 0;
+}

@@ -190,12 +190,27 @@ pid_t pg_start(struct instance *in, bool failed, struct err *err)
 	return instance_spawn(in, (const char *const *)argv.v, NULL, SIGQUIT, err);
 }
 
+/* The server waits up to authentication_timeout for a client that has connected during the shutdown, and says
+ * nothing.  The process of such a client has no title yet. */
+static void end_silent_clients(const struct instance *in)
+{
+	FOR_WORDS(pid, "/proc/%1$d/task/%1$d/children", in->server) {
+		char title[2];
+
+		SCAN_LINE(title, sizeof title, "/proc/%s/cmdline", pid);
+		if (*title == '/')
+			(void)kill((pid_t)strtol(pid, NULL, 10), SIGTERM);
+	}
+}
+
 void pg_stop(struct instance *in, int64_t waited_ms)
 {
 	struct control control;
 	AS_USER(in);
 
 	pg_close(&pg.own);
+	if (waited_ms)
+		end_silent_clients(in);
 	if (!pg.shut_down_ms && control_read(in->data_dir, false, &control, NULL) == 0 &&
 	    control.state == CONTROL_SHUT_DOWN && waited_ms)
 		pg.shut_down_ms = waited_ms;

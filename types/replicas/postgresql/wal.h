@@ -16,7 +16,7 @@ struct control {
 	uint64_t checkpoint, redo;
 	uint32_t timeline;
 };
-enum { CONTROL_SHUT_DOWN = 1, CONTROL_IN_ARCHIVE_RECOVERY = 5 };
+enum { CONTROL_SHUT_DOWN = 1, CONTROL_SHUTTING_DOWN = 3, CONTROL_IN_ARCHIVE_RECOVERY = 5 };
 
 /* -ENOENT: there is none.  synced: it is on the disk afterwards. */
 int control_read(const char *data_dir, bool synced, struct control *ret, struct err *err);
