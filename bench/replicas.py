@@ -4,7 +4,8 @@
     replicas.py STAGE [ROUNDS [PART ...]]       PART: failover, patroni, pgbench
 
 Prints medians, and their ratios.  Patroni has its shortest documented timers and synchronous_mode.
-It has no address, so its client tries all nodes.
+It has no address, so its client tries all nodes.  In that mode its new primary at first commits without a
+replica, and ours does not.  So a second switch compares synchronous_mode_strict with Durability=ALWAYS.
 """
 import os
 import re
@@ -52,7 +53,7 @@ def switch_gap(lab: Lab, host: str, writers: list[Writer], switch: Callable[[], 
 
 def measure_ours(db: Database, rounds: int) -> Times:
     lab = db.lab
-    times: Times = {"lost": [], "switch": [], "back": []}
+    times: Times = {"lost": [], "switch": [], "back": [], "strict": []}
     writer = Writer(lab, db.address)
     for _ in range(rounds):
         primary = db.settle()
@@ -64,6 +65,11 @@ def measure_ours(db: Database, rounds: int) -> Times:
         db.settle()
         times["back"].append(time.monotonic() - began)
         times["switch"].append(switch_gap(lab, db.address, [writer], lambda: db.command("switch")))
+    db.command("set", "-p", "Durability=ALWAYS")
+    for _ in range(rounds):
+        db.settle()
+        times["strict"].append(switch_gap(lab, db.address, [writer], lambda: db.command("switch")))
+    db.command("set", "-p", "Durability=WHILE_POSSIBLE")
     writer.stop()
     if db.lost(writer):
         sys.exit("replicas: acknowledged rows are missing")
@@ -72,7 +78,7 @@ def measure_ours(db: Database, rounds: int) -> Times:
 
 def measure_patroni(lab: Lab, rounds: int) -> Times:
     patroni = Patroni(lab)
-    times: Times = {"lost": [], "switch": []}
+    times: Times = {"lost": [], "switch": [], "strict": []}
     lab.exec("client1", *PGBENCH, "-i", "-s2", "-h", patroni.settle(), "postgres")
     writers = [Writer(lab, node, retry_ms=100) for node in patroni.nodes]
     for _ in range(rounds):
@@ -82,6 +88,9 @@ def measure_patroni(lab: Lab, rounds: int) -> Times:
         lab.boot(leader)
         patroni.start(leader)
         times["switch"].append(switch_gap(lab, patroni.settle(), writers, patroni.switch))
+    patroni.be_strict()
+    for _ in range(rounds):
+        times["strict"].append(switch_gap(lab, patroni.settle(), writers, patroni.switch))
     for writer in writers:
         writer.stop()
     return times
@@ -117,6 +126,7 @@ def print_memory(db: Database) -> None:
 def print_times(ours: Times, theirs: Times, takeover_ms: int) -> None:
     for key, what, goal in (("lost", "machine of the primary lost", f"{takeover_ms + 200} ms, 30 x"),
                             ("switch", "planned switch under load", "500 ms, 8 x"),
+                            ("strict", "the same, if each commit needs a replica", "500 ms, 8 x"),
                             ("back", "from the boot of the former primary to a replica", "5000 ms")):
         median = statistics.median(ours[key])
         line = f"{what}: {median * 1000:.0f} ms ({min(ours[key]) * 1000:.0f} to {max(ours[key]) * 1000:.0f})"

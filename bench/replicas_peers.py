@@ -61,6 +61,10 @@ class Patroni:
             return roles["leader"] if set(roles) == {"leader", "sync_standby", "replica"} else None
         return until(leader, lambda: self.ask("cluster"), 180)
 
+    def be_strict(self) -> None:
+        answer = self.ask("config", "-XPATCH", "-d", json.dumps({"synchronous_mode_strict": True}))
+        assert json.loads(answer)["synchronous_mode_strict"]
+
     def switch(self) -> None:
         roles = self.roles()
         wish = {"leader": roles["leader"], "candidate": roles["sync_standby"]}
