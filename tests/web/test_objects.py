@@ -4,6 +4,7 @@ import ctypes
 import harbour
 import pytest
 from database_lab import NO_DEBIAN_SERVER
+from forms import run_it, submit
 from harbour import do
 
 pytestmark = pytest.mark.long
@@ -11,21 +12,6 @@ pytestmark = pytest.mark.long
 NODES = 3
 CAP_SYS_RESOURCE = 24
 EXT4_CAN_GROW = ctypes.CDLL(None).prctl(23, CAP_SYS_RESOURCE, 0, 0, 0) == 1    # PR_CAPBSET_READ
-
-
-def submit(page, form, **values):
-    page.script("arguments[0].open = true", page.find(f"#form-{form}"))
-    for name, value in values.items():
-        page.type(f"#field-{form}-{name}", value)
-    page.click("Continue", f"#form-{form}")
-
-
-def run_it(page):
-    """For a command without a dry run."""
-    page.see("This command has no dry run.", "dialog[open]")
-    page.click("Run it", "dialog")
-    page.see("Done.", "dialog")
-    page.click("Close", "dialog")
 
 
 def test_standby_and_back(page):

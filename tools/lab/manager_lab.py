@@ -43,7 +43,8 @@ for pair in %(users)s; do
 done
 mkdir -p /etc/cluster/web
 echo '%(settings)s' >/etc/cluster/web/settings.json
-exec /usr/cluster/lib/sc/lab-setup
+/usr/cluster/lib/sc/lab-setup
+[ -z "${LAB_LEVEL:-}" ] || /usr/cluster/lib/sc/ccradm changekey -k cluster.properties.level -v "$LAB_LEVEL" infrastructure
 """
 
 

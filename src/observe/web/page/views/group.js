@@ -25,6 +25,7 @@ function groupActions(group) {
   if (group.isDeviceGroup) return runs ? button('Take offline', 'offline') : button('Bring online', 'online');
   return [
     runs ? [button('Restart', 'restart'), button('Take offline', 'offline')] : button('Bring online', 'online', ...(group.managed ? [] : ['-eM'])),
+    runs ? button('Remaster', 'remaster') : '',
     group.suspended ? button('Resume recovery', 'resume') : button('Suspend recovery', 'suspend'),
     actionButton('Delete', {
       title: `Stop and delete ${group.name}, with all its resources`,

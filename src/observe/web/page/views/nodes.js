@@ -1,6 +1,6 @@
 // Nodes: is each machine fit to take over, and what decides when they lose each other?
 import { html } from '../vendor/lit-html.js';
-import { cached, get, runJson } from '../core/api.js';
+import { cached, get, run, runJson } from '../core/api.js';
 import { goTo, peers } from '../core/connection.js';
 import { nodeLook } from '../core/states.js';
 import { isLive, store } from '../core/store.js';
@@ -8,9 +8,10 @@ import { clock, count, duration, fewNames, list } from '../core/words.js';
 import { balance } from '../parts/balance.js';
 import { actionButton } from '../parts/command.js';
 import { commandForm, eachLine, option } from '../parts/form.js';
-import { badge, loaded, section, table } from '../parts/widgets.js';
+import { badge, loaded, output, section, table } from '../parts/widgets.js';
 
 const SERVER = 'quorum_server';
+const SETTINGS = ['fencing_policy', 'fencing_action', 'global_fencing', 'takeover_time', 'heartbeat_timeout', 'restrict_output'];
 
 function headline({ nodes }) {
   const absent = nodes.filter((node) => !node.member).map((node) => node.name);
@@ -36,13 +37,14 @@ function watchdog({ watchdog_s: seconds }) {
 
 function nodeActions({ name, member, standby, state, quarantined, fence_devices: fenceDevices }) {
   const button = (label, verb, role = 'admin', route = null) => actionButton(label, { title: `${label}: ${name}`, argv: ['clnode', verb, name], role, route });
+  const removal = { title: `Remove ${name} for good, also from all groups. It must be off`, argv: ['clnode', 'remove', '-F', name], role: 'admin' };
   return html`
     <div class="row">
       ${standby ? button('End standby', 'unstandby') : member ? button('Standby', 'standby') : ''}
       ${member ? [button('Evacuate', 'evacuate', 'operate'), button('May it stop?', 'check-stop', 'operate')] : ''}
       ${fenceDevices?.length ? button('Test fencing', 'fence-test', 'admin', `nodes/${name}/fence-test`) : ''}
       ${quarantined ? button('End quarantine', 'unquarantine', 'operate') : ''}
-      ${member || state === 'JOINING' ? '' : [button('Confirm that it is off', 'confirm-off'), button('Remove', 'remove')]}
+      ${member || state === 'JOINING' ? '' : [button('Confirm that it is off', 'confirm-off'), button('Remove', 'remove'), actionButton('Remove by force', removal)]}
     </div>`;
 }
 
@@ -117,6 +119,19 @@ function timers({ delays = [], timer_advice: advice, takeover_time_ms: takeover,
   );
 }
 
+function settings() {
+  const answer = cached('settings', store.state.last_commit, () => run(['cluster', 'show', '-t', 'global'], { shared: true }));
+  return section('Settings of the cluster', loaded(answer, ({ ok, text }) => output(text.trim(), ok)), commandForm({
+    id: 'setting',
+    title: 'Change a setting',
+    fields: [
+      { name: 'name', label: 'Setting', required: true, suggestions: SETTINGS },
+      { name: 'value', label: 'Value', required: true, help: 'takeover_time and heartbeat_timeout are in milliseconds.' },
+    ],
+    argv: ({ name, value }) => ['cluster', 'set', '-p', `${name || 'NAME'}=${value}`],
+  }));
+}
+
 // Each node has only its own logs.
 function lastEnds() {
   const { node } = store.session;
@@ -139,5 +154,6 @@ export default function nodesView({ status }) {
     ${machines(status)}
     ${fitness()}
     ${quorumDevices(status)}
-    <div class="halves">${timers(status)}${lastEnds()}</div>`;
+    <div class="halves">${timers(status)}${lastEnds()}</div>
+    ${settings()}`;
 }
