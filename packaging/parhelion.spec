@@ -9,7 +9,7 @@ Summary:        High-availability cluster framework
 License:        Apache-2.0 AND BSD-3-Clause
 Source0:        %{name}-%{version}.tar.gz
 
-BuildRequires:  clang, gcc, meson >= 1.0, ninja-build, pkgconf-pkg-config, python3, scdoc
+BuildRequires:  clang, gcc, meson >= 1.0, ninja-build, pkgconf-pkg-config, python3, scdoc, /usr/bin/esbuild
 BuildRequires:  corosynclib-devel, fuse3-devel, gnutls-devel, jansson-devel, libbpf-devel, libcmocka-devel, libiscsi-devel, libnl3-devel, libuv-devel
 BuildRequires:  gmp-devel, libmicrohttpd-devel, libxml2-devel, nettle-devel, pam, systemd-devel, systemd-rpm-macros, zlib-devel
 Requires:       corosync >= 3.1, iproute, openssh-clients, pam

@@ -7,21 +7,20 @@ OWN_MODULES = [path for path in PAGE.rglob("*.js") if path.parent.name != "vendo
 FIRST_VIEW_MAX = 200_000        # bytes, even without compression
 
 STATIC = r"^import (?:.* from )?'(.+)';"
-ON_DEMAND = r"import\('(.+)'\)"
 
 
-def reachable(*patterns):
+def reachable():
     found, left = set(), [PAGE / "main.js"]
     while left:
         module = left.pop().resolve()
         if module not in found:
             found.add(module)
-            left += [module.parent / name for pattern in patterns for name in re.findall(pattern, module.read_text(), re.M)]
+            left += [module.parent / name for name in re.findall(STATIC, module.read_text(), re.M)]
     return found
 
 
 def test_each_module_is_used():
-    assert reachable(STATIC, ON_DEMAND) == set(PAGE.rglob("*.js"))
+    assert reachable() == set(PAGE.rglob("*.js"))
 
 
 def test_each_imported_name_is_exported_and_used():
@@ -34,11 +33,8 @@ def test_each_imported_name_is_exported_and_used():
                 assert re.search(rf"\b{name}\b", re.sub(STATIC, "", text, flags=re.M)), f"{module}: {name} is not used"
 
 
-def test_the_first_view_is_small_and_preloaded():
-    index = PAGE / "index.html"
-    files = {PAGE / name for name in re.findall(r'(?:href|src)="(.+?)"', index.read_text())}
-    assert {path for path in files if path.suffix == ".js"} == reachable(STATIC)
-    assert sum(path.stat().st_size for path in files | {index}) <= FIRST_VIEW_MAX
+def test_the_first_view_is_small():
+    assert sum(path.stat().st_size for path in PAGE.rglob("*") if path.suffix in (".js", ".css", ".html", ".svg")) <= FIRST_VIEW_MAX
 
 
 def test_nothing_needs_a_weaker_content_security_policy():

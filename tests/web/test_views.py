@@ -117,8 +117,10 @@ def test_wrong_role(cluster, page):
     page.go("groups/shop-rg")
     page.find("#field-Nodelist[readonly]")
     page.see("Move to node1", 'button:disabled[title="This needs the role operate. rita has the role read."]')
-    around_the_page = page.script("return import('/core/api.js').then((api) => api.run(['clrg', 'switch', '-n', 'node1', 'shop-rg']))")
-    assert not around_the_page["ok"] and cluster.wait_online("shop-rg") == "node2"
+    around_the_page = page.script("""return fetch('/api/v1/session').then((reply) => reply.json()).then(({ csrf }) => fetch('/api/v1/commands', {
+        method: 'POST', headers: { 'X-CSRF-Token': csrf }, body: JSON.stringify({ argv: ['clrg', 'switch', '-n', 'node1', 'shop-rg'] }),
+      })).then((reply) => reply.json())""")
+    assert around_the_page["exit"] and cluster.wait_online("shop-rg") == "node2"
     page.visit("operate")
     page.go("groups/shop-rg")
     page.click("Move to node1")

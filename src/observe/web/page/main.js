@@ -1,29 +1,39 @@
 // The frame of the page: navigation, theme, keys, and the warning about old data.
 import { html, render } from './vendor/lit-html.js';
-import { cached } from './core/api.js';
 import { connect, goTo, logOut, peers } from './core/connection.js';
 import { isLive, link, redraw, route, store } from './core/store.js';
 import { clock } from './core/words.js';
 import { commandDialog } from './parts/command.js';
 import { moveCards } from './parts/map.js';
-import { badge, loaded } from './parts/widgets.js';
+import { badge } from './parts/widgets.js';
+import builder from './views/builder.js';
+import configuration from './views/configuration.js';
+import databases from './views/databases.js';
+import group from './views/group.js';
 import login from './views/login.js';
+import networks from './views/networks.js';
+import nodes from './views/nodes.js';
 import overview, { headline } from './views/overview.js';
+import replay from './views/replay.js';
+import storage from './views/storage.js';
+import timeline from './views/timeline.js';
+import whatif from './views/whatif.js';
+import wizard from './views/wizard.js';
 
-// draw(state, route) is the default export of a view. It is loaded when the view is first shown.
+// draw(state, route) is the default export of a view.
 const VIEWS = [
   { id: 'overview', title: 'Overview', draw: overview },
-  { id: 'groups', title: 'Groups', load: () => import('./views/group.js') },
-  { id: 'databases', title: 'Databases', load: () => import('./views/databases.js') },
-  { id: 'nodes', title: 'Nodes', load: () => import('./views/nodes.js') },
-  { id: 'storage', title: 'Storage', load: () => import('./views/storage.js') },
-  { id: 'networks', title: 'Networks', load: () => import('./views/networks.js') },
-  { id: 'timeline', title: 'Timeline', load: () => import('./views/timeline.js') },
-  { id: 'whatif', title: 'What if', load: () => import('./views/whatif.js') },
-  { id: 'configuration', title: 'Configuration', load: () => import('./views/configuration.js') },
-  { id: 'builder', title: 'Agent Builder', load: () => import('./views/builder.js') },
-  { id: 'replay', title: 'Replay', under: 'overview', load: () => import('./views/replay.js') },
-  { id: 'new', title: 'New service', under: 'configuration', load: () => import('./views/wizard.js') },
+  { id: 'groups', title: 'Groups', draw: group },
+  { id: 'databases', title: 'Databases', draw: databases },
+  { id: 'nodes', title: 'Nodes', draw: nodes },
+  { id: 'storage', title: 'Storage', draw: storage },
+  { id: 'networks', title: 'Networks', draw: networks },
+  { id: 'timeline', title: 'Timeline', draw: timeline },
+  { id: 'whatif', title: 'What if', draw: whatif },
+  { id: 'configuration', title: 'Configuration', draw: configuration },
+  { id: 'builder', title: 'Agent Builder', draw: builder },
+  { id: 'replay', title: 'Replay', under: 'overview', draw: replay },
+  { id: 'new', title: 'New service', under: 'configuration', draw: wizard },
 ];
 const TABS = VIEWS.filter((view) => !view.under);
 const KEYS = [...'1234567890'];
@@ -72,8 +82,7 @@ function oldDataWarning() {
 
 function content(view) {
   if (!store.state?.status?.nodes) return html`<p class="lead">Waiting for the state of the cluster.</p>`;
-  if (view.draw) return view.draw(store.state, route());
-  return loaded(cached(`view ${view.id}`, store.version, view.load), (module) => module.default(store.state, route()));
+  return view.draw(store.state, route());
 }
 
 function draw() {
