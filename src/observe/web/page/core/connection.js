@@ -4,6 +4,7 @@ import { redraw, store, update } from './store.js';
 
 const SILENCE_MS = 2500; // the server sends a beat each second
 const SLOW_STATE_MS = 15000; // a large state on a slow network
+const FIRST_STATE_MS = 250;
 const PROBE_MS = 1500;
 const TICKET_MS = 15000; // short, because a node refuses tickets from before its own start
 const QUIET_MS = 500; // this time without an event ends a burst
@@ -82,15 +83,19 @@ function onState({ data }) {
 
 export const inBurst = () => burstBegan > 0;
 
+function openStream() {
+  stream = new EventSource('/api/v1/events?encoding=gzip');
+  stream.addEventListener('state', onState);
+  stream.addEventListener('beat', onBeat);
+}
+
 // A browser opens only six connections to a server, for all its tabs. So a hidden tab gives up its stream.
 function listen(patienceMs) {
   stream?.close();
   clearTimeout(silenceTimer);
   redraw();
   if (document.hidden || !store.session) return;
-  stream = new EventSource('/api/v1/events?encoding=gzip');
-  stream.addEventListener('state', onState);
-  stream.addEventListener('beat', onBeat);
+  openStream();
   expectBeat(patienceMs);
 }
 
@@ -111,9 +116,24 @@ export const logIn = (credentials) => call('POST', 'session', credentials).then(
 // The reload removes all data of the user from the page.
 export const logOut = () => call('DELETE', 'session').finally(() => location.reload());
 
+// Asks for the login and the state together, so that the first picture usually has both.
+async function resume(notice = '') {
+  const login = get('session').catch(() => null);
+  openStream();
+  const firstState = new Promise((done) => {
+    stream.addEventListener('state', done, { once: true });
+    setTimeout(done, FIRST_STATE_MS);
+  });
+  const session = await login;
+  if (session) await firstState;
+  update(store, { session, notice: session ? '' : notice });
+  if (session && !document.hidden) expectBeat();
+  else listen();
+  renewTicket();
+}
+
 export function connect() {
   const arrival = new URLSearchParams(location.hash.slice(1));
-  const resume = (notice = '') => get('session').then(begin, () => update(store, { session: null, notice }));
   document.addEventListener('visibilitychange', onVisibility);
   setInterval(renewTicket, TICKET_MS);
   if (!arrival.has('ticket')) return resume();

@@ -28,8 +28,11 @@ const RESOURCE = {
 const HEALTH = { DEGRADED: ['risk', 'degraded'], FAULTED: ['down', 'faulted'] };
 const WORST_FIRST = ['down', 'risk', 'motion', 'run', 'rest'];
 
-const worst = (looks) => looks.filter(Boolean).sort((a, b) => WORST_FIRST.indexOf(a[0]) - WORST_FIRST.indexOf(b[0]))[0];
-const entriesOn = (object, node) => object.nodes.filter((on) => !node || on.node === node);
+const places = new WeakMap(); // by group; one picture asks many times
+
+const worse = (a, b) => (!a || (b && WORST_FIRST.indexOf(b[0]) < WORST_FIRST.indexOf(a[0])) ? b : a);
+const worst = (looks) => looks.reduce(worse, undefined);
+const entriesOn = (object, node) => (node ? object.nodes.filter((on) => on.node === node) : object.nodes);
 
 export const nodeLook = (node) => (node.quarantined ? ['down', 'quarantined'] : NODE[node.state] ?? UNKNOWN);
 
@@ -50,7 +53,10 @@ export function groupLook(group, problems, node) {
 }
 
 // The nodes on which the group is not offline.
-export const placesOf = (group) => group.nodes.filter((on) => on.state in GROUP).map((on) => on.node);
+export function placesOf(group) {
+  if (!places.has(group)) places.set(group, group.nodes.filter((on) => on.state in GROUP).map((on) => on.node));
+  return places.get(group);
+}
 
 // "node1:web" is a container of node1, and "node1:priv0" is an adapter of node1.
 export const machineOf = (name) => name.split(':')[0];
