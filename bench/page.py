@@ -3,7 +3,7 @@
 
     page.py STAGE [ROUNDS]
 
-first view       from the navigation until the cards are painted; the user is logged in, and the cache is empty
+first view       from the navigation until the cards are painted; the user is logged in, the cache is empty, and the host is at rest
 event to pixel   from the time of an event in clusterd until its result is painted
 cable to pixel   from pulling a cable of the interconnect until the lost link is painted
 
@@ -47,10 +47,26 @@ return new Promise((done) => stream.addEventListener('state', ({ data }) => done
 """
 
 
+def idle_share(seconds=0.2):
+    def idle():
+        return float(pathlib.Path("/proc/uptime").read_text().split()[1])
+    before = idle()
+    time.sleep(seconds)
+    return (idle() - before) / seconds / os.cpu_count()
+
+
+def await_rest():
+    """The last page and its queries must not take processor time from the next one."""
+    for _ in range(10):
+        if idle_share() > 0.75:
+            return
+
+
 def first_view_ms(cluster, browser):
     address = browser.driver.current_url
     browser.driver.get("about:blank")
     browser.devtools("Network.clearBrowserCache")
+    await_rest()
     browser.driver.get(address)
     return browser.script("return result.then((at) => at - performance.timeOrigin)")
 
