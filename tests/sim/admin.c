@@ -29,7 +29,7 @@ static void request(uint32_t id, json_t *r, json_t *remember)
 
 void admin_request(uint32_t id, json_t *r, json_t *remember) { request(id, r, remember); }
 
-static uint32_t random_up_node(void)
+uint32_t random_up_node(void)
 {
 	uint32_t id = (uint32_t)rnd_range(1, w.nodes);
 
@@ -50,10 +50,9 @@ void admin_leave(uint32_t id)
 			ju_pack("{ss}", "then", "leave"));
 }
 
-void admin_confirm_absent(void)
+void admin_confirm_absent(uint32_t id)
 {
 	_cleanup_free_ char *absent = xasprintf("node%u", w.absent);
-	uint32_t id = random_up_node();
 
 	if (id)
 		request(id, named("node_confirm_off", "node", absent), ju_pack("{sb}", "confirms", true));

@@ -98,6 +98,7 @@ static void freeze(uint32_t id)
 		return;
 	trace("node%u freezes", id);
 	n->frozen = true;
+	n->frozen_at = w.now;
 	note_health();
 	schedule(w.now + freeze_time(id), EV_THAW, id, n->life, NULL);
 	/* A freeze shorter than the token timeout is not noticed. */
@@ -141,6 +142,7 @@ void thaw(uint32_t id)
 	if (!n->frozen)
 		return;
 	n->frozen = n->hung = false;
+	n->thawed_at = w.now;
 	note_health();
 	trace("node%u thaws", id);
 	watch_clusterd(id, false);

@@ -108,6 +108,14 @@ static uint64_t patience(uint32_t id)
 	return MAX(w.takeover_ms, set_ms) + 500 + (w.now < w.node[id].late_until ? w.node[id].late_ms : 0);
 }
 
+/* The owner of the quorum device goes on after a freeze of any length.  Until it gets the next view, it knows only what was before. */
+static uint64_t known_at(uint32_t id, uint32_t other)
+{
+	const struct sim_node *n = &w.node[id];
+
+	return other != id && nodeset_has(n->shown, other) && n->thawed_at && w.now < n->thawed_at + patience(id) ? n->frozen_at : w.now;
+}
+
 /* A node never exceeds its load limit, not even while groups move. */
 void check_load(uint32_t id)
 {
@@ -132,7 +140,7 @@ void check_dep_start(uint32_t id, const char *rs)
 	if (!s || s->dep_on < 0 || s->dep_kind == WEAK)
 		return;
 	for (uint32_t k = 1; k <= w.nodes; k++)
-		if ((k == id || !is_local(s)) && served_at(k, s->dep_on) + patience(id) >= w.now && served_at(k, s->dep_on))
+		if ((k == id || !is_local(s)) && served_at(k, s->dep_on) + patience(id) >= known_at(id, k) && served_at(k, s->dep_on))
 			return;
 	fail("node%u starts %s, but g%d-app, on which it depends, does not run", id, rs, s->dep_on);
 }

@@ -253,7 +253,11 @@ static bool run_seed(uint64_t seed, uint64_t faults_ms, bool verbose, char failu
 		calm_down();
 	if (!w.failure[0] && w.absent) {
 		if (w.seed % 2)
-			admin_confirm_absent();
+			admin_confirm_absent(random_up_node());
+		if (w.fence_required && !w.fencing && w.scsi2 && !nodeset_has(SCSI2_NODES, w.absent)) {
+			run_until((w.now + w.absent_until) / 2);        /* nothing can fence it, so groups wait for the administrator */
+			admin_confirm_absent(w.node[1].up ? 1 : 0);
+		}
 		run_until(w.absent_until - 1);
 		if (!w.failure[0])
 			check_without_absent();

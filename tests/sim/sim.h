@@ -67,6 +67,7 @@ struct sim_node {
 	size_t   cursor;
 	uint64_t lag_due;       /* no delivery before this time */
 	uint64_t late_ms, late_until;   /* largest recent delay of a delivery, and until when it counts */
+	uint64_t frozen_at, thawed_at;  /* of the last freeze */
 	uint64_t agreed_in;     /* the ring in which the epoch in force was agreed */
 	nodeset  shown;         /* last view shown to the engine */
 	uint64_t shown_ring;    /* the ring of that view */
@@ -311,7 +312,8 @@ void calm_down(void);
 /* admin.c */
 void admin(bool again);
 void admin_request(uint32_t id, json_t *r, json_t *remember);   /* takes both; remember: for acknowledge(), or NULL */
-void admin_confirm_absent(void);
+uint32_t random_up_node(void);                          /* 0: the chosen node is down or frozen */
+void admin_confirm_absent(uint32_t id);                 /* at this node; 0: nowhere */
 void admin_leave(uint32_t id);
 void acknowledge(uint32_t id, const json_t *answer);
 
