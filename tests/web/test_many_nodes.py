@@ -5,6 +5,7 @@ from harbour import do
 pytestmark = pytest.mark.long
 
 NODES = 8
+LAB_VARIABLES = {"LAB_TAKEOVER_TIME": "2000"}      # all nodes and the browser share the processors
 
 
 def test_eight_nodes(cluster, page, inspect):
