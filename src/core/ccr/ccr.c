@@ -42,6 +42,7 @@ struct ccr {
 	size_t   waiting_count;
 
 	struct history history;
+	json_t  *unpruned;              /* while gathering: its entries before the first pruning */
 	size_t   history_on_disk;       /* bytes of its file */
 	bool     history_rewrite;       /* the file is damaged or differs from `history`: rewrite it */
 
@@ -583,6 +584,8 @@ static void end_gathering(struct ccr *ccr, struct core_update *u)
 {
 	if (json_object_size(ccr->gathering))
 		return;
+	read_history(ccr, ccr->unpruned);       /* a table may have come without its entry */
+	json_decref(TAKE_PTR(ccr->unpruned));
 	prune_history(ccr);
 	if (ccr->history_rewrite)
 		write_history(ccr, &u->store);
@@ -592,6 +595,7 @@ void ccr_gather(struct ccr *ccr, const json_t *const hellos[CMM_NODE_ID_MAX + 1]
 {
 	ccr_stop_gathering(ccr);
 	ccr->gathering = json_object();
+	ccr->unpruned = json_copy(ccr->history.entries);
 	prune_history(ccr);     /* first, so that an entry that never came into force does not replace one of another node */
 	ask_for_tables(ccr, hellos, view, newest, u);
 	ask_for_histories(ccr, hellos, view, u);
@@ -604,6 +608,7 @@ void ccr_stop_gathering(struct ccr *ccr)
 {
 	json_decref(ccr->gathering);
 	ccr->gathering = NULL;
+	json_decref(TAKE_PTR(ccr->unpruned));
 }
 
 /* ---- life ---- */
@@ -624,7 +629,7 @@ struct ccr *ccr_free(struct ccr *ccr)
 		return NULL;
 	json_decref(ccr->tables);
 	json_decref(ccr->message);
-	json_decref(ccr->gathering);
+	ccr_stop_gathering(ccr);
 	history_done(&ccr->history);
 	free(ccr);
 	return NULL;

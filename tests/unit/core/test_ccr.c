@@ -932,6 +932,7 @@ static void test_formation_merges_histories(void **state)
 		{ 1, 6, 0, "u" },                       /* its table is on no disk: the commit is dropped */
 		{ 3, 9, 5, "t" },                       /* the same on node 3 */
 		{ 3, 4, 3, "u" },                       /* old entry of a table that was removed since; only node 3 still has it */
+		{ 1, 7, 0, "v" },                       /* only node 2 has the table, and only the sponsor its entry */
 	};
 	const json_t *hellos[CMM_NODE_ID_MAX + 1] = { 0 };
 	json_t *h[4], *data = json_object();
@@ -945,6 +946,7 @@ static void test_formation_merges_histories(void **state)
 		ccr_load(w.node[id].ccr, "t", id == 2 ? 6 : 5, data);
 		ccr_load(w.node[id].ccr, "u", 4, NULL);
 	}
+	ccr_load(w.node[2].ccr, "v", 7, data);
 	for (i = 0; i < ARRAY_SIZE(known); i++) {
 		json_t *e = entry_of(known[i].n, known[i].was, known[i].table, "root");
 
@@ -954,12 +956,12 @@ static void test_formation_merges_histories(void **state)
 	for (uint32_t id = 1; id <= 3; id++)
 		hellos[id] = h[id] = ccr_hello(w.node[id].ccr);
 	ccr_gather(w.node[1].ccr, hellos, N(1, 2, 3), N(1, 2, 3), &u);
-	assert_int_equal(json_array_size(u.send), 3);           /* requests for t and for two other histories */
+	assert_int_equal(json_array_size(u.send), 4);           /* requests for t, v and two other histories */
 	take(1, &u);
 	assert_true(ccr_is_gathering(w.node[1].ccr));
 	run();
 	assert_false(ccr_is_gathering(w.node[1].ccr));
-	HISTORY(1, "2 t, 4 u, 5 t, 6 t");
+	HISTORY(1, "2 t, 4 u, 5 t, 6 t, 7 v");
 	for (uint32_t id = 2; id <= 3; id++) {
 		snapshot_to(1, id);
 		run();
