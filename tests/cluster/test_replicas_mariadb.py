@@ -15,7 +15,7 @@ CHECKSUM = "select count(*), sum(n) from shop.numbers"
 @pytest.fixture(scope="module")
 def made(make_cluster):
     db = MariaDatabase(make_cluster(nodes=3, takeover_ms=2000))
-    db.create("-p", "Durability=ALWAYS")
+    db.create("-p", "Durability=ALWAYS", "--readers", "app2")
     db.sql(db.settle(), SCHEMA)
     return db
 
@@ -56,6 +56,16 @@ def test_a_switch_goes_to_the_named_node(db):
     assert new_primary(db) == db.replicas[1]
 
 
+def test_readers_reach_the_replicas_also_through_a_rebooted_one(db):
+    def reader():
+        return db.lab.exec("client1", "mariadb", "--connect-timeout=5", "-happ2", "-uwriter", "-psecret",
+                           "-Ne", "select @@hostname", check=False).stdout.strip()
+    db.lab.crash(db.replicas[0])
+    db.cluster.mend(60)
+    db.cluster.cmd(db.primary, "clrg", "switch", "-n", db.replicas[0], "db-readers-rg", check=True)
+    until(lambda: {reader() for _ in range(12)} == set(db.replicas), db.story)
+
+
 def test_a_replica_takes_over_and_the_old_primary_returns(db):
     db.lab.crash(db.primary)
     assert new_primary(db) in db.replicas
@@ -70,7 +80,7 @@ def test_a_paused_primary_acknowledges_nothing(db):
     thawed = time.monotonic()
     db.lab.thaw(db.primary)
     db.cluster.mend(60)
-    assert db.settle() in db.replicas
+    until(lambda: db.settle() in db.replicas, db.story)     # the thawed node still has its old status
     local.stop()
     assert not [commit for commit in local.commits if commit.began > thawed]
     assert db.lost(local) == set()
