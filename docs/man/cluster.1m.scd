@@ -163,6 +163,7 @@ fix the cause.
 the real run. If the service may run on this node, it also looks for the program and for the subnet of the address here. Then the Validate
 methods run on each machine, and find a wrong configuration file or a missing program. They see the planned objects through *scha\_resource\_get* and its
 relatives, but not through other commands. Validate is left out for containers, for users without the role admin, and until an upgrade from 0.1.0 is committed.
+A dry run starts nothing, so it does not notice that a machine outside the cluster uses the address.
 @more service remove@
 Its group is removed with all resources.
 @more show@

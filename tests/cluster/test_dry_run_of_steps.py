@@ -72,3 +72,8 @@ def test_a_good_dry_run_changes_nothing(cluster, line):
 def test_a_user_without_the_role_learns_what_was_not_checked(cluster):
     dry = run(cluster, "runuser -u nobody -- cluster service add x --run /opt/not-on-node2 --dry-run")
     assert dry.returncode == 0 and "Validate has not run" in dry.stderr
+
+
+def test_validate_sees_the_other_planned_groups(cluster):
+    dry = run(cluster, f"{DATABASE} --readers app1 --dry-run")
+    assert dry.returncode == 10 and "already belongs to resource x-readers-ip" in dry.stderr

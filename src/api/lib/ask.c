@@ -52,23 +52,28 @@ scha_err_t ask(const char *path, const char *method, json_t *params, int timeout
 }
 
 /* NULL: the call is not about a planned object. */
-static json_t *planned_reply(const char *method, const json_t *params)
+static json_t *planned_reply(const json_t *plan, const char *method, const json_t *params)
 {
-	const char *path = secure_getenv(ASK_PLAN);
 	const char *kind = streq(method, ASK_CLUSTER("GetResource")) ? "resource" : streq(method, ASK_CLUSTER("GetGroup")) ? "group" :
 			   streq(method, ASK_CLUSTER("GetType")) ? "type" : NULL;
-	_cleanup_json_ json_t *plan = path && kind ? json_load_file(path, 0, NULL) : NULL;
 
-	return plan ? json_incref(ju_obj(ju_obj(plan, kind), ju_str(params, kind, ""))) : NULL;
+	return plan && kind ? ju_obj(ju_obj(plan, kind), ju_str(params, kind, "")) : NULL;
 }
 
 scha_err_t ask_cluster(const char *method, json_t *params, int timeout_ms, json_t **ret_reply, struct err *err)
 {
-	json_t *planned = ret_reply ? planned_reply(method, params) : NULL;
+	const char *path = secure_getenv(ASK_PLAN);
+	_cleanup_json_ json_t *plan = path && ret_reply ? json_load_file(path, 0, NULL) : NULL;
+	json_t *planned = planned_reply(plan, method, params);
+	scha_err_t e;
 
-	if (!planned)
-		return ask(PATH_CLUSTERD_SOCK, method, params, timeout_ms, ret_reply, err);
-	json_decref(params);
-	*ret_reply = planned;
-	return SCHA_ERR_NOERR;
+	if (planned) {
+		json_decref(params);
+		*ret_reply = json_incref(planned);
+		return SCHA_ERR_NOERR;
+	}
+	e = ask(PATH_CLUSTERD_SOCK, method, params, timeout_ms, ret_reply, err);
+	if (plan && e == SCHA_ERR_NOERR && streq(method, ASK_CLUSTER("GetCluster")))
+		(void)json_object_update(*ret_reply, ju_obj(plan, "cluster"));
+	return e;
 }

@@ -8,7 +8,8 @@
 #define ASK_TIMEOUT_MS     (60 * 1000)
 #define ASK_CONTROL_MS     (3600 * 1000)        /* long, because methods run meanwhile: must not be shorter than their timeouts */
 #define ASK_CLUSTER(name)  "org.parhelion.Cluster." name
-/* In a dry run, this variable names a file with the replies about the planned objects: {"resource": {NAME: REPLY}, "group": ..., "type": ...}. */
+/* In a dry run, this variable names a file with the replies about the planned objects: {"resource": {NAME: REPLY}, "group": ..., "type": ...}.
+ * Its member "cluster" replaces the lists of groups in the reply of GetCluster. */
 #define ASK_PLAN           "PARHELION_PLAN"
 
 /* As vl_call_sync(), but returns the parameter "code" of an error.  Takes over params.  path: an absolute path; $PARHELION_ROOT is put in front

@@ -58,7 +58,11 @@ static void plan_type(const struct rgm *rgm, const char *name, json_t *plan)
 /* See ASK_PLAN. */
 static void export_plan(const struct rehearsal *r, const struct rgm *rgm)
 {
-	_cleanup_json_ json_t *plan = ju_pack("{s{},s{},s{}}", "resource", "group", "type");
+	_cleanup_json_ json_t *cluster = rgm_cluster_json(rgm);
+	json_t *lists = ju_pack("{sO,sO}", "groups", ju_arr(cluster, "groups"), "unmanaged",
+				ju_arr(cluster, "unmanaged"));
+	_cleanup_json_ json_t *plan =
+		ju_pack("{s{},s{},s{},so}", "resource", "group", "type", "cluster", lists);
 	_cleanup_close_ int file = memfd_create("plan", MFD_CLOEXEC);
 	int inherited = fcntl(file, F_DUPFD, PLAN_FD_MIN);
 	_cleanup_free_ char *path = xasprintf("/proc/%d/fd/%d", getpid(), inherited);
