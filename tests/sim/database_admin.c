@@ -87,7 +87,19 @@ json_t *database_request(uint32_t id, const char *node)
 
 /* ---- after the faults ---- */
 
-/* Undoes what administrators have switched off.  Only an accepted loss helps an election along. */
+/* No loss is accepted while a node in standby has all commits.  NULL: there is no such node. */
+static json_t *end_standby(const struct rgm_rs *rs)
+{
+	const struct replica_record record = record_of(rs);
+
+	for (uint32_t id = 1; id <= w.nodes; id++)
+		if (rs->rg->rgm->node[id].standby && election_is_safe(rs, &record, id))
+			return ju_pack("{ss,ss,s{ss}}", "op", "node_set", "node",
+				       rgm_node_name(rs->rg->rgm, id), "props", "standby", "no");
+	return NULL;
+}
+
+/* Undoes what administrators have switched off.  Only in seeds with losses does an election get help. */
 void db_repair(void)
 {
 	uint32_t id = (uint32_t)rnd_range(1, w.nodes);
@@ -102,7 +114,7 @@ void db_repair(void)
 	else if (rs->rg->all.admin_offline || !switch_nodes(rs, &rs->enabled))
 		admin_request(id, of_group("group_bring", ROLES, NULL), NULL);
 	else if (rs->rg->all.term && accepts_losses())
-		admin_request(id, accept_loss(rs), NULL);
+		admin_request(id, end_standby(rs) ?: accept_loss(rs), NULL);
 }
 
 static bool can_answer(uint32_t id)
