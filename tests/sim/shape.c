@@ -108,12 +108,20 @@ static uint64_t patience(uint32_t id)
 	return MAX(w.takeover_ms, set_ms) + 500 + (w.now < w.node[id].late_until ? w.node[id].late_ms : 0);
 }
 
-/* The owner of the quorum device goes on after a freeze of any length.  Until it gets the next view, it knows only what was before. */
+static bool has_quorum_alone(uint32_t id)
+{
+	const struct cmm_votes *votes = cmm_config_votes(engine_cmm(w.node[id].engine));
+
+	return 2 * votes_of(votes, node_bit(id), w.node[id].held) > votes_of(votes, votes->configured, UINT64_MAX);
+}
+
+/* A node that has quorum with its devices alone goes on after a freeze of any length.  Until the next view, it knows only what was before. */
 static uint64_t known_at(uint32_t id, uint32_t other)
 {
 	const struct sim_node *n = &w.node[id];
+	bool just_thawed = n->thawed_at && w.now < n->thawed_at + patience(id);
 
-	return other != id && nodeset_has(n->shown, other) && n->thawed_at && w.now < n->thawed_at + patience(id) ? n->frozen_at : w.now;
+	return just_thawed && has_quorum_alone(id) && other != id && nodeset_has(n->shown, other) ? n->frozen_at : w.now;
 }
 
 /* A node never exceeds its load limit, not even while groups move. */
