@@ -218,9 +218,7 @@ def test_a_node_that_leaves_cleans_up(cluster):
     cluster.lab.reboot("node2")
     cluster.wait_for(lambda s: cluster.group_state(s, "web-rg", "node2") == "ONLINE", "node1", 60, "the instance is back")
 
-
-def test_a_node_that_booted_with_the_service_takes_the_address(cluster):
-    """node2 has rebooted in the test before."""
+    # It has booted with the service.  With the address, it must also serve its own share of the clients.
     do(cluster, "clrg switch -n node2 sa-rg")
     for host in "app1", "fd88::201":
         assert set(ask(cluster, host, "7000", 60)["7000"]) == {"node1", "node2", "node3"}, host
