@@ -104,6 +104,7 @@ static const struct form report_forms[] = {
 	{ "", "", NULL, PRIVILEGE_CHANGE, "collect state, configuration and logs of all nodes in one archive for a bug report", cluster_report, NULL,
 	  { "FILE", 0, 1 } },
 };
+#define ONLY_CHECK     { '5', "dry-run", NULL, "only print and check the commands" }
 static const struct option_info service_options[] = {
 	{ '3', "address", "HOST[,..]", "host name for the clients; its address moves with the service" },
 	{ '4', "port", "PORT[,..]", "port of the service: PORT or PORT/PROTOCOL" },
@@ -112,7 +113,7 @@ static const struct option_info service_options[] = {
 	{ 'S', "scalable", NULL, "run on all nodes at once; the cluster distributes the clients" },
 	{ 'n', "node", "NODE[,..]", "nodes in order of preference (default: all nodes)" },
 	{ 'p', "property", "NAME=VALUE", "another property of the type or of SUNW.gds(5), such as Probe_command", true },
-	{ '5', "dry-run", NULL, "only print and check the commands" },
+	ONLY_CHECK,
 };
 static const struct form service_add_forms[] = {
 	{ "6", "34Snp5", NULL, PRIVILEGE_CHANGE, "make a program highly available; prints the commands it runs", cluster_service_add, NULL,
@@ -134,7 +135,7 @@ static const struct option_info database_create_options[] = {
 	{ 'd', "data-dir", "DIRECTORY", "directory of the data on each node" },
 	{ 't', "type", "KIND", "postgresql (the default) or mariadb" },
 	{ 'n', "node", "NODE[,..]", "nodes in order of preference (default: all nodes)" },
-	SETTING, OF_INSTANCES, { '5', "dry-run", NULL, "only print and check the commands" },
+	SETTING, OF_INSTANCES, ONLY_CHECK,
 };
 static const struct form database_create_forms[] = {
 	{ "3", "648dtnsp5", NULL, PRIVILEGE_CHANGE, "make a primary and its replicas; prints the commands it runs", cluster_database_create, NULL,

@@ -32,7 +32,8 @@ struct netstate {
 	uv_timer_t gather, interval;
 	uv_work_t work;
 	bool     busy;
-	unsigned wanted, known;                 /* enum look */
+	unsigned wanted;                        /* enum look */
+	bool     knows_adapters;
 	struct job job;
 	struct publicnet *public;
 	struct adapter adapters[NET_ADAPTERS_MAX];      /* the last result */
@@ -139,7 +140,7 @@ static void tell(struct netstate *s)
 {
 	json_t *report;
 
-	if (!(s->known & LOOK_ADAPTERS))
+	if (!s->knows_adapters)
 		return;
 	report = ju_pack("{so,so,sO*,ss*,ss*,ss*,sO*}", "links", s->links ? json_incref(s->links) : json_object(), "adapters", adapters_json(s),
 			 "measured", s->measured, "dispatch_fault", *s->dispatch_fault ? s->dispatch_fault : NULL, "network_fault",
@@ -179,7 +180,8 @@ static void worked(uv_work_t *w, int status)
 		keep_links(s);
 	if (good & LOOK_LINKS)
 		routes_update(s->routes, s->config.infrastructure(s->config.ctx), &s->job.links);
-	s->known |= s->job.look;
+	if (s->job.look & LOOK_ADAPTERS)
+		s->knows_adapters = true;
 	if (good & LOOK_ADAPTERS) {
 		_cleanup_(strlist_done) struct strlist names = { 0 };
 
