@@ -99,7 +99,7 @@ static json_t *end_standby(const struct rgm_rs *rs)
 	return NULL;
 }
 
-/* Undoes what administrators have switched off.  Only in seeds with losses does an election get help. */
+/* Brings the primary role back online.  In seeds that allow lost commits, also frees a waiting election. */
 void db_repair(void)
 {
 	uint32_t id = (uint32_t)rnd_range(1, w.nodes);

@@ -211,7 +211,8 @@ static bool serve(struct keeper *k, struct control_request *request)
 	k->now_ms = monotonic_ms();
 	notice_end(k);
 	if (k->primary.term && !streq(request->what, "promote")) {
-		/* The address goes while the server shuts down.  Postnet_stop waits for its end. */
+		/* Answer early, so that the address is released during the shutdown.
+		 * Postnet_stop waits until the server has ended. */
 		if (primary_end_sessions(k, request->end_ms) && streq(request->what, "demote"))
 			control_answer(request, true, "");
 		primary_demote(k, request->end_ms);
@@ -239,8 +240,8 @@ static bool awaits_winner(const struct keeper *k)
 	       !*k->role->election.primary;
 }
 
-/* Serves the methods until the next step is due.  A step costs clusterd and the server some milliseconds,
- * which a change of the primary would wait for.  False: the keeper ends. */
+/* Answers methods until the next step is due.  A step after each method would slow down a switch.
+ * Returns false if the keeper must exit. */
 static bool serve_until_step(struct keeper *k, int listener)
 {
 	int64_t now_ms = monotonic_ms(), latest_ms = now_ms + LOOK_MS;

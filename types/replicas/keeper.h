@@ -72,14 +72,15 @@ void keeper_stop_server(struct keeper *k, int64_t end_ms);
 
 /* keeper_replica.c */
 void replica_step(struct keeper *k);
-bool replica_follow_winner(struct keeper *k); /* false: there is none, or the logs must be compared first */
+/* Returns false if no primary is elected, or if the local log is not known to fit that of the primary. */
+bool replica_follow_winner(struct keeper *k);
 int replica_disconnect(struct keeper *k, struct err *err);
 void replica_end_job(struct keeper *k);
 
 /* keeper_primary.c */
 enum durability keeper_durability(const struct keeper *k);
 int primary_promote(struct keeper *k, int64_t end_ms, struct err *err);
-/* The two halves of a demotion.  False: the sessions end only with the server. */
+/* Call before primary_demote().  Returns false if clients may still be connected. */
 bool primary_end_sessions(struct keeper *k, int64_t end_ms);
 void primary_demote(struct keeper *k, int64_t end_ms);
 void primary_step(struct keeper *k);

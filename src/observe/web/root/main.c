@@ -15,7 +15,7 @@
 #define INTERFACE  "org.parhelion.Manager"
 #define RESTART_MS 500                  /* after the death of webd-http */
 #define RETRY_MS   5000                 /* after a failed start */
-#define DEFER_MS   100                  /* between two looks, while a refresh waits for answers */
+#define DEFER_MS   100                  /* a refresh tries again after this time while a request is open */
 #define REFRESH_MS (3600 * 1000)        /* between two checks of the certificate */
 
 struct webd {
