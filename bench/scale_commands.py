@@ -7,10 +7,12 @@ Prints the duration, the processor time of all processes of the lab, and the mem
 its ratio to a tenth of the groups; the goal is at most 12.  The speed of a shared machine drifts from
 minute to minute.  So there are three clusters: each command runs with a tenth, with all, and with a tenth
 again, and the mean of the two counts.  One round still varies by a fifth.  So a command above the goal gets
-more rounds, if it can be undone, and the best round of each cluster counts.
+more rounds, if it can be undone, and the best round of each size counts.  The best of short runs is luckier
+than the best of long runs.  So the small clusters repeat a reading command, ten times in all.
 """
 import contextlib
 import os
+import statistics
 import sys
 import time
 from typing import NamedTuple
@@ -21,8 +23,8 @@ from cluster_lab import Cluster
 from clusterlab_lib import Lab
 
 GOAL = 12
-ROUNDS = 3                      # of a command that changes nothing
-TRIES = 3                       # times these rounds, while it is above the goal
+ROUNDS = 3                      # at most, while a command is above the goal
+REPEATS = 5                     # of a reading command in each of the two small clusters
 CALM_S, CALM_TRIES = 0.2, 100
 CALM_SHARE = 0.2                # of a processor; an idle lab needs less
 READERS = [
@@ -33,18 +35,18 @@ READERS = [
     "clrt list -v", "clrg list -v", "clrg status", "clrg show -v", "clrg export", "clrg explain +",
     "clrs list -v", "clrs status", "clrs show -v", "clrs export",
 ]
-EVACUATE = "clnode evacuate node3"
+CREATE, DELETE, EVACUATE = "cluster apply /tmp/groups", "clrg delete -F +", "clnode evacuate node3"
 CHANGES = [
     "cluster check", "clrg set -p RG_description=x +", "clrs set -p R_description=x +", "clrs unmonitor +",
     "clrs monitor +", "clrg suspend +", "clrg resume +", "clrg restart +", EVACUATE,
-    "clrg remaster +", "clrs disable +", "clrs enable +", "clrg offline +", "clrg delete -F +",
+    "clrg remaster +", "clrs disable +", "clrs enable +", "clrg offline +", DELETE,
 ]
 OPPOSITES = [("clrs unmonitor +", "clrs monitor +"), ("clrg suspend +", "clrg resume +"),
-             (EVACUATE, "clrg remaster +"), ("clrs disable +", "clrs enable +")]
+             (EVACUATE, "clrg remaster +"), ("clrs disable +", "clrs enable +"), (CREATE, DELETE)]
 UNDO = dict(OPPOSITES) | {b: a for a, b in OPPOSITES} | {"clrg offline +": "clrg online +"}
 UNDO |= {line: line.replace("=x", "=y") for line in CHANGES if "=x" in line}
 UNDO |= {line: "true" for line in READERS + ["cluster check", "clrg restart +"]}
-FIRST = ["cluster apply /tmp/groups", "clrg online -eM +"]
+FIRST = [CREATE, "clrg online -eM +"]
 TIMED = """date +%s%N; /usr/bin/time -o /tmp/memory -f %M "$@" >/dev/null; echo $?
 date +%s%N; tail -n1 /tmp/memory"""
 
@@ -125,15 +127,26 @@ def prepare(cluster: Cluster, groups: int) -> None:
     cluster.lab.exec("node1", "sh", "-c", "cat >/tmp/cib", input=cib(groups))
 
 
+def run_round(clusters: list[Cluster], line: str) -> tuple[Cost, Cost]:
+    """The cost with all groups, and the mean cost with a tenth."""
+    before, large, after = clusters
+    repeats = range(REPEATS if line in READERS else 1)
+    tenths = [run(before, line) for _ in repeats]
+    whole = run(large, line)
+    tenths += [run(after, line) for _ in repeats]
+    return whole, Cost(*(statistics.mean(part) for part in zip(*tenths)))
+
+
 def compare(clusters: list[Cluster], line: str) -> None:
-    rounds: list[list[Cost]] = []
-    for _ in range(TRIES if line in UNDO else 1):
+    rounds: list[tuple[Cost, Cost]] = []
+    for _ in range(ROUNDS if line in UNDO else 1):
         for cluster in clusters if rounds else []:
             run(cluster, UNDO[line])
-        for _ in range(ROUNDS if line in READERS else 1):
-            rounds.append([run(cluster, line) for cluster in clusters])
-        before, cost, after = (Cost(*(min(part) for part in zip(*costs))) for costs in zip(*rounds))
-        ratio = Cost(*(2 * whole / (a + b) for whole, a, b in zip(cost, before, after)))
+            if line == DELETE:
+                run(cluster, "clrg offline +")          # as in the first round
+        rounds.append(run_round(clusters, line))
+        cost, tenth = (Cost(*(min(part) for part in zip(*costs))) for costs in zip(*rounds))
+        ratio = Cost(*(whole / part for whole, part in zip(cost, tenth)))
         if max(ratio) <= GOAL:
             break
     print(f"{line:52}{cost.seconds:8.2f} s ({ratio.seconds:4.1f} x)"
