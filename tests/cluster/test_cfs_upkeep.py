@@ -18,8 +18,8 @@ FIFREEZE, FITHAW = 0xc0045877, 0xc0045878
 
 
 @pytest.fixture
-def fs(tmp_path, request):
-    fs = FileSystem(BUILD, folder=tmp_path, fstype=request.param, nodes=(1, 2))
+def fs(request):
+    fs = FileSystem(BUILD, fstype=request.param, nodes=(1, 2))
     try:
         fs.start()
         (fs.folder / "root/run/cluster").mkdir(parents=True)
@@ -34,9 +34,7 @@ def fs(tmp_path, request):
 
 def ask(fs, job):
     connection = socket.socket(socket.AF_UNIX)
-    folder = os.open(fs.folder / "root/run/cluster", os.O_PATH)     # the whole path is too long for a socket
-    connection.connect(f"/proc/self/fd/{folder}/cfsd.sock")
-    os.close(folder)
+    connection.connect(str(fs.folder / "root/run/cluster/cfsd.sock"))
     connection.sendall(json.dumps({"op": "wait", "name": fs.name, "for": job}).encode() + b"\n")
     return connection
 
