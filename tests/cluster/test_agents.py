@@ -148,3 +148,12 @@ def test_the_types_for_addresses_and_disks_behave(disk_lab, name):
     options = [f"-p{text}" for text in SYSTEM_TYPES[name].replace("DISK", "/dev/did/dsk/d1").split()]
     done = disk_lab.exec("node1", "/usr/cluster/bin/agentcheck", name, *options, check=False, timeout=280)
     assert done.returncode == 0 and re.search(r"^ok .* start-stop$", done.stdout, re.M), done.stdout + done.stderr
+
+
+@pytest.mark.long
+def test_agentcheck_waits_for_a_monitor_that_starts_slowly(disk_lab):
+    disk_lab.sh("node1", """cp -rL /usr/cluster/lib/rgm/types/filesystem /opt/slow; cd /opt/slow; mkdir real; mv filesystem_probe real
+        printf '#!/bin/sh\\nsleep 1; exec /opt/slow/real/filesystem_probe "$@"\\n' >filesystem_probe; chmod 755 filesystem_probe""")
+    options = [f"-p{text}" for text in SYSTEM_TYPES["DCS.filesystem"].replace("DISK", "/dev/did/dsk/d1").split()]
+    done = disk_lab.exec("node1", "/usr/cluster/bin/agentcheck", "DCS.filesystem", "-b/opt/slow", "-tmonitor-killed", *options, check=False)
+    assert re.search(r"^ok .* monitor-killed$", done.stdout, re.M), done.stdout + done.stderr

@@ -387,6 +387,8 @@ def monitor_calm(c):
 def monitor_killed(c):
     app = c.monitored()
     programs = {c.box.processes()[pid] for pid in app if pid in c.box.processes()}
+    if c.box.trees():
+        c.box.wait_for_watcher(QUIET_S)         # only in a cluster does pmfd report an earlier death to the monitor
     c.box.signal(app, signal.SIGKILL)
     c.box.wait(lambda: not any(os.path.exists(f"/proc/{pid}") for pid in app), 60)      # its end may unmount a file system, which waits for a disk
     if not c.noticed(app, programs):

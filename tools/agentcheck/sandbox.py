@@ -322,6 +322,17 @@ class Sandbox:
         done = subprocess.run(["pmfadm", "-L"], env=self.env, check=False, capture_output=True, text=True)
         return done.stdout.split()[1:]        # "tags: a b"
 
+    def wait_for_watcher(self, seconds):
+        """Waits until a process keeps a connection to pmfd, as the fault monitor of the DSDL does."""
+        looks = []
+
+        def lasting():
+            with open("/proc/net/unix", encoding="utf-8", errors="replace") as table:
+                rows = [line.split() for line in table if f" {self.root}/run/cluster/pmfd.sock" in line]
+            looks.append({inode for *_, state, inode, _ in rows if state == "03"})        # connected
+            return len(looks) >= 5 and looks[-5] & looks[-1]
+        self.wait(lasting, seconds)
+
     def trees(self):
         """Command line and environment of each process tree of the application under the process monitor."""
         found = []
