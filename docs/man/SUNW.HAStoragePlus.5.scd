@@ -65,7 +65,7 @@ After each property, the parentheses show its default and when you can change it
 
 *RebootOnFailure* (FALSE; anytime)
 	TRUE: if a disk fails, the node ends at once, and another node takes over. That is faster if a disk hangs, because then services cannot be stopped. The
-	node does not end if no other node can run the group, if the others would have no quorum without it, or if the disk answers again.
+	node does not end if no other node can run the group, if the others would have no quorum without it, or if disk and file system work again.
 
 *Monitor_retry_count* (4; anytime), *Monitor_retry_interval* (2; anytime)
 	How many times the fault monitor itself may be restarted within this period, in minutes.

@@ -23,7 +23,7 @@ struct monitor {
 	struct method *m;
 	storage_read_fn *read;
 	struct probes  probes;
-	const char    *failed;          /* the device of the last probe that failed; may be NULL */
+	struct probe  *failed;          /* in the present look; NULL: none */
 	char          *told;            /* the status message about a fault; NULL: there is none */
 };
 
@@ -45,7 +45,7 @@ static int find_faulty(struct monitor *monitor, struct err *why)
 
 	probes_run(&monitor->probes, timeout_s * 1000);
 	for (size_t i = 0; i < monitor->probes.n; i++) {
-		const struct probe *p = &monitor->probes.v[i];
+		struct probe *p = &monitor->probes.v[i];
 
 		if (p->result == ETIMEDOUT)
 			(void)err_set(why, -p->result, "%s does not answer: an access takes longer than %lld s", p->what, (long long)timeout_s);
@@ -54,7 +54,7 @@ static int find_faulty(struct monitor *monitor, struct err *why)
 		else if (p->result)
 			(void)err_set(why, -p->result, "%s: %s", p->what, strerror(p->result));
 		if (p->result) {
-			monitor->failed = p->device;
+			monitor->failed = p;
 			return p->result;
 		}
 	}
@@ -126,6 +126,7 @@ static int look(struct monitor *monitor, bool probe, struct err *err)
 
 	if (r < 0)
 		return r;
+	monitor->failed = NULL;
 	result = find_unmounted(&storage, &why);
 	if (result == 0 && !probe)
 		return 0;

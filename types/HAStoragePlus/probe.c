@@ -115,6 +115,15 @@ void probes_run(struct probes *probes, int64_t timeout_ms)
 		collect(&probes->v[i], probes->v[i].since_ms + timeout_ms - monotonic_ms());
 }
 
+int probe_again(struct probe *p, int64_t timeout_ms)
+{
+	collect(p, 0);
+	if (p->fd < 0)
+		start(p);
+	collect(p, timeout_ms);
+	return p->result;
+}
+
 static struct probe *add(struct probes *probes, const char *what)
 {
 	probes->v = xrealloc(probes->v, (probes->n + 1) * sizeof *probes->v);

@@ -22,6 +22,8 @@ void probes_new(const struct storage *storage, const char *write_as, struct prob
 void probes_done(struct probes *probes);
 /* Starts those that do not run, and waits for all, but at most timeout_ms after the start of each. */
 void probes_run(struct probes *probes, int64_t timeout_ms);
+/* Repeats one probe, or gives it more time if it still runs.  Returns its result. */
+int  probe_again(struct probe *p, int64_t timeout_ms);
 
 /* Reads once from each disk, also if nothing is mounted.  -EIO: one does not answer. */
 int probe_disks(const struct storage *storage, int64_t timeout_ms, struct err *err);

@@ -29,23 +29,15 @@ static int check_quorum(struct err *err)
 	return !split->has.fate || streq(split->fate, "ends") ? err_set(err, -EBUSY, "the other nodes would have no quorum without it") : 0;
 }
 
-/* When a whole array comes back, the other nodes pass their check at that very moment. */
-static int check_still_lost(const char *device, struct err *err)
-{
-	_cleanup_(storage_done) struct storage storage = { 0 };
-
-	strlist_add(&storage.devices, device);
-	return probe_disks(&storage, LAST_READ_MS, NULL) == 0 ? err_set(err, -EBUSY, "%s answers again", device) : 0;
-}
-
-int storage_reboot(const struct method *m, const char *device, const char *why, struct err *err)
+int storage_reboot(const struct method *m, struct probe *failed, const char *why, struct err *err)
 {
 	scha_err_t e = act_control(SCHA_CHECK_GIVEOVER, m->rg, m->rs, NULL, err);
 	int r = e == SCHA_ERR_NOERR ? check_quorum(err) : -EBUSY, fd;
 	char name[FAILFAST_NAME_MAX + 1];
 
-	if (r == 0 && device)
-		r = check_still_lost(device, err);
+	/* When a whole array comes back, the other nodes pass their check at that very moment. */
+	if (r == 0 && failed && probe_again(failed, LAST_READ_MS) == 0)
+		r = err_set(err, -EBUSY, "%s answers again", failed->what);
 	if (r < 0)
 		return r;
 	text_printf(name, sizeof name, "storage of %s", m->rs);

@@ -50,6 +50,7 @@ enum storage_action storage_decide(int result, bool reboot, int64_t restarts, in
 
 /* ---- reboot.c ---- */
 
+struct probe;
 /* Ends this node at once, so that another one takes its groups.  Returns only if it does not: -EBUSY: no other node could go on with the group,
- * or the device that failed (NULL: none of this node) answers again. */
-int storage_reboot(const struct method *m, const char *device, const char *why, struct err *err);
+ * or the probe that failed (NULL: none) succeeds now. */
+int storage_reboot(const struct method *m, struct probe *failed, const char *why, struct err *err);

@@ -19,8 +19,9 @@ static int read_device(const struct method *m, struct probes *probes, int64_t ti
 }
 
 /* Returns the status message; caller frees.  A new fault is shown first, because the other nodes may take long to check their disks. */
-static char *act(const struct method *m, int result, bool is_new)
+static char *act(const struct method *m, struct probe *failed, bool is_new)
 {
+	int result = failed->result;
 	const char *device = method_str(m, "Device", "");
 	_cleanup_free_ char *why = result == ETIMEDOUT ? xasprintf("%s does not answer within %s s", device, method_str(m, "IOTimeout", ""))
 						       : xasprintf("%s: %s", device, strerror(result));
@@ -31,7 +32,7 @@ static char *act(const struct method *m, int result, bool is_new)
 	if (result != ETIMEDOUT)
 		(void)act_control(SCHA_GIVEOVER, m->rg, m->rs, NULL, &refusal);
 	else if (method_bool(m, "RebootOnFailure", true))
-		(void)storage_reboot(m, device, why, &refusal);
+		(void)storage_reboot(m, failed, why, &refusal);
 	else
 		(void)err_set(&refusal, -EBUSY, "programs wait until it does, or until you reboot this node");
 	return *refusal.text ? xasprintf("%s; %s", why, refusal.text) : TAKE_PTR(why);
@@ -53,7 +54,7 @@ int monitor_run(scds_handle_t h, struct method *m)
 			continue;
 		}
 		result = read_device(m, &probes, method_int(m, "IOTimeout", 120));
-		text = result ? act(m, result, !*told) : xstrdup("");
+		text = result ? act(m, probes.v, !*told) : xstrdup("");
 		if (!streq(text, told))
 			method_status(m, result ? SCHA_RSSTATUS_FAULTED : SCHA_RSSTATUS_OK, text);
 		free(told);
