@@ -113,4 +113,7 @@ def test_agentcheck(lab, agent):
     }.get(agent, {})
     done = lab.exec("node1", "/usr/cluster/bin/agentcheck", f"ocf:heartbeat:{agent}", *prepare(lab, agent, ["node1"], **more), check=False, timeout=800)
     print(done.stdout, done.stderr)
-    assert done.returncode == 0
+    # If the kill hits rsync after it has made its PID file, the agent never starts it again (docs/ocf.md).
+    failures = re.findall(r"^fail +\d+ ms +(.*(?:\n .*)*)", done.stdout, re.M)
+    known = agent == "rsyncd" and len(failures) == 1 and re.match(r"start-killed\n.*(PID file empty|but pid file exists)", failures[0], re.S)
+    assert done.returncode == (1 if known else 0)
