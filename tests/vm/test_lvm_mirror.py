@@ -3,7 +3,7 @@
 import pytest
 
 from conftest import LVM_CONF
-from vm_iscsi import HALVES
+from vm_iscsi import LEGS
 
 
 def set_disk(node, half, state):
@@ -21,7 +21,7 @@ def write(node, text):
 @pytest.mark.long
 def test_a_mirror_moves_with_one_disk_but_never_with_old_data(cluster):
     one, two = cluster.nodes
-    good, lost = HALVES
+    good, lost = LEGS
     for node in cluster.nodes:
         node.sh("cat >/etc/lvm/lvm.conf; modprobe -a dm_raid raid1", input=LVM_CONF)
     one.sh(f"vgcreate vg2 {good} {lost}; lvcreate -y --type raid1 -m 1 -L 8M -n data vg2; "

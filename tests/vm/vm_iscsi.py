@@ -13,7 +13,7 @@ portal=$PWD/iscsi/$1/tpgt_1
 mkdir -p "$portal/np/$2:3260" "$portal/np/$2:3261"
 echo 0 >"$portal/attrib/authentication"
 shift 2
-for n in 1 2 3 5 4; do
+for n in 1 2 3 5 6 7 4; do
 	disk=$PWD/core/fileio_0/disk$n
 	truncate -s 128M /var/disk$n
 	mkdir -p "$disk" "$portal/lun/lun_$n"
@@ -31,7 +31,8 @@ echo 1 >"$portal/enable"
 """
 ADDRESS = "10.88.0.3"
 QUORUM = "/dev/quorum"
-HALVES = ("/dev/half1", "/dev/half2")           # for a mirror
+HALVES = ("/dev/half1", "/dev/half2")           # for a mirror of md
+LEGS = ("/dev/leg1", "/dev/leg2")               # for one of LVM
 SCSI2 = "/dev/scsi2"
 PATHS = ("/dev/path1", "/dev/path2")
 MULTIPATH = "/dev/mapper/multi"
@@ -52,10 +53,11 @@ def serve(storage, nodes):
 
 
 def connect(node):
-    """The kernel of the node logs in to the target.  QUORUM, HALVES, SCSI2 and MULTIPATH are the new disks."""
+    """The kernel of the node logs in to the target.  QUORUM, HALVES, LEGS, SCSI2 and MULTIPATH are the new disks."""
     for suffix, port in (("", 3260), ("-b", 3261)):
         node.sh(f"modprobe iscsi_tcp; iscsistart -i {initiator(node)}{suffix} -t {TARGET} -g 1 -a {ADDRESS} -p {port}")
-    for session, lun, link in [(1, 1, QUORUM), (1, 2, HALVES[0]), (1, 3, HALVES[1]), (1, 4, PATHS[0]), (2, 4, PATHS[1]), (1, 5, SCSI2)]:
+    for session, lun, link in [(1, 1, QUORUM), (1, 2, HALVES[0]), (1, 3, HALVES[1]), (1, 4, PATHS[0]), (2, 4, PATHS[1]), (1, 5, SCSI2),
+                               (1, 6, LEGS[0]), (1, 7, LEGS[1])]:
         script = f"name=$(ls /sys/class/iscsi_session/session{session}/device/target*/*:{lun}/block); test -b /dev/$name; ln -s $name {link}"
         wait(lambda script=script: node.succeeds(script), 30, "the disk appears")
     node.sh(MAP)
