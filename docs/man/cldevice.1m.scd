@@ -25,6 +25,10 @@ CD-ROM and tape drives get the ids from _d1024_ downwards, and are never claimed
 If two nodes report the same identity, such as _naa.6001405b2c3d4e5f_, it is one disk with two
 paths. Serial numbers of virtual disks do not count, because cloned virtual machines have the same one on different disks; use *combine* then.
 
+A disk that has not even a serial number is known by its path alone. A change of cables changes that path, and on a node without udev a boot can. The disk
+then gets a new device id, or that of another such disk. The old path counts as failed until *clear* removes it. Give a virtual disk a serial number before the
+cluster keeps data on it.
+
 A claimed disk with paths to several nodes is fenced by SCSI-3 persistent reservations, if it has them. Every member of the cluster has a key on the disk, and only
 nodes with a key can write. When a node is lost, the cluster removes its key from all its disks. It does so after the lease of the node is over, and before
 the services of the node start elsewhere. *clquorum add* makes such a disk a quorum device, too; it stays fenced, and can hold data.

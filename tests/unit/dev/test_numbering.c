@@ -56,6 +56,10 @@ static const struct { const char *name; struct step steps[12]; } stories[] = {
 	{ "no identity at all", {
 		{ REPORT, "n1 vda= vdb=", "" }, { REPORT, "n2 vda=", "" }, { ADD, "", "d1 n1:/dev/vda | d2 n1:/dev/vdb | d3 n2:/dev/vda" },
 		{ CHECK, "", "" } } },
+	{ "a disk without identity is known by its path alone", {
+		{ REPORT, "n1 sda=", "" }, { ADD, "", "d1 n1:/dev/sda" }, { REPORT, "n1 sdb=", "" }, { ADD, "", "d1 n1:/dev/sda | d2 n1:/dev/sdb" },
+		{ CHECK, "", "d1: n1 does not have it at /dev/sda any more; if that is right, run cldevice clear d1" },
+		{ CLEAR, "", "d2 n1:/dev/sdb" } } },
 	{ "names change at a boot", {
 		{ REPORT, "n1 sda=" A " sdb=" B, "" }, { ADD, "", "d1 n1:/dev/sda | d2 n1:/dev/sdb" },
 		{ REPORT, "n1 sda=" B " sdb=" A, "" }, { CHECK, "", "" }, { ADD, "", "d1 n1:/dev/sdb | d2 n1:/dev/sda" } } },
