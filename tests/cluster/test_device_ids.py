@@ -107,6 +107,25 @@ def test_removed_disk(cluster):
     assert cluster.cmd("node1", "cldevice", "list", check=True).stdout == "d1\n"
 
 
+def test_a_disk_moves_to_the_slot_of_a_removed_one(cluster):
+    lab, moved = cluster.lab, "naa.6001405ccccccccc"
+    lab.disk_add("old", "16M", kind="scsi", nodes="1")
+    cluster.cmd("node1", "cldevice", "populate", check=True)
+    old = cluster.cmd("node1", "cldevice", "list", check=True).stdout.split()[-1]
+    lab.disk_add("moved", "16M", kind="scsi", wwid=moved, nodes="1")
+    lab.sh("node1", f"cldevice populate && cldevicegroup create -t rawdisk -n node1 -d {old} raw")
+    lab.sh("node1", "cldevicegroup offline raw")
+    lab.disk_remove("moved")
+    lab.disk_replace("old", moved)
+    cluster.cmd("node1", "cldevice", "populate", check=True)
+    assert f"run cldevice clear {old}" in notes(cluster)
+    assert "device group raw has it" in cluster.cmd("node1", "cldevice", "clear").stderr
+    lab.sh("node1", "cldevicegroup delete raw && cldevice clear")
+    left = cluster.cmd("node1", "cldevice", "list", check=True).stdout.split()
+    assert len(left) == 2 and old not in left
+    wait(cluster, lambda: states(cluster, left[1]) == {"node1": "Ok"})
+
+
 def test_a_user_can_look_but_not_change(cluster):
     as_nobody = ["su", "-s", "/bin/sh", "nobody", "-c"]
     assert "d1" in cluster.lab.exec("node1", *as_nobody, "/usr/cluster/bin/cldevice status").stdout

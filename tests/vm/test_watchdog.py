@@ -70,8 +70,8 @@ def owner_is_cut_off(cluster, last_command=":"):
     one, two = cluster.boot()
     one.sh(f"cluster set -p heartbeat_timeout={HEARTBEAT_S * 1000}; cldevicegroup switch -n node2 vg1")
     wait(lambda: [n.get("watchdog_s") for n in status(one)["nodes"]] == [5, 5], LIMIT_S, "both watchdogs")
-    one.sh("cldevice clear")            # a boot may have renamed the disk that has no identity
-    assert one.sh("cluster check") == "No findings.\n"
+    one.sh("cldevice clear")            # without udev, each boot gives the SCSI disks other paths
+    assert one.sh("cluster check || cldevice status") == "No findings.\n"
     two.sh(last_command)
     cluster.machines.plug(two, False)
     try:

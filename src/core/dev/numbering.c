@@ -140,6 +140,24 @@ int numbering_add(json_t *table, const struct numbering *n, const char *by, stru
 
 /* ---- disks that are gone ---- */
 
+static bool reports(const struct inventory *inventory, uint32_t node, const char *identity)
+{
+	return *identity && FIND(*inventory_report(inventory, node), id, identity);
+}
+
+const struct reported_disk *numbering_at_path(const json_t *table, const struct inventory *inventory, unsigned id,
+					      uint32_t node, const char *name)
+{
+	const struct reported_disk *f = inventory_find(inventory, node, disktable_path(table, id, name));
+	const char *identity = disktable_get(table, id, DISK_IDENTITY);
+	unsigned other;
+
+	if (!f || streq(f->id, identity) || reports(inventory, node, identity))
+		return f;
+	other = find_by_identity(table, name, f);
+	return other && !disktable_is_unclaimed(table, other) ? NULL : f;
+}
+
 static bool is_gone(const json_t *table, const struct numbering *n, unsigned id, const char *name)
 {
 	uint32_t node = infra_find_node(n->infrastructure, name);
@@ -147,7 +165,7 @@ static bool is_gone(const json_t *table, const struct numbering *n, unsigned id,
 	if (!node)
 		return true;
 	return nodeset_has(n->nodes, node) && inventory_report(n->inventory, node) &&
-	       !inventory_find(n->inventory, node, disktable_path(table, id, name));
+	       !numbering_at_path(table, n->inventory, id, node, name);
 }
 
 static void clear_disk(json_t *table, const struct numbering *n, unsigned id)

@@ -14,6 +14,11 @@ struct numbering { const struct inventory *inventory; const json_t *infrastructu
  * -ENOSPC: the table is full; it has the disks that fitted. */
 int numbering_add(json_t *table, const struct numbering *n, const char *by, struct err *err);
 
+/* What the node has at its path of the disk.  NULL: nothing; or the disk is gone, and another claimed disk has
+ * moved there.  name: that of the node. */
+const struct reported_disk *numbering_at_path(const json_t *table, const struct inventory *inventory, unsigned id,
+					      uint32_t node, const char *name);
+
 /* Removes the paths that do not exist any more, and disks without a path.  only: the name of one disk; NULL: all.  A node that reports nothing
  * keeps its paths, unless it was removed from the cluster. */
 void numbering_clear(json_t *table, const struct numbering *n, const char *only);

@@ -190,7 +190,7 @@ struct disk_view {
 /* The disk as the node reports it; empty: it has none, or the disk was added by hand, without a path for each node. */
 static const struct reported_disk *found_disk(const struct disk_view *d, const struct inventory *inventory, uint32_t node, const char *name)
 {
-	return inventory_find(inventory, node, disktable_path(d->table, d->id, name)) ?: &no_reported_disk;
+	return numbering_at_path(d->table, inventory, d->id, node, name) ?: &no_reported_disk;
 }
 
 /* *ret_why: the reason of "Fail". */

@@ -83,6 +83,19 @@ static const struct { const char *name; struct step steps[12]; } stories[] = {
 		{ CHECK, "", "d2: n1 does not have it at /dev/sdb any more; if that is right, run cldevice clear d2" },
 		{ CLEAR, "d1", "d1 n1:/dev/sda n2:/dev/sda | d2 n1:/dev/sdb" }, { CLEAR, "d2", "d1 n1:/dev/sda n2:/dev/sda" },
 		{ REPORT, "n1 sdc=" C, "" }, { CLEAR, "", "d1 n2:/dev/sda" }, { ADD, "", "d1 n2:/dev/sda | d2 n1:/dev/sdc" } } },
+	{ "another disk has moved to the path of a gone one", {
+		{ REPORT, "n1 sda=" A " sdb=" B, "" }, { ADD, "", "d1 n1:/dev/sda | d2 n1:/dev/sdb" }, { REPORT, "n1 sda=" B, "" },
+		{ ADD, "", "d1 n1:/dev/sda | d2 n1:/dev/sda" },
+		{ CHECK, "", "d1: n1 does not have it at /dev/sda any more; if that is right, run cldevice clear d1" },
+		{ CLEAR, "", "d2 n1:/dev/sda" }, { CHECK, "", "" } } },
+	{ "a disk without identity swaps paths with another one, and back", {
+		{ REPORT, "n1 sda=" A " sdb=", "" }, { ADD, "", "d1 n1:/dev/sda | d2 n1:/dev/sdb" }, { REPORT, "n1 sda= sdb=" A, "" },
+		{ CLEAR, "", "d1 n1:/dev/sdb" }, { ADD, "", "d1 n1:/dev/sdb | d2 n1:/dev/sda" }, { REPORT, "n1 sda=" A " sdb=", "" },
+		{ ADD, "", "d1 n1:/dev/sda | d2 n1:/dev/sda | d3 n1:/dev/sdb" }, { CLEAR, "", "d1 n1:/dev/sda | d3 n1:/dev/sdb" } } },
+	{ "a disk that has moved or was replaced is not gone", {
+		{ REPORT, "n1 sda=" A " sdb=" B, "" }, { ADD, "", "d1 n1:/dev/sda | d2 n1:/dev/sdb" },
+		{ REPORT, "n1 sdb=" A " sdc=" B, "" }, { CLEAR, "", "d1 n1:/dev/sdb | d2 n1:/dev/sdc" },
+		{ REPORT, "n1 sdb=" A " sdc=" C, "" }, { CLEAR, "", "d1 n1:/dev/sdb | d2 n1:/dev/sdc" } } },
 	{ "a node that is down keeps its paths", {
 		{ REPORT, "n1 sda=" A, "" }, { REPORT, "n2 sda=" A, "" }, { ADD, "", "d1 n1:/dev/sda n2:/dev/sda" }, { REPORT, "n2 down", "" },
 		{ CLEAR, "", "d1 n1:/dev/sda n2:/dev/sda" }, { CHECK, "", "" } } },
