@@ -34,7 +34,7 @@ The group stays offline until *enable* or *online -e*, also after a boot of the 
 @more export@
 *create -i* reads this file; see *clconfiguration*(5cl). It does not have the mount point of a pair. To save a whole cluster, use *cluster export*.
 @more offline@
-If the disks are still in use, they stay on their node, and the state of the group is Error. End the use, and repeat the command.
+If the disks are still in use after 5 seconds, they stay on their node, and the state of the group is Error. End the use, and repeat the command.
 @more status@
 _Secondary_ nodes can take the disks at once, _spare_ nodes are further ones. A node is neither if its path to one of the disks has failed (not yet
 for _lvm_), or if its DRBD copy is not up to date.

@@ -31,13 +31,13 @@ def can_read(node, device):
 
 
 def check_switch(cluster, group, device):
-    """From node1 to node2.  It fails while the disks are in use."""
+    """From node1 to node2.  It fails while the disks are in use, but not for a short look at them."""
     one, two = cluster.nodes
     switch = f"cldevicegroup switch -n node2 {group}"
     one.sh(f"mount {device} /mnt; echo moved >/mnt/moved")
     assert not one.succeeds(switch)
     assert can_read(one, device) and not can_read(two, device)
-    one.sh(f"umount /mnt; {switch}")
+    one.sh(f"umount /mnt; sleep 4 <{device} & {switch}")
     assert two.sh(f"mount {device} /mnt; cat /mnt/moved; umount /mnt") == "moved\n" and not can_read(one, device)
 
 

@@ -7,6 +7,10 @@
 #include "HAStoragePlus/devices.h"
 #include "devicegroup/devicegroup.h"
 #include "api/lib/method.h"
+#include "base/clock.h"
+
+#define IN_USE_MS 5000 /* how long a stop waits for disks that are in use */
+#define RETRY_MS  100
 
 static const struct device_kind *const kinds[] = { &rawdisk_kind, &lvm_kind, &md_kind, &drbd_kind };
 
@@ -75,11 +79,21 @@ static int carry_out(struct method *m, enum step step, struct err *err)
 }
 
 static int prenet_start(struct method *m, struct err *err)  { return carry_out(m, TAKE, err); }
-static int postnet_stop(struct method *m, struct err *err)  { return carry_out(m, GIVE_UP, err); }
 static int init(struct method *m, struct err *err)          { return carry_out(m, INSTALL, err); }
 static int fini(struct method *m, struct err *err)          { return carry_out(m, UNINSTALL, err); }
 static int boot(struct method *m, struct err *err)          { return carry_out(m, PREPARE, err); }
 static int check(struct method *m, struct err *err)         { return carry_out(m, CHECK, err); }
+
+/* udev and each command of LVM open any block device for a moment. */
+static int postnet_stop(struct method *m, struct err *err)
+{
+	int64_t until = monotonic_ms() + IN_USE_MS;
+	int r;
+
+	while ((r = carry_out(m, GIVE_UP, err)) < 0 && monotonic_ms() < until)
+		(void)usleep(RETRY_MS * 1000);
+	return r;
+}
 
 /* Two device groups can be on different nodes. */
 static int check_unique(const char *group, const char *disk, struct err *err)
