@@ -25,7 +25,7 @@ CD-ROM and tape drives get the ids from _d1024_ downwards, and are never claimed
 If two nodes report the same identity, such as _naa.6001405b2c3d4e5f_, it is one disk with two
 paths. Serial numbers of virtual disks do not count, because cloned virtual machines have the same one on different disks; use *combine* then.
 
-A disk that has not even a serial number is known by its path alone. A change of cables changes that path, and on a node without udev a boot can. The disk
+A disk without any identity or serial number is known by its path alone. The path can change with the cables, or at a boot of a node without udev. The disk
 then gets a new device id, or that of another such disk. The old path counts as failed until *clear* removes it. Give a virtual disk a serial number before the
 cluster keeps data on it.
 

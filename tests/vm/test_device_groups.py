@@ -31,7 +31,7 @@ def can_read(node, device):
 
 
 def check_switch(cluster, group, device):
-    """From node1 to node2.  It fails while the disks are in use, but not for a short look at them."""
+    """From node1 to node2.  The switch fails while the device is mounted, and waits if it is only open briefly."""
     one, two = cluster.nodes
     switch = f"cldevicegroup switch -n node2 {group}"
     one.sh(f"mount {device} /mnt; echo moved >/mnt/moved")

@@ -84,7 +84,7 @@ static int fini(struct method *m, struct err *err)          { return carry_out(m
 static int boot(struct method *m, struct err *err)          { return carry_out(m, PREPARE, err); }
 static int check(struct method *m, struct err *err)         { return carry_out(m, CHECK, err); }
 
-/* udev and each command of LVM open any block device for a moment. */
+/* Retries, because a scan by udev or LVM holds a block device open for a moment. */
 static int postnet_stop(struct method *m, struct err *err)
 {
 	int64_t until = monotonic_ms() + IN_USE_MS;

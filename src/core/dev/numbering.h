@@ -14,8 +14,8 @@ struct numbering { const struct inventory *inventory; const json_t *infrastructu
  * -ENOSPC: the table is full; it has the disks that fitted. */
 int numbering_add(json_t *table, const struct numbering *n, const char *by, struct err *err);
 
-/* What the node has at its path of the disk.  NULL: nothing; or the disk is gone, and another claimed disk has
- * moved there.  name: that of the node. */
+/* The disk that the node reports at the recorded path of disk `id`.  `name` is the node's name.
+ * NULL if the path does not exist.  Also NULL if disk `id` is gone and another claimed disk has its path. */
 const struct reported_disk *numbering_at_path(const json_t *table, const struct inventory *inventory, unsigned id,
 					      uint32_t node, const char *name);
 
