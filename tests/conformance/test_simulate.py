@@ -232,3 +232,29 @@ def test_an_invalid_snapshot(snapshot, root, run):
     with ClusterdDouble(root, {**ANSWERS, "Snapshot": snapshot}):
         for line in ("cluster simulate --crash alpha", "clrg switch --dry-run -n beta db-rg"):
             assert 0 <= run(*words(line)).returncode < 100
+
+
+PARKED = {**SNAPSHOT, "heartbeat_ms": 10000, "parked": [3], "tables": [
+    table("infrastructure", **SNAPSHOT["tables"][0]["data"], **{"cluster.nodes.3.name": "gamma"}), *SNAPSHOT["tables"][1:]]}
+
+
+@pytest.mark.parametrize("line", [
+    "clrg delete -F --dry-run web-rg", "clrs delete -F --dry-run web", "clrg switch -eM --dry-run -n beta db-rg",
+    "clnode standby --dry-run alpha beta", "cluster simulate --leave alpha"])
+def test_a_step_without_data_does_not_wait_for_a_parked_node(line, root, run):
+    seconds = []
+    for parked in [], [3]:
+        with ClusterdDouble(root, {**ANSWERS, "Snapshot": {**PARKED, "parked": parked}, "Split": split("ends")}):
+            seconds.append(json.loads(run(*words(line), "--json").stdout)["seconds"])
+    assert seconds[0] == seconds[1] < 2
+
+
+@pytest.mark.parametrize("line", ["clrg switch -eM --dry-run -n beta db-rg", "clrg restart --dry-run web-rg"])
+def test_a_group_with_data_waits_for_a_parked_node(line, root, run):
+    """The forecast shows that start also if the command is done before it."""
+    snapshot = {**PARKED, "state": {**SNAPSHOT["state"], "groups": {"db-rg": {"ver": 5}, "web-rg": state("web")}}, "tables": [
+        *PARKED["tables"][:2], table("rgm_rg_db-rg", **rg("db", Takeover_after="Heartbeat_timeout")), table("rgm_rg_web-rg", **rg("web"))]}
+    with ClusterdDouble(root, {**ANSWERS, "Snapshot": snapshot}):
+        got = run(*words(line), "--json")
+    assert (got.returncode, got.stderr) == (OK, "")
+    assert min(step["at"] for step in json.loads(got.stdout)["steps"] if (step["e"], step.get("rs")) == ("run", "db")) == 10000

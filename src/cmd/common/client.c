@@ -328,7 +328,7 @@ static int simulate_event(const struct cmdline *line, struct requests *requests)
 		return r;
 	for (size_t i = 0; i < requests->n; i++)
 		simulate_ask(*line->simulate, requests->v[i].body);
-	simulate_settle(*line->simulate);
+	simulate_await(*line->simulate);
 	for (size_t i = 0; i < requests->n; i++) {
 		struct request *q = &requests->v[i];
 

@@ -533,6 +533,7 @@ static int line_run(struct cmdline *line, int argc, char **argv, int text_argc, 
 	r = check_cluster_name(line);
 	if (r == EXIT_OK)
 		r = line->form->run(line);
+	simulate_settle(simulate);
 	if (cmdline_has(line, OPT_DRY_RUN) && !line->rehearsal && (simulate || r == EXIT_OK))
 		(cmdline_has(line, OPT_JSON) ? simulate_print_json : simulate_print)(simulate);
 	simulate_free(simulate);

@@ -109,7 +109,7 @@ static void simulate_event(struct simulate *f, char event, nodeset nodes, nodese
 	} else {
 		for (uint32_t id = nodeset_next(nodes, 0); id; id = nodeset_next(nodes, id))
 			simulation_leave(r, id);
-		simulate_settle(f);
+		simulate_await(f);
 		simulation_lose(r, dead & ~nodes);
 	}
 	simulate_settle(f);

@@ -23,11 +23,11 @@ struct simulate {
 	json_t *names;                  /* id -> name */
 	json_t *address_groups;         /* rgm_address_groups() */
 	const struct status_reply *before;      /* of the simulation, at its beginning */
-	const struct forecast_step_list *steps; /* until the last simulate_settle() */
+	const struct forecast_step_list *steps; /* until the last advance() */
 	struct simulation *r;
 	nodeset members;
 	nodeset containers;            /* that run */
-	int64_t *requests;              /* request numbers since the last simulate_settle() */
+	int64_t *requests;              /* request numbers since the last advance() */
 	size_t  request_count;
 	json_t *asked;                  /* all requests */
 	nodeset validating;             /* machines that have run Validate since the last request */
@@ -241,15 +241,23 @@ void simulate_ask(struct simulate *f, const json_t *request)
 	f->requests[f->request_count++] = simulation_request(f->r, self ? self : nodeset_next(f->members, 0), request, by);
 }
 
-void simulate_settle(struct simulate *f)
+static void advance(struct simulate *f, int (*run)(struct simulation *, struct err *))
 {
 	struct err err = { 0 };
 
-	if (simulation_settle(f->r, &err) < 0)
+	if (run(f->r, &err) < 0)
 		(void)snprintf(f->trouble, sizeof f->trouble, "%s", err.text);
 	shape_free(f->steps);
 	f->steps = forecast_step_list_read(simulation_facts(f->r));
 	f->settled = true;
+}
+
+void simulate_await(struct simulate *f) { advance(f, simulation_await); }
+
+void simulate_settle(struct simulate *f)
+{
+	if (f && !f->trouble[0])
+		advance(f, simulation_settle);
 }
 
 int64_t simulate_answer(const struct simulate *f, size_t i, char **ret_reason)

@@ -12,10 +12,12 @@ int simulate_new(const struct cmdline *line, struct simulate **ret);
 int simulate_new_at_level(const struct cmdline *line, struct simulate **ret);
 struct simulate *simulate_free(struct simulate *f);
 
-/* Adds requests, which run at the same time; simulate_settle() then runs the simulation to its end. */
+/* Adds requests, which run at the same time; simulate_await() then runs the simulation until the next step can follow. */
 void simulate_ask(struct simulate *f, const json_t *request);
+void simulate_await(struct simulate *f);
+/* After the last step: runs the simulation to its end.  f may be NULL. */
 void simulate_settle(struct simulate *f);
-/* The result of request i since the last simulate_settle(): 0 when it succeeded, SCHA_ERR_TIMEOUT when it got no answer.
+/* The result of request i of the last simulate_await(): 0 when it succeeded, SCHA_ERR_TIMEOUT when it got no answer.
  * *ret_reason: caller frees, may be NULL. */
 int64_t simulate_answer(const struct simulate *f, size_t i, char **ret_reason);
 /* The request that runs the real Validate for the last request.  NULL: that one validates no new resource, or the level is too low. */

@@ -35,7 +35,7 @@ struct simulation {
 	struct simulation_config config;
 	struct members members;
 	int64_t  now_ms;
-	int64_t  requests;
+	int64_t  requests, answers;
 	json_t  *log;                   /* [from, message] */
 	size_t   log_at;
 	json_t  *commits;
@@ -563,6 +563,7 @@ static void on_answer(struct simulation *r, uint32_t id, const json_t *json)
 	int64_t request = strtoll(answer->id, NULL, 10);
 
 	ju_push(r->facts, FACT(r, "answer", .request = request, .code = answer->code, .text = answer->text, .has.request = true, .has.code = true));
+	r->answers += request != 0;
 	FOR_EACH_NODE(container, r->containers)
 		id = request == r->leave_request[container] ? container : id;
 	if (!request || request != r->leave_request[id])
@@ -640,13 +641,24 @@ void simulation_wait(struct simulation *r, int64_t ms)
 	pump(r);
 }
 
-int simulation_settle(struct simulation *r, struct err *err)
+static bool has_work(const struct simulation *r)
+{
+	for (const struct due *due = r->due; due; due = due->next)
+		if (due->kind != DUE_ENDED)
+			return true;
+	return r->answers < r->requests;
+}
+
+static int run_events(struct simulation *r, bool all, struct err *err)
 {
 	unsigned n = 0;
 
 	pump(r);
-	while (simulation_step(r))
+	while ((all || has_work(r)) && simulation_step(r))
 		if (++n > STEPS_MAX)
 			return err_set(err, -ELOOP, "the simulation does not end within %u steps", STEPS_MAX);
 	return 0;
 }
+
+int simulation_settle(struct simulation *r, struct err *err) { return run_events(r, true, err); }
+int simulation_await(struct simulation *r, struct err *err)  { return run_events(r, false, err); }

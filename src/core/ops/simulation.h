@@ -63,6 +63,8 @@ void simulation_commit(struct simulation *r, const char *table, const json_t *da
 void simulation_wait(struct simulation *r, int64_t ms);
 /* Runs until no event is left.  -ELOOP: the events do not end. */
 int  simulation_settle(struct simulation *r, struct err *err);
+/* The same between two steps of a command: it waits for the end of a parked node only while a request has no answer. */
+int  simulation_await(struct simulation *r, struct err *err);
 
 /* ---- what happened: an array of struct forecast_step, borrowed, in order ---- */
 const json_t *simulation_facts(const struct simulation *r);
