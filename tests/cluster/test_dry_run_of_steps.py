@@ -77,3 +77,20 @@ def test_a_user_without_the_role_learns_what_was_not_checked(cluster):
 def test_validate_sees_the_other_planned_groups(cluster):
     dry = run(cluster, f"{DATABASE} --readers app1 --dry-run")
     assert dry.returncode == 10 and "already belongs to resource x-readers-ip" in dry.stderr
+
+
+@pytest.mark.parametrize("line", [
+    "clnode standby node9", "clresource delete taken", "clresource delete -F none",
+    "clresourcegroup delete other-rg"])
+def test_standby_and_delete_are_refused_alike_on_another_node(cluster, line):
+    dry, real = (cluster.cmd("node2", *words.split()) for words in (line + " --dry-run", line))
+    assert real.returncode and (dry.returncode, dry.stderr) == (real.returncode, real.stderr)
+
+
+def test_with_a_node_down(cluster):
+    """The last test: node3 stays down."""
+    cluster.lab.crash("node3")
+    cluster.wait_members(["node1", "node2"])
+    do(cluster, f"{SERVICE} --address app1 --port 80 --dry-run", node="node2")
+    assert "node is down" in do(cluster, f"{SERVICE} -n node3 --dry-run", 37, node="node2")
+    assert "node3 is not a member" in do(cluster, f"{DATABASE} --dry-run", 9, node="node2")
