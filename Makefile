@@ -88,7 +88,7 @@ install: build
 	@DESTDIR=$(if $(DESTDIR),$(abspath $(DESTDIR))) meson install -C $(BUILD) --quiet
 
 # Builds Debian packages in $(BUILD)/deb, and checks them with lintian.  They are for the Debian of this host, or for SUITE=trixie.
-deb:
+deb: deps
 	@packaging/install-deps deb-packages
 	@packaging/make-deb $(BUILD)/deb
 
