@@ -14,7 +14,8 @@ const LIMITS = {
   WHEN_DISABLED: 'Disable the resource to change it.',
 };
 
-// drafts: name -> typed text. answers: name -> {value, ok, text} of the last attempt; only {value} while the command runs.
+// drafts: name -> typed text. known: name -> value in the cluster.
+// answers: name -> {value, ok, text} of the last attempt; only {value} while the command runs.
 let editor = {};
 
 async function save(name, value, argv) {
@@ -34,7 +35,9 @@ function answerText({ ok, text }) {
 }
 
 function row({ name, value, type, tunable, description, values = {} }, command, object) {
-  if (editor.drafts[name] === value) delete editor.drafts[name];
+  // A draft ends when the cluster takes its value. It is not enough that both are equal: just after a save, value is still the old one.
+  if (editor.known[name] !== value && editor.drafts[name] === value) delete editor.drafts[name];
+  editor.known[name] = value;
   const text = editor.drafts[name] ?? value;
   const answer = editor.answers[name]?.value === text ? editor.answers[name] : null;
   const isChanged = text !== value && !answer?.ok;
@@ -66,7 +69,7 @@ function row({ name, value, type, tunable, description, values = {} }, command, 
 // command: the one whose "set" changes the object.
 export function propertyEditor(command, object, properties) {
   const key = `${command} ${object}`;
-  if (editor.key !== key) editor = { key, drafts: {}, answers: {}, filter: '', showsAll: false };
+  if (editor.key !== key) editor = { key, drafts: {}, known: {}, answers: {}, filter: '', showsAll: false };
   const found = properties.filter(({ name, description }) => `${name} ${description}`.toLowerCase().includes(editor.filter.toLowerCase()));
   const shown = editor.showsAll ? found : found.slice(0, FIRST_ROWS);
   return html`
