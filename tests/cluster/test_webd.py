@@ -296,7 +296,9 @@ def test_commands_give_no_access_to_programs_and_files(manager, users):
         assert run(reader, line)[0] == 403, line
     for line in "cluster export -o /tmp/x", "cluster export --out=/tmp/x", "cluster export --text /tmp/x", "clrg export + -vo/tmp/x":
         assert "does not allow" in run(reader, line)[1]["stderr"], line
-    assert "does not allow" in run(users["admin"], "clrg create -i /etc/passwd")[1]["stderr"]
+    for line in ("clrg create -i /etc/passwd", "cluster apply /etc/passwd", "cluster apply --exact /etc/passwd", "cluster restore ./-",
+                 "cluster import --from-pacemaker /etc/passwd"):
+        assert "does not allow" in run(users["admin"], line)[1]["stderr"], line
     assert manager.cluster.cmd("node1", "test", "-e", "/tmp/x").returncode == 1
     for line, code in ("cluster export --text", 0), ("cluster timeline --json", 0), ("clrg offline --dry-run rg", 0), ("clrg offline rg", 6):
         assert run(reader, line)[1]["exit"] == code, line
@@ -304,11 +306,49 @@ def test_commands_give_no_access_to_programs_and_files(manager, users):
         assert reader.call("POST", "commands", {"argv": argv})[0] == 400, argv
 
 
+def feed(session, line, data):
+    return session.call("POST", "commands", {"argv": line.split(), "stdin_base64": base64.b64encode(data).decode()})
+
+
+@pytest.mark.parametrize("name, saved", [("plain", str.encode), ("packed", lambda text: gzip.compress(text.encode())),
+                                         ("windows", lambda text: gzip.compress(text.replace("\n", "\r\n").encode("utf-16")))])
+def test_a_command_reads_the_input_of_the_request(manager, users, name, saved):
+    do(manager.cluster, "clrg set -p RG_description=before rg")
+    data = saved(do(manager.cluster, "cluster export --text").replace("before", f"Größe-{name}"))
+    for line, description in ("cluster apply - --dry-run", "before"), ("cluster apply -", f"Größe-{name}"):
+        assert feed(users["admin"], line, data)[1]["exit"] == 0
+        assert description in do(manager.cluster, "clrg show -p RG_description rg")
+    assert users["read"].get("history?limit=1")["entries"][0]["by"].startswith("anna")
+
+
+def test_a_group_is_made_from_its_xml(manager, users):
+    do(manager.cluster, "clrg create from-xml")
+    xml = run(users["admin"], "clrg export -o - from-xml")[1]["stdout"]
+    do(manager.cluster, "clrg delete from-xml")
+    assert feed(users["admin"], "clrg create -i - from-xml", xml.encode())[1]["exit"] == 0
+    do(manager.cluster, "clrg delete from-xml")
+
+
+def test_bad_input_runs_no_command(manager, users):
+    admin, whole = users["admin"], gzip.compress(do(manager.cluster, "cluster export --text").encode())
+    for role in "read", "operate":
+        assert feed(users[role], "clrg list", b"text")[0] == 403
+    assert admin.call("POST", "commands", {"argv": ["clrg", "list"], "stdin_base64": "dGV4dA=="}, {"X-Shared": "yes"})[0] == 403
+    for text in "no base64!", "dGV4dA", 7, None:
+        assert admin.call("POST", "commands", {"argv": ["cluster", "apply", "-"], "stdin_base64": text})[0] == 400, text
+    for data in whole[:len(whole) // 2], whole[:-4], whole[:-8] + bytes(8):
+        assert feed(admin, "cluster apply --exact -", data)[0] == 400
+    assert feed(admin, "clrg list", gzip.compress(bytes(16 << 20)))[0] == 200
+    assert feed(admin, "clrg list", gzip.compress(bytes((16 << 20) + 1)))[0] == 413
+    for answer in feed(admin, "cluster apply --exact -", b""), run(admin, "cluster apply --exact -"):
+        assert answer[1]["exit"] and "has no table" in answer[1]["stderr"]
+
+
 SHELL_ONLY = {
     "has its own route": "cluster grow",
     "need root or ssh": "cluster create, cluster force-quorum, cluster manager, cluster remove-device, cluster report, cluster trim, "
                         "clnode add, clnode rename, cldevice attach, cldevice detach",
-    "read or write files": "cluster apply, cluster corosync-conf, cluster import, cluster restore",
+    "reads and writes the files of the node": "cluster corosync-conf",
     "does not end": "cluster watch",
 }
 

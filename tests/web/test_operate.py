@@ -1,4 +1,6 @@
 """Tasks of docs/operate.md in the browser, in their order.  The cluster begins before the commit."""
+import os
+
 import harbour
 import pytest
 from forms import run_it, submit
@@ -49,6 +51,71 @@ def test_update_a_machine_and_commit(cluster, page, inspect):
     page.click("Remaster")
     page.confirm("web-rg goes online on node2")
     page.see("web-rg runs on node2", "h1")
+
+
+def apply_file(page, path, task):
+    page.go("configuration")
+    page.script("arguments[0].open = true", page.find("#form-apply"))
+    page.find("#field-apply-file").send_keys(str(path))
+    page.click(task, "#form-apply")
+    page.click("Continue", "#form-apply")
+
+
+def test_save_and_restore_the_configuration(cluster, page, inspect):
+    page.go("configuration")
+    page.click("Export as text")
+    saved = page.downloaded("harbour.txt")
+    page.go("groups/web-rg")
+    page.click("Delete")
+    page.confirm()
+    apply_file(page, saved, "Apply my edits")
+    page.see("cluster apply - <harbour.txt", "dialog[open]")
+    page.see("table rgm_rg_web-rg", "dialog .output")
+    assert "web-rg" not in do(cluster, "clresourcegroup list")
+    inspect("apply")
+    page.confirm()
+    cluster.wait_online("web-rg", "node2")
+
+    do(cluster, "clresourcegroup create later-rg")
+    apply_file(page, saved, "Make the cluster equal to the file")
+    page.confirm("table rgm_rg_later-rg is removed")
+    assert do(cluster, "clresourcegroup list").split() == ["web-rg"]
+
+    do(cluster, "cluster service remove web")
+    apply_file(page, saved, "Fill a new cluster")
+    page.confirm("table rgm_rg_web-rg")
+    cluster.wait_online("web-rg", "node2")
+
+
+def test_the_export_of_500_groups_fits_into_a_request(cluster, page, tmp_path):
+    head, table, rest = do(cluster, "cluster export --text").partition("[rgm_rg_web-rg]")
+    group = table + rest.partition("\n\n")[0] + "\n\n"
+    assert "Start_command" in group
+    many = "".join(group.replace("web", os.urandom(4).hex()) for _ in range(500))
+    (tmp_path / "many.txt").write_text(head + many + "last line\n")
+    apply_file(page, tmp_path / "many.txt", "Apply my edits")
+    page.see(f"line {len((head + many).splitlines()) + 1}", "dialog[open] .output")
+
+
+@pytest.mark.parametrize("content, said", [
+    (b"", "has no table"), (b"<b>bold</b>", "standard input"),
+    (os.urandom(50000), "Run the command in a shell")], ids=["empty", "other XML", "too large"])
+def test_a_wrong_file_is_refused(page, tmp_path, content, said):
+    (tmp_path / "<i>my file").write_bytes(content)
+    apply_file(page, tmp_path / "<i>my file", "Make the cluster equal to the file")
+    page.see("The dry run failed", "dialog[open]")
+    page.see("cluster apply --exact - <'<i>my file'", "dialog")
+    page.see(said, "dialog .output")
+    assert "Run it" not in page.text("dialog")
+
+
+def test_take_a_node_out_of_a_group_and_add_it_again(page):
+    page.go("groups/web-rg")
+    for nodes, shown in (("node2,node1", "Not in the Nodelist: node3"),
+                         ("node2,node3,node1", "node3 could take it")):
+        page.type("#field-Nodelist", nodes)
+        page.click("Validate and save")
+        page.see(shown)
 
 
 def test_add_a_quorum_server(cluster, page):

@@ -345,15 +345,21 @@ static int find_form(struct cmdline *line)
 	return complain(line);
 }
 
-/* The tables call each such argument FILE or DIRECTORY. */
-static bool is_file_argument(const char *name) { return name && (strcasestr(name, "FILE") || strcasestr(name, "DIR")); }
+/* The tables call each such argument FILE or DIRECTORY.  The file "-" is standard input or output. */
+static bool is_file_argument(const char *name, const struct strlist *values)
+{
+	for (size_t i = 0; name && i < values->n; i++)
+		if (strcasestr(name, "DIR") || (strcasestr(name, "FILE") && !streq(values->v[i], "-")))
+			return true;
+	return false;
+}
 
 static bool names_file(const struct cmdline *line)
 {
 	for (size_t i = 0; i < line->order.len; i++)
-		if (is_file_argument(option_find(line->command, line->order.s[i])->arg))
+		if (is_file_argument(option_find(line->command, line->order.s[i])->arg, &line->values[(int)line->order.s[i]]))
 			return true;
-	return line->operands.n && is_file_argument(line->form->operands.what);
+	return is_file_argument(line->form->operands.what, &line->operands);
 }
 
 /* ---- parsing ---- */

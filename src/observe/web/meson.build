@@ -20,7 +20,8 @@ if not cc.has_header('security/pam_appl.h')
   pam_args = ['-isystem', meson.project_build_root() / 'pam/usr/include']
 endif
 executable('webd-job', 'job/account.c', 'job/builder.c', 'job/calls.c', 'job/commands.c', 'job/main.c', 'job/node.c', 'job/output.c',
-  'job/logout.c', 'job/peers.c', 'job/root_commands.c',
-  dependencies: [web_dep, events_dep, varlink_dep, ccr_dep, pmf_wire_dep], c_args: pam_args, link_args: '-l:libpam.so.0', install: true, install_dir: sc_dir)
+  'job/input.c', 'job/logout.c', 'job/peers.c', 'job/root_commands.c',
+  dependencies: [web_dep, events_dep, varlink_dep, ccr_dep, pmf_wire_dep, dependency('zlib')], c_args: pam_args, link_args: '-l:libpam.so.0',
+  install: true, install_dir: sc_dir)
 
 subdir('page')

@@ -13,5 +13,6 @@
 
 #define WEB_LISTEN_FD   3                       /* webd-http inherits the listening socket here */
 #define WEB_BODY_MAX    (64u << 10)             /* bytes of a request; a larger one gets 413 */
+#define WEB_INPUT_MAX   (16u << 20)             /* bytes of the standard input of a command, unpacked */
 #define WEB_ANSWER_MAX  (32u << 20)             /* bytes of the answer of a job; a larger one gives 502 */
 #define WEB_WAIT_S      300                     /* the longest wait for clusterd, as in the commands */

@@ -21,8 +21,8 @@ static const struct family {
 } families[] = {
 	{ "cluster",
 	  LISTINGS "check diff history list-checks list-cmds show-netprops show-schema simulate timeline timers database-status database-switch",
-	  "check-removal mount rename restore-netprops service set set-netprops shutdown umount undo database-create database-remove "
-	  "database-restart database-set" },
+	  "apply check-removal import mount rename restore restore-netprops service set set-netprops shutdown umount undo "
+	  "database-create database-remove database-restart database-set" },
 	{ "clresourcegroup clrg", LISTINGS "evacuate explain manage offline online quiesce remaster restart resume suspend switch unmanage",
 	  "add-node create delete remove-node set" },
 	{ "clresource clrs", LISTINGS "clear disable enable list-props monitor unmonitor", "accept-loss create delete set" },
@@ -67,10 +67,11 @@ static json_t *read_output(int fd)
 	return ju_text(text, n < 0 ? 0 : (size_t)n);
 }
 
-json_t *job_run(const char *const argv[])
+/* input -1: the program reads nothing. */
+static json_t *run_on(const char *const argv[], int input)
 {
 	_cleanup_close_ int out = memfd_create("stdout", MFD_CLOEXEC), errors = memfd_create("stderr", MFD_CLOEXEC);
-	int status = 0, r = out < 0 || errors < 0 ? -errno : program_run_on(argv, -1, out, errors, &status, NULL);
+	int status = 0, r = out < 0 || errors < 0 ? -errno : program_run_on(argv, input, out, errors, &status, NULL);
 
 	if (r < 0) {
 		_cleanup_free_ char *why = xasprintf("Cannot run %s: %s.\n", argv[0], strerror(-r));
@@ -81,10 +82,14 @@ json_t *job_run(const char *const argv[])
 		       "stderr", read_output(errors));
 }
 
+json_t *job_run(const char *const argv[]) { return run_on(argv, -1); }
+
 struct answer job_command(const struct job *job)
 {
 	_cleanup_(strlist_done) struct strlist argv = { 0 };
-	const json_t *words = ju_arr(job->arguments, "argv");
+	const json_t *words = ju_arr(job->arguments, "argv"), *base64 = json_object_get(job->arguments, "stdin_base64");
+	_cleanup_close_ int input = -1;
+	struct answer refusal = { 0 };
 	enum role needed;
 	json_t *result;
 
@@ -95,11 +100,17 @@ struct answer job_command(const struct job *job)
 	needed = needed_role(&argv);
 	if (needed == ROLE_NONE)
 		return answer_error(403, "The manager does not run \"%s %s\". Run it in a shell on a node.", argv.v[0], argv.v[1]);
+	if (base64)
+		needed = ROLE_ADMIN;
 	if (job->role < needed)
 		return answer_needs_role(needed);
+	if (base64)
+		refusal = job_input(base64, &input);
+	if (refusal.status)
+		return refusal;
 	if (setenv(ENV_NO_FILES, "1", 1) < 0)
 		return answer_error(500, "The node has no memory left.");
-	result = job_run((const char *const *)argv.v);
+	result = run_on((const char *const *)argv.v, input);
 	if (ju_int(result, "exit", 0) && streq(argv.v[argv.n - 1], "--dry-run") && setenv(ENV_LACKS_OPTION, "dry-run", 1) == 0) {
 		_cleanup_json_ json_t *asked = job_run((const char *const *)argv.v);
 

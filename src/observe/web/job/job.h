@@ -25,5 +25,7 @@ struct answer job_logout(const char *ids);
 
 /* Calls a method of clusterd, and translates its errors.  Takes over params. */
 struct answer job_call(const char *method, json_t *params);
+/* Makes a file in memory of these bytes, which gzip may have compressed.  Status 0: the caller closes *ret_fd. */
+struct answer job_input(const json_t *base64, int *ret_fd);
 /* Runs a program of the PATH without a shell, and returns a WebRun; caller decrefs. */
 json_t *job_run(const char *const argv[]);

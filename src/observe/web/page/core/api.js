@@ -3,6 +3,7 @@ import { store, update } from './store.js';
 
 const ANSWERS_MAX = 200;
 const QUERY_MS = 30000; // time limit of a call that only reads
+const INPUT_MAX = 45000; // compressed bytes; in base64 they leave room for the command in a request of 64 KiB
 const answers = new Map();
 let queue = Promise.resolve();
 
@@ -25,15 +26,26 @@ const reading = () => ({ signal: AbortSignal.timeout(QUERY_MS), shared: true });
 export const get = (path) => call('GET', path, undefined, reading());
 
 // Runs a cluster command. Never throws. text has all that the command or the server said.
-// options.route: the request for a command that needs root.
+// options.route: the request for a command that needs root. options.input: its standard input, from readInput().
 export async function run(argv, options) {
   try {
-    const { exit, stdout, stderr, no_dry_run: hasNoDryRun } = await call('POST', options?.route ?? 'commands', { argv }, options);
+    const body = { argv, stdin_base64: options?.input };
+    const { exit, stdout, stderr, no_dry_run: hasNoDryRun } = await call('POST', options?.route ?? 'commands', body, options);
     const hasFindings = exit === 1 && argv[0] === 'cluster' && argv[1] === 'check' && stdout !== '';
     return { ok: exit === 0 || hasFindings, hasNoDryRun, stdout, text: (stdout + stderr).trimEnd() };
   } catch (error) {
     return { ok: false, unanswered: !error.status, text: error.message };
   }
+}
+
+// Gives {input} for run(), or {error}. The bytes stay as they are, because the command finds out their encoding.
+export async function readInput(file) {
+  const packed = await new Response(file.stream().pipeThrough(new CompressionStream('gzip'))).arrayBuffer().catch(() => null);
+  if (!packed) return { error: `The browser cannot read ${file.name}. If the file has changed, choose it again.` };
+  if (packed.byteLength > INPUT_MAX) {
+    return { error: `${file.name} has more than ${INPUT_MAX / 1000} kB when it is compressed. Run the command in a shell on a node.` };
+  }
+  return { input: btoa(String.fromCharCode(...new Uint8Array(packed))) };
 }
 
 const painted = () => new Promise((done) => requestAnimationFrame(() => setTimeout(done)));

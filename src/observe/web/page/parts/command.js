@@ -1,6 +1,6 @@
 // An action is a command. A dialog shows the command and its dry run, and runs it only after a second click.
 import { html } from '../vendor/lit-html.js';
-import { run } from '../core/api.js';
+import { readInput, run } from '../core/api.js';
 import { hasRole, store, update } from '../core/store.js';
 import { commandLine } from '../core/words.js';
 import { badge, copyButton, output } from './widgets.js';
@@ -18,23 +18,33 @@ const STEPS = {
 
 let action = { title: '', argv: [], step: 'trying' };
 
-export const commandBox = (argv) => html`<div class="command"><code>${commandLine(argv)}</code>${copyButton(commandLine(argv))}</div>`;
+export function commandBox(argv, inputName) {
+  const line = commandLine(argv) + (inputName ? ` <${commandLine([inputName])}` : '');
+  return html`<div class="command"><code>${line}</code>${copyButton(line)}</div>`;
+}
+
 export const roleNote = (role) => `This needs the role ${role}. ${store.session.user} has the role ${store.session.role}.`;
 
 // onDone is called after a success. route: see run(); such a command has no dry run.
-export async function propose({ title, argv, route, onDone }) {
-  const proposed = { title, argv, route, onDone };
+// file: its standard input. It is read once, so the real run gets what the dry run got.
+export async function propose({ title, argv, route, file, onDone }) {
+  const proposed = { title, argv, route, file, onDone };
   action = proposed;
   update(proposed, { step: 'trying' });
   queueMicrotask(() => document.querySelector('dialog').showModal());
-  const { ok, hasNoDryRun, text } = route ? { hasNoDryRun: true } : await run([...argv, '--dry-run']);
-  update(proposed, hasNoDryRun ? { step: 'untried' } : { step: ok ? 'tried' : 'refused', text });
+  const { input, error } = file ? await readInput(file) : {};
+  if (error) {
+    update(proposed, { step: 'refused', text: error });
+    return;
+  }
+  const { ok, hasNoDryRun, text } = route ? { hasNoDryRun: true } : await run([...argv, '--dry-run'], { input });
+  update(proposed, { input, ...(hasNoDryRun ? { step: 'untried' } : { step: ok ? 'tried' : 'refused', text }) });
 }
 
 async function carryOut(confirmed) {
   document.querySelector('dialog [autofocus]').focus();
   update(confirmed, { step: 'running' });
-  const { ok, unanswered, text } = await run(confirmed.argv, { route: confirmed.route });
+  const { ok, unanswered, text } = await run(confirmed.argv, { route: confirmed.route, input: confirmed.input });
   const failure = unanswered ? 'unanswered' : 'failed';
   update(confirmed, { step: ok ? 'done' : failure, text });
   if (ok) confirmed.onDone?.();
@@ -49,13 +59,13 @@ export function actionButton(label, proposal) {
 }
 
 export function commandDialog() {
-  const { title, argv, step, text } = action;
+  const { title, argv, file, step, text } = action;
   const isReady = step === 'tried' || step === 'untried';
   return html`
     <dialog aria-labelledby="action-title">
       <form method="dialog" class="stack">
         <h2 id="action-title">${title}</h2>
-        ${commandBox(argv)}
+        ${commandBox(argv, file?.name)}
         <p role="status">${badge(STEPS[step])}</p>
         ${text ? output(text, STEPS[step][0] !== 'down') : ''}
         <div class="row end">

@@ -2,9 +2,10 @@
 import { html } from '../vendor/lit-html.js';
 import { update } from '../core/store.js';
 
-function control(values, { name, choices, suggestions = [], required, readOnly, invalid, lines, default: initial }) {
+function control(values, { name, choices, suggestions = [], required, readOnly, invalid, lines, isFile, default: initial }) {
   const value = values[name] ?? initial ?? '';
   const edit = (event) => update(values, { [name]: event.target.value });
+  if (isFile) return html`<input type="file" id="field-${name}" aria-describedby="help-${name}" ?required=${required}>`;
   if (lines) {
     return html`
       <textarea id="field-${name}" aria-describedby="help-${name}" rows=${lines} spellcheck="false" .value=${value} @input=${edit}></textarea>`;

@@ -1,12 +1,19 @@
-// Configuration: who changed what? With undo and export.
+// Configuration: who changed what? With undo, export, and the way back from an export.
 import { html } from '../vendor/lit-html.js';
 import { cached, run, runJson } from '../core/api.js';
 import { link, store, update } from '../core/store.js';
 import { clock } from '../core/words.js';
 import { actionButton } from '../parts/command.js';
+import { commandForm } from '../parts/form.js';
 import { download, loaded, output, table } from '../parts/widgets.js';
 
 const PAGE_LENGTH = 40;
+const FILE_TASKS = {
+  'Apply my edits': { words: ['apply'], help: 'Never overwrites a change that was made after the export.' },
+  'Make the cluster equal to the file': { words: ['apply', '--exact'], help: 'Stops and deletes what the file lacks.' },
+  'Fill a new cluster': { words: ['restore'], help: 'It needs the same node names, and the applications.' },
+  'Fill a new cluster, and take the old devices': { words: ['restore', '--force'], help: 'The old cluster must be gone.' },
+};
 const shown = { commits: PAGE_LENGTH, exportError: '' };
 
 async function exportAs(file, ...options) {
@@ -14,6 +21,16 @@ async function exportAs(file, ...options) {
   update(shown, { exportError: ok ? '' : text });
   if (ok) download(file, stdout);
 }
+
+const applyFile = () => commandForm({
+  id: 'apply',
+  title: 'Apply or restore a file',
+  fields: [
+    { name: 'file', label: 'File', isFile: true, required: true, help: 'An export, as text or XML.' },
+    { name: 'task', label: 'Task', choices: Object.keys(FILE_TASKS), help: (task) => FILE_TASKS[task].help },
+  ],
+  argv: ({ task }) => ['cluster', ...FILE_TASKS[task].words, '-'],
+});
 
 // One run of a command may have made several commits. They are shown and undone together.
 function byCommand(commits) {
@@ -90,5 +107,6 @@ export default function configuration({ status, last_commit: last }, route) {
       </div>
     </div>
     ${shown.exportError && html`<p class="refusal" role="alert">${shown.exportError}</p>`}
+    ${applyFile()}
     ${loaded(answer, (reply) => changeHistory(reply, route))}`;
 }
