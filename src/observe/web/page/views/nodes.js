@@ -115,7 +115,7 @@ function timers({ delays = [], timer_advice: advice, takeover_time_ms: takeover,
     'Timers, and the longest delays of the last week',
     html`<p>takeover_time is ${duration(takeover)}, heartbeat_timeout ${duration(heartbeat)}.
       ${advice?.enough === false ? badge(['risk', `The delays need a takeover_time of ${duration(advice.takeover_time_ms)}.`]) : ''}</p>`,
-    table(['Node', 'Round trip', 'Scheduling', 'Renewal of the lease'], rows, 'Nothing has been measured yet.'),
+    table(['Node', 'Round trip', 'Scheduling', 'Lease renewal'], rows, 'Nothing has been measured yet.'),
   );
 }
 

@@ -116,7 +116,7 @@ function recent() {
 }
 
 const links = (status) => (!status.paths.length ? '' : html`
-  <details><summary>${count(status.paths.length, 'link')} of the interconnect</summary>${linkTable(status)}</details>`);
+  <details class="listing"><summary>${count(status.paths.length, 'link')} of the interconnect</summary>${linkTable(status)}</details>`);
 
 export default function overview(state) {
   const { status, problems } = state;

@@ -45,7 +45,7 @@ function verdict({ groups, sides, no_history: unknown }) {
   const moved = groups.filter((fate) => fate.back && fate.interrupted);
   const moves = moved.length > NAMED_MAX ? `${moved.length} groups move.` : moved.map((fate) => `${fate.group} goes to ${list(fate.after)}. `);
   if (!sides.some((side) => side.survives)) {
-    return html`<h1 class="down">The whole cluster would stop</h1><p class="lead">Too few votes are left. Nodes without quorum panic.</p>`;
+    return html`<h1 class="down">The whole cluster would stop</h1><p class="lead">Too few votes are left, so no node may run services.</p>`;
   }
   if (lost.length) {
     return html`
