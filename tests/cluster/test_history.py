@@ -129,10 +129,12 @@ def test_export_and_apply(cluster):
     done = apply(cluster, changed, "--dry-run", node="node2")
     assert done.returncode == 0 and '  rg.prop.RG_description: "one" -> "two"' in done.stdout
     assert export(cluster) == text
+    assert "--dry-run" not in on(cluster, "node2", "cluster", "timeline")
     done = apply(cluster, changed, "--message", "from git", node="node2")
     assert done.returncode == 0, done.stderr
     last = history(cluster)[0]
     assert last["by"] == "root@node2" and last["cmd"].startswith("cluster apply") and last["message"] == "from git"
+    assert "root@node2: cluster apply --message" in on(cluster, "node2", "cluster", "timeline")
     assert "two" in on(cluster, "node3", "scrgadm", "-pvv", "-g", "e1")
 
     done = apply(cluster, text.replace("RG_description = one", "RG_description = three"), node="node3")
