@@ -141,6 +141,7 @@ def test_export_and_apply(cluster):
     assert done.returncode != 0
     assert re.search(r"table rgm_rg_e1 was changed by root@node2 at 20\S+ \S+ with .cluster apply --message .from git. "
                      r"/tmp/apply.conf. since this file was exported \(generation \d+, now \d+\)", done.stderr), done.stderr
+    assert "Export again" in done.stderr
     assert "two" in on(cluster, "node3", "scrgadm", "-pvv", "-g", "e1")
 
     more = export(cluster) + "\n[rgm_rg_e2] new\nrg.managed = FALSE\nrg.prop.Nodelist = node2,node3\n"

@@ -25,6 +25,7 @@ struct apply {
 	struct wanted_tables wanted;    /* borrowed */
 	const char *why;        /* reason for the history when the user gives none; NULL: none */
 	bool all_or_nothing;
+	bool is_export;         /* the user has given the generations, in a file */
 	bool only_check;
 	bool silent;            /* the caller shows the changes */
 	json_t *changes;        /* gets {TABLE: set|null} instead of the output; NULL: none */
@@ -139,6 +140,8 @@ static int check_generations(const struct apply *a)
 		complain_stale(a, history ?: &no_history_reply, v);
 		r = EXIT_STATE;
 	}
+	if (r != EXIT_OK && a->is_export)
+		command_note(a->line, "Export again and repeat your edit there, or overwrite the later changes with --exact");
 	return r;
 }
 
@@ -413,7 +416,7 @@ int cluster_apply(const struct cmdline *line)
 	int r = read_wanted(line, &wanted);
 
 	if (r == EXIT_OK)
-		r = carry_out(&(struct apply) { .line = line, .wanted = wanted, .changes = changes });
+		r = carry_out(&(struct apply) { .line = line, .wanted = wanted, .is_export = true, .changes = changes });
 	if (r == EXIT_OK && changes) {
 		_cleanup_json_ json_t *out = ju_pack("{sb,sO}", "changed", json_object_size(changes) > 0, "tables", changes);
 
