@@ -34,11 +34,12 @@ steps. Apply a copy of the file without the lines that name the resource, and ru
 that file.
 
 The tables are committed one after the other. If one fails, the command reports which tables are changed and which are not. Votes, quorum devices,
-shared disks, global\_fencing, node names and takeover\_time cannot be changed this way. The message names the right command.
+shared disks, global\_fencing, node names and takeover\_time cannot be changed this way. The message names the right command. The id of the cluster and the
+reservation keys of the nodes always stay; a note says if the file has another id.
 
 With *--exact* the cluster becomes equal to the file, whatever has changed since the export. The command takes the steps that this needs, and lists
 them first (_steps_ with *--json*). It stops and deletes what the file does not have: resources, groups, types, containers, quorum devices and disks. It
-disables a resource while it changes a property that needs this. It deletes a resource and creates it again if its type or a property that is set only at
+disables a resource while it changes a property that needs this. Validate sees the new value only then, so a refused value costs a restart. It deletes a resource and creates it again if its type or a property that is set only at
 creation differs. It moves a group off a node that the group loses. If a step fails, it undoes the steps before, and brings the groups online that were
 online. It names those that do not start.
 

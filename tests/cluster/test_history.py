@@ -157,6 +157,16 @@ def test_export_and_apply(cluster):
     ungroup(cluster, "e1")
 
 
+@pytest.mark.parametrize("options", [(), ("--exact",)])
+def test_apply_keeps_the_identity_of_the_cluster(cluster, options):
+    text = export(cluster)
+    foreign, count = re.subn(r"(cluster_id|quorum_resv_key) = 0x[0-9A-F]{8}", r"\1 = 0x0BADCAFE", text)
+    assert count == 4
+    done = apply(cluster, foreign, *options)
+    assert done.returncode == 0 and "from a cluster with the id 0x0BADCAFE" in done.stderr, done.stderr
+    assert export(cluster) == text
+
+
 @pytest.mark.parametrize("old, new, says", [
     ("cluster.nodes.2.properties.quorum_vote = 1", "cluster.nodes.2.properties.quorum_vote = 0", "use clquorum"),
     ("cluster.nodes.2.name = node2", "cluster.nodes.2.name = other", "clnode"),

@@ -5,6 +5,7 @@
 #include <stdio.h>
 
 #include "base/file.h"
+#include "base/infrastructure.h"
 #include "base/paths.h"
 #include "base/secret.h"
 #include "base/shapes/commands.h"
@@ -212,6 +213,19 @@ static void take_from_release(const char *table, json_t *data, const json_t *pre
 		keys_replace(data, present, "cluster.properties.level");
 }
 
+/* Quorum devices and fenced disks know the cluster by its id, and the nodes by their keys. */
+static void keep_identity(const struct cmdline *line, json_t *data, const json_t *present)
+{
+	const char *id = infra_cluster(data, CLUSTER_ID), *own = infra_cluster(present, CLUSTER_ID);
+
+	if (*id && *own && !strieq(id, own))
+		command_note(line, "The file is from a cluster with the id %s. This cluster keeps its id %s",
+			     id, own);
+	keys_replace(data, present, "cluster.properties.cluster_id");
+	for (unsigned node = infra_next_node(data, 0); node; node = infra_next_node(data, node))
+		keys_replace(data, present, "cluster.nodes.%u.properties.quorum_resv_key", node);
+}
+
 int export_file_read(const struct cmdline *line, struct export_file *ret, json_t **ret_present)
 {
 	_cleanup_json_ json_t *present = NULL, *generations = NULL, *warnings = json_array();
@@ -254,6 +268,8 @@ int export_file_read(const struct cmdline *line, struct export_file *ret, json_t
 		(void)err_prefix(&err, r, "%s", ret->name);
 		return command_failed(line, EXIT_REFUSED, "read the configuration", err.text);
 	}
+	if (ju_obj(ret->tables, INFRASTRUCTURE))
+		keep_identity(line, ju_obj(ret->tables, INFRASTRUCTURE), ju_obj(present, INFRASTRUCTURE));
 	*ret_present = TAKE_PTR(present);
 	return EXIT_OK;
 }
