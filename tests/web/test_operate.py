@@ -78,7 +78,15 @@ def test_save_and_restore_the_configuration(cluster, page, inspect):
 
     do(cluster, "clresourcegroup create later-rg")
     apply_file(page, saved, "Make the cluster equal to the file")
-    page.confirm("table rgm_rg_later-rg is removed")
+    page.see("table rgm_rg_later-rg is removed", "dialog[open] .output")
+    do(cluster, "clresourcegroup create unseen-rg")
+    page.click("Run it", "dialog")
+    page.see("The cluster has changed", "dialog")
+    page.see("table rgm_rg_unseen-rg is removed", "dialog .output")
+    assert len(do(cluster, "clresourcegroup list").split()) == 3
+    page.click("Run it", "dialog")
+    page.see("Done.", "dialog")
+    page.click("Close", "dialog")
     assert do(cluster, "clresourcegroup list").split() == ["web-rg"]
 
     do(cluster, "cluster service remove web")

@@ -9,6 +9,7 @@ const STEPS = {
   trying: ['motion', 'Dry run …'],
   tried: ['rest', 'Dry run. Nothing has been done yet.'],
   untried: ['rest', 'This command has no dry run.'],
+  changed: ['risk', 'The cluster has changed. This is the new dry run. Nothing has been done yet.'],
   refused: ['down', 'The dry run failed. Nothing has been done.'],
   running: ['motion', 'Running. It goes on if you close this window.'],
   done: ['run', 'Done.'],
@@ -25,6 +26,8 @@ export function commandBox(argv, inputName) {
 
 export const roleNote = (role) => `This needs the role ${role}. ${store.session.user} has the role ${store.session.role}.`;
 
+const dryRun = ({ argv, input }) => run([...argv, '--dry-run'], { input });
+
 // onDone is called after a success. route: see run(); such a command has no dry run.
 // file: its standard input. It is read once, so the real run gets what the dry run got.
 export async function propose({ title, argv, route, file, onDone }) {
@@ -37,13 +40,22 @@ export async function propose({ title, argv, route, file, onDone }) {
     update(proposed, { step: 'refused', text: error });
     return;
   }
-  const { ok, hasNoDryRun, text } = route ? { hasNoDryRun: true } : await run([...argv, '--dry-run'], { input });
+  const { ok, hasNoDryRun, text } = route ? { hasNoDryRun: true } : await dryRun({ argv, input });
   update(proposed, { input, ...(hasNoDryRun ? { step: 'untried' } : { step: ok ? 'tried' : 'refused', text }) });
+}
+
+// The command line does not name what a file changes, such as a group that was created while the dialog was open.
+async function isStillAsShown(confirmed) {
+  const { ok, text } = await dryRun(confirmed);
+  if (ok && text === confirmed.text) return true;
+  update(confirmed, { step: ok ? 'changed' : 'refused', text });
+  return false;
 }
 
 async function carryOut(confirmed) {
   document.querySelector('dialog [autofocus]').focus();
   update(confirmed, { step: 'running' });
+  if (confirmed.file && !(await isStillAsShown(confirmed))) return;
   const { ok, unanswered, text } = await run(confirmed.argv, { route: confirmed.route, input: confirmed.input });
   const failure = unanswered ? 'unanswered' : 'failed';
   update(confirmed, { step: ok ? 'done' : failure, text });
@@ -60,7 +72,7 @@ export function actionButton(label, proposal) {
 
 export function commandDialog() {
   const { title, argv, file, step, text } = action;
-  const isReady = step === 'tried' || step === 'untried';
+  const isReady = ['tried', 'untried', 'changed'].includes(step);
   return html`
     <dialog aria-labelledby="action-title">
       <form method="dialog" class="stack">

@@ -9,7 +9,7 @@ import { download, loaded, output, table } from '../parts/widgets.js';
 
 const PAGE_LENGTH = 40;
 const FILE_TASKS = {
-  'Apply my edits': { words: ['apply'], help: 'Never overwrites a change that was made after the export.' },
+  'Apply my edits': { words: ['apply'], help: 'Keeps the groups that the file lacks, and never overwrites a later change.' },
   'Make the cluster equal to the file': { words: ['apply', '--exact'], help: 'Stops and deletes what the file lacks.' },
   'Fill a new cluster': { words: ['restore'], help: 'It needs the same node names, and the applications.' },
   'Fill a new cluster, and take the old devices': { words: ['restore', '--force'], help: 'The old cluster must be gone.' },
