@@ -61,6 +61,7 @@ class Run(attacks.Attacks):
         self.apart = {}                 # pair of nodes that do not hear each other: wall clock time since when
         self.partings = []              # (pair, from, to)
         self.expected = {}              # node: (boot, deadline, why)
+        self.at_strike = {}             # node: (its status, {node: boot}) when one of its daemons was struck
         self.busy = {}                  # node: reason why it gets no further fault for now
         self.off = set()                # nodes that have ended and are not booted yet
         self.lifeless = {}              # node: since when it runs without clusterd
@@ -158,8 +159,8 @@ class Run(attacks.Attacks):
         boot, deadline, why = self.expected.get(node, (None, 0, ""))
         if boot is not None and time.monotonic() > deadline:
             del self.expected[node]
-            if self.busy.get(node) == "stop corosync" and self.cluster.look(node).get("parked"):
-                return                                  # its other daemons work, so it may wait for its second deadline
+            if self.busy.get(node) == "stop corosync" and self.may_outlive_corosync(node):
+                return
             self.fail(f"{node} still runs {why}")
             with contextlib.suppress(LabError):         # the node has ended after all, too late
                 self.lab.crash(node)
@@ -170,6 +171,12 @@ class Run(attacks.Attacks):
             self.note("reset", node, "it runs, but the cluster software does not")
             with contextlib.suppress(LabError):         # it has ended since
                 self.lab.crash(node)
+
+    def may_outlive_corosync(self, node):
+        """A parked node may wait for its second deadline.  And other nodes cannot go on without it if later faults have cost them their quorum."""
+        status, boots = self.at_strike[node]
+        lost = {other for other, boot in boots.items() if other in self.busy or other in self.off or self.lab.boot_id(other) != boot}
+        return self.cluster.look(node).get("parked") or not health.others_have_quorum(status, node, lost)
 
     def expect_end(self, node, seconds, why):
         self.expected[node] = self.lab.boot_id(node), time.monotonic() + seconds, f"{seconds:.0f} s after {why}"
@@ -310,6 +317,7 @@ class Run(attacks.Attacks):
         if verb == "stop":
             self.later(fault.seconds, lambda: self.end_stop(event, pid, daemon))
         if must_end:
+            self.at_strike[node] = status, {other: self.lab.boot_id(other) for other in self.cluster.nodes()}
             self.expect_end(node, END_S.get(fault.kind, END_KILLED_S), f"its {daemon} was {verb}{'ed' if verb == 'kill' else 'ped'}")
         elif verb == "kill":
             del self.busy[node]

@@ -29,9 +29,10 @@ class Trouble:
         return self.at < end and self.to > begin
 
 
-def others_have_quorum(status, node):
-    """Would the other members have a quorum if this node ended?  A quorum device counts when one of them has a valid key on it."""
-    others = {n["name"] for n in status["nodes"] if n["member"] and n["name"] != node}
+def others_have_quorum(status, node, lost=()):
+    """Would the other members, without the lost ones, have a quorum if this node ended?
+    A quorum device counts when one of them has a valid key on it."""
+    others = {n["name"] for n in status["nodes"] if n["member"] and n["name"] not in (node, *lost)}
     votes = sum(n["votes"] for n in status["nodes"] if n["name"] in others)
     votes += sum(device["votes"] for device in status["quorum"]["devices"] if others & set(device["keys"]))
     return votes >= status["quorum"]["needed"]

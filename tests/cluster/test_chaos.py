@@ -174,6 +174,25 @@ def test_daemon_that_ends_before_the_fault(monkeypatch, kind):
     assert run.left_out == 1 and not run.expected and not run.busy and not run.timers
 
 
+@pytest.mark.parametrize("second_fault", [None, "daemon stopped", "off", "rebooted"])
+def test_a_node_outlives_its_corosync_only_if_the_other_one_is_lost(second_fault):
+    boots = {"node1": "a", "node2": "b"}
+    status = {"ready": True, "nodes": [{"name": node, "member": True, "votes": 1} for node in boots],
+              "quorum": {"needed": 2, "devices": [{"votes": 1, "keys": list(boots)}]}}
+    lab = SimpleNamespace(faults=Faults, boot_id=boots.get, crash=lambda node: None)
+    run = chaos.Run(SimpleNamespace(lab=lab, nodes=lambda: list(boots), device=True, look=lambda node: status), seed=1, seconds=0)
+    run.busy["node2"], run.at_strike["node2"] = "stop corosync", (status, dict(boots))
+    run.expect_end("node2", -1, "its corosync was stopped")
+    if second_fault == "daemon stopped":
+        run.busy["node1"] = "stop clusterd"
+    elif second_fault == "off":
+        run.off.add("node1")
+    elif second_fault == "rebooted":
+        boots["node1"] = "c"
+    run.watch_living("node2")
+    assert bool(run.failures) == (second_fault is None)
+
+
 @pytest.mark.long
 def test_chaos(lab_name):
     minutes, seed = os.environ.get("CHAOS_MINUTES", "2"), os.environ.get("CHAOS_SEED")
