@@ -42,9 +42,9 @@ def test_files_of_a_node(make_cluster):
     def wait_for_log(text):
         cluster.wait_for(lambda _: text in cluster.log("node1"), why=text)
 
-    def at_level_3(table):
+    def at_next_level(table):
         generation, _, body = table.split(b"\n", 2)
-        body = body.replace(b"properties.level\t2", b"properties.level\t3")
+        body = body.replace(b"properties.level\t3", b"properties.level\t4")
         checksum = hashlib.md5(generation + b"\n" + body).hexdigest().encode()
         return generation + b"\nccr_checksum\t" + checksum + b"\n" + body
 
@@ -61,9 +61,9 @@ def test_files_of_a_node(make_cluster):
     cluster.wait_members()
 
     lab.sh("node1", "touch /etc/cluster/off")
-    boot_with(TABLE, at_level_3)
+    boot_with(TABLE, at_next_level)
     done = cluster.cmd("node1", "/usr/cluster/lib/sc/clusterd", "-n")
-    assert done.returncode == 1 and "the configuration has level 3" in done.stderr
+    assert done.returncode == 1 and "the configuration has level 4" in done.stderr
 
 
 def test_state_of_the_quorum_server(tmp_path):

@@ -71,8 +71,9 @@ def test_the_last_of_two_nodes_forms_the_cluster_and_addresses_get_their_monitor
     cluster.wait_online("web-rg", on="node1")
     cluster.boot("node2", "new")
     cluster.wait_members()
-    assert json.loads(cluster.do("node2", "scversions --json"))["commit_needed"] is False
+    assert json.loads(cluster.do("node2", "scversions --json"))["level"] == 2
+    cluster.do("node2", "scversions -c")
+    cluster.wait_for(lambda _: "as release" in cluster.do("node2", "cluster history"), why="the new types")
     assert cluster.do("node2", "scha_resource_get -O MONITOR_START_TIMEOUT -R app1") == "300\n"
-    assert "as release" in cluster.do("node2", "cluster history")
     cluster.lab.cut("node1", "pub0")
     cluster.wait_online("web-rg", on="node2")

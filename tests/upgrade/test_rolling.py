@@ -78,7 +78,7 @@ def test_there_and_back_and_there_again(start, capsys):
     for node in ("node3", "node2", "node1"):
         step("upgrade", node, replace, "new")
     gaps["upgrade"].append(load.gaps_of(lambda: cluster.do("node3", "scversions -c")))
-    assert json.loads(cluster.do("node1", "scversions --json"))["level"] == 2
+    assert json.loads(cluster.do("node1", "scversions --json"))["level"] == 3
     cluster.do("node1", "cluster set -p takeover_time=220")
     assert "restrict_output" not in cluster.do("node1", "cluster show -t global")
     cluster.do("node1", "cluster set -p restrict_output=enabled")

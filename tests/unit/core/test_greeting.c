@@ -122,13 +122,13 @@ static void test_members_go_before_a_newer_joiner(void **state)
 	world(3);
 	view(N(1, 2));
 	run_for(FORMATION + 1000);
-	install(3, 3, 4, 3);
+	install(3, 11, 12, 11);
 	view(N(1, 2, 3));
 	run_for(1000);
 	assert_true(cmm_in_force(w.node[1].cmm));
 	assert_true(seen_by(1)->members == N(1, 2));
 	assert_true(w.node[3].withdrawn);
-	expect_waiting(3, "first upgrade all nodes to a release that supports level 3");
+	expect_waiting(3, "first upgrade all nodes to a release that supports level 11");
 
 	install(3, 1, 2, 1);
 	view(N(1, 2, 3));
