@@ -13,10 +13,8 @@ hatimerun - run a program under a time limit
 # DESCRIPTION
 
 This command runs a program in its own process group and waits for it. After a timeout it sends a signal to the group, and
-returns without waiting for the processes to end. When hatimerun gets TERM, INT or HUP, it ends the program in the same way.
-
-If the program is another hatimerun, use *-k TERM* for the outer one. KILL would end the inner hatimerun before it could end its own program,
-which is in another process group.
+to all other processes that the program has started, also after *setsid*(2). It returns without waiting for them to end. When hatimerun gets TERM, INT
+or HUP, it ends the program in the same way.
 
 # OPTIONS
 

@@ -20,13 +20,15 @@ While the group of a method is frozen, its time limit stands still, for at most 
 
 *rpc.pmfd*, the name in Sun Cluster, is a link to pmfd. The node runs the daemon as pmfd, and it speaks Varlink, not ONC RPC.
 
-pmfd tracks all descendants of a process, even if they detach themselves. It uses cgroup2 for that, or /proc where cgroup2 is not
-available.
+pmfd tracks all descendants of a process, even if they detach themselves or move to another cgroup.
+
+On a machine with systemd, methods and monitored commands get *XDG_SESSION_CLASS=none*. So *su*(1) and *runuser -l* open no login session, and their
+processes stay in the cgroup of pmfd. They have no *XDG_RUNTIME_DIR*. pam_systemd may log "Failed to create session" each time; that is harmless.
 
 pmfd registers with *failfastd*(1m), so the node panics when pmfd dies.
 
 While the node is parked, all methods and monitored commands are frozen, and their time limits stand still. A process that leaves the cgroup of pmfd
-cannot be frozen, so the node does not park while it lives. *su*(1) moves a process out on a machine with systemd; use *runuser -u* or *setpriv*(1).
+cannot be frozen, so the node does not park while it lives.
 Before the node joins again without a reboot, pmfd kills all processes that it has started, and forgets all tags.
 
 # OPTIONS

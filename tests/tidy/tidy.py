@@ -78,16 +78,16 @@ MAY_BLOCK = {
     'src/node/pmfd/keep.c': ('connect open openat FOR_NAMES file_put unlinkat path_mkdirs json_loadfd', 'on /run, which is in memory'),
     'src/node/pmfd/main.c': ('open execvp log_flush', 'before the loop, or after it'),
     'src/node/pmfd/parking.c': ('openat scan_process poll waitpid', 'on cgroups and /proc; WNOHANG; it waits only when the loop does not run again'),
-    'src/node/pmfd/stale_owner.c': ('SCAN_LINE openat', 'on /proc and cgroups, which do not wait for a disk or process'),
+    'src/node/pmfd/stale_owner.c': ('SCAN_LINE scan_process openat', 'on /proc and cgroups, which do not wait for a disk or process'),
     'src/node/pmfd/run.c': ('read write waitpid', 'non-blocking pipes, WNOHANG; the reaper is a separate process'),
-    'src/node/pmfd/spawn.c': ('open write execvp', 'in the child'),
+    'src/node/pmfd/spawn.c': ('access open write execvp', 'in the child'),
     'src/node/pmfd/stuck.c': ('scan_text scan_process FOR_NAMES read waitpid', 'calls that a stuck process can block run in a child; WNOHANG'),
     'src/node/pmfd/super.c': ('getpwuid getgrouplist connect open openat read write mkdirat unlinkat poll waitpid scan_process',
                               'the supervisor is another process'),
     'src/node/pmfd/tag.c': ('waitpid', 'WNOHANG'),
     'src/node/pmfd/tag_calls.c': ('scan_process', 'on /proc'),
     'src/node/pmfd/tag_status.c': ('scan_process', 'on /proc'),
-    'src/node/pmfd/tree.c': ('FOR_NAMES FOR_LINES FOR_WORDS open openat mkdir mkdirat unlinkat write', 'on /proc and cgroups, which are not on a disk'),
+    'src/node/pmfd/tree.c': ('FOR_LINES open openat mkdir mkdirat unlinkat write', 'on /proc and cgroups, which are not on a disk'),
 }
 
 LAYERS = re.findall(r"'(.+?)'", re.search(r'^layers = \[(.*?)\]', (ROOT / 'meson.build').read_text(), re.S | re.M).group(1))

@@ -7,7 +7,10 @@
 #include <sys/syscall.h>
 #include <sys/wait.h>
 
+#include "base/reaper.h"
 #include "base/service_clock.h"
+
+#define KILLED_WITHIN_MS 1000           /* a process that waits for a dead disk does not end */
 
 int64_t clock_ms(void) { return service_clock_ms(); }
 
@@ -15,7 +18,6 @@ static void child(const struct command *command)
 {
 	int null = open("/dev/null", O_RDONLY | O_CLOEXEC);
 
-	(void)setpgid(0, 0);                    /* cannot fail in a new child */
 	(void)dup2(null, STDIN_FILENO);
 	if (command->output > 0)
 		(void)dup2(command->output, STDOUT_FILENO);
@@ -54,34 +56,34 @@ int command_run(const struct command *command, int *ret_status)
 	_cleanup_close_ int pidfd = -1, exec_fd = -1;
 	int64_t began = clock_ms();
 	int status = 0, r, fds[2];
-	pid_t pid;
+	struct reaper reaper;
 
 	if (pipe2(fds, O_CLOEXEC) < 0)
 		return -errno;
 	exec_fd = fds[0];
-	pid = fork();
-	if (pid == 0)
+	r = reaper_fork(&reaper, false);
+	if (r == 0)
 		child(command);
-	r = pid < 0 ? -errno : 0;
 	close(fds[1]);
 	if (r < 0)
 		return r;
-	(void)setpgid(pid, pid);                /* the child does it, too, to avoid a race; fails if the child has already called exec */
 	if (command->from_exec) {
 		wait_for_exec(exec_fd);
 		began = clock_ms();
 	}
-	pidfd = (int)syscall(SYS_pidfd_open, pid, 0);
+	pidfd = (int)syscall(SYS_pidfd_open, reaper.pid, 0);
 	r = pidfd < 0 ? -errno : wait_end(pidfd, began + command->timeout_ms);
 	if (command->ret_took_ms)
 		*command->ret_took_ms = clock_ms() - began;
 	if (r == -ETIMEDOUT && command->signal != SIGKILL) {
-		(void)kill(-pid, command->signal);      /* as hatimerun: a process that ignores the signal continues */
-		return r;
+		reaper_signal(&reaper, command->signal);        /* as hatimerun: a process that ignores the signal continues */
+		(void)kill(reaper.pid, SIGKILL);
+	} else if (r < 0) {
+		reaper_signal(&reaper, SIGKILL);
+		if (wait_end(pidfd, clock_ms() + KILLED_WITHIN_MS) < 0)
+			(void)kill(reaper.pid, SIGKILL);
 	}
-	if (r < 0)
-		(void)kill(-pid, SIGKILL);
-	while (waitpid(pid, &status, 0) < 0 && errno == EINTR)
+	while (waitpid(reaper.pid, &status, 0) < 0 && errno == EINTR)
 		;
 	if (r == 0)
 		*ret_status = status;

@@ -5,7 +5,7 @@
 struct command {
 	const char *line;               /* for /bin/sh -c */
 	int         timeout_ms;
-	int         signal;             /* sent to the process group after the timeout; only after SIGKILL command_run() waits for the end */
+	int         signal;             /* sent to all its processes after the timeout; only after SIGKILL command_run() waits for the end */
 	bool        from_exec;          /* measure the time from the start of the shell, not from the fork */
 	int64_t    *ret_took_ms;        /* may be NULL */
 	int         output;             /* descriptor for its stdout; 0: inherit ours */

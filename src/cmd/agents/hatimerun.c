@@ -13,6 +13,7 @@
 
 #include "base/buf.h"
 #include "base/macros.h"
+#include "base/reaper.h"
 #include "base/service_clock.h"
 #include "cmd/cmd.h"
 #include "cmd/agents/signame.h"
@@ -95,7 +96,6 @@ static int parse_options(int argc, char **argv, struct options *o)
 
 static _Noreturn void child(char **argv, const sigset_t *mask)
 {
-	(void)setpgid(0, 0);
 	(void)sigprocmask(SIG_SETMASK, mask, NULL);
 	execvp(argv[0], argv);
 	(void)fprintf(stderr, "hatimerun: cannot execute %s: %s\n", argv[0], strerror(errno));
@@ -111,14 +111,14 @@ static void wait_for_exec(int fd)
 		;
 }
 
-static void end_child(const struct options *o, pid_t pid)
+static void end_child(const struct options *o, const struct reaper *reaper)
 {
 	if (o->leave) {
-		say_if_verbose(o, "process %d is still running", (int)pid);
+		say_if_verbose(o, "process %d is still running", (int)reaper->program);
 		return;
 	}
-	say_if_verbose(o, "signal %d to process group %d", o->signal, (int)pid);
-	(void)kill(-pid, o->signal);            /* the processes may have ended already */
+	say_if_verbose(o, "signal %d to process group %d", o->signal, (int)reaper->program);
+	reaper_signal(reaper, o->signal);
 }
 
 static int child_code(const struct options *o, int status, uint64_t took_ms)
@@ -135,7 +135,7 @@ static int child_code(const struct options *o, int status, uint64_t took_ms)
 	return WEXITSTATUS(status);
 }
 
-static int wait_child(const struct options *o, pid_t pid, uint64_t begun, const sigset_t *watched)
+static int wait_child(const struct options *o, const struct reaper *reaper, uint64_t begun, const sigset_t *watched)
 {
 	uint64_t deadline = begun + (uint64_t)o->limit_s * 1000;
 
@@ -144,17 +144,17 @@ static int wait_child(const struct options *o, pid_t pid, uint64_t begun, const 
 		struct timespec limit = { .tv_sec = (time_t)(left / 1000), .tv_nsec = (long)(left % 1000) * 1000000 };
 		int status, sig;
 
-		if (waitpid(pid, &status, WNOHANG) == pid)
+		if (waitpid(reaper->pid, &status, WNOHANG) == reaper->pid)
 			return child_code(o, status, now_ms() - begun);
 		if (left == 0) {
 			say_if_verbose(o, "time-out after %d seconds", o->limit_s);
-			end_child(o, pid);
+			end_child(o, reaper);
 			return o->code;
 		}
 		sig = sigtimedwait(watched, NULL, &limit);
 		if (sig > 0 && sig != SIGCHLD) {
 			say_if_verbose(o, "ended by signal %d", sig);
-			end_child(o, pid);
+			end_child(o, reaper);
 			return EXIT_OWN;
 		}
 	}
@@ -166,7 +166,7 @@ int cmd_hatimerun(int argc, char **argv)
 	sigset_t watched, old;
 	uint64_t begun;
 	int fds[2];
-	pid_t pid;
+	struct reaper reaper;
 	int r;
 
 	r = parse_options(argc, argv, &o);
@@ -180,18 +180,18 @@ int cmd_hatimerun(int argc, char **argv)
 	(void)signal(SIGCHLD, SIG_DFL);         /* restore SIGCHLD: if it is ignored, waitpid() finds no child */
 	(void)sigprocmask(SIG_BLOCK, &watched, &old);
 	begun = now_ms();
-	if (pipe2(fds, O_CLOEXEC) < 0 || (pid = fork()) < 0) {
-		(void)fprintf(stderr, "hatimerun: cannot start a process: %s\n", strerror(errno));
+	r = pipe2(fds, O_CLOEXEC) < 0 ? -errno : reaper_fork(&reaper, false);
+	if (r < 0) {
+		(void)fprintf(stderr, "hatimerun: cannot start a process: %s\n", strerror(-r));
 		return EXIT_OWN;
 	}
-	if (pid == 0)
+	if (r == 0)
 		child(argv + optind, &old);
-	(void)setpgid(pid, pid);                /* parent and child both call this, so the group exists before we may kill it */
 	close(fds[1]);
 	if (o.from_exec) {
 		wait_for_exec(fds[0]);
 		begun = now_ms();
 	}
 	close(fds[0]);
-	return wait_child(&o, pid, begun, &watched);
+	return wait_child(&o, &reaper, begun, &watched);
 }

@@ -5,13 +5,13 @@
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
-#include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 
 #include "base/log.h"
 #include "base/paths.h"
 #include "base/plain.h"
+#include "base/reaper.h"
 #include "base/secret.h"
 #include "base/type_name.h"
 #include "api/dsdl/command.h"
@@ -130,8 +130,6 @@ static void exec_agent(const struct ocf_agent *agent, const struct ocf_call *cal
 	strlist_take(&env, xasprintf(OCF_RESKEY "CRM_meta_interval=%lld", (long long)call->interval_ms));
 	if (call->level)
 		strlist_take(&env, xasprintf("OCF_CHECK_LEVEL=%d", call->level));
-	(void)setpgid(0, 0);                    /* none of these can fail in a new child */
-	(void)prctl(PR_SET_PDEATHSIG, SIGKILL);
 	(void)dup2(open("/dev/null", O_RDONLY | O_CLOEXEC), STDIN_FILENO);
 	(void)dup2(streams[call->ret_stdout ? OUT : ERR].fds[1], STDOUT_FILENO);
 	(void)dup2(streams[ERR].fds[1], STDERR_FILENO);
@@ -190,8 +188,9 @@ static void stream_finish(struct stream *stream)
 }
 
 /* Returns the exit code, or OCF_TIMED_OUT. */
-static int wait_for_agent(pid_t pid, const struct ocf_call *call, struct stream *streams)
+static int wait_for_agent(const struct reaper *reaper, const struct ocf_call *call, struct stream *streams)
 {
+	pid_t pid = reaper->pid;
 	_cleanup_close_ int pidfd = (int)syscall(SYS_pidfd_open, pid, 0);
 	int64_t end = clock_ms() + call->timeout_ms;
 	int status;
@@ -209,10 +208,10 @@ static int wait_for_agent(pid_t pid, const struct ocf_call *call, struct stream 
 		if (waitpid(pid, &status, WNOHANG) == pid)
 			return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
 	}
-	(void)kill(pid, SIGKILL);               /* it may not have its own group yet */
-	(void)kill(-pid, SIGKILL);
+	reaper_signal(reaper, SIGKILL);
 	(void)poll(&(struct pollfd) { pidfd, POLLIN }, 1, 1000);        /* a process that waits for a dead disk does not end */
-	(void)waitpid(pid, NULL, WNOHANG);
+	(void)kill(pid, SIGKILL);
+	(void)waitpid(pid, NULL, 0);
 	return OCF_TIMED_OUT;
 }
 
@@ -273,16 +272,17 @@ static struct ocf_result result_of(const struct ocf_agent *agent, const struct o
 struct ocf_result ocf_agent_run(const struct ocf_agent *agent, const struct ocf_call *call)
 {
 	struct stream streams[STREAM_COUNT] = { { .fds = { -1, -1 } }, { .fds = { -1, -1 } } };
-	pid_t pid = pipe2(streams[OUT].fds, O_CLOEXEC) == 0 && pipe2(streams[ERR].fds, O_CLOEXEC) == 0 ? fork() : -1;
+	struct reaper reaper;
+	int r = pipe2(streams[OUT].fds, O_CLOEXEC) == 0 && pipe2(streams[ERR].fds, O_CLOEXEC) == 0 ? reaper_fork(&reaper, true) : -errno;
 	struct ocf_result result;
 	int code = OCF_ERR_GENERIC;
 
-	if (pid == 0)
+	if (r == 0)
 		exec_agent(agent, call, streams);
-	if (pid < 0)
-		buf_printf(&streams[ERR].text, "cannot start a process: %s", strerror(errno));
+	if (r < 0)
+		buf_printf(&streams[ERR].text, "cannot start a process: %s", strerror(-r));
 	else
-		code = wait_for_agent(pid, call, streams);
+		code = wait_for_agent(&reaper, call, streams);
 	stream_finish(&streams[OUT]);
 	stream_finish(&streams[ERR]);
 	result = result_of(agent, call, code, &streams[ERR].text);

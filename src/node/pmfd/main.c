@@ -77,7 +77,7 @@ static int signals_init(uv_loop_t *loop, struct signals *s, struct pmf *pmf)
 	s->hup.data = s;
 	(void)signal(SIGPIPE, SIG_IGN);
 	sigemptyset(&usr1);
-	sigaddset(&usr1, SIGUSR1);      /* run.c: the signal must not kill a reaper that is not ready yet */
+	sigaddset(&usr1, REAPER_KILL);  /* run.c: the signal must not kill a reaper that is not ready yet */
 	(void)sigprocmask(SIG_BLOCK, &usr1, NULL);
 	r = uv_signal_init(loop, &s->term);
 	if (r == 0)
@@ -289,6 +289,7 @@ int main(int argc, char **argv)
 	}
 	pmf.server = server;
 	pmf.failfast_fd = failfast_fd;
+	pmf_reap_children(&pmf);
 	parking_begin(&pmf, failfast_fd);
 	if (failfast_fd >= 0) {
 		uv_timer_init(pmf.loop, &lease);

@@ -23,30 +23,9 @@
 struct parking {
 	struct pmf *pmf;
 	struct gate_page *page;
-	uv_signal_t child;
 	uv_timer_t look;
 	uint64_t pause_ms;
 };
-
-/* ---- orphans ---- */
-
-/* Stops at the program of a run, because run.c needs its status. */
-void parking_reap(struct pmf *pmf)
-{
-	while (pmf->parking) {
-		siginfo_t info = { 0 };
-
-		if (waitid(P_ALL, 0, &info, WEXITED | WNOHANG | WNOWAIT) < 0 || !info.si_pid ||
-		    pmf_is_run(pmf, info.si_pid))
-			return;
-		(void)waitpid(info.si_pid, NULL, WNOHANG);
-	}
-}
-
-static void on_child(uv_signal_t *handle, int signum)
-{
-	parking_reap(((struct parking *)handle->data)->pmf);
-}
 
 /* ---- processes outside the cgroup ---- */
 
@@ -55,13 +34,13 @@ static size_t list_descendants(const struct pmf *pmf, pid_t pids[TREE_PIDS_MAX])
 {
 	_cleanup_free_ pid_t *supers = xcalloc(PMF_TAGS_MAX, sizeof *supers);
 	size_t super_count = pmf_supervisors(pmf, supers),
-	       n = tree_descendants(getpid(), pids, TREE_PIDS_MAX);
+	       n = descendants_list(getpid(), pids, TREE_PIDS_MAX);
 
 	for (size_t i = 0; i < super_count; i++) {
 		struct process_stat st;
 
 		if (scan_process(supers[i], &st) && st.parent != getpid())
-			n += tree_descendants(supers[i], pids + n, TREE_PIDS_MAX - n);
+			n += descendants_list(supers[i], pids + n, TREE_PIDS_MAX - n);
 	}
 	return n;
 }
@@ -146,12 +125,9 @@ void parking_begin(struct pmf *pmf, int failfast_fd)
 	p = pmf->parking = xcalloc(1, sizeof *p);
 	p->pmf = pmf;
 	p->page = page;
-	p->child.data = p->look.data = p;
+	p->look.data = p;
 	(void)prctl(PR_SET_CHILD_SUBREAPER, 1);
-	(void)uv_signal_init(pmf->loop, &p->child); /* these cannot fail on fresh handles */
-	(void)uv_signal_start(&p->child, on_child, SIGCHLD);
-	(void)uv_timer_init(pmf->loop, &p->look);
-	parking_reap(pmf);
+	(void)uv_timer_init(pmf->loop, &p->look); /* cannot fail on a fresh handle */
 	parking_look_soon(pmf);
 }
 

@@ -8,8 +8,6 @@
 void parking_begin(struct pmf *pmf, int failfast_fd);
 /* A run or a tag has started or ended: looks for processes outside the cgroup soon. */
 void parking_look_soon(struct pmf *pmf);
-/* Reaps the orphans that pmfd has adopted.  Call it when a run has been reaped. */
-void parking_reap(struct pmf *pmf);
 /* Kills all that pmfd has started, removes its cgroup, and forgets the tags.  Blocks.  After it the loop
  * must not run again.  -EBUSY: the node is not parked for good, and nothing was done. */
 int parking_end_all(struct pmf *pmf, struct err *err);

@@ -27,6 +27,7 @@ struct pmf {
 	int         failfast_fd;        /* -1: none (tests) */
 	struct tag *tags;
 	struct run *runs;               /* runs that have not ended */
+	uv_signal_t child;
 	struct stale_owner *remains;        /* calls of Remains that wait */
 	struct parking *parking;        /* of parking.c; NULL: this node cannot park */
 	json_t     *dead;               /* tags of methods that died and were not restarted: {"of": ..., and the fields of Status} */
@@ -46,7 +47,9 @@ void pmf_call_freeze_run(struct vl_call *call, json_t *params, void *ctx);
 void pmf_call_extend_run(struct vl_call *call, json_t *params, void *ctx);
 /* The owner of a run, found by the name of its tree; NULL: no owner, or no such run. */
 const char *pmf_run_owner(const struct pmf *pmf, const char *tree);
-bool pmf_is_run(const struct pmf *pmf, pid_t pid);      /* is it the program of a run? */
+const char *pmf_reaper_owner(const struct pmf *pmf, pid_t reaper);      /* the same, found by its reaper */
+/* From now on pmfd reaps all its children: reapers outlive their runs, and orphans may become its children. */
+void pmf_reap_children(struct pmf *pmf);
 /* Begin and end of another call that must not be lost in a restart of pmfd.  It counts as a run. */
 void pmf_hold(struct pmf *pmf);
 void pmf_release(struct pmf *pmf);
@@ -66,6 +69,7 @@ void pmf_call_query(struct vl_call *call, json_t *params, void *ctx);
 json_t *pmf_look(struct pmf *pmf, const char *name, int64_t owner);
 void pmf_call_watch(struct vl_call *call, json_t *params, void *ctx);
 const char *pmf_tag_owner(const struct pmf *pmf, const char *tree);     /* as pmf_run_owner() */
+const char *pmf_root_owner(const struct pmf *pmf, pid_t root);          /* of the tag or run with this supervisor or reaper */
 /* Appends {"pid","name"} for each process of the tags that the methods of this owner have started.  A tag that waits for its restart is
  * appended with pid 0. */
 void pmf_tags_of(const struct pmf *pmf, const char *of, json_t *list);

@@ -4,14 +4,13 @@
  * what the processes do (stuck.c) and sends signals -> child_ended() replies.  Processes that the program left behind continue.  If they still
  * hold our pipe, we continue to read and discard their output (linger).  If we closed the pipe, a daemon would die of SIGPIPE at its next line.
  *
- * Without cgroups there is a small reaper process between pmfd and the program.  It adopts the orphans, so that all processes can be found below
- * it, and passes the exit status on.
+ * A small reaper process stands between pmfd and the program, outside its cgroup.  It adopts the orphans, so that all processes can be found
+ * below it, in whatever cgroup they are.  It passes the exit status on, and stays until the last of them has ended.
  *
  * Invariant: run->call is NULL after the reply, or after the client has disconnected, and never before. */
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
-#include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 
@@ -28,6 +27,8 @@
 #define DRAIN_MAX  (1u << 20)           /* bytes read after the end of the program; a daemon that floods the pipe must not delay the reply */
 #define KILL_AFTER_MS 5000
 
+struct run_end { pid_t program; int status; };  /* the report of the reaper; program: or a negative errno */
+
 struct run {
 	struct pmf    *pmf;
 	struct run    *next;            /* in pmf->runs */
@@ -35,8 +36,8 @@ struct run {
 	char          *name, *id;       /* id: for KillRun and FreezeRun; NULL: none */
 	char          *of;              /* resource that the method belongs to (stale_owner.h); NULL: none */
 	struct tree    tree;
-	pid_t          pid;             /* the program, or its reaper */
-	int            pid_fd, out_fd, report_fd, status_fd;    /* status_fd: from the reaper, else -1 */
+	pid_t          pid;             /* of the reaper */
+	int            out_fd, report_fd, status_fd;    /* status_fd: from the reaper */
 	uv_poll_t      child, out;
 	struct pmf_limit limit;
 	int            handles;
@@ -63,7 +64,6 @@ static void run_release(uv_handle_t *handle)
 	if (--run->handles > 0)
 		return;
 	fd_done(&run->out_fd);
-	fd_done(&run->pid_fd);
 	fd_done(&run->report_fd);
 	fd_done(&run->status_fd);
 	tree_free(&run->tree);
@@ -113,7 +113,7 @@ static void out_readable(uv_poll_t *handle, int status, int events)
 		run_close_output(run);
 }
 
-static void run_reply(struct run *run, int status)
+static void run_reply(struct run *run, pid_t program, int status)
 {
 	double ms = (double)(clock_ns(CLOCK_MONOTONIC) - run->begun_ns) / 1e6;
 	struct vl_call *call = TAKE_PTR(run->call);
@@ -121,6 +121,10 @@ static void run_reply(struct run *run, int status)
 
 	if (!call)
 		return;
+	if (program < 0) {
+		vl_error_text(call, PMF_ERROR("Failed"), "cannot start %s: %s", run->name, strerror(-program));
+		return;
+	}
 	if (read(run->report_fd, &failure, sizeof failure) == sizeof failure) {
 		vl_error_text(call, PMF_ERROR("Failed"), "%s: %s: %s", run->name, spawn_step_text(failure.step),
 			      strerror(failure.error));
@@ -130,16 +134,24 @@ static void run_reply(struct run *run, int status)
 			       "exit", WIFEXITED(status) ? WEXITSTATUS(status) : -1,
 			       "signal", WIFSIGNALED(status) ? WTERMSIG(status) : 0,
 			       "timed_out", run->timed_out, "killed", run->killed, "output", ju_text(run->output.s, run->output.len),
-			       "truncated", (json_int_t)run->truncated, "pid", (int)run->pid, "ms", ms,
+			       "truncated", (json_int_t)run->truncated, "pid", (int)program, "ms", ms,
 			       "started", (json_int_t)run->started_ms, "stuck", run->seen));
 }
 
 static void run_kill(struct run *run)
 {
 	run->killed = true;
-	if (run->status_fd >= 0)
-		(void)kill(run->pid, SIGUSR1);  /* tells the reaper to kill leftover processes when the program has ended */
-	(void)tree_signal(&run->tree, run->pid, SIGKILL);
+	(void)kill(run->pid, REAPER_KILL);
+	tree_signal(&run->tree, run->pid, SIGKILL);
+}
+
+/* For the log: the oldest child of the reaper. */
+static int program_of(const struct run *run)
+{
+	pid_t program = run->pid;
+
+	(void)descendants_list(run->pid, &program, 1);
+	return program;
 }
 
 static void tell_if_none(struct pmf *pmf)
@@ -175,32 +187,61 @@ static void forget_run(struct run *run)
 	run->pmf->run_count--;
 }
 
+static bool is_reaper_of_run(const struct pmf *pmf, pid_t pid)
+{
+	for (const struct run *run = pmf->runs; run; run = run->next)
+		if (run->pid == pid)
+			return true;
+	return false;
+}
+
+/* Stops at the reaper of a run, because its pid must stay valid until the run has ended. */
+static void reap_children(const struct pmf *pmf)
+{
+	for (;;) {
+		siginfo_t info = { 0 };
+
+		if (waitid(P_ALL, 0, &info, WEXITED | WNOHANG | WNOWAIT) < 0 || !info.si_pid || is_reaper_of_run(pmf, info.si_pid))
+			return;
+		(void)waitpid(info.si_pid, NULL, WNOHANG);
+	}
+}
+
+static void on_child(uv_signal_t *handle, int signum) { reap_children(handle->data); }
+
+void pmf_reap_children(struct pmf *pmf)
+{
+	pmf->child.data = pmf;
+	(void)uv_signal_init(pmf->loop, &pmf->child);   /* these cannot fail on a fresh handle */
+	(void)uv_signal_start(&pmf->child, on_child, SIGCHLD);
+	reap_children(pmf);
+}
+
 static void child_ended(uv_poll_t *handle, int poll_status, int events)
 {
 	struct run *run = handle->data;
+	struct run_end end = { .program = run->pid, .status = SIGKILL };       /* stays if the reaper was killed */
 	size_t drained = 0;
 	bool eof = false;
-	int status = 0;
+	ssize_t n = read(run->status_fd, &end, sizeof end);
 
-	if (waitpid(run->pid, &status, WNOHANG) != run->pid)
+	if (n < 0)
 		return;
-	if (run->status_fd >= 0 && read(run->status_fd, &status, sizeof status) != sizeof status)
-		status = SIGKILL;               /* the reaper was killed */
-	if ((run->timed_out || run->killed) && run->tree.fd >= 0)
+	if (run->timed_out || run->killed || n == 0)
 		run_kill(run);                  /* after a timeout or kill no process may stay */
 	while (drained < DRAIN_MAX && run_read(run, &eof))
 		drained += 16384;
 	run->ended = true;
 	run->stuck = stuck_forget(run->stuck);
 	forget_run(run);
-	run_reply(run, status);
-	parking_reap(run->pmf);
+	run_reply(run, end.program, end.status);
 	parking_look_soon(run->pmf);
 	tell_if_none(run->pmf);
 	buf_done(&run->output);
 	uv_close((uv_handle_t *)&run->child, run_release);
 	uv_close((uv_handle_t *)&run->limit, run_release);
-	tree_leave(&run->tree, run->of);
+	tree_leave(&run->tree, run->pid, run->of);
+	reap_children(run->pmf);
 	if (eof || run->pmf->linger_count >= PMF_LINGER_MAX) {
 		run_close_output(run);
 		return;
@@ -212,9 +253,7 @@ static void child_ended(uv_poll_t *handle, int poll_status, int events)
 static void run_abort(struct run *run)
 {
 	run->aborted = true;
-	if (run->status_fd >= 0)
-		(void)kill(run->pid, SIGUSR1);
-	(void)tree_signal(&run->tree, run->pid, SIGABRT);
+	tree_signal(&run->tree, run->pid, SIGABRT);
 }
 
 static void run_took_too_long(uv_timer_t *timer);
@@ -226,7 +265,7 @@ static void was_seen(void *ctx, json_t *seen)
 
 	run->stuck = NULL;
 	run->seen = seen;
-	log_notice("%s[%d] exceeds its time limit and is aborted: %s", run->name, (int)run->pid, hang->line);
+	log_notice("%s[%d] exceeds its time limit and is aborted: %s", run->name, program_of(run), hang->line);
 	run_abort(run);
 	pmf_limit_start(&run->limit, run_took_too_long, KILL_AFTER_MS);
 }
@@ -250,65 +289,39 @@ static void client_gone(struct vl_call *call, void *ctx)
 	struct run *run = ctx;
 
 	run->call = NULL;
-	log_notice("%s[%d] is killed, because its caller has disconnected", run->name, (int)run->pid);
+	log_notice("%s[%d] is killed, because its caller has disconnected", run->name, program_of(run));
 	run_kill(run);
 }
 
-static volatile sig_atomic_t reaper_kills;
-
-static void reaper_told(int sig)
-{
-	reaper_kills = 1;
-}
-
-/* The reaper: adopts orphans of the program, and exits when the program does.  After SIGUSR1 it also kills the leftover processes then.  pmfd
- * blocks SIGUSR1, so that it cannot arrive before the handler is set. */
+/* pmfd blocks REAPER_KILL, so that it cannot arrive too early. */
 static _Noreturn void reaper_main(const struct spawn *spawn, int status_fd)
 {
-	struct sigaction told = { .sa_handler = reaper_told }, dflt = { .sa_handler = SIG_DFL };
-	int status = 127 << 8;
-	pid_t pid, got;
-	sigset_t none;
+	struct run_end end = { 0 };
 
-	(void)prctl(PR_SET_CHILD_SUBREAPER, 1);
-	(void)prctl(PR_SET_NAME, "pmf-run");
-	(void)sigaction(SIGUSR1, &told, NULL);
-	for (size_t i = 0; i < 3; i++)
-		(void)sigaction((const int[]) { SIGTERM, SIGINT, SIGHUP }[i], &dflt, NULL);
-	sigemptyset(&none);
-	(void)sigprocmask(SIG_SETMASK, &none, NULL);
-	pid = spawn_child(spawn, NULL);
+	reaper_begin("pmf-run", NULL);
+	end.program = spawn_child(spawn, NULL);
 	(void)dup2(status_fd, 3);               /* keep only this pipe: the others must be closed so that pmfd sees their end */
 	(void)syscall(SYS_close_range, 4u, ~0u, 0);
 	(void)syscall(SYS_close_range, 0u, 2u, 0);
-	while (pid > 0 && (got = waitpid(-1, &status, 0)) != pid)
-		if (got < 0 && errno != EINTR)
-			break;
-	if (reaper_kills)
-		(void)tree_signal(&(struct tree) { .fd = -1 }, getpid(), SIGKILL);
-	(void)!write(3, &status, sizeof status);
+	if (end.program > 0)
+		end.status = reaper_await(end.program);
+	(void)!write(3, &end, sizeof end);
+	reaper_await_all();
 	_exit(0);
 }
 
 static int run_spawn(struct run *run, const struct spawn *spawn)
 {
 	int fds[2];
-	pid_t pid;
 
-	run->status_fd = -1;
-	if (run->tree.fd >= 0) {
-		pid = spawn_child(spawn, &run->pid_fd);
-	} else {
-		if (pipe2(fds, O_CLOEXEC) < 0)
-			return -errno;
-		pid = spawn_fork(-1, &run->pid_fd);
-		if (pid == 0)
-			reaper_main(spawn, fds[1]);
-		close(fds[1]);
-		run->status_fd = fds[0];
-	}
-	run->pid = pid;
-	return pid < 0 ? pid : 0;
+	if (pipe2(fds, O_CLOEXEC | O_NONBLOCK) < 0)
+		return -errno;
+	run->pid = spawn_fork(-1, NULL);
+	if (run->pid == 0)
+		reaper_main(spawn, fds[1]);
+	close(fds[1]);
+	run->status_fd = fds[0];
+	return MIN(run->pid, 0);
 }
 
 static void run_watch(struct run *run, int64_t timeout_ms)
@@ -318,7 +331,7 @@ static void run_watch(struct run *run, int64_t timeout_ms)
 
 	run->handles = 3;
 	run->child.data = run->out.data = run->limit.timer.data = run;
-	r = uv_poll_init(loop, &run->child, run->pid_fd);
+	r = uv_poll_init(loop, &run->child, run->status_fd);
 	assert(r == 0);
 	r = uv_poll_init(loop, &run->out, run->out_fd);
 	assert(r == 0);
@@ -347,7 +360,7 @@ static int run_start(struct run *run, struct spawn *spawn, int64_t timeout_ms)
 	spawn->report_fd = report[1];
 	run->out_fd = out[0];
 	run->report_fd = report[0];
-	run->pid_fd = -1;
+	run->status_fd = -1;
 	tree_new(&run->tree);
 	spawn->cgroup_fd = run->tree.fd;
 	run->started_ms = (int64_t)(clock_ns(CLOCK_REALTIME) / 1000000);
@@ -425,12 +438,12 @@ const char *pmf_run_owner(const struct pmf *pmf, const char *tree)
 	return NULL;
 }
 
-bool pmf_is_run(const struct pmf *pmf, pid_t pid)
+const char *pmf_reaper_owner(const struct pmf *pmf, pid_t reaper)
 {
 	for (const struct run *run = pmf->runs; run; run = run->next)
-		if (run->pid == pid)
-			return true;
-	return false;
+		if (run->pid == reaper)
+			return run->of;
+	return NULL;
 }
 
 void pmf_call_kill_run(struct vl_call *call, json_t *json, void *ctx)
@@ -446,7 +459,7 @@ void pmf_call_kill_run(struct vl_call *call, json_t *json, void *ctx)
 	for (struct run *run = pmf->runs; run; run = run->next) {
 		if (!run->id || !streq(run->id, params->id))
 			continue;
-		log_notice("%s[%d] is killed on request", run->name, (int)run->pid);
+		log_notice("%s[%d] is killed on request", run->name, program_of(run));
 		run_kill(run);
 		n++;
 	}

@@ -115,6 +115,13 @@ static int child_ids(const struct spawn *spawn)
 	return -1;
 }
 
+/* su and runuser -l call pam_systemd, which would move the process into the cgroup of a login session.  For this class logind makes no session. */
+static void avoid_login_session(void)
+{
+	if (access("/run/systemd/system", F_OK) == 0)
+		(void)setenv("XDG_SESSION_CLASS", "none", 1);   /* if it fails, parking.c finds the process */
+}
+
 static int child_run(const struct spawn *spawn)
 {
 	int step;
@@ -136,6 +143,7 @@ static int child_run(const struct spawn *spawn)
 	spawn_reset_signals();
 	spawn_seal_fds(false);
 	environ = (char **)(uintptr_t)spawn->envp;              /* execvp() reads PATH from it */
+	avoid_login_session();
 	execvp(spawn->argv[0], spawn->argv);
 	return STEP_EXEC;
 }

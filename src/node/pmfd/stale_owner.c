@@ -53,9 +53,14 @@ char *stale_owner_owner(const struct pmf *pmf, pid_t pid)
 	char name[TREE_NAME_MAX];
 	const char *of;
 
-	tree_name_of(pid, name);
-	if (!*name)
-		return NULL;
+	for (tree_name_of(pid, name); !*name; tree_name_of(pid, name)) {       /* it may have left its cgroup */
+		struct process_stat st;
+
+		of = pmf_root_owner(pmf, pid);
+		if (of || pid <= 1 || !scan_process(pid, &st))
+			return of ? xstrdup(of) : NULL;
+		pid = st.parent;
+	}
 	of = tree_is_left(name);
 	if (!of)
 		of = pmf_run_owner(pmf, name);
@@ -161,7 +166,7 @@ static void time_is_up(uv_timer_t *timer)
 	r->killed = left;
 	pmf_limit_start(&r->limit, time_is_up, KILLED_WITHIN_MS);
 	if (r->tree.fd >= 0)
-		(void)tree_signal(&r->tree, 0, SIGKILL);
+		tree_kill_left(&r->tree);
 	pmf_tags_of_kill(r->pmf, r->of);        /* may already have answered the call */
 }
 

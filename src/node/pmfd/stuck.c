@@ -293,7 +293,7 @@ static void reader_ended(uv_poll_t *handle, int status, int events)
 {
 	struct stuck *s = handle->data;
 
-	if (waitpid(s->reader, NULL, WNOHANG) == 0)     /* parking_reap() may have reaped it */
+	if (waitpid(s->reader, NULL, WNOHANG) == 0)     /* run.c may have reaped it */
 		return;
 	tell(s);
 	finish_look(s);
@@ -340,7 +340,7 @@ struct stuck *stuck_look(uv_loop_t *loop, const struct tree *tree, pid_t root, v
 	struct process *all;
 	size_t count = tree_pids(tree, root, pids, TREE_PIDS_MAX), n;
 
-	if (tree->fd < 0 && count)
+	if (count)
 		root = pids[0];         /* the oldest child of the reaper is the program; the others are orphans */
 	all = xcalloc(MIN(count, (size_t)STUCK_PROCESSES) + 1, sizeof *all);
 	n = look_at(pids, MIN(count, (size_t)STUCK_PROCESSES), root, all);

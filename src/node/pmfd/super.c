@@ -174,7 +174,7 @@ static void look_at_tree(struct super *s)
 {
 	static pid_t pids[KNOWN_MAX];
 	int gone = known_sweep(s);
-	size_t n = tree_descendants(getpid(), pids, ARRAY_SIZE(pids));
+	size_t n = descendants_list(getpid(), pids, ARRAY_SIZE(pids));
 
 	for (size_t i = 0; i < n; i++) {        /* parents come before their children */
 		struct process_stat st;
@@ -348,6 +348,7 @@ static void start_action(struct super *s)
 	argv[n++] = failed;
 	argv[n++] = (char *)(uintptr_t)s->spec.tag;
 	argv[n] = NULL;
+	s->killing = false;
 	s->action = start_program(s, argv, &failure);
 	if (s->action > 0)
 		return;
@@ -376,12 +377,12 @@ static void obey(struct super *s)
 		start_action(s);
 		break;
 	case SUPER_SIGNAL:
-		s->killing = order.signal == SIGKILL && s->spec.tree.fd < 0;
-		s->group_spoilt |= order.signal == SIGKILL && s->spec.tree.fd >= 0;
-		if (s->killing)
+		s->killing = order.signal == SIGKILL;
+		s->group_spoilt |= s->killing && s->spec.tree.fd >= 0;
+		if (s->killing && s->spec.tree.fd < 0)
 			kill_children();        /* reap() continues this; a walk through /proc is too slow for processes that keep forking */
 		else
-			(void)tree_signal(&s->spec.tree, getpid(), order.signal);
+			tree_signal(&s->spec.tree, getpid(), order.signal);
 		break;
 	case SUPER_GOODBYE:
 		s->mode = DISMISSED;
@@ -479,6 +480,7 @@ static _Noreturn void super_main(const struct super_spec *spec, int ctl)
 	spawn_reset_signals();
 	sigemptyset(&chld);
 	sigaddset(&chld, SIGCHLD);
+	sigaddset(&chld, REAPER_KILL);
 	(void)sigprocmask(SIG_BLOCK, &chld, NULL);
 	(void)setsid();
 	(void)prctl(PR_SET_CHILD_SUBREAPER, 1);
@@ -508,7 +510,7 @@ static _Noreturn void super_main(const struct super_spec *spec, int ctl)
 		if (r > 0 && s.fds[4].revents)
 			report_output(&s);
 		while (read(s.fds[1].fd, &info, sizeof info) == sizeof info)
-			;
+			s.killing |= info.ssi_signo == REAPER_KILL && s.mode == DISMISSED;
 		children = reap(&s);
 		check_tree(&s, children);
 	}

@@ -93,7 +93,7 @@ void tag_gone(struct tag *tag)
 	waiters_wake(tag, WAIT_DIED);
 	waiters_wake(tag, WAIT_GONE);
 	waiters_wake(tag, WAIT_WATCH);
-	tree_leave(&tag->tree, tag->of);
+	tree_leave(&tag->tree, tag->super_pid, tag->of);
 	keep_remove(tag->id);
 	(void)send(tag->ctl_fd, &(struct super_order) { .type = SUPER_GOODBYE }, sizeof(struct super_order), MSG_NOSIGNAL);
 	uv_close((uv_handle_t *)&tag->ctl, tag_handle_closed);
@@ -288,7 +288,7 @@ static void tag_super_lost(struct tag *tag)
 
 	log_err("the supervisor of tag %s died; the tag is gone and its processes are killed", tag->name);
 	if (tag->tree.fd >= 0)
-		(void)tree_signal(&tag->tree, tag->super_pid, SIGKILL);
+		tree_signal(&tag->tree, 0, SIGKILL);
 	if (call)
 		vl_error_text(call, PMF_ERROR("Failed"), "the supervisor died");
 	tag_gone(tag);
@@ -376,6 +376,14 @@ const char *pmf_tag_owner(const struct pmf *pmf, const char *tree)
 		if (tag->tree.fd >= 0 && streq(tag->tree.name, tree))
 			return tag->of;
 	return NULL;
+}
+
+const char *pmf_root_owner(const struct pmf *pmf, pid_t root)
+{
+	for (const struct tag *tag = pmf->tags; tag; tag = tag->next)
+		if (tag->super_pid == root)
+			return tag->of;
+	return pmf_reaper_owner(pmf, root);
 }
 
 static bool tag_is_of(const struct tag *tag, const char *of) { return tag->of && streq(tag->of, of); }

@@ -36,7 +36,7 @@ static void tag_lost(struct tag *tag, const char *id)
 		"are killed",
 		tag->name);
 	if (tag->tree.fd >= 0)
-		(void)tree_signal(&tag->tree, tag->super_pid, SIGKILL);
+		tree_signal(&tag->tree, 0, SIGKILL);
 	tree_free(&tag->tree);
 	keep_remove(id);
 	tag_free(tag);

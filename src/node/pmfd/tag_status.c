@@ -8,7 +8,7 @@
 json_t *tag_pids(const struct tag *tag)
 {
 	pid_t *pids = xcalloc(TREE_PIDS_MAX, sizeof *pids);
-	size_t n = tree_descendants(tag->super_pid, pids, TREE_PIDS_MAX);
+	size_t n = descendants_list(tag->super_pid, pids, TREE_PIDS_MAX);
 	json_t *list = json_array();
 
 	for (size_t i = 0; i < n; i++) {

@@ -15,6 +15,7 @@
 
 #define ROUNDS_MAX 64                   /* limits the work for a tree that forks faster than we read */
 #define LEFT_BY "left-"                 /* the name of an owner follows */
+#define ROOTS "roots"                   /* a cgroup in that of an owner, for the reapers and supervisors of its processes */
 
 /* File scope: there is one place for the whole process, found at start. */
 static struct {
@@ -125,9 +126,9 @@ void tree_adopt(struct tree *tree, const char *name)
 	tree->fd = openat(place.fd, tree->name, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 }
 
-static size_t group_pids(int group_fd, pid_t *pids, size_t max)
+static size_t read_pids(int group_fd, const char *file, pid_t *pids, size_t max)
 {
-	int fd = openat(group_fd, "cgroup.procs", O_RDONLY | O_CLOEXEC);
+	int fd = openat(group_fd, file, O_RDONLY | O_CLOEXEC);
 	FILE *f = fd >= 0 ? fdopen(fd, "r") : NULL;
 	size_t n = 0;
 	int pid;
@@ -139,6 +140,8 @@ static size_t group_pids(int group_fd, pid_t *pids, size_t max)
 		(void)fclose(f);
 	return n;
 }
+
+static size_t group_pids(int group_fd, pid_t *pids, size_t max) { return read_pids(group_fd, "cgroup.procs", pids, max); }
 
 static void move_out(int group_fd, int to_fd)
 {
@@ -177,20 +180,38 @@ static void remove_inner(int group_fd, int to_fd)
 
 static void left_name(char name[TREE_NAME_MAX], const char *owner) { (void)snprintf(name, TREE_NAME_MAX, LEFT_BY "%s", owner); }
 
-void tree_leave(struct tree *tree, const char *owner)
+static void make_left(struct tree *left, const char *owner)
+{
+	if (!owner || left->fd >= 0)
+		return;
+	left_name(left->name, owner);
+	(void)mkdirat(place.fd, left->name, 0755);      /* may exist already */
+	tree_left_by(left, owner);
+}
+
+static void leave_root(const struct tree *left, pid_t root)
+{
+	_cleanup_close_ int to = -1;
+
+	(void)mkdirat(left->fd, ROOTS, 0755);           /* may exist already */
+	to = openat(left->fd, ROOTS "/cgroup.procs", O_WRONLY | O_CLOEXEC);
+	(void)dprintf(to, "%d", (int)root);             /* fails if it has ended */
+}
+
+void tree_leave(struct tree *tree, pid_t root, const char *owner)
 {
 	struct tree left = { .fd = -1 };
 
 	if (tree->fd < 0)
 		return;
+	if (owner && descendants_list(root, &(pid_t) { 0 }, 1)) {
+		make_left(&left, owner);
+		leave_root(&left, root);
+	}
 	for (int round = 0; round < ROUNDS_MAX; round++) {
 		if (unlinkat(place.fd, tree->name, AT_REMOVEDIR) == 0 || errno != EBUSY)
 			break;
-		if (owner && left.fd < 0) {
-			left_name(left.name, owner);
-			(void)mkdirat(place.fd, left.name, 0755);       /* may exist already */
-			tree_left_by(&left, owner);
-		}
+		make_left(&left, owner);
 		move_out(tree->fd, left.fd >= 0 ? left.fd : place.left_fd);
 		remove_inner(tree->fd, left.fd >= 0 ? left.fd : place.left_fd);
 	}
@@ -199,7 +220,7 @@ void tree_leave(struct tree *tree, const char *owner)
 	tree->fd = -1;
 }
 
-void tree_free(struct tree *tree) { tree_leave(tree, NULL); }
+void tree_free(struct tree *tree) { tree_leave(tree, 0, NULL); }
 
 void tree_left_by(struct tree *tree, const char *owner)
 {
@@ -213,7 +234,8 @@ void tree_drop(struct tree *tree)
 {
 	if (tree->fd < 0)
 		return;
-	(void)unlinkat(place.fd, tree->name, AT_REMOVEDIR);     /* fails while it has processes */
+	(void)unlinkat(tree->fd, ROOTS, AT_REMOVEDIR);          /* both fail while they have processes */
+	(void)unlinkat(place.fd, tree->name, AT_REMOVEDIR);
 	close(tree->fd);
 	tree->fd = -1;
 }
@@ -239,26 +261,6 @@ bool tree_has_left(pid_t pid)
 	_cleanup_free_ char *file = xasprintf("/proc/%d/cgroup", (int)pid), *path = cgroup_of(file);
 
 	return path && place.name && place.home && !streq(path, place.home) && !strstr(path, strrchr(place.name, '/'));
-}
-
-/* Children of one process, from all its threads. */
-static size_t children(pid_t pid, pid_t *pids, size_t max)
-{
-	size_t n = 0;
-
-	FOR_NAMES(task, "/proc/%d/task", (int)pid)
-		FOR_WORDS(child, "/proc/%d/task/%s/children", (int)pid, task)
-			n += n < max && number_parse(child, 1, INT32_MAX, &pids[n]) == 0;
-	return n;
-}
-
-size_t tree_descendants(pid_t root, pid_t *pids, size_t max)
-{
-	size_t n = children(root, pids, max);
-
-	for (size_t i = 0; i < n; i++)          /* breadth first: pids is also the queue */
-		n += children(pids[i], pids + n, max - n);
-	return n;
 }
 
 static bool has(const pid_t *pids, size_t n, pid_t pid)
@@ -307,10 +309,23 @@ bool tree_remove_place(void)
 
 size_t tree_pids(const struct tree *tree, pid_t root, pid_t *pids, size_t max)
 {
-	return tree->fd >= 0 ? group_pids(tree->fd, pids, max) : tree_descendants(root, pids, max);
+	_cleanup_free_ pid_t *more = xcalloc(TREE_PIDS_MAX, sizeof *more);
+	size_t n = root ? descendants_list(root, pids, max) : 0, count, below;
+
+	if (tree->fd < 0)
+		return n;
+	count = root ? 0 : read_pids(tree->fd, ROOTS "/cgroup.procs", more, TREE_PIDS_MAX);
+	for (size_t i = 0; i < count; i++)
+		n += descendants_list(more[i], pids + n, max - n);
+	below = n;
+	count = group_pids(tree->fd, more, TREE_PIDS_MAX);
+	for (size_t i = 0; i < count && n < max; i++)
+		if (!has(pids, below, more[i]))
+			pids[n++] = more[i];
+	return n;
 }
 
-size_t tree_signal(const struct tree *tree, pid_t root, int sig)
+static void signal_each(const struct tree *tree, pid_t root, int sig)
 {
 	pid_t *met = xcalloc(TREE_PIDS_MAX, 2 * sizeof *met), *now = met + TREE_PIDS_MAX;
 	size_t met_n = 0;
@@ -319,10 +334,6 @@ size_t tree_signal(const struct tree *tree, pid_t root, int sig)
 		size_t before = met_n, n;
 
 		n = tree_pids(tree, root, now, TREE_PIDS_MAX);
-		if (sig == SIGKILL && tree->fd >= 0 && group_kill(tree->fd)) {
-			met_n = n;              /* kills all at once, also processes that are just being forked */
-			break;
-		}
 		for (size_t i = 0; i < n && met_n < TREE_PIDS_MAX; i++) {
 			if (has(met, met_n, now[i]))
 				continue;
@@ -333,5 +344,24 @@ size_t tree_signal(const struct tree *tree, pid_t root, int sig)
 			break;
 	}
 	free(met);
-	return met_n;
+}
+
+void tree_signal(const struct tree *tree, pid_t root, int sig)
+{
+	if (sig == SIGKILL && tree->fd >= 0)
+		(void)group_kill(tree->fd);     /* all at once, also processes that are just being forked */
+	signal_each(tree, root, sig);
+}
+
+/* cgroup.kill would also kill the roots, and processes outside the cgroup could not be found any more. */
+void tree_kill_left(const struct tree *tree)
+{
+	_cleanup_free_ pid_t *roots = xcalloc(TREE_PIDS_MAX, sizeof *roots);
+	size_t n = read_pids(tree->fd, ROOTS "/cgroup.procs", roots, TREE_PIDS_MAX);
+
+	if (n == 0)
+		(void)group_kill(tree->fd);
+	for (size_t i = 0; i < n; i++)
+		(void)kill(roots[i], REAPER_KILL);      /* may have ended */
+	signal_each(tree, 0, SIGKILL);
 }

@@ -1,11 +1,13 @@
-/* All descendants of a process.  They are found by their cgroup, which is exact and can be killed at once.  Without cgroups they are found
- * through /proc, below a process that adopts the orphans (PR_SET_CHILD_SUBREAPER). */
+/* All processes of a run or a tag.  They are the members of its cgroup, which can be killed at once, and the descendants of its root, which
+ * adopts the orphans (base/reaper.h).  The root finds those that have left the cgroup, and all of them where there are no cgroups. */
 #pragma once
 #include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>
 
-#define TREE_PIDS_MAX 8192              /* further ones are signalled in the next round */
+#include "base/reaper.h"
+
+#define TREE_PIDS_MAX DESCENDANTS_MAX   /* further ones are signalled in the next round */
 
 /* Makes a cgroup with a random name for all our trees, or takes over the one of the previous pmfd (before; NULL: there was none).
  * False: cgroups cannot be used, and all trees are found through /proc. */
@@ -32,8 +34,9 @@ void tree_adopt(struct tree *tree, const char *name);
 /* Removes the cgroup.  Its remaining processes continue in another one. */
 void tree_free(struct tree *tree);
 
-/* The same, but the remaining processes go into a cgroup of their owner (stale_owner.h); owner NULL: as tree_free(). */
-void tree_leave(struct tree *tree, const char *owner);
+/* The same, but the remaining processes go into a cgroup of their owner (stale_owner.h), and so does a root that still has children.
+ * owner NULL: as tree_free(). */
+void tree_leave(struct tree *tree, pid_t root, const char *owner);
 /* Opens the cgroup in which tree_leave() left processes of this owner; fd is -1 if there is none. */
 void tree_left_by(struct tree *tree, const char *owner);
 /* Closes a tree that tree_left_by() opened, and removes the cgroup if it is empty. */
@@ -43,10 +46,9 @@ const char *tree_is_left(const char *name);
 /* The name of the tree that a process is in; "": none of ours. */
 void tree_name_of(pid_t pid, char name[TREE_NAME_MAX]);
 
-/* All processes of the tree: those of its cgroup, or without one the descendants of root.  Returns their number, at most max. */
+/* All processes of the tree, without root; root 0: those that tree_leave() has left there.  Returns their number, at most max. */
 size_t tree_pids(const struct tree *tree, pid_t root, pid_t *pids, size_t max);
-/* The descendants of root, without root itself.  Returns their number, at most max. */
-size_t tree_descendants(pid_t root, pid_t *pids, size_t max);
-/* Sends sig to every process of the tree, as tree_pids() finds them.  Repeats until there is no new process.  Returns the number of
- * processes. */
-size_t tree_signal(const struct tree *tree, pid_t root, int sig);
+/* Sends sig to every process of the tree, as tree_pids() finds them.  Repeats until there is no new process. */
+void tree_signal(const struct tree *tree, pid_t root, int sig);
+/* Kills all that tree_leave() has left in this tree. */
+void tree_kill_left(const struct tree *tree);
