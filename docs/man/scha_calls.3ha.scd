@@ -44,7 +44,10 @@ that fails writes nothing. Free the results of *scha_cluster_getnodename* and *s
 
 If the object has changed since the handle was opened, each get returns SCHA\_ERR\_SEQID. It still delivers the value, but this value may not
 match earlier ones. To get consistent values, close the handle, open it again, and repeat all calls. A change of its group or its type also counts as a
-change of a resource. States, statuses and counters are always current, and do not cause this error.
+change of a resource. States, statuses and counters are read at each get, and do not cause this error.
+
+A parked node does not know them: such a get asks again for a second, and then fails with SCHA\_ERR\_RECONF. Methods, monitors and services are frozen
+while the node is parked, so they do not get this error. A node that is not a member returns it for the states of other nodes.
 
 Every function except the control functions answers within 60 seconds, or fails with SCHA\_ERR\_TIMEOUT. *scha_control* waits for the
 methods, at most an hour. Several threads can call all functions at the same time, even with the same handle.

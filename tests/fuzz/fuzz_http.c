@@ -28,6 +28,8 @@ static void on_ask(void *ctx, json_t *request)
 	json_decref(request);
 }
 
+static bool is_live(void *ctx) { return true; }
+
 static void run_server(struct http *http, int client, json_t **verdict)
 {
 	char answer[65536];
@@ -52,7 +54,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	const struct files files = { &page, 1 };
 	struct http *http = http_new(&(struct http_config) {
 		.loop = uv_default_loop(), .names = site, .files = &files, .sse = &sse, .ask = on_ask, .state_text = make_text,
-		.metrics_text = make_text, .ctx = &verdict,
+		.metrics_text = make_text, .is_live = is_live, .ctx = &verdict,
 	});
 	int pair[2];
 

@@ -1,11 +1,16 @@
 #include "api/lib/ask.h"
 
 #include <errno.h>
+#include <poll.h>
 
 #include "base/buf.h"
 #include "base/json.h"
 #include "base/paths.h"
+#include "base/reason.h"
 #include "base/varlink.h"
+
+#define PARKED_TRIES    20
+#define PARKED_PAUSE_MS 50
 
 char *ask_path(const char *absolute)
 {
@@ -76,4 +81,35 @@ scha_err_t ask_cluster(const char *method, json_t *params, int timeout_ms, json_
 	if (plan && e == SCHA_ERR_NOERR && streq(method, ASK_CLUSTER("GetCluster")))
 		(void)json_object_update(*ret_reply, ju_obj(plan, "cluster"));
 	return e;
+}
+
+bool ask_says_parked(const json_t *reply) { return reason_kind(ju_str(ju_obj(reply, "stale"), "code", "")) == REASON_PARKED; }
+
+bool ask_pause(unsigned tries)
+{
+	if (tries >= PARKED_TRIES)
+		return false;
+	(void)poll(NULL, 0, PARKED_PAUSE_MS);
+	return true;
+}
+
+scha_err_t ask_unparked(const char *method, json_t *params, json_t **ret_reply, struct err *err)
+{
+	_cleanup_json_ json_t *kept = params;
+
+	for (unsigned tries = 1;; tries++) {
+		_cleanup_json_ json_t *reply = NULL;
+		scha_err_t e = ask_cluster(method, json_incref(kept), ASK_TIMEOUT_MS, &reply, err);
+
+		if (e != SCHA_ERR_NOERR)
+			return e;
+		if (!ask_says_parked(reply)) {
+			*ret_reply = TAKE_PTR(reply);
+			return SCHA_ERR_NOERR;
+		}
+		if (!ask_pause(tries)) {
+			(void)err_set(err, -EAGAIN, "%s", reason_rows[REASON_PARKED].sentence);
+			return SCHA_ERR_RECONF;
+		}
+	}
 }

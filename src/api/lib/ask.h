@@ -23,5 +23,10 @@ scha_err_t ask_cluster(const char *method, json_t *params, int timeout_ms, json_
 	({ _cleanup_json_ json_t *json_ = NULL; scha_err_t e_ = ask_cluster(ASK_CLUSTER(name), params, ASK_TIMEOUT_MS, &json_, err); \
 	   if (e_ == SCHA_ERR_NOERR) *(ret) = type##_read(json_); \
 	   e_; })
+/* A query about the state.  A parked node does not know it, so that is SCHA_ERR_RECONF.  But the caller may have been frozen since that answer,
+ * so this asks again for a second.  It counts tries, not time: however long a service was frozen, it has lost one try. */
+scha_err_t ask_unparked(const char *method, json_t *params, json_t **ret_reply, struct err *err);
+bool ask_says_parked(const json_t *reply);
+bool ask_pause(unsigned tries);                 /* waits before the next try; false: there were enough */
 char *ask_path(const char *absolute);           /* with $PARHELION_ROOT; caller frees */
 

@@ -100,7 +100,7 @@ static ha_error_t read_cluster(struct hads *ret)
 	scha_err_t e = ask_cluster(ASK_CLUSTER("Config"), NULL, ASK_TIMEOUT_MS, &config, NULL);
 
 	if (e == SCHA_ERR_NOERR)
-		e = ask_cluster(ASK_CLUSTER("Status"), NULL, ASK_TIMEOUT_MS, &status, NULL);
+		e = ask_unparked(ASK_CLUSTER("Status"), NULL, &status, NULL);
 	if (e != SCHA_ERR_NOERR) {
 		json_decref(config);
 		return e == SCHA_ERR_TIMEOUT ? HA_ETIMEDOUT : e == SCHA_ERR_ACCESS ? HA_EACCES : HA_ENOCLUSTER;

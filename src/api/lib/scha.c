@@ -7,6 +7,7 @@
 #include <stdarg.h>
 
 #include "base/clock.h"
+#include "base/reason.h"
 #include "api/lib/ask.h"
 #include "api/lib/optag.h"
 #include <scha.h>
@@ -82,10 +83,11 @@ static int64_t seq_of(const struct optag_replies *r)
 static int64_t type_seq_of(const struct optag_replies *r) { return r->resource ? r->resource->type_seq : 0; }
 
 /* Each new answer is compared with the version at open, so that no value comes from a changed object unnoticed. */
-static scha_err_t handle_ask(struct handle *h)
+static scha_err_t handle_ask(struct handle *h, bool for_state)
 {
 	_cleanup_json_ json_t *reply = NULL;
-	scha_err_t e = ask_cluster(questions[h->object], json_incref(h->params), ASK_TIMEOUT_MS, &reply, NULL);
+	scha_err_t e = for_state ? ask_unparked(questions[h->object], json_incref(h->params), &reply, NULL)
+				 : ask_cluster(questions[h->object], json_incref(h->params), ASK_TIMEOUT_MS, &reply, NULL);
 
 	if (e != SCHA_ERR_NOERR)
 		return e;
@@ -123,7 +125,7 @@ static scha_err_t handle_open(enum optag_object object, json_t *params, void **r
 	h->params = params;
 	h->refs = 1;
 	(void)pthread_mutex_init(&h->lock, NULL);       /* cannot fail with default attributes */
-	e = handle_ask(h);
+	e = handle_ask(h, false);
 	if (e != SCHA_ERR_NOERR) {
 		handle_free(h);
 		return e;
@@ -160,13 +162,25 @@ static scha_err_t handle_close(void *handle, enum optag_object object)
 	return listed ? SCHA_ERR_NOERR : SCHA_ERR_HANDLE;
 }
 
+/* A node that is not a member knows only that nothing runs on itself and in its containers. */
+static bool is_unknown(const struct optag_replies *r, const char *node)
+{
+	const struct stale *stale = r->cluster ? &r->cluster->stale : r->resource ? &r->resource->stale : r->group ? &r->group->stale : &no_stale;
+	const char *self = r->cluster ? r->cluster->self : r->resource ? r->resource->self : r->group ? r->group->self : "";
+	size_t n = strcspn(self, ":");
+
+	return reason_kind(stale->code) == REASON_OUTSIDE && (strcspn(node, ":") != n || strncmp(node, self, n) != 0);
+}
+
 static scha_err_t get_locked(struct handle *h, const struct optag *tag, struct optag_query *q, void *out)
 {
 	scha_err_t e = SCHA_ERR_NOERR;
 	json_t *value;
 
 	if (tag->dynamic || monotonic_ms() - h->asked_ms > SEQ_TRUST_MS)
-		e = handle_ask(h);
+		e = handle_ask(h, tag->dynamic);
+	if (e == SCHA_ERR_NOERR && tag->dynamic && q->name && is_unknown(&h->replies, q->name))
+		e = SCHA_ERR_RECONF;
 	if (e == SCHA_ERR_NOERR && h->object != tag->object)
 		e = handle_ask_type(h, tag->dynamic);
 	if (e != SCHA_ERR_NOERR)

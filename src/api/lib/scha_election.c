@@ -46,14 +46,16 @@ static scha_election_t *value_of(const struct get_resource_reply *reply /* taken
 scha_err_t election_get(const char *rname, scha_election_t **ret, struct err *err)
 {
 	_cleanup_shape_ const struct get_resource_reply *reply = NULL;
+	_cleanup_json_ json_t *json = NULL;
 	scha_err_t e;
 
 	if (!rname || !ret)
 		return SCHA_ERR_INVAL;
-	e = ASK_READ("GetResource", ju_pack("{so}", "resource", ju_string(rname)), get_resource_reply, &reply,
-		     err);
+	e = ask_unparked(ASK_CLUSTER("GetResource"), ju_pack("{so}", "resource", ju_string(rname)), &json,
+			 err);
 	if (e != SCHA_ERR_NOERR)
 		return e;
+	reply = get_resource_reply_read(json);
 	if (!reply->has.election) {
 		(void)err_set(err, -EINVAL,
 			      "resource %s has no elections, because its type has no method Position", rname);

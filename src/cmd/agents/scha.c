@@ -216,7 +216,7 @@ static int run_get(const struct cmdline *line)
 	if (line->operands.n != arguments[tag->in].operands)
 		return command_usage(line, "%s takes %s", tag->tag, arguments[tag->in].what);
 	e = get_and_print(line, object, tag);
-	return e == SCHA_ERR_NOERR ? EXIT_OK : failed(line, e, "");
+	return e == SCHA_ERR_NOERR ? EXIT_OK : failed(line, e, e == SCHA_ERR_RECONF ? "this node is parked or not a member; ask a member" : "");
 }
 
 /* ---- setters ---- */

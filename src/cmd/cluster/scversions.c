@@ -10,7 +10,6 @@
 
 static int read_status(const struct cmdline *line, const char *what, struct view *view)
 {
-	_cleanup_free_ char *why = NULL;
 	int r = view_read(line, false, view);
 
 	if (r != EXIT_OK)
@@ -20,10 +19,7 @@ static int read_status(const struct cmdline *line, const char *what, struct view
 			line, EXIT_STATE, what,
 			"this node still runs release 0.1.0; reboot it, or use a node that runs the "
 			"new release");
-	if (!*view->status->waiting_for)
-		return EXIT_OK;
-	why = xasprintf("this node is not a member of the cluster: %s", view->status->waiting_for);
-	return command_failed(line, EXIT_NOT_MEMBER, what, why);
+	return *view->status->waiting_for ? client_need_current(line, what, view->status) : EXIT_OK;
 }
 
 static void print_as_json(const struct status_reply *status)

@@ -12,6 +12,7 @@
 #include "base/paths.h"
 #include "base/varlink.h"
 #include "cmd/forecast/simulate.h"
+#include "observe/events/status.h"
 #include "scha_err.h"
 
 #define PARALLEL_MAX 128        /* connections at a time; further requests wait for a free one (clusterd takes 512) */
@@ -126,6 +127,46 @@ static enum command_exit failure_code(const struct failure *f, const json_t *par
 	return f->code == EXIT_REFUSED ? refusal_code(refusal_of(params)) : f->code;
 }
 
+/* ---- an old state ---- */
+
+/* File scope: whichever part of the command has read the state, the hint comes once, after all output. */
+static char *stale_hint;
+
+static void remember_stale(json_t *reply)
+{
+	_cleanup_json_ json_t *head = json_copy(reply);
+	_cleanup_shape_ const struct status_reply *status = NULL;
+	_cleanup_shape_ const struct stale *stale = NULL;
+
+	json_object_del(head, "groups");        /* there may be thousands */
+	status = status_reply_read(head);
+	stale = status_stale(status);
+	client_forget_stale();
+	if (reason_kind(stale->code) == REASON_OUTSIDE)
+		stale_hint = xasprintf("This node (%s) is not a member of the cluster and may show old data - %s", status->self, stale->what);
+	else if (stale->json)
+		stale_hint = xasprintf("This node (%s) shows old data - %s; %s", status->self, stale->what, stale->cure);
+}
+
+void client_forget_stale(void) { free(TAKE_PTR(stale_hint)); }
+
+void client_tell_stale(const struct cmdline *line)
+{
+	if (stale_hint)
+		command_note(line, "%s", stale_hint);
+	client_forget_stale();
+}
+
+int client_need_current(const struct cmdline *line, const char *what, const struct status_reply *status)
+{
+	_cleanup_shape_ const struct stale *stale = status_stale(status);
+	bool outside = reason_kind(stale->code) == REASON_OUTSIDE;
+	_cleanup_free_ char *why = outside ? xasprintf("this node is not a member of the cluster: %s", stale->what)
+					   : xasprintf("%s; %s", stale->what, stale->cure);
+
+	return stale->json ? command_failed(line, EXIT_NOT_MEMBER, what, why) : EXIT_OK;
+}
+
 /* ---- one call ---- */
 
 int client_call(const struct cmdline *line, const char *what, const char *method, json_t *params, json_t **ret)
@@ -139,6 +180,8 @@ int client_call(const struct cmdline *line, const char *what, const char *method
 
 	r = vl_call_sync(path_state(PATH_CLUSTERD_SOCK), method, params, client_time_left(line), &reply, &error, &err);
 	if (r == 0) {
+		if (streq(method, "org.parhelion.Cluster.Status"))
+			remember_stale(reply);
 		if (line->rehearsal)
 			simulate_amend(*line->simulate, method, reply);
 		*ret = reply;

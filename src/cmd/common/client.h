@@ -13,6 +13,12 @@ int client_call(const struct cmdline *line, const char *what, const char *method
 /* The same without error messages and without the answer.  *ret_missing: the object does not exist. */
 int client_probe(const struct cmdline *line, const char *method, json_t *params /* taken */, bool *ret_missing);
 
+/* Says on stderr if the last Status was not current.  Each command that only reads ends with this. */
+void client_tell_stale(const struct cmdline *line);
+void client_forget_stale(void);         /* the command has said it in its own way */
+/* EXIT_OK, or EXIT_NOT_MEMBER after a message: the status is not current. */
+int  client_need_current(const struct cmdline *line, const char *what, const struct status_reply *status);
+
 /* Requests that are sent at the same time, each on a connection of its own. */
 struct request {
 	char       *what;               /* "switch resource group web-rg to node2" */

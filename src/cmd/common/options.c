@@ -1,6 +1,7 @@
 #include "cmd/common/options.h"
 
 #include "cmd/common/cl_print.h"
+#include "cmd/common/client.h"
 #include "cmd/forecast/simulate.h"
 #include "cmd/common/view.h"
 
@@ -545,6 +546,8 @@ static int line_run(struct cmdline *line, int argc, char **argv, int text_argc, 
 	simulate_free(simulate);
 	if (fflush(stdout) != 0 && r == EXIT_OK)
 		return command_failed(line, EXIT_IO, "write the output", strerror(errno));
+	if (line->form->privilege == PRIVILEGE_NONE && r != EXIT_NOT_MEMBER)
+		client_tell_stale(line);
 	return r;
 }
 

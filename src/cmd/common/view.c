@@ -104,8 +104,7 @@ void view_notes(const struct cmdline *line, const struct view *view)
 	_cleanup_(strlist_done) struct strlist notices = { 0 };
 	_cleanup_free_ char *timers = timer_warning_text(status);
 
-	if (*status->waiting_for)
-		command_note(line, "This node (%s) is not a member of the cluster and may show old data - %s", status->self, status->waiting_for);
+	client_tell_stale(line);
 	FOR_ALL(node, status->nodes)
 		if (node->quarantined)
 			command_note(line, "Node %s is quarantined: it may not join until clnode unquarantine", node->name);

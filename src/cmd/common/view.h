@@ -14,7 +14,7 @@ int  view_read(const struct cmdline *line, bool with_table, struct view *ret);
 int  view_read_table(const struct cmdline *line, struct view *view);
 int  view_read_config(const struct cmdline *line, struct view *view);
 void view_done(struct view *view);
-/* Prints warnings to standard error: this node is not a member, install mode, quarantined nodes. */
+/* Prints warnings to standard error: the state is not current, install mode, quarantined nodes. */
 void view_notes(const struct cmdline *line, const struct view *view);
 /* Appends reminders of states that an administrator has set, such as standby. */
 void view_notices(const struct view *view, struct strlist *ret);

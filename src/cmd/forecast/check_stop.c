@@ -102,6 +102,8 @@ static int judge(const struct cmdline *line, const struct status_reply *status, 
 		return command_failed(
 			line, EXIT_NOT_MEMBER, WHAT,
 			"this node is not a member and knows nothing of the others; ask on a member");
+	if (!*status->waiting_for && client_need_current(line, WHAT, status) != EXIT_OK)
+		return EXIT_NOT_MEMBER;
 	FOR_ALL(node, status->nodes)
 		any_member |= node->member && strlist_has(&v->nodes, node->name);
 	if (!any_member)

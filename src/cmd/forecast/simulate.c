@@ -186,6 +186,8 @@ static int simulate_open(const struct cmdline *line, bool knows_level, struct si
 	if (r == EXIT_OK)
 		r = CLIENT_READ(line, "read the status", "Status", NULL, status_reply, &f->status);
 	if (r == EXIT_OK)
+		r = client_need_current(line, "look ahead", f->status);
+	if (r == EXIT_OK)
 		r = CLIENT_READ(line, "read the journal", "Journal", ju_pack("{si}", "since_ms", 0), journal_reply, &journal);
 	if (r == EXIT_OK) {
 		_cleanup_shape_ const struct journal_entry_list *entries = journal_entry_list_read(journal->entries);

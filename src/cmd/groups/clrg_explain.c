@@ -117,7 +117,8 @@ static void print_explanation(const json_t *json)
 	_cleanup_shape_ const struct explain_additions *more = explain_additions_read(json);
 	_cleanup_free_ char *online = strlist_join(&e->online, ", "), *outside = strlist_join(&e->outside, ", ");
 
-	(void)printf("%s: %s%s\n", e->group, !e->managed ? "unmanaged" : *online ? "online on " : "online nowhere", online);
+	(void)printf("%s: %s%s%s\n", e->group, e->has.stale && e->online.n ? "not known; it was " : "",
+		     !e->managed ? "unmanaged" : *online ? "online on " : "online nowhere", online);
 	print_line("because", *e->why ? e->why : "-");
 	FOR_ALL(v, e->nodes)
 		print_node(v);

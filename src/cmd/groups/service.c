@@ -161,13 +161,9 @@ static int check_service(const struct cmdline *line, const struct objects *objec
 {
 	_cleanup_free_ char *what = xasprintf("%s service %s", adding ? "add" : "remove", s->name);
 	_cleanup_free_ char *why = xasprintf("%s resource group %s", adding ? "there is already a" : "there is no", s->group);
-	const char *waiting = objects->status->waiting_for;
 
-	if (*waiting) {
-		_cleanup_free_ char *outside = xasprintf("this node is not a member of the cluster: %s", waiting);
-
-		return command_failed(line, EXIT_NOT_MEMBER, what, outside);
-	}
+	if (client_need_current(line, what, objects->status) != EXIT_OK)
+		return EXIT_NOT_MEMBER;
 	if ((FIND(objects->config->groups, name, s->group) != NULL) == adding)
 		return command_failed(line, adding ? EXIT_EXISTS : EXIT_NO_OBJECT, what, why);
 	return adding && cmdline_has(line, '5') ? check_dry_run(line, objects->status->self, what) : EXIT_OK;

@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <syslog.h>
 
+#include "api/lib/ask.h"
 #include "cmd/cmd.h"
 #include "cmd/hads/hads_client.h"
 
@@ -146,6 +147,20 @@ static int find_object(const struct cmdline *line, const struct field *field, co
 	return EXIT_OK;
 }
 
+/* Methods call haget.  One that was frozen meanwhile has an old answer, and asks again, as ask_unparked() does. */
+static int fetch_unparked(const struct cmdline *line, const char *what, struct hads *ret)
+{
+	int r;
+
+	for (unsigned tries = 1; (r = hads_fetch(line, what, ret)) == EXIT_OK && ask_says_parked(ret->status->json); tries++) {
+		if (!ask_pause(tries))
+			return client_need_current(line, what, ret->status);
+		hads_done(ret);
+	}
+	client_forget_stale();
+	return r;
+}
+
 static int get(const struct cmdline *line)
 {
 	const char *name = cmdline_get(line, 'f');
@@ -157,7 +172,7 @@ static int get(const struct cmdline *line)
 
 	if (!field)
 		return unknown_field(line, name);
-	r = hads_fetch(line, "read the state of the cluster", &hads);
+	r = fetch_unparked(line, "read the state of the cluster", &hads);
 	if (r == EXIT_OK)
 		r = find_object(line, field, &hads, &asked);
 	if (r == EXIT_OK)

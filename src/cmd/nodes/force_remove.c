@@ -153,6 +153,7 @@ static int remove_node(const struct cmdline *line, const char *name)
 	struct removal r = { .line = line, .view = &view, .what = what, .checks = true };
 	int code = view_read(line, false, &view);
 
+	code = code ? code : client_need_current(line, what, view.status);
 	code = code ? code : view_read_config(line, &view);
 	if (code != EXIT_OK)
 		return code;

@@ -68,7 +68,7 @@ static void note_absent_nodes(const struct cmdline *line, const struct choice *c
 			      const struct status_reply *status)
 {
 	FOR_ALL(node, status->nodes)
-		if (!*status->waiting_for && !node->member &&
+		if (status_is_current(status) && !node->member &&
 		    (!c->nodes.n || strlist_has(&c->nodes, node->name)))
 			command_note(line,
 				     "%s is not a member and was not checked; findings about it are older",
@@ -86,6 +86,8 @@ static int check_groups(const struct cmdline *line, const struct choice *c, cons
 		return EXIT_OK;
 	if (*status->waiting_for)
 		command_note(line, "The groups are not checked, because this node is not a member");
+	else if (!status_is_current(status))
+		command_note(line, "The groups are not checked, because this node has lost contact");
 	else if (status->level < 2)
 		command_note(line,
 			     "The groups are not checked until the upgrade is committed (scversions -c)");

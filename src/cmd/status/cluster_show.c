@@ -186,6 +186,7 @@ static json_t *chosen_members(const struct view *view, const bool chosen[ARRAY_S
 	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++)
 		for (size_t k = 0; chosen[i] && k < ARRAY_SIZE(kinds[i].members) && kinds[i].members[k]; k++)
 			copy_member(view->status->json, kinds[i].members[k], out);
+	copy_member(view->status->json, "stale", out);
 	return out;
 }
 

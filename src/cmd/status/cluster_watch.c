@@ -46,6 +46,7 @@ static char *event_line(const struct event *event)
 static char *state_text(const struct mirror_state *state, const struct screen *screen)
 {
 	const struct view view = { .status = &state->status };
+	const struct screen grey = { screen->rows, screen->columns };
 	struct buf out = { 0 };
 
 	if (!json_object_size(state->status.json))
@@ -55,6 +56,8 @@ static char *state_text(const struct mirror_state *state, const struct screen *s
 		add_time_of_day(&out, state->since);
 		buf_puts(&out, ".\n");
 	}
+	if (!state->live)
+		screen = &grey;
 	overview_write(&out, screen, &view, &state->problems);
 	return buf_take(&out);
 }

@@ -199,7 +199,8 @@ static void add_unknown(struct buf *out, const struct status_reply *status, bool
 	if (status->nodes.n)
 		buf_puts(out, "Nodes\n");
 	FOR_ALL(node, status->nodes)
-		add_row(out, node->name, colour, YELLOW, streq(node->name, status->self) ? "not a member" : "unknown", "");
+		add_row(out, node->name, colour, YELLOW,
+			!streq(node->name, status->self) ? "unknown" : status->ready ? "without contact" : "not a member", "");
 	if (status->groups.n)
 		buf_puts(out, "\nResource groups\n");
 	FOR_ALL(group, status->groups)
@@ -219,7 +220,7 @@ void overview_write(struct buf *out, const struct screen *screen, const struct v
 	_cleanup_(strlist_done) struct strlist notes = { 0 };
 	_cleanup_free_ char *panic = last_panic_notice();
 	const struct quorum_status *quorum = &view->status->quorum;
-	bool outside = *view->status->waiting_for;
+	bool outside = !status_is_current(view->status);
 	size_t online = 0;
 
 	FOR_ALL(node, view->status->nodes)
@@ -271,7 +272,8 @@ void overview_print(const struct cmdline *line, const struct view *view)
 	struct screen screen = screen_of_stdout();
 
 	overview_write(&out, &screen, view, problems);
-	if (!*view->status->waiting_for)
+	client_forget_stale();
+	if (status_is_current(view->status))
 		add_takeovers(&out, view);
 	if (screen.colour)
 		output_allow_controls();

@@ -39,6 +39,17 @@ static json_t *for_caller(const struct node *node, const struct vl_call *call, c
 	return api_hides_output(node, call, params) ? output_filter(reply) : reply;
 }
 
+/* Adds "stale" to a reply about the state, unless that is current.  Returns the reply, which may be NULL. */
+static json_t *mark_stale(struct node *node, json_t *reply)
+{
+	_cleanup_free_ char *waiting = NULL;
+	struct stale_facts facts = watch_stale_facts(node, &waiting);
+
+	if (reply && stale_reason(&facts))
+		ju_set_new(reply, "stale", stale_describe(&facts));
+	return reply;
+}
+
 /* ---- long lists, one item at a time ---- */
 
 struct array_reader { json_t *items; size_t at; };
@@ -144,6 +155,8 @@ json_t *api_status_head(struct node *node)
 		if (waiting && n->id == node->self)
 			ju_set_bool(n->json, "quarantined", true);
 	}
+	mark_stale(node, status);
+	ju_set_bool(status, "parked", reason_kind(ju_str(ju_obj(status, "stale"), "code", "")) == REASON_PARKED);
 	delay_watch_status(node->delays, status);
 	if (leaselink_strangers(node->lease))
 		ju_set_new(status, "strangers", nodeset_to_json(leaselink_strangers(node->lease)));
@@ -201,10 +214,10 @@ static void method_get_resource(struct vl_call *call, json_t *json, void *ctx)
 	struct node *node = ctx;
 	const char *name = params->resource, *group = params->has.group ? params->group : NULL;
 	const struct rgm *rgm = rgm_of_call(node, call, params->zone, name);
+	json_t *resource = rgm ? rgm_resource_json(rgm, name, group, engine_clock(node->engine, node_now())) : NULL;
 
 	if (rgm)
-		found(call, for_caller(node, call, json, rgm_resource_json(rgm, name, group, engine_clock(node->engine, node_now()))), SCHA_ERR_RSRC,
-		      "resource", name);
+		found(call, for_caller(node, call, json, mark_stale(node, resource)), SCHA_ERR_RSRC, "resource", name);
 }
 
 static void method_get_group(struct vl_call *call, json_t *json, void *ctx)
@@ -216,7 +229,7 @@ static void method_get_group(struct vl_call *call, json_t *json, void *ctx)
 	if (group && params->params)
 		ju_set_new(group, "params", rgm_group_params());
 	if (rgm)
-		found(call, group, SCHA_ERR_RG, "resource group", params->group);
+		found(call, mark_stale(ctx, group), SCHA_ERR_RG, "resource group", params->group);
 }
 
 static void method_get_type(struct vl_call *call, json_t *json, void *ctx)
@@ -241,15 +254,34 @@ static void method_get_cluster(struct vl_call *call, json_t *json, void *ctx)
 		return;
 	o = rgm_cluster_json(rgm);
 	ju_set_int(o, "seq", (int64_t)ccr_last_commit(engine_ccr(node->engine)));
-	vl_reply(call, o);
+	vl_reply(call, mark_stale(node, o));
 }
 
 static void method_explain(struct vl_call *call, json_t *json, void *ctx)
 {
 	_cleanup_shape_ const struct explain_params *params = explain_params_read(json);
 	struct node *node = ctx;
+	json_t *reply = mark_stale(node, for_caller(node, call, json, rgm_explain(engine_rgm(node->engine), params->group)));
 
-	found(call, for_caller(node, call, json, rgm_explain(engine_rgm(node->engine), params->group)), SCHA_ERR_RG, "resource group", params->group);
+	/* What the group waits for is not known.  The rgm says that by itself on a node that is not a member. */
+	if (ju_obj(reply, "stale") && engine_is_ready(node->engine))
+		ju_set_new(reply, "waits", ju_pack("[O]", ju_obj(reply, "stale")));
+	found(call, reply, SCHA_ERR_RG, "resource group", params->group);
+}
+
+/* op: of a request; NULL: the call needs a current state.  True: the call has been answered with an error. */
+static bool refuse_if_stale(struct vl_call *call, struct node *node, const char *op)
+{
+	_cleanup_free_ char *waiting = NULL, *what = NULL, *text = NULL;
+	struct stale_facts facts = watch_stale_facts(node, &waiting);
+	enum reason_kind kind = op ? stale_refusal(&facts, op) : stale_reason(&facts);
+
+	if (!kind)
+		return false;
+	what = reason_sentence(kind, FIELDS(.detail = waiting));
+	text = xasprintf("%s; %s", what, reason_rows[kind].step);
+	refuse_call(call, SCHA_ERR_RECONF, text);
+	return true;
 }
 
 /* Only a member knows the state of the groups. */
@@ -266,7 +298,7 @@ static void method_snapshot(struct vl_call *call, json_t *params, void *ctx)
 	struct node *node = ctx;
 	json_t *snapshot, *tables;
 
-	if (!is_member(call, node))
+	if (!is_member(call, node) || refuse_if_stale(call, node, NULL))
 		return;
 	snapshot = status_snapshot(engine_cmm(node->engine), engine_ccr(node->engine), engine_rgm(node->engine), node->self,
 				   engine_clock(node->engine, node_now()));
@@ -524,6 +556,45 @@ static void set_plain_text(json_t *request, const char *key, const char *text)
 		ju_set_str(request, key, plain);
 }
 
+/* A request that waits for the end of a hiccup. */
+struct paused { uv_timer_t timer; struct node *node; struct vl_call *call; json_t *params; char *user; };
+
+static void submit_request(struct node *node, struct vl_call *call, json_t *json, const char *user);
+
+static void on_paused_gone(struct vl_call *call, void *ctx) { ((struct paused *)ctx)->call = NULL; }
+
+static void on_pause_over(uv_handle_t *timer)
+{
+	struct paused *p = timer->data;
+
+	if (p->call) {
+		vl_call_on_close(p->call, NULL, NULL);
+		submit_request(p->node, p->call, p->params, p->user);
+	}
+	json_decref(p->params);
+	free(p->user);
+	free(p);
+}
+
+static void on_pause_timer(uv_timer_t *timer) { uv_close((uv_handle_t *)timer, on_pause_over); }
+
+/* True: the request is submitted again later. */
+static bool pause_request(struct node *node, struct vl_call *call, json_t *params, const char *op, const char *user)
+{
+	_cleanup_free_ char *waiting = NULL;
+	struct stale_facts facts = watch_stale_facts(node, &waiting);
+	struct paused *p;
+
+	if (!stale_is_hiccup(&facts, op))
+		return false;
+	p = xcalloc(1, sizeof *p);
+	*p = (struct paused) { .node = node, .call = call, .params = json_incref(params), .user = xstrdup(user), .timer.data = p };
+	vl_call_on_close(call, on_paused_gone, p);
+	uv_timer_init(node->loop, &p->timer);
+	uv_timer_start(&p->timer, on_pause_timer, STALE_HICCUP_MS / 10, 0);
+	return true;
+}
+
 static void submit_request(struct node *node, struct vl_call *call, json_t *json, const char *user)
 {
 	_cleanup_shape_ const struct request_params *params = request_params_read(json);
@@ -551,6 +622,8 @@ static void submit_request(struct node *node, struct vl_call *call, json_t *json
 		refuse_call(call, SCHA_ERR_RECONF, waiting);
 		return;
 	}
+	if (pause_request(node, call, json, request->op, user) || refuse_if_stale(call, node, request->op))
+		return;
 	c = xcalloc(1, sizeof *c);
 	c->token = ++node->client_counter;
 	c->call = call;

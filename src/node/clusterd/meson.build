@@ -1,5 +1,5 @@
 engine = static_library('engine', 'check_schedule.c', 'delay_meter.c', 'delay_status.c', 'delay_week.c', 'engine.c', 'engine_fence.c', 'engine_log.c', 'engine_members.c',
-  'engine_net.c', 'engine_park.c', 'engine_president.c', 'engine_requests.c', 'engine_status.c', 'joining.c', 'message.c', 'methodqueue.c', 'migration.c', 'netview.c', 'output_filter.c', 'quarantine.c', 'readlog.c', 'status.c', 'tracker.c', include_directories: inc, dependencies: [base_dep, cmm_dep, ccr_dep, rgm_dep, ops_dep, events_dep])
+  'engine_net.c', 'engine_park.c', 'engine_president.c', 'engine_requests.c', 'engine_status.c', 'joining.c', 'message.c', 'methodqueue.c', 'migration.c', 'netview.c', 'output_filter.c', 'quarantine.c', 'readlog.c', 'stale.c', 'status.c', 'tracker.c', include_directories: inc, dependencies: [base_dep, cmm_dep, ccr_dep, rgm_dep, ops_dep, events_dep])
 engine_dep = declare_dependency(link_with: engine, dependencies: [base_dep, cmm_dep, ccr_dep, rgm_dep, ops_dep, events_dep])
 
 cluster_varlink = custom_target('cluster_varlink.h',

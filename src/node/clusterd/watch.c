@@ -5,6 +5,7 @@
 #include "base/json.h"
 #include "node/clusterd/node.h"
 #include "node/clusterd/output_filter.h"
+#include "node/clusterd/quarantine_file.h"
 #include "node/clusterd/tracker.h"
 
 /* clusterd has real-time priority, so the tracker must leave the processor to others, too. */
@@ -25,7 +26,29 @@ struct watch {
 	uv_timer_t work, head, explain;
 	uint64_t head_after_ms, explain_after_ms;       /* the earliest times for these timers */
 	uint64_t rgm_changes;
+	uint64_t unagreed_since_ms;     /* when this member lost its epoch; 0: one is in force */
 };
+
+/* The engine learns of a new lease only at its next event.  A service that goes on may ask before that. */
+struct stale_facts watch_stale_facts(struct node *node, char **ret_waiting_for)
+{
+	const struct cmm *cmm = engine_cmm(node->engine);
+	struct stale_facts facts = { .ready = engine_is_ready(node->engine) };
+	struct engine_time now;
+
+	*ret_waiting_for = facts.ready ? NULL : quarantine_file_waiting_for(node) ?: cmm_waiting_for(cmm);
+	facts.waiting_for = *ret_waiting_for;
+	if (!facts.ready)
+		return facts;
+	now = node_time(node);
+	facts.parked = cmm_is_parked(cmm, now.mono_ms) && now.lease->until_ms <= now.mono_ms;
+	facts.parked_ms = facts.parked ? now.mono_ms - now.lease->until_ms : 0;
+	if (node->watch && node->watch->unagreed_since_ms)
+		facts.unagreed_ms = MAX(now.mono_ms - node->watch->unagreed_since_ms, (uint64_t)1);
+	facts.quorate = cmm_votes_present(cmm) >= cmm_votes_needed(cmm);
+	facts.ring_fails = ju_bool(delay_watch_report(node->delays), "no_ring", false);
+	return facts;
+}
 
 /* ---- the tracker ---- */
 
@@ -61,7 +84,7 @@ static void on_head(uv_timer_t *timer)
 	w->head_after_ms = uv_now(timer->loop) + MIN(pause_ms, (uint64_t)FEED_BEAT_MS);
 	run_within(&w->work, on_work, PAUSE_MS);
 	if (w->watchers)
-		run_within(timer, on_head, FEED_BEAT_MS);
+		run_within(timer, on_head, w->unagreed_since_ms ? FEED_BEAT_MS / 10 : FEED_BEAT_MS);
 }
 
 static void on_explain(uv_timer_t *timer)
@@ -84,6 +107,10 @@ void watch_look(struct watch *w, const json_t *journal)
 {
 	uint64_t changes = rgm_changes(engine_rgm(w->node->engine));
 
+	if (!engine_is_ready(w->node->engine) || cmm_in_force(engine_cmm(w->node->engine)))
+		w->unagreed_since_ms = 0;
+	else if (!w->unagreed_since_ms)
+		w->unagreed_since_ms = node_now().mono_ms;
 	tracker_look(w->tracker, node_now(), journal);
 	run_within(&w->work, on_work, PAUSE_MS);
 	run_after(&w->head, on_head, w->head_after_ms);

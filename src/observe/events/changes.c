@@ -166,12 +166,11 @@ static bool is_news(const struct event *fact, const char *before)
 	return before ? !streq(fact->to, before) : streq(fact->severity, "warning") && !streq(fact->kind, "node");
 }
 
-json_t *changes_of_head(struct changes *c, json_t *json)
+static void compare_facts(struct changes *c, const struct status_reply *head, json_t *events)
 {
-	const struct status_reply *head = status_reply_read(json);
 	_cleanup_json_ json_t *all = facts_of(head), *known = c->facts;
 	_cleanup_shape_ const struct event_list *facts = event_list_read(all);
-	json_t *events = json_array(), *event;
+	json_t *event;
 
 	c->facts = json_object();
 	FOR_ALL(fact, *facts) {
@@ -185,6 +184,29 @@ json_t *changes_of_head(struct changes *c, json_t *json)
 		if (before)
 			ju_set_str(event, "from", before);
 	}
+}
+
+/* Only the first cause is a warning.  A node that is not a member says nothing. */
+static void compare_contact(const struct status_reply *old, const struct status_reply *head, json_t *events)
+{
+	struct event e = EVENT("contact", old->has.stale ? "info" : "warning", .node = head->self, .why = head->stale.what,
+			       .from = old->has.stale ? old->stale.code : "current", .to = head->has.stale ? head->stale.code : "current");
+
+	if (!old->ready || !head->ready || streq(e.from, e.to))
+		return;
+	e.severity = head->has.stale ? e.severity : "notice";
+	add_event(events, e, "%s %s", head->self, head->has.stale ? "has lost contact with the cluster" : "has contact with the cluster again");
+}
+
+/* A member without contact would blame the others.  So it keeps its old facts, and compares with them when it is back. */
+json_t *changes_of_head(struct changes *c, json_t *json)
+{
+	const struct status_reply *head = status_reply_read(json);
+	json_t *events = json_array();
+
+	compare_contact(c->head, head, events);
+	if (!head->ready || !head->has.stale)
+		compare_facts(c, head, events);
 	shape_free(c->head);
 	c->head = head;
 	return events;

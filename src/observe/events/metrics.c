@@ -48,7 +48,7 @@ void metrics_event(struct metrics *m, const struct event *event)
 /* ---- the text format ---- */
 
 enum family {
-	MEMBER, PROBLEMS, COMMIT, LEASE, TAKEOVER, VOTES, NODE_UP, NODE_VOTES, NODE_CLOCK, DEVICE_UP, LINK_UP, LINK_RTT, LINK_MTU, ADAPTER_UP,
+	MEMBER, STALE, PROBLEMS, COMMIT, LEASE, TAKEOVER, VOTES, NODE_UP, NODE_VOTES, NODE_CLOCK, DEVICE_UP, LINK_UP, LINK_RTT, LINK_MTU, ADAPTER_UP,
 	DISK_UP, GROUP_WANTED, GROUP_PRIMARIES, GROUP_SPARES, GROUP_STATE, GROUP_GAP, RESOURCE_STATE, GAPS, DURATIONS, FAILURES,
 	DATABASE_ROLE, DATABASE_TIMELINE, DATABASE_LAG, DATABASE_LOSS, DATABASE_PROTECTED,
 	HA_QUORATE, HA_VOTES, HA_MEMBER_VOTES, HA_RING_ERRORS, HA_NODES, HA_RESOURCES, HA_SCRAPE, FAMILY_COUNT
@@ -56,7 +56,8 @@ enum family {
 
 /* type NULL: gauge. */
 static const struct { const char *name, *help, *type; } families[FAMILY_COUNT] = {
-	[MEMBER]          = { "parhelion_member", "1 if this node is a member of the cluster. Only a member reports the state." },
+	[MEMBER]          = { "parhelion_member", "1 if this node is a member with a current state. Only then it reports the state." },
+	[STALE]           = { "parhelion_stale", "1 for the reason why the state of this node is not current." },
 	[PROBLEMS]        = { "parhelion_problems", "Number of problems that the manager shows." },
 	[COMMIT]          = { "parhelion_config_commit", "Number of the last change of the configuration." },
 	[LEASE]           = { "parhelion_lease_slack_seconds", "Time that was left of the lease of this node at the last sample." },
@@ -310,6 +311,8 @@ char *metrics_text(const struct metrics *m, const struct mirror_state *state)
 	SAMPLE(&p, HA_QUORATE, live);
 	SAMPLE(&p, HA_SCRAPE, live, "collector", "corosync");
 	SAMPLE(&p, HA_SCRAPE, live, "collector", "pacemaker");
+	if (state->has.stale)
+		SAMPLE(&p, STALE, 1, "reason", state->stale.code);
 	if (live)
 		add_state(&p, m, state);
 	for (size_t i = 0; i < ARRAY_SIZE(causes); i++)

@@ -679,6 +679,8 @@ static json_t *search_end(struct search *s)
 
 json_t *problems_of_outsider(const struct status_reply *status, const char *why)
 {
+	_cleanup_shape_ const struct stale *stale = status_stale(status);
+	enum reason_kind kind = reason_kind(stale->code);
 	struct search s = { status };
 	const char *self = status->self;
 	const struct node_status *own = status_machine(status, self);
@@ -686,9 +688,16 @@ json_t *problems_of_outsider(const struct status_reply *status, const char *why)
 			     "Look at another node. If the others are down, start them; if not, check the interconnect.",
 			     .node = status->json ? self : NULL };
 
-	if (check_timers(&s))
+	if ((!status->ready || status->timer_advice.has.no_ring) && check_timers(&s))
 		return search_end(&s);
-	if (!status->json) {
+	if (kind == REASON_PARKED) {
+		p.title = "This node is parked";
+		p.detail = "No majority confirms it, so its services stand still. Other nodes may have taken them over.";
+		p.cure = "Look at another node. Check the interconnect; this node then goes on or joins again by itself.";
+	} else if (kind == REASON_NO_QUORUM || kind == REASON_NO_RING) {
+		p.title = "This node has lost contact with the cluster";
+		p.cure = "Look at another node, and check the interconnect.";
+	} else if (!status->json) {
 		p.title = "The state of the cluster is unknown";
 		p.detail = sentence(&s, why);
 		p.cure = "Look at another node. On this one, see systemctl status parhelion-clusterd.";
@@ -710,19 +719,11 @@ json_t *problems_of_outsider(const struct status_reply *status, const char *why)
 
 json_t *problems_find(const struct status_reply *status, const json_t *explain)
 {
+	_cleanup_shape_ const struct stale *stale = status_stale(status);
 	struct search s = { status, explain };
 
-	if (*status->waiting_for)
-		return problems_of_outsider(status, status->waiting_for);
-	if (status->parked) {
-		if (status->timer_advice.has.no_ring && check_timers(&s))
-			return search_end(&s);
-		add(&s, DOWN, (struct draft) { "This node is parked",
-						 "No majority confirms it, so its services stand still. What it shows may be out of date.",
-						 "Check the interconnect. The node goes on or joins again by itself.",
-						 .node = status->self });
-		return search_end(&s);
-	}
+	if (stale->json)
+		return problems_of_outsider(status, stale->what);
 	FOR_ALL(v, status->device_groups)
 		check_group(&s, v);
 	FOR_ALL(v, status->groups)

@@ -6,5 +6,5 @@
 /* An array of struct problem, by level; caller decrefs.  explain: {GROUP: reply of Explain}; without it (NULL), every member in a Nodelist counts
  * as able to take the group. */
 json_t *problems_find(const struct status_reply *status, const json_t *explain);
-/* The one problem of a node that is not a member.  status is empty if its clusterd does not answer. */
+/* The one problem of a node whose state is not current.  status is empty if its clusterd does not answer. */
 json_t *problems_of_outsider(const struct status_reply *status, const char *why);

@@ -10,6 +10,7 @@ struct replica {
 	int64_t  n, live_ms;            /* live_ms: the last reply from a member; 0: none */
 	char    *incomplete;            /* why the above are not the present state; NULL: they are */
 	json_t  *status, *explain;      /* what the state shows */
+	json_t  *sound_status, *sound_explain;  /* the last of them with a quorum: just before it parks, a node blames the others */
 };
 
 void replica_disconnect(struct replica *r, const char *why)
@@ -32,7 +33,7 @@ static void set_or_delete(json_t *object, const char *key, json_t *value)
 		json_object_del(object, key);
 }
 
-static bool is_live(const struct replica *r) { return !r->incomplete && r->head->ready; }
+static bool is_live(const struct replica *r) { return !r->incomplete && r->head->ready && status_is_current(r->head); }
 
 bool replica_apply(struct replica *r, const struct watch_reply *reply, int64_t wall_ms)
 {
@@ -74,6 +75,10 @@ static void assemble(struct replica *r)
 	ju_set_new(r->status, "groups", groups);
 	for (const char **name = names; *name; name++)
 		ju_push(groups, json_incref(ju_obj(r->groups, *name)));
+	if (is_live(r) && r->head->quorum.present >= r->head->quorum.needed) {
+		replace(&r->sound_status, json_incref(r->status));
+		replace(&r->sound_explain, json_incref(r->explain));
+	}
 }
 
 /* objects: nodes, groups or resources. */
@@ -108,8 +113,8 @@ static void assemble_unknown(struct replica *r)
 
 const struct mirror_state *replica_state(struct replica *r)
 {
-	const char *waiting = r->head->waiting_for;
-	const char *why = is_live(r) ? "" : r->incomplete ? r->incomplete : *waiting ? waiting : "this node is leaving the cluster";
+	_cleanup_shape_ const struct stale *stale = status_stale(r->incomplete ? &no_status_reply : r->head);
+	const char *why = r->incomplete ?: stale->what;
 	_cleanup_shape_ const struct status_reply *status = NULL;
 	_cleanup_json_ json_t *state = NULL;
 
@@ -118,10 +123,14 @@ const struct mirror_state *replica_state(struct replica *r)
 		assemble(r);
 	else if (!r->incomplete && r->head->json && !r->live_ms)
 		assemble_unknown(r);
+	if (!is_live(r) && r->sound_status) {
+		replace(&r->status, json_incref(r->sound_status));
+		replace(&r->explain, json_incref(r->sound_explain));
+	}
 	status = status_reply_read(r->status);
-	state = ju_pack("{sb,sI,ss,ss,ss,sI,sI,sO,sO,so}", "live", is_live(r), "since", (json_int_t)r->live_ms, "why_not_live", why,
+	state = ju_pack("{sb,sI,ss,ss,ss,sI,sI,sO,sO,sO*,so}", "live", is_live(r), "since", (json_int_t)r->live_ms, "why_not_live", why,
 			"node", r->head->self, "stream", r->stream, "n", (json_int_t)r->n, "last_commit", (json_int_t)status->last_commit,
-			"status", r->status, "explain", r->explain, "problems",
+			"status", r->status, "explain", r->explain, "stale", stale->json, "problems",
 			is_live(r) ? problems_find(status, r->explain) : problems_of_outsider(r->incomplete ? &no_status_reply : r->head, why));
 	return mirror_state_read(state);
 }
@@ -146,6 +155,8 @@ struct replica *replica_free(struct replica *r)
 	json_decref(r->groups);
 	json_decref(r->status);
 	json_decref(r->explain);
+	json_decref(r->sound_status);
+	json_decref(r->sound_explain);
 	free(r->incomplete);
 	free(r);
 	return NULL;

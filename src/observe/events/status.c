@@ -1,5 +1,22 @@
 #include "observe/events/status.h"
 
+static enum reason_kind stale_of_old(const struct status_reply *status)
+{
+	if (*status->waiting_for)
+		return REASON_OUTSIDE;
+	return status->has.ready && !status->ready ? REASON_HAS_LEFT : status->parked ? REASON_PARKED : REASON_NONE;
+}
+
+bool status_is_current(const struct status_reply *status) { return !status->has.stale && !stale_of_old(status); }
+
+const struct stale *status_stale(const struct status_reply *status)
+{
+	enum reason_kind old = status->has.stale ? REASON_NONE : stale_of_old(status);
+	_cleanup_json_ json_t *json = old ? reason_wait(old, FIELDS(.detail = status->waiting_for)) : json_incref(status->stale.json);
+
+	return stale_read(json);
+}
+
 const struct node_status *status_machine(const struct status_reply *status, const char *name)
 {
 	_cleanup_free_ char *machine = xstrndup(name, strcspn(name, ":"));

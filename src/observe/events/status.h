@@ -2,6 +2,10 @@
 #pragma once
 #include "base/old_texts.h"
 
+/* Why the state is not current; code is "" if it is.  It also works for an older clusterd.  The caller calls shape_free(). */
+const struct stale *status_stale(const struct status_reply *status);
+bool status_is_current(const struct status_reply *status);
+
 /* name: of a machine, of a container on it ("node1:web") or of an adapter ("node1:priv0").  no_node_status: unknown. */
 const struct node_status *status_machine(const struct status_reply *status, const char *name);
 /* Machines, then containers.  The caller calls shape_free(). */

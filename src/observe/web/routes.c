@@ -12,7 +12,7 @@ const struct role_info roles[ROLE_COUNT] = {
 #define QUERY(path, call, arguments, help) { "GET", WEB_API path, ROLE_READ, DO_QUERY, help, arguments, "org.parhelion.Cluster." call }
 
 const struct route routes[] = {
-	{ "GET",    WEB_API "alive",   ROLE_NONE, DO_ALIVE,   "shows that the manager of this node answers" },
+	{ "GET",    WEB_API "alive",   ROLE_NONE, DO_ALIVE,   "shows that the manager answers; member: the state of this node is current" },
 	{ "POST",   WEB_API "session", ROLE_NONE, DO_LOGIN,   "logs in, with user and password or with a ticket",
 	  "user:string password:string ticket:string" },
 	{ "GET",    WEB_API "session", ROLE_READ, DO_SESSION, "the user, the role, the CSRF token, and the addresses of the other nodes" },

@@ -11,6 +11,13 @@ groups:
         annotations:
           summary: "No member of cluster {{ $labels.job }} answers"
           description: "Run cluster status on a node."
+      - alert: ParhelionNodeOutOfContact
+        expr: parhelion_stale{reason=~"parked|no_quorum|no_ring"}
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has lost contact with the cluster"
+          description: "Check the interconnect. cluster status on that node says more."
       - alert: ParhelionGroupDown
         expr: max by (job, group) (parhelion_group_primaries) == 0 and min by (job, group) (parhelion_group_wanted) == 1
         for: 2m

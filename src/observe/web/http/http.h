@@ -18,6 +18,7 @@ struct http_config {
 	void  (*ask)(void *ctx, json_t *request /* taken */);   /* the answer comes later, by http_receive() */
 	char *(*state_text)(void *ctx);                         /* the server frees these two texts */
 	char *(*metrics_text)(void *ctx);
+	bool  (*is_live)(void *ctx);
 	void   *ctx;
 };
 

@@ -78,6 +78,8 @@ static char *make_metrics_text(void *ctx)
 	return metrics_text(app->metrics, mirror_state(app->mirror));
 }
 
+static bool is_live(void *ctx) { return mirror_state(((const struct app *)ctx)->mirror)->live; }
+
 /* ---- webd ---- */
 
 static void send_request(void *ctx, json_t *request)
@@ -92,7 +94,7 @@ static void start_serving(struct app *app)
 	app->http = http_new(&(struct http_config) {
 		.loop = app->loop, .listen_fd = WEB_LISTEN_FD, .pem = app->setup->pem, .names = &app->setup->names,
 		.files = &app->files, .sse = &app->sse, .ask = send_request, .state_text = make_state_text, .metrics_text = make_metrics_text,
-		.ctx = app,
+		.is_live = is_live, .ctx = app,
 	});
 	if (!app->http || getentropy(&app->sse.epoch, sizeof app->sse.epoch) < 0) {
 		log_err("cannot start the HTTPS server");

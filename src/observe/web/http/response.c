@@ -40,6 +40,8 @@ static enum MHD_Result send_response(struct client *client, unsigned status, con
 	MHD_add_response_header(response, "Content-Type", type);
 	MHD_add_response_header(response, "Content-Security-Policy", client->http->policy);
 	MHD_add_response_header(response, "Cross-Origin-Resource-Policy", for_peers ? "cross-origin" : "same-origin");
+	if (for_peers)
+		MHD_add_response_header(response, "Access-Control-Allow-Origin", "*");
 	MHD_add_response_header(response, "Cache-Control", MHD_get_response_header(response, "ETag") ? "no-cache" : "no-store");
 	/* HSTS holds for all ports of a host.  For localhost it would lock the user out of other servers on the same laptop. */
 	if (!host || !streq(host, "localhost"))
@@ -161,6 +163,7 @@ enum MHD_Result respond_verdict(struct client *client)
 	if (!verdict->allowed)
 		return send_text(client, verdict->has.status ? (unsigned)verdict->status : 500, JSON_TYPE, xstrdup(verdict->body));
 	switch (client->now.route->action) {
+	case DO_ALIVE:   return respond_json(client, answer_ok(ju_pack("{sb}", "member", config->is_live(config->ctx))));
 	case DO_EVENTS:  return respond_stream(client);
 	case DO_STATE:   return send_text(client, MHD_HTTP_OK, JSON_TYPE, config->state_text(config->ctx));
 	case DO_METRICS: return send_text(client, MHD_HTTP_OK, METRICS_CONTENT_TYPE, config->metrics_text(config->ctx));

@@ -71,18 +71,24 @@ function header(view) {
 function oldDataWarning() {
   const { state, silentSince, session } = store;
   if (!silentSince && (!state || state.live)) return '';
+  const { members } = store;
+  const why = state?.stale ? `${state.why_not_live.replace(/^./, (first) => first.toUpperCase())}.` : state?.why_not_live;
+  const ways = members.length
+    ? members.map((peer, i) => html`<button class=${i ? '' : 'primary'} @click=${() => goTo(peer)}>Go to ${peer.node}, a member</button>`)
+    : peers().map((peer) => html`<button @click=${() => goTo(peer)}>Go to ${peer.node}</button>`);
   const since = state?.live ? silentSince : state?.since;
   return html`
     <div class="old-data row" role="alert">
       <strong>${since ? `Old data: ${session.node} last knew this at ${clock(since)}.` : `${session.node} has no data.`}</strong>
-      <span>${silentSince ? `${session.node} does not answer. Looking for another node.` : state.why_not_live}</span>
-      ${peers().map((peer) => html`<button @click=${() => goTo(peer)}>Go to ${peer.node}</button>`)}
+      <span>${silentSince ? `${session.node} does not answer. Looking for another node.` : why}</span>
+      ${ways}
     </div>`;
 }
 
 function content(view) {
   if (!store.state?.status?.nodes) return html`<p class="lead">Waiting for the state of the cluster.</p>`;
-  return view.draw(store.state, route());
+  const needsStamp = !isLive() && view.draw !== overview && view.draw !== builder; // the overview has its own
+  return html`${needsStamp ? html`<p><strong class="stamp">The last known state</strong></p>` : ''}${view.draw(store.state, route())}`;
 }
 
 function draw() {

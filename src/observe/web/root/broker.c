@@ -373,7 +373,7 @@ void broker_handle(struct broker *broker, const struct web_request *request)
 	if (!route)
 		reply(&task, answer_error(404, "There is nothing at this address."));
 	else if (route->action == DO_ALIVE)
-		reply(&task, answer_ok(json_object()));
+		allow(&task);
 	else if (route->action == DO_LOGIN && request->has.ticket)
 		login_by_ticket(&task, request);
 	else if (route->action == DO_LOGIN)

@@ -40,6 +40,19 @@ function answers(url) {
   return fetch(new URL('/api/v1/alive', url), options).then(() => true, () => false);
 }
 
+function isMember(url) {
+  const options = { cache: 'no-store', credentials: 'omit', signal: AbortSignal.timeout(PROBE_MS) };
+  return fetch(new URL('/api/v1/alive', url), options).then((reply) => reply.json()).then(({ member }) => member, () => false);
+}
+
+// A node without contact cannot say where the cluster is, so the browser asks the other nodes.
+async function findMembers() {
+  if (!store.session || !store.state || store.state.live || document.hidden) return;
+  const others = peers();
+  const said = await Promise.all(others.map((peer) => isMember(peer.url)));
+  update(store, { members: store.state?.live ? [] : others.filter((_, i) => said[i]) });
+}
+
 async function onSilence() {
   stream.close();
   if (!store.session) return;
@@ -77,7 +90,9 @@ function onState({ data }) {
     clearTimeout(quietTimer);
     quietTimer = setTimeout(endBurst, Date.now() - burstBegan > BURST_MAX_MS ? 0 : QUIET_MS);
   }
-  update(store, { state, silentSince: 0 });
+  const wasLive = store.state?.live;
+  update(store, { state, silentSince: 0, members: state.live ? [] : store.members });
+  if (wasLive !== false) findMembers();
   onBeat();
 }
 
@@ -136,6 +151,7 @@ export function connect() {
   const arrival = new URLSearchParams(location.hash.slice(1));
   document.addEventListener('visibilitychange', onVisibility);
   setInterval(renewTicket, TICKET_MS);
+  setInterval(findMembers, 2 * PROBE_MS);
   if (!arrival.has('ticket')) return resume();
   history.replaceState(null, '', `#${arrival.get('view') ?? ''}`);
   if (arrival.get('theme')) localStorage.theme = arrival.get('theme');

@@ -4,6 +4,7 @@ export const store = {
   session: undefined, // undefined: not known yet; null: not logged in
   state: null, // the last "state" event of the server
   silentSince: 0, // when the server was last heard, if it no longer answers
+  members: [], // while the state is not live: the other nodes that say that they are members
   version: 0, // rises shortly after a burst of events; queries that depend on it do not run during a failover
   notice: '', // a sentence for the login form
 };

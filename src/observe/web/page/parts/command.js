@@ -1,7 +1,7 @@
 // An action is a command. A dialog shows the command and its dry run, and runs it only after a second click.
 import { html } from '../vendor/lit-html.js';
 import { readInput, run } from '../core/api.js';
-import { hasRole, store, update } from '../core/store.js';
+import { hasRole, isLive, store, update } from '../core/store.js';
 import { commandLine } from '../core/words.js';
 import { badge, copyButton, output } from './widgets.js';
 
@@ -10,6 +10,7 @@ const STEPS = {
   tried: ['rest', 'Dry run. Nothing has been done yet.'],
   untried: ['rest', 'This command has no dry run.'],
   changed: ['risk', 'The cluster has changed. This is the new dry run. Nothing has been done yet.'],
+  old: ['risk', 'This node does not know the present state. Nothing has been done.'],
   refused: ['down', 'The dry run failed. Nothing has been done.'],
   running: ['motion', 'Running. It goes on if you close this window.'],
   done: ['run', 'Done.'],
@@ -30,8 +31,8 @@ const dryRun = ({ argv, input }) => run([...argv, '--dry-run'], { input });
 
 // onDone is called after a success. route: see run(); such a command has no dry run.
 // file: its standard input. It is read once, so the real run gets what the dry run got.
-export async function propose({ title, argv, route, file, onDone }) {
-  const proposed = { title, argv, route, file, onDone };
+export async function propose({ title, argv, route, file, onDone, isLocal }) {
+  const proposed = { title, argv, route, file, onDone, isLocal };
   action = proposed;
   update(proposed, { step: 'trying' });
   queueMicrotask(() => document.querySelector('dialog').showModal());
@@ -63,8 +64,10 @@ async function carryOut(confirmed) {
 }
 
 // proposal.role: the least role that may run the command; the server checks it, too.
+// An old state offers no action. proposal.isLocal: the action is the cure of this node itself, so it is offered all the same.
 export function actionButton(label, proposal) {
-  const { primary, title, role = 'operate' } = proposal;
+  const { primary, title, role = 'operate', isLocal } = proposal;
+  if (!isLive() && !isLocal) return '';
   return html`
     <button type="button" class=${primary ? 'primary' : ''} title=${hasRole(role) ? title : roleNote(role)} aria-haspopup="dialog"
             ?disabled=${store.silentSince || !hasRole(role)} @click=${() => propose(proposal)}>${label}</button>`;
@@ -73,16 +76,17 @@ export function actionButton(label, proposal) {
 export function commandDialog() {
   const { title, argv, file, step, text } = action;
   const isReady = ['tried', 'untried', 'changed'].includes(step);
+  const isOld = isReady && !isLive() && !action.isLocal;
   return html`
     <dialog aria-labelledby="action-title">
       <form method="dialog" class="stack">
         <h2 id="action-title">${title}</h2>
         ${commandBox(argv, file?.name)}
-        <p role="status">${badge(STEPS[step])}</p>
+        <p role="status">${badge(STEPS[isOld ? 'old' : step])}</p>
         ${text ? output(text, STEPS[step][0] !== 'down') : ''}
         <div class="row end">
           <button autofocus>${isReady || step === 'trying' ? 'Cancel' : 'Close'}</button>
-          ${isReady ? html`<button type="button" class="primary" @click=${() => carryOut(action)}>Run it</button>` : ''}
+          ${isReady && !isOld ? html`<button type="button" class="primary" @click=${() => carryOut(action)}>Run it</button>` : ''}
         </div>
       </form>
     </dialog>`;

@@ -3,7 +3,7 @@ import { html } from '../vendor/lit-html.js';
 import { cached, get } from '../core/api.js';
 import { goTo, peers } from '../core/connection.js';
 import { allGroups, groupLook, inStartOrder, machineOf, placesOf, resourceLook } from '../core/states.js';
-import { hasRole, link, store, update } from '../core/store.js';
+import { hasRole, isLive, link, store, update } from '../core/store.js';
 import { clock, list } from '../core/words.js';
 import { arcs } from '../parts/arcs.js';
 import { actionButton, roleNote } from '../parts/command.js';
@@ -151,7 +151,7 @@ function properties(group, config, resource) {
 
 function title(group, [tone, word]) {
   const places = list(placesOf(group));
-  if (tone === 'run') return html`<h1>${group.name} runs on ${places}</h1>`;
+  if (tone === 'run') return html`<h1>${group.name} ${isLive() ? 'runs' : 'ran'} on ${places}</h1>`;
   return html`<h1 class=${tone}>${places ? `${group.name} on ${places}: ${word}` : `${group.name} is ${word}`}</h1>`;
 }
 

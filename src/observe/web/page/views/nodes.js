@@ -15,6 +15,7 @@ const SETTINGS = ['fencing_policy', 'fencing_action', 'global_fencing', 'takeove
 
 function headline({ nodes }) {
   const absent = nodes.filter((node) => !node.member).map((node) => node.name);
+  if (!isLive()) return html`<h1>The members are not known</h1>`;
   if (absent.length) return html`<h1 class="down">${fewNames(absent, 'node')} ${absent.length > 1 ? 'are not members' : 'is not a member'}</h1>`;
   return html`<h1>${nodes.length > 1 ? `All ${nodes.length} nodes are members` : `${nodes[0].name} is the only node`}</h1>`;
 }
@@ -152,7 +153,7 @@ export default function nodesView({ status }) {
       ${isLive() ? balance(status) : ''}
     </div>
     ${machines(status)}
-    ${fitness()}
+    ${isLive() ? fitness() : ''}
     ${quorumDevices(status)}
     <div class="halves">${timers(status)}${lastEnds()}</div>
     ${settings()}`;

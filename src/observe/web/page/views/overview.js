@@ -30,7 +30,7 @@ function cure({ title, cure: advice, command, group }) {
   return html`
     <div class="cure">
       <p>${advice} ${group ? html`<a href=${link('groups', group)}>Open ${group}</a>` : ''}</p>
-      ${command ? html`<div class="row">${commandBox(command)} ${actionButton('Dry run', { title, argv: command, primary: true })}</div>` : ''}
+      ${command ? html`<div class="row">${commandBox(command)} ${actionButton('Dry run', { title, argv: command, primary: true, isLocal: !isLive() })}</div>` : ''}
     </div>`;
 }
 
