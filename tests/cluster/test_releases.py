@@ -119,12 +119,19 @@ def test_the_fence_agent_gets_its_password(booted):
         assert done.returncode == 0 and done.stdout.count(" is on.") == 2, done
 
 
+def fields_of(said):
+    return {field for name in said.keys() - {"tables"} for field in interface.fields(said[name], name)}
+
+
 def test_no_json_field_is_lost(booted):
     booted.cmd("node1", "clrg", "switch", "-n", "node1", "web-rg", check=True)
     rich.start_tag(booted.lab)
-    now = rich.answers(booted.lab)
-    lost = [field for name, value in booted.said.items() if name != "tables"
-            for field in sorted(set(interface.fields(value, name)) - set(interface.fields(now[name], name)))]
+    now = fields_of(rich.answers(booted.lab))
+    if has_storage(booted.said):        # as when it was recorded, an administrator starts the device group
+        for line in ("-F -g global-files-rg", "-F -g files", "-Z -g files", "-Z -g global-files-rg"):
+            booted.cmd("node1", "scswitch", *line.split(), check=True)
+        now |= fields_of(rich.answers(booted.lab))
+    lost = sorted(fields_of(booted.said) - now)
     keys_of_tables = r"\.(set|configuration)\.cluster\."
     lost = [field for field in lost if not re.search(keys_of_tables, field)]
     assert not lost, "\n".join(lost)
@@ -161,7 +168,7 @@ def test_restore(export, lab_name):
         done = lab.exec("node1", "cluster", "restore", "--json", "-", input=export.read_text(), check=False)
         lacks_secret = "secret_file" not in export.read_text()
         assert json.loads(done.stdout)["failed"] == ["add quorum device qs"] * lacks_secret, done
-        assert "version 1" in done.stderr
+        assert ("version 1" in done.stderr) == (export.parents[1].name in ("3fc49cf", "4e63efa"))
         cluster.wait_online("web-rg")
         # The text of 4e63efa lacks Token_lifetime.
         now = rich.tables(lab)

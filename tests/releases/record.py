@@ -19,12 +19,14 @@ import rich
 HERE = pathlib.Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parents[1] / os.environ.get("BUILD", "build") / "tools/lab"))
 
+import databases  # noqa: E402
 from cluster_lab import Cluster  # noqa: E402
 from clusterlab_lib import Lab  # noqa: E402
 
 STORED = {"node1": ["/etc/cluster", "/var/cluster"], "node2": ["/etc/cluster", "/var/cluster"],
           "client1": ["/var/scqsd"]}
-NOT_STATE = shutil.ignore_patterns("logs", "description.json", "*.sock", "release")
+# web has private keys, which a node makes anew.
+NOT_STATE = shutil.ignore_patterns("logs", "description.json", "*.sock", "release", "web")
 
 
 def write(path, data):
@@ -112,6 +114,9 @@ def main():
         live(cluster)
         record_running(cluster.lab, folder)
         record_disks(cluster, folder)
+        for engine in databases.ENGINES if (prefix / "lib/rgm/rtreg/PARHELION.primary").exists() else ():
+            cluster.lab.down()
+            databases.record(cluster, engine, folder / "databases" / engine, write)
     except BaseException:
         shutil.rmtree(folder, ignore_errors=True)
         raise

@@ -1,0 +1,72 @@
+"""A replicated database on three nodes: how a release records it, and how the tests put it back."""
+import json
+import lzma
+import subprocess
+
+import rich
+
+from database_lab import Database
+from mariadb_lab import SCHEMA, MariaDatabase
+
+ENGINES = {"postgresql": Database, "mariadb": MariaDatabase}
+TABLES = {"postgresql": "rows", "mariadb": "shop.numbers"}
+# The password for replication is derived from the key of the cluster.
+STORED = ["etc/cluster", "etc/corosync/authkey", "var/cluster"]
+NOT_STATE = ["var/cluster/logs/*", "description.json", "*.sock"]
+
+
+def server_version(engine):
+    """Other versions of the server cannot replay its log."""
+    command = {"postgresql": "ls /usr/lib/postgresql | sort -n | tail -1",
+               "mariadb": r"/usr/sbin/mariadbd --version | sed -E 's/.* Ver ([0-9]+\.[0-9]+).*/\1/'"}[engine]
+    return subprocess.run(command, shell=True, capture_output=True, text=True, check=True).stdout.strip()
+
+
+def insert(db, engine, number):
+    db.sql(db.settle(), f"insert into {TABLES[engine]} values ({number})")
+
+
+def numbers(db, engine, node):
+    return sorted(map(int, db.sql(node, f"select n from {TABLES[engine]}").split()))
+
+
+def live(db, engine):
+    """Three terms, with a row from each.  A former primary has come back after a crash."""
+    setting = "work_mem=5MB" if engine == "postgresql" else "max_connections=55"
+    db.create("-p", "Durability=ALWAYS", "--readers", "app2", "-s", setting)
+    if engine == "mariadb":
+        db.sql(db.settle(), SCHEMA)
+    insert(db, engine, 1)
+    db.command("switch")
+    insert(db, engine, 2)
+    lost = db.settle()
+    db.cluster.boot_again(lost)
+    db.cluster.mend(60)
+    insert(db, engine, 3)
+
+
+def record(cluster, engine, folder, write):
+    """All nodes lose their power at the end.  One archive has them all, because they are nearly equal."""
+    lab, db = cluster.lab, ENGINES[engine](cluster)
+    cluster.up(nodes=3, takeover_ms=2000)
+    live(db, engine)
+    said = {"server": server_version(engine), "status": db.status(), "tables": rich.tables(lab),
+            "numbers": numbers(db, engine, db.settle())}
+    write(folder / "said.json", json.dumps(said, indent=1, sort_keys=True) + "\n")
+    write(folder / "export-text.txt", lab.exec("node1", "cluster", "export", "--text").stdout)
+    for node in cluster.nodes():
+        lab.freeze(node)
+    for node in cluster.nodes():
+        lab.crash(node)
+    paths = [str(lab.disk_path(node, f"/{path}").relative_to(lab.disks))
+             for node in cluster.nodes() for path in [*STORED, db.data_dir[1:]]]
+    tar = subprocess.run(["tar", "-c", "--sort=name", "-C", lab.disks, r"--transform=s,/\(root/\)\?upper/,/,",
+                          *(f"--exclude={pattern}" for pattern in NOT_STATE), *paths],
+                         stdout=subprocess.PIPE, check=True)
+    (folder / "disks.tar.xz").write_bytes(lzma.compress(tar.stdout, preset=9))
+
+
+def put_disks(lab, folder, node):
+    with open(folder / "disks.tar.xz", "rb") as archive:
+        with lab.popen(node, "tar", "-xJ", "-C", "/", "--strip-components=1", node, stdin=archive) as tar:
+            assert tar.wait() == 0
