@@ -6,7 +6,7 @@ PYTHON   = /usr/bin/python3
 SEEDS   ?= 20000
 SUITE   ?= $(shell sed -n s/^VERSION_CODENAME=//p /etc/os-release)
 SUITES  ?= deb live upgrade web vm long
-RELEASE  = 4e63efa
+RELEASE ?= c5efcefe
 PARHELION_CACHE ?= /var/cache/parhelion-tests
 JOBS     = $(shell nproc)
 MINUTES ?= 2
@@ -56,7 +56,7 @@ check-release: export LONG ?= 1
 check-release:
 	@$(PYTHON) -B tests/suites.py $(patsubst deb,deb-check,$(foreach s,$(SUITES),$(if $(filter long web upgrade,$s),check-$s,$s)))
 
-# Builds the last release from the git history, and upgrades a cluster of it node by node and back.
+# Builds the releases from the git history, and upgrades clusters of them node by node and back, first from the last one.
 check-upgrade: stage
 	@LONG=1 $(PYTHON) -B -m pytest -q -p no:cacheprovider --timeout=1200 tests/upgrade
 
@@ -79,7 +79,7 @@ check-import: stage
 	@tests/pacemaker/from-scratch $(BUILD)/from-scratch
 	@$(PYTHON) tests/pacemaker/compare.py $(STAGE) $(BUILD)/from-scratch $(CIBS)
 
-# Runs the test of each statement of the Sun Cluster documents.  The last line is "N checked, M missing".
+# Runs the test of each statement of the Sun Cluster documents.  The last line counts checked, missing, not run, impossible and failed ones.
 conformance: stage
 	@packaging/install-deps long-packages
 	@$(PYTHON) -B tests/conformance/statements.py $(BUILD)
@@ -180,7 +180,7 @@ chaos-replicas: stage
 	@$(PYTHON) -B tests/chaos/replicas.py $(BUILD) $(if $(COUNT),--faults $(COUNT)) $(if $(SEED),--seed $(SEED)) \
 		$(if $(DURABILITY),--durability $(DURABILITY))
 
-# Installs the packages on fresh systems that boot with systemd, types the manual, and upgrades the last release: live [SUITE=trixie] [STORIES=upgrade].
+# Installs the packages on fresh systems that boot with systemd, types the manual, and upgrades the last release: live [SUITE=trixie] [STORIES=upgrade] [RELEASE=4e63efa].
 live: deb
 	@packaging/install-deps live-packages
 	@packaging/make-deb $(PARHELION_CACHE)/deb-$(SUITE)-$(RELEASE) $(RELEASE) >/dev/null

@@ -394,6 +394,19 @@ def test_primary_dies(fs):
         p.wait()
 
 
+def test_a_lock_outlasts_the_server(fs):
+    with open(fs.path(2) / 'file', 'w') as f:
+        os.fsync(f.fileno())
+    holder = lock(fs.path(2) / 'file')
+    fs.power_cut()
+    fs.serve()
+    assert holder and not lock(fs.path(1) / 'file')
+    holder.communicate()
+    heir = lock(fs.path(1) / 'file')
+    assert heir
+    heir.communicate()
+
+
 def check_writers(fs, writers, least=20):
     """Everything that the programs have written is there, once, and in order."""
     rounds, deadline = {}, time.monotonic() + 60

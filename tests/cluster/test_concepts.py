@@ -146,3 +146,24 @@ def test_a_registered_service_through_takeover_and_reboot(cluster):
     cluster.lab.cut("node1", "pub0")
     called("node2 start [app3] []")
     cluster.lab.heal()
+
+
+def test_a_group_of_adapters_needs_no_address(cluster):
+    assert cluster.lab.sh("node3", "ip -o address show dev eth1 scope global") == ""
+    do(cluster, "pnmset -c nafo7 -o create eth1", node="node3")
+    assert do(cluster, "pnmrtop eth1", node="node3") == "nafo7\n"
+    do(cluster, "pnmset -c nafo7 -o delete", node="node3")
+
+
+def test_nothing_changes_without_quorum(cluster):
+    for node in cluster.nodes():
+        cluster.lab.freeze(node)
+    for node in cluster.nodes():
+        cluster.lab.crash(node)
+    cluster.lab.boot("node1")
+    cluster.wait_for(lambda s: s["waiting_for"] and not s["ready"], why="the wait for a quorum")
+    assert cluster.cmd("node1", "clrg", "create", "early-rg").returncode
+    cluster.mend(60)
+    assert "early-rg" not in do(cluster, "clrg list")
+    do(cluster, "clrg create early-rg")
+    do(cluster, "clrg delete early-rg")

@@ -84,12 +84,17 @@ def test_start_monitor_and_validate(cluster):
     until(lambda: monitor_of(cluster, "node1") not in ("", before))
 
 
+def stops(cluster):
+    return sum(run["rs"] == "echo" and run["method"] == "Stop" for entry in cluster.journal("node1") for run in entry.get("msg", {}).get("runs", []))
+
+
 def test_killed_server_is_restarted_then_the_group_moves(cluster):
     for _ in range(2):                                      # Retry_count
-        old = server(cluster, "node1")
+        old, stopped = server(cluster, "node1"), stops(cluster)
         cluster.cmd("node1", "pkill", "-9", "-f", "echo --[s]erve", check=True)
         until(lambda: server(cluster, "node1") not in ("", old))        # pylint: disable=cell-var-from-loop
         assert cluster.wait_online(GROUP) == "node1"
+        until(lambda: stops(cluster) > stopped)
         until(lambda: answers(cluster))
         until(lambda: cluster.cmd("node1", "pmfadm", "-q", f"{GROUP},echo,0.mon").returncode == 0)
     cluster.cmd("node1", "pkill", "-9", "-f", "echo --[s]erve", check=True)

@@ -1,5 +1,8 @@
 """What the developer's guide of the 2.x API says about logical hosts, on real nodes.
 The logical host app1 has two device groups: one with its administrative file system, and a raw disk."""
+import re
+import subprocess
+
 import pytest
 
 from conftest import do
@@ -215,3 +218,97 @@ def test_the_process_monitor_runs_under_its_old_name(cluster):
         PMF_LISTEN=none /usr/cluster/lib/sc/rpc.pmfd >/dev/null 2>&1 & daemon=$!
         until pmfadm -c old sleep 100; do sleep 0.05; done
         set -e; pmfadm -q old; pmfadm -s old -w 10 TERM; kill $daemon; wait $daemon""", timeout=30)
+
+
+def test_a_stop_does_not_wait_for_clients(cluster):
+    """The client is in the middle of its work, and never ends it."""
+    (cluster.shared / "server.py").write_text(
+        "import socket\nserver = socket.create_server(('', 7000))\n"
+        "while True:\n    client = server.accept()[0]\n    client.send(b'hi\\n')\n    client.recv(1)\n")
+    service(cluster, "srv", ["start_net", "stop_net"], text="""#!/bin/sh
+        case $0:$1 in
+        *start_net:app1) pmfadm -c srv python3 /shared/server.py
+                         until ss -Hltn sport 7000 | grep -q .; do sleep 0.05; done ;;
+        *stop_net:) echo "$(hostname) $(ss -Htn state established sport 7000 | wc -l)" >>/shared/calls
+                    ! pmfadm -q srv || pmfadm -s srv -w 10 TERM ;;
+        esac""")
+    do(cluster, "hareg -y srv")
+    script = "exec 3<>/dev/tcp/10.88.0.201/7000; head -n1 <&3; exec sleep 1000"
+    client = cluster.lab.popen("client1", "bash", "-c", script, stdout=subprocess.PIPE, text=True)
+    try:
+        assert client.stdout.readline() == "hi\n"
+        forget(cluster)
+        cluster.cmd("node1", "haswitch", "node2", "app1", check=True, timeout=30)
+        assert calls(cluster, "node1")[0] == "1" and client.poll() is None
+        assert do(cluster, "haget -f master app1") == "node2\n"
+    finally:
+        client.kill()
+        client.wait()
+
+
+def test_manual_mode_keeps_a_logical_host_from_its_first_node(cluster):
+    """app1 and app2 both prefer node1.  Only app2 is in manual mode."""
+    do(cluster, f"scconf {cluster.name} -L app2 -n node1,node2 -i eth0,eth0,app2 -m")
+    service(cluster, "rec", ["start_net"], "-h app2")
+    do(cluster, "hareg -y rec")
+    assert do(cluster, "haget -S -f mastered") == "app1 app2\n"
+    do(cluster, "scadmin stopnode")
+    for host in "app1", "app2":
+        cluster.wait_online(host, on="node2", node="node3")
+    forget(cluster)
+    do(cluster, f"scadmin startnode {cluster.name}")
+    cluster.wait_online("app1", on="node1", node="node3")
+    cluster.wait_for(lambda _: calls(cluster, "node1"), why="the reconfiguration on node1")
+    do(cluster, "hareg -n rec")         # it waits for what is under way in app2
+    assert do(cluster, "haget -f master app2") == "node2\n"
+    assert not [call for call in calls(cluster, "node1") if "app2" in call]
+    for line in "hareg -u rec", f"scconf {cluster.name} -L app2 -r":
+        do(cluster, line)
+
+
+def test_hactl_moves_all_logical_hosts_of_a_node_and_hastat_shows_them(cluster):
+    def masters():
+        found = re.findall(r"Logical Hosts Mastered on (\w+):\n(.*)", do(cluster, "hastat"))
+        return {node: re.findall(r"app\d", hosts) for node, hosts in found}
+
+    do(cluster, f"scconf {cluster.name} -L app2 -n node1,node2 -i eth0,eth0,app2")
+    service(cluster, "rec", ["start_net"])
+    do(cluster, "hareg -y rec")
+    assert masters() == {"node1": ["app1", "app2"], "node2": [], "node3": []}
+    do(cluster, "hactl -g -s rec -p node1 -L severe")
+    assert masters() == {"node1": [], "node2": ["app1", "app2"], "node3": []}
+    for line in "hareg -n rec", "hareg -u rec", f"scconf {cluster.name} -L app2 -r":
+        do(cluster, line)
+
+
+def test_scconf_raises_the_limit_of_the_methods(cluster):
+    register = "hareg -r long -m start=/bin/true -t start=100"
+    assert "more than half of the logical host timeout" in do(cluster, register, 2)
+    do(cluster, f"scconf {cluster.name} -l 200")
+    for line in register, "hareg -u long", f"scconf {cluster.name} -l 180":
+        do(cluster, line)
+
+
+def test_a_method_finds_the_programs_beside_it(cluster):
+    service(cluster, "near", ["start_net"], text='#!/bin/sh\ncd /; near.helper "$@"\n')
+    (cluster.shared / "near.helper").write_text(RECORDER)
+    (cluster.shared / "near.helper").chmod(0o755)
+    do(cluster, "hareg -y near")
+    assert "near.helper [app1]" in calls(cluster, "node1")
+
+
+def test_one_program_is_stop_net_and_abort_net(cluster):
+    (cluster.shared / "both").write_text(RECORDER)
+    (cluster.shared / "both").chmod(0o755)
+    do(cluster, "hareg -r both -b /shared -m stop_net=both,abort_net=both")
+    do(cluster, "hareg -y both")
+    forget(cluster)
+    do(cluster, "haswitch node2 app1")
+    assert calls(cluster, "node1")[0] == "both []"
+    cluster.wait_online("app1", on="node2")
+    forget(cluster)
+    cluster.lab.cut("node2", "pub0")
+    assert cluster.lab.wait_end("node2", 60).state == "panicked"
+    assert calls(cluster, "node2")[-1] == "both []"
+    cluster.mend(60)
+    cluster.wait_online("app1", on="node1")

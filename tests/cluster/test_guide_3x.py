@@ -1,5 +1,6 @@
 """What the developer's guide says about resource types, on real nodes.  The registration file is from Agent
 Builder.  Each method of it notes its call, and then runs the file /shared/METHOD, if a test has made one."""
+import contextlib
 import subprocess
 
 import pytest
@@ -183,14 +184,23 @@ def test_keep_alive_tells_an_idle_client_of_the_move(cluster):
     assert client.communicate(timeout=60)[0] == "ConnectionResetError\n" and answers(cluster) == "node2"
 
 
-def test_a_start_that_blocks_keeps_its_group_busy(cluster):
+@pytest.mark.parametrize("line", ["scswitch -z -g rg -h node2", "scha_control -O GIVEOVER -G rg -R rs"])
+def test_a_start_that_blocks_keeps_its_group_busy(cluster, line):
+    """The move is refused or waits.  The same line works afterwards, so only the Start was in its way."""
     held = hold(cluster, "svc_start")
     first = begin(cluster, "scswitch -z -g rg -h node1")
     wait_call(cluster, "node1 svc_start")
-    refused(cluster, "scswitch -z -g rg -h node2 --deadline 1")
-    assert calls(cluster) == ["node1 prenet", "node1 svc_start"]
+    second = begin(cluster, line)
+    with contextlib.suppress(subprocess.TimeoutExpired):
+        assert second.wait(3) != 0
+    assert [each for each in calls(cluster) if "check" not in each] == ["node1 prenet", "node1 svc_start"]
+    assert cluster.group_state(cluster.status(), "rg", "node1") == "PENDING_ONLINE"
     held.unlink()
     first.communicate(timeout=60)
+    second.communicate(timeout=60)
+    if second.returncode:
+        do(cluster, line)
+    wait_call(cluster, "node2 svc_start")
 
 
 def test_a_method_cannot_wait_for_a_change_of_its_own_group(cluster):
@@ -203,6 +213,30 @@ def test_a_method_cannot_wait_for_a_change_of_its_own_group(cluster):
         do(cluster, line)
     assert "failed to start" in refused(cluster, "scswitch -Z -g admin-rg")
     assert calls(cluster) == ["node1 svc_start"]
+
+
+def test_stop_timeout_ends_a_stop(cluster):
+    (cluster.shared / "slow").write_text("RESOURCE_TYPE = slow; START = /bin/true; "
+                                         "STOP = /shared/smpl_svc_stop;")
+    for line in ("scrgadm -a -t slow -f /shared/slow", "scrgadm -a -g slow-rg -h node1",
+                 "scrgadm -a -j slow-rs -g slow-rg -t slow -y Stop_timeout=1", "scswitch -Z -g slow-rg"):
+        do(cluster, line)
+    hold(cluster, "svc_stop")
+    assert "ERROR_STOP_FAILED" in refused(cluster, "scswitch -F -g slow-rg")
+    assert "on resource <slow-rs>, resource group <slow-rg>: Timeout." in cluster.log("node1")
+
+
+def test_the_rtr_file_can_fix_the_policy(cluster):
+    do(cluster, "scrgadm -a -g policy-rg")
+    for name, tunable in ("open", "AT_CREATION"), ("fixed", "NONE"):
+        (cluster.shared / name).write_text(
+            f"RESOURCE_TYPE = {name}; START = /bin/true; STOP = /bin/true; {{ PROPERTY = Scalable; }}"
+            f"{{ PROPERTY = Load_balancing_policy; DEFAULT = LB_WEIGHTED; TUNABLE = {tunable}; }}")
+        do(cluster, f"scrgadm -a -t {name} -f /shared/{name}")
+    create = "scrgadm -a -j {0}-rs -g policy-rg -t {0} -y Load_balancing_policy=LB_STICKY"
+    do(cluster, create.format("open"))
+    assert "Load_balancing_policy" in refused(cluster, create.format("fixed"))
+    assert "creat" in refused(cluster, "scrgadm -c -j open-rs -y Load_balancing_policy=LB_WEIGHTED")
 
 
 def test_time_limits_stand_still_while_a_file_system_fails_over(cluster):

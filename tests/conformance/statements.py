@@ -3,8 +3,9 @@
 
     statements.py BUILD [DOCUMENT ...]
 
-statements/DOCUMENT.txt has the rows; tests/README.md has their form.  A row holds only if all its tests have
-passed in this run.  The last line is "N checked, M missing".  The exit status is 1 if a test did not pass.
+statements/DOCUMENT.txt has the rows; tests/README.md has their form.  A row is checked only if all its tests
+have passed in this run.  The last line is "N checked, N missing, N not run, N impossible, N failed".
+The exit status is 1 if a test has failed, or was skipped.
 """
 import collections
 import dataclasses
@@ -20,7 +21,7 @@ import xml.etree.ElementTree
 HERE = pathlib.Path(__file__).resolve().parent
 SOURCE = HERE.parents[1]
 TEST = re.compile(r"[^\s\[]+(?:\[.*?\](?=\s|$))?")        # the id of a parameter may have blanks
-EXCUSES = ("impossible", "missing")
+EXCUSES = ("missing", "not run", "impossible")
 
 
 @dataclasses.dataclass
@@ -101,7 +102,7 @@ def run_meson(build: pathlib.Path, tests: set[str]) -> set[str]:
 
 
 def verdict(row: Row, passed: set[str]) -> str:
-    return row.excuse or ("holds" if set(row.tests) <= passed else "FAILED")
+    return row.excuse or ("checked" if set(row.tests) <= passed else "FAILED")
 
 
 def report(rows: list[Row], passed: set[str]) -> str:
@@ -113,9 +114,8 @@ def report(rows: list[Row], passed: set[str]) -> str:
         note = row.reason or " ".join(test for test in row.tests if test not in passed)
         lines.append(f"  {verdict(row, passed):11}{row.words}{f'  ({note})' if note else ''}")
     count = collections.Counter(verdict(row, passed) for row in rows)
-    lines.append(f"\n{count['holds']} hold, {count['impossible']} cannot exist or run here, "
-                 f"{count['missing']} are not built, {count['FAILED']} have failed")
-    lines.append(f"{len(rows)} checked, {count['missing'] + count['FAILED']} missing")
+    kinds = "checked", *EXCUSES, "FAILED"
+    lines.append("\n" + ", ".join(f"{count[kind]} {kind.lower()}" for kind in kinds))
     return "\n".join(lines)
 
 

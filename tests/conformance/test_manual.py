@@ -95,6 +95,12 @@ def test_the_pages_that_the_guides_name_are_installed():
         assert name in text, page
 
 
+def test_r_properties_describes_the_dependencies():
+    page = (BUILD / "stage/usr/cluster/share/man/man5/r_properties.5").read_text().replace("\\&", "")
+    for kind in "", "_weak", "_restart", "_offline_restart":
+        assert re.search(rf"Resource_dependencies{kind}\b", page), kind
+
+
 def test_the_page_of_property_functions_has_them_all():
     header = (SOURCE / "include/rgm/libdsdev.h").read_text()
     page = (SOURCE / "docs/man/scds_property_functions.3ha.scd").read_text()

@@ -11,6 +11,7 @@ skipped | t/a.py::test_skipped
 never ran | t/a.py::test_one unit:core:test_other
 no such hardware | impossible: why
 later | missing: what
+elsewhere | not run: why
 """
 JUNIT = """<testsuite><testcase classname="t.a" name="test_one"/>
 <testcase classname="t.a" name="test_rows[z]"><failure/></testcase>
@@ -22,8 +23,9 @@ def test_only_a_test_that_has_passed_counts(tmp_path):
     (tmp_path / "rows.txt").write_text(ROWS)
     rows, passed = statements.read_rows(tmp_path / "rows.txt"), statements.passed_in_report(JUNIT)
     assert [statements.verdict(row, passed) for row in rows] == [
-        "holds", "FAILED", "FAILED", "FAILED", "impossible", "missing"]
-    assert statements.report(rows, passed).endswith("\n6 checked, 4 missing")
+        "checked", "FAILED", "FAILED", "FAILED", "impossible", "missing", "not run"]
+    last = statements.report(rows, passed).splitlines()[-1]
+    assert last == "1 checked, 1 missing, 1 not run, 1 impossible, 3 failed"
 
 
 @pytest.mark.parametrize("file", FILES, ids=[file.stem for file in FILES])

@@ -79,6 +79,8 @@ static void test_wall_clocks_are_compared(void **state)
 	json_decref(report);
 	w.wall_step[2] = -5000;
 	run_for(25000);
+	FOR_EACH_UP(id)
+		assert_true(!w.panic[id][0] && engine_is_ready(w.engine[id]));
 	status = engine_status(w.engine[1]);
 	ahead = ju_int(json_array_get(ju_arr(status, "nodes"), 1), "clock_ms", 0);
 	assert_true(llabs(ahead + 5000) < 500);

@@ -20,7 +20,7 @@ struct world {
 	unsigned pings[PNM_PING_NONE + 1];
 };
 
-static const struct pnm_params params = PNM_DEFAULTS;
+static struct pnm_params params = PNM_DEFAULTS;
 
 static void run(struct world *w, uint64_t until)
 {
@@ -138,9 +138,35 @@ static void test_switch(void **state)
 	assert_false(a.move);
 }
 
+/* A silent adapter is faulty after inactive_time, and repeat_test times (two pings and slow_network). */
+static void test_parameters(void **state)
+{
+	static const struct { struct pnm_params params; uint64_t seconds; } rows[] = {
+		{ { 5, 4, 3, 2, 0 }, 35 }, { { 9, 4, 3, 2, 0 }, 39 }, { { 5, 1, 3, 2, 0 }, 17 }, { { 5, 4, 1, 2, 0 }, 15 }, { { 5, 4, 3, 7, 0 }, 50 },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		struct world w = { .now = 1, .cable = "q" };
+		uint64_t silent_ms;
+
+		params = rows[i].params;
+		pnm_init(&w.g, "nafo0");
+		pnm_add(&w.g, "eth0");
+		run(&w, 1000);
+		assert_int_equal(w.g.status, PNM_OK);
+		w.cable[0] = 's';
+		for (silent_ms = 0; w.g.status != PNM_DOWN && silent_ms < 100000; silent_ms += 1000)
+			run(&w, w.now + 1000);
+		assert_in_range(silent_ms / 1000, rows[i].seconds - 1, rows[i].seconds + 1);
+	}
+	params = (struct pnm_params)PNM_DEFAULTS;
+}
+
 int main(void)
 {
-	const struct CMUnitTest tests[] = { cmocka_unit_test(test_lives), cmocka_unit_test(test_pings), cmocka_unit_test(test_switch) };
+	const struct CMUnitTest tests[] = { cmocka_unit_test(test_lives), cmocka_unit_test(test_pings), cmocka_unit_test(test_switch),
+					    cmocka_unit_test(test_parameters) };
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
