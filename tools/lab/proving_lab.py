@@ -62,6 +62,7 @@ def arrivals(lab: Lab, paths: Iterable[Path], count: int, size: int, wait_s: flo
             try:
                 mouth, ear = (sockets.enter_context(socket_in(lab.pid(name))) for name in (sender, receiver))
                 mouth.bind((switch.address(sender, link), 0))
+                ear.setsockopt(socket.SOL_SOCKET, socket.SO_BINDTODEVICE, switch.device(link).encode())
                 ear.bind(("", 0))
                 everybody = switch.address(sender, link).rpartition(".")[0] + ".255"
                 for _ in range(count):
