@@ -5,6 +5,7 @@ A part of class Run in chaos.py, which has the lab, spawn() and note().
 import pathlib
 
 from clusterlab_lib import LabError
+from proving_lab import prove
 
 from schedule import LINKS
 
@@ -16,10 +17,12 @@ NOBODY = (*NICE, "setpriv", "--reuid=65534", "--regid=65534", "--clear-groups")
 LOAD = ("stress-ng", "--quiet", "--cpu", "0", "--vm", "1", "--vm-bytes", "256m", "--hdd", "1", "--hdd-bytes", "64m", "--fork", "2",
         "--temp-path", "/var/tmp")
 GROUPS = {"broken method": "broken-rg", "many resources": "many-rg"}
+HIT_NOTHING = 99                        # the exit code of hostile.py
 SLACK_S = 10                            # time allowed for an attack to end
 
 # Writes invalid UTF-8 and then a very long line to stdout and stderr.  Used as a method and as a fence agent.
 GARBAGE = """#!/bin/sh
+echo >>"/shared/broken/ran.${0##*/}"
 { head -c 50000 /dev/urandom; echo; head -c 2000000 /dev/zero | tr '\\0' x; } | tee /dev/stderr
 case $0 in *stop) exit 0 ;; esac
 exit 1
@@ -41,16 +44,25 @@ def _type(cluster, name, method):
     cluster.cmd("node1", "scrgadm", "-a", "-t", f"CHAOS.{name}", "-f", f"/shared/{name}/rtr", check=True)
 
 
+def runs_of(cluster, name):
+    """How often the broken method or fence agent has run."""
+    path = cluster.lab.shared(f"broken/ran.{name}")
+    return path.stat().st_size if path.exists() else 0
+
+
 def prepare(cluster, resources):
     """Groups whose methods fail, and fence agents that never succeed, so that the cluster must rely on the lease."""
     _type(cluster, "broken", GARBAGE)
     for node in cluster.nodes():
-        cluster.lab.sh(node, "mkdir -p /opt/cluster/lib/fence; cp /shared/broken/start /opt/cluster/lib/fence/fence_broken")
+        cluster.lab.sh(node, "mkdir -p /opt/cluster/lib/fence && cp /shared/broken/start /opt/cluster/lib/fence/fence_broken")
     for node in cluster.nodes():
         cluster.cmd("node1", "clnode", "set", "-p", "fence.1.agent=fence_broken", "-p", "fence.1.port=x", node, check=True)
     cluster.cmd("node1", "scrgadm", "-a", "-g", "broken-rg", "-h", ",".join(cluster.nodes()), check=True)
     cluster.cmd("node1", "scrgadm", "-a", "-j", "broken", "-g", "broken-rg", "-t", "CHAOS.broken", check=True)
     cluster.cmd("node1", "scswitch", "-Z", "-g", "broken-rg")         # now managed and enabled, but it cannot start
+    prove(runs_of(cluster, "start"), "the broken Start method has not run")
+    tested = cluster.cmd("node1", "clnode", "fence-test", "node2")
+    prove(tested.returncode and runs_of(cluster, "fence_broken"), f"the broken fence agent has not failed: {tested.stdout}{tested.stderr}")
     if resources:
         _type(cluster, "quick", QUICK)
         cluster.cmd("node1", "scrgadm", "-a", "-g", "many-rg", "-h", ",".join(cluster.nodes()), check=True)
@@ -59,16 +71,17 @@ def prepare(cluster, resources):
 
 
 class Attacks:
-    def _attack(self, fault, node, *command):
-        """Run a command on a node for the duration of the fault."""
-        event = self.note(fault.kind, fault.node, f"{fault.seconds:.1f} s")
+    def _attack(self, fault, node, *command, event=None):
+        """Run a command on a node for the duration of the fault.  Returns the event, which further commands can share."""
+        event = event or self.note(fault.kind, fault.node, f"{fault.seconds:.1f} s")
         event.to = event.at + fault.seconds
 
         def ended(code, said):
-            if 0 < code < 128:          # 128 and above: ended by a signal, because its node has ended
+            event.shown |= code == 0
+            if 0 < code < 128 and code != HIT_NOTHING:          # 128 and above: ended by a signal, because its node has ended
                 raise LabError(f"{fault.kind}: {command[0]} ended with {code}: {said}")
         self.spawn(node, ended, *command, seconds=fault.seconds + SLACK_S)
-        return True
+        return event
 
     def do_load(self, fault):
         return self._attack(fault, "client1", *LOAD, "--timeout", f"{fault.seconds:.0f}s")
@@ -83,22 +96,24 @@ class Attacks:
         if not self.is_up(fault.node):
             return False
         others = [name for name in self.cluster.nodes() if name != fault.node]
+        event = None
         for source, links in (("client1", LINKS[:1]), (fault.node, LINKS)):
             hosts = [name if link == "pub0" else f"{name}-{link}" for name in others for link in links]
-            self._attack(fault, source, *NOBODY, "/usr/bin/python3", "-c", HOSTILE, "network", fault.seconds, *hosts)
+            event = self._attack(fault, source, *NOBODY, "/usr/bin/python3", "-c", HOSTILE, "network", fault.seconds, *hosts, event=event)
         return True
 
-    def _group(self, fault, *request):
+    def _group(self, fault, worked, *request):
         at = next((node for node in self.cluster.nodes() if self.is_up(node)), None)
         if not at:
             return False
-        self.note(fault.kind, fault.node, fault.what)
-        self.spawn(at, lambda code, said: None, "scswitch", *request, "-g", GROUPS[fault.kind], seconds=60)
+        event = self.note(fault.kind, fault.node, fault.what)
+        self.spawn(at, lambda code, said: self.judge_command(event, worked(code), said), "scswitch", *request, "-g", GROUPS[fault.kind], seconds=60)
         return True
 
     def do_broken_method(self, fault):
         """Move the group to that node, where Start also fails."""
-        return self._group(fault, "-z", "-h", fault.node)
+        before = runs_of(self.cluster, "start")
+        return self._group(fault, lambda code: runs_of(self.cluster, "start") > before, "-z", "-h", fault.node)
 
     def do_many_resources(self, fault):
-        return self._group(fault, "-F") if fault.what == "offline" else self._group(fault, "-z", "-h", fault.node)
+        return self._group(fault, lambda code: code == 0, *(["-F"] if fault.what == "offline" else ["-z", "-h", fault.node]))

@@ -7,6 +7,7 @@ Runs with three nodes, then with two nodes and a quorum device.  --nodes selects
 Exits with 0 if all checks passed; otherwise prints the failed ones and exits with 1.  The logs stay in BUILD/chaos-SEED-NODES.
 """
 import argparse
+import collections
 import contextlib
 import dataclasses
 import heapq
@@ -34,6 +35,7 @@ import schedule
 import verdict
 from chaos_lab import GROUP, ChaosCluster, in_own_namespace
 from clusterlab_lib import LabError
+from proving_lab import NoEffect
 
 CONVERGE_S = 60
 END_KILLED_S = 3.0                      # a node must end within this time after its daemon was killed; this machine may be busy
@@ -46,6 +48,17 @@ LONG_PACKET = 1000                      # bytes; longer packets are lost
 LONG_CHANGE = "long " * 1000            # fills several packets
 
 
+@dataclasses.dataclass
+class Expected:
+    """A node must end its incarnation, because one of its daemons was struck."""
+    kind: str
+    deadline: float
+    since: float                        # wall clock
+    status: dict                        # of the node at that time
+    boots: dict                         # node: its boot at that time
+    parked: bool = False                # the deadline is the second one
+
+
 class Run(attacks.Attacks):
     """The run of one kind of cluster, from the first fault to the verdict."""
 
@@ -54,19 +67,20 @@ class Run(attacks.Attacks):
         self.delays = schedule.BootDelays(seed)
         self.timers, self.order = [], itertools.count()
         self.history = []               # verdict.Event: each fault with its node and times
-        self.left_out = 0
+        self.left_out = collections.Counter()
         self.ends = {}                  # (node, boot): (state, when)
         self.thaws = []                 # (node, boot, frozen, thawed)
         self.given_up = []              # (node, wall clock time since which it had no cluster software)
         self.apart = {}                 # pair of nodes that do not hear each other: wall clock time since when
         self.partings = []              # (pair, from, to)
-        self.expected = {}              # node: (boot, deadline, why)
-        self.at_strike = {}             # node: (its status, {node: boot}) when one of its daemons was struck
+        self.expected = {}              # node: Expected
+        self.stopping = []              # (event, pid) of each clusterd that was asked to stop
         self.busy = {}                  # node: reason why it gets no further fault for now
         self.off = set()                # nodes that have ended and are not booted yet
         self.lifeless = {}              # node: since when it runs without clusterd
         self.failures = []
         self.changes = {"tried": 0, "acknowledged": 0, "open": set(), "refused": []}
+        self.change = None              # the event of the last one
         self.background = []            # running commands
 
     # ---- time ----
@@ -79,6 +93,7 @@ class Run(attacks.Attacks):
         print(f"   FAILED: {text}", flush=True)
 
     def note(self, kind, node="", text=""):
+        """The caller sets `shown` when it has seen the effect."""
         event = verdict.Event(kind, node, time.time())
         self.history.append(event)
         print(f"   {verdict.clock(event.at)} {kind} {node} {text}".rstrip(), flush=True)
@@ -91,9 +106,9 @@ class Run(attacks.Attacks):
             try:
                 with self.changing_links():
                     if not self.strike(fault):
-                        self.left_out += 1
+                        self.left_out[fault.kind] += 1
             except (LabError, OSError) as error:        # the node or the daemon ended at this moment
-                self.left_out += 1
+                self.left_out[fault.kind] += 1
                 print(f"   left out: {fault.kind} {fault.node}: {error}", flush=True)
         self.until(began + self.seconds)
         while self.expected or "unguarded" in self.busy.values():      # repairing now would hide a node that fails to end
@@ -107,6 +122,8 @@ class Run(attacks.Attacks):
     def tick(self):
         for node in self.cluster.nodes():
             self.watch(node)
+        for event, pid in self.stopping:
+            event.shown = event.shown or self.lab.daemon(event.node, "clusterd") != pid
         while self.timers and self.timers[0][0] <= time.monotonic():
             self.run_timer()
         for item in self.background[:]:
@@ -156,12 +173,12 @@ class Run(attacks.Attacks):
         self.off.discard(node)
 
     def watch_living(self, node):
-        boot, deadline, why = self.expected.get(node, (None, 0, ""))
-        if boot is not None and time.monotonic() > deadline:
-            del self.expected[node]
-            if self.busy.get(node) == "stop corosync" and self.may_outlive_corosync(node):
+        if node in self.expected and time.monotonic() > self.expected[node].deadline:
+            expected = self.expected.pop(node)
+            if expected.kind == "stop corosync" and self.may_outlive_corosync(node, expected):
                 return
-            self.fail(f"{node} still runs {why}")
+            self.fail(f'{node} still runs {time.time() - expected.since:.0f} s after "{expected.kind}"'
+                      + ", beyond its second deadline" * expected.parked)
             with contextlib.suppress(LabError):         # the node has ended after all, too late
                 self.lab.crash(node)
         elif node in self.busy or self.lab.daemon(node, "clusterd"):
@@ -172,14 +189,27 @@ class Run(attacks.Attacks):
             with contextlib.suppress(LabError):         # it has ended since
                 self.lab.crash(node)
 
-    def may_outlive_corosync(self, node):
-        """A parked node may wait for its second deadline.  And other nodes cannot go on without it if later faults have cost them their quorum."""
-        status, boots = self.at_strike[node]
-        lost = {other for other, boot in boots.items() if other in self.busy or other in self.off or self.lab.boot_id(other) != boot}
-        return self.cluster.look(node).get("parked") or not health.others_have_quorum(status, node, lost)
+    def may_outlive_corosync(self, node, expected):
+        """The node may join again instead of ending.  If it is parked, it has until its second deadline for either.  And the other nodes
+        cannot go on without it if later faults have cost them their quorum."""
+        if any(when >= expected.since for when in verdict.parse_rejoins(self.cluster.log(node), self.cluster.began)):
+            return True
+        if not self.cluster.look(node).get("parked"):
+            return not health.others_have_quorum(expected.status, node, self.lost_since(expected))
+        if expected.parked:
+            return False
+        self.expected[node] = dataclasses.replace(expected, deadline=time.monotonic() + self.cluster.heartbeat_s + verdict.LATE_S, parked=True)
+        return True
 
-    def expect_end(self, node, seconds, why):
-        self.expected[node] = self.lab.boot_id(node), time.monotonic() + seconds, f"{seconds:.0f} s after {why}"
+    def lost_since(self, expected):
+        """The nodes that cannot vote now.  One that has rebooted or lost its key can, as soon as it is a member again."""
+        def is_lost(node, boot):
+            if node in self.off or node in self.busy:
+                return True
+            if self.lab.boot_id(node) != boot:
+                return not self.cluster.look(node).get("ready")
+            return verdict.has_lost_the_device(self.cluster.log(node), node, expected.since, self.cluster.began)
+        return {node for node, boot in expected.boots.items() if is_lost(node, boot)}
 
     # ---- faults ----
 
@@ -195,8 +225,9 @@ class Run(attacks.Attacks):
     def is_up(self, node):
         return self.lab.state(node)[0] == "up" and node not in self.busy
 
-    def lasting(self, fault, undo, text=""):
+    def lasting(self, fault, undo, text="", shown=True):
         event = self.note(fault.kind, fault.node, f"{text} {fault.seconds:.1f} s".strip())
+        event.shown = shown
         event.at, event.to = self.began, None           # the fault may have taken some time
 
         def end():
@@ -208,8 +239,9 @@ class Run(attacks.Attacks):
     def do_crash(self, fault):
         if not self.is_up(fault.node):
             return False
-        self.note(fault.kind, fault.node)
-        self.lab.crash(fault.node)
+        event = self.note(fault.kind, fault.node)
+        self.lab.crash(fault.node)      # it waits for the end of the machine
+        event.shown = True
         return True
 
     def do_freeze(self, fault):
@@ -228,16 +260,16 @@ class Run(attacks.Attacks):
         return self.lasting(fault, thaw)
 
     def do_cut_a_link(self, fault):
-        self.lab.cut(fault.node, fault.what)
-        return self.lasting(fault, lambda: self.lab.heal(fault.node, fault.what), fault.what)
+        shown = self.lab.cut(fault.node, fault.what)
+        return self.lasting(fault, lambda: self.lab.heal(fault.node, fault.what), fault.what, shown)
 
     do_cut_all_links = do_cut_a_link
 
     def do_partition(self, fault):
         if self.lab.faults().sides:
             return False
-        self.lab.partition(fault.what)
-        return self.lasting(fault, lambda: self.lab.partition(""), fault.what)
+        shown = self.lab.partition(fault.what)
+        return self.lasting(fault, lambda: self.lab.partition(""), fault.what, shown)
 
     def do_one_way_loss(self, fault):
         step, links = fault.what.split()
@@ -245,39 +277,35 @@ class Run(attacks.Attacks):
         other = nodes[(nodes.index(fault.node) + int(step)) % len(nodes)]
 
         def drop(on):
-            for link in BOTH if links == "both" else (links,):
-                self.lab.drop(fault.node, other, link, on)
-        drop(True)
-        return self.lasting(fault, lambda: drop(False), f"-> {other} {links}")
+            return all([self.lab.drop(fault.node, other, link, on) for link in (BOTH if links == "both" else (links,))])
+        return self.lasting(fault, lambda: drop(False), f"-> {other} {links}", drop(True))
 
     def do_packet_loss(self, fault):
-        self.lab.loss(fault.node, fault.what, fault.percent)
-        return self.lasting(fault, lambda: self.lab.heal(fault.node, fault.what), f"{fault.what} {fault.percent} %")
+        shown = self.lab.loss(fault.node, fault.what, fault.percent)
+        return self.lasting(fault, lambda: self.lab.heal(fault.node, fault.what), f"{fault.what} {fault.percent} %", shown)
 
     def do_long_packets_lost(self, fault):
         """Packets to one node, or to all nodes."""
         nodes = self.cluster.nodes() if fault.what == "all" else [fault.node]
 
         def limit(size):
-            for node in nodes:
-                for link in BOTH:
-                    self.lab.mtu(node, link, size)
-        limit(LONG_PACKET)
-        return self.lasting(fault, lambda: limit(0), f"(to {fault.what})")
+            return any([self.lab.mtu(node, link, size) for node in nodes for link in BOTH])
+        return self.lasting(fault, lambda: limit(0), f"(to {fault.what})", limit(LONG_PACKET))
 
     def do_power_cut(self, fault):
         """Cut the power of all nodes, several times.  Later cuts hit nodes that boot or join."""
         for node in self.cluster.nodes():
             if self.lab.state(node)[0] == "up":
-                self.note(fault.kind, node)
+                event = self.note(fault.kind, node)
                 self.lab.crash(node)
+                event.shown = True
         if fault.times > 1:
             self.later(fault.seconds, lambda: self.do_power_cut(dataclasses.replace(fault, times=fault.times - 1)))
         return True
 
     def do_full_disk(self, fault):
         self.lab.fill(fault.node, True)
-        return self.lasting(fault, lambda: self.lab.fill(fault.node, False))
+        return self.lasting(fault, lambda: self.lab.fill(fault.node, False), shown=self.lab.state(fault.node)[0] == "up")
 
     def do_device_away(self, fault):
         here, away = self.lab.shared("quorum"), self.lab.shared("quorum.away")
@@ -298,8 +326,9 @@ class Run(attacks.Attacks):
         pids = [pid for pid in (self.lab.daemon(node, "appendd") for node in self.cluster.nodes() if self.is_up(node)) if pid]
         if not pids:
             return False
-        self.note(fault.kind)
+        event = self.note(fault.kind)
         os.kill(pids[0], signal.SIGKILL)
+        event.shown = True
         return True
 
     def strike_daemon(self, fault, verb, daemon):
@@ -313,12 +342,13 @@ class Run(attacks.Attacks):
             must_end = health.others_have_quorum(status, node)      # otherwise it continues until its clusterd must send a message
         event = self.note(fault.kind, node, "" if must_end else "(the node may continue)")
         os.kill(pid, signal.SIGKILL if verb == "kill" else signal.SIGSTOP)
+        event.shown = True              # no process can refuse these signals
         self.busy[node] = "unguarded" if daemon == "failfastd" else fault.kind
         if verb == "stop":
             self.later(fault.seconds, lambda: self.end_stop(event, pid, daemon))
         if must_end:
-            self.at_strike[node] = status, {other: self.lab.boot_id(other) for other in self.cluster.nodes()}
-            self.expect_end(node, END_S.get(fault.kind, END_KILLED_S), f"its {daemon} was {verb}{'ed' if verb == 'kill' else 'ped'}")
+            self.expected[node] = Expected(fault.kind, time.monotonic() + END_S.get(fault.kind, END_KILLED_S), event.at, status,
+                                           {other: self.lab.boot_id(other) for other in self.cluster.nodes()})
         elif verb == "kill":
             del self.busy[node]
         return True
@@ -336,13 +366,19 @@ class Run(attacks.Attacks):
         process = self.lab.popen(node, *command, stdin=subprocess.DEVNULL, stdout=said, stderr=said)
         self.background.append((process, time.monotonic() + seconds, ended, said))
 
+    def judge_command(self, event, shown, said):
+        event.shown = shown
+        if not shown:
+            print(f"   {event.kind} of {verdict.clock(event.at)} showed no effect: {said[:200]}", flush=True)
+
     def do_switch(self, fault):
-        """Switch the group to that node, with a request on any running node."""
-        at = next((n for n in self.cluster.nodes() if self.is_up(n)), None)
-        if not at or not self.is_up(fault.node):
+        """Switch the group to that node, or to another one if it is there, with a request on any running node."""
+        up = [n for n in self.cluster.nodes() if self.is_up(n)]
+        to = next((n for n in (fault.node, *up) if n in up and n != self.cluster.watcher.records[-1].node), None)
+        if not to:
             return False
-        self.note(fault.kind, fault.node)
-        self.spawn(at, lambda code, said: None, "scswitch", "-z", "-g", GROUP, "-h", fault.node)
+        event = self.note(fault.kind, to)
+        self.spawn(up[0], lambda code, said: self.judge_command(event, code == 0, said), "scswitch", "-z", "-g", GROUP, "-h", to)
         return True
 
     def do_change(self, fault):
@@ -350,7 +386,7 @@ class Run(attacks.Attacks):
         if not self.is_up(fault.node) or any(ended == self.changed for _, _, ended, _ in self.background):
             return False
         self.changes["tried"] += 1
-        self.note(fault.kind, fault.node, str(self.changes["tried"]))
+        self.change = self.note(fault.kind, fault.node, str(self.changes["tried"]))
         text = (LONG_CHANGE if fault.what else "") + str(self.changes["tried"])
         self.spawn(fault.node, self.changed, "scrgadm", "-c", "-g", GROUP, "-y", f"RG_description={text}")
         return True
@@ -358,7 +394,7 @@ class Run(attacks.Attacks):
     def changed(self, code, said):
         number = self.changes["tried"]
         if code == 0:
-            self.changes["acknowledged"] = number
+            self.changes["acknowledged"], self.change.shown = number, True
         else:                           # refused, or the result is unknown
             self.changes["open"].add(number)
             self.changes["refused"].append([number, code, said])
@@ -368,8 +404,9 @@ class Run(attacks.Attacks):
         pid = self.lab.daemon(fault.node, "clusterd") if self.is_up(fault.node) else None
         if not pid:
             return False
-        self.note(fault.kind, fault.node)
+        event = self.note(fault.kind, fault.node)
         os.kill(pid, signal.SIGTERM)
+        self.stopping.append((event, pid))
         return True
 
     # ---- the end ----
@@ -437,9 +474,9 @@ class Run(attacks.Attacks):
         self.check_change()
         rejoins = [(node, when) for node in logs for when in verdict.parse_rejoins(logs[node].get("clusterd", ""), self.cluster.began)]
         lost = self.lost_healthy(logs, rejoins)
-        for text in lost:
+        for text in lost + self.parked_too_long(logs, rejoins) + verdict.without_effect(self.history, self.left_out):
             self.fail(text)
-        return verdict.Result(history=self.history, left_out=self.left_out, panics=panics, rejoins=len(rejoins), late=late,
+        return verdict.Result(history=self.history, left_out=self.left_out.total(), panics=panics, rejoins=len(rejoins), late=late,
                               acknowledged=sorted(self.cluster.client.acknowledged), written=len(written),
                               takeovers=records.takeovers(written), lost=len(lost), changes=self.changes["acknowledged"])
 
@@ -453,6 +490,15 @@ class Run(attacks.Attacks):
         ended = [(node, when) for node, state, when in ends if state != "crashed"] + self.given_up
         return [verdict.obituary(node, when, majority, logs[node], self.history)
                 for node, when, majority in health.lost(ended, nodes, self.cluster.device, troubles)]
+
+    def parked_too_long(self, logs, rejoins):
+        offset, found = time.time() - time.monotonic(), []
+        for node in logs:
+            parked, went_on = verdict.parse_parkings(logs[node].get("failfastd", ""), self.cluster.began)
+            ends = [when + offset for (name, _), (_, when) in self.ends.items() if name == node]
+            ends += [*went_on, *(when for name, when in rejoins if name == node), time.time()]
+            found += verdict.parked_too_long(node, parked, ends, self.history, self.cluster.heartbeat_s)
+        return found
 
     def check_change(self):
         """Check that the last acknowledged change of the configuration, or a later one, is still there."""
@@ -498,7 +544,7 @@ def run_shape(name, nodes, device, seed, seconds, resources, keep, parking):
         result = run.judge()
     except Exception as error:          # for any error, save the logs of this moment before the lab is removed
         run.fail(f"the test itself: {error!r}")
-        if not isinstance(error, LabError):
+        if not isinstance(error, (LabError, NoEffect)):
             raise
     finally:
         cluster.stop()

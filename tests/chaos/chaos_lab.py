@@ -4,6 +4,7 @@ The disk of /etc/cluster and /var/cluster is a tmpfs on the host.  So it can be 
 mounted only in the mount namespace of this process (in_own_namespace()), so nothing is left if this process is killed.
 """
 import contextlib
+import errno
 import json
 import os
 import pathlib
@@ -14,6 +15,7 @@ import time
 
 from clusterlab_lib import Lab, LabError
 from cluster_lab import Cluster, forbid_parking
+from proving_lab import NoEffect, ProvingLab, prove
 
 import records
 
@@ -78,7 +80,7 @@ class ProcessLab(Lab):
         return next(iter(self.pids(name, daemon)), None)        # the supervisors of pmfd have the same name, but started later
 
 
-class ChaosLab(ProcessLab):
+class ChaosLab(ProvingLab, ProcessLab):
     def _disk_of(self, name):
         return self.disks / "shared" / ".disks" / name
 
@@ -117,9 +119,19 @@ class ChaosLab(ProcessLab):
         if not on:
             path.unlink(missing_ok=True)
             return
-        with contextlib.suppress(OSError), open(path, "wb", buffering=0) as filler:
-            while True:
-                filler.write(bytes(1 << 16))
+        try:
+            with open(path, "ab", buffering=0) as filler:
+                while filler.tell() <= DISK_BYTES:
+                    filler.write(bytes(1 << 16))
+        except OSError as error:
+            if error.errno == errno.ENOSPC:
+                return
+        raise NoEffect(f"the disk of {name} does not fill up")
+
+    def prove_small_disk(self, name):
+        for inside in ("/etc/cluster", "/var/cluster"):
+            prove(os.stat(f"/proc/{self.pid(name)}/root{inside}").st_dev == self._disk_of(name).stat().st_dev,
+                  f"{inside} of {name} is not on its small disk")
 
 
 class Watcher:
@@ -199,6 +211,7 @@ class ChaosCluster(Cluster):
         if self.device:
             lab.disk_add("quorum", "1M")
             self.cmd("node1", "clquorum", "add", "-t", "shared_disk", "-p", "path=/shared/quorum", "d1", check=True)
+        self.prove_shape(parking)
         server = lab.shared("appendd")
         server.write_bytes((self.build / "tests/chaos/appendd").read_bytes())
         server.chmod(0o755)
@@ -214,6 +227,14 @@ class ChaosCluster(Cluster):
         self.client = Appends(lab)
         if not self.client.wait_after(0):
             raise LabError("the client gets no answer")
+
+    def prove_shape(self, parking):
+        status = self.wait_for(lambda s: [len(d["keys"]) for d in s["quorum"]["devices"]] == [self.count] * self.device, why="all keys")
+        self.heartbeat_s = status["heartbeat_timeout_ms"] / 1000
+        prove((status["heartbeat_timeout_ms"] > status["takeover_time_ms"]) == parking, "the timers are not those that were asked for")
+        for node in self.nodes():
+            self.lab.prove_small_disk(node)
+            prove("cannot park" not in self.log(node, "failfastd") or not parking, f"{node} cannot park; try PARKING=no")
 
     def stop(self):
         if hasattr(self, "client"):

@@ -58,7 +58,8 @@ def troubles(history, ends, joined, partings):
     for event in history:
         to = math.inf if event.to is None else max(event.at, event.to)
         if event.kind in UNTIL_JOINED:
-            found.append(Trouble(frozenset([event.node]), event.at, back(event.node, event.at)))
+            continued = to if event.kind.startswith("stop ") and event.to else math.inf      # the node has outlived the stop
+            found.append(Trouble(frozenset([event.node]), event.at, min(continued, back(event.node, event.at))))
         elif event.kind in WHILE_IT_LASTS and not (event.kind == "freeze" and to - event.at < SHORT_FREEZE_S):
             found.append(Trouble(frozenset([event.node]), event.at, to))
         elif event.kind in OF_THE_DEVICE:

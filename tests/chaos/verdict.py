@@ -13,6 +13,8 @@ from health import SETTLE_S
 
 GAP_MS = 100.0                  # a longer wait for an answer counts as an interruption
 WORDS_S = 1.0                   # maximum time between the last log line of a node and its end
+LATE_S = 3.0                    # how late a node may act; this machine may be busy
+TRIES = 6                       # of so many faults of one kind, one must show its effect
 AFTER_S = 15.0                  # a fault can still cause a panic this long after its end, while rings form and nodes join
 
 
@@ -22,6 +24,7 @@ class Event:
     node: str
     at: float                   # wall clock, s
     to: float = 0.0             # None: still in effect; 0: a single event
+    shown: bool = False         # its effect was seen
 
     def around(self, moment):
         return self.at - 0.05 <= moment <= (moment if self.to is None else max(self.at, self.to)) + AFTER_S
@@ -64,6 +67,9 @@ CAUSES = [
 ]
 NEVER = re.compile(r"AddressSanitizer|LeakSanitizer|runtime error:|Assertion|assertion|stack smashing|core dumped|Segmentation fault|"
                    r"state of this node differs|double free|corrupted size|malloc\(\)")
+PARKED, GOES_ON = "the lease is over; this node is parked", "the lease is back; this node goes on"
+KEY_GONE = "this node's key is gone; another node has taken it"
+REJOINS = "This node ends its services and joins again"
 PANIC = re.compile(r"^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)\.(\d{3})Z (.*)$")
 
 
@@ -113,7 +119,40 @@ def parse_joins(text, node, began):
 
 def parse_rejoins(text, began):
     """When the node ended its incarnation without a reboot."""
-    return times_of("This node ends its services and joins again", text, began)
+    return times_of(REJOINS, text, began)
+
+
+def has_lost_the_device(text, node, since, began):
+    """Whether the node has lost the race for the quorum device since then, and has not joined again."""
+    lost = max(times_of(KEY_GONE, text, began), default=0)
+    return lost >= since and not any(when > lost for when in parse_joins(text, node, began))
+
+
+def parse_parkings(text, began):
+    """(when failfastd parked the node, when it let it go on), two lists."""
+    return times_of(PARKED, text, began), times_of(GOES_ON, text, began)
+
+
+def parked_too_long(node, parked, ends, history, heartbeat_s):
+    """Complaints about a node that was parked beyond its second deadline.  ends: when it went on, rejoined or ended, and the end of the run.
+    The time in which the test had frozen the node does not count."""
+    found = []
+    for begin in parked:
+        end = min(when for when in ends if when >= begin - 0.001)       # the logs have milliseconds
+        frozen = sum(max(0.0, min(end, e.to) - max(begin, e.at)) for e in history if e.kind == "freeze" and e.node == node)
+        if end - begin - frozen > heartbeat_s + LATE_S:
+            found.append(f"{node} was parked from {clock(begin)} for {end - begin:.1f} s; its second deadline is after {heartbeat_s:g} s")
+    return found
+
+
+def without_effect(history, left_out):
+    """Complaints about faults that hit too little.  left_out: a Counter of kinds.  Single ones miss, because their node is down."""
+    tried = collections.Counter(e.kind for e in history if e.kind != "reset") + left_out
+    shown = collections.Counter(e.kind for e in history if e.shown)
+    found = [f'none of {count} faults "{kind}" had an effect' for kind, count in tried.items() if count >= TRIES and not shown[kind]]
+    if 3 * shown.total() < max(1, tried.total()):
+        found.append(f"only {shown.total()} of {tried.total()} faults had an effect")
+    return found
 
 
 def clock(moment):
@@ -144,9 +183,11 @@ def counted(counter):
 def shape_summary(name, result):
     gaps = gaps_ms(result.acknowledged)
     moved = sum(a != b for a, b in result.takeovers)
-    kinds = collections.Counter(e.kind for e in result.history)
+    kinds = collections.Counter(e.kind for e in result.history if e.shown)
+    missed = collections.Counter(e.kind for e in result.history if not e.shown and e.kind != "reset")
     lines = [
-        f"{name}", f"  faults              {sum(kinds.values())}: {counted(kinds)}; left out {result.left_out}",
+        f"{name}", f"  faults              {sum(kinds.values())}: {counted(kinds)}",
+        f"  not counted         {missed.total()} showed no effect: {counted(missed)}; {result.left_out} left out",
         f"  panics              {sum(result.panics.values())}: {counted(result.panics)}",
         f"  rejoins             {result.rejoins}",
         f"  healthy nodes lost  {result.lost}",

@@ -2,6 +2,7 @@
 
 CHAOS_SEED repeats a run."""
 
+import collections
 import os
 import subprocess
 import sys
@@ -20,7 +21,9 @@ import health
 import records
 import schedule
 import verdict
+from clusterlab_lib import Lab
 from clusterlab_switch import Faults
+from proving_lab import NoEffect, ProvingLab
 
 LINK_DOWN = [verdict.Event("cut all links", "node1", 1000.0, 1001.0)]
 
@@ -171,26 +174,105 @@ def test_daemon_that_ends_before_the_fault(monkeypatch, kind):
     run = chaos.Run(SimpleNamespace(lab=lab, nodes=lambda: ["node1"], device=False, look=lambda node: status), seed=1, seconds=0)
     monkeypatch.setattr(schedule, "make", lambda *args: [schedule.Fault(0, kind, "node1", seconds=1)])
     run.run()
-    assert run.left_out == 1 and not run.expected and not run.busy and not run.timers
+    assert run.left_out == {kind: 1} and not run.expected and not run.busy and not run.timers
 
 
-@pytest.mark.parametrize("second_fault", [None, "daemon stopped", "off", "rebooted"])
-def test_a_node_outlives_its_corosync_only_if_the_other_one_is_lost(second_fault):
-    boots = {"node1": "a", "node2": "b"}
-    status = {"ready": True, "nodes": [{"name": node, "member": True, "votes": 1} for node in boots],
-              "quorum": {"needed": 2, "devices": [{"votes": 1, "keys": list(boots)}]}}
-    lab = SimpleNamespace(faults=Faults, boot_id=boots.get, crash=lambda node: None)
-    run = chaos.Run(SimpleNamespace(lab=lab, nodes=lambda: list(boots), device=True, look=lambda node: status), seed=1, seconds=0)
-    run.busy["node2"], run.at_strike["node2"] = "stop corosync", (status, dict(boots))
-    run.expect_end("node2", -1, "its corosync was stopped")
-    if second_fault == "daemon stopped":
-        run.busy["node1"] = "stop clusterd"
-    elif second_fault == "off":
-        run.off.add("node1")
-    elif second_fault == "rebooted":
-        boots["node1"] = "c"
-    run.watch_living("node2")
-    assert bool(run.failures) == (second_fault is None)
+class HungCorosync:
+    """The corosync of node2 was stopped, and its first deadline has passed.  node1 has the quorum device."""
+
+    def __init__(self):
+        self.boots, self.logs = {"node1": "a", "node2": "b"}, {"node1": "", "node2": ""}
+        status = {"ready": True, "nodes": [{"name": node, "member": True, "votes": 1} for node in self.boots],
+                  "quorum": {"needed": 2, "devices": [{"votes": 1, "keys": list(self.boots)}]}}
+        self.says = {node: dict(status) for node in self.boots}
+        lab = SimpleNamespace(faults=Faults, boot_id=self.boots.get, crash=lambda node: None)
+        self.run = chaos.Run(SimpleNamespace(lab=lab, nodes=lambda: list(self.boots), device=True, look=self.says.get, heartbeat_s=10,
+                                             log=self.logs.get, began=time.time()), seed=1, seconds=0)
+        self.run.busy["node2"] = "stop corosync"
+        self.run.expected["node2"] = chaos.Expected("stop corosync", 0, time.time() - 9, status, dict(self.boots))
+
+    def write(self, node, words, ago_s):
+        self.logs[node] += time.strftime(f"%b %d %H:%M:%S.000 Cluster.CMM[1]: {words}\n", time.localtime(time.time() - ago_s))
+
+    def fails_at_its_deadline(self):
+        self.run.expected["node2"].deadline = 0
+        self.run.watch_living("node2")
+        return bool(self.run.failures)
+
+
+@pytest.mark.parametrize("other, fails", [("healthy", True), ("daemon stopped", False), ("off", False), ("booting", False),
+                                          ("rebooted and a member", True), ("key gone", False), ("key gone, and a member again", True)])
+def test_a_node_outlives_its_corosync_only_if_the_other_one_is_lost(other, fails):
+    scene = HungCorosync()
+    if other == "daemon stopped":
+        scene.run.busy["node1"] = "stop clusterd"
+    elif other == "off":
+        scene.run.off.add("node1")
+    elif other.startswith("key gone"):
+        scene.write("node1", verdict.KEY_GONE, 5)
+        scene.write("node1", "CMM: Node 1: joined cluster", 60 if other == "key gone" else 1)
+    elif other != "healthy":
+        scene.boots["node1"], scene.says["node1"]["ready"] = "c", other != "booting"
+    assert scene.fails_at_its_deadline() == fails
+
+
+@pytest.mark.parametrize("then, fails", [("stays parked", True), ("goes on", True), ("rejoins", False), ("rejoined before the fault", True)])
+def test_a_parked_node_has_a_second_deadline(then, fails):
+    scene = HungCorosync()
+    scene.says["node2"]["parked"] = True
+    assert not scene.fails_at_its_deadline()
+    assert 10 < scene.run.expected["node2"].deadline - time.monotonic() <= 10 + verdict.LATE_S
+    scene.says["node2"]["parked"] = then != "goes on"
+    if then.startswith("rejoin"):
+        scene.write("node2", verdict.REJOINS, 0 if then == "rejoins" else 60)
+    assert scene.fails_at_its_deadline() == fails
+
+
+@pytest.mark.parametrize("ends, history, late", [
+    ([99, 110, 200], [], False), ([99, 114, 200], [], True), ([200], [], True),
+    ([114], [event("freeze", "node1", 105, 112)], False), ([114], [event("freeze", "node2", 105, 112)], True),
+    ([114], [event("freeze", "node1", 90, 100.5)], True),
+])
+def test_parked_too_long(ends, history, late):
+    assert len(verdict.parked_too_long("node1", [100], ends, history, 10)) == late
+
+
+def test_the_verdict_reads_lines_that_the_daemons_write():
+    sources = "".join(path.read_text() for folder in ("node/failfastd", "node/clusterd", "core/cmm") for path in (SOURCE / "src" / folder).glob("*.c"))
+    for words in (verdict.PARKED, verdict.GOES_ON, verdict.REJOINS, verdict.KEY_GONE):
+        assert words in sources
+
+
+def test_a_node_that_outlives_a_stopped_daemon_is_healthy_again():
+    for to, healthy in ((90.0, True), (99.0, False), (0.0, False)):
+        troubles = health.troubles([event("stop corosync", "node1", 75, to)], [("node1", 100.0)], {}, [])
+        assert bool(health.lost([("node1", 100.0)], NODES, False, troubles)) == healthy
+
+
+@pytest.mark.parametrize("shown, missed, left_out, complaints", [(9, 5, 0, 0), (9, 6, 0, 1), (9, 3, 3, 1), (1, 5, 0, 1), (0, 0, 0, 1)])
+def test_faults_must_show_an_effect(shown, missed, left_out, complaints):
+    history = [verdict.Event("crash", "node1", 1, shown=True)] * shown + [event("load", "node1", 1)] * missed
+    assert len(verdict.without_effect(history, collections.Counter(load=left_out))) == complaints
+
+
+def test_a_fault_of_the_cables_that_does_nothing_is_noticed(lab_name, monkeypatch):
+    faults = [("cut", "node1", "pub0"), ("cut", "node1", "priv0", True), ("partition", "1|2"), ("drop", "node1", "node2", "priv1"), ("loss", "node2", "all", 3),
+              ("mtu", "node1", "priv0", 1000)]
+    lab = ProvingLab(lab_name)
+    try:
+        lab.up(nodes=2, clients=0, boot_hook="")
+        for name, *arguments in faults:
+            assert getattr(lab, name)(*arguments), name
+            lab.heal()
+            with monkeypatch.context() as patch, pytest.raises(NoEffect, match="still pass"):
+                patch.setattr(Lab, name, lambda *_: None)
+                getattr(lab, name)(*arguments)
+        lab.crash("node2")
+        assert not lab.cut("node1")
+        with pytest.raises(NoEffect):
+            lab.prove_whole()
+    finally:
+        lab.down()
 
 
 @pytest.mark.long
