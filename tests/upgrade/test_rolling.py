@@ -1,11 +1,16 @@
-"""From 4e63efa to this tree and back, node by node, while clients write."""
+"""From each release since 4e63efa to this tree and back, node by node, while clients write."""
 import json
+import time
 
+import pytest
 from workload import Workload
 
 from clusterlab_lib import LabError
+from database_lab import Database, Writer
 
-OLD = "4e63efa"
+LAST, OLD = "c5efcefe", "4e63efa"
+RELEASES = {LAST: ("0.2.0", 2), OLD: ("0.1.0", 1)}      # version, highest level
+NEW_LEVEL = 3
 # A gap is compared with the longest one of the same kind on the old release.  Single gaps scatter, and the
 # clients see them in steps of their timeout.
 SCATTER, CLIENT_STEP_S = 1.5, 0.3
@@ -39,8 +44,13 @@ def crash(cluster, node):
     wait_whole(cluster)
 
 
-def test_there_and_back_and_there_again(start, capsys):
-    cluster = start(OLD, 3)
+def level(cluster):
+    return json.loads(cluster.do("node1", "scversions --json"))["level"]
+
+
+@pytest.mark.parametrize("old", RELEASES)
+def test_there_and_back_and_there_again(start, capsys, old):
+    cluster, (version, old_level) = start(old, 3), RELEASES[old]
     load = Workload(cluster)
     gaps = {"switch": [], "crash": [], "upgrade": [], "mixed crash": []}
 
@@ -50,37 +60,41 @@ def test_there_and_back_and_there_again(start, capsys):
         gaps[kind].append(load.gaps_of(lambda: action(cluster, node, *args)))
 
     for node in ("node2", "node3", "node1"):
-        step("switch", node, replace, OLD)
+        step("switch", node, replace, old)
     for node in ("node2", "node3"):
         step("crash", node, crash)
 
     step("upgrade", "node1", replace, "new")
-    assert "node1 0.2.0 (" in cluster.do("node1", "cluster status --short")
-    assert "node2 0.1.0 (4e63efa)" in cluster.do("node1", "cluster status")
-    assert "node node2 runs release 0.1.0; upgrade it" in cluster.do("node1", "scversions -c", 1)
+    new_version = cluster.do("node1", "cluster -V").split()[-1]
+    assert f"node1 {new_version} (" in cluster.do("node1", "cluster status --short")
+    assert f"node2 {version} ({old})" in cluster.do("node1", "cluster status")
+    assert f"node node2 runs release {version}; upgrade it" in cluster.do("node1", "scversions -c", 1)
     step("mixed crash", "node2", crash)
     step("upgrade", "node2", replace, "new")
     step("mixed crash", "node1", crash)
     cluster.do("node3", "clrs set -p Retry_count=7 web")
     cluster.do("node1", "clrg set -p RG_description=mixed db-rg")
-    refusal = cluster.cmd("node1", "cluster", "set", "-p", "takeover_time=220")
-    assert refusal.returncode and "320" in refusal.stderr      # the old release could not read the table
+    if old_level == 1:
+        refusal = cluster.cmd("node1", "cluster", "set", "-p", "takeover_time=220")
+        assert refusal.returncode and "320" in refusal.stderr  # the old release could not read the table
     step("upgrade", "node3", replace, "new")
     assert cluster.do("node2", "scversions") == "Upgrade commit is needed.\n"
-    refusal = cluster.cmd("node1", "cluster", "set", "-p", "restrict_output=enabled")
-    assert refusal.returncode and "scversions -c" in refusal.stderr
+    assert level(cluster) == old_level
+    if old_level == 1:
+        refusal = cluster.cmd("node1", "cluster", "set", "-p", "restrict_output=enabled")
+        assert refusal.returncode and "scversions -c" in refusal.stderr
 
     for node in ("node2", "node1", "node3"):
-        step("upgrade", node, replace, OLD)
+        step("upgrade", node, replace, old)
     assert "mixed" in cluster.do("node1", "clrg show -p RG_description db-rg")
     assert "Retry_count: 7" in " ".join(cluster.do("node2", "clrs show -p Retry_count web").split())
 
     for node in ("node3", "node2", "node1"):
         step("upgrade", node, replace, "new")
     gaps["upgrade"].append(load.gaps_of(lambda: cluster.do("node3", "scversions -c")))
-    assert json.loads(cluster.do("node1", "scversions --json"))["level"] == 3
+    assert level(cluster) == NEW_LEVEL
     cluster.do("node1", "cluster set -p takeover_time=220")
-    assert "restrict_output" not in cluster.do("node1", "cluster show -t global")
+    assert ("restrict_output" in cluster.do("node1", "cluster show -t global")) == (old_level > 1)
     cluster.do("node1", "cluster set -p restrict_output=enabled")
     step("mixed crash", "node3", crash)
     written = load.check_nothing_lost()
@@ -95,8 +109,58 @@ def test_there_and_back_and_there_again(start, capsys):
             assert longest[kind][name] <= SCATTER * longest[usual][name] + CLIENT_STEP_S, (kind, name, gaps)
 
 
-def test_the_old_release_stays_out_after_the_commit(start):
+def test_three_releases_commit_the_level_that_all_have(start):
     cluster = start(OLD, 3)
+    cluster.web()
+
+    def install(node, commit):
+        cluster.power_off(node)
+        cluster.boot(node, commit)
+        cluster.wait_members(node=node)
+        cluster.do(node, f"clrg switch -n {node} web-rg")
+
+    install("node1", "new")
+    install("node2", LAST)
+    assert "node node3 runs release 0.1.0" in cluster.do("node1", "scversions -c", 1)
+    install("node3", LAST)
+    cluster.do("node1", "scversions -c")
+    assert level(cluster) == 2
+    assert "node node2 runs release 0.2.0" in cluster.do("node1", "scversions -c", 1)
+    for node in "node2", "node3":
+        install(node, "new")
+    cluster.do("node1", "scversions -c")
+    assert level(cluster) == NEW_LEVEL
+
+
+def test_a_replicated_database_commits_during_the_upgrade(start):
+    cluster = start(LAST, 3)
+    db = Database(cluster)
+    db.create("-p", "Durability=ALWAYS")
+    writer = Writer(cluster.lab, db.address)
+    try:
+        for node, commit in [("node1", "new"), ("node2", "new"), ("node1", LAST), ("node3", "new"),
+                             ("node1", "new")]:
+            if db.settle() != node:
+                db.command("switch", "-n", node)
+                assert db.settle() == node
+            cluster.power_off(node)
+            cluster.boot(node, commit)
+            cluster.wait_members(node=node)
+            cluster.boot_again(db.settle())
+            cluster.mend(60)
+            writer.commit_after(time.monotonic())
+        cluster.do("node1", "scversions -c")
+        db.settle()
+        db.command("switch")
+        writer.commit_after(time.monotonic())
+    finally:
+        writer.stop()
+    assert level(cluster) == NEW_LEVEL and db.lost(writer) == set()
+
+
+@pytest.mark.parametrize("old", RELEASES)
+def test_the_old_release_stays_out_after_the_commit(start, old):
+    cluster = start(old, 3)
     for node in cluster.nodes():
         cluster.power_off(node)
         cluster.boot(node, "new")
@@ -107,28 +171,37 @@ def test_the_old_release_stays_out_after_the_commit(start):
     def wait_excluded():
         return cluster.wait_for(lambda s: cluster.node_of(s, "node3")["excluded"] and s["ready"], timeout=20)
 
+    def check_stays_out():
+        """Since 0.2.0 clusterd reads the level in its own table, and does not start."""
+        if old == OLD:
+            check_excluded()
+        else:
+            reason = f"the configuration has level {NEW_LEVEL}, and this release supports levels up to 2"
+            cluster.wait_for(lambda _: reason in cluster.log("node3"), why="the reason on node3")
+            cluster.wait_members(["node1", "node2"])
+        cluster.wait_online("web-rg")
+        cluster.do("node1", "clrg switch -n node2 web-rg")
+
     def check_excluded():
         cluster.wait_for(lambda _: "This node cannot join" in cluster.log("node3"), why="the reason on node3")
         try:
             status = wait_excluded()
         except LabError:    # the old release may exit before its greeting is out; see docs/upgrade.md
             cluster.lab.crash("node3")
-            cluster.boot("node3", OLD)
+            cluster.boot("node3", old)
             status = wait_excluded()
         assert "install the release of node 1 on node 3" in cluster.node_of(status, "node3")["excluded"]
         assert "node3 is excluded" in cluster.do("node1", "cluster status --short")
-        cluster.wait_online("web-rg")
-        cluster.do("node1", "clrg switch -n node2 web-rg")
 
     cluster.power_off("node3")
-    cluster.boot("node3", OLD)
-    check_excluded()
+    cluster.boot("node3", old)
+    check_stays_out()
 
     cluster.cut_all_power()             # and when all boot together
     cluster.lab.disk_path("node3", "/var/log/cluster/clusterd.log").write_text("")
     for node in ("node3", "node2", "node1"):
         cluster.lab.boot(node)
-    check_excluded()
+    check_stays_out()
 
     cluster.power_off("node3")
     cluster.boot("node3", "new")
