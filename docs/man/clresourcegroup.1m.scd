@@ -18,7 +18,7 @@ subcommands that have the option *-u* skip groups whose automatic recovery is su
 Without *-n* and without the property Nodelist, the groups can run on all nodes.
 @more delete@
 *-F* takes the groups offline, disables and deletes their resources, and removes the dependencies and affinities of other groups and resources
-on them.
+on them. No Validate method can refuse that.
 An empty group that is offline can be deleted without *-F*, even if it is managed.
 @more explain@
 Shows the reason of the last decision. For each node of the Nodelist it shows whether the group is there, will start there next, could run there, or cannot run
@@ -41,6 +41,11 @@ With *-v* all properties.
 With *-v* also the reason.
 @more suspend@
 The groups are quiesced, too. You can still start, stop and move them by hand.
+@more switch@
+If *cluster check* has found a new node unfit, or a start has failed there, the group is checked again before it stops. So are the groups that move with it.
+If the node fails that check, the switch is refused, unless you give *--force*. After a failed start whose cause no check finds, there is only a warning.
+
+While a lost node may still run the group, it keeps running where it is, and the command waits.
 @subcommands clresourcegroup@
 # OPTIONS
 

@@ -117,8 +117,8 @@ The archive has the state, the configuration, the history, the journal and the l
 others.
 @more check@
 It asks whether each managed group would start on each of its nodes: it runs Validate there, and compares the nodes. *list-checks* lists the checks. It also
-runs by itself after a node has joined, and once a day. A node that is not fit comes last in the placement of that group; *clresourcegroup switch* and
-*simulate* warn of it. Users without the right to operate get the findings of the last check.
+runs by itself after a node has joined, and once a day. A node that is not fit comes last in the placement of that group. *clresourcegroup switch* refuses it, and
+*simulate* warns of it. Users without the right to operate get the findings of the last check.
 
 It also reports each node that has no watchdog, or one whose timeout is too long for heartbeat\_timeout. With fencing\_policy=required no node needs one.
 It reports if this node cannot park, and exits with 1 if there is a finding. See *failfastd*(1m).
@@ -178,6 +178,7 @@ Asks for confirmation, unless *-y* is given. Does the same as *scshutdown*(1m).
 Nothing is changed in the cluster. The output first shows which side has quorum: the certain votes of each side, and the effect of a quorum device. If two
 sides could take the device, the side that runs more services tries first. Nodes without quorum stop their services. Then follow the decisions with their reasons,
 the methods and the states, step by step, with the time since the event. The end shows where each group is, how long it was interrupted, and the total.
+A group also counts as interrupted while a cluster file system that it names has no server. Its applications are assumed to need the files for their start.
 
 The command takes a copy of the cluster state from this node, and runs the decision code of the cluster on it. The simulation makes these assumptions:
 

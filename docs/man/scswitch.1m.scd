@@ -49,7 +49,7 @@ A group that can run nowhere else goes offline.
 The group must be offline, and all its resources disabled.
 @more -z@
 Brings the groups online on exactly the nodes of *-h*; *-h ""* takes them offline on all nodes. Without *-h* each group goes to
-its preferred node. Without *-h* and *-g* all managed groups do.
+its preferred node. Without *-h* and *-g* all managed groups do. A switch to a node that is not fit needs *--force*; see *clresourcegroup*(1m).
 @more -Z@
 Without *-g*: all managed groups.
 @options scswitch@

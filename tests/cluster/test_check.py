@@ -97,9 +97,10 @@ def test_options_and_rights(cluster):
     cluster.lab.sh("node2", r"printf 'bad \033[2J' >/opt/shop/broken")
     assert r"Resource shop: Validate fails: bad \x1b[2J." in do(cluster, "cluster check -C validate -n 2", 1)
     assert do(cluster, "cluster check -C validate -n node1,node3") == "No findings.\n"
-    warning = 'node2 has failed the check "validate"'
-    assert warning in do(cluster, "clrg switch --dry-run -n node2 shop-rg")
-    assert warning in do(cluster, "clrg switch -n node2 shop-rg")
+    refusal = "node2 is not fit for resource group shop-rg"
+    assert refusal in do(cluster, "clrg switch --dry-run -n node2 shop-rg", 9)
+    assert refusal in do(cluster, "clrg switch -n node2 shop-rg", 9)
+    do(cluster, "clrg switch --force -n node2 shop-rg")
     do(cluster, "clrg switch -n node1 shop-rg")
     assert "list-checks" in do(cluster, "cluster check -C valid", 3)
     assert "leave no check" in do(cluster, "cluster check -C ports -E ports", 3)

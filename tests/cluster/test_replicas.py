@@ -237,6 +237,21 @@ def test_a_lone_primary_is_waited_for_and_a_loss_can_be_accepted(db):
 
 
 @long
+def test_a_lone_primary_stays_on_standby_until_a_replica_has_caught_up(db):
+    instances(db, "disable", db.replicas)
+    db.writer.commit_after(time.monotonic())
+    until(lambda: "Primary without a replica" in db.story(), db.story)
+    try:
+        done = db.cluster.cmd(db.primary, "clnode", "standby", db.primary, check=True)
+        assert "keeps running" in done.stderr
+        assert db.writer.commit_after(time.monotonic()).timeline == db.timeline
+        instances(db, "enable", db.replicas)
+        assert new_primary(db) in db.replicas
+    finally:
+        run(db, "clnode", "unstandby", db.primary)
+
+
+@long
 def test_always_waits_for_a_replica(db):
     db.command("set", "-p", "Durability=ALWAYS")
     instances(db, "disable", db.replicas)

@@ -232,6 +232,7 @@ REQUESTS = [
     ("clrg online web-rg", [switch("web-rg", preferred=True)]),
     ("clresourcegroup switch -n beta,1 new-rg", [switch("new-rg", "beta", "alpha")]),
     ("clrg switch -emM -n 2 web-rg", [group("manage", "web-rg"), rs("enable", "web-res"), switch("web-rg", "beta")]),
+    ("clrg switch --force -n 2 web-rg", [{**switch("web-rg", "beta"), "force": True}]),
     ("clrg switch -u -n 2 +", [switch("nfs-rg", "beta"), switch("web-rg", "beta"), switch("new-rg", "beta")]),
     ("clresourcegroup offline nfs-rg", [group("offline", "nfs-rg")]),
     ("clrg offline +", [group("offline", "nfs-rg"), group("offline", "new-rg")]),

@@ -149,9 +149,10 @@ static const struct form database_set_forms[] = {
 };
 static const struct option_info database_switch_options[] = {
 	ONLY_PRINT, { 'n', "node", "NODE", "the new primary (default: the replica with the least lag)" },
+	FORCE_SWITCH,
 };
 static const struct form database_switch_forms[] = {
-	{ "", "n5", NULL, PRIVILEGE_CHANGE, "make a replica the primary; nothing is lost", cluster_database_switch, NULL, DATABASE },
+	{ "", "n85", NULL, PRIVILEGE_CHANGE, "make a replica the primary; nothing is lost", cluster_database_switch, NULL, DATABASE },
 };
 static const struct form database_restart_forms[] = {
 	{ "", "5", NULL, PRIVILEGE_CHANGE, "restart the replicas one by one, then switch", cluster_database_restart, NULL, DATABASE },

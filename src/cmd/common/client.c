@@ -220,6 +220,13 @@ static void requests_take(struct requests *requests, json_t *body, char *what)
 	requests->v[requests->n++] = (struct request) { .what = what, .body = body };
 }
 
+json_t *with_force(const struct cmdline *line, json_t *request)
+{
+	if (cmdline_has(line, OPT_UNFIT))
+		ju_set_bool(request, "force", true);
+	return request;
+}
+
 void requests_add(struct requests *requests, json_t *body, const char *what_fmt, ...)
 {
 	requests_take(requests, body, XFORMAT(what_fmt));

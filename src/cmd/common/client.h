@@ -30,6 +30,8 @@ struct request {
 };
 struct requests { struct request *v; size_t n; };
 
+/* Adds "force" to a request group_switch if the line has OPT_UNFIT; returns the request. */
+json_t *with_force(const struct cmdline *line, json_t *request);
 void requests_add(struct requests *requests, json_t *body /* taken */, const char *what_fmt, ...) _printf_(3, 4);
 /* Sends all requests, waits for every answer, and reports each failure.  Returns the exit code of the first failure.  With --dry-run nothing is sent:
  * the requests are simulated, and the command prints their effects at its end (simulate.h). */

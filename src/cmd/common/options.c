@@ -201,6 +201,8 @@ int command_failed(const struct cmdline *line, enum command_exit code, const cha
 {
 	_cleanup_free_ char *text = line->family ? cl_words(reason) : xstrdup(reason);
 
+	if (line->quiet)
+		return (int)code;
 	print_head(line, (int)code);
 	(void)fprintf(stderr, "Failed to %s - %s%s\n", what, text, period(text));
 	return (int)code;

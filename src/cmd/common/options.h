@@ -20,6 +20,7 @@ enum command_exit {
 #define OPT_DEADLINE '1'
 #define OPT_JSON     '2'
 #define OPT_DRY_RUN  '7'        /* nothing is changed; the effects are printed (simulate.h) */
+#define OPT_UNFIT    '8'        /* --force of the commands that switch groups */
 #define OPT_MESSAGE  '9'        /* valid with every form that changes something */
 
 struct option_info {
@@ -31,6 +32,8 @@ struct option_info {
 };
 #define DRY_RUN { OPT_DRY_RUN, "dry-run", NULL, "change nothing; show what would happen" }, \
 	{ OPT_JSON, "json", NULL, "with --dry-run: print as JSON" }
+
+#define FORCE_SWITCH { OPT_UNFIT, "force", NULL, "switch even to a node that is not fit for the group" }
 
 struct cmdline;
 struct simulate;
@@ -94,6 +97,7 @@ struct cmdline {
 	char          *text;            /* the whole line, for the history of the cluster */
 	int64_t        run;             /* identifies this run of the command in all its requests: its start, in ns of the wall clock */
 	struct simulate **simulate;   /* --dry-run: the simulation of its requests, created by the first one */
+	bool           quiet;           /* command_failed() prints nothing */
 	bool           rehearsal;       /* a step in the dry run of another command: it reads groups and types from that simulation, too */
 };
 

@@ -149,7 +149,8 @@ int cluster_database_switch(const struct cmdline *line)
 			     group_prop(group_config(&objects, db.config->group), "Nodelist"));
 	if (!on || (db.primary && !is_replica(on)))
 		return command_failed(line, on ? EXIT_STATE : EXIT_NO_OBJECT, what, why);
-	return on_node(line, "switch", on->node, db.role_config->group);
+	return on_node(line, cmdline_has(line, OPT_UNFIT) ? "switch --force" : "switch", on->node,
+		       db.role_config->group);
 }
 
 static int restart_replicas(const struct cmdline *line, const struct database *db, bool all)

@@ -251,9 +251,9 @@ static const struct form online_forms[] = {
 	{ "", "nv72", NULL, PRIVILEGE_CHANGE, "bring device groups online", online_groups, .operands = GROUPS },
 	{ "e", "nv", NULL, PRIVILEGE_CHANGE, "end their maintenance, and bring them online", online_groups, .operands = GROUPS },
 };
-static const struct option_info switch_options[] = { NODE, VERBOSE, DRY_RUN };
+static const struct option_info switch_options[] = { NODE, FORCE_SWITCH, VERBOSE, DRY_RUN };
 static const struct form switch_forms[] = {
-	{ "n", "v72", NULL, PRIVILEGE_CHANGE, "switch device groups to another node", switch_groups, .operands = GROUPS },
+	{ "n", "8v72", NULL, PRIVILEGE_CHANGE, "switch device groups to another node", switch_groups, .operands = GROUPS },
 };
 static const struct option_info plain_options[] = { VERBOSE };
 static const struct option_info offline_options[] = { VERBOSE, DRY_RUN };

@@ -404,7 +404,7 @@ static int act_on_stored(const struct cmdline *line, enum device_group_action ac
 	else if (r == EXIT_OK && (!node || !group->managed))
 		r = ask(line, "group_bring", "rg", name, NULL, what);
 	if (r == EXIT_OK && node)
-		r = ask(line, "group_switch", "rg", name, ju_pack("{s[s]}", "nodes", node), what);
+		r = ask(line, "group_switch", "rg", name, with_force(line, ju_pack("{s[s]}", "nodes", node)), what);
 out:
 	view_done(&view);
 	return r;

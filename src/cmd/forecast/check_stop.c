@@ -8,7 +8,9 @@
 #include "cmd/common/client.h"
 #include "cmd/common/print.h"
 #include "cmd/common/view.h"
+#include "cmd/forecast/foretell.h"
 #include "cmd/forecast/simulate.h"
+#include "observe/events/checks.h"
 #include "observe/events/status.h"
 
 #define WHAT "check the stop"
@@ -69,13 +71,24 @@ static void add_unstoppable(const struct status_reply *status, const struct grou
 				add_once(&v->stranded, group->name);
 }
 
+/* A simulated start succeeds also on a node that is not fit. */
+static bool has_fit_node(const struct status_reply *status, const struct group_forecast *group)
+{
+	FOR_ALL(node, group->after)
+		if (strlist_has(&group->before, node) || !checks_unfit(status, group->group, node))
+			return true;
+	return false;
+}
+
 static int check_groups(const struct cmdline *line, const struct status_reply *status, struct stop_verdict *v)
 {
 	_cleanup_json_ json_t *json = NULL;
 	_cleanup_shape_ const struct forecast *result = NULL;
 	struct simulate *f = NULL;
-	int r = simulate_new(line, &f);
+	int r;
 
+	findings_renew(line, status);
+	r = simulate_new(line, &f);
 	if (r != EXIT_OK)
 		return r;
 	FOR_ALL(node, status->nodes)
@@ -84,10 +97,10 @@ static int check_groups(const struct cmdline *line, const struct status_reply *s
 	simulate_settle(f);
 	json = simulate_json(f);
 	result = forecast_read(json);
-	simulate_free(f);
 	FOR_ALL(group, result->groups)
-		if (group->before.n && !group->after.n)
+		if (group->before.n && !has_fit_node(simulate_status(f), group))
 			add_once(&v->stranded, group->group);
+	simulate_free(f);
 	add_unstoppable(status, &status->device_groups, v);
 	add_unstoppable(status, &status->groups, v);
 	return EXIT_OK;

@@ -208,6 +208,7 @@ int simulate_new(const struct cmdline *line, struct simulate **ret)          { r
 int simulate_new_at_level(const struct cmdline *line, struct simulate **ret) { return simulate_open(line, true, ret); }
 
 struct simulation *simulate_simulation(struct simulate *f) { return f->r; }
+const struct status_reply *simulate_status(const struct simulate *f) { return f->status; }
 nodeset simulate_members(const struct simulate *f) { return f->members; }
 
 const char *simulate_node_name(const struct simulate *f, uint32_t id)

@@ -28,6 +28,7 @@ void simulate_amend(const struct simulate *f, const char *method, json_t *reply)
 bool simulate_has_type(const struct simulate *f, const char *type);
 
 struct simulation *simulate_simulation(struct simulate *f);
+const struct status_reply *simulate_status(const struct simulate *f);   /* the real one, at the beginning */
 /* Node ids by name; 0: unknown, or not a member. */
 uint32_t simulate_node(const struct simulate *f, const char *name);
 nodeset simulate_members(const struct simulate *f);           /* at the beginning */

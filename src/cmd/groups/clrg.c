@@ -167,8 +167,9 @@ static const struct option_info online_options[] = { READY, NODES, SUSPENDED, VE
 static const struct form online_forms[] = {
 	{ "", "emMnuv72", NULL, PRIVILEGE_CHANGE, "bring groups online, on these nodes or on those they prefer", clrg_online, SOME },
 };
+static const struct option_info switch_options[] = { READY, NODES, SUSPENDED, FORCE_SWITCH, VERBOSE, DRY_RUN };
 static const struct form switch_forms[] = {
-	{ "n", "emMuv72", NULL, PRIVILEGE_CHANGE, "bring groups online on exactly these nodes", clrg_switch, SOME },
+	{ "n", "emMu8v72", NULL, PRIVILEGE_CHANGE, "bring groups online on exactly these nodes", clrg_switch, SOME },
 };
 static const struct form restart_forms[] = {
 	{ "", "nuv72", NULL, PRIVILEGE_CHANGE, "stop and start groups where they are online", clrg_restart, SOME },
@@ -216,7 +217,7 @@ static const struct command_info subcommands[] = {
 	{ "clresourcegroup show",        "show the configuration of groups",         ROWS(show_options, show_forms) },
 	{ "clresourcegroup status",      "show the state of groups",             ROWS(list_options, status_forms) },
 	{ "clresourcegroup suspend",     "suspend automatic recovery",          ROWS(suspend_options, suspend_forms) },
-	{ "clresourcegroup switch",      "switch groups to nodes",              ROWS(online_options, switch_forms) },
+	{ "clresourcegroup switch",      "switch groups to nodes",              ROWS(switch_options, switch_forms) },
 	{ "clresourcegroup unmanage",    "unmanage groups",                     ROWS(verbose_options, unmanage_forms) },
 };
 

@@ -5,7 +5,7 @@
 #include "cmd/common/client.h"
 #include "cmd/common/props.h"
 #include "cmd/common/view.h"
-#include "observe/events/checks.h"
+#include "cmd/forecast/foretell.h"
 
 #define HOLD_MOST_S 65535       /* documented */
 
@@ -97,14 +97,14 @@ static json_t *more_masters(const struct plan *plan, const struct group_config *
 
 static json_t *these_masters(const struct plan *plan, const struct group_config *group)
 {
-	FOR_ALL(node, plan->nodes) {
-		const char *check = is_master(plan, node) ? NULL : checks_unfit(plan->objects->status, group->name, node);
+	const struct group_status *status = FIND(plan->objects->status->groups, name, group->name) ?: &no_group_status;
+	json_t *request = switch_to(strings_json(&plan->nodes), false);
 
-		if (check)
-			command_note(plan->line, "%s has failed the check \"%s\", so %s may not start there; cluster check has the cause",
-				     node, check, group->name);
-	}
-	return switch_to(strings_json(&plan->nodes), false);
+	/* The cluster refuses the switch only if a new check finds the cause. */
+	if (reason_kind(status->reason.code) == REASON_START_FAILED && strlist_has(&plan->nodes, status->reason.node) && plan->masters.n &&
+	    !is_master(plan, status->reason.node))
+		command_note(plan->line, "The last start of %s on %s has failed", group->name, status->reason.node);
+	return with_force(plan->line, request);
 }
 
 /* Its present nodes without those of -n; without -n: none. */
@@ -192,6 +192,8 @@ static int run_steps(const struct cmdline *line, const struct step *steps, size_
 
 	if (r != EXIT_OK)
 		return r;
+	if (cmdline_has(line, OPT_DRY_RUN))
+		findings_renew(line, objects.status);
 	r = nodes_given(line, &objects, 'n', &plan.nodes);
 	groups = groups_picked(line, &objects, &missing);
 	if (cmdline_all(line) && !cmdline_has(line, 'u') && strchr(line->form->may, 'u'))       /* "+" skips suspended groups, unless -u is given */
@@ -254,5 +256,5 @@ int clrg_evacuate(const struct cmdline *line)
 		requests_add(&requests, ju_pack("{ss, ss, si}", "op", "evacuate", "node", nodes.v[i], "seconds", seconds),
 			     "evacuate node %s", nodes.v[i]);
 	objects_done(&objects);
-	return r ? r : requests_run(line, &requests);
+	return r ? r : evacuation_run(line, &requests);
 }

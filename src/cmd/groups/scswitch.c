@@ -5,6 +5,7 @@
 #include "base/json.h"
 #include "cmd/disks/device_groups.h"
 #include "cmd/common/client.h"
+#include "cmd/forecast/foretell.h"
 #include "cmd/common/objects.h"
 #include "cmd/common/props.h"
 #include "cmd/cmd.h"
@@ -61,7 +62,7 @@ static int switch_groups(const struct cmdline *line)
 	_cleanup_free_ char *joined = strlist_join(&nodes, ", ");
 
 	after = preferred ? xstrdup(" to its preferred node") : nodes.n ? xasprintf(" to %s", joined) : xstrdup(" off");
-	extra = ju_pack("{so, sb}", "nodes", strings_json(&nodes), "preferred", preferred);
+	extra = with_force(line, ju_pack("{so, sb}", "nodes", strings_json(&nodes), "preferred", preferred));
 	r = each_group(line, "group_switch", "switch", after, extra);
 	json_decref(extra);
 	return r;
@@ -105,13 +106,21 @@ static int restart_groups(const struct cmdline *line)
 	return r;
 }
 
+static int evacuate(const struct cmdline *line, const char *node, json_t *request /* taken */)
+{
+	_cleanup_(requests_done) struct requests one = { 0 };
+
+	requests_add(&one, request, "evacuate node %s", node);
+	return evacuation_run(line, &one);
+}
+
 static int evacuate_node(const struct cmdline *line)
 {
 	const char *node = cmdline_get(line, 'h');
 
 	if (!*node || strpbrk(node, ", "))
 		return command_usage(line, "-S takes one node after -h");
-	return request_run(line, ju_pack("{ss, ss}", "op", "evacuate", "node", node), "evacuate node %s", node);
+	return evacuate(line, node, ju_pack("{ss, ss}", "op", "evacuate", "node", node));
 }
 
 #define HOLD_MOST_S 65535       /* documented */
@@ -126,8 +135,7 @@ static int evacuate_and_hold(const struct cmdline *line)
 		return command_usage(line, "-S takes one node after -h");
 	if (!*text || *end || seconds < 0 || seconds > HOLD_MOST_S)
 		return command_usage(line, "-K takes seconds, 0 to %d", HOLD_MOST_S);
-	return request_run(line, ju_pack("{ss, ss, sI}", "op", "evacuate", "node", node, "seconds", (json_int_t)seconds),
-			   "evacuate node %s", node);
+	return evacuate(line, node, ju_pack("{ss, ss, sI}", "op", "evacuate", "node", node, "seconds", (json_int_t)seconds));
 }
 
 /* ---- resources ---- */
@@ -276,10 +284,11 @@ static const struct option_info options[] = {
 	{ 'h', NULL, "node[,..]",  "nodes; \"\" with -z: none" },
 	{ 'f', NULL, "FLAG",       "STOP_FAILED" },
 	{ 'K', NULL, "seconds",    "seconds during which no group returns automatically" },
+	FORCE_SWITCH,
 };
 
 static const struct form forms[] = {
-	{ "z",    "gh",  NULL, PRIVILEGE_CHANGE, "bring groups online on exactly these nodes; without -h on their preferred nodes", switch_groups },
+	{ "z",    "gh8", NULL, PRIVILEGE_CHANGE, "bring groups online on exactly these nodes; without -h on their preferred nodes", switch_groups },
 	{ "Z",    "g",   NULL, PRIVILEGE_CHANGE, "manage, enable and bring online; without -g all managed groups", bring_groups },
 	{ "Fg",   "",    NULL, PRIVILEGE_CHANGE, "take groups offline on all nodes", offline_groups },
 	{ "Sh",   "",    NULL, PRIVILEGE_CHANGE, "move all groups away from a node", evacuate_node },
@@ -292,7 +301,7 @@ static const struct form forms[] = {
 	{ "ejh",  "M",   NULL, PRIVILEGE_CHANGE, "enable resources, or only their monitors, on these nodes", enable_resources },
 	{ "njh",  "M",   NULL, PRIVILEGE_CHANGE, "disable resources, or only their monitors, on these nodes", disable_resources },
 	{ "ShK",  "",    NULL, PRIVILEGE_CHANGE, "the same, and no group returns automatically for this time", evacuate_and_hold },
-	{ "zDh",  "",    NULL, PRIVILEGE_CHANGE, "switch device groups to a node", switch_device_groups },
+	{ "zDh",  "8",   NULL, PRIVILEGE_CHANGE, "switch device groups to a node", switch_device_groups },
 	{ "FD",   "",    NULL, PRIVILEGE_CHANGE, "take device groups offline", offline_device_groups },
 	{ "mD",   "",    NULL, PRIVILEGE_CHANGE, "take device groups offline for maintenance, until they are switched to a node again",
 	  maintain_device_groups },

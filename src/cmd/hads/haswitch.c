@@ -71,7 +71,7 @@ static int move_hosts(const struct cmdline *impatient, const char *node, const s
 		return r;
 	for (size_t i = 0; i < hosts->n; i++)
 		if (node)
-			requests_add(&moves, ju_pack("{ss,ss,s[s]}", "op", "group_switch", "rg", hosts->v[i], "nodes", node),
+			requests_add(&moves, with_force(&line, ju_pack("{ss,ss,s[s]}", "op", "group_switch", "rg", hosts->v[i], "nodes", node)),
 				     "switch logical host %s to %s", hosts->v[i], node);
 		else
 			requests_add(&moves, ju_pack("{ss,ss}", "op", "group_offline", "rg", hosts->v[i]), "take logical host %s offline",
@@ -107,9 +107,10 @@ static int maintain(const struct cmdline *line) { return hads_maintain(line, &li
 static const struct option_info options[] = {
 	{ 'm', NULL, NULL, "maintenance mode" },
 	{ 'r', NULL, NULL, "reconfigure" },
+	FORCE_SWITCH,
 };
 static const struct form forms[] = {
-	{ "", "", NULL, PRIVILEGE_CHANGE, "move logical hosts to a physical host", switch_hosts,
+	{ "", "8", NULL, PRIVILEGE_CHANGE, "move logical hosts to a physical host", switch_hosts,
 	  .operands = { "destination_host logicalhost", 2, OPERANDS_MANY } },
 	{ "m", "", NULL, PRIVILEGE_CHANGE, "take logical hosts offline until they are switched to a physical host again", maintain,
 	  .operands = { "logicalhost", 1, OPERANDS_MANY } },

@@ -8,6 +8,7 @@
 #include "cmd/status/cl_blocks.h"
 #include "cmd/common/cl_print.h"
 #include "cmd/common/client.h"
+#include "cmd/forecast/foretell.h"
 #include "cmd/cmd.h"
 #include "cmd/nodes/emergency.h"
 #include "cmd/nodes/node_rename.h"
@@ -198,6 +199,29 @@ static int remove_nodes(const struct cmdline *line)       { return each_node(lin
 static int confirm_nodes(const struct cmdline *line)      { return each_node(line, "node_confirm_off", NULL, "confirm the state of node"); }
 static int unquarantine_nodes(const struct cmdline *line) { return each_node(line, "node_unquarantine", NULL, "unquarantine node"); }
 
+/* extra: the other members of the requests "evacuate". */
+static void foretell(const struct cmdline *line, const json_t *extra)
+{
+	_cleanup_(requests_done) struct requests requests = { 0 };
+	_cleanup_(strlist_done) struct strlist nodes = { 0 };
+	_cleanup_(view_done) struct view view = { 0 };
+	struct cmdline quiet = *line;
+
+	quiet.quiet = true;
+	if (!cmdline_all(line))
+		FOR_ALL(node, line->operands)
+			strlist_add(&nodes, node);
+	else if (view_read(&quiet, false, &view) == EXIT_OK)
+		(void)VIEW_PICK_NAMES(&quiet, view.status->nodes, "node", &nodes);
+	FOR_ALL(node, nodes) {
+		json_t *request = ju_pack("{ss, ss}", "op", "evacuate", "node", node);
+
+		json_object_update(request, (json_t *)extra);
+		requests_add(&requests, request, "evacuate node %s", node);
+	}
+	foretell_evacuation(line, &requests);
+}
+
 /* -T: seconds during which no group returns automatically. */
 static int evacuate_nodes(const struct cmdline *line)
 {
@@ -211,6 +235,7 @@ static int evacuate_nodes(const struct cmdline *line)
 			ju_set_int(extra, "seconds", seconds);
 		if (cmdline_has(line, OPT_STRICT))
 			ju_set_bool(extra, "strict", true);
+		foretell(line, extra);
 		r = each_node(line, "evacuate", extra, "evacuate node");
 	}
 	json_decref(extra);
@@ -223,9 +248,14 @@ static int standby_nodes(const struct cmdline *line)
 {
 	bool strict = cmdline_has(line, OPT_STRICT), dry_run = cmdline_has(line, OPT_DRY_RUN);
 	json_t *set = ju_pack("{s{ss}}", "props", "standby", strict ? "strict" : "yes");
-	json_t *leave = ju_pack("{si,sb,sb}", "seconds", dry_run ? HOLD_MOST_S : 1, "strict", strict, "yields", !strict);
-	int r = dry_run ? EXIT_OK : each_node(line, "node_set", set, "put on standby node");
+	json_t *leave = ju_pack("{si,sb,sb}", "seconds", HOLD_MOST_S, "strict", strict, "yields", !strict);
+	int r = EXIT_OK;
 
+	foretell(line, leave);
+	if (!dry_run) {
+		ju_set_int(leave, "seconds", 1);
+		r = each_node(line, "node_set", set, "put on standby node");
+	}
 	if (r == EXIT_OK)
 		r = each_node(line, "evacuate", leave, "move the groups away from node");
 	json_decref(set);

@@ -61,7 +61,7 @@ struct op {
 	size_t     check_at;
 
 	struct change *change;          /* for a change of the cluster itself; cluster.c */
-	struct survey *survey;          /* for cluster_check; survey.c */
+	struct survey *survey;          /* for cluster_check, or before a switch; survey.c */
 };
 
 struct ops {
@@ -167,6 +167,8 @@ int bring_device_groups(struct rgm *rgm, struct op *op, const struct rgm_rg *rg,
 struct rgm_decision by_hand(const struct rgm_rg *rg, const struct op *op, enum decision_kind what, const char *text);
 /* Switches the group to nodes that the cluster has chosen for a request. */
 void decide_best_nodes(struct op *op, const struct rgm_rg *rg, nodeset nodes, const char *text, struct core_update *u);
+/* fitness.c: may the group be switched to these nodes?  OP_LATER: they are being checked. */
+int need_fit_nodes(struct op *op, const struct rgm_rg *rg, nodeset nodes);
 int need_no_file_user(struct op *op, const struct rgm_rs *filesystem /* may be NULL */);
 
 /* The checks of single changes (config_*.c).  A change of a whole table must pass them, too. */

@@ -61,12 +61,15 @@ int start_group_remaster(struct rgm *rgm, struct op *op, struct core_update *u)
 {
 	struct rgm_rg *rg = need_rg(rgm, op);
 	nodeset ideal;
+	int r;
 
 	if (!rg || need_steady(rgm, op, rg) < 0)
 		return -EINVAL;
 	ideal = rg_ideal(rgm, rg);
 	if (!rg->managed || rg->all.admin_offline || !ideal)
 		return 0;
-	decide_best_nodes(op, rg, ideal, "remastered", u);
-	return 0;
+	r = need_fit_nodes(op, rg, ideal);
+	if (r == 0)
+		decide_best_nodes(op, rg, ideal, "remastered", u);
+	return r;
 }

@@ -44,16 +44,28 @@ void survey_ran(struct survey *survey, uint32_t node, const struct rgm_ran *ran)
 	results_add(&survey->results, node, ran);
 }
 
-int start_cluster_check(struct rgm *rgm, struct op *op, struct core_update *u)
+static void begin(struct op *op)
 {
-	(void)u;
 	op->survey = xcalloc(1, sizeof *op->survey);
 	op->survey->left = json_object();
 	op->survey->patient_until_ms = op->ops->context->now_ms + PATIENCE_MS;
+	op->phase = OP_SURVEYING;
+}
+
+void survey_add(struct op *op, const struct rgm_rg *rg)
+{
+	if (!op->survey)
+		begin(op);
+	ju_set_bool(op->survey->left, rg->name, true);
+}
+
+int start_cluster_check(struct rgm *rgm, struct op *op, struct core_update *u)
+{
+	(void)u;
+	begin(op);
 	for (size_t g = 0; g < rgm->rg_count; g++)
 		if (!op->args.again || rgm->rgs[g]->all.findings)
-			ju_set_bool(op->survey->left, rgm->rgs[g]->name, true);
-	op->phase = OP_SURVEYING;
+			survey_add(op, rgm->rgs[g]);
 	return 0;
 }
 
@@ -211,7 +223,10 @@ void survey_step(struct rgm *rgm, struct op *op, struct core_update *u)
 	}
 	if (op->waiting || op->in_flight)
 		return;
-	if (!json_object_size(s->left))
+	if (op->kind->start != start_cluster_check &&
+	    (!json_object_size(s->left) || now_ms >= s->patient_until_ms))
+		op->phase = OP_NEW;
+	else if (!json_object_size(s->left))
 		op_succeed(op, "");
 	else if (now_ms >= s->patient_until_ms)
 		give_up(op);

@@ -6,6 +6,8 @@
 #pragma once
 #include "core/ops/op.h"
 
+/* Checks this group for another request, whose start function is then called again. */
+void survey_add(struct op *op, const struct rgm_rg *rg);
 void survey_step(struct rgm *rgm, struct op *op, struct core_update *u);
 void survey_ran(struct survey *survey, uint32_t node, const struct rgm_ran *ran);
 void survey_free(struct survey *survey); /* NULL is fine */

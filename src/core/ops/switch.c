@@ -173,7 +173,7 @@ int start_group_switch(struct rgm *rgm, struct op *op, struct core_update *u)
 	if (down && !preferred)
 		return op_fail(op, SCHA_ERR_NODE, "container %s does not run, or sc_ng_zones does not run in it",
 			       rgm_node_name(rgm, nodeset_next(down, 0)));
-	if (nodes && (r = bring_device_groups(rgm, op, rg, nodes, u)))
+	if (nodes && (r = need_fit_nodes(op, rg, nodes) ?: bring_device_groups(rgm, op, rg, nodes, u)))
 		return r;
 	if (nodes ? check_nodes(rgm, op, rg, nodes) < 0 : (!preferred && check_off(op, rg) < 0))
 		return -EINVAL;
@@ -248,6 +248,28 @@ int start_evacuate(struct rgm *rgm, struct op *op, struct core_update *u)
 	return 0;
 }
 
+/* Standby promises that such groups stay.  An evacuation has failed then. */
+static void tell_staying(const struct rgm *rgm, struct op *op, uint32_t node)
+{
+	_cleanup_free_ char *text = NULL, *more = NULL;
+	const struct rgm_rg *first = NULL;
+	size_t n = 0;
+
+	for (size_t g = 0; g < rgm->rg_count; g++)
+		FOR_EACH_NODE(id, rgm_with_containers(rgm, node_bit(node)))
+			if (rg_stays_all_the_same(rgm, rgm->rgs[g], id) && n++ == 0)
+				first = rgm->rgs[g];
+	if (!first)
+		return;
+	more = n > 1 ? xasprintf(" (and %zu more)", n - 1) : xstrdup("");
+	text = xasprintf("resource group %s%s keeps running on %s, because no other node can take it: see clresourcegroup explain %s; "
+			 "clnode %s --strict stops it", first->name, more, op->args.node, first->name, op->args.yields ? "standby" : "evacuate");
+	if (op->args.yields)
+		set_text(&op->text, text);
+	else
+		op_fail(op, SCHA_ERR_STATE, "%s", text);
+}
+
 void outcome_evacuate(struct rgm *rgm, struct op *op, struct core_update *u)
 {
 	uint32_t node = rgm_node_id(rgm, op->args.node);
@@ -255,6 +277,8 @@ void outcome_evacuate(struct rgm *rgm, struct op *op, struct core_update *u)
 	for (size_t g = 0; g < rgm->rg_count && op->code == SCHA_ERR_NOERR; g++)
 		if (node && (rg_nodes_in(rgm->rgs[g], IN(RG_ERROR_STOP_FAILED)) & rgm_with_containers(rgm, node_bit(node))))
 			(void)stop_failed(rgm, op, rgm->rgs[g]);
+	if (node && op->code == SCHA_ERR_NOERR)
+		tell_staying(rgm, op, node);
 }
 
 int start_reconfigure(struct rgm *rgm, struct op *op, struct core_update *u)

@@ -6,6 +6,7 @@
 #include "core/rgm/file_users.h"
 #include "core/rgm/links.h"
 #include "core/rgm/method_order.h"
+#include "core/rgm/moves.h"
 #include "core/rgm/placement.h"
 #include "core/rgm/services.h"
 
@@ -42,6 +43,8 @@ static json_t *here(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id,
 	}
 	if (nodeset_has(rg->all.restart, id))
 		return verdict("here", "a restart is pending");
+	if (nodeset_has(want, id) && rg_stays_all_the_same(rgm, rg, id))
+		return verdict("here", "it should leave, but no other node can take it, or a group that runs beside it");
 	if (nodeset_has(want, id))
 		return verdict("here", "no reason to move it");
 	if (rg->all.admin_offline)
@@ -209,7 +212,8 @@ static void group_waits(const struct rgm *rgm, const struct rgm_rg *rg, json_t *
 	}
 	rg_next_action(rgm, rg, &a);
 	if (a.what == ACTION_WAIT && !(busy & rg_nodes_in(rg, RG_MASK_PENDING)))
-		WAITS(list, is_on_lost_node(rgm, busy) ? REASON_WAITS_LOST_NODE : REASON_WAITS_TURN, .detail = a.why);
+		WAITS(list, is_on_lost_node(rgm, busy) || (busy && rg_stop_awaits(rg, nodeset_next(busy, 0))) ?
+		      REASON_WAITS_LOST_NODE : REASON_WAITS_TURN, .detail = a.why);
 	if (rg_stuck_user(rg))
 		WAITS(list, REASON_USER_STUCK, .other = rg_stuck_user(rg)->name);
 	for (uint32_t id = nodeset_next(busy, 0); id; id = nodeset_next(busy, id))

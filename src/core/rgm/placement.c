@@ -10,6 +10,7 @@
  * `depth` ends the search if a table has one anyway. */
 #include "core/rgm/boot.h"
 #include "core/rgm/decide.h"
+#include "core/rgm/election.h"
 #include "core/rgm/links.h"
 #include "core/rgm/load.h"
 #include "core/rgm/placement.h"
@@ -82,9 +83,19 @@ static int64_t kept_free(const struct rgm *rgm, const struct rgm_rg *rg, uint32_
 	return rgm->node[id].standby ? INT64_MAX : held ? on->held_until : 0;
 }
 
-/* If no other node can run the group, it may start on a node that is kept free.  If there are several such nodes, it starts on the one that is kept
- * free for the shortest time. */
-static bool may_come_all_the_same(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, int64_t until)
+/* Does an election need this node, because the others may lack acknowledged commits? */
+static bool holds_only_copy(const struct rgm_rg *rg, uint32_t id)
+{
+	const struct rgm_rs *rs = rg_elected_resource(rg);
+	struct replica_record record;
+
+	if (!rs || rg->all.forced || strieq(rs_prop(rs, "Election_needs") ?: "", "ANY_ANSWER"))
+		return false;
+	record = record_of(rs);
+	return record.term && record.holder == id && !record_is_covered(&record, rgm_up_nodes(rg->rgm) & ~node_bit(id), rg_nodelist(rg));
+}
+
+static bool has_no_other_node(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, int64_t until)
 {
 	char why[WHY_NOT_SIZE];
 
@@ -93,10 +104,45 @@ static bool may_come_all_the_same(const struct rgm *rgm, const struct rgm_rg *rg
 		bool strictly;
 
 		if (other != id && kept_free(rgm, rg, other, &strictly) < until && !strictly && !is_unable(rgm, rg, other, why) &&
-		    rg_recent_failures(rgm, rg, other) < FAILURES_PER_NODE)
-			return false;
+		    rg_recent_failures(rgm, rg, other) < FAILURES_PER_NODE &&
+		    (!nodeset_has(rg->all.unfit, other) || nodeset_has(rg->all.unfit, id) || rg->all.on[other].state != RG_OFFLINE))
+			return holds_only_copy(rg, id);
 	}
 	return true;
+}
+
+/* If no other node can run the group, it may start on a node that is kept free.  If there are several such nodes, it starts on the one that is kept
+ * free for the shortest time.  So may a group that such a group must run beside. */
+static bool may_come_all_the_same(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, int64_t until, unsigned depth)
+{
+	char why[WHY_NOT_SIZE];
+
+	if (has_no_other_node(rgm, rg, id, until))
+		return true;
+	for (size_t i = 0; i < rg->linked_by_count && depth; i++) {
+		const struct rgm_rg *follower = rg->linked_by[i];
+
+		if (!follower->managed || follower->all.admin_offline || !rg_has_link(follower, rg, IN(LINK_POSITIVE) | IN(LINK_DELEGATED)))
+			continue;
+		FOR_EACH_NODE(there, link_sources(rg, id) & rg_nodelist(follower)) {
+			bool strictly;
+			int64_t its = kept_free(rgm, follower, there, &strictly);
+
+			if (its && !strictly && !is_unable(rgm, follower, there, why) &&
+			    ((RG_MASK_HERE & IN(follower->all.on[there].state)) || holds_only_copy(follower, there)) &&
+			    may_come_all_the_same(rgm, follower, there, its, depth - 1))
+				return true;
+		}
+	}
+	return false;
+}
+
+bool rg_stays_all_the_same(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id)
+{
+	bool strictly;
+	int64_t until = kept_free(rgm, rg, id, &strictly);
+
+	return until && !strictly && (RG_MASK_ONLINE & IN(rg->all.on[id].state)) && may_come_all_the_same(rgm, rg, id, until, LINK_DEPTH);
 }
 
 /* Why the group may not run there. */
@@ -109,7 +155,7 @@ static enum reason_kind is_unfit(const struct rgm *rgm, const struct rgm_rg *rg,
 	if (unable)
 		return unable;
 	until = kept_free(rgm, rg, id, &strictly);
-	if (!until || (!strictly && may_come_all_the_same(rgm, rg, id, until)))
+	if (!until || (!strictly && may_come_all_the_same(rgm, rg, id, until, LINK_DEPTH)))
 		return REASON_NONE;
 	return because(why, rgm->node[id].standby ? REASON_STANDBY : REASON_HELD, NULL);
 }

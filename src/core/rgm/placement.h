@@ -9,6 +9,8 @@ enum reason_kind rg_cannot_take_over(const struct rgm *rgm, const struct rgm_rg 
 enum reason_kind rg_why_not(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why);    /* it may not run there */
 enum reason_kind rg_excluded(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why);   /* a strong affinity forbids it */
 bool rg_must_leave(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why);    /* the group is there, and may not stay */
+/* The node is evacuated or on standby, but the group runs there, because no other node can take it. */
+bool rg_stays_all_the_same(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id);
 /* Why `node` is preferred to `other`, if both can run the group; borrowed. */
 const char *rg_preferred_because(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t node, uint32_t other);
 bool rg_is_preferred(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t node, uint32_t other);  /* but for the order of the Nodelist */

@@ -157,7 +157,8 @@ json_t *checks_find(const struct status_reply *status)
 
 const char *checks_unfit(const struct status_reply *status, const char *group, const char *node)
 {
-	const struct group_status *found = FIND(status->groups, name, group);
+	const struct group_status *found =
+		FIND(status->groups, name, group) ?: FIND(status->device_groups, name, group);
 
 	if (!found)
 		return NULL;

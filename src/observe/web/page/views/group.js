@@ -69,7 +69,9 @@ function graph(group, dependencies, groups) {
 
 function nodeAction(group, { node, verdict }, config) {
   const severalPrimaries = config.properties.Maximum_primaries > 1;
-  const button = (label, verb) => actionButton(label, { title: `${label}: ${group.name}`, argv: [commandOf(group), verb, '-n', node, group.name] });
+  const button = (label, ...verb) => actionButton(label, { title: `${label}: ${group.name}`, argv: [commandOf(group), ...verb, '-n', node, group.name] });
+  const isUnfit = group.findings?.some((finding) => finding.unfit && finding.node === node);
+  if (verdict === 'could' && isUnfit && !severalPrimaries) return [button(`Move to ${node}`, 'switch'), button('Move by force', 'switch', '--force')];
   if (verdict === 'could') return severalPrimaries ? button(`Start on ${node}`, 'online') : button(`Move to ${node}`, 'switch');
   return verdict === 'here' && severalPrimaries ? button(`Stop on ${node}`, 'offline') : '';
 }

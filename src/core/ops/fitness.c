@@ -1,0 +1,64 @@
+/* A switch must not stop a group that works, if the new node is known to be unfit for it.  An old finding or
+ * a failed start is only a suspicion: the group is checked again, and the new findings decide. */
+#include <errno.h>
+
+#include "core/ops/op.h"
+#include "core/ops/survey.h"
+#include "core/rgm/moves.h"
+#include "core/rgm/placement.h"
+
+/* The nodes where `group` would start, after it has stopped on a node where it works. */
+static nodeset new_nodes(const struct rgm_rg *group, const struct rgm_rg *switched, nodeset nodes)
+{
+	const struct rgm *rgm = group->rgm;
+
+	if (group != switched)
+		FOR_EACH_NODE(id, nodes)
+			nodes |= rgm_with_containers(rgm, node_bit(rgm_machine_of(rgm, id)));
+	if (!(rg_nodes_in(group, IN(RG_ONLINE)) & rgm_up_nodes(rgm) & ~nodes))
+		return 0;
+	return nodes & rg_nodelist(group) & rg_nodes_in(group, IN(RG_OFFLINE)) & rgm_running_nodes(rgm);
+}
+
+static bool is_suspect(const struct rgm_rg *rg, nodeset nodes)
+{
+	FOR_EACH_NODE(id, nodes)
+		if (nodeset_has(rg->all.unfit, id) || rg->all.on[id].failures[0])
+			return true;
+	return false;
+}
+
+static int refuse(struct op *op, const struct rgm_rg *rg, uint32_t id)
+{
+	_cleanup_shape_ const struct group_finding_list *findings = group_finding_list_read(rg->all.findings);
+	const char *node = rgm_node_name(rg->rgm, id);
+
+	FOR_ALL(finding, *findings)
+		if (finding->unfit && streq(finding->node, node))
+			return op_fail(op, SCHA_ERR_STATE,
+				       "%s is not fit for resource group %s, so nothing was stopped: "
+				       "resource %s fails "
+				       "the check \"%s\" (%s); remove the cause, or switch with --force",
+				       node, rg->name, finding->resource, finding->check, finding->text);
+	return 0;
+}
+
+int need_fit_nodes(struct op *op, const struct rgm_rg *rg, nodeset nodes)
+{
+	_cleanup_list_ struct rg_list groups = rg_switched_along(rg);
+
+	if (op->args.force || op->moves_disks)
+		return 0;
+	if (!op->survey && rg->rgm->level >= 2) {
+		FOR_ALL(group, groups)
+			if (is_suspect(group, new_nodes(group, rg, nodes)))
+				survey_add(op, group);
+		if (op->survey)
+			return OP_LATER;
+	}
+	FOR_ALL(group, groups)
+		FOR_EACH_NODE(id, new_nodes(group, rg, nodes) & group->all.unfit)
+			if (refuse(op, group, id) < 0)
+				return -EINVAL;
+	return 0;
+}

@@ -1,0 +1,93 @@
+#include "core/rgm/moves.h"
+
+#include "core/rgm/data.h"
+#include "core/rgm/links.h"
+#include "core/rgm/placement.h"
+
+#define BESIDE (IN(LINK_POSITIVE) | IN(LINK_DELEGATED))
+
+static void add_once(struct rg_list *list, const struct rgm_rg *rg)
+{
+	FOR_ALL(other, *list)
+		if (other == rg)
+			return;
+	LIST_ADD(*list, rg);
+}
+
+/* all_targets false: of the groups that they follow only the device groups. */
+static struct rg_list tied_groups(const struct rgm_rg *first, bool all_targets)
+{
+	struct rg_list list = { 0 };
+
+	LIST_ADD(list, first);
+	for (size_t at = 0; at < list.n; at++) {
+		const struct rgm_rg *rg = list.v[at];
+
+		for (size_t i = 0; i < rg->link_count; i++) {
+			const struct rgm_rg *target = rg->links[i].target;
+
+			if (target && (IN(rg->links[i].kind) & BESIDE) &&
+			    (all_targets || (rg == first && rg_is_device_group(target))))
+				add_once(&list, target);
+		}
+		for (size_t i = 0; i < rg->linked_by_count; i++)
+			if (rg_has_link(rg->linked_by[i], rg, BESIDE))
+				add_once(&list, rg->linked_by[i]);
+	}
+	return list;
+}
+
+struct rg_list rg_switched_along(const struct rgm_rg *rg)
+{
+	return tied_groups(rg, false);
+}
+
+/* A group that has failed, or makes room for another one, must not wait. */
+static bool is_sent_away(const struct rgm_rg *rg, uint32_t id)
+{
+	enum reason_kind kind = reason_kind(ju_str(rg->all.reason, "code", ""));
+
+	if (kind == REASON_BY_HAND && rg->all.intent == INTENT_SWITCH)
+		return true;
+	return rg->rgm->node[id].standby || (kind == REASON_EVACUATED && rg->all.on[id].held_until);
+}
+
+/* The absent nodes that a start of the group on a new node waits for. */
+static nodeset awaited_nodes(const struct rgm_rg *rg, nodeset online, nodeset want)
+{
+	nodeset unsure = rg_might_run(rg) | rg_data_holders(rg);
+	int64_t primaries = nodeset_count(unsure | (online & want)) + 1;
+
+	if (!(want & ~online) || primaries <= rg_prop_int(rg, "Maximum_primaries"))
+		return 0;
+	return unsure;
+}
+
+static bool has_absent_nodes(const struct rgm *rgm)
+{
+	return rgm->configured & ~rgm_up_nodes(rgm);
+}
+
+uint32_t rg_stop_awaits(const struct rgm_rg *rg, uint32_t id)
+{
+	const struct rgm *rgm = rg->rgm;
+	nodeset machine = rgm_with_containers(rgm, node_bit(rgm_machine_of(rgm, id))), awaited = 0;
+	_cleanup_list_ struct rg_list tied = { 0 };
+	bool sent_away = false;
+
+	if (!has_absent_nodes(rgm) || rgm->node[id].draining ||
+	    !(RG_MASK_ONLINE & IN(rg->all.on[id].state)) ||
+	    !(rg_want(rgm, rg) & ~rg_nodes_in(rg, RG_MASK_HERE)))
+		return 0;
+	tied = tied_groups(rg, true);
+	FOR_ALL(other, tied) {
+		nodeset online = rg_nodes_in(other, RG_MASK_ONLINE) & rgm_up_nodes(rgm);
+		nodeset want = other->managed ? rg_want(rgm, other) : 0;
+
+		FOR_EACH_NODE(here, online & machine & ~want) {
+			sent_away |= is_sent_away(other, here);
+			awaited |= awaited_nodes(other, online, want);
+		}
+	}
+	return sent_away ? nodeset_next(awaited, 0) : 0;
+}
