@@ -128,6 +128,13 @@ void view_notes(const struct cmdline *line, const struct view *view)
 		command_note(line, "%s", notice);
 }
 
+json_t *as_emergency(const struct status_reply *status, json_t *request)
+{
+	if (status_machine(status, status->self)->highest_level >= 3)
+		ju_set_bool(request, "force", true);
+	return request;
+}
+
 static bool is_id(const char *text, int64_t id)
 {
 	_cleanup_free_ char *number = xasprintf("%" PRId64, id);

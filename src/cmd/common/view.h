@@ -19,6 +19,10 @@ void view_notes(const struct cmdline *line, const struct view *view);
 /* Appends reminders of states that an administrator has set, such as standby. */
 void view_notices(const struct view *view, struct strlist *ret);
 
+/* Adds "force" to a request group_change or resource_change, so that no agent can refuse it; returns the request.  A clusterd of release 0.2.0 or
+ * older does not know that. */
+json_t *as_emergency(const struct status_reply *status, json_t *request);
+
 /* A machine or a container by its name, or a machine by its id.  name is NULL if there is none. */
 struct any_node { const char *name, *state; bool member; };
 struct any_node status_find_node(const struct status_reply *status, const char *name);

@@ -3,6 +3,7 @@
 #include "base/dependency.h"
 #include "base/json.h"
 #include "cmd/common/client.h"
+#include "cmd/common/view.h"
 #include "cmd/common/props.h"
 #include "cmd/databases/database.h"
 
@@ -27,7 +28,7 @@ static char *stripped(const char *list, const json_t *gone, int64_t turn, const 
 
 /* ---- resources ---- */
 
-static int forget_resources(const struct cmdline *line, const struct resource_config *user, const json_t *gone)
+static int forget_resources(const struct cmdline *line, const struct objects *objects, const struct resource_config *user, const json_t *gone)
 {
 	json_t *props = json_object();
 	int r = EXIT_OK;
@@ -39,7 +40,8 @@ static int forget_resources(const struct cmdline *line, const struct resource_co
 			ju_set_str(props, dependency_lists[i], left);
 	}
 	if (json_object_size(props))
-		r = request_run(line, ju_pack("{ss, ss, sO}", "op", "resource_change", "rs", user->name, "props", props),
+		r = request_run(line,
+				as_emergency(objects->status, ju_pack("{ss, ss, sO}", "op", "resource_change", "rs", user->name, "props", props)),
 				"remove deleted resources from the dependencies of resource %s", user->name);
 	json_decref(props);
 	return r;
@@ -75,13 +77,13 @@ int resources_remove_forced(const struct cmdline *line, const struct objects *ob
 	FOR_ALL(name, *names)
 		ju_set_int(gone, name, 0);
 	FOR_ALL(rs, all)
-		r = r ? r : forget_resources(line, rs, gone);
+		r = r ? r : forget_resources(line, objects, rs, gone);
 	return r ? r : remove_in_order(line, objects, &all, names);
 }
 
 /* ---- groups ---- */
 
-static int forget_group(const struct cmdline *line, const struct group_config *user, const json_t *gone)
+static int forget_group(const struct cmdline *line, const struct objects *objects, const struct group_config *user, const json_t *gone)
 {
 	static const char *const lists[] = { "RG_dependencies", "RG_affinities" };
 	json_t *props = json_object();
@@ -94,7 +96,8 @@ static int forget_group(const struct cmdline *line, const struct group_config *u
 			ju_set_str(props, lists[i], left);
 	}
 	if (json_object_size(props))
-		r = request_run(line, ju_pack("{ss, ss, sO}", "op", "group_change", "rg", user->name, "props", props),
+		r = request_run(line,
+				as_emergency(objects->status, ju_pack("{ss, ss, sO}", "op", "group_change", "rg", user->name, "props", props)),
 				"remove deleted objects from the properties of resource group %s", user->name);
 	json_decref(props);
 	return r;
@@ -108,7 +111,7 @@ static int forget_groups(const struct cmdline *line, const struct objects *objec
 	for (size_t i = 0; i < groups->n; i++)
 		ju_set_int(gone, groups->v[i]->name, (int64_t)i);
 	FOR_ALL(user, objects->config->groups)
-		r = r ? r : forget_group(line, user, gone);
+		r = r ? r : forget_group(line, objects, user, gone);
 	return r;
 }
 
@@ -122,7 +125,7 @@ static int forget_their_resources(const struct cmdline *line, const struct objec
 			ju_set_int(gone, rs->name, (int64_t)i);
 	FOR_ALL(user, objects->config->groups)
 		FOR_ALL(rs, user->resources)
-			r = r ? r : forget_resources(line, rs, gone);
+			r = r ? r : forget_resources(line, objects, rs, gone);
 	return r;
 }
 

@@ -1,5 +1,6 @@
 /* clnode remove -F, clnode clear -F: declares a node off, takes it out of all that names it, and removes it.
- * Each step is a request of its own, so the command can be repeated after a failure. */
+ * It checks all nodes before the first change, and asks no agent.  Each step is a request of its own, so the
+ * command can be repeated after a failure. */
 #include "base/json.h"
 #include "cmd/common/client.h"
 #include "cmd/disks/device_groups.h"
@@ -8,28 +9,27 @@
 struct removal {
 	const struct cmdline *line;
 	const struct view *view;
-	const struct node_status *node;
-	const char *name;
+	struct node_status_list nodes;
 	char *what;
 	bool checks; /* the first round changes nothing */
 };
 
-/* Also a container of the node, or its id. */
+/* One of the nodes; also a container of it, or its id. */
 static bool means_node(const struct removal *r, const char *entry)
 {
 	_cleanup_free_ char *machine = xstrndup(entry, strcspn(entry, ":"));
 
-	return node_find(&r->view->status->nodes, machine) == r->node;
+	return node_find(&r->nodes, machine) != NULL;
 }
 
-/* The entries of a list that mean the node, or the others.  Caller frees. */
-static char *entries(const struct removal *r, const char *list, bool of_node)
+/* The entries of a list that stay.  Caller frees. */
+static char *others(const struct removal *r, const char *list)
 {
 	_cleanup_(strlist_done) struct strlist all = { 0 }, chosen = { 0 };
 
 	strlist_split(&all, list, ",");
 	for (size_t i = 0; i < all.n; i++)
-		if (means_node(r, all.v[i]) == of_node)
+		if (!means_node(r, all.v[i]))
 			strlist_add(&chosen, all.v[i]);
 	return strlist_join(&chosen, ",");
 }
@@ -49,38 +49,41 @@ static int step(const struct removal *r, json_t *request /* taken */)
 	return EXIT_OK;
 }
 
+static int set_nodelist(const struct removal *r, const char *group, const char *nodes)
+{
+	return step(r, as_emergency(r->view->status, ju_pack("{ss, ss, s{ss}}", "op", "group_change", "rg",
+							     group, "props", "Nodelist", nodes)));
+}
+
 static int leave_group(const struct removal *r, const struct group_config *group)
 {
 	const char *list = ju_str(group->properties, "Nodelist", "");
-	_cleanup_free_ char *rest = entries(r, list, false);
+	_cleanup_free_ char *rest = others(r, list);
 
 	if (streq(rest, list))
 		return EXIT_OK;
 	if (!*rest)
 		return refuse(r, "resource group", group->name, "has no other node");
-	return step(r, ju_pack("{ss, ss, s{ss}}", "op", "group_change", "rg", group->name, "props",
-			       "Nodelist", rest));
+	return set_nodelist(r, group->name, rest);
 }
 
 static int leave_device_group(const struct removal *r, const struct group_status *group)
 {
 	const char *list = device_group_property(group, "Nodelist");
-	_cleanup_free_ char *own = entries(r, list, true);
-	_cleanup_json_ json_t *change =
-		ju_pack("{ss, ss, ss}", "do", "reduce", "name", group->name, "Nodelist", own);
+	_cleanup_free_ char *rest = others(r, list);
 
-	if (!*own)
+	if (streq(rest, list))
 		return EXIT_OK;
-	if (streq(own, list) || streq(device_group_property(group, "Kind"), "drbd"))
+	if (!*rest || streq(device_group_property(group, "Kind"), "drbd"))
 		return refuse(r, "device group", group->name, "needs that node");
-	return r->checks ? EXIT_OK : device_group_change(r->line, change);
+	return set_nodelist(r, group->name, rest);
 }
 
 /* A type that is installed everywhere has the entry "*" or none. */
 static int leave_type(const struct removal *r, const struct type_config *type)
 {
 	_cleanup_free_ char *list = strlist_join(&type->installed_nodes, ",");
-	_cleanup_free_ char *rest = entries(r, list, false);
+	_cleanup_free_ char *rest = others(r, list);
 
 	if (streq(rest, list))
 		return EXIT_OK;
@@ -100,7 +103,11 @@ static int remove_container(const struct removal *r, const struct container *con
 
 static bool keeps_one_node(const struct removal *r, const struct strlist *nodes)
 {
-	return strlist_has(nodes, r->name) && nodes->n <= 2;
+	size_t left = 0;
+
+	FOR_ALL(node, *nodes)
+		left += !means_node(r, node);
+	return left < nodes->n && left <= 1;
 }
 
 static int check_disk(const struct removal *r, const struct disk_status *disk)
@@ -128,14 +135,26 @@ static int remove_quorum_device(const struct removal *r, const struct device_sta
 
 static int node_step(const struct removal *r, const char *op)
 {
-	return step(r, ju_pack("{ss, ss}", "op", op, "node", r->name));
+	int code = EXIT_OK;
+
+	FOR_ALL(node, r->nodes)
+		code = code ? code : step(r, ju_pack("{ss, ss}", "op", op, "node", node->name));
+	return code;
+}
+
+static int check_node(const struct removal *r, const struct node_status *node)
+{
+	_cleanup_free_ char *why = xasprintf("node %s is up; switch it off first", node->name);
+
+	return node->reachable ? command_failed(r->line, EXIT_STATE, r->what, why) : EXIT_OK;
 }
 
 static int all_steps(const struct removal *r)
 {
 	const struct view *view = r->view;
-	int code = FOR_EACH(r, view->status->disks, check_disk);
+	int code = FOR_EACH(r, r->nodes, check_node);
 
+	code = code ? code : FOR_EACH(r, view->status->disks, check_disk);
 	code = code ? code : node_step(r, "node_confirm_off");
 	code = code ? code : node_step(r, "node_maintain");
 	code = code ? code : FOR_EACH(r, view->config->groups, leave_group);
@@ -146,32 +165,36 @@ static int all_steps(const struct removal *r)
 	return code ? code : node_step(r, "node_remove");
 }
 
-static int remove_node(const struct cmdline *line, const char *name)
+static int find_nodes(struct removal *r)
 {
-	_cleanup_free_ char *what = xasprintf("remove node %s", name);
+	FOR_ALL(name, r->line->operands) {
+		const struct node_status *node = node_find(&r->view->status->nodes, name);
+		_cleanup_free_ char *what = xasprintf("remove node %s", name);
+
+		if (!node)
+			return command_failed(r->line, EXIT_NO_OBJECT, what,
+					      "there is no object of this name");
+		if (!means_node(r, name))
+			LIST_ADD(r->nodes, node);
+	}
+	return EXIT_OK;
+}
+
+int clnode_remove_by_force(const struct cmdline *line)
+{
+	_cleanup_free_ char *names = strlist_join(&line->operands, ", ");
+	_cleanup_free_ char *what = xasprintf("remove node %s", names);
 	_cleanup_(view_done) struct view view = { 0 };
 	struct removal r = { .line = line, .view = &view, .what = what, .checks = true };
 	int code = view_read(line, false, &view);
 
 	code = code ? code : client_need_current(line, what, view.status);
 	code = code ? code : view_read_config(line, &view);
-	if (code != EXIT_OK)
-		return code;
-	r.node = node_find(&view.status->nodes, name);
-	if (!r.node)
-		return command_failed(line, EXIT_NO_OBJECT, what, "there is no object of this name");
-	r.name = r.node->name;
-	code = all_steps(&r);
+	code = code ? code : find_nodes(&r);
+	code = code ? code : all_steps(&r);
 	r.checks = false;
-	return code ? code : all_steps(&r);
-}
-
-int clnode_remove_by_force(const struct cmdline *line)
-{
-	int code = EXIT_OK;
-
 	client_finish_steps();
-	for (size_t i = 0; i < line->operands.n && code == EXIT_OK; i++)
-		code = remove_node(line, line->operands.v[i]);
+	code = code ? code : all_steps(&r);
+	free(r.nodes.v);
 	return code;
 }

@@ -160,9 +160,18 @@ static bool another_device(const json_t *table, uint32_t but)
 	return false;
 }
 
+/* A device has no vote if only one of its nodes has one. */
+static bool has_vote(const json_t *table, uint32_t id)
+{
+	struct cmm_votes votes;
+
+	cmm_votes_read(table, 0, &votes);
+	return votes.device[id].votes > 0;
+}
+
 static bool may_go(struct change *r, context *c, uint32_t id)
 {
-	if (voting_nodes(c->table) == 2 && !another_device(c->table, id) && devicetable_is_enabled(c->table, id) &&
+	if (voting_nodes(c->table) == 2 && has_vote(c->table, id) && !another_device(c->table, id) && devicetable_is_enabled(c->table, id) &&
 	    !streq(infra_cluster(c->table, CLUSTER_INSTALL_MODE), "enabled"))
 		change_refuse(r, SCHA_ERR_STATE, "quorum device %s is the last one of a cluster of two nodes; without it no node could continue "
 		       "alone. Add another device first", devicetable_name(c->table, id));

@@ -194,17 +194,34 @@ static bool only_system_prop(const struct op *op)
 	return true;
 }
 
+/* Does the request only take nodes that are down out of the Nodelist?  That changes nothing that runs. */
+static bool only_drops_dead_nodes(const struct op *op, const struct rgm_rg *rg)
+{
+	_cleanup_(strlist_done) struct strlist names = { 0 };
+	size_t kept = 0;
+
+	strlist_split(&names, ju_str(op->args.props, "Nodelist", ""), ",");
+	for (size_t i = 0; i < rg->node_count; i++)
+		if (kept < names.n && rgm_node_id(rg->rgm, names.v[kept]) == rg->nodelist[i])
+			kept++;
+		else if (rg->rgm->node[rg->nodelist[i]].state != NODE_DOWN)
+			return false;
+	return kept && kept == names.n && json_object_size(op->args.props) == 1;
+}
+
 int start_group_change(struct rgm *rgm, struct op *op, struct core_update *u)
 {
 	struct rgm_rg *rg = need_rg(rgm, op);
+	bool is_checked = !rg || !op->args.force || !only_drops_dead_nodes(op, rg);
 
 	(void)u;
-	if (!rg || need_steady(rgm, op, rg) < 0)
+	if (!rg || (is_checked && need_steady(rgm, op, rg) < 0))
 		return -EINVAL;
-	if (!only_system_prop(op) && need_not_system(op, rg) < 0)
+	if (is_checked && !only_system_prop(op) && need_not_system(op, rg) < 0)
 		return -EINVAL;
 	change_group(op, rg);
-	if (set_group_props(rgm, op, op->data) < 0 || check_graph(rgm, op, rg->name, true) < 0)
+	if (set_group_props(rgm, op, op->data) < 0 ||
+	    (is_checked && check_graph(rgm, op, rg->name, true) < 0))
 		return -EINVAL;
 	if (runs_outside(rgm, rg, ju_str(op->data, "rg.prop.Nodelist", "")))
 		return op_fail(

@@ -532,6 +532,19 @@ static void after_commit(struct rgm *rgm, struct op *op, struct core_update *u)
 	}
 }
 
+/* An emergency asks no agent, and waits for no group. */
+static bool is_emergency(const struct op *op)
+{
+	return op->args.force && (op->kind->start == start_group_change || op->kind->start == start_resource_change);
+}
+
+static void finish_at_once(struct rgm *rgm, struct op *op, struct core_update *u)
+{
+	while (run_next(rgm, op, &op->update, u))
+		op->waiting = 0;
+	op->phase = OP_DONE;
+}
+
 static void op_step(struct rgm *rgm, struct op *op, struct core_update *u)
 {
 	enum op_phase before;
@@ -544,6 +557,8 @@ static void op_step(struct rgm *rgm, struct op *op, struct core_update *u)
 				break;
 			if (op->kind->start(rgm, op, u) != 0 || op->phase != OP_NEW)
 				break;
+			if (is_emergency(op))
+				op_runs_free(&op->validate);
 			op->phase = op->validate ? OP_VALIDATING : op->data ? OP_WAITING_TO_COMMIT : OP_UPDATING;
 			break;
 		case OP_VALIDATING:
@@ -568,7 +583,9 @@ static void op_step(struct rgm *rgm, struct op *op, struct core_update *u)
 			op->phase = OP_SETTLING;
 			break;
 		case OP_SETTLING:
-			if (!op->waiting && !op->in_flight && !run_next(rgm, op, &op->update, u))
+			if (is_emergency(op))
+				finish_at_once(rgm, op, u);
+			else if (!op->waiting && !op->in_flight && !run_next(rgm, op, &op->update, u))
 				settle(rgm, op, u);
 			break;
 		case OP_DONE:
