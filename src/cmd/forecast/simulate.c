@@ -11,6 +11,7 @@
 #include "observe/events/checks.h"
 #include "observe/events/takeover.h"
 #include "core/rgm/rgm.h"
+#include "core/rgm/waits.h"
 #include "scha_err.h"
 
 #define KEPT_MAX 20             /* number of recent runs that determine the duration of a method */
@@ -22,6 +23,7 @@ struct simulate {
 	json_t *history;                /* "resource.method" -> [[node id, ms], ...], oldest first */
 	json_t *names;                  /* id -> name */
 	json_t *address_groups;         /* rgm_address_groups() */
+	json_t *file_servers;           /* rgm_file_servers() */
 	const struct status_reply *before;      /* of the simulation, at its beginning */
 	const struct forecast_step_list *steps; /* until the last advance() */
 	struct simulation *r;
@@ -112,6 +114,7 @@ struct simulate *simulate_free(struct simulate *f)
 	json_decref(f->history);
 	json_decref(f->names);
 	json_decref(f->address_groups);
+	json_decref(f->file_servers);
 	shape_free(f->before);
 	shape_free(f->steps);
 	free(f->requests);
@@ -165,6 +168,7 @@ static int begin_simulation(const struct cmdline *line, struct simulate *f)
 	status = rgm_status(simulation_rgm(f->r));
 	f->before = status_reply_read(status);
 	f->address_groups = rgm_address_groups(simulation_rgm(f->r));
+	f->file_servers = rgm_file_servers(simulation_rgm(f->r));
 	FOR_ALL(container, f->before->containers) {
 		ju_set_strf(f->names, container->name, "%u", (uint32_t)container->id);
 		f->containers |= container->member ? node_bit((uint32_t)container->id) : 0;
@@ -361,18 +365,37 @@ static json_t *index_steps(const struct simulate *f)
 	return index;
 }
 
-/* The steps of the nodes, of the group and of the group of its address, in their order. */
-static struct forecast_step_list steps_of(const struct simulate *f, const json_t *index, const char *group, const char *of_address)
+/* A group serves its clients only while all of these are online: itself first, the group of its address, the servers of its file systems. */
+static struct group_status_list needs_of(const struct simulate *f, const struct group_status *group)
 {
-	const json_t *lists[] = { ju_arr(index, ""), ju_arr(index, group), streq(group, of_address) ? NULL : ju_arr(index, of_address) };
+	const struct group_status *of_address = FIND(f->before->groups, name, ju_str(f->address_groups, group->name, ""));
+	struct group_status_list needs = { 0 };
+	json_t *server;
+	size_t i;
+
+	LIST_ADD(needs, group);
+	if (of_address && of_address != group)
+		LIST_ADD(needs, of_address);
+	json_array_foreach(ju_arr(f->file_servers, group->name), i, server) {
+		const struct group_status *found = FIND(f->before->groups, name, json_string_value(server));
+
+		if (found && !FIND(needs, name, found->name))
+			LIST_ADD(needs, found);
+	}
+	return needs;
+}
+
+/* The steps of the nodes and of these groups, in their order. */
+static struct forecast_step_list steps_of(const struct simulate *f, const json_t *index, const struct group_status_list *groups)
+{
+	_cleanup_free_ size_t *at = xcalloc(groups->n + 1, sizeof *at);
 	struct forecast_step_list steps = { 0 };
-	size_t at[ARRAY_SIZE(lists)] = { 0 };
 
 	for (;;) {
 		size_t first = f->steps->n, from = 0;
 
-		for (size_t k = 0; k < ARRAY_SIZE(lists); k++) {
-			const json_t *next = json_array_get(lists[k], at[k]);
+		for (size_t k = 0; k <= groups->n; k++) {
+			const json_t *next = json_array_get(ju_arr(index, k < groups->n ? groups->v[k]->name : ""), at[k]);
 
 			if (next && (size_t)json_integer_value(next) < first) {
 				first = (size_t)json_integer_value(next);
@@ -384,6 +407,21 @@ static struct forecast_step_list steps_of(const struct simulate *f, const json_t
 		LIST_ADD(steps, f->steps->v[first]);
 		at[from]++;
 	}
+}
+
+static void add_online_nodes(const struct group_status *group, struct strlist *nodes)
+{
+	FOR_ALL(on, group->nodes)
+		if (is_online(on->state))
+			strlist_add(nodes, on->node);
+}
+
+static bool all_are_online(const struct strlist *nodes, size_t n)
+{
+	for (size_t i = 0; i < n; i++)
+		if (!nodes[i].n)
+			return false;
+	return true;
 }
 
 /* Is a node of the group lost in these steps? */
@@ -399,33 +437,31 @@ static bool is_taken_over(const struct forecast_step_list *steps, const struct s
 /* Appends a struct group_forecast, if the group is affected. */
 static void add_story(const struct simulate *f, const json_t *index, const struct group_status *group, json_t *stories)
 {
-	_cleanup_(strlist_done) struct strlist before = { 0 }, now = { 0 }, address = { 0 };
-	const char *address_group = ju_str(f->address_groups, group->name, NULL);
-	const struct group_status *of_address = (address_group ? FIND(f->before->groups, name, address_group) : NULL) ?: group;
-	_cleanup_list_ struct forecast_step_list steps = steps_of(f, index, group->name, of_address->name);
+	_cleanup_(strlist_done) struct strlist before = { 0 }, now = { 0 };
+	_cleanup_list_ struct group_status_list needs = needs_of(f, group);
+	_cleanup_list_ struct forecast_step_list steps = steps_of(f, index, &needs);
+	_cleanup_free_ struct strlist *online = xcalloc(needs.n, sizeof *online);       /* of each of them */
 	_cleanup_shape_ const struct takeover *takeover = NULL;
 	int64_t down_since = -1, down_ms = 0;
 	bool moved, served;
 
-	FOR_ALL(on, group->nodes)
-		if (is_online(on->state)) {
-			strlist_add(&before, on->node);
-			strlist_add(&now, on->node);
-		}
-	FOR_ALL(on, of_address->nodes)
-		if (is_online(on->state))
-			strlist_add(&address, on->node);
-	served = before.n && address.n;
+	add_online_nodes(group, &before);
+	for (size_t i = 0; i < needs.n; i++)
+		add_online_nodes(needs.v[i], &online[i]);
+	served = all_are_online(online, needs.n);
 	FOR_ALL(step, steps) {
-		follow(&now, group->name, step);
-		follow(&address, of_address->name, step);
-		if (served && !(now.n && address.n) && down_since < 0)
+		for (size_t i = 0; i < needs.n; i++)
+			follow(&online[i], needs.v[i]->name, step);
+		if (served && !all_are_online(online, needs.n) && down_since < 0)
 			down_since = step->at;
-		if (now.n && address.n && down_since >= 0) {
+		if (all_are_online(online, needs.n) && down_since >= 0) {
 			down_ms += step->at - down_since;
 			down_since = -1;
 		}
 	}
+	now = online[0];
+	for (size_t i = 1; i < needs.n; i++)
+		strlist_done(&online[i]);
 	moved = before.n != now.n;
 	for (size_t i = 0; !moved && i < now.n; i++)
 		moved = !streq(before.v[i], now.v[i]);

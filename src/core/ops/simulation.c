@@ -12,6 +12,7 @@
 #include "core/ops/members.h"
 #include "core/ops/message.h"
 #include "core/rgm/election.h"
+#include "core/rgm/waits.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -29,6 +30,7 @@ struct due {
 	uint64_t    run;
 	struct simulation_end end;      /* METHOD */
 	json_t     *fact;               /* METHOD: the fact to add when it ends */
+	int64_t     limit_ms;           /* METHOD: a start waits for its cluster file systems until then; 0: it is no start */
 };
 
 struct simulation {
@@ -165,16 +167,23 @@ static void tell_states(struct simulation *r, const struct rgm_rg *rg, const str
 
 /* ---- what takes time ---- */
 
-static struct due *due_add(struct simulation *r, enum due_kind kind, int64_t in_ms)
+static void due_insert(struct simulation *r, struct due *due)
 {
-	struct due *due = xcalloc(1, sizeof *due), **at = &r->due;
+	struct due **at = &r->due;
 
-	due->kind = kind;
-	due->at_ms = r->now_ms + in_ms;
 	while (*at && (*at)->at_ms <= due->at_ms)
 		at = &(*at)->next;
 	due->next = *at;
 	*at = due;
+}
+
+static struct due *due_add(struct simulation *r, enum due_kind kind, int64_t in_ms)
+{
+	struct due *due = xcalloc(1, sizeof *due);
+
+	due->kind = kind;
+	due->at_ms = r->now_ms + in_ms;
+	due_insert(r, due);
 	return due;
 }
 
@@ -224,6 +233,8 @@ static void launch_method(struct simulation *r, uint32_t id, const json_t *json)
 	due->node = id;
 	due->run = (uint64_t)run->run;
 	due->end = end;
+	if (streq(what.method, rt_method_names[METHOD_START]))
+		due->limit_ms = r->now_ms + what.timeout_s * 1000;
 	due->fact = json_deep_copy(f);
 	ju_set_str(due->fact, "e", "ran");
 	ju_set_int(due->fact, "at", due->at_ms);
@@ -603,6 +614,34 @@ static void end_method(struct simulation *r, struct due *due)
 	members_ran(&r->members, due->node, due->run, result);
 }
 
+static bool lacks_files(const struct simulation *r, const struct due *due)
+{
+	const struct rgm_rs *rs = due->limit_ms && simulation_rgm(r) ? rs_find(simulation_rgm(r), ju_str(due->fact, "rs", "")) : NULL;
+
+	return rs && rs_missing_server(rs);
+}
+
+/* A start does not end while its cluster file system has no server.  True: it is due again after the next event that could change that. */
+static bool put_off(struct simulation *r, struct due *due)
+{
+	const struct due *next = r->due;
+
+	if (!lacks_files(r, due))
+		return false;
+	while (next && lacks_files(r, next))
+		next = next->next;
+	if (!next && r->now_ms >= due->limit_ms) {
+		due->end.timed_out = true;
+		ju_set_bool(due->fact, "timed_out", true);
+		ju_set_bool(due->fact, "ok", false);
+		return false;
+	}
+	due->at_ms = next ? next->at_ms : due->limit_ms;
+	ju_set_int(due->fact, "at", due->at_ms);
+	due_insert(r, due);
+	return true;
+}
+
 /* Runs the next event, and all events that follow from it at the same moment.  False: no event is left. */
 static bool simulation_step(struct simulation *r)
 {
@@ -618,6 +657,8 @@ static bool simulation_step(struct simulation *r)
 	}
 	r->due = due->next;
 	pass(r, MAX(r->now_ms, due->at_ms));
+	if (put_off(r, due))
+		return true;
 	if (due->kind == DUE_METHOD)
 		end_method(r, due);
 	else if (due->kind == DUE_MISSED)

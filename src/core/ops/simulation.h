@@ -2,7 +2,8 @@
  * as clusterd, and decides nothing itself.  Used by "cluster simulate", --dry-run and tests/scenarios.  Pure.
  *
  * Simplifications: messages take no time; commits always succeed; Init, Fini and Boot methods that were running count as ended; other
- * methods that were running start again; requests that were open in the real cluster are missing. */
+ * methods that were running start again; requests that were open in the real cluster are missing; an application reads its cluster
+ * file systems when it starts. */
 #pragma once
 #include <jansson.h>
 
