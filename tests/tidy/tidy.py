@@ -71,6 +71,7 @@ MAY_BLOCK = {
     'src/node/clusterd/rejoin.c': ('open execv log_flush', 'after the loop, and before the next one'),
     'src/node/clusterd/scaler.c': ('poll', 'when the node leaves, after its services have stopped'),
     'src/node/clusterd/shipped_types.c': ('file_read', 'before the loop'),
+    'src/node/clusterd/space_watch.c': ('stat', 'on a worker'),
     'src/node/clusterd/store.c': ('open opendir fopen getline read file_write_fd file_put fsync fdatasync rename unlink path_mkdirs',
                              'work() runs on a worker; loading is before the loop'),
     'src/node/failfastd/failfast_client.c': ('connect', 'before the loop'),

@@ -117,6 +117,10 @@ void view_notes(const struct cmdline *line, const struct view *view)
 			command_note(line, "Node %s cannot reach %s on the interconnect, and stays out of the cluster: check their cables",
 				     node->name, others);
 	}
+	FOR_ALL(node, status->nodes)
+		FOR_ALL(low, node->low_space)
+			command_note(line, "%s on %s has %s free %s: remove files there, or enlarge the file system", low->path, node->name,
+				     low->full ? "no" : "few", low->lacks);
 	view_notices(view, &notices);
 	if (timers)
 		strlist_add(&notices, timers);

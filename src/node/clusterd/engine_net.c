@@ -33,6 +33,7 @@ void engine_send_net(struct engine *e, struct engine_update *u)
 									.network_fault = lacks,
 									.file_fault = file,
 									.connections = own->connections,
+									.low_space = own->low_space,
 									.failing = e->failing }));
 }
 

@@ -41,5 +41,7 @@ void netstate_links(struct netstate *state);
 void netstate_scaled(struct netstate *state, const char *fault, json_t *connections);
 /* The same for an error in a mount table; "": none. */
 void netstate_mount_fault(struct netstate *state, const char *text);
+/* The same for file systems that are full: an array of LowSpace. */
+void netstate_low_space(struct netstate *state, json_t *list);
 /* Removes the private addresses and their routes.  Blocks; the loop must not run after it. */
 void netstate_end(struct netstate *state);

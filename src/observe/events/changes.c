@@ -145,8 +145,25 @@ static void add_hardware_facts(json_t *facts, const struct status_reply *head)
 							   .why = path->fault), "disk");
 }
 
+/* known: the facts before.  The head has only the file systems that lack room, so one that has gone from it has room, or is not needed there. */
+static void add_space_facts(json_t *facts, const struct node_status *node, json_t *known)
+{
+	_cleanup_free_ char *prefix = xasprintf("space %s ", node->name);
+	const char *thing, *path;
+	json_t *state;
+
+	FOR_ALL(low, node->low_space)
+		add_event(facts, EVENT("space", low->full ? "error" : "warning", .node = node->name, .name = low->path,
+				       .to = low->full ? "FULL" : "LOW", .group = or_null(low->group)),
+			  "%s on %s has %s free %s", low->path, node->name, low->full ? "no" : "few", low->lacks);
+	json_object_foreach(known, thing, state)
+		if ((path = text_after(thing, prefix)) && !streq(json_string_value(state), "OK") && !FIND(node->low_space, path, path))
+			add_event(facts, EVENT("space", "notice", .node = node->name, .name = path, .to = "OK"),
+				  "%s no longer lacks room on %s", path, node->name);
+}
+
 /* For each thing in the head, the event that would report its present state. */
-static json_t *facts_of(const struct status_reply *head)
+static json_t *facts_of(const struct status_reply *head, json_t *known)
 {
 	_cleanup_shape_ const struct node_status_list *nodes = status_all_nodes(head);
 	_cleanup_free_ char *votes = xasprintf("%d of %d", (int)head->quorum.present, (int)head->quorum.possible);
@@ -157,18 +174,22 @@ static json_t *facts_of(const struct status_reply *head)
 	add_event(facts, EVENT("quorum", "info", .to = votes), "%s votes are present, %d are needed", votes, (int)head->quorum.needed);
 	add_event(facts, EVENT("president", "info", .to = head->president), "%s is president", or_null(head->president) ?: "no node");
 	add_hardware_facts(facts, head);
+	FOR_ALL(node, head->nodes)
+		if (node->member)
+			add_space_facts(facts, node, known);
 	return facts;
 }
 
 /* A thing that is seen for the first time (before: NULL) is news only if it has failed.  A new node is always down. */
 static bool is_news(const struct event *fact, const char *before)
 {
-	return before ? !streq(fact->to, before) : streq(fact->severity, "warning") && !streq(fact->kind, "node");
+	return before ? !streq(fact->to, before)
+		      : streq(fact->kind, "space") || (streq(fact->severity, "warning") && !streq(fact->kind, "node"));
 }
 
 static void compare_facts(struct changes *c, const struct status_reply *head, json_t *events)
 {
-	_cleanup_json_ json_t *all = facts_of(head), *known = c->facts;
+	_cleanup_json_ json_t *all = facts_of(head, c->facts), *known = c->facts;
 	_cleanup_shape_ const struct event_list *facts = event_list_read(all);
 	json_t *event;
 

@@ -49,8 +49,8 @@ void metrics_event(struct metrics *m, const struct event *event)
 
 enum family {
 	MEMBER, STALE, PROBLEMS, COMMIT, LEASE, TAKEOVER, VOTES, NODE_UP, NODE_VOTES, NODE_CLOCK, DEVICE_UP, LINK_UP, LINK_RTT, LINK_MTU, ADAPTER_UP,
-	DISK_UP, GROUP_WANTED, GROUP_PRIMARIES, GROUP_SPARES, GROUP_STATE, GROUP_GAP, RESOURCE_STATE, GAPS, DURATIONS, FAILURES,
-	DATABASE_ROLE, DATABASE_TIMELINE, DATABASE_LAG, DATABASE_LOSS, DATABASE_PROTECTED,
+	DISK_UP, SPACE_LOW, GROUP_WANTED, GROUP_PRIMARIES, GROUP_SPARES, GROUP_STATE, GROUP_GAP, RESOURCE_STATE, GAPS, DURATIONS,
+	FAILURES, DATABASE_ROLE, DATABASE_TIMELINE, DATABASE_LAG, DATABASE_LOSS, DATABASE_PROTECTED,
 	HA_QUORATE, HA_VOTES, HA_MEMBER_VOTES, HA_RING_ERRORS, HA_NODES, HA_RESOURCES, HA_SCRAPE, FAMILY_COUNT
 };
 
@@ -72,6 +72,7 @@ static const struct { const char *name, *help, *type; } families[FAMILY_COUNT] =
 	[LINK_MTU]        = { "parhelion_link_mtu_bytes", "The smaller MTU of the two adapters of the path." },
 	[ADAPTER_UP]      = { "parhelion_public_adapter_up", "1 if the public adapter works." },
 	[DISK_UP]         = { "parhelion_disk_path_up", "1 if the monitored path from the node to the disk works." },
+	[SPACE_LOW]       = { "parhelion_filesystem_low", "1 for a needed file system that is full or nearly so." },
 	[GROUP_WANTED]    = { "parhelion_group_wanted", "1 if the group is managed and not switched off." },
 	[GROUP_PRIMARIES] = { "parhelion_group_primaries", "Number of nodes where the group runs." },
 	[GROUP_SPARES]    = { "parhelion_group_spare_nodes", "Number of other nodes in its Nodelist that could take the group." },
@@ -152,6 +153,8 @@ static void add_node(struct page *p, const struct node_status *node)
 		SAMPLE(p, HA_NODES, flags[i].on, "node", name, "status", flags[i].name, "type", "member");
 	if (!member)
 		return;
+	FOR_ALL(low, node->low_space)
+		SAMPLE(p, SPACE_LOW, 1, "full", low->full ? "true" : "false", "lacks", low->lacks, "node", name, "path", low->path);
 	SAMPLE(p, NODE_CLOCK, (double)node->clock_ms / 1000, "node", name);
 	SAMPLE(p, HA_MEMBER_VOTES, (double)node->votes, "local", streq(p->status->self, name) ? "true" : "false", "node", name, "node_id", id);
 }

@@ -633,6 +633,23 @@ static void check_disks(struct search *s, const char *node)
 						fault, .node = node });
 }
 
+static void check_space(struct search *s, const struct node_status *node)
+{
+	FOR_ALL(low, node->low_space) {
+		bool inodes = streq(low->lacks, "inodes"), own = !low->has.resource;
+		const char *state = inodes ? low->full ? "has no inode left" : "has few inodes left" : low->full ? "is full" : "is nearly full";
+		const char *left = low->full ? "" : text(s, "Less than %d %% are free.", (int)low->free_percent + 1);
+		const char *need = own ? "The cluster needs it. Without room there, changes fail, and the node may have to leave."
+				       : text(s, "Resource %s of %s needs it.", low->resource, low->group);
+
+		if (node->member)
+			add(s, low->full && !own ? DOWN : RISK,
+			    (struct draft) { text(s, "%s on %s %s", low->path, node->name, state), join(s, left, need),
+					     text(s, "Remove files from that file system, or enlarge it. df %s %s shows its use.",
+						  inodes ? "-i" : "-h", low->path), .node = node->name });
+	}
+}
+
 /* True: there is a problem. */
 static bool check_timers(struct search *s)
 {
@@ -733,6 +750,7 @@ json_t *problems_find(const struct status_reply *status, const json_t *explain)
 		check_fencing(&s, v);
 		check_forced_out(&s, v);
 		check_disks(&s, v->name);
+		check_space(&s, v);
 	}
 	FOR_ALL(v, status->containers)
 		check_container(&s, v);

@@ -76,6 +76,13 @@ groups:
         annotations:
           summary: "{{ $labels.node }} cannot use a shared disk"
           description: "cldevice status lists the paths."
+      - alert: ParhelionFilesystemLow
+        expr: max by (job, node, path) (parhelion_filesystem_low)
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.path }} on {{ $labels.node }} is full or nearly so"
+          description: "Remove files from that file system, or enlarge it."
       - alert: ParhelionLeaseLow
         expr: min_over_time(parhelion_lease_slack_seconds[10m]) < parhelion_takeover_time_seconds / 5
         labels: {severity: warning}

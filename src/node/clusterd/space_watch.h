@@ -1,0 +1,6 @@
+/* Looks at the free space of the file systems that the cluster and the resources on this node need, and puts
+ * the full ones into the report of this node.  Private to src/node/clusterd. */
+#pragma once
+
+struct node;
+void space_watch_start(struct node *node);
