@@ -65,11 +65,12 @@ def test_a_watchdog_that_cannot_be_stopped_is_left_alone(spare):
 
 
 @contextlib.contextmanager
-def owner_is_cut_off(cluster, last_command=":"):
+def owner_is_cut_off(cluster, last_command=":", watchdog_s=5):
     """Yields a node that holds a disk without reservations, and the time at which it has lost all cables."""
     one, two = cluster.boot()
     one.sh(f"cluster set -p heartbeat_timeout={HEARTBEAT_S * 1000}; cldevicegroup switch -n node2 vg1")
-    wait(lambda: [n.get("watchdog_s") for n in status(one)["nodes"]] == [5, 5], LIMIT_S, "both watchdogs")
+    wait(lambda: [n.get("watchdog_s") for n in status(one)["nodes"]] == [5, watchdog_s], LIMIT_S,
+         "both watchdogs")
     one.sh("cldevice clear")            # without udev, each boot gives the SCSI disks other paths
     assert one.sh("cluster check || cldevice status") == "No findings.\n"
     two.sh(last_command)
@@ -80,12 +81,24 @@ def owner_is_cut_off(cluster, last_command=":"):
         cluster.machines.plug(two, True)
 
 
+@pytest.fixture(params=["i6300esb", "iTCO"])
+def watchdog_s(request, cluster):
+    """Gives node2 this watchdog, and returns the time after which it fires.  iTCO counts 3 s twice."""
+    if request.param == "iTCO":
+        cluster.watchdogs["node2"] = "lpc_ich iTCO_wdt"
+        if cluster.nodes[1].is_up():
+            cluster.nodes[1].crash()
+        assert cluster.boot()[1].sh("cat /sys/class/watchdog/*/identity") == "iTCO_wdt\n"
+    yield 6 if request.param == "iTCO" else 5
+    cluster.watchdogs.clear()
+
+
 @pytest.mark.usefixtures("volumes")
-def test_the_watchdog_ends_a_hung_kernel_before_the_second_deadline(cluster):
+def test_the_watchdog_ends_a_hung_kernel_before_the_second_deadline(cluster, watchdog_s):
     """The kernel hangs so late that a watchdog which was fed until then would fire after the deadline."""
     hang = f"""echo 0 >/proc/sys/kernel/panic
-        (sleep {HEARTBEAT_S - 3.2}; echo c >/proc/sysrq-trigger) >/dev/null 2>&1 &"""
-    with owner_is_cut_off(cluster, hang) as (node, cut):
+        (sleep {HEARTBEAT_S - {5: 3.2, 6: 5.5}[watchdog_s]}; echo c >/proc/sysrq-trigger) >/dev/null 2>&1 &"""
+    with owner_is_cut_off(cluster, hang, watchdog_s) as (node, cut):
         node.wait_end(LIMIT_S)
         ended_s = time.monotonic() - cut
     print(f"the hung node ended {ended_s:.2f} s after the cut")

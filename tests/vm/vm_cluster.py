@@ -26,6 +26,7 @@ IDENTITIES = {"node1": {"letter": "a", "word": "one"}, "node2": {"letter": "b", 
 class Cluster:
     def __init__(self, machines, build):
         self.machines, self.build = machines, build
+        self.watchdogs = {}             # name of a machine -> the modules of its watchdog from its next boot on, if not i6300esb
 
     @property
     def nodes(self):
@@ -42,7 +43,8 @@ class Cluster:
     def prepare(self, node):
         node.wait_boot()
         node.sh("rm -f /.dockerenv")    # in the overlay.  The host may be a container, but this machine is none
-        node.sh(f"mkdir -p /usr/cluster; mount --bind /host{self.build}/stage/usr/cluster /usr/cluster; modprobe -a i6300esb dm_mod fuse")
+        node.sh(f"mkdir -p /usr/cluster; mount --bind /host{self.build}/stage/usr/cluster /usr/cluster; modprobe -a dm_mod fuse "
+                + self.watchdogs.get(node.name, "i6300esb"))
 
     def _install(self, node, description):
         self.prepare(node)

@@ -5,14 +5,19 @@
 #define FEEDINGS_PER_TIMEOUT 3
 #define PANIC_NS	     100000000ull /* enough to log the reason */
 
+static uint64_t latest_ns(const struct feeding *f)
+{
+	return f->twice ? 2 * f->timeout_ns : f->timeout_ns;
+}
+
 bool feeding_keeps_deadline(const struct feeding *f)
 {
-	return f->deadline_ns > f->lease_end_ns + f->timeout_ns + FEEDING_MARGIN_NS + FEEDING_EARLY_NS;
+	return f->deadline_ns > f->lease_end_ns + latest_ns(f) + FEEDING_MARGIN_NS + FEEDING_EARLY_NS;
 }
 
 static uint64_t last_feeding_ns(const struct feeding *f)
 {
-	return f->deadline_ns - f->timeout_ns - FEEDING_MARGIN_NS - FEEDING_EARLY_NS;
+	return f->deadline_ns - latest_ns(f) - FEEDING_MARGIN_NS - FEEDING_EARLY_NS;
 }
 
 uint64_t feeding_due_ns(const struct feeding *f, uint64_t now_ns)

@@ -1,7 +1,8 @@
 /* When does failfastd feed the watchdog?  Pure.  All times are nanoseconds of one clock.
  *
  * The watchdog must fire before the deadline of the node.  So the last feeding is one time-out before the
- * deadline.  It is not much earlier, so that the node survives a long loss of the interconnect. */
+ * deadline, or two for a watchdog that may count twice.  It is not much earlier, so that the node survives a
+ * long loss of the interconnect. */
 #pragma once
 #include <stdbool.h>
 #include <stdint.h>
@@ -10,10 +11,11 @@
 #define FEEDING_EARLY_NS  200000000ull /* the timer of the last feeding may be so late */
 
 struct feeding {
-	uint64_t timeout_ns;   /* of the watchdog */
+	uint64_t timeout_ns;   /* the watchdog does not fire earlier */
 	uint64_t fed_ns;       /* the last feeding */
 	uint64_t lease_end_ns; /* 0: there is no lease */
 	uint64_t deadline_ns;  /* the node must be dead at this time; 0: never */
+	bool twice;	       /* the watchdog may fire as late as after two time-outs */
 };
 
 /* False: there is no deadline, or the time-out does not fit between the end of the lease and the deadline.

@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/buf.h"
 #include "base/clock.h"
 #include "base/err.h"
 #include "base/log.h"
@@ -23,17 +24,44 @@ static void feed(struct watchdog *dog)
 	(void)!write(dog->fd, "\0", 1);         /* if it fails, the watchdog resets the machine, as it should */
 }
 
+/* iTCO resets the machine only when its time-out has passed twice, and its driver hides that only for the oldest chips.  Other drivers, such as
+ * wdat_wdt, may hide the same chip.  So only these are believed. */
+static bool may_count_twice(int fd)
+{
+	static const char *const exact[] = { "i6300ESB timer", "Software Watchdog" };
+	struct watchdog_info info = { 0 };
+
+	if (ioctl(fd, WDIOC_GETSUPPORT, &info) < 0)
+		return false;                   /* not a driver of the kernel: only the administrator knows the time-out */
+	info.identity[sizeof info.identity - 1] = '\0';
+	return !IS_ONE_OF((const char *)info.identity, exact);
+}
+
+/* Returns the time-out that the driver has.  It may refuse short ones. */
+static int set_timeout(int fd, int least_s, int timeout_s)
+{
+	int seconds;
+
+	for (int wanted_s = least_s; wanted_s <= MAX(timeout_s, WATCHDOG_DEFAULT_S); wanted_s++) {
+		seconds = wanted_s;
+		if (ioctl(fd, WDIOC_SETTIMEOUT, &seconds) == 0)
+			return seconds;
+	}
+	return ioctl(fd, WDIOC_GETTIMEOUT, &seconds) == 0 ? seconds : timeout_s;        /* fixed and unknown: use that of the administrator */
+}
+
 static int open_device(struct watchdog *dog, const char *device, int timeout_s, struct err *err)
 {
-	int fd = open(device, O_WRONLY | O_CLOEXEC), seconds = timeout_s;
+	int fd = open(device, O_WRONLY | O_CLOEXEC), counts, seconds;
 
 	if (fd < 0)
 		return err_set(err, -errno, "cannot open the watchdog %s: %s", device, strerror(errno));
-	if (ioctl(fd, WDIOC_SETTIMEOUT, &seconds) < 0 && ioctl(fd, WDIOC_GETTIMEOUT, &seconds) < 0)
-		seconds = timeout_s;            /* the driver has a fixed, unknown time-out: use that of the administrator */
-	*dog = (struct watchdog) { .fd = fd, .timeout_s = (unsigned)MAX(seconds, 1) };
+	counts = may_count_twice(fd) ? 2 : 1;
+	seconds = set_timeout(fd, timeout_s - (counts == 2 ? timeout_s / 2 : 0), timeout_s);
+	seconds = MAX(seconds, 1);
+	*dog = (struct watchdog) { .fd = fd, .timeout_s = (unsigned)(seconds * counts), .twice = counts == 2 };
 	feed(dog);
-	log_info("the watchdog %s has a time-out of %u s", device, dog->timeout_s);
+	log_info("the watchdog %s has a time-out of %d s%s", device, seconds, dog->twice ? ", and may fire only after twice that time" : "");
 	return 0;
 }
 
@@ -87,7 +115,7 @@ int watchdog_open(struct watchdog *dog, const char *device, int timeout_s, struc
 
 uint64_t watchdog_feed(struct watchdog *dog, uint64_t lease_end_ns, uint64_t deadline_ns)
 {
-	struct feeding feeding = { dog->timeout_s * NS_PER_S, dog->fed_ns, lease_end_ns, deadline_ns };
+	struct feeding feeding = { dog->timeout_s * NS_PER_S / (dog->twice ? 2 : 1), dog->fed_ns, lease_end_ns, deadline_ns, dog->twice };
 	uint64_t now, due, panic;
 
 	if (dog->fd < 0)

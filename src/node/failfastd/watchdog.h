@@ -10,12 +10,14 @@ struct err;
 /* Times are nanoseconds of CLOCK_MONOTONIC_RAW. */
 struct watchdog {
 	int      fd;            /* -1: none, and all calls do nothing */
-	unsigned timeout_s;     /* as the driver has rounded it; 0: none */
+	unsigned timeout_s;     /* it fires after this time at the latest; 0: none */
+	bool     twice;         /* the driver has half of that time-out, because the device may count it twice */
 	uint64_t fed_ns;
 	bool     about_to_fire; /* because of the deadline, as of the last watchdog_feed(): panic now, so that the reason is logged */
 };
 
-/* device "none": no watchdog.  NULL: /dev/watchdog, if this is a whole machine and has one; a failure is then only a warning. */
+/* device "none": no watchdog.  NULL: /dev/watchdog, if this is a whole machine and has one; a failure is then only a warning.
+ * timeout_s: when it should fire. */
 int  watchdog_open(struct watchdog *dog, const char *device, int timeout_s, struct err *err);
 /* Feeds the watchdog if that is due and allowed (feeding.h).  Returns when to call it again, at the latest; 0: when the deadline has moved. */
 uint64_t watchdog_feed(struct watchdog *dog, uint64_t lease_end_ns, uint64_t deadline_ns);

@@ -88,12 +88,26 @@ static void the_defaults_survive_9_s_and_fire_before_10_s(void **state)
 	}
 }
 
+/* iTCO with 3 s: it fires after 3 s or after 6 s, depending on the chip. */
+static void a_watchdog_that_counts_twice_fires_before_the_deadline(void **state)
+{
+	struct feeding f = { 3000 * MS, 4000 * MS, 1300 * MS, 11000 * MS, true };
+
+	assert_int_equal(feeding_due_ns(&f, 4000 * MS), 4300 * MS);
+	f.fed_ns = 4300 * MS;
+	assert_int_equal(feeding_due_ns(&f, 4300 * MS), 0);
+	assert_int_equal(feeding_panic_ns(&f), 7200 * MS);
+	f.timeout_ns = 5000 * MS;
+	assert_false(feeding_keeps_deadline(&f));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(the_next_feeding),
 		cmocka_unit_test(the_panic_comes_only_after_the_last_feeding),
 		cmocka_unit_test(the_defaults_survive_9_s_and_fire_before_10_s),
+		cmocka_unit_test(a_watchdog_that_counts_twice_fires_before_the_deadline),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
