@@ -30,7 +30,8 @@ A node panics instead, and failfastd logs why, when:
 
 - the kernel has no eBPF or no cgroup2;
 - an adapter has the qdisc _ingress_ instead of _clsact_, or an egress filter of another kind at priority 1;
-- a process of a service has left the cgroup of *pmfd*(1m), as it does with *su*(1).
+- a process of a service is in a cgroup that *pmfd*(1m) cannot freeze;
+- a unit (*systemd_types*(5)) or a container cannot be frozen.
 
 Each adapter has a filter with the name gate\_adapter, which *tc filter show dev eth0 egress* shows. Do not remove it.
 
@@ -64,7 +65,7 @@ for it:_
 |  the clean-up before a rejoin failed, or took more than 8 seconds
 :  Cannot rejoin: WHY (or: a process of a service does not end; or: "clusterd" has not ended the services of this node in time)
 :  a process that waits for a disk; a file system that was mounted after clusterd started
-|  failfastd died or hangs, and clusterd noticed it
+|  failfastd died or hangs, and clusterd or pmfd noticed it
 :  Failfast: Aborting because "failfastd" died. (or: hangs; or: has not ended it)
 :  the kernel log
 |  the other nodes continued without this node, and are connected to it again
@@ -86,7 +87,9 @@ for it:_
 :  RGM: METHOD of resource NAME in group NAME failed and Failover\_mode is HARD; aborting this node.
 :  the log of the method
 
-If both clusterd and failfastd hang, the watchdog resets the node, if there is one. Then nothing is logged.
+If clusterd is dead or hangs, too, pmfd panics the node: at once when failfastd dies; when it hangs, after 1.3 s or at the end of the lease, whichever is
+later. If all three are dead or hang, only the watchdog resets the node, and nothing is logged. Without a watchdog the kernel still drops the packets of the
+services, but they run on and can write to unfenced disks.
 
 # OPTIONS
 
@@ -101,9 +104,13 @@ If both clusterd and failfastd hang, the watchdog resets the node, if there is o
 	RuntimeWatchdogSec of systemd, or cannot be stopped (nowayout), failfastd logs a warning and runs without it.
 
 *--watchdog-timeout* _SECONDS_
-	Timeout of the watchdog; default 5. failfastd triggers the watchdog three times within this time. On a node that holds data and
+	The watchdog should fire after this time; default 5. failfastd triggers it three times within its timeout. On a node that holds data and
 	has lost its lease, it stops so that the watchdog fires 0.7 s before heartbeat\_timeout. *cluster check* says if the timeout is too
 	long for that.
+
+	The watchdog iTCO of Intel chipsets and of q35 guests may fire only when its timeout has passed twice. failfastd assumes that of every driver
+	but i6300esb and softdog, and sets half the time, rounded up: 3 s, which count as 6 s. Such a watchdog may also fire after 3 s, so the node
+	panics 3.8 s before heartbeat\_timeout.
 
 # ENVIRONMENT
 
@@ -120,7 +127,7 @@ If both clusterd and failfastd hang, the watchdog resets the node, if there is o
 
 	*crash*
 		As *sysrq*, but a panic of the kernel. The sysctl kernel.panic then decides whether the machine reboots or stays halted, as _auto-boot?_ does in Sun Cluster.
-		A watchdog still resets it. Set the variable for clusterd, too.
+		A watchdog still resets it. Set the variable for clusterd and pmfd, too.
 
 	*log*
 		Only exit, with status 3. For tests.

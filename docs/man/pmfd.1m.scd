@@ -22,14 +22,19 @@ While the group of a method is frozen, its time limit stands still, for at most 
 
 pmfd tracks all descendants of a process, even if they detach themselves or move to another cgroup.
 
-On a machine with systemd, methods and monitored commands get *XDG_SESSION_CLASS=none*. So *su*(1) and *runuser -l* open no login session, and their
+On a machine with systemd, methods and monitored commands get *XDG_SESSION_CLASS=none*. So *su*(1), *runuser -l* and *sudo -i* open no login session, and their
 processes stay in the cgroup of pmfd. They have no *XDG_RUNTIME_DIR*. pam_systemd may log "Failed to create session" each time; that is harmless.
 
-pmfd registers with *failfastd*(1m), so the node panics when pmfd dies.
+pmfd registers with *failfastd*(1m), so the node panics when pmfd dies. pmfd panics the node itself when failfastd dies or hangs. On a node that is not in
+the cluster, it only exits when failfastd dies.
 
-While the node is parked, all methods and monitored commands are frozen, and their time limits stand still. A process that leaves the cgroup of pmfd
-cannot be frozen, so the node does not park while it lives.
-Before the node joins again without a reboot, pmfd kills all processes that it has started, and forgets all tags.
+While the node is parked, all methods and monitored commands are frozen, and their time limits stand still. So are the units and containers that run
+resources. Before the node joins again without a reboot, pmfd kills all these processes, and forgets all tags.
+
+A process may still leave the cgroup of pmfd: after *env -i su* or *systemd-run --scope*. It gets the signals of its tag or method as before.
+If it is in a scope of systemd without other processes, that scope parks, too. pmfd needs 0.25 s to notice the scope; until then the process is neither
+frozen nor silenced. In any other cgroup it keeps the node from parking, from when pmfd sees it: within 0.25 s after a start, later within 64 s.
+*cluster status* on the node then names it.
 
 # OPTIONS
 
@@ -56,6 +61,9 @@ HUP: restart with the currently installed program as soon as no method is runnin
 
 *PARHELION_NO_FAILFAST*
 	If set, do not register with failfastd (for tests).
+
+*PARHELION_PANIC*
+	See *failfastd*(1m).
 
 *PARHELION_NO_CGROUP*
 	If set, do not use cgroups.
@@ -85,7 +93,7 @@ Messages go to standard error and to syslog.
 # LIMITS
 
 There can be 4096 tags; above 2048 only root can add more. Each other user can have 256 tags. pmfd runs up to 1024 methods at a time, and keeps 64 KB of the
-output of each.
+output of each. A node can park 255 units, containers and scopes.
 
 The limits for connections of users other than root are the same as for *clusterd*(1m).
 

@@ -11,6 +11,7 @@ letters, digits and the characters "-\_.@". The type can have one resource, in a
 
 *Validate*, *Monitor_check*
 	Refuse a unit that is missing, masked, or started at boot. Also disable sockets and timers that would start the unit; that is not checked.
+	Warn about a unit that cannot park.
 
 *Start*
 	Starts the unit and waits for the end of the job. The unit must then be active, so a unit of the type oneshot needs RemainAfterExit=yes.
@@ -24,6 +25,21 @@ letters, digits and the characters "-\_.@". The type can have one resource, in a
 
 The message about a failure has the last three lines that the unit has logged. Every user of the nodes can read them in the status of the resource.
 
+# PARKING
+
+A unit parks with its node (*failfastd*(1m)): it is frozen and sends nothing. If other nodes have taken over, its processes are killed. For that it runs in
+a slice of its own, inside its usual slice: nginx.service in system-parhelion_nginx.slice. The timers of systemd go on meanwhile, so WatchdogSec= can end
+a unit that was parked for long.
+
+These units cannot park. While one runs, its node reboots at the end of its lease, and *cluster status* on that node names the unit:
+
+- a unit that is not a service;
+- a service with RemainAfterExit=yes, such as a script of /etc/init.d, or postgresql.service in place of postgresql@15-main.service;
+- a service with PAMName=;
+- a service that a socket, timer or path unit can start.
+
+Units that the unit needs are not frozen. Neither is what it asks another daemon to run, such as a container of Docker.
+
 # PROPERTIES
 
 *Start_timeout*, *Stop_timeout* (300), *Retry_count* (2), *Retry_interval* (370), *Failover_mode* (SOFT)
@@ -32,7 +48,7 @@ The message about a failure has the last three lines that the unit has logged. E
 # FILES
 
 /run/systemd/system/_UNIT_.d/zz-parhelion.conf
-	Start writes this file. It sets Restart=no, because the cluster decides about restarts. At a shutdown it makes systemd wait until the cluster has
+	Start writes this file. It sets Restart=no, because the cluster decides about restarts; the slice; and XDG_SESSION_CLASS=none (*pmfd*(1m)). At a shutdown it makes systemd wait until the cluster has
 	stopped the unit. It is removed with the resource.
 
 # EXAMPLES

@@ -1,5 +1,6 @@
 #include "base/service_clock.h"
 
+#include <errno.h>
 #include <fcntl.h>
 #include <pthread.h>
 #include <stdio.h>
@@ -36,6 +37,17 @@ static const struct service_clock *the_clock(void)
 
 	(void)pthread_once(&once, map_clock);
 	return mapped;
+}
+
+/* The file stays when its owner ends, because other processes have it mapped. */
+struct service_clock *service_clock_own(void)
+{
+	_cleanup_close_ int fd = open(SERVICE_CLOCK_FILE, O_RDWR | O_CREAT | O_CLOEXEC, 0644);
+	void *p = MAP_FAILED;
+
+	if (fd >= 0 && (errno = posix_fallocate(fd, 0, sizeof *mapped)) == 0)
+		p = mmap(NULL, sizeof *mapped, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
+	return p == MAP_FAILED ? NULL : p;
 }
 
 uint64_t service_clock_read(const struct service_clock *clock, uint64_t now_ns)

@@ -22,7 +22,9 @@ uint64_t service_clock_parked_ns(void);
 /* poll(2) until this time of the clock; 0: it has come. */
 int service_clock_poll(struct pollfd *fds, nfds_t n, int64_t end_ms);
 
-/* For failfastd: the clock runs until stop_ns; 0: for ever.  Both times are of CLOCK_MONOTONIC.  A time in
+/* For the process that keeps the clock: maps the file, and makes it if need be.  NULL: see errno. */
+struct service_clock *service_clock_own(void);
+/* The clock runs until stop_ns; 0: for ever.  Both times are of CLOCK_MONOTONIC.  A time in
  * the past stops it now.  Pure. */
 void service_clock_run_until(struct service_clock *clock, uint64_t now_ns, uint64_t stop_ns);
 uint64_t service_clock_read(const struct service_clock *clock, uint64_t now_ns);

@@ -288,6 +288,12 @@ class Site:
         """The nodes that are up."""
         return [m for name, m in sorted(self.machines.items()) if name != "client" and m.is_up()]
 
+    def connect(self, machine, connected):
+        """Takes the machine off the interconnect, or puts it back.  The client still hears it."""
+        for k in range(1, len(ADAPTERS)):
+            switch = ["master", f"switch{k}"] if connected else ["nomaster"]
+            run("ip", "link", "set", f"{machine.name}-{k}", *switch)
+
     def build(self):
         self.logs.mkdir(parents=True)
         self.top.mkdir()

@@ -76,6 +76,9 @@ MAY_BLOCK = {
                              'work() runs on a worker; loading is before the loop'),
     'src/node/failfastd/failfast_client.c': ('connect', 'before the loop'),
     'src/node/pmfd/caller.c': ('scan_text', 'on /proc, which is not on a disk'),
+    'src/node/pmfd/cgroup.c': ('FOR_LINES open openat write scan_text', 'on /proc and cgroups, which are not on a disk'),
+    'src/node/pmfd/covers.c': ('open openat waitpid', 'on /proc and cgroups; it waits only when the loop does not run again'),
+    'src/node/pmfd/guard.c': ('access', 'on /run, which is in memory'),
     'src/node/pmfd/keep.c': ('connect open openat FOR_NAMES file_put unlinkat path_mkdirs json_loadfd', 'on /run, which is in memory'),
     'src/node/pmfd/main.c': ('open execvp log_flush', 'before the loop, or after it'),
     'src/node/pmfd/parking.c': ('openat scan_process poll waitpid', 'on cgroups and /proc; WNOHANG; it waits only when the loop does not run again'),
@@ -88,7 +91,7 @@ MAY_BLOCK = {
     'src/node/pmfd/tag.c': ('waitpid', 'WNOHANG'),
     'src/node/pmfd/tag_calls.c': ('scan_process', 'on /proc'),
     'src/node/pmfd/tag_status.c': ('scan_process', 'on /proc'),
-    'src/node/pmfd/tree.c': ('FOR_LINES open openat mkdir mkdirat unlinkat write', 'on /proc and cgroups, which are not on a disk'),
+    'src/node/pmfd/tree.c': ('open openat mkdir mkdirat unlinkat', 'on cgroups, which are not on a disk'),
 }
 
 LAYERS = re.findall(r"'(.+?)'", re.search(r'^layers = \[(.*?)\]', (ROOT / 'meson.build').read_text(), re.S | re.M).group(1))

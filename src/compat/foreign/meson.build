@@ -14,8 +14,8 @@ executable('crm', 'crm_main.c', 'crm_attribute.c', 'crm_status.c', include_direc
 foreach name : ['attrd_updater', 'cibadmin', 'crm_attribute', 'crm_master', 'crm_mon', 'crm_node']
   install_symlink(name, install_dir: dir / 'pacemaker', pointing_to: '../crm')
 endforeach
-executable('unit', 'unit.c', 'unit_main.c', include_directories: inc, link_with: foreign_methods,
-  dependencies: [dsdl_static_dep, dependency('libsystemd')], install: true, install_dir: dir)
+executable('unit', 'unit.c', 'unit_main.c', 'unit_parking.c', include_directories: inc, link_with: foreign_methods,
+  dependencies: [dsdl_static_dep, gate_cover_dep, dependency('libsystemd')], install: true, install_dir: dir)
 foreach program, own : {'ocf': ['launch', 'listen', 'fini', 'promote', 'demote', 'position', 'check_role'], 'unit': ['fini']}
   foreach name : own + ['start', 'stop', 'validate', 'update', 'monitor_start', 'monitor_stop', 'probe']
     install_symlink(program + '_' + name, install_dir: dir, pointing_to: program)

@@ -50,6 +50,29 @@ char *unit_property(struct unit *unit, const char *name)
 	return read_text(unit, SYSTEMD ".Unit", name, &text, NULL) < 0 ? xstrdup("") : text;
 }
 
+static char *kind_interface(const struct unit *unit)
+{
+	const char *kind = strrchr(unit->name, '.') + 1;
+
+	return xasprintf(SYSTEMD ".%c%s", toupper((unsigned char)*kind), kind + 1);
+}
+
+char *unit_kind_property(struct unit *unit, const char *name)
+{
+	_cleanup_free_ char *interface = kind_interface(unit);
+	char *text;
+
+	return read_text(unit, interface, name, &text, NULL) < 0 ? xstrdup("") : text;
+}
+
+bool unit_kind_flag(struct unit *unit, const char *name)
+{
+	_cleanup_free_ char *interface = kind_interface(unit);
+	int flag = 0;
+
+	return sd_bus_get_property_trivial(unit->bus, SYSTEMD, unit->path, interface, name, NULL, 'b', &flag) >= 0 && flag;
+}
+
 /* One call, so that the state and the job are of the same moment. */
 static int read_state(struct unit *unit, bool *ret_stopping, struct err *err)
 {
@@ -88,7 +111,7 @@ bool unit_list_has(struct unit *unit, const char *name, const char *text)
 		return false;
 	while (list.v && list.v[list.n])
 		list.n++;
-	return strlist_has(&list, text);
+	return text ? strlist_has(&list, text) : list.n > 0;
 }
 
 int unit_check_not_enabled(struct unit *unit, struct err *err)
@@ -132,14 +155,13 @@ static char *read_log(struct unit *unit)
 
 char *unit_describe(struct unit *unit)
 {
-	const char *kind = strrchr(unit->name, '.') + 1;
-	_cleanup_free_ char *interface = xasprintf(SYSTEMD ".%c%s", toupper((unsigned char)*kind), kind + 1), *result = NULL;
+	_cleanup_free_ char *result = unit_kind_property(unit, "Result");
 	_cleanup_free_ char *state = unit_property(unit, "ActiveState"), *log = read_log(unit);
 	_cleanup_free_ char *plain = plain_text(log + strlen(log) - MIN(strlen(log), (size_t)LOG_BYTES));
 	struct buf text = { 0 };
 
 	buf_printf(&text, "unit %s is %s", unit->name, state);
-	if (read_text(unit, interface, "Result", &result, NULL) == 0 && !streq(result, "success"))
+	if (*result && !streq(result, "success"))
 		buf_printf(&text, " (%s)", result);
 	if (*plain)
 		buf_printf(&text, "; it logged: %s", plain);

@@ -24,10 +24,13 @@ void unit_done(struct unit *unit);
 int unit_state(struct unit *unit, struct err *err);
 /* Does a job that stops or restarts the unit wait or run? */
 bool unit_is_stopping(struct unit *unit);
-/* Does a list property of the interface Unit contain this text? */
+/* Does a list property of the interface Unit contain this text?  NULL: any text. */
 bool unit_list_has(struct unit *unit, const char *name, const char *text);
 /* A text property of the interface Unit; "" if it cannot be read.  Caller frees. */
 char *unit_property(struct unit *unit, const char *name);
+/* The same for the interface of its kind, such as Service; false if the flag cannot be read. */
+char *unit_kind_property(struct unit *unit, const char *name);
+bool  unit_kind_flag(struct unit *unit, const char *name);
 /* "unit nginx.service is failed (exit-code); it logged: ...".  Caller frees. */
 char *unit_describe(struct unit *unit);
 /* -EBUSY: systemd starts the unit at boot. */

@@ -2,14 +2,17 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
+#include <stdio.h>
 #include <systemd/sd-daemon.h>
 
+#include "base/file.h"
 #include "base/log.h"
 #include "base/paths.h"
 #include "base/type_name.h"
 #include "api/dsdl/command.h"
 #include "compat/foreign/methods.h"
 #include "compat/foreign/unit.h"
+#include "compat/foreign/unit_parking.h"
 
 #define CLUSTER_UNIT  "parhelion-clusterd.service"
 #define DROP_IN_DIR   "/run/systemd/system/%s.d"
@@ -54,11 +57,16 @@ static int fail_with_state(struct unit *unit, const char *what, struct err *err)
 static int check_unit(struct unit *unit, const struct task *task, struct err *err)
 {
 	_cleanup_free_ char *load = unit_property(unit, "LoadState");
+	const char *why_not;
 
 	if (streq(load, "not-found"))
 		return err_set(err, -EINVAL, "there is no unit %s; install it on each node of the group", unit->name);
 	if (!streq(load, "loaded"))
 		return err_set(err, -EINVAL, "systemd cannot load unit %s (%s); see \"systemctl status %s\"", unit->name, load, unit->name);
+	why_not = unit_why_unparkable(unit);
+	if (why_not)
+		printf("caution: unit %s cannot be frozen: %s. While it runs, its node does not park, and reboots after a short loss of the "
+		       "interconnect; see systemd_types(5)\n", unit->name, why_not);
 	return unit_check_not_enabled(unit, err);
 }
 
@@ -69,11 +77,12 @@ static int check_unit(struct unit *unit, const struct task *task, struct err *er
 static int add_drop_in(struct unit *unit, struct err *err)
 {
 	_cleanup_free_ char *dir = xasprintf(DROP_IN_DIR, unit->name), *path = xasprintf(DROP_IN, unit->name);
-	_cleanup_free_ char *text = xasprintf("# The cluster starts and stops this unit.\n[Unit]\nBefore=" CLUSTER_UNIT "\n%s",
-					      streq(strrchr(unit->name, '.'), ".service") ? "[Service]\nRestart=no\n" : "");
+	_cleanup_free_ char *parking = unit_parking_settings(unit), *old = NULL;
+	_cleanup_free_ char *text = xasprintf("# The cluster starts and stops this unit.\n[Unit]\nBefore=" CLUSTER_UNIT "\n%s%s",
+					      streq(strrchr(unit->name, '.'), ".service") ? "[Service]\nRestart=no\n" : "", parking);
 	_cleanup_close_ int fd = -1;
 
-	if (unit_list_has(unit, "DropInPaths", path))
+	if (unit_list_has(unit, "DropInPaths", path) && file_read(path, strlen(text), &old, &(size_t) { 0 }, NULL) == 0 && streq(old, text))
 		return 0;
 	(void)path_mkdirs(dir, 0755);           /* open() reports the error */
 	fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
@@ -104,6 +113,8 @@ static int start_unit(struct unit *unit, const struct task *task, struct err *er
 	_cleanup_free_ char *what = NULL;
 	int r = add_drop_in(unit, err);
 
+	if (r >= 0)
+		r = unit_prepare_parking(unit, job_mode(), task->end_ms, err);
 	if (r < 0)
 		return r;
 	if (unit_check_not_enabled(unit, err) < 0)
@@ -137,6 +148,15 @@ static int stop_unit(struct unit *unit, const struct task *task, struct err *err
 	return r < 0 || r == UNIT_DOWN ? MIN(r, 0) : fail_with_state(unit, "the stop has failed", err);
 }
 
+static int stop_and_uncover(struct unit *unit, const struct task *task, struct err *err)
+{
+	int r = stop_unit(unit, task, err);
+
+	if (r == 0)
+		unit_end_parking(unit, job_mode(), task->end_ms);
+	return r;
+}
+
 /* ---- the fault monitor ---- */
 
 static void report_state(struct verdict *verdict, struct scds *s, struct unit *unit, enum unit_state state, bool overdue)
@@ -164,6 +184,8 @@ static int watch_unit(struct unit *unit, const struct task *task, struct err *er
 
 		if (state < 0)
 			return state;
+		if (state == UNIT_UP && unit_cover(unit, err) < 0)
+			log_warn("%s", err->text);
 		if (state != last || clock_ms() >= due_ms) {
 			report_state(&verdict, task->s, unit, state, state == last);
 			due_ms = verdict.retry_ms ? clock_ms() + verdict.retry_ms :
@@ -180,7 +202,7 @@ static int unit_start(struct scds *s, struct err *err)    { return run_step(s, "
 static int unit_validate(struct scds *s, struct err *err) { return run_step(s, "Validate_timeout", check_unit, err); }
 static int unit_probe(struct scds *s, struct err *err)    { return with_unit(&(struct task) { s, UNIT_NO_END }, watch_unit, err); }
 /* Without systemd no unit can run, so there is nothing to undo. */
-static int unit_stop(struct scds *s, struct err *err)     { return sd_booted() ? run_step(s, "Stop_timeout", stop_unit, err) : 0; }
+static int unit_stop(struct scds *s, struct err *err)     { return sd_booted() ? run_step(s, "Stop_timeout", stop_and_uncover, err) : 0; }
 static int unit_fini(struct scds *s, struct err *err)     { return sd_booted() ? run_step(s, "Fini_timeout", remove_drop_in, err) : 0; }
 
 int main(int argc, char **argv)

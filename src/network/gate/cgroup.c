@@ -40,14 +40,25 @@ static int attach(const struct gate_page *page, enum gate_object program, int cg
 	attr.attach_type = BPF_CGROUP_INET_EGRESS;
 	attr.attach_flags = BPF_F_ALLOW_MULTI;
 	if (syscall(SYS_bpf, BPF_PROG_ATTACH, &attr, sizeof attr) < 0)
-		return err_set(err, -errno, "cannot attach the gate to the cgroup of pmfd: %s",
-			       strerror(errno));
+		return err_set(err, -errno, "cannot attach the gate to the cgroup: %s", strerror(errno));
 	return 0;
 }
 
 int gate_cgroup_guard(const struct gate_page *page, int cgroup_fd, struct err *err)
 {
 	return attach(page, GATE_CGROUP_PROGRAM, cgroup_fd, err);
+}
+
+void gate_cgroup_unguard(const struct gate_page *page, int cgroup_fd)
+{
+	_cleanup_close_ int fd = gate_page_object(page, GATE_CGROUP_PROGRAM);
+	union bpf_attr attr;
+
+	memset(&attr, 0, sizeof attr);
+	attr.target_fd = (uint32_t)cgroup_fd;
+	attr.attach_bpf_fd = (uint32_t)fd;
+	attr.attach_type = BPF_CGROUP_INET_EGRESS;
+	(void)syscall(SYS_bpf, BPF_PROG_DETACH, &attr, sizeof attr); /* fails if the cgroup is gone */
 }
 
 int gate_cgroup_shut(const struct gate_page *page, int cgroup_fd, struct err *err)

@@ -8,3 +8,6 @@ gate_page_dep = declare_dependency(link_with: gate_page, dependencies: [base_dep
 
 gate = static_library('gate', 'adapters.c', 'gate.c', gate_program, include_directories: inc, dependencies: [gate_page_dep, libbpf, nl3, nl_route])
 gate_dep = declare_dependency(link_with: gate, dependencies: [gate_page_dep, libbpf, nl3, nl_route])
+
+gate_cover = static_library('gate_cover', 'cover.c', include_directories: inc, dependencies: [gate_page_dep, varlink_dep])
+gate_cover_dep = declare_dependency(link_with: gate_cover, dependencies: [gate_page_dep, varlink_dep])

@@ -19,7 +19,7 @@ enum gate_gap {
 	GATE_GAP_KERNEL,    /* failfastd could not load the programs */
 	GATE_GAP_CGROUP,    /* pmfd has no guarded cgroup */
 	GATE_GAP_ADDRESSES, /* an address or an adapter could not be guarded */
-	GATE_GAP_PROCESSES, /* a process has left the cgroup of pmfd */
+	GATE_GAP_PROCESSES, /* a process, unit or container is in no cgroup that pmfd covers */
 	GATE_GAP_COUNT
 };
 
@@ -31,6 +31,8 @@ struct gate_page {
 		_Atomic bool is_set;
 		char why[GATE_WHY_MAX];
 	} gap[GATE_GAP_COUNT];
+	/* The file of release 0.2.0 ends here, and what follows reads as 0. */
+	uint32_t freezers_max; /* how many cgroups failfastd can freeze; 0: one */
 };
 
 /* False in tests that run the daemons on a host with PARHELION_ROOT: its adapters must not be touched. */

@@ -106,6 +106,23 @@ static int remove_address(struct net *net, const struct gate_key *key, struct er
 	return lo ? net_remove_from(net, &ip, lo->index, (unsigned)net_ip_size(&ip) * 8, err) : 0;
 }
 
+int net_guarded_withdraw(struct err *err)
+{
+	_cleanup_(net_freep) struct net *net = NULL;
+	_cleanup_close_ int table = open_table();
+	struct gate_key key;
+	int r = table < 0 ? table : bpf_map_get_next_key(table, NULL, &key);
+
+	if (r == 0 && net_new(&net, err) < 0)
+		return -EIO;
+	for (; r == 0; r = bpf_map_get_next_key(table, &key, &key))
+		if (key.holder == GATE_ON_ADAPTER && remove_address(net, &key, err) < 0)
+			return -EIO;
+	if (r == -ENOENT && table >= 0)
+		return 0;
+	return err_set(err, r, "cannot read the addresses behind the gate: %s", strerror(-r));
+}
+
 int net_guarded_remove(struct err *err)
 {
 	_cleanup_(net_freep) struct net *net = NULL;

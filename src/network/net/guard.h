@@ -16,5 +16,7 @@ void net_unguard(enum gate_holder holder, const struct net_ip *ip);
 
 /* Tells the neighbours that this node has the guarded addresses that are on its adapters. */
 void net_guarded_announce(void);
+/* Removes the guarded addresses from the adapters of this network namespace.  They stay guarded. */
+int net_guarded_withdraw(struct err *err);
 /* Removes all guarded addresses from this node, and from the gate. */
 int net_guarded_remove(struct err *err);

@@ -96,6 +96,49 @@ int container_find(const char *identity, struct container *ret)
 	return sscanf(identity, "%d %llu", &init, &pid_namespace) == 2 ? open_container(init, (ino_t)pid_namespace, ret) : -EINVAL;
 }
 
+/* ---- its cgroup ---- */
+
+/* Ends with a slash.  "": the process is gone. */
+static char *cgroup_dir_of(pid_t pid)
+{
+	FOR_LINES(line, "/proc/%d/cgroup", (int)pid)
+		if (text_after(line, "0::"))
+			return xasprintf("%s%s", line + 3, streq(line, "0::/") ? "" : "/");
+	return xstrdup("");
+}
+
+/* Its processes may make further pid namespaces.  A process that has ended counts as inside. */
+static bool is_inside(const struct container *c, pid_t pid)
+{
+	struct process_stat st;
+
+	for (; pid > 1 && pid_namespace_of(pid) != c->pid_namespace; pid = st.parent)
+		if (!scan_process(pid, &st) || st.state == 'Z')
+			return true;
+	return pid > 1;
+}
+
+/* With systemd inside, the first process and the caller are in two cgroups below that of the container. */
+char *container_cgroup(const struct container *c, pid_t caller)
+{
+	_cleanup_free_ char *top = cgroup_dir_of(c->init), *of_caller = cgroup_dir_of(caller);
+	size_t common = 0;
+	int pid;
+
+	for (size_t i = 0; top[i] && top[i] == of_caller[i]; i++)
+		common = top[i] == '/' ? i : common;
+	if (!common)
+		return NULL;
+	top[common + 1] = '\0';
+	FOR_NAMES(name, "/proc") {
+		_cleanup_free_ char *dir = number_parse(name, 1, INT32_MAX, &pid) == 0 ? cgroup_dir_of(pid) : NULL;
+
+		if (dir && text_after(dir, top) && !is_inside(c, pid))
+			return NULL;
+	}
+	return xstrndup(top, common);
+}
+
 void container_done(struct container *c)
 {
 	if (!c->init)

@@ -19,4 +19,6 @@ int  container_of_caller(pid_t pid, uid_t uid, struct container *ret, struct err
 char *container_identity(const struct container *container);
 /* -ESRCH: that life has ended. */
 int  container_find(const char *identity, struct container *ret);
+/* The cgroup that has the processes of the container, and no others; NULL: there is none.  caller: one of them.  Caller frees. */
+char *container_cgroup(const struct container *container, pid_t caller);
 void container_done(struct container *container);

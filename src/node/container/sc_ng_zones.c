@@ -8,14 +8,17 @@
 #include <sys/signalfd.h>
 #include <sys/wait.h>
 
+#include "base/clock.h"
 #include "base/json.h"
 #include "base/log.h"
 #include "base/paths.h"
+#include "base/service_clock.h"
 #include "base/varlink.h"
 
 #define MACHINE_SOCK PATH_CONTAINER_MACHINE "/clusterd.sock"
 #define RETRY_MS     500        /* while the cluster software of the machine does not run */
 #define CONNECT_MS   5000
+#define CLOCK_RUNS_MS 1500      /* after each turn of the loop, which comes every RETRY_MS */
 
 struct membership {
 	struct vl_conn *conn;           /* with the open call of Join; NULL: none */
@@ -46,6 +49,12 @@ static int link_sockets(struct err *err)
 			return err_set(err, -errno, "cannot make %s: %s", links[i][1], strerror(errno));
 	}
 	return 0;
+}
+
+static int open_clock(struct service_clock **ret, struct err *err)
+{
+	*ret = service_clock_own();
+	return *ret ? 0 : err_set(err, -EIO, "cannot map " SERVICE_CLOCK_FILE ": %s", strerror(errno));
 }
 
 /* Returns its pid when it is ready. */
@@ -120,7 +129,15 @@ static int leave(const struct membership *m, pid_t pmfd)
 	return 0;
 }
 
-static int run(pid_t pmfd, int signals)
+/* This process is frozen while the machine is parked.  So the clock of the services soon stands still then, and their time limits with it. */
+static void wind_clock(struct service_clock *clock, bool for_ever)
+{
+	uint64_t now_ns = clock_ns(CLOCK_MONOTONIC);
+
+	service_clock_run_until(clock, now_ns, for_ever ? 0 : now_ns + CLOCK_RUNS_MS * NS_PER_MS);
+}
+
+static int run(pid_t pmfd, int signals, struct service_clock *clock)
 {
 	struct membership m = { 0 };
 
@@ -128,12 +145,15 @@ static int run(pid_t pmfd, int signals)
 		struct pollfd fds[] = { { .fd = signals, .events = POLLIN }, { .fd = m.conn ? vl_conn_fd(m.conn) : -1, .events = POLLIN } };
 		struct signalfd_siginfo info;
 
-		if (poll(fds, ARRAY_SIZE(fds), m.conn ? -1 : RETRY_MS) == 0)
+		wind_clock(clock, !m.joined);
+		if (poll(fds, ARRAY_SIZE(fds), RETRY_MS) == 0 && !m.conn)
 			ask_to_join(&m);
 		if (fds[1].revents)
 			read_reply(&m);
-		if (fds[0].revents && read(signals, &info, sizeof info) == sizeof info && info.ssi_signo != SIGCHLD)
+		if (fds[0].revents && read(signals, &info, sizeof info) == sizeof info && info.ssi_signo != SIGCHLD) {
+			wind_clock(clock, true);
 			return leave(&m, pmfd);
+		}
 		for (pid_t pid; (pid = waitpid(-1, NULL, WNOHANG)) > 0; )
 			if (pid == pmfd) {
 				log_err("pmfd has ended, so the machine ends this container");
@@ -145,6 +165,7 @@ static int run(pid_t pmfd, int signals)
 int main(int argc, char **argv)
 {
 	struct err err = { 0 };
+	struct service_clock *clock;
 	sigset_t set;
 	pid_t pmfd;
 
@@ -153,7 +174,7 @@ int main(int argc, char **argv)
 		fprintf(stderr, "usage: sc_ng_zones: makes the container that it runs in a node of the cluster\n");
 		return 2;
 	}
-	if (link_sockets(&err) < 0 || (pmfd = start_pmfd(&err)) < 0) {
+	if (link_sockets(&err) < 0 || open_clock(&clock, &err) < 0 || (pmfd = start_pmfd(&err)) < 0) {
 		fprintf(stderr, "sc_ng_zones: %s\n", err.text);
 		return 1;
 	}
@@ -162,5 +183,5 @@ int main(int argc, char **argv)
 	sigaddset(&set, SIGINT);
 	sigaddset(&set, SIGTERM);
 	(void)sigprocmask(SIG_BLOCK, &set, NULL);
-	return run(pmfd, signalfd(-1, &set, SFD_CLOEXEC));
+	return run(pmfd, signalfd(-1, &set, SFD_CLOEXEC), clock);
 }

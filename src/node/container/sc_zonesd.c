@@ -1,5 +1,6 @@
 /* sc_zonesd: stands between clusterd and one container.  clusterd starts it and talks to it over descriptor 0; README.md has the protocol. */
 #include <errno.h>
+#include <fcntl.h>
 #include <sched.h>
 #include <signal.h>
 #include <stdio.h>
@@ -8,8 +9,11 @@
 #include "base/control.h"
 #include "base/log.h"
 #include "base/paths.h"
+#include "base/service_clock.h"
 #include "base/shapes/daemons.h"
 #include "base/shapes/effects.h"
+#include "network/gate/cover.h"
+#include "network/net/guard.h"
 #include "node/container/inspect.h"
 #include "node/container/relay.h"
 #include "container_varlink.h"
@@ -17,6 +21,7 @@
 
 #define PING_MS   1000
 #define PINGS_MAX 10            /* without an answer of its pmfd; then the container is killed, because its services could not be stopped */
+#define PARKED_NS 100000000     /* a ping does not count if the machine was parked for so long since the last one */
 #define CLUSTER(name) "org.parhelion.Cluster." name
 #define PMF(name)     "org.parhelion.Pmf." name
 
@@ -42,6 +47,7 @@ static struct {
 	uv_timer_t timer;
 	struct vl_client *ping;                 /* NULL: the last one was answered */
 	unsigned silent;
+	uint64_t parked_ns;                     /* of the machine, at the last ping */
 	struct relays methods, of_root, of_users;
 } z = {
 	.methods  = { .calls_max = SIZE_MAX, .reply_max_bytes = 512 * 1024, .broken = on_pmfd_broken },
@@ -56,6 +62,39 @@ static void answer(int64_t *id, const char *identity)
 	if (*id)
 		control_say(device_result_json(&(struct device_result) { .id = *id, .result = "ok", .identity = identity }));
 	*id = 0;
+}
+
+/* ---- parking ---- */
+
+static char *cover_name(void) { return xasprintf("container %s", z.name); }
+
+/* From now on the container parks with its machine.  If it cannot, the machine does not park. */
+static int cover(const struct container *container, pid_t caller, struct err *err)
+{
+	_cleanup_free_ char *name = cover_name(), *cgroup = container_cgroup(container, caller);
+	_cleanup_free_ char *network = xasprintf("/proc/%d/fd/%d", (int)getpid(), container->network);
+
+	return gate_cover(&(struct cover_request) { .name = name, .cgroup = cgroup, .network = network,
+						    .why_not = cgroup ? NULL : "it has no cgroup of its own" }, err);
+}
+
+static void uncover(void)
+{
+	_cleanup_free_ char *name = cover_name();
+
+	gate_uncover(name);
+}
+
+/* For pmfd, which has killed the container before a rejoin.  Returns the exit code. */
+static int clear_network(const char *path)
+{
+	_cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC);
+	struct err err = { 0 };
+	int r = fd < 0 || setns(fd, CLONE_NEWNET) < 0 ? err_set(&err, -errno, "%s", strerror(errno)) : net_guarded_withdraw(&err);
+
+	if (r < 0)
+		log_err("cannot remove the addresses of a container: %s", err.text);
+	return r < 0;
 }
 
 /* ---- the end of a container ---- */
@@ -126,7 +165,11 @@ static void on_pong(void *ctx, const char *error, json_t *params, bool continues
 
 static void on_ping_time(uv_timer_t *timer)
 {
-	if (++z.silent > PINGS_MAX)
+	uint64_t parked_ns = service_clock_parked_ns();
+
+	z.silent += parked_ns < z.parked_ns + PARKED_NS;       /* a frozen pmfd cannot answer */
+	z.parked_ns = parked_ns;
+	if (z.silent > PINGS_MAX)
 		kill_container("its pmfd does not answer");
 	else if (!z.ping && (z.ping = connect_pmfd()))
 		vl_client_call(z.ping, "org.varlink.service.GetInfo", NULL, false, on_pong, NULL);
@@ -159,9 +202,17 @@ static void watch_container(void)
 static void admit_next(void)
 {
 	_cleanup_free_ char *identity = container_identity(&z.next);
+	struct err err = { 0 };
 
 	if (!z.await_start || !z.next_join)
 		return;
+	if (cover(&z.next, vl_call_peer(z.next_join)->pid, &err) < 0) {
+		vl_call_on_close(z.next_join, NULL, NULL);
+		vl_error_text(TAKE_PTR(z.next_join), RELAY_REFUSED, "%s", err.text);
+		container_done(&z.next);
+		uncover();
+		return;
+	}
 	z.container = z.next;
 	z.next = (struct container) { 0 };
 	z.join = TAKE_PTR(z.next_join);
@@ -296,8 +347,10 @@ static struct vl_server *listen_in(const char *directory, const char *file, cons
 /* node "": the container was removed from the configuration. */
 static void configure(const char *node)
 {
-	if (z.name)
+	if (z.name) {
+		uncover();
 		forget_container();
+	}
 	answer(&z.await_start, NULL);
 	vl_server_free(TAKE_PTR(z.for_container));
 	vl_server_free(TAKE_PTR(z.for_clusterd));
@@ -337,6 +390,7 @@ static void on_request(const json_t *json)
 		configure(request->node);
 	} else if (streq(op, "await_start")) {
 		z.await_start = id;
+		uncover();
 		forget_container();
 		admit_next();
 	} else if (streq(op, "await_end")) {
@@ -354,6 +408,8 @@ static void on_request(const json_t *json)
 int main(int argc, char **argv)
 {
 	log_open("Cluster.RGM.sc_zonesd");
+	if (argc == 3 && streq(argv[1], "--clear-network"))
+		return clear_network(argv[2]);
 	if (argc > 1) {
 		fprintf(stderr, "usage: sc_zonesd; clusterd starts it, with a socket as descriptor 0\n");
 		return 2;

@@ -33,7 +33,8 @@ int failfast_goodbye(int fd);
 /* Panics the node now.  Returns 0 when the request was sent: the caller should stop working. */
 int failfast_panic(int fd, const char *reason);
 
-/* For pmfd: freezer_fd is cgroup.freeze of the cgroup that has all services.  The caller still closes it.  Waits for the answer. */
+/* For pmfd: freezer_fd is cgroup.freeze of a cgroup with services, first that of pmfd.  A read-only descriptor takes the cgroup back.  The
+ * caller still closes it.  Waits for the answer. */
 int failfast_give_freezer(int fd, int freezer_fd);
 
 /* ---- the lease of this node; only for clusterd.  The structs are explained in lease/lease.h.  Results as of failfast_alive(). ---- */

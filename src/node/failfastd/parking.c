@@ -2,7 +2,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <sys/mman.h>
+#include <sys/stat.h>
 
 #include "base/clock.h"
 
@@ -12,20 +12,6 @@
 
 /* ---- start and end ---- */
 
-/* The file stays when failfastd ends, because other processes have it mapped. */
-static int open_clock(struct parking *p, struct err *err)
-{
-	_cleanup_close_ int fd = open(SERVICE_CLOCK_FILE, O_RDWR | O_CREAT | O_CLOEXEC, 0644);
-	void *mapped = MAP_FAILED;
-
-	if (fd >= 0 && (errno = posix_fallocate(fd, 0, sizeof *p->clock)) == 0)
-		mapped = mmap(NULL, sizeof *p->clock, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
-	if (mapped == MAP_FAILED)
-		return err_set(err, -errno, "cannot map " SERVICE_CLOCK_FILE ": %s", strerror(errno));
-	p->clock = mapped;
-	return 0;
-}
-
 int parking_open(struct parking *p, struct err *err)
 {
 	static struct gate_page own_page;
@@ -33,18 +19,18 @@ int parking_open(struct parking *p, struct err *err)
 	struct err why = { 0 };
 	int r;
 
-	*p = (struct parking){
-		.page = &own_page, .clock = &own_clock, .freezer_fd = -1, .closes_ns = GATE_OPEN
-	};
+	*p = (struct parking){ .page = &own_page, .clock = &own_clock, .closes_ns = GATE_OPEN };
 	if (!gate_is_allowed()) {
 		gate_page_set_gap(p->page, GATE_GAP_KERNEL, "PARHELION_ROOT is set");
 		return 0;
 	}
 	r = gate_page_create(&p->page, err);
-	if (r == 0)
-		r = open_clock(p, err);
 	if (r < 0)
 		return r;
+	p->clock = service_clock_own();
+	if (!p->clock)
+		return err_set(err, -errno, "cannot map " SERVICE_CLOCK_FILE ": %s", strerror(errno));
+	p->page->freezers_max = PARKING_FREEZERS_MAX;
 	gate_page_set_gap(p->page, GATE_GAP_CGROUP, "pmfd has not given failfastd a cgroup to freeze");
 	if (gate_load(&p->gate, p->page, &why) < 0)
 		gate_page_set_gap(p->page, GATE_GAP_KERNEL, why.text);
@@ -106,28 +92,67 @@ void parking_slam(struct parking *p)
 
 /* ---- the freezer ---- */
 
-/* ENODEV: pmfd has removed the cgroup, so it had no processes. */
-static int write_freezer(const struct parking *p)
+/* ENODEV: the cgroup was removed, so it had no processes. */
+static int write_freezer(int fd, bool frozen)
 {
-	if (p->freezer_fd < 0 || write(p->freezer_fd, p->frozen ? "1" : "0", 1) == 1)
-		return 0;
-	return errno == ENODEV ? 0 : -errno;
+	return write(fd, frozen ? "1" : "0", 1) == 1 || errno == ENODEV ? 0 : -errno;
 }
 
 static int set_frozen(struct parking *p, bool frozen)
 {
+	int r = 0;
+
 	if (p->frozen == frozen)
 		return 0;
 	p->frozen = frozen;
-	return write_freezer(p);
+	for (size_t i = 0; r == 0 && i < p->freezer_count; i++)
+		r = write_freezer(p->freezers[i], frozen);
+	return r;
+}
+
+static bool is_same_file(int a, int b)
+{
+	struct stat one, other;
+
+	return fstat(a, &one) == 0 && fstat(b, &other) == 0 && one.st_ino == other.st_ino;
+}
+
+/* Closes the freezer of the same cgroup as fd, and those of cgroups that were removed. */
+static int drop_freezers(struct parking *p, int fd, bool thaw)
+{
+	int r = 0;
+
+	for (size_t i = p->freezer_count; i-- > 0;) {
+		int old = p->freezers[i];
+		char state;
+
+		if (!is_same_file(old, fd) && (pread(old, &state, 1, 0) >= 0 || errno != ENODEV))
+			continue;
+		if (thaw && r == 0)
+			r = write_freezer(old, false);
+		close(old);
+		p->freezers[i] = p->freezers[--p->freezer_count];
+	}
+	return r;
 }
 
 int parking_set_freezer(struct parking *p, int fd)
 {
-	closep(&p->freezer_fd);
-	p->freezer_fd = fd;
+	bool is_taken_back = (fcntl(fd, F_GETFL) & O_ACCMODE) == O_RDONLY;
+	int r = drop_freezers(p, fd, is_taken_back && p->frozen);
+
+	if (is_taken_back) {
+		close(fd);
+		return r;
+	}
+	if (p->freezer_count == PARKING_FREEZERS_MAX) { /* pmfd counts, too, so this is a fault */
+		close(fd);
+		gate_page_set_gap(p->page, GATE_GAP_KERNEL, "failfastd has too many cgroups to freeze");
+		return 0;
+	}
+	p->freezers[p->freezer_count++] = fd;
 	gate_page_set_gap(p->page, GATE_GAP_CGROUP, NULL);
-	return p->frozen ? write_freezer(p) : 0;
+	return p->frozen ? write_freezer(fd, true) : 0;
 }
 
 /* ---- both ---- */

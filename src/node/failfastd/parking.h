@@ -4,11 +4,14 @@
 #include "base/service_clock.h"
 #include "network/gate/gate.h"
 
+#define PARKING_FREEZERS_MAX 256
+
 struct parking {
 	struct gate gate;
 	struct gate_page *page;
 	struct service_clock *clock;
-	int freezer_fd;	    /* cgroup.freeze of the cgroup of pmfd; -1: none */
+	int freezers[PARKING_FREEZERS_MAX]; /* cgroup.freeze of each cgroup with services */
+	size_t freezer_count;
 	uint64_t closes_ns; /* what the gate has; CLOCK_BOOTTIME */
 	uint64_t openings;  /* how often the gate was closed and has opened again */
 	bool frozen;
@@ -24,7 +27,8 @@ bool parking_is_closed(const struct parking *parking); /* the gate, by its clock
 
 /* The next functions return the negative errno of the freezer.  Then the node must panic. */
 
-/* Takes over fd, which replaces the one of an earlier pmfd. */
+/* Takes over fd.  It replaces an earlier one of the same cgroup.  If it is read-only, that cgroup is not
+ * frozen any more. */
 int parking_set_freezer(struct parking *parking, int fd);
 /* The services run until this time of CLOCK_MONOTONIC_RAW; 0: for ever.  Call it after each beat. */
 int parking_run_until(struct parking *parking, uint64_t until_ns);

@@ -9,6 +9,7 @@
 #include "base/paths.h"
 #include "base/shapes/daemons.h"
 #include "node/failfastd/failfast.h"
+#include "node/pmfd/guard.h"
 #include "node/pmfd/keep.h"
 #include "node/pmfd/parking.h"
 #include "node/pmfd/pmf.h"
@@ -17,14 +18,9 @@
 #include "node/pmfd/spawn.h"
 #include "node/pmfd/tree.h"
 
-/* If pmfd hangs, no service on this node can be stopped, so none may start elsewhere.  So a lease at failfastd panics the node, as for a dead
- * pmfd.  The lease is long, because pmfd has no real-time priority, and a node that is only busy must not panic. */
-#define LEASE_MS 5000
-#define RENEW_MS 1000
-
 static void call_end_all(struct vl_call *call, json_t *params, void *ctx);
 
-/* The calls for methods and EndAll need VL_ADMIN.  The others are open to all users, because a command runs with the rights of its caller, and
+/* The calls for methods and for parking need VL_ADMIN.  The others are open to all users, because a command runs with the rights of its caller, and
  * tag_calls.c allows only root and the owner to change a tag. */
 static const struct vl_method methods[] = {
 	{ PMF_ERROR("Run"),    VL_ADMIN, pmf_call_run },
@@ -34,6 +30,8 @@ static const struct vl_method methods[] = {
 	{ PMF_ERROR("Remains"), VL_ADMIN, pmf_call_remains },
 	{ PMF_ERROR("LastOutput"), VL_ADMIN, pmf_call_last_output },
 	{ PMF_ERROR("EndAll"), VL_ADMIN, call_end_all },
+	{ PMF_ERROR("Cover"), VL_ADMIN, parking_call_cover },
+	{ PMF_ERROR("Uncover"), VL_ADMIN, parking_call_uncover },
 	{ PMF_ERROR("Start"),  VL_READ,  pmf_call_start },
 	{ PMF_ERROR("Modify"), VL_READ,  pmf_call_modify },
 	{ PMF_ERROR("Stop"),   VL_READ,  pmf_call_stop },
@@ -91,23 +89,6 @@ static int signals_init(uv_loop_t *loop, struct signals *s, struct pmf *pmf)
 	if (r == 0)
 		r = uv_signal_start(&s->intr, on_stop_signal, SIGINT);
 	return r;
-}
-
-/* Registers with failfastd.  -1: not wanted (tests), or an error. */
-static int guard(struct err *err)
-{
-	if (getenv("PARHELION_NO_FAILFAST"))
-		return -1;
-	return failfast_register("pmfd", 0, err);
-}
-
-static void renew_lease(uv_timer_t *timer)
-{
-	int *failfast_fd = timer->data, r;
-
-	r = failfast_alive(*failfast_fd, clock_ns(CLOCK_MONOTONIC) + LEASE_MS * 1000000ull);
-	if (r < 0)
-		log_err("cannot renew the lease at failfastd: %s", strerror(-r));
 }
 
 static bool output_is_journal(void)
@@ -176,7 +157,7 @@ static int inherited_listen_fd(enum vl_entrance entrance)
 #define IDLE_MAX_MS 1000                /* time an accepted client has to send its call */
 
 /* New clients wait for the new pmfd from here on.  But an accepted client may be about to send a call, so this waits for the current ones.  The
- * lease timer keeps the loop running. */
+ * timer of guard.c keeps the loop running. */
 static int leave(struct pmf *pmf, struct vl_server *server, int ret_fds[VL_ENTRANCES])
 {
 	uint64_t end = clock_ms(CLOCK_MONOTONIC) + IDLE_MAX_MS;
@@ -223,8 +204,10 @@ static void call_end_all(struct vl_call *call, json_t *params, void *ctx)
 	}
 	log_notice("pmfd has killed all its processes, and restarts without its %zu tags", pmf->tag_count);
 	vl_reply(call, NULL);
-	if (vl_server_leave(pmf->server, listen_fds) == 0 && failfast_goodbye(pmf->failfast_fd) == 0)
+	if (vl_server_leave(pmf->server, listen_fds) == 0) {
+		guard_end(pmf);
 		start_anew(pmf->argv, listen_fds);
+	}
 	_exit(1);                       /* clusterd gets no answer to its next call, and panics the node */
 }
 
@@ -236,9 +219,8 @@ int main(int argc, char **argv)
 	struct remote *remote;
 	struct names *names;
 	struct err err = { 0 };
-	uv_timer_t lease = { .data = NULL };
-	int failfast_fd, listen_fds[VL_ENTRANCES], r;
-	bool anew = false;
+	int listen_fds[VL_ENTRANCES], r;
+	bool anew = false, restarted = getenv(listen_fd_variables[VL_FOR_ALL]);
 
 	log_open("Cluster.PMF.pmfd");
 	if (argc > 1 && !(argc == 2 && streq(argv[1], "-f"))) {
@@ -281,21 +263,14 @@ int main(int argc, char **argv)
 		return 1;
 	}
 	remote = serve_remote(&pmf);
-	failfast_fd = guard(&err);
-	if (failfast_fd < -1 || (failfast_fd == -1 && !getenv("PARHELION_NO_FAILFAST"))) {
+	if (guard_begin(&pmf, restarted, &err) < 0) {
 		log_err("%s", err.text);
 		vl_server_free(server);
 		return 1;
 	}
 	pmf.server = server;
-	pmf.failfast_fd = failfast_fd;
 	pmf_reap_children(&pmf);
-	parking_begin(&pmf, failfast_fd);
-	if (failfast_fd >= 0) {
-		uv_timer_init(pmf.loop, &lease);
-		lease.data = &failfast_fd;
-		uv_timer_start(&lease, renew_lease, 0, RENEW_MS);
-	}
+	parking_begin(&pmf, pmf.failfast_fd);
 	if (log_start_thread() < 0)
 		log_warn("cannot start the log thread");
 	log_info("ready");
@@ -307,13 +282,10 @@ int main(int argc, char **argv)
 		   pmf.tag_count);
 	vl_server_free(server);
 	remote_close(remote);
-	if (failfast_fd >= 0) {
-		r = failfast_goodbye(failfast_fd);
-		if (r < 0)
-			log_err("cannot unregister from failfastd: %s", strerror(-r));
-	}
+	guard_end(&pmf);
 	tree_cleanup();
 	if (anew)
 		start_anew(argv, listen_fds);
+	log_flush(1000);
 	return 0;
 }

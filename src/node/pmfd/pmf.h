@@ -20,11 +20,13 @@ struct tag;
 struct run;
 struct stale_owner;
 struct parking;
+struct guard;
 struct pmf {
 	uv_loop_t  *loop;
 	struct vl_server *server;
 	char      **argv;               /* of pmfd */
 	int         failfast_fd;        /* -1: none (tests) */
+	struct guard *guard;            /* of guard.c; NULL: no failfastd */
 	struct tag *tags;
 	struct run *runs;               /* runs that have not ended */
 	uv_signal_t child;
@@ -76,6 +78,7 @@ void pmf_tags_of(const struct pmf *pmf, const char *of, json_t *list);
 void pmf_forget_dead_of(struct pmf *pmf, const char *of);
 void pmf_tags_of_kill(struct pmf *pmf, const char *of); /* kills them without a restart */
 size_t pmf_supervisors(const struct pmf *pmf, pid_t ret[PMF_TAGS_MAX]);        /* returns their number */
+bool pmf_is_supervisor(const struct pmf *pmf, pid_t pid);
 void pmf_kill_supervisors(const struct pmf *pmf);
 /* last_output.c */
 void pmf_call_last_output(struct vl_call *call, json_t *params, void *ctx);

@@ -427,6 +427,14 @@ size_t pmf_supervisors(const struct pmf *pmf, pid_t ret[PMF_TAGS_MAX])
 	return n;
 }
 
+bool pmf_is_supervisor(const struct pmf *pmf, pid_t pid)
+{
+	for (const struct tag *tag = pmf->tags; tag; tag = tag->next)
+		if (tag->super_pid == pid)
+			return true;
+	return false;
+}
+
 void pmf_kill_supervisors(const struct pmf *pmf)
 {
 	for (const struct tag *tag = pmf->tags; tag; tag = tag->next)

@@ -43,11 +43,8 @@ static bool runs_under_pmfd(const struct pmf *pmf, pid_t pid)
 	tree_name_of(pid, tree);
 	while (!*tree && pid > 1 && scan_process(pid, &st)) {
 		pid = st.parent;
-		if (pid == getpid())
+		if (pid == getpid() || pmf_is_supervisor(pmf, pid))
 			return true;
-		for (const struct tag *tag = pmf->tags; tag; tag = tag->next)
-			if (tag->super_pid == pid)
-				return true;
 	}
 	return *tree;
 }

@@ -3,7 +3,6 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <ftw.h>
 #include <signal.h>
 #include <stdio.h>
 #include <sys/random.h>
@@ -11,6 +10,7 @@
 
 #include "base/macros.h"
 #include "base/scan.h"
+#include "node/pmfd/cgroup.h"
 #include "storage/mount/mountinfo.h"
 
 #define ROUNDS_MAX 64                   /* limits the work for a tree that forks faster than we read */
@@ -23,14 +23,6 @@ static struct {
 	char    *name, *home;           /* home: the cgroup of pmfd itself, as /proc names it */
 	unsigned next;
 } place = { .fd = -1, .left_fd = -1 };
-
-static char *cgroup_of(const char *file)
-{
-	FOR_LINES(line, "%s", file)
-		if (text_after(line, "0::"))
-			return xstrdup(line + 3);
-	return NULL;
-}
 
 /* Takes over name. */
 static bool place_take(char *name)
@@ -66,7 +58,7 @@ static bool place_try(const char *dir)
 
 bool tree_setup(const char *before)
 {
-	const char *own = place.home = cgroup_of("/proc/self/cgroup");
+	const char *own = place.home = cgroup_of(getpid());
 	_cleanup_(mountinfo_done) struct mountinfo info = { 0 };
 	bool found = false;
 
@@ -248,7 +240,7 @@ const char *tree_is_left(const char *name)
 /* A line "0::/.../pmf-0123/t7/..." */
 void tree_name_of(pid_t pid, char name[TREE_NAME_MAX])
 {
-	_cleanup_free_ char *file = xasprintf("/proc/%d/cgroup", (int)pid), *path = place.name ? cgroup_of(file) : NULL;
+	_cleanup_free_ char *path = place.name ? cgroup_of(pid) : NULL;
 	const char *ours = path ? strrchr(place.name, '/') : NULL, *at = ours ? strstr(path, ours) : NULL;
 
 	*name = '\0';
@@ -256,10 +248,10 @@ void tree_name_of(pid_t pid, char name[TREE_NAME_MAX])
 		(void)snprintf(name, TREE_NAME_MAX, "%.*s", (int)strcspn(at + strlen(ours) + 1, "/"), at + strlen(ours) + 1);
 }
 
-bool tree_has_left(pid_t pid)
-{
-	_cleanup_free_ char *file = xasprintf("/proc/%d/cgroup", (int)pid), *path = cgroup_of(file);
+const char *tree_home(void) { return place.home; }
 
+bool tree_is_foreign(const char *path)
+{
 	return path && place.name && place.home && !streq(path, place.home) && !strstr(path, strrchr(place.name, '/'));
 }
 
@@ -269,42 +261,6 @@ static bool has(const pid_t *pids, size_t n, pid_t pid)
 		if (pids[i] == pid)
 			return true;
 	return false;
-}
-
-static bool group_kill(int group_fd)
-{
-	int fd = openat(group_fd, "cgroup.kill", O_WRONLY | O_CLOEXEC);
-	bool done = fd >= 0 && write(fd, "1", 1) == 1;
-
-	if (fd >= 0)
-		close(fd);
-	return done;
-}
-
-static int remove_group(const char *path, const struct stat *st, int type, struct FTW *at)
-{
-	return type == FTW_DP ? rmdir(path) : 0;
-}
-
-static bool place_is_empty(void)
-{
-	_cleanup_close_ int fd = openat(place.fd, "cgroup.events", O_RDONLY | O_CLOEXEC);
-	char text[128] = "";
-
-	return fd >= 0 && pread(fd, text, sizeof text - 1, 0) > 0 && strstr(text, "populated 0");
-}
-
-void tree_kill_place(void) { (void)group_kill(place.fd); }      /* if this fails, tree_remove_place() does, too */
-
-/* Thaws the cgroups first.  After the removal of frozen ones, the kernel may never report the cgroups above as frozen again. */
-bool tree_remove_place(void)
-{
-	_cleanup_close_ int freezer = place_is_empty() ? openat(place.fd, "cgroup.freeze", O_WRONLY | O_CLOEXEC) : -1;
-
-	if (freezer < 0 || write(freezer, "0", 1) != 1)
-		return false;
-	(void)nftw(place.name, remove_group, 8, FTW_DEPTH | FTW_PHYS);
-	return faccessat(place.fd, "cgroup.procs", F_OK, 0) < 0 && errno == ENOENT;
 }
 
 size_t tree_pids(const struct tree *tree, pid_t root, pid_t *pids, size_t max)
@@ -349,7 +305,7 @@ static void signal_each(const struct tree *tree, pid_t root, int sig)
 void tree_signal(const struct tree *tree, pid_t root, int sig)
 {
 	if (sig == SIGKILL && tree->fd >= 0)
-		(void)group_kill(tree->fd);     /* all at once, also processes that are just being forked */
+		(void)cgroup_kill(tree->fd);    /* all at once, also processes that are just being forked */
 	signal_each(tree, root, sig);
 }
 
@@ -360,7 +316,7 @@ void tree_kill_left(const struct tree *tree)
 	size_t n = read_pids(tree->fd, ROOTS "/cgroup.procs", roots, TREE_PIDS_MAX);
 
 	if (n == 0)
-		(void)group_kill(tree->fd);
+		(void)cgroup_kill(tree->fd);
 	for (size_t i = 0; i < n; i++)
 		(void)kill(roots[i], REAPER_KILL);      /* may have ended */
 	signal_each(tree, 0, SIGKILL);

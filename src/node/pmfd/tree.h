@@ -14,10 +14,9 @@
 bool tree_setup(const char *before);
 const char *tree_place(void);           /* the path for `before` of the next pmfd; NULL: no cgroups */
 int  tree_place_fd(void);               /* borrowed; -1: no cgroups */
-void tree_kill_place(void);             /* kills the processes in all our cgroups */
-bool tree_remove_place(void);           /* removes them; false: some processes have not ended yet, so call it again */
-/* Is the process neither in our cgroups nor in that of pmfd itself? */
-bool tree_has_left(pid_t pid);
+const char *tree_home(void);            /* the cgroup of pmfd itself; NULL: none */
+/* Is this neither one of our cgroups nor that of pmfd itself? */
+bool tree_is_foreign(const char *cgroup);
 void tree_cleanup(void);                /* removes our cgroups if they are empty */
 
 #define TREE_NAME_MAX 256

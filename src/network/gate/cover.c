@@ -1,0 +1,40 @@
+#include "network/gate/cover.h"
+
+#include <errno.h>
+
+#include "base/json.h"
+#include "base/paths.h"
+#include "base/varlink.h"
+#include "network/gate/page.h"
+
+#define ANSWER_MS 10000 /* a pmfd that hangs for 5 s ends the node */
+
+int gate_cover(const struct cover_request *request, struct err *err)
+{
+	_cleanup_(gate_page_closep) struct gate_page *page = NULL;
+	int r = gate_page_open(true, &page, err);
+
+	if (r < 0)
+		return r == -ENOENT ? 0 : r;
+	if (page->freezers_max)
+		return vl_call_sync(path_state(PATH_PMFD_SOCK), "org.parhelion.Pmf.Cover",
+				    ju_pack("{ss,ss*,ss*,ss*}", "name", request->name, "cgroup",
+					    request->cgroup, "network", request->network, "why_not",
+					    request->why_not),
+				    ANSWER_MS, NULL, NULL, err);
+	/* The old daemons know no other gap that stays set. */
+	gate_page_set_gap(
+		page, GATE_GAP_KERNEL,
+		"the daemons of release 0.2.0 cannot freeze units and containers; reboot this node");
+	return 0;
+}
+
+/* If this fails, the cgroup stays covered, which is safe. */
+void gate_uncover(const char *name)
+{
+	_cleanup_(gate_page_closep) struct gate_page *page = NULL;
+
+	if (gate_page_open(false, &page, NULL) == 0 && page->freezers_max)
+		(void)vl_call_sync(path_state(PATH_PMFD_SOCK), "org.parhelion.Pmf.Uncover",
+				   ju_pack("{ss}", "name", name), ANSWER_MS, NULL, NULL, NULL);
+}

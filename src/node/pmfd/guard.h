@@ -1,0 +1,9 @@
+/* pmfd and failfastd guard each other.  failfastd panics the node when pmfd dies or hangs.  pmfd panics it
+ * when failfastd does: usually clusterd is quicker, but it may be dead or hang, too. */
+#pragma once
+#include "node/pmfd/pmf.h"
+
+/* Registers with failfastd, and sets pmf->failfast_fd.  restarted: an earlier pmfd has executed this one. */
+int guard_begin(struct pmf *pmf, bool restarted, struct err *err);
+/* Unregisters, for an orderly exit or a restart. */
+void guard_end(struct pmf *pmf);
