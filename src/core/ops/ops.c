@@ -250,6 +250,17 @@ static void compare_same(const struct rgm *rgm, struct op *op, uint32_t from, co
 		op_fail(op, SCHA_ERR_METHOD, "the nodes disagree: %s", difference);
 }
 
+/* The change goes on.  One warning is enough: the nodes usually have the same. */
+static void note_caution(const struct rgm *rgm, struct op *op, uint32_t from, const char *output)
+{
+	const char *line = text_after(output, OUTPUT_CAUTION) ?: strstr(output, "\n" OUTPUT_CAUTION);
+	_cleanup_free_ char *lines = line && !op->text ? output_lines(output, OUTPUT_CAUTION) : NULL;
+
+	if (lines)
+		op->text = xasprintf("On %s: %.*s", rgm_node_name(rgm, from),
+						      (int)MIN(strcspn(lines, "\n"), (size_t)900), lines);
+}
+
 static void on_ran(struct ops *ops, const struct message *message)
 {
 	const struct rgm_ran *ran = message_body(message);
@@ -267,8 +278,10 @@ static void on_ran(struct ops *ops, const struct message *message)
 		return;
 	}
 	if (ran->exit == 0 && !ran->timed_out) {
-		if (op->phase == OP_VALIDATING)
+		if (op->phase == OP_VALIDATING) {
 			compare_same(rgm, op, from, ran->output);
+			note_caution(rgm, op, from, ran->output);
+		}
 		return;
 	}
 	output = output_for_people(said);

@@ -3,6 +3,7 @@
 
 #define OUTPUT_SAME    "same: "	   /* begins a line that must be equal on all nodes */
 #define OUTPUT_COMPARE "compare: " /* begins a line that only cluster_check compares */
+#define OUTPUT_CAUTION "caution: " /* begins a line that the command shows as a warning */
 
 /* The texts after this beginning, one a line; NULL: there are none. */
 char *output_lines(const char *output, const char *beginning);
