@@ -167,3 +167,14 @@ def test_nothing_holds_up_the_removal_of_dead_nodes(cluster):
     do(cluster, "clrg delete lonely-rg")
     do(cluster, "clnode remove -F --deadline 30 node4 node5")
     assert do(cluster, "clnode list") == "node1\nnode2\nnode3\n"
+
+
+def test_a_quorum_device_does_not_hold_up_the_removal(cluster):
+    """The device is left with one node, and it is the last one of two nodes."""
+    cluster.lab.disk_add("quorum", "1M")
+    do(cluster, "clquorum add -t shared_disk -p path=/shared/quorum -n node2,node3 q1")
+    cluster.lab.crash("node3")
+    cluster.wait_for(lambda status: status["nodes"][2]["state"] == "LOST")
+    do(cluster, "clnode remove -F --deadline 30 node3")
+    status = cluster.status()
+    assert len(status["nodes"]) == 2 and not status["quorum"]["devices"]

@@ -52,42 +52,53 @@ static bool is_sent_away(const struct rgm_rg *rg, uint32_t id)
 	return rg->rgm->node[id].standby || (kind == REASON_EVACUATED && rg->all.on[id].held_until);
 }
 
-/* The absent nodes that a start of the group on a new node waits for. */
-static nodeset awaited_nodes(const struct rgm_rg *rg, nodeset online, nodeset want)
+/* The nodes among these where the group is online, and must stop. */
+static nodeset nodes_to_leave(const struct rgm_rg *rg, nodeset among)
 {
-	nodeset unsure = rg_might_run(rg) | rg_data_holders(rg);
-	int64_t primaries = nodeset_count(unsure | (online & want)) + 1;
+	nodeset online = rg_nodes_in(rg, RG_MASK_ONLINE) & among;
 
-	if (!(want & ~online) || primaries <= rg_prop_int(rg, "Maximum_primaries"))
-		return 0;
-	return unsure;
+	return online && rg->managed ? online & ~rg_want(rg->rgm, rg) : 0;
 }
 
-static bool has_absent_nodes(const struct rgm *rgm)
+static bool has_new_node(const struct rgm_rg *rg)
 {
-	return rgm->configured & ~rgm_up_nodes(rgm);
+	return rg_want(rg->rgm, rg) & ~rg_nodes_in(rg, RG_MASK_HERE);
+}
+
+/* An absent node that the group would wait for after it has left the machine; 0: none. */
+static uint32_t awaited_node(const struct rgm_rg *rg, nodeset machine)
+{
+	nodeset unsure = rg_might_run(rg) | rg_data_holders(rg), staying;
+
+	if (!unsure || !nodes_to_leave(rg, machine) || !has_new_node(rg))
+		return 0;
+	staying = rg_nodes_in(rg, RG_MASK_ONLINE) & rg_want(rg->rgm, rg);
+	if (nodeset_count(unsure | staying) < rg_prop_int(rg, "Maximum_primaries"))
+		return 0;
+	return nodeset_next(unsure, 0);
+}
+
+static bool any_is_sent_away(const struct rg_list *groups, nodeset machine)
+{
+	FOR_ALL(rg, *groups)
+		FOR_EACH_NODE(id, nodes_to_leave(rg, machine))
+			if (is_sent_away(rg, id))
+				return true;
+	return false;
 }
 
 uint32_t rg_stop_awaits(const struct rgm_rg *rg, uint32_t id)
 {
 	const struct rgm *rgm = rg->rgm;
-	nodeset machine = rgm_with_containers(rgm, node_bit(rgm_machine_of(rgm, id))), awaited = 0;
+	nodeset machine = rgm_with_containers(rgm, node_bit(rgm_machine_of(rgm, id))) & rgm_up_nodes(rgm);
 	_cleanup_list_ struct rg_list tied = { 0 };
-	bool sent_away = false;
+	uint32_t awaited = 0;
 
-	if (!has_absent_nodes(rgm) || rgm->node[id].draining ||
-	    !(RG_MASK_ONLINE & IN(rg->all.on[id].state)) ||
-	    !(rg_want(rgm, rg) & ~rg_nodes_in(rg, RG_MASK_HERE)))
+	if (!(rgm->configured & ~rgm_up_nodes(rgm)) || rgm->node[id].draining ||
+	    !(RG_MASK_ONLINE & IN(rg->all.on[id].state)))
 		return 0;
 	tied = tied_groups(rg, true);
-	FOR_ALL(other, tied) {
-		nodeset online = rg_nodes_in(other, RG_MASK_ONLINE) & rgm_up_nodes(rgm);
-		nodeset want = other->managed ? rg_want(rgm, other) : 0;
-
-		FOR_EACH_NODE(here, online & machine & ~want) {
-			sent_away |= is_sent_away(other, here);
-			awaited |= awaited_nodes(other, online, want);
-		}
-	}
-	return sent_away ? nodeset_next(awaited, 0) : 0;
+	FOR_ALL(other, tied)
+		awaited = awaited ?: awaited_node(other, machine);
+	return awaited && has_new_node(rg) && any_is_sent_away(&tied, machine) ? awaited : 0;
 }
