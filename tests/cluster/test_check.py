@@ -99,7 +99,6 @@ def test_options_and_rights(cluster):
     assert do(cluster, "cluster check -C validate -n node1,node3") == "No findings.\n"
     refusal = "node2 is not fit for resource group shop-rg"
     assert refusal in do(cluster, "clrg switch --dry-run -n node2 shop-rg", 9)
-    assert refusal in do(cluster, "clrg switch -n node2 shop-rg", 9)
     do(cluster, "clrg switch --force -n node2 shop-rg")
     do(cluster, "clrg switch -n node1 shop-rg")
     assert "list-checks" in do(cluster, "cluster check -C valid", 3)

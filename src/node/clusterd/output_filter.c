@@ -61,7 +61,7 @@ static const char *earlier(const char *a, const char *b)
 /* NULL: the sentence quotes no output. */
 static const char *find_output(const char *sentence)
 {
-	const char *first = NULL;
+	const char *first = after(after(sentence, " fails the check "), " fails: ");
 
 	for (size_t i = 0; i < ARRAY_SIZE(before_node); i++)
 		for (const char *node = sentence; (node = after(node, before_node[i]));) {

@@ -21,6 +21,7 @@ static const char *const replies[] = {
 	"{'why':'resource a failed to start on n1; stays offline: n2: node is down'}",
 	"{'code':'node_died','node':'n1','detail':'its lease has ended'}",
 	"{'t':'rgm.rsp','text':'Validate refused the change on n1: @'}",
+	"{'t':'rgm.rsp','text':'n1 is not fit: resource a fails the check validate (Validate fails: @'}",
 	"{'e':'cmm','text':'fencing of n2 failed: no answer'}",
 	"{'check':'validate','text':'Validate fails: @'}",
 	"{'kind':'method','why':'@'}",
