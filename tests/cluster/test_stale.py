@@ -134,6 +134,8 @@ class TestParked:
         session = parked.reader
         assert not session.get("state")["live"] and session.get("alive") == {"member": False}
         assert parked.manager.login("read").get("alive") == {"member": True}
+        for asked, policy in (session, "same-origin"), (parked.manager.login("read"), "cross-origin"):
+            assert asked.open("GET", "alive?member=yes").getheader("Cross-Origin-Resource-Policy") == policy
         for path in "status", "groups/app-rg", "groups/app-rg/explain", "resources/app":
             assert stale(session.get(path)) == "parked", path
         assert session.call("POST", "requests/node_confirm_off", {"node": "node1"})[0] == 503

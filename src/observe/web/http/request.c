@@ -23,8 +23,8 @@ static bool is_our_origin(const char *origin, const char *host)
 	return !origin || (strncmp(origin, HTTPS, strlen(HTTPS)) == 0 && strieq(origin + strlen(HTTPS), host));
 }
 
-/* Status 0: the request may go on.  route: may be NULL.  The pages of the other nodes ask whether this one is a member. */
-static struct answer check_headers(struct client *client, const struct route *route)
+/* Status 0: the request may go on. */
+static struct answer check_headers(struct client *client)
 {
 	const char *host = client_header(client, "Host") ?: "", *length = client_header(client, "Content-Length");
 	struct http *http = client->http;
@@ -36,7 +36,7 @@ static struct answer check_headers(struct client *client, const struct route *ro
 	rate_count(&http->requests, client->address, 1, now_ms);
 	if (!is_our_host(http, host))
 		return answer_error(421, "The manager does not know this host name. Set it with: cluster manager --url NODE=https://HOST:PORT");
-	if (!is_our_origin(client_header(client, "Origin"), host) && !(route && route->action == DO_ALIVE))
+	if (!is_our_origin(client_header(client, "Origin"), host))
 		return answer_error(403, "Pages of other sites may not use the manager.");
 	if (client_header(client, "Transfer-Encoding"))
 		return answer_error(411, "Send the body with Content-Length, not in chunks.");
@@ -116,7 +116,7 @@ enum MHD_Result request_continue(struct client *client, const char *method, cons
 	struct exchange *now = &client->now;
 
 	if (!now->admitted) {
-		struct answer refusal = check_headers(client, route_find(method, path, NULL));
+		struct answer refusal = check_headers(client);
 
 		now->admitted = !refusal.status;
 		return now->admitted ? MHD_YES : respond_json(client, refusal);

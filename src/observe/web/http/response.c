@@ -29,10 +29,20 @@ char *response_policy(const struct web_peer_list *peers)
 	return buf_take(&policy);
 }
 
+/* The page of another node cannot read an answer, but it learns whether it may have it.  With "?member" that says whether this node is one. */
+static bool is_for_peers(const struct client *client)
+{
+	const struct http_config *config = &client->http->config;
+
+	if (!client->now.route || client->now.route->action != DO_ALIVE)
+		return false;
+	return !MHD_lookup_connection_value(client->connection, MHD_GET_ARGUMENT_KIND, "member") || config->is_live(config->ctx);
+}
+
 static enum MHD_Result send_response(struct client *client, unsigned status, const char *type, struct MHD_Response *response)
 {
 	_cleanup_free_ char *host = host_parse(client_header(client, "Host") ?: "");
-	bool for_peers = client->now.route && client->now.route->action == DO_ALIVE;
+	bool for_peers = is_for_peers(client);
 	enum MHD_Result result;
 
 	for (size_t i = 0; i < ARRAY_SIZE(fixed_headers); i++)
@@ -40,8 +50,6 @@ static enum MHD_Result send_response(struct client *client, unsigned status, con
 	MHD_add_response_header(response, "Content-Type", type);
 	MHD_add_response_header(response, "Content-Security-Policy", client->http->policy);
 	MHD_add_response_header(response, "Cross-Origin-Resource-Policy", for_peers ? "cross-origin" : "same-origin");
-	if (for_peers)
-		MHD_add_response_header(response, "Access-Control-Allow-Origin", "*");
 	MHD_add_response_header(response, "Cache-Control", MHD_get_response_header(response, "ETag") ? "no-cache" : "no-store");
 	/* HSTS holds for all ports of a host.  For localhost it would lock the user out of other servers on the same laptop. */
 	if (!host || !streq(host, "localhost"))

@@ -35,21 +35,22 @@ function peerLink(peer) {
 
 export const goTo = (peer) => location.assign(peerLink(peer));
 
-function answers(url) {
+function answers(url, query = '') {
   const options = { mode: 'no-cors', cache: 'no-store', signal: AbortSignal.timeout(PROBE_MS) };
-  return fetch(new URL('/api/v1/alive', url), options).then(() => true, () => false);
+  return fetch(new URL(`/api/v1/alive${query}`, url), options).then(() => true, () => false);
 }
 
-function isMember(url) {
-  const options = { cache: 'no-store', credentials: 'omit', signal: AbortSignal.timeout(PROBE_MS) };
-  return fetch(new URL('/api/v1/alive', url), options).then((reply) => reply.json()).then(({ member }) => member, () => false);
+// Only a member lets another page have this answer. A release below level 3 would always do so.
+async function isMember({ node, url }) {
+  const known = store.state.status?.nodes?.find(({ name }) => name === node);
+  return !(known?.highest_level > 0 && known.highest_level < 3) && answers(url, '?member=yes');
 }
 
 // A node without contact cannot say where the cluster is, so the browser asks the other nodes.
 async function findMembers() {
   if (!store.session || !store.state || store.state.live || document.hidden) return;
   const others = peers();
-  const said = await Promise.all(others.map((peer) => isMember(peer.url)));
+  const said = await Promise.all(others.map(isMember));
   update(store, { members: store.state?.live ? [] : others.filter((_, i) => said[i]) });
 }
 
@@ -58,7 +59,7 @@ async function onSilence() {
   if (!store.session) return;
   update(store, { silentSince: heardAt });
   const others = peers();
-  const [here, ...there] = await Promise.all([location.origin, ...others.map((peer) => peer.url)].map(answers));
+  const [here, ...there] = await Promise.all([location.origin, ...others.map((peer) => peer.url)].map((url) => answers(url)));
   if (!here && there.includes(true)) location.replace(peerLink(others[there.indexOf(true)]));
   if (here) checkLogin();
   listen(here ? SLOW_STATE_MS : SILENCE_MS);
