@@ -137,19 +137,18 @@ def test_a_container_that_shares_its_cgroup_is_named(cluster):
 @pytest.fixture
 def scope(cluster):
     """The only beacon runs in a scope on node3."""
-    covered = count(cluster, "node3", "/session-1.scope parks, too", "pmfd")
+    name = f"session-{time.monotonic_ns()}.scope"
     do(cluster, "clrs disable beacon")
-    cluster.cmd("node3", "pmfadm", "-c", "stray", "sh", "-c", IN_SCOPE, "sh", "session-1.scope", check=True)
-    until(lambda: count(cluster, "node3", "/session-1.scope parks, too", "pmfd") > covered, "pmfd")
-    yield
+    cluster.cmd("node3", "pmfadm", "-c", "stray", "sh", "-c", IN_SCOPE, "sh", name, check=True)
+    until(lambda: count(cluster, "node3", f"/{name} parks, too", "pmfd"), "pmfd")
+    yield name
     do(cluster, "clrs enable beacon")
 
 
-@pytest.mark.usefixtures("scope")
-def test_a_process_in_a_scope_is_frozen_and_killed(cluster):
+def test_a_process_in_a_scope_is_frozen_and_killed(cluster, scope):
     before, done = boots(cluster), len(rejoins(cluster, "node3"))
     with away(cluster, "cut", ["node3"]):
-        until(lambda: is_frozen(cluster, "node3", "session-1.scope"), "the freeze")
+        until(lambda: is_frozen(cluster, "node3", scope), "the freeze")
         wait_dead(cluster, "node3")
     wait_rejoined(cluster, "node3", done)
     assert boots(cluster) == before and not pids(cluster, "node3", "^python3 /opt/beacon")

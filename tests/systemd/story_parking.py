@@ -193,6 +193,8 @@ def su_parks(site):
     """these servers park: they go on after 2.5 s without network, and are killed if another node took over"""
     all_go_on(site, {"node2": SERVERS})
     one_joins_again(site, site["node2"], SERVERS)
+    wait(lambda: "session-" not in site["node2"].sh("systemctl --state=active,deactivating -t scope"),
+         "systemd has removed the sessions", 10)
     site["node1"].sh("clrg delete -F su-rg")
 
 
@@ -218,9 +220,27 @@ def unit_is_killed(site):
     """a node that joins again kills its unit, and can run and park it later"""
     one = site["node1"]
     one_joins_again(site, one, {"unit-1"})
+    wait(lambda: one.says("systemctl is-active beacon@1") in ("failed\n", "inactive\n"),
+         "the end of the unit", 10)
     one.sh("clrg switch -n node1 unit1-rg")
     wait_heard(site, {"unit-1"}, "node1")
     all_go_on(site, {"node1": {"unit-1"}})
+
+
+def start_is_cancelled(site):
+    """a unit whose start waits for another one does not start after its node has joined again"""
+    one = site["node1"]
+    one.sh("clrg offline unit1-rg; mkfifo /run/go")
+    one.write("/etc/systemd/system/slow.service", "[Service]\nType=oneshot\nExecStart=cat /run/go\n")
+    one.write("/etc/systemd/system/beacon@1.service.d/slow.conf",
+              "[Unit]\nWants=slow.service\nAfter=slow.service\n")
+    one.sh("systemctl daemon-reload; systemd-run /usr/cluster/bin/clrg online -n node1 unit1-rg")
+    wait(lambda: "beacon@1" in one.sh("systemctl list-jobs"), "the start waits")
+    one_joins_again(site, one, {"unit-1"})
+    one.sh("timeout 10 sh -c 'echo >/run/go'")
+    wait(lambda: "No jobs" in one.sh("systemctl list-jobs"), "the end of all jobs")
+    if beacons(one):
+        raise Failure("the unit runs on two nodes")
     one.sh("clrg delete -F unit1-rg unit2-rg unit3-rg")
 
 
@@ -258,5 +278,5 @@ def container(site):
     wait_heard(site, {"boxed"}, "box")
 
 
-STEPS = (set_up, su_stops, pmfadm_kills, probes, su_parks, units_go_on, unit_is_killed, unit_is_named,
-         container)
+STEPS = (set_up, su_stops, pmfadm_kills, probes, su_parks, units_go_on, unit_is_killed,
+         start_is_cancelled, unit_is_named, container)

@@ -77,7 +77,7 @@ MAY_BLOCK = {
     'src/node/failfastd/failfast_client.c': ('connect', 'before the loop'),
     'src/node/pmfd/caller.c': ('scan_text', 'on /proc, which is not on a disk'),
     'src/node/pmfd/cgroup.c': ('FOR_LINES open openat write scan_text', 'on /proc and cgroups, which are not on a disk'),
-    'src/node/pmfd/covers.c': ('open openat waitpid', 'on /proc and cgroups; it waits only when the loop does not run again'),
+    'src/node/pmfd/covers.c': ('FOR_NAMES open openat waitpid', 'on /proc and cgroups; it waits only when the loop does not run again'),
     'src/node/pmfd/guard.c': ('access', 'on /run, which is in memory'),
     'src/node/pmfd/keep.c': ('connect open openat FOR_NAMES file_put unlinkat path_mkdirs json_loadfd', 'on /run, which is in memory'),
     'src/node/pmfd/main.c': ('open execvp log_flush', 'before the loop, or after it'),

@@ -91,12 +91,10 @@ static void run_slice_job(struct unit *unit, const char *method, const char *mod
 		(void)unit_run_job(&slice, method, mode, end_ms, NULL); /* find_cgroup() sees a failure */
 }
 
-/* A restart, because a rejoin removes the cgroup of the slice, and systemd does not notice that. */
 int unit_prepare_parking(struct unit *unit, const char *job_mode, int64_t end_ms, struct err *err)
 {
 	if (!unit_why_unparkable(unit))
-		run_slice_job(unit, unit_state(unit, NULL) == UNIT_DOWN ? "RestartUnit" : "StartUnit",
-			      job_mode, end_ms);
+		run_slice_job(unit, "StartUnit", job_mode, end_ms);
 	return unit_cover(unit, err);
 }
 

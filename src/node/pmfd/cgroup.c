@@ -91,15 +91,21 @@ bool cgroup_is_gone(int fd)
 	return fd < 0 || (faccessat(fd, "cgroup.procs", F_OK, 0) < 0 && errno == ENOENT);
 }
 
+bool cgroup_is_empty(int fd)
+{
+	char events[128];
+
+	(void)scan_text(events, sizeof events, "/proc/self/fd/%d/cgroup.events", fd);
+	return strstr(events, "populated 0") || cgroup_is_gone(fd);
+}
+
 /* Thaws the cgroups first.  After the removal of frozen ones, the kernel may never report the cgroups above
  * as frozen again. */
 bool cgroup_remove(int fd)
 {
 	_cleanup_(fts_closep) FTS *walk = NULL;
-	char events[128];
 
-	(void)scan_text(events, sizeof events, "/proc/self/fd/%d/cgroup.events", fd);
-	if (strstr(events, "populated 0") && write_digit(fd, "cgroup.freeze", '0'))
+	if (cgroup_is_empty(fd) && write_digit(fd, "cgroup.freeze", '0'))
 		walk = begin_walk(fd);
 	for (const char *path; (path = next_cgroup(walk));)
 		(void)rmdir(path); /* the result shows a failure */

@@ -8,6 +8,7 @@
 #include "base/json.h"
 #include "base/log.h"
 #include "base/paths.h"
+#include "base/scan.h"
 #include "network/gate/cgroup.h"
 #include "node/failfastd/failfast.h"
 #include "node/pmfd/cgroup.h"
@@ -215,15 +216,75 @@ const char *covers_gap(const struct covers *covers)
 
 /* ---- before a rejoin ---- */
 
+static bool succeeds(char *const *argv)
+{
+	const struct spawn spawn = {
+		.argv = argv, .envp = environ, .out_fd = -1, .cgroup_fd = -1, .report_fd = -1
+	};
+	pid_t pid = spawn_child(&spawn, NULL);
+	int status = -1;
+
+	while (pid > 0 && waitpid(pid, &status, 0) < 0 && errno == EINTR)
+		;
+	return status == 0;
+}
+
+static bool is_slice(const struct cover *c)
+{
+	return text_ends_with(c->cgroup, ".slice");
+}
+
+/* systemd removes the cgroup of a unit when it has seen that it is empty.  If we were quicker, it would wait
+ * for the processes until its time-out. */
+static bool is_of_systemd(const struct cover *c)
+{
+	return is_slice(c) || text_ends_with(c->cgroup, ".scope") || text_ends_with(c->cgroup, ".service");
+}
+
+static int shut_one(const struct covers *covers, int fd, struct err *err)
+{
+	return fd < 0 || gate_cgroup_shut(covers->page, fd, err) == 0 || cgroup_is_gone(fd) ? 0 : -EIO;
+}
+
+/* A slice may be used again, so only the cgroup of its unit is shut. */
+static int shut(const struct covers *covers, const struct cover *c, struct err *err)
+{
+	if (!is_slice(c))
+		return shut_one(covers, c->cgroup_fd, err);
+	FOR_NAMES(name, "/proc/self/fd/%d", c->cgroup_fd) {
+		_cleanup_close_ int fd = openat(c->cgroup_fd, name, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+
+		if (shut_one(covers, fd, err) < 0)
+			return -EIO;
+	}
+	return 0;
+}
+
+/* systemd may still have a job that would start a unit after the rejoin. */
+static int stop_slices(const struct covers *covers, struct err *err)
+{
+	_cleanup_(strlist_done) struct strlist argv = { 0 };
+	size_t options;
+
+	strlist_split(&argv, "/bin/systemctl --no-block stop --", " ");
+	options = argv.n;
+	for (const struct cover *c = covers->first; c; c = c->next)
+		if (is_slice(c) && !cgroup_is_gone(c->cgroup_fd))
+			strlist_take(&argv, xstrdup(strrchr(c->cgroup, '/') + 1));
+	return argv.n == options || succeeds(argv.v) ? 0
+						     : err_set(err, -EIO, "systemd does not stop the units");
+}
+
 int covers_shut(const struct covers *covers, struct err *err)
 {
 	for (const struct cover *c = covers->first; c; c = c->next) {
 		if (c->gap)
 			return err_set(err, -EIO, "%s", c->gap);
-		if (gate_cgroup_shut(covers->page, c->cgroup_fd, err) < 0 && !cgroup_is_gone(c->cgroup_fd))
+		if (shut(covers, c, err) < 0)
 			return -EIO;
+		(void)cgroup_kill(c->cgroup_fd); /* first, so that systemd tries no orderly stop */
 	}
-	return 0;
+	return stop_slices(covers, err);
 }
 
 /* A shut cgroup must not be used again, so it is removed. */
@@ -232,8 +293,8 @@ const char *covers_kill(const struct covers *covers)
 	const char *left = NULL;
 
 	for (const struct cover *c = covers->first; c; c = c->next) {
-		(void)cgroup_kill(c->cgroup_fd); /* if this fails, the next call does, too */
-		if (!cgroup_remove(c->cgroup_fd))
+		(void)cgroup_kill(c->cgroup_fd); /* if this fails, the processes stay */
+		if (is_of_systemd(c) ? !cgroup_is_empty(c->cgroup_fd) : !cgroup_remove(c->cgroup_fd))
 			left = c->name;
 	}
 	return left;
@@ -244,16 +305,10 @@ static int clear_network(const struct cover *c, struct err *err)
 {
 	_cleanup_free_ char *network = xasprintf("/proc/%d/fd/%d", (int)getpid(), c->network_fd);
 	char program[] = PREFIX_SC "/sc_zonesd", option[] = "--clear-network";
-	char *const argv[] = { program, option, network, NULL };
-	pid_t pid = spawn_child(
-		&(struct spawn){
-			.argv = argv, .envp = environ, .out_fd = -1, .cgroup_fd = -1, .report_fd = -1 },
-		NULL);
-	int status = -1;
 
-	while (pid > 0 && waitpid(pid, &status, 0) < 0 && errno == EINTR)
-		;
-	return status ? err_set(err, -EIO, "cannot remove the addresses of %s", c->name) : 0;
+	if (!succeeds((char *const[]){ program, option, network, NULL }))
+		return err_set(err, -EIO, "cannot remove the addresses of %s", c->name);
+	return 0;
 }
 
 int covers_finish(struct covers *covers, struct err *err)

@@ -21,8 +21,8 @@ bool covers_include(const struct covers *covers, const char *cgroup);
 /* Why the node cannot park; NULL: all are covered. */
 const char *covers_gap(const struct covers *covers);
 
-/* The steps before a rejoin.  covers_kill() returns the name of one that has not ended yet; NULL: all have,
- * and their cgroups are removed.  covers_finish() removes their addresses, and empties the list. */
+/* The steps before a rejoin.  covers_kill() returns the name of one that has not ended yet; NULL: all have.
+ * covers_finish() removes their addresses, and empties the list. */
 int covers_shut(const struct covers *covers, struct err *err);
 const char *covers_kill(const struct covers *covers);
 int covers_finish(struct covers *covers, struct err *err);

@@ -72,7 +72,7 @@ static bool is_ours(pid_t pid, const void *ctx)
 	return true;
 }
 
-/* Only a scope is covered: it was made for its processes, so a rejoin may remove it.  Cuts cgroup. */
+/* Only a scope is covered: it was made for its processes, and ends with them.  Cuts cgroup. */
 static bool cover_scope(struct parking *p, char *cgroup)
 {
 	_cleanup_close_ int fd = -1;
