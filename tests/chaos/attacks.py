@@ -102,18 +102,20 @@ class Attacks:
             event = self._attack(fault, source, *NOBODY, "/usr/bin/python3", "-c", HOSTILE, "network", fault.seconds, *hosts, event=event)
         return True
 
-    def _group(self, fault, worked, *request):
+    def _group(self, fault, worked, *requests):
+        """The result of the last request counts."""
         at = next((node for node in self.cluster.nodes() if self.is_up(node)), None)
         if not at:
             return False
         event = self.note(fault.kind, fault.node, fault.what)
-        self.spawn(at, lambda code, said: self.judge_command(event, worked(code), said), "scswitch", *request, "-g", GROUPS[fault.kind], seconds=60)
+        self.spawn(at, lambda code, said: self.judge_command(event, worked(code), said), "sh", "-c",
+                   "; ".join(f"scswitch {request} -g {GROUPS[fault.kind]}" for request in requests), seconds=60)
         return True
 
     def do_broken_method(self, fault):
-        """Move the group to that node, where Start also fails."""
+        """Start the group on that node, where Start also fails.  It may be there already."""
         before = runs_of(self.cluster, "start")
-        return self._group(fault, lambda code: runs_of(self.cluster, "start") > before, "-z", "-h", fault.node)
+        return self._group(fault, lambda code: runs_of(self.cluster, "start") > before, "-F", f"-z -h {fault.node}")
 
     def do_many_resources(self, fault):
-        return self._group(fault, lambda code: code == 0, *(["-F"] if fault.what == "offline" else ["-z", "-h", fault.node]))
+        return self._group(fault, lambda code: code == 0, "-F" if fault.what == "offline" else f"-z -h {fault.node}")
