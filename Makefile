@@ -109,7 +109,7 @@ bench-peers: stage
 bench-agents: stage
 	@$(PYTHON) bench/agents.py $(STAGE) $(RUNS)
 
-# The resource usage of an idle node, relative to corosync alone with the same token and consensus timeouts.
+# The resource usage of an idle node, relative to corosync alone with the same token, consensus and ping timeouts.
 bench-idle: stage
 	@$(PYTHON) bench/idle.py $(STAGE) $(SECONDS)
 

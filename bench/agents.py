@@ -13,9 +13,10 @@ import statistics
 import sys
 import time
 
+import failover
 import peers
 from clusterlab_lib import Lab
-from cluster_lab import Client, Cluster
+from cluster_lab import Cluster
 
 PG = "/usr/lib/postgresql/15/bin"
 AGENTS = {      # in the order of their start
@@ -74,8 +75,7 @@ def measure(start, stage, runs):
     lab, gaps = Lab(f"agents-{os.getpid()}"), []
     try:
         switch = start(Cluster(lab, stage))
-        client = Client(lab, f"{peers.ADDRESS}:80")
-        client.wait("first")
+        client = failover.served_client(lab, f"{peers.ADDRESS}:80")
         for run in range(1, runs + 1):
             node = "node1" if peers.serving(lab) == "node2" else "node2"
             began = time.monotonic()

@@ -19,8 +19,8 @@ import time
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", os.environ.get("BUILD", "build"), "tools/lab"))
 
 import hiccups
-from clusterlab_lib import Lab
 from cluster_lab import Cluster
+from proving_lab import ProvingLab, prove
 
 GROUP = "web-rg"
 LOADS = {
@@ -54,13 +54,15 @@ def run_load(cluster, name, seconds, workdir):
     """(nodes panicked, groups moved, changes of membership, load average)."""
     lab, where, epoch = cluster.lab, place(cluster), epochs(cluster)
     up = {n for n in cluster.nodes() if lab.status(n).state == "up"}
+    prove(where and len(up) == len(cluster.nodes()), "the cluster is not whole before the load")
     load = subprocess.Popen(["stress-ng", *LOADS[name], "--timeout", f"{seconds}s", "--temp-path", workdir, "--quiet"])
     lab.loss("node1", "priv0", 5)
     time.sleep(seconds / 2)
+    prove(load.poll() is None, f"the load {name} has ended early")
     lab.loss("node1", "priv0", 0)
     flap(lab, time.monotonic() + seconds / 2)
     average = os.getloadavg()[0]
-    load.wait()
+    prove(load.wait() == 0, f"the load {name} has failed")
     time.sleep(5)
     ended = sum(lab.status(n).state != "up" for n in up)
     return ended, int(place(cluster) != where), epochs(cluster) - epoch, average
@@ -69,7 +71,7 @@ def run_load(cluster, name, seconds, workdir):
 def under_load(stage, seconds, sizes):
     total = 0
     for nodes in sizes:
-        cluster = Cluster(Lab(f"calm{nodes}-{os.getpid()}"), stage)
+        cluster = Cluster(ProvingLab(f"calm{nodes}-{os.getpid()}"), stage)
         try:
             cluster.up(nodes=nodes)
             cluster.web(GROUP, "app1")

@@ -221,6 +221,9 @@ def main():
             places["GlusterFS"] = gluster()
         elif not args.no_gluster:
             print("Install the package glusterfs-server to compare with it.")
+        for place, path in places.items():
+            if not os.path.ismount(path):
+                sys.exit(f"cfs.py: {place} is not mounted at {path}")
         ratios = collections.defaultdict(list)
         for _ in range(args.rounds):
             measure(args.rows, places, ratios)

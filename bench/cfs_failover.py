@@ -16,6 +16,7 @@ sys.path.insert(0, os.path.join(SOURCE, os.environ.get("BUILD", "build"), "tools
 
 from clusterlab_lib import Lab
 from cluster_lab import NO_PARKING, Cluster
+from proving_lab import prove
 
 PATH, GROUP = "/global/bench", "global-bench-rg"
 
@@ -48,6 +49,7 @@ def crash_primary(cluster):
     primary = cluster.wait_online(GROUP)
     one, two = (node for node in cluster.nodes() if node != primary)
     writers = {node: start_writer(cluster, node) for node in (one, two)}
+    prove(cluster.wait_online(GROUP) == primary and all(w.poll() is None for w in writers.values()), "the crash would hit no writing program")
     cluster.lab.crash(primary)
     cluster.lab.sh(one, f"touch {PATH}/back", timeout=60)
     found = [check_writer(cluster, one, writers[one], two), check_writer(cluster, two, writers[two], one)]

@@ -4,10 +4,12 @@
     cfs_profile.py BUILD
 
 Makes the calls of tar, and prints the time of each, relative to the time of a whole file on ext4.
+The figures are medians of five rounds.
 The last two rows are the cost of one request that does no work.
 """
 import collections
 import os
+import statistics
 import subprocess
 import sys
 import time
@@ -21,7 +23,9 @@ DATA = b"x" * 8192
 Result = TypeVar("Result")
 
 
-def measure(directory: str, spent: dict[str, float]) -> None:
+def measure(directory: str) -> dict[str, float]:
+    spent: dict[str, float] = collections.defaultdict(float)
+
     def timed(name: str, call: Callable[..., Result], *arguments: Any) -> Result:
         began = time.perf_counter()
         result = call(*arguments)
@@ -43,24 +47,24 @@ def measure(directory: str, spent: dict[str, float]) -> None:
     for _ in range(FILES):
         timed("a request that the server answers", os.fstatvfs, fd)
     os.close(fd)
+    return spent
 
 
 def main() -> None:
     ours = cfs.FileSystem(sys.argv[1])  # type: ignore[attr-defined]
-    disk: dict[str, float] = collections.defaultdict(float)
-    cluster: dict[str, float] = collections.defaultdict(float)
     try:
         ours.start()
         plain = cfs.ext4("disk")
-        for n in range(ROUNDS):
-            measure(f"{plain}/{n}", disk)
-            measure(f"{ours.path(2)}/{n}", cluster)
+        if not os.path.ismount(ours.path(2)):
+            sys.exit("cfs_profile.py: the cluster file system is not mounted")
+        rounds = [(measure(f"{plain}/{n}"), measure(f"{ours.path(2)}/{n}")) for n in range(ROUNDS)]
     finally:
         ours.stop()
         subprocess.run(["sh", "-c", f"umount {cfs.FOLDER}/disk; rm -rf --one-file-system {cfs.FOLDER}"],
                        check=False)
-    for name, seconds in cluster.items():
-        print(f"{name:36}{seconds / disk['the whole file']:6.1f}")
+    for name in rounds[0][1]:
+        ratio = statistics.median(cluster[name] / disk["the whole file"] for disk, cluster in rounds)
+        print(f"{name:36}{ratio:6.1f}")
 
 
 if __name__ == "__main__":

@@ -18,6 +18,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 import gate
 from clusterlab_lib import Lab
 from cluster_lab import Cluster
+from proving_lab import prove
 
 SECONDS = "1.5"
 KINDS = {"connect": "connections/s", "upload": "upload", "echo": "first byte after"}
@@ -47,7 +48,7 @@ def prepare(cluster, programs):
     for node in cluster.nodes() + ["client1"]:
         for name in ("net-load", "gate-switch"):
             with open(os.path.join(programs, name), "rb") as binary:
-                cluster.lab.exec(node, "sh", "-c", f"base64 -d >/opt/{name}; chmod +x /opt/{name}", input=base64.b64encode(binary.read()).decode())
+                cluster.lab.exec(node, "sh", "-c", f"base64 -d >/opt/{name} && chmod +x /opt/{name}", input=base64.b64encode(binary.read()).decode())
     run(cluster, "cluster", "service", "add", "bench", "--scalable", "--address", "app1", "--port", "9100", "--run", "/opt/net-load serve 9100")
     if shutil.which("haproxy"):
         cluster.lab.exec("node1", "sh", "-c", "cat >/etc/haproxy.cfg", input=PROXY)
@@ -58,17 +59,29 @@ def weights(cluster, value):
     run(cluster, "clrs", "set", "-p", f"Load_balancing_weights={value}", "bench")
 
 
+def accepted(cluster):
+    """The number of TCP connections that each node has accepted."""
+    return {node: int(cluster.lab.sh(node, "awk '/^Tcp: [0-9]/ { print $7 }' /proc/net/snmp")) for node in cluster.nodes()}
+
+
+def prove_way(cluster, way, host, port, servers):
+    before = accepted(cluster)
+    cluster.lab.exec("client1", "/opt/net-load", "connect", host, port, "0.2", timeout=60)
+    new = {node: count - before[node] for node, count in accepted(cluster).items()}
+    prove("".join(node[-1] for node in new if new[node] > sum(new.values()) / 20) == servers, f"{way}: the nodes have accepted {new} connections")
+
+
 def main():
     stage, rounds = sys.argv[1], int(sys.argv[2]) if len(sys.argv) > 2 else 5
     programs = os.path.join(os.path.dirname(stage.rstrip("/")), "bench")
     ways = {
-        "direct": ("10.88.0.2", "9100", ""),
-        "dispatch, instance on the node with the address": ("10.88.0.201", "9100", "1@node1,0@node2,0@node3"),
-        "dispatch, instance on another node": ("10.88.0.201", "9100", "0@node1,1@node2,0@node3"),
-        "dispatch, three instances": ("10.88.0.201", "9100", ""),
+        "direct": ("10.88.0.2", "9100", "", "2"),
+        "dispatch, instance on the node with the address": ("10.88.0.201", "9100", "1@node1,0@node2,0@node3", "1"),
+        "dispatch, instance on another node": ("10.88.0.201", "9100", "0@node1,1@node2,0@node3", "2"),
+        "dispatch, three instances": ("10.88.0.201", "9100", "", "123"),
     }
     if shutil.which("haproxy"):
-        ways["HAProxy, three servers"] = ("10.88.0.1", "9200", "")
+        ways["HAProxy, three servers"] = ("10.88.0.1", "9200", "", "123")
     else:
         print("Install the package haproxy to compare with it.")
     lab = Lab(f"bench-dispatch-{os.getpid()}")
@@ -78,8 +91,9 @@ def main():
         cluster.up(nodes=3)
         prepare(cluster, programs)
         for _ in range(rounds):
-            for way, (host, port, weight) in ways.items():
+            for way, (host, port, weight, servers) in ways.items():
                 weights(cluster, weight)
+                prove_way(cluster, way, host, port, servers)
                 for kind in KINDS:
                     result = lab.exec("client1", "/opt/net-load", kind, host, port, SECONDS, timeout=60)
                     found[way, kind].append(float(result.stdout))

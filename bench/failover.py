@@ -19,6 +19,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 
 from clusterlab_lib import Lab
 from cluster_lab import Client, Cluster
+from proving_lab import prove
 
 GROUP = "web-rg"
 
@@ -29,13 +30,20 @@ def methods_ms(cluster, since_ms):
                for run in entry["msg"].get("runs", []) if run["at"] >= since_ms - 5 and "Monitor" not in run["method"])
 
 
-def measure(cluster, client, act, node):
+def served_client(lab, target):
+    client = Client(lab, target)
+    prove(client.wait("first"), f"{target} does not answer")
+    return client
+
+
+def measure(cluster, client, act, node, moves=True):
     """(gap in ms, methods in ms) of an interruption after which the group is online on `node`."""
     wall, began = time.time() * 1000, time.monotonic()
     act()
-    gap = client.gap_after(began, 30)
+    gap = (client.moved_after if moves else client.gap_after)(began, 30)
+    prove(gap and gap["after"] == node, f"the client saw no interruption after which {node} answered: {gap}")
     cluster.wait_online(GROUP, on=node, node="node1")
-    return gap["ms"] if gap else 0.0, methods_ms(cluster, wall)
+    return gap["ms"], methods_ms(cluster, wall)
 
 
 def report(name, gaps, floor, what):
@@ -49,14 +57,15 @@ def up_three(cluster):
         cluster.cmd("node1", "cluster", "set", "-p", f"takeover_time={os.environ['TAKEOVER_MS']}", check=True)
 
 
-def crash_gaps(cluster, runs):
+def crash_gaps(cluster, runs, before=lambda: None, after=lambda: None):
     """The gaps in ms when node2 crashes while it serves."""
-    client, gaps = Client(cluster.lab, "app1:80"), []
-    client.wait("first")
+    client, gaps = served_client(cluster.lab, "app1:80"), []
     for _ in range(runs):
         cluster.cmd("node1", "scswitch", "-z", "-g", GROUP, "-h", "node2", check=True)
         time.sleep(1)
+        before()
         gaps.append(measure(cluster, client, lambda: cluster.lab.crash("node2"), "node1")[0])
+        after()
         cluster.mend()
     client.stop()
     return gaps
@@ -79,6 +88,12 @@ def crash_with_device(stage, runs):
 def crash_with_disk(stage, runs, fenced):
     """(gaps, their minimum, its name) of three nodes whose server needs a file system on a shared disk."""
     cluster = Cluster(Lab(f"bench-disk-{os.getpid()}"), stage)
+
+    def check_takeover():
+        cluster.cmd("node1", "mountpoint", "/data", check=True)
+        how = cluster.status()["nodes"][1]["fenced"]
+        prove(("fence_clusterlab" in how) == fenced, f'node2 was fenced by "{how}"')
+
     try:
         up_three(cluster)
         cluster.web(GROUP, "app1")
@@ -86,7 +101,7 @@ def crash_with_disk(stage, runs, fenced):
         cluster.cmd("node1", "clrs", "set", "-p", "Resource_dependencies+=data", "web", check=True)
         if fenced:
             cluster.fence_agents()
-        gaps = crash_gaps(cluster, runs)
+        gaps = crash_gaps(cluster, runs, lambda: cluster.cmd("node2", "mountpoint", "/data", check=True), check_takeover)
         minimum = "takeover_time" if fenced else "heartbeat_timeout"
         return gaps, cluster.status()[f"{minimum}_ms"], minimum
     finally:
@@ -101,12 +116,11 @@ def three_blows(stage, runs):
         up_three(cluster)
         cluster.web(GROUP, "app1")
         takeover = cluster.status()["takeover_time_ms"]
-        client = Client(cluster.lab, "app1:80")
-        client.wait("first")
+        client = served_client(cluster.lab, "app1:80")
         for _ in range(runs):
             results["switch"].append(measure(cluster, client, lambda: cluster.cmd(
-                "node1", "scswitch", "-z", "-g", GROUP, "-h", "node2"), "node2"))
-            results["kill"].append(measure(cluster, client, lambda: cluster.cmd("node2", "pkill", "-9", "-x", "nginx"), "node2"))
+                "node1", "scswitch", "-z", "-g", GROUP, "-h", "node2", check=True), "node2"))
+            results["kill"].append(measure(cluster, client, lambda: cluster.cmd("node2", "pkill", "-9", "-x", "nginx", check=True), "node2", False))
             time.sleep(1)       # a second restart soon after the first would be another case
             results["crash"].append(measure(cluster, client, lambda: cluster.lab.crash("node2"), "node1"))
             cluster.mend()

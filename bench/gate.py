@@ -46,9 +46,9 @@ def log_ratio(gate: Gate, kind: str) -> float:
 
 
 def cost(logs: list[float]) -> str:
-    """The loss of speed, and twice its standard error."""
-    error = 2 * statistics.stdev(logs) / math.sqrt(len(logs))
-    return f"{100 * (1 - math.exp(statistics.mean(logs))):.1f} +- {100 * error:.1f} %"
+    """The median loss of speed, and twice its standard error."""
+    error = 2 * math.sqrt(math.pi / 2) * statistics.stdev(logs) / math.sqrt(len(logs))
+    return f"{100 * (1 - math.exp(statistics.median(logs))):.1f} +- {100 * error:.1f} %"
 
 
 def report(cluster: Cluster, rounds: int, kinds: Iterable[str]) -> str:

@@ -18,6 +18,7 @@ from typing import Any
 from cluster_lab import Client, Cluster
 from clusterlab_lib import Lab, LabError
 from clusterlab_switch import address, mac
+from proving_lab import ProvingLab, prove
 
 GROUP, ADDRESS = "web-rg", "10.88.0.201"
 NODES = ["node1", "node2", "node3"]
@@ -66,7 +67,8 @@ class Away:
             for node in self.nodes:
                 self.lab.freeze(node)
         else:
-            self.lab.partition("|".join([*self.nodes, ",".join(n for n in NODES if n not in self.nodes)]))
+            sides = "|".join([*self.nodes, ",".join(n for n in NODES if n not in self.nodes)])
+            prove(self.lab.partition(sides), "the partition has cut no running nodes apart")
         self.end = time.monotonic() + self.seconds
         return self
 
@@ -145,7 +147,7 @@ def all_away(how: str, seconds: float, cluster: Cluster, tally: Tally, node: str
         still_works = stack.enter_context(witness(lab, "hold", ADDRESS))
         client = Client(lab, f"{ADDRESS}:80")
         stack.callback(client.stop)
-        client.wait("first")
+        prove(client.wait("first"), "the service does not answer")
         with Away(lab, how, NODES, seconds) as away:
             pass
         gap = client.gap_after(away.end, 10)
@@ -208,7 +210,7 @@ def disk_away(how: str, cluster: Cluster, tally: Tally, node: str) -> None:
     cluster.mend(60)
     cluster.cmd(node, "clrs", "disable", "writer", check=True)
     put_on(cluster, NODES[NODES.index(node) - 1])       # a new mount shows what is on the disk
-    written = lab.sh(cluster.wait_online(GROUP), "tr -d '\\000' </data/numbers; : >/data/numbers").split()
+    written = lab.sh(cluster.wait_online(GROUP), "tr -d '\\000' </data/numbers && : >/data/numbers").split()
     tally.check("no acknowledged write is lost", set(receipts.read_text().split()) <= set(written))
 
 
@@ -257,7 +259,7 @@ def set_up(cluster: Cluster, with_disk: bool) -> None:
 
 def run_row(stage: str, row: str, times: int) -> int:
     """Prints the results.  Returns how often a rule did not hold."""
-    cluster, failures = Cluster(Lab(f"calm-{row}-{os.getpid()}"), stage), 0
+    cluster, failures = Cluster(ProvingLab(f"calm-{row}-{os.getpid()}"), stage), 0
     try:
         set_up(cluster, row == "disk")
         for name, case in ROWS[row].items():

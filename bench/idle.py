@@ -1,14 +1,15 @@
 #!/usr/bin/python3
-"""Measures the cost of an idle node: all daemons of Parhelion with corosync, relative to corosync alone with the same token and consensus
-timeouts, and defaults for all other settings.
+"""Measures the cost of an idle node: all daemons of Parhelion with corosync, relative to corosync alone with the same token, consensus
+and ping timeouts, and defaults for all other settings.
 
     idle.py STAGE [SECONDS]
 
 Both run at the same time, each on three simulated machines, so that other load on the host affects both equally.  CPU time is the value of the
-scheduler (schedstat), for all threads.
+scheduler (schedstat), for all threads.  Prints the medians of five rounds, which take SECONDS together.
 """
 import os
 import re
+import statistics
 import sys
 import time
 
@@ -16,8 +17,10 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 
 from clusterlab_lib import Lab
 from cluster_lab import Cluster
+from proving_lab import prove
 
 NODES = 3
+ROUNDS = 5
 DAEMONS = ("corosync", "clusterd", "failfastd", "pmfd", "quorumd")
 CONF = "/etc/corosync/corosync.conf"
 RETRANSMITS = 4                         # default of corosync: retransmits per token timeout.  The pause between them has a minimum,
@@ -25,10 +28,12 @@ RETRANSMIT_LEAST_MS = 30                # so with a short token, corosync alone 
 
 
 def bare_conf(ours):
-    """The same nodes, links, key, encryption, token and consensus.  All other settings have the defaults of corosync."""
+    """The same nodes, links, key, encryption, token, consensus and pings; with its default pings knet drops healthy links at such a
+    short token.  All other settings have the defaults of corosync."""
     keep = re.compile(r"\s*(version|cluster_name|transport|crypto_cipher|crypto_hash|keyfile|token|token_coefficient|consensus):")
     totem = ours[:ours.index("nodelist {")]
     lines = [line for line in totem.splitlines() if keep.match(line)]
+    lines += re.findall(r"\tinterface \{.*?\}", totem, re.S)
     token = int(re.search(r"^\s*token: (\d+)", totem, re.M)[1])
     retransmits = int(token / RETRANSMIT_LEAST_MS - 0.2)
     if retransmits < RETRANSMITS:
@@ -56,6 +61,18 @@ def share(before, after, seconds):
     return {name: sum(after[n].get(name, 0) - before[n].get(name, 0) for n in after) / len(after) / seconds / 1e7 for name in DAEMONS}
 
 
+def one_round(labs, seconds):
+    before = [(total(lab), time.monotonic()) for lab in labs]
+    time.sleep(seconds)
+    return [share(times, total(lab), time.monotonic() - began) for lab, (times, began) in zip(labs, before)]
+
+
+def prove_rings(cluster, bare):
+    cluster.wait_members(timeout=1)
+    joined = bare.sh("node1", "corosync-cmapctl runtime.members").count("= joined")
+    prove(joined == NODES, f"corosync alone has {joined} members")
+
+
 def main():
     stage, seconds = os.path.abspath(sys.argv[1]), int(sys.argv[2]) if len(sys.argv) > 2 else 30
     cluster, bare = Cluster(Lab(f"idle-{os.getpid()}"), stage), Lab(f"bare-{os.getpid()}")
@@ -66,20 +83,19 @@ def main():
         bare.up(nodes=NODES, clients=0, boot_hook=None)
         for n in range(1, NODES + 1):
             text = "".join("\\x" + byte for byte in key)
-            bare.sh(f"node{n}", f"mkdir -p /etc/corosync /var/lib/corosync; printf '{text}' >/etc/corosync/authkey; "
+            bare.sh(f"node{n}", f"set -e; mkdir -p /etc/corosync /var/lib/corosync; printf '{text}' >/etc/corosync/authkey; "
                                 f"cat >{CONF} <<'EOT'\n{conf}\nEOT", check=True)
             bare.spawn(f"node{n}", "nice", "-n", "-15", "corosync", "-f")
         time.sleep(5)                   # wait until both are idle
-        before = total(cluster.lab), total(bare)
-        time.sleep(seconds)
-        ours, theirs = share(before[0], total(cluster.lab), seconds), share(before[1], total(bare), seconds)
+        prove_rings(cluster, bare)
+        rounds = [one_round((cluster.lab, bare), seconds / ROUNDS) for _ in range(ROUNDS)]
+        prove_rings(cluster, bare)
     finally:
         cluster.lab.down()
         bare.down()
+    ours, theirs = ({name: statistics.median(each[name] for each in side) for name in DAEMONS} for side in zip(*rounds))
     print(f"CPU of an idle node, {NODES} nodes, {seconds} s: " + ", ".join(f"{n} {v:.2f} %" for n, v in ours.items() if v))
-    print(f"corosync alone, same token and consensus: {theirs['corosync']:.2f} %")
-    if not theirs["corosync"]:
-        sys.exit("the separate corosync did not run")
+    print(f"corosync alone, same token, consensus and pings: {theirs['corosync']:.2f} %")
     print(f"Parhelion with corosync: {sum(ours.values()):.2f} % = {sum(ours.values()) / theirs['corosync']:.2f} x corosync alone")
 
 

@@ -6,9 +6,12 @@
 The browsers watch node2.  node3 runs no manager, so the difference includes the cost of webd itself.  Both nodes are measured at the same
 time, and neither is president or runs a group.  First the cluster is idle, then one of 20 groups stops or starts every three seconds.  After each
 change, all browsers ask what the overview asks.  The journal is full, as on a node that has run for long.
+Prints the medians of three rounds of SECONDS each.
 """
 import concurrent.futures
+import itertools
 import os
+import statistics
 import sys
 import threading
 import time
@@ -19,9 +22,12 @@ from clusterlab_lib import Lab
 from cluster_lab import Cluster
 from idle import cpu_ns
 from manager_lab import Manager
+from proving_lab import prove
 
 BROWSERS, GROUPS, BUDGET_PERCENT = 200, 20, 2
 PAUSE_S, QUIET_S = 3, 0.5       # between two changes; from a change to the questions of a page
+ROUNDS = 3
+VERBS = itertools.cycle(("offline", "online"))
 QUESTIONS = ["cluster timeline --short --json", "cluster simulate --crash node1 --json"]
 COLUMNS = (("node2", "clusterd"), ("node3", "clusterd"), ("node2", "webd-http"))
 
@@ -48,10 +54,10 @@ def measure(cluster, session, seconds, busy):
     def sample():
         return [(cpu_ns(cluster.lab, node, [name])[name], time.monotonic()) for node, name in COLUMNS]
     before = sample()
-    for turn in range(seconds // PAUSE_S):
+    for _ in range(seconds // PAUSE_S):
         end = time.monotonic() + PAUSE_S
         if busy:
-            cluster.cmd("node1", "clrg", "online" if turn % 2 else "offline", "rg0", check=True)
+            cluster.cmd("node1", "clrg", next(VERBS), "rg0", check=True)
             time.sleep(QUIET_S)
             with concurrent.futures.ThreadPoolExecutor(BROWSERS) as pool:
                 list(pool.map(ask_like_a_page, [session] * BROWSERS))
@@ -73,14 +79,17 @@ def main():
         browsers = [Browser(session) for _ in range(BROWSERS)]
         print(f"{'% of a core':<12}{'clusterd, watched':>20}{'not watched':>14}{'difference':>14}{'webd-http':>14}")
         for name in "idle", "busy":
-            watched, alone, server = measure(cluster, session, seconds, name == "busy")
-            costs.append(watched - alone)
+            prove(cluster.cmd("node3", "pgrep", "webd").returncode == 1, "node3 still runs the manager")
+            rounds = [measure(cluster, session, seconds, name == "busy") for _ in range(ROUNDS)]
+            prove(all(browser.is_alive() for browser in browsers), "a browser has lost its stream")
+            watched, alone, server = map(statistics.median, zip(*rounds))
+            costs.append(statistics.median(each[0] - each[1] for each in rounds))
             print(f"{name:<12}{watched:20.2f}{alone:14.2f}{costs[-1]:14.2f}{server:14.2f}")
         changes = min(browser.changes for browser in browsers)
         print(f"Each of {BROWSERS} browsers got at least {changes} changes.")
     finally:
         cluster.lab.down()
-    return 0 if max(costs) <= BUDGET_PERCENT and changes >= seconds // PAUSE_S else 1
+    return 0 if max(costs) <= BUDGET_PERCENT and changes >= ROUNDS * (seconds // PAUSE_S) else 1
 
 
 if __name__ == "__main__":

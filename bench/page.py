@@ -25,6 +25,7 @@ from browser import Browser
 from cluster_lab import Cluster
 from clusterlab_lib import Lab
 from manager_lab import Manager
+from proving_lab import NoEffect
 
 MANY = 500
 # painted(selector) gives the time after the first frame that has such an element.
@@ -57,9 +58,10 @@ def idle_share(seconds=0.2):
 
 def await_rest():
     """The last page and its queries must not take processor time from the next one."""
-    for _ in range(10):
+    for _ in range(100):
         if idle_share() > 0.75:
             return
+    raise NoEffect("the host does not come to rest")
 
 
 def first_view_ms(cluster, browser):

@@ -21,7 +21,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 
 import failover
 from clusterlab_lib import Lab, LabError
-from cluster_lab import Client, Cluster
+from cluster_lab import Cluster
 
 BLOWS = {"crash": "machine lost", "kill": "server killed", "switch": "planned move"}
 ADDRESS = "10.88.0.201"                 # address of app1 in a lab
@@ -122,9 +122,9 @@ class Pacemaker:
     def boot(self, node):
         ring = "".join(f"  node {{\n    name: node{n}\n    nodeid: {n}\n    ring0_addr: 10.88.1.{n}\n    ring1_addr: 10.88.2.{n}\n  }}\n"
                        for n in range(1, self.NODES + 1))
-        self.lab.exec(node, "sh", "-c", "mkdir -p /run/crm /run/resource-agents; chown hacluster:haclient /run/crm; "
+        self.lab.exec(node, "sh", "-ec", "mkdir -p /run/crm /run/resource-agents; chown hacluster:haclient /run/crm; "
                       "printf %0256d 7 >/etc/corosync/authkey; cat >/etc/corosync/corosync.conf", input=COROSYNC % (self.totem, ring))
-        self.lab.exec(node, "sh", "-c", "mkdir -p /usr/lib/ocf/resource.d/bench; cd /usr/lib/ocf/resource.d/bench; cat >web; chmod 755 web", input=AGENT)
+        self.lab.exec(node, "sh", "-ec", "mkdir -p /usr/lib/ocf/resource.d/bench; cd /usr/lib/ocf/resource.d/bench; cat >web; chmod 755 web", input=AGENT)
         self.lab.spawn(node, "sh", "-c", "corosync -f & until corosync-cpgtool >/dev/null 2>&1; do sleep 0.1; done; exec pacemakerd")
 
     def online(self, node="node1"):
@@ -205,8 +205,7 @@ def measure(kind, setting, stage, runs):
         peer.begin()
         wait_until(lambda: serving(lab) in nodes, "an answer of the service")
         peer.ready()
-        client = Client(lab, f"{ADDRESS}:80")
-        client.wait("first")
+        client = failover.served_client(lab, f"{ADDRESS}:80")
 
         def blow(name, act, after=lambda: None):
             began = time.monotonic()

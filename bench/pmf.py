@@ -6,7 +6,7 @@ forks, executes and waits.
 
 Death to restart: the time from kill(2) to the first instruction of the new process, for 100 commands.  Each is killed once, after it has run
 for longer than the restart limits require (5 s).  Death noticed: the time until a client that watches the tag is informed.  Then TAGS (2000)
-commands: the time to start them all, and the memory (PSS) and processor time of the idle supervisors.  Prints ratios.
+commands: the time to start them all, and the memory (PSS) and processor time of the idle supervisors, as medians of three rounds.  Prints ratios.
 """
 import json
 import os
@@ -23,6 +23,7 @@ import time
 BUILD = pathlib.Path(sys.argv[1]).resolve()
 TAGS = int(sys.argv[2]) if len(sys.argv) > 2 else 2000
 SAMPLES = 100
+ROUNDS = 3
 SETTLE_S = 5.3
 IDLE_S = 5
 RUNSVDIR_MAX = 1000                     # maximum number of services of one runsvdir
@@ -227,7 +228,8 @@ def main():
         print(f"  {kind.name:<29} {min(restart):7.0f} {statistics.median(restart):7.0f} {quantile(restart, 0.99):7.0f} {max(restart):7.0f}")
     print(f"  {'pmfd: client informed':<29} {min(noticed):7.0f} {statistics.median(noticed):7.0f} {quantile(noticed, 0.99):7.0f} {max(noticed):7.0f}")
     print(f"  pmfd / fork+waitpid {base[Pmfd] / base[Loop]:.2f}   pmfd / runit {base[Pmfd] / base[Runit]:.2f}")
-    crowds = {kind: crowd(kind) for kind in KINDS}
+    rounds = [{kind: crowd(kind) for kind in KINDS} for _ in range(ROUNDS)]
+    crowds = {kind: [statistics.median(figure) for figure in zip(*(each[kind] for each in rounds))] for kind in KINDS}
     print(f"{TAGS} commands                    start s   KiB each   idle % of a processor")
     for kind, (seconds, kib, percent) in crowds.items():
         print(f"  {kind.name:<29} {seconds:7.1f} {kib / TAGS:10.0f} {percent:10.2f}")

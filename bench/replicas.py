@@ -20,6 +20,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 from cluster_lab import Cluster  # noqa: E402
 from clusterlab_lib import Lab  # noqa: E402
 from database_lab import Database, Writer  # noqa: E402
+from proving_lab import prove  # noqa: E402
 from replicas_peers import ByHand, Patroni  # noqa: E402
 
 Times = dict[str, list[float]]
@@ -45,6 +46,7 @@ def switch_gap(lab: Lab, host: str, writers: list[Writer], switch: Callable[[], 
                      f"{' '.join(PGBENCH)} -n -h {host} -c4 -R{LOAD_TPS} -T60 postgres >/dev/null 2>&1")
     time.sleep(3)
     try:
+        prove(load.poll() is None, "pgbench does not run")
         return gap(writers, switch)
     finally:
         load.terminate()

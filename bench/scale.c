@@ -4,7 +4,7 @@
  *   scale [GROUPS [NODES]]         1000 groups of two resources on 8 nodes
  *
   * Prints the processor time per node and group for each step, and its ratio to that with a tenth of the groups.  1.0 means that the cost per
-  * group does not depend on the number of groups.  Also prints how long the president needs for one message. */
+  * group does not depend on the number of groups.  Also prints how long the president needs for one message.  All figures are medians of five rounds. */
 #include <stdio.h>
 #include <time.h>
 
@@ -12,7 +12,7 @@
 #include "base/json.h"
 #include "node/clusterd/engine.h"
 
-enum { NODES_MAX = 16, STEP_MS = 10, AT_ONCE = 200 };  /* AT_ONCE: number of parallel requests */
+enum { NODES_MAX = 16, STEP_MS = 10, AT_ONCE = 200, ROUNDS = 5 };     /* AT_ONCE: number of parallel requests */
 
 static const char rtr[] =
 	"RESOURCE_TYPE = app; VENDOR_ID = T; RT_BASEDIR = /opt/t; FAILOVER = TRUE; API_VERSION = 2;\n"
@@ -299,6 +299,14 @@ static void bring_online(unsigned groups)
 	run_until_answered(answers);
 }
 
+static void need_online(unsigned groups)
+{
+	if (groups_online() < groups) {
+		fprintf(stderr, "scale: %u of %u groups are online\n", groups_online(), groups);
+		exit(1);
+	}
+}
+
 /* The last node loses power, and its groups start on other nodes. */
 static void fail_over(unsigned groups)
 {
@@ -312,10 +320,7 @@ static void fail_over(unsigned groups)
 			tick();
 			work_off();
 		}
-	if (groups_online() < groups) {
-		fprintf(stderr, "scale: %u of %u groups are online\n", groups_online(), groups);
-		exit(1);
-	}
+	need_online(groups);
 }
 
 enum { CREATE, ONLINE, FAILOVER, PHASES };
@@ -342,6 +347,7 @@ static void measure(unsigned groups, uint32_t nodes, struct figures *ret)
 	began = cpu_seconds();
 	bring_online(groups);
 	ret->seconds[ONLINE] = cpu_seconds() - began;
+	need_online(groups);
 	began = cpu_seconds();
 	fail_over(groups);
 	ret->seconds[FAILOVER] = cpu_seconds() - began;
@@ -350,6 +356,29 @@ static void measure(unsigned groups, uint32_t nodes, struct figures *ret)
 	ret->p99 = w.deliveries[w.delivery_count * 99 / 100];
 	ret->worst = w.deliveries[w.delivery_count - 1];
 	shut_down();
+}
+
+static double median(double values[ROUNDS])
+{
+	qsort(values, ROUNDS, sizeof *values, by_size);
+	return values[ROUNDS / 2];
+}
+
+static void measure_rounds(unsigned groups, uint32_t nodes, struct figures *ret)
+{
+	double seconds[PHASES][ROUNDS], p50[ROUNDS], p99[ROUNDS], worst[ROUNDS];
+
+	for (int i = 0; i < ROUNDS; i++) {
+		measure(groups, nodes, ret);
+		for (int p = 0; p < PHASES; p++)
+			seconds[p][i] = ret->seconds[p];
+		p50[i] = ret->p50;
+		p99[i] = ret->p99;
+		worst[i] = ret->worst;
+	}
+	*ret = (struct figures) { .p50 = median(p50), .p99 = median(p99), .worst = median(worst) };
+	for (int p = 0; p < PHASES; p++)
+		ret->seconds[p] = median(seconds[p]);
 }
 
 int main(int argc, char **argv)
@@ -362,8 +391,8 @@ int main(int argc, char **argv)
 		fprintf(stderr, "usage: scale [GROUPS >= 10 [NODES 3..%d]]\n", NODES_MAX);
 		return 2;
 	}
-	measure(groups / 10, nodes, &few);
-	measure(groups, nodes, &many);
+	measure_rounds(groups / 10, nodes, &few);
+	measure_rounds(groups, nodes, &many);
 	printf("%u groups of two resources on %u nodes; processor time of one node per group\n", groups, nodes);
 	for (int p = 0; p < PHASES; p++) {
 		double a = few.seconds[p] / nodes / (groups / 10), b = many.seconds[p] / nodes / groups;

@@ -6,24 +6,26 @@
 Prints the duration, the processor time of all processes of the lab, and the memory of the command.  Each has
 its ratio to a tenth of the groups; the goal is at most 12.  The speed of a shared machine drifts from
 minute to minute.  So there are three clusters: each command runs with a tenth, with all, and with a tenth
-again, and the mean of the two counts.  One round still varies by a fifth.  So a command above the goal gets
-more rounds, if it can be undone, and the best round of each size counts.  The best of short runs is luckier
-than the best of long runs.  So the small clusters repeat a reading command, ten times in all.
+again, and the mean of the two counts.  The small clusters repeat a reading command, ten times in all.
+Every command gets three such rounds, and all figures are their medians.  A change is undone between rounds,
+and the run ends if a change has changed nothing.
 """
 import contextlib
 import os
 import statistics
 import sys
 import time
+from collections.abc import Iterable
 from typing import NamedTuple
 
-from scale_lab import INSTALL, NODES, RTR  # first: it adds the lab to the path
+from scale_lab import INSTALL, NODES, RTR, runs  # first: it adds the lab to the path
 
 from cluster_lab import Cluster
 from clusterlab_lib import Lab
+from proving_lab import NoEffect, prove
 
 GOAL = 12
-ROUNDS = 3                      # at most, while a command is above the goal
+ROUNDS = 3
 REPEATS = 5                     # of a reading command in each of the two small clusters
 CALM_S, CALM_TRIES = 0.2, 100
 CALM_SHARE = 0.2                # of a processor; an idle lab needs less
@@ -36,8 +38,9 @@ READERS = [
     "clrs list -v", "clrs status", "clrs show -v", "clrs export",
 ]
 CREATE, DELETE, EVACUATE = "cluster apply /tmp/groups", "clrg delete -F +", "clnode evacuate node3"
+ONLINE, CHECK = "clrg online -eM +", "cluster check"
 CHANGES = [
-    "cluster check", "clrg set -p RG_description=x +", "clrs set -p R_description=x +", "clrs unmonitor +",
+    CHECK, "clrg set -p RG_description=x +", "clrs set -p R_description=x +", "clrs unmonitor +",
     "clrs monitor +", "clrg suspend +", "clrg resume +", "clrg restart +", EVACUATE,
     "clrg remaster +", "clrs disable +", "clrs enable +", "clrg offline +", DELETE,
 ]
@@ -45,8 +48,10 @@ OPPOSITES = [("clrs unmonitor +", "clrs monitor +"), ("clrg suspend +", "clrg re
              (EVACUATE, "clrg remaster +"), ("clrs disable +", "clrs enable +"), (CREATE, DELETE)]
 UNDO = dict(OPPOSITES) | {b: a for a, b in OPPOSITES} | {"clrg offline +": "clrg online +"}
 UNDO |= {line: line.replace("=x", "=y") for line in CHANGES if "=x" in line}
-UNDO |= {line: "true" for line in READERS + ["cluster check", "clrg restart +"]}
-FIRST = [CREATE, "clrg online -eM +"]
+UNDO[DELETE] = "cluster apply --exact /tmp/groups; clrg offline +"
+UNDO[ONLINE] = "clrg offline +; clrs disable +; clrg unmanage +"
+FIRST = [CREATE, ONLINE]
+FINDINGS = 1                    # the exit status of cluster check; the lab has no watchdog
 TIMED = """date +%s%N; /usr/bin/time -o /tmp/memory -f %M "$@" >/dev/null; echo $?
 date +%s%N; tail -n1 /tmp/memory"""
 
@@ -100,6 +105,7 @@ def await_calm(cluster: Cluster) -> None:
         time.sleep(CALM_S)
         if lab_cpu_seconds(cluster) - before < CALM_S * CALM_SHARE:
             return
+    raise NoEffect("the cluster does not come to rest")
 
 
 def run(cluster: Cluster, line: str) -> Cost:
@@ -109,12 +115,28 @@ def run(cluster: Cluster, line: str) -> Cost:
         await_calm(cluster)
     cpu = lab_cpu_seconds(cluster) - cpu
     began, code, ended, kilobytes = map(int, done.stdout.split())
-    if code and line != "cluster check":        # the lab has no watchdog, so that one has findings
+    if code and (line, code, done.stderr) != (CHECK, FINDINGS, ""):
         sys.exit(f"scale_commands: {line}: exit status {code}: {done.stderr[-500:]}")
     if line == EVACUATE:
         end_evacuation(cluster)
         await_calm(cluster)
     return Cost((ended - began) / 1e9, cpu, kilobytes / 1024)
+
+
+def footprint(cluster: Cluster) -> tuple[str, int]:
+    """Changes with each commit, and with each method that runs."""
+    newest = max((at for at, _ in runs(cluster, 0)), default=0)
+    return cluster.lab.sh("node1", "cat /etc/cluster/ccr/global/* | cksum"), newest
+
+
+def measure(cluster: Cluster, line: str, undo: bool) -> Cost:
+    if line in READERS:
+        return run(cluster, line)
+    for step in UNDO[line].split("; ") if undo and line in UNDO else []:
+        run(cluster, step)
+    before, cost = footprint(cluster), run(cluster, line)
+    prove(line == CHECK or footprint(cluster) != before, f"{line} has changed nothing")
+    return cost
 
 
 def prepare(cluster: Cluster, groups: int) -> None:
@@ -127,31 +149,27 @@ def prepare(cluster: Cluster, groups: int) -> None:
     cluster.lab.exec("node1", "sh", "-c", "cat >/tmp/cib", input=cib(groups))
 
 
-def run_round(clusters: list[Cluster], line: str) -> tuple[Cost, Cost]:
+def run_round(clusters: list[Cluster], line: str, undo: bool) -> tuple[Cost, Cost]:
     """The cost with all groups, and the mean cost with a tenth."""
     before, large, after = clusters
     repeats = range(REPEATS if line in READERS else 1)
-    tenths = [run(before, line) for _ in repeats]
-    whole = run(large, line)
-    tenths += [run(after, line) for _ in repeats]
+    tenths = [measure(before, line, undo) for _ in repeats]
+    whole = measure(large, line, undo)
+    tenths += [measure(after, line, undo) for _ in repeats]
     return whole, Cost(*(statistics.mean(part) for part in zip(*tenths)))
 
 
+def medians(costs: Iterable[Iterable[float]]) -> Cost:
+    return Cost(*(statistics.median(part) for part in zip(*costs)))
+
+
 def compare(clusters: list[Cluster], line: str) -> None:
-    rounds: list[tuple[Cost, Cost]] = []
-    for _ in range(ROUNDS if line in UNDO else 1):
-        for cluster in clusters if rounds else []:
-            run(cluster, UNDO[line])
-            if line == DELETE:
-                run(cluster, "clrg offline +")          # as in the first round
-        rounds.append(run_round(clusters, line))
-        cost, tenth = (Cost(*(min(part) for part in zip(*costs))) for costs in zip(*rounds))
-        ratio = Cost(*(whole / part for whole, part in zip(cost, tenth)))
-        if max(ratio) <= GOAL:
-            break
+    rounds = [run_round(clusters, line, undo=number > 0 or line not in FIRST) for number in range(ROUNDS)]
+    cost = medians(whole for whole, _ in rounds)
+    ratio = medians((a / b for a, b in zip(whole, tenth)) for whole, tenth in rounds)
     print(f"{line:52}{cost.seconds:8.2f} s ({ratio.seconds:4.1f} x)"
           f"{cost.cpu_seconds:8.2f} s ({ratio.cpu_seconds:4.1f} x)"
-          f"{cost.megabytes:6.0f} MB ({ratio.megabytes:4.1f} x), best of {len(rounds)}"
+          f"{cost.megabytes:6.0f} MB ({ratio.megabytes:4.1f} x)"
           f"{'   above the goal' if max(ratio) > GOAL else ''}", flush=True)
 
 
@@ -160,6 +178,7 @@ def main() -> None:
     words = sys.argv[3:]
     clusters = [Cluster(Lab(f"bench-{os.getpid()}-{i}"), stage) for i in range(3)]
     print(f"{groups} groups: duration, processor time, memory; in brackets: ratio to {groups // 10} groups")
+    print(f"medians of {ROUNDS} rounds")
     with contextlib.ExitStack() as labs:
         for cluster, count in zip(clusters, (groups // 10, groups, groups // 10)):
             labs.callback(cluster.lab.down)

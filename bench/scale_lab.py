@@ -6,11 +6,12 @@
 Three steps: commands create the groups, one command brings them online, and a third of them fails over when a node loses power.  For each step
 it prints the duration and the processor time of clusterd on the first node, per group, and their ratios to those with a tenth of the groups.
 1.0 means that the cost per group does not depend on the number of groups.  The duration of the methods comes from the journal.  For
-comparison, a shell loop runs the methods alone, which is the unavoidable minimum.
+comparison, a shell loop runs the methods alone, which is the unavoidable minimum.  All figures are medians of three rounds.
 """
 import json
 import os
 import re
+import statistics
 import sys
 import time
 
@@ -20,6 +21,7 @@ from clusterlab_lib import Lab
 from cluster_lab import Cluster
 
 NODES = 3
+ROUNDS = 3
 TICKS = os.sysconf("SC_CLK_TCK")
 RTR = """RESOURCE_TYPE = "nothing"; VENDOR_ID = BENCH; RT_VERSION = "1"; API_VERSION = 2; FAILOVER = TRUE; RT_BASEDIR = /opt/BENCHnothing;
 START = method; STOP = method;
@@ -132,17 +134,27 @@ class Steps:
         return share, None, 2 * share
 
 
+def medians(rounds):
+    """The first round, with the median of all rounds for each figure."""
+    first = rounds[0]
+    for name in "bare_ms", "memory", "status_ms":
+        setattr(first, name, statistics.median(getattr(steps, name) for steps in rounds))
+    first.figures = {name: {key: statistics.median(steps.figures[name][key] for steps in rounds) for key in figures}
+                     for name, figures in first.figures.items()}
+    return first
+
+
 def main():
     stage, groups = os.path.abspath(sys.argv[1]), int(sys.argv[2]) if len(sys.argv) > 2 else 500
     if groups < 30:
         sys.exit(f"scale_lab: {groups} groups: use at least 30, because a tenth of them is also measured")
-    few, many = Steps(stage, groups // 10), Steps(stage, groups)
-    print(f"{groups} groups of two resources on {NODES} nodes; in brackets: ratio to {groups // 10} groups")
+    few, many = map(medians, zip(*((Steps(stage, groups // 10), Steps(stage, groups)) for _ in range(ROUNDS))))
+    print(f"{groups} groups of two resources on {NODES} nodes, medians of {ROUNDS} rounds; in brackets: ratio to {groups // 10} groups")
     for name in STEPS:
         a, b = few.figures[name], many.figures[name]
         if name == "fail over":
             a["s"], b["s"] = a["s"] - few.takeover_s, b["s"] - many.takeover_s
-        ratio = {key: (b[key] / b["groups"]) / (a[key] / a["groups"]) if a[key] > 0 else 0.0 for key in ("s", "cpu")}
+        ratio = {key: (b[key] / b["groups"]) / (a[key] / a["groups"]) if a[key] > 0 else float("nan") for key in ("s", "cpu")}
         text = f"{name:<13} {b['s']:7.2f} s, {b['s'] / b['groups'] * 1000:6.2f} ms per group ({ratio['s']:.2f} x)   " \
                f"clusterd {b['cpu'] / b['groups'] * 1000:6.2f} ms per group ({ratio['cpu']:.2f} x)"
         if b["runs"]:

@@ -3,9 +3,10 @@
 
     scale_nodes.py STAGE [NODES]        16 nodes
 
-Prints the time until another node has the group online, relative to takeover_time.
+Prints the time until another node has the group online, relative to takeover_time: the median of three.
 """
 import os
+import statistics
 import sys
 import time
 
@@ -13,6 +14,7 @@ import scale_lab  # noqa: F401 (it adds the lab to the path)
 
 from cluster_lab import Cluster
 from clusterlab_lib import Lab
+from proving_lab import prove
 
 TAKEOVER_MS = 2000              # all nodes share the processors of one machine
 CRASHES = 3
@@ -36,9 +38,10 @@ def main() -> None:
         cluster.up(nodes=nodes, clients=0, timeout=300)
         print(f"{nodes} nodes have booted and formed a cluster in {time.monotonic() - began:.1f} s")
         cluster.web("web-rg", "app1")
-        for _ in range(CRASHES):
-            ratio = fail_over(cluster, f"node{nodes}") * 1000 / TAKEOVER_MS
-            print(f"a failover takes {ratio:.2f} x takeover_time ({TAKEOVER_MS} ms)")
+        prove(cluster.status()["takeover_time_ms"] == TAKEOVER_MS, "the cluster has another takeover_time")
+        ratios = [fail_over(cluster, f"node{nodes}") * 1000 / TAKEOVER_MS for _ in range(CRASHES)]
+        print(f"a failover takes {statistics.median(ratios):.2f} x takeover_time ({TAKEOVER_MS} ms); "
+              f"{min(ratios):.2f} to {max(ratios):.2f}")
         members = sum(node["member"] for node in cluster.status(f"node{nodes}")["nodes"])
         if members != nodes - CRASHES:
             sys.exit(f"scale_nodes: {members} members are left, not {nodes - CRASHES}")

@@ -87,7 +87,7 @@ def start_client(lab, machine, seconds):
 def one_round(lab, machines, seconds):
     """Transactions per second of each machine; and the share of all processors that the daemons of one node have used."""
     for machine in machines:
-        run(lab, machine, f"cp --sparse=never /shared/original /shared/{machine}\n{MOUNT[machine]}")
+        run(lab, machine, f"cp --sparse=never /shared/original /shared/{machine}\n{MOUNT[machine]}\nmountpoint /pgdata")
     before, began_ns = threads_ns(lab), time.monotonic_ns()
     for machine in machines:
         run(lab, machine, START)
@@ -117,9 +117,9 @@ def measure(cluster, rounds, seconds):
         print(f"{name:<20} {min(values):7.0f} {statistics.median(values):7.0f} {max(values):7.0f}")
     logs = [math.log(tps[OURS] / tps[PLAIN]) for tps in results]
     mean, error = statistics.mean(logs), 2 * statistics.stdev(logs) / math.sqrt(rounds)
-    print(f"mean ratio of the pairs: {math.exp(mean):.3f}; with two standard errors: {math.exp(mean - error):.3f} to {math.exp(mean + error):.3f}")
-    share = statistics.mean(shares)
-    print(f"the daemons of the node use {share:.1%} of {os.cpu_count()} processors; if all of that is lost: {math.exp(mean) * (1 - share):.3f}")
+    print(f"median ratio of the pairs: {math.exp(statistics.median(logs)):.3f}; their mean with two standard errors: {math.exp(mean - error):.3f} to {math.exp(mean + error):.3f}")
+    share = statistics.median(shares)
+    print(f"the daemons of the node use {share:.1%} of {os.cpu_count()} processors; if all of that is lost: {math.exp(statistics.median(logs)) * (1 - share):.3f}")
 
 
 def main(stage, rounds=20, seconds=8):
