@@ -15,6 +15,14 @@ static bool takes_for_dead(const struct model *m, const struct node *n, unsigned
 	return n->wait[lost] <= early + (rule(m, RULE_TIME_LEFT) ? 0 : n->shorter);
 }
 
+/* Rule 13.  The return of a node in a new incarnation ends the wait, too. */
+static bool takes_data(const struct model *m, const struct node *n, const struct node *other, unsigned lost)
+{
+	bool is_back = other->up && !other->ready && n->in_force && n->view == other->view;
+
+	return is_back || takes_for_dead(m, n, lost, rule(m, RULE_GRACE) ? 0 : m->grace);
+}
+
 /* Safety: no node may start the services of a node that still acts.  If the other node became ready later, it is in a new life. */
 static const char *find_double(const struct model *m, const struct state *s)
 {
@@ -30,7 +38,7 @@ static const char *find_double(const struct model *m, const struct state *s)
 				(void)snprintf(text, sizeof text, "node %u may start the services of node %u, which still acts", i, lost);
 				return text;
 			}
-			if (m->grace && holds_data(other) && takes_for_dead(m, n, lost, rule(m, RULE_GRACE) ? 0 : m->grace)) {
+			if (m->grace && (holds_data(other) || other->undoing) && takes_data(m, n, other, lost)) {
 				(void)snprintf(text, sizeof text, "node %u may use the data of node %u, which still holds them", i, lost);
 				return text;
 			}

@@ -1,4 +1,4 @@
-/* Votes, leases, promises, beats, time, and machine faults.  Rules 1, 2, 6 and 11 to 13. */
+/* Votes, leases, promises, beats, time, and machine faults.  Rules 1, 2, 6 and 11 to 14. */
 #include "steps.h"
 
 #include "base/macros.h"
@@ -196,6 +196,9 @@ bool time_passes(const struct model *m, struct state *s, unsigned a, unsigned b,
 			count_down(&n->wait[j]);
 		}
 		count_down(&n->lease);
+		if (n->undoing == 1 && rule(m, RULE_UNDO_DEADLINE))
+			lose_memory(m, n);
+		n->undoing -= n->undoing > 1;
 		renew_lease(m, s, i);
 		if (!n->ready || n->paused)
 			continue;
@@ -254,5 +257,35 @@ bool goes_on(const struct model *m, struct state *s, unsigned i, unsigned b, uns
 		return false;
 	n->paused = false;
 	n->asks = n->ready && !n->lease && rule(m, RULE_PAUSE);
+	return true;
+}
+
+/* Rule 14.  failfastd goes on, so its promises stay. */
+bool begins_undo(const struct model *m, struct state *s, unsigned i, unsigned b, unsigned device)
+{
+	struct node *n = &s->node[i], old = *n;
+
+	if (!runs(n) || !n->ready || n->asks || s->rejoins >= m->rejoins)
+		return false;
+	s->rejoins++;
+	lose_memory(m, n);
+	for (unsigned j = 0; j < m->nodes; j++)
+		n->promised[j] = old.promised[j];
+	for (unsigned d = 0; d < m->devices; d++)
+		n->key[d].keyed = all_nodes(m);
+	n->undoing = old.lease;
+	n->since = old.since;
+	n->up = !rule(m, RULE_UNDO_FIRST);
+	return true;
+}
+
+bool ends_undo(const struct model *m, struct state *s, unsigned i, unsigned b, unsigned device)
+{
+	struct node *n = &s->node[i];
+
+	if (!n->undoing)
+		return false;
+	n->undoing = 0;
+	n->up = true;
 	return true;
 }

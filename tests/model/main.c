@@ -59,6 +59,10 @@ static const struct listed traps[] = {
 	  { .nodes = 3, .ticks = 3, .parks = true, .grace = 1, .rings = 1, .without = WITHOUT(GRACE) } },
 	{ "a voter forgets the grace",
 	  { .nodes = 3, .ticks = 3, .parks = true, .grace = 1, .rings = 2, .reboots = 1, .without = WITHOUT(GRACE_START) } },
+	{ "a node undoes for as long as it takes",
+	  { .nodes = 3, .ticks = 3, .parks = true, .grace = 1, .rings = 1, .rejoins = 1, .without = WITHOUT(UNDO_DEADLINE) } },
+	{ "a node joins again while it still undoes",
+	  { .nodes = 3, .ticks = 3, .parks = true, .grace = 1, .rings = 1, .rejoins = 1, .without = WITHOUT(UNDO_FIRST) } },
 };
 
 static const struct listed long_traps[] = {
@@ -88,6 +92,7 @@ static const struct listed shorts[] = {
 	{ "3 nodes that park, 2 rings, a reboot",     { .nodes = 3, .ticks = 2, .parks = true, .rings = 2, .reboots = 1 } },
 	{ "3 nodes that park, 1 ring, two changes of votes", { .nodes = 3, .ticks = 2, .parks = true, .rings = 1, .votes = 2 } },
 	{ "3 nodes with data, 2 rings",               { .nodes = 3, .ticks = 3, .parks = true, .grace = 1, .rings = 2 } },
+	{ "3 nodes with data, 1 ring, two rejoins",   { .nodes = 3, .ticks = 3, .parks = true, .grace = 1, .rings = 1, .rejoins = 2 } },
 	{ "2 nodes that park, a device, 2 rings, a take without the log",
 	  { .nodes = 2, .devices = 1, .ticks = 2, .parks = true, .rings = 2, .alone = 1 } },
 	{ "3 nodes stay available, 5 rings, a death", { .nodes = 3, .ticks = 3, .rings = 5, .deaths = 1, .available = true } },
@@ -125,6 +130,9 @@ static const struct listed longs[] = {
 	  { .nodes = 3, .ticks = 3, .parks = true, .grace = 1, .rings = 2, .reboots = 1, .pauses = 1 } },
 	{ "3 nodes with data, 2 rings, two changes of votes",
 	  { .nodes = 3, .ticks = 3, .parks = true, .grace = 1, .rings = 2, .votes = 2 } },
+	{ "3 nodes with data, 2 rings, two rejoins",    { .nodes = 3, .ticks = 3, .parks = true, .grace = 1, .rings = 2, .rejoins = 2 } },
+	{ "2 nodes with data, a device, 3 rings, a race, a rejoin",
+	  { .nodes = 2, .devices = 1, .ticks = 3, .parks = true, .grace = 1, .rings = 3, .races = 1, .rejoins = 1 } },
 	{ "2 nodes with data, a device, 3 rings, a race, a reboot",
 	  { .nodes = 2, .devices = 1, .ticks = 3, .parks = true, .grace = 1, .rings = 3, .races = 1, .reboots = 1 } },
 	{ "3 nodes, 3 rings, a reboot, a pause",        { .nodes = 3, .ticks = 2, .rings = 3, .reboots = 1, .pauses = 1 } },
@@ -204,6 +212,7 @@ static const struct number {
 	{ "grace",     offsetof(struct model, grace),     0, TICKS_MAX - 2,   "ticks from there to its end; 0: it stays for ever" },
 	{ "rings",     offsetof(struct model, rings),     0, RINGS_MAX,       "new rings, of any nodes" },
 	{ "reboots",   offsetof(struct model, reboots),   0, COUNT_MAX,       "nodes that reboot, as quickly as can be" },
+	{ "rejoins",   offsetof(struct model, rejoins),   0, COUNT_MAX,       "nodes that undo and join again; with --grace" },
 	{ "pauses",    offsetof(struct model, pauses),    0, COUNT_MAX,       "machines that stand still for any time" },
 	{ "races",     offsetof(struct model, races),     0, COUNT_MAX,       "for a device, while the ring is whole" },
 	{ "alone",     offsetof(struct model, alone),     0, COUNT_MAX,       "takes of a device without the log, for one lease" },
@@ -256,6 +265,8 @@ static bool parse_rule(const char *name, uint32_t *without)
 /* Refuses combinations of options that have no effect. */
 static const char *find_conflict(const struct model *m)
 {
+	if (m->rejoins && !m->grace)
+		return "--rejoins needs --grace";
 	if (m->votes >= m->nodes)
 		return "--votes: one node must keep its vote";
 	if ((m->deaths || m->enough) && !m->available)

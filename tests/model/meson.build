@@ -7,3 +7,5 @@ test('lease-model', lease_model, timeout: 300)
 test('clean-model', executable('clean-model', 'clean.c', include_directories: inc, dependencies: base_dep, override_options: ['optimization=3']))
 test('replicas-model', executable('replicas-model', 'replicas.c', include_directories: inc, dependencies: base_dep, c_args: bounds,
   override_options: ['optimization=3']))
+test('holdings-model', executable('holdings-model', 'holdings.c', include_directories: inc, dependencies: base_dep))
+test('race-model', executable('race-model', 'race.c', include_directories: inc, dependencies: [base_dep, cmm_dep]))

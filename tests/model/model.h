@@ -71,6 +71,7 @@ struct node {
 	uint8_t votes;                  /* number of vote changes that its lease uses */
 	uint8_t shorter;                /* it uses the shorter takeover_time */
 	uint8_t lease;                  /* ticks during which it may act; includes the margin, for the worst clocks */
+	uint8_t undoing;                /* ticks during which it may still write data of its last incarnation */
 	uint8_t promised[NODES_MAX];    /* ticks during which it must not start the services of that node */
 	uint8_t confirmed[NODES_MAX];   /* ticks of lease from the newest confirmation of that node */
 	uint8_t late[NODES_MAX];        /* the same for a confirmation that has not arrived yet */
@@ -81,7 +82,7 @@ struct node {
 struct state {
 	struct node node[NODES_MAX];
 	set     on_device[DEVICES_MAX]; /* nodes whose keys are on the device */
-	uint8_t rings, reboots, pauses, deaths, races, alone;   /* how often each has happened */
+	uint8_t rings, reboots, pauses, deaths, races, alone, rejoins;  /* how often each has happened */
 	set     excluded;               /* nodes that crashed, or that were outside some epoch in force */
 	set     starved;                /* nodes that just ended because of their lease, which is a fault */
 	set     outvoted;               /* nodes that just had to end, although the others have no majority without them */
@@ -91,7 +92,7 @@ struct state {
 enum rule {
 	RULE_LIFE, RULE_IN_FORCE, RULE_RESUME, RULE_STOPPED, RULE_TIME_LEFT, RULE_MISSED, RULE_TAKE_OVER, RULE_JOINED, RULE_START, RULE_VOTES,
 	RULE_VOTES_OUTSIDE, RULE_KEY, RULE_KEY_OUTSIDE, RULE_KEY_SINCE, RULE_OWN_SINCE, RULE_PAUSE, RULE_PARKED_COUNT, RULE_GRACE,
-	RULE_GRACE_START, RULE_GRACE_OUTSIDE, RULE_COUNT
+	RULE_GRACE_START, RULE_GRACE_OUTSIDE, RULE_UNDO_DEADLINE, RULE_UNDO_FIRST, RULE_COUNT
 };
 extern const struct rule_name { const char *name, *without; } rule_names[RULE_COUNT];
 
@@ -103,6 +104,7 @@ struct model {
 	uint8_t  grace;                 /* with parks: it holds data, and ends this many ticks after its lease; 0: it stays for ever */
 	uint8_t  rings;                 /* number of new rings, with any nodes */
 	uint8_t  reboots, pauses;
+	uint8_t  rejoins;               /* with grace: nodes that undo what they hold, and join again without a reboot */
 	uint8_t  races;                 /* races for a device while the ring is complete */
 	uint8_t  alone;                 /* takes of a device without the log, for the lease of one node */
 	uint8_t  votes;                 /* number of nodes that lose their vote, beginning with the last node */

@@ -26,6 +26,8 @@ const struct rule_name rule_names[RULE_COUNT] = {
 	[RULE_GRACE]         = { "13",              "the data of a node are taken over at the end of its lease" },
 	[RULE_GRACE_START]   = { "13-start",        "a node that has booted knows of no grace" },
 	[RULE_GRACE_OUTSIDE] = { "13-outside",      "changes of votes and new keys wait for the leases of other nodes, but not for their grace" },
+	[RULE_UNDO_DEADLINE] = { "14-deadline",     "a node that undoes what it holds has no second deadline" },
+	[RULE_UNDO_FIRST]    = { "14-first",        "it joins again before it has undone all" },
 };
 
 /* ---- the table ---- */
@@ -48,6 +50,8 @@ static const struct transition {
 	{ "$a reboots",                                              NODE,     reboots },
 	{ "$a pauses",                                               NODE,     pauses },
 	{ "$a goes on after its pause",                              NODE,     goes_on },
+	{ "$a ends its incarnation, and begins to undo",             NODE,     begins_undo },
+	{ "$a has undone what it held",                              NODE,     ends_undo },
 	{ "a ring forms: $a",                                        RING,     ring_forms },
 	{ "$a proposes an epoch",                                    NODE,     epoch_proposed },
 	{ "$a has stored the epoch, and says so",                    NODE,     epoch_stored },

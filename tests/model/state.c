@@ -10,7 +10,7 @@
 #include "base/macros.h"
 
 enum kind { FLAG, FLAGS, SET, VIEW, TICKS, COUNT };
-enum used { ALWAYS, WITH_VOTES, WITH_SHORTER, WITH_LATE, WITH_DEVICES, WITH_RACES = WITH_DEVICES + DEVICES_MAX,
+enum used { ALWAYS, WITH_VOTES, WITH_SHORTER, WITH_LATE, WITH_REJOINS, WITH_DEVICES, WITH_RACES = WITH_DEVICES + DEVICES_MAX,
 	    WITH_ALONE = WITH_RACES + DEVICES_MAX };
 
 struct field { uint16_t offset; uint8_t kind, used; };
@@ -47,6 +47,7 @@ static const struct field node_fields[] = {
 	{ offsetof(struct node, votes), COUNT, WITH_VOTES },
 	{ offsetof(struct node, shorter), FLAG, WITH_SHORTER },
 	{ offsetof(struct node, lease), TICKS },
+	{ offsetof(struct node, undoing), TICKS, WITH_REJOINS },
 	OF_KEY(0),
 	OF_KEY(1),
 };
@@ -69,6 +70,7 @@ static const struct field state_fields[] = {
 	{ offsetof(struct state, deaths), COUNT },
 	{ offsetof(struct state, races), COUNT, WITH_RACES },
 	{ offsetof(struct state, alone), COUNT, WITH_ALONE },
+	{ offsetof(struct state, rejoins), COUNT, WITH_REJOINS },
 };
 
 #define FOR_EACH_FIELD(f, table) for (const struct field *f = (table); f < (table) + ARRAY_SIZE(table); f++)
@@ -80,6 +82,7 @@ static bool is_used(const struct model *m, const struct field *f)
 	case WITH_VOTES:   return m->votes;
 	case WITH_SHORTER: return m->shorter;
 	case WITH_LATE:    return m->late;
+	case WITH_REJOINS: return m->rejoins;
 	default:
 		if (f->used < WITH_RACES)
 			return m->devices > f->used - WITH_DEVICES;
@@ -186,7 +189,10 @@ static void forget_confirmations(const struct model *m, struct node *n)
 	}
 }
 
-static bool is_gone(const struct model *m, const struct state *s, unsigned i) { return !s->node[i].up && s->reboots >= m->reboots; }
+static bool is_gone(const struct model *m, const struct state *s, unsigned i)
+{
+	return !s->node[i].up && !s->node[i].undoing && s->reboots >= m->reboots;
+}
 
 /* A promise to a node matters when an epoch without that node comes into force.  Changes of votes and new keys wait for all promises. */
 static void forget_promises(const struct model *m, const struct state *s, struct node *n)
@@ -232,7 +238,7 @@ static void forget(const struct model *m, struct state *s)
 		if (is_gone(m, s, i))
 			n->seen = n->votes = 0;
 		if (!n->ready)
-			n->since = 0;
+			n->since = n->undoing ? n->since : 0;
 		else if (!n->in_force)
 			n->members = 0;
 		forget_members(m, s, n);

@@ -65,6 +65,12 @@ uint32_t cmm_grace_ms(uint32_t takeover_ms, uint32_t heartbeat_ms)
 	return heartbeat_ms < takeover_ms + PARKING_MIN_MS ? 0 : (heartbeat_ms - takeover_ms) * 100 / 101;
 }
 
+/* The side that is second has won by then, also if it has noticed the split three beats later.  A node that cannot park has only its lease. */
+uint32_t cmm_last_turn_ms(const struct cmm_timers *t, bool parks)
+{
+	return parks ? t->lease_ms : t->lease_ms - t->device_ms - 2 * t->beat_ms;
+}
+
 /* lease + margin is takeover_time, and at least TAKEOVER_TIME_DEVICE_MS if there ever was a quorum device. */
 uint32_t cmm_longest_promise_ms(uint32_t takeover_ms, uint32_t highest_ms)
 {

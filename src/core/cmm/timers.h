@@ -51,3 +51,6 @@ uint32_t cmm_default_heartbeat_ms(uint32_t takeover_ms);
 uint32_t cmm_grace_ms(uint32_t takeover_ms, uint32_t heartbeat_ms);
 /* Lease + margin of the longest lease that a node of this cluster may have had, by the current and the longest takeover_time ever. */
 uint32_t cmm_longest_promise_ms(uint32_t takeover_ms, uint32_t highest_ms);
+
+/* In a race for a quorum device: when a side without a public network begins, after its last confirmed beat. */
+uint32_t cmm_last_turn_ms(const struct cmm_timers *timers, bool parks);
