@@ -312,7 +312,9 @@ static uint64_t ask_due_ms(const struct cmm *cmm)
 		return cmm->ask_again_ms;
 	if (!anybody_ready(cmm))
 		return MAX(formation_due_ms(cmm), 1u);
-	return cmm->favoured || cmm_is_quorate(cmm, cmm->view) ? 1 : cmm->view_ms + cmm->config.timers.head_ms;
+	if (cmm_is_quorate(cmm, cmm->view))
+		return 1;
+	return MAX(cmm->favoured ? 1 : cmm->view_ms + cmm->config.timers.head_ms, race_last_turn_ms(cmm, cmm->view, cmm->favoured));
 }
 
 static bool wants_to_ask(const struct cmm *cmm)
@@ -688,12 +690,14 @@ static void note_view_change(const struct cmm *cmm, nodeset old, struct cmm_upda
 
 static unsigned count(nodeset set) { return (unsigned)__builtin_popcountll(set); }
 
-/* The side with the head start in a race for a device: more nodes with services, then more votes, then the lowest node id. */
+/* The side with the head start in a race for a device: a public network, then more nodes with services, then more votes, then the lowest node id. */
 bool cmm_favours(const struct cmm *cmm, nodeset here, nodeset there)
 {
 	unsigned serve_here = count(here & cmm->serving), serve_there = count(there & cmm->serving);
 	uint32_t votes_here = cmm_node_votes(cmm, here), votes_there = cmm_node_votes(cmm, there);
 
+	if (there && !(here & ~cmm->unable) != !(there & ~cmm->unable))
+		return here & ~cmm->unable;
 	if (!there || serve_here != serve_there)
 		return !there || serve_here > serve_there;
 	return votes_here != votes_there ? votes_here > votes_there : nodeset_next(here, 0) < nodeset_next(there, 0);
@@ -925,6 +929,7 @@ void cmm_configure(struct cmm *cmm, const struct cmm_votes *votes)
 void cmm_set_place(struct cmm *cmm, const struct cmm_place *place) { cmm->place = *place; }
 void cmm_show_lease(struct cmm *cmm, const struct cmm_lease *lease)  { cmm->lease = *lease; }
 void cmm_set_serving(struct cmm *cmm, nodeset serving) { cmm->serving = serving; }
+void cmm_set_unable(struct cmm *cmm, nodeset unable) { cmm->unable = unable; }
 const struct cmm_votes *cmm_config_votes(const struct cmm *cmm) { return &cmm->config.votes; }
 const struct cmm_timers *cmm_timers(const struct cmm *cmm) { return &cmm->config.timers; }
 

@@ -175,6 +175,8 @@ uint64_t cmm_votes_settled_ms(const struct cmm *cmm);
 uint32_t cmm_votes_distance(const struct cmm_votes *from, const struct cmm_votes *to);
 /* Nodes that run services, as far as this member knows.  The side with more of them has the head start in a race for a device. */
 void cmm_set_serving(struct cmm *cmm, nodeset serving);
+/* Nodes without a public network, as far as this member knows.  A side that has no others races last. */
+void cmm_set_unable(struct cmm *cmm, nodeset unable);
 /* The part of the hello message about the tables of this node; it is copied. */
 void cmm_set_hello_tables(struct cmm *cmm, const json_t *tables);
 /* Nodes of the current view with the newest configuration, according to their hellos. */

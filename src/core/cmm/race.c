@@ -27,12 +27,27 @@ bool race_is_needed(const struct cmm *cmm)
 	return cmm->now_ms >= confirmed_ms(cmm) + LEASE_SILENT_BEATS * cmm->config.timers.beat_ms;
 }
 
+/* A side without a public network cannot tell the other side so.  That one may wait for its second turn, so this one waits even longer.
+ * tests/model/race.c has the times. */
+uint64_t race_last_turn_ms(const struct cmm *cmm, nodeset side, bool favoured)
+{
+	const struct cmm_timers *t = &cmm->config.timers;
+	uint64_t since_ms = MIN(confirmed_ms(cmm), cmm->in_force ? cmm->now_ms : cmm->view_ms);     /* beats may go on after a new view */
+
+	if ((side & ~cmm->unable) || !(cmm->membership.ready & ~side & ~cmm->left) || !cmm_is_ready(cmm))
+		return 0;
+	return since_ms + cmm_last_turn_ms(t, cmm->lease.parks) + (favoured ? 0 : t->head_ms);
+}
+
 /* The side that runs more services starts first; see is_favoured() in cmm.c.  The race takes 11 beats at most and the device two more; a
  * lease lasts 16 beats. */
 static uint64_t begin_due_ms(const struct cmm *cmm, nodeset near)
 {
-	if (cmm_favours(cmm, near, cmm->membership.ready & ~near))
-		return 0;
+	bool favoured = cmm_favours(cmm, near, cmm->membership.ready & ~near);
+	uint64_t last_ms = race_last_turn_ms(cmm, near, favoured);
+
+	if (favoured || last_ms)
+		return last_ms;
 	return confirmed_ms(cmm) + (LEASE_SILENT_BEATS + 1 + HEAD_BEATS) * cmm->config.timers.beat_ms;
 }
 

@@ -94,6 +94,8 @@ struct cmm {
 	uint64_t view_ms;               /* when this view came */
 	uint64_t apart_ms;              /* when the last epoch in force ended, because a new view came */
 	bool     favoured;              /* in a race for a device this view starts at once */
+	bool     undoes;                /* see cmm_set_undoes() */
+	nodeset  unable;                /* nodes without a public network */
 	nodeset  serving;               /* nodes that run services */
 	uint64_t possible_since_ms;     /* time since which every view could get a majority; 0: this view cannot */
 	struct cmm_hello *hello[CMM_NODE_ID_MAX + 1];   /* of this view */
@@ -227,6 +229,7 @@ char *unfence_waiting_for(const struct cmm *cmm);               /* as cmm_waitin
 struct cmm_meeting meet(const struct cmm *cmm);                 /* call it when all hellos are in; all nodes get the same result */
 
 /* race.c */
+uint64_t race_last_turn_ms(const struct cmm *cmm, nodeset side, bool favoured);        /* when it may begin; 0: the side can serve */
 void race_begin(struct cmm *cmm, nodeset near, struct cmm_update *u);   /* near: nodes that confirm this node, itself included; no majority */
 bool race_is_needed(const struct cmm *cmm);                     /* no majority has confirmed the last beats */
 void race_on_race(struct cmm *cmm, const struct cmm_event *event, struct cmm_update *u);

@@ -81,17 +81,20 @@ static bool link_up(const struct net_report *report, uint32_t to, size_t link)
 	return json_is_true(json_array_get(ju_arr(report->links, id_key(key, to)), link));
 }
 
-nodeset netview_cut_off(const struct netview *view)
+/* The nodes with a public adapter; with one that works. */
+static nodeset with_adapter(const struct netview *view, bool up)
 {
-	nodeset without = 0, with = 0;
+	nodeset with = 0;
 
 	for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++)
-		FOR_ALL(adapter, netview_get(view, id)->adapters) {
-			with |= adapter->up ? node_bit(id) : 0;
-			without |= node_bit(id);
-		}
-	return with ? without & ~with : 0;
+		FOR_ALL(adapter, netview_get(view, id)->adapters)
+			with |= adapter->up || !up ? node_bit(id) : 0;
+	return with;
 }
+
+nodeset netview_without_network(const struct netview *view) { return with_adapter(view, false) & ~with_adapter(view, true); }
+
+nodeset netview_cut_off(const struct netview *view) { return with_adapter(view, true) ? netview_without_network(view) : 0; }
 
 void netview_addresses(const struct netview *view, uint32_t self, struct strlist *ret)
 {

@@ -26,6 +26,7 @@ json_t *netview_news(struct netview *view, uint32_t node, nodeset peers, const j
 
 /* The nodes whose public adapters are all down, if another node has one that is up. */
 nodeset netview_cut_off(const struct netview *view);
+nodeset netview_without_network(const struct netview *view);    /* the same, also if no node has one */
 
 /* Appends the public addresses of all nodes but this one. */
 void netview_addresses(const struct netview *view, uint32_t self, struct strlist *ret);
