@@ -42,3 +42,5 @@ struct bus_ops {
 	bool (*hangs)(const struct bus *bus);   /* may be NULL */
 };
 struct bus { const struct bus_ops *ops; };
+/* Blocks until corosync has accepted or refused a connection. */
+void bus_cpg_await_corosync(void);

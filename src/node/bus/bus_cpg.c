@@ -2,14 +2,15 @@
  * corosync is full.  Then the frames wait here and are sent after the next dispatch, or a millisecond later (corosync has no event for
  * "room again").  The zero-copy calls are not used.
  *
- * Corosync may hang without exiting.  If none of this node's messages has come back for STANDS_S seconds, a worker thread sends corosync a
- * request.  If corosync answers, the ring only takes long to form, and nothing is wrong.  If it does not answer within another STANDS_S
+ * Corosync may hang without exiting.  If none of this node's messages has come back for STANDS_S seconds, a worker thread connects to
+ * corosync.  If corosync answers, the ring only takes long to form, and nothing is wrong.  If it does not answer within another STANDS_S
  * seconds, the bus reports that the connection is lost. */
 #include "node/bus/bus.h"
 
 #include <corosync/cpg.h>
 #include <errno.h>
 #include <poll.h>
+#include <qb/qbipcc.h>
 
 #include "base/buf.h"
 #include "base/nodeset.h"
@@ -17,6 +18,7 @@
 
 #define RETRY_MS 1
 #define STANDS_S 5      /* seconds */
+#define QUESTION_BYTES 8192     /* of the buffers of a connection that is not used */
 
 struct frame { struct frame *next; size_t len; unsigned char data[]; };
 
@@ -61,13 +63,20 @@ static void go_down(struct cpg *c, const char *why)
 
 /* ---- does corosync hang? ---- */
 
+/* Only connects, and sends no request.  While rings keep breaking, corosync accepts connections but reads no request, and spins on one
+ * that waits (clusterd/corosync_stats.h).  cpg_finalize() is such a request. */
+void bus_cpg_await_corosync(void)
+{
+	qb_ipcc_connection_t *connection = qb_ipcc_connect("cpg", QUESTION_BYTES);
+
+	if (connection)
+		qb_ipcc_disconnect(connection);
+}
+
 static void ask_corosync(uv_work_t *work)
 {
-	cpg_handle_t handle;
-
 	(void)work;
-	if (cpg_initialize(&handle, NULL) == CS_OK)
-		(void)cpg_finalize(handle);
+	bus_cpg_await_corosync();
 }
 
 static void release_group(struct cpg *c);

@@ -1,5 +1,5 @@
 bus_frame = static_library('bus_frame', 'frame.c', include_directories: inc, dependencies: [base_dep])
 bus_frame_dep = declare_dependency(link_with: bus_frame, dependencies: [base_dep])
 bus = static_library('bus', 'bus.c', 'bus_cpg.c', 'bus_local.c', include_directories: inc,
-  dependencies: [base_dep, bus_frame_dep, uv, libcpg])
-bus_dep = declare_dependency(link_with: bus, dependencies: [bus_frame_dep, uv, libcpg])
+  dependencies: [base_dep, bus_frame_dep, uv, libcpg, dependency('libqb')])
+bus_dep = declare_dependency(link_with: bus, dependencies: [bus_frame_dep, uv, libcpg, dependency('libqb')])
