@@ -5,19 +5,23 @@
 #include "HAStoragePlus/devices.h"
 #include "HAStoragePlus/probe.h"
 #include "HAStoragePlus/storage.h"
+#include "HAStoragePlus/tags.h"
 #include "base/paths.h"
 #include "storage/mount/filesystem.h"
 #include "storage/mount/unmount.h"
 
-static int mount_all(const struct storage *storage, struct err *err)
+static int mount_all(const struct method *m, const struct storage *storage, struct err *err)
 {
+	_cleanup_json_ json_t *identities = json_object();
 	int r = 0;
 
 	for (size_t i = 0; i < storage->files.n && r == 0; i++) {
 		r = devices_check_file_system(&storage->files.v[i], err);       /* a disk image may be on the file system before */
 		if (r == 0)
-			r = fs_mount(&storage->files.v[i], storage->check, err);
+			r = tags_mount(m, &storage->files.v[i], storage->check, identities, err);
 	}
+	if (r == 0)
+		tags_publish(m, identities);
 	return r;
 }
 
@@ -50,7 +54,7 @@ static int prenet_start(struct method *m, struct err *err)
 		r = probe_disks(&storage, MIN(method_int(m, "IOTimeout", 300), method_int(m, "Prenet_start_timeout", 1800) / 2) * 1000, err);
 	if (r == 0)                             /* before the mounts: Postnet_stop needs it, even if one fails */
 		r = record_write(m->rs, &(struct record) { .files = storage.files, .timeout_ms = stop_timeout_ms(m) }, err);
-	return r == 0 ? mount_all(&storage, err) : r;
+	return r == 0 ? mount_all(m, &storage, err) : r;
 }
 
 /* The log of a method appears when it has ended.  An administrator who waits for it sees the status. */
@@ -96,7 +100,7 @@ static int change_mounts(struct method *m, const struct storage *storage, const 
 			new.files.v[new.files.n++] = old->v[i];
 	r = record_write(m->rs, &new, err);
 	if (r == 0)
-		r = mount_all(storage, err);
+		r = mount_all(m, storage, err);
 	return r < 0 ? r : failed;
 }
 
@@ -139,7 +143,7 @@ static int monitor_check(struct method *m, struct err *err)
 		r = devices_check(&storage.devices, err);
 	leave_out_volumes(&storage.files);
 	for (size_t i = 0; i < storage.files.n && r == 0; i++)
-		r = devices_check_file_system(&storage.files.v[i], err);
+		r = devices_check_file_system(&storage.files.v[i], err) ?: tags_check(&storage.files.v[i], err);
 	return r == 0 ? probe_disks(&storage, method_int(m, "Monitor_check_timeout", 300) * 1000 / 2, err) : r;
 }
 

@@ -1,7 +1,7 @@
 dir = types_dir / 'HAStoragePlus'
 # Also for the other types that mount disks.
-storage = static_library('storage', 'claims.c', 'devices.c', 'monitor.c', 'probe.c', 'reboot.c', 'storage.c', include_directories: [inc, types_inc, public_inc],
-  dependencies: [method_dep, hads_dep, mount_dep, failfast_client_dep])
+storage = static_library('storage', 'claims.c', 'devices.c', 'monitor.c', 'probe.c', 'reboot.c', 'storage.c', 'tags.c', include_directories: [inc, types_inc, public_inc],
+  dependencies: [method_dep, hads_dep, mount_dep, failfast_client_dep, disk_scan_dep, dependency('blkid')])
 storage_dep = declare_dependency(link_with: [storage, dsdl_static], dependencies: [method_dep, hads_dep, mount_dep, failfast_client_dep])
 
 executable('hastorageplus', 'main.c', 'record.c', 'validate.c', include_directories: [inc, types_inc, public_inc],

@@ -5,6 +5,7 @@
 #include "HAStoragePlus/claims.h"
 #include "HAStoragePlus/devices.h"
 #include "HAStoragePlus/storage.h"
+#include "HAStoragePlus/tags.h"
 #include "base/program.h"
 #include "api/lib/ask.h"
 #include "storage/mount/check.h"
@@ -93,7 +94,7 @@ static int check_file_system(const struct method *m, const struct storage *stora
 	int r = devices_check_group(line, &storage->devices, err);
 
 	if (r == 0)
-		r = devices_check_file_system(line, err);
+		r = devices_check_file_system(line, err) ?: tags_check(line, err);
 	if (r == 0 && mount_line_has_disk(line))
 		r = claims_check(claims, line->device, err);
 	if (r == 0 && !is_old(m, line->point))

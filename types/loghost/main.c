@@ -12,6 +12,7 @@
 #include "HAStoragePlus/claims.h"
 #include "HAStoragePlus/devices.h"
 #include "HAStoragePlus/probe.h"
+#include "HAStoragePlus/tags.h"
 #include "base/file.h"
 #include "base/program.h"
 #include "api/hads/hads.h"
@@ -110,12 +111,15 @@ static int check_devices(const struct method *m, const struct mount_table *table
 
 /* ---- methods ---- */
 
-static int mount_all(const struct mount_table *table, struct err *err)
+static int mount_all(const struct method *m, const struct mount_table *table, struct err *err)
 {
+	_cleanup_json_ json_t *identities = json_object();
 	int r = 0;
 
 	for (size_t i = 0; i < table->n && r == 0; i++)
-		r = fs_mount(&table->v[i], table->v[i].check ? NULL : "", err);
+		r = tags_mount(m, &table->v[i], table->v[i].check ? NULL : "", identities, err);
+	if (r == 0)
+		tags_publish(m, identities);
 	return r;
 }
 
@@ -128,7 +132,7 @@ static int prenet_start(struct method *m, struct err *err)
 		r = check_devices(m, &table, err);
 	if (r == 0)
 		r = write_copy(m, &table, err);         /* before the mounts: Postnet_stop needs it, even if one fails */
-	return r == 0 ? mount_all(&table, err) : r;
+	return r == 0 ? mount_all(m, &table, err) : r;
 }
 
 static int postnet_stop(struct method *m, struct err *err)
@@ -291,7 +295,7 @@ static int update(struct method *m, struct err *err)
 	r = fs_unmount_all(&old, &table, &(struct unmount_options) { .timeout_ms = method_int(m, "Update_timeout", 60) * 1000 }, err);
 	if (r == 0)
 		r = write_copy(m, &table, err);
-	return r == 0 ? mount_all(&table, err) : r;
+	return r == 0 ? mount_all(m, &table, err) : r;
 }
 
 static const struct method_row methods[] = {
