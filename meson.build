@@ -47,7 +47,7 @@ layers = [
   'api/hads', 'api/lib', 'api/dsdl',
   'compat/foreign', 'compat/pacemaker',
   'observe/events', 'observe/web',
-  'node/fence', 'node/bus', 'node/quorum', 'node/container', 'node/nodecheck', 'node/failfastd', 'node/pmfd', 'node/clusterd',
+  'node/fence', 'node/bus', 'node/quorum', 'node/container', 'node/nodecheck', 'node/footprint', 'node/failfastd', 'node/pmfd', 'node/clusterd',
   'cmd',
 ]
 foreach layer : layers

@@ -135,10 +135,10 @@ def assert_silent_after_lease(last, began):
     assert {kind: when - began for kind, when in last.items() if when > began + TAKEOVER_S} == {}
 
 
-def wait_dead(cluster, node):
+def wait_dead(cluster, node, asked="node1"):
     """The view alone is not enough: until an epoch without the node is in force, it can go on."""
     cluster.wait_for(lambda status: any(n["name"] == node and n["state"] == "DOWN" for n in status["nodes"]),
-                     why=f"{node} declared dead")
+                     asked, why=f"{node} declared dead")
 
 
 def wait_rejoined(cluster, node, before):
@@ -396,8 +396,20 @@ def test_the_gate_closes_without_failfastd(cluster):
 def test_corosync_hangs_and_the_panic_says_so(cluster):
     """clusterd goes on sending meanwhile, more than the socket to corosync holds."""
     cluster.lab.sh("node3", "pkill -STOP -x corosync")
-    assert cluster.lab.wait_end("node3", 30).state == "panicked"
+    assert cluster.lab.wait_end("node3", 60).state == "panicked"
     assert "corosync hangs" in cluster.log("node3", "failfastd").splitlines()[-1]
+
+
+@pytest.mark.long
+def test_a_corosync_that_goes_on_costs_no_reboot(cluster):
+    boot, done = cluster.lab.pid("node2"), len(rejoins(cluster, "node2"))
+    waits = count(cluster, "node2", "corosync does not answer; this node waits", "clusterd")
+    cluster.lab.sh("node2", "pkill -STOP -x corosync")
+    until(lambda: count(cluster, "node2", "corosync does not answer; this node waits", "clusterd") > waits,
+          "the end of the incarnation", 30)
+    cluster.lab.sh("node2", "pkill -CONT -x corosync")
+    wait_rejoined(cluster, "node2", done)
+    assert cluster.lab.pid("node2") == boot
 
 
 @pytest.mark.long
@@ -424,11 +436,12 @@ def test_nobody_else_mounts_an_unfenced_disk(cluster):
     service(cluster, "disk-rg", "writer", "python3 /opt/writer.py /data/numbers /shared/told",
             "Network_aware=FALSE", "Resource_dependencies=data")
     until(lambda: cluster.cmd("node1", "test", "-s", "/shared/told").returncode == 0, "the first write")
+    boot, done = cluster.lab.pid("node3"), len(rejoins(cluster, "node3"))
     with away(cluster, "pause", ["node3"], 2) as began:
         while time.time() < began + 2:
             assert not any(" /data " in do(cluster, "cat /proc/mounts", node=node) for node in NODES[:2])
-    assert cluster.lab.wait_end("node3").state == "panicked"     # its kernel could still write
-    cluster.mend()
+    wait_rejoined(cluster, "node3", done)
+    assert cluster.lab.pid("node3") == boot
     told = len(do(cluster, "cat /shared/told").split())
     until(lambda: len(do(cluster, "cat /shared/told").split()) > told + 5, "more writes", 40)
     do(cluster, "clrs disable writer")

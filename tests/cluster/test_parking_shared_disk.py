@@ -4,7 +4,7 @@ import subprocess
 import pytest
 
 from conftest import do
-from test_parking import away, count, rejoins, until
+from test_parking import away, count, rejoins, until, wait_dead
 from writer import Writer
 
 NODES = ["node1", "node2"]
@@ -69,3 +69,36 @@ def test_a_client_that_stood_still_joins_again(cluster):
     until(lambda: len(rejoins(cluster, "node2")) > done, "the clean-up of node2")
     until(lambda: cluster.cmd("node2", "cat", "/global/web/note").stdout == "new\n", "the new text")
     assert cluster.lab.pid("node2") == boot
+
+
+def test_the_server_gives_up_its_disk_without_a_reboot(cluster):
+    boot, done = cluster.lab.pid("node1"), len(rejoins(cluster, "node1"))
+    writer = Writer(cluster, "node2")
+    with away(cluster, "pause", ["node1"]):
+        wait_dead(cluster, "node1", "node2")
+    until(lambda: len(rejoins(cluster, "node1")) > done, "the clean-up of node1")
+    writer.wait_for_more()
+    writer.check()
+    assert cluster.lab.pid("node1") == boot
+
+
+@pytest.mark.parametrize("unplugged", ["node1", pytest.param("node2", marks=pytest.mark.long)])
+def test_a_node_without_cables_loses_the_race(cluster, unplugged):
+    """node1 runs all services and has the lower id, so it would have the head start."""
+    healthy, = set(NODES) - {unplugged}
+    before = cluster.lab.pid(healthy), rejoins(cluster, healthy)
+    cluster.lab.cut(unplugged, "all")
+    cluster.wait_members([healthy], healthy, 10)
+    cluster.wait_online(GROUP, healthy, healthy)
+    assert (cluster.lab.pid(healthy), rejoins(cluster, healthy)) == before
+
+
+@pytest.mark.long
+def test_it_still_goes_on_if_the_other_node_is_dead(cluster):
+    before = cluster.lab.pid("node1"), rejoins(cluster, "node1")
+    cluster.lab.cut("node1", "pub0")
+    cluster.lab.cut("node1", "pub1")
+    cluster.wait_for(lambda status: any(a["node"] == "node1" and a["status"] == "Offline" for a in status["ipmp"]))
+    cluster.lab.crash("node2")
+    wait_dead(cluster, "node2")
+    assert (cluster.lab.pid("node1"), rejoins(cluster, "node1")) == before

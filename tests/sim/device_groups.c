@@ -26,9 +26,10 @@ void put_device_group(json_t *disk)
 	put_table(disk, "rgm_rt_DCS.devicegroup", ju_pack("{ss}", "rtr", "RESOURCE_TYPE = devicegroup; VENDOR_ID = DCS; RT_BASEDIR = /opt/sim;"
 		  "FAILOVER = TRUE; PRENET_START = take; POSTNET_STOP = give_up; INIT = init; FINI = fini; BOOT = boot; MONITOR_CHECK = check;"
 		  "{ PROPERTY = Failover_mode; DEFAULT = SOFT; } { PROPERTY = Preferenced; EXTENSION; BOOLEAN; DEFAULT = TRUE; }"
+		  "{ PROPERTY = Kind; EXTENSION; STRING; DEFAULT = \"rawdisk\"; }"
 		  "{ PROPERTY = Devices; EXTENSION; STRINGARRAY; DEFAULT = \"d1\"; }"));
 	put_table(disk, "rgm_rt_SIM.storage", ju_pack("{ss}", "rtr", "RESOURCE_TYPE = storage; VENDOR_ID = SIM; RT_BASEDIR = /opt/sim;"
-		  "PRENET_START = mount; POSTNET_STOP = unmount; { PROPERTY = Failover_mode; DEFAULT = SOFT; }"
+		  "PRENET_START = mount; POSTNET_STOP = unmount;\n#$holds disks=GlobalDevicePaths\n{ PROPERTY = Failover_mode; DEFAULT = SOFT; }"
 		  "{ PROPERTY = GlobalDevicePaths; EXTENSION; STRINGARRAY; DEFAULT = \"" DISKS "\"; }"
 		  "{ PROPERTY = AffinityOn; EXTENSION; BOOLEAN; DEFAULT = TRUE; }"));
 	put_table(disk, "rgm_rg_" DISKS, ju_pack("{ss,ss,ss,ss,ss,ss}", "rs." DEVICES ".ext.Devices", w.disk == DISK ? "d3" : "d1",
@@ -63,7 +64,7 @@ static bool writes_disks(uint32_t id)
 {
 	if (w.scsi2 && nodeset_has(w.device[DISK].late, id) && !can_act(id))
 		return false;
-	return can_write(id) && is_up(id, DEVICES) && (!w.disk || nodeset_has(w.device[w.disk].keys, id));
+	return ((can_write(id) && is_up(id, DEVICES)) || is_undoing(id, DEVICES)) && (!w.disk || nodeset_has(w.device[w.disk].keys, id));
 }
 
 void check_disks_left(uint32_t id)

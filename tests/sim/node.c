@@ -43,6 +43,7 @@ static void run_method(uint32_t id, const json_t *run)
 	}
 	check_start(id, rs, method);
 	check_storage_method(id, rs, method);
+	kernel_method_begins(id, rs, method);
 	if (streq(method, "Start") || streq(method, "Prenet_start")) {
 		ju_set_bool(n->truth, rs, true);
 		check_running(rs);
@@ -133,17 +134,14 @@ static void go_away(uint32_t id)
 	schedule(w.now + rnd_range(800, 6000), EV_BOOT, id, 0, NULL);
 }
 
-/* The node ends its incarnation without a reboot.  That kills processes and removes addresses, but nothing else. */
-static void rejoin(uint32_t id, const char *why)
+/* The node ends its incarnation without a reboot.  That kills processes, and undoes what the plan has. */
+static void rejoin(uint32_t id, const char *why, const json_t *plan)
 {
 	struct sim_node *n = &w.node[id];
-	const char *rs;
-	json_t *v;
+	uint64_t boots_at;
+	bool in_time;
 
 	trace("node%u REJOINS: %s", id, why);
-	json_object_foreach(n->truth, rs, v)
-		if (has_data(rs) || strstr(rs, "-devices"))
-			fail("node%u rejoins without a reboot, but it has the data of %s", id, rs);
 	if (strstr(why, "went on without"))
 		check_end(id, why);
 	if (n->stalled) {
@@ -153,10 +151,11 @@ static void rejoin(uint32_t id, const char *why)
 	if (json_array_size(n->queue) && chance(50))
 		write_disk(n, json_array_get(n->queue, 0));
 	ring_leave(id);
+	boots_at = kernel_begin_undo(id, plan, &in_time);
 	node_off(n);
-	n->rejoins = true;
+	n->rejoins = in_time;
 	component_changed();
-	schedule(w.now + rnd_range(20, 1000), EV_BOOT, id, 0, NULL);
+	schedule(boots_at, EV_BOOT, id, 0, NULL);
 	w.rejoins++;
 }
 
@@ -217,7 +216,7 @@ void take(uint32_t id, struct engine_update *update)
 		trace("node%u stops: %s", id, u.stop);
 		go_away(id);
 	} else if (u.rejoin[0]) {
-		rejoin(id, u.rejoin);
+		rejoin(id, u.rejoin, u.undo);
 	} else if (u.withdraw) {
 		if (!w.mixed_levels || engine_is_ready(n->engine))
 			fail("node%u withdraws, but it is a member or all nodes have the same software", id);
@@ -237,7 +236,7 @@ void take(uint32_t id, struct engine_update *update)
 
 void node_off(struct sim_node *n)
 {
-	n->up = n->frozen = n->hung = n->stalled = n->acts = n->parked = n->overdue = n->rejoins = false;
+	n->up = n->frozen = n->hung = n->stalled = n->acts = n->parked = n->overdue = n->rejoins = n->has_thing = false;
 	n->load = LEASE_LOAD_UNPARKABLE;
 	n->life++;
 	containers_off((uint32_t)(n - w.node));
@@ -268,6 +267,7 @@ void crash(uint32_t id, const char *why)
 {
 	struct sim_node *n = &w.node[id];
 
+	n->undone_at = 0;
 	if (!n->up)
 		return;
 	trace("node%u DIES: %s", id, why);
@@ -375,7 +375,7 @@ void boot(uint32_t id)
 	database_boots(id);
 	n->up = true;
 	n->life++;
-	n->level = !w.mixed_levels || w.calm || chance(65) ? CMM_LEVEL : chance(75) ? 1 : CMM_LEVEL + 1;
+	n->level = !w.mixed_levels || w.calm || chance(65) ? CMM_LEVEL : chance(75) ? (uint32_t)rnd_range(1, CMM_LEVEL - 1) : CMM_LEVEL + 1;
 	n->level_in_force = 0;
 	n->incarnation = w.now + 1;
 	if (!n->rejoins) {
@@ -414,6 +414,9 @@ void ran(uint32_t id, uint64_t run)
 		return;
 	method = ju_str(r, "method", "");
 	rs = ju_bool(r, "round", false) || ju_bool(r, "last", false) ? "" : ju_str(r, "rs", "");
+	kernel_method_ends(id, rs, method);
+	if (!n->up)
+		return;
 	code = !w.calm && streq(method, "Start") && (chance(3) || ju_bool(r, "killed", false)) ? 1 : 0;
 	if (streq(method, NODECHECK) || streq(method, REHEARSE))
 		code = chance(20);

@@ -154,6 +154,7 @@ static void world_done(void)
 		json_decref(n->truth);
 		json_decref(n->serving);
 		json_decref(n->prepared);
+		json_decref(n->undoing);
 	}
 	json_decref(w.told);
 	json_decref(w.denied);
@@ -165,7 +166,8 @@ static void world_done(void)
 
 #define SEED_SECONDS_MAX 60u    /* of processor time; no seed needs this much */
 
-enum total { SEEDS, DELIVERIES, DEATHS, ACKS, SIMULATED_MS, TAKES, FENCED, PARKINGS, REJOINS, COMMITS, PROMOTIONS, RECORDS, LOSSES, TOTALS };
+enum total { SEEDS, DELIVERIES, DEATHS, ACKS, SIMULATED_MS, TAKES, FENCED, PARKINGS, REJOINS, UNDOS, THINGS, COMMITS, PROMOTIONS, RECORDS, LOSSES,
+	     TOTALS };
 
 static void choose_timers(void)
 {
@@ -214,6 +216,7 @@ static void make_node(uint32_t id)
 	n->truth = json_object();
 	n->serving = json_object();
 	n->prepared = json_object();
+	n->undoing = json_object();
 	initial_disk(n->disk);
 	schedule(rnd_upto(1500), EV_BOOT, id, 0, NULL);
 }
@@ -279,6 +282,8 @@ static bool run_seed(uint64_t seed, uint64_t faults_ms, bool verbose, char failu
 	totals[FENCED] += w.fenced;
 	totals[PARKINGS] += w.parkings;
 	totals[REJOINS] += w.rejoins;
+	totals[UNDOS] += w.undos;
+	totals[THINGS] += w.things_taken;
 	totals[COMMITS] += w.commits;
 	totals[PROMOTIONS] += w.promotions;
 	totals[RECORDS] += w.records;
@@ -392,6 +397,7 @@ int main(int argc, char **argv)
 		failed += !WIFEXITED(status) || WEXITSTATUS(status) != 0;
 	printf("databases: %" PRIu64 " commits, %" PRIu64 " promotions, %" PRIu64 " changes of the record, %" PRIu64 " accepted losses\n",
 	       totals[COMMITS], totals[PROMOTIONS], totals[RECORDS], totals[LOSSES]);
+	printf("kernels: %" PRIu64 " undeclared disks and addresses taken, %" PRIu64 " rejoins with data\n", totals[THINGS], totals[UNDOS]);
 	printf("sim: %" PRIu64 " seeds, %.0f seeds/s, %.0f simulated hours, %" PRIu64 " deliveries, %" PRIu64 " node deaths, %" PRIu64
 	       " parkings, %" PRIu64 " rejoins, %" PRIu64
 	       " device takes, %" PRIu64 " fencings, %" PRIu64 " acknowledged changes: %s\n", totals[SEEDS],

@@ -92,6 +92,9 @@ struct sim_node {
 	int64_t  drift_ppm, skew, wall_step;
 	json_t  *running;       /* "run" -> {"rg","rs","method"} */
 	json_t  *truth;         /* resource -> true: started and not stopped */
+	bool     has_thing;     /* a disk or address that an agent has taken; kernel.c */
+	json_t  *undoing;       /* resource -> true: the kernel has its data, although the incarnation has ended */
+	uint64_t undone_at;     /* ... until this time */
 	json_t  *prepared;      /* resource -> true: Init or Boot has ended in this life, and Fini has not begun */
 	json_t  *serving;       /* resource -> true: Start has ended, Stop has not begun */
 	bool     disk_full, litter;     /* litter: a file could not be removed */
@@ -182,7 +185,7 @@ struct world {
 	struct { uint64_t gen; int64_t kept; char value[24]; } described_now[GROUPS];   /* kept: the last acknowledged value */
 	json_t  *epochs;                /* epoch number -> members, as seen by the first node where it came into force */
 	int64_t  newest_epoch;          /* the highest number in epochs */
-	uint64_t deliveries, deaths, acks, fenced, takes, parkings, rejoins;
+	uint64_t deliveries, deaths, acks, fenced, takes, parkings, rejoins, undos, things_taken;
 	uint64_t commits, promotions, records, losses;  /* of the database */
 	bool     verbose;
 	uint64_t seed;
@@ -233,6 +236,12 @@ void daemon_dies(uint32_t id);
 void watch_clusterd(uint32_t id, bool hangs);
 void failfast(uint32_t id);
 uint64_t from_node_clock(const struct sim_node *n, uint64_t t);
+
+/* kernel.c: what the kernels really hold */
+void kernel_method_begins(uint32_t id, const char *rs, const char *method);
+void kernel_method_ends(uint32_t id, const char *rs, const char *method);
+uint64_t kernel_begin_undo(uint32_t id, const json_t *plan, bool *ret_in_time);
+bool is_undoing(uint32_t id, const char *rs);
 
 /* wire.c: the lease */
 bool lease_is_over(const struct sim_node *n);

@@ -68,7 +68,7 @@ MAY_BLOCK = {
     'src/node/clusterd/nodelist.c': ('open read file_write corosync_cfg_initialize corosync_cfg_reload_config',
                                 'work() runs on a worker; reading is before the loop'),
     'src/node/clusterd/quarantine_file.c': ('open fsync rename unlink file_read file_write', 'on a worker, or this node is not a member then'),
-    'src/node/clusterd/rejoin.c': ('open execv log_flush', 'after the loop, and before the next one'),
+    'src/node/clusterd/rejoin.c': ('open execv log_flush json_loadfd', 'after the loop, and before the next one'),
     'src/node/clusterd/scaler.c': ('poll', 'when the node leaves, after its services have stopped'),
     'src/node/clusterd/shipped_types.c': ('file_read', 'before the loop'),
     'src/node/clusterd/space_watch.c': ('stat', 'on a worker'),

@@ -59,6 +59,7 @@ struct cmm_config {
 struct cmm_lease {
 	uint64_t until_ms;                              /* 0: there is none */
 	bool     parks;                                 /* at that time the node parks, with the load that it has now; else it panics */
+	uint32_t watchdog_lead_ms;                      /* with data, the watchdog ends the node so long before its second deadline */
 	uint64_t sent_ms;                               /* the last beat of this node; 0: none */
 	uint64_t heard_ms[CMM_NODE_ID_MAX + 1];         /* the last beat of each member of the last epoch; 0: none */
 	nodeset  relayed;                               /* nodes whose beats arrive only at other nodes (src/core/mesh) */
@@ -198,6 +199,8 @@ const struct lease_count *cmm_lease_count(const struct cmm *cmm);
 const struct cmm_membership *cmm_membership(const struct cmm *cmm);
 /* The current view has an epoch.  Without one no request changes the state of the cluster. */
 bool     cmm_in_force(const struct cmm *cmm);
+/* ... and all members have said that it is on their disks as the one in force.  So no node that it leaves out can come back with its state. */
+bool     cmm_is_settled(const struct cmm *cmm);
 bool     cmm_is_ready(const struct cmm *cmm);
 bool     cmm_is_president(const struct cmm *cmm);
 nodeset  cmm_view(const struct cmm *cmm);
@@ -267,6 +270,8 @@ uint32_t cmm_heartbeat_ms(const struct cmm *cmm);       /* the second deadline; 
 #define CMM_LEASE_OVER "CMM: The lease of this node ran out; aborting."
 bool cmm_lease_is_over(const struct cmm *cmm, uint64_t now_ms);
 bool cmm_is_parked(const struct cmm *cmm, uint64_t now_ms);     /* the lease is over, and the node stays a member */
+/* This node has data that it can undo.  If it stays parked, it ends its incarnation early enough for that. */
+void cmm_set_undoes(struct cmm *cmm, bool undoes);
 bool cmm_parks(const struct cmm *cmm);                  /* it would, at the end of its lease */
 /* Snapshot for joiners: lost nodes and quorum devices. */
 json_t  *cmm_snapshot(const struct cmm *cmm);

@@ -132,6 +132,8 @@ void lease_on_stopped(struct cmm *cmm, const struct cmm_event *event, struct cmm
 			cmm->device[stopped->devices[i].device].counted |= from;
 }
 
+bool cmm_is_settled(const struct cmm *cmm) { return lease_all_stopped(cmm); }
+
 bool lease_all_stopped(const struct cmm *cmm)
 {
 	return cmm->in_force && !(cmm->membership.members & ~cmm->stopped);

@@ -11,6 +11,8 @@
 
 /* After a pause beyond the second deadline, the other nodes may need this time to wake up, too. */
 #define LAST_CHANCE_MS 1000u
+/* A node with data keeps this part of its time for undoing them. */
+#define UNDO_DIVISOR 4u
 
 uint32_t parking_grace_ms(const struct cmm *cmm)
 {
@@ -34,9 +36,20 @@ bool cmm_is_parked(const struct cmm *cmm, uint64_t now_ms)
 	return cmm->lease.parks && cmm_lease_is_over(cmm, now_ms);
 }
 
+void cmm_set_undoes(struct cmm *cmm, bool undoes)
+{
+	cmm->undoes = undoes;
+}
+
 static uint64_t own_deadline_ms(const struct cmm *cmm)
 {
-	return MAX(cmm->lease.until_ms + parking_grace_ms(cmm), cmm->parked_ms + LAST_CHANCE_MS);
+	uint32_t stays_ms = parking_grace_ms(cmm);
+
+	if (cmm->undoes) {
+		stays_ms -= MIN(cmm->lease.watchdog_lead_ms, stays_ms / 2);
+		stays_ms -= stays_ms / UNDO_DIVISOR;
+	}
+	return MAX(cmm->lease.until_ms + stays_ms, cmm->parked_ms + LAST_CHANCE_MS);
 }
 
 bool parking_is_over(struct cmm *cmm, char *reason, size_t size)
@@ -51,7 +64,8 @@ bool parking_is_over(struct cmm *cmm, char *reason, size_t size)
 	if (cmm->now_ms < own_deadline_ms(cmm))
 		return false;
 	(void)snprintf(reason, size,
-		       "CMM: No majority has confirmed this node within heartbeat_timeout (%u ms)",
+		       "CMM: No majority has confirmed this node within %sheartbeat_timeout (%u ms)",
+		       cmm->undoes ? "most of " : "",
 		       cmm_heartbeat_ms(cmm));
 	return true;
 }

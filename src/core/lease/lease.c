@@ -132,9 +132,9 @@ static uint64_t deadline(const struct lease *l)
 /* Also an unparkable node has its grace: the others wait that long for its data. */
 uint64_t lease_deadline_ns(const struct lease *l)
 {
-	uint64_t end = l->until_ns + l->grace_ms * NS_PER_MS;
+	uint64_t end = l->undo_ns ?: l->until_ns + l->grace_ms * NS_PER_MS;
 
-	return deadline(l) == UINT64_MAX ? 0 : end > l->slept_ns ? end - l->slept_ns : 1;
+	return !l->undo_ns && deadline(l) == UINT64_MAX ? 0 : end > l->slept_ns ? end - l->slept_ns : 1;
 }
 
 void lease_slept(struct lease *l, uint64_t slept_ns) { l->slept_ns = MAX(l->slept_ns, slept_ns); }
@@ -186,6 +186,16 @@ void lease_leave(struct lease *l)
 	l->setting.incarnation = 0;
 	l->setting.nodes = 0;
 }
+
+void lease_begin_undo(struct lease *l)
+{
+	uint64_t end = deadline(l);
+
+	lease_leave(l);
+	l->undo_ns = end == UINT64_MAX ? l->undo_ns : MAX(end, (uint64_t)1);
+}
+
+void lease_undone(struct lease *l) { l->undo_ns = 0; }
 
 void lease_stop_others(struct lease *l, const struct lease_members *members)
 {
@@ -311,6 +321,10 @@ enum lease_verdict lease_judge(struct lease *l, uint64_t now_ns, char reason[LEA
 	uint64_t clock = lease_clock(l, now_ns), promised;
 	bool over = l->acts && clock >= l->until_ns;
 
+	if (l->undo_ns && clock >= l->undo_ns) {
+		(void)snprintf(reason, LEASE_REASON_MAX, "Failfast: Aborting because this node has not given up its data within heartbeat_timeout.");
+		return LEASE_OVER;
+	}
 	l->resumes += l->parked && !over;
 	l->parked = over && (l->parked || lease_parks(l));
 	if (clock < deadline(l)) {

@@ -97,6 +97,7 @@ struct lease {
 	enum lease_load load;
 	uint32_t grace_ms;              /* the grace that a majority has promised with this lease */
 	uint64_t grace_from;            /* the first beat that has asked for the grace of the setting */
+	uint64_t undo_ns;               /* the second deadline of the last incarnation, including slept_ns; 0: it holds nothing */
 	bool     parked, told_parked;
 	uint64_t resumes, told_resumes;
 	uint64_t urgent_from;           /* the first beat sent after the time at which the node has to panic; 0: that has not come */
@@ -111,6 +112,9 @@ void lease_set(struct lease *lease, uint64_t now_ns, const struct lease_setting 
 void lease_slept(struct lease *lease, uint64_t slept_ns);
 /* clusterd has left the cluster, or is dead: stop sending beats and confirming those of others. */
 void lease_leave(struct lease *lease);
+/* The same for a node that joins again without a reboot.  If it holds data, its second deadline stays until lease_undone(). */
+void lease_begin_undo(struct lease *lease);
+void lease_undone(struct lease *lease);
 
 /* An epoch came into force: from here on only its members are confirmed. */
 void lease_stop_others(struct lease *lease, const struct lease_members *members);

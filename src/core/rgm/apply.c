@@ -9,6 +9,7 @@
 #include "core/rgm/decide.h"
 #include "core/rgm/deps.h"
 #include "core/rgm/election.h"
+#include "core/rgm/holdings.h"
 #include "core/rgm/last_wishes.h"
 #include "core/rgm/load.h"
 #include "core/rgm/method_exec.h"
@@ -113,6 +114,8 @@ static void rgm_membership(struct rgm *rgm, const struct cmm_membership *m, stru
 		/* The node has rebooted, perhaps before the others noticed that it was gone. */
 		if ((old == NODE_LOST && state == NODE_UP) || ((old == NODE_LOST || old == NODE_UP) && state == NODE_JOINING))
 			clear_node(rgm, id);
+		if (nodeset_has(m->members, id) && rgm->node[id].incarnation != m->member[id].incarnation)
+			holdings_forget(rgm, id);
 		if (state == NODE_LOST && m->formed)
 			rgm->node[id].incarnation = 0;  /* no member knows what the node runs */
 		else if (nodeset_has(m->members, id))
@@ -123,6 +126,7 @@ static void rgm_membership(struct rgm *rgm, const struct cmm_membership *m, stru
 			set_text(&rgm->node[id].end_why, NULL);
 	}
 	containers_follow_machines(rgm);
+	holdings_new_epoch(rgm);
 	raise_all_versions(rgm);
 	maybe_formed(rgm, u);
 	rgm->all_states_changed = true;
@@ -173,6 +177,7 @@ static void container_up(struct rgm *rgm, uint32_t id, struct core_update *u)
 {
 	uint32_t machine = rgm->node[id].machine;
 
+	holdings_forget(rgm, id);
 	if (machine == rgm->self)
 		(void)guest_new(rgm, id);       /* it gets this message next */
 	rgm->node[id].draining = rgm->node[machine].draining;
@@ -867,6 +872,7 @@ static void rgm_apply(struct rgm *rgm, const struct message *message, struct cor
 		[RGM_END] = on_end,           [RGM_RECONFIGURE] = on_reconfigure,
 		[RGM_CUT_OFF] = on_cut_off,   [RGM_CONTAINER] = on_container, [RGM_FITNESS] = on_fitness,
 		[RGM_REACH] = reach_on_message, [RGM_POSITION] = election_on_position,
+		[RGM_HOLDS] = holdings_on_holds, [RGM_NOTED] = holdings_on_noted,
 	};
 
 	if (handlers[message->kind - rgm_messages])
@@ -882,7 +888,12 @@ static struct rgm *at(void *core, const struct core_context *c)
 
 	rgm_set_ccr(rgm, c->ccr);
 	rgm_set_time(rgm, c->clock_ms);
-	rgm->level = c->cmm ? cmm_level(c->cmm) : (uint32_t)infra_cluster_number(ccr_table(c->ccr, "infrastructure"), CLUSTER_LEVEL);
+	uint32_t level = c->cmm ? cmm_level(c->cmm) : (uint32_t)infra_cluster_number(ccr_table(c->ccr, "infrastructure"), CLUSTER_LEVEL);
+
+	if (level != rgm->level) {
+		rgm->level = level;
+		rgm->data.indexed = 0;
+	}
 	if (c->cmm) {
 		rgm_set_spare(rgm, cmm_can_spare(c->cmm, c->self));
 		rgm_set_parked(rgm, cmm_membership(c->cmm)->parked, cmm_membership(c->cmm)->exposed);
@@ -926,7 +937,7 @@ static void on_message(void *core, const struct core_context *c, const struct me
 		retry_nodes_changed(at(core, c), node_bit(message->from));
 	if (!message_is_of(message, rgm_messages))
 		return;
-	if (message->kind != &rgm_messages[RGM_RAN])
+	if (message->kind != &rgm_messages[RGM_RAN] && message->kind != &rgm_messages[RGM_HOLDS] && message->kind != &rgm_messages[RGM_NOTED])
 		count_change(core, rg ? rg->name : NULL);
 	if (message_sender(core, message) == message->from)
 		rgm_apply(at(core, c), message, u);
@@ -1027,6 +1038,7 @@ static void on_work(void *core, const struct core_context *c, struct core_update
 		services_tell(rgm, u);
 	TELL_GUESTS(rgm, u, on_work, c);
 	containers_work(rgm, c, u);
+	holdings_work(rgm, !c->cmm || cmm_is_settled(c->cmm), u);       /* after the guests: a machine is known only with its containers */
 	left_ms = wishes_left_ms(rgm, u);
 	core_wake(u, left_ms ? c->now_ms + left_ms : 0);
 }

@@ -1,11 +1,13 @@
-/* Which data of a group a parked node could still write, by the configuration.  Decisions, explanations and
- * simulations all use this. */
+/* Which data of a group a parked node could still write: by its properties, and by what its last start took.
+ * Decisions, explanations and simulations all use this. */
 #pragma once
 #include "core/rgm/model.h"
 
-/* The machines that are declared dead, but may still write the data of the group. */
+/* holders.c: the machines that are declared dead, but may still write the data of the group. */
 nodeset rg_data_holders(const struct rgm_rg *rg);
-/* {group: {"kind", "group", "resource"}} of the groups with data, also through their device groups; caller
+/* The same if these machines were parked.  exposed: those that may still write to fenced disks. */
+nodeset rg_holders_among(const struct rgm_rg *rg, nodeset machines, nodeset exposed);
+/* {group: GroupData} of the groups with data, also through their device groups; caller
  * decrefs. */
 json_t *data_json(const struct rgm *rgm);
 /* The mount points that resources name; caller decrefs. */

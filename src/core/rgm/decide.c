@@ -9,6 +9,7 @@
 #include "core/rgm/index.h"
 #include "core/rgm/links.h"
 #include "core/rgm/load.h"
+#include "core/rgm/moves.h"
 #include "core/rgm/placement.h"
 #include "core/rgm/retry.h"
 
@@ -263,8 +264,14 @@ static void stop(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, co
 {
 	const struct rgm_rg *other = in_the_way(rgm, rg, id, false);
 	char excluded[WHY_NOT_SIZE];
-	uint32_t there = id;
+	uint32_t there = id, absent = rg_stop_awaits(rg, id);
 
+	if (absent) {
+		act(a, ACTION_WAIT, 0);
+		why(a, "keeps running on %s until %s is fenced or known to have ended: it could not start elsewhere before that",
+		    rgm_node_name(rgm, id), rgm_node_name(rgm, absent));
+		return;
+	}
 	a->waits_for_any = !other && (other = rg_stops_before_server(rg, &there));
 	if (other) {
 		wait_for(rgm, other, there, "offline", a);
@@ -538,7 +545,7 @@ static bool is_being_left(const struct rgm *rgm, uint32_t id)
 		const struct rgm_rg *rg = rgm->rgs[g];
 		const struct rg_node *on = &rg->all.on[id];
 
-		if (on->held_until && (on->state == RG_PENDING_OFFLINE || rg->president.decided_ver == rg->all.ver ||
+		if (on->held_until && (on->state == RG_PENDING_OFFLINE || rg->president.decided_ver == rg->all.ver || rg_stop_awaits(rg, id) ||
 				       (on->state == RG_PENDING_ONLINE && !nodeset_has(rg_goal(rgm, rg), id))))
 			return true;
 	}

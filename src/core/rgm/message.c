@@ -102,6 +102,12 @@ static const struct record_field position[] = {
 	FIELD(struct rgm_position, minor), FIELD(struct rgm_position, text), { 0 }
 };
 
+static const struct record_field holds[] = {
+	FIELD(struct rgm_holds, n), FIELD(struct rgm_holds, groups), FIELD(struct rgm_holds, seen), FIELD(struct rgm_holds, asks, .optional = true),
+	{ 0 }
+};
+static const struct record_field noted[] = { NODE_FIELD(struct rgm_noted, node), FIELD(struct rgm_noted, n), { 0 } };
+
 const struct message_kind rgm_messages[RGM_MESSAGE_COUNT + 1] = {
 	[RGM_DECISION] = MESSAGE_KIND("rgm.dec", struct rgm_decision, decision),
 	[RGM_DRAIN]    = MESSAGE_KIND("rgm.drain", struct rgm_drain, drain),
@@ -118,4 +124,6 @@ const struct message_kind rgm_messages[RGM_MESSAGE_COUNT + 1] = {
 	[RGM_FITNESS]  = MESSAGE_KIND("rgm.fitness", struct rgm_fitness, fitness),
 	[RGM_REACH]    = MESSAGE_KIND("rgm.reach", struct rgm_reach, reach),
 	[RGM_POSITION] = MESSAGE_KIND("rgm.position", struct rgm_position, position),
+	[RGM_HOLDS]    = MESSAGE_KIND("rgm.holds", struct rgm_holds, holds),
+	[RGM_NOTED]    = MESSAGE_KIND("rgm.noted", struct rgm_noted, noted),
 };

@@ -6,7 +6,7 @@
 
 enum rgm_message_type {
 	RGM_DECISION, RGM_DRAIN, RGM_HOLD, RGM_REPORT, RGM_PREPARED, RGM_STATUS, RGM_RUN, RGM_RAN, RGM_END, RGM_RECONFIGURE, RGM_CUT_OFF,
-	RGM_CONTAINER, RGM_FITNESS, RGM_REACH, RGM_POSITION, RGM_MESSAGE_COUNT
+	RGM_CONTAINER, RGM_FITNESS, RGM_REACH, RGM_POSITION, RGM_HOLDS, RGM_NOTED, RGM_MESSAGE_COUNT
 };
 extern const struct message_kind rgm_messages[RGM_MESSAGE_COUNT + 1];
 
@@ -83,6 +83,11 @@ struct rgm_reach { const char *rg, *rs, *fault; uint32_t node; };
 
 /* From a node, at level 2: the result of its method Position.  text: the position for people, or why none is given. */
 struct rgm_position { const char *rg, *text; uint64_t asked, major, minor; bool given; };
+
+/* From a node, at level 3; holdings.c.  groups: {group: {resource: things}}, all that it holds for these groups.  seen: {resource: things}, what
+ * their starts have taken.  asks: it holds more than before, so each member answers with rgm.noted. */
+struct rgm_holds { uint64_t n; const json_t *groups, *seen; bool asks; };
+struct rgm_noted { uint32_t node; uint64_t n; };
 
 struct rgm_end { uint32_t node; const char *why; };     /* from the president: this node must end itself */
 struct rgm_cut_off { nodeset nodes; };                  /* from the president: these nodes have no public network, and others have one */

@@ -18,6 +18,7 @@
 #include "core/rgm/containers.h"
 #include "core/rgm/deps.h"
 #include "core/rgm/election.h"
+#include "core/rgm/holdings.h"
 #include "core/rgm/index.h"
 #include "core/rgm/last_wishes.h"
 #include "core/rgm/links.h"
@@ -44,7 +45,7 @@ static bool busy(const struct rgm_rg *rg)
 	for (size_t i = 0; i < rg->rs_count; i++) {
 		const struct rs_local *l = &rg->rs[i]->here;
 
-		if ((boot_holds(rg->rs[i]) && rs_goal_here(rg->rs[i]) > l->phase) || service_waits(rg->rs[i]))
+		if ((boot_holds(rg->rs[i]) && rs_goal_here(rg->rs[i]) > l->phase) || service_waits(rg->rs[i]) || l->awaits_claim)
 			return true;
 		if (exec_is_checking(rg->rgm, rg->rs[i]->name) && (l->restart || rs_goal_here(rg->rs[i]) != l->phase))
 			return true;
@@ -265,6 +266,7 @@ uint64_t exec_begin_run(struct rgm_rg *rg)
 static void launch_method(struct rgm *rgm, struct rgm_rs *rs, enum rt_method method, struct core_update *u)
 {
 	_cleanup_free_ char *of = xasprintf("%s,%s", rs->rg->name, rs->name);
+	_cleanup_json_ json_t *watch = holdings_watch(rs, method);
 	struct rs_local *l = &rs->here;
 
 	set_text(&l->cause, NULL);
@@ -279,7 +281,7 @@ static void launch_method(struct rgm *rgm, struct rgm_rs *rs, enum rt_method met
 	       rs->rt->methods[method], rs->name, rs->rg->name, (long long)rs_method_timeout(rs, method));
 	exec_launch(rgm, runs_on_machine(rs->rt, rs),
 		    (struct method_run) { .run = (int64_t)l->run, .rg = rs->rg->name, .rs = rs->name, .method = rt_method_names[method],
-					  .timeout = rs_method_timeout(rs, method), .of = of, .leftovers = leftovers(rs, method) },
+					  .timeout = rs_method_timeout(rs, method), .of = of, .leftovers = leftovers(rs, method), .watch = watch },
 		    method_argv(rgm, rs->rt, method, rs->name, rs->rg->name), u);
 }
 
@@ -332,6 +334,8 @@ static bool advance(struct rgm *rgm, struct rgm_rs *rs, struct core_update *u)
 	enum phase goal = rs_goal_here(rs);
 	enum rt_method method;
 
+	l->awaits_claim = false;
+	l->unwatched &= l->phase != PHASE_OFF;
 	if (goal != l->phase || l->restart)
 		exec_make_way(rgm, rs->name, u);
 	if (l->running != METHOD_COUNT || exec_is_checking(rgm, rs->name))
@@ -366,6 +370,10 @@ static bool advance(struct rgm *rgm, struct rgm_rs *rs, struct core_update *u)
 		return true;
 	}
 	if (rs_declares(rs, method) && !has_nothing_to_stop(l, method)) {
+		l->awaits_claim = method == METHOD_PRENET_START || method == METHOD_START;
+		if (l->awaits_claim && !holdings_allow(rs))
+			return false;
+		l->awaits_claim = false;
 		if (!service_may_run(rs, method, u))
 			return false;
 		launch_method(rgm, rs, method, u);
@@ -385,6 +393,7 @@ void exec_run_next(struct rgm *rgm, struct rgm_rg *rg, struct core_update *u)
 {
 	bool progress;
 
+	holdings_touch(rgm, rg->name);
 	if (rg->here.directive == DIRECTIVE_NONE || rgm->end.why)
 		return;
 	deps_index(rgm);
@@ -725,8 +734,11 @@ static void take_result(struct rgm *rgm, uint64_t run, const struct method_resul
 		if (method == METHOD_PRENET_START || method == METHOD_START) {
 			rs->here.ran |= did_run(result);
 			rs->here.unstarted = result->unstarted;
+			rs->here.unwatched |= result->unwatched;
 		}
 		method_done(rgm, rs, method, ok || gives_up_anyway(rs, method, u), u);
+		if (rs->here.phase < PHASE_UP && (method == METHOD_POSTNET_STOP || (method == METHOD_STOP && !rs_declares(rs, METHOD_POSTNET_STOP))))
+			holdings_note_leftovers(rs, u);
 		exec_run_next(rgm, rg, u);
 		service_ended(rgm, rs->rt, u);
 		return;
@@ -824,11 +836,20 @@ static void launch_ad_hoc(struct rgm *rgm, struct core_update *u)
 		}
 		if (what->waiting && takes_turns(what) && !what->yields)
 			exec_make_way(rgm, what->rs, u);
-		if (is_due)
+		if (is_due && (!rs || holdings_allow(rs))) {
+			_cleanup_json_ json_t *watch = rs ? holdings_watch(rs, METHOD_UPDATE) : NULL;
+
 			exec_launch(rgm, what->on_machine, (struct method_run) { .run = (int64_t)what->run, .rg = what->rg, .rs = what->rs,
-				    .method = ad_hoc_name(what), .timeout = what->timeout }, TAKE_PTR(what->waiting), u);
+				    .method = ad_hoc_name(what), .timeout = what->timeout, .watch = watch }, TAKE_PTR(what->waiting), u);
+		}
 		at = &what->next;
 	}
+}
+
+void exec_go_on(struct rgm *rgm, struct rgm_rg *rg, struct core_update *u)
+{
+	exec_run_next(rgm, rg, u);
+	launch_ad_hoc(rgm, u);
 }
 
 static void add_ad_hoc(struct rgm *rgm, struct ad_hoc *what, struct core_update *u)

@@ -13,6 +13,7 @@ void exec_ignore_failed_start(struct rgm_rs *rs);
 void exec_set_proxy_state(struct rgm *rgm, struct rgm_rs *rs, bool online, struct core_update *u);
 void exec_clear_failed_stop(struct rgm *rgm, struct rgm_rs *rs, struct core_update *u);
 void exec_run_next(struct rgm *rgm, struct rgm_rg *rg, struct core_update *u);
+void exec_go_on(struct rgm *rgm, struct rgm_rg *rg, struct core_update *u);     /* the same, and an Update that waits */
 void exec_run_for_request(struct rgm *rgm, const struct message *message, struct core_update *u);
 void exec_position(struct rgm *rgm, const struct rgm_rs *rs, uint64_t asked, struct core_update *u);
 /* Monitor_check, Update, Position or a method that yields runs here for this resource, so its other methods must wait. */

@@ -4,6 +4,7 @@
 #include "core/rgm/containers.h"
 #include "core/rgm/deps.h"
 #include "core/rgm/election.h"
+#include "core/rgm/holdings.h"
 #include "core/rgm/index.h"
 #include "core/rgm/links.h"
 #include "core/rgm/load.h"
@@ -520,6 +521,7 @@ static void rs_free(struct rgm_rs *rs)
 	deps_done(rs);
 	free(rs->all.found);
 	json_decref(rs->all.values);
+	json_decref(rs->all.seen);
 	free(rs->here.cause);
 	free(rs->here.left_by);
 	free(rs->name);
@@ -603,8 +605,20 @@ static int check_resources(const struct rgm *rgm, const char *rg, const json_t *
 	return 0;
 }
 
+/* With other extension properties or another type, the next start may take other things. */
+static json_t *identity_of(const struct rgm_rs *rs) { return ju_pack("[s,O]", rs->rt->name, rs->ext); }
+
+static void forget_seen(struct rgm_rs *rs, const json_t *identity_before)
+{
+	_cleanup_json_ json_t *identity = identity_before ? identity_of(rs) : NULL;
+
+	if (!json_equal(identity, identity_before))
+		json_decref(TAKE_PTR(rs->all.seen));
+}
+
 static void load_resources(const struct rgm *rgm, struct rgm_rg *rg, const json_t *data)
 {
+	_cleanup_json_ json_t *identities = json_object();
 	const char *key, *rest;
 	char name[256];
 	json_t *value;
@@ -613,6 +627,8 @@ static void load_resources(const struct rgm *rgm, struct rgm_rg *rg, const json_
 		struct rgm_rs *rs = rg->rs[i];
 		_cleanup_free_ char *type_key = xasprintf("rs.%s.type", rs->name);
 
+		if (rs->all.seen)
+			ju_set_new(identities, rs->name, identity_of(rs));
 		json_decref(rs->props);
 		json_decref(rs->ext);
 		rs->props = json_object();
@@ -652,8 +668,10 @@ static void load_resources(const struct rgm *rgm, struct rgm_rg *rg, const json_
 	}
 	if (rg->rs_count)
 		qsort(rg->rs, rg->rs_count, sizeof(struct rgm_rs *), compare_rs);
-	for (size_t i = 0; i < rg->rs_count; i++)
+	for (size_t i = 0; i < rg->rs_count; i++) {
 		deps_read(rg->rs[i]);
+		forget_seen(rg->rs[i], json_object_get(identities, rg->rs[i]->name));
+	}
 }
 
 static void load_nodelist(const struct rgm *rgm, struct rgm_rg *rg)
@@ -827,6 +845,8 @@ int rgm_load_table(struct rgm *rgm, const char *table, uint64_t gen, const json_
 
 	if (!text_after(table, TABLE_RG) && !text_after(table, RECORD_TABLE))
 		rgm->data.indexed = 0;
+	if (!text_after(table, RECORD_TABLE))
+		holdings_touch(rgm, text_after(table, TABLE_RG));
 	if (streq(table, "infrastructure") && data) {
 		load_infrastructure(rgm, data);
 		for (size_t i = 0; i < rgm->rg_count; i++)
@@ -893,6 +913,7 @@ static void rgm_clear(struct rgm *rgm)
 	free(rgm->changed_group);
 	json_decref(rgm->records.names);
 	json_decref(rgm->data.cluster_fs);
+	holdings_free(rgm);
 	for (size_t i = 0; i < rgm->type_count; i++) {
 		rt_free(rgm->types[i].rt);
 		free(rgm->types[i].path);

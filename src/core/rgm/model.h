@@ -10,6 +10,7 @@
 
 #define RESTARTS_KEPT 32                /* restart times remembered per resource and node */
 #define FAILURES_PER_NODE 2             /* start failures within Pingpong_interval that rule a node out */
+#define HOLDINGS_LEVEL 3u               /* from this level on, nodes say in the log what they hold */
 
 enum phase { PHASE_OFF, PHASE_PRENET, PHASE_UP, PHASE_MONITORED };
 enum intent { INTENT_NONE, INTENT_SWITCH, INTENT_COUNT };
@@ -67,6 +68,8 @@ struct rs_local {
 	bool           ignore_start;            /* scha_control IGNORE_FAILED_START: no relocation if this start fails */
 	bool           proxy_online;            /* proxy: the service that it represents is up */
 	bool           status_set;              /* the resource has set its status itself since its last change of state */
+	bool           awaits_claim;            /* its next start method waits until the members know what it takes; holdings.c */
+	bool           unwatched;               /* nobody saw what one of its start methods did to the kernel */
 	char          *cause;                   /* why its last method timed out or did not run; NULL: nothing is known */
 	char          *left_by;                 /* how a stop method of a 2.x service failed, although the resource counts as stopped; else NULL */
 	bool           missed;                  /* a target of a restart dependency was offline while this one was up */
@@ -75,10 +78,10 @@ struct rs_local {
 	unsigned       under_way;               /* number of its reports that have not come back through the log */
 };
 
-/* Data that a parked node could write; data.c.  A group with a kind above DATA_FENCED_DISK waits for the second deadline of a lost node. */
-enum data_kind { DATA_NONE, DATA_WAIVED, DATA_FENCED_DISK, DATA_DECLARED, DATA_KERNEL_STATE, DATA_NETWORK_FS, DATA_DRBD, DATA_UNKNOWN_DISK,
-		 DATA_UNFENCED_DISK, DATA_KIND_COUNT };
-struct rg_data { enum data_kind kind; const struct rgm_rs *rs; };       /* rs: has them; NULL: none */
+/* What a parked node could still use; things.h.  For a kind above DATA_FENCED_DISK a group waits until the second deadline of a lost holder. */
+enum data_kind { DATA_NONE, DATA_WAIVED, DATA_FENCED_DISK, DATA_UNSEEN, DATA_DECLARED, DATA_KERNEL_STATE, DATA_NETWORK_FS, DATA_DRBD,
+		 DATA_UNKNOWN_DISK, DATA_UNFENCED_DISK, DATA_KIND_COUNT };
+struct rg_data { enum data_kind kind; const struct rgm_rs *rs; char thing[80]; };       /* rs: has them; NULL: none */
 
 /* On_off_switch, Monitored_switch: the value for all nodes, and the nodes where it differs. */
 struct rs_switch { bool all; nodeset on, off; };
@@ -94,11 +97,11 @@ struct rgm_rs {
 	struct rgm_rs **users;                  /* resources of other groups that depend on this one; by deps_index() */
 	size_t         user_count;
 	unsigned       mark;                    /* scratch of a search */
-	enum lease_load load;                   /* of a node where it runs; by data_index() */
 	struct rs_replicated {                  /* the same on all members */
 		struct rs_node on[CMM_NODE_ID_MAX + 1];
 		char    *found;                 /* what the agent has looked up at the last start; NULL: nothing */
 		uint32_t found_on;              /* the node of that start */
+		json_t  *seen;                  /* the things that its last start was seen to take; NULL: no start with these properties was seen */
 		json_t  *values;                /* name -> text, as the agent has published them last; NULL: none.  Not in the digest */
 	} all;
 	struct rs_local here;
@@ -228,6 +231,7 @@ struct rgm_node {
 	enum standby standby;           /* clnode standby; kept over boots */
 	uint32_t machine;               /* of a container */
 	int64_t  changed_ms;            /* when the disks or networks of the node last changed; not replicated */
+	json_t  *holdings;              /* {group: {resource: things}}; NULL: it has not said what it holds */
 	bool     stopped;               /* a container has ended, and its machine is cleaning up; then it is draining, too */
 };
 
@@ -286,11 +290,11 @@ struct rgm {
 	struct ad_hoc *ad_hoc;          /* methods that are not part of a start or stop (Validate ...); method_exec.c */
 	struct {                        /* data.c */
 		uint64_t indexed;       /* layout + 1 at the last index; 0: another table has changed */
-		enum lease_load heaviest;       /* no resource is heavier */
 		json_t  *cluster_fs;    /* mount point -> true if each member mounts it by itself */
 		struct rgm_rg *servers; /* list of the groups that serve a cluster file system or global device */
 		nodeset  parked, exposed;       /* see struct cmm_membership */
 	} data;
+	struct claims *claims;          /* what this node holds, and has told the members; holdings.c */
 	bool     presiding;
 	bool     spare;                 /* the others have a quorum without this node */
 	uint64_t moves;                 /* replicated: number of changes of where groups run and who is a member; the cluster key of the 2.x API */

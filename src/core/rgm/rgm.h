@@ -62,6 +62,11 @@ void rgm_set_parked(struct rgm *rgm, nodeset parked, nodeset exposed);
 nodeset rgm_awaited(const struct rgm *rgm);
 /* What this node runs, or has begun to start. */
 enum lease_load rgm_lease_load(const struct rgm *rgm);
+/* How this node can give that up without a reboot: an UndoPlan; caller decrefs.  NULL: it cannot. */
+json_t *rgm_undo_plan(const struct rgm *rgm);
+bool rgm_can_undo(const struct rgm *rgm);
+/* What the watched methods have left in the kernel of this machine: {resource: [KernelThing]}, with the key "" for what no method has made. */
+void rgm_set_footprints(struct rgm *rgm, const json_t *footprints);
 
 /* ---- the replicated state: the same on every member ---- */
 json_t *rgm_snapshot(const struct rgm *rgm);

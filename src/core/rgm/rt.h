@@ -52,6 +52,16 @@ enum upgrade_cond { UPGRADE_ANYTIME, UPGRADE_WHEN_UNMONITORED, UPGRADE_WHEN_OFFL
 extern const char *const upgrade_cond_names[UPGRADE_COUNT];
 struct rt_upgrade { char *from; enum upgrade_cond cond; };
 
+/* What the methods of a type take besides processes and guarded addresses: the directive #$holds.  Properties are named, not read. */
+struct rt_holds {
+	char  *text;                    /* the words of the directive; NULL: the type does not say, so its methods are watched */
+	struct strlist disks;           /* the first of these properties with a value has devices and device groups */
+	char  *mounts, *volumes;        /* mount points; the kind of volume manager.  NULL: none */
+	bool   kernel;                  /* state that only the agent can undo, and that the gate does not silence */
+	bool   server;                  /* a server in the kernel, which the gate silences */
+};
+void rt_holds_done(struct rt_holds *holds);
+
 struct rt {
 	char  *name;                    /* full registered name: [vendor.]type[:version] */
 	char  *base, *vendor, *version; /* vendor, version "" when absent */
@@ -64,6 +74,7 @@ struct rt {
 	enum init_nodes init_nodes;
 	enum convention convention;
 	struct strlist pkglist;
+	struct rt_holds holds;
 	char  *methods[METHOD_COUNT];   /* as declared; NULL when not declared */
 	struct rt_param *params;        /* every property that can be set on resources of this type, system ones first in the
 					 * order of the table; Type_version and the query-only ones are not among them */

@@ -28,6 +28,7 @@ void rtr_values_done(struct rtr_values *list)
 static void parser_done(struct rtr_parser *p)
 {
 	rtr_token_done(&p->token);
+	strlist_done(&p->lexer.holds);
 	rt_free(p->rt);
 	free(p->statement_pos);
 	free(p->statements);
@@ -620,6 +621,7 @@ int rtr_parse(const char *text, size_t len, const char *file, struct rt **ret, s
 		return r;
 	add_implied(&p);
 	collect_params(&p);
+	rtr_read_holds(&p);
 	*ret = TAKE_PTR(p.rt);
 	return 0;
 }

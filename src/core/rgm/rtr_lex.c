@@ -23,7 +23,7 @@ void rtr_token_done(struct rtr_token *token)
 	*token = (struct rtr_token) { 0 };
 }
 
-static _printf_(3, 4) void warn(struct rtr_lexer *lexer, struct rtr_pos pos, const char *fmt, ...)
+void rtr_warn(struct rtr_lexer *lexer, struct rtr_pos pos, const char *fmt, ...)
 {
 	_cleanup_free_ char *text = NULL;
 
@@ -187,7 +187,21 @@ static int directive_condition(struct rtr_lexer *lexer, enum upgrade_cond *ret, 
 			 "WHEN_UNMANAGED or AT_CREATION", value_shown(shown, lexer->s, n));
 }
 
-/* At "#$" in column 1.  Returns 1 with a token, 0 for an unknown directive (a comment, with a warning). */
+/* It makes no token, because it may stand anywhere: for older releases and for Sun Cluster it is a comment. */
+static void directive_holds(struct rtr_lexer *lexer, struct rtr_pos pos)
+{
+	lexer->holds_pos = pos;
+	for (skip_blanks(lexer); !at_line_end(lexer->s, lexer->end) && *lexer->s != '#'; skip_blanks(lexer)) {
+		const char *word = lexer->s;
+
+		while (!at_line_end(lexer->s, lexer->end) && !is_blank(*lexer->s))
+			advance(lexer);
+		strlist_take(&lexer->holds, xstrndup(word, (size_t)(lexer->s - word)));
+	}
+	skip_to_line_end(lexer);
+}
+
+/* At "#$" in column 1.  Returns 1 with a token, 0 without one.  An unknown directive is a comment, with a warning. */
 static int lex_directive(struct rtr_lexer *lexer, struct rtr_token *ret, struct err *err)
 {
 	_cleanup_(rtr_token_done) struct rtr_token token = { .pos = lexer->pos };
@@ -209,8 +223,11 @@ static int lex_directive(struct rtr_lexer *lexer, struct rtr_token *ret, struct 
 			r = directive_condition(lexer, &token.cond, err);
 		if (r < 0)
 			return r;
+	} else if (strieq(name, "holds")) {
+		directive_holds(lexer, token.pos);
+		return 0;
 	} else {
-		warn(lexer, token.pos, "unknown directive %s is ignored; known are #$upgrade and #$upgrade_from",
+		rtr_warn(lexer, token.pos, "unknown directive %s is ignored; known are #$upgrade, #$upgrade_from and #$holds",
 		     value_shown(shown, name, n));
 		skip_to_line_end(lexer);
 		return 0;
@@ -232,7 +249,7 @@ static int lex_comment(struct rtr_lexer *lexer, struct rtr_token *ret, struct er
 		return lex_directive(lexer, ret, err);
 	/* Without a warning, the version would silently be missing from the name of the type. */
 	if (dollar && lexer->end - lexer->s >= 9 && strncasecmp(lexer->s, "#$upgrade", 9) == 0)
-		warn(lexer, lexer->pos, "#$upgrade is treated as a comment; to be a directive it must begin its line");
+		rtr_warn(lexer, lexer->pos, "#$upgrade is treated as a comment; to be a directive it must begin its line");
 	skip_to_line_end(lexer);
 	return 0;
 }

@@ -22,12 +22,15 @@ struct rtr_lexer {
 	struct rtr_pos pos;             /* of *s */
 	struct strlist *warnings;       /* may be NULL */
 	unsigned warning_count;
+	struct strlist holds;           /* the words of all #$holds lines so far; the parser frees them */
+	struct rtr_pos holds_pos;
 };
 
 enum { RTR_WARNINGS_MAX = 100 };        /* further warnings are dropped, because they usually repeat the same mistake */
 
 /* Puts the next token into *ret.  -EINVAL: no token begins here; *ret is untouched. */
 int rtr_lex(struct rtr_lexer *lexer, struct rtr_token *ret, struct err *err);
+void rtr_warn(struct rtr_lexer *lexer, struct rtr_pos pos, const char *fmt, ...) _printf_(3, 4);
 void rtr_token_done(struct rtr_token *token);
 /* Sets err to "file:line:column: sentence", and returns -EINVAL. */
 int rtr_error(const char *file, struct rtr_pos pos, struct err *err, const char *fmt, ...) _printf_(4, 5);

@@ -51,3 +51,6 @@ char *rtr_values_joined(const struct rtr_values *list);                 /* with 
 const char *rtr_statement_forbidden(const char *name);
 /* rtr_prop.c: parses the file from the first '{' to its end. */
 int rtr_parse_brackets(struct rtr_parser *p);
+
+/* rtr_holds.c: sets rt->holds, when the properties are known.  A wrong directive gives a warning, and the type is watched. */
+void rtr_read_holds(struct rtr_parser *p);

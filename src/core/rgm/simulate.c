@@ -5,6 +5,7 @@
 #include "core/rgm/boot.h"
 #include "core/rgm/containers.h"
 #include "core/rgm/deps.h"
+#include "core/rgm/holdings.h"
 #include "core/rgm/method_order.h"
 #include "core/rgm/method_exec.h"
 #include "core/rgm/services.h"
@@ -78,6 +79,7 @@ static void continue_group(struct rgm_rg *rg, uint32_t self)
 void rgm_simulate(struct rgm *rgm)
 {
 	deps_index(rgm);
+	holdings_simulate(rgm);
 	for (size_t g = 0; g < rgm->rg_count; g++)
 		continue_group(rgm->rgs[g], rgm->self);
 	services_simulate(rgm);

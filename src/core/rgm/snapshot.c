@@ -1,5 +1,6 @@
 /* The snapshot contains all replicated state that is not in the repository.  It is for joiners, for simulations, and to compare states. */
 #include "core/rgm/decide.h"
+#include "core/rgm/holdings.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -108,6 +109,7 @@ static json_t *snapshot_of(const struct rgm *rgm, bool with_codes)
 	json_t *groups = json_object();
 
 	write_by_node(o, node_fields, rgm->node, sizeof rgm->node[0]);
+	holdings_write(rgm, o);
 	for (size_t g = 0; g < rgm->rg_count; g++) {
 		const struct rgm_rg *rg = rgm->rgs[g];
 		json_t *group = json_object(), *resources = json_object();
@@ -122,6 +124,8 @@ static json_t *snapshot_of(const struct rgm *rgm, bool with_codes)
 			json_t *rs = json_object();
 
 			record_write(rs_fields, &rg->rs[i]->all, rs);
+			if (rg->rs[i]->all.seen)
+				ju_set_new(rs, "seen", json_incref(rg->rs[i]->all.seen));
 			if (with_codes && rg->rs[i]->all.values)
 				ju_set_new(rs, "values", json_incref(rg->rs[i]->all.values));
 			if (with_codes)
@@ -157,6 +161,8 @@ static int restore_group(struct rgm_rg *rg, const json_t *o, struct err *err)
 
 		json_decref(rg->rs[i]->all.values);
 		rg->rs[i]->all.values = json_deep_copy(ju_obj(rs, "values"));
+		json_decref(rg->rs[i]->all.seen);
+		rg->rs[i]->all.seen = json_deep_copy(ju_obj(rs, "seen"));
 		read_instance_values(rs, rg->rs[i]);
 		r = record_read(rs_fields, MESSAGE_VERSION, rs, &rg->rs[i]->all, err);
 		if (r == 0)
@@ -179,6 +185,7 @@ int rgm_restore(struct rgm *rgm, const json_t *snapshot, struct err *err)
 		if (group)
 			r = restore_group(rgm->rgs[g], group, err);
 	}
+	holdings_read(rgm, snapshot);
 	rgm->undecided.any = true;
 	rgm->hold_ends_ms = next_hold_end(rgm, 0);
 	return r;

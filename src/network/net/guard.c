@@ -73,6 +73,21 @@ void net_unguard(enum gate_holder holder, const struct net_ip *ip)
 		(void)bpf_map_delete_elem(table, &key); /* it may not be there */
 }
 
+int net_guarded_list(struct strlist *ret)
+{
+	_cleanup_close_ int table = open_table();
+	struct gate_key key, *after = NULL;
+
+	while (table >= 0 && bpf_map_get_next_key(table, after, &key) == 0) {
+		struct net_ip ip = net_ip_from_words(key.ip);
+		char text[NET_IP_TEXT];
+
+		strlist_add(ret, net_ip_text(&ip, text));
+		after = &key;
+	}
+	return MIN(table, 0);
+}
+
 void net_guarded_announce(void)
 {
 	_cleanup_(announce_freep) struct announce *announce = NULL;

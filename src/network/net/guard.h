@@ -2,6 +2,7 @@
  *
  * Without a gate the node does not park, and these functions do nothing. */
 #pragma once
+#include "base/buf.h"
 #include "base/err.h"
 #include "network/gate/maps.h"
 #include "network/net/ip.h"
@@ -14,6 +15,8 @@ int net_guard_adapters(struct err *err); /* the same without an address */
 /* Call it after the address is removed. */
 void net_unguard(enum gate_holder holder, const struct net_ip *ip);
 
+/* Appends the guarded addresses as texts.  Negative errno: there is no gate. */
+int net_guarded_list(struct strlist *ret);
 /* Tells the neighbours that this node has the guarded addresses that are on its adapters. */
 void net_guarded_announce(void);
 /* Removes the guarded addresses from the adapters of this network namespace.  They stay guarded. */

@@ -29,6 +29,14 @@ uint32_t private_pair(uint32_t network, uint32_t node, uint32_t other)
 	return network + (194u << 8) + 4 * ((high - 1) * (high - 2) / 2 + low - 1) + (node == low ? 1 : 2);
 }
 
+bool private_has(uint32_t network, const struct net_ip *ip)
+{
+	uint32_t host;
+
+	memcpy(&host, ip->bytes, sizeof host);
+	return ip->family == AF_INET && ntohl(host) > private_host(network, 0) && ntohl(host) - network <= UINT16_MAX;
+}
+
 /* ---- the kernel ---- */
 
 static struct net_ip ip_of(uint32_t host)

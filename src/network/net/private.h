@@ -9,6 +9,7 @@
 #include <stdint.h>
 
 #include "base/err.h"
+#include "network/net/ip.h"
 
 #define PRIVATE_PEERS_MAX 64
 #define PRIVATE_HOSTS "/run/cluster/private-hosts"      /* names and addresses as in /etc/hosts, for libnss_cluster */
@@ -32,6 +33,7 @@ struct private_net {
 /* network: 172.16.0.0.  Pure. */
 uint32_t private_host(uint32_t network, uint32_t node);
 uint32_t private_pair(uint32_t network, uint32_t node, uint32_t other);        /* the address of `node` for `other` */
+bool private_has(uint32_t network, const struct net_ip *ip);    /* is it one of these addresses? */
 
 /* Adds addresses and routes, and removes those of `old` that are not wanted any more.  Writes PRIVATE_HOSTS.  Blocks.  -EADDRINUSE: another
  * network of this node has these addresses; nothing has changed. */

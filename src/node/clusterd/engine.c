@@ -17,6 +17,7 @@
 
 void engine_update_done(struct engine_update *u)
 {
+	json_decref(u->undo);
 	json_decref(u->store);
 	json_decref(u->send);
 	json_decref(u->device);
@@ -175,7 +176,8 @@ void engine_take(struct engine *e, struct engine_time now, const struct core *co
 		engine_note(u, note->has.tag ? note->tag : core->ops->tag, note->level, note->text);
 	if (c->panic[0] && !u->panic[0]) {
 		(void)snprintf(u->panic, sizeof u->panic, "%s", c->panic);
-		memcpy(e->park.expelled, c->expelled, sizeof e->park.expelled);
+		if (e->park.load == LEASE_LOAD_NONE)    /* with data, a reservation conflict is a panic, as in Sun Cluster */
+			memcpy(e->park.expelled, c->expelled, sizeof e->park.expelled);
 	}
 	engine_wake_at(u, c->due_ms);
 	e->confirmed |= c->confirmed;
@@ -392,6 +394,13 @@ void engine_ran(struct engine *e, struct engine_time now, uint64_t run, const js
 {
 	engine_begin_event(e, now, u);
 	TELL_CORES(e, now, u, ran, run, result);
+	engine_finish_event(e, now, u);
+}
+
+void engine_footprints(struct engine *e, struct engine_time now, const json_t *footprints, struct engine_update *u)
+{
+	engine_begin_event(e, now, u);
+	rgm_set_footprints(e->rgm, footprints);
 	engine_finish_event(e, now, u);
 }
 

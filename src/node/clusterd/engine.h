@@ -18,6 +18,7 @@ struct engine_time { uint64_t mono_ms; int64_t wall_ms; const struct cmm_lease *
 struct engine_update {
 	char    panic[256];             /* not empty: fail fast */
 	char    rejoin[256];            /* not empty: end all services and this incarnation, for this reason; no reboot is needed */
+	json_t *undo;                   /* with rejoin: an UndoPlan */
 	char    stop[256];              /* not empty: this node cannot join; it runs no services, so clusterd just exits */
 	bool    tell_setting, tell_members, tell_count;         /* to failfastd, in this order: see struct cmm_update */
 	bool    acts;                   /* this node may run services, so failfastd parks or panics it when its lease expires */
@@ -79,6 +80,10 @@ void engine_fence_answers(struct engine *e, struct engine_time now, const json_t
 void engine_fenced(struct engine *e, struct engine_time now, const json_t *request, const char *how, const char *error,
 		   struct engine_update *u);
 void engine_ran(struct engine *e, struct engine_time now, uint64_t run, const json_t *result, struct engine_update *u);
+/* See rgm_set_footprints().  What a method has done must come before its engine_ran(). */
+void engine_footprints(struct engine *e, struct engine_time now, const json_t *footprints, struct engine_update *u);
+/* This node cannot read the log any more.  Sets update.rejoin if that is enough, else update.panic. */
+void engine_expel(struct engine *e, struct engine_time now, const char *cause, struct engine_update *u);
 /* A client's request; answered by update.answer with the same token, now or later. */
 void engine_request(struct engine *e, struct engine_time now, int64_t client, const json_t *request, const char *by,
 		    struct engine_update *u);

@@ -46,10 +46,26 @@ static void note_change(struct engine *e, struct engine_time now, bool parked, s
 
 static void end_incarnation(struct engine *e, struct engine_update *u)
 {
-	if (!e->park.expelled[0] || !cmm_parks(e->cmm) || e->park.load != LEASE_LOAD_NONE)
+	if (!e->park.expelled[0] || !cmm_parks(e->cmm))
+		return;
+	u->undo = rgm_undo_plan(e->rgm);
+	/* The methods that would take more are still held back. */
+	if (!u->undo && e->park.load == LEASE_LOAD_NONE)
+		u->undo = undo_plan_json(&(struct undo_plan){ .agents = true });
+	if (!u->undo)
 		return;
 	text_printf(u->rejoin, sizeof u->rejoin, "%s.", e->park.expelled);
 	u->panic[0] = '\0';
+}
+
+void engine_expel(struct engine *e, struct engine_time now, const char *cause, struct engine_update *u)
+{
+	engine_begin_event(e, now, u);
+	if (!u->panic[0]) {
+		text_printf(u->panic, sizeof u->panic, "%s; aborting.", cause);
+		text_printf(e->park.expelled, sizeof e->park.expelled, "%s", cause);
+	}
+	engine_finish_event(e, now, u);
 }
 
 void engine_park_finish(struct engine *e, struct engine_time now, struct engine_update *u)
@@ -70,6 +86,7 @@ void engine_park_finish(struct engine *e, struct engine_time now, struct engine_
 		u->run = TAKE_PTR(e->park.run);
 		u->kill = TAKE_PTR(e->park.kill);
 		e->park.load = rgm_lease_load(e->rgm);
+		cmm_set_undoes(e->cmm, e->park.load != LEASE_LOAD_NONE && rgm_can_undo(e->rgm));
 	}
 	/* The key could reach the disk after the others have removed it, and let this kernel write again. */
 	if (parked && e->park.registers && e->park.load != LEASE_LOAD_NONE)

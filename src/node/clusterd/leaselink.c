@@ -68,6 +68,7 @@ static void read_shown(struct leaselink *l)
 	l->lease.parks = atomic_load(&l->shown->parks) && l->load != LEASE_LOAD_UNPARKABLE;
 	l->lease.until_ms = to_monotonic_ms(atomic_load(&l->shown->until_ns), raw_ms, now_ms);
 	l->lease.sent_ms = to_monotonic_ms(atomic_load(&l->shown->sent_ns), raw_ms, now_ms);
+	l->lease.watchdog_lead_ms = l->shown->watchdog_lead_ms;
 	l->lease.relayed = atomic_load(&l->shown->hearing.relayed);
 	FOR_EACH_NODE(id, l->nodes)
 		l->lease.heard_ms[id] = to_monotonic_ms(atomic_load(&l->shown->heard_ns[id]), raw_ms, now_ms);

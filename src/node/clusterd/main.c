@@ -166,6 +166,7 @@ int main(int argc, char **argv)
 		register_with_failfastd(&node);
 	node_claim_incarnation(&node);
 	quarantine_file_begin(&node);
+	footprints_begin(&node);
 	become_urgent();
 	if (log_start_thread() < 0)
 		log_warn("cannot start the log thread; a slow log disk will hold up this daemon");

@@ -34,6 +34,8 @@ struct method {
 	bool              freeze_due;   /* pmfd still has to learn that this has changed */
 	uint64_t          since_ms;     /* when pmfd was first asked to run the method */
 	bool              kill;         /* the method still has to be killed */
+	struct footprint_window window; /* only if the run has a watch */
+	json_t           *ended;        /* its result, kept while we look at what it has done to the kernel */
 	json_t           *result;       /* result of a successful stop method, kept while we ask pmfd for leftover processes */
 };
 
@@ -69,25 +71,44 @@ static struct methods *methods_of(struct node *node)
 	return methods;
 }
 
-static void finish_method(struct method *m, const json_t *result)
+/* The kernel of a container is that of its machine, but its mounts and addresses are not seen from here. */
+static struct footprint_watch *watch_of(const struct method *m)
+{
+	return m->run->has.watch && !m->run->has.container ? m->methods->node->footprint : NULL;
+}
+
+static void report_end(struct method *m)
 {
 	struct methods *methods = m->methods;
 	struct engine_update u;
 	struct method **link = &methods->running;
 
+	if (watch_of(m) && !footprint_close(watch_of(m), &m->window, m->run->run))
+		return;
+	if (watch_of(m))
+		footprints_tell(methods->node);
+	if (m->run->has.watch && (!watch_of(m) || m->window.has_failed))
+		ju_set_bool(m->ended, "unwatched", true);
 	while (*link != m)
 		link = &(*link)->next;
 	*link = m->next;
 	method_queue_ended(&methods->queue, m->run->json);
-	engine_ran(methods->node->engine, node_time(methods->node), (uint64_t)m->run->run, result, &u);
+	engine_ran(methods->node->engine, node_time(methods->node), (uint64_t)m->run->run, m->ended, &u);
 	vl_client_free(m->client);
 	vl_client_free(m->killer);
 	vl_client_free(m->freezer);
 	shape_free(m->run);
 	json_decref(m->result);
+	json_decref(m->ended);
 	free(m);
 	node_take(methods->node, &u);
 	step_soon(methods, 0);
+}
+
+static void finish_method(struct method *m, const json_t *result)
+{
+	m->ended = json_deep_copy(result);
+	report_end(m);
 }
 
 /* The method did not run, or its result is unknown. */
@@ -301,10 +322,12 @@ static void begin_waiting(struct methods *methods)
 	begin_all(methods);
 }
 
-/* A scalable service can bind its address only when this node has it. */
-static bool is_held(const struct method *m)
+/* A scalable service can bind its address only when this node has it.  A watched method waits for a look at the kernel. */
+static bool is_held(struct method *m)
 {
-	return (strieq(m->run->method, "Prenet_start") || strieq(m->run->method, "Start")) && scaler_holds(m->methods->node->scaler, m->run->rs);
+	if ((strieq(m->run->method, "Prenet_start") || strieq(m->run->method, "Start")) && scaler_holds(m->methods->node->scaler, m->run->rs))
+		return true;
+	return watch_of(m) && !footprint_open(watch_of(m), &m->window, m->run->run, m->run->rs, m->run->watch);
 }
 
 static void start_waiting(uv_timer_t *timer)
@@ -315,6 +338,10 @@ static void start_waiting(uv_timer_t *timer)
 	methods_follow_freeze(methods->node);
 	for (struct method *m = methods->running, *next; m; m = next) {
 		next = m->next;
+		if (m->ended) {
+			report_end(m);
+			continue;
+		}
 		if (m->client && m->freeze_due && !m->freezer)
 			give_order_to_freeze(m);
 		else if (m->freeze_due && !m->client)

@@ -258,7 +258,7 @@ void node_take(struct node *node, struct engine_update *u)
 	if (update.panic[0])
 		node_panic_now(node, update.panic);
 	if (update.rejoin[0]) {
-		rejoin_begin(node, update.rejoin);
+		rejoin_begin(node, update.rejoin, update.undo);
 		engine_update_done(&update);
 		return;
 	}

@@ -21,6 +21,7 @@
 #include "node/clusterd/shipped_types.h"
 #include "node/clusterd/store.h"
 #include "node/clusterd/watch.h"
+#include "node/footprint/watch.h"
 
 /* A node withdraws from the log of the cluster if it has no level in common with the others; see struct cmm_update. */
 enum log_state {
@@ -65,7 +66,9 @@ struct node {
 	struct quarantine starts;       /* while starts.on is true, this node does not join */
 	bool off;                       /* this node takes no updates: it only waits before it switches off or rejoins */
 	char **argv;                    /* for a rejoin */
-	struct strlist mounts;          /* those that were there at the start; see mounts.h */
+	struct footprint_watch *footprint;      /* NULL: methods are not watched */
+	json_t *undo;                   /* for a rejoin */
+	json_t *footprints;             /* as the engine has them */
 	struct client *clients;         /* requests under way */
 	struct client *watchers;        /* open calls of PublicNetworks */
 	struct methods *methods;        /* of methods.c; NULL until the first method */
@@ -84,6 +87,7 @@ void node_watch_networks(struct node *node);    /* if this fails, the cluster wo
 /* These two exit if an earlier clusterd of this boot has crashed, because its services may still run. */
 void node_check_incarnation(void);
 void node_claim_incarnation(struct node *node);
+void node_release_incarnation(void);
 /* Ends the daemon, but does not stop the machine.  Call it only when this node runs no services. */
 void node_exit(struct node *node, int code);
 /* Waits until the clients have their answers, then switches the machine off. */
@@ -93,6 +97,11 @@ void node_panic_now(struct node *node, const char *reason) __attribute__((noretu
 
 /* node_bus.c.  Begins to join the cluster; after a quarantine, once it is lifted. */
 void node_join(struct node *node);
+
+/* footprints.c */
+void footprints_begin(struct node *node);
+void footprints_tell(struct node *node);        /* gives them to the engine, if they have changed */
+uint32_t footprints_private_network(void *node);
 
 /* load.c.  Exits if this node cannot start. */
 void node_load(struct node *node);

@@ -69,15 +69,18 @@ static void on_deliver(void *ctx, uint32_t from, const char *data, size_t len)
 }
 
 /* Panics also while this node is joining.  Else the machine would stay up outside the cluster until a person
- * repairs it. */
+ * repairs it.  A corosync that hangs may go on, so a node that can park waits for it (rejoin.h). */
 static void on_down(void *ctx, const char *why)
 {
 	struct node *node = ctx;
-	char reason[200];
+	_cleanup_free_ char *cause = xasprintf("The interconnect is lost on this node (%.120s)", why);
+	_cleanup_free_ char *reason = xasprintf("%s; aborting.", cause);
+	struct engine_update u;
 
-	(void)snprintf(reason, sizeof reason, "The interconnect is lost on this node (%.120s); aborting.",
-		       why);
-	node_panic_now(node, reason);
+	if (!bus_hangs(node->bus))
+		node_panic_now(node, reason);
+	engine_expel(node->engine, node_time(node), cause, &u);
+	node_take(node, &u);
 }
 
 static const struct bus_callbacks bus_callbacks = { on_view, on_deliver, on_down };

@@ -29,6 +29,11 @@ void node_panic_now(struct node *node, const char *reason)
 	node_panic(reason);				 /* failfastd is dead, or hangs */
 }
 
+void node_release_incarnation(void)
+{
+	(void)unlink(path_state(INCARNATION_FILE));
+}
+
 /* Leaves the cluster and unregisters from failfastd.  After that, this process may exit without a panic of
  * the machine. */
 static void let_go(struct node *node)
@@ -43,7 +48,7 @@ static void let_go(struct node *node)
 		leaselink_stop(node->lease);
 	if (node->failfast_fd >= 0)
 		(void)failfast_goodbye(node->failfast_fd);
-	(void)unlink(path_state(INCARNATION_FILE));
+	node_release_incarnation();
 }
 
 void node_exit(struct node *node, int code)

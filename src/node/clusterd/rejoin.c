@@ -2,22 +2,27 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <pthread.h>
 #include <sched.h>
 #include <signal.h>
 #include <stdio.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <time.h>
 
+#include "base/clock.h"
 #include "base/log.h"
 #include "base/paths.h"
 #include "node/clusterd/leftovers.h"
-#include "node/clusterd/mounts.h"
 #include "node/clusterd/quarantine_file.h"
 #include "node/failfastd/failfast.h"
 #include "node/failfastd/panic.h"
+#include "node/footprint/undo.h"
 
 #define FD_VARIABLE	"PARHELION_REJOIN_FD"
 #define REASON_VARIABLE "PARHELION_REJOIN_REASON"
+#define UNDO_VARIABLE	"PARHELION_REJOIN_UNDO" /* a descriptor; the file has what must be undone, as JSON */
+#define COROSYNC_WAIT_S 30
 #define LAST_WRITES_MS	10 /* for the journal, and for answers to clients */
 #define LOG_FLUSH_MS	200
 
@@ -48,18 +53,27 @@ void rejoin_prepare(struct node *node, char **argv)
 	node->argv = argv;
 	if (getenv(FD_VARIABLE))
 		(void)prctl(PR_SET_NAME, "clusterd"); /* the kernel has named it "exe" */
-	(void)mounts_read(&node->mounts);	      /* if this fails, each mount counts as new */
 }
 
 /* ---- the old process ---- */
 
-/* The program that runs, not the one that is installed: failfastd stays the same, too. */
+static bool pass_on(const char *variable, int fd)
+{
+	_cleanup_free_ char *text = xasprintf("%d", fd);
+
+	return setenv(variable, text, 1) == 0 && fcntl(fd, F_SETFD, 0) == 0;
+}
+
+/* The program that runs, not the one that is installed: failfastd stays the same, too.  The exec also leaves
+ * the log: a request to corosync could wait beyond the second deadline. */
 static void replace_process(uv_timer_t *timer)
 {
 	struct node *node = timer->data;
-	_cleanup_free_ char *fd = xasprintf("%d", node->failfast_fd);
+	int undo_fd = memfd_create("undo", MFD_CLOEXEC);
 
-	bus_free(TAKE_PTR(node->bus), true);
+	json_object_set(node->undo, "blame", (json_t *)footprint_blame(node->footprint));
+	if (undo_fd < 0 || json_dumpfd(node->undo, undo_fd, 0) < 0 || lseek(undo_fd, 0, SEEK_SET) < 0)
+		give_up(node, "no memory to note what must be undone");
 	if (node->net)
 		netstate_end(node->net);
 	log_flush(LOG_FLUSH_MS);
@@ -68,20 +82,19 @@ static void replace_process(uv_timer_t *timer)
 		(void)raise(SIGTERM);		/* for the next process */
 	(void)prctl(PR_SET_CHILD_SUBREAPER, 1); /* so that it finds the orphans of the children */
 	(void)close_range(3, ~0U, CLOSE_RANGE_CLOEXEC);
-	if (setenv(FD_VARIABLE, fd, 1) == 0 && fcntl(node->failfast_fd, F_SETFD, 0) == 0)
+	if (pass_on(FD_VARIABLE, node->failfast_fd) && pass_on(UNDO_VARIABLE, undo_fd))
 		execv("/proc/self/exe", node->argv);
 	give_up(node, strerror(errno));
 }
 
-void rejoin_begin(struct node *node, const char *reason)
+void rejoin_begin(struct node *node, const char *reason, const json_t *plan)
 {
-	_cleanup_free_ char *new_mount = NULL;
 	int r;
 
 	if (node->failfast_fd < 0)
 		node_panic_now(node, reason);
-	if (bus_hangs(node->bus))
-		node_panic_now(node, "The interconnect is lost on this node (corosync hangs); aborting.");
+	if (!node->footprint)
+		give_up(node, "what the services have done to the kernel is not known");
 	node->off = true;
 	leaselink_stop(node->lease);
 	log_tagged("Cluster.CMM", LOG_WARNING, "This node ends its services and joins again: %s", reason);
@@ -89,9 +102,8 @@ void rejoin_begin(struct node *node, const char *reason)
 	if (r < 0)
 		give_up(node, r == -EBUSY ? "this node cannot be parked" : "failfastd does not answer");
 	(void)setenv(REASON_VARIABLE, reason, 1);
-	new_mount = mounts_find_new(&node->mounts);
-	if (new_mount)
-		give_up(node, new_mount);
+	node->undo = ju_pack("{sO,sI}", "plan", plan, "private_network",
+			     (json_int_t)footprints_private_network(node));
 	node->log_state = LOG_LEAVING;
 	uv_timer_stop(&node->connect);
 	uv_update_time(node->loop);
@@ -116,6 +128,49 @@ static void note_reason(const char *reason)
 	(void)dprintf(fd, "%s %s\n", when, reason);
 }
 
+/* Checks first, because the end of a process can write to a disk, too. */
+static int undo_all(struct err *err)
+{
+	_cleanup_close_ int fd = (int)strtol(getenv(UNDO_VARIABLE) ?: "-1", NULL, 10);
+	_cleanup_json_ json_t *undo = json_loadfd(fd, 0, NULL), *disks = json_object();
+	_cleanup_shape_ const struct undo_plan *plan = undo_plan_read(ju_obj(undo, "plan"));
+	const struct look_settings settings = { (uint32_t)ju_int(undo, "private_network", 0), disks };
+	json_t *blame = ju_obj(undo, "blame");
+	int r = blame ? footprint_check_undo(blame, &settings, plan, err)
+		      : err_set(err, -EBADMSG, "the list of what must be undone is lost");
+
+	if (r == 0)
+		r = leftovers_remove(err);
+	return r < 0 ? r : footprint_undo(blame, &settings, plan, err);
+}
+
+static void *ask_corosync(void *unused)
+{
+	bus_cpg_await_corosync();
+	return NULL;
+}
+
+/* The node holds nothing now, so it can wait.  Only a reboot starts another corosync. */
+static void await_corosync(struct node *node)
+{
+	bool is_first = true;
+	pthread_t thread;
+
+	if (pthread_create(&thread, NULL, ask_corosync, NULL) != 0)
+		return;
+	for (int64_t end_ms = monotonic_ms() + COROSYNC_WAIT_S * 1000L; monotonic_ms() < end_ms; is_first = false) {
+		const struct timespec until = { .tv_sec = (time_t)(clock_ms(CLOCK_MONOTONIC) / 1000 + 2) };
+
+		if (pthread_clockjoin_np(thread, NULL, CLOCK_MONOTONIC, &until) == 0)
+			return;
+		if (is_first)
+			log_warn("corosync does not answer; this node waits up to %d s for it", COROSYNC_WAIT_S);
+		(void)failfast_alive(node->failfast_fd,
+				     clock_ns(CLOCK_MONOTONIC) + FAILFAST_REJOIN_MS * 1000000ull);
+	}
+	node_panic_now(node, "The interconnect is lost on this node (corosync hangs); aborting.");
+}
+
 void rejoin_finish(struct node *node)
 {
 	const char *fd = getenv(FD_VARIABLE), *reason = getenv(REASON_VARIABLE);
@@ -126,17 +181,20 @@ void rejoin_finish(struct node *node)
 		return;
 	node->failfast_fd = (int)strtol(fd, NULL, 10);
 	(void)fcntl(node->failfast_fd, F_SETFD, FD_CLOEXEC);
-	if (node_panic_init(getenv("PARHELION_PANIC"), &err) < 0 || leftovers_remove(&err) < 0)
+	if (node_panic_init(getenv("PARHELION_PANIC"), &err) < 0 || undo_all(&err) < 0)
 		give_up(node, err.text);
+	node_release_incarnation(); /* only now: until then pmfd guards failfastd */
 	(void)prctl(PR_SET_CHILD_SUBREAPER, 0);
 	note_reason(reason ? reason : "");
 	quarantine_file_end(node); /* this was no crash */
 	/* The helper that looks up names is started next, and must not inherit real-time priority. */
 	(void)sched_setscheduler(0, SCHED_OTHER, &(struct sched_param){ 0 });
 	(void)unsetenv(FD_VARIABLE);
+	(void)unsetenv(UNDO_VARIABLE);
 	(void)unsetenv(REASON_VARIABLE);
 	r = failfast_end_rejoin(node->failfast_fd);
 	if (r < 0)
 		give_up(node, "failfastd does not answer");
 	log_notice("the services of this node are ended, and its addresses are removed");
+	await_corosync(node);
 }

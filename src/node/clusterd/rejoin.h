@@ -9,8 +9,8 @@
 
 /* Call it first in main(); argv is borrowed for good. */
 void rejoin_prepare(struct node *node, char **argv);
-/* The node takes no more updates, and the process is replaced a moment later. */
-void rejoin_begin(struct node *node, const char *reason);
+/* The node takes no more updates, and the process is replaced a moment later.  plan: an UndoPlan. */
+void rejoin_begin(struct node *node, const char *reason, const json_t *plan);
 /* If this process follows a rejoin_begin(), cleans up and sets node->failfast_fd. */
 void rejoin_finish(struct node *node);
 /* Call it when SIGTERM has a handler: it was blocked since rejoin_begin(). */

@@ -57,8 +57,8 @@ int failfast_tell_members(int fd, const struct lease_members *members);
 int failfast_tell_count(int fd, const struct lease_count *count);
 int failfast_tell_acts(int fd, bool acts);
 int failfast_tell_load(int fd, enum lease_load load);
-/* Parks the node for good, and ends its beats.  The node panics unless failfast_end_rejoin() follows within FAILFAST_REJOIN_MS.  -EBUSY: the node
- * holds more than processes and addresses, or cannot park.  Both wait for the answer. */
+/* Parks the node for good, and ends its beats.  The node panics unless failfast_end_rejoin() follows within FAILFAST_REJOIN_MS, and with data
+ * before its second deadline.  -EBUSY: the node cannot park.  Both wait for the answer. */
 #define FAILFAST_REJOIN_MS 8000
 int failfast_begin_rejoin(int fd);
 int failfast_end_rejoin(int fd);
@@ -87,5 +87,6 @@ struct failfast_shown {
 	_Atomic bool     parked;                        /* the gate is closed, and the services are frozen */
 	_Atomic uint64_t openings;                      /* how often the gate was closed and has opened again */
 	char             why_unparkable[LEASE_REASON_MAX];      /* "": the gate and the freezer work */
+	uint32_t         watchdog_lead_ms;              /* see struct cmm_lease */
 };
 int failfast_show(int fd, const struct failfast_shown **ret, struct err *err);

@@ -37,3 +37,8 @@ uint64_t feeding_panic_ns(const struct feeding *f)
 		return 0;
 	return f->fed_ns + f->timeout_ns - PANIC_NS;
 }
+
+uint64_t feeding_lead_ns(uint64_t fires_ns, bool twice)
+{
+	return (twice ? fires_ns / 2 : 0) + FEEDING_MARGIN_NS + FEEDING_EARLY_NS + PANIC_NS;
+}

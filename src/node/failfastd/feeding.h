@@ -27,3 +27,5 @@ uint64_t feeding_due_ns(const struct feeding *feeding, uint64_t now_ns);
 /* After the last feeding: the node panics at this time, just before the watchdog fires, so that the reason is
  * logged.  0: the last feeding has not happened. */
 uint64_t feeding_panic_ns(const struct feeding *feeding);
+/* How long before the deadline that is.  fires_ns: after a feeding, the watchdog fires by then. */
+uint64_t feeding_lead_ns(uint64_t fires_ns, bool twice);

@@ -117,10 +117,11 @@ static void let_run(struct daemon *d)
 
 static int begin_rejoin(struct daemon *d, int client)
 {
-	if (d->holder != client || real_load(d) != LEASE_LOAD_NONE)
+	if (d->holder != client || real_load(d) == LEASE_LOAD_UNPARKABLE)
 		return -EBUSY;
 	need_freezer(d, parking_hold(&d->parking));
-	lease_leave(&d->lease);
+	lease_set_load(&d->lease, d->load);
+	lease_begin_undo(&d->lease);
 	d->acts = false;
 	d->load = LEASE_LOAD_UNPARKABLE;
 	d->rejoin_ns = now_ns() + FAILFAST_REJOIN_MS * 1000000ull;
@@ -135,6 +136,7 @@ static int end_rejoin(struct daemon *d, int client)
 		return -EINVAL;
 	ff_core_lease(&d->core, d->slots[client], now_ns(), now_ns() + FAILFAST_REJOIN_MS * 1000000ull);
 	d->rejoin_ns = 0;
+	lease_undone(&d->lease);
 	parking_release(&d->parking);
 	return 0;
 }
@@ -171,6 +173,7 @@ static void receive_beats(struct daemon *d, size_t link)
 
 static void show_lease(struct daemon *d)
 {
+	d->shown->watchdog_lead_ms = watchdog_lead_ms(&d->dog);
 	atomic_store(&d->shown->parks, lease_parks(&d->lease));
 	atomic_store(&d->shown->parked, d->parking.frozen);
 	atomic_store(&d->shown->openings, d->parking.openings);

@@ -113,6 +113,11 @@ int watchdog_open(struct watchdog *dog, const char *device, int timeout_s, struc
 	return 0;
 }
 
+uint32_t watchdog_lead_ms(const struct watchdog *dog)
+{
+	return dog->fd < 0 ? 0 : (uint32_t)(feeding_lead_ns(dog->timeout_s * NS_PER_S, dog->twice) / 1000000);
+}
+
 uint64_t watchdog_feed(struct watchdog *dog, uint64_t lease_end_ns, uint64_t deadline_ns)
 {
 	struct feeding feeding = { dog->timeout_s * NS_PER_S / (dog->twice ? 2 : 1), dog->fed_ns, lease_end_ns, deadline_ns, dog->twice };

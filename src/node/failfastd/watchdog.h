@@ -21,5 +21,7 @@ struct watchdog {
 int  watchdog_open(struct watchdog *dog, const char *device, int timeout_s, struct err *err);
 /* Feeds the watchdog if that is due and allowed (feeding.h).  Returns when to call it again, at the latest; 0: when the deadline has moved. */
 uint64_t watchdog_feed(struct watchdog *dog, uint64_t lease_end_ns, uint64_t deadline_ns);
+/* How long before the deadline about_to_fire is set; 0: there is no watchdog. */
+uint32_t watchdog_lead_ms(const struct watchdog *dog);
 /* Only for an orderly exit: the magic close, which disarms the watchdog (unless the driver was built with nowayout). */
 void watchdog_disarm(struct watchdog *dog);

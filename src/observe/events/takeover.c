@@ -1,6 +1,7 @@
 #include "observe/events/takeover.h"
 
 #include "base/buf.h"
+#include "base/plain.h"
 #include "observe/events/status.h"
 
 #define HEARTBEAT_ADVISED_MS 10000
@@ -15,6 +16,8 @@ static const struct {
 	{ "drbd", "is on DRBD", "" },
 	{ "network_filesystem", "uses a network file system", "" },
 	{ "kernel_state", "keeps state in the kernel", "" },
+	{ "unseen", "has not been seen to start without shared data",
+	  "; or, if the group has none, clresourcegroup set -p Takeover_after=Lease GROUP" },
 	{ "declared", "has Takeover_after=Heartbeat_timeout", "" },
 };
 
@@ -69,16 +72,19 @@ static const struct takeover *answer(int64_t after_ms, const char *when, const c
 }
 
 static const struct takeover *of_waiting(const struct status_reply *status, const struct group_status *group,
-					 const char *resource, size_t row)
+					 const struct group_data *data, size_t row)
 {
 	const char *unfenced = first_machine(status, group, lacks_agent);
 	const char *unwatched = first_machine(status, group, lacks_watchdog);
 	int64_t heartbeat_ms = status->heartbeat_timeout_ms;
 	_cleanup_(buf_done) struct buf protection = { 0 };
-	_cleanup_free_ char *cure = NULL;
+	_cleanup_free_ char *cure = NULL, *thing = plain_text(data->thing);
 
-	buf_printf(&protection, "%s%s %s, ", *resource ? "resource " : "it", resource,
+	buf_printf(&protection, "%s%s %s", *data->resource ? "resource " : "it", data->resource,
 		   waiting_kinds[row].data);
+	if (streq(data->kind, "kernel_state") && data->has.thing && !text_ends_with(data->thing, data->resource))
+		buf_printf(&protection, " (%s)", thing);
+	buf_puts(&protection, ", ");
 	if (!status_nodes_park(status)) {
 		buf_puts(&protection, "and a node that stands still and goes on can lose writes");
 		cure = parking_command(status);
@@ -111,7 +117,7 @@ const struct takeover *takeover_of(const struct status_reply *status, const stru
 		return answer(0, "when the node is fenced", "fencing_policy is required", "");
 	for (size_t i = 0; i < ARRAY_SIZE(waiting_kinds); i++)
 		if (streq(data->kind, waiting_kinds[i].kind))
-			return of_waiting(status, group, data->resource, i);
+			return of_waiting(status, group, data, i);
 	if (streq(data->kind, "fenced_disk"))
 		return answer(status->takeover_time_ms, "after", "reservations protect its disks", "");
 	if (!data->json)

@@ -9,6 +9,8 @@
 #include "core/ccr/ccr.h"
 #include "core/dev/disktable.h"
 #include "core/rgm/data.h"
+#include "core/rgm/holdings.h"
+#include "core/rgm/things.h"
 
 #define TEXTS(name) "{ PROPERTY = " name "; EXTENSION; STRING; DEFAULT = \"\"; DESCRIPTION = \"-\"; }"
 
@@ -23,6 +25,7 @@ static const char *const types[][3] = {
 	{ "OCF", "heartbeat.IPaddr2", "" },
 	{ "OCF", "heartbeat.pgsql", "" },
 	{ "systemd", "nginx", "" },
+	{ "ACME", "vault", "\n#$holds disks=Safe\n" TEXTS("Safe") },
 };
 
 static struct ccr *ccr;
@@ -47,6 +50,7 @@ static void group(const char *name, const char *type, const char *settings, cons
 			       "rg.prop.Nodelist", "n1,n2");
 
 	ju_set_strf(data, type, "rs.%s.type", name);
+	ju_set_strf(data, "TRUE", "rs.%s.enabled", name);
 	strlist_split(&pairs, settings, " ");
 	for (size_t i = 0; i < pairs.n; i++)
 		ju_set_strf(data, strchr(pairs.v[i], '=') + 1, "rs.%s.ext.%.*s", name,
@@ -83,6 +87,7 @@ static int begin(void **state)
 	group("dg", "DCS.devicegroup", "Kind=rawdisk Devices=d1", "Auto");
 	group("cfs", "DCS.filesystem", "MountPoint=/global/a GlobalDevicePaths=dg FilesystemType=ext4",
 	      "Auto");
+	group("shared", "DCS.filesystem", "MountPoint=/dev/global/.devices/d3 GlobalDevicePaths=dg FilesystemType=device", "Auto");
 	group("nfs", "DCS.filesystem", "MountPoint=/global/n Device=filer:/n FilesystemType=nfs", "Auto");
 	return 0;
 }
@@ -111,7 +116,7 @@ static const struct {
 	{ "OCF.heartbeat.pgsql", "", "Auto", DATA_NONE, FREE },
 	{ "OCF.heartbeat.IPaddr2", "", "Auto", DATA_KERNEL_STATE, DATA },
 	{ "OCF.heartbeat.IPaddr2", "", "Lease", DATA_WAIVED, DATA },
-	{ "systemd.nginx", "", "Heartbeat_timeout", DATA_DECLARED, LEASE_LOAD_UNPARKABLE },
+	{ "systemd.nginx", "", "Heartbeat_timeout", DATA_DECLARED, DATA },
 	{ "DCS.devicegroup", "Kind=md Devices=d1", "Auto", DATA_FENCED_DISK, DATA },
 	{ "DCS.devicegroup", "Kind=md Devices=d1,d2", "Auto", DATA_UNFENCED_DISK, DATA },
 	{ "DCS.devicegroup", "Kind=rawdisk Devices=d9", "Auto", DATA_UNKNOWN_DISK, DATA },
@@ -123,6 +128,11 @@ static const struct {
 	{ PLUS, "FilesystemMountPoints=/data GlobalDevicePaths=dg", "Auto", DATA_NONE, DATA },
 	{ PLUS, "GlobalDevicePaths=/dev/did/dsk/d1s2", "Auto", DATA_FENCED_DISK, DATA },
 	{ PLUS, "GlobalDevicePaths=/dev/did/dsk/d2", "Auto", DATA_UNFENCED_DISK, DATA },
+	{ PLUS, "GlobalDevicePaths=/dev/global/dsk/d2", "Auto", DATA_UNFENCED_DISK, DATA },
+	{ PLUS, "GlobalDevicePaths=/dev/global/dsk/d2 FilesystemMountPoints=/data", "Auto", DATA_UNFENCED_DISK, DATA },
+	{ PLUS, "GlobalDevicePaths=/dev/global/dsk/d3", "Auto", DATA_NONE, FREE },
+	{ PLUS, "GlobalDevicePaths=/dev/global/dsk/d3s1 FilesystemMountPoints=/data", "Auto", DATA_UNKNOWN_DISK, DATA },
+	{ "ACME.vault", "Safe=/dev/did/dsk/d2", "Auto", DATA_UNFENCED_DISK, DATA },
 	{ PLUS, "FilesystemMountPoints=/global/a", "Auto", DATA_NONE, FREE },
 	{ PLUS, "FilesystemMountPoints=/global/n GlobalDevicePaths=dg", "Auto", DATA_NETWORK_FS, DATA },
 	{ "HADS.loghost", "Disk_groups=dg Mount_table=x", "Auto", DATA_NONE, DATA },
@@ -134,14 +144,18 @@ static void test_kinds(void **state)
 {
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		_cleanup_(taken_done) struct taken taken = { 0 };
 		const struct rgm_rg *rg;
+		enum lease_load lease_load;
 
 		load("rgm_rg_g", NULL);
 		group("g", rows[i].type, rows[i].settings, rows[i].after);
 		data_index(rgm);
 		rg = rg_find(rgm, "g");
-		if (rg->data.kind != rows[i].kind || rg->rs[0]->load != rows[i].load)
-			fail_msg("row %zu: kind %d, load %d", i, rg->data.kind, rg->rs[0]->load);
+		things_add_wanted(rg->rs[0], &taken);
+		lease_load = taken.things ? DATA : FREE;
+		if (rg->data.kind != rows[i].kind || lease_load != rows[i].load)
+			fail_msg("row %zu: kind %d, load %d", i, rg->data.kind, lease_load);
 	}
 }
 
@@ -173,10 +187,113 @@ static void test_a_shorter_nodelist_does_not_end_the_wait(void **state)
 	assert_int_equal(rg_data_holders(rg_find(rgm, "raw")), node_bit(2));
 }
 
+/* ---- level 3: nodes say what they hold ---- */
+
+static void says(uint32_t node, const char *groups, const char *seen)
+{
+	_cleanup_json_ json_t *g = json_loads(groups, 0, NULL), *s = json_loads(seen, 0, NULL);
+
+	assert_true(g && s);
+	holdings_apply(rgm, node, &(struct rgm_holds){ .groups = g, .seen = s });
+}
+
+#define OLD(key, kind) "{\"old\": {\"r\": {\"" key "\": \"" kind "\"}}}"
+#define SEEN(things)   "{\"g\": {" things "}}"
+#define RAW(disk)      "DCS.devicegroup", "Kind=rawdisk Devices=" disk
+#define GDS	       "SUNW.gds", ""
+#define ADDRESS	       "\"address 10.0.0.5\": \"kernel_state\""
+
+static const struct {
+	const char *name, *type, *settings, *seen;
+	const char *held; /* by node 2; NULL: it has not said */
+	bool waits;
+} holder_rows[] = {
+	{ "an idle node", RAW("d2"), "{}", "{}", false },
+	{ "a node that has not said", RAW("d2"), "{}", NULL, true },
+	{ "the disk under another name", RAW("d2"), "{}", OLD("disk d2", "unfenced_disk"), true },
+	{ "another disk", RAW("d1"), "{}", OLD("disk d2", "unfenced_disk"), false },
+	{ "a fenced disk", RAW("d1"), "{}", OLD("disk d1", "fenced_disk"), false },
+	{ "it was fenced when it was taken", RAW("d2"), "{}", OLD("disk d2", "fenced_disk"), true },
+	{ "it was not", RAW("d1"), "{}", OLD("disk d1", "unfenced_disk"), true },
+	{ "a disk without identity", RAW("d2"), "{}", OLD("mount /x", "unknown_disk"), true },
+	{ "a mount that was never seen", PLUS, "FilesystemMountPoints=/a", "{}", OLD("disk d2", "unfenced_disk"), true },
+	{ "an agent that was never seen", GDS, "{}", OLD("disk d2", "unfenced_disk"), true },
+	{ "the same beside an idle node", GDS, "{}", "{}", false },
+	{ "the same when the cluster forms", GDS, "{}", NULL, true },
+	{ "a harmless agent", GDS, SEEN(""), OLD("disk d2", "unfenced_disk"), false },
+	{ "lost during its start", GDS, SEEN(""), "{\"g\": {\"g\": {\"start of g\": \"unseen\"}}}", true },
+	{ "its address under another name", GDS, SEEN(ADDRESS), OLD("address 10.0.0.5", "kernel_state"), true },
+	{ "another address", GDS, SEEN(ADDRESS), OLD("address 10.0.0.6", "kernel_state"), false },
+	{ "a kind of a later release", RAW("d2"), "{}", OLD("tape 1", "tape"), true },
+};
+
+static void test_holders(void **state)
+{
+	rgm->level = HOLDINGS_LEVEL;
+	rgm_set_parked(rgm, node_bit(2), 0);
+	for (size_t i = 0; i < ARRAY_SIZE(holder_rows); i++) {
+		load("rgm_rg_g", NULL);
+		group("g", holder_rows[i].type, holder_rows[i].settings, "Auto");
+		says(1, "{}", holder_rows[i].seen);
+		holdings_forget(rgm, 2);
+		if (holder_rows[i].held)
+			says(2, holder_rows[i].held, "{}");
+		if (!!rg_data_holders(rg_find(rgm, "g")) != holder_rows[i].waits)
+			fail_msg("%s", holder_rows[i].name);
+	}
+}
+
+static void test_other_properties_may_take_other_things(void **state)
+{
+	rgm->level = HOLDINGS_LEVEL;
+	group("g", PLUS, "FilesystemMountPoints=/a", "Auto");
+	says(1, "{}", SEEN("\"disk d1\": \"fenced_disk\""));
+	group("g", PLUS, "FilesystemMountPoints=/a", "Auto");
+	data_index(rgm);
+	assert_int_equal(rg_find(rgm, "g")->data.kind, DATA_FENCED_DISK);
+	group("g", PLUS, "FilesystemMountPoints=/b", "Auto");
+	data_index(rgm);
+	assert_int_equal(rg_find(rgm, "g")->data.kind, DATA_UNKNOWN_DISK);
+}
+
+/* A release before 0.3.0 has accepted any text there, so a wrong directive is no error. */
+static void test_the_directive(void **state)
+{
+	static const struct {
+		const char *lines, *holds;
+	} directives[] = {
+		{ "#$holds nothing", "nothing" },
+		{ "#$HOLDS\tdisks=A  kernel # why\r", "disks=A kernel" },
+		{ "#$holds mounts=A\n#$holds server", "mounts=A server" },
+		{ "#$holds", NULL },
+		{ "#$holds nothing kernel", NULL },
+		{ "#$holds disks=Misspelt", NULL },
+		{ "#$holds disks=", NULL },
+		{ "#$holds nothing;", NULL },
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(directives); i++) {
+		_cleanup_free_ char *text =
+			xasprintf("RESOURCE_TYPE = t; START = /a; STOP = /b; %s\n%s\n", TEXTS("A"), directives[i].lines);
+		_cleanup_(strlist_done) struct strlist warnings = { 0 };
+		_cleanup_(rt_freep) struct rt *rt = NULL, *again = NULL;
+		_cleanup_free_ char *stored = NULL;
+
+		assert_int_equal(rtr_parse(text, strlen(text), "f", &rt, &warnings, NULL), 0);
+		stored = rt_to_rtr(rt);
+		assert_int_equal(rtr_parse(stored, strlen(stored), "f", &again, NULL, NULL), 0);
+		if (!streq(again->holds.text ?: "-", directives[i].holds ?: "-") || warnings.n != !directives[i].holds)
+			fail_msg("%s: %s, %zu warnings", directives[i].lines, again->holds.text, warnings.n);
+	}
+}
+
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(test_kinds, begin, end),
+		cmocka_unit_test_setup_teardown(test_holders, begin, end),
+		cmocka_unit_test_setup_teardown(test_other_properties_may_take_other_things, begin, end),
+		cmocka_unit_test(test_the_directive),
 		cmocka_unit_test_setup_teardown(test_whom_a_group_waits_for, begin, end),
 		cmocka_unit_test_setup_teardown(test_a_shorter_nodelist_does_not_end_the_wait, begin, end),
 	};

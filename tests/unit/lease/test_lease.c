@@ -538,6 +538,27 @@ static void test_what_the_end_of_the_lease_means(void **state)
 	}
 }
 
+/* Rule 14. */
+static void test_the_deadline_stays_while_a_node_undoes(void **state)
+{
+	uint64_t deadline;
+
+	(void)state;
+	parking_world(LEASE_LOAD_DATA);
+	deadline = lease_deadline_ns(&node[1]);
+	lease_begin_undo(&node[1]);
+	assert_int_equal(lease_deadline_ns(&node[1]), deadline);
+	assert_int_equal(lease_due_ns(&node[1]), deadline);
+	assert_int_equal(judge_at(deadline - 1), LEASE_FINE);
+	assert_int_equal(judge_at(deadline), LEASE_OVER);
+	lease_undone(&node[1]);
+	assert_int_equal(judge_at(deadline), LEASE_FINE);
+
+	parking_world(LEASE_LOAD_NONE);
+	lease_begin_undo(&node[1]);
+	assert_int_equal(lease_deadline_ns(&node[1]), 0);
+}
+
 static void test_a_parked_node_goes_on(void **state)
 {
 	(void)state;
@@ -644,7 +665,8 @@ int main(void)
 		cmocka_unit_test(test_another_life_is_not_confirmed), cmocka_unit_test(test_leaving), cmocka_unit_test(test_the_end),
 		cmocka_unit_test(test_an_urgent_beat_is_answered), cmocka_unit_test(test_it_gives_up_before_the_promises_end),
 		cmocka_unit_test(test_suspended), cmocka_unit_test(test_datagram),
-		cmocka_unit_test(test_what_the_end_of_the_lease_means), cmocka_unit_test(test_a_parked_node_goes_on),
+		cmocka_unit_test(test_what_the_end_of_the_lease_means), cmocka_unit_test(test_the_deadline_stays_while_a_node_undoes),
+		cmocka_unit_test(test_a_parked_node_goes_on),
 		cmocka_unit_test(test_a_longer_grace_must_be_promised_first), cmocka_unit_test(test_the_promise_covers_the_grace),
 		cmocka_unit_test(test_a_parked_node_keeps_its_votes), cmocka_unit_test(test_answers_at_once_while_the_lease_rises),
 		cmocka_unit_test(test_an_answer_repeats_the_lease_of_its_beat), cmocka_unit_test(test_a_shorter_beat_counts_at_once),

@@ -1,0 +1,83 @@
+#include "base/known_holds.h"
+
+#include "base/buf.h"
+#include "base/type_name.h"
+
+/* The shipped types with data, as releases before 0.3.0 have registered them. */
+static const struct {
+	const char *vendor, *base, *holds;
+} registered[] = {
+	{ "DCS", "devicegroup", "disks=Devices volumes=Kind" },
+	{ "DCS", "filesystem", "disks=GlobalDevicePaths,Device" },
+	{ "HADS", "loghost", "disks=Disk_groups mounts=Mount_table" },
+	{ "SUNW", "HAStorage", "disks=ServicePaths" },
+	{ "SUNW", "HAStoragePlus", "disks=GlobalDevicePaths mounts=FilesystemMountPoints" },
+	{ "SUNW", "nfs", "server" },
+};
+
+/* OCF agents whose service is in the kernel, or in processes that another daemon starts. */
+static const char *const kernel_agents[] = {
+	"AoEtarget",
+	"CTDB",
+	"EvmsSCC",
+	"Evmsd",
+	"Filesystem",
+	"ICP",
+	"IPaddr",
+	"IPaddr2",
+	"IPsrcaddr",
+	"IPv6addr",
+	"LVM",
+	"LVM-activate",
+	"LinuxSCSI",
+	"ManageRAID",
+	"ManageVE",
+	"Raid1",
+	"Route",
+	"SendArp",
+	"ServeRAID",
+	"VirtualDomain",
+	"Xen",
+	"ZFS",
+	"controld",
+	"crypt",
+	"docker",
+	"docker-compose",
+	"drbd",
+	"exportfs",
+	"iSCSILogicalUnit",
+	"iSCSITarget",
+	"iface-bridge",
+	"iface-macvlan",
+	"iface-vlan",
+	"ipsec",
+	"iscsi",
+	"lvmlockd",
+	"lxc",
+	"machine-info",
+	"mdraid",
+	"mpathpersist",
+	"nfsserver",
+	"nvmet-namespace",
+	"nvmet-port",
+	"nvmet-subsystem",
+	"o2cb",
+	"podman",
+	"portblock",
+	"rkt",
+	"scsi2reservation",
+	"sfex",
+	"sg_persist",
+	"smb-share",
+	"vmware",
+};
+
+const char *known_holds(const char *vendor, const char *base)
+{
+	const char *dot = strrchr(base, '.');
+
+	for (size_t i = 0; i < ARRAY_SIZE(registered); i++)
+		if (streq(vendor, registered[i].vendor) && streq(base, registered[i].base))
+			return registered[i].holds;
+	return streq(vendor, VENDOR_OCF) && IS_ONE_OF(dot ? dot + 1 : base, kernel_agents) ? "kernel" : NULL;
+}

@@ -1,0 +1,213 @@
+/* A new thing belongs to the first of these that exists:
+ *
+ *   1. the resources that name its mount point, if one of their methods is open
+ *   2. the resources with an open watched method that had the same thing at their last start
+ *   3. all resources with an open watched method
+ *   4. BLAME_STRAY, if it is a disk that is mounted for writing, or a further address of an adapter
+ *
+ * Other new things are the business of the administrator and of other software. */
+#include "node/footprint/blame.h"
+
+#include <errno.h>
+#include <inttypes.h>
+
+#define REMOVAL "removal of "
+
+/* The parts of the state.  All but "windows" have the id of a thing as key. */
+#define FIRST(blame)   ju_obj(blame, "first")	/* the first look */
+#define LAST(blame)    ju_obj(blame, "last")	/* the last one */
+#define OWNERS(blame)  ju_obj(blame, "owners")	/* {resource: true} */
+#define WINDOWS(blame) ju_obj(blame, "windows") /* by run: {"rs", "watch"} */
+
+json_t *blame_new(const json_t *first_look)
+{
+	return ju_pack("{sO,sO,s{},s{}}", "first", first_look, "last", first_look, "owners", "windows");
+}
+
+void blame_open(json_t *blame, int64_t run, const char *resource, const json_t *watch)
+{
+	_cleanup_free_ char *key = xasprintf("%" PRId64, run);
+
+	ju_set_new(WINDOWS(blame), key, ju_pack("{ss,sO}", "rs", resource, "watch", watch));
+	if (json_array_size(ju_arr(watch, "points"))) /* they may be mounted already */
+		blame_look(blame, LAST(blame));
+}
+
+void blame_close(json_t *blame, int64_t run)
+{
+	_cleanup_free_ char *key = xasprintf("%" PRId64, run);
+
+	json_object_del(WINDOWS(blame), key);
+}
+
+/* ---- owners ---- */
+
+enum reason { NAMES_POINT, HAD_IT, IS_OPEN };
+
+static bool is_mount(const struct kernel_thing *thing)
+{
+	return streq(thing->what, "mount");
+}
+
+/* False: no open method has this reason. */
+static bool blame_methods(json_t *blame, const char *id, const struct kernel_thing *thing, enum reason reason)
+{
+	bool found = false;
+	const char *run;
+	json_t *window;
+
+	json_object_foreach(WINDOWS(blame), run, window) {
+		_cleanup_shape_ const struct method_watch *watch = method_watch_read(ju_obj(window, "watch"));
+
+		if (reason == NAMES_POINT ? !strlist_has(&watch->points, thing->point)
+					  : !watch->any || (reason == HAD_IT && !strlist_has(&watch->known, thing->key)))
+			continue;
+		if (!ju_obj(OWNERS(blame), id) || json_object_get(ju_obj(OWNERS(blame), id), BLAME_STRAY))
+			ju_set_new(OWNERS(blame), id, json_object());
+		ju_set_bool(ju_obj(OWNERS(blame), id), ju_str(window, "rs", ""), true);
+		found = true;
+	}
+	return found;
+}
+
+/* Another mount of a file system that the machine had from the start, such as a bind mount. */
+static bool is_of_own_disk(const json_t *blame, const char *id, const struct kernel_thing *mount)
+{
+	const char *other;
+	json_t *v;
+
+	json_object_foreach(mount->has.source && !mount->network ? FIRST(blame) : NULL, other, v)
+		if (!streq(other, id) && streq(ju_str(v, "source", ""), mount->source) &&
+		    ju_obj(LAST(blame), other) && !ju_obj(OWNERS(blame), other))
+			return true;
+	return false;
+}
+
+static bool is_stray(const json_t *blame, const char *id, const struct kernel_thing *thing)
+{
+	if (ju_obj(FIRST(blame), id))
+		return false;
+	return is_mount(thing) ? !thing->local && !thing->network && !is_of_own_disk(blame, id, thing)
+			       : thing->alias;
+}
+
+static void find_owners(json_t *blame, const char *id, const json_t *json, bool is_new)
+{
+	_cleanup_shape_ const struct kernel_thing *thing = kernel_thing_read(json);
+
+	if ((is_mount(thing) && blame_methods(blame, id, thing, NAMES_POINT)) || !is_new ||
+	    (is_mount(thing) && !thing->has.source))
+		return;
+	if (!blame_methods(blame, id, thing, HAD_IT) && !blame_methods(blame, id, thing, IS_OPEN) &&
+	    is_stray(blame, id, thing))
+		ju_set_new(OWNERS(blame), id, ju_pack("{sb}", BLAME_STRAY, true));
+}
+
+/* What a method has removed cannot be put back. */
+static void note_removal(json_t *blame, const char *id, const json_t *json)
+{
+	_cleanup_shape_ const struct kernel_thing *thing = kernel_thing_read(json);
+	_cleanup_free_ char *removal = xasprintf(REMOVAL "%s", id);
+
+	if (json_object_del(OWNERS(blame), id) < 0 && !is_mount(thing) && !thing->stays)
+		(void)blame_methods(blame, removal, thing, IS_OPEN);
+}
+
+void blame_look(json_t *blame, const json_t *look)
+{
+	_cleanup_json_ json_t *before = json_incref(LAST(blame));
+	const char *id;
+	json_t *v;
+	void *next;
+
+	json_object_set(blame, "last", (json_t *)look);
+	json_object_foreach(before, id, v)
+		if (!ju_obj(look, id))
+			note_removal(blame, id, v);
+	json_object_foreach((json_t *)look, id, v)
+		if (!ju_obj(before, id) || json_object_size(WINDOWS(blame)))
+			find_owners(blame, id, v, !ju_obj(before, id));
+	json_object_foreach_safe(OWNERS(blame), next, id, v)
+		if (text_after(id, REMOVAL) && ju_obj(look, text_after(id, REMOVAL)))
+			json_object_del(OWNERS(blame), id);
+}
+
+/* ---- results ---- */
+
+/* A thing that the machine had at the start may be its own, even if it came back while a method ran. */
+static json_t *owned_thing(const json_t *blame, const char *id)
+{
+	const json_t *owners = ju_obj(OWNERS(blame), id);
+	_cleanup_shape_ const struct kernel_thing *seen = kernel_thing_read(ju_obj(LAST(blame), id));
+	struct kernel_thing thing = *seen;
+
+	thing.json = NULL; /* else only the members that were read are written */
+	if (text_after(id, REMOVAL))
+		thing = (struct kernel_thing){ .key = id, .what = "removal", .local = true, .stays = true };
+	thing.shared = json_object_size(owners) > 1;
+	thing.local |= is_mount(&thing) && is_of_own_disk(blame, id, &thing);
+	thing.stays |= json_object_get(owners, BLAME_STRAY) || (!is_mount(&thing) && ju_obj(FIRST(blame), id));
+	return kernel_thing_json(&thing);
+}
+
+json_t *blame_footprints(const json_t *blame)
+{
+	json_t *footprints = json_object(), *owners, *v;
+	const char *id, *resource;
+
+	json_object_foreach(OWNERS(blame), id, owners)
+		json_object_foreach(owners, resource, v) {
+			if (!ju_arr(footprints, resource))
+				ju_set_new(footprints, resource, json_array());
+			ju_push(ju_arr(footprints, resource), owned_thing(blame, id));
+		}
+	return footprints;
+}
+
+static bool has_running_owner(const json_t *owners, const struct undo_plan *plan)
+{
+	FOR_ALL(resource, plan->resources)
+		if (json_object_get(owners, resource))
+			return true;
+	return false;
+}
+
+/* 1: remove it; 0: leave it.  The others do not wait for a mount that a stop method has left. */
+static int judge_owned(const char *id, const json_t *owners, const struct kernel_thing *thing,
+		       const struct undo_plan *plan, struct err *err)
+{
+	bool is_stray = json_object_get(owners, BLAME_STRAY);
+
+	if (is_mount(thing) && (is_stray || (!thing->local && !(plan->may_write && has_running_owner(owners, plan)))))
+		return err_set(err, -EBUSY, "%s is mounted for writing", id);
+	if (is_stray)
+		return plan->agents ? err_set(err, -EBUSY, "a service may have added the %s", id) : 0;
+	return thing->stays ? err_set(err, -EBUSY, "only a reboot undoes the %s", id) : 1;
+}
+
+int blame_to_undo(const json_t *blame, const struct undo_plan *plan, json_t **ret, struct err *err)
+{
+	_cleanup_json_ json_t *things = json_object();
+	const char *id;
+	json_t *v;
+
+	json_object_foreach(LAST(blame), id, v) {
+		_cleanup_shape_ const struct kernel_thing *thing = kernel_thing_read(v);
+
+		if (is_mount(thing) && !thing->local && !ju_obj(OWNERS(blame), id) && !ju_obj(FIRST(blame), id) &&
+		    !is_of_own_disk(blame, id, thing))
+			return err_set(err, -EBUSY, "%s is mounted for writing", id);
+	}
+	json_object_foreach(OWNERS(blame), id, v) {
+		_cleanup_json_ json_t *json = owned_thing(blame, id);
+		_cleanup_shape_ const struct kernel_thing *thing = kernel_thing_read(json);
+		int r = judge_owned(id, v, thing, plan, err);
+
+		if (r < 0)
+			return r;
+		if (r)
+			json_object_set(things, id, json);
+	}
+	*ret = TAKE_PTR(things);
+	return 0;
+}

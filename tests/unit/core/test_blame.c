@@ -1,0 +1,150 @@
+/* Who has made a thing in the kernel, and what a rejoin may undo. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "node/footprint/blame.h"
+
+/* Words of a script.  "(a" and ")a": a watched method of the resource a begins and ends.  "(s" is a resource
+ * that names the mount point /data; "(k" had the address at its last start.  "+NAME", "-NAME": a look shows that
+ * a thing has come or gone.  The machine begins with the things "root" and "own". */
+static const struct {
+	const char *name;
+	struct kernel_thing thing;
+} things[] = {
+	{ "root", { .key = "mount /", .what = "mount", .point = "/", .source = "/dev/vda" } },
+	{ "own", { .key = "address 10.0.0.1", .what = "address" } },
+	{ "disk", { .key = "disk naa.1", .what = "mount", .point = "/data", .source = "/dev/sda" } },
+	{ "bind", { .key = "mount /b", .what = "mount", .point = "/b", .source = "/dev/vda" } },
+	{ "nfs", { .key = "file system f:/x", .what = "mount", .point = "/x", .source = "f:/x", .network = true } },
+	{ "tmpfs", { .key = "mount /run/user/0", .what = "mount", .point = "/run/user/0", .local = true } },
+	{ "alias", { .key = "address 10.0.0.5", .what = "address", .alias = true } },
+	{ "route", { .key = "route 10.1.0.0/16", .what = "route" } },
+	{ "filter", { .key = "filter rule 4", .what = "filter", .stays = true } },
+};
+
+static const struct {
+	const char *name, *script;
+	const char *owners;  /* "resource=key;" */
+	const char *running; /* the resources of the plan */
+	const char *undone;  /* NULL: the node must reboot */
+} rows[] = {
+	{ "an address", "(a +alias )a", "a=address 10.0.0.5;", "a", "alias" },
+	{ "the method still runs", "(a +disk +route", "a=disk naa.1;a=route 10.1.0.0/16;", "a", "disk route" },
+	{ "Stop removes it", "(a +alias )a -alias", "", "", "" },
+	{ "Stop has left the address", "(a +alias )a", "a=address 10.0.0.5;", "", "alias" },
+	{ "Stop has left the disk", "(a +disk )a", "a=disk naa.1;", "", NULL },
+	{ "two starts share the blame", "(a (b +alias", "a=address 10.0.0.5;b=address 10.0.0.5;", "a,b", "alias" },
+	{ "one of them had it before", "(a (k +alias", "k=address 10.0.0.5;", "a,k", "alias" },
+	{ "one of them names the point", "(a (s +disk", "s=disk naa.1;", "a,s", "disk" },
+	{ "it was mounted by hand", "+disk (s )s", "s=disk naa.1;", "s", "disk" },
+	{ "storage is not blamed for more", "(s +route )s", "", "s", "" },
+	{ "a mount after the start", "(a )a +disk", "=disk naa.1;", "a", NULL },
+	{ "an address after the start", "(a )a +alias", "=address 10.0.0.5;", "a", NULL },
+	{ "the same without an agent", "+alias", "=address 10.0.0.5;", "", "" },
+	{ "a route of the administrator", "(a )a +route", "", "a", "" },
+	{ "a file server of the administrator", "+nfs", "", "a", NULL },
+	{ "a bind mount of the administrator", "+bind", "", "a", "" },
+	{ "the login of su", "(a +tmpfs )a", "", "a", "" },
+	{ "no rule of a firewall is removed", "(a +filter )a", "a=filter rule 4;", "a", NULL },
+	{ "a removal", "(a -own )a", "a=removal of own;", "a", NULL },
+	{ "it is put back", "(a -own )a +own", "", "a", "" },
+	{ "the own address returns during a start", "-own (a +own )a", "a=address 10.0.0.1;", "a", NULL },
+};
+
+static json_t *changed(json_t *look /* taken */, const char *word)
+{
+	json_t *next = json_copy(look);
+
+	json_decref(look);
+	json_object_del(next, word + 1);
+	for (size_t i = 0; i < ARRAY_SIZE(things) && *word == '+'; i++)
+		if (streq(things[i].name, word + 1))
+			ju_set_new(next, word + 1, kernel_thing_json(&things[i].thing));
+	return next;
+}
+
+static json_t *play(const char *script)
+{
+	_cleanup_(strlist_done) struct strlist words = { 0 };
+	_cleanup_json_ json_t *look = changed(changed(json_object(), "+root"), "+own");
+	json_t *blame = blame_new(look);
+
+	strlist_split(&words, script, " ");
+	FOR_ALL(word, words) {
+		_cleanup_json_ json_t *watch =
+			word[1] == 's' ? ju_pack("{s[s]}", "points", "/data")
+				       : ju_pack("{sb,s[s]}", "any", true, "known", word[1] == 'k' ? "address 10.0.0.5" : "");
+
+		if (*word == '(') {
+			blame_open(blame, word[1], word + 1, watch);
+		} else if (*word == ')') {
+			blame_close(blame, word[1]);
+		} else {
+			look = changed(look, word);
+			blame_look(blame, look);
+		}
+	}
+	return blame;
+}
+
+static char *owners_of(const json_t *blame)
+{
+	_cleanup_json_ json_t *footprints = blame_footprints(blame);
+	struct buf text = { 0 };
+	const char *resource;
+	json_t *list;
+
+	json_object_foreach(footprints, resource, list)
+		FOR_EACH_READ(kernel_thing, thing, list)
+			buf_printf(&text, "%s=%s;", resource, thing->key);
+	return buf_take(&text);
+}
+
+static char *undone_by(const json_t *blame, const char *running, bool may_write)
+{
+	_cleanup_(strlist_done) struct strlist resources = { 0 }, ids = { 0 };
+	_cleanup_json_ json_t *undone = NULL;
+	const char *id;
+	json_t *v;
+
+	strlist_split(&resources, running, ",");
+	if (blame_to_undo(blame, &(struct undo_plan){ .resources = resources, .may_write = may_write, .agents = *running },
+			  &undone, NULL) < 0)
+		return NULL;
+	json_object_foreach(undone, id, v)
+		strlist_add(&ids, id);
+	return strlist_join(&ids, " ");
+}
+
+static void test_rows(void **state)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		_cleanup_json_ json_t *blame = play(rows[i].script);
+		_cleanup_free_ char *owners = owners_of(blame), *undone = undone_by(blame, rows[i].running, true);
+
+		if (!streq(owners, rows[i].owners) || !streq(undone ?: "reboot", rows[i].undone ?: "reboot"))
+			fail_msg("%s: %s %s", rows[i].name, owners, undone ?: "reboot");
+	}
+}
+
+static void test_no_unmount_if_the_others_do_not_wait(void **state)
+{
+	_cleanup_json_ json_t *blame = play("(a +disk )a");
+	_cleanup_free_ char *undone = undone_by(blame, "a", false);
+
+	assert_null(undone);
+}
+
+int main(void)
+{
+	static const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_rows),
+		cmocka_unit_test(test_no_unmount_if_the_others_do_not_wait),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
