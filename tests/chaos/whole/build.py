@@ -1,4 +1,5 @@
 """Builds the cluster of services.py in a lab."""
+import stranger
 import test_containers
 import workload
 
@@ -46,7 +47,7 @@ COMMANDS = f"""set -e; exec 2>&1
         -p configfile=/etc/nginx-ocf.conf -p status10url=http://127.0.0.1:8080/ -p status10regex=served www
 
     clrg set -p Pingpong_interval={services.MEMORY_S} {" ".join(services.GROUPS)}
-    clrg online -eM box-rg ocf-rg
+    clrg online -eM box-rg ocf-rg ledger-rg
     cluster check -E watchdog,parking"""
 
 
@@ -64,6 +65,17 @@ def sql(lab, query):
                     timeout=60).stdout
 
 
+def add_ledger(cluster):
+    """The logical host takes the group away from a node without a public network."""
+    cluster.lab.disk_add("ledger", "32M", kind="scsi", wwid="naa.6001405000000777")
+    cluster.lab.sh("node1", "set -e; cldevice populate; clrg create ledger-rg; clrslh create -g ledger-rg app6")
+    disk = next(d["name"] for d in cluster.status()["disks"] if d["identity"] == "naa.6001405000000777")
+    cluster.lab.exec("node1", "mkfs.ext4", "-q", f"/dev/did/dsk/{disk}")
+    stranger.install(cluster)
+    stranger.create(cluster, "ledger-rg", "ledger", *stranger.ledger(
+        f"/dev/did/dsk/{disk}", services.LEDGER_POINT, services.LEDGER_ADDRESS, services.LEDGER_PORT))
+
+
 def build(cluster):
     lab = cluster.lab
     lab.variables["LAB_TAKEOVER_TIME"] = str(services.TAKEOVER_MS)
@@ -76,4 +88,5 @@ def build(cluster):
     lab.exec("node1", "clrg", "create", "-n", ",".join(services.CONTAINERS), services.CONTAINER_GROUP)
     for container in services.CONTAINERS:
         start_container(cluster, container)
+    add_ledger(cluster)
     lab.sh("node1", COMMANDS, timeout=300)

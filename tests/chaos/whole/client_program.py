@@ -18,10 +18,10 @@ def ask(address, request):
         return connection.makefile("rb").readline()
 
 
-def web():
+def lines(address):
     while True:
         line = f"{(yield)}\n".encode()
-        if ask(("10.88.0.201", 7000), line) != line:
+        if ask(address, line) != line:
             raise OSError("not stored")
 
 
@@ -55,7 +55,9 @@ def files():
 
 
 # A session is a generator that takes IDs, and the pause between two requests.
-SESSIONS = {"web": (web, 0.1), "database": (database, 0.2), "files": (files, 0.3),
+SESSIONS = {"web": (lambda: lines(("10.88.0.201", 7000)), 0.1),
+            "ledger": (lambda: lines(("10.88.0.207", 7007)), 0.2),
+            "database": (database, 0.2), "files": (files, 0.3),
             "container": (lambda: page(("10.88.0.203", 80)), 0.3),
             "ocf": (lambda: page(("10.88.0.204", 8080)), 0.3)}
 

@@ -137,6 +137,26 @@ def isolation(scene, rng):
         unplug(scene, node, "priv1", silent)
 
 
+def hiccup(scene, rng):
+    """The others go on without the node, and it is back before its second deadline."""
+    node = busy_node(scene, rng)
+    boot, since = scene.lab.pid(node), time.time()
+    scene.say(f"{node} is away until it is declared dead")
+    for link in "priv0", "priv1":
+        scene.lab.cut(node, link, True)
+    try:
+        scene.wait(lambda: [] if any(n["name"] == node and n["state"] == "DOWN" for status in
+                                     scene.watcher.live(since).values() for n in status["nodes"])
+                   else [f"{node} is not declared dead"])
+    finally:
+        for link in "priv0", "priv1":
+            scene.lab.heal(node, link)
+        scene.partings.extend((frozenset([node, other]), since, time.time()) for other in NODES if other != node)
+    scene.wait(lambda: [] if node in scene.watcher.live(time.time() - 1) or not scene.lab.status(node).pid
+               else [f"{node} has neither joined nor ended"])
+    scene.hiccups[scene.lab.status(node).pid == boot] += 1
+
+
 def cut_link(links, scene, rng):
     unplug(scene, busy_node(scene, rng), rng.choice(links))
     scene.hold(rng.uniform(*OUTAGE_S))
@@ -190,7 +210,7 @@ FAULTS = {
     "hang-devd": bind(helper_fault, "devd", signal.SIGSTOP),
     "kill-container": bind(container_fault, "KILL", "crash"),
     "stop-container": bind(container_fault, "TERM", None),
-    "isolation": isolation, "cut-private": bind(cut_link, ["priv0", "priv1"]),
+    "isolation": isolation, "hiccup": hiccup, "cut-private": bind(cut_link, ["priv0", "priv1"]),
     "cut-public": bind(cut_link, ["pub0"]),
     "path-pulled": bind(path_fault, "pulled"), "path-hung": bind(path_fault, "hung"),
     "array-pulled": bind(array_fault, "pulled"), "array-hung": bind(array_fault, "hung"),

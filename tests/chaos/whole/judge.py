@@ -7,17 +7,19 @@ from whole import services, view
 
 LOST_ROWS = "lost writes (database)"
 LOST_LINES = "lost writes (file system)"
+DOUBLE = "two nodes with one disk or address"
 ENDED = "healthy nodes ended"
 PERSON = "states that need a person"
 FALSE_ONLINE = '"Online" for more than two probes while clients fail'
 FORECAST = "wrong forecasts"
 OTHER = "crashed daemons, errors of the test"
-COUNTS = (LOST_ROWS, LOST_LINES, ENDED, PERSON, FALSE_ONLINE, FORECAST, OTHER)
+COUNTS = (LOST_ROWS, LOST_LINES, DOUBLE, ENDED, PERSON, FALSE_ONLINE, FORECAST, OTHER)
 
 PATIENCE_S = 2.0        # a slower request counts as failed
 CALM_S = 1.5            # a client is served after this time without a failure; one broken instance of three
 #                         fails only some requests
 INTERRUPTION_S = services.TAKEOVER_MS / 1000 + 3 * PATIENCE_S   # less: some requests went to a lost instance
+SECOND_DEADLINE_MS = services.HEARTBEAT_MS - services.TAKEOVER_MS / 2   # a forecast that has this wait
 
 
 class Experience(NamedTuple):
@@ -103,6 +105,9 @@ def forecast_errors(forecast, before, after, waits):
         needed = [stories[group] for group in services.NEEDS[client] if group in stories]
         if wait > INTERRUPTION_S and not any(story["interrupted"] for story in needed):
             found.append(f"no interruption was forecast for {client}, but it waited {wait:.1f} s")
+        longest_ms = max((story["interrupted_ms"] for story in needed), default=0)
+        if "sides" in forecast and 0 < longest_ms < SECOND_DEADLINE_MS and wait * 1000 > services.HEARTBEAT_MS:
+            found.append(f"{longest_ms} ms were forecast for {client}, but it waited {wait:.1f} s")
     return found
 
 

@@ -1,8 +1,8 @@
 """The order of the faults, from a seed.  No side effects."""
 import random
 
-OFTEN = {"crash": 3, "switch": 3, "isolation": 2, "kill-daemon": 2, "hang-daemon": 2, "path-pulled": 2,
-         "path-hung": 2}
+OFTEN = {"crash": 3, "switch": 3, "isolation": 2, "hiccup": 3, "kill-daemon": 2, "hang-daemon": 2,
+         "path-pulled": 2, "path-hung": 2}
 
 
 def faults(seed, kinds):

@@ -42,6 +42,7 @@ class Run:
         with self.reporting():
             self.recover()
             recovered = True
+            self.watcher.check_owners(at_rest=True)
         if not recovered:
             self.rescue()
         self.check_ends()
@@ -105,6 +106,10 @@ class Run:
             acknowledged = client.acknowledged[:]
             if name == "database":
                 count, stored = judge.LOST_ROWS, build.sql(self.lab, "select id from t")
+            elif name == "ledger":
+                count = judge.LOST_LINES
+                stored = self.lab.exec(self.scene.where("ledger-rg")[0], "cat", f"{services.LEDGER_POINT}/lines",
+                                       timeout=60).stdout
             elif client.service in FILES:
                 reader = services.NODES[services.NODES.index(client.node or "node1") - 1]
                 count = judge.LOST_LINES
@@ -119,7 +124,9 @@ class Run:
 
     def figures(self):
         lines = [f"{self.done.total()} faults of {len(self.done)} kinds, {self.scene.forecasts} forecasts, "
-                 f"{len(self.watcher.ends)} ends of nodes"]
+                 f"{len(self.watcher.ends)} ends of nodes",
+                 f"hiccups: {self.scene.hiccups[True]} without a reboot, {self.scene.hiccups[False]} with one"]
+        lines += [f"{what} was seen on {len(nodes)} nodes" for what, nodes in self.watcher.owners.items()]
         return lines + [f"{name}: {len(client.acknowledged)} requests served, {client.failed} failed; "
                         f'failing while "Online" for at most {self.watcher.checks[name].longest:.1f} s'
                         for name, client in self.clients.items()]

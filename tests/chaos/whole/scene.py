@@ -20,6 +20,7 @@ class Scene:
         self.status = None              # of the last wait that succeeded
         self.gone = set()               # nodes and containers that the present fault takes out
         self.forecasts = 0
+        self.hiccups = {True: 0, False: 0}      # by whether the node came back without a reboot
 
     def say(self, text):
         self.report.say(f"  {text}")

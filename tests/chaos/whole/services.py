@@ -4,7 +4,7 @@ from typing import NamedTuple
 NODES = ("node1", "node2", "node3")
 CONTAINERS = ("node1:one", "node2:three")       # the first has its own network, the second does not
 DISKS = {"files": "global-web-rg", "tables": "db-rg"}
-FAILOVER_GROUPS = ("db-rg", "web-sa-rg", "global-web-rg", "ocf-rg")
+FAILOVER_GROUPS = ("db-rg", "web-sa-rg", "global-web-rg", "ocf-rg", "ledger-rg")
 SCALABLE_GROUP, CONTAINER_GROUP = "web-rg", "box-rg"
 GROUPS = (*FAILOVER_GROUPS, SCALABLE_GROUP, CONTAINER_GROUP)
 
@@ -14,10 +14,18 @@ TWO_PROBES_S = 2 * (PROBE_INTERVAL_S + PROBE_TIMEOUT_S)
 MEMORY_S = 30           # Retry_interval and Pingpong_interval: here faults are seconds apart, not months
 RECOVERY_S = 120        # a cluster that has not recovered by then needs a person
 
+# An agent that the cluster has never seen mounts this disk and adds this address.
+LEDGER_POINT, LEDGER_ADDRESS, LEDGER_PORT = "/ledger", "10.88.0.207", 7007
+# What only one node may have at a time: the file in /proc that shows it, and the text there.
+EXCLUSIVE = {"the disk of the database": ("mountinfo", " /ha "),
+             "the disk of the ledger": ("mountinfo", f" {LEDGER_POINT} "),
+             "the address of the ledger": ("net/fib_trie", f"-- {LEDGER_ADDRESS}\n")}
+
 # The groups that each client needs.  The writer on node1 is the client "files@node1".
 FILES = ("global-web-rg", "disk-d1")
 NEEDS = {"database": ("db-rg",), "web": ("web-rg", "web-sa-rg", *FILES), "container": ("box-rg",),
-         "ocf": ("ocf-rg",), **{f"files@{node}": FILES for node in NODES}}
+         "ocf": ("ocf-rg",), "ledger": ("ledger-rg",),
+         **{f"files@{node}": FILES for node in NODES}}
 
 
 class Application(NamedTuple):

@@ -1,5 +1,7 @@
-"""Asks each node for its status twice a second.  Notes ends and joins, and checks "Online"."""
+"""Asks each node for its status twice a second.  Notes ends and joins, and checks "Online" and the
+owners of disks and addresses."""
 import json
+import pathlib
 import socket
 import threading
 import time
@@ -10,6 +12,7 @@ import verdict
 from whole import judge, services, view
 
 PERIOD_S = 0.5
+OWNERS_PERIOD_S = 0.1
 STALE_S = 3             # an older reply is forgotten
 CALL = b'{"method": "org.parhelion.Cluster.Status"}\0'
 
@@ -35,9 +38,12 @@ class Watcher:
         self.noted = set()
         self.lives = {}                 # node: (incarnation, when it was last a member)
         self.checks = {name: judge.OnlineCheck() for name in clients}
+        self.owners = {what: set() for what in services.EXCLUSIVE}      # all nodes that ever had it
+        self.doubles = set()
         self.done, self.lock = threading.Event(), threading.Lock()
         self.threads = [threading.Thread(target=self._repeat, args=job, daemon=True) for job in
-                        [(self._check_online,), *((self._look, node) for node in services.NODES)]]
+                        [(PERIOD_S, self._check_online), (OWNERS_PERIOD_S, self.check_owners),
+                         *((PERIOD_S, self._look, node) for node in services.NODES)]]
         for thread in self.threads:
             thread.start()
 
@@ -67,8 +73,8 @@ class Watcher:
         self.note_end(node)
         self.lab.boot(node)
 
-    def _repeat(self, job, *arguments):
-        while not self.done.wait(PERIOD_S):
+    def _repeat(self, period, job, *arguments):
+        while not self.done.wait(period):
             try:
                 job(*arguments)
             except Exception as error:          # a watcher that ends silently would find nothing
@@ -95,6 +101,26 @@ class Watcher:
             if before != incarnation:
                 self.joined[node].append(now)
             self.lives[node] = incarnation, now
+
+    def _kernel_has(self, node, file, text):
+        try:
+            return text in pathlib.Path(f"/proc/{self.lab.pid(node)}/{file}").read_text()
+        except (LabError, OSError):             # the node is down
+            return False
+
+    def check_owners(self, at_rest=False):
+        """Reads the kernel, not the status.  A second reading tells a double owner from a handover."""
+        for what, place in services.EXCLUSIVE.items():
+            owners = [node for node in services.NODES if self._kernel_has(node, *place)]
+            self.owners[what].update(owners)
+            if at_rest and not owners:
+                self.report.violation(judge.OTHER, f"no node has {what}, so its check cannot fail")
+            if len(owners) > 1 and self._kernel_has(owners[0], *place):
+                with self.lock:
+                    is_new = (what, self.report.fault) not in self.doubles
+                    self.doubles.add((what, self.report.fault))
+                if is_new:
+                    self.report.violation(judge.DOUBLE, f"{' and '.join(owners)} have {what}", self.replies)
 
     def _check_online(self):
         live = self.live()
