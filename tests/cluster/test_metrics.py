@@ -24,6 +24,8 @@ FAULTS = [
     ("LinkDown", "link_up", "1x30", "0x30"),
     ("PublicAdapterDown", "public_adapter_up", "1x30", "0x30"),
     ("DiskPathDown", "disk_path_up", "1x30", "0x30"),
+    ("FilesystemLow", 'filesystem_low path="/data"', "1 stale", "1x30"),
+    ("NodeOutOfContact", 'stale reason="parked"', "0x30", "1x30"),
     ("LeaseLow", "lease_slack_seconds", "0.27x30", "0.27x15 0.03 0.27x15"),
     (None, "takeover_time_seconds", "0.34x30", "0.3x30"),
     ("GroupFlapping", "group_last_gap_seconds", "1 2x30", "1 2 1 2x30"),
@@ -53,7 +55,7 @@ def test_each_fault_gives_its_alert_and_no_other(tmp_path):
         values = {metric: well for _, metric, well, _ in FAULTS} | changed
         series = [{"series": 'parhelion_%s{job="c",instance="%s",%s}' % (metric.partition(" ")[0], node, metric.partition(" ")[2]), "values": value}
                   for metric, value in values.items() for node in "ab"]
-        count = 2 if alert == "LeaseLow" else 1         # each node has its own lease
+        count = 2 if alert in ("LeaseLow", "NodeOutOfContact") else 1         # each node has its own lease
         firing = [{"labels": f'{{alertname="Parhelion{alert}"}}', "value": count}] if alert else []
         return {"name": str(changed), "interval": "1m", "input_series": series,
                 "promql_expr_test": [{"expr": 'count by (alertname) (ALERTS{alertstate="firing"})', "eval_time": "20m",
@@ -88,7 +90,8 @@ def test_metrics_after_a_failover(manager):
         text = session.open("GET", "/metrics", headers=token).read().decode()
     promtool("check", "metrics", text=text)
     value = {series: float(number) for series, number in re.findall(r"(?m)^(\w.*) (\S+)$", text)}
-    assert used_metrics() - {series.partition("{")[0] for series in value} == {"parhelion_disk_path_up", "parhelion_quorum_device_up"}
+    assert used_metrics() - {series.partition("{")[0] for series in value} == {
+        "parhelion_disk_path_up", "parhelion_quorum_device_up", "parhelion_filesystem_low"}
     assert 0 < value["parhelion_lease_slack_seconds"] < value["parhelion_takeover_time_seconds"] < value['parhelion_group_last_gap_seconds{group="web-rg"}']
     assert value['parhelion_method_duration_seconds_count{method="Start"}'] == 4
     assert value['ha_cluster_corosync_quorum_votes{type="total_votes"}'] == 2

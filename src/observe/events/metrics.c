@@ -7,6 +7,7 @@ static const double bounds_s[] = { 0.01, 0.05, 0.1, 0.25, 0.5, 1, 1.5, 2, 3, 5, 
 
 /* These exist from the start, because Prometheus does not see the first increase of a new series. */
 static const char *const causes[] = { "node_failure", "resource_failure", "move", "restart" };
+static const enum reason_kind stale_reasons[] = { REASON_PARKED, REASON_NO_QUORUM, REASON_NO_RING, REASON_OUTSIDE, REASON_HAS_LEFT };
 static const char *const methods[] = { "Prenet_start", "Start", "Monitor_start", "Monitor_stop", "Stop", "Postnet_stop" };
 
 struct histogram { unsigned at_most[ARRAY_SIZE(bounds_s)], count; double sum_s; };
@@ -314,8 +315,8 @@ char *metrics_text(const struct metrics *m, const struct mirror_state *state)
 	SAMPLE(&p, HA_QUORATE, live);
 	SAMPLE(&p, HA_SCRAPE, live, "collector", "corosync");
 	SAMPLE(&p, HA_SCRAPE, live, "collector", "pacemaker");
-	if (state->has.stale)
-		SAMPLE(&p, STALE, 1, "reason", state->stale.code);
+	for (size_t i = 0; i < ARRAY_SIZE(stale_reasons); i++)
+		SAMPLE(&p, STALE, reason_kind(state->stale.code) == stale_reasons[i], "reason", reason_rows[stale_reasons[i]].code);
 	if (live)
 		add_state(&p, m, state);
 	for (size_t i = 0; i < ARRAY_SIZE(causes); i++)

@@ -12,7 +12,7 @@ groups:
           summary: "No member of cluster {{ $labels.job }} answers"
           description: "Run cluster status on a node."
       - alert: ParhelionNodeOutOfContact
-        expr: parhelion_stale{reason=~"parked|no_quorum|no_ring"}
+        expr: parhelion_stale{reason=~"parked|no_quorum|no_ring"} == 1
         for: 1m
         labels: {severity: warning}
         annotations:
