@@ -4,7 +4,8 @@
  *   scale [GROUPS [NODES]]         1000 groups of two resources on 8 nodes
  *
   * Prints the processor time per node and group for each step, and its ratio to that with a tenth of the groups.  1.0 means that the cost per
-  * group does not depend on the number of groups.  Also prints how long the president needs for one message.  All figures are medians of five rounds. */
+  * group does not depend on the number of groups.  Also prints how long the president needs for one message.
+ * All figures are medians of five rounds. */
 #include <stdio.h>
 #include <time.h>
 
