@@ -10,8 +10,12 @@ The resource mounts file systems on the node of its resource group before the ad
 after the services have stopped. A service with data on the disks must depend on the resource, by *Resource_dependencies_offline_restart*.
 
 Each file system has a line in _/etc/fstab_ of all nodes of the group, with the option *noauto*, so that no node mounts it when it boots. The lines must be
-equal on all nodes. Use _/dev/disk/by-id_ or UUID=, because _/dev/sdb_ can be another disk on another node. The cluster also compares the UUIDs of the file
+equal on all nodes. Use _/dev/did/dsk_ or _/dev/disk/by-id_, because _/dev/sdb_ can be another disk on another node. The cluster also compares the UUIDs of the file
 systems, and refuses the resource if they differ. If a node has _/etc/vfstab_, the line can be there instead; then the column "mount at boot" is _no_.
+
+UUID= and LABEL= work, too, but a snapshot of a disk has the same ones. So each start reads all disks of the node, and waits up to 3 s for each that hangs. It
+fails if two disks have the tag, or if the tag leads to another disk than at the last start while the cluster still has that one as a shared disk. The cluster
+forgets the last start when all nodes are down.
 
 A disk can belong to one resource only. A line is refused if the disk has another type of file system, or if the kernel of a node does not know the type or
 an option. Options are not checked for types that have a mount helper, nor for drivers that check them only when they mount.

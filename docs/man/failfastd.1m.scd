@@ -64,7 +64,10 @@ for it:_
 :  the kernel log
 |  the clean-up before a rejoin failed, or took more than 8 seconds
 :  Cannot rejoin: WHY (or: a process of a service does not end; or: "clusterd" has not ended the services of this node in time)
-:  a process that waits for a disk; a file system that was mounted after clusterd started
+:  a process that waits for a disk; a mount or an address that no start method has made
+|  that clean-up was not done by the second deadline
+:  Failfast: Aborting because this node has not given up its data within heartbeat\_timeout.
+:  a disk that is slow or hangs
 |  failfastd died or hangs, and clusterd or pmfd noticed it
 :  Failfast: Aborting because "failfastd" died. (or: hangs; or: has not ended it)
 :  the kernel log
