@@ -46,6 +46,17 @@ def test_one_node_has_a_volume_group(cluster, volumes):
     assert "Cannot access VG vg1 with system ID node2" in cluster.nodes[0].sh("! vgchange -ay vg1 2>&1")
 
 
+def test_a_volume_group_is_given_up_without_a_reboot(cluster, volumes):
+    """node2 has the volume group, and its corosync hangs."""
+    one, two = cluster.nodes
+    two.sh("touch /run/same-boot; pkill -STOP -x corosync")
+    cluster.wait_for("test -s /var/cluster/logs/rejoin.log", [two])
+    assert not can_read(two, "/dev/vg1/data")
+    two.sh("pkill -CONT -x corosync")
+    cluster.wait_for("dd if=/dev/vg1/data of=/dev/null count=1; clnode status node2 | grep Online", [one])
+    two.sh("test -e /run/same-boot")
+
+
 def test_last_path_of_an_inactive_volume_group(cluster, volumes):
     """The disk has a weak identity, so the cluster knows only one path to it."""
     one = cluster.nodes[0]

@@ -509,7 +509,7 @@ bool rgm_can_undo(const struct rgm *rgm)
 }
 
 /* True: a resource has more than processes, guarded addresses, and a start that is under way. */
-static bool add_to_plan(const struct rgm *rgm, struct undo_plan *plan)
+static bool add_to_plan(const struct rgm *rgm, struct undo_plan *plan, json_t *commands)
 {
 	const struct claims *c = surveyed(rgm);
 	bool has_things = false;
@@ -525,10 +525,13 @@ static bool add_to_plan(const struct rgm *rgm, struct undo_plan *plan)
 		survey_resource(c, rs, &taken, NULL);
 		strlist_add(&plan->resources, rs->name);
 		plan->agents |= rs_is_watched(rs);
+		(void)json_array_append_new(commands, things_stop_command(rs)); /* fails for NULL */
 		for (size_t k = 0; k < taken.devices.n; k++)
 			strlist_add(&plan->devices, taken.devices.v[k]);
-		json_object_foreach(taken.things, key, kind)
+		json_object_foreach(taken.things, key, kind) {
 			has_things |= thing_kind(kind) != DATA_UNSEEN;
+			plan->fenced |= thing_kind(kind) == DATA_FENCED_DISK;
+		}
 	}
 	return has_things;
 }
@@ -536,14 +539,17 @@ static bool add_to_plan(const struct rgm *rgm, struct undo_plan *plan)
 json_t *rgm_undo_plan(const struct rgm *rgm)
 {
 	struct undo_plan plan = { .may_write = may_write(rgm) };
+	_cleanup_json_ json_t *commands = json_array();
 	bool has_things;
 	json_t *json;
 
 	data_index(rgm);
-	has_things = add_to_plan(rgm, &plan);
+	has_things = add_to_plan(rgm, &plan, commands);
 	FOR_EACH_GUEST(guest, rgm)
-		has_things |= add_to_plan(guest, &plan);
+		has_things |= add_to_plan(guest, &plan, commands);
 	json = has_things && !rgm_can_undo(rgm) ? NULL : undo_plan_json(&plan);
+	if (json)
+		json_object_set(json, "commands", commands);
 	strlist_done(&plan.resources);
 	strlist_done(&plan.devices);
 	return json;

@@ -6,6 +6,7 @@
 #include "core/dev/disktable.h"
 #include "core/dev/identity.h"
 #include "core/rgm/links.h"
+#include "core/rgm/method_exec.h"
 
 #define DISK_KEY "disk "
 
@@ -205,7 +206,7 @@ static void add_volumes(const struct rgm_rs *rs, const struct strlist *disks, st
 	const char *manager = prop(rs, rs->rt->holds.volumes);
 	bool is_drbd = strieq(manager, "drbd");
 
-	taken->stays |= !strieq(manager, "rawdisk");
+	taken->stays |= is_drbd; /* an unmount would write to a copy that is cut off from its peer */
 	if (is_drbd || strieq(manager, "lvm"))
 		add(taken, is_drbd ? DATA_DRBD : of_all_disks(rs->rg->rgm), "volumes of ",
 		    disks->n == 1 ? disks->v[0] : rs->rg->name);
@@ -232,6 +233,24 @@ static void add_storage(const struct rgm_rs *rs, struct taken *taken)
 	for (size_t i = 0; i < points.n; i++)
 		if (json_object_get(rs->rg->rgm->data.cluster_fs, points.v[i]))
 			add_path(rs, points.v[i], false, taken);
+}
+
+json_t *things_stop_command(const struct rgm_rs *rs)
+{
+	const struct rt_holds *holds = &rs->rt->holds;
+	json_t *argv;
+
+	if (!holds->volumes || !rs->rt->methods[METHOD_POSTNET_STOP] || strieq(prop(rs, holds->volumes), "rawdisk"))
+		return NULL;
+	argv = method_argv(rs->rg->rgm, rs->rt, METHOD_POSTNET_STOP, rs->name, rs->rg->name);
+	json_array_insert_new(argv, 1, ju_string("-c"));
+	for (size_t i = 0; i <= holds->disks.n; i++) {
+		const char *name = i < holds->disks.n ? holds->disks.v[i] : holds->volumes;
+
+		ju_push(argv, ju_string("-x"));
+		ju_push(argv, json_sprintf("%s=%s", name, prop(rs, name)));
+	}
+	return ju_pack("{so}", "argv", argv);
 }
 
 void things_add_declared(const struct rgm_rs *rs, struct taken *taken)

@@ -176,8 +176,8 @@ void engine_take(struct engine *e, struct engine_time now, const struct core *co
 		engine_note(u, note->has.tag ? note->tag : core->ops->tag, note->level, note->text);
 	if (c->panic[0] && !u->panic[0]) {
 		(void)snprintf(u->panic, sizeof u->panic, "%s", c->panic);
-		if (e->park.load == LEASE_LOAD_NONE)    /* with data, a reservation conflict is a panic, as in Sun Cluster */
-			memcpy(e->park.expelled, c->expelled, sizeof e->park.expelled);
+		memcpy(e->park.expelled, c->expelled, sizeof e->park.expelled);
+		e->park.conflict = true;
 	}
 	engine_wake_at(u, c->due_ms);
 	e->confirmed |= c->confirmed;

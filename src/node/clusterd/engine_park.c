@@ -49,6 +49,9 @@ static void end_incarnation(struct engine *e, struct engine_update *u)
 	if (!e->park.expelled[0] || !cmm_parks(e->cmm))
 		return;
 	u->undo = rgm_undo_plan(e->rgm);
+	/* On a disk that it uses, a reservation conflict is a panic, as in Sun Cluster. */
+	if (e->park.conflict && ju_bool(u->undo, "fenced", false))
+		json_decref(TAKE_PTR(u->undo));
 	/* The methods that would take more are still held back. */
 	if (!u->undo && e->park.load == LEASE_LOAD_NONE)
 		u->undo = undo_plan_json(&(struct undo_plan){ .agents = true });

@@ -52,6 +52,7 @@ struct engine {
 		enum lease_load load;
 		bool     parked;
 		char     expelled[CAUSE_SIZE];  /* not empty: the panic of this event may become a rejoin */
+		bool     conflict;      /* ... and its cause is a reservation conflict */
 		unsigned registers;     /* keys that are being put on devices */
 		json_t  *run, *kill;    /* held back */
 	} park;

@@ -9,6 +9,7 @@
 
 #include "base/disk_names.h"
 #include "base/log.h"
+#include "base/program.h"
 #include "network/net/objects.h"
 #include "node/footprint/blame.h"
 #include "storage/mount/unmount.h"
@@ -108,6 +109,8 @@ int footprint_undo(json_t *blame, const struct look_settings *settings, const st
 		r = unmount_all(things, err);
 	for (enum net_object_kind kind = 0; kind < NET_OBJECT_KIND_COUNT && r == 0 && json_object_size(things); kind++)
 		r = net_objects_each(kind, is_to_remove, things, err);
+	for (size_t i = 0; i < plan->commands.n && r == 0; i++)
+		r = program_do((const char *const *)plan->commands.v[i]->argv.v, NULL, err);
 	if (r == 0)
 		r = release_devices(plan, err);
 	if (r == 0)
