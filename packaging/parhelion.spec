@@ -1,9 +1,9 @@
 # For systems with rpm.  Built and inspected with the rpm of Debian 12 (--nodeps); not yet tested on an rpm-based system.
 #
-#     tar -czf ~/rpmbuild/SOURCES/parhelion-0.2.0.tar.gz --transform 's,^\.,parhelion-0.2.0,' --exclude=./build --exclude=./.git .
+#     tar -czf ~/rpmbuild/SOURCES/parhelion-0.3.0.tar.gz --transform 's,^\.,parhelion-0.3.0,' --exclude=./build --exclude=./.git .
 #     rpmbuild -bb packaging/parhelion.spec
 Name:           parhelion
-Version:        0.2.0
+Version:        0.3.0
 Release:        1%{?dist}
 Summary:        High-availability cluster framework
 License:        Apache-2.0 AND BSD-3-Clause
