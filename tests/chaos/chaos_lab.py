@@ -80,7 +80,11 @@ class ProcessLab(Lab):
         return next(iter(self.pids(name, daemon)), None)        # the supervisors of pmfd have the same name, but started later
 
 
-class ChaosLab(ProvingLab, ProcessLab):
+class WholeLab(ProvingLab, ProcessLab):
+    """With the disks of an ordinary lab."""
+
+
+class ChaosLab(WholeLab):
     def _disk_of(self, name):
         return self.disks / "shared" / ".disks" / name
 

@@ -32,7 +32,7 @@ def main():
     sys.dont_write_bytecode = True
     os.environ["BUILD"] = str(args.build)
     sys.path += [str(args.build / "tools/lab"), str(TESTS / "cluster"), str(TESTS / "upgrade")]
-    from chaos_lab import ProcessLab
+    from chaos_lab import WholeLab
     from cluster_lab import Cluster
     from whole import build, judge, plan
     from whole.report import Report
@@ -43,7 +43,7 @@ def main():
     again = f"make chaos MINUTES={args.minutes:g} SEED={args.seed}" + (
         f" FAULTS={','.join(args.faults)}" if args.faults else "")
     report, run = Report(args.build / f"chaos-{args.seed}"), None
-    cluster = Cluster(ProcessLab(args.lab), str(args.build / "stage"))
+    cluster = Cluster(WholeLab(args.lab), str(args.build / "stage"))
     report.say(again)
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     try:
