@@ -1,5 +1,5 @@
-"""An agent that the cluster has never seen, written as many Sun Cluster agents are.  Its RTR file does not say
-what it holds: Start runs the commands in /etc/stranger/RESOURCE.start, and Stop those in RESOURCE.stop."""
+"""An agent that the cluster has never seen, written as many Sun Cluster agents are.  Its RTR file does not
+say what it holds: Start runs the commands in /etc/stranger/RESOURCE.start, Stop those in RESOURCE.stop."""
 
 RTR = """RESOURCE_TYPE = stranger; VENDOR_ID = ACME; RT_BASEDIR = /opt/stranger; FAILOVER = TRUE;
 START = start; STOP = stop;
@@ -41,7 +41,8 @@ def install(cluster):
 def create(cluster, group, resource, start, stop):
     for node in cluster.nodes():
         for method, text in ("start", start), ("stop", stop):
-            cluster.lab.exec(node, "install", "-D", "/dev/stdin", f"/etc/stranger/{resource}.{method}", input=text)
+            cluster.lab.exec(node, "install", "-D", "/dev/stdin", f"/etc/stranger/{resource}.{method}",
+                             input=text)
     cluster.cmd("node1", "clrs", "create", "-g", group, "-t", "ACME.stranger", resource, check=True)
 
 
@@ -52,8 +53,8 @@ def ledger(device, point, address, port):
         chown nobody {point}
         ip address add {address}/24 dev eth0
         pmfadm -c ledger su nobody -s /bin/sh -c "exec python3 /opt/stranger/ledger.py {port} {point}/lines"
-        python3 -c 'import socket; s = socket.socket(socket.AF_PACKET, socket.SOCK_RAW); s.bind(("eth0", 0)); \
-mac = s.getsockname()[4]; ip = socket.inet_aton("{address}"); \
+        python3 -c 'import socket; s = socket.socket(socket.AF_PACKET, socket.SOCK_RAW); \
+s.bind(("eth0", 0)); mac = s.getsockname()[4]; ip = socket.inet_aton("{address}"); \
 s.send(bytes([255] * 6) + mac + bytes.fromhex("08060001080006040001") + mac + ip + bytes(6) + ip)'
         """, f"""if pmfadm -q ledger; then pmfadm -s ledger -w 30 KILL; fi
         ip address delete {address}/24 dev eth0 || true

@@ -70,7 +70,8 @@ def kind(cluster, group="g"):
 
 
 def network(cluster, node):
-    return cluster.lab.sh(node, "ip -o address | cut -d' ' -f2-7; ip route show table all; ip rule; ls /sys/class/net")
+    return cluster.lab.sh(node, "ip -o address | cut -d' ' -f2-7; ip route show table all; ip rule;"
+                          "ls /sys/class/net")
 
 
 def cut_until_rejoined(cluster, node, meanwhile=lambda: None):
@@ -175,7 +176,8 @@ def test_a_snapshot_is_not_mounted(cluster):
     do(cluster, "clrg offline g")
     cluster.lab.disk_add("copy", "32M", kind="scsi", wwid="naa.6001405000000002", nodes="2")
     try:
-        do(cluster, f"dd if={D1} of={cluster.lab.disk_device('node2', 'copy')} bs=1M conv=fsync", node="node2")
+        copy = cluster.lab.disk_device("node2", "copy")
+        do(cluster, f"dd if={D1} of={copy} bs=1M conv=fsync", node="node2")
         cluster.cmd("node1", "clrg", "online", "-n", "node2", "g")
         assert "node2" not in mounters(cluster)
         assert "two disks of this node have LABEL=data" in cluster.log("node2")
@@ -237,20 +239,24 @@ def test_a_node_that_is_lost_during_a_start_is_waited_for(cluster):
     do(cluster, "clrg online -eM g")
     do(cluster, "clrg offline g")
     for node in NODES:
-        cluster.lab.sh(node, f"echo 'mount {D1} /data; test $(hostname) != node3 || sleep 50' >/etc/stranger/r.start;"
-                       "echo umount /data >/etc/stranger/r.stop; mkdir -p /data")
+        cluster.lab.sh(node, f"echo 'mount {D1} /data; test $(hostname) != node3 || sleep 50' "
+                       ">/etc/stranger/r.start; echo umount /data >/etc/stranger/r.stop; mkdir -p /data")
+
+    def meanwhile():
+        assert_stays_on(cluster, "node3", 1)
+        cluster.lab.sh("node3", f"echo 'mount {D1} /data' >/etc/stranger/r.start")
     with cluster.lab.popen("node1", "clrg", "online", "g"):
         until(lambda: mounters(cluster) == ["node3"], "the mount")
         do(cluster, "clrg status g")
-        cut_until_rejoined(cluster, "node3", lambda: (assert_stays_on(cluster, "node3", 1),
-                                                      cluster.lab.sh("node3", f"echo 'mount {D1} /data' >/etc/stranger/r.start")))
+        cut_until_rejoined(cluster, "node3", meanwhile)
     assert mounters(cluster) == [cluster.wait_online("g")]
 
 
 @pytest.mark.long
 def test_a_mount_after_the_end_of_start_is_waited_for(cluster):
     stranger.create(cluster, "g", "r", f"pmfadm -c late sh -c 'until test -e /run/go; do sleep 0.05; done; "
-                    f"mkdir -p /data; mount {D1} /data; exec sleep 999'", "pmfadm -s late -w 9 KILL; umount /data || :")
+                    f"mkdir -p /data; mount {D1} /data; exec sleep 999'",
+                    "pmfadm -s late -w 9 KILL; umount /data || :")
     do(cluster, "clrg online -eM g")
     until(lambda: kind(cluster) is None, "what the start has taken")
     do(cluster, "touch /run/go", node="node3")

@@ -98,7 +98,8 @@ def test_it_still_goes_on_if_the_other_node_is_dead(cluster):
     before = cluster.lab.pid("node1"), rejoins(cluster, "node1")
     cluster.lab.cut("node1", "pub0")
     cluster.lab.cut("node1", "pub1")
-    cluster.wait_for(lambda status: any(a["node"] == "node1" and a["status"] == "Offline" for a in status["ipmp"]))
+    cluster.wait_for(lambda status: any(a["node"] == "node1" and a["status"] == "Offline"
+                                        for a in status["ipmp"]))
     cluster.lab.crash("node2")
     wait_dead(cluster, "node2")
     assert (cluster.lab.pid("node1"), rejoins(cluster, "node1")) == before

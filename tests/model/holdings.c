@@ -73,7 +73,8 @@ static struct state form_epoch(struct state s, unsigned members, enum rule rule)
 	s.epochs++;
 	for (unsigned i = 0; i < NODES; i++)
 		if (has(members, i))
-			s.node[i] = (struct node){ s.epochs, (uint8_t)members, s.node[i].seen, (uint8_t)knows };
+			s.node[i] =
+				(struct node){ s.epochs, (uint8_t)members, s.node[i].seen, (uint8_t)knows };
 	return s;
 }
 

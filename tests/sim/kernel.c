@@ -32,12 +32,15 @@ void kernel_method_begins(uint32_t id, const char *rs, const char *method)
 	w.node[id].has_thing = true;
 	for (uint32_t other = 1; other <= w.nodes && has_thing(id); other++)
 		if (other != id && has_thing(other))
-			fail("node%u takes the disk or address of %s, but node%u still has it", id, rs, other);
+			fail("node%u takes the disk or address of %s, but node%u still has it", id, rs,
+			     other);
 }
 
 static json_t *footprint(void)
 {
-	const struct kernel_thing disk = { .key = "disk naa.6001405000000001", .what = "mount", .point = "/data" },
+	const struct kernel_thing disk = { .key = "disk naa.6001405000000001",
+					   .what = "mount",
+					   .point = "/data" },
 				  address = { .key = "address 10.0.0.5", .what = "address" };
 
 	return ju_pack("{s[o]}", AGENT, kernel_thing_json(w.seed / 6 % 2 ? &disk : &address));
@@ -75,7 +78,8 @@ uint64_t kernel_begin_undo(uint32_t id, const json_t *json, bool *ret_in_time)
 			fail("node%u rejoins without a reboot, but cannot undo the data of %s", id, rs);
 		if (has_disks || (n->has_thing && takes_secretly(rs)))
 			ju_set_bool(n->undoing, rs, true);
-		if (json_object_get(n->undoing, rs) && !(plan->may_write && strlist_has(&plan->resources, rs)))
+		if (json_object_get(n->undoing, rs) &&
+		    !(plan->may_write && strlist_has(&plan->resources, rs)))
 			fail("node%u rejoins without a reboot, but does not undo %s", id, rs);
 	}
 	w.undos += json_object_size(n->undoing) > 0;

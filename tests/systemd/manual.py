@@ -35,7 +35,8 @@ def installs(page):
 
 def members(node):
     status, output = node.attempt("/usr/cluster/bin/clnode status --json 2>/dev/null")
-    return set() if status else {n["name"] for n in json.loads(output) if n["member"] and ":" not in n["name"]}
+    return set() if status else {n["name"] for n in json.loads(output)
+                                 if n["member"] and ":" not in n["name"]}
 
 
 def wait_members(site):

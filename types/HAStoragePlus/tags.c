@@ -63,7 +63,8 @@ static struct answer read_device(const char *path, const char *type, const char 
 		(void)blkid_probe_enable_partitions(probe, true);
 		(void)blkid_probe_set_partitions_flags(probe, BLKID_PARTS_ENTRY_DETAILS);
 		answer.has_tag = blkid_do_safeprobe(probe) == 0 &&
-				 blkid_probe_lookup_value(probe, name, &found, NULL) == 0 && streq(found, value);
+				 blkid_probe_lookup_value(probe, name, &found, NULL) == 0 &&
+				 streq(found, value);
 		if (blkid_probe_lookup_value(probe, "UUID_SUB", &found, NULL) == 0)
 			text_printf(answer.member, sizeof answer.member, "%s", found);
 	}
@@ -134,11 +135,12 @@ static bool belong_together(const struct found *a, const struct found *b)
 static int refuse_twins(const struct mount_line *line, const struct found *a, const char *b_path,
 			const struct found *b, struct err *err)
 {
-	return err_set(err, -ENOTUNIQ,
-		       "two disks of this node have %s, which %s needs: %s%s%s and %s%s%s; take the copy away "
-		       "from this node, or name the disk by its path in /dev/did/dsk",
-		       line->device, line->point, a->path, *a->identity ? " " : "", a->identity, b_path,
-		       *b->identity ? " " : "", b->identity);
+	return err_set(
+		err, -ENOTUNIQ,
+		"two disks of this node have %s, which %s needs: %s%s%s and %s%s%s; take the copy away "
+		"from this node, or name the disk by its path in /dev/did/dsk",
+		line->device, line->point, a->path, *a->identity ? " " : "", a->identity, b_path,
+		*b->identity ? " " : "", b->identity);
 }
 
 static int choose(const struct mount_line *line, const struct strlist *paths, const struct answer *answers,
@@ -216,10 +218,11 @@ static int check_last_disk(const struct mount_line *line, const struct found *no
 	disk = FIND(status->disks, identity, last);
 	if (!disk || disk->nodes.n < 2)
 		return 0;
-	return err_set(err, -ENOTUNIQ,
-		       "%s is on %s here, but %s was last mounted from another disk, %s (%s); if the data has "
-		       "moved, name the new disk in the mount table by its path in /dev/did/dsk",
-		       line->device, now->path, line->point, disk->name, last);
+	return err_set(
+		err, -ENOTUNIQ,
+		"%s is on %s here, but %s was last mounted from another disk, %s (%s); if the data has "
+		"moved, name the new disk in the mount table by its path in /dev/did/dsk",
+		line->device, now->path, line->point, disk->name, last);
 }
 
 int tags_mount(const struct method *m, const struct mount_line *line, const char *check, json_t *identities,

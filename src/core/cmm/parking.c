@@ -65,8 +65,7 @@ bool parking_is_over(struct cmm *cmm, char *reason, size_t size)
 		return false;
 	(void)snprintf(reason, size,
 		       "CMM: No majority has confirmed this node within %sheartbeat_timeout (%u ms)",
-		       cmm->undoes ? "most of " : "",
-		       cmm_heartbeat_ms(cmm));
+		       cmm->undoes ? "most of " : "", cmm_heartbeat_ms(cmm));
 	return true;
 }
 

@@ -22,7 +22,8 @@ static void follow_resource(const struct rgm_rs *rs, struct rg_data *data)
 	json_object_foreach(wanted.things, key, v) {
 		enum data_kind kind = thing_kind(v);
 
-		if (kind < data->kind || (kind == data->kind && (data->rs != rs || strcmp(key, data->thing) > 0)))
+		if (kind < data->kind ||
+		    (kind == data->kind && (data->rs != rs || strcmp(key, data->thing) > 0)))
 			continue;
 		*data = (struct rg_data){ .kind = kind, .rs = rs };
 		text_printf(data->thing, sizeof data->thing, "%s", key);
@@ -87,8 +88,8 @@ json_t *data_json(const struct rgm *rgm)
 		if (data->kind != DATA_NONE)
 			ju_set_new(all, rgm->rgs[g]->name,
 				   ju_pack("{ss, ss, ss, ss*}", "kind", data_kind_names[data->kind], "group",
-					   slowest[g]->name, "resource", data->rs ? data->rs->name : "", "thing",
-					   data->rs ? data->thing : NULL));
+					   slowest[g]->name, "resource", data->rs ? data->rs->name : "",
+					   "thing", data->rs ? data->thing : NULL));
 	}
 	return all;
 }

@@ -5,8 +5,8 @@
  * The echo of the log is not enough: a node may read a message that no other node gets.  Nor is a majority,
  * because the facts are only in memory.  tests/model/holdings.c has both cases.
  *
- * While a watched method runs, the node claims "anything" (DATA_UNSEEN).  When the method has ended, it claims
- * what was seen.  One message is on its way at a time, and has all changes since the last one. */
+ * While a watched method runs, the node claims "anything" (DATA_UNSEEN).  When the method has ended, it
+ * claims what was seen.  One message is on its way at a time, and has all changes since the last one. */
 #include "core/rgm/holdings.h"
 
 #include "core/rgm/containers.h"
@@ -15,7 +15,7 @@
 #include "core/rgm/method_order.h"
 #include "core/rgm/things.h"
 
-#define STRAYS ""	  /* in footprints: the things that no method has made */
+#define STRAYS	       ""   /* in footprints: the things that no method has made */
 #define NUMBERS_PER_MS 1000 /* numbers of messages follow the clock, so no life of a node repeats one */
 
 /* Sets of groups are objects with their names as keys. */
@@ -68,8 +68,9 @@ void holdings_free(struct rgm *rgm)
 		json_decref(TAKE_PTR(rgm->node[id].holdings));
 	if (!c)
 		return;
-	json_t *const all[] = { c->touched, c->held,	c->stay,       c->waived,   c->unsent,	      c->seen,
-				c->noted,   c->waiting, c->footprints, c->suspects, c->flight.groups, c->flight.seen };
+	json_t *const all[] = { c->touched,    c->held,	    c->stay,	      c->waived,
+				c->unsent,     c->seen,	    c->noted,	      c->waiting,
+				c->footprints, c->suspects, c->flight.groups, c->flight.seen };
 
 	for (size_t i = 0; i < ARRAY_SIZE(all); i++)
 		json_decref(all[i]);
@@ -276,12 +277,13 @@ json_t *holdings_watch(const struct rgm_rs *rs, enum rt_method method)
 
 	if (takes)
 		rs_mount_points(rs, &points);
-	if (!points.n && !(rs_is_watched(rs) && (takes || method == METHOD_STOP || method == METHOD_POSTNET_STOP)))
+	if (!points.n &&
+	    !(rs_is_watched(rs) && (takes || method == METHOD_STOP || method == METHOD_POSTNET_STOP)))
 		return NULL;
 	json_object_foreach(rs->all.seen, key, kind)
 		strlist_add(&known, key);
-	return method_watch_json(
-		&(struct method_watch){ .points = points, .any = takes && rs_is_watched(rs), .known = known });
+	return method_watch_json(&(struct method_watch){
+		.points = points, .any = takes && rs_is_watched(rs), .known = known });
 }
 
 void holdings_note_leftovers(struct rgm_rs *rs, struct core_update *u)
@@ -364,8 +366,10 @@ static void send_flight(const struct rgm *rgm, struct claims *c, struct core_upd
 	c->flight.is_sent = true;
 	c->flight.readers = 0;
 	u_send(u, RGM_HOLDS,
-	       &(struct rgm_holds){
-		       .n = c->flight.n, .groups = c->flight.groups, .seen = c->flight.seen, .asks = c->flight.asks });
+	       &(struct rgm_holds){ .n = c->flight.n,
+				    .groups = c->flight.groups,
+				    .seen = c->flight.seen,
+				    .asks = c->flight.asks });
 }
 
 static bool has_landed(const struct rgm *rgm, const struct claims *c, bool settled)

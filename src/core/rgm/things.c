@@ -55,7 +55,8 @@ bool things_include(const json_t *things, const json_t *part)
 	json_t *kind;
 
 	json_object_foreach((json_t *)part, key, kind)
-		if (!json_object_get(things, key) || thing_kind(json_object_get(things, key)) < thing_kind(kind))
+		if (!json_object_get(things, key) ||
+		    thing_kind(json_object_get(things, key)) < thing_kind(kind))
 			return false;
 	return true;
 }
@@ -240,7 +241,8 @@ json_t *things_stop_command(const struct rgm_rs *rs)
 	const struct rt_holds *holds = &rs->rt->holds;
 	json_t *argv;
 
-	if (!holds->volumes || !rs->rt->methods[METHOD_POSTNET_STOP] || strieq(prop(rs, holds->volumes), "rawdisk"))
+	if (!holds->volumes || !rs->rt->methods[METHOD_POSTNET_STOP] ||
+	    strieq(prop(rs, holds->volumes), "rawdisk"))
 		return NULL;
 	argv = method_argv(rs->rg->rgm, rs->rt, METHOD_POSTNET_STOP, rs->name, rs->rg->name);
 	json_array_insert_new(argv, 1, ju_string("-c"));
@@ -318,8 +320,11 @@ void things_add_seen(const struct rgm_rs *rs, const struct kernel_thing *thing, 
 	if (is_mount && json_object_get(rs->rg->rgm->data.cluster_fs, thing->point))
 		return;
 	taken->stays |= thing->stays;
-	add(taken, thing->local ? DATA_NONE : is_mount ? kind_of_mount(rs, thing) : DATA_KERNEL_STATE, "",
-	    thing->key);
+	add(taken,
+	    thing->local ? DATA_NONE
+	    : is_mount	 ? kind_of_mount(rs, thing)
+			 : DATA_KERNEL_STATE,
+	    "", thing->key);
 }
 
 void things_add_wanted(const struct rgm_rs *rs, struct taken *taken)

@@ -29,8 +29,8 @@ void things_add_seen(const struct rgm_rs *rs, const struct kernel_thing *thing, 
 /* What its next start would take, by its properties and by what the last start took. */
 void things_add_wanted(const struct rgm_rs *rs, struct taken *taken);
 
-/* An UndoCommand that gives up its volumes: Postnet_stop, with the properties as for Validate, because no cluster
- * answers then.  NULL: it has none.  Caller decrefs. */
+/* An UndoCommand that gives up its volumes: Postnet_stop, with the properties as for Validate, because no
+ * cluster answers then.  NULL: it has none.  Caller decrefs. */
 json_t *things_stop_command(const struct rgm_rs *rs);
 
 /* A kind that this software does not know counts as the worst. */

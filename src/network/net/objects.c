@@ -11,12 +11,12 @@
 #include "base/buf.h"
 #include "network/net/netlink.h"
 
-#define DUMP_TRIES  10	 /* the kernel interrupts a dump when its objects change */
-#define EVENTS_MAX  1000 /* read in one call */
+#define DUMP_TRIES	  10   /* the kernel interrupts a dump when its objects change */
+#define EVENTS_MAX	  1000 /* read in one call */
 #define NFT_MESSAGE(type) (NFNL_SUBSYS_NFTABLES << 8 | (type))
 
 const char *const net_object_names[NET_OBJECT_KIND_COUNT] = {
-	[NET_FILTER] = "filter", [NET_RULE] = "rule", [NET_ROUTE] = "route",
+	[NET_FILTER] = "filter",   [NET_RULE] = "rule", [NET_ROUTE] = "route",
 	[NET_ADDRESS] = "address", [NET_LINK] = "link",
 };
 
@@ -71,7 +71,8 @@ static bool read_address(const struct dump *all, struct nlmsghdr *h, struct net_
 
 	if (!is_lasting(a))
 		return false;
-	ret->ip = ip_in(attribute(h, sizeof *a, IFA_LOCAL) ?: attribute(h, sizeof *a, IFA_ADDRESS), a->ifa_family);
+	ret->ip = ip_in(attribute(h, sizeof *a, IFA_LOCAL) ?: attribute(h, sizeof *a, IFA_ADDRESS),
+			a->ifa_family);
 	text_printf(ret->key, sizeof ret->key, "address %s", net_ip_text(&ret->ip, text));
 	for (size_t i = 0; i < all->n && !ret->is_alias; i++) {
 		const struct ifaddrmsg *other = nlmsg_data(nlmsg_hdr(all->v[i]));
@@ -95,8 +96,9 @@ static bool read_route(const struct dump *all, struct nlmsghdr *h, struct net_ob
 		return false;
 	if (r->rtm_dst_len == net_ip_size(&to) * 8)
 		ret->ip = to;
-	text_printf(ret->key, sizeof ret->key, "route %s/%u%s%s table %u metric %u", net_ip_text(&to, to_text),
-		    r->rtm_dst_len, gateway ? " via " : "", gateway ? net_ip_text(&via, via_text) : "",
+	text_printf(ret->key, sizeof ret->key, "route %s/%u%s%s table %u metric %u",
+		    net_ip_text(&to, to_text), r->rtm_dst_len, gateway ? " via " : "",
+		    gateway ? net_ip_text(&via, via_text) : "",
 		    number(attribute(h, sizeof *r, RTA_TABLE), r->rtm_table),
 		    number(attribute(h, sizeof *r, RTA_PRIORITY), 0));
 	return true;
@@ -112,8 +114,9 @@ static bool read_rule(const struct dump *all, struct nlmsghdr *h, struct net_obj
 	if (!is_ip(r->family))
 		return false;
 	text_printf(ret->key, sizeof ret->key, "rule %u from %s/%u to %s/%u mark %u table %u",
-		    number(attribute(h, sizeof *r, FRA_PRIORITY), 0), net_ip_text(&from, from_text), r->src_len,
-		    net_ip_text(&to, to_text), r->dst_len, number(attribute(h, sizeof *r, FRA_FWMARK), 0),
+		    number(attribute(h, sizeof *r, FRA_PRIORITY), 0), net_ip_text(&from, from_text),
+		    r->src_len, net_ip_text(&to, to_text), r->dst_len,
+		    number(attribute(h, sizeof *r, FRA_FWMARK), 0),
 		    number(attribute(h, sizeof *r, FRA_TABLE), r->table));
 	return true;
 }
@@ -150,16 +153,36 @@ static const struct {
 	unsigned groups[2];
 	bool (*read)(const struct dump *all, struct nlmsghdr *h, struct net_object *ret);
 } kinds[NET_OBJECT_KIND_COUNT] = {
-	[NET_FILTER] = { NETLINK_NETFILTER, NFT_MESSAGE(NFT_MSG_GETRULE), 0, sizeof(struct nfgenmsg),
-			 { NFNLGRP_NFTABLES }, read_filter },
-	[NET_RULE] = { NETLINK_ROUTE, RTM_GETRULE, RTM_DELRULE, sizeof(struct fib_rule_hdr),
-		       { RTNLGRP_IPV4_RULE, RTNLGRP_IPV6_RULE }, read_rule },
-	[NET_ROUTE] = { NETLINK_ROUTE, RTM_GETROUTE, RTM_DELROUTE, sizeof(struct rtmsg),
-			{ RTNLGRP_IPV4_ROUTE, RTNLGRP_IPV6_ROUTE }, read_route },
-	[NET_ADDRESS] = { NETLINK_ROUTE, RTM_GETADDR, RTM_DELADDR, sizeof(struct ifaddrmsg),
-			  { RTNLGRP_IPV4_IFADDR, RTNLGRP_IPV6_IFADDR }, read_address },
-	[NET_LINK] = { NETLINK_ROUTE, RTM_GETLINK, RTM_DELLINK, sizeof(struct ifinfomsg),
-		       { RTNLGRP_LINK }, read_link },
+	[NET_FILTER] = { NETLINK_NETFILTER,
+			 NFT_MESSAGE(NFT_MSG_GETRULE),
+			 0,
+			 sizeof(struct nfgenmsg),
+			 { NFNLGRP_NFTABLES },
+			 read_filter },
+	[NET_RULE] = { NETLINK_ROUTE,
+		       RTM_GETRULE,
+		       RTM_DELRULE,
+		       sizeof(struct fib_rule_hdr),
+		       { RTNLGRP_IPV4_RULE, RTNLGRP_IPV6_RULE },
+		       read_rule },
+	[NET_ROUTE] = { NETLINK_ROUTE,
+			RTM_GETROUTE,
+			RTM_DELROUTE,
+			sizeof(struct rtmsg),
+			{ RTNLGRP_IPV4_ROUTE, RTNLGRP_IPV6_ROUTE },
+			read_route },
+	[NET_ADDRESS] = { NETLINK_ROUTE,
+			  RTM_GETADDR,
+			  RTM_DELADDR,
+			  sizeof(struct ifaddrmsg),
+			  { RTNLGRP_IPV4_IFADDR, RTNLGRP_IPV6_IFADDR },
+			  read_address },
+	[NET_LINK] = { NETLINK_ROUTE,
+		       RTM_GETLINK,
+		       RTM_DELLINK,
+		       sizeof(struct ifinfomsg),
+		       { RTNLGRP_LINK },
+		       read_link },
 };
 
 /* ---- all kinds ---- */
@@ -258,7 +281,8 @@ int net_objects_subscribe(unsigned wanted)
 	for (enum net_object_kind kind = 0; kind < NET_OBJECT_KIND_COUNT; kind++)
 		for (size_t i = 0; i < ARRAY_SIZE(kinds[kind].groups) && (wanted >> kind & 1); i++)
 			address.nl_groups |= kinds[kind].groups[i] ? 1u << (kinds[kind].groups[i] - 1) : 0;
-	return fd < 0 || bind(fd, (const struct sockaddr *)&address, sizeof address) < 0 ? -errno : TAKE_FD(fd);
+	return fd < 0 || bind(fd, (const struct sockaddr *)&address, sizeof address) < 0 ? -errno
+											 : TAKE_FD(fd);
 }
 
 bool net_objects_changed(int fd)

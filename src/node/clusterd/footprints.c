@@ -36,9 +36,10 @@ static void on_looked(void *node)
 /* With PARHELION_ROOT the kernel is that of a host on which tests run. */
 void footprints_begin(struct node *node)
 {
-	const struct footprint_config config = {
-		.loop = node->loop, .private_network = footprints_private_network, .looked = on_looked, .ctx = node
-	};
+	const struct footprint_config config = { .loop = node->loop,
+						 .private_network = footprints_private_network,
+						 .looked = on_looked,
+						 .ctx = node };
 	struct err err = { 0 };
 
 	if (gate_is_allowed() && footprint_watch_new(&config, &node->footprint, &err) < 0)

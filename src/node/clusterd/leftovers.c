@@ -21,8 +21,10 @@
 /* Files and directories in which clusterd and the agents note what runs on this node. */
 static const char *const run_state[] = {
 	"/run/cluster/logical-hostname",
-	"/run/cluster/hastorageplus", "/run/cluster/mariadb-starting",
-	"/run/cluster/nfs",	      "/run/cluster/ocf",
+	"/run/cluster/hastorageplus",
+	"/run/cluster/mariadb-starting",
+	"/run/cluster/nfs",
+	"/run/cluster/ocf",
 	"/run/resource-agents",
 };
 

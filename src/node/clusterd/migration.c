@@ -48,7 +48,8 @@ json_t *migrate_tables_1(json_t *infrastructure)
 		copy_disk(disks, ++count, infrastructure, id);
 		infra_remove_device(infrastructure, id);
 	}
-	/* No node of such a cluster runs 4e63efa.  Not the newest level: a node with 0.2.0 must get the same table. */
+	/* No node of such a cluster runs 4e63efa.  Not the newest level: a node with 0.2.0 must get the same
+	 * table. */
 	infra_set_cluster(infrastructure, CLUSTER_LEVEL, "2");
 	return disks;
 }

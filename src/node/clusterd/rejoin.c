@@ -158,13 +158,15 @@ static void await_corosync(struct node *node)
 
 	if (pthread_create(&thread, NULL, ask_corosync, NULL) != 0)
 		return;
-	for (int64_t end_ms = monotonic_ms() + COROSYNC_WAIT_S * 1000L; monotonic_ms() < end_ms; is_first = false) {
+	for (int64_t end_ms = monotonic_ms() + COROSYNC_WAIT_S * 1000L; monotonic_ms() < end_ms;
+	     is_first = false) {
 		const struct timespec until = { .tv_sec = (time_t)(clock_ms(CLOCK_MONOTONIC) / 1000 + 2) };
 
 		if (pthread_clockjoin_np(thread, NULL, CLOCK_MONOTONIC, &until) == 0)
 			return;
 		if (is_first)
-			log_warn("corosync does not answer; this node waits up to %d s for it", COROSYNC_WAIT_S);
+			log_warn("corosync does not answer; this node waits up to %d s for it",
+				 COROSYNC_WAIT_S);
 		(void)failfast_alive(node->failfast_fd,
 				     clock_ns(CLOCK_MONOTONIC) + FAILFAST_REJOIN_MS * 1000000ull);
 	}

@@ -59,8 +59,9 @@ static bool blame_methods(json_t *blame, const char *id, const struct kernel_thi
 	json_object_foreach(WINDOWS(blame), run, window) {
 		_cleanup_shape_ const struct method_watch *watch = method_watch_read(ju_obj(window, "watch"));
 
-		if (reason == NAMES_POINT ? !strlist_has(&watch->points, thing->point)
-					  : !watch->any || (reason == HAD_IT && !strlist_has(&watch->known, thing->key)))
+		if (reason == NAMES_POINT
+			    ? !strlist_has(&watch->points, thing->point)
+			    : !watch->any || (reason == HAD_IT && !strlist_has(&watch->known, thing->key)))
 			continue;
 		if (!ju_obj(OWNERS(blame), id) || json_object_get(ju_obj(OWNERS(blame), id), BLAME_STRAY))
 			ju_set_new(OWNERS(blame), id, json_object());
@@ -146,7 +147,8 @@ static json_t *owned_thing(const json_t *blame, const char *id)
 		thing = (struct kernel_thing){ .key = id, .what = "removal", .local = true, .stays = true };
 	thing.shared = json_object_size(owners) > 1;
 	thing.local |= is_mount(&thing) && is_of_own_disk(blame, id, &thing);
-	thing.stays |= json_object_get(owners, BLAME_STRAY) || (!is_mount(&thing) && ju_obj(FIRST(blame), id));
+	thing.stays |=
+		json_object_get(owners, BLAME_STRAY) || (!is_mount(&thing) && ju_obj(FIRST(blame), id));
 	return kernel_thing_json(&thing);
 }
 
@@ -178,7 +180,8 @@ static int judge_owned(const char *id, const json_t *owners, const struct kernel
 {
 	bool is_stray = json_object_get(owners, BLAME_STRAY);
 
-	if (is_mount(thing) && (is_stray || (!thing->local && !(plan->may_write && has_running_owner(owners, plan)))))
+	if (is_mount(thing) &&
+	    (is_stray || (!thing->local && !(plan->may_write && has_running_owner(owners, plan)))))
 		return err_set(err, -EBUSY, "%s is mounted for writing", id);
 	if (is_stray)
 		return plan->agents ? err_set(err, -EBUSY, "a service may have added the %s", id) : 0;
@@ -194,8 +197,8 @@ int blame_to_undo(const json_t *blame, const struct undo_plan *plan, json_t **re
 	json_object_foreach(LAST(blame), id, v) {
 		_cleanup_shape_ const struct kernel_thing *thing = kernel_thing_read(v);
 
-		if (is_mount(thing) && !thing->local && !ju_obj(OWNERS(blame), id) && !ju_obj(FIRST(blame), id) &&
-		    !is_of_own_disk(blame, id, thing))
+		if (is_mount(thing) && !thing->local && !ju_obj(OWNERS(blame), id) &&
+		    !ju_obj(FIRST(blame), id) && !is_of_own_disk(blame, id, thing))
 			return err_set(err, -EBUSY, "%s is mounted for writing", id);
 	}
 	json_object_foreach(OWNERS(blame), id, v) {

@@ -85,7 +85,9 @@ static int add_mounts(json_t *known_disks, json_t *things, struct err *err)
 	json_object_clear(known_disks);
 	for (const struct mount_entry *m = info.v; m < info.v + info.n; m++) {
 		_cleanup_free_ char *mount = xasprintf("%d %llx", m->id, (unsigned long long)m->device);
-		const char *identity = ju_str(before, mount, NULL) ?: is_on_disk(m) ? identity_of(m, &disks) : "";
+		const char *identity = ju_str(before, mount, NULL)
+					       ?: is_on_disk(m) ? identity_of(m, &disks)
+								: "";
 
 		ju_set_str(known_disks, mount, identity);
 		add_mount(m, identity, things);

@@ -5,7 +5,7 @@
 
 struct look_settings {
 	uint32_t private_network; /* its addresses and routes are the cluster's; host order */
-	json_t *disks;		  /* the identities of the disks of mounts; look() keeps them from call to call */
+	json_t *disks; /* the identities of the disks of mounts; look() keeps them from call to call */
 };
 
 /* *ret: {id: KernelThing}; caller decrefs.  The addresses behind the gate are left out.  Without a gate they

@@ -14,8 +14,8 @@
 #include "node/footprint/blame.h"
 #include "storage/mount/unmount.h"
 
-#define UNMOUNT_MS   4500 /* programs that the cluster did not start are killed after a third of this */
-#define IN_USE_MS    2000 /* the kernel releases the mounts of a killed server a moment later */
+#define UNMOUNT_MS    4500 /* programs that the cluster did not start are killed after a third of this */
+#define IN_USE_MS     2000 /* the kernel releases the mounts of a killed server a moment later */
 #define LOOK_AGAIN_MS 5
 
 static int things_to_undo(json_t *blame, const struct look_settings *settings, const struct undo_plan *plan,
@@ -45,7 +45,8 @@ static int unmount_all(const json_t *things, struct err *err)
 
 	json_object_foreach((json_t *)things, id, v) {
 		_cleanup_shape_ const struct kernel_thing *thing = kernel_thing_read(v);
-		const struct mount_line line = { .device = (char *)thing->source, .point = (char *)thing->point };
+		const struct mount_line line = { .device = (char *)thing->source,
+						 .point = (char *)thing->point };
 		const struct unmount_options options = { .timeout_ms = UNMOUNT_MS };
 		int r = thing->has.point ? fs_unmount(&line, thing->local, &options, err) : 0;
 
@@ -107,7 +108,8 @@ int footprint_undo(json_t *blame, const struct look_settings *settings, const st
 	/* Mounts first: a file server may be behind one of the routes. */
 	if (r == 0)
 		r = unmount_all(things, err);
-	for (enum net_object_kind kind = 0; kind < NET_OBJECT_KIND_COUNT && r == 0 && json_object_size(things); kind++)
+	for (enum net_object_kind kind = 0;
+	     kind < NET_OBJECT_KIND_COUNT && r == 0 && json_object_size(things); kind++)
 		r = net_objects_each(kind, is_to_remove, things, err);
 	for (size_t i = 0; i < plan->commands.n && r == 0; i++)
 		r = program_do((const char *const *)plan->commands.v[i]->argv.v, NULL, err);
@@ -116,6 +118,7 @@ int footprint_undo(json_t *blame, const struct look_settings *settings, const st
 	if (r == 0)
 		r = things_to_undo(blame, settings, plan, &left, err);
 	if (r == 0 && json_object_size(left))
-		return err_set(err, -EBUSY, "%s is still there", json_object_iter_key(json_object_iter(left)));
+		return err_set(err, -EBUSY, "%s is still there",
+			       json_object_iter_key(json_object_iter(left)));
 	return r;
 }

@@ -82,7 +82,8 @@ static const struct takeover *of_waiting(const struct status_reply *status, cons
 
 	buf_printf(&protection, "%s%s %s", *data->resource ? "resource " : "it", data->resource,
 		   waiting_kinds[row].data);
-	if (streq(data->kind, "kernel_state") && data->has.thing && !text_ends_with(data->thing, data->resource))
+	if (streq(data->kind, "kernel_state") && data->has.thing &&
+	    !text_ends_with(data->thing, data->resource))
 		buf_printf(&protection, " (%s)", thing);
 	buf_puts(&protection, ", ");
 	if (!status_nodes_park(status)) {

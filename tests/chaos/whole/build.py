@@ -68,7 +68,8 @@ def sql(lab, query):
 def add_ledger(cluster):
     """The logical host takes the group away from a node without a public network."""
     cluster.lab.disk_add("ledger", "32M", kind="scsi", wwid="naa.6001405000000777")
-    cluster.lab.sh("node1", "set -e; cldevice populate; clrg create ledger-rg; clrslh create -g ledger-rg app6")
+    cluster.lab.sh("node1", "set -e; cldevice populate; clrg create ledger-rg;"
+                   "clrslh create -g ledger-rg app6")
     disk = next(d["name"] for d in cluster.status()["disks"] if d["identity"] == "naa.6001405000000777")
     cluster.lab.exec("node1", "mkfs.ext4", "-q", f"/dev/did/dsk/{disk}")
     stranger.install(cluster)

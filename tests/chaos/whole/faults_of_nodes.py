@@ -151,7 +151,8 @@ def hiccup(scene, rng):
     finally:
         for link in "priv0", "priv1":
             scene.lab.heal(node, link)
-        scene.partings.extend((frozenset([node, other]), since, time.time()) for other in NODES if other != node)
+        scene.partings.extend((frozenset([node, other]), since, time.time())
+                              for other in NODES if other != node)
     scene.wait(lambda: [] if node in scene.watcher.live(time.time() - 1) or not scene.lab.status(node).pid
                else [f"{node} has neither joined nor ended"])
     scene.hiccups[scene.lab.status(node).pid == boot] += 1

@@ -106,7 +106,8 @@ def forecast_errors(forecast, before, after, waits):
         if wait > INTERRUPTION_S and not any(story["interrupted"] for story in needed):
             found.append(f"no interruption was forecast for {client}, but it waited {wait:.1f} s")
         longest_ms = max((story["interrupted_ms"] for story in needed), default=0)
-        if "sides" in forecast and 0 < longest_ms < SECOND_DEADLINE_MS and wait * 1000 > services.HEARTBEAT_MS:
+        is_short = "sides" in forecast and 0 < longest_ms < SECOND_DEADLINE_MS
+        if is_short and wait * 1000 > services.HEARTBEAT_MS:
             found.append(f"{longest_ms} ms were forecast for {client}, but it waited {wait:.1f} s")
     return found
 

@@ -108,8 +108,8 @@ class Run:
                 count, stored = judge.LOST_ROWS, build.sql(self.lab, "select id from t")
             elif name == "ledger":
                 count = judge.LOST_LINES
-                stored = self.lab.exec(self.scene.where("ledger-rg")[0], "cat", f"{services.LEDGER_POINT}/lines",
-                                       timeout=60).stdout
+                owner = self.scene.where("ledger-rg")[0]
+                stored = self.lab.exec(owner, "cat", f"{services.LEDGER_POINT}/lines", timeout=60).stdout
             elif client.service in FILES:
                 reader = services.NODES[services.NODES.index(client.node or "node1") - 1]
                 count = judge.LOST_LINES
@@ -125,7 +125,8 @@ class Run:
     def figures(self):
         lines = [f"{self.done.total()} faults of {len(self.done)} kinds, {self.scene.forecasts} forecasts, "
                  f"{len(self.watcher.ends)} ends of nodes",
-                 f"hiccups: {self.scene.hiccups[True]} without a reboot, {self.scene.hiccups[False]} with one"]
+                 f"hiccups: {self.scene.hiccups[True]} without a reboot, "
+                 f"{self.scene.hiccups[False]} with one"]
         lines += [f"{what} was seen on {len(nodes)} nodes" for what, nodes in self.watcher.owners.items()]
         return lines + [f"{name}: {len(client.acknowledged)} requests served, {client.failed} failed; "
                         f'failing while "Online" for at most {self.watcher.checks[name].longest:.1f} s'

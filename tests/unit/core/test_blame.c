@@ -9,8 +9,8 @@
 #include "node/footprint/blame.h"
 
 /* Words of a script.  "(a" and ")a": a watched method of the resource a begins and ends.  "(s" is a resource
- * that names the mount point /data; "(k" had the address at its last start.  "+NAME", "-NAME": a look shows that
- * a thing has come or gone.  The machine begins with the things "root" and "own". */
+ * that names the mount point /data; "(k" had the address at its last start.  "+NAME", "-NAME": a look shows
+ * that a thing has come or gone.  The machine begins with the things "root" and "own". */
 static const struct {
 	const char *name;
 	struct kernel_thing thing;
@@ -19,7 +19,8 @@ static const struct {
 	{ "own", { .key = "address 10.0.0.1", .what = "address" } },
 	{ "disk", { .key = "disk naa.1", .what = "mount", .point = "/data", .source = "/dev/sda" } },
 	{ "bind", { .key = "mount /b", .what = "mount", .point = "/b", .source = "/dev/vda" } },
-	{ "nfs", { .key = "file system f:/x", .what = "mount", .point = "/x", .source = "f:/x", .network = true } },
+	{ "nfs",
+	  { .key = "file system f:/x", .what = "mount", .point = "/x", .source = "f:/x", .network = true } },
 	{ "tmpfs", { .key = "mount /run/user/0", .what = "mount", .point = "/run/user/0", .local = true } },
 	{ "alias", { .key = "address 10.0.0.5", .what = "address", .alias = true } },
 	{ "route", { .key = "route 10.1.0.0/16", .what = "route" } },
@@ -33,11 +34,13 @@ static const struct {
 	const char *undone;  /* NULL: the node must reboot */
 } rows[] = {
 	{ "an address", "(a +alias )a", "a=address 10.0.0.5;", "a", "alias" },
-	{ "the method still runs", "(a +disk +route", "a=disk naa.1;a=route 10.1.0.0/16;", "a", "disk route" },
+	{ "the method still runs", "(a +disk +route", "a=disk naa.1;a=route 10.1.0.0/16;", "a",
+	  "disk route" },
 	{ "Stop removes it", "(a +alias )a -alias", "", "", "" },
 	{ "Stop has left the address", "(a +alias )a", "a=address 10.0.0.5;", "", "alias" },
 	{ "Stop has left the disk", "(a +disk )a", "a=disk naa.1;", "", NULL },
-	{ "two starts share the blame", "(a (b +alias", "a=address 10.0.0.5;b=address 10.0.0.5;", "a,b", "alias" },
+	{ "two starts share the blame", "(a (b +alias", "a=address 10.0.0.5;b=address 10.0.0.5;", "a,b",
+	  "alias" },
 	{ "one of them had it before", "(a (k +alias", "k=address 10.0.0.5;", "a,k", "alias" },
 	{ "one of them names the point", "(a (s +disk", "s=disk naa.1;", "a,s", "disk" },
 	{ "it was mounted by hand", "+disk (s )s", "s=disk naa.1;", "s", "disk" },
@@ -75,9 +78,10 @@ static json_t *play(const char *script)
 
 	strlist_split(&words, script, " ");
 	FOR_ALL(word, words) {
-		_cleanup_json_ json_t *watch =
-			word[1] == 's' ? ju_pack("{s[s]}", "points", "/data")
-				       : ju_pack("{sb,s[s]}", "any", true, "known", word[1] == 'k' ? "address 10.0.0.5" : "");
+		_cleanup_json_ json_t *watch = word[1] == 's'
+						       ? ju_pack("{s[s]}", "points", "/data")
+						       : ju_pack("{sb,s[s]}", "any", true, "known",
+								 word[1] == 'k' ? "address 10.0.0.5" : "");
 
 		if (*word == '(') {
 			blame_open(blame, word[1], word + 1, watch);
@@ -112,8 +116,10 @@ static char *undone_by(const json_t *blame, const char *running, bool may_write)
 	json_t *v;
 
 	strlist_split(&resources, running, ",");
-	if (blame_to_undo(blame, &(struct undo_plan){ .resources = resources, .may_write = may_write, .agents = *running },
-			  &undone, NULL) < 0)
+	if (blame_to_undo(
+		    blame,
+		    &(struct undo_plan){ .resources = resources, .may_write = may_write, .agents = *running },
+		    &undone, NULL) < 0)
 		return NULL;
 	json_object_foreach(undone, id, v)
 		strlist_add(&ids, id);
@@ -124,7 +130,8 @@ static void test_rows(void **state)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
 		_cleanup_json_ json_t *blame = play(rows[i].script);
-		_cleanup_free_ char *owners = owners_of(blame), *undone = undone_by(blame, rows[i].running, true);
+		_cleanup_free_ char *owners = owners_of(blame),
+				    *undone = undone_by(blame, rows[i].running, true);
 
 		if (!streq(owners, rows[i].owners) || !streq(undone ?: "reboot", rows[i].undone ?: "reboot"))
 			fail_msg("%s: %s %s", rows[i].name, owners, undone ?: "reboot");

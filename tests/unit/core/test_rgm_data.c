@@ -87,7 +87,8 @@ static int begin(void **state)
 	group("dg", "DCS.devicegroup", "Kind=rawdisk Devices=d1", "Auto");
 	group("cfs", "DCS.filesystem", "MountPoint=/global/a GlobalDevicePaths=dg FilesystemType=ext4",
 	      "Auto");
-	group("shared", "DCS.filesystem", "MountPoint=/dev/global/.devices/d3 GlobalDevicePaths=dg FilesystemType=device", "Auto");
+	group("shared", "DCS.filesystem",
+	      "MountPoint=/dev/global/.devices/d3 GlobalDevicePaths=dg FilesystemType=device", "Auto");
 	group("nfs", "DCS.filesystem", "MountPoint=/global/n Device=filer:/n FilesystemType=nfs", "Auto");
 	return 0;
 }
@@ -129,9 +130,11 @@ static const struct {
 	{ PLUS, "GlobalDevicePaths=/dev/did/dsk/d1s2", "Auto", DATA_FENCED_DISK, DATA },
 	{ PLUS, "GlobalDevicePaths=/dev/did/dsk/d2", "Auto", DATA_UNFENCED_DISK, DATA },
 	{ PLUS, "GlobalDevicePaths=/dev/global/dsk/d2", "Auto", DATA_UNFENCED_DISK, DATA },
-	{ PLUS, "GlobalDevicePaths=/dev/global/dsk/d2 FilesystemMountPoints=/data", "Auto", DATA_UNFENCED_DISK, DATA },
+	{ PLUS, "GlobalDevicePaths=/dev/global/dsk/d2 FilesystemMountPoints=/data", "Auto",
+	  DATA_UNFENCED_DISK, DATA },
 	{ PLUS, "GlobalDevicePaths=/dev/global/dsk/d3", "Auto", DATA_NONE, FREE },
-	{ PLUS, "GlobalDevicePaths=/dev/global/dsk/d3s1 FilesystemMountPoints=/data", "Auto", DATA_UNKNOWN_DISK, DATA },
+	{ PLUS, "GlobalDevicePaths=/dev/global/dsk/d3s1 FilesystemMountPoints=/data", "Auto",
+	  DATA_UNKNOWN_DISK, DATA },
 	{ "ACME.vault", "Safe=/dev/did/dsk/d2", "Auto", DATA_UNFENCED_DISK, DATA },
 	{ PLUS, "FilesystemMountPoints=/global/a", "Auto", DATA_NONE, FREE },
 	{ PLUS, "FilesystemMountPoints=/global/n GlobalDevicePaths=dg", "Auto", DATA_NETWORK_FS, DATA },
@@ -216,13 +219,15 @@ static const struct {
 	{ "it was fenced when it was taken", RAW("d2"), "{}", OLD("disk d2", "fenced_disk"), true },
 	{ "it was not", RAW("d1"), "{}", OLD("disk d1", "unfenced_disk"), true },
 	{ "a disk without identity", RAW("d2"), "{}", OLD("mount /x", "unknown_disk"), true },
-	{ "a mount that was never seen", PLUS, "FilesystemMountPoints=/a", "{}", OLD("disk d2", "unfenced_disk"), true },
+	{ "a mount that was never seen", PLUS, "FilesystemMountPoints=/a", "{}",
+	  OLD("disk d2", "unfenced_disk"), true },
 	{ "an agent that was never seen", GDS, "{}", OLD("disk d2", "unfenced_disk"), true },
 	{ "the same beside an idle node", GDS, "{}", "{}", false },
 	{ "the same when the cluster forms", GDS, "{}", NULL, true },
 	{ "a harmless agent", GDS, SEEN(""), OLD("disk d2", "unfenced_disk"), false },
 	{ "lost during its start", GDS, SEEN(""), "{\"g\": {\"g\": {\"start of g\": \"unseen\"}}}", true },
-	{ "its address under another name", GDS, SEEN(ADDRESS), OLD("address 10.0.0.5", "kernel_state"), true },
+	{ "its address under another name", GDS, SEEN(ADDRESS), OLD("address 10.0.0.5", "kernel_state"),
+	  true },
 	{ "another address", GDS, SEEN(ADDRESS), OLD("address 10.0.0.6", "kernel_state"), false },
 	{ "a kind of a later release", RAW("d2"), "{}", OLD("tape 1", "tape"), true },
 };
@@ -273,8 +278,8 @@ static void test_the_directive(void **state)
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(directives); i++) {
-		_cleanup_free_ char *text =
-			xasprintf("RESOURCE_TYPE = t; START = /a; STOP = /b; %s\n%s\n", TEXTS("A"), directives[i].lines);
+		_cleanup_free_ char *text = xasprintf("RESOURCE_TYPE = t; START = /a; STOP = /b; %s\n%s\n",
+						      TEXTS("A"), directives[i].lines);
 		_cleanup_(strlist_done) struct strlist warnings = { 0 };
 		_cleanup_(rt_freep) struct rt *rt = NULL, *again = NULL;
 		_cleanup_free_ char *stored = NULL;
@@ -282,7 +287,8 @@ static void test_the_directive(void **state)
 		assert_int_equal(rtr_parse(text, strlen(text), "f", &rt, &warnings, NULL), 0);
 		stored = rt_to_rtr(rt);
 		assert_int_equal(rtr_parse(stored, strlen(stored), "f", &again, NULL, NULL), 0);
-		if (!streq(again->holds.text ?: "-", directives[i].holds ?: "-") || warnings.n != !directives[i].holds)
+		if (!streq(again->holds.text ?: "-", directives[i].holds ?: "-") ||
+		    warnings.n != !directives[i].holds)
 			fail_msg("%s: %s, %zu warnings", directives[i].lines, again->holds.text, warnings.n);
 	}
 }
