@@ -373,9 +373,9 @@ static bool advance(struct rgm *rgm, struct rgm_rs *rs, struct core_update *u)
 		l->awaits_claim = method == METHOD_PRENET_START || method == METHOD_START;
 		if (l->awaits_claim && !holdings_allow(rs))
 			return false;
-		l->awaits_claim = false;
 		if (!service_may_run(rs, method, u))
-			return false;
+			return false;   /* the claim stays, or the next try would have to wait for it again */
+		l->awaits_claim = false;
 		launch_method(rgm, rs, method, u);
 		return true;
 	}
