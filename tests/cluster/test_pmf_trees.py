@@ -267,7 +267,7 @@ def test_supervisor_that_died_with_pmfd(free):
 def test_no_refusals_while_pmfd_restarts(node):
     """Run methods one after the other, as clusterd does."""
     went, end = 0, time.monotonic() + 2
-    while time.monotonic() < end:
+    while time.monotonic() < end or went < 60:
         if went % 20 == 0:
             node.pmfd.send_signal(signal.SIGHUP)
         assert Client(node.root).run("true")["exit"] == 0
