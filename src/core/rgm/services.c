@@ -185,7 +185,7 @@ static uint64_t present_state(const struct rgm *rgm, const struct rt *rt)
 		const struct rgm_rg *rg = rgm->rgs[g];
 		const struct rgm_rs *rs = in_group(rg, rt);
 
-		if (rs && is_moving(rg))
+		if (rs && (is_moving(rg) || rs->here.awaits_claim))
 			return 0;
 		if (rs)
 			buf_printf(&b, " %s:%llx:%llx", rg->name, (unsigned long long)rg_nodes_in(rg, RG_MASK_ONLINE),
