@@ -38,7 +38,8 @@ These units cannot park. While one runs, its node reboots at the end of its leas
 - a service with PAMName=;
 - a service that a socket, timer or path unit can start.
 
-Units that the unit needs are not frozen. Neither is what it asks another daemon to run, such as a container of Docker.
+Units that the unit needs are not frozen. Neither is what it asks another daemon to run, such as a container of Docker, nor a process that leaves
+the unit, as after *env -i su*. The cluster does not see these.
 
 # PROPERTIES
 

@@ -64,6 +64,20 @@ def old_daemons_new_programs(site, node):
     ask_web(site, node)
 
 
+def old_daemons_new_unit_methods(node):
+    """They cannot freeze a unit, and say so.  A new pmfd works with the old failfastd."""
+    if not node.works("test -e /run/cluster/gate"):     # a release that does not park
+        return
+    name = f"idle-{node.name}"
+    node.write(f"/etc/systemd/system/{name}.service", "[Service]\nExecStart=sleep infinity\n")
+    node.sh(f"clrt register systemd:{name}; clrg create -n {node.name} {name}-rg; "
+            f"clrs create -g {name}-rg -t systemd.{name} {name}")
+    for before in (":", "systemctl reload parhelion-pmfd"):
+        node.sh(f"{before}; clrg online -eM {name}-rg; systemctl is-active {name}; clrg offline {name}-rg")
+        expect("cannot freeze units and containers", node.says("cluster status --short"))
+    node.sh(f"clrg delete -F {name}-rg")
+
+
 def node_by_node(site):
     """one node after the other is upgraded; the old daemons work with the new programs until the reboot"""
     install, *reboot, commit = sections("docs/operate.md")["Update one machine after the other"]
@@ -78,6 +92,7 @@ def node_by_node(site):
         type_blocks(site, renamed([install]))
         node.path = PATH
         old_daemons_new_programs(site, node)
+        old_daemons_new_unit_methods(node)
         if daemons(node) != before:
             raise Failure("the upgrade has restarted a daemon")
         if node.works("scversions -c"):

@@ -5,8 +5,9 @@ import time
 
 import pytest
 
-from vm import wait
-from vm_cluster import LIMIT_S, TAKEOVER_MS, status
+from conftest import BUILD
+from vm import Machines, wait
+from vm_cluster import LIMIT_S, TAKEOVER_MS, Cluster, status
 
 HEARTBEAT_S = 20
 MARGIN_S = (40 + TAKEOVER_MS / 64) / 1000       # from the end of a lease to the takeover
@@ -34,6 +35,28 @@ kill $(pidof failfastd)
 wait
 cat /sys/class/watchdog/watchdog0/state /run/log
 """
+
+
+def test_itco_fires_within_the_time_that_failfastd_counts_on(tmp_path):
+    """With a time-out of 5 s, iTCO needs 9.6 s."""
+    with Machines(tmp_path) as machines:
+        alone, node = Cluster(machines, BUILD), machines.start("node1")
+        alone.watchdogs["node1"] = "lpc_ich iTCO_wdt"
+        alone.prepare(node)
+        said = node.sh("""echo 0 >/proc/sys/kernel/panic; mkfifo /run/ready
+            PARHELION_READY_FD=3 failfastd 3>/run/ready >/run/log 2>&1 &
+            read -r _ </run/ready; cat /sys/class/watchdog/watchdog0/identity /run/log
+            (sleep 1; echo c >/proc/sysrq-trigger) >/dev/null 2>&1 &""")
+        limit = time.monotonic() + LIMIT_S
+        while "Kernel panic" not in node.console.read_text():
+            assert time.monotonic() < limit
+            time.sleep(0.01)
+        hung = time.monotonic()
+        node.wait_end(LIMIT_S)
+        ended_s = time.monotonic() - hung
+    print(f"the machine ended {ended_s:.2f} s after its kernel hung")
+    assert 3 < ended_s < 6.5
+    assert "iTCO_wdt" in said and "3 s, and may fire only after twice that time" in said
 
 
 @pytest.fixture(scope="module")
