@@ -78,6 +78,15 @@ def old_daemons_new_unit_methods(node):
     node.sh(f"clrg delete -F {name}-rg")
 
 
+def commits(node):
+    """A daemon of 0.2.0 knows no higher level than its own, so the command succeeds and does nothing."""
+    if not node.works("test -e /run/cluster/gate"):
+        return node.works("scversions -c")
+    before = json.loads(node.sh("scversions --json"))["level"]
+    node.attempt("scversions -c")
+    return json.loads(node.sh("scversions --json"))["level"] != before
+
+
 def node_by_node(site):
     """one node after the other is upgraded; the old daemons work with the new programs until the reboot"""
     install, *reboot, commit = sections("docs/operate.md")["Update one machine after the other"]
@@ -95,7 +104,7 @@ def node_by_node(site):
         old_daemons_new_unit_methods(node)
         if daemons(node) != before:
             raise Failure("the upgrade has restarted a daemon")
-        if node.works("scversions -c"):
+        if commits(node):
             raise Failure("the new level was committed while old daemons ran")
         type_blocks(site, renamed(reboot))
         share_a_file(site, f"rebooted-{node.name}")
