@@ -20,7 +20,7 @@ IN_SCOPE = "mkdir -p /sys/fs/cgroup/$1; echo 0 >/sys/fs/cgroup/$1/cgroup.procs; 
 
 @pytest.fixture(scope="module")
 def made(make_cluster):
-    cluster = make_cluster(nodes=3, takeover_ms=TAKEOVER_S * 1000, heartbeat_ms=10000)
+    cluster = make_cluster(nodes=3, takeover_ms=TAKEOVER_S * 1000, heartbeat_ms=20000)
     for node in NODES:
         cluster.lab.sh(node, "cat >/opt/beacon.py", input=BEACON)
     for line in ("clrt register SUNW.gds", "clrg create -n node2:one,node1 app-rg",
@@ -78,7 +78,6 @@ def why_unparkable(cluster, node):
 def test_a_container_goes_on(cluster, container):
     """For longer than sc_zonesd waits for its pmfd, and than the time limit of a program in it."""
     before = boots(cluster), pids(cluster, "node2", "^python3 /opt/beacon")
-    do(cluster, "cluster set -p heartbeat_timeout=30000")
     inside = f"nsenter -t {container} -m -p"
     cluster.lab.sh("node2", f"{inside} pmfadm -c timed sh -c "
                    "'mkfifo /run/go; hatimerun -t 9 cat /run/go; echo $? >/run/code'")
@@ -91,7 +90,6 @@ def test_a_container_goes_on(cluster, container):
         pass
     assert set(last) == KINDS
     assert code == "0\n" and (boots(cluster), pids(cluster, "node2", "^python3 /opt/beacon")) == before
-    do(cluster, "cluster set -p heartbeat_timeout=10000")
 
 
 @pytest.mark.parametrize("restart_pmfd", [False, True])
