@@ -104,7 +104,7 @@ def test_a_client_is_served_after_a_calm_time():
     assert judge.longest_wait([1, 2, 9, 10], 3, 11) == 6
 
 
-MOVES = {"groups": [{"group": "db-rg", "after": ["node2"], "interrupted": True}]}
+MOVES = {"groups": [{"group": "db-rg", "after": ["node2"], "interrupted": True, "interrupted_ms": 5500}]}
 SIDES = {"groups": [], "sides": [{"nodes": NODES, "survives": True}]}
 
 
