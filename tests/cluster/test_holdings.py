@@ -196,13 +196,14 @@ def test_a_snapshot_is_not_mounted(cluster):
 # ---- agents that do not say what they hold ----
 
 def test_what_an_agent_has_done_is_undone(cluster):
+    cluster.lab.sh("node3", "ip address replace fd88::3/64 dev eth0 nodad")
     before = network(cluster, "node3")
     stranger.create(cluster, "g", "r", f"""mkdir -p /data; mount {D1} /data
         ip address add {ADDRESS}/24 dev eth0; ip address add fd88::205/64 dev eth0 nodad
         ip route add 10.88.9.0/24 via 10.88.0.101; ip rule add from {ADDRESS} table 7 priority 77
-        ip link add mine type veth peer name yours""", f"""umount /data
+        """, f"""umount /data
         ip address delete {ADDRESS}/24 dev eth0; ip address delete fd88::205/64 dev eth0
-        ip route delete 10.88.9.0/24; ip rule delete priority 77; ip link delete mine""")
+        ip route delete 10.88.9.0/24; ip rule delete priority 77""")
     assert kind(cluster) == "unseen"
     do(cluster, "clrg online -eM g")
     until(lambda: kind(cluster) == "unfenced_disk", "what the start has taken")
@@ -218,6 +219,20 @@ def test_what_an_agent_has_done_is_undone(cluster):
     assert mounters(cluster) == []
     until(lambda: sorted(network(cluster, "node3").splitlines()) == sorted(before.splitlines()),
           "the network as it was")
+
+
+@pytest.mark.long
+def test_a_link_of_other_software_is_not_removed(cluster):
+    """It appears while a start runs, so it may be the agent's.  Only a reboot is right in both cases."""
+    stranger.create(cluster, "g", "r", "touch /run/begun; until test -e /run/go; do sleep 0.05; done", "")
+    with cluster.lab.popen("node1", "clrg", "online", "-eM", "g") as command:
+        cluster.lab.sh("node3", "until test -e /run/begun; do sleep 0.05; done;"
+                       "ip link add foreign type bridge; touch /run/go")
+        assert command.wait() == 0
+    with away(cluster, "cut", ["node3"]):
+        wait_dead(cluster, "node3")
+    assert cluster.lab.wait_end("node3").state == "panicked"
+    assert "removing the link" not in cluster.log("node3")
 
 
 def test_a_harmless_agent_does_not_wait(cluster):

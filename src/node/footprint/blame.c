@@ -135,6 +135,13 @@ void blame_look(json_t *blame, const json_t *look)
 
 /* ---- results ---- */
 
+/* Other software makes links, and gives adapters their address, also while a method runs.  It would not put
+ * them back after a rejoin; after a reboot it does. */
+static bool may_be_foreign(const struct kernel_thing *thing)
+{
+	return streq(thing->what, "link") || (streq(thing->what, "address") && !thing->alias);
+}
+
 /* A thing that the machine had at the start may be its own, even if it came back while a method ran. */
 static json_t *owned_thing(const json_t *blame, const char *id)
 {
@@ -147,8 +154,8 @@ static json_t *owned_thing(const json_t *blame, const char *id)
 		thing = (struct kernel_thing){ .key = id, .what = "removal", .local = true, .stays = true };
 	thing.shared = json_object_size(owners) > 1;
 	thing.local |= is_mount(&thing) && is_of_own_disk(blame, id, &thing);
-	thing.stays |=
-		json_object_get(owners, BLAME_STRAY) || (!is_mount(&thing) && ju_obj(FIRST(blame), id));
+	thing.stays |= json_object_get(owners, BLAME_STRAY) || may_be_foreign(&thing) ||
+		       (!is_mount(&thing) && ju_obj(FIRST(blame), id));
 	return kernel_thing_json(&thing);
 }
 

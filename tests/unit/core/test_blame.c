@@ -23,6 +23,8 @@ static const struct {
 	  { .key = "file system f:/x", .what = "mount", .point = "/x", .source = "f:/x", .network = true } },
 	{ "tmpfs", { .key = "mount /run/user/0", .what = "mount", .point = "/run/user/0", .local = true } },
 	{ "alias", { .key = "address 10.0.0.5", .what = "address", .alias = true } },
+	{ "link", { .key = "link br0", .what = "link" } },
+	{ "sole", { .key = "address 10.2.0.1", .what = "address" } },
 	{ "route", { .key = "route 10.1.0.0/16", .what = "route" } },
 	{ "filter", { .key = "filter rule 4", .what = "filter", .stays = true } },
 };
@@ -53,6 +55,8 @@ static const struct {
 	{ "a bind mount of the administrator", "+bind", "", "a", "" },
 	{ "the login of su", "(a +tmpfs )a", "", "a", "" },
 	{ "no rule of a firewall is removed", "(a +filter )a", "a=filter rule 4;", "a", NULL },
+	{ "a link may be of a container manager", "(a +link )a", "a=link br0;", "a", NULL },
+	{ "the only address of an adapter", "(a +sole )a", "a=address 10.2.0.1;", "a", NULL },
 	{ "a removal", "(a -own )a", "a=removal of own;", "a", NULL },
 	{ "it is put back", "(a -own )a +own", "", "a", "" },
 	{ "the own address returns during a start", "-own (a +own )a", "a=address 10.0.0.1;", "a", NULL },
