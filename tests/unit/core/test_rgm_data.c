@@ -261,6 +261,17 @@ static void test_other_properties_may_take_other_things(void **state)
 	assert_int_equal(rg_find(rgm, "g")->data.kind, DATA_UNKNOWN_DISK);
 }
 
+static void test_a_watched_start_may_take_anything(void **state)
+{
+	rgm->level = HOLDINGS_LEVEL;
+	group("g", "SUNW.gds", "", "Auto");
+	says(1, "{}", SEEN(""));
+	assert_int_equal(rgm_lease_load(rgm), LEASE_LOAD_NONE);
+	rs_find(rgm, "g")->here.running = METHOD_START;
+	holdings_touch(rgm, "g");
+	assert_int_equal(rgm_lease_load(rgm), LEASE_LOAD_DATA);
+}
+
 /* A release before 0.3.0 has accepted any text there, so a wrong directive is no error. */
 static void test_the_directive(void **state)
 {
@@ -299,6 +310,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_kinds, begin, end),
 		cmocka_unit_test_setup_teardown(test_holders, begin, end),
 		cmocka_unit_test_setup_teardown(test_other_properties_may_take_other_things, begin, end),
+		cmocka_unit_test_setup_teardown(test_a_watched_start_may_take_anything, begin, end),
 		cmocka_unit_test(test_the_directive),
 		cmocka_unit_test_setup_teardown(test_whom_a_group_waits_for, begin, end),
 		cmocka_unit_test_setup_teardown(test_a_shorter_nodelist_does_not_end_the_wait, begin, end),
