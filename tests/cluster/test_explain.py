@@ -129,7 +129,7 @@ def test_simulated_failures(cluster):
     assert sides == {("node2",): ("ends", False), ("node1", "node3"): ("goes_on", True)}
     assert {g["group"]: g["after"] for g in cut["groups"]} == {"db-rg": ["node3"], "web-rg": ["node3"]}
     lost = do(cluster, "cluster simulate --crash node1,node2")
-    assert "node3: 1 vote, 2 needed: no quorum, these nodes panic" in lost and "not online again" in lost
+    assert "node3: 1 vote, 2 needed: no quorum, these nodes park and end their services" in lost and "not online again" in lost
     leave = ask(cluster, "cluster simulate --leave node2")
     assert [g["after"] for g in leave["groups"]] == [["node3"], ["node3"]] and leave["no_history"] == []
     assert "node9 is not a member" in do(cluster, "cluster simulate --crash node9", code=36)

@@ -7,6 +7,7 @@
 #include "cmd/cluster/cluster.h"
 #include "cmd/forecast/simulate.h"
 #include "cmd/common/print.h"
+#include "observe/events/status.h"
 
 static const struct { char letter; const char *kind; } events[] = { { '3', "crash" }, { '4', "cut" }, { '6', "leave" } };
 
@@ -84,6 +85,8 @@ static void print_side(const struct simulate *f, const struct side *side)
 	else if (streq(split->fate, "races"))
 		(void)printf(": %s decides (%lld); this side asks %s\n", devices, (long long)split->reachable_votes,
 			     split->favoured ? "first, so the cluster continues here" : "second, so it ends here");
+	else if (status_nodes_park(simulate_status(f)))
+		(void)printf(": no quorum, these nodes park and end their services\n");
 	else
 		(void)printf(": no quorum, these nodes panic\n");
 }
