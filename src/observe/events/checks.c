@@ -67,7 +67,10 @@ static void check_watchdog(json_t *found, const struct status_reply *status, con
 	int64_t watchdog_s = node->watchdog_s, needed_ms = needed_heartbeat_ms(status, watchdog_s);
 	const char *name = node->name;
 
-	if (!node->has.watchdog_s)
+	if (!node->has.watchdog_s && !status_is_current(status))
+		add(found, "watchdog", node, xasprintf("The watchdog of %s was not checked", name),
+		    "This node has no contact with the cluster.", xstrdup("Run the check on a member."));
+	else if (!node->has.watchdog_s)
 		add(found, "watchdog", node, xasprintf("The watchdog of %s was not checked", name),
 		    "The node does not answer, or runs an older release.",
 		    xasprintf("Start or upgrade %s.", name));
