@@ -207,6 +207,7 @@ def test_what_an_agent_has_done_is_undone(cluster):
     assert kind(cluster) == "unseen"
     do(cluster, "clrg online -eM g")
     until(lambda: kind(cluster) == "unfenced_disk", "what the start has taken")
+    assert "no resource declares it" not in cluster.cmd("node3", "cluster", "status", "--short").stdout
     do(cluster, "clrg switch -n node2 g")
     do(cluster, "clrg switch -n node3 g")
     do(cluster, "clrg set -n node3,node1 g")

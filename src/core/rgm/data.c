@@ -3,6 +3,7 @@
 #include "base/buf.h"
 #include "base/disk_names.h"
 #include "core/rgm/file_users.h"
+#include "core/rgm/holdings.h"
 #include "core/rgm/things.h"
 #include "core/rgm/waits.h"
 
@@ -118,6 +119,7 @@ json_t *data_paths(const struct rgm *rgm)
 
 			if (rs->rt->holds.text || rgm->rgs[g]->data.kind == DATA_DECLARED)
 				add_paths(list, rs);
+			holdings_add_points(rs, list);
 		}
 	return list;
 }

@@ -286,6 +286,15 @@ json_t *holdings_watch(const struct rgm_rs *rs, enum rt_method method)
 		.points = points, .any = takes && rs_is_watched(rs), .known = known });
 }
 
+void holdings_add_points(const struct rgm_rs *rs, json_t *list)
+{
+	const json_t *footprint = json_object_get(claims_of(rs->rg->rgm)->footprints, rs->name);
+
+	FOR_EACH_READ(kernel_thing, thing, is_here(rs) ? footprint : NULL)
+		if (thing->has.point)
+			ju_push(list, ju_string(thing->point));
+}
+
 void holdings_note_leftovers(struct rgm_rs *rs, struct core_update *u)
 {
 	const json_t *footprint = json_object_get(claims_of(rs->rg->rgm)->footprints, rs->name);

@@ -22,6 +22,8 @@ void holdings_touch(struct rgm *rgm, const char *group);
 bool holdings_allow(const struct rgm_rs *rs);
 /* A MethodWatch; caller decrefs.  NULL: the method needs none. */
 json_t *holdings_watch(const struct rgm_rs *rs, enum rt_method method);
+/* Appends the mount points that the resource was seen to mount on this node. */
+void holdings_add_points(const struct rgm_rs *rs, json_t *list);
 void holdings_note_leftovers(struct rgm_rs *rs, struct core_update *u); /* its last stop method has ended */
 
 /* Call it after each event.  settled: see cmm_is_settled(). */
