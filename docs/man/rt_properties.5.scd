@@ -15,8 +15,8 @@ line #$upgrade, the full name includes the version: vendor.name:version. A line 
 WHEN\_UNMONITORED, WHEN\_OFFLINE, WHEN\_DISABLED, WHEN\_UNMANAGED, AT\_CREATION). It tells when resources of that version can move to
 this version, by a change of their Type\_version.
 
-A line #$holds says what the methods take besides processes: _nothing_, or any of _disks=PROPERTY_, _mounts=PROPERTY_, _kernel_ and _server_.
-Without it the cluster watches what they do to the kernel. See agents.md in the manual.
+A line #$holds says what the methods take besides processes: _nothing_, or any of _disks=PROPERTY_, _mounts=PROPERTY_, _kernel_, _server_ and _only_.
+Without _nothing_ or _only_ the cluster watches what they do to the kernel. See agents.md in the manual.
 
 A resource whose type has the method Position starts only on a node that wins an election; see *scha_election_get*(3ha). Such a type needs level 2.
 

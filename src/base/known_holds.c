@@ -7,12 +7,12 @@
 static const struct {
 	const char *vendor, *base, *holds;
 } registered[] = {
-	{ "DCS", "devicegroup", "disks=Devices volumes=Kind" },
-	{ "DCS", "filesystem", "disks=GlobalDevicePaths,Device" },
-	{ "HADS", "loghost", "disks=Disk_groups mounts=Mount_table" },
-	{ "SUNW", "HAStorage", "disks=ServicePaths" },
-	{ "SUNW", "HAStoragePlus", "disks=GlobalDevicePaths mounts=FilesystemMountPoints" },
-	{ "SUNW", "nfs", "server" },
+	{ "DCS", "devicegroup", "only disks=Devices volumes=Kind" },
+	{ "DCS", "filesystem", "only disks=GlobalDevicePaths,Device" },
+	{ "HADS", "loghost", "only disks=Disk_groups mounts=Mount_table" },
+	{ "SUNW", "HAStorage", "only disks=ServicePaths" },
+	{ "SUNW", "HAStoragePlus", "only disks=GlobalDevicePaths mounts=FilesystemMountPoints" },
+	{ "SUNW", "nfs", "only server" },
 };
 
 /* OCF agents whose service is in the kernel, or in processes that another daemon starts. */

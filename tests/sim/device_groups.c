@@ -29,7 +29,7 @@ void put_device_group(json_t *disk)
 		  "{ PROPERTY = Kind; EXTENSION; STRING; DEFAULT = \"rawdisk\"; }"
 		  "{ PROPERTY = Devices; EXTENSION; STRINGARRAY; DEFAULT = \"d1\"; }"));
 	put_table(disk, "rgm_rt_SIM.storage", ju_pack("{ss}", "rtr", "RESOURCE_TYPE = storage; VENDOR_ID = SIM; RT_BASEDIR = /opt/sim;"
-		  "PRENET_START = mount; POSTNET_STOP = unmount;\n#$holds disks=GlobalDevicePaths\n{ PROPERTY = Failover_mode; DEFAULT = SOFT; }"
+		  "PRENET_START = mount; POSTNET_STOP = unmount;\n#$holds only disks=GlobalDevicePaths\n{ PROPERTY = Failover_mode; DEFAULT = SOFT; }"
 		  "{ PROPERTY = GlobalDevicePaths; EXTENSION; STRINGARRAY; DEFAULT = \"" DISKS "\"; }"
 		  "{ PROPERTY = AffinityOn; EXTENSION; BOOLEAN; DEFAULT = TRUE; }"));
 	put_table(disk, "rgm_rg_" DISKS, ju_pack("{ss,ss,ss,ss,ss,ss}", "rs." DEVICES ".ext.Devices", w.disk == DISK ? "d3" : "d1",

@@ -54,10 +54,11 @@ struct rt_upgrade { char *from; enum upgrade_cond cond; };
 
 /* What the methods of a type take besides processes and guarded addresses: the directive #$holds.  Properties are named, not read. */
 struct rt_holds {
-	char  *text;                    /* the words of the directive; NULL: the type does not say, so its methods are watched */
+	char  *text;                    /* the words of the directive; NULL: the type does not say */
 	struct strlist disks;           /* the first of these properties with a value has devices and device groups */
 	char  *mounts, *volumes;        /* mount points; the kind of volume manager.  NULL: none */
 	bool   kernel;                  /* state that only the agent can undo, and that the gate does not silence */
+	bool   only;                    /* the methods take nothing else, so they are not watched */
 	bool   server;                  /* a server in the kernel, which the gate silences */
 };
 void rt_holds_done(struct rt_holds *holds);

@@ -1,4 +1,4 @@
-/* The directive #$holds:  #$holds disks=GlobalDevicePaths mounts=FilesystemMountPoints */
+/* The directive #$holds:  #$holds only disks=GlobalDevicePaths mounts=FilesystemMountPoints */
 #include "base/known_holds.h"
 #include "core/rgm/rtr_parse.h"
 
@@ -40,7 +40,8 @@ static bool read_word(const struct rt *rt, const char *word, struct rt_holds *ho
 		return read_property(rt, text_after(word, "volumes="), &holds->volumes);
 	holds->kernel |= streq(word, "kernel");
 	holds->server |= streq(word, "server");
-	return streq(word, "kernel") || streq(word, "server");
+	holds->only |= streq(word, "only");
+	return streq(word, "only") || streq(word, "kernel") || streq(word, "server");
 }
 
 /* Returns the word that is wrong; NULL: none is, and rt->holds is set. */
@@ -53,6 +54,7 @@ static const char *read_words(struct rt *rt, const struct strlist *words)
 			rt_holds_done(&rt->holds);
 			return words->v[i];
 		}
+	rt->holds.only |= is_nothing;
 	rt->holds.text = words->n ? strlist_join(words, " ") : NULL;
 	return words->n ? NULL : "";
 }
@@ -68,7 +70,7 @@ void rtr_read_holds(struct rtr_parser *p)
 	if (p->lexer.holds_pos.line)
 		rtr_warn(&p->lexer, p->lexer.holds_pos,
 			 "#$holds is ignored because of %s: write nothing alone, or any of disks=PROPERTY, "
-			 "mounts=PROPERTY, kernel and server, with properties of this type",
+			 "mounts=PROPERTY, kernel, server and only, with properties of this type",
 			 value_shown(shown, wrong, strlen(wrong)));
 	strlist_split(&known, known_holds(p->rt->vendor, p->rt->base) ?: "", " ");
 	(void)read_words(p->rt, &known); /* another type of the same name is watched */

@@ -250,6 +250,8 @@ static int lex_comment(struct rtr_lexer *lexer, struct rtr_token *ret, struct er
 	/* Without a warning, the version would silently be missing from the name of the type. */
 	if (dollar && lexer->end - lexer->s >= 9 && strncasecmp(lexer->s, "#$upgrade", 9) == 0)
 		rtr_warn(lexer, lexer->pos, "#$upgrade is treated as a comment; to be a directive it must begin its line");
+	if (dollar && lexer->end - lexer->s >= 7 && strncasecmp(lexer->s, "#$holds", 7) == 0)
+		rtr_warn(lexer, lexer->pos, "#$holds is treated as a comment; to be a directive it must begin its line");
 	skip_to_line_end(lexer);
 	return 0;
 }

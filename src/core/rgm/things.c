@@ -153,7 +153,7 @@ static const char *disks_of(const struct rgm_rs *rs)
 
 bool rs_is_watched(const struct rgm_rs *rs)
 {
-	return !rs->rt->holds.text || rs->rt->holds.kernel;
+	return !rs->rt->holds.only || rs->rt->holds.kernel;
 }
 
 /* The property is a list of mount points, or has lines in the form of /etc/vfstab. */

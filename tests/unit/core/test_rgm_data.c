@@ -25,7 +25,8 @@ static const char *const types[][3] = {
 	{ "OCF", "heartbeat.IPaddr2", "" },
 	{ "OCF", "heartbeat.pgsql", "" },
 	{ "systemd", "nginx", "" },
-	{ "ACME", "vault", "\n#$holds disks=Safe\n" TEXTS("Safe") },
+	{ "ACME", "vault", "\n#$holds only disks=Safe\n" TEXTS("Safe") },
+	{ "ACME", "partial", "\n#$holds disks=Safe\n" TEXTS("Safe") },
 };
 
 static struct ccr *ccr;
@@ -272,6 +273,14 @@ static void test_a_watched_start_may_take_anything(void **state)
 	assert_int_equal(rgm_lease_load(rgm), LEASE_LOAD_DATA);
 }
 
+static void test_a_declared_disk_does_not_end_the_watch(void **state)
+{
+	group("g", "ACME.partial", "", "Auto");
+	group("h", "ACME.vault", "", "Auto");
+	assert_true(rs_is_watched(rs_find(rgm, "g")));
+	assert_false(rs_is_watched(rs_find(rgm, "h")));
+}
+
 /* A release before 0.3.0 has accepted any text there, so a wrong directive is no error. */
 static void test_the_directive(void **state)
 {
@@ -281,6 +290,8 @@ static void test_the_directive(void **state)
 		{ "#$holds nothing", "nothing" },
 		{ "#$HOLDS\tdisks=A  kernel # why\r", "disks=A kernel" },
 		{ "#$holds mounts=A\n#$holds server", "mounts=A server" },
+		{ "#$holds only mounts=A", "only mounts=A" },
+		{ "  #$holds nothing", NULL },
 		{ "#$holds", NULL },
 		{ "#$holds nothing kernel", NULL },
 		{ "#$holds disks=Misspelt", NULL },
@@ -311,6 +322,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_holders, begin, end),
 		cmocka_unit_test_setup_teardown(test_other_properties_may_take_other_things, begin, end),
 		cmocka_unit_test_setup_teardown(test_a_watched_start_may_take_anything, begin, end),
+		cmocka_unit_test_setup_teardown(test_a_declared_disk_does_not_end_the_watch, begin, end),
 		cmocka_unit_test(test_the_directive),
 		cmocka_unit_test_setup_teardown(test_whom_a_group_waits_for, begin, end),
 		cmocka_unit_test_setup_teardown(test_a_shorter_nodelist_does_not_end_the_wait, begin, end),
