@@ -27,6 +27,16 @@ void footprints_tell(struct node *node)
 	node_take(node, &u);
 }
 
+void footprints_log_strays(const struct node *node)
+{
+	FOR_EACH_READ(kernel_thing, thing, json_object_get(node->footprints, BLAME_STRAY))
+		if (thing->has.point)
+			log_warn("%s on %s is mounted for writing, and no start method has mounted it",
+				 thing->source, thing->point);
+		else
+			log_warn("this node has the %s, and no start method has added it", thing->key);
+}
+
 static void on_looked(void *node)
 {
 	footprints_tell(node);

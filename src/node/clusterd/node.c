@@ -255,8 +255,10 @@ void node_take(struct node *node, struct engine_update *u)
 		log_tagged(note->tag, log_level(note->level), "%s", note->text);
 	json_array_foreach(update.journal, i, v)
 		journal_add(node->journal, json_incref(v));
-	if (update.panic[0])
+	if (update.panic[0]) {
+		footprints_log_strays(node);
 		node_panic_now(node, update.panic);
+	}
 	if (update.rejoin[0]) {
 		rejoin_begin(node, update.rejoin, update.undo);
 		engine_update_done(&update);

@@ -101,6 +101,7 @@ void node_join(struct node *node);
 /* footprints.c */
 void footprints_begin(struct node *node);
 void footprints_tell(struct node *node);        /* gives them to the engine, if they have changed */
+void footprints_log_strays(const struct node *node);    /* before a panic: they may be why the node cannot rejoin */
 uint32_t footprints_private_network(void *node);
 
 /* load.c.  Exits if this node cannot start. */
