@@ -177,12 +177,7 @@ static const struct {
 			  sizeof(struct ifaddrmsg),
 			  { RTNLGRP_IPV4_IFADDR, RTNLGRP_IPV6_IFADDR },
 			  read_address },
-	[NET_LINK] = { NETLINK_ROUTE,
-		       RTM_GETLINK,
-		       RTM_DELLINK,
-		       sizeof(struct ifinfomsg),
-		       { RTNLGRP_LINK },
-		       read_link },
+	[NET_LINK] = { NETLINK_ROUTE, RTM_GETLINK, 0, sizeof(struct ifinfomsg), { RTNLGRP_LINK }, read_link },
 };
 
 /* ---- all kinds ---- */
@@ -222,19 +217,14 @@ static int dump_once(enum net_object_kind kind, struct dump *ret)
 	return r < 0 ? r : nl_recvmsgs_default(socket);
 }
 
-/* The kernel takes its own description of an object as the request to remove it; of a link only the index. */
+/* The kernel takes its own description of an object as the request to remove it. */
 static int remove_object(enum net_object_kind kind, struct nlmsghdr *h)
 {
 	_cleanup_(nl_socket_freep) struct nl_sock *socket = nl_socket_alloc();
-	struct ifinfomsg link = { 0 };
 	int r = socket ? nl_connect(socket, NETLINK_ROUTE) : -NLE_NOMEM;
 
-	if (kind == NET_LINK)
-		link.ifi_index = ((const struct ifinfomsg *)nlmsg_data(h))->ifi_index;
 	if (r == 0)
-		r = kind == NET_LINK ? nl_send_simple(socket, RTM_DELLINK, 0, &link, sizeof link)
-				     : nl_send_simple(socket, kinds[kind].remove, 0, nlmsg_data(h),
-						      (size_t)nlmsg_datalen(h));
+		r = nl_send_simple(socket, kinds[kind].remove, 0, nlmsg_data(h), (size_t)nlmsg_datalen(h));
 	if (r >= 0)
 		r = nl_wait_for_ack(socket);
 	return r == -NLE_OBJ_NOTFOUND || r == -NLE_NODEV || r == -NLE_NOADDR ? 0 : r;

@@ -18,7 +18,7 @@ struct net_object {
 	bool is_alias;	  /* an address on the loopback, or not the first of its adapter */
 };
 
-/* Calls found() for each object of that kind.  If it returns true, the object is removed; a filter is not. */
+/* Calls found() for each object of that kind.  True removes the object, except a filter or a link. */
 int net_objects_each(enum net_object_kind kind, bool (*found)(void *ctx, const struct net_object *object),
 		     void *ctx, struct err *err);
 
