@@ -31,7 +31,7 @@ the cluster, it only exits when failfastd dies.
 While the node is parked, all methods and monitored commands are frozen, and their time limits stand still. So are the units and containers that run
 resources. Before the node joins again without a reboot, pmfd kills all these processes, and forgets all tags.
 
-A process may still leave the cgroup of pmfd: after *env -i su* or *systemd-run --scope*. It gets the signals of its tag or method as before.
+A process can leave the cgroup of pmfd: after *env -i su* or *systemd-run --scope*. The signals for its tag or method reach it there, too.
 If it is in a scope of systemd without other processes, that scope parks, too. pmfd needs 0.25 s to notice the scope; until then the process is neither
 frozen nor silenced. In any other cgroup it keeps the node from parking, from when pmfd sees it: within 0.25 s after a start, later within 64 s.
 *cluster status* on the node then names it.

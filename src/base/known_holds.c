@@ -3,7 +3,7 @@
 #include "base/buf.h"
 #include "base/type_name.h"
 
-/* The shipped types with data, as releases before 0.3.0 have registered them. */
+/* The directives of shipped types, for the copies that a release before 0.3.0 has stored without them. */
 static const struct {
 	const char *vendor, *base, *holds;
 } registered[] = {

@@ -146,7 +146,7 @@ def parked_too_long(node, parked, ends, history, heartbeat_s):
 
 
 def without_effect(history, left_out):
-    """Complaints about faults that hit too little.  left_out: a Counter of kinds.  Single ones miss, because their node is down."""
+    """Complaints if too few faults had an effect.  A single fault may find its node down.  left_out: the faults not made, by kind."""
     tried = collections.Counter(e.kind for e in history if e.kind != "reset") + left_out
     shown = collections.Counter(e.kind for e in history if e.shown)
     found = [f'none of {count} faults "{kind}" had an effect' for kind, count in tried.items() if count >= TRIES and not shown[kind]]

@@ -31,7 +31,7 @@ def numbers(db, engine, node):
 
 
 def live(db, engine):
-    """Three terms, with a row from each.  A former primary has come back after a crash."""
+    """Has three primaries in turn write a row each.  One of them crashes and comes back."""
     setting = "work_mem=5MB" if engine == "postgresql" else "max_connections=55"
     db.create("-p", "Durability=ALWAYS", "--readers", "app2", "-s", setting)
     if engine == "mariadb":

@@ -94,7 +94,7 @@ struct cmm {
 	uint64_t view_ms;               /* when this view came */
 	uint64_t apart_ms;              /* when the last epoch in force ended, because a new view came */
 	bool     favoured;              /* in a race for a device this view starts at once */
-	bool     undoes;                /* see cmm_set_undoes() */
+	bool     undoes;                /* this node has data, and can give them up without a reboot */
 	nodeset  unable;                /* nodes without a public network */
 	nodeset  serving;               /* nodes that run services */
 	uint64_t possible_since_ms;     /* time since which every view could get a majority; 0: this view cannot */

@@ -122,7 +122,7 @@ static struct rg_list awaited_groups(const struct rgm_rg *rg, const struct rg_li
 	return groups;
 }
 
-/* known: the results so far.  The first entry for a group also ends a circle. */
+/* known: the result for each visited group.  A group is entered before its targets, so a cycle ends. */
 static const struct rgm_rg *slowest(const struct rgm_rg *rg, const struct rg_list *servers,
 				    const struct rgm_rg **known)
 {

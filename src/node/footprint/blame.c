@@ -71,7 +71,7 @@ static bool blame_methods(json_t *blame, const char *id, const struct kernel_thi
 	return found;
 }
 
-/* Another mount of a file system that the machine had from the start, such as a bind mount. */
+/* Was this file system already mounted elsewhere at the first look?  That is so for a bind mount. */
 static bool is_of_own_disk(const json_t *blame, const char *id, const struct kernel_thing *mount)
 {
 	const char *other;

@@ -44,7 +44,7 @@ static void work(uv_work_t *request)
 {
 	struct footprint_watch *w = request->data;
 
-	(void)look(&w->settings, &w->result, &w->err); /* without a result it has failed */
+	(void)look(&w->settings, &w->result, &w->err); /* a failure leaves w->result NULL */
 }
 
 static void on_looked(uv_work_t *request, int status);

@@ -287,7 +287,7 @@ int covers_shut(const struct covers *covers, struct err *err)
 	return stop_slices(covers, err);
 }
 
-/* A shut cgroup must not be used again, so it is removed. */
+/* No packet ever leaves a cgroup after gate_cgroup_shut(), so the cgroup is removed. */
 const char *covers_kill(const struct covers *covers)
 {
 	const char *left = NULL;
