@@ -34,6 +34,22 @@ struct memory {
 	int64_t major_offset; /* `major` of a term, less that term */
 };
 
+/* What a check of a running server has found.  An empty text: nothing.  Each becomes a value of the instance. */
+#define FINDING_BYTES 256
+struct findings {
+	/* Why this replica could not answer in an election or take over; it then leaves the record.  Of a
+	 * primary: why no replica could. */
+	char obstacle[FINDING_BYTES];
+	char problem[FINDING_BYTES]; /* anything else that a person should know, with its cure */
+	/* Of a primary, and worded to follow "it would lose": */
+	char left_behind[FINDING_BYTES]; /* what the log does not carry, so that even a switch loses it */
+	char at_risk[FINDING_BYTES];	 /* what only a failure may lose */
+	bool restart_keeps;		 /* a restart on the same node keeps what would be left behind */
+	char access[17];		 /* a digest of the access rules, which should be equal on all nodes */
+};
+/* Appends to a text of the findings.  What does not fit is cut. */
+void finding_add(char finding[static FINDING_BYTES], const char *fmt, ...) _printf_(2, 3);
+
 /* A resource of the instances, on this node. */
 struct instance {
 	struct method *m;
@@ -62,8 +78,10 @@ struct replicas {
 /* As a replica sees its primary. */
 struct upstream {
 	bool ready, streaming; /* it answers clients; it gets the log */
+	bool connecting;       /* it is logging in to the primary, and has not failed yet */
 	uint64_t major, flushed;
-	uint64_t lag; /* bytes that it has not applied */
+	uint64_t received, applied; /* in the unit of `minor`; also while it is not streaming */
+	uint64_t lag;		    /* bytes that it has not applied */
 };
 
 enum fit { FIT_FOLLOWS, FIT_DIVERGED, FIT_DIVERGED_FAR, FIT_TOO_OLD };
@@ -95,6 +113,16 @@ struct database {
 	void (*ended)(struct instance *in);
 	/* Makes changed properties and files known to the server, and sets needs_restart.  Called often. */
 	int (*configure)(struct instance *in, struct err *err);
+	/* Looks at what the cluster owns in the database, and repairs it.  Called as often.  After a failure
+	 * the last findings stay for a few seconds. */
+	int (*maintain)(struct instance *in, bool primary, struct findings *ret, struct err *err);
+
+	/* These two run in the probe, a process of its own that may hang.  `server` is set; the state of the
+	 * keeper is not.  probe() logs in anew, as a client does, and changes nothing.  -EBUSY: the server is
+	 * sound, but has no free connection, or a lock is in the way.  Other errors: it is sick. */
+	int (*probe)(struct instance *in, bool primary, int64_t end_ms, struct findings *ret, struct err *err);
+	/* Adds the directories outside data_dir that the server writes. */
+	void (*list_dirs)(struct instance *in, struct strlist *dirs);
 
 	/* When it returns, the server gets and acknowledges nothing until the next follow(). */
 	int (*disconnect)(struct instance *in, struct err *err);

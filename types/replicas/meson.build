@@ -8,7 +8,7 @@ foreach method : ['position', 'promote', 'demote', 'validate']
   install_symlink('primary_' + method, install_dir: dir, pointing_to: 'primary')
 endforeach
 
-keeper = static_library('keeper', 'control.c', 'instance.c', 'instance_methods.c', 'keeper.c', 'keeper_primary.c', 'keeper_replica.c',
+keeper = static_library('keeper', 'control.c', 'findings.c', 'instance.c', 'instance_methods.c', 'keeper.c', 'keeper_primary.c', 'keeper_replica.c',
   'keeper_status.c', 'memory.c', 'server.c', 'waited_set.c', include_directories: replicas_inc, dependencies: [method_dep, pmf_wire_dep])
 replicas_pure = files('waited_set.c')
 replicas_wal = files('postgresql/wal.c')
