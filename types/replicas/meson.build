@@ -16,7 +16,8 @@ replicas_wal = files('postgresql/wal.c')
 foreach name, row : {
   #              title         port    user        library              sources
   'postgresql': ['PostgreSQL', '5432', 'postgres', dependency('libpq'),
-    ['config', 'main', 'primary', 'replica', 'scram', 'server', 'sql', 'validate', 'wal']],
+    ['access', 'jobs',
+     'config', 'main', 'primary', 'replica', 'scram', 'server', 'sql', 'validate', 'wal']],
   'mariadb':    ['MariaDB',    '3306', 'mysql',    dependency('libmariadb', include_type: 'system'),
     ['config', 'main', 'position', 'primary', 'replica', 'server', 'sql', 'validate']],
 }

@@ -4,12 +4,10 @@
 #include <signal.h>
 
 #include "base/clock.h"
-#include "base/file.h"
 #include "base/scan.h"
 #include "replicas/postgresql/pg.h"
 
-#define DEBIAN_DIR    "/usr/lib/postgresql"
-#define USER_FILE_MAX (1 << 20)
+#define DEBIAN_DIR "/usr/lib/postgresql"
 
 /* The keeper sets these; so does pg_add_fixed_settings(). */
 static const char *const own_names[] = { "primary_conninfo", "primary_slot_name", "synchronous_standby_names",
@@ -180,34 +178,9 @@ static int write_settings(struct instance *in, struct err *err)
 	return r < 0 ? r : instance_write(in, "postgresql.conf", text.s, err);
 }
 
-static int write_access(struct instance *in, struct err *err)
-{
-	_cleanup_free_ char *path = xasprintf("%s/pg_hba.conf", in->data_dir), *theirs = NULL;
-	_cleanup_(strlist_done) struct strlist clients = { 0 };
-	_cleanup_(buf_done) struct buf text = { 0 };
-	size_t len;
-
-	buf_printf(&text,
-		   "# Written by the cluster, with a copy of the file in the data directory.\n"
-		   "local postgres \"%s\" peer\n"
-		   "host replication,postgres " REPLICATION_USER " all scram-sha-256\n"
-		   "local all " REPLICATION_USER " reject\nhost all " REPLICATION_USER " all reject\n",
-		   in->user);
-	{
-		AS_USER(in);
-
-		(void)file_read(path, USER_FILE_MAX, &theirs, &len, NULL);
-	}
-	buf_printf(&text, "%s\n", theirs ?: "");
-	method_list(in->m, "Clients", &clients);
-	FOR_ALL(network, clients)
-		buf_printf(&text, "host all all %s scram-sha-256\n", network);
-	return instance_write(in, "pg_hba.conf", text.s, err);
-}
-
 int pg_write_files(struct instance *in, struct err *err)
 {
-	int settings = write_settings(in, err), access = settings < 0 ? settings : write_access(in, err);
+	int settings = write_settings(in, err), access = settings < 0 ? settings : pg_write_access(in, err);
 
 	return access < 0 ? access : settings || access;
 }

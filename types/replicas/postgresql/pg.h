@@ -58,6 +58,16 @@ void pg_add_fixed_settings(const struct instance *in, struct strlist *argv);
 int pg_write_files(struct instance *in, struct err *err); /* 1: one has changed */
 int pg_reload(struct instance *in, struct err *err);	  /* writes them, and tells the server */
 
+/* ---- access.c ---- */
+
+int pg_write_access(struct instance *in, struct err *err); /* 1: the file has changed */
+
+/* ---- jobs.c ---- */
+
+pid_t pg_begin_job(struct instance *in, enum job job, uint32_t primary, const struct comparison *with,
+		   struct err *err);
+int pg_copied_percent(struct instance *in, uint32_t primary);
+
 /* ---- server.c ---- */
 
 int pg_inspect(struct instance *in, struct data_facts *ret, struct err *err);
@@ -72,11 +82,9 @@ int pg_put_file(const struct instance *in, const char *name, const char *text,
 
 /* ---- replica.c ---- */
 
-pid_t pg_begin_job(struct instance *in, enum job job, uint32_t primary, const struct comparison *with,
-		   struct err *err);
+struct control pg_read_control(const struct instance *in); /* zeros: there is none */
 char *pg_segment_of(const struct instance *in,
 		    uint64_t lsn); /* its name without the timeline; caller frees */
-int pg_copied_percent(struct instance *in, uint32_t primary);
 int pg_disconnect(struct instance *in, struct err *err);
 int pg_position(struct instance *in, struct log_position *ret, struct err *err);
 int pg_compare(struct instance *in, uint32_t primary, bool own, struct comparison *ret, struct err *err);
