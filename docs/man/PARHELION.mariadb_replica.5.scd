@@ -39,4 +39,4 @@ cluster database create -t mariadb --address db-rw shop
 
 *PARHELION.primary*(5), *cluster*(1m)
 
-Guarantees and examples: /usr/share/doc/parhelion/databases.md
+Guarantees and examples: /usr/share/doc/parhelion/databases-mariadb.md
