@@ -48,7 +48,11 @@ The keeper also restarts the server, so the type has no fault monitor of its own
 	INTERCONNECT, the default, or PUBLIC: the network of the replication. A change counts from the next connection.
 
 *Clients*
-	Networks whose users may log in with a password, after the lines of pg_hba.conf: 10.0.0.0/8, samenet, all. Default: samenet.
+	Networks whose users may log in with a password, after the access rules: 10.0.0.0/8, samenet, all. Default: samenet.
+
+*Access_rules*
+	The lines of pg_hba.conf for all servers, separated by ";". A backslash protects the next character. *cluster database set --access* _FILE_ fills it.
+	Default: empty; then the pg_hba.conf in the data directory of each node counts.
 
 *Settings*
 	Settings of all servers, as name=value;name=value. A backslash protects the next character. *cluster database set* edits them.

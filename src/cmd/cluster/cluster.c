@@ -127,6 +127,7 @@ static const struct form service_remove_forms[] = {
 #define ONLY_PRINT     { '5', "dry-run", NULL, "only print the commands" }
 #define SETTING        { 's', "setting", "NAME=VALUE", "a setting of all servers, such as work_mem=64MB", true }
 #define OF_INSTANCES   { 'p', "property", "NAME=VALUE", "a property of the instances, such as Durability=ALWAYS", true }
+#define ACCESS         { 'a', "access", "FILE", "access rules of all PostgreSQL servers, in the format of pg_hba.conf" }
 static const struct option_info database_create_options[] = {
 	{ '3', "address", "HOST", "host name for writers; its address moves with the primary" },
 	{ '6', "readers", "HOST", "host name for readers; the cluster distributes them to the replicas" },
@@ -135,17 +136,17 @@ static const struct option_info database_create_options[] = {
 	{ 'd', "data-dir", "DIRECTORY", "directory of the data on each node" },
 	{ 't', "type", "KIND", "postgresql (the default) or mariadb" },
 	{ 'n', "node", "NODE[,..]", "nodes in order of preference (default: all nodes)" },
-	SETTING, OF_INSTANCES, ONLY_CHECK,
+	SETTING, ACCESS, OF_INSTANCES, ONLY_CHECK,
 };
 static const struct form database_create_forms[] = {
-	{ "3", "648dtnsp5", NULL, PRIVILEGE_CHANGE, "make a primary and its replicas; prints the commands it runs", cluster_database_create, NULL,
+	{ "3", "648dtnsap5", NULL, PRIVILEGE_CHANGE, "make a primary and its replicas; prints the commands it runs", cluster_database_create, NULL,
 	  DATABASE },
 };
 static const struct option_info database_set_options[] = {
-	SETTING, { 'u', "unset", "NAME", "remove such a setting", true }, OF_INSTANCES, ONLY_PRINT,
+	SETTING, { 'u', "unset", "NAME", "remove such a setting", true }, ACCESS, OF_INSTANCES, ONLY_CHECK,
 };
 static const struct form database_set_forms[] = {
-	{ "", "sup5", "sup", PRIVILEGE_CHANGE, "change all instances at once", cluster_database_set, NULL, DATABASE },
+	{ "", "suap5", "suap", PRIVILEGE_CHANGE, "change all instances at once", cluster_database_set, NULL, DATABASE },
 };
 static const struct option_info database_switch_options[] = {
 	ONLY_PRINT, { 'n', "node", "NODE", "the new primary (default: the replica with the least lag)" },

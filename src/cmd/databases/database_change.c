@@ -3,6 +3,8 @@
 #include <stdio.h>
 
 #include "base/clock.h"
+#include "base/file.h"
+#include "base/hba.h"
 #include "base/settings.h"
 #include "cmd/common/client.h"
 #include "cmd/common/view.h"
@@ -33,6 +35,21 @@ int database_settings(const struct cmdline *line, const char *before, char **ret
 	(void)json_object_update(settings, given);
 	*ret = settings_format(settings);
 	return EXIT_OK;
+}
+
+int database_access(const struct cmdline *line, const char *type, char **ret)
+{
+	const char *path = cmdline_get(line, 'a');
+	_cleanup_free_ char *text = NULL;
+	struct err err = { 0 };
+
+	if (!path)
+		return EXIT_OK;
+	if (!type_fits(type, "PARHELION.postgresql_replica"))
+		return command_usage(line, "--access is for PostgreSQL; MariaDB has its rules in its accounts");
+	if (file_read_text(path, HBA_FILE_MAX, &text, &err) == 0 && hba_to_property(text, ret, &err) < 0)
+		(void)err_prefix(&err, err.code, "%s", path);
+	return err.code ? command_failed(line, EXIT_INVALID, "set the access rules", err.text) : EXIT_OK;
 }
 
 static bool needs_restart(const struct resource_on_node *on)
@@ -70,17 +87,20 @@ static int await_configured(const struct cmdline *line, struct objects *objects)
 int cluster_database_set(const struct cmdline *line)
 {
 	_cleanup_(objects_done) struct objects objects = { 0 };
-	_cleanup_free_ char *settings = NULL;
+	_cleanup_free_ char *settings = NULL, *access = NULL;
 	struct strlist words = { 0 };
 	struct database db;
 	int code, r = database_read(line, "change", &objects, &db);
 
 	r = r ?: database_settings(line, resource_prop(db.config, "Settings")->value, &settings);
+	r = r ?: database_access(line, db.config->type, &access);
 	if (r != EXIT_OK)
 		return r;
 	step_words(&words, "clresource set");
 	if (cmdline_has(line, 's') || cmdline_has(line, 'u'))
 		step_property(&words, "Settings", settings);
+	if (access)
+		step_property(&words, "Access_rules", access);
 	FOR_ALL(property, line->values['p']) {
 		strlist_add(&words, "-p");
 		strlist_add(&words, property);

@@ -25,7 +25,7 @@ struct plan {
 	const struct engine *engine;
 	const char *name, *first;
 	char *group, *instances_group, *readers_group, *role, *address, *readers_address;
-	char *nodes, *settings;
+	char *nodes, *settings, *access;
 	size_t node_count;
 	struct strlist made; /* groups, in the order of their creation */
 };
@@ -55,6 +55,7 @@ static void plan_done(struct plan *p)
 	free(p->readers_address);
 	free(p->nodes);
 	free(p->settings);
+	free(p->access);
 	strlist_done(&p->made);
 }
 
@@ -124,7 +125,9 @@ static int check_plan(struct plan *p, const struct objects *objects)
 	for (size_t i = 0; i < ARRAY_SIZE(hosts) && cmdline_has(p->line, OPT_ONLY_PRINT); i++)
 		if (hosts[i] && address_check(hosts[i], runs_here, &err) < 0)
 			return command_failed(p->line, EXIT_INVALID, what, err.text);
-	return choose_nodes(p, objects->status, what) ?: database_settings(p->line, "", &p->settings);
+	return choose_nodes(p, objects->status, what)
+		       ?: database_settings(p->line, "", &p->settings)
+				  ?: database_access(p->line, p->engine->type, &p->access);
 }
 
 /* ---- the steps; each returns the exit code of its command ---- */
@@ -200,7 +203,8 @@ static bool has_property(const struct cmdline *line, const char *beginning)
 /* An adopted pg_hba.conf says who may log in. */
 static bool leaves_clients_to_data(const struct plan *p)
 {
-	return cmdline_has(p->line, OPT_ADOPT) && p->engine == engines && !has_property(p->line, "Clients=");
+	return cmdline_has(p->line, OPT_ADOPT) && p->engine == engines && !p->access &&
+	       !has_property(p->line, "Clients=");
 }
 
 static int make_instances(struct plan *p)
@@ -221,8 +225,10 @@ static int make_instances(struct plan *p)
 	step_property(&words, "First_node", p->first);
 	if (cmdline_has(line, OPT_ADOPT))
 		step_property(&words, "Adopt", "TRUE");
-	if (leaves_clients_to_data(p))
+	if (leaves_clients_to_data(p) || (p->access && !has_property(line, "Clients=")))
 		step_property(&words, "Clients", "");
+	if (p->access)
+		step_property(&words, "Access_rules", p->access);
 	if (cmdline_has(line, OPT_PORT))
 		step_property(&words, "Port_list", port);
 	if (*p->settings)
