@@ -1,3 +1,3 @@
 ops = static_library('ops', 'change.c', 'cluster.c', 'config_enable.c', 'config_groups.c', 'config_resources.c', 'config_types.c', 'control.c', 'elections.c', 'devicetable.c', 'disks.c', 'fence_settings.c', 'findings.c', 'fitness.c', 'heartbeat.c', 'limittable.c', 'links.c', 'members.c', 'message.c', 'nodetable.c', 'ops.c', 'output.c', 'policy.c', 'props.c',
-  'rehearsal.c', 'simulation.c', 'survey.c', 'switch.c', 'table.c', 'tables.c', 'upgrade.c', 'votesteps.c', include_directories: inc, dependencies: [base_dep, cmm_dep, ccr_dep, dev_dep, rgm_dep])
+  'rehearsal.c', 'simulation.c', 'survey.c', 'switch.c', 'table.c', 'tables.c', 'tools.c', 'upgrade.c', 'votesteps.c', include_directories: inc, dependencies: [base_dep, cmm_dep, ccr_dep, dev_dep, rgm_dep])
 ops_dep = declare_dependency(link_with: ops, dependencies: [base_dep, cmm_dep, ccr_dep, dev_dep, rgm_dep])

@@ -8,7 +8,7 @@ extern const struct message_kind ops_messages[OPS_MESSAGE_COUNT + 1];
 /* A request of a client, for the president `to`.  Its arguments are in the same object (struct op_args). */
 struct ops_request { const char *id, *op, *by; uint32_t to; };
 /* From the president: the result of a request, for the node `to`, which has sent the request.  code: scha_err_t. */
-struct ops_response { const char *id, *op; uint32_t to; int64_t code; const char *text; };
+struct ops_response { const char *id, *op; uint32_t to; int64_t code; const char *text; const json_t *tool_output; };
 
 /* From the president: `node` prepares a device for use, or removes all keys from it ("scrub"). */
 struct ops_prepare { const char *id, *op, *name; uint32_t node; bool force; };          /* name: of the device */

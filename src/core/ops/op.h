@@ -16,7 +16,7 @@ struct op_args {
 	const char *cmd, *message;      /* for the history */
 	int64_t  run;
 	const char *rg, *rs, *type, *node, *name, *tag, *table, *text, *limit, *soft, *hard, *rtr, *path, *installed_nodes,
-		*status, *msg, *found, *address, *other;
+		*status, *msg, *found, *address, *other, *tool, *tool_input;
 	json_t  *nodes, *names, *props, *ext, *any, *links, *data, *types, *groups, *values, *steps;
 	bool     enabled, monitor, force, preferred, kill, strict, yields, check, again;
 	int64_t  seconds, base, node_id, link, term, acks;
@@ -36,6 +36,7 @@ struct op {
 	enum op_phase phase;
 	scha_err_t code;                /* result */
 	char      *text;
+	json_t    *tool_output;         /* of resource_tool: a ToolResult for each node that has answered */
 
 	/* change of a CCR table */
 	char      *table;
@@ -79,7 +80,7 @@ struct ops {
 struct run {
 	struct run *next;
 	enum rt_method method;          /* METHOD_COUNT: `program` runs */
-	const char *program;            /* NODECHECK or REHEARSE */
+	const char *program;            /* NODECHECK, REHEARSE or TOOL */
 	char       *rs, *type, *rg;
 	const char *mode;               /* of Validate: "-c" or "-u" */
 	int64_t     timeout;
@@ -134,6 +135,9 @@ void change_step(struct op *op, const struct cluster *c, struct core_update *u);
 void change_worked(struct op *op, const struct ops_prepared *done);
 void change_committed(struct op *op, const char *error);
 void change_free(struct change *change);
+
+/* tools.c */
+void tool_ran(struct op *op, const char *node, const struct rgm_ran *ran);
 
 /* ops.c */
 /* Ends the request with an error.  Always returns -EINVAL, so that the caller can write "return op_fail(...)". */
@@ -212,7 +216,7 @@ op_start_fn start_type_add, start_type_remove, start_type_change, start_group_ad
 	start_group_resume, start_group_quiesce, start_group_remaster, start_evacuate, start_node_leave, start_reconfigure, start_cluster_shutdown,
 	start_cluster_notice, start_resource_add, start_resource_change, start_resource_remove, start_resource_enable, start_resource_disable,
 	start_resource_clear, start_table_change, start_control, start_type_refresh, start_cluster_check, start_record_write,
-	start_accept_loss, start_rehearse;
+	start_accept_loss, start_rehearse, start_resource_tool;
 op_outcome_fn outcome_none, outcome_enable, outcome_online, outcome_offline, outcome_evacuate, outcome_node_leave, outcome_shutdown,
 	outcome_control;
 change_aim_fn aim_quorum_add, aim_quorum_remove, aim_quorum_enable, aim_quorum_disable, aim_quorum_reset, aim_node_add, aim_node_remove,

@@ -163,6 +163,7 @@ static void op_free(struct op *op)
 	free(op->table);
 	free(op->same);
 	json_decref(op->data);
+	json_decref(op->tool_output);
 	op_runs_free(&op->validate);
 	op_runs_free(&op->update);
 	change_free(op->change);
@@ -273,6 +274,10 @@ static void on_ran(struct ops *ops, const struct message *message)
 	if (!op || !nodeset_has(op->waiting, from))
 		return;
 	op->waiting &= ~node_bit(from);
+	if (op->tool_output) {
+		tool_ran(op, rgm_node_name(rgm, from), ran);
+		return;
+	}
 	if (op->phase == OP_SURVEYING) {
 		survey_ran(op->survey, from, ran);
 		return;
@@ -368,6 +373,7 @@ void op_run(struct rgm *rgm, struct op *op, const struct run *run, struct core_u
 	const struct rgm_run message = {
 		.id = op->id, .method = run->method == METHOD_COUNT ? run->program : rt_method_names[run->method], .rs = run->rs, .type = run->type,
 		.rg = run->rg, .mode = run->mode, .timeout = run->timeout, .args = run->args, .nodes = run_nodes(rgm, run), .yields = run->yields,
+		.tool_input = op->args.tool_input,
 	};
 
 	op->waiting = message.nodes;
@@ -646,7 +652,7 @@ static void advance(struct ops *ops, const struct core_context *c, struct core_u
 		}
 		core_send(u, &ops_messages[OPS_RESPONSE], &(struct ops_response) {
 			  .id = op->id, .op = op->kind ? op->kind->about.name : NULL, .to = op->machine, .code = op->code,
-			  .text = op->text ? op->text : "" });
+			  .text = op->text ? op->text : "", .tool_output = op->tool_output });
 		*at = op->next;
 		op_free(op);
 	}
@@ -675,7 +681,8 @@ static void on_response(const struct core_context *c, const struct message *mess
 	const struct ops_response *response = message_body(message);
 
 	if (response->to == c->self)
-		core_push(&u->answer, ju_pack("{ss,sI,ss}", "id", response->id, "code", (json_int_t)response->code, "text", response->text));
+		core_push(&u->answer, ju_pack("{ss,sI,ss,sO*}", "id", response->id, "code", (json_int_t)response->code, "text", response->text,
+					      "tool_output", response->tool_output));
 	u->shutdown |= response->op && streq(response->op, "cluster_shutdown") && response->code == SCHA_ERR_NOERR;
 }
 

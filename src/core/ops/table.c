@@ -64,6 +64,8 @@ static const struct argument {
 	ARGUMENT(types,    "[string]string", "with check: RTR texts of resource types that are registered together with this change"),
 	ARGUMENT(groups,   "[]string", "with check: resource groups that are changed together with this table"),
 	ARGUMENT(steps,    "[]object", "requests about types, groups and resources, in their order; the last one is a resource_add"),
+	ARGUMENT(tool,     "string", "a tool of a replicated database: compare, log or recopy"),
+	ARGUMENT(tool_input, "string", "what the tool is to do; the journal does not record it"),
 	ARGUMENT(message,  "string", "why the request is made, for the history; every request may have it"),
 	ARGUMENT(cmd,      "string", NULL),     /* these two are set by clusterd */
 	ARGUMENT(run,      "int", NULL),
@@ -112,6 +114,8 @@ static const struct op_kind kinds[] = {
 	{ { "resource_disable", "names monitor? nodes? force?", "disables resources, or their monitors, on these nodes; no nodes: on all", OPERATES },
 	  start_resource_disable, outcome_offline },
 	{ { "resource_clear", "rs nodes", "clears the state STOP_FAILED of a resource", OPERATES }, start_resource_clear, outcome_none },
+	{ { "resource_tool", "rs tool nodes tool_input? seconds?", "runs a tool of the resource's type on these nodes, and returns its output; "
+	    "seconds: its timeout; needs level 3", CONFIG }, start_resource_tool, outcome_none, .level = 3 },
 	{ { "control", "tag rg rs", "scha_control() of an agent on this node", OPERATES }, start_control, outcome_control },
 	{ { "status", "rg rs status msg found? values?", "scha_resource_setstatus() of an agent on this node", OPERATES } },
 	{ { "record_write", "rs term base nodes acks", "the elected node changes the members of its record; base: its serial; needs level 2",

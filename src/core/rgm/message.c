@@ -68,6 +68,7 @@ static const struct record_field run[] = {
 	FIELD(struct rgm_run, type),
 	FIELD(struct rgm_run, rg),
 	FIELD(struct rgm_run, mode, .optional = true),
+	FIELD(struct rgm_run, tool_input, .optional = true),
 	FIELD(struct rgm_run, timeout),
 	FIELD(struct rgm_run, args, .optional = true),
 	NODES_FIELD(struct rgm_run, nodes),
@@ -76,7 +77,8 @@ static const struct record_field run[] = {
 };
 static const struct record_field ran[] = {
 	FIELD(struct rgm_ran, id), FIELD(struct rgm_ran, exit), FIELD(struct rgm_ran, timed_out, .optional = true), FIELD(struct rgm_ran, output),
-	FIELD(struct rgm_ran, stuck, .optional = true), FIELD(struct rgm_ran, yielded, .optional = true), { 0 }
+	FIELD(struct rgm_ran, stuck, .optional = true), FIELD(struct rgm_ran, yielded, .optional = true),
+	FIELD(struct rgm_ran, tool_output, .optional = true), { 0 }
 };
 
 static const struct record_field fitness[] = {

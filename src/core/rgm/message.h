@@ -65,11 +65,13 @@ struct rgm_status { const char *id, *rg, *rs, *status, *msg, *found; const json_
 
 /* From the president: these nodes run a method that is not part of a start or stop.  args: further arguments.  mode: -c or -u of Validate.
  * From level 2 on, the method may be NODECHECK or REHEARSE: that program of the cluster runs in place of a method of the type.
+ * From level 3 on, it may be TOOL: `mode` names a tool of the type (src/core/ops/tools.c), and its output comes back in tool_output.
  * yields: the method is killed when another one of the resource must run; its result then has `yielded`. */
 #define NODECHECK "nodecheck"
 #define REHEARSE  "rehearse"
-struct rgm_run { const char *id, *method, *rs, *type, *rg, *mode; int64_t timeout; const json_t *args; nodeset nodes; bool yields; };
-struct rgm_ran { const char *id; int64_t exit; bool timed_out, yielded; const char *output, *stuck; };
+#define TOOL      "tool"
+struct rgm_run { const char *id, *method, *rs, *type, *rg, *mode, *tool_input; int64_t timeout; const json_t *args; nodeset nodes; bool yields; };
+struct rgm_ran { const char *id; int64_t exit; bool timed_out, yielded; const char *output, *stuck, *tool_output; };
 
 /* From the president, at level 2: all findings of a group, as GroupFinding, and the nodes that they call unfit. */
 struct rgm_fitness { const char *rg, *op; const json_t *findings; nodeset unfit; };

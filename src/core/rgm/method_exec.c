@@ -862,12 +862,21 @@ static void add_ad_hoc(struct rgm *rgm, struct ad_hoc *what, struct core_update 
 	launch_ad_hoc(rgm, u);
 }
 
+static json_t *program_argv(const struct rgm_run *run, const struct rt *rt, const char *program)
+{
+	if (!streq(program, TOOL))
+		return ju_pack("[o,s]", json_sprintf(PREFIX_SC "/%s", program), run->rs);
+	return ju_pack("[o,s,s,s,s,s,s,s,o]", json_sprintf("%s/%s_%s", rt->basedir, rt->base, run->mode), "-R", run->rs, "-T", rt->name, "-G",
+		       run->rg, "-x", json_sprintf("Input=%s", run->tool_input ?: ""));
+}
+
 void exec_run_for_request(struct rgm *rgm, const struct message *message, struct core_update *u)
 {
 	const struct rgm_run *run = message_body(message);
-	const char *program = streq(run->method, NODECHECK) ? NODECHECK : streq(run->method, REHEARSE) ? REHEARSE : NULL;
-	int method = program ? METHOD_COUNT : name_index(rt_method_names, METHOD_COUNT, run->method);
 	const struct rt *rt = type_find(rgm, run->type);
+	const char *program = streq(run->method, NODECHECK) ? NODECHECK : streq(run->method, REHEARSE) ? REHEARSE :
+			      streq(run->method, TOOL) && rt && run->mode ? TOOL : NULL;
+	int method = program ? METHOD_COUNT : name_index(rt_method_names, METHOD_COUNT, run->method);
 	struct ad_hoc *what;
 	json_t *argv, *extra;
 	size_t i;
@@ -878,8 +887,7 @@ void exec_run_for_request(struct rgm *rgm, const struct message *message, struct
 		u_send(u, RGM_RAN, &(struct rgm_ran) { .id = run->id, .exit = 1, .output = "this node does not know the method" });
 		return;
 	}
-	argv = program ? ju_pack("[o,s]", json_sprintf(PREFIX_SC "/%s", program), run->rs)
-		       : method_argv(rgm, rt, (enum rt_method)method, run->rs, run->rg);
+	argv = program ? program_argv(run, rt, program) : method_argv(rgm, rt, (enum rt_method)method, run->rs, run->rg);
 	if (method == METHOD_VALIDATE)          /* -c or -u comes before -R, the properties after -G */
 		json_array_insert_new(argv, 1, ju_string(run->mode ? run->mode : "-c"));
 	json_array_foreach(run->args, i, extra)
@@ -916,6 +924,9 @@ static bool ad_hoc_ran(struct rgm *rgm, uint64_t run, const struct method_result
 	last_words(result, said);
 	if (what->asked)
 		election_ran(what->rg, what->asked, result, failure_cause(result) ?: said, u);
+	else if (streq(ad_hoc_name(what), TOOL))
+		u_send(u, RGM_RAN, &(struct rgm_ran) { .id = what->id, .exit = result_exit(result), .timed_out = result->timed_out,
+						       .output = "", .tool_output = result->output });
 	else
 		u_send(u, RGM_RAN, &(struct rgm_ran) { .id = what->id, .exit = result_exit(result), .timed_out = result->timed_out,
 						       .output = result->output, .stuck = result_stuck(result), .yielded = what->yielded });

@@ -485,7 +485,9 @@ void api_answer(struct node *node, const struct client_answer *answer)
 
 	if (!c)
 		return;
-	if (answer->code == SCHA_ERR_NOERR)
+	if (answer->code == SCHA_ERR_NOERR && answer->tool_output)
+		vl_reply(c->call, ju_pack("{sO}", "tool_output", answer->tool_output));
+	else if (answer->code == SCHA_ERR_NOERR)
 		vl_reply(c->call, *answer->text ? request_reply_json(&(struct request_reply) { .warning = answer->text }) : NULL);
 	else
 		refuse_call(c->call, answer->code, answer->text);

@@ -171,7 +171,7 @@ void engine_take(struct engine *e, struct engine_time now, const struct core *co
 	core_move(&u->device, &c->device);
 	core_move(&e->commits, &c->commit);
 	FOR_EACH_READ(core_answer, answer, c->answer)
-		engine_answer_client(e, answer->id, answer->code, answer->text, u);
+		engine_answer_client(e, answer, u);
 	FOR_EACH_READ(log_note, note, c->notes)
 		engine_note(u, note->has.tag ? note->tag : core->ops->tag, note->level, note->text);
 	if (c->panic[0] && !u->panic[0]) {

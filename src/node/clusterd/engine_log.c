@@ -264,6 +264,19 @@ static bool is_for_journal(const struct engine *e, const struct message *message
 	return message_is_of(message, cmm_messages) || (is_ordered(message) && cmm_in_force(e->cmm));
 }
 
+/* Tools handle the contents of databases, which not every reader of the journal may see. */
+static json_t *without_tool_data(const json_t *m)
+{
+	json_t *copy;
+
+	if (!json_object_get(m, "tool_input") && !json_object_get(m, "tool_output"))
+		return json_incref((json_t *)m);
+	copy = json_copy((json_t *)m);
+	(void)json_object_del(copy, "tool_input");
+	(void)json_object_del(copy, "tool_output");
+	return copy;
+}
+
 void engine_deliver(struct engine *e, struct engine_time now, uint32_t from, const json_t *m,
 		    struct engine_update *u)
 {
@@ -279,7 +292,7 @@ void engine_deliver(struct engine *e, struct engine_time now, uint32_t from, con
 	if (known && is_for_journal(e, &message))
 		engine_journal(
 			u, now,
-			ju_pack("{ss,sI,sO}", "e", "msg", "from", (json_int_t)from, "msg", (json_t *)m));
+			ju_pack("{ss,sI,so}", "e", "msg", "from", (json_int_t)from, "msg", without_tool_data(m)));
 	if (known && message.kind == &engine_messages[ENGINE_READY])
 		; /* each engine makes this message itself; it is never sent */
 	else if (known && !is_ordered(&message))

@@ -48,16 +48,15 @@ static void answer(int64_t client, int64_t code, const char *text, struct engine
 				      .client = client, .code = code, .text = text }));
 }
 
-void engine_answer_client(struct engine *e, const char *id, int64_t code, const char *text,
-			  struct engine_update *u)
+void engine_answer_client(struct engine *e, const struct core_answer *given, struct engine_update *u)
 {
 	struct pending **at = &e->pending;
 
-	while (*at && !streq((*at)->id, id))
+	while (*at && !streq((*at)->id, given->id))
 		at = &(*at)->next;
 	if (!*at)
 		return;
-	answer((*at)->client, code, text, u);
+	core_push(&u->answer, client_answer_json(&(struct client_answer){ .client = (*at)->client, .code = given->code, .text = given->text, .tool_output = given->tool_output }));
 	drop(at);
 }
 
@@ -78,7 +77,7 @@ void engine_resend_requests(struct engine *e, struct engine_update *u)
 	for (struct pending *p = e->pending, *next; p; p = next) {
 		next = p->next;
 		if (p->presidents >= PRESIDENTS_MAX)
-			engine_answer_client(e, p->id, SCHA_ERR_FAIL, GIVEN_UP, u);
+			engine_answer_client(e, &(struct core_answer){ .id = p->id, .code = SCHA_ERR_FAIL, .text = GIVEN_UP }, u);
 		else
 			ask_president(e, p);
 	}

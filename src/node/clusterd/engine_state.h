@@ -93,7 +93,8 @@ void engine_log_or_hold(struct engine *e, struct engine_time now, uint32_t from,
 			struct engine_update *u);
 
 /* engine_requests.c */
-void engine_answer_client(struct engine *e, const char *id, int64_t code, const char *text, struct engine_update *u);
+struct core_answer;
+void engine_answer_client(struct engine *e, const struct core_answer *given, struct engine_update *u);
 void engine_forget_requests(struct engine *e);
 /* The new president does not know the requests that the old one was working on, so they are sent again.  But a request may be the reason why
  * a president crashes.  It must not crash all nodes, so only PRESIDENTS_MAX presidents get it. */

@@ -1,0 +1,48 @@
+/* The request resource_tool: a command runs a tool of a replicated database on other nodes.  A tool is the
+ * program TYPE_TOOL in RT_basedir.  It gets the arguments of a method, and "-x Input=TEXT".  It does not wait
+ * for the methods of the resource, nor they for it. */
+#include <errno.h>
+
+#include "base/shapes/cluster.h"
+#include "core/ops/op.h"
+#include "core/ops/output.h"
+
+#define INPUT_MAX_BYTES 100000 /* it is one argument of a program, and Linux allows 128 KiB */
+#define TOOL_MAX_S	(7 * 86400)
+
+int start_resource_tool(struct rgm *rgm, struct op *op, struct core_update *u)
+{
+	static const char *const tools[] = { "compare", "log", "recopy" };
+	const struct rgm_rs *rs = need_rs(rgm, op);
+	struct run run = { .method = METHOD_COUNT, .program = TOOL, .mode = op->args.tool };
+
+	if (!rs || parse_nodes(rgm, op, rs->rg, &run.nodes) < 0)
+		return -EINVAL;
+	if (!IS_ONE_OF(op->args.tool, tools) || !text_ends_with(rs->rt->base, "_replica"))
+		return op_fail(op, SCHA_ERR_INVAL, "resource %s has no tool \"%s\"", rs->name, op->args.tool);
+	if (strlen(op->args.tool_input ?: "") > INPUT_MAX_BYTES)
+		return op_fail(op, SCHA_ERR_INVAL, "the input has more than %d bytes", INPUT_MAX_BYTES);
+	if (op->args.seconds < 1)
+		return op_fail(op, SCHA_ERR_INVAL, "seconds must be at least 1");
+	run.rs = rs->name;
+	run.type = rs->rt->name;
+	run.rg = rs->rg->name;
+	run.timeout = MIN(op->args.seconds, (int64_t)TOOL_MAX_S);
+	op_add_run(&op->validate, &run);
+	op->args.check = true;
+	op->tool_output = json_array();
+	return 0;
+}
+
+void tool_ran(struct op *op, const char *node, const struct rgm_ran *ran)
+{
+	const char *output = ran->tool_output ?: ran->output;
+	_cleanup_free_ char *reason = output_for_people(output);
+	struct tool_result result = { .node = node, .ok = ran->exit == 0 && !ran->timed_out };
+
+	result.output = result.ok	 ? output
+			: ran->timed_out ? "the time is over"
+			: *reason	 ? reason
+					 : "the tool has ended without a message";
+	ju_push(op->tool_output, tool_result_json(&result));
+}
