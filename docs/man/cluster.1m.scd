@@ -151,6 +151,21 @@ The command goes on after a failure, lists what it could not do, and exits with 
 lists the secrets whose files are missing on this node. With *--json* these lists are _failed_ and _secrets_.
 
 A quorum device or a disk may still have the keys of the old cluster. *--force* removes them. Use it only if the old cluster is gone.
+@more database compare@
+Reads each table on the primary and on all replicas, and compares the digests of their rows. It names each table that differs, and each that it could not compare:
+all those of a node without a replica, unlogged tables, and tables of the engine MEMORY. It does not look at indexes, views, materialized views, triggers, routines, events, the
+sequences and catalogs of PostgreSQL, or the tables and accounts of the cluster itself.
+
+Clients go on, and replication never stops. If a table seems to differ, its writers wait until the replicas have taken a snapshot: at most a second, and at most five times.
+A change of a table's definition waits while that table is read; so do writers of MyISAM and Aria tables. PostgreSQL must admit its own user to each database by *peer*.
+
+The exit code is 0 if all is equal, 1 if a table differs, and 9 if something was not compared. With *--json*, _result_ is _equal_, _different_ or _incomplete_. The lists
+_differences_ and _not\_compared_ have _why_, and _table_, _database_ and _node_ where they apply.
+
+*--deadline* is the time for each batch of tables; a very large table needs more than the default. The command needs root or the group cluster-admin, and an upgrade
+from 0.2.0 must be committed.
+@more database log@
+Shows at most the last 60 kB of /var/cluster/logs/_DATABASE_.log. A log may have statements with data, so this needs root or the group cluster-admin.
 @more database create@
 Creates the groups _DATABASE_-instances-rg and _DATABASE_-rg, and waits until the replicas have their copies. *PARHELION.postgresql\_replica*(5) has the properties.
 *--dry-run* checks the steps as that of *service add* does.

@@ -99,6 +99,7 @@ struct database {
 	const char *error_marks[3]; /* a line of the log with one of these explains a failure */
 	const char *noise_marks[2]; /* unless it has one of these */
 	bool counts_transactions;   /* `minor` does, not bytes; so validate() must refuse Durability=ASYNC */
+	const struct table_reader *tables; /* compare.h */
 	int (*validate)(struct instance *in, struct err *err);
 	int (*inspect)(struct instance *in, struct data_facts *ret, struct err *err);
 	/* JOB_CREATE also takes over data that exist.  For the other jobs `with` is the last comparison. */
@@ -179,6 +180,10 @@ pid_t instance_spawn(const struct instance *in, const char *const argv[], const 
 		     int death_signal, struct err *err);
 /* Runs a program as that user.  Returns its exit status; *ret_output has stdout and stderr; caller frees. */
 int instance_run(const struct instance *in, const char *const argv[], char **ret_output, struct err *err);
+
+/* ---- log_tail.c ---- */
+
+int log_tail_run(const struct instance *in, struct err *err);
 
 /* ---- server.c ---- */
 

@@ -10,6 +10,7 @@
 #include "api/dsdl/pmf_client.h"
 #include "base/clock.h"
 #include "base/log.h"
+#include "replicas/compare.h"
 #include "replicas/control.h"
 #include "replicas/keeper.h"
 
@@ -125,6 +126,10 @@ static int run_method(struct instance *in, const char *prefix, struct err *err)
 {
 	const char *name = in->m->name + strlen(prefix);
 
+	if (streq(name, "compare"))
+		return compare_run(in, err);
+	if (streq(name, "log"))
+		return log_tail_run(in, err);
 	if (streq(name, "start"))
 		return start(in, prefix, err);
 	if (streq(name, "keeper"))

@@ -8,7 +8,8 @@ foreach method : ['position', 'promote', 'demote', 'validate']
   install_symlink('primary_' + method, install_dir: dir, pointing_to: 'primary')
 endforeach
 
-keeper = static_library('keeper', 'control.c', 'findings.c', 'instance.c', 'instance_methods.c', 'keeper.c', 'keeper_primary.c', 'keeper_replica.c',
+keeper = static_library('keeper', 'compare.c', 'log_tail.c',
+  'control.c', 'findings.c', 'instance.c', 'instance_methods.c', 'keeper.c', 'keeper_primary.c', 'keeper_replica.c',
   'keeper_status.c', 'memory.c', 'server.c', 'waited_set.c', include_directories: replicas_inc, dependencies: [method_dep, pmf_wire_dep])
 replicas_pure = files('waited_set.c')
 replicas_wal = files('postgresql/wal.c')
@@ -27,10 +28,14 @@ foreach name, row : {
   foreach source : row[4]
     sources += name / source + '.c'
   endforeach
+  sources += name / 'compare.c'
   executable(name + '_replica', sources, include_directories: replicas_inc, link_with: [keeper, dsdl_static],
     dependencies: [method_dep, pmf_wire_dep, row[3]], install: true, install_dir: dir)
   foreach method : ['start', 'stop', 'validate', 'position', 'keeper']
     install_symlink(name + '_replica_' + method, install_dir: dir, pointing_to: name + '_replica')
+  endforeach
+  foreach tool : ['compare', 'log']
+    install_symlink(name + '_replica_' + tool, install_dir: dir, pointing_to: name + '_replica')
   endforeach
   install_data(name / name + '_data', install_dir: dir, install_mode: 'rwxr-xr-x')
 endforeach

@@ -166,6 +166,17 @@ static const struct form database_status_forms[] = {
 	{ "", "2", NULL, PRIVILEGE_NONE, "roles, timelines, lag, and what a failure would cost", cluster_database_status, NULL,
 	  { "DATABASE", 0, 1 } },
 };
+static const struct form database_compare_forms[] = {
+	{ "", "2", NULL, PRIVILEGE_NONE, "compare each table of the replicas with the primary, as an administrator; clients go on",
+	  cluster_database_compare, NULL, DATABASE },
+};
+static const struct option_info database_log_options[] = {
+	{ 'n', "node", "NODE", "the node of the server (default: the primary)" },
+	{ 'l', "lines", "COUNT", "number of lines (default 50)" },
+};
+static const struct form database_log_forms[] = {
+	{ "", "nl", NULL, PRIVILEGE_NONE, "print the end of the log of a server, as an administrator", cluster_database_log, NULL, DATABASE },
+};
 static const struct option_info simulate_options[] = {
 	{ '3', "crash", "NODE[,..]", "these nodes crash at the same time" },
 	{ '4', "cut", "NODE[,..]",   "these nodes and the others lose contact" },
@@ -314,7 +325,9 @@ static const struct command_info subcommands[] = {
 	{ "cluster check-removal", "check whether a device can be removed",     NULL, 0, removal_forms, ARRAY_SIZE(removal_forms) },
 	{ "cluster create",        "make machines a cluster, or this machine a node",      TABLE(create_options, create_forms) },
 	{ "cluster corosync-conf", "print the configuration of corosync",             TABLE(conf_options, conf_forms) },
+	{ "cluster database compare", "check that all copies of a database are equal", TABLE(database_status_options, database_compare_forms) },
 	{ "cluster database create", "make a replicated database", TABLE(database_create_options, database_create_forms) },
+	{ "cluster database log", "show the log of a database server", TABLE(database_log_options, database_log_forms) },
 	{ "cluster database remove", "stop a database and remove it from the configuration", database_switch_options, 1, database_remove_forms, 1 },
 	{ "cluster database restart", "restart the servers of a database in turn", database_switch_options, 1, database_restart_forms, 1 },
 	{ "cluster database set", "change settings of a database", TABLE(database_set_options, database_set_forms) },

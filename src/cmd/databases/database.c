@@ -41,6 +41,28 @@ int database_read(const struct cmdline *line, const char *verb, struct objects *
 	return r;
 }
 
+int database_need_primary(const struct cmdline *line, const char *verb, const struct database *db)
+{
+	_cleanup_free_ char *what = xasprintf("%s database %s", verb, db->config->name);
+
+	return db->primary ? EXIT_OK
+			   : command_failed(line, EXIT_STATE, what, "it has no primary; see cluster database status");
+}
+
+int database_named_node(const struct cmdline *line, const char *verb, const struct objects *objects,
+			const struct database *db, const char **ret)
+{
+	const struct node_status *named = node_find(&objects->status->nodes, cmdline_get(line, 'n'));
+	_cleanup_free_ char *what = xasprintf("%s database %s", verb, db->config->name);
+	_cleanup_free_ char *why = xasprintf("%s is none of its nodes: %s", cmdline_get(line, 'n'),
+					     group_prop(group_config(objects, db->config->group), "Nodelist"));
+
+	if (!named || !FIND(db->instances->nodes, node, named->name))
+		return command_failed(line, EXIT_NO_OBJECT, what, why);
+	*ret = named->name;
+	return EXIT_OK;
+}
+
 static bool has_group(const struct group_config_list *groups, const char *name)
 {
 	return FIND(*groups, name, name);

@@ -16,6 +16,13 @@ bool database_find(const struct objects *objects, const char *name, struct datab
 /* Reads the objects anew, and finds the database of the operand. */
 int database_read(const struct cmdline *line, const char *verb, struct objects *objects,
 		  struct database *ret);
+int database_need_primary(const struct cmdline *line, const char *verb, const struct database *db);
+/* The node of the option -n, which must have an instance.  *ret: its name. */
+int database_named_node(const struct cmdline *line, const char *verb, const struct objects *objects,
+			const struct database *db, const char **ret);
+/* input may be NULL.  *ret_output: what the tool has printed, or why it has failed; caller frees. */
+int database_run_tool(const struct cmdline *line, const char *tool, const char *node, const char *input,
+		      bool *ret_ok, char **ret_output);
 /* Refuses to delete these groups if the rest of a database would stay without them. */
 int database_check_removal(const struct cmdline *line, const struct objects *objects,
 			   const struct group_config_list *groups);
@@ -31,7 +38,9 @@ int database_settings(const struct cmdline *line, const char *before, char **ret
 /* Reads the file of --access; *ret: the value of Access_rules, which the caller frees.  It stays without the option. */
 int database_access(const struct cmdline *line, const char *type, char **ret);
 
+int cluster_database_compare(const struct cmdline *line);
 int cluster_database_create(const struct cmdline *line);
+int cluster_database_log(const struct cmdline *line);
 int cluster_database_remove(const struct cmdline *line);
 int cluster_database_restart(const struct cmdline *line);
 int cluster_database_set(const struct cmdline *line);

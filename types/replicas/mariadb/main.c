@@ -14,6 +14,7 @@ int main(int argc, char **argv)
 	static const struct database mariadb = {
 		.error_marks = { "ERROR", "error:", "FATAL:" },
 		.counts_transactions = true,
+		.tables = &maria_tables,
 		.validate = maria_validate,
 		.inspect = maria_inspect,
 		.begin_job = maria_begin_job,

@@ -50,6 +50,8 @@ int maria_change(struct instance *in, const char *sql, int64_t timeout_ms, struc
 const char *maria_text(MYSQL_RES *rows, const char *column); /* of the first row; "": NULL, or no row */
 uint64_t maria_number(MYSQL_RES *rows, const char *column);
 
+extern const struct table_reader maria_tables; /* compare.c */
+
 /* ---- config.c ---- */
 
 char *maria_program(const struct instance *in, const char *name); /* its path; caller frees */

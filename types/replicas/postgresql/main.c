@@ -9,6 +9,7 @@ int main(int argc, char **argv)
 		.error_marks = { "PANIC:", "FATAL:", "error:" },
 		.noise_marks = { "FATAL:  the database system is ",
 				 "FATAL:  could not connect to the primary" },
+		.tables = &pg_tables,
 		.validate = pg_validate,
 		.inspect = pg_inspect,
 		.begin_job = pg_begin_job,

@@ -46,6 +46,8 @@ int pg_ask(struct instance *in, const char *sql, PGresult **ret, struct err *err
 int pg_has_ended(PGconn **conn, struct err *err);
 char *pg_pid_file_line(const struct instance *in, int number); /* "": none; caller frees */
 
+extern const struct table_reader pg_tables; /* compare.c */
+
 /* ---- config.c: the files in run_dir ---- */
 
 char *pg_program(const struct instance *in, const char *name); /* its path; caller frees */
