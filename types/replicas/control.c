@@ -14,6 +14,7 @@
 
 #define RUN_DIR	    "/run/cluster/replicas"
 #define MESSAGE_MAX 4096
+#define LOOK_MS	    100
 
 char *control_dir(const char *role)
 {
@@ -49,6 +50,21 @@ static json_t *receive_json(int fd, int64_t timeout_ms)
 	return n > 0 ? json_loadb(text, (size_t)n, 0, NULL) : NULL;
 }
 
+void control_unlink(const char *role)
+{
+	(void)unlink(address_of(role).sun_path);
+}
+
+/* False: the socket of the keeper has gone meanwhile. */
+static bool await_answer(int fd, const struct sockaddr_un *address, int64_t end_ms)
+{
+	while (poll(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1, LOOK_MS) == 0 &&
+	       monotonic_ms() < end_ms)
+		if (access(address->sun_path, F_OK) < 0)
+			return false;
+	return true;
+}
+
 int control_ask(const char *role, const char *what, int64_t timeout_s, char **ret_text, struct err *err)
 {
 	_cleanup_close_ int fd = socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
@@ -58,7 +74,9 @@ int control_ask(const char *role, const char *what, int64_t timeout_s, char **re
 	if (connect(fd, (const struct sockaddr *)&address, sizeof address) < 0)
 		return err_set(err, -ECONNREFUSED, "the instance of the database does not run on this node");
 	send_json(fd, ju_pack("{ss,sI}", "do", what, "end_ms", (json_int_t)monotonic_ms() + timeout_s * 800));
-	answer = receive_json(fd, timeout_s * 900);
+	if (!await_answer(fd, &address, monotonic_ms() + timeout_s * 900))
+		return err_set(err, -ECONNREFUSED, "the instance of the database on this node was killed");
+	answer = receive_json(fd, 0);
 	if (!answer)
 		return err_set(err, -ETIMEDOUT, "the keeper of the database on this node has not answered");
 	if (!ju_bool(answer, "ok", false))

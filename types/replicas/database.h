@@ -34,7 +34,8 @@ struct memory {
 	int64_t major_offset; /* `major` of a term, less that term */
 };
 
-/* What a check of a running server has found.  An empty text: nothing.  Each becomes a value of the instance. */
+/* What a check of a running server has found.  An empty text: nothing.  Each becomes a value of the instance.
+ */
 #define FINDING_BYTES 256
 struct findings {
 	/* Why this replica could not answer in an election or take over; it then leaves the record.  Of a
@@ -45,7 +46,7 @@ struct findings {
 	char left_behind[FINDING_BYTES]; /* what the log does not carry, so that even a switch loses it */
 	char at_risk[FINDING_BYTES];	 /* what only a failure may lose */
 	bool restart_keeps;		 /* a restart on the same node keeps what would be left behind */
-	char access[17];		 /* a digest of the access rules, which should be equal on all nodes */
+	char access[17]; /* a digest of the access rules, which should be equal on all nodes */
 };
 /* Appends to a text of the findings.  What does not fit is cut. */
 void finding_add(char finding[static FINDING_BYTES], const char *fmt, ...) _printf_(2, 3);
@@ -65,6 +66,7 @@ struct instance {
 	pid_t server;	  /* 0: none runs */
 	int interrupt_fd; /* a wait for a database ends with -EINTR when this is readable; -1: it does not */
 	bool needs_restart;
+	bool to_promote; /* the server is started only to be promoted */
 };
 
 /* As the primary sees them. */
@@ -107,6 +109,8 @@ struct database {
 			   struct err *err);
 	int (*copied_percent)(struct instance *in, uint32_t primary); /* -1: unknown */
 
+	/* True: a start would lose what only a start with to_promote keeps.  May be NULL. */
+	bool (*start_loses)(struct instance *in);
 	/* Always as a replica that follows nobody.  failed: the last start has. */
 	pid_t (*start)(struct instance *in, bool failed, struct err *err);
 	/* Called until the server has ended.  A primary first sends its log to the replicas. */
@@ -121,7 +125,8 @@ struct database {
 	/* These two run in the probe, a process of its own that may hang.  `server` is set; the state of the
 	 * keeper is not.  probe() logs in anew, as a client does, and changes nothing.  -EBUSY: the server is
 	 * sound, but has no free connection, or a lock is in the way.  Other errors: it is sick. */
-	int (*probe)(struct instance *in, bool primary, int64_t end_ms, struct findings *ret, struct err *err);
+	int (*probe)(struct instance *in, bool primary, int64_t end_ms, struct findings *ret,
+		     struct err *err);
 	/* Adds the directories outside data_dir that the server writes. */
 	void (*list_dirs)(struct instance *in, struct strlist *dirs);
 

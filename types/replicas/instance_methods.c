@@ -13,9 +13,11 @@
 #include "replicas/compare.h"
 #include "replicas/control.h"
 #include "replicas/keeper.h"
+#include "replicas/probe.h"
 
-#define NODE_NAME_MAX 50 /* databases cut longer names of replicas */
-#define LOOK_MS	      5
+#define NODE_NAME_MAX	50 /* databases cut longer names of replicas */
+#define LOOK_MS		5
+#define RECOPY_ANSWER_S 30
 
 static int start(struct instance *in, const char *prefix, struct err *err)
 {
@@ -36,6 +38,17 @@ static int start(struct instance *in, const char *prefix, struct err *err)
 	return r;
 }
 
+/* Its last report would be taken for the present. */
+static int stop_probe(const struct method *m, struct err *err)
+{
+	_cleanup_free_ char *tag = probe_tag(m);
+	int r = pmf_stop(tag, SIGKILL, -1, err);
+
+	if (r == 0 && *method_str(m, "Role", ""))
+		probe_report_write(method_str(m, "Role", ""), &(struct probe_report){ 0 });
+	return r;
+}
+
 /* Works without the properties, too; then the server does not stop in order. */
 static int stop(struct method *m, struct err *err)
 {
@@ -45,7 +58,7 @@ static int stop(struct method *m, struct err *err)
 	if (r == 0 && method_load(m, NULL) == 0)
 		(void)control_ask(method_str(m, "Role", ""), "stop", method_int(m, "Stop_timeout", 0), NULL,
 				  NULL);
-	return r < 0 ? r : pmf_stop(tag, SIGKILL, -1, err);
+	return r ?: pmf_stop(tag, SIGKILL, -1, err) ?: stop_probe(m, err);
 }
 
 /* The caller holds the lock of the keeper, so no server runs. */
@@ -134,6 +147,10 @@ static int run_method(struct instance *in, const char *prefix, struct err *err)
 		return start(in, prefix, err);
 	if (streq(name, "keeper"))
 		return keeper_run(in, err);
+	if (streq(name, "probe"))
+		return watchdog_run(in, err);
+	if (streq(name, "recopy"))
+		return control_ask(method_str(in->m, "Role", ""), "recopy", RECOPY_ANSWER_S, NULL, err);
 	if (streq(name, "position"))
 		return position(in, err);
 	if (streq(name, "validate"))

@@ -1,6 +1,7 @@
 /* The loop of the keeper, and the life of its server. */
 #include "replicas/keeper.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <poll.h>
@@ -8,10 +9,12 @@
 #include <sys/pidfd.h>
 #include <sys/prctl.h>
 
+#include "api/dsdl/pmf_client.h"
 #include "api/lib/ask.h"
 #include "base/clock.h"
 #include "base/log.h"
 #include "replicas/control.h"
+#include "replicas/probe.h"
 
 #define LOOK_MS		  250
 #define HURRY_LOOK_MS	  100
@@ -21,6 +24,20 @@
 #define GOOD_RUN_MS	  10000 /* a server that ends earlier has failed to start */
 #define LONGEST_PAUSE_MS  30000
 #define CLUSTER_ANSWER_MS 2000
+
+/* README.md has the invariants, and src/core/rgm/README.md the rules. */
+static void assert_invariants(const struct keeper *k)
+{
+	bool job = k->job.kind != JOB_NONE;
+
+	assert(job == (k->job.pid > 0));
+	assert(!job || (!k->in->server && !k->primary.term && !k->replica.node));
+	assert(!k->primary.term || (k->started_ms && !k->replica.node));	/* invariant 1 */
+	assert(k->job.kind < JOB_REWIND || k->in->memory.state == DATA_BROKEN); /* invariant 4 */
+	assert(!k->answer.major || (!k->primary.term && !k->replica.node));	/* rule 4 */
+	assert(!k->primary.term || k->primary.term >= k->promised);		/* rule 5 */
+	assert(!k->replica.node || (k->replica.term >= k->promised && k->replica.node != k->in->self));
+}
 
 void keeper_hurry(struct keeper *k)
 {
@@ -111,10 +128,12 @@ static void forget_server(struct keeper *k)
 	k->primary.term = 0;
 	k->replica.node = 0;
 	k->replica.look = (struct upstream){ 0 };
+	k->replica.lag = (struct lag_clock){ 0 };
 }
 
 void keeper_stop_server(struct keeper *k, int64_t end_ms)
 {
+	keeper_report(k, "the server is stopping", end_ms);
 	server_stop(k->in, end_ms);
 	forget_server(k);
 	k->started_ms = k->start_after_ms = 0;
@@ -147,6 +166,8 @@ static void start_server(struct keeper *k)
 	if (k->in->server || k->job.kind != JOB_NONE || k->standing < STANDING_BEHIND ||
 	    k->now_ms < k->start_after_ms)
 		return;
+	if (!replica_primary(k) && k->in->db->start_loses && k->in->db->start_loses(k->in))
+		return;
 	if (server_start(k->in, k->failed_starts, &k->trouble) == 0) {
 		k->started_ms = k->now_ms;
 		return;
@@ -177,7 +198,16 @@ static void do_chores(struct keeper *k)
 		k->bad_settings = err;
 		k->configured = k->in->m->resource->seq;
 	}
+	keeper_maintain(k);
 	server_limit_log(k->in);
+}
+
+/* The checks of a new primary wait, because its first commits come first. */
+static void check_new_server(struct keeper *k)
+{
+	if (k->maintained.about_ms != k->report.since_ms && !k->maintained.err.code &&
+	    k->now_ms - k->report.since_ms >= LOOK_MS)
+		keeper_maintain(k);
 }
 
 /* ---- the loop ---- */
@@ -188,16 +218,21 @@ static void step(struct keeper *k)
 
 	k->now_ms = monotonic_ms();
 	notice_end(k);
+	keeper_report(k, NULL, 0);
+	k->probe = probe_report_read(method_str(k->in->m, "Role", ""));
 	if (keeper_look(k, &err) < 0)
 		return;
 	do_chores(k);
+	check_new_server(k);
 	primary_watch_role(k);
 	start_server(k);
 	if (k->primary.term)
 		primary_step(k);
 	else
 		replica_step(k);
+	keeper_report(k, NULL, 0);
 	status_publish(k);
+	assert_invariants(k);
 }
 
 /* False: the keeper ends. */
@@ -210,7 +245,9 @@ static bool serve(struct keeper *k, struct control_request *request)
 
 	k->now_ms = monotonic_ms();
 	notice_end(k);
-	if (k->primary.term && !streq(request->what, "promote")) {
+	if (k->primary.term &&
+	    (stops || streq(request->what, "demote") || streq(request->what, "position"))) {
+		keeper_report(k, "the server is stopping", request->end_ms);
 		/* Answer early, so that the address is released during the shutdown.
 		 * Postnet_stop waits until the server has ended. */
 		if (primary_end_sessions(k, request->end_ms) && streq(request->what, "demote"))
@@ -221,6 +258,8 @@ static bool serve(struct keeper *k, struct control_request *request)
 		r = keeper_position(k, &text, &err);
 	if (streq(request->what, "promote"))
 		r = primary_promote(k, request->end_ms, &err);
+	if (streq(request->what, "recopy") && (r = replica_recopy(k, &err)) == 0)
+		status_publish(k);
 	if (stops) {
 		replica_end_job(k);
 		keeper_stop_server(k, request->end_ms);
@@ -230,6 +269,8 @@ static bool serve(struct keeper *k, struct control_request *request)
 		control_answer(request, r >= 0, r < 0 ? err.text : text ?: "");
 	if (r >= 0)
 		keeper_hurry(k);
+	keeper_report(k, NULL, 0);
+	assert_invariants(k);
 	return !stops;
 }
 
@@ -270,12 +311,35 @@ static bool serve_until_step(struct keeper *k, int listener)
 	return true;
 }
 
+/* The keeper starts it, so that it also runs after a keeper of an older release. */
+static int start_probe(const struct method *m, struct err *err)
+{
+	_cleanup_free_ char *tag = probe_tag(m);
+	_cleanup_free_ char *program =
+		xasprintf("%s/%.*sprobe", m->bin_dir, (int)(strlen(m->name) - strlen("keeper")), m->name);
+	_cleanup_json_ json_t *spec = ju_pack("{ss,s[sssssss],si}", "tag", tag, "argv", program, "-R", m->rs,
+					      "-T", m->rt, "-G", m->rg, "retries", -1);
+	int r = pmf_start_tag(spec, err);
+
+	return r == -EEXIST ? 0 : r;
+}
+
+/* A keeper that listens and hangs would hold up the methods. */
+static int listen_when_disks_answer(const char *role, struct err *err)
+{
+	for (struct probe_report probe = probe_report_read(role); probe_disk_hangs(&probe, monotonic_ms());
+	     probe = probe_report_read(role))
+		(void)poll(NULL, 0, LOOK_MS);
+	return control_listen(role, err);
+}
+
 int keeper_run(struct instance *in, struct err *err)
 {
 	const char *role = method_str(in->m, "Role", "");
 	struct keeper k = { .in = in, .role = get_resource_reply_read(NULL) };
 	_cleanup_close_ int lock = control_lock(role, true, err);
-	_cleanup_close_ int listener = lock < 0 ? lock : control_listen(role, err);
+	_cleanup_close_ int listener =
+		lock < 0 ? lock : start_probe(in->m, err) ?: listen_when_disks_answer(role, err);
 
 	if (listener < 0)
 		return listener;

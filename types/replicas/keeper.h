@@ -1,6 +1,8 @@
 /* The keeper runs the database of one node, as the cluster says.  Private to this folder. */
 #pragma once
 #include "replicas/database.h"
+#include "replicas/health.h"
+#include "replicas/lag_clock.h"
 #include "replicas/memory.h"
 #include "replicas/waited_set.h"
 
@@ -19,6 +21,15 @@ struct keeper {
 
 	int64_t started_ms, start_after_ms;
 	unsigned failed_starts;
+	pid_t served; /* the last server that has answered as a replica */
+
+	struct keeper_report report; /* the last one */
+	struct probe_report probe;   /* as of this step */
+	struct {
+		struct findings found;
+		int64_t about_ms, at_ms; /* since_ms of the report then; the time */
+		struct err err;		 /* of the last try */
+	} maintained;
 
 	/* The last election that this node has answered.  It follows no primary of an earlier term. */
 	int64_t promised;
@@ -38,13 +49,17 @@ struct keeper {
 		int64_t seen_ms;   /* when it last got the log, or began to follow */
 		int64_t close_ms;  /* when it was last close enough for readers */
 		int64_t try_ms;
+		int64_t recopy_ms; /* when a new copy was asked for; 0: none is due */
+		unsigned silences; /* times in a row that it has connected, and got no log */
+		struct lag_clock lag;
 		struct comparison compared;
 		struct upstream look;
 	} replica;
 
 	struct {
 		int64_t term; /* 0: this is not the primary */
-		int64_t last_term, answered_ms;
+		int64_t last_term;
+		bool promoting;
 		pid_t asker; /* asks the cluster to move the role */
 		int64_t ask_after_ms;
 		struct waited_set waited;
@@ -70,12 +85,23 @@ bool keeper_is_first(const struct keeper *k); /* this node brings the data, and 
 void keeper_hurry(struct keeper *k);
 void keeper_stop_server(struct keeper *k, int64_t end_ms);
 
+/* keeper_checks.c */
+/* doing: what may keep the keeper silent until due_ms, and the server from its clients; NULL: nothing. */
+void keeper_report(struct keeper *k, const char *doing, int64_t due_ms);
+void keeper_maintain(struct keeper *k);
+enum readiness { READY_NO, READY_UNKNOWN, READY_YES };
+enum readiness keeper_readiness(const struct keeper *k, struct findings *ret);
+bool replica_is_stalled(const struct keeper *k); /* it has log, and has applied none for seconds */
+const char *node_value(const struct keeper *k, uint32_t id, const char *name); /* of its instance; "": none */
+
 /* keeper_replica.c */
 void replica_step(struct keeper *k);
 /* Returns false if no primary is elected, or if the local log is not known to fit that of the primary. */
 bool replica_follow_winner(struct keeper *k);
 int replica_disconnect(struct keeper *k, struct err *err);
 void replica_end_job(struct keeper *k);
+int replica_recopy(struct keeper *k, struct err *err);
+uint32_t replica_primary(const struct keeper *k); /* the node that this one may follow; 0: none */
 
 /* keeper_primary.c */
 enum durability keeper_durability(const struct keeper *k);
@@ -84,6 +110,7 @@ int primary_promote(struct keeper *k, int64_t end_ms, struct err *err);
 bool primary_end_sessions(struct keeper *k, int64_t end_ms);
 void primary_demote(struct keeper *k, int64_t end_ms);
 void primary_step(struct keeper *k);
+bool primary_is_protected(const struct keeper *k); /* all replicas of the record could answer now */
 /* Asks the cluster to move the role if it is online here without a primary. */
 void primary_watch_role(struct keeper *k);
 

@@ -1,13 +1,14 @@
 /* The primary: its promotion, the replicas that its commits wait for, and its record. */
+#include <assert.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <sys/wait.h>
 
 #include "api/lib/ask.h"
-#include "api/lib/scha_act.h"
 #include "base/clock.h"
 #include "base/log.h"
 #include "replicas/keeper.h"
+#include "replicas/role.h"
 
 #define RECORD_MS	5000 /* for a write of the record */
 #define ASYNC_RETURN_MS 5000 /* a replica that lagged stays out of the record so long */
@@ -57,6 +58,8 @@ static int write_record(struct keeper *k, nodeset members)
 	json_t *nodes = json_array(), *request;
 	struct err err = { 0 };
 
+	assert(keeper_durability(k) == DURABILITY_ASYNC ||
+	       waited_implies(k->primary.waited.database, members)); /* rule 2 */
 	FOR_EACH_NODE(id, members)
 		ju_push(nodes, ju_string(k->in->names[id]));
 	request = ju_pack("{ss,ss,sI,sI,so,si}", "op", "record_write", "rs", k->role->name, "term",
@@ -99,19 +102,57 @@ static nodeset good_replicas(const struct keeper *k)
 	return good;
 }
 
+/* An election needs the answer of each member of the record, and the member with the most log must start. */
+static nodeset fit_replicas(const struct keeper *k)
+{
+	nodeset fit = 0;
+
+	FOR_ALL(node, k->role->nodes) {
+		uint32_t id = instance_node(k->in, node->node);
+
+		fit |= id && node->enabled && !streq(node_value(k, id, "ready"), "no") ? node_bit(id) : 0;
+	}
+	return fit;
+}
+
+bool primary_is_protected(const struct keeper *k)
+{
+	nodeset record = k->primary.waited.record;
+
+	return record && !(record & ~(k->primary.look.streaming & fit_replicas(k)));
+}
+
+/* The replicas also fall silent when this node is sick.  Without them in the record, none could replace it.
+ */
+static bool may_go_alone(const struct keeper *k)
+{
+	bool probe_runs = k->probe.disk.since_ms || k->probe.server.since_ms ||
+			  k->now_ms - k->probe.at_ms < HEALTH_FRESH_MS;
+
+	FOR_EACH_NODE(id, probe_runs ? k->primary.waited.record & k->online : 0)
+		if (k->probe.answered_ms < k->primary.good_ms[id])
+			return false;
+	return true;
+}
+
 static nodeset wanted_set(const struct keeper *k)
 {
 	nodeset good = good_replicas(k);
 
-	if (good || keeper_durability(k) != DURABILITY_ALWAYS)
-		return good;
+	if (good)
+		return (good & fit_replicas(k)) ?: good;
+	if (keeper_durability(k) != DURABILITY_ALWAYS)
+		return may_go_alone(k) ? 0 : k->primary.waited.database;
 	return k->primary.waited.database ?: others(k) ?: node_bit(k->in->self);
 }
 
 static int tell_database(struct keeper *k, nodeset set)
 {
-	int r = k->in->db->wait_for(k->in, set, &k->trouble);
+	int r;
 
+	assert(keeper_durability(k) == DURABILITY_ASYNC ||
+	       (!k->primary.waited.unsure && waited_implies(set, k->primary.waited.record))); /* rule 1 */
+	r = k->in->db->wait_for(k->in, set, &k->trouble);
 	k->primary.waited.marked = false;
 	if (r == 0)
 		k->primary.waited.database = set;
@@ -170,6 +211,7 @@ static void record_close_replicas(struct keeper *k)
 			close |= node_bit(id);
 		else if (nodeset_has(waited->record, id))
 			k->primary.dropped_ms[id] = k->now_ms;
+	close = (close & fit_replicas(k)) ?: close;
 	if (waited->database)
 		(void)tell_database(k, 0);
 	if (waited->unsure || close != waited->record)
@@ -185,15 +227,10 @@ void primary_step(struct keeper *k)
 	if (r == -EINTR)
 		return;
 	if (r < 0) {
-		k->trouble = err;
-		if (k->now_ms - k->primary.answered_ms > method_int(in->m, "Probe_timeout", 0) * 1000) {
-			log_err("the primary is killed, because it does not answer: %s", err.text);
-			keeper_stop_server(k, 0);
-		}
+		k->trouble = err; /* the probe finds out whether the server is sick */
 		return;
 	}
 	k->trouble.code = 0;
-	k->primary.answered_ms = k->now_ms;
 	read_record(k);
 	judge_replicas(k);
 	if (!k->primary.look.waits_as_told) {
@@ -251,7 +288,9 @@ static int promote(struct keeper *k, int64_t end_ms, struct err *err)
 		r = memory_save(in, &memory, err);
 	}
 	if (r == 0 && !in->server) {
+		in->to_promote = true;
 		r = server_start(in, k->failed_starts, err);
+		in->to_promote = false;
 		k->started_ms = r == 0 ? k->now_ms : 0;
 	}
 	if (r < 0)
@@ -276,11 +315,15 @@ int primary_promote(struct keeper *k, int64_t end_ms, struct err *err)
 	k->answer = (struct log_position){ 0 };
 	read_record(k);
 	k->primary.waited.database = first_set(k);
+	k->primary.promoting = true;
+	keeper_report(k, "the server replays its log, and then becomes the primary", end_ms);
 	r = promote(k, end_ms, err);
+	k->primary.promoting = false;
+	k->replica.recopy_ms = 0;
 	if (r < 0)
 		return r;
 	k->primary.term = k->primary.last_term;
-	k->primary.answered_ms = k->now_ms = monotonic_ms();
+	k->now_ms = monotonic_ms();
 	FOR_EACH_NODE(id, k->primary.waited.database)
 		k->primary.good_ms[id] = k->now_ms;
 	log_notice("this node is the primary of term %" PRId64, k->primary.term);
@@ -309,11 +352,11 @@ void primary_demote(struct keeper *k, int64_t end_ms)
 	log_notice("this node is not the primary any more");
 }
 
-/* The request returns only when the keeper has served the methods, so a child makes it. */
 void primary_watch_role(struct keeper *k)
 {
 	const struct resource_instance *here = FIND(k->role->nodes, node, k->in->names[k->in->self]);
-	struct err err = { 0 };
+	bool loses_nothing_here =
+		keeper_durability(k) == DURABILITY_ASYNC && k->standing == STANDING_COMPLETE;
 
 	if (k->primary.asker && waitpid(k->primary.asker, NULL, WNOHANG) != 0)
 		k->primary.asker = 0;
@@ -321,18 +364,7 @@ void primary_watch_role(struct keeper *k)
 	    k->now_ms < k->primary.ask_after_ms)
 		return;
 	k->primary.ask_after_ms = k->now_ms + ASK_AGAIN_MS;
-	k->primary.asker = fork();
-	if (k->primary.asker) {
-		k->primary.asker = MAX(k->primary.asker, 0);
-		return;
-	}
-	closefrom(STDERR_FILENO + 1);
-	(void)act_setstatus(k->role->name, k->role->group, NULL, SCHA_RSSTATUS_FAULTED,
-			    k->trouble.code ? k->trouble.text : "the server is not the primary any more",
-			    NULL, NULL);
-	if ((keeper_durability(k) == DURABILITY_ASYNC && k->standing == STANDING_COMPLETE) ||
-	    act_control("GIVEOVER", k->role->group, k->role->name, NULL, &err) != SCHA_ERR_NOERR)
-		if (act_control("RESTART", k->role->group, k->role->name, NULL, &err) != SCHA_ERR_NOERR)
-			log_err("the role of the primary stays without a server: %s", err.text);
-	_exit(0);
+	k->primary.asker = role_ask_to_move(
+		k->role, k->trouble.code ? k->trouble.text : "the server is not the primary any more",
+		loses_nothing_here && !k->probe.disk.code);
 }

@@ -8,11 +8,13 @@
 #include "base/scan.h"
 #include "replicas/keeper.h"
 
-#define SILENCE_MS	 2000 /* without the log, until the replica looks for the cause */
-#define RETRY_MS	 200
-#define JOB_PAUSE_MS	 3000
-#define STOP_MS		 60000
-#define FAILURES_TO_COPY 3 /* starts of a server whose data are incomplete or diverged */
+#define SILENCE_MS	  INT64_C(2000) /* without the log, until the replica looks for the cause */
+#define SILENCE_DOUBLINGS 4
+#define LEAVE_RECORD_MS	  5000 /* before a new copy; with ALWAYS the last replica never leaves */
+#define RETRY_MS	  200
+#define JOB_PAUSE_MS	  3000
+#define STOP_MS		  60000
+#define FAILURES_TO_COPY  3 /* starts of a server whose data are incomplete or diverged */
 
 int replica_disconnect(struct keeper *k, struct err *err)
 {
@@ -25,8 +27,7 @@ int replica_disconnect(struct keeper *k, struct err *err)
 	return r;
 }
 
-/* The node that this one may follow; 0: none. */
-static uint32_t primary_node(const struct keeper *k)
+uint32_t replica_primary(const struct keeper *k)
 {
 	const struct election *election = &k->role->election;
 	uint32_t id = instance_node(k->in, election->primary);
@@ -65,7 +66,7 @@ static void begin_job(struct keeper *k, enum job job)
 	if (job == JOB_REWIND || job == JOB_COPY)
 		pid = memory_save(in, &broken, &k->trouble);
 	if (pid == 0)
-		pid = in->db->begin_job(in, job, primary_node(k), &k->replica.compared, &k->trouble);
+		pid = in->db->begin_job(in, job, replica_primary(k), &k->replica.compared, &k->trouble);
 	if (pid < 0) {
 		log_err("%s", k->trouble.text);
 		k->job.after_ms = job == JOB_REWIND ? 0 : k->job.after_ms; /* a copy follows */
@@ -79,6 +80,8 @@ static void begin_job(struct keeper *k, enum job job)
 	k->job.percent = -1;
 	k->job.term = k->role->election.term;
 	k->failed_starts = 0;
+	if (job == JOB_COPY)
+		k->replica.recopy_ms = 0;
 }
 
 static int remember_data(struct instance *in, int state, struct err *err)
@@ -114,13 +117,13 @@ static void watch_job(struct keeper *k)
 	_cleanup_free_ char *why = NULL;
 	int status = 0;
 
-	if (job != JOB_CREATE && (!primary_node(k) || k->role->election.term != k->job.term)) {
+	if (job != JOB_CREATE && (!replica_primary(k) || k->role->election.term != k->job.term)) {
 		replica_end_job(k);
 		return;
 	}
 	if (waitpid(k->job.pid, &status, WNOHANG) == 0) {
 		if (job == JOB_COPY && k->now_ms >= k->hurry_until_ms)
-			k->job.percent = k->in->db->copied_percent(k->in, primary_node(k));
+			k->job.percent = k->in->db->copied_percent(k->in, replica_primary(k));
 		return;
 	}
 	replica_end_job(k);
@@ -139,6 +142,8 @@ static void watch_job(struct keeper *k)
 static void follow(struct keeper *k, uint32_t primary)
 {
 	k->answer = (struct log_position){ 0 };
+	if (k->replica.term != k->role->election.term)
+		k->replica.silences = 0;
 	k->replica.node = primary; /* also after a failure, so that the next election disconnects */
 	k->replica.term = k->role->election.term;
 	k->replica.seen_ms = k->now_ms;
@@ -157,9 +162,10 @@ static bool is_known_to_fit(const struct keeper *k)
 
 bool replica_follow_winner(struct keeper *k)
 {
-	if (!primary_node(k) || !k->in->server || k->standing != STANDING_COMPLETE || !is_known_to_fit(k))
+	if (!replica_primary(k) || !k->in->server || k->standing != STANDING_COMPLETE ||
+	    k->replica.recopy_ms || !is_known_to_fit(k))
 		return false;
-	follow(k, primary_node(k));
+	follow(k, replica_primary(k));
 	return true;
 }
 
@@ -191,16 +197,40 @@ static void claim_unknown(struct keeper *k)
 	k->chores_ms = 0;
 }
 
+int replica_recopy(struct keeper *k, struct err *err)
+{
+	int r = keeper_look(k, err);
+
+	if (r < 0 || k->job.kind == JOB_COPY)
+		return r;
+	if (k->primary.term)
+		return err_set(err, -EPERM, "this node is the primary; switch to another node first");
+	if (!replica_primary(k))
+		return err_set(err, -EAGAIN, "there is no primary to copy from; see cluster database status");
+	if (k->standing == STANDING_UNKNOWN && k->trouble.code == -EEXIST)
+		return err_set(err, -EEXIST, "%s", k->trouble.text);
+	k->replica.recopy_ms = k->replica.recopy_ms ?: k->now_ms;
+	return replica_disconnect(k, err);
+}
+
+/* While the record names this node, an election may need its data. */
+static bool recopy_must_wait(const struct keeper *k)
+{
+	return k->replica.recopy_ms && k->now_ms - k->replica.recopy_ms < LEAVE_RECORD_MS &&
+	       strlist_has(&k->role->election.record.members, k->in->names[k->in->self]);
+}
+
 static void attach(struct keeper *k, uint32_t primary)
 {
 	struct instance *in = k->in;
 	bool fresh = k->replica.copied_in == k->role->election.term;
-	bool hopeless = k->standing == STANDING_BEHIND && k->failed_starts >= FAILURES_TO_COPY;
+	bool hopeless = k->replica.recopy_ms ||
+			(k->standing == STANDING_BEHIND && k->failed_starts >= FAILURES_TO_COPY);
 	bool compares = k->standing >= STANDING_BEHIND && !fresh && !hopeless;
 	struct err err = { 0 };
 	int r;
 
-	if (replica_follow_winner(k))
+	if (replica_follow_winner(k) || recopy_must_wait(k))
 		return;
 	if (k->standing < 0 || k->now_ms < MAX(k->replica.try_ms, k->job.after_ms) ||
 	    (k->standing >= STANDING_BEHIND && !hopeless && !in->server))
@@ -253,6 +283,14 @@ static void note_offset(struct keeper *k)
 		(void)memory_save(k->in, &memory, &k->trouble);
 }
 
+/* A slow connection must not be cut again and again, so the patience grows. */
+static bool is_silent_too_long(const struct keeper *k)
+{
+	unsigned doublings = k->replica.look.connecting ? SILENCE_DOUBLINGS : k->replica.silences;
+
+	return k->now_ms - k->replica.seen_ms > SILENCE_MS << doublings;
+}
+
 static void watch_upstream(struct keeper *k)
 {
 	struct upstream look = { 0 };
@@ -265,15 +303,21 @@ static void watch_upstream(struct keeper *k)
 			  look.flushed > k->replica.look.flushed;
 	look.flushed = MAX(look.flushed, k->replica.look.flushed);
 	k->replica.look = look;
+	if (look.ready) {
+		k->served = k->in->server;
+		lag_clock_note(&k->replica.lag, look.received, look.applied, k->now_ms);
+	}
 	if (look.ready && k->now_ms - k->started_ms > SILENCE_MS)
 		k->failed_starts = 0;
 	if (look.streaming && k->replica.node) {
 		k->replica.seen_ms = k->now_ms;
 		k->replica.copied_in = 0;
+		k->replica.silences = 0;
 		k->trouble.code = 0;
 		note_progress(k);
 		note_offset(k);
-	} else if (look.ready && k->replica.node && k->now_ms - k->replica.seen_ms > SILENCE_MS) {
+	} else if (look.ready && k->replica.node && is_silent_too_long(k)) {
+		k->replica.silences = MIN(k->replica.silences + 1, (unsigned)SILENCE_DOUBLINGS);
 		k->replica.copied_in = 0;
 		(void)replica_disconnect(k, &k->trouble);
 	}
@@ -288,7 +332,7 @@ static bool must_create(const struct keeper *k)
 
 void replica_step(struct keeper *k)
 {
-	uint32_t primary = primary_node(k);
+	uint32_t primary = replica_primary(k);
 
 	if (k->job.kind != JOB_NONE) {
 		watch_job(k);

@@ -17,6 +17,8 @@ struct status {
 	const char *level;
 	struct buf text;
 	json_t *values;
+	enum readiness readiness;
+	struct findings found;
 };
 
 static void set_number(json_t *values, const char *name, uint64_t number)
@@ -55,7 +57,7 @@ static void of_primary(const struct keeper *k, struct status *s)
 
 	ju_set_str(s->values, "role", "primary");
 	ju_set_str(s->values, "serves", "last");
-	ju_set_str(s->values, "protected", present ? "yes" : "no");
+	ju_set_str(s->values, "protected", primary_is_protected(k) ? "yes" : "no");
 	set_number(s->values, "timeline", k->primary.look.major);
 	if (waited->record && waited->database)
 		set_number(s->values, "loss_bytes", 0);
@@ -63,7 +65,10 @@ static void of_primary(const struct keeper *k, struct status *s)
 		set_number(s->values, "loss_bytes",
 			   (only_here(k) + BYTES_STEP - 1) / BYTES_STEP * BYTES_STEP);
 	s->level = present && !k->trouble.code ? "OK" : "DEGRADED";
-	if (k->trouble.code) {
+	if (s->readiness == READY_NO) {
+		s->level = k->probe.disk.since_ms || k->probe.server.since_ms ? "FAULTED" : "DEGRADED";
+		buf_printf(&s->text, "Primary, but %s", s->found.obstacle);
+	} else if (k->trouble.code) {
 		buf_printf(&s->text, "Primary: %s", k->trouble.text);
 	} else if (present) {
 		buf_puts(&s->text, async ? "Primary; can fail over to " : "Primary; commits wait for ");
@@ -79,13 +84,16 @@ static void of_primary(const struct keeper *k, struct status *s)
 
 static void of_job(const struct keeper *k, struct status *s)
 {
-	ju_set_str(s->values, "role",
-		   k->job.kind == JOB_CREATE ? "creating"
-		   : k->job.kind == JOB_COPY ? "copying"
-					     : "rewinding");
-	buf_puts(&s->text, k->job.kind == JOB_CREATE ? "Preparing the database"
-			   : k->job.kind == JOB_COPY ? "Copying the data of the primary"
-						     : "Rewinding to the history of the primary");
+	bool creates = k->job.kind == JOB_CREATE, copies = k->job.kind == JOB_COPY || k->replica.recopy_ms;
+
+	ju_set_str(s->values, "role", creates ? "creating" : copies ? "copying" : "rewinding");
+	buf_puts(&s->text, creates  ? "Preparing the database"
+			   : copies ? "Copying the data of the primary"
+				    : "Rewinding to the history of the primary");
+	if (k->job.kind == JOB_NONE && k->trouble.code) {
+		buf_printf(&s->text, " cannot begin: %s", k->trouble.text);
+		s->level = "FAULTED";
+	}
 	if (k->job.kind == JOB_COPY && k->job.percent >= 0)
 		set_number(s->values, "copied_percent", (uint64_t)k->job.percent);
 }
@@ -94,22 +102,28 @@ static void of_replica(struct keeper *k, struct status *s)
 {
 	const struct upstream *look = &k->replica.look;
 	bool follows = k->replica.node && look->streaming && k->standing == STANDING_COMPLETE;
-	bool close = follows && look->lag <= (uint64_t)method_int(k->in->m, "Max_reader_lag", 0) << 20;
+	bool stalled = replica_is_stalled(k), sound = !stalled && s->readiness != READY_NO;
+	bool close =
+		follows && sound && look->lag <= (uint64_t)method_int(k->in->m, "Max_reader_lag", 0) << 20;
 
 	if (close)
 		k->replica.close_ms = k->now_ms;
-	if (close ||
-	    (!follows && look->ready && k->replica.close_ms && k->now_ms - k->replica.close_ms < READERS_MS))
+	if (close || (!follows && sound && look->ready && k->replica.close_ms &&
+		      k->now_ms - k->replica.close_ms < READERS_MS))
 		ju_set_str(s->values, "serves", "yes");
 	ju_set_str(s->values, "role", follows ? "replica" : look->streaming ? "catching_up" : "waiting");
 	if (look->streaming && k->replica.node) {
 		ju_set_str(s->values, "upstream", k->in->names[k->replica.node]);
 		set_number(s->values, "timeline", look->major);
 		set_number(s->values, "lag_bytes", look->lag / BYTES_STEP * BYTES_STEP);
-		buf_printf(&s->text, "Replica of %s%s", k->in->names[k->replica.node],
-			   close     ? ""
-			   : follows ? "; it lags by more than Max_reader_lag"
-				     : "; it is catching up");
+		set_number(s->values, "lag_seconds",
+			   (uint64_t)lag_clock_ms(&k->replica.lag, k->now_ms) / 1000);
+		buf_printf(
+			&s->text, "Replica of %s%s", k->in->names[k->replica.node],
+			stalled ? "; it applies nothing: a long transaction, or a query or lock of a reader"
+			: !follows	  ? "; it is catching up"
+			: close || !sound ? ""
+					  : "; it lags by more than Max_reader_lag");
 		s->level = close ? "OK" : "DEGRADED";
 	} else if (k->trouble.code) {
 		buf_printf(&s->text, "No replica: %s", k->trouble.text);
@@ -118,6 +132,42 @@ static void of_replica(struct keeper *k, struct status *s)
 		buf_puts(&s->text,
 			 look->ready || !k->in->server ? "Waiting for a primary" : "The server is starting");
 	}
+	if (s->readiness == READY_NO) {
+		buf_printf(&s->text, "; it cannot take over: %s", s->found.obstacle);
+		s->level = "FAULTED";
+	}
+}
+
+static void set_text(json_t *values, const char *name, const char *text)
+{
+	if (*text)
+		ju_set_str(values, name, text);
+}
+
+static void add_checks(struct status *s)
+{
+	static const char *const words[] = {
+		[READY_NO] = "no", [READY_UNKNOWN] = "unknown", [READY_YES] = "yes"
+	};
+
+	ju_set_str(s->values, "ready", words[s->readiness]);
+	set_text(s->values, "obstacle", s->found.obstacle);
+	set_text(s->values, "left_behind", s->found.left_behind);
+	set_text(s->values, "at_risk", s->found.at_risk);
+	set_text(s->values, "access", s->found.access);
+	if (*s->found.left_behind && s->found.restart_keeps)
+		ju_set_str(s->values, "restart_keeps", "yes");
+	if (*s->found.problem) {
+		buf_printf(&s->text, "; %s", s->found.problem);
+		s->level = streq(s->level, "OK") ? "DEGRADED" : s->level;
+	}
+}
+
+/* The watchdog has spoken for this keeper. */
+static bool is_overwritten(const struct keeper *k)
+{
+	return k->now_ms - k->told.at_ms > PUBLISH_MS &&
+	       !streq(node_value(k, k->in->self, "obstacle"), ju_str(k->told.values, "obstacle", ""));
 }
 
 static bool differs(const json_t *a, const json_t *b, const char *name)
@@ -127,16 +177,22 @@ static bool differs(const json_t *a, const json_t *b, const char *name)
 
 static bool is_due(struct keeper *k, const struct status *s)
 {
+	static const char *const urgent[] = { "serves", "restart",	"configured",  "complete",
+					      "ready",	"obstacle",	"left_behind", "at_risk",
+					      "access", "restart_keeps" };
 	bool new_text = !k->told.text || !streq(k->told.text, s->text.s), good = streq(s->level, "OK");
 
+	if (is_overwritten(k))
+		return true;
 	if (!new_text && json_equal(s->values, k->told.values)) {
 		k->told.differs_ms = 0;
 		return false;
 	}
 	k->told.differs_ms = k->told.differs_ms ?: k->now_ms;
-	if (differs(s->values, k->told.values, "serves") || differs(s->values, k->told.values, "restart") ||
-	    differs(s->values, k->told.values, "configured") ||
-	    differs(s->values, k->told.values, "complete"))
+	for (size_t i = 0; i < ARRAY_SIZE(urgent); i++)
+		if (differs(s->values, k->told.values, urgent[i]))
+			return true;
+	if (differs(s->values, k->told.values, "protected") && k->primary.term)
 		return true;
 	if (new_text || differs(s->values, k->told.values, "timeline") ||
 	    differs(s->values, k->told.values, "term"))
@@ -150,12 +206,14 @@ void status_publish(struct keeper *k)
 	struct status s = { .level = "DEGRADED", .values = values };
 	const struct method *m = k->in->m;
 
+	s.readiness = keeper_readiness(k, &s.found);
 	if (k->primary.term)
 		of_primary(k, &s);
-	else if (k->job.kind != JOB_NONE)
+	else if (k->job.kind != JOB_NONE || k->replica.recopy_ms)
 		of_job(k, &s);
 	else
 		of_replica(k, &s);
+	add_checks(&s);
 	if (k->in->needs_restart && k->in->server) {
 		ju_set_str(values, "restart", "needed");
 		buf_puts(&s.text, "; needs a restart");

@@ -2,7 +2,7 @@ dir = types_dir / 'replicas'
 replicas_inc = [inc, types_inc, public_inc]
 
 configure_file(input: 'PARHELION.primary.in', output: 'PARHELION.primary', configuration: {'DIR': dir}, install: true, install_dir: rtreg_dir)
-executable('primary', 'primary_methods.c', 'control.c', include_directories: replicas_inc, link_with: dsdl_static, dependencies: method_dep,
+executable('primary', 'primary_methods.c', 'control.c', 'health.c', include_directories: replicas_inc, link_with: dsdl_static, dependencies: method_dep,
   install: true, install_dir: dir)
 foreach method : ['position', 'promote', 'demote', 'validate']
   install_symlink('primary_' + method, install_dir: dir, pointing_to: 'primary')
@@ -10,14 +10,16 @@ endforeach
 
 keeper = static_library('keeper', 'compare.c', 'log_tail.c',
   'control.c', 'findings.c', 'instance.c', 'instance_methods.c', 'keeper.c', 'keeper_primary.c', 'keeper_replica.c',
+  'health.c', 'keeper_checks.c', 'lag_clock.c', 'probe.c', 'role.c', 'watchdog.c',
   'keeper_status.c', 'memory.c', 'server.c', 'waited_set.c', include_directories: replicas_inc, dependencies: [method_dep, pmf_wire_dep])
-replicas_pure = files('waited_set.c')
+replicas_pure = files('lag_clock.c', 'waited_set.c')
 replicas_wal = files('postgresql/wal.c')
 
 foreach name, row : {
   #              title         port    user        library              sources
   'postgresql': ['PostgreSQL', '5432', 'postgres', dependency('libpq'),
     ['access', 'jobs',
+     'maintain', 'probe', 'unlogged',
      'config', 'main', 'primary', 'replica', 'scram', 'server', 'sql', 'validate', 'wal']],
   'mariadb':    ['MariaDB',    '3306', 'mysql',    dependency('libmariadb', include_type: 'system'),
     ['config', 'main', 'position', 'primary', 'replica', 'server', 'sql', 'validate']],
@@ -31,7 +33,7 @@ foreach name, row : {
   sources += name / 'compare.c'
   executable(name + '_replica', sources, include_directories: replicas_inc, link_with: [keeper, dsdl_static],
     dependencies: [method_dep, pmf_wire_dep, row[3]], install: true, install_dir: dir)
-  foreach method : ['start', 'stop', 'validate', 'position', 'keeper']
+  foreach method : ['start', 'stop', 'validate', 'position', 'keeper', 'probe', 'recopy']
     install_symlink(name + '_replica_' + method, install_dir: dir, pointing_to: name + '_replica')
   endforeach
   foreach tool : ['compare', 'log']

@@ -11,6 +11,7 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "replicas/control.h"
+#include "replicas/health.h"
 
 #define LOOK_MS		  10
 #define DEFAULT_TIMEOUT_S 60
@@ -52,9 +53,12 @@ static int position_without_keeper(struct method *m, struct err *err)
 static int position(struct method *m, struct err *err)
 {
 	int64_t limit_s = timeout_s(m, "Position_timeout"), end_ms = monotonic_ms() + limit_s * 500;
+	const struct probe_report probe = probe_report_read(m->rs);
 	_cleanup_free_ char *line = NULL;
 	int r;
 
+	if (probe_disk_hangs(&probe, monotonic_ms()))
+		return err_set(err, -EIO, "%s", probe.disk.text);
 	while ((r = control_ask(m->rs, "position", limit_s, &line, err)) == -ECONNREFUSED ||
 	       r == -ETIMEDOUT) {
 		_cleanup_close_ int lock = control_lock(m->rs, false, NULL);

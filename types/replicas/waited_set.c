@@ -1,6 +1,6 @@
 #include "replicas/waited_set.h"
 
-static bool implies(nodeset a, nodeset b)
+bool waited_implies(nodeset a, nodeset b)
 {
 	return !b || (a && !(a & ~b));
 }
@@ -15,7 +15,7 @@ static bool one_has(nodeset set, const uint64_t has[], uint64_t mark)
 
 enum waited_step waited_next(const struct waited_set *w, nodeset wanted, const uint64_t has[], nodeset *ret)
 {
-	if (w->unsure || !implies(wanted, w->record) || !implies(w->database, w->record)) {
+	if (w->unsure || !waited_implies(wanted, w->record) || !waited_implies(w->database, w->record)) {
 		*ret = wanted && w->record && w->database ? w->record | w->database | wanted : 0;
 		return WAITED_WRITE_RECORD;
 	}

@@ -14,3 +14,5 @@ enum waited_step { WAITED_NOTHING, WAITED_WRITE_RECORD, WAITED_TELL_DATABASE, WA
 
 /* The next step towards `wanted`, and its set.  has: how much of the log each node has. */
 enum waited_step waited_next(const struct waited_set *w, nodeset wanted, const uint64_t has[], nodeset *ret);
+/* Whoever has waited for the set a, has also waited for the set b. */
+bool waited_implies(nodeset a, nodeset b);

@@ -1,4 +1,5 @@
-/* The pure parts of the keeper: the steps of rules 1 and 2, and the text of the settings. */
+/* The pure parts of the keeper: the steps of rules 1 and 2, the text of the settings, and the lag as a time.
+ */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -6,6 +7,7 @@
 #include <cmocka.h>
 
 #include "base/settings.h"
+#include "replicas/lag_clock.h"
 #include "replicas/waited_set.h"
 
 enum { SETS = 8 }; /* of the nodes 1 to 3 */
@@ -81,11 +83,45 @@ static void test_settings(void **state)
 	}
 }
 
+static void test_a_steady_lag_is_told_closely(void **state)
+{
+	static const int64_t lags_ms[] = { 0, 250, 3000, 60000, 3600000 };
+
+	for (size_t i = 0; i < ARRAY_SIZE(lags_ms); i++) {
+		struct lag_clock clock = { 0 };
+
+		for (int64_t now_ms = 0; now_ms < 4 * lags_ms[i] + 1000; now_ms += 250) {
+			int64_t real_ms = MIN(now_ms, lags_ms[i]);
+
+			lag_clock_note(&clock, (uint64_t)now_ms, (uint64_t)(now_ms - real_ms), now_ms);
+			assert_true(lag_clock_ms(&clock, now_ms) >= real_ms - 250);
+			assert_true(lag_clock_ms(&clock, now_ms) <= 2 * real_ms);
+		}
+	}
+}
+
+static void test_only_a_replica_with_work_is_stalled(void **state)
+{
+	struct lag_clock clock = { 0 };
+
+	lag_clock_note(&clock, 5, 5, 1000);
+	assert_int_equal(lag_clock_stalled_ms(&clock, 9000), 0);
+	lag_clock_note(&clock, 9, 5, 9000);
+	assert_int_equal(lag_clock_stalled_ms(&clock, 12000), 3000);
+	lag_clock_note(&clock, 9, 6, 12000);
+	assert_int_equal(lag_clock_stalled_ms(&clock, 13000), 1000);
+	assert_int_equal(lag_clock_ms(&clock, 13000), 4000);
+	lag_clock_note(&clock, 9, 9, 13000);
+	assert_int_equal(lag_clock_ms(&clock, 14000), 0);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_each_change_keeps_the_promise_and_ends),
 		cmocka_unit_test(test_settings),
+		cmocka_unit_test(test_a_steady_lag_is_told_closely),
+		cmocka_unit_test(test_only_a_replica_with_work_is_stalled),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -162,6 +162,8 @@ static int write_settings(struct instance *in, struct err *err)
 
 	buf_puts(&text, "# Written by the cluster.  To change a setting: cluster database set\n"
 			"wal_keep_size = 1GB\nwal_sender_timeout = 10s\nwal_receiver_timeout = 10s\n");
+	if (pg.upstream)
+		buf_puts(&text, "max_slot_wal_keep_size = 1GB\n"); /* for slots that have stayed here */
 	add_line(&text, "include_if_exists", theirs);
 	buf_puts(&text, "synchronous_commit = on\n");
 	r = pg_add_settings(in, &text, err);
@@ -169,6 +171,8 @@ static int write_settings(struct instance *in, struct err *err)
 		conninfo = pg_conninfo(in, pg.upstream, PG_RECEIVER_PASSWORD,
 				       in->memory.state == DATA_COMPLETE ? "" : ":behind");
 	add_line(&text, "primary_conninfo", conninfo ?: "");
+	if (pg.hurries)
+		add_line(&text, "recovery_min_apply_delay", "0");
 	add_line(&text, "primary_slot_name", "");
 	add_line(&text, "synchronous_standby_names", names);
 	add_line(&text, "wal_retrieve_retry_interval",

@@ -24,6 +24,10 @@ extern struct pg {
 	int64_t set_up_ms;   /* when that is due */
 	int64_t eager_until_ms; /* so long it tries often to reach a primary that is being promoted */
 	int64_t shut_down_ms;
+	int64_t end_delays_ms; /* during a promotion: when it looks next for readers that are in the way */
+	bool hurries;	 /* it must connect to its primary, and only does so when it has replayed its log */
+	bool locked_out; /* the last login waited for a lock */
+	char verifier[256];   /* of the password that the user for replication was last given */
 	unsigned checkpoints; /* that must still end before the setting is in force */
 } pg;
 
@@ -35,6 +39,10 @@ static inline void pg_clear(PGresult **result)
 
 /* ---- sql.c: each call ends after timeout_ms, and closes a connection that has failed ---- */
 
+/* A new connection to this server.  -EMFILE: all are taken.  -EBUSY: a lock or a rule is in the way. */
+enum login { LOGIN_CLIENT, LOGIN_KEEPER, LOGIN_RESERVED /* as the keeper; clients cannot take these */ };
+int pg_log_in(struct instance *in, const char *database, enum login as, int64_t end_ms, PGconn **conn,
+	      struct err *err);
 int pg_connect_own(struct instance *in, PGconn **conn, struct err *err);
 int pg_connect_remote(struct instance *in, uint32_t node, struct err *err);
 void pg_close(PGconn **conn);
@@ -92,6 +100,7 @@ int pg_position(struct instance *in, struct log_position *ret, struct err *err);
 int pg_compare(struct instance *in, uint32_t primary, bool own, struct comparison *ret, struct err *err);
 int pg_follow(struct instance *in, uint32_t primary, struct err *err);
 int pg_look_upstream(struct instance *in, struct upstream *ret, struct err *err);
+void pg_end_delays(struct instance *in); /* ends the sessions and the pause that hold up the replay */
 
 /* ---- primary.c ---- */
 
@@ -102,6 +111,31 @@ int pg_waits_for(struct instance *in, nodeset set, struct err *err);
 int pg_look_at_replicas(struct instance *in, struct replicas *ret, struct err *err);
 void pg_prepare_stop(struct instance *in, int64_t end_ms);
 bool pg_end_sessions(struct instance *in, int64_t end_ms);
+
+/* ---- maintain.c, probe.c ---- */
+
+#define PG_NOT_DURABLE	   "not in ('on', 'remote_apply', 'true', 'yes', '1')" /* of synchronous_commit */
+#define PG_COMMITS_AT_RISK "the last commits of %s, for which synchronous_commit is not on"
+
+int pg_set_up_user(struct instance *in, struct err *err);
+int pg_maintain(struct instance *in, bool primary, struct findings *ret, struct err *err);
+int pg_probe(struct instance *in, bool primary, int64_t end_ms, struct findings *ret, struct err *err);
+void pg_list_dirs(struct instance *in, struct strlist *dirs);
+
+/* ---- unlogged.c ---- */
+
+struct unlogged {
+	struct strlist init_forks, databases; /* paths; numbers */
+	const char *with_rows;		      /* one of the init forks whose table is not empty; NULL: none */
+	bool has_gist;
+};
+void pg_list_databases(const struct instance *in, struct strlist *dirs); /* in all tablespaces */
+void unlogged_find(const struct instance *in, struct unlogged *ret);
+void unlogged_done(struct unlogged *unlogged);
+bool unlogged_can_be_kept(struct instance *in);
+int unlogged_hide(const struct instance *in, struct err *err); /* if they can be kept */
+int unlogged_reveal(const struct instance *in, struct err *err);
+int unlogged_check_adoption(const struct instance *in, struct err *err);
 
 char *pg_scram_verifier(const char *secret); /* caller frees; NULL: no random numbers */
 int pg_validate(struct instance *in, struct err *err);

@@ -9,6 +9,7 @@
 
 #define SET_UP_AFTER_MS 500 /* the first commits of a new primary come first */
 #define ASK_EVERY_MS	1
+#define DELAYS_EVERY_MS 25
 
 /* ---- promotion ---- */
 
@@ -33,6 +34,10 @@ static bool is_promoted(struct instance *in, const struct log_position *from)
 {
 	_cleanup_rows_ PGresult *row = NULL;
 
+	if (monotonic_ms() >= pg.end_delays_ms) {
+		pg_end_delays(in);
+		pg.end_delays_ms = monotonic_ms() + DELAYS_EVERY_MS;
+	}
 	return pg_ask(in, "select pg_is_in_recovery()", &row, NULL) == 0 && *PQgetvalue(row, 0, 0) == 'f';
 }
 
@@ -105,6 +110,7 @@ static int promote_server(struct instance *in, const struct log_position *from, 
 	if (r < 0)
 		return r;
 	(void)kill(in->server, SIGUSR1);
+	pg.end_delays_ms = monotonic_ms() + 2 * (int64_t)DELAYS_EVERY_MS;
 	return await(in, is_promoted, from, end_ms, err);
 }
 
@@ -122,32 +128,12 @@ int pg_promote(struct instance *in, const struct log_position *from, uint64_t ma
 	if (r == -ECHILD && !begun)
 		r = start_cold(in, end_ms, err)
 			    ?: promote_server(in, from, (uint32_t)major, set, end_ms, err);
-	r = r ?: check_promotion(in, from, (uint32_t)major, err);
+	r = r ?: unlogged_reveal(in, err) ?: check_promotion(in, from, (uint32_t)major, err);
 	pg.set_up_ms = monotonic_ms() + SET_UP_AFTER_MS;
 	return r;
 }
 
-/* ---- the user for replication ---- */
-
-static int set_up_user(struct instance *in, struct err *err)
-{
-	static const char grants[] =
-		"grant execute on function pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean),"
-		" pg_read_binary_file(text), pg_read_binary_file(text, bigint, bigint, boolean), "
-		"pg_ls_waldir(),"
-		" pg_control_system(), pg_control_checkpoint() to " REPLICATION_USER ";"
-		"grant connect on database postgres to " REPLICATION_USER;
-	_cleanup_rows_ PGresult *row = NULL;
-	_cleanup_free_ char *sql = NULL;
-	int r = pg_ask(in, "select from pg_roles where rolname = '" REPLICATION_USER "'", &row, err);
-	_cleanup_free_ char *verifier = r < 0 ? NULL : pg_scram_verifier(in->secret);
-
-	if (!verifier)
-		return r ?: err_set(err, -EIO, "cannot encrypt the password for replication");
-	sql = xasprintf("%s role " REPLICATION_USER " login replication password '%s'; %s",
-			PQntuples(row) ? "alter" : "create", verifier, grants);
-	return pg_ask(in, sql, NULL, err);
-}
+/* ---- checkpoints ---- */
 
 /* 1: the last checkpoint that was asked for has ended. */
 static int run_checkpoints(struct instance *in, struct err *err)
@@ -220,7 +206,7 @@ static void set_up(struct instance *in)
 	struct err err = { 0 };
 
 	if (!pg.set_up && monotonic_ms() >= pg.set_up_ms) {
-		pg.set_up = set_up_user(in, &err) == 0;
+		pg.set_up = pg_set_up_user(in, &err) == 0;
 		pg.set_up_ms = monotonic_ms() + PG_ANSWER_MS;
 		pg.checkpoints += pg.set_up && !pg.checkpoints;
 		if (!pg.set_up && err.code != -EINTR)

@@ -6,6 +6,7 @@
 #include <sys/pidfd.h>
 
 #include "base/clock.h"
+#include "base/log.h"
 #include "replicas/postgresql/pg.h"
 
 #define DISCONNECT_MS 10000
@@ -162,29 +163,58 @@ int pg_follow(struct instance *in, uint32_t primary, struct err *err)
 	r = r ?: pg_write_password(in, PG_RECEIVER_PASSWORD, primary, err);
 	pg_close(&pg.remote);
 	pg.upstream = primary;
+	pg.hurries = true;
 	pg.eager_until_ms = monotonic_ms() + EAGER_MS;
 	return r < 0 ? r : pg_reload(in, err);
 }
 
+/* Readers that are idle hold nothing. */
+void pg_end_delays(struct instance *in)
+{
+	static const char sql[] =
+		"select pg_wal_replay_resume() where pg_is_in_recovery();"
+		"select count(pg_terminate_backend(reader.pid)) from pg_stat_activity replay, "
+		"pg_stat_activity reader"
+		" where replay.backend_type = 'startup' and (replay.wait_event like 'RecoveryConflict%'"
+		"  or replay.wait_event_type in ('Lock', 'BufferPin', 'Buffer'))"
+		" and reader.backend_type = 'client backend' and reader.state <> 'idle'"
+		" and reader.pid <> pg_backend_pid()";
+	_cleanup_rows_ PGresult *row = NULL;
+
+	if (pg.own && pg_ask(in, sql, &row, NULL) == 0 && !streq(PQgetvalue(row, 0, 0), "0"))
+		log_notice("ended %s sessions, because readers held up the replay", PQgetvalue(row, 0, 0));
+}
+
+/* The log that has arrived may end within a record.  Then the server waits for the rest, and has no lag. */
 int pg_look_upstream(struct instance *in, struct upstream *ret, struct err *err)
 {
 	static const char sql[] =
-		"select received_tli, flushed_lsn, greatest(latest_end_lsn, flushed_lsn),"
-		" pg_last_wal_replay_lsn() from pg_stat_wal_receiver where status = 'streaming'";
+		"select received_tli, flushed_lsn, greatest(latest_end_lsn, flushed_lsn), replayed,"
+		" status = 'streaming',"
+		" flushed_lsn > replayed and not exists (select from pg_stat_activity"
+		"  where backend_type = 'startup' and wait_event = 'RecoveryWalStream')"
+		" from pg_last_wal_replay_lsn() as replayed left join pg_stat_wal_receiver on true";
 	_cleanup_rows_ PGresult *row = NULL;
-	uint64_t sent, replayed;
+	uint64_t sent;
 	int r = pg_ask(in, sql, &row, err);
 
 	if (r < 0)
 		return r;
 	ret->ready = true;
-	ret->streaming = PQntuples(row);
+	ret->streaming = *PQgetvalue(row, 0, 4) == 't';
+	ret->received = ret->applied = lsn_parse(PQgetvalue(row, 0, 3));
+	if (pg.hurries != (pg.upstream && !ret->streaming)) {
+		pg.hurries = !pg.hurries;
+		(void)pg_reload(in, NULL); /* the next chores try again */
+	}
+	if (pg.hurries)
+		pg_end_delays(in);
 	if (!ret->streaming)
 		return 0;
 	sent = lsn_parse(PQgetvalue(row, 0, 2));
-	replayed = lsn_parse(PQgetvalue(row, 0, 3));
 	ret->major = strtoull(PQgetvalue(row, 0, 0), NULL, 10);
-	ret->flushed = MAX(lsn_parse(PQgetvalue(row, 0, 1)), replayed);
-	ret->lag = sent - MIN(sent, replayed);
+	ret->flushed = MAX(lsn_parse(PQgetvalue(row, 0, 1)), ret->applied);
+	ret->received = *PQgetvalue(row, 0, 5) == 't' ? ret->flushed : ret->applied;
+	ret->lag = sent - MIN(sent, ret->applied);
 	return 0;
 }

@@ -158,6 +158,8 @@ static int prepare_data(const struct instance *in, struct err *err)
 {
 	int r = remove_old_lock(in, err);
 
+	if (r == 0 && !pg.cold) /* that is the second start of one promotion */
+		r = unlogged_reveal(in, err) ?: in->to_promote ? unlogged_hide(in, err) : 0;
 	if (r == 0 && !has_file(in, "backup_label")) {
 		AS_USER(in);
 

@@ -4,14 +4,19 @@
 
 #include "base/clock.h"
 #include "base/file.h"
+#include "base/scan.h"
 #include "replicas/postgresql/pg.h"
 
+#define CLIENT_OPTIONS                                                            \
+	"-c statement_timeout=0 -c lock_timeout=1s -c search_path=pg_catalog -c " \
+	"default_transaction_isolation=read\\ committed"
 /* The keeper's own commits must not wait for a replica, and its statements may have a password. */
-static const char own_options[] =
-	"-c synchronous_commit=local -c log_statement=none -c log_min_error_statement=panic "
-	"-c log_min_duration_statement=-1 -c statement_timeout=0 -c search_path=pg_catalog "
-	"-c default_transaction_read_only=off -c default_transaction_isolation=read\\ committed";
+#define KEEPER_OPTIONS                                                                                       \
+	CLIENT_OPTIONS " -c synchronous_commit=local -c log_statement=none -c log_min_error_statement=panic" \
+		       " -c log_min_duration_statement=-1 -c default_transaction_read_only=off"
 #define REMOTE_OPTIONS "-c search_path=pg_catalog"
+
+#define LOCK_LOOK_MS 500
 
 enum { PID_FILE_SOCKET_DIR = 5, PID_FILE_STATUS = 8 };
 
@@ -42,22 +47,70 @@ static int await(const struct instance *in, const PGconn *conn, short events, in
 
 static void ignore_notice(void *ctx, const char *message) {}
 
-static int finish_connecting(const struct instance *in, PGconn **conn, struct err *err)
+/* The title is all that the server tells about a session that has not begun. */
+static bool login_waits_for_lock(const struct instance *in)
+{
+	FOR_WORDS(pid, "/proc/%1$d/task/%1$d/children", in->server) {
+		char title[256];
+
+		SCAN_LINE(title, sizeof title, "/proc/%s/cmdline", pid);
+		if (strstr(title, "] startup waiting") || strstr(title, "] authentication waiting"))
+			return true;
+	}
+	return false;
+}
+
+/* A verbose message has the SQLSTATE, which libpq does not give otherwise.  The server would refuse the same
+ * on each node, unless the class of the error is about its resources or its files. */
+static int refusal(PGconn **conn, struct err *err)
+{
+	static const char *const sick_classes[] = { "53", "57", "58", "XX" };
+	const char *said = PQerrorMessage(*conn), *state = said;
+	int code = -EBUSY;
+
+	while ((state = strstr(state, ":  ")) &&
+	       (strspn(state += 3, "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ") != 5 || state[5] != ':'))
+		;
+	if (!state)
+		return fail(conn, -ECONNREFUSED, err);
+	for (size_t i = 0; i < ARRAY_SIZE(sick_classes); i++)
+		code = text_after(state, sick_classes[i]) ? -ECONNREFUSED : code;
+	said = state + strlen("53300: ");
+	(void)err_set(err, code = text_after(state, "53300") ? -EMFILE : code,
+		      "the server refuses a login: %.*s", (int)strcspn(said, "\n"), said);
+	pg_close(conn);
+	return code;
+}
+
+static int locked_out(PGconn **conn, struct err *err)
+{
+	pg_close(conn);
+	return err_set(err, -EBUSY, "logins wait for a lock on a catalog");
+}
+
+static int finish_connecting(const struct instance *in, PGconn **conn, bool own, int64_t end_ms,
+			     struct err *err)
 {
 	PostgresPollingStatusType state =
 		PQstatus(*conn) == CONNECTION_BAD ? PGRES_POLLING_FAILED : PGRES_POLLING_WRITING;
-	int64_t end_ms = monotonic_ms() + PG_ANSWER_MS;
 
 	(void)PQsetNoticeProcessor(*conn, ignore_notice, NULL);
+	(void)PQsetErrorVerbosity(*conn, PQERRORS_VERBOSE);
 	while (state != PGRES_POLLING_OK) {
-		int r = state == PGRES_POLLING_FAILED
-				? -ECONNREFUSED
-				: await(in, *conn, state == PGRES_POLLING_READING ? POLLIN : POLLOUT, end_ms);
+		int r;
 
-		if (r < 0)
+		if (state == PGRES_POLLING_FAILED)
+			return refusal(conn, err);
+		r = await(in, *conn, state == PGRES_POLLING_READING ? POLLIN : POLLOUT,
+			  MIN(end_ms, monotonic_ms() + LOCK_LOOK_MS));
+		if (r == -ETIMEDOUT && own && (pg.locked_out = login_waits_for_lock(in)))
+			return locked_out(conn, err);
+		if (r == -EINTR || (r < 0 && monotonic_ms() >= end_ms))
 			return fail(conn, r, err);
-		state = PQconnectPoll(*conn);
+		if (r == 0)
+			state = PQconnectPoll(*conn);
 	}
+	(void)PQsetErrorVerbosity(*conn, PQERRORS_DEFAULT);
 	return 0;
 }
 
@@ -76,18 +129,21 @@ char *pg_pid_file_line(const struct instance *in, int number)
 	return xstrndup(line, strcspn(line, "\n"));
 }
 
-/* The server asks the kernel who has connected, so the keeper needs no password. */
-int pg_connect_own(struct instance *in, PGconn **conn, struct err *err)
+/* The server asks the kernel who has connected, so the keeper needs no password.  A connection for logical
+ * replication runs statements, too, and counts against max_wal_senders instead of max_connections. */
+int pg_log_in(struct instance *in, const char *database, enum login as, int64_t end_ms, PGconn **conn,
+	      struct err *err)
 {
-	static const char *const keys[] = { "host", "port", "user", "dbname", "options", "application_name",
-					    NULL };
-	_cleanup_free_ char *status = *conn ? NULL : pg_pid_file_line(in, PID_FILE_STATUS);
-	_cleanup_free_ char *dir = NULL, *port = NULL;
+	static const char *const keys[] = { "host",	   "port",    "user",
+					    "dbname",	   "options", "application_name",
+					    "replication", NULL };
+	_cleanup_free_ char *status = pg_pid_file_line(in, PID_FILE_STATUS), *dir = NULL, *port = NULL;
 
-	if (*conn)
-		return 0;
 	if (!text_after(status, "ready"))
-		return err_set(err, -EAGAIN, "the server does not take connections yet");
+		return err_set(err, -EAGAIN, "the server does not take connections");
+	/* A login that was given up keeps its connection until the lock is free. */
+	if (pg.locked_out && (pg.locked_out = login_waits_for_lock(in)))
+		return locked_out(conn, err);
 	dir = pg_pid_file_line(in, PID_FILE_SOCKET_DIR);
 	port = xasprintf("%d", in->port);
 	{
@@ -95,29 +151,53 @@ int pg_connect_own(struct instance *in, PGconn **conn, struct err *err)
 
 		*conn = PQconnectStartParams(
 			keys,
-			(const char *const[]){ dir, port, in->user, "postgres", own_options, "parhelion" },
+			(const char *const[]){ dir, port, in->user, database,
+					       as == LOGIN_CLIENT ? CLIENT_OPTIONS : KEEPER_OPTIONS,
+					       as == LOGIN_CLIENT ? "parhelion probe" : "parhelion",
+					       as == LOGIN_RESERVED ? "database" : "" },
 			0);
 	}
-	return finish_connecting(in, conn, err);
+	return finish_connecting(in, conn, true, end_ms, err);
+}
+
+int pg_connect_own(struct instance *in, PGconn **conn, struct err *err)
+{
+	int64_t end_ms = monotonic_ms() + PG_ANSWER_MS;
+	struct err why = { 0 };
+	int r = *conn ? 0 : pg_log_in(in, "postgres", LOGIN_KEEPER, end_ms, conn, &why);
+
+	if (r == -EMFILE)
+		r = pg_log_in(in, "postgres", LOGIN_RESERVED, end_ms, conn, &why);
+	return r < 0 ? err_set(err, r, "%s", why.text) : 0;
+}
+
+static int log_in_remote(struct instance *in, uint32_t node, bool reserved, struct err *err)
+{
+	static const char *const keys[] = { "host",    "port",	     "user",	    "password", "dbname",
+					    "options", "gssencmode", "replication", NULL };
+	_cleanup_free_ char *host = instance_host(in, node), *port = xasprintf("%d", in->port);
+
+	pg.remote = PQconnectStartParams(keys,
+					 (const char *const[]){ host, port, REPLICATION_USER, in->secret,
+								"postgres", REMOTE_OPTIONS, "disable",
+								reserved ? "database" : "" },
+					 0);
+	return finish_connecting(in, &pg.remote, false, monotonic_ms() + PG_ANSWER_MS, err);
 }
 
 int pg_connect_remote(struct instance *in, uint32_t node, struct err *err)
 {
-	static const char *const keys[] = { "host",   "port",	 "user",       "password",
-					    "dbname", "options", "gssencmode", NULL };
-	_cleanup_free_ char *host = instance_host(in, node), *port = xasprintf("%d", in->port);
+	struct err why = { 0 };
 	int r;
 
 	if (pg.remote && pg.remote_node == node)
 		return 0;
 	pg_close(&pg.remote);
 	pg.remote_node = node;
-	pg.remote = PQconnectStartParams(keys,
-					 (const char *const[]){ host, port, REPLICATION_USER, in->secret,
-								"postgres", REMOTE_OPTIONS, "disable" },
-					 0);
-	r = finish_connecting(in, &pg.remote, err);
-	return r < 0 ? err_prefix(err, r, "cannot reach the primary %s", in->names[node]) : 0;
+	r = log_in_remote(in, node, false, &why);
+	if (r == -EMFILE)
+		r = log_in_remote(in, node, true, &why);
+	return r < 0 ? err_set(err, r, "cannot reach the primary %s: %s", in->names[node], why.text) : 0;
 }
 
 static bool is_good(const PGresult *result)

@@ -173,6 +173,7 @@ int pg_validate(struct instance *in, struct err *err)
 {
 	int r = check_programs(in, err) ?: check_clients(in, err) ?: check_libraries(in, err) ?: check_settings(in, err);
 
+	r = r ?: unlogged_check_adoption(in, err);
 	if (in->m->create || method_is_check(in->m))
 		FOR_NAMES(version, DEBIAN_CLUSTERS)
 			FOR_NAMES(name, DEBIAN_CLUSTERS "/%s", version)

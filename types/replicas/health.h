@@ -1,0 +1,41 @@
+/* What the keeper and the probe know of each other.  Each writes a small file in the run directory, so that
+ * neither waits for the other.  Times are CLOCK_MONOTONIC. */
+#pragma once
+#include "replicas/database.h"
+
+#define HEALTH_FRESH_MS 5000 /* an older check says nothing about now */
+
+struct keeper_report {
+	int64_t at_ms, due_ms; /* of this report, and of the next one at the latest */
+	char doing[64];	       /* why that may take long */
+	pid_t server;	       /* that should answer clients; 0: none */
+	bool primary;	       /* from the begin of a promotion until the server has ended */
+	int64_t since_ms;      /* when one of these two changed */
+	bool has_members, is_protected;
+};
+
+struct ailment {
+	int64_t since_ms; /* all tries since then have failed, or one is under way; 0: the last one passed */
+	int code;	  /* of the last try; 0: the first one is under way */
+	char text[FINDING_BYTES];
+};
+
+struct probe_report {
+	int64_t at_ms;
+	int64_t about_ms;    /* since_ms of the keeper's report that `server` and `found` are about */
+	int64_t answered_ms; /* when the last round began in which the disks and the server answered */
+	struct ailment disk, server;
+	struct findings found;
+};
+
+/* A report that is missing reads as zeros. */
+void keeper_report_write(const char *role, const struct keeper_report *report);
+struct keeper_report keeper_report_read(const char *role);
+void probe_report_write(const char *role, const struct probe_report *report);
+struct probe_report probe_report_read(const char *role);
+
+/* What has failed, or takes too long; NULL: nothing. */
+const struct ailment *probe_ailment(const struct probe_report *probe, const struct keeper_report *keeper,
+				    int64_t now_ms);
+/* Whoever touches the data now may never return. */
+bool probe_disk_hangs(const struct probe_report *probe, int64_t now_ms);
