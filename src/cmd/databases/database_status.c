@@ -7,34 +7,28 @@
 #include "cmd/common/print.h"
 #include "cmd/common/view.h"
 #include "cmd/databases/database.h"
+#include "observe/events/databases.h"
 
-static char *bytes_text(const char *number)
+static int read_forecast(const struct cmdline *line, const struct objects *objects, const struct database *db,
+			 json_t **ret)
 {
-	double bytes = strtod(number, NULL);
+	_cleanup_shape_ const struct explain_reply *told = NULL;
+	int r = CLIENT_READ(line, "show the database", "Explain",
+			    ju_pack("{ss}", "group", db->role_config->group), explain_reply, &told);
 
-	if (!*number || bytes == 0)
-		return xstrdup(*number ? "0" : "-");
-	return bytes < 1 << 20 ? xasprintf("%.0f KiB", bytes / 1024)
-			       : xasprintf("%.1f MiB", bytes / (1 << 20));
+	if (r == EXIT_OK)
+		*ret = database_forecast(objects->status, told, db->instances, db->role_config->name);
+	return r;
 }
 
-static void print_risk(const struct objects *objects, const struct database *db)
+static char *lag_text(const struct resource_on_node *on)
 {
-	const struct resource_on_node *on =
-		db->primary ? FIND(db->instances->nodes, node, db->primary) : NULL;
-	_cleanup_free_ char *loss = bytes_text(on ? instance_value(on, "loss_bytes") : "");
+	_cleanup_free_ char *bytes = database_bytes_text(instance_value(on, "lag_bytes"));
+	long seconds = strtol(instance_value(on, "lag_seconds"), NULL, 10);
 
-	if (!on)
-		(void)printf("No primary: %s\n", group_status(objects, db->role_config->group)->why);
-	else if (group_status(objects, db->role_config->group)->suspended)
-		(void)printf("If %s failed now, no replica would take over until: clrg resume %s\n", on->node,
-			     db->role_config->group);
-	else if (streq(instance_value(on, "protected"), "yes"))
-		(void)printf("If %s failed now, a replica would take over, and %s%s would be lost.\n",
-			     on->node, streq(loss, "0") ? "nothing" : "about ", streq(loss, "0") ? "" : loss);
-	else
-		(void)printf("If %s failed now, the database would wait for it. Only it has %s of the log.\n",
-			     on->node, streq(loss, "0") || streq(loss, "-") ? "the end" : loss);
+	return seconds ? xasprintf("%s%s%ld s", streq(bytes, "0") ? "" : bytes, streq(bytes, "0") ? "" : ", ",
+				   seconds)
+		       : TAKE_PTR(bytes);
 }
 
 static const char *status_text(const struct objects *objects, const struct resource_on_node *on)
@@ -50,7 +44,7 @@ static const char *status_text(const struct objects *objects, const struct resou
 				  : "-";
 }
 
-static void print_database(const struct objects *objects, const struct database *db)
+static void print_database(const struct objects *objects, const struct database *db, const json_t *forecast)
 {
 	static const struct cl_column columns[] = {
 		{ "Node", 10 }, { "Role", 13 }, { "Timeline", 10 }, { "Lag", 11 }, { "Status", 6 }
@@ -61,7 +55,7 @@ static void print_database(const struct objects *objects, const struct database 
 
 	cl_title(title);
 	FOR_ALL(on, db->instances->nodes) {
-		_cleanup_free_ char *lag = bytes_text(instance_value(on, "lag_bytes"));
+		_cleanup_free_ char *lag = lag_text(on);
 
 		cl_cell(&table, on->node);
 		cl_cell(&table, *instance_value(on, "role") ? instance_value(on, "role") : "offline");
@@ -70,14 +64,15 @@ static void print_database(const struct objects *objects, const struct database 
 		cl_cell(&table, status_text(objects, on));
 	}
 	cl_table_print(&table);
-	print_risk(objects, db);
+	(void)printf("%s\n", ju_str(forecast, "text", ""));
 }
 
-static json_t *database_json(const struct database *db)
+static json_t *database_json(const struct database *db, json_t *forecast)
 {
-	return ju_pack("{ss,ss,ss,ss?,sO?,so}", "name", db->config->name, "type", db->config->type,
+	return ju_pack("{ss,ss,ss,ss?,sO?,so,sO}", "name", db->config->name, "type", db->config->type,
 		       "durability", resource_prop(db->config, "Durability")->value, "primary", db->primary,
-		       "election", db->role->election.json, "instances", LIST_JSON(db->instances->nodes));
+		       "election", db->role->election.json, "instances", LIST_JSON(db->instances->nodes),
+		       "forecast", forecast);
 }
 
 int cluster_database_status(const struct cmdline *line)
@@ -92,12 +87,17 @@ int cluster_database_status(const struct cmdline *line)
 		return r;
 	resources = objects_resources(&objects);
 	FOR_ALL(rs, resources) {
+		_cleanup_json_ json_t *forecast = NULL;
+
 		if ((line->operands.n && !streq(rs->name, line->operands.v[0])) ||
 		    !database_find(&objects, rs->name, &db))
 			continue;
-		ju_push(all, database_json(&db));
+		r = read_forecast(line, &objects, &db, &forecast);
+		if (r != EXIT_OK)
+			return r;
+		ju_push(all, database_json(&db, forecast));
 		if (!cmdline_has(line, OPT_JSON))
-			print_database(&objects, &db);
+			print_database(&objects, &db, forecast);
 	}
 	if (cmdline_has(line, OPT_JSON))
 		print_json(all);

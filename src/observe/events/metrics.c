@@ -51,7 +51,7 @@ void metrics_event(struct metrics *m, const struct event *event)
 enum family {
 	MEMBER, STALE, PROBLEMS, COMMIT, LEASE, TAKEOVER, VOTES, NODE_UP, NODE_VOTES, NODE_CLOCK, DEVICE_UP, LINK_UP, LINK_RTT, LINK_MTU, ADAPTER_UP,
 	DISK_UP, SPACE_LOW, GROUP_WANTED, GROUP_PRIMARIES, GROUP_SPARES, GROUP_STATE, GROUP_GAP, RESOURCE_STATE, GAPS, DURATIONS,
-	FAILURES, DATABASE_ROLE, DATABASE_TIMELINE, DATABASE_LAG, DATABASE_LOSS, DATABASE_PROTECTED,
+	FAILURES, DATABASE_ROLE, DATABASE_TIMELINE, DATABASE_LAG, DATABASE_LAG_TIME, DATABASE_LOSS, DATABASE_PROTECTED, DATABASE_READY,
 	HA_QUORATE, HA_VOTES, HA_MEMBER_VOTES, HA_RING_ERRORS, HA_NODES, HA_RESOURCES, HA_SCRAPE, FAMILY_COUNT
 };
 
@@ -86,6 +86,8 @@ static const struct { const char *name, *help, *type; } families[FAMILY_COUNT] =
 	[DATABASE_ROLE]   = { "parhelion_database_role", "1 for the role of each instance of a replicated database." },
 	[DATABASE_TIMELINE] = { "parhelion_database_timeline", "The timeline that the instance writes or receives." },
 	[DATABASE_LAG]    = { "parhelion_database_lag_bytes", "The log that the replica has not applied." },
+	[DATABASE_LAG_TIME] = { "parhelion_database_lag_seconds", "The age of the oldest log that the replica has not applied." },
+	[DATABASE_READY]  = { "parhelion_database_ready", "1 if the instance has passed its checks in the last seconds." },
 	[DATABASE_LOSS]   = { "parhelion_database_loss_bytes", "The log with acknowledged commits that only the primary has." },
 	[DATABASE_PROTECTED] = { "parhelion_database_protected", "1 if a replica could take over from the primary." },
 	[HA_QUORATE]      = { "ha_cluster_corosync_quorate", "1 if this node is in a cluster with quorum." },
@@ -221,7 +223,8 @@ static void add_pacemaker_resource(struct page *p, const struct group_status *gr
 static void add_instance(struct page *p, const char *name, const struct resource_on_node *on)
 {
 	static const struct { const char *value; enum family family; } numbers[] = {
-		{ "timeline", DATABASE_TIMELINE }, { "lag_bytes", DATABASE_LAG }, { "loss_bytes", DATABASE_LOSS },
+		{ "timeline", DATABASE_TIMELINE }, { "lag_bytes", DATABASE_LAG }, { "lag_seconds", DATABASE_LAG_TIME },
+		{ "loss_bytes", DATABASE_LOSS },
 	};
 	const char *protected = ju_str(on->values, "protected", NULL);
 
@@ -231,6 +234,8 @@ static void add_instance(struct page *p, const char *name, const struct resource
 	for (size_t i = 0; i < ARRAY_SIZE(numbers); i++)
 		if (ju_str(on->values, numbers[i].value, NULL))
 			SAMPLE(p, numbers[i].family, strtod(ju_str(on->values, numbers[i].value, ""), NULL), "database", name, "node", on->node);
+	if (ju_str(on->values, "ready", NULL))
+		SAMPLE(p, DATABASE_READY, streq(ju_str(on->values, "ready", ""), "yes"), "database", name, "node", on->node);
 	if (protected)
 		SAMPLE(p, DATABASE_PROTECTED, streq(protected, "yes"), "database", name, "node", on->node);
 }

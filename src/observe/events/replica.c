@@ -1,5 +1,6 @@
 #include "observe/events/replica.h"
 
+#include "observe/events/databases.h"
 #include "observe/events/problems.h"
 #include "observe/events/status.h"
 
@@ -132,6 +133,7 @@ const struct mirror_state *replica_state(struct replica *r)
 			"node", r->head->self, "stream", r->stream, "n", (json_int_t)r->n, "last_commit", (json_int_t)status->last_commit,
 			"status", r->status, "explain", r->explain, "stale", stale->json, "problems",
 			is_live(r) ? problems_find(status, r->explain) : problems_of_outsider(r->incomplete ? &no_status_reply : r->head, why));
+	ju_set_new(state, "databases", is_live(r) ? database_forecasts(status, r->explain) : json_object());
 	return mirror_state_read(state);
 }
 

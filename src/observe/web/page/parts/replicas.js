@@ -22,16 +22,12 @@ function databasesOf(group, groups) {
     nodes.some(({ values }) => values?.elected_by && (holds(name) || holds(values.elected_by))));
 }
 
-export function risk(database) {
-  const primary = primaryOf(database);
-  if (!primary) return 'There is no primary now.';
-  const loss = Number(primary.values.loss_bytes);
-  const failed = `If ${primary.node} failed now,`;
-  const hasRole = ({ resources }) => resources.some(({ name }) => name === primary.values.elected_by);
-  const group = store.state.status.groups.find(hasRole);
-  if (group?.suspended) return `${failed} no replica would take over, because ${group.name} is suspended.`;
-  if (primary.values.protected !== 'yes') return `${failed} the database would wait for it.`;
-  return `${failed} a replica would take over, and ${loss ? `about ${size(loss)}` : 'nothing'} would be lost.`;
+const NO_FORECAST = { code: 'unknown', text: 'There is no forecast now.' };
+export const forecastOf = ({ name }) => store.state.databases?.[name] ?? NO_FORECAST;
+export const risk = (database) => forecastOf(database).text;
+
+export function lagText({ lag_bytes: bytes, lag_seconds: seconds } = {}) {
+  return Number(seconds) ? `${Number(bytes) ? `${size(bytes)}, ` : ''}${seconds} s` : size(bytes);
 }
 
 export function switchButton(name, { node, values }) {
@@ -40,8 +36,8 @@ export function switchButton(name, { node, values }) {
 }
 
 function row(name, on) {
-  const { timeline = '', lag_bytes: lag, copied_percent: copied } = on.values ?? {};
-  return [html`<b>${on.node}</b>`, badge(roleLook(on)), timeline, size(lag), `${on.message}${copied ? `: ${copied} %` : ''}`, switchButton(name, on)];
+  const { timeline = '', copied_percent: copied } = on.values ?? {};
+  return [html`<b>${on.node}</b>`, badge(roleLook(on)), timeline, lagText(on.values), `${on.message}${copied ? `: ${copied} %` : ''}`, switchButton(name, on)];
 }
 
 export const replicas = (group, groups) => databasesOf(group, groups).map((database) => html`

@@ -4,15 +4,15 @@ import { count, fewNames, size } from '../core/words.js';
 import { arcs } from '../parts/arcs.js';
 import { actionButton } from '../parts/command.js';
 import { commandForm, eachLine, option } from '../parts/form.js';
-import { isDatabase, primaryOf, risk, roleLook, switchButton } from '../parts/replicas.js';
+import { forecastOf, isDatabase, primaryOf, risk, roleLook, switchButton } from '../parts/replicas.js';
 import { badge, section } from '../parts/widgets.js';
 
 function headline(databases) {
   const names = (test) => fewNames(databases.filter(test).map(({ name }) => name), 'database');
   const down = names((database) => !primaryOf(database));
-  const alone = names((database) => primaryOf(database)?.values.protected !== 'yes');
+  const alone = names((database) => !['safe', 'loses'].includes(forecastOf(database).code));
   if (down) return html`<h1 class="down">No primary for ${down}</h1>`;
-  if (alone) return html`<h1 class="risk">No replica could take over for ${alone}</h1>`;
+  if (alone) return html`<h1 class="risk">A takeover is not assured for ${alone}</h1>`;
   return html`<h1>${databases.length ? `${count(databases.length, 'database')}, and a replica can take over` : 'No databases yet'}</h1>`;
 }
 

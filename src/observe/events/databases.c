@@ -1,0 +1,187 @@
+#include "observe/events/databases.h"
+
+#include "observe/events/status.h"
+
+struct subject {
+	const struct status_reply *status;
+	const struct explain_reply *told;
+	const struct group_status *group; /* of the role */
+	const struct resource_status *instances, *role;
+	const struct resource_on_node *primary; /* its instance */
+};
+
+static const char *value(const struct resource_on_node *on, const char *name)
+{
+	return ju_str(on->values, name, "");
+}
+
+char *database_bytes_text(const char *number)
+{
+	double bytes = strtod(number, NULL);
+
+	if (!*number || bytes == 0)
+		return xstrdup(*number ? "0" : "-");
+	return bytes < 1 << 20 ? xasprintf("%.0f KiB", bytes / 1024)
+			       : xasprintf("%.1f MiB", bytes / (1 << 20));
+}
+
+static _printf_(2, 3) json_t *answer(const char *code, const char *fmt, ...)
+{
+	_cleanup_free_ char *text = XFORMAT(fmt);
+
+	return ju_pack("{ss,ss}", "code", code, "text", text);
+}
+
+static const struct group_status *group_of(const struct status_reply *status, const char *resource)
+{
+	FOR_ALL(group, status->groups)
+		if (FIND(group->resources, name, resource))
+			return group;
+	return &no_group_status;
+}
+
+static bool others_can_use(const struct subject *s, const struct device_status *device)
+{
+	FOR_ALL(node, device->nodes)
+		if (!streq(node, s->primary->node) && status_machine(s->status, node)->member &&
+		    !strlist_has(&device->failing, node))
+			return true;
+	return false;
+}
+
+static bool keeps_quorum(const struct subject *s)
+{
+	int64_t votes = 0;
+
+	FOR_ALL(node, s->status->nodes)
+		votes += node->member && !streq(node->name, s->primary->node) ? node->votes : 0;
+	FOR_ALL(device, s->status->quorum.devices)
+		if (s->status->device_race && streq(device->status, "Online") && others_can_use(s, device))
+			votes += device->votes;
+	return votes >= s->status->quorum.needed;
+}
+
+static json_t *unchecked(const struct subject *s, const struct resource_on_node *on)
+{
+	if (streq(value(on, "ready"), "yes"))
+		return NULL;
+	return answer("unknown", "It is not known whether a replica would take over if %s failed now: %s %s.",
+		      s->primary->node, on->node,
+		      *value(on, "ready") ? "has not been checked in the last seconds"
+					  : "runs a release that makes no checks");
+}
+
+/* The election needs the answer of each member of the record, and any of them may have the most log. */
+static json_t *member_in_the_way(const struct subject *s, const char *node)
+{
+	const struct resource_on_node *on = resource_on(s->instances, node);
+	const struct node_verdict *verdict = FIND(s->told->nodes, node, node) ?: &no_node_verdict;
+	const char *why = !status_machine(s->status, node)->member ? "it is not a member"
+			  : streq(value(on, "ready"), "no")	   ? value(on, "obstacle")
+			  : !streq(value(on, "role"), "replica")   ? "it has no replica now"
+			  : strlist_has(&s->role->disabled_on, node)
+				  ? "the role of the primary is disabled there"
+			  : verdict->has.no_takeover ? verdict->no_takeover
+						     : NULL;
+
+	return why ? answer("waits",
+			    "If %s failed now, the database might wait for it. Commits wait for %s, which "
+			    "cannot take over: %s.",
+			    s->primary->node, node, why)
+		   : NULL;
+}
+
+static json_t *in_the_way(const struct subject *s)
+{
+	const struct strlist *members = &s->role->election.record.members;
+	const char *node = s->primary->node;
+	_cleanup_free_ char *loss = database_bytes_text(value(s->primary, "loss_bytes"));
+	json_t *found = NULL;
+
+	if (s->group->suspended)
+		return answer("waits", "If %s failed now, no replica would take over until: clrg resume %s",
+			      node, s->group->name);
+	if (streq(value(s->primary, "ready"), "no"))
+		return answer("sick", "The primary %s is not in order: %s.", node,
+			      value(s->primary, "obstacle"));
+	FOR_ALL(member, *members)
+		found = found ?: member_in_the_way(s, member);
+	if (found)
+		return found;
+	if (!members->n || !streq(value(s->primary, "protected"), "yes"))
+		return answer("waits",
+			      "If %s failed now, the database would wait for it. Only it has %s of the log.",
+			      node, streq(loss, "0") || streq(loss, "-") ? "the end" : loss);
+	if (!keeps_quorum(s))
+		return answer("waits",
+			      "If %s failed now, the database would wait for it: the other nodes would have "
+			      "no quorum.",
+			      node);
+	if (s->status->fencing_required && !status_machine(s->status, node)->has.fence_devices)
+		return answer("waits",
+			      "If %s failed now, the database would wait until it is fenced, and it has no "
+			      "fence agent.",
+			      node);
+	found = unchecked(s, s->primary);
+	FOR_ALL(member, *members)
+		found = found ?: unchecked(s, resource_on(s->instances, member));
+	return found;
+}
+
+static json_t *takeover(const struct subject *s)
+{
+	_cleanup_free_ char *bytes = database_bytes_text(value(s->primary, "loss_bytes"));
+	const char *const parts[] = { value(s->primary, "at_risk"), value(s->primary, "left_behind") };
+	_cleanup_(buf_done) struct buf rest = { 0 };
+	bool whole = streq(bytes, "0");
+
+	for (size_t i = 0; i < ARRAY_SIZE(parts); i++)
+		if (*parts[i])
+			buf_printf(&rest, "%s%s", rest.len ? "; " : "", parts[i]);
+	if (rest.len)
+		return answer("loses",
+			      "If %s failed now, a replica would take over, but it would lose %s%s%s%s.",
+			      s->primary->node, whole ? "" : "about ", whole ? "" : bytes,
+			      whole ? "" : " of the log; ", rest.s);
+	return answer(whole ? "safe" : "loses",
+		      "If %s failed now, a replica would take over, and %s%s would be lost.",
+		      s->primary->node, whole ? "nothing" : "about ", whole ? "" : bytes);
+}
+
+json_t *database_forecast(const struct status_reply *status, const struct explain_reply *told,
+			  const struct resource_status *instances, const char *role)
+{
+	struct subject s = { status, told, group_of(status, role), instances };
+
+	s.role = FIND(s.group->resources, name, role) ?: &no_resource_status;
+	if (!status_is_current(status))
+		return answer("unknown", "The state of this node is not current, so there is no forecast.");
+	FOR_ALL(on, s.role->nodes)
+		if (text_after(on->state, "ONLINE"))
+			s.primary = resource_on(instances, on->node);
+	if (!s.primary)
+		return answer("no_primary", "No primary: %s", s.group->why);
+	if (!status_machine(status, s.primary->node)->member || !streq(value(s.primary, "role"), "primary"))
+		return answer("no_primary", "No primary: the role is on %s, but no server there has it.",
+			      s.primary->node);
+	return in_the_way(&s) ?: takeover(&s);
+}
+
+json_t *database_forecasts(const struct status_reply *status, const json_t *explain)
+{
+	json_t *all = json_object();
+
+	FOR_ALL(group, status->groups)
+		FOR_ALL(resource, group->resources) {
+			const char *role = ju_str(resource->values, "elected_by", NULL);
+			_cleanup_shape_ const struct explain_reply *told = NULL;
+
+			FOR_ALL(on, resource->nodes)
+				role = role ?: ju_str(on->values, "elected_by", NULL);
+			if (!role)
+				continue;
+			told = explain_reply_read(ju_obj(explain, group_of(status, role)->name));
+			ju_set_new(all, resource->name, database_forecast(status, told, resource, role));
+		}
+	return all;
+}
