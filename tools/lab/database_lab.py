@@ -11,6 +11,7 @@ from clusterlab_lib import Lab, LabError
 
 T = TypeVar("T")
 WRITER = os.path.join(os.path.dirname(os.path.abspath(__file__)), "database_writer.py")
+CLIENTS = os.path.join(os.path.dirname(WRITER), "database_clients.py")
 NO_DEBIAN_SERVER = 'for f in /etc/postgresql/*/*/start.conf; do [ ! -e "$f" ] || echo disabled >"$f"; done'
 SCHEMA = ("create role writer login password 'secret'; create table rows (n bigint primary key);"
           "grant all on rows to writer; grant create on schema public to writer")
@@ -37,6 +38,7 @@ class Commit(NamedTuple):
     timeline: int
     began: float
     ended: float
+    seen: int
 
 
 class Writer:
@@ -55,7 +57,8 @@ class Writer:
 
     def read(self) -> None:
         for words in (line.split() for line in self.process.stdout if line.endswith("\n")):
-            self.commits.append(Commit(int(words[0]), int(words[1]), float(words[2]), float(words[3])))
+            self.commits.append(Commit(int(words[0]), int(words[1]), float(words[2]), float(words[3]),
+                                       int(words[4])))
 
     def commit_after(self, moment: float, timeline: int = 0, timeout: float = 60.0) -> Commit:
         """The first one that began after the moment, on a later timeline than the given one."""
@@ -79,6 +82,8 @@ class Writer:
 
 
 class Database:
+    engine = "postgresql"
+
     def __init__(self, cluster: Cluster, name: str = "db", address: str = "app1") -> None:
         self.cluster, self.lab, self.name, self.address = cluster, cluster.lab, name, address
         self.data_dir = f"/var/lib/postgresql/cluster/{name}"
@@ -104,6 +109,20 @@ class Database:
     def status(self) -> dict[str, Any]:
         done = self.command("status", "--json", check=False)
         return dict(json.loads(done.stdout)[0]) if done.returncode == 0 else {}
+
+    def forecast(self) -> dict[str, str]:
+        return dict(self.status().get("forecast", {"code": "", "text": ""}))
+
+    def client(self, node: str, *words: str) -> Any:
+        """Runs database_clients.py, and returns its process when it is in the way."""
+        with open(CLIENTS, encoding="utf-8") as program:
+            process = self.lab.popen(node, "/usr/bin/python3", "-c", program.read(), self.engine, *words,
+                                     stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+        said = process.stdout.readline()
+        if said not in ("holds\n", "full\n"):
+            process.kill()
+            raise LabError(f"{' '.join(words)} on {node}: {said}{process.communicate()[0]}")
+        return process
 
     def values(self, node: str) -> dict[str, str]:
         instances = self.status().get("instances", [])

@@ -3,9 +3,9 @@
 
     database_writer.py HOST FIRST_NUMBER RETRY_MS [PAUSE_MS]
 
-A line has: number, timeline, and when the commit began and ended (CLOCK_MONOTONIC).  A dead machine closes no
-connection, so after RETRY_MS without an answer the writer opens another one.  Old connections stay open: a
-primary that should be dead gets its chance to answer.
+A line has: number, timeline, when the commit began and ended (CLOCK_MONOTONIC), and how many of the 100 numbers
+before it the server had.  A dead machine closes no connection, so after RETRY_MS without an answer the writer
+opens another one.  Old connections stay open: a primary that should be dead gets its chance to answer.
 """
 import itertools
 import select
@@ -16,7 +16,8 @@ from typing import Any
 import psycopg2  # type: ignore[import]
 import psycopg2.extensions as pq  # type: ignore[import]
 
-INSERT = "insert into rows values (%s) returning substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8)"
+INSERT = ("insert into rows values (%(n)s) returning substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8),"
+          " (select count(*) from rows where n between %(n)s - 100 and %(n)s - 1)")
 SESSIONS_MAX = 30
 PATIENCE_S = 0.3        # for a server that has taken the connection
 
@@ -46,7 +47,8 @@ class Writer:
 
     def acknowledged(self, session: Session) -> None:
         now = time.monotonic()
-        print(session.number, int(session.cursor.fetchone()[0], 16), session.began, now, flush=True)
+        timeline, seen = session.cursor.fetchone()
+        print(session.number, int(timeline, 16), session.began, now, seen, flush=True)
         self.retry_at = now + self.pause_s + 3 * self.retry_s
         for other in [s for s in self.sessions if not s.cursor]:
             self.drop(other)
@@ -65,7 +67,7 @@ class Writer:
                 return
         session.cursor, session.number = session.connection.cursor(), next(self.numbers)
         session.began = time.monotonic()
-        session.cursor.execute(INSERT, (session.number,))
+        session.cursor.execute(INSERT, {"n": session.number})
         session.waits_for = pq.POLL_READ
 
     def step(self) -> None:

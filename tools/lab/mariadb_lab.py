@@ -27,6 +27,8 @@ class MariaWriter(Writer):
 
 
 class MariaDatabase(Database):
+    engine = "mariadb"
+
     def __init__(self, cluster: Cluster) -> None:
         super().__init__(cluster)
         self.data_dir = f"/var/lib/mariadb-cluster/{self.name}"
