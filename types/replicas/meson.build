@@ -22,7 +22,8 @@ foreach name, row : {
      'maintain', 'probe', 'unlogged',
      'config', 'main', 'primary', 'replica', 'scram', 'server', 'sql', 'validate', 'wal']],
   'mariadb':    ['MariaDB',    '3306', 'mysql',    dependency('libmariadb', include_type: 'system'),
-    ['config', 'main', 'position', 'primary', 'replica', 'server', 'sql', 'validate']],
+    ['accounts', 'adopt', 'config', 'copy', 'events', 'gtid', 'main', 'maintain', 'own_writes', 'position', 'primary', 'probe', 'replica',
+     'server', 'sessions', 'sql', 'validate']],
 }
   configure_file(input: 'instances.in', output: 'PARHELION.' + name + '_replica', install: true, install_dir: rtreg_dir,
     configuration: {'NAME': name, 'TITLE': row[0], 'PORT': row[1], 'USER': row[2], 'DIR': dir, 'PROPERTIES': fs.read(name / 'properties')})
@@ -41,3 +42,4 @@ foreach name, row : {
   endforeach
   install_data(name / name + '_data', install_dir: dir, install_mode: 'rwxr-xr-x')
 endforeach
+executable('mariadb_transfer', 'mariadb/transfer.c', include_directories: inc, dependencies: [base_dep, nettle], install: true, install_dir: dir)

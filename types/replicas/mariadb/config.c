@@ -17,7 +17,6 @@ static const char *const fixed[] = {
 	"log_slave_updates=ON",
 	"gtid_strict_mode=ON",
 	"read_only=ON",
-	"event_scheduler=OFF", /* an event could write on a replica */
 	"skip_slave_start=ON",
 	"slave_parallel_threads=0", /* all logs have one order, also across domains */
 	"slave_net_timeout=10",
@@ -26,6 +25,7 @@ static const char *const fixed[] = {
 	/* Otherwise the recovery from a crash cuts the log, with commits that were acknowledged. */
 	"rpl_semi_sync_slave_enabled=OFF",
 	"init_rpl_role=MASTER",
+	"loose_slave_connections_needed_for_purge=0", /* from 11.4 on; see own_writes.c */
 };
 
 /* Beginnings of further names that replication or the keeper depend on. */
@@ -52,7 +52,7 @@ char *maria_socket(const struct instance *in)
 }
 
 /* The server also takes the beginning of a name. */
-static bool is_reserved(const char *name)
+bool maria_is_reserved(const char *name)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(fixed); i++)
 		if (text_after(fixed[i], name))
@@ -71,11 +71,36 @@ int maria_add_settings(const struct instance *in, struct strlist *argv, struct e
 	json_t *value;
 
 	json_object_foreach(settings, name, value) {
-		if (is_reserved(name))
+		if (maria_is_reserved(name))
 			return err_set(err, -EINVAL, "the cluster sets %s itself; leave it out", name);
 		strlist_take(argv, xasprintf("--%s=%s", name, json_string_value(value)));
 	}
 	return r;
+}
+
+void maria_setting_dirs(const struct instance *in, struct strlist *dirs)
+{
+	static const char *const names[] = { "innodb_data_home_dir", "innodb_log_group_home_dir",
+					     "innodb_undo_directory", "aria_log_dir_path" };
+	_cleanup_json_ json_t *settings = NULL;
+
+	(void)instance_settings(in, &settings, NULL); /* Validate has seen them */
+	for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
+		const char *dir = ju_str(settings, names[i], "");
+
+		if (*dir)
+			strlist_take(dirs, *dir == '/' ? xstrdup(dir) : xasprintf("%s/%s", in->data_dir, dir));
+	}
+}
+
+bool maria_runs_events(const struct instance *in)
+{
+	_cleanup_json_ json_t *settings = NULL;
+	const char *value;
+
+	(void)instance_settings(in, &settings, NULL);
+	value = ju_str(settings, "event_scheduler", "ON");
+	return strieq(value, "ON") || streq(value, "1");
 }
 
 static int settings_text(const struct instance *in, struct buf *text, struct err *err)
@@ -127,6 +152,9 @@ void maria_add_fixed_settings(const struct instance *in, struct strlist *argv)
 		abort();
 	for (size_t i = 0; i < ARRAY_SIZE(fixed); i++)
 		strlist_take(argv, xasprintf("--%s", fixed[i]));
+	strlist_add(argv, "--event_scheduler=OFF"); /* until the promotion */
+	strlist_take(argv, xasprintf("--gtid_domain_id=%u", MARIA_OWN_DOMAIN));
+	strlist_take(argv, xasprintf("--init_file=%s/init.sql", in->run_dir));
 	strlist_take(argv, xasprintf("--server_id=%u", id ?: 1));
 	strlist_take(argv, xasprintf("--port=%d", in->port));
 	strlist_take(argv, xasprintf("--socket=%s", socket));

@@ -3,12 +3,6 @@
 
 struct maria maria;
 
-/* A dump does not know its size. */
-static int copied_percent(struct instance *in, uint32_t primary)
-{
-	return -1;
-}
-
 int main(int argc, char **argv)
 {
 	static const struct database mariadb = {
@@ -18,11 +12,14 @@ int main(int argc, char **argv)
 		.validate = maria_validate,
 		.inspect = maria_inspect,
 		.begin_job = maria_begin_job,
-		.copied_percent = copied_percent,
+		.copied_percent = maria_copied_percent,
 		.start = maria_start,
 		.stop = maria_stop,
 		.ended = maria_ended,
 		.configure = maria_configure,
+		.maintain = maria_maintain,
+		.probe = maria_probe,
+		.list_dirs = maria_list_dirs,
 		.disconnect = maria_disconnect,
 		.position = maria_position,
 		.compare = maria_compare,

@@ -1,7 +1,7 @@
 /* The server as the primary. */
+#include <assert.h>
 #include <errno.h>
 #include <inttypes.h>
-#include <nettle/sha1.h>
 #include <poll.h>
 
 #include "base/clock.h"
@@ -12,33 +12,7 @@
 #define HAND_OVER_MS 1000	     /* for the replicas to get the end of the log */
 #define FOR_EVER     "1000000000000" /* 31 years */
 
-/* What the server stores of a password. */
-static void add_identified(const struct instance *in, struct buf *sql)
-{
-	uint8_t digest[SHA1_DIGEST_SIZE];
-	struct sha1_ctx sha;
-
-	sha1_init(&sha);
-	sha1_update(&sha, MARIA_PASSWORD, (const uint8_t *)in->secret);
-	sha1_digest(&sha, sizeof digest, digest);
-	sha1_update(&sha, sizeof digest, digest);
-	sha1_digest(&sha, sizeof digest, digest);
-	buf_puts(sql, " identified by password '*");
-	for (size_t i = 0; i < sizeof digest; i++)
-		buf_printf(sql, "%02X", digest[i]);
-	buf_puts(sql, "';");
-}
-
 /* ---- the replicas that commits wait for ---- */
-
-/* 0: it is no account for acknowledgements. */
-static uint32_t node_of_account(const char *user)
-{
-	const char *rest = user ? text_after(user, MARIA_ACK_USER) : NULL;
-	int id;
-
-	return rest && number_parse(rest, 1, NODE_ID_MAX, &id) == 0 ? (uint32_t)id : 0;
-}
 
 /* Ends the connections of replicas outside the set.  1: there was none, nor a login that may become one. */
 static int end_strangers(struct instance *in, nodeset set, struct err *err)
@@ -51,7 +25,7 @@ static int end_strangers(struct instance *in, nodeset set, struct err *err)
 		return r;
 	for (MYSQL_ROW row; (row = mysql_fetch_row(rows));) {
 		_cleanup_free_ char *sql = xasprintf("kill connection %s", row[0]);
-		uint32_t id = node_of_account(row[1]);
+		uint32_t id = maria_node_of_account(row[1]);
 
 		if (id && !nodeset_has(set, id)) {
 			none = false;
@@ -67,26 +41,13 @@ static int end_strangers(struct instance *in, nodeset set, struct err *err)
 static int set_accounts(struct instance *in, nodeset set, struct err *err)
 {
 	_cleanup_(buf_done) struct buf sql = { 0 };
-	_cleanup_rows_ MYSQL_RES *rows = NULL, *newest = NULL;
-	int r = maria_ask(in, "select user from mysql.global_priv where host = '%'", &rows, err);
+	_cleanup_rows_ MYSQL_RES *newest = NULL;
+	int r = maria_plan_ack_accounts(in, set, &sql, err);
 
-	if (r < 0)
-		return r;
-	for (MYSQL_ROW row; (row = mysql_fetch_row(rows));)
-		if (node_of_account(row[0]) && !nodeset_has(set, node_of_account(row[0])))
-			buf_printf(&sql, "drop user %s;", row[0]);
-	FOR_EACH_NODE(id, set) {
-		buf_printf(&sql, "grant replication slave on *.* to " MARIA_ACK_USER "%u", id);
-		add_identified(in, &sql);
-	}
-	buf_puts(&sql, "begin; update " MARIA_REPORTS " set may_ack = 0;");
-	FOR_EACH_NODE(id, set)
-		buf_printf(&sql,
-			   "insert into " MARIA_REPORTS " (node, may_ack) values (%u, 1)"
-			   " on duplicate key update may_ack = 1;",
-			   id);
-	buf_puts(&sql, "commit");
-	r = maria_change(in, sql.s, MARIA_CHANGE_MS, err);
+	if (r == 0)
+		r = maria.serving ? maria_change(in, sql.s, err) : maria_insist(in, sql.s, MARIA_CHANGE_MS, err);
+	if (r == -EBUSY)
+		maria.locked_out_ms = monotonic_ms();
 	r = r ?: maria_ask(in, "select max(id) as id from information_schema.processlist", &newest, err);
 	if (r == 0)
 		maria.last_login = maria_number(newest, "id");
@@ -101,16 +62,23 @@ static int set_waiting(struct instance *in, bool waits, struct err *err)
 					     "set global rpl_semi_sync_master_enabled = %d",
 					     waits);
 
-	return maria_change(in, sql, MARIA_CHANGE_MS, err);
+	return maria_change(in, sql, err);
 }
 
 /* The accounts come last: a replica that finds the waiting off stays asynchronous, and a commit that waits
  * may hold their tables. */
 int maria_wait_for(struct instance *in, nodeset set, struct err *err)
 {
-	int r = set_waiting(in, set != 0, err) ?: set_accounts(in, set, err);
+	int r = set_waiting(in, set != 0, err);
 
+	assert(maria.primary);
 	if (r < 0)
+		return r;
+	r = set_accounts(in, set, err);
+	maria.half_set = r < 0;
+	if (r == -EBUSY && set)
+		return err_set(err, r, "a lock keeps the set of replicas from changing; end the session that has it");
+	if (r < 0 && set)
 		return r;
 	maria.waited = set;
 	(void)end_strangers(in, set, NULL); /* maria_waits_for() makes sure */
@@ -119,37 +87,75 @@ int maria_wait_for(struct instance *in, nodeset set, struct err *err)
 
 int maria_waits_for(struct instance *in, nodeset set, struct err *err)
 {
-	return set == maria.waited ? end_strangers(in, set, err) : 0;
+	int r = set == maria.waited && maria.half_set ? maria_wait_for(in, set, err) : 0;
+
+	return r ?: set == maria.waited ? end_strangers(in, set, err) : 0;
+}
+
+/* A table that is locked or missing tells nothing. */
+static int read_reports(struct instance *in, struct replicas *look, struct err *err)
+{
+	static const char sql[] =
+		"set statement lock_wait_timeout = 0 for select node, has from " MARIA_REPORTS " where session in"
+		" (select id from information_schema.processlist where user = '" REPLICATION_USER "')";
+	_cleanup_rows_ MYSQL_RES *rows = NULL;
+	struct err why = { 0 };
+	int r = maria_ask(in, sql, &rows, &why), id;
+
+	if (r < 0)
+		return maria.own ? 0 : err_set(err, r, "%s", why.text);
+	for (MYSQL_ROW row; (row = mysql_fetch_row(rows));)
+		if (number_parse(row[0], 1, NODE_ID_MAX, &id) == 0) {
+			look->streaming |= node_bit((uint32_t)id);
+			look->has[id] = strtoull(row[1], NULL, 10);
+		}
+	return 0;
+}
+
+static void read_signs(struct instance *in, struct replicas *look)
+{
+	_cleanup_free_ char *sign = xasprintf("has%" PRIu64, look->flushed);
+	uint64_t sessions[NODE_ID_MAX + 1];
+	bool lacks = false;
+
+	FOR_EACH_NODE(id, maria.waited)
+		lacks |= look->has[id] < look->flushed;
+	if (!lacks || maria_find_signs(in, sign, sessions) < 0)
+		return;
+	FOR_EACH_NODE(id, maria.waited)
+		if (sessions[id]) {
+			look->streaming |= node_bit(id);
+			look->has[id] = look->flushed;
+		}
 }
 
 int maria_look_at_replicas(struct instance *in, struct replicas *ret, struct err *err)
 {
 	static const char sql[] =
-		"select node, has, @@gtid_binlog_pos as gtids, @@rpl_semi_sync_master_enabled as waits,"
+		"select @@gtid_binlog_pos as gtids, @@rpl_semi_sync_master_enabled as waits,"
 		" @@rpl_semi_sync_master_timeout = " FOR_EVER " and @@rpl_semi_sync_master_wait_no_slave and"
-		" @@rpl_semi_sync_master_wait_point = 'AFTER_SYNC' as strictly"
-		" from (select 1) as one left join " MARIA_REPORTS " on session in"
-		" (select id from information_schema.processlist where user = '" REPLICATION_USER "')";
-	_cleanup_rows_ MYSQL_RES *rows = NULL;
-	int r = maria_ask(in, sql, &rows, err), id;
+		" @@rpl_semi_sync_master_wait_point = 'AFTER_SYNC' as strictly";
+	bool always = strieq(method_str(in->m, "Durability", ""), "ALWAYS");
+	_cleanup_rows_ MYSQL_RES *row = NULL;
+	struct replicas look = { 0 };
+	int r = read_reports(in, &look, err) ?: maria_ask(in, sql, &row, err);
 	struct log_position end;
 
 	if (r < 0)
 		return r;
-	end = maria_parse_position(maria_text(rows, "gtids"));
-	*ret = (struct replicas){ .major = end.major, .flushed = end.minor };
-	ret->waits_as_told = maria.waited ? maria_number(rows, "waits") && maria_number(rows, "strictly")
-					  : !maria_number(rows, "waits");
-	if (!ret->waits_as_told && !maria.waited)
+	end = maria_parse_position(maria_text(row, "gtids"));
+	look.major = end.major;
+	look.flushed = end.minor;
+	look.waits_as_told = maria.waited ? maria_number(row, "waits") && maria_number(row, "strictly")
+					  : !maria_number(row, "waits");
+	if (!look.waits_as_told && !maria.waited && !always)
 		r = set_waiting(in, false, err);
-	if (!ret->waits_as_told)
+	if (!look.waits_as_told)
 		maria.waited = 0;
-	mysql_data_seek(rows, 0);
-	for (MYSQL_ROW row; (row = mysql_fetch_row(rows));)
-		if (row[0] && number_parse(row[0], 1, NODE_ID_MAX, &id) == 0) {
-			ret->streaming |= node_bit((uint32_t)id);
-			ret->has[id] = strtoull(row[1], NULL, 10);
-		}
+	read_signs(in, &look);
+	if (!maria.quiet)
+		maria_watch_sessions(in, look.streaming);
+	*ret = look;
 	return r;
 }
 
@@ -158,22 +164,14 @@ int maria_look_at_replicas(struct instance *in, struct replicas *ret, struct err
 /* Nothing of this is in the log.  The replicas get the tables with their copy. */
 static int set_up(struct instance *in, struct err *err)
 {
-	_cleanup_(buf_done) struct buf sql = { 0 };
+	_cleanup_(buf_done) struct buf tables = { 0 }, accounts = { 0 };
+	int r = maria_plan_tables(in, &tables, err);
 
-	buf_puts(&sql,
-		 "stop slave; reset slave all; set global rpl_semi_sync_slave_enabled = off;"
-		 "create table if not exists " MARIA_TERMS " (major bigint unsigned primary key,"
-		 " from_major bigint unsigned, from_minor bigint unsigned, identity varchar(64)) engine = "
-		 "InnoDB;"
-		 "create table if not exists " MARIA_REPORTS
-		 " (node int primary key, session bigint unsigned,"
-		 " has bigint unsigned not null default 0, may_ack bool not null default 0) engine = InnoDB;"
-		 "delete from " MARIA_REPORTS ";"
-		 "grant select, show view, trigger, event, reload, binlog monitor, binlog admin,"
-		 " replication slave on *.* to " REPLICATION_USER);
-	add_identified(in, &sql);
-	buf_puts(&sql, "grant insert, update on " MARIA_REPORTS " to " REPLICATION_USER);
-	return maria_change(in, sql.s, MARIA_CHANGE_MS, err);
+	buf_puts(&tables, "stop slave; reset slave all; set global rpl_semi_sync_slave_enabled = off;"
+			  "delete from " MARIA_REPORTS);
+	r = r ?: maria_insist(in, tables.s, MARIA_CHANGE_MS, err);
+	r = r ?: maria_plan_replication_account(in, &accounts, err);
+	return r ?: maria_insist(in, accounts.s, MARIA_CHANGE_MS, err);
 }
 
 /* The first transaction of a term.  No client depends on it, so it waits for no replica. */
@@ -186,7 +184,8 @@ static int begin_term(struct instance *in, const struct log_position *from, uint
 		", '%s'); set sql_log_bin = 0",
 		major, MARIA_TERM_DOMAIN, major, major, from->major, from->minor, in->memory.identity);
 
-	return maria_change(in, sql, MARIA_CHANGE_MS, err);
+	assert(major > from->major);
+	return maria_insist(in, sql, MARIA_CHANGE_MS, err) ?: maria_read_terms(in, &maria.terms, err);
 }
 
 static int await_position(struct instance *in, int64_t end_ms, struct log_position *ret, struct err *err)
@@ -210,13 +209,24 @@ int maria_promote(struct instance *in, const struct log_position *from, uint64_t
 	if (own.major < from->major || own.minor < from->minor)
 		return err_set(err, -ENODATA, "the log ends at %s, before the position that was elected",
 			       own.text);
+	if (own.major >= major)
+		return err_set(err, -ERANGE, "the log ends at %s, in a later term than the election", own.text);
+	assert(!maria.receives && !maria.primary);
 	maria.primary = true;
-	r = set_up(in, err) ?: begin_term(in, &own, major, err) ?: maria_wait_for(in, set, err);
+	/* A session keeps the domain that it began with. */
+	r = maria_change(in, "set global gtid_domain_id = 0", err) ?: maria_end_sessions(in, false, err);
+	r = r ?: maria_adopt_own_writes(in, end_ms, err);
+	r = r ?: set_up(in, err) ?: begin_term(in, &own, major, err) ?: maria_wait_for(in, set, err);
 	while (r == 0 && set && (r = end_strangers(in, set, err)) == 0 && monotonic_ms() < end_ms)
 		(void)poll(NULL, 0, LOOK_MS);
 	if (r == 0 && set)
 		return err_set(err, -ETIMEDOUT, "a replica outside the record stays connected");
-	return r < 0 ? r : maria_change(in, "set global read_only = off", MARIA_CHANGE_MS, err);
+	if (r < 0)
+		return r;
+	maria_offer_copies(in);
+	r = maria_insist(in, "set global read_only = off", MARIA_CHANGE_MS, err);
+	maria.serving = r == 0;
+	return r;
 }
 
 static bool replicas_lack_log(struct instance *in)
@@ -236,7 +246,9 @@ void maria_prepare_stop(struct instance *in, int64_t end_ms)
 {
 	int64_t timeout_ms = MIN(end_ms - monotonic_ms(), (int64_t)QUIET_MS);
 
-	maria.quiet = maria_change(in, "set global read_only = on", timeout_ms, NULL) == 0;
+	maria_end_copies();
+	maria.quiet = maria_insist(in, "set global event_scheduler = off; set global read_only = on",
+				   timeout_ms, NULL) == 0;
 	end_ms = MIN(end_ms, monotonic_ms() + HAND_OVER_MS);
 	while (maria.quiet && replicas_lack_log(in) && monotonic_ms() < end_ms)
 		(void)poll(NULL, 0, LOOK_MS);

@@ -1,4 +1,5 @@
 /* The data directory, and the processes that use it: the server and mariadb_data. */
+#include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
@@ -80,38 +81,37 @@ static int prepare_run_dir(const struct instance *in, struct err *err)
 	return r < 0 ? r : maria_write_settings(in, err);
 }
 
-static int write_login(const struct instance *in, uint32_t primary, struct err *err)
-{
-	_cleanup_free_ char *host = instance_host(in, primary);
-	_cleanup_free_ char *text =
-		xasprintf("[client]\nprotocol=tcp\nhost=%s\nport=%d\nuser=%s\npassword=%.*s\n", host,
-			  in->port, REPLICATION_USER, MARIA_PASSWORD, in->secret);
-
-	return MIN(instance_write(in, "copy.cnf", text, err), 0);
-}
-
 /* maria_compare() never asks for a rewind. */
 pid_t maria_begin_job(struct instance *in, enum job job, uint32_t primary, const struct comparison *with,
 		      struct err *err)
 {
 	_cleanup_free_ char *script = xasprintf("%s/mariadb_data", in->m->bin_dir),
 			    *bin = maria_program(in, "");
-	_cleanup_free_ char *kept = xasprintf("%s.diverged", in->data_dir),
-			    *server = maria_program(in, "mariadbd");
-	const char *action = job == JOB_CREATE ? "create" : job == JOB_KEEP ? "keep" : "copy";
-	const char *argument = job == JOB_CREATE ? "" : job == JOB_KEEP ? with->own.text : with->identity;
+	_cleanup_free_ char *kept = xasprintf("%s.diverged", in->data_dir);
 	int r = prepare_run_dir(in, err) ?: make_dir(in, job == JOB_KEEP ? kept : in->data_dir, 0700, err);
 
-	if (r == 0 && job == JOB_COPY)
-		r = write_login(in, primary, err);
+	assert(!in->server && job != JOB_REWIND);
 	if (r == 0 && job != JOB_KEEP)
 		r = maria_note_receiving(in, false, err);
 	if (r < 0)
 		return r;
+	if (job == JOB_COPY)
+		return maria_receive_copy(in, primary, with->identity, err);
 	return instance_spawn(in,
-			      (const char *const[]){ script, action, server, bin, in->data_dir, in->run_dir,
-						     argument, NULL },
+			      (const char *const[]){ script, job == JOB_KEEP ? "keep" : "create", bin,
+						     in->data_dir, in->run_dir,
+						     job == JOB_KEEP ? with->own.text : "", NULL },
 			      NULL, SIGKILL, err);
+}
+
+int maria_copied_percent(struct instance *in, uint32_t primary)
+{
+	char text[8];
+	int percent;
+	AS_USER(in);
+
+	SCAN_LINE(text, sizeof text, "%s/server/copy.percent", in->run_dir);
+	return number_parse(text, 0, 100, &percent) == 0 ? percent : -1;
 }
 
 static int forget_relay_log(struct instance *in, struct err *err)
@@ -126,10 +126,13 @@ static int forget_relay_log(struct instance *in, struct err *err)
 pid_t maria_start(struct instance *in, bool failed, struct err *err)
 {
 	_cleanup_(strlist_done) struct strlist argv = { 0 };
-	int r = forget_relay_log(in, err) ?: prepare_run_dir(in, err);
+	_cleanup_free_ char *init = maria_keeper_account_sql(in);
+	int r = forget_relay_log(in, err) ?: prepare_run_dir(in, err) ?: instance_write(in, "init.sql", init, err);
 
 	if (r < 0)
 		return r;
+	assert(!maria.primary && !maria.receives);
+	maria_close(&maria.remote); /* it may have asked for a copy */
 	strlist_take(&argv, maria_program(in, "mariadbd"));
 	strlist_take(&argv, xasprintf("--defaults-file=%s/my.cnf", in->run_dir));
 	maria_add_fixed_settings(in, &argv);
@@ -145,8 +148,9 @@ void maria_stop(struct instance *in, int64_t waited_ms)
 
 	if (in_order && !maria.stopping) {
 		(void)maria_settle(in, SETTLE_AT_STOP_MS, NULL);
-		maria.stopping = maria_change(in, "flush local binary logs", MARIA_CHANGE_MS, NULL) == 0;
+		maria.stopping = maria_insist(in, "flush local binary logs", MARIA_CHANGE_MS, NULL) == 0;
 		maria_close(&maria.own);
+		maria_close(&maria.side);
 	}
 	(void)kill(in->server, maria.stopping ? SIGTERM : SIGKILL);
 }
@@ -155,6 +159,8 @@ void maria_ended(struct instance *in)
 {
 	maria_close(&maria.own);
 	maria_close(&maria.remote);
+	maria_close(&maria.side);
+	free(maria.terms);
 	maria = (struct maria){ 0 };
 }
 

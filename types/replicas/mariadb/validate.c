@@ -5,6 +5,7 @@
 #include "replicas/mariadb/maria.h"
 
 #define OLDEST_VERSION	 1011
+#define NEWEST_VERSION	 1108
 #define DEFAULT_MAX_LOSS 16
 #define DEBIAN_DATA	 "/var/lib/mysql"
 #define DEBIAN_PORT	 3306
@@ -12,7 +13,7 @@
 
 static int check_programs(const struct instance *in, struct err *err)
 {
-	static const char *const names[] = { "mariadbd", "mariadb", "mariadb-install-db", "mariadb-dump" };
+	static const char *const names[] = { "mariadbd", "mariadb", "mariadb-install-db" };
 	_cleanup_free_ char *server = maria_program(in, "mariadbd"), *output = NULL;
 	long major, minor;
 	char *rest;
@@ -33,8 +34,24 @@ static int check_programs(const struct instance *in, struct err *err)
 	if (major * 100 + minor < OLDEST_VERSION)
 		return err_set(err, -ENOTSUP, "MariaDB %ld.%ld is too old; install version 10.11", major,
 			       minor);
+	if (major * 100 + minor > NEWEST_VERSION)
+		(void)printf("caution: MariaDB %ld.%ld is newer than this release knows; it is tested with 10.11\n",
+			     major, minor);
 	(void)printf("same: MariaDB has the version %ld.%ld\ncompare: the server is %s\n", major, minor,
 		     output);
+	return 0;
+}
+
+/* A database that exists must stay manageable without the package. */
+static int check_backup(const struct instance *in, struct err *err)
+{
+	static const char why[] = "this node cannot send or get a copy of the database; install mariadb-backup";
+
+	if (maria_has_backup(in))
+		return 0;
+	if (in->m->create)
+		return err_set(err, -ENOENT, "%s", why);
+	(void)printf("caution: %s\n", why);
 	return 0;
 }
 
@@ -79,5 +96,5 @@ int maria_validate(struct instance *in, struct err *err)
 		return err_set(err, -EADDRINUSE,
 			       "Debian starts its server at each boot, with the same port or data; run: "
 			       "systemctl disable --now mariadb");
-	return check_programs(in, err) ?: check_settings(in, err);
+	return check_programs(in, err) ?: check_settings(in, err) ?: maria_check_adoption(in, err) ?: check_backup(in, err);
 }

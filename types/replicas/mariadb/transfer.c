@@ -1,0 +1,197 @@
+/* Connects two nodes for a copy, and then runs a program on that connection.  It runs as the user of the database.
+ *
+ *     mariadb_transfer HOST PORT KEY_FILE PROGRAM...    connects; the program writes to its standard output
+ *     mariadb_transfer ""   PORT KEY_FILE PROGRAM...    listens; the program reads its standard input
+ *
+ * Both prove that they have the key.  The data are not encrypted, like those of replication.
+ *
+ *     sender:    nonce S
+ *     receiver:  nonce R, HMAC-SHA256(key, "r" S R)
+ *     sender:    HMAC-SHA256(key, "s" S R)
+ */
+#include <errno.h>
+#include <netdb.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <nettle/hmac.h>
+#include <nettle/memops.h>
+#include <poll.h>
+#include <stdio.h>
+#include <sys/random.h>
+#include <sys/socket.h>
+
+#include "base/buf.h"
+#include "base/clock.h"
+#include "base/file.h"
+
+#define MEET_MS	     10000
+#define RETRY_MS     20
+#define ANSWER_S     2
+#define STALL_MS     60000 /* the receiver may take no data for so long */
+#define KEEPALIVE_S  3
+#define KEEPALIVES   4
+#define KEY_MAX	     256
+#define NONCE_BYTES  32
+
+struct meeting {
+	char *key;
+	size_t key_len;
+	uint8_t nonces[2][NONCE_BYTES]; /* of the sender, of the receiver */
+};
+
+static void set_option(int fd, int level, int name, int value)
+{
+	(void)setsockopt(fd, level, name, &value, sizeof value);
+}
+
+static void set_patience(int fd, int seconds)
+{
+	const struct timeval limit = { .tv_sec = seconds };
+
+	(void)setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit);
+	(void)setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof limit);
+}
+
+static bool put(int fd, const uint8_t *bytes, size_t len)
+{
+	return send(fd, bytes, len, MSG_NOSIGNAL) == (ssize_t)len;
+}
+
+static bool get(int fd, uint8_t *bytes, size_t len)
+{
+	return recv(fd, bytes, len, MSG_WAITALL) == (ssize_t)len;
+}
+
+static bool put_nonce(int fd, uint8_t nonce[NONCE_BYTES])
+{
+	return getrandom(nonce, NONCE_BYTES, 0) == NONCE_BYTES && put(fd, nonce, NONCE_BYTES);
+}
+
+static void sign(const struct meeting *m, uint8_t role, uint8_t ret[SHA256_DIGEST_SIZE])
+{
+	struct hmac_sha256_ctx hmac;
+
+	hmac_sha256_set_key(&hmac, m->key_len, (const uint8_t *)m->key);
+	hmac_sha256_update(&hmac, 1, &role);
+	hmac_sha256_update(&hmac, sizeof m->nonces, (const uint8_t *)m->nonces);
+	hmac_sha256_digest(&hmac, SHA256_DIGEST_SIZE, ret);
+}
+
+static bool put_proof(int fd, const struct meeting *m, uint8_t role)
+{
+	uint8_t proof[SHA256_DIGEST_SIZE];
+
+	sign(m, role, proof);
+	return put(fd, proof, sizeof proof);
+}
+
+static bool get_proof(int fd, const struct meeting *m, uint8_t role)
+{
+	uint8_t proof[SHA256_DIGEST_SIZE], right[SHA256_DIGEST_SIZE];
+
+	sign(m, role, right);
+	return get(fd, proof, sizeof proof) && memeql_sec(proof, right, sizeof proof);
+}
+
+/* These two return a connection to a node that has the key, or -1. */
+static int try_connect(const char *host, const char *port, struct meeting *m)
+{
+	struct addrinfo *all = NULL;
+	int found = -1;
+
+	if (getaddrinfo(host, port, &(struct addrinfo){ .ai_socktype = SOCK_STREAM }, &all) != 0)
+		return -1;
+	for (const struct addrinfo *a = all; a && found < 0; a = a->ai_next) {
+		_cleanup_close_ int fd = socket(a->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+
+		set_patience(fd, ANSWER_S);
+		if (connect(fd, a->ai_addr, a->ai_addrlen) == 0 && put_nonce(fd, m->nonces[0]) &&
+		    get(fd, m->nonces[1], NONCE_BYTES) && get_proof(fd, m, 'r') && put_proof(fd, m, 's'))
+			found = TAKE_FD(fd);
+	}
+	freeaddrinfo(all);
+	return found;
+}
+
+static int try_accept(int listener, struct meeting *m)
+{
+	_cleanup_close_ int fd = accept4(listener, NULL, NULL, SOCK_CLOEXEC);
+
+	if (fd < 0)
+		return -1;
+	set_patience(fd, ANSWER_S);
+	if (get(fd, m->nonces[0], NONCE_BYTES) && put_nonce(fd, m->nonces[1]) && put_proof(fd, m, 'r') &&
+	    get_proof(fd, m, 's'))
+		return TAKE_FD(fd);
+	return -1;
+}
+
+/* Clients of the database wait for the server to speak, so TCP_DEFER_ACCEPT keeps them out of the way. */
+static int listen_on(int port)
+{
+	const struct sockaddr_in6 any6 = { .sin6_family = AF_INET6, .sin6_port = htons((uint16_t)port) };
+	const struct sockaddr_in any4 = { .sin_family = AF_INET, .sin_port = htons((uint16_t)port) };
+	_cleanup_close_ int fd = socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+	bool six = fd >= 0;
+
+	if (six)
+		set_option(fd, IPPROTO_IPV6, IPV6_V6ONLY, 0);
+	else
+		fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+	set_option(fd, SOL_SOCKET, SO_REUSEADDR, 1);
+	set_option(fd, IPPROTO_TCP, TCP_DEFER_ACCEPT, MEET_MS / 1000);
+	if (bind(fd, six ? (const struct sockaddr *)&any6 : (const struct sockaddr *)&any4,
+		 six ? sizeof any6 : sizeof any4) < 0 ||
+	    listen(fd, SOMAXCONN) < 0)
+		return -errno;
+	return TAKE_FD(fd);
+}
+
+static int meet(const char *host, const char *port, struct meeting *m, struct err *err)
+{
+	_cleanup_close_ int listener = *host ? -1 : listen_on((int)strtol(port, NULL, 10));
+
+	if (!*host && listener < 0)
+		return err_set(err, listener, "cannot wait for the copy on port %s: %s", port, strerror(-listener));
+	for (int64_t end_ms = monotonic_ms() + MEET_MS; monotonic_ms() < end_ms;) {
+		int fd = *host ? try_connect(host, port, m) : try_accept(listener, m);
+
+		if (fd >= 0)
+			return fd;
+		(void)poll(&(struct pollfd){ .fd = listener, .events = POLLIN }, 1, RETRY_MS);
+	}
+	if (*host)
+		return err_set(err, -ETIMEDOUT, "%s takes no copy on port %s; see its firewall", host, port);
+	return err_set(err, -ETIMEDOUT, "the primary has sent no copy; it must reach port %s of this node", port);
+}
+
+static int run(const char *host, const char *port, const char *key_file, char **program, struct err *err)
+{
+	struct meeting m = { 0 };
+	int fd = file_read(key_file, KEY_MAX, &m.key, &m.key_len, err);
+
+	fd = fd < 0 ? fd : meet(host, port, &m, err);
+	free(m.key);
+	if (fd < 0)
+		return fd;
+	set_patience(fd, 0);
+	set_option(fd, SOL_SOCKET, SO_KEEPALIVE, 1);
+	set_option(fd, IPPROTO_TCP, TCP_KEEPIDLE, KEEPALIVE_S);
+	set_option(fd, IPPROTO_TCP, TCP_KEEPINTVL, KEEPALIVE_S);
+	set_option(fd, IPPROTO_TCP, TCP_KEEPCNT, KEEPALIVES);
+	if (*host)
+		set_option(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, STALL_MS);
+	if (dup2(fd, *host ? STDOUT_FILENO : STDIN_FILENO) >= 0)
+		execv(program[0], program);
+	return err_set(err, -errno, "cannot run %s: %s", program[0], strerror(errno));
+}
+
+int main(int argc, char **argv)
+{
+	struct err err = { .text = "usage: mariadb_transfer HOST PORT KEY_FILE PROGRAM..." };
+
+	if (argc > 4)
+		(void)run(argv[1], argv[2], argv[3], argv + 4, &err);
+	(void)fprintf(stderr, "error: %s\n", err.text);
+	return 1;
+}
