@@ -120,6 +120,16 @@ static bool has_data(const struct database *db, const struct resource_on_node *o
 	return streq(instance_value(on, "complete"), "yes");
 }
 
+/* A primary whose commits wait is faulted, for as long as the first copy takes. */
+static bool makes_progress(const struct resource_on_node *on, const struct resource_on_node *faulted)
+{
+	static const char *const busy[] = { "creating", "copying", "rewinding", "catching_up" };
+
+	return !streq(on->status, "FAULTED") &&
+	       (IS_ONE_OF(instance_value(on, "role"), busy) ||
+		(streq(instance_value(faulted, "role"), "primary") && streq(instance_value(on, "role"), "waiting")));
+}
+
 static void print_progress(json_t *said, const struct resource_on_node *on)
 {
 	const char *percent = instance_value(on, "copied_percent");
@@ -155,10 +165,14 @@ static int await(const struct cmdline *line, const char *node,
 			    (!streq(on->status, "FAULTED") || monotonic_ms() - good_ms > PASSING_MS))
 				print_progress(said, on);
 			open = is_ready(&db, on) ? open : on;
-			faulted = !is_ready(&db, on) && streq(on->status, "FAULTED") ? on : faulted;
+			if (!is_ready(&db, on) && streq(on->status, "FAULTED") &&
+			    (!faulted || !streq(instance_value(on, "role"), "primary")))
+				faulted = on;
 		}
 		if (!open)
 			return EXIT_OK;
+		FOR_ALL(on, db.instances->nodes)
+			faulted = faulted && !node && makes_progress(on, faulted) ? NULL : faulted;
 		good_ms = faulted ? good_ms : monotonic_ms();
 		what = xasprintf("wait for the instance on %s", (faulted ?: open)->node);
 		if (faulted && monotonic_ms() - good_ms > TROUBLE_MS)
