@@ -81,6 +81,10 @@ static int choose_nodes(struct plan *p, const struct status_reply *status, const
 
 		if (!node || !node->member)
 			return command_failed(p->line, node ? EXIT_STATE : EXIT_NO_OBJECT, what, why);
+		if (strlist_has(&nodes, node->name)) {
+			text_printf(err.text, sizeof err.text, "-n names %s twice; name each node once", node->name);
+			return command_failed(p->line, EXIT_INVALID, what, err.text);
+		}
 		if (adopted ? node == node_find(&status->nodes, adopted) : !p->first)
 			p->first = node->name;
 		strlist_add(&nodes, node->name);
