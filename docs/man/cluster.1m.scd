@@ -182,7 +182,7 @@ methods run on each machine, and find a wrong configuration file or a missing pr
 relatives, but not through other commands. Validate is left out for containers, for users without the role admin, and until an upgrade from 0.1.0 is committed.
 A dry run starts nothing, so it does not notice that a machine outside the cluster uses the address.
 @more service remove@
-Its group is removed with all resources.
+Its group is removed with all resources. For a replicated database, use *database remove*.
 @more show@
 Shows the cluster, its nodes, quorum devices, shared disks and resource types, and the resource groups with their resources.
 @more show-schema@

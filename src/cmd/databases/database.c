@@ -63,6 +63,21 @@ int database_named_node(const struct cmdline *line, const char *verb, const stru
 	return EXIT_OK;
 }
 
+const char *database_readers_group(const struct objects *objects, const struct database *db)
+{
+	return resource_config(objects, resource_prop(db->config, "Network_resources_used")->value)->group;
+}
+
+static int refuse_removal(const struct cmdline *line, const char *kind, const char *name,
+			  const struct database *db)
+{
+	_cleanup_free_ char *what = xasprintf("%s %s", kind, name);
+	_cleanup_free_ char *why = xasprintf("database %s needs it; to remove all of that: cluster database remove %s",
+					     db->config->name, db->config->name);
+
+	return command_failed(line, EXIT_STATE, what, why);
+}
+
 static bool has_group(const struct group_config_list *groups, const char *name)
 {
 	return FIND(*groups, name, name);
@@ -75,21 +90,46 @@ int database_check_removal(const struct cmdline *line, const struct objects *obj
 	struct database db;
 
 	FOR_ALL(rs, resources) {
-		_cleanup_free_ char *what = NULL, *why = NULL;
 		const char *readers, *needed;
 
 		if (!*resource_prop(rs, "Role")->value || !database_find(objects, rs->name, &db))
 			continue;
-		readers = resource_config(objects, resource_prop(rs, "Network_resources_used")->value)->group;
+		readers = database_readers_group(objects, &db);
 		needed = has_group(groups, rs->group)
 				 ? (has_group(groups, db.role_config->group) ? NULL : rs->group)
 			 : has_group(groups, readers) ? readers
 						      : NULL;
-		if (!needed)
+		if (needed)
+			return refuse_removal(line, "delete resource group", needed, &db);
+	}
+	return EXIT_OK;
+}
+
+int database_check_resource_removal(const struct cmdline *line, const struct objects *objects,
+				    const struct strlist *names)
+{
+	struct database db;
+
+	FOR_ALL(name, *names)
+		if (database_find(objects, name, &db) && !strlist_has(names, db.role_config->name))
+			return refuse_removal(line, "delete resource", name, &db);
+	return EXIT_OK;
+}
+
+int database_check_service_removal(const struct cmdline *line, const struct objects *objects,
+				   const char *service, const char *group)
+{
+	_cleanup_list_ struct resource_config_list resources = objects_resources(objects);
+	_cleanup_free_ char *what = xasprintf("remove service %s", service), *why = NULL;
+	struct database db;
+
+	FOR_ALL(rs, resources) {
+		if (!database_find(objects, rs->name, &db) ||
+		    !(streq(group, db.role_config->group) || streq(group, rs->group) ||
+		      streq(group, database_readers_group(objects, &db))))
 			continue;
-		what = xasprintf("delete resource group %s", needed);
-		why = xasprintf("database %s needs it; to remove all of that: cluster database remove %s",
-				rs->name, rs->name);
+		why = xasprintf("it is %sa replicated database; use: cluster database remove %s",
+				streq(service, rs->name) ? "" : "a part of ", rs->name);
 		return command_failed(line, EXIT_STATE, what, why);
 	}
 	return EXIT_OK;

@@ -26,6 +26,12 @@ int database_run_tool(const struct cmdline *line, const char *tool, const char *
 /* Refuses to delete these groups if the rest of a database would stay without them. */
 int database_check_removal(const struct cmdline *line, const struct objects *objects,
 			   const struct group_config_list *groups);
+/* The same for resources, and for a service whose group belongs to a database. */
+int database_check_resource_removal(const struct cmdline *line, const struct objects *objects,
+				    const struct strlist *names);
+int database_check_service_removal(const struct cmdline *line, const struct objects *objects,
+				   const char *service, const char *group);
+const char *database_readers_group(const struct objects *objects, const struct database *db); /* "": none */
 const char *instance_value(const struct resource_on_node *on, const char *name); /* "": none */
 /* Prints the progress until each running instance, or that of one node, is the primary or a replica. */
 int database_await_replicas(const struct cmdline *line, const char *node);

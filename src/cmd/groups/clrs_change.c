@@ -5,6 +5,7 @@
 #include "cmd/groups/clrs.h"
 #include "cmd/common/edits.h"
 #include "cmd/common/props.h"
+#include "cmd/databases/database.h"
 #include "cmd/groups/removal.h"
 #include "cmd/groups/rtr_file.h"
 
@@ -332,5 +333,10 @@ static int remove_each(const struct cmdline *line, const struct objects *objects
 	return requests_each(line, names, "resource_remove", "rs", NULL, "delete resource");
 }
 
+static int remove_forced(const struct cmdline *line, const struct objects *objects, struct strlist *names)
+{
+	return database_check_resource_removal(line, objects, names) ?: resources_remove_forced(line, objects, names);
+}
+
 int clrs_delete(const struct cmdline *line)        { return delete_resources(line, remove_each); }
-int clrs_delete_forced(const struct cmdline *line) { return delete_resources(line, resources_remove_forced); }
+int clrs_delete_forced(const struct cmdline *line) { return delete_resources(line, remove_forced); }

@@ -6,6 +6,7 @@
 #include "cmd/cluster/cluster.h"
 #include "cmd/common/client.h"
 #include "cmd/common/objects.h"
+#include "cmd/databases/database.h"
 #include "cmd/groups/address_check.h"
 #include "cmd/groups/steps.h"
 #include "core/rgm/rt.h"
@@ -166,7 +167,9 @@ static int check_service(const struct cmdline *line, const struct objects *objec
 		return EXIT_NOT_MEMBER;
 	if ((FIND(objects->config->groups, name, s->group) != NULL) == adding)
 		return command_failed(line, adding ? EXIT_EXISTS : EXIT_NO_OBJECT, what, why);
-	return adding && cmdline_has(line, '5') ? check_dry_run(line, objects->status->self, what) : EXIT_OK;
+	if (!adding)
+		return database_check_service_removal(line, objects, s->name, s->group);
+	return cmdline_has(line, '5') ? check_dry_run(line, objects->status->self, what) : EXIT_OK;
 }
 
 static int add(const struct cmdline *line, const struct objects *objects, const struct service *s)
