@@ -170,7 +170,10 @@ Shows at most the last 60 kB of /var/cluster/logs/_DATABASE_.log. A log may have
 Creates the groups _DATABASE_-instances-rg and _DATABASE_-rg, and waits until the replicas have their copies. *PARHELION.postgresql\_replica*(5) has the properties.
 *--dry-run* checks the steps as that of *service add* does.
 @more database restart@
-Restarts the replicas one by one. Then one of them becomes the primary.
+Restarts the replicas one by one. Then one of them becomes the primary. The primary restarts on its own node instead if no replica is ready, or if that keeps
+what a switch would lose.
+@more database switch@
+First warns of what the log does not carry, such as the rows of unlogged tables; *--dry-run* does so, too. Refuses a replica that is not ready, and says why.
 @more service add@
 Registers _TYPE_ or *SUNW.gds*(5) if necessary, creates the group _SERVICE_-rg with the address and the program, and brings it online.
 If a step is refused, the command undoes the steps before. If the service is created but does not start, it stays in the configuration, so that you can

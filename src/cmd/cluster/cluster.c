@@ -133,13 +133,14 @@ static const struct option_info database_create_options[] = {
 	{ '6', "readers", "HOST", "host name for readers; the cluster distributes them to the replicas" },
 	{ '4', "port", "PORT", "port of the servers (default: that of the database)" },
 	{ '8', "adopt", "NODE", "take over the database that this node has; its server must be stopped" },
+	{ 'U', "empty-unlogged", NULL, "adopt it even if that empties its unlogged tables" },
 	{ 'd', "data-dir", "DIRECTORY", "directory of the data on each node" },
 	{ 't', "type", "KIND", "postgresql (the default) or mariadb" },
 	{ 'n', "node", "NODE[,..]", "nodes in order of preference (default: all nodes)" },
 	SETTING, ACCESS, OF_INSTANCES, ONLY_CHECK,
 };
 static const struct form database_create_forms[] = {
-	{ "3", "648dtnsap5", NULL, PRIVILEGE_CHANGE, "make a primary and its replicas; prints the commands it runs", cluster_database_create, NULL,
+	{ "3", "648Udtnsap5", NULL, PRIVILEGE_CHANGE, "make a primary and its replicas; prints the commands it runs", cluster_database_create, NULL,
 	  DATABASE },
 };
 static const struct option_info database_set_options[] = {
@@ -149,11 +150,11 @@ static const struct form database_set_forms[] = {
 	{ "", "suap5", "suap", PRIVILEGE_CHANGE, "change all instances at once", cluster_database_set, NULL, DATABASE },
 };
 static const struct option_info database_switch_options[] = {
-	ONLY_PRINT, { 'n', "node", "NODE", "the new primary (default: the replica with the least lag)" },
-	FORCE_SWITCH,
+	ONLY_PRINT, { 'n', "node", "NODE", "the new primary (default: a ready replica with the least lag)" },
+	{ OPT_UNFIT, "force", NULL, "switch even to a node that is not ready, or not fit for the group" },
 };
 static const struct form database_switch_forms[] = {
-	{ "", "n85", NULL, PRIVILEGE_CHANGE, "make a replica the primary; nothing is lost", cluster_database_switch, NULL, DATABASE },
+	{ "", "n85", NULL, PRIVILEGE_CHANGE, "make a replica the primary; no commit is lost", cluster_database_switch, NULL, DATABASE },
 };
 static const struct form database_restart_forms[] = {
 	{ "", "5", NULL, PRIVILEGE_CHANGE, "restart the replicas one by one, then switch", cluster_database_restart, NULL, DATABASE },

@@ -11,7 +11,6 @@
 #include "cmd/databases/database.h"
 #include "cmd/groups/steps.h"
 
-#define OPT_ONLY_PRINT '5'
 #define LOOK_MS	       50
 #define CONFIGURE_MS   10000
 
@@ -118,23 +117,53 @@ static bool is_replica(const struct resource_on_node *on)
 	return streq(instance_value(on, "role"), "replica");
 }
 
-/* The replica with the least lag; NULL: there is none. */
-static const char *best_replica(const struct objects *objects, const struct database *db)
+static bool is_ready(const struct resource_on_node *on)
+{
+	return !streq(instance_value(on, "ready"), "no");
+}
+
+bool instance_can_take_over(const struct database *db, const struct resource_on_node *on)
+{
+	return is_replica(on) && is_ready(on) && FIND(db->role->nodes, node, on->node);
+}
+
+static bool is_better(const struct resource_on_node *on, const struct resource_on_node *best)
+{
+	if (is_ready(on) != is_ready(best))
+		return is_ready(on);
+	return strtoll(instance_value(on, "lag_bytes"), NULL, 10) <
+	       strtoll(instance_value(best, "lag_bytes"), NULL, 10);
+}
+
+/* One that is ready, and then the least lag; NULL: there is none. */
+static const struct resource_on_node *best_replica(const struct objects *objects, const struct database *db)
 {
 	const struct resource_on_node *best = NULL;
 
 	FOR_ALL(on, db->instances->nodes) {
 		const struct node_status *node = node_find(&objects->status->nodes, on->node);
 
-		if (is_replica(on) && node && !*node->standby &&
-		    (!best || strtoll(instance_value(on, "lag_bytes"), NULL, 10) <
-				      strtoll(instance_value(best, "lag_bytes"), NULL, 10)))
+		if (is_replica(on) && node && !*node->standby && FIND(db->role->nodes, node, on->node) &&
+		    (!best || is_better(on, best)))
 			best = on;
 	}
-	return best ? best->node : NULL;
+	return best;
 }
 
-static int on_node(const struct cmdline *line, const char *subcommand, const char *node, const char *group)
+static const char *primary_value(const struct database *db, const char *name)
+{
+	return instance_value(FIND(db->instances->nodes, node, db->primary ?: "") ?: &no_resource_on_node, name);
+}
+
+static void warn_of_loss(const struct cmdline *line, const struct database *db, const char *step)
+{
+	if (*primary_value(db, "left_behind"))
+		command_note(line, "Warning: by a %s, database %s would lose %s", step, db->config->name,
+			     primary_value(db, "left_behind"));
+}
+
+int database_step_on_node(const struct cmdline *line, const char *subcommand, const char *node,
+			  const char *group)
 {
 	_cleanup_free_ char *command = xasprintf("clresourcegroup %s -n %s", subcommand, node);
 	int code = step_on(line, command, group);
@@ -142,35 +171,46 @@ static int on_node(const struct cmdline *line, const char *subcommand, const cha
 	return code ? EXIT_NUMBER + code : EXIT_OK;
 }
 
+/* on NULL: there is no replica. */
+static int switch_to(const struct cmdline *line, const struct database *db, const struct resource_on_node *on)
+{
+	_cleanup_free_ char *what = xasprintf("switch database %s", db->config->name), *why = NULL;
+	bool force = cmdline_has(line, OPT_UNFIT);
+
+	if (!on)
+		why = xstrdup("it has no replica now; see cluster database status");
+	else if (db->primary && !is_replica(on))
+		why = xasprintf("%s has no replica of it now; see cluster database status", on->node);
+	else if (db->primary && !is_ready(on) && !force)
+		why = xasprintf("%s is not ready (%s); remove the cause, or use cluster database switch --force",
+				on->node, instance_value(on, "obstacle"));
+	if (why)
+		return command_failed(line, EXIT_STATE, what, why);
+	warn_of_loss(line, db, "switch");
+	return database_step_on_node(line, force ? "switch --force" : "switch", on->node, db->role_config->group);
+}
+
+int database_switch_away(const struct cmdline *line, const struct objects *objects, const struct database *db)
+{
+	return switch_to(line, db, best_replica(objects, db));
+}
+
 int cluster_database_switch(const struct cmdline *line)
 {
 	_cleanup_(objects_done) struct objects objects = { 0 };
-	_cleanup_free_ char *what = xasprintf("switch database %s", line->operands.v[0]), *why = NULL;
-	const struct resource_on_node *on;
-	const struct node_status *named;
-	const char *node;
+	const char *node = NULL;
 	struct database db;
 	int r = database_read(line, "switch", &objects, &db);
 
+	if (r == EXIT_OK && !cmdline_has(line, 'n'))
+		return database_switch_away(line, &objects, &db);
+	r = r ?: database_named_node(line, "switch", &objects, &db, &node);
 	if (r != EXIT_OK)
 		return r;
-	node = cmdline_get(line, 'n') ?: best_replica(&objects, &db);
-	if (!node)
-		return command_failed(line, EXIT_STATE, what,
-				      "it has no replica now; see cluster database status");
-	named = node_find(&objects.status->nodes, node);
-	on = named ? FIND(db.instances->nodes, node, named->name) : NULL;
-	if (on && db.primary && streq(on->node, db.primary)) {
-		(void)printf("%s is the primary already.\n", db.primary);
-		return EXIT_OK;
-	}
-	why = on ? xasprintf("%s has no replica of it now; see cluster database status", node)
-		 : xasprintf("%s is none of its nodes: %s", node,
-			     group_prop(group_config(&objects, db.config->group), "Nodelist"));
-	if (!on || (db.primary && !is_replica(on)))
-		return command_failed(line, on ? EXIT_STATE : EXIT_NO_OBJECT, what, why);
-	return on_node(line, cmdline_has(line, OPT_UNFIT) ? "switch --force" : "switch", on->node,
-		       db.role_config->group);
+	if (!streq(node, db.primary ?: ""))
+		return switch_to(line, &db, FIND(db.instances->nodes, node, node));
+	(void)printf("%s is the primary already.\n", db.primary);
+	return EXIT_OK;
 }
 
 static int restart_replicas(const struct cmdline *line, const struct database *db, bool all)
@@ -182,7 +222,7 @@ static int restart_replicas(const struct cmdline *line, const struct database *d
 			(void)printf("%s is left out, because it has no replica now.\n", on->node);
 		if (r != EXIT_OK || !is_replica(on) || !(all || needs_restart(on)))
 			continue;
-		r = on_node(line, "restart", on->node, db->config->group);
+		r = database_step_on_node(line, "restart", on->node, db->config->group);
 		if (r == EXIT_OK && !cmdline_has(line, OPT_ONLY_PRINT))
 			r = database_await_replicas(line, on->node);
 	}
@@ -193,18 +233,28 @@ static int restart_replicas(const struct cmdline *line, const struct database *d
 int cluster_database_restart(const struct cmdline *line)
 {
 	_cleanup_(objects_done) struct objects objects = { 0 };
-	const char *next;
+	const struct resource_on_node *next;
 	struct database db;
+	bool stays;
 	int r = database_read(line, "restart", &objects, &db);
 
 	if (r == EXIT_OK && !db.primary)
 		return command_failed(line, EXIT_STATE, "restart the database",
 				      "it has no primary; see cluster database status");
-	r = r ?: restart_replicas(line, &db, true) ?: database_read(line, "restart", &objects, &db);
+	if (r != EXIT_OK)
+		return r;
+	stays = *primary_value(&db, "left_behind") && streq(primary_value(&db, "restart_keeps"), "yes");
+	if (stays)
+		(void)printf("The primary restarts on %s, because a switch would lose %s.\n", db.primary,
+			     primary_value(&db, "left_behind"));
+	else
+		warn_of_loss(line, &db, "restart");
+	r = restart_replicas(line, &db, true) ?: database_read(line, "restart", &objects, &db);
 	if (r != EXIT_OK || !db.primary)
 		return r;
-	next = best_replica(&objects, &db);
-	r = on_node(line, next ? "switch" : "restart", next ?: db.primary, db.role_config->group);
+	next = stays ? NULL : best_replica(&objects, &db);
+	r = next && is_ready(next) ? database_step_on_node(line, "switch", next->node, db.role_config->group)
+				   : database_step_on_node(line, "restart", db.primary, db.role_config->group);
 	if (r != EXIT_OK || cmdline_has(line, OPT_ONLY_PRINT))
 		return r;
 	return database_await_replicas(line, NULL)

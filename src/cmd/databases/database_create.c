@@ -11,7 +11,7 @@
 #include "cmd/groups/steps.h"
 #include "core/rgm/rt_impl.h"
 
-enum { OPT_ADDRESS = '3', OPT_PORT = '4', OPT_ONLY_PRINT = '5', OPT_READERS = '6', OPT_ADOPT = '8' };
+enum { OPT_ADDRESS = '3', OPT_PORT = '4', OPT_READERS = '6', OPT_ADOPT = '8', OPT_EMPTY_UNLOGGED = 'U' };
 
 static const struct engine {
 	const char *name, *type, *data_dir; /* the name of the database follows data_dir */
@@ -120,6 +120,8 @@ static int check_plan(struct plan *p, const struct objects *objects)
 				      "a name has letters, digits, - and _, and begins with a letter");
 	if (cmdline_has(p->line, OPT_ADOPT) && !cmdline_has(p->line, 'd'))
 		return command_usage(p->line, "--adopt needs --data-dir, the directory of the database");
+	if (cmdline_has(p->line, OPT_EMPTY_UNLOGGED) && (!cmdline_has(p->line, OPT_ADOPT) || p->engine != engines))
+		return command_usage(p->line, "--empty-unlogged is only for --adopt of PostgreSQL");
 	for (size_t i = 0; i < ARRAY_SIZE(groups); i++) {
 		_cleanup_free_ char *why = xasprintf("there is already a resource group %s", groups[i]);
 
@@ -229,6 +231,8 @@ static int make_instances(struct plan *p)
 	step_property(&words, "First_node", p->first);
 	if (cmdline_has(line, OPT_ADOPT))
 		step_property(&words, "Adopt", "TRUE");
+	if (cmdline_has(line, OPT_EMPTY_UNLOGGED))
+		step_property(&words, "Empty_unlogged", "TRUE");
 	if (leaves_clients_to_data(p) || (p->access && !has_property(line, "Clients=")))
 		step_property(&words, "Clients", "");
 	if (p->access)
@@ -290,6 +294,9 @@ static int configure(struct plan *p, const struct objects *objects)
 /* The first election waits until the first node has made the database. */
 static int start(const struct plan *p)
 {
+	bool empties = cmdline_has(p->line, OPT_EMPTY_UNLOGGED) || has_property(p->line, "Empty_unlogged=");
+	_cleanup_free_ char *reset =
+		xasprintf("clresource set -p First_node= -p Adopt=FALSE%s", empties ? " -p Empty_unlogged=FALSE" : "");
 	int code = 0;
 
 	for (size_t i = 0; i + 1 < p->made.n && code == 0; i++)
@@ -297,7 +304,7 @@ static int start(const struct plan *p)
 	if (code == 0 && !cmdline_has(p->line, OPT_ONLY_PRINT))
 		code = database_await_data(p->line, p->first) ? 1 : 0;
 	return code ?: step_on(p->line, "clresourcegroup online -eM", p->group)
-			       ?: step_on(p->line, "clresource set -p First_node= -p Adopt=FALSE", p->name);
+			       ?: step_on(p->line, reset, p->name);
 }
 
 int cluster_database_create(const struct cmdline *line)
@@ -339,7 +346,7 @@ int cluster_database_create(const struct cmdline *line)
 static void print_adoption(const struct objects *objects, const struct database *db, const struct plan *p)
 {
 	static const char *const given_otherwise[] = { "Role", "Data_dir", "First_node", "Adopt",
-						       "Settings" };
+						       "Empty_unlogged", "Settings" };
 	const char *const options[][2] = {
 		{ "--address", resource_prop(resource_config(objects, p->address), "HostnameList")->value },
 		{ "--readers",
