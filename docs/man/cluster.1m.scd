@@ -151,6 +151,15 @@ The command goes on after a failure, lists what it could not do, and exits with 
 lists the secrets whose files are missing on this node. With *--json* these lists are _failed_ and _secrets_.
 
 A quorum device or a disk may still have the keys of the old cluster. *--force* removes them. Use it only if the old cluster is gone.
+@more database add-node@
+Adds the node to the groups of the database, and waits until it has its copy. Only then can it become the primary. Install the server there first. If NetIfList
+of an address names the same adapter on all nodes, the new node gets that, too. After an interruption, run the command again.
+@more database remove-node@
+Moves the primary and the address of the readers away, stops the instance, waits until no commit depends on it, and removes the node from the groups. The node may be down.
+A primary and a replica must remain. After an interruption, run the command again.
+@more database recopy@
+Shows the progress, and returns when the node is a replica again. If it is the only replica and Durability is ALWAYS, this needs *--force*. An upgrade from 0.2.0
+must be committed.
 @more database compare@
 Reads each table on the primary and on all replicas, and compares the digests of their rows. It names each table that differs, and each that it could not compare:
 all those of a node without a replica, unlogged tables, and tables of the engine MEMORY. It does not look at indexes, views, materialized views, triggers, routines, events, the

@@ -171,6 +171,22 @@ static const struct form database_compare_forms[] = {
 	{ "", "2", NULL, PRIVILEGE_NONE, "compare each table of the replicas with the primary, as an administrator; clients go on",
 	  cluster_database_compare, NULL, DATABASE },
 };
+static const struct option_info database_node_options[] = {
+	ONLY_PRINT, { 'n', "node", "NODE", "a node of the cluster" },
+};
+static const struct form database_add_node_forms[] = {
+	{ "n", "5", NULL, PRIVILEGE_CHANGE, "make a replica on this node; prints the commands it runs", cluster_database_add_node, NULL, DATABASE },
+};
+static const struct form database_remove_node_forms[] = {
+	{ "n", "5", NULL, PRIVILEGE_CHANGE, "take this node out of the database; its data stay", cluster_database_remove_node, NULL, DATABASE },
+};
+static const struct option_info database_recopy_options[] = {
+	{ '5', "dry-run", NULL, "only check, and say what would happen" }, { 'n', "node", "NODE", "the node of the replica" },
+	{ OPT_UNFIT, "force", NULL, "even if commits must wait until the copy is done" },
+};
+static const struct form database_recopy_forms[] = {
+	{ "n", "85", NULL, PRIVILEGE_CHANGE, "replace the data of a replica by a new copy of the primary", cluster_database_recopy, NULL, DATABASE },
+};
 static const struct option_info database_log_options[] = {
 	{ 'n', "node", "NODE", "the node of the server (default: the primary)" },
 	{ 'l', "lines", "COUNT", "number of lines (default 50)" },
@@ -326,10 +342,13 @@ static const struct command_info subcommands[] = {
 	{ "cluster check-removal", "check whether a device can be removed",     NULL, 0, removal_forms, ARRAY_SIZE(removal_forms) },
 	{ "cluster create",        "make machines a cluster, or this machine a node",      TABLE(create_options, create_forms) },
 	{ "cluster corosync-conf", "print the configuration of corosync",             TABLE(conf_options, conf_forms) },
+	{ "cluster database add-node", "add a node to a database", TABLE(database_node_options, database_add_node_forms) },
 	{ "cluster database compare", "check that all copies of a database are equal", TABLE(database_status_options, database_compare_forms) },
 	{ "cluster database create", "make a replicated database", TABLE(database_create_options, database_create_forms) },
 	{ "cluster database log", "show the log of a database server", TABLE(database_log_options, database_log_forms) },
+	{ "cluster database recopy", "copy a replica anew", TABLE(database_recopy_options, database_recopy_forms) },
 	{ "cluster database remove", "stop a database and remove it from the configuration", database_switch_options, 1, database_remove_forms, 1 },
+	{ "cluster database remove-node", "remove a node from a database", TABLE(database_node_options, database_remove_node_forms) },
 	{ "cluster database restart", "restart the servers of a database in turn", database_switch_options, 1, database_restart_forms, 1 },
 	{ "cluster database set", "change settings of a database", TABLE(database_set_options, database_set_forms) },
 	{ "cluster database status", "show the primary and the replicas", TABLE(database_status_options, database_status_forms) },

@@ -51,10 +51,13 @@ int database_settings(const struct cmdline *line, const char *before, char **ret
 /* Reads the file of --access; *ret: the value of Access_rules, which the caller frees.  It stays without the option. */
 int database_access(const struct cmdline *line, const char *type, char **ret);
 
+int cluster_database_add_node(const struct cmdline *line);
 int cluster_database_compare(const struct cmdline *line);
 int cluster_database_create(const struct cmdline *line);
 int cluster_database_log(const struct cmdline *line);
+int cluster_database_recopy(const struct cmdline *line);
 int cluster_database_remove(const struct cmdline *line);
+int cluster_database_remove_node(const struct cmdline *line);
 int cluster_database_restart(const struct cmdline *line);
 int cluster_database_set(const struct cmdline *line);
 int cluster_database_status(const struct cmdline *line);

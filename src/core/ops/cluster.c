@@ -310,6 +310,14 @@ static void look_for_need(const char *table, const json_t *data, void *ctx)
 		(void)nodetable_needed(table, data, need->name, need->id, &need->err);
 }
 
+static void look_for_database(const char *table, const json_t *data, void *ctx)
+{
+	struct need *need = ctx;
+
+	if (!need->err.text[0])
+		(void)nodetable_has_database(table, data, need->name, need->id, &need->err);
+}
+
 void aim_node_remove(struct change *r, context *c, json_t *goal)
 {
 	uint32_t id = change_find_node(c, r->op->args.node);
@@ -324,6 +332,8 @@ void aim_node_remove(struct change *r, context *c, json_t *goal)
 		change_refuse(r, SCHA_ERR_STATE, "node %s is up; shut it down first, then remove it from another node", need.name);
 	if (nodeset_has(cmm_membership(c->cmm)->lost | cmm_membership(c->cmm)->parked, id))
 		change_refuse(r, SCHA_ERR_STATE, "node %s is lost, but it is not certain yet that it is dead; if it is off, use -F", need.name);
+	if (c->ccr)
+		ccr_each(c->ccr, look_for_database, &need);
 	look_for_need("infrastructure", c->table, &need);
 	if (c->ccr)
 		ccr_each(c->ccr, look_for_need, &need);

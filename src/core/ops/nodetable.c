@@ -229,6 +229,31 @@ static int check_disks(const json_t *disks, const char *name, struct err *err)
 	return 0;
 }
 
+/* NULL: the group has no instances of a replicated database.  Caller frees. */
+static char *database_of(const json_t *group)
+{
+	const char *key;
+	json_t *value;
+
+	json_object_foreach((json_t *)group, key, value) {
+		const char *rs = text_after(key, "rs."), *type = text_after(json_string_value(value) ?: "", "PARHELION.");
+
+		if (rs && streq(rs + strcspn(rs, "."), ".type") && type && strstr(type, "_replica"))
+			return xstrndup(rs, strcspn(rs, "."));
+	}
+	return NULL;
+}
+
+int nodetable_has_database(const char *table, const json_t *data, const char *name, uint32_t id, struct err *err)
+{
+	_cleanup_free_ char *database = text_after(table, "rgm_rg_") ? database_of(data) : NULL;
+
+	if (database && list_names(ju_str(data, "rg.prop.Nodelist", ""), name, id))
+		return err_set(err, -EBUSY, "node %s has an instance of database %s; remove that first: cluster database remove-node -n %s %s",
+			       name, database, name, database);
+	return 0;
+}
+
 int nodetable_needed(const char *table, const json_t *data, const char *name, uint32_t id, struct err *err)
 {
 	for (uint32_t c = 1; c <= NODE_ID_MAX && streq(table, "infrastructure"); c++)

@@ -21,5 +21,7 @@ int nodetable_add(json_t *table, const struct node_wanted *wanted, struct err *e
 int nodetable_put_link(json_t *table, uint32_t node, size_t link, const char *adapter, const char *address, struct err *err);
 /* -EBUSY: another table (rgm_*) or a quorum device needs the node; err says which.  data: the content of `table`. */
 int nodetable_needed(const char *table, const json_t *data, const char *name, uint32_t id, struct err *err);
+/* The same, but only for the instances of a replicated database. */
+int nodetable_has_database(const char *table, const json_t *data, const char *name, uint32_t id, struct err *err);
 /* full_name: "node1:web", which is not in the table yet.  It gets the highest free id.  -ENOENT: no such node; -EINVAL; -ENOSPC. */
 int nodetable_add_container(json_t *table, const char *full_name, struct err *err);

@@ -22,7 +22,8 @@ static const struct family {
 	{ "cluster",
 	  LISTINGS "check diff history list-checks list-cmds show-netprops show-schema simulate timeline timers database-status database-switch",
 	  "apply check-removal import mount rename restore restore-netprops service set set-netprops shutdown umount undo "
-	  "database-compare database-create database-log database-remove database-restart database-set" },
+	  "database-add-node database-compare database-create database-log database-recopy database-remove database-remove-node "
+	  "database-restart database-set" },
 	{ "clresourcegroup clrg", LISTINGS "evacuate explain manage offline online quiesce remaster restart resume suspend switch unmanage",
 	  "add-node create delete remove-node set" },
 	{ "clresource clrs", LISTINGS "clear disable enable list-props monitor unmonitor", "accept-loss create delete set" },
