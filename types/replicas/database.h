@@ -190,6 +190,10 @@ int instance_run(const struct instance *in, const char *const argv[], char **ret
 
 int log_tail_run(const struct instance *in, struct err *err);
 
+/* ---- shared_data.c ---- */
+
+int shared_data_check(const struct instance *in, struct err *err);
+
 /* ---- server.c ---- */
 
 int server_start(struct instance *in, bool failed, struct err *err);

@@ -129,7 +129,7 @@ static int validate(struct instance *in, struct err *err)
 	if (strlen(in->names[in->self]) > NODE_NAME_MAX)
 		return err_set(err, -EINVAL, "the name of this node has more than %d bytes; rename it",
 			       NODE_NAME_MAX);
-	r = in->db->validate(in, err);
+	r = shared_data_check(in, err) ?: in->db->validate(in, err);
 	if (r == 0 && in->m->create)
 		r = check_port(in, err) ?: check_new_data(in, err);
 	return r;

@@ -37,14 +37,18 @@ static bool is_shared_disk(const struct status_reply *status, const char *source
 	return false;
 }
 
+bool mount_is_shared(const struct status_reply *status, const struct mount_entry *m)
+{
+	return is_network_type(m->type) || is_shared_disk(status, m->source);
+}
+
 void undeclared_mounts(const struct status_reply *status, const struct mountinfo *mounts, struct strlist *ret)
 {
 	for (size_t i = 0; i < mounts->n; i++) {
 		const struct mount_entry *m = &mounts->v[i];
 		_cleanup_free_ char *point = plain_text(m->point);
 
-		if (m->writable && !strlist_has(&status->declared_paths, m->point) &&
-		    (is_network_type(m->type) || is_shared_disk(status, m->source)))
+		if (m->writable && !strlist_has(&status->declared_paths, m->point) && mount_is_shared(status, m))
 			strlist_take(
 				ret,
 				xasprintf(
