@@ -10,6 +10,9 @@ from mariadb_lab import SCHEMA, MariaDatabase, MariaWriter
 pytestmark = pytest.mark.long
 ONLY_MARIADB = pytest.mark.parametrize("made", ["mariadb"], indirect=True)
 ONLY_POSTGRESQL = pytest.mark.parametrize("made", ["postgresql"], indirect=True)
+SLOW_COPY = """mkdir /opt/slow && cd /opt/slow && ln -s /usr/lib/postgresql/*/bin/* . && mv pg_basebackup real &&
+    printf '#!/bin/sh\\n[ "$1" = --version ] || sleep 19\\nexec /opt/slow/real "$@"\\n' >pg_basebackup &&
+    chmod 755 pg_basebackup"""
 
 
 @pytest.fixture(scope="module")
@@ -128,6 +131,8 @@ def test_compare_finds_what_a_dump_has_changed(db):
     said = command(db, "compare", code=1)
     assert f"shop.plain on {db.replicas[1]}: it has 1 row, and 3 on the primary" in said
     assert said.endswith(f"  cluster database recopy -n {db.replicas[1]} db\n")
+    command(db, "recopy", "-n", db.replicas[1])
+    assert compare(db, 0)["result"] == "equal"
 
 
 @ONLY_POSTGRESQL
@@ -155,6 +160,8 @@ def test_compare_finds_a_changed_byte_in_a_table_that_is_being_written(db):
     writer.wait()
     assert found(result["differences"]) == {("a shop.public.notes", node)}
     assert result["not_compared"] == []
+    command(db, "recopy", "-n", node)
+    assert compare(db, 0)["result"] == "equal"
 
 
 # ---- log ----
@@ -166,3 +173,155 @@ def test_the_log_of_a_server_is_only_for_administrators(db):
     assert "none of its nodes" in command(db, "log", "-n", "node9", code=36)
     assert [as_nobody(db, verb).returncode for verb in ("log", "compare")] == [6, 6]
     assert db.lab.sh(db.primary, "grep -rl 'J secret' /var/cluster /var/log /run/cluster; true") == ""
+
+
+# ---- recopy ----
+
+def test_a_replica_is_copied_anew(db):
+    node = db.replicas[1]
+    assert "would be replaced" in command(db, "recopy", "-n", node, "--dry-run")
+    assert "is the primary" in command(db, "recopy", "-n", db.primary, code=9)
+    assert as_nobody(db, "recopy", "-n", node).returncode == 6
+    assert db.values(node)["role"] == "replica"
+    said = command(db, "recopy", "-n", node)
+    assert f"{node}: Copying" in said and said.endswith(f"{node} is a replica again.\n")
+    assert db.values(node)["role"] == "replica"
+    assert compare(db, 0)["result"] == "equal"
+
+
+@ONLY_POSTGRESQL
+def test_the_only_replica_is_not_copied_or_removed_if_commits_would_wait(db):
+    instance(db, "disable", db.replicas[1])
+    db.settle([db.primary, db.replicas[0]])
+    warned = command(db, "recopy", "-n", db.replicas[0], "--dry-run")
+    command(db, "set", "-p", "Durability=ALWAYS")
+    refused = command(db, "recopy", "-n", db.replicas[0], code=9)
+    forced = command(db, "recopy", "-n", db.replicas[0], "--force", "--dry-run")
+    kept = [command(db, "remove-node", "-n", node, code=9) for node in (db.primary, db.replicas[0])]
+    command(db, "set", "-p", "Durability=WHILE_POSSIBLE")
+    instance(db, "enable", db.replicas[1])
+    assert "cannot fail over" in warned and "--force" in refused and "commits wait" in forced
+    assert all("would have no replica" in said for said in kept)
+
+
+# ---- nodes ----
+
+def group_property(db, group, name):
+    return run(db, "scha_resourcegroup_get", "-O", name, "-G", group).stdout.split()
+
+
+def nodes_of_groups(db):
+    return {frozenset(group_property(db, f"db{part}-rg", "NODELIST")) for part in ("", "-instances", "-readers")}
+
+
+def adapters(db):
+    return set(run(db, "scha_resource_get", "-O", "EXTENSION", "-R", "db-ip", "NetIfList").stdout.split()[1:])
+
+
+def test_the_node_of_the_primary_is_removed_and_added_again(db):
+    node, everywhere = db.primary, {f"eth0@{n}" for n in db.cluster.nodes()}
+    assert run(db, "clresource", "set", "-p", "NetIfList=" + ",".join(everywhere), "db-ip").returncode == 0
+    run(db, "clrg", "switch", "-n", node, "db-readers-rg")
+    command(db, "set", "-p", "Durability=ALWAYS")
+    planned = command(db, "remove-node", "-n", node, "--dry-run")
+    assert db.settle() == node
+    said = command(db, "remove-node", "-n", node)
+    assert said == planned + f"{node} is not a node of database db.  Its data stay in {db.data_dir} there.\n"
+    assert node not in db.status()["election"]["record"]["members"]
+    db.settle(db.replicas)
+    assert nodes_of_groups(db) == {frozenset(db.replicas)}
+    assert adapters(db) == everywhere - {f"eth0@{node}"}
+    assert group_property(db, "db-instances-rg", "DESIRED_PRIMARIES") == ["2"]
+    assert "clres" not in command(db, "remove-node", "-n", node)
+    assert "needs two nodes" in command(db, "remove-node", "-n", db.replicas[0], code=3)
+    assert db.lab.sh(node, f"ls {db.data_dir}")
+
+    command(db, "add-node", "-n", node)
+    assert node in db.status()["election"]["record"]["members"]
+    assert (nodes_of_groups(db), adapters(db)) == ({frozenset(db.cluster.nodes())}, everywhere)
+    assert "clres" not in command(db, "add-node", "-n", node)
+    command(db, "set", "-p", "Durability=WHILE_POSSIBLE")
+    command(db, "switch", "-n", node)
+
+
+@ONLY_POSTGRESQL
+def test_a_dead_node_is_removed_and_an_interrupted_addition_is_finished(db):
+    node = db.replicas[1]
+    db.lab.crash(node)
+    db.settle([db.primary, db.replicas[0]])
+    until(lambda: f"cluster database remove-node -n {node} db" in run(db, "clnode", "remove", node).stderr,
+          db.story)
+    command(db, "remove-node", "-n", node)
+    assert "not a member" in command(db, "add-node", "-n", node, code=9)
+    db.cluster.mend(60)
+    db.lab.sh(node, f"rm -rf {db.data_dir}")
+    for group in ("db-readers-rg", "db-instances-rg"):      # as far as an interrupted command gets
+        assert run(db, "clrg", "add-node", "-n", node, group).returncode == 0
+    assert f"add-node -n {node} db-readers-rg" not in command(db, "add-node", "-n", node)
+    assert compare(db, 0)["replicas"] == db.replicas
+
+
+# ---- what a step would lose ----
+
+@ONLY_POSTGRESQL
+def test_a_switch_names_what_it_would_lose_and_a_restart_keeps_it(db):
+    db.sql(db.primary, "create unlogged table basket as select 1 as n")
+    until(lambda: "basket" in db.values(db.primary).get("left_behind", ""), db.story)
+    warning = "would lose " + db.values(db.primary)["left_behind"]
+    assert warning in command(db, "switch", "--dry-run")
+    assert warning in command(db, "remove-node", "-n", db.primary, "--dry-run")
+    assert f"The primary restarts on {db.primary}, because a switch {warning}" in command(db, "restart")
+    assert db.settle() == db.primary
+    assert db.sql(db.primary, "select n from basket; drop table basket") == "1"
+
+
+# ---- bad input ----
+
+@ONLY_POSTGRESQL
+@pytest.mark.parametrize("words", ["cluster service remove db", "cluster service remove db-readers",
+                                   "cluster service remove --dry-run db", "clresource delete -F db"])
+def test_a_part_of_a_database_is_not_removed(db, words):
+    done = run(db, *words.split())
+    assert done.returncode == 9 and "cluster database remove db" in done.stderr
+    assert db.settle() == db.primary
+
+
+def create(cluster, *words):
+    done = cluster.cmd("node1", "cluster", "database", "create", "--address", "app3", "--port", "5440", *words,
+                       "other", check=False, timeout=240)
+    return done.returncode, done.stdout + done.stderr
+
+
+@pytest.mark.parametrize("words, text", [
+    ("-n node1,node1", "names node1 twice"), ("-n node1,node2,2 --dry-run", "names node2 twice"),
+    ("--empty-unlogged", "only for --adopt"),
+    ("--empty-unlogged -t mariadb --adopt node1 -d /x", "only for --adopt of PostgreSQL")])
+def test_create_refuses_bad_options(cluster, words, text):
+    code, said = create(cluster, *words.split())
+    assert code == 3 and text in said
+
+
+def test_create_refuses_a_cluster_file_system(cluster):
+    lab = cluster.lab
+    lab.disk_add("shared", "64M", kind="scsi", wwid="naa.6001405aaaaaaaaa")
+    cluster.cmd("node1", "cldevice", "populate", check=True)
+    lab.exec("node1", "mkfs.ext4", "-q", "-b", "4096", lab.disk_device("node1", "shared"), check=True)
+    cluster.cmd("node1", "cluster", "mount", "d1", "/global/x", check=True)
+    lab.sh("node2", "ln -s /global/x /var/lib/link")
+    for words in ("-d /global/x/new/db", "-d /global/x/db --dry-run", "-d /var/lib/link/db --dry-run"):
+        code, said = create(cluster, *words.split())
+        assert code == 10 and "is on the cluster file system /global/x" in said
+    cluster.cmd("node1", "cluster", "umount", "/global/x", check=True)
+    lab.sh("node2", f"mkdir /var/lib/disk && mount {lab.disk_device('node2', 'shared')} /var/lib/disk")
+    code, said = create(cluster, "-d", "/var/lib/disk/db")
+    cluster.cmd("node1", "cluster", "database", "remove", "other")
+    lab.sh("node2", "umount /var/lib/disk")
+    assert code == 0 and "which other machines can reach" in said
+
+
+def test_create_waits_for_a_slow_first_copy(cluster):
+    for node in cluster.nodes():
+        cluster.lab.sh(node, SLOW_COPY)
+    code, said = create(cluster, "-p", "Durability=ALWAYS", "-p", "Bin_dir=/opt/slow")
+    cluster.cmd("node1", "cluster", "database", "remove", "other")
+    assert code == 0 and "is ready" in said
