@@ -144,14 +144,29 @@ def test_make_and_switch_a_database(cluster, page, inspect):
     page.click("Databases", "nav")
     page.see("No databases yet", "h1")
     submit(page, "database", name="shop", address="app1", nodes="node1,node2,node3",
-           settings="shared_buffers=32MB")
+           settings="shared_buffers=32MB\ncluster_name=<i>a;b</i>")
     page.confirm("clresource create")
     page.see("If node1 failed now, a replica would take over, and nothing would be lost.")
     page.click("Make node3 the primary")
     page.confirm()
     page.see("If node3 failed now, a replica would take over")
     page.wait(lambda: len(page.texts(".arcs .up")) == 2, "two replicas")
+    for fact in ("app1", "5432", "WHILE_POSSIBLE", "shared_buffers=32MB", "cluster_name=<i>a;b</i>"):
+        page.see(fact, "table")
+    cluster.lab.sh("node2", "echo '<b>only on node2</b>' >>/var/cluster/logs/shop.log")
+    page.click("Log of node2")
+    page.see("<b>only on node2</b>", "pre")
     inspect("databases")
+    page.click("Compare the copies")
+    page.see("This command has no dry run.", "dialog")
+    page.click("Run it", "dialog")
+    page.see("tables are equal", "dialog")
+    page.click("Close", "dialog")
+    page.visit("operate")
+    page.go("databases")
+    page.click("Log of node2")
+    page.see("This needs the role admin")
+    assert page.texts("main pre") == []
 
 
 @pytest.mark.parametrize("view", "overview groups databases nodes storage configuration new".split())

@@ -3,6 +3,7 @@ import { html } from '../vendor/lit-html.js';
 import { count, fewNames, size } from '../core/words.js';
 import { arcs } from '../parts/arcs.js';
 import { actionButton } from '../parts/command.js';
+import { databaseFacts, logLink, serverLog } from '../parts/database_details.js';
 import { commandForm, eachLine, option } from '../parts/form.js';
 import { forecastOf, isDatabase, primaryOf, risk, roleLook, switchButton } from '../parts/replicas.js';
 import { badge, section } from '../parts/widgets.js';
@@ -14,6 +15,12 @@ function headline(databases) {
   if (down) return html`<h1 class="down">No primary for ${down}</h1>`;
   if (alone) return html`<h1 class="risk">A takeover is not assured for ${alone}</h1>`;
   return html`<h1>${databases.length ? `${count(databases.length, 'database')}, and a replica can take over` : 'No databases yet'}</h1>`;
+}
+
+function recopyButton(name, { node, values }) {
+  const label = `Copy ${node} anew`;
+  const argv = ['cluster', 'database', 'recopy', '-n', node, name];
+  return values?.role && values.role !== 'primary' ? actionButton(label, { title: label, argv, role: 'admin' }) : '';
 }
 
 // An arc leads from the primary to each replica that follows it.
@@ -28,28 +35,33 @@ function picture({ name, nodes }) {
         ${badge(roleLook(on))}
         <small>${[timeline && `timeline ${timeline}`, lag && `lag ${size(lag)}`, copied && `${copied} % copied`].filter(Boolean).join(' · ')}</small>
         <small>${on.message}</small>
+        <p>${logLink(name, on.node)}</p>
         <p>${switchButton(name, on)}</p>
+        <p>${recopyButton(name, on)}</p>
       </li>`;
   };
   const edges = streams.filter(({ from, to }) => from >= 0 && from !== to);
   return html`<div class="graph"><div>${arcs(nodes.length, edges)}<ul class="columns">${nodes.map(column)}</ul></div></div>`;
 }
 
-function database(resource, { status, explain }) {
+function database(resource, { status, explain }, route) {
   const { name, nodes } = resource;
   const role = nodes.find(({ values }) => values?.elected_by)?.values.elected_by;
   const group = status.groups.find(({ resources }) => resources.some((other) => other.name === role));
   const waits = primaryOf(resource) ? [] : explain[group?.name]?.waits ?? [];
+  const logged = route.name === name && nodes.find(({ node }) => node === route.params.log);
   const button = (label, verb) => actionButton(label, { title: `${label}: ${name}`, argv: ['cluster', 'database', verb, name], role: 'admin' });
   return section(
     `Database ${name}`,
     html`
       <div class="row apart">
         <p class="lead">${risk(resource)}</p>
-        <div class="row">${button('Restart', 'restart')}${button('Remove', 'remove')}</div>
+        <div class="row">${button('Compare the copies', 'compare')}${button('Restart', 'restart')}${button('Remove', 'remove')}</div>
       </div>
       ${waits.map(({ what, cure }) => html`<p><b>Waits:</b> ${what}<br><span class="dim">Cure: ${cure}</span></p>`)}`,
+    databaseFacts(name),
     picture(resource),
+    logged ? serverLog(name, logged.node) : '',
   );
 }
 
@@ -72,7 +84,7 @@ const wizard = (isOpen) => commandForm({
   ],
 });
 
-export default function databasesView(state) {
+export default function databasesView(state, route) {
   const databases = state.status.groups.flatMap((group) => group.resources).filter(isDatabase);
-  return html`${headline(databases)}${databases.map((resource) => database(resource, state))}${wizard(!databases.length)}`;
+  return html`${headline(databases)}${databases.map((resource) => database(resource, state, route))}${wizard(!databases.length)}`;
 }
