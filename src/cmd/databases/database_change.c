@@ -92,7 +92,7 @@ int cluster_database_set(const struct cmdline *line)
 	int code, r = database_read(line, "change", &objects, &db);
 
 	r = r ?: database_settings(line, resource_prop(db.config, "Settings")->value, &settings);
-	r = r ?: database_access(line, db.config->type, &access);
+	r = r ?: database_access(line, db.config->type, &access) ?: steps_rehearse(line);
 	if (r != EXIT_OK)
 		return r;
 	step_words(&words, "clresource set");

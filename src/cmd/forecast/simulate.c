@@ -281,9 +281,11 @@ int64_t simulate_answer(const struct simulate *f, size_t i, char **ret_reason)
 json_t *simulate_rehearsal(const struct simulate *f)
 {
 	const json_t *last = json_array_get(f->asked, json_array_size(f->asked) - 1);
+	/* After other steps, the resource may be one that is only planned. */
+	bool changes = f->status->level >= 3 && json_array_size(f->asked) == 1 && streq(ju_str(last, "op", ""), "resource_change");
 	json_t *nodes;
 
-	if (!f->validating || f->status->level < 2 || !streq(ju_str(last, "op", ""), "resource_add"))
+	if (!f->validating || f->status->level < 2 || (!changes && !streq(ju_str(last, "op", ""), "resource_add")))
 		return NULL;
 	nodes = json_array();
 	FOR_EACH_NODE(id, f->validating)

@@ -20,7 +20,7 @@ void simulate_settle(struct simulate *f);
 /* The result of request i of the last simulate_await(): 0 when it succeeded, SCHA_ERR_TIMEOUT when it got no answer.
  * *ret_reason: caller frees, may be NULL. */
 int64_t simulate_answer(const struct simulate *f, size_t i, char **ret_reason);
-/* The request that runs the real Validate for the last request.  NULL: that one validates no new resource, or the level is too low. */
+/* The request that runs the real Validate for the last request.  NULL: that one validates no resource, or the level is too low. */
 json_t *simulate_rehearsal(const struct simulate *f);
 
 /* Replaces the groups and types in a reply of Config or Status by the simulated ones.  Other replies stay as they are. */

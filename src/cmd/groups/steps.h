@@ -3,7 +3,7 @@
 #include "base/buf.h"
 #include "cmd/common/options.h"
 
-/* With --dry-run, the following steps run against one simulation of the cluster, so they are refused as in the real run.  Validate of a new
+/* With --dry-run, the following steps run against one simulation of the cluster, so they are refused as in the real run.  Validate of a
  * resource really runs.  The steps must be subcommands that fit family_rehearse().  EXIT_OK, or the exit code after an error message. */
 int  steps_rehearse(const struct cmdline *line);
 /* Prints the command, and runs it unless --dry-run was given.  Returns its exit code.  Empties words. */

@@ -12,14 +12,18 @@ int start_rehearse(struct rgm *rgm, struct op *op, struct core_update *u)
 {
 	const json_t *last = json_array_get(op->args.steps, json_array_size(op->args.steps) - 1);
 	_cleanup_free_ char *steps = ju_dump(op->args.steps);
+	bool changes = rgm->level >= 3 && streq(ju_str(last, "op", ""), "resource_change");
+	const struct rgm_rs *rs = changes ? rs_find(rgm, ju_str(last, "rs", "")) : NULL;
 	struct run run = { .method = METHOD_COUNT,
 			   .program = REHEARSE,
 			   .rs = (char *)ju_str(last, "rs", ""),
 			   .type = (char *)ju_str(last, "type", ""),
-			   .rg = (char *)ju_str(last, "rg", "") };
+			   .rg = rs ? rs->rg->name : (char *)ju_str(last, "rg", "") };
 
-	if (!streq(ju_str(last, "op", ""), "resource_add") || !rgm_name_ok(run.rs) || !rgm_name_ok(run.rg))
-		return op_fail(op, SCHA_ERR_INVAL, "the last step must be a resource_add with valid names");
+	if ((!rs && !streq(ju_str(last, "op", ""), "resource_add")) || !rgm_name_ok(run.rs) ||
+	    !rgm_name_ok(run.rg))
+		return op_fail(op, SCHA_ERR_INVAL,
+			       "the last step must be a resource_add or a resource_change with valid names");
 	if (strlen(steps) > STEPS_MAX_BYTES)
 		return op_fail(op, SCHA_ERR_INVAL, "the steps have more than %d bytes", STEPS_MAX_BYTES);
 	if (op->args.seconds < 1)

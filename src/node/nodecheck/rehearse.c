@@ -1,7 +1,7 @@
 /* rehearse RESOURCE STEPS: runs the Validate method of a resource that a dry run only plans.
  *
- * STEPS are requests, as JSON; the last one creates the resource.  They run in a simulation of the cluster.
- * When that calls Validate on this node, this process becomes the real method. */
+ * STEPS are requests, as JSON; the last one creates or changes the resource.  They run in a simulation of the
+ * cluster.  When that calls Validate on this node, this process becomes the real method. */
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
