@@ -116,6 +116,8 @@ struct database {
 	/* Called until the server has ended.  A primary first sends its log to the replicas. */
 	void (*stop)(struct instance *in, int64_t waited_ms);
 	void (*ended)(struct instance *in);
+	/* The keeper ends, and no server runs.  May be NULL. */
+	void (*leave)(struct instance *in);
 	/* Makes changed properties and files known to the server, and sets needs_restart.  Called often. */
 	int (*configure)(struct instance *in, struct err *err);
 	/* Looks at what the cluster owns in the database, and repairs it.  Called as often.  After a failure

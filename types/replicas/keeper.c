@@ -264,6 +264,8 @@ static bool serve(struct keeper *k, struct control_request *request)
 		replica_end_job(k);
 		keeper_stop_server(k, request->end_ms);
 		(void)memory_judge(k->in, NULL);
+		if (k->in->db->leave)
+			k->in->db->leave(k->in);
 	}
 	if (request->fd >= 0)
 		control_answer(request, r >= 0, r < 0 ? err.text : text ?: "");

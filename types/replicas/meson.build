@@ -18,9 +18,8 @@ replicas_wal = files('postgresql/wal.c')
 foreach name, row : {
   #              title         port    user        library              sources
   'postgresql': ['PostgreSQL', '5432', 'postgres', dependency('libpq'),
-    ['access', 'jobs',
-     'maintain', 'probe', 'unlogged',
-     'config', 'main', 'primary', 'replica', 'scram', 'server', 'sql', 'validate', 'wal']],
+    ['access', 'adoption', 'adoption_plan', 'config', 'jobs', 'main', 'maintain', 'old_server', 'primary', 'probe', 'replica', 'rules', 'scram',
+     'server', 'sql', 'trial', 'unlogged', 'validate', 'wal']],
   'mariadb':    ['MariaDB',    '3306', 'mysql',    dependency('libmariadb', include_type: 'system'),
     ['accounts', 'adopt', 'config', 'copy', 'events', 'gtid', 'main', 'maintain', 'own_writes', 'position', 'primary', 'probe', 'replica',
      'server', 'sessions', 'sql', 'validate']],

@@ -34,23 +34,30 @@ static const char *const fixed[][2] = {
 	{ "ident_file" },
 };
 
-/* The version of the data; for new data the newest one. */
-static long debian_version(const struct instance *in)
+long pg_data_version(const struct instance *in)
 {
-	char text[16];
-	long version;
 	AS_USER(in);
 
-	(void)scan_text(text, sizeof text, "%s/PG_VERSION", in->data_dir);
-	if ((version = strtol(text, NULL, 10)))
+	return data_version(in->data_dir);
+}
+
+/* The version of the data; for new data the newest one, of those that we know if there are any. */
+static long debian_version(const struct instance *in)
+{
+	long version = pg_data_version(in), unknown = 0;
+
+	if (version)
 		return version;
 	FOR_NAMES(name, DEBIAN_DIR) {
 		_cleanup_free_ char *path = xasprintf(DEBIAN_DIR "/%s/bin/postgres", name);
+		long found = access(path, X_OK) == 0 ? strtol(name, NULL, 10) : 0;
 
-		if (access(path, X_OK) == 0)
-			version = MAX(version, strtol(name, NULL, 10));
+		if (found > NEWEST_VERSION)
+			unknown = found;
+		else
+			version = MAX(version, found);
 	}
-	return version;
+	return version ?: unknown;
 }
 
 char *pg_program(const struct instance *in, const char *name)
@@ -91,24 +98,33 @@ char *pg_standby_names(const struct instance *in, nodeset set)
 	return buf_take(&text);
 }
 
-static void add_line(struct buf *text, const char *name, const char *value)
+void pg_add_line(struct buf *text, const char *name, const char *value)
 {
 	buf_printf(text, "%s = '", name);
 	for (; *value; value++)
-		buf_printf(text, "%s%c", strchr("'\\", *value) ? "\\" : "", *value);
+		buf_printf(text, "%s%c", strchr("'\\\n", *value) ? "\\" : "", *value == '\n' ? 'n' : *value);
 	buf_puts(text, "'\n");
 }
 
-static int check_setting(const char *name, const char *value, struct err *err)
+bool pg_is_own_setting(const char *name)
 {
-	static const char *const durable[] = { "on", "remote_apply" };
 	bool is_own = IS_ONE_OF(name, own_names);
 
 	for (size_t i = 0; i < ARRAY_SIZE(fixed); i++)
 		is_own |= streq(fixed[i][0], name);
-	if (is_own)
+	return is_own;
+}
+
+static int check_setting(const char *name, const char *value, struct err *err)
+{
+	static const char *const durable[] = { "on", "true", "yes", "1", "remote_apply" };
+	bool is_durable = false;
+
+	for (size_t i = 0; i < ARRAY_SIZE(durable); i++)
+		is_durable |= strieq(value, durable[i]);
+	if (pg_is_own_setting(name))
 		return err_set(err, -EINVAL, "the cluster sets %s itself; leave it out", name);
-	if (streq(name, "synchronous_commit") && !IS_ONE_OF(value, durable))
+	if (streq(name, "synchronous_commit") && !is_durable)
 		return err_set(
 			err, -EINVAL,
 			"synchronous_commit must be on or remote_apply; to commit without a replica, set "
@@ -136,7 +152,7 @@ int pg_add_settings(const struct instance *in, struct buf *text, struct err *err
 		_cleanup_free_ char *value = xstrndup(given + quoted, strlen(given) - 2 * quoted);
 
 		r = r ?: check_setting(name, value, err);
-		add_line(text, name, value);
+		pg_add_line(text, name, value);
 	}
 	return r;
 }
@@ -153,7 +169,7 @@ void pg_add_fixed_settings(const struct instance *in, struct strlist *argv)
 	strlist_take(argv, xasprintf("--ident_file=%s/pg_ident.conf", in->data_dir));
 }
 
-static int write_settings(struct instance *in, struct err *err)
+int pg_write_settings(struct instance *in, struct err *err)
 {
 	_cleanup_free_ char *theirs = xasprintf("%s/postgresql.conf", in->data_dir);
 	_cleanup_free_ char *names = pg_standby_names(in, pg.waited), *conninfo = NULL;
@@ -164,27 +180,28 @@ static int write_settings(struct instance *in, struct err *err)
 			"wal_keep_size = 1GB\nwal_sender_timeout = 10s\nwal_receiver_timeout = 10s\n");
 	if (pg.upstream)
 		buf_puts(&text, "max_slot_wal_keep_size = 1GB\n"); /* for slots that have stayed here */
-	add_line(&text, "include_if_exists", theirs);
+	pg_add_line(&text, "include_if_exists", theirs);
 	buf_puts(&text, "synchronous_commit = on\n");
 	r = pg_add_settings(in, &text, err);
 	if (pg.upstream)
 		conninfo = pg_conninfo(in, pg.upstream, PG_RECEIVER_PASSWORD,
 				       in->memory.state == DATA_COMPLETE ? "" : ":behind");
-	add_line(&text, "primary_conninfo", conninfo ?: "");
+	pg_add_line(&text, "primary_conninfo", conninfo ?: "");
 	if (pg.hurries)
-		add_line(&text, "recovery_min_apply_delay", "0");
-	add_line(&text, "primary_slot_name", "");
-	add_line(&text, "synchronous_standby_names", names);
-	add_line(&text, "wal_retrieve_retry_interval",
-		 !pg.upstream			      ? "5s"
-		 : monotonic_ms() < pg.eager_until_ms ? "10ms"
-						      : "500ms");
+		pg_add_line(&text, "recovery_min_apply_delay", "0");
+	pg_add_line(&text, "primary_slot_name", "");
+	pg_add_line(&text, "synchronous_standby_names", names);
+	pg_add_line(&text, "wal_retrieve_retry_interval",
+		    !pg.upstream			 ? "5s"
+		    : monotonic_ms() < pg.eager_until_ms ? "10ms"
+							 : "500ms");
 	return r < 0 ? r : instance_write(in, "postgresql.conf", text.s, err);
 }
 
 int pg_write_files(struct instance *in, struct err *err)
 {
-	int settings = write_settings(in, err), access = settings < 0 ? settings : pg_write_access(in, err);
+	int settings = pg_write_settings(in, err);
+	int access = settings < 0 ? settings : pg_write_access(in, err);
 
 	return access < 0 ? access : settings || access;
 }

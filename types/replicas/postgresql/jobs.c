@@ -4,6 +4,7 @@
 #include <signal.h>
 #include <sys/stat.h>
 
+#include "base/scan.h"
 #include "replicas/postgresql/pg.h"
 
 /* The user may not write the directory above. */
@@ -49,6 +50,8 @@ pid_t pg_begin_job(struct instance *in, enum job job, uint32_t primary, const st
 			       "pg_rewind would miss the last timeline, which has no checkpoint");
 	} else if (job != JOB_CREATE) {
 		strlist_take(&argv, pg_conninfo(in, primary, PG_JOB_PASSWORD, ":copy"));
+		strlist_take(&argv, xasprintf("%s/postgresql.conf", in->run_dir));
+		r = r ?: pg_end_adoption(in, err) ?: MIN(pg_write_settings(in, err), 0);
 		r = r ?: pg_write_password(in, PG_JOB_PASSWORD, primary, err);
 	}
 	return r < 0 ? r : instance_spawn(in, (const char *const *)argv.v, NULL, SIGKILL, err);
@@ -67,4 +70,20 @@ int pg_copied_percent(struct instance *in, uint32_t primary)
 	    pg_query(in, &pg.remote, sql, PG_ANSWER_MS, &row, NULL) < 0 || !PQntuples(row))
 		return -1;
 	return (int)strtol(PQgetvalue(row, 0, 0), NULL, 10);
+}
+
+void pg_check_unused(const struct instance *in, struct findings *ret)
+{
+	AS_USER(in);
+
+	FOR_NAMES(oid, "%s/pg_tblspc", in->data_dir) {
+		_cleanup_free_ char *link = xasprintf("%s/pg_tblspc/%s", in->data_dir, oid);
+		_cleanup_free_ char *location = realpath(link, NULL);
+
+		FOR_NAMES(name, "%s", link)
+			if (location && text_after(name, "PG_") && strstr(name, ".unused-"))
+				finding_add(ret->problem,
+					    "a copy has put %s/%s aside; delete it unless another database needs it",
+					    location, name);
+	}
 }

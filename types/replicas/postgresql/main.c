@@ -18,6 +18,7 @@ int main(int argc, char **argv)
 		.start = pg_start,
 		.stop = pg_stop,
 		.ended = pg_ended,
+		.leave = pg_leave_adoption,
 		.configure = pg_configure,
 		.maintain = pg_maintain,
 		.probe = pg_probe,

@@ -117,8 +117,11 @@ static int check_slots(struct instance *in, bool primary, struct findings *ret, 
 
 int pg_maintain(struct instance *in, bool primary, struct findings *ret, struct err *err)
 {
-	int r = primary ? check_user(in, ret, err) : 0;
+	int r;
 
+	pg_check_access(in, ret);
+	pg_check_unused(in, ret);
+	r = primary ? check_user(in, ret, err) : 0;
 	r = r ?: check_commits(in, ret, err) ?: check_slots(in, primary, ret, err);
 	if (!primary)
 		*ret->at_risk = '\0';

@@ -8,6 +8,8 @@
 #define PG_RECEIVER_PASSWORD "receiver.pgpass"
 #define PG_JOB_PASSWORD	     "job.pgpass"
 #define PG_ANSWER_MS	     2000
+#define PG_STATE_DIR	     "/var/cluster/replicas"
+#define DEBIAN_CLUSTERS	     "/etc/postgresql"
 
 /* A process keeps one server. */
 extern struct pg {
@@ -58,25 +60,39 @@ extern const struct table_reader pg_tables; /* compare.c */
 
 /* ---- config.c: the files in run_dir ---- */
 
+long pg_data_version(const struct instance *in); /* 0: unknown */
 char *pg_program(const struct instance *in, const char *name); /* its path; caller frees */
 char *pg_conninfo(const struct instance *in, uint32_t node, const char *password_file,
 		  const char *application);
 char *pg_standby_names(const struct instance *in, nodeset set);
 int pg_write_password(const struct instance *in, const char *file, uint32_t node, struct err *err);
+void pg_add_line(struct buf *text, const char *name, const char *value); /* of postgresql.conf */
+bool pg_is_own_setting(const char *name); /* the cluster sets it */
 int pg_add_settings(const struct instance *in, struct buf *text, struct err *err); /* as lines of a file */
 void pg_add_fixed_settings(const struct instance *in, struct strlist *argv);
+int pg_write_settings(struct instance *in, struct err *err); /* 1: the file has changed */
 int pg_write_files(struct instance *in, struct err *err); /* 1: one has changed */
 int pg_reload(struct instance *in, struct err *err);	  /* writes them, and tells the server */
 
 /* ---- access.c ---- */
 
 int pg_write_access(struct instance *in, struct err *err); /* 1: the file has changed */
+/* Gives changed rules to a running server, if it accepts them.  Only this function does. */
+void pg_check_access(struct instance *in, struct findings *ret);
+
+/* ---- adoption.c ---- */
+
+bool pg_adopts_here(const struct instance *in);
+int pg_install_adoption(const struct instance *in, struct err *err); /* before each start */
+void pg_leave_adoption(struct instance *in); /* lets the old server start again, as a primary */
+int pg_end_adoption(const struct instance *in, struct err *err); /* there is no way back from now on */
 
 /* ---- jobs.c ---- */
 
 pid_t pg_begin_job(struct instance *in, enum job job, uint32_t primary, const struct comparison *with,
 		   struct err *err);
 int pg_copied_percent(struct instance *in, uint32_t primary);
+void pg_check_unused(const struct instance *in, struct findings *ret); /* names what a copy has put aside */
 
 /* ---- server.c ---- */
 

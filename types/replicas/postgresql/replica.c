@@ -154,9 +154,9 @@ int pg_compare(struct instance *in, uint32_t primary, bool own, struct compariso
  */
 int pg_follow(struct instance *in, uint32_t primary, struct err *err)
 {
-	int r = 0;
+	int r = pg_end_adoption(in, err);
 
-	if (pg.empty_timeline) {
+	if (r == 0 && pg.empty_timeline) {
 		server_stop(in, monotonic_ms() + DISCONNECT_MS);
 		r = server_start(in, false, err);
 	}

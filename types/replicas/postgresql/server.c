@@ -156,7 +156,7 @@ static void raise_limits(const struct instance *in, struct strlist *argv)
 
 static int prepare_data(const struct instance *in, struct err *err)
 {
-	int r = remove_old_lock(in, err);
+	int r = remove_old_lock(in, err) ?: pg_install_adoption(in, err);
 
 	if (r == 0 && !pg.cold) /* that is the second start of one promotion */
 		r = unlogged_reveal(in, err) ?: in->to_promote ? unlogged_hide(in, err) : 0;

@@ -4,16 +4,56 @@
 #include <stdio.h>
 
 #include "base/file.h"
+#include "base/hba.h"
+#include "base/plain.h"
 #include "base/scan.h"
+#include "replicas/postgresql/adoption_plan.h"
+#include "replicas/postgresql/old_server.h"
 #include "replicas/postgresql/pg.h"
+#include "replicas/postgresql/rules.h"
+#include "replicas/postgresql/trial.h"
 
-#define DEBIAN_CLUSTERS "/etc/postgresql"
-#define OLDEST_VERSION	13
+/* Before the programs, whose directory depends on the version of the data. */
+static int check_data_version(const struct instance *in, struct err *err)
+{
+	struct control control;
+	struct err why = { 0 };
+	AS_USER(in);
+
+	return control_read(in->data_dir, false, &control, &why) == -ENOTSUP
+		       ? err_set(err, why.code, "%s", why.text)
+		       : 0;
+}
+
+static int check_version(const struct instance *in, long version, struct err *err)
+{
+	static const char *const options[] = { "-D", "/", "--config_file=/dev/null", NULL };
+	_cleanup_free_ char *page = NULL;
+	long of_data = pg_data_version(in);
+
+	if (version < OLDEST_VERSION)
+		return err_set(err, -ENOTSUP, "PostgreSQL %ld is too old; install version %d or later",
+			       version, OLDEST_VERSION);
+	if (version > NEWEST_VERSION)
+		return err_set(err, -ENOTSUP,
+			       "this release cannot read the log of PostgreSQL %ld; install one of the versions "
+			       "%d to %d, or set Bin_dir to it",
+			       version, OLDEST_VERSION, NEWEST_VERSION);
+	if (in->m->create && pg_adopts_here(in) && of_data && of_data != version)
+		return err_set(err, -ENOTSUP,
+			       "%s has data of PostgreSQL %ld, but the programs are of %ld; correct Bin_dir",
+			       in->data_dir, of_data, version);
+	if (in->m->create && trial_setting(in, options, "wal_block_size", &page, NULL) == 0 &&
+	    !streq(page, "8192"))
+		return err_set(err, -ENOTSUP,
+			       "this PostgreSQL has log pages of %s bytes; install one with the usual 8192", page);
+	return 0;
+}
 
 static int check_programs(const struct instance *in, struct err *err)
 {
 	static const char *const names[] = { "postgres", "initdb", "pg_basebackup", "pg_rewind",
-					     "pg_controldata" };
+					     "pg_controldata", "psql" };
 	_cleanup_free_ char *server = pg_program(in, "postgres"), *output = NULL;
 	long version;
 
@@ -27,9 +67,8 @@ static int check_programs(const struct instance *in, struct err *err)
 	if (instance_run(in, (const char *const[]){ server, "--version", NULL }, &output, err) != 0)
 		return err_set(err, -EIO, "%s does not run: %s", server, output ?: "");
 	version = strtol(output + strcspn(output, "0123456789"), NULL, 10);
-	if (version < OLDEST_VERSION)
-		return err_set(err, -ENOTSUP, "PostgreSQL %ld is too old; install version %d or later",
-			       version, OLDEST_VERSION);
+	if (check_version(in, version, err) < 0)
+		return -ENOTSUP;
 	(void)printf("same: PostgreSQL has the version %ld\ncompare: the server is %s\n", version, output);
 	return 0;
 }
@@ -52,12 +91,11 @@ static int try_settings(const struct instance *in, const char *path, char **ret_
 /* The server checks each setting.  If this node has data, the server also checks their combination. */
 static int check_settings(const struct instance *in, struct err *err)
 {
-	_cleanup_free_ char *output = NULL;
+	_cleanup_free_ char *output = NULL, *said = NULL;
 	_cleanup_(buf_done) struct buf text = { 0 };
 	char path[] = "/run/cluster/settings-XXXXXX";
 	_cleanup_close_ int fd = -1;
 	int r = pg_add_settings(in, &text, err);
-	const char *said;
 
 	if (r < 0 || !text.len)
 		return r;
@@ -70,15 +108,9 @@ static int check_settings(const struct instance *in, struct err *err)
 	(void)unlink(path);
 	if (r <= 0)
 		return r;
-	said = output ?: "";
-	for (const char *line = said; (line = strstr(line, "LOG:  ")); line++)
-		said = line + strlen("LOG:  ");
-	if (said == output && strstr(said, "FATAL:  "))
-		said = strstr(said, "FATAL:  ") + strlen("FATAL:  ");
+	said = trial_complaint(output ?: "");
 	return err_set(err, -EINVAL, "PostgreSQL refuses a setting: %.*s",
-		       (int)MIN(strcspn(said, "\n"),
-				(size_t)((strstr(said, " in file ") ?: said + strlen(said)) - said)),
-		       said);
+		       (int)((strstr(said, " in file ") ?: said + strlen(said)) - said), said);
 }
 
 /* The server loads them only when it starts, so a wrong name would show at the next failover. */
@@ -134,6 +166,77 @@ static int check_clients(const struct instance *in, struct err *err)
 	return 0;
 }
 
+static int try_rules(const struct instance *in, struct err *err)
+{
+	static const char query[] = "select line_number, error from pg_hba_file_rules where type is null";
+	_cleanup_(strlist_done) struct strlist rows = { 0 };
+	_cleanup_(rules_done) struct rules rules = { 0 };
+	_cleanup_(trial_end) struct trial trial = { 0 };
+	_cleanup_free_ char *said = NULL;
+	int r = rules_read_wanted(in, &rules, err) ?: trial_begin(in, &trial, err);
+
+	r = r ?: trial_put(&trial, "rules", rules.bare.s, err);
+	r = r ?: trial_ask(&trial, &(struct trial_files){ .hba = "rules" }, query, &rows, err);
+	if (r < 0 || !rows.n)
+		return r;
+	said = trial_field(rows.v[0], 1);
+	r = rules_blame(&rules, strtoul(rows.v[0], NULL, 10) - 1, said, err);
+	return err_prefix(err, r, "PostgreSQL refuses the access rules");
+}
+
+/* When the property becomes empty, the file of this node counts again. */
+static int check_rules(const struct instance *in, struct strlist *cautions, struct err *err)
+{
+	const char *value = method_str(in->m, "Access_rules", ""), *clients = method_str(in->m, "Clients", "");
+	bool changes = !streq(value, method_old(in->m, "Access_rules"));
+
+	if (hba_has_secret(value))
+		return err_set(err, -EINVAL,
+			       "Access_rules has a password, and every user can read a property; put that "
+			       "option into a file on each node, and write @/PATH/OF/FILE in its place");
+	if (*clients && ((changes && *value) || (in->m->create && pg_adopts_here(in))))
+		strlist_take(cautions, xasprintf("after the access rules, Clients=%s admits all users by "
+						 "password; -p Clients= ends that",
+						 clients));
+	return changes && (*value || pg_data_version(in)) ? try_rules(in, err) : 0;
+}
+
+/* The generic checks refuse a directory without a database, and a backup. */
+static int check_adoption(struct instance *in, struct strlist *cautions, struct err *err)
+{
+	_cleanup_(adoption_plan_done) struct adoption_plan plan = { 0 };
+	struct data_facts facts = { 0 };
+	struct wal_end end;
+	int r;
+
+	if (!in->m->create || !pg_adopts_here(in))
+		return 0;
+	r = pg_inspect(in, &facts, err);
+	if (r < 0 || !*facts.identity || facts.is_backup)
+		return r;
+	{
+		AS_USER(in);
+
+		r = wal_find_end(in->data_dir, 0, &end, err);
+	}
+	if (r < 0)
+		return err_prefix(err, r, "start and stop its server once, and then adopt it");
+	if (old_server_last_start(in) != STARTED_BY_CLUSTER)
+		r = adoption_plan_make(in, &plan, err);
+	FOR_ALL(caution, plan.cautions)
+		strlist_add(cautions, caution);
+	return r;
+}
+
+/* A command shows only one line of them. */
+static void print_cautions(const struct strlist *cautions)
+{
+	_cleanup_free_ char *all = strlist_join(cautions, "; "), *line = plain_text(all);
+
+	if (cautions->n)
+		(void)printf("caution: %s\n", line);
+}
+
 /* The value of a setting in a file of postgresql-common; caller frees. */
 static char *debian_setting(const char *cluster, const char *name)
 {
@@ -171,12 +274,16 @@ static int check_debian_cluster(const struct instance *in, const char *version, 
 
 int pg_validate(struct instance *in, struct err *err)
 {
-	int r = check_programs(in, err) ?: check_clients(in, err) ?: check_libraries(in, err) ?: check_settings(in, err);
+	_cleanup_(strlist_done) struct strlist cautions = { 0 };
+	int r = check_data_version(in, err) ?: check_programs(in, err) ?: check_clients(in, err);
 
-	r = r ?: unlogged_check_adoption(in, err);
+	r = r ?: check_libraries(in, err) ?: check_settings(in, err) ?: unlogged_check_adoption(in, err);
 	if (in->m->create || method_is_check(in->m))
 		FOR_NAMES(version, DEBIAN_CLUSTERS)
 			FOR_NAMES(name, DEBIAN_CLUSTERS "/%s", version)
 				r = r ?: check_debian_cluster(in, version, name, err);
+	r = r ?: check_adoption(in, &cautions, err) ?: check_rules(in, &cautions, err);
+	if (r == 0)
+		print_cautions(&cautions);
 	return r;
 }

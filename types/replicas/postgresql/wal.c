@@ -28,6 +28,26 @@ struct record_header {
 
 /* ---- the control file and the histories ---- */
 
+long data_version(const char *data_dir)
+{
+	char text[16];
+
+	(void)scan_text(text, sizeof text, "%s/PG_VERSION", data_dir);
+	return strtol(text, NULL, 10);
+}
+
+static int refuse_control(const char *data_dir, const char *path, struct err *err)
+{
+	long version = data_version(data_dir);
+
+	if (version > 0 && (version < OLDEST_VERSION || version > NEWEST_VERSION))
+		return err_set(err, -ENOTSUP,
+			       "%s has data of PostgreSQL %ld, and this release knows only %d to %d; use one of "
+			       "these versions",
+			       data_dir, version, OLDEST_VERSION, NEWEST_VERSION);
+	return err_set(err, -ENOENT, "%s is damaged", path);
+}
+
 /* The server may write it at this moment, so it is read until it stays the same. */
 int control_read(const char *data_dir, bool synced, struct control *ret, struct err *err)
 {
@@ -44,7 +64,7 @@ int control_read(const char *data_dir, bool synced, struct control *ret, struct 
 		return err_set(err, -errno, "cannot read %s: %s", path, strerror(errno));
 	memcpy(ret, now, sizeof now);
 	if (n != sizeof now || ret->version < 1300 || ret->version > 1800)
-		return err_set(err, -ENOENT, "%s is damaged, or not of PostgreSQL 13 to 18", path);
+		return refuse_control(data_dir, path, err);
 	return 0;
 }
 

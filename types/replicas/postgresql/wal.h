@@ -8,6 +8,9 @@
 #define LSN(lsn)    (unsigned)((lsn) >> 32), (unsigned)(lsn)
 #define HISTORY_MAX (1 << 20) /* bytes of a history file */
 
+enum { OLDEST_VERSION = 13, NEWEST_VERSION = 18 };
+long data_version(const char *data_dir); /* by PG_VERSION; 0: unknown */
+
 /* The beginning of global/pg_control, which is the same in PostgreSQL 11 to 18. */
 struct control {
 	uint64_t system_id;
@@ -18,7 +21,8 @@ struct control {
 };
 enum { CONTROL_SHUT_DOWN = 1, CONTROL_SHUTTING_DOWN = 3, CONTROL_IN_ARCHIVE_RECOVERY = 5 };
 
-/* -ENOENT: there is none.  synced: it is on the disk afterwards. */
+/* -ENOENT: there is none, or it is damaged.  -ENOTSUP: the data are of another version.
+ * synced: it is on the disk afterwards. */
 int control_read(const char *data_dir, bool synced, struct control *ret, struct err *err);
 
 uint64_t lsn_parse(const char *text); /* 0: it is none */
