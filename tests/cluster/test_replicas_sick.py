@@ -250,3 +250,10 @@ def test_unlogged_tables_are_named_and_survive_a_restart(db):
     await_forecast(db, "public.cart, public.places")
     until(lambda: "restart_keeps" not in db.values(db.primary), db.story, 10)
     db.sql(db.primary, "drop table cart, places")
+
+
+def test_a_takeover_without_commits_is_foretold(db):
+    db.command("set", "-p", "Durability=ALWAYS")
+    assert db.disks.fill(db.replicas[0])
+    await_forecast(db, f"{SAFE}. Its commits would wait until it has a replica")
+    db.command("set", "-p", "Durability=WHILE_POSSIBLE")

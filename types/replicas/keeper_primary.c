@@ -122,6 +122,11 @@ bool primary_is_protected(const struct keeper *k)
 	return record && !(record & ~(k->primary.look.streaming & fit_replicas(k)));
 }
 
+bool primary_has_spare(const struct keeper *k)
+{
+	return __builtin_popcountll(others(k) & k->primary.look.streaming & fit_replicas(k)) > 1;
+}
+
 /* The replicas also fall silent when this node is sick.  Without them in the record, none could replace it.
  */
 static bool may_go_alone(const struct keeper *k)

@@ -46,7 +46,8 @@ int database_need_primary(const struct cmdline *line, const char *verb, const st
 	_cleanup_free_ char *what = xasprintf("%s database %s", verb, db->config->name);
 
 	return db->primary ? EXIT_OK
-			   : command_failed(line, EXIT_STATE, what, "it has no primary; see cluster database status");
+			   : command_failed(line, EXIT_STATE, what,
+					    "it has no primary; see cluster database status");
 }
 
 int database_named_node(const struct cmdline *line, const char *verb, const struct objects *objects,
@@ -54,8 +55,9 @@ int database_named_node(const struct cmdline *line, const char *verb, const stru
 {
 	const struct node_status *named = node_find(&objects->status->nodes, cmdline_get(line, 'n'));
 	_cleanup_free_ char *what = xasprintf("%s database %s", verb, db->config->name);
-	_cleanup_free_ char *why = xasprintf("%s is none of its nodes: %s", cmdline_get(line, 'n'),
-					     group_prop(group_config(objects, db->config->group), "Nodelist"));
+	_cleanup_free_ char *why =
+		xasprintf("%s is none of its nodes: %s", cmdline_get(line, 'n'),
+			  group_prop(group_config(objects, db->config->group), "Nodelist"));
 
 	if (!named || !FIND(db->instances->nodes, node, named->name))
 		return command_failed(line, EXIT_NO_OBJECT, what, why);

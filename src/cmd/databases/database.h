@@ -48,7 +48,8 @@ int database_await_protection(const struct cmdline *line);
 int database_await_data(const struct cmdline *line, const char *node);
 /* Applies the options -s and -u; *ret: the value of Settings, which the caller frees. */
 int database_settings(const struct cmdline *line, const char *before, char **ret);
-/* Reads the file of --access; *ret: the value of Access_rules, which the caller frees.  It stays without the option. */
+/* Reads the file of --access; *ret: the value of Access_rules, which the caller frees.  It stays without the
+ * option. */
 int database_access(const struct cmdline *line, const char *type, char **ret);
 
 int cluster_database_add_node(const struct cmdline *line);

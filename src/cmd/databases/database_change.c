@@ -45,7 +45,8 @@ int database_access(const struct cmdline *line, const char *type, char **ret)
 	if (!path)
 		return EXIT_OK;
 	if (!type_fits(type, "PARHELION.postgresql_replica"))
-		return command_usage(line, "--access is for PostgreSQL; MariaDB has its rules in its accounts");
+		return command_usage(line,
+				     "--access is for PostgreSQL; MariaDB has its rules in its accounts");
 	if (file_read_text(path, HBA_FILE_MAX, &text, &err) == 0 && hba_to_property(text, ret, &err) < 0)
 		(void)err_prefix(&err, err.code, "%s", path);
 	return err.code ? command_failed(line, EXIT_INVALID, "set the access rules", err.text) : EXIT_OK;

@@ -132,20 +132,22 @@ static json_t *takeover(const struct subject *s)
 {
 	_cleanup_free_ char *bytes = database_bytes_text(value(s->primary, "loss_bytes"));
 	const char *const parts[] = { value(s->primary, "at_risk"), value(s->primary, "left_behind") };
-	_cleanup_(buf_done) struct buf rest = { 0 };
-	bool whole = streq(bytes, "0");
+	_cleanup_(buf_done) struct buf loss = { 0 };
+	bool whole = streq(bytes, "0"), only_log = !*parts[0] && !*parts[1];
 
-	for (size_t i = 0; i < ARRAY_SIZE(parts); i++)
-		if (*parts[i])
-			buf_printf(&rest, "%s%s", rest.len ? "; " : "", parts[i]);
-	if (rest.len)
-		return answer("loses",
-			      "If %s failed now, a replica would take over, but it would lose %s%s%s%s.",
-			      s->primary->node, whole ? "" : "about ", whole ? "" : bytes,
-			      whole ? "" : " of the log; ", rest.s);
-	return answer(whole ? "safe" : "loses",
-		      "If %s failed now, a replica would take over, and %s%s would be lost.",
-		      s->primary->node, whole ? "nothing" : "about ", whole ? "" : bytes);
+	if (only_log)
+		buf_printf(&loss, "and %s%s would be lost", whole ? "nothing" : "about ", whole ? "" : bytes);
+	else
+		buf_puts(&loss, "but it would lose ");
+	if (!only_log && !whole)
+		buf_printf(&loss, "about %s of the log; ", bytes);
+	buf_printf(&loss, "%s%s%s", parts[0], *parts[0] && *parts[1] ? "; " : "", parts[1]);
+	return answer(
+		whole && only_log ? "safe" : "loses", "If %s failed now, a replica would take over, %s.%s",
+		s->primary->node, loss.s,
+		*value(s->primary, "successor_waits")
+			? " Its commits would wait until it has a replica, because Durability is ALWAYS."
+			: "");
 }
 
 json_t *database_forecast(const struct status_reply *status, const struct explain_reply *told,
