@@ -1,288 +1,240 @@
 #!/usr/bin/python3
-"""Random faults in a replicated PostgreSQL while clients commit.
+"""Random faults in a replicated database while clients commit.  README.md has the rounds and the verdict.
 
-    replicas.py BUILD [--faults N] [--minutes M] [--seed S] [--durability D] [--only KIND,...]
+    replicas.py BUILD [--engine E] [--faults N] [--minutes M] [--seed S] [--durability D] [--only KIND,...]
 
-A round has one to three faults.  Then the machines and cables are mended, and the database must return to one
-primary and two replicas by itself.  The disk of each node loses unsynced writes at a power cut.
-Clients write through the address, and to each node directly.  SIGTERM ends the run after its round.
-
-Only a fault that has shown its effect counts.  The first one of a round meets a whole database, so it must.
-A later one may find its node or process gone.
+SIGTERM ends the run after its round.
 """
 import argparse
 import atexit
 import collections
+import json
 import os
 import random
 import signal
-import subprocess
 import sys
 import time
-from typing import Callable
 
 sys.path.insert(0, os.path.join(sys.argv[1] if len(sys.argv) > 1 else "build", "tools/lab"))
 
 from cluster_lab import Cluster  # noqa: E402
 from clusterlab_lib import LabError  # noqa: E402
-from database_lab import Commit, Database, Writer, until  # noqa: E402
+from database_disks import OUTPUT, Disks  # noqa: E402
+from database_lab import until  # noqa: E402
+from databases import history  # noqa: E402
+from databases.engines import ENGINES, Engine  # noqa: E402
+from databases.machines import Machines  # noqa: E402
+from databases.users import USERS  # noqa: E402
 from proving_lab import NoEffect, ProvingLab, prove  # noqa: E402
 
-DISK = "/var/lib/postgresql/cluster"
-BOOT = f"set -e; ! grep -qs {DISK} /etc/fstab || mount {DISK}; exec /usr/cluster/lib/sc/node-boot"
-SETTINGS = ("wal_keep_size=48MB", "min_wal_size=32MB", "max_wal_size=64MB", "max_connections=200")
 CHECK_EVERY = 10        # rounds
+PROBE_TIMEOUT_S = 4
+NOTICE_S = 15           # the status must stop relying on a sick replica
+TAKEOVER_S = 40
+PROMISES = ("safe", "loses")
+SICK = ("hung_disk", "full_disk", "stop_server")
 
 
-def two_histories(commits: list[Commit]) -> list[Commit]:
-    """Commits of a primary that began after a later primary had acknowledged one."""
-    first: dict[int, float] = {}
-    for commit in commits:
-        first[commit.timeline] = min(commit.ended, first.get(commit.timeline, commit.ended))
-    over = {t: min((at for later, at in first.items() if later > t), default=float("inf")) for t in first}
-    return [commit for commit in commits if commit.began > over[commit.timeline]]
+class Run:
+    def __init__(self, engine: Engine, args: argparse.Namespace) -> None:
+        self.engine, self.db, self.lab, self.args = engine, engine.db, engine.db.lab, args
+        self.rng, self.disks = random.Random(args.seed), Disks(self.db)
+        self.machines = Machines(engine, self.disks, self.rng)
+        self.users = USERS[args.engine](engine, self.rng)
+        self.counts: collections.Counter[str] = collections.Counter()
+        self.forecasts: collections.Counter[str] = collections.Counter()
+        self.missed = 0
+        self.set_up()
+        self.primary = self.mend()
+        self.sample = self.db.sql(self.primary, engine.sample)
+        self.writers = engine.writers()
 
+    def set_up(self) -> None:
+        self.disks.up(self.args.takeover_ms)
+        for node in self.db.cluster.nodes():
+            self.disks.prove_forgetful(node)
+        self.engine.create("-p", f"Durability={self.args.durability}", "-p", f"Probe_timeout={PROBE_TIMEOUT_S}")
+        self.db.cluster.cmd("node1", "clrg", "set", "-p", "Pingpong_interval=1", "db-rg", check=True)
 
-class Faults:
-    """Each fault gets the node that was the primary when the round began, or a replica.
-    It returns whether it has shown its effect."""
+    def replicas(self) -> list[str]:
+        return [node for node in self.db.cluster.nodes() if node != self.primary]
 
-    def __init__(self, db: Database, rng: random.Random) -> None:
-        self.db, self.lab, self.rng = db, db.lab, rng
-        self.kinds: dict[str, Callable[[str], bool]] = {
-            "crash": self.crash, "pause": self.pause, "partition": self.partition,
-            "power_cut": self.power_cut,
-            "kill_server": self.kill_server,
-            "kill_keeper": lambda node: self.sh(node, "pkill -9 -f '[r]eplica_keeper'"),
-            "pause_server": self.pause_server, "switch": self.switch, "full_disk": self.fill_disk,
-            "wipe": self.wipe,
-        }
+    def allowed(self, kinds: list[str]) -> list[str]:
+        return [kind for kind in kinds if not self.args.only or kind in self.args.only.split(",")]
 
-    def runs(self, node: str) -> bool:
-        return bool(self.lab.status(node).state == "up")
+    def count(self, kind: str, node: str, shown: bool = True) -> None:
+        self.counts[kind] += shown
+        self.missed += not shown
+        print(f"{kind} {node}{'' if shown else ' (hit nothing)'}", end=", ", flush=True)
 
-    def sh(self, node: str, script: str) -> bool:
-        """Whether all commands have succeeded."""
-        try:
-            return bool(self.lab.exec(node, "sh", "-ec", script, check=False, timeout=20).returncode == 0)
-        except (LabError, subprocess.TimeoutExpired):
-            return False        # the node has gone meanwhile
+    # ---- a round ----
 
-    def length(self) -> float:
-        return float(0.02 * 200 ** self.rng.random())          # up to 4 s
+    def let_users_in(self) -> None:
+        """One for each replica at most, so that no user waits for another."""
+        kinds = self.allowed(list(self.users.kinds))
+        chosen = self.rng.sample(kinds, min(len(kinds), self.rng.choice((0, 1, 2, 2))))
+        for kind, replica in zip(chosen, self.rng.sample(self.replicas(), 2)):
+            self.users.kinds[kind](self.primary, replica)
+            self.count(kind, replica)
 
-    def crash(self, node: str) -> bool:
-        if not self.lab.status(node).pid:
+    def fill_pools(self) -> None:
+        for node in self.db.cluster.nodes():
+            if self.allowed(["full_pool"]) and self.rng.random() < 0.1:
+                self.users.full_pool(node)
+                self.count("full_pool", node)
+
+    def sicken_a_replica(self) -> None:
+        def is_noticed() -> bool:
+            status = self.db.status()
+            return node not in status["election"]["record"]["members"] or status["forecast"]["code"] not in PROMISES
+
+        kind, node = self.rng.choice(self.allowed(list(SICK)) or ["full_disk"]), self.rng.choice(self.replicas())
+        shown = self.machines.kinds[kind](node)
+        self.count(kind, node, shown)
+        if shown:
+            until(is_noticed, lambda: f"the status relies on {node}: {self.db.story()}", NOTICE_S)
+
+    def has_taken_over(self, term: int, commits_wait: bool) -> bool:
+        """A client commits there, unless the status has said otherwise, or users have all connections."""
+        asked = self.replicas()[0]
+        done = self.db.cluster.cmd(asked, "cluster", "database", "status", "--json", "db")
+        status = json.loads(done.stdout)[0] if done.returncode == 0 else {}
+        node = status.get("primary")
+        values = next((i.get("values", {}) for i in status.get("instances", []) if i["node"] == node), {})
+        if values.get("role") != "primary" or int(values["term"]) <= term or node == self.primary:
             return False
-        self.lab.crash(node)
-        return not self.lab.status(node).pid
+        return commits_wait or node in self.users.full or self.writers[0].commits[-1].timeline >= int(values["timeline"])
 
-    def power_cut(self, _: str) -> bool:
-        return any([self.crash(node) for node in self.rng.sample(self.db.cluster.nodes(), 3)])
+    def test_forecast(self) -> None:
+        """The primary fails.  Nothing is mended, and the users go on, until the forecast has come true."""
+        if self.rng.random() < 0.3:
+            self.sicken_a_replica()
+        time.sleep(self.rng.choice((0, 0, 1, 3)))
+        kind = self.rng.choice(self.allowed([*self.machines.failures, "crash"]) or ["crash"])
+        status = self.db.status()
+        prove(status["primary"] == self.primary, f"a healthy primary was replaced: {self.db.story()}")
+        prove(self.machines.kinds[kind](self.primary), f"{kind} on {self.primary} had no effect")
+        forecast = status["forecast"]
+        self.count(kind, f"{self.primary} after '{forecast['code']}'")
+        self.forecasts[forecast["code"]] += 1
+        if forecast["code"] in PROMISES:
+            commits_wait = any("successor_waits" in i.get("values", {}) for i in status["instances"])
+            until(lambda: self.has_taken_over(status["election"]["term"], commits_wait),
+                  lambda: f"the forecast was: {forecast['text']}\n{self.story()}", TAKEOVER_S)
 
-    def pause(self, node: str) -> bool:
-        if not self.runs(node):
-            return False
-        self.lab.freeze(node)           # it waits until the kernel confirms that
-        time.sleep(self.length())
-        self.lab.thaw(node)
-        return True
+    def strike_at_random(self, wipes: bool) -> None:
+        """Only the first fault of a whole database wipes a disk: otherwise the last copy might go."""
+        for i in range(self.rng.choice((1, 2, 3, 3))):
+            kinds = [k for k in [*self.machines.kinds, "crash", "pause"] if k != "wipe" or (wipes and i == 0)]
+            kind = self.rng.choice(self.allowed(kinds) or ["crash"])
+            hits_replica = kind in ("wipe", "switch") or self.rng.random() < (0.6 if i else 0.2)
+            node = self.rng.choice(self.replicas()) if hits_replica else self.primary
+            shown = self.machines.kinds[kind](node)
+            prove(shown or i or not wipes, f"{kind} on {node} had no effect")
+            self.count(kind, node, shown)
+            time.sleep(self.rng.uniform(0.2, 0.45) if self.rng.random() < 0.7 else self.rng.uniform(0, 1.2))
 
-    def kill_server(self, node: str) -> bool:
-        return self.sh(node, f"pkill -9 -x -F {self.db.data_dir}/postmaster.pid postgres")
+    def story(self) -> str:
+        return "".join(self.db.cluster.cmd(self.replicas()[0], *command).stdout for command in (
+            ("cluster", "database", "status"), ("clrg", "explain", "db-rg")))
 
-    def pause_server(self, node: str) -> bool:
-        self.sh(node, "pkill -STOP -x postgres")
-        time.sleep(self.length())
-        stood_still = self.sh(node, "pgrep -r T -x postgres")
-        self.sh(node, "pkill -CONT -x postgres")
-        return stood_still
+    def is_green(self) -> str | None:
+        status = self.db.status()
+        green = status.get("forecast", {}).get("code") == "safe" and all(
+            i["status"] == "OK" and i["values"]["ready"] == "yes" for i in status["instances"])
+        return self.db.settled_primary(self.db.cluster.nodes()) if green else None
 
-    def partition(self, node: str) -> bool:
-        others = ",".join(n[4:] for n in self.db.cluster.nodes() if n != node)
-        before = self.lab.faults().sides
-        return bool(self.lab.partition(f"{node[4:]}|{others}") and self.lab.faults().sides != before)
+    def mend(self) -> str:
+        """Machines, cables and disks only.  A server that stays stopped is the cluster's business."""
+        self.users.end()
+        self.disks.mend()
+        self.db.cluster.mend(timeout=90)
+        self.disks.mend()
+        self.users.clean_up(until(self.is_ready, self.db.story, 120))
+        primary = until(self.is_green, self.db.story, 60)
+        for node in self.db.cluster.nodes():
+            self.disks.prove_holds(node, f"{self.db.data_dir}/")
+        return primary
 
-    def switch(self, node: str) -> bool:
-        """Returns when the group has left its node, so that the next fault may hit the switch."""
-        cluster = self.db.cluster
+    def is_ready(self) -> str | None:
+        """The status of a server that was stopped a moment ago is still good, so each is asked."""
+        primary = self.db.settled_primary(self.db.cluster.nodes())
+        stopped = f"pgrep -r T -x {self.engine.process}"
+        return primary if primary and not any(self.machines.sh(n, stopped) for n in self.db.cluster.nodes()) else None
 
-        def places() -> list[str]:
-            status = cluster.status(node)
-            return [n for n in cluster.nodes() if cluster.group_state(status, "db-rg", n) == "ONLINE"]
+    def run_round(self) -> None:
+        before, began = self.counts.total(), time.monotonic()
+        print(f"{before:4} primary {self.primary}: ", end="", flush=True)
+        self.let_users_in()
+        self.fill_pools()
+        if self.rng.random() < 0.6:
+            self.test_forecast()
+        else:
+            self.strike_at_random(wipes=self.counts.total() == before)
+        struck = time.monotonic()
+        self.primary = self.mend()
+        self.writers[0].commit_after(time.monotonic())
+        print(f"{struck - began:.1f} s; whole after {time.monotonic() - struck:.1f} s", flush=True)
+        self.engine.rotate_log(self.primary)
+        prove(all(writer.process.poll() is None for writer in self.writers), "a client has ended")
 
-        before = places()
-        if before in ([], [node]):
-            return False
-        with self.lab.popen(node, "timeout", "10", "clrg", "switch", "-n", node, "db-rg",
-                            stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as command:
-            while command.poll() is None and places() == before:
-                pass
-            command.kill()
-            return command.wait() <= 0 and self.runs(node) and places() != before
+    # ---- the verdict ----
 
-    def fill_disk(self, node: str) -> bool:
-        """A node that is just booting has not mounted its disk: the directory is on the host's then."""
-        full = self.sh(node, f"""mountpoint -q {DISK}
-            fallocate -l $(df --output=avail -B1 {DISK} | tail -1) {DISK}/ballast || true
-            cat /dev/zero 2>&1 >>{DISK}/ballast | grep -q 'No space left'""")
-        self.sh(self.db.member(), "PGPASSWORD=secret timeout 1 psql -h app1 -U writer postgres"
-                                  " -c 'create table if not exists more as select generate_series(1, 50000)'"
-                                  " -c 'drop table more'")
-        return full
+    def check(self) -> int:
+        commits = [commit for writer in self.writers for commit in list(writer.commits)]
+        found = history.violations(commits, self.engine.read_rows(self.primary))
+        found += [f"{node}: {line}" for node in self.db.cluster.nodes() for line in self.lab.sh(
+            node, f"grep -qa replica_keeper {OUTPUT} && {{ grep -a 'Assertion .* failed' {OUTPUT} || true; }}"
+        ).splitlines()]
+        if found:
+            raise LabError("; ".join(found))
+        self.engine.compare_copies(self.primary, self.sample)
+        return len(commits)
 
-    def wipe(self, node: str) -> bool:
-        """The keeper restarts the server at once, and that may write while rm runs."""
-        data = self.db.data_dir
-        return self.sh(node, f"""touch {data}/global/before-the-wipe
-            pkill -9 -x postgres
-            rm -rf {data}/* || rm -rf {data}/*
-            test ! -e {data}/global/before-the-wipe""")
-
-
-def prove_on_disk(lab: ProvingLab, node: str, path: str) -> None:
-    source = lab.sh(node, f"findmnt -no SOURCE -T {path}").strip()
-    prove(source == lab.disk_device(node, node), f"{path} of {node} is on {source}, not on its own disk")
-
-
-def prove_forgetful(cluster: Cluster, node: str) -> None:
-    lab = cluster.lab
-    prove_on_disk(lab, node, DISK)
-    lab.sh(node, f"set -e; cd {DISK}; echo kept >synced; sync synced .; echo kept >unsynced")
-    cluster.boot_again(node)
-    cluster.wait_members(node=node)
-    prove_on_disk(lab, node, DISK)
-    left = lab.sh(node, f"set -e; cd {DISK}; grep -ls kept synced unsynced || true; rm -f synced unsynced")
-    prove(left.split() == ["synced"], f"after a power cut the disk of {node} has {left.split()}")
-
-
-def set_up(cluster: Cluster, durability: str) -> Database:
-    lab, db = cluster.lab, Database(cluster)
-    lab.up(nodes=3, clients=1, stage=cluster.stage, setup=f"{cluster.stage}/usr/cluster/lib/sc/lab-setup",
-           boot_hook=BOOT)
-    cluster.wait_members()
-    for node in cluster.nodes():
-        lab.disk_add(node, "1G", nodes=node, kind="virtio")
-        device = lab.disk_device(node, node)
-        lab.sh(node, f"""set -e; mkfs.ext4 -q -m0 {device}; mkdir -p {DISK}
-            echo {device} {DISK} ext4 noauto 0 0 >>/etc/fstab; sync /etc/fstab; mount {DISK}""")
-        prove_forgetful(cluster, node)
-    db.create("-p", f"Durability={durability}", *(word for s in SETTINGS for word in ("-s", s)))
-    db.sql(mend(db), "create extension amcheck")
-    return db
-
-
-def strike(faults: Faults, primary: str, kinds: list[str], counts: collections.Counter[str],
-           missed: collections.Counter[str]) -> str:
-    """Only the first fault wipes a disk, and that of a replica: otherwise the last copy might go."""
-    rng, story = faults.rng, []
-    replicas = [node for node in faults.db.cluster.nodes() if node != primary]
-    for i in range(rng.choice((1, 2, 3, 3))):
-        kind = rng.choice([k for k in kinds if k != "wipe" or i == 0] or ["crash"])
-        hits_replica = kind in ("wipe", "switch") or rng.random() < (0.6 if i else 0.2)
-        node = rng.choice(replicas) if hits_replica else primary
-        shown = faults.kinds[kind](node)
-        prove(shown or i, f"{kind} on {node} had no effect")
-        (counts if shown else missed)[kind] += 1
-        story.append(f"{kind} {node}{'' if shown else ' (hit nothing)'}")
-        time.sleep(rng.uniform(0.2, 0.45) if rng.random() < 0.7 else rng.uniform(0, 1.2))  # in an election
-    return ", ".join(story)
-
-
-def mend(db: Database) -> str:
-    db.cluster.mend(timeout=90)
-    for node in db.cluster.nodes():
-        db.lab.sh(node, f"rm -f {DISK}/ballast")
-    primary = db.settle(timeout=120)
-    for node in db.cluster.nodes():
-        prove_on_disk(db.lab, node, f"{db.data_dir}/pg_wal/")
-    return primary
-
-
-def compare_copies(db: Database, primary: str) -> None:
-    """A wrong rewind would show only when that replica is elected.  amcheck compares table and index."""
-    def rows(node: str) -> set[str]:
-        db.sql(node, "select bt_index_check('rows_pkey', true)")
-        return set(db.sql(node, "select n from rows").split())
-
-    def await_replay(node: str, lsn: str) -> None:
-        until(lambda: db.sql(node, f"select pg_last_wal_replay_lsn() >= '{lsn}'") == "t", db.story)
-
-    def await_on_primary(node: str, copy: set[str]) -> None:
-        """A replica may show a row before the primary has ended its commit."""
-        until(lambda: copy <= rows(primary), lambda: f"{node} has rows that the primary lacks", 10)
-
-    before, lsn = rows(primary), db.sql(primary, "select pg_current_wal_flush_lsn()")
-    for node in set(db.cluster.nodes()) - {primary}:
-        await_replay(node, lsn)
-        copy = rows(node)
-        if not before <= copy:
-            raise LabError(f"{node} lacks {len(before - copy)} rows of the primary")
-        await_on_primary(node, copy)
-
-
-def run(db: Database, args: argparse.Namespace) -> bool:
-    faults = Faults(db, random.Random(args.seed))
-    counts: collections.Counter[str] = collections.Counter()
-    missed: collections.Counter[str] = collections.Counter()
-    kinds = args.only.split(",") if args.only else list(faults.kinds) + ["crash", "crash", "pause"]
-    writers = [Writer(db.lab, db.address, 100, 20)]
-    writers += [Writer(db.lab, node, 1000, 40) for node in db.cluster.nodes()]
-    primary, rounds, end = db.settle(), 0, time.monotonic() + 60 * args.minutes
-    lost: set[int] = set()
-    writers[1 + db.cluster.nodes().index(primary)].commit_after(0)
-    signal.signal(signal.SIGTERM, lambda *_: setattr(args, "faults", 0))
-    for writer in writers:
-        atexit.register(writer.stop)
-    while counts.total() < args.faults and time.monotonic() < end and not lost:
-        began = time.monotonic()
-        print(f"{counts.total():4} primary {primary}: ", end="")
-        print(strike(faults, primary, kinds, counts, missed), end="", flush=True)
-        primary = mend(db)
-        writers[0].commit_after(time.monotonic())
-        print(f"; whole after {time.monotonic() - began:.1f} s", flush=True)
-        faults.sh(primary, "runuser -u postgres -- psql -c 'select pg_switch_wal()'")     # old logs can go
-        prove(all(writer.process.poll() is None for writer in writers), "a client has ended")
-        rounds += 1
-        if rounds % CHECK_EVERY == 0:
-            lost = db.lost(*writers)
-            compare_copies(db, primary)
-    for writer in writers:
-        writer.stop()
-    commits = [commit for writer in writers for commit in writer.commits]
-    compare_copies(db, primary)
-    lost, late = db.lost(*writers), two_histories(commits)
-    print(", ".join(f"{n} {kind}" for kind, n in sorted(counts.items())))
-    print(f"{missed.total()} more hit nothing, and do not count")
-    print(f"{counts.total()} faults in {rounds} rounds, {len({c.timeline for c in commits})} primaries, "
-          f"{len(commits)} commits: {len(lost)} lost, {len(late)} acknowledged by a replaced primary")
-    return not lost and not late
+    def run(self) -> None:
+        rounds, end = 0, time.monotonic() + 60 * self.args.minutes
+        signal.signal(signal.SIGTERM, lambda *_: setattr(self.args, "faults", 0))
+        for writer in self.writers:
+            atexit.register(writer.stop)
+        self.writers[1 + self.db.cluster.nodes().index(self.primary)].commit_after(0)
+        while self.counts.total() < self.args.faults and time.monotonic() < end:
+            self.run_round()
+            rounds += 1
+            if rounds % CHECK_EVERY == 0:
+                self.check()
+        commits = self.check()
+        self.db.command("compare")
+        print(", ".join(f"{n} {kind}" for kind, n in sorted(self.counts.items())))
+        print(f"{self.missed} more hit nothing, and do not count")
+        print("forecasts before a failure of the primary:", dict(self.forecasts))
+        print(f"{self.counts.total()} faults in {rounds} rounds, {commits} commits: none lost, all copies equal, "
+              f"{sum(self.forecasts[code] for code in PROMISES)} promised takeovers came true")
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(description="Random faults in a replicated PostgreSQL.")
+    parser = argparse.ArgumentParser(description="Random faults in a replicated database.")
     parser.add_argument("build")
-    parser.add_argument("--faults", type=int, default=1000)
+    parser.add_argument("--engine", choices=list(ENGINES), default="postgresql")
+    parser.add_argument("--faults", type=int, default=500)
     parser.add_argument("--minutes", type=float, default=600, help="stop after this time, too")
     parser.add_argument("--seed", type=int, default=random.randrange(10**6))
     parser.add_argument("--durability", choices=("WHILE_POSSIBLE", "ALWAYS"), default="WHILE_POSSIBLE")
+    parser.add_argument("--takeover-ms", type=int, help="takeover_time, for a busy host")
     parser.add_argument("--only", help="kinds of faults")
     args = parser.parse_args()
     cluster = Cluster(ProvingLab(f"replicas-{os.getpid()}"), os.path.abspath(f"{args.build}/stage"))
-    print(f"seed {args.seed}", flush=True)
+    print(f"{args.engine}, {args.durability}, seed {args.seed}", flush=True)
     try:
-        good = run(set_up(cluster, args.durability), args)
+        Run(ENGINES[args.engine](cluster), args).run()
     except (LabError, NoEffect) as error:
         print(f"\n{error}")
-        good = False
+        print(f"The lab stays up for a look.  To remove it: clusterlab --lab {cluster.lab.name} down")
+        return 1
     except BaseException:
         cluster.lab.down()
         raise
-    if good:
-        cluster.lab.down()
-    else:
-        print(f"The lab stays up for a look.  To remove it: clusterlab --lab {cluster.lab.name} down")
-    return not good
+    cluster.lab.down()
+    return 0
 
 
 if __name__ == "__main__":

@@ -6,12 +6,15 @@ from clusterlab_lib import Lab
 from database_lab import Database
 from proving_lab import prove
 
+OUTPUT = "/var/log/pmf-output"      # of the keepers
+
 
 class Disks:
     def __init__(self, db: Database) -> None:
         self.cluster: Cluster = db.cluster
         self.lab: Lab = db.lab
         self.path = os.path.dirname(db.data_dir)
+        self.hung: set[str] = set()
 
     def up(self, takeover_ms: int | None = None, size: str = "1G") -> None:
         """Starts a cluster of three nodes that mount their disks when they boot."""
@@ -20,7 +23,7 @@ class Disks:
             self.lab.variables["LAB_TAKEOVER_TIME"] = str(takeover_ms)
         self.lab.up(nodes=3, clients=1, stage=stage, setup=f"{stage}/usr/cluster/lib/sc/lab-setup",
                     boot_hook=f"set -e; ! grep -qs {self.path} /etc/fstab || mount {self.path};"
-                              " exec /usr/cluster/lib/sc/node-boot")
+                              f" PMF_OUTPUT={OUTPUT} exec /usr/cluster/lib/sc/node-boot")
         self.cluster.wait_members()
         for node in self.cluster.nodes():
             self.lab.disk_add(node, size, nodes=node, kind="virtio")
@@ -53,12 +56,14 @@ class Disks:
     def hang(self, node: str) -> bool:
         """Returns whether a synced write has stayed without an answer."""
         self.lab.disk_cable(node, node, "hung")
+        self.hung.add(node)
         script = f"""rm -f /run/written
             (echo x >{self.path}/ballast; sync {self.path}/ballast; touch /run/written) >/dev/null 2>&1 &
             sleep 0.3; test ! -e /run/written"""
         return bool(self.lab.exec(node, "sh", "-c", script, check=False, timeout=20).returncode == 0)
 
     def mend(self) -> None:
+        self.hung.clear()
         for node in self.cluster.nodes():
             if self.lab.status(node).state == "up":
                 self.lab.disk_cable(node, node, "ok")
