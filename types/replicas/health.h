@@ -6,12 +6,12 @@
 #define HEALTH_FRESH_MS 5000 /* an older check says nothing about now */
 
 struct keeper_report {
-	int64_t at_ms, due_ms; /* of this report, and of the next one at the latest */
-	char doing[64];	       /* why that may take long */
-	pid_t server;	       /* that should answer clients; 0: none */
-	bool primary;	       /* from the begin of a promotion until the server has ended */
-	int64_t since_ms;      /* when one of these two changed */
-	bool has_members, is_protected;
+	int64_t at_ms, due_ms;		   /* of this report, and of the next one at the latest */
+	char doing[64];			   /* why that may take long */
+	pid_t server;			   /* that should answer clients; 0: none */
+	bool primary;			   /* from the begin of a promotion until the server has ended */
+	int64_t since_ms;		   /* when one of these two changed */
+	bool has_members, members_are_fit; /* of its record */
 };
 
 struct ailment {
@@ -22,8 +22,8 @@ struct ailment {
 
 struct probe_report {
 	int64_t at_ms;
-	int64_t about_ms;    /* since_ms of the keeper's report that `server` and `found` are about */
-	int64_t answered_ms; /* when the last round began in which the disks and the server answered */
+	int64_t about_ms;  /* since_ms of the keeper's report that `server` and `found` are about */
+	int64_t passed_ms; /* when the last round began in which the disks and the server passed */
 	struct ailment disk, server;
 	struct findings found;
 };

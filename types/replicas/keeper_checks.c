@@ -21,7 +21,7 @@ void keeper_report(struct keeper *k, const char *doing, int64_t due_ms)
 	report->server = server;
 	report->primary = primary;
 	report->has_members = k->primary.waited.record != 0;
-	report->is_protected = primary_is_protected(k);
+	report->members_are_fit = primary_members_are_fit(k);
 	keeper_report_write(method_str(in->m, "Role", ""), report);
 }
 
@@ -107,7 +107,7 @@ enum readiness keeper_readiness(const struct keeper *k, struct findings *ret)
 	compare_access(k, ret);
 	if (*ret->obstacle)
 		return READY_NO;
-	probed &= probe->answered_ms >= oldest_ms;
+	probed &= probe->passed_ms >= oldest_ms;
 	maintained &= k->maintained.at_ms >= oldest_ms;
 	if (k->report.server && !(probed && maintained))
 		explain_age(k, ret);

@@ -115,11 +115,14 @@ static nodeset fit_replicas(const struct keeper *k)
 	return fit;
 }
 
+bool primary_members_are_fit(const struct keeper *k)
+{
+	return k->primary.waited.record && !(k->primary.waited.record & ~(k->online & fit_replicas(k)));
+}
+
 bool primary_is_protected(const struct keeper *k)
 {
-	nodeset record = k->primary.waited.record;
-
-	return record && !(record & ~(k->primary.look.streaming & fit_replicas(k)));
+	return primary_members_are_fit(k) && !(k->primary.waited.record & ~k->primary.look.streaming);
 }
 
 bool primary_has_spare(const struct keeper *k)
@@ -135,7 +138,7 @@ static bool may_go_alone(const struct keeper *k)
 			  k->now_ms - k->probe.at_ms < HEALTH_FRESH_MS;
 
 	FOR_EACH_NODE(id, probe_runs ? k->primary.waited.record & k->online : 0)
-		if (k->probe.answered_ms < k->primary.good_ms[id])
+		if (k->probe.passed_ms < k->primary.good_ms[id])
 			return false;
 	return true;
 }

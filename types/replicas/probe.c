@@ -147,8 +147,8 @@ static void run_round(struct probe *p, const struct keeper_report *keeper)
 	try_disks(p);
 	if (keeper->server)
 		try_server(p, keeper);
-	if (!p->report.server.code && (!p->report.disk.code || p->report.disk.code == -ENOSPC))
-		p->report.answered_ms = began_ms;
+	if (!p->report.server.code && !p->report.disk.code)
+		p->report.passed_ms = began_ms;
 	tell(p);
 }
 

@@ -97,7 +97,7 @@ static void act(struct watchdog *w)
 	bool full = w->probe.disk.code == -ENOSPC;
 
 	if (w->disk.ms >= timeout_ms && w->keeper.primary &&
-	    (full ? w->keeper.is_protected : w->keeper.has_members))
+	    (full ? w->keeper.members_are_fit : w->keeper.has_members))
 		replace(w, w->probe.disk.text, !full || w->silence.ms >= HEALTH_FRESH_MS, false);
 	else if (w->server.ms >= timeout_ms && w->disk.ms < LEAST_TIMEOUT_MS)
 		replace(w, w->probe.server.text, true, true);
