@@ -1,5 +1,7 @@
 /* Scheduled events.  The applier marks each one SLAVESIDE_DISABLED, whether it is enabled or not.  So a replica
  * takes the status from the primary.  Its scheduler is off until it is promoted. */
+#include <errno.h>
+
 #include "replicas/mariadb/maria.h"
 
 #define KEY "concat(hex(db), '.', hex(name))"
@@ -27,11 +29,11 @@ void maria_mirror_events(struct instance *in)
 		ju_set_str(wanted, row[EVENT_KEY], row[EVENT_STATUS]);
 	for (MYSQL_ROW row; (row = mysql_fetch_row(own));) {
 		const char *status = ju_str(wanted, row[EVENT_KEY], row[EVENT_STATUS]);
-		_cleanup_free_ char *sql = xasprintf("set statement lock_wait_timeout = 0 for %s %s", row[EVENT_ALTER],
+		_cleanup_free_ char *sql = xasprintf("set statement max_statement_time = 0.1 for %s %s", row[EVENT_ALTER],
 						     streq(status, "ENABLED") ? "enable" : "disable");
 
-		if (!streq(status, row[EVENT_STATUS]))
-			(void)maria_change(in, sql, NULL);
+		if (!streq(status, row[EVENT_STATUS]) && maria_change(in, sql, NULL) == -EBUSY)
+			return;
 	}
 }
 

@@ -214,7 +214,8 @@ int maria_promote(struct instance *in, const struct log_position *from, uint64_t
 	assert(!maria.receives && !maria.primary);
 	maria.primary = true;
 	/* A session keeps the domain that it began with. */
-	r = maria_change(in, "set global gtid_domain_id = 0", err) ?: maria_end_sessions(in, false, err);
+	r = maria_insist(in, "set global gtid_domain_id = 0", MARIA_CHANGE_MS, err);
+	r = r ?: maria_end_sessions(in, false, err);
 	r = r ?: maria_adopt_own_writes(in, end_ms, err);
 	r = r ?: set_up(in, err) ?: begin_term(in, &own, major, err) ?: maria_wait_for(in, set, err);
 	while (r == 0 && set && (r = end_strangers(in, set, err)) == 0 && monotonic_ms() < end_ms)

@@ -21,6 +21,7 @@
 
 #define OWN_GRACE_MS 100 /* an interrupt costs the connection, and a full server may not give another one */
 #define BLOCKED_MS   30
+#define GIVE_WAY_MS  1000
 
 struct call {
 	MYSQL *conn;
@@ -72,7 +73,8 @@ static int await(struct call *call, int status)
 
 static int code_of(unsigned error)
 {
-	if (error == ER_LOCK_WAIT_TIMEOUT || error == ER_LOCK_DEADLOCK || error == ER_CON_COUNT_ERROR ||
+	if (error == ER_LOCK_WAIT_TIMEOUT || error == ER_LOCK_DEADLOCK || error == ER_STATEMENT_TIMEOUT ||
+	    error == ER_CON_COUNT_ERROR ||
 	    error == ER_TOO_MANY_USER_CONNECTIONS || error == ER_USER_LIMIT_REACHED)
 		return -EBUSY;
 	if (error == ER_NO_SUCH_TABLE)
@@ -210,15 +212,18 @@ int maria_ask(struct instance *in, const char *sql, MYSQL_RES **ret, struct err 
 		       ?: maria_query(in, &maria.own, sql, ret, err);
 }
 
-static int change(struct instance *in, const char *sql, int64_t timeout_ms, bool insists, struct err *err)
+/* lock_wait_timeout does not count for the tables of accounts and events, but max_statement_time does. */
+static int change(struct instance *in, const char *sql, int64_t patience_ms, struct call call, struct err *err)
 {
+	_cleanup_free_ char *all = xasprintf("set lock_wait_timeout = 3600, max_statement_time = %de-3; %s%s"
+					     "set lock_wait_timeout = 1, max_statement_time = 0",
+					     (int)patience_ms, sql, text_ends_with(sql, ";") ? "" : ";");
 	int r = maria_connect_own(in, &maria.own, MARIA_ANSWER_MS, err);
-	struct call call = call_for(maria.own, timeout_ms, -1);
 
 	if (r < 0)
 		return r;
-	call.insists = insists ? in : NULL;
-	r = run(&maria.own, sql, call, NULL, err);
+	call.conn = maria.own;
+	r = run(&maria.own, all, call, NULL, err);
 	if (r == -ETIMEDOUT)
 		(void)kill(in->server, SIGKILL);
 	if (is_answer(r) && maria_query_until(&maria.own, "rollback;" OWN_SESSION,
@@ -229,19 +234,16 @@ static int change(struct instance *in, const char *sql, int64_t timeout_ms, bool
 
 int maria_change(struct instance *in, const char *sql, struct err *err)
 {
-	return sql ? change(in, sql, MARIA_CHANGE_MS, false, err) : 0;
+	return sql ? change(in, sql, GIVE_WAY_MS, call_for(NULL, MARIA_CHANGE_MS, -1), err) : 0;
 }
 
 /* A killed session keeps its locks until it is rolled back.  That must not cost the server its life. */
 int maria_insist(struct instance *in, const char *sql, int64_t timeout_ms, struct err *err)
 {
-	_cleanup_free_ char *all = NULL;
+	struct call call = call_for(NULL, timeout_ms, -1);
 
-	if (!sql)
-		return 0;
-	all = xasprintf("set lock_wait_timeout = %d; %s%s set lock_wait_timeout = 1",
-			(int)MAX(timeout_ms * 2 / 3000, INT64_C(1)), sql, text_ends_with(sql, ";") ? "" : ";");
-	return change(in, all, timeout_ms, true, err);
+	call.insists = in;
+	return sql ? change(in, sql, MAX(timeout_ms * 2 / 3, (int64_t)GIVE_WAY_MS), call, err) : 0;
 }
 
 const char *maria_text(MYSQL_RES *rows, const char *column)
