@@ -14,6 +14,7 @@
 #include "replicas/health.h"
 
 #define LOOK_MS		  10
+#define SILENT_MS	  2000
 #define DEFAULT_TIMEOUT_S 60
 
 static int load_instances(struct method *m, const struct get_resource_reply **ret, struct err *err)
@@ -50,15 +51,28 @@ static int position_without_keeper(struct method *m, struct err *err)
 	return err_set(err, -errno, "cannot run %s: %s", program, strerror(errno));
 }
 
-static int position(struct method *m, struct err *err)
+/* An election may wait for this very node, so it learns early that no answer will come.  It asks again. */
+static int check_instance(const struct method *m, struct err *err)
 {
-	int64_t limit_s = timeout_s(m, "Position_timeout"), end_ms = monotonic_ms() + limit_s * 500;
 	const struct probe_report probe = probe_report_read(m->rs);
-	_cleanup_free_ char *line = NULL;
-	int r;
 
 	if (probe_disk_hangs(&probe, monotonic_ms()))
 		return err_set(err, -EIO, "%s", probe.disk.text);
+	if (monotonic_ms() - keeper_report_read(m->rs).at_ms > SILENT_MS &&
+	    control_ask(m->rs, "ping", 1, NULL, NULL) == -ETIMEDOUT)
+		return err_set(err, -EIO, "%s",
+			       probe.disk.code ? probe.disk.text : "its keeper does not answer");
+	return 0;
+}
+
+static int position(struct method *m, struct err *err)
+{
+	int64_t limit_s = timeout_s(m, "Position_timeout"), end_ms = monotonic_ms() + limit_s * 500;
+	_cleanup_free_ char *line = NULL;
+	int r = check_instance(m, err);
+
+	if (r < 0)
+		return r;
 	while ((r = control_ask(m->rs, "position", limit_s, &line, err)) == -ECONNREFUSED ||
 	       r == -ETIMEDOUT) {
 		_cleanup_close_ int lock = control_lock(m->rs, false, NULL);
