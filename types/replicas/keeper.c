@@ -94,16 +94,6 @@ static bool may_answer_empty(const struct keeper *k)
 	return !k->role->election.record.term && other_has_data;
 }
 
-/* A node with a bad disk should not win.  It stays out of the election unless that needs its answer. */
-static bool abstains(const struct keeper *k)
-{
-	const struct election_record *record = &k->role->election.record;
-	const char *self = k->in->names[k->in->self];
-
-	return k->probe.disk.code && record->members.n && !strlist_has(&record->members, self) &&
-	       !streq(record->holder, self);
-}
-
 int keeper_position(struct keeper *k, char **ret_line, struct err *err)
 {
 	int r = keeper_look(k, err) ?: replica_disconnect(k, err);
@@ -116,8 +106,6 @@ int keeper_position(struct keeper *k, char **ret_line, struct err *err)
 		replica_end_job(k);
 	if (k->job.kind != JOB_NONE)
 		return err_set(err, -EBUSY, "the database is being created");
-	if (abstains(k))
-		return err_set(err, -EIO, "%s", k->probe.disk.text);
 	k->standing = memory_judge(k->in, err);
 	if (k->standing == STANDING_EMPTY && may_answer_empty(k)) {
 		*ret_line = xstrdup("position: 0 0 none (no data yet)");

@@ -51,12 +51,21 @@ static int position_without_keeper(struct method *m, struct err *err)
 	return err_set(err, -errno, "cannot run %s: %s", program, strerror(errno));
 }
 
+static bool is_needed(const struct method *m)
+{
+	const struct election_record *record = &m->resource->election.record;
+
+	return !record->members.n || strlist_has(&record->members, m->resource->self) ||
+	       streq(record->holder, m->resource->self);
+}
+
 /* An election may wait for this very node, so it learns early that no answer will come.  It asks again. */
 static int check_instance(const struct method *m, struct err *err)
 {
 	const struct probe_report probe = probe_report_read(m->rs);
 
-	if (probe_disk_hangs(&probe, monotonic_ms()))
+	/* A node with a bad disk should not win. */
+	if (probe_disk_hangs(&probe, monotonic_ms()) || (probe.disk.code && !is_needed(m)))
 		return err_set(err, -EIO, "%s", probe.disk.text);
 	if (monotonic_ms() - keeper_report_read(m->rs).at_ms > SILENT_MS &&
 	    control_ask(m->rs, "ping", 1, NULL, NULL) == -ETIMEDOUT)
