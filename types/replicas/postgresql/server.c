@@ -241,7 +241,8 @@ static bool program_is_replaced(const struct instance *in)
 int pg_configure(struct instance *in, struct err *err)
 {
 	static const char sql[] =
-		"select exists (select from pg_settings where pending_restart),"
+		"select exists (select from pg_settings where pending_restart and source <> 'command line'"
+		"  and name not in ('data_directory', 'config_file', 'hba_file', 'ident_file')),"
 		" (select format('%s, line %s: %s', sourcefile, sourceline, error) from pg_file_settings"
 		"  where error is not null and sourcefile is not null and (name is null or name not in"
 		"   (select name from pg_settings)) limit 1)";
