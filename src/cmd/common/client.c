@@ -360,7 +360,7 @@ static void validate_for_real(const struct cmdline *line, struct request *step)
 			request_receive(line, &q);
 	if (q.code == EXIT_PERMISSION) {
 		command_note(line, "Validate has not run; that needs root or the group cluster-admin.");
-	} else if (q.code != EXIT_OK) {
+	} else if (q.code != EXIT_OK || q.reason) {
 		step->code = q.code;
 		step->refusal = q.refusal;
 		free(step->reason);
