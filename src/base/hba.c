@@ -6,6 +6,7 @@
 #include "base/shape.h"
 
 #define BLANKS		   " \t\r"
+#define NO_BREAK_SPACE	   "\xc2\xa0"
 #define PROPERTY_MAX_BYTES 32768 /* each keeper reads the properties four times a second */
 
 static void split(const char *at, struct strlist *words)
@@ -93,6 +94,10 @@ static int add_rule(struct buf *value, const struct hba_line *line, struct err *
 			"line %u has a password, and every user can read a property; put that option into "
 			"a file on each node, and write @/PATH/OF/FILE in its place",
 			line->number);
+	FOR_ALL(word, line->words)
+		if (strstr(word, NO_BREAK_SPACE) && !strchr(word, '"'))
+			return err_set(err, -EINVAL, "line %u has a no-break space; type a plain one",
+				       line->number);
 	if (!streq(rule, plain))
 		return err_set(err, -EINVAL,
 			       "line %u has a character that is not printable UTF-8; remove it, or save the "

@@ -2,3 +2,4 @@ test('replicas', executable('test_replicas', 'test_replicas.c', replicas_pure, i
   dependencies: [base_dep, cmocka]), suite: ['unit', 'replicas'])
 test('wal', executable('test_wal', 'test_wal.c', replicas_wal, include_directories: [inc, types_inc],
   dependencies: [base_dep, cmocka]), suite: ['unit', 'replicas'])
+test('hba', executable('test_hba', 'test_hba.c', dependencies: [base_dep, cmocka]), suite: ['unit', 'replicas'])
