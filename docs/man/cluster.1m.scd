@@ -178,6 +178,8 @@ Shows at most the last 60 kB of /var/cluster/logs/_DATABASE_.log. A log may have
 @more database create@
 Creates the groups _DATABASE_-instances-rg and _DATABASE_-rg, and waits until the replicas have their copies. *PARHELION.postgresql\_replica*(5) has the properties.
 *--dry-run* checks the steps as that of *service add* does.
+@more database set@
+*--access* replaces the pg\_hba.conf of all nodes by the rules in _FILE_. The server of each node checks settings and rules first, also with *--dry-run*.
 @more database restart@
 Restarts the replicas one by one. Then one of them becomes the primary. The primary restarts on its own node instead if no replica is ready, or if that keeps
 what a switch would lose.
