@@ -91,7 +91,9 @@ def test_an_adoption_that_fails_leaves_the_old_server_as_it_was(db):
 
 
 def test_the_old_server_is_a_primary_also_after_a_promotion(db):
+    db.lab.sh("node2", f"echo 'wal_log_hints = off' >>{ETC}/more.conf")
     db.command(*ADOPT)
+    assert "needs a restart" not in db.command("set", "-s", "app.any=1").stdout
     db.command("remove")
     old_server_is_back(db)
     db.lab.sh("node1", f"rm -r {DATA}")
@@ -103,7 +105,7 @@ def test_adopt_fail_over_remove_and_create_again(db):
     lab.sh("node2", f"echo 'app.late = 1' >>{ETC}/more.conf")
     done = db.command(*ADOPT)
     assert "Only its own pg_hba.conf" in done.stdout
-    assert "admits the system user postgres" in done.stderr
+    assert "admits the system user postgres" in done.stderr and "wal_log_hints=on" in done.stderr
     assert db.values("node2")["protected"] == "yes"
     assert db.settle() == "node2"
     for node in cluster.nodes():

@@ -185,6 +185,7 @@ def test_without_room_the_old_data_go_first(pair, free_kb):
         pair.run("umount", pair.data)
 
 
+@pytest.mark.timeout(900)
 def test_a_copy_can_be_killed_at_each_step(pair):
     """Each round is killed one step later, and is followed by a whole copy."""
     pair.link_log()

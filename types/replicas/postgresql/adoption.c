@@ -21,20 +21,26 @@
 #include "replicas/postgresql/old_server.h"
 #include "replicas/postgresql/pg.h"
 
-/* Members: identity, state, timeline, suffix, and files: for each name, whether it existed.
+#define RECORD_VERSION 1
+
+/* Members: version, identity, state, timeline, suffix, and files: for each name, whether it existed.
  * NULL: there is none for these data. */
 static json_t *load_record(const struct instance *in)
 {
 	_cleanup_free_ char *path = xasprintf(PG_STATE_DIR "/%s:adoption", in->m->rs);
 	_cleanup_json_ json_t *record = json_load_file(path, 0, NULL);
 
-	return record && streq(ju_str(record, "identity", ""), in->memory.identity) ? TAKE_PTR(record) : NULL;
+	if (ju_int(record, "version", 0) != RECORD_VERSION ||
+	    !streq(ju_str(record, "identity", ""), in->memory.identity))
+		return NULL;
+	return TAKE_PTR(record);
 }
 
 static int save_record(const struct instance *in, json_t *record, const char *state, struct err *err)
 {
 	_cleanup_free_ char *path = xasprintf(PG_STATE_DIR "/%s:adoption", in->m->rs), *text = NULL;
 
+	ju_set_int(record, "version", RECORD_VERSION);
 	ju_set_str(record, "state", state);
 	text = ju_dump(record);
 	return file_write(path, text, strlen(text), 0644, true, err);

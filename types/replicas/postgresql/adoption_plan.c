@@ -56,6 +56,14 @@ static const char *value_of(const struct settings *settings, const char *name) /
 	return NULL;
 }
 
+static const char *source_of(const struct work *w, const char *name)
+{
+	for (size_t i = w->before.names.n; i-- > 0;)
+		if (streq(w->before.names.v[i], name))
+			return w->before.sources.v[i];
+	return w->old.config_file;
+}
+
 /* NULL: there is none.  A link does not count, because a copy leaves it out.  The caller frees. */
 static char *read_plain_file(const struct instance *in, const char *name)
 {
@@ -176,30 +184,34 @@ static int check_replication(const struct work *w, struct err *err)
 	return 0;
 }
 
-static void name_own_settings(const struct work *w)
+static int name_own_settings(const struct work *w, struct err *err)
 {
-	_cleanup_(strlist_done) struct strlist options = { 0 }, changed = { 0 };
-	_cleanup_(settings_done) struct settings own = { 0 };
+	static const char query[] = "select format('--%s=%s', name, boot_val) from pg_settings";
+	static const char *const of_role[] = { "--hot_standby=on", "--primary_conninfo=", "--primary_slot_name=",
+					       "--synchronous_standby_names=" };
+	_cleanup_(strlist_done) struct strlist options = { 0 }, rows = { 0 }, changed = { 0 };
+	_cleanup_(settings_done) struct settings own = { 0 }, defaults = { 0 };
 	_cleanup_free_ char *list = NULL;
+	int r = trial_ask(&w->trial, &(struct trial_files){ 0 }, query, &rows, err);
 
+	add_options(&rows, &defaults);
 	pg_add_fixed_settings(w->in, &options);
-	strlist_add(&options, "--hot_standby=on");
+	for (size_t i = 0; i < ARRAY_SIZE(of_role); i++)
+		strlist_add(&options, of_role[i]);
 	if (!json_object_get(w->given, "synchronous_commit"))
 		strlist_add(&options, "--synchronous_commit=on");
 	add_options(&options, &own);
-	if (!value_of(&w->before, "listen_addresses"))
-		strlist_add(&changed, "listen_addresses=*");
-	FOR_ALL(name, w->before.names) {
-		const char *value = value_of(&own, name);
-		_cleanup_free_ char *entry = value ? xasprintf("%s=%s", name, value) : xstrdup(name);
+	for (size_t i = 0; i < own.names.n; i++) {
+		const char *name = own.names.v[i], *value = own.values.v[i];
+		const char *old = value_of(&w->before, name) ?: value_of(&defaults, name) ?: "";
 
-		if ((value || pg_is_own_setting(name)) && !IS_ONE_OF(name, places) &&
-		    !strieq(value_of(&w->before, name), value ?: "") && !strlist_has(&changed, entry))
-			strlist_add(&changed, entry);
+		if (!IS_ONE_OF(name, places) && !strieq(old, value))
+			strlist_take(&changed, xasprintf("%s%s%s", name, *value ? "=" : "", value));
 	}
 	list = strlist_join(&changed, ", ");
 	if (changed.n)
 		strlist_take(&w->plan->cautions, xasprintf("the cluster changes these settings: %s", list));
+	return r;
 }
 
 static int plan_settings(struct work *w, struct err *err)
@@ -207,12 +219,9 @@ static int plan_settings(struct work *w, struct err *err)
 	int r = ask_settings(w, w->old.config_file, &w->before, err);
 
 	add_options(&w->old.options, &w->before);
-	r = r ?: check_replication(w, err);
-	if (r < 0)
+	r = r ?: check_replication(w, err) ?: name_own_settings(w, err);
+	if (r < 0 || is_self_contained(w))
 		return r;
-	name_own_settings(w);
-	if (is_self_contained(w))
-		return 0;
 	w->plan->settings = join_settings(w);
 	return compare_settings(w, err);
 }
@@ -265,7 +274,7 @@ static int check_rule(const struct work *w, const struct rules *rules, size_t in
 	return err_set(err, -EACCES,
 		       "%s would admit clients that listen_addresses='%s' has kept out, because the cluster "
 		       "listens on all addresses; remove that rule, or set listen_addresses='*' in %s",
-		       rules->origins.v[index], addresses, w->old.config_file);
+		       rules->origins.v[index], addresses, source_of(w, "listen_addresses"));
 }
 
 /* *ret_rows: what the server makes of the old file; as many as there are rules. */
