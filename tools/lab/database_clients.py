@@ -12,6 +12,8 @@ import sys
 import time
 from typing import Any
 
+MARIADB_TOO_MANY = 1040
+
 
 def connect(engine: str) -> Any:
     if engine == "mariadb":
@@ -31,7 +33,8 @@ def take_pool(engine: str) -> None:
             sessions.append(connect(engine))
         except Exception as error:
             if not told:
-                print("full" if "too many" in str(error).lower() else f"failed: {error}", flush=True)
+                full = "too many" in str(error) or error.args[0] == MARIADB_TOO_MANY
+                print("full" if full else f"failed: {error}", flush=True)
             told = True
             time.sleep(0.1)
 

@@ -161,6 +161,16 @@ static void notice_end(struct keeper *k)
 	pause_starts(k);
 }
 
+/* MariaDB would look for space only once a minute. */
+static void retry_start_with_space(struct keeper *k)
+{
+	if (!k->started_without_space || k->probe.disk.code)
+		return;
+	k->started_without_space = false;
+	if (k->in->server && k->served != k->in->server && !k->primary.term)
+		keeper_stop_server(k, 0);
+}
+
 static void start_server(struct keeper *k)
 {
 	if (k->in->server || k->job.kind != JOB_NONE || k->standing < STANDING_BEHIND ||
@@ -170,6 +180,7 @@ static void start_server(struct keeper *k)
 		return;
 	if (server_start(k->in, k->failed_starts, &k->trouble) == 0) {
 		k->started_ms = k->now_ms;
+		k->started_without_space = k->probe.disk.code == -ENOSPC;
 		return;
 	}
 	log_err("%s", k->trouble.text);
@@ -225,6 +236,7 @@ static void step(struct keeper *k)
 	do_chores(k);
 	check_new_server(k);
 	primary_watch_role(k);
+	retry_start_with_space(k);
 	start_server(k);
 	if (k->primary.term)
 		primary_step(k);

@@ -21,6 +21,7 @@ struct keeper {
 
 	int64_t started_ms, start_after_ms;
 	unsigned failed_starts;
+	bool started_without_space;
 	pid_t served; /* the last server that has answered as a replica */
 
 	struct keeper_report report; /* the last one */
