@@ -86,6 +86,36 @@ def test_equal_copies_are_equal_while_a_client_writes(db):
     assert max(c.ended - c.began for c in db.writer.commits if c.began > began) < 2
 
 
+def churn(db, statements):
+    """A client of the primary that repeats the statements without a pause."""
+    client = "mariadb -f shop" if db.kind == "mariadb" else "runuser -u postgres -- env -C / psql -Xq"
+    return db.lab.popen(db.primary, "sh", "-c",
+                        f'while [ ! -e /tmp/enough ]; do echo "$0"; done | {client} >/dev/null', statements)
+
+
+def test_changes_of_rows_and_definitions_are_no_difference(db):
+    schema = "shop" if db.kind == "mariadb" else "public"
+    db.lab.sh(db.primary, "rm -f /tmp/enough")
+    db.sql(db.primary, f"create table {schema}.hot (n int); insert into {schema}.hot values (0);"
+                       f"create table {schema}.shifting (n int)")
+    lazy = "set synchronous_commit = off;" if db.kind == "postgresql" else ""
+    pause = "do sleep(0.02);" if db.kind == "mariadb" else "select pg_sleep(0.02);"
+    padding = " " * 2000       # so that the pipe holds few statements
+    clients = [churn(db, lazy + "update hot set n = n + 1;" + padding),
+               churn(db, f"insert into shifting values (1); alter table shifting add m int; {pause}"
+                         "alter table shifting drop m; truncate shifting;" + padding),
+               churn(db, f"create table brief (n int); {pause} drop table brief; {pause}" + padding)]
+    try:
+        results = [json.loads(run(db, "cluster", "database", "compare", "--json", "db").stdout)
+                   for _ in range(12)]
+    finally:
+        db.lab.sh(db.primary, "touch /tmp/enough")
+        for client in clients:
+            client.wait()
+    assert [result["differences"] for result in results] == [[]] * 12
+    assert "equal" in [result["result"] for result in results]
+
+
 def test_many_tables_take_several_batches(db):
     before = compare(db, 0)["tables"]
     schema = "shop" if db.kind == "mariadb" else "public"
@@ -162,6 +192,23 @@ def test_compare_finds_a_changed_byte_in_a_table_that_is_being_written(db):
     assert result["not_compared"] == []
     command(db, "recopy", "-n", node)
     assert compare(db, 0)["result"] == "equal"
+
+
+@ONLY_MARIADB
+def test_a_stopped_comparison_does_not_keep_its_lock(db):
+    """The replica differs, so the primary holds the table.  Its tool is stopped in that moment."""
+    node, tool = db.replicas[1], "pgrep -f 'mariadb_replica_compar[e] '"
+    db.sql(db.primary, "create table shop.held (n int)")
+    compare(db, 0)
+    db.sql(node, "set sql_log_bin = 0; insert into shop.held values (1)")
+    watcher = db.lab.popen(db.primary, "sh", "-c", f"""
+        while mariadb -e 'set lock_wait_timeout = 0; delete from shop.held where n < 0'; do :; done
+        pid=$({tool}); kill -STOP $pid; mariadb -e 'set lock_wait_timeout = 6; delete from shop.held'
+        code=$?; kill -CONT $pid; exit $code""")
+    while watcher.poll() is None:
+        run(db, "cluster", "database", "compare", "db")
+    db.sql(db.primary, "drop table shop.held")
+    assert watcher.returncode == 0
 
 
 # ---- log ----
@@ -275,6 +322,20 @@ def test_a_switch_names_what_it_would_lose_and_a_restart_keeps_it(db):
     assert db.sql(db.primary, "select n from basket; drop table basket") == "1"
 
 
+@ONLY_POSTGRESQL
+def test_a_switch_avoids_a_replica_that_is_not_ready(db):
+    sick, sound = db.replicas
+    server = db.lab.sh(sick, f"head -1 {db.data_dir}/postmaster.pid").strip()
+    db.lab.sh(sick, f"kill -STOP {server}")
+    try:
+        until(lambda: db.values(sick).get("ready") == "no", db.story)
+        assert db.values(sick)["obstacle"] in command(db, "switch", "-n", sick, code=9)
+        assert f"switch -n {sound} db-rg" in command(db, "switch", "--dry-run")
+        assert f"switch --force -n {sick}" in command(db, "switch", "-n", sick, "--force", "--dry-run")
+    finally:
+        db.lab.sh(sick, f"kill -CONT {server}")
+
+
 # ---- bad input ----
 
 @ONLY_POSTGRESQL
@@ -322,6 +383,8 @@ def test_create_refuses_a_cluster_file_system(cluster):
 def test_create_waits_for_a_slow_first_copy(cluster):
     for node in cluster.nodes():
         cluster.lab.sh(node, SLOW_COPY)
+    began = time.monotonic()
     code, said = create(cluster, "-p", "Durability=ALWAYS", "-p", "Bin_dir=/opt/slow")
+    assert time.monotonic() - began > 19
     cluster.cmd("node1", "cluster", "database", "remove", "other")
     assert code == 0 and "is ready" in said

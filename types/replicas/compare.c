@@ -147,6 +147,7 @@ struct batch {
 	json_t *findings;
 	json_t *failed;		 /* nodes that have dropped out */
 	struct vl_conn *request; /* to the replicas */
+	size_t misses; /* attempts that have not found the present table on the primary */
 };
 
 static void add_finding(struct batch *b, const char *table, const char *node, bool differs, const char *why)
@@ -259,15 +260,19 @@ static int read_held(struct batch *b, const struct table *table, json_t *nodes, 
 	return r ?: opened ? 0 : -EBUSY;
 }
 
-/* The primary lacks the table, before and after the replicas have looked for it. */
+/* A table that the primary lacks cannot be held, and it may exist for a moment.  So it differs only if the
+ * log has stood still, or if all attempts have found the same. */
 static int read_missing(struct batch *b, const char *name, json_t *nodes, struct attempt *a, struct err *err)
 {
 	_cleanup_(tables_done) struct tables after = { 0 };
 	int r = ask_replicas(b, nodes, ju_pack("{ss}", "only", name), err)
 			?: await_replicas(b, nodes, err) ?: b->in->db->tables->list(b->in, name, &after, err);
 
-	*a = (struct attempt){ .ours = json_object(), .ours_held = true, .theirs_held = true };
-	return r ?: after.n ? err_set(err, -EBUSY, "it is created and dropped all the time") : 0;
+	if (r < 0 || after.n)
+		return r ?: err_set(err, -EBUSY, "it is created and dropped all the time");
+	a->ours = json_object();
+	a->theirs_held = ++b->misses == ARRAY_SIZE(holds_ms);
+	return 0;
 }
 
 static char *describe_difference(const json_t *ours, const json_t *theirs)
@@ -313,7 +318,8 @@ static int try_table(struct batch *b, const char *name, json_t *nodes, int hold_
 {
 	_cleanup_(tables_done) struct tables found = { 0 };
 	_cleanup_(attempt_done) struct attempt a = { 0 };
-	int r = b->in->db->tables->list(b->in, name, &found, err);
+	int r = b->in->db->tables->progress(b->in, &a.released, err)
+			?: b->in->db->tables->list(b->in, name, &found, err);
 	const char *node;
 	json_t *value;
 
@@ -338,6 +344,7 @@ static int settle_table(struct batch *b, const char *name, json_t *nodes, struct
 	json_t *value;
 	int r = 0;
 
+	b->misses = 0;
 	json_object_foreach(b->failed, node, value)
 		(void)json_object_del(nodes, node);
 	for (size_t i = 0; r == 0 && json_object_size(nodes) && i < ARRAY_SIZE(holds_ms); i++) {
