@@ -87,7 +87,7 @@ def test_equal_copies_are_equal_while_a_client_writes(db):
 
 
 def churn(db, statements):
-    """A client of the primary that repeats the statements without a pause."""
+    """A client of the primary that repeats the statements."""
     client = "mariadb -f shop" if db.kind == "mariadb" else "runuser -u postgres -- env -C / psql -Xq"
     return db.lab.popen(db.primary, "sh", "-c",
                         f'while [ ! -e /tmp/enough ]; do echo "$0"; done | {client} >/dev/null', statements)
@@ -99,20 +99,20 @@ def test_changes_of_rows_and_definitions_are_no_difference(db):
     db.sql(db.primary, f"create table {schema}.hot (n int); insert into {schema}.hot values (0);"
                        f"create table {schema}.shifting (n int)")
     lazy = "set synchronous_commit = off;" if db.kind == "postgresql" else ""
-    pause = "do sleep(0.02);" if db.kind == "mariadb" else "select pg_sleep(0.02);"
-    padding = " " * 2000       # so that the pipe holds few statements
-    clients = [churn(db, lazy + "update hot set n = n + 1;" + padding),
+    sleep = "do sleep" if db.kind == "mariadb" else "select pg_sleep"
+    pause, padding = f"{sleep}(0.1);", " " * 20000       # so that the pipe holds few statements
+    clients = [churn(db, lazy + f"update hot set n = n + 1; {sleep}(0.01);" + padding),
                churn(db, f"insert into shifting values (1); alter table shifting add m int; {pause}"
-                         "alter table shifting drop m; truncate shifting;" + padding),
+                         f"alter table shifting drop m; truncate shifting; {pause}" + padding),
                churn(db, f"create table brief (n int); {pause} drop table brief; {pause}" + padding)]
     try:
         results = [json.loads(run(db, "cluster", "database", "compare", "--json", "db").stdout)
-                   for _ in range(12)]
+                   for _ in range(8)]
     finally:
         db.lab.sh(db.primary, "touch /tmp/enough")
         for client in clients:
             client.wait()
-    assert [result["differences"] for result in results] == [[]] * 12
+    assert [result["differences"] for result in results] == [[]] * 8
     assert "equal" in [result["result"] for result in results]
 
 

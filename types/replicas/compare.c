@@ -33,6 +33,8 @@
 #define PAUSE_MS       200	 /* between two holds, for the writers */
 #define REASON_BYTES   200
 
+#define TOO_SLOW "it changes faster than the replica follows"
+
 static const int holds_ms[] = { 250, 500, 1000, 1000, 1000 };
 
 struct table *tables_add(struct tables *tables, const char *name, const char *schema, const char *bare)
@@ -147,6 +149,7 @@ struct batch {
 	json_t *findings;
 	json_t *failed;		 /* nodes that have dropped out */
 	struct vl_conn *request; /* to the replicas */
+	bool in_vain; /* long holds have not helped, so further tables get only the short one */
 	size_t misses; /* attempts that have not found the present table on the primary */
 };
 
@@ -305,7 +308,7 @@ static void judge(struct batch *b, const char *name, json_t *nodes, const struct
 		_cleanup_free_ char *why = describe_difference(a->ours, theirs);
 
 		if (!are_equal(a->ours, theirs) && (error || !counts)) {
-			ju_set_str(nodes, node, error ?: "it changes faster than the replica follows");
+			ju_set_str(nodes, node, error ?: TOO_SLOW);
 			continue;
 		}
 		if (!are_equal(a->ours, theirs))
@@ -349,12 +352,15 @@ static int settle_table(struct batch *b, const char *name, json_t *nodes, struct
 		(void)json_object_del(nodes, node);
 	for (size_t i = 0; r == 0 && json_object_size(nodes) && i < ARRAY_SIZE(holds_ms); i++) {
 		(void)poll(NULL, 0, i ? PAUSE_MS : 0);
-		r = try_table(b, name, nodes, holds_ms[i], err);
+		r = try_table(b, name, nodes, holds_ms[b->in_vain ? 0 : i], err);
 	}
-	json_object_foreach(nodes, node, value)
-		if (r == 0)
-			add_finding(b, name, node, false, json_string_value(value));
-	return r;
+	if (r < 0)
+		return r;
+	json_object_foreach(nodes, node, value) {
+		add_finding(b, name, node, false, json_string_value(value));
+		b->in_vain |= streq(json_string_value(value), TOO_SLOW);
+	}
+	return 0;
 }
 
 static void add_suspect(json_t *suspects, const char *table, const char *node)
@@ -500,6 +506,7 @@ int compare_run(struct instance *in, struct err *err)
 	if (!input)
 		return err_set(err, -EINVAL, "this is a tool of the command cluster database compare");
 	r = ju_str(input, "mark", NULL) ? follow(in, input, output, err) : lead(in, input, output, err);
+	in->db->tables->use(NULL);
 	if (r < 0)
 		return r;
 	text = ju_dump(output);

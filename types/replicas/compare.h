@@ -31,7 +31,7 @@ void digest_add_row(struct digest *digest, const char *bytes, size_t len);
 struct table_reader {
 	/* Those of the server, which need a session each; or only "". */
 	int (*databases)(struct instance *in, struct strlist *ret, struct err *err);
-	void (*use)(const char *database); /* once, before the others; borrowed */
+	void (*use)(const char *database); /* ends the sessions; borrowed; NULL at the end */
 	int (*list)(struct instance *in, const char *only /* or NULL */, struct tables *ret, struct err *err);
 
 	/* On the primary: a place in the log behind all commits so far.  Caller frees. */

@@ -78,7 +78,11 @@ static int list_databases(struct instance *in, struct strlist *ret, struct err *
 	return 0;
 }
 
-static void use(const char *database) {}
+static void use(const char *database)
+{
+	maria_close(&sessions.reader);
+	maria_close(&sessions.holder);
+}
 
 static const char *why_left_out(const char *engine)
 {

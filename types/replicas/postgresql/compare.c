@@ -91,6 +91,7 @@ static int list_databases(struct instance *in, struct strlist *ret, struct err *
 static void use(const char *database)
 {
 	pg_close(&sessions.reader);
+	pg_close(&sessions.holder);
 	sessions.database = database;
 }
 
