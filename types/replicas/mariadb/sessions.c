@@ -16,7 +16,7 @@
 #define HOLD_MS		   INT64_C(5000) /* a copy may hold up clients so long; each further one twice as long */
 #define HOLD_DOUBLINGS	   12
 #define EXTRA_CONNECTIONS  64
-#define BACKUP_CONNECTIONS 8 /* mariadb-backup needs four, and does not try twice */
+#define BACKUP_CONNECTIONS 16 /* each mariadb-backup needs four, and does not try twice */
 
 #define SESSIONS   " from information_schema.processlist where "
 #define IS_SERVER  "(user in ('system user', 'event_scheduler') or command = 'Daemon')"
