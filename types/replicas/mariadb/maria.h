@@ -14,6 +14,11 @@
 #define MARIA_REPORTS	  "mysql.parhelion_replicas"
 #define MARIA_CAN_SEND	  "parhelion_sends_copies" /* a user lock that the keeper of a primary holds */
 #define MARIA_NO_CHANGE	  "drop table if exists mysql.parhelion_nothing" /* only takes a GTID */
+/* A dump that is loaded drops this table, and the applier needs it before the dump makes it again. */
+#define MARIA_MAKE_SLAVE_POS                                                                                 \
+	"create table if not exists mysql.gtid_slave_pos (domain_id int unsigned not null, sub_id bigint"    \
+	" unsigned not null, server_id int unsigned not null, seq_no bigint unsigned not null, primary key" \
+	" (domain_id, sub_id)) engine = InnoDB;"
 
 /* A process keeps one server. */
 extern struct maria {
@@ -31,7 +36,7 @@ extern struct maria {
 	char read_at[128]; /* how far it had read the primary's log at the last look */
 	int64_t read_ms, reported_ms, row_ms; /* row_ms: when its row of MARIA_REPORTS was last seen */
 	uint64_t received;		      /* the end of the relay log, when the receiver was stopped */
-	bool retried;			      /* a stopped applier was started again */
+	uint64_t retried_at;		      /* the transaction for which the applier was last started again */
 	int64_t leave_ms;		      /* when it stops following, to get a new copy */
 
 	struct {
@@ -153,6 +158,8 @@ int maria_adopt_own_writes(struct instance *in, int64_t end_ms, struct err *err)
 /* The GTIDs that count as the position of a server that is not applying; caller frees. */
 int maria_read_gtids(struct instance *in, char **ret, struct err *err);
 int maria_read_applied(struct instance *in, struct log_position *ret, struct err *err);
+/* Starts a stopped applier, once for each transaction.  False: that has not helped. */
+bool maria_retry_applier(struct instance *in, MYSQL_RES *status, uint64_t applied);
 /* Ends replication after it has applied all that it has received.  -EAGAIN: not yet; -ENODATA: never. */
 int maria_settle(struct instance *in, int64_t timeout_ms, struct err *err);
 int maria_position(struct instance *in, struct log_position *ret, struct err *err);

@@ -67,25 +67,29 @@ static int tolerate_missing_rows(struct instance *in, struct err *err)
 	return maria_change(in, "set global slave_exec_mode = idempotent", err);
 }
 
-/* Somebody may have stopped the applier, or it has waited too long for a lock.  With GTIDs its start would
- * discard the relay log. */
-static int restart_applier(struct instance *in, MYSQL_RES *status, struct err *err)
+/* Somebody may have stopped it, or it has waited too long for a lock.  While the receiver is stopped, a start
+ * with GTIDs would discard the relay log. */
+bool maria_retry_applier(struct instance *in, MYSQL_RES *status, uint64_t applied)
 {
 	const char *file = maria_text(status, "Relay_Log_File");
-	_cleanup_free_ char *sql = xasprintf("change master to master_use_gtid = no, relay_log_file = '%s',"
-					     " relay_log_pos = %" PRIu64 "; start slave sql_thread",
-					     file, maria_number(status, "Relay_Log_Pos"));
+	uint64_t error = maria_number(status, "Last_SQL_Errno");
+	_cleanup_(buf_done) struct buf sql = { 0 };
 
-	if (maria.retried || !*file)
-		return err_set(err, -ENODATA, "the server cannot apply its relay log: %s",
-			       *maria_text(status, "Last_SQL_Error") ? maria_text(status, "Last_SQL_Error")
-								     : "replication was stopped");
-	maria.retried = true;
+	if (maria.retried_at == applied + 1 || !*file)
+		return false;
+	maria.retried_at = applied + 1;
 	(void)maria_judge_own_writes(in, NULL);
-	if (maria_number(status, "Last_SQL_Errno") == ER_KEY_NOT_FOUND)
+	if (error == ER_KEY_NOT_FOUND)
 		(void)tolerate_missing_rows(in, NULL);
-	(void)maria_insist(in, sql, MARIA_CHANGE_MS, NULL); /* the next look shows whether it runs */
-	return err_set(err, -EAGAIN, "the server is still applying its relay log");
+	if (error == ER_NO_SUCH_TABLE)
+		buf_puts(&sql, MARIA_MAKE_SLAVE_POS);
+	if (streq(maria_text(status, "Slave_IO_Running"), "No"))
+		buf_printf(&sql,
+			   "change master to master_use_gtid = no, relay_log_file = '%s', relay_log_pos = %" PRIu64 ";",
+			   file, maria_number(status, "Relay_Log_Pos"));
+	buf_puts(&sql, "start slave sql_thread");
+	(void)maria_insist(in, sql.s, MARIA_CHANGE_MS, NULL); /* the next look shows whether it runs */
+	return true;
 }
 
 static int check_applied(struct instance *in, struct err *err)
@@ -99,9 +103,11 @@ static int check_applied(struct instance *in, struct err *err)
 	maria.received = MAX(maria.received, maria_parse_position(maria_text(status, "Gtid_IO_Pos")).minor);
 	if (applied.minor >= maria.received)
 		return 0;
-	if (streq(maria_text(status, "Slave_SQL_Running"), "Yes"))
+	if (streq(maria_text(status, "Slave_SQL_Running"), "Yes") || maria_retry_applier(in, status, applied.minor))
 		return err_set(err, -EAGAIN, "the server is still applying its relay log");
-	return restart_applier(in, status, err);
+	return err_set(err, -ENODATA, "the server cannot apply its relay log: %s",
+		       *maria_text(status, "Last_SQL_Error") ? maria_text(status, "Last_SQL_Error")
+							     : "replication was stopped");
 }
 
 /* The applier does not log a transaction that has changed nothing here.  The position must have it. */

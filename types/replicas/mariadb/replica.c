@@ -43,7 +43,7 @@ static int receive(struct instance *in, bool acknowledges, struct err *err)
 		return err_set(err, -ENODATA, "this replica has writes of its own, and needs a new copy");
 	if (r < 0)
 		return r;
-	sql = xasprintf("stop slave; reset slave all; set global gtid_strict_mode = off;"
+	sql = xasprintf("stop slave; reset slave all;" MARIA_MAKE_SLAVE_POS "set global gtid_strict_mode = off;"
 			"set global gtid_slave_pos = '%s'; set global gtid_strict_mode = on;"
 			"set global rpl_semi_sync_slave_enabled = %d;"
 			"change master to master_host = '%s', master_port = %d, master_user = '%s',"
@@ -55,8 +55,8 @@ static int receive(struct instance *in, bool acknowledges, struct err *err)
 		return r;
 	maria.receives = true;
 	maria.acknowledges = acknowledges;
-	maria.refused = maria.retried = false;
-	maria.received = 0;
+	maria.refused = false;
+	maria.received = maria.retried_at = 0;
 	return maria_insist(in, "start slave", MARIA_CHANGE_MS, err);
 }
 
@@ -215,7 +215,9 @@ int maria_look_upstream(struct instance *in, struct upstream *ret, struct err *e
 	if (!maria.upstream || !maria.receives)
 		return 0;
 	receiver = maria_text(status, "Slave_IO_Running");
-	if (streq(maria_text(status, "Slave_SQL_Running"), "Yes")) {
+	if (streq(maria_text(status, "Slave_SQL_Running"), "Yes") ||
+	    (streq(receiver, "Yes") && maria_number(status, "Last_SQL_Errno") &&
+	     maria_retry_applier(in, status, applied.minor))) {
 		ret->streaming = streq(receiver, "Yes");
 		ret->connecting =
 			!ret->streaming && !streq(receiver, "No") && !maria_number(status, "Last_IO_Errno");
