@@ -134,8 +134,7 @@ int maria_plan_ack_accounts(struct instance *in, nodeset set, struct buf *sql, s
 
 char *maria_keeper_account_sql(const struct instance *in)
 {
-	return xasprintf("set sql_log_bin = 0, sql_mode = '';\n"
-			 "set @repair = if(exists(select 1 from mysql.global_priv where user = '%s' and host ="
+	return xasprintf("set @repair = if(exists(select 1 from mysql.global_priv where user = '%s' and host ="
 			 " 'localhost'), 'do 0', 'grant all on *.* to `%s`@localhost identified via unix_socket"
 			 " with grant option');\n"
 			 "execute immediate @repair;\n",

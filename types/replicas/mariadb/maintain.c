@@ -96,7 +96,7 @@ static int plan_terms(struct instance *in, struct buf *sql, struct err *err)
 	return r;
 }
 
-/* A replica gets its accounts at its promotion; until then they would collide with those of a dump.
+/* A replica has the account for replication, too, because the others connect before its promotion.
  * Returns 1 if a missing table hides the rest. */
 static int plan_repair(struct instance *in, bool primary, struct buf *sql, struct err *err)
 {
@@ -104,11 +104,10 @@ static int plan_repair(struct instance *in, bool primary, struct buf *sql, struc
 
 	if (r == 0 && sql->len)
 		return 1;
-	r = r ?: maria_plan_keeper_account(in, sql, err);
+	r = r ?: maria_plan_keeper_account(in, sql, err) ?: maria_plan_replication_account(in, sql, err);
 	if (r < 0 || !primary)
 		return r;
-	return plan_terms(in, sql, err) ?: maria_plan_replication_account(in, sql, err)
-				       ?: maria_plan_ack_accounts(in, maria.waited, sql, err);
+	return plan_terms(in, sql, err) ?: maria_plan_ack_accounts(in, maria.waited, sql, err);
 }
 
 static int repair_objects(struct instance *in, bool primary, struct findings *ret, struct err *err)

@@ -42,20 +42,26 @@ static int read_position(struct instance *in, struct log_position *ret, struct e
 	return r;
 }
 
+/* Either list may lack the last transaction. */
 int maria_read_applied(struct instance *in, struct log_position *ret, struct err *err)
 {
 	_cleanup_rows_ MYSQL_RES *row = NULL;
+	_cleanup_free_ char *logged = NULL;
 	int r = read_both(in, &row, err);
 
-	if (r == 0)
-		*ret = maria_parse_position(maria_text(row, maria.receives ? "applied" : "logged"));
-	return r;
+	if (r < 0)
+		return r;
+	logged = gtid_from_primary(maria_text(row, "logged"), maria_text(row, "applied"));
+	*ret = maria_parse_position(logged);
+	if (maria.receives && maria_parse_position(maria_text(row, "applied")).minor > ret->minor)
+		*ret = maria_parse_position(maria_text(row, "applied"));
+	return 0;
 }
 
 /* ---- the relay log is applied ---- */
 
-/* A start of the server empties MEMORY tables, so that later changes do not find their rows. */
-static int tolerate_missing_rows(struct instance *in, struct err *err)
+/* A start of the server empties MEMORY tables, so that their rows differ from node to node. */
+static int tolerate_memory_tables(struct instance *in, struct err *err)
 {
 	static const char sql[] = "select 1 from information_schema.tables where engine = 'MEMORY' and"
 				  " table_schema <> 'information_schema' limit 1";
@@ -79,10 +85,9 @@ bool maria_retry_applier(struct instance *in, MYSQL_RES *status, uint64_t applie
 		return false;
 	maria.retried_at = applied + 1;
 	(void)maria_judge_own_writes(in, NULL);
-	if (error == ER_KEY_NOT_FOUND)
-		(void)tolerate_missing_rows(in, NULL);
-	if (error == ER_NO_SUCH_TABLE)
-		buf_puts(&sql, MARIA_MAKE_SLAVE_POS);
+	if (error == ER_KEY_NOT_FOUND || error == ER_DUP_ENTRY)
+		(void)tolerate_memory_tables(in, NULL);
+	buf_puts(&sql, MARIA_MAKE_SLAVE_POS);
 	if (streq(maria_text(status, "Slave_IO_Running"), "No"))
 		buf_printf(&sql,
 			   "change master to master_use_gtid = no, relay_log_file = '%s', relay_log_pos = %" PRIu64 ";",

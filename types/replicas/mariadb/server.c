@@ -123,11 +123,25 @@ static int forget_relay_log(struct instance *in, struct err *err)
 	return r ?: maria_note_receiving(in, false, err);
 }
 
+/* The first use of a MEMORY table logs a TRUNCATE.  In the applier, that would take a GTID of the primary. */
+static int write_init_file(const struct instance *in, struct err *err)
+{
+	_cleanup_free_ char *account = maria_keeper_account_sql(in);
+	_cleanup_free_ char *text = xasprintf(
+		"set names utf8mb4, sql_log_bin = 0, sql_mode = '';\n%s"
+		"begin not atomic for t in (select replace(table_schema, '`', '``') as db,"
+		" replace(table_name, '`', '``') as name from information_schema.tables where table_schema not in"
+		" ('information_schema', 'performance_schema', 'sys', 'mysql') and engine = 'MEMORY') do"
+		" execute immediate concat('do (select 1 from `', t.db, '`.`', t.name, '` limit 1)'); end for; end;\n",
+		account);
+
+	return MIN(instance_write(in, "init.sql", text, err), 0);
+}
+
 pid_t maria_start(struct instance *in, bool failed, struct err *err)
 {
 	_cleanup_(strlist_done) struct strlist argv = { 0 };
-	_cleanup_free_ char *init = maria_keeper_account_sql(in);
-	int r = forget_relay_log(in, err) ?: prepare_run_dir(in, err) ?: instance_write(in, "init.sql", init, err);
+	int r = forget_relay_log(in, err) ?: prepare_run_dir(in, err) ?: write_init_file(in, err);
 
 	if (r < 0)
 		return r;
