@@ -5,7 +5,7 @@ import time
 
 import pytest
 from database_lab import until
-from mariadb_lab import SCHEMA, MariaDatabase, MariaWriter
+from mariadb_lab import SCHEMA, SMALL, MariaDatabase, MariaWriter
 
 pytestmark = pytest.mark.long
 WAITING = "select count(*) from information_schema.processlist where state like '%semi-sync ACK%'"
@@ -197,6 +197,9 @@ def test_a_database_is_adopted_with_its_data(made):
     for node in made.cluster.nodes():
         made.lab.sh(node, f"rm -r /var/cluster/replicas {made.data_dir}" +
                     ("/parhelion_identity" if node == primary else ""))
-    made.create("--adopt", primary, "--data-dir", made.data_dir)
+    made.lab.sh(primary, r"printf '[mariadbd]\nsql-mode=ANSI\n' >/etc/mysql/mariadb.conf.d/99-old.cnf")
+    done = made.command("create", "-t", "mariadb", "--address", made.address, *SMALL, "--adopt", primary,
+                        "--data-dir", made.data_dir)
+    assert re.search("whatever bind_address .* not taken over: sql_mode", done.stdout + done.stderr)
     assert made.settle() == primary
     assert {made.sql(node, CHECKSUM) for node in made.cluster.nodes()} == {before}
