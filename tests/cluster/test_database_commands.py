@@ -10,7 +10,8 @@ from mariadb_lab import SCHEMA, MariaDatabase, MariaWriter
 pytestmark = pytest.mark.long
 ONLY_MARIADB = pytest.mark.parametrize("made", ["mariadb"], indirect=True)
 ONLY_POSTGRESQL = pytest.mark.parametrize("made", ["postgresql"], indirect=True)
-SLOW_COPY = """mkdir /opt/slow && cd /opt/slow && ln -s /usr/lib/postgresql/*/bin/* . && mv pg_basebackup real &&
+SLOW_COPY = """mkdir /opt/slow && cd /opt/slow && ln -s /usr/lib/postgresql/*/bin/* . &&
+    mv pg_basebackup real &&
     printf '#!/bin/sh\\n[ "$1" = --version ] || sleep 19\\nexec /opt/slow/real "$@"\\n' >pg_basebackup &&
     chmod 755 pg_basebackup"""
 
@@ -183,7 +184,8 @@ def test_compare_finds_a_changed_byte_in_a_table_that_is_being_written(db):
     instance(db, "enable", node)
     db.settle()
     writer = db.lab.popen(db.primary, *psql, stdin=subprocess.PIPE, stdout=subprocess.DEVNULL, text=True)
-    writer.stdin.write("with c as (update clock set n = n + 1) insert into notes values (repeat('y', 200)) \\watch 0.01\n")
+    writer.stdin.write("with c as (update clock set n = n + 1)"
+                       " insert into notes values (repeat('y', 200)) \\watch 0.01\n")
     writer.stdin.close()
     result = compare(db, 1)
     db.sql(db.primary, "select pg_terminate_backend(pid) from pg_stat_activity where datname = 'a shop'")
@@ -258,7 +260,8 @@ def group_property(db, group, name):
 
 
 def nodes_of_groups(db):
-    return {frozenset(group_property(db, f"db{part}-rg", "NODELIST")) for part in ("", "-instances", "-readers")}
+    groups = ("db-rg", "db-instances-rg", "db-readers-rg")
+    return {frozenset(group_property(db, group, "NODELIST")) for group in groups}
 
 
 def adapters(db):
@@ -348,8 +351,8 @@ def test_a_part_of_a_database_is_not_removed(db, words):
 
 
 def create(cluster, *words):
-    done = cluster.cmd("node1", "cluster", "database", "create", "--address", "app3", "--port", "5440", *words,
-                       "other", check=False, timeout=240)
+    done = cluster.cmd("node1", "cluster", "database", "create", "--address", "app3", "--port", "5440",
+                       *words, "other", check=False, timeout=240)
     return done.returncode, done.stdout + done.stderr
 
 

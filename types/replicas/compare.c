@@ -10,10 +10,9 @@
  * So replication never stops, and nothing outlives the sessions of the tool.
  *
  *     to the primary   {nodes, database?, after?, seconds}
- *     its output       {tables, findings: [{table?, database?, node?, differs, why}], next?: {database, after?}}
- *     to a replica     {mark, database, only} or {mark, database, after?, last?}
- *     its output       {TABLE: READING}
- *     a reading        {digest, rows, progress}, {error}, or {progress} for a table that is missing */
+ *     its output       {tables, findings: [{table?, database?, node?, differs, why}], next?: {database,
+ * after?}} to a replica     {mark, database, only} or {mark, database, after?, last?} its output {TABLE:
+ * READING} a reading        {digest, rows, progress}, {error}, or {progress} for a table that is missing */
 #include "replicas/compare.h"
 
 #include <errno.h>
@@ -149,8 +148,8 @@ struct batch {
 	json_t *findings;
 	json_t *failed;		 /* nodes that have dropped out */
 	struct vl_conn *request; /* to the replicas */
-	bool in_vain; /* long holds have not helped, so further tables get only the short one */
-	size_t misses; /* attempts that have not found the present table on the primary */
+	bool in_vain;		 /* long holds have not helped, so further tables get only the short one */
+	size_t misses;		 /* attempts that have not found the present table on the primary */
 };
 
 static void add_finding(struct batch *b, const char *table, const char *node, bool differs, const char *why)
@@ -160,8 +159,9 @@ static void add_finding(struct batch *b, const char *table, const char *node, bo
 	char text[REASON_BYTES];
 
 	text_printf(text, sizeof text, "%s", why);
-	ju_push(b->findings, ju_pack("{ss*,ss*,ss*,sb,ss}", "table", table ? name : NULL, "database",
-				     !table && *name ? name : NULL, "node", node, "differs", differs, "why", text));
+	ju_push(b->findings,
+		ju_pack("{ss*,ss*,ss*,sb,ss}", "table", table ? name : NULL, "database",
+			!table && *name ? name : NULL, "node", node, "differs", differs, "why", text));
 }
 
 /* nodes: the keys of an object.  Takes the input. */
@@ -182,9 +182,9 @@ static int ask_replicas(struct batch *b, const json_t *nodes, json_t *taken, str
 	text = ju_dump(input);
 	return vl_conn_open(socket, ASK_TIMEOUT_MS, &b->request, err)
 		       ?: vl_conn_send(b->request, ASK_CLUSTER("Request"),
-				       ju_pack("{s{ss,ss,ss,ss,sO,sI}}", "request", "op", "resource_tool", "rs",
-					       b->in->m->rs, "tool", "compare", "tool_input", text, "nodes", names,
-					       "seconds", (json_int_t)b->seconds),
+				       ju_pack("{s{ss,ss,ss,ss,sO,sI}}", "request", "op", "resource_tool",
+					       "rs", b->in->m->rs, "tool", "compare", "tool_input", text,
+					       "nodes", names, "seconds", (json_int_t)b->seconds),
 				       false, err);
 }
 
@@ -223,7 +223,7 @@ static int await_replicas(struct batch *b, json_t *nodes, struct err *err)
 /* One try at a table that may differ. */
 struct attempt {
 	json_t *ours;
-	uint64_t released; /* progress of the primary while the table was still held */
+	uint64_t released;	     /* progress of the primary while the table was still held */
 	bool ours_held, theirs_held; /* the reading was complete by then */
 };
 
@@ -233,8 +233,8 @@ static void attempt_done(struct attempt *a)
 }
 
 /* -EBUSY: the table cannot be held or opened now. */
-static int read_held(struct batch *b, const struct table *table, json_t *nodes, int hold_ms, struct attempt *a,
-		     struct err *err)
+static int read_held(struct batch *b, const struct table *table, json_t *nodes, int hold_ms,
+		     struct attempt *a, struct err *err)
 {
 	const struct table_reader *reader = b->in->db->tables;
 	int64_t end_ms = monotonic_ms() + hold_ms;
@@ -447,7 +447,8 @@ static const char *next_database(const struct strlist *databases, const char *fr
 
 static int compare_batch(struct batch *b, const json_t *input, json_t *output, struct err *err)
 {
-	const char *after = streq(b->database, ju_str(input, "database", "")) ? ju_str(input, "after", "") : "";
+	const char *after =
+		streq(b->database, ju_str(input, "database", "")) ? ju_str(input, "after", "") : "";
 	_cleanup_(tables_done) struct tables all = { 0 };
 	_cleanup_json_ json_t *nodes = json_object();
 	const char *last = NULL;
@@ -477,7 +478,9 @@ static int compare_batch(struct batch *b, const json_t *input, json_t *output, s
 static int lead(struct instance *in, const json_t *input, json_t *output, struct err *err)
 {
 	_cleanup_json_ json_t *findings = json_array(), *failed = json_object();
-	struct batch b = { .in = in, .seconds = ju_int(input, "seconds", 1), .findings = findings, .failed = failed };
+	struct batch b = {
+		.in = in, .seconds = ju_int(input, "seconds", 1), .findings = findings, .failed = failed
+	};
 	_cleanup_(strlist_done) struct strlist databases = { 0 };
 	int r = in->db->tables->databases(in, &databases, err);
 	const char *next;

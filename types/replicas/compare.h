@@ -8,11 +8,11 @@
 #define COMPARE_REPLAY_S 10  /* a replica gets so long to apply the log up to a mark */
 
 struct table {
-	char *name;	       /* the same on all nodes, and unique in its database */
-	char *schema, *bare;   /* its parts, without quotes */
-	const char *left_out;  /* why it cannot be compared; NULL: it can */
-	bool snapshots;	       /* a transaction sees it as it was at its begin */
-	bool versioned;	       /* it has a history */
+	char *name;	      /* the same on all nodes, and unique in its database */
+	char *schema, *bare;  /* its parts, without quotes */
+	const char *left_out; /* why it cannot be compared; NULL: it can */
+	bool snapshots;	      /* a transaction sees it as it was at its begin */
+	bool versioned;	      /* it has a history */
 	uint64_t bytes;
 };
 struct tables {

@@ -18,7 +18,8 @@ int log_tail_run(const struct instance *in, struct err *err)
 
 	if (n < 0)
 		return err_set(err, -EIO, "cannot read %s: %s", in->log_path,
-			       fd < 0 && access(in->log_path, F_OK) < 0 ? "no server has run here" : strerror(errno));
+			       fd < 0 && access(in->log_path, F_OK) < 0 ? "no server has run here"
+									: strerror(errno));
 	(void)fwrite(text + skipped, 1, (size_t)n - skipped, stdout);
 	return 0;
 }

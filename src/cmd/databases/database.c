@@ -74,8 +74,9 @@ static int refuse_removal(const struct cmdline *line, const char *kind, const ch
 			  const struct database *db)
 {
 	_cleanup_free_ char *what = xasprintf("%s %s", kind, name);
-	_cleanup_free_ char *why = xasprintf("database %s needs it; to remove all of that: cluster database remove %s",
-					     db->config->name, db->config->name);
+	_cleanup_free_ char *why =
+		xasprintf("database %s needs it; to remove all of that: cluster database remove %s",
+			  db->config->name, db->config->name);
 
 	return command_failed(line, EXIT_STATE, what, why);
 }
@@ -167,9 +168,9 @@ static bool makes_progress(const struct resource_on_node *on, const struct resou
 {
 	static const char *const busy[] = { "creating", "copying", "rewinding", "catching_up" };
 
-	return !streq(on->status, "FAULTED") &&
-	       (IS_ONE_OF(instance_value(on, "role"), busy) ||
-		(streq(instance_value(faulted, "role"), "primary") && streq(instance_value(on, "role"), "waiting")));
+	return !streq(on->status, "FAULTED") && (IS_ONE_OF(instance_value(on, "role"), busy) ||
+						 (streq(instance_value(faulted, "role"), "primary") &&
+						  streq(instance_value(on, "role"), "waiting")));
 }
 
 static void print_progress(json_t *said, const struct resource_on_node *on)

@@ -33,13 +33,14 @@ int database_check_resource_removal(const struct cmdline *line, const struct obj
 int database_check_service_removal(const struct cmdline *line, const struct objects *objects,
 				   const char *service, const char *group);
 const char *database_readers_group(const struct objects *objects, const struct database *db); /* "": none */
-const char *instance_value(const struct resource_on_node *on, const char *name); /* "": none */
+const char *instance_value(const struct resource_on_node *on, const char *name);	      /* "": none */
 bool instance_can_take_over(const struct database *db, const struct resource_on_node *on);
 /* Runs "clresourcegroup SUBCOMMAND -n NODE GROUP" as a step. */
 int database_step_on_node(const struct cmdline *line, const char *subcommand, const char *node,
 			  const char *group);
 /* Makes the best replica the primary. */
-int database_switch_away(const struct cmdline *line, const struct objects *objects, const struct database *db);
+int database_switch_away(const struct cmdline *line, const struct objects *objects,
+			 const struct database *db);
 /* Prints the progress until each running instance, or that of one node, is the primary or a replica. */
 int database_await_replicas(const struct cmdline *line, const char *node);
 /* The same, and until a replica could take over. */

@@ -11,8 +11,8 @@
 #include "cmd/databases/database.h"
 #include "cmd/groups/steps.h"
 
-#define LOOK_MS	       50
-#define CONFIGURE_MS   10000
+#define LOOK_MS	     50
+#define CONFIGURE_MS 10000
 
 int database_settings(const struct cmdline *line, const char *before, char **ret)
 {
@@ -153,7 +153,8 @@ static const struct resource_on_node *best_replica(const struct objects *objects
 
 static const char *primary_value(const struct database *db, const char *name)
 {
-	return instance_value(FIND(db->instances->nodes, node, db->primary ?: "") ?: &no_resource_on_node, name);
+	return instance_value(FIND(db->instances->nodes, node, db->primary ?: "") ?: &no_resource_on_node,
+			      name);
 }
 
 static void warn_of_loss(const struct cmdline *line, const struct database *db, const char *step)
@@ -179,16 +180,19 @@ static int switch_to(const struct cmdline *line, const struct database *db, cons
 	bool force = cmdline_has(line, OPT_UNFIT);
 
 	if (!on)
-		why = xstrdup("it has no replica now; see cluster database status");
-	else if (db->primary && !is_replica(on))
+		return command_failed(line, EXIT_STATE, what,
+				      "it has no replica now; see cluster database status");
+	if (db->primary && !is_replica(on))
 		why = xasprintf("%s has no replica of it now; see cluster database status", on->node);
 	else if (db->primary && !is_ready(on) && !force)
-		why = xasprintf("%s is not ready (%s); remove the cause, or use cluster database switch --force",
-				on->node, instance_value(on, "obstacle"));
+		why = xasprintf(
+			"%s is not ready (%s); remove the cause, or use cluster database switch --force",
+			on->node, instance_value(on, "obstacle"));
 	if (why)
 		return command_failed(line, EXIT_STATE, what, why);
 	warn_of_loss(line, db, "switch");
-	return database_step_on_node(line, force ? "switch --force" : "switch", on->node, db->role_config->group);
+	return database_step_on_node(line, force ? "switch --force" : "switch", on->node,
+				     db->role_config->group);
 }
 
 int database_switch_away(const struct cmdline *line, const struct objects *objects, const struct database *db)
@@ -254,8 +258,9 @@ int cluster_database_restart(const struct cmdline *line)
 	if (r != EXIT_OK || !db.primary)
 		return r;
 	next = stays ? NULL : best_replica(&objects, &db);
-	r = next && is_ready(next) ? database_step_on_node(line, "switch", next->node, db.role_config->group)
-				   : database_step_on_node(line, "restart", db.primary, db.role_config->group);
+	r = next && is_ready(next)
+		    ? database_step_on_node(line, "switch", next->node, db.role_config->group)
+		    : database_step_on_node(line, "restart", db.primary, db.role_config->group);
 	if (r != EXIT_OK || cmdline_has(line, OPT_ONLY_PRINT))
 		return r;
 	return database_await_replicas(line, NULL)

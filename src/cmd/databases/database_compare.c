@@ -141,7 +141,8 @@ static void print_comparison(const struct comparison *c)
 	print_findings("Different from the primary", c->differences);
 	print_findings("Not compared", c->not_compared);
 	if (c->differing.n)
-		(void)printf("The copies differ.  If the primary %s has the right data, copy anew:\n", c->primary);
+		(void)printf("The copies differ.  If the primary %s has the right data, copy anew:\n",
+			     c->primary);
 	else if (json_array_size(c->not_compared))
 		(void)printf("No difference was found, but the comparison is not complete.\n");
 	else
@@ -153,7 +154,9 @@ static void print_comparison(const struct comparison *c)
 
 static void print_as_json(const struct comparison *c)
 {
-	const char *result = c->differing.n ? "different" : json_array_size(c->not_compared) ? "incomplete" : "equal";
+	const char *result = c->differing.n			? "different"
+			     : json_array_size(c->not_compared) ? "incomplete"
+								: "equal";
 	_cleanup_json_ json_t *json =
 		ju_pack("{ss,ss,ss,so,sI,sO,sO}", "name", c->name, "result", result, "primary", c->primary,
 			"replicas", names_json(&c->replicas), "tables", (json_int_t)c->tables, "differences",

@@ -82,7 +82,8 @@ static int choose_nodes(struct plan *p, const struct status_reply *status, const
 		if (!node || !node->member)
 			return command_failed(p->line, node ? EXIT_STATE : EXIT_NO_OBJECT, what, why);
 		if (strlist_has(&nodes, node->name)) {
-			text_printf(err.text, sizeof err.text, "-n names %s twice; name each node once", node->name);
+			text_printf(err.text, sizeof err.text, "-n names %s twice; name each node once",
+				    node->name);
 			return command_failed(p->line, EXIT_INVALID, what, err.text);
 		}
 		if (adopted ? node == node_find(&status->nodes, adopted) : !p->first)
@@ -120,7 +121,8 @@ static int check_plan(struct plan *p, const struct objects *objects)
 				      "a name has letters, digits, - and _, and begins with a letter");
 	if (cmdline_has(p->line, OPT_ADOPT) && !cmdline_has(p->line, 'd'))
 		return command_usage(p->line, "--adopt needs --data-dir, the directory of the database");
-	if (cmdline_has(p->line, OPT_EMPTY_UNLOGGED) && (!cmdline_has(p->line, OPT_ADOPT) || p->engine != engines))
+	if (cmdline_has(p->line, OPT_EMPTY_UNLOGGED) &&
+	    (!cmdline_has(p->line, OPT_ADOPT) || p->engine != engines))
 		return command_usage(p->line, "--empty-unlogged is only for --adopt of PostgreSQL");
 	for (size_t i = 0; i < ARRAY_SIZE(groups); i++) {
 		_cleanup_free_ char *why = xasprintf("there is already a resource group %s", groups[i]);
@@ -295,8 +297,8 @@ static int configure(struct plan *p, const struct objects *objects)
 static int start(const struct plan *p)
 {
 	bool empties = cmdline_has(p->line, OPT_EMPTY_UNLOGGED) || has_property(p->line, "Empty_unlogged=");
-	_cleanup_free_ char *reset =
-		xasprintf("clresource set -p First_node= -p Adopt=FALSE%s", empties ? " -p Empty_unlogged=FALSE" : "");
+	_cleanup_free_ char *reset = xasprintf("clresource set -p First_node= -p Adopt=FALSE%s",
+					       empties ? " -p Empty_unlogged=FALSE" : "");
 	int code = 0;
 
 	for (size_t i = 0; i + 1 < p->made.n && code == 0; i++)
@@ -345,8 +347,8 @@ int cluster_database_create(const struct cmdline *line)
 /* Its properties and settings are in the configuration of the cluster, not in the data. */
 static void print_adoption(const struct objects *objects, const struct database *db, const struct plan *p)
 {
-	static const char *const given_otherwise[] = { "Role", "Data_dir", "First_node", "Adopt",
-						       "Empty_unlogged", "Settings" };
+	static const char *const given_otherwise[] = { "Role",	"Data_dir",	  "First_node",
+						       "Adopt", "Empty_unlogged", "Settings" };
 	const char *const options[][2] = {
 		{ "--address", resource_prop(resource_config(objects, p->address), "HostnameList")->value },
 		{ "--readers",

@@ -148,8 +148,10 @@ static int add_adapter(const struct change *c, const struct resource_config *add
 		same &= strncmp(item, items.v[0], len + 1) == 0;
 	}
 	if (!same) {
-		command_note(c->line, "%s will use any adapter in the subnet of %s; to choose one, add it to NetIfList",
-			     c->node->name, address->name);
+		command_note(
+			c->line,
+			"%s will use any adapter in the subnet of %s; to choose one, add it to NetIfList",
+			c->node->name, address->name);
 		return EXIT_OK;
 	}
 	strlist_take(&items, xasprintf("%.*s@%s", (int)len, items.v[0], c->node->name));
@@ -216,9 +218,10 @@ static int await_record(const struct change *c, bool with_node)
 		if (r != EXIT_OK || is_in_record(&db, c->node->name) == with_node)
 			return r;
 		if (client_time_left(c->line) < LAST_LOOK_MS)
-			return refuse(c, EXIT_TIMEOUT,
-				      "commits %s for %s; see cluster database status, then repeat the command",
-				      with_node ? "do not wait yet" : "still wait", c->node->name);
+			return refuse(
+				c, EXIT_TIMEOUT,
+				"commits %s for %s; see cluster database status, then repeat the command",
+				with_node ? "do not wait yet" : "still wait", c->node->name);
 	}
 	return EXIT_OK;
 }
@@ -231,7 +234,8 @@ static int await_replica(const struct change *c)
 static int tell_if_unfinished(const struct change *c, int r)
 {
 	if (r != EXIT_OK)
-		command_note(c->line, "The change is not complete.  Remove the cause, then repeat the command");
+		command_note(c->line,
+			     "The change is not complete.  Remove the cause, then repeat the command");
 	return r;
 }
 
@@ -255,7 +259,8 @@ int cluster_database_add_node(const struct cmdline *line)
 		r = on_node(&c, "online", c.instances);
 	r = r ?: await_replica(&c) ?: add_to_group(&c, c.role) ?: await_record(&c, true);
 	if (r == EXIT_OK && !only_prints(&c))
-		(void)printf("%s is a node of database %s, and has its data.\n", c.node->name, c.db.config->name);
+		(void)printf("%s is a node of database %s, and has its data.\n", c.node->name,
+			     c.db.config->name);
 	return tell_if_unfinished(&c, r);
 }
 
@@ -265,13 +270,15 @@ static int check_removal(const struct change *c)
 
 	for (size_t i = 0; i < ARRAY_SIZE(groups); i++)
 		if (has_node(c, groups[i]) && node_count(c, groups[i]) <= 2)
-			return refuse(c, EXIT_INVALID,
-				      "it needs two nodes%s; add another one first with cluster database add-node",
-				      i ? " that can be the primary" : "");
+			return refuse(
+				c, EXIT_INVALID,
+				"it needs two nodes%s; add another one first with cluster database add-node",
+				i ? " that can be the primary" : "");
 	if (database_need_primary(c->line, "remove a node from", &c->db) != EXIT_OK)
 		return EXIT_STATE;
 	if (is_in_record(&c->db, c->node->name) && other_replicas(c) <= (size_t)is_primary(c))
-		return refuse(c, EXIT_STATE, "without %s it would have no replica now; see cluster database status",
+		return refuse(c, EXIT_STATE,
+			      "without %s it would have no replica now; see cluster database status",
 			      c->node->name);
 	return EXIT_OK;
 }
@@ -331,9 +338,13 @@ static int check_recopy(const struct change *c)
 	if (!is_in_record(&c->db, on->node) || other_replicas(c))
 		return EXIT_OK;
 	if (!strieq(resource_prop(c->db.config, "Durability")->value, "ALWAYS"))
-		command_note(c->line, "Warning: %s is the only replica, so the database cannot fail over during the copy", on->node);
+		command_note(
+			c->line,
+			"Warning: %s is the only replica, so the database cannot fail over during the copy",
+			on->node);
 	else if (cmdline_has(c->line, OPT_UNFIT))
-		command_note(c->line, "Warning: %s is the only replica, so commits wait during the copy", on->node);
+		command_note(c->line, "Warning: %s is the only replica, so commits wait during the copy",
+			     on->node);
 	else
 		return refuse(c, EXIT_STATE,
 			      "%s is the only replica, so commits would wait during the copy; set "

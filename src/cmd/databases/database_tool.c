@@ -14,9 +14,10 @@ int database_run_tool(const struct cmdline *given, const char *tool, const char 
 {
 	_cleanup_free_ char *what = xasprintf("run \"%s\" for database %s", tool, given->operands.v[0]);
 	_cleanup_shape_ const struct request_reply *reply = NULL;
-	json_t *request = ju_pack("{ss,ss,ss,ss*,s[s],si,ss*}", "op", "resource_tool", "rs", given->operands.v[0],
-				  "tool", tool, "tool_input", input, "nodes", node, "seconds",
-				  client_time_left(given) / 1000 + 1, "message", cmdline_get(given, OPT_MESSAGE));
+	json_t *request =
+		ju_pack("{ss,ss,ss,ss*,s[s],si,ss*}", "op", "resource_tool", "rs", given->operands.v[0],
+			"tool", tool, "tool_input", input, "nodes", node, "seconds",
+			client_time_left(given) / 1000 + 1, "message", cmdline_get(given, OPT_MESSAGE));
 	const struct tool_result *result;
 	struct cmdline line = *given;
 	int r;

@@ -63,7 +63,8 @@ static const struct argument {
 	ARGUMENT(again,    "bool", "check only the groups that have findings"),
 	ARGUMENT(types,    "[string]string", "with check: RTR texts of resource types that are registered together with this change"),
 	ARGUMENT(groups,   "[]string", "with check: resource groups that are changed together with this table"),
-	ARGUMENT(steps,    "[]object", "requests about types, groups and resources, in their order; the last one is a resource_add or, at level 3, a resource_change"),
+	ARGUMENT(steps,    "[]object", "requests about types, groups and resources, in their order; the last one is a resource_add or, "
+		 "at level 3, a resource_change"),
 	ARGUMENT(tool,     "string", "a tool of a replicated database: compare, log or recopy"),
 	ARGUMENT(tool_input, "string", "what the tool is to do; the journal does not record it"),
 	ARGUMENT(message,  "string", "why the request is made, for the history; every request may have it"),

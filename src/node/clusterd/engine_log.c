@@ -290,9 +290,9 @@ void engine_deliver(struct engine *e, struct engine_time now, uint32_t from, con
 	}
 	known = read_message(e, from, m, &message, u);
 	if (known && is_for_journal(e, &message))
-		engine_journal(
-			u, now,
-			ju_pack("{ss,sI,so}", "e", "msg", "from", (json_int_t)from, "msg", without_tool_data(m)));
+		engine_journal(u, now,
+			       ju_pack("{ss,sI,so}", "e", "msg", "from", (json_int_t)from, "msg",
+				       without_tool_data(m)));
 	if (known && message.kind == &engine_messages[ENGINE_READY])
 		; /* each engine makes this message itself; it is never sent */
 	else if (known && !is_ordered(&message))

@@ -56,7 +56,11 @@ void engine_answer_client(struct engine *e, const struct core_answer *given, str
 		at = &(*at)->next;
 	if (!*at)
 		return;
-	core_push(&u->answer, client_answer_json(&(struct client_answer){ .client = (*at)->client, .code = given->code, .text = given->text, .tool_output = given->tool_output }));
+	core_push(&u->answer,
+		  client_answer_json(&(struct client_answer){ .client = (*at)->client,
+							      .code = given->code,
+							      .text = given->text,
+							      .tool_output = given->tool_output }));
 	drop(at);
 }
 
@@ -77,7 +81,10 @@ void engine_resend_requests(struct engine *e, struct engine_update *u)
 	for (struct pending *p = e->pending, *next; p; p = next) {
 		next = p->next;
 		if (p->presidents >= PRESIDENTS_MAX)
-			engine_answer_client(e, &(struct core_answer){ .id = p->id, .code = SCHA_ERR_FAIL, .text = GIVEN_UP }, u);
+			engine_answer_client(
+				e,
+				&(struct core_answer){ .id = p->id, .code = SCHA_ERR_FAIL, .text = GIVEN_UP },
+				u);
 		else
 			ask_president(e, p);
 	}

@@ -48,7 +48,8 @@ void undeclared_mounts(const struct status_reply *status, const struct mountinfo
 		const struct mount_entry *m = &mounts->v[i];
 		_cleanup_free_ char *point = plain_text(m->point);
 
-		if (m->writable && !strlist_has(&status->declared_paths, m->point) && mount_is_shared(status, m))
+		if (m->writable && !strlist_has(&status->declared_paths, m->point) &&
+		    mount_is_shared(status, m))
 			strlist_take(
 				ret,
 				xasprintf(

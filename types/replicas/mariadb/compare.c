@@ -6,11 +6,11 @@
 #include "replicas/mariadb/maria.h"
 
 /* The bytes as they are stored, and no limit that a user may have set for all sessions. */
-#define SESSION                                                                                            \
-	"set names utf8mb4; set session transaction isolation level repeatable read;"                      \
-	"set sql_log_bin = 0, autocommit = 1, completion_type = 0, sql_mode = '', time_zone = '+00:00',"    \
+#define SESSION                                                                                              \
+	"set names utf8mb4; set session transaction isolation level repeatable read;"                        \
+	"set sql_log_bin = 0, autocommit = 1, completion_type = 0, sql_mode = '', time_zone = '+00:00',"     \
 	" max_statement_time = 0, lock_wait_timeout = 1, character_set_results = null, sql_big_selects = 1," \
-	" sql_select_limit = 18446744073709551615, system_versioning_asof = default,"                       \
+	" sql_select_limit = 18446744073709551615, system_versioning_asof = default,"                        \
 	" wait_timeout = 604800, idle_transaction_timeout = 0, idle_readonly_transaction_timeout = 0"
 
 #define QUOTED(column) \
@@ -209,14 +209,16 @@ static bool is_compared(const struct table *table, MYSQL_ROW column)
 
 /* The text of a FLOAT has only six digits; that of a DOUBLE is exact.  The names and types of the columns go
  * into the digest, too. */
-static void write_select(const struct table *table, MYSQL_RES *columns, struct buf *sql, struct digest *digest)
+static void write_select(const struct table *table, MYSQL_RES *columns, struct buf *sql,
+			 struct digest *digest)
 {
 	bool hidden_period = table->versioned, has_accounts = false;
 
 	buf_puts(sql, "select sql_no_cache 1");
 	for (MYSQL_ROW column; (column = mysql_fetch_row(columns));) {
 		bool is_float = streq(column[COLUMN_KIND], "float") || streq(column[COLUMN_KIND], "double");
-		_cleanup_free_ char *definition = xasprintf("%s %s", column[COLUMN_NAME], column[COLUMN_TYPE]);
+		_cleanup_free_ char *definition =
+			xasprintf("%s %s", column[COLUMN_NAME], column[COLUMN_TYPE]);
 
 		digest_add_row(digest, definition, strlen(definition));
 		hidden_period &= !streq(column[COLUMN_EXPRESSION], "ROW START");

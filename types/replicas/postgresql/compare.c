@@ -14,9 +14,11 @@
 
 /* The text of a value is exact, and the same on each node. */
 static const char options[] =
-	"-c extra_float_digits=3 -c DateStyle=ISO -c IntervalStyle=postgres -c TimeZone=UTC -c bytea_output=hex "
+	"-c extra_float_digits=3 -c DateStyle=ISO -c IntervalStyle=postgres -c TimeZone=UTC -c "
+	"bytea_output=hex "
 	"-c lc_monetary=C -c search_path=pg_catalog -c row_security=off -c synchronous_commit=local "
-	"-c statement_timeout=0 -c idle_in_transaction_session_timeout=0 -c default_transaction_read_only=off "
+	"-c statement_timeout=0 -c idle_in_transaction_session_timeout=0 -c "
+	"default_transaction_read_only=off "
 	"-c default_transaction_isolation=read\\ committed -c client_encoding=UTF8";
 
 static struct {
@@ -80,8 +82,8 @@ static int run(struct instance *in, PGconn **conn, const char *sql, PGresult **r
 static int list_databases(struct instance *in, struct strlist *ret, struct err *err)
 {
 	_cleanup_rows_ PGresult *rows = NULL;
-	int r = run(in, &sessions.reader, "select datname from pg_database where datname <> 'template0'", &rows,
-		    err);
+	int r = run(in, &sessions.reader, "select datname from pg_database where datname <> 'template0'",
+		    &rows, err);
 
 	for (int i = 0; r == 0 && i < PQntuples(rows); i++)
 		strlist_add(ret, PQgetvalue(rows, i, 0));
@@ -110,9 +112,11 @@ static int list(struct instance *in, const char *only, struct tables *ret, struc
 
 		if (only && !streq(PQgetvalue(rows, i, 0), only))
 			continue;
-		table = tables_add(ret, PQgetvalue(rows, i, 0), PQgetvalue(rows, i, 1), PQgetvalue(rows, i, 2));
-		table->left_out = streq(PQgetvalue(rows, i, 3), "t") ? "it is unlogged, so no replica has its rows"
-								     : NULL;
+		table = tables_add(ret, PQgetvalue(rows, i, 0), PQgetvalue(rows, i, 1),
+				   PQgetvalue(rows, i, 2));
+		table->left_out = streq(PQgetvalue(rows, i, 3), "t")
+					  ? "it is unlogged, so no replica has its rows"
+					  : NULL;
 		table->bytes = strtoull(PQgetvalue(rows, i, 4), NULL, 10);
 		table->snapshots = true;
 	}

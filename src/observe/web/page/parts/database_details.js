@@ -52,5 +52,5 @@ export function serverLog(name, node) {
       <h3>Log of the server on ${node}</h3>
       <button @click=${() => update(answer, { version: null })}>Refresh</button>
     </div>
-    ${loaded(answer, (text) => output(text || 'The log is empty.'))}`;
+    <div class="server-log">${loaded(answer, (text) => output(text || 'The log is empty.'))}</div>`;
 }
