@@ -86,7 +86,9 @@ class Run:
     def sicken_a_replica(self) -> None:
         def is_noticed() -> bool:
             status = self.db.status()
-            return node not in status["election"]["record"]["members"] or status["forecast"]["code"] not in PROMISES
+            ready = next(i["values"]["ready"] for i in status["instances"] if i["node"] == node)
+            return ready != "yes" and (node not in status["election"]["record"]["members"] or
+                                       status["forecast"]["code"] not in PROMISES)
 
         kind, node = self.rng.choice(self.allowed(list(SICK)) or ["full_disk"]), self.rng.choice(self.replicas())
         shown = self.machines.kinds[kind](node)
@@ -118,8 +120,7 @@ class Run:
         self.count(kind, f"{self.primary} after '{forecast['code']}'")
         self.forecasts[forecast["code"]] += 1
         if forecast["code"] in PROMISES:
-            commits_wait = any("successor_waits" in i.get("values", {}) for i in status["instances"])
-            until(lambda: self.has_taken_over(status["election"]["term"], commits_wait),
+            until(lambda: self.has_taken_over(status["election"]["term"], forecast["commits_wait"]),
                   lambda: f"the forecast was: {forecast['text']}\n{self.story()}", TAKEOVER_S)
 
     def strike_at_random(self, wipes: bool) -> None:

@@ -95,6 +95,7 @@ def test_a_primary_with_a_hung_disk_is_replaced(db):
     assert db.disks.hang(db.primary)
     await_story(db, "the disk of /var/lib/postgresql/cluster/db does not answer")
     assert new_primary(db) in db.replicas
+    assert db.values(db.primary)["role"] == "waiting"
 
 
 def test_a_stopped_postmaster_is_replaced(db):

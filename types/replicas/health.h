@@ -8,7 +8,8 @@
 struct keeper_report {
 	int64_t at_ms, due_ms;		   /* of this report, and of the next one at the latest */
 	char doing[64];			   /* why that may take long */
-	pid_t server;			   /* that should answer clients; 0: none */
+	pid_t process;			   /* of the server; 0: none */
+	pid_t server;			   /* the same, if it should answer clients */
 	bool primary;			   /* from the begin of a promotion until the server has ended */
 	int64_t since_ms;		   /* when one of these two changed */
 	bool has_members, members_are_fit; /* of its record */

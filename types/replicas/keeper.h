@@ -113,7 +113,6 @@ void primary_demote(struct keeper *k, int64_t end_ms);
 void primary_step(struct keeper *k);
 bool primary_members_are_fit(const struct keeper *k); /* the record has some, and none has an obstacle */
 bool primary_is_protected(const struct keeper *k);    /* and all of them get the log */
-bool primary_has_spare(const struct keeper *k);	      /* the next primary would have a replica, too */
 /* Asks the cluster to move the role if it is online here without a primary. */
 void primary_watch_role(struct keeper *k);
 

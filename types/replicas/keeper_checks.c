@@ -18,6 +18,7 @@ void keeper_report(struct keeper *k, const char *doing, int64_t due_ms)
 	text_printf(report->doing, sizeof report->doing, "%s", doing ?: "");
 	if (server != report->server || primary != report->primary)
 		report->since_ms = report->at_ms;
+	report->process = in->server;
 	report->server = server;
 	report->primary = primary;
 	report->has_members = k->primary.waited.record != 0;

@@ -15,6 +15,7 @@
 #define ASK_AGAIN_MS	3000 /* after the cluster has refused to move the role */
 #define STAND_BACK_MS	300
 #define STEPS_AT_A_TIME 4
+#define PROMOTING	"the server replays its log, and then becomes the primary"
 #define MIB		(UINT64_C(1) << 20)
 
 enum durability keeper_durability(const struct keeper *k)
@@ -123,11 +124,6 @@ bool primary_members_are_fit(const struct keeper *k)
 bool primary_is_protected(const struct keeper *k)
 {
 	return primary_members_are_fit(k) && !(k->primary.waited.record & ~k->primary.look.streaming);
-}
-
-bool primary_has_spare(const struct keeper *k)
-{
-	return __builtin_popcountll(others(k) & k->primary.look.streaming & fit_replicas(k)) > 1;
 }
 
 /* The replicas also fall silent when this node is sick.  Without them in the record, none could replace it.
@@ -300,6 +296,7 @@ static int promote(struct keeper *k, int64_t end_ms, struct err *err)
 		r = server_start(in, k->failed_starts, err);
 		in->to_promote = false;
 		k->started_ms = r == 0 ? k->now_ms : 0;
+		keeper_report(k, PROMOTING, end_ms);
 	}
 	if (r < 0)
 		return r;
@@ -324,7 +321,7 @@ int primary_promote(struct keeper *k, int64_t end_ms, struct err *err)
 	read_record(k);
 	k->primary.waited.database = first_set(k);
 	k->primary.promoting = true;
-	keeper_report(k, "the server replays its log, and then becomes the primary", end_ms);
+	keeper_report(k, PROMOTING, end_ms);
 	r = promote(k, end_ms, err);
 	k->primary.promoting = false;
 	k->replica.recopy_ms = 0;

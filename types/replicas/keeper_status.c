@@ -59,8 +59,8 @@ static void of_primary(const struct keeper *k, struct status *s)
 	ju_set_str(s->values, "serves", "last");
 	ju_set_str(s->values, "protected", primary_is_protected(k) ? "yes" : "no");
 	/* With an obstacle there is no takeover, and no room for one more value. */
-	if (keeper_durability(k) == DURABILITY_ALWAYS && !primary_has_spare(k) && s->readiness != READY_NO)
-		ju_set_str(s->values, "successor_waits", "yes");
+	if (keeper_durability(k) == DURABILITY_ALWAYS && s->readiness != READY_NO)
+		ju_set_str(s->values, "always_waits", "yes");
 	set_number(s->values, "timeline", k->primary.look.major);
 	if (waited->record && waited->database)
 		set_number(s->values, "loss_bytes", 0);
@@ -180,9 +180,9 @@ static bool differs(const json_t *a, const json_t *b, const char *name)
 
 static bool is_due(struct keeper *k, const struct status *s)
 {
-	static const char *const urgent[] = { "serves", "restart",	 "configured",	   "complete",
-					      "ready",	"obstacle",	 "left_behind",	   "at_risk",
-					      "access", "restart_keeps", "successor_waits" };
+	static const char *const urgent[] = { "serves", "restart",	 "configured",	"complete",
+					      "ready",	"obstacle",	 "left_behind", "at_risk",
+					      "access", "restart_keeps", "always_waits" };
 	bool new_text = !k->told.text || !streq(k->told.text, s->text.s), good = streq(s->level, "OK");
 
 	if (is_overwritten(k))

@@ -9,6 +9,7 @@
 #include "api/lib/scha_act.h"
 #include "base/clock.h"
 #include "base/log.h"
+#include "base/scan.h"
 #include "replicas/control.h"
 #include "replicas/health.h"
 #include "replicas/probe.h"
@@ -30,7 +31,7 @@ struct watchdog {
 	const char *role;
 	struct keeper_report keeper;
 	struct probe_report probe;
-	struct stopwatch silence, overdue, disk, server;
+	struct stopwatch silence, overdue, disk, server, stopped;
 	pid_t asker;
 };
 
@@ -66,11 +67,15 @@ static void speak_for_keeper(const struct watchdog *w)
 static void kill_instance(const struct watchdog *w, const char *why)
 {
 	_cleanup_free_ char *tag = pmf_tag_of(w->in->m->rg, w->in->m->rs, 0, "svc");
+	_cleanup_free_ char *text = xasprintf("Sick: %s", why);
+	_cleanup_json_ json_t *values = ju_pack("{ss,ss,ss,ss,ss}", "role", "waiting", "serves", "no",
+						"ready", "no", "obstacle", why, "elected_by", w->role);
 
 	log_err("the instance is killed: %s", why);
 	control_unlink(w->role);
 	keeper_report_write(w->role, &(struct keeper_report){ 0 });
 	(void)pmf_kill(tag, SIGKILL, 0, NULL);
+	(void)act_setstatus(w->in->m->rs, w->in->m->rg, NULL, SCHA_RSSTATUS_FAULTED, text, values, NULL);
 }
 
 static void replace(struct watchdog *w, const char *why, bool kills, bool restart_may_help)
@@ -78,7 +83,7 @@ static void replace(struct watchdog *w, const char *why, bool kills, bool restar
 	_cleanup_shape_ const struct get_resource_reply *role = NULL;
 	bool async = strieq(method_str(w->in->m, "Durability", ""), "ASYNC");
 
-	w->disk = w->server = w->overdue = (struct stopwatch){ 0 };
+	w->disk = w->server = w->stopped = w->overdue = (struct stopwatch){ 0 };
 	if (ASK_READ("GetResource", ju_pack("{ss}", "resource", w->role), get_resource_reply, &role, NULL) !=
 	    SCHA_ERR_NOERR)
 		return;
@@ -101,8 +106,19 @@ static void act(struct watchdog *w)
 		replace(w, w->probe.disk.text, !full || w->silence.ms >= HEALTH_FRESH_MS, false);
 	else if (w->server.ms >= timeout_ms && w->disk.ms < LEAST_TIMEOUT_MS)
 		replace(w, w->probe.server.text, true, true);
+	else if (w->stopped.ms >= timeout_ms)
+		replace(w, "the process of the server is stopped", true, true);
 	else if (w->overdue.ms >= timeout_ms + KEEPER_GRACE_MS && w->disk.ms < LEAST_TIMEOUT_MS)
 		replace(w, "its keeper does not answer", true, true);
+}
+
+/* A server that starts or stops may take any time.  But not if a signal has stopped it. */
+static bool is_stopped_meanwhile(const struct keeper_report *keeper)
+{
+	struct process_stat process;
+
+	return keeper->process && !keeper->server && scan_process(keeper->process, &process) &&
+	       process.state == 'T';
 }
 
 static void look(struct watchdog *w)
@@ -116,9 +132,11 @@ static void look(struct watchdog *w)
 	tick(&w->disk, w->probe.disk.since_ms);
 	tick(&w->server,
 	     w->keeper.server && w->probe.about_ms == w->keeper.since_ms ? w->probe.server.since_ms : 0);
+	tick(&w->stopped, is_stopped_meanwhile(&w->keeper) ? w->keeper.process : 0);
 	if (w->asker && waitpid(w->asker, NULL, WNOHANG) != 0)
 		w->asker = 0;
 	longest_ms = MAX(w->disk.ms, w->server.ms);
+	longest_ms = MAX(longest_ms, w->stopped.ms);
 	longest_ms = MAX(longest_ms, w->silence.ms);
 	if (longest_ms < LEAST_TIMEOUT_MS || longest_ms / TICK_MS % TICKS_TO_ASK ||
 	    method_load(w->in->m, NULL) < 0)

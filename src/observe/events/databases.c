@@ -29,7 +29,7 @@ static _printf_(2, 3) json_t *answer(const char *code, const char *fmt, ...)
 {
 	_cleanup_free_ char *text = XFORMAT(fmt);
 
-	return ju_pack("{ss,ss}", "code", code, "text", text);
+	return ju_pack("{ss,ss,sb}", "code", code, "text", text, "commits_wait", false);
 }
 
 static const struct group_status *group_of(const struct status_reply *status, const char *resource)
@@ -128,12 +128,25 @@ static json_t *in_the_way(const struct subject *s)
 	return found;
 }
 
+/* Commits wait only for the nodes of the role. */
+static unsigned ready_replicas(const struct subject *s)
+{
+	unsigned count = 0;
+
+	FOR_ALL(on, s->instances->nodes)
+		count += streq(value(on, "role"), "replica") && streq(value(on, "ready"), "yes") &&
+			 FIND(s->role->nodes, node, on->node) && status_machine(s->status, on->node)->member;
+	return count;
+}
+
 static json_t *takeover(const struct subject *s)
 {
 	_cleanup_free_ char *bytes = database_bytes_text(value(s->primary, "loss_bytes"));
 	const char *const parts[] = { value(s->primary, "at_risk"), value(s->primary, "left_behind") };
 	_cleanup_(buf_done) struct buf loss = { 0 };
 	bool whole = streq(bytes, "0"), only_log = !*parts[0] && !*parts[1];
+	bool waits = *value(s->primary, "always_waits") && ready_replicas(s) < 2;
+	json_t *result;
 
 	if (only_log)
 		buf_printf(&loss, "and %s%s would be lost", whole ? "nothing" : "about ", whole ? "" : bytes);
@@ -142,12 +155,12 @@ static json_t *takeover(const struct subject *s)
 	if (!only_log && !whole)
 		buf_printf(&loss, "about %s of the log; ", bytes);
 	buf_printf(&loss, "%s%s%s", parts[0], *parts[0] && *parts[1] ? "; " : "", parts[1]);
-	return answer(
+	result = answer(
 		whole && only_log ? "safe" : "loses", "If %s failed now, a replica would take over, %s.%s",
 		s->primary->node, loss.s,
-		*value(s->primary, "successor_waits")
-			? " Its commits would wait until it has a replica, because Durability is ALWAYS."
-			: "");
+		waits ? " Its commits would wait until it has a replica, because Durability is ALWAYS." : "");
+	ju_set_bool(result, "commits_wait", waits);
+	return result;
 }
 
 json_t *database_forecast(const struct status_reply *status, const struct explain_reply *told,
