@@ -7,7 +7,7 @@ PARHELION.postgresql_replica - resource type: the instances of a replicated Post
 # DESCRIPTION
 
 The resource is in a scalable group. On each node a keeper runs the server as a replica, until a resource of the type *PARHELION.primary*(5) promotes it.
-The keeper also restarts the server, so the type has no fault monitor of its own. The output of the server is in /var/cluster/logs/RESOURCE.log.
+The keeper also restarts the server, and starts a probe that replaces a sick primary; so the type has no monitor methods. The output of the server is in /var/cluster/logs/RESOURCE.log.
 
 # PROPERTIES
 
@@ -29,6 +29,9 @@ The keeper also restarts the server, so the type has no fault monitor of its own
 *First_node*, *Adopt*
 	Before the first election: the node that creates the database or, with Adopt, has it already.
 
+*Empty_unlogged*
+	The adoption may empty unlogged tables that it cannot keep. Default: FALSE.
+
 *Durability*
 	ALWAYS: each commit waits for a replica. WHILE_POSSIBLE, the default: it waits while there is one. ASYNC: it does not wait.
 
@@ -42,7 +45,7 @@ The keeper also restarts the server, so the type has no fault monitor of its own
 	Seconds that commits wait for a silent replica. Default: 2.
 
 *Probe_timeout*
-	Seconds after which a primary that does not answer is killed and replaced. Default: 30.
+	Seconds after which a server that does not answer is killed, and after which a primary with a hung or full disk is replaced. Default: 30.
 
 *Network*
 	INTERCONNECT, the default, or PUBLIC: the network of the replication. A change counts from the next connection.
