@@ -391,3 +391,17 @@ def test_create_waits_for_a_slow_first_copy(cluster):
     assert time.monotonic() - began > 19
     cluster.cmd("node1", "cluster", "database", "remove", "other")
     assert code == 0 and "is ready" in said
+
+
+def test_the_consent_to_empty_unlogged_tables_is_for_one_adoption(cluster):
+    adopt = ("--adopt", "node1", "-d", "/var/lib/postgresql/old", "-n", "node1,node2")
+    cluster.lab.sh("node1", """runuser -u postgres -- sh -c 'cd
+        PATH=$(echo /usr/lib/postgresql/*/bin):$PATH
+        initdb -N old
+        echo "create unlogged table cart as select 1" | postgres --single -D old postgres'""")
+    code, said = create(cluster, *adopt, "--empty-unlogged")
+    assert code == 0 and "-p Empty_unlogged=TRUE" in said
+    shown = cluster.cmd("node1", *"scha_resource_get -O EXTENSION -R other Empty_unlogged".split()).stdout
+    removed = cluster.cmd("node1", "cluster", "database", "remove", "other", check=True).stdout
+    assert shown.split()[-1].upper() == "FALSE"
+    assert "--adopt node1" in removed and "Empty_unlogged" not in removed

@@ -33,7 +33,7 @@ def plain(text):
 
 def subcommands(command):
     text = parhelion(command, "--help")
-    listed = re.findall(r"^  ([a-z][\w-]+(?: [a-z]+(?=  ))?) +(.*)", text, re.M) if "SUBCOMMAND" in text else []
+    listed = re.findall(r"^  ([a-z][\w-]+(?: [a-z-]+(?=  ))?) +(.*)", text, re.M) if "SUBCOMMAND" in text else []
     return [word for word, what in listed if what != "(not built yet)"]
 
 
