@@ -21,7 +21,7 @@ foreach name, row : {
     ['access', 'adoption', 'adoption_plan', 'config', 'jobs', 'main', 'maintain', 'old_server', 'primary', 'probe', 'replica', 'rules', 'scram',
      'server', 'sql', 'trial', 'unlogged', 'validate', 'wal']],
   'mariadb':    ['MariaDB',    '3306', 'mysql',    dependency('libmariadb', include_type: 'system'),
-    ['accounts', 'adopt', 'config', 'copy', 'events', 'gtid', 'main', 'maintain', 'own_writes', 'position', 'primary', 'probe', 'replica',
+    ['accounts', 'adopt', 'config', 'copy', 'damage', 'events', 'gtid', 'main', 'maintain', 'own_writes', 'position', 'primary', 'probe', 'replica',
      'server', 'sessions', 'sql', 'validate']],
 }
   configure_file(input: 'instances.in', output: 'PARHELION.' + name + '_replica', install: true, install_dir: rtreg_dir,

@@ -7,7 +7,8 @@
 #include "base/log.h"
 #include "replicas/mariadb/maria.h"
 
-#define DAMAGE_MS 1500 /* a dump that is loaded drops a table and brings it back; a repair would disturb it */
+#define DAMAGE_MS 1500 /* a dump that is loaded drops a table and brings it back; a repair would disturb it \
+			*/
 #define TERMS_MAX "1000"
 
 /* ---- variables ---- */
@@ -32,13 +33,17 @@ static int repair_variables(struct instance *in, bool primary, struct err *err)
 	int r;
 
 	for (size_t i = 0; i < ARRAY_SIZE(variables); i++)
-		buf_printf(&sql, "%s @@global.%s as %s", i ? "," : "select", variables[i].name, variables[i].name);
+		buf_printf(&sql, "%s @@global.%s as %s", i ? "," : "select", variables[i].name,
+			   variables[i].name);
 	r = maria_ask(in, sql.s, &row, err);
 	for (size_t i = 0; r == 0 && i < ARRAY_SIZE(variables); i++) {
-		const char *name = variables[i].name, *value = variables[i].value, *is = maria_text(row, name);
+		const char *name = variables[i].name, *value = variables[i].value,
+			   *is = maria_text(row, name);
 		_cleanup_free_ char *set = xasprintf("set global %s = %s", name, value);
 
-		if (streq(is, value) || streq(is, streq(value, "1") ? "ON" : streq(value, "0") ? "OFF" : value))
+		if (streq(is, value) || streq(is, streq(value, "1")   ? "ON"
+						  : streq(value, "0") ? "OFF"
+								      : value))
 			continue;
 		log_notice("setting %s to %s; it was %s", name, value, is);
 		r = maria_change(in, set, err);
@@ -50,8 +55,10 @@ static int repair_variables(struct instance *in, bool primary, struct err *err)
 
 int maria_plan_tables(struct instance *in, struct buf *sql, struct err *err)
 {
-	_cleanup_free_ char *foreign = xasprintf(" from " MARIA_TERMS " where identity <> '%s'", in->memory.identity);
-	_cleanup_free_ char *check = xasprintf("select 1 from " MARIA_REPORTS " limit 0; select 1%s", foreign);
+	_cleanup_free_ char *foreign =
+		xasprintf(" from " MARIA_TERMS " where identity <> '%s'", in->memory.identity);
+	_cleanup_free_ char *check =
+		xasprintf("select 1 from " MARIA_REPORTS " limit 0; select 1%s", foreign);
 	_cleanup_rows_ MYSQL_RES *rows = NULL;
 	struct err why = { 0 };
 	int r = maria_ask(in, check, &rows, &why);
@@ -74,8 +81,8 @@ int maria_read_terms(struct instance *in, char **ret, struct err *err)
 {
 	static const char sql[] =
 		"select group_concat('(', concat_ws(',', major, from_major, from_minor, quote(identity)), ')'"
-		" order by major) as terms from (select * from " MARIA_TERMS " order by major desc limit " TERMS_MAX
-		") as newest";
+		" order by major) as terms from (select * from " MARIA_TERMS
+		" order by major desc limit " TERMS_MAX ") as newest";
 	_cleanup_rows_ MYSQL_RES *row = NULL;
 	int r = maria_ask(in, sql, &row, err);
 
@@ -91,7 +98,9 @@ static int plan_terms(struct instance *in, struct buf *sql, struct err *err)
 
 	assert(maria.terms);
 	if (r == 0 && !streq(terms, maria.terms))
-		buf_printf(sql, "begin; delete from " MARIA_TERMS "; insert into " MARIA_TERMS " values %s; commit;",
+		buf_printf(sql,
+			   "begin; delete from " MARIA_TERMS "; insert into " MARIA_TERMS
+			   " values %s; commit;",
 			   maria.terms);
 	return r;
 }
@@ -121,7 +130,8 @@ static int repair_objects(struct instance *in, bool primary, struct findings *re
 	if (!sql.len)
 		return 0;
 	if (monotonic_ms() - maria.damaged_ms < DAMAGE_MS) {
-		finding_add(ret->problem, "accounts or tables of the cluster were changed, and are being repaired");
+		finding_add(ret->problem,
+			    "accounts or tables of the cluster were changed, and are being repaired");
 		return 0;
 	}
 	log_notice("repairing accounts or tables of the cluster");
@@ -141,7 +151,9 @@ static int check_replica(struct instance *in, struct findings *ret, struct err *
 	int r = maria_ask(in, "show slave status", &status, err);
 
 	if (maria.own_writes.differ)
-		finding_add(ret->obstacle, "somebody has written to this replica, so it needs a new copy");
+		finding_add(ret->obstacle, "%s, so it needs a new copy",
+			    maria.crash_damage ? "a crash may have damaged its tables that are not InnoDB's"
+					       : "somebody has written to this replica");
 	/* The text of the error may have data of users. */
 	if (r == 0 && maria.receives && maria_number(status, "Last_SQL_Errno") &&
 	    !streq(maria_text(status, "Slave_SQL_Running"), "Yes"))
@@ -157,7 +169,8 @@ static int check_primary(struct instance *in, struct findings *ret, struct err *
 	int r = maria_ask(in, "select @@gtid_binlog_pos as gtids", &row, err);
 
 	if (r == 0 && gtid_find(maria_text(row, "gtids"), MARIA_OWN_DOMAIN).number) {
-		log_err("the primary is killed, because a client has written to the GTID domain %u", MARIA_OWN_DOMAIN);
+		log_err("the primary is killed, because a client has written to the GTID domain %u",
+			MARIA_OWN_DOMAIN);
 		(void)kill(in->server, SIGKILL);
 	}
 	maria_offer_copies(in);
@@ -177,7 +190,8 @@ int maria_maintain(struct instance *in, bool primary, struct findings *ret, stru
 		r = repair_objects(in, primary, ret, &why);
 	if (r == -EBUSY && maria.damaged_ms) {
 		maria.locked_out_ms = monotonic_ms();
-		finding_add(ret->problem, "a lock keeps the accounts or tables of the cluster from being repaired");
+		finding_add(ret->problem,
+			    "a lock keeps the accounts or tables of the cluster from being repaired");
 	}
 	if (r == 0 || r == -EBUSY)
 		r = primary ? check_primary(in, ret, &why) : check_replica(in, ret, &why);

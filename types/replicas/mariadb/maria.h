@@ -15,8 +15,8 @@
 #define MARIA_CAN_SEND	  "parhelion_sends_copies" /* a user lock that the keeper of a primary holds */
 #define MARIA_NO_CHANGE	  "drop table if exists mysql.parhelion_nothing" /* only takes a GTID */
 /* A dump that is loaded drops this table, and the applier needs it before the dump makes it again. */
-#define MARIA_MAKE_SLAVE_POS                                                                                 \
-	"create table if not exists mysql.gtid_slave_pos (domain_id int unsigned not null, sub_id bigint"    \
+#define MARIA_MAKE_SLAVE_POS                                                                                \
+	"create table if not exists mysql.gtid_slave_pos (domain_id int unsigned not null, sub_id bigint"   \
 	" unsigned not null, server_id int unsigned not null, seq_no bigint unsigned not null, primary key" \
 	" (domain_id, sub_id)) engine = InnoDB;"
 
@@ -27,17 +27,18 @@ extern struct maria {
 	MYSQL *remote; /* to the primary */
 	uint32_t remote_node;
 	bool stopping;
+	bool crash_damage;  /* that is why the data may differ */
 	int64_t damaged_ms; /* since when an account or a table of the cluster is wrong */
 
 	uint32_t upstream; /* 0: the server follows nobody */
 	bool receives;	   /* its relay log may have transactions that are not applied */
 	bool acknowledges;
-	bool refused;	   /* the primary does not have the log that it needs */
-	char read_at[128]; /* how far it had read the primary's log at the last look */
+	bool refused;			      /* the primary does not have the log that it needs */
+	char read_at[128];		      /* how far it had read the primary's log at the last look */
 	int64_t read_ms, reported_ms, row_ms; /* row_ms: when its row of MARIA_REPORTS was last seen */
 	uint64_t received;		      /* the end of the relay log, when the receiver was stopped */
-	uint64_t retried_at;		      /* the transaction for which the applier was last started again */
-	int64_t leave_ms;		      /* when it stops following, to get a new copy */
+	uint64_t retried_at; /* the transaction for which the applier was last started again */
+	int64_t leave_ms;    /* when it stops following, to get a new copy */
 
 	struct {
 		bool differ;	 /* the data may not be those of the primary */
@@ -135,7 +136,8 @@ void maria_offer_copies(struct instance *in);
 bool maria_send_copies(struct instance *in); /* begins those that were asked for; true: one is running */
 void maria_end_copies(void);
 
-/* ---- gtid.c: lists of domain-server-number; pure.  All leave out MARIA_OWN_DOMAIN, but for gtid_find() ---- */
+/* ---- gtid.c: lists of domain-server-number; pure.  All leave out MARIA_OWN_DOMAIN, but for gtid_find() ----
+ */
 
 struct gtid {
 	uint32_t domain, server;
@@ -173,7 +175,7 @@ int maria_look_upstream(struct instance *in, struct upstream *ret, struct err *e
 
 /* ---- accounts.c ---- */
 
-uint32_t maria_node_of_account(const char *user); /* 0: it is no account for acknowledgements */
+uint32_t maria_node_of_account(const char *user);	   /* 0: it is no account for acknowledgements */
 char *maria_keeper_account_sql(const struct instance *in); /* makes it if it is missing; caller frees */
 /* These add the statements that make something right, and nothing if it is. */
 int maria_plan_keeper_account(struct instance *in, struct buf *sql, struct err *err);
@@ -185,6 +187,12 @@ int maria_plan_ack_accounts(struct instance *in, nodeset set, struct buf *sql, s
 int maria_plan_tables(struct instance *in, struct buf *sql, struct err *err);
 int maria_read_terms(struct instance *in, char **ret, struct err *err); /* caller frees */
 int maria_maintain(struct instance *in, bool primary, struct findings *ret, struct err *err);
+
+/* ---- damage.c ---- */
+
+int maria_look_for_damage(struct instance *in, struct err *err); /* before a start */
+void maria_forget_damage(struct instance *in);			 /* before a new copy */
+void maria_accept_damage(struct instance *in);			 /* in a promotion */
 
 /* ---- events.c ---- */
 

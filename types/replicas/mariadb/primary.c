@@ -45,7 +45,8 @@ static int set_accounts(struct instance *in, nodeset set, struct err *err)
 	int r = maria_plan_ack_accounts(in, set, &sql, err);
 
 	if (r == 0)
-		r = maria.serving ? maria_change(in, sql.s, err) : maria_insist(in, sql.s, MARIA_CHANGE_MS, err);
+		r = maria.serving ? maria_change(in, sql.s, err)
+				  : maria_insist(in, sql.s, MARIA_CHANGE_MS, err);
 	if (r == -EBUSY)
 		maria.locked_out_ms = monotonic_ms();
 	r = r ?: maria_ask(in, "select max(id) as id from information_schema.processlist", &newest, err);
@@ -77,7 +78,8 @@ int maria_wait_for(struct instance *in, nodeset set, struct err *err)
 	r = set_accounts(in, set, err);
 	maria.half_set = r < 0;
 	if (r == -EBUSY && set)
-		return err_set(err, r, "a lock keeps the set of replicas from changing; end the session that has it");
+		return err_set(err, r,
+			       "a lock keeps the set of replicas from changing; end the session that has it");
 	if (r < 0 && set)
 		return r;
 	maria.waited = set;
@@ -96,7 +98,8 @@ int maria_waits_for(struct instance *in, nodeset set, struct err *err)
 static int read_reports(struct instance *in, struct replicas *look, struct err *err)
 {
 	static const char sql[] =
-		"set statement lock_wait_timeout = 0 for select node, has from " MARIA_REPORTS " where session in"
+		"set statement lock_wait_timeout = 0 for select node, has from " MARIA_REPORTS
+		" where session in"
 		" (select id from information_schema.processlist where user = '" REPLICATION_USER "')";
 	_cleanup_rows_ MYSQL_RES *rows = NULL;
 	struct err why = { 0 };
@@ -210,7 +213,8 @@ int maria_promote(struct instance *in, const struct log_position *from, uint64_t
 		return err_set(err, -ENODATA, "the log ends at %s, before the position that was elected",
 			       own.text);
 	if (own.major >= major)
-		return err_set(err, -ERANGE, "the log ends at %s, in a later term than the election", own.text);
+		return err_set(err, -ERANGE, "the log ends at %s, in a later term than the election",
+			       own.text);
 	assert(!maria.receives && !maria.primary);
 	maria.primary = true;
 	/* A session keeps the domain that it began with. */
@@ -224,6 +228,7 @@ int maria_promote(struct instance *in, const struct log_position *from, uint64_t
 		return err_set(err, -ETIMEDOUT, "a replica outside the record stays connected");
 	if (r < 0)
 		return r;
+	maria_accept_damage(in);
 	maria_offer_copies(in);
 	r = maria_insist(in, "set global read_only = off", MARIA_CHANGE_MS, err);
 	maria.serving = r == 0;

@@ -95,6 +95,8 @@ pid_t maria_begin_job(struct instance *in, enum job job, uint32_t primary, const
 		r = maria_note_receiving(in, false, err);
 	if (r < 0)
 		return r;
+	if (job != JOB_KEEP)
+		maria_forget_damage(in);
 	if (job == JOB_COPY)
 		return maria_receive_copy(in, primary, with->identity, err);
 	return instance_spawn(in,
@@ -130,9 +132,11 @@ static int write_init_file(const struct instance *in, struct err *err)
 	_cleanup_free_ char *text = xasprintf(
 		"set names utf8mb4, sql_log_bin = 0, sql_mode = '';\n%s"
 		"begin not atomic for t in (select replace(table_schema, '`', '``') as db,"
-		" replace(table_name, '`', '``') as name from information_schema.tables where table_schema not in"
+		" replace(table_name, '`', '``') as name from information_schema.tables where table_schema "
+		"not in"
 		" ('information_schema', 'performance_schema', 'sys', 'mysql') and engine = 'MEMORY') do"
-		" execute immediate concat('do (select 1 from `', t.db, '`.`', t.name, '` limit 1)'); end for; end;\n",
+		" execute immediate concat('do (select 1 from `', t.db, '`.`', t.name, '` limit 1)'); end "
+		"for; end;\n",
 		account);
 
 	return MIN(instance_write(in, "init.sql", text, err), 0);
@@ -143,6 +147,7 @@ pid_t maria_start(struct instance *in, bool failed, struct err *err)
 	_cleanup_(strlist_done) struct strlist argv = { 0 };
 	int r = forget_relay_log(in, err) ?: prepare_run_dir(in, err) ?: write_init_file(in, err);
 
+	r = r ?: maria_look_for_damage(in, err);
 	if (r < 0)
 		return r;
 	assert(!maria.primary && !maria.receives);

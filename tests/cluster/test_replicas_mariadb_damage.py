@@ -1,0 +1,39 @@
+"""What a crash does to the tables of a replicated MariaDB that are not InnoDB's."""
+import pytest
+from database_lab import until
+from test_replicas_mariadb import db, made  # noqa: F401
+from test_replicas_mariadb_users import PID, copied, everywhere, mark_files
+
+pytestmark = pytest.mark.long
+
+
+def crash(db, node, damage="true"):  # noqa: F811
+    db.lab.sh(node, f"pid=$({PID}); kill -STOP $pid; {damage}; kill -KILL $pid")
+
+
+def test_a_crashed_replica_with_a_broken_system_table_is_copied(db):  # noqa: F811
+    mark_files(db)
+    crash(db, db.replicas[0], f": >{db.data_dir}/mysql/help_topic.MAI")
+    crash(db, db.replicas[1])
+    until(lambda: copied(db), db.story)
+    db.settle()
+    assert copied(db) == db.replicas[:1]
+    everywhere(db, "select count(*) > 0 from mysql.help_topic", "1")
+
+
+def test_a_crashed_replica_with_myisam_tables_is_copied(db):  # noqa: F811
+    db.sql(db.primary, "create table shop.old engine = myisam as select 1 as n")
+    everywhere(db, "select n from shop.old", "1")
+    mark_files(db)
+    crash(db, db.replicas[0])
+    until(lambda: copied(db) == db.replicas[:1], db.story)
+    db.sql(db.settle(), "drop table shop.old")
+
+
+def test_a_crashed_winner_makes_its_broken_system_tables_anew(db):  # noqa: F811
+    db.lab.sh(db.primary, f": >{db.data_dir}/mysql/column_stats.MAI")
+    for node in db.cluster.nodes():
+        db.lab.crash(node)
+    db.cluster.mend(60)
+    assert db.settle() == db.primary
+    assert db.sql(db.primary, "check table mysql.column_stats").endswith("OK")
