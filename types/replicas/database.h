@@ -15,6 +15,7 @@
 struct log_position {
 	uint64_t major, minor;
 	char text[96]; /* for people */
+	bool differs;  /* the data have writes that are not in that log, so an equal node should win */
 };
 
 /* The data directory, whether the server runs or not. */

@@ -19,6 +19,7 @@
 #define LOOK_MS		  250
 #define HURRY_LOOK_MS	  100
 #define ELECTION_LOOK_MS  10
+#define YIELD_MS	  400 /* a node with writes of its own waits so long for the answers of the others */
 #define HURRY_MS	  1500
 #define CHORES_MS	  2000
 #define GOOD_RUN_MS	  10000 /* a server that ends earlier has failed to start */
@@ -94,9 +95,28 @@ static bool may_answer_empty(const struct keeper *k)
 	return !k->role->election.record.term && other_has_data;
 }
 
+/* A node that is not behind this member is not behind this node either, so rule 3 holds whatever this node
+ * answers. */
+static bool member_is_as_far(struct keeper *k)
+{
+	for (int64_t end_ms = monotonic_ms() + YIELD_MS; monotonic_ms() < end_ms;
+	     (void)poll(NULL, 0, ELECTION_LOOK_MS)) {
+		if (look_at_role(k, NULL) < 0 || k->role->election.term != k->promised ||
+		    k->role->election.record.acks != 1)
+			return false;
+		FOR_ALL(other, k->role->election.answers)
+			if (!streq(other->node, k->in->names[k->in->self]) &&
+			    strlist_has(&k->role->election.record.members, other->node) &&
+			    (uint64_t)other->major == k->answer.major && (uint64_t)other->minor >= k->answer.minor)
+				return true;
+	}
+	return false;
+}
+
 int keeper_position(struct keeper *k, char **ret_line, struct err *err)
 {
 	int r = keeper_look(k, err) ?: replica_disconnect(k, err);
+	bool yields;
 
 	if (r < 0)
 		return r;
@@ -116,8 +136,10 @@ int keeper_position(struct keeper *k, char **ret_line, struct err *err)
 		k->answer = (struct log_position){ 0 };
 		return r;
 	}
-	*ret_line = xasprintf("position: %" PRIu64 " %" PRIu64 " %s", k->answer.major, k->answer.minor,
-			      k->answer.text);
+	yields = k->answer.differs && k->answer.minor && member_is_as_far(k);
+	*ret_line = xasprintf("position: %" PRIu64 " %" PRIu64 " %s%s", k->answer.major,
+			      k->answer.minor - yields, k->answer.text,
+			      k->answer.differs ? ", and writes of its own" : "");
 	return 0;
 }
 
