@@ -13,6 +13,7 @@ keeper = static_library('keeper', 'compare.c', 'log_tail.c', 'shared_data.c',
   'health.c', 'keeper_checks.c', 'lag_clock.c', 'probe.c', 'role.c', 'watchdog.c',
   'keeper_status.c', 'memory.c', 'server.c', 'waited_set.c', include_directories: replicas_inc, dependencies: [method_dep, pmf_wire_dep, events_dep])
 replicas_pure = files('lag_clock.c', 'waited_set.c')
+replicas_gtid = files('mariadb/gtid.c')
 replicas_wal = files('postgresql/wal.c')
 
 foreach name, row : {

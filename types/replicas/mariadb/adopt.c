@@ -107,9 +107,10 @@ int maria_check_adoption(const struct instance *in, struct err *err)
 			       "the cluster does not read /etc/mysql, and the data or their protection depend on "
 			       "these settings there: %s; give each one with -s NAME=VALUE",
 			       missing.s);
-	(void)printf("caution: the server will listen on all addresses%s, and accounts match addresses, not host "
-		     "names, unless you set skip_name_resolve=OFF%s%s\n",
+	(void)printf("caution: the server will listen on all addresses%s; accounts match no host names, unless you "
+		     "set skip_name_resolve=OFF%s%s%s\n",
 		     was_closed ? ", whatever bind_address or skip_networking say in /etc/mysql" : "",
+		     maria_runs_events(in) ? "; scheduled events run, unless you set event_scheduler=OFF" : "",
 		     dropped.len ? "; these settings of /etc/mysql are not taken over: " : "", dropped.s ?: "");
 	return 0;
 }

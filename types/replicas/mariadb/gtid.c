@@ -1,7 +1,6 @@
-/* Lists of GTIDs, as the server prints them. */
-#include <inttypes.h>
+#include "replicas/mariadb/gtid.h"
 
-#include "replicas/mariadb/maria.h"
+#include <inttypes.h>
 
 static bool read_one(const char **list, struct gtid *ret)
 {

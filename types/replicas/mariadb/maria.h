@@ -3,12 +3,11 @@
 #include <mysql.h>
 
 #include "replicas/database.h"
+#include "replicas/mariadb/gtid.h"
 
 #define MARIA_ANSWER_MS	  2000
 #define MARIA_CHANGE_MS	  30000
 #define MARIA_PASSWORD	  32			  /* characters of the secret; MASTER_PASSWORD is limited */
-#define MARIA_TERM_DOMAIN 2000000000U		  /* its sequence number is `major` */
-#define MARIA_OWN_DOMAIN  2000000001U		  /* of the sessions of a replica */
 #define MARIA_ACK_USER	  REPLICATION_USER "_ack" /* the id of a node follows */
 #define MARIA_TERMS	  "mysql.parhelion_terms"
 #define MARIA_REPORTS	  "mysql.parhelion_replicas"
@@ -135,19 +134,6 @@ bool maria_other_is_copying(struct instance *in);
 void maria_offer_copies(struct instance *in);
 bool maria_send_copies(struct instance *in); /* begins those that were asked for; true: one is running */
 void maria_end_copies(void);
-
-/* ---- gtid.c: lists of domain-server-number; pure.  All leave out MARIA_OWN_DOMAIN, but for gtid_find() ----
- */
-
-struct gtid {
-	uint32_t domain, server;
-	uint64_t number;
-};
-bool gtid_next(const char **list, struct gtid *ret);
-struct gtid gtid_find(const char *list, uint32_t domain); /* number 0: there is none */
-struct log_position maria_parse_position(const char *gtids);
-/* The part of the log that has come from a primary.  applied: gtid_slave_pos.  Caller frees. */
-char *gtid_from_primary(const char *logged, const char *applied);
 
 /* ---- own_writes.c ---- */
 

@@ -111,11 +111,16 @@ static int remove_domain(struct instance *in, struct err *err)
 	return 0;
 }
 
-/* *ret: the number of the last write; 0: there is none. */
+/* *ret: the number of the last write; 0: there is none.  SHOW MASTER STATUS would wait for a full disk. */
 static int find_last(struct instance *in, uint64_t *ret, struct err *err)
 {
+	static const char sql[] =
+		"select max(if(variable_name like '%FILE', variable_value, null)) as File,"
+		" max(if(variable_name like '%POSITION', variable_value, null)) as Position"
+		" from information_schema.session_status"
+		" where variable_name in ('BINLOG_SNAPSHOT_FILE', 'BINLOG_SNAPSHOT_POSITION')";
 	_cleanup_rows_ MYSQL_RES *end = NULL, *row = NULL;
-	int r = maria_ask(in, "show master status", &end, err);
+	int r = maria_ask(in, sql, &end, err);
 
 	r = r ?: maria_ask(in, "select @@gtid_binlog_pos as gtids", &row, err);
 	if (r < 0)

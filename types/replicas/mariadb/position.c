@@ -172,9 +172,11 @@ int maria_position(struct instance *in, struct log_position *ret, struct err *er
 	do
 		r = read_position(in, ret, err);
 	while (r < 0 && monotonic_ms() < end_ms && !server_has_ended(in, START_LOOK_MS));
-	if (r == 0)
-		(void)maria_judge_own_writes(in, NULL); /* the others may follow before the promotion */
-	return r;
+	if (r < 0)
+		return r;
+	(void)maria_judge_own_writes(in, NULL); /* the others may follow before the promotion */
+	ret->differs = maria.own_writes.differ;
+	return 0;
 }
 
 /* The row of each term says where the term before it has ended. */

@@ -79,8 +79,26 @@ static int check_settings(const struct instance *in, struct err *err)
 		said = strstr(output, marks[i]) ? strchr(strstr(output, marks[i]), ' ') + 1 : NULL;
 	if (r == 0 && !said)
 		return 0;
-	said = said ?: output;
+	said = said ?: strstr(output, "mariadbd: ") ?: output;
 	return err_set(err, -EINVAL, "MariaDB refuses a setting: %.*s", (int)strcspn(said, "\n"), said);
+}
+
+/* The server would not start without these files.  It finds a relative path in data_dir. */
+static int check_paths(const struct instance *in, struct err *err)
+{
+	static const char *const names[] = { "ssl_ca", "ssl_cert", "ssl_key", "tmpdir" };
+	_cleanup_json_ json_t *settings = NULL;
+	int r = instance_settings(in, &settings, err);
+	AS_USER(in);
+
+	for (size_t i = 0; r == 0 && i < ARRAY_SIZE(names); i++) {
+		const char *path = ju_str(settings, names[i], "");
+
+		if (*path == '/' && !strchr(path, ':') && eaccess(path, F_OK) < 0 && errno == ENOENT)
+			r = err_set(err, -ENOENT, "%s names %s, which this node does not have; make it first",
+				    names[i], path);
+	}
+	return r;
 }
 
 int maria_validate(struct instance *in, struct err *err)
@@ -96,5 +114,5 @@ int maria_validate(struct instance *in, struct err *err)
 		return err_set(err, -EADDRINUSE,
 			       "Debian starts its server at each boot, with the same port or data; run: "
 			       "systemctl disable --now mariadb");
-	return check_programs(in, err) ?: check_settings(in, err) ?: maria_check_adoption(in, err) ?: check_backup(in, err);
+	return check_programs(in, err) ?: check_settings(in, err) ?: check_paths(in, err) ?: maria_check_adoption(in, err) ?: check_backup(in, err);
 }
