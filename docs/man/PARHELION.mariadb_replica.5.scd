@@ -15,19 +15,19 @@ Replication uses GTIDs and is semi-synchronous. The server reads nothing from /e
 	As in *PARHELION.postgresql_replica*(5).
 
 *Bin_dir*
-	Directory of mariadbd, mariadb, mariadb-dump and mariadb-install-db. Default: those of Debian.
+	Directory of mariadbd, mariadb, mariadb-backup, mbstream, mariadb-install-db and my_print_defaults. Default: those of Debian.
 
 *User*
-	The server runs as this user. The account USER@localhost needs all privileges, by unix_socket. Default: mysql.
+	The server runs as this user. The keeper gives the account USER@localhost all privileges, by unix_socket. Default: mysql.
 
 *Port_list*
-	One port; the server listens on all addresses. Default: 3306/tcp. With another port, the socket is /run/mysqld/mysqld-PORT.sock.
+	One port; the server listens on all addresses. Default: 3306/tcp. With another port, the socket is /run/mysqld/mysqld-PORT.sock. A new copy comes to this port of the replica, too.
 
 *Durability*
 	ALWAYS: each commit waits for a replica. WHILE_POSSIBLE, the default: it waits while there is one. ASYNC is refused, and so is a change of *Max_loss*.
 
 *Settings*
-	Options of all servers, as name=value;name=value. A backslash protects the next character. *cluster database set* edits them. They count from the next start.
+	Options of all servers, as name=value;name=value. A backslash protects the next character. *cluster database set* edits them. They count from the next start. The primary runs scheduled events, unless event_scheduler is OFF.
 
 # EXAMPLES
 
