@@ -182,6 +182,8 @@ def test_the_secret_stays_secret(made):
     (("-s", "no_such=1"), "unknown variable 'no_such=1'"),
     (("-s", "max_connections=many"), "option 'max_connections'"),
     (("-s", "innodb_buffer_pool_size=big"), "innodb-buffer-pool-size"),
+    (("-s", "character_set_server=klingon"), "Character set 'klingon'"),
+    (("-s", "ssl_cert=/etc/none.pem"), "/etc/none.pem, which this node does not have"),
     (("-s", "sync_binlog=0"), "the cluster sets sync_binlog itself"),
     (("-p", "Durability=ASYNC"), "use WHILE_POSSIBLE or ALWAYS"),
 ])

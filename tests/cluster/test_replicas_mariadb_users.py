@@ -87,6 +87,39 @@ def test_a_copy_is_made_while_commits_wait_for_it(db):
     instances(db, "online", db.replicas[1:])
 
 
+def test_a_copy_without_room_for_two_shows_its_progress(db):
+    node = db.replicas[0]
+    wipe(db, [node])
+    db.sql(db.primary, "use shop; create table big as select seq, repeat('x', 1000) from seq_1_to_60000")
+    size = int(db.lab.sh(db.primary, f"du -sm --exclude='binlog.*' {db.data_dir} | cut -f1"))
+    db.lab.sh(node, f"mkdir {db.data_dir}; mount -t tmpfs -o size={size * 3 // 2}m,mode=700,uid=mysql none "
+                    f"{db.data_dir}")
+    try:
+        instances(db, "online", [node])
+        db.settle()
+        client = db.lab.popen(db.primary, "cluster", "database", "recopy", "-n", node, "db",
+                              stdout=subprocess.DEVNULL)
+        until(lambda: "copied_percent" in db.values(node), db.story)
+        assert client.wait() == 0
+        db.settle()
+        assert "no room for both" in db.lab.sh(node, "cat /var/cluster/logs/db.log")
+        everywhere(db, "select count(*) from shop.big", "60000")
+    finally:
+        db.sql(db.primary, "drop table shop.big")
+        instances(db, "offline", [node])
+        db.lab.sh(node, f"umount {db.data_dir}; rmdir {db.data_dir}")
+        instances(db, "online", [node])
+
+
+def test_only_a_node_with_the_key_can_send_a_copy(made):
+    said = made.lab.sh("node1", """cd /tmp; echo right >right; echo wrong >wrong
+        transfer=/usr/cluster/lib/rgm/types/replicas/mariadb_transfer
+        $transfer "" 3399 right /bin/cat &
+        timeout 1 $transfer 127.0.0.1 3399 wrong /bin/echo stranger
+        $transfer 127.0.0.1 3399 right /bin/echo primary; wait""")
+    assert said.strip() == "primary"
+
+
 def test_a_copy_needs_the_package_on_the_primary(db):
     hide = "mount --bind /dev/null /usr/bin/mbstream"
     db.lab.sh(db.primary, hide)
@@ -138,6 +171,18 @@ def test_replicas_that_were_both_written_to_fail_over_and_become_equal(db):
     db.cluster.mend(60)
     everywhere(db, "select n from shop.numbers where n < 0", f"-{db.replicas.index(winner) + 1}")
     db.sql(db.settle(), "delete from shop.numbers where n < 0")
+
+
+@pytest.mark.parametrize("written", [0, 1])
+def test_a_replica_that_was_written_to_loses_a_tie(db, written):
+    db.writer.stop()
+    everywhere(db, "select @@gtid_binlog_pos", db.sql(db.primary, "select @@gtid_binlog_pos"))
+    db.sql(db.replicas[written], "delete from shop.numbers")
+    db.lab.crash(db.primary)
+    assert until(lambda: {db.status().get("primary")} & set(db.replicas), db.story) == {db.replicas[1 - written]}
+    db.cluster.mend(60)
+    assert db.lost(db.writer) == set()
+    db.writer = MariaWriter(db.lab, db.address)
 
 
 def test_stopped_replication_keeps_what_it_has_acknowledged(db):
