@@ -202,7 +202,7 @@ def test_a_copy_can_be_killed_at_each_step(pair):
         if done.returncode != -signal.SIGKILL:
             break
         pair.job("copy")
-        assert (pair.own(), pair.leftovers(), all(map(os.path.exists, strangers))) == ({"own"}, "", True), last
+        assert (pair.own(), pair.leftovers()) == ({"own"}, "") and all(map(os.path.exists, strangers)), last
         assert (pair.data / "pg_wal").resolve() == pair.log
     assert done.returncode == 0 and last > 20 and pair.rows() == "1000"
 
@@ -217,9 +217,9 @@ def test_a_rewind_keeps_the_own_files(pair):
 
 def test_a_copy_finds_the_own_files_of_a_failed_rewind(pair):
     pair.diverge()
-    pair.sh("touch source/unreadable; chmod 0 source/unreadable")
+    pair.sh(f"mkdir -p {pair.data}/locked/inside; chmod 500 {pair.data}/locked")
     failed = pair.job("rewind", check=False)
-    (pair.source / "unreadable").unlink()
+    (pair.data / "locked").chmod(0o700)
     assert failed.returncode and pair.own() != {"own"}
     pair.job("copy")
     assert (pair.own(), pair.rows(), pair.leftovers()) == ({"own"}, "1000", "")
@@ -235,8 +235,9 @@ def test_no_rewind_beside_the_files_of_others(pair, stranger):
 
 
 def test_a_node_without_a_certificate_gets_the_one_that_the_primary_links_to(pair):
-    pair.sh("openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=a -keyout k -out c;"
-            "chmod 600 k; cd source; cp postgresql.auto.conf ..; ln -s ../k linked-key; ln -s ../c linked-cert;"
+    pair.sh("openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=a "
+            "-keyout k -out c; chmod 600 k; cd source; cp postgresql.auto.conf ..;"
+            "ln -s ../k linked-key; ln -s ../c linked-cert;"
             "printf \"ssl=on\\nssl_ca_file=''\\nssl_cert_file=linked-cert\\nssl_key_file=linked-key\\n\" "
             ">postgresql.auto.conf")
     try:
