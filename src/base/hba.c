@@ -118,8 +118,9 @@ int hba_to_property(const char *text, char **ret, struct err *err)
 		if (line.words.n && add_rule(&value, &line, err) < 0)
 			return -EINVAL;
 	if (!value.len)
-		return err_set(err, -EINVAL,
-			       "there is no rule; to use the pg_hba.conf of each node, give -p Access_rules=");
+		return err_set(
+			err, -EINVAL,
+			"there is no rule; to use the pg_hba.conf of each node, give -p Access_rules=");
 	if (value.len > PROPERTY_MAX_BYTES)
 		return err_set(err, -EINVAL,
 			       "the rules have more than %d bytes; join users in roles, and addresses in "

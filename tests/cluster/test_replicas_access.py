@@ -90,8 +90,8 @@ def test_the_digest_follows_the_rules_and_their_files_but_not_comments(db):
     for node in db.cluster.nodes():
         write(db, node, "# new\nhost  all\t@banned all reject # why\n" if node == db.replica
               else "host all nobody all reject")
-    until(lambda: all(db.sql(node, "select count(*) from pg_hba_file_rules where user_name = '{nobody}'") == "1"
-                      for node in db.cluster.nodes()) and digests() == 1, db.story)
+    count = "select count(*) from pg_hba_file_rules where user_name = '{nobody}'"
+    until(lambda: {db.sql(node, count) for node in db.cluster.nodes()} == {"1"} and digests() == 1, db.story)
     write(db, db.replica, "nobody\nwriter", f"{db.data_dir}/banned")
     until(lambda: digests() == 2, db.story)
     assert not admits(db, db.replica) and admits(db, db.primary)
@@ -134,7 +134,7 @@ def test_the_cluster_has_connections_for_logical_replication(db):
 
 def test_a_dry_run_checks_settings(made):
     assert 'invalid value for parameter "work_mem"' in made.first_dry_run.stderr
-    create = ("cluster", "database", "create", "--address", "app3", "--port", "5433", "--dry-run", "new", "-s")
+    create = "cluster database create --address app3 --port 5433 --dry-run new -s".split()
     for run in (lambda s: made.command("set", "--dry-run", "-s", s, check=False),
                 lambda s: made.cluster.cmd("node1", *create, s)):
         assert 'invalid value for parameter "work_mem"' in run("work_mem=64mb").stderr

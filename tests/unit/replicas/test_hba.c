@@ -12,7 +12,8 @@ static void files_become_properties(void **state)
 {
 	static const char *const rows[][3] = {
 		{ "# a\n\n host\tall  all ::1/128 md5#b\r\nlocal a, b ,c peer",
-		  "host all all ::1/128 md5; local a,b c peer", "host all all ::1/128 md5\n local a,b c peer" },
+		  "host all all ::1/128 md5; local a,b c peer",
+		  "host all all ::1/128 md5\n local a,b c peer" },
 		{ "local \"a;#, \"\"b\" all \\\r\n peer\n", "local \"a\\;#, \"\"b\" all peer",
 		  "local \"a;#, \"\"b\" all peer" },
 		{ "local all a\\ # no continuation\nb", "local all a\\\\ ; b", "local all a\\ \n b" },

@@ -47,7 +47,7 @@ static void load_good(const struct instance *in)
 	_cleanup_free_ char *first = xasprintf("# %s\n", in->memory.identity);
 	size_t len;
 
-	if (!known.good && file_read(path, 2 * HBA_FILE_MAX, &text, &len, NULL) == 0)
+	if (!known.good && file_read(path, (size_t)2 * HBA_FILE_MAX, &text, &len, NULL) == 0)
 		remember(&known.good, text_after(text, first));
 }
 

@@ -122,8 +122,8 @@ static bool is_self_contained(const struct work *w)
 	if (!text || !streq(path, w->old.config_file))
 		return false;
 	FOR_TEXT_LINES(line, text)
-		if (strncasecmp(line.text, "include", strlen("include")) == 0)
-			return false;
+	if (strncasecmp(line.text, "include", strlen("include")) == 0)
+		return false;
 	for (size_t i = 0; i < w->before.names.n; i++)
 		if (streq(w->before.sources.v[i], COMMAND_LINE) && !pg_is_own_setting(w->before.names.v[i]))
 			return false;
@@ -154,17 +154,19 @@ static int compare_settings(const struct work *w, struct err *err)
 {
 	_cleanup_free_ char *path = xasprintf("%s/new.conf", w->trial.dir);
 	_cleanup_(settings_done) struct settings after = { 0 };
-	int r = trial_put(&w->trial, "new.conf", w->plan->settings, err) ?: ask_settings(w, path, &after, err);
+	int r = trial_put(&w->trial, "new.conf", w->plan->settings, err)
+			?: ask_settings(w, path, &after, err);
 
 	for (size_t i = w->before.names.n; r == 0 && i-- > 0;) {
 		const char *name = w->before.names.v[i], *now = value_of(&after, name);
 
 		if (!IS_ONE_OF(name, places) && !pg_is_own_setting(name) &&
 		    (!now || !streq(now, value_of(&w->before, name))))
-			r = err_set(err, -EINVAL,
-				    "%s would lose its value from %s; set it in one place only, for example with "
-				    "ALTER SYSTEM RESET",
-				    name, w->before.sources.v[i]);
+			r = err_set(
+				err, -EINVAL,
+				"%s would lose its value from %s; set it in one place only, for example with "
+				"ALTER SYSTEM RESET",
+				name, w->before.sources.v[i]);
 	}
 	return r;
 }
@@ -174,21 +176,23 @@ static int check_replication(const struct work *w, struct err *err)
 	const char *senders = value_of(&w->before, "max_wal_senders") ?: "10";
 
 	if (strieq(value_of(&w->before, "wal_level") ?: "", "minimal"))
-		return err_set(err, -EINVAL,
-			       "replication does not work with wal_level=minimal; set replica, then start and "
-			       "stop its server once");
+		return err_set(
+			err, -EINVAL,
+			"replication does not work with wal_level=minimal; set replica, then start and "
+			"stop its server once");
 	if (strtol(senders, NULL, 0) < 2 && !json_object_get(w->given, "max_wal_senders"))
-		return err_set(err, -EINVAL,
-			       "replication does not work with max_wal_senders=%s; give -s max_wal_senders=10",
-			       senders);
+		return err_set(
+			err, -EINVAL,
+			"replication does not work with max_wal_senders=%s; give -s max_wal_senders=10",
+			senders);
 	return 0;
 }
 
 static int name_own_settings(const struct work *w, struct err *err)
 {
 	static const char query[] = "select format('--%s=%s', name, boot_val) from pg_settings";
-	static const char *const of_role[] = { "--hot_standby=on", "--primary_conninfo=", "--primary_slot_name=",
-					       "--synchronous_standby_names=" };
+	static const char *const of_role[] = { "--hot_standby=on", "--primary_conninfo=",
+					       "--primary_slot_name=", "--synchronous_standby_names=" };
 	_cleanup_(strlist_done) struct strlist options = { 0 }, rows = { 0 }, changed = { 0 };
 	_cleanup_(settings_done) struct settings own = { 0 }, defaults = { 0 };
 	_cleanup_free_ char *list = NULL;
@@ -248,8 +252,8 @@ static enum reach listening_reach(const char *addresses)
 
 	strlist_split(&list, addresses, ", \t\"");
 	FOR_ALL(address, list) {
-		bool is_local = strieq(address, "localhost") || text_after(address, "127.") ||
-				streq(address, "::1");
+		bool is_local =
+			strieq(address, "localhost") || text_after(address, "127.") || streq(address, "::1");
 		enum reach one = IS_ONE_OF(address, everywhere) ? REACH_ALL_NETWORKS
 				 : is_local			? REACH_THIS_HOST
 								: REACH_SOME_NETWORKS;
@@ -267,7 +271,8 @@ static int check_rule(const struct work *w, const struct rules *rules, size_t in
 	const char *addresses = value_of(&w->before, "listen_addresses") ?: "localhost";
 
 	if (!*type)
-		return err_prefix(err, rules_blame(rules, index, said, err), "an access rule must be corrected");
+		return err_prefix(err, rules_blame(rules, index, said, err),
+				  "an access rule must be corrected");
 	if (strtol(reach, NULL, 10) <= (long)listening_reach(addresses) ||
 	    *method_str(w->in->m, "Access_rules", ""))
 		return 0;
@@ -284,9 +289,12 @@ static int compare_rules(const struct work *w, const char *path, const struct ru
 	_cleanup_(strlist_done) struct strlist after = { 0 };
 	int r = trial_put(&w->trial, "rules", rules->whole.s, err);
 
-	r = r ?: trial_ask(&w->trial, &(struct trial_files){ .hba = path, .ident = path }, query, ret_rows, err);
-	r = r ?: trial_ask(&w->trial, &(struct trial_files){ .hba = "rules", .ident = "rules" }, query, &after,
-			   err);
+	r = r
+		    ?: trial_ask(&w->trial, &(struct trial_files){ .hba = path, .ident = path }, query,
+				 ret_rows, err);
+	r = r
+		    ?: trial_ask(&w->trial, &(struct trial_files){ .hba = "rules", .ident = "rules" }, query,
+				 &after, err);
 	for (size_t i = 0; r == 0 && (i < ret_rows->n || i < after.n || i < rules->origins.n); i++)
 		if (i >= ret_rows->n || i >= after.n || i >= rules->origins.n ||
 		    strncmp(ret_rows->v[i], after.v[i], strcspn(after.v[i], "\t") + 1) != 0)
@@ -341,22 +349,24 @@ static void name_changes(const struct work *w)
 	struct strlist *cautions = &w->plan->cautions;
 
 	if (w->plan->settings || w->plan->hba)
-		strlist_take(cautions, xasprintf("%s and %s are copied into %s, with the files that they include; "
-						 "only the copies count then",
-						 w->old.config_file, w->old.hba_file, in->data_dir));
-	strlist_take(cautions,
-		     xasprintf("before all access rules, the cluster admits the system user %1$s as %1$s to the "
-			       "database postgres, and its own user " REPLICATION_USER " by password",
-			       in->user));
+		strlist_take(cautions,
+			     xasprintf("%s and %s are copied into %s, with the files that they include; "
+				       "only the copies count then",
+				       w->old.config_file, w->old.hba_file, in->data_dir));
+	strlist_take(
+		cautions,
+		xasprintf("before all access rules, the cluster admits the system user %1$s as %1$s to the "
+			  "database postgres, and its own user " REPLICATION_USER " by password",
+			  in->user));
 	if (*method_str(in->m, "Access_rules", ""))
 		strlist_take(cautions, xasprintf("Access_rules replaces the rules of %s", w->old.hba_file));
 }
 
 int adoption_plan_make(const struct instance *in, struct adoption_plan *ret, struct err *err)
 {
-	_cleanup_(work_done) struct work w = { .in = in,
-					       .auto_file = xasprintf("%s/postgresql.auto.conf", in->data_dir),
-					       .plan = ret };
+	_cleanup_(work_done) struct work w = {
+		.in = in, .auto_file = xasprintf("%s/postgresql.auto.conf", in->data_dir), .plan = ret
+	};
 	int r = instance_settings(in, &w.given, err) ?: old_server_find(in, &w.old, err);
 
 	r = r ?: trial_begin(in, &w.trial, err);

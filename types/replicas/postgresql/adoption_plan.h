@@ -1,10 +1,12 @@
-/* What an adoption writes into the data directory, so that each node has the configuration of the old server. */
+/* What an adoption writes into the data directory, so that each node has the configuration of the old server.
+ */
 #pragma once
 #include "replicas/database.h"
 
 struct adoption_plan {
-	char *settings, *hba, *ident; /* the texts of the three files; NULL: that of the data directory stays */
-	struct strlist cautions;      /* what the cluster changes */
+	char *settings, *hba,
+		*ident;		 /* the texts of the three files; NULL: that of the data directory stays */
+	struct strlist cautions; /* what the cluster changes */
 };
 
 /* Changes nothing.  Fails if a setting or an access rule would differ, or if more clients would get in.

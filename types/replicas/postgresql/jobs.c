@@ -83,7 +83,8 @@ void pg_check_unused(const struct instance *in, struct findings *ret)
 		FOR_NAMES(name, "%s", link)
 			if (location && text_after(name, "PG_") && strstr(name, ".unused-"))
 				finding_add(ret->problem,
-					    "a copy has put %s/%s aside; delete it unless another database needs it",
+					    "a copy has put %s/%s aside; delete it unless another database "
+					    "needs it",
 					    location, name);
 	}
 }

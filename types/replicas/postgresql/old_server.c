@@ -52,7 +52,7 @@ static void add_option(struct old_server *old, const char *beginning, const char
 	char *option = xasprintf("--%s%s", beginning, rest);
 
 	for (char *c = option + 2; *c && *c != '='; c++)
-		*c = *c == '-' ? '_' : (char)tolower((unsigned char)*c);
+		*c = (char)(*c == '-' ? '_' : tolower((unsigned char)*c));
 	strlist_take(&old->options, option);
 }
 

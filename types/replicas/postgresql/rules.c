@@ -21,9 +21,9 @@ static int add_text(const struct source *from, const char *text, struct rules *t
 
 static char *path_of(const struct source *from, const char *name)
 {
-	return *name == '/' ? xstrdup(name)
-			    : xasprintf("%.*s/%s", (int)(strrchr(from->path, '/') - from->path), from->path,
-					name);
+	return *name == '/'
+		       ? xstrdup(name)
+		       : xasprintf("%.*s/%s", (int)(strrchr(from->path, '/') - from->path), from->path, name);
 }
 
 static int open_source(const struct source *from, const char *path, struct source *ret, char **ret_text,
@@ -36,7 +36,8 @@ static int open_source(const struct source *from, const char *path, struct sourc
 	if (from->depth > DEPTH_MAX)
 		return err_set(err, -ELOOP, "%s is nested too deeply, or names itself", path);
 	r = file_read(path, HBA_FILE_MAX, ret_text, &len, err);
-	return r == 0 && strlen(*ret_text) != len ? err_set(err, -EILSEQ, "%s is not a text in UTF-8", path) : r;
+	return r == 0 && strlen(*ret_text) != len ? err_set(err, -EILSEQ, "%s is not a text in UTF-8", path)
+						  : r;
 }
 
 static bool has_comma(const char *word)
@@ -145,7 +146,8 @@ static int add_line(const struct source *from, const struct hba_line *line, stru
 		return 0;
 	if (streq(verb, "include") || streq(verb, "include_if_exists"))
 		return add_file(from, path, to, err);
-	return streq(verb, "include_dir") ? add_directory(from, path, to, err) : add_rule(from, line, to, err);
+	return streq(verb, "include_dir") ? add_directory(from, path, to, err)
+					  : add_rule(from, line, to, err);
 }
 
 static int add_text(const struct source *from, const char *text, struct rules *to, struct err *err)

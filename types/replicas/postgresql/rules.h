@@ -9,7 +9,8 @@ struct rules {
 	struct strlist origins; /* of each line of `bare`, for people */
 };
 
-/* Both read with the rights of the user of the database.  *ret begins as zeros; call rules_done() in any case. */
+/* Both read with the rights of the user of the database.  *ret begins as zeros; call rules_done() in any
+ * case. */
 int rules_read_file(const struct instance *in, const char *path, struct rules *ret, struct err *err);
 /* Those of the property Access_rules, or else of the data directory. */
 int rules_read_wanted(const struct instance *in, struct rules *ret, struct err *err);

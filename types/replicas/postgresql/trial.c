@@ -47,7 +47,7 @@ int trial_setting(const struct instance *in, const char *const options[], const 
 	for (size_t i = 0; options[i]; i++)
 		strlist_add(&argv, options[i]);
 	r = run(in, (const char *const *)argv.v, &output, err);
-	if (r == 0)
+	if (output)
 		*ret = xstrdup(strrchr(output, '\n') ? strrchr(output, '\n') + 1 : output);
 	return r;
 }
@@ -116,14 +116,16 @@ int trial_ask(const struct trial *trial, const struct trial_files *files, const 
 
 	r = r ?: trial_put(trial, "asked.conf", files->settings ?: "", err);
 	r = r ?: trial_put(trial, "query", sql, err);
-	r = r ?: run(trial->in,
-		     (const char *const[]){ "/bin/sh", "-c", "exec \"$@\" <\"$0/query\"", trial->dir, server,
-					    "--single", "-D", trial->dir, hba, ident, "postgres", NULL },
-		     NULL, err);
+	r = r
+		    ?: run(trial->in,
+			   (const char *const[]){ "/bin/sh", "-c", "exec \"$@\" <\"$0/query\"", trial->dir,
+						  server, "--single", "-D", trial->dir, hba, ident,
+						  "postgres", NULL },
+			   NULL, err);
 	AS_USER(trial->in);
 
 	r = r ?: file_read(path, ANSWER_MAX, &answer, &len, err);
-	if (r < 0)
+	if (!answer)
 		return err_prefix(err, r, "a trial server has failed");
 	answer[len - (len > 0)] = '\0';
 	strlist_split(ret_rows, answer, "\n");

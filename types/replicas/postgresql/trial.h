@@ -16,7 +16,7 @@ int trial_put(const struct trial *trial, const char *name, const char *text, str
 
 /* What the views of the server show; NULL: nothing. */
 struct trial_files {
-	const char *settings; /* the text for pg_file_settings */
+	const char *settings;	 /* the text for pg_file_settings */
 	const char *hba, *ident; /* paths; relative ones are in the scratch directory */
 };
 int trial_ask(const struct trial *trial, const struct trial_files *files, const char *query,
