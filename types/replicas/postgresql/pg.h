@@ -60,19 +60,19 @@ extern const struct table_reader pg_tables; /* compare.c */
 
 /* ---- config.c: the files in run_dir ---- */
 
-long pg_data_version(const struct instance *in); /* 0: unknown */
+long pg_data_version(const struct instance *in);	       /* 0: unknown */
 char *pg_program(const struct instance *in, const char *name); /* its path; caller frees */
 char *pg_conninfo(const struct instance *in, uint32_t node, const char *password_file,
 		  const char *application);
 char *pg_standby_names(const struct instance *in, nodeset set);
 int pg_write_password(const struct instance *in, const char *file, uint32_t node, struct err *err);
-void pg_add_line(struct buf *text, const char *name, const char *value); /* of postgresql.conf */
-bool pg_is_own_setting(const char *name); /* the cluster sets it */
+void pg_add_line(struct buf *text, const char *name, const char *value);	   /* of postgresql.conf */
+bool pg_is_own_setting(const char *name);					   /* the cluster sets it */
 int pg_add_settings(const struct instance *in, struct buf *text, struct err *err); /* as lines of a file */
 void pg_add_fixed_settings(const struct instance *in, struct strlist *argv);
 int pg_write_settings(struct instance *in, struct err *err); /* 1: the file has changed */
-int pg_write_files(struct instance *in, struct err *err); /* 1: one has changed */
-int pg_reload(struct instance *in, struct err *err);	  /* writes them, and tells the server */
+int pg_write_files(struct instance *in, struct err *err);    /* 1: one has changed */
+int pg_reload(struct instance *in, struct err *err);	     /* writes them, and tells the server */
 
 /* ---- access.c ---- */
 

@@ -35,10 +35,11 @@ static int check_version(const struct instance *in, long version, struct err *er
 		return err_set(err, -ENOTSUP, "PostgreSQL %ld is too old; install version %d or later",
 			       version, OLDEST_VERSION);
 	if (version > NEWEST_VERSION)
-		return err_set(err, -ENOTSUP,
-			       "this release cannot read the log of PostgreSQL %ld; install one of the versions "
-			       "%d to %d, or set Bin_dir to it",
-			       version, OLDEST_VERSION, NEWEST_VERSION);
+		return err_set(
+			err, -ENOTSUP,
+			"this release cannot read the log of PostgreSQL %ld; install one of the versions "
+			"%d to %d, or set Bin_dir to it",
+			version, OLDEST_VERSION, NEWEST_VERSION);
 	if (in->m->create && pg_adopts_here(in) && of_data && of_data != version)
 		return err_set(err, -ENOTSUP,
 			       "%s has data of PostgreSQL %ld, but the programs are of %ld; correct Bin_dir",
@@ -46,14 +47,15 @@ static int check_version(const struct instance *in, long version, struct err *er
 	if (in->m->create && trial_setting(in, options, "wal_block_size", &page, NULL) == 0 &&
 	    !streq(page, "8192"))
 		return err_set(err, -ENOTSUP,
-			       "this PostgreSQL has log pages of %s bytes; install one with the usual 8192", page);
+			       "this PostgreSQL has log pages of %s bytes; install one with the usual 8192",
+			       page);
 	return 0;
 }
 
 static int check_programs(const struct instance *in, struct err *err)
 {
-	static const char *const names[] = { "postgres", "initdb", "pg_basebackup", "pg_rewind",
-					     "pg_controldata", "psql" };
+	static const char *const names[] = { "postgres",  "initdb",	    "pg_basebackup",
+					     "pg_rewind", "pg_controldata", "psql" };
 	_cleanup_free_ char *server = pg_program(in, "postgres"), *output = NULL;
 	long version;
 
@@ -187,7 +189,8 @@ static int try_rules(const struct instance *in, struct err *err)
 /* When the property becomes empty, the file of this node counts again. */
 static int check_rules(const struct instance *in, struct strlist *cautions, struct err *err)
 {
-	const char *value = method_str(in->m, "Access_rules", ""), *clients = method_str(in->m, "Clients", "");
+	const char *value = method_str(in->m, "Access_rules", ""),
+		   *clients = method_str(in->m, "Clients", "");
 	bool changes = !streq(value, method_old(in->m, "Access_rules"));
 
 	if (hba_has_secret(value))

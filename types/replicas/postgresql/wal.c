@@ -41,10 +41,11 @@ static int refuse_control(const char *data_dir, const char *path, struct err *er
 	long version = data_version(data_dir);
 
 	if (version > 0 && (version < OLDEST_VERSION || version > NEWEST_VERSION))
-		return err_set(err, -ENOTSUP,
-			       "%s has data of PostgreSQL %ld, and this release knows only %d to %d; use one of "
-			       "these versions",
-			       data_dir, version, OLDEST_VERSION, NEWEST_VERSION);
+		return err_set(
+			err, -ENOTSUP,
+			"%s has data of PostgreSQL %ld, and this release knows only %d to %d; use one of "
+			"these versions",
+			data_dir, version, OLDEST_VERSION, NEWEST_VERSION);
 	return err_set(err, -ENOENT, "%s is damaged", path);
 }
 
