@@ -24,7 +24,7 @@ def db(made):
     yield made
     for node in made.cluster.nodes():
         write(made, node, "local all all peer")
-    made.command("set", "-p", "Access_rules=", "-p", "Clients=samenet")
+    made.command("set", "-p", "Access_rules=", "-p", "Clients=samenet", "-p", "Replica_timeout=2")
     until(lambda: all(admits(made, node) for node in made.cluster.nodes()), made.story)
 
 
@@ -150,12 +150,13 @@ def test_a_former_primary_returns_with_its_own_certificate(db):
         db.lab.sh(node, "install -d -o postgres /srv/space")
     db.sql(old, "create tablespace far location '/srv/space'")
     db.sql(old, "create table far tablespace far as select 1 as n")
-    others = ",".join(node for node in db.cluster.nodes() if node != old)
-    for node in others.split(","):
+    db.command("set", "-p", "Replica_timeout=60")  # the replicas stay in the record while they get no log
+    others = [node for node in db.cluster.nodes() if node != old]
+    for node in others:
         db.lab.sh(node, "kill -STOP $(pgrep -f 'postgres:.* walreceive[r]')")
     db.sql(old, "set synchronous_commit = local; create table lost as select generate_series(1, 300000)")
     db.lab.crash(old)
-    for node in others.split(","):
+    for node in others:
         db.lab.sh(node, "kill -CONT $(pgrep -f 'postgres:.* walreceive[r]') || true")
     until(lambda: db.status().get("primary") not in (None, "", old), db.story)
     db.cluster.mend()
