@@ -1,12 +1,13 @@
 #!/usr/bin/python3
 """A replicated PostgreSQL under Parhelion and under Patroni, on the same simulated machines.
 
-    replicas.py STAGE [ROUNDS [PART ...]]       PART: failover, patroni, pgbench
+    replicas.py STAGE [ROUNDS [PART ...]]       PART: failover, reports, patroni, pgbench
 
 Prints medians, and their ratios.  Patroni has its shortest documented timers and synchronous_mode.
 It has no address, so its client tries all nodes.  In that mode its new primary at first commits without a
 replica, and ours does not.  So a second switch compares synchronous_mode_strict with Durability=ALWAYS.
 """
+import collections
 import os
 import re
 import statistics
@@ -19,7 +20,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 
 from cluster_lab import Cluster  # noqa: E402
 from clusterlab_lib import Lab  # noqa: E402
-from database_lab import Database, Writer  # noqa: E402
+from database_lab import Database, Writer, until  # noqa: E402
 from proving_lab import prove  # noqa: E402
 from replicas_peers import ByHand, Patroni  # noqa: E402
 
@@ -51,6 +52,45 @@ def switch_gap(lab: Lab, host: str, writers: list[Writer], switch: Callable[[], 
     finally:
         load.terminate()
         load.wait()
+
+
+def with_reports(db: Database, primary: str, measure: Callable[[], float]) -> float:
+    """On each replica a report holds up the replay, because the primary has removed rows that it may need."""
+    replicas = [node for node in db.cluster.nodes() if node != primary]
+    waits = "select wait_event from pg_stat_activity where backend_type = 'startup'"
+    db.sql(primary, "create table if not exists report (n int); insert into report values (1)")
+    for node in replicas:
+        until(lambda: db.sql(node, "select count(*) from pg_tables where tablename = 'report'") == "1", db.story)
+    reports = [db.client(node, "hold", "begin isolation level repeatable read", "select from report")
+               for node in replicas]
+    db.sql(primary, "delete from report")
+    db.sql(primary, "vacuum (truncate off) report")
+    for node in replicas:
+        until(lambda: db.sql(node, waits) == "RecoveryConflictSnapshot", db.story, 10)
+    try:
+        return measure()
+    finally:
+        for report in reports:
+            report.kill()
+            report.communicate()
+
+
+def measure_reports(db: Database, rounds: int) -> Times:
+    times: Times = {"lost, reports": [], "switch, reports": []}
+    writer = Writer(db.lab, db.address)
+
+    def lose(node: str) -> float:
+        time.sleep(2)
+        return gap([writer], lambda: db.lab.crash(node))
+
+    for _ in range(rounds):
+        primary = db.settle()
+        times["lost, reports"].append(with_reports(db, primary, lambda: lose(primary)))
+        db.cluster.mend()
+        times["switch, reports"].append(with_reports(
+            db, db.settle(), lambda: switch_gap(db.lab, db.address, [writer], lambda: db.command("switch"))))
+    writer.stop()
+    return times
 
 
 def measure_ours(db: Database, rounds: int) -> Times:
@@ -119,9 +159,11 @@ def compare_pgbench(db: Database, rounds: int) -> None:
 
 
 def print_memory(db: Database) -> None:
-    text = db.lab.sh(db.settle(), "cat /proc/$(pgrep -f '[r]eplica_keeper')/smaps_rollup")
-    kib = {name: int(value) for name, value in re.findall(r"(\w+): +(\d+) kB", text)}
-    print(f"memory of the keeper: {kib['Pss'] / 1024:.1f} MB with its share of libraries (goal 5), "
+    text = db.lab.sh(db.settle(), "for p in $(pgrep -f '[r]eplica_(keeper|probe)'); do cat /proc/$p/smaps_rollup; done")
+    kib: collections.Counter[str] = collections.Counter()
+    for name, value in re.findall(r"(\w+): +(\d+) kB", text):
+        kib[name] += int(value)
+    print(f"memory of keeper and probe: {kib['Pss'] / 1024:.1f} MB with its share of libraries (goal 5), "
           f"{kib['Rss'] / 1024:.1f} MB resident, {kib['Anonymous'] / 1024:.1f} MB its own")
 
 
@@ -129,7 +171,11 @@ def print_times(ours: Times, theirs: Times, takeover_ms: int) -> None:
     for key, what, goal in (("lost", "machine of the primary lost", f"{takeover_ms + 200} ms, 30 x"),
                             ("switch", "planned switch under load", "500 ms, 8 x"),
                             ("strict", "the same, if each commit needs a replica", "500 ms, 8 x"),
-                            ("back", "from the boot of the former primary to a replica", "5000 ms")):
+                            ("back", "from the boot of the former primary to a replica", "5000 ms"),
+                            ("lost, reports", "machine lost, with a report on each replica", "as without"),
+                            ("switch, reports", "planned switch, with a report on each replica", "as without")):
+        if key not in ours:
+            continue
         median = statistics.median(ours[key])
         line = f"{what}: {median * 1000:.0f} ms ({min(ours[key]) * 1000:.0f} to {max(ours[key]) * 1000:.0f})"
         if theirs.get(key):
@@ -140,7 +186,7 @@ def print_times(ours: Times, theirs: Times, takeover_ms: int) -> None:
 
 def main() -> None:
     stage, rounds = os.path.abspath(sys.argv[1]), int(sys.argv[2]) if len(sys.argv) > 2 else 7
-    parts = sys.argv[3:] or ["failover", "patroni", "pgbench"]
+    parts = sys.argv[3:] or ["failover", "reports", "patroni", "pgbench"]
     lab, theirs = Lab(f"bench-{os.getpid()}"), Times()
     try:
         if "patroni" in parts:
@@ -156,6 +202,8 @@ def main() -> None:
         if "failover" in parts:
             print_times(measure_ours(db, rounds), theirs, db.cluster.status()["takeover_time_ms"])
             print_memory(db)
+        if "reports" in parts:
+            print_times(measure_reports(db, rounds), {}, db.cluster.status()["takeover_time_ms"])
         if "pgbench" in parts:
             compare_pgbench(db, rounds)
     finally:
