@@ -10,6 +10,7 @@
 #include "replicas/postgresql/pg.h"
 
 #define DISCONNECT_MS 10000
+#define DELAY_TRIES   5
 #define EAGER_MS      1000
 
 /* Without the password no new receiver gets in, whenever the server reads its new setting. */
@@ -42,7 +43,7 @@ static void set_position(struct log_position *position, uint64_t timeline, uint6
 }
 
 /* What a server has replayed need not be read. */
-int pg_position(struct instance *in, struct log_position *ret, struct err *err)
+static int read_position(struct instance *in, struct log_position *ret, bool *ret_behind, struct err *err)
 {
 	_cleanup_rows_ PGresult *row = NULL;
 	uint64_t replayed = 0;
@@ -59,8 +60,20 @@ int pg_position(struct instance *in, struct log_position *ret, struct err *err)
 	if (r < 0)
 		return r;
 	set_position(ret, end.timeline, end.lsn);
+	*ret_behind = replayed && replayed < end.lsn;
 	pg.empty_timeline = in->server && wal_newest_timeline(in->data_dir) > end.timeline;
 	return 0;
+}
+
+/* Whether it wins or follows, the server must first replay its log.  So that begins during the election. */
+int pg_position(struct instance *in, struct log_position *ret, struct err *err)
+{
+	bool behind = false;
+	int r = read_position(in, ret, &behind, err);
+
+	if (behind)
+		pg_end_delays(in);
+	return r;
 }
 
 char *pg_segment_of(const struct instance *in, uint64_t lsn)
@@ -168,21 +181,31 @@ int pg_follow(struct instance *in, uint32_t primary, struct err *err)
 	return r < 0 ? r : pg_reload(in, err);
 }
 
-/* Readers that are idle hold nothing. */
+/* Readers that are idle hold nothing.  The replay would sleep up to a second before it looks again. */
 void pg_end_delays(struct instance *in)
 {
 	static const char sql[] =
 		"select pg_wal_replay_resume() where pg_is_in_recovery();"
-		"select count(pg_terminate_backend(reader.pid)) from pg_stat_activity replay, "
-		"pg_stat_activity reader"
-		" where replay.backend_type = 'startup' and (replay.wait_event like 'RecoveryConflict%'"
-		"  or replay.wait_event_type in ('Lock', 'BufferPin', 'Buffer'))"
-		" and reader.backend_type = 'client backend' and reader.state <> 'idle'"
-		" and reader.pid <> pg_backend_pid()";
-	_cleanup_rows_ PGresult *row = NULL;
+		"select (select count(pg_terminate_backend(pid)) from pg_stat_activity"
+		"  where backend_type = 'client backend' and state <> 'idle' and pid <> pg_backend_pid())"
+		" from pg_stat_activity where backend_type = 'startup'"
+		" and (wait_event like 'RecoveryConflict%' or wait_event_type in ('Lock', 'BufferPin', "
+		"'Buffer'))";
 
-	if (pg.own && pg_ask(in, sql, &row, NULL) == 0 && !streq(PQgetvalue(row, 0, 0), "0"))
-		log_notice("ended %s sessions, because readers held up the replay", PQgetvalue(row, 0, 0));
+	for (int i = 0; i < DELAY_TRIES && pg.own; i++) {
+		_cleanup_rows_ PGresult *row = NULL;
+		pid_t replay;
+
+		if (pg_ask(in, sql, &row, NULL) < 0 || !PQntuples(row))
+			return;
+		if (i == 0 && !streq(PQgetvalue(row, 0, 0), "0"))
+			log_notice("ending %s sessions, because readers hold up the replay",
+				   PQgetvalue(row, 0, 0));
+		(void)poll(NULL, 0, 1);
+		replay = pg_find_process(in, "startup", NULL);
+		if (replay)
+			(void)kill(replay, SIGHUP);
+	}
 }
 
 /* The log that has arrived may end within a record.  Then the server waits for the rest, and has no lag. */
