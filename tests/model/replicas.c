@@ -21,7 +21,8 @@ enum rule {
 	LOST_DATA,
 	UNIQUE_MAJOR,
 	WRITE_AGAIN,
-	HAND_OVER
+	HAND_OVER,
+	HOLDER_IS_EXACT
 };
 
 struct log {
@@ -356,6 +357,21 @@ static void answer(struct state *s, struct node *n)
 		n->order = n->order_names = 0;
 }
 
+/* A node that should lose a tie answers one less than it has. */
+static bool may_yield(const struct state *s, unsigned i)
+{
+	const struct log *log = &s->node[i].log;
+	unsigned first = 1U + major_of(s, log) * (LOG_MAX + 1);
+
+	if (s->set.acks != 1 || !log->len || (s->holder == bit(i) && holds(HOLDER_IS_EXACT)))
+		return false;
+	for (unsigned k = 0; k < search.bounds.nodes; k++)
+		if (k != i && (s->set.members & bit(k)) && s->node[k].answer >= first + log->len &&
+		    s->node[k].answer <= first + LOG_MAX)
+			return true;
+	return false;
+}
+
 static void promote(struct state *s, struct node *n)
 {
 	n->promoted = true;
@@ -376,8 +392,11 @@ static void replica_steps(const struct state *s, unsigned i)
 		follow(s, i);
 	if (r->upstream)
 		receive(s, i);
-	if (s->term < search.bounds.terms && !r->answer && (!r->blank || !holds(LOST_DATA)))
+	if (s->term < search.bounds.terms && !r->answer && (!r->blank || !holds(LOST_DATA))) {
 		STEP(answer(&t, me));
+		if (may_yield(s, i))
+			STEP(answer(&t, me); me->answer--);
+	}
 	if (r->elected && !r->blank)
 		STEP(promote(&t, me));
 	if (search.bounds.wipes)
@@ -454,6 +473,7 @@ static const struct bounds short_searches[] = {
 	{ 2, 3, 2, false, UNIQUE_MAJOR, "without rule 7" },
 	{ 2, 2, 1, false, WRITE_AGAIN, "without rule 8" },
 	{ 2, 3, 1, false, HAND_OVER, "a new primary ignores the record" },
+	{ 3, 2, 2, false, HOLDER_IS_EXACT, "the holder yields in a tie" },
 	{ 2, 3, 2, true },
 	{ 3, 2, 1, true },
 };

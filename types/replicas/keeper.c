@@ -96,18 +96,20 @@ static bool may_answer_empty(const struct keeper *k)
 }
 
 /* A node that is not behind this member is not behind this node either, so rule 3 holds whatever this node
- * answers. */
+ * answers.  But the answer of the holder is enough by itself, and must be exact. */
 static bool member_is_as_far(struct keeper *k)
 {
 	for (int64_t end_ms = monotonic_ms() + YIELD_MS; monotonic_ms() < end_ms;
 	     (void)poll(NULL, 0, ELECTION_LOOK_MS)) {
 		if (look_at_role(k, NULL) < 0 || k->role->election.term != k->promised ||
-		    k->role->election.record.acks != 1)
+		    k->role->election.record.acks != 1 ||
+		    streq(k->role->election.record.holder, k->in->names[k->in->self]))
 			return false;
 		FOR_ALL(other, k->role->election.answers)
 			if (!streq(other->node, k->in->names[k->in->self]) &&
 			    strlist_has(&k->role->election.record.members, other->node) &&
-			    (uint64_t)other->major == k->answer.major && (uint64_t)other->minor >= k->answer.minor)
+			    (uint64_t)other->major == k->answer.major &&
+			    (uint64_t)other->minor >= k->answer.minor)
 				return true;
 	}
 	return false;
@@ -137,9 +139,9 @@ int keeper_position(struct keeper *k, char **ret_line, struct err *err)
 		return r;
 	}
 	yields = k->answer.differs && k->answer.minor && member_is_as_far(k);
-	*ret_line = xasprintf("position: %" PRIu64 " %" PRIu64 " %s%s", k->answer.major,
-			      k->answer.minor - yields, k->answer.text,
-			      k->answer.differs ? ", and writes of its own" : "");
+	*ret_line =
+		xasprintf("position: %" PRIu64 " %" PRIu64 " %s%s", k->answer.major, k->answer.minor - yields,
+			  k->answer.text, k->answer.differs ? ", and writes of its own" : "");
 	return 0;
 }
 
