@@ -7,6 +7,7 @@ from workload import Workload
 
 from clusterlab_lib import LabError
 from database_lab import Database, Writer
+from mariadb_lab import SCHEMA, MariaDatabase, MariaWriter
 
 LAST, OLD = "c5efcefe", "4e63efa"
 RELEASES = {LAST: ("0.2.0", 2), OLD: ("0.1.0", 1)}      # version, highest level
@@ -156,6 +157,31 @@ def test_a_replicated_database_commits_during_the_upgrade(start):
     finally:
         writer.stop()
     assert level(cluster) == NEW_LEVEL and db.lost(writer) == set()
+
+
+def test_a_replicated_mariadb_commits_during_the_upgrade(start):
+    """Each release is the primary of the other one.  Nothing crashes: neither can copy from the other."""
+    cluster = start(LAST, 3)
+    db = MariaDatabase(cluster)
+    db.create("-p", "Durability=ALWAYS")
+    db.sql(db.settle(), SCHEMA)
+    writer = MariaWriter(cluster.lab, db.address)
+    try:
+        for node in cluster.nodes():
+            cluster.power_off(node)
+            cluster.boot(node, "new")
+            cluster.wait_members(node=node)
+            db.settle()
+            db.command("switch", "-n", node)
+            assert db.settle() == node
+            writer.commit_after(time.monotonic())
+        cluster.do("node1", "scversions -c")
+        db.command("compare")
+        db.command("recopy", "-n", "node1")
+        writer.commit_after(time.monotonic())
+    finally:
+        writer.stop()
+    assert db.lost(writer) == set()
 
 
 @pytest.mark.parametrize("old", RELEASES)
