@@ -4,13 +4,15 @@ import subprocess
 import time
 
 import pytest
+import test_replicas_mariadb
 from database_lab import until
 from mariadb_lab import MariaWriter
-from test_replicas_mariadb import WAITING, acknowledging, db, instances, made, new_primary  # noqa: F401
+from test_replicas_mariadb import WAITING, acknowledging, instances, new_primary
 
 pytestmark = pytest.mark.long
+db, made = test_replicas_mariadb.db, test_replicas_mariadb.made
 PID = "cat /run/cluster/replicas/*/server/pid"
-PLAIN = "--no-defaults --user=mysql --datadir=/tmp/plain --innodb-buffer-pool-size=16M --innodb-log-file-size=8M"
+PLAIN = "--no-defaults --user=mysql --datadir=/tmp/plain --innodb-log-file-size=8M"
 
 
 @contextlib.contextmanager
@@ -179,7 +181,8 @@ def test_a_replica_that_was_written_to_loses_a_tie(db, written):
     everywhere(db, "select @@gtid_binlog_pos", db.sql(db.primary, "select @@gtid_binlog_pos"))
     db.sql(db.replicas[written], "delete from shop.numbers")
     db.lab.crash(db.primary)
-    assert until(lambda: {db.status().get("primary")} & set(db.replicas), db.story) == {db.replicas[1 - written]}
+    until(lambda: db.status().get("primary") in db.replicas, db.story)
+    assert db.status()["primary"] == db.replicas[1 - written]
     db.cluster.mend(60)
     assert db.lost(db.writer) == set()
     db.writer = MariaWriter(db.lab, db.address)
@@ -237,8 +240,8 @@ def test_replicas_return_to_a_primary_whose_connections_are_taken(db, wiped):
     instances(db, "offline", db.replicas)
     more = [MariaWriter(db.lab, db.address) for _ in range(3)]
     try:
-        until(lambda: "1040" in db.lab.exec("client1", "mariadb", "-h", db.address, "-uwriter", "-psecret", "-e",
-                                            "do 0", check=False).stderr, db.story)
+        until(lambda: "1040" in db.lab.exec("client1", "mariadb", "-h", db.address, "-uwriter", "-psecret",
+                                            "-e", "do 0", check=False).stderr, db.story)
         instances(db, "online", db.replicas)
         db.writer.commit_after(time.monotonic())
         assert db.settle() == db.primary
@@ -254,7 +257,8 @@ def test_replicas_return_to_a_primary_whose_connections_are_taken(db, wiped):
 def test_a_dump_of_all_databases_is_loaded(db, source):
     mark_files(db)
     if source == "this server":
-        db.lab.sh(db.primary, "mariadb-dump --all-databases --ignore-database=shop --single-transaction >/tmp/dump")
+        db.lab.sh(db.primary, "mariadb-dump --all-databases --ignore-database=shop "
+                              "--single-transaction >/tmp/dump")
         db.command("switch")
         db.settle()
         db.command("switch", "-n", db.primary)
@@ -263,8 +267,9 @@ def test_a_dump_of_all_databases_is_loaded(db, source):
         db.lab.sh(db.primary, f"""set -e; mariadb-install-db {PLAIN} --skip-test-db >/dev/null
             mariadbd {PLAIN} --skip-networking --socket=/tmp/plain.sock 2>/dev/null &
             until mariadb -S /tmp/plain.sock -e 'do 0' 2>/dev/null; do sleep 0.1; done
-            mariadb -S /tmp/plain.sock -e "drop user mysql@localhost; create user writer identified by 'secret';
-                grant all on shop.* to writer; grant select on mysql.* to writer"
+            mariadb -S /tmp/plain.sock -e "drop user mysql@localhost;
+                create user writer identified by 'secret'; grant all on shop.* to writer;
+                grant select on mysql.* to writer"
             mariadb-dump -S /tmp/plain.sock --all-databases >/tmp/dump; kill $!; wait; rm -r /tmp/plain""")
     terms = db.sql(db.primary, "select * from mysql.parhelion_terms")
     db.lab.sh(db.primary, "mariadb </tmp/dump && mariadb -e 'flush privileges'")
@@ -292,7 +297,8 @@ def test_variables_accounts_and_replication_are_restored(db):
 def test_events_run_on_the_primary_wherever_it_is(db):
     db.sql(db.primary, "use shop; create table ticks (what char(3), node char(20));" + "".join(
         f"create definer = writer event `{name}` on schedule every 1 second {how} do "
-        f"insert into ticks values ('{name}', @@hostname);" for name, how in (("on", ""), ("off", "disable"))))
+        f"insert into ticks values ('{name}', @@hostname);"
+        for name, how in (("on", ""), ("off", "disable"))))
     until(lambda: db.sql(db.primary, "select * from shop.ticks"), db.story)
     db.command("switch", "-n", db.replicas[0])
     everywhere(db, "select distinct * from shop.ticks order by node = '" + db.replicas[0] + "'",
@@ -303,8 +309,8 @@ def test_events_run_on_the_primary_wherever_it_is(db):
 
 
 def test_memory_tables_are_named_and_do_not_stop_replication(db):
-    db.sql(db.primary, "use shop; create table m (n int primary key) engine = memory; insert into m values (1);"
-                       "create table my (n int) engine = myisam")
+    db.sql(db.primary, "use shop; create table m (n int primary key) engine = memory;"
+                       "insert into m values (1); create table my (n int) engine = myisam")
     until(lambda: "MEMORY table shop.m" in db.values(db.primary).get("left_behind", "") and
           "MyISAM table shop.my" in db.values(db.primary).get("at_risk", ""), db.story)
     mark_files(db)

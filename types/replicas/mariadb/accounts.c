@@ -7,17 +7,18 @@
 #include "replicas/mariadb/maria.h"
 
 /* Bits of "access" in mysql.global_priv. */
-#define MAY_SELECT	 (UINT64_C(1) << 0)
-#define MAY_REPLICATE	 (UINT64_C(1) << 19)
-#define MAY_MONITOR	 (UINT64_C(1) << 20)
-#define MAY_CONNECT	 (UINT64_C(1) << 32)
-#define MAY_ALL		 ((UINT64_C(1) << 30) - 1)
-#define ACCESS		 "cast(json_value(priv, '$.access') as unsigned)"
-#define IS_UNLOCKED	 "ifnull(json_extract(priv, '$.account_locked'), 'false') <> 'true'"
+#define MAY_SELECT    (UINT64_C(1) << 0)
+#define MAY_REPLICATE (UINT64_C(1) << 19)
+#define MAY_MONITOR   (UINT64_C(1) << 20)
+#define MAY_CONNECT   (UINT64_C(1) << 32)
+#define MAY_ALL	      ((UINT64_C(1) << 30) - 1)
+#define ACCESS	      "cast(json_value(priv, '$.access') as unsigned)"
+#define IS_UNLOCKED   "ifnull(json_extract(priv, '$.account_locked'), 'false') <> 'true'"
 
 #define ACK_RIGHTS "replication slave, connection admin"
 /* A replica of release 0.2.0 needs most of these for its dump. */
-#define REPLICATION_RIGHTS "select, show view, trigger, event, reload, binlog monitor, binlog admin, " ACK_RIGHTS
+#define REPLICATION_RIGHTS \
+	"select, show view, trigger, event, reload, binlog monitor, binlog admin, " ACK_RIGHTS
 
 enum { ACCOUNT_NAME, ACCOUNT_IS_RIGHT };
 
@@ -48,14 +49,17 @@ static char *password_hash(const struct instance *in)
 }
 
 /* Each account that is in the table or in the memory.  names: a pattern of LIKE. */
-static int list_accounts(struct instance *in, const char *names, uint64_t access, MYSQL_RES **ret, struct err *err)
+static int list_accounts(struct instance *in, const char *names, uint64_t access, MYSQL_RES **ret,
+			 struct err *err)
 {
 	_cleanup_free_ char *hash = password_hash(in);
 	_cleanup_free_ char *sql = xasprintf(
-		"select name, max(stored) and max(loaded) from (select user as name, ifnull(" IS_UNLOCKED " and"
+		"select name, max(stored) and max(loaded) from (select user as name, ifnull(" IS_UNLOCKED
+		" and"
 		" json_value(priv, '$.authentication_string') = '%s' and " ACCESS " & %" PRIu64 " = %" PRIu64
 		", 0) as stored, 0 as loaded from mysql.global_priv where host = '%%' union all"
-		" select substring_index(substr(grantee, 2), '''', 1), 0, privilege_type = 'REPLICATION SLAVE'"
+		" select substring_index(substr(grantee, 2), '''', 1), 0, privilege_type = 'REPLICATION "
+		"SLAVE'"
 		" from information_schema.user_privileges where right(grantee, 4) = '@''%%''') as accounts"
 		" where name like '%s' group by name",
 		hash, access, access, names);
@@ -67,18 +71,21 @@ static void add_account(const struct instance *in, const char *name, const char 
 {
 	_cleanup_free_ char *hash = password_hash(in);
 
-	buf_printf(sql, "drop user if exists %s; grant %s on *.* to %s identified by password '%s';", name, rights,
-		   name, hash);
+	buf_printf(sql, "drop user if exists %s; grant %s on *.* to %s identified by password '%s';", name,
+		   rights, name, hash);
 }
 
 int maria_plan_replication_account(struct instance *in, struct buf *sql, struct err *err)
 {
 	static const char may_report[] =
-		"select 1 from mysql.tables_priv where user = '" REPLICATION_USER "' and concat(db, '.', table_name)"
-		" = '" MARIA_REPORTS "' and find_in_set('Insert', table_priv) and find_in_set('Update', table_priv)";
+		"select 1 from mysql.tables_priv where user = '" REPLICATION_USER
+		"' and concat(db, '.', table_name)"
+		" = '" MARIA_REPORTS
+		"' and find_in_set('Insert', table_priv) and find_in_set('Update', table_priv)";
 	_cleanup_rows_ MYSQL_RES *rows = NULL, *grant = NULL;
-	int r = list_accounts(in, REPLICATION_USER, MAY_SELECT | MAY_REPLICATE | MAY_MONITOR | MAY_CONNECT, &rows,
-			      err) ?: maria_ask(in, may_report, &grant, err);
+	int r = list_accounts(in, REPLICATION_USER, MAY_SELECT | MAY_REPLICATE | MAY_MONITOR | MAY_CONNECT,
+			      &rows, err)
+			?: maria_ask(in, may_report, &grant, err);
 	MYSQL_ROW row = r == 0 ? mysql_fetch_row(rows) : NULL;
 
 	if (r < 0 || (row && streq(row[ACCOUNT_IS_RIGHT], "1") && mysql_num_rows(grant)))
@@ -91,8 +98,8 @@ int maria_plan_replication_account(struct instance *in, struct buf *sql, struct 
 static int plan_may_ack(struct instance *in, nodeset set, struct buf *sql, struct err *err)
 {
 	_cleanup_rows_ MYSQL_RES *row = NULL;
-	int r = maria_ask(in, "select bit_or(1 << (node - 1)) as nodes from " MARIA_REPORTS " where may_ack", &row,
-			  err);
+	int r = maria_ask(in, "select bit_or(1 << (node - 1)) as nodes from " MARIA_REPORTS " where may_ack",
+			  &row, err);
 
 	if (r < 0 || maria_number(row, "nodes") == set)
 		return r;
@@ -134,11 +141,12 @@ int maria_plan_ack_accounts(struct instance *in, nodeset set, struct buf *sql, s
 
 char *maria_keeper_account_sql(const struct instance *in)
 {
-	return xasprintf("set @repair = if(exists(select 1 from mysql.global_priv where user = '%s' and host ="
-			 " 'localhost'), 'do 0', 'grant all on *.* to `%s`@localhost identified via unix_socket"
-			 " with grant option');\n"
-			 "execute immediate @repair;\n",
-			 in->user, in->user);
+	return xasprintf(
+		"set @repair = if(exists(select 1 from mysql.global_priv where user = '%s' and host ="
+		" 'localhost'), 'do 0', 'grant all on *.* to `%s`@localhost identified via unix_socket"
+		" with grant option');\n"
+		"execute immediate @repair;\n",
+		in->user, in->user);
 }
 
 /* The open session keeps its rights. */
@@ -152,7 +160,8 @@ int maria_plan_keeper_account(struct instance *in, struct buf *sql, struct err *
 	int r = maria_ask(in, check, &row, err);
 
 	if (r == 0 && !maria_number(row, "logs_in"))
-		buf_printf(sql, "create or replace user `%s`@localhost identified via unix_socket;", in->user);
+		buf_printf(sql, "create or replace user `%s`@localhost identified via unix_socket;",
+			   in->user);
 	if (r == 0 && (!maria_number(row, "logs_in") || !maria_number(row, "may_all")))
 		buf_printf(sql, "grant all on *.* to `%s`@localhost with grant option;", in->user);
 	return r;

@@ -1,4 +1,5 @@
-/* Validate of an adoption.  The servers read nothing from /etc/mysql, so its settings must not go unnoticed. */
+/* Validate of an adoption.  The servers read nothing from /etc/mysql, so its settings must not go unnoticed.
+ */
 #include <errno.h>
 #include <stdio.h>
 #include <sys/stat.h>
@@ -9,19 +10,37 @@
 
 /* Beginnings of names.  Without these the data cannot be read, or other clients get in. */
 static const char *const vital[] = {
-	"lower_case_table_names", "innodb_page_size", "innodb_data_", "innodb_log_group_home_dir",
-	"innodb_undo_directory",  "aria_log_dir_path", "aria_block_size", "file_key_management",
-	"innodb_encrypt",	  "encrypt_",	      "plugin_load",  "ssl_",
-	"tls_version",		  "require_secure_transport", "secure_file_priv", "local_infile",
+	"lower_case_table_names",
+	"innodb_page_size",
+	"innodb_data_",
+	"innodb_log_group_home_dir",
+	"innodb_undo_directory",
+	"aria_log_dir_path",
+	"aria_block_size",
+	"file_key_management",
+	"innodb_encrypt",
+	"encrypt_",
+	"plugin_load",
+	"ssl_",
+	"tls_version",
+	"require_secure_transport",
+	"secure_file_priv",
+	"local_infile",
 	"init_connect",
 };
 
 /* Where the files are, and what is the same under the cluster. */
-static const char *const unimportant[] = { "socket", "pid_file", "basedir", "datadir", "user", "port", "log_error",
-					   "skip_log_error", "skip_name_resolve", "expire_logs_days" };
-static const char *const same[] = { "character_set_server=utf8mb4", "collation_server=utf8mb4_general_ci",
-				    "bind_address=0.0.0.0", "bind_address=*", "bind_address=::",
-				    "skip_networking=0", "skip_networking=OFF" };
+static const char *const unimportant[] = { "socket",	      "pid_file",	"basedir",
+					   "datadir",	      "user",		"port",
+					   "log_error",	      "skip_log_error", "skip_name_resolve",
+					   "expire_logs_days" };
+static const char *const same[] = { "character_set_server=utf8mb4",
+				    "collation_server=utf8mb4_general_ci",
+				    "bind_address=0.0.0.0",
+				    "bind_address=*",
+				    "bind_address=::",
+				    "skip_networking=0",
+				    "skip_networking=OFF" };
 
 static bool is_vital(const char *name)
 {
@@ -39,7 +58,9 @@ static int read_old_settings(const struct instance *in, json_t **ret, struct err
 	int r = instance_run(in, (const char *const[]){ program, "--mysqld", NULL }, &output, err);
 
 	if (r != 0)
-		return r < 0 ? r : err_set(err, -EIO, "%s cannot read /etc/mysql as the user %s", program, in->user);
+		return r < 0 ? r
+			     : err_set(err, -EIO, "%s cannot read /etc/mysql as the user %s", program,
+				       in->user);
 	*ret = json_object();
 	strlist_split(&lines, output, "\n");
 	FOR_ALL(line, lines) {
@@ -49,7 +70,8 @@ static int read_old_settings(const struct instance *in, json_t **ret, struct err
 			continue;
 		for (char *dash = name; (dash = strchr(dash, '-'));)
 			*dash = '_';
-		ju_set_str(*ret, text_after(name, "__loose_") ?: name + 2, strchr(line, '=') ? strchr(line, '=') + 1 : "ON");
+		ju_set_str(*ret, text_after(name, "__loose_") ?: name + 2,
+			   strchr(line, '=') ? strchr(line, '=') + 1 : "ON");
 	}
 	return 0;
 }
@@ -100,17 +122,22 @@ int maria_check_adoption(const struct instance *in, struct err *err)
 		if (streq(name, "bind_address") || streq(name, "skip_networking"))
 			was_closed = true;
 		else
-			add_name(is_its_server && is_vital(name) && !maria_is_reserved(name) ? &missing : &dropped, name);
+			add_name(is_its_server && is_vital(name) && !maria_is_reserved(name) ? &missing
+											     : &dropped,
+				 name);
 	}
 	if (missing.len)
-		return err_set(err, -EINVAL,
-			       "the cluster does not read /etc/mysql, and the data or their protection depend on "
-			       "these settings there: %s; give each one with -s NAME=VALUE",
-			       missing.s);
-	(void)printf("caution: the server will listen on all addresses%s; accounts match no host names, unless you "
-		     "set skip_name_resolve=OFF%s%s%s\n",
-		     was_closed ? ", whatever bind_address or skip_networking say in /etc/mysql" : "",
-		     maria_runs_events(in) ? "; scheduled events run, unless you set event_scheduler=OFF" : "",
-		     dropped.len ? "; these settings of /etc/mysql are not taken over: " : "", dropped.s ?: "");
+		return err_set(
+			err, -EINVAL,
+			"the cluster does not read /etc/mysql, and the data or their protection depend on "
+			"these settings there: %s; give each one with -s NAME=VALUE",
+			missing.s);
+	(void)printf(
+		"caution: the server will listen on all addresses%s; accounts match no host names, unless "
+		"you "
+		"set skip_name_resolve=OFF%s%s%s\n",
+		was_closed ? ", whatever bind_address or skip_networking say in /etc/mysql" : "",
+		maria_runs_events(in) ? "; scheduled events run, unless you set event_scheduler=OFF" : "",
+		dropped.len ? "; these settings of /etc/mysql are not taken over: " : "", dropped.s ?: "");
 	return 0;
 }

@@ -9,22 +9,14 @@
 #define SETTINGS_MAX (1 << 20)
 
 static const char *const fixed[] = {
-	"log_bin=binlog",
-	"relay_log=relay",
-	"binlog_format=ROW",
-	"sync_binlog=1",
-	"innodb_flush_log_at_trx_commit=1",
-	"log_slave_updates=ON",
-	"gtid_strict_mode=ON",
-	"read_only=ON",
-	"skip_slave_start=ON",
-	"slave_parallel_threads=0", /* all logs have one order, also across domains */
+	"log_bin=binlog", "relay_log=relay", "binlog_format=ROW", "sync_binlog=1",
+	"innodb_flush_log_at_trx_commit=1", "log_slave_updates=ON", "gtid_strict_mode=ON", "read_only=ON",
+	"skip_slave_start=ON", "slave_parallel_threads=0", /* all logs have one order, also across domains */
 	"slave_net_timeout=10",
 	"rpl_semi_sync_slave_kill_conn_timeout=1", /* a replica tries so long to take leave of a dead primary
 						    */
 	/* Otherwise the recovery from a crash cuts the log, with commits that were acknowledged. */
-	"rpl_semi_sync_slave_enabled=OFF",
-	"init_rpl_role=MASTER",
+	"rpl_semi_sync_slave_enabled=OFF", "init_rpl_role=MASTER",
 	"loose_slave_connections_needed_for_purge=0", /* from 11.4 on; see own_writes.c */
 };
 
@@ -89,7 +81,8 @@ void maria_setting_dirs(const struct instance *in, struct strlist *dirs)
 		const char *dir = ju_str(settings, names[i], "");
 
 		if (*dir)
-			strlist_take(dirs, *dir == '/' ? xstrdup(dir) : xasprintf("%s/%s", in->data_dir, dir));
+			strlist_take(dirs,
+				     *dir == '/' ? xstrdup(dir) : xasprintf("%s/%s", in->data_dir, dir));
 	}
 }
 

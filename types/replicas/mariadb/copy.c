@@ -1,5 +1,5 @@
-/* A new copy, by mariadb-backup on the primary.  The replica asks for it by a sign, and listens on the port of
- * its stopped server.  The primary connects to that port.  transfer.c and mariadb_data do the rest. */
+/* A new copy, by mariadb-backup on the primary.  The replica asks for it by a sign, and listens on the port
+ * of its stopped server.  The primary connects to that port.  transfer.c and mariadb_data do the rest. */
 #include <assert.h>
 #include <errno.h>
 #include <inttypes.h>
@@ -13,7 +13,8 @@
 
 bool maria_has_backup(const struct instance *in)
 {
-	_cleanup_free_ char *backup = maria_program(in, "mariadb-backup"), *stream = maria_program(in, "mbstream");
+	_cleanup_free_ char *backup = maria_program(in, "mariadb-backup"),
+			    *stream = maria_program(in, "mbstream");
 
 	return access(backup, X_OK) == 0 && access(stream, X_OK) == 0;
 }
@@ -119,7 +120,8 @@ static void reap_sender(struct instance *in, uint32_t node)
 		if (ended == pid && status == 0)
 			maria.copies_cut = 0;
 		else if (ended == pid)
-			log_warn("the copy for %s has failed; see %s", in->names[node] ?: "a node", in->log_path);
+			log_warn("the copy for %s has failed; see %s", in->names[node] ?: "a node",
+				 in->log_path);
 	if (ended == 0 || kill(pid, 0) == 0) /* it has no group yet right after its start */
 		return;
 	maria.senders[node].pid = 0;

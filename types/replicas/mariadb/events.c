@@ -1,5 +1,5 @@
-/* Scheduled events.  The applier marks each one SLAVESIDE_DISABLED, whether it is enabled or not.  So a replica
- * takes the status from the primary.  Its scheduler is off until it is promoted. */
+/* Scheduled events.  The applier marks each one SLAVESIDE_DISABLED, whether it is enabled or not.  So a
+ * replica takes the status from the primary.  Its scheduler is off until it is promoted. */
 #include <errno.h>
 
 #include "replicas/mariadb/maria.h"
@@ -13,9 +13,11 @@ void maria_mirror_events(struct instance *in)
 {
 	static const char own_sql[] =
 		"set statement lock_wait_timeout = 0 for select " KEY ", status, concat('alter definer = ',"
-		" quote(left(definer, char_length(definer) - char_length(substring_index(definer, '@', -1)) - 1)),"
+		" quote(left(definer, char_length(definer) - char_length(substring_index(definer, '@', -1)) "
+		"- 1)),"
 		" if(definer like '%@', '', concat('@', quote(substring_index(definer, '@', -1)))),"
-		" ' event `', replace(db, '`', '``'), '`.`', replace(name, '`', '``') collate utf8mb3_bin, '`')"
+		" ' event `', replace(db, '`', '``'), '`.`', replace(name, '`', '``') collate utf8mb3_bin, "
+		"'`')"
 		" from mysql.event";
 	static const char primary_sql[] =
 		"select " KEY ", status from mysql.event where status <> 'SLAVESIDE_DISABLED'";
@@ -29,8 +31,9 @@ void maria_mirror_events(struct instance *in)
 		ju_set_str(wanted, row[EVENT_KEY], row[EVENT_STATUS]);
 	for (MYSQL_ROW row; (row = mysql_fetch_row(own));) {
 		const char *status = ju_str(wanted, row[EVENT_KEY], row[EVENT_STATUS]);
-		_cleanup_free_ char *sql = xasprintf("set statement max_statement_time = 0.1 for %s %s", row[EVENT_ALTER],
-						     streq(status, "ENABLED") ? "enable" : "disable");
+		_cleanup_free_ char *sql =
+			xasprintf("set statement max_statement_time = 0.1 for %s %s", row[EVENT_ALTER],
+				  streq(status, "ENABLED") ? "enable" : "disable");
 
 		if (!streq(status, row[EVENT_STATUS]) && maria_change(in, sql, NULL) == -EBUSY)
 			return;
@@ -39,14 +42,16 @@ void maria_mirror_events(struct instance *in)
 
 int maria_check_events(struct instance *in, struct findings *ret, struct err *err)
 {
-	static const char sql[] = "select count(*) as n, min(concat(db, '.', name collate utf8mb3_bin)) as name"
-				  " from mysql.event where status = 'SLAVESIDE_DISABLED'";
+	static const char sql[] =
+		"select count(*) as n, min(concat(db, '.', name collate utf8mb3_bin)) as name"
+		" from mysql.event where status = 'SLAVESIDE_DISABLED'";
 	_cleanup_rows_ MYSQL_RES *row = NULL;
 	int r = maria_runs_events(in) ? maria_ask(in, sql, &row, err) : 0;
 
 	if (row && maria_number(row, "n"))
 		finding_add(ret->problem,
-			    "the event %.80s%s has the status SLAVESIDE_DISABLED, and does not run; use ALTER EVENT "
+			    "the event %.80s%s has the status SLAVESIDE_DISABLED, and does not run; use "
+			    "ALTER EVENT "
 			    "with ENABLE or DISABLE",
 			    maria_text(row, "name"), maria_number(row, "n") > 1 ? ", like others," : "");
 	return r;

@@ -2,8 +2,8 @@
 #pragma once
 #include "replicas/database.h"
 
-#define MARIA_TERM_DOMAIN 2000000000U		  /* its sequence number is `major` */
-#define MARIA_OWN_DOMAIN  2000000001U		  /* of the sessions of a replica */
+#define MARIA_TERM_DOMAIN 2000000000U /* its sequence number is `major` */
+#define MARIA_OWN_DOMAIN  2000000001U /* of the sessions of a replica */
 
 struct gtid {
 	uint32_t domain, server;

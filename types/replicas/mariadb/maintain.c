@@ -7,8 +7,9 @@
 #include "base/log.h"
 #include "replicas/mariadb/maria.h"
 
-#define DAMAGE_MS 1500 /* a dump that is loaded drops a table and brings it back; a repair would disturb it \
-			*/
+#define DAMAGE_MS                                                                                 \
+	1500 /* a dump that is loaded drops a table and brings it back; a repair would disturb it \
+	      */
 #define TERMS_MAX "1000"
 
 /* ---- variables ---- */

@@ -5,14 +5,14 @@
 #include "replicas/database.h"
 #include "replicas/mariadb/gtid.h"
 
-#define MARIA_ANSWER_MS	  2000
-#define MARIA_CHANGE_MS	  30000
-#define MARIA_PASSWORD	  32			  /* characters of the secret; MASTER_PASSWORD is limited */
-#define MARIA_ACK_USER	  REPLICATION_USER "_ack" /* the id of a node follows */
-#define MARIA_TERMS	  "mysql.parhelion_terms"
-#define MARIA_REPORTS	  "mysql.parhelion_replicas"
-#define MARIA_CAN_SEND	  "parhelion_sends_copies" /* a user lock that the keeper of a primary holds */
-#define MARIA_NO_CHANGE	  "drop table if exists mysql.parhelion_nothing" /* only takes a GTID */
+#define MARIA_ANSWER_MS 2000
+#define MARIA_CHANGE_MS 30000
+#define MARIA_PASSWORD	32			/* characters of the secret; MASTER_PASSWORD is limited */
+#define MARIA_ACK_USER	REPLICATION_USER "_ack" /* the id of a node follows */
+#define MARIA_TERMS	"mysql.parhelion_terms"
+#define MARIA_REPORTS	"mysql.parhelion_replicas"
+#define MARIA_CAN_SEND	"parhelion_sends_copies" /* a user lock that the keeper of a primary holds */
+#define MARIA_NO_CHANGE "drop table if exists mysql.parhelion_nothing" /* only takes a GTID */
 /* A dump that is loaded drops this table, and the applier needs it before the dump makes it again. */
 #define MARIA_MAKE_SLAVE_POS                                                                                \
 	"create table if not exists mysql.gtid_slave_pos (domain_id int unsigned not null, sub_id bigint"   \

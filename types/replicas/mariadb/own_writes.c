@@ -1,6 +1,6 @@
-/* Writes of a replica's own.  read_only does not stop an administrator, so the sessions of a replica write into
- * MARIA_OWN_DOMAIN, which no position counts.  That domain never reaches another node: it leaves the log with
- * the files that have it.  While the data may differ it stays, so that a restart does not forget it. */
+/* Writes of a replica's own.  read_only does not stop an administrator, so the sessions of a replica write
+ * into MARIA_OWN_DOMAIN, which no position counts.  That domain never reaches another node: it leaves the log
+ * with the files that have it.  While the data may differ it stays, so that a restart does not forget it. */
 #include <assert.h>
 #include <errno.h>
 #include <inttypes.h>
@@ -69,7 +69,9 @@ static int rotate(struct instance *in, struct err *err)
 	_cleanup_rows_ MYSQL_RES *end = NULL;
 	int r = maria_change(in, "flush local binary logs", err);
 
-	r = r ?: maria_query_until(&maria.own, "show master status", monotonic_ms() + MARIA_ANSWER_MS, &end, err);
+	r = r
+		    ?: maria_query_until(&maria.own, "show master status", monotonic_ms() + MARIA_ANSWER_MS,
+					 &end, err);
 	if (r == 0)
 		set_mark(maria_text(end, "File"), FIRST_EVENT);
 	return r;
@@ -84,7 +86,8 @@ static int judge(struct instance *in, uint64_t last, struct err *err)
 
 	if (r < 0)
 		return r;
-	for (unsigned long n = first; n < MIN(number_of_file(maria.own_writes.file), first + FILES_MAX); n++) {
+	for (unsigned long n = first; n < MIN(number_of_file(maria.own_writes.file), first + FILES_MAX);
+	     n++) {
 		_cleanup_free_ char *file = xasprintf("binlog.%06lu", n);
 
 		(void)judge_file(in, file, n == first ? offset : FIRST_EVENT, NULL);
@@ -158,8 +161,11 @@ int maria_adopt_own_writes(struct instance *in, int64_t end_ms, struct err *err)
 	r = maria_insist(in, "drop user if exists " REPLICATION_USER, MARIA_CHANGE_MS, err);
 	r = r ?: maria_end_sessions(in, true, err);
 	if (r == 0 && maria.own_writes.differ) {
-		log_warn("the writes of this replica become a part of the database; the others need a new copy");
-		r = maria_insist(in, "set sql_log_bin = 1, gtid_domain_id = 0;" MARIA_NO_CHANGE "; set sql_log_bin = 0",
+		log_warn("the writes of this replica become a part of the database; the others need a new "
+			 "copy");
+		r = maria_insist(in,
+				 "set sql_log_bin = 1, gtid_domain_id = 0;" MARIA_NO_CHANGE
+				 "; set sql_log_bin = 0",
 				 MARIA_CHANGE_MS, err);
 	}
 	r = r ?: rotate(in, err);

@@ -90,7 +90,8 @@ bool maria_retry_applier(struct instance *in, MYSQL_RES *status, uint64_t applie
 	buf_puts(&sql, MARIA_MAKE_SLAVE_POS);
 	if (streq(maria_text(status, "Slave_IO_Running"), "No"))
 		buf_printf(&sql,
-			   "change master to master_use_gtid = no, relay_log_file = '%s', relay_log_pos = %" PRIu64 ";",
+			   "change master to master_use_gtid = no, relay_log_file = '%s', relay_log_pos = "
+			   "%" PRIu64 ";",
 			   file, maria_number(status, "Relay_Log_Pos"));
 	buf_puts(&sql, "start slave sql_thread");
 	(void)maria_insist(in, sql.s, MARIA_CHANGE_MS, NULL); /* the next look shows whether it runs */
@@ -108,7 +109,8 @@ static int check_applied(struct instance *in, struct err *err)
 	maria.received = MAX(maria.received, maria_parse_position(maria_text(status, "Gtid_IO_Pos")).minor);
 	if (applied.minor >= maria.received)
 		return 0;
-	if (streq(maria_text(status, "Slave_SQL_Running"), "Yes") || maria_retry_applier(in, status, applied.minor))
+	if (streq(maria_text(status, "Slave_SQL_Running"), "Yes") ||
+	    maria_retry_applier(in, status, applied.minor))
 		return err_set(err, -EAGAIN, "the server is still applying its relay log");
 	return err_set(err, -ENODATA, "the server cannot apply its relay log: %s",
 		       *maria_text(status, "Last_SQL_Error") ? maria_text(status, "Last_SQL_Error")
@@ -191,7 +193,7 @@ static int find_fit(struct instance *in, struct comparison *c, struct err *err)
 		return err_set(err, settled, "%s", why.text);
 	if (read_position(in, &c->own, err) < 0)
 		return err_set(err, -EINTR, "the server is starting"); /* no fault: the keeper asks again */
-	(void)maria_judge_own_writes(in, NULL); /* the next look does it, too */
+	(void)maria_judge_own_writes(in, NULL);			       /* the next look does it, too */
 	sql = xasprintf("select from_minor from " MARIA_TERMS " where from_major = %" PRIu64, c->own.major);
 	r = maria_query(in, &maria.remote, sql, &row, err);
 	if (r < 0)

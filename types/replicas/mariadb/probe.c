@@ -22,21 +22,24 @@ static void name_tables(char finding[static FINDING_BYTES], MYSQL_ROW row)
 	unsigned long others = strtoul(row[COUNT], NULL, 10) - 1;
 
 	if (others)
-		finding_add(finding, "rows of the %s table %.60s and of %lu more", row[ENGINE], row[NAME], others);
+		finding_add(finding, "rows of the %s table %.60s and of %lu more", row[ENGINE], row[NAME],
+			    others);
 	else
 		finding_add(finding, "rows of the %s table %.60s", row[ENGINE], row[NAME]);
 }
 
 static void run_survey(MYSQL **conn, int64_t end_ms)
 {
-	static const char changes_sql[] =
-		"select sum(variable_value) + 1 as n from information_schema.global_status where variable_name in"
-		" ('COM_CREATE_TABLE', 'COM_ALTER_TABLE', 'COM_DROP_TABLE', 'COM_RENAME_TABLE', 'COM_DROP_DB');";
-	static const char running_sql[] =
-		"select 1 from information_schema.processlist where info regexp '^ *(create|alter|drop|rename) '";
+	static const char changes_sql[] = "select sum(variable_value) + 1 as n from "
+					  "information_schema.global_status where variable_name in"
+					  " ('COM_CREATE_TABLE', 'COM_ALTER_TABLE', 'COM_DROP_TABLE', "
+					  "'COM_RENAME_TABLE', 'COM_DROP_DB');";
+	static const char running_sql[] = "select 1 from information_schema.processlist where info regexp '^ "
+					  "*(create|alter|drop|rename) '";
 	static const char engines_sql[] =
 		"set statement max_statement_time = " SURVEY_S " for"
-		" select engine, count(*), min(concat(table_schema, '.', table_name)) from information_schema.tables"
+		" select engine, count(*), min(concat(table_schema, '.', table_name)) from "
+		"information_schema.tables"
 		" where table_schema not in ('mysql', 'sys', 'information_schema', 'performance_schema') and"
 		" engine in ('MEMORY', 'MyISAM', 'Aria', 'CSV', 'ARCHIVE') group by engine";
 	static const char dirs_sql[] =
@@ -55,7 +58,8 @@ static void run_survey(MYSQL **conn, int64_t end_ms)
 	survey.after_ms = began_ms + (monotonic_ms() - began_ms) * SURVEY_SHARE;
 	if (r < 0)
 		return;
-	survey.changes = mysql_num_rows(running) ? 0 : maria_number(changes, "n"); /* counted at its beginning */
+	survey.changes =
+		mysql_num_rows(running) ? 0 : maria_number(changes, "n"); /* counted at its beginning */
 	survey.found = (struct findings){ 0 };
 	for (MYSQL_ROW row; (row = mysql_fetch_row(engines));)
 		name_tables(streq(row[0], "MEMORY") ? survey.found.left_behind : survey.found.at_risk, row);
@@ -77,7 +81,8 @@ int maria_probe(struct instance *in, bool primary, int64_t end_ms, struct findin
 		survey.after_ms = 0;
 	}
 	if (r == -EBUSY)
-		(void)err_set(&why, r, "the server has no free connection; end sessions, or raise max_connections");
+		(void)err_set(&why, r,
+			      "the server has no free connection; end sessions, or raise max_connections");
 	if (r == -EREMOTEIO)
 		r = err_prefix(&why, -EBUSY, "the server refuses the probe");
 	if (r == 0)

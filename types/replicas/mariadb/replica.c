@@ -43,7 +43,8 @@ static int receive(struct instance *in, bool acknowledges, struct err *err)
 		return err_set(err, -ENODATA, "this replica has writes of its own, and needs a new copy");
 	if (r < 0)
 		return r;
-	sql = xasprintf("stop slave; reset slave all;" MARIA_MAKE_SLAVE_POS "set global gtid_strict_mode = off;"
+	sql = xasprintf("stop slave; reset slave all;" MARIA_MAKE_SLAVE_POS
+			"set global gtid_strict_mode = off;"
 			"set global gtid_slave_pos = '%s'; set global gtid_strict_mode = on;"
 			"set global rpl_semi_sync_slave_enabled = %d;"
 			"change master to master_host = '%s', master_port = %d, master_user = '%s',"

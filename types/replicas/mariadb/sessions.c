@@ -10,21 +10,21 @@
 
 #define LOOK_MS		   2
 #define WATCH_MS	   90
-#define LOGIN_MS	   200	/* for a login to show its user, and for a killed session to end */
-#define FINISH_MS	   500	/* for the statements that run when a primary stops */
+#define LOGIN_MS	   200 /* for a login to show its user, and for a killed session to end */
+#define FINISH_MS	   500 /* for the statements that run when a primary stops */
 #define JAM_MS		   400
 #define HOLD_MS		   INT64_C(5000) /* a copy may hold up clients so long; each further one twice as long */
 #define HOLD_DOUBLINGS	   12
 #define EXTRA_CONNECTIONS  64
 #define BACKUP_CONNECTIONS 16 /* each mariadb-backup needs four, and does not try twice */
 
-#define SESSIONS   " from information_schema.processlist where "
-#define IS_SERVER  "(user in ('system user', 'event_scheduler') or command = 'Daemon')"
-#define IS_REPLICA "(user = '" REPLICATION_USER "' or user like '" MARIA_ACK_USER "%')"
-#define IS_CLIENT  "not " IS_SERVER " and not " IS_REPLICA
-#define IS_LOGIN   "(user = 'unauthenticated user')"
-#define IS_LOCAL   "(user = substring_index(current_user(), '@', 1))" /* keeper, probe or mariadb-backup */
-#define AWAITS_ACK "(ifnull(state, '') like '%semi-sync ACK%')"
+#define SESSIONS    " from information_schema.processlist where "
+#define IS_SERVER   "(user in ('system user', 'event_scheduler') or command = 'Daemon')"
+#define IS_REPLICA  "(user = '" REPLICATION_USER "' or user like '" MARIA_ACK_USER "%')"
+#define IS_CLIENT   "not " IS_SERVER " and not " IS_REPLICA
+#define IS_LOGIN    "(user = 'unauthenticated user')"
+#define IS_LOCAL    "(user = substring_index(current_user(), '@', 1))" /* keeper, probe or mariadb-backup */
+#define AWAITS_ACK  "(ifnull(state, '') like '%semi-sync ACK%')"
 #define AWAITS_LOCK "(state like 'Waiting for%lock' or state = 'Waiting for table flush')"
 
 static unsigned long id_of(MYSQL *conn)
@@ -59,11 +59,11 @@ static int kill_sessions(MYSQL **conn, const char *condition, struct err *err)
 /* The server does not tell who has a lock.  On a primary the sessions that are about to commit are spared. */
 void maria_end_blockers(struct instance *in, int64_t waited_ms)
 {
-	_cleanup_free_ char *sql =
-		xasprintf("select sum((id = %lu or command = 'Slave_SQL') and %s) as locked, sum(%s) as commits,"
-			  " (select variable_value from information_schema.global_status where"
-			  " variable_name = 'INNODB_ROW_LOCK_CURRENT_WAITS') as row_waits" SESSIONS "true",
-			  id_of(maria.own), AWAITS_LOCK, AWAITS_ACK);
+	_cleanup_free_ char *sql = xasprintf(
+		"select sum((id = %lu or command = 'Slave_SQL') and %s) as locked, sum(%s) as commits,"
+		" (select variable_value from information_schema.global_status where"
+		" variable_name = 'INNODB_ROW_LOCK_CURRENT_WAITS') as row_waits" SESSIONS "true",
+		id_of(maria.own), AWAITS_LOCK, AWAITS_ACK);
 	_cleanup_rows_ MYSQL_RES *row = NULL;
 	int ended;
 
@@ -73,7 +73,8 @@ void maria_end_blockers(struct instance *in, int64_t waited_ms)
 	    (!maria_number(row, "locked") && !maria_number(row, "row_waits")))
 		return;
 	ended = kill_sessions(&maria.side,
-			      maria.serving ? IS_CLIENT " and command <> 'Killed' and (command = 'Sleep' or time_ms > 400)"
+			      maria.serving ? IS_CLIENT
+				      " and command <> 'Killed' and (command = 'Sleep' or time_ms > 400)"
 					    : IS_CLIENT " and command <> 'Killed' and not " IS_LOGIN,
 			      NULL);
 	if (ended > 0)
@@ -113,7 +114,8 @@ int maria_end_sessions(struct instance *in, bool replicas_too, struct err *err)
 
 static bool await_side(const char *condition, int64_t timeout_ms)
 {
-	_cleanup_free_ char *sql = xasprintf("select 1" SESSIONS "id = %lu and %s", id_of(maria.side), condition);
+	_cleanup_free_ char *sql =
+		xasprintf("select 1" SESSIONS "id = %lu and %s", id_of(maria.side), condition);
 
 	for (int64_t end_ms = monotonic_ms() + timeout_ms; maria.own && monotonic_ms() < end_ms;
 	     (void)poll(NULL, 0, LOOK_MS)) {
@@ -136,10 +138,12 @@ static void end_waiting_commits(struct instance *in)
 	if (maria_connect_own(in, &maria.side, MARIA_ANSWER_MS, NULL) < 0)
 		return;
 	if (mysql_send_query(maria.side, gate, strlen(gate)) == 0 && await_side(AWAITS_LOCK, LOGIN_MS)) {
-		log_warn("the sessions of clients are ended, because their waiting commits keep the replicas out");
+		log_warn("the sessions of clients are ended, because their waiting commits keep the replicas "
+			 "out");
 		(void)kill_sessions(&maria.own,
-				    IS_CLIENT " and not " IS_LOGIN " and not (" IS_LOCAL " and (command = 'Sleep' or"
-					      " ifnull(info, '') regexp '^(BACKUP|SHOW|FLUSH NO_WRITE_TO_BINLOG) '))",
+				    IS_CLIENT
+				    " and not " IS_LOGIN " and not (" IS_LOCAL " and (command = 'Sleep' or"
+				    " ifnull(info, '') regexp '^(BACKUP|SHOW|FLUSH NO_WRITE_TO_BINLOG) '))",
 				    NULL);
 		(void)await_side("command = 'Sleep'", MARIA_ANSWER_MS);
 	}
@@ -179,10 +183,12 @@ static bool lasts(int64_t *since_ms, bool holds, int64_t duration_ms)
 void maria_watch_sessions(struct instance *in, nodeset streaming)
 {
 	static const char sql[] =
-		"select @@max_connections as max, sum(not " IS_LOCAL ") as others, sum(" AWAITS_ACK ") as commits,"
+		"select @@max_connections as max, sum(not " IS_LOCAL ") as others, sum(" AWAITS_ACK
+		") as commits,"
 		" sum(" IS_REPLICA ") as replicas, sum(" IS_CLIENT " and not " IS_LOCAL
 		" and state = 'Waiting for backup lock') as held, sum(" IS_LOCAL " and command = 'Query' and"
-		" time_ms > 100 and id <> connection_id()) as backups" SESSIONS "not " IS_SERVER " and not " IS_LOGIN;
+		" time_ms > 100 and id <> connection_id()) as backups" SESSIONS "not " IS_SERVER
+		" and not " IS_LOGIN;
 	_cleanup_rows_ MYSQL_RES *row = NULL;
 	bool sends, has_room, stuck, kept_out;
 
@@ -200,8 +206,10 @@ void maria_watch_sessions(struct instance *in, nodeset streaming)
 		   monotonic_ms() - maria.locked_out_ms < MARIA_ANSWER_MS;
 	if (lasts(&maria.jammed_ms, stuck && kept_out, JAM_MS))
 		end_waiting_commits(in);
-	if (lasts(&maria.held_ms, sends && !stuck && maria_number(row, "held"), HOLD_MS << maria.copies_cut)) {
-		log_warn("the copy for a replica is ended, because clients wait for its lock; the next may take longer");
+	if (lasts(&maria.held_ms, sends && !stuck && maria_number(row, "held"),
+		  HOLD_MS << maria.copies_cut)) {
+		log_warn("the copy for a replica is ended, because clients wait for its lock; the next may "
+			 "take longer");
 		maria.copies_cut = MIN(maria.copies_cut + 1, (unsigned)HOLD_DOUBLINGS);
 		maria_end_copies();
 	}
@@ -212,8 +220,9 @@ void maria_watch_sessions(struct instance *in, nodeset streaming)
 /* The name has the session, because the server may keep that of a dead node for a long time. */
 int maria_show_sign(struct instance *in, const char *sign, struct err *err)
 {
-	_cleanup_free_ char *sql = xasprintf(
-		"do release_all_locks(), get_lock(concat('parhelion_%s_%u_', connection_id()), 0)", sign, in->self);
+	_cleanup_free_ char *sql =
+		xasprintf("do release_all_locks(), get_lock(concat('parhelion_%s_%u_', connection_id()), 0)",
+			  sign, in->self);
 
 	return maria_query(in, &maria.remote, sql, NULL, err);
 }
@@ -228,7 +237,8 @@ int maria_find_signs(struct instance *in, const char *sign, uint64_t ret_session
 	buf_puts(&sql, "select id, case id");
 	for (uint32_t id = 1; id <= NODE_ID_MAX; id++)
 		if (in->names[id])
-			buf_printf(&sql, " when is_used_lock(concat('parhelion_%s_%u_', id)) then %u", sign, id, id);
+			buf_printf(&sql, " when is_used_lock(concat('parhelion_%s_%u_', id)) then %u", sign,
+				   id, id);
 	buf_puts(&sql, " else 0 end" SESSIONS "user = '" REPLICATION_USER "' order by id");
 	r = maria_query(in, maria.primary ? &maria.own : &maria.remote, sql.s, &rows, NULL);
 	if (r < 0)

@@ -11,13 +11,14 @@
 #include "replicas/mariadb/maria.h"
 
 /* The keeper's statements are not replicated, and may have a password. */
-#define SESSION                                                                                           \
-	"set names utf8mb4, sql_log_bin = 0, autocommit = 1, sql_mode = '', max_statement_time = 0,"      \
+#define SESSION                                                                                              \
+	"set names utf8mb4, sql_log_bin = 0, autocommit = 1, sql_mode = '', max_statement_time = 0,"         \
 	" sql_select_limit = 1000000000, sql_safe_updates = 0, completion_type = 0, wait_timeout = 2000000," \
 	" innodb_lock_wait_timeout = 1"
 #define REMOTE_SESSION SESSION ", lock_wait_timeout = 0"
-#define OWN_SESSION \
-	SESSION ", lock_wait_timeout = 1, sql_log_off = 1, slow_query_log = 0, group_concat_max_len = 1000000"
+#define OWN_SESSION                                                                                     \
+	SESSION ", lock_wait_timeout = 1, sql_log_off = 1, slow_query_log = 0, group_concat_max_len = " \
+		"1000000"
 
 #define OWN_GRACE_MS 100 /* an interrupt costs the connection, and a full server may not give another one */
 #define BLOCKED_MS   30
@@ -74,8 +75,8 @@ static int await(struct call *call, int status)
 static int code_of(unsigned error)
 {
 	if (error == ER_LOCK_WAIT_TIMEOUT || error == ER_LOCK_DEADLOCK || error == ER_STATEMENT_TIMEOUT ||
-	    error == ER_CON_COUNT_ERROR ||
-	    error == ER_TOO_MANY_USER_CONNECTIONS || error == ER_USER_LIMIT_REACHED)
+	    error == ER_CON_COUNT_ERROR || error == ER_TOO_MANY_USER_CONNECTIONS ||
+	    error == ER_USER_LIMIT_REACHED)
 		return -EBUSY;
 	if (error == ER_NO_SUCH_TABLE)
 		return -ENOENT;
@@ -213,7 +214,8 @@ int maria_ask(struct instance *in, const char *sql, MYSQL_RES **ret, struct err 
 }
 
 /* lock_wait_timeout does not count for the tables of accounts and events, but max_statement_time does. */
-static int change(struct instance *in, const char *sql, int64_t patience_ms, struct call call, struct err *err)
+static int change(struct instance *in, const char *sql, int64_t patience_ms, struct call call,
+		  struct err *err)
 {
 	_cleanup_free_ char *all = xasprintf("set lock_wait_timeout = 3600, max_statement_time = %de-3; %s%s"
 					     "set lock_wait_timeout = 1, max_statement_time = 0",

@@ -1,4 +1,5 @@
-/* Connects two nodes for a copy, and then runs a program on that connection.  It runs as the user of the database.
+/* Connects two nodes for a copy, and then runs a program on that connection.  It runs as the user of the
+ * database.
  *
  *     mariadb_transfer HOST PORT KEY_FILE PROGRAM...    connects; the program writes to its standard output
  *     mariadb_transfer ""   PORT KEY_FILE PROGRAM...    listens; the program reads its standard input
@@ -24,14 +25,14 @@
 #include "base/clock.h"
 #include "base/file.h"
 
-#define MEET_MS	     10000
-#define RETRY_MS     20
-#define ANSWER_S     2
-#define STALL_MS     60000 /* the receiver may take no data for so long */
-#define KEEPALIVE_S  3
-#define KEEPALIVES   4
-#define KEY_MAX	     256
-#define NONCE_BYTES  32
+#define MEET_MS	    10000
+#define RETRY_MS    20
+#define ANSWER_S    2
+#define STALL_MS    60000 /* the receiver may take no data for so long */
+#define KEEPALIVE_S 3
+#define KEEPALIVES  4
+#define KEY_MAX	    256
+#define NONCE_BYTES 32
 
 struct meeting {
 	char *key;
@@ -152,7 +153,8 @@ static int meet(const char *host, const char *port, struct meeting *m, struct er
 	_cleanup_close_ int listener = *host ? -1 : listen_on((int)strtol(port, NULL, 10));
 
 	if (!*host && listener < 0)
-		return err_set(err, listener, "cannot wait for the copy on port %s: %s", port, strerror(-listener));
+		return err_set(err, listener, "cannot wait for the copy on port %s: %s", port,
+			       strerror(-listener));
 	for (int64_t end_ms = monotonic_ms() + MEET_MS; monotonic_ms() < end_ms;) {
 		int fd = *host ? try_connect(host, port, m) : try_accept(listener, m);
 
@@ -162,7 +164,8 @@ static int meet(const char *host, const char *port, struct meeting *m, struct er
 	}
 	if (*host)
 		return err_set(err, -ETIMEDOUT, "%s takes no copy on port %s; see its firewall", host, port);
-	return err_set(err, -ETIMEDOUT, "the primary has sent no copy; it must reach port %s of this node", port);
+	return err_set(err, -ETIMEDOUT, "the primary has sent no copy; it must reach port %s of this node",
+		       port);
 }
 
 static int run(const char *host, const char *port, const char *key_file, char **program, struct err *err)

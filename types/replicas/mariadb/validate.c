@@ -35,7 +35,8 @@ static int check_programs(const struct instance *in, struct err *err)
 		return err_set(err, -ENOTSUP, "MariaDB %ld.%ld is too old; install version 10.11", major,
 			       minor);
 	if (major * 100 + minor > NEWEST_VERSION)
-		(void)printf("caution: MariaDB %ld.%ld is newer than this release knows; it is tested with 10.11\n",
+		(void)printf("caution: MariaDB %ld.%ld is newer than this release knows; it is tested with "
+			     "10.11\n",
 			     major, minor);
 	(void)printf("same: MariaDB has the version %ld.%ld\ncompare: the server is %s\n", major, minor,
 		     output);
@@ -45,7 +46,8 @@ static int check_programs(const struct instance *in, struct err *err)
 /* A database that exists must stay manageable without the package. */
 static int check_backup(const struct instance *in, struct err *err)
 {
-	static const char why[] = "this node cannot send or get a copy of the database; install mariadb-backup";
+	static const char why[] =
+		"this node cannot send or get a copy of the database; install mariadb-backup";
 
 	if (maria_has_backup(in))
 		return 0;
