@@ -60,7 +60,7 @@ def with_reports(db: Database, primary: str, measure: Callable[[], float]) -> fl
     waits = "select wait_event from pg_stat_activity where backend_type = 'startup'"
     db.sql(primary, "create table if not exists report (n int); insert into report values (1)")
     for node in replicas:
-        until(lambda: db.sql(node, "select count(*) from pg_tables where tablename = 'report'") == "1", db.story)
+        until(lambda: db.sql(node, "select to_regclass('report')"), db.story)
     reports = [db.client(node, "hold", "begin isolation level repeatable read", "select from report")
                for node in replicas]
     db.sql(primary, "delete from report")
@@ -159,7 +159,7 @@ def compare_pgbench(db: Database, rounds: int) -> None:
 
 
 def print_memory(db: Database) -> None:
-    text = db.lab.sh(db.settle(), "for p in $(pgrep -f '[r]eplica_(keeper|probe)'); do cat /proc/$p/smaps_rollup; done")
+    text = db.lab.sh(db.settle(), "pgrep -f '[r]eplica_(keeper|probe)' | xargs -I@ cat /proc/@/smaps_rollup")
     kib: collections.Counter[str] = collections.Counter()
     for name, value in re.findall(r"(\w+): +(\d+) kB", text):
         kib[name] += int(value)
@@ -173,7 +173,7 @@ def print_times(ours: Times, theirs: Times, takeover_ms: int) -> None:
                             ("strict", "the same, if each commit needs a replica", "500 ms, 8 x"),
                             ("back", "from the boot of the former primary to a replica", "5000 ms"),
                             ("lost, reports", "machine lost, with a report on each replica", "as without"),
-                            ("switch, reports", "planned switch, with a report on each replica", "as without")):
+                            ("switch, reports", "planned switch, with the same", "as without")):
         if key not in ours:
             continue
         median = statistics.median(ours[key])

@@ -53,7 +53,8 @@ class Run:
         self.disks.up(self.args.takeover_ms)
         for node in self.db.cluster.nodes():
             self.disks.prove_forgetful(node)
-        self.engine.create("-p", f"Durability={self.args.durability}", "-p", f"Probe_timeout={PROBE_TIMEOUT_S}")
+        self.engine.create("-p", f"Durability={self.args.durability}",
+                           "-p", f"Probe_timeout={PROBE_TIMEOUT_S}")
         self.db.cluster.cmd("node1", "clrg", "set", "-p", "Pingpong_interval=1", "db-rg", check=True)
 
     def replicas(self) -> list[str]:
@@ -90,7 +91,8 @@ class Run:
             return ready != "yes" and (node not in status["election"]["record"]["members"] or
                                        status["forecast"]["code"] not in PROMISES)
 
-        kind, node = self.rng.choice(self.allowed(list(SICK)) or ["full_disk"]), self.rng.choice(self.replicas())
+        kind = self.rng.choice(self.allowed(list(SICK)) or ["full_disk"])
+        node = self.rng.choice(self.replicas())
         shown = self.machines.kinds[kind](node)
         self.count(kind, node, shown)
         if shown:
@@ -105,7 +107,8 @@ class Run:
         values = next((i.get("values", {}) for i in status.get("instances", []) if i["node"] == node), {})
         if values.get("role") != "primary" or int(values["term"]) <= term or node == self.primary:
             return False
-        return commits_wait or node in self.users.full or self.writers[0].commits[-1].timeline >= int(values["timeline"])
+        has_committed = self.writers[0].commits[-1].timeline >= int(values["timeline"])
+        return has_committed or commits_wait or node in self.users.full
 
     def test_forecast(self) -> None:
         """The primary fails.  Nothing is mended, and the users go on, until the forecast has come true."""
@@ -159,9 +162,9 @@ class Run:
 
     def is_ready(self) -> str | None:
         """The status of a server that was stopped a moment ago is still good, so each is asked."""
-        primary = self.db.settled_primary(self.db.cluster.nodes())
-        stopped = f"pgrep -r T -x {self.engine.process}"
-        return primary if primary and not any(self.machines.sh(n, stopped) for n in self.db.cluster.nodes()) else None
+        nodes, stopped = self.db.cluster.nodes(), f"pgrep -r T -x {self.engine.process}"
+        primary = self.db.settled_primary(nodes)
+        return primary if primary and not any(self.machines.sh(node, stopped) for node in nodes) else None
 
     def run_round(self) -> None:
         before, began = self.counts.total(), time.monotonic()
@@ -208,8 +211,9 @@ class Run:
         print(", ".join(f"{n} {kind}" for kind, n in sorted(self.counts.items())))
         print(f"{self.missed} more hit nothing, and do not count")
         print("forecasts before a failure of the primary:", dict(self.forecasts))
-        print(f"{self.counts.total()} faults in {rounds} rounds, {commits} commits: none lost, all copies equal, "
-              f"{sum(self.forecasts[code] for code in PROMISES)} promised takeovers came true")
+        print(f"{self.counts.total()} faults in {rounds} rounds, {commits} commits: none lost, "
+              f"all copies equal, {sum(self.forecasts[code] for code in PROMISES)} promised "
+              "takeovers came true")
 
 
 def main() -> int:

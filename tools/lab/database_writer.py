@@ -3,9 +3,9 @@
 
     database_writer.py HOST FIRST_NUMBER RETRY_MS [PAUSE_MS]
 
-A line has: number, timeline, when the commit began and ended (CLOCK_MONOTONIC), and how many of the 100 numbers
-before it the server had.  A dead machine closes no connection, so after RETRY_MS without an answer the writer
-opens another one.  Old connections stay open: a primary that should be dead gets its chance to answer.
+A line has: number, timeline, when the commit began and ended (CLOCK_MONOTONIC), and how many of the 100
+numbers before it the server had.  A dead machine closes no connection, so after RETRY_MS without an answer
+the writer opens another one.  Old connections stay open: a primary that should be dead may still answer.
 """
 import itertools
 import select

@@ -36,7 +36,8 @@ class Engine(abc.ABC):
         """A wrong rewind or copy would show only when that replica is elected."""
         def await_on_primary(node: str, copy: set[int]) -> None:
             """A replica may show a row before the primary has ended its commit."""
-            until(lambda: copy <= self.read_rows(primary), lambda: f"{node} has rows that the primary lacks", 10)
+            until(lambda: copy <= self.read_rows(primary),
+                  lambda: f"{node} has rows that the primary lacks", 10)
 
         before = self.read_rows(primary)
         for node in self.db.cluster.nodes():
@@ -66,8 +67,8 @@ class Postgresql(Engine):
                                       "create table sample as select 1234567::real as f")
 
     def writers(self) -> list[Writer]:
-        lab = self.db.lab
-        return [Writer(lab, self.db.address, 200, 40)] + [Writer(lab, n, 1000, 80) for n in self.db.cluster.nodes()]
+        lab, nodes = self.db.lab, self.db.cluster.nodes()
+        return [Writer(lab, self.db.address, 200, 40)] + [Writer(lab, node, 1000, 80) for node in nodes]
 
     def await_replay(self, primary: str, node: str) -> None:
         lsn = self.db.sql(primary, "select pg_current_wal_flush_lsn()")

@@ -24,7 +24,8 @@ class Users:
         self.clients.append(self.db.client(node, "hold", *statements))
 
     def await_sql(self, node: str, sql: str, answer: str) -> None:
-        until(lambda: self.db.sql(node, sql) == answer, lambda: f"{sql} on {node}: {self.db.story()}", NOTICE_S)
+        until(lambda: self.db.sql(node, sql) == answer,
+              lambda: f"{sql} on {node}: {self.db.story()}", NOTICE_S)
 
     def await_forecast(self, words: str) -> None:
         until(lambda: words in self.db.forecast()["text"], self.db.story, NOTICE_S)
@@ -65,7 +66,8 @@ class PostgresqlUsers(Users):
     def pause_replay(self, _: str, replica: str) -> None:
         self.db.sql(replica, "select pg_wal_replay_pause()")
         self.await_sql(replica, "select pg_is_wal_replay_paused()", "t")
-        self.cleanups.append(lambda _: self.db.sql(replica, "select pg_wal_replay_resume() where pg_is_in_recovery()"))
+        resume = "select pg_wal_replay_resume() where pg_is_in_recovery()"
+        self.cleanups.append(lambda _: self.db.sql(replica, resume))
 
     def dump_loaded(self, primary: str, _: str) -> None:
         """The roles of another cluster, whose user for replication has another password."""
@@ -99,9 +101,10 @@ class PostgresqlUsers(Users):
 class MariadbUsers(Users):
     def __init__(self, engine: Engine, rng: random.Random) -> None:
         super().__init__(engine, rng)
-        self.kinds = {"read_lock": self.read_lock, "table_lock": self.table_lock, "long_query": self.long_query,
-                      "dump_loaded": self.dump_loaded, "maintenance": self.maintenance,
-                      "own_write": self.own_write, "stop_slave": self.stop_slave}
+        self.kinds = {"read_lock": self.read_lock, "table_lock": self.table_lock,
+                      "long_query": self.long_query, "dump_loaded": self.dump_loaded,
+                      "maintenance": self.maintenance, "own_write": self.own_write,
+                      "stop_slave": self.stop_slave}
 
     def await_blocked(self, replica: str) -> None:
         self.await_sql(replica, "select count(*) > 0 from information_schema.processlist"
@@ -128,7 +131,7 @@ class MariadbUsers(Users):
         prove("shop.numbers" in said and "rror" not in said, f"mariadb-check has said: {said}")
 
     def own_write(self, _: str, replica: str) -> None:
-        """No other copy has this row, so the final comparison finds it unless the cluster has dealt with it."""
+        """No other copy has this row, so a comparison finds it unless the cluster has dealt with it."""
         self.db.sql(replica, f"insert into shop.numbers values (-{self.rng.randrange(10**9)})")
 
     def stop_slave(self, _: str, replica: str) -> None:
