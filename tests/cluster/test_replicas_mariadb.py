@@ -185,6 +185,9 @@ def test_the_secret_stays_secret(made):
     (("-s", "character_set_server=klingon"), "Character set 'klingon'"),
     (("-s", "ssl_cert=/etc/none.pem"), "/etc/none.pem, which this node does not have"),
     (("-s", "sync_binlog=0"), "the cluster sets sync_binlog itself"),
+    (("-s", "replicate-ignore-db=shop"), "the cluster sets replicate-ignore-db itself"),
+    (("-s", "loose-binlog-ignore-db=shop"), "the cluster sets loose-binlog-ignore-db itself"),
+    (("-s", "innodb-page-size=32k"), "innodb_page_size cannot change in a database that exists"),
     (("-p", "Durability=ASYNC"), "use WHILE_POSSIBLE or ALWAYS"),
 ])
 def test_wrong_input_is_refused(made, words, says):

@@ -1,4 +1,4 @@
-"""What a crash does to the tables of a replicated MariaDB that are not InnoDB's."""
+"""Copies of a replicated MariaDB that lack rows, although their position counts them."""
 import pytest
 from database_lab import until
 from test_replicas_mariadb import db, made  # noqa: F401
@@ -37,3 +37,11 @@ def test_a_crashed_winner_makes_its_broken_system_tables_anew(db):  # noqa: F811
     db.cluster.mend(60)
     assert db.settle() == db.primary
     assert db.sql(db.primary, "check table mysql.column_stats").endswith("OK")
+
+
+def test_a_replica_with_a_filter_is_copied(db):  # noqa: F811
+    mark_files(db)
+    db.sql(db.replicas[0], "stop slave; set global replicate_ignore_db = 'shop'; start slave")
+    until(lambda: copied(db) == db.replicas[:1], db.story)
+    db.settle()
+    everywhere(db, "select concat('<', @@replicate_ignore_db, '>')", "<>")

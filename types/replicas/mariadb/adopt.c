@@ -110,7 +110,7 @@ int maria_check_adoption(const struct instance *in, struct err *err)
 
 	if (!is_adopting(in))
 		return 0;
-	r = read_old_settings(in, &old, err) ?: instance_settings(in, &given, err);
+	r = read_old_settings(in, &old, err) ?: maria_settings(in, &given, err);
 	if (r < 0)
 		return r;
 	is_its_server = is_same_dir(ju_str(old, "datadir", DEBIAN_DATA), in->data_dir);

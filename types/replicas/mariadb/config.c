@@ -1,5 +1,6 @@
 /* The options of the server.  It reads nothing from /etc/mysql. */
 #include <errno.h>
+#include <stdio.h>
 #include <sys/random.h>
 
 #include "base/file.h"
@@ -55,17 +56,61 @@ bool maria_is_reserved(const char *name)
 	return streq(name, "user");
 }
 
-int maria_add_settings(const struct instance *in, struct strlist *argv, struct err *err)
+/* The server reads "loose-a-b" as a_b. */
+static char *plain_name(const char *given)
+{
+	char *name = xstrdup(text_after(given, "loose-") ?: given);
+
+	for (char *dash = name; (dash = strchr(dash, '-'));)
+		*dash = '_';
+	return name;
+}
+
+int maria_settings(const struct instance *in, json_t **ret, struct err *err)
+{
+	_cleanup_json_ json_t *given = NULL;
+	int r = instance_settings(in, &given, err);
+	const char *spelled;
+	json_t *value;
+
+	*ret = json_object();
+	json_object_foreach(given, spelled, value) {
+		_cleanup_free_ char *name = plain_name(spelled);
+
+		ju_set_new(*ret, name, json_incref(value));
+	}
+	return r;
+}
+
+static bool loses_commits(const char *name)
+{
+	static const char *const beginnings[] = { "replicate_",	     "binlog_do_db", "binlog_ignore_db",
+						  "slave_skip",	     "slave_exec",   "skip_log_bin",
+						  "disable_log_bin", "rpl_" };
+
+	for (size_t i = 0; i < ARRAY_SIZE(beginnings); i++)
+		if (text_after(name, beginnings[i]) || text_after(beginnings[i], name))
+			return true;
+	return false;
+}
+
+/* Release 0.2.0 took a reserved name if it had dashes, so a server must still start with one. */
+int maria_add_settings(const struct instance *in, bool validates, struct strlist *argv, struct err *err)
 {
 	_cleanup_json_ json_t *settings = NULL;
 	int r = instance_settings(in, &settings, err);
-	const char *name;
+	const char *spelled;
 	json_t *value;
 
-	json_object_foreach(settings, name, value) {
-		if (maria_is_reserved(name))
-			return err_set(err, -EINVAL, "the cluster sets %s itself; leave it out", name);
-		strlist_take(argv, xasprintf("--%s=%s", name, json_string_value(value)));
+	json_object_foreach(settings, spelled, value) {
+		_cleanup_free_ char *name = plain_name(spelled);
+
+		if (maria_is_reserved(spelled) || (validates && loses_commits(name)))
+			return err_set(err, -EINVAL, "the cluster sets %s itself; leave it out", spelled);
+		if (validates && maria_is_reserved(name))
+			(void)printf("caution: the cluster sets %s itself; leave it out\n", spelled);
+		if (!loses_commits(name))
+			strlist_take(argv, xasprintf("--%s=%s", spelled, json_string_value(value)));
 	}
 	return r;
 }
@@ -76,7 +121,7 @@ void maria_setting_dirs(const struct instance *in, struct strlist *dirs)
 					     "innodb_undo_directory", "aria_log_dir_path" };
 	_cleanup_json_ json_t *settings = NULL;
 
-	(void)instance_settings(in, &settings, NULL); /* Validate has seen them */
+	(void)maria_settings(in, &settings, NULL); /* Validate has seen them */
 	for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
 		const char *dir = ju_str(settings, names[i], "");
 
@@ -91,7 +136,7 @@ bool maria_runs_events(const struct instance *in)
 	_cleanup_json_ json_t *settings = NULL;
 	const char *value;
 
-	(void)instance_settings(in, &settings, NULL);
+	(void)maria_settings(in, &settings, NULL);
 	value = ju_str(settings, "event_scheduler", "ON");
 	return strieq(value, "ON") || streq(value, "1");
 }
@@ -99,7 +144,7 @@ bool maria_runs_events(const struct instance *in)
 static int settings_text(const struct instance *in, struct buf *text, struct err *err)
 {
 	_cleanup_(strlist_done) struct strlist options = { 0 };
-	int r = maria_add_settings(in, &options, err);
+	int r = maria_add_settings(in, false, &options, err);
 
 	buf_puts(text,
 		 "# Written by the cluster.  To change a setting: cluster database set\n[mariadbd]\n"

@@ -1,6 +1,9 @@
-/* Tables that are not InnoDB's after a crash.  They may lack rows, although the log has them.  The server's
- * own tables change seldom; but a power cut after a dump was loaded leaves their files empty. */
+/* Tables that may lack rows, although the position counts them: after a replication filter, and after a crash
+ * if they are not InnoDB's.  The server's own tables change seldom; but a power cut after a dump was loaded
+ * leaves their files empty. */
+#include <errno.h>
 #include <fcntl.h>
+#include <signal.h>
 
 #include "base/file.h"
 #include "base/log.h"
@@ -80,6 +83,28 @@ int maria_look_for_damage(struct instance *in, struct err *err)
 
 	maria.own_writes.differ = maria.crash_damage = access(mark, F_OK) == 0;
 	return r;
+}
+
+/* A killed replica answers in no election before it has caught up, and the mark makes that a copy. */
+int maria_refuse_filters(struct instance *in, MYSQL_RES *status, struct err *err)
+{
+	static const char *const filters[] = {
+		"Replicate_Do_DB",	  "Replicate_Ignore_DB",     "Replicate_Do_Table",
+		"Replicate_Ignore_Table", "Replicate_Wild_Do_Table", "Replicate_Wild_Ignore_Table",
+		"Replicate_Rewrite_DB",	  "Replicate_Do_Domain_Ids", "Replicate_Ignore_Domain_Ids"
+	};
+	_cleanup_free_ char *mark = NULL;
+
+	for (size_t i = 0; i < ARRAY_SIZE(filters) && maria.receives; i++) {
+		if (!*maria_text(status, filters[i]))
+			continue;
+		mark = mark_path(in);
+		log_err("the replica is killed and copied anew, because somebody has set %s", filters[i]);
+		(void)file_write(mark, "", 0, 0644, true, NULL); /* it is killed in any case */
+		(void)kill(in->server, SIGKILL);
+		return err_set(err, -ENODATA, "a replication filter may have dropped commits");
+	}
+	return 0;
 }
 
 void maria_forget_damage(struct instance *in)

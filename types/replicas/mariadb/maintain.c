@@ -153,7 +153,7 @@ static int check_replica(struct instance *in, struct findings *ret, struct err *
 
 	if (maria.own_writes.differ)
 		finding_add(ret->obstacle, "%s, so it needs a new copy",
-			    maria.crash_damage ? "a crash may have damaged its tables that are not InnoDB's"
+			    maria.crash_damage ? "a crash or a replication filter may have cost it rows"
 					       : "somebody has written to this replica");
 	/* The text of the error may have data of users. */
 	if (r == 0 && maria.receives && maria_number(status, "Last_SQL_Errno") &&

@@ -104,7 +104,9 @@ int maria_find_signs(struct instance *in, const char *sign, uint64_t ret_session
 
 char *maria_program(const struct instance *in, const char *name); /* its path; caller frees */
 char *maria_socket(const struct instance *in);			  /* caller frees */
-int maria_add_settings(const struct instance *in, struct strlist *argv, struct err *err);
+int maria_settings(const struct instance *in, json_t **ret,
+		   struct err *err); /* by plain names; caller decrefs */
+int maria_add_settings(const struct instance *in, bool validates, struct strlist *argv, struct err *err);
 void maria_setting_dirs(const struct instance *in, struct strlist *dirs); /* for data outside data_dir */
 bool maria_runs_events(const struct instance *in);			  /* as the primary */
 bool maria_is_reserved(const char *name);
@@ -177,8 +179,10 @@ int maria_maintain(struct instance *in, bool primary, struct findings *ret, stru
 /* ---- damage.c ---- */
 
 int maria_look_for_damage(struct instance *in, struct err *err); /* before a start */
-void maria_forget_damage(struct instance *in);			 /* before a new copy */
-void maria_accept_damage(struct instance *in);			 /* in a promotion */
+/* status: of SHOW SLAVE STATUS.  -ENODATA: it skips transactions; the server is killed, and needs a copy. */
+int maria_refuse_filters(struct instance *in, MYSQL_RES *status, struct err *err);
+void maria_forget_damage(struct instance *in); /* before a new copy */
+void maria_accept_damage(struct instance *in); /* in a promotion */
 
 /* ---- events.c ---- */
 

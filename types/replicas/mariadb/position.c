@@ -104,6 +104,7 @@ static int check_applied(struct instance *in, struct err *err)
 	struct log_position applied = { 0 };
 	int r = maria_ask(in, "show slave status", &status, err) ?: maria_read_applied(in, &applied, err);
 
+	r = r ?: maria_refuse_filters(in, status, err);
 	if (r < 0)
 		return r;
 	maria.received = MAX(maria.received, maria_parse_position(maria_text(status, "Gtid_IO_Pos")).minor);

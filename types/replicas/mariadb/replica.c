@@ -203,6 +203,7 @@ int maria_look_upstream(struct instance *in, struct upstream *ret, struct err *e
 	int r = maria_read_applied(in, &applied, err) ?: maria_ask(in, "show slave status", &status, err);
 	const char *receiver;
 
+	r = r ?: maria_refuse_filters(in, status, err);
 	if (r < 0)
 		return r;
 	*ret = (struct upstream){

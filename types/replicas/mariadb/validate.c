@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <stdio.h>
 
+#include "base/settings.h"
 #include "replicas/mariadb/maria.h"
 
 #define OLDEST_VERSION	 1011
@@ -71,7 +72,7 @@ static int check_settings(const struct instance *in, struct err *err)
 	strlist_take(&argv, maria_program(in, "mariadbd"));
 	strlist_split(&argv, "--no-defaults --datadir=/nonexistent --help --verbose", " ");
 	own = argv.n;
-	r = maria_add_settings(in, &argv, err);
+	r = maria_add_settings(in, true, &argv, err);
 	if (r < 0 || argv.n == own)
 		return r;
 	r = instance_run(in, (const char *const *)argv.v, &output, err);
@@ -90,7 +91,7 @@ static int check_paths(const struct instance *in, struct err *err)
 {
 	static const char *const names[] = { "ssl_ca", "ssl_cert", "ssl_key", "tmpdir" };
 	_cleanup_json_ json_t *settings = NULL;
-	int r = instance_settings(in, &settings, err);
+	int r = maria_settings(in, &settings, err);
 	AS_USER(in);
 
 	for (size_t i = 0; r == 0 && i < ARRAY_SIZE(names); i++) {
@@ -101,6 +102,27 @@ static int check_paths(const struct instance *in, struct err *err)
 				    names[i], path);
 	}
 	return r;
+}
+
+/* The files of the database have these built in. */
+static int check_unchanged(const struct instance *in, struct err *err)
+{
+	static const char *const rows[][3] = { { "innodb_page_size", "innodb-page-size", "16k" },
+					       { "lower_case_table_names", "lower-case-table-names", "0" } };
+	_cleanup_json_ json_t *before = NULL, *after = NULL;
+
+	if (!in->m->update || !method_given(in->m, "Settings") ||
+	    settings_parse(method_old(in->m, "Settings"), &before, NULL) < 0 ||
+	    maria_settings(in, &after, NULL) < 0)
+		return 0;
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++)
+		if (!strieq(ju_str(after, rows[i][0], rows[i][2]),
+			    ju_str(before, rows[i][0], ju_str(before, rows[i][1], rows[i][2]))))
+			return err_set(
+				err, -EINVAL,
+				"%s cannot change in a database that exists; make a new one, and load a dump",
+				rows[i][0]);
+	return 0;
 }
 
 int maria_validate(struct instance *in, struct err *err)
@@ -116,5 +138,5 @@ int maria_validate(struct instance *in, struct err *err)
 		return err_set(err, -EADDRINUSE,
 			       "Debian starts its server at each boot, with the same port or data; run: "
 			       "systemctl disable --now mariadb");
-	return check_programs(in, err) ?: check_settings(in, err) ?: check_paths(in, err) ?: maria_check_adoption(in, err) ?: check_backup(in, err);
+	return check_programs(in, err) ?: check_unchanged(in, err) ?: check_settings(in, err) ?: check_paths(in, err) ?: maria_check_adoption(in, err) ?: check_backup(in, err);
 }
