@@ -276,7 +276,8 @@ def test_the_node_of_the_primary_is_removed_and_added_again(db):
     planned = command(db, "remove-node", "-n", node, "--dry-run")
     assert db.settle() == node
     said = command(db, "remove-node", "-n", node)
-    assert said == planned + f"{node} is not a node of database db.  Its data stay in {db.data_dir} there.\n"
+    stay = f"Its data stay in {db.data_dir} there.\n"
+    assert said == planned + f"{node} is no longer a node of database db.  {stay}"
     assert node not in db.status()["election"]["record"]["members"]
     db.settle(db.replicas)
     assert nodes_of_groups(db) == {frozenset(db.replicas)}
@@ -398,7 +399,10 @@ def test_the_consent_to_empty_unlogged_tables_is_for_one_adoption(cluster):
     cluster.lab.sh("node1", """runuser -u postgres -- sh -c 'cd
         PATH=$(echo /usr/lib/postgresql/*/bin):$PATH
         initdb -N old
-        echo "create unlogged table cart as select 1" | postgres --single -D old postgres'""")
+        printf "%s\\n" "create unlogged table cart as select point(1, 1) p" \\
+            "create index on cart using gist (p)" | postgres --single -D old postgres'""")
+    code, said = create(cluster, *adopt)
+    assert code != 0 and "would empty all unlogged tables, because one has a GiST index" in said
     code, said = create(cluster, *adopt, "--empty-unlogged")
     assert code == 0 and "-p Empty_unlogged=TRUE" in said
     shown = cluster.cmd("node1", *"scha_resource_get -O EXTENSION -R other Empty_unlogged".split()).stdout

@@ -149,7 +149,8 @@ static bool is_in_service(const struct database *db, const struct resource_on_no
 {
 	return streq(instance_value(on, "role"),
 		     streq(on->node, db->primary ?: "") ? "primary" : "replica") &&
-	       strtoll(instance_value(on, "term"), NULL, 10) == db->role->election.term;
+	       strtoll(instance_value(on, "term"), NULL, 10) == db->role->election.term &&
+	       !streq(instance_value(on, "ready"), "unknown");
 }
 
 static bool is_protected(const struct database *db, const struct resource_on_node *on)

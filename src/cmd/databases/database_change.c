@@ -11,8 +11,9 @@
 #include "cmd/databases/database.h"
 #include "cmd/groups/steps.h"
 
-#define LOOK_MS	     50
-#define CONFIGURE_MS 10000
+#define LOOK_MS	       50
+#define PROBE_ROUND_MS 3000 /* in this time the primary notices a new table */
+#define CONFIGURE_MS   10000
 
 int database_settings(const struct cmdline *line, const char *before, char **ret)
 {
@@ -240,13 +241,19 @@ int cluster_database_restart(const struct cmdline *line)
 	_cleanup_(objects_done) struct objects objects = { 0 };
 	const struct resource_on_node *next;
 	struct database db;
+	int64_t noticed_ms = monotonic_ms() + (cmdline_has(line, OPT_ONLY_PRINT) ? 0 : PROBE_ROUND_MS);
 	bool stays;
 	int r = database_read(line, "restart", &objects, &db);
 
 	if (r == EXIT_OK && !db.primary)
 		return command_failed(line, EXIT_STATE, "restart the database",
 				      "it has no primary; see cluster database status");
+	r = r ?: restart_replicas(line, &db, true);
 	if (r != EXIT_OK)
+		return r;
+	(void)poll(NULL, 0, (int)MAX(noticed_ms - monotonic_ms(), INT64_C(0)));
+	r = database_read(line, "restart", &objects, &db);
+	if (r != EXIT_OK || !db.primary)
 		return r;
 	stays = *primary_value(&db, "left_behind") && streq(primary_value(&db, "restart_keeps"), "yes");
 	if (stays)
@@ -254,9 +261,6 @@ int cluster_database_restart(const struct cmdline *line)
 			     primary_value(&db, "left_behind"));
 	else
 		warn_of_loss(line, &db, "restart");
-	r = restart_replicas(line, &db, true) ?: database_read(line, "restart", &objects, &db);
-	if (r != EXIT_OK || !db.primary)
-		return r;
 	next = stays ? NULL : best_replica(&objects, &db);
 	r = next && is_ready(next)
 		    ? database_step_on_node(line, "switch", next->node, db.role_config->group)

@@ -319,8 +319,8 @@ int cluster_database_remove_node(const struct cmdline *line)
 		return r;
 	r = remove_node(&c);
 	if (r == EXIT_OK && !only_prints(&c))
-		(void)printf("%s is not a node of database %s.  Its data stay in %s there.\n", c.node->name,
-			     c.db.config->name, resource_prop(c.db.config, "Data_dir")->value);
+		(void)printf("%s is no longer a node of database %s.  Its data stay in %s there.\n",
+			     c.node->name, c.db.config->name, resource_prop(c.db.config, "Data_dir")->value);
 	return tell_if_unfinished(&c, r);
 }
 
