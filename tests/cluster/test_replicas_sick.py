@@ -237,9 +237,8 @@ def test_a_slot_is_named_before_and_after_it_stays_behind(db):
 def test_unlogged_tables_are_named_and_survive_a_restart(db):
     db.sql(db.primary, "create unlogged table cart (n int primary key);"
                        "insert into cart select generate_series(1, 1000)")
+    assert "the rows of the unlogged table public.cart" in db.command("restart").stdout
     await_forecast(db, "it would lose the rows of the unlogged table public.cart in the database postgres")
-    assert db.values(db.primary)["restart_keeps"] == "yes"
-    run(db, "clrg", "restart", "db-rg")
     assert db.settle() == db.primary
     assert db.sql(db.primary, "set enable_seqscan = off; select count(*) from cart where n > 0") == "1000"
     db.lab.sh(db.primary, f"kill -KILL {POSTMASTER}")
@@ -258,3 +257,9 @@ def test_a_takeover_without_commits_is_foretold(db):
     assert db.disks.fill(db.replicas[0])
     await_forecast(db, f"{SAFE}. Its commits would wait until it has a replica")
     db.command("set", "-p", "Durability=WHILE_POSSIBLE")
+
+
+def test_a_database_inside_another_one_is_refused(made):
+    done = made.cluster.cmd("node1", "cluster", "database", "create", "--dry-run", "--address", "app3",
+                            "--port", "5441", "-d", f"{made.data_dir}/sub", "inner")
+    assert done.returncode != 0 and f"is inside the database in {made.data_dir};" in done.stderr

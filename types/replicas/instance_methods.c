@@ -10,6 +10,7 @@
 #include "api/dsdl/pmf_client.h"
 #include "base/clock.h"
 #include "base/log.h"
+#include "base/scan.h"
 #include "replicas/compare.h"
 #include "replicas/control.h"
 #include "replicas/keeper.h"
@@ -90,6 +91,23 @@ static int check_port(const struct instance *in, struct err *err)
 	return 0;
 }
 
+/* A new copy of the outer database would delete it. */
+static int check_not_nested(const struct instance *in, struct err *err)
+{
+	_cleanup_free_ char *dir = xstrdup(in->data_dir);
+
+	for (char *slash; (slash = strrchr(dir, '/')) > dir;) {
+		*slash = '\0';
+		FOR_NAMES(name, "%s", dir)
+			if (streq(name, "PG_VERSION") || streq(name, "aria_log_control"))
+				return err_set(
+					err, -EINVAL,
+					"%s is inside the database in %s; choose a directory outside it",
+					in->data_dir, dir);
+	}
+	return 0;
+}
+
 static int check_new_data(struct instance *in, struct err *err)
 {
 	const char *first = method_str(in->m, "First_node", "");
@@ -131,7 +149,7 @@ static int validate(struct instance *in, struct err *err)
 			       NODE_NAME_MAX);
 	r = shared_data_check(in, err) ?: in->db->validate(in, err);
 	if (r == 0 && in->m->create)
-		r = check_port(in, err) ?: check_new_data(in, err);
+		r = check_port(in, err) ?: check_not_nested(in, err) ?: check_new_data(in, err);
 	return r;
 }
 

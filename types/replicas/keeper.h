@@ -40,6 +40,8 @@ struct keeper {
 		enum job kind;
 		pid_t pid;
 		int percent;
+		unsigned failures;  /* in a row */
+		struct err failure; /* the last of them */
 		int64_t term, after_ms;
 	} job;
 

@@ -99,6 +99,7 @@ static void job_succeeded(struct keeper *k, enum job job)
 {
 	k->trouble.code = 0;
 	k->job.after_ms = 0;
+	k->job.failures = 0;
 	if (job == JOB_KEEP) {
 		begin_job(k, k->replica.compared.fit == FIT_DIVERGED && k->standing == STANDING_COMPLETE
 				     ? JOB_REWIND
@@ -133,6 +134,8 @@ static void watch_job(struct keeper *k)
 	}
 	why = server_last_error(k->in);
 	(void)err_set(&k->trouble, -EIO, "%s", why);
+	k->job.failure = k->trouble;
+	k->job.failures++;
 	log_err("%s", why);
 	k->job.after_ms = job == JOB_REWIND ? 0 : k->now_ms + JOB_PAUSE_MS;
 }

@@ -6,12 +6,13 @@
 #include "replicas/keeper.h"
 
 /* Each change goes into the journal of every member.  So numbers are rounded, and passing states left out. */
-#define BYTES_STEP  (UINT64_C(1) << 16)
-#define NUMBERS_MS  5000
-#define SETTLE_MS   1500
-#define PROGRESS_MS 1000
-#define READERS_MS  3000 /* a replica without a primary serves readers so long */
-#define PUBLISH_MS  1000
+#define BYTES_STEP	  (UINT64_C(1) << 16)
+#define NUMBERS_MS	  5000
+#define SETTLE_MS	  1500
+#define PROGRESS_MS	  1000
+#define READERS_MS	  3000 /* a replica without a primary serves readers so long */
+#define HOPELESS_FAILURES 2    /* of a job; then the next try is no progress */
+#define PUBLISH_MS	  1000
 
 struct status {
 	const char *level;
@@ -95,6 +96,9 @@ static void of_job(const struct keeper *k, struct status *s)
 				    : "Rewinding to the history of the primary");
 	if (k->job.kind == JOB_NONE && k->trouble.code) {
 		buf_printf(&s->text, " cannot begin: %s", k->trouble.text);
+		s->level = "FAULTED";
+	} else if (k->job.failures >= HOPELESS_FAILURES && k->job.percent <= 0) {
+		buf_printf(&s->text, "; the last try has failed: %s", k->job.failure.text);
 		s->level = "FAULTED";
 	}
 	if (k->job.kind == JOB_COPY && k->job.percent >= 0)

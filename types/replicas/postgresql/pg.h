@@ -142,8 +142,7 @@ void pg_list_dirs(struct instance *in, struct strlist *dirs);
 
 struct unlogged {
 	struct strlist init_forks, databases; /* paths; numbers */
-	const char *with_rows;		      /* one of the init forks whose table is not empty; NULL: none */
-	bool has_gist;
+	bool has_rows, has_gist;
 };
 void pg_list_databases(const struct instance *in, struct strlist *dirs); /* in all tablespaces */
 void unlogged_find(const struct instance *in, struct unlogged *ret);

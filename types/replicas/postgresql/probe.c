@@ -44,8 +44,9 @@ static uint64_t digest_of_directories(const struct instance *in)
 static void name_unlogged(struct instance *in, PGconn **conn, const char *oid, char text[FINDING_BYTES])
 {
 	static const char tables[] = "select count(*), array_to_string((array_agg(oid::regclass::text order "
-				     "by relkind desc, oid))[:3],"
-				     " ', ') from pg_class where relpersistence = 'u' and relkind = 'r'";
+				     "by oid))[:3], ', '), relkind"
+				     " from pg_class where relpersistence = 'u' and relkind in ('r', 'S')"
+				     " group by relkind order by relkind = 'r' desc";
 	_cleanup_free_ char *sql =
 		xasprintf("select datname from pg_database where oid = %lu", strtoul(oid, NULL, 10));
 	_cleanup_rows_ PGresult *database = NULL, *row = NULL;
@@ -57,10 +58,12 @@ static void name_unlogged(struct instance *in, PGconn **conn, const char *oid, c
 		name = PQgetvalue(database, 0, 0);
 	if (name != oid &&
 	    pg_log_in(in, name, LOGIN_CLIENT, monotonic_ms() + PG_ANSWER_MS, &other, NULL) == 0 &&
-	    pg_query(in, &other, tables, PG_ANSWER_MS, &row, NULL) == 0)
+	    pg_query(in, &other, tables, PG_ANSWER_MS, &row, NULL) == 0 && PQntuples(row))
 		count = strtol(PQgetvalue(row, 0, 0), NULL, 10);
 	if (count)
-		finding_add(text, "the rows of the unlogged table%s %s%s in the database %s",
+		finding_add(text, "the %s%s %s%s in the database %s",
+			    *PQgetvalue(row, 0, 2) == 'r' ? "rows of the unlogged table"
+							  : "state of the unlogged sequence",
 			    count > 1 ? "s" : "", PQgetvalue(row, 0, 1), count > 3 ? " and more" : "", name);
 	else
 		finding_add(text, "what is unlogged in the database %s", name);

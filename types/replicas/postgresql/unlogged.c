@@ -70,8 +70,7 @@ void unlogged_find(const struct instance *in, struct unlogged *ret)
 			if (!path)
 				continue;
 			ret->has_gist |= is_gist(path);
-			if (!ret->with_rows && has_rows(path))
-				ret->with_rows = path;
+			ret->has_rows = ret->has_rows || has_rows(path);
 			strlist_take(&ret->init_forks, path);
 			if (!strlist_has(&ret->databases, strrchr(dir, '/') + 1))
 				strlist_add(&ret->databases, strrchr(dir, '/') + 1);
@@ -171,12 +170,16 @@ int unlogged_check_adoption(const struct instance *in, struct err *err)
 	    instance_node(in, method_str(in->m, "First_node", "")) != in->self)
 		return 0;
 	unlogged_find(in, &unlogged);
-	if (!unlogged.with_rows || (clean && !unlogged.has_gist))
+	if (!unlogged.has_rows || (clean && !unlogged.has_gist))
 		return 0;
-	return err_set(err, -EINVAL,
-		       "the adoption would empty the unlogged tables, such as the one in %.*s, because %s; "
-		       "%sallow it with --empty-unlogged",
-		       (int)(strlen(unlogged.with_rows) - strlen(INIT_FORK)), unlogged.with_rows,
-		       clean ? "one of them has a GiST index" : "the server was not stopped cleanly",
-		       clean ? "use ALTER TABLE ... SET LOGGED on that one, or " : "");
+	if (!clean)
+		return err_set(
+			err, -EINVAL,
+			"the adoption would empty the unlogged tables, because their server runs or has "
+			"crashed; stop it cleanly, or allow the loss with --empty-unlogged");
+	return err_set(
+		err, -EINVAL,
+		"the adoption would empty all unlogged tables, because one has a GiST index; make that "
+		"one logged (pg_class has them with relpersistence 'u'), or allow the loss with "
+		"--empty-unlogged");
 }

@@ -18,8 +18,13 @@ static int check_data_version(const struct instance *in, struct err *err)
 {
 	struct control control;
 	struct err why = { 0 };
+	long version = pg_data_version(in);
 	AS_USER(in);
 
+	if (version && version < OLDEST_VERSION)
+		return err_set(err, -ENOTSUP,
+			       "%s has data of PostgreSQL %ld; upgrade them to version %d or later",
+			       in->data_dir, version, OLDEST_VERSION);
 	return control_read(in->data_dir, false, &control, &why) == -ENOTSUP
 		       ? err_set(err, why.code, "%s", why.text)
 		       : 0;
@@ -280,12 +285,12 @@ int pg_validate(struct instance *in, struct err *err)
 	_cleanup_(strlist_done) struct strlist cautions = { 0 };
 	int r = check_data_version(in, err) ?: check_programs(in, err) ?: check_clients(in, err);
 
-	r = r ?: check_libraries(in, err) ?: check_settings(in, err) ?: unlogged_check_adoption(in, err);
+	r = r ?: check_libraries(in, err) ?: check_settings(in, err);
 	if (in->m->create || method_is_check(in->m))
 		FOR_NAMES(version, DEBIAN_CLUSTERS)
 			FOR_NAMES(name, DEBIAN_CLUSTERS "/%s", version)
 				r = r ?: check_debian_cluster(in, version, name, err);
-	r = r ?: check_adoption(in, &cautions, err) ?: check_rules(in, &cautions, err);
+	r = r ?: unlogged_check_adoption(in, err) ?: check_adoption(in, &cautions, err) ?: check_rules(in, &cautions, err);
 	if (r == 0)
 		print_cautions(&cautions);
 	return r;
