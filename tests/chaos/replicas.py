@@ -32,6 +32,8 @@ PROBE_TIMEOUT_S = 4
 NOTICE_S = 15           # the status must stop relying on a sick replica
 TAKEOVER_S = 40
 PROMISES = ("safe", "loses")
+WHOLE_S = 180          # MariaDB looks for free space only once a minute
+OF_PROCESSES = ("kill_server", "kill_keeper", "stop_server")    # the node is sound, and may win again
 SICK = ("hung_disk", "full_disk", "stop_server")
 
 
@@ -98,14 +100,16 @@ class Run:
         if shown:
             until(is_noticed, lambda: f"the status relies on {node}: {self.db.story()}", NOTICE_S)
 
-    def has_taken_over(self, term: int, commits_wait: bool) -> bool:
+    def has_taken_over(self, term: int, commits_wait: bool, elsewhere: bool) -> bool:
         """A client commits there, unless the status has said otherwise, or users have all connections."""
         asked = self.replicas()[0]
         done = self.db.cluster.cmd(asked, "cluster", "database", "status", "--json", "db")
         status = json.loads(done.stdout)[0] if done.returncode == 0 else {}
         node = status.get("primary")
         values = next((i.get("values", {}) for i in status.get("instances", []) if i["node"] == node), {})
-        if values.get("role") != "primary" or int(values["term"]) <= term or node == self.primary:
+        if values.get("role") != "primary" or int(values["term"]) <= term:
+            return False
+        if elsewhere and node == self.primary:
             return False
         has_committed = self.writers[0].commits[-1].timeline >= int(values["timeline"])
         return has_committed or commits_wait or node in self.users.full
@@ -123,7 +127,8 @@ class Run:
         self.count(kind, f"{self.primary} after '{forecast['code']}'")
         self.forecasts[forecast["code"]] += 1
         if forecast["code"] in PROMISES:
-            until(lambda: self.has_taken_over(status["election"]["term"], forecast["commits_wait"]),
+            term, elsewhere = status["election"]["term"], kind not in OF_PROCESSES
+            until(lambda: self.has_taken_over(term, forecast["commits_wait"], elsewhere),
                   lambda: f"the forecast was: {forecast['text']}\n{self.story()}", TAKEOVER_S)
 
     def strike_at_random(self, wipes: bool) -> None:
@@ -154,8 +159,9 @@ class Run:
         self.disks.mend()
         self.db.cluster.mend(timeout=90)
         self.disks.mend()
-        self.users.clean_up(until(self.is_ready, self.db.story, 120))
-        primary = until(self.is_green, self.db.story, 60)
+        deadline = time.monotonic() + WHOLE_S
+        self.users.clean_up(until(self.is_ready, self.db.story, WHOLE_S))
+        primary = until(self.is_green, self.db.story, deadline - time.monotonic())
         for node in self.db.cluster.nodes():
             self.disks.prove_holds(node, f"{self.db.data_dir}/")
         return primary

@@ -41,6 +41,7 @@ def db(make_cluster):
         lab.sh(node, NO_DEBIAN_SERVER)
     lab.sh("node2", f"set -e; pg_createcluster 15 adopted -p 5432; {CONFIGURE}; {START}")
     made.sql("node2", f"{SCHEMA}; insert into rows values (7)")
+    made.sql("node2", "create unlogged table cart as select generate_series(1, 1000)")
     made.sql("node2", "alter system set temp_buffers = '9MB'")
     assert "pg_ctlcluster 15 adopted stop" in made.command(*ADOPT, check=False).stderr
     lab.sh("node2", f"{STOP}; echo manual >{ETC}/start.conf")
