@@ -78,6 +78,7 @@ def test_an_unknown_version_is_not_called_damaged(db):
 def old_server_is_back(db):
     db.lab.sh("node2", START)
     assert db.sql("node2", f"insert into rows values (8); delete from rows where n = 8; {SHOW}") == SHOWN
+    assert db.sql("node2", "select count(*) from cart") == "1000"
     assert db.sql("node2", "show hba_file") == f"{ETC}/access/rules"
     db.lab.sh("node2", STOP)
 
@@ -109,6 +110,7 @@ def test_adopt_fail_over_remove_and_create_again(db):
     assert "admits the system user postgres" in done.stderr and "wal_log_hints=on" in done.stderr
     assert db.values("node2")["protected"] == "yes"
     assert db.settle() == "node2"
+    assert db.sql("node2", "select count(*) from cart") == "1000"
     for node in cluster.nodes():
         assert db.sql(node, f"{SHOW}, n, current_setting('app.late') from rows") == f"{SHOWN}|7|1"
         assert lab.sh(node, "psql -XAt -U writer postgres -c 'select user'").strip() == "writer"

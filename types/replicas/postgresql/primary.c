@@ -128,7 +128,7 @@ int pg_promote(struct instance *in, const struct log_position *from, uint64_t ma
 	if (r == -ECHILD && !begun)
 		r = start_cold(in, end_ms, err)
 			    ?: promote_server(in, from, (uint32_t)major, set, end_ms, err);
-	r = r ?: unlogged_reveal(in, err) ?: check_promotion(in, from, (uint32_t)major, err);
+	r = unlogged_reveal(in, r < 0 ? NULL : err) ?: r ?: check_promotion(in, from, (uint32_t)major, err);
 	pg.set_up_ms = monotonic_ms() + SET_UP_AFTER_MS;
 	return r;
 }

@@ -104,6 +104,7 @@ bool unlogged_can_be_kept(struct instance *in)
 {
 	_cleanup_(unlogged_done) struct unlogged unlogged = { 0 };
 
+	(void)unlogged_reveal(in, NULL); /* after a start that has failed; the next one says why */
 	return find_keepable(in, &unlogged);
 }
 
