@@ -13,6 +13,7 @@ import time
 from typing import Any
 
 MARIADB_TOO_MANY = 1040
+PATIENCE_S = 90
 
 
 def connect(engine: str) -> Any:
@@ -27,15 +28,16 @@ def connect(engine: str) -> Any:
 
 
 def take_pool(engine: str) -> None:
-    sessions, told = [], False
+    """The server may be away for a new copy."""
+    sessions, told, deadline = [], False, time.monotonic() + PATIENCE_S
     while True:
         try:
             sessions.append(connect(engine))
         except Exception as error:
-            if not told:
-                full = "too many" in str(error) or error.args[0] == MARIADB_TOO_MANY
+            full = "too many" in str(error) or error.args[0] == MARIADB_TOO_MANY
+            if not told and (full or time.monotonic() > deadline):
                 print("full" if full else f"failed: {error}", flush=True)
-            told = True
+                told = True
             time.sleep(0.1)
 
 
