@@ -41,12 +41,15 @@ static uint64_t digest_of_directories(const struct instance *in)
 }
 
 /* The access rules may keep us out of that database; then only it is named. */
-static void name_unlogged(struct instance *in, PGconn **conn, const char *oid, char text[FINDING_BYTES])
+static void name_unlogged(struct instance *in, PGconn **conn, const char *oid, struct findings *ret)
 {
-	static const char tables[] = "select count(*), array_to_string((array_agg(oid::regclass::text order "
-				     "by oid))[:3], ', '), relkind"
-				     " from pg_class where relpersistence = 'u' and relkind in ('r', 'S')"
-				     " group by relkind order by relkind = 'r' desc";
+	/* Before a checkpoint, the files do not show that a new index is a GiST. */
+	static const char tables[] =
+		"select count(*), array_to_string((array_agg(oid::regclass::text order by oid))[:3], ', '),"
+		" relkind, exists (select from pg_class i join pg_am on pg_am.oid = i.relam"
+		"  where i.relpersistence = 'u' and amname = 'gist')"
+		" from pg_class where relpersistence = 'u' and relkind in ('r', 'S')"
+		" group by relkind order by relkind = 'r' desc";
 	_cleanup_free_ char *sql =
 		xasprintf("select datname from pg_database where oid = %lu", strtoul(oid, NULL, 10));
 	_cleanup_rows_ PGresult *database = NULL, *row = NULL;
@@ -60,13 +63,15 @@ static void name_unlogged(struct instance *in, PGconn **conn, const char *oid, c
 	    pg_log_in(in, name, LOGIN_CLIENT, monotonic_ms() + PG_ANSWER_MS, &other, NULL) == 0 &&
 	    pg_query(in, &other, tables, PG_ANSWER_MS, &row, NULL) == 0 && PQntuples(row))
 		count = strtol(PQgetvalue(row, 0, 0), NULL, 10);
+	if (count && *PQgetvalue(row, 0, 3) == 't')
+		ret->restart_keeps = false;
 	if (count)
-		finding_add(text, "the %s%s %s%s in the database %s",
+		finding_add(ret->left_behind, "the %s%s %s%s in the database %s",
 			    *PQgetvalue(row, 0, 2) == 'r' ? "rows of the unlogged table"
 							  : "state of the unlogged sequence",
 			    count > 1 ? "s" : "", PQgetvalue(row, 0, 1), count > 3 ? " and more" : "", name);
 	else
-		finding_add(text, "what is unlogged in the database %s", name);
+		finding_add(ret->left_behind, "what is unlogged in the database %s", name);
 }
 
 static void find_unlogged(struct instance *in, PGconn **conn, struct findings *ret)
@@ -82,7 +87,7 @@ static void find_unlogged(struct instance *in, PGconn **conn, struct findings *r
 		unlogged_find(in, &unlogged);
 		last = (struct findings){ .restart_keeps = !unlogged.has_gist };
 		for (size_t i = 0; i < MIN(unlogged.databases.n, (size_t)DATABASES_NAMED); i++)
-			name_unlogged(in, conn, unlogged.databases.v[i], last.left_behind);
+			name_unlogged(in, conn, unlogged.databases.v[i], &last);
 		if (unlogged.databases.n > DATABASES_NAMED)
 			finding_add(last.left_behind, "what is unlogged in %zu more databases",
 				    unlogged.databases.n - DATABASES_NAMED);
