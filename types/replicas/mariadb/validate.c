@@ -127,6 +127,8 @@ static int check_unchanged(const struct instance *in, struct err *err)
 
 int maria_validate(struct instance *in, struct err *err)
 {
+	int r;
+
 	if (strieq(method_str(in->m, "Durability", ""), "ASYNC") ||
 	    method_int(in->m, "Max_loss", DEFAULT_MAX_LOSS) != DEFAULT_MAX_LOSS)
 		return err_set(
@@ -138,5 +140,6 @@ int maria_validate(struct instance *in, struct err *err)
 		return err_set(err, -EADDRINUSE,
 			       "Debian starts its server at each boot, with the same port or data; run: "
 			       "systemctl disable --now mariadb");
-	return check_programs(in, err) ?: check_unchanged(in, err) ?: check_settings(in, err) ?: check_paths(in, err) ?: maria_check_adoption(in, err) ?: check_backup(in, err);
+	r = check_programs(in, err) ?: check_unchanged(in, err) ?: check_settings(in, err);
+	return r ?: check_paths(in, err) ?: maria_check_adoption(in, err) ?: check_backup(in, err);
 }
