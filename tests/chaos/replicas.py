@@ -29,6 +29,7 @@ from proving_lab import NoEffect, ProvingLab, prove  # noqa: E402
 
 CHECK_EVERY = 10        # rounds
 PROBE_TIMEOUT_S = 4
+CHECKS_S = 2.5
 NOTICE_S = 15           # the status must stop relying on a sick replica
 TAKEOVER_S = 40
 PROMISES = ("safe", "loses")
@@ -153,6 +154,14 @@ class Run:
             i["status"] == "OK" and i["values"]["ready"] == "yes" for i in status["instances"])
         return self.db.settled_primary(self.db.cluster.nodes()) if green else None
 
+    def stays_green(self) -> str | None:
+        """The status may be older than the last fault, so it must outlast a round of the checks."""
+        primary, deadline = self.is_green(), time.monotonic() + CHECKS_S
+        while primary and time.monotonic() < deadline:
+            time.sleep(0.3)
+            primary = primary if self.is_green() == primary else None
+        return primary
+
     def mend(self) -> str:
         """Machines, cables and disks only.  A server that stays stopped is the cluster's business."""
         self.users.end()
@@ -161,7 +170,7 @@ class Run:
         self.disks.mend()
         deadline = time.monotonic() + WHOLE_S
         self.users.clean_up(until(self.is_ready, self.db.story, WHOLE_S))
-        primary = until(self.is_green, self.db.story, deadline - time.monotonic())
+        primary = until(self.stays_green, self.db.story, deadline - time.monotonic())
         for node in self.db.cluster.nodes():
             self.disks.prove_holds(node, f"{self.db.data_dir}/")
         return primary

@@ -120,7 +120,8 @@ class Database:
                                      stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
         said = process.stdout.readline()
         if said not in ("holds\n", "full\n"):
-            process.kill()
+            if not said.startswith("Traceback"):
+                process.kill()
             raise LabError(f"{' '.join(words)} on {node}: {said}{process.communicate()[0]}")
         return process
 
