@@ -14,6 +14,7 @@ import random
 import signal
 import sys
 import time
+from typing import Callable
 
 sys.path.insert(0, os.path.join(sys.argv[1] if len(sys.argv) > 1 else "build", "tools/lab"))
 
@@ -36,6 +37,15 @@ PROMISES = ("safe", "loses")
 WHOLE_S = 180          # MariaDB looks for free space only once a minute
 OF_PROCESSES = ("kill_server", "kill_keeper", "stop_server")    # the node is sound, and may win again
 SICK = ("hung_disk", "full_disk", "stop_server")
+
+
+def lasting(look: Callable[[], str | None]) -> str | None:
+    """The status may be older than the last fault, so its answer must outlast a round of the checks."""
+    answer, deadline = look(), time.monotonic() + CHECKS_S
+    while answer and time.monotonic() < deadline:
+        time.sleep(0.3)
+        answer = answer if look() == answer else None
+    return answer
 
 
 class Run:
@@ -154,14 +164,6 @@ class Run:
             i["status"] == "OK" and i["values"]["ready"] == "yes" for i in status["instances"])
         return self.db.settled_primary(self.db.cluster.nodes()) if green else None
 
-    def stays_green(self) -> str | None:
-        """The status may be older than the last fault, so it must outlast a round of the checks."""
-        primary, deadline = self.is_green(), time.monotonic() + CHECKS_S
-        while primary and time.monotonic() < deadline:
-            time.sleep(0.3)
-            primary = primary if self.is_green() == primary else None
-        return primary
-
     def mend(self) -> str:
         """Machines, cables and disks only.  A server that stays stopped is the cluster's business."""
         self.users.end()
@@ -169,8 +171,8 @@ class Run:
         self.db.cluster.mend(timeout=90)
         self.disks.mend()
         deadline = time.monotonic() + WHOLE_S
-        self.users.clean_up(until(self.is_ready, self.db.story, WHOLE_S))
-        primary = until(self.stays_green, self.db.story, deadline - time.monotonic())
+        self.users.clean_up(until(lambda: lasting(self.is_ready), self.db.story, WHOLE_S))
+        primary = until(lambda: lasting(self.is_green), self.db.story, deadline - time.monotonic())
         for node in self.db.cluster.nodes():
             self.disks.prove_holds(node, f"{self.db.data_dir}/")
         return primary
