@@ -11,7 +11,7 @@ struct keeper_report {
 	pid_t process;			   /* of the server; 0: none */
 	pid_t server;			   /* the same, if it should answer clients */
 	bool primary;			   /* from the begin of a promotion until the server has ended */
-	int64_t since_ms;		   /* when one of these two changed */
+	int64_t since_ms;		   /* when `server` or `primary` changed */
 	bool has_members, members_are_fit; /* of its record */
 };
 
@@ -35,8 +35,8 @@ struct keeper_report keeper_report_read(const char *role);
 void probe_report_write(const char *role, const struct probe_report *report);
 struct probe_report probe_report_read(const char *role);
 
-/* What has failed, or takes too long; NULL: nothing. */
+/* The disk or server whose check has failed, or takes too long; NULL: neither. */
 const struct ailment *probe_ailment(const struct probe_report *probe, const struct keeper_report *keeper,
 				    int64_t now_ms);
-/* Whoever touches the data now may never return. */
+/* True: a write has got no answer, so any access to the data directory may block for ever. */
 bool probe_disk_hangs(const struct probe_report *probe, int64_t now_ms);

@@ -39,7 +39,7 @@ static int start(struct instance *in, const char *prefix, struct err *err)
 	return r;
 }
 
-/* Its last report would be taken for the present. */
+/* The report is cleared, because a method would take an old one for the present state. */
 static int stop_probe(const struct method *m, struct err *err)
 {
 	_cleanup_free_ char *tag = probe_tag(m);
@@ -91,7 +91,7 @@ static int check_port(const struct instance *in, struct err *err)
 	return 0;
 }
 
-/* A new copy of the outer database would delete it. */
+/* A new copy of the outer database would delete the inner one. */
 static int check_not_nested(const struct instance *in, struct err *err)
 {
 	_cleanup_free_ char *dir = xstrdup(in->data_dir);

@@ -349,7 +349,7 @@ static bool serve_until_step(struct keeper *k, int listener)
 	return true;
 }
 
-/* The keeper starts it, so that it also runs after a keeper of an older release. */
+/* Not the task of Start: pmfd may replace a keeper that has no probe by this program. */
 static int start_probe(const struct method *m, struct err *err)
 {
 	_cleanup_free_ char *tag = probe_tag(m);

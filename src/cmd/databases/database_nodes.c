@@ -88,7 +88,7 @@ static bool is_in_record(const struct database *db, const char *node)
 	return streq(record->holder, node) || strlist_has(&record->members, node);
 }
 
-/* Those that commits can wait for. */
+/* The number of replicas, besides the named node, that commits can wait for. */
 static size_t other_replicas(const struct change *c)
 {
 	size_t count = 0;

@@ -94,7 +94,7 @@ static bool loses_commits(const char *name)
 	return false;
 }
 
-/* Release 0.2.0 took a reserved name if it had dashes, so a server must still start with one. */
+/* Stored settings may have a reserved name with dashes.  The server starts with those that lose no commit. */
 int maria_add_settings(const struct instance *in, bool validates, struct strlist *argv, struct err *err)
 {
 	_cleanup_json_ json_t *settings = NULL;

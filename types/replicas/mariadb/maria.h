@@ -33,8 +33,8 @@ extern struct maria {
 	bool receives;	   /* its relay log may have transactions that are not applied */
 	bool acknowledges;
 	bool refused;			      /* the primary does not have the log that it needs */
-	char read_at[128];		      /* how far it had read the primary's log at the last look */
-	int64_t read_ms, reported_ms, row_ms; /* row_ms: when its row of MARIA_REPORTS was last seen */
+	char read_at[128];		      /* the receiver's place in the log at the last look */
+	int64_t read_ms, reported_ms, row_ms; /* row_ms: this node's row was last in MARIA_REPORTS */
 	uint64_t received;		      /* the end of the relay log, when the receiver was stopped */
 	uint64_t retried_at; /* the transaction for which the applier was last started again */
 	int64_t leave_ms;    /* when it stops following, to get a new copy */
