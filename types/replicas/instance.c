@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 
+#include "api/dsdl/pmf_client.h"
 #include "api/lib/ask.h"
 #include "base/file.h"
 #include "base/pmf_wire.h"
@@ -136,6 +137,30 @@ int instance_write(const struct instance *in, const char *name, const char *text
 	    rename(fresh, path) < 0)
 		return err_set(err, -EIO, "cannot write %s: %s", path, strerror(errno));
 	return 1;
+}
+
+/* The user may not write the directory above. */
+int instance_make_dir(const struct instance *in, const char *path, mode_t mode, struct err *err)
+{
+	for (const char *slash = path; (slash = strchr(slash + 1, '/'));) {
+		_cleanup_free_ char *above = xstrndup(path, (size_t)(slash - path));
+
+		(void)mkdir(above, 0755);
+	}
+	if (mkdir(path, mode) == 0 ? lchown(path, in->uid, in->gid) < 0 : errno != EEXIST)
+		return err_set(err, -errno, "cannot create %s: %s", path, strerror(errno));
+	return 0;
+}
+
+int instance_start_program(const struct method *m, const char *tag, const char *name, struct err *err)
+{
+	int prefix = (int)(strrchr(m->name, '_') + 1 - m->name);
+	_cleanup_free_ char *program = xasprintf("%s/%.*s%s", m->bin_dir, prefix, m->name, name);
+	_cleanup_json_ json_t *spec = ju_pack("{ss,s[sssssss],si}", "tag", tag, "argv", program, "-R", m->rs,
+					      "-T", m->rt, "-G", m->rg, "retries", -1);
+	int r = pmf_start_tag(spec, err);
+
+	return r == -EEXIST ? 0 : r;
 }
 
 /* ---- the user ---- */

@@ -20,17 +20,14 @@
 #define LOOK_MS		5
 #define RECOPY_ANSWER_S 30
 
-static int start(struct instance *in, const char *prefix, struct err *err)
+static int start(struct instance *in, struct err *err)
 {
 	const struct method *m = in->m;
 	_cleanup_free_ char *tag = pmf_tag_of(m->rg, m->rs, 0, "svc");
-	_cleanup_free_ char *keeper = xasprintf("%s/%skeeper", m->bin_dir, prefix);
-	_cleanup_json_ json_t *spec = ju_pack("{ss,s[sssssss],si}", "tag", tag, "argv", keeper, "-R", m->rs,
-					      "-T", m->rt, "-G", m->rg, "retries", -1);
 	int64_t timeout_s = method_int(m, "Start_timeout", 0), end_ms = monotonic_ms() + timeout_s * 500;
-	int r = pmf_start_tag(spec, err);
+	int r = instance_start_program(m, tag, "keeper", err);
 
-	if (r < 0 && r != -EEXIST)
+	if (r < 0)
 		return r;
 	while ((r = control_ask(method_str(m, "Role", ""), "ping", timeout_s / 2, NULL, err)) ==
 		       -ECONNREFUSED &&
@@ -162,7 +159,7 @@ static int run_method(struct instance *in, const char *prefix, struct err *err)
 	if (streq(name, "log"))
 		return log_tail_run(in, err);
 	if (streq(name, "start"))
-		return start(in, prefix, err);
+		return start(in, err);
 	if (streq(name, "keeper"))
 		return keeper_run(in, err);
 	if (streq(name, "probe"))

@@ -9,7 +9,6 @@
 #include <sys/pidfd.h>
 #include <sys/prctl.h>
 
-#include "api/dsdl/pmf_client.h"
 #include "api/lib/ask.h"
 #include "base/clock.h"
 #include "base/log.h"
@@ -353,13 +352,8 @@ static bool serve_until_step(struct keeper *k, int listener)
 static int start_probe(const struct method *m, struct err *err)
 {
 	_cleanup_free_ char *tag = probe_tag(m);
-	_cleanup_free_ char *program =
-		xasprintf("%s/%.*sprobe", m->bin_dir, (int)(strlen(m->name) - strlen("keeper")), m->name);
-	_cleanup_json_ json_t *spec = ju_pack("{ss,s[sssssss],si}", "tag", tag, "argv", program, "-R", m->rs,
-					      "-T", m->rt, "-G", m->rg, "retries", -1);
-	int r = pmf_start_tag(spec, err);
 
-	return r == -EEXIST ? 0 : r;
+	return instance_start_program(m, tag, "probe", err);
 }
 
 /* A keeper that listens and hangs would hold up the methods. */

@@ -60,23 +60,10 @@ int maria_inspect(struct instance *in, struct data_facts *ret, struct err *err)
 	return 0;
 }
 
-/* The user may not write the directory above. */
-static int make_dir(const struct instance *in, const char *path, mode_t mode, struct err *err)
-{
-	for (const char *slash = path; (slash = strchr(slash + 1, '/'));) {
-		_cleanup_free_ char *above = xstrndup(path, (size_t)(slash - path));
-
-		(void)mkdir(above, 0755);
-	}
-	if (mkdir(path, mode) == 0 ? lchown(path, in->uid, in->gid) < 0 : errno != EEXIST)
-		return err_set(err, -errno, "cannot create %s: %s", path, strerror(errno));
-	return 0;
-}
-
 static int prepare_run_dir(const struct instance *in, struct err *err)
 {
 	_cleanup_free_ char *own = xasprintf("%s/server", in->run_dir);
-	int r = make_dir(in, own, 0700, err) ?: make_dir(in, "/run/mysqld", 0755, err);
+	int r = instance_make_dir(in, own, 0700, err) ?: instance_make_dir(in, "/run/mysqld", 0755, err);
 
 	return r < 0 ? r : maria_write_settings(in, err);
 }
@@ -88,7 +75,8 @@ pid_t maria_begin_job(struct instance *in, enum job job, uint32_t primary, const
 	_cleanup_free_ char *script = xasprintf("%s/mariadb_data", in->m->bin_dir),
 			    *bin = maria_program(in, "");
 	_cleanup_free_ char *kept = xasprintf("%s.diverged", in->data_dir);
-	int r = prepare_run_dir(in, err) ?: make_dir(in, job == JOB_KEEP ? kept : in->data_dir, 0700, err);
+	int r = prepare_run_dir(in, err)
+			?: instance_make_dir(in, job == JOB_KEEP ? kept : in->data_dir, 0700, err);
 
 	assert(!in->server && job != JOB_REWIND);
 	if (r == 0 && job != JOB_KEEP)

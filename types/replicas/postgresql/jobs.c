@@ -7,19 +7,6 @@
 #include "base/scan.h"
 #include "replicas/postgresql/pg.h"
 
-/* The user may not write the directory above. */
-static int make_dir(const struct instance *in, const char *path, struct err *err)
-{
-	for (const char *slash = path; (slash = strchr(slash + 1, '/'));) {
-		_cleanup_free_ char *above = xstrndup(path, (size_t)(slash - path));
-
-		(void)mkdir(above, 0755);
-	}
-	if (mkdir(path, 0700) == 0 ? lchown(path, in->uid, in->gid) < 0 : errno != EEXIST)
-		return err_set(err, -errno, "cannot create %s: %s", path, strerror(errno));
-	return 0;
-}
-
 pid_t pg_begin_job(struct instance *in, enum job job, uint32_t primary, const struct comparison *with,
 		   struct err *err)
 {
@@ -30,7 +17,7 @@ pid_t pg_begin_job(struct instance *in, enum job job, uint32_t primary, const st
 			    *bin = pg_program(in, "");
 	_cleanup_free_ char *kept = xasprintf("%s.diverged", in->data_dir);
 	_cleanup_(strlist_done) struct strlist argv = { 0 };
-	int r = make_dir(in, job == JOB_KEEP ? kept : in->data_dir, err);
+	int r = instance_make_dir(in, job == JOB_KEEP ? kept : in->data_dir, 0700, err);
 
 	strlist_add(&argv, script);
 	strlist_add(&argv, actions[job]);
