@@ -11,7 +11,7 @@
 
 #include "base/buf.h"
 #include "base/json.h"
-#include "node/clusterd/engine.h"
+#include "node/clusterd/engine/engine.h"
 
 enum { NODES_MAX = 16, STEP_MS = 10, AT_ONCE = 200, ROUNDS = 5 };     /* AT_ONCE: number of parallel requests */
 

@@ -92,7 +92,7 @@ REASON(DEPENDENCY_DISABLED, "dependency_disabled", DEPENDENCY, .step = "clresour
 REASON(DEPENDENCY_DISABLED_HERE, "dependency_disabled_here", DEPENDENCY, .step = "clresource enable -n {node} {other}")
 REASON(DEPENDENCY_OFFLINE, "dependency_offline", DEPENDENCY, .step = "clresourcegroup explain {group}")
 
-/* The state that this node shows is not current: src/node/clusterd/stale.c. */
+/* The state that this node shows is not current: src/node/clusterd/api/stale.c. */
 #define ASK_MEMBER "ask a member, and check the interconnect of this node"
 REASON(PARKED, "parked", "this node is parked: no majority confirms it, and other nodes may have taken its groups", .step = ASK_MEMBER)
 REASON(NO_QUORUM, "no_quorum", "this node reaches too few nodes for a quorum", .step = ASK_MEMBER)

@@ -5,7 +5,7 @@
 
 #include "base/buf.h"
 #include "base/json.h"
-#include "node/clusterd/engine.h"
+#include "node/clusterd/engine/engine.h"
 #include "node/failfastd/core.h"
 
 enum { NODES_MAX = 5, GROUPS = 3, DISK = 3, DEVICES_MAX = 3 };    /* DISK: the shared disk; below: quorum devices */

@@ -2,7 +2,7 @@
  * same states, each from the one before. */
 #include "sim.h"
 
-#include "node/clusterd/tracker.h"
+#include "node/clusterd/api/tracker.h"
 #include "observe/events/status.h"
 
 #define WATCHED_SEEDS 100               /* one seed of so many, because this check is slow */

@@ -19,7 +19,7 @@
 #include "cmd/config/ccradm.h"
 #include "cmd/install/machine.h"
 #include "cmd/nodes/emergency.h"
-#include "node/clusterd/epoch_file.h"
+#include "node/clusterd/disk/epoch_file.h"
 
 #define WHAT	     "force the quorum"
 #define FORM_MS	     60000

@@ -64,7 +64,7 @@ static void go_down(struct cpg *c, const char *why)
 /* ---- does corosync hang? ---- */
 
 /* Only connects, and sends no request.  While rings keep breaking, corosync accepts connections but reads no request, and spins on one
- * that waits (clusterd/corosync_stats.h).  cpg_finalize() is such a request. */
+ * that waits (clusterd/ring/corosync_stats.h).  cpg_finalize() is such a request. */
 void bus_cpg_await_corosync(void)
 {
 	qb_ipcc_connection_t *connection = qb_ipcc_connect("cpg", QUESTION_BYTES);

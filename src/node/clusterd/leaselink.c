@@ -11,7 +11,7 @@
 #include "base/json.h"
 #include "base/log.h"
 #include "base/paths.h"
-#include "node/clusterd/announcer.h"
+#include "node/clusterd/network/announcer.h"
 #include "node/failfastd/failfast.h"
 
 #define AUTHKEY_FILE "/etc/corosync/authkey"

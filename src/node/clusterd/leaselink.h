@@ -2,7 +2,7 @@
 #pragma once
 #include <uv.h>
 
-#include "node/clusterd/engine.h"
+#include "node/clusterd/engine/engine.h"
 
 struct failfast_shown;
 struct leaselink;

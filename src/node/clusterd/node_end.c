@@ -7,7 +7,7 @@
 #include "base/log.h"
 #include "base/paths.h"
 #include "node/clusterd/node.h"
-#include "node/clusterd/quarantine_file.h"
+#include "node/clusterd/disk/quarantine_file.h"
 #include "node/failfastd/failfast.h"
 #include "node/failfastd/panic.h"
 

@@ -14,7 +14,7 @@
 #include "base/log.h"
 #include "base/paths.h"
 #include "node/clusterd/leftovers.h"
-#include "node/clusterd/quarantine_file.h"
+#include "node/clusterd/disk/quarantine_file.h"
 #include "node/failfastd/failfast.h"
 #include "node/failfastd/panic.h"
 #include "node/footprint/undo.h"

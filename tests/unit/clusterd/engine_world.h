@@ -1,7 +1,7 @@
 /* Several engines on one log.  Disks and methods succeed at once unless a test says otherwise.  Only one world exists at a time. */
 #pragma once
 #include "base/json.h"
-#include "node/clusterd/engine.h"
+#include "node/clusterd/engine/engine.h"
 #include "unit_wire.h"
 
 enum { NODES = 5 };

@@ -12,9 +12,9 @@ test('quarantine', executable('test_quarantine', 'test_quarantine.c', include_di
   suite: ['unit', 'clusterd'])
 test('methodqueue', executable('test_methodqueue', 'test_methodqueue.c', include_directories: inc, dependencies: [engine_dep, cmocka]),
   suite: ['unit', 'clusterd'])
-test('journal', executable('test_journal', 'test_journal.c', '../../../src/node/clusterd/journal.c', include_directories: inc,
+test('journal', executable('test_journal', 'test_journal.c', '../../../src/node/clusterd/disk/journal.c', include_directories: inc,
   dependencies: [base_dep, uv, cmocka]), suite: ['unit', 'clusterd'])
-test('epoch-file', executable('test_epoch_file', 'test_epoch_file.c', '../../../src/node/clusterd/epoch_file.c', include_directories: inc,
+test('epoch-file', executable('test_epoch_file', 'test_epoch_file.c', '../../../src/node/clusterd/disk/epoch_file.c', include_directories: inc,
   dependencies: [base_dep, cmocka]), suite: ['unit', 'clusterd'])
 test('upgrade', executable('test_upgrade', ['test_upgrade.c', 'engine_world.c', '../core/unit_wire.c'], include_directories: [inc, include_directories('../core')], dependencies: [engine_dep, cmocka]),
   suite: ['unit', 'clusterd'])

@@ -8,8 +8,8 @@
 #include <cmocka.h>
 
 #include "base/json.h"
-#include "node/clusterd/delay_meter.h"
-#include "node/clusterd/delay_status.h"
+#include "node/clusterd/ring/delay_meter.h"
+#include "node/clusterd/ring/delay_status.h"
 #include "observe/events/timer_warning.h"
 
 #define HOUR 500000

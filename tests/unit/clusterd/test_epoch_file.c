@@ -9,7 +9,7 @@
 
 #include "base/file.h"
 #include "base/paths.h"
-#include "node/clusterd/epoch_file.h"
+#include "node/clusterd/disk/epoch_file.h"
 
 #define FILE_NAME path_state("/var/cluster/cmm/epoch")
 #define MAGIC(n)  (0x45504f4348323030ULL + (n))

@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "base/json.h"
-#include "node/clusterd/journal.h"
+#include "node/clusterd/disk/journal.h"
 
 #define ENTRY_BYTES 1000
 #define FULL        (JOURNAL_MEMORY / ENTRY_BYTES)      /* approximate number of entries kept */

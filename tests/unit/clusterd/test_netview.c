@@ -7,7 +7,7 @@
 
 #include "base/buf.h"
 #include "base/json.h"
-#include "node/clusterd/netview.h"
+#include "node/clusterd/engine/netview.h"
 
 static json_t *infrastructure(void)
 {

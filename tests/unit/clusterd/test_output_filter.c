@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "node/clusterd/output_filter.h"
+#include "node/clusterd/api/output_filter.h"
 
 /* JSON with ' for ".  The filter must replace each @ and nothing else. */
 static const char *const replies[] = {

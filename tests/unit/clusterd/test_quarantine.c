@@ -8,7 +8,7 @@
 #include <cmocka.h>
 
 #include "base/json.h"
-#include "node/clusterd/quarantine.h"
+#include "node/clusterd/disk/quarantine.h"
 
 #define MINUTE 60000
 

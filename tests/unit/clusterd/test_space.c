@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "node/clusterd/space.h"
+#include "node/clusterd/disk/space.h"
 #include "observe/events/metrics.h"
 
 #define MIB (UINT64_C(1) << 20)

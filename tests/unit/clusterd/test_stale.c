@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "node/clusterd/stale.h"
+#include "node/clusterd/api/stale.h"
 #include "observe/events/changes.h"
 #include "observe/events/status.h"
 

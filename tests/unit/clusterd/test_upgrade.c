@@ -9,7 +9,7 @@
 #include "core/dev/disktable.h"
 #include "core/ops/heartbeat.h"
 #include "core/rgm/model.h"
-#include "node/clusterd/migration.h"
+#include "node/clusterd/disk/migration.h"
 
 #define TYPE		     "RESOURCE_TYPE = app; VENDOR_ID = T; RT_BASEDIR = /opt/t; FAILOVER = TRUE; API_VERSION = 2;"
 #define METHODS		     "START = start; STOP = stop;"

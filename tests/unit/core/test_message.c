@@ -9,7 +9,7 @@
 #include <cmocka.h>
 
 #include "core/ccr/message.h"
-#include "node/clusterd/message.h"
+#include "node/clusterd/engine/message.h"
 #include "core/cmm/message.h"
 #include "core/ops/message.h"
 #include "core/rgm/message.h"

@@ -15,7 +15,7 @@
 #include "core/dev/fencing.h"
 #include "core/dev/inventory.h"
 #include "core/dev/message.h"
-#include "node/clusterd/status.h"
+#include "node/clusterd/engine/status.h"
 #include "core/ops/message.h"
 #include "core/ops/ops.h"
 #include "core/rgm/rgm.h"

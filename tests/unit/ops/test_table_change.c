@@ -8,7 +8,7 @@
 #include <cmocka.h>
 
 #include "base/json.h"
-#include "node/clusterd/engine.h"
+#include "node/clusterd/engine/engine.h"
 #include "scha_err.h"
 
 static const char rtr[] =

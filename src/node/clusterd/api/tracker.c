@@ -1,0 +1,307 @@
+#include "node/clusterd/api/tracker.h"
+
+#include "base/shapes/cluster.h"
+#include "base/shapes/daemons.h"
+#include "core/ccr/history.h"
+#include "node/clusterd/engine/message.h"
+#include "observe/events/changes.h"
+#include "core/rgm/message.h"
+
+/* Something that tracker_look() has seen, and that waits for tracker_work(). */
+struct copy {
+	struct copy *next;
+	void   (*work)(struct tracker *t, const struct copy *copy);
+	char    *name;                  /* of the group or node that it is about */
+	json_t  *data;
+	uint64_t mono_ms;
+	int64_t  wall_ms;
+	bool     member;                /* this node was a member before; else a difference is no change in the cluster */
+};
+
+struct tracker {
+	const struct engine *engine;
+	struct feed *feed;
+	json_t *(*read_head)(void *ctx);
+	void    *ctx;
+
+	/* As of the last look: */
+	struct engine_time now;
+	bool     member;
+	nodeset  view;
+	uint64_t rgm_changes, nodes_fingerprint, last_commit;
+	json_t  *fingerprints;          /* by group */
+	size_t   groups_seen;
+
+	struct copy *first, **last;
+	size_t   backlog;
+
+	/* As written to the feed: */
+	struct changes *changes;
+	json_t  *groups;                /* name -> reply of Watch */
+	struct strlist to_explain;
+	size_t   explained;             /* index in to_explain */
+};
+
+/* ---- work ---- */
+
+static void publish(struct tracker *t, const struct copy *copy, json_t *events /* taken */)
+{
+	json_t *event;
+	size_t i;
+
+	json_array_foreach(events, i, event) {
+		ju_set_int(event, "at", copy->wall_ms);
+		feed_add_event(t->feed, event);
+	}
+	json_decref(events);
+}
+
+static void work_on_head(struct tracker *t, const struct copy *copy)
+{
+	json_t *events = changes_of_head(t->changes, copy->data);
+
+	feed_set_head(t->feed, copy->data, json_array_size(events) > 0);
+	publish(t, copy, events);
+}
+
+/* The explanation is made now, so it may be newer than the copy. */
+static void work_on_group(struct tracker *t, const struct copy *copy)
+{
+	const char *name = copy->name;
+	const struct rgm *rgm = engine_rgm(t->engine);
+	json_t *reply = ju_pack("{ss,sO*,so*}", "name", name, "group", rgm_is_device_group(rgm, name) ? NULL : copy->data, "explain",
+				rgm_explain(rgm, name));
+
+	ju_set_new(t->groups, name, reply);
+	feed_set_group(t->feed, name, reply);
+	publish(t, copy, changes_of_group(t->changes, copy->data, copy->mono_ms, copy->member));
+}
+
+static void work_on_removal(struct tracker *t, const struct copy *copy)
+{
+	json_object_del(t->groups, copy->name);
+	changes_forget_group(t->changes, copy->name);
+	feed_remove_group(t->feed, copy->name);
+}
+
+static void work_on_silence(struct tracker *t, const struct copy *copy)
+{
+	changes_node_fell_silent(t->changes, copy->name, copy->mono_ms - (uint64_t)json_integer_value(copy->data));
+}
+
+static void work_on_methods(struct tracker *t, const struct copy *copy)
+{
+	publish(t, copy, changes_of_methods(copy->name, copy->data));
+}
+
+static void work_on_formation(struct tracker *t, const struct copy *copy) { publish(t, copy, changes_of_formation()); }
+
+static void work_on_commit(struct tracker *t, const struct copy *copy)  { publish(t, copy, changes_of_commit(copy->data)); }
+static void work_on_receipt(struct tracker *t, const struct copy *copy) { feed_add_receipt(t->feed, copy->data); }
+
+static void explain_again(struct tracker *t, const char *name)
+{
+	_cleanup_json_ json_t *explain = rgm_explain(engine_rgm(t->engine), name);
+	json_t *reply = ju_obj(t->groups, name);
+
+	if (!reply || !explain || json_equal(explain, ju_obj(reply, "explain")))
+		return;
+	ju_set_new(reply, "explain", TAKE_PTR(explain));
+	feed_set_group(t->feed, name, reply);
+}
+
+static void drop_first(struct tracker *t)
+{
+	struct copy *copy = t->first;
+
+	t->first = copy->next;
+	if (--t->backlog == 0)
+		t->last = &t->first;
+	json_decref(copy->data);
+	free(copy->name);
+	free(copy);
+}
+
+bool tracker_work(struct tracker *t)
+{
+	if (t->first) {
+		t->first->work(t, t->first);
+		drop_first(t);
+		return true;
+	}
+	if (t->explained == t->to_explain.n)
+		return false;
+	explain_again(t, t->to_explain.v[t->explained++]);
+	return true;
+}
+
+/* Groups that are still waiting come first, so frequent calls cannot starve them. */
+size_t tracker_explain_all(struct tracker *t)
+{
+	struct strlist names = { 0 };
+	_cleanup_json_ json_t *others = json_copy(t->fingerprints);
+	const char *name;
+	json_t *v;
+
+	for (size_t i = t->explained; i < t->to_explain.n; i++)
+		if (json_object_del(others, t->to_explain.v[i]) == 0)
+			strlist_add(&names, t->to_explain.v[i]);
+	json_object_foreach(others, name, v)
+		strlist_add(&names, name);
+	strlist_done(&t->to_explain);
+	t->to_explain = names;
+	t->explained = 0;
+	return names.n;
+}
+
+/* ---- looks ---- */
+
+static void add_copy(struct tracker *t, void (*work)(struct tracker *t, const struct copy *copy), const char *name, json_t *data /* taken */)
+{
+	struct copy *copy = xcalloc(1, sizeof *copy);
+
+	*copy = (struct copy) { .work = work, .name = xstrdup(name), .data = data, .mono_ms = t->now.mono_ms, .wall_ms = t->now.wall_ms,
+				.member = t->member };
+	*t->last = copy;
+	t->last = &copy->next;
+	if (++t->backlog > TRACKER_BACKLOG_MAX)
+		(void)tracker_work(t);
+}
+
+void tracker_look_at_head(struct tracker *t, struct engine_time now)
+{
+	json_t *head = t->read_head(t->ctx);
+
+	t->now = now;
+	ju_set_int(head, "last_commit", (int64_t)t->last_commit);
+	add_copy(t, work_on_head, "", head);
+}
+
+static void note_removal(struct tracker *t, const char *name)
+{
+	json_object_del(t->fingerprints, name);
+	add_copy(t, work_on_removal, name, NULL);
+}
+
+static void look_at_group(void *ctx, const char *name, uint64_t fingerprint)
+{
+	struct tracker *t = ctx;
+
+	t->groups_seen++;
+	if (ju_int(t->fingerprints, name, 0) == (int64_t)fingerprint)
+		return;
+	if (!fingerprint) {
+		note_removal(t, name);
+		return;
+	}
+	ju_set_int(t->fingerprints, name, (int64_t)fingerprint);
+	add_copy(t, work_on_group, name, rgm_group_status(engine_rgm(t->engine), name));
+}
+
+static void cross_off(void *names, const char *name, uint64_t fingerprint) { json_object_del(names, name); }
+
+static void look_at_groups(struct tracker *t, const struct rgm *rgm)
+{
+	_cleanup_json_ json_t *gone = NULL;
+	const char *name;
+	json_t *v;
+
+	t->groups_seen = 0;
+	if (!rgm_changed_groups(rgm, t->rgm_changes, look_at_group, t) || t->groups_seen == json_object_size(t->fingerprints))
+		return;
+	gone = json_copy(t->fingerprints);
+	(void)rgm_changed_groups(rgm, t->rgm_changes, cross_off, gone);
+	json_object_foreach(gone, name, v)
+		note_removal(t, name);
+}
+
+/* Reads the history, because ccr_last_commit() rises before the change takes effect. */
+static void look_at_commits(struct tracker *t)
+{
+	const json_t *history = ccr_history(engine_ccr(t->engine));
+	size_t i = json_array_size(history);
+
+	while (i > 0 && (uint64_t)ju_int(json_array_get(history, i - 1), "n", 0) > t->last_commit)
+		i--;
+	for (; t->member && i < json_array_size(history); i++)
+		add_copy(t, work_on_commit, "", json_incref(json_array_get(history, i)));
+	t->last_commit = (uint64_t)ju_int(json_array_get(history, json_array_size(history) - 1), "n", 0);
+}
+
+static void look_at_entry(struct tracker *t, const struct rgm *rgm, const json_t *json)
+{
+	_cleanup_shape_ const struct tracked_entry *entry = tracked_entry_read(json);
+	const struct tracked_message *m = &entry->msg;
+	const char *id;
+	json_t *ms;
+
+	json_object_foreach(entry->silent, id, ms)
+		add_copy(t, work_on_silence, rgm_node_name(rgm, rgm_node_id(rgm, id)), json_incref(ms));
+	if (!cmm_in_force(engine_cmm(t->engine)))
+		return;                 /* the message was ignored, and is sent again */
+	if (streq(m->t, rgm_messages[RGM_REPORT].name) && m->runs)
+		add_copy(t, work_on_methods, rgm_node_name(rgm, (uint32_t)(m->has.as ? m->as : entry->from)), json_incref(m->json));
+	if (streq(m->t, engine_messages[ENGINE_RECEIPT].name) && entry->from != rgm_self(rgm))
+		add_copy(t, work_on_receipt, "", receipt_json(&(struct receipt) { .program = m->program, .key = m->key }));
+}
+
+/* Only the first member reports it: the others could miss the receipt of its alert, and would send it again.  Epoch 1 had no cluster before it. */
+static void look_at_formation(struct tracker *t, uint32_t self)
+{
+	const struct cmm_membership *ms = cmm_membership(engine_cmm(t->engine));
+
+	if (!t->member && engine_is_ready(t->engine) && ms->formed && ms->epoch > 1 && ms->ready == node_bit(self))
+		add_copy(t, work_on_formation, "", NULL);
+}
+
+/* Causes come before their effects: methods, commits and nodes before groups. */
+void tracker_look(struct tracker *t, struct engine_time now, const json_t *journal)
+{
+	const struct rgm *rgm = engine_rgm(t->engine);
+	nodeset view = cmm_view(engine_cmm(t->engine));
+	uint64_t nodes_fingerprint = rgm_nodes_fingerprint(rgm);
+
+	t->now = now;
+	for (size_t i = 0; t->member && i < json_array_size(journal); i++)
+		look_at_entry(t, rgm, json_array_get(journal, i));
+	look_at_commits(t);
+	if (view != t->view || nodes_fingerprint != t->nodes_fingerprint || engine_is_ready(t->engine) != t->member)
+		tracker_look_at_head(t, now);
+	look_at_formation(t, rgm_self(rgm));
+	if (rgm_changes(rgm) != t->rgm_changes)
+		look_at_groups(t, rgm);
+	if (nodes_fingerprint != t->nodes_fingerprint)
+		(void)tracker_explain_all(t);
+	t->view = view;
+	t->nodes_fingerprint = nodes_fingerprint;
+	t->rgm_changes = rgm_changes(rgm);
+	t->member = engine_is_ready(t->engine);
+}
+
+/* ---- life ---- */
+
+struct tracker *tracker_new(const struct engine *engine, struct feed *feed, json_t *(*head)(void *ctx), void *ctx)
+{
+	struct tracker *t = xcalloc(1, sizeof *t);
+
+	*t = (struct tracker) { .engine = engine, .feed = feed, .read_head = head, .ctx = ctx, .fingerprints = json_object(), .last = &t->first,
+				.changes = changes_new(), .groups = json_object() };
+	tracker_look(t, (struct engine_time) { 0 }, NULL);
+	while (tracker_work(t))
+		;
+	return t;
+}
+
+struct tracker *tracker_free(struct tracker *t)
+{
+	if (!t)
+		return NULL;
+	while (t->first)
+		drop_first(t);
+	changes_free(t->changes);
+	json_decref(t->fingerprints);
+	json_decref(t->groups);
+	strlist_done(&t->to_explain);
+	free(t);
+	return NULL;
+}

@@ -1,0 +1,78 @@
+/* The reply of Status. */
+#include "node/clusterd/engine/engine.h"
+
+#include "base/shapes/cluster.h"
+#include "node/clusterd/engine/engine_state.h"
+#include "node/clusterd/engine/status.h"
+
+#define OVERDUE_MS 60000 /* a node that is still lost this long after takeover_time needs a person */
+
+static int64_t wall_ahead(const struct engine *e, uint32_t id)
+{
+	const struct net_report *report =
+		id <= CMM_NODE_ID_MAX && id != e->self ? netview_get(e->net, id) : &no_net_report;
+
+	return report->json ? report->clock : e->wall_ahead_ms; /* a report leaves out a clock of 0 */
+}
+
+static json_t *add_cluster(const struct engine *e, json_t *status)
+{
+	const json_t *infrastructure = ccr_table(e->ccr, "infrastructure");
+	const struct cmm_membership *ms = cmm_membership(e->cmm);
+	_cleanup_free_ char *waiting = cmm_waiting_for(e->cmm);
+	json_t *mastered = rgm_mastered(e->rgm);
+
+	FOR_EACH_READ(node_status, node, ju_arr(status, "nodes")) {
+		uint32_t id = (uint32_t)node->id;
+		json_t *v = node->json;
+
+		status_add_votes(v, e->cmm, infrastructure, id);
+		status_add_release(v, e->cmm, id);
+		engine_fence_status(e, id, v);
+		ju_set_str(v, "fenced", id <= CMM_NODE_ID_MAX ? e->fenced[id] : "");
+		if (nodeset_has(ms->lost, id) && e->lost_ms[id] &&
+		    e->context.now_ms > e->lost_ms[id] + cmm_timers(e->cmm)->takeover_ms + OVERDUE_MS)
+			ju_set_bool(v, "overdue", true);
+		if (id <= CMM_NODE_ID_MAX && netview_get(e->net, id)->has.dispatch_fault)
+			ju_set_str(v, "dispatch_fault", netview_get(e->net, id)->dispatch_fault);
+		if (id <= CMM_NODE_ID_MAX && netview_get(e->net, id)->has.network_fault)
+			ju_set_str(v, "network_fault", netview_get(e->net, id)->network_fault);
+		if (id <= CMM_NODE_ID_MAX && netview_get(e->net, id)->has.file_fault)
+			ju_set_str(v, "file_fault", netview_get(e->net, id)->file_fault);
+		if (id <= CMM_NODE_ID_MAX && netview_get(e->net, id)->connections)
+			ju_set_new(v, "connections", json_copy(netview_get(e->net, id)->connections));
+		if (id <= CMM_NODE_ID_MAX && netview_get(e->net, id)->low_space)
+			ju_set_new(v, "low_space", json_copy(netview_get(e->net, id)->low_space));
+		ju_set_int(v, "clock_ms", wall_ahead(e, id) - wall_ahead(e, e->self));
+	}
+	ju_set_new(status, "quorum", status_quorum(e->cmm, infrastructure, e->rgm));
+	ju_set_new(status, "disks", status_disks(e->cmm, e->ccr, e->fencing, e->inventory, e->rgm, e->self));
+	ju_set_new(status, "paths", netview_paths(e->net, infrastructure));
+	ju_set_new(status, "delays", netview_delays(e->net, infrastructure));
+	ju_set_new(status, "ipmp", netview_ipmp(e->net, infrastructure));
+	ju_set_str(status, "self", rgm_node_name(e->rgm, e->self));
+	/* Between a new view and its epoch there is no president. */
+	ju_set_str(status, "president",
+		   nodeset_has(cmm_view(e->cmm), ms->president) ? rgm_node_name(e->rgm, ms->president) : "");
+	ju_set_int(status, "epoch", (int64_t)ms->epoch);
+	ju_set_int(status, "level", cmm_level(e->cmm));
+	ju_set_bool(status, "fencing_required", cmm_config_votes(e->cmm)->fence_required);
+	ju_set_bool(status, "ready", engine_is_ready(e));
+	ju_set_str(status, "waiting_for", waiting ? waiting : "");
+	ju_set_int(status, "takeover_time_ms", cmm_timers(e->cmm)->takeover_ms);
+	ju_set_int(status, "heartbeat_timeout_ms", cmm_heartbeat_ms(e->cmm));
+	if (mastered)
+		ju_set_new(status, "mastered", mastered);
+	ju_set_bool(status, "parked", e->park.parked);
+	ju_set_bool(status, "device_race", cmm_has_race(cmm_config_votes(e->cmm)));
+	return status;
+}
+
+json_t *engine_status(const struct engine *e)
+{
+	return add_cluster(e, rgm_status(e->rgm));
+}
+json_t *engine_status_head(const struct engine *e)
+{
+	return add_cluster(e, rgm_status_head(e->rgm));
+}

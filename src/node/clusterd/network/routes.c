@@ -1,0 +1,162 @@
+#include "node/clusterd/network/routes.h"
+
+#include <errno.h>
+#include <stdio.h>
+
+#include "base/infrastructure.h"
+#include "base/log.h"
+#include "network/net/private.h"
+
+#define FAILURES_SHOWN 5 /* in a row; a link that has just failed causes some */
+
+struct routes {
+	uv_loop_t *loop;
+	struct private_net in_force, wanted, on_worker;
+	uv_work_t work;
+	bool busy, due;
+	bool sweeps, repaired; /* the worker only compares the kernel with in_force; it has repaired it */
+	unsigned failures;
+	struct err err, told;
+};
+
+static uint32_t ip4(const char *text)
+{
+	struct in_addr a;
+
+	return text && inet_pton(AF_INET, text, &a) == 1 ? ntohl(a.s_addr) : 0;
+}
+
+/* The addresses of the other node and of this one on a link that works.  Different pairs of nodes use
+ * different links, if these work. False: no link works. */
+static bool choose_link(const struct link_states *links, const json_t *table, unsigned used, uint32_t node,
+			const char **ret_via, const char **ret_from)
+{
+	for (size_t i = 0; i < links->count; i++) {
+		size_t link = (links->self + node + i) % links->count;
+
+		if (!links->up[node][link] || !(used >> link & 1))
+			continue;
+		*ret_via = net_link_address(table, node, link);
+		*ret_from = net_link_address(table, links->self, link);
+		return *ret_via && *ret_from;
+	}
+	return false;
+}
+
+static void want_private(struct private_net *want, const json_t *table, const struct link_states *links)
+{
+	uint32_t network = ip4(infra_cluster(table, CLUSTER_PRIVATE_NET)), self = links->self;
+	unsigned used = infra_used_links(table);
+
+	memset(want, 0, sizeof *want);
+	want->host = private_host(network, self);
+	(void)snprintf(want->name, sizeof want->name, "%s", infra_node(table, self, NODE_PRIVATE_NAME));
+	for (uint32_t id = nodeset_next(links->peers, 0); id; id = nodeset_next(links->peers, id)) {
+		struct private_peer *peer = &want->peer[want->n++];
+		const char *via, *from;
+
+		peer->node = id;
+		peer->own_pair = private_pair(network, self, id);
+		peer->pair = private_pair(network, id, self);
+		peer->host = private_host(network, id);
+		(void)snprintf(peer->name, sizeof peer->name, "%s", infra_node(table, id, NODE_PRIVATE_NAME));
+		if (choose_link(links, table, used, id, &via, &from)) {
+			peer->via = ip4(via);
+			peer->from = ip4(from);
+		}
+	}
+}
+
+static void on_private_work(uv_work_t *w)
+{
+	struct routes *routes = w->data;
+
+	routes->err = (struct err){ 0 };
+	routes->repaired = false;
+	if ((routes->sweeps && !routes->failures && private_is_in_force(&routes->on_worker)) ||
+	    private_apply(&routes->in_force, &routes->on_worker, &routes->err) < 0 || !routes->sweeps)
+		return;
+	routes->repaired = private_is_in_force(&routes->on_worker);
+	if (!routes->repaired)
+		(void)err_set(&routes->err, -ENETUNREACH,
+			      "the routes to the private addresses have no effect; see ip rule and ip route");
+}
+
+static void begin_private(struct routes *routes);
+
+static void on_private_done(uv_work_t *w, int status)
+{
+	struct routes *routes = w->data;
+
+	(void)status;
+	routes->busy = false;
+	if (routes->err.code && !streq(routes->err.text, routes->told.text))
+		log_err("%s", routes->err.text);
+	if (routes->repaired)
+		log_warn("A private address or its route was gone; it is repaired");
+	routes->told = routes->err;
+	routes->failures = routes->err.code ? MIN(routes->failures + 1, (unsigned)FAILURES_SHOWN) : 0;
+	/* Also after an error: the next sweep tries again. */
+	routes->in_force = routes->on_worker;
+	begin_private(routes);
+}
+
+static void begin_private(struct routes *routes)
+{
+	/* NOLINTNEXTLINE(bugprone-suspicious-memory-comparison): want_private() clears the padding */
+	bool same = memcmp(&routes->in_force, &routes->wanted, sizeof routes->in_force) == 0;
+
+	if (routes->busy || (same && !routes->due))
+		return;
+	routes->due = false;
+	routes->sweeps = same;
+	routes->busy = true;
+	routes->on_worker = routes->wanted;
+	uv_queue_work(routes->loop, &routes->work, on_private_work, on_private_done);
+}
+
+const char *routes_fault(const struct routes *routes)
+{
+	return routes->failures == FAILURES_SHOWN ? routes->told.text : NULL;
+}
+
+void routes_end(struct routes *routes)
+{
+	static const struct private_net none;
+
+	if (!routes->busy) /* else they stay, and the next clusterd takes them over */
+		(void)private_apply(&routes->in_force, &none, NULL);
+}
+
+struct routes *routes_new(uv_loop_t *loop)
+{
+	struct routes *routes = xcalloc(1, sizeof *routes);
+
+	routes->loop = loop;
+	routes->work.data = routes;
+	return routes;
+}
+
+void routes_update(struct routes *routes, const json_t *table, const struct link_states *links)
+{
+	want_private(&routes->wanted, table, links);
+	routes->due = true;
+	begin_private(routes);
+}
+
+void routes_for_dispatch(const json_t *table, const struct link_states *links, struct dispatch_paths *ret)
+{
+	unsigned used = infra_used_links(table);
+	const char *via, *from;
+
+	memset(ret, 0, sizeof *ret);
+	ret->self = links->self;
+	FOR_EACH_NODE(id, links->peers)
+		if (choose_link(links, table, used, id, &via, &from) && net_ip_parse(via, &ret->to[id].via))
+			(void)net_ip_parse(from, &ret->to[id].from);
+	for (size_t link = 0; link < NET_LINKS_MAX; link++) {
+		from = net_link_address(table, links->self, link);
+		if (from && net_ip_parse(from, &ret->links[ret->link_count]))
+			ret->link_count++;
+	}
+}
