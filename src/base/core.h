@@ -1,8 +1,8 @@
 /* The interface of all replicated parts.
  *
  * A core is a pure state machine that runs on every member: the configuration repository, the resource group manager, requests.  The engine
- * (src/node/clusterd/engine/engine.c) gives each core the same events in the same order on all members, so all have the same state.  To add a core, make
- * a folder with a struct core_ops, and add a row to the list in the engine. */
+ * (src/node/clusterd/engine/engine.c) gives each core the same events in the same order on all members, so all have the same state.  To add a
+ * core, make a folder with a struct core_ops, and add a row to the list in the engine. */
 #pragma once
 #include <jansson.h>
 

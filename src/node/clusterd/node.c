@@ -8,9 +8,9 @@
 #include "base/log.h"
 #include "core/dev/disktable.h"
 #include "core/dev/unclaimed.h"
-#include "node/clusterd/work/boot_mounts.h"
 #include "node/clusterd/disk/quarantine_file.h"
 #include "node/clusterd/rejoin.h"
+#include "node/clusterd/work/boot_mounts.h"
 
 struct engine_time node_now(void)
 {

@@ -6,8 +6,8 @@
 
 #include "base/log.h"
 #include "base/paths.h"
-#include "node/clusterd/node.h"
 #include "node/clusterd/disk/quarantine_file.h"
+#include "node/clusterd/node.h"
 #include "node/failfastd/failfast.h"
 #include "node/failfastd/panic.h"
 

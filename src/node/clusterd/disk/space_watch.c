@@ -8,8 +8,8 @@
 #include "base/paths.h"
 #include "base/shapes/daemons.h"
 #include "core/rgm/needed_paths.h"
-#include "node/clusterd/node.h"
 #include "node/clusterd/disk/space.h"
+#include "node/clusterd/node.h"
 
 #define ROUND_MS     5000
 #define WORKERS_MAX  4	/* with so many directories that hang, no other one is looked at */

@@ -10,10 +10,10 @@
 #include "base/json.h"
 #include "base/log.h"
 #include "base/paths.h"
+#include "node/clusterd/node.h"
 #include "node/clusterd/ring/corosync_stats.h"
 #include "node/clusterd/ring/delay_meter.h"
 #include "node/clusterd/ring/delay_status.h"
-#include "node/clusterd/node.h"
 
 #define DELAYS_FILE    "/var/cluster/delays"
 #define FILE_BYTES_MAX 65536

@@ -1,0 +1,24 @@
+/* Shared by the files that serve the socket. */
+#pragma once
+#include "node/clusterd/node.h"
+
+struct client {
+	struct client *next;
+	int64_t token;
+	struct vl_call *call;
+};
+
+void api_refuse(struct vl_call *call, int64_t code, const char *text);
+/* op: of a request; NULL: the call needs a current state.  True: the call has been answered with an error. */
+bool api_refuse_if_stale(struct vl_call *call, struct node *node, const char *op);
+/* The rgm of this machine, or of the container that the call is for.  NULL: the call has been answered with
+ * an error. */
+const struct rgm *api_rgm_of_call(const struct node *node, struct vl_call *call, const char *zone,
+				  const char *resource);
+/* An old infrastructure table may hold secrets.  Caller decrefs. */
+json_t *api_without_secrets(const json_t *o);
+
+/* Methods; ctx is the node. */
+void api_request(struct vl_call *call, json_t *json, void *ctx);
+void api_public_networks(struct vl_call *call, json_t *params, void *ctx);
+void api_change_networks(struct vl_call *call, json_t *json, void *ctx);

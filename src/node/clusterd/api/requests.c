@@ -1,0 +1,361 @@
+/* The method Request.  A request goes into the log, and is answered when it is done. */
+#include <errno.h>
+
+#include "base/log.h"
+#include "base/plain.h"
+#include "base/secret.h"
+#include "base/shapes/cluster.h"
+#include "base/type_name.h"
+#include "core/ops/ops.h"
+#include "node/clusterd/api/api.h"
+#include "node/clusterd/disk/quarantine_file.h"
+#include "scha_err.h"
+
+#define MESSAGE_MAX 2000 /* bytes */
+
+static struct client *client_take(struct node *node, int64_t token, const struct vl_call *call)
+{
+	for (struct client **at = &node->clients; *at; at = &(*at)->next) {
+		struct client *c = *at;
+
+		if (call ? c->call != call : c->token != token)
+			continue;
+		*at = c->next;
+		return c;
+	}
+	return NULL;
+}
+
+static void on_gone(struct vl_call *call, void *ctx)
+{
+	struct node *node = ctx;
+	struct client *c = client_take(node, 0, call);
+
+	if (!c)
+		return;
+	engine_client_gone(node->engine, c->token);
+	free(c);
+}
+
+void api_answer(struct node *node, const struct client_answer *answer)
+{
+	struct client *c = client_take(node, answer->client, NULL);
+
+	if (!c)
+		return;
+	if (answer->code == SCHA_ERR_NOERR && answer->tool_output)
+		vl_reply(c->call, ju_pack("{sO}", "tool_output", answer->tool_output));
+	else if (answer->code == SCHA_ERR_NOERR)
+		vl_reply(c->call, *answer->text ? request_reply_json(
+							  &(struct request_reply){ .warning = answer->text })
+						: NULL);
+	else
+		api_refuse(c->call, answer->code, answer->text);
+	free(c);
+}
+
+/* Works on this node only, without the cluster, because a quarantined node is not a member. */
+static void unquarantine(struct node *node, struct vl_call *call, const char *name)
+{
+	int r;
+
+	if (rgm_node_id(engine_rgm(node->engine), name) != node->self) {
+		_cleanup_free_ char *text = xasprintf(
+			"a quarantined node is outside the cluster: run this command on %s itself", name);
+
+		api_refuse(call, SCHA_ERR_NODE, text);
+		return;
+	}
+	if (!node->starts.on) {
+		api_refuse(call, SCHA_ERR_STATE, "this node is not quarantined");
+		return;
+	}
+	r = quarantine_file_lift(node);
+	if (r < 0) {
+		_cleanup_free_ char *text =
+			xasprintf("the disk of this node cannot be written: %s", strerror(-r));
+
+		api_refuse(call, SCHA_ERR_FAIL, text);
+		return;
+	}
+	log_notice("not quarantined any more; joining the cluster");
+	node_join(node);
+	vl_reply(call, NULL);
+}
+
+/* Does the request change the configuration of the cluster itself?  Then its secrets must not get into the
+ * log. */
+static bool is_about_cluster(const struct client_request *request)
+{
+	return ops_changes_cluster(request->op) || streq(request->table, "infrastructure");
+}
+
+/* The type of an OCF agent has no property for a password.  But a request is in the journal before the RGM
+ * refuses it. */
+static int refuse_ocf_secrets(struct node *node, const struct client_request *request, struct err *err)
+{
+	json_t *const kinds[] = { request->props, request->ext, request->any }, *value;
+	const char *name;
+
+	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++) {
+		json_object_foreach(kinds[i], name, value) {
+			if (!secret_is_ocf_parameter(name))
+				continue;
+			_cleanup_json_ json_t *json =
+				rgm_resource_json(engine_rgm(node->engine), request->rs, NULL, 0);
+			_cleanup_shape_ const struct get_resource_reply *rs = get_resource_reply_read(json);
+			_cleanup_free_ char *type =
+				type_name_canonical(request->has.type ? request->type : rs->type);
+
+			if (type_name_after(type, VENDOR_OCF))
+				return err_set(err, -EPERM, SECRET_ADVICE, name, name);
+		}
+	}
+	return 0;
+}
+
+/* The history shows these texts on the terminals of other users.  text NULL: sets nothing. */
+static void set_plain_text(json_t *request, const char *key, const char *text)
+{
+	_cleanup_free_ char *plain = text ? plain_text(text) : NULL;
+
+	if (plain)
+		ju_set_str(request, key, plain);
+}
+
+/* A request that waits for the end of a hiccup. */
+struct paused {
+	uv_timer_t timer;
+	struct node *node;
+	struct vl_call *call;
+	json_t *params;
+	char *user;
+};
+
+static void submit_request(struct node *node, struct vl_call *call, json_t *json, const char *user);
+
+static void on_paused_gone(struct vl_call *call, void *ctx)
+{
+	((struct paused *)ctx)->call = NULL;
+}
+
+static void on_pause_over(uv_handle_t *timer)
+{
+	struct paused *p = timer->data;
+
+	if (p->call) {
+		vl_call_on_close(p->call, NULL, NULL);
+		submit_request(p->node, p->call, p->params, p->user);
+	}
+	json_decref(p->params);
+	free(p->user);
+	free(p);
+}
+
+static void on_pause_timer(uv_timer_t *timer)
+{
+	uv_close((uv_handle_t *)timer, on_pause_over);
+}
+
+/* True: the request is submitted again later. */
+static bool pause_request(struct node *node, struct vl_call *call, json_t *params, const char *op,
+			  const char *user)
+{
+	_cleanup_free_ char *waiting = NULL;
+	struct stale_facts facts = watch_stale_facts(node, &waiting);
+	struct paused *p;
+
+	if (!stale_is_hiccup(&facts, op))
+		return false;
+	p = xcalloc(1, sizeof *p);
+	*p = (struct paused){ .node = node,
+			      .call = call,
+			      .params = json_incref(params),
+			      .user = xstrdup(user),
+			      .timer.data = p };
+	vl_call_on_close(call, on_paused_gone, p);
+	uv_timer_init(node->loop, &p->timer);
+	uv_timer_start(&p->timer, on_pause_timer, STALE_HICCUP_MS / 10, 0);
+	return true;
+}
+
+static void submit_request(struct node *node, struct vl_call *call, json_t *json, const char *user)
+{
+	_cleanup_shape_ const struct request_params *params = request_params_read(json);
+	_cleanup_shape_ const struct client_request *request = client_request_read(params->request);
+	bool of_agent = streq(request->op, "control") || streq(request->op, "status");
+	const struct rgm *rgm = api_rgm_of_call(node, call, params->zone, of_agent ? request->rs : NULL);
+	json_t *copy;
+	_cleanup_free_ char *by = NULL, *waiting = NULL;
+	struct err err = { 0 };
+	struct client *c;
+	struct engine_update u;
+
+	if (!rgm)
+		return;
+	if ((is_about_cluster(request) ? secret_refuse(request->json, &err)
+				       : refuse_ocf_secrets(node, request, &err)) < 0) {
+		api_refuse(call, SCHA_ERR_PROP, err.text);
+		return;
+	}
+	if (streq(request->op, "node_unquarantine")) {
+		unquarantine(node, call, request->node);
+		return;
+	}
+	waiting = quarantine_file_waiting_for(node);
+	if (waiting) {
+		api_refuse(call, SCHA_ERR_RECONF, waiting);
+		return;
+	}
+	if (pause_request(node, call, json, request->op, user) ||
+	    api_refuse_if_stale(call, node, request->op))
+		return;
+	c = xcalloc(1, sizeof *c);
+	c->token = ++node->client_counter;
+	c->call = call;
+	c->next = node->clients;
+	node->clients = c;
+	vl_call_on_close(call, on_gone, node);
+	copy = json_deep_copy(request->json);
+	set_plain_text(copy, "cmd", params->has.cmd ? params->cmd : request->has.cmd ? request->cmd : NULL);
+	set_plain_text(copy, "message", request->has.message ? request->message : NULL);
+	ju_set_int(copy, "run", params->run);
+	if (rgm_self(rgm) != node->self)
+		ju_set_int(copy, "as", rgm_self(rgm));
+	by = xasprintf("%s@%s", user, rgm_node_name(rgm, rgm_self(rgm)));
+	engine_request(node->engine, node_time(node), c->token, copy, by, &u);
+	json_decref(copy);
+	node_take(node, &u);
+}
+
+/* A request that waits until its fence passwords are in the store for secrets. */
+struct storing {
+	struct node *node;
+	struct vl_call *call;
+	json_t *params;
+	char *user;
+};
+
+static void on_storing_gone(struct vl_call *call, void *ctx)
+{
+	(void)call;
+	((struct storing *)ctx)->call = NULL;
+}
+
+static void on_stored(void *ctx, json_t *request, const char *error)
+{
+	struct storing *s = ctx;
+
+	if (s->call)
+		vl_call_on_close(s->call, NULL, NULL);
+	if (s->call && !request)
+		api_refuse(s->call, SCHA_ERR_PROP, error);
+	if (s->call && request) {
+		json_object_set(s->params, "request", request);
+		submit_request(s->node, s->call, s->params, s->user);
+	}
+	json_decref(s->params);
+	free(s->user);
+	free(s);
+}
+
+static void handle_request(struct node *node, struct vl_call *call, const struct request_params *params,
+			   const char *user)
+{
+	_cleanup_shape_ const struct client_request *request = client_request_read(params->request);
+	struct storing *s;
+
+	if (!secrets_are_in(request)) {
+		submit_request(node, call, params->json, user);
+		return;
+	}
+	s = xcalloc(1, sizeof *s);
+	*s = (struct storing){
+		.node = node, .call = call, .params = api_without_secrets(params->json), .user = xstrdup(user)
+	};
+	if (!params->has.cmd) {
+		_cleanup_shape_ const struct request_params *hidden = request_params_read(s->params);
+		_cleanup_shape_ const struct client_request *shown = client_request_read(hidden->request);
+
+		ju_set_str(s->params, "cmd", shown->cmd);
+	}
+	vl_call_on_close(call, on_storing_gone, s);
+	secrets_take_out(node->loop, ccr_table(engine_ccr(node->engine), "infrastructure"), request->json,
+			 on_stored, s);
+}
+
+/* A request that waits until the name of its user is looked up.  The history of the configuration records
+ * that name. */
+struct nameless {
+	struct node *node;
+	struct vl_call *call;
+	const struct request_params *params;
+	struct name_question *question;
+};
+
+static void nameless_free(struct nameless *n)
+{
+	shape_free(n->params);
+	free(n);
+}
+
+static void on_nameless_gone(struct vl_call *call, void *ctx)
+{
+	struct nameless *n = ctx;
+
+	(void)call;
+	names_forget(n->question);
+	nameless_free(n);
+}
+
+static void on_name(void *ctx, const char *name)
+{
+	struct nameless *n = ctx;
+
+	vl_call_on_close(n->call, NULL, NULL);
+	handle_request(n->node, n->call, n->params, name);
+	nameless_free(n);
+}
+
+/* The table of requests (src/core/ops/table.c) has the right that each request needs. */
+static bool may_ask(struct vl_call *call, const json_t *json)
+{
+	_cleanup_shape_ const struct client_request *request = client_request_read(json);
+	enum op_right right;
+	struct err err = { 0 };
+
+	if (ops_check(json, &right, &err) < 0)
+		api_refuse(call, SCHA_ERR_INVAL, err.text);
+	else if (strlen(request->message) > MESSAGE_MAX)
+		api_refuse(call, SCHA_ERR_INVAL,
+			   "the message for the history is too long: use 2000 bytes at most");
+	else if (right == OP_CONFIGURES && vl_call_peer(call)->role < VL_ADMIN)
+		vl_error_text(call, "org.varlink.service.PermissionDenied",
+			      "this needs root or a member of the group cluster-admin");
+	else
+		return true;
+	return false;
+}
+
+void api_request(struct vl_call *call, json_t *json, void *ctx)
+{
+	_cleanup_shape_ const struct request_params *params = request_params_read(json);
+	struct node *node = ctx;
+	uid_t uid = vl_call_peer(call)->uid;
+	struct nameless *n;
+
+	if (!may_ask(call, params->request))
+		return;
+
+	if (uid == 0) {
+		_cleanup_free_ char *person = plain_text(params->person),
+				    *by = xasprintf("root (%.64s)", person);
+
+		handle_request(node, call, params, *person ? by : "root");
+		return;
+	}
+	n = xcalloc(1, sizeof *n);
+	*n = (struct nameless){ .node = node, .call = call, .params = TAKE_PTR(params) };
+	vl_call_on_close(call, on_nameless_gone, n);
+	n->question = names_ask_user(node->names, uid, on_name, n);
+}
