@@ -1,7 +1,7 @@
 /* Load limits: Load_factors of groups against the limits of nodes, and which groups make room for others.
  *
  * No group comes to a node where it would exceed a hard limit, neither by itself nor by hand.  If another group takes the room first,
- * apply.c drops the decision.  Groups that are on the node already stay when a limit is lowered.  A node above a soft limit is less
+ * on_decision() drops the decision.  Groups that are on the node already stay when a limit is lowered.  A node above a soft limit is less
  * preferred.  A group that finds no room displaces groups of lower Priority, on the node where that costs least.  Groups with
  * Preemption_mode Never or RG_system are not displaced, nor are suspended and quiesced groups. */
 #include "core/rgm/load.h"

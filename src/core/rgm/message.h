@@ -12,7 +12,7 @@ extern const struct message_kind rgm_messages[RGM_MESSAGE_COUNT + 1];
 
 #define WHY_SIZE 1024                   /* bytes of a reason */
 
-/* From the president: an action for a group.  Which members of the struct are used depends on `what`; see apply.c. */
+/* From the president: an action for a group.  Which members of the struct are used depends on `what`; see apply_decision.c. */
 enum decision_kind {
 	DECIDE_ONLINE, DECIDE_OFFLINE, DECIDE_FAILBACK, DECIDE_NO_FAILBACK, DECIDE_REST, DECIDE_PREEMPT, DECIDE_QUIESCE, DECIDE_SWITCH,
 	DECIDE_AUTO, DECIDE_OFF, DECIDE_RESTART, DECIDE_GIVEOVER, DECIDE_RS_RESTART, DECIDE_CLEAR, DECIDE_IGNORE_START, DECIDE_PROXY_STATE,

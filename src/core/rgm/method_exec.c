@@ -557,7 +557,7 @@ static void start_failed(struct rgm *rgm, struct rgm_rs *rs, struct core_update 
 	report_group(rgm, rg, rs->name, u);   /* report START_FAILED before Stop runs */
 }
 
-/* With Failover_mode HARD the report may make this node panic (apply.c), but not for a resource that never started. */
+/* With Failover_mode HARD the report may make this node panic (apply_report.c), but not for a resource that never started. */
 static void stop_failed(struct rgm_rs *rs, enum rt_method method)
 {
 	const char *mode = rs_prop(rs, "Failover_mode");

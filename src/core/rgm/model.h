@@ -360,12 +360,16 @@ nodeset rg_nodes_in(const struct rgm_rg *rg, unsigned states);          /* bit m
 #define RG_MASK_HERE    (RG_MASK_ONLINE | IN(RG_PENDING_ONLINE))
 #define RG_MASK_PENDING (IN(RG_PENDING_ONLINE) | IN(RG_PENDING_OFFLINE))
 
+void list_resources(struct rgm *rgm, const struct rgm_rg *rg /* may be NULL */);        /* in rgm->resources */
+void unlist_resources(struct rgm *rgm, const struct rgm_rg *rg /* may be NULL */);
+
+/* from_tables.c */
 struct rgm_rg *rg_from_table(struct rgm *rgm, const char *name, const json_t *data);    /* not in rgm->rgs; NULL: an unknown type */
 /* Replaces the group of that name by rg, or removes it if rg is NULL.  Returns the old one. */
 struct rgm_rg *rg_swap(struct rgm *rgm, const char *name, struct rgm_rg *rg);
 struct rgm_rg *rg_free(struct rgm_rg *rg);
 
-/* apply.c */
+/* apply_members.c */
 void container_clear(struct rgm *rgm, uint32_t id);     /* the container is down */
 void containers_follow_machines(struct rgm *rgm);       /* call it when the state of a machine has changed */
 

@@ -1,5 +1,5 @@
 /* Resource group manager: what runs where, and what happens next.  Pure.  Three parts over one model (src/core/rgm/README.md):
- *   apply   every member, on every rgm.* message: state x event -> state          (apply.c)
+ *   apply   every member, on every rgm.* message: state x event -> state          (apply.h)
  *   decide  the president: state -> decisions, as messages                        (decide.c, ops.c)
  *   local   each node: carries out the decisions for it, method by method         (method_exec.c) */
 #pragma once

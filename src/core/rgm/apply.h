@@ -1,0 +1,22 @@
+/* state x event -> state, the same on every member.  Nothing here depends on which node is president, or on a
+ * clock: the messages carry the time and all else that is needed (message.h).  Private to src/core/rgm. */
+#pragma once
+#include "core/rgm/model.h"
+
+void rgm_apply(struct rgm *rgm, const struct message *message, struct core_update *u);
+
+/* apply_members.c */
+void rgm_membership(struct rgm *rgm, const struct cmm_membership *m, struct core_update *u);
+void rgm_node_ready(struct rgm *rgm, uint32_t id, struct core_update *u);
+void rgm_node_dead(struct rgm *rgm, uint32_t id, const char *how, struct core_update *u);
+void on_container(struct rgm *rgm, const struct message *message, struct core_update *u);
+
+/* apply_decision.c */
+void on_decision(struct rgm *rgm, const struct message *message, struct core_update *u);
+void push_time(int64_t *times, size_t n, int64_t at);
+void clear_failures(struct rgm_rg *rg);
+
+/* apply_report.c */
+void on_report(struct rgm *rgm, const struct message *message, struct core_update *u);
+void on_prepared(struct rgm *rgm, const struct message *message, struct core_update *u);
+void on_status(struct rgm *rgm, const struct message *m, struct core_update *u);

@@ -1,0 +1,298 @@
+/* What each decision of the president changes (apply.h). */
+#include "base/old_texts.h"
+#include "core/rgm/apply.h"
+#include "core/rgm/deps.h"
+#include "core/rgm/election.h"
+#include "core/rgm/load.h"
+#include "core/rgm/method_exec.h"
+#include "core/rgm/placement.h"
+
+void push_time(int64_t *times, size_t n, int64_t at)
+{
+	memmove(times + 1, times, (n - 1) * sizeof *times);
+	times[0] = at;
+}
+
+static void do_online(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decision *d, struct core_update *u)
+{
+	rg->all.on[d->node].state = RG_PENDING_ONLINE;
+	rg->all.moved = ++rgm->moves;
+	rg->all.moved_ms = d->at;
+	rg->all.on[d->node].held_until =
+		0; /* end a hold that was ignored: else the group would leave when another node joins */
+	rg->all.fresh = false;
+	election_close(rg, d->node);
+	if (rg->all.intent == INTENT_SWITCH && !nodeset_has(rg->all.intent_nodes, d->node)) {
+		rg->all.intent = INTENT_NONE; /* the group could not go where it was switched to */
+		rg->all.intent_nodes = 0;
+	}
+	if (d->node == rgm->self)
+		exec_direct(rgm, rg, DIRECTIVE_ONLINE, u);
+}
+
+static void do_offline(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decision *d,
+		       struct core_update *u)
+{
+	rg->all.on[d->node].state = RG_PENDING_OFFLINE;
+	rg->all.moved = ++rgm->moves;
+	rg->all.moved_ms = d->at;
+	if (d->node == rgm->self)
+		exec_direct(rgm, rg, DIRECTIVE_OFFLINE, u);
+}
+
+void clear_failures(struct rgm_rg *rg)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(rg->all.on); i++)
+		memset(rg->all.on[i].failures, 0, sizeof rg->all.on[i].failures);
+	rg->all.retries = 0;
+}
+
+static void do_retry(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decision *d, struct core_update *u)
+{
+	FOR_EACH_NODE(id, d->nodes)
+		memset(rg->all.on[id].failures, 0, sizeof rg->all.on[id].failures);
+	rg->all.retries++;
+}
+
+static void asked_for(struct rgm_rg *rg)
+{
+	rg->all.quiesced = false; /* lasts until the next request for the group */
+}
+
+static void do_switch(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decision *d, struct core_update *u)
+{
+	(void)rgm;
+	(void)u;
+	asked_for(rg);
+	rg->all.intent = INTENT_SWITCH;
+	rg->all.intent_nodes = d->nodes;
+	rg->all.admin_offline = false;
+	rg->all.failback_due = false;
+	rg->all.restart = 0;
+	if (d->by_hand) {
+		clear_failures(rg);
+		rg->all.fewer = nodeset_count(rg->all.intent_nodes) < rg_prop_int(rg, "Desired_primaries");
+	}
+	FOR_EACH_NODE(id, rg->all.intent_nodes)
+		rg->all.on[id].held_until = 0;
+	if (rg_nodes_in(rg, RG_MASK_ONLINE | RG_MASK_PENDING) == rg->all.intent_nodes &&
+	    !rg_nodes_in(rg, RG_MASK_PENDING))
+		rg->all.intent = INTENT_NONE; /* the group is there already */
+	rg->all.intent_nodes = rg->all.intent == INTENT_NONE ? 0 : rg->all.intent_nodes;
+}
+
+static void do_auto(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decision *d, struct core_update *u)
+{
+	(void)rgm;
+	(void)d;
+	(void)u;
+	asked_for(rg);
+	rg->all.intent = INTENT_NONE;
+	rg->all.admin_offline = false;
+	rg->all.fewer = false;
+	rg->all.fresh |= !rg_nodes_in(
+		rg, ~IN(RG_OFFLINE)); /* it waits for Init methods, else the fastest node would get it */
+	clear_failures(rg);
+}
+
+static void do_off(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decision *d, struct core_update *u)
+{
+	(void)rgm;
+	(void)d;
+	(void)u;
+	asked_for(rg);
+	rg->all.intent = INTENT_NONE;
+	rg->all.restart = 0;
+	rg->all.admin_offline = true;
+	if (rg->all.term)
+		election_forget(rg);
+}
+
+static void do_restart(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decision *d,
+		       struct core_update *u)
+{
+	struct rgm_rs *rs = d->rs ? rg_rs_find(rg, d->rs) : NULL;
+
+	(void)rgm;
+	(void)u;
+	asked_for(rg);
+	rg->all.restart |= d->nodes & rg_nodes_in(rg, RG_MASK_ONLINE);
+	if (rs) /* the monitor of the resource asked for it: count the restart */
+		FOR_EACH_NODE(id, d->nodes)
+			push_time(rs->all.on[id].rg_restarts, RESTARTS_KEPT, d->at);
+}
+
+static void do_giveover(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decision *d,
+			struct core_update *u)
+{
+	struct rgm_rs *rs = d->rs ? rg_rs_find(rg, d->rs) : NULL;
+	do_switch(rgm, rg, d, u);
+	if (!rs ||
+	    !rs_is_address(
+		    rs)) /* the Monitor_check of an address says when the network of a node is good again */
+		rg->all.on[d->node].gave_over = d->at;
+	if (rs)
+		memset(rs->all.on[d->node].restarts, 0, sizeof rs->all.on[d->node].restarts);
+}
+
+static void do_rs_restart(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decision *d,
+			  struct core_update *u)
+{
+	struct rgm_rs *rs = d->rs ? rg_rs_find(rg, d->rs) : NULL;
+	if (!rs)
+		return;
+	push_time(rs->all.on[d->node].restarts, RESTARTS_KEPT, d->at);
+	if (d->done) {
+		exec_follow_restart(rgm, rs, d->node, u);
+		return;
+	}
+	rs->all.on[d->node].state = RS_STOPPING; /* else the restart would look done before it has begun */
+	if (d->node == rgm->self)
+		exec_restart(rgm, rs, u);
+}
+
+static void do_clear(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decision *d, struct core_update *u)
+{
+	struct rgm_rs *rs = d->rs ? rg_rs_find(rg, d->rs) : NULL;
+
+	rg->all.intent = INTENT_NONE; /* a switch that was stopped by the failure does not continue */
+	rg->all.intent_nodes = 0;
+	if (rs && nodeset_has(d->nodes, rgm->self))
+		exec_clear_failed_stop(rgm, rs, u);
+}
+
+static void do_ignore_start(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decision *d,
+			    struct core_update *u)
+{
+	struct rgm_rs *rs = d->rs ? rg_rs_find(rg, d->rs) : NULL;
+
+	if (rs && d->node == rgm->self)
+		exec_ignore_failed_start(rs);
+}
+
+/* The proxy reports its own state, so its status follows. */
+static void do_proxy_state(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decision *d,
+			   struct core_update *u)
+{
+	struct rgm_rs *rs = d->rs ? rg_rs_find(rg, d->rs) : NULL;
+
+	if (rs && d->node == rgm->self)
+		exec_set_proxy_state(rgm, rs, d->online, u);
+}
+
+static void do_no_failback(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decision *d,
+			   struct core_update *u)
+{
+	(void)rgm;
+	(void)d;
+	(void)u;
+	rg->all.failback_due = false;
+}
+
+/* Running methods may end, or are killed.  Whatever their result, the group is neither restarted nor moved.
+ */
+static void do_quiesce(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decision *d,
+		       struct core_update *u)
+{
+	(void)rgm;
+	if (d->kill)
+		exec_kill(rg, u);
+	rg->all.intent = INTENT_NONE;
+	rg->all.intent_nodes = 0;
+	rg->all.restart = 0;
+	rg->all.failback_due = false;
+	rg->all.quiesced = true;
+}
+
+/* The group makes room for one of higher Priority, so it stays off that node for a while. */
+static void do_preempt(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decision *d,
+		       struct core_update *u)
+{
+	(void)u;
+	rg->all.on[d->node].held_until = d->until;
+	rg->all.on[d->node].held_strictly = true; /* even if no other node is left: there is no room */
+	rg->all.intent = INTENT_NONE;
+	rg->all.intent_nodes = 0;
+	if (!rgm->hold_ends_ms || rg->all.on[d->node].held_until < rgm->hold_ends_ms)
+		rgm->hold_ends_ms = rg->all.on[d->node].held_until;
+}
+
+/* Only logs the reason; on_decision() has stored it. */
+static void do_rest(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decision *d, struct core_update *u)
+{
+	(void)rgm;
+	(void)d;
+	core_note(u, "warning", "resource group %s: %s", rg->name, rg->all.why ? rg->all.why : "");
+}
+
+/* A versioned decision is dropped if the group has changed since it was made; the president then decides
+ * again. */
+static const struct {
+	bool versioned, names_node;
+	void (*fn)(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decision *d, struct core_update *u);
+	bool takes_room;
+} decisions[DECISION_COUNT] = {
+	[DECIDE_ONLINE] = { true, true, do_online, .takes_room = true },
+	[DECIDE_OFFLINE] = { true, true, do_offline },
+	[DECIDE_FAILBACK] = { true, false, do_switch },
+	[DECIDE_NO_FAILBACK] = { true, false, do_no_failback },
+	[DECIDE_REST] = { true, false, do_rest },
+	[DECIDE_RETRY] = { true, false, do_retry },
+	[DECIDE_PREEMPT] = { true, true, do_preempt },
+	[DECIDE_QUIESCE] = { false, false, do_quiesce },
+	[DECIDE_SWITCH] = { false, false, do_switch },
+	[DECIDE_AUTO] = { false, false, do_auto },
+	[DECIDE_OFF] = { false, false, do_off },
+	[DECIDE_RESTART] = { false, false, do_restart },
+	[DECIDE_GIVEOVER] = { false, true, do_giveover },
+	[DECIDE_RS_RESTART] = { false, true, do_rs_restart },
+	[DECIDE_CLEAR] = { false, false, do_clear },
+	[DECIDE_IGNORE_START] = { false, true, do_ignore_start },
+	[DECIDE_PROXY_STATE] = { false, true, do_proxy_state },
+	[DECIDE_ASK] = { true, false, election_ask },
+	[DECIDE_ACCEPT_LOSS] = { false, false, election_force },
+};
+
+/* Has another group changed that the decision depends on? */
+static bool others_moved(const struct rgm *rgm, const struct rgm_decision *d)
+{
+	const char *name;
+	json_t *v;
+
+	json_object_foreach((json_t *)d->seen, name, v) {
+		const struct rgm_rg *other = rg_find(rgm, name);
+
+		if (!other || other->all.ver != (uint64_t)json_integer_value(v))
+			return true;
+	}
+	return false;
+}
+
+/* Has another group taken the room on the node meanwhile? */
+static bool is_overtaken(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t node)
+{
+	char why[WHY_NOT_SIZE];
+
+	return node && load_exceeds(rgm, rg, node, false, why);
+}
+
+void on_decision(struct rgm *rgm, const struct message *message, struct core_update *u)
+{
+	const struct rgm_decision *d = message_body(message);
+	struct rgm_rg *rg = rg_find(rgm, d->rg);
+
+	if (!rg || (decisions[d->what].versioned && d->ver != rg->all.ver))
+		return;
+	if ((decisions[d->what].versioned && others_moved(rgm, d)) ||
+	    (decisions[d->what].takes_room && is_overtaken(rgm, rg, d->node))) {
+		rg->president.decided_ver = 0; /* the president decides again */
+		rg_reconsider(rg);
+		return;
+	}
+	if (decisions[d->what].names_node && (!d->node || rgm->node[d->node].state != NODE_UP))
+		return;
+	rg_raise_version(rg);
+	rg_set_why(rg, d->why, reason_or_old(json_is_object(d->reason) ? d->reason : NULL, d->why));
+	rg_states_changed(rg);
+	decisions[d->what].fn(rgm, rg, d, u);
+}
