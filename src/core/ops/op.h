@@ -104,6 +104,10 @@ struct cluster {
 /* Starts the request: fills op->table and op->data, or sends decisions.  OP_LATER: nothing was done; the driver tries again after the next event.
  * -errno: the function has called op_fail(). */
 typedef int op_start_fn(struct rgm *rgm, struct op *op, struct core_update *u);
+/* Sends the decisions that follow the commit. */
+typedef void op_after_fn(struct rgm_rg *rg, struct op *op, struct core_update *u);
+/* False: the answer waits, even if the group of the request has settled. */
+typedef bool op_settled_fn(struct rgm *rgm, struct op *op);
 /* Called when the group has settled: sets the result of the request. */
 typedef void op_outcome_fn(struct rgm *rgm, struct op *op, struct core_update *u);
 /* Changes `goal`, the infrastructure table or the table of disks, as requested, or refuses with the reason. */
@@ -116,9 +120,15 @@ struct op_kind {
 	struct op_description about;
 	op_start_fn     *start;
 	op_outcome_fn   *outcome;
+	op_after_fn     *after_commit;
+	op_settled_fn   *settled;
 	change_aim_fn   *aim;
 	change_scrub_fn *scrub;
 	uint32_t         level;         /* the lowest level of the cluster that has this request; 0: all */
+	bool             is_report;     /* it goes to all members as RGM_STATUS, not to the president */
+	bool             ignores_group; /* a method of the group may wait for the answer, so the answer does not wait for the group */
+	bool             may_be_emergency;      /* with `force` it runs no Validate, and waits for nothing */
+	bool             ends_cluster;  /* all members leave at its answer */
 	bool             of_disks;      /* aim changes the table of disks, not the infrastructure table */
 	bool             scans;         /* all members look for disks before the change, and update /dev/did before the answer */
 	bool             may_stay_unfenced;     /* if keys cannot be put on a disk, it becomes "nofencing", and the request succeeds */
@@ -157,6 +167,7 @@ struct rgm_rs *need_rs_named(struct rgm *rgm, struct op *op, const char *name);
 struct rgm_rs *need_rs(struct rgm *rgm, struct op *op);
 /* True: every node where the group is not offline has carried out the committed configuration, and nothing is left to decide. */
 bool is_settled(struct rgm *rgm, const struct op *op, const struct rgm_rg *rg);
+op_settled_fn all_are_settled;
 int need_steady(const struct rgm *rgm, struct op *op, const struct rgm_rg *rg);
 int parse_nodes(const struct rgm *rgm, struct op *op, const struct rgm_rg *rg, nodeset *ret);
 /* Appends a copy of `run` to the list.  Takes over run->args. */
@@ -218,7 +229,9 @@ op_start_fn start_type_add, start_type_remove, start_type_change, start_group_ad
 	start_resource_clear, start_table_change, start_control, start_type_refresh, start_cluster_check, start_record_write,
 	start_accept_loss, start_rehearse, start_resource_tool;
 op_outcome_fn outcome_none, outcome_enable, outcome_online, outcome_offline, outcome_evacuate, outcome_node_leave, outcome_shutdown,
-	outcome_control;
+	outcome_control, outcome_switch, outcome_restart;
+op_after_fn after_bring, after_suspend, after_resume;
+op_settled_fn node_is_settled, control_is_settled;
 change_aim_fn aim_quorum_add, aim_quorum_remove, aim_quorum_enable, aim_quorum_disable, aim_quorum_reset, aim_node_add, aim_node_remove,
 	aim_node_confirm_off,
 	aim_node_maintain, aim_node_reset, aim_node_set, aim_limit_create, aim_limit_set, aim_limit_delete, aim_installmode, aim_cluster_set,
@@ -226,8 +239,6 @@ change_aim_fn aim_quorum_add, aim_quorum_remove, aim_quorum_enable, aim_quorum_d
 	aim_disk_set, aim_link_add, aim_link_remove, aim_link_set, aim_container_add, aim_container_remove, aim_level_commit;
 change_scrub_fn scrub_cleared, scrub_followers, scrub_removed, scrub_set;
 
-/* Returns the decision to quiesce the group, with the argument `kill` of the request. */
-struct rgm_decision quiesce(const struct rgm_rg *rg, const struct op *op, const char *text);
 /* Does Failover_mode of the resource allow the tag? */
 int control_mode(struct rgm *rgm, struct op *op, const struct rgm_rs *rs, const char *tag);
 /* Handles the tags that affect only one resource (control.c).  False: it is not such a tag.  *ret: the result, as for op_start_fn. */

@@ -20,7 +20,6 @@
 #include "core/rgm/decide.h"
 #include "core/rgm/deps.h"
 #include "core/rgm/index.h"
-#include "core/rgm/placement.h"
 
 #define OPS_MAX 512             /* open requests; a further one is refused */
 
@@ -349,7 +348,7 @@ static bool resumed(const struct rgm *rgm, struct op *op)
 
 		if (!streq(ops->commits[i].tx, op->id))
 			continue;
-		found = rs && op->kind->start != start_record_write ? rs_find(rgm, rs) : NULL;  /* a method of the group may wait for it */
+		found = rs && !op->kind->ignores_group ? rs_find(rgm, rs) : NULL;
 		op->committed = ops->commits[i].n;
 		op->phase = ops->commits[i].durable ? OP_UPDATING : OP_COMMITTING;
 		(void)snprintf(op->rg, sizeof op->rg, "%s", found ? found->rg->name : op->args.rg ? op->args.rg : "");
@@ -419,18 +418,8 @@ bool is_settled(struct rgm *rgm, const struct op *op, const struct rgm_rg *rg)
 	return true;
 }
 
-static bool resource_restart_done(const struct rgm *rgm, const struct op *op)
-{
-	const struct rgm_rs *rs;
-
-	if (!streq(op->kind->about.name, "control") || !strieq(op->args.tag, "RESOURCE_RESTART"))
-		return true;
-	rs = rs_find(rgm, op->args.rs);
-	return !rs || (rs->all.on[op->from].state != RS_STARTING && rs->all.on[op->from].state != RS_STOPPING);
-}
-
 /* Begins with the group that was not settled at the last event.  So an event seldom costs a pass over those that are. */
-static bool all_are_settled(struct rgm *rgm, struct op *op)
+bool all_are_settled(struct rgm *rgm, struct op *op)
 {
 	for (size_t i = 0; i < rgm->rg_count; i++, op->unsettled++) {
 		op->unsettled %= rgm->rg_count;
@@ -438,13 +427,6 @@ static bool all_are_settled(struct rgm *rgm, struct op *op)
 			return false;
 	}
 	return true;
-}
-
-static bool waits_for_all_groups(const struct rgm *rgm, const struct op *op)
-{
-	if (streq(op->kind->about.name, "evacuate") || streq(op->kind->about.name, "node_leave"))
-		return rgm->node[rgm_node_id(rgm, op->args.node)].state == NODE_UP;
-	return streq(op->kind->about.name, "cluster_shutdown");
 }
 
 /* A command has many requests open, and an event changes one group.  A group that stands alone and runs methods cannot settle before its
@@ -474,11 +456,11 @@ static void settle(struct rgm *rgm, struct op *op, struct core_update *u)
 	rg = op->rg[0] ? rg_find(rgm, op->rg) : NULL;
 	if (rg)
 		note_busy(rgm, op, rg);
-	if (waits_for_all_groups(rgm, op) && !all_are_settled(rgm, op))
+	if (op->kind->settled && !op->kind->settled(rgm, op))
 		return;
 	if (op->committed && rgm->records.tx[0])        /* the next request may create a deleted resource again */
 		return;
-	if ((rg && !is_settled(rgm, op, rg)) || !resource_restart_done(rgm, op))
+	if (rg && !is_settled(rgm, op, rg))
 		return;
 	op->kind->outcome(rgm, op, u);
 	op->phase = OP_DONE;
@@ -526,35 +508,10 @@ static void rebuild(struct rgm *rgm, struct op *op, struct core_update *u)
 		op->phase = OP_UPDATING;
 }
 
-/* After the commit, scswitch -Z brings the group online.  A suspended group is quiesced until it is resumed. */
-static void after_commit(struct rgm *rgm, struct op *op, struct core_update *u)
-{
-	struct rgm_rg *rg = rg_find(rgm, op->rg);
-
-	if (rg && streq(op->kind->about.name, "group_bring")) {
-		bool suspended = rg_prop_bool(rg, "Suspend_automatic_recovery");
-		struct rgm_decision d = by_hand(rg, op, suspended ? DECIDE_SWITCH : DECIDE_AUTO, "brought online");
-
-		if (suspended)          /* a suspended group does not start by itself */
-			d.nodes = rg_ideal(rgm, rg);
-		op_decide(op, &d, u);
-	}
-	if (rg && streq(op->kind->about.name, "group_suspend")) {
-		struct rgm_decision d = quiesce(rg, op, "suspended");
-
-		op_decide(op, &d, u);
-	}
-	if (rg && streq(op->kind->about.name, "group_resume") && rg->all.quiesced) {
-		struct rgm_decision d = by_hand(rg, op, rg->all.admin_offline ? DECIDE_OFF : DECIDE_AUTO, "resumed");
-
-		op_decide(op, &d, u);
-	}
-}
-
 /* An emergency asks no agent, and waits for no group. */
 static bool is_emergency(const struct op *op)
 {
-	return op->args.force && (op->kind->start == start_group_change || op->kind->start == start_resource_change);
+	return op->args.force && op->kind->may_be_emergency;
 }
 
 static void finish_at_once(struct rgm *rgm, struct op *op, struct core_update *u)
@@ -598,7 +555,8 @@ static void op_step(struct rgm *rgm, struct op *op, struct core_update *u)
 		case OP_COMMITTING:
 			break;
 		case OP_UPDATING:
-			after_commit(rgm, op, u);
+			if (op->kind->after_commit && rg_find(rgm, op->rg))
+				op->kind->after_commit(rg_find(rgm, op->rg), op, u);
 			op->phase = OP_SETTLING;
 			break;
 		case OP_SETTLING:
@@ -679,11 +637,12 @@ static void on_preside(void *core, const struct core_context *c, bool president,
 static void on_response(const struct core_context *c, const struct message *message, struct core_update *u)
 {
 	const struct ops_response *response = message_body(message);
+	const struct op_kind *kind = response->op ? op_kind_find(response->op) : NULL;
 
 	if (response->to == c->self)
 		core_push(&u->answer, ju_pack("{ss,sI,ss,sO*}", "id", response->id, "code", (json_int_t)response->code, "text", response->text,
 					      "tool_output", response->tool_output));
-	u->shutdown |= response->op && streq(response->op, "cluster_shutdown") && response->code == SCHA_ERR_NOERR;
+	u->shutdown |= kind && kind->ends_cluster && response->code == SCHA_ERR_NOERR;
 }
 
 static void on_prepare(const struct core_context *c, const struct message *message, struct core_update *u)
@@ -816,9 +775,10 @@ struct ops *ops_free(struct ops *ops)
 json_t *ops_request_message(const json_t *request, const char *id, const char *by, uint32_t to)
 {
 	const char *op = ju_str(request, "op", "");
+	const struct op_kind *kind = op_kind_find(op);
 	json_t *m;
 
-	if (streq(op, "status")) {
+	if (kind && kind->is_report) {
 		m = message_write(&rgm_messages[RGM_STATUS], &(struct rgm_status) {
 			.id = id, .rg = ju_str(request, "rg", ""), .rs = ju_str(request, "rs", ""), .status = ju_str(request, "status", ""),
 			.msg = ju_str(request, "msg", ""), .found = ju_str(request, "found", NULL), .values = ju_obj(request, "values") });

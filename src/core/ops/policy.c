@@ -36,23 +36,37 @@ int start_group_resume(struct rgm *rgm, struct op *op, struct core_update *u)
 	return switch_recovery(rgm, op, "FALSE");
 }
 
-struct rgm_decision quiesce(const struct rgm_rg *rg, const struct op *op, const char *text)
+static void quiesce(const struct rgm_rg *rg, struct op *op, const char *text, struct core_update *u)
 {
 	struct rgm_decision d = by_hand(rg, op, DECIDE_QUIESCE, text);
 
 	d.kill = op->args.kill;
-	return d;
+	op_decide(op, &d, u);
+}
+
+/* A suspended group is quiesced until it is resumed. */
+void after_suspend(struct rgm_rg *rg, struct op *op, struct core_update *u)
+{
+	quiesce(rg, op, "suspended", u);
+}
+
+void after_resume(struct rgm_rg *rg, struct op *op, struct core_update *u)
+{
+	struct rgm_decision d;
+
+	if (!rg->all.quiesced)
+		return;
+	d = by_hand(rg, op, rg->all.admin_offline ? DECIDE_OFF : DECIDE_AUTO, "resumed");
+	op_decide(op, &d, u);
 }
 
 int start_group_quiesce(struct rgm *rgm, struct op *op, struct core_update *u)
 {
 	struct rgm_rg *rg = need_rg(rgm, op);
-	struct rgm_decision d;
 
 	if (!rg)
 		return -EINVAL;
-	d = quiesce(rg, op, "quiesced");
-	op_decide(op, &d, u);
+	quiesce(rg, op, "quiesced", u);
 	return 0;
 }
 

@@ -204,6 +204,16 @@ int start_group_switch(struct rgm *rgm, struct op *op, struct core_update *u)
 	return 0;
 }
 
+void after_bring(struct rgm_rg *rg, struct op *op, struct core_update *u)
+{
+	bool suspended = rg_prop_bool(rg, "Suspend_automatic_recovery");
+	struct rgm_decision d = by_hand(rg, op, suspended ? DECIDE_SWITCH : DECIDE_AUTO, "brought online");
+
+	if (suspended)          /* a suspended group does not start by itself */
+		d.nodes = rg_ideal(rg->rgm, rg);
+	op_decide(op, &d, u);
+}
+
 int start_group_offline(struct rgm *rgm, struct op *op, struct core_update *u)
 {
 	struct rgm_rg *rg = need_rg(rgm, op);
@@ -246,6 +256,11 @@ int start_evacuate(struct rgm *rgm, struct op *op, struct core_update *u)
 	op_send(op, RGM_HOLD, &(struct rgm_hold) { .node = node, .until = rgm->now_ms + seconds * 1000, .yields = yields, .why = why,
 						    .strict = op->args.strict, .op = op->id }, u);
 	return 0;
+}
+
+bool node_is_settled(struct rgm *rgm, struct op *op)
+{
+	return rgm->node[rgm_node_id(rgm, op->args.node)].state != NODE_UP || all_are_settled(rgm, op);
 }
 
 /* Standby promises that such groups stay.  An evacuation has failed then. */
@@ -502,6 +517,13 @@ int start_control(struct rgm *rgm, struct op *op, struct core_update *u)
 	return control_tags[i].check_only ? 0 : control_restart(rgm, op, rs, u);
 }
 
+bool control_is_settled(struct rgm *rgm, struct op *op)
+{
+	const struct rgm_rs *rs = strieq(op->args.tag, "RESOURCE_RESTART") ? rs_find(rgm, op->args.rs) : NULL;
+
+	return !rs || (rs->all.on[op->from].state != RS_STARTING && rs->all.on[op->from].state != RS_STOPPING);
+}
+
 static struct rgm_rg *delegate_of(const struct rgm_rg *rg, uint32_t node)
 {
 	for (size_t i = 0; i < rg->link_count; i++)
@@ -639,7 +661,7 @@ static bool failed_to_start(struct rgm *rgm, struct op *op, const char *name)
 	nodeset here = rs ? rg_nodes_in(rs->rg, RG_MASK_ONLINE) : 0;
 
 	for (uint32_t id = nodeset_next(here, 0); id; id = nodeset_next(here, id)) {
-		const char *said = rs->all.on[id].message && !streq(rs->all.on[id].message, RS_START_FAILED_TEXT) ? rs->all.on[id].message : "";
+		const char *said = rs->all.on[id].message ?: "";
 
 		if (rs->all.on[id].state != RS_START_FAILED)
 			continue;
@@ -667,8 +689,8 @@ void outcome_enable(struct rgm *rgm, struct op *op, struct core_update *u)
 			rg->all.why ? ": " : "", rg->all.why ? rg->all.why : "");
 }
 
-/* Is the group online where it should be? */
-void outcome_online(struct rgm *rgm, struct op *op, struct core_update *u)
+/* Is the group online on the nodes of the request?  only_there: and on no others. */
+static void check_online(struct rgm *rgm, struct op *op, bool only_there)
 {
 	struct rgm_rg *rg = rg_find(rgm, op->rg);
 	nodeset wanted = 0, online;
@@ -677,8 +699,6 @@ void outcome_online(struct rgm *rgm, struct op *op, struct core_update *u)
 		return;
 	(void)parse_nodes(rgm, op, NULL, &wanted);
 	online = rg_nodes_in(rg, IN(RG_ONLINE) | IN(RG_PENDING_ONLINE_BLOCKED));        /* PENDING_ONLINE_BLOCKED: it waits for other groups, */
-	if (streq(op->kind->about.name, "group_switch") && !wanted && !op->args.preferred)
-		return;         /* switched off */
 	if (stop_failed(rgm, op, rg) || (!online && lacks_group(op, rg)))
 		return;
 	if (rg_nodes_in(rg, IN(RG_ONLINE_FAULTED)))
@@ -689,9 +709,18 @@ void outcome_online(struct rgm *rgm, struct op *op, struct core_update *u)
 	else if (!online)
 		op_fail(op, SCHA_ERR_FAIL, "resource group %s did not come online%s%s", rg->name, rg->all.why ? ": " : "",
 			rg->all.why ? rg->all.why : "");
-	else if (streq(op->kind->about.name, "group_restart") ? (wanted & ~online) != 0 : wanted && online != wanted)
+	else if ((wanted & ~online) || (only_there && wanted && online != wanted))
 		op_fail(op, SCHA_ERR_FAIL, "resource group %s is online on %s instead: %s", rg->name,
 			rgm_node_name(rgm, nodeset_next(online, 0)), rg->all.why ? rg->all.why : "");
+}
+
+void outcome_online(struct rgm *rgm, struct op *op, struct core_update *u) { check_online(rgm, op, true); }
+void outcome_restart(struct rgm *rgm, struct op *op, struct core_update *u) { check_online(rgm, op, false); }
+
+void outcome_switch(struct rgm *rgm, struct op *op, struct core_update *u)
+{
+	if (json_array_size(op->args.nodes) || op->args.preferred)      /* else it was switched off */
+		check_online(rgm, op, true);
 }
 
 void outcome_offline(struct rgm *rgm, struct op *op, struct core_update *u)
