@@ -428,16 +428,6 @@ int start_resource_clear(struct rgm *rgm, struct op *op, struct core_update *u)
 
 /* ---- scha_control ---- */
 
-static unsigned recent(const int64_t *times, int64_t now_ms, int64_t interval_s)
-{
-	unsigned n = 0;
-
-	for (size_t i = 0; i < RESTARTS_KEPT; i++)
-		if (times[i] && times[i] + interval_s * 1000 > now_ms)
-			n++;
-	return n;
-}
-
 /* Failover_mode of the resource may forbid the request. */
 int control_mode(struct rgm *rgm, struct op *op, const struct rgm_rs *rs, const char *tag)
 {
@@ -451,7 +441,7 @@ int control_mode(struct rgm *rgm, struct op *op, const struct rgm_rs *rs, const 
 	if (strieq(tag, "IGNORE_FAILED_START") || strncmp(tag, "CHANGE_STATE", strlen("CHANGE_STATE")) == 0)
 		return 0;
 	if (strieq(mode, "RESTART_ONLY") && strieq(tag, "RESOURCE_RESTART")) {
-		if (!count || !interval || recent(rs->all.on[op->from].restarts, rgm->now_ms, strtoll(interval, NULL, 10)) <
+		if (!count || !interval || restarts_after(rs->all.on[op->from].restarts, rgm->now_ms - strtoll(interval, NULL, 10) * 1000) <
 					   (unsigned)MAX(0, strtoll(count, NULL, 10)))
 			return 0;
 	}

@@ -13,7 +13,7 @@ int64_t next_hold_end(const struct rgm *rgm, int64_t after_ms)
 	int64_t first = 0;
 
 	for (size_t g = 0; g < rgm->rg_count; g++)
-		for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++) {
+		FOR_EACH_NODE(id, rgm->known) {
 			int64_t at = rgm->rgs[g]->all.on[id].held_until;
 
 			if (at > after_ms && (!first || at < first))

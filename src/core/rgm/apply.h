@@ -13,7 +13,6 @@ void on_container(struct rgm *rgm, const struct message *message, struct core_up
 
 /* apply_decision.c */
 void on_decision(struct rgm *rgm, const struct message *message, struct core_update *u);
-void push_time(int64_t *times, size_t n, int64_t at);
 void clear_failures(struct rgm_rg *rg);
 
 /* apply_report.c */

@@ -7,10 +7,16 @@
 #include "core/rgm/method_exec.h"
 #include "core/rgm/placement.h"
 
-void push_time(int64_t *times, size_t n, int64_t at)
+#define RESTARTS_KEPT 32 /* restart times remembered per resource and node */
+
+static void add_restart(json_t **times, int64_t at)
 {
-	memmove(times + 1, times, (n - 1) * sizeof *times);
-	times[0] = at;
+	json_t *newer = ju_pack("[I]", (json_int_t)at);
+
+	for (size_t i = 0; i < json_array_size(*times) && i + 1 < RESTARTS_KEPT; i++)
+		json_array_append(newer, json_array_get(*times, i));
+	json_decref(*times);
+	*times = newer;
 }
 
 static void do_online(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decision *d, struct core_update *u)
@@ -42,8 +48,8 @@ static void do_offline(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_deci
 
 void clear_failures(struct rgm_rg *rg)
 {
-	for (size_t i = 0; i < ARRAY_SIZE(rg->all.on); i++)
-		memset(rg->all.on[i].failures, 0, sizeof rg->all.on[i].failures);
+	FOR_EACH_NODE(id, rg->rgm->known)
+		memset(rg->all.on[id].failures, 0, sizeof rg->all.on[id].failures);
 	rg->all.retries = 0;
 }
 
@@ -119,7 +125,7 @@ static void do_restart(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_deci
 	rg->all.restart |= d->nodes & rg_nodes_in(rg, RG_MASK_ONLINE);
 	if (rs) /* the monitor of the resource asked for it: count the restart */
 		FOR_EACH_NODE(id, d->nodes)
-			push_time(rs->all.on[id].rg_restarts, RESTARTS_KEPT, d->at);
+			add_restart(&rs->all.on[id].rg_restarts, d->at);
 }
 
 static void do_giveover(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decision *d,
@@ -132,7 +138,7 @@ static void do_giveover(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_dec
 		    rs)) /* the Monitor_check of an address says when the network of a node is good again */
 		rg->all.on[d->node].gave_over = d->at;
 	if (rs)
-		memset(rs->all.on[d->node].restarts, 0, sizeof rs->all.on[d->node].restarts);
+		json_decref(TAKE_PTR(rs->all.on[d->node].restarts));
 }
 
 static void do_rs_restart(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decision *d,
@@ -141,7 +147,7 @@ static void do_rs_restart(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_d
 	struct rgm_rs *rs = d->rs ? rg_rs_find(rg, d->rs) : NULL;
 	if (!rs)
 		return;
-	push_time(rs->all.on[d->node].restarts, RESTARTS_KEPT, d->at);
+	add_restart(&rs->all.on[d->node].restarts, d->at);
 	if (d->done) {
 		exec_follow_restart(rgm, rs, d->node, u);
 		return;

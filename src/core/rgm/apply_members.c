@@ -20,14 +20,8 @@ static void clear_node(struct rgm *rgm, uint32_t id)
 		rg->all.intent_nodes &= ~node_bit(id);
 		if (!rg->all.intent_nodes)
 			rg->all.intent = INTENT_NONE;
-		for (size_t i = 0; i < rg->rs_count; i++) {
-			struct rs_node *on = &rg->rs[i]->all.on[id];
-
-			free(on->message);
-			free(on->unreached);
-			json_decref(on->values);
-			*on = (struct rs_node){ .state = RS_OFFLINE, .status = STATUS_OFFLINE };
-		}
+		for (size_t i = 0; i < rg->rs_count; i++)
+			rs_node_clear(&rg->rs[i]->all.on[id]);
 	}
 }
 
@@ -80,6 +74,7 @@ static void maybe_formed(struct rgm *rgm, struct core_update *u)
 
 void rgm_membership(struct rgm *rgm, const struct cmm_membership *m, struct core_update *u)
 {
+	rgm->known |= m->members;
 	rgm->epoch = m->epoch;
 	rgm->moves++;
 	rgm->forming |= m->formed;

@@ -128,8 +128,10 @@ static void note_failed_start(struct rgm *rgm, struct rgm_rg *rg, uint32_t from,
 				   ? rs->all.on[from].message
 				   : "";
 	const char *said = *text && !streq(text, RS_START_FAILED_TEXT) ? text : NULL;
+	int64_t *failures = rg->all.on[from].failures;
 
-	push_time(rg->all.on[from].failures, FAILURES_PER_NODE, report->at);
+	memmove(failures + 1, failures, (FAILURES_PER_NODE - 1) * sizeof *failures);
+	failures[0] = report->at;
 	rg_because(rg, REASON_START_FAILED,
 		   FIELDS(.resource = report->failed, .node = rgm_node_name(rgm, from), .detail = said));
 	rg_raise_version(rg);

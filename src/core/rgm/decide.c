@@ -532,7 +532,7 @@ static nodeset holds_due(const struct rgm *rgm)
 	nodeset due = 0;
 
 	for (size_t g = 0; g < rgm->rg_count; g++)
-		for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++)
+		FOR_EACH_NODE(id, rgm->known)
 			if (rgm->rgs[g]->all.on[id].held_until && rgm->rgs[g]->all.on[id].held_until <= rgm->now_ms)
 				due |= node_bit(id);
 	return due;

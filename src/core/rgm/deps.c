@@ -192,7 +192,7 @@ static nodeset rs_nodes_in(const struct rgm_rs *rs, unsigned states)
 {
 	nodeset set = 0;
 
-	for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++)
+	FOR_EACH_NODE(id, rs->rg->rgm->known)
 		if (states & IN(rs->all.on[id].state))
 			set |= node_bit(id);
 	return set;
@@ -272,9 +272,11 @@ const struct rgm_rs *rs_stops_after(const struct rgm_rs *rs, uint32_t node, bool
 		for (size_t k = 0; k < user->dep_count; k++) {
 			if (user->deps[k].target != rs)
 				continue;
-			for (*ret_at = 1; *ret_at <= CMM_NODE_ID_MAX; ++*ret_at)
-				if (user_holds(user, &user->deps[k], *ret_at, node, restart))
+			FOR_EACH_NODE(at, rs->rg->rgm->known)
+				if (user_holds(user, &user->deps[k], at, node, restart)) {
+					*ret_at = at;
 					return user;
+				}
 		}
 	}
 	return NULL;

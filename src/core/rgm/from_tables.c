@@ -57,6 +57,7 @@ static void load_infrastructure(struct rgm *rgm, const json_t *data)
 	}
 	rgm->configured = configured;
 	load_containers(rgm, data);
+	rgm->known |= rgm->configured | rgm->containers;
 	limits_read(rgm, data);
 }
 
@@ -118,11 +119,8 @@ static int load_type(struct rgm *rgm, const char *name, const json_t *data, stru
 
 static void rs_free(struct rgm_rs *rs)
 {
-	for (size_t i = 0; i < ARRAY_SIZE(rs->all.on); i++) {
-		free(rs->all.on[i].message);
-		free(rs->all.on[i].unreached);
-		json_decref(rs->all.on[i].values);
-	}
+	for (size_t i = 0; i < ARRAY_SIZE(rs->all.on); i++)
+		rs_node_clear(&rs->all.on[i]);
 	json_decref(rs->props);
 	json_decref(rs->ext);
 	deps_done(rs);
@@ -201,8 +199,6 @@ static struct rgm_rs *rs_get_or_add(struct rgm_rg *rg, const char *name)
 	rs->name = xstrdup(name);
 	rs->rg = rg;
 	rs->here.running = METHOD_COUNT;
-	for (size_t i = 0; i < ARRAY_SIZE(rs->all.on); i++)
-		rs->all.on[i].status = STATUS_OFFLINE;
 	rg->rs = xrealloc(rg->rs, (rg->rs_count + 1) * sizeof *rg->rs);
 	rg->rs[rg->rs_count++] = rs;
 	return rs;

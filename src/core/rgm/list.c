@@ -416,16 +416,11 @@ json_t *rgm_network_resources(const struct rgm *rgm, const struct rgm_rs *rs)
 	return names;
 }
 
-static unsigned counted(const struct rgm_rs *rs, const int64_t *times, int64_t now_ms)
+static unsigned counted(const struct rgm_rs *rs, const json_t *times, int64_t now_ms)
 {
 	const char *interval = rs_prop(rs, "Retry_interval");
-	int64_t from = interval && *interval ? now_ms - strtoll(interval, NULL, 10) * 1000 : 0;
-	unsigned n = 0;
 
-	for (size_t i = 0; i < RESTARTS_KEPT; i++)
-		if (times[i] > from)
-			n++;
-	return n;
+	return restarts_after(times, interval && *interval ? now_ms - strtoll(interval, NULL, 10) * 1000 : 0);
 }
 
 json_t *rgm_resource_json(const struct rgm *rgm, const char *name, const char *group, int64_t now_ms)

@@ -241,6 +241,25 @@ int64_t rs_method_timeout(const struct rgm_rs *rs, enum rt_method method)
 	return v && *v ? strtoll(v, NULL, 10) : 3600;
 }
 
+unsigned restarts_after(const json_t *times, int64_t after_ms)
+{
+	unsigned n = 0;
+
+	for (size_t i = 0; i < json_array_size(times); i++)
+		n += json_integer_value(json_array_get(times, i)) > after_ms;
+	return n;
+}
+
+void rs_node_clear(struct rs_node *on)
+{
+	free(on->message);
+	free(on->unreached);
+	json_decref(on->values);
+	json_decref(on->restarts);
+	json_decref(on->rg_restarts);
+	*on = (struct rs_node) { .state = RS_OFFLINE, .status = STATUS_OFFLINE };
+}
+
 nodeset rg_nodelist(const struct rgm_rg *rg)
 {
 	nodeset set = 0;
@@ -353,7 +372,7 @@ nodeset rg_nodes_in(const struct rgm_rg *rg, unsigned states)
 {
 	nodeset set = 0;
 
-	for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++)
+	FOR_EACH_NODE(id, rg->rgm->known)
 		if (states & IN(rg->all.on[id].state))
 			set |= node_bit(id);
 	return set;
@@ -363,7 +382,7 @@ nodeset rgm_draining_nodes(const struct rgm *rgm)
 {
 	nodeset set = 0;
 
-	for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++)
+	FOR_EACH_NODE(id, rgm->known)
 		if (rgm->node[id].draining)
 			set |= node_bit(id);
 	return set;

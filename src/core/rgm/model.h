@@ -8,7 +8,6 @@
 #include "core/rgm/message.h"
 #include "core/rgm/rgm.h"
 
-#define RESTARTS_KEPT 32                /* restart times remembered per resource and node */
 #define FAILURES_PER_NODE 2             /* start failures within Pingpong_interval that rule a node out */
 #define HOLDINGS_LEVEL 3u               /* from this level on, nodes say in the log what they hold */
 
@@ -48,8 +47,7 @@ struct rs_node {
 	char          *message;                 /* NULL: empty */
 	json_t        *values;                  /* in a scalable group: as the instance has published them; NULL: none.  Not in the digest */
 	char          *unreached;               /* why clients do not reach this instance; NULL: not known.  See reach.h */
-	int64_t        restarts[RESTARTS_KEPT]; /* wall ms, newest first; 0: none */
-	int64_t        rg_restarts[RESTARTS_KEPT];
+	json_t        *restarts, *rg_restarts;  /* times in ms, newest first; never changed in place; NULL: none */
 };
 
 /* Local state of a resource on this node.  It is ahead of the replicated state by the reports that are still on their way. */
@@ -252,6 +250,7 @@ struct rgm {
 	char    *cluster_name;
 	struct rgm_node node[CMM_NODE_ID_MAX + 1];
 	nodeset  configured, containers;        /* machines; containers of all machines */
+	nodeset  known;                         /* all nodes on which a group or resource may have a state; also removed ones */
 	struct hosted hosted[CMM_NODE_ID_MAX + 1];
 	uint64_t guest_counter;
 	bool     container_ended;       /* in a guest: no process of `self` runs any more */
@@ -336,6 +335,8 @@ bool rs_is_address(const struct rgm_rs *rs);
 bool rg_needs_network(const struct rgm_rg *rg);         /* it has an address */
 bool rs_depends_on_address(const struct rgm_rs *rs, const struct rgm_rs *other);        /* implicit network dependency */
 int64_t rs_method_timeout(const struct rgm_rs *rs, enum rt_method method);
+unsigned restarts_after(const json_t *times, int64_t after_ms);
+void rs_node_clear(struct rs_node *on);
 nodeset rg_nodelist(const struct rgm_rg *rg);
 /* The lost nodes of the Nodelist.  Until a lost node is declared dead it may run any of its groups: it may have received messages that no
  * other member has, and acted on them. */

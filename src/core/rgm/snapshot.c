@@ -18,7 +18,7 @@ static const struct record_field rs_fields[] = {
 };
 static const struct record_field rs_node_fields[] = {
 	FIELD(struct rs_node, state, OPTIONAL), FIELD(struct rs_node, status, OPTIONAL), FIELD(struct rs_node, message, OPTIONAL),
-	TIMES_FIELD(struct rs_node, restarts, OPTIONAL), TIMES_FIELD(struct rs_node, rg_restarts, OPTIONAL),
+	FIELD(struct rs_node, restarts, OPTIONAL), FIELD(struct rs_node, rg_restarts, OPTIONAL),
 	FIELD(struct rs_node, unreached, OPTIONAL), { 0 }
 };
 static const struct record_field rg_fields[] = {
@@ -44,32 +44,38 @@ static const struct record_field rg_node_fields[] = {
 };
 
 /* An array with a member for each node id, as an object: {"2":{...}}.  Members that are all 0 are left out. */
-static void write_by_node(json_t *to, const struct record_field *fields, const void *array, size_t size)
+static void write_by_node(json_t *to, const struct record_field *fields, nodeset nodes, const void *array, size_t size)
 {
-	json_t *all = json_object(), *one = json_object();
+	json_t *all = json_object();
 
-	for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++) {
+	FOR_EACH_NODE(id, nodes) {
 		const char *member = (const char *)array + id * size;
+		_cleanup_json_ json_t *one = member[0] || memcmp(member, member + 1, size - 1) != 0 ? json_object() : NULL;
 		char key[8];
 
-		if (!member[0] && memcmp(member, member + 1, size - 1) == 0)    /* most are all 0 */
-			continue;
-		record_write(fields, member, one);
+		if (one)
+			record_write(fields, member, one);
 		if (!json_object_size(one))
 			continue;
 		(void)snprintf(key, sizeof key, "%u", id);
-		ju_set_new(all, key, one);
-		one = json_object();
+		json_object_set(all, key, one);
 	}
-	json_decref(one);
 	ju_set_new(to, "nodes", all);
 }
 
-static int read_by_node(const json_t *from, const struct record_field *fields, void *array, size_t size, struct err *err)
+/* Reads the members in *nodes, and those that `from` has.  Adds these to *nodes. */
+static int read_by_node(const json_t *from, const struct record_field *fields, nodeset *nodes, void *array, size_t size, struct err *err)
 {
+	const char *name;
+	json_t *v;
 	int r = 0;
 
-	for (uint32_t id = 1; id <= CMM_NODE_ID_MAX && r == 0; id++) {
+	json_object_foreach(ju_obj(from, "nodes"), name, v) {
+		unsigned long id = strtoul(name, NULL, 10);
+
+		*nodes |= id >= 1 && id <= CMM_NODE_ID_MAX ? node_bit((uint32_t)id) : 0;
+	}
+	for (uint32_t id = nodeset_next(*nodes, 0); id && r == 0; id = nodeset_next(*nodes, id)) {
 		char key[8];
 
 		(void)snprintf(key, sizeof key, "%u", id);
@@ -80,7 +86,7 @@ static int read_by_node(const json_t *from, const struct record_field *fields, v
 
 static void write_instance_values(json_t *to, const struct rgm_rs *rs)
 {
-	for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++)
+	FOR_EACH_NODE(id, rs->rg->rgm->known)
 		if (rs->all.on[id].values) {
 			_cleanup_free_ char *key = xasprintf("values{%u}", id);
 
@@ -108,7 +114,7 @@ static json_t *snapshot_of(const struct rgm *rgm, bool with_codes)
 			    "reconfigured", (json_int_t)rgm->reconfigured);
 	json_t *groups = json_object();
 
-	write_by_node(o, node_fields, rgm->node, sizeof rgm->node[0]);
+	write_by_node(o, node_fields, ~(nodeset)0, rgm->node, sizeof rgm->node[0]);
 	holdings_write(rgm, o);
 	for (size_t g = 0; g < rgm->rg_count; g++) {
 		const struct rgm_rg *rg = rgm->rgs[g];
@@ -119,7 +125,7 @@ static json_t *snapshot_of(const struct rgm *rgm, bool with_codes)
 			ju_set_new(group, "reason", json_incref(rg->all.reason));
 		if (with_codes && rg->all.findings)
 			ju_set_new(group, "findings", json_incref(rg->all.findings));
-		write_by_node(group, rg_node_fields, rg->all.on, sizeof rg->all.on[0]);
+		write_by_node(group, rg_node_fields, rgm->known, rg->all.on, sizeof rg->all.on[0]);
 		for (size_t i = 0; i < rg->rs_count; i++) {
 			json_t *rs = json_object();
 
@@ -130,7 +136,7 @@ static json_t *snapshot_of(const struct rgm *rgm, bool with_codes)
 				ju_set_new(rs, "values", json_incref(rg->rs[i]->all.values));
 			if (with_codes)
 				write_instance_values(rs, rg->rs[i]);
-			write_by_node(rs, rs_node_fields, rg->rs[i]->all.on, sizeof rg->rs[i]->all.on[0]);
+			write_by_node(rs, rs_node_fields, rgm->known, rg->rs[i]->all.on, sizeof rg->rs[i]->all.on[0]);
 			ju_set_new(resources, rg->rs[i]->name, rs);
 		}
 		ju_set_new(group, "rs", resources);
@@ -144,7 +150,27 @@ json_t *rgm_snapshot(const struct rgm *rgm) { return snapshot_of(rgm, true); }
 
 int snapshot_nodes(const json_t *snapshot, struct rgm_node nodes[CMM_NODE_ID_MAX + 1], struct err *err)
 {
-	return read_by_node(snapshot, node_fields, nodes, sizeof nodes[0], err);
+	return read_by_node(snapshot, node_fields, &(nodeset) { ~(nodeset)0 }, nodes, sizeof nodes[0], err);
+}
+
+static int restore_resource(struct rgm_rs *rs, const json_t *o, struct err *err)
+{
+	nodeset *known = &rs->rg->rgm->known;
+	int r;
+
+	FOR_EACH_NODE(id, *known)
+		rs_node_clear(&rs->all.on[id]);
+	json_decref(rs->all.values);
+	rs->all.values = json_deep_copy(ju_obj(o, "values"));
+	json_decref(rs->all.seen);
+	rs->all.seen = json_deep_copy(ju_obj(o, "seen"));
+	read_instance_values(o, rs);
+	r = record_read(rs_fields, MESSAGE_VERSION, o, &rs->all, err) ?: read_by_node(o, rs_node_fields, known, rs->all.on, sizeof rs->all.on[0], err);
+	FOR_EACH_NODE(id, *known) {     /* record_read() only borrows JSON */
+		json_incref(rs->all.on[id].restarts);
+		json_incref(rs->all.on[id].rg_restarts);
+	}
+	return r;
 }
 
 static int restore_group(struct rgm_rg *rg, const json_t *o, struct err *err)
@@ -155,19 +181,9 @@ static int restore_group(struct rgm_rg *rg, const json_t *o, struct err *err)
 	json_decref(rg->all.reason);
 	rg->all.reason = reason_or_old(ju_obj(o, "reason"), rg->all.why);
 	if (r == 0)
-		r = read_by_node(o, rg_node_fields, rg->all.on, sizeof rg->all.on[0], err);
-	for (size_t i = 0; i < rg->rs_count && r == 0; i++) {
-		const json_t *rs = ju_obj(ju_obj(o, "rs"), rg->rs[i]->name);
-
-		json_decref(rg->rs[i]->all.values);
-		rg->rs[i]->all.values = json_deep_copy(ju_obj(rs, "values"));
-		json_decref(rg->rs[i]->all.seen);
-		rg->rs[i]->all.seen = json_deep_copy(ju_obj(rs, "seen"));
-		read_instance_values(rs, rg->rs[i]);
-		r = record_read(rs_fields, MESSAGE_VERSION, rs, &rg->rs[i]->all, err);
-		if (r == 0)
-			r = read_by_node(rs, rs_node_fields, rg->rs[i]->all.on, sizeof rg->rs[i]->all.on[0], err);
-	}
+		r = read_by_node(o, rg_node_fields, &rg->rgm->known, rg->all.on, sizeof rg->all.on[0], err);
+	for (size_t i = 0; i < rg->rs_count && r == 0; i++)
+		r = restore_resource(rg->rs[i], ju_obj(ju_obj(o, "rs"), rg->rs[i]->name), err);
 	return r < 0 ? err_prefix(err, r, "resource group %s", rg->name) : 0;
 }
 
