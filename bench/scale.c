@@ -1,7 +1,7 @@
 /* Measures the cost of many groups in the cluster software.  Whole engines run in one process.  The log, the disks and the methods take no
  * time.
  *
- *   scale [GROUPS [NODES]]         1000 groups of two resources on 8 nodes
+ *   scale [GROUPS [NODES]]         1000 linked groups of two resources on 8 nodes
  *
   * Prints the processor time per node and group for each step, and its ratio to that with a tenth of the groups.  1.0 means that the cost per
   * group does not depend on the number of groups.  Also prints how long the president needs for one message.
@@ -179,7 +179,8 @@ static void load(uint32_t id, const char *table, json_t *data /* taken */)
 
 static json_t *infrastructure(void)
 {
-	json_t *infra = ju_pack("{ss,ss}", "cluster.name", "c", "cluster.properties.takeover_time", "640");
+	json_t *infra = ju_pack("{ss,ss,so}", "cluster.name", "c", "cluster.properties.takeover_time", "640", "cluster.properties.level",
+				json_sprintf("%u", CMM_LEVEL));
 
 	for (uint32_t id = 1; id <= w.nodes; id++) {
 		_cleanup_free_ char *name = xasprintf("n%u", id);
@@ -265,23 +266,39 @@ static unsigned groups_online(void)
 	return n;
 }
 
-/* The groups prefer different nodes in turn, so that each node gets the same number of groups. */
+/* Each four groups are a service: a database, two parts of an application, and a test system.  All databases depend on the first one, and avoid
+ * the one before, so all groups are connected.  scale_groups.py has the same links. */
+static json_t *links_of(unsigned g)
+{
+	static const struct { const char *affinity; unsigned back; } roles[] = { { "-", 4 }, { "+", 1 }, { "++", 1 }, { "--", 3 } };
+	unsigned target = g - roles[g % 4].back;
+
+	return g ? ju_pack("{so,so}", "RG_affinities", json_sprintf("%sg%u", roles[g % 4].affinity, target), "RG_dependencies",
+			   json_sprintf("g%u", g % 4 ? target : 0))
+		 : json_object();
+}
+
+static void change(json_t *request /* taken */)
+{
+	ask(request);
+	run_until_answered(w.answered + 1);
+}
+
+/* The groups prefer different nodes in turn. */
 static void create(unsigned groups)
 {
 	for (unsigned g = 0; g < groups; g++) {
 		_cleanup_free_ char *rg = xasprintf("g%u", g), *first = xasprintf("g%u-a", g), *second = xasprintf("g%u-b", g);
-		struct buf nodes = { 0 };
+		_cleanup_(buf_done) struct buf nodes = { 0 };
+		json_t *props = links_of(g);
 
 		for (uint32_t k = 0; k < w.nodes; k++)
-			buf_printf(&nodes, "%sn%u", k ? "," : "", 1 + (g + k) % w.nodes);
-		_cleanup_free_ char *nodelist = buf_take(&nodes);
-
-		ask(ju_pack("{ss,ss,s{ss}}", "op", "group_add", "rg", rg, "props", "Nodelist", nodelist));
-		run_until_answered(w.answered + 1);
-		ask(ju_pack("{ss,ss,ss,ss,sb,s{}}", "op", "resource_add", "rg", rg, "rs", first, "type", "T.app", "enabled", 1, "props"));
-		run_until_answered(w.answered + 1);
-		ask(ju_pack("{ss,ss,ss,ss,sb,s{}}", "op", "resource_add", "rg", rg, "rs", second, "type", "T.app", "enabled", 1, "props"));
-		run_until_answered(w.answered + 1);
+			buf_printf(&nodes, "%sn%u", k ? "," : "", 1 + (g / 4 + k) % w.nodes);
+		ju_set_str(props, "Nodelist", nodes.s);
+		change(ju_pack("{ss,ss,so}", "op", "group_add", "rg", rg, "props", props));
+		change(ju_pack("{ss,ss,ss,ss,sb,s{}}", "op", "resource_add", "rg", rg, "rs", first, "type", "T.app", "enabled", 1, "props"));
+		change(ju_pack("{ss,ss,ss,ss,sb,s{so}}", "op", "resource_add", "rg", rg, "rs", second, "type", "T.app", "enabled", 1, "props",
+			       "Resource_dependencies", json_sprintf("g%u-a", g - g % 4)));
 	}
 }
 
@@ -394,7 +411,7 @@ int main(int argc, char **argv)
 	}
 	measure_rounds(groups / 10, nodes, &few);
 	measure_rounds(groups, nodes, &many);
-	printf("%u groups of two resources on %u nodes; processor time of one node per group\n", groups, nodes);
+	printf("%u linked groups of two resources on %u nodes; processor time of one node per group\n", groups, nodes);
 	for (int p = 0; p < PHASES; p++) {
 		double a = few.seconds[p] / nodes / (groups / 10), b = many.seconds[p] / nodes / groups;
 
