@@ -19,7 +19,7 @@
 #include "core/rgm/containers.h"
 #include "core/rgm/decide.h"
 #include "core/rgm/deps.h"
-#include "core/rgm/index.h"
+#include "core/rgm/links.h"
 
 #define OPS_MAX 512             /* open requests; a further one is refused */
 
@@ -429,12 +429,12 @@ bool all_are_settled(struct rgm *rgm, struct op *op)
 	return true;
 }
 
-/* A command has many requests open, and an event changes one group.  A group that stands alone and runs methods cannot settle before its
+/* A command has many requests open, and an event changes one group.  A group that runs methods cannot settle before its
  * version rises, so the other requests need not look at theirs. */
 static void note_busy(const struct rgm *rgm, struct op *op, const struct rgm_rg *rg)
 {
 	if (!rg->managed || !(rg_nodes_in(rg, RG_MASK_PENDING) & rgm_up_nodes(rgm)) || rg_nodes_in(rg, IN(RG_ERROR_STOP_FAILED)) ||
-	    !rg_stands_alone(rg))
+	    rg_is_device_group(rg))
 		return;
 	op->busy.at = rg_position(rgm, rg->name);
 	op->busy.ver = rg->all.ver;

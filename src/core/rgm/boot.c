@@ -11,7 +11,6 @@
 #include "core/rgm/boot.h"
 #include "core/rgm/containers.h"
 #include "core/rgm/deps.h"
-#include "core/rgm/index.h"
 #include "core/rgm/method_exec.h"
 
 #include <stdio.h>
@@ -168,12 +167,6 @@ static void managed_free(struct managed_list *list)
 	free(list);
 }
 
-static void advance_jobs(struct rgm_rg *rg, struct core_update *u)
-{
-	if (rg->here.job_count)
-		boot_advance(rg->rgm, rg, u);
-}
-
 /* rg: the group that has a new table; NULL: any may have changed. */
 void boot_after(struct rgm *rgm, struct rgm_rg *rg, struct managed_list *before, struct core_update *u)
 {
@@ -185,13 +178,11 @@ void boot_after(struct rgm *rgm, struct rgm_rg *rg, struct managed_list *before,
 		compare_group(rgm->rgs[g], before, after);
 	managed_free(before);
 	managed_free(after);
-	if (u && rg) {          /* a group that stands alone waits for no other one */
-		FOR_EACH_SPECIAL(other, rgm)
-			advance_jobs(other, u);
-		advance_jobs(rg, u);
-	}
+	if (u && rg && rg->here.job_count)
+		boot_advance(rgm, rg, u);
 	for (size_t g = 0; u && !rg && g < rgm->rg_count; g++)
-		advance_jobs(rgm->rgs[g], u);
+		if (rgm->rgs[g]->here.job_count)
+			boot_advance(rgm, rgm->rgs[g], u);
 }
 
 void boot_joined(struct rgm *rgm, uint32_t id, struct core_update *u)
@@ -222,6 +213,8 @@ static bool boots(const struct rgm_rg *rg)
 
 static bool waits_for_group(const struct rgm_rg *rg)
 {
+	if (rg->here.jobs[0].method == METHOD_BOOT)
+		deps_index(rg->rgm);
 	for (size_t i = 0; rg->here.jobs[0].method == METHOD_BOOT && i < rg->link_count; i++)
 		if (rg->links[i].kind == LINK_DEPENDENCY && rg->links[i].target && boots(rg->links[i].target))
 			return true;
@@ -274,8 +267,8 @@ static void end_job(struct rgm *rgm, struct rgm_rg *rg, size_t at, const struct 
 	job_done(&rg->here.jobs[at]);
 	memmove(rg->here.jobs + at, rg->here.jobs + at + 1, (--rg->here.job_count - at) * sizeof *rg->here.jobs);
 	boot_advance(rgm, rg, u);
-	for (size_t g = 0; boot && !boots(rg) && g < rgm->rg_count; g++)        /* groups that depend on this one */
-		boot_advance(rgm, rgm->rgs[g], u);
+	for (size_t i = 0; boot && !boots(rg) && i < rg->linked_by_count; i++)
+		boot_advance(rgm, rg->linked_by[i], u);
 	exec_run_next(rgm, rg, u);
 }
 

@@ -1,7 +1,7 @@
 /* What must be true after every event.  The numbers are those of README.md, "Invariants".  The simulator (tests/sim/checks.c) checks what
  * one node cannot see by itself. */
 #include "core/rgm/containers.h"
-#include "core/rgm/index.h"
+#include "core/rgm/links.h"
 
 static void check_resource(const struct rgm_rs *rs)
 {
@@ -22,28 +22,27 @@ static void check_group(const struct rgm_rg *rg)
 	}
 }
 
-/* Has a shortcut for groups that stand alone (index.h) left something out? */
-static void check_shortcuts(const struct rgm_rg *rg)
+/* Are the pointers what a new index would make them? */
+static void check_index(const struct rgm_rg *rg)
 {
-	const struct rgm *rgm = rg->rgm;
-
-	if (rgm->indexed != rgm->layout || !rg_stands_alone(rg))
+	if (rg->rgm->queues[QUEUE_UNLINKED].n)
 		return;
+	for (size_t i = 0; i < rg->link_count; i++)
+		assert(rg->links[i].target == rg_find(rg->rgm, rg->links[i].name));
+	for (size_t i = 0; i < rg->linked_by_count; i++)
+		assert(rg_has_link(rg->linked_by[i], rg, ~0U) && (i == 0 || strcmp(rg->linked_by[i - 1]->name, rg->linked_by[i]->name) < 0));
 	for (size_t i = 0; i < rg->rs_count; i++)
-		for (size_t k = 0; k < rg->rs[i]->dep_count; k++)
-			assert(rg->rs[i]->deps[k].target == rg_rs_find(rg, rg->rs[i]->deps[k].name));
-	assert(!rgm->presiding || rgm->undecided.any || rgm->undecided.one == rg || rg->president.decided_ver == rg->all.ver ||
-	       rg->president.idle_ver == rg->all.ver);
+		for (const struct rs_dep *dep = rg->rs[i]->deps; dep && dep < rg->rs[i]->deps + rg->rs[i]->dep_count; dep++)
+			assert(dep->target == (rg_rs_find(rg, dep->name) ?: rs_find(rg->rgm, dep->name)));
 }
 
 void rgm_check(const struct rgm *rgm, bool all)
 {
-	assert(rgm->indexed <= rgm->layout);
 	FOR_EACH_GUEST(guest, rgm)
 		rgm_check(guest, all);
 	for (size_t i = 0; all && i < rgm->rg_count; i++) {
 		assert(i == 0 || strcmp(rgm->rgs[i - 1]->name, rgm->rgs[i]->name) < 0);
 		check_group(rgm->rgs[i]);
-		check_shortcuts(rgm->rgs[i]);
+		check_index(rgm->rgs[i]);
 	}
 }

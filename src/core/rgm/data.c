@@ -61,11 +61,11 @@ void data_index(const struct rgm *constant)
 {
 	struct rgm *rgm = (struct rgm *)constant; /* a cache, no state */
 
-	if (rgm->data.indexed == rgm->layout + 1)
+	if (rgm->data.indexed)
 		return;
 	json_decref(rgm->data.cluster_fs);
 	rgm->data.cluster_fs = cluster_file_systems(rgm);
-	rgm->data.indexed = rgm->layout + 1;
+	rgm->data.indexed = true;
 	rgm->data.servers = NULL;
 	for (size_t g = 0; g < rgm->rg_count; g++) {
 		data_follow(rgm->rgs[g]);

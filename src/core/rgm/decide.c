@@ -15,6 +15,7 @@
 
 #include <stdio.h>
 
+#define BESIDE_DEPTH 16         /* ends the search if a table has a circle */
 #define DISPLACED_S 60          /* how long a displaced group stays off the node */
 
 static void why(struct rg_action *a, const char *fmt, ...) _printf_(2, 3);
@@ -272,7 +273,7 @@ static void stop(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, co
 		    rgm_node_name(rgm, id), rgm_node_name(rgm, absent));
 		return;
 	}
-	a->waits_for_any = !other && (other = rg_stops_before_server(rg, &there));
+	other = other ?: rg_stops_before_server(rg, &there);
 	if (other) {
 		wait_for(rgm, other, there, "offline", a);
 		return;
@@ -389,19 +390,38 @@ static struct rgm_decision decision_of(const struct rgm_rg *rg, enum decision_ki
 	return d;
 }
 
-/* The versions of the other groups that the decision depends on: targets of links, with their own targets, and groups that link to `rg`. */
-static void add_seen(struct rgm_rg *rg, json_t *seen, bool first)
+/* Notes the versions of the groups that the goal of `rg` depends on. */
+static void add_seen(const struct rgm_rg *rg, json_t *seen, json_t *visited)
 {
-	if (!first) {
-		if (json_object_get(seen, rg->name))
-			return;
-		ju_set_int(seen, rg->name, (int64_t)rg->all.ver);
+	if (json_object_get(visited, rg->name))
+		return;
+	ju_set_bool(visited, rg->name, true);
+	ju_set_int(seen, rg->name, (int64_t)rg->all.ver);
+	for (size_t i = 0; i < rg->link_count; i++) {
+		const struct rgm_rg *target = rg->links[i].target;
+
+		if (target && (IN(rg->links[i].kind) & LINK_STRONG))
+			add_seen(target, seen, visited);
+		else if (target && rg->links[i].kind != LINK_DEPENDENCY)
+			ju_set_int(seen, target->name, (int64_t)target->all.ver);
 	}
+}
+
+/* The versions of the other groups that a decision on `rg` depends on. */
+static json_t *seen_by(const struct rgm_rg *rg, const struct rg_action *a)
+{
+	_cleanup_json_ json_t *visited = json_object();
+	json_t *seen = json_object();
+
+	add_seen(rg, seen, visited);
 	for (size_t i = 0; i < rg->link_count; i++)
-		if (rg->links[i].target)
-			add_seen(rg->links[i].target, seen, false);
-	for (size_t i = 0; first && i < rg->linked_by_count; i++)
-		add_seen(rg->linked_by[i], seen, false);
+		if (rg->links[i].target && rg->links[i].kind == LINK_DEPENDENCY)
+			add_seen(rg->links[i].target, seen, visited);
+	for (size_t i = 0; i < rg->linked_by_count; i++)
+		if (rg_has_link(rg->linked_by[i], rg, LINK_STRONG | (a->what == ACTION_OFFLINE ? IN(LINK_DEPENDENCY) : 0)))
+			add_seen(rg->linked_by[i], seen, visited);
+	json_object_del(seen, rg->name);
+	return seen;
 }
 
 /* Is a decision for a target on its way?  Then this group waits for the result. */
@@ -430,9 +450,7 @@ static bool send_action(struct rgm_rg *rg, const struct rg_action *a, struct cor
 		d = decision_of(rg, (enum decision_kind)kinds[a->what], a);
 	d.node = a->node;
 	d.nodes = a->nodes;
-	seen = json_object();
-	add_seen(rg, seen, true);
-	json_object_del(seen, rg->name);
+	seen = seen_by(rg, a);
 	d.seen = json_object_size(seen) ? seen : NULL;
 	u_send(u, RGM_DECISION, &d);
 	decision_done(&d);
@@ -474,57 +492,82 @@ static void displace(struct rgm *rgm, struct rgm_rg *rg, uint32_t node, struct c
 	}
 }
 
-/* The targets of links are decided first: this group follows them. */
+/* A target looks at the groups with a strong affinity to it, at their followers, and while it waits to stop also at its dependents. */
+static void reconsider_targets(const struct rgm_rg *rg, unsigned depth)
+{
+	for (size_t i = 0; i < rg->link_count && depth; i++) {
+		struct rgm_rg *target = rg->links[i].target;
+		unsigned kind = IN(rg->links[i].kind);
+
+		if (target && ((kind & LINK_STRONG) || (kind == IN(LINK_DEPENDENCY) && target->president.waits)))
+			rg_enqueue(target, QUEUE_UNDECIDED);
+		if (target && (kind & LINK_STRONG & LINK_POSITIVES))
+			reconsider_targets(target, depth - 1);
+	}
+}
+
+static void reconsider_neighbours(const struct rgm_rg *rg)
+{
+	for (size_t i = 0; i < rg->linked_by_count; i++)
+		rg_enqueue(rg->linked_by[i], QUEUE_UNDECIDED);
+	reconsider_targets(rg, BESIDE_DEPTH);
+}
+
+void rg_reconsider(struct rgm_rg *rg)
+{
+	if (!rg->rgm->presiding)
+		return;
+	rg_enqueue(rg, QUEUE_UNDECIDED);
+	reconsider_neighbours(rg);
+	rg->rgm->undecided.loads |= rg->factor_count > 0;
+}
+
+/* The targets of links are decided first: this group follows them.  A change travels further than one link only as a new goal. */
 static void decide_group(struct rgm *rgm, struct rgm_rg *rg, struct core_update *u)
 {
 	struct rg_action a;
+	nodeset goal;
 
-	if (rg->mark)
+	if (!rg_dequeue(rg, QUEUE_UNDECIDED))
 		return;
-	rg->mark = 1;
 	for (size_t i = 0; i < rg->link_count; i++)
 		if (rg->links[i].target)
 			decide_group(rgm, rg->links[i].target, u);
-	if (rg->president.decided_ver == rg->all.ver || rg->president.idle_ver == rg_root(rg)->president.component_ver || target_moves(rg))
+	goal = rg->link_count || rg->linked_by_count ? rg_goal(rgm, rg) : 0;
+	if (goal != rg->president.goal)
+		reconsider_neighbours(rg);
+	rg->president.goal = goal;
+	if (rg->president.decided_ver == rg->all.ver || target_moves(rg))
 		return;
 	rg_next_action(rgm, rg, &a);
+	rg->president.waits = a.what == ACTION_WAIT;
 	if (a.what == ACTION_PREEMPT)
 		displace(rgm, rg, a.node, u);
 	if (a.what == ACTION_CHOOSE)
 		election_commit(rg, a.node, u);
 	if (send_action(rg, &a, u) || (a.what == ACTION_NONE && send_retry(rg, u)))
 		rg->president.decided_ver = rg->all.ver;
-	else if (a.waits_for_any)
-		rgm->undecided.any = true;
-	else                            /* nothing to do until a version in the component rises */
-		rg->president.idle_ver = rg_root(rg)->president.component_ver;
 	if (a.wake_ms) {
 		rg->president.awaits_retry = true;
 		rgm->retry_ms = rgm->retry_ms ? MIN(rgm->retry_ms, a.wake_ms) : a.wake_ms;
 	}
 }
 
-void rgm_decide(struct rgm *rgm, struct core_update *u)
+static void decide_all(struct rgm *rgm, struct core_update *u)
 {
-	struct rgm_rg *one = TAKE_PTR(rgm->undecided.one);
+	FOR_EACH_SPECIAL(rg, rgm)       /* a server waits for groups that have no link to it */
+		if (rg->president.waits && rg_file_server(rg))
+			rg_enqueue(rg, QUEUE_UNDECIDED);
+	for (size_t g = 0; (rgm->undecided.any || rgm->undecided.loads) && g < rgm->rg_count; g++)
+		if (rgm->undecided.any || rgm->rgs[g]->factor_count)
+			rg_enqueue(rgm->rgs[g], QUEUE_UNDECIDED);
+	rgm->undecided.any = rgm->undecided.loads = false;
+	while (rgm->queues[QUEUE_UNDECIDED].n) {
+		_cleanup_list_ struct rg_array undecided = rgm_take_queue(rgm, QUEUE_UNDECIDED);
 
-	deps_index(rgm);
-	if (!rgm->undecided.any && rg_stands_alone(one)) {
-		if (!one)
-			return;
-		one->mark = 0;
-		one->president.component_ver = one->all.ver;
-		decide_group(rgm, one, u);
-		return;
+		FOR_ALL(rg, undecided)
+			decide_group(rgm, rg, u);
 	}
-	rgm->undecided.any = false;
-	sort_by_priority(rgm);
-	for (size_t g = 0; g < rgm->rg_count; g++)
-		rgm->rgs[g]->mark = rgm->rgs[g]->president.component_ver = 0;
-	for (size_t g = 0; g < rgm->rg_count; g++)
-		rg_root(rgm->rgs[g])->president.component_ver += rgm->rgs[g]->all.ver;
-	for (size_t g = 0; g < rgm->rg_count; g++)
-		decide_group(rgm, rgm->by_priority[g], u);
 }
 
 static nodeset holds_due(const struct rgm *rgm)
@@ -573,7 +616,7 @@ void rgm_preside(struct rgm *rgm, bool is_president, struct core_update *u)
 		rgm->records.pruned = false;
 		rgm->records.tx[0] = '\0';
 		for (size_t g = 0; g < rgm->rg_count; g++)
-			rgm->rgs[g]->president = (struct rg_presided) { .alone = rgm->rgs[g]->president.alone };
+			rgm->rgs[g]->president = (struct rg_presided) { 0 };
 	}
 	if (!is_president)
 		return;
@@ -589,6 +632,6 @@ void rgm_preside(struct rgm *rgm, bool is_president, struct core_update *u)
 	retry_wake(rgm);
 	records_prune(rgm, u);
 	deps_index(rgm);
-	rgm_decide(rgm, u);
+	decide_all(rgm, u);
 	end_holds(rgm, u);
 }

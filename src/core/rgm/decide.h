@@ -6,7 +6,6 @@ struct rg_action { enum { ACTION_NONE, ACTION_WAIT, ACTION_ONLINE, ACTION_OFFLIN
 			  ACTION_CHOOSE } what;
 		   uint32_t node; nodeset nodes; char why[800];
 		   int64_t wake_ms;                                /* the action may be another one then; 0: time changes nothing */
-		   bool waits_for_any;                             /* ACTION_WAIT: the other group may have no link to this one */
 		   enum reason_kind kind; struct reason fields;    /* REASON_NONE: the group keeps its reason */
 		   enum reason_kind offline; int cause_len, hindrances_len; };     /* the parts of `why` */
 void rg_next_action(const struct rgm *rgm, const struct rgm_rg *rg, struct rg_action *ret);
@@ -16,4 +15,3 @@ int64_t next_hold_end(const struct rgm *rgm, int64_t after_ms);         /* end o
 /* REASON_NONE: the group keeps its reason.  The caller calls decision_done(), or op_decide(). */
 struct rgm_decision decision(const struct rgm_rg *rg, enum decision_kind what, enum reason_kind kind, const struct reason *fields);
 void decision_done(struct rgm_decision *d);
-void rgm_decide(struct rgm *rgm, struct core_update *u);

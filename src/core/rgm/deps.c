@@ -105,42 +105,6 @@ void deps_read(struct rgm_rs *rs)
 	}
 }
 
-/* ---- the index ---- */
-
-static void add_user(struct rgm_rs *target, struct rgm_rs *user)
-{
-	if (target->user_count && target->users[target->user_count - 1] == user)
-		return;
-	target->users = xrealloc(target->users, (target->user_count + 1) * sizeof *target->users);
-	target->users[target->user_count++] = user;
-	target->rg->linked = user->rg->linked = true;
-}
-
-void deps_find_own_targets(struct rgm_rg *rg)
-{
-	for (size_t i = 0; i < rg->rs_count; i++)
-		for (size_t k = 0; k < rg->rs[i]->dep_count; k++) {
-			struct rs_dep *dep = &rg->rs[i]->deps[k];
-
-			dep->target = rg_rs_find(rg, dep->name);
-			if (!dep->target)
-				dep->target = rs_find(rg->rgm, dep->name);
-			if (dep->target && dep->target->rg != rg)
-				add_user(dep->target, rg->rs[i]);
-		}
-}
-
-void deps_find_targets(struct rgm *rgm)
-{
-	for (size_t g = 0; g < rgm->rg_count; g++) {
-		rgm->rgs[g]->linked = false;
-		for (size_t i = 0; i < rgm->rgs[g]->rs_count; i++)
-			rgm->rgs[g]->rs[i]->user_count = 0;
-	}
-	for (size_t g = 0; g < rgm->rg_count; g++)
-		deps_find_own_targets(rgm->rgs[g]);
-}
-
 /* ---- asking ---- */
 
 bool dep_applies(const struct rgm *rgm, const struct rs_dep *dep, uint32_t node)

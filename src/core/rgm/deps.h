@@ -6,8 +6,6 @@ enum dep_kind dep_list_kind(const char *prop);          /* DEP_NONE: the propert
 void deps_read(struct rgm_rs *rs);
 void deps_done(struct rgm_rs *rs);
 void deps_index(const struct rgm *rgm);                 /* call it before you follow a pointer to a target; index.c */
-void deps_find_targets(struct rgm *rgm);
-void deps_find_own_targets(struct rgm_rg *rg);          /* of a group that stands alone */
 bool dep_applies(const struct rgm *rgm, const struct rs_dep *dep, uint32_t node);
 /* The kind of dependency that rs has on `other` on this node.  The first function ignores implicit dependencies. */
 enum dep_kind rs_dep_declared(const struct rgm_rs *rs, const struct rgm_rs *other);

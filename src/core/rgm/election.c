@@ -255,7 +255,6 @@ void election_committed(struct rgm *rgm, const struct core_commit *commit)
 			rg->president.stored_term = 0;
 		if (commit->error && !commit->stale)
 			rg->president.commit_after_ms = rgm->now_ms + RECORD_PAUSE_MS;
-		rg->president.idle_ver = 0;
 		rg_reconsider(rg);
 	}
 }

@@ -24,13 +24,42 @@ static bool fails_over(const struct rgm_rs *server)
 	return rg_want(rg->rgm, rg) & switch_nodes(server, &server->enabled);
 }
 
+static struct rgm_rg *root_of(struct rgm_rg *rg)
+{
+	while (rg->component != rg)
+		rg = rg->component = rg->component->component;
+	return rg;
+}
+
+/* Links connect groups.  So do load factors, because such groups compete. */
+static void find_components(struct rgm *rgm)
+{
+	struct rgm_rg *loaded = NULL;
+
+	for (size_t g = 0; g < rgm->rg_count; g++)
+		rgm->rgs[g]->component = rgm->rgs[g];
+	for (size_t g = 0; g < rgm->rg_count; g++) {
+		struct rgm_rg *rg = rgm->rgs[g];
+
+		for (size_t i = 0; i < rg->linked_by_count; i++)
+			root_of(rg->linked_by[i])->component = root_of(rg);
+		if (rg->factor_count) {
+			loaded = loaded ?: rg;
+			root_of(rg)->component = root_of(loaded);
+		}
+	}
+	rgm->components_stale = false;
+}
+
 /* A method that hangs in such a group must time out, or the server never comes back. */
 static bool may_hold_up(struct rgm_rg *rg, const struct rgm_rs *server)
 {
 	for (size_t i = 0; i < server->user_count; i++)
 		if (server->users[i]->rg == rg)
 			return true;
-	return rg_root(rg) == rg_root(server->rg);
+	if (rg->rgm->components_stale)
+		find_components(rg->rgm);
+	return root_of(rg) == root_of(server->rg);
 }
 
 bool rgm_is_frozen(const struct rgm *rgm, const char *group)

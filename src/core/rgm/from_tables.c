@@ -74,7 +74,7 @@ static void replace_type(struct rgm *rgm, struct rt *type, struct rt *new /* tak
 	*type = *new;
 	*new = old;
 	rt_free(new);
-	rgm->layout++;
+	rgm->special_stale = true;
 	boot_after(rgm, NULL, before, u);
 	for (size_t g = 0; redeclared && u && g < rgm->rg_count; g++)
 		exec_run_next(rgm, rgm->rgs[g], u);
@@ -334,8 +334,8 @@ struct rgm_rg *rg_swap(struct rgm *rgm, const char *name, struct rgm_rg *rg)
 	struct rgm_rg *old = rg_find(rgm, name);
 	size_t at = rg_position(rgm, name);
 
-	if (old && rgm->undecided.one == old)
-		rgm->undecided = (__typeof__(rgm->undecided)){ .any = true };
+	if (old)
+		index_remove(old);
 	if (rg && !old) {
 		rgm->rgs = xrealloc(rgm->rgs, (rgm->rg_count + 1) * sizeof *rgm->rgs);
 		memmove(rgm->rgs + at + 1, rgm->rgs + at, (rgm->rg_count++ - at) * sizeof *rgm->rgs);
@@ -347,7 +347,8 @@ struct rgm_rg *rg_swap(struct rgm *rgm, const char *name, struct rgm_rg *rg)
 	}
 	unlist_resources(rgm, old);
 	list_resources(rgm, rg);
-	index_follow(rgm, rg_stands_alone(old), rg);
+	if (rg)
+		index_follow(rg);
 	return old;
 }
 
@@ -392,7 +393,7 @@ static int load_group(struct rgm *rgm, const char *name, uint64_t gen, const jso
 	struct rgm_rg *rg = rg_find(rgm, name);
 	_cleanup_free_ char *was_elected = NULL;
 	struct managed_list *before;
-	bool was_managed, was_alone;
+	bool was_managed;
 	int r;
 
 	if (!data) {
@@ -407,13 +408,13 @@ static int load_group(struct rgm *rgm, const char *name, uint64_t gen, const jso
 		(void)rg_swap(rgm, name, rg);
 	}
 	was_managed = rg->managed;
-	was_alone = rg_stands_alone(rg);
 	before = boot_before(rgm, rg);
 	was_elected = xstrdup(elected_name(rg));
+	index_forget(rg);
 	unlist_resources(rgm, rg);
 	rg_take_table(rgm, rg, data);
 	list_resources(rgm, rg);
-	index_follow(rgm, was_alone, rg);
+	index_follow(rg);
 	if (!streq(was_elected, elected_name(rg)))
 		election_forget(rg);
 	if (!rg->managed && was_managed) {
@@ -433,7 +434,7 @@ int rgm_load_table(struct rgm *rgm, const char *table, uint64_t gen, const json_
 	int r = 0;
 
 	if (!text_after(table, TABLE_RG) && !text_after(table, RECORD_TABLE))
-		rgm->data.indexed = 0;
+		rgm->data.indexed = false;
 	if (!text_after(table, RECORD_TABLE))
 		holdings_touch(rgm, text_after(table, TABLE_RG));
 	if (streq(table, "infrastructure") && data) {
@@ -452,7 +453,6 @@ int rgm_load_table(struct rgm *rgm, const char *table, uint64_t gen, const json_
 		rg = rg_find(rgm, table + strlen(TABLE_RG));
 		if (r == 0 && rg && u)
 			exec_run_next(rgm, rg, u);
-		rgm->all_states_changed = true;
 		rgm->records.pruned = false;
 	} else if (text_after(table, RECORD_TABLE)) {
 		record_loaded(rgm, text_after(table, RECORD_TABLE), gen, data);

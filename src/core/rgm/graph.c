@@ -13,7 +13,6 @@
 #include <errno.h>
 
 #include "core/rgm/deps.h"
-#include "core/rgm/index.h"
 #include "core/rgm/links.h"
 #include "core/rgm/method_order.h"
 
@@ -94,9 +93,8 @@ static int check_circles(struct rgm *rgm, const struct rgm_rg *rg, struct err *e
 	struct search s = { .rgm = rgm };
 	_cleanup_(buf_done) struct buf text = { 0 };
 
-	FOR_EACH_SPECIAL(other, rgm)           /* `rg` is new, so it has no marks */
-		for (size_t i = 0; i < other->rs_count; i++)
-			other->rs[i]->mark = MARK_NONE;
+	for (size_t i = 0; i < rgm->resource_count; i++)
+		rgm->resources[i]->mark = MARK_NONE;
 	for (size_t i = 0; i < rg->rs_count; i++)
 		if (visit(&s, rg->rs[i]))
 			break;
@@ -131,8 +129,8 @@ static int check_group_circle(struct rgm *rgm, struct rgm_rg *rg, struct err *er
 {
 	_cleanup_(buf_done) struct buf path = { 0 };
 
-	FOR_EACH_SPECIAL(other, rgm)
-		other->mark = 0;
+	for (size_t g = 0; g < rgm->rg_count; g++)
+		rgm->rgs[g]->mark = 0;
 	if (!leads_back(rg, rg, &path))
 		return 0;
 	return err_set(err, -EINVAL, "RG_dependencies and strong affinities would be circular: %s%s", rg->name, path.s);

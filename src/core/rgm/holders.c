@@ -59,7 +59,7 @@ void holdings_read(struct rgm *rgm, const json_t *snapshot)
 		json_decref(rgm->node[id].holdings);
 		rgm->node[id].holdings = json_deep_copy(ju_obj(snapshot, key));
 	}
-	rgm->data.indexed = 0;
+	rgm->data.indexed = false;
 }
 
 /* ---- who is in the way ---- */

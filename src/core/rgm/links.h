@@ -7,9 +7,6 @@ bool rg_is_device_group(const struct rgm_rg *rg);
 /* A group that uses this device group and has failed to stop.  It may still have the disks mounted, so they stay.  NULL: there is none. */
 const struct rgm_rg *rg_stuck_user(const struct rgm_rg *disks);
 void links_done(struct rgm_rg *rg);
-void sort_by_priority(struct rgm *rgm);
-void links_index(struct rgm *rgm);                      /* by deps_index() */
-struct rgm_rg *rg_root(struct rgm_rg *rg);              /* of its component */
 bool rg_has_link(const struct rgm_rg *rg, const struct rgm_rg *target, unsigned kinds); /* bit mask of 1 << enum link_kind */
 #define LINK_POSITIVES (IN(LINK_WEAK_POSITIVE) | IN(LINK_POSITIVE) | IN(LINK_DELEGATED))
 #define LINK_STRONG    (IN(LINK_POSITIVE) | IN(LINK_DELEGATED) | IN(LINK_NEGATIVE))

@@ -410,43 +410,47 @@ void exec_run_next(struct rgm *rgm, struct rgm_rg *rg, struct core_update *u)
 	}
 }
 
-void rg_states_changed(struct rgm_rg *rg)
+static void wake(struct rgm_rg *rg /* may be NULL */)
 {
-	rg->states_changed = rg->rgm->states_changed = true;
+	if (rg && (rg->here.directive != DIRECTIVE_NONE || rg->here.job_count))
+		rg_enqueue(rg, QUEUE_WOKEN);
 }
 
-/* Has a group changed that this one may be waiting for? */
-static bool is_touched(const struct rgm_rg *rg)
+/* Wakes the groups that may be waiting for this one.  It may itself wait for the echo of its announcement. */
+void rg_states_changed(struct rgm_rg *rg)
 {
-	bool touched = rg->states_changed;
-
+	if (!rg_is_linked(rg))
+		return;
+	wake(rg);
 	for (size_t i = 0; i < rg->link_count; i++)
-		touched |= rg->links[i].target && rg->links[i].target->states_changed;
+		wake(rg->links[i].kind == LINK_DEPENDENCY ? rg->links[i].target : NULL);
 	for (size_t i = 0; i < rg->linked_by_count; i++)
-		touched |= rg->linked_by[i]->states_changed;
-	for (size_t i = 0; i < rg->rs_count && !touched; i++) {
+		wake(rg->linked_by[i]);
+	for (size_t i = 0; i < rg->rs_count; i++) {
 		const struct rgm_rs *rs = rg->rs[i];
 
 		for (size_t k = 0; k < rs->dep_count; k++)
-			touched |= rs->deps[k].target && rs->deps[k].target->rg->states_changed;
+			wake(rs->deps[k].target ? rs->deps[k].target->rg : NULL);
 		for (size_t k = 0; k < rs->user_count; k++)
-			touched |= rs->users[k]->rg->states_changed;
+			wake(rs->users[k]->rg);
 	}
-	return touched;
 }
 
 void exec_wake_waiting(struct rgm *rgm, struct core_update *u)
 {
-	bool all = rgm->all_states_changed;
+	_cleanup_list_ struct rg_array woken = { 0 };
 
-	if (!rgm->states_changed && !all)
-		return;
-	FOR_EACH_SPECIAL(rg, rgm)
-		if (rg->linked && rg->here.directive != DIRECTIVE_NONE && (all || is_touched(rg)))
-			exec_run_next(rgm, rg, u);
-	rgm->states_changed = rgm->all_states_changed = false;
-	FOR_EACH_SPECIAL(rg, rgm)
-		rg->states_changed = false;
+	deps_index(rgm);
+	for (size_t g = 0; rgm->all_states_changed && g < rgm->rg_count; g++)
+		wake(rg_is_linked(rgm->rgs[g]) ? rgm->rgs[g] : NULL);
+	rgm->all_states_changed = false;
+	woken = rgm_take_queue(rgm, QUEUE_WOKEN);
+	FOR_ALL(rg, woken) {
+		(void)rg_dequeue(rg, QUEUE_WOKEN);
+		if (rg->here.job_count)
+			boot_advance(rgm, rg, u);
+		exec_run_next(rgm, rg, u);
+	}
 }
 
 void exec_direct(struct rgm *rgm, struct rgm_rg *rg, enum directive directive, struct core_update *u)

@@ -423,12 +423,6 @@ void rg_set_findings(struct rgm_rg *rg, const json_t *findings)
 	rg->rgm->with_findings += rg->all.findings != NULL;
 }
 
-void rg_reconsider(struct rgm_rg *rg)
-{
-	rg->rgm->undecided.any |= rg->rgm->undecided.one && rg->rgm->undecided.one != rg;
-	rg->rgm->undecided.one = rg;
-}
-
 void rg_raise_version(struct rgm_rg *rg)
 {
 	rg->all.ver++;
@@ -451,7 +445,6 @@ struct rgm *rgm_new(uint32_t self)
 
 	rgm->self = self;
 	rgm->spare = true;
-	rgm->layout = 1;
 	return rgm;
 }
 
@@ -477,8 +470,9 @@ static void rgm_clear(struct rgm *rgm)
 	free(rgm->rgs);
 	free(rgm->resources);
 	json_decref(rgm->type_uses);
-	free(rgm->by_priority);
-	free(rgm->special);
+	for (size_t i = 0; i < QUEUE_COUNT; i++)
+		free(rgm->queues[i].v);
+	free(rgm->special.v);
 	free(rgm->changed_group);
 	json_decref(rgm->records.names);
 	json_decref(rgm->data.cluster_fs);
@@ -513,6 +507,5 @@ void rgm_reset(struct rgm *rgm)
 	const struct rgm old = *rgm;
 
 	rgm_clear(rgm);
-	*rgm = (struct rgm) { .self = old.self, .ccr = old.ccr, .now_ms = old.now_ms, .spare = old.spare, .layout = 1,
-			      .changes = old.changes + 1 };
+	*rgm = (struct rgm) { .self = old.self, .ccr = old.ccr, .now_ms = old.now_ms, .spare = old.spare, .changes = old.changes + 1 };
 }

@@ -131,8 +131,7 @@ struct rgm_rg {
 	struct rgm    *rgm;
 	char          *name;
 	bool           managed;
-	bool           states_changed;          /* replicated states have changed; linked groups are still to be checked */
-	bool           linked;                  /* it depends on other groups, or they on it; by deps_index() */
+	unsigned       queued;                  /* bit mask of 1 << enum rg_queue */
 	bool           balances;                /* rg_find_balanced() */
 	json_t        *props;
 	uint64_t       gen;                     /* of the CCR table */
@@ -147,7 +146,7 @@ struct rgm_rg {
 	size_t         factor_count;
 	struct rgm_rg **linked_by;              /* groups with a link to this one; by deps_index() */
 	size_t         linked_by_count;
-	struct rgm_rg *component;               /* groups that are connected have the same root; by deps_index() */
+	struct rgm_rg *component;               /* groups that are connected have the same root; freeze.c */
 	unsigned       mark;                    /* scratch of a search */
 	struct rg_data data;                    /* by data_index() */
 	struct rgm_rg *next_server;             /* in rgm.data.servers */
@@ -194,10 +193,9 @@ struct rgm_rg {
 	} here;
 	struct rg_presided {                  /* what only the president needs */
 		uint64_t       decided_ver;             /* a decision based on this version is on its way */
-		uint64_t       component_ver;           /* in the root: sum of the versions of all groups in the component */
-		uint64_t       idle_ver;                /* component_ver when the group last needed no action */
+		nodeset        goal;                    /* rg_goal() when it was last decided on */
+		bool           waits;                   /* and its action was to wait */
 		bool           awaits_retry;            /* retry_wake() must decide on the group again */
-		bool           alone;                   /* no links and no load factors at the last index: its own component */
 		char           election_tx[64];         /* the commit of a record that is under way; "": none */
 		uint64_t       stored_term;             /* of the last such commit that has not failed */
 		int64_t        commit_after_ms;
@@ -243,6 +241,16 @@ struct hosted {
 	uint64_t retry_ms;              /* CLOCK_MONOTONIC */
 };
 
+/* Work that is due for a group; index.h. */
+enum rg_queue {
+	QUEUE_UNLINKED,                 /* deps_index() must find its targets */
+	QUEUE_LACKING,                  /* it names an object that does not exist, and which the next table may bring */
+	QUEUE_UNDECIDED,                /* the president must look at it */
+	QUEUE_WOKEN,                    /* its methods on this node may be able to go on */
+	QUEUE_COUNT
+};
+struct rg_array { struct rgm_rg **v; size_t n; };       /* ends with NULL, for FOR_ALL; _cleanup_list_ frees it */
+
 struct ccr;
 struct rgm {
 	uint32_t self;
@@ -268,12 +276,10 @@ struct rgm {
 	struct rgm_rs **resources;      /* of all these groups, by name, then by the name of the group */
 	size_t   resource_count;
 	json_t  *type_uses;             /* name of a type -> number of these resources that have it */
-	struct rgm_rg **by_priority;    /* the same, higher Priority first, then by name; by sort_by_priority() */
-	bool     by_priority_stale;
-	uint64_t layout, indexed;       /* layout rises when the index must be made again; indexed: the layout at the last index */
-	struct rgm_rg **special;        /* index.h */
-	bool     lacks_targets;         /* a group names a group or resource that does not exist */
-	struct { struct rgm_rg *one; bool any; } undecided;     /* the president must look at this group; at all groups */
+	struct rg_array queues[QUEUE_COUNT];
+	struct rg_array special;        /* index.h */
+	bool     special_stale, components_stale;
+	struct { bool any, loads; } undecided;  /* the president must look at all groups; at those with load factors */
 	struct {                        /* record.c */
 		json_t *names;          /* the resources that have one */
 		bool    pruned;         /* all of them exist */
@@ -281,14 +287,14 @@ struct rgm {
 		int64_t after_ms;       /* it tries again then */
 	} records;
 	size_t   with_findings;         /* number of such groups */
-	bool     states_changed, all_states_changed;  /* states of some group, of all groups have changed */
+	bool     all_states_changed;    /* any group may be able to go on */
 	uint64_t changes;               /* number of events that may have changed a listing */
 	char    *changed_group;         /* the last of them has changed or removed only this group; NULL: any */
 	uint64_t run_counter;
 	json_t  *run_groups;            /* number of an open run of a resource or a job -> name of its group; by exec_begin_run() */
 	struct ad_hoc *ad_hoc;          /* methods that are not part of a start or stop (Validate ...); method_exec.c */
 	struct {                        /* data.c */
-		uint64_t indexed;       /* layout + 1 at the last index; 0: another table has changed */
+		bool     indexed;       /* false: data_index() has work to do */
 		json_t  *cluster_fs;    /* mount point -> true if each member mounts it by itself */
 		struct rgm_rg *servers; /* list of the groups that serve a cluster file system or global device */
 		nodeset  parked, exposed;       /* see struct cmm_membership */
@@ -325,7 +331,7 @@ const char *rg_prop(const struct rgm_rg *rg, const char *name);         /* value
 void rg_set_why(struct rgm_rg *rg, const char *why, json_t *reason /* taken */);
 void rg_because(struct rgm_rg *rg, enum reason_kind kind, const struct reason *fields);
 void rg_set_findings(struct rgm_rg *rg, const json_t *findings /* copied; may be NULL */);
-void rg_reconsider(struct rgm_rg *rg);                  /* the president decides on it again */
+void rg_reconsider(struct rgm_rg *rg);                  /* the president decides again on it, and on the groups that look at it; decide.c */
 void rg_raise_version(struct rgm_rg *rg);
 void raise_all_versions(struct rgm *rgm);
 bool rg_prop_bool(const struct rgm_rg *rg, const char *name);

@@ -1,6 +1,7 @@
 #include "core/rgm/retry.h"
 
 #include "core/rgm/decide.h"
+#include "core/rgm/index.h"
 #include "core/rgm/placement.h"
 
 void retry_nodes_changed(struct rgm *rgm, nodeset nodes)
@@ -20,7 +21,7 @@ void rgm_network_returned(struct rgm *rgm, uint32_t node, int64_t cluster_ms)
 void retry_group_online(struct rgm_rg *rg)
 {
 	rg->online_ms = rg->rgm->now_ms;
-	if (rg->linked)
+	if (rg_is_linked(rg))
 		retry_nodes_changed(rg->rgm, 0);
 }
 
@@ -113,8 +114,7 @@ void retry_wake(struct rgm *rgm)
 	if (!rgm->retry_ms || rgm->retry_ms > rgm->now_ms)
 		return;
 	rgm->retry_ms = 0;
-	rgm->undecided.any = true;
 	for (size_t g = 0; g < rgm->rg_count; g++)
 		if (rgm->rgs[g]->president.awaits_retry)
-			rgm->rgs[g]->president.idle_ver = 0;
+			rg_enqueue(rgm->rgs[g], QUEUE_UNDECIDED);
 }

@@ -258,38 +258,34 @@ static void test_circle_from_the_disk(void **state)
 	(void)world_ask_text(1, EVACUATE("node1"));
 }
 
-static void reindex(struct rgm *rgm)
+static const char *undecided(struct rgm *rgm)
 {
-	rgm->layout++;
-	deps_index(rgm);
+	static char names[16];
+	size_t n = 0;
+
+	for (size_t g = 0; g < rgm->rg_count; g++)
+		if (rgm->rgs[g]->queued & IN(QUEUE_UNDECIDED))
+			names[n++] = *rgm->rgs[g]->name;
+	names[n] = '\0';
+	rgm_preside(rgm, true, &(struct core_update) { 0 });
+	return names;
 }
 
-/* Groups without links to a changed group are not decided again.  Groups whose set of linked groups changes are decided again, because their
- * version sum is no longer valid. */
-static void test_alone_keeps_what_it_knows(void **state)
+/* A change of a group makes the president look at its neighbours, not at all groups that are connected with it. */
+static void test_a_change_stays_near(void **state)
 {
-	(void)state;
-	world_new(2, "s RG_affinities=+t: b svc\nt: a svc\nu: c svc");
-	world_settle();
-	struct rgm *rgm = world_rgm(1);
-	struct rgm_rg *s = rg_find(rgm, "s"), *t = rg_find(rgm, "t"), *u = rg_find(rgm, "u");
-	size_t links = s->link_count;
+	static const struct { const char *changed, *want; } changes[] = {
+		{ "r", "rs" }, { "s", "st" }, { "t", "tu" }, { "u", "tuv" }, { "v", "tuv" }, { "w", "w" },
+	};
 
-	rgm_decide(rgm, &(struct core_update) { 0 });
-	assert_true(s->president.idle_ver == s->all.ver + t->all.ver && t->president.idle_ver == s->president.idle_ver &&
-		    u->president.idle_ver == u->all.ver);
-	reindex(rgm);
-	assert_true(s->president.idle_ver == 0 && t->president.idle_ver == 0 && u->president.idle_ver == u->all.ver);
-	s->president.idle_ver = t->president.idle_ver = 7;
-	s->link_count = 0;
-	reindex(rgm);                   /* s and t are no longer linked */
-	assert_true(s->president.idle_ver == 0 && t->president.idle_ver == 0 && u->president.idle_ver == u->all.ver);
-	s->president.idle_ver = t->president.idle_ver = 7;
-	reindex(rgm);
-	assert_true(s->president.idle_ver == 7 && t->president.idle_ver == 7);
-	s->link_count = links;
-	reindex(rgm);                   /* s and t are linked again */
-	assert_true(s->president.idle_ver == 0 && t->president.idle_ver == 0 && u->president.idle_ver == u->all.ver);
+	(void)state;
+	world_new(2, "r: a svc\ns RG_affinities=+r: b svc\nt RG_dependencies=s: c svc\nu RG_affinities=++t: d svc\n"
+		     "v RG_affinities=++u: e svc\nw: f svc");
+	world_settle();
+	for (size_t i = 0; i < ARRAY_SIZE(changes); i++) {
+		rg_reconsider(rg_find(world_rgm(1), changes[i].changed));
+		assert_string_equal(undecided(world_rgm(1)), changes[i].want);
+	}
 }
 
 int main(void)
@@ -298,7 +294,7 @@ int main(void)
 	static const struct CMUnitTest tests[] = {
 		T(test_rows), T(test_reasons), T(test_refusals), T(test_seen), T(test_decisions_say_what_they_saw), T(test_hold),
 		T(test_circle_from_the_disk),
-		T(test_alone_keeps_what_it_knows),
+		T(test_a_change_stays_near),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
