@@ -39,7 +39,7 @@ are taken literally: no shell interprets them.
 	Explains the menu, or the question.
 
 Ctrl-C
-	Stops a running command and returns to the menu; the cluster continues with a request that it has already received. At a question it
+	Stops a running command and returns to the menu; the cluster continues with a request that it has already begun. At a question it
 	ends the program.
 
 When the cluster is in install mode, clsetup first offers to add quorum devices and to end install mode.

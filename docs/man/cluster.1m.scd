@@ -434,7 +434,7 @@ cluster undo 41
 
 18	CL\_EINTERNAL: internal error.
 
-31	The deadline has passed. The cluster continues with the request.
+31	The deadline has passed. The message says whether the request is withdrawn, or may still take effect.
 
 35	CL\_EIO: input or output failed.
 

@@ -49,7 +49,8 @@ scha_control -O GIVEOVER -R web -G web-rg
 
 # EXIT STATUS
 
-0, or the code of the error as in *scha_calls*(3ha): 16: a check refused the request, and nothing was changed. 9: the group is
+0, or the code of the error as in *scha_calls*(3ha). 5: a running method of the group has made the call, and nothing was changed.
+16: a check refused the request, and nothing was changed. 9: the group is
 not online on this node. 32: the action failed. The command prints the reason to standard error.
 
 # SEE ALSO

@@ -24,6 +24,8 @@ void daemon_ready(void);
 #define ENV_NO_FILES "PARHELION_NO_FILES"
 /* With this one it does nothing, and exits with 0 if it lacks the long option of that name. */
 #define ENV_LACKS_OPTION "PARHELION_LACKS_OPTION"
+/* Names a run of a method.  Requests pass it on, so that none waits for the method that has sent it. */
+#define ENV_METHOD "PARHELION_METHOD"
 
 #define PATH_CLUSTERD_SOCK  "/run/cluster/clusterd.sock"
 #define PATH_PMFD_SOCK      "/run/cluster/pmfd.sock"

@@ -88,6 +88,7 @@ const struct vl_peer *vl_call_peer(const struct vl_call *call);
 bool vl_call_has_role(const struct vl_call *call);
 const char *vl_call_method(const struct vl_call *call);         /* the name in the table of methods */
 bool vl_call_more(const struct vl_call *call);
+bool vl_call_oneway(const struct vl_call *call);
 /* fn runs if the client disconnects before the final reply; the call is invalid after fn. */
 void vl_call_on_close(struct vl_call *call, void (*fn)(struct vl_call *call, void *ctx), void *ctx);
 

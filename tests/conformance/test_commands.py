@@ -340,8 +340,9 @@ def test_deadline(root, run):
     begin = time.monotonic()
     with ClusterdDouble(root, {"Request": answer, "Status": None}):
         got = run("scswitch", "-z", "-g", "A,B", "-h", "alpha", "--deadline", "1")
-        assert (got.returncode, got.stderr) == (DEADLINE, "scswitch:  Failed to switch resource group B to alpha - not finished "
-                                                "within 1 s (--deadline); the cluster continues; see scstat.\n")
+        assert (got.returncode, got.stderr) == (
+            DEADLINE, "scswitch:  The request to switch resource group B to alpha may still take effect - not finished "
+            "within 1 s (--deadline); the cluster continues with what it has begun; see scstat.\n")
         got = run("scstat", "--deadline", "1")
         assert (got.returncode, got.stdout) == (DEADLINE, "")
         assert got.stderr == ("scstat:  Failed to read the state of the cluster - clusterd did not answer within 1 s "

@@ -3,6 +3,7 @@
 #include <syslog.h>
 
 #include "base/json.h"
+#include "base/paths.h"
 #include "api/lib/ask.h"
 #include "api/lib/optag.h"
 #include "api/lib/scha_act.h"
@@ -16,7 +17,7 @@ static const char *const control_tags[] = {
 
 static scha_err_t request(const char *zone, json_t *object, int timeout_ms, struct err *err)
 {
-	json_t *params = ju_pack("{s:o}", "request", object);
+	json_t *params = ju_pack("{s:o, s:i, s:s*}", "request", object, "wait_ms", timeout_ms, "method", getenv(ENV_METHOD));
 
 	if (zone && *zone && !streq(zone, "global"))
 		ju_set_new(params, "zone", ju_string(zone));

@@ -26,6 +26,11 @@ const char *vl_call_method(const struct vl_call *call)
 	return call->request->method;
 }
 
+bool vl_call_oneway(const struct vl_call *call)
+{
+	return call->request->oneway;
+}
+
 bool vl_call_more(const struct vl_call *call)
 {
 	return call->request->more;

@@ -46,7 +46,7 @@ static char *too_late(const struct cmdline *line, const struct err *err)
 {
 	(void)err;
 	return line->form->privilege == PRIVILEGE_CHANGE ?
-		xasprintf("not finished within %d s (--deadline); the cluster continues; see scstat", line->deadline_s) :
+		xasprintf("not finished within %d s (--deadline); the cluster continues with what it has begun; see scstat", line->deadline_s) :
 		xasprintf("clusterd did not answer within %d s (--deadline)", line->deadline_s);
 }
 
@@ -84,6 +84,7 @@ static const struct failure {
 	{ -ECONNRESET,   NULL,                                        EXIT_NO_DAEMON,  hung_up },
 	{ -EPIPE,        NULL,                                        EXIT_NO_DAEMON,  hung_up },
 	{ -EREMOTEIO,    "org.varlink.service.PermissionDenied",      EXIT_PERMISSION, no_permission },
+	{ -EREMOTEIO,    "org.parhelion.Cluster.Withdrawn",           EXIT_DEADLINE,   as_told },
 	{ -EREMOTEIO,    "org.varlink.service.MethodNotFound",        EXIT_REFUSED,    other_version },
 	{ -EREMOTEIO,    "org.varlink.service.MethodNotImplemented",  EXIT_REFUSED,    other_version },
 	{ 0,             NULL,                                        EXIT_REFUSED,    as_told },
@@ -250,6 +251,7 @@ static void request_end(const struct cmdline *line, struct request *q, int r, co
 {
 	_cleanup_shape_ const struct request_reply *reply = request_reply_read(params);
 
+	q->undecided = q->conn && (r == -ETIMEDOUT || r == -ECONNRESET);
 	vl_conn_close(q->conn);
 	q->conn = NULL;
 	if (r < 0) {
@@ -281,8 +283,8 @@ static void request_send(const struct cmdline *line, struct request *q)
 
 	if (r == 0)
 		r = vl_conn_send(q->conn, "org.parhelion.Cluster.Request",
-				 ju_pack("{sO, ss, sI, ss*}", "request", q->body, "cmd", line->text, "run", (json_int_t)line->run, "person",
-					 person()), false, &err);
+				 ju_pack("{sO, ss, sI, ss*, si, ss*}", "request", q->body, "cmd", line->text, "run", (json_int_t)line->run, "person",
+					 person(), "wait_ms", MAX(client_time_left(line), 1), "method", getenv(ENV_METHOD)), false, &err);
 	if (r < 0)
 		request_end(line, q, r, NULL, NULL, &err);
 }
@@ -314,11 +316,13 @@ static size_t collect(struct request **owner, size_t count, struct pollfd *fds)
 
 static void give_up(const struct cmdline *line, struct requests *requests, size_t first_unsent)
 {
-	struct err err = { 0 };
+	struct err err = { .text = "the request was not sent before the deadline" };
 
 	for (size_t i = 0; i < requests->n; i++)
-		if (requests->v[i].conn || i >= first_unsent)
+		if (requests->v[i].conn)
 			request_end(line, &requests->v[i], -ETIMEDOUT, NULL, NULL, &err);
+		else if (i >= first_unsent)
+			request_end(line, &requests->v[i], -EREMOTEIO, "org.parhelion.Cluster.Withdrawn", NULL, &err);
 }
 
 static int report_requests(const struct cmdline *line, const struct requests *requests)
@@ -335,7 +339,7 @@ static int report_requests(const struct cmdline *line, const struct requests *re
 				(void)printf("%s:  Done - %s.\n", command_word(line), q->what);
 			continue;
 		}
-		(void)command_failed(line, q->code, q->what, q->reason);
+		(void)(q->undecided ? command_undecided : command_failed)(line, q->code, q->what, q->reason);
 		if (code == EXIT_OK)
 			code = (int)q->code;
 		if (q->code == EXIT_NO_DAEMON || q->code == EXIT_PERMISSION)

@@ -26,6 +26,7 @@ struct request {
 	struct vl_conn *conn;           /* while the answer is awaited */
 	enum command_exit code;
 	char       *reason;             /* of a failure */
+	bool        undecided;          /* it was sent, and no answer came */
 	int64_t     refusal;            /* the scha_err_t of the answer */
 };
 struct requests { struct request *v; size_t n; };

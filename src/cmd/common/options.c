@@ -22,7 +22,7 @@
 
 static const struct option_info common_options[] = {
 	{ OPT_HELP,     "help",     NULL,      "print the usage" },
-	{ OPT_DEADLINE, "deadline", "SECONDS", "stop waiting after this time (default 300); the cluster continues" },
+	{ OPT_DEADLINE, "deadline", "SECONDS", "stop waiting after this time (default 300); a change that has begun goes on" },
 	{ OPT_MESSAGE,  "message",  "TEXT",    "reason of the change, for the history" },
 };
 
@@ -197,15 +197,25 @@ static void print_head(const struct cmdline *line, int code)
 		(void)fprintf(stderr, "%s:  ", line->command->name);
 }
 
-int command_failed(const struct cmdline *line, enum command_exit code, const char *what, const char *reason)
+static int print_end(const struct cmdline *line, enum command_exit code, bool failed, const char *what, const char *reason)
 {
 	_cleanup_free_ char *text = line->family ? cl_words(reason) : xstrdup(reason);
 
 	if (line->quiet)
 		return (int)code;
 	print_head(line, (int)code);
-	(void)fprintf(stderr, "Failed to %s - %s%s\n", what, text, period(text));
+	(void)fprintf(stderr, failed ? "Failed to %s - %s%s\n" : "The request to %s may still take effect - %s%s\n", what, text, period(text));
 	return (int)code;
+}
+
+int command_failed(const struct cmdline *line, enum command_exit code, const char *what, const char *reason)
+{
+	return print_end(line, code, true, what, reason);
+}
+
+int command_undecided(const struct cmdline *line, enum command_exit code, const char *what, const char *reason)
+{
+	return print_end(line, code, false, what, reason);
 }
 
 void command_note(const struct cmdline *line, const char *fmt, ...)

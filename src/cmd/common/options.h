@@ -139,6 +139,8 @@ bool cmdline_all(const struct cmdline *line);
 /* Prints "command:  Failed to WHAT - REASON." and returns code.  Subcommands print "clnode:  (C100036) Failed to ...", where the number is 100000
  * plus the exit code. */
 int command_failed(const struct cmdline *line, enum command_exit code, const char *what, const char *reason);
+/* The same for a request without an answer: "The request to WHAT may still take effect - REASON." */
+int command_undecided(const struct cmdline *line, enum command_exit code, const char *what, const char *reason);
 /* The same for one of several names, as a warning or an error that does not fail the whole command. */
 void command_note(const struct cmdline *line, const char *fmt, ...) _printf_(2, 3);
 /* Prints "command:  TEXT." and a hint at --help; returns EXIT_USAGE. */

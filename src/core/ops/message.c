@@ -17,6 +17,7 @@ static const struct record_field prepared[] = {
 	FIELD(struct ops_prepared, name), FIELD(struct ops_prepared, error, .optional = true), { 0 }
 };
 static const struct record_field notice[] = { FIELD(struct ops_notice, text), FIELD(struct ops_notice, by), { 0 } };
+static const struct record_field withdraw[] = { FIELD(struct ops_withdraw, id), { 0 } };
 
 const struct message_kind ops_messages[OPS_MESSAGE_COUNT + 1] = {
 	[OPS_REQUEST]  = MESSAGE_KIND("rgm.req", struct ops_request, request),
@@ -24,4 +25,5 @@ const struct message_kind ops_messages[OPS_MESSAGE_COUNT + 1] = {
 	[OPS_PREPARE]  = MESSAGE_KIND("co.prepare", struct ops_prepare, prepare),
 	[OPS_PREPARED] = MESSAGE_KIND("co.prepared", struct ops_prepared, prepared),
 	[OPS_NOTICE]   = MESSAGE_KIND("co.notice", struct ops_notice, notice),
+	[OPS_WITHDRAW] = MESSAGE_KIND("rgm.withdraw", struct ops_withdraw, withdraw),
 };

@@ -2,11 +2,12 @@
 #pragma once
 #include "base/message.h"
 
-enum ops_message_type { OPS_REQUEST, OPS_RESPONSE, OPS_PREPARE, OPS_PREPARED, OPS_NOTICE, OPS_MESSAGE_COUNT };
+enum ops_message_type { OPS_REQUEST, OPS_RESPONSE, OPS_PREPARE, OPS_PREPARED, OPS_NOTICE, OPS_WITHDRAW, OPS_MESSAGE_COUNT };
 extern const struct message_kind ops_messages[OPS_MESSAGE_COUNT + 1];
 
 /* A request of a client, for the president `to`.  Its arguments are in the same object (struct op_args). */
 struct ops_request { const char *id, *op, *by; uint32_t to; };
+struct ops_withdraw { const char *id; };        /* the client of this request has gone */
 /* From the president: the result of a request, for the node `to`, which has sent the request.  code: scha_err_t. */
 struct ops_response { const char *id, *op; uint32_t to; int64_t code; const char *text; const json_t *tool_output; };
 

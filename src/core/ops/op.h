@@ -15,6 +15,8 @@ enum op_phase { OP_NEW, OP_VALIDATING, OP_CHECKING, OP_SURVEYING, OP_WAITING_TO_
 struct op_args {
 	const char *cmd, *message;      /* for the history */
 	int64_t  run;
+	int64_t  wait_ms, sent;         /* how long the caller waits; since when, on the cluster's clock */
+	const char *method_of;          /* the caller is a running method of this group */
 	const char *rg, *rs, *type, *node, *name, *tag, *table, *text, *limit, *soft, *hard, *rtr, *path, *installed_nodes,
 		*status, *msg, *found, *address, *other, *tool, *tool_input;
 	json_t  *nodes, *names, *props, *ext, *any, *links, *data, *types, *groups, *values, *steps;
@@ -46,6 +48,8 @@ struct op {
 	char      *same;                /* "same:" lines of Validate on the first node; must be equal on all nodes */
 	uint32_t   same_on;
 	uint64_t   committed;           /* generation */
+	bool       acted;               /* it has had an effect that no commit shows, so it cannot be withdrawn */
+	uint64_t   until_ms;            /* it is withdrawn then, if it has not begun; 0: never */
 	unsigned   in_flight;           /* decisions of this request that have not come back through the log */
 	char       rg[256];             /* the answer waits until this group has settled; "": none */
 	size_t     unsettled;           /* if it waits for all groups: the index of the one that it waited for last */
@@ -127,6 +131,7 @@ struct op_kind {
 	uint32_t         level;         /* the lowest level of the cluster that has this request; 0: all */
 	bool             is_report;     /* it goes to all members as RGM_STATUS, not to the president */
 	bool             ignores_group; /* a method of the group may wait for the answer, so the answer does not wait for the group */
+	bool             awaits_all;    /* the answer waits for all groups */
 	bool             may_be_emergency;      /* with `force` it runs no Validate, and waits for nothing */
 	bool             ends_cluster;  /* all members leave at its answer */
 	bool             of_disks;      /* aim changes the table of disks, not the infrastructure table */
@@ -145,6 +150,14 @@ void change_step(struct op *op, const struct cluster *c, struct core_update *u);
 void change_worked(struct op *op, const struct ops_prepared *done);
 void change_committed(struct op *op, const char *error);
 void change_free(struct change *change);
+
+/* callers.c */
+void op_set_deadline(struct op *op, const struct core_context *c);
+void op_withdraw_if_due(struct op *op, const struct core_context *c, struct core_update *u);
+/* Fails a request that would wait for group `rg` (NULL: for all groups), if a method of that group waits for the answer. */
+int op_refuse_method(struct op *op, const char *rg);
+/* True: `rg` waits for the group of the method that has sent the request, so the request has been answered as under way. */
+bool op_waits_behind_method(const struct rgm *rgm, struct op *op, const struct rgm_rg *rg);
 
 /* tools.c */
 void tool_ran(struct op *op, const char *node, const struct rgm_ran *ran);

@@ -50,6 +50,7 @@ void op_decide(struct op *op, struct rgm_decision *decision, struct core_update 
 void op_send(struct op *op, enum rgm_message_type type, const void *body, struct core_update *u)
 {
 	op->in_flight++;
+	op->acted = true;
 	u_send(u, type, body);
 }
 
@@ -213,6 +214,7 @@ static void on_request(struct ops *ops, const struct core_context *c, const stru
 		op_fail(op, SCHA_ERR_RECONF, "too many requests at once; try again");
 	else
 		op_read_args(op);
+	op_set_deadline(op, c);
 }
 
 static struct op *op_find(struct ops *ops, const char *id)
@@ -222,6 +224,14 @@ static struct op *op_find(struct ops *ops, const char *id)
 	while (op && !streq(op->id, id))
 		op = op->next;
 	return op;
+}
+
+static void on_withdraw(struct ops *ops, const struct core_context *c, const struct ops_withdraw *withdraw)
+{
+	struct op *op = op_find(ops, withdraw->id);
+
+	if (op)
+		op->until_ms = c->now_ms;
 }
 
 /* A message for the request `id` has come back through the log; NULL: the message belongs to no request. */
@@ -460,7 +470,7 @@ static void settle(struct rgm *rgm, struct op *op, struct core_update *u)
 		return;
 	if (op->committed && rgm->records.tx[0])        /* the next request may create a deleted resource again */
 		return;
-	if (rg && !is_settled(rgm, op, rg))
+	if (rg && (op_waits_behind_method(rgm, op, rg) || !is_settled(rgm, op, rg)))
 		return;
 	op->kind->outcome(rgm, op, u);
 	op->phase = OP_DONE;
@@ -514,6 +524,19 @@ static bool is_emergency(const struct op *op)
 	return op->args.force && op->kind->may_be_emergency;
 }
 
+/* Only `start` knows which group the answer will wait for.  Its messages are not sent if that group waits for the caller. */
+static int start(struct rgm *rgm, struct op *op, struct core_update *u)
+{
+	size_t sent = json_array_size(u->send);
+	int r = op->kind->start(rgm, op, u);
+
+	if (r < 0 || op->args.check || is_emergency(op) || op_refuse_method(op, op->kind->awaits_all ? NULL : op->rg) == 0)
+		return r;
+	while (json_array_size(u->send) > sent)
+		(void)json_array_remove(u->send, sent);
+	return -EINVAL;
+}
+
 static void finish_at_once(struct rgm *rgm, struct op *op, struct core_update *u)
 {
 	while (run_next(rgm, op, &op->update, u))
@@ -531,7 +554,7 @@ static void op_step(struct rgm *rgm, struct op *op, struct core_update *u)
 		case OP_NEW:
 			if (resumed(rgm, op))
 				break;
-			if (op->kind->start(rgm, op, u) != 0 || op->phase != OP_NEW)
+			if (start(rgm, op, u) != 0 || op->phase != OP_NEW)
 				break;
 			if (is_emergency(op))
 				op_runs_free(&op->validate);
@@ -600,6 +623,7 @@ static void advance(struct ops *ops, const struct core_context *c, struct core_u
 		struct op *op = *at;
 
 		op->waiting &= running;
+		op_withdraw_if_due(op, c, u);
 		if (op->phase != OP_DONE && op->kind->aim && is_its_turn(op))
 			step_change(op, c, u);
 		else if (op->phase != OP_DONE && !op->kind->aim)
@@ -724,6 +748,7 @@ static void on_message(void *core, const struct core_context *c, const struct me
 	case OPS_PREPARE:  on_prepare(c, message, u); break;
 	case OPS_PREPARED: on_prepared(ops, message); break;
 	case OPS_NOTICE:   on_notice(message, u); break;
+	case OPS_WITHDRAW: on_withdraw(ops, c, message_body(message)); break;
 	case OPS_MESSAGE_COUNT: break;
 	}
 }
@@ -789,4 +814,9 @@ json_t *ops_request_message(const json_t *request, const char *id, const char *b
 	m = message_write(&ops_messages[OPS_REQUEST], &(struct ops_request) { .id = id, .op = op, .by = by, .to = to });
 	json_object_update_missing(m, (json_t *)request);
 	return m;
+}
+
+json_t *ops_withdraw_message(const char *id)
+{
+	return message_write(&ops_messages[OPS_WITHDRAW], &(struct ops_withdraw) { id });
 }

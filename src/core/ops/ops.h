@@ -15,6 +15,8 @@ extern const struct core_ops ops_core;
 
 #define LEAVE_WAIT_MAX_S 1200   /* for absent nodes, see the request node_leave; systemd waits 30 minutes for the whole stop */
 
+#define OPS_WITHDRAWN 1000      /* in place of a scha_err_t: the caller stopped waiting before the request had any effect */
+
 /* The right that a request needs: to operate (switch groups and resources), or to configure.  clusterd derives it from the user's groups. */
 enum op_right { OP_OPERATES, OP_CONFIGURES };
 
@@ -28,6 +30,7 @@ int ops_need_level_2(const char *what, const json_t *infrastructure, struct err 
 bool ops_changes_cluster(const char *op);
 /* The message for the president.  to: its node; 0: any.  by: the user who asks.  The caller owns the result. */
 json_t *ops_request_message(const json_t *request, const char *id, const char *by, uint32_t to);
+json_t *ops_withdraw_message(const char *id);   /* the caller has gone; needs level 3 */
 
 /* For the interface description and tests: the requests in order.  NULL: there is no more. */
 struct op_description { const char *name, *args, *help; enum op_right right; };

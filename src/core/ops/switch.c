@@ -637,8 +637,8 @@ static bool lacks_group(struct op *op, const struct rgm_rg *rg)
 		if (!(IN(link->kind) & (IN(LINK_DEPENDENCY) | IN(LINK_POSITIVE) | IN(LINK_DELEGATED))) || link->implicit || !link->target ||
 		    rg_nodes_in(link->target, RG_MASK_ONLINE))
 			continue;
-		op_fail(op, SCHA_ERR_DEPEND, "resource group %s did not come online: it needs %s, so bring that group online, too", rg->name,
-			link->name);
+		op_fail(op, SCHA_ERR_DEPEND, "resource group %s did not come online: it needs %s, so bring that group online, too; then it starts",
+			rg->name, link->name);
 		return true;
 	}
 	return false;

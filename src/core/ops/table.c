@@ -68,8 +68,11 @@ static const struct argument {
 	ARGUMENT(tool,     "string", "a tool of a replicated database: compare, log or recopy"),
 	ARGUMENT(tool_input, "string", "what the tool is to do; the journal does not record it"),
 	ARGUMENT(message,  "string", "why the request is made, for the history; every request may have it"),
-	ARGUMENT(cmd,      "string", NULL),     /* these two are set by clusterd */
+	ARGUMENT(cmd,      "string", NULL),     /* clusterd sets this and the following ones */
 	ARGUMENT(run,      "int", NULL),
+	ARGUMENT(wait_ms,  "int", NULL),
+	ARGUMENT(sent,     "int", NULL),
+	ARGUMENT(method_of, "string", NULL),
 #undef ARGUMENT
 };
 
@@ -105,10 +108,10 @@ static const struct op_kind kinds[] = {
 	  start_group_quiesce, outcome_none },
 	{ { "group_remaster", "rg", "moves the group to its best nodes, as Failback would", OPERATES }, start_group_remaster, outcome_none },
 	{ { "evacuate", "node seconds? strict? yields?", "moves all groups away from a node", OPERATES }, start_evacuate, outcome_evacuate,
-	  .settled = node_is_settled },
+	  .settled = node_is_settled, .awaits_all = true },
 	{ { "node_leave", "node seconds?", "moves all groups away from the node and starts none there, because clusterd will stop on it; "
 	    "if that would cost the quorum, it first waits for absent nodes", CONFIG },
-	  start_node_leave, outcome_node_leave, .settled = node_is_settled },
+	  start_node_leave, outcome_node_leave, .settled = node_is_settled, .awaits_all = true },
 	{ { "resource_add", "rs type rg props? ext? any? enabled?", "creates a resource", CONFIG }, start_resource_add, outcome_enable },
 	{ { "resource_change", "rs props? ext? any? force?", "sets properties of a resource; Type_version: moves it to that version of its type",
 	    CONFIG }, start_resource_change, outcome_none, .may_be_emergency = true },
@@ -186,7 +189,7 @@ static const struct op_kind kinds[] = {
 	    "done; seconds: its timeout; needs level 2", CONFIG }, start_rehearse, outcome_none, .level = 2 },
 	{ { "cluster_notice", "text", "shows a text to all users who are logged in on a node", CONFIG }, start_cluster_notice, outcome_none },
 	{ { "cluster_shutdown", "", "takes all groups offline, then all nodes leave", CONFIG }, start_cluster_shutdown, outcome_shutdown,
-	  .settled = all_are_settled, .ends_cluster = true },
+	  .settled = all_are_settled, .awaits_all = true, .ends_cluster = true },
 };
 
 const struct op_description *ops_describe(size_t i) { return i < ARRAY_SIZE(kinds) ? &kinds[i].about : NULL; }

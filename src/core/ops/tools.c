@@ -29,7 +29,7 @@ int start_resource_tool(struct rgm *rgm, struct op *op, struct core_update *u)
 	run.rg = rs->rg->name;
 	run.timeout = MIN(op->args.seconds, (int64_t)TOOL_MAX_S);
 	op_add_run(&op->validate, &run);
-	op->args.check = true;
+	op->args.check = op->acted = true;
 	op->tool_output = json_array();
 	return 0;
 }

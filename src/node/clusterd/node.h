@@ -117,6 +117,8 @@ void api_networks_changed(struct node *node);
 /* methods.c: each method given to methods_run() ends with engine_ran(), also if it fails or is killed. */
 void methods_run(struct node *node, const json_t *run);
 void methods_kill(struct node *node, const struct method_kill *kill);
+/* The group that is busy with the method that has this value of ENV_METHOD; NULL: the method has ended, or keeps no group busy. */
+const char *methods_group_of(const struct node *node, const char *id);
 void methods_follow_freeze(struct node *node); /* call it after each event: see rgm_is_frozen() */
 void methods_go_on(void *ctx);          /* ctx: the node.  Starts those that scaler_holds() held */
 

@@ -1,6 +1,7 @@
 /* The calls that start, change, stop and watch a tag, and who may make them. */
 #include <fnmatch.h>
 
+#include "base/paths.h"
 #include "base/plain.h"
 #include "base/scan.h"
 #include "node/pmfd/pmf.h"
@@ -127,7 +128,8 @@ static bool env_defines(const struct strlist *a, const char *b)
 static void tag_environment(struct tag *tag, const struct pmf_start_params *params)
 {
 	for (size_t i = 0; i < tag->shown_env.n; i++)
-		strlist_add(&tag->env, tag->shown_env.v[i]);
+		if (!text_after(tag->shown_env.v[i], ENV_METHOD "=")) /* a tag is no part of the method */
+			strlist_add(&tag->env, tag->shown_env.v[i]);
 	if (!params->all_env) {
 		if (params->has.path && !env_defines(&tag->env, "PATH="))
 			strlist_take(&tag->env, xasprintf("PATH=%s", params->path));

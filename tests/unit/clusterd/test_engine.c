@@ -383,6 +383,14 @@ static void test_requests_outlive_the_president(void **state)
 	assert_string_equal(description(3), "x");
 }
 
+static void client_goes(uint32_t id)
+{
+	struct engine_update u;
+
+	engine_client_gone(w.engine[id], at(id), 7, &u);
+	take(id, &u);
+}
+
 /* A request to a crashed president is delivered late.  Its client is gone, so the next president must not carry it out. */
 static void test_late_request_to_a_crashed_president(void **state)
 {
@@ -395,7 +403,7 @@ static void test_late_request_to_a_crashed_president(void **state)
 	request(3, describe("x"));
 	late = json_deep_copy(json_array_get(w.log, json_array_size(w.log) - 1));
 	assert_string_equal(ju_str(json_array_get(late, 1), "t", ""), "rgm.req");
-	engine_client_gone(w.engine[3], 7);
+	client_goes(3);
 	power_off(1);
 	view(node_bit(2) | node_bit(3));
 	run_for(1000);

@@ -12,6 +12,7 @@
 #include "scha_err.h"
 
 #define MESSAGE_MAX 2000 /* bytes */
+#define ANSWER_MS   1000 /* a request is withdrawn so early that its client still learns of it */
 
 static struct client *client_take(struct node *node, int64_t token, const struct vl_call *call)
 {
@@ -29,12 +30,13 @@ static struct client *client_take(struct node *node, int64_t token, const struct
 static void on_gone(struct vl_call *call, void *ctx)
 {
 	struct node *node = ctx;
-	struct client *c = client_take(node, 0, call);
+	_cleanup_free_ struct client *c = client_take(node, 0, call);
+	struct engine_update u;
 
 	if (!c)
 		return;
-	engine_client_gone(node->engine, c->token);
-	free(c);
+	engine_client_gone(node->engine, node_time(node), c->token, &u);
+	node_take(node, &u);
 }
 
 void api_answer(struct node *node, const struct client_answer *answer)
@@ -49,6 +51,10 @@ void api_answer(struct node *node, const struct client_answer *answer)
 		vl_reply(c->call, *answer->text ? request_reply_json(
 							  &(struct request_reply){ .warning = answer->text })
 						: NULL);
+	else if (answer->code == OPS_WITHDRAWN)
+		vl_error(c->call, "org.parhelion.Cluster.Withdrawn",
+			 withdrawn_error_json(&(struct withdrawn_error){ .code = SCHA_ERR_TIMEOUT,
+									 .message = answer->text }));
 	else
 		api_refuse(c->call, answer->code, answer->text);
 	free(c);
@@ -215,11 +221,15 @@ static void submit_request(struct node *node, struct vl_call *call, json_t *json
 	c->call = call;
 	c->next = node->clients;
 	node->clients = c;
-	vl_call_on_close(call, on_gone, node);
+	if (!vl_call_oneway(call))
+		vl_call_on_close(call, on_gone, node);
 	copy = json_deep_copy(request->json);
 	set_plain_text(copy, "cmd", params->has.cmd ? params->cmd : request->has.cmd ? request->cmd : NULL);
 	set_plain_text(copy, "message", request->has.message ? request->message : NULL);
 	ju_set_int(copy, "run", params->run);
+	if (params->wait_ms > 0)
+		ju_set_int(copy, "wait_ms", params->wait_ms - MIN(params->wait_ms / 4, (int64_t)ANSWER_MS));
+	set_plain_text(copy, "method_of", methods_group_of(node, params->method));
 	if (rgm_self(rgm) != node->self)
 		ju_set_int(copy, "as", rgm_self(rgm));
 	by = xasprintf("%s@%s", user, rgm_node_name(rgm, rgm_self(rgm)));

@@ -87,7 +87,8 @@ void engine_expel(struct engine *e, struct engine_time now, const char *cause, s
 /* A client's request; answered by update.answer with the same token, now or later. */
 void engine_request(struct engine *e, struct engine_time now, int64_t client, const json_t *request, const char *by,
 		    struct engine_update *u);
-void engine_client_gone(struct engine *e, int64_t client);
+/* Its request is withdrawn, unless the president has begun it. */
+void engine_client_gone(struct engine *e, struct engine_time now, int64_t client, struct engine_update *u);
 void engine_public_addresses(const struct engine *e, struct strlist *ret);      /* appends those of the other nodes */
 /* The network state of this node (netview.h), borrowed.  It is sent to the other nodes. */
 void engine_net(struct engine *e, struct engine_time now, const json_t *report, struct engine_update *u);

@@ -64,11 +64,16 @@ void engine_answer_client(struct engine *e, const struct core_answer *given, str
 	drop(at);
 }
 
+/* Only the first president may withdraw a request.  A later one does not know what has been done for it. */
 static void ask_president(struct engine *e, struct pending *p)
 {
-	p->presidents++;
-	engine_say_in_order(e,
-			    ops_request_message(p->request, p->id, p->by, cmm_membership(e->cmm)->president));
+	json_t *m = ops_request_message(p->request, p->id, p->by, cmm_membership(e->cmm)->president);
+
+	if (p->presidents++)
+		(void)json_object_del(m, "wait_ms");
+	else if (json_object_get(m, "wait_ms"))
+		ju_set_int(m, "sent", e->context.clock_ms);
+	engine_say_in_order(e, m);
 }
 
 void engine_resend_requests(struct engine *e, struct engine_update *u)
@@ -126,11 +131,16 @@ void engine_request(struct engine *e, struct engine_time now, int64_t client, co
 	engine_finish_event(e, now, u);
 }
 
-void engine_client_gone(struct engine *e, int64_t client)
+void engine_client_gone(struct engine *e, struct engine_time now, int64_t client, struct engine_update *u)
 {
-	for (struct pending **at = &e->pending; *at;)
-		if ((*at)->client == client)
-			drop(at);
-		else
-			at = &(*at)->next;
+	struct pending **at = &e->pending;
+
+	engine_begin_event(e, now, u);
+	while (*at && (*at)->client != client)
+		at = &(*at)->next;
+	if (*at && (*at)->presidents == 1 && cmm_level(e->cmm) >= 3)
+		engine_say_in_order(e, ops_withdraw_message((*at)->id));
+	if (*at)
+		drop(at);
+	engine_finish_event(e, now, u);
 }

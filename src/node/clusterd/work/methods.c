@@ -200,6 +200,17 @@ static char *run_id(const struct method *m)
 	return xasprintf("clusterd-%" PRId64, m->run->run);
 }
 
+const char *methods_group_of(const struct node *node, const char *id)
+{
+	for (const struct method *m = node->methods && *id ? node->methods->running : NULL; m; m = m->next) {
+		_cleanup_free_ char *own = run_id(m);
+
+		if (streq(own, id) && !m->result && !m->ended && IS_ONE_OF(m->run->method, rt_method_names) && !streq(m->run->method, "Validate"))
+			return m->run->rg;
+	}
+	return NULL;
+}
+
 static json_t *run_parameters(const struct method *m)
 {
 	_cleanup_free_ char *name = xasprintf("%s of %s", m->run->method, m->run->rs), *id = run_id(m);
@@ -210,6 +221,7 @@ static json_t *run_parameters(const struct method *m)
 	strlist_add(&env, "HOME=/");
 	/* Methods may call programs beside them without a path; samples of the 2.x API do. */
 	strlist_take(&env, xasprintf("PATH=%s:/usr/bin:/usr/sbin:/bin:/sbin:%.*s", PREFIX_BIN, slash ? (int)(slash - path) : 0, path));
+	strlist_take(&env, xasprintf(ENV_METHOD "=%s", id));
 	if (root)
 		strlist_take(&env, xasprintf("PARHELION_ROOT=%s", root));
 	return pmf_run_params_json(&(struct pmf_run_params) { .argv = m->run->argv, .env = env, .timeout_ms = m->run->timeout * 1000, .name = name,

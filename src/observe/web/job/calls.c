@@ -16,6 +16,7 @@ static const struct { const char *error; int code; unsigned status; } failures[]
 	{ "org.parhelion.Cluster.Refused",        SCHA_ERR_INVAL,  400 },
 	{ "org.parhelion.Cluster.Refused",        SCHA_ERR_RECONF, 503 },
 	{ "org.parhelion.Cluster.Refused",        0,               409 },
+	{ "org.parhelion.Cluster.Withdrawn",      0,               504 },
 	{ VL_TOO_MANY,                            0,               429 },
 };
 
@@ -30,7 +31,7 @@ struct answer job_call(const char *method, json_t *params)
 	if (r >= 0)
 		return answer_ok(TAKE_PTR(reply));
 	if (r == -ETIMEDOUT)
-		return answer_error(504, "The cluster has not answered within %d s. It continues with the request.", WEB_WAIT_S);
+		return answer_error(504, "The cluster has not answered within %d s. It continues with what it has begun.", WEB_WAIT_S);
 	refused = refused_error_read(reply);
 	for (size_t i = 0; error && i < ARRAY_SIZE(failures); i++)
 		if (streq(failures[i].error, error) && (!failures[i].code || failures[i].code == refused->code))
@@ -66,5 +67,6 @@ struct answer job_request(const struct job *job)
 
 	json_object_update(job->arguments, job->variables);
 	return job_call("org.parhelion.Cluster.Request",
-			ju_pack("{sO,ss,sI}", "request", job->arguments, "cmd", text, "run", (json_int_t)clock_ns(CLOCK_REALTIME)));
+			ju_pack("{sO,ss,sI,si}", "request", job->arguments, "cmd", text, "run", (json_int_t)clock_ns(CLOCK_REALTIME), "wait_ms",
+				WEB_WAIT_S * 1000));
 }
