@@ -160,6 +160,9 @@ A primary and a replica must remain. After an interruption, run the command agai
 @more database recopy@
 Shows the progress, and returns when the node is a replica again. If it is the only replica and Durability is ALWAYS, this needs *--force*. An upgrade from 0.2.0
 must be committed.
+@more database restore@
+*cluster restore* does this at its end. Shows the position of each copy, and waits until the newest one is the primary. If no node has a copy, put a backup
+into the data directory of one node and give *--adopt*, or give *--empty* and load a dump. Refused once the database has had a primary in this cluster.
 @more database compare@
 Reads each table on the primary and on all replicas, and compares the digests of their rows. It names each table that differs, and each that it could not compare:
 all those of a node without a replica, unlogged tables, and tables of the engine MEMORY. It does not look at indexes, views, materialized views, triggers, routines, events, the

@@ -27,7 +27,8 @@ REASON(GIVEN_UP, "given_up", "{hindrances}", "error", .cure = BRING_ONLINE)
 REASON(QUIESCED, "quiesced", "the group was quiesced", "error", .cure = BRING_ONLINE)
 REASON(SUSPENDED, "suspended", "Suspend_automatic_recovery is TRUE", "error", .cure = "Resume its automatic recovery.", "resume")
 REASON(ELECTION, "election", "{hindrances}", "error",
-       .cure = "Bring these nodes back; the group then starts by itself. If their data are gone, clresource accept-loss goes on without them.")
+       .cure = "Bring these nodes back; the group then starts by itself. If their data are gone, clresource accept-loss goes on without them. "
+               "If a restored database has no copy left, use cluster database restore.")
 REASON(NOT_DESIRED, "not_desired", "Desired_primaries is 0")
 
 /* A node cannot run it. */
@@ -69,7 +70,8 @@ REASON(WAITS_TARGET, "waits_target", "the group must run on the same node as {ot
 REASON(WAITS_NODE, "waits_node", "no node can run the group now", .step = "fix one of the problems above; the group then starts by itself")
 REASON(WAITS_GIVEN_UP, "waits_given_up", "no node can run the group now", .step = "remove the cause of the failed start, then " TO_ONLINE)
 REASON(WAITS_ELECTION, "waits_election", "{detail}",
-       .step = "bring these nodes back; if their data are gone: clresource accept-loss {resource}")
+       .step = "bring these nodes back; if their data are gone: clresource accept-loss {resource}; "
+               "if a restored database has no copy left: cluster database restore")
 REASON(UNMANAGED, "unmanaged", "the group is unmanaged", .step = "clresourcegroup online -eM {group}")
 REASON(NOT_MEMBER, "not_member", "this node is not a member of the cluster, so it cannot say more",
        .step = "run clnode status to see what the node waits for")

@@ -24,6 +24,7 @@ struct data_facts {
 	char identity[64]; /* the same in all copies of a database; "": there is none */
 	uint64_t progress; /* never falls, unless older files are put back; it is on the disk */
 	bool is_backup;
+	bool is_foreign; /* its last server was not one of a cluster */
 };
 
 /* What a node knows about its data beyond a reboot.  It is not in the data directory, which a backup

@@ -8,6 +8,7 @@
 #include <sys/socket.h>
 
 #include "api/dsdl/pmf_client.h"
+#include "api/lib/ask.h"
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/scan.h"
@@ -130,6 +131,15 @@ static int check_new_data(struct instance *in, struct err *err)
 	return 0;
 }
 
+static bool has_record(const struct instance *in)
+{
+	_cleanup_shape_ const struct get_resource_reply *role = NULL;
+
+	return ASK_READ("GetResource", ju_pack("{ss}", "resource", method_str(in->m, "Role", "")),
+			get_resource_reply, &role, NULL) == SCHA_ERR_NOERR &&
+	       role->election.record.term;
+}
+
 static int validate(struct instance *in, struct err *err)
 {
 	const char *first = method_str(in->m, "First_node", ""), *ports = method_str(in->m, "Port_list", "");
@@ -144,10 +154,15 @@ static int validate(struct instance *in, struct err *err)
 	if (strlen(in->names[in->self]) > NODE_NAME_MAX)
 		return err_set(err, -EINVAL, "the name of this node has more than %d bytes; rename it",
 			       NODE_NAME_MAX);
+	/* A restored database that gets a First_node begins like a new one. */
+	in->m->create |= *first && method_given(in->m, "First_node") && !*method_old(in->m, "First_node") &&
+			 !has_record(in);
 	r = shared_data_check(in, err) ?: in->db->validate(in, err);
-	if (r == 0 && in->m->create)
-		r = check_port(in, err) ?: check_not_nested(in, err) ?: check_new_data(in, err);
-	return r;
+	if (r < 0 || !in->m->create)
+		return r;
+	r = check_port(in, err) ?: check_not_nested(in, err);
+	/* Without both, the configuration is being restored, and the keepers judge the data. */
+	return r == 0 && (*first || has_record(in)) ? check_new_data(in, err) : r;
 }
 
 static int run_method(struct instance *in, const char *prefix, struct err *err)

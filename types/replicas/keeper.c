@@ -128,7 +128,9 @@ int keeper_position(struct keeper *k, char **ret_line, struct err *err)
 	if (k->job.kind != JOB_NONE)
 		return err_set(err, -EBUSY, "the database is being created");
 	k->standing = memory_judge(k->in, err);
-	if (k->standing == STANDING_EMPTY && may_answer_empty(k)) {
+	if (keeper_is_restored(k) && (r = restore_prepare_answer(k, err)) < 0)
+		return r;
+	if (streq(restore_copy(k), "none") && may_answer_empty(k)) {
 		*ret_line = xstrdup("position: 0 0 none (no data yet)");
 		return 0;
 	}
@@ -378,6 +380,7 @@ int keeper_run(struct instance *in, struct err *err)
 	(void)signal(SIGPIPE, SIG_IGN);
 	(void)prctl(PR_SET_CHILD_SUBREAPER, 1);
 	memory_load(in);
+	restore_claim(&k);
 	keeper_hurry(&k);
 	do {
 		in->interrupt_fd = listener;

@@ -106,6 +106,12 @@ void replica_end_job(struct keeper *k);
 int replica_recopy(struct keeper *k, struct err *err);
 uint32_t replica_primary(const struct keeper *k); /* the node that this one may follow; 0: none */
 
+/* keeper_restore.c */
+bool keeper_is_restored(const struct keeper *k); /* there is no record, and no First_node */
+void restore_claim(struct keeper *k);
+const char *restore_copy(const struct keeper *k); /* the identity of the data, "none" or "unknown" */
+int restore_prepare_answer(struct keeper *k, struct err *err);
+
 /* keeper_primary.c */
 enum durability keeper_durability(const struct keeper *k);
 int primary_promote(struct keeper *k, int64_t end_ms, struct err *err);

@@ -15,6 +15,7 @@
 #define ASK_AGAIN_MS	3000 /* after the cluster has refused to move the role */
 #define STAND_BACK_MS	300
 #define STEPS_AT_A_TIME 4
+#define UNSEEN_TERMS	100 /* that a node which a forced first election left out may be ahead */
 #define PROMOTING	"the server replays its log, and then becomes the primary"
 #define MIB		(UINT64_C(1) << 20)
 
@@ -288,7 +289,7 @@ static int promote(struct keeper *k, int64_t end_ms, struct err *err)
 	int r = 0;
 
 	if (memory.major_offset + record->term <= record->major) {
-		memory.major_offset = record->major + 1 - record->term;
+		memory.major_offset = record->major + 1 - record->term + (record->forced ? UNSEEN_TERMS : 0);
 		r = memory_save(in, &memory, err);
 	}
 	if (r == 0 && !in->server) {

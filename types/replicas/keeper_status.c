@@ -184,9 +184,9 @@ static bool differs(const json_t *a, const json_t *b, const char *name)
 
 static bool is_due(struct keeper *k, const struct status *s)
 {
-	static const char *const urgent[] = { "serves", "restart",	 "configured",	"complete",
-					      "ready",	"obstacle",	 "left_behind", "at_risk",
-					      "access", "restart_keeps", "always_waits" };
+	static const char *const urgent[] = { "serves", "restart",	 "configured",	 "complete",
+					      "ready",	"obstacle",	 "left_behind",	 "at_risk",
+					      "access", "restart_keeps", "always_waits", "copy" };
 	bool new_text = !k->told.text || !streq(k->told.text, s->text.s), good = streq(s->level, "OK");
 
 	if (is_overwritten(k))
@@ -229,6 +229,8 @@ void status_publish(struct keeper *k)
 		buf_printf(&s.text, "; %s", k->bad_settings.text);
 		s.level = streq(s.level, "OK") ? "DEGRADED" : s.level;
 	}
+	if (!k->role->election.record.term)
+		ju_set_str(values, "copy", restore_copy(k));
 	ju_set_str(values, "elected_by", method_str(m, "Role", ""));
 	ju_set_str(values, "complete", k->standing == STANDING_COMPLETE ? "yes" : "no");
 	set_number(values, "term", (uint64_t)(k->primary.term ?: k->replica.term));

@@ -159,6 +159,14 @@ static const struct form database_switch_forms[] = {
 static const struct form database_restart_forms[] = {
 	{ "", "5", NULL, PRIVILEGE_CHANGE, "restart the replicas one by one, then switch", cluster_database_restart, NULL, DATABASE },
 };
+static const struct option_info database_restore_options[] = {
+	{ '8', "adopt", "NODE", "begin with the backup that is in the data directory of this node" },
+	{ 'E', "empty", NULL, "begin with an empty database, for a dump" },
+};
+static const struct form database_restore_forms[] = {
+	{ "", "8", NULL, PRIVILEGE_CHANGE, "go on from the newest copy, or from a backup", cluster_database_restore, NULL, DATABASE },
+	{ "E", "", NULL, PRIVILEGE_CHANGE, "begin anew, if no node has a copy", cluster_database_restore, NULL, DATABASE },
+};
 static const struct form database_remove_forms[] = {
 	{ "", "5", NULL, PRIVILEGE_CHANGE, "stop it and remove it from the configuration; its data stay", cluster_database_remove, NULL, DATABASE },
 };
@@ -350,6 +358,7 @@ static const struct command_info subcommands[] = {
 	{ "cluster database remove", "stop a database and remove it from the configuration", database_switch_options, 1, database_remove_forms, 1 },
 	{ "cluster database remove-node", "remove a node from a database", TABLE(database_node_options, database_remove_node_forms) },
 	{ "cluster database restart", "restart the servers of a database in turn", database_switch_options, 1, database_restart_forms, 1 },
+	{ "cluster database restore", "start a database whose configuration was restored", TABLE(database_restore_options, database_restore_forms) },
 	{ "cluster database set", "change settings of a database", TABLE(database_set_options, database_set_forms) },
 	{ "cluster database status", "show the primary and the replicas", TABLE(database_status_options, database_status_forms) },
 	{ "cluster database switch", "move the primary of a database", TABLE(database_switch_options, database_switch_forms) },

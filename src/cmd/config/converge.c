@@ -10,6 +10,7 @@
 #include "cmd/common/print.h"
 #include "cmd/common/props.h"
 #include "cmd/config/change.h"
+#include "cmd/databases/database.h"
 
 /* What is in the way goes first, and what others stand on goes last. */
 static void (*const stages[])(struct converge *c) = {
@@ -269,6 +270,18 @@ static void check_right(struct converge *c)
 		converge_failed(c, r, what);
 }
 
+static int await_databases(const struct converge *c, const json_t *before)
+{
+	_cleanup_(strlist_done) struct strlist new_groups = { 0 };
+	const char *table;
+	json_t *data;
+
+	json_object_foreach(c->now, table, data)
+		if (text_after(table, "rgm_rg_") && !ju_obj(before, table))
+			strlist_add(&new_groups, text_after(table, "rgm_rg_"));
+	return databases_await_restored(c->line, &new_groups);
+}
+
 static int converge(const struct cmdline *line, bool exact)
 {
 	_cleanup_(export_file_done) struct export_file file = { 0 };
@@ -311,6 +324,8 @@ static int converge(const struct cmdline *line, bool exact)
 		run_stages(&c, false);
 	changed = !json_equal(before, c.generations);
 	report(&c, changed);
+	if (!exact && !exit_is_hopeless(c.code))
+		return await_databases(&c, tables) ?: c.code;
 	if (!exact || c.code == EXIT_OK)
 		return c.code;
 	if (c.planning)

@@ -52,6 +52,9 @@ int database_settings(const struct cmdline *line, const char *before, char **ret
 /* Reads the file of --access; *ret: the value of Access_rules, which the caller frees.  It stays without the
  * option. */
 int database_access(const struct cmdline *line, const char *type, char **ret);
+/* The end of "cluster restore": shows the copies of each database that has no primary yet, or whose group is
+ * one of new_groups.  Waits for its primary, or fails with the cure. */
+int databases_await_restored(const struct cmdline *line, const struct strlist *new_groups);
 
 int cluster_database_add_node(const struct cmdline *line);
 int cluster_database_compare(const struct cmdline *line);
@@ -61,6 +64,7 @@ int cluster_database_recopy(const struct cmdline *line);
 int cluster_database_remove(const struct cmdline *line);
 int cluster_database_remove_node(const struct cmdline *line);
 int cluster_database_restart(const struct cmdline *line);
+int cluster_database_restore(const struct cmdline *line);
 int cluster_database_set(const struct cmdline *line);
 int cluster_database_status(const struct cmdline *line);
 int cluster_database_switch(const struct cmdline *line);

@@ -51,6 +51,7 @@ int maria_inspect(struct instance *in, struct data_facts *ret, struct err *err)
 	AS_USER(in);
 
 	SCAN_LINE(ret->identity, sizeof ret->identity, "%s/parhelion_identity", in->data_dir);
+	ret->is_foreign = !*ret->identity;
 	if (!*ret->identity && access(system, F_OK) == 0)
 		text_printf(ret->identity, sizeof ret->identity, "not adopted");
 	FOR_LINES(line, "%s/binlog.index", in->data_dir)

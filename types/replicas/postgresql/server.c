@@ -7,6 +7,7 @@
 #include "base/clock.h"
 #include "base/file.h"
 #include "base/scan.h"
+#include "replicas/postgresql/old_server.h"
 #include "replicas/postgresql/pg.h"
 
 #define SOCKET_DIR "/run/postgresql"
@@ -42,6 +43,7 @@ int pg_inspect(struct instance *in, struct data_facts *ret, struct err *err)
 			return r == -ENOENT ? 0 : r;
 		text_printf(ret->identity, sizeof ret->identity, "%" PRIu64, control.system_id);
 		ret->progress = control.checkpoint;
+		ret->is_foreign = old_server_last_start(in) != STARTED_BY_CLUSTER;
 	}
 	return 0;
 }
