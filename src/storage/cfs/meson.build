@@ -10,7 +10,8 @@ cfs_ask_dep = declare_dependency(link_with: cfs_ask, dependencies: [base_dep])
 # The server: libuv and threads.
 cfs_link = static_library('cfs_link', 'fileop.c', 'link.c', 'names.c', 'parts.c', include_directories: inc, dependencies: [cfs_core_dep, line_stream_dep, pmf_wire_dep, uv, nettle])
 cfs_link_dep = declare_dependency(link_with: cfs_link, dependencies: [cfs_core_dep, line_stream_dep, pmf_wire_dep, uv, nettle])
-cfs_serve = executable('cfs_serve', 'cfs_serve.c', 'device.c', 'disk.c', 'pool.c', 'port.c', 'rights.c', 'space.c', 'upkeep.c', include_directories: inc,
+cfs_serve = executable('cfs_serve', 'cfs_serve.c', 'device.c', 'disk.c', 'disk_change.c', 'disk_data.c', 'disk_look.c', 'disk_open.c',
+  'pool.c', 'port.c', 'rights.c', 'space.c', 'upkeep.c', include_directories: inc,
   dependencies: [cfs_link_dep, cfs_ask_dep, mount_dep, dependency('threads')], install: true, install_dir: sc_dir)
 cfsd = executable('cfsd', 'cfsd.c', 'catalog.c', 'copies.c', 'data_calls.c', 'errand.c', 'extensions.c', 'hub.c', 'listing.c', 'lock_calls.c', 'native.c', 'mount.c', 'operations.c',
   'points.c', 'undertaker.c', include_directories: inc,
