@@ -9,7 +9,7 @@ import pytest
 from conftest import BUILD
 
 from clusterlab_lib import Lab
-from cluster_lab import Cluster
+from cluster_lab import SHORT_HEARTBEAT_MS, Cluster
 
 BIN = "/usr/lib/postgresql/15/bin"
 NEEDED = {"named": "bind9", "dig": "bind9-dnsutils", f"{BIN}/postgres": "postgresql", "cc": "build-essential", "make": "build-essential",
@@ -32,10 +32,11 @@ mount {IMAGE} {WHERE}
 install -d -o postgres -m 700 {WHERE}/data
 setpriv --reuid=postgres --regid=postgres --init-groups {BIN}/initdb -D {WHERE}/data -A trust --no-sync >/dev/null
 echo "host all all 10.88.0.0/24 trust" >>{WHERE}/data/pg_hba.conf
+cp -a {WHERE}/data /shared/check
 umount {WHERE}
-cp --sparse=always {IMAGE} {IMAGE}.check
 """
-CHECKED = {"bind": ["Confdir_list=/shared/dns", "Probe_name=www.lab.test"], "postgresql": [f"Disk={IMAGE}.check", f"Mount_point={WHERE}"]}
+CHECKED = {"bind": ["Confdir_list=/shared/dns", "Probe_name=www.lab.test"], "postgresql": ["Data_dir=/shared/check"]}
+RTR = {"bind": "/opt/SAMPLEbind/etc/SAMPLE.bind", "postgresql": "/opt/SAMPLEpostgresql2/etc/SAMPLE.postgresql"}
 CHECKS = "wrong-values,stop-first,start-twice,stop-twice,monitor-twice,update-twice,start-killed,stop-killed,stop-frozen,program-missing,start-fails"
 GROUPS = {"dns-rg": "dns", "db-rg": "db"}
 PROGRAM = {"dns-rg": "named", "db-rg": "postgres"}
@@ -51,10 +52,11 @@ def cluster(lab_name):
         pytest.skip("this machine has no loop devices")
     cluster = Cluster(Lab(lab_name), str(BUILD / "stage"))
     try:
-        cluster.up(nodes=3)
+        cluster.up(nodes=3, heartbeat_ms=SHORT_HEARTBEAT_MS)
         for node in cluster.nodes():
             cluster.lab.exec(node, "sh", "-ec", f"mkdir {WHERE}; for a in bind postgresql; do cp -r {SAMPLES}/$a /var/tmp; "
                              "make -s -C /var/tmp/$a install; done")
+            cluster.lab.sh(node, f"echo {IMAGE} {WHERE} ext4 noauto 0 0 >>/etc/fstab")
         shared = cluster.lab.disks / "shared"
         (shared / "dns").mkdir()
         (shared / "dns/named.conf").write_text(CONF)
@@ -71,7 +73,7 @@ def cluster(lab_name):
 def agentcheck(cluster, kind, properties):
     """Run agentcheck in its own namespaces, in parallel with the tests, without the checks that wait for time-outs."""
     words = [word for text in properties for word in ("-p", text)]
-    return cluster.lab.popen("node3", "/usr/cluster/bin/agentcheck", f"/opt/SAMPLE{kind}/etc/SAMPLE.{kind}", *words, "-t", CHECKS,
+    return cluster.lab.popen("node3", "/usr/cluster/bin/agentcheck", RTR[kind], *words, "-t", CHECKS,
                              stdout=-1, stderr=-1, text=True)
 
 
@@ -79,14 +81,16 @@ def commands():
     """The commands of an administrator that create both services."""
     often = ["-y", "Thorough_probe_interval=1", "-x", "Probe_timeout=1", "-y", "Retry_count=3"]
     for kind in ("bind", "postgresql"):
-        yield ["scrgadm", "-a", "-t", f"SAMPLE.{kind}", "-f", f"/opt/SAMPLE{kind}/etc/SAMPLE.{kind}"]
+        yield ["scrgadm", "-a", "-t", f"SAMPLE.{kind}", "-f", RTR[kind]]
     for group, host in (("dns-rg", "app1"), ("db-rg", "app2")):
         yield ["scrgadm", "-a", "-g", group, "-h", "node2,node1,node3"]
         yield ["scrgadm", "-a", "-L", "-g", group, "-l", host]
     yield ["scrgadm", "-a", "-j", "dns", "-g", "dns-rg", "-t", "SAMPLE.bind", "-y", "Resource_dependencies=app1", *often,
            "-x", "Confdir_list=/shared/dns", "-x", "Probe_name=www.lab.test"]
-    yield ["scrgadm", "-a", "-j", "db", "-g", "db-rg", "-t", "SAMPLE.postgresql", "-y", "Resource_dependencies=app2", *often,
-           "-x", f"Disk={IMAGE}", "-x", f"Mount_point={WHERE}"]
+    yield ["clrt", "register", "SUNW.HAStoragePlus"]
+    yield ["clrs", "create", "-g", "db-rg", "-t", "SUNW.HAStoragePlus", "-p", f"FilesystemMountPoints={WHERE}", "db-disk"]
+    yield ["scrgadm", "-a", "-j", "db", "-g", "db-rg", "-t", "SAMPLE.postgresql:2.0", *often,
+           "-y", "Resource_dependencies_offline_restart=db-disk", "-x", f"Data_dir={WHERE}/data"]
     for group in GROUPS:
         yield ["scswitch", "-Z", "-g", group]
 
@@ -135,15 +139,6 @@ def both_online(cluster, node):
 def test_online(cluster):
     both_online(cluster, "node2")
     assert sql(cluster, "CREATE TABLE seen (what text); INSERT INTO seen VALUES ('begin'); SELECT count(*) FROM seen") == "1"
-
-
-def test_another_node_cannot_mount_the_disk(cluster):
-    """Simulates a cluster fault: the method that runs on node2 is also called on node3."""
-    done = cluster.cmd("node3", "/opt/SAMPLEpostgresql/bin/postgresql_prenet_start", "-R", "db", "-G", "db-rg", "-T", "SAMPLE.postgresql",
-                       "-r", "Prenet_start_timeout=2")
-    assert done.returncode == 1 and f"{IMAGE} is still in use by a process that has a lock on it" in done.stderr, done.stderr
-    both_online(cluster, "node2")
-    assert cluster.cmd("node3", "pmfadm", "-q", "db-rg,db,0.disk").returncode == 1
 
 
 @pytest.mark.parametrize("group", GROUPS)
@@ -199,7 +194,7 @@ def test_wrong_values_are_refused(cluster):
         done = cluster.cmd("node1", "scrgadm", "-c", "-j", resource, "-x", value)
         assert done.returncode != 0 and text in done.stderr
     for words, text in ((["-t", "SAMPLE.bind", "-x", "Confdir_list=/nowhere"], "cannot read /nowhere/named.conf"),
-                        (["-t", "SAMPLE.postgresql", "-x", "Disk=/nowhere", "-x", f"Mount_point={WHERE}"], "Disk=/nowhere: No such file")):
+                        (["-t", "SAMPLE.postgresql", "-x", "Data_dir=data"], "Data_dir=data: must be a full path")):
         done = cluster.cmd("node1", "scrgadm", "-a", "-j", "more", "-g", "db-rg", *words)
         assert done.returncode != 0 and text in done.stderr, done.stderr
 

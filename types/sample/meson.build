@@ -16,7 +16,7 @@ foreach name : bind_programs
 endforeach
 install_data('bind/bind_common', 'bind/SAMPLE.bind', 'bind/Makefile', 'bind/README.md', install_dir: dir / 'bind')
 postgresql_sources = []
-foreach name : ['main', 'agent', 'disk', 'server', 'monitor', 'validate']
+foreach name : ['main', 'agent', 'server', 'monitor', 'validate']
   postgresql_sources += 'postgresql' / name + '.c'
 endforeach
 install_data(postgresql_sources, 'postgresql/agent.h', 'postgresql/SAMPLE.postgresql', 'postgresql/Makefile', 'postgresql/README.md',

@@ -1,11 +1,11 @@
 # make            compiles the agent; needs only the installed headers and libraries
 # make install    copies it to the paths in SAMPLE.postgresql; run it on each node.  It does not register the type.
 CLUSTER = /usr/cluster
-DIR     = /opt/SAMPLEpostgresql
+DIR     = /opt/SAMPLEpostgresql2
 CC      = cc
 CFLAGS  = -O2 -Wall -Wextra -std=gnu17 -D_GNU_SOURCE
-SOURCES = main.c agent.c disk.c server.c monitor.c validate.c
-NAMES   = prenet_start svc_start svc_stop postnet_stop validate update monitor_start monitor_stop monitor_check probe keeper action
+SOURCES = main.c agent.c server.c monitor.c validate.c
+NAMES   = svc_start svc_stop validate update monitor_start monitor_stop monitor_check probe action
 
 all: postgresql
 

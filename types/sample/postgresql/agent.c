@@ -58,10 +58,10 @@ void set_status(const struct agent *a, scha_rsstatus_t status, const char *text)
 /* The kind of each property that this agent reads.  The library returns another type for each kind. */
 enum kind { NUMBER, LIST, EXTENSION };
 static const struct { const char *name; enum kind kind; } known[] = {
-	{ "Start_timeout", NUMBER }, { "Stop_timeout", NUMBER }, { "Prenet_start_timeout", NUMBER }, { "Postnet_stop_timeout", NUMBER },
+	{ "Start_timeout", NUMBER }, { "Stop_timeout", NUMBER },
 	{ "Monitor_stop_timeout", NUMBER }, { "Thorough_probe_interval", NUMBER }, { "Retry_count", NUMBER },
 	{ "Num_resource_restarts", NUMBER }, { "Port_list", LIST }, { "Network_resources_used", LIST },
-	{ "Disk", EXTENSION }, { "Mount_point", EXTENSION }, { "Bin_dir", EXTENSION }, { "Db_user", EXTENSION },
+	{ "Data_dir", EXTENSION }, { "Bin_dir", EXTENSION }, { "Db_user", EXTENSION },
 	{ "Probe_query", EXTENSION }, { "Probe_timeout", EXTENSION }, { "Monitor_retry_count", EXTENSION },
 	{ "Monitor_retry_interval", EXTENSION },
 };
@@ -287,9 +287,4 @@ void pause_ms(int ms)
 	struct timespec t = { ms / 1000, ms % 1000 * 1000000L };
 
 	(void)nanosleep(&t, NULL);
-}
-
-long now_ms(void)
-{
-	return (long)(gethrtime() / 1000000);
 }

@@ -16,7 +16,7 @@ struct agent {
 	const char *given[GIVEN_MAX];           /* "NAME=VALUE" that Validate has to check; they point into argv */
 	int         given_cnt;
 	char        bin[TEXT_MAX];              /* directory of the methods */
-	char        svc[TEXT_MAX], mon[TEXT_MAX], disk[TEXT_MAX];       /* tags of the server, the fault monitor and the keeper of the disk */
+	char        svc[TEXT_MAX], mon[TEXT_MAX];       /* tags of the server and the fault monitor */
 	char        up[TEXT_MAX];               /* a file that exists from a successful start until the stop */
 };
 
@@ -48,13 +48,9 @@ bool pmf_has(const char *tag);
 int pmf_end(const char *tag, const char *signal, int limit_s);
 
 void pause_ms(int ms);
-long now_ms(void);
 
 /* The methods.  Each returns its exit status. */
 int validate(const struct agent *a);            /* validate.c: Validate and Monitor_check */
-int prenet_start(const struct agent *a);        /* disk.c */
-int postnet_stop(const struct agent *a);
-int keeper(const struct agent *a);
 int svc_start(const struct agent *a);           /* server.c */
 int svc_stop(const struct agent *a);
 int action(const struct agent *a);
@@ -68,7 +64,5 @@ bool probe(const struct agent *a, char *why, size_t size);
 /* Restarts a server that has died or hangs, on this node or on another.  tag: SCHA_RESOURCE_RESTART or SCHA_RESOURCE_IS_RESTARTED.
  * 0: it is restarted on this node. */
 int recover(const struct agent *a, const char *tag);
-/* disk.c: 1: the disk of the resource is mounted at its mount point.  0: it is not mounted.  -1: another mount is in the way. */
-int disk_is_mounted(const struct agent *a);
 
 #endif

@@ -1,4 +1,4 @@
-/* SAMPLE.postgresql: this program contains all methods, the fault monitor and two helpers.  The name by which it is called selects one of
+/* SAMPLE.postgresql: this program contains all methods, the fault monitor and a helper.  The name by which it is called selects one of
  * them; the Makefile creates the links.  This file has the arguments and the table of the methods. */
 #include "agent.h"
 
@@ -12,10 +12,8 @@ static const struct {
 	const char *name;
 	int       (*run)(const struct agent *a);
 } methods[] = {
-	{ "postgresql_prenet_start",  prenet_start },
 	{ "postgresql_svc_start",     svc_start },
 	{ "postgresql_svc_stop",      svc_stop },
-	{ "postgresql_postnet_stop",  postnet_stop },
 	{ "postgresql_validate",      validate },
 	{ "postgresql_monitor_check", validate },
 	{ "postgresql_monitor_start", monitor_start },
@@ -23,7 +21,6 @@ static const struct {
 	{ "postgresql_update",        update },
 	/* These are not methods.  The methods start them under the process monitor. */
 	{ "postgresql_probe",         monitor },
-	{ "postgresql_keeper",        keeper },
 	{ "postgresql_action",        action },
 };
 
@@ -66,7 +63,6 @@ int main(int argc, char **argv)
 	snprintf(a.bin, sizeof a.bin, "%s", dirname(strdup(argv[0])));
 	snprintf(a.svc, sizeof a.svc, "%s,%s,0.svc", a.group, a.resource);
 	snprintf(a.mon, sizeof a.mon, "%s,%s,0.mon", a.group, a.resource);
-	snprintf(a.disk, sizeof a.disk, "%s,%s,0.disk", a.group, a.resource);
 	snprintf(a.up, sizeof a.up, "%s/%s.up", RUN_DIR, a.resource);
 	/* The format of all cluster messages. */
 	snprintf(ident, sizeof ident, "SC[%s,%s,%s,%s]", a.type, a.group, a.resource, a.method);

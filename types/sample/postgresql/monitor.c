@@ -10,17 +10,16 @@
  * Probe_timeout seconds, because a server that hangs accepts connections but does not answer. */
 bool probe(const struct agent *a, char *why, size_t size)
 {
-	char bin[TEXT_MAX], user[TEXT_MAX], query[TEXT_MAX], mount_point[TEXT_MAX], names[TEXT_MAX];
-	char data[TEXT_MAX + 8], isready[TEXT_MAX + 16], psql[TEXT_MAX + 16], number_text[16], limit[16];
+	char bin[TEXT_MAX], user[TEXT_MAX], query[TEXT_MAX], data[TEXT_MAX], names[TEXT_MAX];
+	char isready[TEXT_MAX + 16], psql[TEXT_MAX + 16], number_text[16], limit[16];
 	int limit_s = number(a, "Probe_timeout", 10), rc;
 
 	if (property(a, "Bin_dir", bin, sizeof bin) != 0 || property(a, "Db_user", user, sizeof user) != 0 ||
-	    property(a, "Probe_query", query, sizeof query) != 0 || property(a, "Mount_point", mount_point, sizeof mount_point) != 0 ||
+	    property(a, "Probe_query", query, sizeof query) != 0 || property(a, "Data_dir", data, sizeof data) != 0 ||
 	    hosts(a, names, sizeof names) != 0) {
 		note(LOG_WARNING, "cannot read the properties of the probe; assuming that the server is good");
 		return true;            /* the server did not cause this, and a restart would not help */
 	}
-	snprintf(data, sizeof data, "%s/data", mount_point);
 	snprintf(isready, sizeof isready, "%s/pg_isready", bin);
 	snprintf(psql, sizeof psql, "%s/psql", bin);
 	snprintf(number_text, sizeof number_text, "%d", port(a));

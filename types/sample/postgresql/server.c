@@ -14,22 +14,23 @@
 
 /* The settings that Start and Stop need. */
 struct server {
-	char user[TEXT_MAX], mount_point[TEXT_MAX], bin[TEXT_MAX], data[TEXT_MAX + 8];
+	char user[TEXT_MAX], bin[TEXT_MAX], data[TEXT_MAX];
 };
 
 static int server_read(const struct agent *a, struct server *s)
 {
 	if (property(a, "Db_user", s->user, sizeof s->user) != 0 || property(a, "Bin_dir", s->bin, sizeof s->bin) != 0 ||
-	    property(a, "Mount_point", s->mount_point, sizeof s->mount_point) != 0)
-		return fail("cannot read the properties Db_user, Bin_dir and Mount_point");
-	snprintf(s->data, sizeof s->data, "%s/data", s->mount_point);
+	    property(a, "Data_dir", s->data, sizeof s->data) != 0)
+		return fail("cannot read the properties Db_user, Bin_dir and Data_dir");
 	return 0;
 }
 
 static int note_up(const struct agent *a)
 {
-	int fd = open(a->up, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
+	int fd;
 
+	(void)mkdir(RUN_DIR, 0755);
+	fd = open(a->up, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
 	if (fd < 0)
 		return fail("cannot write %s: %s", a->up, strerror(errno));
 	close(fd);
@@ -61,11 +62,9 @@ int svc_start(const struct agent *a)
 
 	if (validate(a) != 0 || server_read(a, &s) != 0)
 		return 1;
-	if (disk_is_mounted(a) != 1)
-		return fail("%s: the disk is not mounted there", s.mount_point);
 	snprintf(version, sizeof version, "%s/PG_VERSION", s.data);
 	if (access(version, F_OK) != 0)
-		return fail("there is no database in %s: mount the disk by hand and create a database with initdb", s.data);
+		return fail("there is no database in %s: depend on the resource of its disk, or run initdb", s.data);
 	if (!pmf_has(a->svc) && launch(a, &s) != 0)
 		return 1;
 	while (!probe(a, NULL, 0) || !pmf_has(a->svc)) {

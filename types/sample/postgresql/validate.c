@@ -2,14 +2,12 @@
  * so only Start checks the files on it. */
 #include "agent.h"
 
-#include <errno.h>
 #include <pwd.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
-/* Checks a full path.  Characters that would need quoting in mount tables or command lines are not allowed. */
+/* Checks a full path.  Characters that would need quoting in command lines are not allowed. */
 static int path_property(const struct agent *a, const char *name, char *value)
 {
 	if (property(a, name, value, TEXT_MAX) != 0)
@@ -34,27 +32,11 @@ static int check_programs(const struct agent *a)
 	return 0;
 }
 
-static int check_disk(const struct agent *a)
-{
-	char disk[TEXT_MAX], mount_point[TEXT_MAX];
-	struct stat st;
-
-	if (path_property(a, "Disk", disk) != 0 || path_property(a, "Mount_point", mount_point) != 0)
-		return 1;
-	if (stat(disk, &st) != 0)
-		return fail("Disk=%s: %s", disk, strerror(errno));
-	if (!S_ISBLK(st.st_mode) && !S_ISREG(st.st_mode))
-		return fail("Disk=%s: must be a block device or an image file", disk);
-	if (stat(mount_point, &st) != 0 || !S_ISDIR(st.st_mode))
-		return fail("Mount_point=%s: must be a directory; create it on each node", mount_point);
-	return 0;
-}
-
 int validate(const struct agent *a)
 {
-	char user[TEXT_MAX], names[TEXT_MAX];
+	char user[TEXT_MAX], data[TEXT_MAX], names[TEXT_MAX];
 
-	if (check_programs(a) != 0 || check_disk(a) != 0)
+	if (check_programs(a) != 0 || path_property(a, "Data_dir", data) != 0)
 		return 1;
 	if (property(a, "Db_user", user, sizeof user) != 0 || !getpwnam(user))
 		return fail("Db_user=%s: there is no such user on this node", user);
