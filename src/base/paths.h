@@ -26,6 +26,8 @@ void daemon_ready(void);
 #define ENV_LACKS_OPTION "PARHELION_LACKS_OPTION"
 /* Names a run of a method.  Requests pass it on, so that none waits for the method that has sent it. */
 #define ENV_METHOD "PARHELION_METHOD"
+/* "cluster --manager-role COMMAND WORD [WORD]" runs nothing.  It prints the role that the manager demands: read, admin or nothing. */
+#define ARG_TELL_ROLE "--manager-role"
 
 #define PATH_CLUSTERD_SOCK  "/run/cluster/clusterd.sock"
 #define PATH_PMFD_SOCK      "/run/cluster/pmfd.sock"

@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "base/macros.h"
+#include "base/paths.h"
 #include "cmd/cmd.h"
 #include "cmd/common/options.h"
 #include "cmd/common/output.h"
@@ -30,11 +31,33 @@ static int run_command(const struct command_entry *entry, int argc, char **argv)
 	return entry->command ? command_main(entry->command, argc, argv) : entry->fn(argc, argv);
 }
 
+/* argv: a command, and at least one word. */
+static enum manager_role needed_role(int argc, char **argv)
+{
+	const struct command_entry *entry = command_find(argv[0]);
+	const struct command_info *command = entry ? entry->command : NULL;
+
+	if (command && command->manager)        /* scversions; its first option selects the form */
+		return streq(argv[1], "-c") ? MANAGER_ADMIN : streq(argv[1], "-v") || streq(argv[1], "--json") ? MANAGER_ANY : MANAGER_NEVER;
+	command = entry && entry->family && !entry->family->shell_only ? family_find(entry->family, argc, argv) : NULL;
+	if (!command || command->manager)
+		return command ? command->manager : MANAGER_NEVER;
+	for (size_t i = 0; i < command->form_count; i++)
+		if (command->forms[i].privilege == PRIVILEGE_CHANGE)
+			return MANAGER_ADMIN;
+	return MANAGER_ANY;
+}
+
 int main(int argc, char **argv)
 {
 	_cleanup_free_ char *copy = xstrdup(argc > 0 ? argv[0] : "parhelion");
 	const struct command_entry *entry = command_find(basename(copy));
 
+	if (entry && entry->family && argc > 3 && streq(argv[1], ARG_TELL_ROLE)) {
+		enum manager_role role = needed_role(argc - 2, argv + 2);
+
+		return fputs(role == MANAGER_ANY ? "read" : role == MANAGER_ADMIN ? "admin" : "", stdout) < 0;
+	}
 	if (entry)
 		return run_command(entry, argc, argv);
 	if (argc < 2)

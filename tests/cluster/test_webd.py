@@ -349,6 +349,7 @@ SHELL_ONLY = {
     "need root or ssh": "cluster create, cluster force-quorum, cluster manager, cluster remove-device, cluster report, cluster trim, "
                         "clnode add, clnode rename, cldevice attach, cldevice detach",
     "reads and writes the files of the node": "cluster corosync-conf",
+    "follows work on the files of the nodes": "cluster database restore",
     "does not end": "cluster watch",
 }
 

@@ -134,4 +134,5 @@ static const struct form forms[] = {
 };
 const struct command_info scversions_command = {
 	"scversions", "show or commit an upgrade", options, ARRAY_SIZE(options), forms, ARRAY_SIZE(forms),
+	.manager = MANAGER_ANY,
 };

@@ -642,6 +642,19 @@ static int unknown_subcommand(const struct command_family *family, struct cmdlin
 
 static bool asks_for_help(const char *word) { return streq(word, "--help") || streq(word, "-?") || streq(word, "help"); }
 
+const struct command_info *family_find(const struct command_family *family, int argc, char **argv)
+{
+	_cleanup_free_ char *two_words = xasprintf("%s %s", argv[1], argc > 2 ? argv[2] : "");
+
+	for (size_t i = 0; i < family->command_count; i++) {
+		const char *subword = command_subword(family, &family->commands[i]);
+
+		if (streq(subword, argv[1]) || streq(subword, two_words))
+			return &family->commands[i];
+	}
+	return NULL;
+}
+
 int family_main(const struct command_family *family, int argc, char **argv) { return family_rehearse(family, argc, argv, NULL); }
 
 int family_rehearse(const struct command_family *family, int argc, char **argv, struct simulate **simulate)
@@ -661,14 +674,11 @@ int family_rehearse(const struct command_family *family, int argc, char **argv, 
 	}
 	if (*word == '-' && family->plain)
 		return command_main(family->plain, argc, argv);
-	for (size_t i = 0; i < family->command_count; i++) {
-		const char *subword = command_subword(family, &family->commands[i]);
-		int words = streq(word, subword) ? 1 : two_words && streq(two_words, subword) ? 2 : 0;
+	line.command = family_find(family, argc, argv);
+	if (line.command) {
+		int words = streq(word, command_subword(family, line.command)) ? 1 : 2;
 
-		if (words) {
-			line.command = &family->commands[i];
-			return exit_number(&line, line_run(&line, argc - words, argv + words, argc, argv));
-		}
+		return exit_number(&line, line_run(&line, argc - words, argv + words, argc, argv));
 	}
 	if (argc > 2 && !asks_for_help(argv[2]) && group_usage(family, word, NULL))
 		(void)fprintf(stderr, "%s:  There is no subcommand \"%s\".\n", family->name, two_words);

@@ -59,6 +59,14 @@ struct form {
 	struct operands operands;
 };
 
+/* The role that a user of the manager needs for a subcommand.  clusterd then decides whether the user may make the change. */
+enum manager_role {
+	MANAGER_BY_FORMS,       /* ADMIN if a form changes something, else ANY */
+	MANAGER_ANY,            /* it only talks to clusterd, so every role may try it, and may see its dry run */
+	MANAGER_ADMIN,          /* it configures, looks at files or devices, or runs agents */
+	MANAGER_NEVER,
+};
+
 struct command_info {
 	const char *name, *summary;
 	const struct option_info *options;
@@ -71,6 +79,7 @@ struct command_info {
 	const char *lead;       /* a word that comes before the options, such as "cluster"; NULL: none */
 	bool   hads;            /* a command of the 2.x API, with exit codes of its own */
 	bool   local;           /* does not talk to the cluster; of the common options only --help exists */
+	enum manager_role manager;      /* of a command without subcommands: BY_FORMS means NEVER */
 };
 
 /* A command with subcommands: "clnode status".  Each subcommand is a command_info of the name "clnode status". */
@@ -81,6 +90,7 @@ struct command_family {
 	const struct unbuilt { const char *word, *later; } *unbuilt;    /* documented subcommands that are not built yet */
 	size_t unbuilt_count;
 	const struct command_info *plain;       /* handler for a call without a subcommand; NULL: none */
+	bool shell_only;                        /* the manager runs none of them */
 };
 
 struct cmdline {
@@ -103,6 +113,8 @@ struct cmdline {
 
 /* Parses, finds the form, runs it; the result is the exit code. */
 int command_main(const struct command_info *command, int argc, char **argv);
+/* The subcommand of argv[1], or of it and argv[2].  NULL: there is none. */
+const struct command_info *family_find(const struct command_family *family, int argc, char **argv);
 int family_main(const struct command_family *family, int argc, char **argv);
 /* The same, but its requests go to this simulation, and no forecast is printed.  Only for subcommands that change nothing but by requests. */
 int family_rehearse(const struct command_family *family, int argc, char **argv, struct simulate **simulate);

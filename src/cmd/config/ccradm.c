@@ -453,5 +453,5 @@ static const struct command_info subcommands[] = {
 };
 const struct command_family ccradm_family = {
 	"ccradm", "the tables of the configuration repository, one by one, for repair", subcommands, ARRAY_SIZE(subcommands),
-	.plain = &old_form,
+	.plain = &old_form, .shell_only = true,
 };

@@ -396,11 +396,11 @@ static const struct form detach_forms[] = {
 #define ROWS(o, f) o, ARRAY_SIZE(o), f, ARRAY_SIZE(f)
 static const struct command_info subcommands[] = {
 	{ "cldevice add",       "add disks",                                            ROWS(add_options, add_forms) },
-	{ "cldevice attach",    "make a loop device for a shared disk",                 NULL, 0, attach_forms, ARRAY_SIZE(attach_forms) },
+	{ "cldevice attach", "make a loop device for a shared disk", NULL, 0, attach_forms, ARRAY_SIZE(attach_forms), .manager = MANAGER_NEVER },
 	{ "cldevice check",     "compare the device ids with the disks",                ROWS(path_options, check_forms) },
 	{ "cldevice clear",     "remove paths that do not exist any more",              ROWS(path_options, clear_forms) },
 	{ "cldevice combine",   "declare that two device ids are one disk",             ROWS(combine_options, combine_forms) },
-	{ "cldevice detach",    "remove the loop device of a shared disk",              NULL, 0, detach_forms, ARRAY_SIZE(detach_forms) },
+	{ "cldevice detach", "remove the loop device of a shared disk", NULL, 0, detach_forms, ARRAY_SIZE(detach_forms), .manager = MANAGER_NEVER },
 	XML_EXPORT("cldevice", "device"),
 	{ "cldevice list",      "list the disks",                                       ROWS(list_options, list_forms) },
 	{ "cldevice monitor",   "monitor paths",                                        ROWS(path_options, monitor_forms) },

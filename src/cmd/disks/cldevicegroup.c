@@ -295,14 +295,14 @@ static const struct command_info subcommands[] = {
 	{ "cldevicegroup enable",        "end the maintenance of device groups",  ROWS(plain_options, enable_forms) },
 	XML_EXPORT("cldevicegroup", "devicegroup"),
 	{ "cldevicegroup list",          "list the device groups",                ROWS(list_options, list_forms) },
-	{ "cldevicegroup offline",       "take device groups offline",            ROWS(offline_options, offline_forms) },
-	{ "cldevicegroup online",        "bring device groups online",            ROWS(online_options, online_forms) },
+	{ "cldevicegroup offline",       "take device groups offline",            ROWS(offline_options, offline_forms), .manager = MANAGER_ANY },
+	{ "cldevicegroup online",        "bring device groups online",            ROWS(online_options, online_forms), .manager = MANAGER_ANY },
 	{ "cldevicegroup remove-device", "remove disks from device groups",       ROWS(device_options, remove_device_forms) },
 	{ "cldevicegroup remove-node",   "remove nodes from device groups",       ROWS(node_options, remove_node_forms) },
 	{ "cldevicegroup set",           "change device groups",                  ROWS(set_options, set_forms) },
 	{ "cldevicegroup show",          "show the configuration",                ROWS(list_options, show_forms) },
 	{ "cldevicegroup status",        "show which node has the device groups", ROWS(list_options, status_forms) },
-	{ "cldevicegroup switch",        "switch device groups to another node",  ROWS(switch_options, switch_forms) },
+	{ "cldevicegroup switch",        "switch device groups to another node",  ROWS(switch_options, switch_forms), .manager = MANAGER_ANY },
 };
 
 static const struct unbuilt unbuilt[] = {

@@ -73,10 +73,10 @@ static const struct form unmonitor_forms[] = {
 	{ family " delete",     "delete resources",               ROWS(delete_options, delete_forms) }, \
 	{ family " list",       "list resources",         ROWS(list_options, list_forms) }, \
 	{ family " list-props", "list the properties of resources",    ROWS(props_options, props_forms) }, \
-	{ family " monitor",    "monitor resources",              ROWS(monitor_options, monitor_forms) }, \
+	{ family " monitor",    "monitor resources",              ROWS(monitor_options, monitor_forms), .manager = MANAGER_ANY }, \
 	{ family " show",       "show the configuration of resources", ROWS(show_options, show_forms) }, \
 	{ family " status",     "show the state of resources",         ROWS(list_options, status_forms) }, \
-	{ family " unmonitor",  "do not monitor resources",       ROWS(monitor_options, unmonitor_forms) }
+	{ family " unmonitor",  "do not monitor resources",       ROWS(monitor_options, unmonitor_forms), .manager = MANAGER_ANY }
 
 /* ---- clresource ---- */
 
@@ -121,10 +121,10 @@ static const struct form loss_forms[] = {
 };
 static const struct command_info clrs_commands[] = {
 	{ "clresource accept-loss", "elect a node that may lack commits", ROWS(loss_options, loss_forms) },
-	{ "clresource clear",   "clear STOP_FAILED",    ROWS(clear_options, clear_forms) },
+	{ "clresource clear",   "clear STOP_FAILED",    ROWS(clear_options, clear_forms), .manager = MANAGER_ANY },
 	{ "clresource create",  "make a resource",      ROWS(create_options, create_forms) },
-	{ "clresource disable", "disable resources",    ROWS(disable_options, disable_forms) },
-	{ "clresource enable",  "enable resources",     ROWS(enable_options, enable_forms) },
+	{ "clresource disable", "disable resources",    ROWS(disable_options, disable_forms), .manager = MANAGER_ANY },
+	{ "clresource enable",  "enable resources",     ROWS(enable_options, enable_forms), .manager = MANAGER_ANY },
 	{ "clresource set",     "change the properties of resources", ROWS(set_options, set_forms) },
 	COMMON_ROWS("clresource"),
 };
@@ -163,9 +163,9 @@ static const struct form address_disable_forms[] = {
 
 #define ADDRESS_ROWS(family, create_options, create_forms) \
 	{ family " create",  "make a resource",      ROWS(create_options, create_forms) }, \
-	{ family " disable", "disable resources",    ROWS(address_disable_options, address_disable_forms) }, \
-	{ family " enable",  "enable resources",     ROWS(address_enable_options, address_enable_forms) }, \
-	{ family " reset",   "clear STOP_FAILED",    ROWS(clear_options, clear_forms) }, \
+	{ family " disable", "disable resources",    ROWS(address_disable_options, address_disable_forms), .manager = MANAGER_ANY }, \
+	{ family " enable",  "enable resources",     ROWS(address_enable_options, address_enable_forms), .manager = MANAGER_ANY }, \
+	{ family " reset",   "clear STOP_FAILED",    ROWS(clear_options, clear_forms), .manager = MANAGER_ANY }, \
 	{ family " set",     "change the properties of resources", ROWS(address_set_options, address_set_forms) }, \
 	COMMON_ROWS(family)
 static const struct command_info clrslh_commands[] = {

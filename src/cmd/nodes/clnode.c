@@ -537,27 +537,27 @@ static const struct form remove_container_forms[] = {
 
 #define ROWS(o, f) o, ARRAY_SIZE(o), f, ARRAY_SIZE(f)
 static const struct command_info subcommands[] = {
-	{ "clnode add",          "add a node to the cluster",                     ROWS(add_options, add_forms) },
+	{ "clnode add",          "add a node to the cluster",                     ROWS(add_options, add_forms), .manager = MANAGER_NEVER },
 	{ "clnode add-container", "let containers be nodes",                     ROWS(verbose_options, add_container_forms) },
 	{ "clnode check-stop",   "say whether nodes may be stopped now",          ROWS(check_stop_options, check_stop_forms) },
 	{ "clnode clear",        "remove all traces of a node that is gone",    ROWS(clear_options, clear_forms) },
 	{ "clnode confirm-off",  "say that absent nodes are off",                 ROWS(verbose_options, confirm_forms) },
 	{ "clnode create-loadlimit", "create a load limit of nodes",               ROWS(limit_options, create_limit_forms) },
 	{ "clnode delete-loadlimit", "delete a load limit of nodes",     ROWS(delete_limit_options, delete_limit_forms) },
-	{ "clnode evacuate",     "move all groups away from nodes",               ROWS(evacuate_options, evacuate_forms) },
+	{ "clnode evacuate",     "move all groups away from nodes",               ROWS(evacuate_options, evacuate_forms), .manager = MANAGER_ANY },
 	XML_EXPORT("clnode", "node"),
 	{ "clnode fence-test",   "test the fence agents of nodes",          ROWS(verbose_options, fence_test_forms) },
 	{ "clnode list",         "list the nodes",                        ROWS(list_options, list_forms) },
 	{ "clnode remove",       "remove nodes from the configuration",           ROWS(remove_options, remove_forms) },
 	{ "clnode remove-container", "remove containers from the configuration",  ROWS(verbose_options, remove_container_forms) },
-	{ "clnode rename",       "change the name of a node",                     ROWS(rename_options, rename_forms) },
+	{ "clnode rename",       "change the name of a node",                     ROWS(rename_options, rename_forms), .manager = MANAGER_NEVER },
 	{ "clnode set",          "set properties of nodes",                       ROWS(set_options, set_forms) },
 	{ "clnode set-loadlimit", "change a load limit of nodes",             ROWS(limit_options, set_limit_forms) },
 	{ "clnode show",         "show the configuration of the nodes",                ROWS(list_options, show_forms) },
 	{ "clnode show-rev",     "print the release on this node",               ROWS(rev_options, rev_forms) },
 	{ "clnode standby",     "keep groups off nodes until unstandby",      ROWS(standby_options, standby_forms) },
 	{ "clnode status",       "show the state of the nodes",                        ROWS(status_options, status_forms) },
-	{ "clnode unquarantine", "let quarantined nodes join again",    ROWS(verbose_options, unquarantine_forms) },
+	{ "clnode unquarantine", "let quarantined nodes join again",    ROWS(verbose_options, unquarantine_forms), .manager = MANAGER_ANY },
 	{ "clnode unstandby",    "allow groups on nodes again",                ROWS(verbose_options, unstandby_forms) },
 };
 

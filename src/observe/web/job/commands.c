@@ -1,5 +1,5 @@
-/* Cluster commands.  This table says which ones the manager runs at all; clusterd then decides whether the user may make the change.  The command
- * itself refuses arguments that name files (ENV_NO_FILES), because only its own parser knows for sure what an argument means. */
+/* Cluster commands.  Their tables say which ones the manager runs at all (enum manager_role); clusterd then decides whether the user may make the
+ * change.  The command itself refuses arguments that name files (ENV_NO_FILES), because only its own parser knows for sure what an argument means. */
 #include <errno.h>
 #include <fcntl.h>
 #include <sys/mman.h>
@@ -12,51 +12,6 @@
 #include "observe/web/web.h"
 
 #define NOT_RUN  127            /* as in a shell */
-#define LISTINGS "list show status export "
-
-static const struct family {
-	const char *names;
-	const char *for_all;    /* subcommands that only talk to clusterd, so every role may try them, and may see their dry runs */
-	const char *for_admin;  /* those that configure; some look at files or devices, or run agents */
-} families[] = {
-	{ "cluster",
-	  LISTINGS "check diff history list-checks list-cmds show-netprops show-schema simulate timeline timers database-status database-switch",
-	  "apply check-removal import mount rename restore restore-netprops service set set-netprops shutdown umount undo "
-	  "database-add-node database-compare database-create database-log database-recopy database-remove database-remove-node "
-	  "database-restart database-set" },
-	{ "clresourcegroup clrg", LISTINGS "evacuate explain manage offline online quiesce remaster restart resume suspend switch unmanage",
-	  "add-node create delete remove-node set" },
-	{ "clresource clrs", LISTINGS "clear disable enable list-props monitor unmonitor", "accept-loss create delete set" },
-	{ "clreslogicalhostname clrslh clressharedaddress clrssa", LISTINGS "disable enable list-props monitor reset unmonitor",
-	  "create delete set" },
-	{ "clresourcetype clrt", LISTINGS "list-props", "add-node register remove-node set unregister" },
-	{ "clnode cln", LISTINGS "check-stop evacuate show-rev unquarantine",
-	  "add-container clear confirm-off create-loadlimit delete-loadlimit fence-test remove remove-container set set-loadlimit standby "
-	  "unstandby" },
-	{ "clquorum clq", LISTINGS, "add disable enable remove reset" },
-	{ "cldevice cldev", LISTINGS "check", "add clear combine monitor populate refresh remove rename repair set share unmonitor unshare" },
-	{ "cldevicegroup cldg", LISTINGS "offline online switch", "add-device add-node create delete disable enable remove-device remove-node set" },
-	{ "clinterconnect clintr", "export show status", "add disable enable remove" },
-	{ "scversions", "--json -v", "-c" },
-};
-
-static bool has_word(const char *words, const char *word)
-{
-	return *word && text_has_word(words, " ", word);
-}
-
-/* ROLE_NONE: the manager does not run this command. */
-static enum role needed_role(const struct strlist *argv)
-{
-	bool two_words = streq(argv->v[1], "database") && argv->n > 2;
-	_cleanup_free_ char *subcommand = two_words ? xasprintf("database-%s", argv->v[2]) : xstrdup(argv->v[1]);
-	const char *command = argv->v[0];
-
-	for (const struct family *f = families; f < families + ARRAY_SIZE(families); f++)
-		if (has_word(f->names, command))
-			return has_word(f->for_all, subcommand) ? ROLE_READ : has_word(f->for_admin, subcommand) ? ROLE_ADMIN : ROLE_NONE;
-	return ROLE_NONE;
-}
 
 /* An output that is cut here is still too large for webd, so it never passes as complete. */
 static json_t *read_output(int fd)
@@ -84,6 +39,16 @@ static json_t *run_on(const char *const argv[], int input)
 }
 
 json_t *job_run(const char *const argv[]) { return run_on(argv, -1); }
+
+/* ROLE_NONE: the manager does not run this command. */
+static enum role needed_role(const struct strlist *argv)
+{
+	const char *const question[] = { "cluster", ARG_TELL_ROLE, argv->v[0], argv->v[1], argv->n > 2 ? argv->v[2] : NULL, NULL };
+	_cleanup_json_ json_t *told = job_run(question);
+	const char *role = ju_str(told, "stdout", "");
+
+	return streq(role, "read") ? ROLE_READ : streq(role, "admin") ? ROLE_ADMIN : ROLE_NONE;
+}
 
 struct answer job_command(const struct job *job)
 {
