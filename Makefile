@@ -127,13 +127,15 @@ bench-calm: stage
 bench-scale: build
 	@$(BUILD)/bench/bench-scale $(or $(GROUPS),1000) $(or $(NODES),8)
 
-# The same with real daemons on three simulated machines, and methods that do nothing; then each command, and a cluster of 16 nodes.
-# bench-scale-lab [GROUPS=n]
+# The same with real daemons, also relative to the last release and to the bare methods; then against Pacemaker, and a cluster of 16 nodes.
+# bench-scale-lab [GROUPS=2000] [ROUNDS=1] [PARTS="commands release pacemaker nodes"]; the part "all" adds the commands without a goal.
+bench-scale-lab: PARTS ?= commands release pacemaker nodes
 bench-scale-lab: stage
 	@packaging/install-deps long-packages
-	@$(PYTHON) bench/scale_lab.py $(STAGE) $(GROUPS)
-	@$(PYTHON) -B bench/scale_commands.py $(STAGE) $(GROUPS)
-	@$(PYTHON) -B bench/scale_nodes.py $(STAGE)
+	@$(if $(filter commands release all,$(PARTS)),$(PYTHON) -B bench/scale_lab.py $(STAGE) --groups $(or $(GROUPS),2000) \
+		--rounds $(or $(ROUNDS),1) $(if $(filter release,$(PARTS)),--release $(RELEASE)) $(if $(filter all,$(PARTS)),--all))
+	@$(if $(filter pacemaker,$(PARTS)),$(PYTHON) -B bench/scale_pacemaker.py $(STAGE) 200 $(or $(ROUNDS),1))
+	@$(if $(filter nodes,$(PARTS)),$(PYTHON) -B bench/scale_nodes.py $(STAGE))
 
 # The speed of a scalable service, relative to a direct connection, and to HAProxy if it is installed; then the cost of the gate.
 # bench-dispatch [ROUNDS=5].

@@ -1,169 +1,165 @@
 #!/usr/bin/python3
-"""Measures the cost of many groups with real daemons: three nodes, and groups of two resources whose methods do nothing.
+"""What commands cost with many linked groups, on three nodes with real daemons.
 
-    scale_lab.py STAGE [GROUPS]         500 groups
-
-Three steps: commands create the groups, one command brings them online, and a third of them fails over when a node loses power.  For each step
-it prints the duration and the processor time of clusterd on the first node, per group, and their ratios to those with a tenth of the groups.
-1.0 means that the cost per group does not depend on the number of groups.  The duration of the methods comes from the journal.  For
-comparison, a shell loop runs the methods alone, which is the unavoidable minimum.  All figures are medians of three rounds.
+A round creates the groups, runs the commands, and deletes the groups.  Each figure is the median of the
+rounds, with its ratio to a tenth of the groups, and where there is a goal, to a release or to the bare
+methods.  The bare methods are the same number of runs of the same program, by a loop of the shell.
 """
-import json
+import argparse
 import os
-import re
 import statistics
+import subprocess
 import sys
 import time
+from typing import NamedTuple
 
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", os.environ.get("BUILD", "build"), "tools/lab"))
+import scale_groups as groups  # first: it adds the lab to the path
 
-from clusterlab_lib import Lab
 from cluster_lab import Cluster
+from proving_lab import prove
 
-NODES = 3
-ROUNDS = 3
-TICKS = os.sysconf("SC_CLK_TCK")
-RTR = """RESOURCE_TYPE = "nothing"; VENDOR_ID = BENCH; RT_VERSION = "1"; API_VERSION = 2; FAILOVER = TRUE; RT_BASEDIR = /opt/BENCHnothing;
-START = method; STOP = method;
-"""
-INSTALL = """mkdir /opt/BENCHnothing
-printf '#!/bin/sh\\nexit 0\\n' >/opt/BENCHnothing/method
-chmod 755 /opt/BENCHnothing/method
-cat >/opt/BENCHnothing/rtr
-"""
-# The groups prefer different nodes in turn, so that each node gets the same number of groups.
-CREATE = """scrgadm -a -t BENCH.nothing -f /opt/BENCHnothing/rtr
-g=0
-while [ $g -lt "$1" ]; do
-    case $((g % 3)) in 0) nodes=node1,node2,node3 ;; 1) nodes=node2,node3,node1 ;; 2) nodes=node3,node1,node2 ;; esac
-    scrgadm -a -g g$g -h $nodes
-    scrgadm -a -j g$g-a -g g$g -t BENCH.nothing
-    scrgadm -a -j g$g-b -g g$g -t BENCH.nothing -y Resource_dependencies=g$g-a
-    g=$((g + 1))
-done
-"""
-BARE = 'i=0; while [ $i -lt 200 ]; do /opt/BENCHnothing/method; i=$((i + 1)); done'
-STEPS = ["create", "bring online", "fail over"]
+APPLY, SET, DISABLE, DELETE = ("cluster apply /tmp/groups", "clrg set -p RG_description=x +",
+                               "clrs disable +", "clrg delete -F +")
+MANAGE, OFFLINE, ONLINE, CHECK = "clrg online -M +", "clrg offline +", "clrg online +", "cluster check"
+ENABLE = "clrs enable +"
+TABLE = [APPLY, MANAGE, OFFLINE, ONLINE, CHECK, SET, DISABLE]
+MORE = [
+    ENABLE, "scstat", "scstat --json", "scrgadm -pvv", "scconf -p", "hastat", "cluster status",
+    "cluster show -v", "cluster export", "cluster export --text", "cluster history", "cluster timeline",
+    "cluster simulate --crash node3", "clnode check-stop", "clrt list -v", "clrg list -v", "clrg status",
+    "clrg show -v", "clrg export", "clrg explain +", "clrs list -v", "clrs status", "clrs show -v",
+    "clrs export", "clrs set -p R_description=x +", "clrs unmonitor +", "clrs monitor +", "clrg suspend +",
+    "clrg resume +", "clrg restart +", "clnode evacuate -T 0 node3", "clrg remaster +",
+]
+METHODS = {ONLINE: 2, CHECK: len(groups.NODES)}         # runs for each group
+FINDINGS, CUT_OFF = 1, 124      # exit status of cluster check, because a lab has no watchdog; of timeout
+TIMED = """limit=$1; shift; date +%s%N; /usr/bin/time -o /tmp/memory -f %M timeout $limit "$@" >/dev/null
+echo $?; date +%s%N; tail -n1 /tmp/memory"""
+BARE_RUNS = 500
 
 
-def cpu_seconds(cluster, node, program="clusterd"):
-    """User and system time of a daemon, without its children."""
-    stat = cluster.lab.sh(node, f"cat /proc/$(pgrep -x -o {program})/stat")
-    fields = stat.rpartition(")")[2].split()
-    return (int(fields[11]) + int(fields[12])) / TICKS
+class Cost(NamedTuple):
+    seconds: float
+    cpu_seconds: float
+    megabytes: float
 
 
-def resident_mb(cluster, node, program="clusterd"):
-    status = cluster.lab.sh(node, f"cat /proc/$(pgrep -x -o {program})/status")
-    return int(re.search(r"VmRSS:\s+(\d+)", status)[1]) / 1024
+class Figures(NamedTuple):
+    costs: dict[str, Cost]
+    bare_s: float               # of one method
+    empty_kb: float             # clusterd without groups
+    full_kb: float
 
 
-def runs(cluster, since_ms):
-    """[(end in ms, duration in ms)] of the methods that have ended since then, on all nodes."""
-    found = []
-    with open(cluster.lab.disk_path("node1", "/var/cluster/journal/journal"), encoding="utf-8") as lines:
+def run(cluster: Cluster, line: str, limit_s: float = 0) -> Cost:
+    cpu = groups.cpu_seconds(cluster)
+    done = cluster.lab.exec("node1", "sh", "-c", TIMED, "sh", str(limit_s), *line.split())
+    began, code, ended, kilobytes = map(int, done.stdout.split())
+    if code and not (limit_s and code == CUT_OFF) and (line, code, done.stderr) != (CHECK, FINDINGS, ""):
+        sys.exit(f"scale_lab: {line}: exit status {code}: {done.stderr[-500:]}")
+    groups.await_calm(cluster)
+    return Cost((ended - began) / 1e9, groups.cpu_seconds(cluster) - cpu, kilobytes / 1024)
+
+
+def check_effect(cluster: Cluster, line: str, count: int) -> None:
+    if line in (MANAGE, OFFLINE, ONLINE):
+        prove(groups.online(cluster) == (0 if line == OFFLINE else count), f"{line} has left groups out")
+    tables = {APPLY: ("^rg.managed", count), SET: ("RG_description.x", count),
+              DISABLE: ("enabled.TRUE", 0), DELETE: ("^rg.managed", 0)}
+    if line in tables:
+        found = cluster.lab.sh("node1", f"grep -rl '{tables[line][0]}' /etc/cluster/ccr/global | wc -l")
+        prove(int(found) == tables[line][1], f"{line} has left groups out")
+
+
+def bare_method(cluster: Cluster) -> float:
+    began = time.monotonic()
+    cluster.lab.sh("node1", f"i=0; while [ $i -lt {BARE_RUNS} ]; do {groups.METHOD}; i=$((i + 1)); done")
+    return (time.monotonic() - began) / BARE_RUNS
+
+
+def one_round(stage: str, count: int, lines: list[str]) -> Figures:
+    with groups.empty_lab(stage) as cluster:
+        groups.prepare(cluster, count)
+        costs, empty_kb, full_kb, bare = {}, groups.clusterd_kb(cluster), 0, []
         for line in lines:
-            if '"rgm.rep"' in line and line.endswith("\n"):
-                msg = json.loads(line)["msg"]
-                found += [(run["at"] + run["ms"], run["ms"]) for run in msg.get("runs", []) if run["at"] >= since_ms]
-    return found
+            costs[line] = run(cluster, line)
+            full_kb = max(full_kb, groups.clusterd_kb(cluster))
+            check_effect(cluster, line, count)
+            bare += [bare_method(cluster)] if line in (OFFLINE, ONLINE, CHECK) else []
+            if line == DISABLE and ENABLE not in lines:
+                run(cluster, ENABLE)
+        return Figures(costs, statistics.median(bare), empty_kb, full_kb)
 
 
-class Steps:
-    """Runs the steps on a cluster with this number of groups, and keeps the results."""
-
-    def __init__(self, stage, groups):
-        self.groups, self.figures = groups, {}
-        self.cluster = Cluster(Lab(f"bench-{os.getpid()}"), stage)
-        try:
-            self.cluster.up(nodes=NODES, clients=0)
-            for node in self.cluster.nodes():
-                self.cluster.lab.exec(node, "sh", "-ec", INSTALL, input=RTR)
-            self.bare_ms = self._bare()
-            self._step("create", self._create)
-            self._step("bring online", self._online)
-            self.memory = resident_mb(self.cluster, "node1")
-            began = time.monotonic()
-            self.takeover_s = self.cluster.status()["takeover_time_ms"] / 1000
-            self.status_ms = (time.monotonic() - began) * 1000
-            self._step("fail over", self._fail_over)
-        finally:
-            self.cluster.lab.down()
-
-    def _bare(self):
-        began = time.monotonic()
-        self.cluster.lab.sh("node1", BARE)
-        return (time.monotonic() - began) / 200 * 1000
-
-    def _step(self, name, act):
-        cpu, wall = cpu_seconds(self.cluster, "node1"), time.time() * 1000
-        moved, until_ms, expected = act()
-        cpu = cpu_seconds(self.cluster, "node1") - cpu
-        if expected:
-            self._all_online(5)
-        done = runs(self.cluster, wall)
-        if len(done) != expected:
-            sys.exit(f"scale_lab: {name}: {expected} methods should have run, the journal has {len(done)}")
-        end = until_ms or max(at for at, _ in done)
-        self.figures[name] = {"s": (end - wall) / 1000, "cpu": cpu, "groups": moved, "methods": sum(ms for _, ms in done) / 1000,
-                              "runs": len(done)}
-
-    def _create(self):
-        self.cluster.cmd("node1", "sh", "-ec", f"PATH=/usr/cluster/bin:$PATH\n{CREATE}", "create", str(self.groups), check=True,
-                         timeout=3600)
-        return self.groups, time.time() * 1000, 0
-
-    def _all_online(self, timeout):
-        self.cluster.wait_for(lambda s: len(s["groups"]) == self.groups and all(
-            any(n["state"] == "ONLINE" for n in g["nodes"]) for g in s["groups"]), timeout=timeout, why="all groups online")
-
-    def _online(self):
-        self.cluster.cmd("node1", "clrg", "online", "-eM", "+", check=True, timeout=3600)
-        return self.groups, None, 2 * self.groups
-
-    def _wait_for_quiet_journal(self):
-        """Watches the journal, because a status request costs clusterd time that grows with the groups."""
-        path, size = self.cluster.lab.disk_path("node1", "/var/cluster/journal/journal"), None
-        while size != (size := os.path.getsize(path)):
-            time.sleep(self.takeover_s + 1)
-
-    def _fail_over(self):
-        share = len([g for g in range(self.groups) if g % NODES == 2])
-        self.cluster.lab.crash("node3")
-        self._wait_for_quiet_journal()
-        return share, None, 2 * share
+def medians(rounds: list[Figures]) -> Figures:
+    costs = {line: Cost(*map(statistics.median, zip(*(one.costs[line] for one in rounds))))
+             for line in rounds[0].costs}
+    return Figures(costs, *map(statistics.median, zip(*(one[1:] for one in rounds))))
 
 
-def medians(rounds):
-    """The first round, with the median of all rounds for each figure."""
-    first = rounds[0]
-    for name in "bare_ms", "memory", "status_ms":
-        setattr(first, name, statistics.median(getattr(steps, name) for steps in rounds))
-    first.figures = {name: {key: statistics.median(steps.figures[name][key] for steps in rounds) for key in figures}
-                     for name, figures in first.figures.items()}
-    return first
+def print_figures(whole: Figures, tenth: Figures, count: int) -> None:
+    print(f"{'':34}{'duration':>19}{'processors':>19}{'its memory':>18}")
+    for line, cost in whole.costs.items():
+        ratio = Cost(*(a / b for a, b in zip(cost, tenth.costs[line])))
+        bare = f"   {cost.seconds / (METHODS[line] * count * whole.bare_s):.1f} x the bare methods" \
+            if line in METHODS else ""
+        print(f"{line:34}{cost.seconds:8.2f} s ({ratio.seconds:4.1f} x){cost.cpu_seconds:8.2f} s "
+              f"({ratio.cpu_seconds:4.1f} x){cost.megabytes:6.0f} MB ({ratio.megabytes:4.1f} x){bare}")
+    growth = statistics.median(cost.seconds / tenth.costs[line].seconds for line, cost in whole.costs.items())
+    print(f"median of the durations: {growth:.1f} x; a bare method takes {whole.bare_s * 1000:.2f} ms")
+    print(f"clusterd has {whole.full_kb / 1024:.0f} MB ({whole.full_kb / tenth.full_kb:.1f} x): "
+          f"{whole.empty_kb / 1024:.0f} MB and {(whole.full_kb - whole.empty_kb) / count:.0f} kB a group",
+          flush=True)
 
 
-def main():
-    stage, groups = os.path.abspath(sys.argv[1]), int(sys.argv[2]) if len(sys.argv) > 2 else 500
-    if groups < 30:
-        sys.exit(f"scale_lab: {groups} groups: use at least 30, because a tenth of them is also measured")
-    few, many = map(medians, zip(*((Steps(stage, groups // 10), Steps(stage, groups)) for _ in range(ROUNDS))))
-    print(f"{groups} groups of two resources on {NODES} nodes, medians of {ROUNDS} rounds; in brackets: ratio to {groups // 10} groups")
-    for name in STEPS:
-        a, b = few.figures[name], many.figures[name]
-        if name == "fail over":
-            a["s"], b["s"] = a["s"] - few.takeover_s, b["s"] - many.takeover_s
-        ratio = {key: (b[key] / b["groups"]) / (a[key] / a["groups"]) if a[key] > 0 else float("nan") for key in ("s", "cpu")}
-        text = f"{name:<13} {b['s']:7.2f} s, {b['s'] / b['groups'] * 1000:6.2f} ms per group ({ratio['s']:.2f} x)   " \
-               f"clusterd {b['cpu'] / b['groups'] * 1000:6.2f} ms per group ({ratio['cpu']:.2f} x)"
-        if b["runs"]:
-            bare = many.bare_ms * b["runs"] / 1000
-            text += f"   {b['s'] / bare:5.2f} x {b['runs']} bare methods ({many.bare_ms:.2f} ms each)"
-        print(text, flush=True)
-    print(f"{'':13} fail over is measured from the end of takeover_time ({many.takeover_s:.2f} s)")
-    print(f"clusterd of node1 has {many.memory:.1f} MB, {few.memory:.1f} MB with {groups // 10}; scstat --json takes "
-          f"{many.status_ms:.0f} ms, {few.status_ms:.0f} ms with {groups // 10}")
+def compare_release(stage: str, count: int, ours: dict[str, Cost], factor: float) -> None:
+    """A command that is cut off leaves the next one less to do, so "more than" stays true."""
+    print(f"the release, cut off after {factor:g} times our duration")
+    for lines in [APPLY], [SET, DELETE], [DISABLE]:
+        with groups.empty_lab(stage) as cluster:
+            groups.prepare(cluster, count)
+            if APPLY not in lines:
+                groups.boot_with_groups(cluster, count)
+            for line in lines:
+                limit_s = factor * ours[line].seconds
+                seconds = run(cluster, line, limit_s).seconds
+                if seconds < limit_s:
+                    check_effect(cluster, line, count)
+                print(f"{line:34}{seconds:8.2f} s: we are {'more than ' if seconds >= limit_s else ''}"
+                      f"{min(seconds, limit_s) / ours[line].seconds:.1f} x as fast", flush=True)
+
+
+def build_release(commit: str, stage: str) -> str:
+    releases = os.environ.get("RELEASES", os.path.join(os.path.dirname(stage), "releases"))
+    subprocess.run([os.path.join(os.path.dirname(__file__), "../tests/upgrade/build-release"), commit, releases],
+                   check=True)
+    return os.path.abspath(f"{releases}/{commit}/build/stage")
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("stage", type=os.path.abspath)
+    parser.add_argument("--groups", type=int, default=2000, help="at least 40")
+    parser.add_argument("--rounds", type=int, default=1, help="with all groups; a tenth gets two more")
+    parser.add_argument("--release", metavar="COMMIT", help="also run the changes with this release")
+    parser.add_argument("--cut-off", type=float, default=11, metavar="FACTOR",
+                        help="end a command of the release after so many times our duration")
+    parser.add_argument("--all", action="store_true", help="also the commands that have no goal of their own")
+    args = parser.parse_args()
+    if args.groups < 40 or args.rounds < 1 or args.cut_off <= 0:
+        parser.error("use at least 40 groups, at least one round, and a positive factor")
+    lines = TABLE + (MORE if args.all else []) + [DELETE]
+    release = args.release and build_release(args.release, args.stage)
+    print(f"{args.groups} linked groups, {args.rounds} round(s); in brackets: ratio to {args.groups // 10} groups",
+          flush=True)
+    tenths, wholes = [one_round(args.stage, args.groups // 10, lines)], []
+    for _ in range(args.rounds):        # in turns, because the speed of a shared machine drifts
+        wholes.append(one_round(args.stage, args.groups, lines))
+        tenths.append(one_round(args.stage, args.groups // 10, lines))
+    tenths.append(one_round(args.stage, args.groups // 10, lines))
+    print_figures(medians(wholes), medians(tenths), args.groups)
+    if release:
+        compare_release(release, args.groups, medians(wholes).costs, args.cut_off)
 
 
 if __name__ == "__main__":

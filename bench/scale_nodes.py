@@ -10,7 +10,7 @@ import statistics
 import sys
 import time
 
-import scale_lab  # noqa: F401 (it adds the lab to the path)
+import scale_groups  # noqa: F401 (it adds the lab to the path)
 
 from cluster_lab import Cluster
 from clusterlab_lib import Lab
