@@ -130,8 +130,8 @@ int op_check_version(struct op *op, const struct rt *rt)
 
 static bool is_offline(const struct rgm_rs *rs)
 {
-	for (size_t i = 0; i < ARRAY_SIZE(rs->all.on); i++)
-		if (rs->all.on[i].state != RS_OFFLINE)
+	FOR_EACH_NODE(id, rs->rg->rgm->known)
+		if (rs->all.on[id].state != RS_OFFLINE)
 			return false;
 	return true;
 }

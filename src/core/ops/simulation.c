@@ -146,7 +146,7 @@ static void look_at_group(const struct rgm_rg *rg, struct seen *seen)
 	if (!rg)
 		return;
 	seen->rs = xcalloc(rg->rs_count * (CMM_NODE_ID_MAX + 1), sizeof *seen->rs);
-	for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++) {
+	FOR_EACH_NODE(id, rg->rgm->known) {
 		seen->rg[id] = rg->all.on[id].state;
 		for (size_t i = 0; i < rg->rs_count; i++)
 			seen->rs[i * (CMM_NODE_ID_MAX + 1) + id] = rg->rs[i]->all.on[id].state;
@@ -155,7 +155,7 @@ static void look_at_group(const struct rgm_rg *rg, struct seen *seen)
 
 static void tell_states(struct simulation *r, const struct rgm_rg *rg, const struct seen *seen)
 {
-	for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++) {
+	FOR_EACH_NODE(id, rg->rgm->known) {
 		for (size_t i = 0; i < rg->rs_count; i++)
 			if (rg->rs[i]->all.on[id].state != seen->rs[i * (CMM_NODE_ID_MAX + 1) + id])
 				ju_push(r->facts, FACT(r, "resource", .rg = rg->name, .rs = rg->rs[i]->name, .node = name_of(r, id),

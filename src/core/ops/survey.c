@@ -93,8 +93,8 @@ static bool can_validate(const struct rgm_rs *rs)
 		const struct rgm_rs *target = rs->deps[i].target;
 		bool online = !target || rs_is_address(target);
 
-		for (uint32_t id = 1; id <= CMM_NODE_ID_MAX && !online; id++)
-			online = IN(target->all.on[id].state) & (IN(RS_ONLINE) | IN(RS_ONLINE_NOT_MONITORED));
+		FOR_EACH_NODE(id, target ? rs->rg->rgm->known : 0)
+			online |= IN(target->all.on[id].state) & (IN(RS_ONLINE) | IN(RS_ONLINE_NOT_MONITORED));
 		if (!online)
 			return false;
 	}

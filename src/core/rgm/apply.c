@@ -150,6 +150,7 @@ void rgm_apply(struct rgm *rgm, const struct message *message, struct core_updat
 		[RGM_HOLDS] = holdings_on_holds, [RGM_NOTED] = holdings_on_noted,
 	};
 
+	rgm_know(rgm, node_bit(message->from));
 	if (handlers[message->kind - rgm_messages])
 		handlers[message->kind - rgm_messages](rgm, message, u);
 	exec_wake_waiting(rgm, u);

@@ -297,6 +297,7 @@ void on_decision(struct rgm *rgm, const struct message *message, struct core_upd
 	}
 	if (decisions[d->what].names_node && (!d->node || rgm->node[d->node].state != NODE_UP))
 		return;
+	rgm_know(rgm, d->nodes);
 	rg_raise_version(rg);
 	rg_set_why(rg, d->why, reason_or_old(json_is_object(d->reason) ? d->reason : NULL, d->why));
 	rg_states_changed(rg);

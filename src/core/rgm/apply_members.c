@@ -74,7 +74,7 @@ static void maybe_formed(struct rgm *rgm, struct core_update *u)
 
 void rgm_membership(struct rgm *rgm, const struct cmm_membership *m, struct core_update *u)
 {
-	rgm->known |= m->members;
+	rgm_know(rgm, m->members | m->ready | m->lost);
 	rgm->epoch = m->epoch;
 	rgm->moves++;
 	rgm->forming |= m->formed;
@@ -114,6 +114,7 @@ void rgm_membership(struct rgm *rgm, const struct cmm_membership *m, struct core
 
 void rgm_node_ready(struct rgm *rgm, uint32_t id, struct core_update *u)
 {
+	rgm_know(rgm, node_bit(id));
 	rgm->node[id].state = NODE_UP;
 	for (size_t g = 0; g < rgm->rg_count; g++) {
 		struct rgm_rg *rg = rgm->rgs[g];

@@ -278,7 +278,7 @@ void election_forget_node(struct rgm_rg *rg, uint32_t id)
 
 void election_forget(struct rgm_rg *rg)
 {
-	for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++)
+	FOR_EACH_NODE(id, rg->rgm->known)
 		forget_answer(&rg->all.on[id]);
 	election_close(rg, 0);
 }
@@ -308,7 +308,7 @@ void election_ask(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decision 
 	if (!nodes) {
 		const struct replica_record record = record_of(rs);
 
-		for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++)
+		FOR_EACH_NODE(id, rg->rgm->known)
 			forget_answer(&rg->all.on[id]);
 		rg->all.forced &= record.term < rg->all.term;
 		rg->all.term = record_next_term(&record);

@@ -40,6 +40,7 @@ static void load_containers(struct rgm *rgm, const json_t *data)
 		rgm->node[id].machine = machine;
 		rgm->node[id].standby = rgm->node[machine].standby;
 	}
+	rgm_know(rgm, rgm->configured | rgm->containers);
 	FOR_EACH_NODE(id, before & ~rgm->containers)
 		container_clear(rgm, id);
 	containers_follow_machines(rgm);
@@ -57,7 +58,6 @@ static void load_infrastructure(struct rgm *rgm, const json_t *data)
 	}
 	rgm->configured = configured;
 	load_containers(rgm, data);
-	rgm->known |= rgm->configured | rgm->containers;
 	limits_read(rgm, data);
 }
 
@@ -119,8 +119,9 @@ static int load_type(struct rgm *rgm, const char *name, const json_t *data, stru
 
 static void rs_free(struct rgm_rs *rs)
 {
-	for (size_t i = 0; i < ARRAY_SIZE(rs->all.on); i++)
-		rs_node_clear(&rs->all.on[i]);
+	FOR_EACH_NODE(id, rs->rg->rgm->known)
+		rs_node_clear(&rs->all.on[id]);
+	free(rs->all.on);
 	json_decref(rs->props);
 	json_decref(rs->ext);
 	deps_done(rs);
@@ -147,8 +148,9 @@ struct rgm_rg *rg_free(struct rgm_rg *rg)
 	json_decref(rg->here.runs);
 	rg_set_findings(rg, NULL);
 	rg_set_why(rg, NULL, NULL);
-	for (size_t i = 0; i < ARRAY_SIZE(rg->all.on); i++)
-		free(rg->all.on[i].said);
+	FOR_EACH_NODE(id, rg->rgm->known)
+		free(rg->all.on[id].said);
+	free(rg->all.on);
 	free(rg->here.hard);
 	free(rg->name);
 	free(rg);
@@ -199,6 +201,7 @@ static struct rgm_rs *rs_get_or_add(struct rgm_rg *rg, const char *name)
 	rs->name = xstrdup(name);
 	rs->rg = rg;
 	rs->here.running = METHOD_COUNT;
+	rs->all.on = xcalloc(rgm_node_slots(rg->rgm), sizeof *rs->all.on);
 	rg->rs = xrealloc(rg->rs, (rg->rs_count + 1) * sizeof *rg->rs);
 	rg->rs[rg->rs_count++] = rs;
 	return rs;
@@ -325,6 +328,7 @@ static struct rgm_rg *rg_new(struct rgm *rgm, const char *name)
 
 	rg->rgm = rgm;
 	rg->name = xstrdup(name);
+	rg->all.on = xcalloc(rgm_node_slots(rgm), sizeof *rg->all.on);
 	rg->all.admin_offline = true; /* a new group starts only by hand, or with the cluster */
 	return rg;
 }

@@ -250,6 +250,33 @@ unsigned restarts_after(const json_t *times, int64_t after_ms)
 	return n;
 }
 
+size_t rgm_node_slots(const struct rgm *rgm)
+{
+	return MAX(rgm->known ? (size_t)(CMM_NODE_ID_MAX - __builtin_clzll(rgm->known)) : 0, (size_t)rgm->self) + 1;
+}
+
+static void *grown(void *array, size_t old_size, size_t size)
+{
+	array = xrealloc(array, size);
+	memset((char *)array + old_size, 0, size - old_size);
+	return array;
+}
+
+void rgm_know(struct rgm *rgm, nodeset nodes)
+{
+	size_t before = rgm_node_slots(rgm), slots;
+
+	rgm->known |= nodes;
+	slots = rgm_node_slots(rgm);
+	for (size_t g = 0; slots > before && g < rgm->rg_count; g++) {
+		struct rgm_rg *rg = rgm->rgs[g];
+
+		rg->all.on = grown(rg->all.on, before * sizeof(struct rg_node), slots * sizeof(struct rg_node));
+		for (size_t i = 0; i < rg->rs_count; i++)
+			rg->rs[i]->all.on = grown(rg->rs[i]->all.on, before * sizeof(struct rs_node), slots * sizeof(struct rs_node));
+	}
+}
+
 void rs_node_clear(struct rs_node *on)
 {
 	free(on->message);
@@ -312,14 +339,17 @@ bool node_suffix(const char *text, uint32_t *ret_id)
 
 void switch_to_table(json_t *table, const char *rs, const char *what, const struct rs_switch *s)
 {
-	ju_set_strf(table, s->all ? "TRUE" : "FALSE", "rs.%s.%s", rs, what);
-	for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++) {
-		_cleanup_free_ char *key = xasprintf("rs.%s.%s{%u}", rs, what, id);
+	_cleanup_free_ char *own = xasprintf("rs.%s.%s{", rs, what);
+	const char *key;
+	json_t *value;
+	void *next;
 
-		json_object_del(table, key);
-		if (nodeset_has(s->on | s->off, id))
-			ju_set_str(table, key, nodeset_has(s->on, id) ? "TRUE" : "FALSE");
-	}
+	json_object_foreach_safe(table, next, key, value)
+		if (text_after(key, own))
+			json_object_del(table, key);
+	ju_set_strf(table, s->all ? "TRUE" : "FALSE", "rs.%s.%s", rs, what);
+	FOR_EACH_NODE(id, s->on | s->off)
+		ju_set_strf(table, nodeset_has(s->on, id) ? "TRUE" : "FALSE", "%s%u}", own, id);
 }
 
 bool switch_in_table(const json_t *table, const char *rs, const char *what, uint32_t node)

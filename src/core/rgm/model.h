@@ -96,7 +96,7 @@ struct rgm_rs {
 	size_t         user_count;
 	unsigned       mark;                    /* scratch of a search */
 	struct rs_replicated {                  /* the same on all members */
-		struct rs_node on[CMM_NODE_ID_MAX + 1];
+		struct rs_node *on;             /* by node id, up to the highest of rgm.known */
 		char    *found;                 /* what the agent has looked up at the last start; NULL: nothing */
 		uint32_t found_on;              /* the node of that start */
 		json_t  *seen;                  /* the things that its last start was seen to take; NULL: no start with these properties was seen */
@@ -177,7 +177,7 @@ struct rgm_rg {
 		int64_t        election_ms;             /* and the time */
 		bool           forced;                  /* an administrator accepts a loss in it */
 		uint32_t       elected;                 /* the node that has won, until the group is offline there; 0: none */
-		struct rg_node on[CMM_NODE_ID_MAX + 1];
+		struct rg_node *on;                     /* by node id, up to the highest of rgm.known */
 	} all;
 	struct rg_local {                     /* of this node */
 		enum directive directive;
@@ -258,7 +258,7 @@ struct rgm {
 	char    *cluster_name;
 	struct rgm_node node[CMM_NODE_ID_MAX + 1];
 	nodeset  configured, containers;        /* machines; containers of all machines */
-	nodeset  known;                         /* all nodes on which a group or resource may have a state; also removed ones */
+	nodeset  known;                         /* all nodes on which a group or resource may have a state; also removed ones.  By rgm_know() */
 	struct hosted hosted[CMM_NODE_ID_MAX + 1];
 	uint64_t guest_counter;
 	bool     container_ended;       /* in a guest: no process of `self` runs any more */
@@ -342,6 +342,8 @@ bool rg_needs_network(const struct rgm_rg *rg);         /* it has an address */
 bool rs_depends_on_address(const struct rgm_rs *rs, const struct rgm_rs *other);        /* implicit network dependency */
 int64_t rs_method_timeout(const struct rgm_rs *rs, enum rt_method method);
 unsigned restarts_after(const json_t *times, int64_t after_ms);
+size_t rgm_node_slots(const struct rgm *rgm);           /* the length of each array `on` */
+void rgm_know(struct rgm *rgm, nodeset nodes);          /* may move these arrays */
 void rs_node_clear(struct rs_node *on);
 nodeset rg_nodelist(const struct rgm_rg *rg);
 /* The lost nodes of the Nodelist.  Until a lost node is declared dead it may run any of its groups: it may have received messages that no

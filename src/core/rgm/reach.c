@@ -38,7 +38,7 @@ void reach_on_message(struct rgm *rgm, const struct message *message, struct cor
 	const struct rgm_reach *said = message_body(message);
 	struct rgm_rg *rg = rg_find(rgm, said->rg);
 	struct rgm_rs *rs = rg ? rg_rs_find(rg, said->rs) : NULL;
-	struct rs_node *on = rs ? &rs->all.on[said->node] : NULL;
+	struct rs_node *on = rs && nodeset_has(rgm->known, said->node) ? &rs->all.on[said->node] : NULL;
 
 	if (!on || !is_news(on, said->fault))
 		return;

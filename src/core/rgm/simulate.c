@@ -64,7 +64,7 @@ static enum directive directive_of(const struct rgm_rg *rg, uint32_t self)
 static void continue_group(struct rgm_rg *rg, uint32_t self)
 {
 	boot_forget(rg);
-	for (uint32_t id = 1; id <= CMM_NODE_ID_MAX; id++) {
+	FOR_EACH_NODE(id, rg->rgm->known) {
 		rg->all.on[id].prepared = rg->all.on[id].owed;
 		rg->all.on[id].asked = 0;
 	}

@@ -63,19 +63,25 @@ static void write_by_node(json_t *to, const struct record_field *fields, nodeset
 	ju_set_new(to, "nodes", all);
 }
 
-/* Reads the members in *nodes, and those that `from` has.  Adds these to *nodes. */
-static int read_by_node(const json_t *from, const struct record_field *fields, nodeset *nodes, void *array, size_t size, struct err *err)
+static nodeset nodes_of(const json_t *from)
 {
+	nodeset nodes = 0;
 	const char *name;
 	json_t *v;
-	int r = 0;
 
 	json_object_foreach(ju_obj(from, "nodes"), name, v) {
 		unsigned long id = strtoul(name, NULL, 10);
 
-		*nodes |= id >= 1 && id <= CMM_NODE_ID_MAX ? node_bit((uint32_t)id) : 0;
+		nodes |= id >= 1 && id <= CMM_NODE_ID_MAX ? node_bit((uint32_t)id) : 0;
 	}
-	for (uint32_t id = nodeset_next(*nodes, 0); id && r == 0; id = nodeset_next(*nodes, id)) {
+	return nodes;
+}
+
+static int read_by_node(const json_t *from, const struct record_field *fields, nodeset nodes, void *array, size_t size, struct err *err)
+{
+	int r = 0;
+
+	for (uint32_t id = nodeset_next(nodes, 0); id && r == 0; id = nodeset_next(nodes, id)) {
 		char key[8];
 
 		(void)snprintf(key, sizeof key, "%u", id);
@@ -102,71 +108,80 @@ static void read_instance_values(const json_t *from, struct rgm_rs *rs)
 
 	json_object_foreach((json_t *)from, key, values)
 		if (text_after(key, "values") && node_suffix(text_after(key, "values"), &id) && json_is_object(values)) {
+			rgm_know(rs->rg->rgm, node_bit(id));
 			json_decref(rs->all.on[id].values);
 			rs->all.on[id].values = json_deep_copy(values);
 		}
 }
 
 /* with_codes: also what release 0.1.0 does not have. */
-static json_t *snapshot_of(const struct rgm *rgm, bool with_codes)
+static json_t *group_snapshot(const struct rgm_rg *rg, bool with_codes)
 {
-	json_t *o = ju_pack("{sI,sb,sI,sI}", "epoch", (json_int_t)rgm->epoch, "forming", rgm->forming, "moves", (json_int_t)rgm->moves,
-			    "reconfigured", (json_int_t)rgm->reconfigured);
-	json_t *groups = json_object();
+	json_t *group = json_object(), *resources = json_object();
+
+	record_write(rg_fields, &rg->all, group);
+	if (with_codes && rg->all.reason)
+		ju_set_new(group, "reason", json_incref(rg->all.reason));
+	if (with_codes && rg->all.findings)
+		ju_set_new(group, "findings", json_incref(rg->all.findings));
+	write_by_node(group, rg_node_fields, rg->rgm->known, rg->all.on, sizeof rg->all.on[0]);
+	for (size_t i = 0; i < rg->rs_count; i++) {
+		json_t *rs = json_object();
+
+		record_write(rs_fields, &rg->rs[i]->all, rs);
+		if (rg->rs[i]->all.seen)
+			ju_set_new(rs, "seen", json_incref(rg->rs[i]->all.seen));
+		if (with_codes && rg->rs[i]->all.values)
+			ju_set_new(rs, "values", json_incref(rg->rs[i]->all.values));
+		if (with_codes)
+			write_instance_values(rs, rg->rs[i]);
+		write_by_node(rs, rs_node_fields, rg->rgm->known, rg->rs[i]->all.on, sizeof rg->rs[i]->all.on[0]);
+		ju_set_new(resources, rg->rs[i]->name, rs);
+	}
+	ju_set_new(group, "rs", resources);
+	return group;
+}
+
+static json_t *without_groups(const struct rgm *rgm)
+{
+	json_t *o = ju_pack("{sI,sb,sI,sI,s{}}", "epoch", (json_int_t)rgm->epoch, "forming", rgm->forming, "moves", (json_int_t)rgm->moves,
+			    "reconfigured", (json_int_t)rgm->reconfigured, "groups");
 
 	write_by_node(o, node_fields, ~(nodeset)0, rgm->node, sizeof rgm->node[0]);
 	holdings_write(rgm, o);
-	for (size_t g = 0; g < rgm->rg_count; g++) {
-		const struct rgm_rg *rg = rgm->rgs[g];
-		json_t *group = json_object(), *resources = json_object();
-
-		record_write(rg_fields, &rg->all, group);
-		if (with_codes && rg->all.reason)
-			ju_set_new(group, "reason", json_incref(rg->all.reason));
-		if (with_codes && rg->all.findings)
-			ju_set_new(group, "findings", json_incref(rg->all.findings));
-		write_by_node(group, rg_node_fields, rgm->known, rg->all.on, sizeof rg->all.on[0]);
-		for (size_t i = 0; i < rg->rs_count; i++) {
-			json_t *rs = json_object();
-
-			record_write(rs_fields, &rg->rs[i]->all, rs);
-			if (rg->rs[i]->all.seen)
-				ju_set_new(rs, "seen", json_incref(rg->rs[i]->all.seen));
-			if (with_codes && rg->rs[i]->all.values)
-				ju_set_new(rs, "values", json_incref(rg->rs[i]->all.values));
-			if (with_codes)
-				write_instance_values(rs, rg->rs[i]);
-			write_by_node(rs, rs_node_fields, rgm->known, rg->rs[i]->all.on, sizeof rg->rs[i]->all.on[0]);
-			ju_set_new(resources, rg->rs[i]->name, rs);
-		}
-		ju_set_new(group, "rs", resources);
-		ju_set_new(groups, rg->name, group);
-	}
-	ju_set_new(o, "groups", groups);
 	return o;
 }
 
-json_t *rgm_snapshot(const struct rgm *rgm) { return snapshot_of(rgm, true); }
+json_t *rgm_snapshot(const struct rgm *rgm)
+{
+	json_t *o = without_groups(rgm);
+
+	for (size_t g = 0; g < rgm->rg_count; g++)
+		ju_set_new(ju_obj(o, "groups"), rgm->rgs[g]->name, group_snapshot(rgm->rgs[g], true));
+	return o;
+}
 
 int snapshot_nodes(const json_t *snapshot, struct rgm_node nodes[CMM_NODE_ID_MAX + 1], struct err *err)
 {
-	return read_by_node(snapshot, node_fields, &(nodeset) { ~(nodeset)0 }, nodes, sizeof nodes[0], err);
+	return read_by_node(snapshot, node_fields, ~(nodeset)0, nodes, sizeof nodes[0], err);
 }
 
 static int restore_resource(struct rgm_rs *rs, const json_t *o, struct err *err)
 {
-	nodeset *known = &rs->rg->rgm->known;
+	struct rgm *rgm = rs->rg->rgm;
 	int r;
 
-	FOR_EACH_NODE(id, *known)
+	rgm_know(rgm, nodes_of(o));
+	FOR_EACH_NODE(id, rgm->known)
 		rs_node_clear(&rs->all.on[id]);
 	json_decref(rs->all.values);
 	rs->all.values = json_deep_copy(ju_obj(o, "values"));
 	json_decref(rs->all.seen);
 	rs->all.seen = json_deep_copy(ju_obj(o, "seen"));
 	read_instance_values(o, rs);
-	r = record_read(rs_fields, MESSAGE_VERSION, o, &rs->all, err) ?: read_by_node(o, rs_node_fields, known, rs->all.on, sizeof rs->all.on[0], err);
-	FOR_EACH_NODE(id, *known) {     /* record_read() only borrows JSON */
+	r = record_read(rs_fields, MESSAGE_VERSION, o, &rs->all, err) ?:
+	    read_by_node(o, rs_node_fields, rgm->known, rs->all.on, sizeof rs->all.on[0], err);
+	FOR_EACH_NODE(id, rgm->known) {     /* record_read() only borrows JSON */
 		json_incref(rs->all.on[id].restarts);
 		json_incref(rs->all.on[id].rg_restarts);
 	}
@@ -177,11 +192,12 @@ static int restore_group(struct rgm_rg *rg, const json_t *o, struct err *err)
 {
 	int r = record_read(rg_fields, MESSAGE_VERSION, o, &rg->all, err);
 
+	rgm_know(rg->rgm, nodes_of(o));
 	rg_set_findings(rg, ju_arr(o, "findings"));
 	json_decref(rg->all.reason);
 	rg->all.reason = reason_or_old(ju_obj(o, "reason"), rg->all.why);
 	if (r == 0)
-		r = read_by_node(o, rg_node_fields, &rg->rgm->known, rg->all.on, sizeof rg->all.on[0], err);
+		r = read_by_node(o, rg_node_fields, rg->rgm->known, rg->all.on, sizeof rg->all.on[0], err);
 	for (size_t i = 0; i < rg->rs_count && r == 0; i++)
 		r = restore_resource(rg->rs[i], ju_obj(ju_obj(o, "rs"), rg->rs[i]->name), err);
 	return r < 0 ? err_prefix(err, r, "resource group %s", rg->name) : 0;
@@ -191,6 +207,7 @@ int rgm_restore(struct rgm *rgm, const json_t *snapshot, struct err *err)
 {
 	int r = snapshot_nodes(snapshot, rgm->node, err);
 
+	rgm_know(rgm, nodes_of(snapshot));
 	rgm->epoch = (uint64_t)ju_int(snapshot, "epoch", 0);
 	rgm->forming = ju_bool(snapshot, "forming", false);
 	rgm->moves = (uint64_t)ju_int(snapshot, "moves", 0);
@@ -207,11 +224,24 @@ int rgm_restore(struct rgm *rgm, const json_t *snapshot, struct err *err)
 	return r;
 }
 
+/* The hash of ju_dump() of the snapshot without codes; members of all releases compare it.  Only one group is JSON at a time. */
 uint64_t rgm_digest(const struct rgm *rgm)
 {
-	json_t *snapshot = snapshot_of(rgm, false);       /* members of both releases compare it */
-	_cleanup_free_ char *text = ju_dump(snapshot);
+	static const char opening[] = "\"groups\":{";
+	_cleanup_json_ json_t *frame = without_groups(rgm);
+	_cleanup_free_ char *text = ju_dump(frame);
+	char *end = strstr(text, opening) + strlen(opening);
+	uint64_t hash;
 
-	json_decref(snapshot);
-	return hash_text(HASH_START, text);
+	*end = '\0';
+	hash = hash_text(HASH_START, text);
+	for (size_t g = 0; g < rgm->rg_count; g++) {
+		_cleanup_json_ json_t *one = ju_pack("{so}", rgm->rgs[g]->name, group_snapshot(rgm->rgs[g], false));
+		_cleanup_free_ char *member = ju_dump(one);
+
+		member[strlen(member) - 1] = '\0';
+		hash = hash_text(hash_text(hash, g ? "," : ""), member + 1);
+	}
+	*end = '}';
+	return hash_text(hash, end);
 }

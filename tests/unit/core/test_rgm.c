@@ -929,7 +929,7 @@ static void boot_and_compare(uint32_t id)
 	joiner = world_rgm(id);
 	assert_int_equal(rgm_draining_nodes(joiner), rgm_draining_nodes(member));
 	for (size_t g = 0; g < member->rg_count; g++)
-		assert_memory_equal(joiner->rgs[g]->all.on, member->rgs[g]->all.on, sizeof member->rgs[g]->all.on);
+		assert_memory_equal(joiner->rgs[g]->all.on, member->rgs[g]->all.on, rgm_node_slots(member) * sizeof(struct rg_node));
 	world_settle();
 }
 
