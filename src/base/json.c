@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/buf.h"
+
 const char *ju_str(const json_t *o, const char *key, const char *dflt)
 {
 	const json_t *v = json_object_get(o, key);
@@ -132,12 +134,90 @@ void ju_push(json_t *a, json_t *value)
 	assert(r == 0);
 }
 
+/* ---- ju_dump() writes the same text as json_dumps(), which needs several times as long ---- */
+
+static void dump_text(struct buf *out, const char *s, size_t n)
+{
+	static const char special[] = "\"\\\b\f\n\r\t", letters[] = "\"\\bfnrt";
+
+	buf_add(out, "\"", 1);
+	for (const char *end = s + n, *plain = s;; plain = ++s) {
+		while (s < end && (unsigned char)*s >= ' ' && *s != '"' && *s != '\\')
+			s++;
+		buf_add(out, plain, (size_t)(s - plain));
+		if (s == end)
+			break;
+		if (*s && strchr(special, *s))
+			buf_printf(out, "\\%c", letters[strchr(special, *s) - special]);
+		else
+			buf_printf(out, "\\u%04X", *s);
+	}
+	buf_add(out, "\"", 1);
+}
+
+static void dump_integer(struct buf *out, json_int_t value)
+{
+	char digits[24], *at = digits + sizeof digits;
+	uint64_t rest = value < 0 ? -(uint64_t)value : (uint64_t)value;
+
+	do
+		*--at = (char)('0' + rest % 10);
+	while (rest /= 10);
+	if (value < 0)
+		*--at = '-';
+	buf_add(out, at, (size_t)(digits + sizeof digits - at));
+}
+
+static void dump_object(struct buf *out, const json_t *o, bool sorted)
+{
+	_cleanup_free_ const char **keys = sorted ? ju_keys(o) : NULL;
+	const char *key;
+	json_t *value;
+	size_t i = 0;
+
+	buf_add(out, "{", 1);
+	json_object_foreach((json_t *)o, key, value) {
+		const char *name = keys ? keys[i] : key;
+
+		buf_add(out, ",", i++ > 0);
+		dump_text(out, name, strlen(name));
+		buf_add(out, ":", 1);
+		ju_write(out, keys ? json_object_get(o, name) : value, sorted);
+	}
+	buf_add(out, "}", 1);
+}
+
+void ju_write(struct buf *out, const json_t *o, bool sorted)
+{
+	char other[32];
+
+	if (json_is_object(o)) {
+		dump_object(out, o, sorted);
+	} else if (json_is_array(o)) {
+		buf_add(out, "[", 1);
+		for (size_t i = 0; i < json_array_size(o); i++) {
+			buf_add(out, ",", i > 0);
+			ju_write(out, json_array_get(o, i), sorted);
+		}
+		buf_add(out, "]", 1);
+	} else if (json_is_string(o)) {
+		dump_text(out, json_string_value(o), json_string_length(o));
+	} else if (json_is_integer(o)) {
+		dump_integer(out, json_integer_value(o));
+	} else if (json_is_real(o)) {
+		buf_add(out, other, json_dumpb(o, other, sizeof other, JSON_ENCODE_ANY));
+	} else {
+		assert(o);
+		buf_puts(out, json_is_null(o) ? "null" : json_is_true(o) ? "true" : "false");
+	}
+}
+
 char *ju_dump(const json_t *o)
 {
-	char *s = json_dumps(o, JSON_COMPACT | JSON_SORT_KEYS | JSON_ENCODE_ANY);
+	struct buf out = { 0 };
 
-	assert(s);
-	return s;
+	ju_write(&out, o, true);
+	return buf_take(&out);
 }
 
 json_t *ju_text(char *s, size_t n)
@@ -187,9 +267,15 @@ struct pack {
 	va_list ap;
 };
 
+static void skip_separators(struct pack *p)
+{
+	while (*p->fmt == ' ' || *p->fmt == ',' || *p->fmt == ':')
+		p->fmt++;
+}
+
 static bool next_is(struct pack *p, char sign)
 {
-	p->fmt += strspn(p->fmt, " ,:");
+	skip_separators(p);
 	if (*p->fmt != sign)
 		return false;
 	p->fmt++;
@@ -237,7 +323,7 @@ static json_t *pack_value(struct pack *p)
 {
 	json_t *value = NULL;
 
-	p->fmt += strspn(p->fmt, " ,:");
+	skip_separators(p);
 	switch (*p->fmt++) {
 	case '{': return pack_object(p);
 	case '[': return pack_array(p);

@@ -26,6 +26,8 @@ void        ju_set_new(json_t *o, const char *key, json_t *value);      /* takes
 void        ju_push(json_t *a, json_t *value);                          /* takes value */
 /* The keys of an object in alphabetical order, terminated by NULL.  The texts are borrowed; the caller frees the array. */
 const char **ju_keys(const json_t *o);
+struct buf;
+void        ju_write(struct buf *out, const json_t *o, bool sorted);    /* appends it, compact; sorted: the keys */
 char       *ju_dump(const json_t *o);           /* compact, keys sorted; caller frees */
 /* Makes a JSON string.  ju_set_str() and ju_pack() use it, too.  It never fails: each byte that is not UTF-8 becomes '?'.  So a text may come
  * from a program, a file or the network, and may be truncated anywhere.  (text_printf() truncates between two characters.)  Use json_string()

@@ -58,12 +58,12 @@ int vl_wire_connect(int fd, const char *path, struct err *err)
 
 char *vl_wire_dump(json_t *object, size_t *ret_len)
 {
-	char *text = json_dumps(object, JSON_COMPACT);
+	struct buf text = { 0 };
 
-	assert(text);
+	ju_write(&text, object, false);
 	json_decref(object);
-	*ret_len = strlen(text) + 1;
-	return text;
+	*ret_len = text.len + 1;
+	return text.s;
 }
 
 char *vl_wire_request(const char *method, json_t *params, bool more, size_t *ret_len)

@@ -26,11 +26,11 @@ struct feed_reader {
 
 static json_t *text_of(json_t *reply /* taken */)
 {
-	_cleanup_free_ char *text = json_dumps(reply, JSON_COMPACT);
+	_cleanup_(buf_done) struct buf text = { 0 };
 
-	assert(text);
+	ju_write(&text, reply, false);
 	json_decref(reply);
-	return ju_string(text);
+	return json_stringn_nocheck(text.s, text.len);
 }
 
 static struct slot *slot_at(const struct feed *f, uint64_t position) { return &f->log[position % f->slots]; }
