@@ -1,5 +1,7 @@
 #include "base/shape.h"
 
+#define TEXTS_BYTES 256
+
 /* The layout of every struct NAME_list. */
 struct list {
 	const void **v;
@@ -9,7 +11,10 @@ struct list {
 /* What one reading has allocated.  The record or list that the caller gets is `top`. */
 struct block {
 	struct block *next;
-	json_t *json; /* of the first block: the reference */
+	json_t *json; /* a reference; NULL: none */
+	bool copies;  /* of the first block: see shape_copy() */
+	char *texts;  /* where it copies texts to */
+	size_t text_room;
 	max_align_t top[];
 };
 
@@ -25,6 +30,30 @@ static void *allocate(struct block *first, size_t size)
 	b->next = first->next;
 	first->next = b;
 	return b->top;
+}
+
+static const char *read_text(struct block *first, const char *text)
+{
+	size_t size = first->copies ? strlen(text) + 1 : 0;
+
+	if (!first->copies)
+		return text;
+	if (size > first->text_room) {
+		first->text_room = MAX(size, (size_t)TEXTS_BYTES);
+		first->texts = allocate(first, first->text_room);
+	}
+	first->text_room -= size;
+	return memcpy(first->texts + first->text_room, text, size);
+}
+
+/* A copy keeps only this part of the JSON. */
+static json_t *keep(struct block *first, json_t *json)
+{
+	if (first->copies) {
+		(void)allocate(first, 0);
+		first->next->json = json_incref(json);
+	}
+	return json;
 }
 
 static void read_record(struct block *first, const struct shape_info *shape, json_t *json, char *record);
@@ -43,9 +72,9 @@ static void read_list(struct block *first, const struct shape_info *shape, const
 
 		if (shape) {
 			read_record(first, shape, json_array_get(array, i), record);
-			*(json_t **)record = json_array_get(array, i);
+			*(json_t **)record = first->copies ? json_null() : json_array_get(array, i);
 		}
-		list->v[i] = shape ? record : json_string_value(json_array_get(array, i)) ?: "";
+		list->v[i] = shape ? record : read_text(first, json_string_value(json_array_get(array, i)) ?: "");
 	}
 }
 
@@ -79,7 +108,7 @@ static bool fits(enum shape_kind kind, const json_t *value)
 static void read_member(struct block *first, const struct shape_row *row, json_t *value, void *member)
 {
 	if (row->kind == SHAPE_TEXT)
-		*(const char **)member = json_string_value(value);
+		*(const char **)member = read_text(first, json_string_value(value));
 	else if (row->kind == SHAPE_INT)
 		*(int64_t *)member = json_integer_value(value);
 	else if (row->kind == SHAPE_BOOL)
@@ -89,11 +118,11 @@ static void read_member(struct block *first, const struct shape_row *row, json_t
 	else if (row->kind == SHAPE_INTS)
 		read_ints(first, value, member);
 	else if (row->kind == SHAPE_RECORD)
-		read_record(first, row->item, value, member);
+		read_record(first, row->item, keep(first, value), member);
 	else if (row->kind == SHAPE_TEXTS || row->kind == SHAPE_LIST)
 		read_list(first, row->item, value, member);
 	else
-		*(json_t **)member = value;
+		*(json_t **)member = keep(first, value);
 }
 
 static void read_record(struct block *first, const struct shape_info *shape, json_t *json, char *record)
@@ -118,6 +147,16 @@ const void *shape_read(const struct shape_info *shape, const json_t *json)
 
 	first->json = json_incref((json_t *)json);
 	read_record(first, shape, first->json, (char *)first->top);
+	return first->top;
+}
+
+const void *shape_copy(const struct shape_info *shape, const json_t *json)
+{
+	struct block *first = block_new(shape->size);
+
+	first->copies = true;
+	read_record(first, shape, (json_t *)json, (char *)first->top);
+	*(json_t **)first->top = json_null();
 	return first->top;
 }
 

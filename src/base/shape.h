@@ -57,6 +57,9 @@ struct intlist {
 /* These keep a reference to the JSON, which must not change until shape_free().  json may be NULL. */
 const void *shape_read(const struct shape_info *shape, const json_t *json);
 const void *shape_read_list(const struct shape_info *shape, const json_t *array);
+/* For a record that is kept long: it needs a fraction of the memory of its JSON.  The member `json` of the
+ * record and of the items of its lists is JSON's null. */
+const void *shape_copy(const struct shape_info *shape, const json_t *json);
 void shape_free(const void *read); /* NULL is fine */
 /* An optional member is written if it is not NULL, 0 or empty, or if `has` is set.  Caller decrefs. */
 json_t *shape_write(const struct shape_info *shape, const void *record);

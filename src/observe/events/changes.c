@@ -414,9 +414,8 @@ static struct memory *memory_of(struct changes *c, const char *name)
 	return &c->groups[at];
 }
 
-json_t *changes_of_group(struct changes *c, json_t *json, uint64_t now_ms, bool report)
+json_t *changes_of_group(struct changes *c, const struct group_status *group, uint64_t now_ms, bool report)
 {
-	const struct group_status *group = group_status_read(json);
 	struct memory *m = memory_of(c, group->name);
 	json_t *events = json_array();
 

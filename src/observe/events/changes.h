@@ -11,8 +11,9 @@ struct changes *changes_free(struct changes *changes);
 
 /* head: the reply of Status without "groups".  A node that was not a member reports only that it has joined. */
 json_t *changes_of_head(struct changes *changes, json_t *head);
-/* group: as in Status.  now_ms: monotonic.  report false: only remembers the group. */
-json_t *changes_of_group(struct changes *changes, json_t *group, uint64_t now_ms, bool report);
+/* group: as in Status; taken.  now_ms: monotonic.  report false: only remembers the group. */
+struct group_status;
+json_t *changes_of_group(struct changes *changes, const struct group_status *group, uint64_t now_ms, bool report);
 void changes_forget_group(struct changes *changes, const char *name);
 /* Notes the last beat of a node (heard_ms, monotonic).  If the node is declared dead, its groups count as interrupted since then. */
 void changes_node_fell_silent(struct changes *changes, const char *node, uint64_t heard_ms);

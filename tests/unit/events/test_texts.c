@@ -97,7 +97,7 @@ static json_t *events_of(struct changes *changes, const char *edits, uint64_t no
 	_cleanup_json_ json_t *status = status_with(edits), *of_group = NULL;
 	json_t *events = changes_of_head(changes, status);
 
-	of_group = changes_of_group(changes, json_array_get(ju_arr(status, "groups"), 0), now_ms, true);
+	of_group = changes_of_group(changes, shape_copy(&group_status_shape, json_array_get(ju_arr(status, "groups"), 0)), now_ms, true);
 	json_array_extend(events, of_group);
 	return events;
 }

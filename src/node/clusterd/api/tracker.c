@@ -7,12 +7,17 @@
 #include "observe/events/changes.h"
 #include "core/rgm/message.h"
 
+/* With more copies waiting, the feed gets each event of a group, but only its newest state. */
+#define BACKLOG_BUSY 100
+
 /* Something that tracker_look() has seen, and that waits for tracker_work(). */
 struct copy {
 	struct copy *next;
-	void   (*work)(struct tracker *t, const struct copy *copy);
+	void   (*work)(struct tracker *t, struct copy *copy);
 	char    *name;                  /* of the group or node that it is about */
 	json_t  *data;
+	const struct group_status *group;
+	uint64_t fingerprint;           /* of that group */
 	uint64_t mono_ms;
 	int64_t  wall_ms;
 	bool     member;                /* this node was a member before; else a difference is no change in the cluster */
@@ -37,7 +42,7 @@ struct tracker {
 
 	/* As written to the feed: */
 	struct changes *changes;
-	json_t  *groups;                /* name -> reply of Watch */
+	json_t  *explanations;          /* group -> hash of its explanation */
 	struct strlist to_explain;
 	size_t   explained;             /* index in to_explain */
 };
@@ -56,7 +61,7 @@ static void publish(struct tracker *t, const struct copy *copy, json_t *events /
 	json_decref(events);
 }
 
-static void work_on_head(struct tracker *t, const struct copy *copy)
+static void work_on_head(struct tracker *t, struct copy *copy)
 {
 	json_t *events = changes_of_head(t->changes, copy->data);
 
@@ -64,50 +69,61 @@ static void work_on_head(struct tracker *t, const struct copy *copy)
 	publish(t, copy, events);
 }
 
-/* The explanation is made now, so it may be newer than the copy. */
-static void work_on_group(struct tracker *t, const struct copy *copy)
+static int64_t hash_of(const json_t *json)
 {
-	const char *name = copy->name;
-	const struct rgm *rgm = engine_rgm(t->engine);
-	json_t *reply = ju_pack("{ss,sO*,so*}", "name", name, "group", rgm_is_device_group(rgm, name) ? NULL : copy->data, "explain",
-				rgm_explain(rgm, name));
+	_cleanup_(buf_done) struct buf text = { 0 };
 
-	ju_set_new(t->groups, name, reply);
-	feed_set_group(t->feed, name, reply);
-	publish(t, copy, changes_of_group(t->changes, copy->data, copy->mono_ms, copy->member));
+	ju_write(&text, json ?: json_null(), false);
+	return (int64_t)hash_text(HASH_START, text.s);
 }
 
-static void work_on_removal(struct tracker *t, const struct copy *copy)
+/* status NULL: the present one. */
+static void set_group(struct tracker *t, const char *name, json_t *status, json_t *explain /* taken */)
 {
-	json_object_del(t->groups, copy->name);
+	const struct rgm *rgm = engine_rgm(t->engine);
+	_cleanup_json_ json_t *group = rgm_is_device_group(rgm, name) ? NULL : json_incref(status) ?: rgm_group_status(rgm, name);
+	_cleanup_json_ json_t *reply = ju_pack("{ss,sO*,so*}", "name", name, "group", group, "explain", explain);
+
+	ju_set_int(t->explanations, name, hash_of(explain));
+	feed_set_group(t->feed, name, reply);
+}
+
+/* The explanation is made now, so it may be newer than the copy. */
+static void work_on_group(struct tracker *t, struct copy *copy)
+{
+	if (copy->data || ju_int(t->fingerprints, copy->name, 0) == (int64_t)copy->fingerprint)
+		set_group(t, copy->name, copy->data, rgm_explain(engine_rgm(t->engine), copy->name));
+	publish(t, copy, changes_of_group(t->changes, TAKE_PTR(copy->group), copy->mono_ms, copy->member));
+}
+
+static void work_on_removal(struct tracker *t, struct copy *copy)
+{
+	json_object_del(t->explanations, copy->name);
 	changes_forget_group(t->changes, copy->name);
 	feed_remove_group(t->feed, copy->name);
 }
 
-static void work_on_silence(struct tracker *t, const struct copy *copy)
+static void work_on_silence(struct tracker *t, struct copy *copy)
 {
 	changes_node_fell_silent(t->changes, copy->name, copy->mono_ms - (uint64_t)json_integer_value(copy->data));
 }
 
-static void work_on_methods(struct tracker *t, const struct copy *copy)
+static void work_on_methods(struct tracker *t, struct copy *copy)
 {
 	publish(t, copy, changes_of_methods(copy->name, copy->data));
 }
 
-static void work_on_formation(struct tracker *t, const struct copy *copy) { publish(t, copy, changes_of_formation()); }
+static void work_on_formation(struct tracker *t, struct copy *copy) { publish(t, copy, changes_of_formation()); }
 
-static void work_on_commit(struct tracker *t, const struct copy *copy)  { publish(t, copy, changes_of_commit(copy->data)); }
-static void work_on_receipt(struct tracker *t, const struct copy *copy) { feed_add_receipt(t->feed, copy->data); }
+static void work_on_commit(struct tracker *t, struct copy *copy)  { publish(t, copy, changes_of_commit(copy->data)); }
+static void work_on_receipt(struct tracker *t, struct copy *copy) { feed_add_receipt(t->feed, copy->data); }
 
 static void explain_again(struct tracker *t, const char *name)
 {
 	_cleanup_json_ json_t *explain = rgm_explain(engine_rgm(t->engine), name);
-	json_t *reply = ju_obj(t->groups, name);
 
-	if (!reply || !explain || json_equal(explain, ju_obj(reply, "explain")))
-		return;
-	ju_set_new(reply, "explain", TAKE_PTR(explain));
-	feed_set_group(t->feed, name, reply);
+	if (explain && json_object_get(t->explanations, name) && hash_of(explain) != ju_int(t->explanations, name, 0))
+		set_group(t, name, NULL, TAKE_PTR(explain));
 }
 
 static void drop_first(struct tracker *t)
@@ -118,6 +134,7 @@ static void drop_first(struct tracker *t)
 	if (--t->backlog == 0)
 		t->last = &t->first;
 	json_decref(copy->data);
+	shape_free(copy->group);
 	free(copy->name);
 	free(copy);
 }
@@ -156,7 +173,8 @@ size_t tracker_explain_all(struct tracker *t)
 
 /* ---- looks ---- */
 
-static void add_copy(struct tracker *t, void (*work)(struct tracker *t, const struct copy *copy), const char *name, json_t *data /* taken */)
+static struct copy *add_copy(struct tracker *t, void (*work)(struct tracker *t, struct copy *copy), const char *name,
+			     json_t *data /* taken */)
 {
 	struct copy *copy = xcalloc(1, sizeof *copy);
 
@@ -164,8 +182,8 @@ static void add_copy(struct tracker *t, void (*work)(struct tracker *t, const st
 				.member = t->member };
 	*t->last = copy;
 	t->last = &copy->next;
-	if (++t->backlog > TRACKER_BACKLOG_MAX)
-		(void)tracker_work(t);
+	t->backlog++;
+	return copy;
 }
 
 void tracker_look_at_head(struct tracker *t, struct engine_time now)
@@ -186,6 +204,8 @@ static void note_removal(struct tracker *t, const char *name)
 static void look_at_group(void *ctx, const char *name, uint64_t fingerprint)
 {
 	struct tracker *t = ctx;
+	_cleanup_json_ json_t *status = NULL;
+	struct copy *copy;
 
 	t->groups_seen++;
 	if (ju_int(t->fingerprints, name, 0) == (int64_t)fingerprint)
@@ -195,7 +215,10 @@ static void look_at_group(void *ctx, const char *name, uint64_t fingerprint)
 		return;
 	}
 	ju_set_int(t->fingerprints, name, (int64_t)fingerprint);
-	add_copy(t, work_on_group, name, rgm_group_status(engine_rgm(t->engine), name));
+	status = rgm_group_status(engine_rgm(t->engine), name);
+	copy = add_copy(t, work_on_group, name, t->backlog < BACKLOG_BUSY ? json_incref(status) : NULL);
+	copy->group = shape_copy(&group_status_shape, status);
+	copy->fingerprint = fingerprint;
 }
 
 static void cross_off(void *names, const char *name, uint64_t fingerprint) { json_object_del(names, name); }
@@ -276,6 +299,8 @@ void tracker_look(struct tracker *t, struct engine_time now, const json_t *journ
 	t->nodes_fingerprint = nodes_fingerprint;
 	t->rgm_changes = rgm_changes(rgm);
 	t->member = engine_is_ready(t->engine);
+	while (t->backlog > TRACKER_BACKLOG_MAX)
+		(void)tracker_work(t);
 }
 
 /* ---- life ---- */
@@ -285,7 +310,7 @@ struct tracker *tracker_new(const struct engine *engine, struct feed *feed, json
 	struct tracker *t = xcalloc(1, sizeof *t);
 
 	*t = (struct tracker) { .engine = engine, .feed = feed, .read_head = head, .ctx = ctx, .fingerprints = json_object(), .last = &t->first,
-				.changes = changes_new(), .groups = json_object() };
+				.changes = changes_new(), .explanations = json_object() };
 	tracker_look(t, (struct engine_time) { 0 }, NULL);
 	while (tracker_work(t))
 		;
@@ -300,7 +325,7 @@ struct tracker *tracker_free(struct tracker *t)
 		drop_first(t);
 	changes_free(t->changes);
 	json_decref(t->fingerprints);
-	json_decref(t->groups);
+	json_decref(t->explanations);
 	strlist_done(&t->to_explain);
 	free(t);
 	return NULL;

@@ -6,7 +6,7 @@
 #include "node/clusterd/engine/engine.h"
 #include "observe/events/feed.h"
 
-#define TRACKER_BACKLOG_MAX 10000       /* copies that wait; above that, tracker_look() does their work itself */
+#define TRACKER_BACKLOG_MAX 5000        /* copies that wait; above that, tracker_look() does their work itself */
 
 struct tracker;
 /* engine and feed are borrowed.  head: returns a new reply of Status without "groups". */
