@@ -121,3 +121,8 @@ bool old_peer_is_stale(const char *message)
 
 	return states && !strstr(states, "/UpToDate");
 }
+
+bool old_start_has_no_cause(const char *message)
+{
+	return streq(message, "Start failed");
+}

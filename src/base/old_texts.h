@@ -15,3 +15,6 @@ const char *old_note_code(const char *text);
 json_t *server_values_or_old(const struct filesystem_config *filesystem);
 /* Does the status message of a DRBD primary say that the other node has stale data? */
 bool old_peer_is_stale(const char *message);
+/* Does the status message of a failed start say only that it failed?  Release 0.2.0 has no flag for that,
+ * either. */
+bool old_start_has_no_cause(const char *message);

@@ -1,4 +1,5 @@
 /* What nodes report: states of groups and resources, and the status that an agent sets (apply.h). */
+#include "base/old_texts.h"
 #include "base/plain.h"
 #include "core/rgm/apply.h"
 #include "core/rgm/containers.h"
@@ -127,7 +128,8 @@ static void note_failed_start(struct rgm *rgm, struct rgm_rg *rg, uint32_t from,
 	const char *text = rs && rs->all.on[from].status == STATUS_FAULTED && rs->all.on[from].message
 				   ? rs->all.on[from].message
 				   : "";
-	const char *said = *text && !streq(text, RS_START_FAILED_TEXT) ? text : NULL;
+	bool no_cause = rgm->level >= 3 ? report->no_cause : old_start_has_no_cause(text);
+	const char *said = *text && !no_cause ? text : NULL;
 	int64_t *failures = rg->all.on[from].failures;
 
 	memmove(failures + 1, failures, (FAILURES_PER_NODE - 1) * sizeof *failures);

@@ -92,13 +92,11 @@ static bool elects(const struct rgm_rg *rg)
 
 static void stays_offline(const struct rgm_rg *rg, const char *hindrances, const char *cure, struct rg_action *a)
 {
-	const char *cause = cause_of(rg);
-
-	a->cause_len = (int)strnlen(cause, 300);
-	a->hindrances_len = (int)strlen(hindrances);
-	why(a, "%.*s" STAYS_OFFLINE "%s%s", a->cause_len, cause, hindrances, cure);
-	a->hindrances_len = (int)strnlen(a->why + a->cause_len + strlen(STAYS_OFFLINE), (size_t)a->hindrances_len);
-	if (!rg->all.why || !streq(rg->all.why, a->why))
+	text_printf(a->cause, sizeof a->cause, "%s", cause_of(rg));
+	text_printf(a->hindrances, sizeof a->hindrances, "%s", hindrances);
+	why(a, "%s" STAYS_OFFLINE "%s%s", a->cause, hindrances, cure);
+	if (!streq(ju_str(rg->all.reason, "offline", ""), reason_rows[a->offline].code) ||
+	    !streq(ju_str(rg->all.reason, "hindrances", ""), a->hindrances))
 		act(a, ACTION_REST, 0);
 }
 
@@ -118,21 +116,19 @@ static uint32_t elected_node(const struct rgm_rg *rg, struct rg_action *a)
 static void explain_start(const struct rgm *rgm, const struct rgm_rg *rg, nodeset want, uint32_t id, struct rg_action *a)
 {
 	_cleanup_(buf_done) struct buf others = { 0 };
-	const char *cause = cause_of(rg);
 
-	if (elects(rg)) {
-		election_tell_result(rg_elected_resource(rg), &others);
-		a->cause_len = (int)strnlen(cause, 300);
-		why(a, "%.*s%s%s", a->cause_len, cause, *cause ? "; " : "", others.s);
-		return;
-	}
-	if (rg->all.intent == INTENT_SWITCH && nodeset_has(rg->all.intent_nodes, id)) {
+	if (!elects(rg) && rg->all.intent == INTENT_SWITCH && nodeset_has(rg->all.intent_nodes, id)) {
 		why(a, "%s", rg->all.why ? rg->all.why : "switched");
 		return;
 	}
+	text_printf(a->cause, sizeof a->cause, "%s", cause_of(rg));
+	if (elects(rg)) {
+		election_tell_result(rg_elected_resource(rg), &others);
+		why(a, "%s%s%s", a->cause, *a->cause ? "; " : "", others.s);
+		return;
+	}
 	rg_tell_others(rgm, rg, want, NULL, &others);
-	a->cause_len = (int)strnlen(cause, 300);
-	why(a, "%.*s%s%s is the most preferred node that can run the group%s%s", a->cause_len, cause, *cause ? "; " : "", rgm_node_name(rgm, id),
+	why(a, "%s%s%s is the most preferred node that can run the group%s%s", a->cause, *a->cause ? "; " : "", rgm_node_name(rgm, id),
 	    others.len ? "; " : "", others.len ? others.s : "");
 }
 
@@ -374,18 +370,15 @@ void decision_done(struct rgm_decision *d) { json_decref(TAKE_PTR(d->reason)); }
 static struct rgm_decision decision_of(const struct rgm_rg *rg, enum decision_kind what, const struct rg_action *a)
 {
 	struct rgm_decision d = decision(rg, what, a->kind, &a->fields);
-	_cleanup_free_ char *cause = xstrndup(a->why, (size_t)a->cause_len);
 
 	text_printf(d.why, sizeof d.why, "%s", a->why);
 	json_object_del(d.reason, "offline");
 	json_object_del(d.reason, "hindrances");
-	if (a->what == ACTION_REST || a->cause_len)
-		ju_set_str(d.reason, "cause", cause);
+	if (a->what == ACTION_REST || *a->cause)
+		ju_set_str(d.reason, "cause", a->cause);
 	if (a->what == ACTION_REST) {
-		_cleanup_free_ char *hindrances = xstrndup(a->why + a->cause_len + strlen(STAYS_OFFLINE), (size_t)a->hindrances_len);
-
 		ju_set_str(d.reason, "offline", reason_rows[a->offline].code);
-		ju_set_str(d.reason, "hindrances", hindrances);
+		ju_set_str(d.reason, "hindrances", a->hindrances);
 	}
 	return d;
 }

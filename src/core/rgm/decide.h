@@ -7,7 +7,7 @@ struct rg_action { enum { ACTION_NONE, ACTION_WAIT, ACTION_ONLINE, ACTION_OFFLIN
 		   uint32_t node; nodeset nodes; char why[800];
 		   int64_t wake_ms;                                /* the action may be another one then; 0: time changes nothing */
 		   enum reason_kind kind; struct reason fields;    /* REASON_NONE: the group keeps its reason */
-		   enum reason_kind offline; int cause_len, hindrances_len; };     /* the parts of `why` */
+		   enum reason_kind offline; char cause[301], hindrances[800]; };  /* the parts of `why`, for the reason */
 void rg_next_action(const struct rgm *rgm, const struct rgm_rg *rg, struct rg_action *ret);
 /* The first node of the Nodelist that could run the group after it leaves `from`, except the nodes in `refused`.  0: there is none. */
 uint32_t rg_giveover_target(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t from, nodeset refused);

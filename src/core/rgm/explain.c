@@ -196,11 +196,6 @@ static void nowhere(const struct rgm *rgm, const struct rgm_rg *rg, json_t *list
 		WAITS(list, failed_too_often(rgm, rg) ? REASON_WAITS_GIVEN_UP : REASON_WAITS_NODE, .group = rg->name);
 }
 
-static void election_waits(const struct rgm_rg *rg, const struct rg_action *a, json_t *list)
-{
-	WAITS(list, REASON_WAITS_ELECTION, .detail = a->why + a->cause_len + strlen(STAYS_OFFLINE), .resource = rg_elected_resource(rg)->name);
-}
-
 static void group_waits(const struct rgm *rgm, const struct rgm_rg *rg, json_t *list)
 {
 	nodeset busy = rg_nodes_in(rg, RG_MASK_PENDING | RG_MASK_ONLINE | IN(RG_ERROR_STOP_FAILED));
@@ -220,7 +215,7 @@ static void group_waits(const struct rgm *rgm, const struct rgm_rg *rg, json_t *
 		for (size_t i = 0; i < rg->rs_count; i++)
 			resource_waits(rgm, rg->rs[i], id, list);
 	if (a.offline == REASON_ELECTION)
-		election_waits(rg, &a, list);
+		WAITS(list, REASON_WAITS_ELECTION, .detail = a.hindrances, .resource = rg_elected_resource(rg)->name);
 	else if (!busy && (a.what == ACTION_NONE || a.what == ACTION_REST || a.what == ACTION_PREEMPT || a.what == ACTION_FAILBACK))
 		nowhere(rgm, rg, list);
 	else if (is_suspended(rg))

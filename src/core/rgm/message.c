@@ -47,6 +47,7 @@ static const struct record_field report[] = {
 	FIELD(struct rgm_report, rs, .optional = true),
 	FIELD(struct rgm_report, runs, .optional = true),
 	FIELD(struct rgm_report, failed, .optional = true),
+	FIELD(struct rgm_report, no_cause, .optional = true),
 	FIELD(struct rgm_report, hard, .optional = true),
 	FIELD(struct rgm_report, spare, .optional = true),
 	FIELD(struct rgm_report, settled, .optional = true),

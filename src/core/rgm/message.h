@@ -50,6 +50,7 @@ struct rgm_report {
 	const json_t *rs;               /* resources whose state is new: {name: struct rgm_resource_report} */
 	const json_t *runs;             /* methods that have ended, for the journal */
 	const char *failed;             /* a resource that failed to start, so the group moves */
+	bool     no_cause;              /* with failed: its status says only that it failed; read from level 3 on */
 	const char *hard;               /* the stop method that failed with Failover_mode HARD */
 	bool     spare;                 /* with hard: the others would keep their quorum without this node */
 	uint64_t settled;               /* table generation that the node has carried out; 0: not finished */

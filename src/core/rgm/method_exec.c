@@ -109,7 +109,7 @@ static void status_for(enum rs_state state, enum rs_status *ret_status, const ch
 {
 	static const struct { enum rs_status status; const char *text; } table[RS_STATE_COUNT] = {
 		[RS_OFFLINE] = { STATUS_OFFLINE, "" }, [RS_ONLINE] = { STATUS_OK, "" },
-		[RS_START_FAILED] = { STATUS_FAULTED, RS_START_FAILED_TEXT }, [RS_STOP_FAILED] = { STATUS_FAULTED, "Stop failed" },
+		[RS_START_FAILED] = { STATUS_FAULTED, "Start failed" }, [RS_STOP_FAILED] = { STATUS_FAULTED, "Stop failed" },
 		[RS_MONITOR_FAILED] = { STATUS_DEGRADED, "Monitor_start failed" },
 		[RS_ONLINE_NOT_MONITORED] = { STATUS_OK, "" }, [RS_STARTING] = { STATUS_UNKNOWN, "Starting" },
 		[RS_STOPPING] = { STATUS_UNKNOWN, "Stopping" },
@@ -191,13 +191,13 @@ static json_t *report_resources(struct rgm_rg *rg)
 }
 
 /* Reports all changes since the last report, in one message. */
-static void report_group(struct rgm *rgm, struct rgm_rg *rg, const char *failed, struct core_update *u)
+static void report_group(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_rs *failed, struct core_update *u)
 {
 	bool at_rest = !busy(rg) && !any(rg, rs_held_here) && !rg_start_held(rg), settled = at_rest && rg->here.told_settled != rg->gen;
 	json_t *resources = report_resources(rg);
 	const struct rgm_report report = {
-		.rg = rg->name, .state = group_state(rg), .at = rgm->now_ms, .rs = resources, .runs = rg->here.runs, .failed = failed,
-		.hard = rg->here.hard,
+		.rg = rg->name, .state = group_state(rg), .at = rgm->now_ms, .rs = resources, .runs = rg->here.runs,
+		.failed = failed ? failed->name : NULL, .no_cause = failed && !failed->here.cause && !failed->here.status_set, .hard = rg->here.hard,
 		.spare = rg->here.hard && rgm->spare, .settled = at_rest ? rg->gen : 0,
 	};
 
@@ -558,7 +558,7 @@ static void start_failed(struct rgm *rgm, struct rgm_rs *rs, struct core_update 
 		return;
 	rg->here.directive = DIRECTIVE_OFFLINE;
 	rg->here.abandoned = true;
-	report_group(rgm, rg, rs->name, u);   /* report START_FAILED before Stop runs */
+	report_group(rgm, rg, rs, u);   /* report START_FAILED before Stop runs */
 }
 
 /* With Failover_mode HARD the report may make this node panic (apply_report.c), but not for a resource that never started. */

@@ -317,8 +317,6 @@ struct rgm {
 	int64_t  now_ms;                /* the cluster's clock (engine_clock()) at the present event */
 };
 
-#define RS_START_FAILED_TEXT "Start failed"     /* status of a resource whose start method gave no reason */
-
 /* model.c */
 struct rgm_rg *rg_find(const struct rgm *rgm, const char *name);
 size_t rg_position(const struct rgm *rgm, const char *name);            /* where that group is in rgm->rgs, or would be */
