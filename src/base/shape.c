@@ -74,7 +74,8 @@ static void read_list(struct block *first, const struct shape_info *shape, const
 			read_record(first, shape, json_array_get(array, i), record);
 			*(json_t **)record = first->copies ? json_null() : json_array_get(array, i);
 		}
-		list->v[i] = shape ? record : read_text(first, json_string_value(json_array_get(array, i)) ?: "");
+		list->v[i] =
+			shape ? record : read_text(first, json_string_value(json_array_get(array, i)) ?: "");
 	}
 }
 

@@ -90,6 +90,7 @@ struct run {
 	int64_t     timeout;
 	json_t     *args;               /* NULL: none */
 	bool        yields;             /* see struct rgm_run */
+	unsigned    number;             /* of one of several runs at a time, for survey_ran(); else 0 */
 	nodeset     nodes;              /* not used for Update, which runs where the resource is online */
 };
 

@@ -274,21 +274,21 @@ static void note_caution(const struct rgm *rgm, struct op *op, uint32_t from, co
 static void on_ran(struct ops *ops, const struct message *message)
 {
 	const struct rgm_ran *ran = message_body(message);
-	struct op *op = op_find(ops, ran->id);
+	const char *number = strchrnul(ran->id, '@');
+	_cleanup_free_ char *id = xstrndup(ran->id, (size_t)(number - ran->id));
+	struct op *op = op_find(ops, id);
 	const struct rgm *rgm = ops->rgm;
 	const char *said = !ran->timed_out ? ran->output : ran->stuck ? ran->stuck : "";
 	_cleanup_free_ char *output = NULL;
 	uint32_t from = message_sender(rgm, message);
 
-	if (!op || !nodeset_has(op->waiting, from))
+	if (op && op->survey && *number)
+		survey_ran(op->survey, (unsigned)strtoul(number + 1, NULL, 10), from, ran);
+	if (!op || *number || !nodeset_has(op->waiting, from))
 		return;
 	op->waiting &= ~node_bit(from);
 	if (op->tool_output) {
 		tool_ran(op, rgm_node_name(rgm, from), ran);
-		return;
-	}
-	if (op->phase == OP_SURVEYING) {
-		survey_ran(op->survey, from, ran);
 		return;
 	}
 	if (ran->exit == 0 && !ran->timed_out) {
@@ -379,8 +379,9 @@ static nodeset run_nodes(const struct rgm *rgm, const struct run *run)
 
 void op_run(struct rgm *rgm, struct op *op, const struct run *run, struct core_update *u)
 {
+	_cleanup_free_ char *id = run->number ? xasprintf("%s@%u", op->id, run->number) : xstrdup(op->id);
 	const struct rgm_run message = {
-		.id = op->id, .method = run->method == METHOD_COUNT ? run->program : rt_method_names[run->method], .rs = run->rs, .type = run->type,
+		.id = id, .method = run->method == METHOD_COUNT ? run->program : rt_method_names[run->method], .rs = run->rs, .type = run->type,
 		.rg = run->rg, .mode = run->mode, .timeout = run->timeout, .args = run->args, .nodes = run_nodes(rgm, run), .yields = run->yields,
 		.tool_input = op->args.tool_input,
 	};

@@ -1,53 +1,72 @@
 #include "core/ops/survey.h"
 
+#include <inttypes.h>
+
 #include "base/shapes/cluster.h"
 #include "core/ops/findings.h"
 #include "core/rgm/boot.h"
+#include "core/rgm/containers.h"
 #include "core/rgm/placement.h"
 
 #define PATIENCE_MS	    20000 /* for groups that do not come to rest */
 #define NODECHECK_TIMEOUT_S 60
+#define LANES		    16 /* groups that are checked at the same time */
+#define MANY_LEFT	    64 /* if so many groups are not at rest, the next look at them waits */
+#define LOOK_AGAIN_MS	    100
 
-struct survey {
-	json_t *left; /* names of the groups that are still to be checked */
-	uint64_t patient_until_ms;
-	struct {
-		char *name; /* NULL: no group is being checked */
-		uint64_t ver, gen;
-		bool interrupted;
-		size_t step; /* that runs; each resource has two: nodecheck, then Validate */
-		json_t *found;
-	} group;
+struct lane {
+	char *group; /* NULL: the lane is free */
+	uint64_t ver, gen;
+	bool interrupted;
+	size_t step; /* that runs; each resource has two: nodecheck, then Validate */
+	unsigned run;
+	nodeset waiting;
+	json_t *found;
 	struct results results;
 };
 
-static void forget_group(struct survey *s)
+struct survey {
+	json_t *left;  /* names of the groups that wait for a lane */
+	json_t *clean; /* the keys of nodecheck_key() that have had no findings */
+	uint64_t patient_until_ms, look_ms;
+	unsigned runs;
+	struct lane lanes[LANES];
+};
+
+static void clear_lane(struct lane *lane)
 {
-	free(s->group.name);
-	json_decref(s->group.found);
-	memset(&s->group, 0, sizeof s->group);
-	results_clear(&s->results);
+	free(lane->group);
+	json_decref(lane->found);
+	results_clear(&lane->results);
+	*lane = (struct lane){ 0 };
 }
 
 void survey_free(struct survey *survey)
 {
 	if (!survey)
 		return;
-	forget_group(survey);
+	for (size_t i = 0; i < LANES; i++)
+		clear_lane(&survey->lanes[i]);
 	json_decref(survey->left);
+	json_decref(survey->clean);
 	free(survey);
 }
 
-void survey_ran(struct survey *survey, uint32_t node, const struct rgm_ran *ran)
+void survey_ran(struct survey *survey, unsigned run, uint32_t node, const struct rgm_ran *ran)
 {
-	survey->group.interrupted |= ran->yielded;
-	results_add(&survey->results, node, ran);
+	for (struct lane *lane = survey->lanes; lane < survey->lanes + LANES; lane++)
+		if (lane->run == run && nodeset_has(lane->waiting, node)) {
+			lane->waiting &= ~node_bit(node);
+			lane->interrupted |= ran->yielded;
+			results_add(&lane->results, node, ran);
+		}
 }
 
 static void begin(struct op *op)
 {
 	op->survey = xcalloc(1, sizeof *op->survey);
 	op->survey->left = json_object();
+	op->survey->clean = json_object();
 	op->survey->patient_until_ms = op->ops->context->now_ms + PATIENCE_MS;
 	op->phase = OP_SURVEYING;
 }
@@ -94,25 +113,48 @@ static bool can_validate(const struct rgm_rs *rs)
 		bool online = !target || rs_is_address(target);
 
 		FOR_EACH_NODE(id, target ? rs->rg->rgm->known : 0)
-			online |= IN(target->all.on[id].state) & (IN(RS_ONLINE) | IN(RS_ONLINE_NOT_MONITORED));
+			online |=
+				IN(target->all.on[id].state) & (IN(RS_ONLINE) | IN(RS_ONLINE_NOT_MONITORED));
 		if (!online)
 			return false;
 	}
 	return rs->rt->methods[METHOD_VALIDATE];
 }
 
-static void run_step(struct op *op, const struct rgm_rg *rg, size_t step, struct core_update *u)
+/* Resources with the same key give nodecheck the same things to look at: the methods of their type, and the
+ * programs that their properties name.  NULL: it also looks at ports or users, which depends on more. */
+static char *nodecheck_key(const struct rgm_rs *rs)
 {
-	const struct rgm_rs *rs = rg->rs[step / 2];
+	_cleanup_(buf_done) struct buf key = { 0 };
+
+	if (*(rs_prop(rs, "Port_list") ?: ""))
+		return NULL;
+	buf_printf(&key, "%s %" PRIx64 " %d", rs->rt->name, starting_nodes(rs), runs_on_machine(rs->rt, rs));
+	for (const struct rt_param *p = rs->rt->params; p && p < rs->rt->params + rs->rt->param_count; p++) {
+		const char *value = p->extension ? rs_prop(rs, p->name) : "";
+
+		if ((*value && strcasestr(p->name, "user")) || (*value == '/' && p->per_node))
+			return NULL;
+		if (*value == '/')
+			buf_printf(&key, "\n%s", value);
+	}
+	return buf_take(&key);
+}
+
+static void run_step(struct op *op, struct lane *lane, const struct rgm_rg *rg, struct core_update *u)
+{
+	const struct rgm_rs *rs = rg->rs[lane->step / 2];
+	_cleanup_free_ char *key = lane->step % 2 ? NULL : nodecheck_key(rs);
 	struct run run = { .method = METHOD_COUNT,
 			   .program = NODECHECK,
 			   .rs = rs->name,
 			   .type = rs->rt->name,
 			   .rg = rg->name,
 			   .timeout = NODECHECK_TIMEOUT_S,
-			   .nodes = starting_nodes(rs) };
+			   .nodes = key && json_object_get(op->survey->clean, key) ? 0 : starting_nodes(rs),
+			   .number = lane->run = ++op->survey->runs };
 
-	if (step % 2) {
+	if (lane->step % 2) {
 		run.method = METHOD_VALIDATE;
 		run.mode = "-u";
 		run.yields = true;
@@ -120,6 +162,8 @@ static void run_step(struct op *op, const struct rgm_rg *rg, size_t step, struct
 		run.nodes &= can_validate(rs) ? rs_init_nodes(rg, rs->rt) : 0;
 	}
 	op_run(rg->rgm, op, &run, u);
+	lane->waiting = op->waiting;
+	op->waiting = 0;
 }
 
 /* An absent node keeps its findings, so that no group fails back to it before it has been checked again. */
@@ -148,47 +192,75 @@ static bool is_at_rest(struct rgm *rgm, const struct op *op, const struct rgm_rg
 }
 
 /* NULL: all groups that are left must wait. */
-static const struct rgm_rg *begin_group(struct rgm *rgm, struct op *op)
+static const struct rgm_rg *begin_group(struct rgm *rgm, struct op *op, struct lane *lane)
 {
 	struct survey *s = op->survey;
+	uint64_t now_ms = op->ops->context->now_ms;
 	const char *name;
 	json_t *v;
 	void *next;
 
+	if (now_ms < s->look_ms || now_ms >= s->patient_until_ms)
+		return NULL;
 	json_object_foreach_safe(s->left, next, name, v) {
 		const struct rgm_rg *rg = rg_find(rgm, name);
 
-		if (!rg) {
-			json_object_del(s->left, name);
-		} else if (is_at_rest(rgm, op, rg)) {
-			s->group.name = xstrdup(name);
-			s->group.ver = rg->all.ver;
-			s->group.gen = rg->gen;
-			s->group.found = json_array();
-			return rg;
-		}
+		if (rg && !is_at_rest(rgm, op, rg))
+			continue;
+		json_object_del(s->left, name);
+		if (!rg)
+			continue;
+		*lane = (struct lane){ xstrdup(rg->name), rg->all.ver, rg->gen, .found = json_array() };
+		return rg;
 	}
+	s->look_ms = json_object_size(s->left) >= MANY_LEFT ? now_ms + LOOK_AGAIN_MS : 0;
 	return NULL;
 }
 
-/* Takes the results of the step that has ended.  NULL: no group is being checked any more. */
-static const struct rgm_rg *resume_group(struct rgm *rgm, struct survey *s)
+static void take_nodecheck(struct survey *s, struct lane *lane, const struct rgm_rs *rs)
 {
-	const struct rgm_rg *rg = s->group.name ? rg_find(rgm, s->group.name) : NULL;
+	_cleanup_free_ char *key = lane->results.answered == starting_nodes(rs) ? nodecheck_key(rs) : NULL;
 
-	if (!rg || s->group.interrupted || rg->all.ver != s->group.ver || rg->gen != s->group.gen) {
-		if (s->group.name) { /* the other groups come first */
-			json_object_del(s->left, s->group.name);
-			ju_set_bool(s->left, s->group.name, true);
-		}
-		forget_group(s);
+	findings_of_nodecheck(lane->found, rs, &lane->results);
+	if (key && !json_array_size(lane->found))
+		ju_set_bool(s->clean, key, true);
+}
+
+/* Takes the results of the step that has ended.  NULL: the lane is free. */
+static const struct rgm_rg *resume_group(struct rgm *rgm, struct survey *s, struct lane *lane)
+{
+	const struct rgm_rg *rg = lane->group ? rg_find(rgm, lane->group) : NULL;
+
+	if (!lane->group)
+		return NULL;
+	if (!rg || lane->interrupted || rg->all.ver != lane->ver || rg->gen != lane->gen) {
+		ju_set_bool(s->left, lane->group, true); /* the other groups come first */
+		clear_lane(lane);
 		return NULL;
 	}
-	(s->group.step % 2 ? findings_of_validate
-			   : findings_of_nodecheck)(s->group.found, rg->rs[s->group.step / 2], &s->results);
-	results_clear(&s->results);
-	s->group.step++;
+	if (lane->step % 2)
+		findings_of_validate(lane->found, rg->rs[lane->step / 2], &lane->results);
+	else if (lane->results.answered)
+		take_nodecheck(s, lane, rg->rs[lane->step / 2]);
+	results_clear(&lane->results);
+	lane->step++;
 	return rg;
+}
+
+/* Goes on until a program runs, or no group is at rest. */
+static void step_lane(struct rgm *rgm, struct op *op, struct lane *lane, struct core_update *u)
+{
+	const struct rgm_rg *rg;
+
+	while (!lane->waiting && (rg = resume_group(rgm, op->survey, lane) ?: begin_group(rgm, op, lane))) {
+		if (lane->step < 2 * rg->rs_count) {
+			run_step(op, lane, rg, u);
+			continue;
+		}
+		publish(op, rg, lane->found, u);
+		clear_lane(lane);
+		op->survey->patient_until_ms = op->ops->context->now_ms + PATIENCE_MS;
+	}
 }
 
 static void give_up(struct op *op)
@@ -206,22 +278,16 @@ void survey_step(struct rgm *rgm, struct op *op, struct core_update *u)
 {
 	struct survey *s = op->survey;
 	uint64_t now_ms = op->ops->context->now_ms;
-	const struct rgm_rg *rg;
+	nodeset running = rgm_running_nodes(rgm), waiting = 0;
 
-	while (!op->waiting) {
-		rg = resume_group(rgm, s) ?: now_ms < s->patient_until_ms ? begin_group(rgm, op) : NULL;
-		if (!rg)
-			break;
-		if (s->group.step < 2 * rg->rs_count) {
-			run_step(op, rg, s->group.step, u);
-			continue;
-		}
-		publish(op, rg, s->group.found, u);
-		json_object_del(s->left, rg->name);
-		forget_group(s);
-		s->patient_until_ms = now_ms + PATIENCE_MS;
+	for (struct lane *lane = s->lanes; lane < s->lanes + LANES; lane++) {
+		lane->waiting &= running;
+		step_lane(rgm, op, lane, u);
+		waiting |= lane->waiting;
 	}
-	if (op->waiting || op->in_flight)
+	if (s->look_ms > now_ms)
+		core_wake(u, s->look_ms);
+	if (waiting || op->in_flight)
 		return;
 	if (op->kind->start != start_cluster_check &&
 	    (!json_object_size(s->left) || now_ms >= s->patient_until_ms))

@@ -1,5 +1,5 @@
 /* The request cluster_check: runs nodecheck and Validate for each resource on each node of its group, one
- * resource at a time.  Pure.
+ * resource of a group at a time, and several groups at once.  Pure.
  *
  * A group is checked while it is at rest, because Validate may fail while a disk is on its way.  If the group
  * changes meanwhile, its check begins again. */
@@ -9,5 +9,6 @@
 /* Checks this group for another request, whose start function is then called again. */
 void survey_add(struct op *op, const struct rgm_rg *rg);
 void survey_step(struct rgm *rgm, struct op *op, struct core_update *u);
-void survey_ran(struct survey *survey, uint32_t node, const struct rgm_ran *ran);
+/* run: the number of struct run. */
+void survey_ran(struct survey *survey, unsigned run, uint32_t node, const struct rgm_ran *ran);
 void survey_free(struct survey *survey); /* NULL is fine */
