@@ -154,11 +154,12 @@ const void *shape_read(const struct shape_info *shape, const json_t *json)
 const void *shape_copy(const struct shape_info *shape, const json_t *json)
 {
 	struct block *first = block_new(shape->size);
+	void *record = first->top;
 
 	first->copies = true;
-	read_record(first, shape, (json_t *)json, (char *)first->top);
-	*(json_t **)first->top = json_null();
-	return first->top;
+	read_record(first, shape, (json_t *)json, record);
+	*(json_t **)record = json_null();
+	return record;
 }
 
 const void *shape_read_list(const struct shape_info *shape, const json_t *array)

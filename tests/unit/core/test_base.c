@@ -476,6 +476,26 @@ static void test_lines(void **state)
 	}
 }
 
+/* Nodes compare hashes of this text, also with older releases. */
+static void test_json_is_written_as_by_jansson(void **state)
+{
+	_cleanup_json_ json_t *o = json_loads("{\"z\":[0,-1,9223372036854775807,-9223372036854775808,1.0,-1.2345678901234567e-308,true,false,null],"
+					      "\"\":{},\"ab\":[],\"a\":{\"y\":\"\\u00e9\\u20ac\",\"\\n\":\"\"},\"\\u00e9\":1}", 0, NULL);
+	char ascii[128];
+
+	(void)state;
+	for (size_t i = 0; i < sizeof ascii; i++)
+		ascii[i] = (char)i;
+	ju_set_new(o, "ascii", json_stringn(ascii, sizeof ascii));
+	for (int sorted = 0; sorted < 2; sorted++) {
+		_cleanup_free_ char *want = json_dumps(o, JSON_COMPACT | (sorted ? JSON_SORT_KEYS : 0));
+		_cleanup_(buf_done) struct buf got = { 0 };
+
+		ju_write(&got, o, sorted);
+		assert_string_equal(got.s, want);
+	}
+}
+
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
@@ -489,7 +509,7 @@ int main(void)
 		cmocka_unit_test(test_json_writes),
 		cmocka_unit_test(test_text_trim),
 		cmocka_unit_test(test_text_printf), cmocka_unit_test(test_json_foreign_text), cmocka_unit_test(test_json_random_bytes),
-		cmocka_unit_test(test_json_pack),
+		cmocka_unit_test(test_json_pack), cmocka_unit_test(test_json_is_written_as_by_jansson),
 		cmocka_unit_test(test_paths),
 		cmocka_unit_test(test_mkdirs),
 		cmocka_unit_test(test_message_id), cmocka_unit_test(test_plain),
