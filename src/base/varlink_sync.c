@@ -191,7 +191,8 @@ static int send_request(struct vl_conn *conn, const char *method, json_t *params
 	_cleanup_free_ char *text = vl_wire_request(method, params, more, &len);
 
 	if (len > VL_MESSAGE_MAX)
-		return err_set(err, -EMSGSIZE, "request of %zu bytes is longer than %u", len, VL_MESSAGE_MAX);
+		return err_set(err, -EMSGSIZE, "the request has %zu bytes, and the limit is %u MiB: make the change in smaller parts", len,
+			       VL_MESSAGE_MAX >> 20);
 	return send_text(conn, text, len, deadline, err);
 }
 

@@ -2,6 +2,9 @@
  * corosync is full.  Then the frames wait here and are sent after the next dispatch, or a millisecond later (corosync has no event for
  * "room again").  The zero-copy calls are not used.
  *
+ * Corosync sends all that it has, up to a megabyte, before it passes the token on.  That takes longer than the other nodes wait for the token.
+ * So it gets further frames only when the earlier ones have come back.
+ *
  * Corosync may hang without exiting.  If none of this node's messages has come back for STANDS_S seconds, a worker thread connects to
  * corosync.  If corosync answers, the ring only takes long to form, and nothing is wrong.  If it does not answer within another STANDS_S
  * seconds, the bus reports that the connection is lost. */
@@ -17,6 +20,7 @@
 #include "node/bus/frame.h"
 
 #define RETRY_MS 1
+#define WINDOW_BYTES (FRAME_HEADER + FRAME_PAYLOAD)     /* that corosync has of this node at a time */
 #define STANDS_S 5      /* seconds */
 #define QUESTION_BYTES 8192     /* of the buffers of a connection that is not used */
 
@@ -33,7 +37,7 @@ struct cpg {
 	uv_timer_t retry;
 	unsigned users;                                 /* open handles, and the worker that tests corosync */
 	struct frame *first, **last;
-	size_t queued;
+	size_t queued, in_ring;                         /* bytes that wait here; that corosync has, and have not come back */
 	struct buf partial[CPG_MEMBERS_MAX + 1];        /* by node id; the configuration refuses higher ids */
 	uint32_t self;
 	uint32_t members[CPG_MEMBERS_MAX];
@@ -123,8 +127,9 @@ static void went_out(struct cpg *c)
 	}
 }
 
-static void came_back(struct cpg *c)
+static void came_back(struct cpg *c, size_t len)
 {
+	c->in_ring -= MIN(len, c->in_ring);
 	c->quiet_s = 0;
 	if (c->outstanding && --c->outstanding == 0)
 		uv_timer_stop(&c->watch);
@@ -142,9 +147,9 @@ static bool has_room(const struct cpg *c)
 	return poll(&p, 1, 0) != 0;
 }
 
-static void flush(struct cpg *c)
+static void flush(struct cpg *c, size_t window)
 {
-	while (c->first && !c->down) {
+	while (c->first && !c->down && c->in_ring + c->first->len <= window) {
 		struct frame *f = c->first;
 		struct iovec iov = { .iov_base = f->data, .iov_len = f->len };
 		cs_error_t r = has_room(c) ? cpg_mcast_joined(c->handle, CPG_TYPE_AGREED, &iov, 1) : CS_ERR_TRY_AGAIN;
@@ -162,13 +167,14 @@ static void flush(struct cpg *c)
 		if (!c->first)
 			c->last = &c->first;
 		c->queued -= f->len;
+		c->in_ring += f->len;
 		free(f);
 	}
 }
 
 static void on_retry(uv_timer_t *timer)
 {
-	flush(timer->data);
+	flush(timer->data, WINDOW_BYTES);
 }
 
 static int cpg_send(struct bus *bus, const void *data, size_t len)
@@ -192,7 +198,7 @@ static int cpg_send(struct bus *bus, const void *data, size_t len)
 		c->last = &f->next;
 		went_out(c);
 	} while (offset < len);
-	flush(c);
+	flush(c, WINDOW_BYTES);
 	return 0;
 }
 
@@ -234,7 +240,7 @@ static void on_deliver(cpg_handle_t handle, const struct cpg_name *group, uint32
 		return;
 	tell_view(c);
 	if (node == c->self)
-		came_back(c);
+		came_back(c, len);
 	partial = &c->partial[node];
 	if (frame_take(partial, data, len, BUS_MESSAGE_MAX) != 1)
 		return;
@@ -296,7 +302,7 @@ static void on_readable(uv_poll_t *poll, int status, int events)
 	}
 	if (!c->ring_follows)   /* otherwise one loss would be two views, and each node would send its hello twice */
 		tell_view(c);
-	flush(c);
+	flush(c, WINDOW_BYTES);
 }
 
 /* ---- life ---- */
@@ -323,7 +329,7 @@ static void cpg_free(struct bus *bus, bool leave)
 	struct cpg *c = (struct cpg *)bus;
 
 	if (leave && !c->down) {
-		flush(c);
+		flush(c, SIZE_MAX);
 		(void)cpg_leave(c->handle, &c->group);
 	}
 	c->down = true;

@@ -1,4 +1,4 @@
-bus_frame = static_library('bus_frame', 'frame.c', include_directories: inc, dependencies: [base_dep])
+bus_frame = static_library('bus_frame', 'frame.c', 'packing.c', include_directories: inc, dependencies: [base_dep, dependency('zlib')])
 bus_frame_dep = declare_dependency(link_with: bus_frame, dependencies: [base_dep])
 bus = static_library('bus', 'bus.c', 'bus_cpg.c', 'bus_local.c', include_directories: inc,
   dependencies: [base_dep, bus_frame_dep, uv, libcpg, dependency('libqb')])

@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 #include <sys/mman.h>
 
+#include "base/breaks.h"
 #include "base/infrastructure.h"
 #include "base/json.h"
 #include "base/log.h"
@@ -62,6 +63,8 @@ static void become_urgent(void)
 
 	if (sched_setscheduler(0, SCHED_RR, &param) < 0)
 		log_warn("cannot get real-time priority: %s", strerror(errno));
+	else
+		breaks_enable();
 	if (mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT) < 0)
 		log_info("cannot lock memory: %s", strerror(errno));
 }

@@ -2,6 +2,7 @@
  * events.  All blocking work is elsewhere: disk and journal on worker threads, methods in pmfd, panic in
  * failfastd. */
 #include "node/clusterd/node.h"
+#include "base/breaks.h"
 #include "base/clock.h"
 #include "base/infrastructure.h"
 #include "base/json.h"
@@ -66,19 +67,6 @@ static int log_level(const char *name)
 		if (streq(levels[i].name, name))
 			return levels[i].level;
 	return LOG_NOTICE;
-}
-
-static void send_all(struct node *node, json_t *messages)
-{
-	json_t *v;
-	size_t i;
-
-	json_array_foreach(messages, i, v) {
-		_cleanup_free_ char *text = ju_dump(v);
-
-		if (bus_send(node->bus, text, strlen(text)) < 0)
-			log_err("message of %zu bytes could not be sent", strlen(text));
-	}
 }
 
 static void stop_answered(struct node *node, const struct client_answer *answer)
@@ -274,7 +262,8 @@ void node_take(struct node *node, struct engine_update *u)
 		       ccr_table_gen(engine_ccr(node->engine), "infrastructure"), &update);
 	json_array_foreach(update.store, i, v)
 		store_queue_add(node->store, json_incref(v));
-	send_all(node, update.send);
+	json_array_foreach(update.send, i, v)
+		node_send(node, v);
 	if (update.withdraw) {
 		node->log_state = LOG_LEAVING;
 		node_join(node);
@@ -382,9 +371,12 @@ void node_watch_networks(struct node *node)
 static void on_stored(const struct store_request *request, const char *error, void *ctx)
 {
 	struct node *node = ctx;
+	struct engine_time now = node_time(node);
 	struct engine_update u;
 
-	engine_stored(node->engine, node_time(node), request->json, error, &u);
+	breaks_begin();
+	engine_stored(node->engine, now, request->json, error, &u);
+	breaks_end();
 	node_take(node, &u);
 	if (error || !streq(request->table, "infrastructure"))
 		return;

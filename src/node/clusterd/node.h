@@ -97,6 +97,7 @@ void node_panic_now(struct node *node, const char *reason) __attribute__((noretu
 
 /* node_bus.c.  Begins to join the cluster; after a quarantine, once it is lifted. */
 void node_join(struct node *node);
+void node_send(struct node *node, const json_t *message);
 
 /* footprints.c */
 void footprints_begin(struct node *node);

@@ -1,13 +1,17 @@
-/* Joins the ordered log, and gives its views and messages to the engine. */
+/* Joins the ordered log, and passes views and messages between it and the engine. */
 #include <errno.h>
 #include <stdio.h>
 
+#include "base/breaks.h"
+#include "base/json.h"
 #include "base/log.h"
+#include "node/bus/packing.h"
 #include "node/clusterd/node.h"
 
 #define BUS_RETRY_MS 20 /* while corosync starts */
 #define BUS_RETRIES  3000
-#define RETURN_MS    2000 /* a withdrawn node tries again when a new ring has lasted so long */
+#define RETURN_MS    2000	 /* a withdrawn node tries again when a new ring has lasted so long */
+#define PACK_BYTES   (16u << 10) /* a longer message is compressed */
 
 static void on_return(uv_timer_t *timer)
 {
@@ -42,23 +46,56 @@ static void on_view(void *ctx, const uint32_t *nodes, size_t n, uint64_t ring)
 	node->links_stale = true;
 }
 
+/* Every release must be able to read a hello, so it is never packed. */
+void node_send(struct node *node, const json_t *message)
+{
+	_cleanup_free_ char *text = NULL, *packed = NULL;
+	size_t len;
+
+	breaks_begin();
+	text = ju_dump(message);
+	len = strlen(text);
+	if (len > PACK_BYTES && len <= BUS_MESSAGE_MAX && cmm_level(engine_cmm(node->engine)) >= 3 &&
+	    !streq(ju_str(message, "t", ""), cmm_messages[CMM_HELLO].name))
+		packed = packing_pack(text, &len);
+	breaks_end();
+	if (bus_send(node->bus, packed ?: text, len) < 0)
+		log_err("message of %zu bytes could not be sent", len);
+}
+
+/* NULL: it is no JSON object. */
+static json_t *read_message(const char *data, size_t len, json_error_t *error)
+{
+	_cleanup_free_ char *unpacked = NULL;
+	_cleanup_json_ json_t *m = NULL;
+
+	breaks_begin();
+	unpacked = packing_unpack(data, &len, BUS_MESSAGE_MAX);
+	m = json_loadb(unpacked ?: data, len, 0, error);
+	breaks_end();
+	return json_is_object(m) ? TAKE_PTR(m) : NULL;
+}
+
 static void on_deliver(void *ctx, uint32_t from, const char *data, size_t len)
 {
 	struct node *node = ctx;
+	struct engine_time now;
 	struct engine_update u;
 	json_error_t error;
 	json_t *m;
 
 	if (node->log_state != LOG_JOINED)
 		return;
-	m = json_loadb(data, len, 0, &error);
-	if (!json_is_object(m)) {
+	m = read_message(data, len, &error);
+	if (!m) {
 		log_err("a message from node %u is not a JSON object: %s", from, error.text);
-		json_decref(m);
 		return;
 	}
-	engine_deliver(node->engine, node_time(node), from, m, &u);
+	now = node_time(node);
+	breaks_begin();
+	engine_deliver(node->engine, now, from, m, &u);
 	json_decref(m);
+	breaks_end();
 	node_take(node, &u);
 	/* Not at the view: corosync still synchronizes then, and would spin on the request
 	 * (corosync_stats.h). */

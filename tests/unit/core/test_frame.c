@@ -10,6 +10,7 @@
 #include <cmocka.h>
 
 #include "node/bus/frame.h"
+#include "node/bus/packing.h"
 
 #define LIMIT (64u << 20)
 
@@ -158,11 +159,31 @@ static void test_interleaved(void **state)
 	}
 }
 
+static void test_packing(void **state)
+{
+	_cleanup_free_ char *message = make_message(100000, 0), *packed = NULL, *back = NULL;
+	size_t len = 100000, packed_len;
+
+	(void)state;
+	packed = packing_pack(message, &len);
+	packed_len = len;
+	assert_in_range(len, 6, 20000);
+	assert_memory_equal(packed, "Z\xa0\x86\x01\0", 5);
+	assert_null(packing_unpack(packed, &len, 99999));
+	assert_null(packing_unpack(packed, &(size_t){ packed_len - 1 }, LIMIT));
+	assert_null(packing_unpack("{\"t\":1}", &(size_t){ 7 }, LIMIT));
+	assert_null(packing_pack("{}", &(size_t){ 2 }));
+	assert_int_equal(len, packed_len);
+	back = packing_unpack(packed, &len, 100000);
+	assert_int_equal(len, 100000);
+	assert_memory_equal(back, message, len);
+}
+
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_there_and_back),
-		cmocka_unit_test(test_layout),
+		cmocka_unit_test(test_layout), cmocka_unit_test(test_packing),
 		cmocka_unit_test(test_damage),
 		cmocka_unit_test(test_joining_in_the_middle),
 		cmocka_unit_test(test_begun_and_left),

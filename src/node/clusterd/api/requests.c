@@ -223,7 +223,7 @@ static void submit_request(struct node *node, struct vl_call *call, json_t *json
 	node->clients = c;
 	if (!vl_call_oneway(call))
 		vl_call_on_close(call, on_gone, node);
-	copy = json_deep_copy(request->json);
+	copy = json_copy(request->json);
 	set_plain_text(copy, "cmd", params->has.cmd ? params->cmd : request->has.cmd ? request->cmd : NULL);
 	set_plain_text(copy, "message", request->has.message ? request->message : NULL);
 	ju_set_int(copy, "run", params->run);

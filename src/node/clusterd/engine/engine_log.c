@@ -8,7 +8,8 @@
 #include "node/clusterd/engine/engine_state.h"
 
 /* A larger difference of the clocks is corrected; a smaller one may be the delay of the message. */
-#define CLOCK_SLACK_MS 1000
+#define CLOCK_SLACK_MS	     1000
+#define JOURNAL_MEMBER_BYTES (64 << 10)
 
 /* False: this software does not know the message, or the message is malformed.  All members refuse the same
  * messages, so they keep the same state. */
@@ -264,17 +265,40 @@ static bool is_for_journal(const struct engine *e, const struct message *message
 	return message_is_of(message, cmm_messages) || (is_ordered(message) && cmm_in_force(e->cmm));
 }
 
-/* Tools handle the contents of databases, which not every reader of the journal may see. */
-static json_t *without_tool_data(const json_t *m)
+/* Subtracts about the length of its text from *room, but stops when that is used up. */
+static bool fits(const json_t *value, int64_t *room)
 {
-	json_t *copy;
+	const char *key;
+	json_t *part;
+	size_t i;
 
-	if (!json_object_get(m, "tool_input") && !json_object_get(m, "tool_output"))
-		return json_incref((json_t *)m);
-	copy = json_copy((json_t *)m);
-	(void)json_object_del(copy, "tool_input");
-	(void)json_object_del(copy, "tool_output");
-	return copy;
+	*room -= (int64_t)json_string_length(value) + 4;
+	json_array_foreach(value, i, part)
+		if (!fits(part, room))
+			return false;
+	json_object_foreach((json_t *)value, key, part) {
+		*room -= (int64_t)strlen(key);
+		if (!fits(part, room))
+			return false;
+	}
+	return *room >= 0;
+}
+
+/* Leaves out large members, which would displace the other entries.  Also what tools read and write: they
+ * handle the contents of databases, which not every reader of the journal may see. */
+static json_t *journal_excerpt(const json_t *m)
+{
+	json_t *copy = NULL, *value;
+	const char *key;
+
+	json_object_foreach((json_t *)m, key, value) {
+		if (!streq(key, "tool_input") && !streq(key, "tool_output") &&
+		    fits(value, &(int64_t){ JOURNAL_MEMBER_BYTES }))
+			continue;
+		copy = copy ?: json_copy((json_t *)m);
+		(void)json_object_del(copy, key);
+	}
+	return copy ?: json_incref((json_t *)m);
 }
 
 void engine_deliver(struct engine *e, struct engine_time now, uint32_t from, const json_t *m,
@@ -292,7 +316,7 @@ void engine_deliver(struct engine *e, struct engine_time now, uint32_t from, con
 	if (known && is_for_journal(e, &message))
 		engine_journal(u, now,
 			       ju_pack("{ss,sI,so}", "e", "msg", "from", (json_int_t)from, "msg",
-				       without_tool_data(m)));
+				       journal_excerpt(m)));
 	if (known && message.kind == &engine_messages[ENGINE_READY])
 		; /* each engine makes this message itself; it is never sent */
 	else if (known && !is_ordered(&message))

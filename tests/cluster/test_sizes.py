@@ -1,0 +1,72 @@
+"""The limits of size in docs/limits.md, at the default timers and beside a load: the ring must hold."""
+
+import os
+import random
+
+import pytest
+
+from conftest import do
+
+pytestmark = pytest.mark.long
+
+MIB = 1 << 20
+
+
+@pytest.fixture(scope="module")
+def cluster(make_cluster):
+    made = make_cluster(nodes=3, clients=0)
+    load = made.lab.popen("node3", "stress-ng", "--cpu", str(os.cpu_count()), "--quiet")
+    yield made
+    load.kill()
+    load.wait()
+
+
+def rings(cluster):
+    return cluster.log("node1", "corosync").count("A new membership")
+
+
+def register(cluster, name, size, lines, code=0):
+    """Registers an RTR file of this size, which is filled with comments."""
+    text = f"RESOURCE_TYPE = {name}; VENDOR_ID = T; RT_BASEDIR = /bin; START = true; STOP = true;\n"
+    text += "".join(f"# {line}\n" for line in lines)
+    assert len(text) >= size
+    cluster.lab.exec("node2", "sh", "-c", "cat >/tmp/rtr", input=text[:size - 1] + "\n")
+    before = rings(cluster)
+    said = do(cluster, f"clrt register -f /tmp/rtr T.{name}", code, "node2")
+    assert rings(cluster) == before
+    assert (f"T.{name}" in do(cluster, "clrt list", node="node3").split()) == (code == 0)
+    return said
+
+
+def test_an_rtr_file(cluster):
+    lines = [f"line {n} of a long comment, which says nothing but {n * n}" for n in range(150000)]
+    register(cluster, "most", 8 * MIB, lines)
+    said = register(cluster, "more", 8 * MIB + 1, lines, 3)
+    assert said.count("\n") == 1 and str(8 * MIB) in said
+
+
+def test_a_request(cluster):
+    """A quotation mark has two bytes in a request."""
+    lines = ['"' * 99999] * 90
+    register(cluster, "fits", 8 * MIB - 2000, lines)
+    said = register(cluster, "over", 8 * MIB, lines, 37)
+    assert said.count("\n") == 1 and "the limit is 16 MiB: make the change in smaller parts" in said
+
+
+def test_a_message_that_cannot_be_compressed(cluster):
+    bytes_of = random.Random(1).randbytes
+    register(cluster, "noise", 4 * MIB, [bytes_of(40).hex() for _ in range(60000)])
+
+
+def test_the_journal_keeps_no_large_message(cluster):
+    assert any(entry.get("msg", {}).get("op") == "type_add" for entry in cluster.journal("node1"))
+    assert os.path.getsize(cluster.lab.disk_path("node1", "/var/cluster/journal/journal")) < MIB
+
+
+def test_a_node_joins_with_these_tables(cluster):
+    types = set(do(cluster, "clrt list").split())
+    cluster.boot_again("node2")
+    cluster.wait_for(lambda status: status.get("ready"), "node2")
+    assert "T.fits" in types and set(do(cluster, "clrt list", node="node2").split()) == types
+    assert all(cluster.lab.status(node).state == "up" for node in cluster.nodes())
+    assert "damaged" not in cluster.log("node2")
