@@ -2,6 +2,7 @@
  * so only Start checks the files on it. */
 #include "agent.h"
 
+#include <libgen.h>
 #include <pwd.h>
 #include <stdio.h>
 #include <string.h>
@@ -38,6 +39,8 @@ int validate(const struct agent *a)
 
 	if (check_programs(a) != 0 || path_property(a, "Data_dir", data) != 0)
 		return 1;
+	if (access(dirname(data), F_OK) != 0)
+		return fail("Data_dir must be in a directory that each node has, such as a mount point; create %s", data);
 	if (property(a, "Db_user", user, sizeof user) != 0 || !getpwnam(user))
 		return fail("Db_user=%s: there is no such user on this node", user);
 	if (strcmp(user, "root") == 0)
