@@ -41,12 +41,10 @@ const char *lh_active_adapter(const struct public_networks_reply *networks, cons
 /* The group of this interface if it is down: no adapter of it works.  NULL: it works, or nothing is known. */
 const char *lh_network_down(const struct public_networks_reply *networks, const char *interface);
 
-/* monitor.c.  lh_monitor() returns only if it cannot start.  The others are methods that use the public library; they return 0 or 1.
- * kind: type of the resource, for its status.  program: name under which the monitor runs. */
+/* monitor.c.  lh_monitor() returns only if it cannot start.  kind: type of the resource, for its status. */
 int lh_monitor(struct method *m, const char *kind, struct err *err);
-int lh_monitor_start(int argc, char **argv, const char *program);
-int lh_monitor_stop(int argc, char **argv);
-int lh_update(int argc, char **argv);
+/* A method: restarts the monitor, starts it under the name program, or stops it if that is NULL.  Returns 0 or 1. */
+int lh_control_monitor(int argc, char **argv, const char *program, bool restart);
 
 /* The addresses that this resource has added on this node since boot.  Written before an address is added.  So Stop needs no name
  * service, and never removes an address that another resource or an administrator has added. */

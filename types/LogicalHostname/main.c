@@ -303,10 +303,10 @@ int main(int argc, char **argv)
 	const char *slash = strrchr(argv[0], '/'), *name = slash ? slash + 1 : argv[0];
 
 	if (streq(name, "lh_monitor_start") || streq(name, "sa_monitor_start"))
-		return lh_monitor_start(argc, argv, *name == 's' ? "sa_probe" : "lh_probe");
+		return lh_control_monitor(argc, argv, *name == 's' ? "sa_probe" : "lh_probe", false);
 	if (streq(name, "lh_monitor_stop") || streq(name, "sa_monitor_stop"))
-		return lh_monitor_stop(argc, argv);
+		return lh_control_monitor(argc, argv, NULL, false);
 	if (streq(name, "lh_update") || streq(name, "sa_update"))
-		return lh_update(argc, argv);
+		return lh_control_monitor(argc, argv, NULL, true);
 	return method_main(argc, argv, methods, ARRAY_SIZE(methods));
 }

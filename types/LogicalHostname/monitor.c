@@ -277,41 +277,19 @@ int lh_monitor(struct method *m, const char *kind, struct err *err)
 
 /* ---- the methods that start and stop the fault monitor ---- */
 
-int lh_monitor_start(int argc, char **argv, const char *program)
+int lh_control_monitor(int argc, char **argv, const char *program, bool restart)
 {
-	scds_pmf_status_t status;
+	scds_pmf_status_t status = SCDS_PMF_MONITORED;
 	scds_handle_t h;
 	scha_err_t e;
 
 	if (scds_initialize(&h, argc, argv) != SCHA_ERR_NOERR)
 		return 1;
-	e = scds_pmf_get_status(h, SCDS_PMF_TYPE_MON, SCDS_PMF_SINGLE_INSTANCE, &status);
+	e = restart ? scds_pmf_restart_fm(h, SCDS_PMF_SINGLE_INSTANCE)
+	  : program ? scds_pmf_get_status(h, SCDS_PMF_TYPE_MON, SCDS_PMF_SINGLE_INSTANCE, &status)
+		    : scds_pmf_stop(h, SCDS_PMF_TYPE_MON, SCDS_PMF_SINGLE_INSTANCE, SIGKILL, scds_get_rs_monitor_stop_timeout(h));
 	if (e == SCHA_ERR_NOERR && status != SCDS_PMF_MONITORED)
 		e = scds_pmf_start(h, SCDS_PMF_TYPE_MON, SCDS_PMF_SINGLE_INSTANCE, program, -1);
-	scds_close(&h);
-	return e != SCHA_ERR_NOERR;
-}
-
-int lh_monitor_stop(int argc, char **argv)
-{
-	scds_handle_t h;
-	scha_err_t e;
-
-	if (scds_initialize(&h, argc, argv) != SCHA_ERR_NOERR)
-		return 1;
-	e = scds_pmf_stop(h, SCDS_PMF_TYPE_MON, SCDS_PMF_SINGLE_INSTANCE, SIGKILL, scds_get_rs_monitor_stop_timeout(h));
-	scds_close(&h);
-	return e != SCHA_ERR_NOERR;
-}
-
-int lh_update(int argc, char **argv)
-{
-	scds_handle_t h;
-	scha_err_t e;
-
-	if (scds_initialize(&h, argc, argv) != SCHA_ERR_NOERR)
-		return 1;
-	e = scds_pmf_restart_fm(h, SCDS_PMF_SINGLE_INSTANCE);
 	scds_close(&h);
 	return e != SCHA_ERR_NOERR;
 }

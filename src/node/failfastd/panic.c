@@ -123,13 +123,28 @@ static void *writer(void *arg)
 	return NULL;
 }
 
+int start_quiet_thread(void *(*run)(void *))
+{
+	sigset_t all, old;
+	pthread_attr_t attr;
+	pthread_t thread;
+	int r;
+
+	sigfillset(&all);
+	pthread_sigmask(SIG_SETMASK, &all, &old);
+	pthread_attr_init(&attr);
+	pthread_attr_setstacksize(&attr, 128 << 10);
+	pthread_attr_setdetachstate(&attr, PTHREAD_CREATE_DETACHED);
+	r = -pthread_create(&thread, &attr, run, NULL);
+	pthread_attr_destroy(&attr);
+	pthread_sigmask(SIG_SETMASK, &old, NULL);
+	return r;
+}
+
 static int start_writer(struct err *err)
 {
 	_cleanup_free_ char *path = NULL;
 	const char *dir = path_state(PATH_LOGS);
-	pthread_attr_t attr;
-	pthread_t thread;
-	sigset_t all, old;
 	int r;
 
 	r = path_mkdirs(dir, 0755);
@@ -144,14 +159,7 @@ static int start_writer(struct err *err)
 	panic_state.done_fd = eventfd(0, EFD_CLOEXEC);
 	if (panic_state.go_fd < 0 || panic_state.done_fd < 0)
 		return err_set(err, -errno, "cannot make an eventfd: %s", strerror(errno));
-	sigfillset(&all);
-	pthread_sigmask(SIG_SETMASK, &all, &old);
-	pthread_attr_init(&attr);
-	pthread_attr_setstacksize(&attr, 128 << 10);
-	pthread_attr_setdetachstate(&attr, PTHREAD_CREATE_DETACHED);
-	r = -pthread_create(&thread, &attr, writer, NULL);
-	pthread_attr_destroy(&attr);
-	pthread_sigmask(SIG_SETMASK, &old, NULL);
+	r = start_quiet_thread(writer);
 	if (r < 0)
 		return err_set(err, r, "cannot start the writer: %s", strerror(-r));
 	return 0;

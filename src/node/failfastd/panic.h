@@ -14,3 +14,6 @@ struct err;
 int node_panic_init(const char *back_end, struct err *err);
 /* Tries the chosen back end, then reboot(2), then kills every process. */
 _Noreturn void node_panic(const char *reason);
+
+/* Starts a detached thread with a small stack, which gets no signals.  Negative errno. */
+int start_quiet_thread(void *(*run)(void *));

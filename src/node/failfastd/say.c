@@ -3,12 +3,11 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
-#include <pthread.h>
-#include <signal.h>
 #include <stdarg.h>
 #include <stdio.h>
 
 #include "base/log.h"
+#include "node/failfastd/panic.h"
 
 struct line { int level; char text[252]; };
 _Static_assert(sizeof(struct line) <= PIPE_BUF, "a pipe writes it completely or not at all");
@@ -26,24 +25,11 @@ static void *say_thread(void *arg)
 
 int say_init(void)
 {
-	sigset_t all, old;
-	pthread_attr_t attr;
-	pthread_t thread;
-	int r;
-
 	if (pipe2(pipe_fds, O_CLOEXEC) < 0)
 		return -errno;
 	if (fcntl(pipe_fds[1], F_SETFL, O_NONBLOCK) < 0)
 		return -errno;
-	sigfillset(&all);
-	pthread_sigmask(SIG_SETMASK, &all, &old);
-	pthread_attr_init(&attr);
-	pthread_attr_setstacksize(&attr, 128 << 10);
-	pthread_attr_setdetachstate(&attr, PTHREAD_CREATE_DETACHED);
-	r = -pthread_create(&thread, &attr, say_thread, NULL);
-	pthread_attr_destroy(&attr);
-	pthread_sigmask(SIG_SETMASK, &old, NULL);
-	return r;
+	return start_quiet_thread(say_thread);
 }
 
 void say(int level, const char *fmt, ...)
