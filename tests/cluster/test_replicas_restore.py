@@ -65,10 +65,10 @@ def leave_behind(db, old, newest):
     commit(db, rest)
 
 
-def move_to_new_cluster(db, nodes):
-    """New machines with another key get the data directories of these nodes, and nothing else."""
-    remove(db)
-    disks = {node: db.lab.sh(node, f"tar -cz {db.data_dir} 2>/dev/null | base64") for node in nodes}
+def move_to_new_cluster(db, nodes, more=""):
+    """New machines with another key get the data directories of these nodes, as after a crash."""
+    save = f"pkill -STOP -u postgres,mysql; tar -cz {db.data_dir} {more} 2>/dev/null | base64"
+    disks = {node: db.lab.sh(node, save) for node in nodes}
     db.lab.down()
     db.cluster.up(nodes=3, takeover_ms=2000)
     for node in NODES:
@@ -94,6 +94,14 @@ def test_the_newest_copy_wins_on_a_new_cluster(db):
     assert "node2: none" in said and "goes on from the copy on node3" in said
     assert_whole(db)
     db.command("switch", "-n", "node1")
+    assert_whole(db)
+
+
+def test_only_a_crashed_replica_is_left(db):
+    assert_whole(db)
+    replica = next(node for node in NODES if node != db.settle())
+    move_to_new_cluster(db, [replica], "/var/cluster/replicas")
+    assert f"goes on from the copy on {replica}" in restore(db)
     assert_whole(db)
 
 
