@@ -11,7 +11,7 @@
 #include "storage/cfs/rights.h"
 
 #define ROOM_FILES   4096
-#define LINGER_BYTES (256 * 1024) /* a larger file is seldom replaced twice during one system call */
+#define LINGER_BYTES (256L * 1024) /* a larger file is seldom replaced twice during one system call */
 
 struct change {
 	const struct file_request *request;

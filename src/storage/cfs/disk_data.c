@@ -7,8 +7,8 @@
 #include "storage/cfs/disk_private.h"
 #include "storage/cfs/rights.h"
 
-#define STREAM_BYTES (1u << 20)	 /* after so much sequential data, the disk starts to write it */
-#define DIRECT_BYTES (64 * 1024) /* the largest write that bypasses the cache */
+#define STREAM_BYTES (1u << 20)	   /* after so much sequential data, the disk starts to write it */
+#define DIRECT_BYTES (64UL * 1024) /* the largest write that bypasses the cache */
 
 static void remember_write(struct disk *d, const struct file_handle_wire *handle)
 {

@@ -10,7 +10,7 @@
 #include "storage/cfs/disk_private.h"
 #include "storage/cfs/options.h"
 
-#define LIST_BYTES (32 * 1024)
+#define LIST_BYTES (32UL * 1024)
 
 static struct file_time time_of(struct timespec t)
 {
