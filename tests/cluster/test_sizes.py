@@ -38,6 +38,18 @@ def register(cluster, name, size, lines, code=0):
     return said
 
 
+def test_a_value(cluster):
+    do(cluster, "clrg create -p RG_description=VALUE g")
+    do(cluster, "cluster export --text /tmp/small")
+    export = cluster.lab.sh("node1", "cat /tmp/small")
+    for size, fits in ((4 * MIB, False), (4 * MIB - 1, True)):
+        cluster.lab.exec("node1", "sh", "-c", "cat >/tmp/export", input=export.replace("VALUE", "v" * size))
+        before = rings(cluster)
+        done = cluster.cmd("node1", "cluster", "apply", "/tmp/export")
+        assert (done.returncode == 0) == fits and rings(cluster) == before, done.stderr[:300]
+        assert ("v" * size in do(cluster, "clrg show g", node="node3")) == fits
+
+
 def test_an_rtr_file(cluster):
     lines = [f"line {n} of a long comment, which says nothing but {n * n}" for n in range(150000)]
     register(cluster, "most", 8 * MIB, lines)

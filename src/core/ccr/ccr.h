@@ -11,7 +11,7 @@
 
 #define CCR_TABLE_NAME_MAX 200
 #define CCR_TX_MAX 127
-#define CCR_TABLE_BYTES_MAX (4u << 20)
+#define CCR_TABLE_BYTES_MAX (64u << 20)
 
 /* ---- the file format ---- */
 /* "ccr_gennum\tN\nccr_checksum\tMD5\n", then a line "key\tvalue\n" for each pair, sorted; \n, \t and \\ in values are escaped.

@@ -84,6 +84,7 @@ static void ask_corosync(uv_work_t *work)
 }
 
 static void release_group(struct cpg *c);
+static void flush(struct cpg *c, size_t window);
 
 static void on_asked(uv_work_t *work, int status)
 {
@@ -92,6 +93,8 @@ static void on_asked(uv_work_t *work, int status)
 	(void)status;
 	c->asking = false;
 	c->quiet_s = 0;
+	c->in_ring = 0;         /* if corosync has dropped a frame, the others must not wait for ever */
+	flush(c, WINDOW_BYTES);
 	release_group(c);
 }
 

@@ -9,6 +9,7 @@
 
 #include "base/json.h"
 #include "scha_err.h"
+#include "core/ops/ops.h"
 #include "core/rgm/message.h"
 #include "engine_world.h"
 
@@ -383,6 +384,44 @@ static void test_requests_outlive_the_president(void **state)
 	assert_string_equal(description(3), "x");
 }
 
+static json_t *within(int64_t wait_ms, json_t *question)
+{
+	ju_set_int(question, "wait_ms", wait_ms);
+	return question;
+}
+
+/* At their deadline the first request is being committed, and the second one waits for its turn. */
+static void test_only_a_request_that_has_not_begun_is_withdrawn(void **state)
+{
+	(void)state;
+	w.stuck[2] = "intent";
+	request(1, within(300, describe("first")));
+	run_for(50);
+	request(2, within(300, describe("second")));
+	run_for(400);
+	assert_int_equal(ju_int(w.answer, "code", 0), OPS_WITHDRAWN);
+	unstick(2);
+	run_for(500);
+	assert_int_equal(ju_int(w.answer, "code", 1), 0);
+	assert_string_equal(description(2), "first");
+}
+
+/* The next president does not know what the last one has done for the request. */
+static void test_a_repeated_request_is_not_withdrawn(void **state)
+{
+	(void)state;
+	boot(3);
+	view(ALL);
+	run_for(1000);
+	request(3, within(1, describe("x")));
+	w.keep = "rgm.req";
+	power_off(1);
+	view(N23);
+	run_for(1000);
+	assert_int_not_equal(json_array_size(w.kept), 0);
+	assert_null(json_object_get(json_array_get(w.kept, 0), "wait_ms"));
+}
+
 static void client_goes(uint32_t id)
 {
 	struct engine_update u;
@@ -511,6 +550,7 @@ int main(void)
 		T3(test_a_message_between_epochs_is_not_in_the_journal),
 		T3(test_a_joiner_is_awaited_for_what_waits),
 		T3(test_a_joiner_does_not_speak_for_what_comes_later), T3(test_requests_outlive_the_president),
+		T3(test_only_a_request_that_has_not_begun_is_withdrawn), T3(test_a_repeated_request_is_not_withdrawn),
 		T3(test_late_request_to_a_crashed_president), T3(test_a_request_ends_two_presidents_at_most),
 		T3(test_the_newest_copy_wins), T3(test_votes_are_those_in_force), T3(test_a_step_from_an_old_copy_is_made_anew),
 	};
