@@ -70,7 +70,7 @@ def test_a_change_that_is_validated_at_the_deadline_is_withdrawn(cluster):
     write(cluster, "r.Validate", WAIT)
     said = do(cluster, "clrg set -p RG_description=late --deadline 2 g", 31, "node2")
     assert "Failed to" in said and "is withdrawn and changes nothing" in said
-    write(cluster, "go", "")
+    do(cluster, "touch /shared/go")
     result(cluster, "r.Validate")
     assert description(cluster) == ""
 
@@ -82,7 +82,7 @@ def test_the_change_of_a_killed_command_is_withdrawn(cluster):
     cluster.lab.sh("node2", "kill $(pidof scrgadm)")
     command.wait()
     do(cluster, "clrg create other", node="node2")  # it follows the withdrawal through the log
-    write(cluster, "go", "")
+    do(cluster, "touch /shared/go")
     result(cluster, "r.Validate")
     assert description(cluster) == ""
 
@@ -91,7 +91,7 @@ def test_a_switch_that_has_begun_is_not_reported_as_failed(cluster):
     write(cluster, "r.Stop", WAIT)
     said = do(cluster, "scswitch -z -g g -h node2 --deadline 1", 3)
     assert "may still take effect" in said and "Failed" not in said
-    write(cluster, "go", "")
+    do(cluster, "touch /shared/go")
     cluster.wait_online("g", "node2")
 
 
@@ -145,7 +145,7 @@ def test_a_monitor_that_outlives_its_method_can_change_the_group(cluster):
     write(cluster, "r.Monitor_start", f"({WAIT}; scrgadm -c -g g -y RG_description=later; "
           "echo exit $? >/shared/r.later.out) >/dev/null 2>&1 &")
     do(cluster, "clrg restart g")
-    write(cluster, "go", "")
+    do(cluster, "touch /shared/go")
     assert result(cluster, "r.later") == "exit 0\n" and description(cluster) == "later"
 
 
@@ -156,5 +156,5 @@ def test_an_administrator_can_change_a_busy_group(cluster):
     change = cluster.lab.popen("node1", "scrgadm", "-c", "-g", "g", "-y", "RG_description=busy",
                                stderr=subprocess.PIPE)
     await_shell(cluster, "scha_resourcegroup_get -O RG_DESCRIPTION -G g | grep -q busy")
-    write(cluster, "go", "")
+    do(cluster, "touch /shared/go")
     assert (restart.wait(), change.wait()) == (0, 0)
