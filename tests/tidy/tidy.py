@@ -20,6 +20,7 @@ allowed = {
     ('banned', 'src/node/failfastd/failfast_client.c', 'strcpy'): 'both lengths are checked in the lines before',
     ('banned', 'src/node/failfastd/main.c', 'strcpy'): 'the length is checked in the line before',
     ('banned', 'src/node/failfastd/main.c', 'atoi'): 'a text that is not a number gives 0, which is refused as too small',
+    ('banned', 'src/base/breaks.c', 'nanosleep'): 'it waits for nothing, but leaves the processor to others',
     ('banned', 'src/base/clock.h', 'clock_gettime'): 'the one place',
     ('banned', 'src/base/log.c', 'clock_gettime'): 'needs a struct timespec',
     ('banned', 'src/cmd/install/probe.c', 'clock_gettime'): 'needs a struct timespec',
