@@ -53,16 +53,16 @@ def test_a_value(cluster):
 def test_an_rtr_file(cluster):
     lines = [f"line {n} of a long comment, which says nothing but {n * n}" for n in range(150000)]
     register(cluster, "most", 8 * MIB, lines)
-    said = register(cluster, "more", 8 * MIB + 1, lines, 3)
+    said = register(cluster, "more", 8 * MIB + 1, lines, 37)
     assert said.count("\n") == 1 and str(8 * MIB) in said
 
 
 def test_a_request(cluster):
     """A quotation mark has two bytes in a request."""
     lines = ['"' * 99999] * 90
-    register(cluster, "fits", 8 * MIB - 2000, lines)
     said = register(cluster, "over", 8 * MIB, lines, 37)
     assert said.count("\n") == 1 and "the limit is 16 MiB: make the change in smaller parts" in said
+    register(cluster, "fits", 8 * MIB - 2000, lines)
 
 
 def test_a_message_that_cannot_be_compressed(cluster):
