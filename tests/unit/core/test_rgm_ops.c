@@ -939,6 +939,18 @@ static void test_long_texts(void **state)
 		}
 }
 
+/* Groups are checked side by side.  nodecheck runs only once for resources that name the same programs, and no user (the type "full" has one). */
+static void test_check_of_many_groups(void **state)
+{
+	(void)state;
+	world_new(1, "g: a full; b svc; e svc; f full\nh: c full");
+	world_settle();
+	(void)world_trace();
+	assert_int_equal(world_ask_text(1, "{'op':'cluster_check'}").code, 0);
+	world_expect("check", "methods", world_trace(), "a.nodecheck(a/(null)) c.nodecheck(c/(null)) | a.Validate c.Validate | b.nodecheck(b/(null)) | "
+							"f.nodecheck(f/(null)) | f.Validate");
+}
+
 int main(void)
 {
 #define T(fn) cmocka_unit_test_teardown(fn, world_done)
@@ -952,7 +964,7 @@ int main(void)
 		T(test_cause_of_a_timeout), T(test_switched_on_nodes), T(test_enabled_switch_of_a_removed_node), T(test_update_where_enabled),
 		T(test_update_and_stop_take_turns), T(test_no_update_after_the_stop), T(test_monitor_check_where_enabled),
 		T(test_failed_update_is_reported), T(test_changes_in_a_row), T(test_answer_waits), T(test_disable_waits_for_stop),
-		T(test_outcomes), T(test_evacuate),
+		T(test_outcomes), T(test_check_of_many_groups), T(test_evacuate),
 		T(test_a_change_is_not_made_twice), T(test_success_is_said_when_it_is_durable),
 		T(test_requests_and_presidents), T(test_too_many_requests), T(test_long_texts),
 	};
