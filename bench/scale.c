@@ -298,7 +298,7 @@ static void create(unsigned groups)
 		change(ju_pack("{ss,ss,so}", "op", "group_add", "rg", rg, "props", props));
 		change(ju_pack("{ss,ss,ss,ss,sb,s{}}", "op", "resource_add", "rg", rg, "rs", first, "type", "T.app", "enabled", 1, "props"));
 		change(ju_pack("{ss,ss,ss,ss,sb,s{so}}", "op", "resource_add", "rg", rg, "rs", second, "type", "T.app", "enabled", 1, "props",
-			       "Resource_dependencies", json_sprintf("g%u-a", g - g % 4)));
+			       "Resource_dependencies", json_sprintf("g%u-a{ANY_NODE}", g - g % 4)));
 	}
 }
 

@@ -16,7 +16,7 @@ sys.path.insert(0, str(Path(__file__).parent.parent / os.environ.get("BUILD", "b
 
 from cluster_lab import Cluster  # noqa: E402
 from clusterlab_lib import Lab  # noqa: E402
-from proving_lab import NoEffect  # noqa: E402
+from proving_lab import NoEffect, prove  # noqa: E402
 
 NODES = ["node1", "node2", "node3"]
 TAKEOVER_MS = 5000              # all nodes share the processors of one machine
@@ -48,7 +48,7 @@ def table(g: int, managed: bool) -> dict[str, str]:
         keys |= {"rg.prop.RG_affinities": f"{affinity}g{g - back}",
                  "rg.prop.RG_dependencies": f"g{g - back if g % 4 else 0}"}
     if g % 4:
-        keys[f"rs.g{g}-server.prop.Resource_dependencies"] = f"g{g - g % 4}-server"
+        keys[f"rs.g{g}-server.prop.Resource_dependencies"] = f"g{g - g % 4}-server{{ANY_NODE}}"
     return keys
 
 
@@ -91,13 +91,16 @@ def boot_with_groups(cluster: Cluster, groups: int) -> None:
             (folder / f"rgm_rg_g{g}").write_text(f"{first}ccr_checksum\t{checksum}\n{body}")
     for node in NODES:
         cluster.lab.boot(node)
-    cluster.wait_members(timeout=600)
+    deadline = time.monotonic() + 60 + groups / 2
     while online(cluster) < groups:
-        await_calm(cluster)
+        prove(time.monotonic() < deadline, "the groups have not started\n" + cluster.last_words())
+        time.sleep(1 + groups / 500)    # a status of all groups slows the start
+    cluster.wait_members()
+    await_calm(cluster)
 
 
 def online(cluster: Cluster) -> int:
-    return sum(any(on["state"] == "ONLINE" for on in g["nodes"]) for g in cluster.status()["groups"])
+    return sum(any(on["state"] == "ONLINE" for on in g["nodes"]) for g in cluster.status().get("groups", []))
 
 
 def cpu_seconds(cluster: Cluster) -> float:

@@ -139,15 +139,15 @@ def build_release(commit: str, stage: str) -> str:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("stage", type=os.path.abspath)
-    parser.add_argument("--groups", type=int, default=2000, help="at least 40")
+    parser.add_argument("--groups", type=int, default=2000, help="at least 20")
     parser.add_argument("--rounds", type=int, default=1, help="with all groups; a tenth gets two more")
     parser.add_argument("--release", metavar="COMMIT", help="also run the changes with this release")
     parser.add_argument("--cut-off", type=float, default=11, metavar="FACTOR",
                         help="end a command of the release after so many times our duration")
     parser.add_argument("--all", action="store_true", help="also the commands that have no goal of their own")
     args = parser.parse_args()
-    if args.groups < 40 or args.rounds < 1 or args.cut_off <= 0:
-        parser.error("use at least 40 groups, at least one round, and a positive factor")
+    if args.groups < 20 or args.rounds < 1 or args.cut_off <= 0:
+        parser.error("use at least 20 groups, at least one round, and a positive factor")
     lines = TABLE + (MORE if args.all else []) + [DELETE]
     release = args.release and build_release(args.release, args.stage)
     print(f"{args.groups} linked groups, {args.rounds} round(s); in brackets: ratio to {args.groups // 10} groups",
