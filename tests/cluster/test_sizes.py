@@ -58,9 +58,9 @@ def test_an_rtr_file(cluster):
 
 
 def test_a_request(cluster):
-    """A quotation mark has two bytes in a request."""
+    """A quotation mark has two bytes in a request, and a control character has six."""
     lines = ['"' * 99999] * 90
-    said = register(cluster, "over", 8 * MIB, lines, 37)
+    said = register(cluster, "over", 8 * MIB, ["\1" * 1000, *lines], 37)
     assert said.count("\n") == 1 and "the limit is 16 MiB: make the change in smaller parts" in said
     register(cluster, "fits", 8 * MIB - 2000, lines)
 
