@@ -29,7 +29,7 @@ MORE = [
     "cluster simulate --crash node3", "clnode check-stop", "clrt list -v", "clrg list -v", "clrg status",
     "clrg show -v", "clrg export", "clrg explain +", "clrs list -v", "clrs status", "clrs show -v",
     "clrs export", "clrs set -p R_description=x +", "clrs unmonitor +", "clrs monitor +", "clrg suspend +",
-    "clrg resume +", "clrg restart +", "clnode evacuate -T 0 node3", "clrg remaster +",
+    "clrg resume +", "clnode evacuate -T 0 node3", "clrg remaster +",
 ]
 METHODS = {ONLINE: 2, CHECK: len(groups.NODES)}         # runs for each group
 FINDINGS, CUT_OFF = 1, 124      # exit status of cluster check, because a lab has no watchdog; of timeout
@@ -131,8 +131,8 @@ def compare_release(stage: str, count: int, ours: dict[str, Cost], factor: float
 
 def build_release(commit: str, stage: str) -> str:
     releases = os.environ.get("RELEASES", os.path.join(os.path.dirname(stage), "releases"))
-    subprocess.run([os.path.join(os.path.dirname(__file__), "../tests/upgrade/build-release"), commit, releases],
-                   check=True)
+    script = os.path.join(os.path.dirname(__file__), "../tests/upgrade/build-release")
+    subprocess.run([script, commit, releases], check=True)
     return os.path.abspath(f"{releases}/{commit}/build/stage")
 
 
@@ -150,8 +150,8 @@ def main() -> None:
         parser.error("use at least 20 groups, at least one round, and a positive factor")
     lines = TABLE + (MORE if args.all else []) + [DELETE]
     release = args.release and build_release(args.release, args.stage)
-    print(f"{args.groups} linked groups, {args.rounds} round(s); in brackets: ratio to {args.groups // 10} groups",
-          flush=True)
+    print(f"{args.groups} linked groups, {args.rounds} round(s); "
+          f"in brackets: ratio to {args.groups // 10} groups", flush=True)
     tenths, wholes = [one_round(args.stage, args.groups // 10, lines)], []
     for _ in range(args.rounds):        # in turns, because the speed of a shared machine drifts
         wholes.append(one_round(args.stage, args.groups, lines))

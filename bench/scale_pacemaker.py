@@ -41,7 +41,8 @@ def configuration(count: int) -> str:
     """The groups prefer different nodes in turn."""
     def primitive(name: str) -> str:
         return (f'<primitive id="{name}" class="ocf" provider="bench" type="file"><operations>'
-                f'<op id="{name}-monitor" name="monitor" interval="60s" timeout="120s"/></operations></primitive>')
+                f'<op id="{name}-monitor" name="monitor" interval="60s" timeout="120s"/>'
+                "</operations></primitive>")
 
     nodes = "".join(f'<node id="{node[-1]}" uname="{node}"/>' for node in groups.NODES)
     resources = "".join(f'<group id="g{g}">{primitive(f"a{g}")}{primitive(f"b{g}")}</group>'
@@ -69,7 +70,7 @@ def measure(cluster: Cluster, count: int, commands: list[str], detection_s: floa
         before, began = running(cluster, nodes), time.time()
         prove(len(before) < 2 * count, "the node has no resources")
         act()
-        peers.wait_until(lambda: len(running(cluster, nodes)) == 2 * count, "the start of all resources", 1800)
+        peers.wait_until(lambda: len(running(cluster, nodes)) == 2 * count, "the last start", 1800)
         return max(running(cluster, nodes).values()) - began
 
     for node in groups.NODES:
@@ -89,7 +90,8 @@ def parhelion(stage: str, count: int) -> list[float]:
         cluster.up(nodes=len(groups.NODES), clients=0, takeover_ms=groups.TAKEOVER_MS)
         commands = ["cluster import --from-pacemaker /tmp/cib && clrg online -M +", "clnode standby node3",
                     "clnode unstandby node3"]
-        return measure(cluster, count, commands, groups.TAKEOVER_MS / 1000, lambda: groups.await_calm(cluster))
+        return measure(cluster, count, commands, groups.TAKEOVER_MS / 1000,
+                       lambda: groups.await_calm(cluster))
 
 
 def pacemaker(stage: str, count: int) -> list[float]:
@@ -117,7 +119,7 @@ def main() -> None:
     ours, theirs = ([statistics.median(step) for step in zip(*side)] for side in zip(*results))
     print(f"{count} groups of two OCF resources, {rounds} round(s)")
     for name, own, other in zip(STEPS, ours, theirs):
-        print(f"{name:16}Parhelion {own:6.2f} s, Pacemaker {other:6.2f} s: we are {other / own:.1f} x as fast")
+        print(f"{name:16}we {own:6.2f} s, Pacemaker {other:6.2f} s: we are {other / own:.1f} x as fast")
 
 
 if __name__ == "__main__":

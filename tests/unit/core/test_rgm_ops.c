@@ -939,7 +939,8 @@ static void test_long_texts(void **state)
 		}
 }
 
-/* Groups are checked side by side.  nodecheck runs only once for resources that name the same programs, and no user (the type "full" has one). */
+/* Groups are checked side by side.
+ * nodecheck runs only once for resources that name the same programs, and no user (the type "full" has one). */
 static void test_check_of_many_groups(void **state)
 {
 	(void)state;
