@@ -27,6 +27,9 @@ struct core_context {
 
 #define CAUSE_SIZE 224
 
+/* A commit that has come into force.  tables: {name: content, or null}; NULL: there is none.  The rest: see struct ccr_prepare. */
+struct core_change { char tx[128], by[200]; json_t *tables, *online; };
+
 /* The actions that a core requests.  Cores append to it, so one update may hold the results of several events.  Empty arrays are NULL.
  * base/shapes/effects.varlink describes their items. */
 struct core_update {
@@ -44,7 +47,7 @@ struct core_update {
 	bool     shutdown;              /* all members leave at this position of the log */
 	nodeset  confirmed;             /* on the president: an administrator says that these absent nodes are off */
 	/* Only from the repository, for the other cores: */
-	char     table[201], tx[128];   /* the table that has changed, and the commit that changed it; "": none */
+	struct core_change change;
 	json_t  *finished;              /* CommitEnd */
 };
 void core_update_done(struct core_update *u);
@@ -88,7 +91,7 @@ struct core_ops {
 	void    (*ready)(void *core, const struct core_context *c, uint32_t node, nodeset members, nodeset ready, struct core_update *u);
 	void    (*dead)(void *core, const struct core_context *c, uint32_t node, const char *how, struct core_update *u);
 	void    (*ended)(void *core, const struct core_context *c, uint32_t node, struct core_update *u);       /* a dead node holds no data */
-	void    (*table)(void *core, const struct core_context *c, const char *table, const char *tx, struct core_update *u);   /* is new */
+	void    (*tables)(void *core, const struct core_context *c, const struct core_change *change, struct core_update *u);
 
 	/* Events of this node. */
 	void    (*committed)(void *core, const struct core_context *c, const struct core_commit *commit);

@@ -44,3 +44,8 @@ void dependency_names_on(const char *list, const char *node, unsigned id, struct
 }
 
 void dependency_names(const char *list, struct strlist *ret) { dependency_names_on(list, "", 0, ret); }
+
+const char *const dependency_lists[] = {
+	"Resource_dependencies", "Resource_dependencies_weak", "Resource_dependencies_restart",
+	"Resource_dependencies_offline_restart", NULL,
+};

@@ -2,6 +2,8 @@
 #pragma once
 #include "base/buf.h"
 
+extern const char *const dependency_lists[];    /* the names of the four properties; ends with NULL */
+
 struct dependency {
 	char *name;             /* the resource */
 	char *scope;            /* LOCAL_NODE, ANY_NODE, FROM_RG_AFFINITIES; NULL: none is given */

@@ -195,7 +195,10 @@ void admin(bool again)
 		administer_cluster(id);
 		return;
 	}
-	switch (rnd_upto(15)) {
+	switch (rnd_upto(17)) {
+	case 15: case 16:
+		administer_change(id);
+		break;
 	case 14:
 		body = chance(75) ? ju_pack("{ss,sb}", "op", "cluster_check", "again", (int)chance(30)) :
 			ju_pack("{ss,s[s],s[{ss,ss,ss,ss}]}", "op", "rehearse", "nodes", node, "steps", "op", "resource_add", "rg", "planned",
@@ -278,6 +281,7 @@ void acknowledge(uint32_t id, const json_t *answer)
 		schedule(w.now, EV_LEAVE, id, 0, NULL);
 	if (ju_int(answer, "code", 1) == 0 && ju_bool(a, "forbidden", false))
 		fail("request %s at node%u has succeeded, but had to be refused", key, id);
+	change_answered(a, answer);
 	database_answered(id, (uint64_t)ju_int(answer, "client", 0), ju_int(answer, "code", 1));
 	w.confirmed |= ju_int(answer, "code", 1) == 0 && ju_bool(a, "confirms", false);
 	if (a && ju_int(answer, "code", 1) == SCHA_ERR_SEQID && json_object_get(a, "value"))

@@ -568,6 +568,8 @@ static void check_converged(void)
 			missing("the cluster's clock of node%u differs from node1's", id);
 		check_net(id);
 		check_leftovers(id);
+		if (ccr_table(engine_ccr(w.node[id].engine), PLAN_TABLE))
+			missing("node%u still has a plan", id);
 		for (const char *name = json_object_iter_key(json_object_iter(w.node[id].disk)); name;
 		     name = json_object_iter_key(json_object_iter_next(w.node[id].disk, json_object_key_to_iter(name)))) {
 			if (json_is_string(json_object_get(w.node[id].disk, name)) && !strstr(name, ".intent") && !is_history(name) &&

@@ -1,4 +1,5 @@
 /* The disk of a node.  It can be slow, full or broken, lose writes in progress, or lie about durable data. */
+#include "core/ccr/bundle.h"
 #include "sim.h"
 
 void start_storage(uint32_t id)
@@ -20,6 +21,57 @@ uint64_t disk_gen(const json_t *disk, const char *table)
 	return sscanf(ju_str(disk, table, ""), "ccr_gennum %" SCNu64, &gen) == 1 ? gen : 0;
 }
 
+/* ---- bundles, as in src/node/clusterd/disk/bundles.c.  The disk has the committed ones in an array, oldest first. ---- */
+
+static void unpack(struct sim_node *n, const char *bundle, bool is_lost)
+{
+	_cleanup_json_ json_t *files = NULL;
+	const char *table;
+	uint64_t gen = 0;
+	json_t *text;
+
+	if (ccr_parse(bundle, strlen(bundle), &gen, &files, NULL) < 0)
+		fail("a bundle cannot be read");
+	json_object_foreach(files, table, text)
+		if (is_lost && streq(ju_str(n->disk, table, ""), json_string_value(text)) && chance(50))
+			ju_set_str(n->disk, table, chance(50) ? "" : ju_str(ju_obj(n->disk, "replaced"), table, ""));
+		else if (!is_lost && bundle_replaces(gen, json_string_value(text), ju_str(n->disk, table, NULL))) {
+			ju_set_str(ju_obj(n->disk, "replaced"), table, ju_str(n->disk, table, ""));
+			if (json_string_length(text))
+				json_object_set(n->disk, table, text);
+			else
+				json_object_del(n->disk, table);
+		}
+}
+
+void settle_bundles(struct sim_node *n)
+{
+	for (size_t i = 0; i < json_array_size(ju_arr(n->disk, "bundles")); i++)
+		unpack(n, json_string_value(json_array_get(ju_arr(n->disk, "bundles"), i)), false);
+	json_object_del(n->disk, "bundles");
+	json_object_del(n->disk, "replaced");
+}
+
+/* The file of a table may be empty, or as it was before. */
+void lose_unsynced(struct sim_node *n)
+{
+	for (size_t i = 0; i < json_array_size(ju_arr(n->disk, "bundles")); i++)
+		unpack(n, json_string_value(json_array_get(ju_arr(n->disk, "bundles"), i)), true);
+}
+
+static void commit_bundle(struct sim_node *n, const char *text, bool is_snapshot)
+{
+	if (is_snapshot)
+		settle_bundles(n);
+	if (!ju_arr(n->disk, "bundles")) {
+		ju_set_new(n->disk, "bundles", json_array());
+		ju_set_new(n->disk, "replaced", json_object());
+	}
+	ju_push(ju_arr(n->disk, "bundles"), ju_string(text));
+	unpack(n, text, false);
+	json_object_del(n->disk, BUNDLE ".intent");
+}
+
 void write_disk(struct sim_node *n, const json_t *request)
 {
 	const char *op = ju_str(request, "op", ""), *table = ju_str(request, "table", "");
@@ -35,6 +87,8 @@ void write_disk(struct sim_node *n, const json_t *request)
 		ju_set_bool(n->disk, "amnesia", ju_bool(request, "amnesia", false));
 	} else if (streq(op, "intent")) {
 		ju_set_str(n->disk, intent, ju_str(request, "text", ""));
+	} else if (streq(table, BUNDLE) && !streq(op, "drop")) {
+		commit_bundle(n, ju_str(request, "text", ""), streq(op, "write"));
 	} else if (streq(op, "commit") || streq(op, "write")) {
 		ju_set_str(n->disk, table, ju_str(request, "text", ""));
 		json_object_del(n->disk, intent);
@@ -60,10 +114,14 @@ void stored(uint32_t id)
 	const char *error = n->disk_full && needs_room ? "No space left on device"
 			  : rnd_upto(1000) < n->disk_errors && !streq(op, "history") ? "Input/output error" : NULL;
 
+	if (streq(ju_str(request, "table", ""), BUNDLE) && chance(4))
+		schedule(w.now + rnd_upto(6), EV_FAULT, id, 0, NULL);
 	n->litter |= error && streq(op, "drop");
 	json_array_remove(n->queue, 0);
 	if (!error)
 		write_disk(n, request);
+	if (n->platter || (!error && streq(op, "write")) || chance(5))
+		settle_bundles(n);
 	n->queue_due = 0;
 	engine_stored(n->engine, clock_of(n), request, error, &u);
 	json_decref(request);
@@ -86,6 +144,7 @@ void disk_lies(uint32_t id)
 		disk_is_honest(n);
 		return;
 	}
+	settle_bundles(n);
 	n->platter = json_deep_copy(n->disk);
 	trace("node%u: disk lies from now on", id);
 }
@@ -163,9 +222,11 @@ static void forget_file(uint32_t id, const json_t *said, const char *file)
 void disk_forgets(uint32_t id)
 {
 	struct sim_node *n = &w.node[id];
-	json_t *said = json_deep_copy(n->disk), *v;
+	json_t *said, *v;
 	const char *file;
 
+	settle_bundles(n);
+	said = json_deep_copy(n->disk);
 	forget_file(id, said, "epoch");
 	json_object_foreach(said, file, v)
 		if (json_is_string(v) && !strstr(file, ".intent") && !streq(file, "infrastructure"))

@@ -254,6 +254,13 @@ static void cut_all(uint32_t id)
 			crash(k, "power cut of the site");
 }
 
+/* Commits are short, so random faults seldom meet one. */
+void cut_in_commit(uint32_t id)
+{
+	if (!w.calm)
+		(chance(30) ? cut_all : power_cut)(id);
+}
+
 void fault(void)
 {
 	static const struct { unsigned weight; void (*happen)(uint32_t id); } faults[] = {

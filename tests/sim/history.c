@@ -1,4 +1,5 @@
 /* The configuration history: its file on each disk, and the final check of its content. */
+#include "core/ccr/history.h"
 #include "core/dev/disktable.h"
 #include "core/dev/unclaimed.h"
 #include "sim.h"
@@ -63,13 +64,20 @@ static bool is_in(const json_t *change)
 
 static char *check_chains(void)
 {
+	_cleanup_json_ json_t *entries = json_array();
 	json_t *next = json_object(), *e;
 	char *found = NULL;
 	size_t i;
 
 	json_array_foreach(ccr_history(engine_ccr(w.node[1].engine)), i, e) {
+		_cleanup_json_ json_t *tables = history_by_table(e);
+
+		json_array_extend(entries, tables);
+	}
+	json_array_foreach(entries, i, e) {
 		const char *table = ju_str(e, "table", "");
-		bool is_new = streq(table, UNCLAIMED_TABLE) || (streq(table, DISKTABLE) && !w.disk) || text_after(table, "rgm_el_");
+		bool is_new = streq(table, UNCLAIMED_TABLE) || (streq(table, DISKTABLE) && !w.disk) || text_after(table, "rgm_el_") ||
+			      streq(table, "rgm_rg_p");
 		int64_t first = is_new ? 0 : 1;         /* each other table exists from the beginning */
 
 		if (!found && ju_int(e, "was", 0) != ju_int(next, table, first))

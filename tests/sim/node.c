@@ -150,6 +150,7 @@ static void rejoin(uint32_t id, const char *why, const json_t *plan)
 	}
 	if (json_array_size(n->queue) && chance(50))
 		write_disk(n, json_array_get(n->queue, 0));
+	settle_bundles(n);
 	ring_leave(id);
 	boots_at = kernel_begin_undo(id, plan, &in_time);
 	node_off(n);
@@ -199,6 +200,7 @@ void take(uint32_t id, struct engine_update *update)
 		check_epoch(id, v);
 	if (u.store && engine_is_ready(n->engine)) {    /* a table changes only together with a storage request */
 		check_no_lost_update(id);
+		check_whole(id);
 		check_disks(id);
 	}
 	note_held(n);
@@ -279,6 +281,8 @@ void crash(uint32_t id, const char *why)
 		write_disk(n, json_array_get(n->queue, 0));
 	if (n->platter)
 		disk_forgets(id);
+	lose_unsynced(n);
+	settle_bundles(n);      /* its next boot does that first; the checks read the disk meanwhile */
 	node_off(n);
 	if (w.scsi2 && chance(50))              /* some disks do not notice that the holder is gone */
 		lose_reservation(id);
@@ -337,6 +341,8 @@ static void load_disk(struct sim_node *n, uint32_t id)
 		json_decref(data);
 	}
 	load_history(n);
+	if (!n->forgotten && !ju_bool(n->disk, "amnesia", false))
+		check_whole(id);
 	if (ju_bool(n->disk, "amnesia", false))
 		engine_has_amnesia(n->engine);
 	if (engine_start(n->engine, &err) < 0)

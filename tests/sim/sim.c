@@ -93,7 +93,7 @@ static void handle(struct ev *e)
 	case EV_WIRE:       wire_timer(e->node, e->arg); break;
 	case EV_DATAGRAM:   datagram(e->node, TAKE_PTR(e->data)); break;
 	case EV_REPORT:     reported(e->node); break;
-	case EV_FAULT:      fault(); break;
+	case EV_FAULT:      e->node ? cut_in_commit(e->node) : fault(); break;
 	case EV_TOKEN_LOST:
 		if (n->frozen)
 			token_lost();
@@ -167,6 +167,7 @@ static void world_done(void)
 #define SEED_SECONDS_MAX 60u    /* of processor time; no seed needs this much */
 
 enum total { SEEDS, DELIVERIES, DEATHS, ACKS, SIMULATED_MS, TAKES, FENCED, PARKINGS, REJOINS, UNDOS, THINGS, COMMITS, PROMOTIONS, RECORDS, LOSSES,
+	     CHANGES, PLANS_UNDONE,
 	     TOTALS };
 
 static void choose_timers(void)
@@ -277,6 +278,8 @@ static bool run_seed(uint64_t seed, uint64_t faults_ms, bool verbose, char failu
 	totals[DELIVERIES] += w.deliveries;
 	totals[DEATHS] += w.deaths;
 	totals[ACKS] += w.acks;
+	totals[CHANGES] += w.changes;
+	totals[PLANS_UNDONE] += w.plans_undone;
 	totals[SIMULATED_MS] += w.now;
 	totals[TAKES] += w.takes;
 	totals[FENCED] += w.fenced;
@@ -397,6 +400,7 @@ int main(int argc, char **argv)
 		failed += !WIFEXITED(status) || WEXITSTATUS(status) != 0;
 	printf("databases: %" PRIu64 " commits, %" PRIu64 " promotions, %" PRIu64 " changes of the record, %" PRIu64 " accepted losses\n",
 	       totals[COMMITS], totals[PROMOTIONS], totals[RECORDS], totals[LOSSES]);
+	printf("changes of several tables: %" PRIu64 " made, %" PRIu64 " plans undone\n", totals[CHANGES], totals[PLANS_UNDONE]);
 	printf("kernels: %" PRIu64 " undeclared disks and addresses taken, %" PRIu64 " rejoins with data\n", totals[THINGS], totals[UNDOS]);
 	printf("sim: %" PRIu64 " seeds, %.0f seeds/s, %.0f simulated hours, %" PRIu64 " deliveries, %" PRIu64 " node deaths, %" PRIu64
 	       " parkings, %" PRIu64 " rejoins, %" PRIu64

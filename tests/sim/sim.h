@@ -185,7 +185,7 @@ struct world {
 	struct { uint64_t gen; int64_t kept; char value[24]; } described_now[GROUPS];   /* kept: the last acknowledged value */
 	json_t  *epochs;                /* epoch number -> members, as seen by the first node where it came into force */
 	int64_t  newest_epoch;          /* the highest number in epochs */
-	uint64_t deliveries, deaths, acks, fenced, takes, parkings, rejoins, undos, things_taken;
+	uint64_t deliveries, deaths, acks, fenced, takes, parkings, rejoins, undos, things_taken, changes, plans_undone;
 	uint64_t commits, promotions, records, losses;  /* of the database */
 	bool     verbose;
 	uint64_t seed;
@@ -263,6 +263,8 @@ void reported(uint32_t id);
 void start_storage(uint32_t id);
 void stored(uint32_t id);
 void write_disk(struct sim_node *n, const json_t *request);
+void lose_unsynced(struct sim_node *n);         /* at a power cut */
+void settle_bundles(struct sim_node *n);
 uint64_t disk_gen(const json_t *disk, const char *table);
 void disk_lies(uint32_t id);
 void disk_forgets(uint32_t id);                         /* power cut on a node whose disk lies */
@@ -312,6 +314,7 @@ void check_database_converged(void);
 
 /* faults.c */
 void fault(void);
+void cut_in_commit(uint32_t id);
 void thaw(uint32_t id);
 void resume(uint32_t id);
 void catch_up(uint32_t id);
@@ -369,6 +372,10 @@ void check_disabled(uint32_t id, int64_t group, uint64_t key);
 void check_level(uint32_t id);
 void check_epoch(uint32_t id, const json_t *journal_entry);
 void check_no_lost_update(uint32_t id);
+/* changes.c */
+void administer_change(uint32_t id);
+void change_answered(const json_t *asked, const json_t *answer);
+void check_whole(uint32_t id);
 void check_disks(uint32_t id);
 void check_without_absent(void);
 void missing(const char *fmt, ...) _printf_(1, 2);       /* records that the cluster has not recovered yet */

@@ -191,35 +191,37 @@ static const struct net_ip *shared_ip(const char *name, const struct lh_addresse
 	return NULL;
 }
 
-static int check_group(const struct method *m, const char *rg, const struct lh_addresses *wanted, struct err *err)
+static int check_host(const struct method *m, const struct address_host *other, const struct lh_addresses *wanted, struct err *err)
 {
-	_cleanup_(networks_done) struct networks networks = { 0 };
+	const struct net_ip *ip = streq(other->resource, m->rs) ? NULL : shared_ip(other->host, wanted);
 	char text[NET_IP_TEXT];
 
-	if (group_networks(rg, m->rs, &networks, NULL) != SCHA_ERR_NOERR)
-		return 0;                       /* the resource has just been removed */
-	for (size_t i = 0; i < networks.n; i++)
-		for (size_t k = 0; k < networks.v[i].hosts.n; k++) {
-			const char *host = networks.v[i].hosts.v[k];
-			const struct net_ip *ip = shared_ip(host, wanted);
-
-			if (ip)
-				return err_set(err, -EADDRINUSE, "%s (host name %s) already belongs to resource %s of group %s",
-					       net_ip_text(ip, text), host, networks.v[i].resource, rg);
-		}
-	return 0;
+	return ip ? err_set(err, -EADDRINUSE, "%s (host name %s) already belongs to resource %s of group %s", net_ip_text(ip, text), other->host,
+			    other->resource, other->group) : 0;
 }
 
 int lh_check_unique(const struct method *m, const struct lh_addresses *wanted, struct err *err)
 {
-	_cleanup_shape_ const struct get_cluster_reply *cluster = NULL;
+	_cleanup_shape_ const struct config_reply *config = NULL;
+	json_t *addresses = json_array();
+	char text[NET_IP_TEXT];
 	int r = 0;
 
-	if (ASK_READ("GetCluster", NULL, get_cluster_reply, &cluster, err) != SCHA_ERR_NOERR)
+	for (size_t i = 0; i < wanted->n; i++)
+		ju_push(addresses, ju_string(net_ip_text(&wanted->v[i].ip, text)));
+	if (ASK_READ("Config", ju_pack("{so}", "addresses", addresses), config_reply, &config, err) != SCHA_ERR_NOERR)
 		return err_prefix(err, -EIO, "cannot compare with other resources");
-	FOR_ALL(group, cluster->groups)
-		r = r < 0 ? r : check_group(m, group, wanted, err);
-	FOR_ALL(group, cluster->unmanaged)
-		r = r < 0 ? r : check_group(m, group, wanted, err);
+	FOR_ALL(host, config->hosts)
+		r = r ?: check_host(m, host, wanted, err);
+	FOR_ALL(group, config->groups)          /* the clusterd of 0.2.0 answers with these */
+		FOR_ALL(rs, group->resources) {
+			const struct type_config *type = FIND(config->types, name, rs->type) ?: &no_type_config;
+			const struct property *list = FIND(rs->properties, name, "HostnameList");
+			_cleanup_(strlist_done) struct strlist hosts = { 0 };
+
+			strlist_split(&hosts, list && (type->is_logical_hostname || type->is_shared_address) ? list->value : "", ",");
+			FOR_ALL(host, hosts)
+				r = r ?: check_host(m, &(struct address_host) { .host = host, .resource = rs->name, .group = group->name }, wanted, err);
+		}
 	return r;
 }

@@ -67,7 +67,7 @@ static json_t *planned_reply(const json_t *plan, const char *method, const json_
 
 scha_err_t ask_cluster(const char *method, json_t *params, int timeout_ms, json_t **ret_reply, struct err *err)
 {
-	const char *path = secure_getenv(ASK_PLAN);
+	const char *path = secure_getenv(ASK_PLAN), *draft = secure_getenv("PARHELION_DRAFT");
 	_cleanup_json_ json_t *plan = path && ret_reply ? json_load_file(path, 0, NULL) : NULL;
 	json_t *planned = planned_reply(plan, method, params);
 	scha_err_t e;
@@ -77,6 +77,8 @@ scha_err_t ask_cluster(const char *method, json_t *params, int timeout_ms, json_
 		*ret_reply = json_incref(planned);
 		return SCHA_ERR_NOERR;
 	}
+	if (draft)
+		ju_set_str(params = params ?: json_object(), "draft", draft);
 	e = ask(PATH_CLUSTERD_SOCK, method, params, timeout_ms, ret_reply, err);
 	if (plan && e == SCHA_ERR_NOERR && streq(method, ASK_CLUSTER("GetCluster")))
 		(void)json_object_update(*ret_reply, ju_obj(plan, "cluster"));

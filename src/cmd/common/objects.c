@@ -266,11 +266,6 @@ bool filter_resource(const struct filter *filter, const struct objects *objects,
 
 /* ---- what depends on what ---- */
 
-const char *const dependency_lists[] = {
-	"Resource_dependencies", "Resource_dependencies_weak", "Resource_dependencies_restart",
-	"Resource_dependencies_offline_restart", NULL,
-};
-
 static void add_needed(const void *index, const char *name, struct strlist *ret)
 {
 	const struct resource_config *resource = name_index_find(index, name) ?: &no_resource_config;

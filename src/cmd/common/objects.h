@@ -1,6 +1,7 @@
 /* Resource types, groups and resources as clusterd reports them, and the selection of those that a command line names.  Borrowed values live as long
  * as the struct objects. */
 #pragma once
+#include "base/dependency.h"
 #include "base/shapes/cluster.h"
 #include "cmd/common/by_name.h"
 #include "cmd/common/options.h"
@@ -56,7 +57,6 @@ bool filter_resource(const struct filter *filter, const struct objects *objects,
 
 /* ---- what depends on what ---- */
 
-extern const char *const dependency_lists[];    /* ends with NULL */
 /* Adds the resources that these depend on, directly or not; with users: the resources that depend on these. */
 void resources_add_related(const struct resource_config_list *all, bool users, struct strlist *names);
 /* Sorts them so that each follows the resources it depends on; with users_first: precedes them. */

@@ -24,6 +24,7 @@
 #include "cmd/common/client.h"
 #include "cmd/config/ccradm.h"
 #include "cmd/config/change.h"
+#include "node/clusterd/disk/bundles.h"
 
 #define HISTORY_DIR  "/var/cluster/ccr"
 #define HISTORY_FILE "/var/cluster/ccr/history"
@@ -78,6 +79,14 @@ static char *table_path(const char *name)
 
 /* ---- reading ---- */
 
+/* After a power cut the last commit may be only in its bundle. */
+static int unpack_bundles(const struct cmdline *line)
+{
+	int r = bundles_settle();
+
+	return r < 0 ? command_failed(line, EXIT_REFUSED, "write the tables of the last change from " PATH_BUNDLES, strerror(-r)) : EXIT_OK;
+}
+
 static int read_here(struct table *t, const char *path, bool lenient)
 {
 	_cleanup_free_ char *text = NULL;
@@ -124,7 +133,7 @@ static int table_open(struct table *t, const struct cmdline *line, const char *v
 		return fail(t, "this is not a valid table name");
 	t->online = ccradm_clusterd_runs();
 	path = table_path(t->name);
-	r = t->online ? read_online(t) : read_here(t, path, false);
+	r = t->online ? read_online(t) : unpack_bundles(line) ?: read_here(t, path, false);
 	if (r == EXIT_OK)
 		t->data = t->before ? json_deep_copy(t->before) : NULL;
 	return r;
@@ -156,10 +165,10 @@ static uint64_t next_generation(bool override)
 static void record(const struct table *t, uint64_t gen)
 {
 	_cleanup_free_ char *by = xasprintf("root@%s, by hand", path_hostname());
-	const struct ccr_prepare prep = { .n = gen, .table = t->name, .data = t->data, .by = by, .cmd = t->line->text,
-					  .message = cmdline_get(t->line, OPT_MESSAGE),
+	const struct ccr_prepare prep = { .n = gen, .by = by, .cmd = t->line->text, .message = cmdline_get(t->line, OPT_MESSAGE),
 					  .at = realtime_ms() };
-	json_t *entry = history_entry(&prep, t->gen, t->before);
+	_cleanup_json_ json_t *parts = ju_pack("[o]", history_part(t->name, t->gen, t->before, t->data));
+	json_t *entry = history_entry(&prep, parts);
 
 	if (t->edited) {
 		json_object_del(entry, "set");
@@ -312,14 +321,14 @@ static int repair(struct table *t, const char *from, const char *path, bool over
 	t->edited = true;
 	if (t->data && !any_key && schema_check_table(t->name, t->data, &err) < 0)
 		return fail(t, err.text);
-	return write_here(t, path, override);
+	return unpack_bundles(t->line) ?: write_here(t, path, override);
 }
 
 int ccradm_override(const struct cmdline *line, const char *table, const json_t *changes)
 {
 	_cleanup_(table_done) struct table t = { .line = line, .name = table, .what = xasprintf("change table %s", table) };
 	_cleanup_free_ char *path = table_path(table);
-	int r = read_here(&t, path, false);
+	int r = unpack_bundles(line) ?: read_here(&t, path, false);
 
 	if (r != EXIT_OK || !t.before)
 		return r != EXIT_OK ? r : fail(&t, "there is no such table");
@@ -333,7 +342,7 @@ static int by_name(const void *a, const void *b) { return strcmp(*(char *const *
 int ccradm_read_all_here(const struct cmdline *line, json_t **ret)
 {
 	_cleanup_(strlist_done) struct strlist names = { 0 };
-	int r = EXIT_OK;
+	int r = unpack_bundles(line);
 
 	FOR_NAMES(name, "%s", path_state(PATH_CCR))
 		if (ccr_table_name_ok(name) && !text_ends_with(name, ".damaged") && !text_ends_with(name, ".tmp") && !text_ends_with(name, ".intent"))

@@ -17,7 +17,9 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "base/infrastructure.h"
 #include "base/shapes/daemons.h"
+#include "core/ccr/bundle.h"
 #include "core/ccr/history.h"
 
 #define HISTORY_FILE_MAX (2 * CCR_HISTORY_BYTES)        /* a longer history file is rewritten with only the entries that are kept */
@@ -35,6 +37,7 @@ struct ccr {
 
 	json_t  *message;       /* prep message of the commit that is being voted on; NULL: none */
 	struct ccr_prepare prep;/* its contents */
+	char    *text;          /* its file; NULL: not made yet */
 	nodeset  voters, yes;
 	bool     intent_here;
 
@@ -47,6 +50,7 @@ struct ccr {
 	bool     history_rewrite;       /* the file is damaged or differs from `history`: rewrite it */
 
 	json_t  *gathering;     /* formation: copies that are still missing; NULL: none */
+	json_t  *gathered;      /* ... and `tables` with those that have come.  They count only together: some may be of one commit */
 };
 
 /* One update may finish several commits, for example when a member leaves. */
@@ -79,16 +83,61 @@ uint64_t ccr_table_gen(const struct ccr *ccr, const char *table)
 
 uint64_t ccr_last_commit(const struct ccr *ccr) { return ccr->last; }
 
-static void set_table(struct ccr *ccr, const char *table, uint64_t gen, const json_t *data)
+uint64_t ccr_tables_gen(const struct ccr *ccr, const json_t *tables)
 {
-	ju_set_new(ccr->tables, table, ju_pack("{sI,so}", "gen", (json_int_t)gen, "data",
-					       data ? json_deep_copy(data) : json_null()));
-	ccr->last = MAX(ccr->last, gen);
+	uint64_t gen = 0;
+	const char *name;
+	json_t *data;
+
+	json_object_foreach((json_t *)tables, name, data)
+		gen = MAX(gen, ccr_table_gen(ccr, name));
+	return gen;
+}
+
+static void set_table(json_t *tables, const char *table, uint64_t gen, const json_t *data)
+{
+	ju_set_new(tables, table, ju_pack("{sI,so?}", "gen", (json_int_t)gen, "data", json_deep_copy(data)));
 }
 
 void ccr_load(struct ccr *ccr, const char *table, uint64_t gen, const json_t *data)
 {
-	set_table(ccr, table, gen, data);
+	set_table(ccr->tables, table, gen, data);
+	ccr->last = MAX(ccr->last, gen);
+}
+
+static void add_file(json_t *files, const char *table, uint64_t gen, const json_t *data)
+{
+	_cleanup_free_ char *text = ccr_format(gen, data);
+
+	ju_set_str(files, table, text);
+}
+
+/* Takes over the tables of other nodes, and writes those that differ.  Compares the contents, too: this node may have stored a commit of the same
+ * number that never came into force. */
+static void replace_tables(struct ccr *ccr, json_t *tables /* taken */, struct core_update *u)
+{
+	_cleanup_json_ json_t *files = json_object(), *old = ccr->tables;
+	const char *name;
+	json_t *value;
+
+	ccr->tables = tables;
+	json_object_foreach(tables, name, value) {
+		ccr->last = MAX(ccr->last, ccr_table_gen(ccr, name));
+		if (!json_equal(json_object_get(old, name), value))
+			add_file(files, name, ccr_table_gen(ccr, name), ccr_table(ccr, name));
+	}
+	json_object_foreach(old, name, value)
+		if (!json_object_get(tables, name))
+			ju_set_str(files, name, "");
+	if (json_object_size(files) && infra_cluster_number(ccr_table(ccr, "infrastructure"), CLUSTER_LEVEL) >= BUNDLE_LEVEL) {
+		_cleanup_free_ char *text = ccr_format(BUNDLE_SNAPSHOT, files);
+
+		ask_disk(&u->store, (struct store_request) { .op = "write", .table = BUNDLE, .text = text });
+		return;
+	}
+	json_object_foreach(files, name, value)
+		ask_disk(&u->store, (struct store_request) { .op = json_string_length(value) ? "write" : "forget", .table = name,
+							     .text = json_string_value(value) });
 }
 
 json_t *ccr_summary(const struct ccr *ccr)
@@ -172,18 +221,34 @@ const json_t *ccr_history(const struct ccr *ccr) { return ccr->history.entries; 
 
 /* ---- commit ---- */
 
-json_t *ccr_prepare_message(const struct ccr *ccr, const char *tx, const char *table, uint64_t base, const json_t *data,
-			    const struct ccr_origin *origin)
+json_t *ccr_prepare_message(const struct ccr *ccr, const struct table_commit *commit, int64_t wall_ms)
 {
-	json_t *copy = data ? json_deep_copy(data) : NULL, *message;
+	const char *only = json_object_size(commit->tables) == 1 ? json_object_iter_key(json_object_iter(commit->tables)) : NULL;
 	const struct ccr_prepare prep = {
-		.tx = tx, .n = ccr->last + 1, .table = table, .base = base, .data = copy, .by = origin->by, .cmd = origin->cmd,
-		.message = origin->message, .at = origin->wall_ms, .run = origin->run, .among = origin->among,
+		.tx = commit->tx, .n = ccr->last + 1, .table = only ?: BUNDLE, .data = only ? ju_obj(commit->tables, only) : NULL,
+		.tables = only ? NULL : commit->tables, .online = commit->online, .base = (uint64_t)commit->base, .by = commit->by,
+		.cmd = commit->cmd, .message = commit->has.message ? commit->message : NULL, .at = wall_ms, .run = commit->run,
+		.among = nodeset_from_ints(commit->among),
 	};
 
-	message = message_write(&ccr_messages[CCR_PREPARE], &prep);
-	json_decref(copy);
-	return message;
+	return message_write(&ccr_messages[CCR_PREPARE], &prep);
+}
+
+/* {name: content, or null}; caller decrefs. */
+static json_t *tables_of(const struct ccr_prepare *prep)
+{
+	return prep->tables ? json_incref((json_t *)prep->tables) : ju_pack("{sO?}", prep->table, prep->data);
+}
+
+static bool has_valid_names(const struct ccr_prepare *prep, json_t *tables)
+{
+	const char *name;
+	json_t *data;
+
+	json_object_foreach(tables, name, data)
+		if (!ccr_table_name_ok(name))
+			return false;
+	return json_object_size(tables) && streq(prep->table, BUNDLE) == (prep->tables != NULL);
 }
 
 static bool somebody_has_gone(const struct ccr *ccr, const struct ccr_prepare *prep)
@@ -191,11 +256,19 @@ static bool somebody_has_gone(const struct ccr *ccr, const struct ccr_prepare *p
 	return (prep->among & ~ccr->ready) != 0;
 }
 
-static json_t *store_request(const char *op, const struct ccr_prepare *prep, bool with_text)
+/* Makes the text of the commit at the first call. */
+static void store_commit(struct ccr *ccr, const char *op, struct core_update *u)
 {
-	_cleanup_free_ char *text = with_text ? ccr_format(prep->n, prep->data) : NULL;
+	const struct ccr_prepare *prep = &ccr->prep;
+	_cleanup_json_ json_t *files = prep->tables && !ccr->text ? json_object() : NULL;
+	const char *name;
+	json_t *data;
 
-	return store_request_json(&(struct store_request) { .op = op, .n = (int64_t)prep->n, .table = prep->table, .text = text });
+	json_object_foreach(files ? (json_t *)prep->tables : NULL, name, data)
+		add_file(files, name, prep->n, json_is_object(data) ? data : NULL);
+	ccr->text = ccr->text ?: ccr_format(prep->n, files ?: prep->data);
+	ask_disk(&u->store, (struct store_request) { .op = op, .n = (int64_t)prep->n, .table = prep->table,
+						     .text = streq(op, "drop") ? NULL : ccr->text, .voted = ccr->intent_here });
 }
 
 #define MEMBERS_CHANGED "the members changed"
@@ -215,8 +288,9 @@ bool ccr_busy(const struct ccr *ccr)
 static void on_prepare(struct ccr *ccr, const struct message *message, struct core_update *u)
 {
 	const struct ccr_prepare *prep = message_body(message);
+	_cleanup_json_ json_t *tables = tables_of(prep);
 
-	if (!ccr_table_name_ok(prep->table)) {
+	if (!has_valid_names(prep, tables)) {
 		refuse_commit(u, prep, "the name of the table is not allowed", REFUSED);
 		return;
 	}
@@ -224,7 +298,7 @@ static void on_prepare(struct ccr *ccr, const struct message *message, struct co
 		refuse_commit(u, prep, "another change was under way; try again", REFUSED_BUSY);
 		return;
 	}
-	if (prep->base != ccr_table_gen(ccr, prep->table)) {
+	if (prep->base != ccr_tables_gen(ccr, tables)) {
 		refuse_commit(u, prep, "somebody else changed this at the same time; try again", REFUSED_STALE);
 		return;
 	}
@@ -239,13 +313,14 @@ static void on_prepare(struct ccr *ccr, const struct message *message, struct co
 	ccr->yes = 0;
 	ccr->intent_here = nodeset_has(ccr->voters, ccr->self);
 	if (ccr->intent_here)
-		core_push(&u->store, store_request("intent", prep, true));
+		store_commit(ccr, "intent", u);
 }
 
 static void forget_prep(struct ccr *ccr)
 {
 	json_decref(ccr->message);
 	ccr->message = NULL;
+	free(TAKE_PTR(ccr->text));
 	ccr->voters = ccr->yes = 0;
 	ccr->intent_here = false;
 }
@@ -254,7 +329,7 @@ static void drop(struct ccr *ccr, const char *why, enum refusal how, struct core
 {
 	refuse_commit(u, &ccr->prep, why, how);
 	if (ccr->intent_here)
-		core_push(&u->store, store_request("drop", &ccr->prep, false));
+		store_commit(ccr, "drop", u);
 	forget_prep(ccr);
 }
 
@@ -262,14 +337,24 @@ static void commit_table(struct ccr *ccr, struct core_update *u)
 {
 	const struct ccr_prepare *prep = &ccr->prep;
 	struct waiting *waiting = &ccr->waiting[ccr->waiting_count++];
+	json_t *tables = tables_of(prep), *parts = json_array(), *data;
+	const char *name;
 
+	json_object_foreach(tables, name, data) {
+		data = json_is_object(data) ? data : NULL;
+		if (!streq(name, PLAN_TABLE))
+			ju_push(parts, history_part(name, ccr_table_gen(ccr, name), ccr_table(ccr, name), data));
+		set_table(ccr->tables, name, prep->n, data);
+	}
 	/* The history entry is written before the table, so a node that has the table has its entry, too.  If the table never comes into
 	 * force, history_prune() drops the entry. */
-	record(ccr, history_entry(prep, ccr_table_gen(ccr, prep->table), ccr_table(ccr, prep->table)), &u->store);
-	set_table(ccr, prep->table, prep->n, prep->data);
-	(void)snprintf(u->table, sizeof u->table, "%s", prep->table);
-	(void)snprintf(u->tx, sizeof u->tx, "%s", prep->tx);
-	core_push(&u->store, store_request("commit", prep, true));
+	if (json_array_size(parts))
+		record(ccr, history_entry(prep, parts), &u->store);
+	json_decref(parts);
+	u->change = (struct core_change) { .tables = tables, .online = json_incref((json_t *)prep->online) };
+	text_printf(u->change.by, sizeof u->change.by, "%s", prep->by);
+	text_printf(u->change.tx, sizeof u->change.tx, "%s", prep->tx);
+	store_commit(ccr, "commit", u);
 	*waiting = (struct waiting) { .n = prep->n, .left = ccr->members };
 	(void)snprintf(waiting->tx, sizeof waiting->tx, "%s", prep->tx);
 	forget_prep(ccr);
@@ -345,14 +430,6 @@ static void read_history(struct ccr *ccr, const json_t *entries)
 			ccr->history_rewrite = true;
 }
 
-static void write_table(struct ccr *ccr, const char *table, uint64_t gen, const json_t *data, struct core_update *u)
-{
-	_cleanup_free_ char *text = ccr_format(gen, data);
-
-	ask_disk(&u->store, (struct store_request) { .op = "write", .table = table, .text = text });
-	set_table(ccr, table, gen, data);
-}
-
 static void end_gathering(struct ccr *ccr, struct core_update *u);
 
 static void on_push(struct ccr *ccr, const struct message *message, struct core_update *u)
@@ -365,7 +442,7 @@ static void on_push(struct ccr *ccr, const struct message *message, struct core_
 	if (streq(push->table, HISTORY_SUMMARY))
 		read_history(ccr, push->entries);
 	else if (ccr_table_name_ok(push->table) && push->gen > ccr_table_gen(ccr, push->table))
-		write_table(ccr, push->table, push->gen, push->data, u);
+		set_table(ccr->gathered, push->table, push->gen, push->data);
 	end_gathering(ccr, u);
 }
 
@@ -450,7 +527,7 @@ static const struct record_field snapshot_fields[] = {
 
 json_t *ccr_snapshot(const struct ccr *ccr)
 {
-	json_t *tables = json_deep_copy(ccr->tables), *entries = json_copy(ccr->history.entries), *o = json_object();
+	json_t *tables = json_copy(ccr->tables), *entries = json_copy(ccr->history.entries), *o = json_object();
 	struct snapshot s = { .tables = tables, .history = entries, .message = ccr->message, .last = ccr->last, .members = ccr->members,
 			      .ready = ccr->ready, .voters = ccr->voters, .yes = ccr->yes, .waiting_count = ccr->waiting_count };
 
@@ -475,28 +552,13 @@ int ccr_restore(struct ccr *ccr, const json_t *snapshot, struct core_update *u, 
 {
 	struct message message = { 0 };
 	struct snapshot s = { 0 };
-	const char *name;
-	json_t *value;
 	int r = record_read(snapshot_fields, MESSAGE_VERSION, snapshot, &s, err);
 
 	if (r == 0 && s.message)
 		r = message_read(ccr_messages, ccr->self, s.message, &message, err);
 	if (r < 0)
 		return r;
-	json_object_foreach((json_t *)s.tables, name, value) {
-		/* Compare the contents, too: this node may have stored a commit of the same number that never came into force. */
-		if (json_equal(entry(ccr, name), value))
-			continue;
-		_cleanup_shape_ const struct snapshot_table *table = snapshot_table_read(value);
-		_cleanup_free_ char *text = ccr_format((uint64_t)table->gen, table->data);
-
-		ask_disk(&u->store, (struct store_request) { .op = "write", .table = name, .text = text });
-	}
-	json_object_foreach(ccr->tables, name, value)
-		if (!json_object_get(s.tables, name))
-			ask_disk(&u->store, (struct store_request) { .op = "forget", .table = name });
-	json_decref(ccr->tables);
-	ccr->tables = json_deep_copy(s.tables);
+	replace_tables(ccr, json_deep_copy(s.tables), u);
 	ccr->last = s.last;
 	ccr->members = s.members;
 	ccr->ready = s.ready;
@@ -584,6 +646,7 @@ static void end_gathering(struct ccr *ccr, struct core_update *u)
 {
 	if (json_object_size(ccr->gathering))
 		return;
+	replace_tables(ccr, TAKE_PTR(ccr->gathered), u);
 	read_history(ccr, ccr->unpruned);       /* a table may have come without its entry */
 	json_decref(TAKE_PTR(ccr->unpruned));
 	prune_history(ccr);
@@ -595,6 +658,7 @@ void ccr_gather(struct ccr *ccr, const json_t *const hellos[CMM_NODE_ID_MAX + 1]
 {
 	ccr_stop_gathering(ccr);
 	ccr->gathering = json_object();
+	ccr->gathered = json_copy(ccr->tables);
 	ccr->unpruned = json_copy(ccr->history.entries);
 	prune_history(ccr);     /* first, so that an entry that never came into force does not replace one of another node */
 	ask_for_tables(ccr, hellos, view, newest, u);
@@ -608,6 +672,7 @@ void ccr_stop_gathering(struct ccr *ccr)
 {
 	json_decref(ccr->gathering);
 	ccr->gathering = NULL;
+	json_decref(TAKE_PTR(ccr->gathered));
 	json_decref(TAKE_PTR(ccr->unpruned));
 }
 
@@ -628,7 +693,7 @@ struct ccr *ccr_free(struct ccr *ccr)
 	if (!ccr)
 		return NULL;
 	json_decref(ccr->tables);
-	json_decref(ccr->message);
+	forget_prep(ccr);
 	ccr_stop_gathering(ccr);
 	history_done(&ccr->history);
 	free(ccr);

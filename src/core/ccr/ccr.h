@@ -12,6 +12,7 @@
 #define CCR_TABLE_NAME_MAX 200
 #define CCR_TX_MAX 127
 #define CCR_TABLE_BYTES_MAX (64u << 20)
+#define PLAN_TABLE "change_plan"        /* exists between the commits of one request (core/ops/plan.h); the history leaves it out */
 
 /* ---- the file format ---- */
 /* "ccr_gennum\tN\nccr_checksum\tMD5\n", then a line "key\tvalue\n" for each pair, sorted; \n, \t and \\ in values are escaped.
@@ -31,7 +32,7 @@ bool ccr_table_name_ok(const char *name);
 struct ccr;
 
 extern const struct core_ops ccr_core;          /* for the engine */
-/* The repository uses these fields of struct core_update: send, table, tx, store and finished. */
+/* The repository uses these fields of struct core_update: send, change, store and finished. */
 
 struct ccr *ccr_new(uint32_t self);
 struct ccr *ccr_free(struct ccr *ccr);
@@ -51,21 +52,14 @@ const json_t *ccr_history(const struct ccr *ccr);
 /* Borrowed; NULL: no such table. */
 const json_t *ccr_table(const struct ccr *ccr, const char *table);
 uint64_t ccr_table_gen(const struct ccr *ccr, const char *table);
+uint64_t ccr_tables_gen(const struct ccr *ccr, const json_t *tables);     /* the highest one of these: {name: anything} */
 /* Each existing table once, in the order of the names. */
 void ccr_each(const struct ccr *ccr, void (*fn)(const char *table, const json_t *data, void *ctx), void *ctx);
 uint64_t ccr_last_commit(const struct ccr *ccr);
 bool ccr_busy(const struct ccr *ccr);            /* a prepare message sent now would be refused */
 
-/* For the history: the user, the command line, the reason (message; NULL: none given) and the time.  run: the same number for all changes
- * by one run of a command; 0: none given.
- * among: the ready members when the change was checked.  If one of them leaves before all have voted, the change is refused as stale.
- * Changes of votes need this: whether the cluster keeps its quorum depends on its members.  0: the members do not matter. */
-struct ccr_origin { const char *by, *cmd, *message; int64_t wall_ms, run; nodeset among; };
-/* The message that starts a commit; only the president sends it.  data NULL removes the table.  tx identifies the commit for the caller
- * that waits for its result.  base: generation of the table from which data was made; if another commit comes between, this one is
- * refused as stale. */
-json_t *ccr_prepare_message(const struct ccr *ccr, const char *tx, const char *table, uint64_t base, const json_t *data,
-			    const struct ccr_origin *origin);
+/* The message that starts a commit; only the president sends it. */
+json_t *ccr_prepare_message(const struct ccr *ccr, const struct table_commit *commit, int64_t wall_ms);
 void ccr_apply(struct ccr *ccr, const struct message *message, struct core_update *u);         /* of ccr_messages */
 /* A message of ccr_copies.  Its answers are sent outside the order of the log. */
 void ccr_copy(struct ccr *ccr, const struct message *message, struct core_update *u);

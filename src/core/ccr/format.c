@@ -6,6 +6,7 @@
 
 #include "base/buf.h"
 #include "base/json.h"
+#include "core/ccr/bundle.h"
 #include "core/ccr/ccr.h"
 
 #define REMOVED_KEY "ccr_removed"
@@ -24,14 +25,11 @@ bool ccr_table_name_ok(const char *name)
 
 static void add_escaped(struct buf *b, const char *s)
 {
-	for (; *s; s++) {
-		switch (*s) {
-		case '\n': buf_puts(b, "\\n"); break;
-		case '\t': buf_puts(b, "\\t"); break;
-		case '\r': buf_puts(b, "\\r"); break;
-		case '\\': buf_puts(b, "\\\\"); break;
-		default:   buf_add(b, s, 1);
-		}
+	for (size_t n; *s; s += n + (s[n] != '\0')) {
+		n = strcspn(s, "\n\t\r\\");
+		buf_add(b, s, n);
+		if (s[n])
+			buf_puts(b, s[n] == '\n' ? "\\n" : s[n] == '\t' ? "\\t" : s[n] == '\r' ? "\\r" : "\\\\");
 	}
 }
 
@@ -194,4 +192,14 @@ int ccr_parse_lenient(const char *text, size_t len, uint64_t *ret_gen, json_t **
 	if (r == 0)
 		*ret_data = data;
 	return r;
+}
+
+bool bundle_replaces(uint64_t bundle_gen, const char *text, const char *file)
+{
+	_cleanup_json_ json_t *data = NULL;
+	uint64_t gen;
+
+	if (streq(file ?: "", text) && (*text || !file))
+		return false;
+	return !file || ccr_parse(file, strlen(file), &gen, &data, NULL) < 0 || gen <= bundle_gen;
 }

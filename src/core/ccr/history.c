@@ -22,60 +22,75 @@ static uint64_t number_of(const json_t *entry)
 
 /* ---- an entry ---- */
 
-static json_t *value_or_null(const json_t *data, const char *key)
-{
-	json_t *v = data ? json_object_get(data, key) : NULL;
-
-	return v ? json_incref(v) : json_null();
-}
-
-static void add_change(json_t *set, const char *key, const json_t *old_data, const json_t *new_data)
-{
-	json_t *before = value_or_null(old_data, key), *after = value_or_null(new_data, key);
-
-	if (!json_equal(before, after))
-		ju_set_new(set, key, ju_pack("[O,O]", before, after));
-	json_decref(before);
-	json_decref(after);
-}
-
-static json_t *changes(const json_t *old_data, const json_t *new_data)
+json_t *history_difference(const json_t *old_data, const json_t *new_data)
 {
 	json_t *set = json_object(), *value;
 	const char *key;
 
 	json_object_foreach((json_t *)old_data, key, value)
-		add_change(set, key, old_data, new_data);
+		if (!json_equal(value, json_object_get(new_data, key)))
+			ju_set_new(set, key, ju_pack("[O,O?]", value, json_object_get(new_data, key)));
 	json_object_foreach((json_t *)new_data, key, value)
-		if (!json_object_get(set, key))
-			add_change(set, key, old_data, new_data);
+		if (!json_object_get(old_data, key))
+			ju_set_new(set, key, ju_pack("[n,O]", value));
 	return set;
 }
 
-json_t *history_entry(const struct ccr_prepare *prep, uint64_t was, const json_t *old_data)
+json_t *history_part(const char *table, uint64_t was, const json_t *old_data, const json_t *new_data)
+{
+	return ju_pack("{ss,sI,so,so*,so*}", "table", table, "was", (json_int_t)was, "set", history_difference(old_data, new_data),
+		       "made", old_data ? NULL : json_true(), "removed", new_data ? NULL : json_true());
+}
+
+static bool is_too_long(const json_t *entry)
+{
+	return json_dumpb(entry, NULL, 0, JSON_COMPACT) > (size_t)CCR_HISTORY_ENTRY_BYTES * (ju_arr(entry, "more") ? 4 : 1);
+}
+
+json_t *history_entry(const struct ccr_prepare *prep, const json_t *parts)
 {
 	_cleanup_free_ char *kept = xstrndup(prep->message ? prep->message : "", CCR_MESSAGE_MAX);
-	json_t *e = ju_pack("{sI,sI,ss,sI,ss,ss,so}", "n", (json_int_t)prep->n, "was", (json_int_t)was, "table", prep->table, "at",
-			    (json_int_t)prep->at, "by", prep->by, "cmd", prep->cmd, "set", changes(old_data, prep->data));
+	json_t *e = ju_pack("{sI,sI,ss,ss}", "n", (json_int_t)prep->n, "at", (json_int_t)prep->at, "by", prep->by, "cmd", prep->cmd), *part;
+	_cleanup_json_ json_t *more = json_copy((json_t *)parts);
+	size_t i;
 
+	json_object_update(e, json_array_get(more, 0));
+	json_array_remove(more, 0);
+	if (json_array_size(more))
+		json_object_set(e, "more", more);
 	text_trim(kept);
 	if (*kept)
 		ju_set_str(e, "message", kept);
 	if (prep->run)
 		ju_set_int(e, "run", prep->run);
-	if (!old_data)
-		ju_set_bool(e, "made", true);
-	if (!prep->data)
-		ju_set_bool(e, "removed", true);
-	_cleanup_free_ char *text = ju_dump(e);
-
-	if (strlen(text) > CCR_HISTORY_ENTRY_BYTES) {
-		json_object_del(e, "set");
-		ju_set_bool(e, "large", true);
-		if (strlen(prep->cmd) > CCR_HISTORY_ENTRY_BYTES / 2)
-			ju_set_str(e, "cmd", "(too long to be kept)");
-	}
+	if (!is_too_long(e))
+		return e;
+	json_object_del(e, "set");
+	json_array_foreach(more, i, part)
+		json_object_del(part, "set");
+	ju_set_bool(e, "large", true);
+	if (strlen(prep->cmd) > CCR_HISTORY_ENTRY_BYTES / 2)
+		ju_set_str(e, "cmd", "(too long to be kept)");
+	if (is_too_long(e))
+		json_object_del(e, "more");
 	return e;
+}
+
+json_t *history_by_table(const json_t *entry)
+{
+	json_t *first = json_copy((json_t *)entry), *all = ju_pack("[o]", first), *part;
+	size_t i;
+
+	json_object_del(first, "more");
+	json_array_foreach(ju_arr(entry, "more"), i, part) {
+		json_t *one = json_copy(first);
+
+		json_object_del(one, "made");
+		json_object_del(one, "removed");
+		json_object_update(one, part);
+		ju_push(all, one);
+	}
+	return all;
 }
 
 int history_check(const json_t *json)
@@ -163,6 +178,8 @@ bool history_prune(struct history *history, uint64_t (*gen)(void *ctx, const cha
 			continue;
 		}
 		ju_set_int(wanted, e->table, e->was);
+		FOR_EACH_READ(history_entry, part, ju_arr(e->json, "more"))
+			ju_set_int(wanted, part->table, part->was);
 	}
 	json_decref(wanted);
 	return dropped;

@@ -5,7 +5,7 @@
  *
  * was: the generation of the table before the commit (0: the table is new).  So the entries of a table are a chain that ends at its
  * generation.  message, made (the table did not exist before) and removed (it does not exist after) are present when they apply.  An
- * entry that is too long has large instead of set. */
+ * entry that is too long has large instead of set.  A commit of several tables has table, was, set, made and removed of the others in "more". */
 #pragma once
 #include <jansson.h>
 
@@ -13,7 +13,7 @@
 
 #define CCR_HISTORY_ENTRIES 512                 /* the history keeps the newest entries, at most this many, */
 #define CCR_HISTORY_BYTES   (1u << 20)          /* and at most this many bytes of text */
-#define CCR_HISTORY_ENTRY_BYTES (128u << 10)    /* an entry longer than this is kept without its values */
+#define CCR_HISTORY_ENTRY_BYTES (128u << 10)    /* a longer entry is kept without its values; of several tables: four times as long */
 #define CCR_MESSAGE_MAX 500                     /* bytes of a message; a longer one is cut */
 
 struct history {
@@ -25,8 +25,13 @@ struct history {
 void history_init(struct history *history);
 void history_done(struct history *history);
 
-/* The entry of a commit.  Every member makes it from the old and the new table.  old_data NULL: the table did not exist. */
-json_t *history_entry(const struct ccr_prepare *prep, uint64_t was, const json_t *old_data);
+/* The keys that differ: {key: [old|null, new|null]}.  NULL stands for no table.  The caller owns this and the following results. */
+json_t *history_difference(const json_t *old_data, const json_t *new_data);
+/* What a commit does to one table.  Every member makes it from the old and the new content. */
+json_t *history_part(const char *table, uint64_t was, const json_t *old_data, const json_t *new_data);
+json_t *history_entry(const struct ccr_prepare *prep, const json_t *parts);     /* of at least one part */
+/* An array with an entry for each table of this one. */
+json_t *history_by_table(const json_t *entry);
 /* -EINVAL: not a valid entry. */
 int  history_check(const json_t *entry);
 /* Inserts an entry by its number and drops the oldest ones above the limits.  False: the number is there already, or the entry is too old. */

@@ -6,6 +6,8 @@ static const struct record_field prepare[] = {
 	FIELD(struct ccr_prepare, table),
 	FIELD(struct ccr_prepare, base),
 	FIELD(struct ccr_prepare, data),
+	FIELD(struct ccr_prepare, tables, .optional = true),
+	FIELD(struct ccr_prepare, online, .optional = true),
 	FIELD(struct ccr_prepare, by),
 	FIELD(struct ccr_prepare, cmd),
 	FIELD(struct ccr_prepare, message, .optional = true),

@@ -167,11 +167,10 @@ static void read_tables(struct fencing *f, const struct ccr *ccr)
 	}
 }
 
-static void on_table(void *core, const struct core_context *c, const char *table, const char *tx, struct core_update *u)
+static void on_tables(void *core, const struct core_context *c, const struct core_change *change, struct core_update *u)
 {
-	(void)tx;
 	(void)u;
-	if (streq(table, DISKTABLE) || streq(table, "infrastructure"))
+	if (json_object_get(change->tables, DISKTABLE) || json_object_get(change->tables, "infrastructure"))
 		read_tables(core, c->ccr);
 }
 
@@ -555,7 +554,7 @@ static void check(const void *core, bool all)
 
 const struct core_ops fencing_core = {
 	.check = check, .name = "fencing", .tag = "Cluster.devices", .messages = disk_messages, .message = on_message, .members = on_members,
-	.table = on_table,
+	.tables = on_tables,
 	.worked = on_worked, .work = on_work, .isolate = on_isolate, .snapshot = snapshot, .restore = restore, .digest = digest,
 };
 

@@ -71,13 +71,13 @@ static void on_members(void *core, const struct core_context *c, const struct cm
 	discovery_touch(&inventory->discovery, c->now_ms);
 }
 
-static void on_table(void *core, const struct core_context *c, const char *table, const char *tx, struct core_update *u)
+static void on_tables(void *core, const struct core_context *c, const struct core_change *change, struct core_update *u)
 {
 	struct inventory *inventory = core;
 
-	(void)tx;
 	(void)u;
-	if (streq(table, "infrastructure") || streq(table, DISKTABLE) || streq(table, UNCLAIMED_TABLE))
+	if (json_object_get(change->tables, "infrastructure") || json_object_get(change->tables, DISKTABLE) ||
+	    json_object_get(change->tables, UNCLAIMED_TABLE))
 		discovery_touch(&inventory->discovery, c->now_ms);
 }
 
@@ -251,7 +251,7 @@ static uint64_t digest(const void *core)
 
 const struct core_ops inventory_core = {
 	.name = "inventory", .tag = "Cluster.devices", .messages = inventory_messages, .message = on_message, .members = on_members,
-	.table = on_table, .preside = on_preside, .committed = on_committed,
+	.tables = on_tables, .preside = on_preside, .committed = on_committed,
 	.worked = on_worked, .work = on_work, .snapshot = snapshot, .restore = restore, .digest = digest,
 };
 

@@ -23,7 +23,7 @@ void op_withdraw_if_due(struct op *op, const struct core_context *c, struct core
 		return;
 	if (c->now_ms < op->until_ms)
 		core_wake(u, op->until_ms);
-	else
+	else if (!op_has_committed(op->ops, op->id)) /* by the last president */
 		op_fail(op, (scha_err_t)OPS_WITHDRAWN,
 			"the cluster had not begun the request by its deadline, so it is withdrawn and "
 			"changes nothing");

@@ -128,7 +128,7 @@ static int check_switchable(struct rgm *rgm, const struct switching *to, const s
 		for (size_t i = 0; may_have_user_in(rs, rgm->rgs[g]) && i < rgm->rgs[g]->rs_count; i++) {
 			const struct rgm_rs *user = rgm->rgs[g]->rs[i];
 
-			if (declared_dependency(user, rs) == DEP_NONE && !needs_address(user, rs))
+			if (!switch_nodes(user, &user->enabled) || (declared_dependency(user, rs) == DEP_NONE && !needs_address(user, rs)))
 				continue;
 			nodes = rg_nodelist(user->rg);
 			for (uint32_t id = nodeset_next(nodes, 0); id; id = nodeset_next(nodes, id))
@@ -145,7 +145,7 @@ static int switch_one(struct rgm *rgm, struct switching *to, struct rgm_rs *rs)
 
 	if (need_steady(rgm, to->op, rs->rg) < 0 || (!to->value && need_not_system(to->op, rs->rg) < 0) ||
 	    parse_nodes(rgm, to->op, rs->rg, &to->nodes) < 0 ||
-	    (enabled && check_switchable(rgm, to, rs) < 0) ||
+	    (enabled && !(to->value && to->op->whole) && check_switchable(rgm, to, rs) < 0) ||
 	    (enabled && !to->value && !to->nodes && !to->op->args.force && need_no_file_user(to->op, rs) < 0))
 		return -EINVAL;
 	if (!to->op->data)
@@ -190,4 +190,19 @@ int start_resource_disable(struct rgm *rgm, struct op *op, struct core_update *u
 {
 	(void)u;
 	return switch_resources(rgm, op, false);
+}
+
+int check_enabled_needs(struct rgm *draft, struct op *op)
+{
+	struct switching to = { .op = op, .value = true };
+	json_t *name;
+	size_t i;
+
+	json_array_foreach(op->args.monitor ? NULL : op->args.names, i, name) {
+		const struct rgm_rs *rs = rs_find(draft, json_string_value(name));
+
+		if (rs && (parse_nodes(draft, op, NULL, &to.nodes) < 0 || check_switchable(draft, &to, rs) < 0))
+			return -EINVAL;
+	}
+	return 0;
 }

@@ -69,7 +69,7 @@ int set_group_prop(struct rgm *rgm, struct op *op, json_t *data, const char *nam
 
 	if (!info)
 		return op_fail(op, SCHA_ERR_PROP, "resource groups have no property %s", name);
-	if (info->query_only)
+	if (info->query_only && !(op_may_stop(op) && streq(info->name, "Suspend_automatic_recovery")))
 		return op_fail(op, SCHA_ERR_PROP, "property %s is set by the cluster itself", info->name);
 	if (prop_check(info, value, &canonical, &err) < 0)
 		return op_fail(op, SCHA_ERR_INVAL, "%s", err.text);
@@ -223,7 +223,7 @@ int start_group_change(struct rgm *rgm, struct op *op, struct core_update *u)
 	if (set_group_props(rgm, op, op->data) < 0 ||
 	    (is_checked && check_graph(rgm, op, rg->name, true) < 0))
 		return -EINVAL;
-	if (runs_outside(rgm, rg, ju_str(op->data, "rg.prop.Nodelist", "")))
+	if (!op_may_stop(op) && runs_outside(rgm, rg, ju_str(op->data, "rg.prop.Nodelist", "")))
 		return op_fail(
 			op, SCHA_ERR_STATE,
 			"resource group %s is online on a node that the new Nodelist leaves out: switch "
@@ -244,7 +244,9 @@ static int need_offline(struct op *op, const struct rgm_rg *rg)
 
 int check_group_remove(struct op *op, const struct rgm_rg *rg)
 {
-	if (rg->linked_by_count)
+	if (op_may_stop(op))
+		return need_steady(rg->rgm, op, rg);
+	if (!op->whole && rg->linked_by_count)
 		return op_fail(op, SCHA_ERR_DEPEND,
 			       "resource group %s names %s in its RG_dependencies or RG_affinities",
 			       rg->linked_by[0]->name, rg->name);
@@ -258,7 +260,7 @@ int start_group_remove(struct rgm *rgm, struct op *op, struct core_update *u)
 	(void)u;
 	if (!rg || need_not_system(op, rg) < 0)
 		return -EINVAL;
-	if (rg->rs_count)
+	if (rg->rs_count && !op_may_stop(op))
 		return op_fail(op, SCHA_ERR_STATE,
 			       "resource group %s still has resource %s: remove its resources first",
 			       rg->name, rg->rs[0]->name);
@@ -284,16 +286,8 @@ int start_group_manage(struct rgm *rgm, struct op *op, struct core_update *u)
 	return 0;
 }
 
-int check_group_unmanage(struct op *op, const struct rgm_rg *rg)
+int need_no_managed_user(struct op *op, const struct rgm_rg *rg)
 {
-	for (size_t i = 0; i < rg->rs_count; i++)
-		if (switch_nodes(rg->rs[i], &rg->rs[i]->enabled))
-			return op_fail(op, SCHA_ERR_STATE,
-				       "resource %s is enabled: disable the resources of group %s first "
-				       "(scswitch -n -j %s)",
-				       rg->rs[i]->name, rg->name, rg->rs[i]->name);
-	if (need_offline(op, rg) < 0)
-		return -EINVAL;
 	/* For maintenance; its users are offline, too, and do not start before it is back. */
 	if (rg_is_device_group(rg))
 		return 0;
@@ -303,6 +297,19 @@ int check_group_unmanage(struct op *op, const struct rgm_rg *rg)
 				       "resource group %s is managed and depends on %s: unmanage it first",
 				       rg->linked_by[i]->name, rg->name);
 	return 0;
+}
+
+int check_group_unmanage(struct op *op, const struct rgm_rg *rg)
+{
+	if (op_may_stop(op) && op->args.table)
+		return 0;
+	for (size_t i = 0; i < rg->rs_count; i++)
+		if (switch_nodes(rg->rs[i], &rg->rs[i]->enabled))
+			return op_fail(op, SCHA_ERR_STATE,
+				       "resource %s is enabled: disable the resources of group %s first "
+				       "(scswitch -n -j %s)",
+				       rg->rs[i]->name, rg->name, rg->rs[i]->name);
+	return need_offline(op, rg) ?: op->whole && op->args.table ? 0 : need_no_managed_user(op, rg);
 }
 
 int start_group_unmanage(struct rgm *rgm, struct op *op, struct core_update *u)

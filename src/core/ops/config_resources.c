@@ -7,13 +7,18 @@
 
 #include <errno.h>
 
+int op_graph_result(struct op *op, int r, const struct err *err)
+{
+	return r < 0 ? op_fail(op, r == -EDOM ? SCHA_ERR_INVAL : SCHA_ERR_DEPEND, "%s", err->text) : 0;
+}
+
 /* Checks the dependencies in all groups, with the new content. */
 int check_graph(struct rgm *rgm, struct op *op, const char *rg, bool complete)
 {
 	struct err err = { 0 };
-	int r = graph_check(rgm, rg, op->data, complete, &err);
 
-	return r < 0 ? op_fail(op, r == -EDOM ? SCHA_ERR_INVAL : SCHA_ERR_DEPEND, "%s", err.text) : 0;
+	op->checks_graph = true;
+	return op->whole ? 0 : op_graph_result(op, graph_check(rgm, rg, op->data, complete, &err), &err);
 }
 
 /* May the property be set now?  existing NULL: the resource is being created, and only TUNABLE NONE forbids
@@ -22,6 +27,8 @@ static int check_tunable(struct op *op, const struct rt_param *p, const struct r
 {
 	if (p->tunable == TUNE_NONE)
 		return op_fail(op, SCHA_ERR_PROP, "property %s cannot be set (TUNABLE is NONE)", p->name);
+	if (op_may_stop(op) && op->args.table) /* the plan disables the resource, or creates it anew */
+		return 0;
 	if (existing && p->tunable == TUNE_AT_CREATION)
 		return op_fail(op, SCHA_ERR_PROP, "property %s can be set only when the resource is created",
 			       p->name);
@@ -157,13 +164,13 @@ int check_new_resource(const struct rgm *rgm, struct op *op, const struct rt *rt
 			       "\"%s\" is not a valid resource name: use letters, digits, - and _, beginning "
 			       "with a letter",
 			       name);
-	if (other)
+	if (other && !json_object_get(op->leaving, name))
 		return op_fail(op, SCHA_ERR_RSRC, "resource %s exists already, in group %s", name,
 			       other->rg->name);
 	if (!rt->single_instance || !type_resource_count(rgm, rt))
 		return 0;
 	for (size_t i = 0; i < rgm->resource_count; i++)
-		if (rgm->resources[i]->rt == rt)
+		if (rgm->resources[i]->rt == rt && !json_object_get(op->leaving, rgm->resources[i]->name))
 			return op_fail(op, SCHA_ERR_STATE,
 				       "resource type %s allows one resource only, and %s exists", rt->name,
 				       rgm->resources[i]->name);
@@ -322,6 +329,8 @@ int check_resource_remove(struct rgm *rgm, struct op *op, const struct rgm_rs *r
 {
 	uint32_t up;
 
+	if (op_may_stop(op) && switch_nodes(rs, &rs->enabled))
+		return need_steady(rgm, op, rs->rg);
 	if (switch_nodes(rs, &rs->enabled))
 		return op_fail(op, SCHA_ERR_STATE,
 			       "resource %s is enabled: disable it first (scswitch -n -j %s)", rs->name,
@@ -334,14 +343,22 @@ int check_resource_remove(struct rgm *rgm, struct op *op, const struct rgm_rs *r
 		  : 0;
 }
 
-int start_resource_remove(struct rgm *rgm, struct op *op, struct core_update *u)
+void table_drop_resource(json_t *table, const char *rs)
 {
-	struct rgm_rs *rs = need_rs(rgm, op);
-	_cleanup_free_ char *prefix = NULL;
-	const struct rgm_rs *user;
+	_cleanup_free_ char *prefix = xasprintf("rs.%s.", rs);
 	const char *key;
 	void *tmp;
 	json_t *v;
+
+	json_object_foreach_safe(table, tmp, key, v)
+		if (text_after(key, prefix))
+			json_object_del(table, key);
+}
+
+int start_resource_remove(struct rgm *rgm, struct op *op, struct core_update *u)
+{
+	struct rgm_rs *rs = need_rs(rgm, op);
+	const struct rgm_rs *user;
 	int r;
 
 	(void)u;
@@ -350,13 +367,10 @@ int start_resource_remove(struct rgm *rgm, struct op *op, struct core_update *u)
 	r = check_resource_remove(rgm, op, rs);
 	if (r)
 		return r;
-	user = find_user(rgm, rs);
+	user = op->whole ? NULL : find_user(rgm, rs);
 	if (user)
 		return op_fail(op, SCHA_ERR_DEPEND, "resource %s depends on %s", user->name, rs->name);
 	change_group(op, rs->rg);
-	prefix = xasprintf("rs.%s.", rs->name);
-	json_object_foreach_safe(op->data, tmp, key, v)
-		if (strncmp(key, prefix, strlen(prefix)) == 0)
-			json_object_del(op->data, key);
+	table_drop_resource(op->data, rs->name);
 	return 0;
 }

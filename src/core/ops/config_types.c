@@ -35,7 +35,7 @@ int start_type_add(struct rgm *rgm, struct op *op, struct core_update *u)
 	if (rgm->ccr && (rt->methods[METHOD_POSITION] || rt_param_find(rt, "Election_needs")) &&
 	    ops_need_level_2("a type with elections", ccr_table(rgm->ccr, "infrastructure"), &err) < 0)
 		return op_fail(op, SCHA_ERR_STATE, "%s", err.text);
-	for (size_t i = 0; i < rgm->type_count; i++)
+	for (size_t i = 0; i < rgm->type_count && !(op_may_stop(op) && op->args.table); i++)
 		if (streq(rgm->types[i].rt->name, rt->name))
 			return op_fail(op, SCHA_ERR_INVAL, "resource type %s is registered already",
 				       rt->name);
@@ -69,7 +69,7 @@ int start_type_remove(struct rgm *rgm, struct op *op, struct core_update *u)
 				return op_fail(op, SCHA_ERR_STATE,
 					       "resource type %s is in use by resource %s", rt->name,
 					       rgm->rgs[g]->rs[i]->name);
-	if (rt->rt_system)
+	if (rt->rt_system && !(op_may_stop(op) && op->args.table))
 		return op_fail(op, SCHA_ERR_STATE, "resource type %s is a system type (RT_system is TRUE)",
 			       rt->name);
 	op->table = xasprintf("rgm_rt_%s", rt->name);

@@ -1,5 +1,7 @@
 #include "core/ops/members.h"
 
+#include "base/buf.h"
+#include "base/json.h"
 #include "core/ccr/ccr.h"
 #include "core/ops/message.h"
 #include "core/rgm/message.h"
@@ -111,11 +113,19 @@ void members_ended(struct members *m, uint32_t node)
 		TELL(m, id, ended, node);
 }
 
-void members_table(struct members *m, const char *table, const json_t *data, const char *tx)
+void members_tables(struct members *m, const json_t *commit)
 {
-	ccr_load(m->ccr, table, ccr_last_commit(m->ccr) + 1, data);
+	struct core_change change = { .tables = ju_obj(commit, "tables"), .online = ju_obj(commit, "online") };
+	uint64_t n = ccr_last_commit(m->ccr) + 1;
+	const char *name;
+	json_t *data;
+
+	text_printf(change.tx, sizeof change.tx, "%s", ju_str(commit, "tx", ""));
+	text_printf(change.by, sizeof change.by, "%s", ju_str(commit, "by", ""));
+	json_object_foreach(change.tables, name, data)
+		ccr_load(m->ccr, name, n, json_is_object(data) ? data : NULL);
 	FOR_EACH_NODE(id, m->live)
-		TELL(m, id, table, table, tx);
+		TELL(m, id, tables, &change);
 }
 
 void members_committed(struct members *m, const struct core_commit *commit)

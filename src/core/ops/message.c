@@ -6,7 +6,8 @@ static const struct record_field request[] = {
 };
 static const struct record_field response[] = {
 	FIELD(struct ops_response, id), FIELD(struct ops_response, op, .optional = true), NODE_FIELD(struct ops_response, to),
-	FIELD(struct ops_response, code), FIELD(struct ops_response, text), FIELD(struct ops_response, tool_output, .optional = true), { 0 }
+	FIELD(struct ops_response, code), FIELD(struct ops_response, text), FIELD(struct ops_response, tool_output, .optional = true),
+	FIELD(struct ops_response, results, .optional = true), FIELD(struct ops_response, outcome, .optional = true), { 0 }
 };
 static const struct record_field prepare[] = {
 	FIELD(struct ops_prepare, id), FIELD(struct ops_prepare, op), NODE_FIELD(struct ops_prepare, node),

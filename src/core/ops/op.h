@@ -19,13 +19,14 @@ struct op_args {
 	const char *method_of;          /* the caller is a running method of this group */
 	const char *rg, *rs, *type, *node, *name, *tag, *table, *text, *limit, *soft, *hard, *rtr, *path, *installed_nodes,
 		*status, *msg, *found, *address, *other, *tool, *tool_input;
-	json_t  *nodes, *names, *props, *ext, *any, *links, *data, *types, *groups, *values, *steps;
-	bool     enabled, monitor, force, preferred, kill, strict, yields, check, again;
+	json_t  *nodes, *names, *props, *ext, *any, *links, *data, *types, *groups, *values, *steps, *tables, *bases, *start;
+	bool     enabled, monitor, force, preferred, kill, strict, yields, check, again, stop;
 	int64_t  seconds, base, node_id, link, term, acks;
 };
 
 struct op_kind;
 struct change;
+struct config_change;
 struct survey;
 struct op {
 	struct op *next;
@@ -67,6 +68,15 @@ struct op {
 
 	struct change *change;          /* for a change of the cluster itself; cluster.c */
 	struct survey *survey;          /* for cluster_check, or before a switch; survey.c */
+
+	/* config_change; plan.h */
+	struct config_change *config;
+	json_t    *results;             /* PartResult */
+	const char *outcome;            /* of a failure after a commit: "undone" or "partial" */
+	/* a part of one */
+	const struct op *whole;         /* NULL: this is no part */
+	const json_t *leaving;          /* plan_leaving(): these resources do not count as existing */
+	bool       checks_graph;        /* check_graph() is due when all parts are in the draft */
 };
 
 struct ops {
@@ -78,6 +88,7 @@ struct ops {
 	const struct core_context *context;     /* president: of the present event */
 	struct { char tx[128]; uint64_t n; bool durable; } commits[COMMITS_KEPT];       /* ring */
 	size_t      commit_at;
+	uint64_t    adopted_ms;         /* when this president last found a plan without a request */
 };
 
 /* A method that must run for the request. */
@@ -130,6 +141,8 @@ struct op_kind {
 	change_aim_fn   *aim;
 	change_scrub_fn *scrub;
 	uint32_t         level;         /* the lowest level of the cluster that has this request; 0: all */
+	bool             is_step;       /* it may be a step of config_change */
+	bool             has_parts;     /* config_change_step() is its driver */
 	bool             is_report;     /* it goes to all members as RGM_STATUS, not to the president */
 	bool             ignores_group; /* a method of the group may wait for the answer, so the answer does not wait for the group */
 	bool             awaits_all;    /* the answer waits for all groups */
@@ -160,15 +173,33 @@ int op_refuse_method(struct op *op, const char *rg);
 /* True: `rg` waits for the group of the method that has sent the request, so the request has been answered as under way. */
 bool op_waits_behind_method(const struct rgm *rgm, struct op *op, const struct rgm_rg *rg);
 
+/* config_change.c */
+void config_change_step(struct rgm *rgm, struct op *op, struct core_update *u);
+void config_change_committed(struct op *op, const struct core_commit *commit);
+struct op *config_change_find(struct op *op, const char *id);   /* the part with this id, or op for one of its commits; NULL: neither */
+void config_change_free(struct config_change *c);
+int need_no_plan(struct op *op, const char *table);             /* refuses a table that an open plan changes */
+/* May the request stop what is in its way? */
+static inline bool op_may_stop(const struct op *op) { return op->whole && op->whole->args.stop; }
+
 /* tools.c */
 void tool_ran(struct op *op, const char *node, const struct rgm_ran *ran);
 
 /* ops.c */
+void op_free(struct op *op);
+void op_step(struct rgm *rgm, struct op *op, struct core_update *u);
+bool op_run_next(struct rgm *rgm, struct op *op, struct run **list, struct core_update *u);     /* false: all of the list have ended */
+bool op_is_emergency(const struct op *op);                      /* it asks no agent, and waits for no group */
+bool op_somebody_commits(const struct ops *ops);
+bool op_resumed(const struct rgm *rgm, struct op *op);          /* has the last president committed the request, but not answered? */
+bool op_has_committed(const struct ops *ops, const char *tx);
 /* Ends the request with an error.  Always returns -EINVAL, so that the caller can write "return op_fail(...)". */
 int op_fail(struct op *op, scha_err_t code, const char *fmt, ...) _printf_(3, 4);
 /* note: what the user should know all the same; "": nothing. */
 void op_succeed(struct op *op, const char *note);
-void op_commit(struct op *op, const char *table, json_t *data, uint64_t base, nodeset among, struct core_update *u);    /* see struct core_update */
+/* See struct ccr_prepare. */
+void op_commit(struct op *op, const char *table, json_t *data, uint64_t base, nodeset among, struct core_update *u);
+void op_commit_tables(struct op *op, const char *tx, json_t *tables, json_t *online, uint64_t base, nodeset among, struct core_update *u);
 /* Sends a decision for this request.  The request stays open until the decision has come back through the log. */
 void op_decide(struct op *op, struct rgm_decision *decision, struct core_update *u);
 /* The same for a message that is not a decision.  It must contain op->id. */
@@ -198,6 +229,8 @@ struct rgm_decision by_hand(const struct rgm_rg *rg, const struct op *op, enum d
 void decide_best_nodes(struct op *op, const struct rgm_rg *rg, nodeset nodes, const char *text, struct core_update *u);
 /* fitness.c: may the group be switched to these nodes?  OP_LATER: they are being checked. */
 int need_fit_nodes(struct op *op, const struct rgm_rg *rg, nodeset nodes);
+#define FILE_USER_TEXT "resource group %s is online and uses the cluster file system %s: switch it off first"
+bool stop_failed(const struct rgm *rgm, struct op *op, const struct rgm_rg *rg);        /* true: op_fail() was called */
 int need_no_file_user(struct op *op, const struct rgm_rs *filesystem /* may be NULL */);
 
 /* The checks of single changes (config_*.c).  A change of a whole table must pass them, too. */
@@ -209,6 +242,8 @@ bool runs_outside(const struct rgm *rgm, const struct rgm_rg *rg, const char *no
 int check_resource_prop(struct op *op, const struct rt *rt, const struct rgm_rs *existing, const char *rs, bool extension,
 			const char *name, const char *value, char **ret_canonical);
 int check_graph(struct rgm *rgm, struct op *op, const char *rg, bool complete);        /* checks all of op->data */
+int op_graph_result(struct op *op, int r, const struct err *err);       /* of graph_check() */
+void table_drop_resource(json_t *table, const char *rs);
 enum dep_kind declared_dependency(const struct rgm_rs *user, const struct rgm_rs *rs);   /* on any node */
 bool may_have_user_in(const struct rgm_rs *rs, const struct rgm_rg *rg);        /* a cheap first look */
 bool uses_by_name(const struct rgm_rs *user, const struct rgm_rs *address);     /* in Network_resources_used */
@@ -230,6 +265,10 @@ int add_other_properties(struct op *op, const struct rt *rt, const char *rs, jso
 int check_resource_remove(struct rgm *rgm, struct op *op, const struct rgm_rs *rs);
 int check_group_remove(struct op *op, const struct rgm_rg *rg);
 int check_group_unmanage(struct op *op, const struct rgm_rg *rg);
+int need_no_managed_user(struct op *op, const struct rgm_rg *rg);
+/* tables.c: what a table of config_change must fit in other groups, when all tables are in the draft.  old: may be NULL. */
+int check_table_needs(struct rgm *draft, struct op *op, const struct rgm_rg *rg, const struct rgm_rg *old);
+int check_enabled_needs(struct rgm *draft, struct op *op);      /* the same for a step resource_enable */
 int check_new_resource(const struct rgm *rgm, struct op *op, const struct rt *rt, const char *name);
 
 void change_group(struct op *op, const struct rgm_rg *rg);      /* copies the table of the group to op->data */

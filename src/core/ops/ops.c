@@ -19,8 +19,10 @@
 #include "core/rgm/containers.h"
 #include "core/rgm/decide.h"
 #include "core/rgm/deps.h"
+#include "core/rgm/draft.h"
 #include "core/rgm/links.h"
 
+#define ADOPT_AGAIN_MS 5000     /* after a plan could not be undone, as with a full disk */
 #define OPS_MAX 512             /* open requests; a further one is refused */
 
 int op_fail(struct op *op, scha_err_t code, const char *fmt, ...)
@@ -54,12 +56,19 @@ void op_send(struct op *op, enum rgm_message_type type, const void *body, struct
 	u_send(u, type, body);
 }
 
-void op_commit(struct op *op, const char *table, json_t *data, uint64_t base, nodeset among, struct core_update *u)
+void op_commit_tables(struct op *op, const char *tx, json_t *tables, json_t *online, uint64_t base, nodeset among, struct core_update *u)
 {
-	core_push(&u->commit, ju_pack("{ss,ss,sO,ss,ss,sI,ss*,sI,so}", "tx", op->id, "table", table, "data", data, "by", op->by, "cmd",
-				      op->args.cmd ? op->args.cmd : "", "run", (json_int_t)op->args.run, "message", op->args.message, "base",
+	core_push(&u->commit, ju_pack("{ss,sO,sO*,ss,ss,sI,ss*,sI,so}", "tx", tx, "tables", tables, "online", online, "by", op->by, "cmd",
+				      op->args.cmd ?: "", "run", (json_int_t)op->args.run, "message", op->args.message, "base",
 				      (json_int_t)base, "among", nodeset_to_json(among)));
 	op->phase = OP_COMMITTING;
+}
+
+void op_commit(struct op *op, const char *table, json_t *data, uint64_t base, nodeset among, struct core_update *u)
+{
+	_cleanup_json_ json_t *tables = ju_pack("{so}", table, json_deep_copy(data));
+
+	op_commit_tables(op, op->id, tables, NULL, base, among, u);
 }
 
 /* ---- methods ---- */
@@ -154,7 +163,7 @@ int parse_nodes(const struct rgm *rgm, struct op *op, const struct rgm_rg *rg, n
 
 /* ---- the driver ---- */
 
-static void op_free(struct op *op)
+void op_free(struct op *op)
 {
 	free(op->id);
 	free(op->by);
@@ -168,6 +177,8 @@ static void op_free(struct op *op)
 	op_runs_free(&op->update);
 	change_free(op->change);
 	survey_free(op->survey);
+	config_change_free(op->config);
+	json_decref(op->results);
 	free(op);
 }
 
@@ -204,7 +215,7 @@ static void on_request(struct ops *ops, const struct core_context *c, const stru
 	op->machine = message->from;
 	op->kind = op_kind_find(request->op);
 	*tail = op;
-	if (!op->kind || (!op->kind->start && !op->kind->aim))
+	if (!op->kind || (!op->kind->start && !op->kind->aim && !op->kind->has_parts))
 		op_fail(op, SCHA_ERR_INVAL, "the president does not know the request \"%s\"", request->op);
 	else if (op_check_args(op->kind, op->request, false, &err) < 0)
 		op_fail(op, SCHA_ERR_INVAL, "%s", err.text);
@@ -219,11 +230,11 @@ static void on_request(struct ops *ops, const struct core_context *c, const stru
 
 static struct op *op_find(struct ops *ops, const char *id)
 {
-	struct op *op = ops->first;
+	struct op *found = NULL;
 
-	while (op && !streq(op->id, id))
-		op = op->next;
-	return op;
+	for (struct op *op = ops->first; op && !found; op = op->next)
+		found = streq(op->id, id) ? op : op->config ? config_change_find(op, id) : NULL;
+	return found;
 }
 
 static void on_withdraw(struct ops *ops, const struct core_context *c, const struct ops_withdraw *withdraw)
@@ -314,14 +325,13 @@ static void on_ran(struct ops *ops, const struct message *message)
 	}
 }
 
-static void on_table(void *core, const struct core_context *c, const char *table, const char *tx, struct core_update *u)
+static void on_tables(void *core, const struct core_context *c, const struct core_change *change, struct core_update *u)
 {
 	struct ops *ops = core;
 	size_t at = ops->commit_at++ % COMMITS_KEPT;
 
-	(void)table;
 	(void)u;
-	(void)snprintf(ops->commits[at].tx, sizeof ops->commits[at].tx, "%s", tx);
+	(void)snprintf(ops->commits[at].tx, sizeof ops->commits[at].tx, "%s", change->tx);
 	ops->commits[at].n = ccr_last_commit(c->ccr);
 	ops->commits[at].durable = false;
 }
@@ -337,6 +347,10 @@ static void on_committed(void *core, const struct core_context *c, const struct 
 			ops->commits[i].durable = true;
 	if (!op || op->phase != OP_COMMITTING)
 		return;
+	if (op->config) {
+		config_change_committed(op, commit);
+		return;
+	}
 	op->phase = OP_UPDATING;
 	op->committed = commit->n;
 	if (op->change)
@@ -347,8 +361,15 @@ static void on_committed(void *core, const struct core_context *c, const struct 
 		op_fail(op, SCHA_ERR_FAIL, "the configuration could not be changed: %s; nothing was changed", commit->error);
 }
 
-/* Did the previous president commit this request, and die before it could answer? */
-static bool resumed(const struct rgm *rgm, struct op *op)
+bool op_has_committed(const struct ops *ops, const char *tx)
+{
+	for (size_t i = 0; i < COMMITS_KEPT; i++)
+		if (streq(ops->commits[i].tx, tx))
+			return true;
+	return false;
+}
+
+bool op_resumed(const struct rgm *rgm, struct op *op)
 {
 	const struct ops *ops = op->ops;
 	const char *rs = op->args.rs ? op->args.rs : json_string_value(json_array_get(op->args.names, 0));
@@ -383,7 +404,7 @@ void op_run(struct rgm *rgm, struct op *op, const struct run *run, struct core_u
 	const struct rgm_run message = {
 		.id = id, .method = run->method == METHOD_COUNT ? run->program : rt_method_names[run->method], .rs = run->rs, .type = run->type,
 		.rg = run->rg, .mode = run->mode, .timeout = run->timeout, .args = run->args, .nodes = run_nodes(rgm, run), .yields = run->yields,
-		.tool_input = op->args.tool_input,
+		.tool_input = op->args.tool_input, .draft = op->whole && run->method == METHOD_VALIDATE ? op->whole->id : NULL,
 	};
 
 	op->waiting = message.nodes;
@@ -391,8 +412,7 @@ void op_run(struct rgm *rgm, struct op *op, const struct run *run, struct core_u
 		u_send(u, RGM_RUN, &message);
 }
 
-/* Runs the next method of the list; false: all have ended. */
-static bool run_next(struct rgm *rgm, struct op *op, struct run **list, struct core_update *u)
+bool op_run_next(struct rgm *rgm, struct op *op, struct run **list, struct core_update *u)
 {
 	while (!op->waiting && *list) {
 		struct run *run = *list;
@@ -477,7 +497,7 @@ static void settle(struct rgm *rgm, struct op *op, struct core_update *u)
 	op->phase = OP_DONE;
 }
 
-static bool somebody_commits(const struct ops *ops)
+bool op_somebody_commits(const struct ops *ops)
 {
 	for (const struct op *op = ops->first; op; op = op->next)
 		if (op->phase == OP_COMMITTING)
@@ -491,7 +511,7 @@ static void commit_change(struct rgm *rgm, struct op *op, struct core_update *u)
 {
 	const struct rgm_rg *rg;
 
-	if (somebody_commits(op->ops))
+	if (op_somebody_commits(op->ops) || need_no_plan(op, op->table) < 0)
 		return;
 	rg = rg_find(rgm, op->rg);
 	op->was_online = rg && rg_nodes_in(rg, RG_MASK_ONLINE);
@@ -500,9 +520,9 @@ static void commit_change(struct rgm *rgm, struct op *op, struct core_update *u)
 
 static void rebuild(struct rgm *rgm, struct op *op, struct core_update *u)
 {
-	if (somebody_commits(op->ops))
+	if (op_somebody_commits(op->ops))
 		return;
-	if (resumed(rgm, op))           /* the previous president has already committed this change */
+	if (op_resumed(rgm, op))           /* the previous president has already committed this change */
 		return;
 	free(op->table);
 	op->table = NULL;
@@ -519,8 +539,7 @@ static void rebuild(struct rgm *rgm, struct op *op, struct core_update *u)
 		op->phase = OP_UPDATING;
 }
 
-/* An emergency asks no agent, and waits for no group. */
-static bool is_emergency(const struct op *op)
+bool op_is_emergency(const struct op *op)
 {
 	return op->args.force && op->kind->may_be_emergency;
 }
@@ -531,7 +550,7 @@ static int start(struct rgm *rgm, struct op *op, struct core_update *u)
 	size_t sent = json_array_size(u->send);
 	int r = op->kind->start(rgm, op, u);
 
-	if (r < 0 || op->args.check || is_emergency(op) || op_refuse_method(op, op->kind->awaits_all ? NULL : op->rg) == 0)
+	if (r < 0 || op->args.check || op_is_emergency(op) || op_refuse_method(op, op->kind->awaits_all ? NULL : op->rg) == 0)
 		return r;
 	while (json_array_size(u->send) > sent)
 		(void)json_array_remove(u->send, sent);
@@ -540,12 +559,12 @@ static int start(struct rgm *rgm, struct op *op, struct core_update *u)
 
 static void finish_at_once(struct rgm *rgm, struct op *op, struct core_update *u)
 {
-	while (run_next(rgm, op, &op->update, u))
+	while (op_run_next(rgm, op, &op->update, u))
 		op->waiting = 0;
 	op->phase = OP_DONE;
 }
 
-static void op_step(struct rgm *rgm, struct op *op, struct core_update *u)
+void op_step(struct rgm *rgm, struct op *op, struct core_update *u)
 {
 	enum op_phase before;
 
@@ -553,18 +572,18 @@ static void op_step(struct rgm *rgm, struct op *op, struct core_update *u)
 		before = op->phase;
 		switch (op->phase) {
 		case OP_NEW:
-			if (resumed(rgm, op))
+			if (op_resumed(rgm, op))
 				break;
 			if (start(rgm, op, u) != 0 || op->phase != OP_NEW)
 				break;
-			if (is_emergency(op))
+			if (op_is_emergency(op))
 				op_runs_free(&op->validate);
 			op->phase = op->validate ? OP_VALIDATING : op->data ? OP_WAITING_TO_COMMIT : OP_UPDATING;
 			break;
 		case OP_VALIDATING:
 			if (!op->waiting)
 				set_text(&op->same, NULL);
-			if (!op->waiting && !run_next(rgm, op, &op->validate, u))
+			if (!op->waiting && !op_run_next(rgm, op, &op->validate, u))
 				op->phase = op->args.check ? OP_DONE : OP_WAITING_TO_COMMIT;
 			break;
 		case OP_CHECKING:
@@ -584,9 +603,9 @@ static void op_step(struct rgm *rgm, struct op *op, struct core_update *u)
 			op->phase = OP_SETTLING;
 			break;
 		case OP_SETTLING:
-			if (is_emergency(op))
+			if (op_is_emergency(op))
 				finish_at_once(rgm, op, u);
-			else if (!op->waiting && !op->in_flight && !run_next(rgm, op, &op->update, u))
+			else if (!op->waiting && !op->in_flight && !op_run_next(rgm, op, &op->update, u))
 				settle(rgm, op, u);
 			break;
 		case OP_DONE:
@@ -628,17 +647,38 @@ static void advance(struct ops *ops, const struct core_context *c, struct core_u
 		if (op->phase != OP_DONE && op->kind->aim && is_its_turn(op))
 			step_change(op, c, u);
 		else if (op->phase != OP_DONE && !op->kind->aim)
-			op_step(ops->rgm, op, u);
+			(op->kind->has_parts ? config_change_step : op_step)(ops->rgm, op, u);
 		if (op->phase != OP_DONE) {
 			at = &op->next;
 			continue;
 		}
 		core_send(u, &ops_messages[OPS_RESPONSE], &(struct ops_response) {
 			  .id = op->id, .op = op->kind ? op->kind->about.name : NULL, .to = op->machine, .code = op->code,
-			  .text = op->text ? op->text : "", .tool_output = op->tool_output });
+			  .text = op->text ? op->text : "", .tool_output = op->tool_output, .results = op->results, .outcome = op->outcome });
 		*at = op->next;
 		op_free(op);
 	}
+}
+
+/* The president that has made the plan is gone.  The request comes again only if its client is still there. */
+static void adopt_plan(struct ops *ops, const struct core_context *c, struct core_update *u)
+{
+	const json_t *plan = c->ccr ? ccr_table(c->ccr, PLAN_TABLE) : NULL;
+	_cleanup_json_ json_t *json = NULL;
+	struct message message;
+
+	if (!plan || op_find(ops, ju_str(plan, "id", "")))
+		return;
+	if (ops->adopted_ms && c->now_ms < ops->adopted_ms + ADOPT_AGAIN_MS) {
+		core_wake(u, ops->adopted_ms + ADOPT_AGAIN_MS);
+		return;
+	}
+	ops->adopted_ms = c->now_ms;
+	json = message_write(&ops_messages[OPS_REQUEST], &(struct ops_request) { ju_str(plan, "id", ""), "config_change", ju_str(plan, "by", "") });
+	ju_set_str(json, "cmd", ju_str(plan, "cmd", ""));
+	ju_set_int(json, "run", strtoll(ju_str(plan, "run", ""), NULL, 10));
+	if (message_read(ops_messages, (uint32_t)strtoul(ju_str(plan, "machine", ""), NULL, 10), json, &message, NULL) > 0)
+		on_request(ops, c, &message, u);
 }
 
 static void on_preside(void *core, const struct core_context *c, bool president, struct core_update *u)
@@ -652,6 +692,7 @@ static void on_preside(void *core, const struct core_context *c, bool president,
 		return;
 	ops->context = c;
 	deps_index(ops->rgm);
+	adopt_plan(ops, c, u);
 	advance(ops, c, u);
 	for (const struct op *op = ops->first; op; op = op->next)
 		assert(op->phase != OP_DONE);
@@ -659,14 +700,15 @@ static void on_preside(void *core, const struct core_context *c, bool president,
 
 /* ---- what every member reads ---- */
 
-static void on_response(const struct core_context *c, const struct message *message, struct core_update *u)
+static void on_response(struct ops *ops, const struct core_context *c, const struct message *message, struct core_update *u)
 {
 	const struct ops_response *response = message_body(message);
 	const struct op_kind *kind = response->op ? op_kind_find(response->op) : NULL;
 
 	if (response->to == c->self)
-		core_push(&u->answer, ju_pack("{ss,sI,ss,sO*}", "id", response->id, "code", (json_int_t)response->code, "text", response->text,
-					      "tool_output", response->tool_output));
+		core_push(&u->answer, ju_pack("{ss,sI,ss,sO*,sO*,ss*}", "id", response->id, "code", (json_int_t)response->code, "text", response->text,
+					      "tool_output", response->tool_output, "results", response->results, "outcome", response->outcome));
+	drafts_drop(ops->rgm, response->id, ~(nodeset)0);
 	u->shutdown |= kind && kind->ends_cluster && response->code == SCHA_ERR_NOERR;
 }
 
@@ -745,7 +787,7 @@ static void on_message(void *core, const struct core_context *c, const struct me
 		return;
 	switch ((enum ops_message_type)(message->kind - ops_messages)) {
 	case OPS_REQUEST:  on_request(ops, c, message, u); break;
-	case OPS_RESPONSE: on_response(c, message, u); break;
+	case OPS_RESPONSE: on_response(ops, c, message, u); break;
 	case OPS_PREPARE:  on_prepare(c, message, u); break;
 	case OPS_PREPARED: on_prepared(ops, message); break;
 	case OPS_NOTICE:   on_notice(message, u); break;
@@ -775,7 +817,7 @@ static void check(const void *core, bool all)
 }
 
 const struct core_ops ops_core = {
-	.check = check, .name = "ops", .tag = "Cluster.RGM.rgmd", .messages = ops_messages, .message = on_message, .table = on_table,
+	.check = check, .name = "ops", .tag = "Cluster.RGM.rgmd", .messages = ops_messages, .message = on_message, .tables = on_tables,
 	.committed = on_committed,
 	.worked = on_worked, .preside = on_preside,
 };

@@ -26,11 +26,16 @@ int ops_check(const json_t *request, enum op_right *ret_right, struct err *err);
 int ops_need_level(const char *op, uint32_t level, struct err *err);
 /* The same for a feature of level 2.  what: its name, for the message. */
 int ops_need_level_2(const char *what, const json_t *infrastructure, struct err *err);
+bool ops_is_step(const char *op);        /* may it be a step of config_change? */
 /* Does the request change the cluster itself, not the groups that run on it? */
 bool ops_changes_cluster(const char *op);
 /* The message for the president.  to: its node; 0: any.  by: the user who asks.  The caller owns the result. */
 json_t *ops_request_message(const json_t *request, const char *id, const char *by, uint32_t to);
 json_t *ops_withdraw_message(const char *id);   /* the caller has gone; needs level 3 */
+
+/* Checks a request config_change without its methods, and returns its plan (plan.h) with the "tables" that change; else {code, message,
+ * results}.  Caller decrefs. */
+json_t *ops_plan(struct rgm *rgm, const json_t *request);
 
 /* For the interface description and tests: the requests in order.  NULL: there is no more. */
 struct op_description { const char *name, *args, *help; enum op_right right; };

@@ -320,13 +320,13 @@ void simulation_table(struct simulation *r, const char *table, uint64_t gen, con
 
 static void commit_table(struct simulation *r, const struct table_commit *c)
 {
-	members_table(&r->members, c->table, c->data, c->tx);
+	members_tables(&r->members, c->json);
 	members_committed(&r->members, &(struct core_commit) { .tx = c->tx, .n = ccr_last_commit(r->members.ccr) });
 }
 
 void simulation_commit(struct simulation *r, const char *table, const json_t *data)
 {
-	ju_push(r->commits, ju_pack("{ss,ss,sO}", "tx", "", "table", table, "data", (json_t *)data));
+	ju_push(r->commits, ju_pack("{ss,s{sO}}", "tx", "", "tables", table, (json_t *)data));
 }
 
 static void deliver(struct simulation *r, uint32_t from, const json_t *m)

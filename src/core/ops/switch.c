@@ -17,7 +17,7 @@
 #define HOLD_LEAST_S      1     /* even if 0 was requested, because groups leave the node only during a hold */
 
 /* If the group or a user of its disks failed to stop, the request fails with this reason. */
-static bool stop_failed(const struct rgm *rgm, struct op *op, const struct rgm_rg *rg)
+bool stop_failed(const struct rgm *rgm, struct op *op, const struct rgm_rg *rg)
 {
 	nodeset bad = rg_nodes_in(rg, IN(RG_ERROR_STOP_FAILED));
 
@@ -62,10 +62,9 @@ static int check_nodes(const struct rgm *rgm, struct op *op, const struct rgm_rg
 
 int need_no_file_user(struct op *op, const struct rgm_rs *filesystem)
 {
-	const struct rgm_rs *user = filesystem ? rs_file_user(filesystem) : NULL;
+	const struct rgm_rs *user = filesystem ? rs_file_user(filesystem->rg->rgm, filesystem) : NULL;
 
-	return user ? op_fail(op, SCHA_ERR_DEPEND, "resource group %s is online and uses the cluster file system %s: switch it off first",
-			      user->rg->name, rs_prop(filesystem, "MountPoint")) : 0;
+	return user ? op_fail(op, SCHA_ERR_DEPEND, FILE_USER_TEXT, user->rg->name, rs_prop(filesystem, "MountPoint")) : 0;
 }
 
 void decide_best_nodes(struct op *op, const struct rgm_rg *rg, nodeset nodes, const char *text, struct core_update *u)

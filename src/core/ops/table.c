@@ -63,8 +63,12 @@ static const struct argument {
 	ARGUMENT(again,    "bool", "check only the groups that have findings"),
 	ARGUMENT(types,    "[string]string", "with check: RTR texts of resource types that are registered together with this change"),
 	ARGUMENT(groups,   "[]string", "with check: resource groups that are changed together with this table"),
-	ARGUMENT(steps,    "[]object", "requests about types, groups and resources, in their order; the last one is a resource_add or, "
+	ARGUMENT(steps,    "[]object", "requests about types, groups and resources, in their order; for rehearse the last one is a resource_add or, "
 		 "at level 3, a resource_change"),
+	ARGUMENT(tables,   "[string]?[string]string", "the complete new content of each table; null: remove it"),
+	ARGUMENT(bases,    "[string]int", "base of these tables; the others may have any generation"),
+	ARGUMENT(start,    "[]string", "resource groups that come online with the change"),
+	ARGUMENT(stop,     "bool", "stop, move or create anew what is in the way of the change; a step may remove what runs"),
 	ARGUMENT(tool,     "string", "a tool of a replicated database: compare, log or recopy"),
 	ARGUMENT(tool_input, "string", "what the tool is to do; the journal does not record it"),
 	ARGUMENT(message,  "string", "why the request is made, for the history; every request may have it"),
@@ -81,18 +85,20 @@ static const struct argument {
 
 /* Arguments with ? may be missing. */
 static const struct op_kind kinds[] = {
-	{ { "type_add", "rtr path? installed_nodes? type?", "registers a resource type", CONFIG }, start_type_add, outcome_none },
-	{ { "type_remove", "type", "unregisters a resource type", CONFIG }, start_type_remove, outcome_none },
+	{ { "type_add", "rtr path? installed_nodes? type?", "registers a resource type", CONFIG }, start_type_add, outcome_none, .is_step = true },
+	{ { "type_remove", "type", "unregisters a resource type", CONFIG }, start_type_remove, outcome_none, .is_step = true },
 	{ { "type_change", "type installed_nodes? props?", "changes the nodes that have the type, or RT_system", CONFIG },
-	  start_type_change, outcome_none },
+	  start_type_change, outcome_none, .is_step = true },
 	{ { "type_refresh", "rtr", "gives a registered type a newer declaration that has all its methods and properties; needs level 2", CONFIG },
 	  start_type_refresh, outcome_none, .level = 2 },
-	{ { "group_add", "rg props?", "creates a resource group; it is unmanaged", CONFIG }, start_group_add, outcome_none },
+	{ { "group_add", "rg props?", "creates a resource group; it is unmanaged", CONFIG }, start_group_add, outcome_none, .is_step = true },
 	{ { "group_change", "rg props force?", "sets properties of a resource group", CONFIG }, start_group_change, outcome_none,
-	  .may_be_emergency = true },
-	{ { "group_remove", "rg", "removes a resource group without resources", CONFIG }, start_group_remove, outcome_none },
-	{ { "group_manage", "rg", "brings a resource group under the management of the cluster", OPERATES }, start_group_manage, outcome_none },
-	{ { "group_unmanage", "rg", "ends the management of a resource group that is offline", OPERATES }, start_group_unmanage, outcome_none },
+	  .may_be_emergency = true, .is_step = true },
+	{ { "group_remove", "rg", "removes a resource group without resources", CONFIG }, start_group_remove, outcome_none, .is_step = true },
+	{ { "group_manage", "rg", "brings a resource group under the management of the cluster", OPERATES }, start_group_manage, outcome_none,
+	  .is_step = true },
+	{ { "group_unmanage", "rg", "ends the management of a resource group that is offline", OPERATES }, start_group_unmanage, outcome_none,
+	  .is_step = true },
 	{ { "group_bring", "rg", "manages the group, enables and monitors all its resources, brings it online", OPERATES },
 	  start_group_bring, outcome_online, after_bring },
 	{ { "group_switch", "rg nodes? preferred? force?", "brings the group online on these nodes and offline on all others", OPERATES },
@@ -101,9 +107,9 @@ static const struct op_kind kinds[] = {
 	{ { "group_restart", "rg nodes", "takes the group offline on these nodes and brings it online there again", OPERATES },
 	  start_group_restart, outcome_restart },
 	{ { "group_suspend", "rg kill?", "the cluster no longer moves or restarts the group by itself", OPERATES },
-	  start_group_suspend, outcome_none, after_suspend },
+	  start_group_suspend, outcome_none, after_suspend, .is_step = true },
 	{ { "group_resume", "rg", "the cluster moves and restarts the group by itself again", OPERATES },
-	  start_group_resume, outcome_none, after_resume },
+	  start_group_resume, outcome_none, after_resume, .is_step = true },
 	{ { "group_quiesce", "rg kill?", "waits for the running methods of the group; it is neither restarted nor moved", OPERATES },
 	  start_group_quiesce, outcome_none },
 	{ { "group_remaster", "rg", "moves the group to its best nodes, as Failback would", OPERATES }, start_group_remaster, outcome_none },
@@ -112,14 +118,15 @@ static const struct op_kind kinds[] = {
 	{ { "node_leave", "node seconds?", "moves all groups away from the node and starts none there, because clusterd will stop on it; "
 	    "if that would cost the quorum, it first waits for absent nodes", CONFIG },
 	  start_node_leave, outcome_node_leave, .settled = node_is_settled, .awaits_all = true },
-	{ { "resource_add", "rs type rg props? ext? any? enabled?", "creates a resource", CONFIG }, start_resource_add, outcome_enable },
+	{ { "resource_add", "rs type rg props? ext? any? enabled?", "creates a resource", CONFIG }, start_resource_add, outcome_enable,
+	  .is_step = true },
 	{ { "resource_change", "rs props? ext? any? force?", "sets properties of a resource; Type_version: moves it to that version of its type",
-	    CONFIG }, start_resource_change, outcome_none, .may_be_emergency = true },
-	{ { "resource_remove", "rs", "removes a disabled resource", CONFIG }, start_resource_remove, outcome_none },
+	    CONFIG }, start_resource_change, outcome_none, .may_be_emergency = true, .is_step = true },
+	{ { "resource_remove", "rs", "removes a disabled resource", CONFIG }, start_resource_remove, outcome_none, .is_step = true },
 	{ { "resource_enable", "names monitor? nodes?", "enables resources, or their monitors, on these nodes; no nodes: on all", OPERATES },
-	  start_resource_enable, outcome_enable },
+	  start_resource_enable, outcome_enable, .is_step = true },
 	{ { "resource_disable", "names monitor? nodes? force?", "disables resources, or their monitors, on these nodes; no nodes: on all", OPERATES },
-	  start_resource_disable, outcome_offline },
+	  start_resource_disable, outcome_offline, .is_step = true },
 	{ { "resource_clear", "rs nodes", "clears the state STOP_FAILED of a resource", OPERATES }, start_resource_clear, outcome_none },
 	{ { "resource_tool", "rs tool nodes tool_input? seconds?", "runs a tool of the resource's type on these nodes, and returns its output; "
 	    "seconds: its timeout; needs level 3", CONFIG }, start_resource_tool, outcome_none, .level = 3 },
@@ -133,6 +140,8 @@ static const struct op_kind kinds[] = {
 	{ { "table_change", "table base data check? types? groups?", "replaces a table of the repository, with the checks of the other requests",
 	    CONFIG },
 	  start_table_change, outcome_none },
+	{ { "config_change", "tables? bases? steps? start? stop? check? force?", "changes any number of tables as a whole: first by tables, then "
+	    "by steps; force: without Validate; needs level 3, and the rights of its steps", CONFIG }, .has_parts = true, .level = 3 },
 	{ { "node_add", "name links node_id?", "adds a node; all others have to be members", CONFIG }, .aim = aim_node_add },
 	{ { "node_remove", "node", "removes a node that is down", CONFIG }, .aim = aim_node_remove },
 	{ { "node_set", "node props", "sets privatehostname, reboot_on_path_failure, standby, fence.LEVEL.NAME", CONFIG }, .aim = aim_node_set },
@@ -202,6 +211,8 @@ const struct op_kind *op_kind_find(const char *name)
 			return &kinds[i];
 	return NULL;
 }
+
+bool ops_is_step(const char *op) { return op_kind_find(op) && op_kind_find(op)->is_step; }
 
 bool ops_changes_cluster(const char *op)
 {
@@ -297,6 +308,24 @@ static int check_values(json_t *values, struct err *err)
 				    VALUES_MAX, VALUE_NAME_BYTES, VALUE_BYTES);
 }
 
+static int check_steps(const json_t *request, enum op_right *ret_right, struct err *err)
+{
+	json_t *step;
+	size_t i;
+
+	*ret_right = json_object_get(request, "tables") || json_object_get(request, "stop") ? CONFIG : OPERATES;
+	json_array_foreach(ju_arr(request, "steps"), i, step) {
+		const struct op_kind *kind = op_kind_find(ju_str(step, "op", ""));
+
+		if (!kind || !kind->is_step)
+			return err_set(err, -EINVAL, "\"%s\" cannot be a step: send it as a request of its own", ju_str(step, "op", ""));
+		if (op_check_args(kind, step, true, err) < 0)
+			return -EINVAL;
+		*ret_right = MAX(*ret_right, kind->about.right);
+	}
+	return 0;
+}
+
 int ops_check(const json_t *request, enum op_right *ret_right, struct err *err)
 {
 	const char *op = ju_str(request, "op", NULL);
@@ -305,5 +334,6 @@ int ops_check(const json_t *request, enum op_right *ret_right, struct err *err)
 	if (!kind)
 		return op ? err_set(err, -EINVAL, "there is no request \"%s\"", op) : err_set(err, -EINVAL, "the request has no \"op\"");
 	*ret_right = kind->about.right;
-	return op_check_args(kind, request, true, err) ?: check_values(ju_obj(request, "values"), err);
+	return op_check_args(kind, request, true, err) ?: kind->has_parts ? check_steps(request, ret_right, err)
+									 : check_values(ju_obj(request, "values"), err);
 }

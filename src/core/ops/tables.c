@@ -10,7 +10,7 @@
 #include "core/dev/unclaimed.h"
 #include "core/ops/op.h"
 #include "core/ops/heartbeat.h"
-#include "core/ops/ops.h"
+#include "core/ops/plan.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -23,14 +23,12 @@
 #include "core/rgm/deps.h"
 #include "core/rgm/record.h"
 
-#define TABLE_RT "rgm_rt_"
-#define TABLE_RG "rgm_rg_"
-
 struct change {
 	struct rgm *rgm;
 	struct op  *op;
 	const char *table, *name;       /* name: table without its prefix */
 	const json_t *before, *after;   /* NULL: no such table */
+	json_t     *group_args;         /* for Validate of the resources that stay: the properties of the group that change */
 	struct rt **made;               /* types that the same change registers; freed at the end */
 	size_t      made_count;
 };
@@ -184,10 +182,10 @@ static int change_type(struct change *c)
 		return start_type_remove(c->rgm, op, &none);
 	if (!c->after)
 		return 0;               /* the groups change first, so this cannot check yet whether the type is in use */
-	if (c->before && (!same(c->before, c->after, "rtr") || !same(c->before, c->after, "path")))
+	if (c->before && !op_may_stop(op) && (!same(c->before, c->after, "rtr") || !same(c->before, c->after, "path")))
 		return op_fail(op, SCHA_ERR_INVAL, "resource type %s: its registration cannot be changed: remove the type and "
 			       "register it again (scrgadm -r -t %s, scrgadm -a -t %s)", c->name, c->name, c->name);
-	if (c->before) {
+	if (c->before && !op_may_stop(op)) {
 		if (need_installed_nodes(c->rgm, op) < 0)
 			return -EINVAL;
 		op->table = xstrdup(c->table);
@@ -261,6 +259,13 @@ static int change_group_props(struct change *c)
 			ju_set_new(c->op->data, key, json_incref(v));
 		else if (set_group_prop(c->rgm, c->op, c->op->data, key + 8, json_string_value(v)) < 0)
 			return -EINVAL;
+	}
+	for (size_t i = 0; c->op->whole && i < group_prop_count(); i++) {
+		const struct prop_info *info = group_prop_at(i);
+		const char *value = ju_strf(c->op->data, info->dflt ?: "", "rg.prop.%s", info->name);
+
+		if (!info->query_only && !streq(value, ju_strf(c->before, info->dflt ?: "", "rg.prop.%s", info->name)))
+			add_validate_arg(c->group_args, "-g", info->name, value);
 	}
 	return 0;
 }
@@ -385,7 +390,7 @@ static int copy_switches(struct change *c, const char *rs)
 
 static int change_resource(struct change *c, const struct rgm_rg *rg, const char *rs, const char *type)
 {
-	const struct rgm_rs *existing = rg ? rg_rs_find(rg, rs) : NULL;
+	const struct rgm_rs *existing = rg && !json_object_get(c->op->leaving, rs) ? rg_rs_find(rg, rs) : NULL;
 	const struct rt *rt = find_type(c, type);
 	json_t *args;
 	int r;
@@ -400,7 +405,7 @@ static int change_resource(struct change *c, const struct rgm_rg *rg, const char
 	put_rs(c->op->data, rt->name, rs, "type");
 	if (copy_switches(c, rs) < 0)
 		return -EINVAL;
-	args = json_array();
+	args = existing ? json_copy(c->group_args) : json_array();
 	r = change_rs_properties(c, rt, existing, rs, args);
 	if (r == 0 && !existing)
 		r = add_other_properties(c->op, rt, rs, args);
@@ -440,8 +445,7 @@ static int check_enabled(struct change *c, const char *rs, const char *list)
 	return 0;
 }
 
-/* Checks the dependencies of the new table.  Their order does not matter, but there must be no circle. */
-static int check_dependencies(struct change *c)
+static int check_all_enabled(struct change *c)
 {
 	const char *key, *rest;
 	char name[256];
@@ -451,7 +455,14 @@ static int check_dependencies(struct change *c)
 		if (rs_key(key, name, &rest) && strncmp(rest, "prop.", 5) == 0 && dep_list_kind(rest + 5) >= DEP_STRONG &&
 		    check_enabled(c, name, json_string_value(v)) < 0)
 			return -EINVAL;
-	return check_graph(c->rgm, c->op, c->name, !(checking(c->op) && json_array_size(c->op->args.groups)));
+	return 0;
+}
+
+int check_table_needs(struct rgm *draft, struct op *op, const struct rgm_rg *rg, const struct rgm_rg *old)
+{
+	if (old && old->managed && !rg->managed && need_no_managed_user(op, rg) < 0)
+		return -EINVAL;
+	return op->data ? check_all_enabled(&(struct change) { .rgm = draft, .op = op }) : 0;
 }
 
 static int change_resources(struct change *c, const struct rgm_rg *rg)
@@ -468,7 +479,9 @@ static int change_resources(struct change *c, const struct rgm_rg *rg)
 		if (streq(rest, "type") && change_resource(c, rg, name, json_string_value(v)) < 0)
 			return -EINVAL;
 	}
-	return check_dependencies(c);
+	if (!c->op->whole && check_all_enabled(c) < 0)
+		return -EINVAL;
+	return check_graph(c->rgm, c->op, c->name, !(checking(c->op) && json_array_size(c->op->args.groups)));
 }
 
 /* Removed resources, and a group that is removed or unmanaged, must not run. */
@@ -499,7 +512,8 @@ static int change_group_table(struct change *c)
 	r = rg ? check_removals(c, rg) : 0;
 	if (r)
 		return r;
-	if (rg && !strieq(ju_str(c->after, "rg.prop.RG_system", c->after ? "FALSE" : "TRUE"), "FALSE") && need_not_system(op, rg) < 0)
+	if (rg && !op_may_stop(op) && !strieq(ju_str(c->after, "rg.prop.RG_system", c->after ? "FALSE" : "TRUE"), "FALSE") &&
+	    need_not_system(op, rg) < 0)
 		return -EINVAL;
 	if (!c->after) {
 		op->data = json_null();
@@ -508,7 +522,7 @@ static int change_group_table(struct change *c)
 	op->data = ju_pack("{ss}", "rg.managed", ju_str(c->after, "rg.managed", "FALSE"));
 	if (change_group_props(c) < 0 || change_resources(c, rg) < 0)
 		return -EINVAL;
-	if (rg && runs_outside(c->rgm, rg, ju_str(op->data, "rg.prop.Nodelist", "")))
+	if (rg && !op_may_stop(op) && runs_outside(c->rgm, rg, ju_str(op->data, "rg.prop.Nodelist", "")))
 		return op_fail(op, SCHA_ERR_STATE, "resource group %s is online on a node that the new Nodelist leaves out: switch "
 			       "it away first", rg->name);
 	if (rg)
@@ -539,9 +553,9 @@ static int fail_stale(struct op *op, const struct ccr *ccr, const char *table, i
 	const json_t *entries = ccr_history(ccr);
 	const json_t *last = NULL;
 
-	for (size_t i = json_array_size(entries); i > 0 && !last; i--)
-		if (streq(ju_str(json_array_get(entries, i - 1), "table", ""), table))
-			last = json_array_get(entries, i - 1);
+	for (size_t i = 0; i < json_array_size(entries); i++)
+		if ((uint64_t)ju_int(json_array_get(entries, i), "n", 0) == ccr_table_gen(ccr, table))
+			last = json_array_get(entries, i);
 	return op_fail(op, SCHA_ERR_SEQID, "table %s was changed meanwhile by %s with \"%.300s\" (generation %lld, now %llu); this request "
 		       "is refused", table, last ? ju_str(last, "by", "?") : "somebody", last ? ju_str(last, "cmd", "") : "?",
 		       (long long)base, (unsigned long long)ccr_table_gen(ccr, table));
@@ -549,7 +563,8 @@ static int fail_stale(struct op *op, const struct ccr *ccr, const char *table, i
 
 int start_table_change(struct rgm *rgm, struct op *op, struct core_update *u)
 {
-	struct change c = { .rgm = rgm, .op = op, .table = op->args.table };
+	_cleanup_json_ json_t *group_args = json_array();
+	struct change c = { .rgm = rgm, .op = op, .table = op->args.table, .group_args = group_args };
 	int64_t base = op->args.base;
 	struct err err = { 0 };
 	int r;

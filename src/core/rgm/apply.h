@@ -13,6 +13,8 @@ void on_container(struct rgm *rgm, const struct message *message, struct core_up
 
 /* apply_decision.c */
 void on_decision(struct rgm *rgm, const struct message *message, struct core_update *u);
+/* As the decisions "auto" and "off" of this user. */
+void rg_switch_with_commit(struct rgm_rg *rg, bool online, const char *by);
 void clear_failures(struct rgm_rg *rg);
 
 /* apply_report.c */

@@ -166,6 +166,8 @@ void on_report(struct rgm *rgm, const struct message *message, struct core_updat
 	}
 	if (report->hard)
 		on_hard(rgm, rg, node_to_end(rgm, rg, from), report, u);
+	if (report->settled > rg->all.on[from].settled)
+		rg_states_changed(rg);
 	if (report->settled)
 		rg->all.on[from].settled = report->settled;
 	if (report->failed)

@@ -50,7 +50,7 @@ nodeset rs_init_nodes(const struct rgm_rg *rg, const struct rt *rt)
 
 static void add_managed(struct managed_list *list, struct rgm_rg *rg)
 {
-	for (size_t i = 0; rg->managed && i < rg->rs_count; i++) {
+	for (size_t i = 0; rg->managed && !rg->rgm->is_draft && i < rg->rs_count; i++) {
 		const struct rgm_rs *rs = rg->rs[i];
 		bool asked = rs->rt->methods[METHOD_FINI] && nodeset_has(rs_init_nodes(rg, rs->rt), rg->rgm->self);
 

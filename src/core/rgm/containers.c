@@ -10,6 +10,7 @@
  * 2. Resources with Global_zone are on the machine.  Their stop methods run before their groups go elsewhere.
  * 3. A guest is freed when all its methods have ended.  So no method reaches the next life of the container. */
 #include "core/rgm/containers.h"
+#include "core/rgm/draft.h"
 #include "core/rgm/method_exec.h"
 
 #define RETRY_MS 1000           /* after a request has failed */
@@ -62,14 +63,8 @@ uint32_t rgm_self(const struct rgm *rgm) { return rgm->self; }
 
 struct rgm *guest_new(struct rgm *rgm, uint32_t id)
 {
-	const struct core_context context = { .self = id, .clock_ms = rgm->now_ms, .ccr = rgm->ccr };
-	_cleanup_json_ json_t *snapshot = rgm_snapshot(rgm);
-	struct rgm *guest = rgm_new(id);
-	struct core_update notes = { 0 };       /* about invalid tables; the machine has logged them */
-	int r = rgm_core.restore(guest, &context, snapshot, &notes, NULL);
+	struct rgm *guest = rgm_copy(rgm, id);
 
-	assert(r == 0);
-	core_update_done(&notes);
 	guest->run_counter = ++rgm->guest_counter << RUN_BITS;
 	rgm->hosted[id].phase = HOSTED_RUNNING;
 	return rgm->hosted[id].guest = guest;

@@ -172,15 +172,20 @@ bool dep_met(const struct rgm_rs *rs, const struct rs_dep *dep, uint32_t node)
 /* Is the resource starting?  A group that waits for others does not count (it is PENDING_ONLINE_BLOCKED), so there are no circular waits. */
 static bool is_coming(const struct rgm_rs *rs, uint32_t node)
 {
-	return rs->all.on[node].state == RS_STARTING ||
-	       (rs->rg->all.on[node].state == RG_PENDING_ONLINE && rs_enabled(rs, node) && rs->all.on[node].state == RS_OFFLINE);
+	const struct rg_node *group = &rs->rg->all.on[node];
+	bool works = group->state == RG_PENDING_ONLINE || (group->state == RG_ONLINE && group->settled < rs->rg->gen);
+
+	return rs->all.on[node].state == RS_STARTING || (works && rs_enabled(rs, node) && rs->all.on[node].state == RS_OFFLINE);
 }
 
-/* Is the resource stopping? */
+/* Is the resource stopping, or about to?  One commit may disable it together with what it depends on. */
 static bool is_going(const struct rgm_rs *rs, uint32_t node)
 {
+	const struct rg_node *group = &rs->rg->all.on[node];
+	bool leaves = group->state == RG_PENDING_OFFLINE || (!rs_enabled(rs, node) && group->settled < rs->rg->gen);
+
 	return rs->all.on[node].state == RS_STOPPING ||
-	       (rs->rg->all.on[node].state == RG_PENDING_OFFLINE && rs->all.on[node].state != RS_OFFLINE && rs->all.on[node].state != RS_STOP_FAILED);
+	       (leaves && rs->all.on[node].state != RS_OFFLINE && rs->all.on[node].state != RS_STOP_FAILED);
 }
 
 bool deps_hold_start(const struct rgm_rs *rs, uint32_t node, enum dep_kind least)

@@ -6,6 +6,7 @@
 #include "core/rgm/apply.h"
 #include "core/rgm/containers.h"
 #include "core/rgm/deps.h"
+#include "core/rgm/draft.h"
 #include "core/rgm/election.h"
 #include "core/rgm/holdings.h"
 #include "core/rgm/last_wishes.h"
@@ -87,6 +88,7 @@ static void on_members(void *core, const struct core_context *c, const struct cm
 {
 	count_change(core, NULL);
 	rgm_membership(at(core, c), members, u);
+	drafts_drop(core, NULL, members->ready);
 	TELL_GUESTS(core, u, on_members, c, members);
 }
 
@@ -113,16 +115,17 @@ static void on_ended(void *core, const struct core_context *c, uint32_t node, st
 	TELL_GUESTS(core, u, on_ended, c, node);
 }
 
-static void on_table(void *core, const struct core_context *c, const char *table, const char *tx,
-		     struct core_update *u)
+static void on_tables(void *core, const struct core_context *c, const struct core_change *change, struct core_update *u)
 {
-	struct err err = { 0 };
+	const char *first = json_object_iter_key(json_object_iter(change->tables)), *name;
+	json_t *online;
 
-	if (rgm_load_table(at(core, c), table, ccr_table_gen(c->ccr, table), ccr_table(c->ccr, table), u,
-			   &err) < 0)
-		core_note(u, "error", "%s", err.text);
-	count_change(core, text_after(table, "rgm_rg_"));
-	TELL_GUESTS(core, u, on_table, c, table, tx);
+	rgm_load_tables(at(core, c), change->tables, u);
+	json_object_foreach(change->online, name, online)
+		if (rg_find(core, name))
+			rg_switch_with_commit(rg_find(core, name), json_is_true(online), change->by);
+	count_change(core, json_object_size(change->tables) == 1 && !change->online ? text_after(first, TABLE_RG) : NULL);
+	TELL_GUESTS(core, u, on_tables, c, change);
 }
 
 static void on_committed(void *core, const struct core_context *c, const struct core_commit *commit)
@@ -246,7 +249,7 @@ const struct core_ops rgm_core = {
 	.committed = on_committed,
 	.dead = on_dead,
 	.ended = on_ended,
-	.table = on_table,
+	.tables = on_tables,
 	.ran = on_ran,
 	.work = on_work,
 	.preside = on_preside,

@@ -21,10 +21,9 @@ static bool names_point(const struct rgm_rs *rs, const char *point)
 	       text_has_word(rs_prop(rs, "ServicePaths") ?: "", ",", point);
 }
 
-const struct rgm_rs *rs_file_user(const struct rgm_rs *filesystem)
+const struct rgm_rs *rs_file_user(const struct rgm *rgm, const struct rgm_rs *filesystem)
 {
 	const char *point = filesystem->rt->is_filesystem ? rs_prop(filesystem, "MountPoint") : NULL;
-	const struct rgm *rgm = filesystem->rg->rgm;
 
 	for (size_t g = 0; point && *point && g < rgm->rg_count; g++) {
 		const struct rgm_rg *rg = rgm->rgs[g];

@@ -11,9 +11,6 @@
 
 #include <errno.h>
 
-#define TABLE_RG "rgm_rg_"
-#define TABLE_RT "rgm_rt_"
-
 /* ---- infrastructure ---- */
 
 static enum standby standby_of(const json_t *data, uint32_t id)

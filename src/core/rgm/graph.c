@@ -93,8 +93,6 @@ static int check_circles(struct rgm *rgm, const struct rgm_rg *rg, struct err *e
 	struct search s = { .rgm = rgm };
 	_cleanup_(buf_done) struct buf text = { 0 };
 
-	for (size_t i = 0; i < rgm->resource_count; i++)
-		rgm->resources[i]->mark = MARK_NONE;
 	for (size_t i = 0; i < rg->rs_count; i++)
 		if (visit(&s, rg->rs[i]))
 			break;
@@ -199,6 +197,12 @@ static int check_new(struct rgm *rgm, struct rgm_rg *rg, bool complete, struct e
 	return check_circles(rgm, rg, err);
 }
 
+/* The marks of one search stay for the next, so all groups together cost one search. */
+int graph_check_draft(const struct rgm_rg *old, struct rgm_rg *rg, struct err *err)
+{
+	return check_new(rg->rgm, rg, true, err) ?: modes_check(old, rg, err) < 0 ? -EDOM : 0;
+}
+
 int graph_check(struct rgm *rgm, const char *name, const json_t *data, bool complete, struct err *err)
 {
 	struct rgm_rg *rg = rg_from_table(rgm, name, data), *old;
@@ -210,10 +214,9 @@ int graph_check(struct rgm *rgm, const char *name, const json_t *data, bool comp
 	r = check_gone(rg_find(rgm, name), rg, err);
 	old = rg_swap(rgm, name, rg);
 	deps_index(rgm);
-	if (r == 0)
-		r = check_new(rgm, rg, complete, err);
-	if (r == 0 && modes_check(old, rg, err) < 0)
-		r = -EDOM;
+	for (size_t i = 0; i < rgm->resource_count; i++)
+		rgm->resources[i]->mark = MARK_NONE;
+	r = r ?: check_new(rgm, rg, complete, err) ?: modes_check(old, rg, err) < 0 ? -EDOM : 0;
 	rg_swap(rgm, name, old);
 	rg_free(rg);
 	deps_index(rgm);

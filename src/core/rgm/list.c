@@ -5,6 +5,7 @@
 #include "core/rgm/election.h"
 #include "core/rgm/links.h"
 
+#include <arpa/inet.h>
 #include <stdio.h>
 #include <strings.h>
 
@@ -373,6 +374,27 @@ json_t *rgm_config_head(const struct rgm *rgm)
 	for (size_t i = 0; i < rgm->type_count; i++)
 		ju_push(types, rt_config_json(rgm->types[i].rt, rgm->types[i].path));
 	return ju_pack("{ss,so}", "cluster", rgm->cluster_name ? rgm->cluster_name : "", "types", types);
+}
+
+json_t *rgm_address_config(const struct rgm *rgm, const json_t *addresses)
+{
+	json_t *hosts = json_array();
+
+	for (size_t i = 0; i < rgm->resource_count; i++) {
+		const struct rgm_rs *rs = rgm->resources[i];
+		_cleanup_(strlist_done) struct strlist names = { 0 };
+
+		strlist_split(&names, rs_is_address(rs) ? rs_prop(rs, "HostnameList") ?: "" : "", ",");
+		FOR_ALL(name, names) {
+			bool may_be = inet_pton(AF_INET, name, &(struct in_addr) { 0 }) != 1;
+
+			for (size_t k = 0; k < json_array_size(addresses); k++)
+				may_be |= streq(json_string_value(json_array_get(addresses, k)) ?: "", name);
+			if (may_be)
+				ju_push(hosts, ju_pack("{ss,ss,ss}", "host", name, "resource", rs->name, "group", rs->rg->name));
+		}
+	}
+	return ju_pack("{ss,s[],s[],so}", "cluster", rgm->cluster_name ?: "", "types", "groups", "hosts", hosts);
 }
 
 json_t *rgm_group_config(const struct rgm *rgm, const char *name)

@@ -70,6 +70,7 @@ static const struct record_field run[] = {
 	FIELD(struct rgm_run, rg),
 	FIELD(struct rgm_run, mode, .optional = true),
 	FIELD(struct rgm_run, tool_input, .optional = true),
+	FIELD(struct rgm_run, draft, .optional = true),
 	FIELD(struct rgm_run, timeout),
 	FIELD(struct rgm_run, args, .optional = true),
 	NODES_FIELD(struct rgm_run, nodes),
@@ -110,6 +111,7 @@ static const struct record_field holds[] = {
 	{ 0 }
 };
 static const struct record_field noted[] = { NODE_FIELD(struct rgm_noted, node), FIELD(struct rgm_noted, n), { 0 } };
+static const struct record_field draft[] = { FIELD(struct rgm_draft, id), FIELD(struct rgm_draft, tables), { 0 } };
 
 const struct message_kind rgm_messages[RGM_MESSAGE_COUNT + 1] = {
 	[RGM_DECISION] = MESSAGE_KIND("rgm.dec", struct rgm_decision, decision),
@@ -129,4 +131,5 @@ const struct message_kind rgm_messages[RGM_MESSAGE_COUNT + 1] = {
 	[RGM_POSITION] = MESSAGE_KIND("rgm.position", struct rgm_position, position),
 	[RGM_HOLDS]    = MESSAGE_KIND("rgm.holds", struct rgm_holds, holds),
 	[RGM_NOTED]    = MESSAGE_KIND("rgm.noted", struct rgm_noted, noted),
+	[RGM_DRAFT]    = MESSAGE_KIND("rgm.draft", struct rgm_draft, draft),
 };

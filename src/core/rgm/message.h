@@ -6,7 +6,7 @@
 
 enum rgm_message_type {
 	RGM_DECISION, RGM_DRAIN, RGM_HOLD, RGM_REPORT, RGM_PREPARED, RGM_STATUS, RGM_RUN, RGM_RAN, RGM_END, RGM_RECONFIGURE, RGM_CUT_OFF,
-	RGM_CONTAINER, RGM_FITNESS, RGM_REACH, RGM_POSITION, RGM_HOLDS, RGM_NOTED, RGM_MESSAGE_COUNT
+	RGM_CONTAINER, RGM_FITNESS, RGM_REACH, RGM_POSITION, RGM_HOLDS, RGM_NOTED, RGM_DRAFT, RGM_MESSAGE_COUNT
 };
 extern const struct message_kind rgm_messages[RGM_MESSAGE_COUNT + 1];
 
@@ -71,7 +71,15 @@ struct rgm_status { const char *id, *rg, *rs, *status, *msg, *found; const json_
 #define NODECHECK "nodecheck"
 #define REHEARSE  "rehearse"
 #define TOOL      "tool"
-struct rgm_run { const char *id, *method, *rs, *type, *rg, *mode, *tool_input; int64_t timeout; const json_t *args; nodeset nodes; bool yields; };
+struct rgm_run {
+	const char *id, *method, *rs, *type, *rg, *mode, *tool_input;
+	const char *draft;              /* the method reads the draft with this id; NULL: the present configuration */
+	int64_t  timeout;
+	const json_t *args;
+	nodeset  nodes;
+	bool     yields;
+};
+struct rgm_draft { const char *id; const json_t *tables; };     /* from the president, at level 3; draft.h */
 struct rgm_ran { const char *id; int64_t exit; bool timed_out, yielded; const char *output, *stuck, *tool_output; };
 
 /* From the president, at level 2: all findings of a group, as GroupFinding, and the nodes that they call unfit. */

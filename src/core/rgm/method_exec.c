@@ -754,7 +754,7 @@ static void take_result(struct rgm *rgm, uint64_t run, const struct method_resul
 struct ad_hoc {
 	struct ad_hoc *next;            /* a later request */
 	uint64_t run;
-	char    *id, *rs, *rg;
+	char    *id, *rs, *rg, *draft;
 	enum rt_method method;          /* METHOD_COUNT: `program` runs */
 	const char *program;
 	json_t  *waiting;               /* its arguments; NULL: the method runs */
@@ -766,6 +766,7 @@ struct ad_hoc {
 static void ad_hoc_free(struct ad_hoc *what)
 {
 	free(what->id);
+	free(what->draft);
 	json_decref(what->waiting);
 	free(what->rg);
 	free(what->rs);
@@ -844,7 +845,8 @@ static void launch_ad_hoc(struct rgm *rgm, struct core_update *u)
 			_cleanup_json_ json_t *watch = rs ? holdings_watch(rs, METHOD_UPDATE) : NULL;
 
 			exec_launch(rgm, what->on_machine, (struct method_run) { .run = (int64_t)what->run, .rg = what->rg, .rs = what->rs,
-				    .method = ad_hoc_name(what), .timeout = what->timeout, .watch = watch }, TAKE_PTR(what->waiting), u);
+				    .method = ad_hoc_name(what), .timeout = what->timeout, .watch = watch, .draft = what->draft },
+				    TAKE_PTR(what->waiting), u);
 		}
 		at = &what->next;
 	}
@@ -877,7 +879,7 @@ static json_t *program_argv(const struct rgm_run *run, const struct rt *rt, cons
 void exec_run_for_request(struct rgm *rgm, const struct message *message, struct core_update *u)
 {
 	const struct rgm_run *run = message_body(message);
-	const struct rt *rt = type_find(rgm, run->type);
+	const struct rt *rt = type_find(nodeset_has(run->nodes, rgm->self) ? rgm_draft(rgm, run->draft) : rgm, run->type);
 	const char *program = streq(run->method, NODECHECK) ? NODECHECK : streq(run->method, REHEARSE) ? REHEARSE :
 			      streq(run->method, TOOL) && rt && run->mode ? TOOL : NULL;
 	int method = program ? METHOD_COUNT : name_index(rt_method_names, METHOD_COUNT, run->method);
@@ -899,6 +901,7 @@ void exec_run_for_request(struct rgm *rgm, const struct message *message, struct
 	what = xcalloc(1, sizeof *what);
 	*what = (struct ad_hoc) { .run = ++rgm->run_counter, .id = xstrdup(run->id), .method = (enum rt_method)method, .rs = xstrdup(run->rs),
 				  .rg = xstrdup(run->rg), .waiting = argv, .timeout = run->timeout, .yields = run->yields, .program = program };
+	set_text(&what->draft, run->draft);
 	what->on_machine = rt && runs_on_machine(rt, rs_find(rgm, run->rs)) && !has_argument(argv, "Global_zone_override=FALSE");
 	add_ad_hoc(rgm, what, u);
 }

@@ -1,6 +1,7 @@
 /* The model: finds objects, reads their properties, and counts their versions. */
 #include "base/infrastructure.h"
 #include "core/rgm/containers.h"
+#include "core/rgm/draft.h"
 #include "core/rgm/holdings.h"
 #include "core/rgm/load.h"
 #include "core/rgm/method_exec.h"
@@ -507,6 +508,7 @@ static void rgm_clear(struct rgm *rgm)
 	json_decref(rgm->records.names);
 	json_decref(rgm->data.cluster_fs);
 	holdings_free(rgm);
+	drafts_drop(rgm, NULL, 0);
 	for (size_t i = 0; i < rgm->type_count; i++) {
 		rt_free(rgm->types[i].rt);
 		free(rgm->types[i].path);

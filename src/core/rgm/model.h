@@ -9,6 +9,8 @@
 #include "core/rgm/rgm.h"
 
 #define FAILURES_PER_NODE 2             /* start failures within Pingpong_interval that rule a node out */
+#define TABLE_RG "rgm_rg_"
+#define TABLE_RT "rgm_rt_"
 #define HOLDINGS_LEVEL 3u               /* from this level on, nodes say in the log what they hold */
 
 enum phase { PHASE_OFF, PHASE_PRENET, PHASE_UP, PHASE_MONITORED };
@@ -300,6 +302,8 @@ struct rgm {
 		nodeset  parked, exposed;       /* see struct cmm_membership */
 	} data;
 	struct claims *claims;          /* what this node holds, and has told the members; holdings.c */
+	struct draft *drafts;           /* draft.c */
+	bool     is_draft;              /* it runs no methods */
 	bool     presiding;
 	bool     spare;                 /* the others have a quorum without this node */
 	uint64_t moves;                 /* replicated: number of changes of where groups run and who is a member; the cluster key of the 2.x API */
@@ -388,6 +392,8 @@ int  name_index(const char *const *names, size_t n, const char *name);          
 /* graph.c: may the table of the group become `data`?  complete: all objects that it depends on must exist already.  -EDOM: RG_mode or the
  * numbers of primaries are wrong; -EINVAL: its dependencies or affinities are. */
 int graph_check(struct rgm *rgm, const char *rg, const json_t *data, bool complete, struct err *err);
+/* The same for a group of a draft that has all tables.  old: the group before the change, or NULL. */
+int graph_check_draft(const struct rgm_rg *old, struct rgm_rg *rg, struct err *err);
 
 /* list.c: the addresses that a resource uses: Network_resources_used, and all addresses that it depends on.  Caller decrefs. */
 json_t *rgm_network_resources(const struct rgm *rgm, const struct rgm_rs *rs);

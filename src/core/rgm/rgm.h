@@ -48,6 +48,12 @@ nodeset rgm_with_containers(const struct rgm *rgm, nodeset nodes);      /* adds 
 const struct rgm *rgm_for_caller(const struct rgm *rgm, const char *zone, const char *resource /* may be NULL */);
 uint32_t rgm_self(const struct rgm *rgm);
 
+/* The model with the tables of this open request; rgm itself if there is none (id may be NULL).  Borrowed until the next event. */
+const struct rgm *rgm_draft(const struct rgm *rgm, const char *id);
+/* Validate gets what is new about its own resource and group as arguments, and reads what is old.  Corrects a group or type of a draft for that,
+ * and returns it.  rgm: not the draft. */
+json_t *rgm_before_validate(const struct rgm *rgm, const char *resource, json_t *reply);
+
 /* The repository, from which listings read the tables.  Borrowed. */
 struct ccr;
 void rgm_set_ccr(struct rgm *rgm, const struct ccr *ccr);
@@ -113,6 +119,7 @@ json_t *rgm_status(const struct rgm *rgm);
  * no group of that name. */
 json_t *rgm_status_head(const struct rgm *rgm);
 json_t *rgm_config_head(const struct rgm *rgm);
+json_t *rgm_address_config(const struct rgm *rgm, const json_t *addresses);     /* the reply of Config with that parameter */
 void rgm_group_names(const struct rgm *rgm, struct strlist *names);      /* without device groups */
 json_t *rgm_group_status(const struct rgm *rgm, const char *name);
 json_t *rgm_group_config(const struct rgm *rgm, const char *name);

@@ -512,15 +512,14 @@ static void test_votes_are_those_in_force(void **state)
  * change is then prepared again from the current table.  Both changes succeed. */
 static void test_a_step_from_an_old_copy_is_made_anew(void **state)
 {
-	const struct ccr_origin origin = { .by = "root@n2", .cmd = "" };
 	json_t *data = json_deep_copy(ccr_table(engine_ccr(w.engine[1]), "infrastructure"));
+	_cleanup_json_ json_t *tables = ju_pack("{so}", "infrastructure", data);
+	const struct table_commit commit = { .tx = "before", .tables = tables, .base = 1, .by = "root@n2", .cmd = "" };
 
 	(void)state;
 	ju_set_str(data, "cluster.nodes.1.properties.quorum_vote", "2");
 	w.stuck[1] = w.stuck[2] = "intent";
-	ju_push(w.log, ju_pack("[i,o]", 2, ccr_prepare_message(engine_ccr(w.engine[2]), "before", "infrastructure", 1, data,
-							       &origin)));
-	json_decref(data);
+	ju_push(w.log, ju_pack("[i,o]", 2, ccr_prepare_message(engine_ccr(w.engine[2]), &commit, 0)));
 	run_for(10);
 	assert_string_equal(ask(ju_pack("{ss,ss}", "op", "node_maintain", "node", "n3")), "no answer");
 	unstick(1);

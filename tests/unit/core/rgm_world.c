@@ -66,7 +66,7 @@ static struct {
 	uint32_t behind;
 	size_t   lag;
 	json_t  *running;               /* {"node","run","name"}, in order of launch */
-	json_t  *commits;               /* pending: {"tx","table","data"}, and "gen" once in force */
+	json_t  *commits;               /* pending: a TableCommit, and "gen" once in force */
 	enum world_commit how_far;
 	bool     committing;
 	json_t  *outcomes;              /* name -> code */
@@ -122,8 +122,9 @@ static void launched(uint32_t id, const json_t *run)
 
 void world_load(const char *table, json_t *data)
 {
-	members_table(&w.m, table, data, "");
-	json_decref(data);
+	_cleanup_json_ json_t *commit = ju_pack("{s{so?}}", "tables", table, data);
+
+	members_tables(&w.m, commit);
 	preside();
 }
 
@@ -134,7 +135,7 @@ static void in_force(json_t *c)
 	if (error)
 		ju_set_str(c, "error", error);
 	else
-		members_table(&w.m, ju_str(c, "table", ""), ju_obj(c, "data"), ju_str(c, "tx", ""));
+		members_tables(&w.m, c);
 	ju_set_int(c, "gen", (int64_t)ccr_last_commit(w.m.ccr));
 }
 

@@ -54,9 +54,9 @@ static void take(uint32_t id, struct core_update *u)
 		json_array_append(n->writing, v);
 	json_array_foreach(u->finished, i, v)
 		json_array_append(n->finished, v);
-	if (u->table[0]) {
+	if (u->change.tables) {
 		n->commits++;
-		memcpy(n->committed, u->table, sizeof n->committed);
+		text_printf(n->committed, sizeof n->committed, "%s", json_object_iter_key(json_object_iter(u->change.tables)));
 	}
 	core_update_done(u);
 }
@@ -184,16 +184,26 @@ static void world(void)
 	members(N(1, 2, 3), N(1, 2, 3));
 }
 
-static struct ccr_origin origin = { .by = "root", .cmd = "test", .wall_ms = 1000 };
+static struct table_commit origin = { .by = "root", .cmd = "test" };
+
+static json_t *prepare(const char *tx, json_t *tables /* taken */, nodeset among)
+{
+	struct table_commit commit = origin;
+	json_t *message;
+
+	commit.tx = tx;
+	commit.tables = tables;
+	commit.base = (int64_t)ccr_tables_gen(w.node[1].ccr, tables);
+	commit.among = NODESET_INTS(among);
+	commit.has.message = commit.message != NULL;
+	message = ccr_prepare_message(w.node[1].ccr, &commit, 1000);
+	json_decref(tables);
+	return message;
+}
 
 static void propose_among(const char *tx, const char *table, const char *value, nodeset among)
 {
-	json_t *data = value ? ju_pack("{ss}", "v", value) : NULL;
-	struct ccr_origin o = origin;
-
-	o.among = among;
-	ju_push(w.log, ju_pack("[i,o]", 1, ccr_prepare_message(w.node[1].ccr, tx, table, ccr_table_gen(w.node[1].ccr, table), data, &o)));
-	json_decref(data);
+	ju_push(w.log, ju_pack("[i,o]", 1, prepare(tx, ju_pack("{so?}", table, value ? ju_pack("{ss}", "v", value) : NULL), among)));
 }
 
 static void propose(const char *tx, const char *table, const char *value)
@@ -383,7 +393,7 @@ static void test_refusals(void **state)
 		json_t *change = json_loads(rows[i].change, 0, NULL), *prep;
 
 		world();
-		prep = ccr_prepare_message(w.node[1].ccr, "a", "t", ccr_table_gen(w.node[1].ccr, "t"), NULL, &origin);
+		prep = prepare("a", ju_pack("{sn}", "t"), 0);
 		json_object_update(prep, change);
 		ju_push(w.log, ju_pack("[i,o]", 1, prep));
 		json_decref(change);

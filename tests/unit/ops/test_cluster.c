@@ -469,6 +469,8 @@ static void committed(const json_t *commit, const char *error)
 
 static void take_commit(const json_t *commit)
 {
+	const struct core_change change = { .tables = ju_obj(commit, "tables") };
+	const char *table = json_object_iter_key(json_object_iter(change.tables));
 	struct cmm_votes before, after;
 
 	if (w.lost_commit && --w.lost_commit == 0) {
@@ -477,13 +479,13 @@ static void take_commit(const json_t *commit)
 		return;
 	}
 	cmm_votes_read(w.table, 0, &before);
-	if (streq(ju_str(commit, "table", ""), "infrastructure")) {
+	if (streq(table, "infrastructure")) {
 		json_decref(w.table);
-		w.table = json_deep_copy(json_object_get(commit, "data"));
+		w.table = json_deep_copy(ju_obj(change.tables, table));
 	}
-	ccr_load(w.ccr, ju_str(commit, "table", ""), ++w.generation, json_object_get(commit, "data"));
+	ccr_load(w.ccr, table, ++w.generation, ju_obj(change.tables, table));
 	for (uint32_t id = 1; id <= NODES; id++)
-		TELL_FENCING(id, table, ju_str(commit, "table", ""), "");
+		TELL_FENCING(id, tables, &change);
 	cmm_votes_read(w.table, w.generation, &after);
 	assert_true(cmm_votes_distance(&before, &after) <= 1);
 	for (uint32_t id = 1; id <= NODES; id++)

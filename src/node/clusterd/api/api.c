@@ -15,7 +15,6 @@
 #include "cluster_varlink.h"
 #include "scha_err.h"
 
-#define REFUSED   "org.parhelion.Cluster.Refused"
 #define NOT_FOUND "org.parhelion.Cluster.NotFound"
 
 /* sc_zonesd runs as root, so it says with the parameter "without_role" whether its own caller has no role. */
@@ -91,9 +90,23 @@ static void reply_array(struct vl_call *call, json_t *head, const char *key, jso
 	vl_reply_list(call, head, key, &list, r);
 }
 
+/* A Validate method passes "REQUEST RESOURCE" as the parameter "draft".  Returns the resource; "": the call has no such parameter. */
+static const char *validated(const json_t *params)
+{
+	return (strchr(ju_str(params, "draft", ""), ' ') ?: " ") + 1;
+}
+
+static const struct rgm *draft_of(const struct rgm *rgm, const json_t *params)
+{
+	_cleanup_free_ char *id = *validated(params) ? xstrndup(ju_str(params, "draft", ""), strcspn(ju_str(params, "draft", ""), " ")) : NULL;
+
+	return id ? rgm_draft(rgm, id) : rgm;
+}
+
 /* Groups may be created and deleted while the client reads the list, so it holds names, not pointers. */
 struct groups_reader {
 	struct node   *node;
+	json_t        *params;
 	json_t      *(*of)(const struct rgm *rgm, const char *name);
 	struct strlist names;
 	size_t         at;
@@ -102,7 +115,7 @@ struct groups_reader {
 static bool next_group(void *ctx, struct buf *out)
 {
 	struct groups_reader *r = ctx;
-	json_t *group = r->at < r->names.n ? r->of(engine_rgm(r->node->engine), r->names.v[r->at]) : NULL;
+	json_t *group = r->at < r->names.n ? r->of(draft_of(engine_rgm(r->node->engine), r->params), r->names.v[r->at]) : NULL;
 	_cleanup_free_ char *text = group ? ju_dump(group) : NULL;
 
 	json_decref(group);
@@ -116,11 +129,12 @@ static void groups_read(void *ctx)
 	struct groups_reader *r = ctx;
 
 	strlist_done(&r->names);
+	json_decref(r->params);
 	free(r);
 }
 
 /* head is taken. */
-static void reply_groups(struct node *node, struct vl_call *call, json_t *head,
+static void reply_groups(struct node *node, struct vl_call *call, json_t *params, json_t *head,
 			 json_t *(*of)(const struct rgm *rgm, const char *name))
 {
 	static const struct vl_list list = { next_group, groups_read };
@@ -128,7 +142,8 @@ static void reply_groups(struct node *node, struct vl_call *call, json_t *head,
 
 	r->node = node;
 	r->of = of;
-	rgm_group_names(engine_rgm(node->engine), &r->names);
+	r->params = json_incref(params);
+	rgm_group_names(draft_of(engine_rgm(node->engine), params), &r->names);
 	vl_reply_list(call, head, "groups", &list, r);
 }
 
@@ -162,16 +177,19 @@ static json_t *group_status_without_output(const struct rgm *rgm, const char *na
 
 static void method_status(struct vl_call *call, json_t *params, void *ctx)
 {
-	reply_groups(ctx, call, for_caller(ctx, call, params, api_status_head(ctx)),
+	reply_groups(ctx, call, NULL, for_caller(ctx, call, params, api_status_head(ctx)),
 		     api_hides_output(ctx, call, params) ? group_status_without_output : rgm_group_status);
 }
 
 static void method_config(struct vl_call *call, json_t *params, void *ctx)
 {
 	struct node *node = ctx;
+	const struct rgm *rgm = draft_of(engine_rgm(node->engine), params);
 
-	(void)params;
-	reply_groups(node, call, rgm_config_head(engine_rgm(node->engine)), rgm_group_config);
+	if (ju_arr(params, "addresses"))
+		vl_reply(call, rgm_address_config(rgm, ju_arr(params, "addresses")));
+	else
+		reply_groups(node, call, params, rgm_config_head(rgm), rgm_group_config);
 }
 
 static void found(struct vl_call *call, json_t *object, int code, const char *kind, const char *name)
@@ -186,7 +204,7 @@ static void found(struct vl_call *call, json_t *object, int code, const char *ki
 
 void api_refuse(struct vl_call *call, int64_t code, const char *text)
 {
-	vl_error(call, REFUSED, refused_error_json(&(struct refused_error) { .code = code, .message = text }));
+	vl_error(call, API_REFUSED, refused_error_json(&(struct refused_error) { .code = code, .message = text }));
 }
 
 const struct rgm *api_rgm_of_call(const struct node *node, struct vl_call *call, const char *zone, const char *resource)
@@ -204,7 +222,8 @@ static void method_get_resource(struct vl_call *call, json_t *json, void *ctx)
 	struct node *node = ctx;
 	const char *name = params->resource, *group = params->has.group ? params->group : NULL;
 	const struct rgm *rgm = api_rgm_of_call(node, call, params->zone, name);
-	json_t *resource = rgm ? rgm_resource_json(rgm, name, group, engine_clock(node->engine, node_now())) : NULL;
+	const struct rgm *shown = rgm && !streq(name, validated(json)) ? draft_of(rgm, json) : rgm;
+	json_t *resource = rgm ? rgm_resource_json(shown, name, group, engine_clock(node->engine, node_now())) : NULL;
 
 	if (rgm)
 		found(call, for_caller(node, call, json, mark_stale(node, resource)), SCHA_ERR_RSRC, "resource", name);
@@ -214,7 +233,7 @@ static void method_get_group(struct vl_call *call, json_t *json, void *ctx)
 {
 	_cleanup_shape_ const struct get_group_params *params = get_group_params_read(json);
 	const struct rgm *rgm = api_rgm_of_call(ctx, call, params->zone, NULL);
-	json_t *group = rgm ? rgm_group_json(rgm, params->group) : NULL;
+	json_t *group = rgm ? rgm_before_validate(rgm, validated(json), rgm_group_json(draft_of(rgm, json), params->group)) : NULL;
 
 	if (group && params->params)
 		ju_set_new(group, "params", rgm_group_params());
@@ -226,11 +245,12 @@ static void method_get_type(struct vl_call *call, json_t *json, void *ctx)
 {
 	_cleanup_shape_ const struct get_type_params *params = get_type_params_read(json);
 	struct node *node = ctx;
-	json_t *type = (params->brief ? rgm_type_brief : rgm_type_json)(engine_rgm(node->engine), params->type);
+	const struct rgm *rgm = draft_of(engine_rgm(node->engine), json);
+	json_t *type = (params->brief ? rgm_type_brief : rgm_type_json)(rgm, params->type);
 
 	if (type && params->params)
-		ju_set_new(type, "params", rgm_type_params(engine_rgm(node->engine), params->type));
-	found(call, type, SCHA_ERR_RT, "resource type", params->type);
+		ju_set_new(type, "params", rgm_type_params(rgm, params->type));
+	found(call, rgm_before_validate(engine_rgm(node->engine), validated(json), type), SCHA_ERR_RT, "resource type", params->type);
 }
 
 static void method_get_cluster(struct vl_call *call, json_t *json, void *ctx)
@@ -242,7 +262,7 @@ static void method_get_cluster(struct vl_call *call, json_t *json, void *ctx)
 
 	if (!rgm)
 		return;
-	o = rgm_cluster_json(rgm);
+	o = rgm_cluster_json(draft_of(rgm, json));
 	ju_set_int(o, "seq", (int64_t)ccr_last_commit(engine_ccr(node->engine)));
 	vl_reply(call, mark_stale(node, o));
 }
@@ -339,7 +359,8 @@ static void add_table_name(const char *table, const json_t *data, void *ctx)
 	struct { json_t *list; const struct ccr *ccr; } *c = ctx;
 
 	(void)data;
-	ju_push(c->list, ju_pack("{ss,sI}", "table", table, "generation", (json_int_t)ccr_table_gen(c->ccr, table)));
+	if (!streq(table, PLAN_TABLE))
+		ju_push(c->list, ju_pack("{ss,sI}", "table", table, "generation", (json_int_t)ccr_table_gen(c->ccr, table)));
 }
 
 static void method_list_tables(struct vl_call *call, json_t *params, void *ctx)
@@ -374,11 +395,14 @@ static void method_history(struct vl_call *call, json_t *json, void *ctx)
 	int64_t limit = params->has.limit ? params->limit : CCR_HISTORY_ENTRIES;
 	json_t *found = json_array();
 
-	for (size_t i = json_array_size(entries); i > 0 && (int64_t)json_array_size(found) < limit; i--) {
-		_cleanup_shape_ const struct history_entry *e = history_entry_read(json_array_get(entries, i - 1));
+	for (size_t i = json_array_size(entries); i > 0 && limit > 0; i--) {
+		_cleanup_json_ json_t *tables = history_by_table(json_array_get(entries, i - 1));
+		size_t before = json_array_size(found);
 
-		if (e->n > params->after && (!params->has.table || streq(params->table, e->table)))
-			json_array_append(found, e->json);
+		FOR_EACH_READ(history_entry, e, tables)
+			if (e->n > params->after && (!params->has.table || streq(params->table, e->table)))
+				json_array_append(found, e->json);
+		limit -= json_array_size(found) > before;
 	}
 	reply_array(call, ju_pack("{sI}", "last_commit", (json_int_t)ccr_last_commit(engine_ccr(node->engine))), "entries", found);
 }

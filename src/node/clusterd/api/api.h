@@ -2,6 +2,8 @@
 #pragma once
 #include "node/clusterd/node.h"
 
+#define API_REFUSED "org.parhelion.Cluster.Refused"
+
 struct client {
 	struct client *next;
 	int64_t token;

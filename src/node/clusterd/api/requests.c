@@ -45,8 +45,10 @@ void api_answer(struct node *node, const struct client_answer *answer)
 
 	if (!c)
 		return;
-	if (answer->code == SCHA_ERR_NOERR && answer->tool_output)
-		vl_reply(c->call, ju_pack("{sO}", "tool_output", answer->tool_output));
+	if (answer->code == SCHA_ERR_NOERR && (answer->tool_output || answer->results))
+		vl_reply(c->call, ju_pack("{sO*,sO*}", "tool_output", answer->tool_output, "results", answer->results));
+	else if (answer->results || answer->has.outcome)
+		vl_error(c->call, API_REFUSED, ju_pack("{sI,ss,sO*,ss*}", "code", (json_int_t)answer->code, "message", answer->text, "results", answer->results, "outcome", answer->has.outcome ? answer->outcome : NULL));
 	else if (answer->code == SCHA_ERR_NOERR)
 		vl_reply(c->call, *answer->text ? request_reply_json(
 							  &(struct request_reply){ .warning = answer->text })
@@ -103,6 +105,11 @@ static int refuse_ocf_secrets(struct node *node, const struct client_request *re
 	json_t *const kinds[] = { request->props, request->ext, request->any }, *value;
 	const char *name;
 
+	FOR_EACH_READ(client_request, step, ju_arr(request->json, "steps"))
+		if (refuse_ocf_secrets(node, step, err) < 0)
+			return -EPERM;
+	if (secret_refuse(ju_obj(request->tables, "infrastructure"), err) < 0)
+		return -EPERM;
 	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++) {
 		json_object_foreach(kinds[i], name, value) {
 			if (!secret_is_ocf_parameter(name))

@@ -246,8 +246,12 @@ static void look_at_commits(struct tracker *t)
 
 	while (i > 0 && (uint64_t)ju_int(json_array_get(history, i - 1), "n", 0) > t->last_commit)
 		i--;
-	for (; t->member && i < json_array_size(history); i++)
-		add_copy(t, work_on_commit, "", json_incref(json_array_get(history, i)));
+	for (; t->member && i < json_array_size(history); i++) {
+		_cleanup_json_ json_t *entries = history_by_table(json_array_get(history, i));
+
+		for (size_t k = 0; k < json_array_size(entries); k++)
+			add_copy(t, work_on_commit, "", json_incref(json_array_get(entries, k)));
+	}
 	t->last_commit = (uint64_t)ju_int(json_array_get(history, json_array_size(history) - 1), "n", 0);
 }
 

@@ -11,7 +11,9 @@
 #include "base/file.h"
 #include "base/json.h"
 #include "base/paths.h"
+#include "core/ccr/bundle.h"
 #include "core/ccr/ccr.h"
+#include "node/clusterd/disk/bundles.h"
 #include "node/clusterd/disk/epoch_file.h"
 
 #define HISTORY_DIR  "/var/cluster/ccr"
@@ -98,26 +100,6 @@ static int write_record(const struct epoch_record *record)
 
 /* ---- loading ---- */
 
-static int read_file(const char *path, struct buf *ret)
-{
-	_cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC);
-	char part[65536];
-	ssize_t n;
-
-	if (fd < 0)
-		return -errno;
-	while ((n = read(fd, part, sizeof part)) != 0) {
-		if (n < 0 && errno == EINTR)
-			continue;
-		if (n < 0)
-			return -errno;
-		if (ret->len + (size_t)n > CCR_TABLE_BYTES_MAX)
-			return -EFBIG;
-		buf_add(ret, part, (size_t)n);
-	}
-	return 0;
-}
-
 int store_forget(void)
 {
 	struct epoch_record forgot = epoch_file_record();
@@ -145,13 +127,17 @@ int store_load(void (*table)(const char *name, uint64_t gen, const json_t *data,
 {
 	const char *dir = path_state(PATH_CCR);
 	struct dirent *d;
-	DIR *dp = opendir(dir);
+	int r = bundles_drop() ?: bundles_settle();
+	DIR *dp;
 
+	if (r < 0)
+		return err_set(err, r, "cannot write the tables of the last change from %s: %s; make room on the disk, or, if a file there is "
+			       "damaged, remove %s and add this node to the cluster again", path_state(PATH_BUNDLES), strerror(-r), dir);
+	dp = opendir(dir);
 	if (!dp)
 		return err_set(err, -errno, "cannot read the configuration repository %s: %s", dir, strerror(errno));
 	while ((d = readdir(dp))) {
 		const char *name = d->d_name;
-		struct buf text = { 0 };
 		struct err why = { 0 };
 		json_t *data = NULL;
 		uint64_t gen;
@@ -163,16 +149,17 @@ int store_load(void (*table)(const char *name, uint64_t gen, const json_t *data,
 			continue;
 		}
 		_cleanup_free_ char *path = table_path(name, "");
-		int r = read_file(path, &text);
+		_cleanup_free_ char *text = NULL;
+		size_t len;
 
+		r = file_read(path, CCR_TABLE_BYTES_MAX, &text, &len, NULL);
 		if (r < 0)
 			(void)err_set(&why, r, "it cannot be read: %s", strerror(-r));
-		if (r == 0 && ccr_table_name_ok(name) && ccr_parse(text.s ? text.s : "", text.len, &gen, &data, &why) == 0)
+		if (r == 0 && ccr_table_name_ok(name) && ccr_parse(text, len, &gen, &data, &why) == 0)
 			table(name, gen, data, ctx);
 		else
 			set_aside(name, why.text[0] ? why.text : "its name is not a valid table name", note, ctx);
 		json_decref(data);
-		buf_done(&text);
 	}
 	closedir(dp);
 	return 0;
@@ -244,14 +231,26 @@ struct store_queue {
 	const struct store_request *request;    /* the first one of `waiting`, while the worker has it; else NULL */
 	struct epoch_record record;
 	int result;
+	bool works, settles;                    /* the worker runs; it is to settle bundles while no request waits */
 };
+
+static int write_bundle(const struct store_request *request)
+{
+	if (streq(request->op, "intent"))
+		return bundles_intend(request->text);
+	return streq(request->op, "drop") ? bundles_drop() : bundles_commit(request->text, request->voted);
+}
 
 static void write_requests(uv_work_t *w)
 {
 	struct store_queue *q = w->data;
 	const struct store_request *request = q->request;
 
-	if (streq(request->op, "epoch"))
+	if (!request)
+		q->result = bundles_settle_some();
+	else if (streq(request->table, BUNDLE))
+		q->result = write_bundle(request);
+	else if (streq(request->op, "epoch"))
 		q->result = write_record(&q->record);
 	else if (streq(request->op, "intent"))
 		q->result = put_intent(request->table, request->text);
@@ -277,20 +276,25 @@ static void worked(uv_work_t *w, int status)
 	_cleanup_shape_ const struct store_request *request = TAKE_PTR(q->request);
 	int r = status < 0 ? status : q->result;
 
-	json_array_remove(q->waiting, 0);
+	q->works = false;
+	q->settles = request ? q->settles || streq(request->op, "commit") : r > 0;      /* after a failure: at the next commit */
+	if (request)
+		json_array_remove(q->waiting, 0);
 	start_writing(q);
-	q->done(request, r < 0 ? strerror(-r) : NULL, q->ctx);
+	if (request)
+		q->done(request, r < 0 ? strerror(-r) : NULL, q->ctx);
 }
 
 static void start_writing(struct store_queue *q)
 {
 	const json_t *request = json_array_get(q->waiting, 0);
 
-	if (q->request || !request)
+	if (q->works || (!request && !q->settles))
 		return;
 	_cleanup_shape_ const struct store_epoch *e = store_epoch_read(request);
 
-	q->request = store_request_read(request);
+	q->works = true;
+	q->request = request ? store_request_read(request) : NULL;
 	q->record = (struct epoch_record) {
 		.epoch = (uint64_t)e->epoch, .keys = (uint64_t)e->keys, .synced = (uint64_t)e->synced, .amnesia = e->amnesia,
 		.seen = (uint64_t)e->seen, .seen_stamp = (uint64_t)e->seen_stamp, .clean = (uint64_t)e->clean,

@@ -182,9 +182,9 @@ void engine_take(struct engine *e, struct engine_time now, const struct core *co
 	engine_wake_at(u, c->due_ms);
 	e->confirmed |= c->confirmed;
 	e->hello_stale |= core->state == e->ccr;
-	if (c->table[0])
-		TELL_CORES(e, now, u, table, c->table, c->tx);
-	if (streq(c->table, "infrastructure"))
+	if (c->change.tables)
+		TELL_CORES(e, now, u, tables, &c->change);
+	if (json_object_get(c->change.tables, "infrastructure"))
 		engine_configure_cmm(e);
 	FOR_EACH_READ(commit_end, ended, c->finished)
 		engine_commit_ended(e, ended);

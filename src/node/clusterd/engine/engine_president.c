@@ -36,10 +36,9 @@ static uint32_t votes_changed(const struct engine *e, const struct table_commit 
 {
 	struct cmm_votes votes;
 
-	if (!streq(commit->table, "infrastructure") ||
-	    (uint64_t)commit->base != ccr_table_gen(e->ccr, "infrastructure"))
+	if (!ju_obj(commit->tables, "infrastructure") || (uint64_t)commit->base != ccr_tables_gen(e->ccr, commit->tables))
 		return 0;
-	cmm_votes_read(commit->data, 0, &votes);
+	cmm_votes_read(ju_obj(commit->tables, "infrastructure"), 0, &votes);
 	return cmm_votes_distance(cmm_config_votes(e->cmm), &votes);
 }
 
@@ -71,15 +70,7 @@ static void start_next_commit(struct engine *e, struct engine_time now, struct e
 		json_array_remove(e->commits, 0);
 		return;
 	}
-	const struct ccr_origin origin = { .by = first->by,
-					   .cmd = first->cmd,
-					   .run = first->run,
-					   .message = first->has.message ? first->message : NULL,
-					   .wall_ms = now.wall_ms,
-					   .among = nodeset_from_ints(first->among) };
-
-	engine_say_in_order(e, ccr_prepare_message(e->ccr, first->tx, first->table, (uint64_t)first->base,
-						   first->data, &origin));
+	engine_say_in_order(e, ccr_prepare_message(e->ccr, first, now.wall_ms));
 	e->commit_sent = true;
 }
 

@@ -60,7 +60,7 @@ void engine_answer_client(struct engine *e, const struct core_answer *given, str
 		  client_answer_json(&(struct client_answer){ .client = (*at)->client,
 							      .code = given->code,
 							      .text = given->text,
-							      .tool_output = given->tool_output }));
+							      .tool_output = given->tool_output, .results = given->results, .outcome = given->has.outcome ? given->outcome : NULL }));
 	drop(at);
 }
 

@@ -222,6 +222,8 @@ static json_t *run_parameters(const struct method *m)
 	/* Methods may call programs beside them without a path; samples of the 2.x API do. */
 	strlist_take(&env, xasprintf("PATH=%s:/usr/bin:/usr/sbin:/bin:/sbin:%.*s", PREFIX_BIN, slash ? (int)(slash - path) : 0, path));
 	strlist_take(&env, xasprintf(ENV_METHOD "=%s", id));
+	if (m->run->has.draft)
+		strlist_take(&env, xasprintf("PARHELION_DRAFT=%s %s", m->run->draft, m->run->rs));
 	if (root)
 		strlist_take(&env, xasprintf("PARHELION_ROOT=%s", root));
 	return pmf_run_params_json(&(struct pmf_run_params) { .argv = m->run->argv, .env = env, .timeout_ms = m->run->timeout * 1000, .name = name,

@@ -1,0 +1,544 @@
+/* Carries out a request config_change: Validate of all parts, the commits of the plan, Update, the answer.
+ *
+ * Between the commits of a longer plan, PLAN_TABLE has the old content of each table that the plan changes:
+ *
+ *   id, machine, by, cmd, run   of the request
+ *   rgm_*                       that table as JSON; "null": it did not exist
+ *   online                      JSON, {group: true}: the plan takes them offline
+ *
+ * A failure undoes the plan from that table.  So does a president that finds one which it has not made. */
+#include <errno.h>
+#include <inttypes.h>
+
+#include "core/ccr/ccr.h"
+#include "core/ops/plan.h"
+
+#define PARALLEL  32 /* parts that run a method, or move a group, at a time */
+#define UNDOS_MAX 12 /* commits; a plan needs five */
+#define ORPHANED  "the president of the cluster changed in the middle of the change; run the command again"
+
+enum step { PROPOSE, VALIDATE, COMMIT, AWAIT_COMMIT, AWAIT_STAGE, MOVE, UPDATE, AWAIT_PARTS };
+
+struct config_change {
+	enum step step;
+	struct proposal p;
+	size_t stage;	       /* of p.plan */
+	size_t at;	       /* the parts, or the groups in `awaited`, before it are done with this step */
+	struct strlist awaited;
+	size_t first_move;     /* the parts from here on move groups */
+	nodeset nodes;	       /* that have the draft; 0: it was not sent for this stage */
+	bool is_fresh;	       /* p was made in this event */
+	uint64_t infrastructure; /* its generation when p was made */
+	json_t *undo;	       /* the content of PLAN_TABLE; NULL: the request has none */
+	scha_err_t code;       /* not 0: why the plan is being undone */
+	char *why;
+	unsigned undos;
+};
+
+static json_t *stage_member(const struct config_change *c, const char *member)
+{
+	return ju_obj(json_array_get(ju_arr(c->p.plan, "stages"), c->stage), member);
+}
+
+static bool is_last_stage(const struct config_change *c)
+{
+	return c->stage + 1 >= json_array_size(ju_arr(c->p.plan, "stages"));
+}
+
+static void begin(struct config_change *c, enum step step)
+{
+	c->step = step;
+	c->at = step == MOVE ? c->first_move : 0;
+}
+
+static const json_t *open_plan(const struct op *op)
+{
+	return ccr_table(op->ops->rgm->ccr, PLAN_TABLE);
+}
+
+int need_no_plan(struct op *op, const char *table)
+{
+	const json_t *plan = op->ops->rgm->ccr ? open_plan(op) : NULL;
+
+	if (!json_object_get(plan, table))
+		return 0;
+	return op_fail(op, SCHA_ERR_STATE, "%s is changing table %s with \"%.300s\"; try again when that has ended",
+		       ju_str(plan, "by", ""), table, ju_str(plan, "cmd", ""));
+}
+
+/* ---- failures ---- */
+
+/* Call it after op_fail().  The request ends only when the tables are as before. */
+static void undo(struct op *op)
+{
+	struct config_change *c = op->config;
+
+	if (!c->undo || !streq(ju_str(open_plan(op), "id", ""), op->id))
+		return;
+	if (c->code) { /* the undo has failed, too */
+		c->undos = UNDOS_MAX;
+	} else {
+		c->code = op->code;
+		c->why = xstrdup(op->text);
+	}
+	op->committed = ccr_table_gen(op->ops->rgm->ccr, PLAN_TABLE);
+	op->phase = OP_UPDATING;
+	begin(c, COMMIT);
+}
+
+static bool fails(struct op *op)
+{
+	const struct op *first = proposal_report(&op->config->p, op);
+
+	if (first)
+		op_fail(op, first->code, "%s", first->text);
+	return first;
+}
+
+/* The present state decides each time, because a commit of the last president may have come between. */
+static void plan_undo(struct rgm *rgm, struct op *op)
+{
+	struct config_change *c = op->config;
+	_cleanup_json_ json_t *tables = json_object(), *online = json_loads(ju_str(c->undo, "online", "{}"), 0, NULL);
+	const char *table;
+	json_t *text;
+
+	json_object_foreach(c->undo, table, text)
+		if (text_after(table, "rgm_"))
+			ju_set_new(tables, table, json_loads(json_string_value(text), JSON_DECODE_ANY, NULL));
+	tables_drop_present(tables, rgm->ccr);
+	proposal_done(&c->p);
+	c->p.plan = c->undos++ < UNDOS_MAX ? plan_make(rgm, tables, online, true, NULL) : NULL;
+	c->stage = c->first_move = 0;
+}
+
+static void end_undone(struct op *op)
+{
+	struct config_change *c = op->config;
+
+	op_fail(op, c->code, "%s%s", c->why,
+		c->p.plan ? "" : "; the earlier steps could not be undone: see \"cluster history\"");
+	op->outcome = c->p.plan ? "undone" : "partial";
+}
+
+/* ---- before a commit ---- */
+
+/* Returns the stage before which this method runs. */
+static size_t stage_of(const struct config_change *c, const struct run *run)
+{
+	return (size_t)ju_int(ju_obj(c->p.plan, "late"), run->rs, 0);
+}
+
+static void validate_next(struct rgm *rgm, struct op *op, struct op *part, struct core_update *u)
+{
+	struct config_change *c = op->config;
+
+	for (struct run **at = &part->validate, *run; !part->waiting && !part->code && (run = *at);) {
+		if (stage_of(c, run) != c->stage) {
+			at = &run->next;
+			continue;
+		}
+		if (!c->nodes) {
+			_cleanup_json_ json_t *tables = json_copy(c->p.tables);
+
+			json_object_del(tables, "infrastructure");
+			u_send(u, RGM_DRAFT, &(struct rgm_draft){ .id = op->id, .tables = tables });
+			c->nodes = rgm_running_nodes(rgm);
+		}
+		*at = TAKE_PTR(run->next);
+		run->nodes &= c->nodes;
+		part->phase = OP_VALIDATING;
+		set_text(&part->same, NULL);
+		op_run(rgm, part, run, u);
+		op_runs_free(&run);
+	}
+}
+
+/* The parts run their methods in parallel, and each part one after the other.  True: all have ended. */
+static bool run_methods(struct rgm *rgm, struct op *op, struct core_update *u)
+{
+	struct config_change *c = op->config;
+	nodeset running = rgm_running_nodes(rgm);
+	size_t busy = 0;
+
+	c->nodes &= running;
+	for (size_t i = c->at; i < c->first_move && busy < PARALLEL; i++) {
+		struct op *part = c->p.parts[i];
+
+		if (part->code && !part->args.table) /* later steps build on it */
+			return true;
+		part->waiting &= part->code ? 0 : running;
+		if (c->step == VALIDATE)
+			validate_next(rgm, op, part, u);
+		else
+			while (op_run_next(rgm, part, &part->update, u) && op_is_emergency(part))
+				part->waiting = 0;
+		busy += part->waiting != 0;
+		c->at += !busy;
+	}
+	return !busy;
+}
+
+static bool is_settled_now(struct rgm *rgm, const struct rgm_rg *rg)
+{
+	return !rg || is_settled(rgm, &(struct op){ .committed = rg->gen }, rg);
+}
+
+/* A second proposal follows the methods of the first, because others may have changed the tables meanwhile. */
+static bool propose(struct rgm *rgm, struct op *op)
+{
+	struct config_change *c = op->config;
+	struct proposal p;
+	int r;
+
+	if (!is_settled_now(rgm, rg_find(rgm, op->rg)))
+		return false;
+	r = proposal_make(rgm, op, &p);
+	for (size_t i = 0; r == 0 && i < MIN(p.part_count, c->p.part_count); i++)
+		p.parts[i]->text = TAKE_PTR(c->p.parts[i]->text); /* a warning of Validate */
+	proposal_done(r == 0 ? &c->p : &p);
+	if (r != 0)
+		return false;
+	c->p = p;
+	c->first_move = p.part_count;
+	c->is_fresh = true;
+	c->infrastructure = ccr_table_gen(rgm->ccr, "infrastructure");
+	op->rg[0] = '\0';
+	return op->args.check || !group_in(p.tables, op->args.method_of ?: "") || op_refuse_method(op, NULL) == 0;
+}
+
+/* The stop of an earlier stage may have failed, or somebody has started the group again. */
+static int need_stopped(struct rgm *rgm, struct op *op, const struct rgm_rg *rg, const json_t *after)
+{
+	nodeset here = rg_nodes_in(rg, ~IN(RG_OFFLINE));
+	bool ends = group_is_replaced(rg, after) || !streq(ju_str(after, "rg.managed", ""), "TRUE");
+
+	if (here && (ends || runs_outside(rgm, rg, ju_str(after, "rg.prop.Nodelist", ""))))
+		return op_fail(op, SCHA_ERR_STATE, "resource group %s has not left %s; see: clresourcegroup explain %s", rg->name,
+			       rgm_node_name(rgm, nodeset_next(here, 0)), rg->name);
+	for (size_t i = 0; i < rg->rs_count; i++)
+		FOR_EACH_NODE(id, ju_strf(after, NULL, "rs.%s.type", rg->rs[i]->name) ? 0 : here)
+			if (rg->rs[i]->all.on[id].state != RS_OFFLINE)
+				return op_fail(op, SCHA_ERR_STATE, "resource %s is %s on %s", rg->rs[i]->name,
+					       rs_state_names[rg->rs[i]->all.on[id].state], rgm_node_name(rgm, id));
+	return 0;
+}
+
+static int check_stage(struct rgm *rgm, struct op *op)
+{
+	struct config_change *c = op->config;
+	const char *table;
+	json_t *data;
+
+	json_object_foreach(stage_member(c, "tables"), table, data) {
+		const struct rgm_rg *rg = rg_find(rgm, text_after(table, TABLE_RG) ?: "");
+
+		if (streq(table, "infrastructure") && ccr_table_gen(rgm->ccr, table) != c->infrastructure)
+			return op_fail(op, SCHA_ERR_SEQID, "table %s was changed meanwhile; this request is refused", table);
+		if ((!c->undo && need_no_plan(op, table) < 0) ||
+		    (rg && (c->undo || op->args.stop) && need_stopped(rgm, op, rg, json_is_object(data) ? data : NULL) < 0))
+			return -EINVAL;
+	}
+	return 0;
+}
+
+static json_t *undo_table(const struct rgm *rgm, const struct op *op)
+{
+	json_t *plan = ju_pack("{ss,so,ss,ss,so}", "id", op->id, "machine", json_sprintf("%u", op->machine), "by", op->by,
+			       "cmd", op->args.cmd ?: "", "run", json_sprintf("%lld", (long long)op->args.run));
+	_cleanup_json_ json_t *online = json_object();
+	const char *name;
+	json_t *stage, *v;
+	size_t i;
+
+	json_array_foreach(ju_arr(op->config->p.plan, "stages"), i, stage) {
+		json_object_foreach(ju_obj(stage, "tables"), name, v)
+			if (text_after(name, "rgm_") && !json_object_get(plan, name)) {
+				_cleanup_free_ char *text = ccr_table(rgm->ccr, name) ? ju_dump(ccr_table(rgm->ccr, name)) : NULL;
+
+				ju_set_str(plan, name, text ?: "null");
+			}
+		json_object_foreach(ju_obj(stage, "online"), name, v)
+			if (json_is_false(v) && !rg_find(rgm, name)->all.admin_offline)
+				ju_set_bool(online, name, true);
+	}
+	_cleanup_free_ char *text = ju_dump(online);
+
+	ju_set_str(plan, "online", text);
+	return plan;
+}
+
+/* Only the last commit has the id of the request, so only then does another president take it as done. */
+static void commit_stage(struct rgm *rgm, struct op *op, struct core_update *u)
+{
+	struct config_change *c = op->config;
+	_cleanup_json_ json_t *tables = json_copy(stage_member(c, "tables")) ?: json_object();
+	_cleanup_free_ char *tx = is_last_stage(c) ? xasprintf("%s%s", op->id, c->code ? "/undone" : "")
+						   : xasprintf("%s/after-%" PRIu64, op->id, ccr_last_commit(rgm->ccr));
+	json_t *online = stage_member(c, "online");
+
+	tables_drop_present(tables, rgm->ccr);
+	if (!c->undo && !is_last_stage(c))
+		c->undo = undo_table(rgm, op);
+	if (c->undo)
+		json_object_set(tables, PLAN_TABLE, is_last_stage(c) ? json_null() : c->undo);
+	if (!json_object_size(tables)) { /* groups only start */
+		_cleanup_free_ char *table = xasprintf(TABLE_RG "%s", json_object_iter_key(json_object_iter(online)));
+
+		json_object_set(tables, table, (json_t *)ccr_table(rgm->ccr, table));
+	}
+	op_commit_tables(op, tx, tables, json_object_size(online) ? online : NULL, ccr_tables_gen(rgm->ccr, tables), 0, u);
+	begin(c, AWAIT_COMMIT);
+}
+
+/* ---- after a commit ---- */
+
+static void await_groups(struct config_change *c, const struct rgm *rgm, uint64_t gen)
+{
+	strlist_done(&c->awaited);
+	for (size_t g = 0; g < rgm->rg_count; g++)
+		if (rgm->rgs[g]->gen == gen || json_object_get(stage_member(c, "online"), rgm->rgs[g]->name))
+			strlist_add(&c->awaited, rgm->rgs[g]->name);
+	begin(c, AWAIT_STAGE);
+}
+
+void config_change_committed(struct op *op, const struct core_commit *commit)
+{
+	struct config_change *c = op->config;
+	bool is_first = !c->stage && !c->code;
+
+	op->phase = OP_UPDATING;
+	if (!commit->error) {
+		op->committed = commit->n;
+		return;
+	}
+	if (is_first) {
+		json_decref(TAKE_PTR(c->undo));
+		op->phase = OP_WAITING_TO_COMMIT;
+	}
+	begin(c, COMMIT);
+	if (commit->stale && (is_first || c->code))
+		return;
+	if (c->code) { /* the plan stays, and is undone later */
+		proposal_done(&c->p);
+		end_undone(op);
+		return;
+	}
+	op_fail(op, SCHA_ERR_FAIL, "the configuration could not be changed: %s%s", commit->error,
+		is_first ? "; nothing was changed" : "");
+	undo(op);
+}
+
+/* A lost node may still run a group, so a later stage waits until it is dead. */
+static bool stage_has_settled(struct rgm *rgm, struct op *op)
+{
+	struct config_change *c = op->config;
+
+	for (; c->at < c->awaited.n; c->at++) {
+		const struct rgm_rg *rg = rg_find(rgm, c->awaited.v[c->at]);
+
+		if (!is_settled_now(rgm, rg) ||
+		    (rg && !is_last_stage(c) && (rg_nodes_in(rg, ~IN(RG_OFFLINE)) & rg_might_run(rg))))
+			return false;
+	}
+	return !rgm->records.tx[0];
+}
+
+static void add_moves(struct rgm *rgm, struct op *op)
+{
+	struct config_change *c = op->config;
+	const char *group;
+	json_t *list;
+
+	FOR_ALL(name, c->awaited)
+		if (rg_find(rgm, name) && stop_failed(rgm, op, rg_find(rgm, name)))
+			return;
+	json_object_foreach(stage_member(c, "moves"), group, list) {
+		_cleanup_(strlist_done) struct strlist names = { 0 };
+		json_t *nodes = json_array();
+
+		strlist_split(&names, json_string_value(list), ",");
+		FOR_ALL(name, names)
+			ju_push(nodes, ju_string(name));
+		(void)proposal_add(&c->p, op, ju_pack("{ss,ss,so}", "op", "group_switch", "rg", group, "nodes", nodes));
+	}
+	begin(c, MOVE);
+}
+
+/* The driver takes the parts up to `end` to their result, so many at a time. */
+static bool parts_have_ended(struct rgm *rgm, struct config_change *c, size_t end, size_t parallel, struct core_update *u)
+{
+	size_t busy = 0;
+
+	for (size_t i = c->at; i < end && busy < parallel; i++) {
+		c->p.parts[i]->waiting &= rgm_running_nodes(rgm);
+		op_step(rgm, c->p.parts[i], u);
+		busy += c->p.parts[i]->phase != OP_DONE;
+		c->at += !busy;
+	}
+	return !busy;
+}
+
+static void finish_parts(struct rgm *rgm, struct op *op, struct core_update *u)
+{
+	struct config_change *c = op->config;
+	const json_t *online = stage_member(c, "online");
+
+	for (size_t i = 0; i < c->first_move; i++) {
+		struct op *part = c->p.parts[i];
+		struct rgm_rg *rg = rg_find(rgm, part->rg[0] ? part->rg : text_after(part->table ?: "", TABLE_RG) ?: "");
+		bool starts = rg && json_object_get(online, rg->name);
+
+		text_printf(part->rg, sizeof part->rg, "%s", rg ? rg->name : "");
+		part->committed = rg ? rg->gen : 0;
+		part->phase = OP_SETTLING;
+		if (starts && (part->args.table || part->kind->start == start_group_manage)) {
+			part->kind = op_kind_find("group_bring");
+			if (!rg_recovers(rg))
+				part->kind->after_commit(rg, part, u);
+		} else if (rg && part->kind->after_commit) {
+			part->kind->after_commit(rg, part, u);
+		}
+	}
+	begin(c, UPDATE);
+}
+
+/* ---- the driver ---- */
+
+/* False: it has to wait. */
+static bool go_on_before_commit(struct rgm *rgm, struct op *op, struct core_update *u)
+{
+	struct config_change *c = op->config;
+
+	if (c->step == PROPOSE) {
+		if (!propose(rgm, op))
+			return false;
+		begin(c, VALIDATE);
+	} else if (c->step == VALIDATE) {
+		if (!run_methods(rgm, op, u) || fails(op))
+			return false;
+		c->nodes = 0;
+		begin(c, COMMIT);
+		if (op->args.check)
+			op->phase = OP_DONE;
+	} else if (op_somebody_commits(op->ops) || ccr_busy(rgm->ccr)) {
+		return false;
+	} else if (c->code) {
+		for (; c->at < rgm->rg_count; c->at++)
+			if (group_in(c->undo, rgm->rgs[c->at]->name) && !is_settled_now(rgm, rgm->rgs[c->at]))
+				return false;
+		plan_undo(rgm, op);
+		if (check_stage(rgm, op) == 0)
+			commit_stage(rgm, op, u);
+	} else if ((!c->undo && !is_last_stage(c) && open_plan(op)) || (!c->undo && !c->is_fresh && !propose(rgm, op)) ||
+		   check_stage(rgm, op) < 0 || (!c->undo && !is_last_stage(c) && open_plan(op))) {
+		return false;
+	} else if (!stage_member(c, "tables")) { /* nothing changes */
+		finish_parts(rgm, op, u);
+	} else {
+		commit_stage(rgm, op, u);
+	}
+	return true;
+}
+
+static bool go_on_after_commit(struct rgm *rgm, struct op *op, struct core_update *u)
+{
+	struct config_change *c = op->config;
+
+	if (c->step == AWAIT_COMMIT) {
+		if (op->phase == OP_COMMITTING)
+			return false;
+		if (c->first_move && is_last_stage(c))
+			finish_parts(rgm, op, u);
+		else
+			await_groups(c, rgm, op->committed);
+	} else if (c->step == AWAIT_STAGE) {
+		if (!stage_has_settled(rgm, op))
+			return false;
+		if (!is_last_stage(c))
+			add_moves(rgm, op);
+		else if (c->code)
+			end_undone(op);
+		else
+			op->phase = OP_DONE;
+	} else if (c->step == MOVE) {
+		if (!parts_have_ended(rgm, c, c->p.part_count, PARALLEL, u) || (!c->code && fails(op)))
+			return false;
+		c->stage++;
+		begin(c, c->code ? COMMIT : VALIDATE);
+	} else if (c->step == UPDATE) {
+		if (!run_methods(rgm, op, u))
+			return false;
+		begin(c, AWAIT_PARTS);
+	} else {
+		if (!parts_have_ended(rgm, c, c->first_move, 1, u))
+			return false;
+		(void)proposal_report(&c->p, op);
+		await_groups(c, rgm, op->committed);
+	}
+	return true;
+}
+
+/* The last president may have made commits for this request. */
+static void look_back(struct rgm *rgm, struct op *op)
+{
+	struct config_change *c = op->config;
+	_cleanup_free_ char *undone = xasprintf("%s/undone", op->id);
+
+	if (!c->undo && streq(ju_str(open_plan(op), "id", ""), op->id)) {
+		c->undo = json_incref((json_t *)open_plan(op));
+		op_fail(op, SCHA_ERR_FAIL, ORPHANED);
+	} else if ((!c->undo || !open_plan(op)) && op_resumed(rgm, op)) {
+		proposal_done(&c->p);
+		free(c->why);
+		json_decref(c->undo);
+		strlist_done(&c->awaited);
+		*c = (struct config_change){ .step = AWAIT_COMMIT };
+		op->code = SCHA_ERR_NOERR;
+		set_text(&op->text, NULL);
+	} else if (c->undo ? !open_plan(op) : op_has_committed(op->ops, undone)) {
+		op_fail(op, SCHA_ERR_FAIL, "%s", c->why ?: ORPHANED);
+		op->outcome = "undone";
+	}
+}
+
+void config_change_step(struct rgm *rgm, struct op *op, struct core_update *u)
+{
+	struct config_change *c = op->config = op->config ?: xcalloc(1, sizeof *op->config);
+	bool goes_on = true;
+
+	c->is_fresh = false;
+	while (goes_on && op->phase != OP_DONE) {
+		if (c->step == PROPOSE || c->step == COMMIT)
+			look_back(rgm, op);
+		if (op->phase != OP_DONE)
+			goes_on = (c->step <= COMMIT ? go_on_before_commit : go_on_after_commit)(rgm, op, u);
+		if (op->phase == OP_DONE && op->code && !op->outcome) {
+			undo(op);
+			goes_on = true;
+		}
+	}
+}
+
+struct op *config_change_find(struct op *op, const char *id)
+{
+	const char *rest = text_after(text_after(id, op->id) ?: "", "/");
+	int part = 0;
+
+	if (!rest || !op->config)
+		return NULL;
+	if (number_parse(rest, 0, INT32_MAX, &part) < 0)
+		return op;
+	return (size_t)part < op->config->p.part_count ? op->config->p.parts[part] : NULL;
+}
+
+void config_change_free(struct config_change *c)
+{
+	if (!c)
+		return;
+	proposal_done(&c->p);
+	strlist_done(&c->awaited);
+	json_decref(c->undo);
+	free(c->why);
+	free(c);
+}
