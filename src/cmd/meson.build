@@ -20,7 +20,7 @@ foreach room, names : {
   'cluster': ['cluster_manager', 'cluster_timers', 'measured_delays'],
   'common': ['by_name', 'cl_print', 'client', 'dialogue', 'edits', 'objects', 'options', 'output', 'print', 'props', 'view'],
   'config': ['apply', 'change', 'config_text', 'converge', 'converge_cluster', 'converge_devices', 'converge_groups', 'converge_wanted',
-    'export_file', 'history', 'import', 'show_schema', 'stages', 'tables', 'xml_devices', 'xml_export', 'xml_input', 'xml_tables'],
+    'export_file', 'history', 'import', 'piecemeal', 'show_schema', 'submit', 'tables', 'xml_devices', 'xml_export', 'xml_input', 'xml_tables'],
   'databases': ['database', 'database_change', 'database_compare', 'database_nodes', 'database_tool', 'database_create', 'database_restore', 'database_status'],
   'disks': ['automatic_groups', 'device_add', 'device_groups', 'disk_pair', 'disks', 'global_devices'],
   'forecast': ['check_removal', 'check_stop', 'cluster_simulate', 'foretell', 'remove_device', 'simulate'],

@@ -48,7 +48,8 @@ def cluster(typed):
 
 
 def write(cluster, name, text):
-    cluster.lab.exec("node1", "sh", "-c", f"cat >/shared/{name}; chmod +x /shared/{name}", input=text)
+    cluster.lab.exec("node1", "sh", "-c", 'cat >$0.new; chmod +x $0.new; mv $0.new $0', f"/shared/{name}",
+                     input=text)
 
 
 def await_shell(cluster, condition):

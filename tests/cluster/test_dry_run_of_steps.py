@@ -47,7 +47,8 @@ def test_both_are_refused_alike(cluster, line):
     dry = run(cluster, line + " --dry-run")
     assert do(cluster, "cluster export") == before
     real = run(cluster, line)
-    assert real.returncode and (dry.returncode, dry.stderr) == (real.returncode, real.stderr)
+    assert real.returncode and (dry.returncode, dry.stderr) == (real.returncode, real.stderr.removesuffix("Nothing was changed.\n"))
+    assert do(cluster, "cluster export") == before
     assert real.stdout.startswith(dry.stdout) and "undone" not in dry.stdout
 
 
@@ -76,7 +77,7 @@ def test_a_user_without_the_role_learns_what_was_not_checked(cluster):
 
 def test_validate_sees_the_other_planned_groups(cluster):
     dry = run(cluster, f"{DATABASE} --readers app1 --dry-run")
-    assert dry.returncode == 10 and "already belongs to resource x-readers-ip" in dry.stderr
+    assert dry.returncode == 10 and "already belongs to resource x-" in dry.stderr
 
 
 @pytest.mark.parametrize("line", [
@@ -92,5 +93,5 @@ def test_with_a_node_down(cluster):
     cluster.lab.crash("node3")
     cluster.wait_members(["node1", "node2"])
     do(cluster, f"{SERVICE} --address app1 --port 80 --dry-run", node="node2")
-    assert "node is down" in do(cluster, f"{SERVICE} -n node3 --dry-run", 37, node="node2")
+    assert "each of its nodes is down" in do(cluster, f"{SERVICE} -n node3 --dry-run", 37, node="node2")
     assert "node3 is not a member" in do(cluster, f"{DATABASE} --dry-run", 9, node="node2")

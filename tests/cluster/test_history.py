@@ -220,7 +220,7 @@ def test_apply_to_a_running_group(checked):
     assert apply(checked, text.replace("ext.Speed = 2", "ext.Speed = 5")).returncode == 0
     assert "-u -R cr" in calls(checked, "node3")
     assert 'ext.Speed: "2" -> "5"' in on(checked, "node2", "cluster", "diff", str(history(checked)[1]["n"]))
-    assert len(calls(checked, "node1").splitlines()) == 2 + 1, "Validate when it is checked and when it is done, then Update"
+    assert len(calls(checked, "node1").splitlines()) == 2, "Validate, then Update"
 
     text = export(checked)
     for old, new, says in [

@@ -1,4 +1,5 @@
 """cluster import on a running cluster: all or nothing."""
+import json
 import os
 import re
 
@@ -45,14 +46,16 @@ def configuration(cluster):
 
 def test_all_or_nothing(cluster):
     before = configuration(cluster)
-    run_import(cluster, CIB, 0, "--dry-run")
+    assert "cannot open /etc/cluster/secrets/app.password" in run_import(cluster, CIB, 10, "--dry-run")
     run_import(cluster, CIB, 6, user="nobody")
     assert "--node old=NODE" in run_import(cluster, CIB.replace("node1", "old"), 3)
     assert "seems to contain a secret" in run_import(cluster, CIB.replace("big", "user=a,password=hunter2"), 37)
-    assert "The earlier steps were undone" in run_import(cluster, CIB, 10)      # the last resource lacks the file with its password
+    assert "Nothing was changed" in run_import(cluster, CIB, 10)      # the last resource lacks the file with its password
     assert configuration(cluster) == before
 
     install(cluster, "/etc/cluster/secrets/app.password", "hunter2\n", "600")
+    assert json.loads(cluster.lab.exec("node2", "cluster", "import", "--from-pacemaker", "-", "--dry-run", "--json", input=CIB).stdout)["changed"]
+    assert configuration(cluster) == before
     for line in re.findall("clresourcegroup online .*", run_import(cluster, CIB, 0)):
         do(cluster, line, node="node2")
     cluster.wait_for(lambda status: cluster.group_state(status, "app-rg", "node2") == "ONLINE")
@@ -63,8 +66,8 @@ def test_all_or_nothing(cluster):
 
 def test_many_new_types_in_one_group(cluster):
     units = "".join(f'<primitive id="u{i}" class="systemd" type="u{i}"/>' for i in range(12))
-    run_import(cluster, f'<configuration><nodes><node uname="node1"/></nodes><resources><group id="g">{units}</group></resources></configuration>',
-               0, "--dry-run")
+    text = f'<configuration><nodes><node uname="node1"/></nodes><resources><group id="g">{units}</group></resources></configuration>'
+    assert "Validate refused the change on node1: systemd does not run" in run_import(cluster, text, 10, "--dry-run")
 
 
 @pytest.mark.long

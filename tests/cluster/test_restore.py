@@ -166,12 +166,8 @@ def test_a_wrong_file_changes_nothing(whole, case):
     text = re.sub(r"rs\.user\..*\n", "", before).replace("quarantine_deaths = 7", "quarantine_deaths = 8")
     done = send(whole, "apply --exact", re.sub(old, new, text))
     assert done.returncode != 0 and reason in done.stderr, done.stderr
-    if case == "refused by Validate":       # the method can run only when the resource is disabled
-        assert done.stderr.endswith("The earlier steps were undone.\n")
-        assert comparable(run(whole, "cluster export --text")) == comparable(before)
-        assert "Online" in run(whole, "clrs status web")
-    else:
-        assert run(whole, "cluster export --text") == before
+    assert run(whole, "cluster export --text") == before
+    assert whole.lab.sh("client1", "curl -s http://app1/") == "web\n"
 
 
 @pytest.mark.parametrize("command", ["apply", "apply --exact"])

@@ -82,3 +82,16 @@ def test_a_node_joins_with_these_tables(cluster):
     assert "T.fits" in types and set(do(cluster, "clrt list", node="node2").split()) == types
     assert all(cluster.lab.status(node).state == "up" for node in cluster.nodes())
     assert "damaged" not in cluster.log("node2")
+
+
+def test_the_tables_stay_small_enough_for_a_join(cluster):
+    text = "RESOURCE_TYPE = %s; VENDOR_ID = T; RT_BASEDIR = /bin; START = true; STOP = true;\n"
+    for n in range(7):
+        filled = text % f"full{n}" + ("#" * 99 + "\n") * 80000
+        done = cluster.lab.exec(
+            "node2", "sh", "-c", f"cat >/tmp/rtr; clrt register -f /tmp/rtr T.full{n}", input=filled, check=False
+        )
+        if done.returncode:
+            break
+    assert "it would exceed 48 MiB" in done.stderr
+    do(cluster, "clrt unregister T.fits")

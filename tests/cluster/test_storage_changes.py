@@ -68,7 +68,7 @@ def test_apply_restores_services_on_storage(cluster):
     cluster.lab.sh("node1", "cluster export --text >/etc/good; sed /^rs.cache/s,/data/run,/data/nix, /etc/good >/etc/bad")
     do(cluster, "clrg delete -F web-rg")
     said = do(cluster, "cluster apply /etc/bad", 10)
-    assert "/data/nix" in said.split("Validate refused")[1] and "Applied: nothing.  Not applied: rgm_rg_web-rg.\n" in said
+    assert "/data/nix" in said.split("Validate refused")[1] and said.endswith("The earlier steps were undone.\n")
     assert do(cluster, "clrg list") == ""
     do(cluster, "cluster apply /etc/good")
     assert tables() == before

@@ -21,6 +21,9 @@ def described_requests():
 REQUESTS = described_requests() if DESCRIPTION.exists() else {}         # agentcheck is installed without it
 
 
+NEWEST_LEVEL = {"table": "infrastructure", "generation": 1, "data": {"cluster.properties.level": "3"}}
+
+
 class Error(Exception):
     def __init__(self, name, **parameters):
         super().__init__(name)
@@ -33,8 +36,9 @@ class ClusterdDouble:
 
     def __init__(self, root, answers=None):
         self.path = pathlib.Path(root) / "run/cluster/clusterd.sock"
-        self.answers = {"Request": {}, **(answers or {})}
-        self.calls = []
+        self.answers = {"Request": {}, "GetTable": NEWEST_LEVEL, **(answers or {})}
+        self.calls = []                 # the steps of a config_change stand here as requests of their own
+        self.changes = []               # the requests config_change
         self.refused = []
         self.lock = threading.Lock()
         self.connections = []
@@ -87,16 +91,32 @@ class ClusterdDouble:
         if REQUESTS and not needed <= set(request) <= known:
             self.refused.append(request)
 
-    def _call(self, connection, message):
-        method = message["method"].removeprefix(INTERFACE)
-        parameters = message.get("parameters", {})
+    def _answer(self, method, parameters):
         with self.lock:
             self.calls.append((method, parameters))
         if method == "Request":
             self._check(parameters["request"])
         answer = self.answers.get(method, Error("org.varlink.service.MethodNotFound", method=method))
-        if callable(answer):
-            answer = answer(parameters)
+        return answer(parameters) if callable(answer) else answer
+
+    def _steps(self, parameters):
+        """All steps take effect, or none."""
+        before = len(self.calls)
+        for step in parameters["request"]["steps"]:
+            answer = self._answer("Request", {**parameters, "request": step})
+            if answer is None or isinstance(answer, Error):
+                del self.calls[before:]
+                break
+        return answer
+
+    def _call(self, connection, message):
+        method = message["method"].removeprefix(INTERFACE)
+        parameters = message.get("parameters", {})
+        request = parameters["request"] if method == "Request" else {}
+        if request.get("op") == "config_change":
+            self._check(request)
+            self.changes.append(request)
+        answer = self._steps(parameters) if request.get("steps") else self._answer(method, parameters)
         if answer is None:
             return
         if isinstance(answer, Error):

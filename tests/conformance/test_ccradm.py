@@ -129,3 +129,14 @@ def test_through_the_cluster(root, ccr, ccradm):        # noqa: F811
         ("table_change", "rgm_rg_g", 40, {**RG, "rg.managed": "TRUE"}), ("table_change", "rgm_rg_x", 0, {}),
         ("table_change", "rgm_rg_g", 40, None)]
     assert {p.name: p.read_text() for p in ccr.iterdir()} == before
+
+
+def test_a_power_cut_has_taken_the_files_of_a_bundle(ccr, ccradm):
+    """One file is torn, one is missing, and one belongs to a later commit."""
+    files = {name: text(9, {"rg.managed": "TRUE"}) for name in ("rgm_rg_g", "rgm_rg_new", "rgm_rg_later")}
+    (ccr / ".bundles").mkdir()
+    (ccr / ".bundles" / f"{9:020}").write_text(text(9, {k: v.replace("\n", "\\n").replace("\t", "\\t") for k, v in files.items()}))
+    (ccr / "rgm_rg_g").write_text(files["rgm_rg_g"][:20])
+    (ccr / "rgm_rg_later").write_text(text(10, RG))
+    assert [ccradm("showkey", "-k", "rg.managed", name).stdout for name in files] == ["TRUE\n", "TRUE\n", "FALSE\n"]
+    assert (ccr / "rgm_rg_new").read_text() == files["rgm_rg_new"] and not list((ccr / ".bundles").iterdir())

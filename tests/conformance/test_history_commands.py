@@ -3,13 +3,14 @@
 import json
 
 import pytest
-from clusterd_double import ClusterdDouble, Error
+from clusterd_double import NEWEST_LEVEL, ClusterdDouble, Error
 from test_commands import OK, REFUSED, USAGE, golden, root, run     # noqa: F401 (fixtures)
 
 T0 = 1795296371000      # 2026-11-21 21:26:11 UTC
 GENS = {"infrastructure": 3, "rgm_rg_web": 12, "rgm_rt_ACME.db": 9}
 TABLES = {
-    "infrastructure": {"cluster.name": "demo", "cluster.nodes.1.name": "alpha", "cluster.nodes.1.properties.quorum_vote": "1"},
+    "infrastructure": {"cluster.name": "demo", "cluster.nodes.1.name": "alpha", "cluster.nodes.1.properties.quorum_vote": "1",
+                       **NEWEST_LEVEL["data"]},
     "rgm_rg_web": {"rg.managed": "TRUE", "rg.prop.Failback": "TRUE", "rg.prop.RG_description": "a \\ b\tc "},
     "rgm_rt_ACME.db": {"rtr": "RESOURCE_TYPE = db;\n\nSTART = start;\n", "path": "/opt/db/rtr", "installed_nodes": ""},
 }
@@ -108,18 +109,16 @@ def test_refused(args, code, text, clusterd, run):      # noqa: F811
 def test_undo(clusterd, run):   # noqa: F811
     assert cluster(run, "undo", "12").returncode == OK
     data = {**TABLES["rgm_rg_web"], "rg.prop.Failback": "FALSE"}
-    change = {"op": "table_change", "table": "rgm_rg_web", "base": 12, "data": data,
-              "message": 'undoes commit 12, "scrgadm -c -g web -y Failback=TRUE"'}
-    assert clusterd.requests == [{**change, "check": True, "types": {}, "groups": ["rgm_rg_web"]}, change]
+    assert clusterd.requests == [{"op": "config_change", "tables": {"rgm_rg_web": data}, "bases": {"rgm_rg_web": 12}, "start": [], "stop": False,
+                                  "check": False, "message": 'undoes commit 12, "scrgadm -c -g web -y Failback=TRUE"'}]
 
 
 def test_undo_of_a_new_and_of_a_removed_table(clusterd, run):   # noqa: F811
     assert cluster(run, "undo", "9", "--message", "not wanted").returncode == OK
     assert cluster(run, "undo", "8").returncode == OK
-    done = [r for r in clusterd.requests if not r.get("check")]
-    assert done == [{"op": "table_change", "table": "rgm_rg_gone", "base": 0, "data": {"rg.managed": "FALSE"},
-                     "message": 'undoes commit 8, "scrgadm -r -g gone"'},
-                    {"op": "table_change", "table": "rgm_rt_ACME.db", "base": 9, "data": None, "message": "not wanted"}]
+    assert [(r["tables"], r["bases"], r["message"]) for r in clusterd.changes] == [
+        ({"rgm_rt_ACME.db": None}, {"rgm_rt_ACME.db": 9}, "not wanted"),
+        ({"rgm_rg_gone": {"rg.managed": "FALSE"}}, {"rgm_rg_gone": 0}, 'undoes commit 8, "scrgadm -r -g gone"')]
 
 
 def export(run):        # noqa: F811
@@ -137,31 +136,22 @@ def test_applying_an_export_changes_nothing(root, clusterd, run):        # noqa:
     assert clusterd.requests == []
 
 
-def test_apply_checks_all_then_commits_types_before_groups(root, clusterd, run):        # noqa: F811
+def test_apply_is_one_request(root, clusterd, run):        # noqa: F811
     text = export(run) + "\n[rgm_rg_new] new\nrg.managed = FALSE\n\n[rgm_rt_N] new\nrtr |\n| a\n|\n"
     got = apply(run, root, text.replace("Failback = TRUE", "Failback = FALSE"), "--message", "why")
     assert (got.returncode, got.stderr) == (OK, "")
-    sent = [p["request"] for m, p in clusterd.calls if m == "Request"]
-    assert [(s["table"], s.get("check", False), s["base"]) for s in sent] == [
-        (t, check, base) for check in (True, False) for t, base in (("rgm_rt_N", 0), ("rgm_rg_web", 12), ("rgm_rg_new", 0))]
-    assert sent[3]["data"] == {"rtr": "a\n"} and sent[3]["message"] == "why"
+    (sent,) = clusterd.requests
+    assert (sent["bases"], sent["check"], sent["message"]) == ({"rgm_rt_N": 0, "rgm_rg_web": 12, "rgm_rg_new": 0}, False, "why")
+    assert sent["tables"]["rgm_rt_N"] == {"rtr": "a\n"}
     assert got.stdout == ('table rgm_rt_N\n  rtr: (not set) -> "a\\n"\ntable rgm_rg_web\n'
                           '  rg.prop.Failback: "TRUE" -> "FALSE"\ntable rgm_rg_new\n  rg.managed: (not set) -> "FALSE"\n')
-
-
-def test_apply_checks_a_group_with_the_new_types_that_it_uses(root, clusterd, run):     # noqa: F811
-    text = "[rgm_rg_new] new\nrs.r.type = N\n\n[rgm_rt_N] new\nrtr |\n| a\n|\n\n[rgm_rt_M] new\nrtr |\n| b\n|\n"
-    assert apply(run, root, text, "--dry-run").returncode == OK
-    checks = {r["table"]: r for r in clusterd.requests}
-    assert checks["rgm_rg_new"]["types"] == {"N": "a\n"}
-    assert all(r["groups"] == ["rgm_rg_new"] for r in checks.values())
 
 
 def test_apply_dry_run_and_prune(root, clusterd, run):  # noqa: F811
     text = export(run)
     got = apply(run, root, text[:text.index("[rgm_rg_web]")], "--prune", "--dry-run")
     assert (got.returncode, got.stdout) == (OK, "table rgm_rg_web is removed\ntable rgm_rt_ACME.db is removed\n")
-    assert all(r["check"] and r["data"] is None for r in clusterd.requests) and len(clusterd.requests) == 2
+    assert [(r["check"], r["tables"]) for r in clusterd.requests] == [(True, {"rgm_rg_web": None, "rgm_rt_ACME.db": None})]
 
 
 def test_apply_after_the_table_was_changed(root, clusterd, run):        # noqa: F811
@@ -173,26 +163,13 @@ def test_apply_after_the_table_was_changed(root, clusterd, run):        # noqa: 
             "this file was exported (generation 11, now 12)") in got.stderr
 
 
-def test_one_bad_table_stops_all(root, run):    # noqa: F811
-    def answer(p):
-        return Error("Refused", code=15, message="no") if p["request"]["table"] == "rgm_rg_web" else {}
-    with ClusterdDouble(root, {**ANSWERS, "Request": answer}) as clusterd:      # noqa: F811
+@pytest.mark.parametrize("more, says", [({}, "Nothing was changed."), ({"outcome": "undone"}, "The earlier steps were undone.")])
+def test_one_bad_table_stops_all(more, says, root, run):    # noqa: F811
+    refusal = Error("Refused", code=15, message="no", results=[{"table": "rgm_rg_web", "code": 15, "message": "no"}], **more)
+    with ClusterdDouble(root, {**ANSWERS, "Request": refusal}):
         text = export(run).replace("Failback = TRUE", "Failback = FALSE") + "\n[rgm_rg_new] new\n"
         got = apply(run, root, text)
-    assert got.returncode == 15 and got.stderr.endswith("apply table rgm_rg_web - no.\nNothing was changed.\n")
-    assert all(r["check"] for r in clusterd.requests)
-
-
-def test_commit_that_fails_in_the_middle(root, run):    # noqa: F811
-    def answer(p):
-        bad = p["request"]["table"] == "rgm_rg_web" and not p["request"].get("check")
-        return Error("Refused", code=7, message="somebody was faster") if bad else {}
-    with ClusterdDouble(root, {**ANSWERS, "Request": answer}):
-        text = (export(run).replace("Failback = TRUE", "Failback = FALSE") + "\n[rgm_rg_z] new\nrg.managed = FALSE\n"
-                "\n[rgm_rt_N] new\nrtr = x\n")
-        got = apply(run, root, text)
-    assert got.returncode != OK
-    assert "Applied: rgm_rt_N.  Not applied: rgm_rg_web rgm_rg_z.\n" in got.stderr
+    assert got.returncode == 15 and got.stderr.endswith(f"apply table rgm_rg_web - no.\n{says}\n")
 
 
 @pytest.mark.parametrize("text, says", [
@@ -231,14 +208,14 @@ def test_values_are_the_same_after_export_and_apply(root, run):    # noqa: F811
 
 
 def test_secrets_are_not_exported_and_apply_keeps_them(root, run):  # noqa: F811
-    table = {"cluster.nodes.1.name": "alpha", "cluster.properties.nas_password": "hush"}
+    table = {"cluster.nodes.1.name": "alpha", "cluster.properties.nas_password": "hush", **NEWEST_LEVEL["data"]}
     with ClusterdDouble(root, {**ANSWERS, "ListTables": {"tables": [{"table": "infrastructure", "generation": 5}]},
                                "GetTable": {"table": "infrastructure", "generation": 5, "data": table}}) as clusterd:   # noqa: F811
         text = export(run)
         assert "hush" not in text and "alpha" in text
         assert "Nothing to change" in apply(run, root, text).stdout
         assert apply(run, root, text + "cluster.state = enabled\n").returncode == OK
-    assert clusterd.requests[0]["data"]["cluster.properties.nas_password"] == "hush"
+    assert clusterd.requests[0]["tables"]["infrastructure"]["cluster.properties.nas_password"] == "hush"
 
 
 def test_apply_from_standard_input(root, clusterd):     # noqa: F811
@@ -247,7 +224,7 @@ def test_apply_from_standard_input(root, clusterd):     # noqa: F811
     from test_commands import PARHELION
     got = subprocess.run([PARHELION, "cluster", "apply", "-"], input="[rgm_rg_q] new\n", capture_output=True, text=True,
                          timeout=20, env={**os.environ, "PARHELION_ROOT": str(root)})
-    assert got.returncode == OK and clusterd.requests[-1]["table"] == "rgm_rg_q"
+    assert got.returncode == OK and list(clusterd.requests[-1]["tables"]) == ["rgm_rg_q"]
 
 
 def test_show_schema(run):      # noqa: F811

@@ -205,14 +205,10 @@ REQUESTS = [
      [group("add", "a", props={"Nodelist": "beta", "Maximum_primaries": "1", "desired_primaries": "0"})]),
     ("clresourcegroup delete new-rg", [group("remove", "new-rg")]),
     ("clrg delete -F new-rg", [group("remove", "new-rg")]),
-    ("clrg delete --force web-rg", [group("offline", "web-rg"), {"op": "resource_remove", "rs": "web-res"}, group("unmanage", "web-rg"),
-                                    group("remove", "web-rg")]),
+    ("clrg delete --force web-rg", [group("remove", "web-rg")]),
     ("clrg delete -F nfs-rg", [
-        group("change", "web-rg", props={"RG_affinities": ""}), group("offline", "nfs-rg"),
-        rs_change("web-res", props={"Resource_dependencies_weak": ""}),
-        rs("disable", "nfs-res", force=True), {"op": "resource_remove", "rs": "nfs-res"}, rs("disable", "nfs-ip", force=True),
-        {"op": "resource_remove", "rs": "nfs-ip"}, rs("disable", "nfs-stor", force=True), {"op": "resource_remove", "rs": "nfs-stor"},
-        group("unmanage", "nfs-rg"), group("remove", "nfs-rg")]),
+        group("change", "web-rg", props={"RG_affinities": ""}, force=True),
+        rs_change("web-res", props={"Resource_dependencies_weak": ""}, force=True), group("remove", "nfs-rg")]),
     ("clresourcegroup set -p Failback=TRUE -p RG_affinities+=++x,--y web-rg",
      [group("change", "web-rg", props={"Failback": "TRUE", "RG_affinities": "+++nfs-rg,++x,--y"})]),
     ("clrg set -n beta -p RG_affinities-=+++nfs-rg web-rg", [group("change", "web-rg", props={"RG_affinities": "", "Nodelist": "beta"})]),
@@ -254,7 +250,7 @@ REQUESTS = [
     ("clrs create --resourcegroup=web-rg --type nfs -d -p Retry_count=3 -x A=1 -x B{{2}}=x,y -y R_description=w new",
      [add("new", "web-rg", "nfs", False, {"A": "1", "B{2}": "x,y"}, any={"Retry_count": "3"}, props={"R_description": "w"})]),
     ("clresource delete nfs-ip nfs-res", [{"op": "resource_remove", "rs": "nfs-res"}, {"op": "resource_remove", "rs": "nfs-ip"}]),
-    ("clrs delete -F nfs-stor", [rs_change("nfs-res", props={"Resource_dependencies": "nfs-ip"}), rs("disable", "nfs-stor", force=True),
+    ("clrs delete -F nfs-stor", [rs_change("nfs-res", props={"Resource_dependencies": "nfs-ip"}, force=True),
                                  {"op": "resource_remove", "rs": "nfs-stor"}]),
     ("clresource set -p Retry_count=5 nfs-res nfs-ip", [rs_change(n, any={"Retry_count": "5"}) for n in ("nfs-res", "nfs-ip")]),
     ("clrs set -p Resource_dependencies+=x{{LOCAL_NODE}} -y Resource_dependencies_weak=y nfs-res",
@@ -290,7 +286,7 @@ REQUESTS = [
           any={"R_description": "x"})]),
     ("clrslh create -h www -g web-rg ip", [add("ip", "web-rg", "SUNW.LogicalHostname", ext={"HostnameList": "www"})]),
     ("clreslogicalhostname delete nfs-ip", [{"op": "resource_remove", "rs": "nfs-ip"}]),
-    ("clrslh delete -F nfs-ip", [rs_change("nfs-res", props={"Resource_dependencies": "nfs-stor@alpha"}), rs("disable", "nfs-ip", force=True),
+    ("clrslh delete -F nfs-ip", [rs_change("nfs-res", props={"Resource_dependencies": "nfs-stor@alpha"}, force=True),
                                  {"op": "resource_remove", "rs": "nfs-ip"}]),
     ("clreslogicalhostname enable +", [rs("enable", "nfs-ip")]), ("clrslh enable -R -g nfs-rg nfs-ip", [rs("enable", "nfs-ip")]),
     ("clreslogicalhostname disable nfs-ip", [rs("disable", "nfs-ip")]),
@@ -351,6 +347,23 @@ def test_requests_are_sent_one_after_the_other(line, root, run):
     with ClusterdDouble(root, ANSWERS) as clusterd:
         assert run(*words(line)).returncode == OK
     assert [p["request"] for m, p in clusterd.calls if m == "Request"] == dict(REQUESTS)[line]
+
+
+@pytest.mark.parametrize("line, stops", [("clrg delete -F nfs-rg", True), ("clrs disable -r nfs-ip", False), ("clresourcegroup create a b", False),
+                                         ("clresource set -p Retry_count=5 nfs-res nfs-ip", False), ("clrg resume +", False)])
+def test_several_objects_change_with_one_request(line, stops, root, run):
+    with ClusterdDouble(root, ANSWERS) as clusterd:
+        assert run(*words(line)).returncode == OK
+    assert [(len(change["steps"]), change.get("stop", False)) for change in clusterd.changes] == [(len(dict(REQUESTS)[line]), stops)]
+
+
+def test_an_operand_that_is_refused_does_not_hold_up_the_others(root, run):
+    def answer(p):
+        return Error("Refused", code=9, message="no") if p["request"]["rg"] == "b" else {}
+    with ClusterdDouble(root, {**ANSWERS, "Request": answer}) as clusterd:
+        got = run("clrg", "create", "a", "b", "c")
+    assert got.returncode == CL_ESTATE and got.stderr.count("\n") == 1 and "create resource group b" in got.stderr
+    assert [request["rg"] for request in clusterd.requests] == ["a", "b", "c"]
 
 
 def test_register_all_unregistered_types(root, run, files):

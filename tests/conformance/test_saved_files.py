@@ -41,7 +41,7 @@ def test_apply(saved, value, said, root, run):  # noqa: F811
     (root / "saved").write_bytes(saved)
     with ClusterdDouble(root, history.ANSWERS) as clusterd:
         done = run("cluster", "apply", "saved")
-    sent = {request["data"]["rg.prop.RG_description"] for request in clusterd.requests}
+    sent = {request["tables"]["rgm_rg_web"]["rg.prop.RG_description"] for request in clusterd.requests}
     assert sent == ({value} if value else set())
     assert bool(done.returncode) == (not value) and said in done.stderr and bool(said) == bool(done.stderr)
 

@@ -35,13 +35,14 @@ void administer_change(uint32_t id)
 	for (size_t i = 0; i < ARRAY_SIZE(places) && !only_marks; i++) {
 		_cleanup_free_ char *rs = xasprintf("%s-y", places[i]);
 
-		ju_push(steps, !exists ? ju_pack("{ss,ss,ss,ss,sb}", "op", "resource_add", "rg", places[i], "rs", rs, "type",
-						 "SIM.app", "enabled", true)
+		ju_push(steps, !exists ? ju_pack("{ss,ss,ss,ss,sb}", "op", "resource_add", "rg", places[i],
+						 "rs", rs, "type", "SIM.app", "enabled", true)
 			       : i < 2 ? ju_pack("{ss,ss}", "op", "resource_remove", "rs", rs)
 				       : ju_pack("{ss,ss}", "op", "group_remove", "rg", "p"));
 	}
 	for (int g = 0; g < GROUPS; g++)
-		ju_push(steps, ju_pack("{ss,so,s{ss}}", "op", "group_change", "rg", json_sprintf("g%d", g), "props", "Pathprefix", mark));
+		ju_push(steps, ju_pack("{ss,so,s{ss}}", "op", "group_change", "rg", json_sprintf("g%d", g),
+				       "props", "Pathprefix", mark));
 	ju_set_bool(request, "stop", true);
 	admin_request(id, request, ju_pack("{ss}", "mark", mark));
 }
@@ -65,7 +66,8 @@ void check_whole(uint32_t id)
 	const struct ccr *ccr = engine_ccr(w.node[id].engine);
 	const char *mark = value_in(ccr, "g0", "rg.prop.Pathprefix");
 
-	if (!streq(mark, value_in(ccr, "g1", "rg.prop.Pathprefix")) || !streq(mark, value_in(ccr, "g2", "rg.prop.Pathprefix")))
+	if (!streq(mark, value_in(ccr, "g1", "rg.prop.Pathprefix")) ||
+	    !streq(mark, value_in(ccr, "g2", "rg.prop.Pathprefix")))
 		fail("node%u has only a part of change %s", id, mark);
 	if (json_is_false(json_object_get(w.described, mark)))
 		fail("node%u has change %s, which was reported as failed", id, mark);
@@ -75,6 +77,7 @@ void check_whole(uint32_t id)
 		if (!*enabled(ccr, i) && ju_bool(w.node[id].truth, rs, false))
 			fail("%s was removed while it ran on node%u", rs, id);
 		if (!ccr_table(ccr, PLAN_TABLE) && !streq(enabled(ccr, i), *enabled(ccr, 0) ? "TRUE" : ""))
-			fail("node%u has a part of a plan that has ended: %s is \"%s\"", id, rs, enabled(ccr, i));
+			fail("node%u has a part of a plan that has ended: %s is \"%s\"", id, rs,
+			     enabled(ccr, i));
 	}
 }

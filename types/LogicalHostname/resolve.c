@@ -221,7 +221,8 @@ int lh_check_unique(const struct method *m, const struct lh_addresses *wanted, s
 
 			strlist_split(&hosts, list && (type->is_logical_hostname || type->is_shared_address) ? list->value : "", ",");
 			FOR_ALL(host, hosts)
-				r = r ?: check_host(m, &(struct address_host) { .host = host, .resource = rs->name, .group = group->name }, wanted, err);
+				r = r ?: check_host(m, &(struct address_host) { .host = host, .resource = rs->name, .group = group->name },
+						    wanted, err);
 		}
 	return r;
 }

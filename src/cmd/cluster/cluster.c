@@ -104,7 +104,8 @@ static const struct form report_forms[] = {
 	{ "", "", NULL, PRIVILEGE_CHANGE, "collect state, configuration and logs of all nodes in one archive for a bug report", cluster_report, NULL,
 	  { "FILE", 0, 1 } },
 };
-#define ONLY_CHECK     { '5', "dry-run", NULL, "only print and check the commands" }
+#define PLAN_AS_JSON   { OPT_JSON, "json", NULL, "with --dry-run: print the changes as JSON" }
+#define ONLY_CHECK     { '5', "dry-run", NULL, "only print and check the commands" }, PLAN_AS_JSON
 static const struct option_info service_options[] = {
 	{ '3', "address", "HOST[,..]", "host name for the clients; its address moves with the service" },
 	{ '4', "port", "PORT[,..]", "port of the service: PORT or PORT/PROTOCOL" },
@@ -116,12 +117,14 @@ static const struct option_info service_options[] = {
 	ONLY_CHECK,
 };
 static const struct form service_add_forms[] = {
-	{ "6", "34Snp5", NULL, PRIVILEGE_CHANGE, "make a program highly available; prints the commands it runs", cluster_service_add, NULL,
-	  { "SERVICE", 1, 1 } },
-	{ "t", "34Snp5", NULL, PRIVILEGE_CHANGE, "the same for a program that has a resource type", cluster_service_add, NULL, { "SERVICE", 1, 1 } },
+	{ "6", "34Snp52", NULL, PRIVILEGE_CHANGE, "make a program highly available; prints the commands it runs", cluster_service_add, NULL,
+	  { "SERVICE", 1, 1 }, .plans = true },
+	{ "t", "34Snp52", NULL, PRIVILEGE_CHANGE, "the same for a program that has a resource type", cluster_service_add, NULL, { "SERVICE", 1, 1 },
+	  .plans = true },
 };
 static const struct form service_remove_forms[] = {
-	{ "", "5", NULL, PRIVILEGE_CHANGE, "stop a service and remove it from the configuration", cluster_service_remove, NULL, { "SERVICE", 1, 1 } },
+	{ "", "52", NULL, PRIVILEGE_CHANGE, "stop a service and remove it from the configuration", cluster_service_remove, NULL, { "SERVICE", 1, 1 },
+	  .plans = true },
 };
 #define DATABASE       { "DATABASE", 1, 1 }
 #define ONLY_PRINT     { '5', "dry-run", NULL, "only print the commands" }
@@ -140,14 +143,14 @@ static const struct option_info database_create_options[] = {
 	SETTING, ACCESS, OF_INSTANCES, ONLY_CHECK,
 };
 static const struct form database_create_forms[] = {
-	{ "3", "648Udtnsap5", NULL, PRIVILEGE_CHANGE, "make a primary and its replicas; prints the commands it runs", cluster_database_create, NULL,
-	  DATABASE },
+	{ "3", "648Udtnsap52", NULL, PRIVILEGE_CHANGE, "make a primary and its replicas; prints the commands it runs", cluster_database_create, NULL,
+	  DATABASE, .plans = true },
 };
 static const struct option_info database_set_options[] = {
 	SETTING, { 'u', "unset", "NAME", "remove such a setting", true }, ACCESS, OF_INSTANCES, ONLY_CHECK,
 };
 static const struct form database_set_forms[] = {
-	{ "", "suap5", "suap", PRIVILEGE_CHANGE, "change all instances at once", cluster_database_set, NULL, DATABASE },
+	{ "", "suap52", "suap", PRIVILEGE_CHANGE, "change all instances at once", cluster_database_set, NULL, DATABASE, .plans = true },
 };
 static const struct option_info database_switch_options[] = {
 	ONLY_PRINT, { 'n', "node", "NODE", "the new primary (default: a ready replica with the least lag)" },
@@ -167,8 +170,10 @@ static const struct form database_restore_forms[] = {
 	{ "", "8", NULL, PRIVILEGE_CHANGE, "go on from the newest copy, or from a backup", cluster_database_restore, NULL, DATABASE },
 	{ "E", "", NULL, PRIVILEGE_CHANGE, "begin anew, if no node has a copy", cluster_database_restore, NULL, DATABASE },
 };
+static const struct option_info database_remove_options[] = { ONLY_CHECK };
 static const struct form database_remove_forms[] = {
-	{ "", "5", NULL, PRIVILEGE_CHANGE, "stop it and remove it from the configuration; its data stay", cluster_database_remove, NULL, DATABASE },
+	{ "", "52", NULL, PRIVILEGE_CHANGE, "stop it and remove it from the configuration; its data stay", cluster_database_remove, NULL, DATABASE,
+	  .plans = true },
 };
 static const struct option_info database_status_options[] = { { OPT_JSON, "json", NULL, "print as JSON" } };
 static const struct form database_status_forms[] = {
@@ -240,8 +245,9 @@ static const struct option_info apply_options[] = {
 	{ '8', "exact", NULL,   "make the cluster equal to the file, whatever has changed since" },
 	{ OPT_JSON, "json", NULL, "print the changes as JSON; \"changed\" says whether there are any" },
 };
+static const struct option_info undo_options[] = { { '5', "dry-run", NULL, "only show and check what would change" }, JSON };
 static const struct form undo_forms[] = {
-	{ "", "5", NULL, PRIVILEGE_CHANGE, "revert the changes of a command, given the number of one of its commits", cluster_undo, NULL,
+	{ "", "52", NULL, PRIVILEGE_CHANGE, "revert the changes of a command, given the number of one of its commits", cluster_undo, NULL,
 	  { "COMMIT", 1, 1 } },
 };
 static const struct option_info export_options[] = {
@@ -275,10 +281,11 @@ static const struct option_info import_options[] = {
 	{ '3', "from-pacemaker", "FILE", "the output of \"cibadmin --query\" (-: standard input)" },
 	{ 'n', "node", "OLD=NEW[,..]", "the node OLD of the file is the node NEW of this cluster" },
 	{ '5', "dry-run", NULL, "only show and check what would change" },
-	{ '6', "partial", NULL, "import the rest if parts cannot be translated" },
+	{ '6', "partial", NULL, "import the rest if parts cannot be translated" }, PLAN_AS_JSON,
 };
 static const struct form import_forms[] = {
-	{ "3", "n56", NULL, PRIVILEGE_CHANGE, "create types, groups, resources and fence settings from the CIB of Pacemaker", cluster_import },
+	{ "3", "n562", NULL, PRIVILEGE_CHANGE, "create types, groups, resources and fence settings from the CIB of Pacemaker", cluster_import,
+	  .plans = true },
 };
 
 static const struct option_info manager_options[] = {
@@ -356,7 +363,7 @@ static const struct command_info subcommands[] = {
 	{ "cluster database create", "make a replicated database", TABLE(database_create_options, database_create_forms) },
 	{ "cluster database log", "show the log of a database server", TABLE(database_log_options, database_log_forms), .manager = MANAGER_ADMIN },
 	{ "cluster database recopy", "copy a replica anew", TABLE(database_recopy_options, database_recopy_forms) },
-	{ "cluster database remove", "stop a database and remove it from the configuration", database_switch_options, 1, database_remove_forms, 1 },
+	{ "cluster database remove", "stop a database and remove it from the configuration", TABLE(database_remove_options, database_remove_forms) },
 	{ "cluster database remove-node", "remove a node from a database", TABLE(database_node_options, database_remove_node_forms) },
 	{ "cluster database restart", "restart the servers of a database in turn", database_switch_options, 1, database_restart_forms, 1 },
 	{ "cluster database restore", "start a database whose configuration was restored", TABLE(database_restore_options, database_restore_forms),
@@ -397,8 +404,7 @@ static const struct command_info subcommands[] = {
 	{ "cluster timers",        "show the timers of the cluster",                      TABLE(timers_options, timers_forms) },
 	{ "cluster trim", "discard the free blocks of a cluster file system", NULL, 0, trim_forms, ARRAY_SIZE(trim_forms), .manager = MANAGER_NEVER },
 	{ "cluster umount",        "unmount a file system on all members",      &mount_options[3], 1, umount_forms, ARRAY_SIZE(umount_forms) },
-	{ "cluster undo",          "revert the changes of a command",                             apply_options, 1, undo_forms,
-	  ARRAY_SIZE(undo_forms) },
+	{ "cluster undo",          "revert the changes of a command",                             TABLE(undo_options, undo_forms) },
 	{ "cluster watch", "show the state of the cluster as it changes", TABLE(watch_options, watch_forms), .manager = MANAGER_NEVER },
 };
 

@@ -12,6 +12,7 @@
 #include "base/paths.h"
 #include "base/varlink.h"
 #include "cmd/forecast/simulate.h"
+#include "core/ops/ops.h"
 #include "observe/events/status.h"
 #include "scha_err.h"
 
@@ -108,7 +109,7 @@ static const struct { int scha; enum command_exit code; } refusals[] = {
 	{ SCHA_ERR_INTERNAL, EXIT_INTERNAL },   { SCHA_ERR_TIMEOUT,  EXIT_TIMEOUT },
 };
 
-static enum command_exit refusal_code(int64_t scha)
+enum command_exit refusal_code(int64_t scha)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(refusals); i++)
 		if (refusals[i].scha == scha)
@@ -183,8 +184,6 @@ int client_call(const struct cmdline *line, const char *what, const char *method
 	if (r == 0) {
 		if (streq(method, "org.parhelion.Cluster.Status"))
 			remember_stale(reply);
-		if (line->rehearsal)
-			simulate_amend(*line->simulate, method, reply);
 		*ret = reply;
 		return EXIT_OK;
 	}
@@ -202,11 +201,6 @@ int client_probe(const struct cmdline *line, const char *method, json_t *params,
 	json_t *reply = NULL;
 	int r;
 
-	if (line->rehearsal && streq(method, "org.parhelion.Cluster.GetType")) {
-		*ret_missing = !simulate_has_type(*line->simulate, ju_str(params, "type", ""));
-		json_decref(params);
-		return *ret_missing ? EXIT_REFUSED : EXIT_OK;
-	}
 	r = vl_call_sync(path_state(PATH_CLUSTERD_SOCK), method, params, client_time_left(line), &reply, &error, NULL);
 	json_decref(reply);
 	*ret_missing = r == -EREMOTEIO && error && streq(error, "org.parhelion.Cluster.NotFound");
@@ -239,6 +233,7 @@ void requests_done(struct requests *requests)
 		free(requests->v[i].what);
 		free(requests->v[i].reason);
 		json_decref(requests->v[i].body);
+		json_decref(requests->v[i].answer);
 		vl_conn_close(requests->v[i].conn);
 	}
 	free(requests->v);
@@ -254,6 +249,7 @@ static void request_end(const struct cmdline *line, struct request *q, int r, co
 	q->undecided = q->conn && (r == -ETIMEDOUT || r == -ECONNRESET);
 	vl_conn_close(q->conn);
 	q->conn = NULL;
+	q->answer = json_incref((json_t *)params);
 	if (r < 0) {
 		const struct failure *f = failure_find(r, error);
 
@@ -325,7 +321,7 @@ static void give_up(const struct cmdline *line, struct requests *requests, size_
 			request_end(line, &requests->v[i], -EREMOTEIO, "org.parhelion.Cluster.Withdrawn", NULL, &err);
 }
 
-static int report_requests(const struct cmdline *line, const struct requests *requests)
+int requests_report(const struct cmdline *line, const struct requests *requests)
 {
 	int code = EXIT_OK;
 
@@ -348,31 +344,6 @@ static int report_requests(const struct cmdline *line, const struct requests *re
 	return code;
 }
 
-/* A simulation cannot know what an agent would say, so the nodes are asked. */
-static void validate_for_real(const struct cmdline *line, struct request *step)
-{
-	_cleanup_json_ json_t *body = simulate_rehearsal(*line->simulate);
-	struct request q = { .body = body };
-
-	if (!body)
-		return;
-	request_send(line, &q);
-	while (q.conn)
-		if (poll(&(struct pollfd) { .fd = vl_conn_fd(q.conn), .events = POLLIN }, 1, client_time_left(line)) == 0)
-			request_end(line, &q, -ETIMEDOUT, NULL, NULL, &(struct err) { 0 });
-		else
-			request_receive(line, &q);
-	if (q.code == EXIT_PERMISSION) {
-		command_note(line, "Validate has not run; that needs root or the group cluster-admin.");
-	} else if (q.code != EXIT_OK || q.reason) {
-		step->code = q.code;
-		step->refusal = q.refusal;
-		free(step->reason);
-		step->reason = TAKE_PTR(q.reason);
-	}
-	free(q.reason);
-}
-
 /* Nothing is changed; simulated answers are reported like real ones. */
 static int simulate_event(const struct cmdline *line, struct requests *requests)
 {
@@ -389,8 +360,6 @@ static int simulate_event(const struct cmdline *line, struct requests *requests)
 		q->refusal = simulate_answer(*line->simulate, i, &q->reason);
 		q->code = q->refusal ? refusal_code(q->refusal) : EXIT_OK;
 	}
-	if (line->rehearsal && requests->n == 1 && !requests->v[0].refusal)
-		validate_for_real(line, requests->v);
 	return EXIT_OK;
 }
 
@@ -437,7 +406,7 @@ static bool came_too_early(const struct request *q)
 }
 
 /* A group may have to wait for another one that the same command starts or stops.  So its request is repeated when the others are done. */
-static int run_in_order(const struct cmdline *line, struct requests *requests)
+int requests_send(const struct cmdline *line, struct requests *requests)
 {
 	_cleanup_(requests_done) struct requests later = { 0 };
 	int r = run_together(line, requests);
@@ -447,7 +416,7 @@ static int run_in_order(const struct cmdline *line, struct requests *requests)
 			requests_take(&later, json_incref(requests->v[i].body), xstrdup(requests->v[i].what));
 	if (r != EXIT_OK || later.n == 0 || later.n == requests->n)
 		return r;
-	r = run_in_order(line, &later);
+	r = requests_send(line, &later);
 	for (size_t i = 0, k = 0; i < requests->n; i++)
 		if (came_too_early(&requests->v[i])) {
 			struct request refused = requests->v[i];
@@ -458,11 +427,108 @@ static int run_in_order(const struct cmdline *line, struct requests *requests)
 	return r;
 }
 
+/* ---- several requests with one commit ---- */
+
+json_t *batch_request(const struct requests *steps)
+{
+	json_t *bodies = json_array();
+
+	for (size_t i = 0; i < steps->n; i++)
+		json_array_append(bodies, steps->v[i].body);
+	return ju_pack("{ss,so}", "op", "config_change", "steps", bodies);
+}
+
+static bool are_steps(const struct requests *requests)
+{
+	for (size_t i = 0; i < requests->n; i++)
+		if (!ops_is_step(ju_str(requests->v[i].body, "op", "")))
+			return false;
+	return true;
+}
+
+/* False: the cluster has refused them as a whole, and nothing has changed.  A command goes on after an operand that fails, so each is sent by
+ * itself then.  That also serves a cluster whose upgrade is not committed. */
+static bool run_as_one(const struct cmdline *line, struct requests *requests, int *ret_code)
+{
+	_cleanup_(requests_done) struct requests whole = { 0 };
+
+	if (requests->n < 2 || cmdline_has(line, OPT_DRY_RUN) || !are_steps(requests))
+		return false;
+	requests_add(&whole, batch_request(requests), "%s, with %zu more changes", requests->v[0].what, requests->n - 1);
+	(void)requests_send(line, &whole);      /* only a dry run can fail */
+	if (whole.v->code != EXIT_OK && !whole.v->undecided && whole.v->code != EXIT_DEADLINE)
+		return false;
+	FOR_EACH_READ(part_result, part, ju_arr(whole.v->answer, "results"))
+		if ((size_t)part->step < requests->n) {
+			requests->v[part->step].code = part->code ? refusal_code(part->code) : EXIT_OK;
+			requests->v[part->step].reason = xstrdup(part->message);
+		}
+	*ret_code = requests_report(line, whole.v->code ? &whole : requests);
+	return true;
+}
+
+/* Two addresses may both ask for the registration of their type. */
+static void batch_add(struct batch *batch, const struct request *q)
+{
+	bool is_type = streq(ju_str(q->body, "op", ""), "type_add");
+
+	for (size_t i = 0; is_type && i < batch->steps.n; i++)
+		if (streq(ju_str(batch->steps.v[i].body, "rtr", ""), ju_str(q->body, "rtr", "")))
+			return;
+	requests_take(&batch->steps, json_incref(q->body), xstrdup(q->what));
+}
+
+bool batch_set_open(const struct cmdline *line, bool is_open)
+{
+	bool was = line->batch->is_open;
+
+	line->batch->is_open = is_open;
+	return was;
+}
+
+void batch_done(struct batch *batch)
+{
+	requests_done(&batch->steps);
+	strlist_done(&batch->start);
+	strlist_done(&batch->refused);
+	batch->is_open = batch->may_stop = false;
+}
+
+static const char *object_of(const json_t *step)
+{
+	return json_string_value(json_array_get(ju_arr(step, "names"), 0)) ?: ju_str(step, "rs", ju_str(step, "rg", ju_str(step, "type", "")));
+}
+
+int batch_run(const struct cmdline *line)
+{
+	_cleanup_(strlist_done) struct strlist failed = { 0 };
+	struct requests *steps = &line->batch->steps;
+	int first = EXIT_OK, r = EXIT_OK;
+
+	line->batch->is_open = false;
+	if (!run_as_one(line, steps, &first))
+		for (size_t i = 0; i < steps->n && !exit_is_hopeless(r); i++) {
+			if (strlist_has(&failed, object_of(steps->v[i].body)))
+				continue;
+			r = requests_run(line, &(struct requests) { &steps->v[i], 1 });
+			if (r != EXIT_OK)
+				strlist_add(&failed, object_of(steps->v[i].body));
+			first = first ?: r;
+		}
+	batch_done(line->batch);
+	return first;
+}
+
 int requests_run(const struct cmdline *line, struct requests *requests)
 {
-	int r = run_in_order(line, requests);
+	int r;
 
-	return r == EXIT_OK ? report_requests(line, requests) : r;
+	if (line->batch && line->batch->is_open && are_steps(requests)) {
+		for (size_t i = 0; i < requests->n; i++)
+			batch_add(line->batch, &requests->v[i]);
+		return EXIT_OK;
+	}
+	return run_as_one(line, requests, &r) ? r : requests_send(line, requests) ?: requests_report(line, requests);
 }
 
 int request_run(const struct cmdline *line, json_t *body, const char *what_fmt, ...)
@@ -478,7 +544,7 @@ int request_if_allowed(const struct cmdline *line, json_t *body, const char *wha
 	_cleanup_(requests_done) struct requests one = { 0 };
 
 	requests_take(&one, body, xstrdup(what));
-	return run_in_order(line, &one) ?: one.v[0].code == EXIT_PERMISSION ? EXIT_PERMISSION : report_requests(line, &one);
+	return requests_send(line, &one) ?: one.v[0].code == EXIT_PERMISSION ? EXIT_PERMISSION : requests_report(line, &one);
 }
 
 void client_finish_steps(void)

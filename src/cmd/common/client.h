@@ -27,6 +27,7 @@ struct request {
 	enum command_exit code;
 	char       *reason;             /* of a failure */
 	bool        undecided;          /* it was sent, and no answer came */
+	json_t     *answer;             /* the parameters of the reply or error; may be NULL */
 	int64_t     refusal;            /* the scha_err_t of the answer */
 };
 struct requests { struct request *v; size_t n; };
@@ -37,6 +38,10 @@ void requests_add(struct requests *requests, json_t *body /* taken */, const cha
 /* Sends all requests, waits for every answer, and reports each failure.  Returns the exit code of the first failure.  With --dry-run nothing is sent:
  * the requests are simulated, and the command prints their effects at its end (simulate.h). */
 int  requests_run(const struct cmdline *line, struct requests *requests);
+/* The two halves of that.  The first fails only if a simulation cannot begin. */
+int  requests_send(const struct cmdline *line, struct requests *requests);
+int  requests_report(const struct cmdline *line, const struct requests *requests);
+enum command_exit refusal_code(int64_t scha);
 void requests_done(struct requests *requests);
 /* Sends {op, member: name} for each name, one after the other.  extra: further members of each request, borrowed, may be NULL.  Goes on after a
  * failure, unless the next request must fail for the same reason.  Returns the exit code of the first failure. */
@@ -51,3 +56,17 @@ bool exit_is_hopeless(int code);
 int  request_run(const struct cmdline *line, json_t *body, const char *what_fmt, ...) _printf_(3, 4);
 /* The same, but EXIT_PERMISSION comes without a message. */
 int  request_if_allowed(const struct cmdline *line, json_t *body, const char *what);
+
+/* While the batch of a line is open, requests that can be steps of config_change are only collected, and succeed.  Queries do not see them. */
+struct batch {
+	bool is_open, is_printed;       /* the second: as commands, by steps.h */
+	bool may_stop, changed;         /* the argument "stop"; the change was made, even if a start has failed */
+	struct requests steps;
+	struct strlist start;           /* groups to bring online */
+	struct strlist refused;         /* the tables that a change has failed for */
+};
+bool batch_set_open(const struct cmdline *line, bool is_open);  /* returns what it was */
+/* Closes the batch, and runs its steps: with one commit, unless one of them fails.  Returns the exit code of the first failure. */
+int  batch_run(const struct cmdline *line);
+json_t *batch_request(const struct requests *steps);            /* caller decrefs */
+void batch_done(struct batch *batch);

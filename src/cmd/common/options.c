@@ -520,6 +520,7 @@ static bool has_option(const struct command_info *command, const char *name)
 /* text_argc, text_argv: the whole line for the history, with the subcommand as its second word. */
 static int line_run(struct cmdline *line, int argc, char **argv, int text_argc, char **text_argv)
 {
+	_cleanup_(batch_done) struct batch batch = { 0 };
 	struct simulate *simulate = NULL;
 	int r;
 
@@ -535,7 +536,8 @@ static int line_run(struct cmdline *line, int argc, char **argv, int text_argc, 
 	r = find_form(line);
 	if (r)
 		return r;
-	if (strchr(line->form->may, OPT_DRY_RUN) && cmdline_has(line, OPT_JSON) && !cmdline_has(line, OPT_DRY_RUN))
+	if (cmdline_has(line, OPT_JSON) && (strchr(line->form->may, OPT_DRY_RUN) ? !cmdline_has(line, OPT_DRY_RUN)
+									       : line->form->plans && !cmdline_has(line, '5')))
 		return command_usage(line, "--json needs --dry-run");
 	if (!line->form->run)
 		return command_failed(line, EXIT_REFUSED, line->form->help, line->form->later);
@@ -545,15 +547,19 @@ static int line_run(struct cmdline *line, int argc, char **argv, int text_argc, 
 	line->text = line_text(text_argc, text_argv);
 	wipe_fence_passwords(argc, argv);
 	line->run = (int64_t)clock_ns(CLOCK_REALTIME);
-	if (line->rehearsal)
-		line->count[OPT_DRY_RUN] = 1;
-	else
-		line->simulate = &simulate;
+	line->simulate = &simulate;
+	batch.is_open = line->form->as_one && !line->batch && !cmdline_has(line, OPT_DRY_RUN);
+	line->batch = line->batch ?: &batch;
 	r = check_cluster_name(line);
 	if (r == EXIT_OK)
 		r = line->form->run(line);
+	if (line->form->as_one && batch.is_open) {
+		int sent = batch_run(line);
+
+		r = r ?: sent;
+	}
 	simulate_settle(simulate);
-	if (cmdline_has(line, OPT_DRY_RUN) && !line->rehearsal && (simulate || r == EXIT_OK))
+	if (cmdline_has(line, OPT_DRY_RUN) && (simulate || r == EXIT_OK))
 		(cmdline_has(line, OPT_JSON) ? simulate_print_json : simulate_print)(simulate);
 	simulate_free(simulate);
 	if (fflush(stdout) != 0 && r == EXIT_OK)
@@ -655,12 +661,11 @@ const struct command_info *family_find(const struct command_family *family, int 
 	return NULL;
 }
 
-int family_main(const struct command_family *family, int argc, char **argv) { return family_rehearse(family, argc, argv, NULL); }
+int family_main(const struct command_family *family, int argc, char **argv) { return family_collect(family, argc, argv, NULL); }
 
-int family_rehearse(const struct command_family *family, int argc, char **argv, struct simulate **simulate)
+int family_collect(const struct command_family *family, int argc, char **argv, struct batch *batch)
 {
-	_cleanup_(cmdline_done) struct cmdline line = { .family = family, .deadline_s = DEADLINE_DEFAULT_S, .simulate = simulate,
-							.rehearsal = simulate != NULL };
+	_cleanup_(cmdline_done) struct cmdline line = { .family = family, .deadline_s = DEADLINE_DEFAULT_S, .batch = batch };
 	const char *word = argc < 2 ? NULL : argv[1];
 	_cleanup_free_ char *two_words = argc > 2 ? xasprintf("%s %s", argv[1], argv[2]) : NULL;        /* "service add" */
 

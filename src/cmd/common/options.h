@@ -35,6 +35,7 @@ struct option_info {
 
 #define FORCE_SWITCH { OPT_UNFIT, "force", NULL, "switch even to a node that is not fit for the group" }
 
+struct batch;
 struct cmdline;
 struct simulate;
 enum privilege { PRIVILEGE_NONE, PRIVILEGE_CHANGE };
@@ -57,6 +58,8 @@ struct form {
 	int          (*run)(const struct cmdline *line);        /* NULL: refused, with */
 	const char    *later;           /* "zone clusters are not built yet" */
 	struct operands operands;
+	bool           as_one;          /* its requests are collected in the batch, and sent at the end; client.h */
+	bool           plans;           /* --json needs the option 5, its --dry-run */
 };
 
 /* The role that a user of the manager needs for a subcommand.  clusterd then decides whether the user may make the change. */
@@ -108,7 +111,7 @@ struct cmdline {
 	int64_t        run;             /* identifies this run of the command in all its requests: its start, in ns of the wall clock */
 	struct simulate **simulate;   /* --dry-run: the simulation of its requests, created by the first one */
 	bool           quiet;           /* command_failed() prints nothing */
-	bool           rehearsal;       /* a step in the dry run of another command: it reads groups and types from that simulation, too */
+	struct batch  *batch;
 };
 
 /* Parses, finds the form, runs it; the result is the exit code. */
@@ -116,8 +119,8 @@ int command_main(const struct command_info *command, int argc, char **argv);
 /* The subcommand of argv[1], or of it and argv[2].  NULL: there is none. */
 const struct command_info *family_find(const struct command_family *family, int argc, char **argv);
 int family_main(const struct command_family *family, int argc, char **argv);
-/* The same, but its requests go to this simulation, and no forecast is printed.  Only for subcommands that change nothing but by requests. */
-int family_rehearse(const struct command_family *family, int argc, char **argv, struct simulate **simulate);
+/* The same, but its requests go to the open batch of another command. */
+int family_collect(const struct command_family *family, int argc, char **argv, struct batch *batch);
 int command_help(const struct cmdline *line);
 
 /* The prefix of messages: "scconf", "clnode". */

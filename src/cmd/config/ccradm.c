@@ -207,7 +207,7 @@ static int table_write(const struct table *t)
 	if (t->data && schema_check_table(t->name, t->data, &err) < 0)
 		return fail(t, err.text);
 	if (t->online)
-		return request_run(t->line, change_request(t->name, (int64_t)t->gen, t->data, false, NULL), "%s", t->what);
+		return request_run(t->line, change_request(t->name, (int64_t)t->gen, t->data, false), "%s", t->what);
 	return write_here(t, path, false);
 }
 

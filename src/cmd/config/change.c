@@ -11,27 +11,6 @@
 #define COMMAND_SHOWN 300       /* bytes of a command line that are shown; --json has all of it */
 #define VALUE_SHOWN 160         /* characters of a value that are shown */
 
-static json_t *value_of(const json_t *data, const char *key)
-{
-	json_t *v = data ? json_object_get(data, key) : NULL;
-
-	return v ? v : json_null();
-}
-
-json_t *change_between(const json_t *old_data, const json_t *new_data)
-{
-	json_t *set = json_object(), *v;
-	const char *key;
-
-	json_object_foreach((json_t *)old_data, key, v)
-		if (!json_equal(v, value_of(new_data, key)))
-			ju_set_new(set, key, ju_pack("[O,O]", v, value_of(new_data, key)));
-	json_object_foreach((json_t *)new_data, key, v)
-		if (json_is_null(value_of(old_data, key)))
-			ju_set_new(set, key, ju_pack("[n,O]", v));
-	return set;
-}
-
 static void print_value(const json_t *value)
 {
 	const char *text = json_string_value(value);
@@ -67,6 +46,23 @@ void change_print(const char *table, const json_t *set)
 		print_value(json_array_get(pair, 1));
 		(void)printf("\n");
 	}
+}
+
+void changes_print(const json_t *changes, const char *then)
+{
+	const char *table;
+	json_t *set;
+
+	for (int rank = 0; rank < 4; rank++)    /* the cluster, types, groups, removals */
+		json_object_foreach((json_t *)changes, table, set) {
+			if (rank == 3 && json_is_null(set))
+				(void)printf("table %s is removed\n", table);
+			else if (rank == (text_after(table, "rgm_rg_") ? 2 : text_after(table, "rgm_") != NULL))
+				change_print(table, set);
+		}
+	if (then)
+		(void)puts(then);
+	(void)fflush(stdout);
 }
 
 char *change_time(int64_t wall_ms)
@@ -118,37 +114,12 @@ int change_table(const struct cmdline *line, const char *table, const struct get
 	return CLIENT_READ(line, what, "GetTable", ju_pack("{ss}", "table", table), get_table_reply, ret);
 }
 
-json_t *change_request(const char *table, int64_t base, const json_t *data, bool check, json_t *extra)
+json_t *change_request(const char *table, int64_t base, const json_t *data, bool check)
 {
 	json_t *o = ju_pack("{ss,ss,sI}", "op", "table_change", "table", table, "base", (json_int_t)base);
 
 	ju_set_new(o, "data", data ? json_incref((json_t *)data) : json_null());
 	if (check)
 		ju_set_bool(o, "check", true);
-	if (extra)
-		json_object_update(o, extra);
-	json_decref(extra);
 	return o;
-}
-
-/* ---- wanted tables ---- */
-
-struct wanted_table *wanted_add(struct wanted_tables *wanted, const char *table, int64_t base, json_t *data)
-{
-	struct wanted_table *v = xcalloc(1, sizeof *v);
-
-	*v = (struct wanted_table) { .table = xstrdup(table), .base = base, .data = data };
-	LIST_ADD(*wanted, v);
-	return v;
-}
-
-void wanted_done(struct wanted_tables *wanted)
-{
-	FOR_ALL(v, *wanted) {
-		free(v->table);
-		json_decref(v->data);
-		json_decref(v->set);
-		free(v);
-	}
-	free(wanted->v);
 }

@@ -3,10 +3,11 @@
 #include "base/shapes/cluster.h"
 #include "cmd/common/options.h"
 
-/* Keys that differ: {key: [old|null, new|null]}; NULL stands for no table.  Caller decrefs. */
-json_t *change_between(const json_t *old_data, const json_t *new_data);
 /* Prints "table NAME" and a line for each key; nothing when set is empty. */
 void change_print(const char *table, const json_t *set);
+#define NOTHING_TO_CHANGE "Nothing to change: the cluster is as the file says."
+/* The same for {TABLE: set, or null for a removal}.  then: a last line, or NULL. */
+void changes_print(const json_t *changes, const char *then);
 /* "root@node2 at 2026-11-21 12:00:01 with "scrgadm ..."" of a commit; caller frees. */
 char *change_who(const struct history_entry *commit);
 /* The command line of a commit, shortened for display; caller frees. */
@@ -18,19 +19,5 @@ char *change_time(int64_t wall_ms);
 int change_history(const struct cmdline *line, const char *table, int64_t after, int64_t limit, const struct history_reply **ret);
 /* A table that does not exist has generation 0 and no data. */
 int change_table(const struct cmdline *line, const char *table, const struct get_table_reply **ret);
-/* The request table_change.  data NULL: remove the table.  check: only ask whether the change would be accepted.  extra: more members, or NULL. */
-json_t *change_request(const char *table, int64_t base, const json_t *data, bool check, json_t *extra /* taken */);
-
-/* A table as it shall be. */
-struct wanted_table {
-	char   *table;
-	int64_t base;           /* the generation that data was made from */
-	json_t *data;           /* NULL: the table is to be removed */
-	/* apply.c fills in the rest */
-	bool    there, begun;   /* it exists now; a stage of it was committed */
-	int64_t generation;     /* the present one */
-	json_t *set;            /* the change, as of change_between() */
-};
-struct wanted_tables { struct wanted_table **v; size_t n; };
-struct wanted_table *wanted_add(struct wanted_tables *wanted, const char *table, int64_t base, json_t *data /* taken */);
-void wanted_done(struct wanted_tables *wanted);
+/* The request table_change.  data NULL: remove the table.  check: only ask whether the change would be accepted. */
+json_t *change_request(const char *table, int64_t base, const json_t *data, bool check);

@@ -12,11 +12,10 @@
 #include "cmd/config/change.h"
 #include "cmd/databases/database.h"
 
-/* What is in the way goes first, and what others stand on goes last. */
+/* What groups stand on comes before them, and goes after them. */
 static void (*const stages[])(struct converge *c) = {
-	converge_nodes,	 converge_wanted, converge_clear,	 converge_settings,
-	converge_disks,	 converge_quorum, converge_wanted,	 converge_types,
-	converge_groups, converge_finish, converge_remove_disks, converge_remove_containers,
+	converge_nodes,	 converge_settings, converge_disks,	   converge_quorum,
+	converge_wanted, converge_groups,   converge_remove_disks, converge_remove_containers,
 	converge_policy,
 };
 
@@ -46,7 +45,9 @@ void converge_refuse(struct converge *c, int code, const char *what, const char 
 void converge_refresh(struct converge *c)
 {
 	json_t *now = NULL, *generations = NULL;
-	int r = exit_is_hopeless(c->code) ? c->code : tables_read(c->line, &now, &generations);
+	int r = exit_is_hopeless(c->code)
+			? c->code
+			: tables_read_again(c->line, c->now, c->generations, &now, &generations);
 
 	if (r != EXIT_OK) {
 		c->code = r;
@@ -80,7 +81,6 @@ bool converge_step(struct converge *c, json_t *request, const char *what_fmt, ..
 static void run_stages(struct converge *c, bool planning)
 {
 	c->planning = planning;
-	strlist_done(&c->late);
 	for (size_t i = 0; i < ARRAY_SIZE(stages) && !converge_stopped(c); i++) {
 		stages[i](c);
 		if (!planning)
@@ -161,17 +161,8 @@ static void print_list(FILE *to, const char *title, const struct strlist *list)
 
 static void print_plan(const struct converge *c)
 {
-	const char *table;
-	json_t *set;
-
-	json_object_foreach(c->changes, table, set)
-		if (json_is_null(set))
-			(void)printf("table %s is removed\n", table);
-		else
-			change_print(table, set);
+	changes_print(c->changes, has_plan(c) || c->failures.n ? NULL : NOTHING_TO_CHANGE);
 	print_list(stdout, "steps", &c->steps);
-	if (!has_plan(c) && !c->failures.n)
-		(void)printf("Nothing to change: the cluster is as the file says.\n");
 	(void)fflush(stdout);
 }
 
@@ -232,30 +223,21 @@ static void converge_done(struct converge *c)
 	json_decref(c->changes);
 	strlist_done(&c->steps);
 	strlist_done(&c->failures);
-	strlist_done(&c->late);
-	strlist_done(&c->unchecked);
+	strlist_done(&c->restart);
 }
 
 /* Goes back the same way: to the tables before the first step.  False: that has failed, too. */
-static bool go_back(const struct cmdline *line, json_t *tables)
+static bool go_back(struct converge *failed, json_t *tables)
 {
 	struct export_file before = { .tables = tables, .version = EXPORT_VERSION };
-	_cleanup_(converge_done) struct converge c = { .line = line, .file = &before, .exact = true };
+	_cleanup_(converge_done) struct converge c = {
+		.line = failed->line, .file = &before, .exact = true, .restart = failed->restart
+	};
 
+	failed->restart = (struct strlist){ 0 };
 	converge_refresh(&c);
 	run_stages(&c, false);
 	return c.code == EXIT_OK;
-}
-
-/* Ends the report of a failure after which the tables are as before.  was: the state before any step. */
-static void restart_and_tell(const struct cmdline *line, const struct objects *was, const char *outcome)
-{
-	_cleanup_(converge_done) struct converge c = { .line = line };
-
-	converge_refresh(&c);
-	converge_restart(&c, was);
-	(void)fprintf(stderr, "%s\n", outcome);
-	print_list(stderr, "These groups were online before; mend the causes above, and run:", &c.failures);
 }
 
 /* An operator may stop services, but could not finish the work.  So this asks before the first step. */
@@ -263,7 +245,7 @@ static void check_right(struct converge *c)
 {
 	static const char what[] = "change the configuration";
 	int64_t base = ju_int(c->generations, INFRASTRUCTURE, 0);
-	json_t *request = change_request(INFRASTRUCTURE, base, present_cluster(c), true, NULL);
+	json_t *request = change_request(INFRASTRUCTURE, base, present_cluster(c), true);
 	int r = request_run(c->line, request, "%s", what);
 
 	if (r != EXIT_OK)
@@ -286,9 +268,8 @@ static int converge(const struct cmdline *line, bool exact)
 {
 	_cleanup_(export_file_done) struct export_file file = { 0 };
 	_cleanup_(converge_done) struct converge c = { .line = line, .file = &file, .exact = exact };
-	_cleanup_(objects_done) struct objects was = { 0 };
 	_cleanup_json_ json_t *before = NULL, *tables = NULL;
-	int r = export_file_read(line, &file, &c.now);
+	int r = export_file_read(line, &file);
 	bool changed;
 
 	if (r != EXIT_OK)
@@ -305,7 +286,8 @@ static int converge(const struct cmdline *line, bool exact)
 				      "--exact");
 	export_move_disks(file.tables);
 	c.changes = json_object();
-	converge_refresh(&c);
+	c.now = json_incref(file.present);
+	c.generations = json_incref(file.present_generations);
 	before = json_incref(c.generations);
 	tables = json_deep_copy(c.now);
 	run_stages(&c, true);
@@ -318,8 +300,6 @@ static int converge(const struct cmdline *line, bool exact)
 	}
 	if (has_plan(&c) && !converge_stopped(&c))
 		check_right(&c);
-	if (exact && has_plan(&c) && !converge_stopped(&c))
-		c.code = objects_read(line, &was);
 	if (has_plan(&c) && !converge_stopped(&c))
 		run_stages(&c, false);
 	changed = !json_equal(before, c.generations);
@@ -328,12 +308,10 @@ static int converge(const struct cmdline *line, bool exact)
 		return await_databases(&c, tables) ?: c.code;
 	if (!exact || c.code == EXIT_OK)
 		return c.code;
-	if (c.planning)
-		(void)fputs("Nothing was changed.\n", stderr);
-	else if (!changed && !exit_is_hopeless(c.code))
-		restart_and_tell(line, &was, "Nothing was changed.");
-	else if (!exit_is_hopeless(c.code) && go_back(line, tables))
-		restart_and_tell(line, &was, "The earlier steps were undone.");
+	if (c.planning || (!changed && !exit_is_hopeless(c.code)))
+		(void)fprintf(stderr, "%s\n", c.outcome ?: "Nothing was changed.");
+	else if (!exit_is_hopeless(c.code) && go_back(&c, tables))
+		(void)fputs("The earlier steps were undone.\n", stderr);
 	else
 		(void)fputs("A part may be changed: see \"cluster history\". Run the command again for the "
 			    "rest.\n",

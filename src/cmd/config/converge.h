@@ -6,10 +6,10 @@
 #pragma once
 #include "cmd/common/objects.h"
 #include "cmd/config/export_file.h"
+#include "cmd/config/submit.h"
 
-#define OPT_SHOW_ONLY '5'
-#define OPT_PRUNE     '6'
-#define OPT_FORCE     'F'
+#define OPT_PRUNE '6'
+#define OPT_FORCE 'F'
 
 int cluster_apply_exact(const struct cmdline *line);
 int cluster_restore(const struct cmdline *line);
@@ -25,11 +25,11 @@ struct converge {
 	json_t *wanted;	      /* the types and groups of the file, written as the cluster would write them */
 	json_t *changes;      /* the plan: {TABLE: {key: [old, new]}, or null for a removal} */
 	struct strlist steps; /* the plan: what more than a table is changed, in words */
-	struct strlist failures;  /* what could not be done, in words */
-	struct strlist late;	  /* resources that are enabled after all tables are in place */
-	struct strlist unchecked; /* tables that the cluster cannot check before the first steps */
-	bool devices_change;	  /* so no Validate method can run before the first steps */
-	int code;		  /* of the first failure */
+	struct strlist failures; /* what could not be done, in words */
+	struct strlist restart;	 /* the tables of groups that failed starts have left offline */
+	const char *outcome;	 /* see struct submission */
+	bool devices_change;	 /* so no Validate method can run before the first steps */
+	int code;		 /* of the first failure */
 };
 
 /* The infrastructure table of the file (NULL: it has none), and the present one. */
@@ -68,9 +68,4 @@ void export_move_disks(json_t *tables);
 /* converge_wanted.c: sets c->wanted */
 void converge_wanted(struct converge *c);
 /* converge_groups.c */
-void converge_clear(struct converge *c);
-void converge_types(struct converge *c);
 void converge_groups(struct converge *c);
-void converge_finish(struct converge *c);
-/* Starts the groups that ran in `was` and run nowhere now.  c->failures gets a command for each failure. */
-void converge_restart(struct converge *c, const struct objects *was);

@@ -6,6 +6,7 @@
 #include "cmd/common/client.h"
 #include "cmd/config/change.h"
 #include "cmd/config/converge.h"
+#include "core/ccr/history.h"
 
 /* ---- nodes: only an administrator can add machines and cables ---- */
 
@@ -191,7 +192,7 @@ static json_t *settings_goal(const struct converge *c)
 static void change_table_of_cluster(struct converge *c)
 {
 	static const char what[] = "set the properties of the cluster and its nodes";
-	_cleanup_json_ json_t *goal = settings_goal(c), *set = change_between(present_cluster(c), goal);
+	_cleanup_json_ json_t *goal = settings_goal(c), *set = history_difference(present_cluster(c), goal);
 	int64_t base = ju_int(c->generations, INFRASTRUCTURE, 0);
 	int r;
 
@@ -199,7 +200,7 @@ static void change_table_of_cluster(struct converge *c)
 		return;
 	if (c->planning)
 		json_object_set(c->changes, INFRASTRUCTURE, set);
-	r = request_run(c->line, change_request(INFRASTRUCTURE, base, goal, c->planning, NULL), "%s", what);
+	r = request_run(c->line, change_request(INFRASTRUCTURE, base, goal, c->planning), "%s", what);
 	if (r != EXIT_OK)
 		converge_failed(c, r, what);
 }

@@ -13,6 +13,7 @@ struct rewrite {
 	struct converge *c;
 	const json_t *from, *present; /* the table in the file and in the cluster */
 	json_t *to;
+	json_t *resources; /* those of the file so far */
 	struct err err;
 };
 
@@ -100,7 +101,7 @@ static int rewrite_group_property(struct rewrite *w, const char *name, const cha
 		return put_nodes(w, "rg.prop.Nodelist", canonical);
 	if (!streq(info->name, SUSPENDED) || streq(canonical, "TRUE") ||
 	    streq(group_setting(w->present, SUSPENDED), "TRUE") ||
-	    ju_str(w->present, "rg.prop." SUSPENDED, NULL))
+	    ju_str(w->present, "rg.prop." SUSPENDED, NULL) || (!w->present && !w->c->file->is_xml))
 		ju_set_strf(w->to, canonical, "rg.prop.%s", info->name);
 	return 0;
 }
@@ -176,8 +177,9 @@ static int rewrite_resource(struct rewrite *w, const char *rs)
 
 	if (!rt)
 		return err_set(&w->err, -EINVAL, "resource %s: there is no resource type %s", rs, type);
-	if (tables_find_resource(w->c->wanted, rs))
+	if (json_object_get(w->resources, rs))
 		return err_set(&w->err, -EINVAL, "resource %s is in two groups", rs);
+	ju_set_bool(w->resources, rs, true);
 	ju_set_strf(w->to, "FALSE", "%senabled", prefix);
 	ju_set_strf(w->to, "TRUE", "%smonitored", prefix);
 	json_object_foreach((json_t *)w->from, key, v)
@@ -185,24 +187,6 @@ static int rewrite_resource(struct rewrite *w, const char *rs)
 		    rewrite_resource_key(w, rs, rt, text_after(key, prefix), json_string_value(v)) < 0)
 			return -EINVAL;
 	return compare_properties(w, rs, rt);
-}
-
-static bool is_known(const struct converge *c, const char *rs)
-{
-	return tables_find_resource(c->file->tables, rs) || (!c->exact && tables_find_resource(c->now, rs));
-}
-
-static int check_needs(struct rewrite *w, const char *rs)
-{
-	_cleanup_(strlist_done) struct strlist needs = { 0 };
-
-	resource_needs(w->to, rs, true, &needs);
-	for (size_t i = 0; i < needs.n; i++)
-		if (!is_known(w->c, needs.v[i]))
-			return err_set(&w->err, -EINVAL,
-				       "resource %s depends on %s, which the file does not have", rs,
-				       needs.v[i]);
-	return 0;
 }
 
 static int rewrite_group(struct rewrite *w, const char *name)
@@ -223,14 +207,14 @@ static int rewrite_group(struct rewrite *w, const char *name)
 	}
 	group_resources(w->from, &resources);
 	for (size_t i = 0; i < resources.n; i++)
-		if (rewrite_resource(w, resources.v[i]) < 0 || check_needs(w, resources.v[i]) < 0)
+		if (rewrite_resource(w, resources.v[i]) < 0)
 			return -EINVAL;
 	return 0;
 }
 
 /* ---- all of them ---- */
 
-static void rewrite_all(struct converge *c, const char *prefix, const char *kind,
+static void rewrite_all(struct converge *c, json_t *resources, const char *prefix, const char *kind,
 			int (*rewrite)(struct rewrite *w, const char *name))
 {
 	const char *table;
@@ -239,7 +223,11 @@ static void rewrite_all(struct converge *c, const char *prefix, const char *kind
 	json_object_foreach(c->file->tables, table, data) {
 		const char *name = text_after(table, prefix);
 		_cleanup_json_ json_t *to = json_object();
-		struct rewrite w = { .c = c, .from = data, .present = ju_obj(c->now, table), .to = to };
+		struct rewrite w = { .c = c,
+				     .from = data,
+				     .present = ju_obj(c->now, table),
+				     .to = to,
+				     .resources = resources };
 		_cleanup_free_ char *what = name ? xasprintf("configure %s %s", kind, name) : NULL;
 
 		if (name && rewrite(&w, name) == 0)
@@ -262,13 +250,14 @@ static bool stays(const struct converge *c, const char *table)
 
 void converge_wanted(struct converge *c)
 {
+	_cleanup_json_ json_t *named = json_object();
 	const char *table;
 	json_t *data;
 
 	json_decref(c->wanted);
 	c->wanted = json_object();
-	rewrite_all(c, TYPE_TABLE, "resource type", rewrite_type);
-	rewrite_all(c, GROUP_TABLE, "resource group", rewrite_group);
+	rewrite_all(c, named, TYPE_TABLE, "resource type", rewrite_type);
+	rewrite_all(c, named, GROUP_TABLE, "resource group", rewrite_group);
 	json_object_foreach(c->now, table, data) {
 		_cleanup_(strlist_done) struct strlist resources = { 0 };
 		json_t *copy;
@@ -278,8 +267,8 @@ void converge_wanted(struct converge *c)
 		copy = json_deep_copy(data);
 		group_resources(data, &resources);
 		for (size_t i = 0; i < resources.n; i++)
-			if (tables_find_resource(c->wanted,
-						 resources.v[i])) /* it moves to a group of the file */
+			if (json_object_get(named, resources.v[i]) &&
+			    !json_object_get(c->file->tables, table)) /* it moves */
 				keys_replace(copy, NULL, "rs.%s.", resources.v[i]);
 		ju_set_new(c->wanted, table, copy);
 	}

@@ -226,7 +226,7 @@ static void keep_identity(const struct cmdline *line, json_t *data, const json_t
 		keys_replace(data, present, "cluster.nodes.%u.properties.quorum_resv_key", node);
 }
 
-int export_file_read(const struct cmdline *line, struct export_file *ret, json_t **ret_present)
+int export_file_read(const struct cmdline *line, struct export_file *ret)
 {
 	_cleanup_json_ json_t *present = NULL, *generations = NULL, *warnings = json_array();
 	const char *path = line->operands.v[0], *table;
@@ -270,7 +270,8 @@ int export_file_read(const struct cmdline *line, struct export_file *ret, json_t
 	}
 	if (ju_obj(ret->tables, INFRASTRUCTURE))
 		keep_identity(line, ju_obj(ret->tables, INFRASTRUCTURE), ju_obj(present, INFRASTRUCTURE));
-	*ret_present = TAKE_PTR(present);
+	ret->present = TAKE_PTR(present);
+	ret->present_generations = TAKE_PTR(generations);
 	return EXIT_OK;
 }
 
@@ -278,4 +279,6 @@ void export_file_done(struct export_file *file)
 {
 	json_decref(file->tables);
 	json_decref(file->generations);
+	json_decref(file->present);
+	json_decref(file->present_generations);
 }

@@ -13,7 +13,8 @@ struct export_file {
 	const char *name;    /* for messages */
 	json_t *tables;	     /* {TABLE: data} */
 	json_t *generations; /* {TABLE: the generation that the data was made from}; 0: a new table */
-	int version;	     /* 1 also for a file that was written by hand */
+	json_t *present, *present_generations; /* the same of the cluster, when the file was read */
+	int version;			       /* 1 also for a file that was written by hand */
 	bool is_xml;
 	bool is_part;	  /* XML that has only some kinds of objects, or some objects */
 	bool is_old_text; /* a release has written it as version 1 */
@@ -29,8 +30,8 @@ json_t *export_data(const char *table, const json_t *data);
 bool export_lacked(const char *key);
 
 /* Reads the file that the operand names, and the tables of the cluster, which fill in what XML does not say.
- * The caller decrefs *ret_present.  Returns the exit code. */
-int export_file_read(const struct cmdline *line, struct export_file *ret, json_t **ret_present);
+ * Returns the exit code. */
+int export_file_read(const struct cmdline *line, struct export_file *ret);
 void export_file_done(struct export_file *file);
 
 /* xml_tables.c.  -EINVAL: err says what is wrong. */

@@ -12,20 +12,30 @@
 #include "core/rgm/record.h"
 
 #define COUNT_DEFAULT 20
+#define TABLES_SHOWN 10         /* of one commit; --json has all */
 
 /* ---- history ---- */
 
 /* Several commits may belong to one run of a command. */
 static bool is_same_command(const struct history_entry *a, const struct history_entry *b)
 {
-	return a == b || (a->run && a->run == b->run && streq(a->by, b->by));
+	return a->n == b->n || (a->run && a->run == b->run && streq(a->by, b->by));
 }
 
-static void print_commit(const struct history_entry *e)
+/* place: among the tables of its commit. */
+static void print_commit(const struct history_entry *e, size_t place, bool is_last)
 {
 	_cleanup_free_ char *at = change_time(e->at);
 	const char *what = e->removed ? " (removed)" : e->made ? " (new)" : "";
 
+	if (place == TABLES_SHOWN && is_last)
+		place = 1;
+	if (place >= TABLES_SHOWN && is_last)
+		(void)printf("%49s... and %zu more tables\n", "", place + 1 - TABLES_SHOWN);
+	else if (place && place < TABLES_SHOWN)
+		(void)printf("%49s%s%s\n", "", e->table, what);
+	if (place)
+		return;
 	(void)printf("%6" PRId64 "  %s  ", e->n, at);
 	print_padded(20, e->by);
 	(void)printf("%s%s\n", e->table, what);
@@ -52,10 +62,11 @@ int cluster_history(const struct cmdline *line)
 	if (r == EXIT_OK && cmdline_has(line, OPT_JSON))
 		print_json(reply->json);
 	else if (r == EXIT_OK)
-		for (size_t i = 0; i < reply->entries.n; i++) {
+		for (size_t i = 0, place = 0; i < reply->entries.n; i++) {
 			const struct history_entry *e = reply->entries.v[i], *next = reply->entries.v[i + 1];
 
-			print_commit(e);
+			print_commit(e, place, !next || next->n != e->n);
+			place = next && next->n == e->n ? place + 1 : 0;
 			if (!next || !is_same_command(e, next))         /* commits of one run are listed together, with the command below them */
 				print_command(e);
 		}
@@ -232,31 +243,27 @@ static json_t *without(const struct history_entry *commit, const json_t *data)
 	return before;
 }
 
-/* The tables without the commits of this run, newest first. */
+/* Sets the tables as they are without the commits of this run. */
 static int tables_without(const struct cmdline *line, const struct history_entry_list *entries, const struct history_entry *undone,
-			  struct wanted_tables *ret)
+			  const struct application *ret)
 {
 	FOR_ALL(e, *entries) {
 		_cleanup_shape_ const struct get_table_reply *now = NULL;
-		struct wanted_table *wanted = FIND(*ret, table, e->table);
-		_cleanup_json_ json_t *after = NULL;
+		int r = is_same_command(e, undone) && !json_object_get(ret->tables, e->table) ? change_table(line, e->table, &now) : EXIT_OK;
 
-		if (!is_same_command(e, undone))
-			continue;
-		if (!wanted) {
-			int r = change_table(line, e->table, &now);
-
-			if (r != EXIT_OK)
-				return r;
-			wanted = wanted_add(ret, e->table, now->generation, json_incref(now->data));
+		if (r != EXIT_OK)
+			return r;
+		if (now) {
+			json_object_set(ret->present, e->table, now->data ?: json_null());
+			ju_set_int(ret->generations, e->table, now->generation);
 		}
-		after = wanted->data;
-		wanted->data = without(e, after);
+		if (is_same_command(e, undone))
+			ju_set_new(ret->tables, e->table, without(e, now ? now->data : ju_obj(ret->tables, e->table)) ?: json_null());
 	}
 	return EXIT_OK;
 }
 
-/* "cluster service add NAME" runs several commands.  They create the resource NAME in the group NAME-rg, and make the group managed. */
+/* "cluster service add NAME" creates the resource NAME in the group NAME-rg, and makes the group managed. */
 static void suggest_service_remove(const struct history_entry_list *entries, const struct history_entry *undone)
 {
 	static const char prefix[] = "rgm_rg_", suffix[] = "-rg";
@@ -282,8 +289,8 @@ static int undo(const struct cmdline *line, const struct history_entry_list *ent
 {
 	const struct history_entry *undone = commit_find(entries, n);
 	_cleanup_free_ char *what = xasprintf("undo commit %" PRId64, n), *why = NULL, *message = NULL, *command = NULL;
-	_cleanup_(wanted_done) struct wanted_tables wanted = { 0 };
-	int r;
+	_cleanup_json_ json_t *tables = json_object(), *present = json_object(), *generations = json_object();
+	struct application a = { tables, generations, present, generations };
 
 	if (!undone)
 		return command_failed(line, EXIT_REFUSED, what, "there is no such commit in the history (cluster history)");
@@ -293,9 +300,8 @@ static int undo(const struct cmdline *line, const struct history_entry_list *ent
 	if (why)
 		return command_failed(line, EXIT_REFUSED, what, why);
 	command = change_command(undone);
-	message = xasprintf("undoes commit %" PRId64 ", \"%s\"", n, command);
-	r = tables_without(line, entries, undone, &wanted);
-	return r == EXIT_OK ? apply_tables(line, &wanted, message) : r;
+	a.why = message = xasprintf("undoes commit %" PRId64 ", \"%s\"", n, command);
+	return tables_without(line, entries, undone, &a) ?: apply_tables(line, &a);
 }
 
 int cluster_undo(const struct cmdline *line)
@@ -307,6 +313,8 @@ int cluster_undo(const struct cmdline *line)
 	if (r == EXIT_OK)
 		r = change_history(line, NULL, 0, 0, &reply);
 	if (r == EXIT_OK && (r = undo(line, &reply->entries, n)) != EXIT_OK)
-		suggest_service_remove(&reply->entries, commit_find(&reply->entries, n) ?: &no_history_entry);
+		FOR_ALL(e, reply->entries)
+			if (e->n == n)
+				suggest_service_remove(&reply->entries, e);
 	return r;
 }

@@ -8,10 +8,12 @@
 #include "base/plain.h"
 #include "base/shapes/commands.h"
 #include "cmd/common/client.h"
+#include "cmd/common/print.h"
 #include "cmd/config/apply.h"
 #include "cmd/config/tables.h"
 #include "compat/foreign/foreign.h"
 #include "compat/pacemaker/pacemaker.h"
+#include "core/ccr/history.h"
 
 #define OPT_FILE      '3'
 #define OPT_ONLY_SHOW '5'
@@ -91,44 +93,46 @@ static int translate_file(struct import *im, const json_t *node_names)
 static size_t print_notes(const struct import *im, bool lost, const char *title)
 {
 	size_t count = 0;
+	FILE *out = cmdline_has(im->line, OPT_JSON) ? stderr : stdout;
 
 	FOR_ALL(note, im->result->notes)
 		if (note->lost == lost)
-			(void)printf("%s  line %" PRId64 ": %s\n", count++ ? "" : title, note->line, note->text);
+			(void)fprintf(out, "%s  line %" PRId64 ": %s\n", count++ ? "" : title, note->line, note->text);
 	if (count)
-		(void)printf("\n");
+		(void)fputc('\n', out);
 	return count;
 }
 
 static void print_tables(const struct import *im)
 {
+	_cleanup_json_ json_t *changes = json_object(), *out = ju_pack("{sb,sO}", "changed", true, "tables", changes);
 	const char *name;
 	json_t *data;
 
-	json_object_foreach(im->result->tables, name, data) {
-		_cleanup_json_ json_t *set = change_between(NULL, data);
-
-		change_print(name, set);
-	}
-	(void)printf("\nNo cluster runs on this machine, so no cluster has checked these tables.\n");
+	json_object_foreach(im->result->tables, name, data)
+		ju_set_new(changes, name, history_difference(NULL, data));
+	if (cmdline_has(im->line, OPT_JSON))
+		print_json(out);
+	else
+		changes_print(changes, "\nNo cluster runs on this machine, so no cluster has checked these tables.");
 }
 
 static int commit_tables(const struct import *im)
 {
-	_cleanup_(wanted_done) struct wanted_tables wanted = { 0 };
+	_cleanup_json_ json_t *tables = json_object();
 	const char *name;
 	json_t *data;
 
 	json_object_foreach(im->result->tables, name, data) {
 		if (!present_data(im, name) || streq(name, "infrastructure")) {
-			wanted_add(&wanted, name, ju_int(im->generations, name, 0), json_incref(data));
+			json_object_set(tables, name, data);
 		} else if (strncmp(name, "rgm_rg_", 7) == 0) {
 			_cleanup_free_ char *why = xasprintf("resource group %s exists already; delete it, or change the id in the file", name + 7);
 
 			return refuse(im, EXIT_EXISTS, why);
 		}
 	}
-	return apply_tables_or_nothing(im->line, &wanted);
+	return apply_tables(im->line, &(struct application) { tables, im->generations, im->present, im->generations });
 }
 
 static int carry_out(const struct import *im)

@@ -12,7 +12,8 @@
 #include "core/dev/unclaimed.h"
 #include "core/rgm/record.h"
 
-int tables_read(const struct cmdline *line, json_t **ret_tables, json_t **ret_generations)
+int tables_read_again(const struct cmdline *line, const json_t *known, const json_t *known_generations,
+		      json_t **ret_tables, json_t **ret_generations)
 {
 	_cleanup_json_ json_t *tables = json_object(), *generations = json_object();
 	_cleanup_shape_ const struct list_tables_reply *list = NULL;
@@ -26,13 +27,14 @@ int tables_read(const struct cmdline *line, json_t **ret_tables, json_t **ret_ge
 		/* The cluster finds these disks again, and an old record would name the wrong nodes. */
 		if (streq(entry->table, UNCLAIMED_TABLE) || text_after(entry->table, RECORD_TABLE))
 			continue;
-		r = change_table(line, entry->table, &table);
+		if (ju_int(known_generations, entry->table, -1) != entry->generation)
+			r = change_table(line, entry->table, &table);
 		if (r != EXIT_OK)
 			return r;
-		if (!table->data)
+		if (table && !table->data)
 			continue;
-		json_object_set(tables, entry->table, table->data);
-		ju_set_int(generations, entry->table, table->generation);
+		json_object_set(tables, entry->table, table ? table->data : ju_obj(known, entry->table));
+		ju_set_int(generations, entry->table, table ? table->generation : entry->generation);
 	}
 	*ret_tables = TAKE_PTR(tables);
 	*ret_generations = TAKE_PTR(generations);
@@ -169,43 +171,6 @@ const char *resource_setting(const json_t *group, const char *rs, const struct r
 	_cleanup_free_ char *key = resource_key(rs, param);
 
 	return ju_str(group, key, param->has_default ? param->dflt : "");
-}
-
-bool resource_is_enabled(const json_t *group, const char *rs)
-{
-	_cleanup_free_ char *prefix = xasprintf("rs.%s.enabled", rs);
-	const char *key;
-	json_t *v;
-
-	json_object_foreach((json_t *)group, key, v)
-		if (text_after(key, prefix) && streq(json_string_value(v), "TRUE"))
-			return true;
-	return false;
-}
-
-void resource_set_disabled(json_t *group, const char *rs)
-{
-	keys_replace(group, NULL, "rs.%s.enabled", rs);
-	ju_set_strf(group, "FALSE", "rs.%s.enabled", rs);
-}
-
-void resource_needs(const json_t *group, const char *rs, bool with_weak, struct strlist *ret)
-{
-	for (size_t i = 0; dependency_lists[i]; i++)
-		if (with_weak || !strstr(dependency_lists[i], "_weak"))
-			dependency_names(ju_strf(group, "", "rs.%s.prop.%s", rs, dependency_lists[i]), ret);
-}
-
-const char *tables_find_resource(const json_t *tables, const char *rs)
-{
-	_cleanup_free_ char *key = xasprintf("rs.%s.type", rs);
-	const char *table;
-	json_t *data;
-
-	json_object_foreach((json_t *)tables, table, data)
-		if (json_object_get(data, key))
-			return table;
-	return NULL;
 }
 
 /* ---- nodes and containers ---- */

@@ -11,7 +11,11 @@
 #define TYPE_TABLE     "rgm_rt_"
 
 /* The tables of the cluster, and {TABLE: generation}; caller decrefs both.  Returns the exit code. */
-int tables_read(const struct cmdline *line, json_t **ret_tables, json_t **ret_generations);
+#define tables_read(line, ret_tables, ret_generations) \
+	tables_read_again(line, NULL, NULL, ret_tables, ret_generations)
+/* The same; it shares those that are still as known. */
+int tables_read_again(const struct cmdline *line, const json_t *known, const json_t *known_generations,
+		      json_t **ret_tables, json_t **ret_generations);
 
 /* Removes the keys that begin with the prefix; from: copies those of another table instead. */
 void keys_replace(json_t *data, const json_t *from, const char *prefix_fmt, ...) _printf_(3, 4);
@@ -36,12 +40,6 @@ bool group_has_type(const json_t *group, const char *type);
 const char *group_setting(const json_t *group, const char *property);
 const char *resource_setting(const json_t *group, const char *rs, const struct rt_param *param);
 char *resource_key(const char *rs, const struct rt_param *param); /* caller frees */
-bool resource_is_enabled(const json_t *group, const char *rs);	  /* on any node */
-void resource_set_disabled(json_t *group, const char *rs);
-/* Appends the resources that it depends on. */
-void resource_needs(const json_t *group, const char *rs, bool with_weak, struct strlist *ret);
-/* The table of the group that has this resource; NULL: none. */
-const char *tables_find_resource(const json_t *tables, const char *rs);
 
 /* ---- nodes and containers ---- */
 

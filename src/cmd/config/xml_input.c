@@ -387,7 +387,7 @@ static bool is_of_family(const struct cmdline *line, const xmlNode *node)
 static int run_form(const struct cmdline *line, const struct form *form, const struct kind *kind, const xmlNode *node, bool options)
 {
 	struct cmdline sub = { .command = line->command, .family = line->family, .form = form,
-			       .deadline_s = line->deadline_s, .deadline_ms = line->deadline_ms, .text = line->text };
+			       .deadline_s = line->deadline_s, .deadline_ms = line->deadline_ms, .text = line->text, .batch = line->batch };
 	_cleanup_free_ char *name = attribute(node, "name"), *what = xasprintf("read %s %s from the file", kind->what, name);
 	int r = EXIT_OK;
 	bool off;

@@ -94,9 +94,10 @@ int cluster_database_set(const struct cmdline *line)
 	int code, r = database_read(line, "change", &objects, &db);
 
 	r = r ?: database_settings(line, resource_prop(db.config, "Settings")->value, &settings);
-	r = r ?: database_access(line, db.config->type, &access) ?: steps_rehearse(line);
+	r = r ?: database_access(line, db.config->type, &access);
 	if (r != EXIT_OK)
 		return r;
+	steps_begin(line);
 	step_words(&words, "clresource set");
 	if (cmdline_has(line, 's') || cmdline_has(line, 'u'))
 		step_property(&words, "Settings", settings);
@@ -107,9 +108,8 @@ int cluster_database_set(const struct cmdline *line)
 		strlist_add(&words, property);
 	}
 	strlist_add(&words, db.config->name);
-	code = step_run(line, &words);
-	return code || cmdline_has(line, OPT_ONLY_PRINT) ? EXIT_NUMBER + code
-							 : await_configured(line, &objects);
+	code = steps_end(line, step_run(line, &words));
+	return code || cmdline_has(line, OPT_ONLY_PRINT) ? code : await_configured(line, &objects);
 }
 
 /* ---- switch and restart ---- */

@@ -1,5 +1,4 @@
 /* cluster database create and remove: run the commands that an administrator would use, and print them. */
-#include <signal.h>
 #include <stdio.h>
 
 #include "base/settings.h"
@@ -27,7 +26,6 @@ struct plan {
 	char *group, *instances_group, *readers_group, *role, *address, *readers_address;
 	char *nodes, *settings, *access;
 	size_t node_count;
-	struct strlist made; /* groups, in the order of their creation */
 };
 
 static void plan_init(struct plan *p, const struct cmdline *line)
@@ -56,7 +54,6 @@ static void plan_done(struct plan *p)
 	free(p->nodes);
 	free(p->settings);
 	free(p->access);
-	strlist_done(&p->made);
 }
 
 /* ---- checks before the first step ---- */
@@ -154,13 +151,8 @@ static void add_option(struct strlist *words, const char *option, const char *va
 
 static int make_group(struct plan *p, struct strlist *words, const char *name)
 {
-	int code;
-
 	add_option(words, "-n", p->nodes);
-	code = run_words(p, words, name);
-	if (code == 0)
-		strlist_add(&p->made, name);
-	return code;
+	return run_words(p, words, name);
 }
 
 static int make_address(const struct plan *p, const char *command, const char *group, char option,
@@ -271,26 +263,22 @@ static int make_role(struct plan *p)
 	return run_words(p, &words, p->role);
 }
 
+/* The groups of the instances and of the readers come online with the change. */
 static int configure(struct plan *p, const struct objects *objects)
 {
 	const char *const types[] = { p->engine->type, PRIMARY_TYPE };
-	sigset_t before;
 	int code = 0;
 
-	(void)sigprocmask(SIG_BLOCK, NULL, &before);
-	client_finish_steps();
+	steps_begin(p->line);
 	for (size_t i = 0; i < ARRAY_SIZE(types); i++)
 		if (code == 0 && !types_fitting(objects, types[i]))
 			code = step_on(p->line, "clresourcetype register", types[i]);
 	code = code ?: make_readers(p) ?: make_instances_group(p) ?: make_instances(p) ?: make_role(p);
-	if (code && cmdline_has(p->line, OPT_ONLY_PRINT))
-		strlist_done(&p->made); /* there is nothing to undo */
-	if (code && p->made.n)
-		(void)printf("This step failed, so the earlier ones are undone:\n");
-	for (size_t i = p->made.n; code && i-- > 0;)
-		(void)step_on(p->line, "clresourcegroup delete -F", p->made.v[i]);
-	(void)sigprocmask(SIG_SETMASK, &before, NULL);
-	return code;
+	if (!code && cmdline_has(p->line, OPT_READERS))
+		step_online(p->line, p->readers_group);
+	if (!code)
+		step_online(p->line, p->instances_group);
+	return steps_end(p->line, code);
 }
 
 /* The first election waits until the first node has made the database. */
@@ -299,39 +287,47 @@ static int start(const struct plan *p)
 	bool empties = cmdline_has(p->line, OPT_EMPTY_UNLOGGED) || has_property(p->line, "Empty_unlogged=");
 	_cleanup_free_ char *reset = xasprintf("clresource set -p First_node= -p Adopt=FALSE%s",
 					       empties ? " -p Empty_unlogged=FALSE" : "");
-	int code = 0;
+	int r = cmdline_has(p->line, OPT_ONLY_PRINT) ? EXIT_OK : database_await_data(p->line, p->first), code;
 
-	for (size_t i = 0; i + 1 < p->made.n && code == 0; i++)
-		code = step_on(p->line, "clresourcegroup online -eM", p->made.v[i]);
-	if (code == 0 && !cmdline_has(p->line, OPT_ONLY_PRINT))
-		code = database_await_data(p->line, p->first) ? 1 : 0;
-	return code ?: step_on(p->line, "clresourcegroup online -eM", p->group)
-			       ?: step_on(p->line, reset, p->name);
+	if (r != EXIT_OK)
+		return r == EXIT_TIMEOUT || exit_is_hopeless(r) ? r : EXIT_NUMBER + 1;
+	code = step_on(p->line, "clresourcegroup online -eM", p->group) ?: step_on(p->line, reset, p->name);
+	return code ? EXIT_NUMBER + code : EXIT_OK;
+}
+
+/* A database that is only slow stays. */
+static int give_up(const struct plan *p, int code)
+{
+	_cleanup_(objects_done) struct objects objects = { 0 };
+	const char *groups[] = { p->group, p->instances_group,
+				 cmdline_has(p->line, OPT_READERS) ? p->readers_group : "", NULL };
+	bool goes_on = code == EXIT_TIMEOUT || exit_is_hopeless(code);
+
+	if (!goes_on)
+		(void)printf("The database has not started, so its configuration is removed.  Data that "
+			     "exist stay.\n");
+	if (goes_on || objects_read(p->line, &objects) != EXIT_OK ||
+	    steps_delete_groups(p->line, &objects, groups) != EXIT_OK)
+		(void)fprintf(stderr,
+			      "The database is configured, but it has no primary.  See: cluster database "
+			      "status %s.  When %s has "
+			      "the data, run: clresourcegroup online -eM %s; clresource set -p First_node= "
+			      "-p Adopt=FALSE %s.  "
+			      "Or: cluster database remove %s.\n",
+			      p->name, p->first, p->group, p->name, p->name);
+	return goes_on ? EXIT_NUMBER + 1 : code;
 }
 
 int cluster_database_create(const struct cmdline *line)
 {
 	_cleanup_(objects_done) struct objects objects = { 0 };
 	_cleanup_(plan_done) struct plan p;
-	int code, r = objects_read(line, &objects);
+	int r = objects_read(line, &objects);
 
 	plan_init(&p, line);
-	r = r ?: check_plan(&p, &objects) ?: steps_rehearse(line);
-	if (r != EXIT_OK)
-		return r;
-	code = configure(&p, &objects);
-	if (code)
-		return EXIT_NUMBER + code;
-	code = start(&p);
-	if (code && !cmdline_has(line, OPT_ONLY_PRINT))
-		(void)fprintf(stderr,
-			      "The database is configured, but it has no primary.  See: cluster database "
-			      "status %s.  Fix "
-			      "the problem, then run: clresourcegroup online -eM %s; or: cluster database "
-			      "remove %s.\n",
-			      p.name, p.group, p.name);
-	if (code || cmdline_has(line, OPT_ONLY_PRINT))
-		return EXIT_NUMBER + code;
+	r = r ?: check_plan(&p, &objects) ?: configure(&p, &objects) ?: start(&p);
+	if (r != EXIT_OK || cmdline_has(line, OPT_ONLY_PRINT))
+		return line->batch->changed ? give_up(&p, r) : r;
 	r = database_await_protection(line);
 	if (r == EXIT_OK)
 		(void)printf("Database %s is ready at %s; its primary is %s.\n", p.name,
@@ -404,25 +400,22 @@ int cluster_database_remove(const struct cmdline *line)
 	_cleanup_(plan_done) struct plan p;
 	const char *role_group;
 	struct database db;
-	int code = 0, r = find_remains(line, &objects, &db);
+	int r = find_remains(line, &objects, &db);
 
 	plan_init(&p, line);
 	if (r != EXIT_OK)
 		return r;
 	role_group = *db.role_config->group ? db.role_config->group : group_config(&objects, p.group)->name;
-	if (*role_group)
-		code = step_on(line, "clresourcegroup delete -F", role_group);
-	code = code ?: step_on(line, "clresourcegroup delete -F", db.config->group);
-	if (code == 0 && *resource_config(&objects, p.readers_address)->name)
-		code = step_on(line, "clresourcegroup delete -F", p.readers_group);
-	if (cmdline_has(line, OPT_ONLY_PRINT))
-		return EXIT_NUMBER + code;
+	r = steps_delete_groups(
+		line, &objects,
+		(const char *[]){ role_group, db.config->group,
+				  *resource_config(&objects, p.readers_address)->name ? p.readers_group : "",
+				  NULL });
+	if (r != EXIT_OK || cmdline_has(line, OPT_ONLY_PRINT))
+		return r;
 	(void)printf("The data stay in %s on each node%s%s.\n", resource_prop(db.config, "Data_dir")->value,
 		     db.primary ? "; the last primary was " : "", db.primary ?: "");
 	if (*db.role_config->group)
 		print_adoption(&objects, &db, &p);
-	if (code)
-		command_note(line,
-			     "The removal is not complete.  Save the lines above, then repeat the command.");
-	return EXIT_NUMBER + code;
+	return EXIT_OK;
 }

@@ -31,11 +31,7 @@ struct simulate {
 	nodeset containers;            /* that run */
 	int64_t *requests;              /* request numbers since the last advance() */
 	size_t  request_count;
-	json_t *asked;                  /* all requests */
-	nodeset validating;             /* machines that have run Validate since the last request */
-	int64_t validate_timeout_s;
 	bool    settled;
-	bool    knows_level;
 	char    trouble[200];           /* why the simulation failed; "": it did not */
 };
 
@@ -96,10 +92,6 @@ static void end_method(void *ctx, const struct simulation_run *run, struct simul
 		ms = median_ms(runs, 0);
 	ret->measured = ms >= 0;
 	ret->ms = ret->measured ? (int64_t)(ms + 0.5) : 0;
-	if (streq(run->method, "Validate")) {
-		f->validating |= node_bit(run->node) & f->members;
-		f->validate_timeout_s = run->timeout_s;
-	}
 }
 
 /* ---- life ---- */
@@ -118,7 +110,6 @@ struct simulate *simulate_free(struct simulate *f)
 	shape_free(f->before);
 	shape_free(f->steps);
 	free(f->requests);
-	json_decref(f->asked);
 	free(f);
 	return NULL;
 }
@@ -126,13 +117,8 @@ struct simulate *simulate_free(struct simulate *f)
 static void load_tables(struct simulate *f)
 {
 	FOR_ALL(v, f->snapshot->tables) {
-		bool is_infrastructure = streq(v->table, "infrastructure");
-		_cleanup_free_ char *level = is_infrastructure && f->knows_level ? xasprintf("%d", (int)f->status->level) : NULL;
-
-		if (level)
-			infra_set_cluster(v->data, CLUSTER_LEVEL, level);
 		simulation_table(f->r, v->table, (uint64_t)v->generation, v->data);
-		if (!is_infrastructure)
+		if (!streq(v->table, "infrastructure"))
 			continue;
 		for (unsigned id = infra_next_node(v->data, 0); id; id = infra_next_node(v->data, id))
 			ju_set_strf(f->names, infra_node(v->data, id, NODE_NAME), "%u", id);
@@ -176,16 +162,14 @@ static int begin_simulation(const struct cmdline *line, struct simulate *f)
 	return EXIT_OK;
 }
 
-static int simulate_open(const struct cmdline *line, bool knows_level, struct simulate **ret)
+int simulate_new(const struct cmdline *line, struct simulate **ret)
 {
 	struct simulate *f = xcalloc(1, sizeof *f);
 	_cleanup_shape_ const struct journal_reply *journal = NULL;
 	int r;
 
-	f->knows_level = knows_level;
 	f->history = json_object();
 	f->names = json_object();
-	f->asked = json_array();
 	r = CLIENT_READ(line, "read the state of the cluster", "Snapshot", NULL, snapshot_reply, &f->snapshot);
 	if (r == EXIT_OK)
 		r = CLIENT_READ(line, "read the status", "Status", NULL, status_reply, &f->status);
@@ -207,9 +191,6 @@ static int simulate_open(const struct cmdline *line, bool knows_level, struct si
 	*ret = f;
 	return EXIT_OK;
 }
-
-int simulate_new(const struct cmdline *line, struct simulate **ret)          { return simulate_open(line, false, ret); }
-int simulate_new_at_level(const struct cmdline *line, struct simulate **ret) { return simulate_open(line, true, ret); }
 
 struct simulation *simulate_simulation(struct simulate *f) { return f->r; }
 const struct status_reply *simulate_status(const struct simulate *f) { return f->status; }
@@ -242,8 +223,6 @@ void simulate_ask(struct simulate *f, const json_t *request)
 	if (f->settled)
 		f->request_count = 0;
 	f->settled = false;
-	f->validating = 0;
-	ju_push(f->asked, json_deep_copy(request));
 	f->requests = xrealloc(f->requests, (f->request_count + 1) * sizeof *f->requests);
 	f->requests[f->request_count++] = simulation_request(f->r, self ? self : nodeset_next(f->members, 0), request, by);
 }
@@ -276,46 +255,6 @@ int64_t simulate_answer(const struct simulate *f, size_t i, char **ret_reason)
 		}
 	*ret_reason = xstrdup("the simulation does not end: it waits for something that does not happen by itself");
 	return SCHA_ERR_TIMEOUT;
-}
-
-json_t *simulate_rehearsal(const struct simulate *f)
-{
-	const json_t *last = json_array_get(f->asked, json_array_size(f->asked) - 1);
-	/* After other steps, the resource may be one that is only planned. */
-	bool changes = f->status->level >= 3 && json_array_size(f->asked) == 1 && streq(ju_str(last, "op", ""), "resource_change");
-	json_t *nodes;
-
-	if (!f->validating || f->status->level < 2 || (!changes && !streq(ju_str(last, "op", ""), "resource_add")))
-		return NULL;
-	nodes = json_array();
-	FOR_EACH_NODE(id, f->validating)
-		ju_push(nodes, ju_string(simulate_node_name(f, id)));
-	return ju_pack("{ss,sO,so,sI}", "op", "rehearse", "steps", f->asked, "nodes", nodes, "seconds", (json_int_t)f->validate_timeout_s);
-}
-
-void simulate_amend(const struct simulate *f, const char *method, json_t *reply)
-{
-	const struct rgm *rgm = simulation_rgm(f->r);
-	bool is_config = streq(method, "org.parhelion.Cluster.Config");
-	_cleanup_(strlist_done) struct strlist names = { 0 };
-	json_t *groups;
-
-	if (!rgm || (!is_config && !streq(method, "org.parhelion.Cluster.Status")))
-		return;
-	if (is_config)
-		(void)json_object_update_new(reply, rgm_config_head(rgm));
-	groups = json_array();
-	rgm_group_names(rgm, &names);
-	FOR_ALL(name, names)
-		ju_push(groups, (is_config ? rgm_group_config : rgm_group_status)(rgm, name));
-	ju_set_new(reply, "groups", groups);
-}
-
-bool simulate_has_type(const struct simulate *f, const char *type)
-{
-	_cleanup_json_ json_t *found = simulation_rgm(f->r) ? rgm_type_brief(simulation_rgm(f->r), type) : NULL;
-
-	return found != NULL;
 }
 
 /* ---- what it means for each group ---- */

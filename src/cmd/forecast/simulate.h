@@ -8,8 +8,6 @@
 struct simulate;
 /* EXIT_OK, or the exit code after an error message. */
 int simulate_new(const struct cmdline *line, struct simulate **ret);
-/* The same with the level of the cluster, which a snapshot lacks.  Some types can be registered only at level 2. */
-int simulate_new_at_level(const struct cmdline *line, struct simulate **ret);
 struct simulate *simulate_free(struct simulate *f);
 
 /* Adds requests, which run at the same time; simulate_await() then runs the simulation until the next step can follow. */
@@ -20,12 +18,6 @@ void simulate_settle(struct simulate *f);
 /* The result of request i of the last simulate_await(): 0 when it succeeded, SCHA_ERR_TIMEOUT when it got no answer.
  * *ret_reason: caller frees, may be NULL. */
 int64_t simulate_answer(const struct simulate *f, size_t i, char **ret_reason);
-/* The request that runs the real Validate for the last request.  NULL: that one validates no resource, or the level is too low. */
-json_t *simulate_rehearsal(const struct simulate *f);
-
-/* Replaces the groups and types in a reply of Config or Status by the simulated ones.  Other replies stay as they are. */
-void simulate_amend(const struct simulate *f, const char *method, json_t *reply);
-bool simulate_has_type(const struct simulate *f, const char *type);
 
 struct simulation *simulate_simulation(struct simulate *f);
 const struct status_reply *simulate_status(const struct simulate *f);   /* the real one, at the beginning */

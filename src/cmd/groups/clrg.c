@@ -110,24 +110,24 @@ static int status_of_groups(const struct cmdline *line) { return listing(line, p
 
 static const struct option_info nodes_options[] = { NODES, SCALABLE, VERBOSE };
 static const struct form add_node_forms[] = {
-	{ "n", "Sv", NULL, PRIVILEGE_CHANGE, "append nodes to the Nodelist of groups", clrg_add_nodes, SOME },
+	{ "n", "Sv", NULL, PRIVILEGE_CHANGE, "append nodes to the Nodelist of groups", clrg_add_nodes, SOME, .as_one = true },
 };
 static const struct form remove_node_forms[] = {
-	{ "n", "Sv", NULL, PRIVILEGE_CHANGE, "remove nodes from the Nodelist of groups", clrg_remove_nodes, SOME },
+	{ "n", "Sv", NULL, PRIVILEGE_CHANGE, "remove nodes from the Nodelist of groups", clrg_remove_nodes, SOME, .as_one = true },
 };
 static const struct option_info create_options[] = {
 	{ 'n', "node", "NODE[,..]", "nodes in order of preference (default: all)" }, PROPERTY, SCALABLE,
 	{ 'i', "input", "FILE", "configuration as XML" }, VERBOSE,
 };
 static const struct form create_forms[] = {
-	{ "", "npSv", NULL, PRIVILEGE_CHANGE, "create groups, unmanaged and empty", clrg_create, NEW },
-	{ "i", "npSv", NULL, PRIVILEGE_CHANGE, "create groups from a file", xml_input, ANY },
+	{ "", "npSv", NULL, PRIVILEGE_CHANGE, "create groups, unmanaged and empty", clrg_create, NEW, .as_one = true },
+	{ "i", "npSv", NULL, PRIVILEGE_CHANGE, "create groups from a file", xml_input, ANY, .as_one = true },
 };
 static const struct option_info delete_options[] = {
 	{ 'F', "force", NULL, "also delete their resources, and references to them" }, VERBOSE, DRY_RUN,
 };
 static const struct form delete_forms[] = {
-	{ "", "v72", NULL, PRIVILEGE_CHANGE, "delete groups that are offline and empty", clrg_delete, SOME },
+	{ "", "v72", NULL, PRIVILEGE_CHANGE, "delete groups that are offline and empty", clrg_delete, SOME, .as_one = true },
 	{ "F", "v72", NULL, PRIVILEGE_CHANGE, "delete groups with their resources", clrg_delete_forced, SOME },
 };
 static const struct option_info evacuate_options[] = {
@@ -193,7 +193,7 @@ static const struct form resume_forms[] = {
 };
 static const struct option_info set_options[] = { { 'n', "node", "NODE[,..]", "the Nodelist" }, PROPERTY, VERBOSE };
 static const struct form set_forms[] = {
-	{ "", "npv", "np", PRIVILEGE_CHANGE, "change the properties of groups", clrg_set, SOME },
+	{ "", "npv", "np", PRIVILEGE_CHANGE, "change the properties of groups", clrg_set, SOME, .as_one = true },
 };
 
 #define ROWS(o, f) o, ARRAY_SIZE(o), f, ARRAY_SIZE(f)

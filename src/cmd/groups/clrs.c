@@ -47,7 +47,7 @@ static const struct option_info delete_options[] = {
 	{ 'F', "force", NULL, "even if they are enabled, or others depend on them" }, VERBOSE, DRY_RUN,
 };
 static const struct form delete_forms[] = {
-	{ "", "v72", NULL, PRIVILEGE_CHANGE, "delete resources that are disabled", clrs_delete, SOME },
+	{ "", "v72", NULL, PRIVILEGE_CHANGE, "delete resources that are disabled", clrs_delete, SOME, .as_one = true },
 	{ "F", "v72", NULL, PRIVILEGE_CHANGE, "delete resources by force", clrs_delete_forced, SOME },
 };
 static const struct option_info clear_options[] = {
@@ -59,12 +59,12 @@ static const struct form clear_forms[] = {
 };
 static const struct option_info monitor_options[] = { GROUP, TYPE, SINGLE, VERBOSE };
 static const struct form monitor_forms[] = {
-	{ "", "gtv", NULL, PRIVILEGE_CHANGE, "monitor resources", clrs_monitor, SOME },
-	{ "n", "gtv", NULL, PRIVILEGE_CHANGE, "monitor resources on single nodes", clrs_monitor, SOME },
+	{ "", "gtv", NULL, PRIVILEGE_CHANGE, "monitor resources", clrs_monitor, SOME, .as_one = true },
+	{ "n", "gtv", NULL, PRIVILEGE_CHANGE, "monitor resources on single nodes", clrs_monitor, SOME, .as_one = true },
 };
 static const struct form unmonitor_forms[] = {
-	{ "", "gtv", NULL, PRIVILEGE_CHANGE, "do not monitor resources", clrs_unmonitor, SOME },
-	{ "n", "gtv", NULL, PRIVILEGE_CHANGE, "do not monitor resources on single nodes", clrs_unmonitor, SOME },
+	{ "", "gtv", NULL, PRIVILEGE_CHANGE, "do not monitor resources", clrs_unmonitor, SOME, .as_one = true },
+	{ "n", "gtv", NULL, PRIVILEGE_CHANGE, "do not monitor resources on single nodes", clrs_unmonitor, SOME, .as_one = true },
 };
 
 #define ROWS(o, f) o, ARRAY_SIZE(o), f, ARRAY_SIZE(f)
@@ -91,14 +91,14 @@ static const struct option_info create_options[] = {
 };
 static const struct form create_forms[] = {
 	{ "gt", "dpxyv", NULL, PRIVILEGE_CHANGE, "create a resource, enabled and monitored", clrs_create, ONE },
-	{ "i", "gtdpxyv", NULL, PRIVILEGE_CHANGE, "create resources from a file", xml_input, ANY },
-	{ "ia", "gtdpxyv", NULL, PRIVILEGE_CHANGE, "create resources and the objects they need from a file", xml_input_needed, ANY },
+	{ "i", "gtdpxyv", NULL, PRIVILEGE_CHANGE, "create resources from a file", xml_input, ANY, .as_one = true },
+	{ "ia", "gtdpxyv", NULL, PRIVILEGE_CHANGE, "create resources and the objects they need from a file", xml_input_needed, ANY, .as_one = true },
 };
 #define SET_OPTIONS PROPERTY, { 'x', "extension-property", "NAME=VALUE", "an extension property", true }, \
 	{ 'y', "standard-property", "NAME=VALUE", "a standard property", true }
 static const struct option_info set_options[] = { SET_OPTIONS, VERBOSE };
 static const struct form set_forms[] = {
-	{ "", "pxyv", "pxy", PRIVILEGE_CHANGE, "change the properties of resources", clrs_set, SOME },
+	{ "", "pxyv", "pxy", PRIVILEGE_CHANGE, "change the properties of resources", clrs_set, SOME, .as_one = true },
 };
 #define SUSPENDED { 'u', "suspended", NULL, "with +: also resources of groups whose recovery is suspended" }
 static const struct option_info enable_options[] = {
@@ -108,12 +108,12 @@ static const struct option_info disable_options[] = {
 	{ 'r', "recursive", NULL, "also the resources that depend on them" }, GROUP, TYPE, SUSPENDED, SINGLE, VERBOSE, DRY_RUN,
 };
 static const struct form enable_forms[] = {
-	{ "", "rgtuv72", NULL, PRIVILEGE_CHANGE, "enable resources", clrs_enable, SOME },
-	{ "n", "rgtuv72", NULL, PRIVILEGE_CHANGE, "enable resources on single nodes", clrs_enable, SOME },
+	{ "", "rgtuv72", NULL, PRIVILEGE_CHANGE, "enable resources", clrs_enable, SOME, .as_one = true },
+	{ "n", "rgtuv72", NULL, PRIVILEGE_CHANGE, "enable resources on single nodes", clrs_enable, SOME, .as_one = true },
 };
 static const struct form disable_forms[] = {
-	{ "", "rgtuv72", NULL, PRIVILEGE_CHANGE, "disable resources", clrs_disable, SOME },
-	{ "n", "rgtuv72", NULL, PRIVILEGE_CHANGE, "disable resources on single nodes", clrs_disable, SOME },
+	{ "", "rgtuv72", NULL, PRIVILEGE_CHANGE, "disable resources", clrs_disable, SOME, .as_one = true },
+	{ "n", "rgtuv72", NULL, PRIVILEGE_CHANGE, "disable resources on single nodes", clrs_disable, SOME, .as_one = true },
 };
 static const struct option_info loss_options[] = { { 'y', "yes", NULL, "do not ask" } };
 static const struct form loss_forms[] = {
@@ -142,23 +142,23 @@ const struct command_family clresource_family = {
 static const struct option_info lh_create_options[] = { ADDRESS_OPTIONS("logicalhost"), VERBOSE };
 static const struct form lh_create_forms[] = {
 	{ "g", "hNdpv", NULL, PRIVILEGE_CHANGE, "create a logical hostname: addresses that move with their group", clrs_create_address, ONE },
-	{ "i", "ghNdpv", NULL, PRIVILEGE_CHANGE, "create logical hostnames from a file", xml_input, ANY },
+	{ "i", "ghNdpv", NULL, PRIVILEGE_CHANGE, "create logical hostnames from a file", xml_input, ANY, .as_one = true },
 };
 static const struct option_info address_set_options[] = { PROPERTY, INPUT, VERBOSE };
 static const struct form address_set_forms[] = {
-	{ "p", "v", NULL, PRIVILEGE_CHANGE, "change the properties of resources", clrs_set, SOME },
-	{ "i", "pv", NULL, PRIVILEGE_CHANGE, "change resources from a file", xml_input, ANY },
+	{ "p", "v", NULL, PRIVILEGE_CHANGE, "change the properties of resources", clrs_set, SOME, .as_one = true },
+	{ "i", "pv", NULL, PRIVILEGE_CHANGE, "change resources from a file", xml_input, ANY, .as_one = true },
 };
 static const struct option_info address_enable_options[] = { { 'R', "recursive", NULL, "also what they need" }, GROUP, SINGLE, VERBOSE, DRY_RUN };
 static const struct option_info address_disable_options[] = { { 'R', "recursive", NULL, "also the resources that depend on them" }, GROUP, SINGLE,
 							      VERBOSE, DRY_RUN };
 static const struct form address_enable_forms[] = {
-	{ "", "Rgv72", NULL, PRIVILEGE_CHANGE, "enable resources", clrs_enable, SOME },
-	{ "n", "Rgv72", NULL, PRIVILEGE_CHANGE, "enable resources on single nodes", clrs_enable, SOME },
+	{ "", "Rgv72", NULL, PRIVILEGE_CHANGE, "enable resources", clrs_enable, SOME, .as_one = true },
+	{ "n", "Rgv72", NULL, PRIVILEGE_CHANGE, "enable resources on single nodes", clrs_enable, SOME, .as_one = true },
 };
 static const struct form address_disable_forms[] = {
-	{ "", "Rgv72", NULL, PRIVILEGE_CHANGE, "disable resources", clrs_disable, SOME },
-	{ "n", "Rgv72", NULL, PRIVILEGE_CHANGE, "disable resources on single nodes", clrs_disable, SOME },
+	{ "", "Rgv72", NULL, PRIVILEGE_CHANGE, "disable resources", clrs_disable, SOME, .as_one = true },
+	{ "n", "Rgv72", NULL, PRIVILEGE_CHANGE, "disable resources on single nodes", clrs_disable, SOME, .as_one = true },
 };
 
 #define ADDRESS_ROWS(family, create_options, create_forms) \
@@ -183,7 +183,7 @@ static const struct option_info sa_create_options[] = {
 };
 static const struct form sa_create_forms[] = {
 	{ "g", "hNXdpv", NULL, PRIVILEGE_CHANGE, "create a shared address", clrs_create_address, ONE },
-	{ "i", "ghNXdpv", NULL, PRIVILEGE_CHANGE, "create shared addresses from a file", xml_input, ANY },
+	{ "i", "ghNXdpv", NULL, PRIVILEGE_CHANGE, "create shared addresses from a file", xml_input, ANY, .as_one = true },
 };
 static const struct command_info clrssa_commands[] = {
 	ADDRESS_ROWS("clressharedaddress", sa_create_options, sa_create_forms),

@@ -31,7 +31,11 @@ static int add_props(const struct cmdline *line, edit_current_fn *current, const
 
 static int resolve_device_groups(const struct cmdline *line, json_t *body)
 {
-	return automatic_groups_resolve(line, ju_obj(body, "any")) ?: automatic_groups_resolve(line, ju_obj(body, "ext"));
+	bool collects = batch_set_open(line, false);
+	int r = automatic_groups_resolve(line, ju_obj(body, "any")) ?: automatic_groups_resolve(line, ju_obj(body, "ext"));
+
+	(void)batch_set_open(line, collects);
+	return r;
 }
 
 static int create(const struct cmdline *line, const char *type, json_t *ext /* taken */)
@@ -161,6 +165,7 @@ static int reset_failed_monitors(const struct cmdline *line, const struct object
 				 const struct strlist *nodes)
 {
 	static const struct switching off = { "resource_disable", "disable", true, true };
+	bool collects = batch_set_open(line, false);
 	int r = EXIT_OK;
 
 	for (size_t i = 0; i < names->n && r == EXIT_OK; i++) {
@@ -172,6 +177,7 @@ static int reset_failed_monitors(const struct cmdline *line, const struct object
 		if (failed.n)
 			r = switch_group(line, &off, &(struct strlist) { .v = names->v + i, .n = 1 }, &failed);
 	}
+	(void)batch_set_open(line, collects);
 	return r;
 }
 

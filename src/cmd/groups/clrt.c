@@ -275,10 +275,10 @@ int clrt_register(const struct cmdline *line)
 
 static const struct option_info nodes_options[] = { NODES, VERBOSE };
 static const struct form add_node_forms[] = {
-	{ "n", "v", NULL, PRIVILEGE_CHANGE, "add nodes to those where types are installed", add_nodes, SOME },
+	{ "n", "v", NULL, PRIVILEGE_CHANGE, "add nodes to those where types are installed", add_nodes, SOME, .as_one = true },
 };
 static const struct form remove_node_forms[] = {
-	{ "n", "v", NULL, PRIVILEGE_CHANGE, "remove nodes from those where types are installed", remove_nodes, SOME },
+	{ "n", "v", NULL, PRIVILEGE_CHANGE, "remove nodes from those where types are installed", remove_nodes, SOME, .as_one = true },
 };
 static const struct option_info list_options[] = { { 'n', "node", "NODE[,..]", "only types installed on these nodes" }, VERBOSE, JSON };
 static const struct form list_forms[] = {
@@ -299,18 +299,18 @@ static const struct option_info register_options[] = {
 	NODES, ALL, PROPERTY, INPUT, VERBOSE,
 };
 static const struct form register_forms[] = {
-	{ "", "fnpv", NULL, PRIVILEGE_CHANGE, "register types", clrt_register, SOME },
-	{ "N", "fpv", NULL, PRIVILEGE_CHANGE, "register types, on all nodes (the default)", clrt_register, SOME },
-	{ "i", "fnNpv", NULL, PRIVILEGE_CHANGE, "register types from a file", xml_input, ANY },
+	{ "", "fnpv", NULL, PRIVILEGE_CHANGE, "register types", clrt_register, SOME, .as_one = true },
+	{ "N", "fpv", NULL, PRIVILEGE_CHANGE, "register types, on all nodes (the default)", clrt_register, SOME, .as_one = true },
+	{ "i", "fnNpv", NULL, PRIVILEGE_CHANGE, "register types from a file", xml_input, ANY, .as_one = true },
 };
 static const struct option_info set_options[] = { NODES, ALL, PROPERTY, VERBOSE };
 static const struct form set_forms[] = {
-	{ "", "npv", "np", PRIVILEGE_CHANGE, "change the nodes of types, or RT_system", set_types, SOME },
-	{ "N", "pv", NULL, PRIVILEGE_CHANGE, "types are installed on all nodes", set_types, SOME },
+	{ "", "npv", "np", PRIVILEGE_CHANGE, "change the nodes of types, or RT_system", set_types, SOME, .as_one = true },
+	{ "N", "pv", NULL, PRIVILEGE_CHANGE, "types are installed on all nodes", set_types, SOME, .as_one = true },
 };
 static const struct option_info verbose_options[] = { VERBOSE };
 static const struct form unregister_forms[] = {
-	{ "", "v", NULL, PRIVILEGE_CHANGE, "unregister types that no resource uses", unregister_types, SOME },
+	{ "", "v", NULL, PRIVILEGE_CHANGE, "unregister types that no resource uses", unregister_types, SOME, .as_one = true },
 };
 
 #define ROWS(o, f) o, ARRAY_SIZE(o), f, ARRAY_SIZE(f)

@@ -27,10 +27,12 @@ int group_request_run(const struct cmdline *line, json_t *body, const char *verb
 	_cleanup_(strlist_done) struct strlist added = { 0 };
 	_cleanup_json_ json_t *request = body;
 	const char *list = ju_str_nocase(ju_obj(request, "props"), "Nodelist") ?: "";
+	bool collects = batch_set_open(line, line->batch->is_open && !strchr(list, ':')); /* a failure removes new containers */
 	int r = strchr(list, ':') ? add_containers(line, list, &added) : EXIT_OK;
 
 	if (r == EXIT_OK)
 		r = request_run(line, json_incref(request), "%s resource group %s", verb, ju_str(request, "rg", ""));
+	(void)batch_set_open(line, collects);
 	for (size_t i = 0; i < added.n; i++)
 		if (r == EXIT_OK)
 			command_note(line, "%s is a new container. It joins when sc_ng_zones runs in it; see clnode(1m)", added.v[i]);

@@ -185,8 +185,11 @@ int rtr_register(const struct cmdline *line, const char *type, const char *file,
 	if (r != EXIT_OK)
 		return r;
 	print_warnings(line, path, text);
+	bool collects = batch_set_open(line, line->batch->is_open && !is_registered(line, type, text));
+
 	r = request_run(line, ju_pack("{ss, ss, ss, ss, ss}", "op", "type_add", "type", type, "rtr", text, "path", path,
 				"installed_nodes", nodes), "register resource type %s", type);
+	(void)batch_set_open(line, collects);
 	return r == EXIT_INVALID && is_registered(line, type, text) ? EXIT_EXISTS : r;
 }
 

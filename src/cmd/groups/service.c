@@ -58,11 +58,6 @@ static int make_address_group(const struct cmdline *line, const struct service *
 	return make_a_group(line, "clresourcegroup create", s->address_group);
 }
 
-static int start_address(const struct cmdline *line, const struct service *s)
-{
-	return step_on(line, "clresourcegroup online -eM", s->address_group);
-}
-
 static int make_address(const struct cmdline *line, const struct service *s)
 {
 	struct strlist words = { 0 };
@@ -105,36 +100,6 @@ static int make_application(const struct cmdline *line, const struct service *s)
 	return step_run(line, &words);
 }
 
-/* When a step of "add" fails, the earlier steps are undone. */
-static int make(const struct cmdline *line, const struct service *s, bool registered)
-{
-	typedef int step(const struct cmdline *, const struct service *);
-	static step *const failover[] = { make_group, make_address, make_application, NULL };
-	static step *const scalable[] = { make_address_group, make_address, start_address, make_group, make_application, NULL };
-	step *const *steps = s->scalable ? scalable : failover;
-	int code = 0;
-
-	client_finish_steps();
-	if (!registered)
-		code = step_on(line, "clresourcetype register", s->type);
-	if (code == 0)
-		code = steps[0](line, s);
-	if (code)
-		return code;
-	for (size_t i = 1; code == 0 && steps[i]; i++) {
-		code = steps[i](line, s);
-		if (cmdline_has(line, '5'))
-			continue;
-		if (code)
-			(void)printf("This step failed, so the earlier ones are undone:\n");
-		if (code && (!s->scalable || steps[i] == make_application))
-			(void)step_on(line, "clresourcegroup delete -F", s->group);
-		if (code && s->scalable)
-			(void)step_on(line, "clresourcegroup delete -F", s->address_group);
-	}
-	return code;
-}
-
 /* What this node can tell without Validate, which not every user may run. */
 static int check_dry_run(const struct cmdline *line, const char *self, const char *what)
 {
@@ -154,7 +119,7 @@ static int check_dry_run(const struct cmdline *line, const char *self, const cha
 		strlist_split(&hosts, cmdline_get(line, '3'), ",");
 	for (size_t i = 0; i < hosts.n && !err.code; i++)
 		(void)address_check(hosts.v[i], runs_here, &err);
-	return err.code ? command_failed(line, EXIT_INVALID, what, err.text) : steps_rehearse(line);
+	return err.code ? command_failed(line, EXIT_INVALID, what, err.text) : EXIT_OK;
 }
 
 /* Checks the arguments before the first step runs. */
@@ -174,26 +139,30 @@ static int check_service(const struct cmdline *line, const struct objects *objec
 
 static int add(const struct cmdline *line, const struct objects *objects, const struct service *s)
 {
-	int code = make(line, s, types_fitting(objects, s->type) > 0);
+	int code;
 
-	if (code)
-		return EXIT_NUMBER + code;
-	code = step_on(line, "clresourcegroup online -eM", s->group);
-	if (code == 0 || cmdline_has(line, '5'))
-		return code ? EXIT_NUMBER + code : EXIT_OK;
-	(void)fprintf(stderr, "The service is configured, but it does not run.  See: clresource status -v -g %s.  "
-			      "Fix the problem, then run: clresourcegroup online %s; or remove the service: cluster service remove %s.\n",
-		      s->group, s->group, s->name);
-	return EXIT_NUMBER + code;
+	steps_begin(line);
+	code = types_fitting(objects, s->type) ? 0 : step_on(line, "clresourcetype register", s->type);
+	if (s->scalable)
+		code = code ?: make_address_group(line, s) ?: make_address(line, s);
+	if (s->scalable && !code)
+		step_online(line, s->address_group);
+	code = code ?: make_group(line, s) ?: (s->scalable ? 0 : make_address(line, s)) ?: make_application(line, s);
+	if (!code)
+		step_online(line, s->group);
+	code = steps_end(line, code);
+	if (code && line->batch->changed)
+		(void)fprintf(stderr, "The service is configured, but it does not run.  See: clresource status -v -g %s.  "
+				      "Fix the problem, then run: clresourcegroup online %s; or remove the service: cluster service remove %s.\n",
+			      s->group, s->group, s->name);
+	return code;
 }
 
 static int remove_groups(const struct cmdline *line, const struct objects *objects, const struct service *s)
 {
-	int code = step_on(line, "clresourcegroup delete -F", s->group);
+	const char *groups[] = { s->group, FIND(objects->config->groups, name, s->address_group) ? s->address_group : "", NULL };
 
-	if (code == 0 && FIND(objects->config->groups, name, s->address_group))
-		code = step_on(line, "clresourcegroup delete -F", s->address_group);
-	return code;
+	return steps_delete_groups(line, objects, groups);
 }
 
 static int run_steps(const struct cmdline *line, bool adding)
@@ -215,7 +184,7 @@ static int run_steps(const struct cmdline *line, bool adding)
 	if (r == EXIT_OK && adding)
 		r = add(line, &objects, &s);
 	else if (r == EXIT_OK)
-		r = EXIT_NUMBER + remove_groups(line, &objects, &s);
+		r = remove_groups(line, &objects, &s);
 	objects_done(&objects);
 	return r;
 }

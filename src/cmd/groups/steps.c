@@ -4,23 +4,50 @@
 
 #include "cmd/cmd.h"
 #include "cmd/common/dialogue.h"
-#include "cmd/forecast/simulate.h"
+#include "cmd/groups/removal.h"
 
-int steps_rehearse(const struct cmdline *line) { return cmdline_has(line, '5') ? simulate_new_at_level(line, line->simulate) : EXIT_OK; }
+void steps_begin(const struct cmdline *line)
+{
+	line->batch->is_open = line->batch->is_printed = true;
+}
+
+static void print_step(const struct cmdline *line, const struct strlist *words)
+{
+	if (cmdline_has(line, OPT_JSON))
+		return;
+	(void)printf("  ");
+	dialogue_print(stdout, words);
+}
 
 int step_run(const struct cmdline *line, struct strlist *words)
 {
 	int code = 0;
 
-	(void)printf("  ");
-	dialogue_print(stdout, words);
-	(void)fflush(stdout);           /* a refusal on stderr follows its step */
-	if (!cmdline_has(line, '5'))
+	print_step(line, words);
+	if (line->batch->is_open)
+		code = family_collect(command_find(words->v[0])->family, (int)words->n, words->v, line->batch);
+	else if (!cmdline_has(line, OPT_SHOW_ONLY))
 		code = dialogue_run(words);
-	else if (*line->simulate)
-		code = family_rehearse(command_find(words->v[0])->family, (int)words->n, words->v, line->simulate);
 	strlist_done(words);
 	return code;
+}
+
+void step_online(const struct cmdline *line, const char *group)
+{
+	_cleanup_(strlist_done) struct strlist words = { 0 };
+
+	step_words(&words, "clresourcegroup online -eM");
+	strlist_add(&words, group);
+	print_step(line, &words);
+	requests_add(&line->batch->steps, ju_pack("{ss,ss}", "op", "group_manage", "rg", group), "bring online resource group %s", group);
+	strlist_add(&line->batch->start, group);
+}
+
+int steps_end(const struct cmdline *line, int code)
+{
+	if (code && !cmdline_has(line, OPT_SHOW_ONLY))
+		(void)fputs("Nothing was changed.\n", stderr);
+	return code ? EXIT_NUMBER + code : change_submit_batch(line);
 }
 
 bool steps_use_node(const struct cmdline *line, const char *node)
@@ -43,4 +70,22 @@ void step_property(struct strlist *words, const char *name, const char *value)
 {
 	strlist_add(words, "-p");
 	strlist_take(words, xasprintf("%s=%s", name, value));
+}
+
+int steps_delete_groups(const struct cmdline *line, const struct objects *objects, const char *const *names)
+{
+	_cleanup_list_ struct group_config_list groups = { 0 };
+
+	for (; *names; names++) {
+		_cleanup_(strlist_done) struct strlist words = { 0 };
+
+		if (!**names)
+			continue;
+		step_words(&words, "clresourcegroup delete -F");
+		strlist_add(&words, *names);
+		print_step(line, &words);
+		LIST_ADD(groups, group_config(objects, *names));
+	}
+	steps_begin(line);
+	return groups_remove_forced(line, objects, &groups);
 }

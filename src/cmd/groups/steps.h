@@ -1,12 +1,17 @@
 /* Commands that run other commands of this program, and print them: an administrator can learn from that, and repeat them. */
 #pragma once
 #include "base/buf.h"
-#include "cmd/common/options.h"
+#include "cmd/common/objects.h"
+#include "cmd/config/submit.h"
 
-/* With --dry-run, the following steps run against one simulation of the cluster, so they are refused as in the real run.  Validate of a
- * resource really runs.  The steps must be subcommands that fit family_rehearse().  EXIT_OK, or the exit code after an error message. */
-int  steps_rehearse(const struct cmdline *line);
-/* Prints the command, and runs it unless --dry-run was given.  Returns its exit code.  Empties words. */
+/* The steps from here to steps_end() are one change, which is made as a whole or not at all.  They do not see what the earlier ones create. */
+void steps_begin(const struct cmdline *line);
+void step_online(const struct cmdline *line, const char *group);        /* such a step, for a new group */
+/* code: of the last step; if it is 0, the change is made, or with --dry-run checked.  Returns the exit code. */
+int  steps_end(const struct cmdline *line, int code);
+/* A whole change that deletes these groups.  names: ends with NULL; "" is skipped.  Returns the exit code. */
+int  steps_delete_groups(const struct cmdline *line, const struct objects *objects, const char *const *names);
+/* Prints the command, and runs it.  With --dry-run it runs only as a part of such a change.  Returns its exit code.  Empties words. */
 int  step_run(const struct cmdline *line, struct strlist *words);
 /* Runs "command name". */
 int  step_on(const struct cmdline *line, const char *command, const char *name);

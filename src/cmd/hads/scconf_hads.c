@@ -107,7 +107,7 @@ static int remove_group(const struct cmdline *line, const char *host)
 	const struct group_config *group = r == EXIT_OK ? FIND(objects.config->groups, name, host) : NULL;
 
 	if (group)
-		r = group_remove_forced(line, &objects, group);
+		r = groups_remove_forced(line, &objects, &(struct group_config_list) { (const struct group_config *[]) { group, NULL }, 1 });
 	objects_done(&objects);
 	return r;
 }

@@ -32,6 +32,7 @@ struct waiting { char tx[CCR_TX_MAX + 1]; uint64_t n; nodeset left; };
 struct ccr {
 	uint32_t self;
 	json_t  *tables;        /* name -> SnapshotTable */
+	size_t   bytes;         /* of their keys and values */
 	uint64_t last;          /* the highest number seen in a prep or a table */
 	nodeset  members, ready;
 
@@ -99,8 +100,31 @@ static void set_table(json_t *tables, const char *table, uint64_t gen, const jso
 	ju_set_new(tables, table, ju_pack("{sI,so?}", "gen", (json_int_t)gen, "data", json_deep_copy(data)));
 }
 
+static size_t bytes_of(const json_t *data)
+{
+	const char *key;
+	json_t *value;
+	size_t bytes = 0;
+
+	json_object_foreach((json_t *)data, key, value)
+		bytes += strlen(key) + json_string_length(value) + strlen("\"\":\"\",");
+	return bytes;
+}
+
+bool ccr_has_room(const struct ccr *ccr, const json_t *tables)
+{
+	size_t bytes = ccr->bytes;
+	const char *name;
+	json_t *data;
+
+	json_object_foreach((json_t *)tables, name, data)
+		bytes += bytes_of(data) - bytes_of(ccr_table(ccr, name));
+	return bytes <= MAX(ccr->bytes, CCR_BYTES_MAX);
+}
+
 void ccr_load(struct ccr *ccr, const char *table, uint64_t gen, const json_t *data)
 {
+	ccr->bytes += bytes_of(data) - bytes_of(ccr_table(ccr, table));
 	set_table(ccr->tables, table, gen, data);
 	ccr->last = MAX(ccr->last, gen);
 }
@@ -121,7 +145,9 @@ static void replace_tables(struct ccr *ccr, json_t *tables /* taken */, struct c
 	json_t *value;
 
 	ccr->tables = tables;
+	ccr->bytes = 0;
 	json_object_foreach(tables, name, value) {
+		ccr->bytes += bytes_of(ccr_table(ccr, name));
 		ccr->last = MAX(ccr->last, ccr_table_gen(ccr, name));
 		if (!json_equal(json_object_get(old, name), value))
 			add_file(files, name, ccr_table_gen(ccr, name), ccr_table(ccr, name));
@@ -344,7 +370,7 @@ static void commit_table(struct ccr *ccr, struct core_update *u)
 		data = json_is_object(data) ? data : NULL;
 		if (!streq(name, PLAN_TABLE))
 			ju_push(parts, history_part(name, ccr_table_gen(ccr, name), ccr_table(ccr, name), data));
-		set_table(ccr->tables, name, prep->n, data);
+		ccr_load(ccr, name, prep->n, data);
 	}
 	/* The history entry is written before the table, so a node that has the table has its entry, too.  If the table never comes into
 	 * force, history_prune() drops the entry. */

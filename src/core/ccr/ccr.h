@@ -12,6 +12,7 @@
 #define CCR_TABLE_NAME_MAX 200
 #define CCR_TX_MAX 127
 #define CCR_TABLE_BYTES_MAX (64u << 20)
+#define CCR_BYTES_MAX (48u << 20)       /* of all tables: a node joins by one message of at most 64 MiB, which also has the states */
 #define PLAN_TABLE "change_plan"        /* exists between the commits of one request (core/ops/plan.h); the history leaves it out */
 
 /* ---- the file format ---- */
@@ -52,6 +53,7 @@ const json_t *ccr_history(const struct ccr *ccr);
 /* Borrowed; NULL: no such table. */
 const json_t *ccr_table(const struct ccr *ccr, const char *table);
 uint64_t ccr_table_gen(const struct ccr *ccr, const char *table);
+bool ccr_has_room(const struct ccr *ccr, const json_t *tables);           /* for these, within CCR_BYTES_MAX; always if they shrink */
 uint64_t ccr_tables_gen(const struct ccr *ccr, const json_t *tables);     /* the highest one of these: {name: anything} */
 /* Each existing table once, in the order of the names. */
 void ccr_each(const struct ccr *ccr, void (*fn)(const char *table, const json_t *data, void *ctx), void *ctx);

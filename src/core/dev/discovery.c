@@ -44,8 +44,9 @@ static void commit_news(struct discovery *d, const struct inventory *inventory, 
 	if (tables.unclaimed ? json_equal(next, tables.unclaimed) : !json_object_size(next))
 		return;
 	text_printf(d->tx, sizeof d->tx, "discovery-%u-%" PRIu64, c->self, c->now_ms);
-	core_push(&u->commit, ju_pack("{ss,s{sO},ss,ss,si,sI,s[]}", "tx", d->tx, "tables", UNCLAIMED_TABLE, next, "by", "clusterd", "cmd", "look for new disks", "run", 0,
-				      "base", (json_int_t)ccr_table_gen(c->ccr, UNCLAIMED_TABLE), "among"));
+	core_push(&u->commit, ju_pack("{ss,s{sO},ss,ss,si,sI,s[]}", "tx", d->tx, "tables", UNCLAIMED_TABLE,
+				      next, "by", "clusterd", "cmd", "look for new disks", "run", 0, "base",
+				      (json_int_t)ccr_table_gen(c->ccr, UNCLAIMED_TABLE), "among"));
 }
 
 void discovery_preside(struct discovery *d, const struct inventory *inventory, const struct core_context *c,

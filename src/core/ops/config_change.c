@@ -17,22 +17,34 @@
 #define UNDOS_MAX 12 /* commits; a plan needs five */
 #define ORPHANED  "the president of the cluster changed in the middle of the change; run the command again"
 
-enum step { PROPOSE, VALIDATE, COMMIT, AWAIT_COMMIT, AWAIT_STAGE, MOVE, UPDATE, AWAIT_PARTS };
+enum step {
+	PROPOSE,
+	VALIDATE,
+	COMMIT,
+	AWAIT_COMMIT,
+	AWAIT_STAGE,
+	MOVE,
+	UPDATE,
+	START_SUSPENDED,
+	AWAIT_PARTS
+};
 
 struct config_change {
 	enum step step;
 	struct proposal p;
-	size_t stage;	       /* of p.plan */
-	size_t at;	       /* the parts, or the groups in `awaited`, before it are done with this step */
+	size_t stage; /* of p.plan */
+	size_t at;    /* the parts, or the groups in `awaited`, before it are done with this step */
 	struct strlist awaited;
-	size_t first_move;     /* the parts from here on move groups */
-	nodeset nodes;	       /* that have the draft; 0: it was not sent for this stage */
-	bool is_fresh;	       /* p was made in this event */
+	size_t first_move;	 /* the parts from here on move groups */
+	nodeset nodes;		 /* that have the draft; 0: it was not sent for this stage */
+	bool is_fresh;		 /* p was made in this event */
 	uint64_t infrastructure; /* its generation when p was made */
-	json_t *undo;	       /* the content of PLAN_TABLE; NULL: the request has none */
-	scha_err_t code;       /* not 0: why the plan is being undone */
+	json_t *undo;		 /* the content of PLAN_TABLE; NULL: the request has none */
+	scha_err_t code;	 /* not 0: why the plan is being undone */
 	char *why;
 	unsigned undos;
+	bool has_suspended; /* among the groups that start */
+	size_t offline;	    /* of these, before the last round of starts */
 };
 
 static json_t *stage_member(const struct config_change *c, const char *member)
@@ -62,7 +74,8 @@ int need_no_plan(struct op *op, const char *table)
 
 	if (!json_object_get(plan, table))
 		return 0;
-	return op_fail(op, SCHA_ERR_STATE, "%s is changing table %s with \"%.300s\"; try again when that has ended",
+	return op_fail(op, SCHA_ERR_STATE,
+		       "%s is changing table %s with \"%.300s\"; try again when that has ended",
 		       ju_str(plan, "by", ""), table, ju_str(plan, "cmd", ""));
 }
 
@@ -95,11 +108,21 @@ static bool fails(struct op *op)
 	return first;
 }
 
+/* Call it after op_fail(): says which table the failure belongs to. */
+static int blame(struct op *op, const struct rgm_rg *rg)
+{
+	json_decref(op->results);
+	op->results = ju_pack("[{so,si,ss}]", "table", json_sprintf(TABLE_RG "%s", rg->name), "code",
+			      op->code, "message", op->text);
+	return -EINVAL;
+}
+
 /* The present state decides each time, because a commit of the last president may have come between. */
 static void plan_undo(struct rgm *rgm, struct op *op)
 {
 	struct config_change *c = op->config;
-	_cleanup_json_ json_t *tables = json_object(), *online = json_loads(ju_str(c->undo, "online", "{}"), 0, NULL);
+	_cleanup_json_ json_t *tables = json_object(),
+			      *online = json_loads(ju_str(c->undo, "online", "{}"), 0, NULL);
 	const char *table;
 	json_t *text;
 
@@ -184,7 +207,8 @@ static bool is_settled_now(struct rgm *rgm, const struct rgm_rg *rg)
 	return !rg || is_settled(rgm, &(struct op){ .committed = rg->gen }, rg);
 }
 
-/* A second proposal follows the methods of the first, because others may have changed the tables meanwhile. */
+/* A second proposal follows the methods of the first, because others may have changed the tables meanwhile.
+ */
 static bool propose(struct rgm *rgm, struct op *op)
 {
 	struct config_change *c = op->config;
@@ -204,7 +228,8 @@ static bool propose(struct rgm *rgm, struct op *op)
 	c->is_fresh = true;
 	c->infrastructure = ccr_table_gen(rgm->ccr, "infrastructure");
 	op->rg[0] = '\0';
-	return op->args.check || !group_in(p.tables, op->args.method_of ?: "") || op_refuse_method(op, NULL) == 0;
+	return op->args.check || !group_in(p.tables, op->args.method_of ?: "") ||
+	       op_refuse_method(op, NULL) == 0;
 }
 
 /* The stop of an earlier stage may have failed, or somebody has started the group again. */
@@ -214,13 +239,15 @@ static int need_stopped(struct rgm *rgm, struct op *op, const struct rgm_rg *rg,
 	bool ends = group_is_replaced(rg, after) || !streq(ju_str(after, "rg.managed", ""), "TRUE");
 
 	if (here && (ends || runs_outside(rgm, rg, ju_str(after, "rg.prop.Nodelist", ""))))
-		return op_fail(op, SCHA_ERR_STATE, "resource group %s has not left %s; see: clresourcegroup explain %s", rg->name,
+		return op_fail(op, SCHA_ERR_STATE,
+			       "resource group %s has not left %s; see: clresourcegroup explain %s", rg->name,
 			       rgm_node_name(rgm, nodeset_next(here, 0)), rg->name);
 	for (size_t i = 0; i < rg->rs_count; i++)
 		FOR_EACH_NODE(id, ju_strf(after, NULL, "rs.%s.type", rg->rs[i]->name) ? 0 : here)
 			if (rg->rs[i]->all.on[id].state != RS_OFFLINE)
 				return op_fail(op, SCHA_ERR_STATE, "resource %s is %s on %s", rg->rs[i]->name,
-					       rs_state_names[rg->rs[i]->all.on[id].state], rgm_node_name(rgm, id));
+					       rs_state_names[rg->rs[i]->all.on[id].state],
+					       rgm_node_name(rgm, id));
 	return 0;
 }
 
@@ -234,18 +261,22 @@ static int check_stage(struct rgm *rgm, struct op *op)
 		const struct rgm_rg *rg = rg_find(rgm, text_after(table, TABLE_RG) ?: "");
 
 		if (streq(table, "infrastructure") && ccr_table_gen(rgm->ccr, table) != c->infrastructure)
-			return op_fail(op, SCHA_ERR_SEQID, "table %s was changed meanwhile; this request is refused", table);
-		if ((!c->undo && need_no_plan(op, table) < 0) ||
-		    (rg && (c->undo || op->args.stop) && need_stopped(rgm, op, rg, json_is_object(data) ? data : NULL) < 0))
+			return op_fail(op, SCHA_ERR_SEQID,
+				       "table %s was changed meanwhile; this request is refused", table);
+		if (!c->undo && need_no_plan(op, table) < 0)
 			return -EINVAL;
+		if (rg && (c->undo || op->args.stop) &&
+		    need_stopped(rgm, op, rg, json_is_object(data) ? data : NULL) < 0)
+			return blame(op, rg);
 	}
 	return 0;
 }
 
 static json_t *undo_table(const struct rgm *rgm, const struct op *op)
 {
-	json_t *plan = ju_pack("{ss,so,ss,ss,so}", "id", op->id, "machine", json_sprintf("%u", op->machine), "by", op->by,
-			       "cmd", op->args.cmd ?: "", "run", json_sprintf("%lld", (long long)op->args.run));
+	json_t *plan = ju_pack("{ss,so,ss,ss,so}", "id", op->id, "machine", json_sprintf("%u", op->machine),
+			       "by", op->by, "cmd", op->args.cmd ?: "", "run",
+			       json_sprintf("%lld", (long long)op->args.run));
 	_cleanup_json_ json_t *online = json_object();
 	const char *name;
 	json_t *stage, *v;
@@ -254,7 +285,8 @@ static json_t *undo_table(const struct rgm *rgm, const struct op *op)
 	json_array_foreach(ju_arr(op->config->p.plan, "stages"), i, stage) {
 		json_object_foreach(ju_obj(stage, "tables"), name, v)
 			if (text_after(name, "rgm_") && !json_object_get(plan, name)) {
-				_cleanup_free_ char *text = ccr_table(rgm->ccr, name) ? ju_dump(ccr_table(rgm->ccr, name)) : NULL;
+				_cleanup_free_ char *text =
+					ccr_table(rgm->ccr, name) ? ju_dump(ccr_table(rgm->ccr, name)) : NULL;
 
 				ju_set_str(plan, name, text ?: "null");
 			}
@@ -273,8 +305,9 @@ static void commit_stage(struct rgm *rgm, struct op *op, struct core_update *u)
 {
 	struct config_change *c = op->config;
 	_cleanup_json_ json_t *tables = json_copy(stage_member(c, "tables")) ?: json_object();
-	_cleanup_free_ char *tx = is_last_stage(c) ? xasprintf("%s%s", op->id, c->code ? "/undone" : "")
-						   : xasprintf("%s/after-%" PRIu64, op->id, ccr_last_commit(rgm->ccr));
+	_cleanup_free_ char *tx = is_last_stage(c)
+					  ? xasprintf("%s%s", op->id, c->code ? "/undone" : "")
+					  : xasprintf("%s/after-%" PRIu64, op->id, ccr_last_commit(rgm->ccr));
 	json_t *online = stage_member(c, "online");
 
 	tables_drop_present(tables, rgm->ccr);
@@ -283,11 +316,13 @@ static void commit_stage(struct rgm *rgm, struct op *op, struct core_update *u)
 	if (c->undo)
 		json_object_set(tables, PLAN_TABLE, is_last_stage(c) ? json_null() : c->undo);
 	if (!json_object_size(tables)) { /* groups only start */
-		_cleanup_free_ char *table = xasprintf(TABLE_RG "%s", json_object_iter_key(json_object_iter(online)));
+		_cleanup_free_ char *table =
+			xasprintf(TABLE_RG "%s", json_object_iter_key(json_object_iter(online)));
 
 		json_object_set(tables, table, (json_t *)ccr_table(rgm->ccr, table));
 	}
-	op_commit_tables(op, tx, tables, json_object_size(online) ? online : NULL, ccr_tables_gen(rgm->ccr, tables), 0, u);
+	op_commit_tables(op, tx, tables, json_object_size(online) ? online : NULL,
+			 ccr_tables_gen(rgm->ccr, tables), 0, u);
 	begin(c, AWAIT_COMMIT);
 }
 
@@ -351,22 +386,19 @@ static void add_moves(struct rgm *rgm, struct op *op)
 	json_t *list;
 
 	FOR_ALL(name, c->awaited)
-		if (rg_find(rgm, name) && stop_failed(rgm, op, rg_find(rgm, name)))
+		if (rg_find(rgm, name) && stop_failed(rgm, op, rg_find(rgm, name))) {
+			(void)blame(op, rg_find(rgm, name));
 			return;
-	json_object_foreach(stage_member(c, "moves"), group, list) {
-		_cleanup_(strlist_done) struct strlist names = { 0 };
-		json_t *nodes = json_array();
-
-		strlist_split(&names, json_string_value(list), ",");
-		FOR_ALL(name, names)
-			ju_push(nodes, ju_string(name));
-		(void)proposal_add(&c->p, op, ju_pack("{ss,ss,so}", "op", "group_switch", "rg", group, "nodes", nodes));
-	}
+		}
+	json_object_foreach(stage_member(c, "moves"), group, list)
+		(void)proposal_add(&c->p, op,
+				   ju_pack("{ss,ss,sO}", "op", "group_switch", "rg", group, "nodes", list));
 	begin(c, MOVE);
 }
 
 /* The driver takes the parts up to `end` to their result, so many at a time. */
-static bool parts_have_ended(struct rgm *rgm, struct config_change *c, size_t end, size_t parallel, struct core_update *u)
+static bool parts_have_ended(struct rgm *rgm, struct config_change *c, size_t end, size_t parallel,
+			     struct core_update *u)
 {
 	size_t busy = 0;
 
@@ -377,6 +409,21 @@ static bool parts_have_ended(struct rgm *rgm, struct config_change *c, size_t en
 		c->at += !busy;
 	}
 	return !busy;
+}
+
+/* The part then fails as resource_enable does, if a resource that is about to start cannot. */
+static void await_starts(struct op *part, const struct rgm_rg *rg)
+{
+	nodeset here = rg_nodes_in(rg, RG_MASK_ONLINE);
+	json_t *names = json_array();
+
+	for (size_t i = 0; here && i < rg->rs_count; i++)
+		if (rg->rs[i]->all.on[nodeset_next(here, 0)].state != RS_START_FAILED)
+			ju_push(names, ju_string(rg->rs[i]->name));
+	ju_set_new(part->request, "names", names);
+	part->args.names = names;
+	part->was_online = here;
+	part->kind = op_kind_find("resource_enable");
 }
 
 static void finish_parts(struct rgm *rgm, struct op *op, struct core_update *u)
@@ -394,13 +441,43 @@ static void finish_parts(struct rgm *rgm, struct op *op, struct core_update *u)
 		part->phase = OP_SETTLING;
 		if (starts && (part->args.table || part->kind->start == start_group_manage)) {
 			part->kind = op_kind_find("group_bring");
-			if (!rg_recovers(rg))
-				part->kind->after_commit(rg, part, u);
+			c->has_suspended |= !rg_recovers(rg);
+		} else if (rg && rg->managed && part->args.table && op->args.stop) {
+			await_starts(part, rg);
 		} else if (rg && part->kind->after_commit) {
 			part->kind->after_commit(rg, part, u);
 		}
 	}
 	begin(c, UPDATE);
+}
+
+static struct rgm_rg *starting_group(struct rgm *rgm, const struct op *part)
+{
+	return part->kind->after_commit == after_bring ? rg_find(rgm, part->rg) : NULL;
+}
+
+/* A suspended group starts only by a decision, which lapses if a group that it needs is still offline.  So
+ * there are rounds, until one starts no more groups. */
+static bool suspended_have_started(struct rgm *rgm, struct config_change *c, struct core_update *u)
+{
+	_cleanup_free_ struct op **left = xcalloc(c->first_move, sizeof(struct op *));
+	size_t count = 0;
+
+	for (size_t i = 0; i < c->first_move; i++) {
+		struct op *part = c->p.parts[i];
+		const struct rgm_rg *rg = starting_group(rgm, part);
+
+		if (rg && (part->in_flight || !is_settled(rgm, part, rg)))
+			return false;
+		if (rg && !rg_recovers(rg) && !rg_nodes_in(rg, RG_MASK_ONLINE))
+			left[count++] = part;
+	}
+	if (!count || count == c->offline)
+		return true;
+	c->offline = count;
+	while (count--)
+		after_bring(starting_group(rgm, left[count]), left[count], u);
+	return false;
 }
 
 /* ---- the driver ---- */
@@ -430,8 +507,9 @@ static bool go_on_before_commit(struct rgm *rgm, struct op *op, struct core_upda
 		plan_undo(rgm, op);
 		if (check_stage(rgm, op) == 0)
 			commit_stage(rgm, op, u);
-	} else if ((!c->undo && !is_last_stage(c) && open_plan(op)) || (!c->undo && !c->is_fresh && !propose(rgm, op)) ||
-		   check_stage(rgm, op) < 0 || (!c->undo && !is_last_stage(c) && open_plan(op))) {
+	} else if ((!c->undo && !is_last_stage(c) && open_plan(op)) ||
+		   (!c->undo && !c->is_fresh && !propose(rgm, op)) || check_stage(rgm, op) < 0 ||
+		   (!c->undo && !is_last_stage(c) && open_plan(op))) {
 		return false;
 	} else if (!stage_member(c, "tables")) { /* nothing changes */
 		finish_parts(rgm, op, u);
@@ -468,6 +546,10 @@ static bool go_on_after_commit(struct rgm *rgm, struct op *op, struct core_updat
 		begin(c, c->code ? COMMIT : VALIDATE);
 	} else if (c->step == UPDATE) {
 		if (!run_methods(rgm, op, u))
+			return false;
+		begin(c, c->has_suspended ? START_SUSPENDED : AWAIT_PARTS);
+	} else if (c->step == START_SUSPENDED) {
+		if (!suspended_have_started(rgm, c, u))
 			return false;
 		begin(c, AWAIT_PARTS);
 	} else {

@@ -128,7 +128,8 @@ static int check_switchable(struct rgm *rgm, const struct switching *to, const s
 		for (size_t i = 0; may_have_user_in(rs, rgm->rgs[g]) && i < rgm->rgs[g]->rs_count; i++) {
 			const struct rgm_rs *user = rgm->rgs[g]->rs[i];
 
-			if (!switch_nodes(user, &user->enabled) || (declared_dependency(user, rs) == DEP_NONE && !needs_address(user, rs)))
+			if (!switch_nodes(user, &user->enabled) ||
+			    (declared_dependency(user, rs) == DEP_NONE && !needs_address(user, rs)))
 				continue;
 			nodes = rg_nodelist(user->rg);
 			for (uint32_t id = nodeset_next(nodes, 0); id; id = nodeset_next(nodes, id))
@@ -201,7 +202,8 @@ int check_enabled_needs(struct rgm *draft, struct op *op)
 	json_array_foreach(op->args.monitor ? NULL : op->args.names, i, name) {
 		const struct rgm_rs *rs = rs_find(draft, json_string_value(name));
 
-		if (rs && (parse_nodes(draft, op, NULL, &to.nodes) < 0 || check_switchable(draft, &to, rs) < 0))
+		if (rs &&
+		    (parse_nodes(draft, op, NULL, &to.nodes) < 0 || check_switchable(draft, &to, rs) < 0))
 			return -EINVAL;
 	}
 	return 0;

@@ -706,7 +706,8 @@ static void on_response(struct ops *ops, const struct core_context *c, const str
 	const struct op_kind *kind = response->op ? op_kind_find(response->op) : NULL;
 
 	if (response->to == c->self)
-		core_push(&u->answer, ju_pack("{ss,sI,ss,sO*,sO*,ss*}", "id", response->id, "code", (json_int_t)response->code, "text", response->text,
+		core_push(&u->answer, ju_pack("{ss,sI,ss,sO*,sO*,ss*}", "id", response->id, "code", (json_int_t)response->code,
+					      "text", response->text,
 					      "tool_output", response->tool_output, "results", response->results, "outcome", response->outcome));
 	drafts_drop(ops->rgm, response->id, ~(nodeset)0);
 	u->shutdown |= kind && kind->ends_cluster && response->code == SCHA_ERR_NOERR;

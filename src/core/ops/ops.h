@@ -33,8 +33,8 @@ bool ops_changes_cluster(const char *op);
 json_t *ops_request_message(const json_t *request, const char *id, const char *by, uint32_t to);
 json_t *ops_withdraw_message(const char *id);   /* the caller has gone; needs level 3 */
 
-/* Checks a request config_change without its methods, and returns its plan (plan.h) with the "tables" that change; else {code, message,
- * results}.  Caller decrefs. */
+/* Checks a request config_change without its methods, and returns its plan (plan.h) with the "tables" that change, and "validates":
+ * {resource: machines}.  Else it returns {code, message, results}.  Caller decrefs. */
 json_t *ops_plan(struct rgm *rgm, const json_t *request);
 
 /* For the interface description and tests: the requests in order.  NULL: there is no more. */

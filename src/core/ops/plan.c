@@ -17,11 +17,11 @@ enum layer { DEVICE_GROUP, FILE_SYSTEM, APPLICATION };
 struct planning {
 	struct rgm *rgm, *draft;
 	const json_t *goal;
-	json_t *online;		  /* to start at the end */
-	json_t *leaving, *paused; /* resources; see pause_resource() */
-	json_t *changed;	  /* the tables that the stages so far have committed */
-	json_t *waves;		  /* new resource -> the number of commits that create its storage */
-	int after[APPLICATION + 1];	  /* the first wave of each layer */
+	json_t *online;		    /* to start at the end */
+	json_t *leaving, *paused;   /* resources; see pause_resource() */
+	json_t *changed;	    /* the tables that the stages so far have committed */
+	json_t *waves;		    /* new resource -> the number of commits that create its storage */
+	int after[APPLICATION + 1]; /* the first wave of each layer */
 	json_t *stages, *late, *steps;
 };
 
@@ -145,7 +145,8 @@ static bool still_needs(const struct planning *p, const struct rgm_rs *user, con
 	_cleanup_(strlist_done) struct strlist names = { 0 };
 
 	for (size_t i = 0; dependency_lists[i]; i++)
-		dependency_names(ju_strf(table_of(p->goal, user->rg), "", "rs.%s.prop.%s", user->name, dependency_lists[i]),
+		dependency_names(ju_strf(table_of(p->goal, user->rg), "", "rs.%s.prop.%s", user->name,
+					 dependency_lists[i]),
 				 &names);
 	return strlist_has(&names, rs->name);
 }
@@ -156,13 +157,16 @@ static bool still_needs(const struct planning *p, const struct rgm_rs *user, con
 static void pause_resource(struct planning *p, const struct rgm_rs *rs, bool at_once)
 {
 	at_once |= !may_run(rs->rg) || !goes_offline(p, rs->rg);
-	if (!switch_nodes(rs, &rs->enabled) || (has(p->paused, rs) && ju_bool(p->paused, rs->name, false) >= at_once))
+	if (!switch_nodes(rs, &rs->enabled) ||
+	    (has(p->paused, rs) && ju_bool(p->paused, rs->name, false) >= at_once))
 		return;
 	ju_set_bool(p->paused, rs->name, at_once);
 	for (size_t i = 0; i < rs->user_count + rs->rg->rs_count; i++) {
-		const struct rgm_rs *user = i < rs->user_count ? rs->users[i] : rs->rg->rs[i - rs->user_count];
+		const struct rgm_rs *user =
+			i < rs->user_count ? rs->users[i] : rs->rg->rs[i - rs->user_count];
 
-		if (declared_dependency(user, rs) >= DEP_STRONG && (has(p->leaving, user) || still_needs(p, user, rs)))
+		if (declared_dependency(user, rs) >= DEP_STRONG &&
+		    (has(p->leaving, user) || still_needs(p, user, rs)))
 			pause_resource(p, user, at_once);
 	}
 }
@@ -192,7 +196,8 @@ static json_t *edit(const struct planning *p, json_t *stage, const struct rgm_rg
 	return group_in(tables, rg->name);
 }
 
-static void take_wanted(const struct planning *p, json_t *stage, const struct rgm_rg *rg, char *key /* taken */)
+static void take_wanted(const struct planning *p, json_t *stage, const struct rgm_rg *rg,
+			char *key /* taken */)
 {
 	const char *wanted = ju_str(table_of(p->goal, rg), key, "");
 
@@ -205,7 +210,8 @@ static void take_wanted(const struct planning *p, json_t *stage, const struct rg
 static void detach(const struct planning *p, json_t *stage, const struct rgm_rg *rg)
 {
 	for (size_t i = 0; i < rg->link_count; i++)
-		if (rg->links[i].target && may_run(rg->links[i].target) && goes_offline(p, rg->links[i].target)) {
+		if (rg->links[i].target && may_run(rg->links[i].target) &&
+		    goes_offline(p, rg->links[i].target)) {
 			take_wanted(p, stage, rg, xstrdup("rg.prop.RG_dependencies"));
 			take_wanted(p, stage, rg, xstrdup("rg.prop.RG_affinities"));
 		}
@@ -260,7 +266,9 @@ static void move(struct planning *p, json_t *stage, const struct rgm_rg *rg)
 	_cleanup_free_ char *both = strlist_join(&names, ","), *target = strlist_join(&to, ",");
 
 	ju_set_str(edit(p, stage, rg), "rg.prop.Nodelist", both);
-	ju_set_str(ju_obj(stage, "moves"), rg->name, target);
+	ju_set_new(ju_obj(stage, "moves"), rg->name, json_array());
+	FOR_ALL(name, to)
+		ju_push(ju_arr(ju_obj(stage, "moves"), rg->name), ju_string(name));
 	ju_push(p->steps, json_sprintf("give resource group %s the nodes %s", rg->name, both));
 	ju_push(p->steps, json_sprintf("switch resource group %s to %s", rg->name, target));
 }
@@ -269,7 +277,8 @@ static void disable(struct planning *p, json_t *stage, const struct rgm_rg *rg, 
 {
 	for (size_t i = 0; i < rg->rs_count; i++)
 		if (ju_bool(p->paused, rg->rs[i]->name, !at_once) == at_once)
-			switch_to_table(edit(p, stage, rg), rg->rs[i]->name, "enabled", &(struct rs_switch){ 0 });
+			switch_to_table(edit(p, stage, rg), rg->rs[i]->name, "enabled",
+					&(struct rs_switch){ 0 });
 }
 
 static void plan_stop(struct planning *p, enum layer layer)
@@ -304,9 +313,11 @@ static void plan_clear(struct planning *p)
 	for (size_t i = 0; i < p->rgm->resource_count; i++) {
 		const struct rgm_rs *rs = p->rgm->resources[i];
 		const json_t *after = table_of(p->goal, rs->rg);
-		bool returns = ju_strf(after, NULL, "rs.%s.type", rs->name) || (p->draft && rs_find(p->draft, rs->name));
+		bool returns = ju_strf(after, NULL, "rs.%s.type", rs->name) ||
+			       (p->draft && rs_find(p->draft, rs->name));
 
-		if (has(p->leaving, rs) && (returns || (!after && rs->rg->managed && rs->rt->methods[METHOD_FINI])))
+		if (has(p->leaving, rs) &&
+		    (returns || (!after && rs->rg->managed && rs->rt->methods[METHOD_FINI])))
 			table_drop_resource(edit(p, stage, rs->rg), rs->name);
 	}
 	stage_add(p, stage);
@@ -320,8 +331,10 @@ static void tell_steps(struct planning *p, const struct rgm_rg *rg)
 	}
 	for (size_t i = 0; i < rg->rs_count; i++)
 		if (has(p->leaving, rg->rs[i]) || has(p->paused, rg->rs[i]))
-			ju_push(p->steps, json_sprintf("%s resource %s", has(p->leaving, rg->rs[i]) ? "stop and delete" : "disable",
-						       rg->rs[i]->name));
+			ju_push(p->steps,
+				json_sprintf("%s resource %s",
+					     has(p->leaving, rg->rs[i]) ? "stop and delete" : "disable",
+					     rg->rs[i]->name));
 }
 
 static void make_way(struct planning *p)
@@ -334,7 +347,8 @@ static void make_way(struct planning *p)
 		const struct rgm_rs *rs = p->rgm->resources[i];
 		bool is_changed = group_in(p->goal, rs->rg->name);
 
-		if (has(p->leaving, rs) || (is_changed && ((rs->rg->managed && goes_offline(p, rs->rg)) || changes(rs, p->goal, TUNE_WHEN_DISABLED))))
+		if (has(p->leaving, rs) || (is_changed && ((rs->rg->managed && goes_offline(p, rs->rg)) ||
+							   changes(rs, p->goal, TUNE_WHEN_DISABLED))))
 			pause_resource(p, rs, false);
 	}
 	for (size_t g = 0; g < p->rgm->rg_count; g++)
@@ -368,7 +382,7 @@ static int wave_of(struct planning *p, const struct rgm_rs *rs)
 
 		if (is_new(p, target))
 			wave = MAX(wave, wave_of(p, target) + (is_storage(target) && target->rt != rs->rt &&
-							      json_object_get(p->online, target->rg->name)));
+							       json_object_get(p->online, target->rg->name)));
 	}
 	for (size_t i = 0; i < rs->rg->rs_count && !is_storage(rs); i++)
 		if (rs_depends_on_address(rs, rs->rg->rs[i]))
@@ -386,7 +400,8 @@ static int find_waves(struct planning *p)
 	for (int layer = DEVICE_GROUP; layer <= APPLICATION; layer++) {
 		p->after[layer] = last + 1;
 		for (size_t i = 0; i < p->draft->resource_count; i++)
-			if (is_new(p, p->draft->resources[i]) && (int)layer_of(p->draft->resources[i]->rg) == layer)
+			if (is_new(p, p->draft->resources[i]) &&
+			    (int)layer_of(p->draft->resources[i]->rg) == layer)
 				last = MAX(last, wave_of(p, p->draft->resources[i]));
 	}
 	return MAX(last, 0);
@@ -427,7 +442,8 @@ static void plan_wave(struct planning *p, int wave, bool is_last)
 				ju_set_int(p->late, rs->name, (int64_t)json_array_size(p->stages));
 			has_storage |= own <= wave && is_storage(rs);
 			if (own > wave)
-				table_drop_resource(early = early ?: json_copy(group_in(tables, rg->name)), rs->name);
+				table_drop_resource(early = early ?: json_copy(group_in(tables, rg->name)),
+						    rs->name);
 		}
 		if (early)
 			set_group(tables, rg->name, early);
@@ -437,12 +453,14 @@ static void plan_wave(struct planning *p, int wave, bool is_last)
 	stage_add(p, stage);
 }
 
-json_t *plan_make(struct rgm *rgm, const json_t *tables, const json_t *online, bool may_stop, struct rgm *draft)
+json_t *plan_make(struct rgm *rgm, const json_t *tables, const json_t *online, bool may_stop,
+		  struct rgm *draft)
 {
-	_cleanup_json_ json_t *starts = json_copy((json_t *)online), *paused = json_object(), *changed = json_object(),
-			      *waves = json_object(), *leaving = may_stop ? plan_leaving(rgm, tables) : NULL;
-	struct planning p = { rgm,   draft, tables,	  starts,	 leaving,      paused, changed,
-			      waves, { 0 }, json_array(), json_object(), json_array() };
+	_cleanup_json_ json_t *starts = json_copy((json_t *)online), *paused = json_object(),
+			      *changed = json_object(), *waves = json_object(),
+			      *leaving = may_stop ? plan_leaving(rgm, tables) : NULL;
+	struct planning p = { rgm,     draft, tables, starts,	    leaving,	   paused,
+			      changed, waves, { 0 },  json_array(), json_object(), json_array() };
 	int last = draft ? find_waves(&p) : 0;
 
 	if (may_stop)

@@ -16,20 +16,22 @@ struct proposal {
 int proposal_make(struct rgm *rgm, struct op *op, struct proposal *ret);
 void proposal_done(struct proposal *p);
 struct op *proposal_add(struct proposal *p, const struct op *op, json_t *request /* taken */);
-/* Puts the failures and warnings of the parts into the answer.  Returns the first that has failed, or NULL. */
+/* Puts the failures and warnings of the parts into the answer.  Returns the first that has failed, or NULL.
+ */
 const struct op *proposal_report(const struct proposal *p, struct op *op);
 
 void tables_drop_present(json_t *tables, const struct ccr *ccr); /* those that would change nothing */
 
 /* plan.c: the commits that lead from the model to these tables.  Returns
  *
- *   stages  one for each commit: {tables, online: {group: bool}, moves: {group: "node,node"}}
+ *   stages  one for each commit: {tables, online: {group: bool}, moves: {group: [node]}}
  *   late    {resource: index of the stage before which its Validate runs}; 0 for the others
  *   steps   for people: what is stopped, moved or enabled again
  *
- * online: {group: true}, to start at the end.  may_stop: else nothing is in the way.  draft: the model with the
- * tables; NULL: no Validate method will run, so no resource waits for its storage. */
-json_t *plan_make(struct rgm *rgm, const json_t *tables, const json_t *online, bool may_stop, struct rgm *draft);
+ * online: {group: true}, to start at the end.  may_stop: else nothing is in the way.  draft: the model with
+ * the tables; NULL: no Validate method will run, so no resource waits for its storage. */
+json_t *plan_make(struct rgm *rgm, const json_t *tables, const json_t *online, bool may_stop,
+		  struct rgm *draft);
 /* The resources that the tables remove, or that must be created anew for them: {resource: true}. */
 json_t *plan_leaving(const struct rgm *rgm, const json_t *tables);
 /* Does the table remove the group (after NULL), or give it another RG_mode? */

@@ -44,6 +44,12 @@ void proposal_done(struct proposal *p)
 	*p = (struct proposal){ 0 };
 }
 
+static json_t *table_of(const struct op *part)
+{
+	return part->args.table ? ju_string(part->args.table)
+				: json_sprintf("%s%s", part->rg[0] ? TABLE_RG : "", part->rg);
+}
+
 const struct op *proposal_report(const struct proposal *p, struct op *op)
 {
 	json_t *results = json_array();
@@ -54,7 +60,7 @@ const struct op *proposal_report(const struct proposal *p, struct op *op)
 
 		first = first || !part->code ? first : part;
 		if (part->text)
-			ju_push(results, ju_pack("{ss*,sO*,sI,ss}", "table", part->args.table, "step",
+			ju_push(results, ju_pack("{so,sO*,sI,ss}", "table", table_of(part), "step",
 						 json_object_get(part->request, "step"), "code",
 						 (json_int_t)part->code, "message", part->text));
 	}
@@ -106,7 +112,8 @@ static int take_tables(struct checking *c)
 	}
 	for (int rank = 0; rank < TABLE_RANKS; rank++)
 		json_object_foreach(tables, name, v) {
-			int64_t base = ju_int(c->op->args.bases, name, (int64_t)ccr_table_gen(c->rgm->ccr, name));
+			int64_t base =
+				ju_int(c->op->args.bases, name, (int64_t)ccr_table_gen(c->rgm->ccr, name));
 
 			if (table_rank(name, v) == rank &&
 			    take_part(c, ju_pack("{ss,ss,sI,sO}", "op", "table_change", "table", name, "base",
@@ -133,7 +140,8 @@ static int take_steps(struct checking *c)
 /* ---- the whole ---- */
 
 /* Refuses the last part that has changed this group. */
-static void _printf_(4, 5) blame(struct checking *c, const struct rgm_rg *rg, scha_err_t code, const char *fmt, ...)
+static void _printf_(4, 5)
+	blame(struct checking *c, const struct rgm_rg *rg, scha_err_t code, const char *fmt, ...)
 {
 	_cleanup_free_ char *table = xasprintf(TABLE_RG "%s", rg->name), *text = XFORMAT(fmt);
 	size_t i = c->p->part_count;
@@ -152,8 +160,9 @@ static void check_needs(struct checking *c, const struct rgm_rg *rg)
 		const struct rgm_rg *gone = rg->links[i].target ? NULL : rg_find(c->rgm, rg->links[i].name);
 
 		if (gone)
-			blame(c, gone, SCHA_ERR_DEPEND, "resource group %s names %s in its RG_dependencies or RG_affinities",
-			      rg->name, gone->name);
+			blame(c, gone, SCHA_ERR_DEPEND,
+			      "resource group %s names %s in its RG_dependencies or RG_affinities", rg->name,
+			      gone->name);
 	}
 	for (size_t i = 0; i < rg->rs_count; i++) {
 		_cleanup_(strlist_done) struct strlist names = { 0 };
@@ -163,8 +172,9 @@ static void check_needs(struct checking *c, const struct rgm_rg *rg)
 			strlist_add(&names, rg->rs[i]->deps[k].name);
 		FOR_ALL(name, names)
 			if (!rs_find(c->draft, name) && rs_find(c->rgm, name))
-				blame(c, rs_find(c->rgm, name)->rg, SCHA_ERR_DEPEND, "resource %s of group %s depends on %s",
-				      rg->rs[i]->name, rg->name, name);
+				blame(c, rs_find(c->rgm, name)->rg, SCHA_ERR_DEPEND,
+				      "resource %s of group %s depends on %s", rg->rs[i]->name, rg->name,
+				      name);
 	}
 }
 
@@ -174,14 +184,16 @@ static void check_resources(struct checking *c)
 
 	for (size_t i = 1; i < c->draft->resource_count; i++)
 		if (streq(all[i - 1]->name, all[i]->name) && json_object_get(c->leaving, all[i]->name))
-			blame(c, all[i]->rg, SCHA_ERR_RSRC, "resource %s is in two groups, %s and %s", all[i]->name,
-			      all[i - 1]->rg->name, all[i]->rg->name);
+			blame(c, all[i]->rg, SCHA_ERR_RSRC, "resource %s is in two groups, %s and %s",
+			      all[i]->name, all[i - 1]->rg->name, all[i]->rg->name);
 	for (size_t i = 0; c->op->args.stop && i < c->rgm->resource_count; i++) {
 		const struct rgm_rs *files = c->rgm->resources[i];
-		const struct rgm_rs *user = rs_find(c->draft, files->name) ? NULL : rs_file_user(c->draft, files);
+		const struct rgm_rs *user =
+			rs_find(c->draft, files->name) ? NULL : rs_file_user(c->draft, files);
 
 		if (user)
-			blame(c, files->rg, SCHA_ERR_DEPEND, FILE_USER_TEXT, user->rg->name, rs_prop(files, "MountPoint"));
+			blame(c, files->rg, SCHA_ERR_DEPEND, FILE_USER_TEXT, user->rg->name,
+			      rs_prop(files, "MountPoint"));
 	}
 }
 
@@ -234,6 +246,10 @@ static int plan(struct checking *c)
 			return op_fail(c->op, rg ? SCHA_ERR_STATE : SCHA_ERR_RG,
 				       "resource group %s cannot start: it would %s", json_string_value(v),
 				       rg ? "be unmanaged" : "not exist");
+		if (c->op->args.check && c->op->args.steps && !(rg_nodelist(rg) & rgm_up_nodes(c->rgm)))
+			return op_fail(c->op, SCHA_ERR_FAIL,
+				       "resource group %s would not come online: each of its nodes is down",
+				       rg->name);
 		ju_set_bool(online, rg->name, true);
 	}
 	tables_drop_present(c->p->tables, c->rgm->ccr);
@@ -269,10 +285,17 @@ json_t *ops_plan(struct rgm *rgm, const json_t *request)
 	op_read_args(&op);
 	r = proposal_make(rgm, &op, &p);
 	if (r == OP_LATER)
-		op_fail(&op, SCHA_ERR_STATE, "resource group %s is still stopping a resource; try again", op.rg);
-	answer = r == 0 ? json_incref(p.plan) : ju_pack("{sI,ss,so*}", "code", (json_int_t)op.code, "message", op.text, "results", op.results);
+		op_fail(&op, SCHA_ERR_STATE, "resource group %s is still stopping a resource; try again",
+			op.rg);
+	answer = r == 0 ? json_incref(p.plan)
+			: ju_pack("{sI,ss,so*}", "code", (json_int_t)op.code, "message", op.text, "results",
+				  op.results);
 	if (r == 0)
-		json_object_set(answer, "tables", p.tables);
+		json_object_update_new(answer, ju_pack("{sO,s{}}", "tables", p.tables, "validates"));
+	for (size_t i = 0; r == 0 && i < p.part_count; i++)
+		for (const struct run *run = p.parts[i]->validate; run; run = run->next)
+			ju_set_new(ju_obj(answer, "validates"), run->rs,
+				   rgm_node_names(rgm, run->nodes & rgm->configured));
 	free(op.text);
 	return answer;
 }

@@ -313,7 +313,8 @@ static int check_steps(const json_t *request, enum op_right *ret_right, struct e
 	json_t *step;
 	size_t i;
 
-	*ret_right = json_object_get(request, "tables") || json_object_get(request, "stop") ? CONFIG : OPERATES;
+	*ret_right = !json_array_size(ju_arr(request, "steps")) || json_object_get(request, "tables") || json_object_get(request, "stop") ? CONFIG
+																	  : OPERATES;
 	json_array_foreach(ju_arr(request, "steps"), i, step) {
 		const struct op_kind *kind = op_kind_find(ju_str(step, "op", ""));
 

@@ -458,11 +458,28 @@ static int check_all_enabled(struct change *c)
 	return 0;
 }
 
+/* NULL: the table passes check_all_enabled().  Caller frees. */
+static char *disabled_need(struct rgm *rgm, const json_t *data)
+{
+	struct op trial = { .data = (json_t *)data };
+
+	(void)check_all_enabled(&(struct change) { .rgm = rgm, .op = &trial });
+	return trial.text;
+}
+
+/* Commands can create a resource that depends on a disabled one, so a file may have that, too.  Only an edit that causes it is refused. */
 int check_table_needs(struct rgm *draft, struct op *op, const struct rgm_rg *rg, const struct rgm_rg *old)
 {
 	if (old && old->managed && !rg->managed && need_no_managed_user(op, rg) < 0)
 		return -EINVAL;
-	return op->data ? check_all_enabled(&(struct change) { .rgm = draft, .op = op }) : 0;
+	_cleanup_free_ char *need = disabled_need(draft, op->data);
+	_cleanup_free_ char *old_need = need && old ? disabled_need(old->rgm, ccr_table(old->rgm->ccr, op->table)) : NULL;
+
+	if (need && old && !old_need && !op_may_stop(op))
+		return op_fail(op, SCHA_ERR_DEPEND, "%s", need);
+	if (need)
+		set_text(&op->text, need);
+	return 0;
 }
 
 static int change_resources(struct change *c, const struct rgm_rg *rg)

@@ -309,6 +309,7 @@ void rg_switch_with_commit(struct rgm_rg *rg, bool online, const char *by)
 	if (!rg->managed)
 		return;
 	(online ? do_auto : do_off)(rg->rgm, rg, NULL, NULL);
-	rg_because(rg, REASON_BY_HAND, FIELDS(.detail = online ? "brought online" : "switched off", .by = by));
+	rg_because(rg, REASON_BY_HAND,
+		   FIELDS(.detail = online ? "brought online" : "switched off", .by = by));
 	rg_raise_version(rg);
 }

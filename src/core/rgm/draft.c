@@ -53,7 +53,8 @@ void rgm_load_tables(struct rgm *rgm, const json_t *tables, struct core_update *
 		json_object_foreach((json_t *)tables, table, data)
 			if (table_rank(table, data) == rank &&
 			    rgm_load_table(rgm, table, ccr_table_gen(rgm->ccr, table),
-					   json_is_object(data) ? data : NULL, alone ? u : NULL, &err) < 0 && u)
+					   json_is_object(data) ? data : NULL, alone ? u : NULL, &err) < 0 &&
+			    u)
 				core_note(u, "error", "%s", err.text);
 	/* Methods begin only now, so the index is made once, and they see all of the change. */
 	for (size_t g = 0; u && !alone && g < rgm->rg_count; g++) {
@@ -86,7 +87,8 @@ void draft_on_message(struct rgm *rgm, const struct message *message, struct cor
 
 	(void)u;
 	drafts_drop(rgm, sent->id, ~(nodeset)0);
-	*d = (struct draft){ rgm->drafts, xstrdup(sent->id), message->from, json_incref((json_t *)sent->tables) };
+	*d = (struct draft){ rgm->drafts, xstrdup(sent->id), message->from,
+			     json_incref((json_t *)sent->tables) };
 	rgm->drafts = d;
 }
 

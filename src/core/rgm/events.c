@@ -115,7 +115,8 @@ static void on_ended(void *core, const struct core_context *c, uint32_t node, st
 	TELL_GUESTS(core, u, on_ended, c, node);
 }
 
-static void on_tables(void *core, const struct core_context *c, const struct core_change *change, struct core_update *u)
+static void on_tables(void *core, const struct core_context *c, const struct core_change *change,
+		      struct core_update *u)
 {
 	const char *first = json_object_iter_key(json_object_iter(change->tables)), *name;
 	json_t *online;
@@ -124,7 +125,9 @@ static void on_tables(void *core, const struct core_context *c, const struct cor
 	json_object_foreach(change->online, name, online)
 		if (rg_find(core, name))
 			rg_switch_with_commit(rg_find(core, name), json_is_true(online), change->by);
-	count_change(core, json_object_size(change->tables) == 1 && !change->online ? text_after(first, TABLE_RG) : NULL);
+	count_change(core, json_object_size(change->tables) == 1 && !change->online
+				   ? text_after(first, TABLE_RG)
+				   : NULL);
 	TELL_GUESTS(core, u, on_tables, c, change);
 }
 

@@ -119,8 +119,8 @@ void record_commit(const struct rgm *rgm, const char *resource, const char *tx, 
 {
 	_cleanup_free_ char *table = record_table(resource);
 
-	core_push(&u->commit, ju_pack("{ss,s{so},ss,ss,si,sI,s[]}", "tx", tx, "tables", table, data,
-				      "by", "clusterd", "cmd", what, "run", 0, "base",
+	core_push(&u->commit, ju_pack("{ss,s{so},ss,ss,si,sI,s[]}", "tx", tx, "tables", table, data, "by",
+				      "clusterd", "cmd", what, "run", 0, "base",
 				      (json_int_t)ccr_table_gen(rgm->ccr, table), "among"));
 }
 

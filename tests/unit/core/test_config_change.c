@@ -12,16 +12,19 @@
 #include "rgm_world.h"
 #include "scha_err.h"
 
-#define CHANGE(members) "{'op':'config_change'," members "}"
-#define GROUP(name, keys) "'rgm_rg_" name "':{'rg.managed':'TRUE'," keys "}"
-#define RS(name, type) "'rs." name ".type':'" type "','rs." name ".enabled':'TRUE'"
+#define CHANGE(members)	   "{'op':'config_change'," members "}"
+#define GROUP(name, keys)  "'rgm_rg_" name "':{'rg.managed':'TRUE'," keys "}"
+#define RS(name, type)	   "'rs." name ".type':'" type "','rs." name ".enabled':'TRUE'"
 #define NEEDS(name, other) "'rs." name ".prop.Resource_dependencies':'" other "'"
-#define STOP(tables) CHANGE("'stop':true,'tables':{" tables "}")
-#define STORAGE \
-	"'rgm_rt_SUNW.HAStoragePlus':{'rtr':'RESOURCE_TYPE = HAStoragePlus; VENDOR_ID = SUNW; RT_BASEDIR = /opt; START = a; STOP = b;'}"
-#define ON_STORAGE \
-	CHANGE("'start':['n'],'tables':{" STORAGE "," GROUP("n", RS("s", "SUNW.HAStoragePlus") "," RS("a", "SIM.all") "," NEEDS("a", "s")) "}")
-#define REMOVE_BOTH CHANGE("'stop':true,'steps':[{'op':'group_remove','rg':'h'},{'op':'group_remove','rg':'g'}]")
+#define STOP(tables)	   CHANGE("'stop':true,'tables':{" tables "}")
+#define STORAGE                                                                                              \
+	"'rgm_rt_SUNW.HAStoragePlus':{'rtr':'RESOURCE_TYPE = HAStoragePlus; VENDOR_ID = SUNW; RT_BASEDIR = " \
+	"/opt; START = a; STOP = b;'}"
+#define ON_STORAGE                                \
+	CHANGE("'start':['n'],'tables':{" STORAGE \
+	       "," GROUP("n", RS("s", "SUNW.HAStoragePlus") "," RS("a", "SIM.all") "," NEEDS("a", "s")) "}")
+#define REMOVE_BOTH \
+	CHANGE("'stop':true,'steps':[{'op':'group_remove','rg':'h'},{'op':'group_remove','rg':'g'}]")
 
 static uint64_t last_commit(void)
 {
@@ -44,8 +47,9 @@ static json_t *all_tables(void)
 static void begin(const char *groups)
 {
 	world_new(2, groups);
-	world_load("infrastructure", ju_pack("{ss,ss,ss}", "cluster.nodes.1.name", "node1", "cluster.nodes.2.name", "node2",
-					     "cluster.properties.level", "3"));
+	world_load("infrastructure",
+		   ju_pack("{ss,ss,ss}", "cluster.nodes.1.name", "node1", "cluster.nodes.2.name", "node2",
+			   "cluster.properties.level", "3"));
 	world_settle();
 	(void)world_trace();
 }
@@ -56,48 +60,77 @@ static const struct {
 	unsigned commits;
 } rows[] = {
 	{ "groups that name each other", "", NULL,
-	  CHANGE("'start':['g','h'],'tables':{" GROUP("g", "'rg.prop.RG_affinities':'+h'," RS("a", "SIM.all") "," NEEDS("a", "b")) "," GROUP(
-		  "h", "'rg.prop.RG_affinities':'+g'," RS("b", "SIM.all")) "}"),
-	  NULL, "2:a.Validate 2:b.Validate a.Validate b.Validate | 2:a.Init 2:b.Init a.Init b.Init | b.Start | a.Start", 1 },
-	{ "a dry run", "", NULL, CHANGE("'check':true,'tables':{" GROUP("g", RS("a", "SIM.all")) "}"), NULL, "2:a.Validate a.Validate", 0 },
-	{ "one Validate refuses all", "", "2:b.Validate", CHANGE("'tables':{" GROUP("g", RS("a", "SIM.all")) "," GROUP("h", RS("b", "SIM.all")) "}"),
+	  CHANGE("'start':['g','h'],'tables':{" GROUP(
+		  "g", "'rg.prop.RG_affinities':'+h'," RS("a", "SIM.all") "," NEEDS(
+			       "a", "b")) "," GROUP("h",
+						    "'rg.prop.RG_affinities':'+g'," RS("b", "SIM.all")) "}"),
+	  NULL,
+	  "2:a.Validate 2:b.Validate a.Validate b.Validate | 2:a.Init 2:b.Init a.Init b.Init | b.Start | "
+	  "a.Start",
+	  1 },
+	{ "a dry run", "", NULL, CHANGE("'check':true,'tables':{" GROUP("g", RS("a", "SIM.all")) "}"), NULL,
+	  "2:a.Validate a.Validate", 0 },
+	{ "one Validate refuses all", "", "2:b.Validate",
+	  CHANGE("'tables':{" GROUP("g", RS("a", "SIM.all")) "," GROUP("h", RS("b", "SIM.all")) "}"),
 	  "Validate refused the change on node2", "2:a.Validate 2:b.Validate a.Validate b.Validate", 0 },
 	{ "a circle through two tables", "", NULL,
-	  CHANGE("'tables':{" GROUP("g", RS("a", "SIM.svc") "," NEEDS("a", "b")) "," GROUP("h", RS("b", "SIM.svc") "," NEEDS("b", "a")) "}"),
+	  CHANGE("'tables':{" GROUP("g", RS("a", "SIM.svc") "," NEEDS("a", "b")) "," GROUP(
+		  "h", RS("b", "SIM.svc") "," NEEDS("b", "a")) "}"),
 	  "circular: a -> b -> a", "", 0 },
-	{ "one name twice", "", NULL, CHANGE("'tables':{" GROUP("g", RS("a", "SIM.svc")) "," GROUP("h", RS("a", "SIM.svc")) "}"),
+	{ "one name twice", "", NULL,
+	  CHANGE("'tables':{" GROUP("g", RS("a", "SIM.svc")) "," GROUP("h", RS("a", "SIM.svc")) "}"),
 	  "resource a exists already", "", 0 },
-	{ "one name twice after a move", "g: a svc", NULL, STOP("'rgm_rg_g':null," GROUP("h", RS("a", "SIM.svc")) "," GROUP("i", RS("a", "SIM.svc"))),
+	{ "one name twice after a move", "g: a svc", NULL,
+	  STOP("'rgm_rg_g':null," GROUP("h", RS("a", "SIM.svc")) "," GROUP("i", RS("a", "SIM.svc"))),
 	  "in two groups", "", 0 },
-	{ "an old copy", "g: a svc", NULL, CHANGE("'bases':{'rgm_rg_g':9999},'tables':{" GROUP("g", RS("a", "SIM.svc")) "}"), "changed meanwhile", "", 0 },
-	{ "nothing stops unasked", "g: a svc", NULL, CHANGE("'tables':{'rgm_rg_g':null}"), "resource a is enabled", "", 0 },
-	{ "what stays needs it", "g: a svc b\nh: b svc", NULL, STOP("'rgm_rg_h':null"), "resource a of group g depends on b", "", 0 },
-	{ "what stays names it", "g RG_affinities=+h: a svc\nh: b svc", NULL, STOP("'rgm_rg_h':null"), "g names h", "", 0 },
+	{ "an old copy", "g: a svc", NULL,
+	  CHANGE("'bases':{'rgm_rg_g':9999},'tables':{" GROUP("g", RS("a", "SIM.svc")) "}"),
+	  "changed meanwhile", "", 0 },
+	{ "nothing stops unasked", "g: a svc", NULL, CHANGE("'tables':{'rgm_rg_g':null}"),
+	  "resource a is enabled", "", 0 },
+	{ "what stays needs it", "g: a svc b\nh: b svc", NULL, STOP("'rgm_rg_h':null"),
+	  "resource a of group g depends on b", "", 0 },
+	{ "what stays names it", "g RG_affinities=+h: a svc\nh: b svc", NULL, STOP("'rgm_rg_h':null"),
+	  "g names h", "", 0 },
 	{ "steps build on each other", "", NULL,
-	  CHANGE("'start':['g'],'steps':[{'op':'group_add','rg':'g'},{'op':'resource_add','rg':'g','rs':'a','type':'all','enabled':true},"
+	  CHANGE("'start':['g'],'steps':[{'op':'group_add','rg':'g'},{'op':'resource_add','rg':'g','rs':'a','"
+		 "type':'all','enabled':true},"
 		 "{'op':'group_manage','rg':'g'}]"),
 	  NULL, "2:a.Validate a.Validate | 2:a.Init a.Init | a.Start", 1 },
 	{ "many switches", "g: a svc b\nh: b svc", NULL,
-	  CHANGE("'steps':[{'op':'resource_disable','names':['a']},{'op':'resource_disable','names':['b']}]"), NULL, "a.Stop | b.Stop", 1 },
+	  CHANGE("'steps':[{'op':'resource_disable','names':['a']},{'op':'resource_disable','names':['b']}]"),
+	  NULL, "a.Stop | b.Stop", 1 },
 	{ "a weak dependency orders them, too", "g: a svc w:b - d\nh: b svc - - d", NULL,
-	  CHANGE("'steps':[{'op':'resource_enable','names':['b']},{'op':'resource_enable','names':['a']}]"), NULL, "b.Start | a.Start", 1 },
+	  CHANGE("'steps':[{'op':'resource_enable','names':['b']},{'op':'resource_enable','names':['a']}]"),
+	  NULL, "b.Start | a.Start", 1 },
 	{ "a step that is refused", "g: a svc b\nh: b svc\ni: c svc", NULL,
-	  CHANGE("'steps':[{'op':'resource_disable','names':['c']},{'op':'resource_disable','names':['b']}]"), "depends on b", "", 0 },
-	{ "a property of a group", "g: a all", NULL, CHANGE("'tables':{" GROUP("g", "'rg.prop.Pathprefix':'/x'," RS("a", "SIM.all")) "}"), NULL,
+	  CHANGE("'steps':[{'op':'resource_disable','names':['c']},{'op':'resource_disable','names':['b']}]"),
+	  "depends on b", "", 0 },
+	{ "a property of a group", "g: a all", NULL,
+	  CHANGE("'tables':{" GROUP("g", "'rg.prop.Pathprefix':'/x'," RS("a", "SIM.all")) "}"), NULL,
 	  "2:a.Validate a.Validate | a.Update", 1 },
-	{ "Validate comes before the stop", "g: a full", "1:a.Validate", STOP(GROUP("g", RS("a", "SIM.full") ",'rs.a.ext.User':'x'")),
-	  "Validate refused", "2:a.Validate a.Validate", 0 },
-	{ "only when disabled: its user stops, too", "g: a full\nh: b svc a", NULL, STOP(GROUP("g", RS("a", "SIM.full") ",'rs.a.ext.User':'x'")), NULL,
-	  "2:a.Validate a.Validate | b.Stop | a.Monitor_stop | a.Stop | a.Postnet_stop | a.Prenet_start | a.Start | a.Monitor_start b.Start", 2 },
+	{ "Validate comes before the stop", "g: a full", "1:a.Validate",
+	  STOP(GROUP("g", RS("a", "SIM.full") ",'rs.a.ext.User':'x'")), "Validate refused",
+	  "2:a.Validate a.Validate", 0 },
+	{ "only when disabled: its user stops, too", "g: a full\nh: b svc a", NULL,
+	  STOP(GROUP("g", RS("a", "SIM.full") ",'rs.a.ext.User':'x'")), NULL,
+	  "2:a.Validate a.Validate | b.Stop | a.Monitor_stop | a.Stop | a.Postnet_stop | a.Prenet_start | "
+	  "a.Start | a.Monitor_start b.Start",
+	  2 },
 	{ "another type", "g: a boot", NULL, STOP(GROUP("g", RS("a", "SIM.all"))), NULL,
 	  "2:a.Validate a.Validate | a.Stop | 2:a.Fini a.Fini | 2:a.Init a.Init | a.Start", 3 },
-	{ "removal, in the order of the groups", "g RG_dependencies=h: a boot\nh: b boot", NULL, REMOVE_BOTH, NULL,
-	  "a.Stop | b.Stop | 2:a.Fini 2:b.Fini a.Fini b.Fini", 4 },
-	{ "a user that loses its dependency goes on", "g: a svc o:b\nh: b svc", NULL, STOP("'rgm_rg_h':null," GROUP("g", RS("a", "SIM.svc"))), NULL, "b.Stop", 3 },
-	{ "a stop that fails", "g: a svc\nh: b svc", "1:b.Stop", REMOVE_BOTH, "h failed to stop", "a.Stop b.Stop | a.Start", 2 },
-	{ "a group loses its node", "g: a svc", NULL, STOP(GROUP("g", "'rg.prop.Nodelist':'node2'," RS("a", "SIM.svc"))), NULL, "a.Stop | 2:a.Start", 2 },
-	{ "Validate waits for the storage", "", NULL, ON_STORAGE, NULL, "s.Start | 2:a.Validate a.Validate | 2:a.Init a.Init | a.Start", 2 },
-	{ "and refuses then", "", "1:a.Validate", ON_STORAGE, "Validate refused", "s.Start | 2:a.Validate a.Validate | s.Stop", 4 },
+	{ "removal, in the order of the groups", "g RG_dependencies=h: a boot\nh: b boot", NULL, REMOVE_BOTH,
+	  NULL, "a.Stop | b.Stop | 2:a.Fini 2:b.Fini a.Fini b.Fini", 4 },
+	{ "a user that loses its dependency goes on", "g: a svc o:b\nh: b svc", NULL,
+	  STOP("'rgm_rg_h':null," GROUP("g", RS("a", "SIM.svc"))), NULL, "b.Stop", 3 },
+	{ "a stop that fails", "g: a svc\nh: b svc", "1:b.Stop", REMOVE_BOTH, "h failed to stop",
+	  "a.Stop b.Stop | a.Start", 2 },
+	{ "a group loses its node", "g: a svc", NULL,
+	  STOP(GROUP("g", "'rg.prop.Nodelist':'node2'," RS("a", "SIM.svc"))), NULL, "a.Stop | 2:a.Start", 2 },
+	{ "Validate waits for the storage", "", NULL, ON_STORAGE, NULL,
+	  "s.Start | 2:a.Validate a.Validate | 2:a.Init a.Init | a.Start", 2 },
+	{ "and refuses then", "", "1:a.Validate", ON_STORAGE, "Validate refused",
+	  "s.Start | 2:a.Validate a.Validate | s.Stop", 4 },
 };
 
 static void test_rows(void **state)
@@ -113,7 +146,9 @@ static void test_rows(void **state)
 			world_outcome(rows[i].fails, 1);
 		answer = world_ask_text(2, rows[i].request);
 		after = all_tables();
-		if (rows[i].says ? answer.code <= 0 || !strstr(answer.text, rows[i].says) || !json_equal(before, after) : answer.code != 0)
+		if (rows[i].says ? answer.code <= 0 || !strstr(answer.text, rows[i].says) ||
+					   !json_equal(before, after)
+				 : answer.code != 0)
 			fail_msg("%s: %d %s", rows[i].what, answer.code, answer.text);
 		world_expect(rows[i].what, "methods", world_trace(), rows[i].trace);
 		if (last_commit() - first != rows[i].commits || json_object_get(after, PLAN_TABLE))
@@ -192,9 +227,12 @@ static void test_draft(void **state)
 
 	(void)state;
 	begin("g: a all\nh: c svc - - d");
-	text_printf(id, sizeof id, "%s", world_request(1, world_json(CHANGE(
-		"'steps':[{'op':'resource_add','rg':'g','rs':'b','type':'all'},{'op':'resource_remove','rs':'c'},"
-		"{'op':'group_change','rg':'g','props':{'Pathprefix':'/new'}}]"))));
+	text_printf(
+		id, sizeof id, "%s",
+		world_request(1, world_json(CHANGE(
+					 "'steps':[{'op':'resource_add','rg':'g','rs':'b','type':'all'},{'op'"
+					 ":'resource_remove','rs':'c'},"
+					 "{'op':'group_change','rg':'g','props':{'Pathprefix':'/new'}}]"))));
 	world_deliver();
 	draft = rgm_draft(world_rgm(2), id);
 	assert_non_null(rs_find(draft, "b"));
@@ -212,8 +250,11 @@ int main(void)
 {
 #define T(fn) cmocka_unit_test_teardown(fn, world_done)
 	static const struct CMUnitTest tests[] = {
-		T(test_rows), T(test_next_president_undoes_the_plan), T(test_plan_keeps_its_tables),
-		T(test_nothing_is_removed_while_it_runs), T(test_draft),
+		T(test_rows),
+		T(test_next_president_undoes_the_plan),
+		T(test_plan_keeps_its_tables),
+		T(test_nothing_is_removed_while_it_runs),
+		T(test_draft),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -46,9 +46,13 @@ void api_answer(struct node *node, const struct client_answer *answer)
 	if (!c)
 		return;
 	if (answer->code == SCHA_ERR_NOERR && (answer->tool_output || answer->results))
-		vl_reply(c->call, ju_pack("{sO*,sO*}", "tool_output", answer->tool_output, "results", answer->results));
+		vl_reply(c->call, ju_pack("{sO*,sO*}", "tool_output", answer->tool_output, "results",
+					  answer->results));
 	else if (answer->results || answer->has.outcome)
-		vl_error(c->call, API_REFUSED, ju_pack("{sI,ss,sO*,ss*}", "code", (json_int_t)answer->code, "message", answer->text, "results", answer->results, "outcome", answer->has.outcome ? answer->outcome : NULL));
+		vl_error(c->call, API_REFUSED,
+			 ju_pack("{sI,ss,sO*,ss*}", "code", (json_int_t)answer->code, "message", answer->text,
+				 "results", answer->results, "outcome",
+				 answer->has.outcome ? answer->outcome : NULL));
 	else if (answer->code == SCHA_ERR_NOERR)
 		vl_reply(c->call, *answer->text ? request_reply_json(
 							  &(struct request_reply){ .warning = answer->text })

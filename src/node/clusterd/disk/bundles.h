@@ -10,7 +10,8 @@
 
 int bundles_intend(const char *text);
 int bundles_drop(void);
-/* Makes the bundle durable, and writes the files of its tables.  has_intent: bundles_intend() had this text. */
+/* Makes the bundle durable, and writes the files of its tables.  has_intent: bundles_intend() had this text.
+ */
 int bundles_commit(const char *text, bool has_intent);
 /* Makes a few of these files durable, and removes a bundle that has no others.  1: there are more. */
 int bundles_settle_some(void);

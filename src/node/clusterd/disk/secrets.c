@@ -125,7 +125,8 @@ static json_t *properties_of(const struct client_request *request)
 {
 	if (sets_node(request))
 		return request->props;
-	return streq(request->table, "infrastructure") ? request->data : ju_obj(request->tables, "infrastructure");
+	return streq(request->table, "infrastructure") ? request->data
+						       : ju_obj(request->tables, "infrastructure");
 }
 
 static bool is_password(const char *key, const json_t *value)

@@ -36,7 +36,8 @@ static uint32_t votes_changed(const struct engine *e, const struct table_commit 
 {
 	struct cmm_votes votes;
 
-	if (!ju_obj(commit->tables, "infrastructure") || (uint64_t)commit->base != ccr_tables_gen(e->ccr, commit->tables))
+	if (!ju_obj(commit->tables, "infrastructure") ||
+	    (uint64_t)commit->base != ccr_tables_gen(e->ccr, commit->tables))
 		return 0;
 	cmm_votes_read(ju_obj(commit->tables, "infrastructure"), 0, &votes);
 	return cmm_votes_distance(cmm_config_votes(e->cmm), &votes);
@@ -63,8 +64,10 @@ static void start_next_commit(struct engine *e, struct engine_time now, struct e
 	votes = votes_changed(e, first);
 	if (votes == 1 && !votes_may_change(e, now, u))
 		return;
-	if (votes > 1) {
-		const char *why = "it would change more than one vote at once; see clquorum";
+	if (votes > 1 || !ccr_has_room(e->ccr, first->tables)) {
+		const char *why =
+			votes > 1 ? "it would change more than one vote at once; see clquorum"
+				  : "it would exceed 48 MiB, and no node could join; remove types or groups";
 
 		tell_committed(e, &(struct core_commit){ .tx = first->tx, .error = why });
 		json_array_remove(e->commits, 0);

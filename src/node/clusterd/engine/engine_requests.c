@@ -56,11 +56,13 @@ void engine_answer_client(struct engine *e, const struct core_answer *given, str
 		at = &(*at)->next;
 	if (!*at)
 		return;
-	core_push(&u->answer,
-		  client_answer_json(&(struct client_answer){ .client = (*at)->client,
-							      .code = given->code,
-							      .text = given->text,
-							      .tool_output = given->tool_output, .results = given->results, .outcome = given->has.outcome ? given->outcome : NULL }));
+	core_push(&u->answer, client_answer_json(&(struct client_answer){
+				      .client = (*at)->client,
+				      .code = given->code,
+				      .text = given->text,
+				      .tool_output = given->tool_output,
+				      .results = given->results,
+				      .outcome = given->has.outcome ? given->outcome : NULL }));
 	drop(at);
 }
 

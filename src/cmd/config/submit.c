@@ -1,0 +1,264 @@
+#include "cmd/config/submit.h"
+
+#include <stdio.h>
+
+#include "base/infrastructure.h"
+#include "base/secret.h"
+#include "cmd/common/print.h"
+#include "cmd/common/props.h"
+#include "cmd/config/change.h"
+#include "cmd/config/tables.h"
+#include "core/ccr/bundle.h"
+#include "core/ccr/ccr.h"
+#include "core/ccr/history.h"
+#include "core/ops/ops.h"
+#include "core/rgm/rgm.h"
+
+#define UNCHANGED "Nothing was changed."
+#define UNDONE	  "The earlier steps were undone."
+#define PARTIAL	  "Not all earlier steps could be undone: see \"cluster history\" and \"cluster undo\"."
+
+static bool is_managed(const json_t *group)
+{
+	return streq(ju_str(group, "rg.managed", ""), "TRUE");
+}
+
+json_t *change_of_tables(const json_t *tables, const json_t *bases, const json_t *present, bool may_stop)
+{
+	json_t *start = json_array(), *own_bases = json_object(), *data;
+	const char *table;
+
+	json_object_foreach((json_t *)tables, table, data) {
+		const json_t *is = ju_obj(present, table);
+
+		ju_set_int(own_bases, table, is ? ju_int(bases, table, 0) : 0);
+		if (is_managed(data) && (may_stop ? !is_managed(is) : !is) &&
+		    strieq(group_setting(data, "Auto_start_on_new_cluster"), "TRUE"))
+			ju_push(start, ju_string(text_after(table, GROUP_TABLE) ?: table));
+	}
+	return ju_pack("{ss,sO,so,so,sb}", "op", "config_change", "tables", tables, "bases", own_bases,
+		       "start", start, "stop", may_stop);
+}
+
+/* ---- a plan that is made here ---- */
+
+static int read_level(const struct cmdline *line, int64_t *ret)
+{
+	_cleanup_shape_ const struct get_table_reply *table = NULL;
+	int r = change_table(line, INFRASTRUCTURE, &table);
+
+	*ret = r == EXIT_OK ? infra_cluster_number(table->data, CLUSTER_LEVEL) : 0;
+	return r;
+}
+
+/* Adds what the plan starts from: "generations", "before", and "online", the groups that it takes offline. */
+static void add_origin(json_t *plan, const struct ccr *ccr, const struct snapshot_reply *snapshot)
+{
+	json_t *changes = json_object(), *before = json_object(), *online = json_array(), *stage, *v;
+	const char *name;
+	size_t i;
+
+	json_object_foreach(ju_obj(plan, "tables"), name, v)
+		ju_set_new(changes, name, json_is_null(v) ? v : history_difference(ccr_table(ccr, name), v));
+	secret_hide(ju_obj(changes, INFRASTRUCTURE));
+	json_array_foreach(ju_arr(plan, "stages"), i, stage) {
+		json_object_foreach(ju_obj(stage, "tables"), name, v)
+			json_object_set(before, name, (json_t *)ccr_table(ccr, name) ?: json_null());
+		json_object_foreach(ju_obj(stage, "online"), name, v)
+			if (json_is_false(v) &&
+			    !ju_bool(ju_obj(ju_obj(snapshot->state, "groups"), name), "admin_offline", false))
+				ju_push(online, ju_string(name));
+	}
+	json_object_update_new(plan, ju_pack("{so,so,so,so}", "changes", changes, "before", before, "online",
+					     online, "generations", ccr_summary(ccr)));
+}
+
+json_t *change_plan(const struct cmdline *line, const json_t *request, int *ret_code)
+{
+	_cleanup_shape_ const struct snapshot_reply *snapshot = NULL;
+	struct core_update notes = { 0 };
+	struct err err = { 0 };
+	json_t *plan = NULL;
+	int64_t level;
+
+	*ret_code = read_level(line, &level)
+			    ?: CLIENT_READ(line, "read the state of the cluster", "Snapshot", NULL,
+					   snapshot_reply, &snapshot);
+	if (*ret_code != EXIT_OK)
+		return NULL;
+	_cleanup_free_ char *level_text = xasprintf("%d", (int)level);
+	struct ccr *ccr = ccr_new(0);
+	struct rgm *rgm = rgm_new(1);
+
+	FOR_ALL(entry, snapshot->tables) {
+		if (streq(entry->table, INFRASTRUCTURE) && level > 1)
+			infra_set_cluster(entry->data, CLUSTER_LEVEL, level_text);
+		ccr_load(ccr, entry->table, (uint64_t)entry->generation, entry->data);
+	}
+	if (rgm_core.restore(rgm, &(struct core_context){ .ccr = ccr }, snapshot->state, &notes, &err) < 0)
+		*ret_code = command_failed(line, EXIT_STATE, "read the state of the cluster", err.text);
+	else
+		add_origin(plan = ops_plan(rgm, request), ccr, snapshot);
+	core_update_done(&notes);
+	rgm_free(rgm);
+	ccr_free(ccr);
+	return plan;
+}
+
+/* ---- results ---- */
+
+static char *describe(const struct submission *s, const struct part_result *part)
+{
+	const char *group = text_after(part->table, GROUP_TABLE);
+
+	if (part->has.step && s->steps && (size_t)part->step < s->steps->n)
+		return xstrdup(s->steps->v[part->step].what);
+	for (size_t i = s->steps && group && !s->changed ? s->steps->n : 0; i-- > 0;)
+		if (streq(ju_str(s->steps->v[i].body, "rg", ""), group))
+			return xstrdup(s->steps->v[i].what);
+	if (s->changed && group)
+		return xasprintf("bring online resource group %s", group);
+	return *part->table ? xasprintf("apply table %s", part->table) : NULL;
+}
+
+/* answer: a reply, a refusal, or a plan.  Returns the exit code of the first part that has failed. */
+static int report_parts(const struct cmdline *line, struct submission *s, const json_t *answer)
+{
+	int first = EXIT_OK;
+
+	FOR_EACH_READ(part_result, part, ju_arr(answer, "results")) {
+		_cleanup_free_ char *what = describe(s, part);
+		int code = part->code && what
+				   ? command_failed(line, refusal_code(part->code), what, part->message)
+				   : EXIT_OK;
+
+		if (!part->code)
+			command_note(line, "%s", part->message);
+		if (code && *part->table)
+			strlist_add(&s->refused, part->table);
+		first = first ?: code;
+	}
+	return first;
+}
+
+static const char *describe_all(const struct submission *s)
+{
+	return s->steps && s->steps->n ? s->steps->v[s->steps->n - 1].what : "change the configuration";
+}
+
+/* ---- sending ---- */
+
+static int undo_piecemeal(const struct cmdline *line, const json_t *plan)
+{
+	_cleanup_json_ json_t *before = json_object(), *request = NULL, *back = NULL;
+	struct submission s = { 0 };
+	const char *table;
+	json_t *data;
+	int r;
+
+	json_object_foreach(ju_obj(plan, "before"), table, data)
+		if (json_is_object(data) || ju_int(ju_obj(plan, "generations"), table, 0))
+			json_object_set(before, table, data);
+	request = ju_pack("{ss,sO,sO,sb}", "op", "config_change", "tables", before, "start",
+			  ju_arr(plan, "online"), "stop", true);
+	back = change_plan(line, request, &r);
+	r = !back		      ? r
+	    : ju_int(back, "code", 0) ? EXIT_REFUSED
+				      : plan_send_piecemeal(line, back, ju_obj(back, "generations"), &s);
+	strlist_done(&s.refused);
+	return r;
+}
+
+/* can_validate: else only the checks that need no right are made. */
+static int submit_piecemeal(const struct cmdline *line, struct submission *s, bool can_validate)
+{
+	int r;
+	_cleanup_json_ json_t *plan = change_plan(line, s->request, &r);
+	json_t *generations = ju_obj(plan, "generations");
+	_cleanup_json_ json_t *first = json_deep_copy(generations);
+
+	if (!plan)
+		return r;
+	if (ju_int(plan, "code", 0))
+		return report_parts(line, s, plan)
+			       ?: command_failed(line, refusal_code(ju_int(plan, "code", 0)), describe_all(s),
+						 ju_str(plan, "message", ""));
+	if (!can_validate)
+		command_note(line, "Validate has not run; that needs root or the group cluster-admin.");
+	if (ju_bool(s->request, "check", false) || ju_bool(s->request, "stop", false))
+		r = can_validate ? plan_check_piecemeal(line, plan, generations, s) : EXIT_OK;
+	if (r != EXIT_OK || ju_bool(s->request, "check", false))
+		return r;
+	client_finish_steps();
+	r = plan_send_piecemeal(line, plan, generations, s);
+	if (r != EXIT_OK && !s->changed &&
+	    (!json_equal(first, generations) || json_array_size(ju_arr(plan, "online"))))
+		s->outcome = !exit_is_hopeless(r) && undo_piecemeal(line, plan) == EXIT_OK ? UNDONE : PARTIAL;
+	return r;
+}
+
+int change_submit(const struct cmdline *line, struct submission *s)
+{
+	_cleanup_(requests_done) struct requests one = { 0 };
+	bool only_checks = ju_bool(s->request, "check", false);
+	const struct request *q;
+	int64_t level = BUNDLE_LEVEL;
+	int r = cmdline_has(line, OPT_DRY_RUN) ? EXIT_OK : read_level(line, &level);
+
+	s->outcome = UNCHANGED;
+	if (r != EXIT_OK)
+		return r;
+	if (level < BUNDLE_LEVEL)
+		return submit_piecemeal(line, s, true);
+	requests_add(&one, json_incref(s->request), "%s", describe_all(s));
+	r = requests_send(line, &one);
+	q = one.v;
+	if (r == EXIT_OK && q->code == EXIT_PERMISSION && only_checks && s->steps)
+		return submit_piecemeal(line, s, false);
+	s->changed = r == EXIT_OK && q->code == EXIT_OK && !only_checks;
+	if (q->undecided || ju_str(q->answer, "outcome", NULL))
+		s->outcome = q->undecided					 ? NULL
+			     : streq(ju_str(q->answer, "outcome", ""), "undone") ? UNDONE
+										 : PARTIAL;
+	return r ?: report_parts(line, s, q->answer) ?: q->code ? requests_report(line, &one) : EXIT_OK;
+}
+
+static int print_plan_json(const struct cmdline *line, const json_t *request)
+{
+	int r;
+	_cleanup_json_ json_t *plan = change_plan(line, request, &r);
+	_cleanup_json_ json_t *out =
+		ju_pack("{sb,sO?,sO?}", "changed", json_object_size(ju_obj(plan, "changes")) > 0, "tables",
+			ju_obj(plan, "changes"), "steps", ju_arr(plan, "steps"));
+
+	if (plan)
+		print_json(out);
+	return r;
+}
+
+int change_submit_batch(const struct cmdline *line)
+{
+	struct batch *batch = line->batch;
+	_cleanup_json_ json_t *request = batch_request(&batch->steps);
+	struct submission s = { .request = request, .steps = &batch->steps };
+	bool only_checks = cmdline_has(line, OPT_SHOW_ONLY);
+	int r;
+
+	batch->is_open = false;
+	ju_set_new(request, "start", strings_json(&batch->start));
+	ju_set_bool(request, "check", only_checks);
+	if (batch->may_stop)
+		ju_set_bool(request, "stop", true);
+	r = batch->steps.n ? change_submit(line, &s) : EXIT_OK;
+	batch->changed = s.changed;
+	if (r != EXIT_OK && !s.changed && !only_checks && s.outcome && !exit_is_hopeless(r) &&
+	    (batch->is_printed || !streq(s.outcome, UNCHANGED)))
+		(void)fprintf(stderr, "%s\n", s.outcome);
+	if (r == EXIT_OK && only_checks && cmdline_has(line, OPT_JSON))
+		r = print_plan_json(line, request);
+	else if (r == EXIT_OK && cmdline_has(line, 'v'))
+		r = requests_report(line, &batch->steps);
+	batch_done(batch);
+	batch->refused = s.refused;
+	return r;
+}

@@ -1,0 +1,33 @@
+/* Sends a change of the configuration that is made as a whole or not at all: the request config_change. */
+#pragma once
+#include "cmd/common/client.h"
+
+#define OPT_SHOW_ONLY '5' /* --dry-run, for a change whose effects are not simulated */
+
+/* tables: {TABLE: data, or null}.  Starts the groups that are new, or with may_stop also those that become
+ * managed.  Caller decrefs. */
+json_t *change_of_tables(const json_t *tables, const json_t *bases, const json_t *present, bool may_stop);
+/* What the change would do, worked out here and without Validate: the result of ops_plan(), and "changes":
+ * {TABLE: its differences, or null}.  Caller decrefs.  NULL after an error message, and *ret_code says why.
+ */
+json_t *change_plan(const struct cmdline *line, const json_t *request, int *ret_code);
+
+struct submission {
+	json_t *request;
+	const struct requests *steps; /* their descriptions; NULL: the request has none */
+	struct strlist refused; /* set: the tables that were refused, or whose groups have not started */
+	bool changed;		/* set: the change is made, even if a start has failed */
+	const char *outcome;	/* set after a failure: a sentence on what is left of the change */
+};
+/* Reports each failure, and returns the exit code of the first.  The caller releases `refused`. */
+int change_submit(const struct cmdline *line, struct submission *s);
+/* The same for the open batch of the line, which is closed.  With OPT_SHOW_ONLY it only checks. */
+int change_submit_batch(const struct cmdline *line);
+
+/* piecemeal.c: carries out a plan on a cluster whose upgrade is not committed.
+ * Returns the exit code.  generations: {TABLE: generation}; it is kept up to date. */
+int plan_send_piecemeal(const struct cmdline *line, const json_t *plan, json_t *generations,
+			struct submission *s);
+/* Has Validate run as far as such a cluster can without a commit. */
+int plan_check_piecemeal(const struct cmdline *line, const json_t *plan, const json_t *generations,
+			 const struct submission *s);
