@@ -71,7 +71,9 @@ def measure(cluster: Cluster, count: int, commands: list[str], detection_s: floa
         prove(len(before) < 2 * count, "the node has no resources")
         act()
         peers.wait_until(lambda: len(running(cluster, nodes)) == 2 * count, "the last start", 1800)
-        return max(running(cluster, nodes).values()) - began
+        seconds = max(running(cluster, nodes).values()) - began
+        print(f"a step took {seconds:.2f} s", file=sys.stderr, flush=True)
+        return seconds
 
     for node in groups.NODES:
         groups.write(cluster, node, "/usr/lib/ocf/resource.d/bench/file", AGENT, "755")
@@ -115,6 +117,7 @@ def main() -> None:
     count, rounds = map(int, [*sys.argv[2:], *["200", "1"][len(sys.argv) - 2:]])
     if not shutil.which("/usr/sbin/pacemakerd"):
         sys.exit("install first: apt-get install --no-install-recommends pacemaker pacemaker-cli-utils")
+    print("three steps with Parhelion, then with Pacemaker, which slows down on a busy machine", flush=True)
     results = [(parhelion(stage, count), pacemaker(stage, count)) for _ in range(rounds)]
     ours, theirs = ([statistics.median(step) for step in zip(*side)] for side in zip(*results))
     print(f"{count} groups of two OCF resources, {rounds} round(s)")
