@@ -303,11 +303,19 @@ static void add_resource(xmlNode *list, const struct objects *objects, const str
 	add_resource_properties(one, resource, true);
 }
 
+static int compare_types(const void *a, const void *b)
+{
+	return strcmp((*(const struct type_config *const *)a)->name, (*(const struct type_config *const *)b)->name);
+}
+
+/* By name, so that the same configuration has the same export. */
 static void export_types(const struct cmdline *line, const struct objects *objects, xmlNode *root, int *ret_code)
 {
 	xmlNode *list = add(root, "resourcetypeList");
 	_cleanup_list_ struct type_config_list picked = VIEW_PICK(line, objects->config->types, "resource type", ret_code);
 
+	if (picked.n)
+		qsort((void *)picked.v, picked.n, sizeof(const struct type_config *), compare_types);
 	FOR_ALL(v, picked)
 		add_type(list, v);
 }
