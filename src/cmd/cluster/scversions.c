@@ -133,6 +133,6 @@ static const struct form forms[] = {
 	  commit_versions },
 };
 const struct command_info scversions_command = {
-	"scversions", "show or commit an upgrade", options, ARRAY_SIZE(options), forms, ARRAY_SIZE(forms),
-	.manager = MANAGER_ANY,
+	"scversions",	   "show or commit an upgrade", options, ARRAY_SIZE(options), forms,
+	ARRAY_SIZE(forms), .manager = MANAGER_ANY,
 };

@@ -233,7 +233,7 @@ static int make_instances(struct plan *p)
 		step_property(&words, "Access_rules", p->access);
 	if (cmdline_has(line, OPT_PORT))
 		step_property(&words, "Port_list", port);
-	if (*p->settings)
+	if (p->settings && *p->settings)
 		step_property(&words, "Settings", p->settings);
 	if (cmdline_has(line, OPT_READERS)) {
 		step_property(&words, "Scalable", "TRUE");

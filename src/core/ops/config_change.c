@@ -482,6 +482,32 @@ static bool suspended_have_started(struct rgm *rgm, struct config_change *c, str
 
 /* ---- the driver ---- */
 
+static bool is_ready_to_undo(struct rgm *rgm, struct op *op)
+{
+	struct config_change *c = op->config;
+
+	for (; c->at < rgm->rg_count; c->at++)
+		if (group_in(c->undo, rgm->rgs[c->at]->name) && !is_settled_now(rgm, rgm->rgs[c->at]))
+			return false;
+	plan_undo(rgm, op);
+	return check_stage(rgm, op) == 0;
+}
+
+/* There is one PLAN_TABLE, so plans take turns. */
+static bool awaits_other_plan(const struct op *op)
+{
+	return !op->config->undo && !is_last_stage(op->config) && open_plan(op);
+}
+
+static bool is_ready_to_commit(struct rgm *rgm, struct op *op)
+{
+	const struct config_change *c = op->config;
+
+	if (awaits_other_plan(op) || (!c->undo && !c->is_fresh && !propose(rgm, op)))
+		return false;
+	return check_stage(rgm, op) == 0 && !awaits_other_plan(op);
+}
+
 /* False: it has to wait. */
 static bool go_on_before_commit(struct rgm *rgm, struct op *op, struct core_update *u)
 {
@@ -498,20 +524,10 @@ static bool go_on_before_commit(struct rgm *rgm, struct op *op, struct core_upda
 		begin(c, COMMIT);
 		if (op->args.check)
 			op->phase = OP_DONE;
-	} else if (op_somebody_commits(op->ops) || ccr_busy(rgm->ccr)) {
+	} else if (op_somebody_commits(op->ops) || ccr_busy(rgm->ccr) ||
+		   !(c->code ? is_ready_to_undo(rgm, op) : is_ready_to_commit(rgm, op))) {
 		return false;
-	} else if (c->code) {
-		for (; c->at < rgm->rg_count; c->at++)
-			if (group_in(c->undo, rgm->rgs[c->at]->name) && !is_settled_now(rgm, rgm->rgs[c->at]))
-				return false;
-		plan_undo(rgm, op);
-		if (check_stage(rgm, op) == 0)
-			commit_stage(rgm, op, u);
-	} else if ((!c->undo && !is_last_stage(c) && open_plan(op)) ||
-		   (!c->undo && !c->is_fresh && !propose(rgm, op)) || check_stage(rgm, op) < 0 ||
-		   (!c->undo && !is_last_stage(c) && open_plan(op))) {
-		return false;
-	} else if (!stage_member(c, "tables")) { /* nothing changes */
+	} else if (!c->code && !stage_member(c, "tables")) { /* nothing changes */
 		finish_parts(rgm, op, u);
 	} else {
 		commit_stage(rgm, op, u);

@@ -288,7 +288,10 @@ bool uses_by_name(const struct rgm_rs *user, const struct rgm_rs *address)
 
 bool may_have_user_in(const struct rgm_rs *rs, const struct rgm_rg *rg)
 {
-	return rg == rs->rg || rs->user_count || rs_is_address(rs);
+	for (size_t i = 0; i < rs->user_count; i++)
+		if (rs->users[i]->rg == rg)
+			return true;
+	return rg == rs->rg || (rg->names_addresses && rs_is_address(rs));
 }
 
 static const struct rgm_rs *find_user(struct rgm *rgm, const struct rgm_rs *rs)

@@ -253,7 +253,7 @@ static void move(struct planning *p, json_t *stage, const struct rgm_rg *rg)
 			strlist_add(&to, name);
 		if (!first_up && nodeset_has(rgm_up_nodes(p->rgm), id))
 			first_up = name;
-		here &= ~node_bit(id);
+		here &= id ? ~node_bit(id) : here;
 	}
 	if (!first_up) {
 		take_offline(p, stage, rg);

@@ -234,29 +234,28 @@ static void do_rest(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decisio
 /* A versioned decision is dropped if the group has changed since it was made; the president then decides
  * again. */
 static const struct {
-	bool versioned, names_node;
 	void (*fn)(struct rgm *rgm, struct rgm_rg *rg, const struct rgm_decision *d, struct core_update *u);
-	bool takes_room;
+	bool versioned, names_node, takes_room;
 } decisions[DECISION_COUNT] = {
-	[DECIDE_ONLINE] = { true, true, do_online, .takes_room = true },
-	[DECIDE_OFFLINE] = { true, true, do_offline },
-	[DECIDE_FAILBACK] = { true, false, do_switch },
-	[DECIDE_NO_FAILBACK] = { true, false, do_no_failback },
-	[DECIDE_REST] = { true, false, do_rest },
-	[DECIDE_RETRY] = { true, false, do_retry },
-	[DECIDE_PREEMPT] = { true, true, do_preempt },
-	[DECIDE_QUIESCE] = { false, false, do_quiesce },
-	[DECIDE_SWITCH] = { false, false, do_switch },
-	[DECIDE_AUTO] = { false, false, do_auto },
-	[DECIDE_OFF] = { false, false, do_off },
-	[DECIDE_RESTART] = { false, false, do_restart },
-	[DECIDE_GIVEOVER] = { false, true, do_giveover },
-	[DECIDE_RS_RESTART] = { false, true, do_rs_restart },
-	[DECIDE_CLEAR] = { false, false, do_clear },
-	[DECIDE_IGNORE_START] = { false, true, do_ignore_start },
-	[DECIDE_PROXY_STATE] = { false, true, do_proxy_state },
-	[DECIDE_ASK] = { true, false, election_ask },
-	[DECIDE_ACCEPT_LOSS] = { false, false, election_force },
+	[DECIDE_ONLINE] = { do_online, true, true, .takes_room = true },
+	[DECIDE_OFFLINE] = { do_offline, true, true },
+	[DECIDE_FAILBACK] = { do_switch, true, false },
+	[DECIDE_NO_FAILBACK] = { do_no_failback, true, false },
+	[DECIDE_REST] = { do_rest, true, false },
+	[DECIDE_RETRY] = { do_retry, true, false },
+	[DECIDE_PREEMPT] = { do_preempt, true, true },
+	[DECIDE_QUIESCE] = { do_quiesce, false, false },
+	[DECIDE_SWITCH] = { do_switch, false, false },
+	[DECIDE_AUTO] = { do_auto, false, false },
+	[DECIDE_OFF] = { do_off, false, false },
+	[DECIDE_RESTART] = { do_restart, false, false },
+	[DECIDE_GIVEOVER] = { do_giveover, false, true },
+	[DECIDE_RS_RESTART] = { do_rs_restart, false, true },
+	[DECIDE_CLEAR] = { do_clear, false, false },
+	[DECIDE_IGNORE_START] = { do_ignore_start, false, true },
+	[DECIDE_PROXY_STATE] = { do_proxy_state, false, true },
+	[DECIDE_ASK] = { election_ask, true, false },
+	[DECIDE_ACCEPT_LOSS] = { election_force, false, false },
 };
 
 /* Has another group changed that the decision depends on? */

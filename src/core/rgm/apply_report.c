@@ -53,7 +53,7 @@ static void intent_progress(struct rgm_rg *rg, uint32_t from, bool failed)
 	}
 	if (rg->all.intent != INTENT_SWITCH)
 		return;
-	if (failed)
+	if (failed && from)
 		rg->all.intent_nodes &= ~node_bit(from);
 	if (online == rg->all.intent_nodes || !rg->all.intent_nodes) {
 		rg->all.intent = INTENT_NONE;

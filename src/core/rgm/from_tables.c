@@ -199,7 +199,7 @@ static struct rgm_rs *rs_get_or_add(struct rgm_rg *rg, const char *name)
 	rs->rg = rg;
 	rs->here.running = METHOD_COUNT;
 	rs->all.on = xcalloc(rgm_node_slots(rg->rgm), sizeof *rs->all.on);
-	rg->rs = xrealloc(rg->rs, (rg->rs_count + 1) * sizeof *rg->rs);
+	rg->rs = xrealloc(rg->rs, (rg->rs_count + 1) * sizeof(struct rgm_rs *));
 	rg->rs[rg->rs_count++] = rs;
 	return rs;
 }
@@ -265,7 +265,7 @@ static void load_resources(const struct rgm *rgm, struct rgm_rg *rg, const json_
 			continue;
 		}
 		rs_free(rs);
-		memmove(rg->rs + i, rg->rs + i + 1, (--rg->rs_count - i) * sizeof *rg->rs);
+		memmove(rg->rs + i, rg->rs + i + 1, (--rg->rs_count - i) * sizeof(struct rgm_rs *));
 	}
 	json_object_foreach((json_t *)data, key, value)
 		if (split_rs_key(key, name, &rest) && streq(rest, "type")) {
@@ -338,13 +338,13 @@ struct rgm_rg *rg_swap(struct rgm *rgm, const char *name, struct rgm_rg *rg)
 	if (old)
 		index_remove(old);
 	if (rg && !old) {
-		rgm->rgs = xrealloc(rgm->rgs, (rgm->rg_count + 1) * sizeof *rgm->rgs);
-		memmove(rgm->rgs + at + 1, rgm->rgs + at, (rgm->rg_count++ - at) * sizeof *rgm->rgs);
+		rgm->rgs = xrealloc(rgm->rgs, (rgm->rg_count + 1) * sizeof(struct rgm_rg *));
+		memmove(rgm->rgs + at + 1, rgm->rgs + at, (rgm->rg_count++ - at) * sizeof(struct rgm_rg *));
 		rgm->rgs[at] = rg;
 	} else if (rg) {
 		rgm->rgs[at] = rg;
 	} else if (old) {
-		memmove(rgm->rgs + at, rgm->rgs + at + 1, (--rgm->rg_count - at) * sizeof *rgm->rgs);
+		memmove(rgm->rgs + at, rgm->rgs + at + 1, (--rgm->rg_count - at) * sizeof(struct rgm_rg *));
 	}
 	unlist_resources(rgm, old);
 	list_resources(rgm, rg);

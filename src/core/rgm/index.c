@@ -86,6 +86,9 @@ static void link_group(struct rgm_rg *rg)
 		else if (link->target != rg)
 			add_source(link->target, rg);
 	}
+	rg->names_addresses = false;
+	for (size_t i = 0; i < rg->rs_count; i++)
+		rg->names_addresses |= *(rs_prop(rg->rs[i], "Network_resources_used") ?: "") != '\0';
 	for (size_t i = 0; i < rg->rs_count; i++)
 		for (size_t k = 0; k < rg->rs[i]->dep_count; k++) {
 			struct rs_dep *dep = &rg->rs[i]->deps[k];
