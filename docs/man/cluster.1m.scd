@@ -39,10 +39,10 @@ reservation keys of the nodes always stay; a note says if the file has another i
 
 With *--exact* the cluster becomes equal to the file, whatever has changed since the export. The command takes the steps that this needs, and lists
 them first (_steps_ with *--json*). It stops and deletes what the file does not have: resources, groups, types, containers, quorum devices and disks. It
-disables a resource while it changes a property that needs this. Validate sees the new value only then, so a refused value costs a restart of the resource.
+disables a resource while it changes a property that needs this. Validate sees the new value before anything stops.
 The command deletes a resource and creates it again if its type or a property that is set only at
 creation differs. It moves a group off a node that the group loses. If a step fails, it undoes the steps before, and brings the groups online that were
-online. It names those that do not start.
+online. It names those that do not start. Groups that others have changed meanwhile stay as they are.
 
 *--exact* does not change nodes, addresses of the interconnect, votes, the level, or where groups run. It refuses a file with other nodes or addresses.
 Passwords stay as they are. A file without the table infrastructure changes only types, groups and resources. XML must be an export of the whole

@@ -29,6 +29,10 @@ def find(config, kind, name):
 def answer(config, method, params):
     if method == "GetCluster":
         return {"self": config["self"], "self_id": config.get("self_id", 1), "seq": 1, **config.get("cluster", {})}
+    if method == "Config":
+        hosts = [{"host": p["value"], "resource": r["name"], "group": r["group"]} for r in config["resources"].values()
+                 for p in r["properties"] if p["name"] == "HostnameList"]
+        return {"cluster": "lab", "types": [], "groups": [], "hosts": hosts}
     kind = method.removeprefix("Get").lower()
     reply = find(config, kind, params[kind])
     if kind == "resource" and params.get("group", reply["group"]) != reply["group"]:

@@ -196,3 +196,29 @@ def test_a_database_that_cannot_start_leaves_nothing(cluster):
     words = "cluster database create db --address app1 --readers app2 -s shared_preload_libraries=none"
     done = cluster.cmd("node1", *words.split(), timeout=280)
     assert done.returncode and run(cluster, "clrg list") == groups, done.stdout + done.stderr
+
+
+def test_a_failed_change_keeps_the_work_of_others(cluster):
+    needs_level_3(cluster)
+    empty = run(cluster, "cluster export --text") + "\n"
+    run(cluster, "cluster service add job --type T.told")
+    cluster.lab.exec("node1", "sh", "-c", "cat >/root/empty; cd /shared; touch hold-stop-job fail-stop-job", input=empty)
+    command = cluster.lab.popen("node1", "cluster", "apply", "--exact", "/root/empty", stderr=subprocess.PIPE, text=True)
+    until(lambda: "stop job" in cluster.lab.sh("node1", "cat /shared/calls"), lambda: "the stop of job")
+    run(cluster, "clrg create other")
+    run(cluster, "clrg set -p RG_description=kept g0")
+    for line in ("clrs set -p Resource_dependencies+=job r0", "clrg set -p RG_affinities=+job-rg other"):
+        assert "is changing table rgm_rg_job-rg" in cluster.cmd("node2", *line.split()).stderr
+    cluster.lab.sh("node1", "rm /shared/hold-stop-job")
+    assert command.communicate(timeout=60)[1].endswith("The earlier steps were undone.\n")
+    assert all(text in export(cluster) for text in ("[rgm_rg_other]", "= kept", "rs.job.enabled = TRUE"))
+    cluster.lab.sh("node1", "rm /shared/fail-stop-job")
+    run(cluster, "clrs clear job")
+
+
+def test_apply_waits_for_the_last_start_of_a_chain(cluster):
+    needs_level_3(cluster)
+    run(cluster, "clrg delete -F +")
+    cluster.lab.sh("node1", "touch /shared/fail-start-r0")
+    done = send(cluster, "apply", re.sub(r"rg.prop.RG_dependencies = .*", "rg.prop.Nodelist = node1", CHAIN))
+    assert done.returncode and "r0" in done.stderr and "The configuration is stored" in done.stderr, done

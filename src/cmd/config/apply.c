@@ -91,8 +91,8 @@ int apply_tables(const struct cmdline *line, const struct application *a)
 		ju_set_str(request, "message", a->why);
 	r = json_object_size(changes) ? change_submit(line, &s) : EXIT_OK;
 	strlist_done(&s.refused);
-	if (r != EXIT_OK && !s.changed && s.outcome)
-		(void)fprintf(stderr, "%s\n", s.outcome);
+	if (r != EXIT_OK && (s.changed || s.outcome))
+		(void)fprintf(stderr, "%s\n", s.changed ? "The configuration is stored.  See: cluster status" : s.outcome);
 	if (r == EXIT_OK && cmdline_has(line, OPT_JSON))
 		print_json(out = ju_pack("{sb,sO}", "changed", json_object_size(changes) > 0, "tables", changes));
 	return r;

@@ -73,6 +73,7 @@ bool converge_step(struct converge *c, json_t *request, const char *what_fmt, ..
 		return true;
 	}
 	r = request_run(c->line, TAKE_PTR(body), "%s", what);
+	c->took_steps = true;
 	if (r != EXIT_OK)
 		converge_failed(c, r, what);
 	return r == EXIT_OK;
@@ -226,6 +227,25 @@ static void converge_done(struct converge *c)
 	strlist_done(&c->restart);
 }
 
+/* Others may have changed the cluster meanwhile.  Their tables stay as they are now. */
+static void keep_foreign(const struct converge *c, json_t *tables)
+{
+	_cleanup_json_ json_t *names = json_copy(tables);
+	const char *table;
+	json_t *data;
+
+	json_object_update(names, c->now);
+	json_object_foreach(names, table, data) {
+		if (text_after(table, "rgm_") ? c->changed_groups && json_object_get(c->changes, table)
+					      : c->took_steps)
+			continue;
+		if (ju_obj(c->now, table))
+			json_object_set(tables, table, ju_obj(c->now, table));
+		else
+			json_object_del(tables, table);
+	}
+}
+
 /* Goes back the same way: to the tables before the first step.  False: that has failed, too. */
 static bool go_back(struct converge *failed, json_t *tables)
 {
@@ -235,6 +255,7 @@ static bool go_back(struct converge *failed, json_t *tables)
 	};
 
 	failed->restart = (struct strlist){ 0 };
+	keep_foreign(failed, tables);
 	converge_refresh(&c);
 	run_stages(&c, false);
 	return c.code == EXIT_OK;
@@ -302,7 +323,7 @@ static int converge(const struct cmdline *line, bool exact)
 		check_right(&c);
 	if (has_plan(&c) && !converge_stopped(&c))
 		run_stages(&c, false);
-	changed = !json_equal(before, c.generations);
+	changed = (c.took_steps || c.changed_groups) && !json_equal(before, c.generations);
 	report(&c, changed);
 	if (!exact && !exit_is_hopeless(c.code))
 		return await_databases(&c, tables) ?: c.code;

@@ -25,11 +25,12 @@ struct converge {
 	json_t *wanted;	      /* the types and groups of the file, written as the cluster would write them */
 	json_t *changes;      /* the plan: {TABLE: {key: [old, new]}, or null for a removal} */
 	struct strlist steps; /* the plan: what more than a table is changed, in words */
-	struct strlist failures; /* what could not be done, in words */
-	struct strlist restart;	 /* the tables of groups that failed starts have left offline */
-	const char *outcome;	 /* see struct submission */
-	bool devices_change;	 /* so no Validate method can run before the first steps */
-	int code;		 /* of the first failure */
+	struct strlist failures;	 /* what could not be done, in words */
+	struct strlist restart;		 /* the tables of groups that failed starts have left offline */
+	const char *outcome;		 /* see struct submission */
+	bool took_steps, changed_groups; /* this run has changed the cluster itself; its types or groups */
+	bool devices_change;		 /* so no Validate method can run before the first steps */
+	int code;			 /* of the first failure */
 };
 
 /* The infrastructure table of the file (NULL: it has none), and the present one. */

@@ -201,6 +201,7 @@ static void change_table_of_cluster(struct converge *c)
 	if (c->planning)
 		json_object_set(c->changes, INFRASTRUCTURE, set);
 	r = request_run(c->line, change_request(INFRASTRUCTURE, base, goal, c->planning), "%s", what);
+	c->took_steps |= !c->planning;
 	if (r != EXIT_OK)
 		converge_failed(c, r, what);
 }

@@ -61,6 +61,7 @@ static bool submit(struct converge *c, json_t *tables)
 	}
 	if (r != EXIT_OK && !s.refused.n)
 		converge_failed(c, r, "configure the resource groups");
+	c->changed_groups |= s.changed;
 	c->outcome = r != EXIT_OK && !s.changed ? s.outcome : NULL;
 	strlist_done(&s.refused);
 	return !s.changed && json_object_size(tables) < before;

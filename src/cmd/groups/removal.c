@@ -93,8 +93,10 @@ static int remove_all_that_can(const struct cmdline *line, const struct objects 
 	FOR_ALL(name, *resources)
 		if (!was_refused(line, resource_config(objects, name)->group))
 			strlist_add(&other_resources, name);
-	if (other_groups.n + other_resources.n && other_groups.n + other_resources.n < groups->n + resources->n)
+	if (other_groups.n + other_resources.n && other_groups.n + other_resources.n < groups->n + resources->n) {
+		command_note(line, "The other operands are deleted now");
 		(void)remove_all_that_can(line, objects, &other_groups, &other_resources);
+	}
 	return r;
 }
 

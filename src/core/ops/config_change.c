@@ -10,24 +10,16 @@
 #include <errno.h>
 #include <inttypes.h>
 
+#include "base/dependency.h"
 #include "core/ccr/ccr.h"
 #include "core/ops/plan.h"
+#include "core/rgm/deps.h"
 
 #define PARALLEL  32 /* parts that run a method, or move a group, at a time */
 #define UNDOS_MAX 12 /* commits; a plan needs five */
 #define ORPHANED  "the president of the cluster changed in the middle of the change; run the command again"
 
-enum step {
-	PROPOSE,
-	VALIDATE,
-	COMMIT,
-	AWAIT_COMMIT,
-	AWAIT_STAGE,
-	MOVE,
-	UPDATE,
-	START_SUSPENDED,
-	AWAIT_PARTS
-};
+enum step { PROPOSE, VALIDATE, COMMIT, AWAIT_COMMIT, AWAIT_STAGE, MOVE, UPDATE, AWAIT_STARTS, AWAIT_PARTS };
 
 struct config_change {
 	enum step step;
@@ -43,8 +35,7 @@ struct config_change {
 	scha_err_t code;	 /* not 0: why the plan is being undone */
 	char *why;
 	unsigned undos;
-	bool has_suspended; /* among the groups that start */
-	size_t offline;	    /* of these, before the last round of starts */
+	size_t offline; /* suspended groups before the last round of starts */
 };
 
 static json_t *stage_member(const struct config_change *c, const char *member)
@@ -68,11 +59,47 @@ static const json_t *open_plan(const struct op *op)
 	return ccr_table(op->ops->rgm->ccr, PLAN_TABLE);
 }
 
-int need_no_plan(struct op *op, const char *table)
+/* A group of the plan that this value of a key names, by itself or by one of its resources. */
+static const struct rgm_rg *named_in(const struct op *op, const char *key, const char *value)
+{
+	_cleanup_(strlist_done) struct strlist items = { 0 }, names = { 0 };
+	bool of_groups = streq(key, "rg.prop.RG_dependencies") || streq(key, "rg.prop.RG_affinities");
+
+	if (of_groups || strstr(key, ".prop.Resource_dependencies") ||
+	    strstr(key, ".prop.Network_resources_used"))
+		strlist_split(&items, value, ",");
+	FOR_ALL(item, items)
+		dependency_names(item + strspn(item, "+-"), &names);
+	FOR_ALL(name, names) {
+		const struct rgm_rs *rs = of_groups ? NULL : rs_find(op->ops->rgm, name);
+		const struct rgm_rg *rg = of_groups ? rg_find(op->ops->rgm, name) : rs ? rs->rg : NULL;
+
+		if (rg && group_in(open_plan(op), rg->name))
+			return rg;
+	}
+	return NULL;
+}
+
+int need_no_plan(struct op *op, const char *changed, const json_t *data)
 {
 	const json_t *plan = op->ops->rgm->ccr ? open_plan(op) : NULL;
+	_cleanup_free_ char *table = json_object_get(plan, changed) ? xstrdup(changed) : NULL;
+	const char *key;
+	json_t *v;
 
-	if (!json_object_get(plan, table))
+	json_object_foreach(plan ? (json_t *)data : NULL, key, v) {
+		bool is_new =
+			!table && !json_equal(v, json_object_get(ccr_table(op->ops->rgm->ccr, changed), key));
+		const struct rgm_rg *rg = is_new ? named_in(op, key, json_string_value(v)) : NULL;
+
+		if (rg)
+			table = xasprintf(TABLE_RG "%s", rg->name);
+		else if (is_new && text_after(key, "rs.") && text_ends_with(key, ".type"))
+			table = xasprintf(TABLE_RT "%s", json_string_value(v));
+		if (!json_object_get(plan, table ?: ""))
+			free(TAKE_PTR(table));
+	}
+	if (!table)
 		return 0;
 	return op_fail(op, SCHA_ERR_STATE,
 		       "%s is changing table %s with \"%.300s\"; try again when that has ended",
@@ -263,7 +290,7 @@ static int check_stage(struct rgm *rgm, struct op *op)
 		if (streq(table, "infrastructure") && ccr_table_gen(rgm->ccr, table) != c->infrastructure)
 			return op_fail(op, SCHA_ERR_SEQID,
 				       "table %s was changed meanwhile; this request is refused", table);
-		if (!c->undo && need_no_plan(op, table) < 0)
+		if (!c->undo && need_no_plan(op, table, data) < 0)
 			return -EINVAL;
 		if (rg && (c->undo || op->args.stop) &&
 		    need_stopped(rgm, op, rg, json_is_object(data) ? data : NULL) < 0)
@@ -441,7 +468,6 @@ static void finish_parts(struct rgm *rgm, struct op *op, struct core_update *u)
 		part->phase = OP_SETTLING;
 		if (starts && (part->args.table || part->kind->start == start_group_manage)) {
 			part->kind = op_kind_find("group_bring");
-			c->has_suspended |= !rg_recovers(rg);
 		} else if (rg && rg->managed && part->args.table && op->args.stop) {
 			await_starts(part, rg);
 		} else if (rg && part->kind->after_commit) {
@@ -451,33 +477,60 @@ static void finish_parts(struct rgm *rgm, struct op *op, struct core_update *u)
 	begin(c, UPDATE);
 }
 
-static struct rgm_rg *starting_group(struct rgm *rgm, const struct op *part)
+/* The dependencies of a blocked group have come online, and its node has not reported a start yet. */
+static bool is_released(const struct rgm_rg *rg)
 {
-	return part->kind->after_commit == after_bring ? rg_find(rgm, part->rg) : NULL;
+	bool released = false;
+
+	deps_index(rg->rgm);
+	FOR_EACH_NODE(id, rg_nodes_in(rg, IN(RG_PENDING_ONLINE_BLOCKED)) & rgm_up_nodes(rg->rgm)) {
+		bool waits = false, has_more = false;
+
+		for (size_t i = 0; i < rg->rs_count; i++)
+			if (rs_enabled(rg->rs[i], id) && rg->rs[i]->all.on[id].state == RS_OFFLINE) {
+				has_more = true;
+				waits |= rs_waits_for(rg->rs[i], id) != NULL;
+			}
+		released |= has_more && !waits;
+	}
+	return released;
+}
+
+/* One group may release another one, so all must be at rest at the same moment. */
+static bool all_are_at_rest(struct rgm *rgm, struct config_change *c)
+{
+	for (size_t i = 0; i < c->first_move; i++, c->at++) {
+		const struct op *part = c->p.parts[c->at %= c->first_move];
+		const struct rgm_rg *rg = rg_find(rgm, part->rg);
+
+		if (rg && !op_is_emergency(part) &&
+		    (part->in_flight || !is_settled(rgm, part, rg) || is_released(rg)))
+			return false;
+	}
+	return true;
 }
 
 /* A suspended group starts only by a decision, which lapses if a group that it needs is still offline.  So
- * there are rounds, until one starts no more groups. */
-static bool suspended_have_started(struct rgm *rgm, struct config_change *c, struct core_update *u)
+ * there are rounds, until one starts no more groups.  False: there is no further round. */
+static bool start_suspended(struct rgm *rgm, struct config_change *c, struct core_update *u)
 {
-	_cleanup_free_ struct op **left = xcalloc(c->first_move, sizeof(struct op *));
+	_cleanup_free_ struct op **left = xcalloc(c->first_move + 1, sizeof(struct op *));
 	size_t count = 0;
 
 	for (size_t i = 0; i < c->first_move; i++) {
 		struct op *part = c->p.parts[i];
-		const struct rgm_rg *rg = starting_group(rgm, part);
+		const struct rgm_rg *rg =
+			part->kind->after_commit == after_bring ? rg_find(rgm, part->rg) : NULL;
 
-		if (rg && (part->in_flight || !is_settled(rgm, part, rg)))
-			return false;
 		if (rg && !rg_recovers(rg) && !rg_nodes_in(rg, RG_MASK_ONLINE))
 			left[count++] = part;
 	}
 	if (!count || count == c->offline)
-		return true;
+		return false;
 	c->offline = count;
 	while (count--)
-		after_bring(starting_group(rgm, left[count]), left[count], u);
-	return false;
+		after_bring(rg_find(rgm, left[count]->rg), left[count], u);
+	return true;
 }
 
 /* ---- the driver ---- */
@@ -563,9 +616,9 @@ static bool go_on_after_commit(struct rgm *rgm, struct op *op, struct core_updat
 	} else if (c->step == UPDATE) {
 		if (!run_methods(rgm, op, u))
 			return false;
-		begin(c, c->has_suspended ? START_SUSPENDED : AWAIT_PARTS);
-	} else if (c->step == START_SUSPENDED) {
-		if (!suspended_have_started(rgm, c, u))
+		begin(c, AWAIT_STARTS);
+	} else if (c->step == AWAIT_STARTS) {
+		if (!all_are_at_rest(rgm, c) || start_suspended(rgm, c, u))
 			return false;
 		begin(c, AWAIT_PARTS);
 	} else {

@@ -178,7 +178,8 @@ void config_change_step(struct rgm *rgm, struct op *op, struct core_update *u);
 void config_change_committed(struct op *op, const struct core_commit *commit);
 struct op *config_change_find(struct op *op, const char *id);   /* the part with this id, or op for one of its commits; NULL: neither */
 void config_change_free(struct config_change *c);
-int need_no_plan(struct op *op, const char *table);             /* refuses a table that an open plan changes */
+/* Refuses a table that an open plan changes, and a new reference to one. */
+int need_no_plan(struct op *op, const char *table, const json_t *data);
 /* May the request stop what is in its way? */
 static inline bool op_may_stop(const struct op *op) { return op->whole && op->whole->args.stop; }
 
