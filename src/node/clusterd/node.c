@@ -7,6 +7,7 @@
 #include "base/infrastructure.h"
 #include "base/json.h"
 #include "base/log.h"
+#include "core/ccr/bundle.h"
 #include "core/dev/disktable.h"
 #include "core/dev/unclaimed.h"
 #include "node/clusterd/disk/quarantine_file.h"
@@ -378,7 +379,7 @@ static void on_stored(const struct store_request *request, const char *error, vo
 	engine_stored(node->engine, now, request->json, error, &u);
 	breaks_end();
 	node_take(node, &u);
-	if (error || !streq(request->table, "infrastructure"))
+	if (error || (!streq(request->table, "infrastructure") && !streq(request->table, BUNDLE)))
 		return;
 	if (node->nodelist)
 		nodelist_update(node->nodelist, on_infrastructure(node));
