@@ -221,4 +221,4 @@ def test_apply_waits_for_the_last_start_of_a_chain(cluster):
     run(cluster, "clrg delete -F +")
     cluster.lab.sh("node1", "touch /shared/fail-start-r0")
     done = send(cluster, "apply", re.sub(r"rg.prop.RG_dependencies = .*", "rg.prop.Nodelist = node1", CHAIN))
-    assert done.returncode and "r0" in done.stderr and "The configuration is stored" in done.stderr, done
+    assert done.returncode and "group g0" in done.stderr and "The configuration is stored" in done.stderr, done

@@ -1,4 +1,6 @@
 /* Invariants checked after every event, and the final checks once the faults have stopped. */
+#include "core/ccr/bundle.h"
+#include "core/cmm/state.h"
 #include "core/dev/disktable.h"
 #include "sim.h"
 #include "core/rgm/model.h"
@@ -112,6 +114,8 @@ static uint64_t sure_devices(uint32_t id)
 {
 	uint64_t devices = 0;
 
+	if (parks(&w.node[id]) && nodeset_has(engine_cmm(w.node[id].engine)->unable, id))
+		return 0;       /* it lets the other side race first, and parks meanwhile: race_last_turn_ms() */
 	for (uint32_t q = 1; q <= w.devices; q++)
 		if (!w.device[q].worsened && nodeset_has(w.device[q].keys & cmm_device(engine_cmm(w.node[id].engine), q).good, id))
 			devices |= (uint64_t)1 << q;
@@ -568,7 +572,8 @@ static void check_converged(void)
 			missing("the cluster's clock of node%u differs from node1's", id);
 		check_net(id);
 		check_leftovers(id);
-		if (ccr_table(engine_ccr(w.node[id].engine), PLAN_TABLE))
+		/* An old release that forms the cluster lowers the level.  Then nobody can undo a plan. */
+		if (ccr_table(engine_ccr(w.node[id].engine), PLAN_TABLE) && cmm_level(engine_cmm(w.node[id].engine)) >= BUNDLE_LEVEL)
 			missing("node%u still has a plan", id);
 		for (const char *name = json_object_iter_key(json_object_iter(w.node[id].disk)); name;
 		     name = json_object_iter_key(json_object_iter_next(w.node[id].disk, json_object_key_to_iter(name)))) {
