@@ -47,7 +47,8 @@ def test_both_are_refused_alike(cluster, line):
     dry = run(cluster, line + " --dry-run")
     assert do(cluster, "cluster export") == before
     real = run(cluster, line)
-    assert real.returncode and (dry.returncode, dry.stderr) == (real.returncode, real.stderr.removesuffix("Nothing was changed.\n"))
+    said = real.stderr.removesuffix("Nothing was changed.\n")
+    assert real.returncode and (dry.returncode, dry.stderr) == (real.returncode, said)
     assert do(cluster, "cluster export") == before
     assert real.stdout.startswith(dry.stdout) and "undone" not in dry.stdout
 

@@ -36,7 +36,7 @@ COUNT = 6
 NAMES = [f"g{n}" for n in range(COUNT)]
 CHAIN = "".join(
     f"[rgm_rg_g{n}] new\nrg.managed = TRUE\nrs.r{n}.type = T.told\nrs.r{n}.enabled = TRUE\n"
-    + (f"rg.prop.RG_dependencies = g{n + 1}\nrs.r{n}.prop.Resource_dependencies = r{n + 1}\n" * (n + 1 < COUNT))
+    + f"rg.prop.RG_dependencies = g{n + 1}\nrs.r{n}.prop.Resource_dependencies = r{n + 1}\n" * (n + 1 < COUNT)
     for n in range(COUNT)
 )
 
@@ -103,7 +103,8 @@ def test_methods_run_in_the_order_of_the_dependencies(cluster):
     run(cluster, "clrg delete -F +")
     done = calls(cluster, "stop", "fini")
     assert [call for call in done if "stop" in call] == [f"stop r{n}" for n in range(COUNT)]
-    assert all(done.count(f"fini r{n}") == 3 and done.index(f"fini r{n}") > done.index(f"stop r{n}") for n in range(COUNT))
+    for n in range(COUNT):
+        assert done.count(f"fini r{n}") == 3 and done.index(f"fini r{n}") > done.index(f"stop r{n}")
     assert send(cluster, "apply", CHAIN).returncode == 0
     done = calls(cluster, "init", "start")
     assert [call for call in done if "start" in call] == [f"start r{n}" for n in reversed(range(COUNT))]
@@ -202,8 +203,10 @@ def test_a_failed_change_keeps_the_work_of_others(cluster):
     needs_level_3(cluster)
     empty = run(cluster, "cluster export --text") + "\n"
     run(cluster, "cluster service add job --type T.told")
-    cluster.lab.exec("node1", "sh", "-c", "cat >/root/empty; cd /shared; touch hold-stop-job fail-stop-job", input=empty)
-    command = cluster.lab.popen("node1", "cluster", "apply", "--exact", "/root/empty", stderr=subprocess.PIPE, text=True)
+    cluster.lab.exec("node1", "sh", "-c", "cat >/root/empty", input=empty)
+    cluster.lab.sh("node1", "touch /shared/hold-stop-job /shared/fail-stop-job")
+    words = "cluster apply --exact /root/empty".split()
+    command = cluster.lab.popen("node1", *words, stderr=subprocess.PIPE, text=True)
     until(lambda: "stop job" in cluster.lab.sh("node1", "cat /shared/calls"), lambda: "the stop of job")
     run(cluster, "clrg create other")
     run(cluster, "clrg set -p RG_description=kept g0")
@@ -221,4 +224,4 @@ def test_apply_waits_for_the_last_start_of_a_chain(cluster):
     run(cluster, "clrg delete -F +")
     cluster.lab.sh("node1", "touch /shared/fail-start-r0")
     done = send(cluster, "apply", re.sub(r"rg.prop.RG_dependencies = .*", "rg.prop.Nodelist = node1", CHAIN))
-    assert done.returncode and "group g0" in done.stderr and "The configuration is stored" in done.stderr, done
+    assert done.returncode and "group g0" in done.stderr and "The configuration is stored" in done.stderr

@@ -33,7 +33,8 @@ LISTS = ["", "_weak", "_restart", "_offline_restart"]
 
 def random_command(pick):
     group, other, resource, needed = pick(GROUPS), pick(GROUPS), pick(RESOURCES), pick(RESOURCES)
-    nodes, flag, text = pick(["node1", "node2", "node2,node1", "node1,node2"]), pick(["TRUE", "FALSE"]), pick(TEXTS)
+    nodes = pick(["node1", "node2", "node2,node1", "node1,node2"])
+    flag, text = pick(["TRUE", "FALSE"]), pick(TEXTS)
     scope = pick(["", "", "{ANY_NODE}", "{LOCAL_NODE}", "{FROM_RG_AFFINITIES}"])
     return pick([
         f"clrg create {group}", f"clrg create -n {nodes} {group}", f"clrg create -S {group}",
@@ -49,7 +50,7 @@ def random_command(pick):
         f"clrs set -p {pick(['Greeting', 'R_description'])}={shlex.quote(text)} {resource}",
         f"clrs set -p Workers{{{pick(NODES)}}}={pick([2, 9])} {resource}",
         f"clrs {pick(['disable', 'enable', 'unmonitor', 'monitor'])} {pick(['', '-n node1'])} {resource}",
-    ])  # fmt: skip
+    ])
 
 
 def prepare(cluster):
@@ -61,8 +62,10 @@ def prepare(cluster):
 
 def essence(export):
     """Without the head, and without what tells two clusters of the same configuration apart."""
-    lines = comparable(export[export.index("[infrastructure]" if export[0] == "#" else "<cluster") :])
-    return [line for line in lines if not re.search(r'name="(generation/|[^"]*(added_by|_highest|passwd_file)")', line)]
+    lines = comparable(export.partition("[infrastructure]" if export[0] == "#" else "<cluster")[2])
+    own = re.compile(r'name="(generation/|[^"]*(added_by|_highest|passwd_file)")')
+    assert len(lines) > 300
+    return [line for line in lines if not own.search(line)]
 
 
 def running(cluster):
@@ -104,7 +107,7 @@ def test_a_new_cluster_gets_the_same_export_and_runs_the_services(original, lab_
         done = send(new, "restore", original[form])
         failed = done.stderr.partition("run the command again:\n")[2].splitlines()
         assert bool(done.returncode) == bool(failed), done.stderr
-        assert set(failed) <= {f"  bring online resource group {g}" for g in GROUPS}, f"{SEED=}\n{done.stderr}"
+        assert set(failed) <= {f"  bring online resource group {g}" for g in GROUPS}, (SEED, done.stderr)
         run(new, f"clnode set -p fence.1.passwd={rich.FENCE_PASSWORD} +")
         again = run(new, "cluster export --text" if form == "text" else "cluster export")
         assert essence(again) == essence(original[form]), f"{SEED=}"

@@ -88,9 +88,8 @@ def test_the_tables_stay_small_enough_for_a_join(cluster):
     text = "RESOURCE_TYPE = %s; VENDOR_ID = T; RT_BASEDIR = /bin; START = true; STOP = true;\n"
     for n in range(7):
         filled = text % f"full{n}" + ("#" * 99 + "\n") * 80000
-        done = cluster.lab.exec(
-            "node2", "sh", "-c", f"cat >/tmp/rtr; clrt register -f /tmp/rtr T.full{n}", input=filled, check=False
-        )
+        script = f"cat >/tmp/rtr; clrt register -f /tmp/rtr T.full{n}"
+        done = cluster.lab.exec("node2", "sh", "-c", script, input=filled, check=False)
         if done.returncode:
             break
     assert "it would exceed 48 MiB" in done.stderr

@@ -76,8 +76,9 @@ def test_there_and_back_and_there_again(start, capsys, old):
     step("mixed crash", "node1", crash)
     cluster.do("node3", "clrs set -p Retry_count=7 web")
     cluster.do("node1", "clrg set -p RG_description=mixed db-rg")
-    for line in ("cluster service add job --run /shared/job", "cluster export --text /root/job", "cluster service remove job",
-                 "cluster apply /root/job", "clrs unmonitor -g job-rg +", "cluster apply --exact /root/job", "clrg delete -F job-rg"):
+    for line in ("cluster service add job --run /shared/job", "cluster export --text /root/job",
+                 "cluster service remove job", "cluster apply /root/job", "clrs unmonitor -g job-rg +",
+                 "cluster apply --exact /root/job", "clrg delete -F job-rg"):
         cluster.do("node1", line)
     if old_level == 1:
         refusal = cluster.cmd("node1", "cluster", "set", "-p", "takeover_time=220")

@@ -239,15 +239,15 @@ struct cfs_message disk_write_data(struct disk *d, uint32_t node, const struct c
 /* CFS_CHECK and CFS_CHECK_SIZE. */
 struct cfs_message disk_check_data(const struct cfs_message *m, int fd)
 {
-	struct cfs_message now = { 0 };
 	struct stat st;
-	bool same;
 
 	if (m->kind == CFS_CHECK_SIZE)
 		return failed(fstat(fd, &st) < 0 ? -errno : (uint64_t)st.st_size == m->offset ? 0 : -EAGAIN);
-	now = disk_read_data(fd, &(struct cfs_message){ .offset = m->offset, .length = m->bytes->length });
-	same = !now.error && now.bytes->length == m->bytes->length &&
-	       !memcmp(now.bytes->data, m->bytes->data, m->bytes->length);
+	struct cfs_message now =
+		disk_read_data(fd, &(struct cfs_message){ .offset = m->offset, .length = m->bytes->length });
+	bool same = !now.error && now.bytes && now.bytes->length == m->bytes->length &&
+		    !memcmp(now.bytes->data, m->bytes->data, m->bytes->length);
+
 	cfs_bytes_unref(now.bytes);
 	return failed(now.error ? now.error : same ? 0 : -EAGAIN);
 }

@@ -165,7 +165,7 @@ static struct cfs_message trim(const struct disk *d, const struct file_request *
 struct cfs_message disk_look(struct disk *d, const struct file_request *r, const char *name, int fd)
 {
 	_cleanup_free_ char *data = NULL;
-	struct file_attributes attributes;
+	struct file_attributes attributes = { 0 };
 	struct file_entry entry;
 	struct statvfs fs;
 	char path[32];

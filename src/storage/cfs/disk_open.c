@@ -146,7 +146,7 @@ int disk_reserve_answers(struct disk *d, uint32_t node)
 	    (fsetxattr(d->node[node], PADDING_XATTR, padding, sizeof padding, XATTR_CREATE) < 0 &&
 	     errno != EEXIST))
 		return -errno;
-	d->reserved |= node_bit(node);
+	d->reserved |= node ? node_bit(node) : 0;
 	return 0;
 }
 
