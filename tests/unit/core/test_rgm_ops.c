@@ -948,7 +948,8 @@ static void test_check_of_many_groups(void **state)
 	world_settle();
 	(void)world_trace();
 	assert_int_equal(world_ask_text(1, "{'op':'cluster_check'}").code, 0);
-	world_expect("check", "methods", world_trace(), "a.nodecheck(a/(null)) c.nodecheck(c/(null)) | a.Validate c.Validate | b.nodecheck(b/(null)) | "
+	world_expect("check", "methods", world_trace(),
+		     "a.nodecheck(a/(null)) c.nodecheck(c/(null)) | a.Validate c.Validate | b.nodecheck(b/(null)) | "
 							"f.nodecheck(f/(null)) | f.Validate");
 }
 
