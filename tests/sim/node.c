@@ -372,7 +372,7 @@ void boot(uint32_t id)
 {
 	struct sim_node *n = &w.node[id];
 
-	if (n->up)
+	if (n->up || w.now < n->undone_at)      /* the undo is followed by a start of its own */
 		return;
 	if (id == w.absent && w.now < w.absent_until) {
 		schedule(w.absent_until, EV_BOOT, id, 0, NULL);
