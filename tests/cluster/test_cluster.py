@@ -371,13 +371,17 @@ def test_no_cluster_without_the_infrastructure_table(cluster):
 
 
 def test_clusterd_is_killed_before_it_is_guarded(cluster):
-    """clusterd has started nothing yet, so it is restarted, and the node joins without an administrator.  A named pipe as table delays it."""
+    """clusterd has started nothing yet, so it is restarted, and the node joins without an administrator.  A named pipe as history holds it up."""
     lab = cluster.lab
     lab.crash("node3")
     cluster.wait_members(["node1", "node2"])
-    os.mkfifo(lab.disk_path("node3", "/etc/cluster/ccr/global/held_up"))
+    history = lab.disk_path("node3", "/var/cluster/ccr/history")
+    history.rename(history.with_suffix(".kept"))
+    os.mkfifo(history)
     lab.boot("node3")
-    lab.sh("node3", "until pkill -KILL -x clusterd; do sleep 0.01; done; rm /etc/cluster/ccr/global/held_up")
+    # Opening the pipe waits until clusterd has opened it, too.  Then clusterd waits for the first line.
+    lab.sh("node3", "set -e; cd /var/cluster/ccr; exec 3>history; test ! -e /run/cluster/incarnation; mv history.kept history; "
+                    "pkill -KILL -x clusterd", timeout=30)
     cluster.wait_members()
 
 
