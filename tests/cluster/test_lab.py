@@ -46,8 +46,9 @@ def ping(lab, name, address, seconds):
 
 
 def hears(lab, name, address):
-    """Ping with enough time for a failed neighbour entry, which is retried after a second."""
-    return ping(lab, name, address, 3)
+    """Whether a ping is answered within 3 s.  One packet is too few: the kernel drops it while a new link comes up, or when a neighbour
+    entry fails whose last probe was sent before the boot."""
+    return any(ping(lab, name, address, 1) for _ in range(3))
 
 
 def deaf(lab, name, address):
