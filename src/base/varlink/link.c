@@ -2,7 +2,6 @@
 
 #include <errno.h>
 
-#include "base/breaks.h"
 #include "base/buf.h"
 #include "base/varlink/link.h"
 #include "base/varlink_wire.h"
@@ -131,11 +130,8 @@ void vl_link_make_room(struct link *link)
 void vl_link_send(struct link *link, json_t *object)
 {
 	size_t len;
-	_cleanup_free_ char *text = NULL;
+	_cleanup_free_ char *text = vl_wire_dump(object, &len);
 
-	breaks_begin();
-	text = vl_wire_dump(object, &len);
-	breaks_end();
 	if (link->closed || link->doomed)
 		return;
 	if (vl_link_unsent(link) + len > VL_MESSAGE_MAX) {
@@ -160,9 +156,7 @@ int vl_link_take(struct link *link, json_t **ret)
 	}
 	if ((size_t)(end - start) > link->in_max)
 		return -EMSGSIZE;
-	breaks_begin();
 	*ret = vl_wire_parse(start, (size_t)(end - start));
-	breaks_end();
 	link->in_start = link->in_scanned = (size_t)(end - link->in.s) + 1;
 	if (link->in_start == link->in.len) {
 		if (link->in.cap > PIPELINE_MAX)

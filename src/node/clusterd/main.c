@@ -64,7 +64,7 @@ static void become_urgent(void)
 	if (sched_setscheduler(0, SCHED_RR, &param) < 0)
 		log_warn("cannot get real-time priority: %s", strerror(errno));
 	else
-		breaks_enable();
+		breaks_begin();
 	if (mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT) < 0)
 		log_info("cannot lock memory: %s", strerror(errno));
 }

@@ -2,7 +2,6 @@
  * events.  All blocking work is elsewhere: disk and journal on worker threads, methods in pmfd, panic in
  * failfastd. */
 #include "node/clusterd/node.h"
-#include "base/breaks.h"
 #include "base/clock.h"
 #include "base/infrastructure.h"
 #include "base/json.h"
@@ -375,9 +374,7 @@ static void on_stored(const struct store_request *request, const char *error, vo
 	struct engine_time now = node_time(node);
 	struct engine_update u;
 
-	breaks_begin();
 	engine_stored(node->engine, now, request->json, error, &u);
-	breaks_end();
 	node_take(node, &u);
 	if (error || (!streq(request->table, "infrastructure") && !streq(request->table, BUNDLE)))
 		return;

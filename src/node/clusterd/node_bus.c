@@ -2,7 +2,6 @@
 #include <errno.h>
 #include <stdio.h>
 
-#include "base/breaks.h"
 #include "base/json.h"
 #include "base/log.h"
 #include "node/bus/packing.h"
@@ -49,16 +48,12 @@ static void on_view(void *ctx, const uint32_t *nodes, size_t n, uint64_t ring)
 /* Every release must be able to read a hello, so it is never packed. */
 void node_send(struct node *node, const json_t *message)
 {
-	_cleanup_free_ char *text = NULL, *packed = NULL;
-	size_t len;
+	_cleanup_free_ char *text = ju_dump(message), *packed = NULL;
+	size_t len = strlen(text);
 
-	breaks_begin();
-	text = ju_dump(message);
-	len = strlen(text);
 	if (len > PACK_BYTES && len <= BUS_MESSAGE_MAX && cmm_level(engine_cmm(node->engine)) >= 3 &&
 	    !streq(ju_str(message, "t", ""), cmm_messages[CMM_HELLO].name))
 		packed = packing_pack(text, &len);
-	breaks_end();
 	if (bus_send(node->bus, packed ?: text, len) < 0)
 		log_err("message of %zu bytes could not be sent", len);
 }
@@ -66,13 +61,9 @@ void node_send(struct node *node, const json_t *message)
 /* NULL: it is no JSON object. */
 static json_t *read_message(const char *data, size_t len, json_error_t *error)
 {
-	_cleanup_free_ char *unpacked = NULL;
-	_cleanup_json_ json_t *m = NULL;
+	_cleanup_free_ char *unpacked = packing_unpack(data, &len, BUS_MESSAGE_MAX);
+	_cleanup_json_ json_t *m = json_loadb(unpacked ?: data, len, 0, error);
 
-	breaks_begin();
-	unpacked = packing_unpack(data, &len, BUS_MESSAGE_MAX);
-	m = json_loadb(unpacked ?: data, len, 0, error);
-	breaks_end();
 	return json_is_object(m) ? TAKE_PTR(m) : NULL;
 }
 
@@ -92,10 +83,8 @@ static void on_deliver(void *ctx, uint32_t from, const char *data, size_t len)
 		return;
 	}
 	now = node_time(node);
-	breaks_begin();
 	engine_deliver(node->engine, now, from, m, &u);
 	json_decref(m);
-	breaks_end();
 	node_take(node, &u);
 	/* Not at the view: corosync still synchronizes then, and would spin on the request
 	 * (corosync_stats.h). */

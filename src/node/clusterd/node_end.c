@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <poll.h>
 
+#include "base/breaks.h"
 #include "base/log.h"
 #include "base/paths.h"
 #include "node/clusterd/disk/quarantine_file.h"
@@ -19,6 +20,7 @@
 
 void node_panic_now(struct node *node, const char *reason)
 {
+	breaks_end();
 	log_tagged(NULL, LOG_CRIT, "%s", reason);
 	if (node->failfast_fd < 0) {
 		log_flush(20);

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <sys/stat.h>
 
+#include "base/breaks.h"
 #include "base/buf.h"
 #include "base/file.h"
 #include "base/json.h"
@@ -246,6 +247,7 @@ static void write_requests(uv_work_t *w)
 	struct store_queue *q = w->data;
 	const struct store_request *request = q->request;
 
+	breaks_begin();
 	if (!request)
 		q->result = bundles_settle_some();
 	else if (streq(request->table, BUNDLE))
@@ -266,6 +268,7 @@ static void write_requests(uv_work_t *w)
 		q->result = request->whole ? put_file(HISTORY_DIR, "history", ".new", request->text) : append_history(request->text);
 	else
 		q->result = 0;          /* a mark */
+	breaks_end();
 }
 
 static void start_writing(struct store_queue *q);
