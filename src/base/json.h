@@ -27,7 +27,8 @@ void        ju_push(json_t *a, json_t *value);                          /* takes
 /* The keys of an object in alphabetical order, terminated by NULL.  The texts are borrowed; the caller frees the array. */
 const char **ju_keys(const json_t *o);
 struct buf;
-void        ju_write(struct buf *out, const json_t *o, bool sorted);    /* appends it, compact; sorted: the keys */
+/* Appends o as compact text.  sorted: with its keys in alphabetical order. */
+void        ju_write(struct buf *out, const json_t *o, bool sorted);
 char       *ju_dump(const json_t *o);           /* compact, keys sorted; caller frees */
 /* Makes a JSON string.  ju_set_str() and ju_pack() use it, too.  It never fails: each byte that is not UTF-8 becomes '?'.  So a text may come
  * from a program, a file or the network, and may be truncated anywhere.  (text_printf() truncates between two characters.)  Use json_string()

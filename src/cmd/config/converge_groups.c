@@ -1,6 +1,7 @@
 /* Types, groups and resources: one change, for which the cluster stops what is in its way. */
 #include "cmd/config/converge.h"
 #include "core/ccr/history.h"
+#include "core/rgm/rgm.h"
 
 /* {TABLE: data, or null}; caller decrefs. */
 static json_t *differing(const struct converge *c)
@@ -46,7 +47,7 @@ static bool submit(struct converge *c, json_t *tables)
 
 	ju_set_bool(request, "check", c->planning);
 	FOR_ALL(table, c->restart)
-		if (streq(ju_str(ju_obj(tables, table), "rg.managed", ""), "TRUE"))
+		if (rgm_table_is_managed(ju_obj(tables, table)))
 			ju_push(ju_arr(request, "start"), ju_string(text_after(table, GROUP_TABLE)));
 	r = change_submit(c->line, &s);
 	FOR_ALL(table, s.refused) {

@@ -7,8 +7,6 @@
 #include "cmd/config/converge.h"
 #include "cmd/groups/rtr_file.h"
 
-#define SUSPENDED "Suspend_automatic_recovery"
-
 struct rewrite {
 	struct converge *c;
 	const json_t *from, *present; /* the table in the file and in the cluster */
@@ -93,15 +91,15 @@ static int rewrite_group_property(struct rewrite *w, const char *name, const cha
 	const struct prop_info *info = group_prop_find(name);
 	_cleanup_free_ char *canonical = NULL;
 
-	if (!info || (info->query_only && !streq(info->name, SUSPENDED)))
+	if (!info || (info->query_only && !streq(info->name, SUSPEND_PROPERTY)))
 		return err_set(&w->err, -EINVAL, "resource groups have no property %s that can be set", name);
 	if (prop_check(info, value, &canonical, &w->err) < 0)
 		return -EINVAL;
 	if (streq(info->name, "Nodelist"))
 		return put_nodes(w, "rg.prop.Nodelist", canonical);
-	if (!streq(info->name, SUSPENDED) || streq(canonical, "TRUE") ||
-	    streq(group_setting(w->present, SUSPENDED), "TRUE") ||
-	    ju_str(w->present, "rg.prop." SUSPENDED, NULL) || (!w->present && !w->c->file->is_xml))
+	if (!streq(info->name, SUSPEND_PROPERTY) || streq(canonical, "TRUE") ||
+	    streq(group_setting(w->present, SUSPEND_PROPERTY), "TRUE") ||
+	    ju_str(w->present, "rg.prop." SUSPEND_PROPERTY, NULL) || (!w->present && !w->c->file->is_xml))
 		ju_set_strf(w->to, canonical, "rg.prop.%s", info->name);
 	return 0;
 }

@@ -4,7 +4,7 @@
 #include "cmd/config/submit.h"
 #include "cmd/config/tables.h"
 
-#define SUSPENDED  "rg.prop.Suspend_automatic_recovery"
+#define SUSPENDED  "rg.prop." SUSPEND_PROPERTY
 #define VALIDATE_S 3600
 
 static json_t *without_links(const json_t *group)

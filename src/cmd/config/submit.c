@@ -18,11 +18,6 @@
 #define UNDONE	  "The earlier steps were undone."
 #define PARTIAL	  "Not all earlier steps could be undone: see \"cluster history\" and \"cluster undo\"."
 
-static bool is_managed(const json_t *group)
-{
-	return streq(ju_str(group, "rg.managed", ""), "TRUE");
-}
-
 json_t *change_of_tables(const json_t *tables, const json_t *bases, const json_t *present, bool may_stop)
 {
 	json_t *start = json_array(), *own_bases = json_object(), *data;
@@ -32,7 +27,7 @@ json_t *change_of_tables(const json_t *tables, const json_t *bases, const json_t
 		const json_t *is = ju_obj(present, table);
 
 		ju_set_int(own_bases, table, is ? ju_int(bases, table, 0) : 0);
-		if (is_managed(data) && (may_stop ? !is_managed(is) : !is) &&
+		if (rgm_table_is_managed(data) && (may_stop ? !rgm_table_is_managed(is) : !is) &&
 		    strieq(group_setting(data, "Auto_start_on_new_cluster"), "TRUE"))
 			ju_push(start, ju_string(text_after(table, GROUP_TABLE) ?: table));
 	}

@@ -6,9 +6,10 @@
 #include "core/dev/disktable.h"
 #include "core/rgm/rt.h"
 
-#define INFRASTRUCTURE "infrastructure"
-#define GROUP_TABLE    "rgm_rg_"
-#define TYPE_TABLE     "rgm_rt_"
+#define INFRASTRUCTURE	 "infrastructure"
+#define GROUP_TABLE	 "rgm_rg_"
+#define TYPE_TABLE	 "rgm_rt_"
+#define SUSPEND_PROPERTY "Suspend_automatic_recovery"
 
 /* The tables of the cluster, and {TABLE: generation}; caller decrefs both.  Returns the exit code. */
 #define tables_read(line, ret_tables, ret_generations) \

@@ -10,10 +10,8 @@
 #include <errno.h>
 #include <inttypes.h>
 
-#include "base/dependency.h"
 #include "core/ccr/ccr.h"
 #include "core/ops/plan.h"
-#include "core/rgm/deps.h"
 
 #define PARALLEL  32 /* parts that run a method, or move a group, at a time */
 #define UNDOS_MAX 12 /* commits; a plan needs five */
@@ -54,58 +52,6 @@ static void begin(struct config_change *c, enum step step)
 	c->at = step == MOVE ? c->first_move : 0;
 }
 
-static const json_t *open_plan(const struct op *op)
-{
-	return ccr_table(op->ops->rgm->ccr, PLAN_TABLE);
-}
-
-/* A group of the plan that this value of a key names, by itself or by one of its resources. */
-static const struct rgm_rg *named_in(const struct op *op, const char *key, const char *value)
-{
-	_cleanup_(strlist_done) struct strlist items = { 0 }, names = { 0 };
-	bool of_groups = streq(key, "rg.prop.RG_dependencies") || streq(key, "rg.prop.RG_affinities");
-
-	if (of_groups || strstr(key, ".prop.Resource_dependencies") ||
-	    strstr(key, ".prop.Network_resources_used"))
-		strlist_split(&items, value, ",");
-	FOR_ALL(item, items)
-		dependency_names(item + strspn(item, "+-"), &names);
-	FOR_ALL(name, names) {
-		const struct rgm_rs *rs = of_groups ? NULL : rs_find(op->ops->rgm, name);
-		const struct rgm_rg *rg = of_groups ? rg_find(op->ops->rgm, name) : rs ? rs->rg : NULL;
-
-		if (rg && group_in(open_plan(op), rg->name))
-			return rg;
-	}
-	return NULL;
-}
-
-int need_no_plan(struct op *op, const char *changed, const json_t *data)
-{
-	const json_t *plan = op->ops->rgm->ccr ? open_plan(op) : NULL;
-	_cleanup_free_ char *table = json_object_get(plan, changed) ? xstrdup(changed) : NULL;
-	const char *key;
-	json_t *v;
-
-	json_object_foreach(plan ? (json_t *)data : NULL, key, v) {
-		bool is_new =
-			!table && !json_equal(v, json_object_get(ccr_table(op->ops->rgm->ccr, changed), key));
-		const struct rgm_rg *rg = is_new ? named_in(op, key, json_string_value(v)) : NULL;
-
-		if (rg)
-			table = xasprintf(TABLE_RG "%s", rg->name);
-		else if (is_new && text_after(key, "rs.") && text_ends_with(key, ".type"))
-			table = xasprintf(TABLE_RT "%s", json_string_value(v));
-		if (!json_object_get(plan, table ?: ""))
-			free(TAKE_PTR(table));
-	}
-	if (!table)
-		return 0;
-	return op_fail(op, SCHA_ERR_STATE,
-		       "%s is changing table %s with \"%.300s\"; try again when that has ended",
-		       ju_str(plan, "by", ""), table, ju_str(plan, "cmd", ""));
-}
-
 /* ---- failures ---- */
 
 /* Call it after op_fail().  The request ends only when the tables are as before. */
@@ -113,7 +59,7 @@ static void undo(struct op *op)
 {
 	struct config_change *c = op->config;
 
-	if (!c->undo || !streq(ju_str(open_plan(op), "id", ""), op->id))
+	if (!c->undo || !streq(ju_str(plan_open(op), "id", ""), op->id))
 		return;
 	if (c->code) { /* the undo has failed, too */
 		c->undos = UNDOS_MAX;
@@ -263,9 +209,9 @@ static bool propose(struct rgm *rgm, struct op *op)
 static int need_stopped(struct rgm *rgm, struct op *op, const struct rgm_rg *rg, const json_t *after)
 {
 	nodeset here = rg_nodes_in(rg, ~IN(RG_OFFLINE));
-	bool ends = group_is_replaced(rg, after) || !streq(ju_str(after, "rg.managed", ""), "TRUE");
 
-	if (here && (ends || runs_outside(rgm, rg, ju_str(after, "rg.prop.Nodelist", ""))))
+	if (here &&
+	    (group_goes_offline(rg, after) || runs_outside(rgm, rg, ju_str(after, "rg.prop.Nodelist", ""))))
 		return op_fail(op, SCHA_ERR_STATE,
 			       "resource group %s has not left %s; see: clresourcegroup explain %s", rg->name,
 			       rgm_node_name(rgm, nodeset_next(here, 0)), rg->name);
@@ -477,62 +423,6 @@ static void finish_parts(struct rgm *rgm, struct op *op, struct core_update *u)
 	begin(c, UPDATE);
 }
 
-/* The dependencies of a blocked group have come online, and its node has not reported a start yet. */
-static bool is_released(const struct rgm_rg *rg)
-{
-	bool released = false;
-
-	deps_index(rg->rgm);
-	FOR_EACH_NODE(id, rg_nodes_in(rg, IN(RG_PENDING_ONLINE_BLOCKED)) & rgm_up_nodes(rg->rgm)) {
-		bool waits = false, has_more = false;
-
-		for (size_t i = 0; i < rg->rs_count; i++)
-			if (rs_enabled(rg->rs[i], id) && rg->rs[i]->all.on[id].state == RS_OFFLINE) {
-				has_more = true;
-				waits |= rs_waits_for(rg->rs[i], id) != NULL;
-			}
-		released |= has_more && !waits;
-	}
-	return released;
-}
-
-/* One group may release another one, so all must be at rest at the same moment. */
-static bool all_are_at_rest(struct rgm *rgm, struct config_change *c)
-{
-	for (size_t i = 0; i < c->first_move; i++, c->at++) {
-		const struct op *part = c->p.parts[c->at %= c->first_move];
-		const struct rgm_rg *rg = rg_find(rgm, part->rg);
-
-		if (rg && !op_is_emergency(part) &&
-		    (part->in_flight || !is_settled(rgm, part, rg) || is_released(rg)))
-			return false;
-	}
-	return true;
-}
-
-/* A suspended group starts only by a decision, which lapses if a group that it needs is still offline.  So
- * there are rounds, until one starts no more groups.  False: there is no further round. */
-static bool start_suspended(struct rgm *rgm, struct config_change *c, struct core_update *u)
-{
-	_cleanup_free_ struct op **left = xcalloc(c->first_move + 1, sizeof(struct op *));
-	size_t count = 0;
-
-	for (size_t i = 0; i < c->first_move; i++) {
-		struct op *part = c->p.parts[i];
-		const struct rgm_rg *rg =
-			part->kind->after_commit == after_bring ? rg_find(rgm, part->rg) : NULL;
-
-		if (rg && !rg_recovers(rg) && !rg_nodes_in(rg, RG_MASK_ONLINE))
-			left[count++] = part;
-	}
-	if (!count || count == c->offline)
-		return false;
-	c->offline = count;
-	while (count--)
-		after_bring(rg_find(rgm, left[count]->rg), left[count], u);
-	return true;
-}
-
 /* ---- the driver ---- */
 
 static bool is_ready_to_undo(struct rgm *rgm, struct op *op)
@@ -549,7 +439,7 @@ static bool is_ready_to_undo(struct rgm *rgm, struct op *op)
 /* There is one PLAN_TABLE, so plans take turns. */
 static bool awaits_other_plan(const struct op *op)
 {
-	return !op->config->undo && !is_last_stage(op->config) && open_plan(op);
+	return !op->config->undo && !is_last_stage(op->config) && plan_open(op);
 }
 
 static bool is_ready_to_commit(struct rgm *rgm, struct op *op)
@@ -618,7 +508,8 @@ static bool go_on_after_commit(struct rgm *rgm, struct op *op, struct core_updat
 			return false;
 		begin(c, AWAIT_STARTS);
 	} else if (c->step == AWAIT_STARTS) {
-		if (!all_are_at_rest(rgm, c) || start_suspended(rgm, c, u))
+		if (!parts_are_at_rest(rgm, c->p.parts, c->first_move, &c->at) ||
+		    parts_start_suspended(rgm, c->p.parts, c->first_move, &c->offline, u))
 			return false;
 		begin(c, AWAIT_PARTS);
 	} else {
@@ -636,10 +527,10 @@ static void look_back(struct rgm *rgm, struct op *op)
 	struct config_change *c = op->config;
 	_cleanup_free_ char *undone = xasprintf("%s/undone", op->id);
 
-	if (!c->undo && streq(ju_str(open_plan(op), "id", ""), op->id)) {
-		c->undo = json_incref((json_t *)open_plan(op));
+	if (!c->undo && streq(ju_str(plan_open(op), "id", ""), op->id)) {
+		c->undo = json_incref((json_t *)plan_open(op));
 		op_fail(op, SCHA_ERR_FAIL, ORPHANED);
-	} else if ((!c->undo || !open_plan(op)) && op_resumed(rgm, op)) {
+	} else if ((!c->undo || !plan_open(op)) && op_resumed(rgm, op)) {
 		proposal_done(&c->p);
 		free(c->why);
 		json_decref(c->undo);
@@ -647,7 +538,7 @@ static void look_back(struct rgm *rgm, struct op *op)
 		*c = (struct config_change){ .step = AWAIT_COMMIT };
 		op->code = SCHA_ERR_NOERR;
 		set_text(&op->text, NULL);
-	} else if (c->undo ? !open_plan(op) : op_has_committed(op->ops, undone)) {
+	} else if (c->undo ? !plan_open(op) : op_has_committed(op->ops, undone)) {
 		op_fail(op, SCHA_ERR_FAIL, "%s", c->why ?: ORPHANED);
 		op->outcome = "undone";
 	}

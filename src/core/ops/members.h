@@ -32,7 +32,7 @@ void members_tell(struct members *m);                           /* membership, w
 void members_ready(struct members *m, uint32_t node);
 void members_dead(struct members *m, uint32_t node);
 void members_ended(struct members *m, uint32_t node);
-void members_tables(struct members *m, const json_t *commit);   /* a TableCommit */
+void members_tables(struct members *m, const json_t *commit);   /* stores the tables of a TableCommit, and tells the members */
 void members_committed(struct members *m, const struct core_commit *commit);
 void members_preside(struct members *m);
 /* Events for one member. */

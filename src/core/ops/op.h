@@ -173,7 +173,7 @@ int op_refuse_method(struct op *op, const char *rg);
 /* True: `rg` waits for the group of the method that has sent the request, so the request has been answered as under way. */
 bool op_waits_behind_method(const struct rgm *rgm, struct op *op, const struct rgm_rg *rg);
 
-/* config_change.c */
+/* The driver of the request config_change: config_change.c, plan_guard.c */
 void config_change_step(struct rgm *rgm, struct op *op, struct core_update *u);
 void config_change_committed(struct op *op, const struct core_commit *commit);
 struct op *config_change_find(struct op *op, const char *id);   /* the part with this id, or op for one of its commits; NULL: neither */
@@ -192,7 +192,8 @@ void op_step(struct rgm *rgm, struct op *op, struct core_update *u);
 bool op_run_next(struct rgm *rgm, struct op *op, struct run **list, struct core_update *u);     /* false: all of the list have ended */
 bool op_is_emergency(const struct op *op);                      /* it asks no agent, and waits for no group */
 bool op_somebody_commits(const struct ops *ops);
-bool op_resumed(const struct rgm *rgm, struct op *op);          /* has the last president committed the request, but not answered? */
+/* If the last president has committed the request, this sets op to go on after that commit, and returns true. */
+bool op_resumed(const struct rgm *rgm, struct op *op);
 bool op_has_committed(const struct ops *ops, const char *tx);
 /* Ends the request with an error.  Always returns -EINVAL, so that the caller can write "return op_fail(...)". */
 int op_fail(struct op *op, scha_err_t code, const char *fmt, ...) _printf_(3, 4);

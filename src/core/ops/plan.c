@@ -135,9 +135,7 @@ static bool may_run(const struct rgm_rg *rg)
 
 static bool goes_offline(const struct planning *p, const struct rgm_rg *rg)
 {
-	const json_t *after = table_of(p->goal, rg);
-
-	return group_is_replaced(rg, after) || !streq(ju_str(after, "rg.managed", ""), "TRUE");
+	return group_goes_offline(rg, table_of(p->goal, rg));
 }
 
 static bool still_needs(const struct planning *p, const struct rgm_rs *user, const struct rgm_rs *rs)
@@ -232,7 +230,7 @@ static void detach(const struct planning *p, json_t *stage, const struct rgm_rg 
 static void take_offline(struct planning *p, json_t *stage, const struct rgm_rg *rg)
 {
 	ju_set_bool(ju_obj(stage, "online"), rg->name, false);
-	if (streq(ju_str(table_of(p->goal, rg), "rg.managed", ""), "TRUE") && !rg->all.admin_offline)
+	if (rgm_table_is_managed(table_of(p->goal, rg)) && !rg->all.admin_offline)
 		ju_set_bool(p->online, rg->name, true);
 	if (!group_is_replaced(rg, table_of(p->goal, rg)))
 		ju_push(p->steps, json_sprintf("take offline resource group %s", rg->name));

@@ -38,3 +38,21 @@ json_t *plan_leaving(const struct rgm *rgm, const json_t *tables);
 bool group_is_replaced(const struct rgm_rg *rg, const json_t *after);
 /* The entry of this group in a set of tables; NULL: it has none. */
 json_t *group_in(const json_t *tables, const char *group);
+/* Does it replace the group, or leave it unmanaged? */
+static inline bool group_goes_offline(const struct rgm_rg *rg, const json_t *after)
+{
+	return group_is_replaced(rg, after) || !rgm_table_is_managed(after);
+}
+
+/* plan_guard.c */
+const json_t *plan_open(const struct op *op); /* the content of PLAN_TABLE; NULL: no plan is open */
+
+/* plan_starts.c */
+/* One group may release another one, so all must be at rest at the same moment.  *at: where to begin; it
+ * stays at the first that is not. */
+bool parts_are_at_rest(struct rgm *rgm, struct op *const *parts, size_t count, size_t *at);
+/* A suspended group starts only by a decision, which lapses if a group that it needs is still offline.  So
+ * there are rounds, until one starts no more groups.  *offline: their number before the last round.  False:
+ * there is no further round. */
+bool parts_start_suspended(struct rgm *rgm, struct op *const *parts, size_t count, size_t *offline,
+			   struct core_update *u);

@@ -9,7 +9,8 @@ struct rgm *draft_new(const struct rgm *rgm);
 /* The order of loading: the infrastructure, new types, removed groups, other groups, removed types. */
 #define TABLE_RANKS 5
 int table_rank(const char *table, const json_t *data);
-/* tables: {name: content, or null}, in any order.  u: NULL for a draft. */
+/* Loads the tables of one commit, {name: content, or null to remove it}, in the order of their ranks.  u is
+ * NULL if rgm is a draft. */
 void rgm_load_tables(struct rgm *rgm, const json_t *tables, struct core_update *u);
 
 /* The drafts of open requests, on every member. */

@@ -363,7 +363,7 @@ static void rg_take_table(struct rgm *rgm, struct rgm_rg *rg, const json_t *data
 	json_object_foreach((json_t *)data, key, value)
 		if (strncmp(key, "rg.prop.", 8) == 0)
 			json_object_set(rg->props, key + 8, value);
-	rg->managed = streq(ju_str(data, "rg.managed", "FALSE"), "TRUE");
+	rg->managed = rgm_table_is_managed(data);
 	rg->data_left_on = (rg->data_left_on | rg_nodelist(rg)) & ~rgm_up_nodes(rgm);
 	load_nodelist(rgm, rg);
 	load_resources(rgm, rg, data);
@@ -462,4 +462,9 @@ int rgm_load_table(struct rgm *rgm, const char *table, uint64_t gen, const json_
 	if (u)
 		exec_wake_waiting(rgm, u);
 	return r;
+}
+
+bool rgm_table_is_managed(const json_t *group)
+{
+	return streq(ju_str(group, "rg.managed", ""), "TRUE");
 }

@@ -12,9 +12,10 @@
 #include "core/ccr/bundle.h"
 #include "core/ccr/ccr.h"
 
-#define INTENT	      ".intent"
-#define BUNDLE_MAX    ((size_t)4 * CCR_TABLE_BYTES_MAX)
-#define SYNCS_AT_ONCE 8 /* the record of a new epoch may wait behind them */
+#define INTENT	   ".intent"
+#define BUNDLE_MAX ((size_t)4 * CCR_TABLE_BYTES_MAX)
+#define SYNCS_AT_ONCE \
+	8 /* files that one step settles: few, because a new epoch waits for the disk meanwhile */
 
 /* The oldest bundle, while it is being settled. */
 static struct {
