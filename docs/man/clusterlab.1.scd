@@ -26,11 +26,12 @@ the host.
 
 ## The lab
 
-*up* [*-n* _NODES_] [*--clients* _N_] [*--boot-hook* _CMD_ | *--no-boot-hook*] [*--prefix-from* _DIR_] [*--setup* _SCRIPT_]
+*up* [*-n* _NODES_] [*--clients* _N_] [*--boot-hook* _CMD_ | *--no-boot-hook*] [*--prefix-from* _DIR_] [*--setup* _SCRIPT_] [*--sites* _N,..._ [*--round-trip* _MS_]]
 	Create a lab and boot it. *-n*, *--nodes*: 1 to 16 nodes (default 3). *--clients*: number of machines that are only on the public network
 	(default 1). The boot hook is a shell command that runs in each node at every boot. Its default is
 	/usr/cluster/lib/sc/node-boot, if it exists. *--prefix-from* mounts DIR/usr/cluster as /usr/cluster in the nodes.
-	*--setup* runs once in each node, before its boot hook.
+	*--setup* runs once in each node, before its boot hook. *--sites* gives the number of nodes in each site. The sites are 1, 2 ...; each has
+	subnets of its own, and so have the clients. A router joins them, with the round trip of *--round-trip*.
 
 *down* [*--all*]
 	Remove the lab with all its files and processes; with *--all*, all labs.
@@ -74,6 +75,9 @@ the host.
 *crash* _NODE_ [*--time*]
 	Cut the power; *--time* prints the instant.
 
+*crash-site* _SITE_
+	Cut the power of all nodes of a site.
+
 *boot* _NODE_
 	Power on, from the same disk; /run and /tmp are empty.
 
@@ -92,6 +96,9 @@ A _LINK_ is pub0, priv0, priv1 or all. A fault stays until *heal*, even if the n
 
 *partition* _SIDES_ [*--links* _L,..._]
 	Split the nodes into sides, for example '1,2|3'. The default links are priv0 and priv1.
+
+*isolate* _SITE_
+	Cut a site off from the router. Its nodes still reach each other.
 
 *drop* _FROM_ _TO_ _LINK_ [*--off*]
 	Drop all packets from one node to another; *--off* ends the fault.

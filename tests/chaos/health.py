@@ -41,11 +41,10 @@ def others_have_quorum(status, node, lost=()):
 def apart(faults, nodes):
     """Pairs of nodes without an interconnect link that works in both directions.  A path that loses only long packets works."""
     dead = faults.cut | faults.silent | set(faults.loss)
-    deaf = faults.deaf_pairs()
+    deaf = faults.deaf_paths()
 
     def whole(a, b, link):
-        ports = f"{a}-{link}", f"{b}-{link}"
-        return not {(a, link), (b, link)} & dead and ports not in deaf and ports[::-1] not in deaf
+        return not {(a, link), (b, link)} & dead and not {(a, b, link), (b, a, link)} & deaf
     return {frozenset(pair) for pair in itertools.combinations(nodes, 2) if not any(whole(*pair, link) for link in LINKS)}
 
 

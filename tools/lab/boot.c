@@ -494,21 +494,24 @@ int verb_boot(int argc, char **argv)
 	return wait_ready(ready);
 }
 
-/* ---- the switch: a process that only holds a network namespace ---- */
+/* ---- the switch: a process that holds a network namespace ---- */
 
-static _Noreturn void hold_switch(const char *cgroup, int ready)
+static _Noreturn void hold_switch(const char *cgroup, long long delay_ns, int ready)
 {
-	int fd = cgroup_open(cgroup);
+	int fd = cgroup_open(cgroup), tun;
 
 	setsid();
 	cgroup_join(fd);
 	if (unshare(CLONE_NEWNET) < 0)
 		die_errno("cannot create a network namespace; clusterlab needs root");
+	tun = delay_ns ? distance_open() : -1;
 	dprintf(STDOUT_FILENO, "%d\n", (int)getpid());
 	stdio_to_null();
 	if (write(ready, "R", 1) != 1)
 		_exit(1);
 	close(ready);
+	if (delay_ns)
+		distance_relay(tun, delay_ns);
 	for (;;)
 		pause();
 }
@@ -518,6 +521,6 @@ int verb_switch(int argc, char **argv)
 	int ready;
 
 	if (fork_keeper(&ready) == 0)
-		hold_switch(argv[1], ready);
+		hold_switch(argv[1], argc > 2 ? strtoll(argv[2], NULL, 10) : 0, ready);
 	return wait_ready(ready);
 }

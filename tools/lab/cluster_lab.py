@@ -79,16 +79,16 @@ class Cluster:
     def __init__(self, lab, stage):
         self.lab, self.stage = lab, stage
 
-    def up(self, nodes=3, clients=1, timeout=60, setup=None, heartbeat_ms=None, takeover_ms=None):
+    def up(self, nodes=3, clients=1, timeout=60, setup=None, heartbeat_ms=None, takeover_ms=None, **sites):
         """setup: a script that each node runs before its cluster software starts.  It has to call /usr/cluster/lib/sc/lab-setup.
-        heartbeat_ms: heartbeat_timeout; NO_PARKING: nodes panic at the end of their lease."""
+        heartbeat_ms: heartbeat_timeout; NO_PARKING: nodes panic at the end of their lease.  sites: sites and round_trip_ms of Lab.up()."""
         if takeover_ms:
             self.lab.variables["LAB_TAKEOVER_TIME"] = str(takeover_ms)
         if heartbeat_ms is NO_PARKING:
             forbid_parking(self.lab, nodes)
         elif heartbeat_ms:
             self.lab.variables["LAB_HEARTBEAT_TIMEOUT"] = str(heartbeat_ms)
-        self.lab.up(nodes=nodes, clients=clients, stage=self.stage,
+        self.lab.up(nodes=nodes, clients=clients, stage=self.stage, **sites,
                     setup=setup or os.path.join(self.stage, "usr/cluster/lib/sc/lab-setup"))
         self.wait_members(timeout=timeout)
 

@@ -35,6 +35,7 @@ import subprocess
 import time
 
 import clusterlab_disks
+import clusterlab_sites
 import clusterlab_switch as switch
 
 RUN = pathlib.Path("/run/clusterlab")
@@ -225,6 +226,13 @@ class Lab:
         config = self.config()
         return _names(config["nodes"], config["clients"])
 
+    def sites(self):
+        """{node: 1, 2 ...}; empty in a lab without sites."""
+        return clusterlab_sites.of_nodes(self.config().get("sites", []))
+
+    def address(self, name, link="pub0"):
+        return switch.address(name, link, self.sites().get(name, 0))
+
     def status(self, name):
         self._check_name(name)
         data = _read_json(self.run / f"{name}.json")
@@ -328,24 +336,25 @@ class Lab:
         """The variables for the node: the terminal, and the names of the lab and its nodes."""
         keep = {key: os.environ[key] for key in ("TERM", "PS1") if key in os.environ}
         return {**keep, **self.variables, "LAB": self.name, "LAB_NODE": name,
-                "LAB_NODES": " ".join(_names(self.config()["nodes"], 0))}
+                "LAB_NODES": " ".join(_names(self.config()["nodes"], 0)), "LAB_SITES": " ".join(map(str, self.sites().values()))}
 
     # ---- life of a lab ----
 
-    def up(self, nodes=3, clients=1, boot_hook=None, stage=None, setup=None, progress=lambda text: None):
+    def up(self, nodes=3, clients=1, boot_hook=None, stage=None, setup=None, progress=lambda text: None, sites=(), round_trip_ms=0):
         """Creates the lab and boots all its machines.
 
         boot_hook: shell command to run in each node after boot; "": none; default: DEFAULT_HOOK if it exists in the node.
         stage: staged installation (DESTDIR) with the /usr/cluster for the nodes.  setup: program to run once in each node as
-        `SETUP NODE` before the boot hook.
+        `SETUP NODE` before the boot hook.  sites: how many of the nodes are in each site.  round_trip_ms: through the router.
         """
         _check_request(nodes, clients, stage, setup)
+        _check_sites(nodes, sites, round_trip_ms)
         with self._lock():
             if (self.run / "lab.json").exists():
                 raise LabError(f"lab {self.name} already exists; clusterlab --lab {self.name} down")
             try:
                 self._wipe()        # files that a lab with this name left after a crash of the host
-                self._create(nodes, clients, boot_hook, stage)
+                self._create(nodes, clients, boot_hook, stage, sites, round_trip_ms)
                 self._boot_all(setup, progress)
             except BaseException:
                 self._wipe()
@@ -360,18 +369,27 @@ class Lab:
             self._wipe()
             self._remove_run()
 
-    def _create(self, nodes, clients, boot_hook, stage):
+    def _create(self, nodes, clients, boot_hook, stage, sites, round_trip_ms):
         _mkdir(self.disks)
         self.disks.chmod(0o755)
         (self.disks / "shared").mkdir()
         if self.cgroup:
             _mkdir(self.cgroup / "keepers")
         config = {"nodes": nodes, "clients": clients, "hook": boot_hook, "switch": 0, "mounts": ["/", *_disk_mounts()],
-                  "stage": str(pathlib.Path(stage).resolve()) if stage else None}
+                  "stage": str(pathlib.Path(stage).resolve()) if stage else None, "sites": list(sites), "round_trip_ms": round_trip_ms}
         _write_json(self.run / "lab.json", config)
-        config["switch"] = int(self._labnode("switch", "switch", self._keeper_cgroup()))
+        config["switch"] = int(self._labnode("switch", "switch", self._keeper_cgroup(), int(round_trip_ms * 500000)))
         _write_json(self.run / "lab.json", config)
         self._ip("switch", config["switch"], switch.batch_switch())
+        if sites:
+            batch, batch6 = clusterlab_sites.batch_router(len(sites), bool(round_trip_ms))
+            self.router("sysctl", "-q", *clusterlab_sites.SYSCTLS, *["net.ipv4.conf.distance.rp_filter=0"] * bool(round_trip_ms))
+            self.router("ip", "-batch", "-", input=batch)
+            self.router("ip", "-6", "-batch", "-", input=batch6)
+
+    def router(self, *cmd, input=None):
+        """Runs a program of the host in the network namespace of the switch, and returns its output."""
+        return self._labnode("switch", "net", self.config()["switch"], *cmd, input=input)
 
     def _boot_all(self, setup, progress):
         with concurrent.futures.ThreadPoolExecutor(max_workers=os.cpu_count() or 2) as pool:
@@ -483,9 +501,12 @@ class Lab:
         self._make_disk(name)
         self._make_cgroup(name)
         self._labnode(name, "boot", *self._boot_options(name, config))
-        pid = self.pid(name)
-        self._ip("switch", config["switch"], switch.batch_plug(name, pid, self.faults().cut))
-        self._ip(name, pid, switch.batch_addresses(name))
+        pid, site = self.pid(name), self.sites().get(name, 0)
+        self._ip("switch", config["switch"], switch.batch_plug(name, pid, self.faults().cut, site))
+        routes = clusterlab_sites.batch_routes(name, site, len(config["sites"])) if config.get("sites") else ""
+        if site:        # else the router may learn the spare cable as the way to the node
+            self._labnode(name, "net", pid, "sysctl", "-q", "net.ipv4.conf.eth1.arp_ignore=1")
+        self._ip(name, pid, switch.batch_addresses(name, site) + routes)
         with self._shared_disks() as shared:
             shared.boot(name, pid)
         if setup:
@@ -525,7 +546,7 @@ class Lab:
         clusterlab_disks.make_sys(self.disks, name)
         etc = self.disk_path(name, "/etc")
         etc.mkdir(mode=0o755)
-        (etc / "hosts").write_text(switch.hosts_file(self.names()))
+        (etc / "hosts").write_text(switch.hosts_file(self.names(), self.sites()))
         (etc / "hostname").write_text(name + "\n")
         (etc / "machine-id").write_text(hashlib.md5(f"{self.name}/{name}".encode()).hexdigest() + "\n")
 
@@ -624,7 +645,8 @@ class Lab:
             except switch.NoSuchThing as error:
                 raise LabError(str(error)) from None
             _write_json(self.run / "faults.json", faults.to_json())
-            self._labnode("switch", "net", config["switch"], "nft", "-f", "-", input=switch.ruleset(faults))
+            routed = clusterlab_sites.ruleset(faults, self.sites()) if self.sites() else ""
+            self.router("nft", "-f", "-", input=switch.ruleset(faults) + routed)
             self._set_carrier(config, cut_before, faults.cut)
 
     def _set_carrier(self, config, before, after):
@@ -659,6 +681,27 @@ class Lab:
                 if link not in switch.LINKS:
                     raise LabError(f"{link}: no such link; links are {', '.join(switch.LINKS)}")
             faults.sides = {link: parsed for link in links} if len(parsed) > 1 else {}
+
+    def nodes_of(self, site):
+        nodes = [name for name, its in self.sites().items() if its == site]
+        if not nodes:
+            raise LabError(f"this lab has no site {site}; clusterlab up --sites makes the sites 1, 2 ...")
+        return nodes
+
+    def isolate(self, site, on=True):
+        """Cuts a site off from the router.  Its nodes still reach each other."""
+        self.nodes_of(site)
+        with self._changing_faults() as faults:
+            (faults.isolated.add if on else faults.isolated.discard)(site)
+
+    def crash_site(self, site):
+        """Cuts the power of its nodes.  Other machines lose all of them at the same instant."""
+        was_isolated = site in self.faults().isolated
+        self.isolate(site)
+        for name in self.nodes_of(site):
+            if self.status(name).pid:
+                self.crash(name)
+        self.isolate(site, was_isolated)
 
     def drop(self, sender, receiver, link, on=True):
         """Loses all frames from SENDER to RECEIVER, but not in the other direction."""
@@ -847,6 +890,13 @@ def _check_request(nodes, clients, stage, setup):
         _check_stage(stage)
     if setup and not os.access(setup, os.X_OK):
         raise LabError(f"{setup}: not an executable file")
+
+
+def _check_sites(nodes, sites, round_trip_ms):
+    if sites and (sum(sites) != nodes or min(sites) < 1 or len(sites) > clusterlab_sites.MAX_SITES):
+        raise LabError(f"sites of {'+'.join(map(str, sites))} nodes: up to {clusterlab_sites.MAX_SITES} sites must share the {nodes} nodes")
+    if not 0 <= round_trip_ms <= (clusterlab_sites.MAX_ROUND_TRIP_MS if sites else 0):
+        raise LabError(f"a round trip needs --sites, and is between 0 and {clusterlab_sites.MAX_ROUND_TRIP_MS} ms")
 
 
 def _mkdir(path):

@@ -31,6 +31,8 @@ def node_number(name):
 
 def host_part(name):
     """Last byte of the IPv4 addresses of the node.  The IPv6 addresses end with the same digits."""
+    if name in ("network", "router"):
+        return 254 if name == "router" else 0
     kind, number = node_number(name)
     return number if kind == "node" else 100 + number
 
@@ -63,13 +65,17 @@ def port_index(name, link):
     return 1000 + 10 * host_part(name) + LINKS.index(link)
 
 
-def address(name, link):
-    return f"10.88.{LINKS.index(link)}.{host_part(name)}"
+def address(name, link, site=0):
+    return f"10.{88 + site}.{LINKS.index(link)}.{host_part(name)}"
 
 
-def address6(name, link):
+def address6(name, link, site=0):
     net = LINKS.index(link)
-    return f"fd88::{host_part(name)}" if net == 0 else f"fd88:{net}::{host_part(name)}"
+    return f"fd{88 + site}::{host_part(name)}" if net == 0 else f"fd{88 + site}:{net}::{host_part(name)}"
+
+
+def bridge(link, site=0):
+    return ("pub0" if link == SPARE else link) + (f"-site{site}" if site else "")
 
 
 def mac(name, link):
@@ -77,13 +83,13 @@ def mac(name, link):
     return f"02:88:00:00:{LINKS.index(link):02x}:{host_part(name):02x}"
 
 
-def hosts_file(names):
+def hosts_file(names, site_of):
     """/etc/hosts of all machines of the lab."""
     lines = ["127.0.0.1 localhost", "::1 localhost ip6-localhost ip6-loopback"]
     for name in names:
         for link in [each for each in links_of(name) if each != SPARE]:
             alias = name if link == "pub0" else port(name, link)
-            lines += [f"{address(name, link)} {alias}", f"{address6(name, link)} {alias}"]
+            lines += [f"{each(name, link, site_of.get(name, 0))} {alias}" for each in (address, address6)]
     for i in range(1, MAX_APPS + 1):
         lines += [f"10.88.0.{200 + i} app{i}", f"fd88::{200 + i} app{i}"]
     return "\n".join(lines) + "\n"
@@ -91,16 +97,17 @@ def hosts_file(names):
 
 # ---- texts for `ip -batch` ----
 
+def bridge_lines(name):
+    return [f"link add {name} address 02:88:00:00:00:fe type bridge forward_delay 0 stp_state 0 mcast_snooping 0",
+            f"link set {name} addrgenmode none",                # without an address the switch answers no pings
+            f"link set {name} up"]
+
+
 def batch_switch():
-    lines = ["link set lo up"]
-    for link in NETWORKS:
-        lines += [f"link add {link} type bridge forward_delay 0 stp_state 0 mcast_snooping 0",
-                  f"link set {link} addrgenmode none",          # without an address the switch answers no pings
-                  f"link set {link} up"]
-    return "\n".join(lines) + "\n"
+    return "\n".join(["link set lo up"] + [line for link in NETWORKS for line in bridge_lines(link)]) + "\n"
 
 
-def batch_plug(name, pid, cut):
+def batch_plug(name, pid, cut, site):
     """Plugs cables from the switch into the network namespace of PID.  A cable in `cut` has no carrier."""
     lines = []
     for link in links_of(name):
@@ -108,17 +115,17 @@ def batch_plug(name, pid, cut):
                      f"peer name {device(link)} address {mac(name, link)} netns {pid}")
         # With an address the port itself would send frames to the node, also through a cable that is silent.
         lines.append(f"link set {port(name, link)} addrgenmode none")
-        lines.append(f"link set {port(name, link)} master {'pub0' if link == SPARE else link} " + ("down" if (name, link) in cut else "up"))
+        lines.append(f"link set {port(name, link)} master {bridge(link, site)} " + ("down" if (name, link) in cut else "up"))
     return "\n".join(lines) + "\n"
 
 
-def batch_addresses(name):
+def batch_addresses(name, site):
     """For the network namespace of the node."""
     lines = ["link set lo up"]
     for link in links_of(name):
         if link != SPARE:
-            lines += [f"addr add {address(name, link)}/24 brd + dev {device(link)}",
-                      f"addr add {address6(name, link)}/64 dev {device(link)} nodad"]
+            lines += [f"addr add {address(name, link, site)}/24 brd + dev {device(link)}",
+                      f"addr add {address6(name, link, site)}/64 dev {device(link)} nodad"]
         lines.append(f"link set {device(link)} up")
     return "\n".join(lines) + "\n"
 
@@ -134,33 +141,34 @@ class Faults:
     loss: dict = dataclasses.field(default_factory=dict)      # cable: percentage of lost frames, in both directions
     sides: dict = dataclasses.field(default_factory=dict)     # link: [[node, ...], [node, ...]], a partition
     largest: dict = dataclasses.field(default_factory=dict)   # cable: maximum size in bytes of packets to the node; longer ones are lost
+    isolated: set = dataclasses.field(default_factory=set)    # sites that the router does not reach
 
     def to_json(self):
         return {"cut": sorted(self.cut), "silent": sorted(self.silent), "drop": sorted(self.drop),
                 "loss": [[*cable, percent] for cable, percent in sorted(self.loss.items())], "sides": self.sides,
-                "largest": [[*cable, size] for cable, size in sorted(self.largest.items())]}
+                "largest": [[*cable, size] for cable, size in sorted(self.largest.items())], "isolated": sorted(self.isolated)}
 
     @classmethod
     def from_json(cls, data):
         return cls(cut={tuple(c) for c in data["cut"]}, silent={tuple(c) for c in data["silent"]},
-                   drop={tuple(d) for d in data["drop"]}, sides=data["sides"],
+                   drop={tuple(d) for d in data["drop"]}, sides=data["sides"], isolated=set(data.get("isolated", ())),
                    loss={(name, link): percent for name, link, percent in data["loss"]},
                    largest={(name, link): size for name, link, size in data["largest"]})
 
     def __bool__(self):
-        return bool(self.cut or self.silent or self.drop or self.loss or self.sides or self.largest)
+        return bool(self.cut or self.silent or self.drop or self.loss or self.sides or self.largest or self.isolated)
 
     def clear(self):
         for field in dataclasses.fields(self):
             getattr(self, field.name).clear()
 
-    def deaf_pairs(self):
-        """(port, port): no frame from the first may reach the second."""
-        pairs = {(port(a, link), port(b, link)) for a, b, link in self.drop}
+    def deaf_paths(self):
+        """(from, to, link): no frame passes."""
+        paths = set(self.drop)
         for link, sides in self.sides.items():
             for one, other in itertools.permutations(sides, 2):
-                pairs |= {(port(a, link), port(b, link)) for a in one for b in other}
-        return pairs
+                paths |= {(a, b, link) for a in one for b in other}
+        return paths
 
 
 def parse_sides(text, names):
@@ -178,13 +186,8 @@ def parse_sides(text, names):
     return [side for side in sides if side]
 
 
-def ruleset(faults):
-    """The complete nftables rules of the switch.  They replace the old ones in one transaction."""
+def cable_rules(faults):
     rules = []
-    pairs = faults.deaf_pairs()
-    if pairs:
-        elements = ", ".join(f'"{a}" . "{b}"' for a, b in sorted(pairs))
-        rules.append(f"iifname . oifname {{ {elements} }} drop")
     dead = {cable for cable, percent in faults.loss.items() if percent >= 100} | faults.silent
     if dead:
         elements = ", ".join(f'"{port(*cable)}"' for cable in sorted(dead))
@@ -193,6 +196,13 @@ def ruleset(faults):
         if percent < 100:
             rules += [f'{side} "{port(*cable)}" numgen random mod 100 < {percent} drop' for side in ("iifname", "oifname")]
     rules += [f'oifname "{port(*cable)}" meta length > {size} drop' for cable, size in sorted(faults.largest.items())]
+    return rules
+
+
+def ruleset(faults):
+    """The complete nftables rules of the switch.  They replace the old ones in one transaction."""
+    pairs = ", ".join(f'"{port(a, link)}" . "{port(b, link)}"' for a, b, link in sorted(faults.deaf_paths()))
+    rules = ([f"iifname . oifname {{ {pairs} }} drop"] if pairs else []) + cable_rules(faults)
     body = "\n".join("    " + rule for rule in rules)
     return ("table bridge faults\ndelete table bridge faults\n"
             f"table bridge faults {{\n  chain forward {{\n    type filter hook forward priority 0;\n{body}\n  }}\n}}\n")

@@ -111,7 +111,7 @@ static const struct verb {
 	int (*run)(int argc, char **argv);
 } verbs[] = {
 	{"boot", "NAME VALUE...", 0, verb_boot},
-	{"switch", "KEEPER_CGROUP|-", 1, verb_switch},
+	{"switch", "KEEPER_CGROUP|- [DELAY_NS]", 1, verb_switch},
 	{"exec", "PID CGROUP|- CMD...", 3, verb_exec},
 	{"spawn", "PID CGROUP|- LOGFILE CMD...", 4, verb_spawn},
 	{"net", "PID CMD...", 2, verb_net},

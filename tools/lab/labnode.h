@@ -28,6 +28,10 @@ void devices_make(const char *dev);
 /* ---- disk.c: connects a node to a shared disk ---- */
 int verb_disk(int argc, char **argv);
 
+/* ---- distance.c: delays what the switch routes between sites ---- */
+int distance_open(void);
+_Noreturn void distance_relay(int tun, long long delay_ns);
+
 /* ---- boot.c: starts a node or the switch ---- */
 int verb_boot(int argc, char **argv);
 /* Forks a process that outlives this one.  It has only stderr, until it is ready, and its end of the pipe. */

@@ -1,5 +1,5 @@
 # Simulated machines, made with namespaces.  The Python files are copied, so that the lab can run from the build directory.
-labnode = executable('labnode', 'labnode.c', 'boot.c', 'devices.c', 'disk.c', 'enter.c', 'ports.c',
+labnode = executable('labnode', 'labnode.c', 'boot.c', 'devices.c', 'disk.c', 'distance.c', 'enter.c', 'ports.c',
   include_directories: inc, install: true, install_dir: sc_dir)
 labprobe = executable('labprobe', 'probe.c',
   include_directories: inc, dependencies: [jansson], install: true, install_dir: sc_dir)
@@ -9,7 +9,7 @@ fs.copyfile('clusterlab', install: true, install_dir: prefix / 'bin', install_mo
 foreach module : ['demo.py', 'cluster_lab.py', 'database_lab.py', 'database_writer.py', 'demo_database.py',
     'database_clients.py', 'database_disks.py',
     'clusterlab_delay.py', 'clusterlab_disks.py', 'clusterlab_lib.py', 'clusterlab_power.py',
-    'clusterlab_switch.py', 'manager_lab.py', 'mariadb_lab.py', 'mariadb_writer.py', 'proving_lab.py']
+    'clusterlab_sites.py', 'clusterlab_switch.py', 'manager_lab.py', 'mariadb_lab.py', 'mariadb_writer.py', 'proving_lab.py']
   fs.copyfile(module, install: true, install_dir: sc_dir)
 endforeach
 install_data('lab-container', install_dir: sc_dir, install_mode: 'rwxr-xr-x')

@@ -1,7 +1,7 @@
 """A lab for harnesses and benchmarks: it shows by experiment that its cables are whole or broken as asked.
 
-Datagrams go to the broadcast address of a link, so they need no ARP.  The sockets belong to this process,
-so a frozen machine can be probed, too.
+Datagrams go to the broadcast address of a link, so they need no ARP; between sites they go to the
+receiver.  The sockets belong to this process, so a frozen machine can be probed, too.
 """
 import contextlib
 import ctypes
@@ -61,13 +61,14 @@ def arrivals(lab: Lab, paths: Iterable[Path], count: int, size: int, wait_s: flo
         for sender, receiver, link in paths:
             try:
                 mouth, ear = (sockets.enter_context(socket_in(lab.pid(name))) for name in (sender, receiver))
-                mouth.bind((switch.address(sender, link), 0))
+                mouth.bind((lab.address(sender, link), 0))
                 ear.setsockopt(socket.SOL_SOCKET, socket.SO_BINDTODEVICE, switch.device(link).encode())
                 ear.bind(("", 0))
-                everybody = switch.address(sender, link).rpartition(".")[0] + ".255"
+                network, to = lab.address(sender, link).rpartition(".")[0], lab.address(receiver, link)
+                to = network + ".255" if to.startswith(network + ".") else to
                 for _ in range(count):
                     with contextlib.suppress(BlockingIOError):
-                        mouth.sendto(bytes(size), (everybody, ear.getsockname()[1]))
+                        mouth.sendto(bytes(size), (to, ear.getsockname()[1]))
             except (LabError, OSError):
                 if lab.status(sender).pid and lab.status(receiver).pid and wait_s == ARRIVAL_S:
                     raise
@@ -97,7 +98,7 @@ class ProvingLab(Lab):
 
     def prove_lost(self, paths: Iterable[Path], size: int = SMALL, percent: int = 100) -> bool:
         count = 3 if percent == 100 else 2000 // percent        # all pass by chance once in 10^8 times
-        heard = arrivals(self, paths, count, size, SILENCE_S)
+        heard = arrivals(self, paths, count, size, SILENCE_S + self.config()["round_trip_ms"] / 1000)
         passing = sorted(path for path, n in heard.items() if n >= (1 if percent == 100 else count))
         prove(not passing, f"datagrams of {size} bytes still pass {passing}")
         return bool(heard)
@@ -115,6 +116,12 @@ class ProvingLab(Lab):
         pairs = itertools.permutations(switch.parse_sides(sides, self.names()), 2)
         return self.prove_lost((a, b, link) for one, other in pairs for a in one for b in other
                                for link in links)
+
+    def isolate(self, site: int, on: bool = True) -> bool:
+        super().isolate(site, on)
+        inside = self.nodes_of(site)
+        return on and self.prove_lost(path for name in inside for path in self.paths_of(name, "all")
+                                      if not {path[0], path[1]} <= set(inside))
 
     def drop(self, sender: str, receiver: str, link: str, on: bool = True) -> bool:
         super().drop(sender, receiver, link, on)
