@@ -10,6 +10,7 @@
 
 #include "base/buf.h"
 #include "network/net/netlink.h"
+#include "network/net/tunnel.h"
 
 #define DUMP_TRIES	  10   /* the kernel interrupts a dump when its objects change */
 #define EVENTS_MAX	  1000 /* read in one call */
@@ -126,7 +127,8 @@ static bool read_link(const struct dump *all, struct nlmsghdr *h, struct net_obj
 	struct nlattr *name = attribute(h, sizeof(struct ifinfomsg), IFLA_IFNAME);
 	struct nlattr *info = attribute(h, sizeof(struct ifinfomsg), IFLA_LINKINFO);
 
-	if (!name || !info || !nla_find(nla_data(info), nla_len(info), IFLA_INFO_KIND))
+	if (!name || !info || !nla_find(nla_data(info), nla_len(info), IFLA_INFO_KIND) ||
+	    strncmp(nla_get_string(name), TUNNEL_PREFIX, strlen(TUNNEL_PREFIX)) == 0)
 		return false;
 	text_printf(ret->key, sizeof ret->key, "link %s", nla_get_string(name));
 	return true;

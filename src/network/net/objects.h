@@ -1,8 +1,8 @@
 /* What a program can leave in the network stack of this machine: addresses, routes, virtual links, routing
  * rules, and rules of nftables.  Uses netlink, and may block.
  *
- * What the kernel or a daemon keeps up by itself is left out: addresses with a lifetime, and routes of other
- * protocols than "boot" and "static". */
+ * What the kernel or a daemon keeps up by itself is left out: addresses with a lifetime, routes of other
+ * protocols than "boot" and "static", and the tunnels of the interconnect. */
 #pragma once
 #include "base/err.h"
 #include "network/net/ip.h"

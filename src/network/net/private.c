@@ -15,6 +15,7 @@
 #include "base/paths.h"
 #include "network/net/addr.h"
 #include "network/net/netlink.h"
+#include "network/net/tunnel.h"
 
 static void rtnl_addr_putp(struct rtnl_addr **a) { rtnl_addr_put(*a); }
 
@@ -70,27 +71,63 @@ static int change_own(struct nl_sock *socket, uint32_t host, bool add)
 	return add ? rtnl_addr_add(socket, a, NLM_F_REPLACE) : rtnl_addr_delete(socket, a, 0);
 }
 
-/* The route to an address of another node.  own: the source address of connections to it. */
-static int change_route(struct nl_sock *socket, const struct net *net, uint32_t to, uint32_t own, const struct private_peer *peer, bool add)
+/* The source address of packets to this one; 0: there is no route.  No packet is sent. */
+static uint32_t source_for(uint32_t to, int is_direct)
 {
-	const struct net_ip from = ip_of(peer->from);
-	const struct net_assigned *on = net_find(net, &from);
-	_cleanup_(nl_addr_putp) struct nl_addr *dst = address(to), *src = address(own), *via = address(peer->via);
+	_cleanup_close_ int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	struct sockaddr_in a = { .sin_family = AF_INET, .sin_port = htons(9), .sin_addr = { htonl(to) } };
+	socklen_t size = sizeof a;
+
+	if (fd < 0 || setsockopt(fd, SOL_SOCKET, SO_DONTROUTE, &is_direct, sizeof is_direct) < 0 || connect(fd, (struct sockaddr *)&a, size) < 0 ||
+	    getsockname(fd, (struct sockaddr *)&a, &size) < 0)
+		return 0;
+	return ntohl(a.sin_addr.s_addr);
+}
+
+/* The subnet counts, too, because an adapter that is down has no routes. */
+static bool is_behind_router(const struct net_assigned *own, uint32_t other)
+{
+	const struct net_ip ip = ip_of(other);
+
+	return other && !net_in_subnet(&ip, own) && !source_for(other, true);
+}
+
+struct next_hop {
+	int      ifindex;
+	uint32_t via;
+	bool     is_tunnel;
+};
+
+/* The route to an address of another node.  own: the source address of connections to it. */
+static int add_route(struct nl_sock *socket, uint32_t to, uint32_t own, const struct next_hop *next)
+{
+	_cleanup_(nl_addr_putp) struct nl_addr *dst = address(to), *src = address(own), *via = address(next->via);
 	_cleanup_(rtnl_route_putp) struct rtnl_route *route = rtnl_route_alloc();
 	struct rtnl_nexthop *hop = rtnl_route_nh_alloc();
 
 	if (!dst || !src || !via || !route || !hop)
 		return -NLE_NOMEM;
-	if (!on)                                        /* the link has lost its address; the next report of the links knows */
-		return 0;
-	rtnl_route_nh_set_ifindex(hop, (int)on->ifindex);
+	rtnl_route_nh_set_ifindex(hop, next->ifindex);
+	rtnl_route_set_flags(route, next->is_tunnel ? RTNH_F_ONLINK : 0);
 	rtnl_route_nh_set_gateway(hop, via);
 	rtnl_route_add_nexthop(route, hop);             /* the route owns it now */
 	(void)rtnl_route_set_dst(route, dst);
 	(void)rtnl_route_set_pref_src(route, src);
 	rtnl_route_set_protocol(route, RTPROT_STATIC);
 	rtnl_route_set_scope(route, RT_SCOPE_UNIVERSE);
-	return add ? rtnl_route_add(socket, route, NLM_F_CREATE | NLM_F_REPLACE) : rtnl_route_delete(socket, route, 0);
+	return rtnl_route_add(socket, route, NLM_F_CREATE | NLM_F_REPLACE);
+}
+
+static void remove_route(struct nl_sock *socket, uint32_t to)
+{
+	_cleanup_(nl_addr_putp) struct nl_addr *dst = address(to);
+	_cleanup_(rtnl_route_putp) struct rtnl_route *route = rtnl_route_alloc();
+
+	if (!dst || !route || rtnl_route_set_dst(route, dst) < 0)
+		return;
+	rtnl_route_set_protocol(route, RTPROT_STATIC);
+	rtnl_route_set_scope(route, RT_SCOPE_UNIVERSE);
+	(void)rtnl_route_delete(socket, route, 0);      /* it may be gone already */
 }
 
 static const struct private_peer *find(const struct private_net *net, uint32_t node)
@@ -101,35 +138,83 @@ static const struct private_peer *find(const struct private_net *net, uint32_t n
 	return NULL;
 }
 
-static void remove_old(struct nl_sock *socket, const struct net *net, const struct private_net *old, const struct private_net *want)
+static void remove_old(struct nl_sock *socket, const struct private_net *old, const struct private_net *want)
 {
 	for (size_t i = 0; i < old->n; i++) {
 		const struct private_peer *peer = &old->peer[i], *now = find(want, peer->node);
 
 		if (now && now->host == peer->host)
 			continue;
-		(void)change_route(socket, net, peer->host, old->host, peer, false);
-		(void)change_route(socket, net, peer->pair, peer->own_pair, peer, false);
+		remove_route(socket, peer->host);
+		remove_route(socket, peer->pair);
 		(void)change_own(socket, peer->own_pair, false);
 	}
 	if (old->host && old->host != want->host)
 		(void)change_own(socket, old->host, false);
 }
 
-static int add_new(struct nl_sock *socket, const struct net *net, const struct private_net *want)
+static int add_own(struct nl_sock *socket, const struct private_net *want)
 {
 	int r = want->host ? change_own(socket, want->host, true) : 0;
 
-	for (size_t i = 0; i < want->n && r == 0; i++) {
-		const struct private_peer *peer = &want->peer[i];
-
-		r = change_own(socket, peer->own_pair, true);
-		if (r == 0 && peer->via)
-			r = change_route(socket, net, peer->host, want->host, peer, true);
-		if (r == 0 && peer->via)
-			r = change_route(socket, net, peer->pair, peer->own_pair, peer, true);
-	}
+	for (size_t i = 0; i < want->n && r == 0; i++)
+		r = change_own(socket, want->peer[i].own_pair, true);
 	return r;
+}
+
+/* Returns the index of the tunnel; 0: the link is not routed. */
+static int open_tunnel(struct nl_sock *socket, const struct net *net, const struct private_net *want, unsigned link, const struct net_assigned *own)
+{
+	const struct net_if *adapter = net_if_find(net, own->ifindex);
+
+	for (size_t i = 0; adapter && i < want->n; i++)
+		if (is_behind_router(own, want->peer[i].on_link[link]))
+			return tunnel_open(socket, &(struct tunnel) { link, want->cluster_id, want->on_link[link], adapter->mtu });
+	return 0;
+}
+
+/* Sets the routes that use this link.  1: the link is routed. */
+static int use_link(struct nl_sock *socket, const struct net *net, const struct private_net *want, unsigned link, struct err *err)
+{
+	const struct net_ip ip = ip_of(want->on_link[link]);
+	const struct net_assigned *own = net_find(net, &ip);
+	int tunnel = own ? open_tunnel(socket, net, want, link, own) : 0, r = 0;
+
+	if (tunnel < 0)
+		return err_set(err, -EIO, "cannot create the tunnel " TUNNEL_PREFIX "%u to the nodes in other subnets: %s; it needs the kernel module "
+			       "vxlan, and UDP port %d must be free", link, nl_geterror(tunnel), TUNNEL_PORT);
+	for (size_t i = 0; own && i < want->n && r == 0; i++) {         /* if the link has lost its address, the next report of the links knows */
+		const struct private_peer *peer = &want->peer[i];
+		struct next_hop next = { (int)own->ifindex, peer->on_link[link], false };
+
+		if (peer->link != (int)link)
+			continue;
+		if (tunnel && (!want->has_old_nodes || is_behind_router(own, next.via))) {
+			next = (struct next_hop) { tunnel, next.via, true };
+			r = tunnel_add_peer(socket, tunnel, next.via);
+		}
+		r = r ?: add_route(socket, peer->host, want->host, &next) ?: add_route(socket, peer->pair, peer->own_pair, &next);
+	}
+	if (r < 0)
+		return err_set(err, -EIO, "cannot set the routes to the private addresses: %s", nl_geterror(r));
+	return tunnel > 0;
+}
+
+/* A link that fails does not keep the others from their routes. */
+static int use_links(struct nl_sock *socket, const struct net *net, const struct private_net *want, struct err *err)
+{
+	int routed = 0, failure = 0;
+
+	for (unsigned link = 0; link < LINKS_MAX; link++) {
+		int r = use_link(socket, net, want, link, failure ? NULL : err);
+
+		failure = failure ?: MIN(r, 0);
+		routed |= (r > 0) << link;
+	}
+	for (unsigned link = 0; link < LINKS_MAX && !failure; link++)
+		if (!(routed >> link & 1))
+			tunnel_close(socket, link);
+	return failure ?: routed;
 }
 
 /* Does another network of this node contain the address? */
@@ -184,20 +269,18 @@ int private_apply(const struct private_net *old, const struct private_net *want,
 	r = socket ? nl_connect(socket, NETLINK_ROUTE) : -NLE_NOMEM;
 	if (r < 0)
 		return err_set(err, -EIO, "cannot open a netlink socket: %s", nl_geterror(r));
-	remove_old(socket, net, old, want);
-	r = add_new(socket, net, want);
-	return r < 0 ? err_set(err, -EIO, "cannot set the private addresses: %s", nl_geterror(r)) : write_hosts(want, err);
+	remove_old(socket, old, want);
+	r = add_own(socket, want);
+	if (r < 0)
+		return err_set(err, -EIO, "cannot set the private addresses: %s", nl_geterror(r));
+	r = use_links(socket, net, want, err);
+	return r < 0 ? r : write_hosts(want, err) ?: r;
 }
 
-/* The source address that the kernel chooses shows both the route and our own address.  No packet is sent. */
+/* The source address that the kernel chooses shows both the route and our own address. */
 static bool has_source(uint32_t to, uint32_t source)
 {
-	_cleanup_close_ int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-	struct sockaddr_in a = { .sin_family = AF_INET, .sin_port = htons(9), .sin_addr = { htonl(to) } };
-	socklen_t size = sizeof a;
-
-	return fd >= 0 && connect(fd, (struct sockaddr *)&a, size) == 0 && getsockname(fd, (struct sockaddr *)&a, &size) == 0 &&
-	       ntohl(a.sin_addr.s_addr) == source;
+	return source_for(to, false) == source;
 }
 
 bool private_is_in_force(const struct private_net *want)
@@ -205,7 +288,7 @@ bool private_is_in_force(const struct private_net *want)
 	for (size_t i = 0; i < want->n; i++) {
 		const struct private_peer *peer = &want->peer[i];
 
-		if (peer->via && !(has_source(peer->host, want->host) && has_source(peer->pair, peer->own_pair)))
+		if (peer->link >= 0 && !(has_source(peer->host, want->host) && has_source(peer->pair, peer->own_pair)))
 			return false;
 	}
 	return !want->host || has_source(want->host, want->host);

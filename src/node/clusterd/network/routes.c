@@ -26,21 +26,23 @@ static uint32_t ip4(const char *text)
 	return text && inet_pton(AF_INET, text, &a) == 1 ? ntohl(a.s_addr) : 0;
 }
 
-/* The addresses of the other node and of this one on a link that works.  Different pairs of nodes use
- * different links, if these work. False: no link works. */
-static bool choose_link(const struct link_states *links, const json_t *table, unsigned used, uint32_t node,
-			const char **ret_via, const char **ret_from)
+/* A link to the node that works.  Different pairs of nodes use different links, if these work.  -1: none. */
+static int choose_link(const struct link_states *links, const json_t *table, unsigned used, uint32_t node)
 {
 	for (size_t i = 0; i < links->count; i++) {
 		size_t link = (links->self + node + i) % links->count;
 
-		if (!links->up[node][link] || !(used >> link & 1))
-			continue;
-		*ret_via = net_link_address(table, node, link);
-		*ret_from = net_link_address(table, links->self, link);
-		return *ret_via && *ret_from;
+		if (links->up[node][link] && (used >> link & 1) && net_link_address(table, node, link) &&
+		    net_link_address(table, links->self, link))
+			return (int)link;
 	}
-	return false;
+	return -1;
+}
+
+static void read_links(const json_t *table, uint32_t node, uint32_t ret[LINKS_MAX])
+{
+	for (size_t link = 0; link < LINKS_MAX; link++)
+		ret[link] = ip4(net_link_address(table, node, link));
 }
 
 static void want_private(struct private_net *want, const json_t *table, const struct link_states *links)
@@ -51,19 +53,20 @@ static void want_private(struct private_net *want, const json_t *table, const st
 	memset(want, 0, sizeof *want);
 	want->host = private_host(network, self);
 	(void)snprintf(want->name, sizeof want->name, "%s", infra_node(table, self, NODE_PRIVATE_NAME));
+	read_links(table, self, want->on_link);
+	want->cluster_id = (uint32_t)strtoul(infra_cluster(table, CLUSTER_ID), NULL, 16);
+	want->has_old_nodes = infra_cluster_number(table, CLUSTER_LEVEL) < 3;
 	for (uint32_t id = nodeset_next(links->peers, 0); id; id = nodeset_next(links->peers, id)) {
 		struct private_peer *peer = &want->peer[want->n++];
-		const char *via, *from;
+		int link = choose_link(links, table, used, id);
 
 		peer->node = id;
 		peer->own_pair = private_pair(network, self, id);
 		peer->pair = private_pair(network, id, self);
 		peer->host = private_host(network, id);
 		(void)snprintf(peer->name, sizeof peer->name, "%s", infra_node(table, id, NODE_PRIVATE_NAME));
-		if (choose_link(links, table, used, id, &via, &from)) {
-			peer->via = ip4(via);
-			peer->from = ip4(from);
-		}
+		read_links(table, id, peer->on_link);
+		peer->link = link >= 0 && peer->on_link[link] ? link : -1;
 	}
 }
 
@@ -147,15 +150,19 @@ void routes_update(struct routes *routes, const json_t *table, const struct link
 void routes_for_dispatch(const json_t *table, const struct link_states *links, struct dispatch_paths *ret)
 {
 	unsigned used = infra_used_links(table);
-	const char *via, *from;
 
 	memset(ret, 0, sizeof *ret);
 	ret->self = links->self;
-	FOR_EACH_NODE(id, links->peers)
-		if (choose_link(links, table, used, id, &via, &from) && net_ip_parse(via, &ret->to[id].via))
-			(void)net_ip_parse(from, &ret->to[id].from);
+	FOR_EACH_NODE(id, links->peers) {
+		int link = choose_link(links, table, used, id);
+
+		if (link >= 0 && net_ip_parse(net_link_address(table, id, (size_t)link), &ret->to[id].via))
+			(void)net_ip_parse(net_link_address(table, links->self, (size_t)link),
+					   &ret->to[id].from);
+	}
 	for (size_t link = 0; link < NET_LINKS_MAX; link++) {
-		from = net_link_address(table, links->self, link);
+		const char *from = net_link_address(table, links->self, link);
+
 		if (from && net_ip_parse(from, &ret->links[ret->link_count]))
 			ret->link_count++;
 	}
