@@ -8,7 +8,7 @@
 
 #include "base/macros.h"
 
-enum { NODES_MAX = 4, LOG_MAX = 3, TERMS_MAX = 4 };
+enum { NODES_MAX = 5, LOG_MAX = 3, TERMS_MAX = 4 };
 
 /* The rule that is switched off. */
 enum rule {
@@ -64,6 +64,9 @@ struct bounds {
 	bool wipes;
 	enum rule without;
 	const char *name;
+	/* Not 0: the first record has all other nodes and so many acks.  A later set has at least
+	 * `fewest` members, and no more acks. */
+	uint8_t acks, fewest;
 };
 
 static struct search {
@@ -103,7 +106,7 @@ static unsigned node_of(unsigned mask)
 
 static int count(unsigned mask)
 {
-	return (int)(0x4332322132212110 >> 4 * (mask & 15) & 15);
+	return (int)(0x4332322132212110 >> 4 * (mask & 15) & 15) + (int)(mask >> 4 & 1);
 }
 
 static bool implies(struct set a, struct set b)
@@ -309,7 +312,9 @@ static void primary_steps(const struct state *s, unsigned i)
 		STEP(me->mark = 1 + me->log.len);
 	for (uint8_t members = 0; members < bit(search.bounds.nodes); members++)
 		for (uint8_t acks = members != 0; !(members & bit(i)) && acks <= count(members); acks++)
-			change_to(s, i, (struct set){ members, acks });
+			if (!search.bounds.acks ||
+			    (count(members) >= search.bounds.fewest && acks <= search.bounds.acks))
+				change_to(s, i, (struct set){ members, acks });
 }
 
 /* ---- a replica ---- */
@@ -440,7 +445,8 @@ static void steps(const struct state *s)
 
 static bool ends_as_expected(const struct bounds *bounds, unsigned table_bits)
 {
-	const struct state first = { .term = 1, .holder = 1, .node[0].elected = 1 };
+	const struct set set = { bounds->acks ? bit(bounds->nodes) - 2 : 0, bounds->acks };
+	const struct state first = { .term = 1, .holder = 1, .set = set, .node[0] = { .elected = 1, .recorded = set } };
 	size_t places = (size_t)1 << table_bits;
 
 	search = (struct search){ .bounds = *bounds,
@@ -451,9 +457,11 @@ static bool ends_as_expected(const struct bounds *bounds, unsigned table_bits)
 
 		steps(&s);
 	}
-	printf("%10zu states  %u nodes, %u terms, %u writes, %s, %s: %s\n", search.count, bounds->nodes,
-	       bounds->terms, bounds->writes, bounds->wipes ? "wipes" : "no wipes",
-	       bounds->name ?: "all rules",
+	printf("%10zu states  %u nodes, %u terms, %u writes, %s, ", search.count, bounds->nodes,
+	       bounds->terms, bounds->writes, bounds->wipes ? "wipes" : "no wipes");
+	if (bounds->acks)
+		printf("acks %u, sets of %u or more, ", bounds->acks, bounds->fewest);
+	printf("%s: %s\n", bounds->name ?: "all rules",
 	       search.loss
 		       ?: search.depth ? "NOT EXHAUSTIVE"
 				       : "no loss");
