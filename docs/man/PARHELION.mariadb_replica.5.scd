@@ -26,6 +26,10 @@ Replication uses GTIDs and is semi-synchronous. The server reads nothing from /e
 *Durability*
 	ALWAYS: each commit waits for a replica. WHILE_POSSIBLE, the default: it waits while there is one. ASYNC is refused, and so is a change of *Max_loss*.
 
+*Wait_for*
+	Which replica a commit waits for; MariaDB cannot wait for several. ONE_REPLICA, the default of the type: any one. ENOUGH_REPLICAS, which *cluster database
+	create* sets: one in another site, while there is one. OWN_SITE: one in the site of the primary, while there is one.
+
 *Settings*
 	Options of all servers, as name=value;name=value. A backslash protects the next character. *cluster database set* edits them. They count from the next start. The primary runs scheduled events, unless event_scheduler is OFF.
 

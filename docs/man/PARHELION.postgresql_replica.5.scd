@@ -35,6 +35,10 @@ The keeper also restarts the server, and starts a probe that replaces a sick pri
 *Durability*
 	ALWAYS: each commit waits for a replica. WHILE_POSSIBLE, the default: it waits while there is one. ASYNC: it does not wait.
 
+*Wait_for*
+	Which replicas a commit waits for. ONE_REPLICA, the default of the type: any one. ENOUGH_REPLICAS, which *cluster database create* sets: so many that
+	the loss of a site, or of a minority of the copies, needs no person. OWN_SITE: one in the site of the primary, while there is one.
+
 *Max_loss*
 	With ASYNC, a replica that lacks more MiB of the log does not take over. Default: 16.
 

@@ -446,7 +446,9 @@ static void steps(const struct state *s)
 static bool ends_as_expected(const struct bounds *bounds, unsigned table_bits)
 {
 	const struct set set = { bounds->acks ? bit(bounds->nodes) - 2 : 0, bounds->acks };
-	const struct state first = { .term = 1, .holder = 1, .set = set, .node[0] = { .elected = 1, .recorded = set } };
+	const struct state first = {
+		.term = 1, .holder = 1, .set = set, .node[0] = { .elected = 1, .recorded = set }
+	};
 	size_t places = (size_t)1 << table_bits;
 
 	search = (struct search){ .bounds = *bounds,
@@ -482,6 +484,8 @@ static const struct bounds short_searches[] = {
 	{ 2, 2, 1, false, WRITE_AGAIN, "without rule 8" },
 	{ 2, 3, 1, false, HAND_OVER, "a new primary ignores the record" },
 	{ 3, 2, 2, false, HOLDER_IS_EXACT, "the holder yields in a tie" },
+	{ 5, 2, 1, false, ASK_ENOUGH, "without rule 3", 2, 5 },
+	{ 5, 2, 1, false, .acks = 2, .fewest = 5 },
 	{ 2, 3, 2, true },
 	{ 3, 2, 1, true },
 };
@@ -490,6 +494,9 @@ static const struct bounds long_searches[] = {
 	{ 2, 4, 3, true },
 	{ 3, 3, 2, true },
 	{ 4, 2, 1, true },
+	{ 5, 2, 1, true, .acks = 2, .fewest = 4 },
+	{ 5, 2, 1, false, .acks = 2, .fewest = 2 },
+	{ 5, 3, 1, false, .acks = 2, .fewest = 5 },
 };
 
 static bool read_bounds(char **argv, struct bounds *ret)

@@ -6,7 +6,7 @@
 #include "api/lib/method.h"
 #include "base/buf.h"
 #include "base/json.h"
-#include "base/nodeset.h"
+#include "replicas/waited_set.h"
 
 #define REPLICATION_USER "parhelion"
 
@@ -62,6 +62,7 @@ struct instance {
 	gid_t gid;
 	int port;
 	uint32_t self;
+	nodeset beside; /* the other nodes of its site */
 	char *names[NODE_ID_MAX + 1], *private_names[NODE_ID_MAX + 1];
 	char secret[65]; /* password of REPLICATION_USER */
 	struct memory memory;
@@ -103,6 +104,7 @@ struct database {
 	const char *error_marks[3]; /* a line of the log with one of these explains a failure */
 	const char *noise_marks[2]; /* unless it has one of these */
 	bool counts_transactions;   /* `minor` does, not bytes; so validate() must refuse Durability=ASYNC */
+	bool counts_acks;	    /* a commit can wait for more than one replica */
 	const struct table_reader *tables; /* compare.h */
 	int (*validate)(struct instance *in, struct err *err);
 	int (*inspect)(struct instance *in, struct data_facts *ret, struct err *err);
@@ -147,14 +149,13 @@ struct database {
 	int (*follow)(struct instance *in, uint32_t primary, struct err *err);
 	int (*look_upstream)(struct instance *in, struct upstream *ret, struct err *err);
 
-	/* From the first commit on it waits for one of `set`.  -ENODATA: a part of the log up to `from` is
+	/* From the first commit on it waits for `set`.  -ENODATA: a part of the log up to `from` is
 	 * lost. */
-	int (*promote)(struct instance *in, const struct log_position *from, uint64_t major, nodeset set,
-		       int64_t end_ms, struct err *err);
-	/* Commits shall wait for one of these nodes; 0: for none. */
-	int (*wait_for)(struct instance *in, nodeset set, struct err *err);
+	int (*promote)(struct instance *in, const struct log_position *from, uint64_t major,
+		       struct ack_set set, int64_t end_ms, struct err *err);
+	int (*wait_for)(struct instance *in, struct ack_set set, struct err *err);
 	/* 1: no commit is acknowledged any more by an earlier setting; 0: not yet. */
-	int (*waits_for)(struct instance *in, nodeset set, struct err *err);
+	int (*waits_for)(struct instance *in, struct ack_set set, struct err *err);
 	int (*look_at_replicas)(struct instance *in, struct replicas *ret, struct err *err);
 	/* Makes the next stop short, while clients are still served. */
 	void (*prepare_stop)(struct instance *in, int64_t end_ms);

@@ -45,16 +45,21 @@ static int derive_secret(struct instance *in, struct err *err)
 int instance_load_nodes(struct instance *in, struct err *err)
 {
 	_cleanup_shape_ const struct get_cluster_reply *cluster = NULL;
+	const char *site;
 
 	if (ASK_READ("GetCluster", NULL, get_cluster_reply, &cluster, err) != SCHA_ERR_NOERR)
 		return -EIO;
 	in->self = (uint32_t)cluster->self_id;
+	in->beside = 0;
+	site = (FIND(cluster->nodes, name, cluster->self) ?: &no_node_config)->site;
 	for (size_t id = 0; id <= NODE_ID_MAX; id++) {
 		free(TAKE_PTR(in->names[id]));
 		free(TAKE_PTR(in->private_names[id]));
 	}
 	FOR_ALL(node, cluster->nodes) {
 		in->names[node->id] = xstrdup(node->name);
+		if (*site && streq(node->site, site) && node->id != in->self)
+			in->beside |= node_bit((uint32_t)node->id);
 		in->private_names[node->id] = *node->private_name
 						      ? xstrdup(node->private_name)
 						      : xasprintf("clusternode%d-priv", (int)node->id);

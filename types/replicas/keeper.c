@@ -220,6 +220,8 @@ static void do_chores(struct keeper *k)
 	if ((k->now_ms < k->chores_ms && k->configured == k->in->m->resource->seq) || k->job.kind != JOB_NONE)
 		return;
 	k->chores_ms = k->now_ms + CHORES_MS;
+	if (k->primary.term && k->now_ms >= k->hurry_until_ms)
+		(void)instance_load_nodes(k->in, NULL); /* their sites may have changed */
 	k->standing = memory_judge(k->in, &err);
 	if (k->standing < STANDING_BEHIND && k->standing != STANDING_EMPTY && !k->trouble.code)
 		k->trouble = err;

@@ -119,8 +119,8 @@ int primary_promote(struct keeper *k, int64_t end_ms, struct err *err);
 bool primary_end_sessions(struct keeper *k, int64_t end_ms);
 void primary_demote(struct keeper *k, int64_t end_ms);
 void primary_step(struct keeper *k);
-bool primary_members_are_fit(const struct keeper *k); /* the record has some, and none has an obstacle */
-bool primary_is_protected(const struct keeper *k);    /* and all of them get the log */
+bool primary_members_are_fit(const struct keeper *k); /* enough of them for an election have no obstacle */
+bool primary_is_protected(const struct keeper *k);    /* and get the log */
 /* Asks the cluster to move the role if it is online here without a primary. */
 void primary_watch_role(struct keeper *k);
 

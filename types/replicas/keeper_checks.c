@@ -21,7 +21,7 @@ void keeper_report(struct keeper *k, const char *doing, int64_t due_ms)
 	report->process = in->server;
 	report->server = server;
 	report->primary = primary;
-	report->has_members = k->primary.waited.record != 0;
+	report->has_members = k->primary.waited.record.acks != 0;
 	report->members_are_fit = primary_members_are_fit(k);
 	keeper_report_write(method_str(in->m, "Role", ""), report);
 }

@@ -45,28 +45,28 @@ static void read_record(struct keeper *k)
 	const struct election_record *record = &k->role->election.record;
 	struct waited_set *waited = &k->primary.waited;
 
-	waited->record = 0;
+	waited->record = (struct ack_set){ .acks = (int)record->acks };
 	FOR_ALL(name, record->members) {
 		uint32_t id = instance_node(k->in, name);
 
-		waited->record |= id ? node_bit(id) : 0;
+		waited->record.members |= id ? node_bit(id) : 0;
 		waited->unsure |= !id;
 	}
-	waited->unsure |= record->acks > 1;
+	waited->record.acks = MIN(waited->record.acks, __builtin_popcountll(waited->record.members));
 }
 
-static int write_record(struct keeper *k, nodeset members)
+static int write_record(struct keeper *k, struct ack_set set)
 {
 	json_t *nodes = json_array(), *request;
 	struct err err = { 0 };
 
 	assert(keeper_durability(k) == DURABILITY_ASYNC ||
-	       waited_implies(k->primary.waited.database, members)); /* rule 2 */
-	FOR_EACH_NODE(id, members)
+	       waited_implies(k->primary.waited.database, set)); /* rule 2 */
+	FOR_EACH_NODE(id, set.members)
 		ju_push(nodes, ju_string(k->in->names[id]));
 	request = ju_pack("{ss,ss,sI,sI,so,si}", "op", "record_write", "rs", k->role->name, "term",
 			  (json_int_t)k->primary.term, "base", (json_int_t)k->role->election.record.serial,
-			  "nodes", nodes, "acks", members ? 1 : 0);
+			  "nodes", nodes, "acks", set.acks);
 	k->primary.waited.unsure = true;
 	if (ask_cluster(ASK_CLUSTER("Request"),
 			ju_pack("{so,ss}", "request", request, "cmd", "change the replicas of the primary"),
@@ -99,12 +99,13 @@ static nodeset good_replicas(const struct keeper *k)
 	int64_t timeout_ms = method_int(k->in->m, "Replica_timeout", 0) * 1000;
 	nodeset good = 0;
 
-	FOR_EACH_NODE(id, others(k) & k->online & (k->primary.look.streaming | k->primary.waited.database))
+	FOR_EACH_NODE(id, others(k) & k->online &
+				  (k->primary.look.streaming | k->primary.waited.database.members))
 		good |= k->now_ms - k->primary.good_ms[id] < timeout_ms ? node_bit(id) : 0;
 	return good;
 }
 
-/* An election needs the answer of each member of the record, and the member with the most log must start. */
+/* An election needs the answers of the members of the record, and the one with the most log must start. */
 static nodeset fit_replicas(const struct keeper *k)
 {
 	nodeset fit = 0;
@@ -117,14 +118,21 @@ static nodeset fit_replicas(const struct keeper *k)
 	return fit;
 }
 
+static bool could_elect(const struct keeper *k, nodeset nodes)
+{
+	const struct ack_set *record = &k->primary.waited.record;
+
+	return __builtin_popcountll(record->members & ~(nodes & k->online & fit_replicas(k))) < record->acks;
+}
+
 bool primary_members_are_fit(const struct keeper *k)
 {
-	return k->primary.waited.record && !(k->primary.waited.record & ~(k->online & fit_replicas(k)));
+	return could_elect(k, k->online);
 }
 
 bool primary_is_protected(const struct keeper *k)
 {
-	return primary_members_are_fit(k) && !(k->primary.waited.record & ~k->primary.look.streaming);
+	return could_elect(k, k->primary.look.streaming);
 }
 
 /* The replicas also fall silent when this node is sick.  Without them in the record, none could replace it.
@@ -134,24 +142,39 @@ static bool may_go_alone(const struct keeper *k)
 	bool probe_runs = k->probe.disk.since_ms || k->probe.server.since_ms ||
 			  k->now_ms - k->probe.at_ms < HEALTH_FRESH_MS;
 
-	FOR_EACH_NODE(id, probe_runs ? k->primary.waited.record & k->online : 0)
+	FOR_EACH_NODE(id, probe_runs ? k->primary.waited.record.members & k->online : 0)
 		if (k->probe.passed_ms < k->primary.good_ms[id])
 			return false;
 	return true;
 }
 
-static nodeset wanted_set(const struct keeper *k)
+/* What the property Wait_for asks of these replicas. */
+static struct ack_set choose_set(const struct keeper *k, nodeset replicas)
 {
+	const char *word = method_str(k->in->m, "Wait_for", "");
+	int minority = __builtin_popcountll(others(k)) / 2;
+
+	if (strieq(word, "OWN_SITE"))
+		return one_of((replicas & k->in->beside) ?: replicas);
+	if (!strieq(word, "ENOUGH_REPLICAS"))
+		return one_of(replicas);
+	return waited_enough(replicas, k->in->beside, k->in->db->counts_acks ? MAX(minority, 1) : 1,
+			     k->primary.waited.database.members);
+}
+
+static struct ack_set wanted_set(const struct keeper *k)
+{
+	const struct ack_set present = k->primary.waited.database;
 	nodeset good = good_replicas(k);
 
 	if (good)
-		return (good & fit_replicas(k)) ?: good;
+		return choose_set(k, (good & fit_replicas(k)) ?: good);
 	if (keeper_durability(k) != DURABILITY_ALWAYS)
-		return may_go_alone(k) ? 0 : k->primary.waited.database;
-	return k->primary.waited.database ?: others(k) ?: node_bit(k->in->self);
+		return may_go_alone(k) ? one_of(0) : present;
+	return present.acks ? present : one_of(others(k) ?: node_bit(k->in->self));
 }
 
-static int tell_database(struct keeper *k, nodeset set)
+static int tell_database(struct keeper *k, struct ack_set set)
 {
 	int r;
 
@@ -165,7 +188,7 @@ static int tell_database(struct keeper *k, nodeset set)
 }
 
 /* Commits that did not wait for the new set were in the log before it came into force. */
-static int read_mark(struct keeper *k, nodeset set)
+static int read_mark(struct keeper *k, struct ack_set set)
 {
 	struct instance *in = k->in;
 	struct err err = { 0 };
@@ -177,12 +200,12 @@ static int read_mark(struct keeper *k, nodeset set)
 	return 0;
 }
 
-static void approach(struct keeper *k, nodeset wanted)
+static void approach(struct keeper *k, struct ack_set wanted)
 {
 	int r = 0;
 
 	for (int i = 0; i < STEPS_AT_A_TIME && r == 0; i++) {
-		nodeset set;
+		struct ack_set set;
 
 		switch (waited_next(&k->primary.waited, wanted, k->primary.look.has, &set)) {
 		case WAITED_WRITE_RECORD:
@@ -214,13 +237,13 @@ static void record_close_replicas(struct keeper *k)
 		if (look->has[id] + limit >= look->flushed &&
 		    (!k->primary.dropped_ms[id] || k->now_ms - k->primary.dropped_ms[id] > ASYNC_RETURN_MS))
 			close |= node_bit(id);
-		else if (nodeset_has(waited->record, id))
+		else if (nodeset_has(waited->record.members, id))
 			k->primary.dropped_ms[id] = k->now_ms;
 	close = (close & fit_replicas(k)) ?: close;
-	if (waited->database)
-		(void)tell_database(k, 0);
-	if (waited->unsure || close != waited->record)
-		(void)write_record(k, close);
+	if (waited->database.acks)
+		(void)tell_database(k, one_of(0));
+	if (waited->unsure || !ack_set_equal(one_of(close), waited->record))
+		(void)write_record(k, one_of(close));
 }
 
 void primary_step(struct keeper *k)
@@ -239,7 +262,7 @@ void primary_step(struct keeper *k)
 	read_record(k);
 	judge_replicas(k);
 	if (!k->primary.look.waits_as_told) {
-		k->primary.waited.database = 0;
+		k->primary.waited.database = one_of(0);
 		k->primary.waited.marked = false;
 	}
 	if (keeper_durability(k) == DURABILITY_ASYNC)
@@ -250,20 +273,20 @@ void primary_step(struct keeper *k)
 
 /* ---- the role comes and goes ---- */
 
-static nodeset first_set(const struct keeper *k)
+static struct ack_set first_set(const struct keeper *k)
 {
 	nodeset answered = 0;
 
 	if (keeper_durability(k) == DURABILITY_ASYNC)
-		return 0;
-	if (k->primary.waited.record)
+		return one_of(0);
+	if (k->primary.waited.record.acks)
 		return k->primary.waited.record;
 	if (keeper_durability(k) == DURABILITY_ALWAYS)
-		return others(k) ?: node_bit(k->in->self);
+		return one_of(others(k) ?: node_bit(k->in->self));
 	FOR_ALL(answer, k->role->election.answers)
 		if (answer->major && instance_node(k->in, answer->node))
 			answered |= node_bit(instance_node(k->in, answer->node));
-	return answered & others(k) & k->online;
+	return one_of(answered & others(k) & k->online);
 }
 
 static int check_elected(struct keeper *k, struct err *err)
@@ -330,7 +353,7 @@ int primary_promote(struct keeper *k, int64_t end_ms, struct err *err)
 		return r;
 	k->primary.term = k->primary.last_term;
 	k->now_ms = monotonic_ms();
-	FOR_EACH_NODE(id, k->primary.waited.database)
+	FOR_EACH_NODE(id, k->primary.waited.database.members)
 		k->primary.good_ms[id] = k->now_ms;
 	log_notice("this node is the primary of term %" PRId64, k->primary.term);
 	return 0;
@@ -342,16 +365,18 @@ bool primary_end_sessions(struct keeper *k, int64_t end_ms)
 	struct err err = { 0 };
 
 	k->in->db->prepare_stop(k->in, k->now_ms + (end_ms - k->now_ms) / 2);
-	if (keeper_durability(k) == DURABILITY_ASYNC && keeper_look(k, &err) == 0 && write_record(k, 0) < 0)
+	if (keeper_durability(k) == DURABILITY_ASYNC && keeper_look(k, &err) == 0 &&
+	    write_record(k, one_of(0)) < 0)
 		log_warn("%s", k->trouble.text);
 	return k->in->db->end_sessions && k->in->db->end_sessions(k->in, end_ms);
 }
 
-/* If the next primary has another replica, this one would only delay the first commits. */
+/* If the next primary has enough other replicas, this one would only delay the first commits. */
 void primary_demote(struct keeper *k, int64_t end_ms)
 {
 	keeper_stop_server(k, end_ms);
-	if (__builtin_popcountll(k->primary.look.streaming & others(k)) > 1)
+	if (__builtin_popcountll(k->primary.look.streaming & others(k)) >
+	    MAX(k->primary.waited.record.acks, 1))
 		k->start_after_ms = monotonic_ms() + STAND_BACK_MS;
 	k->chores_ms = 0;
 	k->primary.ask_after_ms = monotonic_ms() + ASK_AGAIN_MS; /* the cluster knows */

@@ -29,13 +29,15 @@ static void set_number(json_t *values, const char *name, uint64_t number)
 	ju_set_str(values, name, text);
 }
 
-static void add_names(struct buf *text, const struct instance *in, nodeset nodes)
+static void add_names(struct buf *text, const struct instance *in, struct ack_set set)
 {
 	const char *before = "";
 
-	FOR_EACH_NODE(id, nodes) {
+	if (set.acks > 1)
+		buf_printf(text, "%d of ", set.acks);
+	FOR_EACH_NODE(id, set.members) {
 		buf_printf(text, "%s%s", before, in->names[id] ?: "?");
-		before = " or ";
+		before = set.acks > 1 ? ", " : " or ";
 	}
 }
 
@@ -54,7 +56,7 @@ static void of_primary(const struct keeper *k, struct status *s)
 {
 	const struct waited_set *waited = &k->primary.waited;
 	bool async = keeper_durability(k) == DURABILITY_ASYNC;
-	nodeset present = waited->record & k->primary.look.streaming;
+	nodeset present = waited->record.members & k->primary.look.streaming;
 
 	ju_set_str(s->values, "role", "primary");
 	ju_set_str(s->values, "serves", "last");
@@ -63,7 +65,7 @@ static void of_primary(const struct keeper *k, struct status *s)
 	if (keeper_durability(k) == DURABILITY_ALWAYS && s->readiness != READY_NO)
 		ju_set_str(s->values, "always_waits", "yes");
 	set_number(s->values, "timeline", k->primary.look.major);
-	if (waited->record && waited->database)
+	if (waited->record.acks && waited->database.acks)
 		set_number(s->values, "loss_bytes", 0);
 	else if (!k->in->db->counts_transactions)
 		set_number(s->values, "loss_bytes",

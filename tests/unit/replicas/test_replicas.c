@@ -10,30 +10,42 @@
 #include "replicas/lag_clock.h"
 #include "replicas/waited_set.h"
 
-enum { SETS = 8 }; /* of the nodes 1 to 3 */
+enum { NODES = 4, SUBSETS = 1 << NODES, SETS = SUBSETS * (NODES + 1) };
 
-static nodeset set_of(unsigned bits)
+/* False: that number is no set. */
+static bool set_of(unsigned number, struct ack_set *ret)
 {
-	return (bits & 1 ? node_bit(1) : 0) | (bits & 2 ? node_bit(2) : 0) | (bits & 4 ? node_bit(3) : 0);
+	*ret = (struct ack_set){ number % SUBSETS, (int)(number / SUBSETS) };
+	return ret->acks <= __builtin_popcountll(ret->members) && !ret->acks == !ret->members;
 }
 
-static bool keeps_promise(nodeset database, nodeset record)
+static bool satisfies(nodeset answered, struct ack_set set)
 {
-	return !record || (database && !(database & ~record));
+	return __builtin_popcountll(answered & set.members) >= set.acks;
 }
 
-/* Carries out the steps; the replicas have the mark or not.  Returns the state at the end. */
-static struct waited_set walk(struct waited_set w, nodeset wanted, bool caught_up)
+static bool keeps_promise(struct ack_set database, struct ack_set record)
 {
-	const uint64_t has[NODE_ID_MAX + 1] = { 0, caught_up ? 9 : 8, caught_up ? 9 : 8, caught_up ? 9 : 8 };
+	for (nodeset answered = 0; answered < SUBSETS; answered++)
+		if (satisfies(answered, database) && !satisfies(answered, record))
+			return false;
+	return true;
+}
+
+/* Carries out the steps; these replicas have the mark.  Returns the state at the end. */
+static struct waited_set walk(struct waited_set w, struct ack_set wanted, nodeset caught_up)
+{
+	uint64_t has[NODE_ID_MAX + 1] = { 0 };
 	enum waited_step step;
-	nodeset set;
+	struct ack_set set;
 
+	FOR_EACH_NODE(id, caught_up)
+		has[id] = 9;
 	for (int steps = 0; (step = waited_next(&w, wanted, has, &set)) != WAITED_NOTHING; steps++) {
 		assert_in_range(steps, 0, 3);
 		assert_true(step == WAITED_WRITE_RECORD || !w.unsure);
 		if (step == WAITED_WRITE_RECORD && !keeps_promise(w.record, set))
-			assert_true(caught_up && w.marked); /* rule 2 */
+			assert_true(satisfies(caught_up, set) && w.marked); /* rule 2 */
 		if (step == WAITED_WRITE_RECORD)
 			w = (struct waited_set){ w.database, set, false, w.marked, w.mark };
 		else if (step == WAITED_TELL_DATABASE)
@@ -47,14 +59,49 @@ static struct waited_set walk(struct waited_set w, nodeset wanted, bool caught_u
 
 static void test_each_change_keeps_the_promise_and_ends(void **state)
 {
-	for (unsigned i = 0; i < SETS * SETS * SETS * 4; i++) {
-		const struct waited_set before = { set_of(i % SETS), set_of(i / SETS % SETS), i >> 9 & 1 };
-		nodeset wanted = set_of(i / SETS / SETS % SETS);
-		bool caught_up = i >> 10;
-		struct waited_set after = walk(before, wanted, caught_up);
+	for (unsigned i = 0; i < SETS * SETS * SETS; i++) {
+		struct waited_set before = { 0 }, after;
+		struct ack_set wanted;
 
-		assert_int_equal(after.database, wanted);
-		assert_true(!caught_up || after.record == wanted);
+		if (!set_of(i % SETS, &before.database) || !set_of(i / SETS % SETS, &before.record) ||
+		    !set_of(i / SETS / SETS, &wanted))
+			continue;
+		for (unsigned k = 0; k < 2 * (NODES + 1); k++) {
+			nodeset caught_up = (1U << k / 2) - 1;
+
+			before.unsure = k & 1;
+			after = walk(before, wanted, caught_up);
+			assert_true(ack_set_equal(after.database, wanted));
+			assert_true(!satisfies(caught_up, wanted) || ack_set_equal(after.record, wanted));
+		}
+	}
+}
+
+static void test_enough_replicas(void **state)
+{
+	static const struct {
+		nodeset replicas, beside, present;
+		int acks;
+		struct ack_set set;
+	} rows[] = {
+		{ 0x06, 0x00, 0, 1, { 0x06, 1 } },    /* three nodes */
+		{ 0x06, 0x02, 0, 1, { 0x04, 1 } },    /* 2 + 1 */
+		{ 0x1e, 0x00, 0, 2, { 0x1e, 2 } },    /* five nodes */
+		{ 0x1e, 0x02, 0, 2, { 0x1e, 2 } },    /* 2 + 2 + 1 */
+		{ 0x1e, 0x02, 0, 1, { 0x1c, 1 } },    /* the same, if the database cannot count */
+		{ 0x3e, 0x06, 0, 2, { 0x3a, 2 } },    /* 3 + 3 */
+		{ 0x3e, 0x06, 0x3c, 2, { 0x3c, 2 } }, /* a member stays */
+		{ 0x06, 0x06, 0, 2, { 0x06, 2 } },    /* the other site is lost */
+		{ 0x10, 0x02, 0, 2, { 0x10, 1 } },    /* one replica is left */
+		{ 0x00, 0x02, 0, 2, { 0x00, 0 } },
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		struct ack_set set =
+			waited_enough(rows[i].replicas, rows[i].beside, rows[i].acks, rows[i].present);
+
+		assert_int_equal(set.members, rows[i].set.members);
+		assert_int_equal(set.acks, rows[i].set.acks);
 	}
 }
 
@@ -119,6 +166,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_each_change_keeps_the_promise_and_ends),
+		cmocka_unit_test(test_enough_replicas),
 		cmocka_unit_test(test_settings),
 		cmocka_unit_test(test_a_steady_lag_is_told_closely),
 		cmocka_unit_test(test_only_a_replica_with_work_is_stalled),

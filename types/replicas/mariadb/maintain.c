@@ -176,7 +176,7 @@ static int check_primary(struct instance *in, struct findings *ret, struct err *
 	}
 	maria_offer_copies(in);
 	if (r == 0 && maria.waited)
-		r = MIN(maria_waits_for(in, maria.waited, err), 0);
+		r = MIN(maria_waits_for(in, one_of(maria.waited), err), 0);
 	return r ?: maria_check_events(in, ret, err);
 }
 

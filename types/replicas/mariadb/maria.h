@@ -196,10 +196,10 @@ void maria_list_dirs(struct instance *in, struct strlist *dirs);
 
 /* ---- primary.c ---- */
 
-int maria_promote(struct instance *in, const struct log_position *from, uint64_t major, nodeset set,
+int maria_promote(struct instance *in, const struct log_position *from, uint64_t major, struct ack_set set,
 		  int64_t end_ms, struct err *err);
-int maria_wait_for(struct instance *in, nodeset set, struct err *err);
-int maria_waits_for(struct instance *in, nodeset set, struct err *err);
+int maria_wait_for(struct instance *in, struct ack_set set, struct err *err);
+int maria_waits_for(struct instance *in, struct ack_set set, struct err *err);
 int maria_look_at_replicas(struct instance *in, struct replicas *ret, struct err *err);
 void maria_prepare_stop(struct instance *in, int64_t end_ms);
 

@@ -68,11 +68,12 @@ static int set_waiting(struct instance *in, bool waits, struct err *err)
 
 /* The accounts come last: a replica that finds the waiting off stays asynchronous, and a commit that waits
  * may hold their tables. */
-int maria_wait_for(struct instance *in, nodeset set, struct err *err)
+int maria_wait_for(struct instance *in, struct ack_set wanted, struct err *err)
 {
+	nodeset set = wanted.members;
 	int r = set_waiting(in, set != 0, err);
 
-	assert(maria.primary);
+	assert(maria.primary && wanted.acks <= 1);
 	if (r < 0)
 		return r;
 	r = set_accounts(in, set, err);
@@ -87,11 +88,11 @@ int maria_wait_for(struct instance *in, nodeset set, struct err *err)
 	return 0;
 }
 
-int maria_waits_for(struct instance *in, nodeset set, struct err *err)
+int maria_waits_for(struct instance *in, struct ack_set set, struct err *err)
 {
-	int r = set == maria.waited && maria.half_set ? maria_wait_for(in, set, err) : 0;
+	int r = set.members == maria.waited && maria.half_set ? maria_wait_for(in, set, err) : 0;
 
-	return r ?: set == maria.waited ? end_strangers(in, set, err) : 0;
+	return r ?: set.members == maria.waited ? end_strangers(in, set.members, err) : 0;
 }
 
 /* A table that is locked or missing tells nothing. */
@@ -201,7 +202,7 @@ static int await_position(struct instance *in, int64_t end_ms, struct log_positi
 	return r;
 }
 
-int maria_promote(struct instance *in, const struct log_position *from, uint64_t major, nodeset set,
+int maria_promote(struct instance *in, const struct log_position *from, uint64_t major, struct ack_set set,
 		  int64_t end_ms, struct err *err)
 {
 	struct log_position own;
@@ -222,9 +223,10 @@ int maria_promote(struct instance *in, const struct log_position *from, uint64_t
 	r = r ?: maria_end_sessions(in, false, err);
 	r = r ?: maria_adopt_own_writes(in, end_ms, err);
 	r = r ?: set_up(in, err) ?: begin_term(in, &own, major, err) ?: maria_wait_for(in, set, err);
-	while (r == 0 && set && (r = end_strangers(in, set, err)) == 0 && monotonic_ms() < end_ms)
+	while (r == 0 && set.acks && (r = end_strangers(in, set.members, err)) == 0 &&
+	       monotonic_ms() < end_ms)
 		(void)poll(NULL, 0, LOOK_MS);
-	if (r == 0 && set)
+	if (r == 0 && set.acks)
 		return err_set(err, -ETIMEDOUT, "a replica outside the record stays connected");
 	if (r < 0)
 		return r;

@@ -88,13 +88,15 @@ int pg_write_password(const struct instance *in, const char *file, uint32_t node
 	return instance_write(in, file, line, err);
 }
 
-char *pg_standby_names(const struct instance *in, nodeset set)
+char *pg_standby_names(const struct instance *in, struct ack_set set)
 {
 	struct buf text = { 0 };
 
-	FOR_EACH_NODE(id, set)
-		buf_printf(&text, "%s\"%s\"", text.len ? ", " : "ANY 1 (", in->names[id] ?: "?");
-	buf_puts(&text, set ? ")" : "");
+	FOR_EACH_NODE(id, set.members) {
+		buf_printf(&text, text.len ? ", " : "ANY %d (", set.acks);
+		buf_printf(&text, "\"%s\"", in->names[id] ?: "?");
+	}
+	buf_puts(&text, set.members ? ")" : "");
 	return buf_take(&text);
 }
 

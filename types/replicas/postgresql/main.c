@@ -29,6 +29,7 @@ int main(int argc, char **argv)
 		.follow = pg_follow,
 		.look_upstream = pg_look_upstream,
 		.promote = pg_promote,
+		.counts_acks = true,
 		.wait_for = pg_wait_for,
 		.waits_for = pg_waits_for,
 		.look_at_replicas = pg_look_at_replicas,

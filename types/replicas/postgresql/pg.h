@@ -18,7 +18,9 @@ extern struct pg {
 	PGconn *remote;	    /* to the primary */
 	uint32_t remote_node;
 	uint32_t upstream; /* 0: the server follows nobody */
-	nodeset waited;
+	struct ack_set waited;
+	/* After `acks` has risen: a sender that has sent beyond this position counts anew.  0: all do. */
+	uint64_t recounted;
 	bool raised;	     /* some limits are above their settings, as a replica needs them */
 	bool cold;	     /* it has started without hot_standby */
 	bool empty_timeline; /* at the last position, the server had the history of a later timeline */
@@ -64,7 +66,7 @@ long pg_data_version(const struct instance *in);	       /* 0: unknown */
 char *pg_program(const struct instance *in, const char *name); /* its path; caller frees */
 char *pg_conninfo(const struct instance *in, uint32_t node, const char *password_file,
 		  const char *application);
-char *pg_standby_names(const struct instance *in, nodeset set);
+char *pg_standby_names(const struct instance *in, struct ack_set set);
 int pg_write_password(const struct instance *in, const char *file, uint32_t node, struct err *err);
 void pg_add_line(struct buf *text, const char *name, const char *value);	   /* of postgresql.conf */
 bool pg_is_own_setting(const char *name);					   /* the cluster sets it */
@@ -120,10 +122,10 @@ void pg_end_delays(struct instance *in); /* ends the sessions and the pause that
 
 /* ---- primary.c ---- */
 
-int pg_promote(struct instance *in, const struct log_position *from, uint64_t major, nodeset set,
+int pg_promote(struct instance *in, const struct log_position *from, uint64_t major, struct ack_set set,
 	       int64_t end_ms, struct err *err);
-int pg_wait_for(struct instance *in, nodeset set, struct err *err);
-int pg_waits_for(struct instance *in, nodeset set, struct err *err);
+int pg_wait_for(struct instance *in, struct ack_set set, struct err *err);
+int pg_waits_for(struct instance *in, struct ack_set set, struct err *err);
 int pg_look_at_replicas(struct instance *in, struct replicas *ret, struct err *err);
 void pg_prepare_stop(struct instance *in, int64_t end_ms);
 bool pg_end_sessions(struct instance *in, int64_t end_ms);

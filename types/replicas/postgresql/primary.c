@@ -99,7 +99,7 @@ static int start_cold(struct instance *in, int64_t end_ms, struct err *err)
 }
 
 static int promote_server(struct instance *in, const struct log_position *from, uint32_t timeline,
-			  nodeset set, int64_t end_ms, struct err *err)
+			  struct ack_set set, int64_t end_ms, struct err *err)
 {
 	int r;
 
@@ -114,7 +114,7 @@ static int promote_server(struct instance *in, const struct log_position *from, 
 	return await(in, is_promoted, from, end_ms, err);
 }
 
-int pg_promote(struct instance *in, const struct log_position *from, uint64_t major, nodeset set,
+int pg_promote(struct instance *in, const struct log_position *from, uint64_t major, struct ack_set set,
 	       int64_t end_ms, struct err *err)
 {
 	int r = pg.raised ? -ECHILD : promote_server(in, from, (uint32_t)major, set, end_ms, err);
@@ -156,21 +156,25 @@ static int run_checkpoints(struct instance *in, struct err *err)
 
 /* ---- the replicas that commits wait for ---- */
 
+#define NOT_READ UINT64_MAX
+
 /* Whether commits wait at all is set by the checkpointer, which reads its settings between two checkpoints.
  * The one that runs may have begun just before the signal. */
-int pg_wait_for(struct instance *in, nodeset set, struct err *err)
+int pg_wait_for(struct instance *in, struct ack_set set, struct err *err)
 {
-	bool begins = set && !pg.waited;
+	bool begins = set.acks && !pg.waited.acks;
 	pid_t checkpointer;
 	int r;
 
+	if (set.acks > MAX(pg.waited.acks, 1))
+		pg.recounted = NOT_READ;
 	pg.waited = set;
 	r = pg_reload(in, err);
 	if (r < 0 || !begins)
 		return r;
 	checkpointer = pg_find_process(in, "checkpointer", NULL);
 	if (!checkpointer || kill(checkpointer, SIGHUP) < 0) {
-		pg.waited = 0;
+		pg.waited = one_of(0);
 		return err_set(err, -ESRCH, "the server has no checkpointer");
 	}
 	pg_close(&pg.background);
@@ -178,16 +182,36 @@ int pg_wait_for(struct instance *in, nodeset set, struct err *err)
 	return 0;
 }
 
-/* Each sender takes a new setting in its own time. */
-int pg_waits_for(struct instance *in, nodeset set, struct err *err)
+/* A new session has the new setting only when the server has signalled it to all senders.  Each reads it
+ * after its next piece of log, before it takes another answer.  The checkpoint writes such a piece. */
+static int begin_recount(struct instance *in, const char *names, struct err *err)
 {
-	static const char sql[] = "select current_setting('synchronous_standby_names') union all"
-				  " select application_name from pg_stat_replication where sync_priority > 0";
+	_cleanup_rows_ PGresult *rows = NULL;
+	int r;
+
+	pg_close(&pg.own);
+	r = pg_ask(in, "select current_setting('synchronous_standby_names'), pg_current_wal_flush_lsn()",
+		   &rows, err);
+	if (r == 0 && streq(PQgetvalue(rows, 0, 0), names)) {
+		pg.recounted = lsn_parse(PQgetvalue(rows, 0, 1));
+		pg.checkpoints = 1;
+	}
+	return r;
+}
+
+/* Each sender takes a new setting in its own time. */
+int pg_waits_for(struct instance *in, struct ack_set set, struct err *err)
+{
+	static const char sql[] =
+		"select current_setting('synchronous_standby_names'), null union all"
+		" select application_name, sent_lsn from pg_stat_replication where sync_priority > 0";
 	_cleanup_free_ char *names = pg_standby_names(in, set);
 	_cleanup_rows_ PGresult *rows = NULL;
 	bool in_force = false, stranger = false;
 	int r = run_checkpoints(in, err);
 
+	if (r == 1 && pg.recounted == NOT_READ)
+		return begin_recount(in, names, err);
 	if (r != 1 || (r = pg_ask(in, sql, &rows, err)) < 0)
 		return r;
 	for (int i = 0; i < PQntuples(rows); i++) {
@@ -196,8 +220,11 @@ int pg_waits_for(struct instance *in, nodeset set, struct err *err)
 		if (streq(PQgetvalue(rows, i, 0), names))
 			in_force = true;
 		else
-			stranger |= !id || !nodeset_has(set, id);
+			stranger |= !id || !nodeset_has(set.members, id) ||
+				    (pg.recounted && lsn_parse(PQgetvalue(rows, i, 1)) <= pg.recounted);
 	}
+	if (in_force && !stranger)
+		pg.recounted = 0;
 	return in_force && !stranger;
 }
 
@@ -238,7 +265,7 @@ int pg_look_at_replicas(struct instance *in, struct replicas *ret, struct err *e
 				  .flushed = lsn_parse(PQgetvalue(rows, 0, 1)),
 				  .waits_as_told = streq(PQgetvalue(rows, 0, 2), names) };
 	if (!ret->waits_as_told)
-		pg.waited = 0; /* so the next set comes into force with all precautions */
+		pg.waited = one_of(0); /* so the next set comes into force with all precautions */
 	for (int i = 0; i < PQntuples(rows); i++) {
 		uint32_t id = instance_node(in, PQgetvalue(rows, i, 3));
 

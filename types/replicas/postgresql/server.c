@@ -179,7 +179,8 @@ pid_t pg_start(struct instance *in, bool failed, struct err *err)
 	_cleanup_(strlist_done) struct strlist argv = { 0 };
 	int r;
 
-	pg.waited = node_bit(in->self);
+	pg.waited = one_of(node_bit(in->self));
+	pg.recounted = 0;
 	r = prepare_data(in, err) ?: MIN(pg_write_files(in, err), 0);
 	if (r < 0)
 		return r;
