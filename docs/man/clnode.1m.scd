@@ -66,6 +66,9 @@ weights and dependencies, but no other properties of resources. After a failure,
 
 A fence agent without a *plug* gets the new name, so run *fence-test* afterwards.
 @more set@
+*site* names the nodes that may fail together, such as a rack or an availability zone; an empty value removes it. A group fails over inside its site
+first, instances spread over the sites, and *cluster check* says what the loss of each site would cost.
+
 *fence.*_LEVEL_*.agent* is the name of a fence agent, such as fence\_ipmilan. It can come from the package fence-agents, or from
 _/opt/cluster/lib/fence_, the directory for your own agents. Each *fence.*_LEVEL_*.*_NAME_ is an option of the agent. *fence.*_LEVEL_*.timeout* is in
 seconds (default 60; 0 means the default). An option that the agent does not declare is refused. The agent also gets *nodename*, and the name of the node as *plug* if it

@@ -22,6 +22,8 @@ stay unused. For a DID name that is partition 2, if there is one.
 
 *-a* chooses among the claimed disks that all nodes can use: a fenced one, else a partitioned one, else an empty one that is in no device group; of several the
 smallest. It does nothing if the cluster has a quorum device.
+@more set@
+The site is only for forecasts: *cluster check* and *cluster simulate* take the device to be lost with it.
 @more disable@
 They stay in the configuration. A fenced disk that was added by its DID name cannot be disabled; remove it instead.
 @more export@

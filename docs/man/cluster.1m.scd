@@ -50,7 +50,7 @@ cluster; that of *clresourcegroup export* or *cluster export -t* is refused.
 @more create@
 With *--nodes*, run the command once, on one of the machines or on another one with the same release. It logs in to each other machine by *ssh*(1), with
 your keys and your configuration; a user other than root needs *sudo*(8) without a password there. The names become the node names. The cluster is
-named _cluster_ unless you give a name.
+named _cluster_ unless you give a name. *--sites* names the site of each node, as *clnode set -p site=* does later; with *-i* a node has the member _site_.
 
 The interconnect is up to two private IPv4 networks in which all machines have an address. A network is not private if it has the default route, the
 address of a host name, or the ssh connection. Without a private network the command takes a public one; one network gets a warning. *--networks*
@@ -121,6 +121,7 @@ runs by itself after a node has joined, and once a day. A node that is not fit c
 *simulate* warns of it. Users without the right to operate get the findings of the last check.
 
 It also reports each node that has no watchdog, or one whose timeout is too long for heartbeat\_timeout. With fencing\_policy=required no node needs one.
+If nodes have sites, it simulates the loss of each, and reports what would not go on.
 It reports if this node cannot park, and exits with 1 if there is a finding. See *failfastd*(1m).
 @more check-removal@
 Run it on the machine that will lose the device. DEVICE is a network adapter (_eth0_), a disk (_/dev/sdb_), a PCI card (_0000:03:00.0_), a processor (_cpu1_) or a
@@ -207,6 +208,8 @@ This needs no running cluster.
 @more shutdown@
 Asks for confirmation, unless *-y* is given. Does the same as *scshutdown*(1m).
 @more simulate@
+*--site* is a crash of the nodes of that site, and the loss of its quorum devices.
+
 Nothing is changed in the cluster. The output first shows which side has quorum: the certain votes of each side, and the effect of a quorum device. If two
 sides could take the device, the side that runs more services tries first. Nodes without quorum stop their services. Then follow the decisions with their reasons,
 the methods and the states, step by step, with the time since the event. The end shows where each group is, how long it was interrupted, and the total.

@@ -17,6 +17,8 @@ Every resource group has all of these properties.
 If the hard load limits (*clnode*(1m)) leave no room for a group, it displaces groups of lower Priority, first those with Preemption\_mode
 No\_cost. Groups with Preemption\_mode Never or with RG\_system are not displaced, nor are suspended and quiesced groups.
 
+A group with a Site leaves a node of another site, and stays offline if its site has no node left. A group that elects its node cannot have one.
+
 Programs wait while a cluster file system or a global device moves to another server. Groups with Global\_resources\_used \* are _frozen_ meanwhile: the time
 limits of their methods stand still, for at most 10 minutes a method, and RG\_is\_frozen is TRUE. Their fault monitors and failovers go on. A group is not
 frozen if no node can run the server, or if dependencies or affinities connect it with the group of the server.

@@ -38,6 +38,7 @@ static const struct field node_fields[INFRA_NODE_COUNT] = {
 	[NODE_PRIVATE_NAME]    = { "properties.private_hostname", "" },
 	[NODE_STANDBY]         = { "properties.standby", "" },
 	[NODE_ADDED_BY]        = { "properties.added_by", "" },
+	[NODE_SITE]            = { "properties.site", "" },
 };
 static const struct field link_fields[INFRA_LINK_COUNT] = {
 	[LINK_ADAPTER]   = { "name", "" },
@@ -52,6 +53,7 @@ static const struct field device_fields[INFRA_DEVICE_COUNT] = {
 	[DEVICE_TYPE]        = { "properties.type", "" },
 	[DEVICE_ACCESS_MODE] = { "properties.access_mode", "" },
 	[DEVICE_ADDED_BY]    = { "properties.added_by", "" },
+	[DEVICE_SITE]        = { "properties.site", "" },
 };
 
 /* ---- keys; only from parts that users cannot choose, so their length is limited ---- */

@@ -491,6 +491,20 @@ static int read_limit(struct scenario *s, const char *text)
 	return 0;
 }
 
+/* "north a b" */
+static int read_site(struct scenario *s, const char *text)
+{
+	_cleanup_(strlist_done) struct strlist w = { 0 };
+
+	words_of(text, &w);
+	for (size_t i = 1; i < w.n; i++) {
+		if (!node_of(s, w.v[i]))
+			return bad(s, "SITE NODE...");
+		ju_set_strf(s->infra, w.v[0], "cluster.nodes.%u.properties.site", node_of(s, w.v[i]));
+	}
+	return 0;
+}
+
 /* "a=30 b=20" */
 static int read_positions(struct scenario *s, const char *text)
 {
@@ -535,7 +549,7 @@ static void load_tables(struct scenario *s)
 	uint64_t gen = 1;
 	json_t *v;
 
-	infra_set_cluster(s->infra, CLUSTER_LEVEL, "2");
+	infra_set_cluster(s->infra, CLUSTER_LEVEL, *infra_node(s->infra, 1, NODE_SITE) ? "3" : "2");
 	simulation_table(s->r, "infrastructure", gen++, s->infra);
 	for (size_t i = 0; i < ARRAY_SIZE(types); i++) {
 		_cleanup_free_ char *full = xstrdup(type_name(types[i].name));
@@ -958,6 +972,8 @@ static int read_line(struct scenario *s, const char *line)
 		return bad(s, "not \"KEY: ...\"");
 	if (streq(key, "why"))
 		return snprintf(s->why, sizeof s->why, "%s", rest) > 0 ? 0 : bad(s, "why it must be so is missing");
+	if (streq(key, "site"))
+		return read_site(s, rest);
 	if (streq(key, "policy"))
 		return snprintf(s->policy, sizeof s->policy, "%s", rest) > 0 ? 0 : bad(s, "the policy is missing");
 	if (streq(key, "nodes"))

@@ -319,6 +319,8 @@ void initial_disk(json_t *disk)
 		_cleanup_free_ char *key = xasprintf("cluster.nodes.%u.name", id), *name = xasprintf("node%u", id);
 
 		ju_set_str(infra, key, name);
+		if (w.seed % 4 == 1)
+			put(infra, (id + 1) / 2, "cluster.nodes.%u.properties.site", id);
 		if (w.load_limit)
 			put(infra, w.load_limit, "cluster.nodes.%u.loadlimits.mem.hard", id);
 		if (w.fencing) {

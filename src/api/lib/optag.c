@@ -436,6 +436,7 @@ static const struct optag table[] = {
 	GPROP("RG_SLM_PSET_TYPE", STRING, "RG_SLM_pset_type"),
 	GPROP("PREEMPTION_MODE", STRING, "Preemption_mode"),
 	GPROP("TAKEOVER_AFTER", STRING, "Takeover_after"),
+	GPROP("SITE", STRING, "Site"),
 	GPROP("NODELIST", STRARRAY, "Nodelist"),
 	{ "RESOURCE_LIST", GROUP, .out = OPTAG_STRARRAY, .value = field, .key = "resources" },
 	GPROP("RG_DEPENDENCIES", STRARRAY, "RG_dependencies"),

@@ -211,12 +211,14 @@ static const struct option_info simulate_options[] = {
 	{ '3', "crash", "NODE[,..]", "these nodes crash at the same time" },
 	{ '4', "cut", "NODE[,..]",   "these nodes and the others lose contact" },
 	{ '6', "leave", "NODE[,..]", "these nodes are shut down in order" },
+	{ '8', "site", "SITE",       "the nodes and quorum devices of this site are lost" },
 	JSON,
 };
 static const struct form simulate_forms[] = {
 	{ "3", "2", NULL, PRIVILEGE_NONE, "simulate a crash of nodes", cluster_simulate },
 	{ "4", "2", NULL, PRIVILEGE_NONE, "simulate a network split", cluster_simulate },
 	{ "6", "2", NULL, PRIVILEGE_NONE, "simulate an orderly shutdown of nodes", cluster_simulate },
+	{ "8", "2", NULL, PRIVILEGE_NONE, "simulate the loss of a site", cluster_simulate },
 };
 static const struct option_info timers_options[] = {
 	{ '4', "takeover-time", "MS", "use this value instead of the one of the cluster" },

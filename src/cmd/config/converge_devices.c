@@ -83,6 +83,8 @@ static bool same_properties(const struct converge *c, json_t *wanted /* taken */
 	json_object_foreach(c->file->is_old_text ? now : NULL, key, v)
 		if (export_lacked(key) && !json_object_get(wanted, key))
 			json_object_set(wanted, key, v);
+	json_object_del(wanted, "site");
+	json_object_del(now, "site");
 	secret_hide(wanted);
 	secret_hide(now);
 	same = json_equal(wanted, now);
@@ -117,6 +119,7 @@ static void put_device(struct converge *c, unsigned id)
 {
 	const json_t *file = file_cluster(c);
 	const char *name = infra_device(file, id, DEVICE_NAME), *state = infra_device(file, id, DEVICE_STATE);
+	const char *site = infra_device(file, id, DEVICE_SITE);
 	unsigned is = infra_find_device(present_cluster(c), name);
 
 	if (is && !is_same_device(c, id, is)) {
@@ -130,6 +133,9 @@ static void put_device(struct converge *c, unsigned id)
 				      device_properties(file, id), node_names(c, file, ports_of(file, id))),
 			  "add quorum device", name)))
 		return;
+	if (is && !streq(site, infra_device(present_cluster(c), is, DEVICE_SITE)))
+		step(c, ju_pack("{ss,ss,s{ss}}", "op", "quorum_set", "name", name, "props", "site", site),
+		     "set the site of quorum device", name);
 	if (streq(state, is ? infra_device(present_cluster(c), is, DEVICE_STATE) : "enabled"))
 		return;
 	if (streq(state, "enabled"))

@@ -44,6 +44,27 @@ static const char *status_text(const struct objects *objects, const struct resou
 				  : "-";
 }
 
+static void print_exposure(const struct database *db, const char *exposure)
+{
+	const char *waits = resource_prop(db->config, "Wait_for")->value;
+
+	(void)printf("%s\n", exposure);
+	if (strieq(resource_prop(db->config, "Durability")->value, "ASYNC"))
+		(void)printf("That is the price of Durability=ASYNC.\n");
+	else if (strieq(waits, "OWN_SITE"))
+		(void)printf("That is the price of Wait_for=OWN_SITE; ENOUGH_REPLICAS makes commits slower "
+			     "and safer.\n");
+	else if (strieq(waits, "ENOUGH_REPLICAS"))
+		(void)printf(
+			"Commits cannot wait for more: %sit takes working replicas, also in another site.\n",
+			strstr(db->config->type, "mariadb") ? "MariaDB takes the answer of one replica, and "
+							    : "");
+	else
+		(void)printf("To let commits wait for enough replicas: %scluster database set -p "
+			     "Wait_for=ENOUGH_REPLICAS %s\n",
+			     *waits ? "" : "scversions -c, then ", db->config->name);
+}
+
 static void print_database(const struct objects *objects, const struct database *db, const json_t *forecast)
 {
 	static const struct cl_column columns[] = {
@@ -65,6 +86,8 @@ static void print_database(const struct objects *objects, const struct database 
 	}
 	cl_table_print(&table);
 	(void)printf("%s\n", ju_str(forecast, "text", ""));
+	if (ju_str(forecast, "exposure", NULL))
+		print_exposure(db, ju_str(forecast, "exposure", ""));
 }
 
 static json_t *database_json(const struct database *db, json_t *forecast)

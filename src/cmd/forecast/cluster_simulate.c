@@ -1,4 +1,4 @@
-/* cluster simulate: nodes crash, are cut off, or leave.  clusterd answers which side survives (Split), by the present votes and quorum devices.  A
+/* cluster simulate: nodes or a site crash; nodes are cut off, or leave.  clusterd answers which side survives (Split), by the present votes and quorum devices.  A
  * simulation shows what happens to the groups (simulate.h). */
 #include <stdio.h>
 
@@ -6,10 +6,11 @@
 #include "cmd/common/client.h"
 #include "cmd/cluster/cluster.h"
 #include "cmd/forecast/simulate.h"
+#include "cmd/forecast/site_loss.h"
 #include "cmd/common/print.h"
 #include "observe/events/status.h"
 
-static const struct { char letter; const char *kind; } events[] = { { '3', "crash" }, { '4', "cut" }, { '6', "leave" } };
+static const struct { char letter; const char *kind; } events[] = { { '3', "crash" }, { '4', "cut" }, { '6', "leave" }, { '8', "crash" } };
 
 /* The nodes that can reach each other, and the answer of clusterd about them.  Without nodes there is no answer. */
 struct side { nodeset nodes; const struct split_reply *split; bool survives; };
@@ -53,14 +54,31 @@ static int read_nodes(const struct cmdline *line, const struct simulate *f, char
 	return EXIT_OK;
 }
 
-static int ask_split(const struct cmdline *line, const struct simulate *f, nodeset nodes, nodeset others, struct side *ret)
+/* The members and the quorum devices of a site. */
+static int read_site(const struct cmdline *line, const struct simulate *f, const char *site, nodeset *ret, json_t *devices)
+{
+	const struct status_reply *status = simulate_status(f);
+	_cleanup_free_ char *reason = xasprintf("no node or quorum device is in site \"%s\"; clnode show lists the sites", site);
+
+	if (!*site || (!FIND(status->nodes, site, site) && !FIND(status->quorum.devices, site, site)))
+		return command_failed(line, EXIT_NO_OBJECT, "simulate", reason);
+	FOR_ALL(node, status->nodes)
+		*ret |= streq(node->site, site) ? node_bit((uint32_t)node->id) & simulate_members(f) : 0;
+	FOR_ALL(device, status->quorum.devices)
+		if (streq(device->site, site))
+			ju_push(devices, ju_string(device->name));
+	return EXIT_OK;
+}
+
+static int ask_split(const struct cmdline *line, const struct simulate *f, nodeset nodes, nodeset others, json_t *lost, struct side *ret)
 {
 	const char *fate;
 	int r;
 
 	if (!nodes)
 		return EXIT_OK;
-	r = CLIENT_READ(line, "ask which side survives", "Split", ju_pack("{so,so}", "side", names_of(f, nodes), "others", names_of(f, others)),
+	r = CLIENT_READ(line, "ask which side survives", "Split",
+			ju_pack("{so,so,sO*}", "side", names_of(f, nodes), "others", names_of(f, others), "lost", json_array_size(lost) ? lost : NULL),
 			split_reply, &ret->split);
 	if (r != EXIT_OK)
 		return r;
@@ -92,13 +110,14 @@ static void print_side(const struct simulate *f, const struct side *side)
 }
 
 /* The fate of the nodes; *ret_dead: nodes that die, at once or because their side has no quorum. */
-static int decide_fates(const struct cmdline *line, const struct simulate *f, char event, nodeset nodes, struct side sides[SIDES], nodeset *ret_dead)
+static int decide_fates(const struct cmdline *line, const struct simulate *f, char event, nodeset nodes, json_t *lost, struct side sides[SIDES],
+			nodeset *ret_dead)
 {
 	nodeset rest = simulate_members(f) & ~nodes;
-	int r = ask_split(line, f, rest, event == '4' ? nodes : 0, &sides[0]);
+	int r = ask_split(line, f, rest, event == '4' ? nodes : 0, lost, &sides[0]);
 
 	if (r == EXIT_OK && event == '4')
-		r = ask_split(line, f, nodes, rest, &sides[1]);
+		r = ask_split(line, f, nodes, rest, lost, &sides[1]);
 	*ret_dead = (sides[0].survives ? 0 : rest) | (sides[1].survives ? 0 : nodes);
 	return r;
 }
@@ -133,52 +152,84 @@ static json_t *sides_json(const struct simulate *f, const struct side sides[SIDE
 	return list;
 }
 
-static void print_all(const struct cmdline *line, const struct simulate *f, const char *kind, nodeset nodes, const struct side sides[SIDES])
+struct outcome { struct simulate *f; nodeset nodes; struct side sides[SIDES]; };
+
+static void outcome_done(struct outcome *o)
 {
-	_cleanup_free_ char *names = text_of(f, nodes);
+	for (size_t i = 0; i < SIDES; i++)
+		shape_free(o->sides[i].split);
+	simulate_free(o->f);
+}
 
-	if (cmdline_has(line, OPT_JSON)) {
-		json_t *sum = simulate_json(f);
+/* site: NULL, unless the event is its loss. */
+static int find_outcome(const struct cmdline *line, char event, const char *site, struct outcome *o)
+{
+	_cleanup_json_ json_t *lost = json_array();
+	nodeset dead = 0;
+	int r = site ? read_site(line, o->f, site, &o->nodes, lost) : read_nodes(line, o->f, event, &o->nodes);
 
-		ju_set_str(sum, "event", kind);
-		ju_set_new(sum, "nodes", names_of(f, nodes));
-		ju_set_new(sum, "sides", sides_json(f, sides));
-		print_json(sum);
-		json_decref(sum);
-		return;
-	}
-	(void)printf("%s: %s. This is a simulation.\n", kind, names);
+	if (r == EXIT_OK && event == '4' && o->nodes == simulate_members(o->f))
+		r = command_usage(line, "--cut needs the nodes of one side; these are all members");
+	if (r == EXIT_OK)
+		r = decide_fates(line, o->f, event, o->nodes, lost, o->sides, &dead);
+	if (r == EXIT_OK)
+		simulate_event(o->f, event, o->nodes, dead);
+	return r;
+}
+
+static json_t *outcome_json(const struct outcome *o, const char *kind, const char *site)
+{
+	json_t *sum = simulate_json(o->f);
+
+	ju_set_str(sum, "event", kind);
+	if (site)
+		ju_set_str(sum, "site", site);
+	ju_set_new(sum, "nodes", names_of(o->f, o->nodes));
+	ju_set_new(sum, "sides", sides_json(o->f, o->sides));
+	return sum;
+}
+
+static void print_outcome(const struct outcome *o, const char *kind, const char *site)
+{
+	_cleanup_free_ char *names = text_of(o->f, o->nodes);
+
+	if (site)
+		(void)printf("Site %s is lost%s%s. This is a simulation.\n", site, o->nodes ? ", with " : "", names);
+	else
+		(void)printf("%s: %s. This is a simulation.\n", kind, names);
 	(void)printf("Quorum:\n");
 	for (size_t i = 0; i < SIDES; i++)
-		if (sides[i].nodes)
-			print_side(f, &sides[i]);
-	if (!sides[0].nodes && !sides[1].nodes)
+		if (o->sides[i].nodes)
+			print_side(o->f, &o->sides[i]);
+	if (!o->sides[0].nodes && !o->sides[1].nodes)
 		(void)printf("  no node is left\n");
-	simulate_print(f);
+	simulate_print(o->f);
+}
+
+int simulate_site(const struct cmdline *line, const char *site, json_t **ret)
+{
+	_cleanup_(outcome_done) struct outcome o = { 0 };
+	int r = simulate_new_untimed(line, &o.f) ?: find_outcome(line, '8', site, &o);
+
+	if (r == EXIT_OK)
+		*ret = outcome_json(&o, "crash", site);
+	return r;
 }
 
 int cluster_simulate(const struct cmdline *line)
 {
-	struct simulate *f = NULL;
-	struct side sides[SIDES] = { 0 };
-	nodeset nodes = 0, dead = 0;
+	_cleanup_(outcome_done) struct outcome o = { 0 };
+	_cleanup_json_ json_t *sum = NULL;
+	const char *site = cmdline_get(line, '8');
 	size_t e = 0;
-	int r = simulate_new(line, &f);
+	int r;
 
 	while (!cmdline_has(line, events[e].letter))
 		e++;
-	if (r == EXIT_OK)
-		r = read_nodes(line, f, events[e].letter, &nodes);
-	if (r == EXIT_OK && events[e].letter == '4' && nodes == simulate_members(f))
-		r = command_usage(line, "--cut needs the nodes of one side; these are all members");
-	if (r == EXIT_OK)
-		r = decide_fates(line, f, events[e].letter, nodes, sides, &dead);
-	if (r == EXIT_OK) {
-		simulate_event(f, events[e].letter, nodes, dead);
-		print_all(line, f, events[e].kind, nodes, sides);
-	}
-	for (size_t i = 0; i < SIDES; i++)
-		shape_free(sides[i].split);
-	simulate_free(f);
+	r = simulate_new(line, &o.f) ?: find_outcome(line, events[e].letter, site, &o);
+	if (r == EXIT_OK && cmdline_has(line, OPT_JSON))
+		print_json(sum = outcome_json(&o, events[e].kind, site));
+	else if (r == EXIT_OK)
+		print_outcome(&o, events[e].kind, site);
 	return r;
 }

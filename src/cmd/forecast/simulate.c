@@ -162,7 +162,7 @@ static int begin_simulation(const struct cmdline *line, struct simulate *f)
 	return EXIT_OK;
 }
 
-int simulate_new(const struct cmdline *line, struct simulate **ret)
+static int make(const struct cmdline *line, bool timed, struct simulate **ret)
 {
 	struct simulate *f = xcalloc(1, sizeof *f);
 	_cleanup_shape_ const struct journal_reply *journal = NULL;
@@ -175,10 +175,10 @@ int simulate_new(const struct cmdline *line, struct simulate **ret)
 		r = CLIENT_READ(line, "read the status", "Status", NULL, status_reply, &f->status);
 	if (r == EXIT_OK)
 		r = client_need_current(line, "look ahead", f->status);
-	if (r == EXIT_OK)
+	if (r == EXIT_OK && timed)
 		r = CLIENT_READ(line, "read the journal", "Journal", ju_pack("{si}", "since_ms", 0), journal_reply, &journal);
 	if (r == EXIT_OK) {
-		_cleanup_shape_ const struct journal_entry_list *entries = journal_entry_list_read(journal->entries);
+		_cleanup_shape_ const struct journal_entry_list *entries = journal_entry_list_read(timed ? journal->entries : NULL);
 
 		FOR_ALL(entry, *entries)
 			remember_runs(f, entry);
@@ -191,6 +191,9 @@ int simulate_new(const struct cmdline *line, struct simulate **ret)
 	*ret = f;
 	return EXIT_OK;
 }
+
+int simulate_new(const struct cmdline *line, struct simulate **ret) { return make(line, true, ret); }
+int simulate_new_untimed(const struct cmdline *line, struct simulate **ret) { return make(line, false, ret); }
 
 struct simulation *simulate_simulation(struct simulate *f) { return f->r; }
 const struct status_reply *simulate_status(const struct simulate *f) { return f->status; }

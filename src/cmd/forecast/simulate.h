@@ -8,6 +8,7 @@
 struct simulate;
 /* EXIT_OK, or the exit code after an error message. */
 int simulate_new(const struct cmdline *line, struct simulate **ret);
+int simulate_new_untimed(const struct cmdline *line, struct simulate **ret);    /* methods take no time; it reads less */
 struct simulate *simulate_free(struct simulate *f);
 
 /* Adds requests, which run at the same time; simulate_await() then runs the simulation until the next step can follow. */

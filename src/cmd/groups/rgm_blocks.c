@@ -160,6 +160,8 @@ static void print_group(const struct group_config *group, const struct strlist *
 	}
 	if (props->n)
 		print_other_props(group, props);
+	else if (*group_prop(group, "Site"))
+		cl_row(2, "Site", group_prop(group, "Site"));
 	(void)printf("\n");
 }
 

@@ -7,6 +7,7 @@
 #define OPT_PLAN     '5' /* --dry-run; OPT_DRY_RUN would simulate requests to a running cluster */
 #define OPT_DISABLE  '6'
 #define OPT_SERVE    '8'
+#define OPT_SITES    'S'
 
 #define DISABLE_OPTION                                                                                     \
 	{                                                                                                  \

@@ -7,6 +7,7 @@ static const struct option_info create_options[] = {
 	{ OPT_NODES, "nodes", "NODE[,..]", "the machines, by the names that ssh reaches" },
 	{ OPT_NETWORKS, "networks", "NETWORK[,..]",
 	  "the interconnect, such as 10.1.0.0/24 (default: find it)" },
+	{ OPT_SITES, "sites", "SITE[,..]", "the site of each node, in the order of --nodes" },
 	DISABLE_OPTION,
 	{ 'i', NULL, "FILE", "description of the cluster (JSON), the same for all nodes" },
 	{ 'n', NULL, "NODE", "name of this machine in the description (default: the host name)" },
@@ -16,7 +17,7 @@ static const struct option_info create_options[] = {
 };
 /* clang-format off */
 static const struct form create_forms[] = {
-	{ "3", "4652", NULL, PRIVILEGE_CHANGE, "check these machines over ssh, make them a cluster, and start it",
+	{ "3", "4S652", NULL, PRIVILEGE_CHANGE, "check these machines over ssh, make them a cluster, and start it",
 	  cluster_create_nodes, .operands = { "clustername", 0, 1 } },
 	{ "i", "n52",  NULL, PRIVILEGE_CHANGE, "set this machine up as a node of the cluster", cluster_create },
 	{ "8", "",     NULL, PRIVILEGE_CHANGE, "take orders from the machine that creates the cluster",

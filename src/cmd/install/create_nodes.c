@@ -20,13 +20,14 @@
 
 struct order {
 	const char *name; /* NULL: not given */
-	struct strlist nodes, networks;
+	struct strlist nodes, networks, sites;
 };
 
 static void order_done(struct order *order)
 {
 	strlist_done(&order->nodes);
 	strlist_done(&order->networks);
+	strlist_done(&order->sites);
 }
 
 /* ---- the command line ---- */
@@ -71,6 +72,21 @@ static int read_networks(const struct cmdline *line, struct strlist *networks)
 	return EXIT_OK;
 }
 
+static int read_sites(const struct cmdline *line, struct order *order)
+{
+	struct err err = { 0 };
+
+	if (cmdline_list(line, OPT_SITES, &order->sites) < 0)
+		return EXIT_USAGE;
+	if (cmdline_has(line, OPT_SITES) && order->sites.n != order->nodes.n)
+		return command_usage(line, "--sites takes one site for each of the %zu nodes, such as a,a,b",
+				     order->nodes.n);
+	FOR_ALL(site, order->sites)
+		if (infrastructure_check_name("site", site, &err) < 0)
+			return command_usage(line, "%s", err.text);
+	return EXIT_OK;
+}
+
 static bool is_host(const char *name)
 {
 	struct addrinfo *found;
@@ -96,7 +112,7 @@ static int read_order(const struct cmdline *line, struct order *order)
 				     "separate the nodes by commas, "
 				     "or choose another name",
 				     order->name);
-	return code == EXIT_OK ? read_networks(line, &order->networks) : code;
+	return code ?: read_sites(line, order) ?: read_networks(line, &order->networks);
 }
 
 /* ---- the end of both cases ---- */
@@ -141,12 +157,19 @@ static int start_and_wait(struct rollout *rollout)
 
 /* ---- machines that are nodes already ---- */
 
+static void find_differences(const struct order *order, const json_t *table, struct strlist *ret)
+{
+	difference_of_names(order->name, &order->nodes, &order->networks, table, ret);
+	for (size_t i = 0; i < order->sites.n; i++)
+		difference_of_site(order->nodes.v[i], order->sites.v[i], table, ret);
+}
+
 static bool fits(const struct order *order, const json_t *table)
 {
 	_cleanup_(strlist_done) struct strlist differences = { 0 };
 
 	if (table)
-		difference_of_names(order->name, &order->nodes, &order->networks, table, &differences);
+		find_differences(order, table, &differences);
 	return table && !differences.n;
 }
 
@@ -163,7 +186,7 @@ static int check_repetition(const struct rollout *rollout, const struct order *o
 	FOR_EACH_TARGET(t, rollout)
 		same |= fits(order, t->facts->table) || fits(order, t->facts->initial);
 	if (!same) {
-		difference_of_names(order->name, &order->nodes, &order->networks, table, &differences);
+		find_differences(order, table, &differences);
 		list = strlist_join(&differences, "; ");
 		return rollout_fail(rollout, "%s already is a node of cluster %s, which differs: %s%s",
 				    node->name, name, list,
@@ -253,6 +276,8 @@ static int make_share(const struct rollout *rollout, const struct order *order, 
 
 	FOR_EACH_TARGET(t, rollout)
 		ju_push(nodes, ju_pack("{ss, so}", "name", t->name, "links", target_links(t)));
+	for (size_t i = 0; i < order->sites.n; i++)
+		ju_set_str(json_array_get(nodes, i), "site", order->sites.v[i]);
 	if (takeover_ms)
 		ju_set_int(description, "takeover_time_ms", takeover_ms);
 	json_decref(TAKE_PTR(share->table));

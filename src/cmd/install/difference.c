@@ -23,6 +23,13 @@ static void compare_node_lists(const struct strlist *asked, const json_t *presen
 						    infra_node(present, id, NODE_NAME)));
 }
 
+void difference_of_site(const char *node, const char *site, const json_t *present, struct strlist *ret)
+{
+	_cleanup_free_ char *what = xasprintf("the site of %s", node);
+
+	compare(what, site, infra_node(present, infra_find_node(present, node), NODE_SITE), ret);
+}
+
 static void compare_node(const json_t *asked, unsigned id, const json_t *present, struct strlist *ret)
 {
 	const char *name = infra_node(asked, id, NODE_NAME);
@@ -34,6 +41,8 @@ static void compare_node(const json_t *asked, unsigned id, const json_t *present
 	if (present_id != id)
 		strlist_take(ret, xasprintf("the id of %s is %u, not %u", name, present_id, id));
 	compare(votes, infra_node(asked, id, NODE_VOTES), infra_node(present, present_id, NODE_VOTES), ret);
+	if (*infra_node(asked, id, NODE_SITE))
+		difference_of_site(name, infra_node(asked, id, NODE_SITE), present, ret);
 	for (size_t k = 0; k < LINKS_MAX; k++) {
 		_cleanup_free_ char *link = xasprintf("link %zu of %s", k, name);
 		_cleanup_free_ char *adapter = xasprintf("the adapter of %s", link);

@@ -9,3 +9,4 @@ void difference_of_tables(const json_t *asked, const json_t *present, bool with_
 /* name NULL, or no networks: any will do.  The order of the nodes does not matter. */
 void difference_of_names(const char *name, const struct strlist *nodes, const struct strlist *networks,
 			 const json_t *present, struct strlist *ret);
+void difference_of_site(const char *node, const char *site, const json_t *present, struct strlist *ret);

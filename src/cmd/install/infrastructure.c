@@ -142,6 +142,8 @@ static int put_node(struct making *m, const struct described_node *node, struct 
 		return err_set(err, -EINVAL, "node %s: id %" PRId64 " is already used by another node", name, id);
 	if (json_object_get(node->json, "votes") && (!node->has.votes || votes < 0 || votes > 1))
 		return err_set(err, -EINVAL, "node %s: \"votes\" must be 0 or 1", name);
+	if (json_object_get(node->json, "site") && !infra_name_ok(node->site))
+		return err_set(err, -EINVAL, "node %s: the name of a site has letters, digits, -, _ and dots, at most %d", name, INFRA_NAME_MAX);
 	if (json_array_size(links) < 1 || json_array_size(links) > LINKS_MAX)
 		return err_set(err, -EINVAL, "node %s: \"links\" must hold 1 to %d addresses of the interconnect", name, LINKS_MAX);
 	if (m->links && m->links != json_array_size(links))
@@ -152,6 +154,7 @@ static int put_node(struct making *m, const struct described_node *node, struct 
 	m->links = json_array_size(links);
 	m->ids |= node_bit((uint32_t)id);
 	infra_set_node(m->table, (unsigned)id, NODE_NAME, name);
+	infra_set_node(m->table, (unsigned)id, NODE_SITE, node->site);
 	infra_set_node(m->table, (unsigned)id, NODE_STATE, "enabled");
 	infra_set_node(m->table, (unsigned)id, NODE_PRIVATE_NAME, private_name);
 	infra_set_node(m->table, (unsigned)id, NODE_VOTES, votes ? "1" : "0");

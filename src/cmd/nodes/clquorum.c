@@ -218,6 +218,15 @@ static int remove_quorum(const struct cmdline *line)
 	return each(line, "quorum_remove", NULL, "remove quorum device", NULL);
 }
 
+static int set_quorum(const struct cmdline *line)
+{
+	static const char *const properties[] = { "site", NULL };
+	_cleanup_json_ json_t *props = json_object(), *extra = ju_pack("{sO}", "props", props);
+
+	return props_read(line, 'p', properties, props) ?:
+	       requests_each(line, &line->operands, "quorum_set", "name", extra, "set properties of quorum device");
+}
+
 static int reset_quorum(const struct cmdline *line)
 {
 	return request_run(line, ju_pack("{ss}", "op", "quorum_reset"), "reset the quorum configuration");
@@ -263,7 +272,7 @@ static const struct form status_forms[] = {
 };
 static const struct option_info add_options[] = {
 	{ 't', "type", "TYPE", "shared_disk (the default), scsi3, iscsi or quorum_server" },
-	{ 'p', "property", "NAME=VALUE", "path, or of a quorum server qshost and port", true },
+	{ 'p', "property", "NAME=VALUE", "path, or of a quorum server qshost and port; site", true },
 	{ 'n', "node", "NODE[,..]", "nodes connected to it (default: all)" },
 	{ 'F', "force", NULL, "add it even if it holds keys of another cluster" },
 	{ 'a', "autoconfig", NULL, "choose a shared disk" },
@@ -285,6 +294,10 @@ static const struct form disable_forms[] = {
 static const struct form remove_forms[] = {
 	{ "", "tv", NULL, PRIVILEGE_CHANGE, "remove quorum devices", remove_quorum, .operands = DEVICES },
 };
+static const struct option_info set_options[] = { { 'p', "property", "site=NAME", "the site of the device; empty: none", true }, VERBOSE };
+static const struct form set_forms[] = {
+	{ "p", "v", NULL, PRIVILEGE_CHANGE, "set the site of quorum devices", set_quorum, .operands = NEW },
+};
 static const struct option_info reset_options[] = { VERBOSE };
 static const struct form reset_forms[] = {
 	{ "", "v", NULL, PRIVILEGE_CHANGE, "reset all votes of nodes and devices to their defaults", reset_quorum },
@@ -299,6 +312,7 @@ static const struct command_info subcommands[] = {
 	{ "clquorum list",    "list quorum devices and nodes",         ROWS(list_options, list_forms) },
 	{ "clquorum remove",  "remove quorum devices",                         ROWS(change_options, remove_forms) },
 	{ "clquorum reset",   "reset all votes to their defaults",              ROWS(reset_options, reset_forms) },
+	{ "clquorum set",     "set the site of quorum devices",                ROWS(set_options, set_forms) },
 	{ "clquorum show",    "show the configuration of quorum devices and votes",        ROWS(list_options, show_forms) },
 	{ "clquorum status",  "show the votes needed, present and possible",   ROWS(list_options, status_forms) },
 };

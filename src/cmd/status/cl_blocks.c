@@ -482,6 +482,8 @@ static void print_node(const struct view *view, const struct node_status *node, 
 	cl_row(2, "Enabled", streq(infra_node(view->table, id, NODE_STATE), "enabled") ? "yes" : "no");
 	for (size_t i = 0; i < ARRAY_SIZE(node_rows); i++)
 		cl_row(2, node_rows[i].label, infra_node_property(view->table, id, node_rows[i].key, node_rows[i].dflt));
+	if (node->has.site)
+		cl_row(2, "site", node->site);
 	cl_row(2, "Transport Adapter List", adapters.s ? adapters.s : "<NULL>");
 	if (verbose) {
 		_cleanup_free_ char *story = node_story(node);
@@ -537,6 +539,8 @@ void block_quorum_devices(const struct device_status_list *devices, bool verbose
 		cl_row(2, "Type", quorum_type_documented(device->type));
 		cl_row(2, "Access Mode", device->access_mode);
 		cl_row(2, "Hosts (enabled)", hosts);
+		if (device->has.site)
+			cl_row(2, "site", device->site);
 		if (verbose) {
 			_cleanup_free_ char *story = device_story(device);
 

@@ -6,6 +6,7 @@
 #include "cmd/cluster/cluster.h"
 #include "cmd/common/client.h"
 #include "cmd/common/print.h"
+#include "cmd/forecast/site_loss.h"
 #include "observe/events/checks.h"
 
 struct choice {
@@ -102,10 +103,11 @@ static int check_groups(const struct cmdline *line, const struct choice *c, cons
 
 /* Returns their number. */
 static size_t print_findings(const struct cmdline *line, const struct choice *c,
-			     const struct status_reply *status)
+			     const struct status_reply *status, const json_t *losses)
 {
 	_cleanup_json_ json_t *all = checks_find(status), *chosen = json_array();
 
+	site_findings(status, losses, all);
 	FOR_EACH_READ(finding, f, all) {
 		_cleanup_free_ char *detail = plain_text(f->detail);
 
@@ -125,6 +127,7 @@ int cluster_check(const struct cmdline *line)
 {
 	_cleanup_(choice_done) struct choice c = { 0 };
 	_cleanup_(view_done) struct view before = { 0 }, after = { 0 };
+	_cleanup_json_ json_t *losses = NULL;
 	int checked, r = read_checks(line, 'C', &c.only) ?: read_checks(line, 'E', &c.without);
 
 	if (r == EXIT_OK)
@@ -138,7 +141,9 @@ int cluster_check(const struct cmdline *line)
 	if (r != EXIT_OK)
 		return r;
 	note_absent_nodes(line, &c, after.status);
-	if (print_findings(line, &c, after.status))
+	if (wants(&c, "sites") && (r = site_losses(line, after.status, &losses)) != EXIT_OK)
+		checked = r;
+	if (print_findings(line, &c, after.status, losses))
 		return EXIT_NUMBER + 1;
 	if (checked == EXIT_OK && !cmdline_has(line, OPT_JSON))
 		puts("No findings.");

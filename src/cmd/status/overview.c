@@ -11,6 +11,8 @@
 #include "cmd/common/cl_print.h"
 #include "cmd/common/client.h"
 #include "cmd/common/output.h"
+#include "cmd/forecast/site_loss.h"
+#include "observe/events/databases.h"
 #include "observe/events/last_panic.h"
 #include "observe/events/problems.h"
 #include "observe/events/status.h"
@@ -98,10 +100,12 @@ static void add_nodes(struct buf *out, const struct view *view, bool colour)
 {
 	buf_printf(out, "Nodes\n");
 	FOR_ALL(v, view->status->nodes) {
+		const char *kept_free = *v->standby ? "standby" : v->held_until ? "evacuated" : "";
+		_cleanup_free_ char *remark = xasprintf("%s%s%s%s", *v->site ? "site " : "", v->site, *v->site && *kept_free ? ", " : "", kept_free);
 		bool joining = streq(v->state, "JOINING");
 
 		add_row(out, v->name, colour, v->member ? GREEN : joining ? YELLOW : RED,
-			  v->member ? "online" : joining ? "joining" : node_trouble(v), *v->standby ? "standby" : v->held_until ? "evacuated" : "");
+			  v->member ? "online" : joining ? "joining" : node_trouble(v), remark);
 	}
 	if (view->status->quorum.devices.n)
 		buf_printf(out, "\nQuorum devices\n");
@@ -194,6 +198,40 @@ static void add_takeovers(struct buf *out, const struct view *view)
 		add_undeclared(out, view);
 }
 
+static void add_site_losses(struct buf *out, const struct cmdline *line, const struct view *view, bool colour)
+{
+	_cleanup_json_ json_t *losses = NULL;
+	struct cmdline quiet = *line;
+
+	quiet.quiet = true;
+	if (site_losses(&quiet, view->status, &losses) != EXIT_OK)
+		buf_puts(out, "\nIf a site is lost: not known now; see cluster check -C sites\n");
+	if (json_array_size(losses))
+		buf_puts(out, "\nIf a site is lost\n");
+	FOR_EACH_READ(site_loss, loss, losses) {
+		_cleanup_free_ char *text = site_loss_text(loss), *name = plain_text(loss->site);
+
+		add_row(out, name, colour, loss->keeps_quorum && !loss->stranded.n ? PLAIN : YELLOW, text, "");
+	}
+}
+
+static void add_exposures(struct buf *out, const struct screen *screen, const struct view *view, const json_t *explain)
+{
+	_cleanup_json_ json_t *forecasts = database_forecasts(view->status, explain);
+	const char *name;
+	json_t *forecast;
+
+	json_object_foreach(forecasts, name, forecast) {
+		const char *exposure = ju_str(forecast, "exposure", NULL);
+		_cleanup_free_ char *text = exposure ? xasprintf("%s See cluster database status %s", exposure, name) : NULL;
+
+		if (!exposure)
+			continue;
+		buf_printf(out, "\nDatabase %s\n", name);
+		add_marked(out, screen, YELLOW, "-", text);
+	}
+}
+
 static void add_unknown(struct buf *out, const struct status_reply *status, bool colour)
 {
 	if (status->nodes.n)
@@ -273,8 +311,11 @@ void overview_print(const struct cmdline *line, const struct view *view)
 
 	overview_write(&out, &screen, view, problems);
 	client_forget_stale();
-	if (status_is_current(view->status))
+	if (status_is_current(view->status)) {
 		add_takeovers(&out, view);
+		add_site_losses(&out, line, view, screen.colour);
+		add_exposures(&out, &screen, view, explain);
+	}
 	if (screen.colour)
 		output_allow_controls();
 	(void)fputs(out.s, stdout);

@@ -42,6 +42,7 @@ static const struct schema_row rows[] = {
 	{ INFRA, NODE "properties.quorum_vote",        SCHEMA_NUMBER, 0, 1, NULL, "the votes of the node" },
 	{ INFRA, NODE "properties.standby",            SCHEMA_WORD, 0, 0, "yes,strict",
 	  "yes: groups start here only if no other node is left; strict: never" },
+	{ INFRA, NODE "properties.site",               SCHEMA_TEXT, 0, 0, NULL, "the nodes of a site may fail together" },
 	{ INFRA, NODE "fence.<n>.agent",               SCHEMA_NAME, 0, 0, NULL, "the fence agent of the node" },
 	{ INFRA, NODE "fence.<n>.<property>",          SCHEMA_TEXT, 0, 0, NULL, "a parameter of the fence agent" },
 	{ INFRA, NODE "fence.<n>.<n>.<property>",      SCHEMA_TEXT, 0, 0, NULL, "the same for a further device of that level" },

@@ -237,6 +237,8 @@ struct cmm_side {
 	uint64_t decided_by;            /* TAKES_DEVICE, RACES: devices (bit id) that it has to win */
 };
 struct cmm_side cmm_side(const struct cmm *cmm, nodeset side, nodeset others);
+/* The same if nobody can take these devices: bit 1 << id. */
+struct cmm_side cmm_side_without(const struct cmm *cmm, nodeset side, nodeset others, uint64_t lost);
 
 struct cmm_device_view {
 	bool     held;                  /* its votes count for this view */

@@ -14,6 +14,7 @@
 #include "core/ops/nodetable.h"
 #include "core/ops/ops.h"
 #include "core/ops/votesteps.h"
+#include "core/rgm/sites.h"
 
 /* ---- the table ---- */
 
@@ -25,6 +26,17 @@ uint32_t change_need_node(struct change *r, context *c)
 	if (!id)
 		change_refuse(r, SCHA_ERR_NODE, "node %s is not in the configuration", name);
 	return id;
+}
+
+static void check_site(struct change *r, context *c, const char *site)
+{
+	struct err err = { 0 };
+
+	if (*site && !infra_name_ok(site))
+		change_refuse(r, SCHA_ERR_INVAL, "\"%s\" is not a valid name of a site: use letters, digits, -, _ and dots, at most %d", site,
+			      INFRA_NAME_MAX);
+	else if (*site && ops_need_level_3("a site", c->table, &err) < 0)
+		change_refuse(r, SCHA_ERR_STATE, "%s", err.text);
 }
 
 /* ---- votes ---- */
@@ -72,7 +84,7 @@ static void put_props(struct change *r, json_t *goal, uint32_t id)
 	json_t *v;
 
 	json_object_foreach(r->op->args.props, key, v) {
-		if (!devicetable_is_for_quorumd(key) && !streq(key, "gdevname") && !streq(key, "access_mode"))
+		if (!devicetable_is_for_quorumd(key) && !streq(key, "gdevname") && !streq(key, "access_mode") && !streq(key, "site"))
 			change_refuse(r, SCHA_ERR_PROP, "property %s of a quorum device cannot be set", key);
 		infra_set_device_property(goal, id, key, json_string_value(v));
 	}
@@ -111,6 +123,7 @@ static void put_new_device(struct change *r, context *c, json_t *goal)
 	uint32_t id = devicetable_free_id(c->table);
 
 	check_new_device(r, c, name, type);
+	check_site(r, c, ju_str(r->op->args.props, "site", ""));
 	if (r->error[0])
 		return;
 	infra_set_device(goal, id, DEVICE_NAME, name);
@@ -139,6 +152,19 @@ void aim_quorum_add(struct change *r, context *c, json_t *goal)
 		enable_device(goal, id);
 	else
 		put_new_device(r, c, goal);
+}
+
+void aim_quorum_set(struct change *r, context *c, json_t *goal)
+{
+	uint32_t id = need_device(r, c);
+	const char *site = ju_str(r->op->args.props, "site", NULL);
+
+	if (!site || json_object_size(r->op->args.props) > 1)
+		change_refuse(r, SCHA_ERR_PROP, "only the property site of a quorum device can be set; for others, remove it and add it again");
+	else
+		check_site(r, c, site);
+	if (!r->error[0])
+		infra_set_device(goal, id, DEVICE_SITE, site);
 }
 
 static unsigned voting_nodes(const json_t *table)
@@ -548,6 +574,7 @@ static const char *node_property(const char *name)
 		{ "private_hostname",       PRIVATE_NAME },
 		{ "reboot_on_path_failure", "properties.reboot_on_path_failure" },
 		{ "standby",                "properties.standby" },
+		{ "site",                   "properties.site" },
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(props); i++)
@@ -591,7 +618,11 @@ void aim_node_set(struct change *r, context *c, json_t *goal)
 		}
 		if (!fence && streq(property, PRIVATE_NAME) && *value)
 			check_private_name(r, c, id, value);
+		if (streq(name, "site"))
+			check_site(r, c, value);
 		infra_set_node_at(goal, id, fence ? name : property, !*value && !fence && streq(property, PRIVATE_NAME) ? dflt : value);
+		if (streq(name, "site") && !r->error[0] && site_check_nodes(r->op->ops->rgm, goal, &err) < 0)
+			change_refuse(r, SCHA_ERR_STATE, "%s", err.text);
 	}
 }
 

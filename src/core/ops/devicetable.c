@@ -42,7 +42,7 @@ bool devicetable_fencing_fits(const char *value)
 
 bool devicetable_is_for_quorumd(const char *property)
 {
-	static const char *const ours[] = { "votecount", "type", "added_by", "gdevname", "access_mode", "role", "default_fencing" };
+	static const char *const ours[] = { "votecount", "type", "added_by", "gdevname", "access_mode", "role", "default_fencing", "site" };
 
 	return !IS_ONE_OF(property, ours) && strncmp(property, "path_", 5) != 0;
 }

@@ -9,6 +9,7 @@
 #include "core/rgm/last_wishes.h"
 #include "core/rgm/load.h"
 #include "core/rgm/placement.h"
+#include "core/rgm/sites.h"
 
 #include <errno.h>
 #include <stdarg.h>
@@ -44,7 +45,10 @@ static int check_nodes(const struct rgm *rgm, struct op *op, const struct rgm_rg
 	char why[WHY_NOT_SIZE];
 
 	for (uint32_t id = nodeset_next(nodes, 0); id; id = nodeset_next(nodes, id))
-		if (rgm->node[id].cut_off && rg_needs_network(rg) && rg->all.on[id].state == RG_OFFLINE)
+		if (rg_is_kept_off(rg, id))
+			return op_fail(op, SCHA_ERR_STATE, "resource group %s is kept in site %s, and %s is not there; change its property Site",
+				       rg->name, rg_prop(rg, "Site"), rgm_node_name(rgm, id));
+		else if (rgm->node[id].cut_off && rg_needs_network(rg) && rg->all.on[id].state == RG_OFFLINE)
 			return op_fail(op, SCHA_ERR_STATE, "%s has no public network now, so clients could not reach resource group %s there",
 				       rgm_node_name(rgm, id), rg->name);
 		else if (rg_excluded(rgm, rg, id, why))

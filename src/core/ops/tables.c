@@ -22,6 +22,7 @@
 #include "core/ops/fence_settings.h"
 #include "core/rgm/deps.h"
 #include "core/rgm/record.h"
+#include "core/rgm/sites.h"
 
 struct change {
 	struct rgm *rgm;
@@ -141,6 +142,8 @@ static int change_infrastructure(struct change *c)
 	if (check_guards(c, c->before) < 0 || check_guards(c, c->after) < 0 || check_deadlines(c) < 0 || check_output_level(c) < 0)
 		return -EINVAL;
 	if (fence_settings_check((struct fence_tables) { c->before, disks }, (struct fence_tables) { c->after, disks }, &err) < 0)
+		return op_fail(c->op, SCHA_ERR_STATE, "%s", err.text);
+	if (site_check_nodes(c->rgm, c->after, &err) < 0)
 		return op_fail(c->op, SCHA_ERR_STATE, "%s", err.text);
 	c->op->data = json_deep_copy(c->after);
 	heartbeat_keep_highest(c->before, c->op->data);

@@ -176,6 +176,8 @@ void on_report(struct rgm *rgm, const struct message *message, struct core_updat
 		rg->all.on[from].state = report->state;
 		if (report->state == RG_OFFLINE && rg->all.elected == from)
 			rg->all.elected = 0;
+		if (RG_MASK_ONLINE & IN(report->state))
+			rg->all.ran_on = from;
 		if (report->state == RG_ONLINE)
 			election_target_online(rg, from);
 		if (report->state == RG_ONLINE && (forgets_failures(rg) || rg->all.retries))

@@ -52,6 +52,8 @@ static void load_infrastructure(struct rgm *rgm, const json_t *data)
 		configured |= node_bit(id);
 		set_text(&rgm->node[id].name, infra_node(data, id, NODE_NAME));
 		rgm->node[id].standby = standby_of(data, id);
+		text_printf(rgm->node[id].site, sizeof rgm->node[id].site, "%s",
+			    infra_node(data, id, NODE_SITE));
 	}
 	rgm->configured = configured;
 	load_containers(rgm, data);

@@ -141,6 +141,8 @@ static json_t *containers_json(const struct rgm *rgm)
 	return list;
 }
 
+static const char *site_or_null(const struct rgm *rgm, uint32_t id) { return *rgm->node[id].site ? rgm->node[id].site : NULL; }
+
 json_t *rgm_status_head(const struct rgm *rgm)
 {
 	static const char *const standby_names[] = { [STANDBY_NO] = "", [STANDBY_YES] = "yes", [STANDBY_STRICT] = "strict" };
@@ -150,9 +152,9 @@ json_t *rgm_status_head(const struct rgm *rgm)
 		bool strictly;
 		int64_t until = held_until(rgm, id, &strictly);
 
-		ju_push(nodes, ju_pack("{ss,sI,ss,sI,sb,ss,sb}", "name", rgm_node_name(rgm, id), "id", (json_int_t)id, "state",
+		ju_push(nodes, ju_pack("{ss,sI,ss,sI,sb,ss,sb,ss*}", "name", rgm_node_name(rgm, id), "id", (json_int_t)id, "state",
 				       node_state_names[rgm->node[id].state], "held_until", (json_int_t)until, "held_strictly", strictly, "standby",
-				       standby_names[rgm->node[id].standby], "leaving", rgm->node[id].draining));
+				       standby_names[rgm->node[id].standby], "leaving", rgm->node[id].draining, "site", site_or_null(rgm, id)));
 	}
 	return ju_pack("{ss,sI,so,so,so,so,so}", "cluster", rgm->cluster_name ? rgm->cluster_name : "", "moves", (json_int_t)rgm->moves,
 		       "nodes", nodes, "device_groups", device_groups(rgm), "containers", containers_json(rgm), "group_data", data_json(rgm),
@@ -564,9 +566,9 @@ json_t *rgm_cluster_json(const struct rgm *rgm)
 	uint32_t machine = rgm_machine_of(rgm, rgm->self);
 
 	for (uint32_t id = nodeset_next(rgm->configured, 0); id; id = nodeset_next(rgm->configured, id))
-		ju_push(nodes, ju_pack("{ss,sI,ss,ss,so}", "name", rgm_node_name(rgm, id), "id", (json_int_t)id, "state",
+		ju_push(nodes, ju_pack("{ss,sI,ss,ss,so,ss*}", "name", rgm_node_name(rgm, id), "id", (json_int_t)id, "state",
 				       node_state_names[rgm->node[id].state], "private_name", private_name(rgm, id), "loadlimits",
-				       limits_json(rgm, id)));
+				       limits_json(rgm, id), "site", site_or_null(rgm, id)));
 	for (size_t i = 0; i < rgm->rg_count; i++)
 		if (!rg_is_device_group(rgm->rgs[i]))
 			ju_push(rgm->rgs[i]->managed ? groups : unmanaged, ju_string(rgm->rgs[i]->name));

@@ -167,6 +167,7 @@ struct rgm_rg {
 		int64_t        ended_ms;                /* when a node last panicked for it, by Failover_mode HARD; 0: never */
 		uint64_t       moved;                   /* the value of rgm.moves when the group last came to a node or left it */
 		int64_t        moved_ms;                /* and when */
+		uint32_t       ran_on;                  /* the node where it last came online; 0: none.  Not in the digest */
 		bool           quiesced;                /* does not move by itself until the next request, or until a node joins or leaves */
 		enum intent    intent;
 		nodeset        intent_nodes;
@@ -228,6 +229,7 @@ struct rgm_node {
 	bool     cut_off;               /* it has no public network, and another node has one */
 	bool     draining;              /* leaving the cluster: no group starts there, and its groups move away */
 	enum standby standby;           /* clnode standby; kept over boots */
+	char     site[64];              /* of a machine; "": none */
 	uint32_t machine;               /* of a container */
 	int64_t  changed_ms;            /* when the disks or networks of the node last changed; not replicated */
 	json_t  *holdings;              /* {group: {resource: things}}; NULL: it has not said what it holds */

@@ -3,6 +3,7 @@
 
 #include "core/rgm/containers.h"
 #include "core/rgm/election.h"
+#include "core/rgm/sites.h"
 #include "core/rgm/links.h"
 #include "core/rgm/services.h"
 
@@ -134,7 +135,7 @@ static int check_users(const struct rgm_rg *rg, struct err *err)
 
 int modes_check(const struct rgm_rg *old, const struct rgm_rg *rg, struct err *err)
 {
-	if (check_numbers(rg, err) < 0 || election_check(rg, err) < 0)
+	if (check_numbers(rg, err) < 0 || election_check(rg, err) < 0 || site_check_group(rg, err) < 0)
 		return -EINVAL;
 	if (old && rg_is_scalable(old) != rg_is_scalable(rg))
 		return err_set(err, -EINVAL, "RG_mode of resource group %s cannot be changed: remove the group and create it again", rg->name);

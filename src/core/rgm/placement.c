@@ -1,9 +1,9 @@
 /* Which nodes can run a group, and which of them should.
  *
  * The first check that fails rules a node out, and is the reason that people read: is the node up and open for groups, are the
- * resource types installed, do the strong affinities allow it, is there room (load.c), did starts fail there?  The other nodes are
- * ranked: where the group runs already, fewest failed checks and starts, weak affinities, soft load limits, the users of a device group, order of
- * the Nodelist.
+ * resource types installed, do its Site and its strong affinities allow it, is there room (load.c), did starts fail there?  The other nodes are
+ * ranked: where the group runs already, fewest failed checks and starts, weak affinities, soft load limits, the users of a device group,
+ * sites, order of the Nodelist.
  *
  * rg_goal() is where a group will be when all pending moves are done.  An affinity looks at the goal of its target.  So a group
  * leaves before its target does, and does not wait for a target that will not come.  graph.c refuses circles of strong affinities;
@@ -14,6 +14,7 @@
 #include "core/rgm/links.h"
 #include "core/rgm/load.h"
 #include "core/rgm/placement.h"
+#include "core/rgm/sites.h"
 
 #include <stdio.h>
 
@@ -104,6 +105,7 @@ static bool has_no_other_node(const struct rgm *rgm, const struct rgm_rg *rg, ui
 		bool strictly;
 
 		if (other != id && kept_free(rgm, rg, other, &strictly) < until && !strictly && !is_unable(rgm, rg, other, why) &&
+		    !rg_is_kept_off(rg, other) &&
 		    rg_recent_failures(rgm, rg, other) < FAILURES_PER_NODE &&
 		    (!nodeset_has(rg->all.unfit, other) || nodeset_has(rg->all.unfit, id) || rg->all.on[other].state != RG_OFFLINE))
 			return holds_only_copy(rg, id);
@@ -162,6 +164,8 @@ static enum reason_kind is_unfit(const struct rgm *rgm, const struct rgm_rg *rg,
 
 static enum reason_kind is_excluded(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, unsigned depth, char *why)
 {
+	if (rg_is_kept_off(rg, id))
+		return because(why, REASON_OTHER_SITE, FIELDS(.detail = rg_prop(rg, "Site")));
 	for (size_t i = 0; i < rg->link_count && depth; i++) {
 		const struct rg_link *link = &rg->links[i];
 		nodeset goal = link->target && IN(link->kind) & LINK_STRONG ? goal_at(rgm, link->target, depth - 1) : 0;
@@ -216,6 +220,8 @@ static enum reason_kind cannot_take_over(const struct rgm *rgm, const struct rgm
 	/* by_network() still tries such a node last, but no client would reach the group there. */
 	if (rgm->node[id].state == NODE_UP && rgm->node[id].cut_off && rg_needs_network(rg))
 		return because(why, REASON_NO_NETWORK, NULL);
+	if (rg_is_kept_off(rg, id))
+		return is_excluded(rgm, rg, id, 0, why);
 	(void)kept_free(rgm, rg, id, &strictly);
 	kind = (strictly ? is_unfit(rgm, rg, id, why) : is_unable(rgm, rg, id, why)) ?: failed_too_often(rgm, rg, id, why);
 	if (kind)
@@ -250,7 +256,7 @@ bool rg_only_lacks_room(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t
 bool rg_has_chance(const struct rgm *rgm, const struct rgm_rg *rg, nodeset nodes)
 {
 	FOR_EACH_NODE(id, nodes & rg_nodelist(rg) & rgm_running_nodes(rgm) & ~(rgm->containers & rgm_draining_nodes(rgm)))
-		if (rg_recent_failures(rgm, rg, id) < FAILURES_PER_NODE)
+		if (rg_recent_failures(rgm, rg, id) < FAILURES_PER_NODE && !rg_is_kept_off(rg, id))
 			return true;
 	return false;
 }
@@ -295,18 +301,21 @@ static bool failed_last(const struct rgm_rg *rg, uint32_t id)
 	return true;
 }
 
+/* here: where the group runs.  taken: the nodes that are chosen already.  home: rg_home(), or empty. */
+struct choice { nodeset here, taken, home; };
+
 /* Each returns a positive number if node a is better than node b.  The first that is not 0 decides; else the order of the Nodelist does. */
-static int by_place(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, nodeset here)
+static int by_place(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, const struct choice *c)
 {
 	(void)rgm;
 	(void)rg;
-	return (int)nodeset_has(here, a) - (int)nodeset_has(here, b);
+	return (int)nodeset_has(c->here, a) - (int)nodeset_has(c->here, b);
 }
 
 /* A group with an address that runs on a node without public network is moved by the monitor of the address, not by this. */
-static int by_network(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, nodeset here)
+static int by_network(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, const struct choice *c)
 {
-	(void)here;
+	(void)c;
 	return rg_needs_network(rg) ? (int)rgm->node[b].cut_off - (int)rgm->node[a].cut_off : 0;
 }
 
@@ -323,43 +332,56 @@ static int failed_checks(const struct rgm_rg *rg, uint32_t id)
 	return n;
 }
 
-static int by_checks(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, nodeset here)
+static int by_checks(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, const struct choice *c)
 {
 	(void)rgm;
-	(void)here;
+	(void)c;
 	return failed_checks(rg, b) - failed_checks(rg, a);
 }
 
-static int by_failures(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, nodeset here)
+static int by_failures(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, const struct choice *c)
 {
-	(void)here;
+	(void)c;
 	return (int)rg_recent_failures(rgm, rg, b) - (int)rg_recent_failures(rgm, rg, a);
 }
 
-static int by_last_failure(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, nodeset here)
+static int by_last_failure(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, const struct choice *c)
 {
 	(void)rgm;
-	(void)here;
+	(void)c;
 	return (int)failed_last(rg, b) - (int)failed_last(rg, a);
 }
 
-static int by_liking(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, nodeset here)
+static int by_liking(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, const struct choice *c)
 {
 	(void)rgm;
-	(void)here;
+	(void)c;
 	return liking(rg, a) - liking(rg, b);
 }
 
-static int by_soft_limits(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, nodeset here)
+static int by_soft_limits(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, const struct choice *c)
 {
-	(void)here;
+	(void)c;
 	return rg->factor_count ? (int)load_soft_exceeded(rgm, rg, b) - (int)load_soft_exceeded(rgm, rg, a) : 0;
 }
 
-static int by_users(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, nodeset here)
+static int by_users(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, const struct choice *c)
 {
-	(void)here;
+	(void)c;
 	return rg_is_device_group(rg) ? rg_possible_users(rgm, rg, a) - rg_possible_users(rgm, rg, b) : 0;
+}
+
+static int by_home(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, const struct choice *c)
+{
+	int r = site_count(rgm, a, c->home) - site_count(rgm, b, c->home);
+
+	return r && !rg_is_scalable(rg) ? r : 0;
+}
+
+static int by_spread(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, const struct choice *c)
+{
+	(void)rg;
+	return site_count(rgm, b, c->taken) - site_count(rgm, a, c->taken);
 }
 
 /* The position of the node in the Nodelist of a group that uses the disks; the length of that list if it is not there. */
@@ -373,13 +395,13 @@ static int user_rank(const struct rgm_rg *user, const struct rgm_rg *disks, uint
 }
 
 /* A device group without a preference of its own goes where its users would start. */
-static int by_user_order(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, nodeset here)
+static int by_user_order(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, const struct choice *c)
 {
 	const char *preferenced = rg_is_device_group(rg) ? rs_prop(rg->rs[0], "Preferenced") : NULL;
 	int n = 0;
 
 	(void)rgm;
-	(void)here;
+	(void)c;
 	for (size_t i = 0; i < rg->linked_by_count && preferenced && strieq(preferenced, "FALSE"); i++)
 		if (rg_has_link(rg->linked_by[i], rg, IN(LINK_DELEGATED)))
 			n += user_rank(rg->linked_by[i], rg, b) - user_rank(rg->linked_by[i], rg, a);
@@ -387,7 +409,7 @@ static int by_user_order(const struct rgm *rgm, const struct rgm_rg *rg, uint32_
 }
 
 static const struct {
-	int (*compare)(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, nodeset here);
+	int (*compare)(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, const struct choice *c);
 	const char *text;
 } criteria[] = {
 	{ by_place,        "the group already runs there" },
@@ -398,13 +420,15 @@ static const struct {
 	{ by_liking,       "it fits the weak affinities of the group better" },
 	{ by_soft_limits,  "fewer soft load limits are exceeded there" },
 	{ by_users,        "more of the resource groups that use the disks can run there" },
+	{ by_home,         "it is in the site where the group ran last" },
+	{ by_spread,       "its site has fewer instances" },
 	{ by_user_order,   "the resource groups that use the disks prefer it" },
 };
 
-static int compare_nodes(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, nodeset here, const char **ret_text)
+static int compare_nodes(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t a, uint32_t b, const struct choice *c, const char **ret_text)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(criteria); i++) {
-		int r = criteria[i].compare(rgm, rg, a, b, here);
+		int r = criteria[i].compare(rgm, rg, a, b, c);
 
 		*ret_text = criteria[i].text;
 		if (r)
@@ -416,9 +440,10 @@ static int compare_nodes(const struct rgm *rgm, const struct rgm_rg *rg, uint32_
 
 const char *rg_preferred_because(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t node, uint32_t other)
 {
+	nodeset here = rg_nodes_in(rg, RG_MASK_HERE);
 	const char *text;
 
-	(void)compare_nodes(rgm, rg, node, other, rg_nodes_in(rg, RG_MASK_HERE), &text);
+	(void)compare_nodes(rgm, rg, node, other, &(struct choice) { here, rg_is_scalable(rg) ? here & ~node_bit(node) : 0, rg_home(rg) }, &text);
 	return text;
 }
 
@@ -426,10 +451,10 @@ bool rg_is_preferred(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t no
 {
 	const char *text;
 
-	return compare_nodes(rgm, rg, node, other, 0, &text) > 0;
+	return compare_nodes(rgm, rg, node, other, &(struct choice) { .home = rg_home(rg) }, &text) > 0;
 }
 
-static uint32_t best_node(const struct rgm *rgm, const struct rgm_rg *rg, nodeset taken, nodeset here, unsigned depth)
+static uint32_t best_node(const struct rgm *rgm, const struct rgm_rg *rg, const struct choice *c, unsigned depth)
 {
 	char why[WHY_NOT_SIZE];
 	const char *because;
@@ -438,11 +463,11 @@ static uint32_t best_node(const struct rgm *rgm, const struct rgm_rg *rg, nodese
 	for (size_t i = 0; i < rg->node_count; i++) {
 		uint32_t id = rg->nodelist[i];
 
-		if (nodeset_has(taken, id) || is_unfit(rgm, rg, id, why) || is_excluded(rgm, rg, id, depth, why) ||
-		    (!nodeset_has(here, id) && (rg_unprepared(rg, id) || rg_recent_failures(rgm, rg, id) >= FAILURES_PER_NODE ||
+		if (nodeset_has(c->taken, id) || is_unfit(rgm, rg, id, why) || is_excluded(rgm, rg, id, depth, why) ||
+		    (!nodeset_has(c->here, id) && (rg_unprepared(rg, id) || rg_recent_failures(rgm, rg, id) >= FAILURES_PER_NODE ||
 						load_exceeds(rgm, rg, id, true, why))))
 			continue;
-		if (!best || compare_nodes(rgm, rg, id, best, here, &because) > 0)
+		if (!best || compare_nodes(rgm, rg, id, best, c, &because) > 0)
 			best = id;
 	}
 	return best;
@@ -462,19 +487,18 @@ static int64_t wanted_number(const struct rgm_rg *rg, nodeset here)
 	return MIN(desired, rg_prop_int(rg, "Maximum_primaries"));
 }
 
-static nodeset best_nodes(const struct rgm *rgm, const struct rgm_rg *rg, nodeset here, unsigned depth)
+static nodeset best_nodes(const struct rgm *rgm, const struct rgm_rg *rg, struct choice c, unsigned depth)
 {
-	int64_t desired = wanted_number(rg, here);
-	nodeset want = 0;
+	int64_t desired = wanted_number(rg, c.here);
 
-	for (uint32_t id; desired > 0 && (id = best_node(rgm, rg, want, here, depth)); desired--)
-		want |= node_bit(id);
-	return want;
+	for (uint32_t id; desired > 0 && (id = best_node(rgm, rg, &c, depth)); desired--)
+		c.taken |= node_bit(id);
+	return c.taken;
 }
 
 nodeset rg_ideal(const struct rgm *rgm, const struct rgm_rg *rg)
 {
-	return best_nodes(rgm, rg, 0, LINK_DEPTH);
+	return best_nodes(rgm, rg, (struct choice) { 0 }, LINK_DEPTH);
 }
 
 /* The nodes that the group was switched to, without those that a strong affinity or a load limit forbids.  None: the choice is automatic. */
@@ -514,7 +538,7 @@ static nodeset want_at(const struct rgm *rgm, const struct rgm_rg *rg, unsigned 
 		return nodes;
 	if (rg->all.admin_offline)
 		return 0;
-	return rg_recovers(rg) ? best_nodes(rgm, rg, rg_nodes_in(rg, RG_MASK_HERE), depth)
+	return rg_recovers(rg) ? best_nodes(rgm, rg, (struct choice) { .here = rg_nodes_in(rg, RG_MASK_HERE), .home = rg_home(rg) }, depth)
 			       : still_nodes(rgm, rg, rg_nodes_in(rg, RG_MASK_HERE), depth);
 }
 
@@ -556,6 +580,7 @@ static bool why_not_go(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t 
 
 uint32_t rg_giveover_target(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t from, nodeset refused)
 {
+	const struct choice c = { .home = node_bit(from) };
 	char why[WHY_NOT_SIZE];
 	uint32_t best = 0;
 
@@ -563,7 +588,7 @@ uint32_t rg_giveover_target(const struct rgm *rgm, const struct rgm_rg *rg, uint
 		uint32_t id = rg->nodelist[i];
 
 		if (id != from && rg->all.on[id].state == RG_OFFLINE && !why_not_go(rgm, rg, id, &refused, why) &&
-		    (!best || failed_checks(rg, id) < failed_checks(rg, best)))
+		    (!best || (by_checks(rgm, rg, id, best, &c) ?: by_home(rgm, rg, id, best, &c)) > 0))
 			best = id;
 	}
 	return best;

@@ -7,7 +7,7 @@
  * Why the group could not start there even if the nodes that run it failed.  Groups that it must run with would move, too. */
 enum reason_kind rg_cannot_take_over(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why);
 enum reason_kind rg_why_not(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why);    /* it may not run there */
-enum reason_kind rg_excluded(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why);   /* a strong affinity forbids it */
+enum reason_kind rg_excluded(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why);   /* by Site or a strong affinity */
 bool rg_must_leave(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id, char *why);    /* the group is there, and may not stay */
 /* The node is evacuated or on standby, but the group runs there, because no other node can take it. */
 bool rg_stays_all_the_same(const struct rgm *rgm, const struct rgm_rg *rg, uint32_t id);

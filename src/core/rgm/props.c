@@ -217,6 +217,7 @@ static const struct prop_info group_props[] = {
 	  ANY, .help = "How readily a group of higher priority displaces this one" },
 	{ .name = "Takeover_after", .type = PROP_ENUM, .dflt = "Auto", .enums = "Auto,Lease,Heartbeat_timeout", .always = true, ANY,
 	  .help = "The deadline of a lost node that the group waits for; Auto: by its resources" },
+	{ .name = "Site", .type = PROP_STRING, .dflt = "", .always = true, ANY, .help = "The group runs only on nodes of this site; empty: on any" },
 	{ .name = "RG_project_name", .type = PROP_STRING, .dflt = "default", .always = true, ANY, .help = "Project; stored only" },
 	{ .name = "RG_slm_type", .type = PROP_ENUM, .dflt = "manual", .enums = "automated,manual", .always = true, ANY,
 	  .help = "Control of processor use; stored only" },

@@ -122,6 +122,8 @@ static json_t *group_snapshot(const struct rgm_rg *rg, bool with_codes)
 	record_write(rg_fields, &rg->all, group);
 	if (with_codes && rg->all.reason)
 		ju_set_new(group, "reason", json_incref(rg->all.reason));
+	if (with_codes && rg->all.ran_on)
+		ju_set_int(group, "ran_on", rg->all.ran_on);
 	if (with_codes && rg->all.findings)
 		ju_set_new(group, "findings", json_incref(rg->all.findings));
 	write_by_node(group, rg_node_fields, rg->rgm->known, rg->all.on, sizeof rg->all.on[0]);
@@ -193,11 +195,13 @@ static int restore_group(struct rgm_rg *rg, const json_t *o, struct err *err)
 	int r = record_read(rg_fields, MESSAGE_VERSION, o, &rg->all, err);
 
 	rgm_know(rg->rgm, nodes_of(o));
+	rg->all.ran_on = (uint32_t)MIN((uint64_t)ju_int(o, "ran_on", 0), (uint64_t)CMM_NODE_ID_MAX);
 	rg_set_findings(rg, ju_arr(o, "findings"));
 	json_decref(rg->all.reason);
 	rg->all.reason = reason_or_old(ju_obj(o, "reason"), rg->all.why);
 	if (r == 0)
 		r = read_by_node(o, rg_node_fields, rg->rgm->known, rg->all.on, sizeof rg->all.on[0], err);
+	rg->all.ran_on = rg->all.ran_on ?: nodeset_next(rg_nodes_in(rg, RG_MASK_ONLINE), 0);    /* release 0.2.0 does not note it */
 	for (size_t i = 0; i < rg->rs_count && r == 0; i++)
 		r = restore_resource(rg->rs[i], ju_obj(ju_obj(o, "rs"), rg->rs[i]->name), err);
 	return r < 0 ? err_prefix(err, r, "resource group %s", rg->name) : 0;

@@ -30,6 +30,7 @@ const struct check_row check_rows[] = {
 	  "Run chronyc makestep on the node with the wrong clock." },
 	{ "watchdog", "does a watchdog end a node whose kernel hangs, in time?" },
 	{ "parking", "can this node stop its services without a reboot when it loses the others?" },
+	{ "sites", "do the cluster and each group survive the loss of each site?" },
 	{ 0 }
 };
 

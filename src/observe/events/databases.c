@@ -71,7 +71,7 @@ static json_t *unchecked(const struct subject *s, const struct resource_on_node 
 					  : "runs a release that makes no checks");
 }
 
-/* The election needs the answer of each member of the record, and any of them may have the most log. */
+/* The election needs the answers of the members of the record, and any of them may have the most log. */
 static json_t *member_in_the_way(const struct subject *s, const char *node)
 {
 	const struct resource_on_node *on = resource_on(s->instances, node);
@@ -96,7 +96,9 @@ static json_t *in_the_way(const struct subject *s)
 	const struct strlist *members = &s->role->election.record.members;
 	const char *node = s->primary->node;
 	_cleanup_free_ char *loss = database_bytes_text(value(s->primary, "loss_bytes"));
+	_cleanup_json_ json_t *first = NULL;
 	json_t *found = NULL;
+	int64_t spare = s->role->election.record.acks - 1; /* members that an election can do without */
 
 	if (s->group->suspended)
 		return answer("waits", "If %s failed now, no replica would take over until: clrg resume %s",
@@ -104,10 +106,13 @@ static json_t *in_the_way(const struct subject *s)
 	if (streq(value(s->primary, "ready"), "no"))
 		return answer("sick", "The primary %s is not in order: %s.", node,
 			      value(s->primary, "obstacle"));
-	FOR_ALL(member, *members)
-		found = found ?: member_in_the_way(s, member);
-	if (found)
-		return found;
+	FOR_ALL(member, *members) {
+		_cleanup_json_ json_t *why = member_in_the_way(s, member);
+
+		first = first ?: json_incref(why);
+		if (why && spare-- <= 0)
+			return TAKE_PTR(first);
+	}
 	if (!members->n || !streq(value(s->primary, "protected"), "yes"))
 		return answer("waits",
 			      "If %s failed now, the database would wait for it. Only it has %s of the log.",
@@ -163,10 +168,37 @@ static json_t *takeover(const struct subject *s)
 	return result;
 }
 
+/* An election can do without fewer than `acks` members.  NULL: no site and no minority takes more. */
+static char *exposure(const struct subject *s)
+{
+	const struct election_record *record = &s->role->election.record;
+	const char *node = s->primary->node, *site = status_machine(s->status, node)->site;
+	int64_t beside = 0, minority = ((int64_t)s->role->nodes.n - 1) / 2;
+	bool with_site, with_others = record->acks < minority;
+	struct buf text = { 0 };
+
+	FOR_ALL(member, record->members)
+		beside += streq(status_machine(s->status, member)->site, site);
+	with_site = *site && beside >= record->acks;
+	if (!record->acks || (!with_site && !with_others))
+		return NULL;
+	buf_puts(&text, "If ");
+	if (with_site)
+		buf_printf(&text, "site %s%s", site, with_others ? ", or " : "");
+	if (with_others)
+		buf_printf(&text, "%s and %lld of the replicas that its commits wait for%s", node,
+			   (long long)record->acks, with_site ? "," : "");
+	buf_puts(&text, " failed, the database would wait for them or for a person, and the last commits "
+			"might be lost.");
+	return buf_take(&text);
+}
+
 json_t *database_forecast(const struct status_reply *status, const struct explain_reply *told,
 			  const struct resource_status *instances, const char *role)
 {
 	struct subject s = { status, told, group_of(status, role), instances };
+	_cleanup_free_ char *exposed = NULL;
+	json_t *result;
 
 	s.role = FIND(s.group->resources, name, role) ?: &no_resource_status;
 	if (!status_is_current(status))
@@ -179,7 +211,10 @@ json_t *database_forecast(const struct status_reply *status, const struct explai
 	if (!status_machine(status, s.primary->node)->member || !streq(value(s.primary, "role"), "primary"))
 		return answer("no_primary", "No primary: the role is on %s, but no server there has it.",
 			      s.primary->node);
-	return in_the_way(&s) ?: takeover(&s);
+	result = in_the_way(&s) ?: takeover(&s);
+	if ((exposed = exposure(&s)))
+		ju_set_str(result, "exposure", exposed);
+	return result;
 }
 
 json_t *database_forecasts(const struct status_reply *status, const json_t *explain)

@@ -171,6 +171,7 @@ static void test_group_facts(void **state)
 		{ "RG_system",                     PROP_BOOLEAN,     "FALSE",     TUNE_ANYTIME     },
 		{ "Suspend_automatic_recovery",    PROP_BOOLEAN,     "FALSE",     TUNE_NONE, true  },
 		{ "Takeover_after",                PROP_ENUM,        "Auto",      TUNE_ANYTIME     },
+		{ "Site",                          PROP_STRING,      "",          TUNE_ANYTIME     },
 	};
 
 	assert_int_equal(group_prop_count(), ARRAY_SIZE(rows));

@@ -51,15 +51,15 @@ static json_t *device_json(const struct cmm *cmm, const json_t *table, const str
 	const struct cmm_device_config *config = &votes->device[id];
 	struct cmm_device_view d = cmm_device(cmm, id);
 	const char *type = infra_device(table, id, DEVICE_TYPE);
-	const char *mode = infra_device(table, id, DEVICE_ACCESS_MODE);
+	const char *mode = infra_device(table, id, DEVICE_ACCESS_MODE), *site = infra_device(table, id, DEVICE_SITE);
 	bool online = config->enabled && d.held && !*d.why;
 
-	return ju_pack("{ss,ss,ss,ss,sI,sI,sI,ss,sb,so,so,sb,sI,ss,so}", "name", config->name, "type", *type ? type : "shared_disk",
+	return ju_pack("{ss,ss,ss,ss,sI,sI,sI,ss,sb,so,so,sb,sI,ss,so,ss*}", "name", config->name, "type", *type ? type : "shared_disk",
 		       "access_mode", *mode ? mode : streq(type, "scsi3") ? "scsi3" : "sq_disk", "path", place(table, id), "votes",
 		       (json_int_t)config->votes, "default_votes", (json_int_t)cmm_device_default_votes(votes, id), "votes_present",
 		       (json_int_t)(d.held ? config->votes : 0), "status", online ? "Online" : "Offline", "enabled", config->enabled,
 		       "nodes", rgm_node_names(rgm, config->ports), "keys", rgm_node_names(rgm, d.good), "held", d.held, "proved_ms",
-		       (json_int_t)d.proved_ms, "message", d.why, "failing", rgm_node_names(rgm, d.failing));
+		       (json_int_t)d.proved_ms, "message", d.why, "failing", rgm_node_names(rgm, d.failing), "site", *site ? site : NULL);
 }
 
 json_t *status_quorum(const struct cmm *cmm, const json_t *infrastructure, const struct rgm *rgm)
@@ -101,6 +101,7 @@ static json_t *placement_facts(const json_t *infrastructure)
 	for (unsigned id = infra_next_node(infrastructure, 0); id; id = infra_next_node(infrastructure, id)) {
 		infra_set_node(ret, id, NODE_NAME, infra_node(infrastructure, id, NODE_NAME));
 		infra_set_node(ret, id, NODE_STANDBY, infra_node(infrastructure, id, NODE_STANDBY));
+		infra_set_node(ret, id, NODE_SITE, infra_node(infrastructure, id, NODE_SITE));
 		copy_load_limits(ret, infrastructure, id);
 	}
 	for (unsigned id = 1; id <= NODE_ID_MAX; id++)
@@ -153,11 +154,15 @@ json_t *status_snapshot(const struct cmm *cmm, const struct ccr *ccr, const stru
 		       "takeover_ms", (json_int_t)timers->takeover_ms, "state", rgm_snapshot(rgm), "tables", t.list);
 }
 
-json_t *status_split(const struct cmm *cmm, nodeset side, nodeset others)
+json_t *status_split(const struct cmm *cmm, nodeset side, nodeset others, const struct strlist *lost)
 {
-	struct cmm_side s = cmm_side(cmm, side, others);
 	json_t *devices = json_array();
+	uint64_t lost_devices = 0;
+	struct cmm_side s;
 
+	for (uint32_t id = 1; id <= CMM_DEVICE_ID_MAX; id++)
+		lost_devices |= (uint64_t)strlist_has(lost, cmm_config_votes(cmm)->device[id].name) << id;
+	s = cmm_side_without(cmm, side, others, lost_devices);
 	for (uint32_t id = 1; id <= CMM_DEVICE_ID_MAX; id++)
 		if (s.decided_by & ((uint64_t)1 << id))
 			ju_push(devices, ju_string(cmm_config_votes(cmm)->device[id].name));

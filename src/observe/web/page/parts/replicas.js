@@ -24,7 +24,7 @@ function databasesOf(group, groups) {
 
 const NO_FORECAST = { code: 'unknown', text: 'There is no forecast now.' };
 export const forecastOf = ({ name }) => store.state.databases?.[name] ?? NO_FORECAST;
-export const risk = (database) => forecastOf(database).text;
+export const risk = (database) => [forecastOf(database).text, forecastOf(database).exposure].filter(Boolean).join(' ');
 
 export function lagText({ lag_bytes: bytes, lag_seconds: seconds } = {}) {
   return Number(seconds) ? `${Number(bytes) ? `${size(bytes)}, ` : ''}${seconds} s` : size(bytes);

@@ -87,14 +87,18 @@ function outcome(status, result, nodeName) {
     <section class="stack">
       <p class="dim">The times of methods are medians of this cluster.
         ${result.no_history.length ? `Not measured yet, and counted as 0: ${list(result.no_history)}.` : ''} The same in a terminal:</p>
-      ${commandBox(['cluster', 'simulate', `--${result.event}`, result.nodes.join(',')])}
+      ${commandBox(['cluster', 'simulate', `--${result.site ? 'site' : result.event}`, result.site ?? result.nodes.join(',')])}
     </section>`;
 }
 
 export default function whatIf({ status, problems }, { name = '', params }) {
   const event = EVENTS.has(params.event) ? params.event : 'crash';
   const members = [...status.nodes, ...status.containers].filter((node) => node.member);
-  const chosen = members.map((node) => node.name).filter((node) => name.split(',').includes(node));
+  const sites = [...new Set([...status.nodes, ...status.quorum.devices].map((each) => each.site).filter(Boolean))];
+  const site = sites.find((each) => each === params.site);
+  const chosen = members.filter((node) => (site ? node.site === site : name.split(',').includes(node.name))).map((node) => node.name);
+  const isAsked = site || chosen.length;
+  const ask = () => (site ? simulation('site', site) : simulation(event, chosen.join(',')));
   const choiceWith = (node) => (chosen.includes(node) ? chosen.filter((other) => other !== node) : [...chosen, node]);
   const toggled = (node) => link('whatif', choiceWith(node).join(','), { event });
   const nodeName = (node) => (node.member ? html`<a href=${toggled(node.name)}>${node.name}</a>` : node.name);
@@ -107,11 +111,15 @@ export default function whatIf({ status, problems }, { name = '', params }) {
     <div class="row question">
       <div class="row" role="group" aria-label="Machines that fail"><span class="lead">What if</span> ${members.map(nodeChip)}</div>
       <div class="row" role="group" aria-label="Kind of failure">
-        ${[...EVENTS].map(([id, words]) => chip(id === event, link('whatif', name, { event: id }), words))}
+        ${[...EVENTS].map(([id, words]) => chip(id === event, link('whatif', chosen.join(','), { event: id }), words))}
       </div>
+      ${!sites.length ? '' : html`
+        <div class="row" role="group" aria-label="Site that is lost">
+          ${sites.map((each) => chip(each === site, link('whatif', '', each === site ? {} : { site: each }), `site ${each} is lost`))}
+        </div>`}
       <strong class="stamp">Simulation. Nothing is done.</strong>
     </div>
-    ${chosen.length ? loaded(simulation(event, chosen.join(',')), (result) => outcome(status, result, nodeName)) : html`
+    ${isAsked ? loaded(ask(), (result) => outcome(status, result, nodeName)) : html`
       <div class="opening">
         <div class="stack">
           <h1>Choose a machine</h1>
