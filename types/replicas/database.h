@@ -180,8 +180,6 @@ int instance_write(const struct instance *in, const char *name, const char *text
 
 /* Makes a directory for the user of the database, unless it exists. */
 int instance_make_dir(const struct instance *in, const char *path, mode_t mode, struct err *err);
-/* Has pmfd keep a program of this type running, such as "keeper".  0 also if the tag exists. */
-int instance_start_program(const struct method *m, const char *tag, const char *name, struct err *err);
 
 /* Until the end of the block, this process has the rights of the user of the database, who can put links into
  * its directories. */

@@ -9,7 +9,6 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 
-#include "api/dsdl/pmf_client.h"
 #include "api/lib/ask.h"
 #include "base/file.h"
 #include "base/pmf_wire.h"
@@ -155,17 +154,6 @@ int instance_make_dir(const struct instance *in, const char *path, mode_t mode, 
 	if (mkdir(path, mode) == 0 ? lchown(path, in->uid, in->gid) < 0 : errno != EEXIST)
 		return err_set(err, -errno, "cannot create %s: %s", path, strerror(errno));
 	return 0;
-}
-
-int instance_start_program(const struct method *m, const char *tag, const char *name, struct err *err)
-{
-	int prefix = (int)(strrchr(m->name, '_') + 1 - m->name);
-	_cleanup_free_ char *program = xasprintf("%s/%.*s%s", m->bin_dir, prefix, m->name, name);
-	_cleanup_json_ json_t *spec = ju_pack("{ss,s[sssssss],si}", "tag", tag, "argv", program, "-R", m->rs,
-					      "-T", m->rt, "-G", m->rg, "retries", -1);
-	int r = pmf_start_tag(spec, err);
-
-	return r == -EEXIST ? 0 : r;
 }
 
 /* ---- the user ---- */

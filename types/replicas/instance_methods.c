@@ -26,7 +26,7 @@ static int start(struct instance *in, struct err *err)
 	const struct method *m = in->m;
 	_cleanup_free_ char *tag = pmf_tag_of(m->rg, m->rs, 0, "svc");
 	int64_t timeout_s = method_int(m, "Start_timeout", 0), end_ms = monotonic_ms() + timeout_s * 500;
-	int r = instance_start_program(m, tag, "keeper", err);
+	int r = pmf_start_program(m, tag, "keeper", err);
 
 	if (r < 0)
 		return r;

@@ -9,6 +9,7 @@
 #include <sys/pidfd.h>
 #include <sys/prctl.h>
 
+#include "api/dsdl/pmf_client.h"
 #include "api/lib/ask.h"
 #include "base/clock.h"
 #include "base/log.h"
@@ -357,7 +358,7 @@ static int start_probe(const struct method *m, struct err *err)
 {
 	_cleanup_free_ char *tag = probe_tag(m);
 
-	return instance_start_program(m, tag, "probe", err);
+	return pmf_start_program(m, tag, "probe", err);
 }
 
 /* A keeper that listens and hangs would hold up the methods. */

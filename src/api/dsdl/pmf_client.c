@@ -5,6 +5,7 @@
 #include "base/paths.h"
 #include "base/varlink.h"
 #include "api/lib/ask.h"
+#include "api/lib/method.h"
 
 #define PMF(name)       "org.parhelion.Pmf." name
 #define PMF_TIMEOUT_MS  (60 * 1000)     /* pmfd answers at once; the limit is for an overloaded machine */
@@ -159,4 +160,15 @@ int pmf_watch_died(struct vl_conn *watch)
 		if (!continues || streq(reply->event, "died") || streq(reply->event, "gone"))
 			return 1;
 	}
+}
+
+int pmf_start_program(const struct method *m, const char *tag, const char *name, struct err *err)
+{
+	int prefix = (int)(strrchr(m->name, '_') + 1 - m->name);
+	_cleanup_free_ char *program = xasprintf("%s/%.*s%s", m->bin_dir, prefix, m->name, name);
+	_cleanup_json_ json_t *spec = ju_pack("{ss,s[sssssss],si}", "tag", tag, "argv", program, "-R", m->rs,
+					      "-T", m->rt, "-G", m->rg, "retries", -1);
+	int r = pmf_start_tag(spec, err);
+
+	return r == -EEXIST ? 0 : r;
 }

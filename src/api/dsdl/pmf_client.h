@@ -6,6 +6,9 @@
 /* json: a tag as the interface describes it (type Tag of org.parhelion.Pmf).  So a tag from pmf_list() can be started again.
  * -EEXIST: the tag exists already. */
 int pmf_start_tag(const json_t *json, struct err *err);
+/* Starts another program of the type of this method, unless the tag exists: the method x_start runs x_NAME.  pmfd restarts it without limit. */
+struct method;
+int pmf_start_program(const struct method *m, const char *tag, const char *name, struct err *err);
 /* Stops the restarts of a tag and sends a signal.  signal 0: none; wait_ms 0: return at once, -1: no limit.
  * Returns 0 also if there is no such tag; -ETIMEDOUT: processes still run. */
 int pmf_stop(const char *tag, int signal, int wait_ms, struct err *err);
