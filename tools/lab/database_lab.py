@@ -28,8 +28,10 @@ def until(what: Callable[[], T | None], why: Callable[[], str], timeout: float =
 
 
 def client_sql(lab: Lab, host: str, sql: str) -> str:
-    done = lab.exec("client1", "env", "PGPASSWORD=secret", "PGCONNECT_TIMEOUT=5", "psql", "-XAtq", "-h", host,
-                    "-U", "writer", "postgres", "-c", sql, check=True)
+    """Of several hosts it takes the primary."""
+    done = lab.exec("client1", "env", "PGPASSWORD=secret", "PGCONNECT_TIMEOUT=5",
+                    f"PGTARGETSESSIONATTRS={'read-write' if ',' in host else 'any'}",
+                    "psql", "-XAtq", "-h", host, "-U", "writer", "postgres", "-c", sql, check=True)
     return str(done.stdout).strip()
 
 
@@ -84,14 +86,24 @@ class Writer:
 class Database:
     engine = "postgresql"
 
-    def __init__(self, cluster: Cluster, name: str = "db", address: str = "app1") -> None:
-        self.cluster, self.lab, self.name, self.address = cluster, cluster.lab, name, address
+    def __init__(self, cluster: Cluster, name: str = "db", address: str | None = "app1") -> None:
+        """With address None, and in a lab with sites, the database has no floating address."""
+        self.cluster, self.lab, self.name, self.floating = cluster, cluster.lab, name, address
         self.data_dir = f"/var/lib/postgresql/cluster/{name}"
+
+    def address_options(self) -> list[str]:
+        return ["--address", self.floating] if self.floating and not self.lab.sites() else []
+
+    @property
+    def address(self) -> str:
+        """For writers: a host name, or all nodes with commas between them."""
+        return ",".join(self.address_options()[1:] or self.cluster.nodes())
 
     def create(self, *options: str) -> str:
         for node in self.cluster.nodes():
             self.lab.sh(node, NO_DEBIAN_SERVER)
-        done = self.command("create", "--address", self.address, *SMALL, *options)
+        clients = ["-p", "Clients=10.88.0.0/24,fd88::/64"] if self.lab.sites() else []
+        done = self.command("create", *self.address_options(), *clients, *SMALL, *options)
         self.sql(self.settle(), SCHEMA)
         return str(done.stdout)
 

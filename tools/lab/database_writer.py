@@ -1,11 +1,12 @@
 #!/usr/bin/python3
 """Commits numbered rows to PostgreSQL without a pause, and prints each one that was acknowledged.
 
-    database_writer.py HOST FIRST_NUMBER RETRY_MS [PAUSE_MS]
+    database_writer.py HOST[,HOST...] FIRST_NUMBER RETRY_MS [PAUSE_MS]
 
 A line has: number, timeline, when the commit began and ended (CLOCK_MONOTONIC), and how many of the 100
 numbers before it the server had.  A dead machine closes no connection, so after RETRY_MS without an answer
 the writer opens another one.  Old connections stay open: a primary that should be dead may still answer.
+Several hosts are tried at the same time, with target_session_attrs: libpq would wait 2 s for each dead one.
 """
 import itertools
 import select
@@ -23,9 +24,11 @@ PATIENCE_S = 0.3        # for a server that has taken the connection
 
 
 class Session:
-    def __init__(self, host: str) -> None:
+    def __init__(self, host: str, attrs: str) -> None:
         self.connection: Any = psycopg2.connect(host=host, user="writer", password="secret", async_=True,
-                                                dbname="postgres", sslmode="disable", gssencmode="disable")
+                                                dbname="postgres", sslmode="disable", gssencmode="disable",
+                                                target_session_attrs=attrs)
+        self.host = host
         self.waits_for = pq.POLL_WRITE
         self.reached = False
         self.cursor: Any = None
@@ -37,9 +40,10 @@ class Session:
 
 class Writer:
     def __init__(self, host: str, first: int, retry_s: float, pause_s: float) -> None:
-        self.host, self.numbers, self.retry_s, self.pause_s = host, itertools.count(first), retry_s, pause_s
+        self.numbers, self.retry_s, self.pause_s = itertools.count(first), retry_s, pause_s
+        self.attrs = "read-write" if "," in host else "any"
         self.sessions: list[Session] = []
-        self.retry_at = 0.0
+        self.retry_at = dict.fromkeys(host.split(","), 0.0)
 
     def drop(self, session: Session) -> None:
         self.sessions.remove(session)
@@ -49,7 +53,7 @@ class Writer:
         now = time.monotonic()
         timeline, seen = session.cursor.fetchone()
         print(session.number, int(timeline, 16), session.began, now, seen, flush=True)
-        self.retry_at = now + self.pause_s + 3 * self.retry_s
+        self.retry_at = dict.fromkeys(self.retry_at, now + self.pause_s + 3 * self.retry_s)
         for other in [s for s in self.sessions if not s.cursor]:
             self.drop(other)
         time.sleep(self.pause_s)
@@ -57,7 +61,7 @@ class Writer:
     def advance(self, session: Session) -> None:
         session.waits_for = session.connection.poll()
         if not session.reached:
-            session.reached, self.retry_at = True, time.monotonic() + PATIENCE_S
+            session.reached, self.retry_at[session.host] = True, time.monotonic() + PATIENCE_S
         if session.waits_for != pq.POLL_OK:
             return
         if session.cursor:
@@ -70,25 +74,29 @@ class Writer:
         session.cursor.execute(INSERT, {"n": session.number})
         session.waits_for = pq.POLL_READ
 
+    def connect(self, host: str) -> None:
+        self.retry_at[host] = time.monotonic() + self.retry_s
+        same = [s for s in self.sessions if s.host == host]
+        if len(same) >= SESSIONS_MAX:
+            self.drop(next((s for s in same if not s.cursor), same[0]))
+        try:
+            self.sessions.append(Session(host, self.attrs))
+        except psycopg2.Error:
+            pass
+
     def step(self) -> None:
-        if time.monotonic() >= self.retry_at:
-            self.retry_at = time.monotonic() + self.retry_s
-            if len(self.sessions) >= SESSIONS_MAX:
-                self.drop(next((s for s in self.sessions if not s.cursor), self.sessions[0]))
-            try:
-                self.sessions.append(Session(self.host))
-            except psycopg2.Error:
-                pass
+        for host in [host for host, at in self.retry_at.items() if time.monotonic() >= at]:
+            self.connect(host)
         ready = select.select([s for s in self.sessions if s.waits_for == pq.POLL_READ],
                               [s for s in self.sessions if s.waits_for == pq.POLL_WRITE], [],
-                              max(0.0, self.retry_at - time.monotonic()))
+                              max(0.0, min(self.retry_at.values()) - time.monotonic()))
         for session in ready[0] + ready[1]:
             try:
                 if session in self.sessions:
                     self.advance(session)
             except psycopg2.Error:
                 self.drop(session)
-                self.retry_at = min(self.retry_at, time.monotonic() + self.retry_s)
+                self.retry_at[session.host] = min(self.retry_at[session.host], time.monotonic() + self.retry_s)
 
 
 def main() -> None:

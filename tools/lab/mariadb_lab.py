@@ -29,14 +29,14 @@ class MariaWriter(Writer):
 class MariaDatabase(Database):
     engine = "mariadb"
 
-    def __init__(self, cluster: Cluster) -> None:
-        super().__init__(cluster)
+    def __init__(self, cluster: Cluster, name: str = "db", address: str | None = "app1") -> None:
+        super().__init__(cluster, name, address)
         self.data_dir = f"/var/lib/mariadb-cluster/{self.name}"
 
     def create(self, *options: str) -> str:
         for node in self.cluster.nodes():
             self.lab.sh(node, "rm -f /etc/systemd/system/multi-user.target.wants/mariadb.service")
-        done = self.command("create", "-t", "mariadb", "--address", self.address, *SMALL, *options)
+        done = self.command("create", "-t", "mariadb", *self.address_options(), *SMALL, *options)
         return str(done.stdout)
 
     def sql(self, node: str, sql: str) -> str:

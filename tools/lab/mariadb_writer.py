@@ -1,8 +1,9 @@
 #!/usr/bin/python3
 """Commits numbered rows to MariaDB, and prints each one that was acknowledged, as database_writer.py does.
 
-    mariadb_writer.py HOST FIRST_NUMBER
+    mariadb_writer.py HOST[,HOST...] FIRST_NUMBER
 
+It tries the hosts in turn; a replica refuses the row.
 A session that does not answer is not given up: a primary that should be dead may still answer.
 """
 import itertools
@@ -23,12 +24,12 @@ SESSIONS_MAX = 10
 
 class Writer:
     def __init__(self, host: str, first: int) -> None:
-        self.host, self.numbers = host, itertools.count(first)
+        self.hosts, self.numbers = itertools.cycle(host.split(",")), itertools.count(first)
         self.newest: threading.Thread | None = None
         self.alive_at = 0.0
 
     def commit_all_the_time(self) -> None:
-        connection = pymysql.connect(host=self.host, user="writer", password="secret", database="shop",
+        connection = pymysql.connect(host=next(self.hosts), user="writer", password="secret", database="shop",
                                      autocommit=True, connect_timeout=2, read_timeout=60)
         with connection, connection.cursor() as cursor:
             while self.newest is threading.current_thread():

@@ -90,7 +90,7 @@ static int check_signal(scds_handle_t h)
 
 static int check_network(scds_handle_t h)
 {
-	scds_net_resource_list_t *nets = NULL;
+	scds_netaddr_list_t *addresses = NULL;
 	scds_port_list_t *ports = NULL;
 	scha_err_t e;
 	int rc = 1;
@@ -99,17 +99,17 @@ static int check_network(scds_handle_t h)
 		return 0;
 	e = scds_get_port_list(h, &ports);
 	if (e == SCHA_ERR_NOERR)
-		e = scds_get_rs_hostnames(h, &nets);
+		e = scds_get_netaddr_list(h, &addresses);
 	if (e != SCHA_ERR_NOERR)
 		scds_syslog(LOG_ERR, "the ports and addresses of the resource cannot be read: %s", scds_error_string(e));
 	else if (!ports || ports->num_ports == 0)
 		scds_syslog(LOG_ERR, "Port_list must be set when Network_aware is TRUE");
-	else if (!nets || nets->num_netresources == 0)
+	else if (!addresses)
 		scds_syslog(LOG_ERR, "Network_aware is TRUE, but group %s has no enabled address resource", scds_get_resource_group_name(h));
 	else
 		rc = 0;
 	scds_free_port_list(ports);
-	scds_free_net_list(nets);
+	scds_free_netaddr_list(addresses);
 	return rc;
 }
 

@@ -106,20 +106,23 @@ static const struct form report_forms[] = {
 };
 #define PLAN_AS_JSON   { OPT_JSON, "json", NULL, "with --dry-run: print the changes as JSON" }
 #define ONLY_CHECK     { '5', "dry-run", NULL, "only print and check the commands" }, PLAN_AS_JSON
+#define CLIENT_OPTIONS { 'R', "routed", NULL, "the address is outside the subnets of the nodes; routers learn where it is" }, \
+	{ 'C', "route-command", "PROGRAM", "with --routed: a program that tells the routers" }, \
+	{ 'H', "health-port", "PORT", "answer the HTTP health checks of load balancers on this port of each node" }
 static const struct option_info service_options[] = {
-	{ '3', "address", "HOST[,..]", "host name for the clients; its address moves with the service" },
+	{ '3', "address", "HOST[,..]", "host name for the clients; its address moves with the service (default: none)" },
 	{ '4', "port", "PORT[,..]", "port of the service: PORT or PORT/PROTOCOL" },
 	{ '6', "run", "COMMAND", "shell command that starts the service" },
 	{ 't', "type", "TYPE", "resource type that runs the service, such as PARHELION.nginx" },
 	{ 'S', "scalable", NULL, "run on all nodes at once; the cluster distributes the clients" },
 	{ 'n', "node", "NODE[,..]", "nodes in order of preference (default: all nodes)" },
 	{ 'p', "property", "NAME=VALUE", "another property of the type or of SUNW.gds(5), such as Probe_command", true },
-	ONLY_CHECK,
+	CLIENT_OPTIONS, ONLY_CHECK,
 };
 static const struct form service_add_forms[] = {
-	{ "6", "34Snp52", NULL, PRIVILEGE_CHANGE, "make a program highly available; prints the commands it runs", cluster_service_add, NULL,
+	{ "6", "34RCHSnp52", NULL, PRIVILEGE_CHANGE, "make a program highly available; prints the commands it runs", cluster_service_add, NULL,
 	  { "SERVICE", 1, 1 }, .plans = true },
-	{ "t", "34Snp52", NULL, PRIVILEGE_CHANGE, "the same for a program that has a resource type", cluster_service_add, NULL, { "SERVICE", 1, 1 },
+	{ "t", "34RCHSnp52", NULL, PRIVILEGE_CHANGE, "the same for a program that has a resource type", cluster_service_add, NULL, { "SERVICE", 1, 1 },
 	  .plans = true },
 };
 static const struct form service_remove_forms[] = {
@@ -132,7 +135,7 @@ static const struct form service_remove_forms[] = {
 #define OF_INSTANCES   { 'p', "property", "NAME=VALUE", "a property of the instances, such as Durability=ALWAYS", true }
 #define ACCESS         { 'a', "access", "FILE", "access rules of all PostgreSQL servers, in the format of pg_hba.conf" }
 static const struct option_info database_create_options[] = {
-	{ '3', "address", "HOST", "host name for writers; its address moves with the primary" },
+	{ '3', "address", "HOST", "host name for writers; its address moves with the primary (default: none)" },
 	{ '6', "readers", "HOST", "host name for readers; the cluster distributes them to the replicas" },
 	{ '4', "port", "PORT", "port of the servers (default: that of the database)" },
 	{ '8', "adopt", "NODE", "take over the database that this node has; its server must be stopped" },
@@ -140,10 +143,10 @@ static const struct option_info database_create_options[] = {
 	{ 'd', "data-dir", "DIRECTORY", "directory of the data on each node" },
 	{ 't', "type", "KIND", "postgresql (the default) or mariadb" },
 	{ 'n', "node", "NODE[,..]", "nodes in order of preference (default: all nodes)" },
-	SETTING, ACCESS, OF_INSTANCES, ONLY_CHECK,
+	CLIENT_OPTIONS, SETTING, ACCESS, OF_INSTANCES, ONLY_CHECK,
 };
 static const struct form database_create_forms[] = {
-	{ "3", "648Udtnsap52", NULL, PRIVILEGE_CHANGE, "make a primary and its replicas; prints the commands it runs", cluster_database_create, NULL,
+	{ "", "36RCH48Udtnsap52", NULL, PRIVILEGE_CHANGE, "make a primary and its replicas; prints the commands it runs", cluster_database_create, NULL,
 	  DATABASE, .plans = true },
 };
 static const struct option_info database_set_options[] = {

@@ -33,7 +33,10 @@ int database_check_resource_removal(const struct cmdline *line, const struct obj
 int database_check_service_removal(const struct cmdline *line, const struct objects *objects,
 				   const char *service, const char *group);
 const char *database_readers_group(const struct objects *objects, const struct database *db); /* "": none */
-const char *instance_value(const struct resource_on_node *on, const char *name);	      /* "": none */
+/* [{client, for, string}], empty if the database has an address for writers; caller decrefs. */
+json_t *database_connection_strings(const struct objects *objects, const struct database *db);
+void database_print_connection_strings(const struct objects *objects, const struct database *db);
+const char *instance_value(const struct resource_on_node *on, const char *name); /* "": none */
 bool instance_can_take_over(const struct database *db, const struct resource_on_node *on);
 /* Runs "clresourcegroup SUBCOMMAND -n NODE GROUP" as a step. */
 int database_step_on_node(const struct cmdline *line, const char *subcommand, const char *node,

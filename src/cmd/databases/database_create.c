@@ -7,10 +7,11 @@
 #include "cmd/common/view.h"
 #include "cmd/databases/database.h"
 #include "cmd/groups/address_check.h"
+#include "cmd/groups/client_steps.h"
 #include "cmd/groups/steps.h"
 #include "core/rgm/rt_impl.h"
 
-enum { OPT_ADDRESS = '3', OPT_PORT = '4', OPT_READERS = '6', OPT_ADOPT = '8', OPT_EMPTY_UNLOGGED = 'U' };
+enum { OPT_PORT = '4', OPT_READERS = '6', OPT_ADOPT = '8', OPT_EMPTY_UNLOGGED = 'U' };
 
 static const struct engine {
 	const char *name, *type, *data_dir; /* the name of the database follows data_dir */
@@ -21,6 +22,7 @@ static const struct engine {
 
 struct plan {
 	const struct cmdline *line;
+	const struct objects *objects;
 	const struct engine *engine;
 	const char *name, *first;
 	char *group, *instances_group, *readers_group, *role, *address, *readers_address;
@@ -28,11 +30,12 @@ struct plan {
 	size_t node_count;
 };
 
-static void plan_init(struct plan *p, const struct cmdline *line)
+static void plan_init(struct plan *p, const struct cmdline *line, const struct objects *objects)
 {
 	const char *name = line->operands.v[0];
 
 	*p = (struct plan){ .line = line,
+			    .objects = objects,
 			    .engine = engines,
 			    .name = name,
 			    .group = xasprintf("%s-rg", name),
@@ -128,7 +131,9 @@ static int check_plan(struct plan *p, const struct objects *objects)
 			return command_failed(p->line, EXIT_EXISTS, what, why);
 	}
 	for (size_t i = 0; i < ARRAY_SIZE(hosts) && cmdline_has(p->line, OPT_ONLY_PRINT); i++)
-		if (hosts[i] && address_check(hosts[i], runs_here, &err) < 0)
+		if (hosts[i] &&
+		    address_check(hosts[i], runs_here && (i > 0 || !cmdline_has(p->line, OPT_ROUTED)), &err) <
+			    0)
 			return command_failed(p->line, EXIT_INVALID, what, err.text);
 	return choose_nodes(p, objects->status, what)
 		       ?: database_settings(p->line, "", &p->settings)
@@ -155,15 +160,14 @@ static int make_group(struct plan *p, struct strlist *words, const char *name)
 	return run_words(p, words, name);
 }
 
-static int make_address(const struct plan *p, const char *command, const char *group, char option,
-			const char *name)
+static int make_readers_address(const struct plan *p)
 {
 	struct strlist words = { 0 };
 
-	step_words(&words, command);
-	add_option(&words, "-g", group);
-	add_option(&words, "-h", cmdline_get(p->line, option));
-	return run_words(p, &words, name);
+	step_words(&words, "clressharedaddress create");
+	add_option(&words, "-g", p->readers_group);
+	add_option(&words, "-h", cmdline_get(p->line, OPT_READERS));
+	return run_words(p, &words, p->readers_address);
 }
 
 static int make_readers(struct plan *p)
@@ -173,9 +177,7 @@ static int make_readers(struct plan *p)
 	if (!cmdline_has(p->line, OPT_READERS))
 		return 0;
 	step_words(&words, "clresourcegroup create");
-	return make_group(p, &words, p->readers_group)
-		       ?: make_address(p, "clressharedaddress create", p->readers_group, OPT_READERS,
-				       p->readers_address);
+	return make_group(p, &words, p->readers_group) ?: make_readers_address(p);
 }
 
 static int make_instances_group(struct plan *p)
@@ -252,8 +254,7 @@ static int make_role(struct plan *p)
 
 	step_words(&words, "clresourcegroup create -p Pingpong_interval=60");
 	step_property(&words, "RG_affinities", affinity);
-	code = make_group(p, &words, p->group)
-		       ?: make_address(p, "clreslogicalhostname create", p->group, OPT_ADDRESS, p->address);
+	code = make_group(p, &words, p->group) ?: step_address(p->line, p->objects, p->name, p->group);
 	if (code)
 		return code;
 	step_words(&words, "clresource create -t " PRIMARY_TYPE);
@@ -274,6 +275,7 @@ static int configure(struct plan *p, const struct objects *objects)
 		if (code == 0 && !types_fitting(objects, types[i]))
 			code = step_on(p->line, "clresourcetype register", types[i]);
 	code = code ?: make_readers(p) ?: make_instances_group(p) ?: make_instances(p) ?: make_role(p);
+	code = code ?: step_health_check(p->line, objects, p->name, p->instances_group);
 	if (!code && cmdline_has(p->line, OPT_READERS))
 		step_online(p->line, p->readers_group);
 	if (!code)
@@ -318,25 +320,39 @@ static int give_up(const struct plan *p, int code)
 	return goes_on ? EXIT_NUMBER + 1 : code;
 }
 
-int cluster_database_create(const struct cmdline *line)
+static void print_ready(const struct plan *p, const struct objects *now, const struct database *db)
 {
-	_cleanup_(objects_done) struct objects objects = { 0 };
-	_cleanup_(plan_done) struct plan p;
-	int r = objects_read(line, &objects);
+	const char *address = cmdline_get(p->line, OPT_ADDRESS);
 
-	plan_init(&p, line);
-	r = r ?: check_plan(&p, &objects) ?: configure(&p, &objects) ?: start(&p);
-	if (r != EXIT_OK || cmdline_has(line, OPT_ONLY_PRINT))
-		return line->batch->changed ? give_up(&p, r) : r;
-	r = database_await_protection(line);
-	if (r == EXIT_OK)
-		(void)printf("Database %s is ready at %s; its primary is %s.\n", p.name,
-			     cmdline_get(line, OPT_ADDRESS), p.first);
-	if (r == EXIT_OK && leaves_clients_to_data(&p))
+	(void)printf("Database %s is ready%s%s; its primary is %s.\n", p->name, address ? " at " : "",
+		     address ?: "", p->first);
+	if (leaves_clients_to_data(p))
 		(void)printf(
 			"Only its own pg_hba.conf says who may log in.  To admit the networks of the nodes: "
 			"cluster database set -p Clients=samenet %s\n",
-			p.name);
+			p->name);
+	else if ((!address || cmdline_has(p->line, OPT_ROUTED)) &&
+		 streq(resource_prop(db->config, "Clients")->value, "samenet"))
+		(void)printf("Each node admits only clients of its own subnets.  To admit others: "
+			     "cluster database set -p Clients=NETWORK/PREFIX %s\n",
+			     p->name);
+	database_print_connection_strings(now, db);
+}
+
+int cluster_database_create(const struct cmdline *line)
+{
+	_cleanup_(objects_done) struct objects objects = { 0 }, now = { 0 };
+	_cleanup_(plan_done) struct plan p;
+	struct database db;
+	int r;
+
+	plan_init(&p, line, &objects);
+	r = client_options_check(line) ?: objects_read(line, &objects) ?: check_plan(&p, &objects) ?: configure(&p, &objects) ?: start(&p);
+	if (r != EXIT_OK || cmdline_has(line, OPT_ONLY_PRINT))
+		return line->batch->changed ? give_up(&p, r) : r;
+	r = database_await_protection(line) ?: database_read(line, "create", &now, &db);
+	if (r == EXIT_OK)
+		print_ready(&p, &now, &db);
 	return r;
 }
 
@@ -345,8 +361,13 @@ static void print_adoption(const struct objects *objects, const struct database 
 {
 	static const char *const given_otherwise[] = { "Role",	"Data_dir",	  "First_node",
 						       "Adopt", "Empty_unlogged", "Settings" };
+	_cleanup_free_ char *health = xasprintf("%s-health", p->name);
+	const struct resource_config *address = resource_config(objects, p->address);
+	bool is_routed = strieq(resource_prop(address, "Routed")->value, "TRUE");
 	const char *const options[][2] = {
-		{ "--address", resource_prop(resource_config(objects, p->address), "HostnameList")->value },
+		{ "--address", resource_prop(address, "HostnameList")->value },
+		{ "--route-command", is_routed ? resource_prop(address, "Route_command")->value : "" },
+		{ "--health-port", resource_prop(resource_config(objects, health), "Port")->value },
 		{ "--readers",
 		  resource_prop(resource_config(objects, p->readers_address), "HostnameList")->value },
 		{ "--adopt", db->primary ?: "NODE" },
@@ -365,6 +386,8 @@ static void print_adoption(const struct objects *objects, const struct database 
 	for (size_t i = 0; i < ARRAY_SIZE(options); i++)
 		if (*options[i][1])
 			add_option(&words, options[i][0], options[i][1]);
+	if (is_routed)
+		strlist_add(&words, "--routed");
 	strlist_add(&words, "--port");
 	strlist_take(&words, xstrndup(ports, strcspn(ports, "/")));
 	FOR_ALL(property, db->config->properties)
@@ -402,7 +425,7 @@ int cluster_database_remove(const struct cmdline *line)
 	struct database db;
 	int r = find_remains(line, &objects, &db);
 
-	plan_init(&p, line);
+	plan_init(&p, line, &objects);
 	if (r != EXIT_OK)
 		return r;
 	role_group = *db.role_config->group ? db.role_config->group : group_config(&objects, p.group)->name;

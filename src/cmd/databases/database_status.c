@@ -88,14 +88,15 @@ static void print_database(const struct objects *objects, const struct database 
 	(void)printf("%s\n", ju_str(forecast, "text", ""));
 	if (ju_str(forecast, "exposure", NULL))
 		print_exposure(db, ju_str(forecast, "exposure", ""));
+	database_print_connection_strings(objects, db);
 }
 
-static json_t *database_json(const struct database *db, json_t *forecast)
+static json_t *database_json(const struct objects *objects, const struct database *db, json_t *forecast)
 {
-	return ju_pack("{ss,ss,ss,ss?,sO?,so,sO}", "name", db->config->name, "type", db->config->type,
+	return ju_pack("{ss,ss,ss,ss?,sO?,so,sO,so}", "name", db->config->name, "type", db->config->type,
 		       "durability", resource_prop(db->config, "Durability")->value, "primary", db->primary,
 		       "election", db->role->election.json, "instances", LIST_JSON(db->instances->nodes),
-		       "forecast", forecast);
+		       "forecast", forecast, "connect", database_connection_strings(objects, db));
 }
 
 int cluster_database_status(const struct cmdline *line)
@@ -118,7 +119,7 @@ int cluster_database_status(const struct cmdline *line)
 		r = read_forecast(line, &objects, &db, &forecast);
 		if (r != EXIT_OK)
 			return r;
-		ju_push(all, database_json(&db, forecast));
+		ju_push(all, database_json(&objects, &db, forecast));
 		if (!cmdline_has(line, OPT_JSON))
 			print_database(&objects, &db, forecast);
 	}
@@ -126,6 +127,6 @@ int cluster_database_status(const struct cmdline *line)
 		print_json(all);
 	else if (!json_array_size(all))
 		(void)printf(
-			"There is no database. To make one: cluster database create --address HOST NAME\n");
+			"There is no database. To make one: cluster database create [--address HOST] NAME\n");
 	return EXIT_OK;
 }

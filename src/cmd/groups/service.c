@@ -8,20 +8,26 @@
 #include "cmd/common/objects.h"
 #include "cmd/databases/database.h"
 #include "cmd/groups/address_check.h"
+#include "cmd/groups/client_steps.h"
 #include "cmd/groups/steps.h"
 #include "core/rgm/rt.h"
 
 #define GENERIC_TYPE "SUNW.gds"
 
-/* "80, 443/tcp" -> "80/tcp,443/tcp" */
-static char *port_list(const char *text)
+/* "80, 443/tcp" -> "80/tcp,443/tcp".  A service without an address has its ports on all addresses of its node: "80/tcp/0.0.0.0". */
+static char *port_list(const struct cmdline *line)
 {
 	_cleanup_(strlist_done) struct strlist ports = { 0 };
 	struct buf b = { 0 };
 
-	strlist_split(&ports, text, ", \t");
-	for (size_t i = 0; i < ports.n; i++)
-		buf_printf(&b, "%s%s%s", i ? "," : "", ports.v[i], strchr(ports.v[i], '/') ? "" : "/tcp");
+	strlist_split(&ports, cmdline_get(line, '4'), ", \t");
+	for (size_t i = 0; i < ports.n; i++) {
+		const char *slash = strchr(ports.v[i], '/');
+
+		buf_printf(&b, "%s%s%s", i ? "," : "", ports.v[i], slash ? "" : "/tcp");
+		if (!cmdline_has(line, OPT_ADDRESS) && slash == strrchr(ports.v[i], '/'))
+			buf_puts(&b, slash && text_ends_with(slash, "6") ? "/::" : "/0.0.0.0");
+	}
 	return buf_take(&b);
 }
 
@@ -30,7 +36,11 @@ struct service {
 	bool        scalable;
 	char       *group, *ip;         /* names of the group and the address resource */
 	char       *address_group;      /* that of the address, if the service is scalable */
+	char       *health_group;
 };
+
+/* A scalable service without an address only runs on several nodes; a load balancer distributes its clients. */
+static bool is_shared(const struct service *s) { return s->scalable && s->address; }
 
 static int make_a_group(const struct cmdline *line, const char *command, const char *group)
 {
@@ -47,8 +57,8 @@ static int make_a_group(const struct cmdline *line, const char *command, const c
 
 static int make_group(const struct cmdline *line, const struct service *s)
 {
-	_cleanup_free_ char *command = s->scalable ? xasprintf("clresourcegroup create -S -p RG_dependencies=%s", s->address_group)
-						   : xstrdup("clresourcegroup create");
+	_cleanup_free_ char *command = is_shared(s) ? xasprintf("clresourcegroup create -S -p RG_dependencies=%s", s->address_group)
+						    : xstrdup(s->scalable ? "clresourcegroup create -S" : "clresourcegroup create");
 
 	return make_a_group(line, command, s->group);
 }
@@ -58,14 +68,12 @@ static int make_address_group(const struct cmdline *line, const struct service *
 	return make_a_group(line, "clresourcegroup create", s->address_group);
 }
 
-static int make_address(const struct cmdline *line, const struct service *s)
+static int make_shared_address(const struct cmdline *line, const struct service *s)
 {
 	struct strlist words = { 0 };
 
-	if (!s->address)
-		return 0;
-	step_words(&words, s->scalable ? "clressharedaddress create -g" : "clreslogicalhostname create -g");
-	strlist_add(&words, s->scalable ? s->address_group : s->group);
+	step_words(&words, "clressharedaddress create -g");
+	strlist_add(&words, s->address_group);
 	strlist_add(&words, "-h");
 	strlist_add(&words, s->address);
 	strlist_add(&words, s->ip);
@@ -74,7 +82,7 @@ static int make_address(const struct cmdline *line, const struct service *s)
 
 static int make_application(const struct cmdline *line, const struct service *s)
 {
-	_cleanup_free_ char *ports = cmdline_has(line, '4') ? port_list(cmdline_get(line, '4')) : NULL;
+	_cleanup_free_ char *ports = cmdline_has(line, '4') ? port_list(line) : NULL;
 	const struct strlist *more = &line->values['p'];
 	struct strlist words = { 0 };
 
@@ -82,14 +90,14 @@ static int make_application(const struct cmdline *line, const struct service *s)
 	strlist_add(&words, s->group);
 	strlist_add(&words, "-t");
 	strlist_add(&words, s->type);
-	if (s->scalable)
+	if (is_shared(s))
 		step_property(&words, "Scalable", "TRUE");
-	if (s->address) {
+	if (s->address)
 		step_property(&words, s->scalable ? "Network_resources_used" : "Resource_dependencies", s->ip);
+	if (ports)
 		step_property(&words, "Port_list", ports);
-	} else if (cmdline_has(line, '6')) {
+	else if (cmdline_has(line, '6'))
 		step_property(&words, "Network_aware", "FALSE");
-	}
 	if (cmdline_has(line, '6'))
 		step_property(&words, "Start_command", cmdline_get(line, '6'));
 	for (size_t i = 0; i < more->n; i++) {
@@ -104,7 +112,7 @@ static int make_application(const struct cmdline *line, const struct service *s)
 static int check_dry_run(const struct cmdline *line, const char *self, const char *what)
 {
 	const char *command = cmdline_has(line, '6') ? cmdline_get(line, '6') : "";
-	_cleanup_free_ char *ports = cmdline_has(line, '4') ? port_list(cmdline_get(line, '4')) : NULL, *canonical = NULL;
+	_cleanup_free_ char *ports = cmdline_has(line, '4') ? port_list(line) : NULL, *canonical = NULL;
 	_cleanup_free_ char *program = xstrndup(command, strcspn(command, " \t;&|<>"));
 	_cleanup_(strlist_done) struct strlist hosts = { 0 };
 	bool runs_here = steps_use_node(line, self);
@@ -118,7 +126,7 @@ static int check_dry_run(const struct cmdline *line, const char *self, const cha
 	if (cmdline_has(line, '3'))
 		strlist_split(&hosts, cmdline_get(line, '3'), ",");
 	for (size_t i = 0; i < hosts.n && !err.code; i++)
-		(void)address_check(hosts.v[i], runs_here, &err);
+		(void)address_check(hosts.v[i], runs_here && !cmdline_has(line, OPT_ROUTED), &err);
 	return err.code ? command_failed(line, EXIT_INVALID, what, err.text) : EXIT_OK;
 }
 
@@ -137,20 +145,35 @@ static int check_service(const struct cmdline *line, const struct objects *objec
 	return cmdline_has(line, '5') ? check_dry_run(line, objects->status->self, what) : EXIT_OK;
 }
 
+/* A group of their own, because each node answers them. */
+static int make_health_checks(const struct cmdline *line, const struct objects *objects, const struct service *s)
+{
+	int code;
+
+	if (!cmdline_has(line, OPT_HEALTH_PORT))
+		return 0;
+	code = make_a_group(line, "clresourcegroup create -S", s->health_group) ?: step_health_check(line, objects, s->name, s->health_group);
+	if (!code)
+		step_online(line, s->health_group);
+	return code;
+}
+
 static int add(const struct cmdline *line, const struct objects *objects, const struct service *s)
 {
+	bool has_clients = cmdline_has(line, '4') || cmdline_has(line, OPT_HEALTH_PORT);
 	int code;
 
 	steps_begin(line);
 	code = types_fitting(objects, s->type) ? 0 : step_on(line, "clresourcetype register", s->type);
-	if (s->scalable)
-		code = code ?: make_address_group(line, s) ?: make_address(line, s);
-	if (s->scalable && !code)
+	if (is_shared(s))
+		code = code ?: make_address_group(line, s) ?: make_shared_address(line, s);
+	if (is_shared(s) && !code)
 		step_online(line, s->address_group);
-	code = code ?: make_group(line, s) ?: (s->scalable ? 0 : make_address(line, s)) ?: make_application(line, s);
+	code = code ?: make_group(line, s) ?: (has_clients && !s->scalable ? step_address(line, objects, s->name, s->group) : 0);
+	code = code ?: make_application(line, s);
 	if (!code)
 		step_online(line, s->group);
-	code = steps_end(line, code);
+	code = steps_end(line, code ?: make_health_checks(line, objects, s));
 	if (code && line->batch->changed)
 		(void)fprintf(stderr, "The service is configured, but it does not run.  See: clresource status -v -g %s.  "
 				      "Fix the problem, then run: clresourcegroup online %s; or remove the service: cluster service remove %s.\n",
@@ -160,7 +183,9 @@ static int add(const struct cmdline *line, const struct objects *objects, const 
 
 static int remove_groups(const struct cmdline *line, const struct objects *objects, const struct service *s)
 {
-	const char *groups[] = { s->group, FIND(objects->config->groups, name, s->address_group) ? s->address_group : "", NULL };
+	const struct group_config *health = group_config(objects, s->health_group);
+	bool is_ours = health->resources.n == 1 && type_fits(health->resources.v[0]->type, HEALTH_CHECK_TYPE);
+	const char *groups[] = { is_ours ? health->name : "", s->group, group_config(objects, s->address_group)->name, NULL };
 
 	return steps_delete_groups(line, objects, groups);
 }
@@ -169,16 +194,20 @@ static int run_steps(const struct cmdline *line, bool adding)
 {
 	const char *name = line->operands.v[0];
 	_cleanup_free_ char *group = xasprintf("%s-rg", name), *ip = xasprintf("%s-ip", name), *address_group = xasprintf("%s-sa-rg", name);
+	_cleanup_free_ char *health_group = xasprintf("%s-health-rg", name);
 	struct service s = { .name = name, .address = cmdline_get(line, '3'), .scalable = cmdline_has(line, 'S'), .group = group, .ip = ip,
-			     .address_group = address_group, .type = cmdline_has(line, 't') ? cmdline_get(line, 't') : GENERIC_TYPE };
+			     .address_group = address_group, .health_group = health_group,
+			     .type = cmdline_has(line, 't') ? cmdline_get(line, 't') : GENERIC_TYPE };
 	struct objects objects = { 0 };
 	int r;
 
-	if (adding && cmdline_has(line, '3') != cmdline_has(line, '4'))
-		return command_usage(line, "--address and --port must be given together");
-	if (s.scalable && !s.address)
-		return command_usage(line, "--scalable needs --address and --port");
-	r = objects_read(line, &objects);
+	if (s.address && !cmdline_has(line, '4'))
+		return command_usage(line, "--address needs --port");
+	if (s.scalable && !s.address && !cmdline_has(line, OPT_HEALTH_PORT))
+		return command_usage(line, "--scalable needs --address and --port, or --health-port for a load balancer");
+	if (s.scalable && cmdline_has(line, OPT_ROUTED))
+		return command_usage(line, "the address of a scalable service cannot be routed; use --health-port and a load balancer");
+	r = client_options_check(line) ?: objects_read(line, &objects);
 	if (r == EXIT_OK)
 		r = check_service(line, &objects, &s, adding);
 	if (r == EXIT_OK && adding)

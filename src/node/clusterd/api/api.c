@@ -216,6 +216,16 @@ const struct rgm *api_rgm_of_call(const struct node *node, struct vl_call *call,
 	return rgm;
 }
 
+int64_t api_lease_left_ms(struct node *node)
+{
+	struct engine_time now;
+
+	if (!engine_is_ready(node->engine))
+		return 0;
+	now = node_time(node);
+	return (int64_t)(MAX(now.lease->until_ms, now.mono_ms) - now.mono_ms);
+}
+
 static void method_get_resource(struct vl_call *call, json_t *json, void *ctx)
 {
 	_cleanup_shape_ const struct get_resource_params *params = get_resource_params_read(json);
@@ -225,6 +235,8 @@ static void method_get_resource(struct vl_call *call, json_t *json, void *ctx)
 	const struct rgm *shown = rgm && !streq(name, validated(json)) ? draft_of(rgm, json) : rgm;
 	json_t *resource = rgm ? rgm_resource_json(shown, name, group, engine_clock(node->engine, node_now())) : NULL;
 
+	if (resource && params->lease)
+		ju_set_int(resource, "lease_left_ms", api_lease_left_ms(node));
 	if (rgm)
 		found(call, for_caller(node, call, json, mark_stale(node, resource)), SCHA_ERR_RSRC, "resource", name);
 }

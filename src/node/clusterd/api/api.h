@@ -22,5 +22,6 @@ json_t *api_without_secrets(const json_t *o);
 
 /* Methods; ctx is the node. */
 void api_request(struct vl_call *call, json_t *json, void *ctx);
+int64_t api_lease_left_ms(struct node *node); /* 0: none, or the node is no member */
 void api_public_networks(struct vl_call *call, json_t *params, void *ctx);
 void api_change_networks(struct vl_call *call, json_t *json, void *ctx);

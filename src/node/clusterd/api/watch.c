@@ -3,6 +3,7 @@
 #include <inttypes.h>
 
 #include "base/json.h"
+#include "node/clusterd/api/api.h"
 #include "node/clusterd/node.h"
 #include "node/clusterd/api/output_filter.h"
 #include "node/clusterd/disk/quarantine_file.h"
@@ -124,11 +125,8 @@ static json_t *read_head(void *ctx)
 	struct node *node = ctx;
 	json_t *head = api_status_head(node);
 
-	if (engine_is_ready(node->engine)) {
-		struct engine_time now = node_time(node);
-
-		ju_set_int(head, "lease_left_ms", (int64_t)(MAX(now.lease->until_ms, now.mono_ms) - now.mono_ms));
-	}
+	if (engine_is_ready(node->engine))
+		ju_set_int(head, "lease_left_ms", api_lease_left_ms(node));
 	return head;
 }
 
