@@ -16,11 +16,11 @@ Run this command on a member of the running cluster. All other nodes must be mem
 mode.
 
 Without *-e* the command does everything, as *cluster create --nodes* does, and needs root. It logs in to the machine by *ssh*(1), and takes its IPv4 address
-in each network of the interconnect. It checks the machine, and its links to this node. Then it adds the node, copies the key, starts the cluster software,
+in each network of the interconnect; in another subnet, that of the adapter with the same name as on this node. It checks the machine, and its links to this node. Then it adds the node, copies the key, starts the cluster software,
 and waits until the node is a member. After a failure or Ctrl-C before the start, the machine and the configuration are as they were. A cluster of one
 node needs install mode for this, and one restart; the command prints the steps.
 
-With *-e* it needs no ssh, and also works for IPv6 and routed networks. It only changes the configuration, and writes the infrastructure table and the
+With *-e* it needs no ssh, and also works for IPv6. It only changes the configuration, and writes the infrastructure table and the
 key of the interconnect to _/var/cluster/join-NODE.json_. It prints the steps for the new machine: copy that file there and run *cluster create -i*.
 @more add-container@
 _node1:web_ is the container _web_ on node1. Naming it in a Nodelist adds it, too. Methods of its groups run inside it, except those of types with

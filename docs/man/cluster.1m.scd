@@ -53,8 +53,9 @@ your keys and your configuration; a user other than root needs *sudo*(8) without
 named _cluster_ unless you give a name. *--sites* names the site of each node, as *clnode set -p site=* does later; with *-i* a node has the member _site_.
 
 The interconnect is up to two private IPv4 networks in which all machines have an address. A network is not private if it has the default route, the
-address of a host name, or the ssh connection. Without a private network the command takes a public one; one network gets a warning. *--networks*
-chooses instead; a wide one, such as 10.0.0.0/8, also covers a routed interconnect. For IPv6 use *-i*.
+address of a host name, or the ssh connection. Without a private network the command takes a public one; one network gets a warning. If the machines share no
+network at all, the interconnect is routed: the command takes up to two private adapters that have the same name on all machines, or else the public one.
+*--networks* chooses instead. For a routed network, give a wide one, such as 10.0.0.0/8, or join its subnets: 10.1.0.0/24+10.2.0.0/24. For IPv6 use *-i*.
 
 The command checks the release and the state of all machines, and sends datagrams over each link to UDP port 5404. If their round trip is too long for the default
 takeover\_time, it chooses a longer one and says so. Only then it writes the key and the

@@ -55,7 +55,17 @@ static int check_cluster(struct addition *a)
 	return a->id ? EXIT_OK : rollout_fail(&a->rollout, "all %d node ids are in use", NODE_ID_MAX);
 }
 
-/* The new machine needs an address in the network of each link of this node. */
+/* A machine in another subnet is taken to have the link on the adapter of the same name.  The test of the
+ * links shows whether that is true. */
+static const char *network_of_link(const struct target *machine, const struct machine_address *own)
+{
+	const struct machine_address *namesake = FIND(machine->facts->addresses, adapter, own->adapter);
+
+	return namesake && !*network_address(&machine->facts->addresses, own->network)->address
+		       ? namesake->network
+		       : own->network;
+}
+
 static int choose_links(struct addition *a)
 {
 	struct target *sponsor = &a->rollout.targets[0], *machine = &a->rollout.targets[1];
@@ -66,6 +76,8 @@ static int choose_links(struct addition *a)
 	for (size_t k = 0; k < LINKS_MAX; k++) {
 		const char *address = infra_link(a->view.table, self, k, LINK_ADDRESS);
 		const struct machine_address *own = FIND(sponsor->facts->addresses, address, address);
+		_cleanup_free_ char *both = NULL;
+		const char *network;
 
 		if (!*address)
 			continue;
@@ -75,12 +87,14 @@ static int choose_links(struct addition *a)
 				"link %zu of this node, %s, is not an IPv4 address on an adapter that is up: "
 				"name the addresses of the new node with -e",
 				k, address);
-		if (network_check(machines, own->network, &err) < 0)
-			return rollout_fail(&a->rollout, "%s; for a routed interconnect use -e", err.text);
+		network = network_of_link(machine, own);
+		both = network == own->network ? xstrdup(network) : xasprintf("%s+%s", own->network, network);
+		if (network_check(machines, both, &err) < 0)
+			return rollout_fail(&a->rollout, "%s, or name its addresses with -e", err.text);
 		sponsor->links[sponsor->link_count++] =
 			(struct machine_link){ .adapter = infra_link(a->view.table, self, k, LINK_ADAPTER),
 					       .address = address };
-		target_add_link(machine, own->network);
+		target_add_link(machine, network);
 	}
 	return EXIT_OK;
 }

@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "base/paths.h"
+#include "network/net/tunnel.h"
 
 static bool names_ports(const char *rules)
 {
@@ -93,6 +94,7 @@ char *firewall_command(enum firewall kind, const struct firewall_needs *needs)
 
 	assert(kind > FIREWALL_NONE && kind < FIREWALL_COUNT);
 	allow_ports(&b, kind, "udp", INTERCONNECT_PORT, INTERCONNECT_PORT + MAX(needs->links, 1u));
+	allow_ports(&b, kind, "udp", TUNNEL_PORT, TUNNEL_PORT);
 	allow_ports(&b, kind, "tcp", PORT_PMFD, PORT_PMFD);
 	allow_ports(&b, kind, "tcp", PORT_CFS_FIRST, PORT_TAPES);
 	buf_printf(&b, " && %s%s/16%s", words[kind].source[0], needs->private_net, words[kind].source[1]);

@@ -20,7 +20,7 @@ static bool parse(const char *text, uint32_t *ret_base, uint32_t *ret_mask)
 	return true;
 }
 
-char *network_parse(const char *text)
+static char *subnet_parse(const char *text)
 {
 	uint32_t base, mask;
 
@@ -30,13 +30,33 @@ char *network_parse(const char *text)
 			 __builtin_popcount(mask));
 }
 
+char *network_parse(const char *text)
+{
+	_cleanup_(strlist_done) struct strlist subnets = { 0 };
+	_cleanup_free_ char *copy = xstrdup(text);
+
+	for (char *rest = copy; rest;) {
+		char *subnet = subnet_parse(strsep(&rest, "+"));
+
+		if (!subnet)
+			return NULL;
+		strlist_take(&subnets, subnet);
+	}
+	return strlist_join(&subnets, "+");
+}
+
 bool network_has(const char *network, const char *address)
 {
+	_cleanup_(strlist_done) struct strlist subnets = { 0 };
 	struct in_addr raw;
 	uint32_t base, mask;
 
-	return parse(network, &base, &mask) && inet_pton(AF_INET, address, &raw) == 1 &&
-	       (ntohl(raw.s_addr) & mask) == base;
+	strlist_split(&subnets, network, "+");
+	FOR_ALL(subnet, subnets)
+		if (parse(subnet, &base, &mask) && inet_pton(AF_INET, address, &raw) == 1 &&
+		    (ntohl(raw.s_addr) & mask) == base)
+			return true;
+	return false;
 }
 
 const struct machine_address *network_address(const struct machine_address_list *addresses,
@@ -84,24 +104,52 @@ static int fail_with_list(const struct networked *machines, struct err *err)
 			buf_printf(&list, " %s", own->network);
 	}
 	return err_set(err, -ENETUNREACH,
-		       "the machines share no IPv4 network: connect them to one, or name a routed network "
-		       "with --networks, or use a description (-i) for IPv6 (%s)",
+		       "the machines share no IPv4 network: connect them to one, or name the subnets of a "
+		       "routed one "
+		       "with --networks A+B, or use a description (-i) for IPv6 (%s)",
 		       list.s);
 }
 
 /* A bridge for containers has the same address on all machines, so network_check() leaves it out. */
-static void add_shared(const struct networked *machines, bool public, size_t most, struct strlist *ret)
+static void add_usable(const struct networked *machines, const char *network, bool public,
+		       struct strlist *ret)
+{
+	if (ret->n < (public ? 1 : PROPOSED_MAX) && !strlist_has(ret, network) &&
+	    network_check(machines, network, NULL) == 0 && network_is_public(machines, network) == public)
+		strlist_add(ret, network);
+}
+
+static void add_shared(const struct networked *machines, bool public, struct strlist *ret)
 {
 	FOR_ALL(own, machines->addresses)
-		if (ret->n < most && !strlist_has(ret, own->network) &&
-		    network_check(machines, own->network, NULL) == 0 &&
-		    network_is_public(machines, own->network) == public)
-			strlist_add(ret, own->network);
+		add_usable(machines, own->network, public, ret);
+}
+
+/* adapter NULL: the public one. */
+static void add_routed(const struct networked *machines, const char *adapter, struct strlist *ret)
+{
+	_cleanup_(strlist_done) struct strlist subnets = { 0 };
+	_cleanup_free_ char *network = NULL;
+
+	for (const struct networked *m = machines; m->name; m++)
+		FOR_ALL(own, m->addresses)
+			if (adapter ? streq(own->adapter, adapter) : own->public) {
+				if (!strlist_has(&subnets, own->network))
+					strlist_add(&subnets, own->network);
+				break;
+			}
+	network = strlist_join(&subnets, "+");
+	add_usable(machines, network, !adapter, ret);
 }
 
 int networks_propose(const struct networked *machines, struct strlist *ret, struct err *err)
 {
-	add_shared(machines, false, PROPOSED_MAX, ret);
-	add_shared(machines, true, 1, ret);
+	add_shared(machines, false, ret);
+	add_shared(machines, true, ret);
+	if (ret->n)
+		return 0;
+	FOR_ALL(own, machines->addresses)
+		add_routed(machines, own->adapter, ret);
+	add_routed(machines, NULL, ret);
 	return ret->n ? 0 : fail_with_list(machines, err);
 }

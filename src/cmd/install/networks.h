@@ -1,6 +1,6 @@
 /* Chooses the interconnect from the IPv4 addresses of the machines.  Pure.
  *
- * A network is text: "10.88.1.0/24". */
+ * A network is text: "10.88.1.0/24".  A routed one may have several subnets: "10.1.0.0/24+10.2.0.0/24". */
 #pragma once
 #include "base/err.h"
 #include "base/shapes/install.h"
@@ -20,5 +20,7 @@ const struct machine_address *network_address(const struct machine_address_list 
 /* Fails unless each machine has an address of its own in the network. */
 int network_check(const struct networked *machines, const char *network, struct err *err);
 bool network_is_public(const struct networked *machines, const char *network);
-/* Takes up to two private networks that all machines share.  If there is none, it takes a public one. */
+/* Takes up to two private networks that all machines share.  If there is none, it takes a public one.
+ * If the machines share no network at all, it joins the subnets of the adapters that have the same name, or
+ * else their public subnets. */
 int networks_propose(const struct networked *machines, struct strlist *ret, struct err *err);

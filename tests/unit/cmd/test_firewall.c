@@ -47,17 +47,20 @@ static void test_commands(void **state)
 {
 	static const struct { enum firewall kind; unsigned links; const char *adapters, *command; } commands[] = {
 		{ FIREWALL_NFTABLES,  1, "", "nft insert rule inet filter input udp dport 5404-5405 accept && "
+		  "nft insert rule inet filter input udp dport 5413 accept && "
 		  "nft insert rule inet filter input tcp dport 6487 accept && nft insert rule inet filter input tcp dport 7500-7699 accept && "
 		  "nft insert rule inet filter input ip saddr 10.77.0.0/16 accept" },
 		{ FIREWALL_IPTABLES,  2, "eth1",
-		  "iptables -I INPUT -p udp --dport 5404:5406 -j ACCEPT && iptables -I INPUT -p tcp --dport 6487 -j ACCEPT && "
+		  "iptables -I INPUT -p udp --dport 5404:5406 -j ACCEPT && iptables -I INPUT -p udp --dport 5413 -j ACCEPT && "
+		  "iptables -I INPUT -p tcp --dport 6487 -j ACCEPT && "
 		  "iptables -I INPUT -p tcp --dport 7500:7699 -j ACCEPT && iptables -I INPUT -s 10.77.0.0/16 -j ACCEPT && "
 		  "iptables -I INPUT -i eth1 -j ACCEPT" },
 		{ FIREWALL_FIREWALLD, 8, "eth1",
-		  "firewall-cmd --permanent --add-port=5404-5412/udp && firewall-cmd --permanent --add-port=6487/tcp && "
+		  "firewall-cmd --permanent --add-port=5404-5412/udp && firewall-cmd --permanent --add-port=5413/udp && "
+		  "firewall-cmd --permanent --add-port=6487/tcp && "
 		  "firewall-cmd --permanent --add-port=7500-7699/tcp && firewall-cmd --permanent --zone=trusted --add-source=10.77.0.0/16 && "
 		  "firewall-cmd --permanent --zone=trusted --change-interface=eth1 && firewall-cmd --reload" },
-		{ FIREWALL_UFW,       2, "eth1 eth2", "ufw allow 5404:5406/udp && ufw allow 6487/tcp && ufw allow 7500:7699/tcp && "
+		{ FIREWALL_UFW,       2, "eth1 eth2", "ufw allow 5404:5406/udp && ufw allow 5413/udp && ufw allow 6487/tcp && ufw allow 7500:7699/tcp && "
 		  "ufw allow from 10.77.0.0/16 && ufw allow in on eth1 && ufw allow in on eth2" },
 	};
 
