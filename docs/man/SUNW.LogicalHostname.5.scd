@@ -53,10 +53,17 @@ After each property, the parentheses show its default and when you can change it
 
 *Routed* (FALSE; when disabled)
 	TRUE: an address outside the subnets of the node goes on its first public adapter, or that of NetIfList, as /32 or /128.
+	Each address gets a route in the kernel table 250, for a routing daemon to export. Route and address have a metric that falls with each start.
+	_networks.md_ has configurations for BIRD and FRR.
+
+*CheckRoute* (TRUE; anytime)
+	With Routed: each second the monitor gives the default gateway a ping for the address. If three in a row do not come back to this node, the resource is degraded.
+	With a Route_command that happens only after a ping has come back.
 
 *Route_command* (empty; when disabled)
 	Full path of a program. It gets the arguments *up* and an address after the address is added; if it fails, so does the start. It gets *down* and the
-	address before the address is removed. _/usr/cluster/lib/rgm/types/LogicalHostname/announce-bird_ is a sample for BIRD 2.
+	address before the address is removed. If a script has the line *#$repeat*, the monitor calls it with *up* each second, and the resource is degraded
+	while that fails. _/usr/cluster/lib/rgm/types/LogicalHostname/announce-bird_ is such a script for BIRD 2; see EXAMPLES.
 
 ## Standard properties
 
@@ -71,7 +78,7 @@ After each property, the parentheses show its default and when you can change it
 
 *Retry_count* (2; anytime), *Retry_interval* (300; anytime), *Thorough_probe_interval* (60; anytime),
 *Cheap_probe_interval* (60; anytime)
-	Not used: the monitor does not poll, because the kernel notifies it of changes.
+	Not used: the kernel notifies the monitor of changes.
 
 # FILES
 
@@ -90,6 +97,17 @@ _/run/cluster/plumbed_
 scrgadm -a -L -g web-rg -l www
 scrgadm -a -L -j mail-ip -g mail-rg -l mail -n eth1@node1,eth1@node2
 ```
+
+For _announce-bird_, each node has a protocol for each address in its _bird.conf_:
+
+```
+router id from "eth*";
+protocol device {}
+protocol direct ha_192_0_2_7 { ipv4 { import where net = 192.0.2.7/32; }; }
+protocol bgp { local as 65001; neighbor 10.0.0.254 as 65000; ipv4 { import none; export all; }; }
+```
+
+If the protocol has the option *disabled*, a reload of BIRD withdraws the route until the next call of the script.
 
 # SEE ALSO
 

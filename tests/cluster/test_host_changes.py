@@ -1,19 +1,11 @@
 """Other software changes the kernel's network state.  The cluster repairs it, or says that it cannot."""
 import json
-import re
 import time
 
 import pytest
 
-from conftest import SOURCE, do
+from conftest import do
 from scalable_tools import ASK, SERVER
-
-BIRD = "/usr/cluster/lib/rgm/types/LogicalHostname/announce-bird"
-PEER = """router id 10.88.0.101;
-protocol device {}
-protocol kernel { ipv4 { export all; }; }
-protocol bgp { local as 65000; neighbor range 10.88.0.0/24 as 65001; ipv4 { import all; export none; }; }
-"""
 
 
 @pytest.fixture(scope="module")
@@ -301,23 +293,3 @@ def test_what_cannot_be_repaired_is_shown(scalable):
     problems(scalable, "Scalable services may lose clients on node2")
     scalable.lab.sh("node2", f"umount {setting}")
     problems(scalable, "may lose clients", False)
-
-
-@pytest.mark.long
-def test_a_routed_address_is_announced_by_bgp(cluster):
-    guide = re.search(r"```bird\n(.*?)```", (SOURCE / "docs/networks.md").read_text(), re.S)[1]
-    for machine, text in (("client1", PEER), ("node1", guide), ("node2", guide)):
-        text = text.replace("10.0.0.254", "10.88.0.101")
-        cluster.lab.exec(machine, "sh", "-c", "mkdir -p /run/bird; cat >/run/bird.conf", input=text)
-        cluster.lab.spawn(machine, "bird", "-f", "-c", "/run/bird.conf")
-        until(cluster, machine, "birdc show status")
-    do(cluster, "clrg create -n node1,node2 far")
-    create = "clrslh create -g far -h 192.0.2.7 -p Routed=TRUE -p Route_command="
-    assert "is not the full path of a program" in do(cluster, f"{create}/nowhere far-ip", 10)
-    do(cluster, f"{create}{BIRD} far-ip")
-    for node in ("node1", "node2"):
-        do(cluster, f"clrg switch -eM -n {node} far")
-        until(cluster, "client1", f"ip route show 192.0.2.7 | grep 'via 10.88.0.{node[-1]} '")
-        until(cluster, "client1", "ping -c1 -W1 192.0.2.7")
-    do(cluster, "clrg offline far")
-    until(cluster, "client1", "! ip route show 192.0.2.7 | grep via")

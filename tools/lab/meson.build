@@ -6,7 +6,7 @@ labprobe = executable('labprobe', 'probe.c',
 executable('labfence', 'fence.c', include_directories: inc, install: true, install_dir: sc_dir)
 
 fs.copyfile('clusterlab', install: true, install_dir: prefix / 'bin', install_mode: 'rwxr-xr-x')
-foreach module : ['demo.py', 'cluster_lab.py', 'database_lab.py', 'database_writer.py', 'demo_database.py',
+foreach module : ['bgp_lab.py', 'demo.py', 'cluster_lab.py', 'database_lab.py', 'database_writer.py', 'demo_database.py',
     'database_clients.py', 'database_disks.py',
     'clusterlab_delay.py', 'clusterlab_disks.py', 'clusterlab_lib.py', 'clusterlab_power.py',
     'clusterlab_sites.py', 'clusterlab_switch.py', 'manager_lab.py', 'mariadb_lab.py', 'mariadb_writer.py', 'proving_lab.py']

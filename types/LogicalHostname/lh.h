@@ -53,6 +53,7 @@ struct lh_record {
 	bool   lacking[LH_ADDRESSES_MAX];       /* Start found no interface for the address; the monitor adds it later */
 	size_t n;
 	bool   routed;
+	uint32_t metric;                        /* of the routes (route.h); 0: there are none */
 	char   command[512];                    /* Route_command */
 };
 int  lh_record_read(const char *rs, struct lh_record *ret, struct err *err);    /* no file: ret is empty */
@@ -64,7 +65,10 @@ bool lh_is_recorded(const struct net_ip *ip);           /* by any resource */
 /* subnet.c.  As net_choose(); a routed address outside the subnets gets the interface `name`, or the first public adapter. */
 int lh_choose(const struct net *net, const struct net_ip *ip, const char *name, bool routed, const struct net_if **ret, unsigned *ret_prefix,
 	      struct err *err);
-int lh_tell_routers(const struct lh_record *record, const struct net_ip *ip, bool up, struct err *err);
+/* For Validate.  Adds the rule and the cure to the error that this node has no interface for an address. */
+void lh_explain_subnet(const struct method *m, bool is_shared, struct err *err);
+/* For Validate of a shared address.  Prints a caution if the interconnect has a router between this node and another one. */
+void lh_warn_of_routers(const struct net *net);
 /* The node's own address in the subnet of a logical one; NULL: none. */
 const struct net_assigned *lh_own_address(const struct net *net, const struct net_assigned *ours);
 /* -EHOSTUNREACH: the node has lost its own address in the subnet.

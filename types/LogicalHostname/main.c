@@ -3,6 +3,7 @@
 #include <scha_types.h>
 
 #include "LogicalHostname/lh.h"
+#include "LogicalHostname/route.h"
 #include "base/log.h"
 #include "network/net/guard.h"
 #include "network/net/plumb.h"
@@ -115,7 +116,7 @@ static int remove_all(struct net *net, const struct lh_record *record, struct er
 		struct err why = { 0 };
 		int n;
 
-		if (net_find(net, &record->v[i]) && lh_tell_routers(record, &record->v[i], false, &why) < 0)
+		if (route_down(record, net, &record->v[i], &why) < 0)
 			log_err("%s", why.text);        /* the address must go all the same */
 		n = net_remove(net, &record->v[i], err);
 		if (n > 0)
@@ -132,10 +133,10 @@ static int add_all(struct net *net, const struct lh_addresses *wanted, const str
 	for (size_t i = 0; i < wanted->n; i++) {
 		const struct announce_target *t = &wanted->v[i];
 		char text[NET_IP_TEXT];
-		int r = net_add(net, &t->ip, &t->on, wanted->prefix[i], err);
+		int r = net_add(net, &t->ip, &t->on, wanted->prefix[i], record->metric, err);
 
 		if (r == 0 || r == -EEXIST)
-			r = lh_tell_routers(record, &t->ip, true, err);
+			r = route_up(record, &t->ip, err);
 		if (r < 0)
 			return r;
 		log_info("address %s is up on %s", net_ip_text(&t->ip, text), t->on.name);
@@ -195,7 +196,7 @@ static int start(struct method *m, struct err *err)
 	if (r < 0)
 		return r;
 	fill_record(m, &wanted, &record, families);
-	r = lh_record_write(m->rs, &record, err);
+	r = route_choose_metric(m, &record, families, err) ?: lh_record_write(m->rs, &record, err);
 	if (r == 0)
 		r = net_guard(GATE_ON_ADAPTER, record.v, record.n, err);
 	if (r == 0)
@@ -265,6 +266,10 @@ static int validate(struct method *m, struct err *err)
 	    !method_given(m, "Route_command") && !method_is_check(m))
 		return 0;                       /* no relevant change */
 	r = survey(m, &net, &wanted, &record, &found, err);
+	if (r == -ENODEV)
+		lh_explain_subnet(m, is_shared(m), err);
+	if (r == 0 && is_shared(m) && !method_is_check(m))
+		lh_warn_of_routers(net);
 	if (r == 0)
 		r = lh_check_netiflist(m, err) ?: check_route_command(method_str(m, "Route_command", ""), err);
 	if (r == 0)

@@ -4,13 +4,15 @@
  *
  * If clients cannot reach an address because its public network is down on this node, the group moves, unless no other node is better.
  *
- * The kernel reports each removal of an address or a route, and clusterd each change of a network, so the monitor does not poll. */
+ * The kernel reports each removal of an address or a route, and clusterd each change of a network, so the monitor polls only for a routed
+ * address. */
 #include <errno.h>
 #include <poll.h>
 #include <rgm/libdsdev.h>
 #include <scha.h>
 
 #include "LogicalHostname/lh.h"
+#include "LogicalHostname/route.h"
 #include "base/log.h"
 #include "base/paths.h"
 #include "base/service_clock.h"
@@ -35,6 +37,8 @@ struct guard {
 	int64_t           no_route_ms[LH_ADDRESSES_MAX];        /* since when it has none; or 0 */
 	int64_t           lost_ms, asked_ms;                    /* since when something is wrong; when another node was last asked; or 0 */
 	bool              lacks;                                /* an address has had no interface since the start */
+	struct route_watch routes;
+	struct err        route_told;                           /* the fault of the routes that the status has; code 0: none */
 	struct vl_conn   *cluster;                              /* reports the state of the public networks */
 	const struct public_networks_reply *networks;           /* the last report; NULL: none yet */
 };
@@ -71,20 +75,21 @@ static int put_back(const struct guard *g, struct net *net, const struct net_ip 
 	if (r == 0)
 		r = net_guard(GATE_ON_ADAPTER, ip, 1, err);
 	if (r == 0)
-		r = net_add(net, ip, on, prefix, err);
+		r = net_add(net, ip, on, prefix, g->record.metric, err);
 	if (r < 0 && r != -EEXIST)
 		return r;
 	announce_repeatedly(TAKE_PTR(announce));
-	return lh_tell_routers(&g->record, ip, true, err);
+	return route_up(&g->record, ip, err);
 }
 
-static void tell(const struct guard *g, scha_rsstatus_t status, const char *text)
+static void tell(struct guard *g, scha_rsstatus_t status, const char *text)
 {
+	g->route_told = (struct err) { 0 };
 	log_warn("%s", text);
 	method_status(g->m, status, text);
 }
 
-static void tell_repair(const struct guard *g, size_t i, const char *what)
+static void tell_repair(struct guard *g, size_t i, const char *what)
 {
 	char ip[NET_IP_TEXT];
 	_cleanup_free_ char *text = xasprintf("%s online. Address %s %s.", g->kind, net_ip_text(&g->record.v[i], ip), what);
@@ -92,7 +97,7 @@ static void tell_repair(const struct guard *g, size_t i, const char *what)
 	tell(g, SCHA_RSSTATUS_OK, text);
 }
 
-static void tell_online(const struct guard *g)
+static void tell_online(struct guard *g)
 {
 	_cleanup_free_ char *text = xasprintf("%s online.", g->kind);
 
@@ -109,7 +114,7 @@ static int add_lacking(struct guard *g, struct net *net, size_t i)
 	return 0;
 }
 
-static int add_again(const struct guard *g, struct net *net, size_t i, const char *what, struct err *err)
+static int add_again(struct guard *g, struct net *net, size_t i, const char *what, struct err *err)
 {
 	int r = put_back(g, net, &g->record.v[i], g->on[i], err);
 
@@ -237,6 +242,32 @@ static void recover(struct guard *g)
 	g->lost_ms = g->asked_ms = 0;
 }
 
+/* The group stays: the fault may be in the routers, and no other node can test its own route. */
+static void look_at_routes(struct guard *g)
+{
+	const struct err *fault = &g->routes.fault;
+	_cleanup_free_ char *text = NULL;
+
+	route_check(&g->routes, g->m, &g->record);
+	if (fault->code && !streq(fault->text, g->route_told.text)) {
+		text = xasprintf("Clients may not reach the address: %s.", fault->text);
+		tell(g, SCHA_RSSTATUS_DEGRADED, text);
+		g->route_told = *fault;
+	} else if (!fault->code && g->route_told.code && !g->lacks) {
+		tell_online(g);
+	}
+}
+
+static int watch_routes(struct guard *g, struct err *err)
+{
+	int r = route_watch_init(&g->routes, g->m, &g->record, err);
+	const struct resource_instance *here = FIND(g->m->resource->nodes, node, g->m->resource->self);
+
+	if (here && streq(here->status, "DEGRADED"))    /* the last monitor has left that */
+		g->route_told.code = -EHOSTUNREACH;
+	return r;
+}
+
 int lh_monitor(struct method *m, const char *kind, struct err *err)
 {
 	struct guard g = { .m = m, .kind = kind };
@@ -246,7 +277,7 @@ int lh_monitor(struct method *m, const char *kind, struct err *err)
 		return events;
 	r = lh_record_read(m->rs, &g.record, err);
 	if (r == 0)
-		r = watch_networks(&g, err);
+		r = watch_networks(&g, err) ?: watch_routes(&g, err);
 	if (r < 0)
 		return r;
 	for (;;) {
@@ -261,7 +292,8 @@ int lh_monitor(struct method *m, const char *kind, struct err *err)
 			r = look_at_network(&g, &why);
 		if (r == 0) {
 			recover(&g);
-			pause_ms = g.lacks ? LACKING_MS : -1;
+			look_at_routes(&g);
+			pause_ms = g.lacks ? LACKING_MS : g.routes.is_needed ? ROUTE_CHECK_MS : -1;
 		} else {
 			bool fresh = !g.lost_ms;
 

@@ -1,4 +1,4 @@
-/* /run/cluster/logical-hostname/RESOURCE: one address per line; "?" before one that is lacking; "routed"; "command PATH". */
+/* /run/cluster/logical-hostname/RESOURCE: one address per line; "?" before one that is lacking; "routed"; "metric N"; "command PATH". */
 #include <errno.h>
 #include <stdio.h>
 #include <sys/stat.h>
@@ -38,7 +38,9 @@ int lh_record_read(const char *rs, struct lh_record *ret, struct err *err)
 	while (fgets(line, sizeof line, f)) {
 		line[strcspn(line, "\n")] = '\0';
 		ret->routed |= streq(line, "routed");
-		if (text_after(line, "command "))
+		if (text_after(line, "metric "))
+			ret->metric = (uint32_t)strtoul(text_after(line, "metric "), NULL, 10);
+		else if (text_after(line, "command "))
 			text_printf(ret->command, sizeof ret->command, "%s", text_after(line, "command "));
 		else if (ret->n < LH_ADDRESSES_MAX && net_ip_parse(line + (*line == '?'), &ret->v[ret->n]))
 			ret->lacking[ret->n++] = *line == '?';
@@ -58,7 +60,7 @@ int lh_record_write(const char *rs, const struct lh_record *record, struct err *
 		buf_printf(&lines, "%s%s\n", record->lacking[i] ? "?" : "", net_ip_text(&record->v[i], text));
 	}
 	if (record->routed)
-		buf_puts(&lines, "routed\n");
+		buf_printf(&lines, "routed\nmetric %u\n", record->metric);
 	if (*record->command)
 		buf_printf(&lines, "command %s\n", record->command);
 	return file_replace(path, lines.len ? lines.s : "", err);

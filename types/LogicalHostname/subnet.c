@@ -1,9 +1,11 @@
 /* An address that moves depends on the node's own address in its subnet, which brings the route.  A routed
- * address has no subnet: a program tells the routers where it is. */
+ * address has no subnet: the routers learn where it is (route.h). */
 #include <errno.h>
+#include <stdio.h>
 
 #include "LogicalHostname/lh.h"
-#include "base/program.h"
+#include "api/lib/ask.h"
+#include "base/infrastructure.h"
 #include "network/net/setting.h"
 
 int lh_choose(const struct net *net, const struct net_ip *ip, const char *name, bool routed,
@@ -22,13 +24,48 @@ int lh_choose(const struct net *net, const struct net_ip *ip, const char *name, 
 	return *ret && (*ret)->up ? 0 : err_set(err, -ENODEV, "no public adapter is up for a routed address");
 }
 
-int lh_tell_routers(const struct lh_record *record, const struct net_ip *ip, bool up, struct err *err)
+void lh_explain_subnet(const struct method *m, bool is_shared, struct err *err)
 {
-	char text[NET_IP_TEXT];
-	const char *const argv[] = { record->command, up ? "up" : "down", net_ip_text(ip, text), NULL };
-	int r = *record->command ? program_do(argv, NULL, err) : 0;
+	struct err cause = *err;
 
-	return r < 0 ? err_prefix(err, r, "Route_command") : 0;
+	if (!method_bool(m, "Routed", false) && !*method_str(m, "NetIfList", ""))
+		(void)err_set(
+			err, cause.code, "%s; %s", cause.text,
+			is_shared ? "a scalable service needs one segment, so give its groups only nodes of "
+				    "that subnet"
+				  : "give the group only nodes of that subnet, or use a routed address "
+				    "(Routed=TRUE)");
+}
+
+static bool is_behind_router(const struct net *net, const char *own_text, const char *other_text)
+{
+	struct net_ip own, other;
+
+	return net_ip_parse(own_text, &own) && net_ip_parse(other_text, &other) && net_find(net, &own) &&
+	       net_is_behind_router(&other, net_find(net, &own));
+}
+
+void lh_warn_of_routers(const struct net *net)
+{
+	_cleanup_shape_ const struct get_cluster_reply *cluster = NULL;
+	_cleanup_shape_ const struct get_table_reply *table = NULL;
+
+	if (ASK_READ("GetCluster", NULL, get_cluster_reply, &cluster, NULL) != SCHA_ERR_NOERR ||
+	    ASK_READ("GetTable", ju_pack("{ss}", "table", "infrastructure"), get_table_reply, &table, NULL) !=
+		    SCHA_ERR_NOERR)
+		return;
+	FOR_ALL(node, cluster->nodes)
+		for (size_t link = 0; link < LINKS_MAX; link++)
+			if (is_behind_router(
+				    net,
+				    infra_link(table->data, (unsigned)cluster->self_id, link, LINK_ADDRESS),
+				    infra_link(table->data, (unsigned)node->id, link, LINK_ADDRESS))) {
+				printf("caution: a scalable service needs one segment, so it cannot use both "
+				       "%s and "
+				       "%s: the interconnect has a router between them\n",
+				       cluster->self, node->name);
+				return;
+			}
 }
 
 const struct net_assigned *lh_own_address(const struct net *net, const struct net_assigned *ours)

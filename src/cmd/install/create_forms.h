@@ -6,7 +6,8 @@
 static const struct option_info create_options[] = {
 	{ OPT_NODES, "nodes", "NODE[,..]", "the machines, by the names that ssh reaches" },
 	{ OPT_NETWORKS, "networks", "NETWORK[,..]",
-	  "the interconnect, such as 10.1.0.0/24; subnets of one network are joined by + (default: find it)" },
+	  "the interconnect, such as 10.1.0.0/24; subnets of one network are joined by + (default: find "
+	  "it)" },
 	{ OPT_SITES, "sites", "SITE[,..]", "the site of each node, in the order of --nodes" },
 	DISABLE_OPTION,
 	{ 'i', NULL, "FILE", "description of the cluster (JSON), the same for all nodes" },

@@ -9,6 +9,7 @@
 #include <netlink/route/link.h>
 #include <sys/socket.h>
 
+#include "network/net/metric.h"
 #include "network/net/netlink.h"
 
 struct net {
@@ -160,6 +161,22 @@ bool net_in_subnet(const struct net_ip *ip, const struct net_assigned *of)
 	return of->prefix > 0;
 }
 
+/* The subnet comes first, because an adapter that is down has no routes.  IPv6 ignores SO_DONTROUTE. */
+bool net_is_behind_router(const struct net_ip *ip, const struct net_assigned *own)
+{
+	struct sockaddr_in to = { .sin_family = AF_INET, .sin_port = htons(9) };
+	_cleanup_close_ int fd = -1;
+
+	if (net_in_subnet(ip, own))
+		return false;
+	if (ip->family != AF_INET)
+		return own->prefix < 128;
+	memcpy(&to.sin_addr, ip->bytes, sizeof to.sin_addr);
+	fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	return fd >= 0 && setsockopt(fd, SOL_SOCKET, SO_DONTROUTE, &(int) { 1 }, sizeof(int)) == 0 &&
+	       connect(fd, (struct sockaddr *)&to, sizeof to) < 0;
+}
+
 int net_choose(const struct net *net, const struct net_ip *ip, const char *name, const struct net_if **ret,
 	       unsigned *ret_prefix, struct err *err)
 {
@@ -200,7 +217,7 @@ static struct rtnl_addr *address_object(const struct net_ip *ip, unsigned ifinde
 	return TAKE_PTR(address);
 }
 
-int net_add(struct net *net, const struct net_ip *ip, const struct net_if *to, unsigned prefix, struct err *err)
+int net_add(struct net *net, const struct net_ip *ip, const struct net_if *to, unsigned prefix, uint32_t metric, struct err *err)
 {
 	_cleanup_(rtnl_addr_putp) struct rtnl_addr *address = address_object(ip, to->index, prefix);
 	char text[NET_IP_TEXT];
@@ -215,7 +232,7 @@ int net_add(struct net *net, const struct net_ip *ip, const struct net_if *to, u
 		rtnl_addr_set_valid_lifetime(address, UINT32_MAX);
 		rtnl_addr_set_preferred_lifetime(address, 0);
 	}
-	r = rtnl_addr_add(net->socket, address, NLM_F_EXCL);
+	r = metric_add_address(net->socket, address, NLM_F_EXCL, metric);
 	if (r < 0)
 		return err_set(err, r == -NLE_EXIST ? -EEXIST : -EIO, "cannot add %s to %s: %s", net_ip_text(ip, text),
 			       to->name, nl_geterror(r));

@@ -36,6 +36,8 @@ const struct net_if *net_if_named(const struct net *net, const char *name);
 /* The entry of an address; NULL: this node does not have it. */
 const struct net_assigned *net_find(const struct net *net, const struct net_ip *ip);
 bool net_in_subnet(const struct net_ip *ip, const struct net_assigned *of);     /* false if `of` has a full prefix */
+/* Is the address neither in the subnet of `own`, nor a neighbour by a route without gateway?  Sends no packet. */
+bool net_is_behind_router(const struct net_ip *ip, const struct net_assigned *own);
 
 /* Chooses the interface whose subnet contains the address.  It must be up and not the loopback.  If there are several, the one with the longest
  * prefix.  name: accept only this interface; NULL: any.  *ret_prefix: the prefix length for net_add(): that of the subnet for IPv4, 128 for
@@ -44,8 +46,8 @@ int net_choose(const struct net *net, const struct net_ip *ip, const char *name,
 	       unsigned *ret_prefix, struct err *err);
 
 /* Adds an address without a route and without the kernel's duplicate check.  Outgoing connections never use it as source.
- * -EEXIST: the interface has it already. */
-int net_add(struct net *net, const struct net_ip *ip, const struct net_if *to, unsigned prefix, struct err *err);
+ * metric: see metric.h; 0: none.  -EEXIST: the interface has it already. */
+int net_add(struct net *net, const struct net_ip *ip, const struct net_if *to, unsigned prefix, uint32_t metric, struct err *err);
 /* Removes the address from all adapters.  1: removed, 0: this node did not have it. */
 int net_remove(struct net *net, const struct net_ip *ip, struct err *err);
 /* The same from one interface, which may be the loopback.  0: also if it did not have the address. */

@@ -5,6 +5,7 @@
 
 #include "network/gate/adapters.h"
 #include "network/net/announce.h"
+#include "network/net/route_table.h"
 
 static struct gate_key key_of(enum gate_holder holder, const struct net_ip *ip)
 {
@@ -116,8 +117,10 @@ static int remove_address(struct net *net, const struct gate_key *key, struct er
 	const struct net_if *lo = net_if_named(net, "lo");
 	struct net_ip ip = net_ip_from_words(key->ip);
 
-	if (key->holder == GATE_ON_ADAPTER)
+	if (key->holder == GATE_ON_ADAPTER) {
+		(void)route_table_remove(&ip, NULL); /* if it stays, the next owner has a better one */
 		return net_remove(net, &ip, err);
+	}
 	return lo ? net_remove_from(net, &ip, lo->index, (unsigned)net_ip_size(&ip) * 8, err) : 0;
 }
 

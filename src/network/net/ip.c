@@ -69,3 +69,17 @@ bool net_ip_is_on(const struct net_ip *ip, const char *interface)
 	freeifaddrs(list);
 	return found;
 }
+
+uint16_t net_checksum(const void *data, size_t size)
+{
+	uint32_t sum = 0;
+	uint16_t word;
+
+	for (size_t i = 0; i < size; i += sizeof word) {
+		memcpy(&word, (const char *)data + i, sizeof word);
+		sum += word;
+	}
+	while (sum >> 16)
+		sum = (sum & 0xffff) + (sum >> 16);
+	return (uint16_t)~sum;
+}

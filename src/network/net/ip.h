@@ -19,5 +19,7 @@ bool net_ip_parse(const char *text, struct net_ip *ret);
 const char *net_ip_text(const struct net_ip *ip, char ret[NET_IP_TEXT]);       /* returns ret */
 void net_ip_from_sockaddr(const struct sockaddr *sa, struct net_ip *ret);       /* AF_INET or AF_INET6 */
 struct net_ip net_ip_from_words(const uint32_t word[4]);        /* as kernel programs have it: IPv4 is ::ffff:a.b.c.d */
+/* The Internet checksum (RFC 1071), ready for the packet.  size: even, and below 64 KB. */
+uint16_t net_checksum(const void *data, size_t size);
 /* Does this interface have the address now? */
 bool net_ip_is_on(const struct net_ip *ip, const char *interface);

@@ -9,6 +9,7 @@
 #include <netlink/route/route.h>
 
 #include "network/net/announce.h"
+#include "network/net/metric.h"
 
 #define ANNOUNCED_MAX 256               /* addresses of one interface */
 
@@ -56,7 +57,7 @@ static int add_to_new(struct move *m, struct rtnl_addr *a, const struct net_if *
 	rtnl_addr_set_label(copy, to->name);            /* the old label may name the old interface */
 	if (rtnl_addr_get_family(a) == AF_INET6)
 		rtnl_addr_set_flags(copy, IFA_F_NODAD);
-	r = rtnl_addr_add(m->socket, copy, NLM_F_REPLACE);
+	r = metric_add_address(m->socket, copy, NLM_F_REPLACE, rtnl_addr_get_flags(a) & IFA_F_NOPREFIXROUTE ? metric_of_address(a) : 0);
 	rtnl_addr_put(copy);
 	return r < 0 ? err_set(err, -EIO, "cannot add %s to %s: %s", nl_addr2str(rtnl_addr_get_local(a), text, sizeof text), to->name,
 			       nl_geterror(r)) : 0;

@@ -71,25 +71,11 @@ static int change_own(struct nl_sock *socket, uint32_t host, bool add)
 	return add ? rtnl_addr_add(socket, a, NLM_F_REPLACE) : rtnl_addr_delete(socket, a, 0);
 }
 
-/* The source address of packets to this one; 0: there is no route.  No packet is sent. */
-static uint32_t source_for(uint32_t to, int is_direct)
-{
-	_cleanup_close_ int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-	struct sockaddr_in a = { .sin_family = AF_INET, .sin_port = htons(9), .sin_addr = { htonl(to) } };
-	socklen_t size = sizeof a;
-
-	if (fd < 0 || setsockopt(fd, SOL_SOCKET, SO_DONTROUTE, &is_direct, sizeof is_direct) < 0 || connect(fd, (struct sockaddr *)&a, size) < 0 ||
-	    getsockname(fd, (struct sockaddr *)&a, &size) < 0)
-		return 0;
-	return ntohl(a.sin_addr.s_addr);
-}
-
-/* The subnet counts, too, because an adapter that is down has no routes. */
 static bool is_behind_router(const struct net_assigned *own, uint32_t other)
 {
 	const struct net_ip ip = ip_of(other);
 
-	return other && !net_in_subnet(&ip, own) && !source_for(other, true);
+	return other && net_is_behind_router(&ip, own);
 }
 
 struct next_hop {
@@ -277,10 +263,15 @@ int private_apply(const struct private_net *old, const struct private_net *want,
 	return r < 0 ? r : write_hosts(want, err) ?: r;
 }
 
-/* The source address that the kernel chooses shows both the route and our own address. */
+/* The source address that the kernel chooses shows both the route and our own address.  No packet is sent. */
 static bool has_source(uint32_t to, uint32_t source)
 {
-	return source_for(to, false) == source;
+	_cleanup_close_ int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	struct sockaddr_in a = { .sin_family = AF_INET, .sin_port = htons(9), .sin_addr = { htonl(to) } };
+	socklen_t size = sizeof a;
+
+	return fd >= 0 && connect(fd, (struct sockaddr *)&a, size) == 0 && getsockname(fd, (struct sockaddr *)&a, &size) == 0 &&
+	       ntohl(a.sin_addr.s_addr) == source;
 }
 
 bool private_is_in_force(const struct private_net *want)

@@ -4,11 +4,12 @@
  * The Ethernet address of a tunnel follows from the node's address on the link.  So a tunnel needs neither
  * ARP nor learning.  Addresses are in host byte order.  Errors are those of libnl. */
 #pragma once
-#include <netlink/netlink.h>
 #include <stdint.h>
 
 #define TUNNEL_PORT   5413	  /* UDP */
 #define TUNNEL_PREFIX "clprivnet" /* the number of the link follows */
+
+struct nl_sock;
 
 struct tunnel {
 	unsigned link;

@@ -63,23 +63,14 @@ static void ask_machines(enum pnm_ping ping, const char *adapter, const struct s
 
 /* ---- all machines ---- */
 
-static uint16_t checksum(const uint16_t *words, size_t n)
-{
-	uint32_t sum = 0;
-
-	for (size_t i = 0; i < n; i++)
-		sum += words[i];
-	return (uint16_t)~((sum & 0xffff) + (sum >> 16));
-}
-
 static void ping4(const char *adapter, const char *to)
 {
-	union { struct icmphdr head; uint16_t words[sizeof(struct icmphdr) / 2]; } echo = { .head.type = ICMP_ECHO };
+	struct icmphdr echo = { .type = ICMP_ECHO };
 	struct sockaddr_in address = { .sin_family = AF_INET };
 	_cleanup_close_ int fd = socket(AF_INET, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, IPPROTO_ICMP);
 	int one = 1;
 
-	echo.head.checksum = checksum(echo.words, sizeof echo.words / 2);
+	echo.checksum = net_checksum(&echo, sizeof echo);
 	if (fd >= 0 && inet_pton(AF_INET, to, &address.sin_addr) == 1 && setsockopt(fd, SOL_SOCKET, SO_BROADCAST, &one, sizeof one) == 0 &&
 	    setsockopt(fd, SOL_SOCKET, SO_BINDTODEVICE, adapter, (socklen_t)strlen(adapter)) == 0)
 		(void)sendto(fd, &echo, sizeof echo, 0, (struct sockaddr *)&address, sizeof address);

@@ -334,7 +334,7 @@ static int attach_all(struct dispatch_kernel *k, struct net *net, const struct d
 		r = accept_clients(k, on->name, err) ?: r;
 		r = attach(k, on, false, err) ?: r;
 		if (paths->links[i].family == AF_INET)
-			(void)net_add(net, &own, on, 64, NULL);         /* only for IPv6 services; the adapter may have no IPv6 */
+			(void)net_add(net, &own, on, 64, 0, NULL);        /* only for IPv6 services; the adapter may have no IPv6 */
 	}
 	return r;
 }
@@ -356,6 +356,26 @@ static int check_sizes(const struct dispatch_kernel *k, const struct net *net, s
 		return 0;
 	return err_set(err, -EMSGSIZE, "the MTU of %s (%u) is smaller than that of %s (%u), so large requests of clients hang: ip link set %s mtu %u",
 		       smallest->name, smallest->mtu, largest->name, largest->mtu, smallest->name, largest->mtu);
+}
+
+/* The node with the address passes packets on unchanged, so it needs the instances as neighbours. */
+static int check_segment(const struct net *net, const struct dispatch_plan *plan, const struct dispatch_paths *paths, struct err *err)
+{
+	for (size_t i = 0; i < plan->row_count; i++) {
+		const struct dispatch_named_group *group = &plan->groups[plan->rows[i].group];
+		const struct net_ip ip = net_ip_from_words(plan->rows[i].service.ip.word);
+		char text[NET_IP_TEXT];
+
+		for (uint32_t id = 1; id <= DISPATCH_NODES; id++) {
+			const struct net_assigned *own = group->map.open >> id % 64 & 1 ? net_find(net, &paths->to[id].from) : NULL;
+
+			if (own && net_find(net, &ip) && net_is_behind_router(&paths->to[id].via, own))
+				return err_set(err, -ENETUNREACH, "a scalable service needs its nodes on one segment of the interconnect, but %s "
+					       "has an instance on %s, behind a router; take its group offline there, and remove that node from it", group->name,
+					       net_ip_text(&paths->to[id].via, text));
+		}
+	}
+	return 0;
 }
 
 /* ---- clients ---- */
@@ -424,7 +444,7 @@ static int set_own(struct dispatch_kernel *k, struct net *net, const struct disp
 		return 0;
 	for (size_t i = 0; i < plan->own_count; i++) {
 		struct err why = { 0 };
-		int added = net_add(net, &plan->own[i], lo, (unsigned)net_ip_size(&plan->own[i]) * 8, &why);
+		int added = net_add(net, &plan->own[i], lo, (unsigned)net_ip_size(&plan->own[i]) * 8, 0, &why);
 
 		if (added == 0)
 			note_repair(k, "an address", "lo");
@@ -540,7 +560,7 @@ int dispatch_kernel_apply(struct dispatch_kernel *k, const struct dispatch_plan 
 		r = attach_all(k, net, paths, err);
 	if (r == 0)
 		r = count_clients(k, plan, err);
-	return r ?: own ?: check_sizes(k, net, err);
+	return r ?: own ?: check_segment(net, plan, paths, err) ?: check_sizes(k, net, err);
 }
 
 void dispatch_kernel_probe(const struct dispatch_kernel *k, const struct dispatch_plan *plan, char *ret_faults[DISPATCH_GROUPS])

@@ -276,6 +276,7 @@ static void method_get_cluster(struct vl_call *call, json_t *json, void *ctx)
 		return;
 	o = rgm_cluster_json(draft_of(rgm, json));
 	ju_set_int(o, "seq", (int64_t)ccr_last_commit(engine_ccr(node->engine)));
+	ju_set_int(o, "epoch", (int64_t)cmm_membership(engine_cmm(node->engine))->epoch);
 	vl_reply(call, mark_stale(node, o));
 }
 

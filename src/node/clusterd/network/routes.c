@@ -5,9 +5,13 @@
 
 #include "base/infrastructure.h"
 #include "base/log.h"
-#include "network/net/private.h"
+#include "network/net/tunnel.h"
+#include "network/net/tunnel_ping.h"
 
-#define FAILURES_SHOWN 5 /* in a row; a link that has just failed causes some */
+#define FAILURES_SHOWN 5   /* in a row; a link that has just failed causes some */
+#define PING_MS	       500 /* at least, between two rounds */
+#define PINGS_LATE     2   /* unanswered: the tunnel is set again */
+#define PINGS_SILENT   6   /* more than corosync needs to notice that a link is down */
 
 struct routes {
 	uv_loop_t *loop;
@@ -16,6 +20,11 @@ struct routes {
 	bool busy, due;
 	bool sweeps, repaired; /* the worker only compares the kernel with in_force; it has repaired it */
 	unsigned failures;
+	unsigned routed; /* links, as bits */
+	bool pings;
+	uint64_t ping_due_ms;
+	struct tunnel_ping ping;
+	size_t most_silent; /* the place of a node */
 	struct err err, told;
 };
 
@@ -73,16 +82,33 @@ static void want_private(struct private_net *want, const json_t *table, const st
 static void on_private_work(uv_work_t *w)
 {
 	struct routes *routes = w->data;
+	const struct private_net *want = &routes->on_worker;
+	bool was_gone = routes->sweeps && !private_is_in_force(want);
+	unsigned unanswered;
+	int r;
 
 	routes->err = (struct err){ 0 };
 	routes->repaired = false;
-	if ((routes->sweeps && !routes->failures && private_is_in_force(&routes->on_worker)) ||
-	    private_apply(&routes->in_force, &routes->on_worker, &routes->err) < 0 || !routes->sweeps)
+	if (routes->pings)
+		routes->most_silent = tunnel_ping_round(&routes->ping, want, routes->routed);
+	unanswered = routes->sweeps ? routes->ping.unanswered[routes->most_silent] : 0;
+	if (routes->sweeps && !routes->failures && !was_gone && unanswered < PINGS_LATE)
 		return;
-	routes->repaired = private_is_in_force(&routes->on_worker);
-	if (!routes->repaired)
+	r = private_apply(&routes->in_force, want, &routes->err);
+	if (r < 0)
+		return;
+	routes->routed = (unsigned)r;
+	routes->repaired = was_gone && private_is_in_force(want);
+	if (was_gone && !routes->repaired)
 		(void)err_set(&routes->err, -ENETUNREACH,
 			      "the routes to the private addresses have no effect; see ip rule and ip route");
+	else if (unanswered >= PINGS_SILENT)
+		(void)err_set(&routes->err, -EHOSTUNREACH,
+			      "%s does not answer pings, although link %d works; the firewalls must let UDP "
+			      "port %d "
+			      "through between the nodes, and everything from the private addresses",
+			      want->peer[routes->most_silent].name, want->peer[routes->most_silent].link,
+			      TUNNEL_PORT);
 }
 
 static void begin_private(struct routes *routes);
@@ -113,6 +139,9 @@ static void begin_private(struct routes *routes)
 		return;
 	routes->due = false;
 	routes->sweeps = same;
+	routes->pings = same && uv_now(routes->loop) >= routes->ping_due_ms;
+	if (routes->pings)
+		routes->ping_due_ms = uv_now(routes->loop) + PING_MS;
 	routes->busy = true;
 	routes->on_worker = routes->wanted;
 	uv_queue_work(routes->loop, &routes->work, on_private_work, on_private_done);
@@ -136,6 +165,7 @@ struct routes *routes_new(uv_loop_t *loop)
 	struct routes *routes = xcalloc(1, sizeof *routes);
 
 	routes->loop = loop;
+	routes->ping.fd = -1;
 	routes->work.data = routes;
 	return routes;
 }

@@ -1,0 +1,31 @@
+/* How the routers learn where an address is: from a routing daemon that exports the kernel table of
+ * network/net/route_table.h, or from Route_command.
+ *
+ * A node that hangs or is parked cannot withdraw its route.  So each start has a lower metric than all
+ * earlier ones, and the routers prefer the newest owner. */
+#pragma once
+#include "LogicalHostname/lh.h"
+
+#define ROUTE_CHECK_MS 1000 /* between two calls of route_check() */
+
+/* Sets the metric of a routed resource for this start, in the record and in the values to publish. */
+int route_choose_metric(const struct method *m, struct lh_record *record, json_t *values, struct err *err);
+/* After the address is added. */
+int route_up(const struct lh_record *record, const struct net_ip *ip, struct err *err);
+/* Before the address is removed. */
+int route_down(const struct lh_record *record, const struct net *net, const struct net_ip *ip,
+	       struct err *err);
+
+struct route_watch {
+	bool is_needed, repeats; /* repeats: Route_command */
+	int64_t due_ms;
+	unsigned lost_pings[LH_ADDRESSES_MAX]; /* in a row */
+	bool came_back[LH_ADDRESSES_MAX];      /* a ping ever has */
+	bool has_waited;		       /* for a lost ping; one check does that only once */
+	struct err fault;		       /* of the last check; code 0: none */
+};
+
+int route_watch_init(struct route_watch *watch, struct method *m, const struct lh_record *record,
+		     struct err *err);
+/* For the monitor, while the node has the addresses: repairs their routes, and tests them, if that is due. */
+void route_check(struct route_watch *watch, const struct method *m, const struct lh_record *record);
