@@ -317,3 +317,25 @@ def test_scinstall(machines):
     assert f"\n{CREATE} demo\n" in machines.run("scinstall", input=answers + "yes\n").stdout
     assert "\nclnode add node4\n" in machines.run("scinstall", input="\nnode4\ny\n", node="node3").stdout
     assert machines.members() == ["node1", "node2", "node3", "node4"]
+
+
+@long
+@pytest.mark.parametrize("round_trip_ms, is_slow", [(2, False), (20, True)])
+def test_machines_in_several_subnets(lab_name, round_trip_ms, is_slow):
+    machines = Machines(Lab(lab_name), str(BUILD / "stage"))
+    create = "cluster create --nodes node1,node2,node3,node4"
+    try:
+        machines.lab.up(nodes=5, stage=machines.stage, sites=(2, 2, 1), round_trip_ms=round_trip_ms)
+        set_up_ssh(machines.lab, "dropbear")
+        plan = json.loads(machines.run(f"{create},node5 --dry-run --json").stdout)
+        print(round_trip_ms, plan)
+        assert [link["address"] for link in plan["nodes"][4]["links"]] == ["10.91.1.5", "10.91.2.5"]
+        assert (plan["takeover_time_ms"] > 220) == is_slow
+        assert "node3  priv1=10.90.2.3\n" in machines.run(f"{create} --dry-run --networks 10.89.2.0/24+10.90.2.0/24").stdout
+        machines.run(f"{create} --networks 10.89.2.0/24+", USAGE)
+        machines.run(create)
+        assert not machines.changed(f"{create} --networks 10.89.1.0/24+10.90.1.0/24,10.89.2.0/24+10.90.2.0/24")
+        machines.run("clnode add node5")
+        machines.run("until ping -c1 -W1 clusternode1-priv; do sleep 0.1; done", node="node5")
+    finally:
+        machines.lab.down()
