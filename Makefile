@@ -177,12 +177,14 @@ chaos-storm: stage
 	@$(PYTHON) tests/chaos/chaos.py $(BUILD) --minutes $(MINUTES) $(if $(filter no,$(PARKING)),--no-parking) $(if $(SEED),--seed $(SEED)) $(if $(NODES),--nodes $(NODES)) \
 		$(if $(RESOURCES),--resources $(RESOURCES))
 
-# Random faults and users in each replicated database: chaos-replicas [ENGINE=mariadb] [COUNT=500] [SEED=s] [DURABILITY=ALWAYS] [TAKEOVER_MS=2000].
+# Random faults and users in each replicated database: chaos-replicas [ENGINE=mariadb] [COUNT=500] [SEED=s] [DURABILITY=ALWAYS] [TAKEOVER_MS=2000]
+# [SITES=2,2,1 [ROUND_TRIP_MS=2]].
 chaos-replicas: stage
 	@packaging/install-deps long-packages
 	@for engine in $(or $(ENGINE),postgresql mariadb); do \
 		$(PYTHON) -B tests/chaos/replicas.py $(BUILD) --engine $$engine $(if $(COUNT),--faults $(COUNT)) $(if $(SEED),--seed $(SEED)) \
-			$(if $(DURABILITY),--durability $(DURABILITY)) $(if $(TAKEOVER_MS),--takeover-ms $(TAKEOVER_MS)) || exit; \
+			$(if $(DURABILITY),--durability $(DURABILITY)) $(if $(TAKEOVER_MS),--takeover-ms $(TAKEOVER_MS)) \
+			$(if $(SITES),--sites $(SITES) --round-trip-ms $(or $(ROUND_TRIP_MS),2)) || exit; \
 	done
 
 # Installs the packages on fresh systems that boot with systemd, types the manual, and upgrades the last release: live [SUITE=trixie] [STORIES=upgrade] [RELEASE=4e63efa].

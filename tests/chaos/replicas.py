@@ -2,6 +2,7 @@
 """Random faults in a replicated database while clients commit.  README.md has the rounds and the verdict.
 
     replicas.py BUILD [--engine E] [--faults N] [--minutes M] [--seed S] [--durability D] [--only KIND,...]
+                [--sites 2,2,1 [--round-trip-ms MS]]
 
 SIGTERM ends the run after its round.
 """
@@ -25,6 +26,7 @@ from database_lab import until  # noqa: E402
 from databases import history  # noqa: E402
 from databases.engines import ENGINES, Engine  # noqa: E402
 from databases.machines import Machines  # noqa: E402
+from databases.sites import Sites  # noqa: E402
 from databases.users import USERS  # noqa: E402
 from proving_lab import NoEffect, ProvingLab, prove  # noqa: E402
 
@@ -53,6 +55,8 @@ class Run:
         self.engine, self.db, self.lab, self.args = engine, engine.db, engine.db.lab, args
         self.rng, self.disks = random.Random(args.seed), Disks(self.db)
         self.machines = Machines(engine, self.disks, self.rng)
+        self.sites, self.survived = Sites(self.machines), 0
+        self.machines.kinds |= self.sites.kinds if args.sites else {}
         self.users = USERS[args.engine](engine, self.rng)
         self.counts: collections.Counter[str] = collections.Counter()
         self.forecasts: collections.Counter[str] = collections.Counter()
@@ -63,7 +67,7 @@ class Run:
         self.writers = engine.writers()
 
     def set_up(self) -> None:
-        self.disks.up(self.args.takeover_ms)
+        self.disks.up(self.args.takeover_ms, sites=self.args.sites, round_trip_ms=self.args.round_trip_ms)
         for node in self.db.cluster.nodes():
             self.disks.prove_forgetful(node)
         self.engine.create("-p", f"Durability={self.args.durability}",
@@ -142,6 +146,18 @@ class Run:
             until(lambda: self.has_taken_over(term, forecast["commits_wait"], elsewhere),
                   lambda: f"the forecast was: {forecast['text']}\n{self.story()}", TAKEOVER_S)
 
+    def test_large_loss(self) -> None:
+        """A site or a minority is lost.  Nothing is mended until a client has committed again."""
+        kinds = [*self.sites.kinds, *(self.sites.minorities if self.engine.counts_acks else ())]
+        kind = self.rng.choice(self.allowed(kinds) or kinds)
+        node = self.primary if self.rng.random() < 0.7 else self.rng.choice(self.replicas())
+        prove((self.sites.kinds | self.sites.minorities)[kind](node), f"{kind} on {node} had no effect")
+        self.count(kind, node)
+        struck = time.monotonic()
+        until(lambda: any(writer.commits and writer.commits[-1].began > struck for writer in self.writers),
+              lambda: f"a person is needed:\n{self.story()}", TAKEOVER_S)
+        self.survived += 1
+
     def strike_at_random(self, wipes: bool) -> None:
         """Only the first fault of a whole database wipes a disk: otherwise the last copy might go."""
         for i in range(self.rng.choice((1, 2, 3, 3))):
@@ -160,7 +176,9 @@ class Run:
 
     def is_green(self) -> str | None:
         status = self.db.status()
-        green = status.get("forecast", {}).get("code") == "safe" and all(
+        forecast = status.get("forecast", {})
+        is_exposed = "exposure" in forecast and self.engine.counts_acks
+        green = forecast.get("code") == "safe" and not is_exposed and all(
             i["status"] == "OK" and i["values"]["ready"] == "yes" for i in status["instances"])
         return self.db.settled_primary(self.db.cluster.nodes()) if green else None
 
@@ -187,11 +205,14 @@ class Run:
         before, began = self.counts.total(), time.monotonic()
         print(f"{before:4} primary {self.primary}: ", end="", flush=True)
         self.let_users_in()
-        self.fill_pools()
-        if self.rng.random() < 0.6:
-            self.test_forecast()
+        if self.args.sites and self.rng.random() < 0.5:
+            self.test_large_loss()
         else:
-            self.strike_at_random(wipes=self.counts.total() == before)
+            self.fill_pools()
+            if self.rng.random() < (0.3 if self.args.sites else 0.6):
+                self.test_forecast()
+            else:
+                self.strike_at_random(wipes=self.counts.total() == before)
         struck = time.monotonic()
         self.primary = self.mend()
         self.writers[0].commit_after(time.monotonic())
@@ -228,6 +249,8 @@ class Run:
         print(", ".join(f"{n} {kind}" for kind, n in sorted(self.counts.items())))
         print(f"{self.missed} more hit nothing, and do not count")
         print("forecasts before a failure of the primary:", dict(self.forecasts))
+        if self.args.sites:
+            print(f"{self.survived} times a site or a minority was lost, and clients committed before any mend")
         print(f"{self.counts.total()} faults in {rounds} rounds, {commits} commits: none lost, "
               f"all copies equal, {sum(self.forecasts[code] for code in PROMISES)} promised "
               "takeovers came true")
@@ -243,6 +266,9 @@ def main() -> int:
     parser.add_argument("--durability", choices=("WHILE_POSSIBLE", "ALWAYS"), default="WHILE_POSSIBLE")
     parser.add_argument("--takeover-ms", type=int, help="takeover_time, for a busy host")
     parser.add_argument("--only", help="kinds of faults")
+    parser.add_argument("--sites", type=lambda text: tuple(map(int, text.split(","))), default=(),
+                        help="nodes in each site")
+    parser.add_argument("--round-trip-ms", type=float, default=0, help="between the sites")
     args = parser.parse_args()
     cluster = Cluster(ProvingLab(f"replicas-{os.getpid()}"), os.path.abspath(f"{args.build}/stage"))
     print(f"{args.engine}, {args.durability}, seed {args.seed}", flush=True)

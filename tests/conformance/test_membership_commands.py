@@ -239,6 +239,8 @@ REQUESTS = [
     ("clquorum enable beta", [{"op": "node_reset", "node": "beta"}]),
     ("clquorum enable -t quorum_server +", [{"op": "quorum_enable", "name": "qs1"}]),
     ("clquorum reset", [{"op": "quorum_reset"}]),
+    ("clquorum set -p site=north d4", [{"op": "quorum_set", "name": "d4", "props": {"site": "north"}}]),
+    ("clnode set -p site=north alpha", [{"op": "node_set", "node": "alpha", "props": {"site": "north"}}]),
 
     ("cldevice add -p path=/dev/sdb disk1", [disk("disk1", path="/dev/sdb")]),
     ("cldevice add /dev/disk/by-id/wwn-1", [disk("wwn-1", path="/dev/disk/by-id/wwn-1")]),
@@ -453,6 +455,7 @@ WRONG = [
     ("clquorum remove d9", CL_ENOENT, "there is no quorum device or node of this name"),
     ("clquorum remove alpha", CL_EINVAL, "alpha is a node; a quorum device is needed"),
     ("clquorum disable", CL_EINVAL, "device|node is missing"),
+    ("cluster simulate --site north --crash alpha", CL_EINVAL, "does not go with"),
     ("clquorum reset d4", CL_EINVAL, '"d4" is not expected here'),
     ("clquorum list -t a,,b", CL_EINVAL, "a name is empty"),
     ("clquorum status --frob", CL_EINVAL, "There is no option --frob"),

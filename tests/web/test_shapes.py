@@ -85,6 +85,19 @@ def test_container(cluster, page, inspect):
     inspect("mixed")
 
 
+def test_loss_of_a_site(cluster, page, inspect):
+    do(cluster, "clnode set -p site=north node1 node2")
+    do(cluster, "clnode set -p site=south node3")
+    page.go("whatif")
+    page.click("site north is lost")
+    page.see("The whole cluster would stop", "h1")
+    page.click("site south is lost")
+    page.see("cluster simulate --site south")
+    page.card(f"{LONG_NAME}-rg", "node2")
+    inspect("site")
+    do(cluster, "clnode set -p site= +")
+
+
 def test_quorum_device(cluster, page, inspect):
     do(cluster, "clquorum add d1")
     page.see("5 votes present")

@@ -16,12 +16,14 @@ class Disks:
         self.path = os.path.dirname(db.data_dir)
         self.hung: set[str] = set()
 
-    def up(self, takeover_ms: int | None = None, size: str = "1G") -> None:
-        """Starts a cluster of three nodes that mount their disks when they boot."""
+    def up(self, takeover_ms: int | None = None, size: str = "1G", sites: tuple[int, ...] = (),
+           round_trip_ms: float = 0) -> None:
+        """Starts a cluster whose nodes mount their disks when they boot.  Without sites it has three."""
         stage = self.cluster.stage
         if takeover_ms:
             self.lab.variables["LAB_TAKEOVER_TIME"] = str(takeover_ms)
-        self.lab.up(nodes=3, clients=1, stage=stage, setup=f"{stage}/usr/cluster/lib/sc/lab-setup",
+        self.lab.up(nodes=sum(sites) or 3, clients=1, stage=stage, sites=sites, round_trip_ms=round_trip_ms,
+                    setup=f"{stage}/usr/cluster/lib/sc/lab-setup",
                     boot_hook=f"set -e; ! grep -qs {self.path} /etc/fstab || mount {self.path};"
                               f" PMF_OUTPUT={OUTPUT} exec /usr/cluster/lib/sc/node-boot")
         self.cluster.wait_members()

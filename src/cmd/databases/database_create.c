@@ -28,6 +28,7 @@ struct plan {
 	char *group, *instances_group, *readers_group, *role, *address, *readers_address;
 	char *nodes, *settings, *access;
 	size_t node_count;
+	bool knows_sites; /* the types of the cluster have the property Wait_for */
 };
 
 static void plan_init(struct plan *p, const struct cmdline *line, const struct objects *objects)
@@ -135,6 +136,7 @@ static int check_plan(struct plan *p, const struct objects *objects)
 		    address_check(hosts[i], runs_here && (i > 0 || !cmdline_has(p->line, OPT_ROUTED)), &err) <
 			    0)
 			return command_failed(p->line, EXIT_INVALID, what, err.text);
+	p->knows_sites = objects->status->level >= 3;
 	return choose_nodes(p, objects->status, what)
 		       ?: database_settings(p->line, "", &p->settings)
 				  ?: database_access(p->line, p->engine->type, &p->access);
@@ -227,6 +229,8 @@ static int make_instances(struct plan *p)
 	step_property(&words, "First_node", p->first);
 	if (cmdline_has(line, OPT_ADOPT))
 		step_property(&words, "Adopt", "TRUE");
+	if (p->knows_sites && !has_property(line, "Wait_for="))
+		step_property(&words, "Wait_for", "ENOUGH_REPLICAS");
 	if (cmdline_has(line, OPT_EMPTY_UNLOGGED))
 		step_property(&words, "Empty_unlogged", "TRUE");
 	if (leaves_clients_to_data(p) || (p->access && !has_property(line, "Clients=")))

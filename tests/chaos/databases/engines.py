@@ -14,6 +14,7 @@ class Engine(abc.ABC):
     process: str        # the name of the server
     pid_file: str
     rows: str           # the table of the writers
+    counts_acks = False     # a commit can wait for several replicas
     sample: str         # a query for data that a careless copy would change
 
     @abc.abstractmethod
@@ -52,7 +53,7 @@ class Engine(abc.ABC):
 
 
 class Postgresql(Engine):
-    process, rows = "postgres", "rows"
+    process, rows, counts_acks = "postgres", "rows", True
     sample = "select f::float8 from sample"
     SETTINGS = ("wal_keep_size=48MB", "min_wal_size=32MB", "max_wal_size=64MB", "max_connections=80",
                 "max_standby_streaming_delay=-1")
