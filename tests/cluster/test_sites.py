@@ -73,10 +73,11 @@ def test_a_site_with_the_majority_is_a_finding(cluster):
 
 def wait_for(db, word, acks, members):
     db.command("set", "-p", f"Wait_for={word}")
-    db.command("switch", "-n", "node1", check=False)
 
     def is_recorded():
         record = db.status()["election"]["record"]
+        if record["holder"] != "node1":
+            db.command("switch", "-n", "node1", check=False)
         return (record["holder"], record["acks"], record["members"]) == ("node1", acks, members)
     until(is_recorded, db.story)
 
@@ -86,7 +87,7 @@ def test_what_a_shorter_wait_risks_is_told_and_true(cluster, db):
     wait_for(db, "ONE_REPLICA", 1, ["node2", "node3", "node4", "node5"])
     assert "set -p Wait_for=ENOUGH_REPLICAS db" in db.command("status").stdout
     wait_for(db, "OWN_SITE", 1, ["node2"])
-    assert db.forecast()["exposure"].startswith("If site site1, or node1 and 1 of the replicas")
+    assert db.forecast()["exposure"].endswith("loss of site site1, or of node1 together with 1 replica.")
     assert "Database db" in do(cluster, "cluster status --short")
     assert findings(cluster) == ["db-rg would not survive the loss of site site1"]
     cluster.lab.crash_site(1)
@@ -96,7 +97,6 @@ def test_what_a_shorter_wait_risks_is_told_and_true(cluster, db):
 
 @pytest.mark.parametrize("fault", ["crash_site", "isolate", "two nodes"])
 def test_enough_replicas_need_no_person(cluster, db, fault):
-    db.settle()
     wait_for(db, "ENOUGH_REPLICAS", 2, ["node2", "node3", "node4", "node5"])
     assert findings(cluster) == [] and db.sql("node1", "show synchronous_standby_names").startswith("ANY 2 ")
     writer = Writer(cluster.lab, db.address)

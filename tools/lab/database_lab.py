@@ -153,10 +153,18 @@ class Database:
             return None
         roles = all(values[n].get("role") == ("primary" if n == primary else "replica") and
                     values[n].get("term") == str(election["term"]) for n in nodes)
-        return primary if roles and set(election["record"]["members"]) == set(nodes) - {primary} else None
+        members = set(election["record"]["members"])
+        return primary if roles and members == self.waited_for(primary, nodes) else None
+
+    def waited_for(self, primary: str, nodes: list[str]) -> set[str]:
+        """A commit that waits for one replica must not take one of its own site."""
+        others, sites = set(nodes) - {primary}, self.lab.sites()
+        if not sites or (self.engine == "postgresql" and len(sites) >= 5):
+            return others
+        return {node for node in others if sites[node] != sites[primary]} or others
 
     def settle(self, nodes: list[str] | None = None, timeout: float = 90.0) -> str:
-        """Waits until one of the nodes is the primary, and its record has just the others.  Returns it."""
+        """Waits until one of the nodes is the primary, and its record has just the others that count.  Returns it."""
         return until(lambda: self.settled_primary(nodes or self.cluster.nodes()), self.story, timeout)
 
     def lost(self, *writers: Writer) -> set[int]:

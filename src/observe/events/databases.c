@@ -182,14 +182,14 @@ static char *exposure(const struct subject *s)
 	with_site = *site && beside >= record->acks;
 	if (!record->acks || (!with_site && !with_others))
 		return NULL;
-	buf_puts(&text, "If ");
+	buf_puts(&text,
+		 "The database would need a person, and might lose its last commits, after the loss of ");
 	if (with_site)
-		buf_printf(&text, "site %s%s", site, with_others ? ", or " : "");
+		buf_printf(&text, "site %s%s", site, with_others ? ", or of " : "");
 	if (with_others)
-		buf_printf(&text, "%s and %lld of the replicas that its commits wait for%s", node,
-			   (long long)record->acks, with_site ? "," : "");
-	buf_puts(&text, " failed, the database would wait for them or for a person, and the last commits "
-			"might be lost.");
+		buf_printf(&text, "%s together with %lld replica%s", node, (long long)record->acks,
+			   record->acks > 1 ? "s" : "");
+	buf_puts(&text, ".");
 	return buf_take(&text);
 }
 
