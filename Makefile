@@ -104,6 +104,7 @@ bench-failover: stage
 # The same for Pacemaker and keepalived, relative to Parhelion.  Prints the packages that it needs.  Takes about ten minutes.
 bench-peers: stage
 	@$(PYTHON) bench/peers.py $(STAGE) $(RUNS)
+	@$(PYTHON) bench/routed.py $(STAGE) $(RUNS)
 
 # The switch-over of PostgreSQL and nginx by the same OCF agents, under Pacemaker and under Parhelion: bench-agents [RUNS=7].
 bench-agents: stage

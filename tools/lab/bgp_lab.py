@@ -94,6 +94,8 @@ class Bgp:
         router, router6 = self.addresses("router", self.lab.sites()[node])
         config = self.config.replace("10.0.0.254", router).replace("fd00::254", router6)
         config = config.replace("local as 65001;", "local as 65001; connect delay time 1;")
+        # The router may still have the session from before a crash.
+        self.lab.router("birdc", "-s", self.socket, f'restart "{node}_*"')
         self.lab.exec(node, "sh", "-c", STARTS[self.daemon], input=config, check=True)
 
     def stop_node(self, node: str) -> None:
