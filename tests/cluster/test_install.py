@@ -328,7 +328,6 @@ def test_machines_in_several_subnets(lab_name, round_trip_ms, is_slow):
         machines.lab.up(nodes=5, stage=machines.stage, sites=(2, 2, 1), round_trip_ms=round_trip_ms)
         set_up_ssh(machines.lab, "dropbear")
         plan = json.loads(machines.run(f"{create},node5 --dry-run --json").stdout)
-        print(round_trip_ms, plan)
         assert [link["address"] for link in plan["nodes"][4]["links"]] == ["10.91.1.5", "10.91.2.5"]
         assert (plan["takeover_time_ms"] > 220) == is_slow
         assert "node3  priv1=10.90.2.3\n" in machines.run(f"{create} --dry-run --networks 10.89.2.0/24+10.90.2.0/24").stdout
@@ -336,6 +335,7 @@ def test_machines_in_several_subnets(lab_name, round_trip_ms, is_slow):
         machines.run(create)
         assert not machines.changed(f"{create} --networks 10.89.1.0/24+10.90.1.0/24,10.89.2.0/24+10.90.2.0/24")
         machines.run("clnode add node5")
-        machines.run("until ping -c1 -W1 clusternode1-priv; do sleep 0.1; done", node="node5")
+        wait_until(lambda: not machines.cmd("node5", "ping", "-c1", "-W1", "172.16.193.1").returncode,
+                   "the private address of node1", 15)
     finally:
         machines.lab.down()

@@ -151,6 +151,8 @@ class TestDaemons:
         def kernel():
             return cluster.lab.sh(node, "ip address; ip route show table 250; ip -6 route show table 250")
         until(lambda: kernel().count(f"metric {before[0]}") == 4, kernel, 10)
+        if bgp.daemon == "frr" and "pnmset" in change:      # as the guide says
+            cluster.lab.sh(node, "vtysh -c 'clear bgp *'")
         until(lambda: metrics(bgp) == before, lambda: routes(bgp), 20)
 
 

@@ -88,6 +88,20 @@ def test_replication_outlives_a_link(cluster, kind, table):
     db.command("remove")
 
 
+def test_a_cluster_file_system_outlives_a_link(cluster):
+    cluster.lab.disk_add("shared", "64M", kind="scsi", nodes="node1")
+    cluster.lab.sh("node1", "cldevice populate && mkfs.ext4 -q -b 4096 /dev/did/dsk/d1 && "
+                            "cluster mount d1 /global/far")
+    until(lambda: "/global/far" in cluster.lab.sh("node3", "cat /proc/mounts"), lambda: "the mount")
+    for link in ("priv0", "priv1"):
+        cluster.lab.cut("node3", link, silent=True)
+        written = cluster.lab.sh("node3", "head -c 1M /dev/urandom | tee /global/far/file | cksum", timeout=60)
+        assert cluster.lab.sh("node2", "cksum </global/far/file", timeout=60) == written
+        cluster.lab.heal()
+        cluster.wait_for(lambda status: all(path["status"] == "Path online" for path in status["paths"]))
+    do(cluster, "cluster umount /global/far")
+
+
 def test_what_needs_one_segment_is_refused(cluster):
     said = cluster.cmd("node1", *"cluster service add web --scalable --address 10.89.0.201 --port 80".split(),
                        "--run", "/bin/sleep 1000")
