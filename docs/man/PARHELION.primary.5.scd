@@ -6,7 +6,7 @@ PARHELION.primary - resource type: the primary role of a replicated database
 
 # DESCRIPTION
 
-The resource is in a failover group, together with the address for writers. That group has the affinity ++ to the group of the instances, and the resource
+The resource is in a failover group, together with the address for writers, or with a *PARHELION.public_network*(5). That group has the affinity ++ to the group of the instances, and the resource
 depends on theirs. *cluster database create* makes all of them.
 
 Before the group starts, the cluster asks each node for the position of its log, and elects one that has every acknowledged commit. Prenet_start promotes the

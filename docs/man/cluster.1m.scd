@@ -183,6 +183,8 @@ Shows at most the last 60 kB of /var/cluster/logs/_DATABASE_.log. A log may have
 @more database create@
 Creates the groups _DATABASE_-instances-rg and _DATABASE_-rg, and waits until the replicas have their copies. *PARHELION.postgresql\_replica*(5) has the properties.
 *--dry-run* checks the steps as that of *service add* does.
+
+Without *--address* it prints the connection strings for the clients, and so does *database status*. *--health-port* and *--routed* are as for *service add*.
 @more database set@
 *--access* replaces the pg\_hba.conf of all nodes by the rules in _FILE_. The server of each node checks settings and rules first, also with *--dry-run*.
 @more database restart@
@@ -195,13 +197,17 @@ Registers _TYPE_ or *SUNW.gds*(5) if necessary, creates the group _SERVICE_-rg w
 If a step is refused, the command undoes the steps before. If the service is created but does not start, it stays in the configuration, so that you can
 fix the cause.
 
+Without *--address*, clients use the addresses of the nodes. With *--port* or *--health-port* the group then gets a *PARHELION.public\_network*(5), which moves
+it away from a node without network. *--health-port* creates _SERVICE_-health-rg with a *PARHELION.health\_check*(5) for load balancers. *--routed* and
+*--route-command* set the properties Routed and Route\_command of *SUNW.LogicalHostname*(5).
+
 *--dry-run* prints the steps, and runs them in a simulation of the cluster. It refuses names, nodes, types and properties with the message and the exit code of
 the real run. If the service may run on this node, it also looks for the program and for the subnet of the address here. Then the Validate
 methods run on each machine, and find a wrong configuration file or a missing program. They see the planned objects through *scha\_resource\_get* and its
 relatives, but not through other commands. Validate is left out for containers, for users without the role admin, and until an upgrade from 0.1.0 is committed.
 A dry run starts nothing, so it does not notice that a machine outside the cluster uses the address.
 @more service remove@
-Its group is removed with all resources. For a replicated database, use *database remove*.
+Its groups are removed with all resources. For a replicated database, use *database remove*.
 @more show@
 Shows the cluster, its nodes, quorum devices, shared disks and resource types, and the resource groups with their resources.
 @more show-schema@

@@ -28,6 +28,7 @@ def cluster(make_cluster):
     cluster = make_cluster(nodes=3, takeover_ms=2000)
     cluster.lab.sh("client1", "cat >/tmp/Query.java && javac -J-XX:TieredStopAtLevel=1 /tmp/Query.java",
                    input=QUERY_JAVA)
+    cluster.web_files("web-rg")
     return cluster
 
 
@@ -136,10 +137,13 @@ def test_the_strings_of_mariadb(maria):
 
 
 def test_a_service_moves_only_to_a_node_with_public_network(cluster):
-    cluster.web_files("web-rg")
     run(cluster, "cluster service add web --port 80 --run \"/usr/sbin/nginx -c /etc/nginx-web-rg.conf "
                  "-g 'daemon off;'\" -n node1,node2,node3")
     assert "node1" in cluster.lab.exec("client1", "curl", "-s", "node1").stdout
+    run(cluster, "clrs disable web-net")
+    assert "is no public adapter" in run(cluster, "clrs set -p Adapter=eth9 web-net", check=False).stderr
+    run(cluster, "clrs set -p Adapter=eth0 web-net")
+    run(cluster, "clrs enable web-net")
     cluster.lab.cut("node2", "pub0")
     until(lambda: "DOWN" in cluster.cmd("node2", "pnmstat", "-l").stdout, lambda: "node2 has a network")
     cluster.lab.cut("node1", "pub0")
@@ -151,6 +155,30 @@ def test_a_service_moves_only_to_a_node_with_public_network(cluster):
     until(lambda: "network works" in run(cluster, "clrs status -n node3 web-net").stdout, lambda: "")
     cluster.lab.heal()
     run(cluster, "cluster service remove web")
+
+
+def test_a_type_of_ours_and_a_scalable_service(cluster):
+    for node in cluster.nodes():
+        cluster.lab.sh(node, "mkdir /etc/site; cp /etc/nginx-web-rg.conf /etc/site/nginx.conf")
+    run(cluster, "cluster service add site -t PARHELION.nginx --port 80 -p Confdir_list=/etc/site -n node2")
+    assert "node2" in cluster.lab.exec("client1", "curl", "-s", "node2").stdout
+    run(cluster, "cluster service remove site")
+    run(cluster, "cluster service add farm --scalable --health-port 8008 --run '/bin/sleep 600'")
+    for node in cluster.nodes():
+        until(lambda: not cluster.cmd("client1", "curl", "-sf", f"{node}:8008/health").returncode, lambda: node)
+    run(cluster, "cluster service remove farm")
+
+
+def test_a_routed_address(cluster):
+    line = "cluster service add far --address 192.0.2.7 --port 80 --run '/usr/bin/python3 -m http.server 80'"
+    assert run(cluster, f"{line} --dry-run", check=False).returncode
+    run(cluster, f"{line} --routed --dry-run")
+    assert "-p Routed=TRUE -p Route_command=/bin/true" in run(
+        cluster, f"{line} --routed --route-command /bin/true -n node1").stdout
+    assert "192.0.2.7/32" in cluster.lab.sh("node1", "ip address")
+    run(cluster, "cluster service remove far")
+    assert "-h 192.0.2.7 -p Routed=TRUE" in run(
+        cluster, "cluster database create --address 192.0.2.7 --routed --port 5440 --dry-run far").stdout
 
 
 @pytest.mark.parametrize("options, text", [

@@ -27,9 +27,9 @@ def until(what: Callable[[], T | None], why: Callable[[], str], timeout: float =
     return result
 
 
-def client_sql(lab: Lab, host: str, sql: str) -> str:
+def client_sql(lab: Lab, host: str, sql: str, port: int = 5432) -> str:
     """Of several hosts it takes the primary."""
-    done = lab.exec("client1", "env", "PGPASSWORD=secret", "PGCONNECT_TIMEOUT=5",
+    done = lab.exec("client1", "env", "PGPASSWORD=secret", "PGCONNECT_TIMEOUT=5", f"PGPORT={port}",
                     f"PGTARGETSESSIONATTRS={'read-write' if ',' in host else 'any'}",
                     "psql", "-XAtq", "-h", host, "-U", "writer", "postgres", "-c", sql, check=True)
     return str(done.stdout).strip()

@@ -5,3 +5,5 @@ test('wal', executable('test_wal', 'test_wal.c', replicas_wal, include_directori
 test('hba', executable('test_hba', 'test_hba.c', dependencies: [base_dep, cmocka]), suite: ['unit', 'replicas'])
 test('gtid', executable('test_gtid', 'test_gtid.c', replicas_gtid, include_directories: replicas_inc,
   dependencies: [method_dep, cmocka]), suite: ['unit', 'replicas'])
+test('verdict', executable('test_verdict', 'test_verdict.c', health_check_pure, include_directories: [inc, types_inc],
+  dependencies: [base_dep, cmocka]), suite: ['unit', 'replicas'])

@@ -1,8 +1,8 @@
 // How clients reach a database, how it is set up, and the log of each of its servers.
 import { html } from '../vendor/lit-html.js';
-import { cached, run } from '../core/api.js';
+import { cached, run, runJson } from '../core/api.js';
 import { allResources, isAddress, listOf, valueOf } from '../core/config.js';
-import { hasRole, link, update } from '../core/store.js';
+import { hasRole, link, store, update } from '../core/store.js';
 import { roleNote } from './command.js';
 import { loaded, output, table } from './widgets.js';
 
@@ -16,6 +16,12 @@ const DURABILITIES = {
 // "name=value;name=value", where a backslash protects the next character.
 const settingsOf = (text) => (text.match(/(\\.|[^;\\])+/gs) ?? []).map((item) => item.replace(/\\(.)/gs, '$1').trim());
 
+function connectionStrings(name) {
+  const answer = cached(`connect ${name}`, store.state.last_commit, () => runJson('cluster', 'database', 'status', name));
+  const row = (one) => [one.for, one.client, html`<code>${one.string}</code>`];
+  return loaded(answer, ([{ connect = [] }]) => table(['For', 'Client', 'Connection string'], connect.map(row), 'There is none.'));
+}
+
 function facts(name, resources) {
   const named = (wanted) => resources.find((resource) => resource.name === wanted);
   const instances = named(name);
@@ -24,13 +30,14 @@ function facts(name, resources) {
   const roleGroup = named(valueOf(instances, 'Role'))?.group;
   const durability = valueOf(instances, 'Durability');
   const settings = settingsOf(valueOf(instances, 'Settings'));
-  return table(['Address for writers', 'Address for readers', 'Port', 'Durability', 'Settings'], [[
-    hosts(resources.filter((resource) => resource.group === roleGroup && isAddress(resource))),
+  const writers = resources.filter((resource) => resource.group === roleGroup && isAddress(resource));
+  return [table(['Address for writers', 'Address for readers', 'Port', 'Durability', 'Settings'], [[
+    hosts(writers),
     hosts(listOf(instances, 'Network_resources_used').map(named).filter(Boolean)),
     valueOf(instances, 'Port_list').split('/')[0],
     html`<div>${durability}<br><span class="dim">${DURABILITIES[durability]}</span></div>`,
     settings.length ? html`<div>${settings.map((setting) => html`<code>${setting}</code><br>`)}</div>` : 'none',
-  ]]);
+  ]]), writers.length ? '' : connectionStrings(name)];
 }
 
 export const databaseFacts = (name) => loaded(allResources(), (resources) => facts(name, resources));

@@ -10,7 +10,7 @@ const BY_TYPE = 'A resource type';
 const FAILOVER = 'On one node at a time';
 const SCALABLE = 'On all its nodes at once';
 const SERVER_TYPES = ['PARHELION.mariadb', 'PARHELION.nginx', 'PARHELION.postgresql', 'PARHELION.samba', 'SUNW.apache', 'SUNW.dns', 'SUNW.nfs'];
-const EMPTY = { name: '', starter: BY_COMMAND, command: '', type: '', properties: '', address: '', port: '', mode: FAILOVER, nodes: [] };
+const EMPTY = { name: '', starter: BY_COMMAND, command: '', type: '', properties: '', address: '', port: '', health: '', mode: FAILOVER, nodes: [] };
 
 const form = { ...EMPTY };
 
@@ -20,6 +20,7 @@ function command() {
     'cluster', 'service', 'add', form.name.trim() || 'NAME',
     ...option('--address', form.address),
     ...option('--port', form.port),
+    ...option('--health-port', form.health),
     ...(form.starter === BY_TYPE ? option('--type', form.type) : option('--run', form.command)),
     ...form.properties.split('\n').flatMap((line) => option('-p', line)),
     ...option('-n', form.nodes.join(',')),
@@ -43,7 +44,7 @@ function nodeChip({ name }) {
 }
 
 export default function wizard({ status }) {
-  const needsAddress = Boolean(form.address || form.port) || form.mode === SCALABLE;
+  const needsAddress = form.mode === SCALABLE && !form.health;
   return html`
     <h1>A new service</h1>
     <p>For PostgreSQL or MariaDB with replicas, <a href=${link('databases')}>make a database</a>.</p>
@@ -60,8 +61,9 @@ export default function wizard({ status }) {
         </fieldset>
         <fieldset class="fields">
           <legend>2. How do clients reach it?</legend>
-          ${field(form, { name: 'address', label: 'Address', required: needsAddress, help: 'A host name. Its address moves with the service.' })}
-          ${field(form, { name: 'port', label: 'Port', required: needsAddress, help: 'Such as 80, or 53/udp.' })}
+          ${field(form, { name: 'address', label: 'Address', required: needsAddress, help: 'A host name. Its address moves with the service. None: clients use the nodes.' })}
+          ${field(form, { name: 'port', label: 'Port', required: needsAddress || Boolean(form.address), help: 'Such as 80, or 53/udp.' })}
+          ${field(form, { name: 'health', label: 'Port for health checks', help: 'For a load balancer, such as 8008.' })}
         </fieldset>
         <fieldset class="fields">
           <legend>3. Where does it run?</legend>

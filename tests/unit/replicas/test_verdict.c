@@ -1,0 +1,82 @@
+/* The answers to health checks, as Patroni 3.0 gives them. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+
+#include "base/macros.h"
+#include "health_check/verdict.h"
+
+#include <cmocka.h>
+
+#define RUNS	.is_member = true, .runs = true
+#define REPLICA RUNS, .is_replica = true
+
+static const struct facts nodes[] = {
+	{ RUNS, .is_primary = true },
+	{ REPLICA, .serves_readers = true, .is_synchronous = true },
+	{ REPLICA, .serves_readers = true, .lag_bytes = 1 << 20 },
+	{ REPLICA, .lag_bytes = 1 << 30 }, /* beyond Max_reader_lag */
+	{ RUNS },			   /* it catches up */
+	{ .is_member = true },
+	{ .runs = true, .is_primary = true, .serves_readers = true }, /* without a lease */
+};
+
+/* passes: a letter for each of the nodes; y is 200, - is 503, ? is 404. */
+static const struct {
+	struct check check;
+	const char *passes;
+} rows[] = {
+	{ { "/" }, "y------" },
+	{ { "/primary" }, "y------" },
+	{ { "/primary/", "0", true }, "y------" },
+	{ { "/master" }, "y------" },
+	{ { "/leader" }, "y------" },
+	{ { "/read-write" }, "y------" },
+	{ { "/standby-leader" }, "-------" },
+	{ { "/standby_leader" }, "-------" },
+	{ { "/replica" }, "-yy----" },
+	{ { "/replica", "1048575" }, "-y-----" },
+	{ { "/replica", "1048576" }, "-yy----" },
+	{ { "/replica", "1023kB" }, "-y-----" },
+	{ { "/replica", "0.5 MB" }, "-y-----" },
+	{ { "/replica", "1GB" }, "-yyy---" },
+	{ { "/replica", "1gb" }, "-yy----" },
+	{ { "/replica", "much" }, "-yy----" },
+	{ { "/replica", NULL, true }, "-------" },
+	{ { "/read-only" }, "yyy----" },
+	{ { "/read-only", "1kB" }, "yy-----" },
+	{ { "/read-only-sync" }, "yy-----" },
+	{ { "/sync" }, "-y-----" },
+	{ { "/synchronous" }, "-y-----" },
+	{ { "/async" }, "--y----" },
+	{ { "/asynchronous", "1TB" }, "--yy---" },
+	{ { "/health" }, "yyyyy--" },
+	{ { "/readiness" }, "yyyyy--" },
+	{ { "/liveness" }, "yyyyyy-" },
+	{ { "/config" }, "???????" },
+	{ { "" }, "???????" },
+};
+
+static void test_paths(void **state)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		char passes[ARRAY_SIZE(nodes) + 1] = "";
+
+		for (size_t k = 0; k < ARRAY_SIZE(nodes); k++) {
+			unsigned status = check_status(&rows[i].check, &nodes[k]);
+
+			passes[k] = (char)(status == STATUS_OK		  ? 'y'
+					   : status == STATUS_UNAVAILABLE ? '-'
+									  : '?');
+		}
+		if (!streq(passes, rows[i].passes))
+			fail_msg("row %zu, %s: %s", i, rows[i].check.path, passes);
+	}
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = { cmocka_unit_test(test_paths) };
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
