@@ -37,6 +37,7 @@ done"""
 def start_haproxy(lab: Lab) -> None:
     with open(os.path.join(ROOT, "docs/load-balancers.md"), encoding="utf-8") as manual:
         configuration = re.findall(r"```haproxy\n(.*?)```", manual.read(), re.DOTALL)[0]
+    configuration = re.sub(r"(node\d):", r"ipv4@\1:", configuration)       # Patroni listens only on IPv4
     lab.sh("client1", "cat >/tmp/haproxy.cfg; touch /tmp/commits", input=configuration)
     lab.exec("client1", "nft", "-f", "-", input=FIREWALL)
     lab.spawn("client1", "haproxy", "-db", "-f", "/tmp/haproxy.cfg")

@@ -169,6 +169,18 @@ def test_make_and_switch_a_database(cluster, page, inspect):
     assert page.texts("main pre") == []
 
 
+def test_a_database_without_an_address(cluster, page):
+    for node in cluster.nodes():
+        cluster.lab.sh(node, NO_DEBIAN_SERVER)
+    if "shop-rg" in do(cluster, "clresourcegroup list"):
+        do(cluster, "cluster database remove shop")
+    page.click("Databases", "nav")
+    page.see("No databases yet", "h1")
+    submit(page, "database", name="plain", health="8008", nodes="node1,node2", settings="shared_buffers=32MB")
+    page.confirm("PARHELION.health_check")
+    page.see("host=node1,node2 port=5432 target_session_attrs=read-write", "table")
+
+
 @pytest.mark.parametrize("view", "overview groups databases nodes storage configuration new".split())
 def test_a_reader_has_no_enabled_action(page, view):
     page.visit("read")
