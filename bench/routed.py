@@ -15,10 +15,7 @@ import sys
 import time
 from typing import Callable
 
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..",
-                                os.environ.get("BUILD", "build"), "tools/lab"))
-
-import failover
+import failover     # first: it adds the modules of the lab to the path
 import peers
 from bgp_lab import ADDRESS, Bgp
 from cluster_lab import Cluster
@@ -102,7 +99,7 @@ def keepalived(cluster: Cluster, runs: int) -> float:
         peer.start(node)
 
     def wait_node1_is_master() -> None:
-        until(lambda: ADDRESS in lab.sh("node1", "ip address") and ADDRESS not in lab.sh("node3", "ip address"),
+        until(lambda: [n for n in cluster.nodes() if ADDRESS in lab.sh(n, "ip address")] == ["node1"],
               lambda: "node1 alone has the address")
 
     def repair() -> None:

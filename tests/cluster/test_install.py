@@ -330,10 +330,11 @@ def test_machines_in_several_subnets(lab_name, round_trip_ms, is_slow):
         plan = json.loads(machines.run(f"{create},node5 --dry-run --json").stdout)
         assert [link["address"] for link in plan["nodes"][4]["links"]] == ["10.91.1.5", "10.91.2.5"]
         assert (plan["takeover_time_ms"] > 220) == is_slow
-        assert "node3  priv1=10.90.2.3\n" in machines.run(f"{create} --dry-run --networks 10.89.2.0/24+10.90.2.0/24").stdout
+        first, second = "10.89.1.0/24+10.90.1.0/24", "10.89.2.0/24+10.90.2.0/24"
+        assert "node3  priv1=10.90.2.3\n" in machines.run(f"{create} --dry-run --networks {second}").stdout
         machines.run(f"{create} --networks 10.89.2.0/24+", USAGE)
         machines.run(create)
-        assert not machines.changed(f"{create} --networks 10.89.1.0/24+10.90.1.0/24,10.89.2.0/24+10.90.2.0/24")
+        assert not machines.changed(f"{create} --networks {first},{second}")
         machines.run("clnode add node5")
         wait_until(lambda: not machines.cmd("node5", "ping", "-c1", "-W1", "172.16.193.1").returncode,
                    "the private address of node1", 15)

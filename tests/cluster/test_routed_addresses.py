@@ -44,7 +44,8 @@ def bgp(cluster, request):
 
 @pytest.fixture
 def sample(cluster):
-    yield from serve(cluster, Bgp(cluster.lab, config=CONFIG_OF_0_2), f"-h {ADDRESS} -p Route_command={SAMPLE}")
+    bgp = Bgp(cluster.lab, config=CONFIG_OF_0_2)
+    yield from serve(cluster, bgp, f"-h {ADDRESS} -p Route_command={SAMPLE}")
 
 
 def routes(bgp):
@@ -119,8 +120,10 @@ class TestDaemons:
         bgp.wait_sessions("node2")
         wait_route(bgp, "node2")
         bgp.stop_node("node2")
-        wait_status(cluster, f"Degraded - Clients may not reach the address: the routers do not send {ADDRESS} ")
-        assert "the routers do not send" in " ".join(cluster.cmd("node1", "cluster", "status", "--short").stdout.split())
+        wait_status(cluster, f"Degraded - Clients may not reach the address: the routers do not send "
+                             f"{ADDRESS} ")
+        problems = cluster.cmd("node1", "cluster", "status", "--short").stdout
+        assert "the routers do not send" in " ".join(problems.split())
         do(cluster, "clrs set -p CheckRoute=FALSE far-ip")
         wait_status(cluster, "LogicalHostname online")
         do(cluster, "clrs set -p CheckRoute=TRUE far-ip")

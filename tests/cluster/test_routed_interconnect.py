@@ -33,7 +33,8 @@ def cloud(cluster):
 def wait_all_reach(cluster):
     """With a packet that is longer than the MTU."""
     for node, other in itertools.permutations(NODES, 2):
-        until(lambda: not cluster.cmd(node, "ping", "-c1", "-W1", "-s3000", f"cluster{other}-priv").returncode,
+        ping = f"ping -c1 -W1 -s3000 cluster{other}-priv".split()
+        until(lambda: not cluster.cmd(node, *ping).returncode,
               lambda: f"{node} reaches {other}\n{cluster.last_words()}", 15)
 
 
@@ -44,7 +45,8 @@ def wait_fault(cluster, node, text):
 
 
 def link_to_node3(cluster):
-    return json.loads(cluster.lab.sh("node1", "ip -j route get 172.16.193.3"))[0]["dev"].replace("clprivnet", "priv")
+    route = json.loads(cluster.lab.sh("node1", "ip -j route get 172.16.193.3"))[0]
+    return route["dev"].replace("clprivnet", "priv")
 
 
 def cut_the_link_in_use(cluster, **how):
@@ -54,7 +56,7 @@ def cut_the_link_in_use(cluster, **how):
 
 
 @pytest.mark.parametrize("change", ["ip link del clprivnet0; ip link set clprivnet1 down",
-                                    "ip neigh flush nud all dev clprivnet0; ip neigh flush nud all dev clprivnet1"])
+                                    "for n in 0 1; do ip neigh flush nud all dev clprivnet$n; done"])
 def test_tunnels_are_repaired(cluster, change):
     cluster.lab.sh("node1", change)
     wait_all_reach(cluster)
@@ -62,8 +64,8 @@ def test_tunnels_are_repaired(cluster, change):
 
 
 def test_a_tunnel_that_carries_nothing_is_shown(cluster):
-    cluster.lab.exec("node3", "nft", "-f", "-",
-                     input="table ip wall { chain c { type filter hook input priority 0; udp dport 5413 drop; }; }")
+    cluster.lab.exec("node3", "nft", "-f", "-", input="table ip wall { chain c { "
+                     "type filter hook input priority 0; udp dport 5413 drop; }; }")
     try:
         wait_fault(cluster, "node1", "clusternode3-priv does not answer pings")
     finally:
@@ -78,13 +80,13 @@ def test_replication_outlives_a_link(cluster, kind, table):
     assert db.settle() == "node1"
 
     def stream():
-        return cluster.lab.sh("node1", "ss -Htn state established dst 172.16.194.6 | awk '{print $4}' | sort").split()
+        return set(cluster.lab.sh("node1", "ss -Htn state established dst 172.16.194.6").split()[3::4])
     before = stream()
     cut_the_link_in_use(cluster, silent=True)
     db.sql("node1", f"create table {table} (n int primary key)")
-    until(lambda: db.sql("node3", "select count(*) from information_schema.tables where table_name = 'probe'") == "1",
+    until(lambda: db.sql("node3", "select 1 from information_schema.tables where table_name = 'probe'"),
           db.story)
-    assert set(before) & set(stream()) if kind is Database else stream()    # MariaDB connects anew after a pause
+    assert before & stream() if kind is Database else stream()    # MariaDB connects anew after a pause
     db.command("remove")
 
 
@@ -95,7 +97,8 @@ def test_a_cluster_file_system_outlives_a_link(cluster):
     until(lambda: "/global/far" in cluster.lab.sh("node3", "cat /proc/mounts"), lambda: "the mount")
     for link in ("priv0", "priv1"):
         cluster.lab.cut("node3", link, silent=True)
-        written = cluster.lab.sh("node3", "head -c 1M /dev/urandom | tee /global/far/file | cksum", timeout=60)
+        written = cluster.lab.sh("node3", "head -c 1M /dev/urandom | tee /global/far/file | cksum",
+                                 timeout=60)
         assert cluster.lab.sh("node2", "cksum </global/far/file", timeout=60) == written
         cluster.lab.heal()
         cluster.wait_for(lambda status: all(path["status"] == "Path online" for path in status["paths"]))
@@ -119,8 +122,8 @@ def test_a_scalable_service_behind_a_router_is_reported(cluster):
         return " ".join(n.get("dispatch_fault", "") for n in cluster.status()["nodes"])
     for number, node in enumerate(NODES, 1):
         cluster.lab.sh(node, f"ip address add 198.51.100.{number}/24 dev eth0")
-    said = cluster.cmd("node1", *"cluster service add web --scalable --address 198.51.100.9 --port 80".split(),
-                       "--run", "/usr/bin/python3 -m http.server 80", check=True)
+    said = cluster.cmd("node1", *"cluster service add web --scalable --address 198.51.100.9".split(),
+                       "--port", "80", "--run", "/usr/bin/python3 -m http.server 80", check=True)
     assert "the interconnect has a router between them" in said.stdout + said.stderr
     until(lambda: "behind a router" in faults(), faults, 20)
     do(cluster, "clrg offline -n node3 web-rg")

@@ -110,6 +110,7 @@ class Bgp:
         until(lambda: self.sessions(node).count("Established") == wanted, lambda: self.sessions(node))
 
     def next_hop(self, address: str) -> str | None:
-        routes = json.loads(self.lab.router("ip", "-6" if ":" in address else "-4", "-j", "route", "show", address))
+        family = "-6" if ":" in address else "-4"
+        routes = json.loads(self.lab.router("ip", family, "-j", "route", "show", address))
         return next((node for node, site in self.lab.sites().items() for route in routes
                      if route.get("gateway") in self.addresses(node, site)), None)

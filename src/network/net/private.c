@@ -169,7 +169,7 @@ static int use_link(struct nl_sock *socket, const struct net *net, const struct 
 	if (tunnel < 0)
 		return err_set(err, -EIO, "cannot create the tunnel " TUNNEL_PREFIX "%u to the nodes in other subnets: %s; it needs the kernel module "
 			       "vxlan, and UDP port %d must be free", link, nl_geterror(tunnel), TUNNEL_PORT);
-	for (size_t i = 0; own && i < want->n && r == 0; i++) {         /* if the link has lost its address, the next report of the links knows */
+	for (size_t i = 0; own && i < want->n && r == 0; i++) {         /* no address: the next report of the links knows */
 		const struct private_peer *peer = &want->peer[i];
 		struct next_hop next = { (int)own->ifindex, peer->on_link[link], false };
 

@@ -60,7 +60,8 @@ static void test_commands(void **state)
 		  "firewall-cmd --permanent --add-port=6487/tcp && "
 		  "firewall-cmd --permanent --add-port=7500-7699/tcp && firewall-cmd --permanent --zone=trusted --add-source=10.77.0.0/16 && "
 		  "firewall-cmd --permanent --zone=trusted --change-interface=eth1 && firewall-cmd --reload" },
-		{ FIREWALL_UFW,       2, "eth1 eth2", "ufw allow 5404:5406/udp && ufw allow 5413/udp && ufw allow 6487/tcp && ufw allow 7500:7699/tcp && "
+		{ FIREWALL_UFW,       2, "eth1 eth2", "ufw allow 5404:5406/udp && ufw allow 5413/udp && "
+		  "ufw allow 6487/tcp && ufw allow 7500:7699/tcp && "
 		  "ufw allow from 10.77.0.0/16 && ufw allow in on eth1 && ufw allow in on eth2" },
 	};
 

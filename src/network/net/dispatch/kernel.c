@@ -371,8 +371,8 @@ static int check_segment(const struct net *net, const struct dispatch_plan *plan
 
 			if (own && net_find(net, &ip) && net_is_behind_router(&paths->to[id].via, own))
 				return err_set(err, -ENETUNREACH, "a scalable service needs its nodes on one segment of the interconnect, but %s "
-					       "has an instance on %s, behind a router; take its group offline there, and remove that node from it", group->name,
-					       net_ip_text(&paths->to[id].via, text));
+					       "has an instance on %s, behind a router; take its group offline there, and remove that node "
+					       "from it", group->name, net_ip_text(&paths->to[id].via, text));
 		}
 	}
 	return 0;
