@@ -1,17 +1,14 @@
 #include "network/net/dispatch/probe.h"
 
 #include <bpf/bpf.h>
-#include <netinet/ip.h>
-#include <netinet/ip6.h>
 #include <netinet/tcp.h>
 
 #include "base/clock.h"
+#include "network/net/segment.h"
 
-#define FAILURES      3	   /* in a row make a fault */
-#define ANSWER_MS     900  /* a probe has this long for its answer */
-#define FORGET_MS     5000 /* after such a pause, earlier failures do not count */
-#define TIME_TO_LIVE  64
-#define SEGMENT_BYTES 1220 /* fits every link */
+#define FAILURES  3    /* in a row make a fault */
+#define ANSWER_MS 900  /* a probe has this long for its answer */
+#define FORGET_MS 5000 /* after such a pause, earlier failures do not count */
 
 /* The first step of a probe. */
 struct way {
@@ -22,90 +19,20 @@ struct way {
 
 /* ---- sending ---- */
 
-/* Some firewalls drop a SYN without the option for the size of a segment. */
-struct segment {
-	struct tcphdr head;
-	uint8_t option, length;
-	uint16_t size;
-};
-
-static uint32_t sum_words(const void *data, size_t size)
-{
-	const uint8_t *bytes = data;
-	uint32_t sum = 0;
-
-	for (size_t i = 0; i < size; i += 2)
-		sum += (uint32_t)(bytes[i] << 8 | bytes[i + 1]);
-	return sum;
-}
-
-static struct segment segment_of(const struct way *way, const struct dispatch_flow *flow, bool reset)
-{
-	struct segment s = { .option = TCPOPT_MAXSEG,
-			     .length = TCPOLEN_MAXSEG,
-			     .size = htons(SEGMENT_BYTES) };
-	size_t size = net_ip_size(&way->to);
-	uint32_t sum;
-
-	s.head.th_sport = flow->from_port;
-	s.head.th_dport = flow->to_port;
-	s.head.th_seq = htonl(DISPATCH_PROBE_SEQ + reset);
-	s.head.th_off = sizeof s / 4;
-	s.head.th_flags = reset ? TH_RST : TH_SYN;
-	s.head.th_win = htons(SEGMENT_BYTES);
-	sum = sum_words(way->from.bytes, size) + sum_words(way->to.bytes, size) + IPPROTO_TCP + sizeof s +
-	      sum_words(&s, sizeof s);
-	while (sum >> 16)
-		sum = (sum & 0xffff) + (sum >> 16);
-	s.head.th_sum = htons((uint16_t)~sum);
-	return s;
-}
-
-/* On a raw socket, the address of sendto() names the neighbour, whatever the header says. */
-static bool send_ip4(int fd, const struct way *way, struct segment segment)
-{
-	struct sockaddr_in next = { .sin_family = AF_INET };
-	struct {
-		struct iphdr ip;
-		struct segment tcp;
-	} packet = { { .version = 4, .ihl = 5, .ttl = TIME_TO_LIVE, .protocol = IPPROTO_TCP }, segment };
-
-	memcpy(&packet.ip.saddr, way->from.bytes, sizeof packet.ip.saddr);
-	memcpy(&packet.ip.daddr, way->to.bytes, sizeof packet.ip.daddr);
-	memcpy(&next.sin_addr, way->next.bytes, sizeof next.sin_addr);
-	return sendto(fd, &packet, sizeof packet, 0, (struct sockaddr *)&next, sizeof next) > 0;
-}
-
-static bool send_ip6(int fd, const struct way *way, struct segment segment)
-{
-	struct sockaddr_in6 next = { .sin6_family = AF_INET6, .sin6_scope_id = (uint32_t)way->ifindex };
-	struct {
-		struct ip6_hdr ip;
-		struct segment tcp;
-	} packet = { .tcp = segment };
-
-	packet.ip.ip6_vfc = 6 << 4;
-	packet.ip.ip6_plen = htons(sizeof segment);
-	packet.ip.ip6_nxt = IPPROTO_TCP;
-	packet.ip.ip6_hlim = TIME_TO_LIVE;
-	memcpy(&packet.ip.ip6_src, way->from.bytes, sizeof packet.ip.ip6_src);
-	memcpy(&packet.ip.ip6_dst, way->to.bytes, sizeof packet.ip.ip6_dst);
-	memcpy(&next.sin6_addr, way->next.bytes, sizeof next.sin6_addr);
-	return sendto(fd, &packet, sizeof packet, 0, (struct sockaddr *)&next, sizeof next) > 0;
-}
-
 /* False: the probe has not left this node, for example because of its own firewall. */
 static bool send_probe(const struct way *way, const struct dispatch_flow *flow)
 {
-	_cleanup_close_ int fd = socket(way->to.family, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, IPPROTO_RAW);
-	bool (*send_ip)(int, const struct way *, struct segment) =
-		way->to.family == AF_INET ? send_ip4 : send_ip6;
+	_cleanup_close_ int fd = segment_socket(way->to.family);
+	struct segment segment = { way->from,	       way->to, flow->from_port, flow->to_port,
+				   DISPATCH_PROBE_SEQ, TH_SYN };
 
 	/* Bound to the adapter, the packet leaves although the loopback interface has its address. */
 	if (fd < 0 || setsockopt(fd, SOL_SOCKET, SO_BINDTOIFINDEX, &way->ifindex, sizeof way->ifindex) < 0 ||
-	    !send_ip(fd, way, segment_of(way, flow, false)))
+	    !segment_send(fd, &segment, &way->next))
 		return false;
-	(void)send_ip(fd, way, segment_of(way, flow, true)); /* else the half-open connection times out */
+	segment.sequence++;
+	segment.flags = TH_RST;
+	(void)segment_send(fd, &segment, &way->next); /* else the half-open connection times out */
 	return true;
 }
 
