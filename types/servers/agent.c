@@ -1,9 +1,11 @@
 /* Properties, files and commands, for the files of the servers. */
 #include <errno.h>
+#include <ifaddrs.h>
 #include <pwd.h>
 #include <sys/stat.h>
 
 #include "api/dsdl/handle.h"
+#include "api/lib/hosts.h"
 #include "base/program.h"
 #include "base/service_clock.h"
 #include "servers/server.h"
@@ -73,6 +75,43 @@ const char *agent_hosts(struct agent *a)
 		if (!strlist_has(&hosts, a->addresses->netaddrs[i].hostname))
 			strlist_add(&hosts, a->addresses->netaddrs[i].hostname);
 	return keep(a, strlist_join(&hosts, ","));
+}
+
+static bool is_up_here(const struct addrinfo *address, char ret_text[static NI_MAXHOST])
+{
+	struct ifaddrs *list = NULL;
+	char own[NI_MAXHOST];
+	bool up = false;
+
+	if (getnameinfo(address->ai_addr, address->ai_addrlen, ret_text, NI_MAXHOST, NULL, 0, NI_NUMERICHOST) != 0 || getifaddrs(&list) < 0)
+		return false;
+	for (const struct ifaddrs *i = list; i && !up; i = i->ifa_next)
+		up = i->ifa_addr && i->ifa_addr->sa_family == address->ai_family &&
+		     getnameinfo(i->ifa_addr, address->ai_addrlen, own, sizeof own, NULL, 0, NI_NUMERICHOST) == 0 && streq(own, ret_text);
+	freeifaddrs(list);
+	return up;
+}
+
+const char *agent_listen_addresses(struct agent *a)
+{
+	_cleanup_(strlist_done) struct strlist hosts = { 0 }, all = { 0 };
+
+	strlist_split(&hosts, agent_hosts(a), ",");
+	FOR_ALL(host, hosts) {
+		struct addrinfo *known = NULL;
+		char text[NI_MAXHOST];
+		size_t before = all.n;
+
+		(void)hosts_known(host, NULL, &(struct addrinfo) { .ai_socktype = SOCK_STREAM }, &known);
+		for (const struct addrinfo *address = known; address; address = address->ai_next)
+			if (is_up_here(address, text))
+				strlist_add(&all, text);
+		if (known)
+			freeaddrinfo(known);
+		if (all.n == before)
+			strlist_add(&all, host);
+	}
+	return keep(a, strlist_join(&all, ","));
 }
 
 int agent_port(const struct agent *a)

@@ -33,7 +33,7 @@ static int prepare(struct agent *a, const char **ret_command, struct err *err)
 		return err_set(err, r, "cannot create %s: %s", starting_mark(a), strerror(-r));
 	*ret_command = agent_text(a, "%s --defaults-file=%s --datadir=%s --bind-address=%s --port=%d", agent_as_user(a, "mariadbd"),
 				  agent_quote(a, agent_path(a, "Confdir_list", "my.cnf")), agent_quote(a, agent_property(a, "Data_dir")),
-				  agent_quote(a, agent_hosts(a)), agent_port(a));
+				  agent_quote(a, agent_listen_addresses(a)), agent_port(a));
 	return agent_make_user_dir(a, "/run/mysqld", err);
 }
 

@@ -101,7 +101,7 @@ static int prepare(struct agent *a, const char **ret_command, struct err *err)
 		scds_syslog(LOG_NOTICE, "The database was not shut down. Waiting for its crash recovery.");
 		agent_set_status(a, SCHA_RSSTATUS_UNKNOWN, "Starting: crash recovery");
 	}
-	*ret_command = agent_text(a, "%s -h %s -p %d %s", server(a, "run"), agent_quote(a, agent_hosts(a)), agent_port(a), places(a));
+	*ret_command = agent_text(a, "%s -h %s -p %d %s", server(a, "run"), agent_quote(a, agent_listen_addresses(a)), agent_port(a), places(a));
 	return 0;
 }
 

@@ -5,6 +5,7 @@
 #include <poll.h>
 #include <sys/socket.h>
 
+#include "api/lib/hosts.h"
 #include "base/service_clock.h"
 #include "servers/server.h"
 
@@ -114,7 +115,7 @@ static enum health ask_host(const char *host, const scds_port_t *port, const str
 {
 	struct addrinfo hints = { .ai_socktype = is_udp(port) ? SOCK_DGRAM : SOCK_STREAM }, *list;
 	_cleanup_free_ char *service = xasprintf("%d", port->port);
-	int r = getaddrinfo(host, service, &hints, &list);
+	int r = hosts_look_up(host, service, &hints, &list);
 	enum health worst = HEALTH_GOOD;
 	struct err reason = { 0 };
 	bool only_ipv4 = false;

@@ -9,6 +9,7 @@
 #include "api/dsdl/command.h"
 #include "api/dsdl/handle.h"
 #include "api/dsdl/trees.h"
+#include "api/lib/hosts.h"
 
 #define CONNECT_S 1                     /* a connection to this node succeeds at once */
 #define LOOK_MS   2000                  /* limit for ss(8), which is only needed for the name in the message */
@@ -19,7 +20,7 @@ static bool is_bound_here(const scds_netaddr_t *at)
 	struct addrinfo *list;
 	bool bound = false;
 
-	if (getaddrinfo(at->hostname, port, &(struct addrinfo) { .ai_socktype = SOCK_STREAM }, &list) != 0)
+	if (hosts_look_up(at->hostname, port, &(struct addrinfo) { .ai_socktype = SOCK_STREAM }, &list) != 0)
 		return false;
 	for (const struct addrinfo *to = list; to && !bound; to = to->ai_next) {
 		_cleanup_close_ int fd = socket(to->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);

@@ -9,6 +9,7 @@
 #include "base/service_clock.h"
 #include "api/dsdl/handle.h"
 #include "api/dsdl/command.h"
+#include "api/lib/hosts.h"
 
 #define TIMEOUT_MAX_S 86400
 
@@ -102,7 +103,7 @@ static struct addrinfo *resolve(const char *hostname, int port)
 	_cleanup_free_ char *service = xasprintf("%d", port);
 	struct addrinfo hints = { .ai_family = AF_UNSPEC, .ai_socktype = SOCK_STREAM, .ai_flags = AI_NUMERICSERV }, *list;
 
-	return getaddrinfo(hostname, service, &hints, &list) == 0 ? list : NULL;
+	return hosts_look_up(hostname, service, &hints, &list) == 0 ? list : NULL;
 }
 
 static bool port_ok(int port) { return port > 0 && port <= UINT16_MAX; }

@@ -399,6 +399,28 @@ json_t *rgm_address_config(const struct rgm *rgm, const json_t *addresses)
 	return ju_pack("{ss,s[],s[],so}", "cluster", rgm->cluster_name ?: "", "types", "groups", "hosts", hosts);
 }
 
+/* Every release publishes them as `found`: "host name www is 10.0.0.5 and fd00::5, host name ftp is 10.0.0.6". */
+json_t *rgm_known_addresses(const struct rgm *rgm, const char *host)
+{
+	_cleanup_free_ char *head = xasprintf("host name %s is ", host);
+	json_t *addresses = json_array();
+
+	for (size_t i = 0; i < rgm->resource_count && !json_array_size(addresses); i++) {
+		const struct rgm_rs *rs = rgm->resources[i];
+		const char *at = rs->all.found ? strstr(rs->all.found, head) : NULL;
+		_cleanup_(strlist_done) struct strlist words = { 0 };
+		_cleanup_free_ char *text = NULL;
+
+		if (!at || !rs_is_address(rs) || !text_has_word(rs_prop(rs, "HostnameList") ?: "", ",", host))
+			continue;
+		text = xstrndup(at + strlen(head), strcspn(at + strlen(head), ","));
+		strlist_split(&words, text, " ");
+		for (size_t k = 0; k < words.n; k += 2)
+			ju_push(addresses, ju_string(words.v[k]));
+	}
+	return ju_pack("{so}", "addresses", addresses);
+}
+
 json_t *rgm_group_config(const struct rgm *rgm, const char *name)
 {
 	const struct rgm_rg *rg = rg_find(rgm, name);

@@ -120,6 +120,7 @@ json_t *rgm_status(const struct rgm *rgm);
  * no group of that name. */
 json_t *rgm_status_head(const struct rgm *rgm);
 json_t *rgm_config_head(const struct rgm *rgm);
+json_t *rgm_known_addresses(const struct rgm *rgm, const char *host);           /* the reply of KnownAddresses */
 json_t *rgm_address_config(const struct rgm *rgm, const json_t *addresses);     /* the reply of Config with that parameter */
 void rgm_group_names(const struct rgm *rgm, struct strlist *names);      /* without device groups */
 json_t *rgm_group_status(const struct rgm *rgm, const char *name);

@@ -319,6 +319,7 @@ static const struct vl_method container_methods[] = {
 	{ CLUSTER("GetGroup"), VL_READ, method_query },      { CLUSTER("GetType"), VL_READ, method_query },
 	{ CLUSTER("GetCluster"), VL_READ, method_query },    { CLUSTER("Explain"), VL_READ, method_query },
 	{ CLUSTER("GetTable"), VL_READ, method_query },      { CLUSTER("ListTables"), VL_READ, method_query },
+	{ CLUSTER("KnownAddresses"), VL_READ, method_query },
 	{ CLUSTER("History"), VL_READ, method_not_here },    { CLUSTER("Journal"), VL_READ, method_not_here },
 	{ CLUSTER("Snapshot"), VL_READ, method_not_here },   { CLUSTER("PublicNetworks"), VL_READ, method_not_here },
 };

@@ -192,6 +192,14 @@ static void method_config(struct vl_call *call, json_t *params, void *ctx)
 		reply_groups(node, call, params, rgm_config_head(rgm), rgm_group_config);
 }
 
+static void method_known_addresses(struct vl_call *call, json_t *json, void *ctx)
+{
+	_cleanup_shape_ const struct known_addresses_params *params = known_addresses_params_read(json);
+	const struct node *node = ctx;
+
+	vl_reply(call, rgm_known_addresses(engine_rgm(node->engine), params->host));
+}
+
 static void found(struct vl_call *call, json_t *object, int code, const char *kind, const char *name)
 {
 	_cleanup_free_ char *text = object ? NULL : xasprintf("%s %s does not exist", kind, name);
@@ -488,6 +496,7 @@ int api_start(struct node *node, struct err *err)
 		{ "org.parhelion.Cluster.GetGroup",    VL_READ,  method_get_group },
 		{ "org.parhelion.Cluster.GetType",     VL_READ,  method_get_type },
 		{ "org.parhelion.Cluster.GetCluster",  VL_READ,  method_get_cluster },
+		{ "org.parhelion.Cluster.KnownAddresses", VL_READ, method_known_addresses },
 		{ "org.parhelion.Cluster.Explain",     VL_READ,  method_explain },
 		{ "org.parhelion.Cluster.Snapshot",    VL_READ,  method_snapshot },
 		{ "org.parhelion.Cluster.Split",       VL_READ,  method_split },
