@@ -103,8 +103,10 @@ bench-failover: stage
 
 # The same for Pacemaker and keepalived, relative to Parhelion.  Prints the packages that it needs.  Takes about ten minutes.
 bench-peers: stage
+	@packaging/install-deps peer-packages
 	@$(PYTHON) bench/peers.py $(STAGE) $(RUNS)
 	@$(PYTHON) bench/routed.py $(STAGE) $(RUNS)
+	@$(PYTHON) -B bench/waiting.py $(STAGE) $(RUNS)
 
 # The switch-over of PostgreSQL and nginx by the same OCF agents, under Pacemaker and under Parhelion: bench-agents [RUNS=7].
 bench-agents: stage

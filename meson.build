@@ -43,7 +43,7 @@ layers = [
   'base',
   'core/lease', 'core/mesh', 'core/cmm', 'core/ccr', 'core/dev', 'core/rgm', 'core/ops',
   'storage/mount', 'storage/devd', 'storage/cfs', 'storage/globald',
-  'network/gate', 'network/net', 'network/pnm',
+  'network/gate', 'network/net', 'network/pnm', 'network/wake',
   'api/hads', 'api/lib', 'api/dsdl',
   'compat/foreign', 'compat/pacemaker',
   'observe/events', 'observe/web',

@@ -21,13 +21,19 @@ If an address is removed by hand or by a restarted network service, the fault mo
 fails for 2 seconds, the group moves to another node. That happens, for example, when another machine has taken the address, or when the node has lost
 its own address on the subnet. The monitor restores the route to the subnet in the same way.
 
+The monitor also announces the addresses again, for ever. If another machine answers for one of them, the resource is degraded, and has the values
+*claimed* (the address) and *claimed_by* (the MAC address of that machine).
+
+After a start, the node resets the TCP connections that clients still have with the last owner of the addresses.
+
 If the node has no interface for the IPv4 or IPv6 address of a name, although an earlier start had one, the resource starts with the others, and is
 degraded. The monitor adds the address when there is an interface.
 
 If clients cannot reach the addresses, because no adapter of their public network works on this node (see *pnmset*(1m)), the group moves to another node. If no node is better, it
 stays, and the status of the resource says why.
 
-The names are resolved at every start. Keep them in /etc/hosts of every node, so that a failover does not wait for the name service.
+The names are resolved at every start. If the name service has no answer within 150 ms, /etc/hosts counts, and then the addresses of the last
+start on any node. The cluster forgets these when all nodes are down.
 The status of the resource says if a name has other addresses than at the last start.
 
 A new resource is refused if a name has different addresses on different nodes, or if another resource has one of its addresses, by any name.
@@ -76,8 +82,10 @@ After each property, the parentheses show its default and when you can change it
 *Update_timeout*, *Monitor_start_timeout*, *Monitor_stop_timeout*, *Monitor_check_timeout* (300; anytime)
 	Timeout of each method in seconds.
 
-*Retry_count* (2; anytime), *Retry_interval* (300; anytime), *Thorough_probe_interval* (60; anytime),
 *Cheap_probe_interval* (60; anytime)
+	Longest time between two announcements, in seconds.
+
+*Retry_count* (2; anytime), *Retry_interval* (300; anytime), *Thorough_probe_interval* (60; anytime)
 	Not used: the kernel notifies the monitor of changes.
 
 # FILES

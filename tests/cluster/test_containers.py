@@ -1,5 +1,6 @@
 """Containers as nodes, with real daemons: node1 has the containers one and two, node2 has three.  They are made of plain namespaces."""
 import shutil
+import subprocess
 
 import pytest
 from conftest import BUILD, do
@@ -76,6 +77,21 @@ def cluster(prepared):
     do(prepared, "clrg switch -n node1:one web-rg")
     methods(prepared)
     return prepared
+
+
+@pytest.mark.long
+def test_the_clients_of_a_container_are_woken(cluster):
+    code = ("import socket; s = socket.create_connection(('10.88.0.201', 7001), 30); print(flush=True)\n"
+            "try: s.recv(1)\nexcept ConnectionResetError: print('reset')")
+    listen = "import socket; s = socket.create_server(('', 7001)); print(flush=True); input()"
+    listener = cluster.lab.popen("node1", "sh", "-c", f'nsenter -t {init("one")} -n /usr/bin/python3 -c "{listen}"',
+                                 stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+    listener.stdout.readline()
+    client = cluster.lab.popen("client1", "/usr/bin/python3", "-c", code, stdout=subprocess.PIPE, text=True)
+    client.stdout.readline()
+    do(cluster, "clrg switch -n node1:two web-rg")
+    assert client.stdout.read() == "reset\n"
+    listener.communicate(b"\n")
 
 
 def test_switch(cluster):

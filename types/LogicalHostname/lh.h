@@ -6,6 +6,8 @@
   *   could be outdated.
   * - Stop removes the addresses, and leaves them plumbed.  Postnet_stop repeats the removal if necessary, and unplumbs them. */
 #pragma once
+#include <netdb.h>
+
 #include "base/err.h"
 #include "api/lib/method.h"
 #include "network/net/announce.h"
@@ -20,10 +22,15 @@ struct lh_addresses {
 	size_t   lacking_count;
 };
 
-/* The addresses of the HostnameList that have an interface here.  Asks the name service each time, because its answers may change.
+/* The addresses of the HostnameList that have an interface here.
  * *ret_found, which the caller frees: all addresses of the names on this node, as "host name app1 is 10.0.0.5, ...".  The cluster compares
  * this text between nodes (types/README.md).  -ENOENT, -ENODEV, ... : a name has no address; err contains the name. */
 int lh_resolve(const struct method *m, const struct net *net, struct lh_addresses *ret, char **ret_found, struct err *err);
+
+/* lookup.c.  As getaddrinfo().  may_use_known: waits only briefly, and then takes the addresses of the last start. */
+int  lh_look_up(const char *name, bool may_use_known, struct addrinfo **ret);
+bool lh_names_are_known(const struct strlist *names);   /* each has addresses from a start */
+void lh_use_hosts_file_only(void);                      /* for this process */
 
 /* Two resources must not have the same address: the second could never start, and the first would lose the address when the second
  * stops.  -EADDRINUSE: another resource has the address, by this name or another one; err contains its name. */
@@ -61,6 +68,15 @@ int  lh_record_write(const char *rs, const struct lh_record *record, struct err 
 void lh_record_remove(const char *rs);
 bool lh_record_has(const struct lh_record *record, const struct net_ip *ip);
 bool lh_is_recorded(const struct net_ip *ip);           /* by any resource */
+
+/* reminder.c: keeps the addresses known to the neighbours, and reports another machine that claims one. */
+struct lh_reminder {
+	int64_t due_ms, pause_ms, longest_pause_ms;
+	bool    claimed;                /* the status says so */
+};
+void lh_reminder_init(struct lh_reminder *reminder, struct method *m);
+/* Does what is due.  True: the other machine has gone, and the caller sets the status. */
+bool lh_remind(struct lh_reminder *reminder, struct method *m, const struct lh_record *record);
 
 /* subnet.c.  As net_choose(); a routed address outside the subnets gets the interface `name`, or the first public adapter. */
 int lh_choose(const struct net *net, const struct net_ip *ip, const char *name, bool routed, const struct net_if **ret, unsigned *ret_prefix,

@@ -7,6 +7,7 @@
 #include "base/log.h"
 #include "network/net/guard.h"
 #include "network/net/plumb.h"
+#include "network/wake/notify.h"
 
 /* An address that is up but not in the record was not added by this resource: it belongs to the node, or was added by hand. */
 static int check_not_foreign(const struct net *net, const struct lh_addresses *wanted, const struct lh_record *record,
@@ -125,6 +126,7 @@ static int remove_all(struct net *net, const struct lh_record *record, struct er
 			net_unguard(GATE_ON_ADAPTER, &record->v[i]);
 		r = n < 0 ? n : r;              /* remove the other addresses in any case */
 	}
+	wake_notify(false);
 	return r;
 }
 
@@ -206,6 +208,7 @@ static int start(struct method *m, struct err *err)
 		return r;
 	}
 	announce_repeatedly(TAKE_PTR(announce));
+	wake_notify(record.routed);
 	unplumb(m);
 	publish(m, &record, found, families);
 	return 0;

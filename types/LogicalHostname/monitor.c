@@ -5,7 +5,7 @@
  * If clients cannot reach an address because its public network is down on this node, the group moves, unless no other node is better.
  *
  * The kernel reports each removal of an address or a route, and clusterd each change of a network, so the monitor polls only for a routed
- * address. */
+ * address, and for reminder.c. */
 #include <errno.h>
 #include <poll.h>
 #include <rgm/libdsdev.h>
@@ -20,6 +20,7 @@
 #include "api/lib/ask.h"
 #include "network/net/guard.h"
 #include "network/net/subnet_route.h"
+#include "network/wake/notify.h"
 
 #define TRY_MS       100                /* delay before the next try to restore an address: the interface may be coming up again */
 #define TRY_MAX_MS   2000               /* the delay doubles after each try, up to this value */
@@ -32,6 +33,7 @@ struct guard {
 	struct method    *m;
 	const char       *kind;         /* "LogicalHostname" */
 	struct lh_record  record;
+	struct lh_reminder reminder;
 	char              on[LH_ADDRESSES_MAX][IF_NAMESIZE];    /* last known interface of each address; "": unknown */
 	bool              had_route[LH_ADDRESSES_MAX];          /* its subnet has had a route */
 	int64_t           no_route_ms[LH_ADDRESSES_MAX];        /* since when it has none; or 0 */
@@ -79,6 +81,7 @@ static int put_back(const struct guard *g, struct net *net, const struct net_ip 
 	if (r < 0 && r != -EEXIST)
 		return r;
 	announce_repeatedly(TAKE_PTR(announce));
+	wake_notify(g->record.routed);
 	return route_up(&g->record, ip, err);
 }
 
@@ -102,6 +105,14 @@ static void tell_online(struct guard *g)
 	_cleanup_free_ char *text = xasprintf("%s online.", g->kind);
 
 	tell(g, SCHA_RSSTATUS_OK, text);
+}
+
+static void tell_unclaimed(struct guard *g)
+{
+	if (g->lacks)
+		tell(g, SCHA_RSSTATUS_DEGRADED, "Clients cannot reach all addresses: no interface of this node is on the subnet of one.");
+	else
+		tell_online(g);
 }
 
 /* An address that Start could not add is no fault: Start has reported it, and another node may lack it, too. */
@@ -280,6 +291,7 @@ int lh_monitor(struct method *m, const char *kind, struct err *err)
 		r = watch_networks(&g, err) ?: watch_routes(&g, err);
 	if (r < 0)
 		return r;
+	lh_reminder_init(&g.reminder, m);
 	for (;;) {
 		struct pollfd p[] = { { .fd = events, .events = POLLIN }, { .fd = g.cluster ? vl_conn_fd(g.cluster) : -1, .events = POLLIN } };
 		struct err why = { 0 };
@@ -302,7 +314,9 @@ int lh_monitor(struct method *m, const char *kind, struct err *err)
 			pause_ms = fresh ? TRY_MS : MIN(2 * pause_ms, TRY_MAX_MS);
 		}
 		do {
-			(void)poll(p, ARRAY_SIZE(p), pause_ms);
+			if (lh_remind(&g.reminder, m, &g.record) && !g.asked_ms)
+				tell_unclaimed(&g);
+			(void)poll(p, ARRAY_SIZE(p), pause_ms >= 0 ? pause_ms : (int)MAX(g.reminder.due_ms - service_clock_ms(), (int64_t)0));
 		} while (!net_removed(events, g.record.v, g.record.n) && pause_ms < 0 && !p[1].revents);
 	}
 }

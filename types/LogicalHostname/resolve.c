@@ -1,7 +1,6 @@
 /* Resolves host names to addresses and interfaces. */
 #include <errno.h>
 #include <netdb.h>
-#include <nss.h>
 #include <stdio.h>
 
 #include "LogicalHostname/lh.h"
@@ -103,17 +102,16 @@ static char *addresses_text(const struct addrinfo *list)
 }
 
 /* All addresses of the name that have an interface.  If both IPv4 and IPv6 are in use, the name is reachable by both. */
-static int resolve_name(const char *name, const char *adapter, bool routed, const struct net *net, struct lh_addresses *ret,
+static int resolve_name(const char *name, bool may_use_known, const char *adapter, bool routed, const struct net *net, struct lh_addresses *ret,
 			struct buf *found, struct err *err)
 {
 	_cleanup_free_ char *all = NULL;
-	struct addrinfo hints = { .ai_family = AF_UNSPEC, .ai_socktype = SOCK_STREAM };
 	_cleanup_(freeaddrinfop) struct addrinfo *list = NULL;
 	struct err why = { 0 };
 	bool usable = false;
 	int r;
 
-	r = getaddrinfo(name, NULL, &hints, &list);
+	r = lh_look_up(name, may_use_known, &list);
 	if (r != 0)
 		return err_set(err, -ENOENT, "host name %s has no address: %s", name, gai_strerror(r));
 	all = addresses_text(list);
@@ -149,6 +147,7 @@ int lh_resolve(const struct method *m, const struct net *net, struct lh_addresse
 	_cleanup_(buf_done) struct buf found = { 0 };
 	_cleanup_(strlist_done) struct strlist names = { 0 };
 	_cleanup_free_ char *adapter = NULL;
+	bool may_use_known;
 
 	ret->n = ret->lacking_count = 0;
 	method_list(m, "HostnameList", &names);
@@ -158,9 +157,11 @@ int lh_resolve(const struct method *m, const struct net *net, struct lh_addresse
 	if (adapter && !net_if_named(net, adapter))
 		return err_set(err, -ENODEV, "NetIfList: there is no interface %s on this node", adapter);
 	if (!method_bool(m, "CheckNameService", true))
-		(void)__nss_configure_lookup("hosts", "files"); /* only for this process; if it fails, the name service is asked */
+		lh_use_hosts_file_only();
+	/* New names need the name service, and `cluster check` is there to find out that it fails. */
+	may_use_known = !m->create && !method_given(m, "HostnameList") && !method_is_check(m) && lh_names_are_known(&names);
 	for (size_t i = 0; i < names.n; i++) {
-		int r = resolve_name(names.v[i], adapter, method_bool(m, "Routed", false), net, ret, &found, err);
+		int r = resolve_name(names.v[i], may_use_known, adapter, method_bool(m, "Routed", false), net, ret, &found, err);
 
 		if (r < 0)
 			return r;

@@ -7,7 +7,7 @@
 #include "network/net/announce.h"
 #include "network/net/route_table.h"
 
-static struct gate_key key_of(enum gate_holder holder, const struct net_ip *ip)
+struct gate_key net_guard_key(enum gate_holder holder, const struct net_ip *ip)
 {
 	struct gate_key key = { .ip[2] = htonl(0xffff), .holder = holder };
 
@@ -30,7 +30,7 @@ static int add_keys(const struct gate_page *page, enum gate_holder holder, const
 	_cleanup_close_ int table = gate_page_object(page, GATE_ADDRESSES);
 
 	for (size_t i = 0; i < n; i++) {
-		struct gate_key key = key_of(holder, &ips[i]);
+		struct gate_key key = net_guard_key(holder, &ips[i]);
 		int r = table < 0 ? table : bpf_map_update_elem(table, &key, &(uint8_t){ 1 }, BPF_ANY);
 		char text[NET_IP_TEXT];
 
@@ -68,7 +68,7 @@ int net_guard_adapters(struct err *err)
 void net_unguard(enum gate_holder holder, const struct net_ip *ip)
 {
 	_cleanup_close_ int table = open_table();
-	struct gate_key key = key_of(holder, ip);
+	struct gate_key key = net_guard_key(holder, ip);
 
 	if (table >= 0)
 		(void)bpf_map_delete_elem(table, &key); /* it may not be there */
@@ -103,7 +103,7 @@ void net_guarded_announce(void)
 	for (size_t i = 0; i < net_address_count(net); i++) {
 		const struct net_assigned *a = net_address_at(net, i);
 		const struct net_if *on = net_if_find(net, a->ifindex);
-		struct gate_key key = key_of(GATE_ON_ADAPTER, &a->ip);
+		struct gate_key key = net_guard_key(GATE_ON_ADAPTER, &a->ip);
 
 		if (on && bpf_map_lookup_elem(table, &key, &(uint8_t){ 0 }) == 0)
 			targets[n++] = (struct announce_target){ .ip = a->ip, .on = *on };

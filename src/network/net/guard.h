@@ -15,6 +15,8 @@ int net_guard_adapters(struct err *err); /* the same without an address */
 /* Call it after the address is removed. */
 void net_unguard(enum gate_holder holder, const struct net_ip *ip);
 
+struct gate_key net_guard_key(enum gate_holder holder,
+			      const struct net_ip *ip); /* in the table of the gate */
 /* Appends the guarded addresses as texts.  Negative errno: there is no gate. */
 int net_guarded_list(struct strlist *ret);
 /* Tells the neighbours that this node has the guarded addresses that are on its adapters. */

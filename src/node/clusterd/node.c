@@ -10,6 +10,7 @@
 #include "core/dev/disktable.h"
 #include "core/dev/unclaimed.h"
 #include "node/clusterd/disk/quarantine_file.h"
+#include "node/clusterd/network/waker.h"
 #include "node/clusterd/rejoin.h"
 #include "node/clusterd/work/boot_mounts.h"
 
@@ -270,6 +271,7 @@ void node_take(struct node *node, struct engine_update *u)
 	}
 	touch_devices(node, update.device, update.fence);
 	scaler_look(node->scaler, engine_rgm(node->engine));
+	waker_look(node);
 	devices_park(node->devices, update.parked);
 	devices_filesystems(node->devices, engine_ccr(node->engine), engine_rgm(node->engine));
 	json_array_foreach(update.run, i, v)

@@ -49,6 +49,7 @@ struct node {
 	struct netstate *net;
 	struct delay_watch *delays;
 	struct scaler *scaler;
+	struct waker *waker;            /* NULL until this node is a member */
 	struct devices *devices;
 	struct fence *fence;
 	struct fence_watch *fence_watch;

@@ -152,6 +152,14 @@ static bool check_resource(struct search *s, const struct group_status *group, c
 		p.detail = text(s, "Its monitor failed to start on %s. If the application fails, the cluster will not notice.", node);
 		p.cure = "Remove the cause. Then start the monitor again.";
 		p.command = text(s, "clresource monitor %s", r);
+	} else if (settled && streq(on->status, "DEGRADED") && json_object_get(resource->values, "claimed_by")) {
+		const char *address = ju_str(resource->values, "claimed", "");
+
+		level = RISK;
+		p.title = text(s, "Another machine claims %s of %s", address, g);
+		p.detail = text(s, "Clients may reach that machine instead of %s.", node);
+		p.cure = text(s, "Find the machine with the MAC address %s, and remove %s from it.", ju_str(resource->values, "claimed_by", ""),
+			      address);
 	} else if (settled && resource_runs_on(on)) {
 		level = streq(on->status, "FAULTED") ? level : RISK;
 		p.title = text(s, "%s of %s is %s", r, g, streq(on->status, "FAULTED") ? "faulted" : "degraded");

@@ -139,6 +139,7 @@ void scaler_paths(struct scaler *s, const struct dispatch_paths *paths)
 	begin(s);
 }
 
+json_t *scaler_services(const struct scaler *s) { return s->services; }
 const char *scaler_fault(const struct scaler *s) { return s->told; }
 json_t *scaler_connections(const struct scaler *s) { return json_object_size(s->connections) ? s->connections : NULL; }
 

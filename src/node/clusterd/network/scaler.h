@@ -12,6 +12,7 @@ typedef void scaler_probed_fn(void *ctx, const char *resource, uint32_t node, co
 struct scaler *scaler_new(uv_loop_t *loop, uint32_t self, void (*changed)(void *ctx), scaler_probed_fn *probed, void *ctx);
 /* Call it after each event, before methods run. */
 void scaler_look(struct scaler *s, const struct rgm *rgm);
+json_t *scaler_services(const struct scaler *s);        /* rgm_scalable() of the last look; borrowed */
 /* The networks of this node have changed.  Copied. */
 void scaler_paths(struct scaler *s, const struct dispatch_paths *paths);
 /* This node leaves the cluster: it passes no packets on any more.  May take some milliseconds. */

@@ -1,0 +1,78 @@
+#include "node/clusterd/network/waker.h"
+
+#include "base/infrastructure.h"
+#include "base/paths.h"
+#include "network/gate/page.h"
+#include "network/net/private.h"
+#include "node/clusterd/node.h"
+#include "node/clusterd/work/child.h"
+
+#define LEVEL_WITH_WAKED 3
+
+struct waker {
+	struct child *child;
+	/* what waked was told last */
+	nodeset alive;
+	uint64_t table_gen;
+	uint32_t level;
+	json_t *services;
+};
+
+/* The private address outlives the loss of a link, and firewalls accept it already.  It needs IPv4. */
+static json_t *addresses_of(const json_t *table, uint32_t id)
+{
+	_cleanup_json_ json_t *links = json_array();
+	struct in_addr network = { 0 };
+	char text[NET_IP_TEXT];
+
+	for (size_t link = 0; link < LINKS_MAX; link++) {
+		const char *address = infra_link(table, id, link, LINK_ADDRESS);
+
+		if (strchr(address, ':')) {
+			ju_push(links, ju_string(address));
+		} else if (*address &&
+			   inet_pton(AF_INET, infra_cluster(table, CLUSTER_PRIVATE_NET), &network) == 1) {
+			struct in_addr host = { htonl(private_host(ntohl(network.s_addr), id)) };
+
+			return ju_pack("[s]", inet_ntop(AF_INET, &host, text, sizeof text));
+		}
+	}
+	return TAKE_PTR(links);
+}
+
+static json_t *configuration(const struct node *node, const struct waker *w)
+{
+	const json_t *table = ccr_table(engine_ccr(node->engine), "infrastructure");
+	json_t *peers = json_array();
+
+	FOR_EACH_NODE(id, w->alive & ~node_bit(node->self))
+		ju_push(peers, ju_pack("{si,so}", "id", (int)id, "addresses", addresses_of(table, id)));
+	return ju_pack("{si,sI,sb,so,sO}", "self", (int)node->self, "incarnation",
+		       (json_int_t)node->incarnation, "all_speak", w->level >= LEVEL_WITH_WAKED, "peers",
+		       peers, "services", w->services);
+}
+
+void waker_look(struct node *node)
+{
+	const struct cmm_membership *membership = cmm_membership(engine_cmm(node->engine));
+	struct waker now = { .alive = membership->members | membership->lost,
+			     .table_gen = ccr_table_gen(engine_ccr(node->engine), "infrastructure"),
+			     .level = cmm_level(engine_cmm(node->engine)),
+			     .services = scaler_services(node->scaler) };
+	struct waker *w = node->waker;
+
+	if (!nodeset_has(membership->members, node->self) || (!w && !gate_is_allowed()))
+		return;
+	if (!w) {
+		w = node->waker = xcalloc(1, sizeof *w);
+		w->child = child_new(node->loop, PREFIX_SC "/waked", NULL, NULL); /* it gets no requests */
+	}
+	if (now.alive == w->alive && now.table_gen == w->table_gen && now.level == w->level &&
+	    json_equal(now.services, w->services))
+		return;
+	now.child = w->child;
+	json_incref(now.services);
+	json_decref(w->services);
+	*w = now;
+	child_configure(w->child, configuration(node, w));
+}
