@@ -19,4 +19,5 @@ enum hint_kind {
 struct hint {
 	struct connection connection;
 	__u32 kind;
+	__u32 network; /* the cookie of the network namespace of the socket; stays on its node */
 };

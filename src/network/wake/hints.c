@@ -14,7 +14,8 @@ static const uint16_t pauses_ms[] = { 600, 1400, 4000, 14000 };
 
 struct entry {
 	struct connection connection;
-	uint32_t next; /* in its bucket, or in the list of unused entries */
+	uint32_t next;	  /* in its bucket, or in the list of unused entries */
+	uint32_t network; /* as in struct hint, if this node is the holder */
 	uint64_t orphaned_ms, wake_ms;
 	uint8_t holder;		/* NOBODY: it is an orphan */
 	uint8_t missed;		/* lists of the holder that have begun since it last named the connection */
@@ -102,16 +103,17 @@ size_t hints_count(const struct hints *h)
 
 /* ---- rules ---- */
 
-/* Do the packets of the client still reach a socket of this node? */
+/* Do the packets of the client still reach a socket of this node?  An address may also move between its
+ * containers. */
 static bool lives_here(const struct hints *h, const struct entry *e)
 {
 	return e->holder == h->config.self &&
-	       (h->config.has_address(&e->connection) || h->config.is_scalable(&e->connection));
+	       (h->config.network_of(&e->connection) == e->network || h->config.is_scalable(&e->connection));
 }
 
 static bool needs_waking(const struct hints *h, const struct entry *e)
 {
-	return e->holder != h->config.self && h->config.has_address(&e->connection) &&
+	return h->config.network_of(&e->connection) && !lives_here(h, e) &&
 	       (e->holder == NOBODY || !h->config.is_scalable(&e->connection));
 }
 
@@ -128,10 +130,11 @@ static void orphan(struct hints *h, struct entry *e, uint64_t now_ms)
 	e->orphaned_ms = now_ms;
 }
 
-static void open_at(struct hints *h, struct entry *e, uint32_t node)
+static void open_at(struct hints *h, struct entry *e, uint32_t node, uint32_t network)
 {
-	if (e->holder != node) {
+	if (e->holder != node || e->network != network) {
 		e->holder = (uint8_t)node;
+		e->network = network;
 		e->told = false;
 		e->rounds = 0;
 	}
@@ -156,10 +159,14 @@ void hints_take(struct hints *h, uint32_t node, const struct hint *hint, uint64_
 	if (!e || (!own && lives_here(h, e)))
 		return;
 	if (hint->kind == HINT_OPEN) {
-		open_at(h, e, node);
-	} else if (hint->kind == HINT_ORPHAN && (is_new || e->holder == node)) {
+		open_at(h, e, node, hint->network);
+	} else if (hint->kind == HINT_WOKEN) {
+		forget(h, e);
+	} else if (!is_new && (e->holder != node || e->network != hint->network)) {
+		return; /* an earlier connection from the same port */
+	} else if (hint->kind == HINT_ORPHAN || (own && e->told && !lives_here(h, e))) {
 		orphan(h, e, now_ms);
-	} else if (hint->kind == HINT_WOKEN || (hint->kind == HINT_CLOSED && e->holder == node)) {
+	} else if (hint->kind == HINT_CLOSED) {
 		if (own && e->told)
 			tell(h, e, HINT_CLOSED);
 		forget(h, e);

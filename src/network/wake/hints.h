@@ -13,7 +13,8 @@
 struct hints_config {
 	uint32_t self;
 	uint64_t seed; /* random, so that clients cannot choose ports that collide in the table */
-	bool (*has_address)(const struct connection *connection); /* on an adapter of this node */
+	/* The namespace of this node that has the address on an adapter, as in struct hint; 0: none. */
+	uint32_t (*network_of)(const struct connection *connection);
 	bool (*is_scalable)(const struct connection *connection); /* any node may serve it */
 	void (*tell)(const struct hint *hint);			  /* to all other nodes */
 	void (*wake)(const struct connection *connection);
@@ -35,7 +36,7 @@ void hints_list_begins(struct hints *hints, uint32_t node, uint64_t now_ms);
 /* Tells up to `limit` connections of this node.  *position: 0 at first.  False: the list is complete. */
 bool hints_tell_list(struct hints *hints, size_t *position, bool with_orphans, size_t limit);
 
-/* has_address() or is_scalable() may have new answers. */
+/* network_of() or is_scalable() may have new answers. */
 void hints_look_again(struct hints *hints);
 /* Wakes up to `limit` clients whose turn it is. */
 void hints_wake(struct hints *hints, uint64_t now_ms, size_t limit);

@@ -16,7 +16,7 @@
 #define WAITING_STATES	  (1 << TCP_ESTABLISHED | 1 << TCP_CLOSE_WAIT | 1 << TCP_FIN_WAIT1 | 1 << TCP_LAST_ACK)
 
 struct place {
-	uint32_t ip[4];
+	uint32_t ip[4], network;
 	int raw; /* a socket in its namespace; one of places.sockets */
 };
 
@@ -52,6 +52,16 @@ static void in_each_namespace(const struct places *p, void (*fn)(void *ctx), voi
 	}
 }
 
+/* Of the present namespace.  Before Linux 5.14 they all count as one. */
+static uint32_t network_cookie(void)
+{
+	_cleanup_close_ int fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	uint64_t cookie = 1;
+
+	(void)getsockopt(fd, SOL_SOCKET, SO_NETNS_COOKIE, &cookie, &(socklen_t){ sizeof cookie });
+	return (uint32_t)cookie;
+}
+
 static int open_raw(struct places *p, int family)
 {
 	int fd = segment_socket(family);
@@ -68,6 +78,7 @@ static void add_places(void *ctx)
 {
 	_cleanup_(net_freep) struct net *net = NULL;
 	struct places *p = ctx;
+	uint32_t network = network_cookie();
 	int raw4 = -1, raw6 = -1;
 
 	if (net_new(&net, NULL) < 0)
@@ -83,6 +94,7 @@ static void add_places(void *ctx)
 		if (*raw < 0)
 			*raw = open_raw(p, ip->family);
 		memcpy(p->v[p->count].ip, key.ip, sizeof key.ip);
+		p->v[p->count].network = network;
 		p->v[p->count++].raw = *raw;
 	}
 }
@@ -117,9 +129,11 @@ void places_expire(struct places *p)
 	p->known = false;
 }
 
-bool places_have(struct places *p, const struct connection *connection)
+uint32_t places_network_of(struct places *p, const struct connection *connection)
 {
-	return find(p, connection);
+	const struct place *place = find(p, connection);
+
+	return place ? place->network : 0;
 }
 
 /* A stateful firewall lets the SYN-ACK pass without looking at its numbers.  The ACK is for clients that do
@@ -142,7 +156,10 @@ void places_wake(struct places *p, const struct connection *connection)
 
 static void list_sockets(void *ctx)
 {
-	(void)tcp_sockets_list(WAITING_STATES, *(tcp_socket_fn **)ctx, NULL); /* the next list tries again */
+	uint32_t network = network_cookie();
+
+	(void)tcp_sockets_list(WAITING_STATES, *(tcp_socket_fn **)ctx,
+			       &network); /* the next list tries again */
 }
 
 void places_list_sockets(const struct places *p, tcp_socket_fn *fn)

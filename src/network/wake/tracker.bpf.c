@@ -72,6 +72,7 @@ int track(struct bpf_sock_ops *ops)
 	if (opens)
 		(void)bpf_sock_ops_cb_flags_set(ops,
 						(int)ops->bpf_sock_ops_cb_flags | BPF_SOCK_OPS_STATE_CB_FLAG);
+	hint.network = (__u32)bpf_get_netns_cookie(ops);
 	(void)bpf_ringbuf_output(&events, &hint, sizeof hint, 0);
 	return 1;
 }

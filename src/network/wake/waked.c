@@ -48,9 +48,9 @@ static uint64_t now_ms(void)
 
 /* ---- for the table ---- */
 
-static bool has_address(const struct connection *connection)
+static uint32_t network_of(const struct connection *connection)
 {
-	return places_have(w.places, connection);
+	return places_network_of(w.places, connection);
 }
 
 static bool is_scalable(const struct connection *connection)
@@ -87,11 +87,12 @@ static void on_socket(const struct tcp_socket *socket, void *ctx)
 	struct dispatch_ip server = dispatch_ip_from(&socket->local),
 			   client = dispatch_ip_from(&socket->remote);
 	struct hint hint = { { .server_port = socket->local_port, .client_port = socket->remote_port },
-			     HINT_OPEN };
+			     HINT_OPEN,
+			     *(const uint32_t *)ctx };
 
 	memcpy(hint.connection.server, &server, sizeof server);
 	memcpy(hint.connection.client, &client, sizeof client);
-	if (has_address(&hint.connection) || is_scalable(&hint.connection))
+	if (network_of(&hint.connection) == hint.network || is_scalable(&hint.connection))
 		on_own_hint(&hint);
 }
 
@@ -235,7 +236,7 @@ static void listen_to_methods(void)
 /* False: without the table of the gate, the logical addresses are not known. */
 static bool start(void)
 {
-	struct hints_config config = { w.self, 0, has_address, is_scalable, tell, wake };
+	struct hints_config config = { w.self, 0, network_of, is_scalable, tell, wake };
 	int addresses = gate_page_open(false, &w.gate, NULL) ?: gate_page_object(w.gate, GATE_ADDRESSES);
 	struct err err = { 0 };
 

@@ -10,15 +10,18 @@
 #include "network/wake/datagram.h"
 #include "network/wake/hints.h"
 
+enum { NETWORK = 1, CONTAINER };
+
 static struct {
 	struct hints *hints;
-	bool has_address, scalable;
+	uint32_t network;
+	bool scalable;
 	unsigned woken, told[HINT_WOKEN + 1];
 } t;
 
-static bool has_address(const struct connection *connection)
+static uint32_t network_of(const struct connection *connection)
 {
-	return t.has_address;
+	return t.network;
 }
 static bool is_scalable(const struct connection *connection)
 {
@@ -36,7 +39,7 @@ static void wake(const struct connection *connection)
 static int begin(void **state)
 {
 	memset(&t, 0, sizeof t);
-	t.hints = hints_new(&(struct hints_config){ 1, 42, has_address, is_scalable, tell, wake });
+	t.hints = hints_new(&(struct hints_config){ 1, 42, network_of, is_scalable, tell, wake });
 	return 0;
 }
 
@@ -48,12 +51,13 @@ static int end(void **state)
 
 static void say(uint32_t node, enum hint_kind kind, uint32_t client)
 {
-	hints_take(t.hints, node, &(struct hint){ { .client[3] = client }, kind }, 0);
+	hints_take(t.hints, node, &(struct hint){ { .client[3] = client }, kind, node == 1 ? NETWORK : 0 },
+		   0);
 }
 
 static unsigned woken_with_address(void)
 {
-	t.has_address = true;
+	t.network = NETWORK;
 	t.woken = 0;
 	hints_look_again(t.hints);
 	hints_wake(t.hints, 0, SIZE_MAX);
@@ -62,6 +66,7 @@ static unsigned woken_with_address(void)
 
 static void test_short_connections_cost_no_message(void **state)
 {
+	t.network = NETWORK;
 	for (uint32_t client = 0; client < 2 * HINTS_MAX; client++) {
 		say(1, HINT_OPEN, client);
 		say(1, HINT_CLOSED, client);
@@ -82,7 +87,7 @@ static void test_rounds_and_pace(void **state)
 	for (uint32_t client = 0; client < 250; client++)
 		say(2, HINT_OPEN, client);
 	assert_true(hints_wake_due_ms(t.hints) == HINTS_NEVER);
-	t.has_address = true;
+	t.network = NETWORK;
 	hints_look_again(t.hints);
 	for (size_t round = 0; round < ARRAY_SIZE(rounds_ms); round++) {
 		assert_int_equal(hints_wake_due_ms(t.hints), rounds_ms[round]);
@@ -100,7 +105,8 @@ static void test_rounds_and_pace(void **state)
 
 static void test_living_connections_are_left_alone(void **state)
 {
-	t.has_address = t.scalable = true;
+	t.network = NETWORK;
+	t.scalable = true;
 	say(1, HINT_OPEN, 1);
 	say(2, HINT_OPEN, 2);
 	say(3, HINT_OPEN, 3);
@@ -124,6 +130,13 @@ static void test_an_end_without_the_address_makes_an_orphan(void **state)
 	assert_int_equal(t.told[HINT_ORPHAN], 1);
 	assert_false(hints_tell_list(t.hints, &position, true, 10));
 	assert_int_equal(t.told[HINT_ORPHAN], 2);
+	assert_int_equal(woken_with_address(), 1);
+}
+
+static void test_an_address_moves_between_containers(void **state)
+{
+	hints_take(t.hints, 1, &(struct hint){ { .client[3] = 1 }, HINT_OPEN, CONTAINER }, 0);
+	say(1, HINT_OPEN, 2);
 	assert_int_equal(woken_with_address(), 1);
 }
 
@@ -184,6 +197,7 @@ int main(void)
 		TEST(test_rounds_and_pace),
 		TEST(test_living_connections_are_left_alone),
 		TEST(test_an_end_without_the_address_makes_an_orphan),
+		TEST(test_an_address_moves_between_containers),
 		TEST(test_what_is_forgotten),
 		TEST(test_the_table_is_bounded),
 		TEST(test_only_a_genuine_datagram_is_read),
