@@ -60,15 +60,13 @@ static int ask_and_announce(const struct lh_record *record, struct claim *ret, s
 }
 
 /* The other values of the resource stay. */
-static void publish(struct method *m, const struct claim *claim)
+static void publish(const struct method *m, const struct claim *claim)
 {
-	_cleanup_json_ json_t *values =
-		method_load(m, NULL) == 0 ? json_deep_copy(m->resource->values) : NULL;
+	_cleanup_json_ json_t *values = json_deep_copy(m->resource->values) ?: json_object();
 	_cleanup_free_ char *text =
 		*claim->by ? xasprintf("Another machine (%s) claims %s.", claim->by, claim->address)
 			   : xstrdup("No other machine claims the address any more.");
 
-	values = values ?: json_object();
 	json_object_del(values, "claimed");
 	json_object_del(values, "claimed_by");
 	if (*claim->by) {
@@ -88,7 +86,7 @@ bool lh_remind(struct lh_reminder *r, struct method *m, const struct lh_record *
 		return false;
 	if (ask_and_announce(record, &claim, &err) < 0) {
 		log_warn("cannot announce the addresses: %s", err.text);
-	} else if (*claim.by || was_claimed) {
+	} else if ((*claim.by || was_claimed) && method_load(m, NULL) == 0) {
 		r->claimed = *claim.by;
 		publish(m, &claim);
 	}
