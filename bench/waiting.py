@@ -154,7 +154,7 @@ def measure_cost(cluster: Cluster, rounds: int) -> None:
     lab.sh("node1", "clrg create g && clrslh create -g g app1 && clrg online -eM g")
 
     def rate() -> float:
-        lab.exec("client1", "/opt/net-load", "connect", ADDRESS, "9100", "0.2")     # waked begins with a burst
+        lab.exec("client1", "/opt/net-load", "connect", ADDRESS, "9100", "0.2")  # past the burst of waked
         return float(lab.exec("client1", "/opt/net-load", "connect", ADDRESS, "9100", "1").stdout)
 
     pairs = []
@@ -169,7 +169,8 @@ def measure_cost(cluster: Cluster, rounds: int) -> None:
 
 
 def measure_peer(lab: Lab, name: str) -> None:
-    peer = peers.Keepalived(lab, "0.1") if name == "keepalived" else peers.Pacemaker(lab, peers.TUNED)
+    kind, timers = (peers.Keepalived, "0.1") if name == "keepalived" else (peers.Pacemaker, peers.TUNED)
+    peer: Any = kind(lab, timers)
     lab.up(nodes=peer.NODES, clients=1, boot_hook="")
     prepare_client(lab)
     for node in (f"node{n}" for n in range(1, peer.NODES + 1)):

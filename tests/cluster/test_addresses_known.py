@@ -43,7 +43,8 @@ def test_a_neighbour_with_a_wrong_entry_is_corrected(cluster, address):
         until(cluster, "client1", f"ip neigh show {address} | grep -q {mac}")
 
 
-@pytest.mark.parametrize("address, words", [("10.88.0.201", "/32 dev eth0"), ("fd88::201", " dev eth0 nodad")])
+@pytest.mark.parametrize("address, words",
+                         [("10.88.0.201", "/32 dev eth0"), ("fd88::201", " dev eth0 nodad")])
 def test_another_machine_that_claims_the_address_is_reported(cluster, address, words):
     mac = cluster.lab.sh("client1", "cat /sys/class/net/eth0/address").strip()
     cluster.lab.sh("client1", f"ip address add {address}{words}")
@@ -67,13 +68,13 @@ def test_a_failover_needs_no_name_service(cluster):
     cluster.wait_members()
     cluster.lab.spawn("client1", "/usr/bin/python3", "-c", SILENT)
     for node in cluster.nodes():
-        cluster.lab.sh(node, r"grep -v app1 /etc/hosts >/run/hosts; cat /run/hosts >/etc/hosts; "
-                             r"printf 'nameserver 10.88.0.101\noptions timeout:30 attempts:5\n' >/etc/resolv.conf")
+        cluster.lab.sh(node, "grep -v app1 /etc/hosts >/run/h; cat /run/h >/etc/hosts; cat >/etc/resolv.conf",
+                       input="nameserver 10.88.0.101\noptions timeout:30 attempts:5\n")
     cluster.lab.crash("node1")
     cluster.wait_online("g", "node2", node="node2", timeout=25)
     assert cluster.cmd("node2", "scha_control", "-O", "CHECK_GIVEOVER", "-G", "g", "-R", "server",
                        timeout=25).returncode == 0
     assert cluster.cmd("node2", "clrg", "switch", "-n", "node3", "g", timeout=25).returncode == 0
     for address in ("10.88.0.201", "fd88::201"):
-        assert cluster.lab.exec("client1", "bash", "-c", f"head -1 </dev/tcp/{address}/7000").stdout == "node3\n"
-    assert cluster.cmd("node2", "clrs", "set", "-p", "NetIfList=eth0@node3", "app1", timeout=25).returncode == 0
+        assert cluster.lab.sh("client1", f"bash -c 'head -1 </dev/tcp/{address}/7000'") == "node3\n"
+    cluster.lab.sh("node2", "clrs set -p NetIfList=eth0@node3 app1", timeout=25)

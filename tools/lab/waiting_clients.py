@@ -52,7 +52,7 @@ class WaitingClients:
 
     def end_waiting(self) -> dict[str, int]:
         ended, self.last_s = json.loads(self.process.stdout.readline())
-        return ended
+        return dict(ended)
 
     def ended(self, count: int, timeout: float = 30) -> dict[str, int]:
         """Waits until so many connections have ended.  Returns those that have, by node."""

@@ -6,7 +6,7 @@
 
 #define BUCKET_BITS  16
 #define LISTS_MISSED 3 /* then a connection counts as ended; one list may miss it by a lost datagram */
-#define ORPHAN_MS    (24 * 3600 * 1000ULL) /* for which an orphan waits for its address to come up */
+#define ORPHAN_MS    (24ULL * 3600 * 1000) /* for which an orphan waits for its address to come up */
 #define NOBODY	     0
 
 /* Between two segments to one client.  Linux answers only twice a second, and frames can be lost. */

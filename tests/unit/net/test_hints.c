@@ -150,7 +150,7 @@ static void test_what_is_forgotten(void **state)
 		say(2, HINT_OPEN, 2);
 	}
 	assert_int_equal(hints_count(t.hints), 2);
-	hints_list_begins(t.hints, 2, 25 * 3600 * 1000ULL);
+	hints_list_begins(t.hints, 2, 25ULL * 3600 * 1000);
 	assert_int_equal(hints_count(t.hints), 1);
 }
 
